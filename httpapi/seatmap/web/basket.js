@@ -87,7 +87,7 @@ export class Basket {
     const entries = categories.map(c => {
       const { name, color } = hall.categories[c];
       const price = money(hall.prices[c]).replace(/^\D+|\D+$/g, ''); // without the currency
-      return colored(element('li', {}, element('i'), `${name} ${price}`), color);
+      return colored(element('li', {}, element('i'), `${name} · ${price}`), color);
     });
     const fee = cart.prices.perOrder > 0 && element('li', {}, words.perOrder(money(cart.prices.perOrder)));
     const more = this.best ? words.pickMore(cart.max) : words.atMost(cart.max);

@@ -378,10 +378,11 @@ export class Painter {
 
   paintNames() {
     const { hall, view } = this;
-    for (const { name, bounds: [left, top, right] } of hall.floors) {
+    this.titles = hall.floors.map(({ name, bounds: [left, top, right] }) => {
       const [x, y] = view.toScreen((left + right) / 2, top);
       this.label(name, x, y + 8, 15, this.colors.ink);
-    }
+      return [x, y + 8, name.length];
+    });
     const { named } = hall;
     const longest = Math.max(1, ...named.map(s => s.key.length));
     const size = Math.min((hall.roomy * view.scale) / (0.3 + 0.62 * longest), 13); // one for the whole house
@@ -429,7 +430,10 @@ export class Painter {
     const [x, y] = view.toScreen(...(afar ? s.middle : s.edge));
     if (!afar) {
       const away = size * (0.75 + Math.abs(s.away[0]) * 0.33 * name.length);
-      this.label(name, x + s.away[0] * away, y + s.away[1] * away, size, color);
+      const at = [x + s.away[0] * away, y + s.away[1] * away];
+      const covers = ([a, b, letters]) =>
+        Math.abs(at[1] - b) < 7 + size / 2 && Math.abs(at[0] - a) < 0.3 * (15 * letters + size * name.length);
+      if (!this.titles.some(covers)) this.label(name, ...at, size, color);
       return;
     }
     const price = s.from < Infinity && `${this.words.from} ${this.money(s.from)}`;

@@ -141,6 +141,7 @@ class Editor {
       this.steps = [...this.steps, text].slice(-most);
       this.undone = [];
     }
+    this.showState(); // the step can be saved before it is checked
     this.refresh();
   }
 
