@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	_ "modernc.org/sqlite" // without a C compiler
+	"modernc.org/sqlite" // without a C compiler
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 )
@@ -90,7 +90,11 @@ func openSQLite(file string) (*sql.DB, error) {
 	if err := makePrivate(path); err != nil {
 		return nil, err
 	}
-	return sql.Open("sqlite", "file:"+path+"?"+sqliteOptions+"&"+options)
+	connector, err := sqlite.NewConnector("file:" + path + "?" + sqliteOptions + "&" + options)
+	if err != nil {
+		return nil, err
+	}
+	return sql.OpenDB(statementKeeper{connector}), nil
 }
 
 // makePrivate makes a file that others cannot read, if there is none. SQLite gives its other files the same rights. An

@@ -3,6 +3,7 @@ package store
 import (
 	"database/sql"
 	"errors"
+	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -126,5 +127,36 @@ func TestWritesOfManyAtOnce(t *testing.T) {
 	var rows int
 	if err := first.QueryRow(`select count(*) from purchases`).Scan(&rows); err != nil || rows != writes-writes/10 {
 		t.Errorf("%d rows, %v", rows, err)
+	}
+}
+
+// A kept statement must see new tables and columns, survive its own errors, and not be kept for ever.
+func TestKeptStatementsWorkAsNewOnesDo(t *testing.T) {
+	db, err := openSQLite(filepath.Join(t.TempDir(), "shop.db"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = db.Close() }()
+	db.SetMaxOpenConns(1)
+	const insert = `insert into seats (number) values ($1)`
+	run := func(works bool, query string, args ...any) {
+		t.Helper()
+		if _, err := db.Exec(query, args...); (err == nil) != works {
+			t.Fatalf("%s with %v: %v", query, args, err)
+		}
+	}
+	run(false, insert, 1)
+	run(true, `create table seats (number bigint primary key)`)
+	run(true, insert, 1)
+	run(false, insert, 1)
+	run(true, `alter table seats add column price bigint not null default 5`)
+	run(true, insert, 2)
+	for number := range 2 * maxStatements {
+		run(true, fmt.Sprintf(`insert into seats values (%d, 0)`, 10+number))
+	}
+	run(true, insert, 3)
+	var sum int
+	if err := db.QueryRow(`select sum(price) from seats`).Scan(&sum); err != nil || sum != 15 {
+		t.Errorf("the seats cost %d: %v", sum, err)
 	}
 }
