@@ -34,7 +34,7 @@ func openOffice(t *testing.T) *office {
 	if err := (&setting.Layout{}).Save(o.db, setting.All, setting.Rates{"": 810}); err != nil {
 		t.Fatal(err)
 	}
-	o.plainBrowser = s.signIn(t, "/staff/account", s.key(t, "olga", "box_office", "planner"))
+	o.plainBrowser = s.signIn(t, "/staff/account", s.key(t, "olga", "box_office", "planner", "gate"))
 	o.banksWith("CH93 0076 2011 6238 5295 7", "CH")
 	return o
 }
@@ -66,7 +66,12 @@ type class struct {
 
 func (o *office) invoices(name, quantity string) *class {
 	o.t.Helper()
-	c := &class{purchase: o.holds(quantity), mail: strings.ToLower(name) + "@school.test"}
+	return o.invoicesFor(shoptest.Event, name, quantity)
+}
+
+func (o *office) invoicesFor(event, name, quantity string) *class {
+	o.t.Helper()
+	c := &class{purchase: o.holdsAt(event, quantity), mail: strings.ToLower(name) + "@school.test"}
 	o.press("Invoice")
 	o.fillAddress("Schule "+name, "Dorfstrasse 3", "3073", "Gümligen", "ch")
 	o.fill("Name", "Frau Lehmann")
@@ -166,6 +171,8 @@ func TestInvoices(t *testing.T) {
 		}
 		rain.page.take(rain.page.http.PostForm(order+"/pass", url.Values{"ticket": rain.page.tickets()[:1]}))
 		rain.page.sees("once the invoice is paid").lacks("/take/")
+		o.open(gatePath + "/tickets")
+		o.sees("The invoice is not paid")
 		o.open("/staff/reports/invoices")
 		o.reads("CHF 312.50 CHF 0.00 CHF 289.08 CHF 23.42")
 		o.open("/staff/reports/comparison")

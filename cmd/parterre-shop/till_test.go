@@ -30,7 +30,12 @@ func (b *plainBrowser) reads(texts ...string) {
 // holds holds the best places at the till, and returns the name of their purchase.
 func (b *plainBrowser) holds(quantity string) (purchase string) {
 	b.t.Helper()
-	b.open("/staff/events/" + shoptest.Event + "/sell")
+	return b.holdsAt(shoptest.Event, quantity)
+}
+
+func (b *plainBrowser) holdsAt(event, quantity string) (purchase string) {
+	b.t.Helper()
+	b.open("/staff/events/" + event + "/sell")
 	b.fill("How many", quantity)
 	b.press("Continue")
 	return path.Base(path.Dir(b.at.Path))

@@ -88,7 +88,11 @@ func (s *soldOut) join(name, quantity string) *buyer {
 	s.t.Helper()
 	b := newBuyer(s.t).get(s.shop + "/e/" + s.event).sees("/news")
 	b.send("/news", url.Values{"mail": {s.address(name)}, "quantity": {quantity}}).sees("We have sent you an email")
-	return b.get(linkIn(s.mail(s.t, s.address(name), "May we email you"), "news")).send("Yes", url.Values{})
+	m := s.mail(s.t, s.address(name), "May we email you")
+	if !strings.Contains(m.Text, "waiting list") {
+		s.t.Errorf("the mail does not name the list: %s", m.Text)
+	}
+	return b.get(linkIn(m, "news")).send("Yes", url.Values{})
 }
 
 func linkIn(m *mailbox.Mail, kind string) string {
@@ -204,6 +208,7 @@ func (h *house) noThanks(t *testing.T) {
 
 func (h *house) freePlaceIsThereAtOnce(t *testing.T) {
 	s := h.sellOut(t, "eight", 2, false)
+	newBuyer(t).get(h.shop + "/?q=eight").sees("Sold out · Waiting list")
 	b := newBuyer(t).get(h.shop + "/e/eight").sees("Join the waiting list")
 	s.giveBack(1)
 	b.sees("Join, and have it at once")
@@ -276,6 +281,23 @@ func (h *house) moveKeepsTheLine(t *testing.T) {
 	s.waits(0)
 }
 
+// This is example 6 of invoices.
+func TestThePlacesOfAnUnpaidInvoiceGoToTheLineFirst(t *testing.T) {
+	h := openHouse(t, func(*config) {})
+	o := &office{street: h.street, plainBrowser: h.olga, db: h.db}
+	o.banksWith("CH93 0076 2011 6238 5295 7", "CH")
+	s := h.openList(t, "school", 2, false)
+	s.patch(client.Settings{TicketTypes: []client.TicketType{}})
+	class := o.invoicesFor(s.event, "Rain", "2")
+	s.begin()
+	s.join("anna", "1")
+	o.ages(class, 7)
+	o.mailSays(class, "Credit note 2", "did not arrive in time")
+	if s.offer("anna"); s.isOpen() {
+		t.Error("the other place is open to everybody")
+	}
+}
+
 // Many people join at once, and places come back while programs hunt for them. All places go to the line, in order.
 // These are examples 1 and 6; `make shop-waiting` runs the whole size.
 func TestTheLineGetsAllPlacesInOrder(t *testing.T) {
@@ -316,37 +338,49 @@ func TestTheLineGetsAllPlacesInOrder(t *testing.T) {
 		waits[places/2].Round(time.Millisecond), waits[places-1].Round(time.Millisecond))
 }
 
-// joinAtOnce sends the forms of many people, some of them twice, and returns their addresses in the order of the line.
+// joinAtOnce sends the forms of many people, 5,000 in a second and some of them twice. The people confirm by the links
+// in their mails. It returns their addresses in the order of the line.
 func (s *soldOut) joinAtOnce(people int) (line []string) {
-	const atOnce = 64
 	browser := &http.Client{
-		Transport:     &http.Transport{MaxIdleConnsPerHost: atOnce},
+		Transport:     &http.Transport{MaxIdleConnsPerHost: people},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 	defer browser.CloseIdleConnections()
 	type form struct{ sent, answered int64 }
 	forms, began, b := make([]form, people), time.Now(), newBuyer(s.t)
-	var next atomic.Int64
 	var joining sync.WaitGroup
-	for range atOnce {
+	for i := range people {
+		time.Sleep(time.Until(began.Add(time.Duration(i) * time.Second / 5000)))
 		joining.Go(func() {
-			for i := int(next.Add(1)) - 1; i < people; i = int(next.Add(1)) - 1 {
-				fields := url.Values{"mail": {s.address(fmt.Sprint("p", i))}, "quantity": {"1"}}
-				forms[i].sent = time.Now().UnixMilli()
+			fields := url.Values{"mail": {s.address(fmt.Sprint("p", i))}, "quantity": {"1"}}
+			forms[i].sent = time.Now().UnixMilli()
+			b.status(browser.PostForm(s.shop+"/e/"+s.event+"/news", fields))
+			if forms[i].answered = time.Now().UnixMilli(); i%20 == 0 {
 				b.status(browser.PostForm(s.shop+"/e/"+s.event+"/news", fields))
-				if forms[i].answered = time.Now().UnixMilli(); i%20 == 0 {
-					b.status(browser.PostForm(s.shop+"/e/"+s.event+"/news", fields))
-				}
 			}
 		})
 	}
 	joining.Wait()
-	s.t.Logf("%d people joined in %v", people, time.Since(began).Round(time.Millisecond))
+	answered := time.Since(began)
+	s.becomes(s.t, 0, `select count(*) from notices where due is not null`)
+	mails, sent, slowest := s.box.Mails(), int64(0), int64(0)
+	for _, f := range forms {
+		sent, slowest = max(sent, f.sent-began.UnixMilli()), max(slowest, f.answered-f.sent)
+	}
+	if len(mails) != people {
+		s.t.Fatalf("%d people got %d mails", people, len(mails))
+	}
+	s.t.Logf("%d forms were sent in %d ms and answered after %v, the slowest in %d ms; the last mail came after %v", people,
+		sent, answered.Round(time.Millisecond), slowest, mails[people-1].At.Sub(began).Round(time.Millisecond))
+	for _, m := range slices.Backward(mails) { // the order of confirming does not count
+		b.status(browser.PostForm(linkIn(m, "news"), url.Values{"yes": {"1"}}))
+	}
 	byHash := map[string]int{}
 	for i := range people {
 		byHash[string(s.db.HashMail(s.address(fmt.Sprint("p", i))))] = i
 	}
-	hashes, err := s.db.Texts(s.t.Context(), `select address_hash from subscribers order by created, subscriber`)
+	hashes, err := s.db.Texts(s.t.Context(), `select address_hash from subscribers where confirmed = 1
+		order by created, subscriber`)
 	if err != nil || len(hashes) != people {
 		s.t.Fatalf("%d people are in line: %v", len(hashes), err)
 	}
@@ -357,9 +391,6 @@ func (s *soldOut) joinAtOnce(people int) (line []string) {
 			s.t.Errorf("person %d is behind a person whose form was sent later", i)
 		}
 		line, latest = append(line, s.address(fmt.Sprint("p", i))), max(latest, forms[i].sent)
-	}
-	if _, err := s.db.Exec(`update subscribers set confirmed = 1`); err != nil { // the other examples follow the link
-		s.t.Fatal(err)
 	}
 	return line
 }

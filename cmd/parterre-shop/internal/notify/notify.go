@@ -41,7 +41,7 @@ func (n *Notify) events() *work.Queue {
 func (n *Notify) notices() *work.Queue {
 	return &work.Queue{
 		Store: n.Post.Store, Table: "notices", Key: "notice", Do: n.send, Log: n.Log, Pause: post.LongestPause,
-		Tries: post.MostTries,
+		Tries: post.MostTries, IsEager: true,
 	}
 }
 

@@ -188,7 +188,11 @@ func (n *Notify) mail(ctx context.Context, x *notice) (*mail.Msg, error) {
 	}
 	w := x.words
 	m := post.NewMail(w, w.T("news_"+x.template, x.of.TitleIn(w.Lang)))
-	m.Say(w.T("news_" + x.template + "_text"))
+	if x.template == newsConfirm && HasList(x.of) {
+		m.Say(w.T("list_confirm"))
+	} else {
+		m.Say(w.T("news_" + x.template + "_text"))
+	}
 	m.Event(x.of)
 	if x.template == newsCancelled {
 		about, err := n.aboutMoney(ctx, x)

@@ -40,7 +40,8 @@ type Subscriber struct {
 	Device  string // what the browser calls its PushSubscription, in JSON
 	Visitor string // the visitor's token in the waiting room
 
-	to address
+	to      address
+	created int64 // when the request came, which decides the place in a line
 }
 
 // address is where notices go.
@@ -66,7 +67,7 @@ var ErrTooMany = errors.New("notify: too many have subscribed from the same addr
 // Subscribe stores a subscriber. Repeating it only updates the place in the waiting room. A mail address gets nothing
 // but a request to confirm until its owner has confirmed.
 func (n *Notify) Subscribe(ctx context.Context, s *Subscriber) error {
-	s.to = address{Mail: s.Mail, Visitor: s.Visitor}
+	s.to, s.created = address{Mail: s.Mail, Visitor: s.Visitor}, work.Now()
 	if s.Mail == "" {
 		var err error
 		if s.to.Device, err = n.Push.read(s.Device); err != nil {
@@ -119,7 +120,7 @@ func (n *Notify) insert(tx *sql.Tx, s *Subscriber, lane int, place int64) error 
 		values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)
 		on conflict (subscriber) do update
 		set address = excluded.address, lane = excluded.lane, place = excluded.place, told = 0
-		where subscribers.topic = 'turn'`, id, s.topic(), s.Event, s.Purchase, s.Language, work.Now(), s.Origin,
+		where subscribers.topic = 'turn'`, id, s.topic(), s.Event, s.Purchase, s.Language, s.created, s.Origin,
 		keys.Seal(string(sealed), "address", id), hash, confirmed, lane, place, max(1, s.Quantity), s.Category)
 	if err == nil && s.Mail != "" {
 		err = askToConfirm(tx, id, s.Event)

@@ -35,6 +35,7 @@ type gateTicket struct {
 	Answers []string `json:"-"` // all that the user may see
 
 	order, owner string // the owner is a purchase
+	isUnpaid     bool   // its code is withheld
 }
 
 // State returns a ticket's state in words, for the printed list.
@@ -45,7 +46,9 @@ func (t *gateTicket) State(v *Visit) string {
 	case t.Left != 0:
 		return v.T("Out since %s", v.Clock(t.Left))
 	case t.Since != 0:
-		return v.T("In since %s at gate %s", v.Clock(t.Since), t.Gate)
+		return v.T("In since %s at gate %s", v.Clock(t.Since), cmp.Or(t.Gate, "?"))
+	case t.isUnpaid:
+		return v.T("The invoice is not paid")
 	}
 	return ""
 }
@@ -55,15 +58,17 @@ func (v *Visit) gateTickets(e *catalog.Event) (tickets []gateTicket, err error) 
 	const query = `select o.buyer, t.order_id, t.ticket, t.kind, t.place, t.ticket_type,
 			case when t.cancelled_at is null then '' when t.cancelled_why = '' then 'cancelled' else t.cancelled_why end,
 			coalesce(a.gate, ''), coalesce(substr(cast(a.at as text), 1, 19), ''),
-			coalesce(substr(cast(a.left_at as text), 1, 19), '')
+			coalesce(substr(cast(a.left_at as text), 1, 19), ''), coalesce(p.billing, '') = $2
 		from tickets t join orders o on o.event = t.event and o.order_id = t.order_id
 		left join admissions a on a.event = t.event and a.order_id = t.order_id and a.ticket = t.ticket
+		left join purchases p on p.purchase = o.buyer
 		where t.event = $1 order by length(t.place), t.place, t.ticket`
 	tickets = []gateTicket{} // an empty list in JSON, not null
-	for scan := range v.store().Rows(v.R.Context(), query, e.Key()) {
+	for scan := range v.store().Rows(v.R.Context(), query, e.Key(), sale.Withheld) {
 		var t gateTicket
 		var kind, ticketType, since, left string
-		err := scan(&t.owner, &t.order, &t.Ticket, &kind, &t.Place, &ticketType, &t.Void, &t.Gate, &since, &left)
+		err := scan(&t.owner, &t.order, &t.Ticket, &kind, &t.Place, &ticketType, &t.Void, &t.Gate, &since, &left,
+			&t.isUnpaid)
 		if err != nil {
 			return nil, err
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/membership"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/season"
 )
@@ -100,6 +101,8 @@ func (o *offers) offer(e *catalog.Event, ticketType string, left *catalog.Stock,
 		return offer{State: o.T("is_not_sold"), chance: isClosed}
 	case opens != nil:
 		return offer{State: o.T("on_sale_from", o.ShortDay(opens)+", "+o.TimeOfDay(opens)), chance: comesLater, opens: *opens}
+	case left.IsEmpty() && notify.HasList(e):
+		return offer{State: o.T(lack(left)) + " · " + o.T("list_title"), chance: isEmpty}
 	case left.IsEmpty():
 		return offer{State: o.T(lack(left)), chance: isEmpty}
 	}

@@ -10,6 +10,14 @@ var waitingTexts = table{
 			"gardons et vous écrivons.",
 	},
 	"list_title": {"Waiting list", "Warteliste", "Liste d’attente"},
+	"list_confirm": {
+		"Please confirm that you want to be on the waiting list. You get no offer until you do. If you did not ask " +
+			"for this, just ignore this email.",
+		"Bitte bestätigen Sie, dass Sie auf die Warteliste möchten. Erst danach erhalten Sie ein Angebot. Falls Sie " +
+			"das nicht angefordert haben, können Sie diese E-Mail ignorieren.",
+		"Veuillez confirmer votre inscription sur la liste d’attente. Sans confirmation, vous ne recevrez aucune " +
+			"offre. Si la demande ne vient pas de vous, ignorez simplement cet e-mail.",
+	},
 	"list_on": {
 		"You are on the waiting list.", "Sie stehen auf der Warteliste.", "Vous êtes sur la liste d’attente.",
 	},

@@ -1,10 +1,12 @@
 package work
 
 import (
+	"bytes"
 	"context"
 	"database/sql"
 	"errors"
 	"log/slog"
+	"strings"
 	"testing"
 	"time"
 
@@ -94,5 +96,27 @@ func TestAStepWhoseWriteFailsIsRetried(t *testing.T) {
 		if _, err := q.Store.Exec(`update cancelled_events set due = 1`); err != nil {
 			t.Fatal(err)
 		}
+	}
+}
+
+// An eager queue must not hammer a database that takes no writes.
+func TestAnEagerQueuePausesWhileClaimsFail(t *testing.T) {
+	q := newQueue(t, nil)
+	for i := range sweepRows {
+		if _, err := q.Store.Exec(`insert into cancelled_events (event, step, due, created) values ($1, '', 2, 1)`, i); err != nil {
+			t.Fatal(err)
+		}
+	}
+	_, err := q.Store.Exec(`create trigger refuse before update on cancelled_events begin select raise(abort, 'full'); end`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var log bytes.Buffer
+	q.IsEager, q.Log = true, slog.New(slog.NewTextHandler(&log, nil))
+	ctx, cancel := context.WithTimeout(t.Context(), sweepInterval-time.Millisecond)
+	defer cancel()
+	q.Sweep(ctx)
+	if claims := strings.Count(log.String(), "could not be claimed"); claims > 2*sweepRows {
+		t.Errorf("%d claims were tried without a pause", claims)
 	}
 }
