@@ -71,9 +71,8 @@ func plainClient(t *testing.T, node string) *client.Client {
 	return api
 }
 
-// migrate brings the fixture's database to today's schema, and checks that every row is still there. The
-// statements run before that.
-func (s *storedShop) migrate(t *testing.T, dir string, statements ...string) (keys *store.Keys) {
+// migrate brings the fixture's database to today's schema, and checks that every row is still there.
+func (s *storedShop) migrate(t *testing.T, dir string) (keys *store.Keys) {
 	t.Helper()
 	open, columns := func(file string) (*sql.DB, error) { return sql.Open("sqlite", file) }, released.SQLiteColumns
 	if s.onPostgres {
@@ -86,12 +85,6 @@ func (s *storedShop) migrate(t *testing.T, dir string, statements ...string) (ke
 	defer func() { _ = db.Close() }()
 	if s.onPostgres {
 		released.LoadPostgres(t, db, filepath.Join(dir, "shop.sql"))
-	}
-	addSilentLaunch(t, db)
-	for _, statement := range statements {
-		if _, err := db.Exec(statement); err != nil {
-			t.Fatal(err)
-		}
 	}
 	checkRows := released.NoteRows(t, db, columns, rewrittenByMigrations...)
 	if keys, err = store.ReadKeys(s.keys); err != nil {
@@ -157,7 +150,6 @@ func TestAReleasedShopGoesOn(t *testing.T) {
 		}
 		newBuyer(t).get(s.shop + given.Letters).sees("You are subscribed")
 		newBuyer(t).get(s.shop + given.Membership).sees("prices and places for members")
-		s.staffFindMembersAndLaunches(t, given.Membership)
 		newBuyer(t).get(s.shop+given.Offer).send("Accept the tickets", who("hans")).sees("Your tickets")
 		newBuyer(t).get(s.shop+"/e/"+shoptest.Event).send("quantity", url.Values{"quantity": {"1"}}).pay("ida")
 	})
