@@ -424,7 +424,7 @@ export class Painter {
     const { view, colors, hall } = this;
     if (!afar && hall.floors.length && s.name === s.title) return; // its floor has the same name
     const fits = text => text.length * size * (afar ? 0.58 : 0.44) < s.width * view.scale;
-    const name = [s.name, s.key].find(fits);
+    const name = [s.name, s.name.includes(s.key) ? s.key : s.name.split(' ').at(-1)].find(fits); // "SR" tells nothing
     if (!name) return;
     const color = s.free ? colors.ink : colors.soft;
     const [x, y] = view.toScreen(...(afar ? s.middle : s.edge));

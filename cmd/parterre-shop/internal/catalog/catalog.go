@@ -5,9 +5,7 @@ package catalog
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -44,25 +42,6 @@ type Event struct {
 	client.Event
 	*Chart
 	setting.Show
-}
-
-// Chart holds the names of a chart's parts.
-type Chart struct {
-	Hall       string `json:"name"`
-	Categories []Part
-	Sections   []Part
-	Areas      []Part
-	Tables     []Part
-	// HasWheelchair reports whether the hall has wheelchair places.
-	HasWheelchair bool `json:"-"`
-
-	spots spots
-}
-
-// Part is a category, a section or an area.
-type Part struct {
-	Key, Name string
-	Category  string // of an area
 }
 
 // Key returns the core's name of the event.
@@ -149,21 +128,6 @@ func Forgotten(key string) *Event {
 
 // IsForgotten reports whether the event is a placeholder made by Forgotten.
 func (e *Event) IsForgotten() bool { return e.State == forgotten }
-
-// CategoryName returns the display name of a category.
-func (e *Event) CategoryName(key string) string { return nameOf(e.Categories, key) }
-
-// AreaName returns the display name of an area.
-func (e *Event) AreaName(key string) string { return nameOf(e.Areas, key) }
-
-func nameOf(parts []Part, key string) string {
-	for i := range parts {
-		if parts[i].Key == key {
-			return cmp.Or(parts[i].Name, key)
-		}
-	}
-	return key
-}
 
 // OnSale returns the events on sale, the next one first.
 func (c *Catalog) OnSale(ctx context.Context) ([]*Event, error) {
@@ -299,9 +263,6 @@ func (c *Catalog) Allotments(ctx context.Context, event string) ([]client.Allotm
 	return all.Allotments, nil
 }
 
-// wheelchairMark finds a wheelchair place in a drawing, in which rows and tables list seats in several ways.
-var wheelchairMark = regexp.MustCompile(`"accessible"\s*:\s*true`)
-
 // chart reads a chart once: it never changes.
 func (c *Catalog) chart(ctx context.Context, e *client.Event) (*Chart, error) {
 	return c.charts.Read(ctx, e.Chart+" "+e.Layout, forEver, func(ctx context.Context) (*Chart, error) {
@@ -309,7 +270,6 @@ func (c *Catalog) chart(ctx context.Context, e *client.Event) (*Chart, error) {
 		if err != nil {
 			return nil, err
 		}
-		chart := &Chart{HasWheelchair: wheelchairMark.Match(drawing), spots: spotsOf(drawing)}
-		return chart, json.Unmarshal(drawing, chart)
+		return readChart(drawing)
 	})
 }

@@ -33,7 +33,7 @@ const between = " · "
 // PlaceName names a place for pages, mails, paper and the gate. label is the core's name for it, or an area's key. A
 // label that the chart lacks is shown as it is.
 func (c *Chart) PlaceName(w *words.Words, label string, isArea bool) (p Place) {
-	if isArea {
+	if c = c.NamedIn(w.Lang); isArea {
 		name := nameOf(c.Areas, label)
 		return Place{Name: name, Parts: []PlacePart{{w.T("place_section"), name}}}
 	}
@@ -93,15 +93,16 @@ func (c *Chart) SeatedCategories() []Part {
 	return slices.DeleteFunc(slices.Clone(c.Categories), func(p Part) bool { return !c.spots.seated[p.Key] })
 }
 
-// spotsOf indexes the places of a drawing. A drawing that cannot be read has none.
-func spotsOf(drawing []byte) spots {
+// spotsOf indexes the places of a drawing, named in a language. A drawing that cannot be read has none.
+func spotsOf(drawing []byte, lang string) spots {
 	s := spots{rows: map[string]spot{}, single: map[string]spot{}, seated: map[string]bool{}}
 	d, _, _ := chart.Read(drawing)
 	if d == nil {
 		return s
 	}
 	d.EachSeat(func(section *chart.Section, row *chart.Row, seat chart.Seat) {
-		of := spot{section: onFloor(d, section.Floor, cmp.Or(section.Name, section.Key)), row: row.Key}
+		name := cmp.Or(section.Translations[lang], section.Name, section.Key)
+		of := spot{section: onFloor(d, section.Floor, name, lang), row: row.Key}
 		s.seated[seat.Category] = true
 		start := chart.Label(section.Key, row.Key, "")
 		if _, known := s.rows[start]; !known {
@@ -114,7 +115,7 @@ func spotsOf(drawing []byte) spots {
 	})
 	for i := range d.Tables {
 		t := &d.Tables[i]
-		of := spot{section: onFloor(d, t.Floor, ""), table: cmp.Or(t.Name, t.Key)}
+		of := spot{section: onFloor(d, t.Floor, "", lang), table: cmp.Or(t.Name, t.Key)}
 		s.single[t.Key], s.seated[t.Category] = of, true
 		for n := 1; t.Book == chart.BookSeat && n <= int(t.Seats); n++ {
 			of.seat = strconv.Itoa(n)
@@ -125,9 +126,10 @@ func spotsOf(drawing []byte) spots {
 }
 
 // onFloor returns a name with its floor's name, in a hall that has several floors.
-func onFloor(d *chart.Document, key, name string) string {
+func onFloor(d *chart.Document, key, name, lang string) string {
 	for _, floor := range d.Floors {
-		if title := cmp.Or(floor.Name, floor.Key); len(d.Floors) > 1 && title != name && (floor.Key == key || key == "") {
+		title := cmp.Or(floor.Translations[lang], floor.Name, floor.Key)
+		if len(d.Floors) > 1 && title != name && (floor.Key == key || key == "") {
 			return strings.TrimSuffix(title+", "+name, ", ")
 		}
 		if key == "" {

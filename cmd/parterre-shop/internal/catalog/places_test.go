@@ -8,15 +8,19 @@ import (
 )
 
 func TestAPlaceHasOneName(t *testing.T) {
-	c := &Chart{Areas: []Part{{Key: "GA", Name: "Floor"}}, spots: spotsOf([]byte(`{"categories": [{"key": "1"}],
+	c, err := readChart([]byte(`{"categories": [{"key": "1", "name": "Seats", "translations": {"fr": "Sièges"}}],
+		"areas": [{"key": "GA", "name": "Floor", "translations": {"fr": "Fosse"}, "category": "1", "capacity": 9}],
 		"sections": [
-			{"key": "SC", "name": "Stalls centre", "category": "1", "rows": [
+			{"key": "SC", "name": "Stalls centre", "translations": {"fr": "Parterre centre"}, "category": "1", "rows": [
 				{"key": "F", "seats": {"count": 9}},
 				{"key": "A", "seats": [{"key": "1", "accessible": true}, {"key": "2", "companion": true},
 					{"key": "3-a", "restricted_view": true}, {"key": "4-a"}]}]},
 			{"category": "1", "rows": [{"key": "7", "seats": {"count": 2}}]}],
 		"tables": [{"key": "T1", "category": "1", "seats": 4, "book": "seat"},
-			{"key": "T2", "name": "Table 2", "category": "1", "seats": 4, "book": "whole"}]}`))}
+			{"key": "T2", "name": "Table 2", "category": "1", "seats": 4, "book": "whole"}]}`))
+	if err != nil {
+		t.Fatal(err)
+	}
 	en := words.In("en", time.UTC)
 	for label, want := range map[string]string{
 		"SC-F-6":   "Stalls centre · Row F · Seat 6",
@@ -34,6 +38,11 @@ func TestAPlaceHasOneName(t *testing.T) {
 		}
 	}
 	if got := c.PlaceName(words.In("de", time.UTC), "SC-F-6", false).Name; got != "Stalls centre · Reihe F · Platz 6" {
+		t.Error(got)
+	}
+	fr := words.In("fr", time.UTC)
+	got := c.PlaceName(fr, "SC-F-6", false).Name + ", " + c.PlaceName(fr, "GA", true).Name
+	if got += ", " + c.NamedIn("fr").CategoryName("1"); got != "Parterre centre · Rang F · Place 6, Fosse, Sièges" {
 		t.Error(got)
 	}
 	if got := c.PlaceName(en, "GA", true).Name; got != "Floor" {

@@ -2,6 +2,7 @@ package example
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/actors/chart/venue"
@@ -21,16 +22,25 @@ func (s *Season) halls() (map[string]*chart.Document, error) {
 		return nil, err
 	}
 	theatre.Name, stadium.Name = playhouse.Name, harbour.Name
-	return map[string]*chart.Document{
+	for i := range theatre.Tables { // they are nearest to the stage, but the best seats face it
+		theatre.Tables[i].Rank = new(uint32(s.Seats))
+	}
+	plain := strings.NewReplacer("First", "Category 1", "Second", "Category 2", "Third", "Category 3")
+	for i := range theatre.Categories { // "First" may be taken for a row or a floor
+		theatre.Categories[i].Name = plain.Replace(theatre.Categories[i].Name)
+	}
+	halls := map[string]*chart.Document{
 		"theatre": theatre, "stadium": stadium, "small-hall": studio(),
 		"cellar": ground(cellar.Name, "Admission", 250), "meadow": ground(meadow.Name, "Festival pass", 4000),
 		"camping": ground("Camping", "Pitch for a tent", 600), "donation": ground("Donation", "Donation", 1_000_000),
 		"gifts": ground("Gift card", "Gift card", 1_000_000),
 		"car-park": {
+			Name:       "Car park",
 			Categories: []chart.Category{{Key: "P", Name: "Car park"}},
-			Areas:      []chart.Area{{Key: "Level 1", Category: "P", Capacity: 80}},
+			Areas:      []chart.Area{{Key: "Level 1", Name: "Level 1", Category: "P", Capacity: 80}},
 		},
 		"stall": {
+			Name:       "Foyer",
 			Categories: []chart.Category{{Key: "P", Name: "Programme"}, {Key: "S", Name: "T-shirt"}},
 			Areas: []chart.Area{
 				{Key: "programme", Name: "Programme", Category: "P", Capacity: 300},
@@ -39,7 +49,11 @@ func (s *Season) halls() (map[string]*chart.Document, error) {
 				{Key: "shirt-l", Name: "T-shirt, large", Category: "S", Capacity: 3},
 			},
 		},
-	}, nil
+	}
+	for _, hall := range halls {
+		translate(hall)
+	}
+	return halls, nil
 }
 
 // ground returns a hall with one area.

@@ -63,7 +63,7 @@ func (n *eventNames) choices(chosen string) (all []catalog.Part) {
 		events = append(events, catalog.Part{Key: e.Key(), Name: n.EventName(e)})
 		if group := setting.Group(e.Key()); strings.Contains(e.Key(), ":") {
 			part := catalog.Part{Key: group + ":*", Name: n.T("The group “%s”", group)}
-			if !slices.Contains(all, part) {
+			if !slices.ContainsFunc(all, func(p catalog.Part) bool { return p.Key == part.Key }) {
 				all = append(all, part)
 			}
 		}

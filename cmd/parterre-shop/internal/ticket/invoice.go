@@ -31,7 +31,7 @@ func (m *Maker) NameLine(ctx context.Context, l *sale.Line, lang string) (string
 		event += " · " + w.Date(e.StartsAt)
 	}
 	if l.Category != "" {
-		kind = e.CategoryName(l.Category)
+		kind = e.NamedIn(lang).CategoryName(l.Category)
 	}
 	if l.Type != "" {
 		kind += " · " + w.Type(l.Type)

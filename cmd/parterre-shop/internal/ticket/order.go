@@ -123,7 +123,7 @@ func (m *Maker) readEvents(ctx context.Context, o *Order) error {
 		if err != nil {
 			return err
 		}
-		o.events[key] = e
+		e.Chart, o.events[key] = e.NamedIn(o.Lang), e
 	}
 	o.Event = o.events[o.Purchase.Event]
 	return nil

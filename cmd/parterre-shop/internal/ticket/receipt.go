@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
@@ -41,7 +42,7 @@ type Item struct {
 	Amount int64
 }
 
-// Items returns what an order is made of: the seats among some tickets by their names, and then the rest of the bill.
+// Items returns what an order is made of: the places among some tickets by their names, and then the rest of the bill.
 func (o *Order) Items(named []Ticket) (items []Item) {
 	type kind struct {
 		event, category, ticketType string
@@ -52,12 +53,26 @@ func (o *Order) Items(named []Ticket) (items []Item) {
 		l := &o.Bill[i]
 		left[kind{l.Event, l.Category, l.Type, l.Price}] += l.Quantity
 	}
+	type place struct {
+		kind
+		title string
+	}
+	counts, at := map[place]int64{}, map[place]int{}
 	for i := range named {
 		t := &named[i]
-		if k := (kind{t.Event, t.Category, t.Type, t.Price}); t.Kind != "area" && left[k] > 0 {
-			left[k]--
-			items = append(items, Item{o.withType([]string{t.Title}, t.Type), t.Price})
+		p := place{kind{t.Event, t.Category, t.Type, t.Price}, t.Title}
+		if left[p.kind] == 0 {
+			continue
 		}
+		left[p.kind]--
+		if counts[p]++; counts[p] == 1 {
+			at[p], items = len(items), append(items, Item{})
+		}
+		name := []string{t.Title}
+		if t.Kind == "area" {
+			name = []string{words.Count(counts[p]), t.Title}
+		}
+		items[at[p]] = Item{o.withType(name, t.Type), counts[p] * t.Price}
 	}
 	for _, areFees := range []bool{false, true} {
 		for _, l := range o.Bill {
@@ -74,6 +89,9 @@ func (o *Order) Items(named []Ticket) (items []Item) {
 // itemName works like lineName, and leaves out the event that the whole order is about.
 func (o *Order) itemName(l *sale.Line) []string {
 	name := o.lineName(l)
+	if o.events[l.Event].Kind == setting.Donation && l.Category != "" {
+		return name[1:2]
+	}
 	if l.Event == o.Purchase.Event && !o.IsSeason() {
 		return slices.Delete(name, 1, 3)
 	}

@@ -84,14 +84,19 @@ func TestAnyNameCanBePrinted(t *testing.T) {
 func TestAReceiptNamesSeatsAndMeansOfPayment(t *testing.T) {
 	gala := catalog.Forgotten("gala")
 	seat := sale.Ticket{Event: "gala", Kind: "seat", Category: "1", Type: "adult", Price: 4000}
+	shirt := sale.Ticket{Event: "gala", Kind: "area", Category: "S", Price: 900}
 	o := &Order{
 		Words: words.In("en", time.UTC), events: map[string]*catalog.Event{"gala": gala},
-		Tickets: []Ticket{{Ticket: seat, Title: "Row F · Seat 6"}}, // two more were passed on
+		Tickets: []Ticket{
+			{Ticket: seat, Title: "Row F · Seat 6"}, // two more were passed on
+			{Ticket: shirt, Title: "Shirt, small"}, {Ticket: shirt, Title: "Shirt, large"}, {Ticket: shirt, Title: "Shirt, small"},
+		},
 		Purchase: &sale.Purchase{
 			Event: "gala", Captured: 2000,
 			Bill: sale.Bill{
 				{Event: "gala", Quantity: 1, Price: 300},
 				{Event: "gala", Category: "1", Type: "adult", Quantity: 3, Price: 4000},
+				{Event: "gala", Category: "S", Quantity: 3, Price: 900},
 			},
 			Payments: sale.Payments{
 				{ID: "a", Means: sale.Gift, Amount: 5000},
@@ -107,7 +112,7 @@ func TestAReceiptNamesSeatsAndMeansOfPayment(t *testing.T) {
 		got = append(got, strings.Join(item.Name, "")+" "+o.Words.Amount(item.Amount, "CHF"))
 	}
 	want := []string{
-		"Row F · Seat 6 · Adult 40.00", "2 × 1 · Adult 80.00", "Fees 3.00",
+		"Row F · Seat 6 · Adult 40.00", "2 × Shirt, small 18.00", "Shirt, large 9.00", "2 × 1 · Adult 80.00", "Fees 3.00",
 		"Paid by gift card 50.00", "Paid online 20.00", "Paid by card 53.00",
 	}
 	if !slices.Equal(got, want) {

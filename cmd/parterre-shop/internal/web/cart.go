@@ -108,9 +108,9 @@ func (p *orderPage) NameOf(e *sale.Extra) string {
 		case offer.Kind.IsNoEvent() && len(offer.Areas) == 1:
 			return offer.TitleIn(p.Lang)
 		case offer.IsGoods():
-			return offer.AreaName(e.Area)
+			return offer.NamedIn(p.Lang).AreaName(e.Area)
 		default:
-			return offer.TitleIn(p.Lang) + ", " + offer.AreaName(e.Area)
+			return offer.TitleIn(p.Lang) + ", " + offer.NamedIn(p.Lang).AreaName(e.Area)
 		}
 	}
 	return e.Area

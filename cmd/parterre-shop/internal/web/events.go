@@ -108,6 +108,7 @@ func (v *visit) showEvent(event *catalog.Event) error {
 // showChoice shows a page on which places are chosen. The cluster is asked for no more than the seat map's token.
 func (v *visit) showChoice(page *eventPage, title string, allotments ...string) (err error) {
 	var buyer string
+	page.Chart = page.NamedIn(v.Lang)
 	if page.Name, buyer, page.Carts, err = v.nextPurchase(cmp.Or(page.purpose, beginPurpose)); err != nil {
 		return err
 	}
