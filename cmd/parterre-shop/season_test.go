@@ -89,7 +89,8 @@ func TestSeasonsAndThingsToTakeHome(t *testing.T) {
 
 func buySeason(t *testing.T, s *street) {
 	anna := newBuyer(t).get(s.shop).sees("3 events").sees("from CHF\u00a075.00")
-	anna.get(anna.link("/season/")).send("type:season", url.Values{"type:season": {"2"}}).sees("CHF\u00a0150.00")
+	anna.get(anna.link("/season/")).send("type:season", url.Values{"type:season": {"3"}}).sees("CHF\u00a0225.00")
+	anna.send("/drop?", who("anna")).sees("CHF\u00a0150.00").sees(`value="anna@buyer.test"`)
 	anna.sees("VAT 2.6\u00a0% included").sees("3.80").pay("anna").sees("Season ticket")
 	order := anna.at.String()
 	if got := anna.tickets(); len(got) != 6 {
