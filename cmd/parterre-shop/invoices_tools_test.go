@@ -54,6 +54,6 @@ func TestOtherProgramsReadInvoices(t *testing.T) {
 	o.fillAddress("Müller GmbH", "", "10115", "Berlin", "DE")
 	o.fill("Language", "German")
 	o.press("Make the invoice")
-	scan(3, "BCD|002|1|SCT||Theater am See|DE89370400440532013000|EUR1999.00||RF203", "Rechnung 3", "1999,00 EUR")
+	scan(3, "BCD|002|1|SCT||Theater am See|DE89370400440532013000|EUR1999.00||RF203", "Rechnung 3", "1 999,00 EUR")
 	scan(1, fmt.Sprintf(swiss, "312.50"))
 }

@@ -47,6 +47,11 @@ func (w *Words) Percent(hundredths int64) string {
 // francs.
 func (w *Words) Money(amount int64, code string) string {
 	number := w.Amount(amount, code)
+	sign := len(number) - len(strings.TrimPrefix(number, "-"))
+	whole := len(number) - len(strings.TrimLeft(number[sign:], "0123456789"))
+	for at := whole - 3; at > sign; at -= 3 { // no language takes a space for the decimal point
+		number = number[:at] + "\u00a0" + number[at:]
+	}
 	if w.Lang == "fr" {
 		return number + "\u00a0" + code
 	}
@@ -56,7 +61,7 @@ func (w *Words) Money(amount int64, code string) string {
 	return code + "\u00a0" + number
 }
 
-// Amount writes the same without the currency, as people type it.
+// Amount writes the same without the currency and the spaces, as people type it.
 func (w *Words) Amount(amount int64, code string) string {
 	sign := ""
 	if amount < 0 {

@@ -22,12 +22,17 @@ func TestTranslationsHaveTheSameValues(t *testing.T) {
 }
 
 func TestMoneyAndDates(t *testing.T) {
+	for amount, want := range map[int64]string{-99_999: "CHF -999.99", -123_456_789: "CHF -1 234 567.89"} {
+		if got := strings.ReplaceAll(In("en", time.UTC).Money(amount, "CHF"), "\u00a0", " "); got != want {
+			t.Errorf("%d is %s", amount, got)
+		}
+	}
 	zone := time.FixedZone("", 3600)
 	at := time.Date(2026, 12, 23, 19, 0, 0, 0, time.UTC)
 	for lang, want := range map[string]string{
-		"en": "CHF\u00a0120.05 JPY\u00a01250 EUR\u00a00.05 Wed 23 December 2026, 20:00",
-		"de": "CHF\u00a0120.05 1250\u00a0JPY 0,05\u00a0EUR Mi, 23. Dezember 2026, 20:00",
-		"fr": "120,05\u00a0CHF 1250\u00a0JPY 0,05\u00a0EUR mer. 23 décembre 2026, 20:00",
+		"en": "CHF\u00a0120.05 JPY\u00a01\u00a0250 EUR\u00a00.05 Wed 23 December 2026, 20:00",
+		"de": "CHF\u00a0120.05 1\u00a0250\u00a0JPY 0,05\u00a0EUR Mi, 23. Dezember 2026, 20:00",
+		"fr": "120,05\u00a0CHF 1\u00a0250\u00a0JPY 0,05\u00a0EUR mer. 23 décembre 2026, 20:00",
 	} {
 		w := In(lang, zone)
 		got := strings.Join([]string{w.Money(12005, "CHF"), w.Money(1250, "JPY"), w.Money(5, "EUR"), w.Date(&at)}, " ")
