@@ -68,33 +68,42 @@ func TestBrowserAxeFindsNothingOnTheOtherPages(t *testing.T) {
 
 var rounds = flag.Int("rounds", 0, "measure so often when pages show something; make bench-browser")
 
-// TestFirstPaint measures how much later an event's page first paints than an empty page, on a phone that opens the
+// TestFirstPaint measures how much later the example's pages first paint than an empty page, on a phone that opens the
 // shop for the first time. It needs an idle machine.
 func TestFirstPaint(t *testing.T) {
 	if *rounds == 0 {
 		t.Skip("a measurement: make bench-browser")
 	}
 	const slowdown = 4 // a phone's processor, as Chromium's own tools take it
-	s := open(t)
+	s := openExample(t)
 	nothing := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = fmt.Fprint(w, "<!doctype html><title>Empty</title>.")
 	}))
 	t.Cleanup(nothing.Close)
-	p := newPhone(t)
+	p, pages := newPhone(t), s.buyersPages(t)
+	(&phoneBrowser{p, s.shop}).signIn("/staff/", s.key(t, "olga", "box_office", "planner", "gate"))
+	pages = append(pages, [][2]string{
+		{"staff", "/staff/"},
+		{"overview", "/staff/events/mozart:cosi"},
+		{"sell", "/staff/events/mozart:cosi/sell"},
+		{"gate", "/staff/gate/mozart:cosi"},
+	}...)
 	p.do(chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
 		_, err := cdp.Call(ctx, t, emulation.SetCPUThrottlingRate, emulation.SetCPUThrottlingRateParams{Rate: slowdown})
 		return err
 	}))
 	times := map[string][]float64{}
 	for range *rounds {
-		for _, address := range []string{nothing.URL, s.shop, s.shop + "/e/" + shoptest.Event} {
-			times[address] = append(times[address], p.firstPaint(address))
+		times[""] = append(times[""], p.firstPaint(nothing.URL))
+		for _, page := range pages {
+			times[page[0]] = append(times[page[0]], p.firstPaint(s.shop+page[1]))
 		}
 	}
-	empty := median(times[nothing.URL])
-	for address, measured := range times {
+	empty := median(times[""])
+	for _, page := range pages {
+		measured := times[page[0]]
 		t.Logf("%s: %.0f ms after an empty page's %.0f ms, processor slowed %d times, medians of %d: %.0f",
-			address, median(measured)-empty, empty, slowdown, *rounds, measured)
+			page[0], median(measured)-empty, empty, slowdown, *rounds, measured)
 	}
 }
 

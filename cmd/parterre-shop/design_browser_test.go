@@ -148,6 +148,9 @@ func TestBrowserAxeFindsNothingOnTheExamplesPages(t *testing.T) {
 			p.press("Best seats")
 			p.until(`seatMap().cart.held`)
 		}
+		p.screen(1280, 800)
+		p.check("example-" + page[0] + "-1280")
+		p.screen(390, 844)
 		p.check("example-" + page[0])
 	}
 }

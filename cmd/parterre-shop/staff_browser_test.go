@@ -24,6 +24,8 @@ func (b *phoneBrowser) looksAt(name string) {
 	if b.eval(`String(!!document.querySelector("parterre-seatmap"))`) == "true" {
 		b.awaitMap()
 	}
+	b.t.Log(name)
+	b.isLight()
 	for _, look := range []struct {
 		name, scheme, letters string
 		width                 int64
