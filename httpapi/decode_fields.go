@@ -94,7 +94,7 @@ func (d *decoder) onlyMetadata(r *seatmap.Request, op seatmap.Op, reason string)
 	if r.SetsMetadata() {
 		r.Op = op
 	} else {
-		d.RejectAt("add", reason+", or send metadata")
+		d.RejectAt("add", reason+", or send metadata with at least one name")
 	}
 }
 

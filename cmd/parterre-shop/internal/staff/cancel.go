@@ -3,6 +3,7 @@ package staff
 import (
 	"context"
 	"database/sql"
+	"slices"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
@@ -52,7 +53,7 @@ func (a *affected) Elsewhere() int64 { return a.All.Money - a.Here.Money }
 type cancelPage struct {
 	*catalog.Event
 	Buyers *affected
-	Extras []*catalog.Event // that were offered with it, and go on
+	Extras []*catalog.Event // that are for the same evening, and go on
 }
 
 func (v *Visit) showCancel(e *catalog.Event) (err error) {
@@ -63,6 +64,7 @@ func (v *Visit) showCancel(e *catalog.Event) (err error) {
 	if p.Extras, err = v.Tickets.Catalog.Extras(v.R.Context(), e); err != nil {
 		return err
 	}
+	p.Extras = slices.DeleteFunc(p.Extras, func(x *catalog.Event) bool { return x.StartsAt == nil }) // as gift cards
 	return v.Show("cancel", "Cancel the event", p)
 }
 

@@ -51,8 +51,8 @@ func (v *Visit) drawReport(t *reports.Table) (all []figure) {
 		rows[row.Currency] = append(rows[row.Currency], row)
 	}
 	for _, currency := range slices.Sorted(maps.Keys(rows)) {
-		columns := columnsOf(t, rows[currency])
-		if len(columns) < 2 || len(columns) > most {
+		columns := v.columnsOf(t, rows[currency])
+		if len(columns) < 2 || len(columns) > most || repeatNames(columns) {
 			continue
 		}
 		chart := &plot.Columns{
@@ -68,8 +68,18 @@ func (v *Visit) drawReport(t *reports.Table) (all []figure) {
 	return all
 }
 
+// repeatNames reports whether two columns have the same name, as the categories of several dates do.
+func repeatNames(columns []plot.Column) bool {
+	seen := map[string]bool{}
+	return slices.ContainsFunc(columns, func(c plot.Column) bool {
+		isRepeated := seen[c.Name]
+		seen[c.Name] = c.Name != ""
+		return isRepeated
+	})
+}
+
 // columnsOf returns a column for each row, and empty ones for days without a row.
-func columnsOf(t *reports.Table, rows []reports.Row) (columns []plot.Column) {
+func (v *Visit) columnsOf(t *reports.Table, rows []reports.Row) (columns []plot.Column) {
 	for i, row := range rows {
 		if day, isDay := row.Cells[0].(reports.Day); isDay && i > 0 {
 			left := day - rows[i-1].Cells[0].(reports.Day) - 1
@@ -77,7 +87,8 @@ func columnsOf(t *reports.Table, rows []reports.Row) (columns []plot.Column) {
 		}
 		value, _ := reports.Number(row.Cells[t.Drawn])
 		columns = append(columns, plot.Column{
-			Name: shortName(row.Text(row.Cells[0])), Value: float64(max(0, value)), Text: row.Text(row.Cells[t.Drawn]),
+			Name: v.Retell(shortName(row.Text(row.Cells[0]))), Value: float64(max(0, value)),
+			Text: row.Text(row.Cells[t.Drawn]),
 		})
 	}
 	return columns

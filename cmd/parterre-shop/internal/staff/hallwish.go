@@ -89,7 +89,8 @@ func (w *hallWish) readSeats(v *Visit, e *catalog.Event) error {
 	}
 	rows := names.rows.List(v.text("rows"))
 	if i := slices.IndexFunc(rows, func(row string) bool { return !known[row] }); i >= 0 {
-		return invalidAt("rows", "The hall has no row “%s”.", rows[i])
+		sample := cmp.Or(w.from.RowLabels()...)
+		return invalidAt("rows", "The hall has no row “%s”. Rows are written as “%s”.", rows[i], sample)
 	}
 	w.from.EachSeat(func(s *chart.Section, r *chart.Row, seat chart.Seat) {
 		if slices.Contains(rows, chart.Label("", s.Key, r.Key)) {

@@ -16,6 +16,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
@@ -61,6 +62,9 @@ func (p *orderPage) Facts() about { return aboutOf(p.Words, p.Event) }
 // Greeting returns the heading of the page with the tickets.
 func (p *orderPage) Greeting() string {
 	e := p.Event
+	if e.Kind == setting.GiftCard {
+		return p.Title()
+	}
 	isComing := e.StartsAt != nil && time.Until(*e.StartsAt) > 0 && !e.IsCancelled() && !p.IsSeason()
 	if !isComing || !slices.ContainsFunc(p.Tickets, func(t ticket.Ticket) bool { return t.Of == e }) {
 		return p.T("tickets")

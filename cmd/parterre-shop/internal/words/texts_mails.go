@@ -48,6 +48,6 @@ var mailTexts = table{
 	"paid_terminal": {"Paid by card", "Mit Karte bezahlt", "Payé par carte"},
 	"paid_till":     {"Paid at the box office", "An der Kasse bezahlt", "Payé au guichet"},
 	"paid_bank":     {"Paid by bank transfer", "Per Überweisung bezahlt", "Payé par virement"},
-	"paid_gift":     {"Paid by gift card", "Mit Geschenkkarte bezahlt", "Payé par carte cadeau"},
+	"paid_gift":     {"Paid by gift card", "Mit Gutschein bezahlt", "Payé par carte cadeau"},
 	"paid_not_yet":  {"Still to pay", "Noch zu bezahlen", "Reste à payer"},
 }

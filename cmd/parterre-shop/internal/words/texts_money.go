@@ -63,7 +63,7 @@ var moneyTexts = table{
 	},
 	"money_gift_card": {
 		"%s is back on your gift card.",
-		"%s sind wieder auf Ihrer Geschenkkarte.",
+		"%s sind wieder auf Ihrem Gutschein.",
 		"%s ont été recrédités sur votre carte cadeau.",
 	},
 	"money_charged_back": {

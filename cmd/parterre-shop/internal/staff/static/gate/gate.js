@@ -198,7 +198,6 @@ const look = async reader => {
 
 camera.hidden = !navigator.mediaDevices;
 camera.addEventListener('click', async () => {
-  if (!gate.reportValidity()) return;
   camera.disabled = true;
   try {
     const reader = await newReader();
