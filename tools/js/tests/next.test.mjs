@@ -3,7 +3,9 @@
 
 import assert from 'node:assert/strict';
 import { cpSync, symlinkSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
+import { pipeline } from 'node:stream';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bin, choose, clientIn, folder, forward, ports, root, run, serve, start, startBrowser, startSale,
@@ -56,53 +58,70 @@ for (const bundler of ['webpack', 'turbopack']) {
   });
 }
 
-// The thousand are the map's own connection code, without a page: it fetches tokens, loads, and follows the changes.
-test('1,000 maps and three pages recover by themselves from a minute without the backend', async t => {
+/**
+ * Returns the addresses of some ports that lead to a node. A browser opens six connections to each at most.
+ * @type {(t: TestContext, node: string, count: number) => Promise<string[]>}
+ */
+async function doorsTo(t, node, count) {
+  const first = await ports(count);
+  return Array.from({ length: count }, (_, i) => {
+    const door = createServer(socket => {
+      pipeline(socket, connect(Number(new URL(node).port), '127.0.0.1'), socket, () => {});
+    }).listen(first + i, '127.0.0.1');
+    t.after(() => door.close());
+    return `http://127.0.0.1:${first + i}`;
+  });
+}
+
+/**
+ * Returns a page with two maps for each door. It notes when each map is drawn, and when it loses its chosen seat.
+ * @param {string[]} doors
+ */
+const manyMaps = doors => `<!doctype html><body><script type="module">
+  import { SeatMap } from '${doors[0]}/seatmap.js';
+  Object.assign(window, { drawn: [], lost: 0 });
+  const token = () => fetch('/api/token', { method: 'POST' })
+    .then(answer => (answer.ok ? answer.text() : Promise.reject(new Error(answer.statusText))));
+  for (const door of ${JSON.stringify([...doors, ...doors])}) {
+    const container = Object.assign(document.createElement('div'), { style: 'width: 320px; height: 400px' });
+    new SeatMap({
+      container: document.body.appendChild(container), api: door + '/v1', event: 'opening', token, hold: 'never',
+      onReady: map => { drawn.push(Date.now()); map.select(['S-A-1']); }, onLost: () => lost++,
+    });
+  }
+</script>`;
+
+test('1,000 maps and three shoppers recover by themselves from a minute without the backend', async t => {
   const front = await ports();
   const { url, node, parterre } = await startShop(t, front);
+  const many = manyMaps(await doorsTo(t, node, 50));
   let [away, asked] = [true, 0];
   const shop = await serve(t, async (request, answer) => {
+    if (request.url === '/many') return answer.writeHead(200, { 'Content-Type': 'text/html' }).end(many);
     if (request.url !== '/api/token' || !away) return (await forward(url, request))(answer);
     asked++;
     return answer.writeHead(503).end('Service Unavailable');
   }, front);
   const open = await startBrowser(t);
   const pages = [await open(shop), await open(shop), await open(shop)];
-
-  /** @type {number[]} */
-  const loaded = [];
-  const [following, changed] = [new Set(), new Set()];
-  const { Client } = await import(join(cwd, 'node_modules/@parterre/seatmap/web/client.js'));
-  const token = async () => {
-    const answer = await fetch(`${shop}/api/token`, { method: 'POST' });
-    const text = await answer.text();
-    return answer.ok ? text : Promise.reject(new Error(text));
-  };
-  const maps = Array.from({ length: 1000 }, () => new Client({ api: `${node}/v1`, event: 'opening', token }));
-  t.after(() => maps.forEach(map => map.close()));
-  const failed = () => {};
-  const all = Promise.all(maps.map(async map => {
-    const { seats } = await map.load(failed);
-    loaded.push(Date.now());
-    const change = () => changed.add(map);
-    map.follow({ revision: () => seats.revision, show: change, change, connected: () => following.add(map), failed });
-  }));
+  const crowds = await Promise.all(Array.from({ length: 10 }, () => open(`${shop}/many`)));
+  /** @type {(name: string) => Promise<number[]>} */
+  const all = async name => (await Promise.all(crowds.map(page => page.evaluate(name)))).flat().map(Number);
 
   await sleep(60_000);
   for (const page of pages) await page.getByRole('button', { name: 'Try again now' }).waitFor();
   away = false;
   const back = Date.now();
-  await all;
-  await until('all maps to follow', () => following.size === maps.length);
+  await until('all maps to be drawn', async () => (await all('drawn')).length === 1000);
   for (const page of pages) await choose(page, 'Row A, Seat 1,');
   await parterre.createHold('opening', { seats: ['S-A-1'] });
-  await until('all maps to see a change', () => changed.size === maps.length);
+  await until('all maps to see a change', async () => (await all('lost')).every(lost => lost === 100));
   for (const page of pages) await page.getByText('S-A-1: taken').waitFor();
 
-  const busiest = Math.max(...loaded.map(at => loaded.filter(other => other >= at && other < at + 1000).length));
+  const drawn = await all('drawn');
+  const busiest = Math.max(...drawn.map(at => drawn.filter(other => other >= at && other < at + 1000).length));
   t.diagnostic(`${asked} requests for tokens in the outage; `
-    + `the last map had loaded ${(Math.max(...loaded) - back) / 1000} s after it; `
-    + `${busiest} maps loaded in the busiest second`);
-  assert.ok(asked < 12 * maps.length, 'the pauses do not grow');
-  assert.ok(busiest < maps.length / 3, 'the maps came in a wave');
+    + `the last map was drawn ${(Math.max(...drawn) - back) / 1000} s after it; ${busiest} maps in the busiest second`);
+  assert.ok(asked < 12 * drawn.length, 'the pauses do not grow');
+  assert.ok(busiest < drawn.length / 3, 'the maps came in a wave');
 });
