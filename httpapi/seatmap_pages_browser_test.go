@@ -187,6 +187,50 @@ func TestBrowserSeatMapInAPageOfOnesOwn(t *testing.T) {
 		still.holds(`told.join() === "lost SC-F-6 unavailable,error seat_unavailable,null SC-F-6"`)
 	})
 
+	t.Run("a hold whose answer was lost does not stay hidden", func(t *testing.T) {
+		open("hidden")
+		p := all.during(t).showOwn(front.URL, `event: "hidden", live: false`, 900, 700)
+		p.holds(`map.painter?.painted`)
+		p.eval(`(async real => {
+			map.client.ask = async (...request) => Promise.reject(await real(...request) && new Error("lost"));
+			map.select(["SC-F-6"]), await map.hold();
+			map.client.ask = real;
+			map.select(["SC-F-7"]), window.held = await map.hold();
+		})(map.client.ask.bind(map.client)), ""`)
+		p.holds(`"held" in window`)
+		places, err := h.Availability(h.ctx(), "hidden", client.Strong())
+		if p.ok(err); p.eval(`String(held?.places.length)`) != "2" || places.Total.Held != 2 {
+			t.Errorf("%d places are held, and the map has %s", places.Total.Held, p.eval(`JSON.stringify(held)`))
+		}
+	})
+
+	t.Run("a request that did not arrive costs the hold no time", func(t *testing.T) {
+		open("late")
+		p := all.during(t).showOwn(front.URL, `event: "late", live: false`, 900, 700)
+		p.holds(`map.painter?.painted`)
+		p.eval(`map.select(["SC-F-6"]), map.cart.memory.set({ body: map.cart.choice, key: "k", at: Date.now() - 100000 }),
+			map.hold(), ""`)
+		p.holds(`map.cart.held && Math.abs(map.cart.ahead) < 50000`)
+	})
+
+	t.Run("free places have no fee for paid ones, and a page's own texts and sums may be plain", func(t *testing.T) {
+		open("guests")
+		_, err := h.PatchEvent(h.ctx(), "guests", client.Settings{
+			TicketTypes: []client.TicketType{{Key: "adult"}, {Key: "guest", Price: ptr(int64(0))}},
+			Fees: []client.Fee{
+				{Key: "booking", Per: "order", Amount: 350, PaidOnly: true}, {Key: "levy", Per: "ticket", Amount: 100, PaidOnly: true},
+			},
+		})
+		h.ok(err)
+		p := all.during(t).showOwn(front.URL, `event: "guests", type: "guest", hold: "never",
+			messages: { atMost: "Too many" }, money: "CHF 12'345'678"`, 900, 700)
+		p.holds(`map.painter?.painted && map.foot.innerText.includes("Too many") && /12.50$/.test(map.money(1250))`)
+		p.eval(`map.select(["SC-F-6"]), ""`)
+		p.holds(`map.cart.count === 1 && map.cart.total === 0`)
+		p.eval(`map.cart.setType(map.hall.find("SC-F-6"), "adult"), ""`)
+		p.holds(`map.cart.total === 9450`)
+	})
+
 	t.Run("one button continues", func(t *testing.T) {
 		open("onward")
 		p := all.during(t).showOwn(front.URL, `event: "onward", hold: "continue",

@@ -45,10 +45,15 @@ export class Cart {
   get count() { return this.seats.size + [...this.others.values()].reduce((n, q) => n + q, 0); }
 
   get total() {
-    let total = this.count ? this.prices.perOrder : 0;
-    for (const i of this.seats) total += this.price(i);
-    for (const [place, quantity] of this.others) total += this.hall.prices[place.category] * quantity;
-    return total;
+    const { prices, hall } = this;
+    let [total, isPaid] = [0, false];
+    const add = (category, type, quantity = 1) => {
+      total += prices.of(hall.categories[category].key, type) * quantity;
+      isPaid ||= prices.listed(hall.categories[category].key, type) > 0;
+    };
+    for (const i of this.seats) add(hall.category[i], this.types.get(i));
+    for (const [place, quantity] of this.others) add(place.category, undefined, quantity);
+    return this.count && total + prices.feesPer('order', isPaid);
   }
 
   // newestFirst returns the chosen seats, areas and tables. Places that the buyer did not choose by hand come last.
@@ -164,19 +169,37 @@ export class Cart {
 
   // begin requests a hold. The request is stored until it is answered. After a reload or a lost connection it is resent
   // with the same key, and so finds a hold that would otherwise stay hidden.
-  begin(wish) {
+  async begin(wish) {
     const body = this.options.buyer ? { buyer: this.options.buyer, ...wish } : wish;
     const had = this.memory.get();
     const again = JSON.stringify(had?.body) === JSON.stringify(body) && Date.now() - had.at < askAgainMillis;
+    if (had && !again) await this.settle(had);
+    if (this.held) return this.tell('alreadyHeld');
     const asked = again ? had : { body, key: newKey(), at: Date.now() };
     this.memory.set(asked);
     return this.send(asked);
   }
 
+  // settle learns the outcome of a stored entry, before another request replaces it. It shows a hold that the buyer has
+  // seen before, and releases the hold of a request whose answer was lost.
+  async settle(had) {
+    const holds = `${this.client.event}/holds`;
+    try {
+      if (had.hold) await this.find(had);
+      else if (Date.now() - had.at < askAgainMillis) {
+        const { hold } = await this.client.ask('POST', holds, had.body, had.key);
+        await this.client.ask('DELETE', `${holds}/${hold}`);
+      }
+    } catch (problem) {
+      if (!(problem.status < 500) || problem.status === 429) throw problem;
+    }
+  }
+
   async send({ body, key, at }) {
     try {
+      const started = Date.now();
       const hold = await this.client.ask('POST', `${this.client.event}/holds`, body, key);
-      if (hold.state === 'held') this.take(hold, at);
+      if (hold.state === 'held') this.take(hold, this.client.replays.has(hold) ? at : started);
       else this.drop();
     } catch (problem) {
       if (problem.status < 500) this.memory.set(null);
@@ -233,6 +256,7 @@ export class Cart {
     this.problem = null;
     this.changed();
     try {
+      await this.resuming;
       return await run();
     } catch (problem) {
       this.refused(problem, wheelchairs);
@@ -292,11 +316,13 @@ export class Cart {
   }
 
   // resume finds the hold from before a reload, or follows another tab that made or ended it. While no node answers,
-  // the hold stays stored, and is looked up again at the next change in the hall.
-  async resume() {
-    const had = this.memory.get();
-    if (this.busy || this.resuming) return;
-    this.resuming = true;
+  // the hold stays stored, and is looked up again with the connection, or at the next change in the hall.
+  resume() {
+    if (!this.busy) this.resuming ||= this.lookUp(this.memory.get()).then(() => { this.resuming = null; });
+    return this.resuming;
+  }
+
+  async lookUp(had) {
     try {
       if (had?.hold) await this.find(had);
       else if (had && Date.now() - had.at < askAgainMillis) await this.send(had);
@@ -304,7 +330,6 @@ export class Cart {
     } catch (problem) {
       if (had.hold && [403, 404, 410].includes(problem.status)) this.forget();
     }
-    this.resuming = false;
     this.changed();
   }
 

@@ -57,6 +57,7 @@ export class Client {
     this.requests = new Set();
     /** @type {string | Promise<string> | undefined} the token function's last result */
     this.current = undefined;
+    this.replays = new WeakSet(); // answers to requests that an earlier attempt had made
   }
 
   close() {
@@ -143,7 +144,11 @@ export class Client {
    * @param {Parameters<Client['send']>[1]} [init]
    */
   once(path, init = {}) {
-    return this.send(path, init, async answer => (answer.status === 204 ? null : answer.json()));
+    return this.send(path, init, async answer => {
+      const value = answer.status === 204 ? null : await answer.json();
+      if (value && answer.headers.has('Idempotent-Replayed')) this.replays.add(value);
+      return value;
+    });
   }
 
   /**

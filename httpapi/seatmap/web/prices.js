@@ -3,7 +3,7 @@
 
 /**
  * @typedef {{ key: string, price?: number, prices?: Record<string, number>, box_office_only?: boolean }} TicketType
- * @typedef {{ per: string, amount: number }} Fee
+ * @typedef {{ per: string, amount: number, paid_only?: boolean }} Fee
  */
 
 export class Prices {
@@ -17,31 +17,51 @@ export class Prices {
     this.usual = (this.kinds.find(({ key }) => key === wanted) ?? this.kinds[0])?.key;
     // Requests name the usual type unless it is certain that a node takes the same one.
     this.named = wanted || this.usual !== types[0]?.key ? this.usual : undefined;
-    /** @param {string} what */
-    const feesPer = what => fees.reduce((sum, { per, amount }) => sum + (per === what ? amount : 0), 0);
-    this.perTicket = feesPer('ticket');
-    this.perOrder = feesPer('order');
+    this.fees = fees;
+    this.perTicket = this.feesPer('ticket');
+    this.perOrder = this.feesPer('order');
   }
 
   /**
-   * Returns the price of a place.
+   * Returns the fees for a ticket or an order. Some are not due if it costs nothing.
+   * @param {string} what
+   */
+  feesPer(what, isPaid = true) {
+    return this.fees.reduce((sum, fee) => sum + (fee.per === what && (isPaid || !fee.paid_only) ? fee.amount : 0), 0);
+  }
+
+  /**
+   * Returns the price of a place with its fees.
    * @param {string} category
    * @param {string} [type]
    */
-  of(category, type = this.usual) {
+  of(category, type) {
+    const price = this.listed(category, type);
+    return price + this.feesPer('ticket', price > 0);
+  }
+
+  /**
+   * Returns the price of a place without fees.
+   * @param {string} category
+   * @param {string} [type]
+   */
+  listed(category, type = this.usual) {
     const kind = this.kinds.find(({ key }) => key === type);
-    return (kind?.prices?.[category] ?? kind?.price ?? this.plain[category] ?? 0) + this.perTicket;
+    return kind?.prices?.[category] ?? kind?.price ?? this.plain[category] ?? 0;
   }
 }
 
 /**
- * Writes an amount in minor units as a sample is written, such as "CHF 12345678.90" or "12.345.678,90 €".
+ * Writes an amount in minor units as a sample is written, such as "CHF 12345678.90" or "12.345.678,90 €". It returns ""
+ * for a sample with other decimals than the currency has.
  * @param {string} sample
  * @param {number} digits how many stand behind the point
  * @param {number} amount
  */
 export function writeLike(sample, digits, amount) {
   const [, before, number = '', after] = /^(\D*)(.*\d)?(\D*)$/.exec(sample) ?? [];
+  const last = /\D(\d+)$/.exec(number)?.[1].length; // three digits may be a group
+  if (!number || (last !== digits && (digits > 0 || (last ?? 3) !== 3))) return '';
   const left = [...String(amount).padStart(digits + 1, '0')];
   let text = '';
   for (const sign of [...number].reverse()) if (left.length) text = (/\d/.test(sign) ? left.pop() : sign) + text;

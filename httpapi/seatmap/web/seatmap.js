@@ -216,7 +216,7 @@ export class SeatMap {
     const style = { style: 'currency', currency, trailingZeroDisplay: 'stripIfInteger', minimumFractionDigits: digits };
     const format = new Intl.NumberFormat(this.options.language, style);
     const { money: sample, type } = this.options;
-    this.money = amount => (sample ? writeLike(sample, digits, amount) : format.format(amount / 10 ** digits));
+    this.money = amount => writeLike(sample ?? '', digits, amount) || format.format(amount / 10 ** digits);
     this.prices = new Prices(this.event, type);
     const plan = this.translated(layout);
     const prices = Object.fromEntries(plan.categories.map(({ key }) => [key, this.prices.of(key)]));
@@ -316,6 +316,7 @@ export class SeatMap {
       show: news(map => this.hall.show(map)), change: news(c => this.hall.change(c)),
       failed: (...failure) => this.failed(...failure),
       connected: () => {
+        this.cart.follow();
         if (this.trouble.hidden) return;
         this.report('');
         this.tell('online');
