@@ -35,7 +35,8 @@ export class ParterreError extends Error {
    * a hold_expired or total_mismatch and confirm again.
    */
   get refused(): boolean {
-    return this.problem !== undefined && [404, 409, 410].includes(this.status) && this.code !== 'not_found';
+    if (!this.problem || this.code === 'not_found' || this.code === 'in_group') return false; // a route is wrong
+    return [404, 409, 410].includes(this.status) || this.code === 'pass_required';
   }
 
   /** The same call may succeed later. */

@@ -3,9 +3,11 @@
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { join } from 'node:path';
 import { test } from 'node:test';
-import { clientIn, forward, installed, others, ports, serve, startSale, until } from './world.mjs';
+import { clientIn, forward, installed, others, ports, root, serve, startSale, until } from './world.mjs';
 
 const { Parterre, ParterreError, WebhookError, verifyWebhook } = await clientIn(await installed());
 
@@ -66,6 +68,16 @@ test('the client', async t => {
     assert.deepEqual([foreign.code, foreign.refused], ['no_answer', false]);
     assert.match((await failure(direct.createHold('opening', { best_available: { quantity: -1 } }))).message,
       /quantity/);
+  });
+
+  await t.test('calls a code refused if, and only if, its payment may go back', async () => {
+    const lines = readFileSync(join(root, 'httpapi/problems.txt'), 'utf8').trim().split('\n');
+    const rules = lines.map(line => line.split(' | ')).filter(parts => /^(refund|keep)$/.test(String(parts.at(-1))));
+    assert.ok(rules.length > 10);
+    for (const [code, status, ...rest] of rules) {
+      const error = new ParterreError(new Response('', { status: Number(status) }), JSON.parse(`{"code": "${code}"}`));
+      assert.equal(error.refused, rest.at(-1) === 'refund', code);
+    }
   });
 
   await t.test('asks the next node', async () => {
