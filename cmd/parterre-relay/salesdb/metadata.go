@@ -18,6 +18,9 @@ type metadata struct {
 	own     client.Metadata
 	tickets map[string]client.Metadata
 	stored  bool // it replaces the lines of an order
+	// before is what an earlier change of the same transaction had. A name that it lacks was erased, even if it is back.
+	before   *metadata
+	revision uint64
 }
 
 func (m *metadata) empty() bool { return len(m.own)+len(m.tickets) == 0 }
@@ -29,13 +32,17 @@ func (r *rows) noteMetadata(event, id string, m metadata) {
 	if r.metadata[event] == nil {
 		r.metadata[event] = map[string]metadata{}
 	}
+	if before, isNoted := r.metadata[event][id]; isNoted {
+		m.before = &before
+	}
 	r.metadata[event][id] = m
 	r.anyMetadata = r.anyMetadata || !m.empty()
 }
 
 // metadataOf notes the metadata of a change, and returns the value of the column metadata_of.
 func (r *rows) metadataOf(c *client.Change, isNew bool) *string {
-	id, m := cmp.Or(c.Order, c.Hold), metadata{c.Metadata, c.TicketMetadata, isNew && c.Order != ""}
+	id, m := cmp.Or(c.Order, c.Hold), metadata{own: c.Metadata, tickets: c.TicketMetadata, revision: c.Revision}
+	m.stored = isNew && c.Order != ""
 	if scan := c.Type == client.ChangeTicketIn || c.Type == client.ChangeTicketOut; id != "" && !scan { // it has a part
 		r.noteMetadata(c.Event, id, m)
 	}
@@ -106,7 +113,12 @@ func (r *rows) eraseFromChanges(event string, ids []string, all map[string]metad
 	}
 	for i := range earlier {
 		c := &earlier[i]
-		if !keepOnly(c, all[cmp.Or(c.Order, c.Hold)]) {
+		newest := all[cmp.Or(c.Order, c.Hold)]
+		erased := keepOnly(c, newest)
+		for m := newest.before; m != nil && m.revision > c.Revision; m = m.before {
+			erased = keepOnly(c, *m) || erased
+		}
+		if !erased {
 			continue
 		}
 		body, err := json.Marshal(c)

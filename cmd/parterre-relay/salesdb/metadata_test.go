@@ -2,6 +2,7 @@ package salesdb
 
 import (
 	"database/sql"
+	"errors"
 	"path/filepath"
 	"testing"
 	"time"
@@ -57,5 +58,21 @@ func copyAndEraseMetadata(t *testing.T, db *sql.DB) {
 				step.lines,
 				step.secrets, err)
 		}
+	}
+	var together []client.Change // a name is set, erased and set again before the relay copies any of it
+	for i, guest := range []client.Metadata{{"guest": "secret"}, nil, {"guest": "new"}} {
+		together = append(together, client.Change{
+			Event: "opening", Revision: uint64(7 + i), At: time.Now(), Type: client.ChangeOrderMetadata, Order: "O", Metadata: guest,
+		})
+	}
+	var secrets int
+	err := inTransaction(t.Context(), db, func(tx *sql.Tx) error {
+		r := newRows(t.Context(), tx)
+		_, err := r.page(together)
+		return errors.Join(err, r.flush(),
+			tx.QueryRow(`select count(*) from changes where cast(body as text) like '%secret%'`).Scan(&secrets))
+	})
+	if err != nil || secrets > 0 {
+		t.Errorf("%d changes keep an erased value: %v", secrets, err)
 	}
 }

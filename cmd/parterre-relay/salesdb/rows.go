@@ -411,7 +411,7 @@ func (r *rows) listed(o *client.Order) error {
 	}
 	r.orders.add(o.Event, o.Order, o.Buyer, o.Reference, soldAt, orderFees(o.Fees), o.State)
 	if r.counted != early { // a shop's copy may be older than the tables
-		r.noteMetadata(o.Event, o.Order, metadata{o.Metadata, o.TicketMetadata, true})
+		r.noteMetadata(o.Event, o.Order, metadata{own: o.Metadata, tickets: o.TicketMetadata, stored: true})
 	}
 	if err := r.nameEarlierTimes(o); err != nil {
 		return err
