@@ -149,6 +149,7 @@ func TestAWaitingListKeepsPlaces(t *testing.T) {
 		"9 a late payment goes back":              h.latePaymentGoesBack,
 		"10 the list ends with the event":         h.listEndsWithTheEvent,
 		"a move keeps the line and its places":    h.moveKeepsTheLine,
+		"a person who has bought joins again":     h.buyerJoinsAgain,
 		"the first in line begins the list":       h.firstInLineBeginsTheList,
 	} {
 		h.run(t, name, example)
@@ -201,9 +202,25 @@ func (h *house) noThanks(t *testing.T) {
 	s.join("anna", "1")
 	s.join("ben", "1")
 	s.giveBack(1)
+	s.offer("anna").send("checkout", who("anna")).goToPayment()
 	newBuyer(t).get(linkIn(s.mail(t, s.address("anna"), offerSubject), "news")).send("No, thanks", url.Values{})
 	s.offer("ben")
 	h.becomes(t, 1, `select count(*) from subscribers where event = 'seven'`)
+	newBuyer(t).get(h.shop+"/e/seven").send("/news", url.Values{"mail": {s.address("anna")}}) // she joins again
+	h.becomes(t, 3, `select count(*) from notices where event = 'seven' and template = 'confirm'`)
+}
+
+func (h *house) buyerJoinsAgain(t *testing.T) {
+	s := h.sellOut(t, "again", 1, false)
+	s.join("anna", "1")
+	h.putEvent(t, "elsewhere", nil)
+	id := h.cart(newBuyer(t), "elsewhere", "adult", "1").send("checkout", url.Values{"name": {"Anna"}, "mail": {s.address("anna")}}).
+		send("card", url.Values{"card": {fake.Good}}).sees("Your tickets").cartID()
+	h.becomes(t, 1, `update purchases set event = 'again' where purchase = $1 and due is null returning 1`, id)
+	for _, quantity := range []string{"3", "2"} {
+		newBuyer(t).get(h.shop+"/e/again").send("/news", url.Values{"mail": {s.address("anna")}, "quantity": {quantity}})
+	}
+	h.becomes(t, 2, `select quantity from subscribers where event = 'again' and confirmed = 0`)
 }
 
 func (h *house) freePlaceIsThereAtOnce(t *testing.T) {

@@ -30,16 +30,19 @@ const newsOffer = "offer"
 // offerTime is for how long one look begins offers. Their notices are written when the look ends.
 const offerTime = 2 * time.Second
 
-// inLine selects the people who wait at the event $1. People who have bought since they joined do not.
+// hasBought says that the subscriber s has bought places since joining.
+const hasBought = `exists (select 1 from people join purchases p on p.purchase = people.purchase
+	where people.mail_hash = s.address_hash and p.event = s.event and p.sold_at >= s.created)`
+
+// inLine selects the people who wait at the event $1.
 const inLine = ` from subscribers s where s.event = $1 and s.topic = 'seats' and s.confirmed = 1 and s.offer = ''
-	and not exists (select 1 from people join purchases p on p.purchase = people.purchase
-		where people.mail_hash = s.address_hash and p.event = s.event and p.sold_at >= s.created)`
+	and not ` + hasBought
 
 // withOffer selects the open offers of the event $1.
 const withOffer = ` from subscribers s join purchases p on p.purchase = s.offer where s.event = $1 and s.offer != ''`
 
 // tidyLine removes the people whose offers were paid or have passed. A person stays in line if the offer got no places,
-// or if staff ended it.
+// if staff ended it, or if the mail server took no mails meanwhile.
 func (l *look) tidyLine() error {
 	const over = `select s.offer` + withOffer + ` and (p.sold_at > 0 or p.step = 'failed')`
 	ended, err := l.Post.Store.Texts(context.Background(), over, l.event.Key())
@@ -49,7 +52,9 @@ func (l *look) tidyLine() error {
 	return l.Post.Store.Tx(func(tx *sql.Tx) error {
 		for _, id := range ended {
 			_, err := tx.Exec(`update subscribers set offer = '' where event = $1 and offer != '' and offer = (select purchase
-				from purchases where purchase = $2 and (hold = '' or reason = $3))`, l.event.Key(), id, sale.ReasonOfferEnded)
+				from purchases where purchase = $2 and (hold = '' or reason = $3 or sold_at = 0 and not exists
+					(select 1 from notices where notice = $4 and (step != 'send' or tries > 0))))`,
+				l.event.Key(), id, sale.ReasonOfferEnded, id+".offer")
 			if err == nil {
 				_, err = tx.Exec(`delete from subscribers where event = $1 and offer != '' and offer = $2`, l.event.Key(), id)
 			}
@@ -187,11 +192,12 @@ func freeIn(e *catalog.Event, free *client.Availability, category string) (seats
 	return seats, standing, area
 }
 
-// requestFor returns the request for a wish: the best seats, or else standing places.
+// requestFor returns the request for a wish: standing places, or else the best seats. The core counts whole tables
+// among the free seats, and never chooses them.
 func requestFor(e *catalog.Event, free *client.Availability, w wish) (r client.HoldRequest) {
-	seats, _, area := freeIn(e, free, w.category)
+	_, standing, area := freeIn(e, free, w.category)
 	quantity, ticketType := int(w.quantity), e.UsualType(false)
-	if seats < w.quantity {
+	if standing >= w.quantity {
 		r.Areas = []client.AreaQuantity{{Area: area, Quantity: quantity, Type: ticketType}}
 		return r
 	}

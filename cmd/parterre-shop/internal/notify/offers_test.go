@@ -1,8 +1,10 @@
 package notify
 
 import (
+	"context"
 	"fmt"
 	"maps"
+	"net"
 	"slices"
 	"strings"
 	"testing"
@@ -168,5 +170,25 @@ func TestAnOfferThatIsEndingIsLookedAtAgain(t *testing.T) {
 	w.must(w.store.QueryRow(`select due from watched_events where event = 'gala'`).Scan(&due))
 	if next := time.Until(time.UnixMilli(due)); next > listPause {
 		t.Errorf("the next look is in %v", next)
+	}
+}
+
+// An offer that ends while the mail server is away was never seen, so its person stays first in line.
+func TestAnOfferWithoutItsMailCostsNoPlaceInLine(t *testing.T) {
+	w := newWorld(t)
+	n := w.shop(&crash{})
+	n.Post.Tickets.Catalog.Store = w.store
+	w.openList(n, "gala")
+	n.Post.Server.Connect = func(context.Context, string, string) (net.Conn, error) { return nil, net.ErrClosed }
+	w.serve(n, "gala")
+	first, err := w.store.Texts(t.Context(), `update purchases set due = 1 where step = 'cart' returning purchase`)
+	if w.must(err); len(first) != 1 {
+		t.Fatalf("there are %d offers", len(first))
+	}
+	n.Post.Tickets.Sale.Queue().Run(t.Context(), first[0])
+	w.serve(n, "gala")
+	line, err := w.store.Texts(t.Context(), `select offer from subscribers order by created`)
+	if w.must(err); len(line) != 2 || line[0] == first[0] || line[1] != "" {
+		t.Errorf("the line has the offers %q after %s", line, first[0])
 	}
 }

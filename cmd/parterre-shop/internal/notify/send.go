@@ -53,6 +53,12 @@ func (n *Notify) send(ctx context.Context, t *work.Task) (work.Next, error) {
 	if err == nil {
 		err = n.prepare(ctx, x)
 	}
+	if errors.Is(err, errNeedless) && x.template == newsOffer && t.Tries == 0 { // its person stays in line: see tidyLine
+		return work.Next{Step: work.Failed, Write: func(tx *sql.Tx) error {
+			_, err := tx.Exec(`delete from notices where notice = $1`, x.id)
+			return err
+		}}, nil
+	}
 	if errors.Is(err, errNeedless) || errors.Is(err, sql.ErrNoRows) { // as when somebody was erased
 		return work.Next{Step: work.Failed}, nil
 	}

@@ -64,8 +64,8 @@ func (s *Subscriber) topic() string {
 // ErrTooMany says that too many requests came from one address: each may send a mail to somebody else.
 var ErrTooMany = errors.New("notify: too many have subscribed from the same address")
 
-// Subscribe stores a subscriber. Repeating it only updates the place in the waiting room. A mail address gets nothing
-// but a request to confirm until its owner has confirmed.
+// Subscribe stores a subscriber. Repeating it only updates the place in the waiting room, or a wish that is not
+// confirmed yet. A mail address gets nothing but a request to confirm until its owner has confirmed.
 func (n *Notify) Subscribe(ctx context.Context, s *Subscriber) error {
 	s.to, s.created = address{Mail: s.Mail, Visitor: s.Visitor}, work.Now()
 	if s.Mail == "" {
@@ -115,12 +115,18 @@ func (n *Notify) insert(tx *sql.Tx, s *Subscriber, lane int, place int64) error 
 	}
 	id := base64.RawURLEncoding.EncodeToString(keys.HashMail(strings.Join(
 		[]string{"subscriber", s.topic(), cmp.Or(s.Purchase, s.Event), string(hash)}, "\n")))
+	_, err = tx.Exec(`delete from subscribers as s where subscriber = $1 and topic = 'seats' and offer = '' and `+hasBought, id)
+	if err != nil {
+		return err
+	}
 	_, err = tx.Exec(`insert into subscribers (subscriber, topic, event, purchase, language, created, origin, address,
 		address_hash, confirmed, lane, place, quantity, category)
 		values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)
 		on conflict (subscriber) do update
-		set address = excluded.address, lane = excluded.lane, place = excluded.place, told = 0
-		where subscribers.topic = 'turn'`, id, s.topic(), s.Event, s.Purchase, s.Language, s.created, s.Origin,
+		set address = excluded.address, lane = excluded.lane, place = excluded.place, told = 0,
+			quantity = excluded.quantity, category = excluded.category
+		where subscribers.topic = 'turn' or subscribers.confirmed = 0`,
+		id, s.topic(), s.Event, s.Purchase, s.Language, s.created, s.Origin,
 		keys.Seal(string(sealed), "address", id), hash, confirmed, lane, place, max(1, s.Quantity), s.Category)
 	if err == nil && s.Mail != "" {
 		err = askToConfirm(tx, id, s.Event)
@@ -144,9 +150,10 @@ func askToConfirm(tx *sql.Tx, id, event string) error {
 	const day = 24 * 3600 * 1000
 	now := work.Now()
 	_, err := store.Insert(tx, `insert into notices (notice, step, due, created, event, template, subscriber)
-		select cast($1 as text), 'send', cast($2 as bigint), cast($2 as bigint), event, cast($3 as text), subscriber
+		select cast($1 as text) || cast(created as text), 'send', cast($2 as bigint), cast($2 as bigint), event,
+			cast($3 as text), subscriber
 		from subscribers where subscriber = $4 and confirmed = 0`,
-		fmt.Sprintf("%s.%s.%d", id, newsConfirm, now/day), now, newsConfirm, id)
+		fmt.Sprintf("%s.%s.%d.", id, newsConfirm, now/day), now, newsConfirm, id)
 	return err
 }
 
@@ -192,7 +199,8 @@ func (n *Notify) leave(id string) error {
 		return tx.QueryRow(`delete from subscribers where subscriber = $1 returning offer`, id).Scan(&offer)
 	})
 	if err == nil && offer != "" { // after a crash here, the places come back when the offer ends
-		return n.Post.Tickets.Sale.LeaveCart(context.Background(), offer)
+		shop, ctx := n.Post.Tickets.Sale, context.Background()
+		return errors.Join(shop.BackToCart(ctx, offer), shop.LeaveCart(ctx, offer))
 	}
 	if errors.Is(err, sql.ErrNoRows) {
 		return nil
