@@ -154,6 +154,24 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 			t.Errorf("its settings were changed: %+v %v", e, err)
 		}
 	})
+	t.Run("new dates have the blocked seats, and the kept seats that are left", func(t *testing.T) {
+		m.t = t
+		m.open("/staff/events/free/allotments")
+		m.fill("Kept for", "press")
+		m.fill("Seats", "A-1-1, A-1-2")
+		m.press("Keep these places")
+		m.open("/staff/events/free/hall")
+		m.fill("Seats", "A-1-1")
+		m.press("Take them out of use")
+		m.press(goOn)
+		m.press("Give these seats")
+		m.open("/staff/events/free/dates")
+		m.fill("Days and times", "2030-06-01 20:00")
+		m.press("Show the dates")
+		m.press("Make 1 date")
+		m.event = "free-2030-06-01"
+		m.finds("on_sale", true, client.Counts{Free: 212, Blocked: 3})
+	})
 	t.Run("an open cart is waited for, also by a user who comes back", func(t *testing.T) {
 		m.opensClub(t, "cart", 30, 0)
 		hold, err := s.core.Hold(t.Context(), m.event, client.HoldRequest{Selection: client.Selection{Seats: []string{"A-1-1"}}})
@@ -219,6 +237,25 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 		m.press(goOn)
 		e, err := s.core.Event(t.Context(), m.event, client.Strong())
 		if err != nil || e.State != "on_sale" || fmt.Sprint(e.Prices, e.TicketTypes[1].Prices) != "map[1:5000 L:3500] map[1:2500]" {
+			t.Errorf("%+v %v", e, err)
+		}
+	})
+	t.Run("a change that others interrupt gives the ticket types their prices back", func(t *testing.T) {
+		m.opensClub(t, "types", 30, 0)
+		types := []client.TicketType{{Key: "adult"}, {Key: "child", Prices: map[string]int64{"1": 2500, "F": 1000}}}
+		_, err := s.core.PatchEvent(t.Context(), m.event, client.Settings{TicketTypes: types})
+		succeeds(t, err)
+		_, err = s.core.Hold(t.Context(), m.event, client.HoldRequest{Selection: client.Selection{Seats: []string{"A-1-1"}}})
+		succeeds(t, err)
+		m.open(m.at.Path)
+		m.fill("New hall", "Lounge club")
+		m.press("Move the event")
+		m.fill("Price of Lounge, in CHF", "35")
+		m.press(goOn)
+		_, err = s.core.PatchEvent(t.Context(), m.event, client.Settings{Name: new("Renamed")})
+		succeeds(t, err)
+		m.press("Look again")
+		if e, err := s.core.Event(t.Context(), m.event, client.Strong()); err != nil || e.TicketTypes[1].Prices["F"] != 1000 {
 			t.Errorf("%+v %v", e, err)
 		}
 	})

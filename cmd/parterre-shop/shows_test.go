@@ -133,6 +133,8 @@ func TestShows(t *testing.T) {
 		{"times stay local when clocks change", h.keepsLocalTimes},
 		{"new prices are for later dates in the same hall", h.changesLaterDates},
 		{"allotments are copied, or the dates stay drafts", h.copiesAllotments},
+		{"new dates overwrite neither a show nor a date that has moved", h.overwritesNothing},
+		{"a rule for the only ticket type is kept, and a draft is not shown", h.keepsWhom},
 		{"a copy is a show of its own", h.copiesShow},
 		{"limits are refused at their field", h.refuses},
 		{"a text in German only is marked as German", h.fallsBack},
@@ -192,6 +194,46 @@ func (h *showHouse) kept(event, name string) client.Allotment {
 		}
 	}
 	return client.Allotment{}
+}
+
+func (h *showHouse) overwritesNothing() {
+	h.sell("Owls", "Begins", "1 August 2030, 20:00")
+	h.copyTo("owls-2030-08-01", "2030-08-05 20:00", "Make 1 date")
+	moved := time.Date(2030, 8, 5, 13, 0, 0, 0, time.UTC)
+	_, err := h.street.core.PatchEvent(h.t.Context(), "owls-2030-08-05", client.Settings{StartsAt: &moved, State: "paused"})
+	succeeds(h.t, err)
+	h.sees("5 August 2030, 15:00")
+	h.copyTo("owls-2030-08-01", "2030-08-05 20:00", "Make 1 date")
+	if h.isAt(h.event("owls-2030-08-05-2000").StartsAt, "2030-08-05 20:00"); h.event("owls-2030-08-05").State != "paused" {
+		h.t.Error("the date that had moved is on sale again")
+	}
+	doors := client.Settings{DoorsOpenAt: new(moved.Add(-time.Hour))}
+	_, err = h.street.core.PatchEvent(h.t.Context(), "owls-2030-08-05-2000", doors)
+	succeeds(h.t, err)
+	h.open("/staff/events/owls-2030-08-01/times")
+	h.fillAll("Begins", "", "For all later dates, too", "")
+	h.press("Set name and times")
+	if h.says("Name and times are set"); h.event("owls-2030-08-05-2000").DoorsOpenAt == nil {
+		h.t.Error("a later date has lost its doors")
+	}
+	if scope, err := setting.MakeShow(h.books, "owls", "owls"); err != nil || scope != "/owls-2" {
+		h.t.Errorf("a second show of the name has the scope %s: %v", scope, err)
+	}
+}
+
+func (h *showHouse) keepsWhom() {
+	h.open("/staff/new-event")
+	h.fillAll("Name", "Secret", "Hall", "hall", "Price of a place", "50", "Begins", "1 September 2030, 20:00")
+	h.press("Keep it as a draft")
+	h.open("/staff/events/secret-2030-09-01/prices")
+	h.fill("For whom type 0 is", "Buyers with a code")
+	h.press("Set the prices")
+	if types := h.event("secret-2030-09-01").TicketTypes; len(types) != 1 || types[0].Key != "code-adult" {
+		h.t.Errorf("the ticket types are %+v", types)
+	}
+	if b := newBuyer(h.t); b.status(b.http.Get(h.street.shop+"/e/secret-2030-09-01")) != http.StatusNotFound {
+		h.t.Error("a draft is shown")
+	}
 }
 
 func (h *showHouse) takesOver() {

@@ -135,9 +135,12 @@ func (b *plainBrowser) fill(name, value string) {
 	}
 }
 
-// typedTime returns a day and a time as browsers send them.
+// typedTime returns a day and a time as browsers send them, or "" for an empty field.
 func typedTime(t *testing.T, text string) string {
 	t.Helper()
+	if text == "" {
+		return ""
+	}
 	at, err := time.Parse("2 January 2006, 15:04", text)
 	if err != nil {
 		t.Fatal(err)

@@ -2,6 +2,7 @@ package setting
 
 import (
 	"database/sql"
+	"fmt"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
@@ -51,7 +52,7 @@ func change(s *store.Store, do func(*statements)) error {
 }
 
 // MakeShow makes an event the first date of a show, and returns the show's scope. The show takes over the event's
-// texts, pictures and other settings. It gets the key that is wanted, or the event's key if another show has that one.
+// texts, pictures and other settings. It gets the key that is wanted, or the event's if another show has that one.
 // An event that is a date of a show stays as it is.
 func MakeShow(s *store.Store, event, wanted string) (scope string, err error) {
 	err = change(s, func(st *statements) {
@@ -59,11 +60,7 @@ func MakeShow(s *store.Store, event, wanted string) (scope string, err error) {
 		if st.read(&scope, `select date_of from shows where scope = $1`, event); scope != "" {
 			return
 		}
-		scope = ShowScope(event)
-		var others int
-		if st.read(&others, `select count(*) from shows where scope = $1`, ShowScope(wanted)); others == 0 {
-			scope = ShowScope(wanted)
-		}
+		scope = st.freeScope(wanted, event)
 		var stored string
 		var texts Texts
 		if st.read(&stored, `select texts from shows where scope = $1`, event); st.err == nil {
@@ -78,6 +75,19 @@ func MakeShow(s *store.Store, event, wanted string) (scope string, err error) {
 			minutes = 0, place = '', age = 0, questions = '', keep = 0 where scope = $1`, event, scope, encode(notes))
 	})
 	return scope, err
+}
+
+// freeScope returns the scope of the first key that no show has: the wanted key, the event's, or that with a number.
+func (s *statements) freeScope(wanted, event string) string {
+	for n := 1; ; n++ {
+		var others int
+		if s.read(&others, `select count(*) from shows where scope = $1`, ShowScope(wanted)); others == 0 {
+			return ShowScope(wanted)
+		}
+		if wanted = event; n > 1 {
+			wanted = fmt.Sprint(event, "-", n)
+		}
+	}
 }
 
 // CopyDate gives an event the settings of another date of its show, without that date's note.

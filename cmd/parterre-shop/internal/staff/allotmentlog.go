@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/httpapi/client"
@@ -26,6 +27,35 @@ const maxLogged = 200
 func logOf(e *catalog.Event) (all []placesChange) {
 	_ = json.Unmarshal([]byte(e.AllotmentLog), &all) // an empty text has none
 	return all
+}
+
+func blocking(places client.Selection) placesChange {
+	return placesChange{Name: blocked, Add: &client.AllottedPlaces{Selection: places}}
+}
+
+// logWithin returns an event's changes without the seats, tables and rows that its chart has lost.
+func (v *Visit) logWithin(e *catalog.Event) ([]placesChange, error) {
+	drawing, err := v.Core.Chart(v.R.Context(), e.Event.Chart)
+	if err != nil {
+		return nil, err
+	}
+	d, _, err := chart.Read(drawing)
+	if d == nil {
+		return nil, err
+	}
+	known := setOf(slices.Concat(d.Labels(), d.RowLabels()))
+	isGone := func(label string) bool { return !known[label] }
+	return slices.DeleteFunc(logOf(e), func(t placesChange) bool {
+		p := cmp.Or(t.Add, t.Remove, &client.AllottedPlaces{})
+		p.Seats = slices.DeleteFunc(p.Seats, isGone)
+		p.Tables = slices.DeleteFunc(p.Tables, func(table client.Table) bool { return isGone(table.Table) })
+		if p.Where != nil && len(p.Where.Rows) > 0 {
+			if p.Where.Rows = slices.DeleteFunc(p.Where.Rows, isGone); len(p.Where.Rows) == 0 {
+				p.Where = nil // without its rows it would match more
+			}
+		}
+		return len(p.Seats)+len(p.Tables)+len(p.Areas) == 0 && p.Where == nil
+	}), nil
 }
 
 func (v *Visit) saveLog(event string, all []placesChange) error {
@@ -104,7 +134,7 @@ func (v *Visit) releaseLike(model *catalog.Event, at, begins *time.Time) *client
 func (v *Visit) copyAllotments(model *catalog.Event, has []client.Allotment, draft string, begins *time.Time) error {
 	changes := logOf(model)
 	for _, a := range has { // an earlier attempt may have been cut short
-		if a.Allotment == "blocked" { // every event has it
+		if a.Allotment == blocked {
 			continue
 		}
 		err := v.Core.DeleteAllotment(v.R.Context(), draft, a.Allotment)

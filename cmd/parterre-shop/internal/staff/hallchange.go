@@ -62,8 +62,11 @@ func (v *Visit) planHallChange(wish *hallWish, review *hallReview, prices map[st
 		switch {
 		case f.Refusal != "":
 		case f.OnlyBlock:
-			if _, err := v.Core.Block(v.R.Context(), d.Event, selectionOf(wish.from, wish.gone)); err != nil {
+			gone := selectionOf(wish.from, wish.gone)
+			if _, err := v.Core.Block(v.R.Context(), d.Event, gone); err != nil {
 				d.Refusal = v.describe(err).text
+			} else if err := v.saveLog(d.Event, append(logOf(f.Event), blocking(gone))); err != nil {
+				return nil, err
 			}
 		default:
 			if err := wish.storeChart(v, f.Event.Event.Chart); err != nil {
@@ -234,9 +237,9 @@ func (v *Visit) tryMove(event string, request client.MoveRequest) ([]client.Rese
 	return moved.Reseated, nil
 }
 
-// digestOf tells whether a list of new seats is the one that the user has seen.
-func digestOf(seats []client.Reseated) string {
-	text, _ := json.Marshal(seats) // it never fails
+// digestOf returns a hash that tells whether a list is the one that was seen before.
+func digestOf(list any) string {
+	text, _ := json.Marshal(list) // it never fails
 	return shortHash(text)
 }
 
@@ -291,7 +294,7 @@ func (v *Visit) release(c *hallChange, d *movingDate, refusal string) error {
 		if refusal, err = "", v.settleIn(c, d); err != nil {
 			return err
 		}
-	} else if e.Version == d.preparedVersion() {
+	} else if d.Types != nil && digestOf(e.TicketTypes) == digestOf(d.preparation().TicketTypes) {
 		back.TicketTypes = d.Types
 	}
 	if d.WasOnSale && e.State == "paused" {
@@ -308,10 +311,20 @@ func (v *Visit) release(c *hallChange, d *movingDate, refusal string) error {
 
 // settleIn blocks what cannot be used in the new hall, and gives its new places to the waiting list.
 func (v *Visit) settleIn(c *hallChange, d *movingDate) error {
-	if len(c.Block.Seats)+len(c.Block.Tables) > 0 {
-		if _, err := v.Core.Block(v.R.Context(), d.Event, c.Block); err != nil {
-			return err
-		}
+	e, err := v.Tickets.Catalog.Event(v.R.Context(), d.Event, client.Strong())
+	if err != nil {
+		return err
+	}
+	changes, err := v.logWithin(e)
+	if err == nil && len(c.Block.Seats)+len(c.Block.Tables) > 0 {
+		changes = append(changes, blocking(c.Block))
+		err = v.repeat(blocking(c.Block), d.Event, nil, nil) // unlike Block, this takes a place that was sold meanwhile
+	}
+	if err == nil {
+		err = v.saveLog(d.Event, changes)
+	}
+	if err != nil {
+		return err
 	}
 	return v.Notify.KeepAgain(v.R.Context(), d.Event)
 }

@@ -200,7 +200,15 @@ func (v *Visit) putAs(name string, settings *client.Settings) (key string, err e
 			return "", invalid("The key %s is not for the event %s.", v.Me.Key, key)
 		}
 		err = v.sendSettings(v.Core.PutEvent, key, *settings)
-		if client.CodeOf(err) != client.CodeEventExists {
+		if client.CodeOf(err) == client.CodeEventExists {
+			continue
+		}
+		if err != nil {
+			return key, err
+		}
+		// The core also accepts the settings with which an event was made that has moved to another time since.
+		e, err := v.Core.Event(v.R.Context(), key, client.Strong())
+		if err != nil || sameTime(e.StartsAt, unlessZero(settings.StartsAt)) {
 			return key, err
 		}
 	}

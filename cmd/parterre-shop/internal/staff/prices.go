@@ -108,9 +108,14 @@ func (v *Visit) readTypes(e *catalog.Event) (prices map[string]int64, types []cl
 		t := client.TicketType{
 			Key: strings.TrimSpace(name), BoxOfficeOnly: slices.Contains(v.R.PostForm["only"], strconv.Itoa(column)),
 		}
-		if whom := v.R.PostForm["whom"]; column < len(whom) {
-			t.Key = typeKey(t.Key, whom[column])
+		whom := ""
+		if all := v.R.PostForm["whom"]; column < len(all) {
+			whom = all[column]
 		}
+		if column == 0 && (whom != "" || t.BoxOfficeOnly) { // only a type with a name can have such a rule
+			t.Key = cmp.Or(t.Key, "adult")
+		}
+		t.Key = typeKey(t.Key, whom)
 		if t.Prices, err = v.readColumn(e, column); err != nil {
 			return nil, nil, err
 		}

@@ -121,6 +121,6 @@ func (v *Visit) soldOutTask(e *catalog.Event) (task, error) {
 	}
 	return task{
 		Text: v.T("It is sold out. On the waiting list: %s.", v.Count(waiting, "person|people")),
-		Path: "/times", Button: v.T("Add a date"),
+		Path: "/dates", Button: v.T("Add a date"),
 	}, nil
 }

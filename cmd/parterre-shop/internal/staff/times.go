@@ -73,7 +73,10 @@ func (v *Visit) setTimes(e *catalog.Event) error {
 		return err
 	}
 	later, err := v.forLaterDates(e, func(model, date *catalog.Event) error {
-		to := v.timesLike(model, v.begins(date))
+		var to client.Settings
+		if model.StartsAt != nil { // else its doors have no distance to keep
+			to = v.timesLike(model, v.begins(date))
+		}
 		to.Name = &model.Name
 		if _, err := v.Core.PatchEvent(v.R.Context(), date.Key(), to); err != nil {
 			return err
