@@ -51,6 +51,7 @@ func TestGiftCards(t *testing.T) {
 		t.Fatal(err)
 	}
 	h.run(t, "a card from the till counts once in the takings", h.cardCountsOnce) // before all other sales
+	h.run(t, "a card pays a part of a link for paying, and is never free", h.cardPaysAPartOfALink)
 	for name, example := range map[string]func(*testing.T){
 		"9 money goes back to the bank card first": h.moneyGoesBackToTheBankFirst,
 		"10 two carts share one card":              h.twoCartsShareACard,
@@ -194,4 +195,27 @@ func (h *house) staffGiveACardAway(t *testing.T) {
 	o.press("Block it")
 	o.press("Block it")
 	newBuyer(t).get(h.shop + "/c/" + code).sees("no longer valid")
+
+	b.giveBack(b.tickets()...) // staff give back what the card cannot take
+	h.becomes(t, -4800, `select outstanding from purchases where purchase = $1`, b.cartID())
+	h.becomes(t, 20, balanceOf, code)
+}
+
+func (h *house) cardPaysAPartOfALink(t *testing.T) {
+	_, code := h.buyGiftCard(t, "pia")
+	o := h.olga
+	o.open("/staff/events/show/sell")
+	o.fill("Adult", "2")
+	o.press("Continue")
+	o.fill("Gift card’s code", code)
+	o.press("Use the gift card")
+	o.fill("Name", "Pia")
+	o.fill("Mail address", "pia@buyer.test")
+	o.press("Make a link for paying")
+	newBuyer(t).get(h.shop + o.link("/o/")).sees("Pay " + chf("43.50"))
+	o.open("/staff/reports/comparison")
+	o.sees("agree to the cent")
+
+	o.holdsAt("gifts", "1")
+	o.pressRefused("Free", http.StatusUnprocessableEntity, "worth nothing")
 }

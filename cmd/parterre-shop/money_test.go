@@ -69,6 +69,9 @@ func TestAChargeBackComesByWebhook(t *testing.T) {
 		if shown != http.StatusForbidden || sent != http.StatusForbidden || strings.Contains(other.page, "Money (") {
 			t.Errorf("%d and %d after %s", shown, sent, other.page)
 		}
+		if till := other.status(other.http.Get(s.shop + "/staff/till")); till != http.StatusForbidden {
+			t.Errorf("the till answers %d", till)
+		}
 	}
 }
 

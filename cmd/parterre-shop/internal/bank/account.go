@@ -124,23 +124,20 @@ func Reference(number int64) string {
 var reference = regexp.MustCompile(`(?i)R ?F[ -]?(\d[\d ]*)`)
 
 // References returns the numbers of all valid references in a text. People and banks put spaces anywhere, and other
-// numbers may follow, so a reference ends at the last space at which its check digits fit.
+// numbers may follow, so a reference may end at each space. If its check digits fit at two, both numbers count.
 func References(text string) (numbers []int64) {
 	const longest = 23 // digits of a reference
 	for _, match := range reference.FindAllStringSubmatch(text, -1) {
-		digits, found := "", int64(0)
+		digits := ""
 		for _, group := range strings.Fields(match[1]) {
 			if digits += group; len(digits) > longest {
 				break
 			}
 			if len(digits) > 2 && remainder(digits[2:]+"RF"+digits[:2]) == 1 {
-				if number, err := strconv.ParseInt(digits[2:], 10, 64); err == nil {
-					found = number
+				if number, err := strconv.ParseInt(digits[2:], 10, 64); err == nil && !slices.Contains(numbers, number) {
+					numbers = append(numbers, number)
 				}
 			}
-		}
-		if found > 0 && !slices.Contains(numbers, found) {
-			numbers = append(numbers, found)
 		}
 	}
 	return numbers

@@ -23,6 +23,7 @@ func TestReferences(t *testing.T) {
 		"SVWZ+" + bank.InFours(r17) + " 2027":  {17},
 		r17[:4] + "000017":                     {17},
 		r17 + ", " + r21 + " and again " + r17: {17, 21},
+		r21 + " 5a":                            {21, 215},
 		r17[:4] + "18":                         nil,
 		"Dorf 12, invoice 17":                  nil,
 	} {

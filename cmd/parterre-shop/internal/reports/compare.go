@@ -87,9 +87,11 @@ func (c *Comparison) Since(ctx context.Context, since time.Time) (*Table, error)
 // awaited is the money of a purchase that is known to be on its way. A sum that is missing is a difference.
 const awaited = `case when outstanding < 0 or step = 'owed' then outstanding else 0 end`
 
+// readPurchases reads the purchases' accounts. A gift card's share counts once the places are sold.
 func (c *comparing) readPurchases(ctx context.Context) error {
 	for scan := range c.Store.Rows(ctx, `select purchase, fees_kept, `+awaited+`,
-		cast(coalesce((select sum(amount) from payments m where m.purchase = p.purchase), 0) as bigint)
+		cast(coalesce((select sum(amount) from payments m where m.purchase = p.purchase
+			and (p.sold_at > 0 or m.means != 'gift')), 0) as bigint)
 		from purchases p where created >= $1`, c.since.UnixMilli()) {
 		a := &account{}
 		if err := scan(&a.purchase, &a.kept, &a.outstanding, &a.outside); err != nil {

@@ -117,7 +117,7 @@ func (s *Sale) Answer(
 				return err
 			}
 		}
-		if err := s.followTickets(ctx, tx, p); err != nil || wasComplete || !isComplete(all) {
+		if err := s.followTickets(ctx, tx, p); err != nil || wasComplete || !isComplete(all) || p.HidesCodes() {
 			return err // a ticket may have ended since the form was read
 		}
 		return p.mailTicketsAgain(tx)

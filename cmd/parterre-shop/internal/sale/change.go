@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"database/sql"
+	"errors"
 	"fmt"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
@@ -91,8 +92,8 @@ func (s *Sale) back(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 // may type.
 const maxCorrections = 3
 
-// CorrectAddress gives a purchase another mail address, and sends the tickets there. It reports false, and changes
-// nothing, if the address was corrected too often.
+// CorrectAddress gives a purchase another mail address, and sends the tickets there, or the invoice that withholds
+// them. It reports false, and changes nothing, if the address was corrected too often.
 func (s *Sale) CorrectAddress(ctx context.Context, id, address string) (isDone bool, err error) {
 	who, err := s.Buyer(ctx, id)
 	if err != nil || who.Mail == address { // the form came twice
@@ -109,7 +110,14 @@ func (s *Sale) CorrectAddress(ctx context.Context, id, address string) (isDone b
 		if err := s.writePerson(tx, id, who); err != nil {
 			return err
 		}
-		return AddMail(tx, fmt.Sprintf("%s.address.%d", id, corrections), id, MailTickets)
+		name, unpaid := fmt.Sprintf("%s.address.%d", id, corrections), News{}
+		err = tx.QueryRow(`select coalesce(max(i.number), 0) from invoices i join purchases p on p.purchase = i.purchase
+			where p.purchase = $1 and p.billing = $2`, id, Withheld).Scan(&unpaid.Invoice)
+		if err != nil || unpaid.Invoice == 0 {
+			return errors.Join(err, AddMail(tx, name, id, MailTickets))
+		}
+		_, err = addNews(tx, name, id, MailInvoice, &unpaid)
+		return err
 	})
 	return isDone, err
 }

@@ -43,6 +43,9 @@ func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledg
 	l.refund = max(0, min(surplus, money.Kept()+min(0, byHand)))
 	giveBack := min(surplus-l.refund, max(0, byHand))
 	l.toGiftCard = min(surplus-l.refund-giveBack, gifts)
+	if p.hasEndedCard { // nobody could spend the money there
+		giveBack, l.toGiftCard = giveBack+l.toGiftCard, 0
+	}
 	for _, r := range money.Refunds {
 		switch r.State {
 		case pay.RefundFailed:

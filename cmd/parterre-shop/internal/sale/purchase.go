@@ -100,8 +100,9 @@ type Purchase struct {
 	Discount  int64  // the code takes it off Places, which keep their list prices
 	GiftCard  string // that is to pay at the checkout
 
-	askedAt int64 // when the payment page was opened
-	round   int   // is part of the core's keys: it rises when the buyer chooses again
+	hasEndedCard bool  // a gift card that has paid is blocked
+	askedAt      int64 // when the payment page was opened
+	round        int   // is part of the core's keys: it rises when the buyer chooses again
 }
 
 // Find reads a purchase; sql.ErrNoRows = there is none.
@@ -120,6 +121,10 @@ func (s *Sale) Find(ctx context.Context, id string) (*Purchase, error) {
 			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &hasPayments)
 	if err == nil && hasPayments {
 		p.Payments, err = paymentsOf(s.Store, id)
+	}
+	if err == nil && p.SoldAt > 0 && p.Payments.By(Gift) > 0 {
+		err = s.Store.QueryRowContext(ctx, `select exists (select 1 from payments m join codes c on c.code = m.till
+			where m.purchase = $1 and c.until > 0 and c.until <= $2)`, id, work.Now()).Scan(&p.hasEndedCard)
 	}
 	return p, err
 }

@@ -119,7 +119,7 @@ func (s *Sale) match(ctx context.Context, t *Transfer, who string) (isBooked boo
 	}
 	var outstanding int64
 	for _, p := range purchases {
-		if p.WasBookedByHand() && p.Outstanding < t.Amount {
+		if p.WasBookedByHand() {
 			return false, nil
 		}
 		outstanding += max(0, p.Outstanding)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/scanner"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/httpapi/client"
@@ -67,6 +68,22 @@ func (v *Visit) readGarbled(event string, s *scan, names []string) error {
 		s.result = scanGarbled
 	}
 	return nil
+}
+
+// refuseUnpaid refuses a ticket whose code is withheld until its invoice is paid. Its name can be typed all the same.
+func (v *Visit) refuseUnpaid(event string, s *scan) {
+	if s.result != "" || s.Offline || s.Out {
+		return
+	}
+	order, _, _ := strings.Cut(s.ticket.Ticket, "-")
+	unpaid, err := v.store().Texts(v.R.Context(), `select p.purchase from orders o join purchases p on p.purchase = o.buyer
+		where o.event = $1 and o.order_id = $2 and p.billing = $3`, event, order, sale.Withheld)
+	if err != nil { // the gate goes on without the database
+		v.Log.Warn("the gate cannot tell whether a ticket is paid", "error", err)
+	}
+	if len(unpaid) > 0 {
+		s.result = scanUnpaid
+	}
 }
 
 // nameOthers finds the events of the tickets that belong to other events. A code has a mark of its event, and the books

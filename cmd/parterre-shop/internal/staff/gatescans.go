@@ -55,6 +55,7 @@ const (
 	scanGarbled = "garbled" // by a keyboard
 	scanOther   = "other_event"
 	scanUnknown = "unknown"
+	scanUnpaid  = "unpaid"
 )
 
 // gateWords are what a steward reads first, and what helps. Phones have them, too.
@@ -66,6 +67,7 @@ var gateWords = map[string][2]string{
 	scanForged:  {"Not a real ticket", "This shop has not made the code. Send them to the box office."},
 	scanGarbled: {"The code is not readable", "Type what stands below it. Set scanner and device to the same keyboard."},
 	scanUnknown: {"Nobody knows yet", "The cluster does not answer. Scan it again."},
+	scanUnpaid:  {"The invoice is not paid", "Send them to the box office."},
 
 	"cancelled": {"Returned", "It was given back. This needs another ticket."},
 	"changed":   {"Exchanged", "The buyer has another place. The new code counts."},
@@ -127,7 +129,7 @@ func (v *Visit) decideScans(e *catalog.Event, scans []scan) ([]scanAnswer, error
 		if err := v.readCode(e.Key(), &scans[i]); err != nil {
 			return nil, err
 		}
-		if scans[i].result == "" {
+		if v.refuseUnpaid(e.Key(), &scans[i]); scans[i].result == "" {
 			readable = append(readable, &scans[i])
 		}
 	}

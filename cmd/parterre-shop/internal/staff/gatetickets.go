@@ -26,7 +26,7 @@ import (
 type gateTicket struct {
 	Ticket  string   `json:"ticket"`
 	Place   string   `json:"place"`
-	Void    string   `json:"void,omitempty"`  // why it lets nobody in: cancelled, changed or split
+	Void    string   `json:"void,omitempty"`  // why it lets nobody in: cancelled, changed, split or unpaid
 	Since   int64    `json:"since,omitempty"` // when the holder came in, if still inside; in Unix milliseconds
 	Left    int64    `json:"left,omitempty"`  // when they went out again
 	Gate    string   `json:"gate,omitempty"`
@@ -35,7 +35,6 @@ type gateTicket struct {
 	Answers []string `json:"-"` // all that the user may see
 
 	order, owner string // the owner is a purchase
-	isUnpaid     bool   // its code is withheld
 }
 
 // State returns a ticket's state in words, for the printed list.
@@ -47,8 +46,6 @@ func (t *gateTicket) State(v *Visit) string {
 		return v.T("Out since %s", v.Clock(t.Left))
 	case t.Since != 0:
 		return v.T("In since %s at gate %s", v.Clock(t.Since), cmp.Or(t.Gate, "?"))
-	case t.isUnpaid:
-		return v.T("The invoice is not paid")
 	}
 	return ""
 }
@@ -56,9 +53,10 @@ func (t *gateTicket) State(v *Visit) string {
 // gateTickets reads an event's tickets from the books.
 func (v *Visit) gateTickets(e *catalog.Event) (tickets []gateTicket, err error) {
 	const query = `select o.buyer, t.order_id, t.ticket, t.kind, t.place, t.ticket_type,
-			case when t.cancelled_at is null then '' when t.cancelled_why = '' then 'cancelled' else t.cancelled_why end,
+			case when t.cancelled_at is null and p.billing = $2 then '` + scanUnpaid + `' when t.cancelled_at is null then ''
+				when t.cancelled_why = '' then 'cancelled' else t.cancelled_why end,
 			coalesce(a.gate, ''), coalesce(substr(cast(a.at as text), 1, 19), ''),
-			coalesce(substr(cast(a.left_at as text), 1, 19), ''), coalesce(p.billing, '') = $2
+			coalesce(substr(cast(a.left_at as text), 1, 19), '')
 		from tickets t join orders o on o.event = t.event and o.order_id = t.order_id
 		left join admissions a on a.event = t.event and a.order_id = t.order_id and a.ticket = t.ticket
 		left join purchases p on p.purchase = o.buyer
@@ -67,8 +65,7 @@ func (v *Visit) gateTickets(e *catalog.Event) (tickets []gateTicket, err error) 
 	for scan := range v.store().Rows(v.R.Context(), query, e.Key(), sale.Withheld) {
 		var t gateTicket
 		var kind, ticketType, since, left string
-		err := scan(&t.owner, &t.order, &t.Ticket, &kind, &t.Place, &ticketType, &t.Void, &t.Gate, &since, &left,
-			&t.isUnpaid)
+		err := scan(&t.owner, &t.order, &t.Ticket, &kind, &t.Place, &ticketType, &t.Void, &t.Gate, &since, &left)
 		if err != nil {
 			return nil, err
 		}

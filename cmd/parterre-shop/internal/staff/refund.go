@@ -52,6 +52,9 @@ func (v *Visit) askForRefund(o *ticket.Order, tickets []string) error {
 // worth returns the money that goes back for some tickets: their prices and fees, and the fee of an order that loses
 // its last ticket. The fee stays while tickets that were passed on are valid.
 func (v *Visit) worth(o *ticket.Order, tickets []string) (amount int64, err error) {
+	if o.Payer == "" { // an invoice may be open, or the bank may have taken money back
+		return v.Tickets.Sale.Worth(v.R.Context(), o.Purchase, tickets)
+	}
 	const query = `select t.ticket, t.price + t.fees, case when exists (select 1 from orders x join tickets y
 			on y.event = x.event and y.order_id = x.order_id and y.cancelled_at is null
 			where x.event = o.event and x.reference = o.reference and x.order_id != o.order_id) then 0 else o.fees end
@@ -74,9 +77,6 @@ func (v *Visit) worth(o *ticket.Order, tickets []string) (amount int64, err erro
 		if isEmptied {
 			amount += orderFee
 		}
-	}
-	if o.Payer == "" { // an invoice may be open, or the bank may have taken money back
-		amount = min(amount, max(0, o.Taken()-o.GivenBack()-o.ChargedBack))
 	}
 	return amount, nil
 }
@@ -112,6 +112,8 @@ func (v *Visit) refunded(before, after *sale.Purchase) string {
 		return v.T("Transfer %s back to the buyer, and then book it here.", v.Money(after.ToGiveBack(), after.Currency))
 	case after.ToGiveBack() > 0:
 		return v.T("Give %s back at the till.", v.Money(after.ToGiveBack(), after.Currency))
+	case after.GivenBack() == before.GivenBack() && after.Outstanding < before.Outstanding:
+		return "The tickets are returned. No money goes back: the buyer owes less now."
 	case after.GivenBack() == before.GivenBack():
 		return "The refund is under way."
 	}

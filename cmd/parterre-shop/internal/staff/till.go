@@ -24,12 +24,22 @@ var tillPages = []page{
 	{boxOffice, "POST /staff/orders/{purchase}/pay", with((*Visit).readOrder, (*Visit).takePayment)},
 	{boxOffice, "GET /staff/orders/{purchase}/sold", with((*Visit).readOrder, (*Visit).showSold)},
 	{boxOffice, "POST /staff/orders/{purchase}/money", with((*Visit).readOrder, (*Visit).moveMoney)},
-	{boxOffice, "GET " + tillPath, (*Visit).showTill},
-	{boxOffice, "POST " + tillPath + "/name", (*Visit).nameTill},
-	{boxOffice, "POST " + tillPath + "/cash", (*Visit).moveCash},
-	{boxOffice, "POST " + tillPath + "/swap", (*Visit).swapMeans},
-	{boxOffice, "POST " + tillPath + "/close", (*Visit).closeTill},
-	{boxOffice, "GET " + tillPath + "/closings/{closing}", (*Visit).showClosing},
+	{boxOffice, "GET " + tillPath, forAllMoney((*Visit).showTill)},
+	{boxOffice, "POST " + tillPath + "/name", forAllMoney((*Visit).nameTill)},
+	{boxOffice, "POST " + tillPath + "/cash", forAllMoney((*Visit).moveCash)},
+	{boxOffice, "POST " + tillPath + "/swap", forAllMoney((*Visit).swapMeans)},
+	{boxOffice, "POST " + tillPath + "/close", forAllMoney((*Visit).closeTill)},
+	{boxOffice, "GET " + tillPath + "/closings/{closing}", forAllMoney((*Visit).showClosing)},
+}
+
+// forAllMoney refuses a key that is for some events only, since a drawer has the money of all.
+func forAllMoney(handle func(*Visit) error) func(*Visit) error {
+	return func(v *Visit) error {
+		if err := v.checkMoney(); err != nil {
+			return err
+		}
+		return handle(v)
+	}
 }
 
 const (

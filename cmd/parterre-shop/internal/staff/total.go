@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
@@ -193,6 +194,9 @@ func (v *Visit) giveAway(o *ticket.Order) error {
 	if _, _, err := v.buyerOf(o.Purchase); err != nil {
 		return err
 	}
+	if o.Event.Kind == setting.GiftCard {
+		return invalid("A free gift card would be worth nothing. Give one away under Audience, Gift cards.")
+	}
 	if o.Payments.Sum() > 0 {
 		return invalid("A gift card has paid a part of this. Give the places back, and choose them again.")
 	}
@@ -201,6 +205,13 @@ func (v *Visit) giveAway(o *ticket.Order) error {
 			v.T("The buyer pays nothing in place of %s.", v.Money(o.Purchase.Amount, o.Currency)))
 	}
 	ctx := v.R.Context()
+	if o.Code != "" { // an exchange has the code of its old tickets, which would set the prices again
+		if err := v.Tickets.Sale.UseCode(ctx, o.Purchase, ""); errors.Is(err, sale.ErrCodeNeeded) {
+			return invalid("These places need the code of the old tickets. Sell free tickets without an exchange.")
+		} else if err != nil {
+			return err
+		}
+	}
 	if change := forNothing(o.Places); change != nil {
 		change.Allotments = v.allotments()
 		if _, err := v.Core.Change(ctx, o.Purchase.Event, o.Hold, *change, client.WithKey(o.Hold+"/free")); err != nil {
