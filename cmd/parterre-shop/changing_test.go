@@ -1,6 +1,7 @@
 package main
 
 import (
+	"net/http"
 	"net/url"
 	"path"
 	"regexp"
@@ -74,6 +75,19 @@ func TestBuyersChangeTheirMindsAndLoseNothing(t *testing.T) {
 		again := *ben.send("quantity", url.Values{"quantity": {"3"}, "where": {"area:Parking"}}).sees("Parking × 3")
 		for _, tab := range []*buyer{ben, &again} {
 			tab.send("Remove one", url.Values{}).sees("Parking × 2")
+		}
+	})
+	t.Run("too many of an extra leave the cart as it was", func(t *testing.T) {
+		b := newBuyer(t).choose(s, "1").send(">Add<", url.Values{}).sees(francs("65.00"))
+		more := url.Values{"event": {shoptest.Parking}, "area": {"Parking"}, "quantity": {"900"}}
+		b.take(b.http.PostForm(b.resolve(b.at.Path+"/add"), more))
+		b.says("not that many left", francs("65.00"))
+	})
+	t.Run("no address leads to another host", func(t *testing.T) {
+		stays := &http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+		answer, err := stays.Get(s.shop + "/e/..%2F%5Cother.example/news")
+		if newBuyer(t).status(answer, err); !strings.HasPrefix(answer.Header.Get("Location"), "/e/") {
+			t.Error(answer.Header)
 		}
 	})
 	t.Run("another ticket type is priced before it is paid", func(t *testing.T) {

@@ -282,6 +282,17 @@ func (h *house) exchangeKeepsItsCode(t *testing.T) {
 	h.cart(newBuyer(t), "swap?instead="+order, "adult", "1").sees("Pay " + chf("48.50")).sees("used up")
 	b.pay("finn")
 	h.becomes(t, 1, usedOf, "ONCE")
+	newBuyer(t).get(h.shop+"/e/swap?instead="+b.at.Path).send("Redeem", url.Values{"code": {"WRONG"}}).says("Instead of")
+
+	h.olga.open("/staff/orders/" + b.cartID())
+	h.olga.press("Exchange")
+	h.olga.fill("Adult", "1")
+	h.olga.press("Continue")
+	h.olga.says("Discount")
+	h.olga.fill("Why", "A guest of the house")
+	h.olga.press("Free")
+	h.olga.press("Yes, they are free")
+	h.becomes(t, 1, `select count(*) from purchases where event = 'swap' and sold_at > 0 and amount = 0`)
 }
 
 func (h *house) presaleHasItsLimit(t *testing.T) {

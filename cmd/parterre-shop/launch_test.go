@@ -1,6 +1,7 @@
 package main
 
 import (
+	"net/http"
 	"net/url"
 	"strings"
 	"testing"
@@ -33,6 +34,9 @@ func TestASilentLaunch(t *testing.T) {
 		t.Fatal("all visitors had the same answer")
 	}
 	answers[false].buy(s, "anna", "1")
+	if b := answers[false]; b.status(b.http.PostForm(s.shop+"/embed/e/"+shoptest.Event+"/map", nil)) != http.StatusNotFound {
+		t.Error("another site, which sends no cookie, gets a seat map")
+	}
 
 	other := newBuyer(t).get(s.shop + "/e/" + shoptest.Parking)
 	name := hidden.FindStringSubmatch(other.page)

@@ -116,6 +116,9 @@ func (e *Event) HasClosed() bool { return hasCome(e.SaleClosesAt) }
 // IsCancelled reports whether the event is cancelled.
 func (e *Event) IsCancelled() bool { return e.State == "cancelled" }
 
+// IsDraft reports whether the event has never been on sale.
+func (e *Event) IsDraft() bool { return e.State == draft }
+
 // IsAnnounced reports whether the event is public: it is on sale, or was.
 func (e *Event) IsAnnounced() bool { return e.State != draft && len(e.Prices) > 0 }
 

@@ -48,6 +48,14 @@ func (p *orderPage) GiftShare() int64 {
 	return min(share, p.Purchase.Amount)
 }
 
+// CardName returns the name of the cart's gift card, or "" if staff have taken a card at the till.
+func (p *orderPage) CardName() string {
+	if p.Card == nil {
+		return ""
+	}
+	return p.Card.Name
+}
+
 // LeftToPay returns what the buyer is to pay besides the gift card.
 func (p *orderPage) LeftToPay() int64 { return p.Purchase.Amount - p.GiftShare() }
 

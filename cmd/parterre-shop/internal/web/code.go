@@ -1,7 +1,9 @@
 package web
 
 import (
+	"maps"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -102,19 +104,24 @@ func (v *visit) followCode() error {
 
 // typeCode takes the code of an event's form, or removes the browser's code or gift card.
 func (v *visit) typeCode(event *catalog.Event) error {
+	back := func(note string) error {
+		query := url.Values{"note": {note}, "instead": {v.r.FormValue("instead")}}
+		maps.DeleteFunc(query, func(_ string, values []string) bool { return values[0] == "" })
+		return v.goTo(strings.TrimSuffix(event.Path()+"?"+query.Encode(), "?"))
+	}
 	if kind := v.r.FormValue("remove"); kind == codes.Plain || kind == codes.GiftCard {
 		v.keepCode(kind, "")
-		return v.goTo(event.Path())
+		return back("")
 	}
 	c, wrong, err := v.readCode(v.r.FormValue("code"), event)
 	if err != nil {
 		return err
 	}
 	if wrong != "" {
-		return v.goTo(event.Path() + "?note=" + wrong)
+		return back(wrong)
 	}
 	v.keepCode(c.Kind, c.ID)
-	return v.goTo(event.Path() + "?note=" + c.Kind + "_kept")
+	return back(c.Kind + "_kept")
 }
 
 // rights are what a visitor may take at an event besides the places and prices for everybody.

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -10,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 )
 
 // A theatre's own site shows a show's dates and seats with static/embed.js. These routes answer that script. They use
@@ -62,7 +64,7 @@ func (s *Server) admitSites(open, guarded http.Handler) http.Handler {
 
 func allowSite(h http.Header, origin string) {
 	h.Set(allowOrigin, origin)
-	h.Set("Access-Control-Expose-Headers", "Retry-After")
+	h.Set("Access-Control-Expose-Headers", "Retry-After, Idempotent-Replayed")
 	h.Add("Vary", "Origin")
 }
 
@@ -118,8 +120,9 @@ func (v *visit) sendEmbeddedShow() error {
 // sendEmbeddedMap sends the attributes of a seat map. The form's field names has what the last answer had in it.
 func (v *visit) sendEmbeddedMap(event *catalog.Event) error {
 	page := &eventPage{Event: event, Types: event.Types(false)}
-	if page.Closed() != "" { // the shop's page says why
-		return errNotFound
+	percent, err := setting.Share(v.r.Context(), v.Sale.Store, event.Key())
+	if err != nil || page.Closed() != "" || percent < setting.Everybody { // a silent launch needs the shop's cookie
+		return cmp.Or(err, errNotFound) // the script leads to the shop's page
 	}
 	next, err := v.purchasesOf(v.r.PostFormValue("names"), beginPurpose)
 	if err != nil {

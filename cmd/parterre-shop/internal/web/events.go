@@ -71,6 +71,9 @@ func (p *eventPage) Closed() string {
 }
 
 func (v *visit) showEvent(event *catalog.Event) error {
+	if event.IsDraft() {
+		return errNotFound
+	}
 	r, err := v.rightsAt(event)
 	if err != nil {
 		return err

@@ -28,7 +28,7 @@ func (v *visit) readBilling(page *orderPage) (err error) {
 		b.Unpaid = b.Invoices[len(b.Invoices)-1].Reminder(p)
 	}
 	mayAsk := p.CanGetInvoice()
-	if p.Step == sale.Cart && p.CodeUses > 0 {
+	if (p.Step == sale.Cart || p.Step == sale.Pay) && p.CodeUses > 0 {
 		mayAsk, err = v.Sale.MayPayByBank(v.r.Context(), p)
 	}
 	if err != nil || !mayAsk {
@@ -68,6 +68,9 @@ func (v *visit) checkOutByBank(p *sale.Purchase, who sale.Person) error {
 	to := v.invoiceAddress(p)
 	if to == nil {
 		return nil
+	}
+	if err := v.Sale.BackToCart(v.r.Context(), p.ID); err != nil { // a payment page may be open
+		return err
 	}
 	err := v.Sale.CheckoutByBank(v.r.Context(), p.ID, who, to)
 	if errors.Is(err, sale.ErrNoTransfer) || errors.Is(err, sale.ErrNoAccount) {

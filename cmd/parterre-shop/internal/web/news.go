@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"net/url"
 	"strconv"
 	"strings"
 
@@ -17,7 +18,7 @@ import (
 // On these pages people subscribe to notices, and unsubscribe.
 
 // showEventAgain redirects to the event's page. A change of language can lead to an address that takes only forms.
-func (v *visit) showEventAgain() error { return v.goTo("/e/" + v.r.PathValue("event")) }
+func (v *visit) showEventAgain() error { return v.goTo("/e/" + url.PathEscape(v.r.PathValue("event"))) }
 
 // tellOfSeats subscribes a visitor to notices of free places at an event.
 func (v *visit) tellOfSeats() error {

@@ -198,10 +198,16 @@ func (v *visit) setExtra(p *sale.Purchase) error {
 	if err := v.Sale.SetExtra(v.r.Context(), p.ID, extra); err != nil {
 		return err
 	}
-	if !v.hasExtra(p.ID, &extra) {
-		return v.goTo(v.Tickets.Path(p.ID) + "?note=too_few")
+	if v.hasExtra(p.ID, &extra) {
+		return v.goTo(v.Tickets.Path(p.ID) + "#extras")
 	}
-	return v.goTo(v.Tickets.Path(p.ID) + "#extras")
+	if i := slices.IndexFunc(p.Extras, func(e sale.Extra) bool { return e.Event == event && e.Area == area }); i >= 0 {
+		extra.Quantity = p.Extras[i].Quantity // the cart keeps what it had
+		if err := v.Sale.SetExtra(v.r.Context(), p.ID, extra); err != nil {
+			return err
+		}
+	}
+	return v.goTo(v.Tickets.Path(p.ID) + "?note=too_few")
 }
 
 // checkOffer refuses an event that is not offered with another one: it may lack its prices, or have another currency.

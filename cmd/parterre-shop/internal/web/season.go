@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -131,7 +132,7 @@ func (v *visit) sendJSON(data any) error {
 }
 
 func (v *visit) findLayout() error {
-	return v.goTo("/v1/charts/" + v.r.PathValue("chart") + "/layout?" + v.r.URL.RawQuery)
+	return v.goTo("/v1/charts/" + url.PathEscape(v.r.PathValue("chart")) + "/layout?" + v.r.URL.RawQuery)
 }
 
 // freshSeason is how old a season's seat map may be. There are many events to ask for it.

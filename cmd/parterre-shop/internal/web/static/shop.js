@@ -90,7 +90,9 @@ const { refresh } = document.body.dataset;
 const wait = buyer ? buyer.dataset.until - buyer.dataset.now + 1000 : refresh * 1000;
 if (wait) {
   const timer = setTimeout(() => location.reload(), Math.max(wait, 1000));
-  document.addEventListener('click', ({ target }) => { if (target.closest('a')) clearTimeout(timer); });
+  document.addEventListener('click', ({ target, ctrlKey, metaKey, shiftKey }) => {
+    if (target.closest('a:not([download], [href^="#"])') && !ctrlKey && !metaKey && !shiftKey) clearTimeout(timer);
+  });
   document.addEventListener('submit', () => clearTimeout(timer)); // not if the browser finds a field wrong
 }
 
