@@ -98,8 +98,11 @@ if (wait) {
 
 // A service worker keeps pages with tickets, so that they open at the entrance without a connection.
 if (document.querySelector('.ticket') && 'serviceWorker' in navigator) {
+  const note = document.querySelector('.offline') ?? document.createElement('span'); // none without codes
+  note.hidden = false;
+  note.style.visibility = 'hidden'; // it has its room at once, so that no button moves under a finger later
   navigator.serviceWorker.register('/worker.js').then(() => navigator.serviceWorker.ready).then(({ active }) => {
     active.postMessage(location.pathname);
-    document.querySelector('.offline').hidden = false;
+    note.style.visibility = '';
   }).catch(() => {});
 }
