@@ -193,6 +193,7 @@ func (b *phoneBrowser) keepReports(db *store.Store) {
 	}
 	b.open("/staff/reports/settlement")
 	_, sum, _ := strings.Cut(b.eval(`document.querySelector("tbody td:last-child").textContent`), "CHF\u00a0")
+	sum = strings.ReplaceAll(sum, "\u00a0", "") // only the page groups thousands
 	if text := b.download(dir, "CSV", "settlement.csv"); !strings.Contains(string(text), ","+sum+",CHF\n") {
 		b.t.Errorf("%q is not in %s", sum, text)
 	}

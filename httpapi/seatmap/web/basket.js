@@ -92,7 +92,8 @@ export class Basket {
     const fee = cart.prices.perOrder > 0 && element('li', {}, words.perOrder(money(cart.prices.perOrder)));
     const more = this.best ? words.pickMore : words.atMost; // a page's own text may be a string
     return element('div', { className: 'hint', ...(categories.length > legendSize && { tabIndex: 0 }) },
-      element('p', {}, element('b', {}, title), ' ', !this.lack && element('small', {}, more.call?.(null, cart.max) ?? more)),
+      element('p', {}, element('b', {}, title), ' ',
+        !this.lack && element('small', {}, more.call?.(null, cart.max) ?? more)),
       element('ul', { className: 'legend', 'aria-label': words.categories }, ...entries, fee));
   }
 

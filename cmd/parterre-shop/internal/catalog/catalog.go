@@ -116,7 +116,7 @@ func (e *Event) HasClosed() bool { return hasCome(e.SaleClosesAt) }
 // IsCancelled reports whether the event is cancelled.
 func (e *Event) IsCancelled() bool { return e.State == "cancelled" }
 
-// IsDraft reports whether the event has never been on sale.
+// IsDraft reports whether the event is a draft.
 func (e *Event) IsDraft() bool { return e.State == draft }
 
 // IsAnnounced reports whether the event is public: it is on sale, or was.

@@ -115,7 +115,8 @@ func (n *Notify) insert(tx *sql.Tx, s *Subscriber, lane int, place int64) error 
 	}
 	id := base64.RawURLEncoding.EncodeToString(keys.HashMail(strings.Join(
 		[]string{"subscriber", s.topic(), cmp.Or(s.Purchase, s.Event), string(hash)}, "\n")))
-	_, err = tx.Exec(`delete from subscribers as s where subscriber = $1 and topic = 'seats' and offer = '' and `+hasBought, id)
+	_, err = tx.Exec(`delete from subscribers as s
+		where subscriber = $1 and topic = 'seats' and offer = '' and `+hasBought, id)
 	if err != nil {
 		return err
 	}

@@ -53,7 +53,8 @@ func (t *gateTicket) State(v *Visit) string {
 // gateTickets reads an event's tickets from the books.
 func (v *Visit) gateTickets(e *catalog.Event) (tickets []gateTicket, err error) {
 	const query = `select o.buyer, t.order_id, t.ticket, t.kind, t.place, t.ticket_type,
-			case when t.cancelled_at is null and p.billing = $2 then '` + scanUnpaid + `' when t.cancelled_at is null then ''
+			case when t.cancelled_at is null and p.billing = $2 then '` + scanUnpaid + `'
+			when t.cancelled_at is null then ''
 				when t.cancelled_why = '' then 'cancelled' else t.cancelled_why end,
 			coalesce(a.gate, ''), coalesce(substr(cast(a.at as text), 1, 19), ''),
 			coalesce(substr(cast(a.left_at as text), 1, 19), '')
