@@ -249,3 +249,22 @@ func TestBrowserTheCartKeepsWhatWasTyped(t *testing.T) {
 		p.until(`document.querySelector("button[value=good]")`) // Enter pays, and presses no other button
 	})
 }
+
+// Without the exchange, the buyer would pay for the new places and keep the old ones.
+func TestBrowserAnExchangeGoesOnAfterTheWaitingRoom(t *testing.T) {
+	s := open(t)
+	order, event := newBuyer(t).buy(s, "anna", "2").at.Path, s.shop+"/e/"+shoptest.Event
+	if _, err := s.core.PutRoom(t.Context(), shoptest.Event, client.RoomSettings{Mode: "fifo", ShopURL: event}); err != nil {
+		t.Fatal(err)
+	}
+	p := newPhone(t)
+	p.goToMap(event + "?instead=" + order)
+	p.touchButton("Best seats")
+	p.until(`document.getElementById("card")?.dataset.state === "ready"`)
+	p.click("#go")
+	p.until(`location.hash.includes("parterre-pass") && document.body.innerText.includes("Instead of")`)
+	p.openMap()
+	p.touchButton("Best seats")
+	p.touchButton("Continue")
+	p.until(`document.getElementById("buyer") && document.body.innerText.includes("Instead of")`)
+}

@@ -36,6 +36,14 @@ if (season) {
   open(map, () => { form.hidden = true; }); // it looks for the best seats, too
 }
 
+// The waiting room sends buyers back to the event's plain address. An exchange that led into the room goes on.
+try {
+  const key = `parterre.instead.${location.pathname}`, kept = sessionStorage.getItem(key);
+  const isFromRoom = !location.search && location.hash.includes('parterre-pass=');
+  if (form && !isFromRoom) sessionStorage.setItem(key, form.elements.instead.value);
+  else if (form && kept) location.replace(`?instead=${encodeURIComponent(kept)}${location.hash}`);
+} catch { /* the browser stores nothing */ }
+
 // A map must not go on holding places for a purchase that has begun, since no cart would show them. So its page is
 // loaded anew when the browser brings it back, and when the purchase's cart opens in another tab.
 const buyer = document.getElementById('buyer');
