@@ -243,6 +243,8 @@ func TestNamesAndQuestions(t *testing.T) {
 		teacher, list := a.buysCosi(t, "en", "Teacher", "teacher", seats...), strings.Join(names, "\r\n")
 		teacher.isRefused(teacher.at.String()+"/answers", url.Values{"names/" + cosi: {list + "\nOne More"}},
 			http.StatusUnprocessableEntity, "Names in this list: 26. Tickets without a name: 25.")
+		teacher.isRefused(teacher.at.String()+"/answers", url.Values{"names/" + cosi: {"Ann\n?\nCid"}},
+			http.StatusUnprocessableEntity, "Entry 2 of the list is no name.")
 		teacher.answers("names/"+cosi, list).says("<strong>Pupil Y</strong>")
 		a.olga.find("pupil y").press("Names and answers")
 		a.olga.keepPage("answers-staff")

@@ -22,7 +22,7 @@ var (
 
 // ReadNames returns the names in a pasted list, which has a line for each person. It joins the columns of a
 // spreadsheet's row. If the list has headings, it takes only their columns of names, and nothing above them.
-// Otherwise it leaves out cells with digits or a mail address.
+// Otherwise it leaves out cells with digits or a mail address. A line such as "?" before the last name gives "".
 func ReadNames(text string) (names []string) {
 	var columns []int // of names, by the headings
 	text = lineBreak.ReplaceAllString(strings.TrimPrefix(text, "\ufeff"), "\n")
@@ -38,6 +38,7 @@ func ReadNames(text string) (names []string) {
 			names = nil
 			continue
 		}
+		isBlank := strings.Join(cells, "") == ""
 		var parts []string
 		for _, i := range columns {
 			if i < len(cells) {
@@ -51,7 +52,12 @@ func ReadNames(text string) (names []string) {
 		}
 		if name := Clean(strings.Join(parts, " ")); strings.ContainsFunc(name, unicode.IsLetter) {
 			names = append(names, name)
+		} else if !isBlank {
+			names = append(names, "")
 		}
+	}
+	for len(names) > 0 && names[len(names)-1] == "" {
+		names = names[:len(names)-1]
 	}
 	return names
 }
@@ -83,7 +89,10 @@ func rowsOf(text string, between rune) [][]string {
 	}
 	for _, cells := range rows {
 		for i := range cells {
-			cells[i] = typed.Unquote(bullet.ReplaceAllString(Clean(cells[i]), ""))
+			cell := Clean(cells[i])
+			if cells[i] = typed.Unquote(bullet.ReplaceAllString(cell, "")); cells[i] == "" && len(cells) == 1 {
+				cells[i] = cell // a dash alone stands for a person
+			}
 		}
 	}
 	return rows

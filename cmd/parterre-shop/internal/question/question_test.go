@@ -30,6 +30,11 @@ func TestNamesAreReadAsPeoplePasteThem(t *testing.T) {
 			t.Errorf("%q is read as %q", text, got)
 		}
 	}
+	for _, text := range []string{"Ann\n?\nCid\n---", "Ann\n-\nCid", "1. Ann\n2.\n3. Cid\n4.", "1\tAnn\n2\t\n3\tCid"} {
+		if got := ReadNames(text); !slices.Equal(got, []string{"Ann", "", "Cid"}) {
+			t.Errorf("%q is read as %q", text, got)
+		}
+	}
 	for _, name := range []string{"Muster, Anna", "Guest 1", "Anna-Lena \"Leni\" Muster", "李雷"} {
 		if got := ReadNames(name); !slices.Equal(got, []string{name}) {
 			t.Errorf("%q is read as %q", name, got)

@@ -209,6 +209,10 @@ func (m *Maker) Answer(ctx context.Context, o *Order, request url.Values, a *sal
 // readPaste gives the names of a list to the tickets without a name. A list with a name for each ticket replaces all.
 func (o *Order) readPaste(p *Paste, pasted map[*Field]string) {
 	names, fields := question.ReadNames(p.Typed), p.Fields
+	if gap := slices.Index(names, ""); gap >= 0 { // the later names would go to the wrong seats
+		p.Problem = o.T("answers_gap", gap+1)
+		return
+	}
 	if len(names) != len(fields) {
 		fields = slices.DeleteFunc(slices.Clone(fields), func(f *Field) bool { return question.Clean(f.Typed) != "" })
 	}

@@ -43,6 +43,11 @@ var answerTexts = table{
 		"Bis zu %d Namen, einer pro Zeile, in der Reihenfolge der Plätze",
 		"Jusqu’à %d noms, un par ligne, dans l’ordre des places",
 	},
+	"answers_gap": {
+		"Entry %d of the list is no name. Please write a name there, or use the fields below.",
+		"Eintrag %d der Liste ist kein Name. Bitte schreiben Sie dort einen Namen, oder nutzen Sie die Felder unten.",
+		"L’entrée %d de la liste n’est pas un nom. Veuillez y écrire un nom, ou utiliser les champs ci-dessous.",
+	},
 	"answers_count": {
 		"Names in this list: %d. Tickets without a name: %d. Please check the list.",
 		"Namen in dieser Liste: %d. Tickets ohne Namen: %d. Bitte prüfen Sie die Liste.",
