@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
@@ -327,4 +328,33 @@ func TestInvoices(t *testing.T) {
 		eva.goToPayment()
 		eva.get(cart).send("Order on invoice", bankBuyer("eva")).sees(unbroken("Please transfer CHF 12.50"))
 	})
+}
+
+func TestAWrongAddressGetsACreditNoteAndANewInvoice(t *testing.T) {
+	o := openOffice(t)
+	c := o.invoices("Rian", "4")
+	o.uploads(statement("20.00", "RF74 1"))
+	for range 2 { // the second time changes nothing
+		o.open("/staff/orders/" + c.purchase)
+		o.press("Correct the invoice’s address")
+		o.fill("Name on the invoice", "Schule Rain")
+		o.press("Make the new invoice")
+		o.says("Credit note 2", "Invoice 3", "Invoice’s address corrected")
+	}
+	o.mailSays(c, "Credit note 2", "CHF 50.00", "No money moves: invoice 3")
+	o.mailSays(c, "Invoice 3", "Please transfer CHF 30.00")
+	o.uploads(statement("30.00", "RF74 1"))
+	o.mailSays(c, "Your tickets")
+
+	shop := &sale.Sale{Store: o.db}
+	all, err := shop.FindInvoices(t.Context(), `purchase = $1 order by number`, c.purchase)
+	var got []string
+	for _, i := range all {
+		got = append(got, fmt.Sprint(i.To.Name, " ", i.Total()))
+	}
+	if want := "Schule Rian 5000, Schule Rian -5000, Schule Rain 5000"; err != nil || strings.Join(got, ", ") != want {
+		t.Errorf("the invoices are %q, %v", got, err)
+	}
+	o.open("/staff/reports/comparison")
+	o.sees("agree to the cent")
 }

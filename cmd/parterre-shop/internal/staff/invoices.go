@@ -1,6 +1,7 @@
 package staff
 
 import (
+	"cmp"
 	"database/sql"
 	"errors"
 	"io"
@@ -24,6 +25,8 @@ const (
 var invoicePages = []page{
 	{boxOffice, "GET /staff/orders/{purchase}/invoice", with((*Visit).readOrder, (*Visit).showNewInvoice)},
 	{boxOffice, "POST /staff/orders/{purchase}/invoice", with((*Visit).readOrder, (*Visit).makeInvoice)},
+	{boxOffice, "GET /staff/orders/{purchase}/recipient", with((*Visit).readOrder, (*Visit).showRecipient)},
+	{boxOffice, "POST /staff/orders/{purchase}/recipient", with((*Visit).readOrder, (*Visit).readdress)},
 	{boxOffice, "GET " + invoicesPath, (*Visit).showInvoices},
 	{boxOffice, "GET " + invoicesPath + "/{number}", (*Visit).sendInvoice},
 	{boxOffice, "GET " + bankPath, (*Visit).showBank},
@@ -108,12 +111,32 @@ func (v *Visit) makeInvoice(o *ticket.Order) error {
 	return v.endSale(o.ID, 0, invoiceError(err))
 }
 
+func (v *Visit) showRecipient(o *ticket.Order) error {
+	all, err := v.Tickets.Sale.InvoicesOf(v.R.Context(), o.Purchase)
+	if err != nil || len(all) == 0 {
+		return cmp.Or(err, sql.ErrNoRows)
+	}
+	return v.Show("readdress", "Correct the invoice’s address", all.Last().To)
+}
+
+func (v *Visit) readdress(o *ticket.Order) error {
+	to, err := v.postalAddress()
+	if err != nil {
+		return err
+	}
+	action := &sale.Action{Who: v.Me.Key, What: "Invoice’s address corrected"}
+	if err := v.Tickets.Sale.Readdress(v.R.Context(), o.ID, to, action); err != nil {
+		return invoiceError(err)
+	}
+	return v.Done(orderPath(o.ID), "The newest invoice has this address.")
+}
+
 func invoiceError(err error) error {
 	switch {
 	case errors.Is(err, sale.ErrNoAccount):
 		return invalid("Invoices need the house’s address and IBAN. A planner enters them under Settings, Bank account.")
 	case errors.Is(err, sale.ErrNoInvoice):
-		return invalid("The buyer of this order was erased, so it cannot get an invoice.")
+		return invalid("This order cannot get an invoice: its buyer was erased, or it has no tickets left.")
 	}
 	return err
 }

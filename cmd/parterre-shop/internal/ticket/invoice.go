@@ -46,6 +46,7 @@ type Invoice struct {
 	// Payable is the invoice whose reference the buyer is to name.
 	Payable    *sale.Invoice
 	isReminder bool
+	replacedBy int64 // the invoice for another recipient that follows this credit note; 0 = none
 }
 
 // Invoices returns an order's invoices and credit notes, the oldest first.
@@ -53,6 +54,9 @@ func (m *Maker) Invoices(ctx context.Context, o *Order) (all []*Invoice, err err
 	invoices, err := m.Sale.InvoicesOf(ctx, o.Purchase)
 	for i := range invoices {
 		all = append(all, &Invoice{Invoice: &invoices[i], Words: o.Words, Payable: invoices.Payable(invoices[i].Number)})
+		if i > 0 && invoices[i].To != invoices[i-1].To {
+			all[i-1].replacedBy = invoices[i].Number
+		}
 	}
 	return all, err
 }
@@ -102,6 +106,8 @@ func (i *Invoice) IBAN() string { return bank.InFours(i.Account.IBAN) }
 // Request returns the sentence that says what is to be paid or comes back.
 func (i *Invoice) Request() string {
 	switch {
+	case i.replacedBy != 0:
+		return i.T("invoice_replaced", i.replacedBy)
 	case i.ToPay < 0:
 		return i.T("invoice_back", i.Money(-i.ToPay, i.Currency))
 	case i.ToPay == 0:

@@ -33,6 +33,16 @@ var invoiceTexts = table{
 	},
 	"invoice_pay_now": {"Please transfer %s.", "Bitte überweisen Sie %s.", "Merci de virer %s."},
 	"invoice_settled": {"There is nothing left to pay.", "Es ist nichts mehr zu bezahlen.", "Il ne reste rien à payer."},
+	"invoice_replaced": {
+		"No money moves: invoice %d has the same items and the new address.",
+		"Es fliesst kein Geld: Die Rechnung %d hat dieselben Posten und die neue Adresse.",
+		"Aucun montant n’est versé : la facture %d reprend les mêmes postes, avec la nouvelle adresse.",
+	},
+	"invoice_check": {
+		"Please check the address: only the box office can correct it later.",
+		"Bitte prüfen Sie die Adresse: Später kann nur die Kasse sie berichtigen.",
+		"Veuillez vérifier l’adresse : seule la billetterie pourra la corriger ensuite.",
+	},
 	"invoice_back": {
 		"You get %s back from the box office.",
 		"Sie erhalten %s von der Kasse zurück.",

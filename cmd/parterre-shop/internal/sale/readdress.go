@@ -1,0 +1,80 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+)
+
+// net returns the lines of all invoices, less those of the credit notes.
+func (all Invoices) net() (lines []InvoiceLine) {
+	var sum Bill
+	for i := range all {
+		for _, l := range all[i].Bill() {
+			sum.add(&l)
+		}
+	}
+	for _, l := range sum {
+		if l.Quantity != 0 {
+			lines = append(lines, InvoiceLine{l, all.nameOf(l)})
+		}
+	}
+	return lines
+}
+
+// Readdress gives a purchase's invoices another recipient. An invoice never changes, so the old recipient gets a credit
+// note for everything, and the new one gets an invoice for the same. The old references still pay for the purchase.
+func (s *Sale) Readdress(ctx context.Context, id string, to *bank.Address, a *Action) error {
+	return whenFree(ctx, func() error {
+		p, err := s.Find(ctx, id)
+		if err != nil {
+			return err
+		}
+		all, err := s.InvoicesOf(ctx, p)
+		switch {
+		case err != nil:
+			return err
+		case len(all.net()) == 0:
+			return ErrNoInvoice
+		case all.Last().To == *to: // the form was sent twice
+			return nil
+		}
+		return s.change(ctx, id, func(tx *sql.Tx) error {
+			if err := s.resume(tx, id, a); err != nil {
+				return err
+			}
+			return s.replaceInvoices(tx, p, all, to)
+		})
+	})
+}
+
+// replaceInvoices writes the credit note and the new invoice. It returns ErrBusy if all lacks an invoice by now.
+func (s *Sale) replaceInvoices(tx *sql.Tx, p *Purchase, all Invoices, to *bank.Address) error {
+	var count int
+	if err := tx.QueryRow(`select count(*) from invoices where purchase = $1`, p.ID).Scan(&count); err != nil {
+		return err
+	}
+	if count != len(all) {
+		return ErrBusy
+	}
+	hasBuyer, err := store.Changed(tx.Exec(`update people set address = $2 where purchase = $1`,
+		p.ID, s.sealJSON(to, "address", p.ID)))
+	if err != nil || !hasBuyer {
+		return cmp.Or(err, ErrNoInvoice)
+	}
+	next := &Invoice{
+		Purchase: p.ID, Currency: p.Currency, Lines: all.net(), ToPay: max(p.Outstanding, 0), PayUntil: p.PayUntil, To: *to,
+	}
+	credit := &Invoice{Purchase: p.ID, Currency: p.Currency, Lines: slices.Clone(next.Lines), To: all.Last().To}
+	for i := range credit.Lines {
+		credit.Lines[i].Quantity *= -1
+	}
+	if err := s.writeInvoice(tx, credit); err != nil {
+		return err
+	}
+	return s.writeInvoice(tx, next)
+}
