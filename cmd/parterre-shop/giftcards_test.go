@@ -96,7 +96,8 @@ func (h *house) cardCountsOnce(t *testing.T) {
 
 func (h *house) moneyGoesBackToTheBankFirst(t *testing.T) {
 	giver, code := h.buyGiftCard(t, "gina")
-	if m := h.mail(t, "gina@buyer.test", "Your gift card"); !strings.Contains(m.Text, code) {
+	if m := h.mail(t, "gina@buyer.test", "Your gift card"); !strings.Contains(m.Text, code) ||
+		!strings.HasPrefix(m.Text, "Your gift card") {
 		t.Errorf("the mail lacks the code: %s", m.Text)
 	}
 	giver.sees("<dt>Code</dt><dd>" + code).lacks("Section")
@@ -106,6 +107,7 @@ func (h *house) moneyGoesBackToTheBankFirst(t *testing.T) {
 	const hasVAT = `select count(*) from purchases where purchase = $1 and bill like '%"vat":810%'`
 	h.becomes(t, 0, hasVAT, giver.cartID())
 	h.becomes(t, 1, hasVAT, id)
+	newBuyer(t).get(b.at.String() + "/return?ticket=" + b.tickets()[0]).sees("the rest on your gift card")
 	b.giveBack(b.tickets()[0])
 	h.becomes(t, 150, balanceOf, code)
 	if money := h.bank.Books()[id]; money.Captured != 4350 || money.Refunded != 4350 {

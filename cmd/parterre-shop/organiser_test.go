@@ -96,6 +96,8 @@ func TestAnOrganiserSteersASale(t *testing.T) {
 		o.t = t
 		o.press("Places")
 		o.fill("Kept for", "fans")
+		o.fill("Rows", "A-40, Z")
+		o.pressRefused("Keep these places", http.StatusUnprocessableEntity, "The hall has no row “Z”")
 		o.fill("Rows", "A-40")
 		o.fill("Seats", "A-39-1, A-39-2")
 		o.press("Keep these places")

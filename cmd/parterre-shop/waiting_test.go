@@ -150,6 +150,7 @@ func TestAWaitingListKeepsPlaces(t *testing.T) {
 		"10 the list ends with the event":         h.listEndsWithTheEvent,
 		"a move keeps the line and its places":    h.moveKeepsTheLine,
 		"a person who has bought joins again":     h.buyerJoinsAgain,
+		"the cart says what leaving it does":      h.offersCartWarns,
 		"the first in line begins the list":       h.firstInLineBeginsTheList,
 	} {
 		h.run(t, name, example)
@@ -208,6 +209,15 @@ func (h *house) noThanks(t *testing.T) {
 	h.becomes(t, 1, `select count(*) from subscribers where event = 'seven'`)
 	newBuyer(t).get(h.shop+"/e/seven").send("/news", url.Values{"mail": {s.address("anna")}}) // she joins again
 	h.becomes(t, 3, `select count(*) from notices where event = 'seven' and template = 'confirm'`)
+}
+
+func (h *house) offersCartWarns(t *testing.T) {
+	s := h.sellOut(t, "warned", 1, false)
+	s.join("anna", "1")
+	s.giveBack(1)
+	anna := s.offer("anna").sees("you leave the list").lacks("Choose other places")
+	anna.take(anna.http.PostForm(anna.at.String()+"/leave", nil))
+	anna.lacks("Reserve these places again")
 }
 
 func (h *house) buyerJoinsAgain(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
@@ -38,6 +39,8 @@ func (p *Post) welcome(ctx context.Context, m *Mail, o *ticket.Order) (err error
 	who, err := p.Tickets.Sale.Buyer(ctx, o.ID)
 	if m.Headline = o.T("tickets"); o.Event.StartsAt != nil && !o.IsSeason() {
 		m.Headline = o.T("mail_see_you", o.DayAndMonth(o.Event.StartsAt))
+	} else if o.Event.Kind == setting.GiftCard {
+		m.Headline = o.T("gift_mail")
 	}
 	m.Headline = ticket.Join(", ", m.Headline, shown(who.Name))
 	if len(o.Tickets) <= mostCards {

@@ -12,6 +12,9 @@ import (
 // ReasonOfferEnded says that staff have ended an offer of the waiting list. Its buyer keeps the place in line.
 const ReasonOfferEnded = "offer_ended"
 
+// IsOffer reports whether the shop has begun the purchase for a person on a waiting list.
+func (p *Purchase) IsOffer() bool { return p.Request.KeepUntil != 0 }
+
 // Offer begins a purchase for a person on a waiting list, whose places stay held until Request.KeepUntil. claim runs in
 // the transaction that begins it, and reports whether the person still waits.
 func (s *Sale) Offer(ctx context.Context, p *Purchase, claim func(*sql.Tx) (bool, error)) error {
@@ -27,7 +30,7 @@ func (s *Sale) Offer(ctx context.Context, p *Purchase, claim func(*sql.Tx) (bool
 // keepLonger extends the new hold of an offer. Other holds are returned as they are.
 func (s *Sale) keepLonger(ctx context.Context, p *Purchase, h *client.Hold) (*client.Hold, error) {
 	seconds := int(math.Ceil(time.Until(time.UnixMilli(p.Request.KeepUntil)).Seconds())) // 9:00 must not read 8:59
-	if p.Request.KeepUntil == 0 || seconds < 1 || !isHeld(h, p.ID) {
+	if !p.IsOffer() || seconds < 1 || !isHeld(h, p.ID) {
 		return h, nil
 	}
 	return s.Core.ExtendOverriding(ctx, p.Event, h.Hold, seconds)

@@ -2,8 +2,11 @@ package staff
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
 	"net/url"
 	"regexp"
+	"strings"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
@@ -52,12 +55,25 @@ func (v *Visit) setAllotment(e *catalog.Event) error {
 	if v.R.FormValue("do") == "remove" {
 		request.Add, request.Remove = nil, places
 	}
+	where := places.Where
 	later, err := v.keepPlaces(e, name, request)
 	if err != nil {
-		return err
+		return unknownRow(err, where)
 	}
 	return v.Done(v.eventPath("/allotments?show="+url.QueryEscape(name)), "%s%s",
 		v.T("“%s” is changed. The map shows what is free in it.", name), later)
+}
+
+// unknownRow returns a refusal that names the row, if the cluster has refused one. It returns other errors as they are.
+func unknownRow(err error, where *client.Where) error {
+	if p, is := errors.AsType[*client.Problem](err); is && len(p.Errors) > 0 && where != nil {
+		for i, row := range where.Rows {
+			if strings.HasSuffix(p.Errors[0].Field, fmt.Sprintf(".rows[%d]", i)) {
+				return invalidAt("rows", "The hall has no row “%s”. Write rows as the map names them.", row)
+			}
+		}
+	}
+	return err
 }
 
 // unlessEmpty returns a change of an allotment's time, or nil to keep the time if the form has none.

@@ -157,7 +157,8 @@ func (v *visit) leave(p *sale.Purchase) error {
 // CanBeHadAgain reports whether a cart has ended for no reason that would end it again.
 func (p *orderPage) CanBeHadAgain() bool {
 	harmless := []string{"", sale.ReasonNotPaid, sale.ReasonPaymentLost, sale.ReasonPaymentFailed, client.CodeHoldExpired}
-	return p.Step == work.Failed && len(p.Places) > 0 && p.Event.OnSale() && slices.Contains(harmless, p.Reason)
+	return p.Step == work.Failed && len(p.Places) > 0 && p.Event.OnSale() && slices.Contains(harmless, p.Reason) &&
+		!p.IsOffer() // those places are the next person's
 }
 
 // again begins a purchase with the places and extras of a cart that has ended. Its id follows from the old one's, so

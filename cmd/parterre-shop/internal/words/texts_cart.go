@@ -62,6 +62,11 @@ var cartTexts = table{
 	},
 	"return_ask":      {"Return this ticket?", "Dieses Ticket zurückgeben?", "Annuler ce billet ?"},
 	"return_ask_many": {"Return these %d tickets?", "Diese %d Tickets zurückgeben?", "Annuler ces %d billets ?"},
+	"return_money_gift": {
+		"You get %s back: first what you paid in money, and then the rest on your gift card.",
+		"Sie erhalten %s zurück: zuerst, was Sie mit Geld bezahlt haben, dann den Rest auf Ihren Gutschein.",
+		"Nous vous remboursons %s : d’abord ce que vous avez payé en argent, puis le reste sur votre carte cadeau.",
+	},
 	"return_money": {
 		"You get %s back, the same way you paid.",
 		"Sie erhalten %s auf demselben Weg zurück, auf dem Sie bezahlt haben.",

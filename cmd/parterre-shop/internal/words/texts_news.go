@@ -135,8 +135,8 @@ var newsTexts = table{
 	},
 	"news_off": {"Unsubscribe", "Abbestellen", "Se désabonner"},
 	"news_gone": {
-		"You will not get any more ticket alerts.",
-		"Sie erhalten keine Benachrichtigungen über freie Plätze mehr.",
-		"Vous ne recevrez plus d’alertes de disponibilité.",
+		"You are off the list, and will not get any more ticket alerts.",
+		"Sie stehen nicht mehr auf der Liste und erhalten keine Benachrichtigungen über freie Plätze mehr.",
+		"Vous n’êtes plus sur la liste et ne recevrez plus d’alertes de disponibilité.",
 	},
 }
