@@ -267,3 +267,29 @@ func scanAtTwoGates(t *testing.T, s *street, tickets []string) {
 		}
 	}
 }
+
+func TestTheGateNamesADistantDayAndTheOrderShowsTheScan(t *testing.T) {
+	s := open(t)
+	ticket := newBuyer(t).buy(s, "anna", "1").tickets()[0]
+	o := s.signIn(t, gatePath, s.key(t, "olga", "box_office", "gate"))
+	scanWithDoorsAt := func(doors time.Time) *plainBrowser {
+		if _, err := s.core.PatchEvent(t.Context(), shoptest.Event, client.Settings{DoorsOpenAt: &doors}); err != nil {
+			t.Fatal(err)
+		}
+		o.open(gatePath)
+		o.fill("Code", ticket)
+		o.press("Check the ticket")
+		return o
+	}
+	later := time.Now().UTC().AddDate(0, 0, 7).Truncate(24 * time.Hour).Add(12 * time.Hour)
+	day := later.Format("(2 January")
+	for end := time.Now().Add(patience); !strings.Contains(scanWithDoorsAt(later).page, day); { // the shop reads it soon
+		if time.Sleep(50 * time.Millisecond); time.Now().After(end) {
+			t.Fatalf("the gate does not say %s: %s", day, o.page)
+		}
+	}
+	o.find("anna").lacks("Was scanned")
+	scanWithDoorsAt(time.Now()).sees("<strong>Come in")
+	scanWithDoorsAt(time.Now()).sees("at gate without a name")
+	o.find("anna").sees("Was scanned at the gate")
+}

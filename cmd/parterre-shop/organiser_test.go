@@ -241,6 +241,18 @@ func TestNewEvents(t *testing.T) {
 	o := s.signIn(t, "/staff/", s.key(t, "olga", "planner"))
 	t.Run("in a new hall", func(t *testing.T) { makeHall(t, s, o) })
 	t.Run("in a hall that was drawn elsewhere", func(t *testing.T) { sendDrawing(t, s, o) })
+	t.Run("and hears if a version of the hall is taken", func(t *testing.T) {
+		o.t = t
+		o.open("/staff/new-event")
+		o.fill("Name", "Barn dance")
+		o.fill("Begins", "1 July 2030, 20:00")
+		o.fill("Name of the hall", "Old Barn")
+		o.fill("Rows", "2")
+		o.fill("Seats in a row", "10")
+		o.fill("Price of a place", "0")
+		o.press("Keep it as a draft")
+		o.sees("the hall has “Fête de l’été” at that time")
+	})
 	t.Run("but none in the past", func(t *testing.T) {
 		o.t = t
 		form := url.Values{

@@ -89,7 +89,7 @@ func plan(model *catalog.Event, days []time.Time, all []*catalog.Event) (dates [
 	for _, day := range days {
 		d := &newDate{begins: day}
 		for _, e := range all {
-			isSameHall := e.Event.Chart == model.Event.Chart
+			isSameHall := hallOf(e.Event.Chart) == hallOf(model.Event.Chart)
 			switch {
 			case e.StartsAt == nil:
 			case sameTime(e.StartsAt, &day) && (e.ShowScope() == model.ShowScope() ||
@@ -103,6 +103,12 @@ func plan(model *catalog.Event, days []time.Time, all []*catalog.Event) (dates [
 	}
 	return dates
 }
+
+// versionInKey matches what putChart appends to the key of a hall that was changed.
+var versionInKey = regexp.MustCompile(`(-[0-9a-f]{8})+$`)
+
+// hallOf returns the key that all versions of a chart have in common.
+func hallOf(chart string) string { return versionInKey.ReplaceAllString(chart, "") }
 
 // overlaps reports whether an event goes on during some time after a beginning.
 func overlaps(e *catalog.Event, begins time.Time, lasts time.Duration) bool {

@@ -58,6 +58,9 @@ const (
 	scanUnpaid  = "unpaid"
 )
 
+// noGate is the key in gateWords of the words for a gate that has no name.
+const noGate = "no_gate"
+
 // gateWords are what a steward reads first, and what helps. Phones have them, too.
 var gateWords = map[string][2]string{
 	scanGood:    {"Come in", ""},
@@ -73,6 +76,8 @@ var gateWords = map[string][2]string{
 	"changed":   {"Exchanged", "The buyer has another place. The new code counts."},
 	"split":     {"Passed on", "It has a new owner. The new code counts."},
 
+	noGate: {"without a name", ""},
+
 	client.CodeAlreadyInside:  {"Already in", "Since {since}, at gate {gate}. Send them to the box office."},
 	client.CodeEventCancelled: {"The event is cancelled", "Nobody comes in."},
 	client.CodeDoorsClosed:    {"Too early", "Doors open at {since}."},
@@ -87,6 +92,8 @@ func (v *Visit) gateTexts() map[string][2]string {
 	}
 	return texts
 }
+
+func (v *Visit) gateName(gate string) string { return cmp.Or(gate, v.T(gateWords[noGate][0])) }
 
 // gatePlace returns a ticket's place with its type, as stewards read it.
 func (v *Visit) gatePlace(e *catalog.Event, label string, isArea bool, ticketType string) string {
@@ -233,9 +240,11 @@ func (v *Visit) answerScan(e *catalog.Event, s *scan) scanAnswer {
 	}
 	clock := v.T("a moment ago")
 	if since != nil {
-		clock = v.Clock(since.UnixMilli())
+		if clock = v.Clock(since.UnixMilli()); time.Until(*since).Abs() > 12*time.Hour {
+			clock += " (" + v.ShortDay(since) + ")"
+		}
 	}
-	fill := strings.NewReplacer("{since}", clock, "{gate}", cmp.Or(t.Gate, "?"), "{event}", s.other)
+	fill := strings.NewReplacer("{since}", clock, "{gate}", v.gateName(t.Gate), "{event}", s.other)
 	text := gateWords[s.result]
 	return scanAnswer{
 		ID: s.ID, Good: s.result == scanGood || s.result == scanOut, Open: s.result == scanUnknown,

@@ -45,7 +45,7 @@ func (t *gateTicket) State(v *Visit) string {
 	case t.Left != 0:
 		return v.T("Out since %s", v.Clock(t.Left))
 	case t.Since != 0:
-		return v.T("In since %s at gate %s", v.Clock(t.Since), cmp.Or(t.Gate, "?"))
+		return v.T("In since %s at gate %s", v.Clock(t.Since), v.gateName(t.Gate))
 	}
 	return ""
 }

@@ -94,7 +94,26 @@ func (v *Visit) makeEvent() error {
 	if err != nil {
 		return err
 	}
-	return v.Done("/staff/events/"+key, "%s%s", phrase("The event is made."), sent.lost())
+	clash, err := v.clashOf(key)
+	if err != nil {
+		return err
+	}
+	return v.Done("/staff/events/"+key, "%s%s", phrase("The event is made."), clash+sent.lost())
+}
+
+// clashOf returns a sentence about another event in the hall at the time of a new event, or "".
+func (v *Visit) clashOf(key string) (string, error) {
+	all, err := v.events()
+	at := slices.IndexFunc(all, func(e *catalog.Event) bool { return e.Key() == key })
+	if err != nil || at < 0 || all[at].StartsAt == nil {
+		return "", err
+	}
+	e := all[at]
+	other := plan(e, []time.Time{*e.StartsAt}, all)[0].clash
+	if other == nil {
+		return "", nil
+	}
+	return " " + v.T("%s: the hall has “%s” at that time.", v.Date(e.StartsAt), other.Title()), nil
 }
 
 // readKind reads what a form makes. An extra gets a hall of its own, in which each place is one thing.

@@ -109,9 +109,19 @@ export const clock = (milliseconds, timeZone) => {
   }
 };
 
+// dayOf returns the day of a time in the phone's language. A zone that the phone does not know counts as its own.
+const dayOf = (milliseconds, timeZone) => {
+  try {
+    return new Date(milliseconds).toLocaleDateString(undefined, { day: 'numeric', month: 'long', timeZone });
+  } catch {
+    return dayOf(milliseconds);
+  }
+};
+
 // say puts a decision into the words that the shop uses, too.
 export const say = (list, { result, place = '', since = 0, gate = '', event = '', ticket }) => {
-  const values = { place, since: clock(since, list.zone), gate: gate || '?', event };
+  const day = Math.abs(since - Date.now()) > 12 * 3600_000 ? ` (${dayOf(since, list.zone)})` : '';
+  const values = { place, since: clock(since, list.zone) + day, gate: gate || (list.words.no_gate?.[0] ?? '?'), event };
   const [word, more] = list.words[result].map(text => text.replace(/\{(\w+)\}/g, (_, name) => values[name]));
   return { good: result === 'good' || result === 'newer', word, more, place, ticket };
 };
