@@ -265,3 +265,35 @@ func TestSeasonTicketsAreRenewed(t *testing.T) {
 		t.Errorf("%v: %s", got, anna.page)
 	}
 }
+
+func TestAPresaleNamesThePriceOfItsOwnPlaces(t *testing.T) {
+	s := open(t)
+	const hall = `{"categories": [{"key": "1"}, {"key": "2"}], "sections": [{"key": "A", "rows": [
+		{"key": "7", "category": "1", "seats": {"count": 4, "dx": 1}},
+		{"key": "8", "category": "2", "seats": {"count": 4, "y": 1, "dx": 1}}]}]}`
+	later, before := time.Now().AddDate(0, 0, 7), time.Now().Add(-time.Hour)
+	_, err := s.core.PutChart(t.Context(), "two", client.Drawing(hall))
+	if err == nil {
+		_, err = s.core.PutEvent(t.Context(), "first", client.Settings{
+			Chart: "two", Name: new("First night"), StartsAt: new(later.AddDate(0, 0, 7)), SaleOpensAt: &later,
+			Currency: "CHF", Prices: map[string]int64{"1": 9100, "2": 6100}, State: "on_sale",
+		})
+	}
+	if err == nil {
+		_, err = s.core.PutAllotment(t.Context(), "first", "members", client.AllotmentRequest{
+			Add: &client.AllottedPlaces{Where: &client.Where{Rows: []string{"A-7"}}}, OpensAt: &client.Moment{Time: before},
+		})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := s.signIn(t, "/staff/members", s.key(t, "olga", "box_office", "planner"))
+	o.fill("Mail addresses", "mia@buyer.test")
+	o.fill("Until", "31 December 2099, 23:59")
+	o.press("Make them members")
+	mia := newBuyer(t).get(linkIn(s.mail(t, "mia@buyer.test", "Your membership"), "members"))
+	for end := time.Now().Add(patience); !strings.Contains(mia.page, "91.00") && time.Now().Before(end); mia.get(s.shop) {
+		time.Sleep(50 * time.Millisecond)
+	}
+	mia.sees("from " + chf("91.00")).lacks("61.00")
+}

@@ -20,6 +20,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/example"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/httpapi/client"
 )
 
 // openExample opens a shop with the season of the demonstration, and nothing else.
@@ -194,4 +195,22 @@ func TestBrowserAShowInTheTheatresOwnSite(t *testing.T) {
 	p.until(`location.origin === "` + shop + `" && document.body.innerText.includes("A · Reihe 1 · Platz 21")`)
 	p.pay()
 	p.until(`document.querySelectorAll(".ticket").length === 2`)
+}
+
+func TestBrowserALongWordInATitleFitsThePhone(t *testing.T) {
+	s := open(t)
+	title := "Ein " + strings.Repeat("Weihnachts", 5)
+	if _, err := s.core.PatchEvent(t.Context(), shoptest.Event, client.Settings{Name: &title}); err != nil {
+		t.Fatal(err)
+	}
+	anna, p := newBuyer(t).buy(s, "anna", "1"), newPhone(t)
+	order := anna.at.Path
+	for name, path := range map[string]string{
+		"home": "/", "seats": "/e/" + shoptest.Event, "cart": newBuyer(t).choose(s, "1").at.Path, "order": order,
+		"return": order + "/return?ticket=" + anna.tickets()[0],
+	} {
+		p.visit(s.shop + path)
+		p.until(fmt.Sprintf(`document.body.innerText.includes(%q) || location.reload()`, title)) // it is read soon
+		p.fits("long-" + name)
+	}
 }

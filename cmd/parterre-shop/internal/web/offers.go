@@ -52,14 +52,20 @@ func (v *visit) offers() (o *offers, err error) {
 
 // of returns what the visitor can have at an event.
 func (o *offers) of(e *catalog.Event) offer {
-	opens := e.OpensAt()
+	opens, left := e.OpensAt(), o.stocks[e.Key()]
 	if opens != nil { // the visitor may have a presale
 		r, _ := o.rightsAt(e) // the event's own page reports an error
-		if reach, _, err := o.reach(e, &r); err == nil {
+		reach, _, err := o.reach(e, &r)
+		if err == nil {
 			opens = reach.OpensAt
 		}
+		if opens == nil { // only the presale's places count
+			if places, err := o.Catalog.Places(o.r.Context(), e.Key(), reach.OnSale...); err == nil {
+				left = catalog.StockOf(places)
+			}
+		}
 	}
-	return o.offer(e, e.UsualType(o.isMember), o.stocks[e.Key()], opens)
+	return o.offer(e, e.UsualType(o.isMember), left, opens)
 }
 
 // ofSeason returns what the visitor can have of a season.

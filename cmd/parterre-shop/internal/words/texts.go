@@ -77,9 +77,9 @@ var pageTexts = table{
 	},
 	"from": {"from %s", "ab %s", "dès %s"},
 	"your_cart": {
-		"You have places in your cart.",
-		"Sie haben Plätze im Warenkorb.",
-		"Vous avez des places dans votre panier.",
+		"You have places in your cart. Further places are a separate order.",
+		"Sie haben Plätze im Warenkorb. Weitere Plätze sind eine eigene Bestellung.",
+		"Vous avez des places dans votre panier. D’autres places feront une commande à part.",
 	},
 	"to_cart": {"View cart", "Zum Warenkorb", "Voir le panier"},
 

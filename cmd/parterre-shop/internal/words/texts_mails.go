@@ -9,7 +9,7 @@ var mailTexts = table{
 	"mail_pay_button":     {"Pay now", "Jetzt bezahlen", "Payer maintenant"},
 	"mail_confirm_button": {"Confirm", "Bestätigen", "Confirmer"},
 	"mail_tickets_button": {
-		"Tickets, wallet and calendar", "Tickets, Wallet und Kalender", "Billets, portefeuille et calendrier",
+		"Tickets and calendar", "Tickets und Kalender", "Billets et calendrier",
 	},
 	"mail_map":      {"Open in maps", "Auf der Karte", "Voir le plan"},
 	"day_and_month": {"%s %s", "%s. %s", "%s %s"},
