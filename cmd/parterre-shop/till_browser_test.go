@@ -32,6 +32,7 @@ func TestBrowserShowsTheTillAndInvoices(t *testing.T) {
 		{"/staff/bank", "invoice-bank", "Probably for"},
 		{"/staff/invoices", "invoice-list", "Not paid yet"},
 		{"/staff/orders/" + rain.purchase, "invoice-order", "Still to pay"},
+		{"/staff/orders/" + rain.purchase + "/recipient", "invoice-recipient", "never changes"},
 	} {
 		b.open(page[0])
 		shows(page[1], page[2])
