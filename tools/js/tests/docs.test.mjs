@@ -7,8 +7,8 @@ import { chownSync, readdirSync, readFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { choose, clientIn, devFlags, documented, filesOf, folder, installed, ports, root, run, start,
-  startBrowser, startSale, until, which } from './world.mjs';
+import { choose, clientIn, devFlags, documented, filesOf, folder, forward, installed, ports, root, run, serve,
+  start, startBrowser, startSale, until, which } from './world.mjs';
 
 /**
  * Starts PostgreSQL, and returns the variables that lead to it.
@@ -113,6 +113,30 @@ test('the shop of OWN-SHOP.md runs unchanged', async t => {
       assert.equal((await fetch(`${url}/webhook`, { method: 'POST', body })).status, 400);
     });
   }
+});
+
+test('the shop of OWN-SHOP.md keeps no money without an order, and knows of cancellations', async t => {
+  const sale = await startSale(t);
+  let isAway = true;
+  const node = await serve(t, async (request, answer) => (isAway && request.url?.endsWith('/orders')
+    ? answer.writeHead(404).end() : (await forward(sale.url, request))(answer)));
+  const port = await ports();
+  const cwd = await installed(filesOf(documented('OWN-SHOP.md', Number(new URL(node).port))));
+  const shop = start(t, 'bun shop.mjs', { cwd, env: { ...sale.env, PORT: String(port) } });
+  await until(() => shop.output, () => fetch(`http://127.0.0.1:${port}`));
+  const parterre = new (await clientIn(cwd)).Parterre(sale);
+  await parterre.patchEvent('opening', { hold_ttl_seconds: 5 });
+  const buyer = crypto.randomUUID();
+  const { hold } = await parterre.createHold('opening', { buyer, best_available: { quantity: 2 } });
+  const request = { method: 'POST', headers: { Cookie: `buyer=${buyer}` } };
+  const pay = async () => (await fetch(`http://127.0.0.1:${port}/pay?hold=${hold}`, request)).text();
+
+  assert.doesNotMatch(await pay(), /tickets|money/);
+  await until('the hold\'s end', () => parterre.getHold('opening', hold).then(() => false, () => true));
+  isAway = false;
+  assert.match(await pay(), /^Your tickets: \S+, \S+$/);
+  await parterre.cancelOrder('opening', hold);
+  assert.equal(await pay(), 'It is cancelled.');
 });
 
 const project = `<Project Sdk="Microsoft.NET.Sdk"><PropertyGroup><OutputType>Exe</OutputType>

@@ -1,6 +1,6 @@
 import { ParterreError } from '@parterre/client';
 import { buyerOf, event, parterre } from '../../../server/parterre';
-import { charge, refund } from '../../../server/payments';
+import { charge, paymentOf, refund } from '../../../server/payments';
 
 const refuse = (detail: string, status = 409) => Response.json({ detail }, { status });
 
@@ -8,12 +8,14 @@ export async function POST(request: Request) {
   const { hold, total } = await request.json() as { hold: string; total: number };
   let payment: string | undefined;
   try {
-    const held = await parterre.getHold(event, hold, { consistency: 'strong' });
-    if (held.buyer !== buyerOf(request)) return refuse('These places are held for another buyer.', 403);
-    if (held.total !== total) return refuse('Your choice has changed. Please look at it again.');
-    payment = await charge(hold, held.total, held.currency);
-    const paid = { hold, reference: payment, expected_total: held.total, if_expired: 'retake' } as const;
-    return Response.json(await parterre.confirmHold(event, paid, { idempotencyKey: payment }));
+    // A paid hold is not read again: it may have expired, and retake then gets its places back.
+    const bill = await paymentOf(hold) ?? await parterre.getHold(event, hold, { consistency: 'strong' });
+    if (bill.buyer !== buyerOf(request)) return refuse('These places are held for another buyer.', 403);
+    if (bill.total !== total) return refuse('Your choice has changed. Please look at it again.');
+    payment = (await charge(hold, bill)).id;
+    const paid = { hold, reference: payment, expected_total: total, if_expired: 'retake' } as const;
+    const order = await parterre.confirmHold(event, paid, { idempotencyKey: payment });
+    return order.state === 'cancelled' ? refuse('This order was cancelled.') : Response.json(order);
   } catch (error) {
     if (!(error instanceof ParterreError)) throw error;
     // The order may exist. A second press finds the same payment, and with it the order.
