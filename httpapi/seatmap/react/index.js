@@ -9,7 +9,7 @@ import { SeatMap as Drawn } from '../web/seatmap.js';
 /** @import { ForwardedRef } from 'react' */
 /** @import { SeatMapProps } from './index.js' */
 
-const callbacks = ['onReady', 'onSelect', 'onHold', 'onLost', 'onExpire', 'onCheckout', 'onError'];
+const callbacks = ['onReady', 'onHold', 'onLost', 'onExpire', 'onCheckout', 'onError'];
 
 /**
  * @param {ForwardedRef<Drawn>} ref
@@ -28,6 +28,7 @@ export const SeatMap = forwardRef(
   function SeatMap({ className, style, id, children, ...options }, ref) {
     const container = useRef(/** @type {HTMLDivElement | null} */ (null));
     const latest = useRef({ options, ref });
+    const hasChoice = useRef(false); // as far as the page was told
     useEffect(() => { latest.current = { options, ref }; });
 
     // Functions are left out of the JSON: a render that makes new ones keeps the map, and the buyer's choice.
@@ -38,8 +39,14 @@ export const SeatMap = forwardRef(
       /** @type {(name: string) => [string, (value: unknown) => unknown]} */
       const forward = name => [name, value => Reflect.get(latest.current.options, name)?.(value)];
       const forwarded = [...callbacks, ...(typeof options.token === 'function' ? ['token'] : [])].map(forward);
+      /** @param {import('./index.js').Choice} choice */
+      const onSelect = choice => {
+        hasChoice.current = Object.keys(choice).length > 0;
+        latest.current.options.onSelect?.(choice);
+      };
+      if (hasChoice.current) onSelect({}); // the choice has gone with the last map
       try {
-        const map = new Drawn({ ...options, ...Object.fromEntries(forwarded), container: container.current });
+        const map = new Drawn({ ...options, ...Object.fromEntries(forwarded), onSelect, container: container.current });
         point(ref, map);
         return () => {
           map.destroy();

@@ -70,7 +70,7 @@ function target({ route, names, query = {} }: Call): string {
     if (/^\.{0,2}$/.test(value)) throw new TypeError(`${name} must be a name or an id, not "${value}".`);
     return encodeURIComponent(value);
   });
-  const lost = ['buyer', 'reference'].find(name => name in query && (query[name] ?? null) === null);
+  const lost = ['buyer', 'reference', 'metadata', 'seat'].find(name => name in query && (query[name] ?? null) === null);
   if (lost) throw new TypeError(`${lost} is ${query[lost]}. To list the entries of all buyers, leave ${lost} out.`);
   const given = Object.entries(query).filter(([, value]) => value !== undefined);
   return given.length ? `${path}?${new URLSearchParams(given.map(([name, value]) => [name, String(value)]))}` : path;

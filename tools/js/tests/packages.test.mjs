@@ -118,3 +118,28 @@ test(`the curl lines in the README of ${release} sell two seats`, async t => {
     { cwd });
   assert.match(sold, /"state":"confirmed"/);
 });
+
+test('a page in React hears that a new map has no choice', async t => {
+  const port = await ports();
+  const sale = await startSale(t, `http://127.0.0.1:${port}`);
+  const cwd = await installed({ 'page.js': `
+    import { createElement } from 'react';
+    import { createRoot } from 'react-dom/client';
+    import { SeatMap } from '@parterre/seatmap/react';
+    const root = createRoot(document.querySelector('div'));
+    window.draw = (theme, token) => root.render(createElement(SeatMap, {
+      api: '${sale.url}/v1', event: 'opening', theme, token, hold: 'never', style: { height: 600 },
+      onSelect: choice => { document.title = JSON.stringify(choice); },
+    }));` });
+  const script = await run('bun build page.js', { cwd });
+  const shop = await serve(t, (request, answer) => (request.url === '/page.js'
+    ? answer.setHeader('Content-Type', 'text/javascript').end(script)
+    : answer.setHeader('Content-Type', 'text/html').end('<div></div><script type=module src=page.js></script>')), port);
+  const { token } = await new (await clientIn(cwd)).Parterre(sale).createBuyerToken('opening', { buyer: 'b-1' });
+  const page = await (await startBrowser(t))(shop);
+  await page.evaluate(`draw('light', '${token}')`);
+  await choose(page, 'Row A, Seat 1,');
+  assert.match(await page.title(), /S-A-1/);
+  await page.evaluate(`draw('dark', '${token}')`);
+  await page.waitForFunction('document.title === "{}"');
+});
