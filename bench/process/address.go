@@ -1,7 +1,6 @@
 package process
 
 import (
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -13,23 +12,34 @@ import (
 // process's port before it listens, or while it is down.
 const firstPort, ports, portTries = 20_000, 12_000, 100
 
-// givenPorts are the ports that FreeAddress has returned. They are never returned again, even while their owner is
-// down.
-var givenPorts sync.Map
+// reserved maps each address that FreeAddress has returned to its UDP socket, which stays open until the program ends.
+var reserved sync.Map
 
-// FreeAddress returns a loopback address on which nothing listens. It never returns the same address twice.
+// FreeAddress returns a loopback address on which nothing listens. While this program runs, no other call returns the
+// same address, here or in another program. So a node of another cluster never answers for a node that is down.
 func FreeAddress() (string, error) {
-	err := errors.New("every port that was tried had been used before")
+	var err error
 	for range portTries {
-		port := firstPort + rand.IntN(ports)
-		if _, given := givenPorts.LoadOrStore(port, true); given {
-			continue
-		}
-		var l net.Listener
-		if l, err = net.Listen("tcp", "127.0.0.1:"+strconv.Itoa(port)); err == nil {
-			defer l.Close()
-			return l.Addr().String(), nil
+		address := "127.0.0.1:" + strconv.Itoa(firstPort+rand.IntN(ports))
+		if err = reserve(address); err == nil {
+			return address, nil
 		}
 	}
 	return "", fmt.Errorf("no free port: %w", err)
+}
+
+// reserve marks a free TCP port as taken by binding the UDP port of the same number. Other programs see that mark, and
+// the TCP port stays free for its owner.
+func reserve(address string) error {
+	mark, err := net.ListenPacket("udp", address)
+	if err != nil {
+		return err
+	}
+	l, err := net.Listen("tcp", address)
+	if err != nil {
+		_ = mark.Close() // it was never used
+		return err
+	}
+	reserved.Store(address, mark)
+	return l.Close()
 }

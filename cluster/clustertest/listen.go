@@ -15,14 +15,20 @@ const (
 	portAttempts = 200
 )
 
-// listenAnywhere listens on a port of that host of loopback that will still be free when its node is down.
+// listenAnywhere listens on a port of that host of loopback that will still be free when its node is down. It binds the
+// UDP port of the same number until the test ends, and skips ports with that mark, as bench/process does.
 func listenAnywhere(t testing.TB, host string) net.Listener {
 	t.Helper()
 	var err error
 	for range portAttempts {
-		port := firstPort + rand.N(lastPort-firstPort)
+		port := strconv.Itoa(firstPort + rand.N(lastPort-firstPort))
+		var mark net.PacketConn
+		if mark, err = net.ListenPacket("udp", "127.0.0.1:"+port); err != nil {
+			continue
+		}
+		t.Cleanup(func() { _ = mark.Close() })
 		var l net.Listener
-		if l, err = net.Listen("tcp", net.JoinHostPort(host, strconv.Itoa(port))); err == nil {
+		if l, err = net.Listen("tcp", net.JoinHostPort(host, port)); err == nil {
 			return l
 		}
 	}
