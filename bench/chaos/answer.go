@@ -3,6 +3,7 @@ package chaos
 import (
 	"bytes"
 	"encoding/json"
+	"net/http"
 	"regexp"
 
 	"github.com/parterre/parterre/bench/history"
@@ -20,6 +21,10 @@ func (s *shopper) answered(c *call, status int, body []byte, revision uint64) (d
 	if err != nil {
 		s.load.problem("an answer to %s cannot be read: %v: %s", c.request.Path, err, body)
 	}
+	if groundless(&c.op) {
+		s.load.problem("A REFUSAL WITHOUT A REASON: %s %s was answered with %d %s", c.request.Method, c.request.Path,
+			status, body)
+	}
 	if c.op.Revision == 0 {
 		c.op.Revision = revision
 	}
@@ -28,6 +33,13 @@ func (s *shopper) answered(c *call, status int, body []byte, revision uint64) (d
 		s.learn(c)
 	}
 	return decided
+}
+
+// groundless reports whether an operation got a refusal that the load never deserves: its events exist, its requests are
+// well-formed, and it needs no key. The rules of bench/check skip such a refusal, or report only its consequences.
+func groundless(o *history.Op) bool {
+	return o.Outcome == history.Refused &&
+		(o.Kind == history.KindReadMap || o.Code == history.CodeUnknownEvent || o.Status < http.StatusNotFound)
 }
 
 // learn checks a final answer and saves its hold or order for other workers to use.

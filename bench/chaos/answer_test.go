@@ -1,6 +1,34 @@
 package chaos
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/parterre/parterre/bench/history"
+)
+
+func TestARefusalThatTheLoadNeverDeservesIsAProblem(t *testing.T) {
+	for _, c := range []struct {
+		kind     history.Kind
+		status   int
+		code     string
+		problems int
+	}{
+		{history.KindHold, 404, "unknown_event", 1},
+		{history.KindReadOrder, 401, "key_required", 1},
+		{history.KindReadMap, 409, "revision_not_reached", 1},
+		{history.KindHold, 409, "seat_unavailable", 0},
+		{history.KindReadHold, 404, "unknown_hold", 0},
+		{history.KindReadMap, 429, "overloaded", 0},
+		{history.KindReadMap, 503, "no_leader", 0},
+	} {
+		problems := 0
+		s := shopper{load: &load{problem: func(string, ...any) { problems++ }}, log: history.New().NewLog()}
+		s.answered(&call{op: history.Op{Kind: c.kind}}, c.status, []byte(`{"code":"`+c.code+`"}`), 0)
+		if problems != c.problems {
+			t.Errorf("%v answered with %s: %d problems, want %d", c.kind, c.code, problems, c.problems)
+		}
+	}
+}
 
 func TestOnlyTheStateAndTheRequestIDMayDifferUnderOneKey(t *testing.T) {
 	if !sameAnswer([]byte(`{"code":"x","request_id":"a"}`), []byte(`{"code":"x","request_id":"b"}`)) {
