@@ -104,7 +104,7 @@ func (m *Map) replay(d *decision, answered bool) bool {
 			readRefusal(m.text.get(text(r.about)), r.code, d.ans)
 		}
 		m.answerTo(d.req, r, d.ans)
-		if d.req.Op.settles() {
+		if d.req.Op.settles() && m.keepsPast(d) {
 			m.answerDue(r, d.ans)
 		}
 	}

@@ -214,7 +214,26 @@ func cloneAnswer(a *Answer) Answer {
 	return c
 }
 
+// levelOf returns the lowest feature level at which every member can read an answer that its leader forwards.
+func levelOf(a *Answer) uint8 {
+	typed := slices.ContainsFunc(a.Places, func(p Place) bool { return p.Type != "" })
+	switch {
+	case a.Metadata != "":
+		return feature.Metadata
+	case a.Code > CodeWaitingRoom, a.Version != 0, a.Ticket != nil, a.Moved != nil:
+		return feature.BoxOffice
+	case a.HasDue, a.Due != 0, a.Unpriced, len(a.Fees) > 0, typed:
+		return feature.TicketTypes
+	case a.ConfirmedAtMillis != 0, len(a.Cancelled) > 0:
+		return feature.OrderHistory
+	}
+	return feature.First
+}
+
 func (h *history) compare(got, want *Answer) error {
+	if need := levelOf(got); need > h.model.level {
+		return fmt.Errorf("answered\n%+v, which needs level %d, at level %d", *got, need, h.model.level)
+	}
 	if !want.HasDue { // a retry after an upgrade gets it
 		got.Due = 0
 	}
