@@ -221,11 +221,11 @@ func (l *connection) answered(h head, d *command.Decoder) error {
 		}
 		w.batch.Decided = n
 		switch {
-		case n == w.commands:
-			l.client.end(w, nil)
-		case err != nil:
+		case err != nil: // the results of this batch and of all later batches were not read
 			w.batch.Decided = 0
 			l.client.end(w, fmt.Errorf("%w: %w", raftlog.ErrOutcomeUnknown, err))
+		case n == w.commands:
+			l.client.end(w, nil)
 		default:
 			l.client.end(w, refusal)
 		}

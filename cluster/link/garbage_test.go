@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/actors/command"
+	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/raftlog"
 )
 
@@ -177,6 +178,26 @@ func TestGarbageAnswersLeaveTheOutcomeUnknown(t *testing.T) {
 			<-served
 		})
 	}
+}
+
+// A batch without results must not end as decided: its Results still hold the answers to other buyers.
+func TestAnUnreadableResultLeavesTheRestOfItsFrameUnknown(t *testing.T) {
+	k := newKeeper()
+	c, g, _ := gated(t, serve(t, k, ServeOptions{}), ClientOptions{})
+	one, two, three := holds("one", 2).send(t, c, 0), holds("two", 2).send(t, c, 0), holds("three", 2).send(t, c, 0)
+	close(g.open)
+	decide(k.next(t), 1, nil) // the gate's own
+	b := k.next(t)
+	done := b.Done
+	b.Done = func(*raftlog.Batch) {
+		b.Results[2].Answer.Code = seatmap.Code(seatmap.Codes) // as from a newer version
+		b.Done = done
+		done(b)
+	}
+	decide(b, 6, nil)
+	one.wantDecided(t)
+	two.wantError(t, raftlog.ErrOutcomeUnknown)
+	three.wantError(t, raftlog.ErrOutcomeUnknown)
 }
 
 func TestPeerThatDoesNotReadItsAnswersIsCut(t *testing.T) {
