@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"net/http"
+	"reflect"
 	"regexp"
 
 	"github.com/parterre/parterre/bench/history"
@@ -80,4 +81,20 @@ var ownFields = regexp.MustCompile(`"state":"[a-z]*"|"request_id":"[^"]*"`)
 // sameAnswer compares two answers to one key. It ignores the state, which is always current, and the request's id.
 func sameAnswer(a, b []byte) bool {
 	return bytes.Equal(ownFields.ReplaceAll(a, nil), ownFields.ReplaceAll(b, nil))
+}
+
+// decision holds the fields of an answer that every release writes alike.
+type decision struct {
+	Code, Event, Hold, Order, Buyer, Reference string
+	ExpiresAt                                  string `json:"expires_at"`
+	Total                                      int64
+	Revision                                   uint64
+	Seats                                      []string
+	Places                                     []client.Place
+}
+
+// sameDecision compares the answers of two versions to one key. Their messages differ, and the newer has more fields.
+func sameDecision(a, b []byte) bool {
+	var x, y decision
+	return bytes.Equal(a, b) || json.Unmarshal(a, &x) == nil && json.Unmarshal(b, &y) == nil && reflect.DeepEqual(x, y)
 }

@@ -43,3 +43,17 @@ func TestOnlyTheStateAndTheRequestIDMayDifferUnderOneKey(t *testing.T) {
 		}
 	}
 }
+
+func TestTwoVersionsMayDifferInMessagesAndNewFields(t *testing.T) {
+	first := `{"order":"1","detail":"old","places":[{"seat":"A-1"}],"revision":3}`
+	for again, want := range map[string]bool{
+		`{"order":"1","detail":"new","places":[{"seat":"A-1"}],"revision":3,"version":1}`: true,
+		`{"order":"1","detail":"old","places":[{"seat":"A-2"}],"revision":3}`:             false,
+		`{"order":"1","detail":"old","places":[{"seat":"A-1"}],"revision":4}`:             false,
+		``: false,
+	} {
+		if sameDecision([]byte(first), []byte(again)) != want {
+			t.Errorf("%s after %s: want %t", again, first, want)
+		}
+	}
+}

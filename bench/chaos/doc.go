@@ -17,8 +17,9 @@
 // # What is checked
 //
 //   - During the run: strong reads and min_revision reads show no revision older than one acknowledged before the read
-//     began; a retry of a decided call gets the same bytes; no node denies an event or asks for a key; no node exits
-//     unless its disk failed; no node logs a panic, a race or a halted partition.
+//     began; a retry of a decided call gets the same bytes (among two versions: the same decision); no node denies an
+//     event or asks for a key; no node exits unless its disk failed; no node logs a panic, a race, a halted partition
+//     or a frame that it cannot read.
 //   - After each round: the cluster is ready and decides.
 //   - At the end: all rules of bench/check, on the history, the nodes and their logs. Each node's goroutines,
 //     descriptors and memory are compared with its usage before the load.

@@ -99,7 +99,11 @@ func (w *single) repeat(c *call) {
 		return // an undecided retry proves nothing
 	}
 	w.load.tally.repeated.Add(1)
-	if answer.Status != c.status || !sameAnswer(answer.Body, c.answer) {
+	same := sameAnswer
+	if w.load.o.OldBinary != "" {
+		same = sameDecision
+	}
+	if answer.Status != c.status || !same(answer.Body, c.answer) {
 		w.load.problem("A RETRY GOT A DIFFERENT ANSWER: %s %s with key %s: first %d %s, then %d %s", c.request.Method,
 			c.request.Path, c.request.Key, c.status, c.answer, answer.Status, answer.Body)
 	}

@@ -285,7 +285,7 @@ type nodeLog struct {
 }
 
 // alarms are log messages that indicate a bug.
-var alarms = []string{"panic:", "fatal error:", "DATA RACE", "partition halted"}
+var alarms = []string{"panic:", "fatal error:", "DATA RACE", "partition halted", "link: malformed frame"}
 
 func newNodeLog(dir string, problem func(string, ...any)) (*nodeLog, error) {
 	return &nodeLog{dir: dir, problem: problem, files: map[string]*os.File{}}, os.MkdirAll(dir, 0o750)
