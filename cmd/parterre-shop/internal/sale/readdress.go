@@ -52,14 +52,14 @@ func (s *Sale) Readdress(ctx context.Context, id string, to *bank.Address, a *Ac
 	})
 }
 
-// replaceInvoices writes the credit note and the new invoice. It returns ErrBusy if all lacks an invoice by now.
+// replaceInvoices writes the credit note and the new invoice. It returns ErrBusy if p or all is out of date.
 func (s *Sale) replaceInvoices(tx *sql.Tx, p *Purchase, all Invoices, to *bank.Address) error {
-	var count int
-	if err := tx.QueryRow(`select count(*) from invoices where purchase = $1`, p.ID).Scan(&count); err != nil {
-		return err
-	}
-	if count != len(all) {
-		return ErrBusy
+	var isCurrent bool
+	err := tx.QueryRow(`select outstanding = $2 and pay_until = $3
+		and (select count(*) from invoices where purchase = $1) = $4 from purchases where purchase = $1`,
+		p.ID, p.Outstanding, p.PayUntil, len(all)).Scan(&isCurrent)
+	if err != nil || !isCurrent {
+		return cmp.Or(err, ErrBusy)
 	}
 	hasBuyer, err := store.Changed(tx.Exec(`update people set address = $2 where purchase = $1`,
 		p.ID, s.sealJSON(to, "address", p.ID)))
