@@ -36,8 +36,8 @@ func (s *shopper) answered(c *call, status int, body []byte, revision uint64) (d
 	return decided
 }
 
-// groundless reports whether an operation got a refusal that the load never deserves: its events exist, its requests are
-// well-formed, and it needs no key. The rules of bench/check skip such a refusal, or report only its consequences.
+// groundless reports whether an operation got a refusal that the load never deserves: its events exist, its requests
+// are well-formed, and it needs no key. The rules of bench/check skip such a refusal, or report only its consequences.
 func groundless(o *history.Op) bool {
 	return o.Outcome == history.Refused &&
 		(o.Kind == history.KindReadMap || o.Code == history.CodeUnknownEvent || o.Status < http.StatusNotFound)

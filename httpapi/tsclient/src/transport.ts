@@ -71,7 +71,7 @@ function target({ route, names, query = {} }: Call): string {
     return encodeURIComponent(value);
   });
   const lost = ['buyer', 'reference', 'metadata', 'seat'].find(name => name in query && (query[name] ?? null) === null);
-  if (lost) throw new TypeError(`${lost} is ${query[lost]}. To list the entries of all buyers, leave ${lost} out.`);
+  if (lost) throw new TypeError(`${lost} is ${query[lost]}. To list without this filter, leave ${lost} out.`);
   const given = Object.entries(query).filter(([, value]) => value !== undefined);
   return given.length ? `${path}?${new URLSearchParams(given.map(([name, value]) => [name, String(value)]))}` : path;
 }

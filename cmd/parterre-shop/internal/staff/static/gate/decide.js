@@ -100,23 +100,17 @@ export const decide = async (list, tickets, inside, code, now) => {
   return { result: known ? 'good' : 'newer', place, ticket };
 };
 
-// clock writes a time in the event's zone, or in the phone's where the browser does not know that one.
-export const clock = (milliseconds, timeZone) => {
+// format returns a function that writes a time in the event's zone, or in the phone's if the browser lacks that zone.
+const format = (language, parts) => (milliseconds, timeZone) => {
   try {
-    return new Date(milliseconds).toLocaleTimeString('en-GB', { hour: '2-digit', minute: '2-digit', timeZone });
+    return new Date(milliseconds).toLocaleString(language, { ...parts, timeZone });
   } catch {
-    return clock(milliseconds);
+    return new Date(milliseconds).toLocaleString(language, parts);
   }
 };
 
-// dayOf returns the day of a time in the phone's language. A zone that the phone does not know counts as its own.
-const dayOf = (milliseconds, timeZone) => {
-  try {
-    return new Date(milliseconds).toLocaleDateString(undefined, { day: 'numeric', month: 'long', timeZone });
-  } catch {
-    return dayOf(milliseconds);
-  }
-};
+export const clock = format('en-GB', { hour: '2-digit', minute: '2-digit' });
+const dayOf = format(undefined, { day: 'numeric', month: 'long' });
 
 // say puts a decision into the words that the shop uses, too.
 export const say = (list, { result, place = '', since = 0, gate = '', event = '', ticket }) => {
