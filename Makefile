@@ -33,7 +33,7 @@ ROUNDS    ?= 5
 CHAOSOUT  ?= chaos-report
 # the oldest version that this one can be upgraded from
 OLD       ?= 6faf4ee
-RELEASES  ?= 6faf4ee 49a68660
+RELEASES  ?= 6faf4ee 49a68660 85c52e85
 TIMES     ?= 10
 DOCKER    ?= docker
 ARCH      ?= $(shell $(GO) env GOARCH)

@@ -23,12 +23,17 @@ type house struct {
 
 func openHouse(t *testing.T, change func(*config)) *house {
 	s := openAt(t, shoptest.StartNode(t), change)
+	s.putClub(t)
+	return &house{s, s.openBooks(t), s.signIn(t, "/staff/", s.key(t, "olga", "box_office", "planner"))}
+}
+
+// putClub makes the chart "club", with six standing places.
+func (s *street) putClub(t *testing.T) {
 	const club = `{"categories": [{"key": "1", "name": "Stalls"}],
 		"areas": [{"key": "Floor", "category": "1", "capacity": 6}]}`
 	if _, err := s.core.PutChart(t.Context(), "club", client.Drawing(club)); err != nil {
 		t.Fatal(err)
 	}
-	return &house{s, s.openBooks(t), s.signIn(t, "/staff/", s.key(t, "olga", "box_office", "planner"))}
 }
 
 // run runs an example.

@@ -67,7 +67,7 @@ func recordEvening(t *testing.T, s *street) *givenOut {
 	olga.fill("New seat 1", "A-10-1")
 	olga.fill("Why", "A pillar before her")
 	olga.press("Change the seats")
-	olga.sees("A-10-1")
+	olga.sees("Row 10 · Seat 1")
 
 	dora := newBuyer(t).get(s.shop + "/season/league/season")
 	buyers["dora"] = dora.send("type:season", url.Values{"type:season": {"1"}}).pay("dora")
@@ -106,5 +106,6 @@ func recordEvening(t *testing.T, s *street) *givenOut {
 		t.Fatal(err)
 	}
 	given.Offer = taking.RequestURI()
+	given.Office = recordOffice(t, &house{s, db, olga})
 	return given
 }

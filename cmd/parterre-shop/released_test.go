@@ -28,9 +28,10 @@ var rewrittenByMigrations = []string{
 type givenOut struct {
 	Orders                     map[string]*givenOrder // by the name in the buyer's mail address
 	Offer, Letters, Membership string
-	Code                       string // the QR code of zoe's ticket
-	PushKey                    string // browsers' subscriptions are bound to it
-	OperatorKey                string // an API key of the fixture's node
+	Code                       string         // the QR code of zoe's ticket
+	PushKey                    string         // browsers' subscriptions are bound to it
+	OperatorKey                string         // an API key of the fixture's node
+	Office                     *givenByOffice // nil for 49a68660
 }
 
 type givenOrder struct {
@@ -152,5 +153,8 @@ func TestAReleasedShopGoesOn(t *testing.T) {
 		newBuyer(t).get(s.shop + given.Membership).sees("prices and places for members")
 		newBuyer(t).get(s.shop+given.Offer).send("Accept the tickets", who("hans")).sees("Your tickets")
 		newBuyer(t).get(s.shop+"/e/"+shoptest.Event).send("quantity", url.Values{"quantity": {"1"}}).pay("ida")
+		if given.Office != nil {
+			given.Office.stillHolds(t, s)
+		}
 	})
 }

@@ -25,10 +25,12 @@ func TestRecordReleaseGoProgram(t *testing.T) {
 		"go.mod":  []byte("module github.com/parterre/parterre\n\ngo 1.26\n"),
 		"main.go": Read(t, "testdata/program/main.go"),
 	}
-	for _, file := range sourceFiles(t, Source(clientDir)) {
-		files[filepath.Join(clientDir, filepath.Base(file))] = Read(t, file)
+	for _, pkg := range []string{clientDir, clientDir + "/silence"} {
+		must(t, os.MkdirAll(filepath.Join(dir, pkg), 0o700))
+		for _, file := range sourceFiles(t, Source(pkg)) {
+			files[filepath.Join(pkg, filepath.Base(file))] = Read(t, file)
+		}
 	}
-	must(t, os.MkdirAll(filepath.Join(dir, clientDir), 0o700))
 	for name, content := range files {
 		must(t, os.WriteFile(filepath.Join(dir, name), content, 0o600))
 	}
