@@ -7,11 +7,14 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -32,7 +35,7 @@ func startHAProxy(t *testing.T, p *processes) (url string) {
 	}
 	text := strings.Replace(string(config), "bind :80", "bind "+address, 1)
 	for i, n := range p.Nodes {
-		text = strings.Replace(text, fmt.Sprintf("10.0.0.%d:8080", i+1), n.HTTP, 1)
+		text = strings.ReplaceAll(text, fmt.Sprintf("10.0.0.%d:8080", i+1), n.HTTP)
 	}
 	file := filepath.Join(t.TempDir(), "haproxy.cfg")
 	writeFile(t, file, text)
@@ -43,7 +46,14 @@ func startHAProxy(t *testing.T, p *processes) (url string) {
 		t.Fatal(err)
 	}
 	t.Cleanup(proxy.Kill)
-	return "http://" + address
+	for end := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
+		if c, err := net.Dial("tcp", address); err == nil {
+			_ = c.Close()
+			return "http://" + address
+		} else if time.Now().After(end) {
+			t.Fatal(err)
+		}
+	}
 }
 
 // TestDeployHAProxy stops a node and kills another behind the balancer. Its clients never repeat a request themselves.
@@ -58,12 +68,6 @@ func TestDeployHAProxy(t *testing.T) {
 	defer once.Close()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
 	defer cancel()
-	for {
-		if _, err := once.Ready(ctx); err == nil || ctx.Err() != nil {
-			break // it listens, and has seen a node
-		}
-		time.Sleep(100 * time.Millisecond)
-	}
 
 	selling, stop := context.WithCancel(ctx)
 	var sold atomic.Int64
@@ -109,6 +113,63 @@ func TestDeployHAProxy(t *testing.T) {
 	stop()
 	<-done
 	silentStream(t, url)
+}
+
+// The callers' attempts never time out, so they get on only if HAProxy closes its connections to the frozen node.
+func TestDeployHAProxyLeavesAFrozenNode(t *testing.T) {
+	p := startProcesses(t, "--auth", "off", "--trusted-proxies", "127.0.0.1")
+	p.makeField(t)
+	url := startHAProxy(t, p)
+	sale := client.SaleRequest{Selection: client.Selection{Areas: []client.AreaQuantity{{Area: "grass", Quantity: 1}}}}
+	for round := range max(2, *freezes) {
+		s := &shops{t: t, longest: map[string]time.Duration{}, end: func() {}}
+		t.Cleanup(func() { s.close() })
+		for range 6 {
+			api, err := client.New(client.Options{Endpoints: []string{url}, AttemptTimeout: time.Hour})
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Cleanup(api.Close)
+			s.call("sale", func() error { _, err := api.Sell(t.Context(), "field", sale); return err })
+		}
+		s.getOn()
+		at := (p.leaderIndex(t) + round%2) % 3
+		p.freeze(t, p.Nodes[at:at+1], time.Second, s.getOn)
+		t.Logf("%s frozen: the longest call took %v", []string{"leader", "follower"}[round%2], s.close()["sale"])
+	}
+}
+
+// A node that drains fails its check. HAProxy must leave its connections open: this request's body comes meanwhile.
+func TestDeployHAProxyLetsADrainingNodeFinish(t *testing.T) {
+	p := startProcesses(t, "--drain-delay", "7s", "--auth", "off", "--trusted-proxies", "127.0.0.1")
+	p.makeField(t)
+	url := startHAProxy(t, p)
+	var answers sync.WaitGroup
+	var bodies []*io.PipeWriter
+	for range 6 { // two for each node
+		body, write := io.Pipe()
+		bodies = append(bodies, write)
+		answers.Go(func() {
+			answer, err := http.Post(url+"/v1/events/field/sales", "application/json", body)
+			if err != nil {
+				t.Error(err)
+				return
+			}
+			if _ = answer.Body.Close(); answer.StatusCode != http.StatusCreated {
+				t.Errorf("the sale is answered with %s", answer.Status)
+			}
+		})
+		_, _ = io.WriteString(write, `{"areas": [`)
+	}
+	if err := p.Nodes[0].Signal(syscall.SIGTERM); err != nil {
+		t.Fatal(err)
+	}
+	time.Sleep(4 * time.Second) // within the drain's delay, and long enough for all failed checks
+	for _, write := range bodies {
+		_, _ = io.WriteString(write, `{"area": "grass", "quantity": 1}]}`)
+		_ = write.Close()
+	}
+	answers.Wait()
 }
 
 // silentStream stays idle for longer than the balancer's server timeout, and then expects an answer.
