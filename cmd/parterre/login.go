@@ -16,6 +16,7 @@ import (
 	"golang.org/x/oauth2"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/internal/redirect"
 )
 
 // login is `parterre login`.
@@ -79,7 +80,7 @@ func (l *login) signIn(ctx context.Context) (name string, err error) {
 	if l.device {
 		ask = l.askDevice
 	}
-	answer, err := ask(ctx, config)
+	answer, err := ask(forTokens(ctx), config)
 	if err != nil {
 		return "", err
 	}
@@ -182,6 +183,11 @@ func (s *session) provider(ctx context.Context) (*oidc.Provider, *oauth2.Config,
 		config.Scopes = append(config.Scopes, oidc.ScopeOfflineAccess)
 	}
 	return provider, config, nil
+}
+
+// forTokens returns a context in which the client's secret, codes and refresh tokens go to the token endpoint only.
+func forTokens(ctx context.Context) context.Context {
+	return oidc.ClientContext(ctx, redirect.Within(http.DefaultClient))
 }
 
 // take stores the provider's tokens in the session.

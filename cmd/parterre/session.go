@@ -120,7 +120,7 @@ func renew(ctx context.Context) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
-	answer, err := config.TokenSource(ctx, &oauth2.Token{RefreshToken: s.RefreshToken}).Token()
+	answer, err := config.TokenSource(forTokens(ctx), &oauth2.Token{RefreshToken: s.RefreshToken}).Token()
 	if err != nil {
 		return nil, err
 	}

@@ -134,7 +134,7 @@ func TestAnIntermediarysAnswerNamesItsSource(t *testing.T) {
 			}
 		}
 	}
-	if got := login.asked(); got != 3 { // a read may be sent elsewhere; a write would become one
+	if got := login.asked(); got != 0 { // it is no endpoint
 		t.Errorf("the page to sign in was asked %d times", got)
 	}
 }

@@ -11,13 +11,15 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/httpapi/client/silence"
+	"github.com/parterre/parterre/internal/redirect"
 )
 
 // Options configures a Client.
 type Options struct {
 	// Endpoints are the nodes' base addresses, such as "http://10.0.0.1:8080"; a bare host:port is http.
 	Endpoints []string
-	// HTTP makes the requests; nil = a client of its own with pooled connections.
+	// HTTP makes the requests; nil = a client of its own with pooled connections. A redirect is followed only to one of
+	// the Endpoints, whatever its CheckRedirect allows.
 	HTTP *http.Client
 	// Attempts bounds how often one call is tried in all; default 16.
 	Attempts int
@@ -70,6 +72,7 @@ func New(o Options) (*Client, error) {
 		http: o.HTTP, attempts: o.Attempts, timeout: o.AttemptTimeout, maxWait: o.MaxWait, first: new(atomic.Uint32),
 		sharing: &sharing{streams: map[string]*sharedStream{}}, separate: o.SeparateRequests || o.HTTP != nil,
 	}
+	var origins []*url.URL
 	for _, endpoint := range o.Endpoints {
 		if !strings.Contains(endpoint, "://") {
 			endpoint = "http://" + endpoint
@@ -84,7 +87,7 @@ func New(o Options) (*Client, error) {
 		if u.Scheme != "http" && u.Scheme != "https" {
 			return nil, &url.Error{Op: "parse", URL: endpoint, Err: errors.New("neither http nor https")}
 		}
-		c.endpoints = append(c.endpoints, strings.TrimRight(u.String(), "/"))
+		c.endpoints, origins = append(c.endpoints, strings.TrimRight(u.String(), "/")), append(origins, u)
 	}
 	if len(c.endpoints) == 0 {
 		return nil, ErrNoEndpoint
@@ -110,6 +113,7 @@ func New(o Options) (*Client, error) {
 	if patient.CheckRedirect == nil {
 		patient.CheckRedirect = keepsMethod
 	}
+	patient = *redirect.Within(&patient, origins...)
 	c.watch = silence.New(c.endpoints, patient.Transport)
 	watched := patient
 	watched.Transport = c.watch
@@ -119,8 +123,7 @@ func New(o Options) (*Client, error) {
 
 // keepsMethod refuses a redirect that would turn a write into a read, whose answer would be misleading.
 func keepsMethod(r *http.Request, via []*http.Request) error {
-	const most = 10
-	if r.Method != via[0].Method || len(via) >= most {
+	if r.Method != via[0].Method {
 		return http.ErrUseLastResponse
 	}
 	return nil

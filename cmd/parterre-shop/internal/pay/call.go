@@ -13,6 +13,8 @@ import (
 	"net/url"
 	"strings"
 	"time"
+
+	"github.com/parterre/parterre/internal/redirect"
 )
 
 // StripeError is an answer that is not a success.
@@ -115,7 +117,7 @@ func (s *Stripe) callOnce(ctx context.Context, method, path, key string, form ur
 		request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 		request.Header.Set("Idempotency-Key", key)
 	}
-	answer, err := s.HTTP.Do(request)
+	answer, err := redirect.Within(s.HTTP).Do(request)
 	if err != nil {
 		return fmt.Errorf("stripe: %w", err)
 	}

@@ -12,6 +12,8 @@ import (
 	"net/http"
 	"net/url"
 	"time"
+
+	"github.com/parterre/parterre/internal/redirect"
 )
 
 const (
@@ -82,5 +84,5 @@ func (r *Request) send(ctx context.Context) (*http.Response, error) {
 	if r.User != "" {
 		request.SetBasicAuth(r.User, r.Password)
 	}
-	return http.DefaultClient.Do(request)
+	return redirect.Within(http.DefaultClient).Do(request)
 }

@@ -18,6 +18,7 @@ import (
 	"golang.org/x/oauth2"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/internal/redirect"
 )
 
 // Provider signs people in.
@@ -96,7 +97,7 @@ func (p *Provider) Finish(w http.ResponseWriter, r *http.Request) (token *Token,
 	if err != nil {
 		return nil, "", err
 	}
-	answer, err := config.Exchange(ctx, r.FormValue("code"), oauth2.VerifierOption(began.Verifier))
+	answer, err := config.Exchange(forTokens(ctx), r.FormValue("code"), oauth2.VerifierOption(began.Verifier))
 	if err != nil {
 		return nil, "", err
 	}
@@ -165,7 +166,7 @@ func (p *Provider) Renew(ctx context.Context, old *Token) (*Token, error) {
 	if err != nil {
 		return nil, err
 	}
-	answer, err := config.TokenSource(ctx, &oauth2.Token{RefreshToken: old.Refresh}).Token()
+	answer, err := config.TokenSource(forTokens(ctx), &oauth2.Token{RefreshToken: old.Refresh}).Token()
 	if err != nil {
 		return nil, err
 	}
@@ -173,6 +174,11 @@ func (p *Provider) Renew(ctx context.Context, old *Token) (*Token, error) {
 		return renewed, nil
 	}
 	return &Token{ID: old.ID, Refresh: answer.RefreshToken, ExpiresAt: old.ExpiresAt}, nil
+}
+
+// forTokens returns a context in which the client's secret, codes and refresh tokens go to the token endpoint only.
+func forTokens(ctx context.Context) context.Context {
+	return oidc.ClientContext(ctx, redirect.Within(http.DefaultClient))
 }
 
 func (p *Provider) read(ctx context.Context, by *oidc.Provider, answer *oauth2.Token, nonce string) (*Token, error) {

@@ -48,3 +48,22 @@ func TestLeavingLeadsToTheProvidersPageForSigningOut(t *testing.T) {
 		t.Errorf("%s, want %s", page, want)
 	}
 }
+
+func TestARefreshTokenFollowsNoRedirectToAnotherServer(t *testing.T) {
+	other := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		t.Errorf("another server got the token %q", r.FormValue("refresh_token"))
+	}))
+	defer other.Close()
+	provider := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if at := "http://" + r.Host; r.URL.Path != "/token" {
+			_ = json.NewEncoder(w).Encode(map[string]string{"issuer": at, "token_endpoint": at + "/token"})
+			return
+		}
+		http.Redirect(w, r, other.URL, http.StatusTemporaryRedirect)
+	}))
+	defer provider.Close()
+	p := &Provider{Issuer: provider.URL, Client: "shop", Secret: "secret"}
+	if _, err := p.Renew(t.Context(), &Token{Refresh: "r"}); err == nil {
+		t.Error("a redirect counts as a success")
+	}
+}
