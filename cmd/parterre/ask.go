@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
 	"time"
@@ -152,7 +153,7 @@ func (c *askConfig) run(ctx context.Context, do func(context.Context, *client.Cl
 	if err == nil || errors.As(err, &coded) {
 		return err
 	}
-	if errors.As(err, new(*client.Problem)) {
+	if errors.As(err, new(*client.Problem)) && !errors.As(err, new(*url.Error)) { // the last attempt was answered
 		return cli.Fail(cli.ExitFailure, err)
 	}
 	if errors.Is(err, context.DeadlineExceeded) {

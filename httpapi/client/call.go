@@ -9,7 +9,9 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/http/httptrace"
 	"strconv"
+	"sync/atomic"
 	"time"
 )
 
@@ -79,6 +81,8 @@ type call struct {
 	anyStatus    bool          // 503 is an answer, not a reason to ask elsewhere (readyz)
 	answer       *http.Response
 	file         *file // receives a successful body as a stream; nil = read it whole
+	doubt        doubt
+	connected    atomic.Bool // the current attempt has had a connection
 }
 
 func (k *call) set(name, value string) {
@@ -126,7 +130,16 @@ func (c *Client) do(ctx context.Context, method, path string, in, out any, optio
 	}
 	p := problemOf(k.answer, body) // a success status, but not from a node
 	p.Key = k.key
-	return p
+	k.doubt.note(p)
+	return k.explain(p)
+}
+
+// explain returns the error of a call whose last attempt ended with last.
+func (k *call) explain(last error) error {
+	if k.method == http.MethodGet {
+		return last
+	}
+	return k.doubt.explain(last, k.key)
 }
 
 // newKey returns 128 random bits as text.
@@ -160,6 +173,12 @@ func (c *Client) send(ctx context.Context, k *call, endpoint string) (*http.Resp
 	var body io.Reader
 	if k.body != nil {
 		body = bytes.NewReader(k.body)
+	}
+	if k.method != http.MethodGet {
+		// net/http repeats a request by itself if a pooled connection breaks, and then reports only the failed dial.
+		ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
+			GotConn: func(httptrace.GotConnInfo) { k.connected.Store(true) },
+		})
 	}
 	r, err := http.NewRequestWithContext(ctx, k.method, endpoint+k.path+string(k.query), body)
 	if err != nil {

@@ -6,6 +6,10 @@
 // first attempt, so it is decided once, even if it is retried after a timeout or 504 outcome_unknown. Retries end with
 // the caller's context or after Options.Attempts.
 //
+// A later refusal says nothing about an earlier attempt. So if any attempt at a write may have been carried out, and no
+// node has decided it since, the call ends with CodeOutcomeUnknown and not with a later 429, 503 or refused connection.
+// Repeat it with Problem.Key. A lost connection or a 500 at the last attempt leaves the outcome unknown, too.
+//
 // A node that accepts connections but answers nothing, like a paused machine, is abandoned after 1.3 s and skipped
 // until it answers again (package silence). The client does wait for a busy node or a slow call.
 //

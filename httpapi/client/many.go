@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 )
 
 // MaxBatch is the number of operations that one batch may have.
@@ -92,29 +93,45 @@ func (o *Outcome) retryable() bool { return retryable(o.Status, o.Err()) }
 
 // Batch sends up to MaxBatch independent operations, and returns their outcomes in the same order. An operation that
 // meets overload, no leader or an unknown outcome is retried with the same key, like a single call, and its last
-// outcome is returned. An error means that no outcome is known.
+// outcome is returned. A write that may have been carried out ends with outcome_unknown, unless a node has decided it.
+// An error means that no outcome is known.
 //
 // Operations on one event are decided in order, unless they are retried.
 func (c *Client) Batch(ctx context.Context, operations []Operation, options ...Option) ([]Outcome, error) {
+	outcomes, doubts, err := c.runBatch(ctx, operations, options)
+	for i := range outcomes {
+		doubts[i].correct(operations[i].Op, &outcomes[i])
+	}
+	return outcomes, err
+}
+
+// runBatch sends the undecided operations again and again, and returns the last outcome and the doubt of each.
+func (c *Client) runBatch(ctx context.Context, operations []Operation, options []Option) ([]Outcome, []doubt, error) {
 	asked := append([]Operation(nil), operations...)
 	places := make([]int, len(asked))
 	for i := range asked {
 		asked[i].ensureKey()
 		places[i] = i
 	}
-	outcomes := make([]Outcome, len(operations))
+	outcomes, doubts := make([]Outcome, len(operations)), make([]doubt, len(operations))
+	var request *call
+	options = append(slices.Clip(options), func(k *call) { request = k })
 	pause := firstWait
 	for tried := 1; ; tried++ {
 		var answer struct{ Results []Outcome }
 		err := c.do(ctx, http.MethodPost, "/v1/batch", map[string]any{"operations": asked}, &answer, options)
 		if err == nil && len(answer.Results) != len(asked) {
 			err = fmt.Errorf("client: %d results for %d operations", len(answer.Results), len(asked))
+			request.doubt.note(err)
+		}
+		for _, place := range places {
+			doubts[place].join(request.doubt)
 		}
 		if err != nil {
 			if tried > 1 {
-				return outcomes, nil
+				return outcomes, doubts, nil
 			}
-			return nil, err
+			return nil, nil, err
 		}
 		left := 0
 		for i := range answer.Results {
@@ -122,13 +139,14 @@ func (c *Client) Batch(ctx context.Context, operations []Operation, options ...O
 			o.Key = asked[i].Key
 			outcomes[places[i]] = *o
 			if o.retryable() {
+				doubts[places[i]].note(o.Err())
 				asked[left], places[left] = asked[i], places[i]
 				left++
 			}
 		}
 		asked, places = asked[:left], places[:left]
 		if left == 0 || tried >= c.attempts || wait(ctx, c.pause(0, pause)) != nil {
-			return outcomes, nil
+			return outcomes, doubts, nil
 		}
 		pause = min(2*pause, lastWait)
 	}

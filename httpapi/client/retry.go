@@ -30,6 +30,9 @@ func (c *Client) run(ctx context.Context, k *call) ([]byte, error) {
 		endpoint := c.endpoints[at]
 		k.meta.Attempts = tried
 		answer, body, err := c.attempt(ctx, k, endpoint)
+		if k.connected.Swap(false) && err != nil && !lasting(err) {
+			k.doubt.open = true
+		}
 		named := time.Duration(0)
 		moveOn := true
 		if err == nil {
@@ -38,12 +41,14 @@ func (c *Client) run(ctx context.Context, k *call) ([]byte, error) {
 				if !c.leaders.answered(k, at, answer.Header) {
 					c.first.Store(at)
 				}
-				return body, err
+				k.doubt.note(err)
+				return body, k.explain(err)
 			}
 			named = retryAfter(answer.Header)
 			moveOn = answer.StatusCode != http.StatusTooManyRequests
 		}
-		last = err
+		k.doubt.note(err)
+		last = k.explain(err)
 		if hopeless++; !lasting(err) {
 			hopeless = 0
 		}

@@ -25,7 +25,8 @@ type StreamOptions struct {
 //
 // If the connection is lost, or its node drains or falls silent, the stream continues at the next node and resends all
 // unanswered operations with the same keys. It also retries after overload, no leader or an unknown outcome, up to
-// Options.Attempts times. A connection without an answer for Options.AttemptTimeout counts as lost.
+// Options.Attempts times. A connection without an answer for Options.AttemptTimeout counts as lost. A write that may
+// have been carried out never ends with an error that says that nothing was changed.
 //
 // Behind a proxy that buffers whole requests, the stream switches after two seconds to one request after another, each
 // with all waiting operations. That is slower, but keeps every guarantee.
@@ -55,10 +56,20 @@ type Stream struct {
 // sent is an operation that is under way.
 type sent struct {
 	id       uint64
-	key      string
+	op, key  string
 	line     []byte
 	attempts int
+	written  int // its unanswered copies on the current connection
+	doubt    doubt
 	done     func(*Outcome, error)
+}
+
+// explain returns the error of an operation that ends without an outcome.
+func (k *sent) explain(last error) error {
+	if readOnly(k.op) {
+		return last
+	}
+	return k.doubt.explain(last, k.key)
 }
 
 // ErrClosed means that the stream was closed before the operation was answered. A write may have been decided.
@@ -106,7 +117,7 @@ func (s *Stream) send(ctx context.Context, o Operation, done func(*Outcome, erro
 		s.waiting = time.Now()
 	}
 	s.newest++
-	k := &sent{id: s.newest, key: o.Key, done: done}
+	k := &sent{id: s.newest, op: o.Op, key: o.Key, done: done}
 	k.line = append(strconv.AppendUint([]byte(`{"id":`), k.id, 10), ',')
 	k.line = append(append(k.line, body[1:]...), '\n')
 	s.underWay[k.id] = k
@@ -134,7 +145,12 @@ func (s *Stream) Do(ctx context.Context, o Operation) (*Outcome, error) {
 		if s.shared {
 			s.withdraw(k)
 		}
-		return nil, s.because(ctx.Err())
+		err := s.because(ctx.Err())
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		continuing := *k
+		continuing.doubt.open = true
+		return nil, continuing.explain(err)
 	}
 }
 
@@ -214,17 +230,33 @@ func (s *Stream) answered(id uint64, o *Outcome) {
 		s.mu.Unlock()
 		return
 	}
+	k.written--
 	if k.attempts++; o.retryable() && k.attempts < s.client.attempts {
+		k.doubt.note(o.Err())
 		s.mu.Unlock()
 		pause := min(firstWait<<min(k.attempts, 16), lastWait)
 		time.AfterFunc(s.client.pause(0, pause), func() { s.again(k) })
 		return
 	}
 	s.forget(k)
-	s.mu.Unlock()
+	k.doubt.open = k.doubt.open || k.written > 0
 	o.Key = k.key
+	k.doubt.correct(k.op, o)
+	s.mu.Unlock()
 	k.done(o, nil)
 	<-s.places
+}
+
+// unanswered records the end of a connection in the operations that were written to it.
+func (s *Stream) unanswered(err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, k := range s.underWay {
+		if k.written > 0 {
+			k.written = 0
+			k.doubt.note(err)
+		}
+	}
 }
 
 // again sends an operation once more, unless it has ended meanwhile.
@@ -257,7 +289,7 @@ func (s *Stream) fail(err error) {
 	s.unsent = nil
 	s.mu.Unlock()
 	for _, k := range all {
-		k.done(nil, err)
+		k.done(nil, k.explain(err))
 		<-s.places
 	}
 }

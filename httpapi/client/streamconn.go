@@ -43,7 +43,7 @@ func (s *Stream) run(ctx context.Context) {
 		}
 		at = uint32(s.client.watch.Next(s.client.endpoints, int(at)))
 		answered, err := s.connect(ctx, s.client.endpoints[at], exchange)
-		if ctx.Err() != nil {
+		if s.unanswered(err); ctx.Err() != nil {
 			continue
 		}
 		if answered {
@@ -270,6 +270,7 @@ func (s *Stream) next(lines []byte, most int) (_ []byte, operations int) {
 			break
 		}
 		lines = append(lines, k.line...)
+		k.written++
 		operations++
 	}
 	s.unsent = slices.Delete(s.unsent, 0, operations)
