@@ -17,9 +17,10 @@
 //
 // # Errors
 //
-// Every error but raftlog.ErrOutcomeUnknown guarantees that nothing was proposed. The outcome is unknown exactly when
+// Every error but raftlog.ErrOutcomeUnknown guarantees that nothing was proposed. The outcome is unknown when
 // the last byte of a frame was written and no answer came, because the connection was lost or the deadline passed. A
-// partly written frame counts as not sent, since the peer never submits an incomplete frame.
+// partly written frame counts as not sent, since the peer never submits an incomplete frame. The outcome is also
+// unknown for the commands whose results did not fit into the answer; the sender gets them by another attempt.
 //
 // # Frames
 //
@@ -62,6 +63,7 @@
 //	MaxFrameCommands               1,024     commands of a frame, and of a batch (a batch is never divided)
 //	MaxPackedBytes                 256 KiB   a frame that has reached it takes no further batch
 //	MaxFrameBytes                  34 MiB    and 4 KiB: a frame with one lone chart
+//	maxAnswerBytes                 8 MiB     an answer that has reached it takes no further result
 //	MaxExchangeBytes               256 KiB   payload of an exchange
 //	ClientOptions.ForwardCommands  16,384    commands under way to one peer; then ErrOverloaded
 //	ServeOptions.Commands          16,384    commands under way of one connection; then ErrOverloaded

@@ -13,6 +13,8 @@ const (
 	MaxPackedBytes = 256 << 10
 	// MaxFrameBytes bounds a frame's body: one lone chart command of 34 MiB and the frame's head.
 	MaxFrameBytes = 34<<20 + 4<<10
+	// maxAnswerBytes is the size at which an answer takes no further result.
+	maxAnswerBytes = 8 << 20
 	// MaxExchangeBytes bounds a payload of Exchange and its answer.
 	MaxExchangeBytes = 256 << 10
 )

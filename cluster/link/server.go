@@ -237,10 +237,16 @@ func newCall(s *session, h head) *call {
 	return c
 }
 
-// recycle pools the call. A call that carried a chart is dropped, or the pool would keep megabytes alive.
+// recycle pools the call. A call that carried a chart or large results is dropped, or the pool would keep megabytes
+// alive.
 func (c *call) recycle() {
 	for i := range c.batch.Commands {
 		if c.batch.Commands[i].Chart != nil {
+			return
+		}
+	}
+	for i := range c.batch.Results {
+		if c.batch.Results[i].LargeBytes() > 0 {
 			return
 		}
 	}
@@ -333,20 +339,17 @@ func (s *session) append(buf []byte, o *outgoing) []byte {
 		seal(buf, start)
 		return buf
 	}
-	b := &o.call.batch
-	buf = appendResults(buf, o.id, b)
-	if len(buf)-start-prefixBytes > MaxFrameBytes {
-		// The commands are decided, but their answers are lost. A retry with the same keys in smaller batches gets them.
-		s.options.Logger.Error("link answer too large", "commands", len(b.Commands), "bytes", len(buf)-start)
-		buf = appendAnswerHead(buf[:start], o.id, 0, codeOutcomeUnknown)
-	}
+	buf = s.appendResults(buf, o.id, &o.call.batch)
 	seal(buf, start)
 	o.call.recycle()
 	o.call = nil
 	return buf
 }
 
-func appendResults(buf []byte, id uint64, b *raftlog.Batch) []byte {
+// appendResults appends the answer to a batch, without its seal. The frame takes no further result at maxAnswerBytes.
+// The commands whose results are left out are decided, so their outcome counts as unknown: the peer sends them again,
+// and their keys get the same answers.
+func (s *session) appendResults(buf []byte, id uint64, b *raftlog.Batch) []byte {
 	c := codeNone
 	decided := min(b.Decided, len(b.Results))
 	if decided < len(b.Commands) {
@@ -354,9 +357,18 @@ func appendResults(buf []byte, id uint64, b *raftlog.Batch) []byte {
 			c = codeOutcomeUnknown
 		}
 	}
+	start := len(buf)
 	buf = appendAnswerHead(buf, id, decided, c)
 	for i := range b.Results[:decided] {
-		buf = command.AppendResult(buf, &b.Results[i])
+		mark := len(buf)
+		if mark-start < maxAnswerBytes {
+			if buf = command.AppendResult(buf, &b.Results[i]); len(buf)-start-prefixBytes <= MaxFrameBytes {
+				continue
+			}
+			s.options.Logger.Warn("link result does not fit into its frame", "position", i, "bytes", len(buf)-mark)
+		}
+		appendAnswerHead(buf[:start], id, i, codeOutcomeUnknown) // a head has a fixed width
+		return buf[:mark]
 	}
 	return buf
 }
