@@ -54,6 +54,10 @@ func (m *Many) run(ctx context.Context, cause error) {
 		if m.first == len(m.Commands) {
 			return
 		}
+		if cause != nil && m.full() {
+			m.fail(ErrOverloaded)
+			return
+		}
 		if ctx.Err() != nil || m.left || m.node.closing() || m.node.retired() {
 			m.fail(m.timeoutError())
 			return
