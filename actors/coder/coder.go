@@ -1,8 +1,8 @@
 // Package coder writes and reads the snapshots of seat maps and waiting rooms with the same lines of code.
 //
 // A function lists the fields of a state once, and gives a pointer to each to a [Coder]. A coder that writes only reads
-// through the pointers; a coder that reads stores through them, and checks each value against the bound that the list
-// names. After the first fault every value reads as zero, and Close returns the fault.
+// through the pointers; a coder that reads stores through them, and both check each value against the bound that the
+// list names. After the first fault every value reads as zero, and Close returns the fault.
 //
 // Numbers are uvarints in their shortest form, so equal states have equal bytes. No input makes a coder allocate much
 // more than it has read.
@@ -10,6 +10,7 @@ package coder
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"iter"
@@ -27,14 +28,17 @@ type Coder struct {
 	buffer  []byte // writer: pending bytes; reader: buffer[at:end] was read ahead
 	at, end int
 	over    error // the error with which r ended
-	damaged error // wrapped by the faults of a reader
+	damaged error // wrapped by all faults
 	err     error
 	scratch []byte
 }
 
-// NewWriter creates a coder that writes.
+// errUnreadable means that a writer has met a value that no reader accepts.
+var errUnreadable = errors.New("the snapshot is not written, because a value is past the limit of its reader")
+
+// NewWriter creates a coder that writes. It fails at a number or length that a reader would refuse.
 func NewWriter(w io.Writer) *Coder {
-	return &Coder{w: w, buffer: make([]byte, 0, bufferBytes+bufferBytes/8)}
+	return &Coder{w: w, damaged: errUnreadable, buffer: make([]byte, 0, bufferBytes+bufferBytes/8)}
 }
 
 // NewReader creates a coder that reads up to the end of r. Its faults wrap damaged.
@@ -52,7 +56,7 @@ func (c *Coder) Close() error {
 	return c.err
 }
 
-// Fail notes that the snapshot that is being read is damaged.
+// Fail notes that the snapshot is damaged, or would be.
 func (c *Coder) Fail(what string) {
 	if c.at, c.end = 0, 0; c.err == nil {
 		c.err = fmt.Errorf("%w: %s", c.damaged, what)
@@ -86,6 +90,8 @@ func (c *Coder) room() []byte {
 // Number codes a number from 0 to most.
 func Number[T ~uint8 | ~uint16 | ~int32 | ~uint32 | ~int | ~int64 | ~uint64](c *Coder, what string, v *T, most uint64) {
 	switch {
+	case !c.Reads && uint64(*v) > most:
+		c.Fail(what)
 	case !c.Reads:
 		c.buffer = binary.AppendUvarint(c.room(), uint64(*v))
 	case c.at < c.end && uint64(c.buffer[c.at]) <= min(most, 0x7f): // a snapshot is millions of small numbers
@@ -99,7 +105,9 @@ func Number[T ~uint8 | ~uint16 | ~int32 | ~uint32 | ~int | ~int64 | ~uint64](c *
 // Octet codes one byte from 0 to most.
 func Octet[T ~uint8](c *Coder, what string, v *T, most T) {
 	if !c.Reads {
-		c.buffer = append(c.room(), byte(*v))
+		if c.buffer = append(c.room(), byte(*v)); *v > most {
+			c.Fail(what)
+		}
 	} else if *v = T(c.readByte(what)); *v > most {
 		*v = 0
 		c.Fail(what)

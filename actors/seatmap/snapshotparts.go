@@ -303,7 +303,9 @@ func (s *snapshot) formerMap(v *moved) {
 	var state bytes.Buffer
 	if !s.Reads {
 		plan = string(v.before.plan.AppendBinary(nil))
-		_ = (&Frozen{state: v.before, hash: v.before.Hash()}).Encode(&state) // writing to a buffer cannot fail
+		if err := (&Frozen{state: v.before, hash: v.before.Hash()}).Encode(&state); err != nil {
+			s.Fail("former map: " + err.Error())
+		}
 	}
 	s.Text("former chart", &plan, MaxPlanCodeBytes)
 	read := s.Borrowed("former map", state.String(), maxMapBytes)
