@@ -71,6 +71,9 @@ func (m *Map) answer(r *receipt, ans *Answer) {
 // listPlaces lists the places that the hold had in the receipt's epoch.
 func (m *Map) listPlaces(r *receipt, h *hold, ans *Answer) {
 	l := lister{m: m, ans: ans, book: h.book, order: r.state == HoldConfirmed}
+	if l.order && cap(ans.Places) < int(h.places) { // growing step by step would triple a large answer's memory
+		ans.Places = append(make([]Place, 0, h.places), ans.Places...)
+	}
 	first := h.firstClaim
 	if r.about == h.epoch {
 		for slot := h.firstSlot; slot != none; slot = *m.next.At(slot) {
