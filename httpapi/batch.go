@@ -3,6 +3,7 @@ package httpapi
 import (
 	"bytes"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -22,6 +23,7 @@ type batchRequest struct {
 	asked   [classCount]int // operations by class
 	waiting sync.WaitGroup  // for the batches
 	tally   tally
+	answers answerShare
 }
 
 // place is the source of an operation's answer: a command in a batch, or a refusal.
@@ -46,6 +48,7 @@ func (a *api) postBatch(r *request) {
 	}
 	b := batchRequests.Get().(*batchRequest)
 	b.a, b.who, b.route = a, r.who, batchRoute
+	b.answers.node, b.answers.limit = &a.answerBytes, a.limits.AnswerBytes
 	defer b.free()
 	b.read(r, msgpack)
 	if !a.admit(r, classBatch) {
@@ -115,7 +118,10 @@ func (b *batchRequest) another() *batch {
 		part, b.idle = b.idle[n-1], b.idle[:n-1]
 	} else {
 		part = &batch{}
-		part.many.Done = func(*cluster.Many) { b.waiting.Done() }
+		part.many.Done = func(*cluster.Many) {
+			b.answers.keep(part)
+			b.waiting.Done()
+		}
 	}
 	b.batches = append(b.batches, part)
 	return part
@@ -136,6 +142,7 @@ func (b *batchRequest) decide(deadline time.Time) {
 }
 
 func (b *batchRequest) encode(w *writer) {
+	w.Bytes = slices.Grow(w.Bytes, int(b.answers.bytes))
 	w.BeginObject()
 	w.BeginArray("results")
 	for i := range b.places {
@@ -152,6 +159,9 @@ func (b *batchRequest) encode(w *writer) {
 
 // free gives the batch back to the pool, unless it holds too much memory.
 func (b *batchRequest) free() {
+	for _, part := range b.batches {
+		b.answers.release(part)
+	}
 	if b.body.Cap() > maxPooledBytes {
 		return
 	}

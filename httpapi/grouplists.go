@@ -38,7 +38,7 @@ func (a *api) listOfGroup(kind *listKind) func(*request) {
 		all, next := a.findInGroup(r, q, name, eventsPerPage)
 		r.answer(http.StatusOK, func(w *writer) {
 			w.BeginObject()
-			if event, last := kind.encodePage(w, limit, all...); event != "" {
+			if event, last := kind.encodePage(w, limit, a.limits.AnswerBytes, all...); event != "" {
 				next = nameInGroup(event) + ":" + last.String()
 			}
 			w.TextOrNull("next", next)

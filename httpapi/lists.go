@@ -55,7 +55,7 @@ func (a *api) listOfEvent(kind *listKind) func(*request) {
 		r.answer(http.StatusOK, func(w *writer) {
 			w.BeginObject()
 			next := ""
-			if event, last := kind.encodePage(w, limit, f); event != "" {
+			if event, last := kind.encodePage(w, limit, a.limits.AnswerBytes, f); event != "" {
 				next = last.String()
 			}
 			w.TextOrNull("next", next)
@@ -192,14 +192,17 @@ func (r *request) findIn(ctx context.Context, e *actors.Event, q *seatmap.Query)
 	return nil
 }
 
-// encodePage writes up to limit results. If there are more, it returns the event and the id of the last one written.
-func (kind *listKind) encodePage(w *writer, limit int, all ...*found) (event string, last seatmap.ID) {
+// encodePage writes up to limit results, and stops after a batch's share of answerBytes. If there are more results, it
+// returns the event and the id of the last one written.
+func (kind *listKind) encodePage(
+	w *writer, limit int, answerBytes int64, all ...*found,
+) (event string, last seatmap.ID) {
 	w.BeginArray(kind.name)
 	defer w.EndArray()
 	var ans seatmap.Answer
 	for _, f := range all {
 		for _, number := range f.numbers {
-			if limit--; limit < 0 {
+			if limit--; limit < 0 || event != "" && int64(len(w.Bytes)) > answerBytes/answerShares {
 				return event, ans.ID
 			}
 			f.Read(number, &ans)

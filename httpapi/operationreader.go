@@ -18,6 +18,8 @@ type batch struct {
 	refusals []refusal // these have no command
 	arena    textArena // of the commands' lists
 	chunk    *chunk    // of a stream: the bytes that the commands' texts alias
+	// answerBytes is the size of its large answers: see answerShare.
+	answerBytes int64
 }
 
 // tag holds the data besides a command that its answer needs.

@@ -1,6 +1,8 @@
 package httpapi
 
 import (
+	"errors"
+
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/ops"
 	"github.com/parterre/parterre/actors/seatmap"
@@ -50,6 +52,9 @@ func (a *api) outcome(w *writer, b *batch, i int) int {
 // failedOutcome writes the answer for an error of the cluster.
 func (a *api) failedOutcome(w *writer, t *tag, c *command.Command, err error) int {
 	p := a.failed(err, !c.Request.Op.ReadOnly(), "an operation failed", "op", c.Request.Op, "event", c.Event)
+	if errors.Is(err, errAnswerDropped) {
+		p.detail = answerDroppedDetail
+	}
 	status := beginOutcome(w, t.id, kinds[p.code].status, false)
 	if !t.seed.IsZero() && p.code == codeOutcomeUnknown {
 		w.Raw("key", seatmap.IDTextLength, t.seed.AppendText)

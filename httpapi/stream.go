@@ -29,7 +29,7 @@ const mediaLines = "application/x-ndjson"
 // Back-pressure: the reader stops while Limits.StreamOperations operations are in flight, until their answers are
 // written. The connection's flow control then makes the sender wait. Answers are encoded just before they are written,
 // at most maxStreamWrite at a time, and a client that does not read them is disconnected after Limits.StreamWrite. So
-// the operations in flight bound all memory.
+// the operations in flight bound all memory but that of large answers, which answerShare bounds.
 type stream struct {
 	operationReader
 	frames  body.Framer
@@ -64,6 +64,7 @@ type stream struct {
 	lastRead atomic.Int64  // when something was read, Unix ns
 	last     *problem      // the stream's final problem; set before readDone
 	readDone atomic.Bool
+	answers  answerShare
 }
 
 // chunk is a piece of a stream's bytes, which the commands read from it alias.
@@ -97,6 +98,7 @@ func (a *api) postStream(r *request) {
 		a.logger.Debug("a stream did not begin", "error", err)
 		return
 	}
+	defer s.answers.end()
 	var writing sync.WaitGroup
 	writing.Go(s.write)
 	defer func() {
@@ -176,6 +178,7 @@ func (a *api) newStream(c *gin.Context, out http.ResponseWriter, msgpack bool) *
 		spares: make(chan *batch, maxSpareBatches),
 	}
 	s.a, s.ids, s.spare, s.route = a, true, s.another, streamRoute
+	s.answers.node, s.answers.limit = &a.answerBytes, a.limits.AnswerBytes
 	s.identify = func() identity { return a.identify(c) }
 	s.lastRead.Store(a.now().UnixNano())
 	return s
@@ -226,7 +229,10 @@ func (s *stream) another() (b *batch) {
 	case b = <-s.spares:
 	default:
 		made := &batch{}
-		made.many.Done = func(*cluster.Many) { s.done(made) }
+		made.many.Done = func(*cluster.Many) {
+			s.answers.keep(made)
+			s.done(made)
+		}
 		b = made
 	}
 	b.chunk = s.chunk
@@ -237,6 +243,7 @@ func (s *stream) another() (b *batch) {
 // giveBack returns a batch whose answers are encoded to the reader.
 func (s *stream) giveBack(b *batch) {
 	c := b.chunk
+	s.answers.release(b)
 	b.reset()
 	c.users.Add(-1)
 	select {

@@ -1,0 +1,101 @@
+package httpapi
+
+import (
+	"fmt"
+	"sync"
+	"sync/atomic"
+
+	"github.com/parterre/parterre/actors/command"
+	"github.com/parterre/parterre/cluster"
+)
+
+// answerShares is the number of batches or streams that can use their whole share of Limits.AnswerBytes at once.
+const answerShares = 4
+
+// errAnswerDropped means that a write was decided, but its answer found no room. Its key gets the answer again.
+var errAnswerDropped = fmt.Errorf("%w: too many large answers at once", cluster.ErrOutcomeUnknown)
+
+const answerDroppedDetail = "The operation was decided, but its answer was dropped: too many large answers were " +
+	"waiting. Send it again with the same key, together with fewer other operations."
+
+// answerShare counts the large answers that one batch or stream has in memory, from their decision until they are sent.
+// Limits on requests cannot bound them: an operation of 80 bytes may name an order of 1,000 places.
+type answerShare struct {
+	node  *atomic.Int64 // the sum of all shares
+	limit int64         // of that sum
+
+	mu    sync.Mutex // a leaf; small answers never take it
+	bytes int64
+	ended bool
+}
+
+// keep counts the large answers of a batch that has ended, and drops the answers that find no room. A read then counts
+// as refused. A write was decided, so it must not.
+func (s *answerShare) keep(b *batch) {
+	m := &b.many
+	for i := range min(len(m.Commands), len(m.Results)) {
+		size := int64(m.Results[i].LargeBytes())
+		switch {
+		case size == 0:
+			continue
+		case m.Errs[i] != nil: // the result is of no use
+		case s.take(size):
+			b.answerBytes += size
+			continue
+		case m.Commands[i].Request.Op.ReadOnly():
+			m.Errs[i] = cluster.ErrOverloaded
+		default:
+			m.Errs[i] = errAnswerDropped
+		}
+		m.Results[i] = command.Result{}
+	}
+}
+
+// take counts an answer if it fits. The first answer always fits, so that clients that do not read shut nobody out.
+func (s *answerShare) take(size int64) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.ended || s.bytes > 0 && (s.bytes+size > s.limit/answerShares || s.node.Load()+size > s.limit) {
+		return false
+	}
+	s.bytes += size
+	s.node.Add(size)
+	return true
+}
+
+// release frees the large answers of a batch, so that no pool keeps them.
+func (s *answerShare) release(b *batch) {
+	if b.answerBytes == 0 {
+		return
+	}
+	clear(b.many.Results)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.bytes -= b.answerBytes
+	s.node.Add(-b.answerBytes)
+	b.answerBytes = 0
+}
+
+// end gives back the whole share of a stream, also if its writer has not come to all answers.
+func (s *answerShare) end() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.node.Add(-s.bytes)
+	s.bytes, s.ended = 0, true
+}
+
+// usualGroupBytes is above the answer to a group's own hold. Holds that are confirmed together may have more places.
+const usualGroupBytes = command.MaxGroupPlaces * 128
+
+// countGroupAnswer counts a group's large answer until the returned function is called. It refuses the request if other
+// answers have left no room.
+func (a *api) countGroupAnswer(r *request, result *command.Result) (release func()) {
+	size := int64(0)
+	for i := range result.Parts {
+		size += int64(result.Parts[i].LargeBytes())
+	}
+	if all := a.answerBytes.Add(size); size > usualGroupBytes && all > max(size, a.limits.AnswerBytes) {
+		r.refuse(&problem{code: codeOutcomeUnknown, detail: answerDroppedDetail})
+	}
+	return func() { a.answerBytes.Add(-size) }
+}

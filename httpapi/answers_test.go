@@ -1,0 +1,158 @@
+package httpapi
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/parterre/parterre/actors/command"
+	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/cluster"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// field puts an event on sale whose only area has this name, and a category of the same name.
+func (h *harness) field(event, area string) {
+	h.t.Helper()
+	_, err := h.PutChart(h.ctx(), "field", client.Drawing(fmt.Sprintf(
+		`{"categories": [{"key": %q}], "areas": [{"key": %[1]q, "category": %[1]q, "capacity": 100000}]}`, area)))
+	h.ok(err)
+	_, err = h.PutEvent(h.ctx(), event, client.Settings{
+		Chart: "field", Currency: "CHF", Prices: map[string]int64{area: 100}, State: "on_sale", MaxPlacesPerHold: new(1_000),
+	})
+	h.ok(err)
+}
+
+func standing(area string, quantity int) client.Selection {
+	return client.Selection{Areas: []client.AreaQuantity{{Area: area, Quantity: quantity}}}
+}
+
+// roomForThree gives a batch or stream room for three answers of 40 places.
+func roomForThree(o *Options) { o.Limits.AnswerBytes = answerShares * 12_000 }
+
+func statusesOf(all []outcome) (statuses []int) {
+	for _, o := range all {
+		statuses = append(statuses, o.Status)
+	}
+	return statuses
+}
+
+func TestLargeAnswersPastTheirShareAreDropped(t *testing.T) {
+	h := newHarness(t, 1, roomForThree)
+	h.field("e", "F")
+	order, err := h.Sell(h.ctx(), "e", client.SaleRequest{Selection: standing("F", 40)})
+	h.ok(err)
+	for name, send := range map[string]func(...string) []outcome{
+		"batch": h.batch,
+		"stream": func(operations ...string) []outcome {
+			for i, o := range operations {
+				operations[i] = fmt.Sprintf(`{"id":%d,%s`, i, o[1:])
+			}
+			return h.lines(append(operations, "")...)
+		},
+	} {
+		read := op("get_order", "e", fmt.Sprintf(`{"order":%q}`, order.Order))
+		sale := func(quantity int, extra ...string) string {
+			return op("sale", "e", fmt.Sprintf(`{"areas":[{"area":"F","quantity":%d}]}`, quantity), extra...)
+		}
+		before := h.revision("e")
+		got := send(read, read, read, read, sale(40), sale(2))
+		if want := []int{200, 200, 200, 429, 504, 201}; !slices.Equal(statusesOf(got), want) {
+			t.Fatalf("%s: %v, want %v", name, statusesOf(got), want)
+		}
+		if p := got[4].problem(t, codeOutcomeUnknown); p.Detail != answerDroppedDetail {
+			t.Errorf("%s: %s", name, p.Detail)
+		}
+		again := send(sale(40, fmt.Sprintf(`"key":%q`, got[4].Key)), read, read) // the share is free again
+		if !slices.Equal(statusesOf(again), []int{201, 200, 200}) || !again[0].Replayed || h.revision("e") != before+2 {
+			t.Errorf("%s, again: %v at revision %d, before %d", name, statusesOf(again), h.revision("e"), before)
+		}
+	}
+}
+
+func TestAllSharesTogetherHaveALimit(t *testing.T) {
+	a := &api{limits: Limits{AnswerBytes: 400}}
+	shares := make([]answerShare, answerShares+1)
+	for i := range shares {
+		s := &shares[i]
+		s.node, s.limit = &a.answerBytes, a.limits.AnswerBytes
+		if first, second := s.take(50), s.take(50); !first || second != (i < answerShares) {
+			t.Errorf("share %d takes its first answer: %t, and its second: %t", i, first, second)
+		}
+	}
+	large := &command.Result{Parts: make([]command.Part, 1)}
+	large.Parts[0].Answer.Places = make([]seatmap.Place, 5_000)
+	crowded, alone := &request{}, &request{}
+	a.countGroupAnswer(crowded, large)()
+	for i := range shares {
+		shares[i].end()
+	}
+	a.countGroupAnswer(alone, large)()
+	if crowded.problem == nil || crowded.problem.code != codeOutcomeUnknown || alone.problem != nil {
+		t.Errorf("a group's answer beside others: %+v, alone: %+v", crowded.problem, alone.problem)
+	}
+	if shares[0].take(1) || a.answerBytes.Load() != 0 {
+		t.Errorf("%d bytes are counted after the end", a.answerBytes.Load())
+	}
+}
+
+func TestAPageOfLargeOrdersEndsEarly(t *testing.T) {
+	h := newHarness(t, 1, roomForThree)
+	h.field("tour:e", "F")
+	const orders = 8
+	for range orders {
+		_, err := h.Sell(h.ctx(), "tour:e", client.SaleRequest{Selection: standing("F", 40)})
+		h.ok(err)
+	}
+	for _, list := range []string{"/v1/events/tour:e/orders?limit=100", "/v1/groups/tour/orders?limit=100"} {
+		seen, pages := map[string]bool{}, 0
+		for query := ""; ; pages++ {
+			var page struct {
+				Orders []client.Order
+				Next   string
+			}
+			h.ok(json.Unmarshal(h.raw("GET", list+query, "").body, &page))
+			for _, o := range page.Orders {
+				seen[o.Order] = true
+			}
+			if query = "&after=" + page.Next; page.Next == "" {
+				break
+			}
+		}
+		if pages == 0 || len(seen) != orders {
+			t.Errorf("%s: %d orders, %d further pages", list, len(seen), pages)
+		}
+	}
+}
+
+// Together the results are larger than a frame between nodes can be.
+func TestAFollowerGetsLargeResultsInParts(t *testing.T) {
+	h := newHarness(t, 3)
+	area := strings.Repeat("🎭", seatmap.MaxLabelChars)
+	h.field("e", area)
+	order, err := h.Sell(h.ctx(), "e", client.SaleRequest{Selection: standing(area, 1_000)})
+	h.ok(err)
+	id, err := seatmap.ParseID(order.Order)
+	h.ok(err)
+	read := command.Command{Kind: command.KindEvent, Event: "e", Request: seatmap.Request{Op: seatmap.OpGetOrder, ID: id}}
+	write := read
+	write.Request.Op, write.Request.Key = seatmap.OpConfirm, seatmap.Key{1}                // its answer is the order, too
+	h.cluster.Wait("the first results, and errors for the others", func() (bool, string) { // the leader may change
+		done := make(chan struct{})
+		m := &cluster.Many{
+			Commands: append(slices.Repeat([]command.Command{read}, 100), write), Done: func(*cluster.Many) { close(done) },
+		}
+		h.cluster.Node((h.cluster.Leader("e") + 1) % 3).SubmitMany(m)
+		<-done
+		answered := 0
+		for answered < 100 && m.Errs[answered] == nil && len(m.Results[answered].Answer.Places) == 1_000 {
+			answered++
+		}
+		return answered > 50 && errors.Is(m.Errs[99], cluster.ErrOverloaded) &&
+				errors.Is(m.Errs[100], cluster.ErrOutcomeUnknown),
+			fmt.Sprintf("%d results; the last read: %v; the write: %v", answered, m.Errs[99], m.Errs[100])
+	})
+}
