@@ -211,6 +211,7 @@ func (a *api) answerGroup(r *request, c *command.Command, passes map[string]stri
 	if result == nil {
 		return
 	}
+	defer a.countGroupAnswer(r, result)()
 	status, ans := http.StatusOK, &result.Answer
 	if ops.Operations[c.Request.Op].Creates {
 		status = statusOf(ans)
