@@ -164,7 +164,7 @@ const (
 	CodeDoorsClosed         Code = 27 // the doors have not opened yet
 	CodeEventCancelled      Code = 28 // the event does not take place
 	CodeHoldsOpen           Code = 29 // places are held; Answer.Reason says until when
-	CodeInUse               Code = 30 // it cannot be deleted: it may still be needed
+	CodeInUse               Code = 30 // it cannot be deleted or moved yet: it may still be needed
 )
 
 var codeWords = [...]string{

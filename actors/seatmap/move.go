@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/actors/command/pack"
+	"github.com/parterre/parterre/actors/feature"
 )
 
 // MoveRequest holds the fields of OpMove, which moves the event to another chart.
@@ -45,6 +46,11 @@ func (m *Map) move(d *decision) Code {
 	if q.To == nil {
 		return CodeUnknownChart
 	}
+	if m.level >= feature.KeptMaps && m.keptMaps() >= maxKeptMaps {
+		next := time.UnixMilli(m.moved.atMillis + KeyLifeMillis + 999).UTC().Format(time.RFC3339) // rounded up
+		return d.refuse(CodeInUse, "The event was moved eight times without a day's pause. "+
+			"The next move is possible at "+next+".")
+	}
 	if m.sells(d.now) {
 		return d.invalid("state", "the event is on sale: pause it first")
 	}
@@ -70,6 +76,18 @@ func (m *Map) move(d *decision) Code {
 	t.end(d)
 	d.changed = true
 	return CodeOK
+}
+
+// maxKeptMaps bounds the maps that an event keeps from before its moves. They are dropped together, a day after the
+// last move.
+const maxKeptMaps = 8
+
+// keptMaps counts the maps from before the event's moves.
+func (m *Map) keptMaps() (n int) {
+	for v := m.moved; v != nil; v = v.before.moved {
+		n++
+	}
+	return n
 }
 
 // sells reports whether anything can be bought, also in a presale.

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/httpapi/client"
@@ -272,11 +273,25 @@ func (v *Visit) move(c *hallChange, d *movingDate, tried []client.Reseated) erro
 
 // refuseDate leaves a date as it was, unless the error may pass.
 func (v *Visit) refuseDate(c *hallChange, d *movingDate, why error) error {
+	if next, is := nextMoveOf(why); is {
+		from := v.When(next.Add(time.Minute - time.Second).UnixMilli()) // rounded up to a minute
+		return v.release(c, d, v.T("Its hall was changed eight times in a row. The next change is possible from %s.", from))
+	}
 	described := v.describe(why)
 	if described.status >= http.StatusInternalServerError || described.status == http.StatusTooManyRequests {
 		return why
 	}
 	return v.release(c, d, described.text)
+}
+
+// nextMoveOf returns the time that ends the refusal of too many moves.
+func nextMoveOf(err error) (_ time.Time, is bool) {
+	p, is := errors.AsType[*client.Problem](err)
+	if !is || p.Code != client.CodeInUse {
+		return time.Time{}, false
+	}
+	next, err := time.Parse(time.RFC3339+".", p.Detail[strings.LastIndexByte(p.Detail, ' ')+1:])
+	return next, err == nil
 }
 
 // release ends a date's part in the change, and resumes its sale. The refusal counts unless the date has moved.
