@@ -389,11 +389,15 @@ func (d *decoder) readSplit(v *seatmap.Request) {
 		case "buyer":
 			v.Buyer = d.Words(128, false)
 		case "hold":
+			other := d.about
 			d.about = d.Words(128, true)
+			d.about = agreed(d, other, d.about, "order", "hold")
 		case "if_version":
 			v.WithBoxOffice().IfVersion = uint32(d.Number(1, 4294967295))
 		case "order":
+			other := d.about
 			d.about = d.Words(128, true)
+			d.about = agreed(d, other, d.about, "order", "hold")
 		case "override":
 			v.WithBoxOffice().Override = d.Boolean()
 		case "seats":
@@ -526,13 +530,17 @@ func (d *decoder) readBestAvailable(v *seatmap.BestAvailable) {
 		case "min_price":
 			v.MinPrice = d.Money(0, 1000000000000)
 		case "quantity":
+			other := v.Quantity
 			v.Quantity = int32(d.Number(1, 1000))
+			v.Quantity = agreed(d, other, v.Quantity, "types", "quantity")
 		case "sections":
 			v.Sections = d.filter("sections", 100)
 		case "together":
 			v.Together = seatmap.Together(0 + d.Choice(togetherWords...))
 		case "types":
+			other := v.Quantity
 			v.Quantity = d.partyTypes()
+			v.Quantity = agreed(d, other, v.Quantity, "types", "quantity")
 		default:
 			return d.Unknown("accessible categories max_price min_price quantity sections together types")
 		}

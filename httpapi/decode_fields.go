@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"math"
 	"reflect"
 	"slices"
@@ -25,6 +26,8 @@ type decoder struct {
 	named    *namedFares // nil = places are named without ticket types
 	splits   bool        // the named places leave a hold
 	replaces bool        // the body replaces all settings of a room
+	// contradicts means that two fields gave one value differently, so that the value has no meaning.
+	contradicts bool
 }
 
 // problem returns the refusal of a body that was read to its end, or nil.
@@ -40,13 +43,13 @@ func (d *decoder) problem() *problem {
 
 // operation reads an operation's body. If it names an id that cannot exist, it returns the problem code for that.
 func (d *decoder) operation(r *seatmap.Request, read func(*decoder, *seatmap.Request)) (unknown string) {
-	d.about, d.tickets, d.named, d.splits = "", nil, nil, r.Op == seatmap.OpSplit
+	d.about, d.tickets, d.named, d.splits, d.contradicts = "", nil, nil, r.Op == seatmap.OpSplit, false
 	read(d, r)
 	d.putFares(r)
 	if r.BoxOffice != nil && reflect.ValueOf(r.BoxOffice).Elem().IsZero() { // override: false is the default
 		r.BoxOffice = nil
 	}
-	if d.about != "" {
+	if d.about != "" && !d.contradicts {
 		if unknown = named(r, d.about); unknown != "" {
 			return unknown
 		}
@@ -165,6 +168,18 @@ func largestField(r *seatmap.Request) string {
 		return "tables"
 	}
 	return "areas"
+}
+
+// agreed returns the value that several fields of an object give, and refuses the named field if they differ. It is
+// called within the field that gave next. The zero value stands for a field that is left out.
+func agreed[T comparable](d *decoder, earlier, next T, name, others string) T {
+	var none T
+	if earlier != none && next != none && earlier != next {
+		path := d.Field()
+		d.RejectAt(path[:strings.LastIndexByte(path, '.')+1]+name, "contradicts "+others+": send only one of them")
+		d.contradicts = true
+	}
+	return cmp.Or(earlier, next)
 }
 
 // list reads an array of at most limit elements.

@@ -105,7 +105,7 @@ func (g *operationReader) next() *problem {
 		if d.Malformed() == "" && len(d.Errors) >= body.MaxErrors { // reading stopped within it
 			d.Rewind(start)
 			d.Errors = d.Errors[:0]
-			d.Skip()
+			d.Entries(g.onlyID)
 		}
 	} else {
 		g.complete()
@@ -214,6 +214,16 @@ func (g *operationReader) field(name string) bool {
 		return d.Unknown("op event key pass body")
 	}
 	return true
+}
+
+// onlyID reads the id of an operation that is refused, and skips its other fields.
+func (g *operationReader) onlyID(name string) {
+	if name == "id" && g.ids && g.now.id == "" {
+		g.id()
+	} else {
+		g.d.Skip()
+	}
+	g.d.Errors = g.d.Errors[:0] // the refusal is made already
 }
 
 // id reads a string or number and keeps it as it was sent.

@@ -136,11 +136,22 @@ func (r *reader) field(name string, s *schema, t reflect.Type) {
 }
 
 func (r *reader) fields(s *schema, t reflect.Type) {
+	sharing := map[string][]string{} // the properties that each Go field receives
+	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
+		x, _, _ := find(t, name)
+		sharing[x] = append(sharing[x], name)
+	}
 	r.p("switch name {")
 	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
 		x, of, f := find(t, name)
 		r.p("case %q:", name)
-		r.value(x, of, f, s.Properties[name], name)
+		if all := sharing[x]; len(all) == 1 {
+			r.value(x, of, f, s.Properties[name], name)
+		} else { // the last one must not win
+			r.p("other := %s", x)
+			r.value(x, of, f, s.Properties[name], name)
+			r.p("%s = agreed(d, other, %[1]s, %q, %q)", x, all[len(all)-1], strings.Join(all[:len(all)-1], " and "))
+		}
 		if t == reflect.TypeFor[seatmap.ConfigPatch]() {
 			r.p("v.Set |= 1 << %d", settingBit(strings.TrimPrefix(x, "v.Config.")))
 		}
