@@ -29,13 +29,13 @@ type listKind struct {
 var (
 	orderList = &listKind{
 		"orders",
-		[]string{"buyer", "reference", "state", "metadata", "since", "before", "after", "limit"},
+		[]string{"buyer", "reference", "state", "metadata", "since", "before", "after", "limit", "consistency"},
 		[]seatmap.HoldState{seatmap.HoldConfirmed, seatmap.HoldCancelled},
 		encodeOrder, orderColumns, orderRows,
 	}
 	holdList = &listKind{
 		"holds",
-		[]string{"buyer", "state", "metadata", "since", "before", "after", "limit"},
+		[]string{"buyer", "state", "metadata", "since", "before", "after", "limit", "consistency"},
 		[]seatmap.HoldState{seatmap.HoldHeld, seatmap.HoldExpired},
 		encodeHold, holdColumns, holdRows,
 	}
@@ -70,6 +70,7 @@ const afterReason = "must be the value of next in the page before; leave it out 
 // listQuery reads the parameters of a list.
 func (r *request) listQuery(values url.Values, kind *listKind) *seatmap.Query {
 	r.refuseEmpty(values)
+	r.strong(values) // these lists always are
 	q := &seatmap.Query{
 		Orders: kind.name == "orders", Buyer: values.Get("buyer"), Reference: values.Get("reference"),
 		Place: values.Get("seat"), Limit: r.limit(values, 0),

@@ -3,6 +3,7 @@ package released
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -53,11 +54,14 @@ func resolve(document object, value any) object {
 // comparison finds what today's OpenAPI document has taken away from an old one.
 type comparison struct {
 	old, today object
+	corrected  *regexp.Regexp // matches the losses that do not count; nil = all count
 	found      []string
 }
 
 func (c *comparison) lose(format string, args ...any) {
-	c.found = append(c.found, fmt.Sprintf(format, args...))
+	if loss := fmt.Sprintf(format, args...); c.corrected == nil || !c.corrected.MatchString(loss) {
+		c.found = append(c.found, loss)
+	}
 }
 
 // each compares every entry of an old object with today's entry of the same name.
@@ -206,7 +210,7 @@ func (c *comparison) eachAlternative(at string, old, today object, isRequest boo
 	for _, oldForm := range forms(old) {
 		var fewest []string
 		for i, form := range forms(today) {
-			try := comparison{old: c.old, today: c.today}
+			try := comparison{old: c.old, today: c.today, corrected: c.corrected}
 			if try.schema(at, resolve(c.old, oldForm), resolve(c.today, form), isRequest); i == 0 || len(try.found) < len(fewest) {
 				fewest = try.found
 			}

@@ -21,10 +21,15 @@ func TestRecordReleaseOpenAPI(t *testing.T) {
 var correctedSince6faf4ee = regexp.MustCompile(
 	`/v1/charts/\{chart\} .*\.(areas\[\]\.section is gone|tables\[\]\.(book|category) is required now)$`)
 
+// correctedForLeavingPlaces matches the prices and ticket types of places that leave a hold or order. The documents up
+// to 85c52e85 allowed them, but no node did.
+var correctedForLeavingPlaces = regexp.MustCompile(`(\.remove\.((seats|tables)\[\]\.(type|price)|areas\[\]\.price)` +
+	`|/(split|batch|stream) request .*(json|msgpack|body)\.areas\[\]\.price) is gone$`)
+
 // The current document accepts every request, and promises every answer field, that a release's document did.
 func TestTheOpenAPIDocumentOnlyGrows(t *testing.T) {
 	Each(t, "openapi.tar.gz", func(t *testing.T, file string) {
-		var c comparison
+		c := comparison{corrected: correctedForLeavingPlaces}
 		ReadJSON(t, filepath.Join(Unpack(t, file), "openapi.json"), &c.old)
 		ReadJSON(t, filepath.Join(repository, openAPIFile), &c.today)
 		for _, loss := range c.losses() {

@@ -173,7 +173,7 @@ func (r *reader) value(x string, t reflect.Type, f field, s *schema, name string
 		r.p("d.read%sOrSeats(&%s)", t.Name(), x)
 		r.object(t.Name(), r.schema(t.Name()), t)
 	case t.Kind() == reflect.Slice && strings.HasSuffix(s.Items.Ref, "Ticket"): // by hand: they are read to two places
-		of := s.Items.Ref[strings.LastIndexByte(s.Items.Ref, '/')+1:]
+		of := strings.TrimPrefix(s.Items.Ref[strings.LastIndexByte(s.Items.Ref, '/')+1:], "Leaving") // see leaves
 		r.p("%s = d.%ss(%d)", x, strings.ToLower(of[:1])+of[1:], s.MaxItems)
 	case t.Kind() == reflect.Slice && s.Items.Ref == "" && s.Items.Properties == nil:
 		if s.MinItems > 0 {

@@ -112,6 +112,8 @@ export class Operations extends Transport {
     after?: string;
     /** The maximum number of rows in a page. */
     limit?: number;
+    /** Changes nothing: this list always includes everything that was decided before the request. */
+    consistency?: "strong";
   }, options?: CallOptions): List<S.HoldList, "holds"> {
     return this.list("holds", { method: "GET", route: "/v1/events/{event}/holds", names: { event }, query, ...options });
   }
@@ -146,7 +148,7 @@ export class Operations extends Transport {
     return this.call({ method: "POST", route: "/v1/events/{event}/holds/{hold}/extend", names: { event, hold }, body, ...options });
   }
 
-  /** Move an event to another chart. The chart may be another hall, or an edited drawing of the same hall. Places keep their names and their tickets, unless the field places maps them to other names. Orders keep their ids and prices. The event must not be on sale and must have no open holds: holds_open says when they end. not_enough_seats lists the places that have no counterpart in the new chart. */
+  /** Move an event to another chart. The chart may be another hall, or an edited drawing of the same hall. Places keep their names and their tickets, unless the field places maps them to other names. Orders keep their ids and prices. The event must not be on sale and must have no open holds: holds_open says when they end. not_enough_seats lists the places that have no counterpart in the new chart. After eight moves without a day's pause, in_use says when the next move is possible. */
   moveEvent(event: string, body: S.MoveRequest, options?: CallOptions): Promise<S.Moved> {
     return this.call({ method: "POST", route: "/v1/events/{event}/move", names: { event }, body, ...options });
   }
@@ -166,6 +168,8 @@ export class Operations extends Transport {
     after?: string;
     /** The maximum number of rows in a page. */
     limit?: number;
+    /** Changes nothing: this list always includes everything that was decided before the request. */
+    consistency?: "strong";
   }, options?: CallOptions): List<S.GroupHoldList, "holds"> {
     return this.list("holds", { method: "GET", route: "/v1/groups/{group}/holds", names: { group }, query, ...options });
   }
@@ -202,6 +206,8 @@ export class Operations extends Transport {
     after?: string;
     /** The maximum number of rows in a page. */
     limit?: number;
+    /** Changes nothing: this list always includes everything that was decided before the request. */
+    consistency?: "strong";
   }, options?: CallOptions): List<S.GroupOrderList, "orders"> {
     return this.list("orders", { method: "GET", route: "/v1/groups/{group}/orders", names: { group }, query, ...options });
   }
@@ -235,6 +241,8 @@ export class Operations extends Transport {
     after?: string;
     /** The maximum number of rows in a page. */
     limit?: number;
+    /** Changes nothing: this list always includes everything that was decided before the request. */
+    consistency?: "strong";
   }, options?: CallOptions): List<S.OrderList, "orders"> {
     return this.list("orders", { method: "GET", route: "/v1/events/{event}/orders", names: { event }, query, ...options });
   }

@@ -587,9 +587,9 @@ export type AreaTicket = {
   /** Key of an area. */
   area: string;
   quantity: number;
-  /** Key of a ticket type of the event. Default: the first type; when places are removed from a hold, any type, newest places first. */
+  /** Key of a ticket type of the event. Default: the first type. */
   type?: string;
-  /** The price of one place, in minor units. Overrides the price list, for a guest, a voucher or a rebate. Needs the role pricing, or override, and is not allowed when places are removed. */
+  /** The price of one place, in minor units. Overrides the price list, for a guest, a voucher or a rebate. Needs the role pricing, or override. */
   price?: number;
 };
 
@@ -598,8 +598,27 @@ export type TableTicket = {
   table: string;
   /** Key of a ticket type of the event. Default: the first type. */
   type?: string;
-  /** The price of one place, in minor units. Overrides the price list, for a guest, a voucher or a rebate. Needs the role pricing, or override, and is not allowed when places are removed. */
+  /** The price of one place, in minor units. Overrides the price list, for a guest, a voucher or a rebate. Needs the role pricing, or override. */
   price?: number;
+};
+
+/** Places of an area that leave a hold or order. An area may be listed several times, with different ticket types. */
+export type LeavingAreaTicket = {
+  /** Key of an area. */
+  area: string;
+  quantity: number;
+  /** Only places of this ticket type. Default: any type, newest places first. */
+  type?: string;
+};
+
+/** Places that leave a hold or order, by kind. They take no price, and only places of an area take a ticket type. */
+export type LeavingSelection = {
+  seats?: Array<string | {
+    /** Label of a seat. */
+    seat: string;
+  }>;
+  areas?: LeavingAreaTicket[];
+  tables?: TableChoice[];
 };
 
 /** Places by kind. A table sold whole belongs in tables, not in seats. */
@@ -831,7 +850,7 @@ export type ChangeRequest = {
   /** Seats, or a selection. To change a ticket type, name a seat or table that the hold already has with the new type. For an area, also remove the same number of places of the old type. */
   add?: SeatTicket[] | Selection;
   /** Seats, or a selection. */
-  remove?: string[] | Selection;
+  remove?: string[] | LeavingSelection;
   /** Ignores the event's state and sale window, the waiting room, the limits per hold and buyer, and the orphan rule. It never takes a held or sold place. Needs the role box_office. */
   override?: boolean;
   metadata?: MetadataPatch;
@@ -994,7 +1013,7 @@ export type Order = {
 /** Places to split off. The original hold must keep at least one place. */
 export type SplitRequest = {
   seats?: string[];
-  areas?: AreaTicket[];
+  areas?: LeavingAreaTicket[];
   tables?: TableChoice[];
   /** The new buyer of these places, whose limits they count towards. Default: unchanged. */
   buyer?: string;
@@ -1016,7 +1035,7 @@ export type OrderSplitRequest = {
 export type Split = {
   hold?: string;
   seats?: string[];
-  areas?: AreaTicket[];
+  areas?: LeavingAreaTicket[];
   tables?: TableChoice[];
   order?: string;
   tickets?: string[];
@@ -1044,7 +1063,7 @@ export type HoldChange = {
   /** Seats, or a selection. To change a ticket type, name a seat or table that the hold already has with the new type. For an area, also remove the same number of places of the old type. */
   add?: SeatTicket[] | Selection;
   /** Seats, or a selection. */
-  remove?: string[] | Selection;
+  remove?: string[] | LeavingSelection;
   /** Ignores the event's state and sale window, the waiting room, the limits per hold and buyer, and the orphan rule. It never takes a held or sold place. Needs the role box_office. */
   override?: boolean;
   metadata?: MetadataPatch;
@@ -1058,7 +1077,7 @@ export type OrderChangeRequest = {
   /** Seats, or a selection. */
   add?: SeatTicket[] | Selection;
   /** Seats, or a selection. */
-  remove?: string[] | Selection;
+  remove?: string[] | LeavingSelection;
   /** The request is refused with version_changed if the current version differs. */
   if_version?: number;
   /** Ignores the event's state and sale window, the waiting room, the limits per hold and buyer, and the orphan rule. It never takes a held or sold place. Needs the role box_office. */
@@ -1075,7 +1094,7 @@ export type OrderChange = {
   /** Seats, or a selection. */
   add?: SeatTicket[] | Selection;
   /** Seats, or a selection. */
-  remove?: string[] | Selection;
+  remove?: string[] | LeavingSelection;
   /** The request is refused with version_changed if the current version differs. */
   if_version?: number;
   /** Ignores the event's state and sale window, the waiting room, the limits per hold and buyer, and the orphan rule. It never takes a held or sold place. Needs the role box_office. */
