@@ -142,3 +142,22 @@ func TestALoginThatCannotWorkIsExplained(t *testing.T) {
 		}
 	}
 }
+
+func TestALoginFollowsNoRedirectToAnotherServer(t *testing.T) {
+	other := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		t.Errorf("another server got the request of the client %q", r.FormValue("client_id"))
+	}))
+	defer other.Close()
+	provider := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if at := "http://" + r.Host; r.Method == http.MethodGet {
+			_, _ = io.WriteString(w, `{"issuer": "`+at+`", "device_authorization_endpoint": "`+at+`/device"}`)
+			return
+		}
+		http.Redirect(w, r, other.URL, http.StatusTemporaryRedirect)
+	}))
+	defer provider.Close()
+	l := &login{session: session{Issuer: provider.URL, Client: "parterre"}, device: true}
+	if _, err := l.signIn(t.Context()); err == nil || !strings.Contains(err.Error(), "307") {
+		t.Error(err)
+	}
+}
