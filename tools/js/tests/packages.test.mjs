@@ -8,10 +8,10 @@ import { test } from 'node:test';
 import { blocksOf, choose, clientIn, documented, filesOf, installed, ports, root, run, serve, startBrowser, startNode,
   startSale } from './world.mjs';
 
-const release = '49a68660';
+const releases = ['49a68660', '85c52e85']; // 6faf4ee had no seat map
 
-/** @param {string} path */
-const released = path => run(`git show ${release}:${path}`, { cwd: root });
+/** @param {string} release @param {string} path */
+const released = (release, path) => run(`git show ${release}:${path}`, { cwd: root });
 
 const types = `
 import { Parterre, verifyWebhook, type Hold as Answer, type ParterreError } from '@parterre/client';
@@ -65,9 +65,10 @@ import '@parterre/seatmap';
 test('the installed packages', async t => {
   const cwd = await installed({
     'types.tsx': types, 'render.js': render, 'page.test.js': vitest, 'src/pages/index.astro': astro,
-    'released.ts': await released('httpapi/seatmap/example.ts'), ...filesOf(documented('SEATMAP.md', 8081)),
+    ...filesOf(documented('SEATMAP.md', 8081)), ...Object.fromEntries(await Promise.all(releases.map(
+      async release => [`of-${release}.ts`, await released(release, 'httpapi/seatmap/example.ts')]))),
   });
-  await t.test('have types, which take a program of the release', async () => {
+  await t.test('have types, which take a program of each release', async () => {
     const flags = '--noEmit --strict --target es2022 --module nodenext --jsx react-jsx --types node';
     await run(`tsc ${flags} *.ts *.tsx`, { cwd });
   });
@@ -83,15 +84,16 @@ test('the installed packages', async t => {
   });
 });
 
-test(`the page of ${release} holds a seat, with today's script and with its own`, async t => {
+for (const release of releases) test(`the page of ${release} holds a seat, with today's script and with its own`, async t => {
   const port = await ports();
   const { url, key } = await startSale(t, `http://127.0.0.1:${port}`);
   const { Parterre } = await clientIn(await installed());
   const { token } = await new Parterre({ url, key }).createBuyerToken('opening', { buyer: 'b-81' });
-  const html = blocksOf(await released('docs/SEATMAP.md'))[0].code.replace('…', token);
+  const html = blocksOf(await released(release, 'docs/SEATMAP.md'))[0].code.replace('…', token);
   const shop = await serve(t, async ({ url: path = '' }, answer) => {
     if (path.endsWith('.js')) {
-      return answer.setHeader('Content-Type', 'text/javascript').end(await released(`httpapi/seatmap/web${path}`));
+      const script = await released(release, `httpapi/seatmap/web${path}`);
+      return answer.setHeader('Content-Type', 'text/javascript').end(script);
     }
     const page = path === '/old'
       ? html.replace('https://tickets.example', '').replace('token:', `api: '${url}/v1', token:`)
@@ -107,9 +109,10 @@ test(`the page of ${release} holds a seat, with today's script and with its own`
   }
 });
 
-test(`the curl lines in the README of ${release} sell two seats`, async t => {
+for (const release of releases) test(`the curl lines in the README of ${release} sell two seats`, async t => {
   const { cwd, port } = await startNode(t);
-  const lines = blocksOf(await released('README.md')).find(({ code }) => code.includes('alias ask'))?.code ?? '';
+  const blocks = blocksOf(await released(release, 'README.md'));
+  const lines = blocks.find(({ code }) => code.includes('alias ask'))?.code ?? '';
   const script = lines.replaceAll('bin/parterre', 'parterre').replace(/808[123]/g, String(port));
   const [hold, confirm] = script.split(/(?=^ask .*\/orders)/m);
   const held = await run(`shopt -s expand_aliases\n${hold}`, { cwd });
