@@ -128,6 +128,17 @@ func (f *fsm) applyRegister(l *raft.Log, e *entry) any {
 	return true
 }
 
+// applyAccess applies an entry on a halted replica, if the entry writes the AccessRegister. The write depends on no
+// state, and a node must refuse a revoked key even if it serves only its other partitions.
+func (f *fsm) applyAccess(l *raft.Log) {
+	if l.Type != raft.LogCommand {
+		return
+	}
+	if e, err := decodeEntry(l.Data); err == nil && e.kind == kindRegister && e.count == int(AccessRegister) {
+		f.applyRegister(l, &e)
+	}
+}
+
 // In a snapshot, the registers that were ever written precede the state, sorted by number, each little endian:
 //
 //	magic    [8]byte
