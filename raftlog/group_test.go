@@ -191,6 +191,18 @@ func TestAHaltedLeaderGivesItsLeadershipAway(t *testing.T) {
 	}
 }
 
+func TestALeaderResignsOnlyToAVoterThatMayTakeOver(t *testing.T) {
+	s := newStage(t, DefaultLogStore, func(i int, c *Config) {
+		calm(i, c)
+		c.MayTakeOver = func(string) bool { return false }
+	})
+	g := s.nodes[s.leader()].group
+	term := g.instance.raft.CurrentTerm()
+	if err := g.resign(); err != nil || g.instance.raft.CurrentTerm() != term {
+		t.Errorf("%v, and the term went from %d to %d", err, term, g.instance.raft.CurrentTerm())
+	}
+}
+
 func TestAnEntryOfAnUnknownKindHaltsAndIsNeverSkipped(t *testing.T) {
 	onBothStores(t, func(t *testing.T, store string) {
 		s := newStage(t, store, nil)

@@ -97,7 +97,7 @@ func (g *Group) transfer(to string) error {
 	})
 }
 
-// resign gives the leadership to any voter that takes it.
+// resign gives the leadership to any voter that takes it. It does nothing if no voter may take over.
 func (g *Group) resign() error {
 	var others []Member
 	err := g.withRaft(func(r *raft.Raft) error {
@@ -110,9 +110,9 @@ func (g *Group) resign() error {
 	if err != nil {
 		return err
 	}
-	errs := []error{errors.New("raftlog: transfer: no voter took the leadership")}
+	var errs []error
 	for _, m := range others {
-		if m.Node == g.config.Node {
+		if may := g.config.MayTakeOver; m.Node == g.config.Node || may != nil && !may(m.Node) {
 			continue
 		}
 		err := g.transfer(m.Node)
