@@ -16,7 +16,7 @@ var (
 	ErrNoLeader = errors.New("cluster: no leader for the partition")
 	// ErrOverloaded means that a named limit was reached; nothing was proposed (HTTP 429 overloaded).
 	ErrOverloaded = errors.New("cluster: overloaded")
-	// ErrHalted means that the partition is halted where it is led (HTTP 503 halted).
+	// ErrHalted means that the partition is halted where it is led, or on most voters (HTTP 503 halted).
 	ErrHalted = errors.New("cluster: partition halted on its node")
 	// ErrOutcomeUnknown means that the command may or may not be decided, now or later. A retry with the same key reveals
 	// the outcome (HTTP 504 outcome_unknown).

@@ -1,0 +1,100 @@
+package cluster
+
+import (
+	"fmt"
+	"strings"
+	"time"
+)
+
+// A replica that halts alone takes its node out of the load balancer, since other nodes serve better. A command that
+// panics halts every replica. No node is better then, so all stay ready for the other partitions. This file tells the
+// two cases apart, from the peers' reports. It decides nothing that a replica stores.
+
+// mostHalted reports whether a majority of the voters is within reach and has halted the partition. It also returns the
+// newest entry that one of the halted voters has applied.
+func (n *Node) mostHalted(part *partition) (applied uint64, most bool) {
+	voters, halted, now := n.members().voters(), 0, time.Now()
+	for _, voter := range voters {
+		if voter == n.meta.Node {
+			if part.machine.Halted() != nil {
+				halted, applied = halted+1, max(applied, part.machine.AppliedIndex())
+			}
+		} else if s, reachable := n.table.of(voter, now); reachable && s.report.Partitions[part.id].Halted != "" {
+			halted, applied = halted+1, max(applied, s.report.Partitions[part.id].Applied)
+		}
+	}
+	return applied, halted > len(voters)/2
+}
+
+// stoppedAt reports whether a partition waits for an operator: most voters have halted it, and no other voter leads it.
+// It also returns the newest entry that was decided, as far as the halted voters know.
+func (n *Node) stoppedAt(part *partition) (applied uint64, stopped bool) {
+	if n.table.reportedLeader(part.id) != nil || leads(part.group.Leadership()) && part.machine.Halted() == nil {
+		return 0, false
+	}
+	return n.mostHalted(part)
+}
+
+// stopped reports whether a partition waits for an operator: see stoppedAt.
+func (n *Node) stopped(part *partition) bool {
+	_, stopped := n.stoppedAt(part)
+	return stopped
+}
+
+// mayTakeOver reports whether a peer could do better than this node's halted replica as the partition's leader.
+func (n *Node) mayTakeOver(partition uint32, peer string) bool {
+	s, reachable := n.table.of(peer, time.Now())
+	return reachable && s.report.Partitions[partition].Halted == ""
+}
+
+// checkHalted fails if a replica of this node is halted. The failure is advisory while no other node serves better.
+func (n *Node) checkHalted() Check {
+	var halted []string
+	advisory := true
+	for _, part := range n.parts {
+		if reason := part.machine.Halted(); reason != nil {
+			halted = append(halted, fmt.Sprintf("%d: %v", part.id, reason))
+			advisory = advisory && !n.othersServeBetter(part)
+		}
+	}
+	if halted != nil {
+		return Check{Name: "partitions", Advisory: advisory, Detail: "halted: " + strings.Join(halted, "; ")}
+	}
+	return Check{Name: "partitions", OK: true, Detail: "none is halted"}
+}
+
+// othersServeBetter reports whether a node with a halted replica should leave its traffic to other nodes.
+func (n *Node) othersServeBetter(part *partition) bool {
+	if _, most := n.mostHalted(part); !most || part.id == 0 && n.lacksKeys() {
+		return true
+	}
+	leader := n.table.reportedLeader(part.id)
+	if leader == nil {
+		return false
+	}
+	s, _ := n.table.of(leader.node, time.Now())
+	return s.report.Ready // until then, this node must serve the other partitions
+}
+
+// lacksKeys reports whether any peer has reported a newer version of the keys. A halted replica takes keys from the
+// log, but from no snapshot, so it may never get that version.
+func (n *Node) lacksKeys() bool {
+	for _, p := range n.members().peers {
+		if s, _ := n.table.of(p.member.Node, time.Now()); s.report.Access > n.Access().Version {
+			return true
+		}
+	}
+	return false
+}
+
+// stoppedWarnings returns a warning for each partition that waits for an operator.
+func (n *Node) stoppedWarnings() (all []Warning) {
+	for _, part := range n.parts {
+		if n.stopped(part) {
+			all = append(all, Warning{Node: n.meta.Node, Check: "partitions", Detail: fmt.Sprintf(
+				"partition %d is halted on most voters, and no node leads it. Replace no node: "+
+					"follow \"All nodes halt at one index\" in the runbook", part.id)})
+		}
+	}
+	return all
+}
