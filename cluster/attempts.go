@@ -49,6 +49,10 @@ func (m *Many) run(ctx context.Context, cause error) {
 	var changes changes
 	for {
 		if cause != nil && m.classify(cause) {
+			if m.node.stopped(m.part) { // no leader will come before an operator has acted
+				m.fail(ErrHalted)
+				return
+			}
 			m.pause(ctx, changes)
 		}
 		if m.first == len(m.Commands) {
