@@ -18,6 +18,7 @@ import (
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/raftlog"
+	"github.com/parterre/parterre/raftlog/rebuild"
 )
 
 // recoverConfig are the settings of `parterre recover`.
@@ -70,7 +71,7 @@ func (c *recoverConfig) run(ctx context.Context, in io.Reader, std cli.Streams) 
 	defer remains.Close()
 	all, err := remains.Rebuild(cluster.RebuildOptions{OnProgress: progress(std.Err)})
 	if err != nil {
-		return err
+		return withWayOut(err, c.dirs[0])
 	}
 	defer cluster.CloseRebuilt(all)
 	newest := moment(newestOf(all))
@@ -90,6 +91,19 @@ func (c *recoverConfig) run(ctx context.Context, in io.Reader, std cli.Streams) 
 		return err
 	}
 	return c.found(std.Out, remains, all, cluster.Successor{Dir: c.dir, Self: self, Keys: keys})
+}
+
+// withWayOut adds the moment to restore to an error, if a rebuild met an entry that panics.
+func withWayOut(err error, from string) error {
+	fatal, ok := errors.AsType[*rebuild.PanicError](err)
+	if !ok {
+		return err
+	}
+	return fmt.Errorf("%w\n"+
+		"This version cannot apply that entry. Use a mended version, or restore the moment before it:\n"+
+		"  parterre restore --from %s --at %s\n"+
+		"That sets all partitions back. First read \"All nodes halt at one index\" in the runbook",
+		err, from, moment(fatal.Millis-1))
 }
 
 // newWarningLog returns a logger that shows the operator the warnings of a rebuild.

@@ -89,7 +89,7 @@ func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis in
 		UntilMillis: untilMillis, OnLater: later.note, OnProgress: progress(std.Err),
 	})
 	if err != nil {
-		return err
+		return withWayOut(err, c.from)
 	}
 	defer cluster.CloseRebuilt(all)
 	if err := errors.Join(printRebuilt(std.Err, all), later.err); err != nil {

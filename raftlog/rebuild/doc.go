@@ -7,5 +7,5 @@
 //
 // Leaders put the state's hash into the log (package raftlog) at most 10 s after a change. Each hash is compared, and a
 // difference is an error that names the index. Entries after the newest hash are not verified. Advance can continue to
-// the next hash.
+// the next hash. An entry that panics is a PanicError, which names the entry and its time.
 package rebuild
