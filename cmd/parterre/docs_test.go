@@ -57,3 +57,22 @@ func missingOf(root *cobra.Command, words []string) string {
 	}
 	return ""
 }
+
+// blocksOf returns the code blocks below each heading.
+func blocksOf(t *testing.T, path string) map[string][]string {
+	t.Helper()
+	page, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	sections := map[string][]string{}
+	code := regexp.MustCompile("(?ms)^```\\w+\n(.*?)\n```$")
+	for _, section := range regexp.MustCompile(`(?m)^##+ `).Split(string(page), -1) {
+		heading, text, _ := strings.Cut(section, "\n")
+		sections[heading] = nil
+		for _, block := range code.FindAllStringSubmatch(text, -1) {
+			sections[heading] = append(sections[heading], block[1])
+		}
+	}
+	return sections
+}

@@ -19,11 +19,17 @@ import (
 // testdata/next-version.patch.
 func nextVersion(t *testing.T) (binary string) {
 	t.Helper()
+	return buildPatched(t, "testdata/next-version.patch")
+}
+
+// buildPatched builds parterre from this source tree with a patch.
+func buildPatched(t *testing.T, patch string) (binary string) {
+	t.Helper()
 	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
 	}
-	patch, err := filepath.Abs("testdata/next-version.patch")
+	patch, err = filepath.Abs(patch)
 	if err != nil {
 		t.Fatal(err)
 	}
