@@ -130,6 +130,9 @@ func (p *Partition) createEvent(key string, c *command.Create) seatmap.Answer {
 	if config.Buyers == seatmap.BuyersUnsaid && p.Level() >= feature.BuyerRule {
 		config.Buyers = seatmap.BuyersByLimit
 	}
+	if p.Level() >= feature.UnicodeForms {
+		config = plan.SpellConfig(config)
+	}
 	seats, err := seatmap.New(plan, &config)
 	if err != nil {
 		return refusedConfig(err)

@@ -16,7 +16,7 @@ func (a *api) getSeat(r *request) {
 	}
 	label := r.Param("seat")
 	a.setPosition(r, e.ShownUpTo(v), v.Revision())
-	slot, ok := v.Plan().Slot(label)
+	slot, ok := v.Plan().Slot(v.Plan().Spell(label))
 	if !ok {
 		r.refuse(&problem{code: codeUnknownSeat, seats: []string{label}})
 		a.explain(r.problem, r.Param("event"))

@@ -26,7 +26,8 @@
 //	   → describe (receipt) → answer → remember (ledger) → compact strings if half of them are garbage
 //
 // An operation looks its places up (picks), checks everything, and only then changes anything. Slots and areas have
-// one writer each (setSlot, moveArea), which also keep the state hash and the counts, and tell a Recorder.
+// one writer each (setSlot, moveArea), which also keep the state hash and the counts, and tell a Recorder. A
+// request that is refused for a name is decided again if the event has that name in another Unicode form (respell.go).
 //
 // # Layout
 //

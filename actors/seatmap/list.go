@@ -71,7 +71,7 @@ func (r *Records) listed(number uint32) listed {
 func (r *Records) Find(q *Query) (numbers []uint32, err error) {
 	place, known := none, true
 	if q.Place != "" {
-		place, known = r.state.plan.place(q.Place)
+		place, known = r.state.plan.place(r.state.plan.Spell(q.Place))
 	}
 	if !known {
 		return nil, ErrNoSuchPlace

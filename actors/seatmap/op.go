@@ -97,8 +97,12 @@ func (m *Map) operate(d *decision) Code {
 	} else {
 		code = m.decideOne(d)
 	}
-	if code == CodeUnknownHold {
+	switch {
+	case code == CodeOK:
+	case code == CodeUnknownHold:
 		return m.endedBefore(d.req)
+	case (code == CodeUnknownSeat || code == CodeInvalid) && m.respell(d):
+		return m.operate(d) // once only: the names are exact now, or unknown
 	}
 	return code
 }
@@ -111,6 +115,7 @@ func (m *Map) decideOne(d *decision) Code {
 	case OpHold, OpSale:
 		return m.hold(d)
 	case OpMove:
+		m.respellMove(d)
 		return m.move(d)
 	case OpDelete:
 		return m.deleteEvent(d)

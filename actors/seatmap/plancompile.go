@@ -17,7 +17,7 @@ const (
 // limit causes an error that wraps ErrBadPlan.
 func NewPlan(spec *PlanSpec) (*Plan, error) {
 	c := compiler{spec: spec, plan: &Plan{}}
-	steps := []func() error{c.words, c.rows, c.order, c.tables, c.areas, c.names}
+	steps := []func() error{c.words, c.rows, c.order, c.tables, c.areas, c.names, c.indexForms}
 	for _, step := range steps {
 		if err := step(); err != nil {
 			return nil, fmt.Errorf("%w: %w", ErrBadPlan, err)

@@ -228,9 +228,13 @@ export class Hall {
     return [this.sections[this.section[i]].key, this.rows[this.row[i]].key, this.seatKey(i)].filter(Boolean).join('-');
   }
 
+  // find returns the seat with a label, or else the only seat whose label is another Unicode form of it.
   find(label) {
     this.byLabel ??= new Map(Array.from({ length: this.count }, (_, i) => [this.label(i), i]));
-    return this.byLabel.get(label);
+    if (this.byLabel.has(label)) return this.byLabel.get(label);
+    const form = String(label).normalize();
+    const alike = [...this.byLabel].filter(([other]) => other.normalize() === form);
+    return alike.length === 1 ? alike[0][1] : undefined;
   }
 
   // besides reports whether two consecutive seats are neighbours, with no aisle between them.

@@ -1,0 +1,172 @@
+package seatmap
+
+import (
+	"slices"
+
+	"github.com/parterre/parterre/actors/feature"
+)
+
+// Operations look names up exactly. If one of them refuses a request for a name, the request is decided again with its
+// names as the event writes them (spelling.go). So exact names cost nothing more, and two forms of a name are "named
+// twice" wherever one form is. The request keeps its key and fingerprint. The log's copy of it never changes.
+
+// respell replaces the decision's request if the event has one of its names in another form, and reports that.
+func (m *Map) respell(d *decision) bool {
+	if m.level < feature.UnicodeForms {
+		return false
+	}
+	s, p, r := &respelling{}, m.plan, *d.req
+	s.selection(&r.Add, p)
+	s.selection(&r.Remove, p)
+	s.keys(&r.BestAvailable.Categories, p.categoryKeys())
+	s.keys(&r.BestAvailable.Sections, p.sectionKeys())
+	if r.Patch != nil {
+		r.Patch = &ConfigPatch{r.Patch.Set, s.config(r.Patch.Config, p)}
+	}
+	if r.BoxOffice != nil {
+		r.BoxOffice = s.boxOffice(m, &r)
+	}
+	if !s.changed {
+		return false
+	}
+	clear(d.ans.Labels) // these strings may belong to the request
+	d.req, d.ans.Labels, d.ans.Field, d.ans.Reason = new(r), d.ans.Labels[:0], "", ""
+	return true
+}
+
+// SpellConfig returns settings with the categories of their prices as the chart writes them.
+func (p *Plan) SpellConfig(c Config) Config { return new(respelling).config(c, p) }
+
+// respelling rewrites names in copies of the lists that hold them.
+type respelling struct{ changed bool }
+
+// respellEach replaces a list with a copy if the name of an element has another spelling.
+func respellEach[T any](s *respelling, list *[]T, name func(*T) *string, spell func(string) string) {
+	copied := false
+	for i := range *list {
+		text := *name(&(*list)[i])
+		if spelled := spell(text); spelled != text {
+			if !copied {
+				*list, copied, s.changed = slices.Clone(*list), true, true
+			}
+			*name(&(*list)[i]) = spelled
+		}
+	}
+}
+
+func itself(text *string) *string { return text }
+func swapFrom(s *Swap) *string    { return &s.From }
+func swapTo(s *Swap) *string      { return &s.To }
+func fareType(f *Fare) *string    { return &f.Type }
+
+func (s *respelling) keys(list *[]string, known keyList) {
+	respellEach(s, list, itself, known.speller())
+}
+
+func (s *respelling) selection(of *Selection, p *Plan) {
+	respellEach(s, &of.Seats, itself, p.Spell)
+	respellEach(s, &of.Tables, itself, p.Spell)
+	respellEach(s, &of.Areas, func(a *AreaQuantity) *string { return &a.Area }, p.Spell)
+}
+
+func (s *respelling) prices(list *[]CategoryPrice, spell func(string) string) {
+	respellEach(s, list, func(p *CategoryPrice) *string { return &p.Category }, spell)
+}
+
+func (s *respelling) config(c Config, p *Plan) Config {
+	category := p.categoryKeys().speller()
+	s.prices(&c.Prices, category)
+	c.TicketTypes = slices.Clone(c.TicketTypes)
+	for i := range c.TicketTypes {
+		s.prices(&c.TicketTypes[i].Prices, category)
+	}
+	return c
+}
+
+func (s *respelling) boxOffice(m *Map, r *Request) *BoxOfficeRequest {
+	b, p := *r.BoxOffice, m.plan
+	respellEach(s, &b.Swap, swapFrom, p.Spell)
+	respellEach(s, &b.Swap, swapTo, p.Spell)
+	if b.Allotment != nil {
+		patch := *b.Allotment
+		patch.AddWhere, patch.RemoveWhere = s.where(patch.AddWhere, p), s.where(patch.RemoveWhere, p)
+		b.Allotment = &patch
+	}
+	offered, held := m.books[m.newestBook()].typeKeys(), keyList{}
+	if number, ok := m.findHold(r.ID); ok {
+		h := m.holds.at(number)
+		held = m.heldTypes(h)
+		switch r.Op {
+		case OpChange:
+			offered = m.books[h.book].typeKeys()
+		case OpSplit:
+			offered = held
+		}
+	}
+	ticketType := offered.speller()
+	respellEach(s, &b.SeatFares, fareType, ticketType)
+	respellEach(s, &b.TableFares, fareType, ticketType)
+	respellEach(s, &b.AreaFares, fareType, ticketType)
+	respellEach(s, &b.PartyTypes, func(t *TypeQuantity) *string { return &t.Type }, ticketType)
+	s.keys(&b.RemovedTypes, held)
+	return &b
+}
+
+func (s *respelling) where(of *Where, p *Plan) *Where {
+	if of == nil {
+		return nil
+	}
+	w := *of
+	s.keys(&w.Sections, p.sectionKeys())
+	s.keys(&w.Categories, p.categoryKeys())
+	s.keys(&w.Rows, keyList{len(p.rows), p.rowName})
+	respellEach(s, &w.Areas, itself, p.Spell)
+	return &w
+}
+
+// respellMove replaces a move's request with one that has each name as its chart writes it. It is called before the
+// move is decided, since a move does not refuse a place that the other chart lacks, but drops it.
+func (m *Map) respellMove(d *decision) {
+	b := d.req.boxOffice()
+	if m.level < feature.UnicodeForms || b.Move == nil || b.Move.To == nil {
+		return
+	}
+	s, r, q := &respelling{}, *d.req, *b.Move
+	if len(q.Prices) == 0 {
+		q.Prices = m.config.Prices
+	}
+	s.prices(&q.Prices, q.To.categoryKeys().speller())
+	respellEach(s, &q.Places, swapFrom, m.plan.Spell)
+	respellEach(s, &q.Places, swapTo, q.To.Spell)
+	q.Places = slices.Concat(q.Places, m.inOtherForm(&q))
+	d.req, r.BoxOffice, b.Move = &r, &b, &q
+}
+
+// inOtherForm returns the places that a move does not name and that the other chart writes in another form. A new name
+// voids a ticket, so sold places are included only if the move may reseat orders.
+func (m *Map) inOtherForm(q *MoveRequest) (renamed []Swap) {
+	named := make(map[string]bool, len(q.Places))
+	for _, p := range q.Places {
+		named[p.From] = true
+	}
+	from := m.plan
+	for place := range uint32(from.slots + len(from.areas)) {
+		was := from.nameText(place)
+		is := q.To.Spell(was)
+		if is == was || named[was] || from.Spell(is) != was {
+			continue
+		}
+		if _, there := q.To.place(is); there && (q.BestAvailable || !m.isSold(place)) {
+			renamed = append(renamed, Swap{From: was, To: is})
+		}
+	}
+	return renamed
+}
+
+// isSold reports whether a slot is sold, or any place of an area.
+func (m *Map) isSold(place uint32) bool {
+	if slots := uint32(m.plan.slots); place >= slots {
+		return m.areas.At(place-slots).Sold > 0
+	}
+	return *m.status.At(place) == StatusSold
+}

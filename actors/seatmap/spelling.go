@@ -1,0 +1,112 @@
+package seatmap
+
+import "slices"
+
+// Unicode can write a name in several forms: "é" is one character or two. A text means the name that it equals, or else
+// the only name of which it is a form. Any other text is left as it is, and so stays unknown.
+
+// Spell returns the label of a seat, or the key of a table or area, as the chart writes it.
+func (p *Plan) Spell(text string) string {
+	if p.composed.Len() == 0 && isASCII(text) {
+		return text
+	}
+	if _, exact := p.name(text); exact {
+		return text
+	}
+	if name, forms := p.withForm(decompose(text)); forms == 1 {
+		return p.nameText(name)
+	}
+	return text
+}
+
+// withForm counts the names that have a decomposition, and returns one of them.
+func (p *Plan) withForm(decomposed string) (name uint32, count int) {
+	name, ok := p.name(decomposed)
+	count = int(octetOf(ok))
+	for at := p.composed.Start(hashText(decomposed)); ; {
+		other, ok := p.composed.Next(&at)
+		if !ok {
+			return name, count
+		}
+		if decompose(p.nameText(other)) == decomposed {
+			name, count = other, count+1
+		}
+	}
+}
+
+// indexForms fills Plan.composed.
+func (c *compiler) indexForms() error {
+	p := c.plan
+	type entry struct {
+		hash uint64
+		name uint32
+	}
+	var entries []entry
+	for name := range uint32(p.slots + len(p.areas) + len(p.tables)) {
+		if table := int(name) - p.slots - len(p.areas); table >= 0 && p.tables[table].whole {
+			continue // its key is the label of a slot
+		}
+		text := p.nameText(name)
+		if decomposed := decompose(text); decomposed != text {
+			entries = append(entries, entry{hashText(decomposed), name})
+		}
+	}
+	p.composed.Reserve(len(entries))
+	for _, e := range entries {
+		p.composed.Insert(e.hash, e.name, nil)
+	}
+	return nil
+}
+
+// keyList spells the keys of one kind that has no index, such as the sections of a chart.
+type keyList struct {
+	count int
+	key   func(i int) string
+}
+
+// speller returns a function that returns a text as the list writes it. Its first call indexes the list.
+func (l keyList) speller() func(string) string {
+	var exact map[string]bool
+	var byForm map[string][]string
+	return func(text string) string {
+		if exact == nil {
+			exact, byForm = l.index()
+		}
+		if forms := byForm[decompose(text)]; !exact[text] && len(forms) == 1 {
+			return forms[0]
+		}
+		return text
+	}
+}
+
+func (l keyList) index() (exact map[string]bool, byForm map[string][]string) {
+	exact, byForm = map[string]bool{}, map[string][]string{}
+	for i := range l.count {
+		if key := l.key(i); !exact[key] {
+			form := decompose(key)
+			exact[key], byForm[form] = true, append(byForm[form], key)
+		}
+	}
+	return exact, byForm
+}
+
+func (p *Plan) categoryKeys() keyList {
+	return keyList{len(p.categories), func(i int) string { return p.categories[i].Key }}
+}
+
+func (p *Plan) sectionKeys() keyList {
+	return keyList{len(p.sections), func(i int) string { return p.sections[i].Key }}
+}
+
+func (b *priceBook) typeKeys() keyList { return keyList{len(b.types), b.typeKey} }
+
+// heldTypes returns the ticket types of a hold's places in areas. An order may have them from several price lists.
+func (m *Map) heldTypes(h *hold) keyList {
+	var types []string
+	for i := h.firstClaim; i != none; i = m.claims.at(i).next {
+		if held, _ := m.fareIn(h.book, 0, m.claims.at(i).fare); !slices.Contains(types, held) {
+			types = append(types, held)
+		}
+	}
+	return keyList{len(types), func(i int) string { return types[i] }}
+}
