@@ -83,3 +83,54 @@ func TestBrowserShowsABuyerWhoJoined300TimesAsOnePerson(t *testing.T) {
 		t.Errorf("place %d %s", b.position(), b.text("of"))
 	}
 }
+
+// A tab whose storage was full keeps its place for itself. It must not write over a shared place later.
+func TestBrowserATabWithAPlaceOfItsOwnLeavesTheSharedPlaceAlone(t *testing.T) {
+	h := newHarness(t, 1)
+	h.withRoom("opening", func(s *client.RoomSettings) { s.MaxInside = 1 })
+	b, page := newBrowser(h), chromedp.Navigate(h.urls[0]+"/room/opening")
+	alone := b.tab(`window.setItem = Storage.prototype.setItem;
+		Storage.prototype.setItem = () => { throw new DOMException("full", "QuotaExceededError"); };`)
+	alone.do(page)
+	alone.shows("ready")
+	old := alone.eval(`history.state["parterre.room.opening"].token`)
+	h.entersWhenCalled("opening", old)
+	h.ok(h.LeaveRoom(h.ctx(), "opening", old))
+	h.entersWhenCalled("opening", h.joins("opening", "").Token) // the next to join has to wait
+	alone.shows("over")
+
+	other := b.tab("")
+	other.do(page, other.front())
+	other.shows("waiting")
+	won := other.kept("opening")
+	alone.do(alone.front())
+	alone.eval(`Storage.prototype.setItem = setItem, ""`)
+	alone.click("#go")
+	alone.until("the button to have acted", func() bool { return alone.eval(`String(go.disabled)`) == "false" })
+	if alone.kept("opening") != won {
+		t.Fatal("the other tab's place is lost")
+	}
+	alone.shows("waiting")
+}
+
+// The tab that follows the node's events must not take their end for a reason to join.
+func TestBrowserNoTabJoinsAgainAfterTheVisitorHasLeft(t *testing.T) {
+	h := newHarness(t, 1)
+	h.crowded("opening")
+	b := newBrowser(h).tab(`window.confirm = () => true;
+		const realFetch = fetch;
+		window.fetch = (request) => realFetch(request)
+			.finally(() => { window.listens ||= /events$/.test(request.url); });`)
+	b.do(chromedp.Navigate(h.urls[0] + "/room/opening"))
+	b.shows("waiting")
+	b.until("the page to listen", func() bool { return b.eval(`String(window.listens)`) == "true" })
+	old := b.kept("opening")
+	b.click("#leave")
+	b.until("the page to go on", func() bool {
+		now := b.kept("opening")
+		return now != old && (now != "" || b.eval(`card.dataset.state`) == "gone")
+	})
+	if b.kept("opening") != "" || h.given("opening") != 2 {
+		t.Errorf("%d numbers were given", h.given("opening"))
+	}
+}

@@ -29,10 +29,10 @@ function load(name) {
 }
 function save(name, value) {
   if (typeof value === "object") value = Object.assign({}, value, { format: FORMAT });
-  try { localStorage.setItem(name, JSON.stringify(value)); } catch {
-    own[name] = value;
-    try { history.replaceState(own, ""); } catch { /* Safari refuses more than a hundred in 30 s */ }
-  }
+  // A tab that does not read the shared value must not write it: it may be another tab's place.
+  try { if (!own[name]) return localStorage.setItem(name, JSON.stringify(value)); } catch { /* full, or forbidden */ }
+  own[name] = value;
+  try { history.replaceState(own, ""); } catch { /* Safari refuses more than a hundred in 30 s */ }
 }
 // The shop identifies the visitor in the fragment, which no server logs: buyer, lane, invitation. Each visitor has a
 // separate place. Without a fragment, the last visitor's place is used.
@@ -153,6 +153,7 @@ function alone(work) {
 async function follow() {
   for (let quiet = 0, ask = false; ;) {
     const { token, gone } = load(PLACE), kept = load(TOLD), now = Date.now();
+    if (!token) ask = false; // there is no place to ask about, and the end of events is no reason to join
     if (token && kept.token === token) told = kept;
     if (gone) told = { s: { state: "gone" }, until: now + LONGEST / 2 };
     const left = told.token === token ? told.until + LATE - now : 0, fresh = !ask && left > 0 && left < LONGEST;

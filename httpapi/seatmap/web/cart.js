@@ -21,7 +21,16 @@ const remembered = (key, shared) => ({
       else storage.removeItem(key);
     } catch { /* a page may be forbidden to keep anything */ }
   },
+  // replace sets a value unless another tab has stored another hold or request than old, and reports whether it did.
+  replace(old, value) {
+    const kept = this.get();
+    if (kept && nameOf(kept) !== nameOf(old)) return false;
+    this.set(value);
+    return true;
+  },
 });
+
+const nameOf = entry => entry?.hold ?? entry?.key;
 
 const askAgainMillis = 120_000; // how long an unanswered request is retried
 
@@ -176,8 +185,7 @@ export class Cart {
     if (had && !again) await this.settle(had);
     if (this.held) return this.tell('alreadyHeld');
     const asked = again ? had : { body, key: newKey(), at: Date.now() };
-    this.memory.set(asked);
-    return this.send(asked);
+    return this.memory.replace(had, asked) ? this.send(asked) : this.begin(wish);
   }
 
   // settle learns the outcome of a stored entry, before another request replaces it. It shows a hold that the buyer has
@@ -199,10 +207,10 @@ export class Cart {
     try {
       const started = Date.now();
       const hold = await this.client.ask('POST', `${this.client.event}/holds`, body, key);
-      if (hold.state === 'held') this.take(hold, this.client.replays.has(hold) ? at : started);
-      else this.drop();
+      if (hold.state === 'held') this.take(hold, this.client.replays.has(hold) ? at : started, { key });
+      else this.drop({ key });
     } catch (problem) {
-      if (problem.status < 500) this.memory.set(null);
+      if (problem.status < 500) this.memory.replace({ key }, null);
       throw problem;
     }
   }
@@ -297,21 +305,22 @@ export class Cart {
     this.onLost?.({ places: places.map(place => this.labelOf(place)), reason: taken ? 'taken' : 'unavailable' });
   }
 
-  // take stores a hold. Its time is counted from the request, since phones' clocks can be wrong.
-  take(hold, started) {
+  // take stores a hold. Its time is counted from the request, since phones' clocks can be wrong. had is the
+  // stored entry that it replaces.
+  take(hold, started, had = hold) {
     const ends = Date.parse(hold.expires_at);
     this.ahead ??= started - (ends - this.event.hold_ttl_seconds * 1000);
     this.held = hold;
     this.deadline = ends + this.ahead;
-    this.memory.set({ hold: hold.hold, ahead: this.ahead, total: hold.total }); // other tabs look when it changes
+    this.memory.replace(had, { hold: hold.hold, ahead: this.ahead, total: hold.total }); // other tabs look at a change
     if (!this.syncing) Object.assign(this, this.placesOf(hold)); // else the buyer may have gone on meanwhile
     this.onHold?.(hold);
   }
 
-  drop() {
+  drop(had = this.held) {
     this.held = null;
     this.ahead = undefined;
-    this.memory.set(null);
+    this.memory.replace(had, null);
     this.changed();
   }
 
@@ -326,9 +335,9 @@ export class Cart {
     try {
       if (had?.hold) await this.find(had);
       else if (had && Date.now() - had.at < askAgainMillis) await this.send(had);
-      else if (had || this.held) this.forget();
+      else if (had || this.held) this.forget(had);
     } catch (problem) {
-      if (had.hold && [403, 404, 410].includes(problem.status)) this.forget();
+      if (had.hold && [403, 404, 410].includes(problem.status)) this.forget(had);
     }
     this.changed();
   }
@@ -337,12 +346,12 @@ export class Cart {
     this.ahead = had.ahead;
     const hold = await this.client.read(`${this.client.event}/holds/${had.hold}`);
     if (hold.state === 'held') this.take(hold, Date.now());
-    else this.forget();
+    else this.forget(had);
   }
 
-  forget() {
+  forget(had) {
     const { held } = this;
-    this.drop();
+    this.drop(had);
     if (held) this.clear();
   }
 
