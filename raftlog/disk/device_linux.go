@@ -97,12 +97,8 @@ func (d *kernelDevice) write(blocks []byte, at int64) error {
 func (d *kernelDevice) writeSome(blocks []byte, at int64) (int, error) {
 	d.request.buffer = uint64(uintptr(unsafe.Pointer(unsafe.SliceData(blocks))))
 	d.request.length, d.request.offset = uint64(len(blocks)), at
-	// io_submit may wait, for example for the file system's journal. So Go's scheduler must know of this call.
-	if err := retried(func() syscall.Errno {
-		_, _, errno := syscall.Syscall(unix.SYS_IO_SUBMIT, d.context, 1, uintptr(unsafe.Pointer(&d.requests)))
-		return errno
-	}); err != nil {
-		return 0, err
+	if err := retried(func() syscall.Errno { return submit(d) }); err != nil {
+		return 0, notQueued(err)
 	}
 	if err := d.poller.Read(d.signalled); err != nil {
 		return 0, err
@@ -121,6 +117,24 @@ func (d *kernelDevice) writeSome(blocks []byte, at int64) (int, error) {
 		return 0, io.ErrShortWrite
 	}
 	return int(d.result.bytes), nil
+}
+
+// submit queues the device's request. Tests replace it.
+var submit = func(d *kernelDevice) syscall.Errno {
+	// io_submit may wait, for example for the file system's journal. So Go's scheduler must know of this call.
+	_, _, errno := syscall.Syscall(unix.SYS_IO_SUBMIT, d.context, 1, uintptr(unsafe.Pointer(&d.requests)))
+	return errno
+}
+
+// notQueued marks the errors of io_submit that say nothing about the disk. The kernel has queued no write then.
+func notQueued(err error) error {
+	switch err {
+	case syscall.EAGAIN, syscall.ENOMEM:
+		return fmt.Errorf("%w: %w", errDeviceBusy, err)
+	case syscall.EPERM, syscall.EACCES, syscall.ENOSYS: // a filter of system calls, or a security module
+		return fmt.Errorf("%w: %w", errNotDirect, os.NewSyscallError("io_submit", err))
+	}
+	return err
 }
 
 // retried makes a system call until no signal interrupts it.

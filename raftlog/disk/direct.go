@@ -20,6 +20,9 @@ const (
 // errNotDirect means that the kernel, the file system or the disk refuses direct writes. Nothing was written.
 var errNotDirect = errors.New("disk: direct writes are not possible")
 
+// errDeviceBusy means that the kernel has no room for this write, but may have room for the next.
+var errDeviceBusy = errors.New("disk: the kernel has no room for a direct write")
+
 // device writes whole blocks of one file at a time, past the page cache.
 type device interface {
 	// use selects the file for the following writes.
@@ -48,8 +51,10 @@ func (w *directWriter) append(f *segmentFile, b []byte, at int64) (written bool,
 	if len(b) > directBytes || w.device == nil {
 		return false, nil
 	}
-	err = w.write(f, b, at)
-	if errors.Is(err, errNotDirect) {
+	switch err = w.write(f, b, at); {
+	case errors.Is(err, errDeviceBusy):
+		return false, nil
+	case errors.Is(err, errNotDirect):
 		w.logger.Debug("the log is written through the page cache", "reason", err)
 		return false, w.Close()
 	}
