@@ -141,6 +141,7 @@ func TestShows(t *testing.T) {
 		{"a standing concert without a date stays an event", h.losesDate},
 		{"a car park is on no list", h.hidesExtras},
 		{"a donation stays paid, without VAT", h.takesDonation},
+		{"the page says when search engines get no address", h.missesAddress},
 	} {
 		t.Run(example.name, func(t *testing.T) {
 			h.t = t
@@ -394,6 +395,18 @@ func (h *showHouse) refuses() {
 		here.Texts["en"][setting.Note] != "Away" || next.Texts["en"][setting.Note] != "" {
 		h.t.Errorf("%+v %+v", here, next)
 	}
+}
+
+func (h *showHouse) missesAddress() {
+	const note = "Search engines show an event only with its address."
+	h.sell("Nomads", "Begins", "9 September 2030, 20:00")
+	h.press("Page and texts")
+	h.fillAll("Name of the place", "Tent", "Street", "", "Postcode", "", "Town", "", "Country", "")
+	h.press("Save the page")
+	h.says(note)
+	h.fillAll("Street", "Meadow 1", "Town", "Lindenport")
+	h.press("Save the page")
+	h.lacks(note)
 }
 
 func (h *showHouse) fallsBack() {

@@ -52,7 +52,7 @@ type Item struct {
 
 // amount converts minor units to a JSON number.
 func (s *Sale) amount(minor int64) json.Number {
-	return json.Number(words.In(words.Languages[0], nil).Amount(minor, s.Currency))
+	return json.Number(words.Decimal(minor, s.Currency))
 }
 
 func (s *Sale) total() (total int64) {

@@ -83,7 +83,7 @@ func (s *Shop) Describe(e *catalog.Event, places *client.Availability, from *tim
 		Context: schema, Type: "Event", Name: wording.Title, URL: s.URL + e.Path(), Text: summary(&wording),
 		Starts: s.moment(e, cmp.Or(e.StartsAt, from)), Ends: s.moment(e, e.EndsAt()), Doors: s.moment(e, e.DoorsOpenAt),
 		Status: schema + "/EventScheduled", Mode: schema + "/OfflineEventAttendanceMode",
-		Location:  s.location(e),
+		Location:  location(e, s.Words),
 		Organizer: Thing{Type: "Organization", Name: s.Name, URL: s.URL},
 		Offers:    s.offers(e, places),
 	}
@@ -114,8 +114,13 @@ func summary(w *catalog.Wording) string {
 	return w.Line.Text
 }
 
-func (s *Shop) location(e *catalog.Event) Thing {
-	place := e.Venue(s.Words)
+// HasAddress reports whether an event's description has the address that search engines need.
+func HasAddress(e *catalog.Event, known catalog.Addresses) bool {
+	return !location(e, known).Address.IsZero()
+}
+
+func location(e *catalog.Event, known catalog.Addresses) Thing {
+	place := e.Venue(known)
 	address := Address{Type: "PostalAddress", Name: place.Street}
 	if e.Place != (setting.Place{}) {
 		address = Address{address.Type, "", place.Street, place.Postcode, place.Town, place.Country}
@@ -144,7 +149,7 @@ func (s *Shop) offers(e *catalog.Event, places *client.Availability) (offers []O
 		}
 		o := Offer{
 			Type: "Offer", Name: e.CategoryName(c.Category), URL: s.URL + "/e/" + e.Key(),
-			Price: s.Words.Amount(e.PriceAlone(price), e.Currency), Currency: e.Currency,
+			Price: words.Decimal(e.PriceAlone(price), e.Currency), Currency: e.Currency,
 			Availability: schema + "/InStock", Begins: s.moment(e, e.SaleOpensAt),
 		}
 		if c.Free == 0 {

@@ -86,3 +86,27 @@ func TestTheDescriptionFollowsTheEventsState(t *testing.T) {
 		t.Error("what has no date is an event")
 	}
 }
+
+func TestPricesHaveAPointInEveryLanguage(t *testing.T) {
+	e, places := newEvent()
+	for _, lang := range words.Languages {
+		s := &Shop{Zone: time.UTC, Words: words.In(lang, time.UTC)}
+		if price := s.Describe(e, places, nil).Offers[0].Price; price != "54.00" {
+			t.Errorf("%s: %s", lang, price)
+		}
+	}
+}
+
+func TestAnAddressComesFromTheShowOrFromItsHall(t *testing.T) {
+	e, _ := newEvent()
+	known, unknown := newShop(t).Words, words.In("en", time.UTC)
+	if !HasAddress(e, known) || HasAddress(e, unknown) {
+		t.Error("a show without a place has the hall's address")
+	}
+	if e.Place.Name = "Tent"; HasAddress(e, known) {
+		t.Error("a name is no address")
+	}
+	if e.Place.Town = "Bern"; !HasAddress(e, unknown) {
+		t.Error("the show's own address counts")
+	}
+}

@@ -19,6 +19,7 @@ import (
 
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/listing"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
@@ -52,6 +53,7 @@ type textsPage struct {
 	Languages []languageTexts // the user's first
 	Minutes   int
 	IsAway    bool   // this date has a place of its own
+	NoAddress bool   // search engines get no address
 	State     string // of all that the form has, so that a stale form undoes nobody's changes
 }
 
@@ -69,7 +71,7 @@ func (v *Visit) showTexts(e *catalog.Event) error {
 	}
 	p := &textsPage{
 		Event: e, Minutes: int(e.Lasts / time.Minute), IsAway: e.DateOf != "" && own.Place != setting.Place{},
-		State: checksumOf(&e.Show),
+		NoAddress: !e.IsGoods() && !listing.HasAddress(e, v.Words), State: checksumOf(&e.Show),
 	}
 	for _, lang := range words.Languages {
 		texts := languageTexts{lang, languageNames[lang], map[string]string{}}

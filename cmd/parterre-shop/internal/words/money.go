@@ -63,6 +63,11 @@ func (w *Words) Money(amount int64, code string) string {
 
 // Amount writes the same without the currency and the spaces, as people type it.
 func (w *Words) Amount(amount int64, code string) string {
+	return strings.Replace(Decimal(amount, code), ".", w.texts["point"], 1)
+}
+
+// Decimal writes an amount in minor units for programs: with a point, in every language.
+func Decimal(amount int64, code string) string {
 	sign := ""
 	if amount < 0 {
 		sign, amount = "-", -amount
@@ -73,7 +78,7 @@ func (w *Words) Amount(amount int64, code string) string {
 	}
 	digits := fmt.Sprintf("%0*d", decimals+1, amount)
 	whole := len(digits) - decimals
-	return sign + digits[:whole] + w.texts["point"] + digits[whole:]
+	return sign + digits[:whole] + "." + digits[whole:]
 }
 
 // MoneySample returns an amount from which the seat map learns how the pages write money.
