@@ -90,6 +90,12 @@ type appleCode struct {
 	Encoding string `json:"messageEncoding"`
 }
 
+// appleDate is a moment at which a phone offers the pass. iOS 18 knows it by the second name.
+type appleDate struct {
+	Date         time.Time `json:"date"`
+	RelevantDate time.Time `json:"relevantDate"`
+}
+
 // applePass is pass.json.
 type applePass struct {
 	FormatVersion int                     `json:"formatVersion"`
@@ -98,7 +104,8 @@ type applePass struct {
 	Organization  string                  `json:"organizationName"`
 	Serial        string                  `json:"serialNumber"`
 	Description   string                  `json:"description"`
-	RelevantDate  *time.Time              `json:"relevantDate,omitempty"`
+	RelevantDate  *time.Time              `json:"relevantDate,omitempty"` // before iOS 18
+	RelevantDates []appleDate             `json:"relevantDates,omitempty"`
 	Ground        string                  `json:"backgroundColor"`
 	Text          string                  `json:"foregroundColor"`
 	Label         string                  `json:"labelColor"`
@@ -109,9 +116,13 @@ type applePass struct {
 // Make makes a .pkpass file: a zip of what the pass says, an icon, a list of their hashes, and its signature.
 func (a *Apple) Make(p *Pass) ([]byte, error) {
 	ground, white := colourOf(p.Colour), "rgb(255, 255, 255)"
+	var dates []appleDate
+	if p.StartsAt != nil {
+		dates = []appleDate{{*p.StartsAt, *p.StartsAt}}
+	}
 	content, err := json.Marshal(&applePass{
 		FormatVersion: 1, PassType: a.passType, Team: a.team, Organization: p.Shop, Serial: p.Ticket, Description: p.Title,
-		RelevantDate: p.StartsAt, Text: white, Label: white,
+		RelevantDate: p.StartsAt, RelevantDates: dates, Text: white, Label: white,
 		Ground: fmt.Sprintf("rgb(%d, %d, %d)", ground.R, ground.G, ground.B),
 		Codes:  []appleCode{{"PKBarcodeFormatQR", p.Code, "iso-8859-1"}},
 		Ticket: p.appleFields(),

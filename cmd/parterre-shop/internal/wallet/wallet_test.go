@@ -114,6 +114,10 @@ func TestApplesPass(t *testing.T) {
 		content.Codes[0].Message != newPass().Code || !content.RelevantDate.Equal(begins) {
 		t.Errorf("%s", files["pass.json"])
 	}
+	want := `"relevantDates":[{"date":"` + begins.Format(time.RFC3339)
+	if !bytes.Contains(files["pass.json"], []byte(want)) {
+		t.Errorf("no %s in %s", want, files["pass.json"])
+	}
 	hashes := map[string]string{}
 	if err := json.Unmarshal(files["manifest.json"], &hashes); err != nil || len(hashes) != len(files)-2 {
 		t.Error(hashes, err)
