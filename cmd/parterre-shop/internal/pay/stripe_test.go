@@ -23,7 +23,7 @@ func newBank(t *testing.T) (*fake.Provider, *pay.Stripe) {
 	bank := fake.New()
 	server := httptest.NewServer(bank)
 	t.Cleanup(server.Close)
-	return bank, &pay.Stripe{URL: server.URL, HTTP: server.Client()}
+	return bank, &pay.Stripe{URL: server.URL, HTTP: checked(t, server.Client())}
 }
 
 func TestAPaymentFromItsPageToTheRefund(t *testing.T) {
@@ -130,7 +130,8 @@ func TestABrokenConnectionIsAnErrorAndNoSecondRefund(t *testing.T) {
 	}
 }
 
-// stripe-mock refuses fields that Stripe does not know. It keeps no state, so all payments are open.
+// stripe-mock answers in Stripe's shape. It keeps no state, so all payments are open. It accepts unknown nested fields:
+// TestRequestsFollowStripesDocument finds those.
 func TestCallsAreInStripesShape(t *testing.T) {
 	address := os.Getenv("STRIPE_MOCK")
 	if address == "" {
