@@ -12,9 +12,6 @@ homepage: https://github.com/parterre/parterre
 license: Apache-2.0
 depends:
   - systemd
-overrides:
-  deb:
-    recommends: [fonts-noto-core, fonts-noto-cjk] # for the shop's tickets in other scripts
 contents:
   - {src: bin/static/parterre, dst: /usr/bin/parterre}
   - {src: bin/static/parterre-bench, dst: /usr/bin/parterre-bench} # `parterre bench` and `parterre demo` run it
