@@ -5,6 +5,8 @@ import (
 	"sync/atomic"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // dispatcher chooses the goroutine that runs an event's actor when a message arrives. The apply goroutine waits for the
@@ -24,7 +26,7 @@ func (t *dispatcher) Schedule(run func()) {
 		run()
 		return
 	}
-	go run()
+	endsProcess.Go(run)
 }
 
 // Throughput implements actor.Dispatcher: after so many messages in a row the actor's goroutine yields.
@@ -35,7 +37,8 @@ func (p *Partition) dispatch(batches []*batch, commands int) {
 	runners := min(runtime.GOMAXPROCS(0), commands/runnerCommands, len(batches))
 	for ; runners > 1; runners-- {
 		share := len(batches) / runners
-		go p.send(batches[:share])
+		some := batches[:share]
+		endsProcess.Go(func() { p.send(some) })
 		batches = batches[share:]
 	}
 	p.send(batches)
@@ -49,3 +52,6 @@ func (p *Partition) send(batches []*batch) {
 		p.root.Send(e.pid, b)
 	}
 }
+
+// endsProcess starts the goroutines of this package. Actors handle the panics of their commands themselves.
+var endsProcess = guard.Process("the state may be half changed; a restart builds it again from the log")

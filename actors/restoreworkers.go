@@ -65,7 +65,7 @@ func (w *restoreWorkers) restore(in *recordReader, e *Event, plan *seatmap.Plan)
 		w.buffers <- record
 		return in.err
 	}
-	w.working.Go(func() {
+	endsProcess.GoIn(&w.working, func() {
 		begin := time.Now()
 		seats, err := seatmap.Restore(plan, record)
 		w.put(number, e, seats, err)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/httpapi/body"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // mediaLines is newline-delimited JSON. A stream takes application/json for it, too.
@@ -100,7 +101,7 @@ func (a *api) postStream(r *request) {
 	}
 	defer s.answers.end()
 	var writing sync.WaitGroup
-	writing.Go(s.write)
+	guard.Task(a.logger, "writing a stream").GoIn(&writing, s.write)
 	defer func() {
 		writing.Wait()
 		if !s.whole {

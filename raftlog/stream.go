@@ -21,7 +21,7 @@ type streams struct {
 
 func newStreams(layer raft.StreamLayer) *streams {
 	s := &streams{StreamLayer: layer, done: make(chan struct{})}
-	go s.accept()
+	endsProcess.Go(s.accept)
 	return s
 }
 

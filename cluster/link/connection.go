@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/parterre/parterre/internal/guard"
 	"github.com/parterre/parterre/raftlog"
 )
 
@@ -131,10 +132,10 @@ func (l *connection) admit() error {
 		l.state = stateDialling
 		c := l.client
 		c.wg.Add(1)
-		go l.run()
+		guard.Process("commands would wait for ever").Go(l.run)
 		c.sweeper.Do(func() {
 			c.wg.Add(1)
-			go c.sweep()
+			guard.Process("commands would wait for ever").Go(c.sweep)
 		})
 	}
 	return nil
@@ -240,7 +241,7 @@ func (l *connection) connect() (lived time.Duration, err error) {
 
 // use writes and reads until either fails, and returns when both have ended.
 func (l *connection) use(conn net.Conn) error {
-	defer context.AfterFunc(l.client.ctx, func() { _ = conn.Close() })()
+	defer guard.CloseAfter(l.client.ctx, conn)()
 	l.mu.Lock()
 	if l.state != stateClosed {
 		l.state = stateUp
@@ -250,11 +251,11 @@ func (l *connection) use(conn net.Conn) error {
 
 	lost := make(chan struct{})
 	var readErr error
-	go func() {
+	guard.Process("commands would wait for ever").Go(func() {
 		defer close(lost)
 		readErr = l.read(conn)
 		_ = conn.Close() // ends a Write that is under way
-	}()
+	})
 	writeErr := l.write(conn, lost)
 	_ = conn.Close() // ends the reader
 	<-lost

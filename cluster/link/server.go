@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/actors/command"
+	"github.com/parterre/parterre/internal/guard"
 	"github.com/parterre/parterre/raftlog"
 )
 
@@ -43,16 +44,16 @@ func Serve(ctx context.Context, conn net.Conn, s Submitter, o ServeOptions) erro
 		o.Metrics = NewMetrics(nil)
 	}
 	session := &session{conn: conn, submitter: s, options: o, wake: make(chan struct{}, 1)}
-	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	defer guard.CloseAfter(ctx, conn)()
 	lost := make(chan struct{})
 	written := make(chan struct{})
 	var writeErr error
-	go func() {
+	guard.Connection(o.Logger, conn).Go(func() {
 		defer close(written)
 		writeErr = session.write(lost)
 		_ = conn.Close() // ends the reader
-	}()
-	err := session.read()
+	})
+	err := guard.Connection(o.Logger, conn).Run(session.read)
 	close(lost)
 	_ = conn.Close()
 	<-written

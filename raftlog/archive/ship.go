@@ -18,6 +18,7 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/parterre/parterre/internal/guard"
 	"github.com/parterre/parterre/raftlog"
 )
 
@@ -99,8 +100,8 @@ func (s *Shipper) Run(ctx context.Context) {
 	s.lag.begin(time.Now())
 	s.metrics = newMetrics(s)
 	var loops sync.WaitGroup
-	loops.Go(func() { (&segments{Shipper: s, access: newAccess()}).run(ctx) })
-	loops.Go(func() { (&snapshots{Shipper: s, access: newAccess()}).run(ctx) })
+	endsProcess.GoIn(&loops, func() { (&segments{Shipper: s, access: newAccess()}).run(ctx) })
+	endsProcess.GoIn(&loops, func() { (&snapshots{Shipper: s, access: newAccess()}).run(ctx) })
 	loops.Wait()
 }
 
@@ -162,14 +163,14 @@ func attempt[T any](
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	timer := time.AfterFunc(limit, func() { cancel(context.DeadlineExceeded) })
+	timer := time.AfterFunc(limit, endsProcess.Func(func() { cancel(context.DeadlineExceeded) }))
 	defer timer.Stop()
 	done := make(chan outcome, 1)
-	go func() {
+	endsProcess.Go(func() {
 		result, err := f(context.WithValue(ctx, progress{}, func() { timer.Reset(limit) }))
 		<-a // release first: the caller may start the next access as soon as it has the result
 		done <- outcome{result, err}
-	}()
+	})
 	select {
 	case o := <-done:
 		return o.result, o.err
@@ -236,3 +237,6 @@ func (s *Shipper) shipSnapshot(ctx context.Context, a access, atLeast uint64) (*
 	s.metrics.snapshotTime.Set(float64(shipped.millis) / 1_000)
 	return shipped, nil
 }
+
+// endsProcess starts the goroutines of this package.
+var endsProcess = guard.Process("the archive could get a gap or half a file")

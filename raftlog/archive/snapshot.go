@@ -71,7 +71,7 @@ func putSnapshot(
 // compress returns the compressed content. The caller must close it, since a goroutine writes it.
 func compress(ctx context.Context, content io.Reader) io.ReadCloser {
 	out, in := io.Pipe()
-	go func() {
+	endsProcess.Go(func() {
 		z, err := zstd.NewWriter(in, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1))
 		if err == nil {
 			_, err = io.Copy(z, newPaced(ctx, content))
@@ -80,7 +80,7 @@ func compress(ctx context.Context, content io.Reader) io.ReadCloser {
 			err = z.Close()
 		}
 		in.CloseWithError(err) // nil means EOF
-	}()
+	})
 	return out
 }
 

@@ -5,6 +5,8 @@ import (
 	"log/slog"
 	"sync/atomic"
 	"time"
+
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // op is the kind of an access, for the watchdog's messages and the metrics' labels.
@@ -54,7 +56,7 @@ func newGate(o Options, m *metrics) *gate {
 		logger: o.Logger, onFatal: o.OnFatal, stallLimit: o.StallLimit, metrics: m, meter: o.Meter,
 		stop: make(chan struct{}), done: make(chan struct{}),
 	}
-	go g.watch()
+	guard.Process("nothing would notice a stalled disk").Go(g.watch)
 	return g
 }
 

@@ -5,6 +5,8 @@ import (
 	"sync/atomic"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // unsynced tracks the leader's pending write, which Raft considers done but which may not be durable yet: see doc.go.
@@ -33,10 +35,10 @@ func (u *unsynced) allows(entries []*raft.Log) bool {
 func (u *unsynced) begin(first uint64, write func() error) {
 	w := &openWrite{first: first, done: make(chan struct{})}
 	u.write.Store(w)
-	go func() {
+	guard.Process("the log may be half written").Go(func() {
 		defer close(w.done)
 		w.err = write()
-	}()
+	})
 }
 
 // await returns once all entries up to index are fsynced. A write's error is permanent.

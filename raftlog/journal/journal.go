@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/parterre/parterre/internal/guard"
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
@@ -83,7 +84,7 @@ func Open(o Options) (*Journal, error) {
 	}
 	newest := j.files[len(j.files)-1]
 	j.last, j.lastMillis = newest.end, newest.endMillis
-	go j.run()
+	guard.Process("the journal may be half written").Go(j.run)
 	j.wakeWriter() // the retention limits may have changed
 	return j, nil
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/parterre/parterre/internal/guard"
 	"github.com/parterre/parterre/raftlog/disk/hclogslog"
 )
 
@@ -119,7 +120,7 @@ func New(layer raft.StreamLayer, o Options) *Transport {
 	t.net = raft.NewNetworkTransportWithConfig(networkConfig(t.stream, o))
 	t.net.TimeoutScale = snapshotScaleBytes
 	t.net.SetHeartbeatHandler(t.heartbeat)
-	go t.pump()
+	guard.Process("Raft would wait for ever").Go(t.pump)
 	return t
 }
 
@@ -223,7 +224,7 @@ func (t *Transport) TimeoutNow(
 		t.askingMu.Unlock()
 		return raft.ErrTransportShutdown
 	}
-	t.asking.Go(func() {
+	guard.Process("Raft would wait for ever").GoIn(&t.asking, func() {
 		answered <- t.retryBroken(func() error {
 			answer = raft.TimeoutNowResponse{}
 			return t.net.TimeoutNow(id, target, args, &answer)
