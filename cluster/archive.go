@@ -25,9 +25,9 @@ func (n *Node) shipLogs() {
 			s.Describe = func() archive.Cluster { return n.meta.archived(n.cfg.Version) }
 		}
 		n.shipping.all = append(n.shipping.all, s)
-		n.shipping.running.Go(func() { s.Run(ctx) })
+		endsProcess.GoIn(&n.shipping.running, func() { s.Run(ctx) })
 	}
-	n.loops.Go(n.shipping.running.Wait)
+	endsProcess.GoIn(&n.loops, n.shipping.running.Wait)
 }
 
 // shipping holds the shippers of the logs. It is zero without an archive.
@@ -51,7 +51,7 @@ func (n *Node) ShipRest() {
 	defer cancel()
 	var all sync.WaitGroup
 	for _, s := range n.shipping.all {
-		all.Go(func() { s.Finish(ctx) })
+		endsProcess.GoIn(&all, func() { s.Finish(ctx) })
 	}
 	all.Wait()
 }

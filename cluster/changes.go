@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cluster/peerport"
+	"github.com/parterre/parterre/internal/guard"
 	"github.com/parterre/parterre/raftlog"
 	"github.com/parterre/parterre/raftlog/journal"
 )
@@ -108,7 +109,7 @@ func (n *Node) fillFrom(peer raftlog.Member, part *partition, gap journal.Gap) e
 		return err
 	}
 	defer func() { _ = conn.Close() }()
-	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	defer guard.CloseAfter(ctx, conn)()
 	request := binary.BigEndian.AppendUint32(make([]byte, 0, fillRequestBytes), part.id)
 	request = binary.BigEndian.AppendUint64(request, gap.After)
 	if _, err := conn.Write(binary.BigEndian.AppendUint64(request, gap.To)); err != nil {

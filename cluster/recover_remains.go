@@ -211,7 +211,7 @@ func (r *Remains) Answering(ctx context.Context) []string {
 		if m.Role != RoleVoter {
 			continue
 		}
-		wg.Go(func() {
+		endsProcess.GoIn(&wg, func() {
 			conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", m.Peer)
 			if err == nil {
 				names[i] = m.Node

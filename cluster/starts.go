@@ -230,7 +230,7 @@ func (n *Node) begin() error {
 	var wg sync.WaitGroup
 	for i, p := range peers {
 		at := raftlog.Member{Node: p.member.Node, Peer: n.peerOf(p.member.Node)}
-		wg.Go(func() { errs[i] = n.exchangeStarts(n.ctx, at) })
+		endsProcess.GoIn(&wg, func() { errs[i] = n.exchangeStarts(n.ctx, at) })
 	}
 	wg.Wait()
 	all := errors.Join(errs...)

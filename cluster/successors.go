@@ -27,7 +27,7 @@ func (n *Node) checkSuccessors(ctx context.Context) error {
 	var all sync.WaitGroup
 	for i, m := range n.meta.Members {
 		if !self(m) {
-			all.Go(func() { found[i] = n.checkSuccessor(ctx, m.Peer) })
+			endsProcess.GoIn(&all, func() { found[i] = n.checkSuccessor(ctx, m.Peer) })
 		}
 	}
 	all.Wait()

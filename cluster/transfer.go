@@ -90,7 +90,7 @@ func (n *Node) Drain(ctx context.Context) error {
 	errs := make([]error, len(n.parts))
 	var wg sync.WaitGroup
 	for i, part := range n.parts {
-		wg.Go(func() { errs[i] = part.group.Drain(ctx) })
+		endsProcess.GoIn(&wg, func() { errs[i] = part.group.Drain(ctx) })
 	}
 	wg.Wait()
 	n.drained.Store(true)
@@ -107,7 +107,7 @@ func (n *Node) retired() bool {
 func (n *Node) exchangeAll(ctx context.Context) {
 	var wg sync.WaitGroup
 	for _, p := range n.members().peers {
-		wg.Go(func() { _ = n.exchange(ctx, p) }) // a peer out of reach cannot balance to us either
+		endsProcess.GoIn(&wg, func() { _ = n.exchange(ctx, p) }) // a peer out of reach cannot balance to us either
 	}
 	wg.Wait()
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/parterre/parterre/actors/ops"
 	"github.com/parterre/parterre/cluster/access"
 	"github.com/parterre/parterre/httpapi/signin"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // signInConfig names the OpenID Connect provider whose tokens a node accepts in place of API keys.
@@ -73,7 +74,8 @@ func (c *signInConfig) start(ctx context.Context, log *slog.Logger) func(context
 	}
 	settings.Logger = log
 	verifier := signin.New(*settings)
-	go verifier.Run(ctx)
+	task := guard.Task(log, "reading the provider's keys")
+	task.Go(task.Restarting(ctx, func() { verifier.Run(ctx) }))
 	return verifier.Check
 }
 

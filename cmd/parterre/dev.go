@@ -15,6 +15,7 @@ import (
 
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // devConfig are the settings of `parterre dev`.
@@ -74,11 +75,12 @@ func dev(ctx context.Context, c devConfig, std cli.Streams) error {
 	forming, cancel := context.WithTimeout(ctx, c.forming)
 	defer cancel()
 	forming, giveUp := context.WithCancelCause(forming)
-	go func() { // stop waiting if a node exits, for example because its port is taken
+	// Stop waiting if a node exits, for example because its port is taken.
+	guard.Process("the command would wait for ever").Go(func() {
 		if n := firstExit(forming, cluster); n != nil {
 			giveUp(fmt.Errorf("%s ended: %w", n.Name, n.ExitErr()))
 		}
-	}()
+	})
 	if err := cluster.WaitReady(forming); err != nil {
 		if ctx.Err() != nil {
 			return nil
@@ -117,13 +119,13 @@ func hangups() []os.Signal {
 func firstExit(ctx context.Context, cluster *nodes.Cluster) *nodes.Node {
 	ended := make(chan *nodes.Node, len(cluster.Nodes))
 	for _, n := range cluster.Nodes {
-		go func() {
+		guard.Process("the command would wait for ever").Go(func() {
 			select {
 			case <-n.Exited():
 				ended <- n
 			case <-ctx.Done():
 			}
-		}()
+		})
 	}
 	select {
 	case n := <-ended:

@@ -12,6 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // certificateInterval is how often certificate files are polled. A file watcher would miss Kubernetes' swaps of
@@ -55,7 +57,7 @@ func (r *reloader) follow() (stop func()) {
 	hangups, done := make(chan os.Signal, 1), make(chan struct{})
 	signal.Notify(hangups, syscall.SIGHUP)
 	ticks := time.NewTicker(certificateInterval)
-	go func() {
+	guard.Process("the settings may be half applied").Go(func() {
 		for {
 			select {
 			case <-hangups:
@@ -69,7 +71,7 @@ func (r *reloader) follow() (stop func()) {
 				return
 			}
 		}
-	}()
+	})
 	return func() {
 		signal.Stop(hangups)
 		ticks.Stop()

@@ -7,6 +7,7 @@ import (
 	"syscall"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // followSignals handles what process managers send to a node, until stop is called:
@@ -22,7 +23,7 @@ func followSignals(log *slog.Logger) (stop func()) {
 	done := make(chan struct{})
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)
 	signal.Ignore(syscall.SIGPIPE)
-	go func() {
+	guard.Process("no signal could stop the node").Go(func() {
 		ending := false
 		for {
 			select {
@@ -36,7 +37,7 @@ func followSignals(log *slog.Logger) (stop func()) {
 				return
 			}
 		}
-	}()
+	})
 	return func() {
 		signal.Stop(signals)
 		signal.Reset(syscall.SIGPIPE)

@@ -9,6 +9,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/spf13/pflag"
+
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // spreadsheet writes CSV so that it opens with a double click.
@@ -30,7 +32,7 @@ func (s *spreadsheet) write(out io.Writer, write func(io.Writer) error) error {
 	}
 	commas, in := io.Pipe()
 	defer func() { _ = commas.Close() }() // stops the writer
-	go func() { _ = in.CloseWithError(write(in)) }()
+	guard.Process("the list would be incomplete").Go(func() { _ = in.CloseWithError(write(in)) })
 	r, w := csv.NewReader(commas), csv.NewWriter(out)
 	r.ReuseRecord, w.Comma, w.UseCRLF = true, ';', true
 	for {

@@ -9,6 +9,8 @@ import (
 	"io"
 	"net/http"
 	"time"
+
+	"github.com/parterre/parterre/internal/guard"
 )
 
 var errFileChanged = errors.New("client: the download was interrupted, and the file has changed since; " +
@@ -51,7 +53,7 @@ func (f *file) fill(whole io.Reader) error {
 func (c *Client) download(ctx context.Context, k *call, endpoint string) (*http.Response, []byte, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	late := time.AfterFunc(c.timeout, cancel)
+	late := time.AfterFunc(c.timeout, guard.Task(nil, "ending a download").Func(cancel))
 	answer, err := c.send(ctx, k, endpoint)
 	late.Stop()
 	if err != nil {

@@ -14,6 +14,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/parterre/parterre/internal/guard"
 )
 
 var (
@@ -84,7 +86,7 @@ func (s *Stream) connect(ctx context.Context, endpoint string, exchange exchange
 	s.waiting = time.Now()
 	s.mu.Unlock()
 	var watching sync.WaitGroup
-	watching.Go(func() { s.watch(ctx, cancel) })
+	endsProcess.GoIn(&watching, func() { s.watch(ctx, cancel) })
 	answered, err = exchange(ctx, cancel, endpoint)
 	cancel(nil)
 	watching.Wait()
@@ -135,9 +137,9 @@ func (s *Stream) fullDuplex(
 ) (answered bool, err error) {
 	body, send := io.Pipe()
 	defer func() { _ = send.Close() }()
-	defer context.AfterFunc(ctx, func() { _ = body.Close() })() // see probe
+	defer guard.CloseAfter(ctx, body)() // see probe
 	enough := probe(ctx, send)
-	late := time.AfterFunc(min(headerWait, s.client.timeout), func() { cancel(errSilent) })
+	late := time.AfterFunc(min(headerWait, s.client.timeout), endsProcess.Func(func() { cancel(errSilent) }))
 	answer, err := s.open(ctx, endpoint, body)
 	late.Stop()
 	if err != nil {
@@ -152,10 +154,10 @@ func (s *Stream) fullDuplex(
 	s.connection.Store(answer.Request)
 	defer s.connection.Store(nil)
 	sending := make(chan struct{})
-	go func() {
+	endsProcess.Go(func() {
 		defer close(sending)
 		s.sendAll(ctx, send)
-	}()
+	})
 	defer func() {
 		cancel(nil)
 		_ = body.Close() // ends a waiting Write
@@ -203,7 +205,7 @@ const probeInterval = 100 * time.Millisecond
 func probe(ctx context.Context, w *io.PipeWriter) (enough func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})
-	go func() {
+	endsProcess.Go(func() {
 		defer close(done)
 		for {
 			if err := wait(ctx, probeInterval); err != nil {
@@ -213,7 +215,7 @@ func probe(ctx context.Context, w *io.PipeWriter) (enough func()) {
 				return // the request is over
 			}
 		}
-	}()
+	})
 	return func() {
 		cancel()
 		<-done

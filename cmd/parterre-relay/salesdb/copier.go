@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // Copier copies what a cluster has into a database, and then what changes.
@@ -72,7 +73,7 @@ func (c *Copier) Run(ctx context.Context) error {
 	})
 	var all sync.WaitGroup
 	for partition := range partitions {
-		all.Go(func() {
+		guard.Process("a partition would silently fall behind; each attempt has a guard of its own").GoIn(&all, func() {
 			for ctx.Err() == nil {
 				c.insist(ctx, func() error {
 					err := c.next(ctx, partition)
@@ -94,7 +95,7 @@ func (c *Copier) Run(ctx context.Context) error {
 // insist retries a function until it succeeds, with growing pauses.
 func (c *Copier) insist(ctx context.Context, do func() error) {
 	for pause := firstPause; ; pause = min(2*pause, lastPause) {
-		err := do()
+		err := guard.Task(c.Log, "copying changes").Run(do)
 		if err == nil || ctx.Err() != nil {
 			return
 		}

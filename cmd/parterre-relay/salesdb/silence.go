@@ -14,6 +14,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // A server that vanishes closes no connection. TCP notices after a quarter of an hour, and never if a proxy in between
@@ -42,7 +44,8 @@ type watch struct {
 func startWatch(settings *pgx.ConnConfig) *watch {
 	ctx, stop := context.WithCancel(context.Background())
 	w := &watch{settings: settings, stop: stop}
-	go func() {
+	task := guard.Task(nil, "watching the database's connections")
+	task.Go(task.Restarting(ctx, func() {
 		for {
 			select {
 			case <-time.After(watchInterval):
@@ -51,7 +54,7 @@ func startWatch(settings *pgx.ConnConfig) *watch {
 				return
 			}
 		}
-	}()
+	}))
 	return w
 }
 

@@ -17,6 +17,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 const (
@@ -85,7 +86,8 @@ func (s *Sender) runAlone(ctx context.Context) error {
 	defer all.Wait()
 	defer stop()
 	for i := range s.config.Endpoints {
-		all.Go(func() { s.newDelivery(&s.config.Endpoints[i]).run(ctx) })
+		deliver := func() { s.newDelivery(&s.config.Endpoints[i]).run(ctx) }
+		all.Go(guard.Task(s.log, "delivering webhooks").Restarting(ctx, deliver))
 	}
 	for ctx.Err() == nil {
 		if err := renew(ctx, lock); err != nil {
@@ -158,7 +160,7 @@ func (d *delivery) round(ctx context.Context, all *sync.WaitGroup) error {
 			return nil
 		}
 		d.underWay.Store(event, nil)
-		all.Go(func() {
+		guard.Task(d.log, "sending the webhooks of "+event).GoIn(all, func() {
 			defer func() { d.underWay.Delete(event); <-d.slots }()
 			if err := d.send(ctx, event); err != nil && ctx.Err() == nil {
 				d.log.Warn("sending was interrupted", "event", event, "error", err)

@@ -12,6 +12,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/parterre/parterre/internal/guard"
 )
 
 const (
@@ -50,7 +52,7 @@ func (n *node) add(q *request) {
 	n.open[q] = struct{}{}
 	if !n.looking {
 		n.looking = true
-		time.AfterFunc(askAfter, n.look)
+		time.AfterFunc(askAfter, probing.Func(n.look))
 	}
 }
 
@@ -73,7 +75,7 @@ func (n *node) look() {
 		n.ask()
 		left = step
 	}
-	time.AfterFunc(left, n.look)
+	time.AfterFunc(left, probing.Func(n.look))
 }
 
 // ask starts a probe of the node, unless one is running.
@@ -82,12 +84,12 @@ func (n *node) ask() {
 		return
 	}
 	closes := n.watch.closes.Load()
-	go func() {
+	probing.Go(func() {
 		defer n.asked.Store(false)
 		if n.staysSilent(closes) {
 			n.giveUp()
 		}
-	}()
+	})
 }
 
 // staysSilent asks for /healthz, and reports whether nothing came from the node while another one answered.
@@ -97,12 +99,12 @@ func (n *node) staysSilent(closes uint64) bool {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	answered := make(chan struct{})
-	go func() {
+	probing.Go(func() {
 		if n.lives(ctx) {
 			n.hear()
 			close(answered)
 		}
-	}()
+	})
 	for i := range steps {
 		if i == steps/2 && n.owes() {
 			othersAsked = w.now()
@@ -158,3 +160,6 @@ func (n *node) giveUp() {
 		q.cancel(ErrSilent)
 	}
 }
+
+// probing starts the probes. After a panic, the requests to a silent node wait for their own timeouts.
+var probing = guard.Task(nil, "probing a silent node")
