@@ -14,6 +14,7 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/cluster/access"
 	"github.com/parterre/parterre/httpapi/body"
+	"github.com/parterre/parterre/internal/guard"
 	"github.com/parterre/parterre/raftlog/journal"
 )
 
@@ -260,13 +261,13 @@ func (a *api) nextPage(ctx context.Context, f *changeReader, w *writer, media st
 func (a *api) waitForChange(ctx context.Context, f *changeReader) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	go func() {
+	guard.Task(a.logger, "waiting for a drain").Go(func() {
 		select {
 		case <-a.draining:
 			cancel()
 		case <-ctx.Done():
 		}
-	}()
+	})
 	f.journal.Wait(ctx, f.at.index)
 }
 

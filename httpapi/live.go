@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"runtime/debug"
 	"slices"
 	"strconv"
 	"sync"
@@ -15,6 +14,7 @@ import (
 	"github.com/parterre/parterre/actors"
 	"github.com/parterre/parterre/actors/ops"
 	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 const (
@@ -162,7 +162,7 @@ func (a *api) follow(event string, allotments []string, view *actors.View) *live
 		view = shownTo(view, allotments)
 		m.state.Store(&liveState{view: view, since: view.Revision(), changed: makeSignals(1)})
 		a.liveMaps.byEvent[m.key()] = m
-		go a.runLive(m)
+		guard.Task(a.logger, "following the seat map of "+event).Go(func() { a.runLive(m) })
 	}
 	m.followers++
 	return m
@@ -209,11 +209,8 @@ func (a *api) runLive(m *liveMap) {
 	}
 }
 
-// endLive ends a live map when its goroutine exits, and recovers from a panic.
+// endLive ends a live map when its goroutine exits, also after a panic.
 func (a *api) endLive(m *liveMap) {
-	if cause := recover(); cause != nil {
-		a.logger.Error("a live seat map panicked", "event", m.event, "panic", cause, "stack", string(debug.Stack()))
-	}
 	a.liveMaps.mu.Lock()
 	defer a.liveMaps.mu.Unlock()
 	a.liveMaps.forget(m)

@@ -146,6 +146,9 @@ func (p *pipeline) end() {
 			w.stop()
 		}
 	}
+	if len(p.waiting) > 0 {
+		return // the node may still be deciding the batches, so no other request may get them
+	}
 	for _, many := range p.used {
 		clear(many.Commands)
 		clear(many.Results)

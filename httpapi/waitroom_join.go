@@ -10,10 +10,14 @@ import (
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/actors/waitroom"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // maxRecentJoins is how many joins with an idempotency key this node remembers, so that a retry gets the same join.
 const maxRecentJoins = 65_536
+
+// queueLoop starts the loops that empty this file's queues. Each entry that they submit has a guard of its own.
+var queueLoop = guard.Process("a queue would stay locked, or keep its visitors for ever")
 
 // joiners holds the pending joins at this node. The log issues numbers in blocks. While a lane's block is in flight,
 // new joins wait for the next block, so a rush of any size costs a few log entries a second.
@@ -62,7 +66,7 @@ func (a *api) queueJoin(j *join, key seatmap.Key, keyed bool) (*join, *problem) 
 	waiting, underWay := l.lines[j.line]
 	l.lines[j.line] = append(waiting, j) // at most Limits.RoomJoins: each is a request in that class
 	if !underWay {
-		go a.giveNumbers(j.line)
+		queueLoop.Go(func() { a.giveNumbers(j.line) })
 	}
 	return j, nil
 }
@@ -116,8 +120,21 @@ func (a *api) giveNumbers(key lineKey) {
 	}
 }
 
-// giveBlock reserves a block of numbers in the log, and assigns them in order of arrival.
+// giveBlock answers every join of a block, with a number or a problem.
 func (a *api) giveBlock(key lineKey, block []*join) {
+	wrong := &problem{code: codeInternal} // stays after a panic
+	_ = guard.Task(a.logger, "numbering visitors").Call(func() { wrong = a.numberBlock(key, block) })
+	if wrong != nil {
+		a.joiners.forget(block)
+	}
+	for _, j := range block {
+		j.wrong = wrong
+		close(j.done)
+	}
+}
+
+// numberBlock reserves a block of numbers in the log, and assigns them in order of arrival.
+func (a *api) numberBlock(key lineKey, block []*join) *problem {
 	// Use no request's context, so that one cancelled request does not fail the others.
 	ctx, cancel := context.WithTimeout(context.Background(), a.limits.RequestTimeout)
 	defer cancel()
@@ -132,17 +149,15 @@ func (a *api) giveBlock(key lineKey, block []*join) {
 	}
 	result, wrong := a.orderOfRoom(ctx, key.event, req)
 	if wrong != nil {
-		a.joiners.forget(block)
+		return wrong
 	}
 	for i, j := range block {
-		if j.wrong = wrong; wrong == nil {
-			j.number, j.millis = result.Room.First+uint64(i), result.NowMillis
-			if i < len(result.Room.Numbers) {
-				j.number = result.Room.Numbers[i]
-			}
+		j.number, j.millis = result.Room.First+uint64(i), result.NowMillis
+		if i < len(result.Room.Numbers) {
+			j.number = result.Room.Numbers[i]
 		}
-		close(j.done)
 	}
+	return nil
 }
 
 // attendance collects the visitors who have just polled here, for rooms that track presence. While one report is in
@@ -162,7 +177,7 @@ func (a *api) notePresent(event string, g waitroom.Visitor) {
 		n.rooms[event] = append(some, g)
 	}
 	if !reporting {
-		go a.reportPresent(event)
+		queueLoop.Go(func() { a.reportPresent(event) })
 	}
 }
 
@@ -182,7 +197,9 @@ func (a *api) reportPresent(event string) {
 		n.rooms[event] = nil
 		n.mu.Unlock()
 		ctx, cancel := context.WithTimeout(context.Background(), a.limits.RequestTimeout)
-		_, _ = a.submitRoom(ctx, event, &waitroom.Request{Op: waitroom.OpPresent, Visitors: some})
+		_ = guard.Task(a.logger, "reporting visitors").Call(func() {
+			_, _ = a.submitRoom(ctx, event, &waitroom.Request{Op: waitroom.OpPresent, Visitors: some})
+		})
 		cancel()
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"io"
 	"net"
 	"time"
+
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // Dial opens a connection of a kind to the peer port at addr and returns when the peer has welcomed it. The peer's
@@ -39,7 +41,7 @@ func (p *Port) dial(ctx context.Context, node, addr string, h Header, s *Stream)
 func (p *Port) connect(ctx context.Context, node, addr string, h Header, s *Stream) (*conn, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	defer context.AfterFunc(p.ctx, cancel)() // a severed port stops dialling, too
+	defer context.AfterFunc(p.ctx, p.interrupting().Func(cancel))() // a severed port stops dialling, too
 
 	var d net.Dialer
 	socket, err := d.DialContext(ctx, "tcp", addr)
@@ -81,7 +83,7 @@ func (p *Port) introduce(ctx context.Context, c *conn, node, addr string, h Head
 	if err := c.socket.SetDeadline(deadline); err != nil {
 		return err
 	}
-	stop := context.AfterFunc(ctx, func() { _ = c.socket.SetDeadline(time.Unix(1, 0)) })
+	stop := context.AfterFunc(ctx, p.interrupting().Func(func() { _ = c.socket.SetDeadline(time.Unix(1, 0)) }))
 	defer stop()
 	if p.options.TLS.Config != nil {
 		secured := tls.Client(c.socket, p.options.TLS.dialConfig(addr))
@@ -119,3 +121,6 @@ func (p *Port) introduce(ctx context.Context, c *conn, node, addr string, h Head
 	}
 	return c.socket.SetDeadline(time.Time{})
 }
+
+// interrupting returns the scope of a function that ends a dial.
+func (p *Port) interrupting() guard.Scope { return guard.Task(p.options.Logger, "interrupting a dial") }

@@ -58,7 +58,7 @@ func (c *conn) proceed() (ready bool) {
 		c.finish()
 		return false
 	case declined:
-		c.l.all.Go(c.handOver)
+		c.start(c.handOver)
 		return false
 	}
 	c.tell(http.StateIdle)

@@ -20,4 +20,7 @@
 // client or a handler. Other goroutines answer: one per connection, or one per round of grouped requests. A client that
 // does not read its answer of a round at once also gets a goroutine. So a slow client delays only itself. On systems
 // other than Linux, net/http serves all connections.
+//
+// A panic in a handler, in ConnState, in a Together or in this package is logged, and ends its connection. A panic that
+// interrupts a round also ends the round's other connections that have no answer yet.
 package http1

@@ -1,8 +1,11 @@
 package http1
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"log"
+	"log/slog"
 	"net"
 	"net/http"
 	"sync"
@@ -10,6 +13,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // Limits of this server.
@@ -51,6 +56,7 @@ type Listener struct {
 	server   *http.Server
 	together Together
 	ctx      context.Context // parent context of all requests
+	task     guard.Scope     // a panic is written to the server's ErrorLog
 	poller   *poller         // nil = unsupported here, and the server serves all connections
 
 	begin  sync.Once
@@ -81,6 +87,7 @@ func Listen(l net.Listener, server *http.Server, together Together) *Listener {
 	own := &Listener{
 		Listener: l, server: server, together: together, ctx: ctx, left: make(chan accepted), closed: make(chan struct{}),
 		rounds: map[uint32][]*conn{}, conns: map[int]*conn{},
+		task: guard.Task(slog.New(slog.NewTextHandler(errorLog{server}, nil)), "serving a connection"),
 	}
 	if poller, err := newPoller(); err == nil {
 		own.poller = poller
@@ -88,11 +95,24 @@ func Listen(l net.Listener, server *http.Server, together Together) *Listener {
 	return own
 }
 
+// errorLog writes where a server writes its errors.
+type errorLog struct{ server *http.Server }
+
+func (e errorLog) Write(line []byte) (int, error) {
+	cmp.Or(e.server.ErrorLog, log.Default()).Print(string(line))
+	return len(line), nil
+}
+
 // accept starts serving each connection. It passes errors to the server, which decides how long to pause.
 func (l *Listener) accept() {
 	for {
 		c, err := l.Listener.Accept()
-		if err == nil && l.serve(c) {
+		taken := false
+		if err == nil && l.task.Call(func() { taken = l.serve(c) }) != nil {
+			_ = c.Close()
+			continue
+		}
+		if taken {
 			continue
 		}
 		if !l.leave(accepted{conn: c, err: err}) && err != nil {
@@ -108,12 +128,14 @@ func (l *Listener) serve(c net.Conn) bool {
 		return false
 	}
 	own := newConn(l, c)
-	own.tell(http.StateNew) // the callback may close the connection
+	if !own.tellGuarded(http.StateNew) { // the callback, too, may close the connection
+		_ = c.Close()
+	}
 	own.fd = duplicate(file)
 	_ = c.Close()
 	if !l.add(own) {
 		_ = unix.Close(own.fd)
-		own.tell(http.StateClosed)
+		own.tellGuarded(http.StateClosed)
 	}
 	return true
 }
@@ -167,9 +189,10 @@ func (l *Listener) leave(a accepted) bool {
 // Accept returns a connection that net/http has to serve. The first call begins to serve the others.
 func (l *Listener) Accept() (net.Conn, error) {
 	l.begin.Do(func() {
-		l.all.Go(l.accept)
+		loop := guard.Process("no client is served without these loops; each connection has a guard of its own")
+		loop.GoIn(&l.all, l.accept)
 		if l.poller != nil {
-			l.all.Go(l.watch)
+			loop.GoIn(&l.all, l.watch)
 		}
 	})
 	select {
@@ -196,10 +219,10 @@ func (l *Listener) Shutdown(ctx context.Context) error {
 		return err
 	}
 	done := make(chan struct{})
-	go func() {
+	l.task.Go(func() {
+		defer close(done)
 		l.all.Wait()
-		close(done)
-	}()
+	})
 	select {
 	case <-done:
 		return nil

@@ -31,7 +31,7 @@ func (l *Listener) sweep() (more bool) {
 			continue
 		}
 		if now.After(c.until) || closed && c.end == 0 {
-			l.all.Go(c.giveUp)
+			c.start(c.giveUp)
 			continue
 		}
 		c.state.Store(idle)
@@ -50,9 +50,11 @@ func (l *Listener) takeEvent(fd int, ended bool) {
 	if ended {
 		c.state.Store(busyAgain) // the end is read after the earlier input
 	}
-	if c.next() {
-		l.assign(c)
-	}
+	_ = c.guard.Call(func() {
+		if c.next() {
+			l.assign(c)
+		}
+	})
 }
 
 // assign adds a connection with one groupable request to the next round, and serves others in a goroutine.
@@ -63,20 +65,26 @@ func (l *Listener) assign(c *conn) {
 			return
 		}
 	}
-	l.all.Go(c.serve)
+	c.start(c.serve)
 }
 
 func (l *Listener) startRounds() {
 	for group, conns := range l.rounds {
 		for some := range slices.Chunk(conns, maxRound) {
-			l.all.Go(func() { l.round(some) })
+			l.task.GoIn(&l.all, func() { l.round(some) })
 		}
 		delete(l.rounds, group)
 	}
 }
 
-// round answers one request of each connection.
+// round answers one request of each connection. A panic finishes the connections that the round still owns.
 func (l *Listener) round(conns []*conn) {
+	owned := conns
+	defer func() {
+		for _, c := range owned {
+			c.finish()
+		}
+	}()
 	requests := make([]*Exchange, 0, len(conns))
 	for _, c := range conns {
 		c.begin(len(conns) > 1)
@@ -87,14 +95,15 @@ func (l *Listener) round(conns []*conn) {
 		c.reply(min(max(served-i, 0), 1))
 		switch {
 		case !c.push(): // the others do not wait until the client takes its answer
-			l.all.Go(func() {
+			c.start(func() {
 				if c.proceed() {
 					c.serve()
 				}
 			})
 		case c.proceed():
-			l.all.Go(c.serve)
+			c.start(c.serve)
 		}
+		owned = owned[1:]
 	}
 }
 
