@@ -15,6 +15,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // check refuses wrong settings early. Otherwise they would show only when a buyer returns from paying, or waits for a
@@ -112,7 +113,8 @@ func (c *checkup) print(ctx context.Context, probes []probe) (missing int) {
 	found, errs := make([]string, len(probes)), make([]error, len(probes))
 	var trying sync.WaitGroup
 	for i, p := range probes {
-		trying.Go(func() { found[i], errs[i] = p.try(ctx) })
+		task := guard.Task(nil, "checking "+p.name).OnPanic(func(err error) { errs[i] = err })
+		task.GoIn(&trying, func() { found[i], errs[i] = p.try(ctx) })
 	}
 	trying.Wait()
 	if c.settings != nil && c.core != nil {

@@ -20,6 +20,7 @@ import (
 	"github.com/parterre/parterre/bench/trace"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // replayed is an on-sale that is played through a shop of its own.
@@ -89,7 +90,7 @@ func (r *replayed) run(ctx context.Context, play func(context.Context) error) er
 	var playing sync.WaitGroup
 	var played error
 	r.ready = func() {
-		playing.Go(func() {
+		guard.Process("a replay with a missing part measures nothing").GoIn(&playing, func() {
 			defer stop()
 			played = play(ctx)
 		})

@@ -23,6 +23,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // shops are the shops of several organisers, in one process. Each has a file with its settings, and nothing in common
@@ -83,7 +84,7 @@ func (s *shops) run(ctx context.Context, front *config) error {
 	working, stop := context.WithCancel(context.WithoutCancel(ctx)) // until the last request is answered
 	defer stop()
 	for _, file := range files {
-		all.Go(func() { s.keepOpen(working, file) })
+		all.Go(guard.Task(s.log, "running "+file).Restarting(working, func() { s.keepOpen(working, file) }))
 	}
 	return front.serve(ctx, s)
 }
@@ -271,7 +272,7 @@ func (o *openShop) answer(w http.ResponseWriter, r *http.Request) (served bool) 
 	}
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
-	defer context.AfterFunc(o.until, cancel)()
+	defer context.AfterFunc(o.until, guard.Task(nil, "ending a request").Func(cancel))()
 	o.pages.ServeHTTP(w, r.WithContext(ctx))
 	return true
 }

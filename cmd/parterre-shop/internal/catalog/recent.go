@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/singleflight"
+
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // Recent caches values by name. Concurrent callers share one read and its error, so on a slow node no caller waits
@@ -71,11 +73,11 @@ func (r *Recent[T]) last(name string) *kept[T] {
 	return known
 }
 
-// keeping returns a function that reads a value and caches it.
+// keeping returns a function that reads a value and caches it. A panic becomes its error.
 func (r *Recent[T]) keeping(
 	ctx context.Context, name string, limit time.Duration, read func(context.Context) (T, error),
 ) func() (any, error) {
-	return func() (any, error) {
+	return guard.Returning(guard.Task(nil, "reading for a cache"), func() (any, error) {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), limit)
 		defer cancel()
 		value, err := read(ctx)
@@ -83,7 +85,7 @@ func (r *Recent[T]) keeping(
 			r.known.Store(name, &kept[T]{value, time.Now()})
 		}
 		return value, err
-	}
+	})
 }
 
 // Last returns the cached value however stale it is, or the zero value if there is no value.

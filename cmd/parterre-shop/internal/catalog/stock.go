@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // Stock is what a buyer can still get at an event. A nil Stock stands for a failed read, and refuses nothing.
@@ -83,7 +84,7 @@ func (c *Catalog) Stocks(ctx context.Context, allotment string) (map[string]*Sto
 		var readers errgroup.Group
 		readers.SetLimit(stockReaders)
 		for _, e := range events {
-			readers.Go(func() error {
+			readers.Go(guard.Task(nil, "reading an event's stock").Failing(func() error {
 				left := before[e.Key()]
 				if ctx.Err() == nil && (left == nil || left.revision < e.Revision) {
 					if now, err := c.readStock(ctx, e.Key(), allotment); err == nil { // else the older one stands
@@ -94,7 +95,7 @@ func (c *Catalog) Stocks(ctx context.Context, allotment string) (map[string]*Sto
 				defer mu.Unlock()
 				all[e.Key()] = left
 				return nil
-			})
+			}))
 		}
 		return all, readers.Wait()
 	})

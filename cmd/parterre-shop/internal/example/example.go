@@ -19,6 +19,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // files has a poster and a wide picture in art, the texts of each show in shows, and the house's own texts in texts.
@@ -56,7 +57,7 @@ func (s *Season) Open(ctx context.Context, core *client.Client) error {
 func eachShow(do func(*show) error) error {
 	var all errgroup.Group
 	for i := range shows {
-		all.Go(func() error { return do(&shows[i]) })
+		all.Go(guard.Task(nil, "making an example show").Failing(func() error { return do(&shows[i]) }))
 	}
 	return all.Wait()
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // Notify tells people what happens.
@@ -49,10 +50,11 @@ func (n *Notify) notices() *work.Queue {
 func (n *Notify) Run(ctx context.Context) {
 	var working sync.WaitGroup
 	defer working.Wait()
-	working.Go(func() { n.events().Sweep(ctx) })
-	working.Go(func() { n.notices().Sweep(ctx) })
+	task := guard.Task(n.Log, "sending notices")
+	working.Go(task.Restarting(ctx, func() { n.events().Sweep(ctx) }))
+	working.Go(task.Restarting(ctx, func() { n.notices().Sweep(ctx) }))
 	for ctx.Err() == nil {
-		if err := n.learn(); err != nil {
+		if err := task.Run(n.learn); err != nil {
 			n.Log.Warn("looking for new events failed", "error", err)
 		}
 		select {

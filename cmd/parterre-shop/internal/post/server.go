@@ -16,6 +16,7 @@ import (
 	"github.com/wneessen/go-mail/smtp"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // Server is the mail server through which the shop sends.
@@ -84,8 +85,7 @@ func (s *Server) open(ctx context.Context) (*smtp.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	plain := conn
-	context.AfterFunc(ctx, func() { _ = plain.Close() })
+	guard.CloseAfter(ctx, conn)
 	if s.isTLS {
 		conn = tls.Client(conn, s.TLS)
 	}

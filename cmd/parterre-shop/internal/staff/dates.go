@@ -141,7 +141,7 @@ func (v *Visit) makeDates(model *catalog.Event) error {
 	if err != nil {
 		return err
 	}
-	errs := each(dates, func(d *newDate) error { return v.makeDate(model, allotments, d) })
+	errs := each(v.Log, dates, func(d *newDate) error { return v.makeDate(model, allotments, d) })
 	var made, remarks []string
 	for i, d := range dates {
 		switch {
@@ -156,7 +156,7 @@ func (v *Visit) makeDates(model *catalog.Event) error {
 	note := "New dates, as drafts: %s.%s"
 	if model.State == "on_sale" && cmp.Or(errs...) == nil {
 		if note = "New dates on sale: %s.%s"; len(made) > 0 {
-			if err := cmp.Or(each(made, v.putOnSale)...); err != nil {
+			if err := cmp.Or(each(v.Log, made, v.putOnSale)...); err != nil {
 				return err
 			}
 		}
@@ -246,7 +246,8 @@ func (v *Visit) sellDrafts(e *catalog.Event) error {
 		return err
 	}
 	drafts := draftsOf(datesOf(e, all))
-	if err := cmp.Or(each(drafts, func(date *catalog.Event) error { return v.putOnSale(date.Key()) })...); err != nil {
+	errs := each(v.Log, drafts, func(date *catalog.Event) error { return v.putOnSale(date.Key()) })
+	if err := cmp.Or(errs...); err != nil {
 		return err
 	}
 	return v.Done(v.eventPath("/dates"), "New dates on sale: %s.%s", len(drafts), "")

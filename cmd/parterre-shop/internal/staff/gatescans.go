@@ -12,6 +12,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // scan is a code that a visitor has shown at a gate.
@@ -213,7 +214,7 @@ func (v *Visit) describeRefused(event string, scans []*scan) error {
 		if s.result == client.CodeUnknownTicket {
 			continue
 		}
-		all.Go(func() error {
+		all.Go(guard.Task(v.Log, "reading a refused ticket").Failing(func() error {
 			read, err := v.Core.Ticket(ctx, event, s.ticket.Ticket)
 			if err == nil {
 				s.ticket = *read
@@ -222,7 +223,7 @@ func (v *Visit) describeRefused(event string, scans []*scan) error {
 				s.result = cmp.Or(s.ticket.Why, "cancelled")
 			}
 			return err
-		})
+		}))
 	}
 	return all.Wait()
 }

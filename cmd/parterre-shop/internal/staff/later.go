@@ -2,6 +2,8 @@ package staff
 
 import (
 	"cmp"
+	"log/slog"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +12,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 var (
@@ -64,25 +67,35 @@ func (v *Visit) forLaterDates(e *catalog.Event, change func(model, date *catalog
 		return "", err
 	}
 	var left []string
-	for i, err := range each(later, func(date *catalog.Event) error { return change(model, date) }) {
+	for i, err := range each(v.Log, later, func(date *catalog.Event) error { return change(model, date) }) {
 		if err != nil {
-			left = append(left, v.T("%s stays as it is: %s", v.Date(v.begins(later[i])), v.describe(err).text))
+			left = append(left, v.notChanged(v.Date(v.begins(later[i])), err))
 		}
 	}
 	return " " + v.T("Later dates that were changed, too: %s.", len(later)-len(left)) + v.some(left), nil
 }
 
+// notChanged explains why a date was not changed. Only a refusal proves that it is as it was.
+func (v *Visit) notChanged(date string, err error) string {
+	why := v.describe(err)
+	if why.status >= http.StatusInternalServerError {
+		return v.T("Check whether %s was changed: %s", date, why.text)
+	}
+	return v.T("%s stays as it is: %s", date, why.text)
+}
+
 // each does something for several dates at a time, and returns the error of each.
-func each[T any](dates []T, do func(T) error) []error {
+func each[T any](log *slog.Logger, dates []T, do func(T) error) []error {
 	const atOnce = 8
 	errs := make([]error, len(dates))
 	var all errgroup.Group
 	all.SetLimit(atOnce)
 	for i, date := range dates {
-		all.Go(func() error {
+		task := guard.Task(log, "changing a date").OnPanic(func(err error) { errs[i] = err })
+		all.Go(task.Failing(func() error {
 			errs[i] = do(date)
 			return nil
-		})
+		}))
 	}
 	_ = all.Wait() // errs has them
 	return errs

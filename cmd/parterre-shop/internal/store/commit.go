@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // commit is a function that waits for a transaction.
@@ -13,14 +14,18 @@ type commit struct {
 	done chan error
 }
 
-// Tx runs do in a transaction. An error of do undoes what it did. It takes no context: what is being decided is
-// written, even if its buyer has gone meanwhile. do may be called again, after a deadlock or a lost connection.
+// Tx runs do in a transaction. An error or a panic of do undoes what it did, and fails this call alone. Tx takes no
+// context: what is being decided is written, even if its buyer has gone meanwhile. do may be called again, after a
+// deadlock or a lost connection.
 func (s *Store) Tx(do func(*sql.Tx) error) error {
 	s.turns.urgent.Store(new(time.Now()))
 	return s.write(do)
 }
 
-func (s *Store) write(do func(*sql.Tx) error) error {
+func (s *Store) write(unguarded func(*sql.Tx) error) error {
+	do := func(tx *sql.Tx) error {
+		return guard.Task(s.log, "a transaction").Run(func() error { return unguarded(tx) })
+	}
 	if s.commits == nil {
 		return s.insist(do)
 	}

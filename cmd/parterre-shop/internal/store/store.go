@@ -16,6 +16,7 @@ import (
 	"modernc.org/sqlite" // without a C compiler
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 //go:embed schema/*.sql
@@ -27,6 +28,7 @@ type Store struct {
 	*Keys
 	commits chan commit // nil on PostgreSQL, which has many writers
 	turns   turns
+	log     *slog.Logger
 }
 
 // SQLite waits for the lock of another process, and writes every commit to the disk before it is done.
@@ -50,14 +52,14 @@ func Open(ctx context.Context, url string, keys *Keys, log *slog.Logger) (*Store
 	}
 	db.SetMaxOpenConns(connections)
 	db.SetMaxIdleConns(connections)
-	s := &Store{DB: db, Keys: keys}
+	s := &Store{DB: db, Keys: keys, log: log}
 	if err = s.migrate(ctx, log); err != nil {
 		_ = db.Close()
 		return nil, fmt.Errorf("store: %w", err)
 	}
 	if isSQLite {
 		s.commits = make(chan commit)
-		go s.commitTogether()
+		guard.Process("all writers would wait for ever; their functions have guards of their own").Go(s.commitTogether)
 	}
 	return s, nil
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/listing"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // listings are what the page of an event has for search engines, and what it says of other events.
@@ -104,13 +105,13 @@ func (s *Server) describeAll(ctx context.Context) ([]*listing.Event, error) {
 	reading, ctx := errgroup.WithContext(ctx)
 	reading.SetLimit(feedRequests)
 	for i := 0; i < len(events) && ctx.Err() == nil; i++ {
-		reading.Go(func() (err error) {
+		reading.Go(guard.Task(s.Log, "describing an event").Failing(func() (err error) {
 			all[i], err = s.describeNow(ctx, events[i])
 			if client.CodeOf(err) == client.CodeUnknownEvent { // it was deleted meanwhile
 				return nil
 			}
 			return err
-		})
+		}))
 	}
 	stopped := context.Cause(ctx)
 	if err := cmp.Or(reading.Wait(), stopped); err != nil {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // answer is the first response to an idempotency key.
@@ -196,10 +197,10 @@ func (p *Provider) announce(kind string, about fields) {
 	body, _ := json.Marshal(fields{"type": kind, "data": fields{"object": about}}) // plain maps
 	delay := time.Duration(p.Chaos * float64(maxDelay))
 	for range times {
-		go func() {
+		guard.Task(nil, "sending a webhook").Go(func() {
 			time.Sleep(rand.N(delay + 1))
 			p.post(body)
-		}()
+		})
 	}
 }
 
