@@ -7,6 +7,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // Concurrent callers share one request to a slow node, also if it fails, and no caller waits for another name.
@@ -55,4 +57,17 @@ func TestValuesAreCachedForAWhile(t *testing.T) {
 			time.Sleep(600 * time.Millisecond)
 		}
 	})
+}
+
+func TestAReadThatPanicsFailsAndTheNextOneWorks(t *testing.T) {
+	var r Recent[string]
+	broken := func(context.Context) (string, error) { panic("oh") }
+	_, err := r.ReadOrLast(t.Context(), "cup", time.Minute, time.Minute, broken)
+	if !errors.Is(err, guard.ErrPanic) {
+		t.Error(err)
+	}
+	got, err := r.Read(t.Context(), "cup", time.Minute, func(context.Context) (string, error) { return "final", nil })
+	if got != "final" || err != nil {
+		t.Error(got, err)
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"log/slog"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -119,4 +120,25 @@ func TestAnEagerQueuePausesWhileClaimsFail(t *testing.T) {
 	if claims := strings.Count(log.String(), "could not be claimed"); claims > 2*sweepRows {
 		t.Errorf("%d claims were tried without a pause", claims)
 	}
+}
+
+// Stuck runs outside a step's own guard.
+func TestRowsThatPanicGiveTheirWorkersBack(t *testing.T) {
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	q := newQueue(t, func(context.Context, *Task) (Next, error) { return Next{}, errors.New("it fails") })
+	for i := range sweepWorkers {
+		_, err := q.Store.Exec(`insert into cancelled_events (event, step, due, created) values ($1, '', 2, 1)`, i)
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	var rows atomic.Int32
+	q.Stuck = func(error) bool {
+		if rows.Add(1) > sweepWorkers {
+			stop()
+		}
+		panic("oh")
+	}
+	q.Sweep(ctx) // it would wait for ever for a worker
 }
