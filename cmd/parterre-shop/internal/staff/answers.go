@@ -21,9 +21,6 @@ func (v *Visit) readAnswers() (*ticket.Order, error) {
 func (v *Visit) showAnswers(o *ticket.Order) error { return v.Show("answers", "Names and answers", o) }
 
 func (v *Visit) saveAnswers(o *ticket.Order) error {
-	if err := v.R.ParseForm(); err != nil {
-		return errIncomplete
-	}
 	problem, err := v.Tickets.Answer(v.R.Context(), o, v.R.PostForm, &sale.Action{Who: v.Me.Key, What: "Answers changed"})
 	if err != nil {
 		return err

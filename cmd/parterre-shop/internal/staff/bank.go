@@ -63,11 +63,7 @@ func (v *Visit) showBank() error {
 }
 
 func (v *Visit) readBankFile() error {
-	const formBytes = 4096 // beside the file
 	if err := v.checkMoney(); err != nil {
-		return err
-	}
-	if err := v.limitUpload(bank.MaxFile + formBytes); err != nil {
 		return err
 	}
 	content, err := v.file("file")

@@ -2,9 +2,7 @@ package staff
 
 import (
 	"cmp"
-	"errors"
 	"io"
-	"net/http"
 	"strconv"
 	"time"
 
@@ -63,21 +61,12 @@ func (v *Visit) moment(field, name string) (*time.Time, error) {
 	return &at.Time, nil
 }
 
-// limitUpload bounds a form with a file. It comes before anything is read of the form.
-func (v *Visit) limitUpload(most int64) error {
-	v.R.Body = http.MaxBytesReader(v.W, v.R.Body, most)
-	if err := v.R.ParseMultipartForm(most); err != nil && !errors.Is(err, http.ErrNotMultipart) {
-		return invalid("The file is too large: it may have at most %d MiB.", most>>20)
-	}
-	return nil
-}
-
 // file reads the file that came in a field; nil = there is none.
 func (v *Visit) file(field string) ([]byte, error) {
-	file, _, err := v.R.FormFile(field)
-	if errors.Is(err, http.ErrMissingFile) || errors.Is(err, http.ErrNotMultipart) {
+	if v.R.MultipartForm == nil || len(v.R.MultipartForm.File[field]) == 0 {
 		return nil, nil
 	}
+	file, err := v.R.MultipartForm.File[field][0].Open()
 	if err != nil {
 		return nil, err
 	}

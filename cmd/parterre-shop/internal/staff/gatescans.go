@@ -3,6 +3,7 @@ package staff
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/guard"
 )
@@ -117,7 +119,10 @@ const maxScanBytes = 1 << 20
 // empty list tests the connection.
 func (v *Visit) takeScans(e *catalog.Event) error {
 	var scans []scan
-	err := json.NewDecoder(http.MaxBytesReader(v.W, v.R.Body, maxScanBytes)).Decode(&scans)
+	err := json.Unmarshal(form.Bytes(v.R), &scans)
+	if _, is := errors.AsType[*json.SyntaxError](err); is {
+		return &form.Error{Status: http.StatusBadRequest}
+	}
 	if err != nil || len(scans) > client.MaxBatch {
 		return invalid("This is no list of at most 1,000 scans.")
 	}

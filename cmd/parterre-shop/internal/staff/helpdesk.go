@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/remote"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
@@ -93,11 +94,15 @@ func (s *Server) answerHelpDesk(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "the secret is wrong", http.StatusUnauthorized)
 		return
 	}
+	if refused := form.Read(w, r, form.Raw(maxWebhook)); refused != nil {
+		form.Send(w, r, refused)
+		return
+	}
 	var asked struct {
 		Ticket json.Number `json:"ticket"`
 		Mail   string      `json:"mail"`
 	}
-	err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxWebhook)).Decode(&asked)
+	err := json.Unmarshal(form.Bytes(r), &asked)
 	if err != nil || asked.Ticket == "" || !strings.Contains(asked.Mail, "@") {
 		http.Error(w, `want {"ticket": 81, "mail": "anna@buyer.example"}`, http.StatusBadRequest)
 		return

@@ -51,9 +51,6 @@ func (v *Visit) showNewEvent() error {
 
 // makeEvent makes an event, and its hall if that is new. A form that is sent twice makes one event.
 func (v *Visit) makeEvent() error {
-	if err := v.limitUpload(maxUpload); err != nil {
-		return err
-	}
 	times, err := v.readZoneAndEnd(&catalog.Event{})
 	if err != nil {
 		return err

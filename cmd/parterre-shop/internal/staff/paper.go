@@ -121,9 +121,6 @@ func (v *Visit) rates(scope string, categories []catalog.Part) ([]vatField, erro
 const maxPictureBytes = 10 << 20
 
 func (v *Visit) savePaper() error {
-	if err := v.limitUpload(maxPictureBytes); err != nil {
-		return err
-	}
 	scope, err := v.scope()
 	if err != nil {
 		return err

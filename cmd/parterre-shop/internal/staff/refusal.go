@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -115,6 +116,10 @@ type returnedKey struct{}
 
 // fail explains an error. A form comes back on its page as it was typed; other errors get a page of their own.
 func (v *Visit) fail(err error) {
+	if refused, is := errors.AsType[*form.Error](err); is {
+		v.refuseBody(refused)
+		return
+	}
 	r := v.describe(err)
 	if first, isReturning := v.R.Context().Value(returnedKey{}).(*returned); isReturning {
 		if first.text != "" { // its page does not work either
@@ -129,7 +134,6 @@ func (v *Visit) fail(err error) {
 
 // returnForm shows the page of the request's form again, and reports whether there is one.
 func (v *Visit) returnForm(r *returned) bool {
-	_ = v.R.ParseForm() // a form with files is read by its handler only, which limits its size
 	r.to, r.method, r.values = v.R.URL, v.R.Method, v.R.PostForm
 	page := v.formPage()
 	switch {
@@ -140,7 +144,7 @@ func (v *Visit) returnForm(r *returned) bool {
 	case r.method != http.MethodPost || v.R.Header.Get("Content-Type") == "application/json":
 		return false
 	}
-	if form := v.R.MultipartForm; form != nil && len(form.File) > 0 {
+	if parts := v.R.MultipartForm; parts != nil && len(parts.File) > 0 {
 		r.lostFile = v.T("Choose the file again, too: browsers do not keep it.")
 	}
 	if v.Again != nil {
@@ -151,7 +155,7 @@ func (v *Visit) returnForm(r *returned) bool {
 	again := v.R.Clone(context.WithValue(v.R.Context(), returnedKey{}, r))
 	again.Method, again.URL, again.Body = http.MethodGet, page, http.NoBody
 	again.Form, again.PostForm, again.MultipartForm = nil, nil, nil
-	if _, route := v.routes.Handler(again); route == "" || route == noPage {
+	if route := v.routes.Pattern(again); route == "" || route == noPage {
 		return false
 	}
 	v.routes.ServeHTTP(v.W, again)
@@ -176,11 +180,8 @@ func (v *Visit) formPage() *url.URL {
 // isSure reports whether the user has answered the question of [Visit.ask] with yes.
 func (v *Visit) isSure() bool { return v.R.PostFormValue(sureField) == "yes" }
 
-// isGoingBack reports whether the user has answered a question with no. It leaves forms with files to their
-// handlers, which limit their size.
-func isGoingBack(r *http.Request) bool {
-	return r.Header.Get("Content-Type") == "application/x-www-form-urlencoded" && r.PostFormValue(sureField) == "back"
-}
+// isGoingBack reports whether the user has answered a question with no.
+func (v *Visit) isGoingBack() bool { return v.R.PostFormValue(sureField) == "back" }
 
 // question is asked before a form does harm.
 type question struct {

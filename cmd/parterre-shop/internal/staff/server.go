@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/letters"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/membership"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/nodes"
@@ -47,7 +48,7 @@ type Server struct {
 	// events cannot sign in.
 	Events []string
 
-	routes   *http.ServeMux
+	routes   *form.Mux
 	halls    catalog.Recent[*hallNames] // by chart
 	renewing singleflight.Group         // by session
 	noting   singleflight.Group         // by ticket of the help desk
@@ -74,28 +75,38 @@ const noPage = "/staff/"
 
 // Handler returns all routes below /staff/.
 func (s *Server) Handler() http.Handler {
-	mux := http.NewServeMux()
-	s.routes = mux
+	s.routes = s.Routes()
+	return s.allowFrames(s.routes)
+}
+
+// Routes returns the routes without the headers of Handler.
+func (s *Server) Routes() *form.Mux {
+	mux := &form.Mux{}
 	for _, p := range slices.Concat(eventPages, reportPages(), paperPages, questionPages, helpPages, moneyPages,
 		tillPages, invoicePages,
 		letterPages, memberPages, codePages, waitingPages, renewalPages, gatePages, stewardPages, hallPages, showPages) {
-		mux.HandleFunc(p.route, s.serve(&p))
+		mux.HandleUnread(p.route, s.serve(&p))
 	}
-	mux.HandleFunc("GET /staff/sign-in", s.showSignIn)
-	mux.HandleFunc("POST /staff/sign-in", s.signInWithKey)
-	mux.HandleFunc("GET /staff/sign-in/provider", s.goToProvider)
-	mux.HandleFunc("GET /staff/sign-in/back", s.comeFromProvider)
-	mux.HandleFunc("GET "+joinPath+"{code}", s.join)
-	mux.HandleFunc("POST "+joinPath+"{code}", s.join)
-	mux.HandleFunc("POST /staff/sign-out", s.signOut)
-	mux.HandleFunc("POST /staff/help-desk", s.answerHelpDesk)
+	refuse := func(w http.ResponseWriter, r *http.Request, e *form.Error) { s.nobody(w, r).refuseBody(e) }
+	for route, handler := range map[string]http.HandlerFunc{
+		"GET /staff/sign-in":          s.showSignIn,
+		"POST /staff/sign-in":         s.signInWithKey,
+		"GET /staff/sign-in/provider": s.goToProvider,
+		"GET /staff/sign-in/back":     s.comeFromProvider,
+		"GET " + joinPath + "{code}":  s.join,
+		"POST " + joinPath + "{code}": s.join,
+		"POST /staff/sign-out":        s.signOut,
+	} {
+		mux.Handle(route, form.Ordinary, refuse, handler)
+	}
+	mux.HandleUnread("POST /staff/help-desk", s.answerHelpDesk)
 	static := must(fs.Sub(staticFiles, "static"))
-	mux.HandleFunc(noPage, func(w http.ResponseWriter, r *http.Request) {
+	mux.HandleUnread(noPage, func(w http.ResponseWriter, r *http.Request) {
 		v, _ := s.visit(w, r) // the page is the same for all
 		v.show(http.StatusNotFound, "error", &view{Title: v.T("There is no such page"), Data: v.T("Check the address.")})
 	})
-	mux.Handle("GET /staff/static/", http.StripPrefix("/staff/static/", http.FileServerFS(static)))
-	return s.allowFrames(mux)
+	mux.HandleUnread("GET /staff/static/", http.StripPrefix("/staff/static/", http.FileServerFS(static)).ServeHTTP)
+	return mux
 }
 
 // Visit is a request of a signed-in user.
@@ -138,19 +149,32 @@ func (s *Server) serve(p *page) http.HandlerFunc {
 		case errors.Is(err, errNobody) && r.Method == http.MethodGet:
 			http.Redirect(w, r, "/staff/sign-in?to="+url.QueryEscape(r.URL.RequestURI()), http.StatusSeeOther)
 			return
-		case err == nil && p.role != anyRole && !v.Has(p.role):
-			err = v.need(p.role)
-		case err == nil && !v.isFor(r.PathValue("event")):
-			err = &refusal{http.StatusForbidden, v.T("The key %s is not for this event.", v.Me.Key)}
-		case err == nil && r.Method == http.MethodPost && isGoingBack(r):
-			err = errBack
 		case err == nil:
-			err = p.do(v)
+			err = v.open(p)
+		case !errors.Is(err, errNobody):
+			v.keepForm(p.route)
 		}
 		if err != nil {
 			v.fail(err)
 		}
 	}
+}
+
+// open checks the user's rights, reads the body, and calls the page's handler.
+func (v *Visit) open(p *page) error {
+	if p.role != anyRole && !v.Has(p.role) {
+		return v.need(p.role)
+	}
+	if !v.isFor(v.R.PathValue("event")) {
+		return &refusal{http.StatusForbidden, v.T("The key %s is not for this event.", v.Me.Key)}
+	}
+	if err := v.readBody(p.route); err != nil {
+		return err
+	}
+	if v.isGoingBack() {
+		return errBack
+	}
+	return p.do(v)
 }
 
 // Has reports whether the user has a role.

@@ -96,9 +96,6 @@ func checksumOf(sh *setting.Show) string {
 
 // setTexts stores the page of a show. Nothing is stored if a field or a picture is refused.
 func (v *Visit) setTexts(e *catalog.Event) error {
-	if err := v.limitUpload(maxPicturesBytes); err != nil {
-		return err
-	}
 	sent, err := v.readAbout()
 	if err != nil {
 		return err

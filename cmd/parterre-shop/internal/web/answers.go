@@ -9,8 +9,8 @@ import (
 
 // answer stores what a buyer has answered. A form with a mistake comes back as it was typed.
 func (v *visit) answer(page *orderPage) error {
-	if err := v.r.ParseForm(); err != nil || !page.IsAsked {
-		return v.backTo(page.Purchase, err)
+	if !page.IsAsked {
+		return v.backTo(page.Purchase, nil)
 	}
 	problem, err := v.Tickets.Answer(v.r.Context(), page.Order, v.r.PostForm, nil)
 	if err != nil {

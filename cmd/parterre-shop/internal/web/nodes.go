@@ -1,11 +1,11 @@
 package web
 
 import (
-	"io"
 	"net/http"
 	"net/http/httputil"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 )
 
@@ -15,12 +15,7 @@ const maxWebhookBytes = 1 << 20
 // takeWebhook schedules a look at a payment, which happens after the response. The webhook's claims about the payment
 // are not trusted.
 func (s *Server) takeWebhook(w http.ResponseWriter, r *http.Request) {
-	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxWebhookBytes))
-	if err != nil {
-		http.Error(w, "too large", http.StatusRequestEntityTooLarge)
-		return
-	}
-	hint, err := pay.ReadWebhook(s.WebhookSecret, r.Header.Get("Stripe-Signature"), body, time.Now())
+	hint, err := pay.ReadWebhook(s.WebhookSecret, r.Header.Get("Stripe-Signature"), form.Bytes(r), time.Now())
 	if err != nil {
 		http.Error(w, "the signature is wrong", http.StatusBadRequest)
 		return
@@ -39,8 +34,11 @@ var nodeRoutes = []string{
 	"/v1/events/{event}/room/visitors/",
 }
 
+// maxNodeBytes bounds a body that is passed on. Nodes refuse far shorter ones themselves.
+const maxNodeBytes = 1 << 20
+
 // routeNodes passes requests on to the nodes.
-func (s *Server) routeNodes(mux *http.ServeMux) {
+func (s *Server) routeNodes(mux *form.Mux) {
 	proxy := s.Nodes.Proxy(func(r *httputil.ProxyRequest) {
 		r.Out.Header.Add("Via", "1.1 parterre-shop") // without it, nodes take all buyers for one address
 		if address := s.address(r.In); address != "" {
@@ -54,6 +52,6 @@ func (s *Server) routeNodes(mux *http.ServeMux) {
 		return s.offerTurn(answer)
 	})
 	for _, route := range nodeRoutes {
-		mux.Handle(route, proxy)
+		mux.Handle(route, form.Raw(maxNodeBytes), form.Send, proxy.ServeHTTP)
 	}
 }

@@ -66,7 +66,6 @@ const noneTicked = "?note=none_ticked"
 
 // chosen returns the names of the given tickets that a form has ticked.
 func chosen(r *http.Request, among []ticket.Ticket) (names []string) {
-	_ = r.ParseForm() // a broken form names no tickets
 	for i := range among {
 		if slices.Contains(r.Form["ticket"], among[i].Name) {
 			names = append(names, among[i].Name)

@@ -19,6 +19,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/listing"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/membership"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/nodes"
@@ -85,7 +86,6 @@ var routes = map[string]func(*visit) error{
 	"GET /o/{link}/pass":      with((*visit).order, (*visit).passOn),
 	"POST /o/{link}/address":  with((*visit).order, (*visit).correctAddress),
 	"POST /orders/forget":     (*visit).forgetOrders,
-	"/":                       func(*visit) error { return errNotFound },
 
 	"GET /embed/s/{show}":        (*visit).sendEmbeddedShow,
 	"POST /embed/e/{event}/map":  with((*visit).event, (*visit).sendEmbeddedMap),
@@ -163,21 +163,29 @@ func with[T any](read func(*visit) (T, error), do func(*visit, T) error) func(*v
 // Handler returns all routes. It refuses forms that other sites' pages send (CSRF).
 func (s *Server) Handler() http.Handler {
 	s.also = &listing.Also{Store: s.Sale.Store, Log: s.Log}
-	mux := http.NewServeMux()
+	mux := s.Routes()
+	return secure(s.admitSites(mux, http.NewCrossOriginProtection().Handler(mux)))
+}
+
+// Routes returns the routes without the checks of Handler.
+func (s *Server) Routes() *form.Mux {
+	mux := &form.Mux{}
+	refuse := func(w http.ResponseWriter, r *http.Request, e *form.Error) { s.visit(w, r).fail(e) }
 	for route, do := range routes {
-		mux.HandleFunc(route, func(w http.ResponseWriter, r *http.Request) {
-			v := &visit{s, s.Tickets.Words(words.Of(r)), w, r}
+		mux.Handle(route, form.Ordinary, refuse, func(w http.ResponseWriter, r *http.Request) {
+			v := s.visit(w, r)
 			if err := do(v); err != nil {
 				v.fail(err)
 			}
 		})
 	}
-	mux.HandleFunc("POST /webhooks/payment", s.takeWebhook)
-	mux.Handle("/staff/", s.Staff)
-	mux.HandleFunc("GET /pictures/{picture}/{file}", s.sendPicture)
+	mux.Handle("POST /webhooks/payment", form.Raw(maxWebhookBytes), form.Send, s.takeWebhook)
+	mux.HandleUnread("/", func(w http.ResponseWriter, r *http.Request) { s.visit(w, r).fail(errNotFound) })
+	mux.HandleUnread("/staff/", func(w http.ResponseWriter, r *http.Request) { s.Staff.ServeHTTP(w, r) })
+	mux.HandleUnread("GET /pictures/{picture}/{file}", s.sendPicture)
 	s.routeStatic(mux)
 	s.routeNodes(mux)
-	return secure(s.admitSites(mux, http.NewCrossOriginProtection().Handler(mux)))
+	return mux
 }
 
 // policy allows nothing from elsewhere: neither script nor style in the page, and no frames around it.
@@ -201,6 +209,10 @@ type visit struct {
 	*words.Words
 	w http.ResponseWriter
 	r *http.Request
+}
+
+func (s *Server) visit(w http.ResponseWriter, r *http.Request) *visit {
+	return &visit{s, s.Tickets.Words(words.Of(r)), w, r}
 }
 
 var (
@@ -295,7 +307,12 @@ var errNotFound = errors.New("web: not found")
 // fail explains an error on a page.
 func (v *visit) fail(err error) {
 	status, text := http.StatusServiceUnavailable, "error_503"
+	refused, isRefused := errors.AsType[*form.Error](err)
 	switch code := client.CodeOf(err); {
+	case isRefused && refused.IsTooLarge():
+		status, text = refused.Status, "error_413"
+	case isRefused:
+		status, text = refused.Status, "error_400"
 	case errors.Is(err, sql.ErrNoRows), errors.Is(err, errNotFound), code == client.CodeUnknownEvent:
 		status, text = http.StatusNotFound, "error_404"
 	case errors.Is(err, sale.ErrBusy):

@@ -11,17 +11,19 @@ import (
 	"path"
 	"strings"
 	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 )
 
 // routeStatic serves what is the same for all buyers.
-func (s *Server) routeStatic(mux *http.ServeMux) {
+func (s *Server) routeStatic(mux *form.Mux) {
 	entries, _ := fs.ReadDir(staticFiles, "static") // they are part of the program
 	for _, entry := range entries {
 		file, _ := staticFiles.ReadFile("static/" + entry.Name())
-		mux.Handle("GET /"+entry.Name(), serveFile(entry.Name(), s.dress(entry.Name(), file)))
+		mux.HandleUnread("GET /"+entry.Name(), serveFile(entry.Name(), s.dress(entry.Name(), file)))
 	}
 	if s.Look.Typeface != nil {
-		mux.Handle("GET /typeface.woff2", serveFile("typeface.woff2", s.Look.Typeface))
+		mux.HandleUnread("GET /typeface.woff2", serveFile("typeface.woff2", s.Look.Typeface))
 	}
 }
 

@@ -368,6 +368,12 @@ var pageTexts = table{
 	"type_student": {"Student", "Studierende", "Étudiant"},
 	"type_senior":  {"Senior", "Senioren", "Senior"},
 	"type_guest":   {"Guest", "Gast", "Invité"},
+	"error_400": {
+		"The form did not arrive in full, and nothing was done. Please go back and send it again.",
+		"Das Formular ist nicht vollständig angekommen, und es wurde nichts ausgeführt. Bitte gehen Sie zurück und " +
+			"senden Sie es noch einmal.",
+		"Le formulaire est arrivé incomplet et rien n’a été fait. Veuillez revenir en arrière et le renvoyer.",
+	},
 	"error_404": {
 		"We could not find this page.",
 		"Diese Seite wurde nicht gefunden.",
@@ -377,6 +383,11 @@ var pageTexts = table{
 		"This order is being updated. Please try again in a moment.",
 		"Diese Bestellung wird gerade bearbeitet. Bitte versuchen Sie es gleich noch einmal.",
 		"Cette commande est en cours de modification. Veuillez réessayer dans un instant.",
+	},
+	"error_413": {
+		"The form is too large, and nothing was done. Please go back and shorten your entries.",
+		"Das Formular ist zu lang, und es wurde nichts ausgeführt. Bitte gehen Sie zurück und kürzen Sie Ihre Angaben.",
+		"Le formulaire est trop long et rien n’a été fait. Veuillez revenir en arrière et raccourcir vos réponses.",
 	},
 	"error_503": {
 		"Something went wrong. Please try again: nothing will be booked or charged twice.",

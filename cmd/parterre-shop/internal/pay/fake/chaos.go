@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/internal/guard"
 )
@@ -72,8 +73,10 @@ const maxDelay = 5 * time.Second
 
 // route serves a route of the API: with limits, keys that are remembered, and trouble.
 func (p *Provider) route(pattern string, do func(*http.Request) any) {
-	p.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
-		_ = r.ParseForm() // what is missing is refused
+	refuseBody := func(w http.ResponseWriter, _ *http.Request, e *form.Error) {
+		send(w, encode(refuse(e.Status, "invalid_request_error", "")))
+	}
+	p.mux.Handle(pattern, form.Ordinary, refuseBody, func(w http.ResponseWriter, r *http.Request) {
 		send(w, p.serve(r, pattern, do))
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 )
 
@@ -40,7 +41,7 @@ type Provider struct {
 	admitted map[string][]time.Time // in the last second, by route; "" = all
 	counts   map[string]int
 	calls    []Call
-	mux      *http.ServeMux
+	mux      form.Mux
 }
 
 // Call is a call of the API.
@@ -55,7 +56,7 @@ func New() *Provider {
 		Events: pay.WebhookEvents, Methods: []string{"card", "twint", "ideal", "bancontact", "pay_by_bank", "sepa_debit"},
 		sessions: map[string]*session{}, intents: map[string]*intent{}, agenda: map[int][]func(){},
 		answers: map[string]*answer{}, planned: map[string]Trouble{}, admitted: map[string][]time.Time{},
-		counts: map[string]int{}, mux: http.NewServeMux(),
+		counts: map[string]int{},
 	}
 	p.route("POST /v1/checkout/sessions", p.open)
 	p.route("GET /v1/checkout/sessions", p.list)
@@ -70,8 +71,8 @@ func New() *Provider {
 	p.route("GET /v1/account", p.readAccount)
 	p.route("GET /v1/webhook_endpoints", p.listWebhooks)
 	p.route("GET /v1/payment_method_configurations", p.listMethods)
-	p.mux.HandleFunc("GET /pay/{id}", p.showPage)
-	p.mux.HandleFunc("POST /pay/{id}", p.takePage)
+	p.mux.HandleUnread("GET /pay/{id}", p.showPage)
+	p.mux.Handle("POST /pay/{id}", form.Ordinary, form.Send, p.takePage)
 	return p
 }
 
