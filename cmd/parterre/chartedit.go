@@ -18,6 +18,7 @@ import (
 	"github.com/parterre/parterre/actors/chart/importer"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/seatmap/editor"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 func newChartEdit(std cli.Streams) *cobra.Command {
@@ -78,7 +79,7 @@ func openPage(page string) {
 	}
 	cmd := exec.Command(command[0], append(command[1:], page)...)
 	if cmd.Start() == nil {
-		go func() { _ = cmd.Wait() }()
+		guard.Task(nil, "waiting for the browser").Go(func() { _ = cmd.Wait() })
 	}
 }
 
