@@ -191,7 +191,8 @@ func TestNoRouteActsOnABodyThatBreaksOff(t *testing.T) {
 		"/o/{link}": {last(cart.at.Path), orderLink}, "/take/{link}": {last(take)}, "/news/{link}": {last(news)},
 		"/letters/{link}":       {last((&post.Post{Store: db, Tickets: &ticket.Maker{}}).LettersLink("carla@buyer.test"))},
 		"/staff/steward/{code}": {last(stewardsLink.FindString(olga.page))},
-		"{event}":               {shoptest.Event}, "{purchase}": {purchase}, "{chart}": {"hall"}, "{file...}": {"chart", "check"},
+		"{event}":               {shoptest.Event}, "{purchase}": {purchase},
+		"{chart}": {"hall"}, "{file...}": {"chart", "check"},
 	}
 	before, tried := allRows(t, db), 0
 	for _, route := range routes {
