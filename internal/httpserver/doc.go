@@ -1,0 +1,39 @@
+// Package httpserver creates and runs every HTTP server of node, shop and relay, so that no client can stop a program.
+//
+//	port ─▶ Accept (a Slot for each connection) ─▶ Options.Front ─▶ net/http ─▶ exchange ─▶ handler
+//
+// # Timeouts
+//
+// New sets all timeouts: header, body, answer, idle, and HTTP/2's for a client that does not read. With Options.Paced,
+// the timeouts of body and answer apply to each 32 KiB, so that slow transfers and live streams go on while they move.
+// On other servers a handler that streams sets its own deadlines.
+//
+// A test shortens the timeouts of a built program with a linker flag. No timeout is then longer than its value:
+//
+//	go build -ldflags '-X github.com/parterre/parterre/internal/httpserver.longestTimeout=3s'
+//
+// # A full port
+//
+// Each listener gets a share of the process's Budget of open files. At any time a connection is in one of three states:
+//
+//	deciding    a handler runs, and does not wait for the client
+//	waiting     for the client: it is idle, or the rest of a request is missing, or an answer is not read
+//	streaming   a live stream waits for news: server-sent events, or a handler that called Streams
+//
+// A full port closes the connection that has waited longest, once it has waited for leastWait. If there is none, and
+// streams have more than half of the port, it closes the oldest stream. It never closes a deciding connection. The
+// newcomer waits meanwhile, and is refused only if the port has had no room for fullPatience.
+//
+// # Shutdown
+//
+// Shutdown finishes the requests under way. It ends live streams, and cuts clients that stall for drainPatience.
+//
+// # Metrics
+//
+// By port: parterre_http_open_connections, parterre_http_connections_limit, parterre_http_cut_connections_total and
+// parterre_http_refused_connections_total.
+//
+// # Locks
+//
+// port.mu is taken before Slot.mu. No connection is closed while either is held.
+package httpserver

@@ -1,0 +1,221 @@
+package httpserver
+
+import (
+	"io"
+	"net"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+)
+
+// pieceBytes is how much of a body or answer must move to count as progress.
+const pieceBytes = 32 << 10
+
+// pace measures how long one direction of an exchange has waited for the client since its last progress. A client that
+// sends or reads single bytes therefore counts as stalled.
+type pace struct {
+	calls  int           // reads or writes under way
+	begun  time.Duration // when the first of them began
+	waited time.Duration // in earlier calls
+	moved  int           // bytes since the last progress
+}
+
+func (p *pace) begin() {
+	if p.calls++; p.calls == 1 {
+		p.begun = now()
+	}
+}
+
+func (p *pace) end(bytes int) {
+	if p.calls--; p.calls == 0 {
+		p.waited += now() - p.begun
+	}
+	if p.moved += bytes; p.moved >= pieceBytes {
+		p.moved, p.waited = 0, 0
+	}
+}
+
+// exchange is a request that net/http serves, and its handler's http.ResponseWriter. It notes when the handler waits
+// for the client.
+type exchange struct {
+	http.ResponseWriter
+	server  *Server
+	slot    *Slot
+	request http.Request // a copy, since net/http looks at the type of the original's body
+	body    body
+	closes  bool // the connection must close after the answer
+
+	// Guarded by slot.mu.
+	in, out   pace
+	bodyEnded bool // the connection's read deadline is no longer this request's
+	streams   bool
+	idle      func() bool // see Streams
+}
+
+// serve calls the handler, unless the connection was cut meanwhile.
+func (x *exchange) serve(handler http.Handler, r *http.Request) {
+	if x.request = *r; r.Body != http.NoBody {
+		x.body = body{r.Body, x}
+		x.request.Body = &x.body
+	}
+	s := x.slot
+	s.mu.Lock()
+	isCut := s.isCut
+	s.exchanges = append(s.exchanges, x)
+	s.mu.Unlock()
+	defer func() {
+		r.MultipartForm = x.request.MultipartForm // net/http removes its files
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.waits()
+		x.bodyEnded, s.exchanges = true, slices.DeleteFunc(s.exchanges, func(other *exchange) bool { return other == x })
+		x.renewWrite() // for the rest of the answer, which net/http has buffered
+	}()
+	if isCut {
+		panic(http.ErrAbortHandler)
+	}
+	handler.ServeHTTP(x, &x.request)
+}
+
+// state returns the exchange's state at a time, and for how long it has been waiting.
+func (x *exchange) state(at time.Duration) (state, time.Duration) {
+	switch {
+	case x.out.calls > 0 && (!x.streams || at-x.out.begun >= leastWait):
+		return waiting, x.out.waited + at - x.out.begun
+	case x.streams && (x.idle == nil || x.in.calls > 0 && x.idle()):
+		return streaming, 0
+	case x.in.calls > 0 && !x.streams:
+		return waiting, x.in.waited + at - x.in.begun
+	}
+	return deciding, 0
+}
+
+// Streams marks the request of w as a live stream, whose client comes back if it is cut. A stream that takes operations
+// passes idle, which reports whether none is being decided; other streams pass nil. A handler that flushes server-sent
+// events need not call Streams.
+func Streams(w http.ResponseWriter, idle func() bool) {
+	for {
+		switch own := w.(type) {
+		case *exchange:
+			own.stream(idle)
+			return
+		case interface{ Unwrap() http.ResponseWriter }:
+			w = own.Unwrap()
+		default:
+			return
+		}
+	}
+}
+
+// Innermost returns net/http's own writer behind a handler's w. http.MaxBytesReader closes a connection only with that.
+func Innermost(w http.ResponseWriter) http.ResponseWriter {
+	if x, ok := w.(*exchange); ok {
+		return x.ResponseWriter
+	}
+	return w
+}
+
+func (x *exchange) stream(idle func() bool) {
+	x.slot.mu.Lock()
+	defer x.slot.mu.Unlock()
+	if !x.streams {
+		x.streams, x.idle = true, idle
+		x.slot.waits()
+	}
+}
+
+// Unwrap returns net/http's writer, for http.ResponseController.
+func (x *exchange) Unwrap() http.ResponseWriter { return x.ResponseWriter }
+
+func (x *exchange) WriteHeader(status int) {
+	if x.closes { // a proxy replaces all headers
+		closeAfter(x)
+	}
+	x.ResponseWriter.WriteHeader(status)
+}
+
+func (x *exchange) Write(b []byte) (written int, err error) {
+	for {
+		x.beginWrite()
+		n, err := x.ResponseWriter.Write(b[written:min(written+pieceBytes, len(b))])
+		x.endWrite(n)
+		if written += n; written == len(b) || err != nil {
+			return written, err
+		}
+	}
+}
+
+// Flush implements http.Flusher.
+func (x *exchange) Flush() { _ = x.FlushError() }
+
+// FlushError sends what is buffered, for http.ResponseController.
+func (x *exchange) FlushError() error {
+	if media := x.Header()["Content-Type"]; len(media) > 0 && strings.HasPrefix(media[0], "text/event-stream") {
+		x.stream(nil)
+	}
+	x.beginWrite()
+	defer x.endWrite(0)
+	return http.NewResponseController(x.ResponseWriter).Flush()
+}
+
+func (x *exchange) beginWrite() {
+	x.slot.mu.Lock()
+	defer x.slot.mu.Unlock()
+	x.out.begin()
+	x.renewWrite()
+}
+
+func (x *exchange) endWrite(bytes int) {
+	x.slot.mu.Lock()
+	defer x.slot.mu.Unlock()
+	x.out.end(bytes)
+}
+
+// renewWrite gives the client of a paced server the rest of the time for the answer's current piece.
+func (x *exchange) renewWrite() {
+	if x.server.paced {
+		_ = x.slot.socket.SetWriteDeadline(time.Now().Add(x.server.http.WriteTimeout - x.out.waited))
+	}
+}
+
+// body is the body of an exchange's request.
+type body struct {
+	io.ReadCloser
+	x *exchange
+}
+
+func (b *body) Read(p []byte) (int, error) {
+	b.begin()
+	n, err := b.ReadCloser.Read(p)
+	if isCut := b.end(n, err != nil); isCut {
+		return 0, net.ErrClosed // the request must not be decided, even if its last bytes have just come
+	}
+	return n, err
+}
+
+// Close waits for the client, too, since net/http reads the rest of the body.
+func (b *body) Close() error {
+	b.begin()
+	defer b.end(0, true)
+	return b.ReadCloser.Close()
+}
+
+func (b *body) begin() {
+	x := b.x
+	x.slot.mu.Lock()
+	defer x.slot.mu.Unlock()
+	if x.in.begin(); x.server.paced && !x.bodyEnded {
+		_ = x.slot.socket.SetReadDeadline(time.Now().Add(x.server.http.ReadTimeout - x.in.waited))
+	}
+}
+
+func (b *body) end(bytes int, ended bool) (isCut bool) {
+	x := b.x
+	x.slot.mu.Lock()
+	defer x.slot.mu.Unlock()
+	if x.in.end(bytes); ended {
+		x.bodyEnded, x.in.waited = true, 0
+	}
+	return x.slot.isCut
+}

@@ -1,0 +1,205 @@
+package httpserver
+
+import (
+	"maps"
+	"net"
+	"net/netip"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+)
+
+const (
+	// leastWait is how long a connection waits for its client before it may have to make room. Without it, stalled
+	// clients that reconnect would push out a buyer between connecting and sending.
+	leastWait = 250 * time.Millisecond
+	// fullPatience is how long newcomers wait for room. Then they are refused at once, and can try another server.
+	fullPatience = time.Second
+	roomPoll     = 5 * time.Millisecond
+	// maxCompared bounds the connections among which the longest wait is sought. On a larger port they are a sample.
+	maxCompared = 1_024
+)
+
+type slots map[*Slot]struct{}
+
+// port is a listener that limits its open connections, in total and for each address.
+type port struct {
+	net.Listener
+	most, perAddress, open atomic.Int64
+	closed                 atomic.Bool
+	refused, cut           prometheus.Counter
+	fullSince              time.Duration // used by Accept only; 0 = the last newcomer found room
+
+	mu        sync.Mutex
+	all       slots
+	addresses map[netip.Addr]slots
+}
+
+func newPort(l net.Listener, o Options) *port {
+	p := &port{Listener: l, all: slots{}, addresses: map[netip.Addr]slots{}}
+	p.setLimits(o.Connections, o.PerAddress)
+	metrics, labels := promauto.With(o.Registerer), prometheus.Labels{"port": o.Name}
+	p.refused = metrics.NewCounter(prometheus.CounterOpts{
+		Name: "parterre_http_refused_connections_total", ConstLabels: labels,
+		Help: "New connections that were closed because a limit was reached and no other connection could make room.",
+	})
+	p.cut = metrics.NewCounter(prometheus.CounterOpts{
+		Name: "parterre_http_cut_connections_total", ConstLabels: labels,
+		Help: "Idle, stalled or streaming connections that were closed to make room for new connections.",
+	})
+	metrics.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "parterre_http_open_connections", Help: "Open connections.", ConstLabels: labels,
+	}, func() float64 { return float64(p.open.Load()) })
+	metrics.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "parterre_http_connections_limit", Help: "Connections that may be open.", ConstLabels: labels,
+	}, func() float64 { return float64(p.most.Load()) })
+	return p
+}
+
+func (p *port) setLimits(most, perAddress int) {
+	if perAddress == 0 {
+		perAddress = most - most/8
+	}
+	p.most.Store(int64(most))
+	p.perAddress.Store(int64(perAddress))
+}
+
+// crowded reports whether connections should close after their next answer. An idle connection might be cut just when
+// its client sends the next request.
+func (p *port) crowded() bool {
+	most := p.most.Load()
+	return p.open.Load() >= most-most/8
+}
+
+// Network returns the address that limits count by. For IPv6 that is the /64, since one client owns all of it.
+func Network(address netip.Addr) netip.Addr {
+	if address = address.Unmap().WithZone(""); !address.Is6() {
+		return address
+	}
+	return netip.PrefixFrom(address, 64).Masked().Addr()
+}
+
+// Accept returns the next connection for which there is room.
+func (p *port) Accept() (net.Conn, error) {
+	for {
+		c, err := p.Listener.Accept()
+		if err != nil {
+			return nil, err
+		}
+		s := &Slot{port: p}
+		if from, ok := c.RemoteAddr().(*net.TCPAddr); ok { // a Unix socket has one address
+			s.address = Network(from.AddrPort().Addr())
+		}
+		if own := s.Attach(c); p.admit(s) {
+			return own, nil
+		}
+		p.refused.Inc()
+		_ = c.Close()
+	}
+}
+
+// Close closes the listener. Open connections stay.
+func (p *port) Close() error {
+	p.closed.Store(true)
+	return p.Listener.Close()
+}
+
+// admit makes room for a newcomer and adds it, or returns false.
+func (p *port) admit(s *Slot) bool {
+	for !p.closed.Load() {
+		added, victim, state := p.add(s)
+		switch {
+		case added:
+			p.fullSince = 0
+			return true
+		case victim != nil && victim.cutAfter(state, leastWait):
+			p.cut.Inc()
+			continue
+		case !p.crowded(): // one address is at its limit, and must not make the other addresses wait
+			return false
+		case p.fullSince == 0:
+			p.fullSince = now()
+		case now()-p.fullSince > fullPatience:
+			return false
+		}
+		time.Sleep(roomPoll)
+	}
+	return false
+}
+
+// add adds a connection if there is room. Otherwise it returns the connection that should make room, if there is any.
+func (p *port) add(s *Slot) (added bool, victim *Slot, of state) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	same := p.addresses[s.address]
+	switch {
+	case int64(len(same)) >= p.perAddress.Load():
+		victim, of = same.victim()
+		return false, victim, of
+	case int64(len(p.all)) >= p.most.Load():
+		victim, of = p.all.victim()
+		return false, victim, of
+	case same == nil:
+		same = slots{}
+		p.addresses[s.address] = same
+	}
+	s.waits()
+	same[s], p.all[s] = struct{}{}, struct{}{}
+	p.open.Add(1)
+	return true, nil, of
+}
+
+// victim returns the connection that should make room and its state, or nil.
+func (among slots) victim() (*Slot, state) {
+	var oldest [states]struct {
+		slot   *Slot
+		waited time.Duration
+		count  int
+	}
+	compared, at := 0, now()
+	for s := range among {
+		state, waited := s.state(at)
+		of := &oldest[state]
+		if of.count++; waited >= max(of.waited, leastWait) {
+			of.slot, of.waited = s, waited
+		}
+		if compared++; compared == maxCompared {
+			break
+		}
+	}
+	if oldest[waiting].slot == nil && oldest[streaming].count > compared/2 {
+		return oldest[streaming].slot, streaming
+	}
+	return oldest[waiting].slot, waiting
+}
+
+// remove frees a connection's slot, unless it is free.
+func (p *port) remove(s *Slot) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if _, ok := p.all[s]; !ok {
+		return
+	}
+	delete(p.all, s)
+	if delete(p.addresses[s.address], s); len(p.addresses[s.address]) == 0 {
+		delete(p.addresses, s.address)
+	}
+	p.open.Add(-1)
+}
+
+// cutAll closes the connections that have been in a state for least, and returns their number.
+func (p *port) cutAll(in state, least time.Duration) (cut int) {
+	p.mu.Lock()
+	all := slices.Collect(maps.Keys(p.all))
+	p.mu.Unlock()
+	for _, s := range all {
+		if s.cutAfter(in, least) {
+			cut++
+		}
+	}
+	return cut
+}

@@ -1,0 +1,178 @@
+package httpserver
+
+import (
+	"errors"
+	"net"
+	"net/http"
+	"net/netip"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+)
+
+// state is the state of a connection: see the package's comment.
+type state int
+
+const (
+	deciding state = iota
+	waiting
+	streaming
+	states
+)
+
+var started = time.Now()
+
+// now returns the monotonic time, which is above 0.
+func now() time.Duration { return time.Since(started) + 1 }
+
+// Slot is one connection's place in its port. Only a Front calls its methods, which do nothing for a nil Slot.
+type Slot struct {
+	port    *port
+	address netip.Addr
+	since   atomic.Int64 // when the connection began to wait, by now; 0 = a Front decides its request
+
+	mu        sync.Mutex
+	socket    *socket     // nil = a Front serves the connection
+	cutFront  func() bool // see Detach
+	exchanges []*exchange // the requests whose handlers run
+	isCut     bool
+}
+
+// Detach tells the port that a Front serves an accepted connection from a copy of its file, so that closing c no longer
+// frees its slot. cut closes the copy, or returns false if a request is being decided. Detach returns nil if c is not
+// from a server of this package.
+func Detach(c net.Conn, cut func() bool) *Slot {
+	own, ok := c.(*socket)
+	if !ok {
+		return nil
+	}
+	s := own.slot
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.socket, s.cutFront = nil, cut
+	return s
+}
+
+// Attach gives the slot to c, and returns the connection that net/http must serve. Closing that frees the slot.
+func (s *Slot) Attach(c net.Conn) net.Conn {
+	if s == nil {
+		return c
+	}
+	s.since.CompareAndSwap(0, int64(now()))
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.socket, s.cutFront = &socket{Conn: c, slot: s}, nil
+	return s.socket
+}
+
+// Follow records a state of a connection that a Front serves. http.StateIdle means that it waits for its client from
+// now on, also in the middle of an answer.
+func (s *Slot) Follow(state http.ConnState) {
+	switch {
+	case s == nil:
+	case state == http.StateActive:
+		s.since.Store(0)
+	case state == http.StateIdle:
+		s.waits()
+	case state == http.StateClosed:
+		s.port.remove(s)
+	}
+}
+
+// waits records that the connection waits from now on, unless a handler runs.
+func (s *Slot) waits() { s.since.Store(int64(now())) }
+
+// state returns the connection's state at a time, and for how long it has been waiting or streaming.
+func (s *Slot) state(at time.Duration) (state, time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.lockedState(at)
+}
+
+func (s *Slot) lockedState(at time.Duration) (state, time.Duration) {
+	since := time.Duration(s.since.Load())
+	if since == 0 {
+		return deciding, 0
+	}
+	all, least := waiting, at-since
+	if len(s.exchanges) > 0 {
+		all = streaming
+	}
+	for _, x := range s.exchanges {
+		switch state, waited := x.state(at); state {
+		case deciding:
+			return deciding, 0
+		case waiting:
+			all, least = waiting, min(least, waited)
+		}
+	}
+	return all, least
+}
+
+// cutAfter closes the connection if it has been in a state for least, and reports whether it did.
+func (s *Slot) cutAfter(in state, least time.Duration) bool {
+	s.mu.Lock()
+	state, waited := s.lockedState(now())
+	socket, cutFront := s.socket, s.cutFront
+	due := state == in && waited >= least
+	s.isCut = s.isCut || due && socket != nil
+	s.mu.Unlock()
+	switch {
+	case !due:
+		return false
+	case socket != nil:
+		_ = socket.Close()
+	case !cutFront():
+		return false
+	}
+	s.port.remove(s)
+	return true
+}
+
+// socket is a connection that has a slot.
+type socket struct {
+	net.Conn
+	slot *Slot
+}
+
+// slotOf returns the slot of a connection, which may be wrapped in the way of tls.Conn.
+func slotOf(c net.Conn) *Slot {
+	for {
+		switch own := c.(type) {
+		case *socket:
+			return own.slot
+		case interface{ NetConn() net.Conn }:
+			c = own.NetConn()
+		default:
+			return nil
+		}
+	}
+}
+
+func (c *socket) Close() error {
+	err := c.Conn.Close()
+	c.slot.mu.Lock()
+	attached := c.slot.socket == c
+	c.slot.mu.Unlock()
+	if attached {
+		c.slot.port.remove(c.slot)
+	}
+	return err
+}
+
+// CloseWrite lets net/http close a connection in two steps, so that the answer arrives.
+func (c *socket) CloseWrite() error {
+	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
+		return half.CloseWrite()
+	}
+	return nil
+}
+
+// SyscallConn lets a Front copy the connection's file.
+func (c *socket) SyscallConn() (syscall.RawConn, error) {
+	if file, ok := c.Conn.(syscall.Conn); ok {
+		return file.SyscallConn()
+	}
+	return nil, errors.ErrUnsupported
+}
