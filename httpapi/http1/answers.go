@@ -140,6 +140,7 @@ func (c *conn) write(body []byte) {
 			if late == nil {
 				late = time.After(c.l.server.WriteTimeout)
 			}
+			c.stall(len(out))
 			select {
 			case <-c.writable:
 			case <-late:
@@ -148,6 +149,9 @@ func (c *conn) write(body []byte) {
 		default:
 			c.failed = true
 		}
+	}
+	if late != nil {
+		c.stall(0)
 	}
 	c.out = c.out[:0]
 	c.over = c.over || c.failed

@@ -132,6 +132,7 @@ func (l *Listener) serve(c net.Conn) bool {
 		_ = c.Close()
 	}
 	own.fd = duplicate(file)
+	own.follow()
 	_ = c.Close()
 	if !l.add(own) {
 		_ = unix.Close(own.fd)

@@ -1,0 +1,42 @@
+package http1
+
+import (
+	"net"
+	"net/http"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/parterre/parterre/internal/httpserver"
+)
+
+// follow takes over the connection's slot, so that a full port can cut the connection.
+func (c *conn) follow() { c.slot = httpserver.Detach(c.Conn, c.cut) }
+
+// stall records that a write waits for the client with so many bytes left, or with 0 that the write has ended.
+func (c *conn) stall(left int) {
+	switch before := c.unsent.Swap(int64(left)); {
+	case left == 0:
+		c.slot.Follow(http.StateActive)
+	case before != int64(left):
+		c.slot.Follow(http.StateIdle)
+	}
+}
+
+// cut closes a connection that waits for its client. It returns false if a request is being decided.
+func (c *conn) cut() bool {
+	c.l.mu.Lock()
+	listed := c.l.conns[c.fd] == c
+	blocked := listed && c.unsent.Load() > 0
+	if blocked {
+		_ = unix.Shutdown(c.fd, unix.SHUT_RDWR) // its owner closes it
+	}
+	taken := listed && c.state.CompareAndSwap(idle, busy)
+	c.l.mu.Unlock()
+	if taken {
+		c.finish()
+	}
+	return blocked || taken
+}
+
+// NetConn returns the connection below, as tls.Conn does.
+func (c *begunConn) NetConn() net.Conn { return c.Conn }
