@@ -6,15 +6,12 @@ import (
 	"strings"
 
 	"github.com/gin-gonic/gin"
+
+	"github.com/parterre/parterre/internal/httpserver"
 )
 
 // Network returns the address that limits count by. For IPv6 that is the /64, since one client owns all of it.
-func Network(address netip.Addr) netip.Addr {
-	if address = address.Unmap().WithZone(""); !address.Is6() {
-		return address
-	}
-	return netip.PrefixFrom(address, 64).Masked().Addr()
-}
+func Network(address netip.Addr) netip.Addr { return httpserver.Network(address) }
 
 // clientOf returns the address that a client's limits count by.
 func clientOf(c *gin.Context) string { return Network(addressOf(c)).String() }

@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/cluster/access"
 	"github.com/parterre/parterre/httpapi/body"
 	"github.com/parterre/parterre/internal/guard"
+	"github.com/parterre/parterre/internal/httpserver"
 	"github.com/parterre/parterre/raftlog/journal"
 )
 
@@ -145,7 +146,7 @@ func (a *api) newChangeReader(r *request, partition uint32, after, wait string) 
 	if wait != "" && (err != nil || seconds < 0 || seconds > maxChangesWait) {
 		r.refuse(invalid("wait", "must be a whole number of seconds from 0 to 30"))
 	}
-	f.wait = time.Duration(seconds) * time.Second
+	f.wait = min(time.Duration(seconds)*time.Second, httpserver.Timeout(WriteTimeout)/2)
 	return f
 }
 
@@ -178,6 +179,9 @@ func (a *api) answerChanges(r *request, f *changeReader, about func(*writer)) {
 		w.BeginObject()
 		about(w)
 		w.BeginArray("changes")
+	}
+	if f.wait > 0 {
+		httpserver.Streams(r.Writer, nil)
 	}
 	err := a.nextPage(r.Request.Context(), f, w, media)
 	if r.refuse(a.changesProblem(r, err)); err != nil {

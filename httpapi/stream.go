@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/httpapi/body"
 	"github.com/parterre/parterre/internal/guard"
+	"github.com/parterre/parterre/internal/httpserver"
 )
 
 // mediaLines is newline-delimited JSON. A stream takes application/json for it, too.
@@ -135,7 +136,7 @@ func leaveUnread(r *http.Request, raw http.ResponseWriter) {
 	control := http.NewResponseController(raw)
 	_ = control.Flush()
 	_ = control.SetReadDeadline(time.Unix(1, 0)) // if any of this fails, the connection is gone
-	_, _ = http.MaxBytesReader(raw, io.NopCloser(strings.NewReader("more")), 0).Read(make([]byte, 1))
+	_, _ = http.MaxBytesReader(httpserver.Innermost(raw), io.NopCloser(strings.NewReader("more")), 0).Read(make([]byte, 1))
 	_ = r.Body.Close()
 }
 
@@ -205,6 +206,7 @@ func (s *stream) begin(c *gin.Context) error {
 	h.Set("X-Accel-Buffering", "no") // proxies must not wait for the end of an answer that has none
 	c.Writer.WriteHeader(http.StatusOK)
 	c.Writer.WriteHeaderNow()
+	httpserver.Streams(s.out, func() bool { return s.underWay.Load() == 0 })
 	never := time.Time{}
 	return errors.Join(s.control.SetReadDeadline(never), s.control.SetWriteDeadline(never), s.control.Flush())
 }

@@ -8,16 +8,18 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net/http"
+	"net"
 	"os"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"github.com/spf13/cobra"
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
+	"github.com/parterre/parterre/internal/guard"
+	"github.com/parterre/parterre/internal/httpserver"
 )
 
 func main() { cli.Main(newRoot) }
@@ -74,12 +76,14 @@ func (c *config) serve(ctx context.Context, work func(context.Context, *sql.DB) 
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	if c.metrics != "" {
-		go salesdb.NewPulse(c.registry, "parterre_relay_database_silent_seconds").Run(ctx, salesdb.WriteTo(db))
-		server := &http.Server{
-			Addr: c.metrics, Handler: promhttp.HandlerFor(c.registry, promhttp.HandlerOpts{}), ReadHeaderTimeout: 5 * time.Second,
+		server, err := c.serveMetrics(stop)
+		if err != nil {
+			return cli.Fail(cli.ExitFailure, fmt.Errorf("--metrics: %w", err))
 		}
-		defer func() { _ = server.Close() }()
-		go func() { stop(fmt.Errorf("--metrics: %w", server.ListenAndServe())) }()
+		defer server.Close()
+		pulse := salesdb.NewPulse(c.registry, "parterre_relay_database_silent_seconds")
+		watching := guard.Task(c.log, "watching the database")
+		watching.Go(watching.Restarting(ctx, func() { pulse.Run(ctx, salesdb.WriteTo(db)) }))
 	}
 	if err := work(ctx, db); err != nil {
 		return cli.Fail(cli.ExitFailure, err)
@@ -88,4 +92,22 @@ func (c *config) serve(ctx context.Context, work func(context.Context, *sql.DB) 
 		return cli.Fail(cli.ExitFailure, cause)
 	}
 	return nil
+}
+
+// serveMetrics answers Prometheus. It calls stop if the listener fails.
+func (c *config) serveMetrics(stop func(error)) (*httpserver.Server, error) {
+	budget, err := httpserver.OpenFiles()
+	if err != nil {
+		return nil, err
+	}
+	listener, err := net.Listen("tcp", c.metrics)
+	if err != nil {
+		return nil, err
+	}
+	c.registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	handler := promhttp.HandlerFor(c.registry, promhttp.HandlerOpts{})
+	return httpserver.Start(listener, httpserver.New(handler), httpserver.Options{
+		Name: "metrics", Connections: budget.MetricsShare(), Log: c.log, Registerer: c.registry,
+		Failed: func(err error) { stop(fmt.Errorf("--metrics: %w", err)) },
+	}), nil
 }

@@ -83,7 +83,7 @@ func (c *checkup) printAll(ctx context.Context, directory string) (missing int, 
 	for _, file := range files {
 		fmt.Fprintln(c.out, file)
 		var wrong error
-		if c.settings, wrong = readShop(file, slog.New(slog.DiscardHandler)); wrong != nil {
+		if c.settings, wrong = readShop(file, openFiles{}, slog.New(slog.DiscardHandler)); wrong != nil {
 			missing += c.print(ctx, []probe{{"settings", func(context.Context) (string, error) { return "", wrong }}})
 			continue
 		}

@@ -21,6 +21,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/guard"
+	"github.com/parterre/parterre/internal/httpserver"
 )
 
 // demo is a shop with all that it needs on one machine.
@@ -142,20 +144,24 @@ func (d *demo) makeKeys(ctx context.Context) error {
 
 // serveAll serves the payment page, the mailbox and the shop.
 func (d *demo) serveAll(ctx context.Context, dir string) error {
+	var err error
+	if d.files, err = divideFiles(1); err != nil {
+		return err
+	}
+	d.files.clients /= 3 // for each of the three ports
 	mails, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
 		return err
 	}
 	defer func() { _ = mails.Close() }()
-	go func() { _ = d.box.Serve(mails) }() // until it is closed
+	guard.Task(d.log, "receiving mails").Go(func() { _ = d.box.Serve(mails) }) // until it is closed
 	for port, handler := range map[int]http.Handler{paymentPort: d.bank, mailboxPort: d.box} {
-		server := &http.Server{Addr: d.at(port), Handler: handler, ReadHeaderTimeout: headerTimeout}
-		defer func() { _ = server.Close() }()
-		go func() {
-			if err := server.ListenAndServe(); !errors.Is(err, http.ErrServerClosed) {
-				d.log.Error("a part of the demonstration failed", "error", err)
-			}
-		}()
+		listener, err := net.Listen("tcp", d.at(port))
+		if err != nil {
+			return err
+		}
+		options := httpserver.Options{Name: "demo", Connections: d.files.clients, Paced: true, Log: d.log}
+		defer httpserver.Start(listener, httpserver.New(handler), options).Close()
 	}
 	d.listen, d.url, d.name = d.at(0), "http://"+d.at(0), "Parterre"
 	d.webhookSecret = "whsec_demo"

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"maps"
 	"net"
 	"net/http"
@@ -14,10 +15,15 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	dto "github.com/prometheus/client_model/go"
+
+	"github.com/parterre/parterre/internal/guard"
+	"github.com/parterre/parterre/internal/httpserver"
 )
 
 // exporter has the metrics of all shops of this process. The zero value is ready.
 type exporter struct {
+	ports prometheus.Registerer // takes the metrics of the process's listeners; set by handler
+
 	mu         sync.Mutex
 	registries map[prometheus.Gatherer]bool
 }
@@ -53,13 +59,14 @@ func (e *exporter) Gather() ([]*dto.MetricFamily, error) {
 // handler answers Prometheus. A metric that cannot be read, as when the database is away, leaves the others in place.
 func (e *exporter) handler() http.Handler {
 	process := prometheus.NewRegistry()
+	e.ports = process
 	process.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return promhttp.HandlerFor(prometheus.Gatherers{process, e},
 		promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError})
 }
 
 // listen serves the metrics at an address until ctx ends; "" = nowhere.
-func (e *exporter) listen(ctx context.Context, address string) error {
+func (e *exporter) listen(ctx context.Context, address string, connections int, log *slog.Logger) error {
 	if address == "" {
 		return nil
 	}
@@ -67,8 +74,9 @@ func (e *exporter) listen(ctx context.Context, address string) error {
 	if err != nil {
 		return fmt.Errorf("--metrics: %w", err)
 	}
-	server := &http.Server{Handler: e.handler(), ReadHeaderTimeout: headerTimeout}
-	go func() { _ = server.Serve(listener) }() // it ends with Close
-	context.AfterFunc(ctx, func() { _ = server.Close() })
+	server := httpserver.New(e.handler())
+	options := httpserver.Options{Name: "metrics", Connections: connections, Log: log, Registerer: e.ports}
+	running := httpserver.Start(listener, server, options)
+	context.AfterFunc(ctx, guard.Task(log, "closing the metrics' port").Func(running.Close))
 	return nil
 }

@@ -34,12 +34,14 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/httpserver"
 )
 
 // config is what a shop is made of.
 type config struct {
 	listen, url, name string
 	listener          net.Listener // nil = one at listen
+	files             openFiles
 	endpoints         []string
 	ca                string // file with the authority of the nodes' certificates; "" = those of this machine
 	core              *client.Client
@@ -79,8 +81,7 @@ const (
 	// look is when a payment is first looked at if no webhook tells of it: providers limit how often one may ask.
 	look = 15 * time.Second
 
-	headerTimeout = 5 * time.Second
-	drainTimeout  = 20 * time.Second
+	drainTimeout = 20 * time.Second
 )
 
 // run serves the shop until ctx ends. Then it takes nothing new, and finishes what is under way.
@@ -206,35 +207,45 @@ func (c *config) network() (http.RoundTripper, error) {
 	}
 	network := http.DefaultTransport.(*http.Transport).Clone()
 	network.TLSClientConfig = trusted
-	network.MaxIdleConns, network.MaxIdleConnsPerHost = 0, nodeConnections
+	network.MaxIdleConns, network.MaxIdleConnsPerHost = 0, c.files.pool(len(c.endpoints), nodeConnections)
 	return network, nil
 }
 
+// serve serves until ctx ends. Then it ends live maps, cuts stalled clients, and finishes the other requests.
 func (c *config) serve(ctx context.Context, handler http.Handler) error {
 	if c.serveAt != nil {
 		return c.serveAt(ctx, handler)
 	}
+	var err error
+	if c.files.clients == 0 {
+		if c.files, err = divideFiles(1); err != nil {
+			return err
+		}
+	}
 	if c.listener == nil {
-		var err error
 		if c.listener, err = net.Listen("tcp", c.listen); err != nil {
 			return err
 		}
 	}
-	server := &http.Server{Handler: handler, ReadHeaderTimeout: headerTimeout}
-	ended := make(chan error, 1)
-	go func() { ended <- server.Serve(c.listener) }()
+	failed := make(chan error, 1)
+	options := httpserver.Options{
+		Name: "shop", Connections: c.files.clients, Paced: true, Log: c.log, Failed: func(err error) { failed <- err },
+	}
+	if c.exporter != nil {
+		options.Registerer = c.exporter.ports
+	}
+	server := httpserver.Start(c.listener, httpserver.New(handler), options)
 	if c.ready != nil {
 		c.ready()
 	}
 	select {
-	case err := <-ended:
+	case err := <-failed:
+		server.Close()
 		return err
 	case <-ctx.Done():
 	}
 	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), drainTimeout)
 	defer cancel()
-	if err := server.Shutdown(limited); err != nil { // seat maps follow the hall for as long as they can
-		return server.Close()
-	}
+	server.Shutdown(limited)
 	return nil
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
+	"github.com/parterre/parterre/httpapi/client"
 )
 
 // Secrets come from the environment: a command line shows them to everybody on the machine.
@@ -74,14 +75,18 @@ func newServe(std cli.Streams) *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			s.exporter = &exporter{}
-			if err := s.exporter.listen(cmd.Context(), metrics); err != nil {
+			var err error
+			if s.files, err = divideFiles(countShops(directory)); err != nil {
+				return cli.Fail(cli.ExitFailure, err)
+			}
+			if err := s.exporter.listen(cmd.Context(), metrics, s.files.metrics, s.log); err != nil {
 				return cli.Fail(cli.ExitFailure, err)
 			}
 			if directory != "" {
 				if err := refuseOthers(cmd.Flags()); err != nil {
 					return err
 				}
-				several := &shops{directory: directory, log: s.log, exporter: s.exporter}
+				several := &shops{directory: directory, log: s.log, exporter: s.exporter, files: s.files}
 				return cli.Fail(cli.ExitFailure, several.run(cmd.Context(), &s.config))
 			}
 			if err := s.prepare(os.Getenv); err != nil {
@@ -173,10 +178,27 @@ func (s *settings) prepare(secret func(string) string) (err error) {
 	if s.addressHeader == "" && s.perAddress > 0 {
 		s.log.Warn("one buyer can hold every place: without --address-header the shop does not know buyers' addresses")
 	}
-	if s.core, err = cli.Client("parterre-shop", s.endpoints, s.ca); err == nil {
-		s.core = s.core.As(secret(cli.KeyVariable))
+	return errors.Join(append(wrong, s.connect(secret(cli.KeyVariable)))...)
+}
+
+// coreConnections is the most connections to each node for the shop's own calls.
+const coreConnections = 512
+
+// connect creates the client of the cluster.
+func (s *settings) connect(key string) error {
+	trusted, err := cli.Trusted(s.ca)
+	if err != nil {
+		return err
 	}
-	return errors.Join(append(wrong, err)...)
+	core, err := client.New(client.Options{
+		Endpoints: s.endpoints, UserAgent: "parterre-shop/" + cli.Version(), TLS: trusted,
+		ConnectionsPerNode: s.files.pool(len(s.endpoints), coreConnections),
+	})
+	if err != nil {
+		return fmt.Errorf("--endpoints: %w", err)
+	}
+	s.core = core.As(key)
+	return nil
 }
 
 func databaseDefault() string {

@@ -32,6 +32,7 @@ type shops struct {
 	directory string
 	log       *slog.Logger
 	exporter  *exporter
+	files     openFiles
 
 	mu   sync.RWMutex
 	open map[string]*openShop // by host name
@@ -72,6 +73,14 @@ func shopFiles(directory string) ([]string, error) {
 	return files, err
 }
 
+// countShops returns the number of shops in a directory, or 1 if there is none.
+func countShops(directory string) int {
+	if files, err := shopFiles(directory); directory != "" && err == nil {
+		return len(files)
+	}
+	return 1
+}
+
 // run serves all shops where front listens, until ctx ends.
 func (s *shops) run(ctx context.Context, front *config) error {
 	files, err := shopFiles(s.directory)
@@ -104,7 +113,7 @@ func (s *shops) keepOpen(ctx context.Context, file string) {
 }
 
 func (s *shops) runOne(ctx context.Context, file string, log *slog.Logger) error {
-	c, err := readShop(file, log)
+	c, err := readShop(file, s.files, log)
 	if err != nil {
 		return err
 	}
@@ -128,12 +137,13 @@ var secrets = []string{
 }
 
 // readShop reads a shop's file. Nothing comes from elsewhere, so that no shop gets another shop's settings.
-func readShop(file string, log *slog.Logger) (*settings, error) {
+func readShop(file string, files openFiles, log *slog.Logger) (*settings, error) {
 	lines, err := settingsfile.Read(file)
 	if err != nil {
 		return nil, err
 	}
 	s := newSettings(log)
+	s.files = files
 	flags := pflag.NewFlagSet(file, pflag.ContinueOnError)
 	s.define(flags)
 	name := strings.TrimSuffix(file, ".yaml")

@@ -237,7 +237,7 @@ func TestSettingsOfShopsNameMistakes(t *testing.T) {
 		"returns": "soon", "colour": "", "colours": "#14532d", "http": ":80", "staff-issuer": "https://id.test",
 		stripeVariable: "sk_only",
 	} {
-		_, err := readShop(o.write(t, "city", map[string]any{name: value}), slog.New(slog.DiscardHandler))
+		_, err := readShop(o.write(t, "city", map[string]any{name: value}), openFiles{}, slog.New(slog.DiscardHandler))
 		if err == nil || !strings.Contains(err.Error(), name) || strings.Contains(err.Error(), "sk_only") {
 			t.Errorf("%s: %v", name, err)
 		}

@@ -31,7 +31,7 @@ func TestAShopsFileIsReadAsPeopleWriteIt(t *testing.T) {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		s, err := readShop(file, slog.New(slog.DiscardHandler))
+		s, err := readShop(file, openFiles{}, slog.New(slog.DiscardHandler))
 		if err != nil {
 			t.Fatal(err)
 		}

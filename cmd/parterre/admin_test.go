@@ -2,19 +2,13 @@ package main
 
 import (
 	"context"
-	"errors"
-	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
-
-	"github.com/prometheus/client_golang/prometheus"
 )
 
 func TestTheAdminListenerAnswersToItsOwnNamesOnly(t *testing.T) {
@@ -86,74 +80,4 @@ func TestTheOwnerOfTheDataDirectoryReachesTheAdminAPI(t *testing.T) {
 	if answer.StatusCode != http.StatusOK {
 		t.Errorf("status %s", answer.Status)
 	}
-}
-
-func TestOneAddressLeavesConnectionsForOthers(t *testing.T) {
-	c := newConnections("http", 16, 0, prometheus.NewRegistry())
-	refused := func(address string) bool {
-		conn := &connectionFrom{address: netip.MustParseAddrPort(address)}
-		c.follow(conn, http.StateNew)
-		if conn.closed {
-			c.follow(conn, http.StateClosed)
-		}
-		return conn.closed
-	}
-	for i := range 14 {
-		if refused("[2001:db8::1]:1") {
-			t.Fatalf("connection %d is refused", i)
-		}
-	}
-	if !refused("[2001:db8::2]:1") || refused("192.0.2.1:1") {
-		t.Error("the last two connections are not for others")
-	}
-	if c.setLimits(16, 1); !refused("192.0.2.1:1") {
-		t.Error("a new limit does not count")
-	}
-}
-
-// connectionFrom is a connection that has only a remote address.
-type connectionFrom struct {
-	net.Conn
-	address netip.AddrPort
-	closed  bool
-}
-
-func (c *connectionFrom) RemoteAddr() net.Addr { return net.TCPAddrFromAddrPort(c.address) }
-
-func (c *connectionFrom) Close() error {
-	c.closed = true
-	return nil
-}
-
-func TestAnExcessConnectionIsClosedAtOnce(t *testing.T) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	f := startFront(&serveConfig{Connections: 2, FastHTTP: true}, &listeners{http: listener}, nil,
-		prometheus.NewRegistry(), slog.New(slog.DiscardHandler))
-	defer f.close()
-	connect := func() net.Conn {
-		c, err := net.Dial("tcp", listener.Addr().String())
-		if err != nil {
-			t.Fatal(err)
-		}
-		return c
-	}
-	first, second, third := connect(), connect(), connect()
-	defer second.Close()
-	defer third.Close()
-	_ = third.SetReadDeadline(time.Now().Add(patience))
-	if n, err := third.Read(make([]byte, 1)); n > 0 || errors.Is(err, os.ErrDeadlineExceeded) {
-		t.Errorf("the third connection: %d bytes, %v", n, err)
-	}
-	_ = first.Close()
-	for f.connections.open.Load() > 1 {
-		time.Sleep(time.Millisecond)
-	}
-	answer, err := http.Get("http://" + listener.Addr().String() + "/healthz")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_ = answer.Body.Close()
 }

@@ -10,7 +10,6 @@ import (
 	"net/http"
 	"os/exec"
 	"runtime"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -19,6 +18,7 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/seatmap/editor"
 	"github.com/parterre/parterre/internal/guard"
+	"github.com/parterre/parterre/internal/httpserver"
 )
 
 func newChartEdit(std cli.Streams) *cobra.Command {
@@ -85,10 +85,14 @@ func openPage(page string) {
 
 // serveUntil serves until ctx ends.
 func serveUntil(ctx context.Context, listener net.Listener, handler http.Handler) error {
-	server := &http.Server{Handler: handler, ReadHeaderTimeout: 5 * time.Second}
-	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
-	if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
+	failed := make(chan error, 1)
+	server := httpserver.Start(listener, httpserver.New(handler),
+		httpserver.Options{Name: "editor", Paced: true, Failed: func(err error) { failed <- err }})
+	defer server.Close()
+	select {
+	case err := <-failed:
 		return err
+	case <-ctx.Done():
+		return nil
 	}
-	return nil
 }

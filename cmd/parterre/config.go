@@ -181,7 +181,7 @@ func (c *serveConfig) register(f *pflag.FlagSet) {
 	f.IntVar(&c.ConcurrentRequests, "concurrent-requests", c.ConcurrentRequests,
 		"HTTP requests that may be in flight before 429")
 	f.IntVar(&c.Connections, "connections", c.Connections,
-		"HTTP connections that may be open; one more is closed at once (default: derived from the limit on open files)")
+		"HTTP connections that may be open; idle and stalled ones make room (default: derived from the limit on open files)")
 	f.IntVar(&c.Streams, "streams", c.Streams, "streams that may be open before 429")
 	f.IntVar(&c.StreamOperations, "stream-operations", c.StreamOperations,
 		"operations of one stream that may be in flight before the node stops reading it")

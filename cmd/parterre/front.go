@@ -1,16 +1,11 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"errors"
-	"fmt"
-	"log"
 	"log/slog"
 	"net"
 	"net/http"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -20,23 +15,22 @@ import (
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/httpapi"
 	"github.com/parterre/parterre/httpapi/http1"
+	"github.com/parterre/parterre/internal/httpserver"
 )
 
 // front is a node's HTTP API and admin listener. Both answer from the start, so that an orchestrator sees a node that
 // is waiting for its peers as alive but not ready.
 type front struct {
-	servers     []*http.Server
-	plain       *http1.Listener // serves ordinary requests of the HTTP API; nil = net/http does
-	api, admin  atomic.Pointer[http.Handler]
-	connections *connections // connections of the HTTP API
-	settings    atomic.Pointer[serveConfig]
-	started     chan struct{} // closed when the node's API is in place
-	draining    atomic.Bool
-	leaving     chan struct{} // closed when streams must end
-	registry    *prometheus.Registry
-	errorLog    *log.Logger
-	failed      chan error // the first error of a listener
-	all         sync.WaitGroup
+	servers    []*httpserver.Server // the HTTP API's is the first
+	files      nodeFiles
+	api, admin atomic.Pointer[http.Handler]
+	settings   atomic.Pointer[serveConfig]
+	started    chan struct{} // closed when the node's API is in place
+	draining   atomic.Bool
+	leaving    chan struct{} // closed when streams must end
+	registry   *prometheus.Registry
+	log        *slog.Logger
+	failed     chan error // the first error of a listener
 }
 
 const (
@@ -49,8 +43,7 @@ func startFront(
 ) *front {
 	f := &front{
 		registry: registry, failed: make(chan error, 1), started: make(chan struct{}), leaving: make(chan struct{}),
-		connections: newConnections("http", boundConnections(c.Connections), c.ConnsPerAddress, registry),
-		errorLog:    log.New(serverLog{logger}, "", 0),
+		files: l.files, log: logger,
 	}
 	patience := time.Duration(0)
 	if cluster.HasData(c.Data) {
@@ -62,23 +55,26 @@ func startFront(
 	}
 	f.settings.Store(c)
 	server := httpapi.NewServer(f.answer(&f.api))
-	server.ConnState = f.connections.follow
-	if c.FastHTTP && certificates["http"] == nil {
-		f.plain = http1.Listen(l.http, server, http1.Together{Serve: httpapi.ServeTogether, Group: f.group})
-		l.http = f.plain
+	options := httpserver.Options{
+		Name: "http", Connections: f.files.connections(c.Connections), PerAddress: c.ConnsPerAddress,
+		TLS: certificates["http"].serverTLS(),
 	}
-	f.serve(server, l.http, certificates["http"])
+	if c.FastHTTP && options.TLS == nil {
+		options.Front = func(port net.Listener) httpserver.Front {
+			return http1.Listen(port, server, http1.Together{Serve: httpapi.ServeTogether, Group: f.group})
+		}
+	}
+	f.serve(l.http, server, options)
 	if l.admin != nil {
-		server := f.newAdmin(guardHosts(l.admin.Addr(), c.adminHosts(), f.answer(&f.admin)))
-		server.ConnState = newConnections("admin", adminConnections, 0, registry).follow
-		f.serve(server, l.admin, certificates["admin"])
+		f.serve(l.admin, newAdmin(guardHosts(l.admin.Addr(), c.adminHosts(), f.answer(&f.admin))),
+			httpserver.Options{Name: "admin", Connections: f.files.admin, TLS: certificates["admin"].serverTLS()})
 	}
 	return f
 }
 
-func (f *front) newAdmin(handler http.Handler) *http.Server {
+func newAdmin(handler http.Handler) *http.Server {
 	server := httpapi.NewServer(handler)
-	server.WriteTimeout, server.IdleTimeout = adminWriteTimeout, adminIdleTimeout
+	server.WriteTimeout, server.IdleTimeout = httpserver.Timeout(adminWriteTimeout), httpserver.Timeout(adminIdleTimeout)
 	return server
 }
 
@@ -92,47 +88,28 @@ func (f *front) serveOwner(listener net.Listener) {
 		}
 		admin.ServeHTTP(w, r)
 	})
-	f.serve(f.newAdmin(httpapi.AsOwner(all)), listener, nil)
+	f.serve(listener, newAdmin(httpapi.AsOwner(all)),
+		httpserver.Options{Name: "owner", Connections: f.files.owner, PerAddress: f.files.owner})
 }
 
-// serve serves until the front is closed, with TLS if there are certificates.
-func (f *front) serve(server *http.Server, listener net.Listener, c *certificates) {
-	f.servers = append(f.servers, server)
-	server.ErrorLog, server.TLSConfig = f.errorLog, c.serverTLS()
-	f.all.Go(func() {
-		serve := server.Serve
-		if c != nil {
-			serve = func(l net.Listener) error { return server.ServeTLS(l, "", "") }
+// serve serves until the front is closed.
+func (f *front) serve(listener net.Listener, server *http.Server, o httpserver.Options) {
+	o.Log, o.Registerer = f.log, f.registry
+	o.Failed = func(err error) {
+		select {
+		case f.failed <- err:
+		default:
 		}
-		if err := serve(listener); !errors.Is(err, http.ErrServerClosed) {
-			select {
-			case f.failed <- fmt.Errorf("listener %s: %w", listener.Addr(), err):
-			default:
-			}
-		}
-	})
-}
-
-// serverLog receives net/http's log. Unfinished TLS handshakes are not warnings: each TCP health check of a load
-// balancer causes one.
-type serverLog struct{ log *slog.Logger }
-
-func (l serverLog) Write(line []byte) (int, error) {
-	level := slog.LevelWarn
-	if bytes.Contains(line, []byte("TLS handshake error")) {
-		level = slog.LevelDebug
 	}
-	l.log.Log(context.Background(), level, strings.TrimSpace(string(line)))
-	return len(line), nil
+	f.servers = append(f.servers, httpserver.Start(listener, server, o))
 }
 
 // answer serves with the pointer's current handler. While the node drains, /readyz always fails, and keep-alive
-// connections close after their next answer, since a TCP load balancer moves only new connections. They also close when
-// the connection limit is near.
+// connections close after their next answer, since a TCP load balancer moves only new connections.
 func (f *front) answer(handler *atomic.Pointer[http.Handler]) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		draining := f.draining.Load()
-		if draining || f.connections.crowded() {
+		if draining {
 			w.Header().Set("Connection", "close")
 		}
 		if draining && r.URL.Path == "/readyz" {
@@ -195,9 +172,10 @@ func (f *front) serveNode(o httpapi.Options) (setLimits func(*serveConfig)) {
 	f.api.Store(&handler)
 	f.admin.Store(&admin)
 	close(f.started)
+	server := f.servers[0]
 	return func(c *serveConfig) {
 		f.settings.Store(c)
-		f.connections.setLimits(boundConnections(c.Connections), c.ConnsPerAddress)
+		server.SetLimits(f.files.connections(c.Connections), c.ConnsPerAddress)
 		if options, err := c.httpOptions(); err == nil { // they were validated
 			api.SetLimits(options.Limits)
 		}
@@ -225,28 +203,17 @@ func (f *front) unready() { f.draining.Store(true) }
 // endStreams ends open streams gracefully. Their clients continue at another node.
 func (f *front) endStreams() { close(f.leaving) }
 
-// shutdown stops accepting connections, and waits for requests in flight and for the listeners' goroutines.
-func (f *front) shutdown(ctx context.Context) error {
-	var errs []error
+// shutdown stops accepting connections and finishes the requests in flight. It cuts stalled clients, and all others
+// when ctx ends.
+func (f *front) shutdown(ctx context.Context) {
 	for _, server := range f.servers {
-		if err := server.Shutdown(ctx); err != nil {
-			errs = append(errs, err, server.Close())
-		}
+		server.Shutdown(ctx)
 	}
-	if f.plain != nil {
-		errs = append(errs, f.plain.Shutdown(ctx))
-	}
-	f.all.Wait()
-	return errors.Join(errs...)
 }
 
 // close closes all connections at once.
 func (f *front) close() {
 	for _, server := range f.servers {
-		_ = server.Close()
+		server.Close()
 	}
-	if f.plain != nil {
-		f.plain.Sever()
-	}
-	f.all.Wait()
 }

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/oauth2"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/internal/httpserver"
 	"github.com/parterre/parterre/internal/redirect"
 )
 
@@ -122,9 +123,8 @@ func (l *login) askBrowser(ctx context.Context, config *oauth2.Config) (*oauth2.
 	config.RedirectURL = "http://" + listener.Addr().String() + "/callback"
 	state, verifier := rand.Text(), oauth2.GenerateVerifier()
 	answers := make(chan url.Values, 1)
-	server := &http.Server{Handler: callback(state, answers), ReadHeaderTimeout: time.Second}
-	go func() { _ = server.Serve(listener) }()
-	defer func() { _ = server.Shutdown(ctx) }()
+	server := httpserver.Start(listener, httpserver.New(callback(state, answers)), httpserver.Options{Name: "login"})
+	defer server.Shutdown(ctx)
 	page := config.AuthCodeURL(state, append(l.options(), oauth2.S256ChallengeOption(verifier))...)
 	fmt.Fprintf(l.std.Err, "Open this page to sign in:\n\n  %s\n\n", page)
 	select {

@@ -16,6 +16,7 @@ import (
 	"github.com/parterre/parterre/cluster/peerport"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi"
+	"github.com/parterre/parterre/internal/httpserver"
 	"github.com/parterre/parterre/raftlog"
 )
 
@@ -99,6 +100,7 @@ func serve(ctx context.Context, c *serveConfig, r *reloader) error {
 		serveConfig: c, log: r.log, front: startFront(c, listeners, r.certificates, registry, r.log), fatal: make(chan error, 1),
 	}
 	config.Listener, config.HTTP = listeners.peer, listeners.http.Addr().String()
+	config.PeerConnections = listeners.files.peer
 	config.OnFatal = func(err error) { p.fatal <- err }
 	if p.node, err = cluster.Start(ctx, config); err != nil {
 		p.front.close()
@@ -112,6 +114,9 @@ func serve(ctx context.Context, c *serveConfig, r *reloader) error {
 
 // run serves requests with the node, until ctx ends or something breaks.
 func (p *runningNode) run(ctx context.Context, r *reloader, config cluster.Config) error {
+	if err := p.front.files.check(p.node.Partitions()); err != nil { // the data or the cluster knew the number
+		return p.giveUp(err)
+	}
 	options, err := p.httpOptions()
 	if err != nil {
 		return p.giveUp(err)
@@ -173,7 +178,11 @@ func (p *runningNode) drain() error {
 		return p.failStop(err)
 	}
 	p.front.endStreams()
-	err := errors.Join(p.node.Drain(ctx), p.front.shutdown(ctx))
+	err := p.node.Drain(ctx)
+	end, _ := ctx.Deadline()
+	clients, cut := context.WithTimeout(ctx, time.Until(end)*2/3) // the last third is kept for leaving
+	defer cut()
+	p.front.shutdown(clients)
 	p.node.Leave(ctx)
 	p.node.ShipRest()
 	if err = errors.Join(err, p.node.Close()); err != nil {
@@ -227,10 +236,20 @@ func (c *serveConfig) httpOptions() (httpapi.Options, error) {
 }
 
 // listeners are a node's three ports, bound before anything else so that a port in use is reported at once.
-type listeners struct{ http, peer, admin net.Listener }
+type listeners struct {
+	http, peer, admin net.Listener
+	files             nodeFiles
+}
 
 func (c *serveConfig) listen() (*listeners, error) {
-	l := &listeners{}
+	budget, err := httpserver.OpenFiles()
+	if err != nil {
+		return nil, err
+	}
+	l := &listeners{files: divideFiles(budget)}
+	if err := l.files.check(c.Partitions); err != nil {
+		return nil, err
+	}
 	for _, port := range []struct {
 		flag, addr string
 		into       *net.Listener
