@@ -17,6 +17,8 @@
 //
 //   - Fail-stop. The first write, fsync or read that fails shuts the gate: OnFatal is called once and every later write
 //     is refused with the same error. An fsync is never retried. A full disk is no exception to these rules.
+//   - A lack of free files (EMFILE, ENFILE) is no fault. A snapshot that gets no file fails alone, and its owner starts
+//     another. The log cannot go on without a new segment, so it waits five seconds for a file, and only then fails.
 //   - A hung disk is detected (raft#503, raft#666: Raft's heartbeats do not touch the disk, so a leader whose disk
 //     hangs keeps its leadership). Every access registers its number in a slot. One goroutine per group polls the slots
 //     and counts its polls, so that a pause of the process is not mistaken for a hung disk. A write that ends after its

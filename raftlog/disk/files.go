@@ -9,6 +9,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/parterre/parterre/internal/nofile"
 )
 
 // Names in a group's directory.
@@ -155,8 +157,15 @@ func makeDir(path string) error {
 }
 
 // SyncDir fsyncs a directory: its names, not the files in it.
-func SyncDir(path string) error {
-	dir, err := os.Open(path)
+func SyncDir(path string) error { return syncDir(path, openWhenFree) }
+
+// openWhenFree opens a file for reading. It waits some seconds if no file is free.
+func openWhenFree(path string) (*os.File, error) {
+	return nofile.Retry(func() (*os.File, error) { return os.Open(path) })
+}
+
+func syncDir(path string, open func(string) (*os.File, error)) error {
+	dir, err := open(path)
 	if err != nil {
 		return fmt.Errorf("disk: %w", err)
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/internal/guard"
+	"github.com/parterre/parterre/internal/nofile"
 )
 
 // op is the kind of an access, for the watchdog's messages and the metrics' labels.
@@ -66,6 +67,9 @@ func (g *gate) write(o op, bytes int, f func() error) error {
 		return err
 	}
 	err := g.access(o, bytes, f)
+	if o == opSnapshot && nofile.Is(err) { // nothing relies on an unfinished snapshot, and its owner starts another
+		return fmt.Errorf("disk: %s: %w", o, err)
+	}
 	if err != nil {
 		return g.fail(fmt.Errorf("%w: %s: %w", ErrFault, o, err))
 	}

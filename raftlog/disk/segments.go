@@ -3,6 +3,7 @@ package disk
 import (
 	"errors"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"syscall"
@@ -10,6 +11,8 @@ import (
 	"github.com/coreos/etcd/pkg/fileutil"
 	walfs "github.com/hashicorp/raft-wal/fs"
 	"github.com/hashicorp/raft-wal/types"
+
+	"github.com/parterre/parterre/internal/nofile"
 )
 
 // segmentFiles are raft-wal's files. An append is a direct write where that is possible. Otherwise it uses fdatasync: a
@@ -29,7 +32,7 @@ func (s segmentFiles) ListDir(dir string) ([]string, error) {
 }
 
 func (s segmentFiles) Create(dir, name string, size uint64) (types.WritableFile, error) {
-	made, err := s.FS.Create(dir, name, size)
+	made, err := nofile.Retry(func() (types.WritableFile, error) { return s.FS.Create(dir, name, size) })
 	if file, ok := made.(*walfs.File); ok && err == nil {
 		return &segmentFile{WritableFile: made, file: &file.File, direct: s.direct}, nil
 	}
@@ -72,7 +75,9 @@ func (f *segmentFile) WriteAt(b []byte, at int64) (int, error) {
 func (f *segmentFile) Sync() (err error) {
 	switch {
 	case !f.named:
-		err = f.WritableFile.Sync()
+		if err = f.WritableFile.Sync(); nofile.Is(err) { // the file is fsynced, but its directory could not be opened
+			err = SyncDir(filepath.Dir(f.file.Name()))
+		}
 	case f.dirty:
 		for err = syscall.EINTR; errors.Is(err, syscall.EINTR); { // as os.File.Sync does
 			err = fileutil.Fdatasync(f.file)

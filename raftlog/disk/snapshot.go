@@ -8,12 +8,16 @@ import (
 	"hash"
 	"hash/crc64"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"sync/atomic"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/parterre/parterre/internal/nofile"
 )
 
 // snapshotStore is raft.FileSnapshotStore behind the gate. Raft sees only the newest snapshot. Otherwise it would fall
@@ -30,6 +34,9 @@ type snapshotStore struct {
 	// the state's own SHA-256, and reading a snapshot is the slowest part of a start.
 	proven *atomic.Pointer[string]
 	mu     sync.Mutex // held while snapshots are renamed and reaped, and while they are listed
+	// writing is read-locked by each open sink. littered means that a snapshot got no file and left its directory.
+	writing  sync.RWMutex
+	littered atomic.Bool
 
 	divergedOnce sync.Once
 	diverged     chan struct{} // closed once an installed snapshot contradicts the log
@@ -38,18 +45,23 @@ type snapshotStore struct {
 func (s *snapshotStore) Create(version raft.SnapshotVersion, index, term uint64, configuration raft.Configuration,
 	configurationIndex uint64, trans raft.Transport,
 ) (raft.SnapshotSink, error) {
+	if s.littered.Load() && s.writing.TryLock() {
+		s.littered.Store(removeUnfinished(s.dir, s.gate.logger) != nil)
+		s.writing.Unlock()
+	}
+	s.writing.RLock()
 	sink := &snapshotSink{store: s, index: index, term: term}
-	err := s.gate.write(opSnapshot, 0, func() error {
-		inner, err := s.inner.Create(version, index, term, configuration, configurationIndex, trans)
-		if err != nil {
+	err := s.gate.write(opSnapshot, 0, func() (err error) {
+		if sink.inner, err = s.inner.Create(version, index, term, configuration, configurationIndex, trans); err != nil {
+			sink.inner = nil
 			return err
 		}
-		sink.inner, sink.dir = inner, filepath.Join(s.dir, inner.ID()+tmpSuffix)
+		sink.dir = filepath.Join(s.dir, sink.inner.ID()+tmpSuffix)
 		sink.file, err = os.OpenFile(filepath.Join(sink.dir, stateFile), os.O_WRONLY, fileMode)
 		return err
 	})
 	if err != nil {
-		return nil, err
+		return nil, sink.end(err)
 	}
 	if s.key == nil {
 		return sink, nil
@@ -146,6 +158,23 @@ func (s *snapshotSink) Close() error {
 		return nil
 	}
 	s.ended = true
+	return s.end(s.finish())
+}
+
+// end returns the error with which the snapshot ended. If the snapshot got no file, end first closes its files. The
+// next snapshot removes them, since that needs a free file, too.
+func (s *snapshotSink) end(err error) error {
+	defer s.store.writing.RUnlock()
+	if nofile.Is(err) {
+		if s.inner != nil {
+			_ = s.inner.Cancel()
+		}
+		s.store.littered.Store(true)
+	}
+	return err
+}
+
+func (s *snapshotSink) finish() error {
 	if s.sealed != nil {
 		if err := s.sealed.Close(); err != nil {
 			return err
@@ -159,14 +188,27 @@ func (s *snapshotSink) Close() error {
 		return err
 	}
 	// The inner store fsyncs the files and the parent directory, but not the snapshot's own directory.
-	if err := gate.write(opSnapshot, 0, func() error { return SyncDir(s.dir) }); err != nil {
+	if err := gate.write(opSnapshot, 0, func() error { return syncDir(s.dir, os.Open) }); err != nil {
 		return err
 	}
-	if err := gate.write(opSnapshot, 0, s.inner.Close); err != nil {
+	if err := gate.write(opSnapshot, 0, s.closeInner); err != nil {
 		return err
 	}
 	s.store.compareLog(s.index, s.term)
 	return nil
+}
+
+// closeInner renames the snapshot. The inner store needs further files after that, to make the name durable. If it gets
+// none, the snapshot must not stay visible.
+func (s *snapshotSink) closeInner() error {
+	err := s.inner.Close()
+	if nofile.Is(err) {
+		undo := os.Rename(strings.TrimSuffix(s.dir, tmpSuffix), s.dir)
+		if undo != nil && !errors.Is(undo, fs.ErrNotExist) {
+			return undo
+		}
+	}
+	return err
 }
 
 type writerFunc func(p []byte) (int, error)
@@ -179,7 +221,8 @@ func (s *snapshotSink) Cancel() error {
 		return nil
 	}
 	s.ended = true
-	return s.store.gate.write(opSnapshot, 0, func() error { return errors.Join(s.file.Close(), s.inner.Cancel()) })
+	cancel := func() error { return errors.Join(s.file.Close(), s.inner.Cancel()) }
+	return s.end(s.store.gate.write(opSnapshot, 0, cancel))
 }
 
 const metaFile = "meta.json"
@@ -191,7 +234,7 @@ type description struct {
 }
 
 func describe(folder string) (*description, error) {
-	text, err := os.ReadFile(filepath.Join(folder, metaFile))
+	text, err := nofile.Retry(func() ([]byte, error) { return os.ReadFile(filepath.Join(folder, metaFile)) })
 	if err != nil {
 		return nil, err
 	}
@@ -239,7 +282,7 @@ func openVerified(folder string) (*raft.SnapshotMeta, *verified, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	file, err := os.Open(filepath.Join(folder, stateFile))
+	file, err := openWhenFree(filepath.Join(folder, stateFile))
 	if err != nil {
 		return nil, nil, err
 	}

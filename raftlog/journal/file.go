@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/parterre/parterre/internal/nofile"
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
@@ -156,7 +157,9 @@ func baseOf(path string) (uint64, error) {
 
 // createFile makes an empty file.
 func createFile(path string, partition uint32, base uint64) (*file, error) {
-	handle, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC, fileMode)
+	handle, err := nofile.Retry(func() (*os.File, error) {
+		return os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC, fileMode)
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -513,4 +514,21 @@ func TestAnEncryptedJournalShowsNothing(t *testing.T) {
 	if err := ReadFiles(dir, nil, func(Entry) error { return nil }); !errors.Is(err, disk.ErrEncrypted) {
 		t.Errorf("without the key: %v", err)
 	}
+}
+
+func TestTheNextFileWaitsUntilOneIsFree(t *testing.T) {
+	j := open(t, t.TempDir(), 256)
+	var limit syscall.Rlimit
+	if err := errors.Join(syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit),
+		syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Max: limit.Max})); err != nil {
+		t.Fatal(err)
+	}
+	restore := sync.OnceFunc(func() { _ = syscall.Setrlimit(syscall.RLIMIT_NOFILE, &limit) })
+	time.AfterFunc(200*time.Millisecond, restore)
+	want := fill(j, 1, 45)
+	restore()
+	if got := read(t, j, 0); !slices.Equal(got, want) {
+		t.Errorf("entries %v, want %v", got, want)
+	}
+	closeJournal(t, j)
 }
