@@ -48,6 +48,9 @@
 //	Options.MaxConns       1,024  incoming connections, welcome or not
 //	backlogConns           64     welcomed connections of one partition that Accept has not taken
 //
+// At MaxConns, a connection that has not finished its header makes room for the next, so that silent connections keep
+// no peer out. A welcomed connection never does.
+//
 // # Goroutines
 //
 // Serve is the caller's. It starts one goroutine per incoming connection, which lives until the header is answered
