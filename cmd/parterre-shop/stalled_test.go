@@ -1,0 +1,76 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/nodes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+)
+
+// sendRaw opens a connection to an address and sends a text.
+func sendRaw(t *testing.T, address, text string) net.Conn {
+	t.Helper()
+	c, err := net.Dial("tcp", address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = c.Close() })
+	_ = c.SetDeadline(time.Now().Add(time.Minute))
+	_, _ = io.WriteString(c, text)
+	return c
+}
+
+func TestStalledClientsMakeRoomForABuyer(t *testing.T) {
+	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.files.clients = 4 })
+	const half = "POST /webhooks/payment HTTP/1.1\r\nHost: a\r\nContent-Length: 99\r\n\r\n{"
+	var stalled []net.Conn
+	for range 6 {
+		stalled = append(stalled, sendRaw(t, s.listener.Addr().String(), half))
+	}
+	newBuyer(t).get(s.shop)
+	cut := make(chan bool, len(stalled))
+	for _, c := range stalled {
+		go func() {
+			got, err := io.ReadAll(c)
+			cut <- len(got) == 0 && err == nil // after a timeout the shop would answer
+		}()
+	}
+	if !<-cut {
+		t.Error("no stalled client made room")
+	}
+}
+
+func TestAShopThatStopsEndsItsLiveMaps(t *testing.T) {
+	t.Parallel()
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Type", "text/event-stream")
+		_ = http.NewResponseController(w).Flush()
+		<-r.Context().Done()
+	}))
+	defer node.Close()
+	var log bytes.Buffer
+	c := &config{listener: listen(t), log: slog.New(slog.NewTextHandler(&log, nil))}
+	cluster := &nodes.Nodes{Endpoints: []string{node.URL}, Log: c.log}
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	ended := make(chan error, 1)
+	go func() { ended <- c.serve(ctx, cluster.Proxy(func(*httputil.ProxyRequest) {}, nil)) }()
+	live := sendRaw(t, c.listener.Addr().String(), "GET /live HTTP/1.1\r\nHost: a\r\n\r\n")
+	if _, err := live.Read(make([]byte, 1)); err != nil {
+		t.Fatal(err)
+	}
+	stop()
+	if err := <-ended; err != nil || strings.Contains(log.String(), "unfinished") {
+		t.Errorf("the shop waited for the live map until its time was up: %v\n%s", err, &log)
+	}
+}

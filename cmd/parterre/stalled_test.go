@@ -1,0 +1,78 @@
+package main
+
+import (
+	"io"
+	"net"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/httpserver"
+)
+
+// stallInABody begins a hold, waits until the node asks for its body, and sends none.
+func stallInABody(t *testing.T, address string) {
+	t.Helper()
+	c, err := net.Dial("tcp", address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = c.Close() })
+	_ = c.SetDeadline(time.Now().Add(patience))
+	_, _ = io.WriteString(c, "POST /v1/events/opening/holds HTTP/1.1\r\nHost: localhost\r\nContent-Length: 99\r\n"+
+		"Expect: 100-continue\r\n\r\n")
+	const want = "HTTP/1.1 100"
+	got := make([]byte, len(want))
+	if _, err := io.ReadFull(c, got); string(got) != want {
+		t.Fatalf("%q, %v", got, err)
+	}
+}
+
+func TestAStalledClientFailsNoDrain(t *testing.T) {
+	p := startNodes(t, 1)
+	if _, err := p.api.SetAccess(t.Context(), "off"); err != nil {
+		t.Fatal(err)
+	}
+	key, err := p.api.PutKey(t.Context(), "autoscaler", client.KeySettings{Roles: []string{"operator"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	writeFile(t, filepath.Join(dir, "key"), key.Secret)
+	gateway := startServe(t, "", filepath.Join(dir, "g"), freeAddress(t),
+		"--role", "gateway", "--join", p.peers(), "--key-file", filepath.Join(dir, "key"))
+	voter := startServe(t, "alone", filepath.Join(dir, "v"), freeAddress(t))
+	for _, j := range []*joiner{gateway, voter} {
+		j.waitReady(t)
+		stallInABody(t, j.http)
+		if j.stop(t); !strings.Contains(j.logged(), "stalled=1") || strings.Contains(j.logged(), "without leaving") {
+			t.Errorf("the log does not count the client, or the node did not leave:\n%s", j.logged())
+		}
+	}
+	deadline := time.Now().Add(patience)
+	for text := "gateway"; strings.Contains(text, "gateway"); time.Sleep(50 * time.Millisecond) {
+		if text = member(t, cli.ExitOK, p.Endpoints(), "list"); time.Now().After(deadline) {
+			t.Fatalf("the gateway is still a member:\n%s", text)
+		}
+	}
+}
+
+func TestAllPortsTogetherLeaveFilesForDiskAndPeers(t *testing.T) {
+	for _, limit := range []int{192, 256, 1_024, 1 << 20} {
+		f := divideFiles(httpserver.NewBudget(limit))
+		left := limit - f.connections(1<<30) - f.admin - f.owner - f.peer
+		if left < f.peer+processFiles+2*partitionFiles || min(f.admin, f.owner) < 4 || f.http < limit/3 {
+			t.Errorf("%d files: %+v leave %d", limit, f, left)
+		}
+	}
+	few := divideFiles(httpserver.NewBudget(256))
+	if err := few.check(3); err != nil {
+		t.Error(err)
+	}
+	if err := few.check(16); err == nil || !strings.Contains(err.Error(), "at least 832") {
+		t.Errorf("16 partitions: %v", err)
+	}
+}

@@ -1,0 +1,170 @@
+package httpserver_test
+
+import (
+	"bufio"
+	"context"
+	"io"
+	"io/fs"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/parterre/parterre/internal/httpserver"
+)
+
+func TestAnHTTP2ClientThatStopsReadingIsCut(t *testing.T) {
+	t.Parallel()
+	s := start(t, false, func(server *http.Server, _ *httpserver.Options) {
+		server.WriteTimeout /= 100
+		server.HTTP2.WriteByteTimeout /= 100
+	})
+	s.send(get2("/long"))
+	if s.result() == nil {
+		t.Error("the whole answer was written")
+	}
+	s.waitOpen(0)
+}
+
+// paceTimeout is the time for each piece in the tests of paced servers.
+const paceTimeout = 2 * time.Second
+
+func paced(server *http.Server, o *httpserver.Options) {
+	o.Paced, server.ReadTimeout, server.WriteTimeout = true, paceTimeout, paceTimeout
+}
+
+func TestAPacedServerCutsAStalledTransfer(t *testing.T) {
+	t.Parallel()
+	s := start(t, false, paced)
+	s.send(halfBody)
+	s.send(get("/long"))
+	if s.result() == nil || s.result() == nil {
+		t.Error("a stalled transfer succeeded")
+	}
+	s.waitOpen(0)
+}
+
+func TestAPacedServerFinishesTransfersThatOutlastItsTimeouts(t *testing.T) {
+	t.Parallel()
+	s := start(t, false, paced)
+	const pieces = 32
+	up := s.send("POST /read HTTP/1.1\r\nHost: a\r\nContent-Length: 1048576\r\n\r\n")
+	down, slow := s.send(get("/long")), s.send("POST /decide HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n{}")
+	piece := make([]byte, len(longAnswer)/pieces)
+	for range pieces {
+		time.Sleep(2 * paceTimeout / pieces)
+		if _, err := io.ReadFull(down, piece); err != nil {
+			t.Fatal("download:", err)
+		}
+		if _, err := up.Write(piece); err != nil {
+			t.Fatal("upload:", err)
+		}
+	}
+	if first, second := s.result(), s.result(); first != nil || second != nil || !answered(up) {
+		t.Error(first, second)
+	}
+	if s.decide(); !answered(slow) {
+		t.Error("an answer that took long to compute was lost")
+	}
+}
+
+func TestShutdownCutsStalledClientsAndFinishesRequests(t *testing.T) {
+	onBothPaths(t, func(t *testing.T, fast bool) {
+		s := start(t, fast, limited(32, 0))
+		deciding := s.send(get("/decide"))
+		<-s.deciding
+		for _, text := range []string{get("/long"), get("/live"), "POST /read HTTP/1.1\r\nHost: a\r\n" +
+			"Content-Length: 100000\r\nExpect: 100-continue\r\n\r\n"} {
+			if _, err := s.send(text).Read(make([]byte, 1)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
+		defer cancel()
+		stopped := make(chan struct{})
+		go func() {
+			defer close(stopped)
+			s.Shutdown(ctx)
+		}()
+		s.waitOpen(1)
+		if s.decide(); !answered(deciding) {
+			t.Error("a request was cut while it was being decided")
+		}
+		if <-stopped; !strings.Contains(s.log.String(), "stalled=2 unfinished=0") {
+			t.Errorf("log: %s", &s.log)
+		}
+	})
+}
+
+func TestShutdownCutsAllWhenItsTimeIsUp(t *testing.T) {
+	onBothPaths(t, func(t *testing.T, fast bool) {
+		s := start(t, fast, limited(32, 0))
+		deciding := s.send(get("/decide"))
+		<-s.deciding
+		ctx, cancel := context.WithCancel(t.Context())
+		cancel()
+		if s.Shutdown(ctx); !closed(deciding) || !strings.Contains(s.log.String(), "unfinished=1") {
+			t.Errorf("log: %s", &s.log)
+		}
+	})
+}
+
+func TestARequestWithTwoLengthsClosesItsConnection(t *testing.T) {
+	onBothPaths(t, func(t *testing.T, fast bool) {
+		s := start(t, fast, limited(32, 0))
+		for _, line := range []string{"/ HTTP/1.1", "/proxy HTTP/1.1", "/ HTTP/1.0"} {
+			answers := bufio.NewReader(s.send("POST " + line + "\r\nHost: a\r\nConnection: keep-alive\r\n" +
+				"Content-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n" + get("/")))
+			first, err := http.ReadResponse(answers, nil)
+			if err != nil || first.Body.Close() != nil {
+				t.Fatal(line, err)
+			}
+			if rest, _ := answers.Peek(1); len(rest) > 0 || !first.Close {
+				t.Errorf("%s: the connection took another request", line)
+			}
+		}
+	})
+}
+
+func TestTooFewFilesAreRefusedWithARemedy(t *testing.T) {
+	b := httpserver.NewBudget(256)
+	if got := b.Share(4, 1_000) + b.Share(4, 10); got != 74 || b.Left() != 182 || b.Require(256, "a test") != nil {
+		t.Errorf("%d taken, %d left", got, b.Left())
+	}
+	if err := b.Require(257, "a test"); err == nil || !strings.Contains(err.Error(), "ulimit -n") {
+		t.Error(err)
+	}
+}
+
+// A server that is made elsewhere has no timeouts and no share of the open files.
+func TestNoProgramMakesItsOwnServer(t *testing.T) {
+	own := regexp.MustCompile(`http\.Server\{|new\(http\.Server\)|\w http\.Server\b|http\.(ListenAnd)?Serve(TLS)?\(|` +
+		`\.ListenAndServe(TLS)?\(`)
+	const root = "../.."
+	read := 0
+	for _, dir := range []string{
+		"actors", "cluster", "raftlog", "httpapi", "internal", "cmd/cli", "cmd/parterre", "cmd/parterre-shop",
+		"cmd/parterre-relay",
+	} {
+		err := filepath.WalkDir(filepath.Join(root, dir), func(path string, _ fs.DirEntry, err error) error {
+			if err != nil || filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") ||
+				filepath.Dir(path) == filepath.Join(root, "internal/httpserver") {
+				return err
+			}
+			text, err := os.ReadFile(path)
+			read++
+			for line := range strings.Lines(string(text)) {
+				if code, _, _ := strings.Cut(line, "// "); own.MatchString(code) {
+					t.Errorf("%s: use httpserver.New and httpserver.Start: %s", path, line)
+				}
+			}
+			return err
+		})
+		if err != nil || read == 0 {
+			t.Fatal(dir, err)
+		}
+	}
+}
