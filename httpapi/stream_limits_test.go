@@ -446,3 +446,17 @@ func TestABatchThatIsRefusedCostsNothing(t *testing.T) {
 	}
 	h.batch(op("hold", "e", oneSeat), confirm)
 }
+
+// HTTP/2 resets a stream at its write deadline even if nothing is being written. A keep-alive may come up to two
+// intervals after an answer.
+func TestAQuietHTTP2StreamOutlivesTheDeadlineOfItsLastAnswer(t *testing.T) {
+	t.Parallel()
+	node, h, _ := kept(t, Limits{StreamKeepAlive: 2 * time.Second, StreamWrite: 3500 * time.Millisecond})
+	node.release()
+	k := h.stream(0, true)
+	k.say(streamOp(1, "hold", "e", oneSeat))
+	k.hear()
+	if _, err := k.lines.ReadByte(); err != nil {
+		t.Fatalf("no keep-alive: %v", err)
+	}
+}

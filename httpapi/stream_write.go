@@ -165,7 +165,9 @@ func (o *streamOut) keepAlive() {
 		return
 	}
 	if o.wrote {
-		o.wrote = false
+		// The next keep-alive may come after the deadline, at which HTTP/2 resets a stream even between writes.
+		o.wrote, o.deadline = false, time.Time{}
+		_ = s.control.SetWriteDeadline(o.deadline) // if this fails, so does the next write
 		return
 	}
 	if o.w.Msgpack {
