@@ -109,7 +109,7 @@ spec:
             - {name: http, containerPort: 8080}
             - {name: peer, containerPort: 7080}
             - {name: admin, containerPort: 9080}
-          readinessProbe: # not at the buyers' port, which closes connections past --connections
+          readinessProbe: # not at the buyers' port, which may be full
             httpGet: {path: /readyz, port: admin}
             periodSeconds: 2
             failureThreshold: 2
