@@ -31,7 +31,7 @@ func (c *conn) begin(shared bool) {
 
 // reply collects the answers to the first n requests.
 func (c *conn) reply(n int) {
-	if n > 0 && c.l.isClosed() {
+	if n > 0 && (c.l.isClosed() || c.slot.Crowded()) {
 		c.requests[n-1].header["Connection"] = closing
 	}
 	c.encode(n)
@@ -115,7 +115,7 @@ func (c *conn) send(x *Exchange, answer []byte) bool {
 	if c.encode(slices.Index(c.requests, x)); c.over {
 		return true // nobody will read it
 	}
-	if c.l.isClosed() {
+	if c.l.isClosed() || c.slot.Crowded() {
 		x.header["Connection"] = closing
 	}
 	c.out = x.appendHead(c.out)

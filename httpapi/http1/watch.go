@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"slices"
 	"time"
+
+	"github.com/parterre/parterre/internal/httpserver"
 )
 
 // watch waits for input on idle connections, until the listener and all its connections are closed.
@@ -120,7 +122,7 @@ func (l *Listener) serveTogether(requests []*Exchange) (served int) {
 		}
 		served = len(requests)
 	}()
-	return l.together.Serve(l.server.Handler, requests)
+	return l.together.Serve(httpserver.Inner(l.server.Handler), requests)
 }
 
 // one serves requests one after another.

@@ -68,8 +68,7 @@ func (p *port) setLimits(most, perAddress int) {
 	p.perAddress.Store(int64(perAddress))
 }
 
-// crowded reports whether connections should close after their next answer. An idle connection might be cut just when
-// its client sends the next request.
+// crowded reports whether seven eighths of the port are in use.
 func (p *port) crowded() bool {
 	most := p.most.Load()
 	return p.open.Load() >= most-most/8

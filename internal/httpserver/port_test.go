@@ -58,6 +58,18 @@ func TestTheLongestWaitMakesRoomBeforeALiveStream(t *testing.T) {
 	})
 }
 
+func TestACrowdedPortKeepsNoConnectionAfterItsAnswer(t *testing.T) {
+	onBothPaths(t, func(t *testing.T, fast bool) {
+		s := start(t, fast, limited(2, 0))
+		for _, crowded := range []bool{false, true} {
+			answer, err := http.ReadResponse(bufio.NewReader(s.send(get("/"))), nil)
+			if err != nil || answer.Close != crowded {
+				t.Errorf("crowded: %t: %+v, %v", crowded, answer, err)
+			}
+		}
+	})
+}
+
 func TestSingleBytesAreNoProgress(t *testing.T) {
 	t.Parallel()
 	s := start(t, false, limited(1, 0))

@@ -68,14 +68,13 @@ type Server struct {
 	serving sync.WaitGroup
 }
 
-type slotKey struct{}
-
 // Start serves a listener with a server from New, until Shutdown or Close.
 func Start(l net.Listener, server *http.Server, o Options) *Server {
 	o.Connections = cmp.Or(o.Connections, localConnections)
 	s := &Server{http: server, port: newPort(l, o), paced: o.Paced, log: cmp.Or(o.Log, slog.Default())}
 	s.log = s.log.With("port", o.Name)
-	server.Handler, server.ErrorLog, server.TLSConfig = s.follow(server.Handler), log.New(serverLog{s.log}, "", 0), o.TLS
+	server.Handler = &handler{next: Inner(server.Handler), server: s}
+	server.ErrorLog, server.TLSConfig = log.New(serverLog{s.log}, "", 0), o.TLS
 	server.ConnContext = func(ctx context.Context, c net.Conn) context.Context {
 		return context.WithValue(ctx, slotKey{}, slotOf(c))
 	}
@@ -96,22 +95,6 @@ func Start(l net.Listener, server *http.Server, o Options) *Server {
 		}
 	})
 	return s
-}
-
-// follow returns a handler that keeps each connection's Slot informed.
-func (s *Server) follow(handler http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		crowded := s.port.crowded()
-		if crowded {
-			closeAfter(w)
-		}
-		slot, _ := r.Context().Value(slotKey{}).(*Slot)
-		if slot == nil { // the Front serves it
-			handler.ServeHTTP(w, r)
-			return
-		}
-		(&exchange{ResponseWriter: w, server: s, slot: slot, closes: crowded || mayHaveTwoLengths(r)}).serve(handler, r)
-	})
 }
 
 // SetLimits changes Options.Connections and Options.PerAddress.

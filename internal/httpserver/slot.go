@@ -80,6 +80,10 @@ func (s *Slot) Follow(state http.ConnState) {
 	}
 }
 
+// Crowded reports whether the connection should close after its next answer, because its port is nearly full. As an
+// idle connection it might be cut just when its client sends the next request.
+func (s *Slot) Crowded() bool { return s != nil && s.port.crowded() }
+
 // waits records that the connection waits from now on, unless a handler runs.
 func (s *Slot) waits() { s.since.Store(int64(now())) }
 

@@ -34,25 +34,10 @@ func Timeout(d time.Duration) time.Duration {
 // New creates a server with all timeouts. Start runs it with a limit on connections.
 func New(h http.Handler) *http.Server {
 	return &http.Server{
-		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if mayHaveTwoLengths(r) {
-				closeAfter(w)
-			}
-			h.ServeHTTP(w, r)
-		}),
+		Handler:           &handler{next: h},
 		ReadHeaderTimeout: Timeout(HeaderTimeout), ReadTimeout: Timeout(BodyTimeout),
 		WriteTimeout: Timeout(AnswerTimeout), IdleTimeout: Timeout(IdleTimeout),
 		// A stream's write deadline only queues a reset, behind the write that is blocked.
 		HTTP2: &http.HTTP2Config{WriteByteTimeout: Timeout(StallTimeout)},
 	}
 }
-
-// mayHaveTwoLengths reports whether a request may have come with both Transfer-Encoding and Content-Length. A proxy may
-// have seen another end of it, so its connection must close (RFC 9112, 6.1). net/http silently removes Content-Length
-// from a chunked request, and Transfer-Encoding from a request of HTTP/1.0, so all such requests count.
-func mayHaveTwoLengths(r *http.Request) bool {
-	return r.ProtoMajor == 1 && (len(r.TransferEncoding) > 0 || r.ProtoMinor == 0)
-}
-
-// closeAfter makes the connection close after this answer.
-func closeAfter(w http.ResponseWriter) { w.Header().Set("Connection", "close") }
