@@ -60,7 +60,7 @@ func newDemo(std cli.Streams) *cobra.Command {
 				fmt.Fprintf(std.Out, "The cluster answers at %s\n", d.endpoints[0])
 			}
 			d.bank.Second = time.Second
-			go d.bank.Run(cmd.Context(), demoDay)
+			guard.Task(d.log, "playing the payment provider").Go(func() { d.bank.Run(cmd.Context(), demoDay) })
 			return cli.Fail(cli.ExitFailure, d.start(cmd.Context()))
 		},
 	}

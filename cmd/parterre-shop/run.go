@@ -34,6 +34,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/guard"
 	"github.com/parterre/parterre/internal/httpserver"
 )
 
@@ -117,18 +118,23 @@ func (c *config) run(ctx context.Context) error {
 		return errors.Join(server.Sale.Follow(ctx, tx, changes), server.Notify.Follow(ctx, tx, changes),
 			c.analytics.Follow(ctx, tx, changes))
 	}
-	working.Go(func() { stop(copier.Run(ctx)) })
-	working.Go(func() { pulse.Run(ctx, db.Background) })
-	working.Go(func() { server.Sale.Queue().Sweep(ctx) })
-	working.Go(func() { server.Sale.CancelledEvents().Sweep(ctx) })
-	working.Go(func() { server.Post.Queue().Sweep(ctx) })
-	working.Go(func() { server.Notify.Run(ctx) })
-	working.Go(func() { c.analytics.Run(ctx) })
-	working.Go(func() { server.Post.SendSlowly(ctx, server.Memberships.Queue()) })
-	working.Go(func() { server.Post.SendSlowly(ctx, (&letters.Letters{Post: server.Post, Log: c.log}).Queue()) })
-	working.Go(func() { server.Sale.ReconcileDaily(ctx) })
-	working.Go(func() { server.Sale.IndexNames(ctx) })
-	working.Go(func() { forgetDaily(ctx, db, server.Catalog, c.log) })
+	newsletters := &letters.Letters{Post: server.Post, Log: c.log}
+	for name, loop := range map[string]func(context.Context){
+		"copying sales":           func(ctx context.Context) { stop(copier.Run(ctx)) },
+		"watching the database":   func(ctx context.Context) { pulse.Run(ctx, db.Background) },
+		"resuming purchases":      server.Sale.Queue().Sweep,
+		"refunding events":        server.Sale.CancelledEvents().Sweep,
+		"sending mails":           server.Post.Queue().Sweep,
+		"sending notices":         server.Notify.Run,
+		"sending analytics":       c.analytics.Run,
+		"writing to members":      func(ctx context.Context) { server.Post.SendSlowly(ctx, server.Memberships.Queue()) },
+		"sending newsletters":     func(ctx context.Context) { server.Post.SendSlowly(ctx, newsletters.Queue()) },
+		"reconciling payments":    server.Sale.ReconcileDaily,
+		"indexing names":          server.Sale.IndexNames,
+		"forgetting expired data": func(ctx context.Context) { forgetDaily(ctx, db, server.Catalog, c.log) },
+	} {
+		working.Go(guard.Task(c.log, name).Restarting(ctx, func() { loop(ctx) }))
+	}
 	err = c.serve(ctx, server.Handler())
 	stop(err)
 	if cause := context.Cause(ctx); !errors.Is(cause, context.Canceled) {
