@@ -31,6 +31,9 @@ type BoxOfficeRequest struct {
 	PartyTypes []TypeQuantity
 	// ExpectedTotal refuses a payment if the total differs.
 	ExpectedTotal Amount
+	// GroupTotal is the total of all parts of a group's confirmation, if it differs from ExpectedTotal. The event then
+	// refuses its part, and so remembers the group's refusal. It is in no log.
+	GroupTotal Amount
 	// Gate is where a ticket is scanned.
 	Gate string
 	// ScannedAtMillis is the time on the scanner's clock. It is passed on to followers of the changes, and affects no

@@ -1,6 +1,9 @@
 package seatmap
 
-import "github.com/parterre/parterre/actors/feature"
+import (
+	"github.com/parterre/parterre/actors/feature"
+	"github.com/parterre/parterre/actors/pages"
+)
 
 // Buyers are counted by the places that their holds and orders have together.
 
@@ -112,10 +115,11 @@ func (m *Map) compact() {
 		record := m.inside.records.edit(number)
 		record.gate = m.text.put(old.get(record.gate))
 	})
-	q := &m.unchanged.records
-	for number := q.Head; number < q.Tail; number++ {
-		if r := q.At(number); r.code != CodeOK {
-			q.Edit(number).about = uint32(m.text.put(old.get(text(r.about))))
+	for _, q := range []*pages.Queue[receipt]{&m.kept.records, &m.recent.records} {
+		for number := q.Head; number < q.Tail; number++ {
+			if r := q.At(number); r.code != CodeOK {
+				q.Edit(number).about = uint32(m.text.put(old.get(text(r.about))))
+			}
 		}
 	}
 }

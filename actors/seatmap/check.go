@@ -228,10 +228,11 @@ func (v *visit) buyers() error {
 // keys checks that every receipt can be answered, and that holds count their receipts correctly.
 func (v *visit) keys() error {
 	m := v.m
-	for _, l := range []*ledger{&m.changes, &m.unchanged} {
+	for _, l := range m.ledgers() {
 		for number := l.records.Head; number < l.records.Tail; number++ {
 			r := l.records.At(number)
-			if r.key == (Key{}) || (r.code != CodeOK && r.hold != none) || r.created != (l == &m.changes) {
+			misplaced := r.created != (l == &m.changes) && (l != &m.kept || r.state != HoldConfirmed)
+			if r.key == (Key{}) || (r.code != CodeOK && r.hold != none) || misplaced {
 				return broken("receipt %d: code %s, hold %d", number, r.code, r.hold)
 			}
 			if r.hold == none {

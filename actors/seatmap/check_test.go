@@ -84,7 +84,7 @@ func (m *Map) checkIndexes() error {
 	if ids != m.holdIDs.Len() || names != m.buyerNames.Len() {
 		return broken("%d of %d ids and %d of %d buyers in the indexes", m.holdIDs.Len(), ids, m.buyerNames.Len(), names)
 	}
-	for _, l := range []*ledger{&m.changes, &m.unchanged} {
+	for _, l := range m.ledgers() {
 		if l.records.Count() != uint64(l.keys.Len()) {
 			return broken("%d of %d keys in the index", l.keys.Len(), l.records.Count())
 		}
@@ -106,9 +106,11 @@ func (m *Map) checkText() error {
 	for number := range m.holds.high {
 		live += textSize(m.text.get(m.holds.at(number).reference)) + textSize(m.metadataOf(number))
 	}
-	for number := m.unchanged.records.Head; number < m.unchanged.records.Tail; number++ {
-		if r := m.unchanged.records.At(number); r.code != CodeOK {
-			live += textSize(m.text.get(text(r.about)))
+	for _, l := range m.ledgers() {
+		for number := l.records.Head; number < l.records.Tail; number++ {
+			if r := l.records.At(number); r.code != CodeOK {
+				live += textSize(m.text.get(text(r.about)))
+			}
 		}
 	}
 	m.eachCheckIn(func(_ uint64, number uint32) { live += textSize(m.text.get(m.inside.records.at(number).gate)) })

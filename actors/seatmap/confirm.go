@@ -7,6 +7,9 @@ func (m *Map) confirm(d *decision) Code {
 	if code := d.checkTexts(); code != CodeOK {
 		return code
 	}
+	if box := d.req.BoxOffice; box != nil && box.GroupTotal.Said() {
+		return d.checkTotal(box.GroupTotal.Units())
+	}
 	number, ok := m.findHold(d.req.ID)
 	if !ok {
 		return CodeUnknownHold

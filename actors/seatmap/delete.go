@@ -25,7 +25,7 @@ func (m *Map) deleteEvent(d *decision) Code {
 
 // lastUsedMillis returns when the newest remembered key was used, or when the newest hold ended.
 func (m *Map) lastUsedMillis() (millis int64) {
-	for _, l := range []*ledger{&m.changes, &m.unchanged} {
+	for _, l := range m.ledgers() {
 		if l.records.Count() > 0 {
 			millis = max(millis, l.records.At(l.records.Tail-1).atMillis)
 		}

@@ -13,7 +13,7 @@
 //   - A hold that was released, even after it had expired, never has places again.
 //   - A key that is known gets its first answer again, with the current state and metadata. Successes are answered from
 //     a receipt, the first time as well as again, so the two cannot differ. Refusals are remembered if the caller chose
-//     the key, except for those that decide nothing (keys.go).
+//     the key, except for those that decide nothing (keys.go). No rush pushes a payment's key out (payments.go).
 //   - Every change of the state adds one to the revision, including each hold that expires; nothing else does.
 //   - Hash is kept current in time proportional to the change; Rehash computes it from scratch and finds the same.
 //   - A restored map behaves exactly like the map that was encoded, and encodes to the same bytes. Damaged bytes are an

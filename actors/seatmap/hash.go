@@ -38,6 +38,7 @@ const (
 	seedMoved
 	seedMetadata
 	seedTimeZone
+	seedRecent
 )
 
 // scalarElement returns the element hash of a number that a later feature level added. Below that level, the number is
@@ -175,7 +176,10 @@ func (m *Map) foldScalars(sum, holds, claims, rosters, buyers uint64) uint64 {
 	x = fold(x, pair(m.holds.high, m.claims.high))
 	x = fold(x, pair(m.rosters.high, m.buyers.high))
 	x = fold(fold(x, m.changes.records.Head), m.changes.records.Tail)
-	x = fold(fold(x, m.unchanged.records.Head), m.unchanged.records.Tail)
+	x = fold(fold(x, m.kept.records.Head), m.kept.records.Tail)
+	if q := &m.recent.records; q.Tail > 0 {
+		x = fold(fold(x, q.Head), q.Tail)
+	}
 	x = fold(fold(x, m.tombstones.Head), m.tombstones.Tail)
 	return finish(x)
 }
@@ -219,7 +223,7 @@ func (m *Map) resum() uint64 {
 	for i := range m.buyers.high {
 		sum += m.buyerElement(i)
 	}
-	for _, l := range []*ledger{&m.changes, &m.unchanged} {
+	for _, l := range m.ledgers() {
 		for number := l.records.Head; number < l.records.Tail; number++ {
 			sum += m.receiptElement(l.seed, number, l.records.At(number))
 		}

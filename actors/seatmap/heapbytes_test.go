@@ -44,7 +44,8 @@ func (m *Map) HeapBytes() int {
 	return m.status.Bytes() + m.owner.Bytes() + m.next.Bytes() + m.areas.Bytes() + m.tallies.Bytes() +
 		m.holds.heapBytes() + m.claims.heapBytes() + m.rosters.heapBytes() + m.buyers.heapBytes() +
 		m.cancelled.heapBytes() + m.fares.slots.Bytes() +
-		m.changes.heapBytes() + m.unchanged.heapBytes() + m.deadlines.heap.Bytes() + m.tombstones.Bytes() +
+		m.changes.heapBytes() + m.kept.heapBytes() + m.recent.heapBytes() +
+		m.deadlines.heap.Bytes() + m.tombstones.Bytes() +
 		m.holdIDs.Bytes() + m.buyerNames.Bytes() + m.text.heapBytes() + int(unsafe.Sizeof(priceBook{}))*cap(m.books) + 8*cap(m.scratch.marks) +
 		m.seating.heapBytes()
 }

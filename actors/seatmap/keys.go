@@ -75,13 +75,28 @@ func (m *Map) drop(l *ledger) {
 	}
 }
 
+// ledgers returns all ledgers. A key is looked up in this order.
+func (m *Map) ledgers() [3]*ledger { return [...]*ledger{&m.changes, &m.kept, &m.recent} }
+
 // receiptOf returns the receipt of a key, or nil.
 func (m *Map) receiptOf(key Key) *receipt {
 	r, _, ok := m.changes.find(key)
-	if !ok {
-		r, _, _ = m.unchanged.find(key)
+	if !ok && m.kept.records.Count() > 0 {
+		r, _, ok = m.kept.find(key)
+	}
+	if !ok && m.recent.records.Count() > 0 {
+		r, _, _ = m.recent.find(key)
 	}
 	return r
+}
+
+// receiptAnywhere returns the receipt of a key and the map that has it, which may be from before a move, or nil.
+func (m *Map) receiptAnywhere(key Key) (*receipt, *Map) {
+	r := m.receiptOf(key)
+	if r == nil && m.moved != nil {
+		return m.moved.before.receiptAnywhere(key)
+	}
+	return r, m
 }
 
 // replay answers a request whose key is known, and reports whether the key is known.
@@ -119,7 +134,7 @@ const maxMends = 8
 // gets its own first answer again, and a key still buys at most one hold. Labels of a mismatch have the first answer.
 func (m *Map) keyIsUsed(d *decision, answered bool) bool {
 	for mends := 0; d.ans.Code == CodeIdempotencyMismatch && m.level >= feature.FreeKeys; mends++ {
-		if d.req.Op != OpConfirm || d.first != CodeHoldExpired && d.first != CodeTotalMismatch || mends == maxMends {
+		if d.req.Op != OpConfirm || !d.first.mendable() || mends == maxMends {
 			d.ans.Labels = append(d.ans.Labels, d.first.String())
 			break
 		}
@@ -127,6 +142,10 @@ func (m *Map) keyIsUsed(d *decision, answered bool) bool {
 		if d.key = d.key.successor(); !m.replay(d, answered) {
 			return false
 		}
+	}
+	refused := d.ans.Code != CodeOK && (d.ans.Replayed || d.first != CodeOK)
+	if refused && answered && d.req.Op == OpConfirm && m.level >= feature.FinalRefusals {
+		m.preferOrder(d)
 	}
 	return true
 }
@@ -139,30 +158,44 @@ func (k Key) successor() Key {
 // Remembers reports whether the key is known. A request with that key gets its first answer again, or is refused if it
 // differs from the first request.
 func (m *Map) Remembers(key Key) bool {
-	return key != (Key{}) && (m.receiptOf(key) != nil || m.moved != nil && m.moved.before.Remembers(key))
+	r, _ := m.receiptAnywhere(key)
+	return key != (Key{}) && r != nil
 }
 
 // remember keeps the receipt of a request: for every change, and for a request that changed nothing if the caller chose
 // the key.
 func (m *Map) remember(r *receipt, d *decision) {
+	if d.first != CodeOK && m.level >= feature.FinalRefusals {
+		m.keepMended(d)
+	}
 	switch {
 	case d.changed:
 		m.note(&m.changes, r)
-		return
-	case !d.req.CallerKey || r.code == CodeOverloaded || r.code == CodeInUse: // these refusals do not use the key up
-		return
-	case (r.code == CodeInvalid || r.code == CodeNotOnSale) && m.level >= feature.FreeKeys:
-		return
+	case !d.req.CallerKey || r.code.LeavesKeyFree(d.req.Op, m.level):
+	case m.level < feature.FinalRefusals:
+		m.noteAmongNewest(&m.kept, r, d.ans)
+	case !d.req.Op.pays():
+		m.noteAmongNewest(&m.recent, r, d.ans)
+	case r.code != CodeOK || m.hasRoomFor(d.req.Op): // a refusal was given only if it had room
+		m.noteUnchanged(&m.kept, r, d.ans)
 	}
+}
+
+// noteUnchanged notes the receipt of a request that changed nothing, with the texts of its refusal.
+func (m *Map) noteUnchanged(l *ledger, r *receipt, ans *Answer) {
 	if r.code != CodeOK {
-		m.scratch.words = appendRefusal(m.scratch.words[:0], r.code, d.ans)
+		m.scratch.words = appendRefusal(m.scratch.words[:0], r.code, ans)
 		if len(m.scratch.words) > m.limits.refusalBytes {
 			return
 		}
 		r.about = uint32(m.text.putBytes(m.scratch.words))
 	}
-	m.note(&m.unchanged, r)
-	l := &m.unchanged
+	m.note(l, r)
+}
+
+// noteAmongNewest calls noteUnchanged, and forgets the oldest receipts beyond the limits of refusals.
+func (m *Map) noteAmongNewest(l *ledger, r *receipt, ans *Answer) {
+	m.noteUnchanged(l, r, ans)
 	for l.records.Count() > uint64(m.limits.refusals) || l.bytes > m.limits.refusalBytes {
 		m.drop(l)
 	}
@@ -170,12 +203,16 @@ func (m *Map) remember(r *receipt, d *decision) {
 
 // forget clears away keys and tombstones that are old enough, a bounded number at a time.
 func (m *Map) forget(now int64) {
-	for _, l := range []*ledger{&m.changes, &m.unchanged} {
+	for _, l := range m.ledgers() {
 		for range forgetPerCommand {
 			if l.records.Count() == 0 || now-l.records.At(l.records.Head).atMillis < m.keyLife(l) {
 				break
 			}
-			m.drop(l)
+			if m.level < feature.FinalRefusals {
+				m.drop(l)
+			} else if !m.retire(l, now) {
+				break
+			}
 		}
 	}
 	for range forgetPerCommand {

@@ -16,9 +16,14 @@ const (
 	// forgotten after BusyKeyLifeMillis. If no key is that old, holds and sales get CodeOverloaded. Other operations
 	// may use a quarter more keys, and payments are always accepted.
 	MaxKeys = 1 << 22
-	// BusyKeyLifeMillis is how long a key is remembered at least where an event has more than MaxKeys keys a day.
+	// BusyKeyLifeMillis is how long a key is remembered at least where an event has more than MaxKeys keys a day. The
+	// keys of payments still live for KeyLifeMillis.
 	BusyKeyLifeMillis = 60 * 60 * 1000
-	// MaxRefusals bounds the remembered keys of commands that changed nothing; the oldest are forgotten.
+	// maxPayments bounds the remembered keys of payments that changed nothing, and maxPaymentBytes their texts. Then a
+	// sale gets CodeOverloaded instead of another refusal. Confirmations may use a quarter more.
+	maxPayments     = 1 << 20
+	maxPaymentBytes = 64 << 20
+	// MaxRefusals bounds the remembered keys of other commands that changed nothing; the oldest are forgotten.
 	MaxRefusals = 65_536
 	// MaxRefusalBytes bounds the texts of the remembered refusals; the oldest are forgotten.
 	MaxRefusalBytes = 16 << 20
@@ -36,13 +41,14 @@ const (
 
 // limits are the limits of one map, so that tests can reach them.
 type limits struct {
-	keys, refusals, refusalBytes, tombstones, holds, claims, textBytes, priceBooks int
+	keys, payments, paymentBytes, refusals, refusalBytes, tombstones, holds, claims, textBytes, priceBooks int
 }
 
 func standardLimits() limits {
 	return limits{
 		keys: MaxKeys, refusals: MaxRefusals, refusalBytes: MaxRefusalBytes, tombstones: MaxTombstones,
 		holds: MaxHolds, claims: MaxClaims, textBytes: maxTextBytes, priceBooks: MaxPriceBooks,
+		payments: maxPayments, paymentBytes: maxPaymentBytes,
 	}
 }
 

@@ -105,10 +105,10 @@ func TestLongRefusalsPushOutTheOldest(t *testing.T) {
 	for range 30 {
 		a.ask(Request{Op: OpHold, Add: seats(strings.Repeat("x", 300))})
 	}
-	if l := &a.m.unchanged; l.bytes > 2_000 || l.records.Count() < 4 {
+	if l := &a.m.recent; l.bytes > 2_000 || l.records.Count() < 4 {
 		t.Fatalf("%d refusals of %d bytes are remembered", l.records.Count(), l.bytes)
 	}
-	if a.ask(Request{Op: OpHold, Add: seats(strings.Repeat("x", 3_000))}); a.m.unchanged.bytes > 2_000 {
+	if a.ask(Request{Op: OpHold, Add: seats(strings.Repeat("x", 3_000))}); a.m.recent.bytes > 2_000 {
 		t.Fatal("a refusal beyond all bounds is remembered")
 	}
 	if err := a.m.Check(); err != nil {

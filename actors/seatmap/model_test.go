@@ -37,9 +37,10 @@ type model struct {
 	tombstones []ID
 	keys       map[Key]modelKey
 	changes    []Key
-	unchanged  []Key
+	unchanged  []Key // from level 6 on only of payments
+	recent     []Key
 
-	maxKeys, maxRefusals, maxTombstones int
+	maxKeys, maxPayments, maxRefusals, maxTombstones int
 
 	refModel *refModel // of best available
 }
@@ -82,6 +83,7 @@ type modelArea struct {
 }
 
 type modelKey struct {
+	ofNewOrder  bool
 	fingerprint uint64
 	at          int64
 	answer      Answer
@@ -92,7 +94,8 @@ func newModel(spec *PlanSpec, config Config) *model {
 		spec: spec, places: map[string]modelPlace{}, areas: map[string]AreaSpec{}, bySeat: map[string]bool{}, settings: 1,
 		status: map[string]string{}, owner: map[string]ID{}, modelAllotments: newModelAllotments(),
 		holds: map[ID]*modelHold{}, inside: map[uint32]modelScan{}, forgotten: map[ID]HoldState{}, keys: map[Key]modelKey{}, level: feature.Newest,
-		maxKeys: MaxKeys, maxRefusals: MaxRefusals, maxTombstones: MaxTombstones, refModel: newRefModel(spec),
+		maxPayments: maxPayments,
+		maxKeys:     MaxKeys, maxRefusals: MaxRefusals, maxTombstones: MaxTombstones, refModel: newRefModel(spec),
 	}
 	group := func(name string, seats []SeatSpec, atTable bool) {
 		at := 0
@@ -180,25 +183,60 @@ func (m *model) do(now int64, req *Request) Answer {
 
 func (m *model) forget(now int64) {
 	const hour = 60 * 60 * 1000
-	drop := func(keys []Key, most int) []Key {
-		for len(keys) > 0 {
-			age := now - m.keys[keys[0]].at
-			if age < hour || age < 24*hour && len(keys) < most {
+	drop := func(keys *[]Key, most int) {
+		for len(*keys) > 0 {
+			key := (*keys)[0]
+			known := m.keys[key]
+			age := now - known.at
+			if age < hour || age < 24*hour && len(*keys) < most {
 				break
 			}
-			delete(m.keys, keys[0])
-			keys = keys[1:]
+			*keys = (*keys)[1:]
+			mend, mended := m.lastMend(key)
+			switch final, a := m.level >= feature.FinalRefusals, &known.answer; {
+			case final && age < 24*hour && known.ofNewOrder:
+				m.unchanged = append(m.unchanged, key)
+			case final && keys == &m.unchanged && a.Code != CodeOK && mended && now-mend.at < 24*hour:
+				known.at = mend.at
+				m.keys[key], m.unchanged = known, append(m.unchanged, key)
+			default:
+				delete(m.keys, key)
+			}
 		}
-		return keys
 	}
 	most := m.maxKeys
 	if m.level < feature.BusyKeys {
 		most = math.MaxInt
 	}
-	m.changes, m.unchanged = drop(m.changes, most), drop(m.unchanged, math.MaxInt)
+	drop(&m.changes, most)
+	drop(&m.unchanged, math.MaxInt)
+	drop(&m.recent, math.MaxInt)
 	for len(m.tombstones) > 0 && now-m.holds[m.tombstones[0]].deadline >= 24*60*60*1000 {
 		m.forgetTombstone()
 	}
+}
+
+func (m *model) lastMend(key Key) (last modelKey, mended bool) {
+	for {
+		key = key.successor()
+		next, ok := m.keys[key]
+		if !ok {
+			return last, mended
+		}
+		last, mended = next, true
+	}
+}
+
+// orderOfPayment returns the order that answers a confirmation whose key has a refusal, or nil.
+func (m *model) orderOfPayment(key Key, req *Request) *modelHold {
+	if mend, ok := m.lastMend(key); ok && mend.answer.Code == CodeOK {
+		return m.holds[mend.answer.ID]
+	}
+	h := m.holds[req.ID]
+	if h == nil || h.state != HoldConfirmed && h.state != HoldCancelled || h.reference == "" || h.reference != req.Reference {
+		return nil
+	}
+	return h
 }
 
 func (m *model) forgetTombstone() {
@@ -281,7 +319,13 @@ func (m *model) decide(now int64, req *Request) Answer {
 			key = key.successor()
 		}
 	}
+	final, pays := m.level >= feature.FinalRefusals, req.Op == OpSale || req.Op == OpConfirm
 	if known, ok := m.keys[key]; keyed && ok {
+		if h := m.orderOfPayment(key, req); h != nil && final && req.Op == OpConfirm && known.answer.Code != CodeOK {
+			ans := m.shown(h)
+			ans.Replayed, ans.Revision = true, m.revision
+			return ans
+		}
 		if known.fingerprint != req.Fingerprint {
 			ans := Answer{Code: CodeIdempotencyMismatch, Revision: m.revision}
 			ans.Reason = "the key was used with another request"
@@ -318,17 +362,32 @@ func (m *model) decide(now int64, req *Request) Answer {
 		ans.Created = true
 	}
 	ans.Revision = m.revision
+	known, room := modelKey{fingerprint: req.Fingerprint, at: now, answer: ans}, m.maxPayments
+	if req.Op == OpConfirm {
+		room += room / 4
+	}
+	newest := &m.unchanged
+	if final {
+		newest = &m.recent
+	}
 	switch {
 	case keyed && changed:
-		m.changes = append(m.changes, key)
-		m.keys[key] = modelKey{req.Fingerprint, now, ans}
-	case free && (ans.Code == CodeInvalid || ans.Code == CodeNotOnSale):
-	case keyed && req.CallerKey:
-		m.unchanged = append(m.unchanged, key)
-		m.keys[key] = modelKey{req.Fingerprint, now, ans}
-		if len(m.unchanged) > m.maxRefusals {
-			delete(m.keys, m.unchanged[0])
-			m.unchanged = m.unchanged[1:]
+		if h := m.holds[ans.ID]; h != nil && h.state == HoldConfirmed {
+			known.ofNewOrder = pays || now <= m.shown(h).ConfirmedAtMillis
+		}
+		m.changes, m.keys[key] = append(m.changes, key), known
+	case !keyed || !req.CallerKey:
+	case free && (ans.Code == CodeInvalid || ans.Code == CodeNotOnSale && !(final && pays)):
+	case final && pays && len(m.unchanged) < room:
+		m.unchanged, m.keys[key] = append(m.unchanged, key), known
+	case final && pays && ans.Code != CodeOK:
+		return Answer{Code: CodeOverloaded, Revision: m.revision, Reason: "the event remembers as many refused payments as it may"}
+	case final && pays:
+	default:
+		*newest, m.keys[key] = append(*newest, key), known
+		if len(*newest) > m.maxRefusals {
+			delete(m.keys, (*newest)[0])
+			*newest = (*newest)[1:]
 		}
 	}
 	return ans

@@ -156,6 +156,7 @@ func newHistory(t interface{ Fatal(...any) }, d dice, v venue) *history {
 	h.model = newModel(v.spec, config)
 	if d.IntN(4) == 0 {
 		h.model.maxKeys, h.model.maxRefusals, h.model.maxTombstones = 8+d.IntN(8), 1+d.IntN(4), 1+d.IntN(3)
+		h.model.maxPayments = 4 * h.model.maxRefusals
 	}
 	for _, m := range []**Map{&h.m, &h.replica} {
 		made, err := New(v.plan, &config)
@@ -163,6 +164,7 @@ func newHistory(t interface{ Fatal(...any) }, d dice, v venue) *history {
 			t.Fatal(err)
 		}
 		made.limits.keys, made.limits.refusals, made.limits.tombstones = h.model.maxKeys, h.model.maxRefusals, h.model.maxTombstones
+		made.limits.payments = h.model.maxPayments
 		*m = made
 	}
 	return h

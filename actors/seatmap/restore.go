@@ -57,7 +57,7 @@ func (m *Map) rebuild() error {
 			m.byState[h.state]++
 		}
 	}
-	for _, l := range []*ledger{&m.changes, &m.unchanged} {
+	for _, l := range m.ledgers() {
 		for number := l.records.Head; number < l.records.Tail; number++ {
 			if r := l.records.At(number); r.code != CodeOK {
 				l.bytes += textSize(m.text.get(text(r.about)))
@@ -87,7 +87,7 @@ func (m *Map) fillIndexes() error {
 	if !m.buyerNames.Fill(m.eachBuyer, sameBuyer) {
 		return broken("two buyers have one name")
 	}
-	for _, l := range []*ledger{&m.changes, &m.unchanged} {
+	for _, l := range m.ledgers() {
 		sameKey := func(a, b uint32) bool { return l.records.At(l.number(a)).key == l.records.At(l.number(b)).key }
 		if !l.keys.Fill(l.each, sameKey) {
 			return broken("two receipts have one key")

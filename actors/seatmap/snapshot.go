@@ -26,7 +26,7 @@ func (m *Map) Freeze() *Frozen {
 		holds: m.holds.share(), claims: m.claims.share(), rosters: m.rosters.share(), buyers: m.buyers.share(),
 		cancelled: m.cancelled.share(), fares: m.fares.share(), allotments: m.allotments.share(),
 		inside:  checkIns{records: m.inside.records.share()},
-		changes: m.changes.share(), unchanged: m.unchanged.share(), tombstones: m.tombstones.Share(),
+		changes: m.changes.share(), kept: m.kept.share(), recent: m.recent.share(), tombstones: m.tombstones.Share(),
 		text: m.text.share(), tickets: m.tickets, former: m.former, moved: m.moved, metadata: m.metadata.share(),
 	}
 	return &Frozen{state: state, hash: m.Hash()}
@@ -92,7 +92,7 @@ func (m *Map) code(c *coder.Coder, hash *uint64) error {
 	codeSlab(s, "rosters", &m.rosters, decodeClaims, s.roster)
 	codeQueue(s, "tombstones", &m.tombstones, pages.Capacity, func(h *uint32) { s.Link("tombstone", h, m.holds.high) })
 	codeQueue(s, "keys", &m.changes.records, pages.Capacity-1, s.receipt)
-	codeQueue(s, "keys", &m.unchanged.records, pages.Capacity-1, s.receipt)
+	codeQueue(s, "keys", &m.kept.records, pages.Capacity-1, s.receipt)
 	if s.version > 2 && s.OK() {
 		s.parts()
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/parterre/parterre/actors/coder"
+	"github.com/parterre/parterre/actors/pages"
 )
 
 // snapshotPart is a part of a snapshot that only some events have.
@@ -29,6 +30,7 @@ func snapshotParts() []snapshotPart {
 		{func(m *Map) bool { return m.tickets != nil }, (*snapshot).moved},
 		{func(m *Map) bool { return m.metadata.count > 0 }, (*snapshot).metadata},
 		{func(m *Map) bool { return m.config.TimeZone != "" }, (*snapshot).timeZone},
+		{func(m *Map) bool { return m.recent.records.Tail > 0 }, (*snapshot).recent},
 	}
 }
 
@@ -161,6 +163,11 @@ func (s *snapshot) doors() {
 func (s *snapshot) timeZone() {
 	s.Text("time zone", &s.m.config.TimeZone, MaxTimeZoneBytes)
 	s.Want("time zone", s.m.config.TimeZone != "")
+}
+
+func (s *snapshot) recent() {
+	codeQueue(s, "keys", &s.m.recent.records, pages.Capacity-1, s.receipt)
+	s.Want("keys", s.m.recent.records.Tail > 0)
 }
 
 // parted codes which holds pay no fee per order, since they were split off from a hold that does.

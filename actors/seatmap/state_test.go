@@ -52,7 +52,7 @@ func TestALongDayCrossesEveryPage(t *testing.T) {
 	if !bytes.Equal(encoded(t, s.m), encoded(t, replica)) {
 		t.Error("the replicas' bytes differ")
 	}
-	if min(s.m.changes.records.Head, s.m.unchanged.records.Head) < 1<<recordPageShift || s.m.tombstones.Head == 0 || replica.text.used > 3*replica.text.live+arenaIdleGarbage {
+	if min(s.m.changes.records.Head, s.m.recent.records.Head) < 1<<recordPageShift || s.m.tombstones.Head == 0 || replica.text.used > 3*replica.text.live+arenaIdleGarbage {
 		t.Error("the day was not long enough to drop pages and to compact strings")
 	}
 }
@@ -240,7 +240,7 @@ func TestAnySingleDifferenceShowsInTheStateHash(t *testing.T) {
 		differ("receipt's time", func(m *Map) { m.changes.records.Edit(first).atMillis ^= 1 << (7 * bit) })
 		differ("receipt's deadline", func(m *Map) { m.changes.records.Edit(first).expiresAfterMillis ^= flip })
 		differ("refusal", func(m *Map) {
-			r := m.unchanged.records.Edit(m.unchanged.records.Head)
+			r := m.kept.records.Edit(m.kept.records.Head)
 			r.about = uint32(m.text.put(fmt.Sprint("other", bit)))
 		})
 	}

@@ -57,7 +57,7 @@ func (m *Map) View() *View {
 func (m *Map) Counts() Counts {
 	c := m.tallies.At(0).counts()
 	c.Holds, c.Orders = m.byState[HoldHeld], m.byState[HoldConfirmed]
-	c.Keys = int(m.changes.records.Count() + m.unchanged.records.Count())
+	c.Keys = int(m.changes.records.Count() + m.kept.records.Count() + m.recent.records.Count())
 	return c
 }
 

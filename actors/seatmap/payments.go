@@ -1,0 +1,128 @@
+package seatmap
+
+import (
+	"github.com/parterre/parterre/actors/feature"
+	"github.com/parterre/parterre/actors/pages"
+)
+
+// The rule for payments, since feature.FinalRefusals: a refusal that tells a shop to give money back is final for
+// KeyLifeMillis, and is never given while that payment has an order. So the receipts of payments are never forgotten
+// early, and a remembered refusal gives way to the payment's order.
+
+// pays reports whether a buyer has paid when o is sent.
+func (o Op) pays() bool { return o == OpSale || o == OpConfirm }
+
+// LeavesKeyFree reports whether a refusal of op is never remembered at a feature level. Such a refusal says nothing
+// about other attempts with the same key: they may still succeed.
+func (c Code) LeavesKeyFree(op Op, level uint8) bool {
+	switch c {
+	case CodeOverloaded, CodeInUse, CodeUnknownEvent, CodeWaitingRoom:
+		return true
+	case CodeInvalid:
+		return level >= feature.FreeKeys
+	case CodeNotOnSale:
+		return level >= feature.FreeKeys && (level < feature.FinalRefusals || !op.pays())
+	}
+	return false
+}
+
+// mendable reports whether a confirmation with this refusal may be sent again with another body under its key.
+func (c Code) mendable() bool { return c == CodeHoldExpired || c == CodeTotalMismatch }
+
+// hasRoomFor reports whether another receipt of a payment can be kept. Confirmations have more room than sales, so that
+// no rush of sales uses it up.
+func (m *Map) hasRoomFor(op Op) bool {
+	count, bytes := m.limits.payments, m.limits.paymentBytes
+	if op == OpConfirm {
+		count, bytes = count+count/4, bytes+bytes/4
+	}
+	return m.kept.records.Count() < uint64(count) && m.kept.bytes < bytes
+}
+
+// cannotBeFinal reports whether a payment's refusal must not be given, because there is no room to remember it.
+func (m *Map) cannotBeFinal(req *Request, code Code) bool {
+	return req.Op.pays() && req.CallerKey && m.level >= feature.FinalRefusals &&
+		!code.LeavesKeyFree(req.Op, m.level) && !m.hasRoomFor(req.Op)
+}
+
+// keepMended keeps the refusals that lead from a request's key to its mend, if they are in a ledger that may lose them
+// earlier than the mend.
+func (m *Map) keepMended(d *decision) {
+	for key := d.req.Key; key != d.key && m.kept.records.Count() < pages.Capacity/2; key = key.successor() {
+		if _, _, kept := m.kept.find(key); kept {
+			continue
+		}
+		r, in := m.receiptAnywhere(key)
+		copied := *r
+		copied.atMillis, copied.about = d.now, uint32(m.text.put(in.text.get(text(r.about))))
+		m.note(&m.kept, &copied)
+	}
+}
+
+// lastMend returns the receipt of the newest mend of a key and the map that has it, or nil.
+func (m *Map) lastMend(key Key) (last *receipt, in *Map) {
+	for range maxMends {
+		key = key.successor()
+		r, its := m.receiptAnywhere(key)
+		if r == nil {
+			break
+		}
+		last, in = r, its
+	}
+	return last, in
+}
+
+// retire forgets the oldest receipt of a ledger, or moves it to the end of the kept receipts if a payment still needs
+// it: a payment of a busy event, and a refusal that leads to a younger mend. It reports whether there was room.
+func (m *Map) retire(l *ledger, now int64) bool {
+	r := *l.records.At(l.records.Head)
+	if now-r.atMillis < KeyLifeMillis && m.madeOrder(&r) {
+		if m.kept.records.Count() >= pages.Capacity/2 {
+			return false
+		}
+		m.note(&m.kept, &r)
+	} else if l == &m.kept && r.code.mendable() {
+		if mend, _ := m.lastMend(r.key); mend != nil && now-mend.atMillis < KeyLifeMillis {
+			r.atMillis, r.about = mend.atMillis, uint32(m.text.put(m.text.get(text(r.about))))
+			m.drop(l)
+			m.note(l, &r)
+			return true
+		}
+	}
+	m.drop(l)
+	return true
+}
+
+// madeOrder reports whether a receipt is as old as the order that it is about. Receipts do not name their operation.
+func (m *Map) madeOrder(r *receipt) bool {
+	return r.hold != none && r.state == HoldConfirmed &&
+		r.atMillis <= m.holds.at(r.hold).deadlineMillis/microsPerMilli
+}
+
+// preferOrder replaces the remembered refusal of a confirmation with the payment's order, if there is one by now. It
+// changes nothing.
+func (m *Map) preferOrder(d *decision) {
+	number, ok := m.orderOfPayment(d)
+	if !ok {
+		return
+	}
+	expired := d.ans.Expired
+	d.ans.Reset()
+	d.ans.Expired, d.ans.Replayed = expired, true
+	r := receipt{revision: m.revision}
+	m.describe(&r, number)
+	m.answer(&r, d.ans)
+}
+
+// orderOfPayment finds the order that a mend has made under the request's key, or that the request's hold has become
+// with the request's reference.
+func (m *Map) orderOfPayment(d *decision) (number uint32, ok bool) {
+	if mend, in := m.lastMend(d.key); mend != nil && mend.code == CodeOK && mend.hold != none {
+		return m.findHold(in.holds.at(mend.hold).id)
+	}
+	if number, ok = m.findHold(d.req.ID); !ok || d.req.Reference == "" {
+		return none, false
+	}
+	h := m.holds.at(number)
+	return number, h.ordered() && m.text.get(h.reference) == d.req.Reference
+}
