@@ -2,6 +2,7 @@ package actors
 
 import (
 	"crypto/sha256"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -19,6 +20,11 @@ type groupStep struct {
 	results []command.Result // of the parts
 }
 
+// pays reports whether the command is a confirmation under the rule for payments (grouppayments.go).
+func (s *groupStep) pays() bool {
+	return s.c.Request.Op == seatmap.OpConfirm && s.p.Level() >= feature.FinalRefusals
+}
+
 // decideGroup decides a command about several events. Each event tries its part. If no event refuses, each event
 // applies its part. If an event refuses, it is asked again alone, so that it remembers its refusal. All earlier
 // commands of the entry are decided first, and no command comes in between. So a retry finds the first answers in the
@@ -27,7 +33,9 @@ func (p *Partition) decideGroup(c *command.Command) (result command.Result, err 
 	defer p.haltAtPanic(c.Event, &err)
 	p.state.groupHolds.advance(&p.sum, p.entry.nowMillis)
 	s := &groupStep{p: p, c: c}
-	if answer := s.begin(); answer.Code != seatmap.CodeOK {
+	if answer := s.begin(); answer.Code == seatmap.CodeUnknownHold && s.pays() {
+		return s.confirmForgotten()
+	} else if answer.Code != seatmap.CodeOK {
 		return command.Result{Answer: answer}, nil
 	}
 	if err := s.take(seatmap.GroupTry); err != nil {
@@ -36,10 +44,17 @@ func (p *Partition) decideGroup(c *command.Command) (result command.Result, err 
 	if !s.joint() {
 		s.dropReleased()
 	}
+	if s.pays() {
+		if result, paid, err := s.paidBefore(); paid || err != nil {
+			return result, err
+		}
+	}
 	if part := s.refusing(); part >= 0 {
 		return s.refuse(part)
 	}
-	if answer := s.disagreement(); answer.Code != seatmap.CodeOK {
+	if answer := s.disagreement(); answer.Code == seatmap.CodeTotalMismatch && s.pays() {
+		return s.refuseTotal()
+	} else if answer.Code != seatmap.CodeOK {
 		return command.Result{Answer: answer}, nil
 	}
 	if s.repeated() {
@@ -62,13 +77,7 @@ func (s *groupStep) begin() seatmap.Answer {
 			return s.beginHold()
 		}
 		if s.hold.fingerprint != q.Fingerprint {
-			refusal := seatmap.Answer{
-				Code: seatmap.CodeIdempotencyMismatch, Reason: "the key was used with another request",
-			}
-			if s.p.Level() >= feature.FreeKeys {
-				refusal.Labels = []string{seatmap.CodeOK.String()}
-			}
-			return refusal
+			return s.keyHasSucceeded()
 		}
 	case seatmap.OpConfirm, seatmap.OpRelease, seatmap.OpExtend:
 		if s.hold = holds.byID[q.ID]; s.hold == nil {
@@ -81,6 +90,15 @@ func (s *groupStep) begin() seatmap.Answer {
 		s.add(event, command.Command{Kind: command.KindEvent, Request: *q}, s.hold.id)
 	}
 	return seatmap.Answer{}
+}
+
+// keyHasSucceeded returns the refusal of a request whose key was used by another request, which was carried out.
+func (s *groupStep) keyHasSucceeded() seatmap.Answer {
+	refusal := seatmap.Answer{Code: seatmap.CodeIdempotencyMismatch, Reason: "the key was used with another request"}
+	if s.p.Level() >= feature.FreeKeys {
+		refusal.Labels = []string{seatmap.CodeOK.String()}
+	}
+	return refusal
 }
 
 func (s *groupStep) beginHold() seatmap.Answer {
@@ -144,15 +162,12 @@ func partID(hold seatmap.ID, event string) seatmap.ID {
 	return hold
 }
 
-// take runs one step in each event. Followers need the results of a trial, too.
+// take runs one step in each event. Followers need the results, too: to go on after a trial, and to compare with it.
 func (s *groupStep) take(step seatmap.GroupStep) error {
 	for i := range s.parts {
 		s.parts[i].Request.Group = step
 	}
-	s.results = nil
-	if step == seatmap.GroupTry || s.p.entry.results != nil {
-		s.results = make([]command.Result, len(s.parts))
-	}
+	s.results = make([]command.Result, len(s.parts))
 	var belongs seatmap.ID // the group hold that is changed; a trial only expires holds
 	if step == seatmap.GroupDo && s.hold != nil {
 		belongs = s.hold.id
@@ -220,7 +235,9 @@ func (s *groupStep) refuse(part int) (refused command.Result, err error) {
 	if refused.Answer.Code != seatmap.CodeWaitingRoom && !refused.Answer.Replayed {
 		err = s.take(seatmap.GroupDo)
 	}
-	refused.Answer.Field = s.fieldOfPart(s.parts[0].Event, refused.Answer.Field)
+	if refused.Answer.Code != seatmap.CodeTotalMismatch { // the total is that of all parts
+		refused.Answer.Field = s.fieldOfPart(s.parts[0].Event, refused.Answer.Field)
+	}
 	return refused, err
 }
 
@@ -269,7 +286,8 @@ func (s *groupStep) repeated() bool {
 	return !slices.ContainsFunc(s.results, func(r command.Result) bool { return !r.Answer.Replayed })
 }
 
-// do applies the parts that the events tried, and records the result.
+// do applies the parts that the events tried, and records the result. A part that is refused now would leave half a
+// purchase. Only a bug can cause that, so do panics.
 func (s *groupStep) do() error {
 	q, nowMillis, over := &s.c.Request, s.p.entry.nowMillis, true
 	untilMillis := nowMillis
@@ -287,7 +305,14 @@ func (s *groupStep) do() error {
 	if !s.joint() {
 		s.p.state.groupHolds.put(&s.p.sum, s.hold.until(untilMillis, over))
 	}
-	return s.take(seatmap.GroupDo)
+	if err := s.take(seatmap.GroupDo); err != nil {
+		return err
+	}
+	if part := s.refusing(); part >= 0 && s.p.Level() >= feature.FinalRefusals {
+		panic(fmt.Sprintf("%s passed its trial, and was then refused with %v", s.parts[part].Event,
+			s.results[part].Answer.Code))
+	}
+	return nil
 }
 
 func (s *groupStep) earliestDeadline() int64 {
@@ -307,9 +332,6 @@ func (s *groupStep) keepKnown() {
 
 // answer returns the fields that the parts have in common, and the parts.
 func (s *groupStep) answer() (result command.Result) {
-	if s.results == nil {
-		return result
-	}
 	first := &s.results[0].Answer
 	whole := &result.Answer
 	whole.ID, whole.State, whole.Replayed = first.ID, first.State, s.repeated()
