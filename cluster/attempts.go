@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/cluster/link"
 	"github.com/parterre/parterre/raftlog"
@@ -34,6 +35,8 @@ type attempts struct {
 	callerKeys []bool // which commands came with the caller's own key; set at the first unknown outcome
 	refusal    error  // the latest reason why nothing was proposed
 	pauses     int
+	// unknownLevel is the partition's feature level on this node at the last unknown outcome.
+	unknownLevel uint8
 
 	running bool            // run waits for the end of each batch
 	leave   <-chan struct{} // closed when the caller stops waiting for a batch; nil = never
@@ -151,15 +154,15 @@ func (m *Many) unknown(i int) bool { return i < m.unknownTo && !readOnly(&m.Comm
 
 // correctResult corrects a decision that follows an unknown outcome.
 func (m *Many) correctResult(i int) {
-	switch answer := &m.Results[i].Answer; answer.Code {
-	case seatmap.CodeOverloaded, seatmap.CodeUnknownEvent, seatmap.CodeWaitingRoom:
-		// No seat map remembers these refusals under the key, so they say nothing about the earlier attempt. That
-		// attempt may find room in the event, an event that was created meanwhile, or a waiting room that admits it.
+	// The deciding entry had at least unknownLevel. No level leaves more keys free than feature.FreeKeys.
+	answer, level := &m.Results[i].Answer, max(m.unknownLevel, feature.FreeKeys)
+	if !answer.Replayed && answer.Code.LeavesKeyFree(m.Commands[i].Request.Op, level) {
+		// The earlier attempt may still find room, an event that was created meanwhile, or a sale that has opened.
 		m.Errs[i] = fmt.Errorf("%w: a later attempt was refused with %v", ErrOutcomeUnknown, answer.Code)
-	default:
-		// No other caller has a key that the node made, so a replay repeats only this command's own attempt.
-		answer.Replayed = answer.Replayed && m.callerKeys[i]
+		return
 	}
+	// No other caller has a key that the node made, so a replay repeats only this command's own attempt.
+	answer.Replayed = answer.Replayed && m.callerKeys[i]
 }
 
 // classify records the error of an attempt, and reports whether to pause before the next attempt. It fails the commands
@@ -210,7 +213,7 @@ func (m *Many) reject(err error) {
 // its writes, as it does for a caller's key. Otherwise that attempt could be decided after a later one was refused, and
 // take places that the caller was told it does not have.
 func (m *Many) markUnknown() {
-	m.unknownTo = max(m.unknownTo, m.end())
+	m.unknownTo, m.unknownLevel = max(m.unknownTo, m.end()), m.part.machine.Level()
 	if m.left {
 		return // the attempt still reads the commands, and no other attempt follows
 	}

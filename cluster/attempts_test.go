@@ -4,7 +4,9 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/parterre/parterre/actors"
 	"github.com/parterre/parterre/actors/command"
+	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/raftlog"
 )
@@ -16,7 +18,7 @@ func holds(n int) *Many {
 		m.Commands[i].Kind, m.Commands[i].Request.Op = command.KindEvent, seatmap.OpHold
 	}
 	m.prepare(&Node{metrics: newMetrics(nil)})
-	m.running = true
+	m.running, m.part = true, &partition{machine: &actors.Partition{}}
 	return m
 }
 
@@ -54,6 +56,7 @@ func TestAfterAnUnknownOutcomeOverloadIsNoRefusal(t *testing.T) {
 func TestAfterAnUnknownOutcomeAnswersThatNoKeyRemembersAreNotBelieved(t *testing.T) {
 	for code, believed := range map[seatmap.Code]bool{
 		seatmap.CodeUnknownEvent: false, seatmap.CodeWaitingRoom: false, seatmap.CodeOverloaded: false,
+		seatmap.CodeInvalid: false, seatmap.CodeInUse: false, seatmap.CodeNotOnSale: false,
 		seatmap.CodeSeatUnavailable: true,
 	} {
 		m := holds(2)
@@ -67,6 +70,20 @@ func TestAfterAnUnknownOutcomeAnswersThatNoKeyRemembersAreNotBelieved(t *testing
 	m.classify(raftlog.ErrOutcomeUnknown)
 	if err := answerWith(m, seatmap.Answer{Code: seatmap.CodeOverloaded}); !m.classify(err) || m.first != 0 {
 		t.Errorf("a single command for a full event: %v, %v, want another attempt", err, m.Errs)
+	}
+}
+
+func TestAfterAnUnknownOutcomeASaleIsNotOnSaleOnlyIfThatIsFinal(t *testing.T) {
+	for level, believed := range map[uint8]bool{feature.FreeKeys: false, feature.FinalRefusals: true} {
+		m := holds(1)
+		m.Commands[0].Request.Op = seatmap.OpSale
+		m.part.machine.Raise(level)
+		m.classify(raftlog.ErrOutcomeUnknown)
+		m.part.machine.Raise(feature.FinalRefusals) // perhaps only after the decision
+		err := answerWith(m, seatmap.Answer{Code: seatmap.CodeNotOnSale})
+		if err != nil || errors.Is(m.Errs[0], ErrOutcomeUnknown) == believed {
+			t.Errorf("level %d: %v, %v", level, err, m.Errs)
+		}
 	}
 }
 
