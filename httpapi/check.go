@@ -17,19 +17,39 @@ type passFor func(event string) (text string, shown bool)
 // check returns the problem of a command that its sender may not send, or nil. Every operation passes here between its
 // body and the cluster: on its own route, in a batch, on a stream and for a group. check also fills in what the
 // sender's key, token and pass imply: the buyer, the allotments and the visitor.
-func (a *api) check(who *identity, route string, c *command.Command, pass passFor) *problem {
-	p := a.checkPeople(who, route, &c.Request)
-	if p == nil {
-		p = a.checkPart(who, route, c, c.Request.Buyer, pass)
+//
+// A command with a caller's key may be a retry, whose pass has expired since its first answer. So it goes on without a
+// bad pass, and badPass is its problem if the event then asks for a pass: see orBadPass.
+func (a *api) check(who *identity, route string, c *command.Command, keyed bool, pass passFor) (p, badPass *problem) {
+	if p = a.checkPeople(who, route, &c.Request); p == nil {
+		p, badPass = a.checkPart(who, route, c, c.Request.Buyer, pass)
 	}
 	for i := 0; p == nil && i < len(c.Parts); i++ {
-		p = a.checkPart(who, route, &c.Parts[i], c.Request.Buyer, pass)
+		var its *problem
+		p, its = a.checkPart(who, route, &c.Parts[i], c.Request.Buyer, pass)
+		badPass = cmp.Or(badPass, its)
+	}
+	if p == nil && !keyed {
+		return badPass, nil
+	}
+	return p, badPass
+}
+
+// hasKey reports whether the caller has sent an Idempotency-Key.
+func (r *request) hasKey() bool { return len(r.Request.Header[headerKey]) > 0 }
+
+// orBadPass returns the problem of a command that was submitted without its bad pass.
+func (p *problem) orBadPass(badPass *problem) *problem {
+	if badPass != nil && p != nil && p.code == codePassRequired {
+		return badPass
 	}
 	return p
 }
 
 // checkPart checks the override, the allotments and the pass of a command, or of one event's part of a group's command.
-func (a *api) checkPart(who *identity, route string, c *command.Command, buyer string, pass passFor) (p *problem) {
+func (a *api) checkPart(
+	who *identity, route string, c *command.Command, buyer string, pass passFor,
+) (p, badPass *problem) {
 	r, event := &c.Request, c.Event
 	if c.Kind == command.KindGroup {
 		event = "" // only the parts name events and places
@@ -38,18 +58,18 @@ func (a *api) checkPart(who *identity, route string, c *command.Command, buyer s
 		p = a.authorize(who, need{route: route, role: ops.BoxOffice, event: event})
 	}
 	if event == "" {
-		return p
+		return p, nil
 	}
 	if r.NamesPrices() && !r.Overrides() { // the seat map refuses a price that neither allows
 		r.BoxOffice.MayPrice = who.mayPrice()
 	}
 	if p = cmp.Or(p, a.checkAllotments(who, route, r)); p != nil || !ops.Operations[r.Op].NeedsPass {
-		return p
+		return p, nil
 	}
 	if text, shown := pass(event); shown {
-		c.Pass, p = a.passOf(text, event, r.Op, buyer)
+		c.Pass, badPass = a.passOf(text, event, r.Op, buyer)
 	}
-	return p
+	return nil, badPass
 }
 
 // mayPrice reports whether the caller may give places prices of their own.

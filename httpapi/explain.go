@@ -33,7 +33,7 @@ func (p *problem) explainMismatch(first string) {
 		outcome = "was carried out"
 	}
 	p.detail = "This Idempotency-Key belongs to another request, which " + outcome +
-		". Send this request with a new key. Nothing was changed."
+		". Nothing was changed. Send a new action with a new key, but never the same payment."
 }
 
 // explain adds to a refusal what there is in the event: the form of its labels, or its ticket types.

@@ -181,9 +181,10 @@ func (r *request) decodeGroup(c *command.Command) {
 // decideGroup submits the command and returns its result, or refuses the request and returns nil. A refusal names its
 // event.
 func (a *api) decideGroup(r *request, c *command.Command, passes map[string]string) *command.Result {
-	r.refuse(a.check(&r.who, r.FullPath(), c, func(event string) (string, bool) {
+	p, badPass := a.check(&r.who, r.FullPath(), c, r.hasKey(), func(event string) (string, bool) {
 		return passes[event], passes[event] != ""
-	}))
+	})
+	r.refuse(p)
 	key := r.key()
 	// The suffix keeps this key distinct from any key that a caller can send to a single event.
 	c.Request.Key, c.Request.CallerKey = r.who.digest(key.text+"\x00group"), key.callers
@@ -202,6 +203,7 @@ func (a *api) decideGroup(r *request, c *command.Command, passes map[string]stri
 			a.explain(r.problem, event)
 		}
 	}
+	r.problem = r.problem.orBadPass(badPass)
 	return result
 }
 

@@ -26,6 +26,8 @@ type batch struct {
 type tag struct {
 	id   string     // of a stream: as it was sent
 	seed seatmap.ID // of a generated key; zero = the caller's key, or no key
+
+	badPass *problem // see check
 }
 
 // refusal is an operation that was refused before it was a command.
@@ -63,6 +65,8 @@ type operation struct {
 	read   bool
 	batch  *batch
 	number int // of its command in the batch
+
+	badPass *problem // see check
 }
 
 // operationReader reads operations in place, one after the other, and groups them by the partitions of their events. It
@@ -164,7 +168,9 @@ func (g *operationReader) allowed() *problem {
 	if p := g.a.authorize(&g.who, need{route: g.route, role: ops.Operations[o.op].Role, event: o.event}); p != nil {
 		return p
 	}
-	if p := g.a.check(&g.who, g.route, c, func(string) (string, bool) { return o.pass, o.pass != "" }); p != nil {
+	var p *problem
+	pass := func(string) (string, bool) { return o.pass, o.pass != "" }
+	if p, o.badPass = g.a.check(&g.who, g.route, c, o.key != "" || g.base != "", pass); p != nil {
 		return p
 	}
 	g.a.nameCaller(&g.who, "", c) // a stream's request id would not identify the operation
@@ -319,7 +325,7 @@ func (g *operationReader) complete() {
 	o := &g.now
 	c := &o.batch.many.Commands[o.number]
 	r := &c.Request
-	t := tag{id: o.id}
+	t := tag{id: o.id, badPass: o.badPass}
 	if ops.Operations[r.Op].Splits {
 		r.WithBoxOffice().Into = holdIDAt(g.nanos)
 		g.nanos++

@@ -26,6 +26,7 @@ func (a *api) outcome(w *writer, b *batch, i int) int {
 	replayed := ans.Replayed && t.seed.IsZero()
 	if ans.Code != seatmap.CodeOK {
 		p := problemOf(&b.many.Results[i])
+		p = *p.orBadPass(t.badPass)
 		a.explain(&p, c.Event)
 		status := beginOutcome(w, t.id, kinds[p.code].status, replayed)
 		if ans.Code != seatmap.CodeUnknownEvent {

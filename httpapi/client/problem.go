@@ -142,6 +142,17 @@ func CodeOf(err error) string {
 	return ""
 }
 
+// Refused reports whether the cluster has decided against a request. After a refused confirmation or sale, give the
+// payment back, unless you mend a CodeHoldExpired or CodeTotalMismatch and confirm again. After any other error the
+// order may exist or come later: keep the payment.
+func Refused(err error) bool {
+	p, found := errors.AsType[*Problem](err)
+	if !found || p.From != "" || p.Code == CodeNotFound || p.Code == CodeUnknownEvent || p.Code == CodeInGroup {
+		return false
+	}
+	return p.Status == http.StatusNotFound || p.Status == http.StatusConflict || p.Status == http.StatusGone
+}
+
 // problemOf parses an answer's problem. An answer that is not problem+json did not come from a node.
 func problemOf(answer *http.Response, body []byte) *Problem {
 	p := &Problem{}

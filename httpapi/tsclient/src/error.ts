@@ -31,12 +31,12 @@ export class ParterreError extends Error {
   }
 
   /**
-   * The cluster has decided against the request. After a refused confirmation, give the payment back, unless you mend
-   * a hold_expired or total_mismatch and confirm again.
+   * The cluster has decided against the request. After a refused confirmation or sale, give the payment back, unless
+   * you mend a hold_expired or total_mismatch and confirm again.
    */
   get refused(): boolean {
-    if (!this.problem || this.code === 'not_found' || this.code === 'in_group') return false; // a route is wrong
-    return [404, 409, 410].includes(this.status) || this.code === 'pass_required';
+    const undecided = ['not_found', 'unknown_event', 'in_group']; // the request has gone to the wrong place
+    return this.problem !== undefined && [404, 409, 410].includes(this.status) && !undecided.includes(this.code);
   }
 
   /** The same call may succeed later. */

@@ -71,12 +71,13 @@ test('the client', async t => {
   });
 
   await t.test('calls a code refused if, and only if, its payment may go back', async () => {
-    const lines = readFileSync(join(root, 'httpapi/problems.txt'), 'utf8').trim().split('\n');
-    const rules = lines.map(line => line.split(' | ')).filter(parts => /^(refund|keep)$/.test(String(parts.at(-1))));
-    assert.ok(rules.length > 10);
-    for (const [code, status, ...rest] of rules) {
+    const page = readFileSync(join(root, 'docs/ERRORS.md'), 'utf8');
+    const rules = [...page.matchAll(/^\| (\d{3}) \| <a id="(\w+)">.* \| (keep it|give it back|see what)[^|]*\|$/gm)];
+    assert.ok(rules.length > 30);
+    for (const [, status, code, payment] of rules) {
       const error = new ParterreError(new Response('', { status: Number(status) }), JSON.parse(`{"code": "${code}"}`));
-      assert.equal(error.refused, rest.at(-1) === 'refund', code);
+      const mendable = code === 'hold_expired' || code === 'total_mismatch';
+      assert.equal(error.refused, payment === 'give it back' || mendable, code);
     }
   });
 

@@ -305,7 +305,7 @@ func (s *Sale) extend(ctx context.Context, p *Purchase, seconds int) (until int6
 func (s *Sale) confirm(ctx context.Context, p *Purchase) (work.Next, error) {
 	for i, r := range p.reservations() {
 		err := r.confirm(ctx, s.Core, p.ID, client.WithKey(fmt.Sprintf("%s/confirm/%d/%d", p.ID, p.round, i)))
-		if refused(err) {
+		if client.Refused(err) || client.CodeOf(err) == client.CodeUnknownEvent { // it had the hold, so it was deleted
 			return p.undo(client.CodeOf(err)), nil
 		}
 		if err != nil {
