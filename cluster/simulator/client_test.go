@@ -25,6 +25,7 @@ type client struct {
 	current *op
 	holds   []holding // that it has, or may have
 	recent  []command.Command
+	planned []command.Command // refused payments and their mends, to be sent in this order
 }
 
 // holding is a hold or order of a client's.
@@ -172,7 +173,7 @@ func (c *client) begin(o *op, patience time.Duration) {
 	o.gate, o.cancel = &gate{Context: ctx, op: o}, cancel
 	for i := range o.commands {
 		if o.attempt > 0 {
-			delete(w.checker.refused, keyOf(&o.commands[i])) // a retry may take effect
+			delete(w.checker.refused, nameOf(&o.commands[i])) // a retry may take effect
 		}
 	}
 	limit := patience + slack
@@ -287,6 +288,7 @@ func (c *client) learn(cmd *command.Command, a *seatmap.Answer) {
 	if cmd.Kind != command.KindEvent || cmd.Request.Op.ReadOnly() {
 		return
 	}
+	c.redeliver(cmd, a)
 	if len(c.recent) < 8 {
 		c.recent = append(c.recent, *cmd)
 	} else {

@@ -124,6 +124,8 @@ func (c *client) invent() *op {
 		for range 2 + w.rng.IntN(6) {
 			o.commands = append(o.commands, c.command())
 		}
+	case p >= 60 && len(c.planned) > 0:
+		o.commands, o.attempt, c.planned = []command.Command{c.planned[0]}, 1, c.planned[1:]
 	case p < 19 && len(c.recent) > 0: // once more, with the same key
 		again := c.recent[w.rng.IntN(len(c.recent))]
 		if again.Request.CallerKey {
