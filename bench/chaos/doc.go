@@ -20,6 +20,8 @@
 //     began; a retry of a decided call gets the same bytes (among two versions: the same decision); no node denies an
 //     event or asks for a key; no node exits unless its disk failed; no node logs a panic, a race, a halted partition
 //     or a frame that it cannot read.
+//   - Payments: some shops send a sale while their event is paused and again after the opening, and repeat a late
+//     confirmation after its mend. Among two versions they ask the nodes which feature level decides (payer.go).
 //   - After each round: the cluster is ready and decides.
 //   - At the end: all rules of bench/check, on the history, the nodes and their logs. Each node's goroutines,
 //     descriptors and memory are compared with its usage before the load.

@@ -27,6 +27,7 @@ type load struct {
 
 	generations [][]*event // each generation is on sale together, one generation after another
 	current     atomic.Int32
+	payers      []*payer
 	problem     func(format string, args ...any) // records a broken promise
 }
 
@@ -79,6 +80,11 @@ func newLoad(ctx context.Context, o *Options, w *world, s sales) (*load, error) 
 		}
 		l.generations = append(l.generations, some)
 	}
+	for range s.payments {
+		if err := l.addPayer(ctx, w.api, chart); err != nil {
+			return nil, fmt.Errorf("chaos: a payer's event: %w", err)
+		}
+	}
 	return l, nil
 }
 
@@ -110,6 +116,9 @@ func (l *load) drive(ctx context.Context, lifetime time.Duration) {
 	}
 	for i := range l.workers.singles {
 		all.Go(func() { newSingle(l, i).run(ctx) })
+	}
+	for _, p := range l.payers {
+		all.Go(func() { p.run(ctx) })
 	}
 	for i := range l.workers.batches {
 		all.Go(func() { l.batches(ctx, i) })

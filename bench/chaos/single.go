@@ -3,6 +3,7 @@ package chaos
 import (
 	"context"
 	"errors"
+	"net/http"
 	"time"
 
 	"github.com/parterre/parterre/bench/history"
@@ -44,7 +45,7 @@ func (w *single) run(ctx context.Context) {
 		c := w.next(false)
 		w.decide(ctx, c)
 		w.record(c)
-		kept := c.op.Code != history.CodeInvalid && c.op.Code != history.CodeNotOnSale // these refusals leave the key free
+		kept := c.op.Code != history.CodeInvalid // it leaves the key free
 		if c.status != 0 && len(c.request.Key) > 0 && kept && w.random.IntN(100) < repeatPercent {
 			w.repeat(c)
 		}
@@ -91,14 +92,33 @@ func (w *single) move() {
 	w.conn.Move(w.load.endpoints[w.at])
 }
 
-// repeat retries a decided call at the next node. The answer must equal the first one.
+// again returns another call with the request and the key of c.
+func (w *single) again(c *call) *call {
+	next := &call{event: c.event, request: c.request}
+	next.op.Begin(c.op.Kind, c.event.number, w.log.Now())
+	next.op.Key = c.op.Key
+	w.ask(next, c.word, c.body)
+	return next
+}
+
+// repeat retries a decided call at the next node. The answer must equal the first one, unless a refused confirmation
+// now gets an order: the history then shows whether its payment has that order.
 func (w *single) repeat(c *call) {
 	w.move()
+	var retry *call
+	if c.op.Kind == history.KindConfirm && c.op.Outcome == history.Refused {
+		retry = w.again(c)
+	}
 	answer, err := w.conn.Do(&c.request)
 	if err != nil || answer.Status == 429 || answer.Status >= 500 {
 		return // an undecided retry proves nothing
 	}
 	w.load.tally.repeated.Add(1)
+	if retry != nil && answer.Status == http.StatusOK {
+		w.answered(retry, answer.Status, answer.Body, answer.Revision)
+		w.record(retry)
+		return
+	}
 	same := sameAnswer
 	if w.load.o.OldBinary != "" {
 		same = sameDecision

@@ -98,6 +98,7 @@ func byEvent(r *rules.Result, run *history.Run, o Options) ([]*event, error) {
 
 // check applies all rules to one event.
 func (e *event) check() {
+	e.checkPayments()
 	e.mergeRetries()
 	e.checkRevisions()
 	e.checkSessions()

@@ -7,7 +7,8 @@
 // # Rules
 //
 //   - retries: all answers to one key are the same, at any node and time. The attempts are then merged into one
-//     operation, from the first call to the first return.
+//     operation, from the first call to the first return. A confirmation whose payment has an order gets that order,
+//     and no refusal.
 //   - revisions, without a search: every acknowledged change has its own revision. A call made after an answer gets no
 //     smaller revision (otherwise a strong read is stale). Up to any revision, the unacknowledged changes are no more
 //     than the holds that may have expired plus the operations of unknown outcome that were called.

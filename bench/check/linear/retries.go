@@ -9,19 +9,26 @@ import (
 )
 
 // mergeRetries makes one operation of all that had the same key: it lasts from the first call to the first return of an
-// answer that decides it. All such answers must be the same.
+// answer that decides it. All such answers must be the same. A mended confirmation is a request of its own, and so is
+// a retry that finds the order of a payment that was refused before.
 func (e *event) mergeRetries() {
 	sortByCall(e.ops)
-	byKey := map[uint64]*history.Op{}
+	type request struct {
+		key    uint64
+		retake bool
+	}
+	byKey := map[request]*history.Op{}
 	kept, repeated := e.ops[:0], 0
 	for _, o := range e.ops {
-		first := byKey[o.Key]
-		if leavesKeyFree(o) && (first == nil || !decided(first) || first.Returned >= o.Called) {
+		key := request{o.Key, o.Has(history.FlagRetake)}
+		first := byKey[key]
+		if leavesKeyFree(o) && (first == nil || !decided(first) || first.Returned >= o.Called) ||
+			first != nil && first.Outcome == history.Refused && o.Outcome == history.Done && o.Has(history.FlagRepeated) {
 			kept = append(kept, o)
 			continue
 		}
 		if o.Key == 0 || o.Kind.IsRead() || first == nil {
-			byKey[o.Key] = o
+			byKey[key] = o
 			kept = append(kept, o)
 			continue
 		}
@@ -54,8 +61,9 @@ func (e *event) mergeRetries() {
 
 // leavesKeyFree reports whether an answer is a refusal that its key does not keep, so that a retry is decided anew.
 func leavesKeyFree(o *history.Op) bool {
+	pays := o.Kind == history.KindSale || o.Kind == history.KindConfirm
 	return o.Outcome == history.Refused && !o.Has(history.FlagReplayed) &&
-		(o.Code == history.CodeInvalid || o.Code == history.CodeNotOnSale)
+		(o.Code == history.CodeInvalid || o.Code == history.CodeNotOnSale && !pays)
 }
 
 // differ describes how two answers to one request differ, or returns "". It ignores the state, which is always current.
