@@ -114,7 +114,11 @@ func refusalsAndKeys(d developer) {
 	for range 2 { // a payment provider repeats its message
 		confirm("", 410, "if_expired: retake", `"doc_url":"/errors#hold_expired"`, `"request_id":"`)
 		confirm(`, "if_expired": "retake", "expected_total": 12000`, 409, `"total":12350`)
+	}
+	for range 2 {
 		confirm(`, "if_expired": "retake", "expected_total": 12350`, 201, `"confirmed"`)
+		confirm("", 200, `"confirmed"`)
+		confirm(`, "if_expired": "retake", "expected_total": 12000`, 200, `"confirmed"`)
 	}
 	confirm(`, "expected_total": 1`, 422, `"first_answer":"ok"`)
 	d.send("POST "+e+"/orders", "pay-12", fmt.Sprintf(`{"hold": %q, "reference": "pay-12"}`, hold), 409, "pay-11",
@@ -245,8 +249,8 @@ func twoMapsOnePurchase(d developer) {
 	d.expire(b)
 	confirm("", second, `, "if_expired": "retake", "expected_total": 1`, 409, `"total":24700`)
 	confirm("", second, "", 410, `"holds.b"`)
-	for range 2 {
-		confirm("late", second, "", 410)
+	for _, status := range []int{410, 200} { // before and after the mend
+		confirm("late", second, "", status)
 		confirm("late", second, `, "if_expired": "retake", "expected_total": 24700, "metadata": {"cart": "1"}`, 201,
 			`"order":"`+first, `"order":"`+second, `"total":24700`)
 	}

@@ -45,7 +45,8 @@ func draw(t *rapid.T, v reflect.Value, name string) {
 			if v.Field(i).Type() == reflect.TypeFor[*seatmap.Plan]() { // of a move: set when the move is decided
 				continue
 			}
-			if !slices.Contains([]string{"Needs", "Group", "GroupTotal", "Joint", "Parts"}, name) { // not encoded, or recursive
+			// These are not encoded, or recursive.
+			if !slices.Contains([]string{"Needs", "Group", "GroupTotal", "Joint", "Parts"}, name) {
 				draw(t, v.Field(i), name)
 			}
 		}

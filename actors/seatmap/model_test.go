@@ -233,7 +233,7 @@ func (m *model) orderOfPayment(key Key, req *Request) *modelHold {
 		return m.holds[mend.answer.ID]
 	}
 	h := m.holds[req.ID]
-	if h == nil || h.state != HoldConfirmed && h.state != HoldCancelled || h.reference == "" || h.reference != req.Reference {
+	if h == nil || h.reference == "" || h.reference != req.Reference { // only an order has a reference
 		return nil
 	}
 	return h
@@ -381,7 +381,8 @@ func (m *model) decide(now int64, req *Request) Answer {
 	case final && pays && len(m.unchanged) < room:
 		m.unchanged, m.keys[key] = append(m.unchanged, key), known
 	case final && pays && ans.Code != CodeOK:
-		return Answer{Code: CodeOverloaded, Revision: m.revision, Reason: "the event remembers as many refused payments as it may"}
+		const reason = "the event remembers as many refused payments as it may"
+		return Answer{Code: CodeOverloaded, Revision: m.revision, Reason: reason}
 	case final && pays:
 	default:
 		*newest, m.keys[key] = append(*newest, key), known

@@ -39,7 +39,8 @@ func (e *event) checkPayments() {
 		}
 		for _, name := range namesOf(o) {
 			if order := orders[name]; order != nil && order.Returned < o.Called {
-				e.broken(rules.Retries, []*history.Op{order, o}, "a payment that has an order was refused with %s", o.Code)
+				e.broken(rules.Retries, []*history.Op{order, o},
+					"a payment that has an order was refused with %s", o.Code)
 				break
 			}
 		}

@@ -22,8 +22,9 @@ func (e *event) mergeRetries() {
 	for _, o := range e.ops {
 		key := request{o.Key, o.Has(history.FlagRetake)}
 		first := byKey[key]
+		foundOrder := o.Outcome == history.Done && o.Has(history.FlagRepeated)
 		if leavesKeyFree(o) && (first == nil || !decided(first) || first.Returned >= o.Called) ||
-			first != nil && first.Outcome == history.Refused && o.Outcome == history.Done && o.Has(history.FlagRepeated) {
+			foundOrder && first != nil && first.Outcome == history.Refused {
 			kept = append(kept, o)
 			continue
 		}
