@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -255,4 +256,28 @@ func fillWildcards(pattern string, valid map[string][]string) (paths []string) {
 		paths = append(paths, fillWildcards(pattern[:at[0]]+value+pattern[at[1]:], valid)...)
 	}
 	return paths
+}
+
+// Mail programs are careless with the body. The example in RFC 8058, 8.3 is itself no valid multipart form.
+func TestAMailProgramUnsubscribesWithAnyWholeBody(t *testing.T) {
+	s := open(t)
+	_, question := s.subscribe(t)
+	letters := s.shop + "/letters/" + path.Base(
+		(&post.Post{Store: s.openBooks(t), Tickets: &ticket.Maker{}}).LettersLink("ben@buyer.test"))
+	ben := newBuyer(t)
+	ben.get(question).send("Yes", url.Values{}).says("email you when tickets")
+	for header, body := range map[string]string{
+		"":                             "List-Unsubscribe=One-Click",
+		"Content-Type: text/plain\r\n": "List-Unsubscribe=One-Click",
+		"Content-Type: multipart/form-data; boundary=---b\r\n": "---b\r\n" +
+			"Content-Disposition: form-data; name=\"List-Unsubscribe\"\r\n\r\nOne-Click\r\n---b--",
+	} {
+		for _, address := range []string{question, letters} {
+			rest := fmt.Sprintf("%sContent-Length: %d\r\n\r\n%s", header, len(body), body)
+			if got, _ := newBuyer(t).sendAndStop("POST", address, rest); got != http.StatusOK {
+				t.Errorf("%s with %q: %d", address, header, got)
+			}
+		}
+	}
+	ben.get(question).says("You are off the list")
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"maps"
 	"mime"
 	"mime/multipart"
 	"net/http"
@@ -16,6 +17,8 @@ type Body struct {
 	Bytes int64 // at most
 	// IsRaw means that the handler interprets the bytes, whatever their Content-Type. Otherwise they must be a form.
 	IsRaw bool
+	// Otherwise stands for a body that arrives whole but is no form; nil = such a body is refused.
+	Otherwise url.Values
 }
 
 // Ordinary is a form without large files. The limit is that of net/http.
@@ -38,7 +41,13 @@ func Read(w http.ResponseWriter, r *http.Request, b Body) *Error {
 	if r.ContentLength > b.Bytes {
 		return &Error{http.StatusRequestEntityTooLarge, b.Bytes}
 	}
-	err := read(r, http.MaxBytesReader(w, r.Body, b.Bytes), b)
+	body := http.MaxBytesReader(w, r.Body, b.Bytes)
+	err := read(r, body, b)
+	if err != nil && b.Otherwise != nil {
+		if _, err = io.Copy(io.Discard, body); err == nil { // the reader repeats its own errors
+			setFields(r, maps.Clone(b.Otherwise))
+		}
+	}
 	if _, is := errors.AsType[*http.MaxBytesError](err); is || errors.Is(err, multipart.ErrMessageTooLarge) {
 		return &Error{http.StatusRequestEntityTooLarge, b.Bytes}
 	}

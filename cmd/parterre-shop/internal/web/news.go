@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
@@ -111,6 +112,10 @@ func (v *visit) showNews() error {
 	}
 	return v.show("news", v.T(title), page)
 }
+
+// oneClickBody is the body of a route that unsubscribes. Browsers send valid forms, so any other whole body comes from
+// a mail program's button. Even the multipart example in RFC 8058 is malformed.
+var oneClickBody = form.Body{Bytes: form.Ordinary.Bytes, Otherwise: url.Values{"List-Unsubscribe": {"One-Click"}}}
 
 // decideNews takes the answer of the page, and that of mail programs with a button for it (RFC 8058).
 func (v *visit) decideNews() error {

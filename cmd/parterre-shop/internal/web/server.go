@@ -172,12 +172,18 @@ func (s *Server) Routes() *form.Mux {
 	mux := &form.Mux{}
 	refuse := func(w http.ResponseWriter, r *http.Request, e *form.Error) { s.visit(w, r).fail(e) }
 	for route, do := range routes {
-		mux.Handle(route, form.Ordinary, refuse, func(w http.ResponseWriter, r *http.Request) {
+		serve := func(w http.ResponseWriter, r *http.Request) {
 			v := s.visit(w, r)
 			if err := do(v); err != nil {
 				v.fail(err)
 			}
-		})
+		}
+		switch route {
+		case "POST /news/{link}", "POST /letters/{link}":
+			mux.Handle(route, oneClickBody, refuse, serve)
+		default:
+			mux.Handle(route, form.Ordinary, refuse, serve)
+		}
 	}
 	mux.Handle("POST /webhooks/payment", form.Raw(maxWebhookBytes), form.Send, s.takeWebhook)
 	mux.HandleUnread("/", func(w http.ResponseWriter, r *http.Request) { s.visit(w, r).fail(errNotFound) })
