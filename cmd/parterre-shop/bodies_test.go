@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
-	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -221,6 +220,21 @@ func TestNoRouteActsOnABodyThatBreaksOff(t *testing.T) {
 		t.Errorf("after %d routes, with %d purchases: %s", tried, len(before["purchases"]), diff)
 	}
 
+	t.Run("a stranger's long body is not read", func(t *testing.T) {
+		const waits = asForm + "Content-Length: 2000000\r\nExpect: 100-continue\r\n\r\n"
+		for path, want := range map[string]int{
+			"/orders":                      http.StatusRequestEntityTooLarge,
+			"/o/other/checkout":            http.StatusRequestEntityTooLarge,
+			"/staff/sign-in":               http.StatusRequestEntityTooLarge,
+			"/o/other/answers":             http.StatusNotFound,
+			"/o/" + orderLink + "/answers": http.StatusContinue,
+		} {
+			if got, _ := newBuyer(t).sendAndStop("POST", shop+path, waits); got != want {
+				t.Errorf("%s: %d, want %d", path, got, want)
+			}
+		}
+	})
+
 	t.Run("an upload is not read before its sender is known", func(t *testing.T) {
 		const waits = "Content-Type: multipart/form-data; boundary=b\r\nContent-Length: 1000\r\nExpect: 100-continue\r\n\r\n"
 		olga.t = t
@@ -262,8 +276,7 @@ func fillWildcards(pattern string, valid map[string][]string) (paths []string) {
 func TestAMailProgramUnsubscribesWithAnyWholeBody(t *testing.T) {
 	s := open(t)
 	_, question := s.subscribe(t)
-	letters := s.shop + "/letters/" + path.Base(
-		(&post.Post{Store: s.openBooks(t), Tickets: &ticket.Maker{}}).LettersLink("ben@buyer.test"))
+	letters := (&post.Post{Store: s.openBooks(t), Tickets: &ticket.Maker{URL: s.shop}}).LettersLink("ben@buyer.test")
 	ben := newBuyer(t)
 	ben.get(question).send("Yes", url.Values{}).says("email you when tickets")
 	for header, body := range map[string]string{

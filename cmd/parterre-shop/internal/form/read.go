@@ -21,8 +21,12 @@ type Body struct {
 	Otherwise url.Values
 }
 
-// Ordinary is a form without large files. The limit is that of net/http.
-var Ordinary = Fields(10 << 20)
+var (
+	// Public is a form that anybody may send. Each connection can make the shop hold that much memory.
+	Public = Fields(1 << 20)
+	// Ordinary is a form without large files, from a sender who was checked. The limit is that of net/http.
+	Ordinary = Fields(10 << 20)
+)
 
 // Fields describes a form, URL-encoded or multipart.
 func Fields(bytes int64) Body { return Body{Bytes: bytes} }

@@ -51,7 +51,7 @@ func (v *Visit) readBody(route string) error {
 // keepForm reads an ordinary form that will not be carried out, so that it comes back as it was typed.
 func (v *Visit) keepForm(route string) {
 	if _, isSpecial := specialBodies[route]; !isSpecial {
-		_ = form.Read(v.W, v.R, form.Ordinary) // the request fails either way
+		_ = form.Read(v.W, v.R, form.Public) // the sender is unchecked, and the request fails either way
 	}
 }
 

@@ -97,7 +97,7 @@ func (s *Server) Routes() *form.Mux {
 		"POST " + joinPath + "{code}": s.join,
 		"POST /staff/sign-out":        s.signOut,
 	} {
-		mux.Handle(route, form.Ordinary, refuse, handler)
+		mux.Handle(route, form.Public, refuse, handler)
 	}
 	mux.HandleUnread("POST /staff/help-desk", s.answerHelpDesk)
 	static := must(fs.Sub(staticFiles, "static"))

@@ -115,7 +115,7 @@ func (v *visit) showNews() error {
 
 // oneClickBody is the body of a route that unsubscribes. Browsers send valid forms, so any other whole body comes from
 // a mail program's button. Even the multipart example in RFC 8058 is malformed.
-var oneClickBody = form.Body{Bytes: form.Ordinary.Bytes, Otherwise: url.Values{"List-Unsubscribe": {"One-Click"}}}
+var oneClickBody = form.Body{Bytes: form.Public.Bytes, Otherwise: url.Values{"List-Unsubscribe": {"One-Click"}}}
 
 // decideNews takes the answer of the page, and that of mail programs with a button for it (RFC 8058).
 func (v *visit) decideNews() error {

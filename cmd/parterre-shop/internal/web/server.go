@@ -181,8 +181,10 @@ func (s *Server) Routes() *form.Mux {
 		switch route {
 		case "POST /news/{link}", "POST /letters/{link}":
 			mux.Handle(route, oneClickBody, refuse, serve)
+		case "POST /o/{link}/answers":
+			mux.HandleUnread(route, serve)
 		default:
-			mux.Handle(route, form.Ordinary, refuse, serve)
+			mux.Handle(route, form.Public, refuse, serve)
 		}
 	}
 	mux.Handle("POST /webhooks/payment", form.Raw(maxWebhookBytes), form.Send, s.takeWebhook)
