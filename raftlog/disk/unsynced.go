@@ -36,8 +36,8 @@ func (u *unsynced) begin(first uint64, write func() error) {
 	w := &openWrite{first: first, done: make(chan struct{})}
 	u.write.Store(w)
 	guard.Process("the log may be half written").Go(func() {
-		defer close(w.done)
 		w.err = write()
+		close(w.done) // not deferred: after a panic, waiters would take the entries for fsynced until the process ends
 	})
 }
 
