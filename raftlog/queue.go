@@ -115,7 +115,12 @@ func encodeLarge(b *Batch) [][]byte {
 
 // add appends the batch's commands, all of them or none.
 func (q *queue) add(b *Batch, encoded [][]byte) error {
-	before := q.mark()
+	before, added := q.mark(), false
+	defer func() {
+		if !added {
+			q.rollBack(before)
+		}
+	}()
 	for i := range b.Commands {
 		var err error
 		if encoded != nil && encoded[i] != nil {
@@ -124,10 +129,10 @@ func (q *queue) add(b *Batch, encoded [][]byte) error {
 			err = q.addCommand(b, i)
 		}
 		if err != nil {
-			q.rollBack(before)
 			return err
 		}
 	}
+	added = true
 	return nil
 }
 
