@@ -107,9 +107,9 @@ func (c *config) run(ctx context.Context) error {
 	c.metrics.MustRegister(server.Sale.Metrics())
 	server.Post.Register(c.metrics)
 	ctx, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
 	var working sync.WaitGroup
 	defer working.Wait() // before the database is closed
+	defer stop(nil)
 	c.analytics.Store, c.analytics.Log = db, c.log
 	copier := &salesdb.Copier{
 		API: c.core, DB: db.DB, Log: c.log, Count: func(int, int, int) {}, Write: db.Background, Portion: store.Portion,

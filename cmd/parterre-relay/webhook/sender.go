@@ -160,10 +160,12 @@ func (d *delivery) round(ctx context.Context, all *sync.WaitGroup) error {
 			return nil
 		}
 		d.underWay.Store(event, nil)
-		guard.Task(d.log, "sending the webhooks of "+event).GoIn(all, func() {
+		sending := guard.Task(d.log, "sending the webhooks of "+event)
+		sending.GoIn(all, func() {
 			defer func() { d.underWay.Delete(event); <-d.slots }()
-			if err := d.send(ctx, event); err != nil && ctx.Err() == nil {
+			if err := sending.Run(func() error { return d.send(ctx, event) }); err != nil && ctx.Err() == nil {
 				d.log.Warn("sending was interrupted", "event", event, "error", err)
+				pause(ctx, faultPause)
 			}
 		})
 	}
