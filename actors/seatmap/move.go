@@ -1,6 +1,7 @@
 package seatmap
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -46,10 +47,9 @@ func (m *Map) move(d *decision) Code {
 	if q.To == nil {
 		return CodeUnknownChart
 	}
-	if m.level >= feature.KeptMaps && m.keptMaps() >= maxKeptMaps {
-		next := time.UnixMilli(m.moved.atMillis + KeyLifeMillis + 999).UTC().Format(time.RFC3339) // rounded up
-		return d.refuse(CodeInUse, "The event was moved eight times without a day's pause. "+
-			"The next move is possible at "+next+".")
+	if at := m.nextMoveMillis(); m.level >= feature.KeptMaps && at > d.now {
+		next := time.UnixMilli(at + 999).UTC().Format(time.RFC3339) // rounded up
+		return d.refuse(CodeInUse, "The event was moved eight times within a day. The next move is possible at "+next+".")
 	}
 	if m.sells(d.now) {
 		return d.invalid("state", "the event is on sale: pause it first")
@@ -78,16 +78,19 @@ func (m *Map) move(d *decision) Code {
 	return CodeOK
 }
 
-// maxKeptMaps bounds the maps that an event keeps from before its moves. They are dropped together, a day after the
-// last move.
+// maxKeptMaps bounds the maps that an event keeps from before its moves. Each is dropped a day after its move.
 const maxKeptMaps = 8
 
-// keptMaps counts the maps from before the event's moves.
-func (m *Map) keptMaps() (n int) {
-	for v := m.moved; v != nil; v = v.before.moved {
-		n++
+// nextMoveMillis returns the time from which the event has room for another map; 0 = it has room.
+func (m *Map) nextMoveMillis() int64 {
+	oldest, v := int64(math.MaxInt64), m.moved
+	for range maxKeptMaps {
+		if v == nil {
+			return 0
+		}
+		oldest, v = min(oldest, v.atMillis), v.before.moved // after SetTimeBack, the last one need not be the oldest
 	}
-	return n
+	return oldest + KeyLifeMillis
 }
 
 // sells reports whether anything can be bought, also in a presale.

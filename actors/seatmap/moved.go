@@ -2,6 +2,8 @@ package seatmap
 
 import (
 	"strings"
+
+	"github.com/parterre/parterre/actors/feature"
 )
 
 // moved holds an event's state from before a move to another chart, for as long as its keys are remembered.
@@ -18,11 +20,36 @@ func (v *moved) element(before uint64) uint64 {
 	return finish(fold(x, pair(uint32(v.answer.Orders), uint32(len(v.answer.Reseated)))))
 }
 
-// forgetMoved drops the previous map when all its keys have expired.
+// forgetMoved drops the earlier maps whose keys have all expired. Below feature.KeptMaps it drops all or none.
 func (m *Map) forgetMoved(now int64) {
-	if m.moved != nil && now-m.moved.atMillis >= KeyLifeMillis {
-		m.sum -= m.moved.element(m.moved.before.Hash())
-		m.moved = nil
+	if m.moved != nil && (m.level >= feature.KeptMaps || now-m.moved.atMillis >= KeyLifeMillis) {
+		m.setMoved(m.moved.after(now - KeyLifeMillis))
+	}
+}
+
+// after returns the moves that were made after a time. It copies what it changes, since a snapshot may be reading it.
+func (v *moved) after(millis int64) *moved {
+	if v == nil || v.atMillis <= millis {
+		return nil
+	}
+	earlier := v.before.moved.after(millis)
+	if earlier == v.before.moved {
+		return v
+	}
+	kept := *v
+	kept.before = new(*v.before)
+	kept.before.setMoved(earlier)
+	return &kept
+}
+
+// setMoved replaces the map's moves with fewer, and keeps the hash right.
+func (m *Map) setMoved(v *moved) {
+	if v == m.moved {
+		return
+	}
+	m.sum -= m.moved.element(m.moved.before.Hash())
+	if m.moved = v; v != nil {
+		m.sum += v.element(v.before.Hash())
 	}
 }
 

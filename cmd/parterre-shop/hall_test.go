@@ -92,7 +92,7 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 		m.has("Places in Floor", "150", true)
 		m.finds("on_sale", false, client.Counts{Free: 36, Sold: 180})
 	})
-	t.Run("a ninth change in a row has to wait", func(t *testing.T) {
+	t.Run("a ninth change in a day has to wait", func(t *testing.T) {
 		m.opensClub(t, "often", 30, 180)
 		_, err := s.core.PatchEvent(t.Context(), "often", client.Settings{State: "paused"})
 		for i := 0; i < 8 && err == nil; i++ {
@@ -107,7 +107,7 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 		m.open("/staff/events/often/hall")
 		m.asksForFloor("250")
 		m.press(goOn)
-		m.says("stays as it is: Its hall was changed eight times in a row. The next change is possible from")
+		m.says("stays as it is: Its hall was changed eight times in a day. The next change is possible from")
 		m.finds("on_sale", false, client.Counts{Free: 36, Sold: 180})
 	})
 	t.Run("a sold seat is broken", func(t *testing.T) {

@@ -275,7 +275,7 @@ func (v *Visit) move(c *hallChange, d *movingDate, tried []client.Reseated) erro
 func (v *Visit) refuseDate(c *hallChange, d *movingDate, why error) error {
 	if next, is := nextMoveOf(why); is {
 		from := v.When(next.Add(time.Minute - time.Second).UnixMilli()) // rounded up to a minute
-		return v.release(c, d, v.T("Its hall was changed eight times in a row. The next change is possible from %s.", from))
+		return v.release(c, d, v.T("Its hall was changed eight times in a day. The next change is possible from %s.", from))
 	}
 	described := v.describe(why)
 	if described.status >= http.StatusInternalServerError || described.status == http.StatusTooManyRequests {
