@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -22,7 +23,15 @@ func (a *api) postMove(r *request) {
 	c.Request.Key, c.Request.CallerKey = key.digest, key.callers
 	c.Request.Fingerprint = command.Fingerprint(c)
 	a.nameCaller(&r.who, givenRequestID(r.Request), c)
-	result := a.decide(r, key, func(ctx context.Context) (*command.Result, error) { return a.node.MoveEvent(ctx, c) })
+	result := a.decide(r, key, func(ctx context.Context) (*command.Result, error) {
+		result, err := a.node.MoveEvent(ctx, c)
+		if err != nil || !move.DryRun || result.Answer.Code != seatmap.CodeOK || result.Answer.Moved != nil {
+			return result, err
+		}
+		// The key of a dry run is remembered, but its report is not. It changes nothing, so it can run again.
+		c.Request.Key, c.Request.CallerKey = r.who.digest(madeKey()), false
+		return a.node.MoveEvent(ctx, c)
+	})
 	if result == nil {
 		return
 	}
@@ -53,12 +62,13 @@ func (d *decoder) renamed() (places []seatmap.Swap) {
 }
 
 func encodeMoved(w *writer, event string, ans *seatmap.Answer) {
+	report := cmp.Or(ans.Moved, &seatmap.MoveAnswer{}) // it is kept for a day, and the move's key may live longer
 	w.BeginObject()
 	w.Text("event", event)
-	w.Integer("moved", int64(ans.Moved.Orders))
+	w.Integer("moved", int64(report.Orders))
 	w.BeginArray("reseated")
-	for i := range ans.Moved.Reseated {
-		place := &ans.Moved.Reseated[i]
+	for i := range report.Reseated {
+		place := &report.Reseated[i]
 		w.BeginObject()
 		w.ID("order", place.Order)
 		w.Text("from", place.From)

@@ -6,6 +6,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/httpapi/body"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -62,4 +64,31 @@ func TestAnEventMovesToAnotherChart(t *testing.T) {
 
 	_, err = h.MoveEvent(h.ctx(), "opening", client.MoveRequest{Chart: "nowhere"})
 	h.refused(err, client.CodeUnknownChart)
+}
+
+func TestADryRunCanBeRepeatedWithItsKey(t *testing.T) {
+	h := newHarness(t, 1)
+	h.opening("e")
+	_, err := h.Sell(h.ctx(), "e", client.SaleRequest{Selection: seats("A-1-1")})
+	h.ok(err)
+	_, err = h.PatchEvent(h.ctx(), "e", client.Settings{State: "paused"})
+	h.ok(err)
+	event, err := h.Event(h.ctx(), "e", client.Strong())
+	h.ok(err)
+	for range 2 {
+		would, err := h.MoveEvent(h.ctx(), "e", client.MoveRequest{Chart: event.Chart, DryRun: true}, client.WithKey("k"))
+		if h.ok(err); would.Moved != 1 {
+			t.Errorf("%+v", would)
+		}
+	}
+}
+
+// A move's key can outlive the map that holds its report.
+func TestAMoveWhoseReportIsForgottenIsAnswered(t *testing.T) {
+	w := body.NewWriter(false)
+	defer w.Free()
+	encodeMoved(w, "e", &seatmap.Answer{Replayed: true, Revision: 7})
+	if got := string(w.Bytes); got != `{"event":"e","moved":0,"reseated":[],"revision":7}` {
+		t.Error(got)
+	}
 }
