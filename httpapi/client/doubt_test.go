@@ -191,3 +191,18 @@ func TestAStreamKeepsAnUnknownOutcomeWhenTheContextEnds(t *testing.T) {
 	}
 	_ = s.Close(ctx) // it says that ctx has ended
 }
+
+func TestABatchThatIsRepeatedWithTheProblemsKeyHasTheSameKeys(t *testing.T) {
+	n := newNode(t, unknown)
+	c := newClient(t, Options{Attempts: 1}, n)
+	_, err := c.Batch(t.Context(), operations(2))
+	p, is := errors.AsType[*Problem](err)
+	if !is || p.Code != CodeOutcomeUnknown {
+		t.Fatal(err)
+	}
+	_, _ = c.Batch(t.Context(), operations(2), WithKey(p.Key))
+	_, _ = c.Batch(t.Context(), operations(2))
+	if first, repeated, another := n.bodies[0], n.bodies[1], n.bodies[2]; repeated != first || another == first {
+		t.Errorf("the first batch, its repetition and another batch:\n%s", strings.Join(n.bodies, "\n"))
+	}
+}

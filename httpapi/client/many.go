@@ -1,7 +1,9 @@
 package client
 
 import (
+	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -42,10 +44,10 @@ type OrderCancel struct {
 }
 
 // ensureKey gives a write its key before its first attempt.
-func (o *Operation) ensureKey() {
+func (o *Operation) ensureKey(makeKey func() string) {
 	o.Body = bodyOf(o.Body)
 	if o.Key == "" && !readOnly(o.Op) {
-		o.Key = newKey()
+		o.Key = makeKey()
 	}
 }
 
@@ -94,7 +96,8 @@ func (o *Outcome) retryable() bool { return retryable(o.Status, o.Err()) }
 // Batch sends up to MaxBatch independent operations, and returns their outcomes in the same order. An operation that
 // meets overload, no leader or an unknown outcome is retried with the same key, like a single call, and its last
 // outcome is returned. A write that may have been carried out ends with outcome_unknown, unless a node has decided it.
-// An error means that no outcome is known.
+// An error means that no outcome is known. A write without a key gets one from the call's key and its position, so the
+// same operations can be sent again with WithKey and the problem's Key.
 //
 // Operations on one event are decided in order, unless they are retried.
 func (c *Client) Batch(ctx context.Context, operations []Operation, options ...Option) ([]Outcome, error) {
@@ -109,13 +112,18 @@ func (c *Client) Batch(ctx context.Context, operations []Operation, options ...O
 func (c *Client) runBatch(ctx context.Context, operations []Operation, options []Option) ([]Outcome, []doubt, error) {
 	asked := append([]Operation(nil), operations...)
 	places := make([]int, len(asked))
+	request := &call{}
+	for _, o := range options {
+		o(request)
+	}
+	key := cmp.Or(request.key, newKey())
+	digest := sha256.Sum256([]byte(key)) // the key itself may leave no room for a position
 	for i := range asked {
-		asked[i].ensureKey()
+		asked[i].ensureKey(func() string { return fmt.Sprintf("%x-%d", digest[:16], i) })
 		places[i] = i
 	}
 	outcomes, doubts := make([]Outcome, len(operations)), make([]doubt, len(operations))
-	var request *call
-	options = append(slices.Clip(options), func(k *call) { request = k })
+	options = append(slices.Clip(options), WithKey(key), func(k *call) { request = k })
 	pause := firstWait
 	for tried := 1; ; tried++ {
 		var answer struct{ Results []Outcome }

@@ -98,7 +98,7 @@ func (s *Stream) Send(ctx context.Context, o Operation, done func(*Outcome, erro
 }
 
 func (s *Stream) send(ctx context.Context, o Operation, done func(*Outcome, error)) (*sent, error) {
-	o.ensureKey()
+	o.ensureKey(newKey)
 	body, err := json.Marshal(&o)
 	if err != nil {
 		return nil, fmt.Errorf("client: %w", err)
