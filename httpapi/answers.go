@@ -15,8 +15,12 @@ const answerShares = 4
 // errAnswerDropped means that a write was decided, but its answer found no room. Its key gets the answer again.
 var errAnswerDropped = fmt.Errorf("%w: too many large answers at once", cluster.ErrOutcomeUnknown)
 
-const answerDroppedDetail = "The operation was decided, but its answer was dropped: too many large answers were " +
-	"waiting. Send it again with the same key, together with fewer other operations."
+const (
+	groupAnswerDroppedDetail = "This was decided, but its answer was dropped: too many large answers were waiting. " +
+		"Send it again with the same key."
+	answerDroppedDetail = groupAnswerDroppedDetail + " Leave out the answered operations. If the keys come from a " +
+		"batch's header, send {} in place of each, so that the others keep their positions."
+)
 
 // answerShare counts the large answers that one batch or stream has in memory, from their decision until they are sent.
 // Limits on requests cannot bound them: an operation of 80 bytes may name an order of 1,000 places.
@@ -84,7 +88,8 @@ func (s *answerShare) end() {
 	s.bytes, s.ended = 0, true
 }
 
-// usualGroupBytes is above the answer to a group's own hold. Holds that are confirmed together may have more places.
+// usualGroupBytes is the answer to a group's largest hold, with short labels. Holds that are confirmed together may
+// have more places.
 const usualGroupBytes = command.MaxGroupPlaces * 128
 
 // countGroupAnswer counts a group's large answer until the returned function is called. It refuses the request if other
@@ -95,7 +100,7 @@ func (a *api) countGroupAnswer(r *request, result *command.Result) (release func
 		size += int64(result.Parts[i].LargeBytes())
 	}
 	if all := a.answerBytes.Add(size); size > usualGroupBytes && all > max(size, a.limits.AnswerBytes) {
-		r.refuse(&problem{code: codeOutcomeUnknown, detail: answerDroppedDetail})
+		r.refuse(&problem{code: codeOutcomeUnknown, detail: groupAnswerDroppedDetail})
 	}
 	return func() { a.answerBytes.Add(-size) }
 }

@@ -156,3 +156,53 @@ func TestAFollowerGetsLargeResultsInParts(t *testing.T) {
 			fmt.Sprintf("%d results; the last read: %v; the write: %v", answered, m.Errs[99], m.Errs[100])
 	})
 }
+
+func TestABatchWithOneKeyGetsItsDroppedAnswers(t *testing.T) {
+	h := newHarness(t, 1, roomForThree)
+	h.field("e", "F")
+	before, sale := h.revision("e"), op("sale", "e", `{"areas":[{"area":"F","quantity":40}]}`)
+	send := func(operations ...string) []outcome {
+		var answer struct{ Results []outcome }
+		text := `{"operations": [` + strings.Join(operations, ",") + `]}`
+		h.ok(json.Unmarshal(h.raw("POST", batchRoute, text, asJSON, headerKey+": k").body, &answer))
+		return answer.Results
+	}
+	got := send(sale, sale, sale, sale)
+	if p := got[3].problem(t, codeOutcomeUnknown); !strings.Contains(p.Detail, "{}") {
+		t.Errorf("the refusal does not say how to keep the key: %s", p.Detail)
+	}
+	got = send("{}", "{}", "{}", sale)
+	if !slices.Equal(statusesOf(got), []int{422, 422, 422, 201}) || !got[3].Replayed || h.revision("e") != before+4 {
+		t.Errorf("%v at revision %d, before %d", statusesOf(got), h.revision("e"), before)
+	}
+}
+
+func TestALongListOfRefusedSeatsIsALargeAnswer(t *testing.T) {
+	r := command.Result{Answer: seatmap.Answer{Labels: slices.Repeat([]string{"A-10-10"}, 1_000)}}
+	if size := r.LargeBytes(); size < 7_000 {
+		t.Errorf("it counts as %d bytes", size)
+	}
+}
+
+func TestAGroupsDroppedAnswerNamesTheKeyThatTheNodeMade(t *testing.T) {
+	h := newHarness(t, 1, roomForThree)
+	area := strings.Repeat("F", 40)
+	h.field("tour:a", area)
+	h.field("tour:b", area)
+	hold := fmt.Sprintf(`{"events": {"a": %s, "b": %[1]s}}`, `{"areas": [{"area": "`+area+`", "quantity": 1000}]}`)
+	var held struct{ Hold string }
+	h.ok(json.Unmarshal(h.raw("POST", "/v1/groups/tour/holds", hold, asJSON).body, &held))
+	confirm := fmt.Sprintf(`{"hold": %q}`, held.Hold)
+	others := &h.handler.api.answerBytes
+	others.Add(1)
+	dropped := h.raw("POST", "/v1/groups/tour/orders", confirm, asJSON)
+	others.Add(-1)
+	key := dropped.header.Get(headerKey)
+	if dropped.status != 504 || key == "" {
+		t.Fatalf("%d with the key %q", dropped.status, key)
+	}
+	again := h.raw("POST", "/v1/groups/tour/orders", confirm, asJSON, headerKey+": "+key)
+	if again.status != 201 || again.header.Get(headerReplayed) != "true" {
+		t.Errorf("again: %d %v", again.status, again.header)
+	}
+}

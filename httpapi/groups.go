@@ -164,7 +164,7 @@ func (a *api) extendGroupHold(r *request) {
 func (a *api) deleteGroupHold(r *request) {
 	c := r.groupCommand(seatmap.OpRelease)
 	r.noBody()
-	if a.decideGroup(r, c, nil) != nil {
+	if result, _ := a.decideGroup(r, c, nil); result != nil {
 		r.answerNothing()
 	}
 }
@@ -178,9 +178,9 @@ func (r *request) decodeGroup(c *command.Command) {
 	}
 }
 
-// decideGroup submits the command and returns its result, or refuses the request and returns nil. A refusal names its
-// event.
-func (a *api) decideGroup(r *request, c *command.Command, passes map[string]string) *command.Result {
+// decideGroup submits the command and returns its result and key, or refuses the request and returns nil. A refusal
+// names its event.
+func (a *api) decideGroup(r *request, c *command.Command, passes map[string]string) (*command.Result, callKey) {
 	p, badPass := a.check(&r.who, r.FullPath(), c, r.hasKey(), func(event string) (string, bool) {
 		return passes[event], passes[event] != ""
 	})
@@ -204,16 +204,19 @@ func (a *api) decideGroup(r *request, c *command.Command, passes map[string]stri
 		}
 	}
 	r.problem = r.problem.orBadPass(badPass)
-	return result
+	return result, key
 }
 
 // answerGroup submits the command, and answers with the shared fields and each event's hold or order.
 func (a *api) answerGroup(r *request, c *command.Command, passes map[string]string, list string) {
-	result := a.decideGroup(r, c, passes)
+	result, key := a.decideGroup(r, c, passes)
 	if result == nil {
 		return
 	}
 	defer a.countGroupAnswer(r, result)()
+	if r.problem != nil && !key.callers { // the answer was dropped, and only this key brings it back
+		r.Writer.Header().Set(headerKey, key.text)
+	}
 	status, ans := http.StatusOK, &result.Answer
 	if ops.Operations[c.Request.Op].Creates {
 		status = statusOf(ans)

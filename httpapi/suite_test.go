@@ -36,6 +36,7 @@ type harness struct {
 	cluster *clustertest.Cluster
 	urls    []string
 	http    *http.Client
+	handler *Handler // of the last node
 	*client.Client
 }
 
@@ -61,7 +62,8 @@ func harnessOf(t *testing.T, c *clustertest.Cluster, nodes int, change ...func(*
 		for _, c := range change {
 			c(&o)
 		}
-		server := serveBy(t, New(o), *byNetHTTP || i%2 == 1)
+		h.handler = New(o)
+		server := serveBy(t, h.handler, *byNetHTTP || i%2 == 1)
 		h.urls = append(h.urls, server.URL)
 	}
 	h.http, h.Client = newTestClient(t, h.urls)

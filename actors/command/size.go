@@ -10,6 +10,7 @@ const (
 	smallResultMetadataBytes = 2 << 10
 	// placeBytes is the size of a place without its texts, both in memory and as JSON.
 	placeBytes = 96
+	labelBytes = 16
 )
 
 // LargeBytes returns the approximate size of a large result, and 0 for a small result. A short command can have a large
@@ -17,7 +18,7 @@ const (
 func (r *Result) LargeBytes() int {
 	a := &r.Answer
 	places := len(a.Places) + len(a.Cancelled)
-	if places <= smallResultPlaces && len(a.Metadata) <= smallResultMetadataBytes {
+	if places+len(a.Labels) <= smallResultPlaces && len(a.Metadata) <= smallResultMetadataBytes {
 		return 0
 	}
 	size := places*placeBytes + len(a.Metadata)
@@ -28,6 +29,9 @@ func (r *Result) LargeBytes() int {
 	for i := range a.Cancelled {
 		p := &a.Cancelled[i].Place
 		size += len(p.Label) + len(p.Category) + len(p.Type)
+	}
+	for _, label := range a.Labels { // of a refusal
+		size += labelBytes + len(label)
 	}
 	return size
 }
