@@ -26,6 +26,7 @@ func (a *eventActor) decideWithRoom(nowMillis int64, c *command.Command, result 
 		answer = &result.Answer
 	}
 	if code := a.admit(nowMillis, c); code != waitroom.CodeOK {
+		answer.Reset()
 		if result != nil {
 			answer.Code, answer.Revision = seatmap.CodeWaitingRoom, a.seats.Revision()
 			result.Room = &waitroom.Answer{Code: code}
@@ -59,6 +60,7 @@ func (a *eventActor) decideRoomRequest(nowMillis int64, q *waitroom.Request, res
 	if result == nil {
 		return
 	}
+	result.Answer.Reset()
 	result.Room = &answer
 	if answer.Code != waitroom.CodeOK {
 		result.Answer.Code = seatmap.CodeWaitingRoom
