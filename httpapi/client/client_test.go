@@ -158,6 +158,37 @@ func TestRetryAfterIsHonoured(t *testing.T) {
 	}
 }
 
+// A halt lasts until an operator acts. Calls that waited for that would keep their caller's workers from other events.
+func TestACallEndsSoonIfEveryNodeHasHalted(t *testing.T) {
+	halted := problem(503, CodeHalted)
+	halted.header = map[string]string{"Retry-After": "3600"} // longer than the call's context
+	stopped := func() *node { return newNode(t, halted) }
+	for name, c := range map[string]struct {
+		nodes []*node
+		want  string // "" = a success
+	}{
+		"all":                       {[]*node{stopped(), stopped(), stopped()}, CodeHalted},
+		"all behind a balancer":     {[]*node{stopped()}, CodeHalted},
+		"all that are up":           {[]*node{stopped(), closedNode(t), stopped()}, CodeHalted},
+		"all, by this very request": {[]*node{newNode(t, unknown, halted), stopped()}, CodeOutcomeUnknown},
+		"all but the last":          {[]*node{stopped(), stopped(), stopped(), stopped(), newNode(t, held)}, ""},
+		"one behind a balancer":     {[]*node{newNode(t, halted, halted, held)}, ""},
+		"one, in a long election": {
+			[]*node{stopped(), newNode(t, leaderless, leaderless, leaderless, leaderless, held)}, "",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var meta Meta
+			_, err := hold(newClient(t, Options{MaxWait: time.Hour}, c.nodes...), WithMeta(&meta))
+			if (err == nil) != (c.want == "") || CodeOf(err) != c.want || errors.Is(err, context.DeadlineExceeded) ||
+				err != nil && meta.Attempts > 2*haltedAnswers {
+				t.Errorf("after %d attempts: %v, want %q", meta.Attempts, err, c.want)
+			}
+		})
+	}
+}
+
 func TestARefusalIsFinal(t *testing.T) {
 	n := newNode(t, answered{status: 409, body: `{"status":409,"code":"seat_unavailable","detail":"taken","seats":["A"]}`})
 	_, err := hold(newClient(t, Options{}, n))

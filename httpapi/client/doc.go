@@ -4,7 +4,8 @@
 // Any node accepts any request, so a Client is given all nodes. A call fails over to the next node if one is
 // unreachable or answers 503, and it obeys Retry-After on 429 and 503. Every write gets its Idempotency-Key before the
 // first attempt, so it is decided once, even if it is retried after a timeout or 504 outcome_unknown. Retries end with
-// the caller's context or after Options.Attempts.
+// the caller's context or after Options.Attempts. They end early if the nodes answer only CodeHalted, which
+// lasts until an operator acts. Keep the key, and repeat the call later.
 //
 // A later refusal says nothing about an earlier attempt. So if any attempt at a write may have been carried out, and no
 // node has decided it since, the call ends with CodeOutcomeUnknown and not with a later 429, 503 or refused connection.

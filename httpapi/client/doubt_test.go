@@ -54,6 +54,7 @@ var endings = []struct {
 	want          string
 }{
 	{unknown, leaderless, CodeOutcomeUnknown},
+	{unknown, problem(503, CodeHalted), CodeOutcomeUnknown},
 	{unknown, problem(429, CodeOverloaded), CodeOutcomeUnknown},
 	{unknown, problem(503, CodeUpgradePending), CodeOutcomeUnknown},
 	{unknown, problem(401, CodeKeyExpired), CodeOutcomeUnknown},

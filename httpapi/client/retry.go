@@ -18,12 +18,17 @@ const (
 	lastWait  = 1 * time.Second
 )
 
+// haltedAnswers is how often a call must be told `halted` before it ends, unless there are more endpoints than that. It
+// lets a load balancer find another node.
+const haltedAnswers = 4
+
 // run makes attempts until one ends the call. In the first round over the nodes it does not pause after a node that is
 // unreachable or has no leader. It skips nodes that are known to be silent.
 func (c *Client) run(ctx context.Context, k *call) ([]byte, error) {
 	at := c.leaders.first(k, c.first.Load())
 	pause := firstWait
 	hopeless := 0 // attempts in a row that failed for a lasting reason
+	halted := 0   // answers `halted` since the last other answer
 	var last error
 	for tried := 1; ; tried++ {
 		at = uint32(c.watch.Next(c.endpoints, int(at)))
@@ -44,7 +49,9 @@ func (c *Client) run(ctx context.Context, k *call) ([]byte, error) {
 				k.doubt.note(err)
 				return body, k.explain(err)
 			}
-			named = retryAfter(answer.Header)
+			if halted++; CodeOf(err) != CodeHalted { // only another node can help with a halt, and waiting cannot
+				halted, named = 0, retryAfter(answer.Header)
+			}
 			moveOn = answer.StatusCode != http.StatusTooManyRequests
 		}
 		k.doubt.note(err)
@@ -52,7 +59,8 @@ func (c *Client) run(ctx context.Context, k *call) ([]byte, error) {
 		if hopeless++; !lasting(err) {
 			hopeless = 0
 		}
-		if ctx.Err() != nil || k.file.spoiled() || tried >= c.attempts || hopeless == len(c.endpoints) {
+		if ctx.Err() != nil || k.file.spoiled() || tried >= c.attempts || hopeless == len(c.endpoints) ||
+			halted == max(haltedAnswers, len(c.endpoints)) {
 			return nil, ended(ctx, last)
 		}
 		if moveOn {
