@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/parterre/parterre/raftlog"
 	"github.com/parterre/parterre/raftlog/rebuild"
@@ -12,6 +13,9 @@ import (
 // RebuildOptions say up to when partitions are rebuilt.
 type RebuildOptions struct {
 	UntilMillis int64 // log time; 0 = up to the newest surviving entry
+	// Only limits UntilMillis to these partitions, and the others keep all their entries; empty = it applies to all. No
+	// command spans partitions, so each may end at a time of its own.
+	Only []int
 	// OnLater receives the changes after UntilMillis: see actors.Options.
 	OnLater func(index uint64, nowMillis int64, changes []byte)
 	// OnProgress is called often with the snapshot's bytes read so far and the log time reached.
@@ -38,6 +42,11 @@ type Rebuilt struct {
 
 // Rebuild reconstructs the state of each partition. The caller must close the states.
 func (r *Remains) Rebuild(o RebuildOptions) (_ []*Rebuilt, err error) {
+	for _, p := range o.Only {
+		if p < 0 || p >= r.meta.Partitions {
+			return nil, fmt.Errorf("there is no partition %d: the cluster's last is %d", p, r.meta.Partitions-1)
+		}
+	}
 	var all []*Rebuilt
 	defer func() {
 		if err != nil {
@@ -72,6 +81,9 @@ func CloseRebuilt(all []*Rebuilt) {
 }
 
 func (r *Remains) rebuild(partition uint32, o RebuildOptions) (one *Rebuilt, err error) {
+	if len(o.Only) > 0 && !slices.Contains(o.Only, int(partition)) {
+		o.UntilMillis = 0
+	}
 	source, err := r.open(partition, o.UntilMillis)
 	if err != nil {
 		return nil, err

@@ -41,9 +41,8 @@ type haltedCluster struct {
 	home            string // the operator's directory
 	key             string // the shop's
 	partition       int
-	halted, healthy string // events
-	before          map[string]soldOrder
-	healthySold     int
+	halted, healthy string               // events
+	sold            map[string]soldOrder // all acknowledged orders
 }
 
 func haltAll(t *testing.T, faulty string, partition int, look []string) *haltedCluster {
@@ -67,7 +66,7 @@ func haltAll(t *testing.T, faulty string, partition int, look []string) *haltedC
 	}
 	order, err := h.api.Sell(t.Context(), h.halted, client.SaleRequest{Selection: seatNumber(1)})
 	h.ok(err)
-	h.before = map[string]soldOrder{order.Order: {event: h.halted, seat: "A-1-1"}}
+	h.sold = map[string]soldOrder{order.Order: {event: h.halted, seat: "A-1-1"}}
 	for _, n := range h.Nodes {
 		n.Use(faulty)
 	}
@@ -108,39 +107,49 @@ func (h *haltedCluster) mend(blocks []string) {
 		h.t.Errorf("the entry that panicked is not decided: %+v, %v", seat, err)
 	}
 	h.ok(h.fatalHold(shop)) // only the first answer again can be a success
-	wantSold(h.t, h.api, h.before)
+	wantSold(h.t, h.api, h.sold)
 }
 
 func (h *haltedCluster) restore(blocks []string) {
 	t, n1 := h.t, h.Nodes[0]
-	_, err := h.shop(1_000, n1).SeatMap(t.Context(), h.healthy, client.Strong()) // now n1 has all later orders
-	h.ok(err)
+	noLag := regexp.MustCompile(fmt.Sprintf(`(?m)^%d +\S+ +\d+ +%s +\d+ +0 `, 1-h.partition, n1.Name))
+	h.until("n1 has no lag", func() error {
+		if out, _ := h.run(n1, blocks[0]); !noLag.MatchString(out) { // status fails while a partition is halted
+			return errors.New(out)
+		}
+		return nil
+	})
 	for _, n := range h.Nodes {
-		h.must(n, blocks[0])
+		h.must(n, blocks[1])
 	}
-	out, err := h.run(n1, blocks[1])
-	named := regexp.MustCompile(`(?s)entry \d+ of .*panic in decide.*--at (\S+Z)`).FindStringSubmatch(out)
+	out, err := h.run(n1, blocks[2])
+	named := regexp.MustCompile(`(?s)entry \d+ of .*panic in decide.*(--partition \d --at \S+Z)`).FindStringSubmatch(out)
 	if err == nil || named == nil || strings.Contains(out, "goroutine ") {
 		t.Fatalf("%v: %s", err, out)
 	}
 	out, err = h.run(n1, "parterre restore --from /var/lib/parterre.old")
-	if err == nil || !strings.Contains(out, "--at "+named[1]) {
+	if err == nil || !strings.Contains(out, named[1]) {
 		t.Errorf("restore does not name the moment: %v: %s", err, out)
 	}
-	h.must(n1, strings.ReplaceAll(blocks[2], "2027-03-01T20:04:00Z", named[1]))
-	later, err := os.ReadFile(filepath.Join(h.home, "later.csv"))
-	if err != nil || strings.Count(string(later), ","+h.healthy+",") != h.healthySold {
-		t.Errorf("%v: %d orders came later, and these are listed:\n%s", err, h.healthySold, later)
+	for flags, want := range map[string]string{"1": "needs --at", "2 --at 20:04": "no partition 2"} {
+		out, err := h.run(n1, "parterre restore --from /var/lib/parterre.old --partition "+flags)
+		if err == nil || !strings.Contains(out, want) {
+			t.Errorf("restore --partition %s: %v: %s", flags, err, out)
+		}
 	}
-	h.must(n1, blocks[3])
+	h.must(n1, strings.ReplaceAll(blocks[3], "--partition 1 --at 2027-03-01T20:04:00Z", named[1]))
+	later, err := os.ReadFile(filepath.Join(h.home, "later.csv"))
+	if err != nil || strings.Count(string(later), "\n") != 1 {
+		t.Errorf("%v: no order is lost, but these are listed:\n%s", err, later)
+	}
+	h.must(n1, blocks[4])
 
 	shop := h.shop(1_000, n1)
 	if err := h.fatalHold(shop); client.CodeOf(err) != client.CodeNotAllowed {
 		t.Errorf("the buyer's retry: %v", err)
 	}
-	_, err = shop.Sell(t.Context(), h.healthy, client.SaleRequest{Selection: seatNumber(1)})
-	h.ok(err)
-	wantSold(t, h.api, h.before) // through the log of the partition that was halted
+	h.sellHealthy(shop)
+	wantSold(t, h.api, h.sold) // through the logs of both partitions
 }
 
 // wantHalted waits until every node is ready, refuses the halted partition's commands and raises the alert.
@@ -178,10 +187,17 @@ func (h *haltedCluster) wantHealthySelling() {
 		if !listed[h.healthy] || !listed[h.halted] {
 			h.t.Errorf("%s lists %v", n.Name, listed)
 		}
-		h.healthySold++
-		_, err := shop.Sell(h.t.Context(), h.healthy, client.SaleRequest{Selection: seatNumber(h.healthySold)})
-		h.ok(err)
+		h.sellHealthy(shop)
 	}
+}
+
+// sellHealthy sells the next seat of the healthy event.
+func (h *haltedCluster) sellHealthy(shop *client.Client) {
+	h.t.Helper()
+	seat := seatNumber(len(h.sold))
+	order, err := shop.Sell(h.t.Context(), h.healthy, client.SaleRequest{Selection: seat})
+	h.ok(err)
+	h.sold[order.Order] = soldOrder{event: h.healthy, seat: seat.Seats[0]}
 }
 
 // fatalHold sends the request at which the faulty build panics, always with the same key.
@@ -223,7 +239,7 @@ func (h *haltedCluster) run(n *nodes.Node, block string) (out string, err error)
 	ctx, cancel := context.WithTimeout(h.t.Context(), patience)
 	defer cancel()
 	here := strings.NewReplacer("/var/lib/parterre", n.Dir, "localhost:9080", n.Admin, "finale", h.healthy)
-	for line := range strings.SplitSeq(block, "\n") {
+	for line := range strings.SplitSeq(strings.ReplaceAll(block, "\\\n", ""), "\n") {
 		switch line {
 		case "apt install ./parterre_*.deb":
 			var mended string

@@ -101,9 +101,9 @@ func withWayOut(err error, from string) error {
 	}
 	return fmt.Errorf("%w\n"+
 		"This version cannot apply that entry. Use a mended version, or restore the moment before it:\n"+
-		"  parterre restore --from %s --at %s\n"+
-		"That sets all partitions back. First read \"All nodes halt at one index\" in the runbook",
-		err, from, moment(fatal.Millis-1))
+		"  parterre restore --from %s --partition %d --at %s\n"+
+		"First read \"All nodes halt at one index\" in the runbook",
+		err, from, fatal.Partition, moment(fatal.Millis-1))
 }
 
 // newWarningLog returns a logger that shows the operator the warnings of a rebuild.

@@ -31,6 +31,7 @@ import (
 // restoreConfig are the settings of `parterre restore`.
 type restoreConfig struct {
 	from, at, format string
+	partitions       []int
 	successorConfig
 	sheet spreadsheet
 }
@@ -56,6 +57,8 @@ func newRestore(std cli.Streams) *cobra.Command {
 					return err
 				}
 				until = at.UnixMilli()
+			} else if len(c.partitions) > 0 {
+				return errors.New("--partition needs --at: name the time to which it goes back")
 			}
 			return cli.Fail(cli.ExitFailure, c.run(cmd.Context(), std, until))
 		},
@@ -64,6 +67,8 @@ func newRestore(std cli.Streams) *cobra.Command {
 	f.StringVar(&c.from, "from", "", "archive, as 'serve --archive' names it, or data directory of a stopped node")
 	f.StringVar(&c.dir, "data", "", "new data directory, empty or not yet created (default: only list later orders)")
 	f.StringVar(&c.at, "at", "", "time: 20:04 means the most recent 20:04, local time (default: the end of the log)")
+	f.IntSliceVar(&c.partitions, "partition", nil,
+		"set only these partitions back to --at; the others keep everything (default: all go back)")
 	f.StringVarP(&c.format, "output", "o", "table", "how later orders are listed: table, csv or json")
 	c.sheet.register(f)
 	c.registerNode(cmd, "the directory's node")
@@ -86,7 +91,7 @@ func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis in
 	}
 	var later laterOrders
 	all, err := remains.Rebuild(cluster.RebuildOptions{
-		UntilMillis: untilMillis, OnLater: later.note, OnProgress: progress(std.Err),
+		UntilMillis: untilMillis, Only: c.partitions, OnLater: later.note, OnProgress: progress(std.Err),
 	})
 	if err != nil {
 		return withWayOut(err, c.from)
@@ -148,7 +153,8 @@ func (c *restoreConfig) printEnd(out io.Writer, all []*cluster.Rebuilt, untilMil
 	for _, r := range all {
 		newest = max(newest, r.NewestMillis)
 	}
-	if untilMillis >= newest {
+	unread := slices.ContainsFunc(all, func(r *cluster.Rebuilt) bool { return r.Later != nil })
+	if untilMillis >= newest && !unread {
 		fmt.Fprintf(out, "--at leaves nothing out: the newest surviving data is from %s.\n", moment(newest))
 	}
 	if ahead := time.Until(time.UnixMilli(newest)); ahead > maxAhead {
@@ -157,7 +163,10 @@ func (c *restoreConfig) printEnd(out io.Writer, all []*cluster.Rebuilt, untilMil
 			ahead.Round(time.Second))
 	}
 	if c.fromArchive() {
-		at := cmp.Or(c.at, moment(newest))
+		at := c.at
+		if at == "" || len(c.partitions) > 0 { // the orders up to the archive's end are restored or listed
+			at = moment(newest)
+		}
 		if strings.ContainsFunc(at, unicode.IsSpace) {
 			at = "'" + at + "'"
 		}

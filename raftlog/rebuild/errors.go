@@ -9,9 +9,10 @@ import (
 
 // PanicError names an entry at which this version panics. A rebuild up to an earlier moment stops before that entry.
 type PanicError struct {
-	Index  uint64
-	Millis int64 // the entry's log time
-	Cause  *actors.PanicError
+	Partition uint32
+	Index     uint64
+	Millis    int64 // the entry's log time
+	Cause     *actors.PanicError
 }
 
 // Error returns the entry, its time and the panic, without the stack.
