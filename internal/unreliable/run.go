@@ -1,0 +1,165 @@
+package unreliable
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+	"syscall"
+)
+
+const (
+	segmentBytes = 1_400
+	windowBytes  = 8 << 10
+	maxBodyBytes = 60 << 10 // fits the first window of HTTP/2
+)
+
+// Stopped is a client that has stopped. The caller must close it.
+type Stopped struct {
+	Client
+	Answer
+	// LocalPort identifies the connection among those of the server.
+	LocalPort int
+
+	socket *net.TCPConn
+}
+
+// Answer describes what a client has read.
+type Answer struct {
+	Status    int // 0 = no header was read; a peer port's welcome counts as 200
+	BodyBytes int64
+}
+
+// Close resets the connection, if the client has kept it.
+func (s *Stopped) Close() {
+	_ = s.socket.SetLinger(0) // fails if the socket is closed already
+	_ = s.socket.Close()
+}
+
+// request is an exchange as a protocol sends it.
+type request struct {
+	preface, header       []byte
+	firstHalf, secondHalf []byte // of the body
+	cancel                []byte
+	// read reads the answer's beginning, or the whole answer.
+	read func(from io.Reader, whole bool) (Answer, error)
+}
+
+var encoders = [...]func(Port, Exchange) request{HTTP1: http1Request, HTTP2: http2Request, Peer: peerRequest}
+
+// Run connects, carries the exchange up to the client's stage, and stops. An error means that the client did not get
+// that far, because the server refused or dropped it, or because ctx's deadline has passed.
+func (c Client) Run(ctx context.Context) (*Stopped, error) {
+	if len(c.Exchange.Body) > maxBodyBytes {
+		return nil, fmt.Errorf("%s: the body has more than %d bytes", c, maxBodyBytes)
+	}
+	conn, err := (&net.Dialer{Control: narrow, KeepAlive: -1}).DialContext(ctx, "tcp", c.Port.Address)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", c, err)
+	}
+	s := &Stopped{Client: c, socket: conn.(*net.TCPConn), LocalPort: conn.LocalAddr().(*net.TCPAddr).Port}
+	deadline, _ := ctx.Deadline()
+	_ = conn.SetDeadline(deadline) // fails only on a closed connection
+	if err = s.advance(); err == nil {
+		err = s.stop()
+	}
+	if err != nil {
+		s.Close()
+		return nil, fmt.Errorf("%s: %w", c, err)
+	}
+	return s, nil
+}
+
+// narrow gives a socket small segments and a small window. Both are agreed when it connects.
+func narrow(_, _ string, socket syscall.RawConn) (err error) {
+	failed := socket.Control(func(fd uintptr) {
+		// macOS may refuse a size for segments before it has connected. The window alone has most of the effect.
+		_ = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, syscall.TCP_MAXSEG, segmentBytes)
+		err = syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, syscall.SO_RCVBUF, windowBytes)
+	})
+	return errors.Join(failed, err)
+}
+
+// advance sends and reads up to the client's stage.
+func (s *Stopped) advance() error {
+	if s.Stage == BeforeFirstByte {
+		return nil
+	}
+	conn, err := s.secure()
+	if conn == nil {
+		return err
+	}
+	r := encoders[s.Port.Protocol](s.Port, s.Exchange)
+	if _, err = conn.Write(s.sent(&r)); err == nil && s.Stage >= InAnswer {
+		s.Answer, err = r.read(conn, s.Stage == Idle)
+	}
+	if err == nil && s.Way == Cancel {
+		_, err = conn.Write(r.cancel)
+	}
+	return err
+}
+
+// sent returns the part of a request that the client sends.
+func (c Client) sent(r *request) []byte {
+	switch c.Stage {
+	case InHandshake:
+		return r.preface[:len(r.preface)/2]
+	case InHeader:
+		return slices.Concat(r.preface, r.header[:len(r.header)/2])
+	case BeforeBody:
+		return slices.Concat(r.preface, r.header)
+	case InBody:
+		return slices.Concat(r.preface, r.header, r.firstHalf)
+	}
+	return slices.Concat(r.preface, r.header, r.firstHalf, r.secondHalf)
+}
+
+// secure returns the connection for the request, after the handshake of TLS if the port needs one. It returns nil if
+// the client stops in that handshake.
+func (s *Stopped) secure() (net.Conn, error) {
+	if s.Port.TLS == nil {
+		return s.socket, nil
+	}
+	config := s.Port.TLS.Clone()
+	config.NextProtos = [...][]string{HTTP1: {"http/1.1"}, HTTP2: {"h2"}, Peer: nil}[s.Port.Protocol]
+	if s.Stage == InHandshake {
+		if err := tls.Client(halfWriter{s.socket}, config).Handshake(); !errors.Is(err, errHalf) {
+			return nil, err
+		}
+		return nil, nil
+	}
+	conn := tls.Client(s.socket, config)
+	if err := conn.Handshake(); err != nil {
+		return nil, err
+	}
+	return conn, nil
+}
+
+// halfWriter sends half of a write, and then fails with errHalf.
+type halfWriter struct{ net.Conn }
+
+var errHalf = errors.New("unreliable: half was written")
+
+func (h halfWriter) Write(b []byte) (int, error) {
+	n, err := h.Conn.Write(b[:len(b)/2])
+	if err == nil {
+		err = errHalf
+	}
+	return n, err
+}
+
+// stop ends the exchange in the client's way. TLS gets no notice of it.
+func (s *Stopped) stop() error {
+	switch s.Way {
+	case Reset:
+		s.Close()
+	case Close:
+		return s.socket.Close()
+	case HalfClose:
+		return s.socket.CloseWrite()
+	}
+	return nil
+}
