@@ -3,6 +3,7 @@
 //	Schedule(seed) ── rounds ──> injectors ─┬─ signals ─────────> processes (bench/nodes)
 //	                                        ├─ rules ───────────> proxy between their peer ports
 //	                                        ├─ control files ───> their disks and clocks (hidden flags of serve)
+//	                                        ├─ broken clients ──> their HTTP, admin and peer ports
 //	                                        └─ HTTP ────────────> transfers, snapshots, members
 //	load: single requests, batches, streams ── HTTP ──> all nodes ──> history ──> bench/check ──> Result
 //
@@ -38,6 +39,11 @@
 // and usage keep their list of endpoints. Members change one at a time, since a lost node also loses its disk. A change
 // is retried until it succeeds, because other faults may be active.
 //
+// # Unreliable clients
+//
+// client-break sends clients that stall, reset and close to one node. They only read, or stop before their write is
+// whole, so the history has no record of them. Nodes of Options.OldBinary are spared, because such a client ends them.
+//
 // # Network namespaces
 //
 // Options.Netns puts each node into a namespace of its own (Linux, root; package ip, and tc with netem for slowness).
@@ -60,6 +66,6 @@
 // Limits: maxProblems messages, maxReservations remembered per event, maxRoundPlan faults per round, maxGenerations of
 // events.
 //
-// Imports: bench/nodes, bench/wire, bench/history, bench/venue, bench/check, httpapi/client. It sees the nodes only
-// as a shop, an operator or a kernel does, and knows the format of the control files.
+// Imports: bench/nodes, bench/wire, bench/history, bench/venue, bench/check, httpapi/client, internal/unreliable. It
+// sees the nodes only as a shop, an operator or a kernel does, and knows the format of the control files.
 package chaos

@@ -36,7 +36,7 @@ func (w *world) inject(ctx context.Context, f Fault) (hit string, err error) {
 		DiskSlow: w.onDisk(w.slowDisk), DiskLose: w.onDisk(w.loseDisk), DiskFill: w.onDisk(w.fillDisk),
 		DiskHang: w.onDisk(w.failDisk), DiskEIO: w.onDisk(w.failDisk), DiskEIOFsync: w.onDisk(w.failDisk), DiskFull: w.onDisk(w.failDisk),
 		MemberReplace: w.replace, MemberExtra: w.extra, ClockStep: w.breakClock, ClockDrift: w.breakClock,
-		upgrading: w.upgrade,
+		ClientBreak: w.breakClients, upgrading: w.upgrade,
 	}[f.Kind]
 	if do == nil {
 		return "", fmt.Errorf("%w: %s", ErrKind, f.Kind)

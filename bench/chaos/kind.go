@@ -54,6 +54,8 @@ const (
 
 	ClockStep  Kind = "clock-step"  // a minute to fifty years off at once, and back
 	ClockDrift Kind = "clock-drift" // faster or slower, and back
+
+	ClientBreak Kind = "client-break" // clients of a node stall, reset and close in the middle of their exchanges
 )
 
 // groups are names for sets of kinds.
@@ -66,10 +68,11 @@ var groups = map[string][]Kind{
 	"disk":     {DiskSlow, DiskHang, DiskEIO, DiskEIOFsync, DiskFull, DiskLose},
 	"clock":    {ClockStep, ClockDrift},
 	"member":   {MemberReplace, MemberExtra},
+	"client":   {ClientBreak},
 }
 
 // groupOrder is the order in which kinds are listed.
-var groupOrder = []string{"kill", "stop", "term", "operator", "net", "disk", "clock", "member"}
+var groupOrder = []string{"kill", "stop", "term", "operator", "net", "disk", "clock", "member", "client"}
 
 // onLoop are the kinds that need a file system per node. No group includes them, since not every machine allows that.
 var onLoop = []Kind{DiskFill, PowerLeader, PowerAll}

@@ -39,6 +39,8 @@ var hallDocument []byte
 // eventsAtOnce are on sale at a time, so that every partition has some.
 const eventsAtOnce = 6
 
+func eventName(generation, i int) string { return fmt.Sprintf("event-%d-%d", generation, i) }
+
 // onSale returns the events that are on sale now.
 func (l *load) onSale() []*event { return l.generations[l.current.Load()] }
 
@@ -71,7 +73,7 @@ func newLoad(ctx context.Context, o *Options, w *world, s sales) (*load, error) 
 	for g := range s.generations {
 		var some []*event
 		for i := range eventsAtOnce {
-			e := &event{name: fmt.Sprintf("event-%d-%d", g, i)}
+			e := &event{name: eventName(g, i)}
 			e.number = l.run.AddEvent(e.name, chart)
 			if err := l.open(ctx, w.api, e, i); err != nil {
 				return nil, err

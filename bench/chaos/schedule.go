@@ -113,6 +113,10 @@ func duration(k Kind, random *rand.Rand) time.Duration {
 		if random.IntN(4) == 0 {
 			least, most = 2*time.Second, 8*time.Second // long enough for the leadership to move
 		}
+	case ClientBreak:
+		if random.IntN(4) == 0 {
+			least, most = 5*time.Second, 8*time.Second // longer than a node waits for a header
+		}
 	case Transfer, Snapshot, TermOne, TermRolling, DiskHang, MemberExtra:
 		return 0 // no fixed duration
 	case MemberReplace:

@@ -11,7 +11,11 @@ import (
 )
 
 func TestASeedMakesTheSameScheduleForEver(t *testing.T) {
-	s := Schedule{Seed: 7, Kinds: Kinds(), Partitions: 3}
+	published, err := ParseKinds("all,-client") // the kinds of the runs that docs/reliability/chaos.md lists
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := Schedule{Seed: 7, Kinds: published, Partitions: 3}
 	// The second round by itself: it does not depend on the first.
 	const want = "round 2, "
 	got := s.Round(2).String()
@@ -163,5 +167,5 @@ func TestADirectionIsAsBadAsAllFaultsOnIt(t *testing.T) {
 	}
 }
 
-// firstFaultOfSeed7 is the first fault of the second round that seed 7 makes of all kinds.
+// firstFaultOfSeed7 is the first fault of the second round that seed 7 makes of the published kinds.
 const firstFaultOfSeed7 = "  kill-all at 200ms for 612ms (partition 1, pick 412862911, strength 481)"

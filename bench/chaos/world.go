@@ -44,6 +44,7 @@ type world struct {
 // process is a node's process.
 type process struct {
 	node   *nodes.Node
+	old    bool // it runs Options.OldBinary
 	mayEnd bool
 }
 
@@ -157,7 +158,7 @@ func (w *world) pids() map[string]int {
 
 // start starts a node and reports a problem if it exits unexpectedly.
 func (w *world) start(n *nodes.Node) error {
-	p := &process{node: n}
+	p := &process{node: n, old: n.Binary() == w.o.OldBinary}
 	w.mu.Lock()
 	w.processes[n.Name] = p
 	w.mu.Unlock()
@@ -284,8 +285,8 @@ type nodeLog struct {
 	files   map[string]*os.File
 }
 
-// alarms are log messages that indicate a bug.
-var alarms = []string{"panic:", "fatal error:", "DATA RACE", "partition halted", "link: malformed frame"}
+// alarms are log messages that indicate a bug. A panic counts even if it was recovered.
+var alarms = []string{"panic", "fatal error:", "DATA RACE", "partition halted", "link: malformed frame"}
 
 func newNodeLog(dir string, problem func(string, ...any)) (*nodeLog, error) {
 	return &nodeLog{dir: dir, problem: problem, files: map[string]*os.File{}}, os.MkdirAll(dir, 0o750)

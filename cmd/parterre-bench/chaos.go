@@ -33,7 +33,8 @@ func newChaos(std cli.Streams) *cobra.Command {
 		Long: "Start three or five nodes, load all of them with every operation, and kill, stop, cut off, slow down, fill and confuse\n" +
 			"them by a schedule made from --seed, one fault at a time and many together. Then heal the cluster, and check it. Exit\n" +
 			"code 1: a promise was broken, or the run could not be checked; logs, data and history of such a run are kept.\n\n" +
-			"--faults names kinds, groups of kinds (kill, stop, term, operator, net, disk, clock, member) or all; -word leaves one out:\n  " +
+			"--faults names kinds, groups of kinds (kill, stop, term, operator, net, disk, clock, member, client)\n" +
+			"or all; -word leaves one out:\n  " +
 			wrapKinds() + ",\n  and, with --loop, only if named: disk-fill, power-leader, power-all",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return runChaos(cmd, &c, std) },

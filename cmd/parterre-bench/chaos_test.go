@@ -10,21 +10,21 @@ import (
 )
 
 // The short form of the long runs: every kind of fault may come up, real processes, a fixed seed. Faults are injected
-// for 15 s; the check follows.
+// for 15 s; the check follows. In this seed's first round, unreliable clients meet a node that drains.
 func TestChaosOfAFixedSeedBreaksNoPromise(t *testing.T) {
 	t.Parallel() // it mostly waits
 	keep := filepath.Join(t.TempDir(), "kept")
 	var out, errs strings.Builder
 	code := run(t.Context(), []string{
-		"chaos", "--seed", "20", "--minutes", "0.2", "--round", "6s", "--faults", "all,-disk-hang", "--think", "50ms",
+		"chaos", "--seed", "61", "--minutes", "0.2", "--round", "6s", "--faults", "all,-disk-hang", "--think", "50ms",
 		"--keep", keep,
 	}, cli.Streams{Out: &out, Err: &errs})
 	if code != cli.ExitOK {
 		t.Fatalf("exit code %d\n%s\n%s", code, out.String(), errs.String())
 	}
 	for _, want := range []string{
-		"round 1", "healed: ready after", "seed 20: every promise held",
-		"the same again: parterre-bench chaos --seed 20",
+		"round 1", "client-break at", "healed: ready after", "seed 61: every promise held",
+		"the same again: parterre-bench chaos --seed 61",
 	} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%q is missing in:\n%s", want, out.String())
@@ -49,17 +49,21 @@ func TestAClusterOfTwoVersionsIsBroughtToTheNewerHalfWay(t *testing.T) {
 	}
 	var out, errs strings.Builder
 	code := run(t.Context(), []string{
-		"chaos", "--seed", "3", "--minutes", "0.1", "--round", "2s", "--faults", "operator", "--think", "100ms",
+		"chaos", "--seed", "12", "--minutes", "0.1", "--round", "2s", "--faults", "operator,client", "--think", "100ms",
 		"--old-binary", old, "--record", records, "--keep", filepath.Join(dir, "kept"),
 	}, cli.Streams{Out: &out, Err: &errs})
 	if code != cli.ExitOK || !strings.Contains(out.String(), "upgrade         n1 n2 ") {
 		t.Fatalf("exit code %d\n%s\n%s", code, out.String(), errs.String())
 	}
+	// The seed would pick n2, if old nodes were not spared.
+	if _, first, _ := strings.Cut(out.String(), "client-break    "); !strings.HasPrefix(first, "n3: ") {
+		t.Errorf("the first unreliable clients did not go to the new node:\n%s", out.String())
+	}
 	out.Reset()
 	if code := run(t.Context(), []string{"chaos-sum", records}, cli.Streams{Out: &out, Err: &errs}); code != cli.ExitOK {
 		t.Fatalf("exit code %d: %s", code, errs.String())
 	}
-	for _, want := range []string{"| 3 | 3 | wal | proxy, two versions |", "| upgrade | 1 |"} {
+	for _, want := range []string{"| 12 | 3 | wal | proxy, two versions |", "| upgrade | 1 |"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%q is missing in\n%s", want, out.String())
 		}
