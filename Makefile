@@ -294,6 +294,10 @@ chaos: build ## ten minutes of faults on three real processes, checked; CHAOSFLA
 chaos-mixed: build ## the same on two versions: most nodes start on the commit OLD and are upgraded half-way
 	tools/with-old $(OLD) ./bin/parterre-bench chaos --minutes 10 $(CHAOSFLAGS) --old-binary
 
+.PHONY: endurance
+endurance: ## unreliable clients against node, shop and relay, with the real timeouts; about 20 minutes
+	$(TEST) -timeout 1h -v ./cmd/parterre-shop/internal/endurance -args -real-timeouts
+
 .PHONY: freeze
 freeze: ## one of three nodes frozen for 20 s under load, 20 times, then all for a minute: the longest wait; about ten minutes
 	$(GO) test -pgo=off -tags $(TAGS) -count=1 -timeout 1h ./cmd/parterre -run TestAFrozenNode -v -args -freezes 20
