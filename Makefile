@@ -7,10 +7,12 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 # hashicorpmetrics: without it Raft's own metrics are silently dropped.
 # nomsgpack: leaves gin's own msgpack codec out; ours is vmihailenco's.
 TAGS    := hashicorpmetrics,nomsgpack
+# Without -trimpath, each checkout and each older release would compile all packages again, also those that tests build.
+export GOFLAGS := $(filter-out -trimpath,$(shell $(GO) env GOFLAGS)) -trimpath
 # -w omits debug information, a fifth of the binary. Stack traces and profiles do not need it.
 LDFLAGS := -w -X github.com/parterre/parterre/cmd/cli.version=$(VERSION)
 # One profile for all programs: Go compiles a package once for each profile that it is built with.
-BUILD   := -trimpath -tags $(TAGS) -pgo=cmd/parterre/default.pgo -gcflags=all=-dwarf=false -ldflags "$(LDFLAGS)"
+BUILD   := -tags $(TAGS) -pgo=cmd/parterre/default.pgo -gcflags=all=-dwarf=false -ldflags "$(LDFLAGS)"
 # Otherwise the compiler spends a fifth of its time collecting garbage. This setting takes about a gigabyte.
 COMPILE := GOGC=400 $(GO) build $(BUILD)
 # The node that chaos breaks: parterre with a disk and a clock that misbehave on purpose.
