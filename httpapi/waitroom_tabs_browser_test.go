@@ -134,3 +134,49 @@ func TestBrowserNoTabJoinsAgainAfterTheVisitorHasLeft(t *testing.T) {
 		t.Errorf("%d numbers were given", h.given("opening"))
 	}
 }
+
+// A press can arrive after the page has gone on: it was repainted under the finger, or a script made the press.
+func TestBrowserALatePressKeepsThePlaceThatAnotherTabHasWon(t *testing.T) {
+	h := newHarness(t, 1)
+	h.crowded("opening")
+	b, page := newBrowser(h), chromedp.Navigate(h.urls[0]+"/room/opening")
+	first, second := b.tab(`window.confirm = () => true`), b.tab("")
+	first.do(page, first.front())
+	first.shows("waiting")
+	first.click("#leave")
+	first.shows("gone")
+	second.do(page, second.front())
+	second.shows("gone")
+	first.do(first.front())
+	first.click("#go")
+	first.shows("waiting")
+	second.do(second.front())
+	second.shows("waiting")
+	second.keepsPlaceAtPress(3)
+}
+
+// One node has refused the token, and the page still shows that.
+func TestBrowserAsksAgainBeforeItReplacesAPlace(t *testing.T) {
+	h := newHarness(t, 1)
+	h.crowded("opening")
+	b := newBrowser(h).tab(`delete Navigator.prototype.locks;
+		const realFetch = fetch, refusal = JSON.stringify({ code: "token_forged", status: 403 });
+		window.fetch = async (request) => window.lags ? new Response(refusal, { status: 403 }) : realFetch(request);`)
+	b.do(chromedp.Navigate(h.urls[0] + "/room/opening"))
+	b.shows("waiting")
+	b.eval(`window.lags = true, ""`)
+	b.shows("lost")
+	b.keepsPlaceAtPress(2)
+	b.shows("waiting")
+}
+
+// keepsPlaceAtPress presses the button, even if it is hidden, and checks that the room has given no further number.
+func (b *browser) keepsPlaceAtPress(given uint64) {
+	b.t.Helper()
+	place := b.kept("opening")
+	b.eval(`window.lags = false, go.click(), ""`)
+	b.until("the button to have acted", func() bool { return b.eval(`String(go.disabled)`) == "false" })
+	if now := b.given("opening"); b.kept("opening") != place || now != given {
+		b.t.Errorf("%d numbers were given; the place is kept: %v", now, b.kept("opening") == place)
+	}
+}

@@ -305,6 +305,15 @@ function handOver(pass, url) {
   location.assign(shop);
 }
 
+// hasEnded asks whether the stored place is over. What the page shows may be old, or from a node that was behind.
+async function hasEnded(token) {
+  if (!token) return true;
+  const s = await call("GET", "/visitors/me", token);
+  if (load(PLACE).token !== token) return false;
+  tell(s, token);
+  return ENDS.includes(last.state);
+}
+
 async function go() {
   const { state, room } = last, { token } = load(PLACE);
   if (state === "broken") return location.reload();
@@ -321,7 +330,7 @@ async function go() {
       $("go").disabled = false;
       return handOver(s.pass, room.shop_url); // no question now: a node may not have heard of it yet
     } else save(TOLD, told = {}); // not now, or no more: ask how things are
-  } else await join();
+  } else if (ENDS.includes(state) && await hasEnded(token)) await join();
   $("go").disabled = false;
   look();
 }
