@@ -3,6 +3,7 @@
 package httpapi
 
 import (
+	"net/url"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -35,12 +36,19 @@ func TestBrowserSeatMapKeepsTheHoldThatAnotherTabHasStored(t *testing.T) {
 	}
 }
 
-func TestBrowserSeatMapFindsASeatInEitherUnicodeForm(t *testing.T) {
+func TestBrowserSeatMapFindsNamesInEitherUnicodeForm(t *testing.T) {
 	inBothForms(t, func(h *spelled) {
-		p := newBrowser(h.harness).showMap("e", "")
+		p := newBrowser(h.harness).showMap("e", "type="+url.QueryEscape(h.sent.String("Réduit")))
 		p.eval(`map.select(["` + h.sent.String("Véranda-1-2") + `"]), ""`)
 		if got := p.eval(`[...map.cart.seats].join()`); got != "1" {
 			h.t.Errorf("the seat %q is chosen", got)
+		}
+		if got := p.eval(`String(map.cart.total)`); got != "50" {
+			h.t.Errorf("the seat costs %s", got)
+		}
+		p.eval(`map.filter(["` + h.sent.String("Première") + `"]), ""`)
+		if got := p.eval(`[...map.filtered.categories].join()`); got != "0" {
+			h.t.Errorf("the filter has the category %q", got)
 		}
 	})
 }

@@ -22,8 +22,8 @@ var Files embed.FS
 
 // modules lists the script's modules, each after its imports.
 var modules = []string{
-	"client.js", "prices.js", "hall.js", "cart.js", "words.js", "style.js", "view.js", "paint.js", "panels.js",
-	"basket.js", "seatmap.js",
+	"client.js", "names.js", "prices.js", "hall.js", "cart.js", "words.js", "style.js", "view.js", "paint.js",
+	"panels.js", "basket.js", "seatmap.js",
 }
 
 var (

@@ -1,5 +1,7 @@
 // Hall is a decoded layout with the state of every place. Seats are numbered in the order of `states`.
 
+import { spelled } from './names.js';
+
 export const ACCESSIBLE = 1;
 export const COMPANION = 2;
 export const RESTRICTED = 4;
@@ -231,10 +233,7 @@ export class Hall {
   // find returns the seat with a label, or else the only seat whose label is another Unicode form of it.
   find(label) {
     this.byLabel ??= new Map(Array.from({ length: this.count }, (_, i) => [this.label(i), i]));
-    if (this.byLabel.has(label)) return this.byLabel.get(label);
-    const form = String(label).normalize();
-    const alike = [...this.byLabel].filter(([other]) => other.normalize() === form);
-    return alike.length === 1 ? alike[0][1] : undefined;
+    return this.byLabel.get(label) ?? this.byLabel.get(spelled([...this.byLabel.keys()], label));
   }
 
   // besides reports whether two consecutive seats are neighbours, with no aisle between them.

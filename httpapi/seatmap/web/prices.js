@@ -1,6 +1,8 @@
 // @ts-check
 // Prices are what one visitor pays at an event: by the visitor's usual ticket type, and with the fees for each ticket.
 
+import { spelled } from './names.js';
+
 /**
  * @typedef {{ key: string, price?: number, prices?: Record<string, number>, box_office_only?: boolean }} TicketType
  * @typedef {{ per: string, amount: number, paid_only?: boolean }} Fee
@@ -14,7 +16,7 @@ export class Prices {
   constructor({ prices, ticket_types: types = [], fees = [] }, wanted) {
     this.plain = prices;
     this.kinds = types.filter(type => !type.box_office_only);
-    this.usual = (this.kinds.find(({ key }) => key === wanted) ?? this.kinds[0])?.key;
+    this.usual = spelled(this.kinds.map(({ key }) => key), wanted) ?? this.kinds[0]?.key;
     // Requests name the usual type unless it is certain that a node takes the same one.
     this.named = wanted || this.usual !== types[0]?.key ? this.usual : undefined;
     this.fees = fees;

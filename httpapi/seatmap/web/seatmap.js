@@ -7,6 +7,7 @@ import { Basket } from './basket.js';
 import { Cart } from './cart.js';
 import { Client } from './client.js';
 import { Hall } from './hall.js';
+import { spelled } from './names.js';
 import { Filters, List, Speech, button, element } from './panels.js';
 import { Painter } from './paint.js';
 import { Prices, writeLike } from './prices.js';
@@ -73,8 +74,8 @@ export class SeatMap {
   release() { return this.cart.release(); }
 
   filter(keys) {
-    const { categories } = this.hall;
-    this.filtered.categories = new Set((keys ?? []).map(key => categories.findIndex(c => c.key === key)));
+    const known = this.hall.categories.map(c => c.key);
+    this.filtered.categories = new Set((keys ?? []).map(key => known.indexOf(spelled(known, key))));
     this.refresh();
   }
 
