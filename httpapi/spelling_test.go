@@ -139,7 +139,7 @@ func TestAnEventMovesToAChartInTheOtherUnicodeForm(t *testing.T) {
 			event := "/events/" + c.event
 			h.answers(h.send("POST", event+"/sales", `{"seats": ["Véranda-1-7"]}`), 201)
 			h.answers(h.send("POST", event+"/block", `{"seats": ["Véranda-1-2"]}`), 200)
-			h.answers(h.send("PATCH", event, `{"state": "paused", "ticket_types": []}`), 200)
+			h.answers(h.send("PATCH", event, `{"state": "paused"}`), 200)
 			h.answers(h.send("POST", event+"/move", `{"chart": "other"}`), 409, "Véranda-1-7") // it is sold
 			h.answers(h.send("POST", event+"/move", `{"chart": "other", `+c.how+`}`), 200)
 			h.answers(h.raw("GET", "/v1"+event+"/seats?consistency=strong", ""), 200, `"fbffffsfffffffffff"`)

@@ -61,6 +61,9 @@ func (m *Map) move(d *decision) Code {
 	if len(q.Prices) > 0 {
 		config.Prices = q.Prices
 	}
+	if m.level >= feature.UnicodeForms {
+		config = q.To.SpellConfig(config)
+	}
 	to, err := New(q.To, &config)
 	if err != nil {
 		e := err.(*ConfigError) // New returns no other error
@@ -68,7 +71,7 @@ func (m *Map) move(d *decision) Code {
 	}
 	t := transfer{
 		from: m, to: to, q: q, now: d.now, names: make(map[string]string, len(q.Places)),
-		former: map[formerPlace]uint32{}, changed: map[uint32]bool{},
+		former: map[formerPlace]uint32{}, changed: map[uint32]bool{}, category: q.To.categoryKeys().speller(),
 	}
 	if code := t.run(d); code != CodeOK || q.DryRun {
 		return code
@@ -126,6 +129,7 @@ type transfer struct {
 	reseated []reseated
 	unseated []unseated
 	unplaced []string
+	category func(key string) string // returns a key as the new chart writes it
 }
 
 // reseated is a replaced place of an order: the place in the old map and its replacement in the new map.
@@ -186,6 +190,17 @@ func (t *transfer) target(slot uint32) (target uint32, named bool) {
 	return none, named
 }
 
+// targetArea returns the area in the new chart that the request assigns, or else the one that has the same key.
+func (t *transfer) targetArea(area uint32) (target int, ok bool) {
+	key := t.from.plan.areas[area].Key
+	if name, named := t.names[key]; named && t.from.level >= feature.RenamedAreas {
+		if target, ok = t.to.plan.Area(name); ok {
+			return target, true
+		}
+	}
+	return t.to.plan.Area(key)
+}
+
 // chooseSeats assigns the new seats. Orders that keep their seat come first.
 func (t *transfer) chooseSeats() {
 	t.seats = make([]uint32, t.from.plan.slots)
@@ -216,7 +231,7 @@ func (t *transfer) keepBlocked() {
 		}
 	}
 	for i := range from.plan.areas {
-		area, ok := to.plan.Area(from.plan.areas[i].Key)
+		area, ok := t.targetArea(uint32(i))
 		if !ok {
 			continue
 		}
@@ -249,7 +264,7 @@ func (t *transfer) keepAllotments() {
 	}
 	for number := range a.high {
 		s := a.shares.At(number)
-		area, ok := to.plan.Area(t.from.plan.areas[s.area].Key)
+		area, ok := t.targetArea(s.area)
 		if !ok || s.in <= blockedPlaces {
 			continue
 		}
@@ -265,6 +280,9 @@ func (t *transfer) findSeats(u *unseated) {
 	from, to, p := t.from, t.to, picks{}
 	missing := slices.IndexFunc(u.slots, func(slot uint32) bool { return slot == none })
 	w := BestAvailable{Categories: []string{from.plan.categories[from.plan.CategoryOf(u.old[missing])].Key}}
+	if from.level >= feature.UnicodeForms {
+		w.Categories[0] = t.category(w.Categories[0])
+	}
 	for i, slot := range u.slots {
 		if slot == none && from.plan.IsTable(u.old[i]) || slot == none && !t.q.BestAvailable {
 			t.unplaced = append(t.unplaced, from.plan.Label(u.old[i]))

@@ -124,7 +124,7 @@ func (s *respelling) where(of *Where, p *Plan) *Where {
 	return &w
 }
 
-// respellMove replaces a move's request with one that has each name as its chart writes it. It is called before the
+// respellMove replaces a move's request with one that has each place as its chart writes it. It is called before the
 // move is decided, since a move does not refuse a place that the other chart lacks, but drops it.
 func (m *Map) respellMove(d *decision) {
 	b := d.req.boxOffice()
@@ -132,10 +132,6 @@ func (m *Map) respellMove(d *decision) {
 		return
 	}
 	s, r, q := &respelling{}, *d.req, *b.Move
-	if len(q.Prices) == 0 {
-		q.Prices = m.config.Prices
-	}
-	s.prices(&q.Prices, q.To.categoryKeys().speller())
 	respellEach(s, &q.Places, swapFrom, m.plan.Spell)
 	respellEach(s, &q.Places, swapTo, q.To.Spell)
 	q.Places = slices.Concat(q.Places, m.inOtherForm(&q))

@@ -145,7 +145,8 @@ func TestEveryNameOfARequestIsRespelledInACopy(t *testing.T) {
 		".Patch.Config.TicketTypes.Key", ".Patch.Config.Fees.Key", ".Patch.Config.TimeZone", ".BoxOffice.Allotments",
 		".BoxOffice.Allotment.Name", ".BoxOffice.Gate", ".BoxOffice.Move.Chart", ".BoxOffice.Metadata.Name",
 		".BoxOffice.Metadata.Value",
-		".BoxOffice.RemovedTypes", // these are looked up in the hold, and this request has none
+		".BoxOffice.RemovedTypes",         // these are looked up in the hold, and this request has none
+		".BoxOffice.Move.Prices.Category", // move spells them with the other settings
 	}
 	m, sent := spelledMap(t, composed), &Request{}
 	eachText(reflect.ValueOf(sent), "", func(_ string, text reflect.Value) { text.SetString(decomposed) })
