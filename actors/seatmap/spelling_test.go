@@ -105,6 +105,39 @@ func TestAnotherFormIsUnknownBelowItsLevel(t *testing.T) {
 	}
 }
 
+// The refused first attempt leaves nothing behind: a follower that gets the other form ends as a leader that gets the
+// exact names.
+func TestAnotherFormChangesWhatTheExactNameChanges(t *testing.T) {
+	requests := func(name string) []Request {
+		seat, names := Selection{Seats: []string{name}}, []string{name}
+		typed := &BoxOfficeRequest{SeatFares: []Fare{{Type: name}}, Metadata: []MetadataField{{"a", "b"}}}
+		where := &Where{Rows: names, Categories: names}
+		return []Request{
+			{Op: OpHold, ID: ID{1}, Add: seat, BoxOffice: typed, Group: GroupTry},
+			{Op: OpHold, ID: ID{1}, Add: seat, BoxOffice: typed},
+			{Op: OpHold, ID: ID{2}, Add: seat},
+			{Op: OpRelease, ID: ID{1}},
+			{Op: OpSale, ID: ID{3}, BestAvailable: BestAvailable{Quantity: 1, Categories: names}},
+			{Op: OpAllot, BoxOffice: &BoxOfficeRequest{Allotment: &AllotmentPatch{Name: "press", AddWhere: where}}},
+			{Op: OpConfigure, Patch: &ConfigPatch{FieldPrices, Config{Prices: []CategoryPrice{{name, 0}}}}},
+		}
+	}
+	leader, follower, other := spelledMap(t, composed), spelledMap(t, composed), requests(decomposed)
+	leader.recorder, follower.recorder = &Recorder{}, &Recorder{}
+	for i, exact := range requests(composed) {
+		var ans Answer
+		exact.Key, exact.CallerKey, other[i].Key, other[i].CallerKey = Key{byte(i + 1)}, true, Key{byte(i + 1)}, true
+		leader.Do(1, &exact, &ans)
+		follower.Do(1, &other[i], nil)
+		if ans.Code != CodeOK && ans.Code != CodeSeatUnavailable {
+			t.Fatalf("request %d: %v %s %s", i, ans.Code, ans.Field, ans.Reason)
+		}
+		if leader.Hash() != follower.Hash() || !slices.Equal(leader.recorder.records, follower.recorder.records) {
+			t.Fatalf("they differ after request %d", i)
+		}
+	}
+}
+
 func TestAnUnknownSeatAllocatesNothing(t *testing.T) {
 	m, ans := spelledMap(t, "A-1"), Answer{}
 	hold := Request{Op: OpHold, ID: ID{1}, Add: Selection{Seats: []string{"A-2"}}}
