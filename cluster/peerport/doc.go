@@ -46,10 +46,11 @@
 //
 //	Options.HeaderTimeout  2 s    handshake, header and answer together
 //	Options.MaxConns       1,024  incoming connections, welcome or not
+//	Options.MaxStrangers   1,024  those of them that have no welcome yet, or ask to join
 //	backlogConns           64     welcomed connections of one partition that Accept has not taken
 //
-// At MaxConns, a connection that has not finished its header makes room for the next, so that silent connections keep
-// no peer out. A welcomed connection never does.
+// At either limit, a stranger's connection makes room for the next, so that silent or stalled connections keep no peer
+// out. A member's connection never does.
 //
 // # Goroutines
 //

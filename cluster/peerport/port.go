@@ -30,7 +30,9 @@ type Options struct {
 	// HeaderTimeout bounds handshake, header and answer together, on both sides; 0 = 2 s.
 	HeaderTimeout time.Duration
 	// MaxConns bounds the incoming connections; 0 = 1,024.
-	MaxConns   int
+	MaxConns int
+	// MaxStrangers bounds those among them that have no welcome yet, or ask to join; 0 = MaxConns.
+	MaxStrangers int
 	Logger     *slog.Logger          // nil = nothing is logged
 	Registerer prometheus.Registerer // nil = no metrics
 }
@@ -71,6 +73,9 @@ func New(l net.Listener, o Options) *Port {
 	}
 	if o.MaxConns <= 0 {
 		o.MaxConns = defaultMaxConns
+	}
+	if o.MaxStrangers <= 0 {
+		o.MaxStrangers = o.MaxConns
 	}
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)

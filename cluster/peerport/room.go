@@ -9,12 +9,12 @@ import (
 // welcome may have to make room after a short time. A full queue of silent connections then passes well within a
 // dialer's timeout.
 const (
-	headerGrace    = 50 * time.Millisecond
-	handshakeGrace = 500 * time.Millisecond // from the TLS hello; the rest takes a round trip
+	headerGrace   = 50 * time.Millisecond
+	exchangeGrace = 500 * time.Millisecond // from a TLS hello or a join's welcome; the rest takes a round trip or two
 )
 
-// makeRoom closes the connection without a welcome whose grace ends first, if the port is full. It waits for that end.
-// A port that is full of welcomed connections stays full.
+// makeRoom closes the stranger's connection whose grace ends first, if the port is at one of its limits. It waits for
+// that end. A port that is full of members' connections stays full.
 func (p *Port) makeRoom() {
 	for p.ctx.Err() == nil {
 		c, wait := p.firstDue()
@@ -34,18 +34,20 @@ func (p *Port) makeRoom() {
 func (p *Port) firstDue() (first *conn, wait time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.incoming < p.options.MaxConns {
-		return nil, 0
-	}
+	strangers := 0
 	for c := range p.conns {
-		if !c.due.IsZero() && (first == nil || c.due.Before(first.due)) {
+		if c.due.IsZero() {
+			continue
+		}
+		if strangers++; first == nil || c.due.Before(first.due) {
 			first = c
 		}
 	}
-	if first != nil {
-		wait = time.Until(first.due)
-		first.displaced.Store(wait <= 0)
+	if first == nil || p.incoming < p.options.MaxConns && strangers < p.options.MaxStrangers {
+		return nil, 0
 	}
+	wait = time.Until(first.due)
+	first.displaced.Store(wait <= 0)
 	return first, wait
 }
 
@@ -60,7 +62,7 @@ func (p *Port) setDue(c *conn, due time.Time) {
 func (p *Port) acceptTLS(c *conn) *tls.Config {
 	config := p.options.TLS.serverConfig()
 	config.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) {
-		p.setDue(c, time.Now().Add(handshakeGrace))
+		p.setDue(c, time.Now().Add(exchangeGrace))
 		return nil, nil // the configuration stays
 	}
 	return config

@@ -100,7 +100,7 @@ func serve(ctx context.Context, c *serveConfig, r *reloader) error {
 		serveConfig: c, log: r.log, front: startFront(c, listeners, r.certificates, registry, r.log), fatal: make(chan error, 1),
 	}
 	config.Listener, config.HTTP = listeners.peer, listeners.http.Addr().String()
-	config.PeerConnections = listeners.files.peer
+	config.PeerStrangers = listeners.files.peer
 	config.OnFatal = func(err error) { p.fatal <- err }
 	if p.node, err = cluster.Start(ctx, config); err != nil {
 		p.front.close()
