@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"log/slog"
 
 	"github.com/parterre/parterre/internal/httpserver"
 )
@@ -15,7 +16,8 @@ const (
 	// filesPerClient are the client's connection, the connection through which its requests pass to a node, and one for
 	// the shop's own call to a node or to the payment provider.
 	filesPerClient = 3
-	leastClients   = 32
+	// clientParts: the listener takes a client for each so many files, even if the shops may need those files.
+	clientParts = 8
 )
 
 // openFiles divides the open files of the process among its shops and its listeners. The zero value is not divided yet.
@@ -24,17 +26,26 @@ type openFiles struct {
 	shops            int
 }
 
-// divideFiles returns the shares of a process with so many shops, or an error if it may open too few files.
-func divideFiles(shops int) (openFiles, error) {
+// divideFiles returns the shares of this process with so many shops, or an error if it may open too few files.
+func divideFiles(shops int, log *slog.Logger) (openFiles, error) {
 	b, err := httpserver.OpenFiles()
 	if err != nil {
 		return openFiles{}, err
 	}
-	f, own := openFiles{metrics: b.MetricsShare(), shops: shops}, processFiles+shops*filesPerShop
+	return shareFiles(b, shops, log), nil
+}
+
+// shareFiles divides a budget. It warns if the budget is too small for all shops to be busy at once.
+func shareFiles(b *httpserver.Budget, shops int, log *slog.Logger) openFiles {
+	least, own := b.Left()/clientParts, processFiles+shops*filesPerShop
+	f := openFiles{metrics: b.MetricsShare(), shops: shops}
 	b.Take(own)
-	f.clients = b.Left() / filesPerClient
-	least := own + leastClients*filesPerClient
-	return f, b.Require(least+least/16, fmt.Sprintf("a process with %d shops", shops)) // with the metrics' share
+	if f.clients = b.Left() / filesPerClient; f.clients < least {
+		f.clients = least
+		log.Warn("the shops may run out of files in a rush",
+			"error", b.Require(2*own, fmt.Sprintf("a process with %d shops", shops)))
+	}
+	return f
 }
 
 // pool returns how many connections a shop may keep to each of its nodes, for one purpose: usual, or fewer if files are

@@ -15,6 +15,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/nodes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/internal/httpserver"
 )
 
 // sendRaw opens a connection to an address and sends a text.
@@ -72,5 +73,15 @@ func TestAShopThatStopsEndsItsLiveMaps(t *testing.T) {
 	stop()
 	if err := <-ended; err != nil || strings.Contains(log.String(), "unfinished") {
 		t.Errorf("the shop waited for the live map until its time was up: %v\n%s", err, &log)
+	}
+}
+
+func TestManyShopsStartWithFewFilesAndAWarning(t *testing.T) {
+	for shops, clients := range map[int]int{1: 304, 20: 128} {
+		var log bytes.Buffer
+		f := shareFiles(httpserver.NewBudget(1_024), shops, slog.New(slog.NewTextHandler(&log, nil)))
+		if f.clients != clients || strings.Contains(log.String(), "ulimit -n") != (shops > 1) {
+			t.Errorf("%+v: %s", f, &log)
+		}
 	}
 }

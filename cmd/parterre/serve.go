@@ -114,8 +114,8 @@ func serve(ctx context.Context, c *serveConfig, r *reloader) error {
 
 // run serves requests with the node, until ctx ends or something breaks.
 func (p *runningNode) run(ctx context.Context, r *reloader, config cluster.Config) error {
-	if err := p.front.files.check(p.node.Partitions()); err != nil { // the data or the cluster knew the number
-		return p.giveUp(err)
+	if err := p.front.files.check(p.node.Partitions(), len(p.node.Members().Members)); err != nil {
+		p.log.Warn("the node may run out of files in a rush", "error", err)
 	}
 	options, err := p.httpOptions()
 	if err != nil {
@@ -247,9 +247,6 @@ func (c *serveConfig) listen() (*listeners, error) {
 		return nil, err
 	}
 	l := &listeners{files: divideFiles(budget)}
-	if err := l.files.check(c.Partitions); err != nil {
-		return nil, err
-	}
 	for _, port := range []struct {
 		flag, addr string
 		into       *net.Listener

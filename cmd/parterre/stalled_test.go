@@ -69,10 +69,13 @@ func TestAllPortsTogetherLeaveFilesForDiskAndPeers(t *testing.T) {
 		}
 	}
 	few := divideFiles(httpserver.NewBudget(256))
-	if err := few.check(3); err != nil {
+	if err := few.check(3, 3); err != nil {
 		t.Error(err)
 	}
-	if err := few.check(16); err == nil || !strings.Contains(err.Error(), "at least 832") {
+	if err := few.check(16, 1); err == nil || !strings.Contains(err.Error(), "at least 832") {
 		t.Errorf("16 partitions: %v", err)
+	}
+	if err := few.check(3, 9); err == nil || !strings.Contains(err.Error(), "at least 528") {
+		t.Errorf("9 members: %v", err)
 	}
 }
