@@ -1,7 +1,6 @@
 package http1
 
 import (
-	"net"
 	"net/http"
 
 	"golang.org/x/sys/unix"
@@ -37,6 +36,3 @@ func (c *conn) cut() bool {
 	}
 	return blocked || taken
 }
-
-// NetConn returns the connection below, as tls.Conn does.
-func (c *begunConn) NetConn() net.Conn { return c.Conn }

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/netip"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -147,6 +148,33 @@ func TestAConnectionKeepsItsSlotWhenItLeavesTheFastPath(t *testing.T) {
 	}
 	_ = c.Close()
 	s.waitOpen(0)
+}
+
+func TestAHookThatPanicsLosesNoSlot(t *testing.T) {
+	t.Parallel()
+	for _, at := range []http.ConnState{
+		http.StateNew, http.StateActive, http.StateIdle, http.StateHijacked, http.StateClosed,
+	} {
+		t.Run(at.String(), func(t *testing.T) {
+			t.Parallel()
+			var once sync.Once // later calls come from net/http, which does not guard them all
+			s := start(t, true, func(server *http.Server, _ *httpserver.Options) {
+				server.ConnState = func(_ net.Conn, state http.ConnState) {
+					if state == at {
+						once.Do(func() { panic("a broken hook") })
+					}
+				}
+			})
+			text := get("/")
+			if at == http.StateHijacked {
+				text = "GET / HTTP/1.0\r\n\r\n"
+			}
+			c := s.send(text)
+			answered(c)
+			_ = c.Close()
+			s.waitOpen(0)
+		})
+	}
 }
 
 // named gives each connection the next of some addresses.
