@@ -21,7 +21,7 @@ func Inner(h http.Handler) http.Handler {
 
 func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	slot, _ := r.Context().Value(slotKey{}).(*Slot)
-	closes := mayHaveTwoLengths(r) || slot.Crowded()
+	closes := mayHaveTwoLengths(r, slot) || slot.Crowded()
 	if closes {
 		closeAfter(w)
 	}
@@ -30,13 +30,6 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	(&exchange{ResponseWriter: w, server: h.server, slot: slot, closes: closes}).serve(h.next, r)
-}
-
-// mayHaveTwoLengths reports whether a request may have come with both Transfer-Encoding and Content-Length. A proxy may
-// have seen another end of it, so its connection must close (RFC 9112, 6.1). net/http silently removes Content-Length
-// from a chunked request, and Transfer-Encoding from a request of HTTP/1.0, so all such requests count.
-func mayHaveTwoLengths(r *http.Request) bool {
-	return r.ProtoMajor == 1 && (len(r.TransferEncoding) > 0 || r.ProtoMinor == 0)
 }
 
 // closeAfter makes the connection close after this answer.

@@ -31,6 +31,7 @@ type port struct {
 	net.Listener
 	most, perAddress, open atomic.Int64
 	closed                 atomic.Bool
+	encrypted              bool
 	refused, cut           prometheus.Counter
 	fullSince              time.Duration // used by Accept only; 0 = the last newcomer found room
 
@@ -40,7 +41,7 @@ type port struct {
 }
 
 func newPort(l net.Listener, o Options) *port {
-	p := &port{Listener: l, all: slots{}, addresses: map[netip.Addr]slots{}}
+	p := &port{Listener: l, encrypted: o.TLS != nil, all: slots{}, addresses: map[netip.Addr]slots{}}
 	p.setLimits(o.Connections, o.PerAddress)
 	metrics, labels := promauto.With(o.Registerer), prometheus.Labels{"port": o.Name}
 	p.refused = metrics.NewCounter(prometheus.CounterOpts{

@@ -129,6 +129,23 @@ func TestARequestWithTwoLengthsClosesItsConnection(t *testing.T) {
 	})
 }
 
+func TestARequestWithOneLengthKeepsItsConnection(t *testing.T) {
+	onBothPaths(t, func(t *testing.T, fast bool) {
+		c := start(t, fast, limited(32, 0)).send("")
+		answers := bufio.NewReader(c)
+		for _, rest := range []string{
+			"1.1\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n",
+			"1.0\r\nConnection: keep-alive\r\nContent-Length: 2\r\n\r\n{}",
+			"1.1\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
+		} {
+			_, _ = io.WriteString(c, "POST /read HTTP/"+strings.Replace(rest, "\r\n", "\r\nHost: a\r\n", 1))
+			if answer, err := http.ReadResponse(answers, nil); err != nil || answer.Close {
+				t.Fatalf("%q: %+v, %v", rest, answer, err)
+			}
+		}
+	})
+}
+
 func TestTooFewFilesAreRefusedWithARemedy(t *testing.T) {
 	b := httpserver.NewBudget(256)
 	if got := b.Share(4, 1_000) + b.Share(4, 10); got != 74 || b.Left() != 182 || b.Require(256, "a test") != nil {

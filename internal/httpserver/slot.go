@@ -31,6 +31,7 @@ type Slot struct {
 	port    *port
 	address netip.Addr
 	since   atomic.Int64 // when the connection began to wait, by now; 0 = a Front decides its request
+	lengths lengths      // of the input that net/http reads
 
 	mu        sync.Mutex
 	socket    *socket     // nil = a Front serves the connection
@@ -152,6 +153,14 @@ func slotOf(c net.Conn) *Slot {
 			return nil
 		}
 	}
+}
+
+func (c *socket) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	if n > 0 && !c.slot.port.encrypted {
+		c.slot.lengths.watch(b[:n])
+	}
+	return n, err
 }
 
 func (c *socket) Close() error {

@@ -1,0 +1,56 @@
+package httpserver
+
+import (
+	"bytes"
+	"net/http"
+	"sync/atomic"
+)
+
+const contentLength, transferEncoding = "content-length:", "transfer-encoding:"
+
+// lengths watches a connection's input for a header with both Content-Length and Transfer-Encoding. It takes any lines
+// between two empty lines for a header, so it may find one in a body, but it misses none.
+type lengths struct {
+	start           [len(transferEncoding)]byte // of a line that began in earlier input
+	started         int
+	length, encoded bool // seen since the last empty line
+	both            atomic.Bool
+}
+
+// watch takes the next input.
+func (l *lengths) watch(input []byte) {
+	for end := bytes.IndexByte(input, '\n'); end >= 0; end = bytes.IndexByte(input, '\n') {
+		line := input[:end]
+		if input = input[end+1:]; l.started > 0 {
+			line, l.started = l.start[:l.started+copy(l.start[l.started:], line)], 0
+		}
+		switch {
+		case len(line) == 0 || string(line) == "\r":
+			l.length, l.encoded = false, false
+		case hasName(line, contentLength):
+			l.length = true
+		case hasName(line, transferEncoding):
+			l.encoded = true
+		}
+		if l.length && l.encoded {
+			l.both.Store(true)
+		}
+	}
+	l.started += copy(l.start[l.started:], input)
+}
+
+// hasName reports whether a line may begin with a name and its colon, in any case. It compares three bytes only.
+func hasName(line []byte, name string) bool {
+	const lower = 'a' - 'A'
+	colon := len(name) - 1
+	return len(line) > colon && line[colon] == ':' && line[0]|lower == name[0] && line[colon-1]|lower == name[colon-1]
+}
+
+// mayHaveTwoLengths reports whether a request may have come with both Transfer-Encoding and Content-Length. A proxy may
+// have seen another end of it, so its connection must close (RFC 9112, 6.1). net/http silently removes Content-Length
+// from a chunked request, and Transfer-Encoding from a request of HTTP/1.0. So all such requests count where the input
+// cannot be watched: with TLS, and without a slot.
+func mayHaveTwoLengths(r *http.Request, s *Slot) bool {
+	return r.ProtoMajor == 1 && (len(r.TransferEncoding) > 0 || r.ProtoMinor == 0) &&
+		(s == nil || s.port.encrypted || s.lengths.both.Load())
+}
