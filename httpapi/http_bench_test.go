@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/httpapi/http1"
+	"github.com/parterre/parterre/internal/httpserver"
 )
 
 // BenchmarkServers measures a hold over TCP with either server, in CPU time of client and server together, with one or
@@ -36,11 +37,13 @@ func benchmarkServer(b *testing.B, plain bool, connections, together int) {
 	}
 	handler := New(Options{Node: quick{}, Logger: slog.New(slog.DiscardHandler)})
 	server := NewServer(handler)
+	o := httpserver.Options{Connections: 4 * connections}
 	if plain {
-		port = http1.Listen(port, server, http1.Together{Serve: ServeTogether, Group: handler.Group})
+		o.Front = func(port net.Listener) httpserver.Front {
+			return http1.Listen(port, server, http1.Together{Serve: ServeTogether, Group: handler.Group})
+		}
 	}
-	go func() { _ = server.Serve(port) }()
-	defer func() { _ = server.Close() }()
+	defer httpserver.Start(port, server, o).Close()
 	request := strings.Repeat(requestText("POST", "/v1/events/opening/holds", `{"seats":["A-1-11","A-1-12"]}`,
 		"Idempotency-Key: 0123456789abcdef"), together)
 	before := processorTime(b)

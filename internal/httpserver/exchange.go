@@ -9,8 +9,12 @@ import (
 	"time"
 )
 
-// pieceBytes is how much of a body or answer must move to count as progress.
-const pieceBytes = 32 << 10
+const (
+	// pieceBytes is how much of a body or answer must move to count as progress.
+	pieceBytes = 32 << 10
+	// bufferedBytes is how much of an answer net/http takes without writing to the connection.
+	bufferedBytes = 2 << 10
+)
 
 // pace measures how long one direction of an exchange has waited for the client since its last progress. A client that
 // sends or reads single bytes therefore counts as stalled.
@@ -45,6 +49,7 @@ type exchange struct {
 	request http.Request // a copy, since net/http looks at the type of the original's body
 	body    body
 	closes  bool // the connection must close after the answer
+	written int  // bytes of the answer
 
 	// Guarded by slot.mu.
 	in, out   pace
@@ -64,18 +69,24 @@ func (x *exchange) serve(handler http.Handler, r *http.Request) {
 	isCut := s.isCut
 	s.exchanges = append(s.exchanges, x)
 	s.mu.Unlock()
-	defer func() {
-		r.MultipartForm = x.request.MultipartForm // net/http removes its files
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.waits()
-		x.bodyEnded, s.exchanges = true, slices.DeleteFunc(s.exchanges, func(other *exchange) bool { return other == x })
-		x.renewWrite() // for the rest of the answer, which net/http has buffered
-	}()
+	defer x.end(r)
 	if isCut {
 		panic(http.ErrAbortHandler)
 	}
 	handler.ServeHTTP(x, &x.request)
+}
+
+// end records that the handler has returned.
+func (x *exchange) end(r *http.Request) {
+	r.MultipartForm = x.request.MultipartForm // net/http removes its files
+	s := x.slot
+	s.mu.Lock()
+	s.waits()
+	last := len(s.exchanges) - 1
+	s.exchanges[slices.Index(s.exchanges, x)], s.exchanges[last] = s.exchanges[last], nil
+	x.bodyEnded, s.exchanges = true, s.exchanges[:last]
+	x.renewWrite() // for the rest of the answer, which net/http has buffered
+	s.mu.Unlock()
 }
 
 // state returns the exchange's state at a time, and for how long it has been waiting.
@@ -136,6 +147,9 @@ func (x *exchange) WriteHeader(status int) {
 }
 
 func (x *exchange) Write(b []byte) (written int, err error) {
+	if x.written += len(b); x.written <= bufferedBytes { // this cannot wait
+		return x.ResponseWriter.Write(b)
+	}
 	for {
 		x.beginWrite()
 		n, err := x.ResponseWriter.Write(b[written:min(written+pieceBytes, len(b))])
@@ -214,8 +228,10 @@ func (b *body) end(bytes int, ended bool) (isCut bool) {
 	x := b.x
 	x.slot.mu.Lock()
 	defer x.slot.mu.Unlock()
-	if x.in.end(bytes); ended {
-		x.bodyEnded, x.in.waited = true, 0
+	if ended {
+		x.bodyEnded, x.in.calls, x.in.waited = true, x.in.calls-1, 0
+	} else {
+		x.in.end(bytes)
 	}
 	return x.slot.isCut
 }
