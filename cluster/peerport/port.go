@@ -33,8 +33,8 @@ type Options struct {
 	MaxConns int
 	// MaxStrangers bounds those among them that have no welcome yet, or ask to join; 0 = MaxConns.
 	MaxStrangers int
-	Logger     *slog.Logger          // nil = nothing is logged
-	Registerer prometheus.Registerer // nil = no metrics
+	Logger       *slog.Logger          // nil = nothing is logged
+	Registerer   prometheus.Registerer // nil = no metrics
 }
 
 const (

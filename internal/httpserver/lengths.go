@@ -48,9 +48,18 @@ func hasName(line []byte, name string) bool {
 
 // mayHaveTwoLengths reports whether a request may have come with both Transfer-Encoding and Content-Length. A proxy may
 // have seen another end of it, so its connection must close (RFC 9112, 6.1). net/http silently removes Content-Length
-// from a chunked request, and Transfer-Encoding from a request of HTTP/1.0. So all such requests count where the input
-// cannot be watched: with TLS, and without a slot.
+// from a chunked request, and Transfer-Encoding from a request of HTTP/1.0. So all such requests count unless their
+// input was watched. Watching costs instructions, so a port begins with it after the first such request. It cannot
+// watch through TLS.
 func mayHaveTwoLengths(r *http.Request, s *Slot) bool {
-	return r.ProtoMajor == 1 && (len(r.TransferEncoding) > 0 || r.ProtoMinor == 0) &&
-		(s == nil || s.port.encrypted || s.lengths.both.Load())
+	switch {
+	case r.ProtoMajor != 1 || len(r.TransferEncoding) == 0 && r.ProtoMinor > 0:
+		return false
+	case s == nil:
+		return true
+	case s.lengths == nil:
+		s.port.watches.Store(!s.port.encrypted)
+		return true
+	}
+	return s.lengths.both.Load()
 }

@@ -29,7 +29,8 @@ func TestTwoLengthsAreFoundHoweverTheInputIsSplit(t *testing.T) {
 
 func TestChunksCountAsTwoLengthsWhereTheInputIsNotWatched(t *testing.T) {
 	chunked := &http.Request{ProtoMajor: 1, ProtoMinor: 1, TransferEncoding: []string{"chunked"}}
-	if !mayHaveTwoLengths(chunked, nil) || !mayHaveTwoLengths(chunked, &Slot{port: &port{encrypted: true}}) {
+	secure := &Slot{port: &port{encrypted: true}}
+	if !mayHaveTwoLengths(chunked, nil) || !mayHaveTwoLengths(chunked, secure) || secure.port.watches.Load() {
 		t.Error("the connection would stay open")
 	}
 }

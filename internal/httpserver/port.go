@@ -32,6 +32,7 @@ type port struct {
 	most, perAddress, open atomic.Int64
 	closed                 atomic.Bool
 	encrypted              bool
+	watches                atomic.Bool // see mayHaveTwoLengths
 	refused, cut           prometheus.Counter
 	fullSince              time.Duration // used by Accept only; 0 = the last newcomer found room
 

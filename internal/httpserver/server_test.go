@@ -115,7 +115,7 @@ func TestShutdownCutsAllWhenItsTimeIsUp(t *testing.T) {
 func TestARequestWithTwoLengthsClosesItsConnection(t *testing.T) {
 	onBothPaths(t, func(t *testing.T, fast bool) {
 		s := start(t, fast, limited(32, 0))
-		for _, line := range []string{"/ HTTP/1.1", "/proxy HTTP/1.1", "/ HTTP/1.0"} {
+		for _, line := range []string{"/ HTTP/1.1", "/proxy HTTP/1.1", "/ HTTP/1.0", "/ HTTP/1.1"} {
 			answers := bufio.NewReader(s.send("POST " + line + "\r\nHost: a\r\nConnection: keep-alive\r\n" +
 				"Content-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n" + get("/")))
 			first, err := http.ReadResponse(answers, nil)
@@ -131,7 +131,9 @@ func TestARequestWithTwoLengthsClosesItsConnection(t *testing.T) {
 
 func TestARequestWithOneLengthKeepsItsConnection(t *testing.T) {
 	onBothPaths(t, func(t *testing.T, fast bool) {
-		c := start(t, fast, limited(32, 0)).send("")
+		s := start(t, fast, limited(32, 0))
+		closed(s.send("GET / HTTP/1.0\r\n\r\n")) // the port begins to watch
+		c := s.send("")
 		answers := bufio.NewReader(c)
 		for _, rest := range []string{
 			"1.1\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n",

@@ -31,7 +31,7 @@ type Slot struct {
 	port    *port
 	address netip.Addr
 	since   atomic.Int64 // when the connection began to wait, by now; 0 = a Front decides its request
-	lengths lengths      // of the input that net/http reads
+	lengths *lengths     // of the input that net/http reads; nil = it is not watched
 
 	mu        sync.Mutex
 	socket    *socket     // nil = a Front serves the connection
@@ -59,6 +59,9 @@ func Detach(c net.Conn, cut func() bool) *Slot {
 func (s *Slot) Attach(c net.Conn) net.Conn {
 	if s == nil {
 		return c
+	}
+	if s.port.watches.Load() {
+		s.lengths = new(lengths)
 	}
 	s.since.CompareAndSwap(0, int64(now()))
 	s.mu.Lock()
@@ -157,7 +160,7 @@ func slotOf(c net.Conn) *Slot {
 
 func (c *socket) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
-	if n > 0 && !c.slot.port.encrypted {
+	if n > 0 && c.slot.lengths != nil {
 		c.slot.lengths.watch(b[:n])
 	}
 	return n, err
