@@ -196,10 +196,9 @@ test('CLIENTS.md', async t => {
       faults.splice(0, Infinity, 'hang up', '504');
       assert.match(await run(`${line} ${hold} pay-${program} ${total}`, where), RegExp(`^20[01] .*"order":"${hold}"`));
       assert.deepEqual(faults, []);
-      if (name === 'Python') { // its first node is down
-        where.env = { ...env, PARTERRE_NODES: `127.0.0.1:${await ports()},127.0.0.1:${front}` };
-      }
-      assert.match(await run(`${line} ${hold} second-${program} ${total}`, where), /^409 .*"hold_confirmed"/);
+      const firstIsDown = name === 'Python' ? `PARTERRE_NODES=127.0.0.1:${await ports()},127.0.0.1:${front}` : '';
+      const again = `${firstIsDown} ${line} ${hold} second-${program} ${total}`;
+      assert.match(await run(again, where), /^409 .*"hold_confirmed"/);
     });
   }
 });
