@@ -70,7 +70,7 @@ type Cancelled struct {
 type Answer struct {
 	Code Code
 	// Replayed says that the key was known: this is the first answer again, except for State and Metadata. A refused
-	// confirmation gets its payment's order instead, once there is one.
+	// payment gets its order instead, once there is one.
 	Replayed bool
 	// Created distinguishes a first success from one that found the work done (201 against 200).
 	Created bool

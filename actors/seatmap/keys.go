@@ -144,7 +144,7 @@ func (m *Map) keyIsUsed(d *decision, answered bool) bool {
 		}
 	}
 	refused := d.ans.Code != CodeOK && (d.ans.Replayed || d.first != CodeOK)
-	if refused && answered && d.req.Op == OpConfirm && m.level >= feature.FinalRefusals {
+	if refused && answered && d.req.Op.pays() && m.level >= feature.FinalRefusals {
 		m.preferOrder(d)
 	}
 	return true

@@ -227,7 +227,7 @@ func (m *model) lastMend(key Key) (last modelKey, mended bool) {
 	}
 }
 
-// orderOfPayment returns the order that answers a confirmation whose key has a refusal, or nil.
+// orderOfPayment returns the order that answers a payment whose key has a refusal, or nil.
 func (m *model) orderOfPayment(key Key, req *Request) *modelHold {
 	if mend, ok := m.lastMend(key); ok && mend.answer.Code == CodeOK {
 		return m.holds[mend.answer.ID]
@@ -321,7 +321,7 @@ func (m *model) decide(now int64, req *Request) Answer {
 	}
 	final, pays := m.level >= feature.FinalRefusals, req.Op == OpSale || req.Op == OpConfirm
 	if known, ok := m.keys[key]; keyed && ok {
-		if h := m.orderOfPayment(key, req); h != nil && final && req.Op == OpConfirm && known.answer.Code != CodeOK {
+		if h := m.orderOfPayment(key, req); h != nil && final && pays && known.answer.Code != CodeOK {
 			ans := m.shown(h)
 			ans.Replayed, ans.Revision = true, m.revision
 			return ans

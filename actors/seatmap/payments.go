@@ -99,8 +99,8 @@ func (m *Map) madeOrder(r *receipt) bool {
 		r.atMillis <= m.holds.at(r.hold).deadlineMillis/microsPerMilli
 }
 
-// preferOrder replaces the remembered refusal of a confirmation with the payment's order, if there is one by now. It
-// changes nothing.
+// preferOrder replaces the remembered refusal of a payment with its order, if there is one by now. It changes nothing.
+// A sale can have one, too: a confirmation may mend its CodeTotalMismatch, since receipts do not name their operation.
 func (m *Map) preferOrder(d *decision) {
 	number, ok := m.orderOfPayment(d)
 	if !ok {

@@ -222,3 +222,16 @@ func TestABusyEventKeepsTheKeysOfItsPaymentsForADay(t *testing.T) {
 		t.Error("the keys are never forgotten")
 	}
 }
+
+func TestARefusedSaleGetsTheOrderThatItsKeyHasBought(t *testing.T) {
+	k := newTill(t)
+	short := sale("A-1-1")
+	short.BoxOffice = &BoxOfficeRequest{ExpectedTotal: AmountOf(1)}
+	k.send(1, 1, short, CodeTotalMismatch)
+	order := k.send(1, 2, pay(k.hold("A-1-1")), CodeOK).ID
+	for _, body := range []uint64{1, 3} {
+		if ans := k.send(1, body, short, CodeOK); ans.ID != order || ans.Created {
+			t.Errorf("body %d: %+v", body, ans)
+		}
+	}
+}
