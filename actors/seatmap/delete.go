@@ -30,6 +30,9 @@ func (m *Map) lastUsedMillis() (millis int64) {
 			millis = max(millis, l.records.At(l.records.Tail-1).atMillis)
 		}
 	}
+	for q, number := &m.kept.records, m.kept.records.Head; number < q.Tail; number++ { // it is not in the order of time
+		millis = max(millis, q.At(number).atMillis)
+	}
 	for number := m.tombstones.Tail; number > m.tombstones.Head; number-- {
 		if hold := *m.tombstones.At(number - 1); hold != none {
 			return max(millis, m.holds.at(hold).deadlineMillis)

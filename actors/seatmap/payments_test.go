@@ -235,3 +235,19 @@ func TestARefusedSaleGetsTheOrderThatItsKeyHasBought(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEventIsNotDeletedWithinADayOfARefusedPayment(t *testing.T) {
+	k := newTill(t)
+	late := k.expiredHold("A-1-1")
+	k.setState(SaleDraft)
+	k.send(1, 1, pay(late), CodeHoldExpired)
+	first := k.now
+	k.now += 1_000
+	k.send(1, 2, retake(late), CodeNotOnSale)
+	k.now = first + KeyLifeMillis - 1_000
+	k.send(2, 1, sale("A-1-2"), CodeNotOnSale)
+	for range 2 { // the first refusal moves behind the sale's, and then its mend is forgotten
+		k.now += 1_500
+		k.send(0, 0, Request{Op: OpDelete}, CodeInUse)
+	}
+}
