@@ -30,13 +30,16 @@ func (c Code) LeavesKeyFree(op Op, level uint8) bool {
 func (c Code) mendable() bool { return c == CodeHoldExpired || c == CodeTotalMismatch }
 
 // hasRoomFor reports whether another receipt of a payment can be kept. Confirmations have more room than sales, so that
-// no rush of sales uses it up.
+// no rush of sales uses it up. The maps from before a move count, too: they are all in one snapshot, of a bounded size.
 func (m *Map) hasRoomFor(op Op) bool {
 	count, bytes := m.limits.payments, m.limits.paymentBytes
 	if op == OpConfirm {
 		count, bytes = count+count/4, bytes+bytes/4
 	}
-	return m.kept.records.Count() < uint64(count) && m.kept.bytes < bytes
+	for v := m.moved; v != nil; v = v.before.moved {
+		count, bytes = count-int(v.before.kept.records.Count()), bytes-v.before.kept.bytes
+	}
+	return int(m.kept.records.Count()) < count && m.kept.bytes < bytes
 }
 
 // cannotBeFinal reports whether a payment's refusal must not be given, because there is no room to remember it.

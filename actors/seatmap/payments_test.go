@@ -251,3 +251,16 @@ func TestAnEventIsNotDeletedWithinADayOfARefusedPayment(t *testing.T) {
 		k.send(0, 0, Request{Op: OpDelete}, CodeInUse)
 	}
 }
+
+func TestRefusedPaymentsFromBeforeAMoveCountTowardsTheLimit(t *testing.T) {
+	k := newTill(t)
+	limits := k.m.limits
+	for key := range byte(limits.payments) {
+		k.send(1+key, 1, sale("nowhere"), CodeUnknownSeat)
+	}
+	k.move()
+	k.m.limits = limits
+	k.send(20, 1, sale("nowhere"), CodeOverloaded)
+	k.now += KeyLifeMillis
+	k.send(20, 1, sale("nowhere"), CodeUnknownSeat)
+}
