@@ -165,9 +165,6 @@ func (m *Map) Remembers(key Key) bool {
 // remember keeps the receipt of a request: for every change, and for a request that changed nothing if the caller chose
 // the key.
 func (m *Map) remember(r *receipt, d *decision) {
-	if d.first != CodeOK && m.level >= feature.FinalRefusals {
-		m.keepMended(d)
-	}
 	switch {
 	case d.changed:
 		m.note(&m.changes, r)
@@ -178,6 +175,9 @@ func (m *Map) remember(r *receipt, d *decision) {
 		m.noteAmongNewest(&m.recent, r, d.ans)
 	case r.code != CodeOK || m.hasRoomFor(d.req.Op): // a refusal was given only if it had room
 		m.noteUnchanged(&m.kept, r, d.ans)
+	}
+	if d.first != CodeOK && m.level >= feature.FinalRefusals && m.receiptOf(d.key) != nil {
+		m.keepMended(d)
 	}
 }
 

@@ -264,3 +264,16 @@ func TestRefusedPaymentsFromBeforeAMoveCountTowardsTheLimit(t *testing.T) {
 	k.now += KeyLifeMillis
 	k.send(20, 1, sale("nowhere"), CodeUnknownSeat)
 }
+
+func TestAMendThatIsNotRememberedTakesNoRoom(t *testing.T) {
+	k := newTill(t)
+	late := k.expiredHold("A-1-1")
+	for k.m.hasRoomFor(OpConfirm) {
+		k.send(0, 0, pay(late), CodeHoldExpired)
+	}
+	full := k.m.kept.records.Count()
+	k.send(1, 1, Request{Op: OpExtend, ID: late, TTLSeconds: 60}, CodeHoldExpired)
+	if k.send(1, 2, pay(late), CodeOverloaded); k.m.kept.records.Count() != full {
+		t.Errorf("%d payments are kept, and the limit is %d", k.m.kept.records.Count(), full)
+	}
+}
