@@ -18,8 +18,9 @@ type passFor func(event string) (text string, shown bool)
 // body and the cluster: on its own route, in a batch, on a stream and for a group. check also fills in what the
 // sender's key, token and pass imply: the buyer, the allotments and the visitor.
 //
-// A command with a caller's key may be a retry, whose pass has expired since its first answer. So it goes on without a
-// bad pass, and badPass is its problem if the event then asks for a pass: see orBadPass.
+// A command with a caller's key may be a retry, whose pass has expired since its first answer. So it goes on without
+// that pass, and badPass is its problem if the event then asks for a pass: see orBadPass. Other bad passes are refused
+// here, and cost no entry in the log.
 func (a *api) check(who *identity, route string, c *command.Command, keyed bool, pass passFor) (p, badPass *problem) {
 	if p = a.checkPeople(who, route, &c.Request); p == nil {
 		p, badPass = a.checkPart(who, route, c, c.Request.Buyer, pass)
@@ -67,9 +68,12 @@ func (a *api) checkPart(
 		return p, nil
 	}
 	if text, shown := pass(event); shown {
-		c.Pass, badPass = a.passOf(text, event, r.Op, buyer)
+		c.Pass, p = a.passOf(text, event, r.Op, buyer)
 	}
-	return nil, badPass
+	if p != nil && p.code == codePassExpired {
+		return nil, p
+	}
+	return p, nil
 }
 
 // mayPrice reports whether the caller may give places prices of their own.

@@ -64,5 +64,6 @@ func TestARetryGetsItsFirstAnswerAfterItsPassHasExpired(t *testing.T) {
 		h.refused(send(seat, seat, string(expired)), client.CodePassExpired)
 		h.ok(send(seat, seat, good))
 		h.ok(send(seat, seat, string(expired)))
+		h.refused(send(seat, seat, "made-up"), "pass_malformed") // the log would answer with the order
 	}
 }
