@@ -28,7 +28,7 @@ type buyer struct {
 
 	mu     sync.Mutex
 	bought int
-	failed error // the latest
+	failed error // of the latest purchase that failed
 }
 
 // startBuyers starts a buyer at the node, and another at the shop. stop ends them and closes their connections.
@@ -73,8 +73,10 @@ func (b *buyer) run(ctx context.Context) error {
 			return err
 		}
 		b.mu.Lock()
-		if b.failed = err; err == nil {
+		if err == nil {
 			b.bought++
+		} else {
+			b.failed = err
 		}
 		b.mu.Unlock()
 		select {
@@ -98,7 +100,7 @@ func (s *site) checkBuyers() {
 		before, _ := b.progress()
 		s.check(b.name+" cannot buy", patience, func() error {
 			if bought, failed := b.progress(); bought < before+2 {
-				return fmt.Errorf("the latest error: %w", failed)
+				return fmt.Errorf("%d purchases; the latest error: %v", bought-before, failed)
 			}
 			return nil
 		})

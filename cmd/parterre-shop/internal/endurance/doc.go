@@ -5,7 +5,7 @@
 // The clients come from internal/unreliable: every listener, exchange, stage and way of stopping. The tests check that
 //
 //   - no process ends or logs a panic, and SIGTERM ends each with exit code 0;
-//   - well-behaved buyers keep buying, and get their own answers;
+//   - well-behaved buyers keep buying, also while their gateway drains, and get their own answers;
 //   - the servers drop all clients that keep their socket;
 //   - goroutines, open files and admission slots return to rest.
 //

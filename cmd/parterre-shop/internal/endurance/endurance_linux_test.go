@@ -43,6 +43,7 @@ func TestUnreliableClientsHarmNoProgram(t *testing.T) {
 	// With short timeouts, no stalled client would be left at the end of a node's drain.
 	patient := maps.Clone(quick)
 	maps.Copy(patient, build(t, "", node))
+	patient[gateway] = patient[node]
 	var all sync.WaitGroup
 	for _, c := range []struct {
 		name string
@@ -53,7 +54,7 @@ func TestUnreliableClientsHarmNoProgram(t *testing.T) {
 		{"without the fast path", setup{programs: quick, netHTTP: true}, (*site).testAllClients},
 		{"TLS", setup{programs: quick, tls: true}, (*site).testAllClients},
 		{"few files", setup{programs: quick, shop: true, files: fewFiles}, (*site).testCrowds},
-		{"SIGTERM", setup{programs: patient, shop: true}, (*site).testTermination},
+		{"SIGTERM", setup{programs: patient, shop: true, gateway: true}, (*site).testTermination},
 		{"SIGTERM with TLS", setup{programs: patient, tls: true}, (*site).testTermination},
 	} {
 		// The cases mostly wait, so all run at once. t.Parallel would allow only one for each processor.
@@ -64,7 +65,7 @@ func TestUnreliableClientsHarmNoProgram(t *testing.T) {
 
 // testAllClients sends every sort of client to every port.
 func (s *site) testAllClients() {
-	s.endure(func() []*unreliable.Stopped { return s.send(s.clients()) })
+	s.endure(func() []*unreliable.Stopped { return s.send(clientsOf(s.all)) })
 }
 
 // testCrowds stalls more clients at each port than the program can open files, and takes a snapshot meanwhile.
@@ -85,11 +86,24 @@ func (s *site) testCrowds() {
 	})
 }
 
-// testTermination ends each program while all sorts of silent clients are connected, and others come and break off.
+// testTermination ends all programs among unreliable clients. A gateway goes first, and buyers turn to the voter.
 func (s *site) testTermination() {
 	s.startBuyers()
+	if s.gateway {
+		s.terminate(s.all[1])
+		s.all = slices.Delete(s.all, 1, 2)
+		s.checkBuyers()
+		if _, failed := s.buyers[0].progress(); failed != nil {
+			s.t.Errorf("a purchase has failed, although the voter served: %v", failed)
+		}
+	}
+	s.terminate(s.all...)
+}
+
+// terminate ends programs while all sorts of silent clients are connected to them, and others come and break off.
+func (s *site) terminate(some ...*program) {
 	var silent, others []unreliable.Client
-	for _, c := range s.clients() {
+	for _, c := range clientsOf(some) {
 		switch c.Way {
 		case unreliable.Silence:
 			silent = append(silent, c)
@@ -101,7 +115,7 @@ func (s *site) testTermination() {
 	s.checkBuyers()
 	var all sync.WaitGroup
 	all.Go(func() { s.sendAtOnce(others) })
-	for _, p := range s.all {
+	for _, p := range some {
 		all.Go(func() {
 			if err := p.terminate(s.t.Context()); err != nil {
 				s.t.Error(err)
@@ -180,10 +194,10 @@ func (s *site) checkDropped(limit time.Duration, stopped []*unreliable.Stopped) 
 	})
 }
 
-// clients returns every sort of client for every port. The late stages come first: they need a free slot, which a
-// stalled client of an earlier stage may keep.
-func (s *site) clients() (all []unreliable.Client) {
-	for _, p := range s.all {
+// clientsOf returns every sort of client for every port of some programs. The late stages come first: they need a free
+// slot, which a stalled client of an earlier stage may keep.
+func clientsOf(some []*program) (all []unreliable.Client) {
+	for _, p := range some {
 		for _, t := range p.targets {
 			all = append(all, unreliable.Clients(t.Port, t.exchanges...)...)
 		}

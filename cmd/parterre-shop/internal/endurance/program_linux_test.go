@@ -24,7 +24,7 @@ import (
 	"github.com/parterre/parterre/internal/unreliable"
 )
 
-const node, shop, relay = "parterre", "parterre-shop", "parterre-relay"
+const node, gateway, shop, relay = "parterre", "gateway", "parterre-shop", "parterre-relay"
 
 // shortTimeouts is the linker's flag that shortens the timeouts. A busy machine may need this long for a request.
 const shortTimeouts = "-X github.com/parterre/parterre/internal/httpserver.longestTimeout=10s"
@@ -60,7 +60,7 @@ type program struct {
 }
 
 // alarms matches the lines of a log that fail the test.
-var alarms = regexp.MustCompile(`(?i)panic|fatal error|DATA RACE|too many open files`)
+var alarms = regexp.MustCompile(`(?i)panic|fatal error|DATA RACE|too many open files|stops without leaving`)
 
 // maxLogLines bounds what a failed test shows of each program's log.
 const maxLogLines = 30
@@ -130,7 +130,7 @@ var gauges = regexp.MustCompile(`(?m)^(?:go_goroutines|parterre_http_in_flight_r
 
 // usage reads a program's usage.
 func (s *site) usage(p *program) (u usage, _ error) {
-	metrics, err := s.scrape(p)
+	metrics, err := s.get(p.metrics)
 	if err != nil {
 		return u, err
 	}
@@ -155,8 +155,9 @@ func (s *site) usage(p *program) (u usage, _ error) {
 	return u, err
 }
 
-func (s *site) scrape(p *program) (string, error) {
-	request, err := http.NewRequestWithContext(s.t.Context(), http.MethodGet, p.metrics, http.NoBody)
+// get returns the page at a URL.
+func (s *site) get(url string) (string, error) {
+	request, err := http.NewRequestWithContext(s.t.Context(), http.MethodGet, url, http.NoBody)
 	if err != nil {
 		return "", err
 	}

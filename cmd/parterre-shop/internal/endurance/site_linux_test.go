@@ -14,6 +14,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -30,30 +31,33 @@ type setup struct {
 	programs map[string]string // paths by name
 	tls      bool              // at all three ports of the node
 	netHTTP  bool              // no fast path
+	gateway  bool              // with a gateway, which well-behaved clients try first
 	shop     bool              // with shop and relay
 	files    int               // limit on the open files of each program; 0 = this process's
 }
 
-// site is a node with an event on sale, and maybe a shop and a relay.
+// site is a node with an event on sale, and maybe a gateway, a shop and a relay.
 type site struct {
 	setup
 	t   *testing.T
-	all []*program // the node comes first
+	all []*program // the node comes first, and then the gateway
 
-	trust    *tls.Config // nil = no TLS
-	endpoint string
-	key      string // with all roles
-	api      *client.Client
-	bank     *fake.Provider
-	shopURL  string
-	buyers   []*buyer
+	trust     *tls.Config // nil = no TLS
+	endpoints []string
+	key       string // with all roles
+	api       *client.Client
+	bank      *fake.Provider
+	shopURL   string
+	buyers    []*buyer
 }
 
 const webhookSecret = "whsec_test"
 
 func newSite(t *testing.T, with setup) *site {
 	s := &site{setup: with, t: t}
-	s.startNode()
+	if peer := s.startNode(); s.gateway {
+		s.startGateway(peer)
+	}
 	if s.shop {
 		s.startShop()
 		s.startRelay()
@@ -107,14 +111,16 @@ func (s *site) newHTTP() *http.Client {
 // newAPI creates a well-behaved client of the node.
 func (s *site) newAPI() *client.Client {
 	api, err := client.New(client.Options{
-		Endpoints: []string{s.endpoint}, TLS: s.trust, Key: s.key, SeparateRequests: true, MaxWait: time.Second,
+		Endpoints: s.endpoints, TLS: s.trust, Key: s.key, MaxWait: time.Second,
+		SeparateRequests: true, IgnoreLeader: true,
 	})
 	s.must(err)
 	s.t.Cleanup(api.Close)
 	return api
 }
 
-func (s *site) startNode() {
+// startNode starts the only voter, and returns the address of its peer port.
+func (s *site) startNode() string {
 	api, admin, peer, scheme := s.freeAddress(), s.freeAddress(), s.freeAddress(), "http://"
 	args := []string{
 		"serve", "--node", "n1", "--data", "data", "--http", api, "--admin", admin, "--peer", peer,
@@ -129,7 +135,7 @@ func (s *site) startNode() {
 	}
 	p := &program{name: node, metrics: scheme + admin + "/metrics"}
 	s.launch(p, nil, args...)
-	s.endpoint = scheme + api
+	s.endpoints = []string{scheme + api}
 	first := s.newAPI()
 	s.must(s.retry(patience, func() error { // keys need a feature level, which a new node reaches by itself
 		return first.RaiseLevel(s.t.Context())
@@ -141,6 +147,27 @@ func (s *site) startNode() {
 	s.key = made.Secret
 	s.api = s.newAPI()
 	p.targets = s.nodeTargets(api, admin, peer)
+	return peer
+}
+
+// startGateway starts a gateway without TLS. It gets the voter's clients of the HTTP API.
+func (s *site) startGateway(voter string) {
+	key, err := s.api.PutKey(s.t.Context(), "gateways", client.KeySettings{Roles: []string{"gateway"}})
+	s.must(err)
+	api, p := s.freeAddress(), &program{name: gateway}
+	s.launch(p, nil, "serve", "--role", "gateway", "--join", voter, "--key-file", s.write("key", []byte(key.Secret)),
+		"--data", "data", "--http", api, "--admin", s.freeAddress(), "--peer", s.freeAddress(), "--drain-delay", "1s")
+	for _, t := range s.all[0].targets {
+		if "http://"+t.Address == s.endpoints[0] {
+			t.Name, t.Address = "gateway, "+t.Name, api
+			p.targets = append(p.targets, t)
+		}
+	}
+	s.endpoints = slices.Insert(s.endpoints, 0, "http://"+api)
+	s.must(s.retry(patience, func() error {
+		_, err := s.get(s.endpoints[0] + "/readyz")
+		return err
+	}))
 }
 
 // certify writes a certificate that is its own authority, for servers and clients, and trusts it.
@@ -186,8 +213,8 @@ func (s *site) startShop() {
 	s.launch(p, []string{
 		cli.KeyVariable + "=" + s.key, "STRIPE_SECRET_KEY=sk_test", "STRIPE_WEBHOOK_SECRET=" + webhookSecret,
 		"PARTERRE_SHOP_MAIL=smtp://" + mails.Addr().String(),
-	}, "serve", "--http", pages, "--url", s.shopURL, "--metrics", metrics, "--endpoints", s.endpoint,
-		"--database", "shop.db", "--keys", "shop.keys", "--stripe", provider.URL)
+	}, "serve", "--http", pages, "--url", s.shopURL, "--metrics", metrics, "--stripe", provider.URL,
+		"--endpoints", strings.Join(s.endpoints, ","), "--database", "shop.db", "--keys", "shop.keys")
 	p.targets = s.shopTargets(pages, metrics)
 }
 
