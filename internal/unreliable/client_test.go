@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"io"
 	"log"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -49,6 +50,32 @@ func TestARequestIsWholeOnlyAfterItsBody(t *testing.T) {
 				t.Errorf("%d clients that stopped early sent a whole request", early.Load())
 			}
 		})
+	}
+}
+
+func TestAClientHasItsPortOnlyUntilTheServerResetsIt(t *testing.T) {
+	l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	s, err := Client{Port: Port{Address: l.Addr().String()}, Way: Silence}.Run(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	accepted, err := l.AcceptTCP()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if port, connected := s.LocalPort(); !connected || port != accepted.RemoteAddr().(*net.TCPAddr).Port {
+		t.Errorf("before the reset: %d, %t", port, connected)
+	}
+	_ = accepted.SetLinger(0)
+	_ = accepted.Close()
+	_, _ = s.socket.Read(make([]byte, 1)) // until the reset arrives
+	if _, connected := s.LocalPort(); connected {
+		t.Error("the client is connected after the reset")
 	}
 }
 

@@ -21,8 +21,6 @@ const (
 type Stopped struct {
 	Client
 	Answer
-	// LocalPort identifies the connection among those of the server.
-	LocalPort int
 
 	socket *net.TCPConn
 }
@@ -37,6 +35,18 @@ type Answer struct {
 func (s *Stopped) Close() {
 	_ = s.socket.SetLinger(0) // fails if the socket is closed already
 	_ = s.socket.Close()
+}
+
+// LocalPort returns the port that identifies the connection among those of the server. It returns false once the
+// connection has ended, because another connection may then get the same port.
+func (s *Stopped) LocalPort() (port int, connected bool) {
+	if raw, err := s.socket.SyscallConn(); err == nil {
+		_ = raw.Control(func(fd uintptr) { // fails if the socket is closed
+			_, err := syscall.Getpeername(int(fd))
+			connected = err == nil
+		})
+	}
+	return s.socket.LocalAddr().(*net.TCPAddr).Port, connected
 }
 
 // request is an exchange as a protocol sends it.
@@ -60,7 +70,7 @@ func (c Client) Run(ctx context.Context) (*Stopped, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", c, err)
 	}
-	s := &Stopped{Client: c, socket: conn.(*net.TCPConn), LocalPort: conn.LocalAddr().(*net.TCPAddr).Port}
+	s := &Stopped{Client: c, socket: conn.(*net.TCPConn)}
 	deadline, _ := ctx.Deadline()
 	_ = conn.SetDeadline(deadline) // fails only on a closed connection
 	if err = s.advance(); err == nil {

@@ -213,7 +213,14 @@ func stillConnected(clients []*unreliable.Stopped) ([]*unreliable.Stopped, error
 			open[ends{net.JoinHostPort(s.LocalAddr.String(), strconv.Itoa(int(s.LocalPort))), int(s.RemPort)}] = true
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(clients), func(c *unreliable.Stopped) bool {
-		return !open[ends{c.Port.Address, c.LocalPort}]
-	}), nil
+	var kept []*unreliable.Stopped
+	for _, c := range clients {
+		if !open[ends{server: c.Port.Address}] {
+			return nil, fmt.Errorf("the kernel's table lacks the listener %s", c.Port.Address)
+		}
+		if port, connected := c.LocalPort(); connected && open[ends{c.Port.Address, port}] {
+			kept = append(kept, c)
+		}
+	}
+	return kept, nil
 }
