@@ -1,9 +1,6 @@
 package httpserver
 
-import (
-	"fmt"
-	"syscall"
-)
+import "fmt"
 
 const (
 	// leastFiles is the lowest limit on open files with which a program starts.
@@ -18,11 +15,11 @@ type Budget struct{ limit, left int }
 
 // OpenFiles returns the budget of this process, or an error if its limit on open files is too low.
 func OpenFiles() (*Budget, error) {
-	var files syscall.Rlimit
-	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &files); err != nil {
+	limit, err := fileLimit()
+	if err != nil {
 		return nil, fmt.Errorf("reading the limit on open files: %w", err)
 	}
-	b := NewBudget(int(min(files.Cur, mostFiles)))
+	b := NewBudget(int(min(limit, mostFiles)))
 	return b, b.Require(leastFiles, "this program")
 }
 
