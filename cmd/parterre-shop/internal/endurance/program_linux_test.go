@@ -117,7 +117,7 @@ func (p *program) terminate(ctx context.Context) error {
 
 // usage is what clients can make a program hold.
 type usage struct {
-	goroutines int // 0 for the relay, which does not export the number
+	goroutines int
 	files      int // without those in its directory, which grow with its data
 	slots      map[string]int
 }
@@ -143,7 +143,7 @@ func (s *site) usage(p *program) (u usage, _ error) {
 			u.goroutines = value
 		}
 	}
-	if p.name != relay && u.goroutines == 0 || p.name == node && len(u.slots) == 0 {
+	if u.goroutines == 0 || p.name == node && len(u.slots) == 0 {
 		return u, errors.New("the metrics lack goroutines or slots")
 	}
 	proc, err := procfs.NewProc(p.PID())
