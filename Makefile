@@ -8,7 +8,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 # nomsgpack: leaves gin's own msgpack codec out; ours is vmihailenco's.
 TAGS    := hashicorpmetrics,nomsgpack
 # Without -trimpath, each checkout and each older release would compile all packages again, also those that tests build.
-export GOFLAGS := $(filter-out -trimpath,$(shell $(GO) env GOFLAGS)) -trimpath
+override export GOFLAGS := $(filter-out -trimpath,$(shell $(GO) env GOFLAGS)) -trimpath
 # -w omits debug information, a fifth of the binary. Stack traces and profiles do not need it.
 LDFLAGS := -w -X github.com/parterre/parterre/cmd/cli.version=$(VERSION)
 # One profile for all programs: Go compiles a package once for each profile that it is built with.
@@ -297,7 +297,8 @@ chaos-mixed: build ## the same on two versions: most nodes start on the commit O
 	tools/with-old $(OLD) ./bin/parterre-bench chaos --minutes 10 $(CHAOSFLAGS) --old-binary
 
 .PHONY: endurance
-endurance: ## unreliable clients against node, shop and relay, with the real timeouts; about 20 minutes
+endurance: ## unreliable clients against node, shop and relay, with the real timeouts; up to 25 minutes
+	@[ "$$(uname)" = Linux ] || { echo "make endurance: it needs Linux"; exit 1; }
 	$(TEST) -timeout 1h -v ./cmd/parterre-shop/internal/endurance -args -real-timeouts
 
 .PHONY: freeze
