@@ -70,7 +70,8 @@ func (given *givenByOffice) stillHolds(t *testing.T, s *street) {
 	h.cart(newBuyer(t), "gala", "adult", "1").redeem(given.GiftCard).sees("Pay " + chf("24.50")) // 24.00 were left
 	h.cart(newBuyer(t), "gala", "adult", "1").redeem("SUMMER27").sees("Pay " + chf("39.50"))
 	newBuyer(t).get(s.shop + given.Answered).sees("Hazelnuts")
-	if paper := newBuyer(t).get(s.shop + given.Invoiced).sees(ticketCode).file("invoices/1"); !strings.HasPrefix(paper, "%PDF") {
+	invoiced := newBuyer(t).get(s.shop + given.Invoiced).sees(ticketCode)
+	if !strings.HasPrefix(invoiced.file("invoices/1"), "%PDF") {
 		t.Error("an old invoice cannot be printed")
 	}
 	if next := (&office{s, h.olga, h.db}).invoices("Egg", "1"); next.number < 3 {

@@ -87,8 +87,8 @@ func sessionOf(t *testing.T, node *nodes.Node) *released.Session {
 
 // notPromised matches the fields whose values may change: texts for people, estimates, and a node's momentary state.
 var notPromised = regexp.MustCompile(`^ETag$|\.(title|detail|reason|version|feature_level|checks\..*|hash_index|state_hash|` +
-	`applied|committed|term|clock_offset_ms|poll_after_seconds|wait_\w*seconds|rate_per_minute|pressure_permille|layout|next|` +
-	`request_id)$`)
+	`applied|committed|term|clock_offset_ms|poll_after_seconds|wait_\w*seconds|rate_per_minute|pressure_permille|` +
+	`layout|next|request_id)$`)
 
 // askAsRecorded returns a release's answer to a request, and whether it is to be kept. Views get time to follow the log.
 func askAsRecorded(t *testing.T, session *released.Session, e released.Exchange) (answer map[string]any, keep bool) {

@@ -141,7 +141,7 @@ func (p *runningNode) run(ctx context.Context, r *reloader, config cluster.Confi
 		p.front.serveOwner(owner)
 	}
 	p.log.Info("serving", "node", p.Node, "http", config.HTTP, "peer", config.Listener.Addr().String(),
-		"version", cli.Version())
+		"version", cli.Version(), "connections", p.front.files.connections(p.Connections))
 	select {
 	case err := <-p.fatal:
 		return p.failStop(err)
