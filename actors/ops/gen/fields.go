@@ -134,6 +134,7 @@ var structs = map[reflect.Type][]field{
 		{path: "Sections", max: "MaxBestAvailableKeys"},
 	},
 	reflect.TypeFor[seatmap.BoxOfficeRequest](): {
+		{path: "GroupTotal", local: true},
 		{path: "Override", later: true},
 		{path: "IfVersion", later: true},
 		{path: "Into", later: true, made: true},
