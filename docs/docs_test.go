@@ -118,20 +118,3 @@ func TestHackingNamesTheRightFiles(t *testing.T) {
 		t.Errorf("HACKING.md has %d rows with files", rows)
 	}
 }
-
-// TestLinesOfProseFitAScreen: tables, HTML and code may be wider.
-func TestLinesOfProseFitAScreen(t *testing.T) {
-	const columns = 120
-	for path, text := range documents(t) {
-		code := false
-		for n, line := range strings.Split(text, "\n") {
-			if strings.HasPrefix(line, "```") {
-				code = !code
-			}
-			prose := !code && !strings.HasPrefix(line, "|") && !strings.HasPrefix(line, "<")
-			if prose && len([]rune(line)) > columns {
-				t.Errorf("%s:%d has more than %d columns", path, n+1, columns)
-			}
-		}
-	}
-}

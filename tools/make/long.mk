@@ -1,0 +1,77 @@
+# Tests that take minutes or hours. The Makefile includes this file.
+
+##@ Long tests of the cluster
+.PHONY: chaos chaos-mixed chaos-long simulate mutants model fuzz endurance drill box-office freeze clocks gateways
+
+chaos: build ## ten minutes of faults on three real processes, checked; CHAOSFLAGS="--seed 7 --minutes 60"
+	./bin/parterre-bench chaos --minutes 10 $(CHAOSFLAGS)
+
+chaos-mixed: build ## the same on two versions: most nodes start on the commit OLD and are upgraded half-way
+	tools/with-old $(OLD) ./bin/parterre-bench chaos --minutes 10 $(CHAOSFLAGS) --old-binary
+
+chaos-long: build ## the long run: ten times ten minutes, both log stores, three and five nodes; sums in CHAOSOUT
+	tools/chaos-long $(CHAOSOUT)
+
+simulate: ## a thousand simulated runs of a cluster, each from its seed, in two processes; long random runs of the seat map
+	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./cluster/simulator -run 'TestSimulate$$' -v -seeds 1000 -duration 2m -processes 2 -timeout 3h
+	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./cluster/simulator -run TestASeedGivesTheSameRun -repeat-seeds 40 -timeout 3h
+	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./actors/seatmap -run 'Optimum|RandomHistories' -times 40 -timeout 3h
+
+mutants: build ## builds with planted bugs, each of which the check must find
+	tools/mutants
+
+model: ## the protocol's state-space model, checked exhaustively, and its mutants; needs spin and a C compiler
+	docs/model/run.sh
+
+fuzz: ## every decoder that faces a network or a disk, FUZZTIME each
+	@for package in $$($(GO) list -tags $(TAGS) ./...); do \
+		for target in $$($(GO) test -tags $(TAGS) -list '^Fuzz' $$package | grep '^Fuzz'); do \
+			echo "== $$package $$target"; \
+			$(GO) test -tags $(TAGS) -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) $$package || exit 1; \
+		done; \
+	done
+
+endurance: ## unreliable clients against node, shop and relay, with the real timeouts; up to 25 minutes
+	@[ "$$(uname)" = Linux ] || { echo "make endurance: it needs Linux"; exit 1; }
+	$(TEST) -timeout 1h -v ./cmd/parterre-shop/internal/endurance -args -real-timeouts
+
+drill: ## lose two disks and recover, lose all and restore the archive, restore a large cluster: 20,000 orders, 1,000 events
+	$(TEST) -run TestDrill -v ./cmd/parterre -args -orders 20000 -large 1000
+
+box-office: ## a large day at the box office, leaders killed meanwhile: 20,000 tickets at two gates, 1,000 carts, 5,000 moves
+	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./cmd/parterre -run 'TestTwoGates|TestCarts|TestAMovedEvent' -v -args -box-office
+
+freeze: ## one of three nodes frozen for 20 s under load, 20 times, then all for a minute: the longest wait; about ten minutes
+	$(GO) test -pgo=off -tags $(TAGS) -count=1 -timeout 1h ./cmd/parterre -run TestAFrozenNode -v -args -freezes 20
+
+clocks: ## one clock steps, drifts or boots in another year, 50 times each on the leader and on a follower; five minutes
+	$(TEST) -parallel 10 -run TestOneWrongClock -v ./cmd/parterre -args -clock-tries 50
+
+gateways: ## five gateways join and leave by themselves while seats are sold
+	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./cmd/parterre -run TestGatewaysCome -v -args -gateways 5
+
+##@ Long tests of shop and relay
+.PHONY: shop-kills shop-codes shop-waiting shop-gates reports-agree relay-kills
+
+shop-kills: ## 2,000 purchases while shop, nodes and database are killed, on SQLite and on PostgreSQL; about ten minutes
+	for database in "" -postgres; do nice $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-shop \
+		-run TestMoney -v -args -purchases 2000 $$database || exit 1; done
+
+shop-codes: ## 1,000 carts want a code of 100 uses at two shops, one of which is killed; both databases
+	for database in "" -postgres; do $(GO) test -pgo=off -tags $(TAGS),peers -count=1 ./cmd/parterre-shop \
+		-run TestACodeInARush -v -args -carts 1000 $$database || exit 1; done
+
+COMEBACK ?= 10m
+shop-waiting: ## 5,000 people join a waiting list at once, and 200 places come back within COMEBACK while programs hunt
+	$(GO) test -pgo=off -tags $(TAGS) -count=1 -timeout 3h ./cmd/parterre-shop -run TestTheLineGets -v -args -come-back $(COMEBACK)
+
+shop-gates: ## two gates scan the same 20,000 tickets through the shop, one of them offline, while nodes are killed
+	$(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 1h ./cmd/parterre-shop -run TestTwoGatesWhile -v -args -gate-tickets 20000
+
+reports-agree: ## 10,000 purchases, returned, exchanged and passed on while prices change: the money agrees to the cent
+	nice $(GO) test -pgo=off -tags $(TAGS) -count=1 -timeout 3h ./cmd/parterre-shop/internal/reports \
+		-run TestTheMoneyAgrees -v -args -purchases 10000
+
+relay-kills: ## the relay killed 400 times while it copies 200,000 orders, nodes and PostgreSQL killed, too; about half an hour
+	nice $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-relay \
+		-run TestARelayThatIsKilled -v -args -orders 200000 -kills 400

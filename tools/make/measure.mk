@@ -1,0 +1,57 @@
+# Measurements. They need a quiet machine. The Makefile includes this file.
+
+##@ Measurements
+.PHONY: record compare bench bench-long bench-go bench-http bench-browser availability restart rejoin shop-copying
+.PHONY: shop-database reports-speed
+
+record: ## the on-sale of 15 November 2022 to scale, on a live page; about eleven minutes; RECORDFLAGS="--scale 25"
+	$(call compile,./cmd/parterre ./cmd/parterre-bench)
+	./bin/parterre-bench tour bench/tour/2022-11-15.yaml $(RECORDFLAGS)
+
+compare: ## the headline table on this machine beside the published one, with a page; BESIDE=49a68660 adds that version
+	$(call compile,./cmd/parterre ./cmd/parterre-compare)
+	$(if $(BESIDE),PGO=auto tools/with-old $(BESIDE) )./bin/parterre-compare --headline --report $(BENCHOUT) \
+		$(COMPAREFLAGS) $(if $(BESIDE),--old-binary)
+
+bench: build ## Parterre beside the usual alternatives in under 10 minutes, with a page in ./bench-report
+	./bin/parterre-bench compare --short --report $(BENCHOUT)
+
+bench-long: build ## the long comparison: an on-sale replayed, then all peers and the version BESIDE in ROUNDS rounds of 5 s; over an hour
+	./bin/parterre-bench trace --venue arena --seats 30000 --users-per-ticket 20 --seed 7 --out $(BENCHOUT).trace
+	./bin/parterre-bench replay --trace $(BENCHOUT).trace --speed 1 --until 5m --report $(BENCHOUT)/opening
+	./bin/parterre-bench replay --trace $(BENCHOUT).trace --speed 10 --report $(BENCHOUT)/replay
+	PGO=auto tools/with-old $(or $(BESIDE),49a68660) ./bin/parterre-bench compare --rounds $(ROUNDS) --report $(BENCHOUT)/compare --old-binary
+	./bin/parterre-bench report --in $(BENCHOUT)/opening/run.json --in $(BENCHOUT)/replay/run.json --in $(BENCHOUT)/compare/run.json \
+		--out $(BENCHOUT)
+
+bench-go: ## Go benchmarks of the seat map, the codec, the actors and the core pipeline
+	$(GO) test -tags $(TAGS) -run '^$$' -bench . -benchmem -benchtime $(BENCHTIME) \
+		./actors/... ./raftlog/... ./cluster/... ./httpapi/...
+
+bench-http: build ## orders/s over HTTP on three processes, 64 and 256 connections, both log stores
+	./bin/parterre-bench orders
+
+bench-browser: ## frames a second of a stadium's seat map on a slow phone, and pages' time to first paint; needs a quiet machine
+	$(GO) test -pgo=off -tags $(TAGS),browser -count=1 -run TestFramesOfAStadium -v ./httpapi -args -rounds 5
+	$(GO) test -pgo=off -tags $(TAGS),browser -count=1 -run TestFirstPaint -v ./cmd/parterre-shop -args -rounds 9
+
+availability: build ## each kind of fault alone, TIMES times: the gap, and the requests that failed; AVAILABILITYFLAGS="--faults kill-leader"
+	./bin/parterre-bench chaos --availability $(TIMES) --faults all $(AVAILABILITYFLAGS)
+
+restart: build ## all three nodes killed and started again with 1,000 events of 30,000 seats; time until all are ready
+	./bin/parterre-bench restart $(RESTARTFLAGS)
+
+rejoin: build ## replace a lost node under load: p99 before and meanwhile, time to catch up
+	./bin/parterre-bench rejoin $(REJOINFLAGS)
+
+COPYING := $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-shop -run WhileTheShopCopies -v -args
+shop-copying: ## how long purchases take while 100,000 places are sold elsewhere, and in a new shop on a million; both databases
+	for database in "" -postgres; do $(COPYING) -sold-elsewhere 100000 $$database && \
+		$(COPYING) -sold-elsewhere 1000000 -sold-before $$database || exit 1; done
+
+shop-database: ## how long purchases stop when PostgreSQL falls silent or fails over, or another shop vanishes; needs pgbouncer
+	$(GO) test -pgo=off -tags $(TAGS),peers -count=1 ./cmd/parterre-shop -run 'BuyersBuyAgain|OtherShopsGoOn' -v
+
+reports-speed: ## how long reports over 5 million orders take on PostgreSQL; needs a quiet machine
+	$(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-shop/internal/reports \
+		-run TestReportsOverManyOrders -v -args -sold 5000000

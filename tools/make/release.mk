@@ -1,0 +1,40 @@
+# Packages, and what a release needs. The Makefile includes this file.
+
+##@ Packages and releases
+.PHONY: packages image npm release-fixtures pgo
+
+# Programs that are installed elsewhere must not need this machine's C library.
+STATIC := CGO_ENABLED=0 GOOS=linux GOARCH=$(ARCH) $(COMPILE) -o bin/static/
+# Package versions must increase, and commit hashes do not.
+PACKAGE_VERSION ?= $(shell (git describe --tags 2>/dev/null || git log -1 --format=0.0.$$(git rev-list --count HEAD)+%h) | tr - +)
+
+packages: ## .deb and .rpm in ./bin, with the systemd unit; ARCH=arm64 for another processor
+	$(STATIC) $(PROGRAMS)
+	$(STATIC)$(FAULTS)
+	@for format in deb rpm; do ARCH=$(ARCH) PACKAGE_VERSION=$(PACKAGE_VERSION) \
+		$(GO) tool -modfile=tools/go.mod nfpm package -f deploy/packages/nfpm.yaml -p $$format -t bin/ || exit 1; done
+
+image: ## the container image parterre:VERSION; needs Docker or something like it (DOCKER=podman)
+	$(STATIC) ./cmd/parterre ./cmd/parterre-bench ./cmd/parterre-compare
+	$(STATIC)$(FAULTS)
+	$(DOCKER) build -f deploy/Dockerfile -t parterre:$(VERSION) .
+
+npm: $(LINTERS) ## pack @parterre/seatmap and @parterre/client into ./bin
+	mkdir -p bin && rm -f bin/parterre-*.tgz
+	for package in seatmap tsclient; do (cd httpapi/$$package && npm pack --silent --pack-destination ../../bin) || exit 1; done
+
+RECORD = $(GO) test -pgo=off -count=1 -timeout 30m -run '^TestRecordRelease'
+RECORDED = -args -record $(RELEASE) -programs $(CURDIR)/bin -source $(CURDIR)
+release-fixtures: build ## at a release: record its answers and stored data as fixtures; RELEASE=name; needs PostgreSQL and Chromium
+	@[ -n "$(RELEASE)" ] || { echo "make release-fixtures: name the release, as RELEASE=v1.0.0"; exit 1; }
+	$(RECORD) -tags $(TAGS),peers,browser ./cmd/parterre ./cmd/parterre-relay ./cmd/parterre-shop $(RECORDED)
+	$(RECORD)Shop -tags $(TAGS),peers ./cmd/parterre-shop $(RECORDED) -postgres
+	$(RECORD) -tags $(TAGS) ./cmd/released $(RECORDED)
+	$(GO) test -pgo=off -count=1 -run TestListFrozenFiles -tags $(TAGS) ./cmd/released $(RECORDED)
+
+pgo: build ## profile the nodes under load and keep the profile that `make build` uses for PGO
+	rm -rf bin/profiles && mkdir -p bin/profiles
+	./bin/parterre-bench orders --rounds 1 --audit=false --profiles bin/profiles
+	./bin/parterre-bench orders --by msgpack:4096 --rounds 1 --profiles bin/profiles
+	./bin/parterre-bench orders --by stream:64 --rounds 1 --log-store wal --profiles bin/profiles
+	$(GO) tool pprof -proto bin/profiles/*.pprof > cmd/parterre/default.pgo
