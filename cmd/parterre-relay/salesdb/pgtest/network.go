@@ -91,7 +91,8 @@ func (n *Network) connect(client net.Conn) {
 	if n.closers = append(n.closers, client); n.gone {
 		return
 	}
-	server, err := net.Dial(pgconn.NetworkAddress(n.to.Host, n.to.Port))
+	network, address := pgconn.NetworkAddress(n.to.Host, n.to.Port) // go vet panics if Dial gets both from one call
+	server, err := net.Dial(network, address)
 	if err != nil {
 		_ = client.Close()
 		return
