@@ -1,0 +1,4 @@
+package chart
+
+// Deprecated: use MaxColorChars.
+const MaxColorBytes = MaxColorChars

@@ -1,0 +1,4 @@
+package command
+
+// Deprecated: use MaxBestAvailableKeys.
+const MaxWishKeys = MaxBestAvailableKeys

@@ -1,0 +1,7 @@
+package history
+
+// Deprecated: use KindBestAvailable.
+const KindWish = KindBestAvailable
+
+// Deprecated: use StateExpired.
+const StateLapsed = StateExpired

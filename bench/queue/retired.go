@@ -1,0 +1,4 @@
+package queue
+
+// Deprecated: use Expired.
+const Lapsed = Expired

@@ -1,0 +1,4 @@
+package trace
+
+// Deprecated: use FateExpired.
+const FateLapsed = FateExpired

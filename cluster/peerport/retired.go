@@ -1,0 +1,4 @@
+package peerport
+
+// Deprecated: use Authorizer.
+type Door = Authorizer
