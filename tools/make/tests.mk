@@ -1,8 +1,12 @@
 # Tests that need more than Go. The Makefile includes this file.
 
 ##@ Tests that need other programs
+.PHONY: test-api
 .PHONY: test-race test-net-http test-peers test-browser test-paper test-fonts test-npm test-proxies test-deploy upgrade
 .PHONY: load-check
+
+test-api: ## the exported Go names against those of every release, by apidiff; needs the whole git history
+	GO=$(GO) tools/api/check $(RELEASES)
 
 test-race: ## the tests that start real nodes, with nodes that run under the race detector
 	$(TEST) -race -parallel 3 $(PROCESSES)
