@@ -1,5 +1,5 @@
-// Package docs checks the documents: links lead somewhere, the files that HACKING.md names are the right ones, metrics
-// exist, and lines of prose are not too long.
+// Package docs checks the documents: links lead somewhere, the files that HACKING.md names are the right ones, and
+// metrics exist.
 package docs
 
 import (

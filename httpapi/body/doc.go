@@ -2,5 +2,5 @@
 // httpapi describes each body once with a Reader or a Writer, and that description serves both formats.
 //
 // A Reader returns strings that share the body's memory, so the body must not change while they are in use. A Framer
-// splits a stream into its values. The package serves httpapi, and its names may change between releases.
+// splits a stream into its values.
 package body
