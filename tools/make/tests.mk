@@ -1,9 +1,8 @@
-# Tests that need more than Go. The Makefile includes this file.
+# Tests that `make test` leaves out. Most need more than Go. The Makefile includes this file.
 
-##@ Tests that need other programs
-.PHONY: test-api
+##@ More tests; most need other programs
 .PHONY: test-race test-net-http test-peers test-browser test-paper test-fonts test-npm test-proxies test-deploy upgrade
-.PHONY: load-check
+.PHONY: test-api load-check
 
 test-api: ## the exported Go names against those of every release, by apidiff; needs the whole git history
 	GO=$(GO) tools/api/check $(RELEASES)
