@@ -41,8 +41,10 @@ func TestAPacedServerCutsAStalledTransfer(t *testing.T) {
 	s := start(t, false, paced)
 	s.send(halfBody)
 	s.send(get("/long"))
-	if s.result() == nil || s.result() == nil {
-		t.Error("a stalled transfer succeeded")
+	for range 2 {
+		if s.result() == nil {
+			t.Error("a stalled transfer succeeded")
+		}
 	}
 	s.waitOpen(0)
 }

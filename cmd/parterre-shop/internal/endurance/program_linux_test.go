@@ -199,6 +199,7 @@ func stillConnected(clients []*unreliable.Stopped) ([]*unreliable.Stopped, error
 	if err != nil {
 		return nil, err
 	}
+	//lint:ignore SA1019 its successor is another library, for a table that is small here
 	sockets, err := proc.NetTCP()
 	if err != nil {
 		return nil, err
