@@ -79,6 +79,7 @@ func TestDeployAlerts(t *testing.T) {
 	m.fires("ParterreClockOff", func() { clocks(0, 5_000, 0) })
 	m.fires("ParterreLogTimeAhead", func() {
 		clocks(600_000, 600_000, 600_000)
+		m.waitLoggedTimes(t, "the cluster's time jumps", len(m.Nodes))
 		m.sold(5)
 		clocks(0, 0, 0)
 	})
