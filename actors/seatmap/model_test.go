@@ -373,7 +373,8 @@ func (m *model) decide(now int64, req *Request) Answer {
 	switch {
 	case keyed && changed:
 		if h := m.holds[ans.ID]; h != nil && h.state == HoldConfirmed {
-			known.ofNewOrder = pays || now <= m.shown(h).ConfirmedAtMillis
+			confirmed := m.shown(h).ConfirmedAtMillis
+			known.ofNewOrder = pays || confirmed == 0 || now <= confirmed
 		}
 		m.changes, m.keys[key] = append(m.changes, key), known
 	case !keyed || !req.CallerKey:

@@ -97,9 +97,13 @@ func (m *Map) retire(l *ledger, now int64) bool {
 }
 
 // madeOrder reports whether a receipt is as old as the order that it is about. Receipts do not name their operation.
+// An order from before feature.OrderHistory has no time, so any of its receipts may have made it.
 func (m *Map) madeOrder(r *receipt) bool {
-	return r.hold != none && r.state == HoldConfirmed &&
-		r.atMillis <= m.holds.at(r.hold).deadlineMillis/microsPerMilli
+	if r.hold == none || r.state != HoldConfirmed {
+		return false
+	}
+	confirmed := m.holds.at(r.hold).deadlineMillis
+	return confirmed == 0 || r.atMillis <= confirmed/microsPerMilli
 }
 
 // preferOrder replaces the remembered refusal of a payment with its order, if there is one by now. It changes nothing.

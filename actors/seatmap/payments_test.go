@@ -223,6 +223,23 @@ func TestABusyEventKeepsTheKeysOfItsPaymentsForADay(t *testing.T) {
 	}
 }
 
+func TestABusyEventKeepsTheKeysOfPaymentsFromBeforeAnUpgrade(t *testing.T) {
+	for level := uint8(1); level < feature.FinalRefusals; level++ {
+		k := newTill(t)
+		k.m.limits.keys, k.m.level = 4, level
+		hold := k.hold("A-1-1")
+		k.send(1, 1, pay(hold), CodeOK)
+		k.m.level = feature.FinalRefusals
+		for i := range 8 {
+			k.now += BusyKeyLifeMillis
+			k.hold(fmt.Sprint("A-1-", 3+i%2))
+		}
+		if ans := k.send(1, 1, pay(hold), CodeOK); !ans.Created || !ans.Replayed {
+			t.Errorf("paid at level %d, the key is forgotten: %+v", level, ans)
+		}
+	}
+}
+
 func TestARefusedSaleGetsTheOrderThatItsKeyHasBought(t *testing.T) {
 	k := newTill(t)
 	short := sale("A-1-1")
