@@ -2,6 +2,7 @@
 
 ##@ Long tests of the cluster
 .PHONY: chaos chaos-mixed chaos-long simulate mutants model fuzz endurance drill box-office freeze clocks gateways
+.PHONY: test-race load-check
 
 chaos: build ## ten minutes of faults on three real processes, checked; CHAOSFLAGS="--seed 7 --minutes 60"
 	./bin/parterre-bench chaos --minutes 10 $(CHAOSFLAGS)
@@ -49,6 +50,12 @@ clocks: ## one clock steps, drifts or boots in another year, 50 times each on th
 
 gateways: ## five gateways join and leave by themselves while seats are sold
 	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./cmd/parterre -run TestGatewaysCome -v -args -gateways 5
+
+test-race: ## the tests that start real nodes, with nodes that run under the race detector
+	$(TEST) -race -parallel 3 $(PROCESSES)
+
+load-check: build ## the scripts of examples/load against three nodes; needs wrk, locust, jmeter and k6, or SKIP="k6 …"
+	SKIP="$(SKIP)" examples/load/check.sh
 
 ##@ Long tests of shop and relay
 .PHONY: shop-kills shop-codes shop-waiting shop-gates reports-agree relay-kills
