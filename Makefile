@@ -1,5 +1,5 @@
-# `make help` lists all tasks; the rarer ones are in tools/make. Needs Go (see go.mod); `make lint` also needs npm.
-# `make test` uses the race detector if it finds a C compiler, and warns otherwise.
+# `make help` lists all tasks; the rarer ones are in tools/make. Needs Go (see go.mod); `make lint` also needs npm and
+# ShellCheck. `make test` uses the race detector if it finds a C compiler, and warns otherwise.
 
 GO      ?= go
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
@@ -72,19 +72,23 @@ define compile
 	@tools/with-progress env $(COMPILE) -o bin/ $1
 endef
 
-test: ## run all tests; concurrent packages run under the race detector
+test: ## the tests that need only Go; concurrent packages run under the race detector
 ifneq ($(HAVE_CC),yes)
 	@echo "make test: no C compiler, so the race detector is OFF in this run"
 endif
 	@tools/test-env $(MAKE) --no-print-directory -j 4 test-concurrent test-processes test-without-race test-pure
+	@echo "make test passed. Left to make test-all: PostgreSQL, browsers, npm, paper, fonts, proxies, deploy files," \
+		"Stripe, older releases' programs and Go names, races in the shop. Left to make soak: long runs."
 
 # Every build tag that a file names alone, but those of systems. The tools are pinned in tools/go.mod.
 ALLTAGS = $(TAGS)$(shell git grep -h --untracked '^//go:build [a-z]*$$' '*.go' | cut -d' ' -f2 | sort -u | \
 	grep -vxE 'linux|unix|darwin|windows|race|ignore' | sed 's/^/,/' | tr -d '\n')
-lint: lint-js ## formatting, the documents' width, vet and staticcheck with every build tag, and lint-js
+lint: lint-js lint-shell ## formatting, the documents' width, vet and staticcheck with every build tag, and the scripts
 	@unformatted=$$(git ls-files '*.go' | xargs $(GO) tool -modfile=tools/go.mod gofumpt -l); \
 		if [ -n "$$unformatted" ]; then echo "not gofumpt-ed:"; echo "$$unformatted"; exit 1; fi
 	tools/line-width
+	@! git grep -nE '\b[tb]b?\.Skip(f|Now)?\(' '*.go' | grep -vE 'make [a-z]|root|kernel|net/http' || \
+		{ echo "A test fails if it lacks a tool. It may skip if it names its make target, or needs root or a kernel."; exit 1; }
 	$(GO) vet -tags $(ALLTAGS) ./...
 	$(GO) tool -modfile=tools/go.mod staticcheck -tags $(ALLTAGS) ./...
 	$(GO) mod verify >/dev/null
@@ -99,7 +103,13 @@ shop: ## a shop to try: nodes, a season on sale, a payment page and a mailbox, u
 	./bin/parterre-shop demo $(SHOPFLAGS)
 
 ##@ Now and then
-.PHONY: run clean help lint-js test-concurrent test-processes test-without-race test-pure
+.PHONY: test-all soak run clean help lint-js lint-shell test-concurrent test-processes test-without-race test-pure
+
+test-all: build ## the tests that need more than Go, three parts at a time; .ci/install installs what they need
+	@MAKE=$(MAKE) tools/test-env tools/run-targets 3 $(PARTS)
+
+soak: ## before a release: all long tests, one after the other, for several hours; needs .ci/install soak
+	@MAKE=$(MAKE) tools/run-targets 1 $(SOAK)
 
 run: ## three nodes on loopback, data kept in ./data, until Ctrl-C
 	$(call compile,./cmd/parterre)
@@ -120,6 +130,14 @@ $(LINTERS): tools/js/package-lock.json
 
 lint-js: $(LINTERS) ## ESLint and the type checker for all TypeScript, and JavaScript that begins with // @ts-check; needs npm
 	tools/js/lint
+
+# Scripts from before ShellCheck.
+UNCHECKED := deploy/check.sh deploy/packages docs/model examples/load tools/chaos-long tools/js/lint tools/mutants \
+	tools/test-env tools/with-old tools/with-progress
+lint-shell: ## ShellCheck for shell scripts, and actionlint for GitHub's workflow
+	@command -v shellcheck >/dev/null || { echo "no shellcheck in PATH (Debian: apt install shellcheck)"; exit 1; }
+	git grep -nE --untracked '^#!.*[/ ](ba)?sh$$' -- $(UNCHECKED:%=:!%) | sed -n 's/:1:#!.*//p' | xargs shellcheck
+	$(GO) tool -modfile=tools/go.mod actionlint
 
 test-concurrent:
 	$(TEST) $(RACE) -p 3 -parallel 3 ./actors \

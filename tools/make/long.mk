@@ -1,14 +1,28 @@
 # Tests that take minutes or hours. The Makefile includes this file.
 
+# `make soak` runs every target of this file that has a line in `make help`, but two that others repeat.
+SOAK := $(filter-out chaos chaos-mixed,$(shell sed -n 's/^\([a-z-]*\):.*\#\# .*/\1/p' tools/make/long.mk))
+.PHONY: $(SOAK) chaos chaos-mixed
+
+##@ Checks before a release
+
+vulncheck: ## known vulnerabilities in what the programs call; needs the internet, or VULNDB=file:///a/copy
+	GO=$(GO) VULNDB=$(VULNDB) tools/vulncheck $(TAGS)
+
+other-systems: ## all programs compile for macOS, and shop and relay for Windows
+	GOOS=darwin GOARCH=arm64 $(GO) build -pgo=off -tags $(TAGS) ./cmd/...
+	GOOS=windows $(GO) build -pgo=off -tags $(TAGS) ./cmd/parterre-shop ./cmd/parterre-relay
+
 ##@ Long tests of the cluster
-.PHONY: chaos chaos-mixed chaos-long simulate mutants model fuzz endurance drill box-office freeze clocks gateways
-.PHONY: test-race load-check
 
 chaos: build ## ten minutes of faults on three real processes, checked; CHAOSFLAGS="--seed 7 --minutes 60"
 	./bin/parterre-bench chaos --minutes 10 $(CHAOSFLAGS)
 
 chaos-mixed: build ## the same on two versions: most nodes start on the commit OLD and are upgraded half-way
 	tools/with-old $(OLD) ./bin/parterre-bench chaos --minutes 10 $(CHAOSFLAGS) --old-binary
+
+chaos-releases: ## chaos-mixed with each release
+	for release in $(RELEASES); do $(MAKE) --no-print-directory chaos-mixed OLD=$$release || exit 1; done
 
 chaos-long: build ## the long run: ten times ten minutes, both log stores, three and five nodes; sums in CHAOSOUT
 	tools/chaos-long $(CHAOSOUT)
@@ -58,7 +72,6 @@ load-check: build ## the scripts of examples/load against three nodes; needs wrk
 	SKIP="$(SKIP)" examples/load/check.sh
 
 ##@ Long tests of shop and relay
-.PHONY: shop-kills shop-codes shop-waiting shop-gates reports-agree relay-kills
 
 shop-kills: ## 2,000 purchases while shop, nodes and database are killed, on SQLite and on PostgreSQL; about ten minutes
 	for database in "" -postgres; do nice $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-shop \
