@@ -373,6 +373,7 @@ func (m *model) decide(now int64, req *Request) Answer {
 	switch {
 	case keyed && changed:
 		if h := m.holds[ans.ID]; h != nil && h.state == HoldConfirmed {
+			// A payment's key must stay. The others stay only because the map cannot tell them from a payment's.
 			confirmed := m.shown(h).ConfirmedAtMillis
 			known.ofNewOrder = pays || confirmed == 0 || now <= confirmed
 		}

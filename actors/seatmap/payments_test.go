@@ -240,6 +240,20 @@ func TestABusyEventKeepsTheKeysOfPaymentsFromBeforeAnUpgrade(t *testing.T) {
 	}
 }
 
+func TestLaterRequestsOnAnOrderTakeNoRoomFromPayments(t *testing.T) {
+	k := newTill(t)
+	k.m.limits.keys = 4
+	order := k.send(1, 1, sale("A-1-1"), CodeOK).ID
+	k.send(2, 1, Request{Op: OpChangeOrder, ID: order, Add: seats("A-1-2")}, CodeOK)
+	for i := range 8 {
+		k.now += BusyKeyLifeMillis
+		k.hold(fmt.Sprint("A-1-", 3+i%2))
+	}
+	if kept := k.m.kept.records.Count(); kept != 1 {
+		t.Errorf("%d receipts are kept, want only that of the sale", kept)
+	}
+}
+
 func TestARefusedSaleGetsTheOrderThatItsKeyHasBought(t *testing.T) {
 	k := newTill(t)
 	short := sale("A-1-1")
