@@ -226,7 +226,7 @@ func (e *Event) ShownUpTo(v *View) uint64 {
 
 // showView replaces the newest view and wakes all readers that wait for it. Only the actor calls it.
 func (e *Event) showView(v *View) {
-	v.renewed = make(chan struct{})
+	v.Picture, v.renewed = v.View, make(chan struct{})
 	old := e.view.Swap(v)
 	if old != nil {
 		close(old.renewed)

@@ -422,6 +422,8 @@ func (h *groupHistory) again() {
 func normal(r command.Result) command.Result {
 	strip := func(r command.Result) command.Result {
 		r.Index, r.NowMillis, r.Answer.State, r.Answer.Replayed, r.Answer.Expired = 0, 0, 0, false, 0
+		//lint:ignore SA1019 it repeats Expired
+		r.Answer.Lapsed = 0
 		if len(r.Answer.Labels) == 0 {
 			r.Answer.Labels = nil
 		}

@@ -2,6 +2,7 @@ package actors
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"sync"
@@ -20,6 +21,9 @@ const maxAheadBytes = 16 << 20
 type Pace struct {
 	Workers int
 	Rest    float64
+
+	// Deprecated: use Workers. Members counts if Workers is 0.
+	Members int
 }
 
 // restoreWorkers build the seat maps of a snapshot's events while the next record is read. Checking a map costs far
@@ -37,7 +41,7 @@ type restoreWorkers struct {
 }
 
 func newRestoreWorkers(pace Pace) *restoreWorkers {
-	workers := max(1, pace.Workers)
+	workers := max(1, cmp.Or(pace.Workers, pace.Members))
 	w := &restoreWorkers{buffers: make(chan *bytes.Buffer, workers), ahead: maxAheadBytes, rest: pace.Rest}
 	for range workers {
 		w.buffers <- &bytes.Buffer{}

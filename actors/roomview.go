@@ -13,6 +13,8 @@ type RoomView struct {
 	*waitroom.View
 	AppliedIndex uint64
 	NowMillis    int64 // log time of the newest command that the view shows
+	// Deprecated: use View, which is the same.
+	Picture *waitroom.View `json:"-"`
 
 	renewed chan struct{} // closed when a newer view is published
 }
@@ -60,7 +62,7 @@ func (v *RoomView) revision() uint64 {
 // replaceRoomView replaces the newest view and wakes all readers that wait for it. Only the actor and initEvent call
 // it.
 func (e *Event) replaceRoomView(v *RoomView) {
-	v.renewed = make(chan struct{})
+	v.Picture, v.renewed = v.View, make(chan struct{})
 	if old := e.room.Swap(v); old != nil {
 		close(old.renewed)
 	}

@@ -16,6 +16,8 @@ type View struct {
 	// AppliedIndex is the log index up to which the view shows everything; it may show more.
 	AppliedIndex uint64
 	NowMillis    int64 // log time of the newest command that the view shows
+	// Deprecated: use View, which is the same.
+	Picture *seatmap.View `json:"-"`
 
 	renewed chan struct{} // closed when a newer view is published
 	shownAt time.Duration // the partition's uptime
@@ -28,7 +30,7 @@ type View struct {
 // call, except for open places.
 func (v *View) TakingFrom(allotments []string) *View {
 	if shown := v.View.TakingFrom(allotments); shown != v.View {
-		return &View{View: shown, AppliedIndex: v.AppliedIndex, NowMillis: v.NowMillis}
+		return &View{View: shown, Picture: shown, AppliedIndex: v.AppliedIndex, NowMillis: v.NowMillis}
 	}
 	return v
 }

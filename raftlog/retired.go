@@ -1,5 +1,7 @@
 package raftlog
 
+import "github.com/parterre/parterre/raftlog/disk"
+
 // Deprecated: use Leadership.
 type Lead = Leadership
 
@@ -17,3 +19,11 @@ func (g *Group) LeadChanged() <-chan struct{} { return g.LeadershipChanged() }
 //
 // Deprecated: use NotifyLeadership.
 func (s *Simulated) NotifyLead(gained bool) { s.NotifyLeadership(gained) }
+
+// Deprecated: use disk.Wrap.
+type DiskWrap = disk.Wrap
+
+// HasState calls disk.HasState.
+//
+// Deprecated: call Bootstrap, which returns ErrHasState.
+func HasState(dir string) (bool, error) { return disk.HasState(dir) }

@@ -16,6 +16,9 @@ type Status struct {
 	QueueCommands            int
 	Voters                   []Member
 	Halted                   string // reason, "" if running
+
+	// Deprecated: use Leadership, which is the same.
+	Lead Leadership `json:"-"`
 }
 
 // Status returns the group's current status.
@@ -24,6 +27,7 @@ func (g *Group) Status() Status {
 		Partition: g.config.Partition, Leadership: g.Leadership(),
 		Applied: g.config.Machine.AppliedIndex(), QueueCommands: g.proposer.depth(),
 	}
+	s.Lead = s.Leadership
 	if c := g.fsm.lastCheckpoint.Load(); c != nil {
 		s.HashIndex, s.Hash = c.applied, c.hash
 	}

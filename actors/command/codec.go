@@ -57,12 +57,15 @@ func readCommandOf(r *pack.Reader, c *Command, kinds int) {
 		readCommand0(r, c, p)
 		want = requestLength + p.values(commandFlags)
 	case KindPutChart, KindInstallChart, KindDeleteChart:
+		refuseNil(r)
 		c.Chart = &Chart{}
 		readChart(r, c.Chart)
 	case KindCreateEvent:
+		refuseNil(r)
 		c.Create = &Create{}
 		readCreate(r, c.Create)
 	case KindRoom:
+		refuseNil(r)
 		c.Room = &waitroom.Request{}
 		readRoomRequest(r, c.Room)
 	default:
@@ -93,6 +96,8 @@ func readResult(r *pack.Reader, res *Result) {
 		r.Fail(start, ErrShape)
 	}
 	readResult0(r, res, p)
+	//lint:ignore SA1019 older programs read it
+	res.Answer.Lapsed = res.Answer.Expired
 }
 
 func readPart(r *pack.Reader, p *Part) {

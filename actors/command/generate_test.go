@@ -50,6 +50,9 @@ func draw(t *rapid.T, v reflect.Value, name string) {
 				draw(t, v.Field(i), name)
 			}
 		}
+		if v.Type() == reflect.TypeFor[seatmap.Answer]() {
+			v.FieldByName("Lapsed").Set(v.FieldByName("Expired"))
+		}
 	case reflect.Pointer:
 		if rapid.Bool().Draw(t, "has "+name) {
 			v.Set(reflect.New(v.Type().Elem()))

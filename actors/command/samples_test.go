@@ -1,5 +1,7 @@
 package command_test
 
+//lint:file-ignore SA1019 a decoded result has the retired field Lapsed
+
 import (
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/seatmap"
@@ -231,7 +233,7 @@ func sampleResults() map[string]command.Result {
 		"held": sampleHeld(),
 		"sold": {Index: 1 << 40, NowMillis: 1_795_289_025_123, Answer: seatmap.Answer{
 			Replayed: true, State: seatmap.HoldConfirmed, Revision: 70_000, ID: sampleID, Buyer: "b-81",
-			Reference: "psp-123", Currency: "CHF", Total: 6_500, Expired: 3,
+			Reference: "psp-123", Currency: "CHF", Total: 6_500, Expired: 3, Lapsed: 3,
 			Places: []seatmap.Place{{
 				Kind: seatmap.PlaceArea, Label: "Floor", Category: "2", Price: 6_500,
 				Quantity: 1, Ticket: 30_001,

@@ -120,6 +120,8 @@ type Answer struct {
 	Field, Reason string
 	// Expired is the number of holds that were freed before the decision, since their deadlines had passed.
 	Expired int32
+	// Deprecated: use Expired, which is the same.
+	Lapsed int32 `json:"-" msgpack:"-"`
 }
 
 // Reset empties a for another use and keeps its slices.

@@ -174,7 +174,7 @@ func (m *model) do(now int64, req *Request) Answer {
 	} else {
 		ans = m.decide(now, req)
 	}
-	ans.Expired = expired
+	ans.Expired, ans.Lapsed = expired, expired
 	if m.level < feature.BoxOffice {
 		ans.Version = 0
 	}

@@ -26,6 +26,11 @@ type ClientOptions struct {
 	ForwardCommands int
 	Logger          *slog.Logger // nil = nothing is logged
 	Metrics         *Metrics     // nil = not counted
+
+	// DialTimeout bounds one Dial; 0 = 1 s.
+	//
+	// Deprecated: leave it unset, or set a shorter limit in Dial.
+	DialTimeout time.Duration
 }
 
 // Client forwards batches to one peer.
@@ -47,6 +52,9 @@ type Client struct {
 // NewClient makes a client. It connects, and starts goroutines, when it is first used.
 func NewClient(o ClientOptions) *Client {
 	o.ForwardCommands = cmp.Or(o.ForwardCommands, defaultCommands)
+	if o.DialTimeout <= 0 {
+		o.DialTimeout = dialTimeout
+	}
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	if o.Metrics == nil {
 		o.Metrics = NewMetrics(nil)

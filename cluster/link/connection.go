@@ -218,7 +218,7 @@ func (l *connection) run() {
 // connect dials and uses the connection until it is lost. It returns the connection's lifetime and the error.
 func (l *connection) connect() (lived time.Duration, err error) {
 	c := l.client
-	ctx, cancel := context.WithTimeout(c.ctx, dialTimeout)
+	ctx, cancel := context.WithTimeout(c.ctx, c.options.DialTimeout)
 	conn, err := c.options.Dial(ctx)
 	cancel()
 	if err != nil {

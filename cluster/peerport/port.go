@@ -35,6 +35,9 @@ type Options struct {
 	MaxStrangers int
 	Logger       *slog.Logger          // nil = nothing is logged
 	Registerer   prometheus.Registerer // nil = no metrics
+
+	// Deprecated: use Authorizer. Door counts if Authorizer is nil.
+	Door Authorizer
 }
 
 const (
@@ -68,6 +71,9 @@ type Port struct {
 
 // New makes a port of a listener. It accepts nothing before Serve; Dial works at once.
 func New(l net.Listener, o Options) *Port {
+	if o.Authorizer == nil {
+		o.Authorizer = o.Door
+	}
 	if o.HeaderTimeout <= 0 {
 		o.HeaderTimeout = defaultHeaderTimeout
 	}

@@ -57,6 +57,15 @@ type Options struct {
 	SnapshotBytes int64
 	// Synced returns the part of a commit index that may be sent to followers; nil = all of it.
 	Synced func(index uint64) uint64
+
+	// Deprecated: use FastPathLimit. AsideLimit counts if FastPathLimit is 0.
+	AsideLimit time.Duration
+	// MaxPool is the number of idle connections kept per peer; default 3.
+	//
+	// Deprecated: leave it unset.
+	MaxPool int
+	// Deprecated: add the partition to Logger. A Partition other than 0 is added to each line.
+	Partition uint32
 }
 
 func (o Options) withDefaults() Options {
@@ -64,7 +73,11 @@ func (o Options) withDefaults() Options {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
 	o.Timeout = cmp.Or(o.Timeout, DefaultTimeout)
-	o.FastPathLimit = cmp.Or(o.FastPathLimit, defaultFastPathLimit)
+	if o.Partition != 0 {
+		o.Logger = o.Logger.With("partition", o.Partition)
+	}
+	o.FastPathLimit = cmp.Or(o.FastPathLimit, max(0, o.AsideLimit), defaultFastPathLimit)
+	o.MaxPool = cmp.Or(max(0, o.MaxPool), maxPool)
 	o.SnapshotBytes = cmp.Or(o.SnapshotBytes, DefaultSnapshotBytes)
 	if o.Synced == nil {
 		o.Synced = func(index uint64) uint64 { return index }
@@ -86,6 +99,7 @@ type Transport struct {
 	fastPath fastPath
 	sends    sends
 	outages  outages
+	pooled   int   // idle connections per peer
 	rate     int64 // for snapshots, bytes per second
 	synced   func(index uint64) uint64
 	muted    atomic.Bool
@@ -109,6 +123,7 @@ func New(layer raft.StreamLayer, o Options) *Transport {
 	t := &Transport{
 		stream:     newStream(layer),
 		fastPath:   fastPath{limit: o.FastPathLimit},
+		pooled:     o.MaxPool,
 		rate:       o.SnapshotBytes,
 		synced:     o.Synced,
 		toRaft:     make(chan raft.RPC),
@@ -128,7 +143,7 @@ func networkConfig(layer raft.StreamLayer, o Options) *raft.NetworkTransportConf
 	return &raft.NetworkTransportConfig{
 		Stream:                  layer,
 		Logger:                  hclogslog.New(o.Logger, "transport"),
-		MaxPool:                 maxPool,
+		MaxPool:                 o.MaxPool,
 		MaxRPCsInFlight:         maxRPCsInFlight,
 		Timeout:                 o.Timeout,
 		MsgpackUseNewTimeFormat: true,
@@ -303,7 +318,7 @@ func (t *Transport) Close() error {
 // All pooled connections may be broken, so there is one attempt for each and one more. There is no retry if the peer
 // cannot be dialled, times out or refuses. Every RPC may arrive twice, as over any network.
 func (t *Transport) retryBroken(rpc func() error) error {
-	for attempts := maxPool + 1; ; attempts-- {
+	for attempts := t.pooled + 1; ; attempts-- {
 		broken := t.stream.broken.Load()
 		err := rpc()
 		if err == nil || attempts == 1 || t.stream.broken.Load() == broken {

@@ -6,7 +6,7 @@ import (
 )
 
 func broken(format string, args ...any) error {
-	return fmt.Errorf("broken invariant: "+format, args...)
+	return fmt.Errorf("%w: %s", ErrBroken, fmt.Sprintf(format, args...))
 }
 
 // Verify checks every invariant of the state, in time proportional to it.

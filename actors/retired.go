@@ -1,0 +1,20 @@
+package actors
+
+import "context"
+
+// NextRoom waits for a view of the room that is newer than the given one. It returns the event to continue with, which
+// is another one after a restore. Errors as for [Event.ViewAt].
+//
+// Deprecated: use Room or FreshRoom.
+func (e *Event) NextRoom(ctx context.Context, than *RoomView) (*Event, *RoomView, error) {
+	for {
+		v := e.room.Load()
+		if v != than && v.View != nil {
+			return e, v, nil
+		}
+		var err error
+		if e, err = e.await(ctx, v.renewed); err != nil {
+			return nil, nil, err
+		}
+	}
+}

@@ -1,0 +1,6 @@
+package clockfault
+
+import "github.com/parterre/parterre/raftlog/faultfile"
+
+// Deprecated: use faultfile.ErrDocument.
+var ErrDocument = faultfile.ErrDocument
