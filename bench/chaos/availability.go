@@ -62,20 +62,20 @@ func Availability(ctx context.Context, o Options, times int) (*Result, error) {
 	return runWith(ctx, &o, s, func(ctx context.Context, r *runner) error {
 		for _, k := range kinds {
 			r.load.nextGeneration() // the previous events are nearly sold out
-			impact := &Impact{Kind: k}
+			impact, felt := &Impact{Kind: k}, &Felt{Kind: k}
 			for i := range times {
-				if err := r.measureOnce(ctx, impact, i); err != nil {
+				if err := r.measureOnce(ctx, impact, felt, i); err != nil {
 					return err
 				}
 			}
-			r.result.Impact = append(r.result.Impact, impact)
+			r.result.Impact, r.result.Felt = append(r.result.Impact, impact), append(r.result.Felt, felt)
 		}
 		return nil
 	})
 }
 
 // measureOnce measures one window.
-func (r *runner) measureOnce(ctx context.Context, impact *Impact, i int) error {
+func (r *runner) measureOnce(ctx context.Context, impact *Impact, felt *Felt, i int) error {
 	if err := r.settle(ctx); err != nil {
 		return err
 	}
@@ -109,6 +109,7 @@ func (r *runner) measureOnce(ctx context.Context, impact *Impact, i int) error {
 	}
 	w.Elections = int64(after - before)
 	impact.add(w)
+	felt.Windows = append(felt.Windows, w)
 	r.o.say("%-15s %2d: %s; gap %s; %d operations, %d failed, %d asked again; %d elections", f.Kind, i+1, hit,
 		w.Gap.Round(time.Millisecond), w.Operations, w.Failed, w.Again, w.Elections)
 	r.usage.sample(ctx)

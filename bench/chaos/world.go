@@ -71,10 +71,10 @@ func newWorld(o *Options, problem func(string, ...any)) (_ *world, err error) {
 	}
 	plan := nodes.Options{
 		Binary: o.Binary, Dir: filepath.Join(o.Dir, "data"), Count: o.Nodes, Output: w.log.line,
-		Args: []string{
+		Args: append([]string{
 			"--partitions", strconv.Itoa(o.partitions()), "--log-store", o.LogStore,
 			"--log-level", "info", "--log-format", "text",
-		},
+		}, o.Args...),
 		ArgsOf: func(n string) []string {
 			return []string{"--fault-disk", w.diskFile(n), "--fault-clock", w.clockFile(n)}
 		},

@@ -17,7 +17,10 @@ type Select struct {
 }
 
 func (s *Select) has(c *Cell) bool {
-	return c.Case.Name == s.Case && (len(s.Modes) == 0 || slices.Contains(s.Modes, c.Mode.Name)) && c.Work == s.Work &&
+	// A case of Options.Special is named after its mode, and selected by it.
+	special := s.Case == "" && c.Case.Name == c.Mode.Title && slices.Contains(s.Modes, c.Mode.Name)
+	named := c.Case.Name == s.Case || special
+	return named && (len(s.Modes) == 0 || slices.Contains(s.Modes, c.Mode.Name)) && c.Work == s.Work &&
 		(s.Clients == 0 || c.Clients == s.Clients)
 }
 

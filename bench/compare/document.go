@@ -128,6 +128,8 @@ func (c *cellState) entry() report.Entry {
 		System: c.System, Transport: c.Mode.Transport, Clients: c.Clients, PerClient: c.Width(), Note: c.failure,
 		Rounds: c.rounds,
 	}
+	//lint:ignore SA1019 older programs read it
+	e.Road = e.Transport
 	if c.pool > 0 && c.failure == "" && c.pool != c.Clients {
 		e.Note = fmt.Sprintf("%d connections, the best in a trial", c.pool)
 		if c.pool == 1 {

@@ -50,6 +50,9 @@ type Options struct {
 	// goroutines.
 	Progress func(line string)
 	Log      func(process, line string)
+
+	// Deprecated: use System.Cases. Special counts for each of our systems that has no cases.
+	Special Special
 }
 
 // Durations that belong to a measurement.

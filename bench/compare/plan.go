@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/parterre/parterre/bench/internal/roads"
 	"github.com/parterre/parterre/bench/peers"
 )
 
@@ -39,6 +40,7 @@ func systemName(f *peers.Facts, m *peers.Mode) string {
 // cells returns the cells of one system, in the order that even-numbered rounds use (see turns).
 func (o *Options) cells(s *System) []Cell {
 	facts := s.Peer.Facts()
+	facts.Modes = roads.Complete(facts.Modes...)
 	var list []Cell
 	for _, mode := range facts.Modes {
 		if mode.Only == peers.Special || s.Modes != nil && !slices.Contains(s.Modes, mode.Name) {
@@ -60,7 +62,7 @@ func (o *Options) cells(s *System) []Cell {
 			}
 		}
 	}
-	for _, k := range s.Cases {
+	for _, k := range slices.Concat(s.Cases, o.specialCases(s, facts.Modes)) {
 		at := slices.IndexFunc(facts.Modes, func(m peers.Mode) bool { return m.Name == k.Mode })
 		list = append(list, Cell{System: facts.Title, Mode: facts.Modes[at], Work: Chosen, Clients: k.Clients, Case: k})
 	}

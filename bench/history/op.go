@@ -80,7 +80,7 @@ const (
 	FlagTogether                  // a best-available request that must have neighbours
 	FlagNarrowed                  // a best-available request bound to categories, sections, prices or accessible seats
 	FlagReplayed                  // the answer said Idempotent-Replayed
-	_                             // reserved: old files use it
+	FlagKeyless                   // sent without a key: the node may have refused it by its own view
 	FlagStrong                    // a read with consistency=strong, or one decided in the log
 	FlagRepeated                  // a confirmation answered 200: the hold was an order before
 )

@@ -27,7 +27,7 @@ func (k *worker) rounds(ctx context.Context, o wire.Options, round func(*wire.Co
 	for !k.idle() {
 		err := round(c)
 		switch {
-		case errors.Is(err, ErrAnswer):
+		case errors.Is(err, ErrAnswer), err != nil && k.work.Keyless:
 			return err
 		case err != nil:
 			k.broke()
@@ -54,7 +54,7 @@ func (k *worker) idle() bool {
 
 // batches sends one batch after the other.
 func (k *worker) batches(ctx context.Context) error {
-	b := batcher{worker: k, coder: coder{prefix: k.prefix}}
+	b := batcher{worker: k, coder: coder{keyless: k.work.Keyless, prefix: k.prefix}}
 	o := wire.Options{Timeout: k.work.Timeout, MaxAnswerBytes: 16 << 20}
 	return k.rounds(ctx, o, func(c *wire.Conn) error { return b.round(ctx, c) })
 }

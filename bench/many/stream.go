@@ -35,7 +35,7 @@ func (k *worker) stream(ctx context.Context) (err error) {
 		if err == nil {
 			err = k.converse(ctx, c)
 		}
-		if err == nil || errors.Is(err, ErrAnswer) || errors.Is(err, wire.ErrMalformed) {
+		if err == nil || errors.Is(err, ErrAnswer) || errors.Is(err, wire.ErrMalformed) || k.work.Keyless {
 			return err
 		}
 		if k.broke(); k.overdue(ctx) {
@@ -59,7 +59,7 @@ func (k *worker) overdue(ctx context.Context) bool {
 // converse sends pending steps and reads their answers until no operation is left.
 func (k *worker) converse(ctx context.Context, c *wire.Conn) error {
 	k.data = k.data[:0]
-	coder := coder{msgpack: k.work.Msgpack, prefix: k.prefix}
+	coder := coder{msgpack: k.work.Msgpack, keyless: k.work.Keyless, prefix: k.prefix}
 	now := time.Now()
 	k.unsent, k.later = k.unsent[:0], k.later[:0]
 	underWay := 0

@@ -28,6 +28,9 @@ type Facts struct {
 	Settings []string
 	// Modes are the ways to drive it.
 	Modes []Mode
+
+	// Deprecated: use Server.Version. No release has set or read this field.
+	Version string `json:"-"`
 }
 
 // Mode is one way to drive a system.
@@ -50,6 +53,9 @@ type Mode struct {
 	// Pools are the numbers of connections to try. A trial before the rounds picks the best, so that an unsuitable pool
 	// does not hold a system back. If Pools is empty, there is no trial.
 	Pools []int
+
+	// Deprecated: use Transport. Road counts if Transport is empty.
+	Road Road `json:"-"`
 }
 
 // Setup is the environment that a peer runs in.
@@ -115,6 +121,11 @@ type Measured struct {
 	Elapsed                           time.Duration
 	Processor                         time.Duration // processor time that a Metered server used meanwhile
 	Hold, Confirm, Order              *hdrhistogram.Histogram
+
+	// Requests counts the calls of Client.Hold and Client.Confirm.
+	//
+	// Deprecated: use the counts of Hold and Confirm.
+	Requests int64 `json:"-"`
 }
 
 // Metered is a Server that knows the processor time of its processes.
@@ -133,6 +144,7 @@ func (m *Measured) Add(o *Measured) {
 	m.Tickets += o.Tickets
 	m.Refused += o.Refused
 	m.Retried += o.Retried
+	m.Requests += o.Hold.TotalCount() + o.Confirm.TotalCount()
 	m.Hold.Merge(o.Hold)
 	m.Confirm.Merge(o.Confirm)
 	m.Order.Merge(o.Order)

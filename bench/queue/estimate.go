@@ -53,6 +53,9 @@ type Wait struct {
 	Foretold float64 `json:"foretold_seconds"`
 	Least    float64 `json:"least_seconds"`
 	Most     float64 `json:"most_seconds"`
+
+	// Deprecated: use Foretold, which is the same in seconds.
+	Expected time.Duration `json:"-"`
 }
 
 // Waits returns waits and estimates by the time of the estimate, in no more than most parts.
@@ -78,6 +81,7 @@ func (l *Line) Waits(most int) (waits []Wait) {
 		waits = append(waits, Wait{
 			At: time.Duration(first + part*width + width/2).Seconds(), Visits: to - from,
 			Waited: median(waited), Least: median(least), Foretold: median(expected), Most: median(highest),
+			Expected: time.Duration(median(expected)) * time.Second,
 		})
 		from = to
 	}

@@ -122,7 +122,7 @@ func TestEstimatesAreComparedWithActualWaits(t *testing.T) {
 	}
 	waits := l.Waits(2)
 	if len(waits) != 2 || waits[0].Visits+waits[1].Visits != 3 || waits[0].At >= waits[1].At ||
-		waits[0].Most != 70 {
+		waits[0].Most != 70 || waits[0].Expected != time.Minute {
 		t.Errorf("%+v", waits)
 	}
 }

@@ -50,6 +50,9 @@ type Entry struct {
 	// one right after the other. A round that failed is null.
 	Rounds []*Measure `json:"rounds"`
 	Note   string     `json:"note,omitempty"`
+
+	// Deprecated: use Transport. Road counts if Transport is empty.
+	Road string `json:"-"`
 }
 
 // Measure is the result of one measurement. Latencies are in microseconds, from a closed loop unless the work has a
@@ -74,7 +77,7 @@ func (e *Entry) Outstanding() int { return e.Clients * max(1, e.PerClient) }
 
 // Batched reports whether operations come in batches or over a stream, not in a request each.
 func (e *Entry) Batched() bool {
-	return e.PerClient > 1 || e.Transport == Batch || e.Transport == Stream
+	return e.PerClient > 1 || e.transport() == Batch || e.transport() == Stream
 }
 
 // Spread is the median, minimum and maximum of a figure over the rounds.

@@ -18,6 +18,11 @@ type Run struct {
 	// Headline has the main figures of this run, and Published those of docs/BENCHMARKS.md. Both are set, or neither.
 	Headline  *Headline `json:"headline,omitempty"`
 	Published *Headline `json:"published,omitempty"`
+
+	// Audits belong to no replay.
+	//
+	// Deprecated: use Replay.Audit.
+	Audits []Audit `json:"audits,omitempty"`
 }
 
 // New returns an empty run of one command.
@@ -71,6 +76,11 @@ type Setting struct {
 type Audit struct {
 	Name  string `json:"name,omitempty"`
 	Rules []Rule `json:"rules"`
+
+	// Failure says why the audit could not be done.
+	//
+	// Deprecated: leave Rules empty, and give the reason in Run.Notes.
+	Failure string `json:"failure,omitempty"`
 }
 
 // Rule is one promise, how often it was checked, and how often it was broken.
@@ -92,5 +102,5 @@ func (a *Audit) Passed() bool {
 		}
 		looked = looked || r.Checked > 0
 	}
-	return looked
+	return looked && a.Failure == ""
 }

@@ -14,6 +14,7 @@ const maxFileBytes = 256 << 20
 // Encode writes the run as indented JSON.
 func Encode(w io.Writer, r *Run) error {
 	r.Version = Version
+	r.completeRoads()
 	e := json.NewEncoder(w)
 	e.SetIndent("", " ")
 	e.SetEscapeHTML(false)
@@ -42,6 +43,7 @@ func Read(r io.Reader) (*Run, error) {
 	if err := d.Decode(&run); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrInvalid, err)
 	}
+	run.completeRoads()
 	return &run, run.check()
 }
 

@@ -66,7 +66,10 @@ func smallRun() *Run {
 		Refusals: []Refusal{{409, "seat_unavailable", 60, 1, []int64{0, 10, 20, 30}}},
 		Pressure: Pressure{Requests: 230, Accepted: 160, Retried: 3, BackedOff: 2},
 		Batches: []Buckets{
-			{"commands per entry", []Bucket{{UpTo: 1, Count: 5}, {UpTo: 2, Count: 9}, {UpTo: 4, Count: 2}, {Over: true}}, 16, 29},
+			{
+				Name: "commands per entry", Count: 16, Sum: 29,
+				Buckets: []Bucket{{UpTo: 1, Count: 5}, {UpTo: 2, Count: 9}, {UpTo: 4, Count: 2}, {Over: true}},
+			},
 		},
 		LongestGap: &Gap{2.1, 0.4},
 		Faults:     []Fault{{2, "leader n2 killed with SIGKILL"}},

@@ -18,6 +18,7 @@ func Merge(runs ...*Run) *Run {
 		all.Commands = append(all.Commands, r.Commands...)
 		all.Replays = append(all.Replays, r.Replays...)
 		all.Comparisons = append(all.Comparisons, r.Comparisons...)
+		all.Audits = append(all.Audits, r.Audits...)
 		for _, n := range r.Notes {
 			if !slices.Contains(all.Notes, n) {
 				all.Notes = append(all.Notes, n)

@@ -21,6 +21,10 @@ func compose(r *Run) *document {
 	for i := range r.Replays {
 		d.Sections = append(d.Sections, replaySection(&r.Replays[i], ids.unique("replay", idForm)))
 	}
+	for i := range r.Audits {
+		s := section{ID: ids.unique("audit", idForm), Title: "Audit", Blocks: auditBlocks(&r.Audits[i])}
+		d.Sections = append(d.Sections, s)
+	}
 	titles := names{} // two traces may have files of one name
 	for i := range d.Sections {
 		d.Sections[i].Title = titles.unique(d.Sections[i].Title, "%s (%d)")
@@ -145,6 +149,9 @@ func auditFacts(r *Run) []fact {
 		if r.Replays[i].Audit != nil {
 			audits = append(audits, r.Replays[i].Audit)
 		}
+	}
+	for i := range r.Audits {
+		audits = append(audits, &r.Audits[i])
 	}
 	if len(audits) == 0 {
 		return nil

@@ -38,6 +38,8 @@ func (a *Audit) result(checked, broken int64) *para {
 	switch {
 	case broken > 0:
 		return &para{fmt.Sprintf("FAILED: %s violations in %s checks.", Grouped(broken), Grouped(checked)), bad}
+	case a.Failure != "":
+		return &para{"No verdict: the audit could not be done: " + a.Failure, bad}
 	case !a.Passed():
 		return &para{"No verdict: nothing was checked.", bad}
 	}

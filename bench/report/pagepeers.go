@@ -124,8 +124,8 @@ func (c *Comparison) alone(w *Work) string {
 // label names an entry in an image or a table. Clients are left out where a panel's title says them.
 func (e *Entry) label(clients bool) string {
 	parts := []string{e.System}
-	if e.Transport != "" && e.Transport != Single {
-		parts = append(parts, e.Transport)
+	if e.transport() != "" && e.transport() != Single {
+		parts = append(parts, e.transport())
 	}
 	if clients {
 		parts = append(parts, e.load())

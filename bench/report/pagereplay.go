@@ -44,6 +44,9 @@ func (r *Replay) traceTable() *table {
 	}
 	t.pair("places", Grouped(r.Trace.Places))
 	t.pair("actions", Grouped(r.Trace.Actions))
+	if r.Trace.Sessions > 0 {
+		t.pair("sessions", Grouped(r.Trace.Sessions))
+	}
 	t.pair("speed", r.Speed)
 	t.pair("took", Seconds(r.Seconds))
 	return t

@@ -82,8 +82,8 @@ func (p *panel) name(e *Entry) string {
 
 func (p *panel) shortName(e *Entry) string {
 	var load []string
-	if e.Transport != Single {
-		load = append(load, e.Transport)
+	if e.transport() != Single {
+		load = append(load, e.transport())
 	}
 	if p.clients {
 		load = append(load, fmt.Sprintf("%s × %s", Grouped(int64(e.Clients)), Grouped(int64(max(1, e.PerClient)))))

@@ -30,6 +30,9 @@ type Trace struct {
 	Seed    uint64 `json:"seed,omitempty"`
 	Places  int64  `json:"places"`
 	Actions int64  `json:"actions"`
+
+	// Deprecated: give the number in Run.Notes.
+	Sessions int64 `json:"sessions,omitempty"`
 }
 
 // Phase is a named part of a replay, [From, To): "first minute", "first wave", "after the leader was killed".
@@ -132,6 +135,11 @@ type Buckets struct {
 	Buckets []Bucket `json:"buckets"` // bounds rising; counts of each bucket alone, not cumulated
 	Count   int64    `json:"count"`
 	Sum     float64  `json:"sum"`
+
+	// Node is stored and not shown; "" = all nodes together.
+	//
+	// Deprecated: name the node in Name.
+	Node string `json:"node,omitempty"`
 }
 
 // Bucket counts the values above the bound before and up to UpTo; in the last one, with Over set, all above that bound.

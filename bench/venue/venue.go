@@ -44,7 +44,7 @@ type Area struct {
 func Read(text []byte) (*Venue, error) {
 	d, err := chart.Parse(text)
 	if err != nil {
-		return nil, fmt.Errorf("venue: %w", err)
+		return nil, fmt.Errorf("venue: %w", withSize(text, err))
 	}
 	// At the first feature level seats stand in the order of the seat map's states.
 	plan, err := d.CompileAt(feature.First)

@@ -84,6 +84,7 @@ func (f *flow) deliver(p piece) bool {
 			n = min(n, r.PieceBytes)
 		}
 		if tear := f.tearAt(r, n); tear >= 0 {
+			f.conn.proxy.noteTorn()
 			_, _ = f.to.Write(b[:tear]) // the bytes may or may not arrive
 			return false
 		}

@@ -31,6 +31,7 @@ type Proxy struct {
 
 	mu         sync.Mutex
 	closed     bool
+	torn       int // connections that were reset by Rule.TearAfterBytes
 	gates      []net.Listener
 	directions map[nodePair]*direction
 	conns      map[*connection]struct{}

@@ -221,6 +221,9 @@ func TestATornConnectionIsResetInTheMiddleOfWhatIsSent(t *testing.T) {
 		t.Fatalf("%q arrived", got)
 	}
 	p.broken(p.a)
+	if torn := p.Torn(); torn != 1 {
+		t.Errorf("%d connections count as torn", torn)
+	}
 }
 
 func TestNoByteIsLostWhenRulesChangeUnderLoad(t *testing.T) {

@@ -166,7 +166,8 @@ func (e *event) modelled(o *history.Op) bool {
 	}
 	switch o.Kind {
 	case history.KindHold, history.KindSale, history.KindBestAvailable:
-		return !refused || o.Wanted == 0 && o.Kind != history.KindBestAvailable && len(o.Asked) > 0
+		return !refused ||
+			o.Wanted == 0 && o.Kind != history.KindBestAvailable && len(o.Asked) > 0 && !o.Has(history.FlagKeyless)
 	case history.KindReadMap:
 		return len(o.Asked) > 0 && located(o)
 	case history.KindBlock, history.KindUnblock, history.KindConfigure:
@@ -183,7 +184,7 @@ func (e *event) modelledRefusal(o *history.Op) bool {
 		history.CodeHoldReleased, history.CodeUnknownHold, history.CodeUnknownOrder:
 		return true
 	case history.CodeBuyerLimit:
-		return e.limited(o) && !e.foreign
+		return e.limited(o) && !e.foreign && !o.Has(history.FlagKeyless)
 	case history.CodeUnknownTicket, history.CodeTicketVoid, history.CodeAlreadyInside:
 		return o.Kind == history.KindCheckIn
 	}

@@ -9,9 +9,9 @@ import (
 )
 
 // pinned reports whether the answer names the event's revision at the moment of the decision. A read of a node's own
-// view names an older one.
+// view names an older one, and so may a refusal by that view.
 func pinned(o *history.Op) bool {
-	if o.Revision == 0 || !decided(o) {
+	if o.Revision == 0 || !decided(o) || o.Outcome == history.Refused && o.Has(history.FlagKeyless) {
 		return false
 	}
 	return o.Kind != history.KindReadMap || o.Has(history.FlagStrong)

@@ -11,6 +11,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
+	"github.com/parterre/parterre/bench/internal/roads"
 	"github.com/parterre/parterre/bench/peers"
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/bench/report"
@@ -43,10 +44,10 @@ func (Peer) Facts() peers.Facts {
 			"three processes, quota-backend-bytes=8GiB, no automatic compaction", "requests go to the leader, plain text",
 			"each process has its share of the processors (GOMAXPROCS)",
 		},
-		Modes: []peers.Mode{{
+		Modes: roads.Complete(peers.Mode{
 			Name: Txn, Title: "one transaction a step", Transport: report.Single, MostPerSecond: mostPerSecond,
 			Pools: connections,
-		}},
+		}),
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/parterre/parterre/bench/internal/roads"
 	"github.com/parterre/parterre/bench/many"
 	"github.com/parterre/parterre/bench/peers"
 	"github.com/parterre/parterre/bench/peers/pipeline"
@@ -26,6 +27,7 @@ func (s *server) Drive(
 	ctx context.Context, mode peers.Mode, clients, pool int, d time.Duration,
 	next func(*peers.Party) bool, sold func(*peers.Party),
 ) (*peers.Measured, error) {
+	mode = roads.Complete(mode)[0]
 	if mode.Transport == report.Pipelined {
 		w := pipeline.Work{UnderWay: mode.Width, Duration: d, Next: next, Sold: sold}
 		return s.drivePipelined(ctx, clients, w)

@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/parterre/parterre/bench/internal/roads"
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/bench/peers"
 	"github.com/parterre/parterre/bench/peers/pipeline"
@@ -47,6 +48,11 @@ type Peer struct {
 	// Bolt keeps the log in bolt. Name tells two peers of this version apart; "" = parterre.
 	Bolt bool
 	Name string
+
+	// LogStore is Bolt or WAL. It becomes part of the default name, and adds the modes HTTPLeader and HTTPOthers.
+	//
+	// Deprecated: use the fields Bolt and Name.
+	LogStore string
 }
 
 // Facts describes Parterre's setup and guarantees.
@@ -56,7 +62,11 @@ func (p Peer) Facts() peers.Facts {
 		Durability: "answered when the entry is fsynced on two of three nodes and applied",
 		CanLose:    "no acknowledged order, if one machine is lost",
 		Settings:   []string{"three processes with default settings"},
-		Modes:      modes,
+		Modes:      roads.Complete(modes...),
+	}
+	if p.LogStore != "" {
+		p.Bolt = p.Bolt || p.LogStore == Bolt
+		f.Name, f.Modes = cmp.Or(p.Name, "parterre-"+p.LogStore), append(f.Modes, retiredModes...)
 	}
 	if p.Bolt {
 		f.Title, f.Settings = f.Title+", log in bolt", []string{"three processes with --log-store bolt"}
@@ -120,6 +130,8 @@ func (p Peer) Start(ctx context.Context, setup peers.Setup) (peers.Server, error
 	args := []string{"--log-level", "info", "--log-format", "text"}
 	if p.Bolt {
 		args = append(args, "--log-store", "bolt")
+	} else if p.LogStore != "" {
+		args = append(args, "--log-store", p.LogStore)
 	}
 	cluster, err := nodes.Start(nodes.Options{
 		Binary: p.Binary, Dir: setup.Dir, Count: nodeCount, Output: setup.Log,
@@ -207,11 +219,13 @@ func (s *server) make(ctx context.Context, settings client.Settings) error {
 	return all.Wait()
 }
 
-// Open makes clients, a connection each, to all nodes in turn.
-func (s *server) Open(_ context.Context, _ string, clients, _ int) ([]peers.Client, error) {
+// Open makes clients, a connection each, to the mode's nodes in turn.
+func (s *server) Open(_ context.Context, mode string, clients, _ int) ([]peers.Client, error) {
 	var hosts []string
 	for _, n := range s.cluster.Nodes {
-		hosts = append(hosts, n.HTTP)
+		if uses(mode, n.HTTP == s.leader) {
+			hosts = append(hosts, n.HTTP)
+		}
 	}
 	list := make([]peers.Client, clients)
 	for i := range list {

@@ -1,0 +1,2 @@
+// Package roads keeps the retired field peers.Mode.Road equal to its successor, Transport.
+package roads
