@@ -239,6 +239,10 @@ func TestUncheckableCasesAreCounted(t *testing.T) {
 		"neighbours":          func(o *history.Op) { o.Wanted, o.Flags = 2, history.FlagTogether },
 		"no quantity":         func(*history.Op) {},
 		"an area, not asked":  func(o *history.Op) { o.Give(floor) },
+		"without a key": func(o *history.Op) {
+			o.Code, o.Flags = history.CodeSeatUnavailable, history.FlagKeyless
+			o.Give(0)
+		},
 	} {
 		w := emptyWorld()
 		w.op(history.KindBestAvailable, 0, 1, 2, func(o *history.Op) {

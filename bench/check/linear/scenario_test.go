@@ -496,6 +496,10 @@ func TestUnusualButCorrectScenariosAreAccepted(t *testing.T) {
 			h.from(10, 15, history.KindHold, 1).flags(history.FlagReplayed).seats(0).gives(0).state(held).until(2012).done(1)
 			h.from(20, 25, history.KindHold, 0).seats(0).gives(0).refused(history.CodeSeatUnavailable, 1)
 		},
+		"a refusal without a key, by a view": func(h *scenario) {
+			h.from(10, 15, history.KindHold, 0).
+				flags(history.FlagKeyless).seats(0).gives(0).refused(history.CodeSeatUnavailable, 0)
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newScenario()

@@ -26,11 +26,14 @@ func (e *event) checkRefusals(blocked []history.Place) {
 	for _, p := range blocked {
 		c.blocked[p.Number] = int64(p.Quantity)
 	}
-	checked, unasked, narrowed := 0, 0, 0
+	checked, keyless, unasked, narrowed := 0, 0, 0, 0
 	slices.SortStableFunc(e.refusals, func(a, b refusal) int { return cmp.Compare(a.returned, b.returned) }) // see excuse
 	for i := range e.refusals {
 		r := &e.refusals[i]
 		switch {
+		case r.flags&history.FlagKeyless != 0:
+			keyless++
+			continue
 		case r.code == history.CodeSeatUnavailable:
 			c.seatsTaken(r)
 		case !r.named.isEmpty():
@@ -50,6 +53,7 @@ func (e *event) checkRefusals(blocked []history.Place) {
 		checked++
 	}
 	e.result.Checked(rules.FreeSeats, checked)
+	e.result.Skipped(rules.FreeSeats, keyless, "a request without a key may be refused by a view that is a moment old")
 	e.result.Skipped(rules.FreeSeats, unasked, "the history does not say what was asked for")
 	e.result.Skipped(rules.FreeSeats, narrowed,
 		"requests for neighbours, or bound to categories, sections or prices, are not checked by counts")
