@@ -8,6 +8,7 @@ import (
 	"image/color"
 	"image/jpeg"
 	"image/png"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -84,6 +85,70 @@ func TestExifDataThatIsCutShortTurnsNothing(t *testing.T) {
 	for length := range len(exif) {
 		if got := orientationIn(exif[:length]); got != 0 {
 			t.Errorf("%d bytes: orientation %d", length, got)
+		}
+	}
+}
+
+// webpOf returns a WebP file whose header claims a square of that side, and which has one chunk of pixels.
+func webpOf(side uint32, kind string, pixels []byte) []byte {
+	le := binary.LittleEndian
+	chunk := func(name string, data []byte) []byte {
+		return slices.Concat(le.AppendUint32([]byte(name), uint32(len(data))), data, make([]byte, len(data)%2))
+	}
+	length := le.AppendUint32(nil, side-1)[:3]
+	header := chunk("VP8X", slices.Concat(make([]byte, 4), length, length))
+	return chunk("RIFF", slices.Concat([]byte("WEBP"), header, chunk(kind, pixels)))
+}
+
+// lossless returns a square of one colour as a chunk of WebP. Each of its five codes has one symbol, so that a pixel
+// takes no bit (RFC 9649, section 3).
+func lossless(side uint32) []byte {
+	return append(binary.LittleEndian.AppendUint32([]byte{0x2f}, (side-1)|(side-1)<<14), 0x88, 0x88, 0x08)
+}
+
+// lossy returns the beginning of a square as a chunk of WebP (RFC 6386, section 9.1).
+func lossy(side uint32) []byte {
+	const firstPartition = 32 // bytes
+	tag := binary.LittleEndian.AppendUint32(nil, firstPartition<<5)[:3]
+	size := binary.LittleEndian.AppendUint32(nil, side|side<<16)
+	return slices.Concat(tag, []byte{0x9d, 0x01, 0x2a}, size, make([]byte, 2*firstPartition))
+}
+
+// The limit of pixels is checked on a file's first header, so no decoder may believe a later one.
+func TestAPictureThatIsLargerThanItClaimsIsNotUnpacked(t *testing.T) {
+	const claimed, held = 10, 7000
+	var asJPEG, asPNG bytes.Buffer
+	small := image.NewGray(image.Rect(0, 0, claimed, claimed))
+	if jpeg.Encode(&asJPEG, small, nil) != nil || png.Encode(&asPNG, small) != nil {
+		t.Fatal("no picture")
+	}
+	jfif := slices.Concat([]byte("\xff\xd8\xff\xe0\x00\x07JFIF\x00"), asJPEG.Bytes()[2:])
+	afterFrame := bytes.Index(jfif, []byte{0xff, 0xc0}) + 13
+	frame := []byte{0xff, 0xc0, 0, 11, 8, held >> 8, held & 0xff, held >> 8, held & 0xff, 1, 1, 0x11, 0}
+	const afterHeader = 33
+	be := binary.BigEndian
+	header := append(be.AppendUint32(be.AppendUint32([]byte("IHDR"), held), held), 8, 0, 0, 0, 0)
+	header = be.AppendUint32(slices.Concat([]byte{0, 0, 0, 13}, header), crc32.ChecksumIEEE(header))
+
+	if _, err := ReadUpload(webpOf(claimed, "VP8L", lossless(claimed))); err != nil {
+		t.Fatal("an honest WebP file:", err)
+	}
+	for kind, file := range map[string][]byte{
+		"lossless WebP": webpOf(claimed, "VP8L", lossless(held)),
+		"lossy WebP":    webpOf(claimed, "VP8 ", lossy(held)),
+		"JPEG":          slices.Concat(jfif[:afterFrame], frame, jfif[afterFrame:]),
+		"PNG":           slices.Concat(asPNG.Bytes()[:afterHeader], header, asPNG.Bytes()[afterHeader:]),
+	} {
+		if size, _, err := image.DecodeConfig(bytes.NewReader(file)); err != nil || size.Width != claimed {
+			t.Fatalf("%s claims a width of %d: %v", kind, size.Width, err)
+		}
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		_, forTickets := ReadPicture(file)
+		_, forPages := ReadUpload(file)
+		runtime.ReadMemStats(&after)
+		if used := after.TotalAlloc - before.TotalAlloc; forTickets == nil || forPages == nil || used > held*held/4 {
+			t.Errorf("%s of %d bytes took %d MB: %v, %v", kind, len(file), used>>20, forTickets, forPages)
 		}
 	}
 }
