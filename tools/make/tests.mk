@@ -49,6 +49,12 @@ test-paper: $(MAILCHECK) ## mails against caniemail's data, printed codes agains
 test-fonts: ## tickets in many scripts; needs fonts-noto-core, fonts-noto-cjk and poppler-utils; SHOTS=dir keeps the PDF
 	SHOTS=$(SHOTS) $(call tagged,fonts)
 
+# All tests of the package run, since each holds its requests against the document.
+STRIPE_MOCKS_COPY = $$($(GO) list -modfile=tools/go.mod -f '{{.Dir}}' github.com/stripe/stripe-mock)/embedded/openapi/spec3.json
+test-stripe: ## the shop's calls against stripe-mock and its OpenAPI document; STRIPE_OPENAPI=spec3.json takes a newer one
+	STRIPE_OPENAPI="$(or $(abspath $(STRIPE_OPENAPI)),$(STRIPE_MOCKS_COPY))" \
+		$(TEST) -tags $(TAGS),stripe ./cmd/parterre-shop/internal/pay
+
 OTHERS := tools/js/tests/others/node_modules/.package-lock.json
 $(OTHERS): tools/js/tests/others/package-lock.json
 	cd tools/js/tests/others && npm ci --no-audit --no-fund

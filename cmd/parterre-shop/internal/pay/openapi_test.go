@@ -15,10 +15,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
-
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 )
 
 // document is what an OpenAPI document says about requests, as far as Stripe's uses it.
@@ -220,7 +216,7 @@ func (c *checkedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return c.next.RoundTrip(r)
 }
 
-// stripesDocument returns the document that STRIPE_OPENAPI names, or nil.
+// stripesDocument returns the document that STRIPE_OPENAPI names, or nil. `make test-stripe` always names one.
 var stripesDocument = sync.OnceValues(func() (d *document, err error) {
 	name := os.Getenv("STRIPE_OPENAPI")
 	if name == "" {
@@ -244,43 +240,4 @@ func checked(t *testing.T, c *http.Client) *http.Client {
 		return c
 	}
 	return &http.Client{Transport: &checkedTransport{t, d, c.Transport}}
-}
-
-// With a copy of the document, newBank checks the requests of all tests. This test calls every route.
-func TestRequestsFollowStripesDocument(t *testing.T) {
-	if os.Getenv("STRIPE_OPENAPI") == "" {
-		t.Skip("STRIPE_OPENAPI is not set: give it the path of openapi/spec3.json from github.com/stripe/openapi")
-	}
-	bank, s := newBank(t)
-	ctx, since := t.Context(), time.Now().Add(-time.Hour)
-	ok := func(_ any, err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	open := func(key string, isPaid bool) *pay.Payment {
-		o := *order
-		o.Purchase, o.Extras = key, strings.Repeat("extra ", 100)
-		p, err := s.Open(ctx, key, &o)
-		if ok(p, err); isPaid {
-			bank.Pay(p.ID, fake.Good)
-			return read(t, s, p.ID, pay.Authorised, 0, 0)
-		}
-		return p
-	}
-	ok(nil, s.Cancel(ctx, "expire", open("p1", false)))
-	ok(nil, s.Cancel(ctx, "cancel", open("p2", true)))
-	p := open("p3", true)
-	ok(s.Capture(ctx, "capture", p, 12000))
-	ok(s.Refund(ctx, "refund", p, 100))
-	ok(s.PurchaseOf(ctx, p.Reference))
-	for listed, err := range s.List(ctx, since) {
-		ok(listed, err)
-	}
-	for hint, err := range s.Changes(ctx, since) {
-		ok(hint, err)
-	}
-	bank.Webhook = "https://shop.test/webhooks/payment"
-	ok(s.Check(ctx, bank.Webhook))
 }

@@ -3,7 +3,6 @@ package pay_test
 import (
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -127,42 +126,6 @@ func TestABrokenConnectionIsAnErrorAndNoSecondRefund(t *testing.T) {
 	}
 	if _, err := s.Refund(t.Context(), "p1/0", p, 100); err == nil || refunds.Load() != 1 {
 		t.Errorf("%d refunds, %v", refunds.Load(), err)
-	}
-}
-
-// stripe-mock answers in Stripe's shape. It keeps no state, so all payments are open. It accepts unknown nested fields:
-// TestRequestsFollowStripesDocument finds those.
-func TestCallsAreInStripesShape(t *testing.T) {
-	address := os.Getenv("STRIPE_MOCK")
-	if address == "" {
-		t.Skip("STRIPE_MOCK is not set: go install github.com/stripe/stripe-mock@v0.203.0, and its address here")
-	}
-	s := &pay.Stripe{URL: address, Secret: "sk_test_1", HTTP: http.DefaultClient}
-	p, err := s.Open(t.Context(), "k1", order)
-	if err != nil || p.ID == "" {
-		t.Fatalf("%+v %v", p, err)
-	}
-	if _, err := s.Read(t.Context(), p.ID); err != nil {
-		t.Error("read:", err)
-	}
-	if err := s.Cancel(t.Context(), "k2", p); err != nil {
-		t.Error("expire:", err)
-	}
-	paid := pay.WithIntent(p, "pi_1")
-	if _, err := s.Capture(t.Context(), "k3", paid, 12000); err != nil {
-		t.Error("capture:", err)
-	}
-	if err := s.Cancel(t.Context(), "k4", paid); err != nil {
-		t.Error("cancel:", err)
-	}
-	if _, err := s.Refund(t.Context(), "k5", paid, 100); err != nil {
-		t.Error("refund:", err)
-	}
-	for _, err := range s.List(t.Context(), time.Now()) {
-		if err != nil {
-			t.Error("list:", err)
-		}
-		break
 	}
 }
 

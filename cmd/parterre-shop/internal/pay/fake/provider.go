@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -164,6 +165,13 @@ func (p *Provider) Counts() map[string]int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return maps.Clone(p.counts)
+}
+
+// Routes returns the routes of the API, as "POST /v1/refunds".
+func (p *Provider) Routes() []string {
+	return slices.DeleteFunc(slices.Clone(p.mux.Patterns()), func(route string) bool {
+		return !strings.Contains(route, " /v1/")
+	})
 }
 
 // Calls returns all calls so far, the oldest first.
