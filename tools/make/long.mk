@@ -71,6 +71,9 @@ test-race: ## the tests that start real nodes, with nodes that run under the rac
 load-check: build ## the scripts of examples/load against three nodes; needs wrk, locust, jmeter and k6, or SKIP="k6 …"
 	SKIP="$(SKIP)" examples/load/check.sh
 
+many-maps: npm $(OTHERS) ## 1,000 seat maps in Chromium recover from a minute without their shop's backend
+	export MAPS=1000 && $(NPMTEST) tools/js/tests/next.test.mjs
+
 ##@ Long tests of shop and relay
 
 shop-kills: ## 2,000 purchases while shop, nodes and database are killed, on SQLite and on PostgreSQL; about ten minutes

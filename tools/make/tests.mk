@@ -55,13 +55,14 @@ test-stripe: ## the shop's calls against stripe-mock and its OpenAPI document; S
 	STRIPE_OPENAPI="$(or $(abspath $(STRIPE_OPENAPI)),$(STRIPE_MOCKS_COPY))" \
 		$(TEST) -tags $(TAGS),stripe ./cmd/parterre-shop/internal/pay
 
-OTHERS := tools/js/tests/others/node_modules/.package-lock.json
-$(OTHERS): tools/js/tests/others/package-lock.json
-	cd tools/js/tests/others && npm ci --no-audit --no-fund
+OTHERS := $(foreach folder,others next,tools/js/tests/$(folder)/node_modules/.package-lock.json)
+$(OTHERS): %/node_modules/.package-lock.json: %/package-lock.json
+	cd $* && npm ci --no-audit --no-fund
 
-test-npm: npm $(OTHERS) ## both packages in Next.js, Deno, Bun and more; docs/OWN-SHOP.md and CLIENTS.md; needs Chromium and PostgreSQL
-	$(call compile,./cmd/parterre ./cmd/parterre-relay)
-	node --test --test-concurrency=1 --test-reporter=spec tools/js/tests/*.test.mjs
+# The programs have a folder of their own, since other parts may be running those in ./bin.
+NPMTEST := $(COMPILE) -o bin/test-npm/ ./cmd/parterre ./cmd/parterre-relay && node --test --test-reporter=spec
+test-npm: npm $(OTHERS) ## both packages in Next.js, Deno, Bun and more; docs/OWN-SHOP.md and CLIENTS.md; needs Node.js 20, Chromium, PostgreSQL, PHP, Python, Java, .NET
+	$(NPMTEST) --test-concurrency=2 tools/js/tests/*.test.mjs
 
 test-proxies: ## the examples of docs/STREAM.md and BOX-OFFICE.md with curl; streams through nginx and HAProxy
 	@for tool in bash curl jq nginx haproxy; do command -v $$tool >/dev/null || \

@@ -3,12 +3,12 @@
 
 import assert from 'node:assert/strict';
 import { createHmac, randomBytes } from 'node:crypto';
-import { chownSync, readdirSync, readFileSync } from 'node:fs';
+import { chownSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { choose, clientIn, devFlags, documented, filesOf, folder, forward, installed, ports, root, run, serve,
-  start, startBrowser, startSale, until, which } from './world.mjs';
+import { choose, clientIn, devFlags, documented, filesOf, folder, forward, installed, needs, others, ports, root, run,
+  serve, start, startBrowser, startSale, until, which } from './world.mjs';
 
 /**
  * Starts PostgreSQL, and returns the variables that lead to it.
@@ -16,22 +16,27 @@ import { choose, clientIn, devFlags, documented, filesOf, folder, forward, insta
  */
 async function startPostgres(t) {
   const debian = '/usr/lib/postgresql';
+  if (!existsSync(debian)) needs('initdb', 'Debian: apt install postgresql');
   const dir = which('initdb') ? '' : `${debian}/${readdirSync(debian).sort().at(-1)}/bin/`;
-  const [cwd, port] = [folder(), await ports()];
   const uid = process.getuid?.() === 0 ? Number(await run('id -u postgres')) : undefined; // it refuses to run as root
+  const [cwd, port] = [mkdtempSync('/tmp/parterre-npm-'), await ports()]; // TMPDIR may be closed to that user
+  process.on('exit', () => rmSync(cwd, { recursive: true, force: true }));
   if (uid) chownSync(cwd, uid, 0);
   await run(`${dir}initdb --no-sync -A trust -U shop data`, { cwd, uid });
-  const server = start(t, `${dir}postgres -D data -h 127.0.0.1 -p ${port} -k '' -F`, { cwd, uid });
+  const line = `exec ${dir}postgres -D data -h 127.0.0.1 -p ${port} -k '' -F`;
+  const server = start(t, line, { cwd, uid, signal: 'SIGQUIT' }); // after SIGKILL its shared memory would stay
   const env = { PGHOST: '127.0.0.1', PGPORT: String(port), PGUSER: 'shop' };
   await until(() => server.output, () => run('pg_isready', { env }));
   return env;
 }
 
 test('OWN-SHOP.md leads from an empty folder to a paid ticket and its webhook', async t => {
+  needs('curl', 'Debian: apt install curl');
   const [node, port] = [await ports(9), await ports()];
   const blocks = documented('OWN-SHOP.md', node, port);
   const [cwd, open] = [folder(filesOf(blocks)), await startBrowser(t)];
-  const terminal = start(t, 'bash -e', { cwd, env: await startPostgres(t) });
+  const env = await startPostgres(t);
+  const terminal = start(t, 'bash -e', { cwd, env });
   const logs = () => terminal.output + readdirSync(cwd).filter(name => name.endsWith('.log'))
     .map(name => readFileSync(join(cwd, name), 'utf8')).join('\n');
   /** @param {string} seat */
@@ -51,19 +56,19 @@ test('OWN-SHOP.md leads from an empty folder to a paid ticket and its webhook', 
       order = await buy('Row A, Seat 1,');
       t.diagnostic(`from the empty folder to the first paid order: ${(Date.now() - began) / 1000} s`);
     }
-    const typed = code.replace('parterre dev', `parterre dev ${devFlags(node)}`);
+    const typed = code.replace('parterre dev', `parterre dev ${devFlags(node)}`)
+      .replace('.tgz srvx', `.tgz --install-links "${others}/srvx"`); // the pinned version
     terminal.input.write(`{\n${typed}} </dev/null\necho step ${step}.\n`);
     await until(logs, () => terminal.ended || terminal.output.includes(`step ${step}.`), 180);
     assert.ok(!terminal.ended, logs());
   }
   assert.ok(terminal.output.includes(`"order":"${order}"`), terminal.output);
 
-  // An endpoint misses the orders from before it began, so the buyer buys until a message comes.
-  for (let seat = 1; !/order\.confirmed \w{26} 9350 CHF/.test(logs()); seat++) {
-    assert.ok(seat <= 12, logs());
-    const id = await buy(`Row B, Seat ${seat},`);
-    await until('a webhook', () => logs().includes(`order.confirmed ${id}`), 15).catch(() => {});
-  }
+  // An endpoint misses the orders from before it began.
+  const hasBegun = () => run('psql sales -Atc "select endpoint from webhook_endpoints"', { env });
+  await until(logs, hasBegun, 180);
+  const next = await buy('Row B, Seat 1,');
+  await until(logs, () => logs().includes(`order.confirmed ${next} 9350 CHF`));
 });
 
 const workerd = (/** @type {number} */ port) => `using Workerd = import "/workerd/workerd.capnp";
@@ -125,13 +130,13 @@ test('the shop of OWN-SHOP.md keeps no money without an order, and knows of canc
   const shop = start(t, 'bun shop.mjs', { cwd, env: { ...sale.env, PORT: String(port) } });
   await until(() => shop.output, () => fetch(`http://127.0.0.1:${port}`));
   const parterre = new (await clientIn(cwd)).Parterre(sale);
-  await parterre.patchEvent('opening', { hold_ttl_seconds: 5 });
   const buyer = crypto.randomUUID();
   const { hold } = await parterre.createHold('opening', { buyer, best_available: { quantity: 2 } });
   const request = { method: 'POST', headers: { Cookie: `buyer=${buyer}` } };
   const pay = async () => (await fetch(`http://127.0.0.1:${port}/pay?hold=${hold}`, request)).text();
 
   assert.doesNotMatch(await pay(), /tickets|money/);
+  await parterre.extendHold('opening', hold, { ttl_seconds: 1 });
   await until('the hold\'s end', () => parterre.getHold('opening', hold).then(() => false, () => true));
   isAway = false;
   assert.match(await pay(), /^Your tickets: \S+, \S+$/);
@@ -143,6 +148,12 @@ const project = `<Project Sdk="Microsoft.NET.Sdk"><PropertyGroup><OutputType>Exe
 <UseAppHost>false</UseAppHost>
 <TargetFramework>net$(BundledNETCoreAppTargetFrameworkVersion)</TargetFramework><ImplicitUsings>enable</ImplicitUsings>
 </PropertyGroup></Project>`;
+
+// With these settings, .NET needs no ICU library, makes no certificate, and asks no server for updates.
+const dotnet = {
+  DOTNET_SYSTEM_GLOBALIZATION_INVARIANT: '1', DOTNET_GENERATE_ASPNET_CERTIFICATE: 'false',
+  DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE: 'true',
+};
 
 test('CLIENTS.md', async t => {
   const { port, url, key, env } = await startSale(t);
@@ -183,14 +194,18 @@ test('CLIENTS.md', async t => {
     'nuget.config': '<configuration><packageSources><clear/></packageSources></configuration>',
   };
   const parterre = new (await clientIn(cwd)).Parterre({ url, key });
-  for (const [name, line, build = 'true'] of [
-    ['PHP', 'php confirm.php'], ['Python', 'python3 confirm.py'], ['Java', 'java Confirm.java'],
-    ['C#', 'dotnet out/confirm.dll', 'dotnet build --disable-build-servers -o out'],
+  for (const [name, source, line, build = 'true'] of [
+    ['PHP', 'Debian: apt install php-cli', 'php confirm.php'],
+    ['Python', 'Debian: apt install python3', 'python3 confirm.py'],
+    ['Java', 'Debian: apt install default-jdk-headless',
+      'java -XX:TieredStopAtLevel=1 -XX:-UsePerfData Confirm.java'], // it starts with less work, and leaves no file
+    ['C#', 'dotnet-sdk 8 or later, from Microsoft or conda-forge', 'dotnet out/confirm.dll',
+      'dotnet build --disable-build-servers -p:RunAnalyzers=false -o out'],
   ]) {
     const [program] = line.split(' ');
-    const skip = !which(program) && `NOT RUN: no ${program} in PATH`;
-    await t.test(`${name} confirms once although two answers are lost, and shows a refusal`, { skip }, async () => {
-      const where = { cwd: folder(files), env };
+    await t.test(`${name} confirms once although two answers are lost, and shows a refusal`, async () => {
+      needs(program, source);
+      const where = { cwd: folder(files), env: { ...env, ...dotnet } };
       await run(build, where);
       const { hold, total } = await parterre.createHold('opening', { best_available: { quantity: 1 } });
       faults.splice(0, Infinity, 'hang up', '504');

@@ -7,17 +7,18 @@ import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { bin, choose, clientIn, folder, forward, ports, root, run, serve, start, startBrowser, startSale,
   until } from './world.mjs';
 
 /** @import { TestContext } from 'node:test' */
+/** @import { Page } from 'playwright-core' */
 
 const top = folder();
 const cwd = join(top, 'examples/shop-react');
 cpSync(join(root, 'examples/shop-react'), cwd, { recursive: true, filter: path => !/node_modules|\.next/.test(path) });
 symlinkSync(bin, join(top, 'bin'));
-await run('npm install', { cwd });
+// npm adds the two tarballs. It fails if the example wants other versions than tools/js/tests/next has pinned.
+await run(`cp -R "${root}"tools/js/tests/next/{node_modules,package-lock.json} . && npm install`, { cwd });
 const { Parterre } = await clientIn(cwd);
 
 /**
@@ -74,54 +75,87 @@ async function doorsTo(t, node, count) {
 }
 
 /**
- * Returns a page with two maps for each door. It notes when each map is drawn, and when it loses its chosen seat.
+ * Returns a page with two maps for each door. It counts the open requests for tokens, notes each map's first token,
+ * and counts the maps that are drawn, and those that lose their chosen seat.
  * @param {string[]} doors
  */
 const manyMaps = doors => `<!doctype html><body><script type="module">
   import { SeatMap } from '${doors[0]}/seatmap.js';
-  Object.assign(window, { drawn: [], lost: 0 });
-  const token = () => fetch('/api/token', { method: 'POST' })
-    .then(answer => (answer.ok ? answer.text() : Promise.reject(new Error(answer.statusText))));
-  for (const door of ${JSON.stringify([...doors, ...doors])}) {
+  Object.assign(window, { asking: 0, asked: 0, served: [], drawn: 0, lost: 0 });
+  window.answered = () => new Promise(done => (asking ? window.onAnswered = done : done()));
+  async function tokenFor(number) {
+    asking++;
+    try {
+      const answer = await fetch('/api/token', { method: 'POST' });
+      if (answer.ok) served[number] ??= Date.now();
+      else asked++;
+      return answer.ok ? await answer.text() : Promise.reject(new Error(answer.statusText));
+    } finally {
+      if (!--asking) window.onAnswered?.();
+    }
+  }
+  for (const [number, door] of ${JSON.stringify([...doors, ...doors])}.entries()) {
+    const token = () => tokenFor(number);
     const container = Object.assign(document.createElement('div'), { style: 'width: 320px; height: 400px' });
     new SeatMap({
       container: document.body.appendChild(container), api: door + '/v1', event: 'opening', token, hold: 'never',
-      onReady: map => { drawn.push(Date.now()); map.select(['S-A-1']); }, onLost: () => lost++,
+      onReady: map => { drawn++; map.select(['S-A-1']); }, onLost: () => lost++,
     });
   }
 </script>`;
 
-test('1,000 maps and three shoppers recover by themselves from a minute without the backend', async t => {
+const maps = Number(process.env.MAPS ?? 100); // a multiple of 100; `make many-maps` has 1,000
+
+// The test moves the pages' clocks, so that a busy machine changes neither the outage's length nor the maps' pauses.
+test(`${maps} maps and three shoppers recover by themselves from a minute without the backend`, async t => {
+  const open = await startBrowser(t); // the pages close before their servers
   const front = await ports();
   const { url, node, parterre } = await startShop(t, front);
   const many = manyMaps(await doorsTo(t, node, 50));
-  let [away, asked] = [true, 0];
+  let away = true;
   const shop = await serve(t, async (request, answer) => {
     if (request.url === '/many') return answer.writeHead(200, { 'Content-Type': 'text/html' }).end(many);
-    if (request.url !== '/api/token' || !away) return (await forward(url, request))(answer);
-    asked++;
-    return answer.writeHead(503).end('Service Unavailable');
+    if (request.url === '/api/token' && away) return answer.writeHead(503).end('Service Unavailable');
+    return forward(url, request).then(handBack => handBack(answer), () => answer.destroy());
   }, front);
-  const open = await startBrowser(t);
-  const pages = [await open(shop), await open(shop), await open(shop)];
-  const crowds = await Promise.all(Array.from({ length: 10 }, () => open(`${shop}/many`)));
+  /** @type {(count: number, path: string) => Promise<Page[]>} */
+  const openAll = (count, path) => Promise.all(
+    Array.from({ length: count }, () => open(shop + path, { stopClock: true })));
+  const [pages, crowds] = [await openAll(3, '/'), await openAll(maps / 100, '/many')];
   /** @type {(name: string) => Promise<number[]>} */
   const all = async name => (await Promise.all(crowds.map(page => page.evaluate(name)))).flat().map(Number);
+  /** @type {(seconds: number, step: number, on: Page[]) => Promise<void>} */
+  async function pass(seconds, step, on) {
+    for (let second = 0; second < seconds; second += step) {
+      await all('answered()');
+      await Promise.all(on.map(page => page.clock.fastForward(1000 * step)));
+    }
+    await all('answered()');
+  }
 
-  await sleep(60_000);
-  for (const page of pages) await page.getByRole('button', { name: 'Try again now' }).waitFor();
+  const offersToRetry = () => Promise.all(
+    pages.map(page => page.getByRole('button', { name: 'Try again now' }).waitFor()));
+  await offersToRetry();
+  await pass(60, 2, crowds);
+  await pass(60, 10, pages);
+  await offersToRetry();
   away = false;
-  const back = Date.now();
-  await until('all maps to be drawn', async () => (await all('drawn')).length === 1000);
+  await all('window.back = Date.now()');
+  await pass(21, 1, crowds); // the longest pause is 20 seconds
+  await pass(21, 21, pages);
+  const served = await all('Object.values(served).map(at => at - back)');
+  assert.equal(served.length, maps);
+  for (const page of [...pages, ...crowds]) await page.clock.resume();
+  await until('all maps to be drawn', async () => (await all('drawn')).every(drawn => drawn === 100));
   for (const page of pages) await choose(page, 'Row A, Seat 1,');
   await parterre.createHold('opening', { seats: ['S-A-1'] });
   await until('all maps to see a change', async () => (await all('lost')).every(lost => lost === 100));
   for (const page of pages) await page.getByText('S-A-1: taken').waitFor();
 
-  const drawn = await all('drawn');
-  const busiest = Math.max(...drawn.map(at => drawn.filter(other => other >= at && other < at + 1000).length));
+  const asked = (await all('asked')).reduce((sum, count) => sum + count);
+  const busiest = Math.max(...served.map(at => served.filter(other => other >= at && other < at + 1000).length));
   t.diagnostic(`${asked} requests for tokens in the outage; `
-    + `the last map was drawn ${(Math.max(...drawn) - back) / 1000} s after it; ${busiest} maps in the busiest second`);
-  assert.ok(asked < 12 * drawn.length, 'the pauses do not grow');
-  assert.ok(busiest < drawn.length / 3, 'the maps came in a wave');
+    + `the last map came ${Math.max(...served) / 1000} s after it; ${busiest} maps in the busiest second`);
+  assert.ok(asked < 12 * maps, 'the pauses do not grow');
+  assert.ok(busiest < maps / 3, 'the maps came in a wave');
 });

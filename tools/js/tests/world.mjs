@@ -1,41 +1,54 @@
 // @ts-check
 // Helps the tests of the npm packages: folders, processes, nodes, a browser, and the code blocks of documents.
-// The tests use the programs and packages in ./bin, which `make test-npm` builds.
+// The tests use the packages in ./bin and the programs in ./bin/test-npm, which `make test-npm` builds.
 
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
+import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import * as fs from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
+import { after } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { chromium } from 'playwright-core';
 
 /** @import { TestContext } from 'node:test' */
 /** @import { RequestListener } from 'node:http' */
-/** @import { Page } from 'playwright-core' */
+/** @import { Browser, Page } from 'playwright-core' */
 /** @typedef {{ cwd?: string, env?: Record<string, string>, uid?: number }} Where */
 
 export const root = fileURLToPath(new URL('../../..', import.meta.url));
 export const bin = join(root, 'bin');
 export const others = join(root, 'tools/js/tests/others/node_modules');
 
-Object.assign(process.env, {
-  PATH: [bin, join(others, '.bin'), process.env.PATH].join(delimiter), BIN: bin, npm_config_prefer_offline: 'true',
-  NO_COLOR: '1', NEXT_TELEMETRY_DISABLED: '1', ASTRO_TELEMETRY_DISABLED: '1', DOTNET_CLI_TELEMETRY_OPTOUT: '1',
-  DENO_NO_UPDATE_CHECK: '1', DO_NOT_TRACK: '1', npm_config_audit: 'false',
-});
-
 /** @param {string} name */
 export const which = name => process.env.PATH?.split(delimiter).map(dir => join(dir, name)).find(fs.existsSync);
 
+/**
+ * Fails unless a program is installed.
+ * @type {(program: string, source: string) => void}
+ */
+export const needs = (program, source) => assert.ok(which(program), `no ${program} in PATH (${source})`);
+
 const folders = fs.mkdtempSync(join(tmpdir(), 'parterre-npm-'));
-fs.chmodSync(folders, 0o755); // PostgreSQL runs as another user
 process.on('exit', () => fs.rmSync(folders, { recursive: true, force: true, maxRetries: 5 }));
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1)); // an exit ends the children
 process.setMaxListeners(50);
+
+Object.assign(process.env, {
+  PATH: [join(bin, 'test-npm'), join(others, '.bin'), process.env.PATH].join(delimiter), BIN: bin,
+  // Offline and with an empty cache, npm can install nothing that a lock file has not pinned.
+  npm_config_offline: 'true', npm_config_cache: folder(), npm_config_audit: 'false',
+  npm_config_update_notifier: 'false', DENO_NO_UPDATE_CHECK: '1', NO_COLOR: '1',
+  NEXT_TELEMETRY_DISABLED: '1', ASTRO_TELEMETRY_DISABLED: '1', DOTNET_CLI_TELEMETRY_OPTOUT: '1', DO_NOT_TRACK: '1',
+  // What other programs leave behind is removed with the folders.
+  TMPDIR: folders, XDG_CACHE_HOME: folder(), XDG_CONFIG_HOME: folder(), XDG_DATA_HOME: folder(),
+  DOTNET_CLI_HOME: folder(),
+  NODE_OPTIONS: '--max-semi-space-size=64', // compilers collect garbage less often
+});
 
 /** Returns a new folder with these files. */
 export function folder(files = /** @type {Record<string, string>} */ ({})) {
@@ -59,18 +72,19 @@ export const run = (line, { env, ...where } = {}) => new Promise((done, fail) =>
 });
 
 /**
- * Starts a line of bash, and ends it and its children with the test.
+ * Starts a line of bash, and ends it and its children with the test, by a signal.
  * @param {TestContext} t
  * @param {string} line
- * @param {Where} [where]
+ * @param {Where & { signal?: NodeJS.Signals }} [where]
  */
-export function start(t, line, { env, ...where } = {}) {
+export function start(t, line, { env, signal = 'SIGKILL', ...where } = {}) {
   const child = spawn('bash', ['-c', line], { ...where, env: { ...process.env, ...env }, detached: true });
   const started = { output: '', input: child.stdin, ended: false };
-  child.on('close', () => { started.ended = true; });
+  const ended = once(child, 'close').then(() => { started.ended = true; });
   for (const stream of [child.stdout, child.stderr]) stream.on('data', text => { started.output += text; });
   function stop() {
-    try { process.kill(-Number(child.pid), 'SIGKILL'); } catch { /* it has ended */ }
+    try { if (!started.ended) process.kill(-Number(child.pid), signal); } catch { /* it has just ended */ }
+    return ended;
   }
   t.after(stop);
   process.on('exit', stop);
@@ -90,14 +104,24 @@ export async function until(what, done, seconds = 90) {
   assert.fail(`waited in vain for ${typeof what === 'string' ? what : what()} ${last ?? ''}`);
 }
 
-/** Returns the first of some free ports in a row, below the ports that the system hands out. */
+/**
+ * Reserves a port until this process ends. Like bench/process, it binds the UDP port of the same number as a mark for
+ * other tests.
+ * @param {number} port
+ */
+async function reserve(port) {
+  await once(createSocket('udp4').unref().bind(port, '127.0.0.1'), 'listening');
+  const server = createServer().listen(port, '127.0.0.1');
+  await once(server, 'listening');
+  await once(server.close(), 'close');
+}
+
+/** Reserves some free ports in a row, below the ports that the system hands out, and returns the first. */
 export async function ports(count = 1) {
   for (;;) {
     const first = 20_000 + Math.floor(Math.random() * 10_000);
-    const servers = Array.from({ length: count }, (_, i) => createServer().listen(first + i, '127.0.0.1'));
-    const bound = await Promise.allSettled(servers.map(server => once(server, 'listening')));
-    await Promise.all(servers.map(server => new Promise(done => { server.close(done); })));
-    if (bound.every(({ status }) => status === 'fulfilled')) return first;
+    const reserved = await Promise.allSettled(Array.from({ length: count }, (_, i) => reserve(first + i)));
+    if (reserved.every(({ status }) => status === 'fulfilled')) return first;
   }
 }
 
@@ -175,14 +199,23 @@ export async function startSale(t, origin = 'http://localhost:3000') {
   return { port, url, key, env: { PARTERRE_KEY: key, PARTERRE_URL: url } };
 }
 
+/** @type {Promise<string> | undefined} all tests of a file copy it */
+let installation;
+
+async function install() {
+  const cwd = folder({ 'package.json': '{"type": "module"}' });
+  await run('npm install "$BIN"/parterre-client-*.tgz "$BIN"/parterre-seatmap-*.tgz', { cwd });
+  fs.symlinkSync(others, join(folders, 'node_modules'));
+  return cwd;
+}
+
 /**
  * Returns a folder in which both packages are installed from their tarballs, and the other tools are found.
  * @param {Record<string, string>} [files]
  */
 export async function installed(files) {
-  const cwd = folder({ 'package.json': '{"type": "module"}', ...files });
-  await run('npm install --offline "$BIN"/parterre-client-*.tgz "$BIN"/parterre-seatmap-*.tgz', { cwd });
-  if (!fs.existsSync(join(folders, 'node_modules'))) fs.symlinkSync(others, join(folders, 'node_modules'));
+  const cwd = folder(files);
+  fs.cpSync(await (installation ??= install()), cwd, { recursive: true });
   return cwd;
 }
 
@@ -192,23 +225,29 @@ export async function installed(files) {
  */
 export const clientIn = cwd => import(join(cwd, 'node_modules/@parterre/client/dist/index.js'));
 
+/** @type {Promise<Browser> | undefined} all tests of a file share it */
+let browser;
+after(() => browser?.then(started => started.close()));
+
 /**
- * Starts Chromium, and returns a function that opens a page as a new shopper. An exception in a page fails the test.
+ * Returns a function that opens a page in Chromium as a new shopper, until the test ends. An exception in a page fails
+ * the test.
  * @param {TestContext} t
  */
 export async function startBrowser(t) {
   const executablePath = ['chromium', 'chromium-browser', 'google-chrome'].map(which).find(Boolean);
   assert.ok(executablePath, 'no Chromium in PATH (Debian: apt install chromium)');
-  const browser = await chromium.launch({ executablePath });
+  const started = await (browser ??= chromium.launch({ executablePath, args: ['--disable-gpu'] }));
   /** @type {Error[]} */
   const errors = [];
   t.after(async () => {
-    await browser.close();
+    for (const context of started.contexts()) await context.close();
     assert.deepEqual(errors, []);
   });
-  return async (/** @type {string} */ url) => {
-    const page = await browser.newPage({ locale: 'en' });
-    page.setDefaultTimeout(60_000);
+  return async (/** @type {string} */ url, { stopClock = false } = {}) => {
+    const page = await started.newPage({ locale: 'en' });
+    page.setDefaultTimeout(90_000);
+    if (stopClock) await page.clock.pauseAt(Date.now() + 3600_000); // a clock cannot be paused in its past
     await page.on('pageerror', error => errors.push(error)).goto(url);
     return page;
   };
