@@ -31,6 +31,7 @@ stop() {
 trap stop EXIT
 trap 'exit 130' INT TERM
 
+: >"$work/nodes" # it is read before the nodes may have begun
 "$PARTERRE" dev --data "$work/data" --http-port "$PORT" --peer-port $((PORT + 3)) --admin-port $((PORT + 6)) >"$work/nodes" 2>&1 &
 nodes=$!
 waited=0
@@ -51,7 +52,9 @@ run() {
     jmeter)
       jmeter=jmeter
       [ ! -e $debian_jmeter ] || jmeter=./jmeter-debian.sh
-      $jmeter -n -t order.jmx -Jthreads=16 -Jseconds="$DURATION" -j "$work/jmeter.log" -l "$work/jtl" &&
+      # JMeter counts its own start as running time, so it gets a number of rounds. Port 0: it takes no commands by UDP.
+      $jmeter -n -t order.jmx -Jthreads=16 -Jrounds=$((2 * DURATION)) -Jseconds=300 -Jjmeterengine.nongui.port=0 \
+        -j "$work/jmeter.log" -l "$work/jtl" &&
         ! grep -v ',true,' "$work/jtl" | grep -v '^timeStamp' ;;
     k6) VUS=64 DURATION="${DURATION}s" k6 run --quiet script.js ;;
   esac
