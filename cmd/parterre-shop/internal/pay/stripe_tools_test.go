@@ -133,9 +133,11 @@ func startMock(t *testing.T) string {
 	}
 	listening := make(chan string, 1)
 	mock, err := process.Launch(process.Command{
-		Name: "stripe-mock", Path: strings.TrimSpace(string(path)), Args: []string{"-http-addr", "127.0.0.1:0"},
+		Name: "stripe-mock", Path: strings.TrimSpace(string(path)),
+		// Without an address for HTTPS, the mock would take port 12112 on every interface.
+		Args: []string{"-http-addr", "127.0.0.1:0", "-https-addr", "127.0.0.1:0"},
 		Log: func(_, line string) {
-			if t.Log(line); strings.HasPrefix(line, "Listening for HTTP") {
+			if t.Log(line); strings.HasPrefix(line, "Listening for HTTP ") {
 				listening <- line[strings.LastIndexByte(line, ' ')+1:]
 			}
 		},
