@@ -75,7 +75,8 @@ test('the installed packages', async t => {
   await t.test('are found by projects that know no exports', async () => {
     const flags = '--noEmit --strict --target es2022 --module esnext --moduleResolution node10 --jsx react-jsx';
     const tsc = join(root, 'tools/js/node_modules/typescript/bin/tsc6'); // later versions have no node10
-    await run(`node ${tsc} ${flags} --skipLibCheck --ignoreDeprecations 6.0 --types node types.tsx of-*.ts`, { cwd });
+    const line = `node ${tsc} ${flags} --skipDefaultLibCheck --ignoreDeprecations 6.0 --types node types.tsx of-*.ts`;
+    await run(line, { cwd });
     for (const entry of ['client', 'seatmap', 'seatmap/react']) { // a folder's path bypasses the exports
       const paths = `require.resolve('./node_modules/@parterre/${entry}') === require.resolve('@parterre/${entry}')`;
       assert.equal(await run(`node --input-type=commonjs -p "${paths}"`, { cwd }), 'true\n');
