@@ -80,11 +80,11 @@ endif
 	@echo "make test passed. Left to make test-all: PostgreSQL, browsers, npm, paper, fonts, proxies, deploy files," \
 		"Stripe, older releases' programs and Go names, races in the shop. Left to make soak: long runs."
 
-# Every build tag that a file names alone, but those of systems. The tools are pinned in tools/go.mod.
-ALLTAGS = $(TAGS)$(shell git grep -h --untracked '^//go:build [a-z]*$$' '*.go' | cut -d' ' -f2 | sort -u | \
+# Every build tag that a file names, but those of systems. The tools are pinned in tools/go.mod.
+ALLTAGS = $(TAGS)$(shell git grep -h --untracked '^//go:build ' '*.go' | cut -d' ' -f2- | grep -oE '[a-z0-9_]+' | sort -u | \
 	grep -vxE 'linux|unix|darwin|windows|race|ignore' | sed 's/^/,/' | tr -d '\n')
 lint: lint-js lint-shell ## formatting, the documents' width, vet and staticcheck with every build tag, and the scripts
-	@unformatted=$$(git ls-files '*.go' | xargs $(GO) tool -modfile=tools/go.mod gofumpt -l); \
+	@unformatted=$$(git ls-files '*.go' | xargs $(GO) tool -modfile=tools/go.mod gofumpt -l) || exit 1; \
 		if [ -n "$$unformatted" ]; then echo "not gofumpt-ed:"; echo "$$unformatted"; exit 1; fi
 	tools/line-width
 	@! git grep -nE '\b[tb]b?\.Skip(f|Now)?\(' '*.go' | grep -vE 'make [a-z]|root|kernel|net/http' || \
@@ -106,10 +106,10 @@ shop: ## a shop to try: nodes, a season on sale, a payment page and a mailbox, u
 .PHONY: test-all soak run clean help lint-js lint-shell test-concurrent test-processes test-without-race test-pure
 
 test-all: build ## the tests that need more than Go, three parts at a time; .ci/install installs what they need
-	@MAKE=$(MAKE) tools/test-env tools/run-targets 3 $(PARTS)
+	@MAKE=$(MAKE) tools/test-env tools/run-targets 3 40m $(PARTS)
 
 soak: ## before a release: all long tests, one after the other, for several hours; needs .ci/install soak
-	@MAKE=$(MAKE) tools/run-targets 1 $(SOAK)
+	@MAKE=$(MAKE) tools/run-targets 1 4h $(SOAK)
 
 run: ## three nodes on loopback, data kept in ./data, until Ctrl-C
 	$(call compile,./cmd/parterre)

@@ -11,4 +11,6 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 sed 's#/usr/bin/parterre#/bin/true#' systemd/parterre.service >"$work/parterre.service"
 systemd-analyze verify "$work/parterre.service"
-systemd-analyze security --offline=true --threshold=20 --no-pager "$work/parterre.service" | tail -1
+systemd-analyze security --offline=true --threshold=20 --no-pager "$work/parterre.service" >"$work/report" ||
+	{ cat "$work/report"; exit 1; }
+tail -1 "$work/report"

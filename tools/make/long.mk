@@ -1,7 +1,7 @@
 # Tests that take minutes or hours. The Makefile includes this file.
 
 # `make soak` runs every target of this file that has a line in `make help`, but two that others repeat.
-SOAK := $(filter-out chaos chaos-mixed,$(shell sed -n 's/^\([a-z-]*\):.*\#\# .*/\1/p' tools/make/long.mk))
+SOAK := $(filter-out chaos chaos-mixed,$(shell sed -n 's/^\([a-z0-9-]*\):.*\#\# .*/\1/p' tools/make/long.mk))
 .PHONY: $(SOAK) chaos chaos-mixed
 
 ##@ Checks before a release
@@ -40,7 +40,8 @@ model: ## the protocol's state-space model, checked exhaustively, and its mutant
 
 fuzz: ## every decoder that faces a network or a disk, FUZZTIME each
 	@for package in $$($(GO) list -tags $(TAGS) ./...); do \
-		for target in $$($(GO) test -tags $(TAGS) -list '^Fuzz' $$package | grep '^Fuzz'); do \
+		targets=$$($(GO) test -tags $(TAGS) -list '^Fuzz' $$package) || exit 1; \
+		for target in $$(echo "$$targets" | grep '^Fuzz'); do \
 			echo "== $$package $$target"; \
 			$(GO) test -tags $(TAGS) -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) $$package || exit 1; \
 		done; \
