@@ -14,15 +14,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/parterre/parterre/bench/process"
 )
 
 // behind runs a proxy with a configuration in front of the harness, whose first address is then the proxy's.
 func (h *harness) behind(configuration string, command ...string) {
 	h.t.Helper()
-	free, err := net.Listen("tcp", "127.0.0.1:0")
+	address, err := process.FreeAddress()
 	h.ok(err)
-	address := free.Addr().String()
-	h.ok(free.Close())
 	file := filepath.Join(h.t.TempDir(), "proxy.cfg")
 	configuration = strings.NewReplacer("ADDRESS", address, "NODE",
 		strings.TrimPrefix(h.urls[0], "http://")).Replace(configuration)

@@ -18,8 +18,8 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 func build(t *testing.T) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "parterre")
-	out, err := exec.Command("go", "build", "-tags", "hashicorpmetrics,nomsgpack", "-o", path, "github.com/parterre/parterre/cmd/parterre").
-		CombinedOutput()
+	out, err := exec.Command("go", "build", "-pgo=off", "-ldflags=-s -w", "-tags", "hashicorpmetrics,nomsgpack",
+		"-o", path, "github.com/parterre/parterre/cmd/parterre").CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}

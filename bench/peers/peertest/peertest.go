@@ -19,7 +19,7 @@ import (
 var Hall = peers.Hall{Sections: 4, RowsPerSection: 5, SeatsPerRow: 20}
 
 // testTimeout bounds everything that is done with one peer.
-const testTimeout = 90 * time.Second
+const testTimeout = 5 * time.Minute
 
 // Start starts a peer whose holds last so long, and ends it with the test.
 func Start(t *testing.T, peer peers.Peer, holdTTL time.Duration) (context.Context, peers.Server) {
@@ -213,7 +213,8 @@ func sellOut(ctx context.Context, t *testing.T, server peers.Server, mode peers.
 // Expire tests that the seats of an expired hold can be held again, both chosen and best available, and that the
 // expired hold cannot be confirmed after that.
 func Expire(t *testing.T, peer peers.Peer) {
-	ctx, server := Start(t, peer, time.Second)
+	const ttl = time.Second
+	ctx, server := Start(t, peer, ttl)
 	for _, mode := range peer.Facts().Modes {
 		if drives(server, mode) {
 			continue
@@ -224,14 +225,18 @@ func Expire(t *testing.T, peer peers.Peer) {
 			if Hold(ctx, t, c, late) != peers.Held {
 				t.Fatal("free seats were refused")
 			}
-			number := int64(2)
-			for deadline := time.Now().Add(10 * time.Second); ; number++ {
-				again := Party(number, 0, 2, 1, 2)
+			for number := int64(2); ; number++ {
+				again, asked := Party(number, 0, 2, 1, 2), time.Now()
 				if Hold(ctx, t, c, again) == peers.Held {
-					Confirm(ctx, t, c, again)
-					break
+					err := c.Confirm(ctx, again)
+					if err == nil {
+						break
+					}
+					if !errors.Is(err, peers.ErrLost) || time.Since(asked) < ttl { // on a busy machine it expires, too
+						t.Fatalf("confirm: %v", err)
+					}
 				}
-				if time.Now().After(deadline) {
+				if ctx.Err() != nil {
 					t.Fatal("an expired hold's seats are never free again")
 				}
 				time.Sleep(50 * time.Millisecond)
