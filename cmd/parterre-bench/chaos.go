@@ -48,7 +48,7 @@ func newChaos(std cli.Streams) *cobra.Command {
 	f.StringVar(&c.keep, "keep", "",
 		"directory for the logs, data and history of a failed run; default: a new temporary directory")
 	f.StringVar(&c.OldBinary, "old-binary", "",
-		"start most nodes on this binary of another version, and upgrade them half-way")
+		"start most nodes on this binary of another version, and upgrade them after two thirds of the run")
 	f.DurationVar(&c.RoundLength, "round", 0, "length of a round of faults, after which the cluster is healed; 0 = 12s")
 	f.DurationVar(&c.Gap, "gap", 0, "mean time between two faults that may overlap; 0 = 700ms")
 	f.IntVar(&c.Alone, "alone", 0, "how many of 100 rounds have one fault at a time; 0 = 40")

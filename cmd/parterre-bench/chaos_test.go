@@ -36,7 +36,7 @@ func TestChaosOfAFixedSeedBreaksNoPromise(t *testing.T) {
 }
 
 // The "older version" is this binary under another name. Only the file that a process was started from differs.
-func TestAClusterOfTwoVersionsIsBroughtToTheNewerHalfWay(t *testing.T) {
+func TestAClusterOfTwoVersionsIsBroughtToTheNewer(t *testing.T) {
 	t.Parallel() // it mostly waits
 	self, err := cli.NodeBinary()
 	if err != nil {
@@ -49,11 +49,16 @@ func TestAClusterOfTwoVersionsIsBroughtToTheNewerHalfWay(t *testing.T) {
 	}
 	var out, errs strings.Builder
 	code := run(t.Context(), []string{
-		"chaos", "--seed", "12", "--minutes", "0.1", "--round", "2s", "--faults", "operator,client", "--think", "100ms",
+		"chaos", "--seed", "12", "--minutes", "0.01", "--round", "2s", "--faults", "operator,client", "--think", "100ms",
 		"--old-binary", old, "--record", records, "--keep", filepath.Join(dir, "kept"),
 	}, cli.Streams{Out: &out, Err: &errs})
 	if code != cli.ExitOK || !strings.Contains(out.String(), "upgrade         n1 n2 ") {
 		t.Fatalf("exit code %d\n%s\n%s", code, out.String(), errs.String())
+	}
+	mixed, after, _ := strings.Cut(out.String(), "upgrade         n1 n2 ")
+	_, after, _ = strings.Cut(after, "the feature level was raised")
+	if !strings.Contains(mixed, "n3 leads, with "+self) || !strings.Contains(after, "healed: ") {
+		t.Errorf("the newer version did not lead old nodes, or had no round at its feature level:\n%s", out.String())
 	}
 	// The seed would pick n2, if old nodes were not spared.
 	if _, first, _ := strings.Cut(out.String(), "client-break    "); !strings.HasPrefix(first, "n3: ") {
