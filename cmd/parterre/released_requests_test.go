@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"maps"
 	"os"
 	"regexp"
@@ -48,8 +49,12 @@ func TestReleasedRequestsGetTheSameAnswers(t *testing.T) {
 // askUntil fails the test if an answer differs from a recorded one. Reads are repeated, since views follow the log.
 func askUntil(t *testing.T, session *released.Session, request string, want map[string]any) map[string]any {
 	t.Helper()
+	want = maps.Clone(want)
 	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
 		got := session.Ask(t, request)
+		if left, _ := got[countdown].(float64); left > 0 && want[countdown] != nil && isVisitor(request) {
+			want[countdown] = left
+		}
 		differences := released.Differences(want, got)
 		if len(differences) == 0 {
 			return got
@@ -61,7 +66,13 @@ func askUntil(t *testing.T, session *released.Session, request string, want map[
 	}
 }
 
-var isRead = regexp.MustCompile(`^(GET|ADMIN|parterre) `).MatchString
+// countdown is the time that a called visitor has left. Its recorded value depends on how fast the recording was.
+const countdown = "body.enter_within_seconds"
+
+var (
+	isRead    = regexp.MustCompile(`^(GET|ADMIN|parterre) `).MatchString
+	isVisitor = regexp.MustCompile(`^GET \S+/room/visitors/me`).MatchString
+)
 
 // newSession starts a node, and waits until it decides at its newest feature level.
 func newSession(t *testing.T, binary string) *released.Session {
@@ -90,14 +101,20 @@ var notPromised = regexp.MustCompile(`^ETag$|\.(title|detail|reason|version|feat
 	`applied|committed|term|clock_offset_ms|poll_after_seconds|wait_\w*seconds|rate_per_minute|pressure_permille|` +
 	`layout|next|request_id)$`)
 
-// askAsRecorded returns a release's answer to a request, and whether it is to be kept. Views get time to follow the log.
+// until matches the header with which a script says when a view has followed the log. Nodes ignore it.
+var until = regexp.MustCompile(`\| Until: (\S+) (\S+)`)
+
+// askAsRecorded returns a release's answer to a request, and whether it is to be kept.
 func askAsRecorded(t *testing.T, session *released.Session, e released.Exchange) (answer map[string]any, keep bool) {
-	if isRead(e.Request) {
-		time.Sleep(300 * time.Millisecond)
-		session.Ask(t, e.Request) // a visitor who asks is seen to be present
-		time.Sleep(300 * time.Millisecond)
-	}
 	answer = session.Ask(t, e.Request)
+	if wanted := until.FindStringSubmatch(e.Request); wanted != nil {
+		for end := time.Now().Add(patience); fmt.Sprint(answer[wanted[1]]) != wanted[2]; time.Sleep(50 * time.Millisecond) {
+			if time.Now().After(end) {
+				t.Fatalf("%s: the field stays %v", e.Request, answer[wanted[1]])
+			}
+			answer = session.Ask(t, e.Request)
+		}
+	}
 	status, _ := answer["status"].(float64)
 	if exit, _ := answer["exit"].(float64); (status >= 300 || exit != 0) != (e.Label == "refused") {
 		t.Logf("not recorded: %v %v %v: %.100s", status, answer["body.code"], answer["body.errors.0.reason"], e.Request)
