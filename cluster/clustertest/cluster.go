@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cluster"
+	"github.com/parterre/parterre/internal/segmentsize"
 	"github.com/parterre/parterre/raftlog"
 )
 
@@ -21,6 +22,8 @@ const (
 	patience     = 3 * time.Minute
 	pollInterval = 10 * time.Millisecond
 )
+
+func init() { segmentsize.Bytes = segmentsize.Small }
 
 // Option changes how the nodes are configured.
 type Option func(*Cluster)
@@ -163,6 +166,12 @@ func (c *Cluster) Config(i int) cluster.Config {
 		Logger:     c.logs.logger(),
 		OnFatal:    func(err error) { s.mu.Lock(); s.fatal = err; s.mu.Unlock() },
 		Dialed:     func(to string, conn net.Conn) (net.Conn, error) { return c.Net.dialed(name, to, conn) },
+	}
+	if len(c.founders) > 1 {
+		// Half the heartbeats save processor time, and a busy machine causes fewer elections. The tests that start
+		// processes keep the defaults.
+		const interval = 2 * raftlog.DefaultHeartbeat
+		config.Timing = raftlog.Timing{Heartbeat: interval, Election: interval, LeaderLease: interval}
 	}
 	if i < len(c.founders) {
 		config.Members = slices.Clone(c.founders)

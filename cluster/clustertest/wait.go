@@ -11,7 +11,7 @@ import (
 func (c *Cluster) Wait(what string, done func() (ok bool, state string)) {
 	c.t.Helper()
 	deadline := time.Now().Add(patience)
-	for {
+	for pause := pollInterval; ; pause = min(2*pause, 5*pollInterval) { // a node's checks are costly
 		ok, state := done()
 		if ok {
 			return
@@ -19,7 +19,7 @@ func (c *Cluster) Wait(what string, done func() (ok bool, state string)) {
 		if time.Now().After(deadline) {
 			c.t.Fatalf("clustertest: timed out waiting for %s: %s", what, state)
 		}
-		time.Sleep(pollInterval)
+		time.Sleep(pause)
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/hashicorp/raft-wal/segment"
 	"go.etcd.io/bbolt"
 
+	"github.com/parterre/parterre/internal/segmentsize"
 	"github.com/parterre/parterre/raftlog/disk/hclogslog"
 )
 
@@ -115,10 +116,6 @@ func boltOptions(path string) raftboltdb.Options {
 	}
 }
 
-// segmentBytes is the size of raft-wal's files. It is below raft-wal's default, because the newest file is preallocated
-// and is read completely when the log is opened.
-var segmentBytes = 16 << 20
-
 // newDevice returns the device for a log's direct writes. Tests replace it.
 var newDevice = newKernelDevice
 
@@ -140,7 +137,8 @@ func (b *backend) openWAL(o Options, m *metrics) error {
 	b.closers = append(b.closers, direct)
 	log, err := wal.Open(dir,
 		wal.WithSegmentFiler(segment.NewFiler(dir, segmentFiles{walfs.New(), direct})),
-		wal.WithMetaStore(meta), wal.WithSegmentSize(segmentBytes), wal.WithLogger(hclogslog.New(o.Logger, "wal")))
+		wal.WithMetaStore(meta), wal.WithSegmentSize(segmentsize.Bytes),
+		wal.WithLogger(hclogslog.New(o.Logger, "wal")))
 	if err != nil {
 		return fmt.Errorf("disk: opening %s: %w", dir, err)
 	}

@@ -5,6 +5,8 @@ import (
 	"io"
 	"log/slog"
 	"unsafe"
+
+	"github.com/parterre/parterre/internal/segmentsize"
 )
 
 const (
@@ -87,7 +89,7 @@ func (w *directWriter) write(f *segmentFile, b []byte, at int64) error {
 	length := (used + blockBytes - 1) &^ (blockBytes - 1)
 	if block+int64(length) > w.filled {
 		if len(b) < zerosAhead/8 { // zeros ahead of long appends would double the bytes written
-			length = max(length, min(length+zerosAhead, int(int64(segmentBytes)-block)&^(blockBytes-1)))
+			length = max(length, min(length+zerosAhead, int(int64(segmentsize.Bytes)-block)&^(blockBytes-1)))
 		}
 		w.filled = block + int64(length)
 	}

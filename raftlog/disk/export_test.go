@@ -1,10 +1,12 @@
 package disk
 
+import "github.com/parterre/parterre/internal/segmentsize"
+
 // SetSegmentBytes sets the segment size for logs of kind wal that are opened afterwards.
-func SetSegmentBytes(n int) { segmentBytes = n }
+func SetSegmentBytes(n int) { segmentsize.Bytes = n }
 
 // SegmentBytes returns the segment size.
-func SegmentBytes() int { return segmentBytes }
+func SegmentBytes() int { return segmentsize.Bytes }
 
 // Device is the interface of direct writes, for devices of tests.
 type Device struct {
