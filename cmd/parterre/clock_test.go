@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"flag"
 	"fmt"
 	"os"
@@ -70,17 +69,6 @@ func (c *clocked) set(t *testing.T, node *nodes.Node, document string) {
 	}
 	if err := os.Rename(file+".new", file); err != nil {
 		t.Fatal(err)
-	}
-}
-
-func (c *clocked) lead(t *testing.T, node *nodes.Node) {
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
-	for err := c.api.Transfer(ctx, 0, node.Name); err != nil; err = c.api.Transfer(ctx, 0, node.Name) {
-		if ctx.Err() != nil {
-			t.Fatalf("%s does not lead: %v", node.Name, err)
-		}
-		time.Sleep(50 * time.Millisecond)
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/cluster/faults"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/segmentsize"
 )
 
 // asNode makes this test binary act as parterre, so that tests run real processes of the code under test, with the race
@@ -24,6 +25,7 @@ const asNode = "TEST_AS_PARTERRE"
 func TestMain(m *testing.M) {
 	followFaults = faults.Follow
 	if os.Getenv(asNode) != "" {
+		segmentsize.Bytes = segmentsize.Default // package clustertest has lowered it
 		main()
 	}
 	os.Setenv(asNode, "1") // for the processes that the tests start
@@ -47,6 +49,13 @@ type processes struct {
 
 // oldVersion makes every node start on another version, and restart on this version. See `make upgrade`.
 var oldVersion = flag.String("old", "", "binary of the version that all nodes begin with")
+
+func needRelease(t *testing.T) {
+	t.Helper()
+	if *oldVersion == "" {
+		t.Skip("this test needs the program of a release: run make upgrade")
+	}
+}
 
 func startProcesses(t *testing.T, args ...string) *processes {
 	t.Helper()
@@ -90,6 +99,11 @@ func startNodesWith(t *testing.T, count int, argsOf func(node string) []string) 
 		if err := p.Close(); err != nil {
 			t.Error(err)
 		}
+		for _, text := range []string{"link: malformed frame", "link cannot read a forwarded command"} {
+			if p.logged(text) { // a retry may have hidden it from the test's requests
+				t.Errorf("a node could not read what another sent, and logged %q: a new field needs a feature level", text)
+			}
+		}
 		if t.Failed() {
 			p.mu.Lock()
 			defer p.mu.Unlock()
@@ -117,6 +131,18 @@ func (p *processes) waitReady(t *testing.T) {
 	defer cancel()
 	if err := p.WaitReady(ctx); err != nil {
 		t.Fatal(err)
+	}
+}
+
+// lead makes a node the leader of the first partition.
+func (p *processes) lead(t *testing.T, node *nodes.Node) {
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	for err := p.api.Transfer(ctx, 0, node.Name); err != nil; err = p.api.Transfer(ctx, 0, node.Name) {
+		if ctx.Err() != nil {
+			t.Fatalf("%s does not lead: %v", node.Name, err)
+		}
+		time.Sleep(50 * time.Millisecond)
 	}
 }
 

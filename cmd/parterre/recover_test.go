@@ -399,7 +399,7 @@ func (p *processes) waitArchived(t *testing.T, place string) (seen *client.Clust
 // A large cluster is restored, which takes a while: see `make drill`.
 func TestDrill_ALargeClusterIsRestored(t *testing.T) {
 	if *largeEvents == 0 {
-		t.Skip("a long test: make drill")
+		t.Skip("it takes minutes: make drill runs it")
 	}
 	const seats = 30_000
 	p := startNodes(t, 1)

@@ -13,9 +13,7 @@ import (
 // A released cluster is upgraded node by node, rolled back, and upgraded again, while seats are sold without retries.
 // No sale fails or is lost, even while the feature level rises.
 func TestAnUpgradeCanBeTakenBack(t *testing.T) {
-	if *oldVersion == "" {
-		t.Skip("this test needs the program of a release: run make upgrade")
-	}
+	needRelease(t)
 	p := startProcesses(t, "--drain-delay", "2s")
 	today := p.Nodes[0].Binary()
 	p.makeEvent(t, "opening", 60_000)
