@@ -48,7 +48,7 @@ PROCESSES := ./cmd/parterre ./cmd/released ./cmd/parterre-bench ./cmd/parterre-s
 # Packages without goroutines, and the simulator, whose order of goroutines the race detector would shuffle.
 # The others run in reverse order after actors, three at a time: the slowest begin first. Their tests mostly wait for
 # elections and disks, so more of them run at once than there may be cores. `make lint` vets.
-PURE := ./actors/seatmap/... ./actors/waitroom/... ./actors/command/... ./actors/chart/... ./actors/ops/... \
+PURE := ./actors/seatmap/... ./actors/waitroom/... ./actors/command/... ./actors/chart/... ./actors/ops/... ./actors/pages \
 	./cluster/simulator ./raftlog/rebuild ./httpapi/roompage ./httpapi/seatmap/... ./docs \
 	./bench/quality ./bench/report/... ./bench/trace ./bench/venue
 
@@ -139,17 +139,22 @@ lint-shell: ## ShellCheck for shell scripts, and actionlint for GitHub's workflo
 	git grep -nE --untracked '^#!.*[/ ](ba)?sh$$' -- $(UNCHECKED:%=:!%) | sed -n 's/:1:#!.*//p' | xargs shellcheck
 	$(GO) tool -modfile=tools/go.mod actionlint
 
+# These tests of httpapi go through large tables, and take ten times as long under the race detector.
+TABLES := ContractIsValid|ExamplesOfTheContract|EveryRouteNeedsIts|UnpaidPlacesTakeABounded|TheOrderOfFieldsNever
+
 test-concurrent:
-	$(TEST) $(RACE) -p 3 -parallel 3 ./actors \
+	$(TEST) $(RACE) -p 3 -parallel 3 -skip '$(TABLES)' ./actors \
 		$$($(GO) list -tags $(TAGS) ./... | grep -vxF "$$($(GO) list -tags $(TAGS) $(PURE) $(PROCESSES))" | sort -r)
 
+# The three slowest packages begin at once.
 test-processes:
-	$(TEST) $(PROCESSES)
+	$(TEST) -p 3 ./cmd/parterre-shop ./cmd/parterre ./cmd/parterre-bench $(PROCESSES)
 
-# These tests fail under the race detector: Raft reads a member's address while it changes, and a sync.Pool drops
-# items at random.
+# The other tests here fail under the race detector: Raft reads a member's address while it changes, and a sync.Pool
+# drops items at random.
 test-without-race:
-	$(TEST) -run 'MemberMoves|MembersMove|AllocatesNothing|AllocateNothing' ./cluster ./cluster/access ./bench/history
+	$(TEST) -run 'MemberMoves|MembersMove|AllocatesNothing|AllocateNothing|$(TABLES)' \
+		./httpapi ./cluster ./cluster/access ./bench/history
 
 # CPU-bound tests run at low priority, so that they do not starve tests that wait for heartbeats.
 test-pure:

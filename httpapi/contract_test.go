@@ -33,11 +33,7 @@ var contract = sync.OnceValues(func() (*openapi3.T, error) {
 	openapi3filter.RegisterBodyDecoder(mediaLines, decodeLinesBody)
 	openapi3filter.RegisterBodyDecoder("text/html", openapi3filter.PlainBodyDecoder)
 	openapi3filter.RegisterBodyDecoder("text/javascript", openapi3filter.PlainBodyDecoder)
-	doc, err := strict(openAPI)
-	if err != nil {
-		return nil, err
-	}
-	return doc, doc.Validate(context.Background())
+	return strict(openAPI)
 })
 
 func TestTheContractHasNoDuplicates(t *testing.T) {
@@ -241,6 +237,9 @@ func noteCode(answer *http.Response, body []byte) string {
 func TestContractIsValidOpenAPI31(t *testing.T) {
 	doc, err := contract()
 	if err != nil {
+		t.Fatal(err)
+	}
+	if err := doc.Validate(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if doc.OpenAPI != "3.1.0" {

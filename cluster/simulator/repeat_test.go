@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"runtime"
 	"testing"
 	"time"
 )
@@ -15,7 +14,7 @@ import (
 var (
 	repeats     = flag.Int("repeats", 2, "how often TestASeedGivesTheSameRun has each run")
 	repeatSeeds = flag.Int("repeat-seeds", 2, "of how many seeds")
-	busy        = flag.Int("busy", 2*runtime.NumCPU(), "processes that keep the machine busy meanwhile")
+	busy        = flag.Int("busy", 0, "processes that keep the machine busy meanwhile, as in make simulate")
 )
 
 // busyProcess names the variable that makes of a test binary a process that keeps a processor busy.

@@ -12,7 +12,7 @@ import (
 var (
 	seeds    = flag.Int("seeds", 20, "runs to simulate")
 	first    = flag.Uint64("seed", 1, "seed of the first run")
-	duration = flag.Duration("duration", 2*time.Minute, "simulated time of a run, before all is healed")
+	duration = flag.Duration("duration", time.Minute, "simulated time of a run, before all is healed")
 	nodes    = flag.Int("nodes", 0, "nodes of a run; 0 = 3 or 5, by the seed")
 	think    = flag.Duration("think", time.Second, "mean pause of a client between requests")
 	peace    = flag.Duration("peace", 8*time.Second, "mean pause between faults")

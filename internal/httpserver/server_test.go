@@ -178,7 +178,8 @@ func TestNoProgramMakesItsOwnServer(t *testing.T) {
 			text, err := os.ReadFile(path)
 			read++
 			for line := range strings.Lines(string(text)) {
-				if code, _, _ := strings.Cut(line, "// "); own.MatchString(code) {
+				// The pattern is slow under the race detector, so it sees only the lines that may match.
+				if code, _, _ := strings.Cut(line, "// "); strings.Contains(code, "Serve") && own.MatchString(code) {
 					t.Errorf("%s: use httpserver.New and httpserver.Start: %s", path, line)
 				}
 			}

@@ -18,7 +18,7 @@ other-systems: ## all programs compile for macOS, and shop and relay for Windows
 chaos: build ## ten minutes of faults on three real processes, checked; CHAOSFLAGS="--seed 7 --minutes 60"
 	./bin/parterre-bench chaos --minutes 10 $(CHAOSFLAGS)
 
-chaos-mixed: build ## the same on two versions: most nodes start on the commit OLD and are upgraded half-way
+chaos-mixed: build ## the same on two versions: most nodes start on the commit OLD and are upgraded late in the run
 	tools/with-old $(OLD) ./bin/parterre-bench chaos --minutes 10 $(CHAOSFLAGS) --old-binary
 
 chaos-releases: ## chaos-mixed with each release
@@ -29,7 +29,7 @@ chaos-long: build ## the long run: ten times ten minutes, both log stores, three
 
 simulate: ## a thousand simulated runs of a cluster, each from its seed, in two processes; long random runs of the seat map
 	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./cluster/simulator -run 'TestSimulate$$' -v -seeds 1000 -duration 2m -processes 2 -timeout 3h
-	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./cluster/simulator -run TestASeedGivesTheSameRun -repeat-seeds 40 -timeout 3h
+	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./cluster/simulator -run TestASeedGivesTheSameRun -repeat-seeds 40 -busy $$((2 * $$(getconf _NPROCESSORS_ONLN))) -timeout 3h
 	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./actors/seatmap -run 'Optimum|RandomHistories' -times 40 -timeout 3h
 
 mutants: build ## builds with planted bugs, each of which the check must find
