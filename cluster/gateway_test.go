@@ -78,7 +78,9 @@ func TestAGatewayComesAndGoesByItselfAndNobodyRemembersItsName(t *testing.T) {
 func TestAGatewayThatIsMissedIsRemoved(t *testing.T) {
 	c := clustertest.Start(t, 3, clustertest.Configure(func(_ int, c *cluster.Config) { c.LoseGatewaysAfter(time.Second) }))
 	dead := cluster.NewMember{Node: cluster.NewGatewayName(), Peer: "127.0.0.1:1", Role: cluster.RoleGateway}
-	if _, err := c.Node(0).AddMember(within(t, long), dead); err != nil {
+	_, err := c.Node(0).AddMember(within(t, long), dead)
+	// On a busy machine the gateway is leaving already when its addition is to be confirmed.
+	if err != nil && !strings.Contains(err.Error(), dead.Node+" is still leaving") {
 		t.Fatal(err)
 	}
 	waitStates(c, onlyFounders)

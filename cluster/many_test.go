@@ -24,7 +24,7 @@ func many(t *testing.T, n *cluster.Node, m *cluster.Many, commands ...*command.C
 	n.SubmitMany(m)
 	select {
 	case <-done:
-	case <-time.After(time.Minute):
+	case <-time.After(long):
 		t.Fatal("not done")
 	}
 }
@@ -135,7 +135,7 @@ func TestManySurviveTheLossOfTheirLeader(t *testing.T) {
 					t.Errorf("%s: %v, %v", m.Commands[i].Request.Add.Seats, m.Results[i].Answer.Code, m.Errs[i])
 				}
 			}
-		case <-time.After(time.Minute):
+		case <-time.After(long):
 			t.Fatal("not all groups ended")
 		}
 	}

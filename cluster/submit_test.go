@@ -147,13 +147,21 @@ func TestATimeoutIsUnknownOnlyIfTheCommandMayBeDecided(t *testing.T) {
 	leader := c.Leader("opening")
 	h := clustertest.Hold("opening", "S-1")
 	c.Isolate(leader)
-	if _, err := c.Node(leader).Submit(within(t, 200*time.Millisecond), h); !errors.Is(err, cluster.ErrOutcomeUnknown) {
-		t.Fatalf("proposed, and the majority is gone: want ErrOutcomeUnknown, got %v", err)
-	}
+	ctx, giveUp := context.WithCancel(t.Context())
+	defer giveUp()
+	outcome := make(chan error, 1)
+	go func() {
+		_, err := c.Node(leader).Submit(ctx, h)
+		outcome <- err
+	}()
 	c.Wait("the leader to notice", func() (bool, string) {
 		leadership := c.Node(leader).LeaderOf(c.Node(leader).PartitionOf("opening"))
 		return leadership == "", leadership
 	})
+	giveUp()
+	if err := <-outcome; !errors.Is(err, cluster.ErrOutcomeUnknown) {
+		t.Fatalf("proposed, and the majority is gone: want ErrOutcomeUnknown, got %v", err)
+	}
 	if _, err := c.Node(leader).Submit(within(t, 200*time.Millisecond), clustertest.Hold("opening", "S-2")); !errors.Is(err, cluster.ErrNoLeader) {
 		t.Fatalf("nothing can be proposed: want ErrNoLeader, got %v", err)
 	}

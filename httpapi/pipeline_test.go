@@ -122,7 +122,7 @@ func TestRequestsThatComeTogetherAreSubmittedTogether(t *testing.T) {
 	}}}
 	h := newFaultyNode(t, Options{}, node)
 	if *byNetHTTP {
-		t.Skip("net/http serves one request after the other")
+		t.Skip("net/http serves one request after the other: make test runs this test")
 	}
 	var requests []string
 	events := []string{"a", "b", "unknown", "panic", "long", "c"}

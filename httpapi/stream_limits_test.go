@@ -270,8 +270,8 @@ func TestAnOutcomeThatIsUnknownTellsTheKeyThatTheNodeMade(t *testing.T) {
 
 func TestAnIdleStreamIsKeptAliveAndThenEnded(t *testing.T) {
 	_, h, _ := kept(t, Limits{StreamKeepAlive: 20 * time.Millisecond, StreamIdle: 400 * time.Millisecond})
-	k := h.stream(0, false)
 	start := time.Now()
+	k := h.stream(0, false)
 	received, err := io.ReadAll(k.lines)
 	h.ok(err)
 	if took := time.Since(start); strings.Trim(string(received), "\n") != "" || len(received) < 3 ||

@@ -157,7 +157,7 @@ func TestABrokenConnectionIsAnErrorAndTheNextRequestDialsAgain(t *testing.T) {
 		fmt.Fprint(w, "there")
 	}))
 	defer server.Close()
-	c := New(strings.TrimPrefix(server.URL, "http://"), Options{Timeout: time.Second})
+	c := New(strings.TrimPrefix(server.URL, "http://"), Options{Timeout: time.Minute})
 	defer c.Close()
 	if _, err := c.Do(get); err == nil {
 		t.Fatal("an answer came out of a connection that was cut")

@@ -138,7 +138,9 @@ func TestStrangersAreCutWithoutAnAnswer(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			node, metrics := testPort(t, func(o *Options) {
-				o.HeaderTimeout = 100 * time.Millisecond
+				if o.HeaderTimeout = patience; c.reason == "timeout" {
+					o.HeaderTimeout = 100 * time.Millisecond
+				}
 			}, echo)
 			conn := rawDial(t, node)
 			if _, err := conn.Write(c.bytes); err != nil {
@@ -177,9 +179,7 @@ func TestTooManyConnectionsAreCut(t *testing.T) {
 }
 
 func TestGarbageNeverStopsThePort(t *testing.T) {
-	node, _ := testPort(t, func(o *Options) {
-		o.HeaderTimeout = 50 * time.Millisecond
-	}, echo)
+	node, _ := testPort(t, nil, echo)
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 200 {
 		b := AppendHeader(nil, Header{Kind: Kind(random.Uint32()), Cluster: testCluster, Partition: random.Uint32()})

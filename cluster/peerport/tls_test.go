@@ -81,7 +81,6 @@ func securedPort(t *testing.T, config *tls.Config) (*Port, func(reason string, n
 	t.Helper()
 	p, metrics := testPort(t, func(o *Options) {
 		o.TLS = fixed(config)
-		o.HeaderTimeout = 500 * time.Millisecond
 	}, echo)
 	return p, func(reason string, n float64) {
 		t.Helper()

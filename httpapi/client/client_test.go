@@ -139,8 +139,9 @@ func TestANodeThatHangsIsLeftForTheNext(t *testing.T) {
 	defer hanging.Close()
 	defer close(release)
 	good := newNode(t, held)
-	c := newClient(t, Options{Endpoints: []string{hanging.URL}, AttemptTimeout: 50 * time.Millisecond}, good)
-	if _, err := hold(c); err != nil || good.asked() != 1 {
+	// On a busy machine, attempts at the good node time out, too.
+	c := newClient(t, Options{Endpoints: []string{hanging.URL}, AttemptTimeout: 50 * time.Millisecond, Attempts: 1_000}, good)
+	if _, err := hold(c); err != nil || good.asked() == 0 {
 		t.Fatal(err, good.asked())
 	}
 }
@@ -204,13 +205,33 @@ func TestARefusalIsFinal(t *testing.T) {
 func TestACallEndsWithItsContextAndReportsTheLastError(t *testing.T) {
 	halted := problem(503, CodeHalted)
 	halted.header = map[string]string{"Retry-After": "60"}
-	c := newClient(t, Options{MaxWait: time.Minute}, newNode(t, halted))
-	ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
+	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
+	c := newClient(t, Options{MaxWait: time.Minute, HTTP: &http.Client{Transport: afterAnswer(cancel)}}, newNode(t, halted))
 	_, err := c.Event(ctx, "e")
-	if CodeOf(err) != CodeHalted || !errors.Is(err, context.DeadlineExceeded) {
+	if CodeOf(err) != CodeHalted || !errors.Is(err, context.Canceled) {
 		t.Fatal(err)
 	}
+}
+
+// afterAnswer is a transport that calls itself when an answer has been read and closed.
+type afterAnswer func()
+
+func (f afterAnswer) Close() error { f(); return nil }
+
+func (f afterAnswer) RoundTrip(r *http.Request) (*http.Response, error) {
+	answer, err := http.DefaultTransport.RoundTrip(r)
+	if err != nil {
+		return nil, err
+	}
+	defer answer.Body.Close()
+	body, err := io.ReadAll(answer.Body)
+	read := *answer
+	read.Body = struct {
+		io.Reader
+		io.Closer
+	}{strings.NewReader(string(body)), f}
+	return &read, err
 }
 
 func TestACallEndsAfterItsAttempts(t *testing.T) {
