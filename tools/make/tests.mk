@@ -64,18 +64,32 @@ NPMTEST := $(COMPILE) -o bin/test-npm/ ./cmd/parterre ./cmd/parterre-relay && no
 test-npm: npm $(OTHERS) ## both packages in Next.js, Deno, Bun and more; docs/OWN-SHOP.md and CLIENTS.md; needs Node.js 20, Chromium, PostgreSQL, PHP, Python, Java, .NET
 	$(NPMTEST) --test-concurrency=2 tools/js/tests/*.test.mjs
 
+# need fails unless the programs are in PATH, and names their Debian packages.
+need = @for tool in $1; do command -v $$tool >/dev/null || \
+	{ echo "make $@: no $$tool in PATH (Debian: apt install $(strip $2))"; exit 1; }; done
+
+# Debian keeps nginx and HAProxy where only root's PATH looks.
+test-proxies test-deploy: export PATH := $(PATH):/usr/sbin:/sbin
+
 test-proxies: ## the examples of docs/STREAM.md and BOX-OFFICE.md with curl; streams through nginx and HAProxy
-	@for tool in bash curl jq nginx haproxy; do command -v $$tool >/dev/null || \
-		{ echo "make test-proxies: no $$tool in PATH (Debian: apt install curl jq nginx-light haproxy)"; exit 1; }; done
+	$(call need,bash curl jq nginx haproxy,curl jq nginx-light haproxy)
 	$(call tagged,proxies)
 
-test-deploy: ## the commands of OPERATIONS.md, alerts, panels and HAProxy with real nodes; needs root, promtool, haproxy, systemd, age
+# Only the test programs get root, so that no file of root's lands in the user's build cache. sudo would replace PATH.
+AS_ROOT = $(if $(filter 0,$(shell id -u)),,sudo -n --preserve-env=TMPDIR,GOGC env "PATH=$(PATH)")
+test-deploy: ## the commands of OPERATIONS.md, alerts, panels and HAProxy with real nodes; needs root or sudo, Prometheus, and more
+	$(call need,prometheus promtool haproxy systemd-analyze age-keygen curl openssl ip unshare nsenter fallocate mount,\
+		prometheus haproxy systemd age curl openssl iproute2 util-linux mount)
+	@$(AS_ROOT) true || { echo "make test-deploy: it needs root, or sudo without a password"; exit 1; }
 	deploy/check.sh
-	$(call tagged,deploy)
+	$(call tagged,deploy) -parallel 8 -exec '$(AS_ROOT)'
 
-upgrade: ## three nodes of each release upgraded under load: one by one, back again, and all at once; RELEASES=6faf4ee
-	for release in $(RELEASES); do tools/with-old $$release $(GO) test -pgo=off -tags $(TAGS) -count=1 ./cmd/parterre \
+upgrade: ## nodes of each release upgraded under load, and back again; all requests between two versions; RELEASES=6faf4ee
+	for release in $(RELEASES); do tools/with-old $$release $(TEST) -parallel 5 ./cmd/parterre \
 		-run 'TestAnUpgrade|TestPromise2_' -v -args -old || exit 1; done
 
+# It builds programs of its own, because other parts run those in ./bin meanwhile. `make chaos-mixed` tries other seeds.
 chaos-short: ## a minute of chaos-mixed with the newest release
-	$(MAKE) --no-print-directory chaos-mixed OLD=$(lastword $(RELEASES)) CHAOSFLAGS="--minutes 1"
+	$(GO) build -pgo=off -tags $(TAGS),faults -ldflags '-s -w' -o bin/chaos-short/ ./cmd/parterre ./cmd/parterre-bench
+	tools/with-old $(lastword $(RELEASES)) bin/chaos-short/parterre-bench chaos --seed 7 --minutes 1 --round 6s \
+		--think 60ms $(CHAOSFLAGS) --old-binary
