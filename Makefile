@@ -48,8 +48,8 @@ PROCESSES := ./cmd/parterre ./cmd/released ./cmd/parterre-bench ./cmd/parterre-s
 # Packages without goroutines, and the simulator, whose order of goroutines the race detector would shuffle.
 # The others run in reverse order after actors, three at a time: the slowest begin first. Their tests mostly wait for
 # elections and disks, so more of them run at once than there may be cores. `make lint` vets.
-PURE := ./actors/seatmap/... ./actors/waitroom/... ./actors/command/... ./actors/chart/... ./actors/ops/... ./actors/pages \
-	./cluster/simulator ./raftlog/rebuild ./httpapi/roompage ./httpapi/seatmap/... ./docs \
+PURE := ./actors/seatmap/... ./actors/waitroom/... ./actors/command/... ./actors/chart/... ./actors/ops/... \
+	./actors/pages ./cluster/simulator ./raftlog/rebuild ./httpapi/roompage ./httpapi/seatmap/... ./docs \
 	./bench/quality ./bench/report/... ./bench/trace ./bench/venue
 
 # Less garbage collection costs memory, of which tests need little. By default the race detector waits a second at the end
@@ -143,7 +143,7 @@ lint-shell: ## ShellCheck for shell scripts, and actionlint for GitHub's workflo
 TABLES := ContractIsValid|ExamplesOfTheContract|EveryRouteNeedsIts|UnpaidPlacesTakeABounded|TheOrderOfFieldsNever
 
 test-concurrent:
-	$(TEST) $(RACE) -p 3 -parallel 3 -skip '$(TABLES)' ./actors \
+	$(TEST) $(RACE) -p 3 -parallel 4 -skip '$(TABLES)' ./actors \
 		$$($(GO) list -tags $(TAGS) ./... | grep -vxF "$$($(GO) list -tags $(TAGS) $(PURE) $(PROCESSES))" | sort -r)
 
 # The three slowest packages begin at once.

@@ -21,7 +21,7 @@ type listener struct {
 
 func (h *harness) listen(event, token string) *listener {
 	h.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
 	h.t.Cleanup(cancel)
 	r, err := http.NewRequestWithContext(ctx, "GET", h.urls[0]+"/v1/events/"+event+"/room/visitors/me/events", nil)
 	h.ok(err)

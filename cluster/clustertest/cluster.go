@@ -168,9 +168,9 @@ func (c *Cluster) Config(i int) cluster.Config {
 		Dialed:     func(to string, conn net.Conn) (net.Conn, error) { return c.Net.dialed(name, to, conn) },
 	}
 	if len(c.founders) > 1 {
-		// Half the heartbeats save processor time, and a busy machine causes fewer elections. The tests that start
-		// processes keep the defaults.
-		const interval = 2 * raftlog.DefaultHeartbeat
+		// Several clusters share one process under the race detector. With the default timeouts, a busy machine causes
+		// elections whose work causes more elections. The tests that start processes keep the defaults.
+		const interval = 4 * raftlog.DefaultHeartbeat
 		config.Timing = raftlog.Timing{Heartbeat: interval, Election: interval, LeaderLease: interval}
 	}
 	if i < len(c.founders) {

@@ -140,7 +140,8 @@ func TestANodeThatHangsIsLeftForTheNext(t *testing.T) {
 	defer close(release)
 	good := newNode(t, held)
 	// On a busy machine, attempts at the good node time out, too.
-	c := newClient(t, Options{Endpoints: []string{hanging.URL}, AttemptTimeout: 50 * time.Millisecond, Attempts: 1_000}, good)
+	options := Options{Endpoints: []string{hanging.URL}, AttemptTimeout: 50 * time.Millisecond, Attempts: 1_000}
+	c := newClient(t, options, good)
 	if _, err := hold(c); err != nil || good.asked() == 0 {
 		t.Fatal(err, good.asked())
 	}
@@ -207,7 +208,8 @@ func TestACallEndsWithItsContextAndReportsTheLastError(t *testing.T) {
 	halted.header = map[string]string{"Retry-After": "60"}
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	c := newClient(t, Options{MaxWait: time.Minute, HTTP: &http.Client{Transport: afterAnswer(cancel)}}, newNode(t, halted))
+	options := Options{MaxWait: time.Minute, HTTP: &http.Client{Transport: afterAnswer(cancel)}}
+	c := newClient(t, options, newNode(t, halted))
 	_, err := c.Event(ctx, "e")
 	if CodeOf(err) != CodeHalted || !errors.Is(err, context.Canceled) {
 		t.Fatal(err)

@@ -29,7 +29,8 @@ chaos-long: build ## the long run: ten times ten minutes, both log stores, three
 
 simulate: ## a thousand simulated runs of a cluster, each from its seed, in two processes; long random runs of the seat map
 	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./cluster/simulator -run 'TestSimulate$$' -v -seeds 1000 -duration 2m -processes 2 -timeout 3h
-	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./cluster/simulator -run TestASeedGivesTheSameRun -repeat-seeds 40 -busy $$((2 * $$(getconf _NPROCESSORS_ONLN))) -timeout 3h
+	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./cluster/simulator -run TestASeedGivesTheSameRun -repeat-seeds 40 \
+		-busy $$((2 * $$(getconf _NPROCESSORS_ONLN))) -timeout 3h
 	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./actors/seatmap -run 'Optimum|RandomHistories' -times 40 -timeout 3h
 
 mutants: build ## builds with planted bugs, each of which the check must find

@@ -77,14 +77,14 @@ test-proxies: ## the examples of docs/STREAM.md and BOX-OFFICE.md with curl; str
 
 # Only the test programs get root, so that no file of root's lands in the user's build cache. sudo would replace PATH.
 AS_ROOT = $(if $(filter 0,$(shell id -u)),,sudo -n --preserve-env=TMPDIR,GOGC env "PATH=$(PATH)")
-test-deploy: ## the commands of OPERATIONS.md, alerts, panels and HAProxy with real nodes; needs root or sudo, Prometheus, and more
+test-deploy: ## the commands of OPERATIONS.md, alerts, panels and HAProxy with real nodes; needs root or sudo
 	$(call need,prometheus promtool haproxy systemd-analyze age-keygen curl openssl ip unshare nsenter fallocate mount,\
 		prometheus haproxy systemd age curl openssl iproute2 util-linux mount)
 	@$(AS_ROOT) true || { echo "make test-deploy: it needs root, or sudo without a password"; exit 1; }
 	deploy/check.sh
 	$(call tagged,deploy) -parallel 8 -exec '$(AS_ROOT)'
 
-upgrade: ## nodes of each release upgraded under load, and back again; all requests between two versions; RELEASES=6faf4ee
+upgrade: ## nodes of each release upgraded under load, and back; requests between two versions; RELEASES=6faf4ee
 	for release in $(RELEASES); do tools/with-old $$release $(TEST) -parallel 5 ./cmd/parterre \
 		-run 'TestAnUpgrade|TestPromise2_' -v -args -old || exit 1; done
 
