@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cluster/clustertest"
@@ -62,9 +64,7 @@ func TestChangesThatANodeHasLostComeFromAPeer(t *testing.T) {
 	c.MakeEvent("opening", 200)
 	holdSeats(t, c.Node(0), 0, 40)
 	for _, n := range c.Nodes() {
-		if err := n.Snapshot(within(t, long)); err != nil {
-			t.Fatal(err)
-		}
+		snapshot(t, c, n)
 	}
 	holdSeats(t, c.Node(0), 40, 60)
 	partition := c.Node(0).PartitionOf("opening")
@@ -105,9 +105,7 @@ func TestJournalsAreTheSameAfterARollingUpgrade(t *testing.T) {
 	c.MakeEvent("opening", 200)
 	for i := range upgraded {
 		holdSeats(t, c.Node((i+1)%3), 20*i, 20*i+20)
-		if err := c.Node(i).Snapshot(within(t, long)); err != nil {
-			t.Fatal(err)
-		}
+		snapshot(t, c, c.Node(i))
 		c.Stop(i)
 		upgraded[i].Store(true)
 		holdSeats(t, c.Node((i+1)%3), 100+20*i, 100+20*i+20)
@@ -117,4 +115,16 @@ func TestJournalsAreTheSameAfterARollingUpgrade(t *testing.T) {
 	if got := waitSameChanges(t, c, partition); len(got) < 100 { // the first 20 may be older than the first journal
 		t.Errorf("only %d entries", len(got))
 	}
+}
+
+// snapshot makes a node write snapshots. Raft refuses that while the balancer transfers a leadership.
+func snapshot(t *testing.T, c *clustertest.Cluster, n *cluster.Node) {
+	t.Helper()
+	c.Wait("the end of a transfer", func() (bool, string) {
+		err := n.Snapshot(within(t, long))
+		if err != nil && !errors.Is(err, raft.ErrLeadershipTransferInProgress) {
+			t.Fatal(err)
+		}
+		return err == nil, fmt.Sprint(err)
+	})
 }

@@ -142,7 +142,7 @@ func slowElections() clustertest.Option {
 }
 
 func TestATimeoutIsUnknownOnlyIfTheCommandMayBeDecided(t *testing.T) {
-	c := clustertest.Start(t, 3, slowElections())
+	c := clustertest.Start(t, 3, slowElections(), clustertest.Partitions(1)) // so the balancer moves no leadership
 	c.MakeEvent("opening", 10)
 	leader := c.Leader("opening")
 	h := clustertest.Hold("opening", "S-1")
