@@ -98,7 +98,8 @@ func TestBrowserAnOrganisersDay(t *testing.T) {
 	b.drawBox()
 	b.until(`document.getElementById("drawn").textContent.includes("Places in the box")`)
 	b.check("organiser-box")
-	chosen := strings.Count(b.eval(`(f => f.seats.value + "," + f.tables.value)(document.forms.allotment.elements)`), ",") + 1
+	names := b.eval(`(f => f.seats.value + "," + f.tables.value)(document.forms.allotment.elements)`)
+	chosen := len(strings.FieldsFunc(names, func(r rune) bool { return r == ',' })) // the box may have no table
 	b.press("Keep these places")
 	b.until(`document.body.textContent.includes("“fans” is changed")`)
 	all, err := s.core.Allotments(t.Context(), mozart, client.Strong())
