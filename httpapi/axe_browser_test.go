@@ -4,29 +4,20 @@ package httpapi
 
 import (
 	"context"
-	"os"
 	"path/filepath"
 	"testing"
 
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
+
+	"github.com/parterre/parterre/internal/browsertest"
 )
 
 // passesAxe checks the current page with axe-core, which `make test-browser` fetches.
 func (b *browser) passesAxe(what string) {
 	b.t.Helper()
-	script, err := os.ReadFile("seatmap/node_modules/axe-core/axe.min.js")
-	if err != nil {
-		b.t.Fatal("axe-core is not there: run `make test-browser`, or `npm ci` in httpapi/seatmap")
-	}
-	b.eval(string(script) + `; window.findings = undefined;
-		axe.run({ resultTypes: ["violations"] }).then(({ violations }) => {
-			window.findings = violations.flatMap(v => v.nodes.map(n => v.id + " " + n.target + ": " + n.failureSummary));
-		}, e => { window.findings = [String(e)]; });
-		""`)
-	b.until("axe-core to have looked", func() bool { return b.eval(`String(!!window.findings)`) == "true" })
-	if got := b.eval(`findings.join("\n")`); got != "" {
+	if got := browsertest.Axe(b.t, b.ctx, ".."); got != "" {
 		b.t.Errorf("%s:\n%s", what, got)
 	}
 }

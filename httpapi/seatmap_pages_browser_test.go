@@ -20,6 +20,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/browsertest"
 )
 
 // ownPage is a developer's page with the strictest policy. It records the map's callbacks and warnings in told.
@@ -67,12 +68,10 @@ func (b *browser) showOwn(address, options string, width, height int64) mapPage 
 // holds waits until an expression is true.
 func (p mapPage) holds(expression string) {
 	p.t.Helper()
-	end := time.Now().Add(time.Minute)
-	for ; p.eval(`String(!!(`+expression+`))`) != "true"; time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(end) {
-			p.t.Fatalf("waited in vain for %s; the page has %s", expression, p.eval(`told + " " + map?.root.innerText`))
-		}
-	}
+	browsertest.Until(p.t, expression, func() (bool, string) {
+		state := p.eval(`(` + expression + `) ? "" : "the page has " + window.told + " " + window.map?.root.innerText`)
+		return state == "", state
+	})
 }
 
 func TestBrowserSeatMapInAPageOfOnesOwn(t *testing.T) {

@@ -37,6 +37,7 @@ func TestBrowserSeatMapKeepsTheHoldThatAnotherTabHasStored(t *testing.T) {
 }
 
 func TestBrowserSeatMapFindsNamesInEitherUnicodeForm(t *testing.T) {
+	t.Parallel()
 	inBothForms(t, func(h *spelled) {
 		p := newBrowser(h.harness).showMap("e", "type="+url.QueryEscape(h.sent.String("Réduit")))
 		p.eval(`map.select(["` + h.sent.String("Véranda-1-2") + `"]), ""`)

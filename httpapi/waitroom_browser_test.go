@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -21,6 +20,7 @@ import (
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/waitroom"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/browsertest"
 )
 
 // browser is a phone that shows the page, or one of its tabs.
@@ -30,31 +30,15 @@ type browser struct {
 }
 
 func newBrowser(h *harness) *browser {
-	t := h.t
-	t.Helper()
-	options := []chromedp.ExecAllocatorOption{
-		chromedp.Headless, chromedp.NoSandbox,
-		chromedp.Flag("force-color-profile", "srgb"),
-	}
-	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
-		if path, err := exec.LookPath(name); err == nil {
-			options = append(options, chromedp.ExecPath(path))
-			break
-		}
-	}
-	allocator, stop := chromedp.NewExecAllocator(context.Background(), options...)
-	t.Cleanup(stop)
-	ctx, cancel := chromedp.NewContext(allocator)
-	t.Cleanup(cancel)
-	return &browser{harness: h, ctx: ctx}
+	h.t.Helper()
+	return &browser{harness: h, ctx: browsertest.New(h.t)}
 }
 
 // tab opens another tab; before is a script that runs ahead of the page's own.
 func (b *browser) tab(before string) *browser {
 	b.t.Helper()
-	b.do() // a browser must run to have tabs
-	ctx, cancel := chromedp.NewContext(b.ctx)
-	b.t.Cleanup(cancel)
+	ctx := browsertest.Tab(b.t, b.ctx)
+	before = "if (location.host) {" + before + "}" // about:blank has no storage
 	_, err := chromedp.Call(ctx, devtools.AddScriptToEvaluateOnNewDocument,
 		devtools.AddScriptToEvaluateOnNewDocumentParams{Source: before})
 	b.ok(err)
@@ -103,7 +87,7 @@ func (b *browser) shows(state string) {
 
 func (b *browser) until(what string, done func() bool) {
 	b.t.Helper()
-	b.cluster.Wait(what, func() (bool, string) { return done(), "" })
+	browsertest.Until(b.t, what, func() (bool, string) { return done(), "" })
 }
 
 // keep saves a screenshot, if the caller of the tests asked for screenshots.

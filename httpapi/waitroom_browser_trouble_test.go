@@ -22,6 +22,7 @@ import (
 	"github.com/chromedp/chromedp/device"
 
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/browsertest"
 )
 
 // between answers a request itself, or passes it to the node.
@@ -67,7 +68,7 @@ func (b *browser) kept(event string) string {
 func (b *browser) reads(part string) {
 	b.t.Helper()
 	text := ""
-	b.cluster.Wait("the page to say "+part, func() (bool, string) {
+	browsertest.Until(b.t, "the page to say "+part, func() (bool, string) {
 		text = b.eval(`document.body.innerText`)
 		return strings.Contains(text, part), text
 	})
@@ -127,21 +128,24 @@ func TestBrowserThatCannotRunThePageSaysSo(t *testing.T) {
 	})
 	b := newBrowser(h)
 	for name, c := range map[string]struct {
-		before string
-		change func(body string, policy *string) string
+		before, throws string
+		change         func(body string, policy *string) string
 	}{
-		"no fetch": {"delete window.fetch", func(body string, _ *string) string { return body }},
-		"syntax that it does not know": {"", func(body string, policy *string) string {
+		"no fetch": {"delete window.fetch", "fetch is not defined", func(body string, _ *string) string { return body }},
+		"syntax that it does not know": {"", "SyntaxError", func(body string, policy *string) string {
 			*policy = ""
 			return strings.Replace(body, "const WORDS = {", "const WORDS = @{", 1)
 		}},
-		"no scripts": {"", func(body string, policy *string) string {
+		"no scripts": {"", "", func(body string, policy *string) string {
 			*policy = "script-src 'none'"
 			return body
 		}},
 	} {
 		change = c.change
 		tab := b.tab(c.before)
+		if c.throws != "" {
+			browsertest.Allow(tab.ctx, c.throws)
+		}
 		tab.do(chromedp.EmulateViewport(390, 844), chromedp.Navigate(front.URL+"/room/opening"))
 		tab.reads("you do not have a place yet")
 		tab.keep("cannot-run-" + strings.ReplaceAll(name, " ", "-"))
@@ -192,6 +196,7 @@ func TestBrowserThatStoresNothingKeepsItsPlace(t *testing.T) {
 // TestBrowserFindsTheRoomBelowAPath covers a shop that serves the nodes below a path, and a shop that serves only the
 // page, elsewhere.
 func TestBrowserFindsTheRoomBelowAPath(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		page   string
 		public bool

@@ -18,6 +18,7 @@ window.fetch = (request) => window.stalled && request.method === "GET"
 	? new Promise(() => { window.waits = true; }) : realFetch(request);`
 
 func TestBrowserATabThatIsOutOfDateKeepsThePlaceThatAnotherHasWon(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name, shows, button string
 		width               int64

@@ -15,6 +15,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/browsertest"
 )
 
 // allowNotifications grants the browser's permission for notifications.
@@ -85,7 +86,7 @@ func (s *street) push(t *testing.T, n int) string {
 func TestBrowserShowsNewsOnThePhone(t *testing.T) {
 	s := open(t)
 	anna := newBuyer(t).buy(s, "anna", "1")
-	p := newPhone(t)
+	p := phoneIn(t, browsertest.Alone(t))
 	p.allowNotifications(s.shop)
 	p.do(chromedp.Navigate(anna.at.String()))
 	p.subscribe(s.device)

@@ -6,19 +6,20 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/internal/browsertest"
 )
 
 // phone is a browser on a phone.
@@ -27,20 +28,15 @@ type phone struct {
 	ctx context.Context
 }
 
-func newPhone(t *testing.T, options ...chromedp.ExecAllocatorOption) *phone {
+func newPhone(t *testing.T) *phone {
 	t.Helper()
-	options = append(options, chromedp.Headless, chromedp.NoSandbox)
-	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
-		if path, err := exec.LookPath(name); err == nil {
-			options = append(options, chromedp.ExecPath(path))
-			break
-		}
-	}
-	allocator, stop := chromedp.NewExecAllocator(context.Background(), options...)
-	t.Cleanup(stop)
-	ctx, cancel := chromedp.NewContext(allocator)
-	t.Cleanup(cancel)
-	p := &phone{t, ctx}
+	return phoneIn(t, browsertest.New(t))
+}
+
+// phoneIn makes a tab the screen of a phone.
+func phoneIn(t *testing.T, tab context.Context) *phone {
+	t.Helper()
+	p := &phone{t, tab}
 	p.resize(844)
 	return p
 }
@@ -61,15 +57,10 @@ func (p *phone) do(steps ...chromedp.Action[chromedp.Void]) {
 // until waits until an expression is true in the page, whichever that is by then.
 func (p *phone) until(expression string) {
 	p.t.Helper()
-	for end := time.Now().Add(patience); ; time.Sleep(100 * time.Millisecond) {
+	browsertest.Until(p.t, expression, func() (bool, string) {
 		is, err := chromedp.Run(p.ctx, chromedp.Evaluate[bool]("!!("+expression+")"))
-		if err == nil && is {
-			return
-		}
-		if time.Now().After(end) {
-			p.t.Fatalf("it is never so: %s: %v", expression, err)
-		}
-	}
+		return err == nil && is, fmt.Sprint(err)
+	})
 }
 
 func (p *phone) eval(expression string) string {
@@ -125,17 +116,8 @@ func (p *phone) prefer(scheme string) {
 // axe returns the findings of axe-core. It stops the page's timers, since a reload would remove axe-core.
 func (p *phone) axe() string {
 	p.t.Helper()
-	axe, err := os.ReadFile("../../httpapi/seatmap/node_modules/axe-core/axe.min.js")
-	if err != nil {
-		p.t.Fatal("axe-core is not there: run `make test-browser`")
-	}
 	p.eval(`for (let i = setTimeout(() => {}); i > 0; i--) clearTimeout(i); ""`)
-	p.eval(string(axe) + `; window.findings = undefined;
-		axe.run({ resultTypes: ["violations"] }).then(({ violations }) => {
-			window.findings = violations.flatMap(v => v.nodes.map(n => v.id + " " + n.target + ": " + n.failureSummary));
-		}); ""`)
-	p.until("window.findings")
-	return p.eval(`findings.join("\n")`)
+	return browsertest.Axe(p.t, p.ctx, "../..")
 }
 
 // press presses a button of the seat map by its text.
@@ -212,11 +194,6 @@ func (p *phone) isLight() {
 // scan reads the first ticket's code with a scanner, from the screen and from the sheet to print.
 func (p *phone) scan() {
 	p.t.Helper()
-	for tool, debian := range map[string]string{"zbarimg": "zbar-tools", "pdftoppm": "poppler-utils"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			p.t.Skipf("no %s in PATH (Debian: apt install %s)", tool, debian)
-		}
-	}
 	p.eval(`document.querySelector(".code").scrollIntoView({ block: "center" }), ""`)
 	want := p.eval(`document.querySelector(".ticket small").textContent`) + "/"
 	sheet := newBuyer(p.t).get(p.eval(`location.href`) + "/tickets.pdf").page
@@ -229,9 +206,14 @@ func (p *phone) scan() {
 	}
 }
 
+var debianPackages = map[string]string{"zbarimg": "zbar-tools", "pdftoppm": "poppler-utils"}
+
 // pipe runs a program with an input, and returns its output.
 func (p *phone) pipe(input []byte, name string, args ...string) []byte {
 	p.t.Helper()
+	if _, err := exec.LookPath(name); err != nil {
+		p.t.Fatalf("no %s in PATH (Debian: apt install %s)", name, debianPackages[name])
+	}
 	command := exec.CommandContext(p.t.Context(), name, args...)
 	command.Stdin = bytes.NewReader(input)
 	output, err := command.Output()

@@ -18,11 +18,13 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/browsertest"
 )
 
 // onBothScreens runs a test on a phone and on a desktop, each with a shop of its own.
 func onBothScreens(t *testing.T, test func(t *testing.T, s *street, p *phone, width string)) {
 	t.Helper()
+	t.Parallel()
 	for _, size := range [][2]int64{{390, 844}, {1280, 800}} {
 		width := fmt.Sprint(size[0])
 		t.Run(width, func(t *testing.T) {
@@ -193,9 +195,7 @@ func TestBrowserEveryHoldIsShownSomewhere(t *testing.T) {
 		p.goToMap(event)
 		p.until(fmt.Sprintf(`seatMap().cart.held && chosen() === %q`, second))
 
-		ctx, closeTab := chromedp.NewContext(p.ctx)
-		defer closeTab()
-		tab := &phone{t, ctx}
+		tab := &phone{t, browsertest.Tab(t, p.ctx)}
 		tab.goToMap(event)
 		tab.until(fmt.Sprintf(`seatMap().cart.held && chosen() === %q`, second))
 		tab.press("Continue")

@@ -20,6 +20,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/browsertest"
 )
 
 // film shows a code to the camera.
@@ -73,9 +74,9 @@ func TestBrowserAtTheGate(t *testing.T) {
 		}
 		return false
 	})
-	b := &phoneBrowser{newPhone(t, chromedp.Flag("use-fake-device-for-media-stream", true),
+	b := &phoneBrowser{phoneIn(t, browsertest.Alone(t, chromedp.Flag("use-fake-device-for-media-stream", true),
 		chromedp.Flag("use-fake-ui-for-media-stream", true),
-		chromedp.Flag("use-file-for-fake-video-capture", film(t, codeOf(0)))), address}
+		chromedp.Flag("use-file-for-fake-video-capture", film(t, codeOf(0))))), address}
 	b.signIn(gatePath, s.key(t, "gustav", "gate"))
 	b.until(`document.getElementById("state").textContent.includes("The list has 4 tickets")`)
 	b.fill("Gate", "N2")

@@ -14,7 +14,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-var pairs = flag.Int("pairs", 20, "how often two neighbours are clicked, at each of five sizes and in each page")
+// Six rounds combine finger and mouse with both distances.
+var pairs = flag.Int("pairs", 6, "how often two neighbours are clicked, at each of five sizes and in each page")
 
 // screen gives the browser a screen that can be touched.
 func (p *phone) screen(width, height int64) {
@@ -81,6 +82,7 @@ func (s *street) showToOthers(t *testing.T) string {
 
 // Both seats are aimed at before the first click, as a hand does it.
 func TestBrowserTwoNeighboursAreTheSeatsThatWereClicked(t *testing.T) {
+	t.Parallel()
 	for _, name := range []string{"shop", "till", "others"} {
 		t.Run(name, func(t *testing.T) {
 			s := open(t)

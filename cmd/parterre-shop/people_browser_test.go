@@ -14,13 +14,15 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 )
 
-// onPhoneAndDesk runs a test at 390 and at 1280 points, with touch.
-func onPhoneAndDesk(t *testing.T, test func(t *testing.T, p *phone, width string)) {
+// onPhoneAndDesk runs a test at 390 and at 1280 points, with touch, each with a shop of its own.
+func onPhoneAndDesk(t *testing.T, openShop func(*testing.T) *street, test func(*testing.T, *street, *phone, string)) {
+	t.Parallel()
 	for _, width := range []int64{390, 1280} {
 		t.Run(fmt.Sprint(width), func(t *testing.T) {
+			s := openShop(t)
 			p := newPhone(t)
 			p.do(chromedp.EmulateViewport(width, 844, chromedp.EmulateTouch))
-			test(t, p, fmt.Sprint(width))
+			test(t, s, p, fmt.Sprint(width))
 		})
 	}
 }
@@ -32,9 +34,8 @@ func (b *phoneBrowser) reads(text string) {
 
 // Staff give an event its zone and end, a buyer passes a ticket on, and the friend is found at the gate.
 func TestBrowserAFriendComesToAnEventOnTour(t *testing.T) {
-	onPhoneAndDesk(t, func(t *testing.T, p *phone, width string) {
+	onPhoneAndDesk(t, openInZurich, func(t *testing.T, s *street, p *phone, width string) {
 		const when = "1 May 2030, 19:30–22:15 (London time)"
-		s := openInZurich(t)
 		b := &phoneBrowser{p, s.shop}
 		b.signIn("/staff/events/"+shoptest.Event+"/times", s.key(t, "olga", "planner", "box_office", "gate"))
 		b.until(`document.querySelector('#zones option') && document.getElementById("zones").innerHTML.includes("London")`)
@@ -74,8 +75,7 @@ func TestBrowserAFriendComesToAnEventOnTour(t *testing.T) {
 }
 
 func TestBrowserScannersOfAnyCountryWithAndWithoutConnection(t *testing.T) {
-	onPhoneAndDesk(t, func(t *testing.T, p *phone, width string) {
-		s := open(t)
+	onPhoneAndDesk(t, open, func(t *testing.T, s *street, p *phone, width string) {
 		signer, ways := s.openBooks(t).TicketSigner, mistypings()
 		anna := newBuyer(t).choose(s, "1").pay("anna")
 		old := anna.tickets()[0]

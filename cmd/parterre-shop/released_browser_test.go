@@ -89,6 +89,7 @@ func openPausedRoom(t *testing.T, api *client.Client) {
 }
 
 func TestBrowserOfAReleaseKeepsItsPlaceInTheRoom(t *testing.T) {
+	t.Parallel()
 	released.Each(t, "browser-room.json", func(t *testing.T, file string) {
 		node := startSmallSale(t)
 		api := plainClient(t, node)
@@ -115,6 +116,7 @@ func TestBrowserOfAReleaseKeepsItsPlaceInTheRoom(t *testing.T) {
 }
 
 func TestBrowserOfAReleaseKeepsItsCart(t *testing.T) {
+	t.Parallel()
 	released.Each(t, "browser-cart.json", func(t *testing.T, file string) {
 		node := startSmallSale(t)
 		api := plainClient(t, node)
@@ -133,6 +135,7 @@ func TestBrowserOfAReleaseKeepsItsCart(t *testing.T) {
 
 // A scan that a phone made without a connection reaches the cluster after the upgrade.
 func TestBrowserOfAReleaseSendsItsScans(t *testing.T) {
+	t.Parallel()
 	released.Each(t, "browser-gate.json", func(t *testing.T, file string) {
 		s := openAt(t, startSmallSale(t), func(*config) {})
 		_, tickets := s.sellSeats(t, 1)

@@ -27,6 +27,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/browsertest"
 )
 
 const figaro = "tour:figaro"
@@ -44,7 +45,7 @@ func TestBrowserAroundASale(t *testing.T) {
 	db := s.openBooks(t)
 	writeBuyers(t, db, listing.MinBuyers, mozart, figaro)
 	key := s.key(t, "olga", "box_office", "planner")
-	b := &phoneBrowser{newPhone(t, chromedp.IgnoreCertErrors), shop}
+	b := &phoneBrowser{phoneIn(t, browsertest.Alone(t, chromedp.IgnoreCertErrors)), shop}
 	b.signIn("/staff/events/"+mozart+"/sell", key)
 	b.sellByTelephone(s)
 	b.helpBesideATicket(desk, key)
@@ -170,8 +171,7 @@ func (b *phoneBrowser) frame() *phoneBrowser {
 		}
 		for _, target := range targets {
 			if target.Type == "iframe" {
-				ctx, cancel := chromedp.NewContext(b.ctx, chromedp.WithTargetID(target.TargetID), chromedp.WithDetachOnCancel())
-				b.t.Cleanup(cancel)
+				ctx := browsertest.Tab(b.t, b.ctx, chromedp.WithTargetID(target.TargetID), chromedp.WithDetachOnCancel())
 				return &phoneBrowser{&phone{b.t, ctx}, b.shop}
 			}
 		}

@@ -100,3 +100,6 @@ reports-agree: ## 10,000 purchases, returned, exchanged and passed on while pric
 relay-kills: ## the relay killed 400 times while it copies 200,000 orders, nodes and PostgreSQL killed, too; about half an hour
 	nice $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-relay \
 		-run TestARelayThatIsKilled -v -args -orders 200000 -kills 400
+
+browser-long: ## two neighbouring seats clicked 42 times, at each of five sizes and in three pages; needs Chromium
+	$(TEST) -tags $(TAGS),browser ./cmd/parterre-shop -run TestBrowserTwoNeighbours -v -args -pairs 42

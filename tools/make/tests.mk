@@ -33,11 +33,9 @@ MODULES := httpapi/seatmap/node_modules/.package-lock.json
 $(MODULES): httpapi/seatmap/package-lock.json
 	cd httpapi/seatmap && npm ci --no-audit --no-fund
 
-test-browser: $(MODULES) ## the buyers' pages in headless Chromium; SHOTS=dir saves screenshots; needs npm, too
-	@command -v chromium >/dev/null || command -v chromium-browser >/dev/null || command -v google-chrome >/dev/null || \
-		{ echo "make test-browser: no Chromium in PATH (Debian: apt install chromium)"; exit 1; }
+test-browser: $(MODULES) ## all pages in Chromium; needs npm, fonts-dejavu-core, poppler-utils, zbar-tools; SHOTS=dir
 	node --test cmd/parterre-shop/internal/staff/decide_test.mjs
-	SHOTS=$(SHOTS) $(call tagged,browser)
+	SHOTS=$(SHOTS) $(call tagged,browser) -parallel 3
 
 MAILCHECK := tools/mail/node_modules/.package-lock.json
 $(MAILCHECK): tools/mail/package-lock.json
