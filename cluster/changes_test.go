@@ -9,8 +9,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/hashicorp/raft"
-
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cluster/clustertest"
@@ -64,7 +62,9 @@ func TestChangesThatANodeHasLostComeFromAPeer(t *testing.T) {
 	c.MakeEvent("opening", 200)
 	holdSeats(t, c.Node(0), 0, 40)
 	for _, n := range c.Nodes() {
-		snapshot(t, c, n)
+		if err := n.Snapshot(within(t, long)); err != nil {
+			t.Fatal(err)
+		}
 	}
 	holdSeats(t, c.Node(0), 40, 60)
 	partition := c.Node(0).PartitionOf("opening")
@@ -105,7 +105,9 @@ func TestJournalsAreTheSameAfterARollingUpgrade(t *testing.T) {
 	c.MakeEvent("opening", 200)
 	for i := range upgraded {
 		holdSeats(t, c.Node((i+1)%3), 20*i, 20*i+20)
-		snapshot(t, c, c.Node(i))
+		if err := c.Node(i).Snapshot(within(t, long)); err != nil {
+			t.Fatal(err)
+		}
 		c.Stop(i)
 		upgraded[i].Store(true)
 		holdSeats(t, c.Node((i+1)%3), 100+20*i, 100+20*i+20)
@@ -115,16 +117,4 @@ func TestJournalsAreTheSameAfterARollingUpgrade(t *testing.T) {
 	if got := waitSameChanges(t, c, partition); len(got) < 100 { // the first 20 may be older than the first journal
 		t.Errorf("only %d entries", len(got))
 	}
-}
-
-// snapshot makes a node write snapshots. Raft refuses that while the balancer transfers a leadership.
-func snapshot(t *testing.T, c *clustertest.Cluster, n *cluster.Node) {
-	t.Helper()
-	c.Wait("the end of a transfer", func() (bool, string) {
-		err := n.Snapshot(within(t, long))
-		if err != nil && !errors.Is(err, raft.ErrLeadershipTransferInProgress) {
-			t.Fatal(err)
-		}
-		return err == nil, fmt.Sprint(err)
-	})
 }

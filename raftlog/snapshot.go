@@ -32,6 +32,8 @@ const (
 	installRest = 4
 	// snapshotRetry is the pause after a snapshot that failed.
 	snapshotRetry = 5 * time.Second
+	// transferPoll is the pause after Raft has refused a snapshot because of a leadership transfer.
+	transferPoll = 100 * time.Millisecond
 )
 
 // snapshot streams a frozen state to the disk while later entries are applied.
@@ -177,9 +179,20 @@ func (g *Group) snapshotLoop() {
 	}
 }
 
-// Snapshot writes a snapshot now. It does nothing if no entry was applied since the last snapshot.
+// Snapshot writes a snapshot now, or after a leadership transfer that is under way. It does nothing if no entry was
+// applied since the last snapshot.
 func (g *Group) Snapshot(ctx context.Context) error {
-	return g.wait(ctx, g.snapshot)
+	for {
+		err := g.wait(ctx, g.snapshot)
+		if !errors.Is(err, raft.ErrLeadershipTransferInProgress) {
+			return err
+		}
+		select {
+		case <-time.After(transferPoll):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
 }
 
 func (g *Group) snapshot() error {
