@@ -286,7 +286,10 @@ type nodeLog struct {
 }
 
 // alarms are log messages that indicate a bug. A panic counts even if it was recovered.
-var alarms = []string{"panic", "fatal error:", "DATA RACE", "partition halted", "link: malformed frame"}
+var alarms = []string{
+	"panic", "fatal error:", "DATA RACE", "partition halted",
+	"link: malformed frame", "link cannot read a forwarded command",
+}
 
 func newNodeLog(dir string, problem func(string, ...any)) (*nodeLog, error) {
 	return &nodeLog{dir: dir, problem: problem, files: map[string]*os.File{}}, os.MkdirAll(dir, 0o750)
