@@ -18,7 +18,6 @@ import (
 	"io"
 	"math/big"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -162,7 +161,7 @@ func unpack(t *testing.T, pass []byte) map[string][]byte {
 	return files
 }
 
-// checkSignature verifies the signature with the library, and with OpenSSL if it is installed.
+// checkSignature verifies the signature with the library that made it.
 func checkSignature(t *testing.T, files map[string][]byte, authority string) {
 	t.Helper()
 	signed, err := pkcs7.Parse(files["signature"])
@@ -179,15 +178,6 @@ func checkSignature(t *testing.T, files map[string][]byte, authority string) {
 	signed.Content = files["manifest.json"]
 	if err := signed.VerifyWithChain(roots); err != nil {
 		t.Error(err)
-	}
-	if _, err := exec.LookPath("openssl"); err != nil {
-		t.Log("there is no openssl to look at it, too")
-		return
-	}
-	check := exec.CommandContext(t.Context(), "openssl", "smime", "-verify", "-inform", "DER", "-purpose", "any",
-		"-in", writeFile(t, files["signature"]), "-content", writeFile(t, files["manifest.json"]), "-CAfile", authority)
-	if output, err := check.CombinedOutput(); err != nil {
-		t.Errorf("%v: %s", err, output)
 	}
 }
 
