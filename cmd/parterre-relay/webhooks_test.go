@@ -215,8 +215,15 @@ func TestARecoveredEndpointGetsPendingChanges(t *testing.T) {
 // Both programs may be started together on an empty database: what was sold before is copied, and not sent.
 func TestANewEndpointGetsNothingFromBefore(t *testing.T) {
 	db, shop := startSales(t), startReceiver(t, nil)
+	execute(t, db, `create table attempts ();
+		create function note() returns trigger language plpgsql
+			as 'begin insert into attempts default values; return null; end';
+		create trigger note after insert on webhook_endpoints for each statement execute function note()`)
 	startSender(t, db, shop)
-	time.Sleep(time.Second) // without a rule, it would begin now
+	await(t, "the sender tries to begin before anything is copied", func() bool {
+		var tried bool
+		return db.QueryRowContext(t.Context(), `select count(*) > 0 from attempts`).Scan(&tried) == nil && tried
+	})
 	execute(t, db, `insert into positions values (0, '1')`)
 	change := func(revision int, at string) {
 		t.Helper()

@@ -34,8 +34,6 @@ type asking struct {
 func openAsking(t *testing.T) *asking {
 	t.Helper()
 	in := openPlayhouse(t)
-	_, err := in.core.PatchEvent(t.Context(), cosi, client.Settings{DoorsOpenAt: new(time.Now().Add(-time.Hour))})
-	succeeds(t, err)
 	a := &asking{
 		in, in.signIn(t, cosiQuestions, in.key(t, "olga", "planner", "box_office", "gate")),
 		in.signIn(t, cosiGate, in.key(t, "sam", "gate")),
@@ -44,7 +42,11 @@ func openAsking(t *testing.T) *asking {
 	a.adds("Kind of answer", "A choice from a list", "Question in English", "Meal", "Question in German", "Essen",
 		"List in English", "Meat\r\nFish\r\nVegetarian", "Shown at the gate", "x")
 	a.adds("Question in English", "Allergies")
-	time.Sleep(time.Second) // for which the shop caches an event
+	// The shop caches an event together with its questions. A page that has this later change has the questions, too.
+	doors := time.Now().Add(-time.Hour).UTC()
+	_, err := in.core.PatchEvent(t.Context(), cosi, client.Settings{DoorsOpenAt: &doors})
+	succeeds(t, err)
+	newBuyer(t).get(in.shop + "/e/" + cosi).sees(`"doorTime":"` + doors.Format(time.DateOnly))
 	return a
 }
 

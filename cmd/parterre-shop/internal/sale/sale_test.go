@@ -10,7 +10,9 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"runtime"
+	"runtime/pprof"
 	"strings"
 	"sync"
 	"testing"
@@ -642,9 +644,18 @@ func TestABuyerWaitsForAStepThatIsUnderWay(t *testing.T) {
 			t.Errorf("%+v, %v", p, err)
 		}
 	})
-	time.Sleep(50 * time.Millisecond) // so that it has looked; if not, this shows less
+	for !t.Failed() && !isAwaiting() { // Await either pauses, or returns too early
+		time.Sleep(10 * time.Millisecond)
+	}
 	close(network.answer)
 	buying.Wait()
+}
+
+// isAwaiting reports whether a goroutine pauses in Await, and so has found its purchase busy.
+func isAwaiting() bool {
+	var stacks strings.Builder
+	_ = pprof.Lookup("goroutine").WriteTo(&stacks, 2) // a Builder takes everything
+	return regexp.MustCompile(`\[select.*\n\S+\(\*Sale\)\.Await\(`).MatchString(stacks.String())
 }
 
 // Others may use the same account at the provider: a shop for tests, say, with copied settings.
