@@ -35,6 +35,7 @@ func (h *heard) has(message string) bool {
 }
 
 func TestAnotherRelayTakesOverFromOneThatVanishes(t *testing.T) {
+	t.Parallel()
 	const (
 		sends = "this relay sends the webhooks"
 		waits = "another relay sends the webhooks; this one takes over when that one ends"
@@ -55,7 +56,7 @@ func TestAnotherRelayTakesOverFromOneThatVanishes(t *testing.T) {
 	for name, pooled := range map[string]bool{"direct": false, "pooled": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			dsn := pgtest.Start(t).DSN()
+			dsn := pgtest.Database(t)
 			if pooled {
 				dsn = pgtest.Pooler(t, dsn)
 			}

@@ -32,8 +32,8 @@ import (
 )
 
 var (
-	orders = flag.Int("orders", 3_000, "orders that are copied while the relay is killed")
-	kills  = flag.Int("kills", 40, "how often the relay is killed")
+	orders = flag.Int("orders", 1_000, "orders that are copied while the relay is killed")
+	kills  = flag.Int("kills", 20, "how often the relay is killed")
 )
 
 // asRelay makes the test's binary the relay.
@@ -44,31 +44,55 @@ func TestMain(m *testing.M) {
 		main()
 		return
 	}
-	flag.Parse()
-	os.Exit(m.Run())
+	var err error
+	if programs, err = os.MkdirTemp("", "programs"); err != nil {
+		panic(err)
+	}
+	defer func() { _ = os.RemoveAll(programs) }()
+	m.Run()
 }
+
+// programs is a directory that lasts as long as the tests.
+var programs string
+
+// buildNode builds parterre once, and returns its path.
+var buildNode = sync.OnceValues(func() (string, error) {
+	binary := filepath.Join(programs, "parterre")
+	output, err := exec.Command("go", "build", "-pgo=off", "-buildvcs=false", "-ldflags=-s -w",
+		"-tags", "hashicorpmetrics,nomsgpack", "-o", binary, "../parterre").CombinedOutput()
+	if err != nil {
+		return "", fmt.Errorf("%w: %s", err, output)
+	}
+	return binary, nil
+})
 
 // patience bounds whatever a test waits for.
 const patience = 5 * time.Minute
 
-func startDatabase(t *testing.T) (pgtest.Server, *sql.DB) {
+// startDatabase makes an empty database, and lets the test run beside others.
+func startDatabase(t *testing.T) (dsn string, db *sql.DB) {
 	t.Helper()
-	d := pgtest.Start(t)
-	db, err := (&config{database: d.DSN()}).open()
+	t.Parallel()
+	dsn = pgtest.Database(t)
+	return dsn, openDatabase(t, dsn)
+}
+
+func openDatabase(t *testing.T, dsn string) *sql.DB {
+	t.Helper()
+	db, err := (&config{database: dsn}).open()
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = db.Close() })
-	return d, db
+	return db
 }
 
-// startNodes builds parterre and starts three nodes.
+// startNodes starts three nodes.
 func startNodes(t *testing.T, args ...string) (*nodes.Cluster, *client.Client) {
 	t.Helper()
-	binary := filepath.Join(t.TempDir(), "parterre")
-	build := exec.CommandContext(t.Context(), "go", "build", "-pgo=off", "-tags", "hashicorpmetrics,nomsgpack", "-o", binary, "../parterre")
-	if output, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, output)
+	binary, err := buildNode()
+	if err != nil {
+		t.Fatal(err)
 	}
 	cluster, err := nodes.Start(nodes.Options{Binary: binary, Dir: filepath.Join(t.TempDir(), "nodes"), Count: 3, Args: args})
 	if err != nil {
@@ -97,7 +121,6 @@ type relay struct {
 
 func startRelay(t *testing.T, args ...string) *relay {
 	t.Helper()
-	t.Setenv(asRelay, "1")
 	r := &relay{t: t, args: args}
 	r.start()
 	t.Cleanup(func() { r.Kill() })
@@ -110,9 +133,13 @@ func (r *relay) start() {
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	r.Process, err = process.Launch(process.Command{Name: "relay", Path: binary, Args: r.args, Log: func(_, line string) {
-		r.t.Log(line)
-	}})
+	log := func(_, line string) {
+		if r.t.Log(line); strings.Contains(line, "DATA RACE") {
+			r.t.Fail()
+		}
+	}
+	command := process.Command{Name: "relay", Path: binary, Args: r.args, Env: []string{asRelay + "=1"}, Log: log}
+	r.Process, err = process.Launch(command)
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -240,7 +267,9 @@ func wantCount(t *testing.T, db *sql.DB, want int, query string) {
 
 // The relay is killed while it copies; so are nodes, and the database. Nothing is missing, and nothing is there twice.
 func TestARelayThatIsKilledCopiesEverythingOnce(t *testing.T) {
-	server, db := startDatabase(t)
+	t.Parallel()
+	server := pgtest.Start(t)
+	db := openDatabase(t, server.DSN())
 	// Its processes crash, never the machine: what they wrote is there, and they need not sync thousands of files first.
 	execute(t, db, `alter system set fsync = off`)
 	execute(t, db, `select pg_reload_conf()`)
@@ -352,7 +381,7 @@ func indexOf(position string) (index int) {
 // Changes that the cluster has dropped, or that the tables lack, are made up for from the lists. The table of changes
 // records each gap, also for an event that does not change any more.
 func TestMissingChangesAreReadFromTheLists(t *testing.T) {
-	server, db := startDatabase(t)
+	dsn, db := startDatabase(t)
 	cluster, api := startNodes(t)
 	const events = 3
 	makeEvents(t, api, events+1)
@@ -367,7 +396,7 @@ func TestMissingChangesAreReadFromTheLists(t *testing.T) {
 		}
 	}
 	sell(60)
-	r := startRelay(t, "postgres", "--database", server.DSN(), "--endpoints", forgetful(t, cluster.Endpoints()[0], api))
+	r := startRelay(t, "postgres", "--database", dsn, "--endpoints", forgetful(t, cluster.Endpoints()[0], api))
 	for i := range events {
 		wantSame(t, api, db, eventName(i))
 	}

@@ -50,23 +50,24 @@ func (r *receiver) revisions() []int {
 // Today's relay keeps every row of a released relay's database, copies on from where that stopped, and sends an
 // endpoint exactly the changes that it has not had.
 func TestAReleasedRelayGoesOn(t *testing.T) {
+	t.Parallel()
 	files, err := filepath.Glob("testdata/released/*/postgres.tar.gz")
 	if err != nil || len(files) == 0 {
 		t.Fatal("there is no fixture", err)
 	}
 	for _, file := range files {
-		t.Run(released.Release(file), func(t *testing.T) { // one at a time, since startRelay sets a variable
+		t.Run(released.Release(file), func(t *testing.T) {
 			dir := released.Unpack(t, file)
 			var sent int
 			released.ReadJSON(t, filepath.Join(dir, "sent.json"), &sent)
-			server, db := startDatabase(t)
+			dsn, db := startDatabase(t)
 			released.LoadPostgres(t, db, filepath.Join(dir, "relay.sql"))
 			checkRows := released.NoteRows(t, db, released.PostgresColumns)
 			if err := salesdb.Migrate(t.Context(), db); err != nil {
 				t.Fatal(err)
 			}
 			checkRows()
-			api, sell := copyFrom(t, dir, server.DSN())
+			api, sell := copyFrom(t, dir, dsn)
 			sell(copiedOrders, copiedOrders+5)
 			if sum := wantSame(t, api, db, eventName(0)); sum.orders < copiedOrders+5 {
 				t.Errorf("the tables have %+v", sum)
@@ -84,12 +85,12 @@ func TestAReleasedRelayGoesOn(t *testing.T) {
 func TestRecordReleaseRelay(t *testing.T) {
 	released.Recording(t)
 	dir := t.TempDir()
-	server, db := startDatabase(t)
+	dsn, db := startDatabase(t)
 	if err := salesdb.Migrate(t.Context(), db); err != nil {
 		t.Fatal(err)
 	}
 	t.Run("sale", func(t *testing.T) {
-		api, sell := copyFrom(t, dir, server.DSN())
+		api, sell := copyFrom(t, dir, dsn)
 		makeEvents(t, api, 1)
 		t.Run("webhooks", func(t *testing.T) {
 			endpoint := startReceiver(t, nil)
@@ -105,6 +106,6 @@ func TestRecordReleaseRelay(t *testing.T) {
 		sell(sentOrders, copiedOrders)
 		wantSame(t, api, db, eventName(0))
 	})
-	released.DumpPostgres(t, server.DSN(), filepath.Join(dir, "relay.sql"))
+	released.DumpPostgres(t, dsn, filepath.Join(dir, "relay.sql"))
 	released.Save(t, "postgres.tar.gz", released.Pack(t, dir))
 }

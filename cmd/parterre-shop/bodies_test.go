@@ -102,20 +102,12 @@ func TestARemovalThatBreaksOffDoesNotRaiseTheDonation(t *testing.T) {
 	dora.get(cart).says("CHF\u00a052.00")
 }
 
-// stillCopy serves a copy of a shop on SQLite that does nothing in the background, so only requests change it. The
-// test fails if the copy asks the cluster for a change, or the payment provider for anything.
+// stillCopy ends a shop, and serves its database with a copy that does nothing in the background, so only requests
+// change it. The test fails if the copy asks the cluster for a change, or the payment provider for anything.
 func (s *street) stillCopy(t *testing.T) (address string, db *store.Store, routes []string) {
 	t.Helper()
-	books, file := s.openBooks(t), storetest.File(t)
-	path, _, _ := strings.Cut(file, "?")
-	if _, err := books.Exec(`vacuum into $1`, path); err != nil {
-		t.Fatal(err)
-	}
-	db, err := store.Open(t.Context(), file, books.Keys, s.log)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = db.Close() })
+	db = s.openBooks(t)
+	s.stop()
 	node := proxy(t, s.node, func(_ http.ResponseWriter, r *http.Request) bool {
 		if r.Method != http.MethodGet || r.Header.Get("Stripe-Version") != "" {
 			t.Errorf("the shop has sent %s %s", r.Method, r.URL)
@@ -142,7 +134,7 @@ func (s *street) stillCopy(t *testing.T) (address string, db *store.Store, route
 	return front.URL, db, slices.Concat(server.Routes().Patterns(), (&staff.Server{}).Routes().Patterns())
 }
 
-// allRows returns the rows of every table in SQLite.
+// allRows returns the rows of every table.
 func allRows(t *testing.T, db *store.Store) map[string][]string {
 	t.Helper()
 	texts := func(query string, args ...any) []string {
@@ -153,6 +145,12 @@ func allRows(t *testing.T, db *store.Store) map[string][]string {
 		return found
 	}
 	rows := map[string][]string{}
+	if storetest.OnPostgres {
+		for _, table := range texts(`select tablename from pg_tables where schemaname = 'public'`) {
+			rows[table] = texts(`select whole::text from ` + table + ` whole order by 1`)
+		}
+		return rows
+	}
 	for _, table := range texts(`select name from sqlite_schema where type = 'table'`) {
 		columns := texts(`select 'quote("' || name || '")' from pragma_table_info($1)`, table)
 		rows[table] = texts(`select ` + strings.Join(columns, ` || ', ' || `) + ` from ` + table + ` order by 1`)
@@ -174,7 +172,7 @@ var badBodies = map[string]int{
 var wildcard = regexp.MustCompile(`\{[^}]*\}`)
 
 func TestNoRouteActsOnABodyThatBreaksOff(t *testing.T) {
-	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.database = storetest.File(t) })
+	s := open(t)
 	olga := s.sellDonations(t)
 	olga.open(gatePath + "/stewards")
 	olga.press("Show a code")

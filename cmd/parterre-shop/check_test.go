@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 	"github.com/parterre/parterre/httpapi/signin/signintest"
 )
 
@@ -87,6 +88,11 @@ func TestCheckSaysWhatIsMissing(t *testing.T) {
 	}
 	s.runCheck(t, key, nil, "--send-to", "Olga <olga@theatre.test>")
 	s.mail(t, "olga@theatre.test", "Test mail")
+
+	_, text = s.runCheck(t, key, nil, "--database", storetest.Empty(t))
+	if !strings.Contains(text, "database it is new") {
+		t.Errorf("an empty database is not new: %s", text)
+	}
 
 	const spf, dmarc = "TXT mail.shop.test", "TXT _dmarc.shop.test"
 	dir := t.TempDir()

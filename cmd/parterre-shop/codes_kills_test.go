@@ -47,7 +47,7 @@ func TestACodeInARush(t *testing.T) {
 	})
 	var killing sync.WaitGroup
 	killing.Go(func() {
-		for used := 0; used < uses/3 && t.Context().Err() == nil; time.Sleep(time.Millisecond) {
+		for used := 0; used < uses/3 && t.Context().Err() == nil; time.Sleep(5 * time.Millisecond) {
 			_ = s.db.QueryRow(`select used from codes where kind = $1`, codes.Plain).Scan(&used) // it is asked again
 		}
 		s.shops[1].Kill()

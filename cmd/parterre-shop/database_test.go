@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"net/http"
 	"sync"
@@ -13,6 +14,12 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb/pgtest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+)
+
+var (
+	outages    = flag.Int("outages", 1, "how often the database falls silent, or a shop vanishes")
+	afterwards = flag.Int("afterwards", 10, "purchases that are awaited after each outage")
 )
 
 // reloading is a transport that repeats a request after a 5xx answer, like a buyer who reloads the page.
@@ -47,11 +54,11 @@ var rushBuyers atomic.Int64
 
 func startRush(t *testing.T, s *street) *rush {
 	r := &rush{t: t}
-	const pause, atOnce = 300 * time.Millisecond, 40
+	const pause = 300 * time.Millisecond
 	r.buying.Go(func() {
 		var waiting atomic.Int64
 		for ; !r.over.Load(); time.Sleep(pause) {
-			if waiting.Load() == atOnce {
+			if waiting.Load() == int64(*afterwards) {
 				continue
 			}
 			waiting.Add(1)
@@ -103,38 +110,42 @@ func (r *rush) end() {
 
 func openOn(t *testing.T, dsn string) *street {
 	t.Helper()
-	return openAt(t, shoptest.StartNode(t), func(c *config) { c.database = dsn })
+	return openAt(t, shoptest.StartSecondNode(t), func(c *config) { c.database = dsn })
 }
 
 func TestBuyersBuyAgainWhenTheDatabaseFallsSilent(t *testing.T) {
+	t.Parallel()
 	for name, pooled := range map[string]bool{"direct": false, "pooled": true} {
 		t.Run(name, func(t *testing.T) {
-			dsn := pgtest.Start(t).DSN()
+			t.Parallel()
+			dsn := storetest.Postgres(t)
 			if pooled {
 				dsn = pgtest.Pooler(t, dsn)
 			}
 			network := pgtest.Before(t, dsn)
 			r := startRush(t, openOn(t, network.DSN()))
-			for range 3 {
+			for range *outages {
 				network.Silence()
-				t.Logf("nobody bought for %s", r.await(40))
+				t.Logf("nobody bought for %s", r.await(*afterwards))
 			}
 		})
 	}
 }
 
 func TestBuyersBuyAgainAfterAFailover(t *testing.T) {
+	t.Parallel()
 	primary, standby := pgtest.StartWithStandby(t)
 	network := pgtest.Before(t, primary)
 	r := startRush(t, openOn(t, network.DSN()))
 	network.Vanish()
 	pgtest.Promote(t, primary, standby)
 	network.LeadTo(standby)
-	t.Logf("nobody bought for %s", r.await(40))
+	t.Logf("nobody bought for %s", r.await(*afterwards))
 }
 
 func TestOtherShopsGoOnWhenOneVanishesWhileItWrites(t *testing.T) {
-	dsn := pgtest.Start(t).DSN()
+	t.Parallel()
+	dsn := storetest.Postgres(t)
 	s, network := openOn(t, dsn), pgtest.Before(t, dsn)
 	others := startRush(t, s)
 	twin := &config{
@@ -147,13 +158,15 @@ func TestOtherShopsGoOnWhenOneVanishesWhileItWrites(t *testing.T) {
 	running.Go(func() { _ = twin.run(ctx) })
 	t.Cleanup(func() { stop(); running.Wait() })
 	own := startRush(t, &street{shop: "http://" + twin.listener.Addr().String()})
-	t.Logf("before, the longest time between two purchases was %s", others.await(20))
-	for range 3 {
+	t.Logf("before, the longest time between two purchases was %s", others.await(*afterwards/2))
+	for range *outages {
 		network.VanishBefore("commit")
-		t.Logf("with the shop gone it was %s", others.await(40))
-		if !network.IsGone() {
-			t.Error("the shop has committed nothing")
+		for end := time.Now().Add(patience); !network.IsGone(); time.Sleep(pause) {
+			if time.Now().After(end) {
+				t.Fatal("the shop has committed nothing")
+			}
 		}
+		t.Logf("with the shop gone it was %s", others.await(*afterwards))
 		network.LeadTo(dsn)
 		own.await(5)
 	}

@@ -8,13 +8,14 @@ import (
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 )
 
 func TestErasingNothingIsAnError(t *testing.T) {
 	keys := filepath.Join(t.TempDir(), "shop.keys")
 	erase := func() error {
 		cmd := newErase(cli.Streams{Out: io.Discard, Err: io.Discard})
-		cmd.SetArgs([]string{"anna@buyer.test", "--keys", keys, "--database", filepath.Join(t.TempDir(), "shop.db")})
+		cmd.SetArgs([]string{"anna@buyer.test", "--keys", keys, "--database", storetest.Database(t)})
 		cmd.SilenceErrors, cmd.SilenceUsage = true, true
 		return cmd.ExecuteContext(t.Context())
 	}

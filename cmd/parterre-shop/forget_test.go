@@ -9,7 +9,7 @@ import (
 
 // The data of people who never paid or never confirmed expires. The data of ticket holders stays.
 func TestDataOfPeopleWhoNeverBoughtExpires(t *testing.T) {
-	db := storetest.Open(t, storetest.File(t))
+	db := storetest.Open(t, storetest.Database(t))
 	for _, query := range []string{
 		`insert into purchases (purchase, step, due, created, event, request, sold_at) values
 			('lost', 'failed', null, 1, '', '', 0), ('late', 'failed', null, 9, '', '', 0),

@@ -12,9 +12,9 @@ import (
 var gateTickets = flag.Int("gate-tickets", 500, "tickets that two gates scan while nodes are killed")
 
 func TestTwoGatesWhileNodesAreKilled(t *testing.T) {
-	*purchases = *gateTickets / 5 // the hall has 5 seats for each
+	t.Parallel()
 	cluster := &storm{t: t}
-	cluster.startNodes()
+	cluster.startNodes(*gateTickets / 5)
 	endpoints := cluster.nodes.Endpoints()
 	s := openAt(t, endpoints[0], func(c *config) { c.endpoints = endpoints })
 	tickets := s.sellMany(t, *gateTickets)

@@ -27,6 +27,7 @@ import (
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-relay/salesdb/pgtest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
@@ -45,9 +46,27 @@ func TestMain(m *testing.M) {
 		main()
 		return
 	}
-	flag.Parse()
-	os.Exit(m.Run())
+	var err error
+	if programs, err = os.MkdirTemp("", "programs"); err != nil {
+		panic(err)
+	}
+	defer func() { _ = os.RemoveAll(programs) }()
+	m.Run()
 }
+
+// programs is a directory that lasts as long as the tests.
+var programs string
+
+// buildNode builds parterre once, and returns its path.
+var buildNode = sync.OnceValues(func() (string, error) {
+	binary := filepath.Join(programs, "parterre")
+	output, err := exec.Command("go", "build", "-pgo=off", "-buildvcs=false", "-ldflags=-s -w",
+		"-tags", "hashicorpmetrics,nomsgpack", "-o", binary, "../parterre").CombinedOutput()
+	if err != nil {
+		return "", fmt.Errorf("%w: %s", err, output)
+	}
+	return binary, nil
+})
 
 // bankDay is how long a day takes at the bank.
 const bankDay = 3 * time.Second
@@ -63,6 +82,7 @@ type storm struct {
 	crash func()         // crashes the database; nil = SQLite, in the shop's process
 	shops [2]shopProcess // on one database
 	args  []string
+	env   []string
 	clerk string   // a staff member's key
 	log   *os.File // what the shops say
 
@@ -77,8 +97,9 @@ type shopProcess struct {
 }
 
 func newStorm(t *testing.T) *storm {
+	t.Parallel()
 	s := &storm{t: t, bank: fake.New(), box: &mailbox.Mailbox{}}
-	s.startNodes()
+	s.startNodes(*purchases)
 	s.clerk = s.makeKey("clerk", "box_office", "operator")
 	s.core = s.core.As(s.clerk)
 	provider := httptest.NewServer(s.bank)
@@ -102,7 +123,7 @@ func newStorm(t *testing.T) *storm {
 		asShop: "1", stripeVariable: "sk_test", webhookVariable: "whsec_test",
 		mailVariable: "smtp://" + mails.Addr().String(), cli.KeyVariable: s.makeKey("shop", "box_office", "planner"),
 	} {
-		t.Setenv(name, value)
+		s.env = append(s.env, name+"="+value)
 	}
 	s.bank.Webhook, s.bank.WebhookSecret = url+"/webhooks/payment", "whsec_test"
 	s.bank.Chaos, s.bank.Forget = 0.1, 0.3
@@ -115,14 +136,10 @@ func newStorm(t *testing.T) *storm {
 	return s
 }
 
-func (s *storm) startNodes() {
-	binary := filepath.Join(s.t.TempDir(), "parterre")
-	build := exec.CommandContext(s.t.Context(), "go", "build", "-pgo=off", "-ldflags=-s -w",
-		"-tags", "hashicorpmetrics,nomsgpack", "-o", binary, "../parterre")
-	if output, err := build.CombinedOutput(); err != nil {
-		s.t.Fatalf("%v: %s", err, output)
-	}
-	var err error
+// startNodes starts three nodes, which sell five seats for each buyer.
+func (s *storm) startNodes(buyers int) {
+	binary, err := buildNode()
+	succeeds(s.t, err)
 	s.nodes, err = nodes.Start(nodes.Options{Binary: binary, Dir: filepath.Join(s.t.TempDir(), "nodes"), Count: 3})
 	if err != nil {
 		s.t.Fatal(err)
@@ -145,7 +162,7 @@ func (s *storm) startNodes() {
 		}
 	}
 	const rows, holdSeconds = 10, 10
-	shoptest.OpenSale(s.t, s.core, rows+*purchases/10, holdSeconds)
+	shoptest.OpenSale(s.t, s.core, rows+buyers/10, holdSeconds)
 }
 
 func (s *storm) makeKey(name string, roles ...string) (secret string) {
@@ -167,7 +184,7 @@ func (s *storm) openLog(path string) {
 func (s *storm) openDatabase(dir string) (database string) {
 	driver := "sqlite"
 	database = filepath.Join(dir, "shop.db")
-	if *storetest.OnPostgres {
+	if storetest.OnPostgres {
 		driver, database = "pgx", s.startPostgres()
 	}
 	var err error
@@ -179,7 +196,7 @@ func (s *storm) openDatabase(dir string) (database string) {
 }
 
 func (s *storm) startPostgres() (dsn string) {
-	d := storetest.StartPostgres(s.t)
+	d := pgtest.Start(s.t)
 	s.crash = func() {
 		if err := d.Crash(s.t.Context()); err != nil {
 			s.t.Error(err)
@@ -193,14 +210,18 @@ func (s *storm) startShop(i int) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
+	isRace := false
 	log := func(_, line string) {
 		_, _ = fmt.Fprintln(s.log, line)
-		if strings.Contains(line, "panic") || strings.Contains(line, "ERROR") || strings.HasPrefix(line, "parterre-shop:") {
+		if isRace = isRace || strings.Contains(line, "DATA RACE"); isRace { // the report follows this line
+			s.t.Error(line)
+		} else if strings.Contains(line, "panic") || strings.Contains(line, "ERROR") ||
+			strings.HasPrefix(line, "parterre-shop:") {
 			s.t.Log(line)
 		}
 	}
 	args := append(slices.Clone(s.args), "--http", s.shops[i].address)
-	command := process.Command{Name: "shop", Path: binary, Args: args, Log: log}
+	command := process.Command{Name: "shop", Path: binary, Args: args, Env: s.env, Log: log}
 	if s.shops[i].Process, err = process.Launch(command); err != nil {
 		s.t.Fatal(err)
 	}

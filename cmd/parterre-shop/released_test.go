@@ -47,8 +47,8 @@ type storedShop struct {
 
 func newStoredShop(t *testing.T, dir string) *storedShop {
 	s := &storedShop{database: filepath.Join(dir, "shop.db"), keys: filepath.Join(dir, "shop.keys")}
-	if database := storetest.Database(t); !filepath.IsAbs(database) {
-		s.database, s.onPostgres = database, true
+	if storetest.OnPostgres {
+		s.database, s.onPostgres = storetest.Empty(t), true
 	}
 	return s
 }
@@ -118,7 +118,7 @@ func (s *storedShop) open(t *testing.T, dir string, given *givenOut) *street {
 // given out still works.
 func TestAReleasedShopGoesOn(t *testing.T) {
 	t.Parallel()
-	fixture := (&storedShop{onPostgres: !filepath.IsAbs(storetest.Database(t))}).fixture()
+	fixture := (&storedShop{onPostgres: storetest.OnPostgres}).fixture()
 	released.Each(t, fixture, func(t *testing.T, file string) {
 		dir := released.Unpack(t, file)
 		var given givenOut

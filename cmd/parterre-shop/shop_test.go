@@ -40,6 +40,8 @@ type street struct {
 	core *client.Client // with all rights
 	// device is told of what the phone subscribes to.
 	device *shoptest.Device
+	// stop ends the shop, and waits for that.
+	stop func()
 	*config
 }
 
@@ -90,13 +92,14 @@ func openAt(t *testing.T, node string, change func(*config)) *street {
 	ctx, stop := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- c.run(ctx) }()
-	t.Cleanup(func() {
+	s.stop = sync.OnceFunc(func() {
 		stop()
 		if err := <-ended; err != nil {
 			t.Error(err)
 		}
 		c.core.Close()
 	})
+	t.Cleanup(s.stop)
 	return s
 }
 

@@ -22,6 +22,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -96,13 +97,17 @@ func (o *organisers) add(t *testing.T, node string, boss *client.Client, name, a
 	mails := listen(t)
 	go func() { _ = s.box.Serve(mails) }()
 	s.bank.Webhook, s.bank.WebhookSecret = address+"/webhooks/payment", "whsec_"+name
-	o.write(t, name, map[string]any{
+	settings := map[string]any{
 		"url": address, "name": "The " + name, "endpoints": node, "time-zone": "UTC", "stripe": provider.URL,
 		"mail-from": name + "@shop.test", "purchases-per-address": 0,
 		"colour": colours[name], "logo": o.drawLogo(t, colours[name]),
 		cli.KeyVariable: s.keyFor(t, name, []string{events}, "seller"), stripeVariable: "sk_" + name,
 		webhookVariable: s.bank.WebhookSecret, mailVariable: "smtp://" + mails.Addr().String(),
-	})
+	}
+	if storetest.OnPostgres { // otherwise the shop names its own file
+		settings["database"] = storetest.Database(t)
+	}
+	o.write(t, name, settings)
 	return s
 }
 

@@ -86,6 +86,10 @@ shop-codes: ## 1,000 carts want a code of 100 uses at two shops, one of which is
 	for database in "" -postgres; do $(GO) test -pgo=off -tags $(TAGS),peers -count=1 ./cmd/parterre-shop \
 		-run TestACodeInARush -v -args -carts 1000 $$database || exit 1; done
 
+shop-database: ## how long purchases stop when PostgreSQL falls silent or fails over, or another shop vanishes
+	$(GO) test -pgo=off -tags $(TAGS),peers -count=1 ./cmd/parterre-shop -run 'BuyersBuyAgain|OtherShopsGoOn' -v \
+		-args -outages 3 -afterwards 40
+
 COMEBACK ?= 10m
 shop-waiting: ## 5,000 people join a waiting list at once, and 200 places come back within COMEBACK while programs hunt
 	$(GO) test -pgo=off -tags $(TAGS) -count=1 -timeout 3h ./cmd/parterre-shop -run TestTheLineGets -v -args -come-back $(COMEBACK)

@@ -2,7 +2,7 @@
 
 ##@ Measurements
 .PHONY: record compare bench bench-long bench-go bench-http bench-browser availability restart rejoin shop-copying
-.PHONY: shop-database reports-speed
+.PHONY: reports-speed
 
 record: ## the on-sale of 15 November 2022 to scale, on a live page; about eleven minutes; RECORDFLAGS="--scale 25"
 	$(call compile,./cmd/parterre ./cmd/parterre-bench)
@@ -48,9 +48,6 @@ COPYING := $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/pa
 shop-copying: ## how long purchases take while 100,000 places are sold elsewhere, and in a new shop on a million; both databases
 	for database in "" -postgres; do $(COPYING) -sold-elsewhere 100000 $$database && \
 		$(COPYING) -sold-elsewhere 1000000 -sold-before $$database || exit 1; done
-
-shop-database: ## how long purchases stop when PostgreSQL falls silent or fails over, or another shop vanishes; needs pgbouncer
-	$(GO) test -pgo=off -tags $(TAGS),peers -count=1 ./cmd/parterre-shop -run 'BuyersBuyAgain|OtherShopsGoOn' -v
 
 reports-speed: ## how long reports over 5 million orders take on PostgreSQL; needs a quiet machine
 	$(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-shop/internal/reports \

@@ -13,15 +13,23 @@ tagged = $(TEST) -tags $(TAGS),$1 $$(tools/tagged-tests $1)
 test-api: ## the exported Go names against those of every release, by apidiff; needs the whole git history
 	GO=$(GO) tools/api/check $(RELEASES)
 
-test-shop-race: ## the shop's concurrent parts under the race detector
-	$(TEST) -race ./cmd/parterre-shop/...
+# The shop's packages whose tests open a database.
+STORETEST := github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest
+STORING    = $(shell $(GO) list -tags $(TAGS),peers -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' \
+	./cmd/parterre-shop/... | grep ' .*$(STORETEST)' | cut -d' ' -f1)
+# The package endurance tests built programs, which the race detector does not see.
+STORELESS  = $(filter-out $(STORING) %/endurance,$(shell $(GO) list -tags $(TAGS) ./cmd/parterre-shop/...))
+
+test-shop-race: ## the race detector on what test-postgres leaves out: the shop's other packages, and kills on SQLite
+	$(TEST) -race -tags $(TAGS),peers $(STORELESS) ./cmd/parterre-shop/internal/store ./cmd/parterre-shop/internal/work
+	$(TEST) -race -tags $(TAGS),peers ./cmd/parterre-shop -run 'WhateverIsKilled|ACodeInARush'
 
 test-net-http: ## the tests of the HTTP API once more, as with --fast-http=false: net/http serves all requests
 	$(TEST) ./httpapi -args -net-http
 
-test-postgres: ## all tests of shop and relay on PostgreSQL; needs PgBouncer, too
-	$(TEST) $(RACE) -tags $(TAGS),peers ./cmd/parterre-relay/...
-	$(TEST) -tags $(TAGS),peers ./cmd/parterre-shop/... -args -postgres
+test-postgres: ## all tests of shop and relay on PostgreSQL, under the race detector; needs PgBouncer, too
+	tools/with-postgres $(TEST) $(RACE) -tags $(TAGS),peers -parallel 8 ./cmd/parterre-relay/...
+	tools/with-postgres $(TEST) $(RACE) -tags $(TAGS),peers -parallel 4 $(STORING) -args -postgres
 
 test-other-peers: ## a short run of each system in the comparison; needs PostgreSQL, Redis and etcd
 	$(TEST) -tags $(TAGS),peers ./bench/peers/... ./bench/compare/...

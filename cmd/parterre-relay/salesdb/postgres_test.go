@@ -49,11 +49,11 @@ func eachWay(t *testing.T, test func(t *testing.T, dsn string)) {
 	t.Parallel()
 	t.Run("direct", func(t *testing.T) {
 		t.Parallel()
-		test(t, pgtest.Start(t).DSN())
+		test(t, pgtest.Database(t))
 	})
 	t.Run("pooled", func(t *testing.T) {
 		t.Parallel()
-		test(t, pgtest.Pooler(t, pgtest.Start(t).DSN()))
+		test(t, pgtest.Pooler(t, pgtest.Database(t)))
 	})
 }
 
@@ -117,7 +117,7 @@ func TestTheLocksOfAVanishedProgramEnd(t *testing.T) {
 
 func TestALimitInTheURLCounts(t *testing.T) {
 	t.Parallel()
-	db := open(t, pgtest.Start(t).DSN()+" lock_timeout=77s application_name=accounts")
+	db := open(t, pgtest.Database(t)+" lock_timeout=77s application_name=accounts")
 	mustRun(t, db, `do $$ begin
 		assert current_setting('lock_timeout') = '77s' and current_setting('application_name') like 'accounts %'; end $$`)
 }
@@ -137,12 +137,12 @@ func TestConnectionsToAStandbyAreReplaced(t *testing.T) {
 }
 
 func TestMetadataIsCopiedAndErasedInPostgreSQL(t *testing.T) {
-	copyAndEraseMetadata(t, open(t, pgtest.Start(t).DSN()))
+	copyAndEraseMetadata(t, open(t, pgtest.Database(t)))
 }
 
 func TestProgramsThatStartAtOnceAllFindTheirTables(t *testing.T) {
 	t.Parallel()
-	db := open(t, pgtest.Start(t).DSN())
+	db := open(t, pgtest.Database(t))
 	schema := fstest.MapFS{"1.sql": {Data: []byte("select 1")}}
 	for round := range 10 {
 		var programs sync.WaitGroup

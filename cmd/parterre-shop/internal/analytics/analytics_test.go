@@ -44,7 +44,7 @@ func open(t *testing.T) (*Analytics, *services) {
 	s := &services{t: t, status: http.StatusOK, got: map[string]string{}}
 	server := httptest.NewServer(s)
 	t.Cleanup(server.Close)
-	db := storetest.Open(t, storetest.File(t))
+	db := storetest.Open(t, storetest.Database(t))
 	_, err := db.Exec(`insert into events (event, revision, chart, name, currency, state)
 		values ('tour:opening', 1, 'hall', 'Opening', 'CHF', 'on_sale')`)
 	if err != nil {

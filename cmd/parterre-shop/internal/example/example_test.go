@@ -18,7 +18,7 @@ func TestEveryShowOfTheSeasonIsDescribed(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer core.Close()
-	db, dir := storetest.Open(t, storetest.File(t)), t.TempDir()
+	db, dir := storetest.Open(t, storetest.Database(t)), t.TempDir()
 	season := &Season{Today: time.Now(), Seats: venue.MinSeats}
 	for _, err := range []error{season.Open(t.Context(), core), season.Describe(db), WriteTexts(dir)} {
 		if err != nil {

@@ -10,7 +10,7 @@ import (
 
 // Pasting the whole list again, with a new member in it, does not send a mail to every member.
 func TestMembersGetAMailOnlyForANewPeriod(t *testing.T) {
-	db := storetest.Open(t, storetest.File(t))
+	db := storetest.Open(t, storetest.Database(t))
 	l, now := &List{Post: &post.Post{Store: db}}, time.Now()
 	for name, c := range map[string]struct {
 		since, until time.Time

@@ -16,7 +16,7 @@ import (
 
 // The event of a buyer's newest order may be deleted long before that of an earlier one begins.
 func TestTheLinkToAllOrdersNeedsNoEvent(t *testing.T) {
-	db := storetest.Open(t, storetest.File(t))
+	db := storetest.Open(t, storetest.Database(t))
 	_, err := db.Exec(`insert into purchases (purchase, step, created, event, request)
 		values ('p1', 'done', 0, 'gala', '')`)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 
 // Tickets are sent first, however many letters are due.
 func TestTicketsComeBeforeLetters(t *testing.T) {
-	db := storetest.Open(t, storetest.File(t))
+	db := storetest.Open(t, storetest.Database(t))
 	p, letters := &Post{Store: db}, &work.Queue{Table: "letter_mails", Key: "mail"}
 	for _, step := range []struct{ statement, next string }{
 		{`insert into purchases (purchase, step, created, event, request) values ('p1', 'done', 0, 'gala', '')`, ""},

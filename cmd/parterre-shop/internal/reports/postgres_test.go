@@ -52,7 +52,7 @@ var generated = []string{
 
 // Reports over many orders answer in time: from the sums for each quarter of an hour.
 func TestReportsOverManyOrders(t *testing.T) {
-	s := storetest.Open(t, storetest.StartPostgres(t).DSN())
+	s := storetest.Open(t, storetest.Postgres(t))
 	for _, query := range generated {
 		began := time.Now()
 		query = strings.ReplaceAll(query, "ORDERS", strconv.Itoa(*sold))

@@ -12,7 +12,7 @@ import (
 
 // Two transactions lock the same purchases, each in another order, as the copier and a buyer may.
 func TestADeadlockEndsNoTransaction(t *testing.T) {
-	s := storetest.Open(t, storetest.StartPostgres(t).DSN())
+	s := storetest.Open(t, storetest.Postgres(t))
 	const insert = `insert into purchases (purchase, step, created, event, request)
 		values ('a', 'done', 1, '', ''), ('b', 'done', 1, '', '')`
 	if _, err := s.Exec(insert); err != nil {

@@ -1,18 +1,12 @@
 package store
 
 import (
-	"database/sql"
-	"errors"
 	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
-	"testing/fstest"
-
-	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 )
 
 func newKeys(t *testing.T, secrets ...string) *Keys {
@@ -64,69 +58,11 @@ func openTest(t *testing.T, path string, keys *Keys) *Store {
 	return s
 }
 
-func TestADatabaseIsOpenedWithItsOwnKeys(t *testing.T) {
-	path, first := filepath.Join(t.TempDir(), "shop.db"), NewSecret()
-	openTest(t, path, newKeys(t, first))
-	openTest(t, path, newKeys(t, first, NewSecret()))
-	_, err := Open(t.Context(), path, newKeys(t, NewSecret()), slog.New(slog.DiscardHandler))
-	if !errors.Is(err, ErrOtherKeys) {
-		t.Errorf("with other keys: %v", err)
-	}
+func TestOthersCannotReadTheFile(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "shop.db")
+	openTest(t, path, newKeys(t, NewSecret()))
 	if file, err := os.Stat(path); err != nil || file.Mode().Perm() != 0o600 {
 		t.Error(file, err)
-	}
-}
-
-// Steps 3, 10 and 11 of a schema are run once each, in this order.
-func TestNumbersOfASchemaMayBeLeftOut(t *testing.T) {
-	s := openTest(t, filepath.Join(t.TempDir(), "shop.db"), newKeys(t, NewSecret()))
-	schema := fstest.MapFS{
-		"3.sql":  {Data: []byte(`create table trial (a text)`)},
-		"10.sql": {Data: []byte(`alter table trial add column b text`)},
-	}
-	for range 2 {
-		if err := salesdb.Apply(t.Context(), s.DB, "trial_version", schema); err != nil {
-			t.Fatal(err)
-		}
-		schema["11.sql"] = &fstest.MapFile{Data: []byte(`insert into trial values ('1', '2')`)}
-	}
-	delete(schema, "11.sql")
-	var rows int
-	if err := s.QueryRow(`select count(*) from trial`).Scan(&rows); err != nil || rows != 1 {
-		t.Error(rows, err)
-	}
-	if err := salesdb.Apply(t.Context(), s.DB, "trial_version", schema); err == nil {
-		t.Error("an older program takes the database of a newer one")
-	}
-}
-
-// Writes that are committed together succeed or fail alone.
-func TestWritesOfManyAtOnce(t *testing.T) {
-	path, keys := filepath.Join(t.TempDir(), "shop.db"), newKeys(t, NewSecret())
-	first, second := openTest(t, path, keys), openTest(t, path, keys) // as two shops have it
-	broken := errors.New("broken")
-	var writing sync.WaitGroup
-	const writes = 200
-	for i := range writes {
-		writing.Go(func() {
-			s := []*Store{first, second}[i%2]
-			err := s.Tx(func(tx *sql.Tx) error {
-				_, err := Insert(tx, `insert into purchases (purchase, step, created, event, request)
-					values ($1, 'hold', 0, '', '')`, i)
-				if err == nil && i%10 == 0 {
-					return broken
-				}
-				return err
-			})
-			if (i%10 == 0) != errors.Is(err, broken) || err != nil && !errors.Is(err, broken) {
-				t.Errorf("write %d: %v", i, err)
-			}
-		})
-	}
-	writing.Wait()
-	var rows int
-	if err := first.QueryRow(`select count(*) from purchases`).Scan(&rows); err != nil || rows != writes-writes/10 {
-		t.Errorf("%d rows, %v", rows, err)
 	}
 }
 

@@ -24,7 +24,7 @@ func newVisit(t *testing.T) (v *visit, answer *httptest.ResponseRecorder) {
 	}
 	t.Cleanup(core.Close)
 	tickets := &ticket.Maker{Catalog: &catalog.Catalog{Core: core}, Zone: time.UTC}
-	tickets.Sale = &sale.Sale{Store: storetest.Open(t, storetest.File(t)), Core: core}
+	tickets.Sale = &sale.Sale{Store: storetest.Open(t, storetest.Database(t)), Core: core}
 	s := &Server{
 		Sale: tickets.Sale, Catalog: tickets.Catalog, Tickets: tickets, Post: &post.Post{Store: tickets.Sale.Store, Tickets: tickets},
 	}

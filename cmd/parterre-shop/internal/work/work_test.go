@@ -48,7 +48,7 @@ func TestAPanicIsTheErrorOfItsRow(t *testing.T) {
 // newQueue returns a queue with one row, at its first step.
 func newQueue(t *testing.T, do func(context.Context, *Task) (Next, error)) *Queue {
 	t.Helper()
-	s := storetest.Open(t, storetest.File(t))
+	s := storetest.Open(t, storetest.Database(t))
 	if _, err := s.Exec(`insert into cancelled_events (event, step, due, created) values ('show', 'first', 1, 1)`); err != nil {
 		t.Fatal(err)
 	}

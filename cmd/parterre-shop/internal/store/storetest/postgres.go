@@ -9,20 +9,13 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb/pgtest"
 )
 
-// OnPostgres puts the databases of all tests on PostgreSQL.
-var OnPostgres = flag.Bool("postgres", false, "databases on PostgreSQL")
-
 func init() {
-	Database = func(t *testing.T) string {
-		if *OnPostgres {
-			return StartPostgres(t).DSN()
-		}
-		return File(t)
-	}
+	flag.BoolVar(&OnPostgres, "postgres", false, "databases on PostgreSQL")
+	emptyPostgres, migratedPostgres = pgtest.Database, Postgres
 }
 
-// StartPostgres starts a server with an empty database.
-func StartPostgres(t *testing.T) pgtest.Server {
+// Postgres works like Database, for a test that is about PostgreSQL.
+func Postgres(t *testing.T) string {
 	t.Helper()
-	return pgtest.Start(t)
+	return pgtest.Copy(t, "shop", func(dsn string) { migrate(t, dsn) })
 }

@@ -1,24 +1,88 @@
-// Package storetest opens empty databases for tests.
+// Package storetest makes databases for tests.
 package storetest
 
 import (
+	"errors"
 	"log/slog"
+	"os"
 	"path/filepath"
+	"sync"
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
 
-// Database names a new database: on SQLite, or on PostgreSQL with the tag peers and the flag -postgres.
-var Database = File
+// OnPostgres puts the databases of all tests on PostgreSQL. The flag -postgres sets it, which needs the tag peers.
+var OnPostgres bool
 
-// File names a new SQLite database. It need not survive a power cut.
+// The tag peers sets these.
+var emptyPostgres, migratedPostgres func(*testing.T) string
+
+// Empty names a new database without tables.
+func Empty(t *testing.T) string {
+	t.Helper()
+	if OnPostgres {
+		return emptyPostgres(t)
+	}
+	return filepath.Join(t.TempDir(), "shop.db") + unsynced
+}
+
+// Database names a new database with the shop's tables, which belongs to no key file yet.
+func Database(t *testing.T) string {
+	t.Helper()
+	if OnPostgres {
+		return migratedPostgres(t)
+	}
+	return File(t)
+}
+
+// unsynced are the options for a file that need not survive a power cut.
+const unsynced = "?_pragma=synchronous(off)&_pragma=busy_timeout(60000)"
+
+// template is a migrated SQLite file. Migrating takes longer than most tests.
+var template struct {
+	sync.Mutex
+	content []byte
+}
+
+// File works like Database, for a test that is about SQLite.
 func File(t *testing.T) string {
-	return filepath.Join(t.TempDir(), "shop.db") + "?_pragma=synchronous(off)&_pragma=busy_timeout(60000)"
+	t.Helper()
+	template.Lock()
+	defer template.Unlock()
+	path := filepath.Join(t.TempDir(), "shop.db")
+	var err error
+	if template.content == nil {
+		migrate(t, path+unsynced)
+		template.content, err = os.ReadFile(path)
+	} else {
+		err = os.WriteFile(path, template.content, 0o600)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return path + unsynced
+}
+
+// migrate makes the shop's tables, and leaves the database without an owner.
+func migrate(t *testing.T, database string) {
+	t.Helper()
+	s := open(t, database)
+	_, err := s.Exec(`delete from shop`)
+	if err = errors.Join(err, s.Close()); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // Open opens a database with new keys, until the test ends.
 func Open(t *testing.T, database string) *store.Store {
+	t.Helper()
+	s := open(t, database)
+	t.Cleanup(func() { _ = s.Close() })
+	return s
+}
+
+func open(t *testing.T, database string) *store.Store {
 	t.Helper()
 	keys, err := store.ParseKeys([]byte(store.NewSecret()))
 	if err != nil {
@@ -28,6 +92,5 @@ func Open(t *testing.T, database string) *store.Store {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = s.Close() })
 	return s
 }
