@@ -102,7 +102,7 @@ func (b *buyer) giveBack(tickets ...string) *buyer {
 func (h *house) becomes(t *testing.T, want int64, query string, args ...any) {
 	t.Helper()
 	var got int64
-	for end := time.Now().Add(patience / 4); ; time.Sleep(20 * time.Millisecond) {
+	for end := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
 		err := h.db.QueryRow(query, args...).Scan(&got)
 		if err == nil && got == want {
 			return

@@ -78,6 +78,8 @@ func (o *office) invoicesFor(event, name, quantity string) *class {
 	o.fill("Name", "Frau Lehmann")
 	o.fill("Mail address", c.mail)
 	o.press("Make the invoice")
+	// If a step takes too long, the shop answers first and makes the invoice in the background.
+	(&house{db: o.db}).becomes(o.t, 1, `select count(*) from invoices where purchase = $1`, c.purchase)
 	o.press("The order")
 	c.number = numberOf(o.t, o.db, `select number from invoices where purchase = $1`, c.purchase)
 	c.page = newBuyer(o.t).get(o.street.shop + o.link("/o/"))

@@ -157,15 +157,14 @@ func writeBuyers(t *testing.T, db *store.Store, people int, events ...string) {
 	t.Helper()
 	for n := range people * len(events) {
 		event, person := events[n/people], n%people
-		for _, query := range []string{
-			`insert into purchases (purchase, step, created, event, request, hold) values ($1, 'done', 1, $2, '{}', $1)`,
-			`insert into people (purchase, name, mail, mail_hash) values ($1, '', $2, $3)`,
-			`insert into orders (event, order_id, buyer, reference, state, confirmed_at)
-				values ($2, $1, $1, $1, 'confirmed', '2026-01-01')`,
-		} {
-			if _, err := db.Exec(query, fmt.Sprint(event, person), event, person); err != nil {
-				t.Fatal(err)
-			}
+		insert := func(query string, value any) {
+			_, err := db.Exec(query, fmt.Sprint(event, person), value)
+			succeeds(t, err)
 		}
+		insert(`insert into purchases (purchase, step, created, event, request, hold)
+			values ($1, 'done', 1, $2, '{}', $1)`, event)
+		insert(`insert into people (purchase, name, mail, mail_hash) values ($1, '', '', $2)`, fmt.Sprint(person))
+		insert(`insert into orders (event, order_id, buyer, reference, state, confirmed_at)
+			values ($2, $1, $1, $1, 'confirmed', '2026-01-01')`, event)
 	}
 }

@@ -201,8 +201,9 @@ func TestAnEarlierEventIsComparedWith(t *testing.T) {
 	writeSales(t, db, "tour:before", "1", "open", begins.AddDate(0, 0, -10), 5, 25000)
 	_, err := db.Exec(`insert into events (event, revision, chart, name, starts_at, currency, state)
 		with recursive others (i) as (select 1 union all select i + 1 from others where i < 100)
-		select 'other:' || i, 1, 'hall', 'Of others', $1, 'CHF', 'closed' from others
-		union all select 'tour:abroad', 1, 'hall', 'Abroad', $1, 'EUR', 'closed'`, begins.AddDate(0, 1, 0))
+		select event, 1, 'hall', name, $1, currency, 'closed' from (
+			select 'other:' || i as event, 'Of others' as name, 'CHF' as currency from others
+			union all select 'tour:abroad', 'Abroad', 'EUR') listed`, begins.AddDate(0, 1, 0))
 	if err != nil {
 		t.Fatal(err)
 	}

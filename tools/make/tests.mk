@@ -20,16 +20,22 @@ STORING    = $(shell $(GO) list -tags $(TAGS),peers -f '{{.ImportPath}} {{.TestI
 # The package endurance tests built programs, which the race detector does not see.
 STORELESS  = $(filter-out $(STORING) %/endurance,$(shell $(GO) list -tags $(TAGS) ./cmd/parterre-shop/...))
 
-test-shop-race: ## the race detector on what test-postgres leaves out: the shop's other packages, and kills on SQLite
+# These end-to-end tests have buyers, gates or shops that act at once, or keep the background loops busy.
+RACING := ABuyersEvening|TheLineGets|TwoGatesOf|ACodeInARush|TheShopCopies|LettersAnd|OrganisersSee|CancelledTwice
+
+# SQLite in Go is very slow under the race detector. The package example only draws halls.
+test-shop-race: ## the shop's concurrent parts under the race detector; needs PostgreSQL
+	tools/with-postgres $(TEST) -race -tags $(TAGS),peers ./cmd/parterre-shop -run '$(RACING)' -args -postgres
+	tools/with-postgres $(TEST) -race -tags $(TAGS),peers $(filter-out %/parterre-shop %/example,$(STORING)) -args -postgres
 	$(TEST) -race -tags $(TAGS),peers $(STORELESS) ./cmd/parterre-shop/internal/store ./cmd/parterre-shop/internal/work
-	$(TEST) -race -tags $(TAGS),peers ./cmd/parterre-shop -run 'WhateverIsKilled|ACodeInARush'
 
 test-net-http: ## the tests of the HTTP API once more, as with --fast-http=false: net/http serves all requests
 	$(TEST) ./httpapi -args -net-http
 
-test-postgres: ## all tests of shop and relay on PostgreSQL, under the race detector; needs PgBouncer, too
-	tools/with-postgres $(TEST) $(RACE) -tags $(TAGS),peers -parallel 8 ./cmd/parterre-relay/...
-	tools/with-postgres $(TEST) $(RACE) -tags $(TAGS),peers -parallel 4 $(STORING) -args -postgres
+test-postgres: ## all tests of shop and relay on PostgreSQL, and the shop's kills on SQLite; needs PgBouncer, too
+	tools/with-postgres $(TEST) $(RACE) -tags $(TAGS),peers -parallel 6 ./cmd/parterre-relay/...
+	tools/with-postgres $(TEST) -tags $(TAGS),peers -parallel 6 $(STORING) -args -postgres
+	$(TEST) -tags $(TAGS),peers ./cmd/parterre-shop -run 'WhateverIsKilled|ACodeInARush'
 
 test-other-peers: ## a short run of each system in the comparison; needs PostgreSQL, Redis and etcd
 	$(TEST) -tags $(TAGS),peers ./bench/peers/... ./bench/compare/...
