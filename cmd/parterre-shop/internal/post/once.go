@@ -97,15 +97,17 @@ var (
 )
 
 // CheckMove returns nil if a notice that was created at a time is to tell a buyer of an event's new hall. A move that
-// changes seats is told by the mail with the new tickets.
+// changes seats is told by the mail with the new tickets. The shop knows of changed seats only once it has copied the
+// move, which may be after it has seen the new hall.
 func (p *Post) CheckMove(ctx context.Context, created int64, purchase string, e *catalog.Event) error {
 	const patience, sameMove = time.Minute, time.Hour
 	var mayFollow, isTold bool
 	err := p.Store.QueryRowContext(ctx, `select exists (select 1 from purchases where purchase = $1 and step = $2)
-		or exists (select 1 from mails where purchase = $1 and template = $3 and due is not null),
+		or exists (select 1 from mails where purchase = $1 and template = $3 and due is not null)
+		or exists (select 1 from events where event = $7 and revision < $8),
 		exists (select 1 from mails where mail = $4 and news = $5 and created > $6)`,
-		purchase, sale.Settle, sale.MailChanged, moveOf(purchase, e.Key()), hallOf(e), created-sameMove.Milliseconds()).
-		Scan(&mayFollow, &isTold)
+		purchase, sale.Settle, sale.MailChanged, moveOf(purchase, e.Key()), hallOf(e), created-sameMove.Milliseconds(),
+		e.Key(), int64(e.Revision)).Scan(&mayFollow, &isTold)
 	switch {
 	case err != nil:
 	case isTold:
