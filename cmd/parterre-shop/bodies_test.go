@@ -182,6 +182,7 @@ func TestNoRouteActsOnABodyThatBreaksOff(t *testing.T) {
 	orderLink := strings.TrimPrefix(order.at.Path, "/o/")
 	purchase, _, _ := strings.Cut(orderLink, ".")
 	take := order.send("Create a link", url.Values{"ticket": order.tickets()[:1]}).link("/take/")
+	gina := s.signIn(t, "/staff/", s.keyFor(t, "gina", []string{shoptest.Parking}, "box_office")).buyer
 	shop, db, routes := s.stillCopy(t)
 	last := func(address string) string { return address[strings.LastIndex(address, "/")+1:] }
 	// A wildcard is looked up with the path before it, and then alone.
@@ -236,7 +237,7 @@ func TestNoRouteActsOnABodyThatBreaksOff(t *testing.T) {
 	t.Run("an upload is not read before its sender is known", func(t *testing.T) {
 		const waits = "Content-Type: multipart/form-data; boundary=b\r\nContent-Length: 1000\r\nExpect: 100-continue\r\n\r\n"
 		olga.t = t
-		gina := s.signIn(t, "/staff/", s.keyFor(t, "gina", []string{shoptest.Parking}, "box_office")).buyer
+		gina.t = t
 		for _, c := range []struct {
 			sender *buyer
 			path   string
@@ -247,7 +248,7 @@ func TestNoRouteActsOnABodyThatBreaksOff(t *testing.T) {
 			{gina, "/staff/new-event", http.StatusForbidden},
 			{gina, "/staff/bank", http.StatusForbidden},
 		} {
-			if got, _ := c.sender.sendAndStop("POST", s.shop+c.path, waits); got != c.want {
+			if got, _ := c.sender.sendAndStop("POST", shop+c.path, waits); got != c.want {
 				t.Errorf("%s: %d, want %d", c.path, got, c.want)
 			}
 		}

@@ -130,7 +130,7 @@ func TestEachMailSaysTheOneThingThatHappened(t *testing.T) {
 	s.cancelTicket(t, tickets[3])
 	in.gets(t, "anna", "no longer valid:\n"+places[3]+"\n\n", "!"+places[4], "!passed on")
 
-	anna.get(anna.link("instead=")).send("quantity", url.Values{"quantity": {"1"}}).pay("anna")
+	anna.get(anna.sees("instead=").link("instead=")).send("quantity", url.Values{"quantity": {"1"}}).pay("anna")
 	in.gets(t, "anna", "Your new tickets for", "current tickets:\n\n"+anna.placeNames()[0], "CHF 100.00",
 		"exchanged, and their codes are no longer valid:\n"+places[1]+"\n"+places[2], "!no tickets")
 

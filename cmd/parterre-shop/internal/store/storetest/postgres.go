@@ -11,7 +11,10 @@ import (
 
 func init() {
 	flag.BoolVar(&OnPostgres, "postgres", false, "databases on PostgreSQL")
-	emptyPostgres, migratedPostgres = pgtest.Database, Postgres
+	// One process accepts the connections of all tests, which on a busy machine takes longer than a shop waits.
+	const patient = " connect_timeout=120"
+	emptyPostgres = func(t *testing.T) string { return pgtest.Database(t) + patient }
+	migratedPostgres = func(t *testing.T) string { return Postgres(t) + patient }
 }
 
 // Postgres works like Database, for a test that is about PostgreSQL.
