@@ -84,7 +84,7 @@ func (b *buyer) places() (places []string) {
 // passes passes the first ticket on the page on, and returns the new owner.
 func (b *buyer) passes(name string) *buyer {
 	b.t.Helper()
-	order := b.at.String()
+	order := b.sees(`name="ticket"`).at.String() // an order that is being settled shows no tickets
 	b.take(b.http.PostForm(order+"/pass", url.Values{"ticket": b.tickets()[:1]}))
 	friend := newBuyer(b.t).get(b.link("/take/")).send(`name="mail"`, who(name)).sees("Your tickets")
 	b.get(order)

@@ -19,7 +19,8 @@ func TestANoticeOfANewHallWaitsUntilTheMoveIsCopied(t *testing.T) {
 		t.Fatal(err)
 	}
 	for revision, want := range map[uint64]error{7: nil, 8: ErrTooEarly} {
-		moved := &catalog.Event{Event: client.Event{Event: "show", Chart: "annex", Revision: revision}}
+		moved := &catalog.Event{Chart: &catalog.Chart{}}
+		moved.Event = client.Event{Event: "show", Chart: "annex", Revision: revision}
 		if err := p.CheckMove(t.Context(), work.Now(), "p1", moved); !errors.Is(err, want) {
 			t.Errorf("the event has revision %d, and its copy 7: %v, want %v", revision, err, want)
 		}
