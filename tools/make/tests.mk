@@ -23,10 +23,12 @@ STORELESS  = $(filter-out $(STORING) %/endurance,$(shell $(GO) list -tags $(TAGS
 # These end-to-end tests have buyers, gates or shops that act at once, or keep the background loops busy.
 RACING := ABuyersEvening|TheLineGets|TwoGatesOf|ACodeInARush|TheShopCopies|LettersAnd|OrganisersSee|CancelledTwice
 
-# SQLite in Go is very slow under the race detector. The package example only draws halls.
+# SQLite in Go is very slow under the race detector. The package example and the kills at every call are slow,
+# too, and do one thing at a time.
 test-shop-race: ## the shop's concurrent parts under the race detector; needs PostgreSQL
 	tools/with-postgres $(TEST) -race -tags $(TAGS),peers ./cmd/parterre-shop -run '$(RACING)' -args -postgres
-	tools/with-postgres $(TEST) -race -tags $(TAGS),peers $(filter-out %/parterre-shop %/example,$(STORING)) -args -postgres
+	tools/with-postgres $(TEST) -race -tags $(TAGS),peers $(filter-out %/parterre-shop %/example,$(STORING)) \
+		-skip KilledAtEveryCall -args -postgres
 	$(TEST) -race -tags $(TAGS),peers $(STORELESS) ./cmd/parterre-shop/internal/store ./cmd/parterre-shop/internal/work
 
 test-net-http: ## the tests of the HTTP API once more, as with --fast-http=false: net/http serves all requests

@@ -37,8 +37,8 @@ func TestATransactionThatPanicsFailsAlone(t *testing.T) {
 			runtime.Gosched()
 		}
 	}
-	close(group.commits)
-	group.commitTogether()
+	go group.commitTogether()
+	defer close(group.commits)
 	for name, want := range map[string]error{"before": nil, "panics": guard.ErrPanic, "after": nil} {
 		if err := <-errs[name]; !errors.Is(err, want) {
 			t.Errorf("%s: %v, want %v", name, err, want)

@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"errors"
 	"log/slog"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -101,14 +102,16 @@ func TestAStepWhoseWriteFailsIsRetried(t *testing.T) {
 }
 
 // An eager queue must not hammer a database that takes no writes.
+const addRow = `insert into cancelled_events (event, step, due, created) values ($1, '', 2, 1)`
+
 func TestAnEagerQueuePausesWhileClaimsFail(t *testing.T) {
 	q := newQueue(t, nil)
 	for i := range sweepRows {
-		if _, err := q.Store.Exec(`insert into cancelled_events (event, step, due, created) values ($1, '', 2, 1)`, i); err != nil {
+		if _, err := q.Store.Exec(addRow, strconv.Itoa(i)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	_, err := q.Store.Exec(`create trigger refuse before update on cancelled_events begin select raise(abort, 'full'); end`)
+	_, err := q.Store.Exec(`alter table cancelled_events rename column round to lost`) // only a claim reads it
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -128,7 +131,7 @@ func TestRowsThatPanicGiveTheirWorkersBack(t *testing.T) {
 	defer stop()
 	q := newQueue(t, func(context.Context, *Task) (Next, error) { return Next{}, errors.New("it fails") })
 	for i := range sweepWorkers {
-		_, err := q.Store.Exec(`insert into cancelled_events (event, step, due, created) values ($1, '', 2, 1)`, i)
+		_, err := q.Store.Exec(addRow, strconv.Itoa(i))
 		if err != nil {
 			t.Fatal(err)
 		}
