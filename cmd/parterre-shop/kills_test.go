@@ -423,13 +423,14 @@ func TestMoneyAndTicketsAgreeWhateverIsKilled(t *testing.T) {
 	s.compare()
 }
 
-// settle waits until no purchase or mail has pending work. It waits long, because on a slow machine mails fail often
-// and their retries back off.
+// settle waits until no purchase or mail has pending work. On a slow machine mails time out, and the shop puts them
+// off for up to hours, so settle lets that time pass.
 func (s *storm) settle() {
 	const open = `select (select count(*) from purchases where due is not null and (step != 'owed' or pay_until = 1))
 		+ (select count(*) from mails where due is not null)`
 	left := -1
 	for end := time.Now().Add(5 * patience); left != 0; time.Sleep(time.Second) {
+		_, _ = s.db.Exec(`update mails set due = 1 where due > 1 and busy = 0 and tries > 0`) // the next round repeats it
 		if err := s.db.QueryRow(open).Scan(&left); time.Now().After(end) {
 			s.t.Fatalf("%d rows are still open: %v", left, err)
 		}
