@@ -430,7 +430,7 @@ func (s *storm) settle() {
 		+ (select count(*) from mails where due is not null)`
 	left := -1
 	for end := time.Now().Add(5 * patience); left != 0; time.Sleep(time.Second) {
-		_, _ = s.db.Exec(`update mails set due = 1 where due > 1 and busy = 0 and tries > 0`) // the next round repeats it
+		_, _ = s.db.Exec(`update mails set due = 1 where due > 1 and busy = 0 and tries > 0`) // or in the next round
 		if err := s.db.QueryRow(open).Scan(&left); time.Now().After(end) {
 			s.t.Fatalf("%d rows are still open: %v", left, err)
 		}
