@@ -16,7 +16,7 @@ import (
 
 // An event inherits missing settings from its group, and then from all events.
 func TestTheNearestSettingHolds(t *testing.T) {
-	s := storetest.Open(t, storetest.File(t))
+	s := storetest.Open(t, storetest.Database(t))
 	for _, said := range []struct {
 		scope string
 		Layout
