@@ -47,15 +47,15 @@ func (b *browser) tab(before string) *browser {
 
 func (b *browser) do(steps ...chromedp.Action[chromedp.Void]) {
 	b.t.Helper()
-	b.ok(chromedp.Do(b.ctx, steps...))
+	b.ok(browsertest.Do(b.ctx, steps...))
 }
 
 // eval evaluates an expression in the page, and again in the next page if it navigates meanwhile.
 func (b *browser) eval(expression string) string {
 	b.t.Helper()
-	s, err := chromedp.Run(b.ctx, chromedp.Evaluate[string](expression))
+	s, err := browsertest.Run(b.ctx, chromedp.Evaluate[string](expression))
 	for err != nil && strings.Contains(err.Error(), "Inspected target navigated") {
-		s, err = chromedp.Run(b.ctx, chromedp.Evaluate[string](expression))
+		s, err = browsertest.Run(b.ctx, chromedp.Evaluate[string](expression))
 	}
 	b.ok(err)
 	return s
@@ -98,7 +98,7 @@ func (b *browser) keep(name string) {
 		return
 	}
 	b.do(chromedp.Sleep(1200 * time.Millisecond)) // the marker glides for a second
-	png, err := chromedp.Run(b.ctx, chromedp.CaptureScreenshot())
+	png, err := browsertest.Run(b.ctx, chromedp.CaptureScreenshot())
 	b.ok(err)
 	b.ok(os.MkdirAll(dir, 0o755))
 	b.ok(os.WriteFile(filepath.Join(dir, name+".png"), png, 0o644))
@@ -188,7 +188,7 @@ func TestBrowserShowsAShopperThroughTheRoom(t *testing.T) {
 
 	b.click(`#go`)
 	b.until("the shop", func() bool {
-		at, err := chromedp.Run(b.ctx, chromedp.Location())
+		at, err := browsertest.Run(b.ctx, chromedp.Location())
 		return err == nil && strings.HasPrefix(at, shop.URL+"/seats#parterre-pass=") &&
 			strings.HasSuffix(at, "&event=opening")
 	})

@@ -49,7 +49,7 @@ func (p *phone) resize(height int64) {
 
 func (p *phone) do(steps ...chromedp.Action[chromedp.Void]) {
 	p.t.Helper()
-	if err := chromedp.Do(p.ctx, steps...); err != nil {
+	if err := browsertest.Do(p.ctx, steps...); err != nil {
 		p.t.Fatal(err)
 	}
 }
@@ -58,14 +58,14 @@ func (p *phone) do(steps ...chromedp.Action[chromedp.Void]) {
 func (p *phone) until(expression string) {
 	p.t.Helper()
 	browsertest.Until(p.t, expression, func() (bool, string) {
-		is, err := chromedp.Run(p.ctx, chromedp.Evaluate[bool]("!!("+expression+")"))
+		is, err := browsertest.Run(p.ctx, chromedp.Evaluate[bool]("!!("+expression+")"))
 		return err == nil && is, fmt.Sprint(err)
 	})
 }
 
 func (p *phone) eval(expression string) string {
 	p.t.Helper()
-	text, err := chromedp.Run(p.ctx, chromedp.Evaluate[string](expression))
+	text, err := browsertest.Run(p.ctx, chromedp.Evaluate[string](expression))
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -74,7 +74,7 @@ func (p *phone) eval(expression string) string {
 
 func (p *phone) picture() []byte {
 	p.t.Helper()
-	png, err := chromedp.Run(p.ctx, chromedp.CaptureScreenshot())
+	png, err := browsertest.Run(p.ctx, chromedp.CaptureScreenshot())
 	if err != nil {
 		p.t.Fatal(err)
 	}

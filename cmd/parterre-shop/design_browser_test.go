@@ -21,6 +21,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/example"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/browsertest"
 )
 
 // openExample opens a shop with the season of the demonstration, and nothing else.
@@ -99,7 +100,7 @@ func (p *phone) fits(name string) {
 		p.t.Errorf("%s is wider than the screen", name)
 	}
 	if dir := os.Getenv("SHOTS"); dir != "" {
-		png, err := chromedp.Run(p.ctx, chromedp.FullScreenshot(100))
+		png, err := browsertest.Run(p.ctx, chromedp.FullScreenshot(100))
 		if err == nil {
 			err = os.WriteFile(filepath.Join(dir, "page-"+name+".png"), png, 0o644)
 		}

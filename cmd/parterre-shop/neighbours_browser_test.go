@@ -12,6 +12,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/browsertest"
 )
 
 // Six rounds combine finger and mouse with both distances.
@@ -27,7 +28,7 @@ func (p *phone) screen(width, height int64) {
 func (p *phone) settled(expression string) string {
 	p.t.Helper()
 	await := func(params *runtime.EvaluateParams) { params.AwaitPromise = new(true) }
-	text, err := chromedp.Run(p.ctx, chromedp.Evaluate[string](
+	text, err := browsertest.Run(p.ctx, chromedp.Evaluate[string](
 		`new Promise(done => requestAnimationFrame(() => setTimeout(done))).then(() => `+expression+`)`, await))
 	if err != nil {
 		p.t.Fatal(err)

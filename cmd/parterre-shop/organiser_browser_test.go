@@ -14,6 +14,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/browsertest"
 )
 
 // phoneBrowser goes by what people read, as plainBrowser does.
@@ -177,12 +178,14 @@ func pretendWeeks(t *testing.T, db *store.Store) {
 // awaitSales waits until the books have what was sold of the opera.
 func awaitSales(t *testing.T, db *store.Store, places int) {
 	t.Helper()
-	for sold := 0; sold < places; time.Sleep(pause) {
+	browsertest.Until(t, "the sales in the books", func() (bool, string) {
+		var sold int
 		err := db.QueryRow(`select coalesce(sum(tickets_sold), 0) from sales_totals where event = $1`, mozart).Scan(&sold)
 		if err != nil {
 			t.Fatal(err)
 		}
-	}
+		return sold >= places, fmt.Sprint(sold, " of ", places)
+	})
 }
 
 // writeCourse writes sales as they usually go until a moment: many on the first days, and more again on the last ones.

@@ -15,7 +15,7 @@ const runAxe = `axe.run({ resultTypes: ["violations"] }).then(({ violations }) =
 // Axe returns what axe-core finds in a tab's page, a line each. root is the path of the repository.
 func Axe(t testing.TB, tab context.Context, root string) string {
 	t.Helper()
-	isLoaded, err := chromedp.Run(tab, chromedp.Evaluate[bool](`"axe" in globalThis`))
+	isLoaded, err := Run(tab, chromedp.Evaluate[bool](`"axe" in globalThis`))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -24,11 +24,11 @@ func Axe(t testing.TB, tab context.Context, root string) string {
 		if err != nil {
 			t.Fatalf("axe-core is missing (`make test-browser` fetches it): %v", err)
 		}
-		if err := chromedp.Do(tab, chromedp.Evaluate[chromedp.Void](string(script)+";0")); err != nil {
+		if err := Do(tab, chromedp.Evaluate[chromedp.Void](string(script)+";0")); err != nil {
 			t.Fatal(err)
 		}
 	}
-	found, err := chromedp.Run(tab, chromedp.Evaluate[string](runAxe, chromedp.EvalAwaitPromise))
+	found, err := Run(tab, chromedp.Evaluate[string](runAxe, chromedp.EvalAwaitPromise))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -24,7 +24,6 @@ var unused = []string{
 	"WebUIOmniboxFullPopup", "WebUIOmniboxPopup", "WebUIReloadButton",
 }
 
-// flags leaves the throttling of hidden tabs on, since the waiting room must work with it.
 var flags = []chromedp.ExecAllocatorOption{
 	chromedp.Headless, chromedp.NoFirstRun,
 	chromedp.Flag("disable-background-networking", true),
@@ -76,7 +75,7 @@ func start(more ...chromedp.ExecAllocatorOption) (*chromium, error) {
 		stop()
 		return os.RemoveAll(dir)
 	}}
-	if err := chromedp.Do(ctx); err != nil {
+	if err := attach(ctx, stop); err != nil {
 		return nil, errors.Join(fmt.Errorf("starting %s: %w", programs[i], err), c.end())
 	}
 	return c, nil

@@ -14,8 +14,8 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// lastWords is how long a page or a worker has to answer when its test ends.
-const lastWords = 30 * time.Second
+// workerPatience is how long a service worker has to answer when its test ends.
+const workerPatience = 30 * time.Second
 
 // exceptions collects the uncaught exceptions and unhandled rejections of a tab or a worker.
 type exceptions struct {
@@ -58,17 +58,17 @@ func (e *exceptions) report(t testing.TB) {
 	}
 }
 
-// flush waits until the exceptions so far have arrived, which precede the answer to any command. It ignores errors,
-// since the page may be gone.
-func flush(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, lastWords)
-	defer cancel()
-	_, _ = chromedp.Run(ctx, chromedp.Evaluate[int]("0"))
+// flush waits until the exceptions so far have arrived, which precede the answer to any command. It also fails if
+// the page is gone.
+func flush(ctx context.Context) error {
+	return Do(ctx, chromedp.Evaluate[chromedp.Void]("0"))
 }
 
 // checkWorkers reports the exceptions of the service workers in a tab's browser context. A worker repeats its earlier
 // exceptions to each new listener.
 func checkWorkers(t testing.TB, tab context.Context) {
+	tab, cancel := context.WithTimeout(tab, patience)
+	defer cancel()
 	own, err := chromedp.CallBrowser(tab, target.GetTargetInfo,
 		target.GetTargetInfoParams{TargetID: chromedp.FromContext(tab).Target.TargetID})
 	if err != nil {
@@ -86,7 +86,9 @@ func checkWorkers(t testing.TB, tab context.Context) {
 		thrown := &exceptions{}
 		ctx, cancel := chromedp.NewContext(tab, chromedp.WithTargetID(info.TargetID), chromedp.WithDetachOnCancel(),
 			chromedp.WithListener(thrown.note))
-		flush(ctx)
+		limited, stop := context.WithTimeout(ctx, workerPatience)
+		_ = flush(limited) // the worker may have stopped
+		stop()
 		cancel()
 		thrown.report(t)
 	}

@@ -2,6 +2,7 @@ package browsertest
 
 import (
 	"context"
+	"errors"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -41,11 +42,13 @@ func Tab(t testing.TB, beside context.Context, options ...chromedp.ContextOption
 	ctx, cancel := chromedp.NewContext(context.WithValue(beside, exceptionsKey{}, thrown),
 		append(options, chromedp.WithListener(thrown.note))...)
 	t.Cleanup(func() {
-		flush(ctx)
+		if errors.Is(flush(ctx), context.DeadlineExceeded) {
+			t.Error("the page hangs, so its exceptions cannot be read")
+		}
 		cancel()
 		thrown.report(t)
 	})
-	if err := chromedp.Do(ctx); err != nil {
+	if err := attach(ctx, cancel); err != nil {
 		t.Fatal(err)
 	}
 	return ctx
