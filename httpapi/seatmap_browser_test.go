@@ -14,6 +14,7 @@ import (
 
 	"github.com/parterre/parterre/cluster/access"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/browsertest"
 )
 
 // mapPage is a tab that shows a seat map.
@@ -168,7 +169,7 @@ func TestBrowserSeatMap(t *testing.T) {
 	t.Run("a phone keeps its hold over a refresh", func(t *testing.T) {
 		b := all.during(t)
 		h.opening("phone")
-		p := b.showMap("phone", "language=de", phone)
+		p := b.showMap("phone", "language=de", phone, browsertest.Animated())
 		x, y := p.at("A-1-2")
 		p.do(chromedp.TapXY(x, y))
 		p.has("A-1-2")

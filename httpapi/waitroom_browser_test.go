@@ -147,7 +147,8 @@ func TestBrowserShowsAShopperThroughTheRoom(t *testing.T) {
 	}()
 
 	b := newBrowser(r.harness)
-	b.do(chromedp.EmulateViewport(390, 844, chromedp.EmulateScale(2)), chromedp.Navigate(r.urls[0]+"/room/opening"))
+	b.do(chromedp.EmulateViewport(390, 844, chromedp.EmulateScale(browsertest.PhoneScale())),
+		chromedp.Navigate(r.urls[0]+"/room/opening"))
 	b.shows("waiting")
 	crowd(4_218)
 	b.until("an estimate", func() bool { return strings.HasPrefix(b.text("wait"), "About ") })

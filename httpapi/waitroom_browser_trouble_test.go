@@ -329,7 +329,7 @@ func TestBrowserTabsShareOnePlace(t *testing.T) {
 	}
 }
 
-// front brings a tab before the others, whose timers the browser slows down.
+// front brings a tab before the others.
 func (b *browser) front() chromedp.Action[chromedp.Void] {
 	return chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
 		_, err := cdp.Call(ctx, t, devtools.BringToFront, cdp.Empty{})

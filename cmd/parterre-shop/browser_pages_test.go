@@ -81,6 +81,7 @@ func TestFirstPaint(t *testing.T) {
 	}))
 	t.Cleanup(nothing.Close)
 	p, pages := newPhone(t), s.buyersPages(t)
+	p.do(phoneScreen(844, 2))
 	(&phoneBrowser{p, s.shop}).signIn("/staff/", s.key(t, "olga", "box_office", "planner", "gate"))
 	pages = append(pages, [][2]string{
 		{"staff", "/staff/"},

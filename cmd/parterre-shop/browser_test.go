@@ -44,7 +44,12 @@ func phoneIn(t *testing.T, tab context.Context) *phone {
 // resize sets the window to the size of a phone's screen of this height.
 func (p *phone) resize(height int64) {
 	p.t.Helper()
-	p.do(chromedp.EmulateViewport(390, height, chromedp.EmulateScale(2), chromedp.EmulateMobile, chromedp.EmulateTouch))
+	p.do(phoneScreen(height, browsertest.PhoneScale()))
+}
+
+func phoneScreen(height int64, scale float64) chromedp.Action[chromedp.Void] {
+	return chromedp.EmulateViewport(390, height, chromedp.EmulateScale(scale), chromedp.EmulateMobile,
+		chromedp.EmulateTouch)
 }
 
 func (p *phone) do(steps ...chromedp.Action[chromedp.Void]) {
@@ -81,9 +86,15 @@ func (p *phone) picture() []byte {
 	return png
 }
 
-// check runs axe-core on the page, in light and dark mode, and saves a screenshot in the directory SHOTS. Nothing may
-// stand outside the screen's width.
+// check is checkIn for light mode.
 func (p *phone) check(name string) {
+	p.t.Helper()
+	p.checkIn("light", name)
+}
+
+// checkIn runs axe-core on the page in a colour scheme, or in both with -all-looks, and saves a screenshot in the
+// directory SHOTS. Nothing may stand outside the screen's width. It leaves the page in light mode.
+func (p *phone) checkIn(scheme, name string) {
 	p.t.Helper()
 	if p.eval(`(page => page.scrollWidth > page.clientWidth ? "wide" : "")(document.documentElement)`) != "" {
 		p.t.Errorf("%s is wider than the screen", name)
@@ -94,12 +105,17 @@ func (p *phone) check(name string) {
 			p.t.Fatal(err)
 		}
 	}
-	for _, scheme := range []string{"dark", "light"} {
+	schemes := []string{scheme}
+	if *browsertest.AllLooks {
+		schemes = []string{"dark", "light"}
+	}
+	for _, scheme := range schemes {
 		p.prefer(scheme)
 		if found := p.axe(); found != "" {
 			p.t.Errorf("%s, %s: %s", name, scheme, found)
 		}
 	}
+	p.prefer("light")
 }
 
 // prefer sets the colours that the phone is set to.
@@ -151,7 +167,7 @@ func (p *phone) pay() {
 func TestBrowserFromTheMapToTheTicket(t *testing.T) {
 	s := open(t)
 	p := newPhone(t)
-	p.do(chromedp.Navigate(s.shop))
+	p.do(phoneScreen(844, 2), chromedp.Navigate(s.shop))
 	p.check("events")
 	p.click(`a[href="/e/` + shoptest.Event + `"]`)
 	p.awaitMap()

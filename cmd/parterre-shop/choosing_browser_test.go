@@ -21,11 +21,21 @@ import (
 	"github.com/parterre/parterre/internal/browsertest"
 )
 
-// onBothScreens runs a test on a phone and on a desktop, each with a shop of its own.
-func onBothScreens(t *testing.T, test func(t *testing.T, s *street, p *phone, width string)) {
+var phoneSize, deskSize = [2]int64{390, 844}, [2]int64{1280, 800}
+
+// sizes returns the sizes that a test has chosen, or with -all-looks those of a phone and a desktop.
+func sizes(chosen ...[2]int64) [][2]int64 {
+	if *browsertest.AllLooks {
+		return [][2]int64{phoneSize, deskSize}
+	}
+	return chosen
+}
+
+// onScreens runs a test on screens of several sizes, each with a shop of its own.
+func onScreens(t *testing.T, sizes [][2]int64, test func(t *testing.T, s *street, p *phone, width string)) {
 	t.Helper()
 	t.Parallel()
-	for _, size := range [][2]int64{{390, 844}, {1280, 800}} {
+	for _, size := range sizes {
 		width := fmt.Sprint(size[0])
 		t.Run(width, func(t *testing.T) {
 			s := open(t)
@@ -73,7 +83,7 @@ func (p *phone) goToMap(address string) {
 }
 
 func TestBrowserTheMapKeepsItsSizeAndShowsWholePrices(t *testing.T) {
-	onBothScreens(t, func(t *testing.T, s *street, p *phone, width string) {
+	onScreens(t, sizes(phoneSize, deskSize), func(t *testing.T, s *street, p *phone, width string) {
 		for _, l := range []struct{ lang, fee, total, onward string }{
 			{"de", "+ CHF 3.50 pro Bestellung", "CHF 187.50", "Weiter"},
 			{"fr", "+ 3,50 CHF par commande", "187,50 CHF", "Continuer"},
@@ -132,7 +142,7 @@ func TestBrowserTheFeeCanBeReadOnTheSmallestPhone(t *testing.T) {
 }
 
 func TestBrowserTheWheelchairFilterCountsForTheBestSeats(t *testing.T) {
-	onBothScreens(t, func(_ *testing.T, s *street, p *phone, width string) {
+	onScreens(t, sizes(phoneSize), func(_ *testing.T, s *street, p *phone, width string) {
 		p.goToMap(s.shop + "/e/" + studio)
 		p.eval(`seatMap().head.querySelector("input").click(), ""`)
 		p.touchButton("Best seats")
@@ -149,7 +159,7 @@ func TestBrowserTheWheelchairFilterCountsForTheBestSeats(t *testing.T) {
 }
 
 func TestBrowserMembersSeeWhatTheyCanHaveAtTheirPrice(t *testing.T) {
-	onBothScreens(t, func(t *testing.T, s *street, p *phone, width string) {
+	onScreens(t, sizes(phoneSize), func(t *testing.T, s *street, p *phone, width string) {
 		s.openPresale(t)
 		p.do(chromedp.Navigate(s.memberLink(t)))
 		p.goToMap(s.shop + "/e/" + shoptest.Event)
@@ -180,7 +190,7 @@ func TestBrowserMembersSeeWhatTheyCanHaveAtTheirPrice(t *testing.T) {
 }
 
 func TestBrowserEveryHoldIsShownSomewhere(t *testing.T) {
-	onBothScreens(t, func(t *testing.T, s *street, p *phone, _ string) {
+	onScreens(t, sizes(deskSize), func(t *testing.T, s *street, p *phone, _ string) {
 		event := s.shop + "/e/" + studio
 		p.goToMap(event)
 		p.touchButton("Best seats")
@@ -230,7 +240,7 @@ func TestBrowserAHoldWhoseAnswerWasLostIsFoundAfterAReload(t *testing.T) {
 }
 
 func TestBrowserTheCartKeepsWhatWasTyped(t *testing.T) {
-	onBothScreens(t, func(_ *testing.T, s *street, p *phone, width string) {
+	onScreens(t, sizes(phoneSize), func(_ *testing.T, s *street, p *phone, width string) {
 		p.goToMap(s.shop + "/e/" + studio)
 		p.touchButton("Best seats")
 		p.barSays("CHF 187.50")

@@ -121,12 +121,13 @@ func TestBrowserBuyersPagesAreLightAndFitEveryScreen(t *testing.T) {
 		p.loadPictures()
 		p.isLight()
 		p.fits(page[0] + "-390")
-		p.prefer("dark")
 		p.screen(1280, 800)
 		p.loadPictures()
-		p.fits(page[0] + "-1280-dark")
-		p.prefer("light")
 		p.fits(page[0] + "-1280")
+		if *browsertest.AllLooks || os.Getenv("SHOTS") != "" {
+			p.prefer("dark")
+			p.fits(page[0] + "-1280-dark")
+		}
 	}
 	p.screen(390, 844)
 	p.prefer("dark")
@@ -153,7 +154,7 @@ func TestBrowserAxeFindsNothingOnTheExamplesPages(t *testing.T) {
 		p.screen(1280, 800)
 		p.check("example-" + page[0] + "-1280")
 		p.screen(390, 844)
-		p.check("example-" + page[0])
+		p.checkIn("dark", "example-"+page[0])
 	}
 }
 

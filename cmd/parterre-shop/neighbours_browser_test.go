@@ -16,7 +16,7 @@ import (
 )
 
 // Six rounds combine finger and mouse with both distances.
-var pairs = flag.Int("pairs", 6, "how often two neighbours are clicked, at each of five sizes and in each page")
+var pairs = flag.Int("pairs", 6, "how often two neighbours are clicked, at each size and in each page")
 
 // screen gives the browser a screen that can be touched.
 func (p *phone) screen(width, height int64) {
@@ -84,6 +84,10 @@ func (s *street) showToOthers(t *testing.T) string {
 // Both seats are aimed at before the first click, as a hand does it.
 func TestBrowserTwoNeighboursAreTheSeatsThatWereClicked(t *testing.T) {
 	t.Parallel()
+	screens := [][2]int64{{320, 568}, phoneSize, deskSize}
+	if *browsertest.AllLooks {
+		screens = append(screens, [2]int64{768, 1024}, [2]int64{1920, 1080})
+	}
 	for _, name := range []string{"shop", "till", "others"} {
 		t.Run(name, func(t *testing.T) {
 			s := open(t)
@@ -96,7 +100,8 @@ func TestBrowserTwoNeighboursAreTheSeatsThatWereClicked(t *testing.T) {
 			case "others":
 				page = s.showToOthers(t)
 			}
-			for _, size := range [][2]int64{{320, 568}, {390, 844}, {768, 1024}, {1280, 800}, {1920, 1080}} {
+			p.do(browsertest.Animated())
+			for _, size := range screens {
 				p.screen(size[0], size[1])
 				p.goToMap(page)
 				both := 0

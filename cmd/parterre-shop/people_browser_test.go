@@ -14,10 +14,11 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 )
 
-// onPhoneAndDesk runs a test at 390 and at 1280 points, with touch, each with a shop of its own.
+// onPhoneAndDesk runs a test on a phone, and with -all-looks on a desktop, too, each with a shop of its own.
 func onPhoneAndDesk(t *testing.T, openShop func(*testing.T) *street, test func(*testing.T, *street, *phone, string)) {
 	t.Parallel()
-	for _, width := range []int64{390, 1280} {
+	for _, size := range sizes(phoneSize) {
+		width := size[0]
 		t.Run(fmt.Sprint(width), func(t *testing.T) {
 			s := openShop(t)
 			p := newPhone(t)

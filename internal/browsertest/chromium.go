@@ -66,6 +66,7 @@ func start(more ...chromedp.ExecAllocatorOption) (*chromium, error) {
 	allocator, stop := chromedp.NewExecAllocator(context.Background(), slices.Concat(flags, more,
 		[]chromedp.ExecAllocatorOption{
 			chromedp.ExecPath(programs[i]),
+			chromedp.Flag("force-prefers-reduced-motion", !*AllLooks),
 			chromedp.Env("TMPDIR="+dir, "XDG_CONFIG_HOME="+dir, "XDG_CACHE_HOME="+dir, "XDG_DATA_HOME="+dir,
 				"FONTCONFIG_FILE="+fonts),
 		})...)

@@ -105,5 +105,6 @@ relay-kills: ## the relay killed 400 times while it copies 200,000 orders, nodes
 	nice $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-relay \
 		-run TestARelayThatIsKilled -v -args -orders 200000 -kills 400
 
-browser-long: ## two neighbouring seats clicked 42 times, at each of five sizes and in three pages; needs Chromium
-	$(TEST) -tags $(TAGS),browser ./cmd/parterre-shop -run TestBrowserTwoNeighbours -v -args -pairs 42
+browser-long: $(MODULES) ## test-browser at every size, light and dark, with animations and more clicks
+	$(call tagged,browser) -parallel 3 -timeout 1h -args -all-looks
+	$(TEST) -tags $(TAGS),browser ./cmd/parterre-shop -run TestBrowserTwoNeighbours -v -args -all-looks -pairs 42
