@@ -42,34 +42,43 @@ func (s *storm) makeCodes() {
 	}
 }
 
+func (b *someone) use(code string) { b.ask(b.order+"/code", url.Values{"code": {code}}) }
+
 // useCodes may type codes and a gift card into a cart. It reports whether the buyer has bought on an invoice.
 func (b *someone) useCodes() (isOver bool) {
-	use := func(code string) { b.ask(b.order+"/code", url.Values{"code": {code}}) }
 	if rand.IntN(4) == 0 {
-		use(fmt.Sprint("card", rand.IntN(*purchases/buyersPerCard+1)))
+		b.use(fmt.Sprint("card", rand.IntN(*purchases/buyersPerCard+1)))
 	}
 	switch rand.IntN(5) {
 	case 0:
-		use("fifth")
+		b.use("fifth")
 	case 1:
-		use("schools")
+		b.use("schools")
 		b.buyOnInvoice()
 		return true
 	}
 	return false
 }
 
-// buyOnInvoice orders on an invoice, and may return a ticket before or after paying it. Some buyers never pay.
-func (b *someone) buyOnInvoice() {
-	var page string
+// orderOnInvoice returns the invoice's number and the order's page, or "" if the order fails or takes too long.
+func (b *someone) orderOnInvoice() (number, page string) {
 	for end := time.Now().Add(patience); !strings.Contains(page, "/invoices/"); time.Sleep(time.Second) {
 		_, to := b.ask(b.order+"/checkout?by=bank", bankBuyer(b.name))
 		page, _ = b.ask(b.order, nil)
 		if strings.Contains(to, "no_transfer") || strings.Contains(page, "Order not completed") || time.Now().After(end) {
-			return
+			return "", ""
 		}
 	}
-	number, _, _ := strings.Cut(page[strings.Index(page, "/invoices/")+len("/invoices/"):], `"`)
+	number, _, _ = strings.Cut(page[strings.Index(page, "/invoices/")+len("/invoices/"):], `"`)
+	return number, page
+}
+
+// buyOnInvoice orders on an invoice, and may return a ticket before or after paying it. Some buyers never pay.
+func (b *someone) buyOnInvoice() {
+	number, page := b.orderOnInvoice()
+	if number == "" {
+		return
+	}
 	steps := []func(){
 		func() { b.transfer(number) },
 		func() { b.ask(b.order+"/return", url.Values{"ticket": (&buyer{page: page}).tickets()[:1]}) },

@@ -71,6 +71,9 @@ var buildNode = sync.OnceValues(func() (string, error) {
 // bankDay is how long a day takes at the bank.
 const bankDay = 3 * time.Second
 
+// holdSeconds is so short that some buyers pay too late.
+const holdSeconds = 10
+
 // storm runs two shops, three nodes and a database, kills them repeatedly, and uses an unreliable payment provider.
 type storm struct {
 	t     *testing.T
@@ -161,7 +164,7 @@ func (s *storm) startNodes(buyers int) {
 			s.t.Fatal("the feature level is not raised")
 		}
 	}
-	const rows, holdSeconds = 10, 10
+	const rows = 10
 	shoptest.OpenSale(s.t, s.core, rows+buyers/10, holdSeconds)
 }
 
@@ -304,16 +307,24 @@ type someone struct {
 	order string // its page
 }
 
-// buy chooses places and pays for them, or abandons the cart. If instead names an order, the new places replace that
-// order's places.
-func (b *someone) buy(instead string) {
+// choose puts places into a new cart, and reports whether a shop answered. If instead names an order, the new places
+// replace that order's places.
+func (b *someone) choose(quantity int, instead string) bool {
 	page, _ := b.ask("/e/"+shoptest.Event, nil)
 	id := hidden.FindStringSubmatch(page)
 	if id == nil { // ask timed out, and has reported that
+		return false
+	}
+	form := url.Values{"id": id[2:], "quantity": {fmt.Sprint(quantity)}, "instead": {instead}}
+	_, b.order = b.ask("/e/"+shoptest.Event, form)
+	return true
+}
+
+// buy chooses places and pays for them, or abandons the cart.
+func (b *someone) buy(instead string) {
+	if !b.choose(1+rand.IntN(4), instead) {
 		return
 	}
-	form := url.Values{"id": id[2:], "quantity": {fmt.Sprint(1 + rand.IntN(4))}, "instead": {instead}}
-	_, b.order = b.ask("/e/"+shoptest.Event, form)
 	if rand.IntN(5) == 0 {
 		b.ask(b.order+"/add", url.Values{"event": {shoptest.Parking}, "area": {"Parking"}, "quantity": {"1"}})
 	}
@@ -363,25 +374,29 @@ func (b *someone) pay(payment string) {
 	}
 }
 
-// comeBack waits for the tickets. Then it may return some tickets, pass one on, or exchange them.
-func (b *someone) comeBack() {
+// awaitTickets returns the order's tickets, or none if the order fails or takes too long.
+func (b *someone) awaitTickets() []string {
 	b.ask(b.order+"/paid", nil)
 	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(time.Second) {
 		page, _ := b.ask(b.order, nil)
 		tickets := (&buyer{page: page}).tickets()
-		if len(tickets) == 0 && !strings.Contains(page, "Order not completed") {
-			continue
+		if len(tickets) > 0 || strings.Contains(page, "Order not completed") {
+			return tickets
 		}
-		switch chosen := rand.IntN(9); {
-		case len(tickets) == 0:
-		case chosen < 3:
-			b.ask(b.order+"/return", url.Values{"ticket": tickets[:1+rand.IntN(len(tickets))]})
-		case chosen == 3:
-			b.passOn(tickets[0])
-		case chosen == 4:
-			b.buy(b.order)
-		}
-		return
+	}
+	return nil
+}
+
+// comeBack waits for the tickets. Then it may return some tickets, pass one on, or exchange them.
+func (b *someone) comeBack() {
+	switch tickets, chosen := b.awaitTickets(), rand.IntN(9); {
+	case len(tickets) == 0:
+	case chosen < 3:
+		b.ask(b.order+"/return", url.Values{"ticket": tickets[:1+rand.IntN(len(tickets))]})
+	case chosen == 3:
+		b.passOn(tickets[0])
+	case chosen == 4:
+		b.buy(b.order)
 	}
 }
 
@@ -404,6 +419,7 @@ func (b *someone) passOn(ticket string) {
 func TestMoneyAndTicketsAgreeWhateverIsKilled(t *testing.T) {
 	s := newStorm(t)
 	s.makeCodes()
+	s.buyEachCase()
 	bought := make(chan struct{})
 	var killing, buying sync.WaitGroup
 	killing.Go(func() { s.kill(bought) })
