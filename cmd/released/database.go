@@ -14,7 +14,7 @@ import (
 // DumpPostgres writes a database into a file, as statements of SQL. It needs pg_dump.
 func DumpPostgres(t *testing.T, dsn, file string) {
 	t.Helper()
-	dsn = strings.Replace(dsn, "database=", "dbname=", 1) // the keyword that libpq accepts
+	dsn = strings.ReplaceAll(dsn, "database=", "dbname=") // the keyword that libpq accepts; the last one counts
 	dump := exec.CommandContext(t.Context(), "pg_dump", "--inserts", "--no-owner", "--no-privileges", "--dbname", dsn)
 	dump.Stderr = os.Stderr
 	text, err := dump.Output()
