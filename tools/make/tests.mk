@@ -21,12 +21,19 @@ STORING    = $(shell $(GO) list -tags $(TAGS),peers -f '{{.ImportPath}} {{.TestI
 STORELESS  = $(filter-out $(STORING) %/endurance,$(shell $(GO) list -tags $(TAGS) ./cmd/parterre-shop/...))
 
 # These end-to-end tests have buyers, gates or shops that act at once, or keep the background loops busy.
-RACING := ABuyersEvening|TheLineGets|TwoGatesOf|ACodeInARush|TheShopCopies|LettersAnd|OrganisersSee|CancelledTwice
+RACING := TestABuyersEvening TestTheLineGetsAllPlacesInOrder TestTwoGatesOfWhichOneIsOffline TestACodeInARush \
+	TestBuyersBuyWhileTheShopCopiesWhatOthersSold TestLettersAndTheirReaders TestOrganisersSeeNothingOfEachOther \
+	TestAnEventIsCancelledTwice TestMembersHavePricesAndPlaces TestOtherSitesCanReadTheEvents
+
+# shoptests gives the arguments that run some tests of the shop's main package. It stops make if one has been renamed.
+shoptests = $(foreach name,$1,$(if $(shell grep -l '^func $(name)\b' cmd/parterre-shop/*_test.go),, \
+	$(error cmd/parterre-shop has no $(name); correct its name in tools/make/tests.mk))) \
+	./cmd/parterre-shop -run '^($(subst $() ,|,$(strip $1)))$$'
 
 # SQLite in Go is very slow under the race detector. The package example and the kills at every call are slow,
 # too, and do one thing at a time.
 test-shop-race: ## the shop's concurrent parts under the race detector; needs PostgreSQL
-	tools/with-postgres $(TEST) -race -tags $(TAGS),peers ./cmd/parterre-shop -run '$(RACING)' -args -postgres
+	tools/with-postgres $(TEST) -race -tags $(TAGS),peers $(call shoptests,$(RACING)) -args -postgres
 	tools/with-postgres $(TEST) -race -tags $(TAGS),peers $(filter-out %/parterre-shop %/example,$(STORING)) \
 		-skip KilledAtEveryCall -args -postgres
 	$(TEST) -race -tags $(TAGS),peers $(STORELESS) ./cmd/parterre-shop/internal/store ./cmd/parterre-shop/internal/work
@@ -37,7 +44,7 @@ test-net-http: ## the tests of the HTTP API once more, as with --fast-http=false
 test-postgres: ## all tests of shop and relay on PostgreSQL, and the shop's kills on SQLite; needs PgBouncer, too
 	tools/with-postgres $(TEST) $(RACE) -tags $(TAGS),peers -parallel 6 ./cmd/parterre-relay/...
 	tools/with-postgres $(TEST) -tags $(TAGS),peers -parallel 6 $(STORING) -args -postgres
-	$(TEST) -tags $(TAGS),peers ./cmd/parterre-shop -run 'WhateverIsKilled|ACodeInARush'
+	$(TEST) -tags $(TAGS),peers $(call shoptests,TestMoneyAndTicketsAgreeWhateverIsKilled TestACodeInARush)
 
 test-other-peers: ## a short run of each system in the comparison; needs PostgreSQL, Redis and etcd
 	$(TEST) -tags $(TAGS),peers ./bench/peers/... ./bench/compare/...
