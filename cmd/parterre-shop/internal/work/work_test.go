@@ -101,9 +101,9 @@ func TestAStepWhoseWriteFailsIsRetried(t *testing.T) {
 	}
 }
 
-// An eager queue must not hammer a database that takes no writes.
 const addRow = `insert into cancelled_events (event, step, due, created) values ($1, '', 2, 1)`
 
+// An eager queue must not hammer a database that takes no writes.
 func TestAnEagerQueuePausesWhileClaimsFail(t *testing.T) {
 	q := newQueue(t, nil)
 	for i := range sweepRows {
