@@ -82,3 +82,22 @@ func TestALogTimeThatIsAheadIsSetBack(t *testing.T) {
 		t.Errorf("where none is ahead: %v", err)
 	}
 }
+
+// A script corrects the clocks and asks at once, while the cluster's time is still as far ahead as the log's.
+func TestALogTimeIsSetBackRightAfterTheClocks(t *testing.T) {
+	var skew atomic.Int64 // milliseconds
+	skew.Store(time.Hour.Milliseconds())
+	c := clustertest.Start(t, 3, clustertest.Partitions(1), clustertest.Configure(func(_ int, config *cluster.Config) {
+		config.ClockMillis = func() int64 { return time.Now().UnixMilli() + skew.Load() }
+	}))
+	c.MakeEvent("now", 1)
+	freshView(t, c.Node(0), "now")
+	skew.Store(0)
+	if err := c.Node(0).SetTimeBack(within(t, long)); err != nil {
+		t.Fatal(err)
+	}
+	sold := decided(t, c.Node(0), clustertest.Sale("now", clustertest.Seat(0)), seatmap.CodeOK)
+	if ahead := time.Until(time.UnixMilli(sold.NowMillis)); ahead > time.Minute {
+		t.Errorf("an entry is still %v ahead", ahead)
+	}
+}
