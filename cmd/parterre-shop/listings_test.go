@@ -58,6 +58,10 @@ func TestEventsFromAnotherSite(t *testing.T) {
 	if _, err := core.PatchEvent(t.Context(), key, client.Settings{State: "paused"}); err != nil {
 		t.Fatal(err)
 	}
+	// The list of events follows a change a moment later, and a strong read waits for that.
+	if _, err := core.Event(t.Context(), key, client.Strong()); err != nil {
+		t.Fatal(err)
+	}
 	take("is here already")
 	if _, err := core.PatchEvent(t.Context(), key, client.Settings{State: "on_sale"}); err != nil {
 		t.Fatal(err)
