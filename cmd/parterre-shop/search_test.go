@@ -101,6 +101,7 @@ func TestTicketsThatWerePassedOnAreTheirNewOwners(t *testing.T) {
 	anna := newBuyer(t).buy(s, "anna", "2")
 	places, old := anna.places(), anna.tickets()[0]
 	given := anna.passes("ben").tickets()[0]
+	s.awaitCopy(t, shoptest.Event)
 	o := s.signIn(t, gatePath, s.key(t, "olga", "box_office", "gate"))
 	for text, want := range map[string]string{
 		"Anna": places[1], "anna@buyer.test": places[1], "Ben": places[0], "ben@buyer.test": places[0], old: "",

@@ -119,6 +119,26 @@ func (s *street) openBooks(t *testing.T) *store.Store {
 	return db
 }
 
+// awaitCopy waits until the shop has copied all changes of an event so far, and watches it for news. Staff's pages read
+// that copy.
+func (s *street) awaitCopy(t *testing.T, event string) {
+	t.Helper()
+	e, err := s.core.Event(t.Context(), event, client.Strong())
+	succeeds(t, err)
+	books := s.openBooks(t)
+	for end := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
+		var revision uint64
+		err := books.QueryRow(`select revision from events join watched_events using (event)
+			where event = $1 and step != 'learn'`, event).Scan(&revision)
+		if err == nil && revision >= e.Revision {
+			return
+		}
+		if time.Now().After(end) {
+			t.Fatalf("the shop has copied revision %d of %d: %v", revision, e.Revision, err)
+		}
+	}
+}
+
 // proxy puts a proxy before a server. look sees each request first, and reports whether it has answered.
 func proxy(t *testing.T, server string, look func(http.ResponseWriter, *http.Request) bool) (address string) {
 	t.Helper()

@@ -90,6 +90,7 @@ func numberOf(t *testing.T, db *store.Store, query string, args ...any) (number 
 func TestAnEveningAtTheTill(t *testing.T) {
 	s := open(t)
 	s.setPrice(t, 4000, client.Fee{Key: "booking", Per: "order", Amount: 300, PaidOnly: true})
+	s.awaitCopy(t, shoptest.Event)
 	db, key := s.openBooks(t), s.key(t, "olga", "box_office")
 	o := s.signIn(t, "/staff/till", key)
 	o.isTill("Foyer")

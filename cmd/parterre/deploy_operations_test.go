@@ -136,6 +136,7 @@ func (o *operators) aCluster() {
 	o.next()
 	o.sell("A-1-1")
 	o.wantSold("A-1-1", true)
+	o.named("n2").run(soon("parterre status"))
 	if status := o.named("n2").run("parterre status"); strings.Count(status, "yes") != 3 {
 		o.t.Errorf("without a key, on a node's machine: %s", status)
 	}
@@ -152,7 +153,7 @@ func (o *operators) certificates() {
 	o.found()
 	o.named("n1").run("parterre key make boss --role operator >/mnt/boss")
 	const status = "parterre status --endpoints https://10.0.0.2:8080 --ca ca.crt --key-file /mnt/boss"
-	desk.run(status)
+	desk.run(soon(status))
 
 	desk.run("mkdir new; cd new\n" + sign + "\ncp ca.crt /mnt/new-ca.crt; cp n?.* /mnt")
 	desk.run("cat ca.crt new/ca.crt > both.crt; mv both.crt ca.crt")
@@ -170,8 +171,11 @@ func (o *operators) certificates() {
 	o.named("n1").stop()
 	o.start("n1")
 	o.named("n1").ready()
-	desk.run(status)
+	desk.run(soon(status))
 }
+
+// soon repeats a command until it succeeds. A node can be ready before every other node has reached it.
+func soon(command string) string { return "until " + command + "; do sleep 0.1; done" }
 
 // renew changes a node's certificates, and waits until they are in use.
 func (o *operators) renew(name, change string) {
