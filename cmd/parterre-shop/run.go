@@ -163,6 +163,7 @@ func (c *config) build(db *store.Store) (*web.Server, error) {
 	tickets := c.tickets(db, texts)
 	mails := &post.Post{Store: db, Tickets: tickets, From: c.from, Server: mailer, Log: c.log}
 	c.notify.Post, c.notify.Log = mails, c.log
+	tickets.Sale.BeforeSale = c.notify.Watch
 	office := &staff.Server{
 		Shop: c.name, Cluster: c.core, Nodes: &nodes.Nodes{Endpoints: c.endpoints, Network: network, Log: c.log},
 		Tickets: tickets, Log: c.log, RefundAfter: c.notify.Delay,

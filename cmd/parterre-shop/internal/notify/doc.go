@@ -5,7 +5,9 @@
 // Each event has a row in watched_events with what its buyers know. Package work looks at the event again and again:
 // after each change that the cluster reports ([Notify.Follow]), and when something is due. Each difference from that
 // row becomes a row of notices for each buyer, in the transaction that also writes what they know now. So no notice is
-// created twice, however often a change is reported, and nothing is forgotten where changes were missed.
+// created twice, however often a change is reported, and nothing is forgotten where changes were missed. What
+// buyers know at first is the event's state at the first look, or before the first sale if that is earlier
+// ([Notify.Watch]).
 //
 // If an event has a waiting list, the look also keeps the places that come back, and offers them to the next people
 // in line: see keep.go and offers.go.

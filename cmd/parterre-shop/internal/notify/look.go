@@ -41,6 +41,14 @@ func knownOf(e *catalog.Event) known {
 	return k
 }
 
+// cancelledColumn returns isCancelled as watched_events stores it.
+func (k known) cancelledColumn() int {
+	if k.isCancelled {
+		return 1
+	}
+	return 0
+}
+
 // look is an event's current state, and the notices that follow from it.
 type look struct {
 	*Notify
@@ -229,12 +237,8 @@ func suffix(template string, at time.Time) string {
 
 // write writes the notices, and what people know from now on.
 func (l *look) write(tx *sql.Tx) error {
-	isCancelled := 0
-	if l.known.isCancelled {
-		isCancelled = 1
-	}
 	_, err := tx.Exec(`update watched_events set cancelled = $2, starts_at = $3, hall = $4, differs_at = $5,
-		reminded = $6, public_start = $7, previous_start = $8 where event = $1`, l.event.Key(), isCancelled,
+		reminded = $6, public_start = $7, previous_start = $8 where event = $1`, l.event.Key(), l.known.cancelledColumn(),
 		l.known.startsAt, l.known.hall, l.differsAt, l.reminded, l.dates.public, l.dates.previous)
 	for _, write := range l.writes {
 		if err == nil {

@@ -125,14 +125,24 @@ func (w *world) shop(c *crash) *Notify {
 	log := slog.New(slog.DiscardHandler)
 	tickets := &ticket.Maker{Catalog: &catalog.Catalog{Core: core}, URL: "https://shop.test", Zone: time.UTC}
 	tickets.Sale = &sale.Sale{Store: w.store, Core: core, Pay: &pay.Stripe{}, Log: log}
-	return &Notify{
+	n := &Notify{
 		Post: &post.Post{Store: w.store, Tickets: tickets, From: "Shop <tickets@shop.test>", Server: server, Log: log},
 		Push: Push{HTTP: h, Services: []string{shoptest.DeviceHost}}, Log: log,
 	}
+	tickets.Sale.BeforeSale = n.Watch
+	return n
 }
 
-// event puts an event on sale that costs nothing, with a hall of that name and so many places.
+// event puts an event on sale that costs nothing, with a hall of that name and so many places. The shop looks at it.
 func (w *world) event(name, hall string, places int) {
+	w.t.Helper()
+	w.unreportedEvent(name, hall, places)
+	w.report(name)
+	w.work(w.shop(&crash{}))
+}
+
+// unreportedEvent puts such an event on sale while the shop's copy of changes is behind.
+func (w *world) unreportedEvent(name, hall string, places int) {
 	w.t.Helper()
 	drawing := fmt.Sprintf(`{"name": "%s", "categories": [{"key": "1"}],
 		"areas": [{"key": "Floor", "category": "1", "capacity": %d}]}`, hall, places)
@@ -140,22 +150,25 @@ func (w *world) event(name, hall string, places int) {
 		w.t.Fatal(err)
 	}
 	begins := time.Now().AddDate(0, 1, 0)
-	w.change(name, func(ctx context.Context) error {
-		_, err := w.core.PutEvent(ctx, name, client.Settings{
-			Chart: name, Name: &name, StartsAt: &begins, Currency: "CHF", Prices: map[string]int64{"1": 0},
-			State: "on_sale",
-		})
-		return err
+	_, err := w.core.PutEvent(w.t.Context(), name, client.Settings{
+		Chart: name, Name: &name, StartsAt: &begins, Currency: "CHF", Prices: map[string]int64{"1": 0},
+		State: "on_sale",
 	})
-	w.work(w.shop(&crash{}))
+	w.must(err)
 }
 
-// change changes an event, and reports the change twice, as the copier may.
+// change changes an event, and reports the change.
 func (w *world) change(event string, do func(context.Context) error) {
 	w.t.Helper()
 	if err := do(w.t.Context()); err != nil {
 		w.t.Fatal(err)
 	}
+	w.report(event)
+}
+
+// report reports a change of an event twice, as the copier may.
+func (w *world) report(event string) {
+	w.t.Helper()
 	changes := []client.Change{{Event: event, Type: client.ChangeEventChanged, Settings: &client.Event{}}}
 	for range 2 {
 		err := w.store.Tx(func(tx *sql.Tx) error { return w.shop(&crash{}).Follow(w.t.Context(), tx, changes) })
@@ -363,6 +376,64 @@ func TestBuyersAreNotifiedOfChanges(t *testing.T) {
 		if !strings.Contains(last.Text, text) {
 			t.Errorf("the reminder lacks %q: %s", text, last.Text)
 		}
+	}
+}
+
+// An event is sold and then changed before the shop's first look at it has ended. The buyer is told, and paid back.
+func TestBuyersAreNotifiedOfChangesBeforeTheFirstLook(t *testing.T) {
+	w := newWorld(t)
+	for story, is := range stories {
+		for _, look := range []string{"unreported", "due", "running"} {
+			name, shop := story+"-"+look, w.shop(&crash{})
+			shop.RefundAfter = time.Nanosecond
+			w.unreportedEvent(name, "Hall", 2)
+			if look != "unreported" {
+				w.report(name)
+			}
+			var p *sale.Purchase
+			sellAndChange := func() {
+				p = w.buy(name, name)
+				w.set(name, is.change())
+			}
+			if look == "running" {
+				q := shop.events()
+				q.Do = func(ctx context.Context, task *work.Task) (work.Next, error) {
+					sellAndChange()
+					return shop.look(ctx, task)
+				}
+				q.Run(t.Context(), name)
+			} else {
+				sellAndChange()
+			}
+			w.work(shop)
+			if got := w.told(name + "@buyer.test"); !slices.Equal(got, []string{fmt.Sprintf(is.told, name)}) {
+				t.Errorf("%s: the buyer was told %q", name, got)
+			}
+			o, err := w.core.Order(t.Context(), name, p.Hold)
+			w.must(err)
+			if (o.State == cancelled) != is.isRefund {
+				t.Errorf("%s: the order is %s", name, o.State)
+			}
+		}
+	}
+}
+
+// Shops sell while they catch up on changes. Buyers are told of those after the first sale only.
+func TestOnlyTheFirstSaleSetsWhatBuyersKnow(t *testing.T) {
+	w := newWorld(t)
+	w.unreportedEvent("show", "Hall", 2)
+	w.set("show", stories["moved"].change())
+	w.buy("show", "ann")
+	w.report("show")
+	w.work(w.shop(&crash{}))
+	if got := w.told("ann@buyer.test"); got != nil {
+		t.Errorf("of a change before the sale the buyer was told %q", got)
+	}
+	w.set("show", client.Settings{StartsAt: new(time.Now().AddDate(0, 3, 0))})
+	w.buy("show", "ben") // in another shop
+	w.work(w.shop(&crash{}))
+	if got := w.told("ann@buyer.test"); !slices.Equal(got, []string{"New date for show"}) {
+		t.Errorf("of a change between two sales the first buyer was told %q", got)
 	}
 }
 

@@ -303,6 +303,13 @@ func (s *Sale) extend(ctx context.Context, p *Purchase, seconds int) (until int6
 
 // confirm sells the places. Where a hold has expired meanwhile, they are taken again if they are still free.
 func (s *Sale) confirm(ctx context.Context, p *Purchase) (work.Next, error) {
+	if s.BeforeSale != nil {
+		for _, part := range p.Parts() {
+			if err := s.BeforeSale(ctx, part.Event); err != nil {
+				return work.Next{}, err
+			}
+		}
+	}
 	for i, r := range p.reservations() {
 		err := r.confirm(ctx, s.Core, p.ID, client.WithKey(fmt.Sprintf("%s/confirm/%d/%d", p.ID, p.round, i)))
 		if client.Refused(err) || client.CodeOf(err) == client.CodeUnknownEvent { // it had the hold, so it was deleted
