@@ -108,7 +108,7 @@ shop: ## a shop to try: nodes, a season on sale, a payment page and a mailbox, u
 test-all: build ## the tests that need more than Go, three parts at a time; .ci/install installs what they need
 	@MAKE=$(MAKE) tools/test-env tools/run-targets 3 40m $(PARTS)
 
-soak: ## before a release: all long tests, one after the other, for several hours; needs .ci/install soak
+soak: ## before a release: the checks and long tests below, for several hours; SOAK="fuzz model" runs only those
 	@MAKE=$(MAKE) tools/run-targets 1 4h $(SOAK)
 
 run: ## three nodes on loopback, data kept in ./data, until Ctrl-C

@@ -49,7 +49,7 @@ test-postgres: ## all tests of shop and relay on PostgreSQL, and the shop's kill
 test-other-peers: ## a short run of each system in the comparison; needs PostgreSQL, Redis and etcd
 	$(TEST) -tags $(TAGS),peers ./bench/peers/... ./bench/compare/...
 
-test-peers: test-other-peers test-postgres ## both of the above
+test-peers: test-other-peers test-postgres ## test-postgres and test-other-peers
 
 # Only the tests in browsers need axe-core.
 MODULES := httpapi/seatmap/node_modules/.package-lock.json
@@ -82,7 +82,7 @@ $(OTHERS): %/node_modules/.package-lock.json: %/package-lock.json
 
 # The programs have a folder of their own, since other parts may be running those in ./bin.
 NPMTEST := $(COMPILE) -o bin/test-npm/ ./cmd/parterre ./cmd/parterre-relay && node --test --test-reporter=spec
-test-npm: npm $(OTHERS) ## both packages in Next.js, Deno, Bun and more; docs/OWN-SHOP.md and CLIENTS.md; needs Node.js 20, Chromium, PostgreSQL, PHP, Python, Java, .NET
+test-npm: npm $(OTHERS) ## both packages in Next.js, Deno, Bun and more; docs/OWN-SHOP.md and CLIENTS.md; needs Node.js 20.19, Chromium, PostgreSQL, PHP, Python, Java, .NET
 	$(NPMTEST) --test-concurrency=2 tools/js/tests/*.test.mjs
 
 # need fails unless the programs are in PATH, and names their Debian packages.
@@ -92,7 +92,7 @@ need = @for tool in $1; do command -v $$tool >/dev/null || \
 # Debian keeps nginx and HAProxy where only root's PATH looks.
 test-proxies test-deploy: export PATH := $(PATH):/usr/sbin:/sbin
 
-test-proxies: ## the examples of docs/STREAM.md and BOX-OFFICE.md with curl; streams through nginx and HAProxy
+test-proxies: ## the shell examples of STREAM.md and BOX-OFFICE.md; streams through proxies; needs curl, jq, nginx, HAProxy
 	$(call need,bash curl jq nginx haproxy,curl jq nginx-light haproxy)
 	$(call tagged,proxies)
 
@@ -105,12 +105,12 @@ test-deploy: ## the commands of OPERATIONS.md, alerts, panels and HAProxy with r
 	deploy/check.sh
 	$(call tagged,deploy) -parallel 8 -exec '$(AS_ROOT)'
 
-upgrade: ## nodes of each release upgraded under load, and back; requests between two versions; RELEASES=6faf4ee
+upgrade: ## nodes of each release upgraded under load, and back; requests between two versions; needs the git history; RELEASES=6faf4ee
 	for release in $(RELEASES); do tools/with-old $$release $(TEST) -parallel 5 ./cmd/parterre \
-		-run 'TestAnUpgrade|TestPromise2_' -v -args -old || exit 1; done
+		-run 'TestAnUpgrade|TestPromise2_' -args -old || exit 1; done
 
 # It builds programs of its own, because other parts run those in ./bin meanwhile. `make chaos-mixed` tries other seeds.
-chaos-short: ## a minute of chaos-mixed with the newest release
+chaos-short: ## a minute of chaos-mixed with the newest release; needs the git history
 	$(GO) build -pgo=off -tags $(TAGS),faults -ldflags '-s -w' -o bin/chaos-short/ ./cmd/parterre ./cmd/parterre-bench
 	tools/with-old $(lastword $(RELEASES)) bin/chaos-short/parterre-bench chaos --seed 7 --minutes 1 --round 6s \
 		--think 60ms $(CHAOSFLAGS) --old-binary
