@@ -437,6 +437,21 @@ func TestOnlyTheFirstSaleSetsWhatBuyersKnow(t *testing.T) {
 	}
 }
 
+func TestANoticeOfANewDateNeverShowsTheCachedOne(t *testing.T) {
+	w := newWorld(t)
+	w.event("show", "Small hall", 10)
+	p, shop := w.buy("show", "ann"), w.shop(&crash{})
+	if _, err := shop.Post.Tickets.Catalog.Event(t.Context(), "show"); err != nil { // a visitor fills the cache
+		t.Fatal(err)
+	}
+	begins := time.Now().Add(99 * time.Hour).Truncate(time.Minute)
+	w.set("show", client.Settings{StartsAt: &begins, DoorsOpenAt: &begins})
+	x := &notice{event: "show", template: newsDate, purchase: p.ID}
+	if err := shop.prepare(t.Context(), x); !errors.Is(err, errStale) && (err != nil || !x.of.StartsAt.Equal(begins)) {
+		t.Errorf("the notice has the date %v, want %v or a pause: %v", x.of.StartsAt, begins, err)
+	}
+}
+
 // isPostponedFrom checks an event's previous start; nil = it has the date that it always had.
 func (w *world) isPostponedFrom(event string, want *time.Time) {
 	w.t.Helper()

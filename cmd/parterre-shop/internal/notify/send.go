@@ -53,6 +53,9 @@ func (n *Notify) send(ctx context.Context, t *work.Task) (work.Next, error) {
 	if err == nil {
 		err = n.prepare(ctx, x)
 	}
+	if errors.Is(err, errStale) {
+		return work.Next{Wait: shortestPause}, nil
+	}
 	if errors.Is(err, errNeedless) && x.template == newsOffer && t.Tries == 0 { // its person stays in line: see tidyLine
 		return work.Next{Step: work.Failed, Write: func(tx *sql.Tx) error {
 			_, err := tx.Exec(`delete from notices where notice = $1`, x.id)
@@ -112,6 +115,9 @@ func (n *Notify) prepare(ctx context.Context, x *notice) (err error) {
 	if x.of, err = n.Post.Tickets.Catalog.Event(ctx, x.event); client.CodeOf(err) == client.CodeUnknownEvent {
 		return errNeedless
 	}
+	if err == nil {
+		err = n.checkCache(ctx, x)
+	}
 	x.words = n.Post.Tickets.Words(lang)
 	if err != nil || x.purchase == "" {
 		return err
@@ -120,6 +126,21 @@ func (n *Notify) prepare(ctx context.Context, x *notice) (err error) {
 		return n.prepareOffer(ctx, x)
 	}
 	return n.prepareOrder(ctx, x, lang)
+}
+
+// errStale means that the cached event does not show the change yet that a notice is about.
+var errStale = errors.New("notify: the cached event is stale")
+
+// checkCache returns errStale if a notice about a change, and the tickets with it, would show the old date or hall.
+func (n *Notify) checkCache(ctx context.Context, x *notice) error {
+	if x.template != newsDate && x.template != newsPostponed && x.template != newsHall && x.template != newsResumed {
+		return nil
+	}
+	current, err := n.Post.Tickets.Catalog.Event(ctx, x.event, client.Strong())
+	if err == nil && knownOf(current) != knownOf(x.of) {
+		return errStale
+	}
+	return err
 }
 
 func (n *Notify) prepareOrder(ctx context.Context, x *notice, lang string) (err error) {
