@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/parterre/parterre/raftlog/transport"
 )
 
 // streams hands the group's one stream layer to one Raft instance after another. An instance's transport closes its
@@ -97,6 +99,11 @@ func (l *lease) Accept() (net.Conn, error) {
 // Dial opens a connection to a peer.
 func (l *lease) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
 	return l.of.Dial(address, timeout)
+}
+
+// DialMember implements transport.MemberDialer.
+func (l *lease) DialMember(node string, address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
+	return transport.DialMember(l.of.StreamLayer, node, address, timeout)
 }
 
 // Addr returns the group's own address.

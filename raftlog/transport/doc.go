@@ -14,7 +14,8 @@
 // Entries for an unreachable peer wait here until a heartbeat reaches it (outages). Raft would retry up to ten seconds
 // after the peer's return.
 //
-// A vote is for a node, not for an address that another node may take over (nameCandidate).
+// A vote and a kept connection are for a node, not for an address that another node may take over (nameCandidate,
+// poolKey).
 //
 // The request that a follower start an election times out after a second (HandoverLimit), sooner than other messages,
 // because Raft accepts no entries until the follower answers.

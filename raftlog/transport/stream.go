@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net"
 	"os"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -35,8 +36,24 @@ func (s *stream) Accept() (net.Conn, error) {
 	return c, nil
 }
 
-func (s *stream) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
-	c, err := s.track(s.StreamLayer.Dial(address, timeout))
+// MemberDialer is a stream layer that makes sure that a connection leads to the node that Raft means.
+type MemberDialer interface {
+	// DialMember works like Dial, but returns ErrNoMember if the address is no longer that node's.
+	DialMember(node string, address raft.ServerAddress, timeout time.Duration) (net.Conn, error)
+}
+
+// DialMember dials through a layer, and names the node if the layer is a MemberDialer.
+func DialMember(layer raft.StreamLayer, node string, at raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
+	if named, ok := layer.(MemberDialer); ok {
+		return named.DialMember(node, at, timeout)
+	}
+	return layer.Dial(at, timeout)
+}
+
+// Dial opens a connection to the node and address in a poolKey.
+func (s *stream) Dial(key raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
+	address, node, _ := strings.Cut(string(key), string(rune(nameMark)))
+	c, err := s.track(DialMember(s.StreamLayer, node, raft.ServerAddress(address), timeout))
 	if err != nil {
 		return nil, err
 	}

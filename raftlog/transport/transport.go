@@ -177,7 +177,7 @@ func (t *Transport) AppendEntries(
 		}
 		return t.retryBroken(func() error {
 			*resp = raft.AppendEntriesResponse{}
-			return t.net.AppendEntries(id, target, args, resp)
+			return t.net.AppendEntries(id, poolKey(id, target), args, resp)
 		})
 	}
 	err := send()
@@ -204,7 +204,7 @@ func (t *Transport) RequestVote(
 	return t.retryBroken(func() error {
 		t.fastPath.revoke() // before every attempt, see doc.go
 		*resp = raft.RequestVoteResponse{}
-		return t.net.RequestVote(id, target, args, resp)
+		return t.net.RequestVote(id, poolKey(id, target), args, resp)
 	})
 }
 
@@ -215,7 +215,7 @@ func (t *Transport) RequestPreVote(
 	return t.retryBroken(func() error {
 		t.fastPath.revoke() // before every attempt, see doc.go
 		*resp = raft.RequestPreVoteResponse{}
-		return t.net.RequestPreVote(id, target, args, resp)
+		return t.net.RequestPreVote(id, poolKey(id, target), args, resp)
 	})
 }
 
@@ -225,7 +225,8 @@ func (t *Transport) InstallSnapshot(
 ) error {
 	t.sends.begin()
 	defer t.sends.end()
-	return t.net.InstallSnapshot(id, target, args, resp, &paced{from: data, rate: t.rate, closing: t.closing})
+	data = &paced{from: data, rate: t.rate, closing: t.closing}
+	return t.net.InstallSnapshot(id, poolKey(id, target), args, resp, data)
 }
 
 // TimeoutNow gives up after HandoverLimit; the message may still arrive, which does no harm.
@@ -242,7 +243,7 @@ func (t *Transport) TimeoutNow(
 	guard.Process("Raft would wait for ever").GoIn(&t.asking, func() {
 		answered <- t.retryBroken(func() error {
 			answer = raft.TimeoutNowResponse{}
-			return t.net.TimeoutNow(id, target, args, &answer)
+			return t.net.TimeoutNow(id, poolKey(id, target), args, &answer)
 		})
 	})
 	t.askingMu.Unlock()
@@ -267,8 +268,15 @@ func (t *Transport) DecodePeer(peer []byte) raft.ServerAddress {
 	return t.net.DecodePeer(address)
 }
 
-// nameMark separates a candidate's address from its name.
+// nameMark separates a node's address from its name.
 const nameMark = 0
+
+// poolKey returns the target under which Raft's transport keeps the connections to a node; stream.Dial splits it.
+// By the address alone, a connection would stay in use after another member has taken that address: the first member
+// would answer for both, and the other would hear nothing.
+func poolKey(id raft.ServerID, address raft.ServerAddress) raft.ServerAddress {
+	return address + raft.ServerAddress(rune(nameMark)) + raft.ServerAddress(id)
+}
 
 // nameCandidate appends the candidate's name to its address, which binds a vote to a node. Raft (v1.7.3, raft.go,
 // requestVote) remembers only the address, and grants the vote again to any node that asks from there in the same term,
@@ -283,7 +291,7 @@ func nameCandidate(command any) {
 // before the new term is written, hence before Raft votes in it.
 func (t *Transport) TermRaised(term uint64) { t.fastPath.termRaised(term) }
 
-// Renew closes the pooled connections, and closes those in use once their RPC ends. The next RPC dials again. Raft's
+// Renew closes the pooled connections; those in use return to the pool. The next RPC dials again. Raft's
 // transport otherwise keeps connections and their buffers, half a megabyte each, for every address that it ever
 // dialled, even for removed peers.
 func (t *Transport) Renew() {

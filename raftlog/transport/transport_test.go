@@ -3,6 +3,7 @@ package transport_test
 import (
 	"errors"
 	"io"
+	"net"
 	"strings"
 	"testing"
 	"time"
@@ -105,6 +106,35 @@ func TestConnectionsThatAreKeptAreLetGo(t *testing.T) {
 	}
 	if err := ask(); err != nil {
 		t.Errorf("the next RPC: %v", err)
+	}
+}
+
+// owned is a stream layer whose member list gives every address to one node.
+type owned struct {
+	tcp
+	owner string
+}
+
+func (o *owned) DialMember(node string, address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
+	if node != o.owner {
+		return nil, transport.ErrNoMember
+	}
+	return o.Dial(address, timeout)
+}
+
+// Two members have swapped addresses. Neither a kept connection nor a new one may let one answer for the other.
+func TestANodeNeverAnswersForAnother(t *testing.T) {
+	trans, peer := transport.New(&owned{listen(t), "n2"}, transport.Options{}), newPeer(t, "n2")
+	t.Cleanup(func() { _ = trans.Close() })
+	peer.serve(t)
+	ask := func(id raft.ServerID) error {
+		return trans.AppendEntries(id, peer.LocalAddr(), &raft.AppendEntriesRequest{}, &raft.AppendEntriesResponse{})
+	}
+	if err := ask("n2"); err != nil {
+		t.Fatal(err)
+	}
+	if err := ask("n3"); !errors.Is(err, transport.ErrNoMember) {
+		t.Errorf("an RPC for n3 at the address of n2: %v, want ErrNoMember", err)
 	}
 }
 
