@@ -175,7 +175,6 @@ func TestMoneyThatFollowsACancellationLaterHasItsOwnMail(t *testing.T) {
 	in := s.newInbox(t)
 	anna := newBuyer(t).buy(s, "anna", "1")
 	in.gets(t, "anna", "Your tickets")
-	s.awaitCopy(t, shoptest.Event)
 	if _, err := s.core.PatchEvent(t.Context(), shoptest.Event, client.Settings{State: "cancelled"}); err != nil {
 		t.Fatal(err)
 	}

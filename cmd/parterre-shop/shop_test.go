@@ -119,8 +119,7 @@ func (s *street) openBooks(t *testing.T) *store.Store {
 	return db
 }
 
-// awaitCopy waits until the shop has copied all changes of an event so far, and watches it for news. Staff's pages read
-// that copy.
+// awaitCopy waits until the shop has copied all changes of an event so far. Staff's pages read that copy.
 func (s *street) awaitCopy(t *testing.T, event string) {
 	t.Helper()
 	e, err := s.core.Event(t.Context(), event, client.Strong())
@@ -128,8 +127,7 @@ func (s *street) awaitCopy(t *testing.T, event string) {
 	books := s.openBooks(t)
 	for end := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
 		var revision uint64
-		err := books.QueryRow(`select revision from events join watched_events using (event)
-			where event = $1 and step != 'learn'`, event).Scan(&revision)
+		err := books.QueryRow(`select revision from events where event = $1`, event).Scan(&revision)
 		if err == nil && revision >= e.Revision {
 			return
 		}

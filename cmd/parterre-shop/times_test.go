@@ -66,7 +66,6 @@ func TestAnEventOnTourHasItsOwnZoneAndEnd(t *testing.T) {
 		o.get(s.shop + page).says("1 May 2030, 19:30")
 	}
 
-	s.awaitCopy(t, key)
 	times := "/staff/events/" + key + "/times"
 	t.Run("the end and the doors move along", func(t *testing.T) {
 		o.t = t
