@@ -143,7 +143,9 @@ func slowElections() clustertest.Option {
 
 func TestATimeoutIsUnknownOnlyIfTheCommandMayBeDecided(t *testing.T) {
 	c := clustertest.Start(t, 3, slowElections(), clustertest.Partitions(1)) // so the balancer moves no leadership
+	waitLevel(c)
 	c.MakeEvent("opening", 10)
+	c.WaitSame() // behind an entry that is under way, the hold would never be proposed
 	leader := c.Leader("opening")
 	h := clustertest.Hold("opening", "S-1")
 	c.Isolate(leader)
