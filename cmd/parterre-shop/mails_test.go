@@ -1,6 +1,7 @@
 package main
 
 import (
+	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -168,6 +169,27 @@ func TestACancellationIsOneMailForBuyerFriendAndGuest(t *testing.T) {
 	in.gets(t, "ben", subject, "goes to the person who paid")
 	in.gets(t, "carla", subject, "!box office")
 	in.gets(t, "gus", subject, "box office", "!need not", "!card")
+}
+
+func TestABuyerHearsOfACancellationThatTheShopCopiesLate(t *testing.T) {
+	copying := make(chan struct{})
+	node := proxy(t, shoptest.StartNode(t), func(_ http.ResponseWriter, r *http.Request) bool {
+		if r.URL.Path == "/v1/changes" {
+			select {
+			case <-copying:
+			case <-r.Context().Done():
+			}
+		}
+		return false
+	})
+	s := openAt(t, node, func(*config) {})
+	in := s.newInbox(t)
+	newBuyer(t).buy(s, "anna", "1")
+	in.gets(t, "anna", "Your tickets")
+	_, err := s.core.PatchEvent(t.Context(), shoptest.Event, client.Settings{State: "cancelled"})
+	succeeds(t, err)
+	close(copying)
+	in.gets(t, "anna", "has been cancelled")
 }
 
 func TestMoneyThatFollowsACancellationLaterHasItsOwnMail(t *testing.T) {

@@ -55,6 +55,7 @@ type look struct {
 	event     *catalog.Event
 	now       time.Time
 	is, known known
+	isResold  bool // some buyers know that the event is cancelled, and later ones do not
 	differsAt int64
 	reminded  int64
 	dates     dates
@@ -65,7 +66,7 @@ type look struct {
 
 // look finds the notices that an event needs, and their recipients. It is safe to run at any time and to repeat.
 func (n *Notify) look(ctx context.Context, t *work.Task) (work.Next, error) {
-	l := &look{Notify: n, now: time.Now(), next: longestPause}
+	l := &look{Notify: n, now: time.Now(), next: longestPause, isResold: t.Step == stepResold}
 	err := n.Post.Store.QueryRowContext(ctx, `select cancelled = 1, starts_at, hall, differs_at, reminded,
 		public_start, previous_start, sold_out_at, kept from watched_events where event = $1`, t.ID).
 		Scan(&l.known.isCancelled, &l.known.startsAt, &l.known.hall, &l.differsAt, &l.reminded,
@@ -75,11 +76,13 @@ func (n *Notify) look(ctx context.Context, t *work.Task) (work.Next, error) {
 	}
 	// A node's view may be older than the change that has brought us here.
 	l.event, err = n.Post.Tickets.Catalog.Event(ctx, t.ID, client.Strong())
-	if client.CodeOf(err) == client.CodeUnknownEvent || err == nil && l.event.IsPast() {
-		return work.Next{Step: work.Done, Write: forget(t.ID)}, nil
-	}
-	if err != nil {
+	switch {
+	case client.CodeOf(err) == client.CodeUnknownEvent:
+		return work.Next{Step: work.Done, Write: forgetDeleted(t.ID)}, nil
+	case err != nil:
 		return work.Next{}, err
+	case l.event.IsPast():
+		return work.Next{Step: work.Done, Write: forget(t.ID)}, nil
 	}
 	if l.is = knownOf(l.event); t.Step == stepLearn {
 		l.known = l.is
@@ -92,7 +95,11 @@ func (n *Notify) look(ctx context.Context, t *work.Task) (work.Next, error) {
 	if err := errors.Join(l.runList(ctx), l.offerSeats(ctx), l.announceTurns(ctx)); err != nil {
 		return work.Next{}, err
 	}
-	return work.Next{Step: stepWatch, Wait: max(l.next, shortestPause), Write: l.write}, nil
+	next := work.Next{Step: stepWatch, Wait: max(l.next, shortestPause), Write: l.write}
+	if l.isResold {
+		next.Step = stepResold
+	}
+	return next, nil
 }
 
 // forget deletes the subscribers of an event that has ended.
@@ -100,6 +107,14 @@ func forget(event string) func(*sql.Tx) error {
 	return func(tx *sql.Tx) error {
 		_, err := tx.Exec(`delete from subscribers where event = $1`, event)
 		return errors.Join(err, lookOnceMore(tx, event))
+	}
+}
+
+// forgetDeleted also deletes the event's row, so that a new event of that name inherits nothing.
+func forgetDeleted(event string) func(*sql.Tx) error {
+	return func(tx *sql.Tx) error {
+		_, err := tx.Exec(`delete from watched_events where event = $1 and stale = 0`, event)
+		return errors.Join(err, forget(event)(tx))
 	}
 }
 
@@ -116,7 +131,7 @@ func (l *look) until(at time.Time) { l.next = min(l.next, at.Sub(l.now)) }
 // tellChanges notifies buyers of changes that they do not know, once the changes have lasted for a while.
 func (l *look) tellChanges() {
 	switch {
-	case l.is == l.known:
+	case l.is == l.known && !l.isResold:
 		l.differsAt = 0
 		return
 	case l.differsAt == 0:
@@ -139,7 +154,7 @@ func (l *look) tellChanges() {
 	if l.is.startsAt != l.known.startsAt && l.isSoon() {
 		l.reminded = l.is.startsAt // the news are a reminder
 	}
-	l.known, l.differsAt = l.is, 0
+	l.known, l.differsAt, l.isResold = l.is, 0, false
 }
 
 // The notices about an event. Their names are also parts of the texts' keys.
@@ -155,7 +170,7 @@ const (
 // news returns the templates for the changes that buyers do not know yet.
 func (l *look) news() (templates []string) {
 	switch {
-	case l.is.isCancelled && l.known.isCancelled: // the date and hall of a cancelled event do not matter
+	case l.is.isCancelled && l.known.isCancelled && !l.isResold: // its date and hall do not matter
 		return nil
 	case l.is.isCancelled:
 		return []string{newsCancelled}

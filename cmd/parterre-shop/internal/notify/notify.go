@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"log/slog"
 	"maps"
-	"math"
 	"slices"
 	"sync"
 	"time"
@@ -29,14 +28,16 @@ type Notify struct {
 	// back by themselves; 0 = when the box office cancels their orders.
 	RefundAfter time.Duration
 
-	watched catalog.Recent[struct{}] // events whose rows have what buyers know
+	watched catalog.Recent[struct{}] // events for which Watch has just succeeded
 }
 
 // The steps of watched events and notices, besides work.Done and work.Failed.
 const (
 	stepLearn = "learn"
 	stepWatch = "watch"
-	stepSend  = "send"
+	// stepResold marks an event that was sold again while its row said that it is cancelled.
+	stepResold = "resold"
+	stepSend   = "send"
 )
 
 func (n *Notify) events() *work.Queue {
@@ -75,46 +76,6 @@ func (n *Notify) learn() error {
 		_, err := tx.Exec(`insert into watched_events (event, step, due, created)
 			select event, 'learn', cast($1 as bigint), cast($1 as bigint) from events where state != 'deleted'
 			order by event on conflict do nothing`, work.Now())
-		return err
-	})
-}
-
-// Watch stores an event's current state as what its buyers know, unless its row has that already. It is a hook for
-// sale.Sale: the first look may come only after the event was sold and then changed. Once it has succeeded for an
-// event, it asks neither the database nor the core again.
-func (n *Notify) Watch(ctx context.Context, event string) error {
-	_, err := n.watched.Read(ctx, event, math.MaxInt64, func(ctx context.Context) (struct{}, error) {
-		return struct{}{}, n.storeKnown(ctx, event)
-	})
-	if client.CodeOf(err) == client.CodeUnknownEvent { // the sale finds that out, too
-		return nil
-	}
-	return err
-}
-
-func (n *Notify) storeKnown(ctx context.Context, event string) error {
-	var isStored bool
-	err := n.Post.Store.QueryRowContext(ctx, `select exists (select 1 from watched_events
-		where event = $1 and step != 'learn')`, event).Scan(&isStored)
-	if err != nil || isStored {
-		return err
-	}
-	e, err := n.Post.Tickets.Catalog.Event(ctx, event, client.Strong())
-	if err != nil {
-		return err
-	}
-	k, public := knownOf(e), dates{}
-	if e.State != draft {
-		public.note(k.startsAt)
-	}
-	// The new version keeps a first look that is running from writing: it may read the event after the sale.
-	return n.Post.Store.Tx(func(tx *sql.Tx) error {
-		_, err := tx.Exec(`insert into watched_events (event, step, due, created, cancelled, starts_at, hall, public_start)
-			values ($1, 'watch', $2, $2, $3, $4, $5, $6)
-			on conflict (event) do update set step = excluded.step, version = watched_events.version + 1,
-			cancelled = excluded.cancelled, starts_at = excluded.starts_at, hall = excluded.hall,
-			public_start = excluded.public_start where watched_events.step = 'learn'`,
-			event, work.Now(), k.cancelledColumn(), k.startsAt, k.hall, public.public)
 		return err
 	})
 }

@@ -437,6 +437,48 @@ func TestOnlyTheFirstSaleSetsWhatBuyersKnow(t *testing.T) {
 	}
 }
 
+// A cancelled event is put on sale again, sold, and cancelled once more before the shop has looked at it.
+func TestABuyerOfAResumedEventIsPaidBack(t *testing.T) {
+	w := newWorld(t)
+	shop := w.shop(&crash{})
+	shop.RefundAfter = time.Nanosecond
+	w.event("show", "Hall", 2)
+	w.set("show", client.Settings{State: cancelled})
+	w.work(shop)
+	w.set("show", client.Settings{State: "on_sale"})
+	p := w.buy("show", "ann")
+	w.set("show", client.Settings{State: cancelled})
+	w.work(shop)
+	if got := w.told("ann@buyer.test"); !slices.Equal(got, []string{"show has been cancelled"}) {
+		t.Errorf("the buyer was told %q", got)
+	}
+	o, err := w.core.Order(t.Context(), "show", p.Hold)
+	w.must(err)
+	if o.State != cancelled {
+		t.Errorf("the order is %s", o.State)
+	}
+}
+
+func TestAnEventInheritsNothingFromADeletedOneOfItsName(t *testing.T) {
+	w := newWorld(t)
+	w.event("old", "Hall", 2)
+	w.set("old", client.Settings{State: cancelled})
+	w.work(w.shop(&crash{}))
+	// The core deletes an event only after a day, so the row gets the name of an event that the core does not have.
+	_, err := w.store.Exec(`update watched_events set event = 'show'`)
+	w.must(err)
+	w.report("show")
+	w.work(w.shop(&crash{}))
+	w.unreportedEvent("show", "Hall", 2)
+	w.buy("show", "ann")
+	w.report("show")
+	w.work(w.shop(&crash{}))
+	if got := w.told("ann@buyer.test"); got != nil {
+		t.Errorf("the buyer was told %q", got)
+	}
+	w.isPostponedFrom("show", nil)
+}
+
 func TestANoticeOfANewDateNeverShowsTheCachedOne(t *testing.T) {
 	w := newWorld(t)
 	w.event("show", "Small hall", 10)

@@ -1,0 +1,61 @@
+package notify
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// watchAgain is how long Watch trusts its last check of an event.
+const watchAgain = time.Second
+
+// Watch makes sure that the next buyer of an event hears of later changes, even if they come before the next look. It
+// is a hook for sale.Sale, and reads the database at most once a second for each event.
+func (n *Notify) Watch(ctx context.Context, event string) error {
+	_, err := n.watched.Read(ctx, event, watchAgain, func(ctx context.Context) (struct{}, error) {
+		return struct{}{}, n.storeKnown(ctx, event)
+	})
+	if client.CodeOf(err) == client.CodeUnknownEvent { // the sale finds that out, too
+		return nil
+	}
+	return err
+}
+
+// storeKnown stores an event's current state as what its buyers know, unless its row has that already. If the row says
+// that the event is cancelled and it is not, another cancellation becomes news again.
+func (n *Notify) storeKnown(ctx context.Context, event string) error {
+	step, isCancelled := stepLearn, false
+	err := n.Post.Store.QueryRowContext(ctx, `select step, cancelled = 1 from watched_events where event = $1`, event).
+		Scan(&step, &isCancelled)
+	if err != nil && !errors.Is(err, sql.ErrNoRows) {
+		return err
+	}
+	if step == stepResold || step != stepLearn && !isCancelled {
+		return nil
+	}
+	e, err := n.Post.Tickets.Catalog.Event(ctx, event, client.Strong())
+	if err != nil || e.State == cancelled { // nothing is sold then
+		return err
+	}
+	k, public := knownOf(e), dates{}
+	if e.State != draft {
+		public.note(k.startsAt)
+	}
+	// The new version keeps a look that is running from writing: it may read the event after the sale.
+	return n.Post.Store.Tx(func(tx *sql.Tx) error {
+		_, err := tx.Exec(`insert into watched_events (event, step, due, created, starts_at, hall, public_start)
+			values ($1, 'watch', $2, $2, $3, $4, $5)
+			on conflict (event) do update set step = excluded.step, version = watched_events.version + 1,
+			starts_at = excluded.starts_at, hall = excluded.hall, public_start = excluded.public_start
+			where watched_events.step = 'learn'`, event, work.Now(), k.startsAt, k.hall, public.public)
+		if err == nil && isCancelled {
+			_, err = tx.Exec(`update watched_events set step = 'resold', version = version + 1, busy = 0, due = $2
+				where event = $1 and cancelled = 1`, event, work.Now())
+		}
+		return err
+	})
+}
