@@ -18,6 +18,8 @@ func TestTwoGatesWhileNodesAreKilled(t *testing.T) {
 	endpoints := cluster.nodes.Endpoints()
 	s := openAt(t, endpoints[0], func(c *config) { c.endpoints = endpoints })
 	tickets := s.sellMany(t, *gateTickets)
+	// Before the kills: if the answer with a new key's secret is lost, no repetition brings it back.
+	north, south := s.newSteward(t, "north"), s.newSteward(t, "south")
 	done, ended := make(chan struct{}), make(chan int)
 	go func() {
 		kills := 0
@@ -35,7 +37,9 @@ func TestTwoGatesWhileNodesAreKilled(t *testing.T) {
 		}
 	}()
 	begun := time.Now()
-	scanAtTwoGates(t, s, tickets)
-	close(done)
-	t.Logf("%d scans in %v, %d nodes killed", 2*len(tickets), time.Since(begun).Round(time.Second), <-ended)
+	defer func() {
+		close(done)
+		t.Logf("%d scans in %v, %d nodes killed", 2*len(tickets), time.Since(begun).Round(time.Second), <-ended)
+	}()
+	scanAtTwoGates(t, s, north, south, tickets)
 }

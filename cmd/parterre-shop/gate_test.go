@@ -205,7 +205,7 @@ func (b *plainBrowser) exchange(scans, answers any) error {
 // Two gates scan the same tickets, one of them without a connection: it sends what it has let in later.
 func TestTwoGatesOfWhichOneIsOffline(t *testing.T) {
 	s := open(t)
-	scanAtTwoGates(t, s, s.sellMany(t, 300))
+	scanAtTwoGates(t, s, s.newSteward(t, "north"), s.newSteward(t, "south"), s.sellMany(t, 300))
 }
 
 // sellMany sells tickets, five in an order.
@@ -235,9 +235,8 @@ func (s *street) sellMany(t *testing.T, count int) (tickets []string) {
 	return tickets
 }
 
-func scanAtTwoGates(t *testing.T, s *street, tickets []string) {
+func scanAtTwoGates(t *testing.T, s *street, north, south *plainBrowser, tickets []string) {
 	t.Helper()
-	north, south := s.newSteward(t, "north"), s.newSteward(t, "south")
 	backwards := slices.Clone(tickets)
 	slices.Reverse(backwards)
 	var in [2][]string
