@@ -35,6 +35,9 @@ func WriteStage(c Config, s string) error {
 	return f.advance(stage(s))
 }
 
+// LogStatus returns the state of this node's replica of a partition.
+func (n *Node) LogStatus(partition uint32) raftlog.Status { return n.parts[partition].group.Status() }
+
 // InFlight returns the number of the event's commands in flight at this node.
 func (n *Node) InFlight(event string) int {
 	return int(n.inflight.slots[xxhash.Sum64String(event)%inflightSlots].Load())

@@ -145,8 +145,12 @@ func TestATimeoutIsUnknownOnlyIfTheCommandMayBeDecided(t *testing.T) {
 	c := clustertest.Start(t, 3, slowElections(), clustertest.Partitions(1)) // so the balancer moves no leadership
 	waitLevel(c)
 	c.MakeEvent("opening", 10)
-	c.WaitSame() // behind an entry that is under way, the hold would never be proposed
 	leader := c.Leader("opening")
+	// Behind an entry that is under way, such as the flush after a command, the hold would never be proposed.
+	c.Wait("a follower to apply the leader's last entry", func() (bool, string) {
+		applied, last := c.Node(c.Other(leader)).LogStatus(0).Applied, c.Node(leader).LogStatus(0).Last
+		return applied == last, fmt.Sprint(applied, " of ", last)
+	})
 	h := clustertest.Hold("opening", "S-1")
 	c.Isolate(leader)
 	ctx, giveUp := context.WithCancel(t.Context())
