@@ -53,8 +53,9 @@ PURE := ./actors/seatmap/... ./actors/waitroom/... ./actors/command/... ./actors
 	./bench/quality ./bench/report/... ./bench/trace ./bench/venue
 
 # Less garbage collection costs memory, of which tests need little. By default the race detector waits a second at the end
-# of each package, for races of remaining goroutines; few packages leave any.
-TEST := env GOGC=400 GORACE=atexit_sleep_ms=100 $(GO) test -pgo=off -vet=off -tags $(TAGS) -count=1 -timeout 20m
+# of each package, for races of remaining goroutines; few packages leave any. Compiler and linker give way to running tests.
+TEST := env GOGC=400 GORACE=atexit_sleep_ms=100 $(GO) test -toolexec nice -pgo=off -vet=off -tags $(TAGS) -count=1 \
+	-timeout 20m
 
 all: build
 .PHONY: all
@@ -139,8 +140,9 @@ lint-shell: ## ShellCheck for shell scripts, and actionlint for GitHub's workflo
 	git grep -nE --untracked '^#!.*[/ ](ba)?sh$$' -- $(UNCHECKED:%=:!%) | sed -n 's/:1:#!.*//p' | xargs shellcheck
 	$(GO) tool -modfile=tools/go.mod actionlint
 
-# These tests of httpapi go through large tables, and take ten times as long under the race detector.
-TABLES := ContractIsValid|ExamplesOfTheContract|EveryRouteNeedsIts|UnpaidPlacesTakeABounded|TheOrderOfFieldsNever
+# These tests of httpapi go through large tables or bodies. Under the race detector they take ten times as long, and
+# stall the other tests' nodes.
+TABLES := ContractIsValid|ExamplesOfTheContract|EveryRouteNeedsIts|UnpaidPlacesTakeABounded|TheOrderOfFieldsNever|TestCharts$$
 
 test-concurrent:
 	$(TEST) $(RACE) -p 3 -parallel 4 -skip '$(TABLES)' ./actors \
@@ -156,8 +158,9 @@ test-without-race:
 	$(TEST) -run 'MemberMoves|MembersMove|AllocatesNothing|AllocateNothing|$(TABLES)' \
 		./httpapi ./cluster ./cluster/access ./bench/history
 
-# CPU-bound tests run at low priority, so that they do not starve tests that wait for heartbeats.
+# CPU-bound tests run at low priority, so that they do not starve tests that wait for heartbeats. At the lowest, they
+# would time out on a busy machine.
 test-pure:
-	nice -n 19 $(TEST) $(PURE)
+	$(TEST) -exec nice $(PURE)
 
 include $(addprefix tools/make/,release.mk tests.mk long.mk measure.mk)

@@ -11,6 +11,16 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+func TestANodeThatWasJustPausedRefusesAPlannersChange(t *testing.T) {
+	h := newHarness(t, 1, func(o *Options) { o.Node = pausing{Node: o.Node.(pausing).Node, justResumed: true} })
+	if _, err := h.PutChart(h.ctx(), "arena", client.Drawing(arena)); client.CodeOf(err) != client.CodeNoLeader {
+		t.Errorf("a change: %v, want no_leader", err)
+	}
+	if _, err := h.Chart(h.ctx(), "arena", client.Strong()); client.CodeOf(err) != client.CodeUnknownChart {
+		t.Errorf("a read: %v, want unknown_chart", err)
+	}
+}
+
 func TestHealth(t *testing.T) {
 	h := newHarness(t, 3, func(o *Options) { o.Limits.StreamKeepAlive = 50 * time.Millisecond })
 	health, err := h.Health(h.ctx())

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cluster/clustertest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/httpapi/http1"
@@ -55,7 +56,7 @@ func harnessOf(t *testing.T, c *clustertest.Cluster, nodes int, change ...func(*
 	h := &harness{t: t, cluster: c}
 	for i := range nodes {
 		o := Options{
-			Node: h.cluster.Node(i), NodeName: h.cluster.Name(i), Version: "test",
+			Node: pausing{Node: h.cluster.Node(i)}, NodeName: h.cluster.Name(i), Version: "test",
 			Logger: slog.New(slog.NewTextHandler(io.Discard, &slog.HandlerOptions{Level: slog.LevelDebug})),
 			Limits: Limits{RequestTimeout: 3 * time.Minute}, // a busy machine may elect more than once
 		}
@@ -69,6 +70,15 @@ func harnessOf(t *testing.T, c *clustertest.Cluster, nodes int, change ...func(*
 	h.http, h.Client = newTestClient(t, h.urls)
 	return h
 }
+
+// pausing is a node that was just paused only if a test says so. On a busy machine the race detector stalls the process
+// for seconds, and the harness repeats no refused request.
+type pausing struct {
+	*cluster.Node
+	justResumed bool
+}
+
+func (p pausing) JustResumed() bool { return p.justResumed }
 
 // byNetHTTP disables package http1 in all tests. Otherwise every second node of a cluster runs without it.
 var byNetHTTP = flag.Bool("net-http", false, "have net/http serve all requests")

@@ -78,7 +78,6 @@ func TestALeaderWithABadDiskStopsAndTheOthersGoOn(t *testing.T) {
 func TestPromise2_NobodyIsAnsweredBeforeTheLeadersDiskHasTheEntry(t *testing.T) {
 	var faults [3]diskfault.Faults
 	s := newStage(t, DefaultLogStore, func(node int, c *Config) {
-		calm(node, c)
 		c.WrapDisk, c.stallLimit = &faults[node], time.Hour
 	})
 	s.openEvent("opening", 100, 480)

@@ -192,10 +192,7 @@ func TestAHaltedLeaderGivesItsLeadershipAway(t *testing.T) {
 }
 
 func TestALeaderResignsOnlyToAVoterThatMayTakeOver(t *testing.T) {
-	s := newStage(t, DefaultLogStore, func(i int, c *Config) {
-		calm(i, c)
-		c.MayTakeOver = func(string) bool { return false }
-	})
+	s := newStage(t, DefaultLogStore, func(_ int, c *Config) { c.MayTakeOver = func(string) bool { return false } })
 	g := s.nodes[s.leader()].group
 	term := g.instance.raft.CurrentTerm()
 	if err := g.resign(); err != nil || g.instance.raft.CurrentTerm() != term {
@@ -230,10 +227,7 @@ func TestAnEntryOfAnUnknownKindHaltsAndIsNeverSkipped(t *testing.T) {
 // raft#697: the follower's log has entries of an older term at the index where the leader's snapshot ends.
 func TestAFollowerWhoseLogContradictsTheSnapshotIsOpenedAnew(t *testing.T) {
 	onBothStores(t, func(t *testing.T, store string) {
-		s := newStage(t, store, func(i int, c *Config) {
-			calm(i, c) // so that the old leader writes its entries before it steps down
-			c.trailingLogs = 1
-		})
+		s := newStage(t, store, func(_ int, c *Config) { c.trailingLogs = 1 })
 		s.openEvent("opening", 100, 480)
 		s.agree()
 		old := s.leader()

@@ -155,7 +155,7 @@ func TestLeadershipLostInTheMiddleOfABatch(t *testing.T) {
 		}, replayed: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := newStage(t, DefaultLogStore, calm)
+			s := newStage(t, DefaultLogStore, nil)
 			s.openEvent("opening", 100, 480)
 			old := s.leader()
 			s.rest(old) // else the flush would be in flight, and the entry behind it

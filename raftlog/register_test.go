@@ -31,7 +31,7 @@ func wantRegister(t *testing.T, g *Group, version uint64, value string) {
 }
 
 func TestOfTwoWritersOfTheSameVersionOneWins(t *testing.T) {
-	s := newStage(t, DefaultLogStore, calm)
+	s := newStage(t, DefaultLogStore, nil)
 	leader := s.nodes[s.leader()].group
 	changed := leader.RegisterChanged(MembersRegister)
 	if err := setRegister(t, leader, 0, "first"); err != nil {
@@ -63,7 +63,7 @@ func wantAccess(t *testing.T, g *Group, value string) {
 
 // A member of an older version would halt at the entry.
 func TestTheAccessRegisterWaitsForItsLevelAndIsApartFromTheMembers(t *testing.T) {
-	s := newStage(t, DefaultLogStore, calm)
+	s := newStage(t, DefaultLogStore, nil)
 	leader := s.nodes[s.leader()].group
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
@@ -92,10 +92,7 @@ func TestTheAccessRegisterWaitsForItsLevelAndIsApartFromTheMembers(t *testing.T)
 // A snapshot contains the registers, both for a restart and for a follower that receives it.
 func TestTheRegisterSurvivesSnapshotsAndRestarts(t *testing.T) {
 	onBothStores(t, func(t *testing.T, store string) {
-		s := newStage(t, store, func(i int, c *Config) {
-			calm(i, c)
-			c.trailingLogs = 1
-		})
+		s := newStage(t, store, func(_ int, c *Config) { c.trailingLogs = 1 })
 		i := s.leader()
 		away := (i + 1) % 3
 		s.stop(away)

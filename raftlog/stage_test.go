@@ -86,17 +86,12 @@ func newStage(t testing.TB, store string, tune func(node int, c *Config)) *stage
 	return s
 }
 
-// calm lengthens the timeouts, so that an overloaded machine causes no elections.
-func calm(_ int, c *Config) {
-	c.Timing = Timing{Heartbeat: time.Second, Election: time.Second, LeaderLease: 750 * time.Millisecond}
-}
-
 func (s *stage) config(i int) Config {
 	n := s.nodes[i]
 	c := Config{
 		Partition: 7, Node: n.name, Dir: n.dir, LogStore: s.store, Logger: quiet(s.t),
-		// Wide enough for the race detector on a busy machine; the election's own time is not what is tested.
-		Timing:      Timing{Heartbeat: 400 * time.Millisecond, Election: 400 * time.Millisecond, LeaderLease: 250 * time.Millisecond},
+		// An idle leader steps down if the process stalls for half of its lease, and the race detector stalls it.
+		Timing:      Timing{Heartbeat: time.Second, Election: time.Second, LeaderLease: time.Second},
 		ClockMillis: func() int64 { return time.Now().UnixMilli() + s.clock.Load() },
 		OnFatal:     func(err error) { s.t.Errorf("%s: fatal: %v", n.name, err) },
 	}
