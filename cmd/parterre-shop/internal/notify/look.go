@@ -120,8 +120,8 @@ func forgetDeleted(event string) func(*sql.Tx) error {
 
 // lookOnceMore schedules another look if the event changed during this look.
 func lookOnceMore(tx *sql.Tx, event string) error {
-	_, err := tx.Exec(`update watched_events set stale = 0, step = 'watch', due = $2 where event = $1 and stale = 1`,
-		event, work.Now())
+	_, err := tx.Exec(`update watched_events set stale = 0, due = $2,
+		step = case step when 'done' then 'watch' else step end where event = $1 and stale = 1`, event, work.Now())
 	return err
 }
 

@@ -459,6 +459,29 @@ func TestABuyerOfAResumedEventIsPaidBack(t *testing.T) {
 	}
 }
 
+// The second cancellation is reported during a look that still waits for the delay.
+func TestARepeatedLookRemembersThatAnEventWasSoldAgain(t *testing.T) {
+	w := newWorld(t)
+	shop := w.shop(&crash{})
+	w.event("show", "Hall", 2)
+	w.set("show", client.Settings{State: cancelled})
+	w.work(shop)
+	w.set("show", client.Settings{State: "on_sale"})
+	w.buy("show", "ann")
+	shop.Delay = time.Hour
+	q := shop.events()
+	q.Do = func(ctx context.Context, task *work.Task) (work.Next, error) {
+		w.set("show", client.Settings{State: cancelled})
+		return shop.look(ctx, task)
+	}
+	q.Run(t.Context(), "show")
+	shop.Delay = 0
+	w.work(shop)
+	if got := w.told("ann@buyer.test"); !slices.Equal(got, []string{"show has been cancelled"}) {
+		t.Errorf("the buyer was told %q", got)
+	}
+}
+
 func TestAnEventInheritsNothingFromADeletedOneOfItsName(t *testing.T) {
 	w := newWorld(t)
 	w.event("old", "Hall", 2)
