@@ -85,7 +85,7 @@ func (n *Notify) Follow(ctx context.Context, tx *sql.Tx, changes []client.Change
 	changed, freed, touched := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for i := range changes {
 		c := &changes[i]
-		if c.Settings != nil || c.Type == client.ChangeEventMoved {
+		if c.Settings != nil || c.Type == client.ChangeEventMoved || c.Type == client.ChangeEventDeleted {
 			changed[c.Event] = true
 		}
 		touched[c.Event] = true

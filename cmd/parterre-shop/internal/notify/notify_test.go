@@ -490,7 +490,8 @@ func TestAnEventInheritsNothingFromADeletedOneOfItsName(t *testing.T) {
 	// The core deletes an event only after a day, so the row gets the name of an event that the core does not have.
 	_, err := w.store.Exec(`update watched_events set event = 'show'`)
 	w.must(err)
-	w.report("show")
+	deletion := []client.Change{{Event: "show", Type: client.ChangeEventDeleted}}
+	w.must(w.store.Tx(func(tx *sql.Tx) error { return w.shop(&crash{}).Follow(t.Context(), tx, deletion) }))
 	w.work(w.shop(&crash{}))
 	w.unreportedEvent("show", "Hall", 2)
 	w.buy("show", "ann")
