@@ -7,7 +7,7 @@
 // row becomes a row of notices for each buyer, in the transaction that also writes what they know now. So no notice is
 // created twice, however often a change is reported, and nothing is forgotten where changes were missed. What
 // buyers know at first is the event's state at the first look, or before the first sale if that is earlier
-// ([Notify.Watch]).
+// ([Notify.Watch]). If a cancelled event is sold again, its next cancellation is news even if no look came between.
 //
 // If an event has a waiting list, the look also keeps the places that come back, and offers them to the next people
 // in line: see keep.go and offers.go.
