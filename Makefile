@@ -142,7 +142,7 @@ lint-shell: ## ShellCheck for shell scripts, and actionlint for GitHub's workflo
 
 # These tests of httpapi go through large tables or bodies. Under the race detector they take ten times as long, and
 # stall the other tests' nodes.
-TABLES := ContractIsValid|ExamplesOfTheContract|EveryRouteNeedsIts|UnpaidPlacesTakeABounded|TheOrderOfFieldsNever|TestCharts$$
+TABLES := ContractIsValid|ExamplesOfTheContract|EveryRouteNeedsIts|UnpaidPlacesTakeABounded|TheOrderOfFieldsNever|ChartOf17MiB
 
 test-concurrent:
 	$(TEST) $(RACE) -p 3 -parallel 4 -skip '$(TABLES)' ./actors \

@@ -150,6 +150,13 @@ func refuseBadCharts(t *testing.T, h *harness) {
 			}
 		})
 	}
+	if _, err := h.Chart(h.ctx(), "bad", client.Strong()); client.CodeOf(err) != client.CodeUnknownChart {
+		t.Fatalf("something was made: %v", err)
+	}
+}
+
+func TestAChartOf17MiBIsRefused(t *testing.T) {
+	h := newHarness(t, 1)
 	tooLarge := `{"name":"` + strings.Repeat("x", 17<<20) + `"}`
 	if p := h.raw("PUT", "/v1/charts/bad", tooLarge, asJSON).problem(t); p.Code != codeTooLarge {
 		t.Fatalf("17 MiB: %v", p)
