@@ -189,7 +189,13 @@ func (w *world) set(event string, s client.Settings) {
 // buy buys a place, and subscribes the phone to its news.
 func (w *world) buy(event, id string) *sale.Purchase {
 	w.t.Helper()
-	n, ctx := w.shop(&crash{}), w.t.Context()
+	return w.buyAt(w.shop(&crash{}), event, id)
+}
+
+// buyAt works like buy, in a shop that is running already.
+func (w *world) buyAt(n *Notify, event, id string) *sale.Purchase {
+	w.t.Helper()
+	ctx := w.t.Context()
 	p := &sale.Purchase{ID: id, Event: event, Language: "en"}
 	p.Request.Areas = []client.AreaQuantity{{Area: "Floor", Quantity: 1}}
 	shop, who := n.Post.Tickets.Sale, sale.Person{Name: "Ann", Mail: id + "@buyer.test"}
@@ -445,8 +451,9 @@ func TestABuyerOfAResumedEventIsPaidBack(t *testing.T) {
 	w.event("show", "Hall", 2)
 	w.set("show", client.Settings{State: cancelled})
 	w.work(shop)
+	w.must(shop.Watch(t.Context(), "show")) // a late payment
 	w.set("show", client.Settings{State: "on_sale"})
-	p := w.buy("show", "ann")
+	p := w.buyAt(shop, "show", "ann")
 	w.set("show", client.Settings{State: cancelled})
 	w.work(shop)
 	if got := w.told("ann@buyer.test"); !slices.Equal(got, []string{"show has been cancelled"}) {

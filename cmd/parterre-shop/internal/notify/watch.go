@@ -13,13 +13,16 @@ import (
 // watchAgain is how long Watch trusts its last check of an event.
 const watchAgain = time.Second
 
+// errCancelled keeps Watch from trusting its check of a cancelled event, which may go on sale again at any moment.
+var errCancelled = errors.New("notify: the event is cancelled")
+
 // Watch makes sure that the next buyer of an event hears of later changes, even if they come before the next look. It
-// is a hook for sale.Sale, and reads the database at most once a second for each event.
+// is a hook for sale.Sale, and reads the database at most once a second for each event on sale.
 func (n *Notify) Watch(ctx context.Context, event string) error {
 	_, err := n.watched.Read(ctx, event, watchAgain, func(ctx context.Context) (struct{}, error) {
 		return struct{}{}, n.storeKnown(ctx, event)
 	})
-	if client.CodeOf(err) == client.CodeUnknownEvent { // the sale finds that out, too
+	if client.CodeOf(err) == client.CodeUnknownEvent || errors.Is(err, errCancelled) { // the sale finds that out, too
 		return nil
 	}
 	return err
@@ -38,8 +41,11 @@ func (n *Notify) storeKnown(ctx context.Context, event string) error {
 		return nil
 	}
 	e, err := n.Post.Tickets.Catalog.Event(ctx, event, client.Strong())
-	if err != nil || e.State == cancelled { // nothing is sold then
+	if err != nil {
 		return err
+	}
+	if e.State == cancelled {
+		return errCancelled
 	}
 	k, public := knownOf(e), dates{}
 	if e.State != draft {
