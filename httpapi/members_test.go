@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -41,7 +42,12 @@ func TestMembersAreAddedPromotedAndRemoved(t *testing.T) {
 	}
 	_, err = h.MoveMember(ctx, "n1", "127.0.0.1:1")
 	h.refused(err, client.CodeMemberRefused)
-	if m, err = h.RemoveMember(ctx, "n2"); err != nil || m.State != "removed" && m.State != "leaving" {
+	// The new voter makes the balancer move leaderships. Meanwhile nodes are not ready, and a removal is refused.
+	h.cluster.Wait("the other voters to be ready", func() (bool, string) {
+		m, err = h.RemoveMember(ctx, "n2")
+		return client.CodeOf(err) != client.CodeMemberRefused, fmt.Sprint(err)
+	})
+	if err != nil || m.State != "removed" && m.State != "leaving" {
 		t.Fatalf("%+v, %v", m, err)
 	}
 	h.cluster.RemoveNode(1)
