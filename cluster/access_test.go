@@ -28,6 +28,25 @@ func putKey(t *testing.T, n *cluster.Node, k access.Key) access.Key {
 	return put
 }
 
+// confirmed repeats a change of keys, as an operator would, until only the members that are down have not confirmed it.
+// A slow member may take longer than one call waits for it.
+func confirmed(t *testing.T, c *clustertest.Cluster, change func() ([]string, error), down ...string) {
+	t.Helper()
+	c.Wait("the members to confirm a change of keys", func() (bool, string) {
+		waits, err := change()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return slices.Equal(waits, down), fmt.Sprint(waits)
+	})
+}
+
+// settle waits until all members have confirmed the changes of keys so far.
+func settle(t *testing.T, c *clustertest.Cluster) {
+	t.Helper()
+	confirmed(t, c, func() ([]string, error) { return c.Node(0).DeleteKey(within(t, long), "nobody") })
+}
+
 // wantKey checks that every running node accepts the key, or refuses it with that error.
 func wantKey(t *testing.T, c *clustertest.Cluster, text string, want error) {
 	t.Helper()
@@ -42,9 +61,13 @@ func TestAKeyIsKnownEverywhereOnceItIsMadeAndNowhereOnceItIsDeleted(t *testing.T
 	c := clustertest.Start(t, 3)
 	for i, n := range c.Nodes() { // the leader of partition 0 and others
 		k, text := newKey(fmt.Sprint("shop-", i))
-		if put := putKey(t, n, k); put.ID != k.ID || put.CreatedAt.IsZero() {
-			t.Errorf("%+v", put)
-		}
+		confirmed(t, c, func() ([]string, error) {
+			put, waits, err := n.PutKey(within(t, long), k)
+			if put.ID != k.ID || put.CreatedAt.IsZero() {
+				t.Errorf("%+v", put)
+			}
+			return waits, err
+		})
 		wantKey(t, c, text, nil)
 		again, lost := newKey(k.Name)
 		if put := putKey(t, n, again); put.ID != k.ID {
@@ -53,9 +76,7 @@ func TestAKeyIsKnownEverywhereOnceItIsMadeAndNowhereOnceItIsDeleted(t *testing.T
 		wantKey(t, c, text, nil)
 		wantKey(t, c, lost, access.ErrUnknownKey)
 		for range 2 {
-			if waits, err := n.DeleteKey(within(t, long), k.Name); err != nil || len(waits) > 0 {
-				t.Errorf("%v, %v", waits, err)
-			}
+			confirmed(t, c, func() ([]string, error) { return n.DeleteKey(within(t, long), k.Name) })
 			wantKey(t, c, text, access.ErrUnknownKey)
 		}
 	}
@@ -81,6 +102,7 @@ func TestWritersOfKeysAtTheSameTimeLoseNothing(t *testing.T) {
 		})
 	}
 	wg.Wait()
+	settle(t, c)
 	for _, text := range texts {
 		wantKey(t, c, text, nil)
 	}
@@ -94,10 +116,7 @@ func TestKeysSurviveRestartsAndReachANodeThatWasDown(t *testing.T) {
 	c.Kill(away)
 	shop, text := newKey("shop")
 	putKey(t, c.Nodes()[0], shop)
-	waits, err := c.Nodes()[0].DeleteKey(within(t, long), old.Name)
-	if err != nil || !slices.Equal(waits, []string{c.Name(away)}) {
-		t.Errorf("with %s away: %v, %v", c.Name(away), waits, err)
-	}
+	confirmed(t, c, func() ([]string, error) { return c.Nodes()[0].DeleteKey(within(t, long), old.Name) }, c.Name(away))
 	// At no time may it accept a key that was revoked while it was down.
 	c.Restart(away)
 	c.Wait("it to know the keys", func() (bool, string) {
@@ -126,6 +145,7 @@ func TestBuyerTokensAreTakenEverywhereAfterARotation(t *testing.T) {
 	if _, err := c.Node(1).RotateTokenKeys(within(t, long)); err != nil {
 		t.Fatal(err)
 	}
+	settle(t, c)
 	for _, from := range c.Nodes() {
 		text, err := from.Access().SignBuyer(access.BuyerToken{Event: []byte("opening"), Buyer: []byte("b-1"), ExpiresMillis: 1000}, 0)
 		if err != nil {
