@@ -146,10 +146,11 @@ func TestATimeoutIsUnknownOnlyIfTheCommandMayBeDecided(t *testing.T) {
 	waitLevel(c)
 	c.MakeEvent("opening", 10)
 	leader := c.Leader("opening")
-	// Behind an entry that is under way, such as the flush after a command, the hold would never be proposed.
-	c.Wait("a follower to apply the leader's last entry", func() (bool, string) {
-		applied, last := c.Node(c.Other(leader)).LogStatus(0).Applied, c.Node(leader).LogStatus(0).Last
-		return applied == last, fmt.Sprint(applied, " of ", last)
+	// Behind an entry that is under way, the hold would never be proposed. One empty entry follows each command.
+	index := decided(t, c.Node(leader), clustertest.Hold("opening", "S-3"), seatmap.CodeOK).Index
+	c.Wait("the entry after the last command", func() (bool, string) {
+		s := c.Node(leader).LogStatus(0)
+		return s.Applied > index && s.Applied == s.Last, fmt.Sprintf("%+v", s)
 	})
 	h := clustertest.Hold("opening", "S-1")
 	c.Isolate(leader)
