@@ -145,11 +145,12 @@ func (l *look) tellChanges() {
 	for _, template := range l.news() {
 		l.tellBuyers(&news{template: template, since: since})
 	}
-	switch {
-	case l.is.isCancelled && l.RefundAfter > 0:
-		l.writes = append(l.writes, sale.RefundEvent(l.event.Key(), since.Add(l.RefundAfter)))
-	case l.known.isCancelled && !l.is.isCancelled:
+	refunds := l.is.isCancelled && l.RefundAfter > 0
+	if l.known.isCancelled && !l.is.isCancelled || l.isResold && refunds {
 		l.writes = append(l.writes, sale.KeepOrders(l.event.Key(), since))
+	}
+	if refunds {
+		l.writes = append(l.writes, sale.RefundEvent(l.event.Key(), since.Add(l.RefundAfter)))
 	}
 	if l.is.startsAt != l.known.startsAt && l.isSoon() {
 		l.reminded = l.is.startsAt // the news are a reminder

@@ -466,6 +466,26 @@ func TestABuyerOfAResumedEventIsPaidBack(t *testing.T) {
 	}
 }
 
+// The refunds of the first cancellation are still to come when the event is sold and cancelled again.
+func TestTheRefundsOfAResoldEventWaitTheirFullTime(t *testing.T) {
+	w := newWorld(t)
+	shop := w.shop(&crash{})
+	shop.RefundAfter = time.Hour
+	w.event("show", "Hall", 2)
+	w.set("show", client.Settings{State: cancelled})
+	w.work(shop)
+	_, err := w.store.Exec(`update cancelled_events set due = due - 1800000, created = created - 1800000`)
+	w.must(err)
+	w.set("show", client.Settings{State: "on_sale"})
+	w.buyAt(shop, "show", "ann")
+	again := time.Now()
+	w.set("show", client.Settings{State: cancelled})
+	w.work(shop)
+	if due := w.list(`select event from cancelled_events where due >= $1`, again.Add(time.Hour).UnixMilli()); len(due) != 1 {
+		t.Error("the time of the first cancellation counts")
+	}
+}
+
 // The second cancellation is reported during a look that still waits for the delay.
 func TestARepeatedLookRemembersThatAnEventWasSoldAgain(t *testing.T) {
 	w := newWorld(t)

@@ -19,14 +19,14 @@ const (
 )
 
 // RefundEvent schedules the cancellation of all orders of an event. It happens only if the event itself is cancelled by
-// that time. The money goes back as for any order that the box office cancels. Of several requests the first counts,
-// until KeepOrders.
+// that time. The money goes back as for any order that the box office cancels. Of several requests the earliest time
+// counts, until KeepOrders. Each request begins with the first order again, since more may have been sold.
 func RefundEvent(event string, at time.Time) func(*sql.Tx) error {
 	return func(tx *sql.Tx) error {
-		_, err := tx.Exec(`insert into cancelled_events (event, step, due, created) values ($1, $2, $3, $4)
-			on conflict (event) do update set step = excluded.step, due = excluded.due, created = excluded.created, busy = 0,
-			last_order = '', version = cancelled_events.version + 1
-			where cancelled_events.due is null or cancelled_events.due > excluded.due`,
+		_, err := tx.Exec(`insert into cancelled_events as c (event, step, due, created) values ($1, $2, $3, $4)
+			on conflict (event) do update set step = excluded.step, busy = 0, last_order = '', version = c.version + 1,
+			due = case when c.due <= excluded.due then c.due else excluded.due end,
+			created = case when c.due <= excluded.due then c.created else excluded.created end`,
 			event, cancelOrders, at.UnixMilli(), work.Now())
 		return err
 	}

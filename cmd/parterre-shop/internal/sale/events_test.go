@@ -1,6 +1,7 @@
 package sale_test
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"testing"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -34,6 +36,39 @@ func TestKilledWhileOrdersOfAnEventAreCancelled(t *testing.T) {
 			w.setState(t, "on_sale")
 			more = c.at != ""
 		}
+	}
+}
+
+// An event goes on sale again while its orders are being cancelled, and is cancelled once more.
+func TestASecondCancellationBeginsWithTheFirstOrder(t *testing.T) {
+	w := newWorld(t)
+	office := w.shop(t, http.DefaultTransport)
+	refund := func() {
+		t.Helper()
+		w.setState(t, "cancelled")
+		if err := office.Store.Tx(sale.RefundEvent(shoptest.Event, time.Now().Add(time.Hour))); err != nil {
+			t.Fatal(err)
+		}
+	}
+	refund()
+	q := office.CancelledEvents()
+	cancelOrders := q.Do
+	q.Do = func(ctx context.Context, task *work.Task) (work.Next, error) {
+		next, err := cancelOrders(ctx, task) // it has read the last page
+		w.setState(t, "on_sale")
+		w.live(t, "pays", "late")
+		refund()
+		return next, err
+	}
+	if _, err := w.store.Exec(`update cancelled_events set due = 1`); err != nil {
+		t.Fatal(err)
+	}
+	q.Run(t.Context(), shoptest.Event)
+	for w.cancelOrders(t, office) {
+	}
+	page, err := office.Core.Orders(t.Context(), shoptest.Event, client.ListQuery{State: "confirmed"})
+	if err != nil || len(page.Orders) > 0 {
+		t.Errorf("orders are left: %+v, %v", page, err)
 	}
 }
 
