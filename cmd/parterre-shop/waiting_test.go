@@ -337,18 +337,20 @@ func TestTheLineGetsAllPlacesInOrder(t *testing.T) {
 	hunt, stop := context.WithCancel(t.Context())
 	tries := s.hunt(hunt)
 	back, came := make([]time.Time, places), map[string]time.Time{}
+	progress := time.Now() // when a place last came back or was offered
 	for began, i := time.Now(), 0; len(came) < places; time.Sleep(10 * time.Millisecond) {
 		for ; i < places && time.Since(began) >= *comeBack*time.Duration(i)/time.Duration(places); i++ {
 			s.giveBack(1)
-			back[i] = time.Now()
+			back[i], progress = time.Now(), time.Now()
 		}
 		for _, m := range s.box.Mails() {
 			if came[m.To].IsZero() && strings.HasPrefix(m.Subject, offerSubject) {
-				came[m.To] = time.Now()
+				came[m.To], progress = time.Now(), time.Now()
 			}
 		}
-		if time.Since(began) > *comeBack+patience {
-			t.Fatalf("%d offers came", len(came))
+		if time.Since(progress) > *comeBack/time.Duration(places)+patience {
+			line, err := s.notify.ReadLine(t.Context(), s.event)
+			t.Fatalf("no offer came after the first %d; the line is %+v, %v", len(came), line, err)
 		}
 	}
 	stop()
