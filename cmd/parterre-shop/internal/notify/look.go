@@ -130,9 +130,12 @@ func (l *look) until(at time.Time) { l.next = min(l.next, at.Sub(l.now)) }
 
 // tellChanges notifies buyers of changes that they do not know, once the changes have lasted for a while.
 func (l *look) tellChanges() {
+	refunds := l.is.isCancelled && l.RefundAfter > 0
 	switch {
 	case l.is == l.known && !l.isResold:
-		l.differsAt = 0
+		if l.differsAt = 0; refunds {
+			l.writes = append(l.writes, sale.RefundAgain(l.event.Key(), l.now.Add(l.RefundAfter)))
+		}
 		return
 	case l.differsAt == 0:
 		l.differsAt = l.now.UnixMilli()
@@ -145,7 +148,6 @@ func (l *look) tellChanges() {
 	for _, template := range l.news() {
 		l.tellBuyers(&news{template: template, since: since})
 	}
-	refunds := l.is.isCancelled && l.RefundAfter > 0
 	if l.known.isCancelled && !l.is.isCancelled || l.isResold && refunds {
 		l.writes = append(l.writes, sale.KeepOrders(l.event.Key(), since))
 	}

@@ -477,12 +477,52 @@ func TestTheRefundsOfAResoldEventWaitTheirFullTime(t *testing.T) {
 	_, err := w.store.Exec(`update cancelled_events set due = due - 1800000, created = created - 1800000`)
 	w.must(err)
 	w.set("show", client.Settings{State: "on_sale"})
-	w.buyAt(shop, "show", "ann")
 	again := time.Now()
+	w.buyAt(shop, "show", "ann")
 	w.set("show", client.Settings{State: cancelled})
 	w.work(shop)
 	if due := w.list(`select event from cancelled_events where due >= $1`, again.Add(time.Hour).UnixMilli()); len(due) != 1 {
 		t.Error("the time of the first cancellation counts")
+	}
+}
+
+// Staff cancel an event that was sold again, before the shop has looked at it.
+func TestALateLookDoesNotPutOffTheRefundsOfStaff(t *testing.T) {
+	w := newWorld(t)
+	shop := w.shop(&crash{})
+	shop.RefundAfter = time.Hour
+	w.event("show", "Hall", 2)
+	w.set("show", client.Settings{State: cancelled})
+	w.work(shop)
+	w.set("show", client.Settings{State: "on_sale"})
+	p := w.buyAt(shop, "show", "ann")
+	w.must(w.store.Tx(sale.RefundEvent("show", time.Now())))
+	w.set("show", client.Settings{State: cancelled})
+	w.work(shop)
+	o, err := w.core.Order(t.Context(), "show", p.Hold)
+	if w.must(err); o.State != cancelled {
+		t.Errorf("the order is %s", o.State)
+	}
+}
+
+// An event is paused just when its refunds are due, and is cancelled again before buyers hear of it.
+func TestAShortPauseDoesNotEndTheRefunds(t *testing.T) {
+	w := newWorld(t)
+	shop := w.shop(&crash{})
+	shop.RefundAfter = time.Hour
+	w.event("show", "Hall", 2)
+	p := w.buy("show", "ann")
+	for _, state := range []string{cancelled, "paused", cancelled} {
+		w.set("show", client.Settings{State: state})
+		w.work(shop)
+		_, err := w.store.Exec(`update cancelled_events set due = 1, created = 1 where due is not null`)
+		w.must(err)
+		shop.Delay = time.Hour
+	}
+	w.work(shop)
+	o, err := w.core.Order(t.Context(), "show", p.Hold)
+	if w.must(err); o.State != cancelled {
+		t.Errorf("the order is %s", o.State)
 	}
 }
 

@@ -40,6 +40,7 @@ func (n *Notify) storeKnown(ctx context.Context, event string) error {
 	if step == stepResold || step != stepLearn && !isCancelled {
 		return nil
 	}
+	onSaleAt := work.Now()
 	e, err := n.Post.Tickets.Catalog.Event(ctx, event, client.Strong())
 	if err != nil {
 		return err
@@ -59,8 +60,9 @@ func (n *Notify) storeKnown(ctx context.Context, event string) error {
 			starts_at = excluded.starts_at, hall = excluded.hall, public_start = excluded.public_start
 			where watched_events.step = 'learn'`, event, work.Now(), k.startsAt, k.hall, public.public)
 		if err == nil && isCancelled {
-			_, err = tx.Exec(`update watched_events set step = 'resold', version = version + 1, busy = 0, due = $2
-				where event = $1 and cancelled = 1`, event, work.Now())
+			_, err = tx.Exec(`update watched_events set step = 'resold', version = version + 1, busy = 0, due = $2,
+				differs_at = case differs_at when 0 then $2 else differs_at end where event = $1 and cancelled = 1`,
+				event, onSaleAt)
 		}
 		return err
 	})

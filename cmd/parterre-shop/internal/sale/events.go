@@ -24,10 +24,19 @@ const (
 func RefundEvent(event string, at time.Time) func(*sql.Tx) error {
 	return func(tx *sql.Tx) error {
 		_, err := tx.Exec(`insert into cancelled_events as c (event, step, due, created) values ($1, $2, $3, $4)
-			on conflict (event) do update set step = excluded.step, busy = 0, last_order = '', version = c.version + 1,
+			on conflict (event) do update set step = excluded.step, last_order = '', version = c.version + 1,
 			due = case when c.due <= excluded.due then c.due else excluded.due end,
 			created = case when c.due <= excluded.due then c.created else excluded.created end`,
 			event, cancelOrders, at.UnixMilli(), work.Now())
+		return err
+	}
+}
+
+// RefundAgain renews a request of RefundEvent that failed, because the event was not cancelled just when it was due.
+func RefundAgain(event string, at time.Time) func(*sql.Tx) error {
+	return func(tx *sql.Tx) error {
+		_, err := tx.Exec(`update cancelled_events set step = $2, due = $3, created = $4, last_order = ''
+			where event = $1 and step = $5`, event, cancelOrders, at.UnixMilli(), work.Now(), work.Failed)
 		return err
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -58,9 +59,13 @@ func TestASecondCancellationBeginsWithTheFirstOrder(t *testing.T) {
 		w.setState(t, "on_sale")
 		w.live(t, "pays", "late")
 		refund()
+		var isBusy bool // buyers' mails say by this that the refunds have begun
+		if err := w.store.QueryRow(`select busy = 1 from cancelled_events`).Scan(&isBusy); err != nil || !isBusy {
+			t.Errorf("the refunds no longer count as begun: %v", err)
+		}
 		return next, err
 	}
-	if _, err := w.store.Exec(`update cancelled_events set due = 1`); err != nil {
+	if _, err := w.store.Exec(`update cancelled_events set due = 1, last_order = '7ZZZZZZZZZZZZZZZZZZZZZZZZZ'`); err != nil {
 		t.Fatal(err)
 	}
 	q.Run(t.Context(), shoptest.Event)
@@ -69,6 +74,21 @@ func TestASecondCancellationBeginsWithTheFirstOrder(t *testing.T) {
 	page, err := office.Core.Orders(t.Context(), shoptest.Event, client.ListQuery{State: "confirmed"})
 	if err != nil || len(page.Orders) > 0 {
 		t.Errorf("orders are left: %+v, %v", page, err)
+	}
+}
+
+func TestOfTwoRequestsForRefundsTheEarlierTimeCounts(t *testing.T) {
+	s := storetest.Open(t, storetest.Database(t))
+	for event, times := range map[string][]int64{"soon-first": {1000, 2000}, "late-first": {2000, 1000}} {
+		for _, at := range times {
+			if err := s.Tx(sale.RefundEvent(event, time.UnixMilli(at))); err != nil {
+				t.Fatal(err)
+			}
+		}
+		var due int64
+		if err := s.QueryRow(`select due from cancelled_events where event = $1`, event).Scan(&due); err != nil || due != 1000 {
+			t.Errorf("%s is due at %d, %v", event, due, err)
+		}
 	}
 }
 
