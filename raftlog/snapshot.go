@@ -179,8 +179,8 @@ func (g *Group) snapshotLoop() {
 	}
 }
 
-// Snapshot writes a snapshot now, or after a leadership transfer that is under way. It does nothing if no entry was
-// applied since the last snapshot.
+// Snapshot writes a snapshot now, or after a leadership transfer that is under way. It does nothing before the first
+// entry is applied.
 func (g *Group) Snapshot(ctx context.Context) error {
 	for {
 		err := g.wait(ctx, g.snapshot)

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -34,6 +35,8 @@ type snapshotStore struct {
 	// the state's own SHA-256, and reading a snapshot is the slowest part of a start.
 	proven *atomic.Pointer[string]
 	mu     sync.Mutex // held while snapshots are renamed and reaped, and while they are listed
+	// created has the Unix millisecond at which the last Create ended, and is empty during a Create.
+	created chan int64
 	// writing is read-locked by each open sink. littered means that a snapshot got no file and left its directory.
 	writing  sync.RWMutex
 	littered atomic.Bool
@@ -52,6 +55,11 @@ func (s *snapshotStore) Create(version raft.SnapshotVersion, index, term uint64,
 	s.writing.RLock()
 	sink := &snapshotSink{store: s, index: index, term: term}
 	err := s.gate.write(opSnapshot, 0, func() (err error) {
+		// The inner store tells snapshots of one entry apart by the millisecond only.
+		for last := <-s.created; time.Now().UnixMilli() == last; {
+			time.Sleep(time.Millisecond)
+		}
+		defer func() { s.created <- time.Now().UnixMilli() }()
 		if sink.inner, err = s.inner.Create(version, index, term, configuration, configurationIndex, trans); err != nil {
 			sink.inner = nil
 			return err

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
+	"testing/synctest"
 
 	"github.com/hashicorp/raft"
 	"github.com/prometheus/client_golang/prometheus"
@@ -68,6 +69,17 @@ func TestADamagedSnapshotEndsBeforeItsLastBytes(t *testing.T) {
 	if got, err := read(); !errors.Is(err, disk.ErrSnapshotDamaged) || len(got) != len(whole)-1 {
 		t.Errorf("%d bytes of a damaged state, %v", len(got), err)
 	}
+}
+
+// Raft names a snapshot by its term, its index and the millisecond. In a bubble, the clock stands still.
+func TestTwoSnapshotsOfOneEntryAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := open(t, disk.Options{Dir: t.TempDir(), Kind: disk.KindBolt})
+		store(t, s.Log, entries(1, 30, 1))
+		snapshot(t, s.Snapshots, 10, 1, "seats")
+		snapshot(t, s.Snapshots, 10, 1, "seats")
+		wantSnapshot(t, s, 10, "seats")
+	})
 }
 
 func TestRaftSeesTheNewestSnapshotOnly(t *testing.T) {

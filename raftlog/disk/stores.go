@@ -93,7 +93,9 @@ func (s *Stores) guard(o Options, m *metrics, snapshot *raft.SnapshotMeta) error
 	s.snapshots = &snapshotStore{
 		gate: s.gate, key: s.backend.key, inner: s.backend.snapshots, log: s.backend.log,
 		dir: filepath.Join(o.Dir, snapshotsDir), newest: newest, proven: proven, diverged: make(chan struct{}),
+		created: make(chan int64, 1),
 	}
+	s.snapshots.created <- 0
 	s.Log, s.Snapshots = cache, s.snapshots
 	s.Stable = &stableStore{gate: s.gate, inner: s.backend.stable, onTerm: o.OnTerm, endWrites: s.log.unsynced.end}
 	return nil
