@@ -103,8 +103,8 @@ func (n *Notify) Follow(ctx context.Context, tx *sql.Tx, changes []client.Change
 			return err
 		}
 	}
-	for _, event := range slices.Sorted(maps.Keys(touched)) {
-		if _, err := tx.ExecContext(ctx, lookAgain+` and keeps = 1`, event, work.Now()); err != nil {
+	for _, event := range slices.Sorted(maps.Keys(touched)) { // a look that is running may be about to set keeps
+		if _, err := tx.ExecContext(ctx, lookAgain+` and (keeps = 1 or busy = 1)`, event, work.Now()); err != nil {
 			return err
 		}
 	}

@@ -2,6 +2,7 @@ package notify
 
 import (
 	"context"
+	"database/sql"
 	"fmt"
 	"maps"
 	"net"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -63,6 +65,29 @@ func TestKilledWhileMakingAnOffer(t *testing.T) {
 			w.expectOneOffer(event, c.at)
 			more = c.at != "" && !t.Failed()
 		}
+	}
+}
+
+// The last place is sold during the look that finds out that the event has a list.
+func TestASaleDuringTheFirstLookAtAListIsNoticed(t *testing.T) {
+	w := newWorld(t)
+	n := w.shop(&crash{})
+	n.Post.Tickets.Catalog.Store = w.store
+	w.event("gala", "Club", 1)
+	w.must(setting.Show{Keep: time.Hour}.Save(w.store, "gala", setting.KeepColumn), n.LookAt("gala"))
+	q := n.events()
+	q.Do = func(ctx context.Context, task *work.Task) (work.Next, error) {
+		next, err := n.look(ctx, task)
+		_, sold := w.core.Sell(ctx, "gala", client.SaleRequest{
+			Selection: client.Selection{Areas: []client.AreaQuantity{{Area: "Floor", Quantity: 1}}},
+		})
+		w.must(sold, w.store.Tx(func(tx *sql.Tx) error { return n.Follow(ctx, tx, []client.Change{{Event: "gala"}}) }))
+		return next, err
+	}
+	q.Run(t.Context(), "gala")
+	w.work(n)
+	if len(w.list(`select event from watched_events where sold_out_at > 0`)) != 1 {
+		t.Error("the shop has not noticed that the event is sold out")
 	}
 }
 
