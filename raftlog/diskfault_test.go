@@ -84,7 +84,8 @@ func TestPromise2_NobodyIsAnsweredBeforeTheLeadersDiskHasTheEntry(t *testing.T) 
 	leader := s.leader()
 	n := s.nodes[leader]
 	n.group.SetBusy(true)
-	term := n.group.Leadership().Term
+	s.rest(leader)
+	term, before := n.group.Leadership().Term, n.group.Status().Last
 	release := faults[leader].Stall(diskfault.Append)
 	defer release()
 	answered := make(chan *Batch, 1)
@@ -92,33 +93,33 @@ func TestPromise2_NobodyIsAnsweredBeforeTheLeadersDiskHasTheEntry(t *testing.T) 
 	if err := n.group.Submit(b); err != nil {
 		t.Fatal(err)
 	}
-	last := n.group.Status().Last
 	for _, i := range s.followers() {
 		until(t, "the followers have the entry", func() bool {
-			last = max(last, n.group.Status().Last)
-			return s.nodes[i].group.Status().Last == last && n.group.Status().Committed < last ||
-				n.group.Leadership().Term != term
+			return s.nodes[i].group.Status().Last > before || n.group.Leadership().Term != term
 		})
 	}
 	// Raft counts it as committed by now, or soon, and informs its followers within two commit timeouts.
 	time.Sleep(3 * DefaultCommit)
+	isAnswered, known := len(answered) > 0, map[string]Status{}
+	for _, n := range s.nodes {
+		known[n.name] = n.group.Status()
+	}
 	if n.group.Leadership().Term != term {
 		t.Log("this machine is so busy that another node leads")
 		t.Run("again", TestPromise2_NobodyIsAnsweredBeforeTheLeadersDiskHasTheEntry)
 		return
 	}
-	select {
-	case <-answered:
+	if isAnswered {
 		t.Error("the command is answered")
-	default:
-	}
-	for _, n := range s.nodes {
-		if st := n.group.Status(); st.Applied >= last || st.Committed >= last {
-			t.Errorf("%s has applied entry %d, and knows %d as committed: it is on no disk of the leader", n.name, st.Applied, st.Committed)
-		}
 	}
 	release()
-	if b := <-answered; b.Err != nil || b.Results[0].Answer.Code != seatmap.CodeOK {
-		t.Errorf("%v, %+v", b.Err, b.Results)
+	if b = <-answered; b.Err != nil || b.Results[0].Answer.Code != seatmap.CodeOK {
+		t.Fatalf("%v, %+v", b.Err, b.Results)
+	}
+	for name, st := range known {
+		if index := b.Results[0].Index; st.Applied >= index || st.Committed >= index {
+			t.Errorf("%s had applied %d, and knew %d as committed: the leader's disk lacked %d", name, st.Applied,
+				st.Committed, index)
+		}
 	}
 }

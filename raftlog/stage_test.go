@@ -37,7 +37,8 @@ type stage struct {
 	network *network
 	store   string
 	nodes   [3]*stageNode
-	clock   atomic.Int64 // added to the machine's clock, ms
+	clock   atomic.Int64  // added to the machine's clock, ms
+	decided atomic.Uint64 // the index of the last command of do
 	tune    func(node int, c *Config)
 }
 
@@ -182,15 +183,12 @@ func has(list []int, i int) bool {
 	return false
 }
 
-// rest waits until the leader's log has not grown for a while: the last entry was followed by its flush.
+// rest waits until the leader has applied its whole log, with the flush that follows the last command.
 func (s *stage) rest(leader int) {
 	s.t.Helper()
-	last, since := uint64(0), time.Now()
 	until(s.t, "the log to come to rest", func() bool {
-		if now := s.nodes[leader].group.Status().Last; now != last {
-			last, since = now, time.Now()
-		}
-		return time.Since(since) > 10*flushAfter
+		st := s.nodes[leader].group.Status()
+		return st.Applied > s.decided.Load() && st.Applied == st.Last
 	})
 }
 
@@ -222,6 +220,7 @@ func (s *stage) do(commands ...command.Command) []command.Result {
 	for deadline := time.Now().Add(patience); ; {
 		b, err := s.try(s.leader(), commands...)
 		if err == nil {
+			s.decided.Store(b.Results[len(b.Results)-1].Index)
 			return b.Results
 		}
 		if !errors.Is(err, ErrNotLeader) && !errors.Is(err, ErrOutcomeUnknown) || time.Now().After(deadline) {
