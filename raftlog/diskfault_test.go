@@ -84,7 +84,6 @@ func TestPromise2_NobodyIsAnsweredBeforeTheLeadersDiskHasTheEntry(t *testing.T) 
 	leader := s.leader()
 	n := s.nodes[leader]
 	n.group.SetBusy(true)
-	s.rest(leader)
 	term, before := n.group.Leadership().Term, n.group.Status().Last
 	release := faults[leader].Stall(diskfault.Append)
 	defer release()

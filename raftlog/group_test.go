@@ -175,11 +175,6 @@ func TestAHaltedLeaderGivesItsLeadershipAway(t *testing.T) {
 	old := s.leader()
 	s.nodes[old].machine.Halt(errors.New("planted"))
 	b, err := s.try(old, hold("opening", 1, 1))
-	// An internal entry may have hit the halt first. Then this command was never proposed.
-	if errors.Is(err, ErrHalted) && strings.Count(t.Name(), "/again") < 5 {
-		t.Run("again", TestAHaltedLeaderGivesItsLeadershipAway)
-		return
-	}
 	if !errors.Is(err, ErrOutcomeUnknown) {
 		t.Fatalf("the entry that met the halt: %v", err)
 	}

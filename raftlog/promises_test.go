@@ -158,7 +158,6 @@ func TestLeadershipLostInTheMiddleOfABatch(t *testing.T) {
 			s := newStage(t, DefaultLogStore, nil)
 			s.openEvent("opening", 100, 480)
 			old := s.leader()
-			s.rest(old) // else the flush would be in flight, and the entry behind it
 			c.cut(s, old)
 			inFlight, queued := make(chan *Batch, 1), make(chan *Batch, 1)
 			g := s.nodes[old].group

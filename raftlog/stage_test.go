@@ -240,6 +240,7 @@ func (s *stage) openEvent(event string, seats int, holdTTLSeconds int32) {
 			s.t.Fatalf("opening: %v %s %s", a.Code, a.Field, a.Reason)
 		}
 	}
+	s.rest(s.leader()) // else the test's first command might wait behind the flush
 }
 
 func openingCommands(t testing.TB, event string, seats int, holdTTLSeconds int32) []command.Command {
