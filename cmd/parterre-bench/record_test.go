@@ -31,6 +31,9 @@ func TestServeRecordsWhatShoppersDo(t *testing.T) {
 	makeEvent(t, api, "opening")
 	for i := range 2 {
 		api := api.At(i)
+		if _, err := api.Event(t.Context(), "opening", client.Strong()); err != nil { // a node records events that it has
+			t.Fatal(err)
+		}
 		hold, err := api.Hold(
 			t.Context(),
 			"opening",

@@ -21,6 +21,7 @@ type file struct {
 	begun   time.Time
 	offset  int64 // microseconds from the recorder's start to the start of the file's times
 	flushed time.Time
+	retried time.Time // when an event that could not be described was last tried again
 	stages  map[string]*stage
 	charts  map[string]*chartIndex
 	numbers *numbers

@@ -259,6 +259,29 @@ func TestWhatCannotBeReplayedIsLeftOut(t *testing.T) {
 	}
 }
 
+func TestAnEventIsRecordedOnceTheNodeHasIt(t *testing.T) {
+	isBehind := true
+	r, o := start(t, func(o *Options) {
+		o.Describe = func(event string) (trace.Chart, trace.Event, error) {
+			if isBehind {
+				isBehind = false
+				return trace.Chart{}, trace.Event{}, errUnknown
+			}
+			return describe(event)
+		}
+	})
+	for n, seat := range []string{"A-1-1", "A-1-2"} {
+		q, a := held(byte(n+1), "alice", seat)
+		r.Decided("opening", q, a, 201)
+	}
+	if err := r.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if all, _ := content(t, o.Dir); len(all) != 1 {
+		t.Errorf("%q", lines(all))
+	}
+}
+
 func TestAHoldOfAnotherNodeGetsASlotOfItsBuyer(t *testing.T) {
 	r, o := start(t, nil)
 	q, a := held(1, "alice", "A-1-1")

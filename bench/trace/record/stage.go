@@ -3,6 +3,7 @@ package record
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/parterre/parterre/bench/trace"
 	"github.com/parterre/parterre/bench/venue"
@@ -51,17 +52,18 @@ func enumerate(keys []string) map[string]uint32 {
 }
 
 // stageOf returns an event of the current file, and defines it on first use. It returns nil if the event cannot be
-// described, and does not try again in this file.
+// described, and tries again at most once in lookEvery.
 func (f *file) stageOf(event string) *stage {
-	if s, known := f.stages[event]; known {
+	s, known := f.stages[event]
+	if s != nil || known && time.Since(f.retried) < lookEvery || !known && len(f.stages) >= maxEvents {
 		return s
 	}
-	if len(f.stages) >= maxEvents {
-		return nil
+	if known { // a follower may have forwarded requests before it had their event
+		f.retried = time.Now()
 	}
 	event = strings.Clone(event) // the name aliases the buffer
 	s, err := f.describe(event)
-	if err != nil {
+	if err != nil && !known {
 		f.log.Warn("an event is not recorded", "event", event, "error", err)
 	}
 	f.stages[event] = s
