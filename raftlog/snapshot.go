@@ -131,6 +131,10 @@ func (b *backlog) ask() {
 func (b *backlog) reset() {
 	b.bytes, b.entries = 0, 0
 	b.overdue.Store(false)
+	select {
+	case <-b.due: // that snapshot answers it
+	default:
+	}
 	b.stretch = 1 + snapshotJitter*rand.Float64()
 }
 

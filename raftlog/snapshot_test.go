@@ -74,7 +74,7 @@ func TestASnapshotWaitsForAFollowerOnlyUntilTheLogIsLong(t *testing.T) {
 	if b.add(1); !b.overdue.Load() {
 		t.Error("not overdue")
 	}
-	if b.reset(); b.overdue.Load() {
-		t.Error("overdue after a snapshot")
+	if b.reset(); b.overdue.Load() || asked() {
+		t.Error("overdue or asked for again after a snapshot")
 	}
 }

@@ -183,12 +183,13 @@ func has(list []int, i int) bool {
 	return false
 }
 
-// rest waits until the leader has applied its whole log, with the flush that follows the last command.
+// rest waits until the leader has applied its whole log, with the flush that follows the last command or
+// checkpoint.
 func (s *stage) rest(leader int) {
 	s.t.Helper()
 	until(s.t, "the log to come to rest", func() bool {
 		st := s.nodes[leader].group.Status()
-		return st.Applied > s.decided.Load() && st.Applied == st.Last
+		return st.Applied > max(s.decided.Load(), st.HashIndex+1) && st.Applied == st.Last
 	})
 }
 

@@ -80,5 +80,6 @@
 //
 // Open starts the gate's watchdog. Close stops it and waits. stableStore.mu and snapshotStore.mu are held during writes
 // to their own store, which Raft makes one at a time. They are never held together. OnFatal and OnTerm may be called
-// with either lock held, and must not call back.
+// with either lock held, and must not call back. snapshotStore.created acts as a lock while a snapshot's directory is
+// made.
 package disk
