@@ -264,7 +264,14 @@ func (h *showHouse) copiesOnce() {
 	for day := 2; day <= 11; day++ {
 		days += fmt.Sprintf("2030-08-%02d\r\n", day)
 	}
+	shop := &house{db: h.books}
+	shop.becomes(h.t, 1, `select count(*) from watched_events where event = 'cats-2030-08-05' and busy = 0 and due > $1`,
+		time.Now().Add(time.Hour).UnixMilli())
+	if err := (setting.Show{Keep: time.Hour}).Save(h.books, "cats-2030-08-01", setting.KeepColumn); err != nil {
+		h.t.Fatal(err)
+	}
 	h.copyTo("cats-2030-08-01", days, "Make 9 dates")
+	shop.becomes(h.t, 1, `select keeps from watched_events where event = 'cats-2030-08-05'`) // the show's waiting list
 	h.says("New dates on sale: 9.", "Mon 5 August 2030, 20:00 is there already.", "11 dates")
 	h.copyTo("cats-2030-08-01", days, "Make 0 dates")
 	h.says("New dates on sale: 0.", "11 dates")

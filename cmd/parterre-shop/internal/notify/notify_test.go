@@ -477,8 +477,8 @@ func TestTheRefundsOfAResoldEventWaitTheirFullTime(t *testing.T) {
 	_, err := w.store.Exec(`update cancelled_events set due = due - 1800000, created = created - 1800000`)
 	w.must(err)
 	w.set("show", client.Settings{State: "on_sale"})
-	again := time.Now()
 	w.buyAt(shop, "show", "ann")
+	again := time.Now()
 	w.set("show", client.Settings{State: cancelled})
 	w.work(shop)
 	if due := w.list(`select event from cancelled_events where due >= $1`, again.Add(time.Hour).UnixMilli()); len(due) != 1 {
@@ -714,6 +714,7 @@ func TestACancelledEventIsPaidBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	says("news_refund")
+	w.report("show") // another look puts nothing off
 	w.work(shop)
 	says("news_refund")
 	if got := state(); got != cancelled {

@@ -202,7 +202,10 @@ func (v *Visit) makeDate(model *catalog.Event, allotments []client.Allotment, d 
 			return v.checkAllotments(allotments, d.key)
 		}
 	case d.there.DateOf == "" && v.isFor(d.there.Key()):
-		return model.Save(v.store(), d.there.Key(), setting.DateOfColumn)
+		if err := model.Save(v.store(), d.there.Key(), setting.DateOfColumn); err != nil {
+			return err
+		}
+		return v.Notify.LookAt(d.there.Key()) // it has the show's waiting list now
 	default:
 		return nil
 	}
