@@ -331,6 +331,9 @@ func TestDrill_AllDisksAreLost(t *testing.T) {
 	p := startProcesses(t, "--partitions", "2", "--archive", place, "--archive-interval", "100ms")
 	p.openDrill(t)
 	sold := p.sellOrders(t, 0, *drillOrders)
+	for i := range p.Nodes { // waitArchived goes by what one node has applied
+		p.catchUp(t, i)
+	}
 	p.waitArchived(t, place)
 	for _, n := range p.Nodes {
 		if err := errors.Join(n.Kill(), os.RemoveAll(n.Dir)); err != nil {
