@@ -28,8 +28,14 @@ func sized(full, short int) int {
 // atNewestLevel waits until the cluster is at the newest feature level.
 func (p *processes) atNewestLevel(t *testing.T) {
 	t.Helper()
+	waitLevel(t, p.api, int(feature.Newest))
+}
+
+// waitLevel waits until the node that answers has a feature level in force.
+func waitLevel(t *testing.T, api *client.Client, level int) {
+	t.Helper()
 	for deadline := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
-		if status, err := p.api.Cluster(t.Context()); err == nil && status.FeatureLevel == int(feature.Newest) {
+		if status, err := api.Cluster(t.Context()); err == nil && status.FeatureLevel == level {
 			return
 		}
 		if time.Now().After(deadline) {

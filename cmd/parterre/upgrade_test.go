@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -172,6 +173,9 @@ func TestARollingUpgradeHaltsNothing(t *testing.T) {
 	restart(1, next)
 
 	member(t, cli.ExitOK, p.Endpoints(), "raise-level")
+	for i := range p.Nodes { // the command waits only for the node that it asks
+		waitLevel(t, p.api.At(i), int(feature.Newest)+1)
+	}
 	for i := range p.Nodes {
 		if err := ask(i, held); err != nil {
 			t.Errorf("the new operation at n%d: %v", i+1, err)
