@@ -56,6 +56,10 @@ func (p *processes) killLeaderAt(t *testing.T, event string, done *atomic.Int64,
 			}
 		}
 		e, err := p.api.Event(t.Context(), event)
+		for end := time.Now().Add(patience); err == nil && e.Leader == "" && time.Now().Before(end); {
+			time.Sleep(10 * time.Millisecond) // an election is under way
+			e, err = p.api.Event(t.Context(), event)
+		}
 		if err != nil || e.Leader == "" {
 			t.Errorf("nobody leads %s: %v", event, err)
 			return
