@@ -26,7 +26,20 @@ func TestTheOwnerMakesTheFirstKeyWhichMakesTheOthers(t *testing.T) {
 		}
 		return out, errs
 	}
-	ask(cli.ExitOK, "status", "--endpoints", nodes)
+	// wantStatus checks that every request for the status is allowed, and waits until it shows a healthy cluster.
+	wantStatus := func(flags ...string) {
+		t.Helper()
+		for deadline := time.Now().Add(patience); ; time.Sleep(100 * time.Millisecond) {
+			code, out, errs := call(t, append([]string{"status"}, flags...)...)
+			if code == cli.ExitOK {
+				return
+			}
+			if out == "" || time.Now().After(deadline) {
+				t.Fatalf("status: exit code %d: %s%s", code, out, errs)
+			}
+		}
+	}
+	wantStatus("--endpoints", nodes)
 
 	secret, _ := ask(cli.ExitOK, "key make boss --role operator", "--data", directory)
 	if text := strings.TrimSuffix(secret, "\n"); !strings.HasPrefix(text, "ptk_") || strings.ContainsAny(text, " \n") {
@@ -37,7 +50,7 @@ func TestTheOwnerMakesTheFirstKeyWhichMakesTheOthers(t *testing.T) {
 	}
 	writeFile(t, keyFile, secret)
 	asBoss := []string{"--endpoints", nodes, "--key-file", keyFile}
-	ask(cli.ExitOK, "status", asBoss...)
+	wantStatus(asBoss...)
 	ask(cli.ExitOK, "key make shop --role seller --events tour-2027:*,opening --expires 2099-12-31", asBoss...)
 	out, errs := ask(cli.ExitOK, "key make shop --role reader", asBoss...)
 	for _, part := range []string{
@@ -64,7 +77,7 @@ func TestTheOwnerMakesTheFirstKeyWhichMakesTheOthers(t *testing.T) {
 		t.Error(errs)
 	}
 	ask(cli.ExitOK, "access off", "--data", filepath.Dir(directory)) // as the directory of `parterre dev`
-	ask(cli.ExitOK, "status", "--endpoints", nodes)
+	wantStatus("--endpoints", nodes)
 	ask(cli.ExitUsage, "access maybe")
 	ask(cli.ExitUnreachable, "key list", "--data", t.TempDir())
 }
