@@ -93,8 +93,7 @@ func TestTokensDieWithTheKeyThatMadeThem(t *testing.T) {
 	jo := token("jo", 0)
 	_, err := jo.Availability(h.ctx(), "opening")
 	h.ok(err)
-	_, err = h.cluster.Node(0).DeleteKey(h.ctx(), "shop")
-	h.ok(err)
+	h.revoke("shop")
 	for i := range h.urls {
 		_, err = jo.At(i).Availability(h.ctx(), "opening")
 		h.refused(err, codeKeyUnknown)
