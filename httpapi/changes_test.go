@@ -43,7 +43,7 @@ func typesOf(changes []client.Change) (types []string) {
 
 func TestChangesOfAnEventSayAllThatHappenedToIt(t *testing.T) {
 	h := newHarness(t, 1)
-	h.opening("opening", func(s *client.Settings) { s.HoldTTLSeconds = ptr(1) })
+	h.opening("opening")
 	floor := client.Selection{Seats: []string{"A-1-1"}, Areas: []client.AreaQuantity{{Area: "Floor", Quantity: 2}}}
 	hold, err := h.Hold(h.ctx(), "opening", client.HoldRequest{Buyer: "b-81", Selection: floor})
 	h.ok(err)
@@ -51,9 +51,9 @@ func TestChangesOfAnEventSayAllThatHappenedToIt(t *testing.T) {
 	h.ok(err)
 	_, err = h.CancelTickets(h.ctx(), "opening", order.Order, []string{order.Places[2].Ticket})
 	h.ok(err)
-	_, err = h.Hold(h.ctx(), "opening", client.HoldRequest{Selection: seats("A-1-2")})
+	_, err = h.PatchEvent(h.ctx(), "opening", client.Settings{Name: ptr("Gala"), HoldTTLSeconds: ptr(1)})
 	h.ok(err)
-	_, err = h.PatchEvent(h.ctx(), "opening", client.Settings{Name: ptr("Gala")})
+	_, err = h.Hold(h.ctx(), "opening", client.HoldRequest{Selection: seats("A-1-2")})
 	h.ok(err)
 	changes, next := h.allChanges("opening", client.After{Wait: time.Second})
 	for len(changes) < 7 { // the second hold expires
@@ -62,7 +62,7 @@ func TestChangesOfAnEventSayAllThatHappenedToIt(t *testing.T) {
 		changes, next = append(changes, page.Changes...), page.Next
 	}
 	want := []string{
-		"event.created", "hold.created", "order.confirmed", "order.cancelled", "hold.created", "event.changed",
+		"event.created", "hold.created", "order.confirmed", "order.cancelled", "event.changed", "hold.created",
 		"hold.expired",
 	}
 	if diff := cmp.Diff(want, typesOf(changes)); diff != "" {
@@ -76,7 +76,7 @@ func TestChangesOfAnEventSayAllThatHappenedToIt(t *testing.T) {
 	if c := changes[0]; c.Chart != "arena" || c.Settings.Prices["2"] != 6500 || c.Settings.State != "on_sale" {
 		t.Errorf("%+v", c)
 	}
-	if c := changes[5]; c.Settings.Name != "Gala" {
+	if c := changes[4]; c.Settings.Name != "Gala" {
 		t.Errorf("%+v", c)
 	}
 	sold := []client.ChangedPlace{}
