@@ -515,13 +515,17 @@ func TestPromiseEachFaultOfAPaperHasItsOwnCode(t *testing.T) {
 func TestAnUnansweredCallLapses(t *testing.T) {
 	h := newHarness(t, 1)
 	h.withRoom("opening", func(s *client.RoomSettings) { s.MaxInside, s.EnterWithinSeconds = 1, 1 })
-	absent, next := h.joins("opening", ""), h.joins("opening", "")
-	h.becomes("opening", absent.Token, client.VisitorReady) // and the room hears of it
-	h.becomes("opening", next.Token, client.VisitorReady)
+	absent := h.joins("opening", "")
+	h.becomes("opening", absent.Token, client.VisitorLapsed) // a call that the room hears no poll of is made again
 	_, err := h.EnterRoom(h.ctx(), "opening", absent.Token)
 	h.refused(err, client.CodeCallLapsed)
+	_, err = h.PatchRoom(h.ctx(), "opening", map[string]any{"enter_within_seconds": 600})
+	h.ok(err)
+	next := h.joins("opening", "")
+	h.becomes("opening", next.Token, client.VisitorReady) // the only place is free again
 	_, err = h.RecallToRoom(h.ctx(), "opening", "", absent.Number)
 	h.ok(err)
+	h.ok(h.LeaveRoom(h.ctx(), "opening", next.Token))
 	h.becomes("opening", absent.Token, client.VisitorReady)
 	h.refusedField(second(h.RecallToRoom(h.ctx(), "opening", "", absent.Number)), "number")
 	h.refusedField(second(h.RecallToRoom(h.ctx(), "opening", "press", 0)), "lane")
