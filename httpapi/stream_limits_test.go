@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -269,14 +270,22 @@ func TestAnOutcomeThatIsUnknownTellsTheKeyThatTheNodeMade(t *testing.T) {
 }
 
 func TestAnIdleStreamIsKeptAliveAndThenEnded(t *testing.T) {
-	_, h, _ := kept(t, Limits{StreamKeepAlive: 20 * time.Millisecond, StreamIdle: 400 * time.Millisecond})
+	const idle = 400 * time.Millisecond
+	var passed atomic.Int64
 	start := time.Now()
+	_, h, _ := kept(t, Limits{StreamKeepAlive: 20 * time.Millisecond, StreamIdle: idle}, func(o *Options) {
+		o.Clock = func() time.Time { return start.Add(time.Duration(passed.Load())) }
+	})
 	k := h.stream(0, false)
-	received, err := io.ReadAll(k.lines)
+	passed.Store(int64(idle - time.Millisecond))
+	alive := make([]byte, 3)
+	_, err := io.ReadFull(k.lines, alive)
 	h.ok(err)
-	if took := time.Since(start); strings.Trim(string(received), "\n") != "" || len(received) < 3 ||
-		took < 300*time.Millisecond {
-		t.Fatalf("%q after %v", received, took)
+	passed.Store(int64(2 * idle))
+	rest, err := io.ReadAll(k.lines)
+	h.ok(err)
+	if received := string(alive) + string(rest); strings.Trim(received, "\n") != "" {
+		t.Fatalf("%q", received)
 	}
 }
 
