@@ -200,18 +200,25 @@ func TestAWriterReadsItsOwnWriteOnEveryNode(t *testing.T) {
 	})
 	t.Run("every node knows the cluster", func(t *testing.T) {
 		for i := range 3 {
-			status, err := h.At(i).Cluster(h.ctx())
-			h.ok(err)
-			if len(status.Nodes) != 3 || len(status.Partitions) != 3 || status.Partitions[0].Leader == "" {
-				t.Fatalf("got %+v", status)
-			}
+			h.cluster.Wait("the node to name a leader", func() (bool, string) { // the balancer may be moving it
+				status, err := h.At(i).Cluster(h.ctx())
+				h.ok(err)
+				if len(status.Nodes) != 3 || len(status.Partitions) != 3 {
+					h.t.Fatalf("got %+v", status)
+				}
+				return status.Partitions[0].Leader != "", fmt.Sprintf("%+v", status)
+			})
 		}
 	})
 	t.Run("a leadership is handed over", func(t *testing.T) {
 		event, err := h.Event(h.ctx(), "opening")
 		h.ok(err)
 		to := h.cluster.Name(h.cluster.Other(h.cluster.Leader("opening")))
-		h.ok(h.Transfer(h.ctx(), event.Partition, to))
+		h.cluster.Wait("the leader to take the order", func() (bool, string) { // the balancer may be moving it
+			err = h.Transfer(h.ctx(), event.Partition, to)
+			return client.CodeOf(err) != client.CodeNoLeader, fmt.Sprint(err)
+		})
+		h.ok(err)
 		h.cluster.Wait("the new leader", func() (bool, string) {
 			e, err := h.Event(h.ctx(), "opening")
 			h.ok(err)
