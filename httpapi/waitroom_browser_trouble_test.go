@@ -186,6 +186,7 @@ func TestBrowserThatStoresNothingKeepsItsPlace(t *testing.T) {
 	for range 3 {
 		h.joins("opening", "")
 	}
+	h.shows("opening", func(r *client.Room) bool { return r.Lanes[0].Given >= 5 })
 	b.do(chromedp.Reload())
 	b.shows("waiting")
 	if n := h.given("opening"); b.position() != 1 || n != 5 {
