@@ -182,6 +182,7 @@ func TestAChangeIsFinishedByTheNextLeader(t *testing.T) {
 			begun := map[string]cluster.MemberState{
 				"add": cluster.MemberJoining, "promote": cluster.MemberPromoting, "remove": cluster.MemberLeaving,
 			}[change]
+			done := map[string]cluster.MemberState{"add": cluster.MemberLearner, "promote": cluster.MemberVoter}[change]
 			ctx := within(t, long)
 			go func() {
 				var refusal *cluster.MemberError
@@ -191,7 +192,7 @@ func TestAChangeIsFinishedByTheNextLeader(t *testing.T) {
 			}()
 			c.Wait("the order to be taken", func() (bool, string) {
 				for _, m := range driver.Members().Members {
-					if m.Node == "n4" && (m.State == begun || change == "promote" && m.State == cluster.MemberVoter) {
+					if m.Node == "n4" && (m.State == begun || m.State == done) { // it may begin and end between two looks
 						return true, ""
 					}
 				}
