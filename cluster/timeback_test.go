@@ -63,7 +63,8 @@ func TestALogTimeThatIsAheadIsSetBack(t *testing.T) {
 	}
 	close(busy)
 	sold := <-done
-	if d := ahead(); d.Abs() > time.Second {
+	asked := time.Now() // the entry gets its time between this moment and the answer
+	if d := ahead(); d > time.Second || d+time.Since(asked) < -time.Second {
 		t.Errorf("an entry is still %v ahead", d)
 	}
 	if check := checkOf(t, c.Node(1), "log_time"); !check.OK {
