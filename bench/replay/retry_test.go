@@ -58,8 +58,8 @@ func TestAfterATimeoutTheRequestIsSentAgainAtOnce(t *testing.T) {
 	}
 }
 
-// quick is a policy whose pauses a test can wait for.
-var quick = trace.Retry{FirstMillis: 200, MostMillis: 400, Attempts: 2, TimeoutMillis: 100}
+// quick is a policy whose pauses a test can wait for. No answer comes too late for it.
+var quick = trace.Retry{FirstMillis: 200, MostMillis: 400, Attempts: 2, TimeoutMillis: 60_000}
 
 var keyLine = regexp.MustCompile(`Idempotency-Key: (\S+)`)
 
@@ -153,9 +153,11 @@ func TestASilentServerIsAskedAgainWithTheSameKeyAndTheWaitCounts(t *testing.T) {
 		return granted(request)
 	})
 	stage := hallStage(t, 8, 1)
+	hasty := quick
+	hasty.TimeoutMillis = 100
 	result, err := Play(
 		t.Context(),
-		Options{Stage: stage, Source: holds(1, 0), Retry: quick, Endpoints: []string{shop.addr()}, Speed: 1},
+		Options{Stage: stage, Source: holds(1, 0), Retry: hasty, Endpoints: []string{shop.addr()}, Speed: 1},
 	)
 	if err != nil {
 		t.Fatal(err)
