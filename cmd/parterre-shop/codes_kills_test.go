@@ -5,6 +5,7 @@ package main
 import (
 	"flag"
 	"fmt"
+	"net/http"
 	"net/url"
 	"strings"
 	"sync"
@@ -30,8 +31,12 @@ func TestACodeInARush(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.ask("/", nil) // the shops have started
 	o := &plainBrowser{buyer: newBuyer(t), shop: "http://" + s.shops[0].address}
+	for end := time.Now().Add(5 * patience); !answerHas(http.Get(o.shop + "/staff/"))("API key"); time.Sleep(pause) {
+		if time.Now().After(end) {
+			t.Fatal("the first shop does not start")
+		}
+	}
 	o.open("/staff/codes")
 	o.fill("API key", s.makeKey("olga", "planner"))
 	o.press("Sign in")
