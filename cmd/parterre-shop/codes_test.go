@@ -272,7 +272,8 @@ func (h *house) returnsGiveUsesBack(t *testing.T) {
 	h.becomes(t, 3, usedOf, "THREE")
 	b.giveBack(tickets[0]).sees(chf("36.00"))
 	h.becomes(t, 2, usedOf, "THREE")
-	offer := b.get(order).send("/pass", url.Values{"ticket": tickets[1:2]}).link("/take/")
+	b.get(order).sees(`name="ticket"`) // an order that is being settled shows no tickets
+	offer := b.send("/pass", url.Values{"ticket": tickets[1:2]}).link("/take/")
 	newBuyer(t).get(offer).send("Accept the tickets", who("dan")).sees("Your tickets")
 	h.becomes(t, 0, `select count(due) from purchases where event = 'eight'`)
 	h.becomes(t, 2, usedOf, "THREE")
