@@ -117,6 +117,7 @@ func (h *house) moneyGoesBackToTheBankFirst(t *testing.T) {
 
 	// The mail about a second return names only the money for that return.
 	h.mail(t, "rolf@buyer.test", "Tickets returned")
+	b.sees(`name="ticket"`) // an order that is being settled shows no tickets
 	b.giveBack(b.tickets()[0])
 	var second string
 	for end := time.Now().Add(patience); second == "" && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
