@@ -22,13 +22,14 @@ func TestStalledClientsMakeRoomAndADecidedRequestStays(t *testing.T) {
 				oldest := s.send("POST /decide HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n{}")
 				<-s.deciding
 				stalled := []net.Conn{s.send(text), s.send(text), s.send(text), s.send(text)}
-				if !answered(s.send(get("/"))) {
+				buyer := s.send(get("/"))
+				if !answered(buyer) {
 					t.Error("a buyer got no answer")
 				}
 				if s.decide(); !answered(oldest) {
 					t.Error("a request was cut while it was being decided")
 				}
-				for _, c := range append(stalled, oldest) {
+				for _, c := range append(stalled, oldest, buyer) {
 					_ = c.Close()
 				}
 				s.waitOpen(0)
