@@ -161,6 +161,25 @@ func TestALeaderThatIsRemovedHandsOverFirst(t *testing.T) {
 	r.audit(t, c.Node(c.Other(leader)))
 }
 
+// Partition 0 drops a leaving node first. So its log may never tell that node to hand over the other partitions.
+func TestALeaderThatMissesItsRemovalHandsOver(t *testing.T) {
+	c := clustertest.Start(t, 3, clustertest.Partitions(2))
+	for p := range uint32(2) {
+		c.Wait("n1 and n2 to lead one partition each", func() (bool, string) {
+			err := c.Node(0).Transfer(within(t, long), p, c.Name(int(p)))
+			return c.LeaderOf(p) == int(p), fmt.Sprint(err)
+		})
+	}
+	c.Net.Cut("n1", "n2")
+	c.Wait("partition 0 to drop n2", func() (bool, string) {
+		_, err := c.Node(2).RemoveMember(within(t, 100*time.Millisecond), "n2") // refused while a node is unready
+		s := states(c.Node(2))
+		return strings.Contains(s, "n2 leaving 1") || strings.Contains(s, "n2 removed"), fmt.Sprint(s, err)
+	})
+	c.Net.Heal()
+	c.RemoveNode(1)
+}
+
 // The leader that accepted the order dies at once. The next leader completes the order.
 func TestAChangeIsFinishedByTheNextLeader(t *testing.T) {
 	t.Parallel() // it mostly waits

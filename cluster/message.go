@@ -51,6 +51,8 @@ type report struct {
 	Partitions []partitionReport `json:"partitions"`
 	// Members means that this node's version supports membership changes.
 	Members bool `json:"members,omitempty"`
+	// Leaving is the member that is being removed, or "".
+	Leaving string `json:"leaving,omitempty"`
 	// Level is the highest feature level that this node's version knows. StoredLevel is the agreed level in its
 	// directory. A node that sends neither knows only the first level.
 	Level       uint8 `json:"level,omitempty"`
