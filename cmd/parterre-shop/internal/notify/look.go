@@ -151,8 +151,8 @@ func (l *look) tellChanges() {
 	if l.known.isCancelled && !l.is.isCancelled || l.isResold && refunds {
 		l.writes = append(l.writes, sale.KeepOrders(l.event.Key(), since))
 	}
-	if refunds { // after a late look, since may lie long before the cancellation
-		l.writes = append(l.writes, sale.RefundEvent(l.event.Key(), l.now.Add(l.RefundAfter-l.Delay)))
+	if refunds { // since may be the time of another change, before the cancellation
+		l.writes = append(l.writes, sale.RefundEvent(l.event.Key(), l.now.Add(l.RefundAfter)))
 	}
 	if l.is.startsAt != l.known.startsAt && l.isSoon() {
 		l.reminded = l.is.startsAt // the news are a reminder

@@ -481,8 +481,30 @@ func TestTheRefundsOfAResoldEventWaitTheirFullTime(t *testing.T) {
 	again := time.Now()
 	w.set("show", client.Settings{State: cancelled})
 	w.work(shop)
-	if due := w.list(`select event from cancelled_events where due >= $1`, again.Add(time.Hour).UnixMilli()); len(due) != 1 {
+	if !w.refundsWaitUntil(again.Add(time.Hour)) {
 		t.Error("the time of the first cancellation counts")
+	}
+}
+
+// refundsWaitUntil reports whether the refunds of an event are scheduled, for that time or later.
+func (w *world) refundsWaitUntil(at time.Time) bool {
+	return len(w.list(`select event from cancelled_events where due >= $1`, at.UnixMilli())) == 1
+}
+
+// The cancellation is told together with an earlier change, whose delay is over.
+func TestRefundsWaitTheirFullTimeAfterAnotherChange(t *testing.T) {
+	w := newWorld(t)
+	shop := w.shop(&crash{})
+	w.event("show", "Hall", 2)
+	w.work(shop)
+	shop.Delay, shop.RefundAfter = time.Minute, time.Hour
+	_, err := w.store.Exec(`update watched_events set differs_at = 1`)
+	w.must(err)
+	at := time.Now()
+	w.set("show", client.Settings{State: cancelled})
+	w.work(shop)
+	if !w.refundsWaitUntil(at.Add(time.Hour)) {
+		t.Error("the refunds begin early, or never")
 	}
 }
 
@@ -699,15 +721,14 @@ func TestACancelledEventIsPaidBack(t *testing.T) {
 	}
 	says("news_money")
 	// It takes place after all, and is cancelled again: there is an hour from then on.
-	if _, err := w.store.Exec(`update cancelled_events set due = due - 1800000, created = created - 1800000`); err != nil {
-		t.Fatal(err)
-	}
+	_, err := w.store.Exec(`update cancelled_events set due = due - 1800000, created = created - 1800000`)
+	w.must(err)
 	again := time.Now()
 	for _, state := range []string{"paused", cancelled} {
 		w.set("show", client.Settings{State: state})
 		w.work(shop)
 	}
-	if due := w.list(`select event from cancelled_events where due >= $1`, again.Add(time.Hour).UnixMilli()); len(due) != 1 {
+	if !w.refundsWaitUntil(again.Add(time.Hour)) {
 		t.Error("the time of the first cancellation counts")
 	}
 	if _, err := w.store.Exec(`update cancelled_events set due = 1`); err != nil {

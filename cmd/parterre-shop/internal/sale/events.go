@@ -10,7 +10,8 @@ import (
 )
 
 const (
-	cancelOrders    = "cancel_orders" // the only step of a cancelled event
+	cancelOrders    = "cancel_orders" // the step of a cancelled event
+	giveUp          = "give_up"       // checks once more that the event is not cancelled
 	stateCancelled  = "cancelled"
 	stateConfirmed  = "confirmed"
 	ordersPerStep   = 100
@@ -32,11 +33,13 @@ func RefundEvent(event string, at time.Time) func(*sql.Tx) error {
 	}
 }
 
-// RefundAgain renews a request of RefundEvent that failed, because the event was not cancelled just when it was due.
+// RefundAgain renews a request of RefundEvent that is given up, because the event was not cancelled when it was due.
+// Call it after seeing the event cancelled: a request that it leaves alone will read the event again before it fails.
 func RefundAgain(event string, at time.Time) func(*sql.Tx) error {
 	return func(tx *sql.Tx) error {
-		_, err := tx.Exec(`update cancelled_events set step = $2, due = $3, created = $4, last_order = ''
-			where event = $1 and step = $5`, event, cancelOrders, at.UnixMilli(), work.Now(), work.Failed)
+		_, err := tx.Exec(`update cancelled_events set step = $2, due = $3, created = $4, last_order = '', busy = 0,
+			version = version + 1 where event = $1 and step in ($5, $6)`,
+			event, cancelOrders, at.UnixMilli(), work.Now(), giveUp, work.Failed)
 		return err
 	}
 }
@@ -71,8 +74,10 @@ func (s *Sale) cancelOrders(ctx context.Context, t *work.Task) (work.Next, error
 		return work.Next{Step: work.Done}, nil
 	case err != nil:
 		return work.Next{}, err
-	case event.State != stateCancelled && time.Since(time.UnixMilli(created)) > cancelledWithin:
+	case event.State != stateCancelled && t.Step == giveUp:
 		return work.Next{Step: work.Failed}, nil
+	case event.State != stateCancelled && time.Since(time.UnixMilli(created)) > cancelledWithin:
+		return work.Next{Step: giveUp}, nil
 	case event.State != stateCancelled: // it is about to be cancelled, or the cancellation was undone
 		return work.Next{Wait: lookAgain}, nil
 	}

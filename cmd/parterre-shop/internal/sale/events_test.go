@@ -2,6 +2,7 @@ package sale_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"testing"
@@ -65,7 +66,8 @@ func TestASecondCancellationBeginsWithTheFirstOrder(t *testing.T) {
 		}
 		return next, err
 	}
-	if _, err := w.store.Exec(`update cancelled_events set due = 1, last_order = '7ZZZZZZZZZZZZZZZZZZZZZZZZZ'`); err != nil {
+	_, err := w.store.Exec(`update cancelled_events set due = 1, last_order = '7ZZZZZZZZZZZZZZZZZZZZZZZZZ'`)
+	if err != nil {
 		t.Fatal(err)
 	}
 	q.Run(t.Context(), shoptest.Event)
@@ -74,6 +76,40 @@ func TestASecondCancellationBeginsWithTheFirstOrder(t *testing.T) {
 	page, err := office.Core.Orders(t.Context(), shoptest.Event, client.ListQuery{State: "confirmed"})
 	if err != nil || len(page.Orders) > 0 {
 		t.Errorf("orders are left: %+v, %v", page, err)
+	}
+}
+
+// An event is paused when its refunds are due. It is cancelled again while the step that has seen the pause runs.
+func TestRefundsGoOnAfterAPauseThatEndsDuringAStep(t *testing.T) {
+	w := newWorld(t)
+	office := w.shop(t, http.DefaultTransport)
+	for _, during := range []string{"cancel_orders", "give_up"} {
+		w.live(t, "pays", during)
+		w.setState(t, "paused")
+		if err := office.Store.Tx(sale.RefundEvent(shoptest.Event, time.Now())); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := w.store.Exec(`update cancelled_events set created = 1`); err != nil {
+			t.Fatal(err)
+		}
+		q := office.CancelledEvents()
+		cancelOrders := q.Do
+		q.Do = func(ctx context.Context, task *work.Task) (work.Next, error) {
+			next, err := cancelOrders(ctx, task)
+			if task.Step == during {
+				w.setState(t, "cancelled")
+				err = errors.Join(err, office.Store.Tx(sale.RefundAgain(shoptest.Event, time.Now())))
+			}
+			return next, err
+		}
+		q.Run(t.Context(), shoptest.Event)
+		for w.cancelOrders(t, office) {
+		}
+		page, err := office.Core.Orders(t.Context(), shoptest.Event, client.ListQuery{State: "confirmed"})
+		if err != nil || len(page.Orders) > 0 {
+			t.Fatalf("%s: orders are left: %+v, %v", during, page, err)
+		}
+		w.setState(t, "on_sale")
 	}
 }
 
@@ -86,7 +122,8 @@ func TestOfTwoRequestsForRefundsTheEarlierTimeCounts(t *testing.T) {
 			}
 		}
 		var due int64
-		if err := s.QueryRow(`select due from cancelled_events where event = $1`, event).Scan(&due); err != nil || due != 1000 {
+		err := s.QueryRow(`select due from cancelled_events where event = $1`, event).Scan(&due)
+		if err != nil || due != 1000 {
 			t.Errorf("%s is due at %d, %v", event, due, err)
 		}
 	}
