@@ -201,11 +201,13 @@ func (v *Visit) makeDate(model *catalog.Event, allotments []client.Allotment, d 
 		if d.key = d.there.Key(); d.there.AllotmentLog != "" && d.there.DateOf != "" { // it was made whole
 			return v.checkAllotments(allotments, d.key)
 		}
-	case d.there.DateOf == "" && v.isFor(d.there.Key()):
-		if err := model.Save(v.store(), d.there.Key(), setting.DateOfColumn); err != nil {
-			return err
+	case v.isFor(d.there.Key()):
+		if d.there.DateOf == "" {
+			if err := model.Save(v.store(), d.there.Key(), setting.DateOfColumn); err != nil {
+				return err
+			}
 		}
-		return v.Notify.LookAt(d.there.Key()) // it has the show's waiting list now
+		return v.Notify.LookAt(d.there.Key()) // it has the show's waiting list, since now or since a failed attempt
 	default:
 		return nil
 	}
