@@ -21,7 +21,7 @@ type file struct {
 	begun   time.Time
 	offset  int64 // microseconds from the recorder's start to the start of the file's times
 	flushed time.Time
-	retried time.Time // when an event that could not be described was last tried again
+	retried map[string]time.Time // when each event that could not be described was last tried again
 	stages  map[string]*stage
 	charts  map[string]*chartIndex
 	numbers *numbers
@@ -53,6 +53,7 @@ func newFile(o *Options, number int, started time.Time, offset int64) (*file, er
 	return &file{
 		options: o, log: o.Logger, disk: disk, writer: w, begun: now, offset: offset, flushed: now,
 		stages: map[string]*stage{}, charts: map[string]*chartIndex{}, numbers: newNumbers(),
+		retried: map[string]time.Time{},
 	}, nil
 }
 

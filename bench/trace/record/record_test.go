@@ -263,7 +263,7 @@ func TestAnEventIsRecordedOnceTheNodeHasIt(t *testing.T) {
 	isBehind := true
 	r, o := start(t, func(o *Options) {
 		o.Describe = func(event string) (trace.Chart, trace.Event, error) {
-			if isBehind {
+			if event == "opening" && isBehind {
 				isBehind = false
 				return trace.Chart{}, trace.Event{}, errUnknown
 			}
@@ -272,6 +272,7 @@ func TestAnEventIsRecordedOnceTheNodeHasIt(t *testing.T) {
 	})
 	for n, seat := range []string{"A-1-1", "A-1-2"} {
 		q, a := held(byte(n+1), "alice", seat)
+		r.Decided("no-such-event", q, a, 201) // which must not use up the next try
 		r.Decided("opening", q, a, 201)
 	}
 	if err := r.Close(); err != nil {

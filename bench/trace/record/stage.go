@@ -55,13 +55,14 @@ func enumerate(keys []string) map[string]uint32 {
 // described, and tries again at most once in lookEvery.
 func (f *file) stageOf(event string) *stage {
 	s, known := f.stages[event]
-	if s != nil || known && time.Since(f.retried) < lookEvery || !known && len(f.stages) >= maxEvents {
+	if s != nil || known && time.Since(f.retried[event]) < lookEvery || !known && len(f.stages) >= maxEvents {
 		return s
 	}
-	if known { // a follower may have forwarded requests before it had their event
-		f.retried = time.Now()
-	}
 	event = strings.Clone(event) // the name aliases the buffer
+	// A follower may have forwarded requests before it had their event.
+	if known {
+		f.retried[event] = time.Now()
+	}
 	s, err := f.describe(event)
 	if err != nil && !known {
 		f.log.Warn("an event is not recorded", "event", event, "error", err)
