@@ -115,6 +115,7 @@ func TestBrowserAxeFindsNothingWhereAnEventIsSoldOut(t *testing.T) {
 	s := open(t)
 	booth := openBooth(t, s)
 	buyBooth(t, booth)
+	newBuyer(t).get(booth).sees("Sold out")
 	p := newPhone(t)
 	p.show("sold-out", booth)
 	newBuyer(t).get(booth).askForPlaces("ben@buyer.test")

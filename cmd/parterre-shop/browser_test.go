@@ -16,6 +16,7 @@ import (
 
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
+	devtools "github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
@@ -38,6 +39,13 @@ func phoneIn(t *testing.T, tab context.Context) *phone {
 	t.Helper()
 	p := &phone{t, tab}
 	p.resize(844)
+	// The scanner decides by itself if the shop takes three seconds. Here it does so only when a test cuts it off.
+	_, err := chromedp.Call(tab, devtools.AddScriptToEvaluateOnNewDocument, devtools.AddScriptToEvaluateOnNewDocumentParams{
+		Source: `AbortSignal.timeout = () => new AbortController().signal`,
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
 	return p
 }
 
