@@ -163,17 +163,17 @@ func TestALeaderThatIsRemovedHandsOverFirst(t *testing.T) {
 
 // Partition 0 drops a leaving node first. So its log may never tell that node to hand over the other partitions.
 func TestALeaderThatMissesItsRemovalHandsOver(t *testing.T) {
-	c := clustertest.Start(t, 3, clustertest.Partitions(2))
-	for p := range uint32(2) {
-		c.Wait("n1 and n2 to lead one partition each", func() (bool, string) {
-			err := c.Node(0).Transfer(within(t, long), p, c.Name(int(p)))
-			return c.LeaderOf(p) == int(p), fmt.Sprint(err)
-		})
-	}
+	c := clustertest.Start(t, 3, clustertest.Partitions(2), clustertest.Calm())
+	n3, ctx := c.Node(2), within(t, long)
+	c.Wait("n1 and n2 to lead one partition each", func() (bool, string) {
+		err := errors.Join(n3.Transfer(ctx, 0, "n1"), n3.Transfer(ctx, 1, "n2"))
+		return err == nil && c.LeaderOf(0) == 0 && c.LeaderOf(1) == 1, fmt.Sprint(err)
+	})
 	c.Net.Cut("n1", "n2")
 	c.Wait("partition 0 to drop n2", func() (bool, string) {
-		_, err := c.Node(2).RemoveMember(within(t, 100*time.Millisecond), "n2") // refused while a node is unready
-		s := states(c.Node(2))
+		_ = n3.Transfer(ctx, 0, "n1") // n1 is unready now, so any other leader would refuse the removal
+		_, err := n3.RemoveMember(within(t, 100*time.Millisecond), "n2")
+		s := states(n3)
 		return strings.Contains(s, "n2 leaving 1") || strings.Contains(s, "n2 removed"), fmt.Sprint(s, err)
 	})
 	c.Net.Heal()
