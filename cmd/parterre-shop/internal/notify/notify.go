@@ -25,7 +25,7 @@ type Notify struct {
 	// is free for a moment, causes no notice.
 	Delay time.Duration
 	// RefundAfter is how long after an event was cancelled elsewhere than on the staff's pages its buyers get their money
-	// back by themselves; 0 = when the box office cancels their orders.
+	// back by themselves, besides Delay; 0 = when the box office cancels their orders.
 	RefundAfter time.Duration
 
 	watched catalog.Recent[struct{}] // events for which Watch has just succeeded

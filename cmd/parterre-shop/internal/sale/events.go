@@ -80,6 +80,8 @@ func (s *Sale) cancelOrders(ctx context.Context, t *work.Task) (work.Next, error
 		return work.Next{Step: giveUp}, nil
 	case event.State != stateCancelled: // it is about to be cancelled, or the cancellation was undone
 		return work.Next{Wait: lookAgain}, nil
+	case t.Step == giveUp:
+		return work.Next{Step: cancelOrders}, nil
 	}
 	query := client.ListQuery{State: stateConfirmed, After: last, Limit: ordersPerStep}
 	page, err := s.Core.Orders(ctx, t.ID, query)
