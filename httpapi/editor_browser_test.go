@@ -41,6 +41,7 @@ func (d *drawing) press(selector string) {
 	d.t.Helper()
 	d.click(selector)
 	d.actions++
+	d.rests()
 }
 
 // drag takes a tool and draws from one point of the chart to another.

@@ -176,7 +176,7 @@ func TestBrowserSeatMap(t *testing.T) {
 		p.press("Reservieren")
 		p.has("A-1-2 held")
 		p.keep("map-phone")
-		p.do(chromedp.Reload())
+		p.do(browsertest.Reload())
 		p.isReady()
 		p.has("A-1-2 held")
 		p.press("Ändern")

@@ -127,6 +127,7 @@ func TestBrowserShowsAShopperThroughTheRoom(t *testing.T) {
 		r.ok(err)
 	}
 	crowd := func(count uint32) { ask(&waitroom.Request{Op: waitroom.OpJoin, Count: count}) }
+	b := newBrowser(r.harness) // before the line moves
 	crowd(138)
 	inFront := &waitroom.Request{Op: waitroom.OpPresent}
 	for number := range uint64(138) {
@@ -146,7 +147,6 @@ func TestBrowserShowsAShopperThroughTheRoom(t *testing.T) {
 		}
 	}()
 
-	b := newBrowser(r.harness)
 	b.do(chromedp.EmulateViewport(390, 844, chromedp.EmulateScale(browsertest.PhoneScale())),
 		chromedp.Navigate(r.urls[0]+"/room/opening"))
 	b.shows("waiting")
@@ -168,7 +168,7 @@ func TestBrowserShowsAShopperThroughTheRoom(t *testing.T) {
 		b.keep("waiting-" + lang)
 	}
 	b.click(`#tongues button[lang=en]`)
-	b.do(chromedp.Reload())
+	b.do(browsertest.Reload())
 	b.shows("waiting")
 	if again := b.position(); again > place || again < place-60 {
 		t.Fatalf("a reload moved the place from %d to %d", place, again)

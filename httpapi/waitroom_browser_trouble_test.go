@@ -187,7 +187,7 @@ func TestBrowserThatStoresNothingKeepsItsPlace(t *testing.T) {
 		h.joins("opening", "")
 	}
 	h.shows("opening", func(r *client.Room) bool { return r.Lanes[0].Given >= 5 })
-	b.do(chromedp.Reload())
+	b.do(browsertest.Reload())
 	b.shows("waiting")
 	if n := h.given("opening"); b.position() != 1 || n != 5 {
 		t.Errorf("after a reload: place %d, %d numbers given", b.position(), n)
@@ -271,9 +271,9 @@ func TestBrowserSaysThatSomethingElseAnswers(t *testing.T) {
 		other.Store(&c.answer)
 		b.do(chromedp.Navigate(front.URL + "/room/opening"))
 		b.shows("noPlace")
-		if say := b.text("say"); !strings.Contains(say, c.says) || b.text("head") != "You do not have a place yet" {
-			t.Errorf("%q: %q", c.says, say)
-		}
+		b.until("the page to say "+c.says, func() bool {
+			return strings.Contains(b.text("say"), c.says) && b.text("head") == "You do not have a place yet"
+		})
 		if c.says == "(404)" {
 			b.keep("something-else")
 		}
@@ -319,11 +319,9 @@ func TestBrowserTabsShareOnePlace(t *testing.T) {
 	won := one.kept("opening")
 	two.shows("waiting") // by itself
 	asleep.do(asleep.front())
-	if asleep.eval(`document.getElementById("card").dataset.state`) == "over" {
-		asleep.click("#go")
-	}
+	asleep.eval(`card.dataset.state === "over" && document.getElementById("go").click(), ""`) // unless it has noticed
 	asleep.shows("waiting")
-	one.do(one.front(), chromedp.Reload())
+	one.do(one.front(), browsertest.Reload())
 	one.shows("waiting")
 	if now := one.kept("opening"); now != won || now == old || h.given("opening") != 3 {
 		t.Errorf("%d numbers were given; the place won is kept: %v", h.given("opening"), now == won)

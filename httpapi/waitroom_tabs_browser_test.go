@@ -12,6 +12,7 @@ import (
 
 // slowTab hears nothing of other tabs, and no answer about its place while `stalled` is set.
 const slowTab = `addEventListener("storage", (e) => e.stopImmediatePropagation());
+delete Navigator.prototype.locks; // so it opens no stream
 const realFetch = fetch;
 window.confirm = () => true;
 window.fetch = (request) => window.stalled && request.method === "GET"

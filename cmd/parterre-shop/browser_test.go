@@ -97,6 +97,7 @@ func (p *phone) picture() []byte {
 // check is checkIn for light mode.
 func (p *phone) check(name string) {
 	p.t.Helper()
+	p.until(`document.readyState === "complete"`) // its styles have loaded
 	p.checkIn("light", name)
 }
 

@@ -89,7 +89,8 @@ func TestBrowserAtTheGate(t *testing.T) {
 
 	isCut.Store(true)
 	b.open(gatePath)
-	b.until(`document.getElementById("state").textContent.includes("No connection")`)
+	b.reads("No connection")
+	b.reads("The list has")
 	if _, err := s.core.CheckIn(t.Context(), shoptest.Event, tickets[2], client.Scan{Gate: "S1"}); err != nil {
 		t.Fatal(err)
 	}

@@ -22,7 +22,7 @@ func TestBrowserStaffHelpABuyer(t *testing.T) {
 	b.check("office-sell")
 	b.press("Continue")
 	b.fill("Name", "Anna Muster")
-	b.press("Cash")
+	b.takeCash()
 	b.press("The order")
 	b.press("Other seats")
 	b.fill("Why", "A pillar before her")

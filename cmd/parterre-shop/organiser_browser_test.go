@@ -60,6 +60,13 @@ func (b *phoneBrowser) press(name string) {
 	b.until(`!globalThis.leaves && document.readyState === "complete"`)
 }
 
+// takeCash sells for cash, and waits until the page no longer reloads itself.
+func (b *phoneBrowser) takeCash() {
+	b.t.Helper()
+	b.press("Cash")
+	b.until(`document.readyState === "complete" && !document.querySelector("meta[http-equiv=refresh]")`)
+}
+
 func (b *phoneBrowser) signIn(path, key string) {
 	b.t.Helper()
 	b.open(path)

@@ -101,6 +101,7 @@ func TestBrowserScannersOfAnyCountryWithAndWithoutConnection(t *testing.T) {
 		isCut.Store(true)
 		b.open(gatePath)
 		b.reads("No connection")
+		b.reads("The list has")
 		for i, mistype := range ways {
 			b.shows(codeOf(tickets[i]), "Already in")
 			b.shows(mistype(codeOf(tickets[len(ways)+i])), "Come in")

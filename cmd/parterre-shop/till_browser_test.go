@@ -25,7 +25,7 @@ func TestBrowserShowsTheTillAndInvoices(t *testing.T) {
 	b.press("Continue")
 	b.fill("Given", "50")
 	shows("till-total", "Nothing is sold yet")
-	b.press("Cash")
+	b.takeCash()
 	shows("till-sold", "back")
 	for _, page := range [][3]string{
 		{"/staff/till", "till-drawer", "In the drawer"},

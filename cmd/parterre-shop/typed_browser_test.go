@@ -90,7 +90,7 @@ func TestBrowserSeatsWithCommasAreSoldFromTheMap(t *testing.T) {
 		if b.eval(`getComputedStyle(field("Name")).unicodeBidi`) != "plaintext" {
 			t.Error("a name in Arabic does not run from the right")
 		}
-		b.press("Cash")
+		b.takeCash()
 		b.press("The order")
 		b.until(`document.body.textContent.includes("cannot show these characters: ل ي")`)
 		b.check(fmt.Sprint("letters-", width))

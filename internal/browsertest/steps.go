@@ -22,6 +22,26 @@ func Do(tab context.Context, steps ...chromedp.Action[chromedp.Void]) error {
 	return chromedp.Do(ctx, steps...)
 }
 
+// Reload reloads the page, and waits until the new page has loaded. chromedp.Reload returns too early if the old page
+// still calls history.replaceState.
+func Reload() chromedp.Action[chromedp.Void] {
+	isNew := chromedp.Evaluate[bool](`!window.isOldPage && document.readyState === "complete"`)
+	return chromedp.Func(func(ctx context.Context, tab *chromedp.Target) error {
+		if _, err := chromedp.Evaluate[bool](`window.isOldPage = true`)(ctx, tab); err != nil {
+			return err
+		}
+		_, err := chromedp.Reload()(ctx, tab)
+		for ; err == nil; err = ctx.Err() {
+			// An evaluation fails if the page is replaced meanwhile.
+			if is, _ := isNew(ctx, tab); is {
+				return nil
+			}
+			time.Sleep(firstPause)
+		}
+		return err
+	})
+}
+
 // attach connects a new context to its browser or tab, and cancels the context if that takes too long. Do cannot serve
 // here, since the connection lasts only as long as the context of the first step.
 func attach(ctx context.Context, cancel context.CancelFunc) error {

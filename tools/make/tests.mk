@@ -58,7 +58,7 @@ $(MODULES): httpapi/seatmap/package-lock.json
 
 test-browser: $(MODULES) ## all pages in Chromium; needs npm, fonts-dejavu-core, poppler-utils, zbar-tools; SHOTS=dir
 	node --test cmd/parterre-shop/internal/staff/decide_test.mjs
-	SHOTS=$(SHOTS) $(call tagged,browser) -parallel 3
+	SHOTS=$(SHOTS) $(call tagged,browser) -parallel 3 -timeout 35m
 
 MAILCHECK := tools/mail/node_modules/.package-lock.json
 $(MAILCHECK): tools/mail/package-lock.json
