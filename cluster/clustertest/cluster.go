@@ -3,6 +3,7 @@ package clustertest
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"net"
 	"os"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/internal/segmentsize"
+	"github.com/parterre/parterre/internal/testlog"
 	"github.com/parterre/parterre/raftlog"
 )
 
@@ -51,7 +53,7 @@ func Calm() Option {
 type Cluster struct {
 	Net     *Network
 	t       testing.TB
-	logs    *logs
+	log     *slog.Logger
 	changes []func(int, *cluster.Config)
 	root    string
 	members []raftlog.Member // all nodes, the founders first
@@ -77,7 +79,7 @@ func New(t testing.TB, n int, options ...Option) *Cluster {
 	if test, ok := t.(interface{ Parallel() }); ok {
 		test.Parallel()
 	}
-	c := &Cluster{Net: newNetwork(), t: t, logs: newLogs(t)}
+	c := &Cluster{Net: newNetwork(), t: t, log: testlog.New(t, "the nodes")}
 	for _, o := range options {
 		o(c)
 	}
@@ -163,7 +165,7 @@ func (c *Cluster) Config(i int) cluster.Config {
 	config := cluster.Config{
 		Node: name, Dir: s.dir, HTTP: "http://" + name + ".test", Version: "test",
 		Partitions: min(len(c.founders), 3),
-		Logger:     c.logs.logger(),
+		Logger:     c.log,
 		OnFatal:    func(err error) { s.mu.Lock(); s.fatal = err; s.mu.Unlock() },
 		Dialed:     func(to string, conn net.Conn) (net.Conn, error) { return c.Net.dialed(name, to, conn) },
 	}

@@ -6,7 +6,6 @@ import (
 	"context"
 	"html"
 	"io"
-	"log/slog"
 	"net"
 	"net/http"
 	"net/http/cookiejar"
@@ -29,6 +28,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/testlog"
 )
 
 // street is a shop and what is around it.
@@ -70,7 +70,7 @@ func openAt(t *testing.T, node string, change func(*config)) *street {
 	go func() { _ = s.box.Serve(mails) }()
 	s.shop = "http://" + shop.Addr().String()
 	c := &config{
-		listener: shop, url: s.shop, name: "Theatre", endpoints: []string{s.node}, log: slog.New(slog.DiscardHandler),
+		listener: shop, url: s.shop, name: "Theatre", endpoints: []string{s.node}, log: testlog.New(t, "the shop"),
 		database: storetest.Database(t), keys: filepath.Join(t.TempDir(), "shop.keys"),
 		provider: &pay.Stripe{URL: provider.URL, HTTP: http.DefaultClient}, webhookSecret: "whsec_test",
 		mailServer: "smtp://" + mails.Addr().String(), from: "tickets@shop.test", zone: time.UTC, returns: time.Hour,
