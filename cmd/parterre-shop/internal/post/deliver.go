@@ -50,15 +50,22 @@ func (p *Post) Begin(address string) (*mail.Msg, error) {
 	return m, nil
 }
 
-// Send tries once to send a mail of Begin. Mail programs show mails with the same id once. Its error is a *Failure.
+// Send tries once to send a mail of Begin, for a person who waits. Its error is a *Failure.
 func (p *Post) Send(ctx context.Context, id string, m *mail.Msg) error {
-	from := m.GetFrom()[0].Address
-	m.SetMessageIDWithValue(id + from[strings.LastIndexByte(from, '@'):])
+	ctx, cancel := context.WithTimeout(ctx, timeLimit)
+	defer cancel()
+	identify(m, id)
 	return p.Server.send(ctx, m)
 }
 
+// identify sets a mail's Message-ID. Some mail programs show mails with the same id once.
+func identify(m *mail.Msg, id string) {
+	from := m.GetFrom()[0].Address
+	m.SetMessageIDWithValue(id + from[strings.LastIndexByte(from, '@'):])
+}
+
 // Deliver sends a mail to an address, as the step of a task. It calls write unless the server takes no mails at
-// present, and returns what follows from the server's answer.
+// present, and returns what follows from the server's answer. The task stays claimed while the server is slow.
 func (p *Post) Deliver(
 	ctx context.Context, t *work.Task, id, address string, write func() (*mail.Msg, error),
 ) (work.Next, error) {
@@ -69,8 +76,9 @@ func (p *Post) Deliver(
 	if err != nil {
 		return work.Next{}, err
 	}
+	identify(m, id)
 	began := time.Now()
-	err = p.Send(ctx, id, m)
+	err = work.Hold(ctx, func(ctx context.Context) error { return p.Server.send(ctx, m) })
 	pause := p.Server.pause.note(began, err)
 	f, failed := errors.AsType[*Failure](err)
 	if !failed {

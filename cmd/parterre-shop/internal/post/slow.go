@@ -29,7 +29,7 @@ func (p *Post) SendSlowly(ctx context.Context, q *work.Queue) {
 		case err != nil && ctx.Err() == nil:
 			p.Log.Warn("looking for mails failed", "table", q.Table, "error", err)
 		case id != "":
-			q.Run(context.WithoutCancel(ctx), id)
+			q.Run(work.Detach(ctx), id)
 		}
 	}
 }

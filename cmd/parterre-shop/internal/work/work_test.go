@@ -101,6 +101,26 @@ func TestAStepWhoseWriteFailsIsRetried(t *testing.T) {
 	}
 }
 
+// A worker that has lost its row must not go on with a call that the new worker makes, too.
+func TestAHeldStepEndsWhenItsClaimIsLost(t *testing.T) {
+	var q *Queue
+	var ended error
+	q = newQueue(t, func(ctx context.Context, _ *Task) (Next, error) {
+		if _, err := q.Store.Exec(`update cancelled_events set version = version + 1`); err != nil {
+			t.Error(err)
+		}
+		ctx.Value(claimKey{}).(*claim).began = time.Now().Add(-renewal)
+		ended = Hold(ctx, func(ctx context.Context) error {
+			<-ctx.Done()
+			return ctx.Err()
+		})
+		return Next{}, ended
+	})
+	if q.Run(t.Context(), "show"); !errors.Is(ended, context.Canceled) {
+		t.Error(ended)
+	}
+}
+
 const addRow = `insert into cancelled_events (event, step, due, created) values ($1, '', 2, 1)`
 
 // An eager queue must not hammer a database that takes no writes.

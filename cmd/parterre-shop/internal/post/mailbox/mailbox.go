@@ -23,6 +23,9 @@ type Mailbox struct {
 	TLS      *tls.Config // for STARTTLS; nil = it has none
 	Password string      // of any user; "" = it needs no login
 	HasUTF8  bool        // it has the extension SMTPUTF8, which many providers lack
+	// Delay passes before it answers a sender or a recipient, as with slow name servers. Scan passes between storing a
+	// mail and saying so, as with a virus scanner (RFC 5321, 4.5.3.2.6).
+	Delay, Scan time.Duration
 
 	trouble, greetings atomic.Int32
 

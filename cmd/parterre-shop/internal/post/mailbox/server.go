@@ -5,6 +5,7 @@ import (
 	"log"
 	"net"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/emersion/go-sasl"
@@ -97,6 +98,7 @@ func (s *session) Auth(string) (sasl.Server, error) {
 
 // Mail refuses a client without a login with 530 (RFC 4954, 6).
 func (s *session) Mail(_ string, options *smtp.MailOptions) error {
+	time.Sleep(s.box.Delay)
 	if s.box.Password != "" && !s.isKnown {
 		return reply(530, 7, 0, "Authentication required")
 	}
@@ -106,6 +108,7 @@ func (s *session) Mail(_ string, options *smtp.MailOptions) error {
 
 // Rcpt refuses some recipients for good (5yz) and some for a while (4yz), as RFC 5321, 4.2.1 and RFC 3463 have it.
 func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
+	time.Sleep(s.box.Delay)
 	local, domain, _ := strings.Cut(strings.ToLower(to), "@")
 	switch {
 	case s.box.has(NoRelay):
@@ -135,7 +138,8 @@ func (s *session) Data(r io.Reader) error {
 		return reply(550, 4, 5, "Daily sending quota exceeded")
 	}
 	s.box.mu.Lock()
-	defer s.box.mu.Unlock()
 	s.box.mails = append(s.box.mails, m)
+	s.box.mu.Unlock()
+	time.Sleep(s.box.Scan)
 	return nil
 }

@@ -1,0 +1,133 @@
+package post
+
+import (
+	"context"
+	"log/slog"
+	"net"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/wneessen/go-mail"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
+)
+
+// pipes is a listener without a network, so that tests can use the clock of package synctest.
+type pipes chan net.Conn
+
+func (p pipes) Accept() (net.Conn, error) {
+	if conn, isOpen := <-p; isOpen {
+		return conn, nil
+	}
+	return nil, net.ErrClosed
+}
+
+func (pipes) Close() error   { return nil }
+func (pipes) Addr() net.Addr { return &net.TCPAddr{} }
+
+// piped returns a Post without a database, which sends to a mailbox through pipes.
+func piped(t *testing.T, box *mailbox.Mailbox) *Post {
+	t.Helper()
+	server, err := Dial("smtp://mail.test")
+	if err != nil {
+		t.Fatal(err)
+	}
+	l := make(pipes)
+	go func() { _ = box.Serve(l) }()
+	t.Cleanup(func() {
+		close(l)
+		time.Sleep(time.Hour) // the mailbox may still be scanning
+	})
+	server.Connect = func(context.Context, string, string) (net.Conn, error) {
+		near, far := net.Pipe()
+		l <- far
+		return near, nil
+	}
+	return &Post{From: "tickets@shop.test", Server: server, Log: slog.New(slog.DiscardHandler)}
+}
+
+func (p *Post) hello(address string) (*mail.Msg, error) {
+	m, err := p.Begin(address)
+	if err == nil {
+		m.SetBodyString(mail.TypeTextPlain, "Hello")
+	}
+	return m, err
+}
+
+// oneMail returns a queue with one mail that is due.
+func oneMail(t *testing.T, box *mailbox.Mailbox, database string) *work.Queue {
+	t.Helper()
+	const to = "anna@buyer.test"
+	p := piped(t, box)
+	p.Store = storetest.Open(t, database)
+	_, err := p.Store.Exec(`insert into notices (notice, step, due, created, event, template)
+		values ('n', 'send', 1, 0, 'gala', 'date')`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	q := &work.Queue{Store: p.Store, Table: "notices", Key: "notice", Log: p.Log}
+	q.Do = func(ctx context.Context, task *work.Task) (work.Next, error) {
+		return p.Deliver(ctx, task, task.ID, to, func() (*mail.Msg, error) { return p.hello(to) })
+	}
+	return q
+}
+
+func stepOf(t *testing.T, q *work.Queue) (step string) {
+	t.Helper()
+	if err := q.Store.QueryRow(`select step from notices`).Scan(&step); err != nil {
+		t.Fatal(err)
+	}
+	return step
+}
+
+func TestASlowServerGetsAMailOnce(t *testing.T) {
+	database := storetest.Database(t)
+	synctest.Test(t, func(t *testing.T) {
+		box := &mailbox.Mailbox{Delay: 20 * time.Second, Scan: 2 * answerLimit}
+		q := oneMail(t, box, database)
+		var shops sync.WaitGroup
+		for range 20 { // other shops find the row, too
+			shops.Go(func() { q.Run(t.Context(), "n") })
+			time.Sleep(13 * time.Second)
+		}
+		shops.Wait()
+		if step := stepOf(t, q); len(box.Mails()) != 1 || step != work.Done {
+			t.Errorf("the server has %d copies, and the mail is at the step %q", len(box.Mails()), step)
+		}
+	})
+}
+
+func TestASlowServerDoesNotKeepTheShopFromStopping(t *testing.T) {
+	for scan, want := range map[time.Duration]string{15 * time.Second: work.Done, textLimit / 2: "send"} {
+		database := storetest.Database(t)
+		synctest.Test(t, func(t *testing.T) {
+			q := oneMail(t, &mailbox.Mailbox{Scan: scan}, database)
+			ctx, stop := context.WithTimeout(t.Context(), 700*time.Millisecond) // between two sweeps
+			defer stop()
+			if q.Sweep(ctx); stepOf(t, q) != want {
+				t.Errorf("with a scan of %v the mail is at the step %q, want %q", scan, stepOf(t, q), want)
+			}
+		})
+	}
+}
+
+func TestASilentServerIsLeftAfterItsTimeLimit(t *testing.T) {
+	for trouble, limit := range map[mailbox.Trouble]time.Duration{
+		mailbox.Silent: answerLimit, mailbox.SilentAfterText: textLimit,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			box, began := &mailbox.Mailbox{}, time.Now()
+			box.Set(trouble)
+			p := piped(t, box)
+			m, _ := p.hello("anna@buyer.test")
+			err := p.Server.send(t.Context(), m)
+			if err == nil || err.Error() != "the mail server did not answer in time" || time.Since(began) != limit {
+				t.Errorf("after %v: %v", time.Since(began), err)
+			}
+		})
+	}
+}
