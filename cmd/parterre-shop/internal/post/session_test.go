@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"net"
+	"strconv"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -113,6 +114,29 @@ func TestASlowServerDoesNotKeepTheShopFromStopping(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Each mail that began after the stop would hold the shop up again, until it is killed in the middle of one.
+func TestAShopThatStopsBeginsNoMoreMails(t *testing.T) {
+	database := storetest.Database(t)
+	synctest.Test(t, func(t *testing.T) {
+		box := &mailbox.Mailbox{Scan: 15 * time.Second}
+		q := oneMail(t, box, database)
+		const workers = 16
+		for i := range 2 * workers {
+			_, err := q.Store.Exec(`insert into notices (notice, step, due, created, event, template)
+				values ($1, 'send', 2, 0, 'gala', 'date')`, strconv.Itoa(i))
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		ctx, stop := context.WithTimeout(t.Context(), 700*time.Millisecond)
+		defer stop()
+		began := time.Now()
+		if q.Sweep(ctx); len(box.Mails()) != workers {
+			t.Errorf("%d mails began, and the stop took %v", len(box.Mails()), time.Since(began))
+		}
+	})
 }
 
 func TestASilentServerIsLeftAfterItsTimeLimit(t *testing.T) {
