@@ -76,7 +76,7 @@ func (b *browser) position() int {
 
 func (b *browser) click(selector string) {
 	b.t.Helper()
-	b.do(chromedp.Click(chromedp.CSS(selector)))
+	b.do(browsertest.Click(selector))
 }
 
 // shows waits until the card is in a state.

@@ -154,7 +154,7 @@ func (p *phone) press(text string) {
 	p.eval(button + `.click(), ""`)
 }
 
-func (p *phone) click(selector string) { p.do(chromedp.Click(chromedp.CSS(selector))) }
+func (p *phone) click(selector string) { p.do(browsertest.Click(selector)) }
 
 // awaitMap waits until the seat map is drawn, and defines seatMap() to return it.
 func (p *phone) awaitMap() {
@@ -165,8 +165,8 @@ func (p *phone) awaitMap() {
 // pay goes from the cart to the tickets.
 func (p *phone) pay() {
 	p.t.Helper()
-	p.do(chromedp.SendKeys(chromedp.CSS(`input[name=name]`), "Zoë Muster"),
-		chromedp.SendKeys(chromedp.CSS(`input[name=mail]`), "zoe@buyer.test"))
+	p.do(browsertest.Type(`input[name=name]`, "Zoë Muster"),
+		browsertest.Type(`input[name=mail]`, "zoe@buyer.test"))
 	p.click(`form[action$=checkout] button.main`)
 	p.until(`document.querySelector("button[value=good]")`)
 	p.click(`button[value=good]`)

@@ -246,16 +246,16 @@ func TestBrowserTheCartKeepsWhatWasTyped(t *testing.T) {
 		p.barSays("CHF 187.50")
 		p.touchButton("Continue")
 		p.until(`document.readyState === "complete" && /CHF\s187.50/.test(document.querySelector(".total")?.innerText)`)
-		p.do(chromedp.SendKeys(chromedp.CSS(`input[name=name]`), "Zoë Muster"))
+		p.do(browsertest.Type(`input[name=name]`, "Zoë Muster"))
 		p.click(`#extras button`)
 		p.until(`document.readyState === "complete" && /CHF\s202.50/.test(document.querySelector(".total").innerText)`)
-		p.do(chromedp.SendKeys(chromedp.CSS(`input[name=mail]`), "zoe@buyer.test"))
+		p.do(browsertest.Type(`input[name=mail]`, "zoe@buyer.test"))
 		p.click(`.language summary`)
 		p.click(`a[lang=de]`)
 		p.until(`document.documentElement.lang === "de" &&
 			[...new FormData(buyer).values()].join() === "20250,Zoë Muster,zoe@buyer.test,"`)
 		p.check("cart-extras-" + width)
-		p.do(chromedp.SendKeys(chromedp.CSS(`input[name=mail]`), kb.Enter))
+		p.do(browsertest.Type(`input[name=mail]`, kb.Enter))
 		p.until(`document.querySelector("button[value=good]")`) // Enter pays, and presses no other button
 	})
 }

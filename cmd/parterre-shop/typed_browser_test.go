@@ -13,6 +13,8 @@ import (
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
+
+	"github.com/parterre/parterre/internal/browsertest"
 )
 
 // asStaffAtBothWidths runs a test at both widths, with touch, for a user who has signed in at a page.
@@ -60,7 +62,7 @@ func TestBrowserATapSaysWherePeopleLook(t *testing.T) {
 		b.fill("Name", event)
 		b.fill("Price of a place", "80.-")
 		b.press("Another hall")
-		b.do(chromedp.SetUploadFiles(chromedp.CSS("[name=drawing]"), []string{file}))
+		b.do(browsertest.Upload("[name=drawing]", file))
 		b.press("Put on sale")
 		const sketch = `[...document.querySelectorAll("input[type=image]")].find(e => e.offsetParent)`
 		b.until(sketch)
