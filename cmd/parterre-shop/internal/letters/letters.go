@@ -133,7 +133,7 @@ func (l *Letters) send(ctx context.Context, t *work.Task) (work.Next, error) {
 	if letter.To == Visitors {
 		_, purchase, _ = strings.Cut(t.ID, ".")
 	}
-	return l.Post.Deliver(ctx, t, t.ID, address, func() (*mail.Msg, error) {
+	return l.Post.Deliver(ctx, t, t.ID, address, func(context.Context) (*mail.Msg, error) {
 		return l.write(letter, address, language, purchase)
 	})
 }

@@ -192,7 +192,7 @@ func (l *List) send(ctx context.Context, t *work.Task) (work.Next, error) {
 		return work.Next{Step: work.Failed}, nil
 	}
 	id := fmt.Sprintf("%s.%d", m.name, m.asked)
-	return l.Post.Deliver(ctx, t, id, m.Address, func() (*mail.Msg, error) { return l.write(m) })
+	return l.Post.Deliver(ctx, t, id, m.Address, func(context.Context) (*mail.Msg, error) { return l.write(m) })
 }
 
 func (l *List) write(to *Member) (*mail.Msg, error) {

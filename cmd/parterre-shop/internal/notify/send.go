@@ -81,7 +81,9 @@ func (n *Notify) send(ctx context.Context, t *work.Task) (work.Next, error) {
 			return work.Next{}, err
 		}
 	}
-	next, err := n.Post.Deliver(ctx, t, x.id, x.to.Mail, func() (*mail.Msg, error) { return n.mail(ctx, x) })
+	next, err := n.Post.Deliver(ctx, t, x.id, x.to.Mail, func(ctx context.Context) (*mail.Msg, error) {
+		return n.mail(ctx, x)
+	})
 	if errors.Is(err, errNeedless) {
 		return work.Next{Step: work.Failed}, nil
 	}

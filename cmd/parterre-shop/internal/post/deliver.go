@@ -22,6 +22,9 @@ const (
 	MostTries    = 5 * 24 * 6
 )
 
+// writeLimit is for writing one mail with its PDF files. A busy shop needs longer for a large order than a step has.
+const writeLimit = 2 * time.Minute
+
 // deferrals are the pauses after the server put a mail off. The first are short, since a buyer waits and greylisting
 // ends within minutes. The last is repeated for five days (RFC 5321, 4.5.4.1).
 var deferrals = []time.Duration{10 * time.Second, time.Minute, 5 * time.Minute, 15 * time.Minute, 30 * time.Minute}
@@ -65,20 +68,28 @@ func identify(m *mail.Msg, id string) {
 }
 
 // Deliver sends a mail to an address, as the step of a task. It calls write unless the server takes no mails at
-// present, and returns what follows from the server's answer. The task stays claimed while the server is slow.
+// present, and returns what follows from the server's answer. The task stays claimed while write or the server is slow.
 func (p *Post) Deliver(
-	ctx context.Context, t *work.Task, id, address string, write func() (*mail.Msg, error),
+	ctx context.Context, t *work.Task, id, address string, write func(context.Context) (*mail.Msg, error),
 ) (work.Next, error) {
 	if wait := p.Server.pause.admit(); wait > 0 {
 		return work.Next{Wait: wait}, nil
 	}
-	m, err := write()
-	if err != nil {
+	var began time.Time // zero = the mail could not be written
+	err := work.Hold(ctx, func(ctx context.Context) error {
+		writing, cancel := context.WithTimeout(ctx, writeLimit)
+		defer cancel()
+		m, err := write(writing)
+		if err != nil {
+			return err
+		}
+		identify(m, id)
+		began = time.Now()
+		return p.Server.send(ctx, m)
+	})
+	if began.IsZero() {
 		return work.Next{}, err
 	}
-	identify(m, id)
-	began := time.Now()
-	err = work.Hold(ctx, func(ctx context.Context) error { return p.Server.send(ctx, m) })
 	pause := p.Server.pause.note(began, err)
 	f, failed := errors.AsType[*Failure](err)
 	if !failed {

@@ -60,7 +60,7 @@ func newOffice(t *testing.T, box *mailbox.Mailbox, start string) *office {
 // deliver makes one step of a task, and writes what it found out.
 func (o *office) deliver(ctx context.Context, task *work.Task, address string) work.Next {
 	o.t.Helper()
-	next, err := o.Deliver(ctx, task, "m1", address, func() (*mail.Msg, error) { return o.hello(address) })
+	next, err := o.Deliver(ctx, task, "m1", address, func(context.Context) (*mail.Msg, error) { return o.hello(address) })
 	if err == nil && next.Write != nil {
 		err = o.Store.Tx(func(tx *sql.Tx) error { return next.Write(tx) })
 	}

@@ -72,7 +72,7 @@ func oneMail(t *testing.T, box *mailbox.Mailbox, database string) *work.Queue {
 	}
 	q := &work.Queue{Store: p.Store, Table: "notices", Key: "notice", Log: p.Log}
 	q.Do = func(ctx context.Context, task *work.Task) (work.Next, error) {
-		return p.Deliver(ctx, task, task.ID, to, func() (*mail.Msg, error) { return p.hello(to) })
+		return p.Deliver(ctx, task, task.ID, to, func(context.Context) (*mail.Msg, error) { return p.hello(to) })
 	}
 	return q
 }
@@ -100,6 +100,36 @@ func TestASlowServerGetsAMailOnce(t *testing.T) {
 			t.Errorf("the server has %d copies, and the mail is at the step %q", len(box.Mails()), step)
 		}
 	})
+}
+
+func TestAMailThatIsSlowToWriteIsSentOnce(t *testing.T) {
+	for takes, want := range map[time.Duration]int{writeLimit / 2: 1, 2 * writeLimit: 0} {
+		database := storetest.Database(t)
+		synctest.Test(t, func(t *testing.T) {
+			box := &mailbox.Mailbox{}
+			q, p := oneMail(t, box, database), piped(t, box)
+			p.Store = q.Store
+			q.Do = func(ctx context.Context, task *work.Task) (work.Next, error) {
+				return p.Deliver(ctx, task, task.ID, "anna@buyer.test", func(ctx context.Context) (*mail.Msg, error) {
+					select {
+					case <-time.After(takes):
+						return p.hello("anna@buyer.test")
+					case <-ctx.Done():
+						return nil, ctx.Err()
+					}
+				})
+			}
+			var shops sync.WaitGroup
+			for range 4 { // other shops find the row, too
+				shops.Go(func() { q.Run(t.Context(), "n") })
+				time.Sleep(17 * time.Second)
+			}
+			shops.Wait()
+			if got := len(box.Mails()); got != want || p.Server.Trouble() != nil {
+				t.Errorf("writing takes %v: %d copies, want %d; trouble: %v", takes, got, want, p.Server.Trouble())
+			}
+		})
+	}
 }
 
 func TestASlowServerDoesNotKeepTheShopFromStopping(t *testing.T) {

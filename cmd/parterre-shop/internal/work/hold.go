@@ -13,6 +13,7 @@ import (
 
 const (
 	renewal   = lease / 3        // between two renewals of a claim that is held
+	heldLease = time.Minute      // after a renewal, so that a short stall lets no other shop repeat the call
 	stopGrace = 20 * time.Second // for a step that holds its claim while the program stops
 )
 
@@ -83,7 +84,7 @@ func (c *claim) renew() (isMine bool, err error) {
 	q := c.queue
 	err = q.Store.Tx(func(tx *sql.Tx) (err error) {
 		isMine, err = store.Changed(tx.Exec(fmt.Sprintf(`update %s set due = $1 where %s = $2 and version = $3`,
-			q.Table, q.Key), Now()+lease.Milliseconds(), c.task.ID, c.task.version))
+			q.Table, q.Key), Now()+heldLease.Milliseconds(), c.task.ID, c.task.version))
 		return err
 	})
 	return isMine, err
