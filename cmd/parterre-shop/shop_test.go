@@ -357,8 +357,12 @@ func TestABuyersEvening(t *testing.T) {
 		form := url.Values{"ticket": anna.tickets()[:1]}
 		for range 4 { // somebody is impatient
 			sending.Go(func() {
-				if got := anna.status(anna.http.PostForm(order+"/return", form)); got != http.StatusOK {
-					t.Error(got)
+				// The shop waits this long for an order that is being changed, and only then asks to try again.
+				const busyLimit = 20 * time.Second
+				began := time.Now()
+				got := anna.status(anna.http.PostForm(order+"/return", form))
+				if took := time.Since(began); got != http.StatusOK && (got != http.StatusConflict || took < busyLimit) {
+					t.Errorf("status %d after %v", got, took)
 				}
 			})
 		}
