@@ -232,8 +232,8 @@ func (l *look) tellBuyers(n *news) {
 		), receivers as (
 			select purchase as name, purchase, '' as subscriber from buyers
 			union all
-			select s.subscriber, s.purchase, s.subscriber from subscribers s
-			join buyers on buyers.purchase = s.purchase
+			select s.subscriber, s.purchase, s.subscriber from buyers
+			cross join subscribers s where s.purchase = buyers.purchase and s.purchase != ''
 		)
 		select name || cast($4 as text), 'send', cast($5 as bigint), cast($5 as bigint), cast($1 as text),
 			cast($6 as text), purchase, subscriber from receivers where true on conflict do nothing`

@@ -95,7 +95,7 @@ func (s *Sale) drawer(ctx context.Context, d *Drawer, closing *Payment) (_ *Draw
 
 // Closings returns the newest closings of all tills.
 func (s *Sale) Closings(ctx context.Context, most int) (Payments, error) {
-	return readPayments(ctx, s.Store, `means = $1 order by at desc, payment limit $2`, Closing, most)
+	return readPayments(ctx, s.Store, `means = 'closing' order by at desc, payment limit $1`, most)
 }
 
 // Note returns what staff or a bank have written about a payment.

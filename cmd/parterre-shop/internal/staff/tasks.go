@@ -34,8 +34,8 @@ func (v *Visit) lostMails(events []*catalog.Event) (tasks []task, err error) {
 	wanted := &reports.Query{Allowed: v.Me.Events}
 	condition, args := wanted.Condition("p.event", nil)
 	for scan := range v.store().Rows(v.R.Context(), `select p.purchase, p.event from refused_addresses r
-		join people on people.mail_hash = r.mail_hash join purchases p on p.purchase = people.purchase
-		where r.for_good = 1 and p.sold_at > 0 and `+condition+` order by r.at desc limit 100`, args...) {
+		cross join people cross join purchases p where people.mail_hash = r.mail_hash and p.purchase = people.purchase
+		and r.for_good = 1 and p.sold_at > 0 and `+condition+` order by r.at desc limit 100`, args...) {
 		var purchase, event string
 		if err := scan(&purchase, &event); err != nil {
 			return nil, err
