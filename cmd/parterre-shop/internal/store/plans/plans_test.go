@@ -1,0 +1,142 @@
+//go:build !race
+
+package plans
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+)
+
+// allowedScan lets statements read tables or indexes without equal keys.
+type allowedScan struct {
+	reads string // matches the whole name of the table or of the index
+	in    string // matches a part of the statement
+	why   string
+}
+
+// overEvents matches the condition of reports.Query, and that of a list of all events.
+const overEvents = `(where|and) true\b`
+
+var allowedScans = []allowedScan{
+	{`shop|\w*schema_version|sqlite_master|pg_\w+`, ``, "one row, or the database's own tables"},
+	{`staff_sessions|stewards|hall_changes`, ``, "a few rows, which are deleted when they end"},
+	{
+		`\w+_due|people_not_indexed|purchases_unpaid|money_cases_open|transfers_open`, ``,
+		"these indexes have only the rows that wait for work",
+	},
+	{`codes_gift_cards|codes_members|payments_closings`, ``, "these indexes have only what staff list or count"},
+	{`events|tickets`, `having count\(a.ticket\)`, "the report of attendance, if it is about most events"},
+	{`events|shows|pictures|watched_events|sales_totals`, overEvents, "lists and reports of all events"},
+	{`events`, `state !?= 'deleted'|counted = 0`, "staff's pages and background work that are about all events"},
+	{
+		`purchases_created|purchases_sold|payments_at|invoices_at`, `\b(created|sold_at|at) >= \$1\b`,
+		"a report reads the period that it is about",
+	},
+	{`purchases`, `purchase between \$1 and \$2`, "a short link is the beginning of a key"},
+	{`invoices`, `order by number desc limit`, "one page, in the order of the key"},
+	{`refused_addresses_at`, `order by r.at desc limit`, "the newest rows, in the order of the index"},
+	{`order_metadata|changes_metadata_of`, `^select exists \(select 1 from order_metadata\)`, "stops at the first row"},
+	{`\w+`, `\) portion$|^delete from \w+ where \w+ > \$1 and \w+ <= \$2`, "old rows are deleted daily, in portions"},
+	{`purchases|staff_actions|answers`, `^update staff_actions set why|^select distinct event from answers$`, "daily"},
+	{`codes_batch|purchases_code`, `group by batch`, "the page of codes sums up all batches"},
+	{`letters`, `from letters order by created desc`, "staff write few letters"},
+	{`money_cases`, `from money_cases where kind in`, "a note of a report; few purchases have a case"},
+	{`orders|tickets|people|consents`, `group by people.mail_hash`, "a letter goes to the buyers of many events"},
+	{`tickets`, `ticket_type like 'season%'`, "staff renew season tickets once a season"},
+	{`invoices`, `^select distinct currency from invoices$`, "once for each file from the bank"},
+	{`payments_till`, `^select distinct till from payments`, "staff choose a till; no buyer waits for it"},
+}
+
+// matcher reports whether a scan of a statement is allowed.
+type matcher func(statement string, s scan) bool
+
+func (a allowedScan) matcher() matcher {
+	reads, in := regexp.MustCompile(`^(`+a.reads+`)$`), regexp.MustCompile(a.in)
+	return func(statement string, s scan) bool {
+		return (reads.MatchString(s.table) || reads.MatchString(s.index)) && in.MatchString(statement)
+	}
+}
+
+var (
+	hasNoPlan    = regexp.MustCompile(`^($|create |savepoint |rollback |release )`)
+	onlySQLite   = regexp.MustCompile(`sqlite_master`)
+	onlyPostgres = regexp.MustCompile(`current_setting\(|to_regclass\(|pg_stat_activity| skip locked$`)
+)
+
+// newPlanner returns the planner of a new database, and the statements that are never sent to it.
+func newPlanner(t *testing.T) (plan planner, foreign *regexp.Regexp) {
+	s := storetest.Open(t, storetest.Database(t))
+	if storetest.OnPostgres {
+		return postgresPlanner(t, s), onlySQLite
+	}
+	return sqlitePlanner(t, s), onlyPostgres
+}
+
+func TestEveryStatementUsesAnIndex(t *testing.T) {
+	code := readSource(t)
+	places := code.statements()
+	statements := slices.Sorted(maps.Keys(places))
+	plan, foreign := newPlanner(t)
+	t.Run("the shop's statements", func(t *testing.T) {
+		var allowed []matcher
+		for _, a := range allowedScans {
+			allowed = append(allowed, a.matcher())
+		}
+		isUsed, isReported := map[int]bool{}, map[string]bool{}
+		for _, statement := range statements {
+			if hasNoPlan.MatchString(statement) || foreign.MatchString(statement) {
+				continue
+			}
+			scans, err := plan(statement)
+			if err != nil {
+				t.Errorf("%s: %v:\n%s", places[statement], err, statement)
+			}
+			for _, s := range scans {
+				i := slices.IndexFunc(allowed, func(allows matcher) bool { return allows(statement, s) })
+				isUsed[i] = true
+				if fault := places[statement] + " scans " + s.table; i < 0 && !isReported[fault] {
+					isReported[fault] = true // for one of the variants
+					t.Errorf("%s (index %q): search by an index, or add it to allowedScans:\n%s",
+						fault, s.index, statement)
+				}
+			}
+		}
+		for i, a := range allowedScans {
+			if !isUsed[i] && !storetest.OnPostgres { // PostgreSQL's plans differ between versions
+				t.Errorf("no statement needs the allowed scan of %s (%s): delete it", a.reads, a.why)
+			}
+		}
+	})
+
+	// A statement could reach the database in a way that the search does not know, such as a function value.
+	t.Run("no statement is missed", func(t *testing.T) {
+		all := parameter.ReplaceAllString(strings.Join(statements, "\n"), "?")
+		for _, literal := range code.literals {
+			text, _ := strconv.Unquote(literal.Value)
+			text, _, _ = strings.Cut(text, "%")
+			if !strings.Contains(all, parameter.ReplaceAllString(tidy(strings.TrimSuffix(text, "$")), "?")) {
+				t.Errorf("%s: cannot follow this SQL to the database: pass it there more plainly", code.place(literal))
+			}
+		}
+	})
+
+	t.Run("scans are recognized", func(t *testing.T) {
+		for statement, isScan := range map[string]bool{
+			`select step from purchases p where origin = $1 and origin != ''`:  false,
+			`select step from purchases p where origin = $1`:                   true,
+			`select step from purchases p where origin = $1 and created >= $2`: true,
+			`update purchases set step = '' where payment = $1`:                true,
+		} {
+			scans, err := plan(statement)
+			if err != nil || isScan != slices.ContainsFunc(scans, func(s scan) bool { return s.table == "purchases" }) {
+				t.Errorf("%s has the scans %v: %v", statement, scans, err)
+			}
+		}
+	})
+}
