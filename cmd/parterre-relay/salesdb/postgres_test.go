@@ -156,3 +156,17 @@ func TestProgramsThatStartAtOnceAllFindTheirTables(t *testing.T) {
 		programs.Wait()
 	}
 }
+
+func TestStatementsArePreparedOnlyIfTheURLAsks(t *testing.T) {
+	t.Parallel()
+	dsn := pgtest.Database(t)
+	for option, want := range map[string]int{
+		"": 0, " default_query_exec_mode=simple_protocol": 0, " default_query_exec_mode=cache_statement": 1,
+	} {
+		var prepared int
+		err := open(t, dsn+option).QueryRow(`select count(*) from pg_prepared_statements`).Scan(&prepared)
+		if err != nil || prepared != want {
+			t.Errorf("with %q, the session has %d prepared statements: %v", option, prepared, err)
+		}
+	}
+}
