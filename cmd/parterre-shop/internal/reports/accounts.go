@@ -125,7 +125,7 @@ func (b *Books) Orders(ctx context.Context, q *Query) (*Table, error) {
 	var rows []taxed
 	for scan := range b.Store.Rows(ctx, `select sold_at, purchase, event, currency, bill,
 		captured - refunded - charged_back`+sums+` from purchases p
-		where sold_at > 0 and sold_at >= $1 and sold_at < $2 and payer = '' and `+condition+`
+		where sold_at >= $1 and sold_at < $2 and sold_at > 0 and payer = '' and `+condition+`
 		order by sold_at, purchase limit `+strconv.Itoa(maxLines+1), args...) {
 		var r taxed
 		var soldAt int64

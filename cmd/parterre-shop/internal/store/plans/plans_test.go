@@ -34,9 +34,10 @@ var allowedScans = []allowedScan{
 	{`events|tickets`, `having count\(a.ticket\)`, "the report of attendance, if it is about most events"},
 	{`events|shows|pictures|watched_events|sales_totals`, overEvents, "lists and reports of all events"},
 	{`events`, `state !?= 'deleted'|counted = 0`, "staff's pages and background work that are about all events"},
+	{`purchases_created|payments_at|invoices_at`, `\b(created|at) >= \$1\b`, "a report reads only its period"},
 	{
-		`purchases_created|purchases_sold|payments_at|invoices_at`, `\b(created|sold_at|at) >= \$1\b`,
-		"a report reads the period that it is about",
+		`purchases_sold`, `where sold_at >= \$1\b`,
+		"a report reads only its period, if that comes before sold_at > 0: SQLite starts at the first lower bound",
 	},
 	{`purchases`, `purchase between \$1 and \$2`, "a short link is the beginning of a key"},
 	{`invoices`, `order by number desc limit`, "one page, in the order of the key"},
