@@ -14,7 +14,7 @@ import (
 
 // drawPaymentCode draws a code with the error correction M, which banks prescribe even where a higher level would fit.
 func drawPaymentCode(doc *pdf.Document, text string, smallest int, left, top, side float64) error {
-	const largest, anyMask = 25, -1
+	const largest = 25
 	content, err := qr.MakeBytes([]byte(text))
 	if err != nil {
 		return err
@@ -23,10 +23,7 @@ func drawPaymentCode(doc *pdf.Document, text string, smallest int, left, top, si
 	if err != nil {
 		return err
 	}
-	module := side / float64(code.Size())
-	bars(code, func(x, y, length int) {
-		doc.Box(left+float64(x)*module, top+float64(y)*module, float64(length)*module, module, black)
-	})
+	doc.Grid(left, top, side/float64(code.Size()), bars(code))
 	return nil
 }
 

@@ -48,7 +48,7 @@ func TestACodeIsReadByWhoeverHasThePublicKey(t *testing.T) {
 
 // Larger codes are not read from a phone with a cracked screen.
 func TestACodeIsSmall(t *testing.T) {
-	size, err := modules(Code(newKey(t), "opening", name+"00"), func(int, int, int) {})
+	_, size, err := modules(Code(newKey(t), "opening", name+"00"))
 	if err != nil || size > 41 {
 		t.Errorf("%d modules, %v", size, err)
 	}

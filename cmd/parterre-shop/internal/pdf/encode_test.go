@@ -1,0 +1,54 @@
+package pdf
+
+import (
+	"bytes"
+	"sync"
+	"testing"
+)
+
+func TestLengthsHaveTwoDecimals(t *testing.T) {
+	if got := string(appendLengths(nil, 0, 0.05, -0.5, 9.996, 841.889)); got != "0.00 0.05 -0.50 10.00 841.89 " {
+		t.Error(got)
+	}
+}
+
+// Documents share outlines and compressors. Their bytes must not depend on what other documents left there.
+func TestDocumentsThatAreWrittenAtOnceDoNotMix(t *testing.T) {
+	fonts := ownFonts(t)
+	file := func(text string, bold bool) []byte {
+		d, style := New(fonts, 20), plain
+		style.Bold = bold
+		d.AddPage()
+		d.Write(text, style)
+		return d.Bytes()
+	}
+	var writing sync.WaitGroup
+	var checks []func()
+	for _, text := range []string{"Così fan tutte", "אבג tutte", "Đêm nhạc"} {
+		for _, bold := range []bool{false, true} {
+			outlines.Purge()
+			alone := file(text, bold)
+			checks = append(checks, func() {
+				if !bytes.Equal(file(text, bold), alone) {
+					t.Errorf("%q has other bytes than alone", text)
+				}
+			})
+		}
+	}
+	for _, check := range checks {
+		writing.Go(check)
+	}
+	writing.Wait()
+}
+
+func TestARepeatedTextFollowsEachStyle(t *testing.T) {
+	const text = "Così fan tutte, ossia La scuola degli amanti"
+	d := New(nil, 20)
+	for _, style := range []Style{
+		{Size: 9, Width: 170}, {Size: 9, Width: 30}, {Size: 14, Width: 30}, {Size: 14, Width: 30, Bold: true},
+	} {
+		if got, want := d.WidthOf(text, style), New(nil, 20).WidthOf(text, style); got != want {
+			t.Errorf("%+v: the width is %g, want %g", style, got, want)
+		}
+	}
+}
