@@ -1,6 +1,8 @@
 package main
 
 import (
+	"fmt"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -27,6 +29,28 @@ func TestWrongSettingsEndTheStart(t *testing.T) {
 		_, err := (&config{url: c.url, from: c.from, mailServer: "smtp://127.0.0.1"}).build(nil)
 		if err == nil || !strings.Contains(err.Error(), c.names) {
 			t.Errorf("%+v: %v", c, err)
+		}
+	}
+}
+
+func TestTheNumberOfMailWorkersHasLimits(t *testing.T) {
+	for workers, isGood := range map[int]bool{-1: false, 0: false, 1: true, 100: true, 101: false} {
+		file := filepath.Join(t.TempDir(), "city.yaml")
+		text := fmt.Sprintf("mail-workers: %d\n%s: sk_test_1\n%s: whsec_1\n%s: smtp://127.0.0.1:1\n",
+			workers, stripeVariable, webhookVariable, mailVariable)
+		succeeds(t, os.WriteFile(file, []byte(text), 0o600))
+		s, err := readShop(file, openFiles{}, slog.New(slog.DiscardHandler))
+		if !isGood {
+			if err == nil || !strings.Contains(err.Error(), "mail-workers") {
+				t.Errorf("%d workers: %v", workers, err)
+			}
+			continue
+		}
+		succeeds(t, err)
+		t.Cleanup(s.core.Close)
+		server, err := s.build(storetest.Open(t, storetest.Database(t)))
+		if succeeds(t, err); server.Post.Queue().Workers != workers {
+			t.Errorf("the queue has %d workers, want %d", server.Post.Queue().Workers, workers)
 		}
 	}
 }

@@ -50,6 +50,7 @@ type config struct {
 	provider          pay.Provider
 	webhookSecret     string
 	mailServer, from  string
+	mailWorkers       int    // 0 = the usual number
 	texts             string // directory of the organiser's own; "" = none
 	look              web.Look
 	fonts             *pdf.Fonts
@@ -106,6 +107,7 @@ func (c *config) run(ctx context.Context) error {
 	}
 	c.metrics.MustRegister(server.Sale.Metrics())
 	server.Post.Register(c.metrics)
+	defer server.Post.Server.CloseIdle()
 	ctx, stop := context.WithCancelCause(ctx)
 	var working sync.WaitGroup
 	defer working.Wait() // before the database is closed
@@ -161,7 +163,7 @@ func (c *config) build(db *store.Store) (*web.Server, error) {
 		return nil, err
 	}
 	tickets := c.tickets(db, texts)
-	mails := &post.Post{Store: db, Tickets: tickets, From: c.from, Server: mailer, Log: c.log}
+	mails := &post.Post{Store: db, Tickets: tickets, From: c.from, Server: mailer, Workers: c.mailWorkers, Log: c.log}
 	c.notify.Post, c.notify.Log = mails, c.log
 	tickets.Sale.BeforeSale = c.notify.Watch
 	office := &staff.Server{

@@ -17,6 +17,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -119,6 +120,8 @@ func (s *settings) define(f *pflag.FlagSet) {
 	f.StringVar(&s.ca, "ca", "", "authority that signed the nodes' certificates (PEM; default: those of this machine)")
 	databaseFlags(f, &s.database, &s.keys)
 	f.StringVar(&s.from, "mail-from", "Tickets <tickets@shop.example>", "sender of mails")
+	f.IntVar(&s.mailWorkers, "mail-workers", work.UsualWorkers,
+		"mails about orders that are sent at once, each on a connection of its own")
 	f.StringVar(&s.texts, "texts", "",
 		"directory with texts of your own by language, as de/terms.txt and de/pay.txt (default: none)")
 	f.StringVar(&s.zoneName, "time-zone", "Local", "time zone in which times are shown, as Europe/Zurich")
@@ -157,6 +160,9 @@ func (s *settings) prepare(secret func(string) string) (err error) {
 	}
 	if stripe.Secret == "" || s.webhookSecret == "" || s.mailServer == "" {
 		note("", errors.New(stripeVariable+", "+webhookVariable+" and "+mailVariable+" must be set"))
+	}
+	if s.mailWorkers < 1 || s.mailWorkers > work.MostWorkers {
+		note("--mail-workers: ", fmt.Errorf("%d is not a number from 1 to %d", s.mailWorkers, work.MostWorkers))
 	}
 	if s.zone, err = time.LoadLocation(s.zoneName); err != nil {
 		note("--time-zone: ", fmt.Errorf("%w: write a name such as Europe/Zurich", err))

@@ -102,10 +102,12 @@ func (c *crash) dial(ctx context.Context, network, address string) (net.Conn, er
 type deaf struct{ net.Conn }
 
 func (d deaf) Write(b []byte) (int, error) {
-	if bytes.HasPrefix(b, []byte("QUIT")) {
+	n, err := d.Conn.Write(b)
+	if bytes.HasSuffix(b, []byte("\r\n.\r\n")) { // the end of the mail's text
+		_, _ = d.Read(make([]byte, 1))
 		runtime.Goexit()
 	}
-	return d.Conn.Write(b)
+	return n, err
 }
 
 // shop returns a shop that may crash.

@@ -204,6 +204,7 @@ func TestAnOfferWithoutItsMailCostsNoPlaceInLine(t *testing.T) {
 	n := w.shop(&crash{})
 	n.Post.Tickets.Catalog.Store = w.store
 	w.openList(n, "gala")
+	n.Post.Server.CloseIdle()
 	n.Post.Server.Connect = func(context.Context, string, string) (net.Conn, error) { return nil, net.ErrClosed }
 	w.serve(n, "gala")
 	first, err := w.store.Texts(t.Context(), `update purchases set due = 1 where step = 'cart' returning purchase`)

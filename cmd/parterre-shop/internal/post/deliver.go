@@ -55,10 +55,8 @@ func (p *Post) Begin(address string) (*mail.Msg, error) {
 
 // Send tries once to send a mail of Begin, for a person who waits. Its error is a *Failure.
 func (p *Post) Send(ctx context.Context, id string, m *mail.Msg) error {
-	ctx, cancel := context.WithTimeout(ctx, timeLimit)
-	defer cancel()
 	identify(m, id)
-	return p.Server.send(ctx, m)
+	return p.Server.talk(ctx, func(c *session) error { return c.send(m) })
 }
 
 // identify sets a mail's Message-ID. Some mail programs show mails with the same id once.

@@ -54,6 +54,7 @@ func newOffice(t *testing.T, box *mailbox.Mailbox, start string) *office {
 		Log: slog.New(slog.DiscardHandler),
 	}}
 	o.Register(o.registry)
+	t.Cleanup(server.CloseIdle)
 	return o
 }
 
@@ -187,8 +188,10 @@ func TestAWrongPasswordIsNotTriedForEachMail(t *testing.T) {
 func TestTheShopLogsInOverBothKindsOfTLS(t *testing.T) {
 	for _, start := range []string{"smtp://shop:a%23b@", "smtps://shop:a%23b@"} {
 		o := newOffice(t, &mailbox.Mailbox{Password: "a#b"}, start)
-		if next := o.deliver(t.Context(), &work.Task{}, "anna@buyer.test"); next.Step != work.Done {
-			t.Errorf("%s: %v", start, o.Server.Trouble())
+		for range 2 { // the second mail finds the connection of the first
+			if next := o.deliver(t.Context(), &work.Task{}, "anna@buyer.test"); next.Step != work.Done {
+				t.Errorf("%s: %v", start, o.Server.Trouble())
+			}
 		}
 	}
 }

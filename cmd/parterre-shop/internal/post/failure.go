@@ -26,7 +26,8 @@ type Failure struct {
 	Kind Kind
 	Err  error
 
-	isOfText bool // the recipient was taken
+	isOfText    bool // the recipient was taken
+	mayBeStored bool // the whole text went out, and no answer came
 }
 
 func (f *Failure) Error() string {

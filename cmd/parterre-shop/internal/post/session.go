@@ -19,7 +19,7 @@ const (
 	connectLimit = 10 * time.Second
 	// answerLimit is shorter than the RFC's five minutes. Giving up makes no copy yet, and frees the worker.
 	answerLimit = time.Minute
-	// textLimit is for the answer to a mail's text. The server may have stored the mail already, and would get it twice.
+	// textLimit is for the answer to a mail's text. The server may have stored the mail, and would get it twice.
 	textLimit = 10 * time.Minute
 	quitLimit = 2 * time.Second
 )
@@ -53,7 +53,9 @@ func (w *wire) Read(b []byte) (int, error) {
 // session is a connection on which the shop has logged in. It is for one goroutine at a time.
 type session struct {
 	*smtp.Client
-	wire *wire
+	wire   *wire
+	mails  int         // that were tried in it
+	expiry *time.Timer // ends it while it is idle
 }
 
 // open connects and logs in. Its error is a *Failure.
@@ -121,25 +123,28 @@ func (c *session) quit() {
 // send hands a mail to the server. Its error is a *Failure.
 func (c *session) send(m *mail.Msg) error {
 	from, to := m.GetFrom()[0].Address, m.GetTo()[0].Address
+	c.wire.limit = answerLimit
 	if err := announce(c.Client, from, to); err != nil {
 		return err
 	}
-	err := classify(c.writeText(m), to)
+	isWhole, err := c.writeText(m)
+	err = classify(err, to)
 	if failure, is := errors.AsType[*Failure](err); is {
-		failure.isOfText = true
+		failure.isOfText, failure.mayBeStored = true, isWhole && failure.code() == 0
 	}
 	return err
 }
 
-func (c *session) writeText(m *mail.Msg) error {
+// writeText sends a mail's text, and reports whether it got as far as the dot that ends the text.
+func (c *session) writeText(m *mail.Msg) (isWhole bool, err error) {
 	body, err := c.Data()
 	if err != nil {
-		return err
+		return false, err
 	}
 	if _, err := m.WriteTo(body); err != nil {
 		_ = c.wire.Close() // any further command would end the text, and half a mail would go out
-		return err
+		return false, err
 	}
 	c.wire.limit = textLimit
-	return body.Close()
+	return true, body.Close()
 }

@@ -150,7 +150,7 @@ func TestRowsThatPanicGiveTheirWorkersBack(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	q := newQueue(t, func(context.Context, *Task) (Next, error) { return Next{}, errors.New("it fails") })
-	for i := range sweepWorkers {
+	for i := range UsualWorkers {
 		_, err := q.Store.Exec(addRow, strconv.Itoa(i))
 		if err != nil {
 			t.Fatal(err)
@@ -158,10 +158,31 @@ func TestRowsThatPanicGiveTheirWorkersBack(t *testing.T) {
 	}
 	var rows atomic.Int32
 	q.Stuck = func(error) bool {
-		if rows.Add(1) > sweepWorkers {
+		if rows.Add(1) > UsualWorkers {
 			stop()
 		}
 		panic("oh")
 	}
 	q.Sweep(ctx) // it would wait for ever for a worker
+}
+
+func TestAQueueHasAsManyWorkersAsItIsGiven(t *testing.T) {
+	const workers = UsualWorkers + 1
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	var begun atomic.Int32
+	q := newQueue(t, func(context.Context, *Task) (Next, error) {
+		if begun.Add(1) == workers {
+			stop()
+		}
+		<-ctx.Done()
+		return Next{Step: Done}, nil
+	})
+	for i := range workers - 1 {
+		if _, err := q.Store.Exec(addRow, strconv.Itoa(i)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	q.Workers = workers
+	q.Sweep(ctx) // it would wait for ever for the last worker
 }

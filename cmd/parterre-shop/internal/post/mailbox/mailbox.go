@@ -26,11 +26,20 @@ type Mailbox struct {
 	// Delay passes before it answers a sender or a recipient, as with slow name servers. Scan passes between storing a
 	// mail and saying so, as with a virus scanner (RFC 5321, 4.5.3.2.6).
 	Delay, Scan time.Duration
+	Limit       Limit
 
-	trouble, greetings atomic.Int32
+	trouble, greetings, open atomic.Int32
 
 	mu    sync.Mutex
 	mails []*Mail
+}
+
+// Limit bounds the mails of one connection, as Exim's smtp_accept_max_per_connection does with 421 at MAIL. No
+// standard says how, so servers differ.
+type Limit struct {
+	Mails   int    // 0 = any number
+	Command string // that is refused: MAIL, RCPT, or DATA for the text
+	Code    int
 }
 
 // Mail is a mail that came.

@@ -22,7 +22,7 @@ const (
 	Silent
 	// SilentAfterText reads a mail and never says whether it has taken it.
 	SilentAfterText
-	// Closing answers a greeting with 421, as a server does that is too busy (RFC 5321, 3.8).
+	// Closing answers a greeting or a sender with 421, as a server does that is too busy (RFC 5321, 3.8).
 	Closing
 	// NoRelay answers each recipient with Postfix's "554 5.7.1 Relay access denied".
 	NoRelay
@@ -40,6 +40,9 @@ func (b *Mailbox) has(t Trouble) bool { return b.trouble.Load() == int32(t) }
 // Greetings returns how often clients have said hello.
 func (b *Mailbox) Greetings() int { return int(b.greetings.Load()) }
 
+// Open returns how many sessions have not ended yet.
+func (b *Mailbox) Open() int { return int(b.open.Load()) }
+
 // maxMailBytes bounds a mail: each has tickets to print.
 const maxMailBytes = 32 << 20
 
@@ -56,6 +59,8 @@ func reply(code, subject, detail int, text string) error {
 	return &smtp.SMTPError{Code: code, EnhancedCode: smtp.EnhancedCode{code / 100, subject, detail}, Message: text}
 }
 
+var errClosing = reply(421, 7, 0, "Try again later, closing connection")
+
 func (b *Mailbox) greet(c *smtp.Conn) (smtp.Session, error) {
 	b.greetings.Add(1)
 	s := &session{box: b, conn: c.Conn()}
@@ -63,8 +68,9 @@ func (b *Mailbox) greet(c *smtp.Conn) (smtp.Session, error) {
 	case b.has(Silent):
 		return nil, s.keepSilent()
 	case b.has(Closing):
-		return nil, reply(421, 7, 0, "Try again later, closing connection")
+		return nil, errClosing
 	}
+	b.open.Add(1)
 	return s, nil
 }
 
@@ -72,6 +78,7 @@ type session struct {
 	box              *Mailbox
 	conn             net.Conn
 	isKnown, hasUTF8 bool
+	mails            int // that it has taken
 }
 
 // keepSilent waits until the client hangs up.
@@ -80,8 +87,20 @@ func (s *session) keepSilent() error {
 	return io.ErrUnexpectedEOF
 }
 
-func (*session) Reset()        {}
-func (*session) Logout() error { return nil }
+func (*session) Reset() {}
+
+func (s *session) Logout() error {
+	s.box.open.Add(-1)
+	return nil
+}
+
+// overLimit returns the refusal of a command on a connection that has had all its mails, or nil.
+func (s *session) overLimit(command string) error {
+	if l := s.box.Limit; l.Mails > 0 && s.mails >= l.Mails && l.Command == command {
+		return reply(l.Code, 7, 0, "Too many messages in this connection")
+	}
+	return nil
+}
 
 // AuthMechanisms returns the mechanisms for a login. They are offered on encrypted connections only (RFC 4954, 4).
 func (*session) AuthMechanisms() []string { return []string{sasl.Plain} }
@@ -99,11 +118,14 @@ func (s *session) Auth(string) (sasl.Server, error) {
 // Mail refuses a client without a login with 530 (RFC 4954, 6).
 func (s *session) Mail(_ string, options *smtp.MailOptions) error {
 	time.Sleep(s.box.Delay)
+	if s.box.has(Closing) {
+		return errClosing
+	}
 	if s.box.Password != "" && !s.isKnown {
 		return reply(530, 7, 0, "Authentication required")
 	}
 	s.hasUTF8 = options.UTF8
-	return nil
+	return s.overLimit("MAIL")
 }
 
 // Rcpt refuses some recipients for good (5yz) and some for a while (4yz), as RFC 5321, 4.2.1 and RFC 3463 have it.
@@ -122,7 +144,7 @@ func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
 	case local == "full":
 		return reply(452, 2, 2, "<"+to+">: Mailbox is over quota")
 	}
-	return nil
+	return s.overLimit("RCPT")
 }
 
 func (s *session) Data(r io.Reader) error {
@@ -137,6 +159,10 @@ func (s *session) Data(r io.Reader) error {
 	case s.box.has(OverQuota):
 		return reply(550, 4, 5, "Daily sending quota exceeded")
 	}
+	if err := s.overLimit("DATA"); err != nil {
+		return err
+	}
+	s.mails++
 	s.box.mu.Lock()
 	s.box.mails = append(s.box.mails, m)
 	s.box.mu.Unlock()
