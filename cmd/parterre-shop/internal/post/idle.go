@@ -68,7 +68,7 @@ func (s *Server) CloseIdle() {
 // send hands a mail to the server, on an idle connection if there is one. Its error is a *Failure.
 func (s *Server) send(ctx context.Context, m *mail.Msg) error {
 	if c := s.idle.take(); c != nil {
-		if err := s.sendOn(ctx, c, m); ctx.Err() != nil || !needsNewSession(err) {
+		if err := s.sendOn(ctx, c, m); !needsNewSession(err) {
 			return err
 		}
 	}

@@ -3,6 +3,7 @@ package post
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"strings"
@@ -157,4 +158,37 @@ func TestAUsedConnectionThatBreaksLosesAndDoublesNoMail(t *testing.T) {
 			p.Server.CloseIdle()
 		})
 	}
+}
+
+// ending is a connection that calls a function when the shop says goodbye.
+type ending struct {
+	net.Conn
+	atQuit func()
+}
+
+func (e ending) Write(p []byte) (int, error) {
+	if bytes.HasPrefix(p, []byte("QUIT")) {
+		e.atQuit()
+	}
+	return e.Conn.Write(p)
+}
+
+func TestALimitOfMailsRefusesNoMailWhileTheShopStops(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := piped(t, &mailbox.Mailbox{Limit: mailbox.Limit{Mails: 1, Command: "DATA", Code: 554}})
+		ctx, stop := context.WithCancel(t.Context())
+		defer stop()
+		connect := p.Server.Connect
+		p.Server.Connect = func(ctx context.Context, network, address string) (net.Conn, error) {
+			if err := ctx.Err(); err != nil { // as a net.Dialer does
+				return nil, err
+			}
+			conn, err := connect(ctx, network, address)
+			return ending{conn, stop}, err
+		}
+		p.sendAll(t, "a")
+		if f, failed := errors.AsType[*Failure](p.sendTo(ctx, "b")); !failed || f.Kind == Refused {
+			t.Errorf("the mail is not kept for later: %v", f)
+		}
+	})
 }
