@@ -145,7 +145,7 @@ func (d *demo) makeKeys(ctx context.Context) error {
 // serveAll serves the payment page, the mailbox and the shop.
 func (d *demo) serveAll(ctx context.Context, dir string) error {
 	var err error
-	if d.files, err = divideFiles(1, d.log); err != nil {
+	if d.files, err = divideFiles(1, 0, d.log); err != nil {
 		return err
 	}
 	d.files.clients /= 3 // for each of the three ports

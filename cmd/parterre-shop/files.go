@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/internal/httpserver"
 )
 
@@ -26,18 +27,24 @@ type openFiles struct {
 	shops            int
 }
 
-// divideFiles returns the shares of this process with so many shops, or an error if it may open too few files.
-func divideFiles(shops int, log *slog.Logger) (openFiles, error) {
+// moreMail returns how many mail connections a shop may have beyond those in filesPerShop.
+func (c *config) moreMail() int {
+	return max(0, min(c.mailWorkers, work.MostWorkers)-work.UsualWorkers)
+}
+
+// divideFiles returns the shares of this process with so many shops and further mail connections, or an error if it may
+// open too few files.
+func divideFiles(shops, moreMail int, log *slog.Logger) (openFiles, error) {
 	b, err := httpserver.OpenFiles()
 	if err != nil {
 		return openFiles{}, err
 	}
-	return shareFiles(b, shops, log), nil
+	return shareFiles(b, shops, moreMail, log), nil
 }
 
 // shareFiles divides a budget. It warns if the budget is too small for all shops to be busy at once.
-func shareFiles(b *httpserver.Budget, shops int, log *slog.Logger) openFiles {
-	least, own := b.Left()/clientParts, processFiles+shops*filesPerShop
+func shareFiles(b *httpserver.Budget, shops, moreMail int, log *slog.Logger) openFiles {
+	least, own := b.Left()/clientParts, processFiles+shops*filesPerShop+moreMail
 	f := openFiles{metrics: b.MetricsShare(), shops: shops}
 	b.Take(own)
 	if f.clients = b.Left() / filesPerClient; f.clients < least {

@@ -227,7 +227,7 @@ func (c *config) serve(ctx context.Context, handler http.Handler) error {
 	}
 	var err error
 	if c.files.clients == 0 {
-		if c.files, err = divideFiles(1, c.log); err != nil {
+		if c.files, err = divideFiles(1, c.moreMail(), c.log); err != nil {
 			return err
 		}
 	}

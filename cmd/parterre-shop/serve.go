@@ -77,7 +77,8 @@ func newServe(std cli.Streams) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			s.exporter = &exporter{}
 			var err error
-			if s.files, err = divideFiles(countShops(directory), s.log); err != nil {
+			count, moreMail := s.countShops(directory)
+			if s.files, err = divideFiles(count, moreMail, s.log); err != nil {
 				return cli.Fail(cli.ExitFailure, err)
 			}
 			if err := s.exporter.listen(cmd.Context(), metrics, s.files.metrics, s.log); err != nil {

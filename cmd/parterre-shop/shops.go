@@ -73,12 +73,19 @@ func shopFiles(directory string) ([]string, error) {
 	return files, err
 }
 
-// countShops returns the number of shops in a directory, or 1 if there is none.
-func countShops(directory string) int {
-	if files, err := shopFiles(directory); directory != "" && err == nil {
-		return len(files)
+// countShops returns the number of shops in a directory and the sum of their moreMail. Without any, it counts c.
+func (c *config) countShops(directory string) (shops, moreMail int) {
+	files, err := shopFiles(directory)
+	if directory == "" || err != nil {
+		return 1, c.moreMail()
 	}
-	return 1
+	for _, file := range files {
+		if s, err := readShop(file, openFiles{}, slog.New(slog.DiscardHandler)); err == nil { // keepOpen logs the error
+			moreMail += s.moreMail()
+			s.core.Close()
+		}
+	}
+	return len(files), moreMail
 }
 
 // run serves all shops where front listens, until ctx ends.

@@ -3,12 +3,15 @@ package main
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"io"
 	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -76,10 +79,26 @@ func TestAShopThatStopsEndsItsLiveMaps(t *testing.T) {
 	}
 }
 
+func TestMailWorkersGetFilesOfTheirOwn(t *testing.T) {
+	directory, c := t.TempDir(), &config{mailWorkers: 100}
+	for name, workers := range map[string]int{"city": 100, "club": 46, "hall": 1} {
+		text := fmt.Sprintf("mail-workers: %d\n%s: sk_test_1\n%s: whsec_1\n%s: smtp://127.0.0.1:1\n",
+			workers, stripeVariable, webhookVariable, mailVariable)
+		succeeds(t, os.WriteFile(filepath.Join(directory, name+".yaml"), []byte(text), 0o600))
+	}
+	for from, clients := range map[string]int{"": 276, directory: 223} {
+		shops, moreMail := c.countShops(from)
+		f := shareFiles(httpserver.NewBudget(1_024), shops, moreMail, slog.New(slog.DiscardHandler))
+		if f.clients != clients {
+			t.Errorf("%+v, want %d clients", f, clients)
+		}
+	}
+}
+
 func TestManyShopsStartWithFewFilesAndAWarning(t *testing.T) {
 	for shops, clients := range map[int]int{1: 304, 20: 128} {
 		var log bytes.Buffer
-		f := shareFiles(httpserver.NewBudget(1_024), shops, slog.New(slog.NewTextHandler(&log, nil)))
+		f := shareFiles(httpserver.NewBudget(1_024), shops, 0, slog.New(slog.NewTextHandler(&log, nil)))
 		if f.clients != clients || strings.Contains(log.String(), "ulimit -n") != (shops > 1) {
 			t.Errorf("%+v: %s", f, &log)
 		}
