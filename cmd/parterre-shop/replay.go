@@ -131,7 +131,7 @@ func (r *replayed) playTrace(ctx context.Context) (*replay.Result, error) {
 	}
 	defer func() { _ = file.Close() }() // it was only read
 	return replay.Play(ctx, &replay.Options{
-		Source: source, Events: r.events, Speed: r.speed, Shop: r.url, Core: r.core,
+		Source: source, Events: r.events, Speed: r.speed, Shop: r.url, Core: r.core, Progress: r.std.Err,
 	})
 }
 
@@ -173,6 +173,8 @@ func (r *replayed) compare(ctx context.Context) error {
 	if len(totals.Differences) > 0 {
 		return fmt.Errorf("money and tickets do not agree:\n%s", strings.Join(totals.Differences, "\n"))
 	}
-	fmt.Fprintln(r.std.Out, "Money and tickets agree, purchase by purchase.")
+	if totals.Captured > 0 || totals.Places > 0 {
+		fmt.Fprintln(r.std.Out, "Money and tickets agree, purchase by purchase.")
+	}
 	return nil
 }

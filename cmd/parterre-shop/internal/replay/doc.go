@@ -12,7 +12,8 @@
 // devices, and does everything as much later. After the sale, the mails with the tickets are looked for, and phones at
 // the gate let everybody in.
 //
-// Bots ask and hold places as the trace says, but their waits are not measured.
+// Each person counts once, with one outcome. Bots ask and hold places as the trace says, but they do not count as
+// people, and their waits are not measured.
 //
 // Actions that the shop does not offer are left out: asking for more time, which the checkout does by itself, and
 // changes of a hold.

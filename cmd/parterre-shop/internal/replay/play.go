@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/parterre/parterre/bench/trace"
@@ -19,6 +20,8 @@ type Options struct {
 	Speed  float64  // how many times faster than the trace
 	Shop   string   // its address
 	Core   *client.Client
+	// Progress gets a line every few seconds; nil = nothing is shown.
+	Progress io.Writer
 }
 
 // player is one replay.
@@ -30,6 +33,7 @@ type player struct {
 	line    *client.Client  // asks waiting rooms, as their page does
 	waiting context.Context // ends when visitors stop waiting in the rooms
 	acting  sync.WaitGroup  // shoppers
+	inLine  atomic.Int64    // shoppers who wait in a room
 	*Result
 }
 
@@ -38,37 +42,55 @@ const connections = 1024
 
 // Play plays a trace to its end, and returns when the last shopper has left.
 func Play(ctx context.Context, o *Options) (*Result, error) {
+	return withPlayer(ctx, o, func(p *player) error { return p.play(o.Source.Next) })
+}
+
+// withPlayer calls play with a new player, and returns what its shoppers saw.
+func withPlayer(ctx context.Context, o *Options, play func(*player) error) (*Result, error) {
 	network := &http.Transport{MaxConnsPerHost: connections, MaxIdleConnsPerHost: connections}
 	defer network.CloseIdleConnections()
-	line, err := client.New(client.Options{Endpoints: []string{o.Shop}, HTTP: &http.Client{Transport: network}})
+	p, err := newPlayer(ctx, o, network)
 	if err != nil {
 		return nil, err
 	}
-	p := &player{Options: o, ctx: ctx, began: time.Now(), network: network, line: line, Result: newResult()}
-	waiting, leave := context.WithCancel(ctx)
-	defer leave()
-	p.waiting = waiting
-	err = p.dispatch()
-	time.AfterFunc(max(leastLastWait, time.Duration(float64(lastWait)/o.Speed)), leave)
-	p.acting.Wait()
+	defer p.showProgress()()
+	err = play(p)
 	p.Seconds = time.Since(p.began).Seconds()
 	return p.Result, errors.Join(err, ctx.Err())
 }
 
-// dispatch gives each record to its shopper when it is due.
-func (p *player) dispatch() error {
+func newPlayer(ctx context.Context, o *Options, network http.RoundTripper) (*player, error) {
+	line, err := client.New(client.Options{Endpoints: []string{o.Shop}, HTTP: &http.Client{Transport: network}})
+	return &player{Options: o, ctx: ctx, began: time.Now(), network: network, line: line, Result: newResult()}, err
+}
+
+// play plays the records that next reads, and waits for the last shopper.
+func (p *player) play(next func(*trace.Record) error) error {
+	waiting, leave := context.WithCancel(p.ctx)
+	defer leave()
+	p.waiting = waiting
+	end, err := p.dispatch(next)
+	left := max(0, end-time.Since(p.began))
+	defer time.AfterFunc(left+max(leastLastWait, time.Duration(float64(lastWait)/p.Speed)), leave).Stop()
+	p.acting.Wait()
+	return err
+}
+
+// dispatch gives each record to its shopper, and returns when the last one is due. It waits until a record is due,
+// unless the record has a condition: only the shopper knows whether that is worth waiting for.
+func (p *player) dispatch(next func(*trace.Record) error) (end time.Duration, err error) {
 	shoppers := map[uint64]*shopper{}
-	for {
+	for p.ctx.Err() == nil {
 		r := &trace.Record{} // shoppers keep it
-		err := p.Source.Next(r)
+		err := next(r)
 		if errors.Is(err, io.EOF) {
-			return nil
+			break
 		}
 		if err != nil {
-			return err
+			return end, err
 		}
-		if !p.sleepUntil(p.due(r)) {
-			return nil
+		if end = p.due(r); r.If == trace.Always {
+			p.sleepUntil(p.ctx, end)
 		}
 		s := shoppers[r.Shopper]
 		if s == nil {
@@ -80,6 +102,7 @@ func (p *player) dispatch() error {
 		}
 		s.add(r)
 	}
+	return end, nil
 }
 
 // due returns when a record is to be played, since the beginning.
@@ -87,15 +110,18 @@ func (p *player) due(r *trace.Record) time.Duration {
 	return time.Duration(float64(r.AtMicros) / p.Speed * float64(time.Microsecond))
 }
 
-// sleepUntil waits for a time since the beginning; false = the replay was ended.
-func (p *player) sleepUntil(due time.Duration) bool { return p.sleep(due - time.Since(p.began)) }
-
-func (p *player) sleep(pause time.Duration) bool {
-	if pause > 0 {
+// sleepUntil waits for a time since the beginning, or until ctx ends.
+func (p *player) sleepUntil(ctx context.Context, due time.Duration) {
+	if pause := due - time.Since(p.began); pause > 0 {
 		select {
 		case <-time.After(pause):
-		case <-p.ctx.Done():
+		case <-ctx.Done():
 		}
 	}
+}
+
+// sleep pauses, and reports whether the replay goes on.
+func (p *player) sleep(pause time.Duration) bool {
+	p.sleepUntil(p.ctx, time.Since(p.began)+pause)
 	return p.ctx.Err() == nil
 }

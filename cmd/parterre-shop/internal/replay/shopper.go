@@ -17,8 +17,9 @@ type shopper struct {
 	browsers map[tab]*browser
 	slots    [trace.MaxSlots]slot
 	trace.Shopper
-	visits map[uint32]*visit // by event
-	late   time.Duration     // by which waiting rooms have delayed everything
+	visits  map[uint32]*visit // by event
+	late    time.Duration     // by which waiting rooms have delayed everything
+	outcome string            // so far; "" = the shopper has not come yet, or is a bot
 
 	mu     sync.Mutex
 	todo   []*trace.Record
@@ -58,10 +59,25 @@ func (s *shopper) add(r *trace.Record) {
 
 func (s *shopper) actAll() {
 	for r := s.next(); r != nil; r = s.next() {
-		if s.sleepUntil(s.due(r)+s.late) && s.Meets(r, &s.slots[r.Slot].Slot, int64(time.Since(s.began))) {
+		if s.await(r) {
 			s.act(r)
 		}
 	}
+}
+
+// await waits until an action is due, and reports whether the shopper does it. It does not wait for an action that
+// cannot happen: a condition that is not met stays so during the wait, and a room that has ended admits nobody.
+func (s *shopper) await(r *trace.Record) bool {
+	due, k := s.due(r)+s.late, &s.slots[r.Slot].Slot
+	if !s.Meets(r, k, int64(due)) {
+		return false
+	}
+	until := s.ctx
+	if comesIn(r) && s.mustQueue(r.Event, s.began.Add(due)) {
+		until = s.waiting
+	}
+	s.sleepUntil(until, due)
+	return s.ctx.Err() == nil && s.Meets(r, k, int64(time.Since(s.began)))
 }
 
 func (s *shopper) next() *trace.Record {
@@ -76,7 +92,8 @@ func (s *shopper) next() *trace.Record {
 	return r
 }
 
-func (s *shopper) act(r *trace.Record) {
+// browserFor returns the browser in which an action happens.
+func (s *shopper) browserFor(r *trace.Record) *browser {
 	at := tab{r.Event, r.Device}
 	b := s.browsers[at]
 	if b == nil {
@@ -87,10 +104,17 @@ func (s *shopper) act(r *trace.Record) {
 		s.browsers[at] = b
 	}
 	b.bot = r.Bot
-	if comesIn(r) && !s.enter(b) {
+	if s.outcome == "" {
+		s.note(b, left)
+	}
+	return b
+}
+
+func (s *shopper) act(r *trace.Record) {
+	b, k := s.browserFor(r), &s.slots[r.Slot]
+	if comesIn(r) && !s.enter(b, r) {
 		return
 	}
-	k := &s.slots[r.Slot]
 	switch r.Action {
 	case trace.Look:
 		b.open()
@@ -125,11 +149,10 @@ func comesIn(r *trace.Record) bool {
 func (s *shopper) choose(b *browser, k *slot, r *trace.Record) {
 	order := b.choose(r)
 	if order == "" {
-		if !r.Bot {
-			s.count(refused)
-		}
+		s.note(b, refused)
 		return
 	}
+	s.note(b, left) // unless the shopper pays
 	k.order, k.Slot = order, s.Grant(int64(time.Since(s.began)+s.Events[r.Event].holdTTL))
 }
 
@@ -142,15 +165,16 @@ func (s *shopper) pay(b *browser, k *slot, card string) {
 	payment := b.checkOut(k.order, s.mail)
 	switch {
 	case payment == "":
-		s.count(late)
+		s.note(b, late)
 	case card == fake.Declined:
 		b.send("", payment, form{"card": card})
-		s.count(declined)
+		s.note(b, declined)
 	case b.pay(payment, card):
 		k.State = trace.SlotOrdered
 		b.visit.until = time.Time{} // a purchase ends the visit
+		s.note(b, sold)
 		s.sell(k.order)
 	default:
-		s.count(late)
+		s.note(b, late)
 	}
 }

@@ -1,0 +1,45 @@
+package replay
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+)
+
+// progressInterval is the time between two lines of progress.
+const progressInterval = 15 * time.Second
+
+// showProgress writes a line every few seconds, until stop is called.
+func (p *player) showProgress() (stop func()) {
+	if p.Progress == nil {
+		return func() {}
+	}
+	ctx, cancel := context.WithCancel(p.ctx)
+	var showing sync.WaitGroup
+	showing.Go(func() {
+		for {
+			select {
+			case <-time.After(progressInterval):
+				fmt.Fprintln(p.Progress, p.progress())
+			case <-ctx.Done():
+				return
+			}
+		}
+	})
+	return func() {
+		cancel()
+		showing.Wait()
+	}
+}
+
+func (p *player) progress() string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	came := 0
+	for _, n := range p.outcomes {
+		came += n
+	}
+	return fmt.Sprintf("%s: %d people have come, %d wait in line, %d have tickets",
+		time.Since(p.began).Round(time.Second), came, p.inLine.Load(), p.outcomes[sold])
+}

@@ -1,0 +1,61 @@
+package replay
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// CountPlaces adds up the places of events, by their states.
+func CountPlaces(ctx context.Context, core *client.Client, events []*Event) (all client.Counts, err error) {
+	for _, e := range events {
+		places, err := core.Availability(ctx, e.Name, client.Strong())
+		if err != nil {
+			return all, err
+		}
+		all.Free += places.Total.Free
+		all.Held += places.Total.Held
+		all.Sold += places.Total.Sold
+	}
+	return all, nil
+}
+
+// Verdict returns what a rehearsal has shown: how much was sold, why no more, and whether anything would have broken.
+// The verdict is an error if there were problems, or if nobody bought.
+func (r *Result) Verdict(places client.Counts, problems []string) (string, error) {
+	unsold := places.Free + places.Held
+	text := fmt.Sprintf("%d of %d places were sold, in %d purchases.\n", places.Sold, places.Sold+unsold, r.Sold())
+	if unsold > 0 {
+		text += fmt.Sprintf("%d places are free, and %d still held by people or bots.\n%s\n", places.Free, places.Held,
+			r.whyNoMore())
+	}
+	switch {
+	case len(problems) > 0:
+		return text, fmt.Errorf("this would have broken:\n- %s", strings.Join(problems, "\n- "))
+	case r.Sold() == 0:
+		return text, errors.New("the rehearsal shows nothing: nobody had tickets, so mails and gates were not tried")
+	case unsold > 0:
+		return text + fmt.Sprintf("Nothing would have broken in the sale of these %d places. "+
+			"The sale of the other %d was not rehearsed.\n", places.Sold, unsold), nil
+	}
+	return text + "Nothing would have broken.\n", nil
+}
+
+// whyNoMore names the most common reason for which people who wanted tickets got none.
+func (r *Result) whyNoMore() string {
+	most, why := 0, "Nobody else wanted to buy: rehearse with more visitors or minutes."
+	for _, reason := range []struct{ outcome, advice string }{
+		{turnedAway, "see whether the waiting room admits enough people, or rehearse more minutes"},
+		{refused, "the places that they wanted were sold or in carts at that time"},
+		{late, "see whether places are held long enough"},
+		{declined, "rehearse with more visitors or minutes"},
+	} {
+		if n := r.outcomes[reason.outcome]; n > most {
+			most, why = n, fmt.Sprintf("%d people %s: %s.", n, reason.outcome, reason.advice)
+		}
+	}
+	return why
+}

@@ -1,0 +1,42 @@
+package replay
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+func TestTheVerdictIsAboutWhatWasSold(t *testing.T) {
+	for name, c := range map[string]struct {
+		places     client.Counts
+		turnedAway int
+		problems   []string
+		says       []string
+		fails      string
+	}{
+		"sold out": {places: client.Counts{Sold: 90}, says: []string{"90 of 90", "Nothing would have broken.\n"}},
+		"a narrow room": {
+			places: client.Counts{Sold: 30, Held: 2, Free: 58}, turnedAway: 274,
+			says: []string{"30 of 90", "274 people were not let in", "these 30 places", "other 60 was not rehearsed"},
+		},
+		"no sale":   {places: client.Counts{Free: 90}, says: []string{"more visitors"}, fails: "nobody had tickets"},
+		"a problem": {places: client.Counts{Sold: 90}, problems: []string{"no mail"}, fails: "broken:\n- no mail"},
+	} {
+		r := newResult()
+		r.outcomes[turnedAway] = c.turnedAway
+		if c.places.Sold > 0 {
+			r.sell("/o/1")
+		}
+		text, err := r.Verdict(c.places, c.problems)
+		for _, want := range c.says {
+			if !strings.Contains(text, want) {
+				t.Errorf("%s: %q lacks %q", name, text, want)
+			}
+		}
+		if (err != nil) != (c.fails != "") ||
+			err != nil && (!strings.Contains(err.Error(), c.fails) || strings.Contains(text, "Nothing would")) {
+			t.Errorf("%s: %q, %v", name, text, err)
+		}
+	}
+}
