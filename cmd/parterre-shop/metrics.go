@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
@@ -18,6 +19,7 @@ import (
 
 	"github.com/parterre/parterre/internal/guard"
 	"github.com/parterre/parterre/internal/httpserver"
+	"github.com/parterre/parterre/internal/sqlcount"
 )
 
 // exporter has the metrics of all shops of this process. The zero value is ready.
@@ -61,8 +63,21 @@ func (e *exporter) handler() http.Handler {
 	process := prometheus.NewRegistry()
 	e.ports = process
 	process.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	process.MustRegister(counter(statementsMetric, "SQL statements, without begin and commit.", &sqlcount.Statements),
+		counter(transactionsMetric, "Transactions, also if they share a commit.", &sqlcount.Transactions))
 	return promhttp.HandlerFor(prometheus.Gatherers{process, e},
 		promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError})
+}
+
+// These metrics count for all shops of the process together.
+const (
+	statementsMetric   = "parterre_shop_database_statements_total"
+	transactionsMetric = "parterre_shop_database_transactions_total"
+)
+
+func counter(name, help string, count *atomic.Uint64) prometheus.Collector {
+	return prometheus.NewCounterFunc(prometheus.CounterOpts{Name: name, Help: help},
+		func() float64 { return float64(count.Load()) })
 }
 
 // listen serves the metrics at an address until ctx ends; "" = nowhere.

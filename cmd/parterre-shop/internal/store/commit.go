@@ -6,6 +6,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/internal/guard"
+	"github.com/parterre/parterre/internal/sqlcount"
 )
 
 // commit is a function that waits for a transaction.
@@ -23,6 +24,7 @@ func (s *Store) Tx(do func(*sql.Tx) error) error {
 }
 
 func (s *Store) write(unguarded func(*sql.Tx) error) error {
+	sqlcount.Transactions.Add(1)
 	do := func(tx *sql.Tx) error {
 		return guard.Task(s.log, "a transaction").Run(func() error { return unguarded(tx) })
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/internal/guard"
+	"github.com/parterre/parterre/internal/sqlcount"
 )
 
 //go:embed schema/*.sql
@@ -96,7 +97,7 @@ func openSQLite(file string) (*sql.DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	return sql.OpenDB(statementKeeper{connector}), nil
+	return sql.OpenDB(sqlcount.Connector{Connector: statementKeeper{connector}}), nil
 }
 
 // makePrivate makes a file that others cannot read, if there is none. SQLite gives its other files the same rights. An
