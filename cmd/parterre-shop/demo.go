@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,10 +35,17 @@ type demo struct {
 	box   *mailbox.Mailbox
 	// manager is the API key of the theatre's manager.
 	manager string
+	shopKey string                                         // the shop's API key
 	open    func(ctx context.Context, binary string) error // puts something on sale, with the help of parterre
 	// describe fills the shop's database and texts; nil = they stay empty.
 	describe func(ctx context.Context, dir string) error
 	today    time.Time
+
+	node      string   // the binary of the nodes; "" = parterre, beside this program
+	addresses []string // of the shop and what is around it; nil = from port on
+	cluster   *nodes.Cluster
+	// serveShop serves the shop until the context ends; nil = it runs in this process.
+	serveShop func(ctx context.Context, dir string) error
 }
 
 const (
@@ -84,9 +92,15 @@ func (d *demo) flags(f *pflag.FlagSet) {
 const (
 	paymentPort = 1
 	mailboxPort = 2
+	metricsPort = 3 // only in a rush
 )
 
-func (d *demo) at(port int) string { return fmt.Sprintf("127.0.0.1:%d", d.port+port) }
+func (d *demo) at(port int) string {
+	if d.addresses != nil {
+		return d.addresses[port]
+	}
+	return fmt.Sprintf("127.0.0.1:%d", d.port+port)
+}
 
 // start runs everything in a temporary directory, and leaves nothing behind.
 func (d *demo) start(ctx context.Context) (err error) {
@@ -99,7 +113,7 @@ func (d *demo) start(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	binary := filepath.Join(filepath.Dir(self), "parterre")
+	binary := cmp.Or(d.node, filepath.Join(filepath.Dir(self), "parterre"))
 	cluster, err := nodes.Start(nodes.Options{
 		Binary: binary, Dir: filepath.Join(dir, "nodes"), Count: 3,
 		Args: []string{"--log-level", "error", "--trusted-proxies", "127.0.0.1"},
@@ -111,7 +125,7 @@ func (d *demo) start(ctx context.Context) (err error) {
 	if err := cluster.WaitReady(ctx); err != nil {
 		return err
 	}
-	d.endpoints = cluster.Endpoints()
+	d.cluster, d.endpoints = cluster, cluster.Endpoints()
 	if d.core, err = cli.Client("parterre-shop", d.endpoints, ""); err != nil {
 		return err
 	}
@@ -138,7 +152,7 @@ func (d *demo) makeKeys(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.core = d.core.As(shop.Secret)
+	d.core, d.shopKey = d.core.As(shop.Secret), shop.Secret
 	return nil
 }
 
@@ -168,7 +182,10 @@ func (d *demo) serveAll(ctx context.Context, dir string) error {
 	d.bank.Webhook, d.bank.WebhookSecret = d.url+"/webhooks/payment", d.webhookSecret
 	d.provider = &pay.Stripe{URL: "http://" + d.at(paymentPort), HTTP: http.DefaultClient}
 	d.mailServer, d.from = "smtp://"+mails.Addr().String(), "Parterre <tickets@shop.example>"
-	d.database, d.keys = filepath.Join(dir, "shop.db"), filepath.Join(dir, "shop.keys")
+	d.database, d.keys = cmp.Or(d.database, filepath.Join(dir, "shop.db")), filepath.Join(dir, "shop.keys")
+	if d.serveShop != nil {
+		return d.serveShop(ctx, dir)
+	}
 	d.fonts = new(pdf.Fonts).AndSystem()
 	d.zone, d.returns, d.notify.Delay = time.Local, 24*time.Hour, 5*time.Second
 	if d.describe != nil {

@@ -63,17 +63,12 @@ func (e *exporter) handler() http.Handler {
 	process := prometheus.NewRegistry()
 	e.ports = process
 	process.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-	process.MustRegister(counter(statementsMetric, "SQL statements, without begin and commit.", &sqlcount.Statements),
-		counter(transactionsMetric, "Transactions, also if they share a commit.", &sqlcount.Transactions))
+	process.MustRegister(
+		counter(sqlcount.StatementsMetric, "SQL statements, without begin and commit.", &sqlcount.Statements),
+		counter(sqlcount.TransactionsMetric, "Transactions, also if they share a commit.", &sqlcount.Transactions))
 	return promhttp.HandlerFor(prometheus.Gatherers{process, e},
 		promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError})
 }
-
-// These metrics count for all shops of the process together.
-const (
-	statementsMetric   = "parterre_shop_database_statements_total"
-	transactionsMetric = "parterre_shop_database_transactions_total"
-)
 
 func counter(name, help string, count *atomic.Uint64) prometheus.Collector {
 	return prometheus.NewCounterFunc(prometheus.CounterOpts{Name: name, Help: help},

@@ -160,11 +160,7 @@ func (r *replayed) print(result *replay.Result) {
 
 // compare waits until the last purchases are settled.
 func (r *replayed) compare(ctx context.Context) error {
-	var names []string
-	for _, e := range r.events {
-		names = append(names, e.Name)
-	}
-	totals, err := replay.Agree(ctx, r.core, r.bank, names...)
+	totals, err := replay.Agree(ctx, r.core, r.bank, replay.Names(r.events)...)
 	if err != nil {
 		return err
 	}

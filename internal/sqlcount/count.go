@@ -12,6 +12,12 @@ import (
 // Statements and Transactions are the counts since the process began.
 var Statements, Transactions atomic.Uint64
 
+// The shop exports the counts under these names.
+const (
+	StatementsMetric   = "parterre_shop_database_statements_total"
+	TransactionsMetric = "parterre_shop_database_transactions_total"
+)
+
 func count(query string) {
 	switch word, _, _ := strings.Cut(query, " "); word {
 	case "begin", "begin;", "commit", "rollback", "savepoint", "release":

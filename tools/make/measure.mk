@@ -2,7 +2,7 @@
 
 ##@ Measurements
 .PHONY: record compare bench bench-long bench-go bench-http bench-browser availability restart rejoin shop-copying
-.PHONY: reports-speed
+.PHONY: reports-speed rush
 
 record: ## the on-sale of 15 November 2022 to scale, on a live page; about eleven minutes; RECORDFLAGS="--scale 25"
 	$(call compile,./cmd/parterre ./cmd/parterre-bench)
@@ -12,6 +12,13 @@ compare: ## the headline table on this machine beside the published one, with a 
 	$(call compile,./cmd/parterre ./cmd/parterre-compare)
 	$(if $(BESIDE),PGO=auto tools/with-old $(BESIDE) )./bin/parterre-compare --headline --report $(BENCHOUT) \
 		$(COMPAREFLAGS) $(if $(BESIDE),--old-binary)
+
+# The shop has no profile of its own, so an older one is built with its node's, as `make build` does.
+RUSH = $(if $(RUSHBUILD),WITH_SHOP=yes PGO=cmd/parterre/default.pgo tools/with-old $(RUSHBUILD) )./bin/parterre-shop rush \
+	$(RUSHFLAGS) $(if $(POSTGRES),--postgres "$$PARTERRE_TEST_POSTGRES") $(if $(RUSHBUILD),--binary)
+rush: ## tickets an hour through shop and nodes, and a purchase's cost; POSTGRES=yes, RUSHBUILD=85c52e85, RUSHFLAGS="--minutes 10"
+	$(call compile,./cmd/parterre ./cmd/parterre-shop)
+	$(if $(POSTGRES),tools/with-postgres sh -c '$(RUSH)',$(RUSH))
 
 bench: build ## Parterre beside the usual alternatives in under 10 minutes, with a page in ./bench-report
 	./bin/parterre-bench compare --short --report $(BENCHOUT)

@@ -29,8 +29,9 @@ var files embed.FS
 
 // Season is a season that begins some weeks after a day.
 type Season struct {
-	Today time.Time // in the shop's time zone
-	Seats int       // of the theatre
+	Today  time.Time // in the shop's time zone
+	Seats  int       // of the theatre
+	Unsold bool      // all places stay free
 }
 
 // Open makes the halls and events in the cluster, and sells some of their places.
@@ -99,6 +100,9 @@ func (s *Season) openDate(ctx context.Context, core *client.Client, sh *show, ha
 	settings.Prices = pricesIn(hall, settings.Prices)
 	if _, err := core.PutEvent(ctx, key, settings); err != nil {
 		return err
+	}
+	if s.Unsold {
+		return nil
 	}
 	return sell(ctx, core, key, sh.dates[i].sold)
 }

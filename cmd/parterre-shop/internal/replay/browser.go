@@ -2,6 +2,7 @@ package replay
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"io"
 	"net/http"
@@ -28,6 +29,7 @@ type browser struct {
 	known    bool   // it has the shop's scripts and the hall's drawing
 	name     string // of the purchase that begins on the page; "" = the page has to be opened first
 	token    string // of the seat map
+	revision string // of the seat map that it shows
 	quantity string // the field for the number of places: the first ticket type's, if there are some
 	visit    *visit
 }
@@ -47,6 +49,7 @@ func (f form) values() url.Values {
 type page struct {
 	at     *url.URL
 	status int
+	header http.Header
 	text   string
 }
 
@@ -58,6 +61,7 @@ var (
 	paymentLink  = regexp.MustCompile(`href="([^"]+/pay/[^"]+)"`)
 	ticketName   = regexp.MustCompile(`name="ticket" value="([^"]+)"`)
 	countField   = regexp.MustCompile(`name="(quantity|type:[^"]+)"`)
+	picture      = regexp.MustCompile(`<img[^>]* src="(/[^"]+)"`)
 	refresh      = regexp.MustCompile(`data-refresh="(\d+)"`)
 )
 
@@ -75,11 +79,16 @@ func (s *shopper) newBrowser(e *Event, v *visit) *browser {
 
 func (b *browser) path() string { return "/e/" + url.PathEscape(b.event.Name) }
 
-// open opens the event's page, and its seat map.
+// open opens the event's page, and its seat map. The first time the browser loads the page's pictures, too.
 func (b *browser) open() {
 	shown := b.get(eventPage, b.path())
 	b.name, b.token = find(purchaseName, shown.text), find(mapToken, shown.text)
 	b.quantity = find(countField, shown.text)
+	if !b.known {
+		for _, found := range picture.FindAllStringSubmatch(shown.text, -1) {
+			b.get("", found[1])
+		}
+	}
 	b.readMap()
 }
 
@@ -94,8 +103,26 @@ func (b *browser) readMap() {
 				b.get("", path)
 			}
 		}
-		b.get("", b.event.api()+"/seats")
+		b.revision = b.get("", b.event.api()+"/seats").header.Get("Parterre-Revision")
 	})
+}
+
+// followMap reads the changes of the seat map, as the open page does, until stop is called.
+func (b *browser) followMap() (stop func()) {
+	ctx, cancel := context.WithCancel(b.ctx)
+	answer, err := b.do(ctx, http.MethodGet, b.event.api()+"/live?after="+b.revision, "", nil)
+	if err != nil {
+		b.countError(noAnswer)
+		return cancel
+	}
+	if answer.StatusCode != http.StatusOK {
+		b.countError(answer.StatusCode)
+	}
+	go func() {
+		_, _ = io.Copy(io.Discard, answer.Body) // until it is stopped
+		_ = answer.Body.Close()
+	}()
+	return cancel
 }
 
 // choose holds places, by the form or by the map, and returns the cart's address; "" = the places are not available.
@@ -219,12 +246,26 @@ const noAnswer = 599
 
 func (b *browser) try(method, address, media string, body []byte) *page {
 	shown := &page{at: &url.URL{}, status: noAnswer}
+	answer, err := b.do(b.ctx, method, address, media, body)
+	if err != nil {
+		return shown
+	}
+	defer func() { _ = answer.Body.Close() }()
+	text, err := io.ReadAll(answer.Body)
+	if err != nil {
+		return shown
+	}
+	return &page{at: answer.Request.URL, status: answer.StatusCode, header: answer.Header, text: string(text)}
+}
+
+// do sends a request once, with the headers of a proxy and of the page's script.
+func (b *browser) do(ctx context.Context, method, address, media string, body []byte) (*http.Response, error) {
 	if strings.HasPrefix(address, "/") {
 		address = b.Shop + address
 	}
-	request, err := http.NewRequestWithContext(b.ctx, method, address, bytes.NewReader(body))
+	request, err := http.NewRequestWithContext(ctx, method, address, bytes.NewReader(body))
 	if err != nil {
-		return shown
+		return nil, err
 	}
 	request.Header.Set(AddressHeader, b.from)
 	if media != "" {
@@ -236,14 +277,5 @@ func (b *browser) try(method, address, media string, body []byte) *page {
 			request.Header.Set("Parterre-Pass", b.visit.pass)
 		}
 	}
-	answer, err := b.http.Do(request)
-	if err != nil {
-		return shown
-	}
-	defer func() { _ = answer.Body.Close() }()
-	text, err := io.ReadAll(answer.Body)
-	if err != nil {
-		return shown
-	}
-	return &page{at: answer.Request.URL, status: answer.StatusCode, text: string(text)}
+	return b.http.Do(request)
 }

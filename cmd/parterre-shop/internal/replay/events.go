@@ -30,6 +30,14 @@ type Event struct {
 // api returns the address under which the shop forwards the seat map's requests.
 func (e *Event) api() string { return "/v1/events/" + url.PathEscape(e.Name) }
 
+// Names returns the names of events.
+func Names(events []*Event) (names []string) {
+	for _, e := range events {
+		names = append(names, e.Name)
+	}
+	return names
+}
+
 // Front lists the charts and events that are on sale. A trace and a Copy implement it.
 type Front interface {
 	Charts() []trace.Chart

@@ -34,6 +34,18 @@ func (r *Result) AwaitMails(ctx context.Context, box *mailbox.Mailbox, budgets B
 	}
 }
 
+// RepeatedMails returns how many mails buyers got about their orders after the first one.
+func (r *Result) RepeatedMails(box *mailbox.Mailbox) (repeated int) {
+	mails := map[string]int{}
+	for _, m := range box.Mails() {
+		mails[orderLink.FindString(m.Text)]++
+	}
+	for order := range r.bought {
+		repeated += max(0, mails[orderLink.FindString(order)]-1)
+	}
+	return repeated
+}
+
 // firstMails returns when the first mail about each order came.
 func firstMails(box *mailbox.Mailbox) map[string]time.Time {
 	came := map[string]time.Time{}

@@ -29,15 +29,25 @@ func (s *shopper) note(b *browser, outcome string) {
 	s.outcomes[outcome]++
 }
 
+// WithoutTickets returns how many people came and got no tickets.
+func (r *Result) WithoutTickets() int { return r.came() - r.outcomes[sold] }
+
+func (r *Result) came() (people int) {
+	for _, n := range r.outcomes {
+		people += n
+	}
+	return people
+}
+
 // People says how many people came, and how their visits ended.
 func (r *Result) People() string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	came, parts := 0, []string{}
+	var parts []string
 	for _, outcome := range []string{sold, turnedAway, refused, late, declined, left} {
 		if n := r.outcomes[outcome]; n > 0 || outcome == sold {
-			came, parts = came+n, append(parts, fmt.Sprint(n, " ", outcome))
+			parts = append(parts, fmt.Sprint(n, " ", outcome))
 		}
 	}
-	return fmt.Sprintf("%d people came: %s", came, strings.Join(parts, ", "))
+	return fmt.Sprintf("%d people came: %s", r.came(), strings.Join(parts, ", "))
 }

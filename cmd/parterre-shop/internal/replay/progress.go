@@ -36,10 +36,6 @@ func (p *player) showProgress() (stop func()) {
 func (p *player) progress() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	came := 0
-	for _, n := range p.outcomes {
-		came += n
-	}
 	return fmt.Sprintf("%s: %d people have come, %d wait in line, %d have tickets",
-		time.Since(p.began).Round(time.Second), came, p.inLine.Load(), p.outcomes[sold])
+		time.Since(p.began).Round(time.Second), p.came(), p.inLine.Load(), p.outcomes[sold])
 }

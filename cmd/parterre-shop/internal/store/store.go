@@ -42,6 +42,19 @@ const connections = 16
 // Open opens a database, by a URL of PostgreSQL or the path of a file, and makes its tables. It waits until the
 // database can be reached.
 func Open(ctx context.Context, url string, keys *Keys, log *slog.Logger) (*Store, error) {
+	s, err := OpenAsIs(url, keys, log)
+	if err != nil {
+		return nil, err
+	}
+	if err = s.migrate(ctx, log); err != nil {
+		_ = s.Close()
+		return nil, fmt.Errorf("store: %w", err)
+	}
+	return s, nil
+}
+
+// OpenAsIs works like Open, but leaves the tables as they are: another version of the shop may have made them.
+func OpenAsIs(url string, keys *Keys, log *slog.Logger) (*Store, error) {
 	isSQLite := !isPostgres(url)
 	open := salesdb.OpenPostgres
 	if isSQLite {
@@ -54,10 +67,6 @@ func Open(ctx context.Context, url string, keys *Keys, log *slog.Logger) (*Store
 	db.SetMaxOpenConns(connections)
 	db.SetMaxIdleConns(connections)
 	s := &Store{DB: db, Keys: keys, log: log}
-	if err = s.migrate(ctx, log); err != nil {
-		_ = db.Close()
-		return nil, fmt.Errorf("store: %w", err)
-	}
 	if isSQLite {
 		s.commits = make(chan commit)
 		guard.Process("all writers would wait for ever; their functions have guards of their own").Go(s.commitTogether)

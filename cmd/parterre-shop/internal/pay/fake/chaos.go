@@ -52,6 +52,9 @@ const (
 	TotalLimit = 100
 )
 
+// OverTheLimit is the name under which [Provider.Counts] has the calls that were refused for these limits.
+const OverTheLimit = "over the limit"
+
 // admit reports whether a call is within the limits, and counts it if so.
 func (p *Provider) admit(route string) bool {
 	if p.Second == 0 {
@@ -62,7 +65,7 @@ func (p *Provider) admit(route string) bool {
 		p.admitted[name] = slices.DeleteFunc(p.admitted[name], func(t time.Time) bool { return at.Sub(t) >= p.Second })
 	}
 	if len(p.admitted[route]) >= RouteLimit || len(p.admitted[""]) >= TotalLimit {
-		p.counts["over the limit"]++
+		p.counts[OverTheLimit]++
 		return false
 	}
 	p.admitted[route], p.admitted[""] = append(p.admitted[route], at), append(p.admitted[""], at)

@@ -20,6 +20,7 @@ import (
 
 // Mailbox has the mails that came. Its settings are made before Serve.
 type Mailbox struct {
+	TextOnly bool        // it drops HTML, pictures and files, which would fill the memory in a long run
 	TLS      *tls.Config // for STARTTLS; nil = it has none
 	Password string      // of any user; "" = it needs no login
 	HasUTF8  bool        // it has the extension SMTPUTF8, which many providers lack

@@ -149,6 +149,9 @@ func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
 
 func (s *session) Data(r io.Reader) error {
 	m, err := parse(r)
+	if err == nil && s.box.TextOnly {
+		m.HTML, m.Pictures, m.Files = "", nil, nil
+	}
 	switch {
 	case err != nil:
 		return err

@@ -1,0 +1,117 @@
+package benchmark
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"text/tabwriter"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
+)
+
+// Format is the version of a report's JSON.
+const Format = 1
+
+// Names of the databases.
+const (
+	SQLite     = "SQLite"
+	PostgreSQL = "PostgreSQL"
+)
+
+// Report is the result of a run. The purchases of the warm-up are not in it.
+type Report struct {
+	Format        int    `json:"format"`
+	Build         string `json:"build"` // as the shop names itself
+	Database      string `json:"database"`
+	ProviderLimit string `json:"provider_limit"`
+	Cores         int    `json:"cores"`
+	Buyers        int    `json:"buyers"` // at once
+
+	Purchases      int     `json:"purchases"`
+	Seconds        float64 `json:"seconds"`
+	TicketsPerHour float64 `json:"tickets_per_hour"`
+	// MailSeconds is how long after the last purchase all mails were there, to a second.
+	MailSeconds float64 `json:"mail_seconds"`
+
+	// These figures are for one purchase. TotalMillis is the sum of shop, database and nodes, and is missing if the
+	// database is on another machine. SQL is missing if the shop does not count it.
+	ProcessorMillis map[string]float64 `json:"processor_millis"`
+	TotalMillis     *float64           `json:"total_millis,omitempty"`
+	SQL             *SQL               `json:"sql,omitempty"`
+	ProviderCalls   float64            `json:"provider_calls"`
+
+	ProviderRefusals int           `json:"provider_refusals"` // calls beyond its limit
+	Waits            []replay.Wait `json:"waits"`
+	Errors           []string      `json:"errors,omitempty"`   // that buyers met
+	Problems         []string      `json:"problems,omitempty"` // none = money, tickets and mails agree
+}
+
+// SQL is what a purchase asks of the database.
+type SQL struct {
+	Statements   float64 `json:"statements"`
+	Transactions float64 `json:"transactions"`
+}
+
+// SetCost divides what was used between two readings by the purchases, of which there must be some.
+func (r *Report) SetCost(before, after *Reading) {
+	purchases, total := float64(r.Purchases), 0.0
+	r.ProcessorMillis, r.SQL = map[string]float64{}, after.sqlSince(before, purchases)
+	for name, used := range after.used {
+		r.ProcessorMillis[name] = float64(used-before.used[name]) / float64(time.Millisecond) / purchases
+		if name != ownProgram {
+			total += r.ProcessorMillis[name]
+		}
+	}
+	if _, isMeasured := after.used[postgresProgram]; isMeasured || r.Database == SQLite {
+		r.TotalMillis = &total
+	}
+}
+
+// Print writes the report for people.
+func (r *Report) Print(w io.Writer) {
+	fmt.Fprintf(w, "%s on %s, %d cores, %d buyers at once, the provider's limit %s\n", r.Build, r.Database, r.Cores,
+		r.Buyers, r.ProviderLimit)
+	fmt.Fprintf(w, "%d purchases in %.1f s: %.1f a second, %.0f tickets an hour. The mails took %.0f s more.\n",
+		r.Purchases, r.Seconds, float64(r.Purchases)/r.Seconds, r.TicketsPerHour, r.MailSeconds)
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	r.printCost(table)
+	fmt.Fprintln(table, "\nbuyers waited for\ttimes\tmedian\tp99\tslowest")
+	for _, s := range r.Waits {
+		fmt.Fprintf(table, "%s\t%d\t%.0f ms\t%.0f ms\t%.0f ms\n", s.Step, s.Times, s.MedianMillis, s.P99Millis,
+			s.SlowestMillis)
+	}
+	_ = table.Flush() // to a reader's terminal
+	fmt.Fprintf(w, "\nThe provider refused %d calls for its limit.\n", r.ProviderRefusals)
+	for _, e := range r.Errors {
+		fmt.Fprintln(w, "Buyers met an error:", e)
+	}
+	if len(r.Errors) == 0 {
+		fmt.Fprintln(w, "No buyer met an error.")
+	}
+	if len(r.Problems) == 0 {
+		fmt.Fprintln(w, "Money, tickets and mails agree, purchase by purchase.")
+	}
+}
+
+func (r *Report) printCost(w io.Writer) {
+	fmt.Fprintln(w, "\na purchase takes\t")
+	for _, name := range slices.Sorted(maps.Keys(r.ProcessorMillis)) {
+		if name != ownProgram {
+			fmt.Fprintf(w, "%s\t%.1f ms of processor time\n", name, r.ProcessorMillis[name])
+		}
+	}
+	if r.TotalMillis == nil {
+		fmt.Fprintln(w, "together\tunknown: PostgreSQL's processes are not on this machine")
+	} else {
+		fmt.Fprintf(w, "together\t%.1f ms\n", *r.TotalMillis)
+	}
+	fmt.Fprintf(w, "buyers, provider and mail server\t%.1f ms besides\n", r.ProcessorMillis[ownProgram])
+	if r.SQL == nil {
+		fmt.Fprintln(w, "SQL\tunknown: this build does not count its statements")
+	} else {
+		fmt.Fprintf(w, "SQL\t%.1f statements, %.1f transactions\n", r.SQL.Statements, r.SQL.Transactions)
+	}
+	fmt.Fprintf(w, "payment provider\t%.1f calls\n", r.ProviderCalls)
+}

@@ -1,0 +1,47 @@
+//go:build peers
+
+package main
+
+import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/benchmark"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+)
+
+func TestARushIsMeasured(t *testing.T) {
+	t.Parallel()
+	node, err := buildNode()
+	if err != nil {
+		t.Fatal(err)
+	}
+	file := filepath.Join(t.TempDir(), "rush.json")
+	args := []string{"rush", "--purchases", "3", "--warm-up", "1", "--buyers", "2", "--seats", "100", "--json", file}
+	if storetest.OnPostgres {
+		args = append(args, "--postgres", storetest.Empty(t))
+	}
+	command := exec.CommandContext(t.Context(), os.Args[0], args...)
+	command.Env = append(os.Environ(), asShop+"=1", "PARTERRE="+node)
+	said, err := command.CombinedOutput()
+	t.Log(string(said))
+	if err != nil || !strings.Contains(string(said), "Money, tickets and mails agree") {
+		t.Fatal("the run has failed: ", err)
+	}
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var r benchmark.Report
+	if err := json.Unmarshal(text, &r); err != nil {
+		t.Fatal(err)
+	}
+	if r.Purchases != 3 || r.TicketsPerHour <= 0 || r.TotalMillis == nil || *r.TotalMillis <= 0 || len(r.Waits) == 0 ||
+		r.ProviderCalls < 2 || r.SQL == nil || r.SQL.Transactions < 1 || r.SQL.Statements <= r.SQL.Transactions {
+		t.Error(string(text))
+	}
+}

@@ -1,0 +1,78 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/parterre/parterre/actors/chart/venue"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+)
+
+// rushedShow is the show of the example's season that a rush buys further dates of.
+const rushedShow = "mozart:giovanni"
+
+// mostDates bounds the dates of a run.
+const mostDates = 500
+
+// buyersPerDate returns how many buyers fill two thirds of the hall. In a fuller hall, seats may not be side by side.
+func (r *rushed) buyersPerDate() int { return r.seats * 2 / 3 / replay.Party }
+
+func (r *rushed) dates() int { return 1 + (r.warmUp+r.purchases-1)/r.buyersPerDate() }
+
+func (r *rushed) checkSeats() error {
+	switch {
+	case r.seats < venue.MinSeats || r.seats > venue.MaxSeats:
+		return fmt.Errorf("--seats must be %d to %d", venue.MinSeats, venue.MaxSeats)
+	case r.dates() > mostDates:
+		return fmt.Errorf("the run needs more than %d dates of this hall: give more --seats", mostDates)
+	}
+	return nil
+}
+
+// openDates puts the example's season on sale, and as many further dates of one show as the run needs. Nothing is sold
+// yet, so the shop has no sales to copy while it is measured.
+func (r *rushed) openDates(ctx context.Context, _ string) error {
+	r.today = time.Now()
+	season := r.season()
+	season.Unsold = true
+	if err := season.Open(ctx, r.core); err != nil {
+		return err
+	}
+	date, err := replay.ReadCopy(ctx, r.core, rushedShow)
+	if err != nil {
+		return err
+	}
+	for i := range r.dates() {
+		date.Event.Event = fmt.Sprint(rushedShow, "-", i+1)
+		opened, err := replay.Open(ctx, r.core, date, 1)
+		if err != nil {
+			return err
+		}
+		r.events = append(r.events, opened...)
+	}
+	return nil
+}
+
+// describeDates stores the season's texts and pictures in the tables that the shop has made.
+func (r *rushed) describeDates() (err error) {
+	keys, err := store.ReadKeys(r.keys)
+	if err != nil {
+		return err
+	}
+	db, err := store.OpenAsIs(r.database, keys, r.log)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, db.Close()) }()
+	date := setting.Show{DateOf: setting.ShowScope(rushedShow)}
+	for _, e := range r.events {
+		if err := date.Save(db, e.Name, setting.DateOfColumn); err != nil {
+			return err
+		}
+	}
+	return r.season().Describe(db)
+}

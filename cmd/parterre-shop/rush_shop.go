@@ -1,0 +1,151 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/parterre/parterre/bench/process"
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/benchmark"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/example"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/internal/guard"
+)
+
+// startLimit bounds the start of the shop, and its end.
+const startLimit = 2 * time.Minute
+
+// findPrograms finds the binaries of node and shop, and free ports.
+func (r *rushed) findPrograms(ctx context.Context) (err error) {
+	if r.node == "" {
+		if r.node, err = cli.NodeBinary(); err == nil {
+			r.shop, err = os.Executable()
+		}
+	} else if r.node, err = filepath.Abs(r.node); err == nil {
+		r.shop = filepath.Join(filepath.Dir(r.node), "parterre-shop")
+	}
+	if err != nil {
+		return err
+	}
+	version, err := exec.CommandContext(ctx, r.shop, "version").Output()
+	if err != nil {
+		return fmt.Errorf("the shop cannot be started: %w", err)
+	}
+	r.report.Build = strings.TrimSpace(string(version))
+	r.addresses = make([]string, metricsPort+1)
+	for i := range r.addresses {
+		if r.addresses[i], err = process.FreeAddress(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkPostgres finds the server of --postgres, and refuses a database that a shop has used.
+func (r *rushed) checkPostgres(ctx context.Context) (err error) {
+	if r.database == "" {
+		return nil
+	}
+	if !strings.HasPrefix(r.database, "postgres") && !strings.HasPrefix(r.database, "host=") {
+		return errors.New("--postgres: write a URL, as postgres://user@localhost/rush")
+	}
+	isUsed, err := store.Probe(ctx, r.database, nil)
+	if isUsed {
+		return errors.New("--postgres: a shop has used this database: name a new one")
+	}
+	if err == nil {
+		r.meter.Postgres, err = benchmark.FindPostgres(ctx, r.database)
+	}
+	if err != nil {
+		return fmt.Errorf("--postgres: %w", err)
+	}
+	r.report.Database = benchmark.PostgreSQL
+	return nil
+}
+
+// measureShop runs the shop twice. The first run makes the tables, so that an older build has its own indexes.
+func (r *rushed) measureShop(ctx context.Context, dir string) error {
+	r.texts = filepath.Join(dir, "texts")
+	if err := example.WriteTexts(r.texts); err != nil {
+		return err
+	}
+	if err := r.withShop(ctx, func(context.Context) error { return nil }); err != nil {
+		return err
+	}
+	if err := r.describeDates(); err != nil {
+		return err
+	}
+	return r.withShop(ctx, r.measure)
+}
+
+// withShop starts the shop's process, calls do once it serves, and stops it. If the shop ends, so does do's context.
+func (r *rushed) withShop(ctx context.Context, do func(context.Context) error) error {
+	shop, err := process.Launch(r.shopCommand())
+	if err != nil {
+		return err
+	}
+	defer shop.Kill()
+	if err := process.Await(ctx, startLimit, r.askShop, shop); err != nil {
+		return err
+	}
+	r.meter.Shop, r.meter.Metrics, r.meter.Nodes = shop.PID(), r.at(metricsPort), r.cluster.Nodes
+	running, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	guard.Task(r.log, "watching the shop").Go(func() { stop(errors.Join(errShopEnded, shop.Err())) })
+	if err := do(running); err != nil {
+		return cmp.Or(context.Cause(running), err)
+	}
+	limited, cancel := context.WithTimeout(ctx, startLimit)
+	defer cancel()
+	return shop.Stop(limited, syscall.SIGTERM)
+}
+
+var errShopEnded = errors.New("the shop has ended in the middle of the run")
+
+func (r *rushed) shopCommand() process.Command {
+	return process.Command{
+		Name: "the shop", Path: r.shop,
+		Args: []string{
+			"serve", "--http", r.listen, "--url", r.url, "--metrics", r.at(metricsPort), "--keys", r.keys,
+			"--endpoints", strings.Join(r.endpoints, ","), "--stripe", "http://" + r.at(paymentPort),
+			"--texts", r.texts, "--address-header", replay.AddressHeader, "--returns", "24h",
+		},
+		Env: []string{
+			cli.KeyVariable + "=" + r.shopKey, databaseVariable + "=" + r.database, mailVariable + "=" + r.mailServer,
+			stripeVariable + "=sk_test_rush", webhookVariable + "=" + r.webhookSecret,
+			analyticsVariable + "=", helpDeskVariable + "=", // real services must not hear of these purchases
+		},
+		Log: func(_, line string) {
+			if !strings.Contains(line, `"level":"INFO"`) {
+				fmt.Fprintln(r.std.Err, line)
+			}
+		},
+	}
+}
+
+// askShop returns nil if the shop shows its front page.
+func (r *rushed) askShop(ctx context.Context) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, r.url, http.NoBody)
+	if err != nil {
+		return err
+	}
+	answer, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = answer.Body.Close() }()
+	if answer.StatusCode != http.StatusOK {
+		return errors.New(answer.Status)
+	}
+	return nil
+}
