@@ -43,6 +43,7 @@ type demo struct {
 
 	node      string   // the binary of the nodes; "" = parterre, beside this program
 	addresses []string // of the shop and what is around it; nil = from port on
+	smtp      string   // the address at which the mailbox takes mails; "" = any port
 	cluster   *nodes.Cluster
 	// serveShop serves the shop until the context ends; nil = it runs in this process.
 	serveShop func(ctx context.Context, dir string) error
@@ -93,6 +94,7 @@ const (
 	paymentPort = 1
 	mailboxPort = 2
 	metricsPort = 3 // only in a rush
+	smtpPort    = 3 // only for a shop that exists
 )
 
 func (d *demo) at(port int) string {
@@ -163,7 +165,7 @@ func (d *demo) serveAll(ctx context.Context, dir string) error {
 		return err
 	}
 	d.files.clients /= 3 // for each of the three ports
-	mails, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
+	mails, err := (&net.ListenConfig{}).Listen(ctx, "tcp", cmp.Or(d.smtp, "127.0.0.1:0"))
 	if err != nil {
 		return err
 	}

@@ -31,8 +31,9 @@ type replayed struct {
 	speed   float64
 	budgets map[string]string
 
-	limits replay.Budgets
-	events []*replay.Event
+	limits      replay.Budgets
+	events      []*replay.Event
+	paymentHost string // the only payment page that buyers may open; "" = any
 }
 
 func newReplay(std cli.Streams) *cobra.Command {
@@ -130,9 +131,15 @@ func (r *replayed) playTrace(ctx context.Context) (*replay.Result, error) {
 		return nil, err
 	}
 	defer func() { _ = file.Close() }() // it was only read
-	return replay.Play(ctx, &replay.Options{
-		Source: source, Events: r.events, Speed: r.speed, Shop: r.url, Core: r.core, Progress: r.std.Err,
-	})
+	o := r.options()
+	o.Source = source
+	return replay.Play(ctx, o)
+}
+
+func (r *replayed) options() *replay.Options {
+	return &replay.Options{
+		Events: r.events, Speed: r.speed, Shop: r.url, Provider: r.paymentHost, Core: r.core, Progress: r.std.Err,
+	}
 }
 
 func (r *replayed) play(ctx context.Context) error {

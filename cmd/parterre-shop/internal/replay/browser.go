@@ -60,6 +60,7 @@ var (
 	cartForm     = regexp.MustCompile(`action="([^"]+)/checkout"`)
 	paymentLink  = regexp.MustCompile(`href="([^"]+/pay/[^"]+)"`)
 	ticketName   = regexp.MustCompile(`name="ticket" value="([^"]+)"`)
+	ticketCode   = regexp.MustCompile(`<svg class="(code)"`)
 	countField   = regexp.MustCompile(`name="(quantity|type:[^"]+)"`)
 	picture      = regexp.MustCompile(`<img[^>]* src="(/[^"]+)"`)
 	refresh      = regexp.MustCompile(`data-refresh="(\d+)"`)
@@ -170,7 +171,7 @@ func (b *browser) checkOut(order, mail string) (payment string) {
 
 // pay pays, and reports whether the buyer got tickets.
 func (b *browser) pay(payment, card string) (hasTickets bool) {
-	b.time(ticketPage, func() { hasTickets = b.await(b.send("", payment, form{"card": card}), ticketName) != "" })
+	b.time(ticketPage, func() { hasTickets = b.await(b.send("", payment, form{"card": card}), ticketCode) != "" })
 	return hasTickets
 }
 

@@ -12,6 +12,9 @@
 // devices, and does everything as much later. After the sale, the mails with the tickets are looked for, and phones at
 // the gate let everybody in.
 //
+// In a shop that exists, the event itself is sold. [Try] makes one purchase first, and browsers reach no payment page
+// but the simulated one.
+//
 // [Rush] uses the same shoppers and browsers without a trace: a fixed number of buyers act at once, and each makes one
 // purchase. Only these browsers follow the live seat map, since a trace does not say when a page is closed.
 //

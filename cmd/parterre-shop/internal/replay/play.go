@@ -20,6 +20,8 @@ type Options struct {
 	Speed  float64  // how many times faster than the trace
 	Shop   string   // its address
 	Core   *client.Client
+	// Provider is the host and port of the only payment page that browsers may open; "" = they open any.
+	Provider string
 	// Progress gets a line every few seconds; nil = nothing is shown.
 	Progress io.Writer
 }
@@ -60,6 +62,13 @@ func withPlayer(ctx context.Context, o *Options, play func(*player) error) (*Res
 }
 
 func newPlayer(ctx context.Context, o *Options, network http.RoundTripper) (*player, error) {
+	if o.Provider != "" {
+		fenced, err := newFence(network, o)
+		if err != nil {
+			return nil, err
+		}
+		network = fenced
+	}
 	line, err := client.New(client.Options{Endpoints: []string{o.Shop}, HTTP: &http.Client{Transport: network}})
 	return &player{Options: o, ctx: ctx, began: time.Now(), network: network, line: line, Result: newResult()}, err
 }

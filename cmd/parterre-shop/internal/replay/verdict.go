@@ -35,8 +35,8 @@ func (r *Result) Verdict(places client.Counts, problems []string) (string, error
 	switch {
 	case len(problems) > 0:
 		return text, fmt.Errorf("this would have broken:\n- %s", strings.Join(problems, "\n- "))
-	case r.Sold() == 0:
-		return text, errors.New("the rehearsal shows nothing: nobody had tickets, so mails and gates were not tried")
+	case r.outcomes[sold] == 0: // the purchase of a bot or of Try is not enough
+		return text, errors.New("the rehearsal shows nothing: nobody had tickets, of all the people who came")
 	case unsold > 0:
 		return text + fmt.Sprintf("Nothing would have broken in the sale of these %d places. "+
 			"The sale of the other %d was not rehearsed.\n", places.Sold, unsold), nil

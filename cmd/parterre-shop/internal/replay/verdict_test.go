@@ -20,13 +20,15 @@ func TestTheVerdictIsAboutWhatWasSold(t *testing.T) {
 			places: client.Counts{Sold: 30, Held: 2, Free: 58}, turnedAway: 274,
 			says: []string{"30 of 90", "274 people were not let in", "these 30 places", "other 60 was not rehearsed"},
 		},
-		"no sale":   {places: client.Counts{Free: 90}, says: []string{"more visitors"}, fails: "nobody had tickets"},
-		"a problem": {places: client.Counts{Sold: 90}, problems: []string{"no mail"}, fails: "broken:\n- no mail"},
+		"no sale":      {places: client.Counts{Free: 90}, says: []string{"more visitors"}, fails: "nobody had tickets"},
+		"a trial only": {places: client.Counts{Sold: 1, Free: 89}, fails: "nobody had tickets"},
+		"a problem":    {places: client.Counts{Sold: 90}, problems: []string{"no mail"}, fails: "broken:\n- no mail"},
 	} {
 		r := newResult()
 		r.outcomes[turnedAway] = c.turnedAway
 		if c.places.Sold > 0 {
 			r.sell("/o/1")
+			r.outcomes[sold] = int(c.places.Sold) / Party
 		}
 		text, err := r.Verdict(c.places, c.problems)
 		for _, want := range c.says {

@@ -1,0 +1,67 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
+)
+
+// checkExisting checks the flags for a rehearsal in a shop that exists.
+func (r *rehearsed) checkExisting() error {
+	address, err := url.Parse(r.existing)
+	switch {
+	case r.existing == "" && r.maySell:
+		return errors.New("--sell-its-seats needs --shop")
+	case r.existing == "":
+		return nil
+	case err != nil || address.Host == "" || address.Scheme != "http" && address.Scheme != "https":
+		return errors.New("--shop: write the shop's --url, as https://test.theatre.example")
+	case r.event == "":
+		return errors.New("--shop needs an --event")
+	case r.speed != 1:
+		return errors.New("--shop needs --speed 1, since its holds and its waiting room keep their times")
+	case !r.maySell:
+		return fmt.Errorf("--shop sells the seats of %s itself, for good: if it is an event for tests, add "+
+			"--sell-its-seats", r.event)
+	}
+	return nil
+}
+
+// playInExisting sells the event in a shop that exists. The crowd comes only after one purchase has shown that the shop
+// uses the rehearsal's payment provider and mail server.
+func (r *rehearsed) playInExisting(ctx context.Context, _ string) error {
+	event, err := r.copied.Original()
+	if err = errors.Join(err, r.checkTrace()); err != nil {
+		return err
+	}
+	r.events, r.url, r.paymentHost = []*replay.Event{event}, strings.TrimRight(r.existing, "/"), r.at(paymentPort)
+	r.bank.Webhook = r.url + "/webhooks/payment"
+	places, err := replay.CountPlaces(ctx, r.core, r.events)
+	if err != nil {
+		return err
+	}
+	if places.Sold > 0 {
+		return fmt.Errorf("%s has sold %d places, so it may be real: make a new event for each rehearsal", event.Name,
+			places.Sold)
+	}
+	if _, err := replay.Compare(ctx, r.core, r.bank, event.Name); err != nil {
+		return fmt.Errorf("the event's orders cannot be read: %w", err)
+	}
+	fmt.Fprintln(r.std.Out, "One buyer tries the shop.")
+	if r.trial, err = replay.Try(ctx, r.options()); err != nil {
+		return err
+	}
+	if r.trial.Sold() == 0 {
+		return fmt.Errorf("the first buyer got no ticket, so the rehearsal ends: put %s on sale, and start the shop "+
+			"with --url %s --stripe http://%s", event.Name, r.url, r.paymentHost)
+	}
+	if r.trial.AwaitMails(ctx, r.box, r.limits) > 0 {
+		return fmt.Errorf("the first buyer got no mail, so the rehearsal ends: start the shop with %s=%s",
+			mailVariable, r.mailServer)
+	}
+	return r.play(ctx)
+}

@@ -1,0 +1,92 @@
+package main
+
+import (
+	"net/http/httptest"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// rehearsalIn returns the rehearsal of a few visitors in a shop that exists. Its payment provider is at an address.
+func rehearsalIn(t *testing.T, s *street, provider string) (*rehearsed, *strings.Builder) {
+	t.Helper()
+	r := &rehearsed{replayed: &replayed{demo: &demo{}, speed: 60}, existing: s.shop}
+	r.crowd = replay.Crowd{PerPlace: 0.03, Minutes: 5}
+	r.addresses = []string{"", strings.TrimPrefix(provider, "http://")}
+	said := &strings.Builder{}
+	r.bank, r.box, r.core, r.std.Out, r.limits = s.bank, s.box, s.core, said, replay.DefaultBudgets()
+	for step := range r.limits { // how busy this machine is, is not tested
+		r.limits[step] = patience
+	}
+	var err error
+	if r.copied, err = replay.ReadCopy(t.Context(), r.core, shoptest.Event); err != nil {
+		t.Fatal(err)
+	}
+	err = r.makeTrace(t.Context())
+	t.Cleanup(func() { _ = os.Remove(r.trace) })
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r, said
+}
+
+func TestARehearsalSellsAnUnsoldEventInAShopThatExists(t *testing.T) {
+	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.returns, c.addressHeader = 0, replay.AddressHeader })
+	r, said := rehearsalIn(t, s, s.provider.(*pay.Stripe).URL)
+	err := r.playInExisting(t.Context(), "")
+	if err != nil && !strings.HasPrefix(err.Error(), "this would have broken") { // as it may on a busy machine
+		t.Fatal(err)
+	}
+	t.Log(said)
+	for _, want := range []string{"agree, purchase by purchase", "gates are NOT rehearsed", "places were sold"} {
+		if !strings.Contains(said.String(), want) {
+			t.Errorf("the report does not say %q", want)
+		}
+	}
+	if err := r.playInExisting(t.Context(), ""); err == nil || !strings.Contains(err.Error(), "it may be real") {
+		t.Errorf("an event with sales was not refused: %v", err)
+	}
+}
+
+func TestARehearsalPaysWithNoOtherProvider(t *testing.T) {
+	s := open(t)
+	own := fake.New()
+	server := httptest.NewServer(own)
+	defer server.Close()
+	r, _ := rehearsalIn(t, s, server.URL)
+	r.bank = own
+	if err := r.playInExisting(t.Context(), ""); err == nil || !strings.Contains(err.Error(), "--stripe "+server.URL) {
+		t.Errorf("the rehearsal did not end at its first buyer: %v", err)
+	}
+	books := s.bank.Books()
+	for purchase, money := range books {
+		if money != (fake.Money{}) {
+			t.Errorf("%s: the shop's provider has %+v", purchase, money)
+		}
+	}
+	places, err := s.core.Availability(t.Context(), shoptest.Event, client.Strong())
+	if err != nil || places.Total.Sold > 0 || len(books) != 1 {
+		t.Errorf("%d payments were begun; %+v, %v", len(books), places, err)
+	}
+}
+
+func TestAShopThatExistsSellsNothingUnasked(t *testing.T) {
+	const shop = "http://127.0.0.1:8090"
+	for want, r := range map[string]*rehearsed{
+		"add --sell-its-seats": {existing: shop, event: "gala"},
+		"needs an --event":     {existing: shop, maySell: true},
+		"the shop's --url":     {existing: "theatre.example", event: "gala", maySell: true},
+		"needs --shop":         {event: "gala", maySell: true},
+	} {
+		r.replayed = &replayed{speed: 1}
+		if err := r.checkExisting(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v, want %q", err, want)
+		}
+	}
+}
