@@ -78,6 +78,26 @@ func TestAVisitorWhoIsNotLetInCountsOnceAndLeaves(t *testing.T) {
 	})
 }
 
+// brokenProxy answers every request with 502.
+type brokenProxy struct{}
+
+func (brokenProxy) RoundTrip(r *http.Request) (*http.Response, error) {
+	return &http.Response{StatusCode: http.StatusBadGateway, Body: http.NoBody, Request: r}, nil
+}
+
+func TestAWaitingRoomThatFailsIsAnError(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, err := newPlayer(t.Context(), &Options{Speed: 1, Shop: "http://shop.test"}, brokenProxy{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		p.waiting = t.Context()
+		if p.queue("gala", &visit{}) || len(p.Errors()) != 1 {
+			t.Errorf("the errors are %q", p.Errors())
+		}
+	})
+}
+
 func TestNobodyWaitsForAnActionThatCannotHappen(t *testing.T) {
 	for name, c := range map[string]struct {
 		last trace.Record
