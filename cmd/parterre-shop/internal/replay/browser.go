@@ -60,7 +60,7 @@ var (
 	cartForm     = regexp.MustCompile(`action="([^"]+)/checkout"`)
 	paymentLink  = regexp.MustCompile(`href="([^"]+/pay/[^"]+)"`)
 	ticketName   = regexp.MustCompile(`name="ticket" value="([^"]+)"`)
-	ticketCode   = regexp.MustCompile(`<svg class="(code)"`)
+	shownTicket  = regexp.MustCompile(`<li class="(ticket)"`) // its code may wait for answers to questions
 	countField   = regexp.MustCompile(`name="(quantity|type:[^"]+)"`)
 	picture      = regexp.MustCompile(`<img[^>]* src="(/[^"]+)"`)
 	refresh      = regexp.MustCompile(`data-refresh="(\d+)"`)
@@ -171,7 +171,7 @@ func (b *browser) checkOut(order, mail string) (payment string) {
 
 // pay pays, and reports whether the buyer got tickets.
 func (b *browser) pay(payment, card string) (hasTickets bool) {
-	b.time(ticketPage, func() { hasTickets = b.await(b.send("", payment, form{"card": card}), ticketCode) != "" })
+	b.time(ticketPage, func() { hasTickets = b.await(b.send("", payment, form{"card": card}), shownTicket) != "" })
 	return hasTickets
 }
 
