@@ -32,7 +32,7 @@ func (r *rehearsed) checkExisting() error {
 }
 
 // playInExisting sells the event in a shop that exists. The crowd comes only after one purchase has shown that the shop
-// uses the rehearsal's payment provider and mail server.
+// uses the rehearsal's payment provider and mail server, and the cluster in which the event was found unsold.
 func (r *rehearsed) playInExisting(ctx context.Context, _ string) error {
 	event, err := r.copied.Original()
 	if err = errors.Join(err, r.checkTrace()); err != nil {
@@ -51,17 +51,36 @@ func (r *rehearsed) playInExisting(ctx context.Context, _ string) error {
 	if _, err := replay.Compare(ctx, r.core, r.bank, event.Name); err != nil {
 		return fmt.Errorf("the event's orders cannot be read: %w", err)
 	}
+	if err := r.tryShop(ctx, event.Name); err != nil {
+		return err
+	}
+	return r.play(ctx)
+}
+
+// tryShop makes one purchase, and returns an error unless it has reached the rehearsal's provider, cluster and mailbox.
+func (r *rehearsed) tryShop(ctx context.Context, event string) (err error) {
 	fmt.Fprintln(r.std.Out, "One buyer tries the shop.")
 	if r.trial, err = replay.Try(ctx, r.options()); err != nil {
 		return err
 	}
 	if r.trial.Sold() == 0 {
+		if met := r.trial.Errors(); len(met) > 0 {
+			fmt.Fprintln(r.std.Out, "The buyer met errors:", strings.Join(met, "; "))
+		}
 		return fmt.Errorf("the first buyer got no ticket, so the rehearsal ends: put %s on sale, and start the shop "+
-			"with --url %s --stripe http://%s", event.Name, r.url, r.paymentHost)
+			"with --url %s --stripe http://%s", event, r.url, r.paymentHost)
 	}
-	if r.trial.AwaitMails(ctx, r.box, r.limits) > 0 {
-		return fmt.Errorf("the first buyer got no mail, so the rehearsal ends: start the shop with %s=%s",
-			mailVariable, r.mailServer)
+	places, err := replay.CountPlaces(ctx, r.core, r.events)
+	if err != nil {
+		return err
 	}
-	return r.play(ctx)
+	if places.Sold == 0 {
+		return fmt.Errorf("the shop has sold one place of %s in another cluster, so the rehearsal ends: cancel that "+
+			"order, and give the shop's own --endpoints", event)
+	}
+	if r.trial.AwaitMails(ctx, r.box, r.limits) > 0 && ctx.Err() == nil {
+		return fmt.Errorf("the first buyer got no mail, so the rehearsal ends: start the shop with %s=%s, and make "+
+			"a new event", mailVariable, r.mailServer)
+	}
+	return ctx.Err()
 }

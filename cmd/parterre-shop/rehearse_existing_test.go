@@ -71,8 +71,22 @@ func TestARehearsalPaysWithNoOtherProvider(t *testing.T) {
 		}
 	}
 	places, err := s.core.Availability(t.Context(), shoptest.Event, client.Strong())
-	if err != nil || places.Total.Sold > 0 || len(books) != 1 {
+	if err != nil || places.Total.Sold+places.Total.Held > 0 || len(books) != 1 {
 		t.Errorf("%d payments were begun; %+v, %v", len(books), places, err)
+	}
+}
+
+func TestARehearsalEndsIfTheShopSellsInAnotherCluster(t *testing.T) {
+	s := open(t)
+	r, _ := rehearsalIn(t, s, s.provider.(*pay.Stripe).URL)
+	other, err := client.New(client.Options{Endpoints: []string{shoptest.StartSecondNode(t)}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer other.Close()
+	r.core = other
+	if err := r.playInExisting(t.Context(), ""); err == nil || !strings.Contains(err.Error(), "another cluster") {
+		t.Errorf("the rehearsal did not end at its first buyer: %v", err)
 	}
 }
 
