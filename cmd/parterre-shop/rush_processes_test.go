@@ -4,12 +4,15 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
+	"github.com/parterre/parterre/cmd/parterre-relay/salesdb/pgtest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/benchmark"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 )
@@ -43,5 +46,24 @@ func TestARushIsMeasured(t *testing.T) {
 	if r.Purchases != 3 || r.TicketsPerHour <= 0 || r.TotalMillis == nil || *r.TotalMillis <= 0 || len(r.Waits) == 0 ||
 		r.ProviderCalls < 2 || r.SQL == nil || r.SQL.Transactions < 1 || r.SQL.Statements <= r.SQL.Transactions {
 		t.Error(string(text))
+	}
+}
+
+func TestARushRefusesTheDatabaseOfARelay(t *testing.T) {
+	t.Parallel()
+	r := &rushed{demo: &demo{}}
+	r.database = pgtest.Database(t)
+	if err := r.checkPostgres(t.Context()); err != nil {
+		t.Fatal("an empty database: ", err)
+	}
+	db, err := salesdb.OpenPostgres(r.database)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(salesdb.Migrate(t.Context(), db), db.Close()); err != nil {
+		t.Fatal(err)
+	}
+	if err := r.checkPostgres(t.Context()); err == nil || !strings.Contains(err.Error(), "has tables") {
+		t.Errorf("it was not refused: %v", err)
 	}
 }

@@ -18,7 +18,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/benchmark"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/example"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/internal/guard"
 )
 
@@ -51,18 +50,15 @@ func (r *rushed) findPrograms(ctx context.Context) (err error) {
 	return nil
 }
 
-// checkPostgres finds the server of --postgres, and refuses a database that a shop has used.
-func (r *rushed) checkPostgres(ctx context.Context) (err error) {
+// checkPostgres finds the server of --postgres, and refuses a database that is in use.
+func (r *rushed) checkPostgres(ctx context.Context) error {
 	if r.database == "" {
 		return nil
 	}
 	if !strings.HasPrefix(r.database, "postgres") && !strings.HasPrefix(r.database, "host=") {
 		return errors.New("--postgres: write a URL, as postgres://user@localhost/rush")
 	}
-	isUsed, err := store.Probe(ctx, r.database, nil)
-	if isUsed {
-		return errors.New("--postgres: a shop has used this database: name a new one")
-	}
+	err := benchmark.CheckEmpty(ctx, r.database)
 	if err == nil {
 		r.meter.Postgres, err = benchmark.FindPostgres(ctx, r.database)
 	}

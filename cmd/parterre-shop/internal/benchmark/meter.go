@@ -102,3 +102,19 @@ func FindPostgres(ctx context.Context, url string) (pid int, err error) {
 	}
 	return s.PPID, nil
 }
+
+// CheckEmpty returns an error if the PostgreSQL database at a URL has tables. They may be a shop's or a relay's, which
+// a run would upgrade and fill.
+func CheckEmpty(ctx context.Context, url string) (err error) {
+	conn, err := pgx.Connect(ctx, url)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, conn.Close(ctx)) }()
+	var tables int
+	err = conn.QueryRow(ctx, `select count(*) from pg_tables where schemaname = any(current_schemas(false))`).Scan(&tables)
+	if tables > 0 {
+		return errors.New("this database has tables: name an empty one")
+	}
+	return err
+}
