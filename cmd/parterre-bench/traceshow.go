@@ -88,11 +88,10 @@ func writeTraceText(out io.Writer, r *trace.Reader, t *trace.Tally, first []json
 	h := r.Header()
 	switch h.Made {
 	case trace.Generated:
-		parameters, err := json.Marshal(h.Parameters)
-		if err != nil {
+		fmt.Fprintf(out, "generated, seed %d\n", h.Seed)
+		if err := writeParameters(out, h.Parameters); err != nil {
 			return err
 		}
-		fmt.Fprintf(out, "generated, seed %d\n%s\n", h.Seed, parameters)
 	default:
 		fmt.Fprintf(out, "%s from %s by %s\n", h.Made, h.Started, h.By)
 	}
@@ -120,6 +119,16 @@ func writeTraceText(out io.Writer, r *trace.Reader, t *trace.Tally, first []json
 		fmt.Fprintln(out, string(first[i]))
 	}
 	return nil
+}
+
+// writeParameters writes the parameters as JSON, and a line in place of a curve's many weights.
+func writeParameters(out io.Writer, p *trace.Parameters) error {
+	if p != nil && p.Curve != nil {
+		fmt.Fprintf(out, "arrivals follow a curve of %s in %d periods\n", seconds{&p.Curve.Seconds}, len(p.Curve.Weights))
+		others := *p
+		others.Curve, p = nil, &others
+	}
+	return json.NewEncoder(out).Encode(p)
 }
 
 func writeCounts(out io.Writer, counts map[string]int64, all int64) {

@@ -1,0 +1,308 @@
+package arrivals
+
+import (
+	"bytes"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/parterre/parterre/actors/typed"
+)
+
+// columns says how a CSV file is laid out. Columns count from 0.
+type columns struct {
+	separator rune
+	heading   row   // zero if the file has none
+	sample    []row // the first rows below it
+	width     int
+
+	time   int
+	clock  int // the time of day, if the column time has only the day
+	count  int
+	order  int // an order's number, which its rows share
+	metric int // in k6's CSV
+	maker  string
+}
+
+// none stands for a column that the file does not have.
+const none = -1
+
+// Headings with a known meaning, in the form that plain returns.
+var (
+	arrivalHeadings = strings.Fields(`timestamp time datetime created createdat createdutc createddateutc datecreated
+		orderdate orderdatetime ordertime orderedat orderplaced placedat purchasedate purchasedat bookingdate
+		bestelldatum kaufdatum datedecommande`)
+	countHeadings = strings.Fields(`count counts n arrivals requests hits visitors visits sessions users views pageviews
+		orders anzahl anfragen besucher bestellungen nombre visiteurs commandes`)
+	orderHeadings = strings.Fields(`order orderid orderno ordernumber ordercode orderreference bookingid bestellung
+		bestellnummer bestellnr commande numérodecommande`)
+
+	timeWord  = regexp.MustCompile(`(?i)time|date|epoch|unix|created|second|minute|zeit|^ts?$`)
+	timeOfDay = regexp.MustCompile(`^\d\d?:\d\d`)
+)
+
+// plain returns the letters and digits of a heading in lower case.
+func plain(heading string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsLetter(r) || unicode.IsDigit(r) {
+			return unicode.ToLower(r)
+		}
+		return -1
+	}, typed.Name(heading))
+}
+
+// findColumns reads the layout from a file's beginning.
+func findColumns(head []byte, o Options) (*columns, error) {
+	c := &columns{clock: none, count: none, order: none, metric: none}
+	most := 0
+	for _, separator := range "\t;|," { // the comma is last, since it also stands in numbers and times
+		sample, cells := firstRows(head, separator), 0
+		for _, r := range sample {
+			if slices.ContainsFunc(r.cells, isTime) {
+				cells += len(r.cells)
+			}
+		}
+		if cells > most {
+			c.separator, c.sample, most = separator, sample, cells
+		}
+	}
+	if most == 0 {
+		return nil, errNoTimes
+	}
+	c.findHeading()
+	if err := c.findTime(o.Column); err != nil {
+		return nil, err
+	}
+	return c, c.findCount(o.Count)
+}
+
+// The layout is read from sampleRows rows, and the headings are among the first headingRows.
+const sampleRows, headingRows = 60, 20
+
+func firstRows(head []byte, separator rune) (sample []row) {
+	for in := newRows(bytes.NewReader(head), separator); len(sample) < sampleRows; {
+		r, err := in.next()
+		if _, isBadRow := errors.AsType[*csv.ParseError](err); err == nil {
+			sample = append(sample, r)
+		} else if !isBadRow {
+			break
+		}
+	}
+	return sample
+}
+
+// isTime reports whether a cell has a day, with or without a time, even if its meaning is not certain.
+func isTime(cell string) bool {
+	const shortest, longest = len("1/2/27"), 60
+	if len(cell) < shortest || len(cell) > longest || !strings.ContainsAny(cell, "0123456789") {
+		return false
+	}
+	_, err := readTime(cell, "", nil)
+	if day, _, hasMore := strings.Cut(cell, " "); err != nil && hasMore {
+		_, err = readTime(day, "", nil) // the fault in the rest is reported with its line
+	}
+	return err == nil || errors.Is(err, errTwoDays)
+}
+
+func isNumber(cell string) bool {
+	_, ok := typed.ReadNumber(cell)
+	return ok
+}
+
+// isAmount reports whether a cell is a number, perhaps with a unit as dashboards write it: 250 req/s.
+func isAmount(cell string) bool {
+	number, _, _ := strings.Cut(cell, " ")
+	return isNumber(cell) || isNumber(number) && !isTime(cell)
+}
+
+// findHeading takes the widest row of words for the headings. A title is narrower than the rows of the table.
+func (c *columns) findHeading() {
+	at, widest, hasData := none, 0, false
+	for i, r := range c.sample {
+		c.width = max(c.width, len(r.cells))
+		switch n := r.filled(); {
+		case slices.ContainsFunc(r.cells, isTime):
+			widest, hasData = max(widest, n), true
+		case i >= headingRows || slices.ContainsFunc(r.cells, isNumber):
+		case n > c.heading.filled(), n == c.heading.filled() && !hasData:
+			at, c.heading = i, r
+		}
+	}
+	if 2*c.heading.filled() <= widest {
+		at, c.heading = none, row{}
+	}
+	c.sample = c.sample[at+1:]
+}
+
+// where returns the columns that pass a test.
+func (c *columns) where(test func(column int) bool) (found []int) {
+	for i := range c.width {
+		if test(i) {
+			found = append(found, i)
+		}
+	}
+	return found
+}
+
+// headed returns the columns that have one of the headings.
+func (c *columns) headed(headings ...string) []int {
+	return c.where(func(i int) bool { return slices.Contains(headings, plain(c.heading.cell(i))) })
+}
+
+// mostly reports whether a column has cells, and at least half of them pass a test.
+func (c *columns) mostly(column int, test func(cell string) bool) bool {
+	filled, passed := 0, 0
+	for _, r := range c.sample {
+		if cell := r.cell(column); cell != "" {
+			if filled++; test(cell) {
+				passed++
+			}
+		}
+	}
+	return passed > 0 && 2*passed >= filled
+}
+
+// chosen returns the column that a flag names.
+func (c *columns) chosen(flag, name string) (int, error) {
+	found := c.where(func(i int) bool {
+		return name == strconv.Itoa(i+1) || strings.EqualFold(typed.Name(name), typed.Name(c.heading.cell(i)))
+	})
+	if len(found) != 1 {
+		return none, fmt.Errorf("%s: %q does not name one column: give a number from 1 to %d, or one of %s", flag, name,
+			c.width, c.names(c.where(func(int) bool { return true })...))
+	}
+	return found[0], nil
+}
+
+// hasTimes reports whether a column has times. Numbers are taken for Unix times only where the heading or the place
+// says so, since the numbers of orders look the same.
+func (c *columns) hasTimes(i int) bool {
+	mayBeUnix := timeWord.MatchString(c.heading.cell(i)) || c.heading.cell(i) == "" && i == 0
+	return c.mostly(i, func(cell string) bool { return isTime(cell) && (mayBeUnix || !isNumber(cell)) })
+}
+
+func (c *columns) findTime(name string) (err error) {
+	found := c.where(c.hasTimes)
+	known := slices.DeleteFunc(c.headed(arrivalHeadings...), func(i int) bool { return !slices.Contains(found, i) })
+	switch {
+	case name != "":
+		if c.time, err = c.chosen("--arrivals-column", name); err != nil {
+			return err
+		}
+	case len(found) == 0:
+		return errNoTimes
+	case len(found) == 1:
+		c.time = found[0]
+	case len(known) == 1:
+		c.time = known[0]
+	default:
+		return fmt.Errorf("the columns %s have times: name the one that says when people came with --arrivals-column",
+			c.names(found...))
+	}
+	if !c.mostly(c.time, isDay) {
+		return nil
+	}
+	for _, i := range []int{c.time + 1, c.time - 1} {
+		if c.mostly(i, timeOfDay.MatchString) {
+			c.clock = i
+			return nil
+		}
+	}
+	return fmt.Errorf("column %s has days, and no column beside it has times of day: export the file with times, or "+
+		"name another column with --arrivals-column", c.names(c.time))
+}
+
+func isDay(cell string) bool {
+	for _, dates := range []string{DayFirst, MonthFirst} {
+		if at, err := readTime(cell, dates, nil); err == nil {
+			return at.IsDay
+		}
+	}
+	return false
+}
+
+// findCount decides what a row stands for: a request, a part of an order, a count, or one arrival.
+func (c *columns) findCount(name string) (err error) {
+	others := c.where(func(i int) bool { return i != c.time && i != c.clock })
+	numbers := slices.DeleteFunc(slices.Clone(others), func(i int) bool { return !c.mostly(i, isAmount) })
+	counts, orders, metrics := c.headed(countHeadings...), c.headed(orderHeadings...), c.headed("metricname")
+	if len(c.headed("lineitemquantity")) > 0 { // Shopify
+		orders = c.headed("name")
+	}
+	switch {
+	case name != "" && name != NoCount:
+		c.count, err = c.chosen("--arrivals-count", name)
+	case c.isJMeter():
+		c.maker = "JMeter's "
+	case len(metrics) > 0:
+		c.maker, c.metric = "k6's ", metrics[0]
+	case len(orders) > 0:
+		c.order = orders[0]
+	case name == NoCount:
+	case len(counts) == 1 && slices.Contains(others, counts[0]):
+		c.count = counts[0]
+	case len(numbers) == 0:
+	case c.heading.line == 0 && len(others) == 1 && others[0] > c.time:
+		c.count = others[0]
+	default:
+		err = fmt.Errorf("the numbers in %s may count arrivals: name the column with --arrivals-count, or give "+
+			"--arrivals-count %s if each row is one arrival", c.names(numbers...), NoCount)
+	}
+	return err
+}
+
+// isJMeter knows JMeter's results by their headings, or without headings by the place of the column "success".
+func (c *columns) isJMeter() bool {
+	const success = 7
+	if c.heading.line == 0 {
+		return c.time == 0 && c.mostly(success, func(cell string) bool { return cell == "true" || cell == "false" })
+	}
+	return len(c.headed("timestamp")) > 0 && len(c.headed("elapsed", "responsecode", "threadname")) > 0
+}
+
+// timeIn returns the text of a row's time.
+func (c *columns) timeIn(r row) string {
+	if r.cell(c.clock) == "" {
+		return r.cell(c.time)
+	}
+	return r.cell(c.time) + " " + r.cell(c.clock)
+}
+
+// names lists columns by their headings, or else by their numbers.
+func (c *columns) names(columns ...int) string {
+	const most = 20
+	var names []string
+	for _, i := range columns[:min(len(columns), most)] {
+		if heading := c.heading.cell(i); heading != "" {
+			names = append(names, fmt.Sprintf("%.60q", heading))
+		} else {
+			names = append(names, "no. "+strconv.Itoa(i+1))
+		}
+	}
+	if len(columns) > most {
+		names = append(names, "…")
+	}
+	return strings.Join(names, ", ")
+}
+
+// String says how the file is read.
+func (c *columns) String() string {
+	text := c.maker + "CSV, time in column " + c.names(c.time)
+	if c.clock != none {
+		text += " and " + c.names(c.clock)
+	}
+	switch {
+	case c.count != none:
+		return text + ", counts in column " + c.names(c.count)
+	case c.order != none:
+		return text + ", one arrival for each order in column " + c.names(c.order)
+	case c.metric != none:
+		return text + ", one arrival for each point of " + k6Requests
+	}
+	return text + ", one arrival for each row"
+}

@@ -1,0 +1,171 @@
+package arrivals
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/parterre/parterre/bench/trace"
+)
+
+const (
+	// maxPeriods bounds a curve, which is part of a trace's header. Two hours keep every second.
+	maxPeriods = 7200
+	// maxSpanSeconds is the longest span that is taken for one on-sale without --duration.
+	maxSpanSeconds = 2 * daySeconds
+	daySeconds     = 24 * 3600
+	// usualSeconds is the length of the part that is proposed of a longer file.
+	usualSeconds = 40 * 60
+)
+
+// curve returns the curve of the chosen part of the file, and the report.
+func (t *tally) curve() (*trace.Curve, []string, error) {
+	times := slices.Sorted(maps.Keys(t.bySecond))
+	step := t.step(times)
+	begin, err := t.opening()
+	if err != nil {
+		return nil, nil, err
+	}
+	end := t.last + step
+	switch {
+	case t.Duration > 0:
+		end = min(end, begin+int64(t.Duration/time.Second))
+	case end-begin > maxSpanSeconds:
+		return nil, nil, fmt.Errorf("%s, too long for one on-sale. Correct a stray date, or %s", t.span(),
+			t.proposal(times, step))
+	}
+	length := end - begin
+	periods := min(maxPeriods, max(0, length)/gcd(gcd(step, length), begin-t.first))
+	weights, inside := make([]float64, periods), 0
+	for i, at := range times {
+		until := at + step
+		if i+1 < len(times) && 2*(times[i+1]-at) < 3*step { // the clock of a monitor is not exact
+			until = times[i+1]
+		}
+		if max(at, begin) < min(until, end) {
+			inside++
+			spread(weights, length, at-begin, until-begin, t.bySecond[at])
+		}
+	}
+	if inside < 2 || slices.Max(weights) == 0 {
+		return nil, nil, fmt.Errorf("too few arrive from %s on to make a curve: %s. Correct a stray date, or %s",
+			t.show(begin), t.span(), t.proposal(times, step))
+	}
+	c := &trace.Curve{Seconds: float64(length), Weights: weights}
+	return c, t.report(c, begin), nil
+}
+
+// step returns the seconds that a time stands for. Counts stand for the most frequent distance between two times.
+// Single arrivals stand for a second, or for a minute if the file has no seconds.
+func (t *tally) step(times []int64) int64 {
+	if !t.hasCounts {
+		if slices.ContainsFunc(times, func(at int64) bool { return at%60 != 0 }) {
+			return 1
+		}
+		return 60
+	}
+	step, seen := int64(0), map[int64]int{}
+	for i, at := range times[1:] {
+		gap := at - times[i]
+		if seen[gap]++; seen[gap] > seen[step] || seen[gap] == seen[step] && gap < step {
+			step = gap
+		}
+	}
+	return step
+}
+
+// opening returns the Unix time at which the sale opens.
+func (t *tally) opening() (int64, error) {
+	if t.From == "" {
+		return t.first, nil
+	}
+	zone := cmp.Or(t.Zone, t.zones.first)
+	at, err := readTime(t.From, t.Dates, zone)
+	if err != nil {
+		return 0, fmt.Errorf("--arrivals-from: %q %w", t.From, err)
+	}
+	plain, _ := readTime(t.From, t.Dates, nil) // it has just been read
+	switch isLocal := plain.Location() == asWritten; {
+	case zone == asWritten && !isLocal:
+		return 0, fmt.Errorf("--arrivals-from: %q has an offset, and the file's times have none: leave it out, or "+
+			"give --arrivals-zone", t.From)
+	case t.Zone == nil && t.zones.isVaried && isLocal:
+		return 0, fmt.Errorf("--arrivals-from: %q has no offset, and the file's times have several: write it like %s",
+			t.From, t.show(t.first))
+	}
+	return at.Unix(), nil
+}
+
+// spread adds count to the periods of a curve of length seconds, evenly between two of its seconds. The part that is
+// outside the curve is dropped.
+func spread(weights []float64, length, from, until int64, count float64) {
+	n := int64(len(weights))
+	from, until = from*n, until*n // in this unit, a period lasts length
+	for i := max(0, from/length); i < n && i*length < until; i++ {
+		overlap := min(until, (i+1)*length) - max(from, i*length)
+		weights[i] += count * float64(overlap) / float64(until-from)
+	}
+}
+
+func gcd(a, b int64) int64 {
+	for b != 0 {
+		a, b = b, a%b
+	}
+	return max(a, -a)
+}
+
+// span names the file's first and last time.
+func (t *tally) span() string {
+	return fmt.Sprintf("the file goes from %s (line %d) to %s (line %d)", t.show(t.first), t.firstLine, t.show(t.last),
+		t.lastLine)
+}
+
+// proposal names the flags that choose the busiest part of the file.
+func (t *tally) proposal(times []int64, step int64) string {
+	length := min(max(usualSeconds, 4*step), maxSpanSeconds)
+	best, most, sum, next := times[0], 0.0, 0.0, 0
+	for _, at := range times {
+		for ; next < len(times) && times[next] < at+length; next++ {
+			sum += t.bySecond[times[next]]
+		}
+		if sum > most {
+			best, most = at, sum
+		}
+		sum -= t.bySecond[at]
+	}
+	return fmt.Sprintf("choose a part, such as the busiest: --arrivals-from %s --duration %dm", t.show(best), length/60)
+}
+
+// report returns the lines that say what was read.
+func (t *tally) report(c *trace.Curve, begin int64) []string {
+	all, taken := 0.0, 0.0
+	for _, count := range t.bySecond {
+		all += count
+	}
+	for _, w := range c.Weights {
+		taken += w
+	}
+	lines := []string{t.format, fmt.Sprintf("%.0f arrivals from %s to %s", all, t.show(t.first), t.show(t.last))}
+	if t.Zone == nil && t.zones.first == asWritten {
+		lines = append(lines, "the times name no zone; if clocks were changed between them, give --arrivals-zone")
+	}
+	if t.unreadable > 0 {
+		lines = append(lines, fmt.Sprintf("skipped %s that cannot be read, first %s", lineCount(t.unreadable),
+			t.firstUnreadable))
+	}
+	for _, why := range slices.Sorted(maps.Keys(t.ignored)) {
+		lines = append(lines, fmt.Sprintf("skipped %s %s", lineCount(t.ignored[why]), why))
+	}
+	length := time.Duration(c.Seconds) * time.Second
+	return append(lines, fmt.Sprintf("the curve has %.0f of the arrivals: %s from %s, in periods of %s", taken, length,
+		t.show(begin), (length/time.Duration(len(c.Weights))).Round(time.Millisecond)))
+}
+
+func lineCount(n int) string {
+	if n == 1 {
+		return "1 line"
+	}
+	return fmt.Sprintf("%d lines", n)
+}

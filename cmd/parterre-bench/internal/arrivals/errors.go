@@ -1,0 +1,26 @@
+package arrivals
+
+import "errors"
+
+const whatWouldDo = "give an access log of Apache or nginx, a CSV file of orders or of counts such as " +
+	"2027-03-01 10:00,250, JMeter's JTL, or the file of k6 run --out json=FILE"
+
+// Errors about a whole file.
+var (
+	errEmpty  = errors.New("the file is empty: " + whatWouldDo)
+	errTrace  = errors.New("the file is a trace already: give it to parterre-bench replay")
+	errZIP    = errors.New("the file is a workbook or a ZIP archive: save the sheet as CSV, or unpack the archive")
+	errBinary = errors.New("the file is binary, or packed with another program than gzip: convert or unpack it, or " +
+		whatWouldDo)
+	errHAR     = errors.New("a HAR file holds the visit of one browser, and not the arrivals of many: " + whatWouldDo)
+	errJSON    = errors.New("the file is JSON, but does not have one of k6's points on each line: " + whatWouldDo)
+	errXML     = errors.New("the file is XML or HTML, but does not have JMeter's <testResults>: " + whatWouldDo)
+	errNoTimes = errors.New("the file has no column with a day and a time (a spreadsheet's 46447.4 or 1.8E+12 " +
+		"is none): " + whatWouldDo)
+)
+
+// Errors about a time. They continue a sentence that begins with its text.
+var (
+	errTwoDays = errors.New("could mean two days: give --arrivals-dates day-first or month-first")
+	errDayOnly = errors.New("has no time of day")
+)

@@ -1,0 +1,188 @@
+package arrivals
+
+import (
+	"bytes"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"hash/maphash"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/parterre/parterre/actors/typed"
+)
+
+// maxOrders bounds the orders of a file, whose numbers are remembered.
+const maxOrders = 5_000_000
+
+// table reads the rows of a CSV file into a tally.
+type table struct {
+	*tally
+	*columns
+	seed   maphash.Seed
+	orders map[uint64]struct{} // hashes of number and time
+}
+
+// readTable counts the rows of a CSV file that begins with head.
+func (t *tally) readTable(text io.Reader, head []byte) error {
+	c, err := findColumns(head, t.Options)
+	if err != nil {
+		return err
+	}
+	t.format, t.hasCounts = c.String(), c.count != none
+	tab := table{tally: t, columns: c, seed: maphash.MakeSeed(), orders: map[uint64]struct{}{}}
+	for in := newRows(text, c.separator); ; {
+		r, err := in.next()
+		var bad *csv.ParseError
+		switch {
+		case errors.Is(err, io.EOF):
+			return nil
+		case errors.As(err, &bad) && bad.Line == bad.StartLine:
+			t.skip(bad.Line, "a quotation mark is missing or misplaced")
+		case bad != nil:
+			return unclosed(bad.StartLine)
+		case err != nil:
+			return err
+		default:
+			if err := tab.take(r); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+func unclosed(line int) error {
+	return fmt.Errorf("line %d: a quotation mark is not closed: correct or delete the line", line)
+}
+
+// take counts a row, or notes why it does not count.
+func (t *table) take(r row) error {
+	text := t.timeIn(r)
+	switch {
+	case r.line == t.heading.line:
+	case r.line < t.heading.line:
+		t.ignored["above the headings"]++
+	case slices.Equal(r.cells, t.heading.cells):
+		t.ignored["with the headings again"]++
+	case t.metric != none && r.cell(t.metric) != k6Requests:
+		t.ignored[otherMetric]++
+	case t.Match != nil && !t.matches([]byte(strings.Join(r.cells, string(t.separator)))):
+	case text == "":
+		t.ignored["with an empty time"]++
+	default:
+		at, ok, err := t.timeOf(r.line, text)
+		if !ok || err != nil {
+			return err
+		}
+		return t.addRow(r, at)
+	}
+	return nil
+}
+
+func (t *table) addRow(r row, at time.Time) error {
+	if t.hasCounts {
+		text := r.cell(t.count)
+		if text == "" {
+			t.ignored["with an empty count"]++
+			return nil
+		}
+		count, err := typed.Whole(text)
+		if err != nil {
+			return fmt.Errorf("line %d: the count %.60q %w", r.line, text, err)
+		}
+		return t.add(r.line, at, count)
+	}
+	if number := r.cell(t.order); number != "" {
+		key := maphash.String(t.seed, number) + uint64(at.Unix())
+		if _, isKnown := t.orders[key]; isKnown {
+			t.ignored["of an order that is counted already"]++
+			return nil
+		}
+		if t.orders[key] = struct{}{}; len(t.orders) > maxOrders {
+			return fmt.Errorf("line %d: the file has more than %d orders: choose an event with --arrivals-match",
+				r.line, maxOrders)
+		}
+	}
+	return t.add(r.line, at, 1)
+}
+
+// row is a row of a CSV file, without spaces around its cells.
+type row struct {
+	line  int
+	cells []string
+}
+
+// cell returns "" for a column that the row does not have.
+func (r row) cell(column int) string {
+	if column == none || column >= len(r.cells) {
+		return ""
+	}
+	return r.cells[column]
+}
+
+// filled returns the number of cells that are not empty.
+func (r row) filled() (n int) {
+	for _, cell := range r.cells {
+		if cell != "" {
+			n++
+		}
+	}
+	return n
+}
+
+// rows reads the rows of a CSV file. It passes the lines to package csv one by one, to bound the size of a row.
+type rows struct {
+	csv      *csv.Reader
+	lines    *lines
+	pending  bytes.Buffer
+	rowLine  int // where the current row begins
+	rowBytes int
+}
+
+func newRows(text io.Reader, separator rune) *rows {
+	r := &rows{lines: newLines(text)}
+	r.csv = csv.NewReader(r)
+	r.csv.Comma, r.csv.FieldsPerRecord, r.csv.TrimLeadingSpace = separator, -1, separator != '\t'
+	return r
+}
+
+// next returns the next row that is not blank.
+func (r *rows) next() (row, error) {
+	for {
+		r.rowBytes = 0
+		cells, err := r.csv.Read()
+		if err != nil {
+			return row{}, err
+		}
+		for i := range cells {
+			cells[i] = typed.Trim(cells[i])
+		}
+		line, _ := r.csv.FieldPos(0)
+		if found := (row{line, cells}); found.filled() > 0 {
+			return found, nil
+		}
+	}
+}
+
+// Read gives package csv its input.
+func (r *rows) Read(p []byte) (int, error) {
+	if r.pending.Len() == 0 {
+		if !r.lines.next() {
+			if err := r.lines.err(); err != nil {
+				return 0, err
+			}
+			return 0, io.EOF
+		}
+		if r.rowBytes == 0 {
+			r.rowLine = r.lines.number
+		}
+		if r.rowBytes += len(r.lines.text) + 1; r.rowBytes > maxLineBytes {
+			return 0, unclosed(r.rowLine)
+		}
+		r.pending.Write(bytes.TrimRight(r.lines.text, " "))
+		r.pending.WriteByte('\n')
+	}
+	return r.pending.Read(p)
+}

@@ -1,0 +1,72 @@
+package main
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/parterre/parterre/bench/trace"
+	"github.com/parterre/parterre/cmd/cli"
+)
+
+// lateRush has nobody in its first half hour.
+const lateRush = "time,visitors\n2027-03-01 10:00,0\n2027-03-01 10:30,500\n"
+
+func TestBenchTraceTakesArrivalsFromAFile(t *testing.T) {
+	in, name := file(t, lateRush), filepath.Join(t.TempDir(), "own.trace")
+	code, _, errs := call(t, "trace", "--seats", "300", "--users", "200", "--arrivals", in, "--out", name)
+	if code != cli.ExitOK || !strings.Contains(errs, "500 arrivals from 2027-03-01T10:00:00") {
+		t.Fatalf("exit code %d: %s", code, errs)
+	}
+	var shown struct {
+		Header trace.Header
+		Tally  trace.Tally
+	}
+	_, out, errs := call(t, "trace", "show", "-o", "json", name)
+	if err := json.Unmarshal([]byte(out), &shown); err != nil {
+		t.Fatal(err, errs)
+	}
+	p := shown.Header.Parameters
+	if p.DurationSeconds != 3600 || p.AdmitPerSecond != 0 || shown.Tally.FirstTime < 1800e6 {
+		t.Errorf("the first action is at %d µs, with %+v", shown.Tally.FirstTime, p)
+	}
+	if _, out, _ := call(t, "trace", "show", name); !strings.Contains(out, "a curve of 1h0m0s in 2 periods") ||
+		strings.Contains(out, "weights") {
+		t.Error(out)
+	}
+}
+
+func TestBenchTraceRefusesArrivalsThatCannotBeUsed(t *testing.T) {
+	in, out := file(t, lateRush), filepath.Join(t.TempDir(), "x.trace")
+	for want, args := range map[string][]string{
+		"needs --arrivals":      {"--arrivals-zone", "UTC"},
+		"name the file to read": {"--arrivals", ""},
+		"combined with --peak":  {"--arrivals", in, "--peak", "5s"},
+		"--arrivals-dates":      {"--arrivals", in, "--arrivals-dates", "us"},
+		"--arrivals-zone":       {"--arrivals", in, "--arrivals-zone", "Zurich"},
+		"--arrivals-match":      {"--arrivals", in, "--arrivals-match", "("},
+		"several seconds":       {"--arrivals", in, "--duration", "1ms"},
+		"too few arrive":        {"--arrivals", in, "--duration", "20m"},
+		"would overwrite":       {"--arrivals", in, "--out", in},
+		"missing.log":           {"--arrivals", "missing.log"},
+	} {
+		code, _, errs := call(t, append([]string{"trace", "--out", out}, args...)...)
+		if code != cli.ExitUsage || !strings.Contains(errs, want) {
+			t.Errorf("%v: exit code %d, %q", args, code, errs)
+		}
+	}
+	if _, err := os.Stat(out); err == nil {
+		t.Error("a file was left behind")
+	}
+}
+
+func TestAFileInPlaceOfATraceGetsAHint(t *testing.T) {
+	in := file(t, lateRush)
+	for _, args := range [][]string{{"trace", "show", in}, {"replay", "--trace", in}} {
+		if code, _, errs := call(t, args...); code == cli.ExitOK || !strings.Contains(errs, "trace --arrivals FILE") {
+			t.Errorf("%v: exit code %d, %q", args, code, errs)
+		}
+	}
+}
