@@ -27,6 +27,8 @@ type columns struct {
 	order  int // an order's number, which its rows share
 	metric int // in k6's CSV
 	maker  string
+
+	mayHideCounts bool // there are further columns, and the sample shows no number in them
 }
 
 // none stands for a column that the file does not have.
@@ -100,6 +102,9 @@ func firstRows(head []byte, separator rune) (sample []row) {
 func isTime(cell string) bool {
 	const shortest, longest = len("1/2/27"), 60
 	if len(cell) < shortest || len(cell) > longest || !strings.ContainsAny(cell, "0123456789") {
+		return false
+	}
+	if strings.ContainsAny(cell, "\t;|") { // a row that was cut at the wrong separator
 		return false
 	}
 	_, err := readTime(cell, "", nil)
@@ -241,17 +246,17 @@ func (c *columns) findCount(name string) (err error) {
 		c.maker = "JMeter's "
 	case len(metrics) > 0:
 		c.maker, c.metric = "k6's ", metrics[0]
+	case name == NoCount:
 	case len(orders) > 0:
 		c.order = orders[0]
-	case name == NoCount:
 	case len(counts) == 1 && slices.Contains(others, counts[0]):
 		c.count = counts[0]
 	case len(numbers) == 0:
+		c.mayHideCounts = len(others) > 0
 	case c.heading.line == 0 && len(others) == 1 && others[0] > c.time:
 		c.count = others[0]
 	default:
-		err = fmt.Errorf("the numbers in %s may count arrivals: name the column with --arrivals-count, or give "+
-			"--arrivals-count %s if each row is one arrival", c.names(numbers...), NoCount)
+		err = fmt.Errorf("the numbers in %s may count arrivals: %s", c.names(numbers...), nameTheCount)
 	}
 	return err
 }

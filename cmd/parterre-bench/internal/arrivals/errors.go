@@ -5,6 +5,9 @@ import "errors"
 const whatWouldDo = "give an access log of Apache or nginx, a CSV file of orders or of counts such as " +
 	"2027-03-01 10:00,250, JMeter's JTL, or the file of k6 run --out json=FILE"
 
+const nameTheCount = "name the column with --arrivals-count, or give --arrivals-count " + NoCount +
+	" if each row is one arrival"
+
 // Errors about a whole file.
 var (
 	errEmpty  = errors.New("the file is empty: " + whatWouldDo)
@@ -17,6 +20,8 @@ var (
 	errXML     = errors.New("the file is XML or HTML, but does not have JMeter's <testResults>: " + whatWouldDo)
 	errNoTimes = errors.New("the file has no column with a day and a time (a spreadsheet's 46447.4 or 1.8E+12 " +
 		"is none): " + whatWouldDo)
+	errHiddenCounts = errors.New("the file looks like a table of counts, since its rows come at even distances: " +
+		nameTheCount)
 )
 
 // Errors about a time. They continue a sentence that begins with its text.

@@ -70,6 +70,7 @@ func open(file io.Reader) (text *bufio.Reader, head []byte, err error) {
 var (
 	harBeginning = regexp.MustCompile(`^\{\s*"log"\s*:\s*\{`)
 	k6Line       = regexp.MustCompile(`(?m)^\s*\{.*"type" *: *"(Metric|Point)".*\}`)
+	httpMethod   = regexp.MustCompile(`GET|POST|HEAD`)
 	jsonStart    = regexp.MustCompile(`^(\{|\[\s*[\[{"])`)
 )
 
@@ -93,7 +94,7 @@ func readerOf(head []byte) (func(*tally, *bufio.Reader) error, error) {
 		return (*tally).readJMeterXML, nil
 	case start[0] != '[' && k6Line.Match(start):
 		return (*tally).readK6, nil
-	case logTime(start) != nil:
+	case logTime(start) != nil && httpMethod.Match(start): // counts that uniq -c makes of a log have only its times
 		return (*tally).readAccessLog, nil
 	case start[0] == '<':
 		return nil, errXML

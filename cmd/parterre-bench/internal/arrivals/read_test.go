@@ -63,6 +63,8 @@ var samples = map[string]string{
 	"skipped 1 line that cannot be read, first line 5":        counts + "Total,6\n",
 	"skipped 1 line with the headings again":                  counts + "\ufefftime,requests\n",
 
+	`time in column "Sold", one arrival for each row`: "Sold;Seats\n" + written("@;A1, A2, A3", time.DateTime),
+
 	`"Order Date", one arrival for each order in column "Order #"`: "Order #,Order Date,Quantity,Event Date\n" +
 		strings.Repeat(written(`§,"@",2,2027-06-01 20:00`, "Jan 2, 2006 3:04:05 PM"), 2),
 	`"Order date" and "Order time", one arrival for each order in column "Order code"`: "Order code;Order total;" +
@@ -149,6 +151,16 @@ const (
 	strayDate      = "1970-01-01 00:00,9\n2027-03-01 10:00,10\n2027-03-01 10:01,20\n"
 )
 
+var roundedOrders = "Order ID,Order date\n" + written("1.23457E+11,@", time.DateTime)
+
+// series returns a row with the count for each of n minutes.
+func series(firstMinute, n int, count string) (rows string) {
+	for i := range n {
+		rows += opening.Add(time.Duration(firstMinute+i)*time.Minute).Format(time.DateTime) + "," + count + "\n"
+	}
+	return rows
+}
+
 func TestOptionsDecideWhatAFileLeavesOpen(t *testing.T) {
 	minutes := func(weights ...float64) trace.Curve {
 		return trace.Curve{Seconds: float64(60 * len(weights)), Weights: weights}
@@ -166,6 +178,8 @@ func TestOptionsDecideWhatAFileLeavesOpen(t *testing.T) {
 		"offsets":     {twoOffsets, Options{}, minutes(1, 2), "from 2027-03-28T01:59:00+01:00, in periods of 1m0s"},
 		"columns":     {twoColumns, Options{Column: "Seen", Count: "4"}, minutes(1, 2), `counts in column "us"`},
 		"no count":    {twoColumns, Options{Column: "1", Count: NoCount}, minutes(1, 1), "one arrival for each row"},
+		"even rows":   {series(0, 5, "Ann"), Options{Count: NoCount}, minutes(1, 1, 1, 1, 1), "for each row"},
+		"each row":    {roundedOrders, Options{Count: NoCount}, rush, "one arrival for each row"},
 		"from": {
 			strayDate, Options{From: "2027-03-01 09:59", Duration: time.Hour}, minutes(0, 10, 20), "has 30 of",
 		},
@@ -244,6 +258,12 @@ func TestAFileThatIsNoCurveIsRefusedWithWhatWouldDo(t *testing.T) {
 		{counts + "\"2027-03-01 10:00:04,1\n" + counts, Options{}, "line 5: a quotation mark is not closed"},
 		{accessLog + strings.Repeat("PHP warning\n", 4), Options{}, "4 of 10 lines cannot be read"},
 		{accessLog, Options{Match: regexp.MustCompile("POST")}, "no line matches"},
+		{counts + "2027-03-01 10:00:04,1,250\n", Options{}, "line 5 has more cells than the table has columns"},
+		{series(0, sampleRows, "7") + series(sampleRows, 1, "1,250"), Options{}, "line 61 has more cells"},
+		{"Time,web\n" + series(0, sampleRows, "") + series(sampleRows, 3, "250"), Options{}, "a table of counts"},
+		{"Time,web\n" + series(0, 5, "1.2K"), Options{}, "looks like a table of counts"},
+		{written("    250 [@]", logLayout), Options{}, "no column with a day and a time"},
+		{roundedOrders, Options{}, `line 2: a spreadsheet has rounded the order number "1.23457E+11"`},
 	} {
 		if _, _, err := Read(strings.NewReader(c.file), c.o); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%q: %v, want %q", c.file, err, c.want)

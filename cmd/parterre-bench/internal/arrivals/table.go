@@ -2,11 +2,14 @@ package arrivals
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/csv"
 	"errors"
 	"fmt"
 	"hash/maphash"
 	"io"
+	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -38,6 +41,9 @@ func (t *tally) readTable(text io.Reader, head []byte) error {
 		var bad *csv.ParseError
 		switch {
 		case errors.Is(err, io.EOF):
+			if c.mayHideCounts && t.isEven() {
+				return errHiddenCounts
+			}
 			return nil
 		case errors.As(err, &bad) && bad.Line == bad.StartLine:
 			t.skip(bad.Line, "a quotation mark is missing or misplaced")
@@ -51,6 +57,18 @@ func (t *tally) readTable(text io.Reader, head []byte) error {
 			}
 		}
 	}
+}
+
+// isEven reports whether most times stand midway between their neighbours, and have as many rows as they have.
+func (t *tally) isEven() bool {
+	times, even := slices.Sorted(maps.Keys(t.bySecond)), 0
+	for i := 2; i < len(times); i++ {
+		a, b, c := times[i-2], times[i-1], times[i]
+		if b-a == c-b && t.bySecond[a] == t.bySecond[b] && t.bySecond[b] == t.bySecond[c] {
+			even++
+		}
+	}
+	return 2*even > len(times)
 }
 
 func unclosed(line int) error {
@@ -81,8 +99,15 @@ func (t *table) take(r row) error {
 	return nil
 }
 
+// rounded matches a long number that a spreadsheet has saved as 1.23457E+11.
+var rounded = regexp.MustCompile(`^\d([.,]\d+)?E\+\d+$`)
+
 func (t *table) addRow(r row, at time.Time) error {
 	if t.hasCounts {
+		if r.cell(cmp.Or(len(t.heading.cells), t.width)) != "" && isNumber(r.cell(t.count+1)) {
+			return fmt.Errorf("line %d has more cells than the table has columns: write a count such as 1,250 as 1250",
+				r.line)
+		}
 		text := r.cell(t.count)
 		if text == "" {
 			t.ignored["with an empty count"]++
@@ -95,6 +120,10 @@ func (t *table) addRow(r row, at time.Time) error {
 		return t.add(r.line, at, count)
 	}
 	if number := r.cell(t.order); number != "" {
+		if rounded.MatchString(number) {
+			return fmt.Errorf("line %d: a spreadsheet has rounded the order number %.60q: use the file as it was "+
+				"exported, or give --arrivals-count %s to count each row", r.line, number, NoCount)
+		}
 		key := maphash.String(t.seed, number) + uint64(at.Unix())
 		if _, isKnown := t.orders[key]; isKnown {
 			t.ignored["of an order that is counted already"]++
