@@ -13,7 +13,11 @@ func WriteBenchstat(w io.Writer, runs ...*Run) error {
 	b := benchmarks{bufio.NewWriter(w)}
 	for _, r := range runs {
 		for _, c := range r.Commands {
-			fmt.Fprintf(b, "cpu: %s\n", c.Machine.CPU)
+			cpu := c.Machine.CPU
+			if c.Machine.LoadOnly {
+				cpu = "unknown, with load from " + cpu
+			}
+			fmt.Fprintf(b, "cpu: %s\n", cpu)
 		}
 		for i := range r.Replays {
 			b.replay(&r.Replays[i])

@@ -40,7 +40,7 @@ type Command struct {
 	Settings  Settings  `json:"settings"`
 }
 
-// Machine is where everything ran. ThisMachine fills it.
+// Machine is where a command ran. ThisMachine or LoadMachine fills it.
 type Machine struct {
 	CPU         string `json:"cpu"`
 	Cores       int    `json:"cores"`
@@ -55,6 +55,8 @@ type Machine struct {
 	FsyncBytes  int     `json:"fsync_bytes,omitempty"`
 	// Busy is the share of the processors that other programs used just before the run.
 	Busy float64 `json:"busy,omitempty"`
+	// LoadOnly means that the command only sent the load. The nodes' machines are unknown then.
+	LoadOnly bool `json:"load_only,omitempty"`
 }
 
 // Settings are what the cluster and the load were started with.

@@ -21,18 +21,26 @@ const (
 	fsyncLimit  = 2 * time.Second // a slow disk gets fewer rounds
 )
 
-// ThisMachine describes this machine and measures an fsync in dir, which should be on the nodes' disk. Call it when
-// nothing else runs. Fields that the system does not report stay empty.
-func ThisMachine(dir string) (Machine, error) {
+// LoadMachine describes this machine as one that sends load to nodes elsewhere. Call it when nothing else runs. Fields
+// that the system does not report stay empty.
+func LoadMachine() Machine {
 	m := Machine{
 		CPU: procField("/proc/cpuinfo", "model name"), Cores: runtime.NumCPU(), OS: runtime.GOOS + "/" + runtime.GOARCH,
-		Go: runtime.Version(), Kernel: firstLine("/proc/sys/kernel/osrelease"), Disk: fileSystem(dir),
+		Go: runtime.Version(), Kernel: firstLine("/proc/sys/kernel/osrelease"), LoadOnly: true,
 	}
 	memory := strings.TrimSuffix(procField("/proc/meminfo", "MemTotal"), " kB")
 	if kib, err := strconv.ParseInt(memory, 10, 64); err == nil {
 		m.MemoryBytes = kib << 10
 	}
 	m.Busy = busyShare()
+	return m
+}
+
+// ThisMachine describes this machine as the one with nodes and load, and measures an fsync in dir, which should be on
+// the nodes' disk. Call it when nothing else runs.
+func ThisMachine(dir string) (Machine, error) {
+	m := LoadMachine()
+	m.LoadOnly, m.Disk = false, fileSystem(dir)
 	times, err := fsyncs(dir)
 	if err != nil {
 		return m, err

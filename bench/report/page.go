@@ -71,7 +71,12 @@ func intro(r *Run) []string {
 	if s.Nodes > 0 {
 		text = "Parterre: " + count(s.Nodes, "node", "nodes") + inBrackets(s.Processes) + ". "
 	}
-	text += "Measured on a machine with " + count(m.Cores, "core", "cores")
+	if m.LoadOnly {
+		text += "The nodes' machines are unknown. The load came from"
+	} else {
+		text += "Measured on"
+	}
+	text += " a machine with " + count(m.Cores, "core", "cores")
 	if m.MemoryBytes > 0 {
 		text += " and " + gibibytes(m.MemoryBytes)
 	}

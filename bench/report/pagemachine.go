@@ -28,6 +28,9 @@ func machineSection(r *Run) section {
 }
 
 func (m *Machine) rows(add func(name, value string)) {
+	if m.LoadOnly {
+		add("machine", "of the load generator; the nodes' machines are unknown")
+	}
 	processor := m.CPU
 	if m.Cores > 0 {
 		processor = strings.TrimPrefix(processor+", "+count(m.Cores, "core", "cores"), ", ")

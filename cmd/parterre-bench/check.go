@@ -21,6 +21,7 @@ type checkConfig struct {
 	output  string
 	input   check.Input
 	options check.Options
+	access  access
 }
 
 func newCheck(std cli.Streams) *cobra.Command {
@@ -32,7 +33,7 @@ func newCheck(std cli.Streams) *cobra.Command {
 			"by porcupine), retries, revisions, sessions and deadlines must fit, no seat may have had two owners,\n" +
 			"and no free place may have been refused. With --endpoints, every node must have every acknowledged order,\n" +
 			"and equal counts and state hashes. A rule whose input is missing is reported as not checked.\n" +
-			"Nothing is changed.\n" +
+			"Nothing is changed. The API key is read from " + cli.KeyVariable + ".\n" +
 			"Exit code 1: a promise was broken, the time was too short to decide, or the run could not be checked.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return runCheck(cmd.Context(), &c, std) },
@@ -40,6 +41,7 @@ func newCheck(std cli.Streams) *cobra.Command {
 	f := cmd.Flags()
 	f.StringVar(&c.history, "history", "", "history file of the run")
 	f.StringSliceVar(&c.input.Endpoints, "endpoints", nil, "HTTP addresses of all nodes of the cluster")
+	c.access.flags(f)
 	f.StringSliceVar(&c.input.Logs, "logs", nil, "the nodes' text logs, for checking elections")
 	f.DurationVar(&c.options.ClockSlack, "clock-slack", 10*time.Millisecond,
 		"largest difference between the clocks of the nodes and the load's machine")
@@ -58,12 +60,16 @@ func runCheck(ctx context.Context, c *checkConfig, std cli.Streams) (err error) 
 	case c.options.ClockSlack <= 0 || c.options.PerEvent <= 0:
 		return errors.New("--clock-slack, --per-event: want positive values")
 	}
+	if err := c.access.read(c.input.Endpoints); err != nil {
+		return err
+	}
+	c.input.APIKey, c.input.TLS = c.access.apiKey, c.access.tls
 	if c.input.History, err = history.Load(c.history); err != nil {
 		return cli.Fail(cli.ExitFailure, err)
 	}
 	result, err := check.Run(ctx, c.input, c.options)
 	if err != nil {
-		return cli.Fail(cli.ExitFailure, err)
+		return cli.Fail(cli.ExitFailure, withKeyAdvice(err, "seller and operator"))
 	}
 	if c.output == "json" {
 		encoder := json.NewEncoder(std.Out)

@@ -74,6 +74,12 @@ func made(t *testing.T, kind, seats string) string {
 func startNodes(t *testing.T, args ...string) (*nodes.Cluster, *client.Client) {
 	t.Helper()
 	t.Parallel() // most of it is waiting
+	return startNodesAlone(t, args...)
+}
+
+// startNodesAlone starts three nodes for a test that cannot run in parallel.
+func startNodesAlone(t *testing.T, args ...string) (*nodes.Cluster, *client.Client) {
+	t.Helper()
 	cluster, err := nodes.Start(
 		nodes.Options{
 			Binary: os.Getenv("PARTERRE"),

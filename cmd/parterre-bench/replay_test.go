@@ -146,6 +146,8 @@ func TestAReplayRefusesInvalidArguments(t *testing.T) {
 		"--speed":          {"--trace", "x", "--speed", "fast"},
 		"--kill-leader-at": {"--trace", "x", "--endpoints", "n1:80", "--kill-leader-at", "1s"},
 		"--connections":    {"--trace", "x", "--connections", "0"},
+		"--ca: name":       {"--trace", "x", "--ca", "authority.pem"},
+		"no certificate":   {"--trace", "x", "--endpoints", "127.0.0.1:1", "--ca", file(t, "text")},
 	} {
 		var out, errs strings.Builder
 		if code := run(t.Context(), append([]string{"replay"}, args...), cli.Streams{Out: &out, Err: &errs}); code != cli.ExitUsage ||
