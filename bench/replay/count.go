@@ -101,10 +101,11 @@ func (m *measure) again() {
 }
 
 // givenUp counts an action that ended without a decision.
-func (m *measure) givenUp(uninvited bool) {
+func (m *measure) givenUp(op operation, uninvited bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.pressure.GivenUp++
+	m.operations[op].givenUp++
 	if !uninvited {
 		m.failed("without an answer")
 	}

@@ -16,3 +16,6 @@ var (
 	// ErrRoom means that a waiting room cannot be put in front of an event.
 	ErrRoom = errors.New("replay: room")
 )
+
+// ErrBudget means that a step of a replay missed its budget for latency.
+var ErrBudget = errors.New("over the budget")

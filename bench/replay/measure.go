@@ -50,6 +50,7 @@ type figures struct {
 	current           *hdrhistogram.Histogram // latencies in the current second
 	at                int64
 	points            []report.LatencyPoint
+	givenUp           int64 // actions that ended without a decision
 }
 
 // Facts are the figures of one phase that the first minute's aim needs.

@@ -191,7 +191,7 @@ func (w *worker) again(t *task, how ending, retryAfter time.Duration, now int64)
 	e := w.e
 	pause, again := e.retry.next(&t.tries, how, retryAfter)
 	if !again || e.ended.Load() {
-		e.measure.givenUp(e.uninvited(t))
+		e.measure.givenUp(t.op, e.uninvited(t))
 		if t.roomCall != noRoomCall {
 			e.admission.lost(t, now)
 		}

@@ -125,14 +125,16 @@ func TestAReplayTakesAClusterThatIsThereAndAFreshEvent(t *testing.T) {
 	if _, err := api.PutEvent(t.Context(), "mine", settings); err != nil {
 		t.Fatal(err)
 	}
-	if code, text := replay("--event", "mine"); code != cli.ExitOK {
+	if code, text := replay("--event", "mine", "--budget", "hold=1h,all=1h"); code != cli.ExitOK ||
+		!strings.Contains(text, "all were kept") {
 		t.Errorf("an event that was there: exit code %d\n%s", code, text)
 	}
 	if there, err := api.Event(t.Context(), "mine"); err != nil || there.Currency != "EUR" || there.Revision == 0 {
 		t.Errorf("%+v %v", there, err)
 	}
-	if code, text := replay("--event", "another", "--until", "1s"); code != cli.ExitOK {
-		t.Errorf("an event that was not there: exit code %d\n%s", code, text)
+	if code, text := replay("--event", "another", "--until", "1s", "--budget", "all=1us"); code != cli.ExitFailure ||
+		!strings.Contains(text, "every promise held") || !strings.Contains(text, "over the budget: all p99") {
+		t.Errorf("an event that was not there, and a budget that nobody keeps: exit code %d\n%s", code, text)
 	}
 	makeEvent(t, api, "other-hall")
 	if code, text := replay("--event", "other-hall"); code != cli.ExitFailure || !strings.Contains(text, "10 places") {
@@ -146,6 +148,8 @@ func TestAReplayRefusesInvalidArguments(t *testing.T) {
 		"--speed":          {"--trace", "x", "--speed", "fast"},
 		"--kill-leader-at": {"--trace", "x", "--endpoints", "n1:80", "--kill-leader-at", "1s"},
 		"--connections":    {"--trace", "x", "--connections", "0"},
+		"--budget: pay=1s": {"--trace", "x", "--budget", "hold=1s, pay=1s"},
+		"--budget: hold=0": {"--trace", "x", "--budget", "hold=0s"},
 		"--ca: name":       {"--trace", "x", "--ca", "authority.pem"},
 		"no certificate":   {"--trace", "x", "--endpoints", "127.0.0.1:1", "--ca", file(t, "text")},
 	} {
