@@ -37,6 +37,11 @@
 // Called and Returned are nanoseconds on the monotonic clock of the machine that drove the load, since the run's start;
 // Deadline is Unix milliseconds of log time as the nodes answer it. Run.Start ties the two clocks together.
 //
+// # Parts
+//
+// If several machines drive one run, each writes the history of its Part, by its own clock. Join makes one history of
+// them. It reads the nodes' time from the deadlines of each part's holds. The header of a part's file names the part.
+//
 // # File
 //
 // Version 2: "PTHIST" and a version byte and a zero; then frames: length (uint32 LE), CRC-32C (uint32 LE), payload. The

@@ -11,3 +11,6 @@ var (
 	ErrCorrupt   = errors.New("history: damaged")
 	ErrCut       = errors.New("history: cut off before its end")
 )
+
+// ErrParts means that some histories are not all parts of one run, each once.
+var ErrParts = errors.New("history: not the parts of one run")

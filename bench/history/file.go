@@ -32,6 +32,7 @@ type header struct {
 	StartUnixNano int64    `json:"start_unix_nano"`
 	Charts        []*Chart `json:"charts"`
 	Events        []Event  `json:"events"`
+	Part          *Part    `json:"part,omitempty"`
 }
 
 // Save writes the run to a file.
@@ -57,7 +58,7 @@ func Load(path string) (*Run, error) {
 // Write writes the run; its workers must be done.
 func (r *Run) Write(w io.Writer) error {
 	out := bufio.NewWriterSize(w, chunkBytes)
-	head, err := json.Marshal(header{StartUnixNano: r.start.UnixNano(), Charts: r.Charts, Events: r.Events})
+	head, err := json.Marshal(header{StartUnixNano: r.start.UnixNano(), Charts: r.Charts, Events: r.Events, Part: r.Part})
 	if err != nil {
 		return fmt.Errorf("history: %w", err)
 	}
@@ -101,8 +102,11 @@ func Read(from io.Reader) (*Run, error) {
 	if err := json.Unmarshal(text, &head); err != nil {
 		return nil, fmt.Errorf("%w: header: %w", ErrCorrupt, err)
 	}
+	if head.Part != nil && !head.Part.Valid() {
+		return nil, fmt.Errorf("%w: part %s", ErrCorrupt, head.Part)
+	}
 	r := New()
-	r.start = time.Unix(0, head.StartUnixNano)
+	r.start, r.Part = time.Unix(0, head.StartUnixNano), head.Part
 	for _, c := range head.Charts {
 		if c == nil {
 			return nil, fmt.Errorf("%w: a chart is missing", ErrCorrupt)

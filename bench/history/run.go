@@ -21,6 +21,7 @@ type Event struct {
 type Run struct {
 	Charts []*Chart
 	Events []Event
+	Part   *Part // nil = the whole run
 	start  time.Time
 	byName map[string]uint32 // numbers of the events
 

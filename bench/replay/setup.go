@@ -66,13 +66,8 @@ func newEvent(traced *trace.Event, v *eventVenue, speed Speed) *Event {
 
 // event makes an event, or finds it.
 func (s *Scene) event(ctx context.Context, traced *trace.Event, e *Event, put map[uint32]bool) error {
-	there, err := s.Client.Event(ctx, e.Name, client.Strong())
-	if err == nil {
-		e.HoldTTL = time.Duration(there.HoldTTLSeconds) * time.Second
-		return s.fresh(ctx, e)
-	}
-	if client.CodeOf(err) != client.CodeUnknownEvent {
-		return fmt.Errorf("replay: event %s: %w", e.Name, err)
+	if err := s.find(ctx, e); client.CodeOf(err) != client.CodeUnknownEvent {
+		return err
 	}
 	chart := &s.Charts[traced.Chart]
 	if !put[traced.Chart] {
@@ -85,10 +80,24 @@ func (s *Scene) event(ctx context.Context, traced *trace.Event, e *Event, put ma
 	if err != nil {
 		return fmt.Errorf("replay: settings of event %s: %w", traced.Name, err)
 	}
-	if _, err := s.Client.PutEvent(ctx, e.Name, *settings); err != nil {
+	_, err = s.Client.PutEvent(ctx, e.Name, *settings)
+	if client.CodeOf(err) == client.CodeEventExists { // another part of the replay was quicker
+		return s.find(ctx, e)
+	}
+	if err != nil {
 		return fmt.Errorf("replay: event %s: %w", e.Name, err)
 	}
 	return nil
+}
+
+// find takes an existing event as it is.
+func (s *Scene) find(ctx context.Context, e *Event) error {
+	there, err := s.Client.Event(ctx, e.Name, client.Strong())
+	if err != nil {
+		return fmt.Errorf("replay: event %s: %w", e.Name, err)
+	}
+	e.HoldTTL = time.Duration(there.HoldTTLSeconds) * time.Second
+	return s.fresh(ctx, e)
 }
 
 // fresh checks that nothing is held or sold in an existing event, and that it has the trace's places.

@@ -48,6 +48,9 @@ func (b benchmarks) replay(r *Replay) {
 	if r.Room != nil { // the same trace may be replayed with a waiting room and without
 		name += "/room=" + r.Room.Mode
 	}
+	if r.Part != "" {
+		name += "/part=" + strings.Replace(r.Part, "/", "-of-", 1)
+	}
 	if r.Speed == "max" && r.Seconds > 0 { // otherwise the trace sets the rate
 		b.line(name, "%g accepted/s", float64(r.Pressure.Accepted)/r.Seconds)
 	}

@@ -5,7 +5,8 @@ package report
 type Replay struct {
 	Name    string  `json:"name"` // "Arena, 30,000 seats, 20 users per ticket", unique in a page
 	Trace   Trace   `json:"trace"`
-	Speed   string  `json:"speed"` // "1", "60", "max"
+	Speed   string  `json:"speed"`          // "1", "60", "max"
+	Part    string  `json:"part,omitempty"` // "2/4" if several machines shared the trace
 	Seconds float64 `json:"seconds"`
 	Phases  []Phase `json:"phases,omitempty"`
 

@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -17,17 +19,17 @@ import (
 
 // checkConfig holds the flags of `parterre-bench check`.
 type checkConfig struct {
-	history string
-	output  string
-	input   check.Input
-	options check.Options
-	access  access
+	histories []string
+	output    string
+	input     check.Input
+	options   check.Options
+	access    access
 }
 
 func newCheck(std cli.Streams) *cobra.Command {
 	c := checkConfig{}
 	cmd := &cobra.Command{
-		Use:   "check --history FILE [--endpoints …]",
+		Use:   "check --history FILE [--history FILE …] [--endpoints …]",
 		Short: "Check a run against its clients' history and every node's state",
 		Long: "Check a run by the history that its clients wrote (replay --history FILE): one order must explain all answers (linearizability,\n" +
 			"by porcupine), retries, revisions, sessions and deadlines must fit, no seat may have had two owners,\n" +
@@ -39,7 +41,7 @@ func newCheck(std cli.Streams) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error { return runCheck(cmd.Context(), &c, std) },
 	}
 	f := cmd.Flags()
-	f.StringVar(&c.history, "history", "", "history file of the run")
+	f.StringArrayVar(&c.histories, "history", nil, "history file of the run; repeat it for each part of replay --part")
 	f.StringSliceVar(&c.input.Endpoints, "endpoints", nil, "HTTP addresses of all nodes of the cluster")
 	c.access.flags(f)
 	f.StringSliceVar(&c.input.Logs, "logs", nil, "the nodes' text logs, for checking elections")
@@ -53,7 +55,7 @@ func newCheck(std cli.Streams) *cobra.Command {
 
 func runCheck(ctx context.Context, c *checkConfig, std cli.Streams) (err error) {
 	switch {
-	case c.history == "":
+	case len(c.histories) == 0 || slices.Contains(c.histories, ""):
 		return errors.New("--history: name the file to check")
 	case c.output != "table" && c.output != "json":
 		return fmt.Errorf("--output: %q is neither table nor json", c.output)
@@ -64,7 +66,7 @@ func runCheck(ctx context.Context, c *checkConfig, std cli.Streams) (err error) 
 		return err
 	}
 	c.input.APIKey, c.input.TLS = c.access.apiKey, c.access.tls
-	if c.input.History, err = history.Load(c.history); err != nil {
+	if c.input.History, err = c.load(std); err != nil {
 		return cli.Fail(cli.ExitFailure, err)
 	}
 	result, err := check.Run(ctx, c.input, c.options)
@@ -74,11 +76,31 @@ func runCheck(ctx context.Context, c *checkConfig, std cli.Streams) (err error) 
 	if c.output == "json" {
 		encoder := json.NewEncoder(std.Out)
 		encoder.SetIndent("", "  ")
-		err = encoder.Encode(auditReport(c.history, result))
+		err = encoder.Encode(auditReport(strings.Join(c.histories, ", "), result))
 	} else {
 		result.Print(std.Out)
 	}
 	return cli.Fail(cli.ExitFailure, errors.Join(err, result.Err()))
+}
+
+// load reads the history, or joins the parts' histories and prints how their clocks differed from the nodes'.
+func (c *checkConfig) load(std cli.Streams) (*history.Run, error) {
+	parts := make([]*history.Run, len(c.histories))
+	for i, file := range c.histories {
+		var err error
+		if parts[i], err = history.Load(file); err != nil {
+			return nil, fmt.Errorf("%s: %w", file, err)
+		}
+	}
+	whole, clocks, err := history.Join(parts, c.options.ClockSlack)
+	for _, k := range clocks {
+		says := "no hold shows the nodes' time, so its clock is trusted"
+		if k.Measured {
+			says = fmt.Sprintf("its clock was %+.3f s from the nodes'", -k.Behind.Seconds())
+		}
+		fmt.Fprintf(std.Err, "part %s: %s; its times count as right within %.3f s\n", k.Part, says, k.Margin.Seconds())
+	}
+	return whole, err
 }
 
 // measured are the options for benchmark runs, which should not wait long for the search.

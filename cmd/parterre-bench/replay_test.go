@@ -148,6 +148,12 @@ func TestAReplayRefusesInvalidArguments(t *testing.T) {
 		"--speed":          {"--trace", "x", "--speed", "fast"},
 		"--kill-leader-at": {"--trace", "x", "--endpoints", "n1:80", "--kill-leader-at", "1s"},
 		"--connections":    {"--trace", "x", "--connections", "0"},
+		"as 2/4":           {"--trace", "x", "--part", "5/4"},
+		"all parts share":  {"--trace", "x", "--part", "1/4"},
+		"with --history":   {"--trace", "x", "--part", "1/4", "--endpoints", "127.0.0.1:1"},
+		"--part and --room": {
+			"--trace", "x", "--part", "1/4", "--endpoints", "127.0.0.1:1", "--history", "h", "--room", "fifo",
+		},
 		"--budget: pay=1s": {"--trace", "x", "--budget", "hold=1s, pay=1s"},
 		"--budget: hold=0": {"--trace", "x", "--budget", "hold=0s"},
 		"--ca: name":       {"--trace", "x", "--ca", "authority.pem"},

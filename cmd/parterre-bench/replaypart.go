@@ -1,0 +1,152 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/parterre/parterre/actors/typed"
+	"github.com/parterre/parterre/bench/history"
+	"github.com/parterre/parterre/bench/replay"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+const (
+	// partsPatience is how long a part waits for the others, and partsInterval how often it looks for them.
+	partsPatience = 10 * time.Minute
+	partsInterval = 50 * time.Millisecond
+	// leavePatience is how long a part that fails tries to tell the others.
+	leavePatience = 5 * time.Second
+)
+
+// readPart reads --part, and checks that the other flags suit it.
+func (c *replayConfig) readPart() error {
+	if c.partText == "" {
+		return nil
+	}
+	first, second, _ := strings.Cut(c.partText, "/")
+	number, errNumber := strconv.Atoi(typed.Trim(first))
+	of, errOf := strconv.Atoi(typed.Trim(second))
+	c.part = &history.Part{Number: number, Of: of}
+	switch {
+	case errNumber != nil || errOf != nil || !c.part.Valid():
+		return fmt.Errorf("--part: %q: want this part and the number of parts, as 2/4; at most %d", c.partText,
+			history.MaxParts)
+	case len(c.endpoints) == 0:
+		return errors.New("--part: name the cluster that all parts share with --endpoints")
+	case c.history == "":
+		return errors.New("--part: name a file with --history, since only all parts' histories can be checked")
+	case c.room.Mode != noRoom:
+		return errors.New("--part and --room: choose one, since histories do not have the visits to a room")
+	}
+	return nil
+}
+
+// meeting lets the parts of a replay start together, whatever their clocks say. It is an event with a seat for each
+// part. A part holds its seat when it has arrived, and buys it when it is ready. So no part can run twice.
+type meeting struct {
+	*replayRun
+	key string // of the event
+}
+
+// meet waits for all parts, creates the trace's events, and returns when all parts have found them unsold.
+func (r *replayRun) meet(ctx context.Context) (stage *replay.Stage, err error) {
+	if len(r.front.Events()) == 0 {
+		return nil, fmt.Errorf("%s has no events", r.trace)
+	}
+	ctx, cancel := context.WithTimeout(ctx, partsPatience)
+	defer cancel()
+	m := meeting{r, cmp.Or(r.event, r.front.Events()[0].Name) + "-parts"}
+	hold, err := m.arrive(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer func() {
+		if err != nil {
+			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), leavePatience)
+			defer cancel()
+			_ = r.api.Release(ctx, m.key, hold.Hold) // otherwise the hold expires
+		}
+	}()
+	fmt.Fprintf(r.std.Err, "part %s waits for the others, for %s at most\n", r.part, partsPatience)
+	if err := m.wait(ctx, 'f'); err != nil {
+		return nil, err
+	}
+	if stage, err = r.createEvents(ctx); err != nil {
+		return nil, err
+	}
+	for _, e := range stage.Events { // the check needs the TTL to read the nodes' time from deadlines
+		stage.Run.Allow(e.Number, 0, uint32(e.HoldTTL.Seconds()))
+	}
+	if _, err := r.api.Confirm(ctx, m.key, client.ConfirmRequest{Hold: hold.Hold}); err != nil {
+		return nil, fmt.Errorf("event %s: %w", m.key, err)
+	}
+	if err := m.wait(ctx, 'h'); err != nil {
+		return nil, err
+	}
+	first, err := r.api.Orders(ctx, m.key, client.ListQuery{Limit: 1}, client.Strong())
+	if err != nil || len(first.Orders) == 0 {
+		return nil, errors.Join(fmt.Errorf("cannot read the orders of event %s", m.key), err)
+	}
+	stage.Run.Part = &history.Part{Number: r.part.Number, Of: r.part.Of, Run: first.Orders[0].Order}
+	return stage, nil
+}
+
+// arrive creates the meeting's event, if no other part has, and holds this part's seat. The event's name has all
+// settings on which the parts must agree.
+func (m meeting) arrive(ctx context.Context) (*client.Hold, error) {
+	chart := "replay-parts-" + strconv.Itoa(m.part.Of)
+	row := client.Drawing(fmt.Sprintf(`{"categories":[{"key":"1"}],`+
+		`"sections":[{"key":"part","category":"1","rows":[{"seats":{"count":%d,"dx":1}}]}]}`, m.part.Of))
+	if _, err := m.api.PutChart(ctx, chart, row); err != nil {
+		return nil, fmt.Errorf("chart %s: %w", chart, err)
+	}
+	_, err := m.api.PutEvent(ctx, m.key, client.Settings{
+		Chart: chart, Currency: "EUR", State: "on_sale", HoldTTLSeconds: new(int((partsPatience + time.Minute).Seconds())),
+		Name: new(fmt.Sprintf("Replay of %.16s at speed %s, until %s, limit %d", m.digest, m.speed, m.until, m.limit)),
+	})
+	if client.CodeOf(err) == client.CodeEventExists {
+		return nil, fmt.Errorf("event %s is for a replay with another trace, --speed, --until, --limit or number of "+
+			"parts: give all parts the same, and name another event with --event", m.key)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("event %s: %w", m.key, err)
+	}
+	seat := client.Selection{Seats: []string{"part-" + strconv.Itoa(m.part.Number)}}
+	hold, err := m.api.Hold(ctx, m.key, client.HoldRequest{Selection: seat})
+	if client.CodeOf(err) == client.CodeSeatUnavailable {
+		return nil, fmt.Errorf("part %s was started before: give each machine its own --part, or name another event "+
+			"with --event for a new run", m.part)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("event %s: %w", m.key, err)
+	}
+	return hold, nil
+}
+
+// wait waits until no part's seat is in a state: f for parts that have not arrived, h for parts that are not ready.
+func (m meeting) wait(ctx context.Context, state byte) error {
+	for late := -1; ; {
+		seats, err := m.api.SeatMap(ctx, m.key, client.Strong())
+		if err != nil {
+			if late >= 0 && ctx.Err() != nil {
+				return fmt.Errorf("part %d/%d did not come: %w", late+1, m.part.Of, ctx.Err())
+			}
+			return fmt.Errorf("event %s: %w", m.key, err)
+		}
+		if gone := strings.IndexByte(seats.States, 'f'); gone >= 0 && state != 'f' {
+			return fmt.Errorf("part %d/%d failed before the start: see its output", gone+1, m.part.Of)
+		}
+		if late = strings.IndexByte(seats.States, state); late < 0 {
+			return nil
+		}
+		select {
+		case <-time.After(partsInterval):
+		case <-ctx.Done(): // the next call reports it
+		}
+	}
+}

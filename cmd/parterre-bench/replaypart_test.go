@@ -1,0 +1,66 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/parterre/parterre/bench/history"
+	"github.com/parterre/parterre/cmd/cli"
+)
+
+func TestPartsShareAnEventAndAreCheckedTogether(t *testing.T) {
+	cluster, _ := startNodes(t)
+	trace, dir, endpoints := smallTrace(t, "--minutes", "0.2"), t.TempDir(), strings.Join(cluster.Endpoints(), ",")
+	saw := func(part int) string { return filepath.Join(dir, fmt.Sprint(part)) }
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	replay := func(part int, args ...string) (code int, text string) {
+		var out, errs strings.Builder
+		code = run(ctx, append([]string{
+			"replay", "--endpoints", endpoints, "--trace", trace, "--speed", "60", "--connections", "8", "--limit", "600",
+			"--part", fmt.Sprint(part, "/2"), "--history", saw(part),
+		}, args...), cli.Streams{Out: &out, Err: &errs})
+		return code, out.String() + errs.String()
+	}
+	var parts sync.WaitGroup
+	for part := 1; part <= 2; part++ {
+		parts.Go(func() {
+			if code, text := replay(part); code != cli.ExitOK || !strings.Contains(text, "is not checked yet") {
+				t.Errorf("part %d: exit code %d\n%s", part, code, text)
+				cancel()
+			}
+		})
+	}
+	if parts.Wait(); t.Failed() {
+		return
+	}
+	for part := 1; part <= 2; part++ {
+		h, err := history.Load(saw(part))
+		if err != nil || h.Len() == 0 {
+			t.Fatalf("part %d has no operations: %v", part, err)
+		}
+		_ = h.Each(func(o *history.Op) bool { // Load has read them before
+			if o.Buyer != 0 && o.Buyer%2 != uint64(part%2) {
+				t.Errorf("part %d played shopper %d", part, o.Buyer-1)
+			}
+			return true
+		})
+	}
+	code, out, errs := call(t, "check", "--endpoints", endpoints, "--history", saw(2), "--history", saw(1))
+	if code != cli.ExitOK || !strings.Contains(out, "every promise held") || !strings.Contains(errs, "2/2: its clock") {
+		t.Errorf("check: exit code %d\n%s%s", code, out, errs)
+	}
+	if code, _, errs := call(t, "check", "--history", saw(1)); code != cli.ExitFailure ||
+		!strings.Contains(errs, "missing: 2") {
+		t.Errorf("a check of one part: exit code %d\n%s", code, errs)
+	}
+	for says, args := range map[string][]string{"was started before": nil, "give all parts the same": {"--speed", "30"}} {
+		if code, text := replay(2, args...); code != cli.ExitFailure || !strings.Contains(text, says) {
+			t.Errorf("part 2 again, with %v: exit code %d\n%s", args, code, text)
+		}
+	}
+}
