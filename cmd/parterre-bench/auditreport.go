@@ -1,13 +1,20 @@
 package main
 
 import (
+	"errors"
+
 	"github.com/parterre/parterre/bench/check/rules"
 	"github.com/parterre/parterre/bench/report"
 )
 
 // auditReport converts a result for the report. Cases that could not be checked are listed in their rule's details.
+// A result without a verdict has no rules, so that it does not read as passed.
 func auditReport(name string, result *rules.Result) *report.Audit {
 	a := &report.Audit{Name: name}
+	if errors.Is(result.Violated(), rules.ErrNotAlone) {
+		a.Rules = []report.Rule{}
+		return a
+	}
 	for _, r := range result.Rules() {
 		shown := report.Rule{Name: r.Name, Says: r.Says, Unit: r.Unit, Checked: r.Checked, Violations: r.Violations}
 		for i := range r.Details {

@@ -27,7 +27,7 @@ type checkConfig struct {
 }
 
 func newCheck(std cli.Streams) *cobra.Command {
-	c := checkConfig{}
+	c := checkConfig{input: check.Input{Shared: true}}
 	cmd := &cobra.Command{
 		Use:   "check --history FILE [--history FILE …] [--endpoints …]",
 		Short: "Check a run against its clients' history and every node's state",

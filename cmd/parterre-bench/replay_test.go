@@ -2,12 +2,17 @@ package main
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/parterre/parterre/bench/check"
+	"github.com/parterre/parterre/bench/check/rules"
 	"github.com/parterre/parterre/bench/history"
+	"github.com/parterre/parterre/bench/replay"
 	"github.com/parterre/parterre/bench/report"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
@@ -139,6 +144,47 @@ func TestAReplayTakesAClusterThatIsThereAndAFreshEvent(t *testing.T) {
 	makeEvent(t, api, "other-hall")
 	if code, text := replay("--event", "other-hall"); code != cli.ExitFailure || !strings.Contains(text, "10 places") {
 		t.Errorf("an event of another hall: exit code %d\n%s", code, text)
+	}
+}
+
+func TestAReplayInWhoseEventSomebodyElseSoldHasNoVerdict(t *testing.T) {
+	cluster, api := startNodes(t)
+	const event = "on-sale:opening"
+	var out strings.Builder
+	saw := filepath.Join(t.TempDir(), "history")
+	r := &replayRun{std: cli.Streams{Out: &out, Err: &out}, speed: replay.Max, replayConfig: replayConfig{
+		endpoints: cluster.Endpoints(), trace: smallTrace(t, "--minutes", "0.2"), connections: 4, limit: 20,
+		room: replay.DefaultRooms(noRoom), history: saw, clockSlack: 10 * time.Millisecond,
+	}}
+	r.progress = func(p replay.Progress) {
+		if p.Done { // after the load, and before the check
+			sale := client.SaleRequest{}
+			sale.BestAvailable = &client.BestAvailable{Quantity: 1}
+			if _, err := api.Sell(t.Context(), event, sale); err != nil {
+				t.Error(err)
+			}
+		}
+	}
+	if err := r.open(); err != nil {
+		t.Fatal(err)
+	}
+	err := r.play(t.Context())
+	code, checked, errs := call(t, "check", "--history", saw, "--endpoints", strings.Join(cluster.Endpoints(), ","))
+	if !errors.Is(err, rules.ErrNotAlone) || code != cli.ExitFailure {
+		t.Errorf("replay: %v; check: exit code %d, %s", err, code, errs)
+	}
+	for _, text := range []string{out.String(), checked} {
+		if strings.Contains(text, "BROKEN") || !strings.Contains(text, "somebody else sold in this event: "+event) {
+			t.Error(text)
+		}
+	}
+	h, err := history.Load(saw)
+	if err != nil {
+		t.Fatal(err)
+	}
+	result, err := check.Run(t.Context(), check.Input{History: h, Endpoints: cluster.Endpoints()}, measured)
+	if err != nil || !errors.Is(result.Err(), rules.ErrBroken) {
+		t.Errorf("nodes that nobody else can reach are not blamed: %v", err)
 	}
 }
 

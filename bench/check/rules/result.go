@@ -18,8 +18,9 @@ type Result struct {
 	Searches    int // groups of operations for which an order was searched
 	Largest     int // operations in the largest group
 
-	mu    sync.Mutex
-	rules [count]Rule
+	mu        sync.Mutex
+	rules     [count]Rule
+	strangers string // the evidence that somebody else sold; "" = none
 }
 
 // New returns an empty result.
@@ -78,6 +79,18 @@ func (r *Result) Undecided(id ID, what string) {
 	r.rules[id].Undecided = append(r.rules[id].Undecided, what)
 }
 
+// NotAlone records the evidence that somebody else sold in the run's events. It withdraws the results of the rules that
+// need a complete history. The other rules hold whoever sells, so their violations stay.
+func (r *Result) NotAlone(evidence string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.strangers = evidence
+	for _, id := range []ID{Linearizable, Revisions, FreeSeats, ReleasesKept, Totals} {
+		r.rules[id] = list[id]
+		r.rules[id].Missing = "the requests of somebody else"
+	}
+}
+
 // Searched counts a search for an order of some operations.
 func (r *Result) Searched(operations int) {
 	r.mu.Lock()
@@ -86,17 +99,21 @@ func (r *Result) Searched(operations int) {
 	r.Largest = max(r.Largest, operations)
 }
 
-// Violated returns ErrBroken if a promise was broken. It ignores undecided checks, which do not fail a measured run.
+// Violated returns ErrBroken if a promise was broken, and otherwise ErrNotAlone after NotAlone. It ignores undecided
+// checks, which do not fail a measured run.
 func (r *Result) Violated() error {
 	for i := range r.rules {
 		if r.rules[i].Violations > 0 {
 			return ErrBroken
 		}
 	}
+	if r.strangers != "" {
+		return ErrNotAlone
+	}
 	return nil
 }
 
-// Err returns ErrBroken if a promise was broken, ErrUndecided if that is not known, and otherwise nil.
+// Err returns the error of Violated, or else ErrUndecided if a check ran out of time.
 func (r *Result) Err() error {
 	for i := range r.rules {
 		if len(r.rules[i].Undecided) > 0 && r.Violated() == nil {
@@ -151,6 +168,9 @@ func (r *Result) PrintBroken(w io.Writer) {
 		fmt.Fprintln(w, "every promise held")
 	case ErrUndecided:
 		fmt.Fprintln(w, "UNDECIDED: no violation was found, but not everything could be decided")
+	case ErrNotAlone:
+		fmt.Fprintf(w, "NO VERDICT: somebody else sold in this event: %s. Replay into an event of its own. "+
+			"If no other client was there, report this as a fault of the cluster.\n", r.strangers)
 	}
 }
 

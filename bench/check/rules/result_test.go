@@ -31,3 +31,13 @@ func TestAnUndecidedCheckIsNotAViolation(t *testing.T) {
 		t.Error(r.Violated(), r.Err())
 	}
 }
+
+func TestSomebodyElseExcusesNoDoubledSeat(t *testing.T) {
+	for id, want := range map[ID]error{Totals: ErrNotAlone, OneOwner: ErrBroken, OrdersKept: ErrBroken} {
+		r := New()
+		r.Broken(id, Finding{Says: "something"})
+		if r.NotAlone("an order"); r.Err() != want {
+			t.Errorf("%s: %v", r.Rule(id).Name, r.Err())
+		}
+	}
+}

@@ -11,6 +11,7 @@ import (
 var (
 	ErrBroken    = errors.New("check: a promise was broken")
 	ErrUndecided = errors.New("check: not everything could be decided in its time")
+	ErrNotAlone  = errors.New("check: somebody else sold in this event, so there is no verdict")
 )
 
 // ExpiryGrace is how long after its deadline a hold may still own its places: promise 4.
