@@ -25,7 +25,7 @@ func newRoot(std cli.Streams) *cobra.Command {
 	root.AddCommand(
 		newDemo(std), newOrders(std), compare, newTrace(std), newReplay(std), newTour(std), newChaos(std),
 		newChaosSum(std), newRestart(std), newCell(std),
-		newRejoin(std), newCheck(std), newReport(std), newQuality(std), newRoom(std), cli.NewVersion(std),
+		newRejoin(std), newCheck(std), newDiff(std), newReport(std), newQuality(std), newRoom(std), cli.NewVersion(std),
 	)
 	return root
 }

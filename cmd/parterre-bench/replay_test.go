@@ -64,6 +64,10 @@ func TestAReplayHoldsEveryPromiseWithTheLeaderKilledOnTheWay(t *testing.T) {
 			t.Error(err)
 		}
 	}
+	if code, out, errs := call(t, "diff", page, filepath.Join(page, report.RunFile)); code != cli.ExitOK ||
+		!strings.Contains(out, "Both runs had the same load: small.trace") {
+		t.Errorf("diff: exit code %d\n%s%s", code, out, errs)
+	}
 	told, err := report.ReadFile(filepath.Join(page, report.RunFile))
 	if err != nil {
 		t.Fatal(err)

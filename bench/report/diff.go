@@ -1,0 +1,171 @@
+package report
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"text/tabwriter"
+)
+
+const (
+	// noise is the ratio up to which two figures of single runs count as the same.
+	noise = 1.2
+	// leastRequests is how many requests an operation needs for a comparison: fewer have no p99.
+	leastRequests = 100
+)
+
+// WriteDiff writes in plain words how a replay differs from an earlier one. Each run must hold one replay. If the
+// replays did not have the same load, it writes nothing, and returns ErrNotComparable with the reasons.
+func WriteDiff(w io.Writer, older, newer *Run) error {
+	for _, r := range []*Run{older, newer} {
+		if len(r.Replays) != 1 || len(r.Commands) != 1 {
+			return fmt.Errorf("%w: want the result of one replay, and a file has %s of %s", ErrNotComparable,
+				count(len(r.Replays), "replay", "replays"), count(len(r.Commands), "command", "commands"))
+		}
+	}
+	if reasons := changedSettings(loadOf(older), loadOf(newer)); len(reasons) > 0 {
+		return fmt.Errorf("%w, since they differ in:\n  %s", ErrNotComparable, strings.Join(reasons, "\n  "))
+	}
+	var text bytes.Buffer
+	a, b := &older.Replays[0], &newer.Replays[0]
+	fmt.Fprintf(&text, "Both runs had the same load: %s.\n", b.Name)
+	for _, d := range changedSettings(clusterOf(older), clusterOf(newer)) {
+		fmt.Fprintf(&text, "They differ in %s.\n", d)
+	}
+	verdict := latencyTable(&text, a, b)
+	if b.Speed == "max" && a.Seconds > 0 && b.Seconds > 0 { // otherwise the trace sets the rate
+		before, now := float64(a.Pressure.Accepted)/a.Seconds, float64(b.Pressure.Accepted)/b.Seconds
+		fmt.Fprintf(&text, "Accepted requests a second: %s, then %s: %s.\n", Number(before), Number(now),
+			change(now, before))
+	}
+	fmt.Fprintf(&text, "Actions that were given up: %s, then %s. Answers of 429: %s, then %s.\n",
+		Grouped(a.Pressure.GivenUp), Grouped(b.Pressure.GivenUp),
+		Grouped(a.Pressure.BackedOff), Grouped(b.Pressure.BackedOff))
+	for _, line := range slices.Concat(a.caveats("old"), b.caveats("new"), verdict) {
+		fmt.Fprintln(&text, line)
+	}
+	_, err := text.WriteTo(w)
+	return err
+}
+
+// loadOf returns the facts that two comparable replays must share.
+func loadOf(r *Run) []Setting {
+	p, c := &r.Replays[0], &r.Commands[0]
+	room := "none"
+	if p.Room != nil {
+		room = p.Room.Mode
+		for _, s := range p.Room.Settings {
+			if s.Name != "opened after" { // measured, and so never quite the same
+				room += ", " + s.Name + " " + s.Value
+			}
+		}
+	}
+	return append([]Setting{
+		{"the trace's SHA-256", fmt.Sprintf("%.16s", p.Trace.Digest)},
+		{"the actions played", Grouped(p.Trace.Actions)},
+		{"the speed", p.Speed},
+		{"the part", p.Part},
+		{"the waiting room", room},
+		{"the faults", Grouped(int64(len(p.Faults)))},
+		{"the machine", c.Machine.CPU + ", " + count(c.Machine.Cores, "core", "cores")},
+	}, c.Settings.Others...)
+}
+
+// clusterOf returns the facts whose effect a comparison may show.
+func clusterOf(r *Run) []Setting {
+	c := &r.Commands[0]
+	return []Setting{
+		{"the version", c.Parterre},
+		{"the nodes", Grouped(int64(c.Settings.Nodes)) + inBrackets(c.Settings.Processes)},
+		{"the log store", c.Settings.LogStore},
+	}
+}
+
+// changedSettings describes each setting whose value is not the same in both lists.
+func changedSettings(older, newer []Setting) (list []string) {
+	value := func(in []Setting, name string) string {
+		if i := slices.IndexFunc(in, func(s Setting) bool { return s.Name == name }); i >= 0 && in[i].Value != "" {
+			return in[i].Value
+		}
+		return "not given"
+	}
+	for _, s := range slices.Concat(older, newer) {
+		before, now := value(older, s.Name), value(newer, s.Name)
+		if line := s.Name + ": " + before + ", then " + now; before != now && !slices.Contains(list, line) {
+			list = append(list, line)
+		}
+	}
+	return list
+}
+
+// latencyTable writes the median and p99 of each operation in both replays, and returns the conclusion.
+func latencyTable(w io.Writer, a, b *Replay) (verdict []string) {
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "\noperation\told median\tnew\t\told p99\tnew\t")
+	var slower, faster, few []string
+	compared := 0
+	for _, name := range (&Replay{Curves: slices.Concat(a.Curves, b.Curves)}).operations() {
+		x, y := a.whole(name), b.whole(name)
+		if x == nil || y == nil || min(x.Count, y.Count) < leastRequests {
+			few = append(few, name)
+			continue
+		}
+		compared++
+		fmt.Fprint(table, name)
+		for i, pair := range [][2]int64{{x.P50, y.P50}, {x.P99, y.P99}} {
+			before, now, figure := float64(pair[0]), float64(pair[1]), name+[]string{" (median)", " (p99)"}[i]
+			fmt.Fprintf(table, "\t%s\t%s\t%s", Micros(before), Micros(now), change(before, now))
+			if now > noise*before {
+				slower = append(slower, figure)
+			} else if before > noise*now {
+				faster = append(faster, figure)
+			}
+		}
+		fmt.Fprintln(table)
+	}
+	fmt.Fprintln(table)
+	_ = table.Flush() // into memory
+	say := func(beginning string, names []string) {
+		if len(names) > 0 {
+			verdict = append(verdict, beginning+strings.Join(names, ", ")+".")
+		}
+	}
+	say(fmt.Sprintf("Not compared, with fewer than %d answers in a run: ", leastRequests), few)
+	say("The new run is slower in: ", slower)
+	say("The new run is faster in: ", faster)
+	switch {
+	case compared == 0:
+		return append(verdict, "The runs are too short to compare their latencies.")
+	case len(slower)+len(faster) == 0:
+		return append(verdict, "The latencies are about the same.")
+	}
+	return append(verdict, "One run of each can mislead: repeat both before you rely on a difference.")
+}
+
+// change says in words how a time has changed.
+func change(before, now float64) string {
+	switch {
+	case now > noise*before:
+		return fmt.Sprintf("%.1f times slower", now/before)
+	case before > noise*now:
+		return fmt.Sprintf("%.1f times faster", before/now)
+	}
+	return "about the same"
+}
+
+// caveats returns the reasons to doubt a replay's figures. which is "old" or "new".
+func (r *Replay) caveats(which string) (lines []string) {
+	switch {
+	case r.Audit != nil && slices.ContainsFunc(r.Audit.Rules, func(rule Rule) bool { return rule.Violations > 0 }):
+		lines = append(lines, "The "+which+" run BROKE a promise.")
+	case r.Audit == nil || !r.Audit.Passed():
+		lines = append(lines, "The "+which+" run has no verdict of a check.")
+	}
+	if p := &r.Pressure; r.Speed != "max" && 100*p.LateActions > p.Requests {
+		lines = append(lines, fmt.Sprintf("In the %s run the load generator sent %s of the requests late, "+
+			"which is part of their latency.", which, percent(p.LateActions, p.Requests)))
+	}
+	return lines
+}
