@@ -14,3 +14,6 @@ var (
 
 // ErrParts means that some histories are not all parts of one run, each once.
 var ErrParts = errors.New("history: not the parts of one run")
+
+// ErrClock means that the deadlines of a part's holds fit no single difference between its clock and the nodes'.
+var ErrClock = errors.New("history: the holds' deadlines disagree about the nodes' time")

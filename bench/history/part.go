@@ -37,7 +37,7 @@ type Clock struct {
 // Join returns one history of all parts of a run, in the nodes' time, and the parts' clocks in their order. It widens
 // each operation by the margin of its part's clock, which includes slack. So it orders two operations only if their
 // order is certain. Join returns a single history that is no part as it is. It returns ErrParts unless it has each part
-// of one run once.
+// of one run once, and ErrClock if a part's holds disagree about the nodes' time by more than slack allows.
 func Join(parts []*Run, slack time.Duration) (*Run, []Clock, error) {
 	if len(parts) == 1 && parts[0].Part == nil {
 		return parts[0], nil, nil
@@ -102,7 +102,8 @@ func inOrder(parts []*Run) ([]*Run, error) {
 
 // clock compares a part's clock with the nodes'. A hold's deadline less its TTL is the nodes' time at some moment of
 // the request, so each hold bounds the difference from both sides. If a clock drifted, the tightest bounds cross, and
-// the margin covers the distance between them.
+// the margin covers the distance between them. A wrong deadline makes them cross, too. So slack limits that distance:
+// otherwise one fault of the cluster would widen all operations, and hide its other faults.
 func (r *Run) clock(slack time.Duration) (Clock, error) {
 	c := Clock{Part: *r.Part, Margin: slack}
 	least, most := time.Duration(math.MinInt64), time.Duration(math.MaxInt64)
@@ -116,8 +117,14 @@ func (r *Run) clock(slack time.Duration) (Clock, error) {
 		}
 		return true
 	})
-	if c.Measured {
-		c.Behind, c.Margin = least+(most-least)/2, slack+(most-least).Abs()/2
+	if err != nil || !c.Measured {
+		return c, err
 	}
-	return c, err
+	if apart := least - most; apart > 2*slack {
+		return c, fmt.Errorf("%w: those of part %s are %s apart. Either the cluster gave a wrong deadline, or a clock "+
+			"moved. If it was a clock, raise --clock-slack to more than half of that", ErrClock, r.Part,
+			apart.Round(time.Millisecond))
+	}
+	c.Behind, c.Margin = least+(most-least)/2, slack+(most-least).Abs()/2
+	return c, nil
 }

@@ -61,13 +61,16 @@ func TestJoinedPartsAreInTheNodesTime(t *testing.T) {
 	}
 }
 
-func TestTheMarginCoversAClockThatDrifts(t *testing.T) {
+func TestTheMarginCoversAClockThatDriftsWithinTheSlackOnly(t *testing.T) {
 	part, op := savedPart(t, 1, 0, 1), Op{}
 	op.Begin(KindHold, 0, 9e9)
 	op.Deadline = part.start.UnixMilli() + 70_000 // by now the clock is a second behind
 	op.Answered(201, CodeNone, 9e9)
 	part.NewLog().Add(&op)
-	c, err := part.clock(10 * time.Millisecond)
+	if c, err := part.clock(10 * time.Millisecond); !errors.Is(err, ErrClock) {
+		t.Errorf("a deadline that may be wrong widens all operations: %+v, %v", c, err)
+	}
+	c, err := part.clock(500 * time.Millisecond)
 	if err != nil || c.Behind-c.Margin > 0 || c.Behind+c.Margin < time.Second {
 		t.Errorf("%+v, %v", c, err)
 	}
