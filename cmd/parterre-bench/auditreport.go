@@ -12,7 +12,7 @@ import (
 func auditReport(name string, result *rules.Result) *report.Audit {
 	a := &report.Audit{Name: name}
 	if errors.Is(result.Violated(), rules.ErrNotAlone) {
-		a.Rules = []report.Rule{}
+		a.Rules, a.Failure = []report.Rule{}, "somebody else sold in this event"
 		return a
 	}
 	for _, r := range result.Rules() {

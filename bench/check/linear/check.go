@@ -108,11 +108,16 @@ func (e *event) check() {
 
 // broken notes a violation with the operations that show it.
 func (e *event) broken(rule rules.ID, ops []*history.Op, format string, args ...any) {
+	e.result.Broken(rule, e.finding(ops, format, args...))
+}
+
+// finding describes a violation with the operations that show it.
+func (e *event) finding(ops []*history.Op, format string, args ...any) rules.Finding {
 	f := rules.Finding{Event: e.Name, Says: fmt.Sprintf(format, args...)}
 	for _, o := range ops {
 		f.Around = append(f.Around, e.line(o))
 	}
-	e.result.Broken(rule, f)
+	return f
 }
 
 func decided(o *history.Op) bool { return o.Outcome == history.Done || o.Outcome == history.Refused }

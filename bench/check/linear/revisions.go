@@ -122,9 +122,9 @@ func (e *event) checkGaps(pins []*history.Op) {
 			possible++
 		}
 		if gaps > possible {
-			e.broken(rules.Revisions, []*history.Op{pins[i], o},
+			e.result.BrokenIfAlone(rules.Revisions, e.Name, e.finding([]*history.Op{pins[i], o},
 				"up to revision %d, %d changes were made without an acknowledgement, but at most %d are possible",
-				o.Revision, gaps, possible)
+				o.Revision, gaps, possible))
 			return
 		}
 	}

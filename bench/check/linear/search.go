@@ -37,7 +37,7 @@ func (e *event) search(groups map[int32]*builder) {
 		}
 		switch porcupine.CheckOperationsTimeout(g.model(), g.history(), left) {
 		case porcupine.Illegal:
-			e.result.Broken(rules.Linearizable, g.explain())
+			e.result.BrokenIfAlone(rules.Linearizable, e.Name, g.explain())
 		case porcupine.Unknown:
 			undecided("no order of %d operations was found within %s, and it was not shown that there is none; %s", len(g.ops),
 				left.Round(time.Millisecond), g.furthest.describe(g))

@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/parterre/parterre/bench/check/rules"
@@ -49,6 +50,12 @@ func (e *event) of(number uint32) []ownership {
 
 func (e *event) broken(rule rules.ID, format string, args ...any) {
 	e.reservations.broken(e.event, rule, format, args...)
+}
+
+// brokenIfAlone notes a violation that somebody else's sales would explain.
+func (e *event) brokenIfAlone(rule rules.ID, format string, args ...any) {
+	name := e.run.Events[e.event].Name
+	e.result.BrokenIfAlone(rule, name, rules.Finding{Event: name, Says: fmt.Sprintf(format, args...)})
 }
 
 // checkOwners looks for seats and tables that surely had two owners at one time. The search of package linear sees

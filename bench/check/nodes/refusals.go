@@ -70,7 +70,8 @@ func (c *refusals) seatsTaken(r *refusal) {
 		case int(p.Number) >= c.chart.Slots():
 			c.broken(rules.FreeSeats, "a refusal at %s names a seat that the chart does not have", history.Moment(r.called))
 		case !c.possiblyTaken(p.Number, r):
-			c.broken(rules.FreeSeats, "%s was refused to a request from %s to %s, and nobody can have owned it then",
+			c.brokenIfAlone(rules.FreeSeats,
+				"%s was refused to a request from %s to %s, and nobody can have owned it then",
 				c.chart.Label(p.Number), history.Moment(r.called), history.Moment(r.returned))
 		}
 	}
@@ -127,7 +128,8 @@ func (c *refusals) areasTaken(r *refusal) (checked bool) {
 		capacity := int64(c.chart.Areas[i].Capacity)
 		owned := c.areaSteps(i).mostIn(r.called, r.returned) + c.blocked[p.Number]
 		if owned+asked <= capacity {
-			c.broken(rules.FreeSeats, "%d places of %s were refused to a request from %s to %s, when at most %d of %d can have had owners",
+			c.brokenIfAlone(rules.FreeSeats,
+				"%d places of %s were refused to a request from %s to %s, when at most %d of %d can have had owners",
 				asked, c.chart.Areas[i].Key, history.Moment(r.called), history.Moment(r.returned), owned, capacity)
 		}
 	}
@@ -151,7 +153,8 @@ func (c *refusals) bestTaken(r *refusal) {
 	// With tables or areas, those are decided first and named.
 	wanted := int64(r.wanted) + c.askedOf(r, func(number uint32) bool { return int64(number) < seats })
 	if owned+wanted <= seats {
-		c.broken(rules.FreeSeats, "a request for the best %d seats from %s to %s was refused, when at most %d of %d can have had owners",
+		c.brokenIfAlone(rules.FreeSeats,
+			"a request for the best %d seats from %s to %s was refused, when at most %d of %d can have had owners",
 			wanted, history.Moment(r.called), history.Moment(r.returned), owned, seats)
 	}
 }

@@ -86,10 +86,16 @@ func (v *view) blocked() (places []history.Place) {
 }
 
 func (v *view) broken(rule rules.ID, format string, args ...any) {
-	v.result.Broken(rule, rules.Finding{
-		Event: v.run.Events[v.event.event].Name + " on " + v.node,
-		Says:  fmt.Sprintf(format, args...),
-	})
+	v.result.Broken(rule, v.finding(format, args...))
+}
+
+// brokenIfAlone notes a violation that somebody else's sales would explain.
+func (v *view) brokenIfAlone(rule rules.ID, format string, args ...any) {
+	v.result.BrokenIfAlone(rule, v.run.Events[v.event.event].Name, v.finding(format, args...))
+}
+
+func (v *view) finding(format string, args ...any) rules.Finding {
+	return rules.Finding{Event: v.run.Events[v.event.event].Name + " on " + v.node, Says: fmt.Sprintf(format, args...)}
 }
 
 // bounds are how many places surely and possibly are held or sold.
@@ -142,7 +148,9 @@ func (v *view) check() {
 		}
 	}
 	if allowed := v.openSeats(v.to); unexplained > allowed {
-		v.broken(rules.Totals, "%d seats are held or sold that nobody was given, and best-available requests of unknown outcome explain %d at most",
+		v.brokenIfAlone(rules.Totals,
+			"%d seats are held or sold that nobody was given, and best-available requests of unknown outcome "+
+				"explain %d at most",
 			unexplained, allowed)
 	}
 	sum := client.Counts{Free: letters['f'], Held: letters['h'], Sold: letters['s'], Blocked: letters['b']}
@@ -179,7 +187,7 @@ func (v *view) checkSlot(number uint32, letter byte, b bounds) (explained bool) 
 		if owner < 0 || v.openSeats(v.to) > 0 {
 			return false
 		}
-		v.broken(rules.ReleasesKept, "%s is held, and was given back by %s", label, v.describe(owner))
+		v.brokenIfAlone(rules.ReleasesKept, "%s is held, and was given back by %s", label, v.describe(owner))
 	case letter == 's' && b.soldMost == 0:
 		return false
 	}
@@ -221,12 +229,12 @@ func (v *view) checkArea(i int, a *client.AreaCounts, b bounds) {
 	case a.Sold < b.soldLeast:
 		v.broken(rules.OrdersKept, "of %s %d are sold, but %d were acknowledged", a.Area, a.Sold, b.soldLeast)
 	case a.Sold > b.soldMost:
-		v.broken(rules.Totals, "of %s %d are sold, at most %d can be", a.Area, a.Sold, b.soldMost)
+		v.brokenIfAlone(rules.Totals, "of %s %d are sold, at most %d can be", a.Area, a.Sold, b.soldMost)
 	case a.Sold+a.Held < b.takenLeast:
 		v.broken(rules.HoldsKept, "of %s %d are held or sold, but %d were acknowledged",
 			a.Area, a.Sold+a.Held, b.takenLeast)
 	case a.Held > b.heldMost:
-		v.broken(rules.Totals, "of %s %d are held, at most %d can be", a.Area, a.Held, b.heldMost)
+		v.brokenIfAlone(rules.Totals, "of %s %d are held, at most %d can be", a.Area, a.Held, b.heldMost)
 	}
 }
 
@@ -242,11 +250,11 @@ func (v *view) checkTotals(letters client.Counts, all bounds) {
 	}
 	open := int64(v.openSeats(v.to))
 	if c.Sold < all.soldLeast || c.Sold > all.soldMost+open {
-		v.broken(rules.Totals, "it counts %d sold places, but %d were acknowledged, "+
+		v.brokenIfAlone(rules.Totals, "it counts %d sold places, but %d were acknowledged, "+
 			"and at most %d more may be sold", c.Sold, all.soldLeast,
 			all.soldMost+open-all.soldLeast)
 	}
 	if c.Held > all.heldMost+open {
-		v.broken(rules.Totals, "it counts %d held places, live holds have %d at most", c.Held, all.heldMost+open)
+		v.brokenIfAlone(rules.Totals, "it counts %d held places, live holds have %d at most", c.Held, all.heldMost+open)
 	}
 }

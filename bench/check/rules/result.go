@@ -21,6 +21,20 @@ type Result struct {
 	mu        sync.Mutex
 	rules     [count]Rule
 	strangers string // the evidence that somebody else sold; "" = none
+	// The violations by their kind, and the first findings of each kind. NotAlone counts again from these.
+	violations map[kind]int64
+	findings   []kindFinding
+}
+
+// kind is a rule, and the event in which somebody else's sales would explain a violation; "" = none would.
+type kind struct {
+	rule  ID
+	event string
+}
+
+type kindFinding struct {
+	kind
+	Finding
 }
 
 // New returns an empty result.
@@ -35,13 +49,23 @@ func (r *Result) Rules() []Rule { return r.rules[:] }
 // maxDetails bounds how many violations of one rule are described. Further violations are only counted.
 const maxDetails = 20
 
-// Broken notes a violation.
-func (r *Result) Broken(id ID, f Finding) {
+// Broken notes a violation that stands whoever else sold.
+func (r *Result) Broken(id ID, f Finding) { r.BrokenIfAlone(id, "", f) }
+
+// BrokenIfAlone notes a violation that somebody else's sales in an event would explain.
+func (r *Result) BrokenIfAlone(id ID, event string, f Finding) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	rule := &r.rules[id]
 	if rule.Violations++; len(rule.Details) < maxDetails {
 		rule.Details = append(rule.Details, f)
+	}
+	if r.violations == nil {
+		r.violations = map[kind]int64{}
+	}
+	k := kind{id, event}
+	if r.violations[k]++; r.violations[k] <= maxDetails {
+		r.findings = append(r.findings, kindFinding{k, f})
 	}
 }
 
@@ -79,15 +103,27 @@ func (r *Result) Undecided(id ID, what string) {
 	r.rules[id].Undecided = append(r.rules[id].Undecided, what)
 }
 
-// NotAlone records the evidence that somebody else sold in the run's events. It withdraws the results of the rules that
-// need a complete history. The other rules hold whoever sells, so their violations stay.
-func (r *Result) NotAlone(evidence string) {
+// NotAlone records the evidence that somebody else sold in some events. It withdraws what BrokenIfAlone noted for these
+// events. All other violations stay. The rules that need a complete history no longer read as held.
+func (r *Result) NotAlone(evidence string, events ...string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.strangers = evidence
 	for _, id := range []ID{Linearizable, Revisions, FreeSeats, ReleasesKept, Totals} {
-		r.rules[id] = list[id]
-		r.rules[id].Missing = "the requests of somebody else"
+		rule := &r.rules[id]
+		for _, event := range events {
+			rule.Violations -= r.violations[kind{id, event}]
+			delete(r.violations, kind{id, event})
+		}
+		rule.Missing, rule.Details, rule.Undecided = "the requests of somebody else", nil, nil
+		if rule.Violations == 0 {
+			rule.Checked = 0
+		}
+		for _, f := range r.findings {
+			if f.rule == id && r.violations[f.kind] > 0 && len(rule.Details) < maxDetails {
+				rule.Details = append(rule.Details, f.Finding)
+			}
+		}
 	}
 }
 

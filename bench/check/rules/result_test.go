@@ -32,12 +32,28 @@ func TestAnUndecidedCheckIsNotAViolation(t *testing.T) {
 	}
 }
 
-func TestSomebodyElseExcusesNoDoubledSeat(t *testing.T) {
-	for id, want := range map[ID]error{Totals: ErrNotAlone, OneOwner: ErrBroken, OrdersKept: ErrBroken} {
+func TestSomebodyElseExcusesOnlyWhatTheirSalesExplain(t *testing.T) {
+	for says, note := range map[string]func(*Result, Finding){
+		"":                 func(*Result, Finding) {},
+		"a doubled seat":   func(r *Result, f Finding) { r.Broken(OneOwner, f) },
+		"wrong counts":     func(r *Result, f Finding) { r.Broken(Totals, f) },
+		"in another event": func(r *Result, f Finding) { r.BrokenIfAlone(Totals, "matinee", f) },
+	} {
 		r := New()
-		r.Broken(id, Finding{Says: "something"})
-		if r.NotAlone("an order"); r.Err() != want {
-			t.Errorf("%s: %v", r.Rule(id).Name, r.Err())
+		for range maxDetails + 1 {
+			r.BrokenIfAlone(Totals, "opening", Finding{Says: "too many are sold"})
+		}
+		note(r, Finding{Says: says})
+		r.NotAlone("an order", "opening")
+		want := ErrBroken
+		if says == "" {
+			want = ErrNotAlone
+		}
+		var text strings.Builder
+		r.PrintBroken(&text)
+		if out := text.String(); r.Err() != want || !strings.Contains(out, says) || strings.Contains(out, "too many") ||
+			strings.Contains(out, "more") {
+			t.Errorf("%s: %v\n%s", says, r.Err(), out)
 		}
 	}
 }
