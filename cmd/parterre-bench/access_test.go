@@ -73,6 +73,18 @@ func TestReplayAndCheckUseAClusterWithKeysAndTLS(t *testing.T) {
 	if code != cli.ExitFailure || !strings.Contains(errs, "403") || !strings.Contains(errs, "seller and operator") {
 		t.Errorf("check: exit code %d\n%s%s", code, out, errs)
 	}
+	written, err := os.ReadDir(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range written {
+		if text, err := os.ReadFile(filepath.Join(dir, f.Name())); err != nil || strings.Contains(string(text), full) {
+			t.Errorf("%s has the API key, or cannot be read: %v", f.Name(), err)
+		}
+	}
+	if strings.Contains(out+errs, narrow) {
+		t.Error("the refusal shows the API key")
+	}
 	page, err := os.ReadFile(filepath.Join(dir, report.MarkdownFile))
 	if text := string(page); err != nil || !strings.Contains(text, "The load came from a machine with") ||
 		strings.Contains(text, "Measured on") || strings.Contains(text, "fsync") {
