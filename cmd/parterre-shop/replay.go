@@ -63,7 +63,7 @@ func newReplay(std cli.Streams) *cobra.Command {
 
 func (r *replayed) playFlags(f *pflag.FlagSet) {
 	r.flags(f)
-	f.StringVar(&r.trace, "trace", "", "trace to play, from `parterre-bench trace`")
+	f.StringVar(&r.trace, "trace", "", "trace to play, from parterre-bench trace")
 	f.Float64Var(&r.speed, "speed", 1, "how many times faster than the trace")
 	f.StringToStringVar(&r.budgets, "budget", nil, "how long a step may take, as hold=500ms,ticket=2s; steps: "+
 		strings.Join(replay.Steps, ", "))
