@@ -80,8 +80,6 @@ type Audit struct {
 	Rules []Rule `json:"rules"`
 
 	// Failure says why the audit could not be done.
-	//
-	// Deprecated: leave Rules empty, and give the reason in Run.Notes.
 	Failure string `json:"failure,omitempty"`
 }
 
