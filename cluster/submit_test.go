@@ -146,7 +146,7 @@ func TestATimeoutIsUnknownOnlyIfTheCommandMayBeDecided(t *testing.T) {
 	waitLevel(c)
 	c.MakeEvent("opening", 10)
 	leader := c.Leader("opening")
-	// Behind an entry that is under way, the hold would never be proposed. One empty entry follows each command.
+	// Behind an entry that is under way, the hold would never be proposed. An empty entry follows the last command.
 	index := decided(t, c.Node(leader), clustertest.Hold("opening", "S-3"), seatmap.CodeOK).Index
 	c.Wait("the entry after the last command", func() (bool, string) {
 		s := c.Node(leader).LogStatus(0)
