@@ -29,7 +29,7 @@
 // Two rules make it hold. The core decides about places, and every change of them is made there first. Then settle
 // reads the core and the provider, and captures, gives up or refunds the difference. So it can be done at any time and
 // any number of times: after a crash, after the box office has changed an order, or because a row was lost and found
-// again.
+// again. Only the first settling of a purchase that went well uses the read of the step pay, which saves a call.
 //
 // Money outside the provider is a list of [Payment] rows: cash, card terminal, bank and gift cards. The provider is
 // asked for the total less that list, and what a purchase owes follows from it. All that lies in the shop's own tables

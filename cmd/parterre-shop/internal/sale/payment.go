@@ -82,7 +82,18 @@ func (s *Sale) paid(ctx context.Context, p *Purchase, money *pay.Payment) (work.
 	if risk.Decision == Refuse {
 		return p.refuse(risk), nil
 	}
+	p.justPaid = money
 	return work.Next{Step: Confirm, Write: p.set(`card = $2, stale = 0`, money.Card)}, nil
+}
+
+// paymentFor returns the payment of a purchase for which the provider should have an amount. The provider limits
+// reads, so the read that led to the sale is used again if the amounts agree and no refund or dispute was reported
+// since. Then a capture is the only call left, and the provider refuses it if the payment has changed.
+func (s *Sale) paymentFor(ctx context.Context, p *Purchase, amount int64) (*pay.Payment, error) {
+	if p.justPaid != nil && p.justPaid.Amount == amount && !p.hasMarks {
+		return p.justPaid, nil
+	}
+	return s.Pay.Read(ctx, p.Payment)
 }
 
 // LookAtPayment checks whether a purchase was paid, and continues it. It is called when the buyer returns from paying.
@@ -130,10 +141,19 @@ func (s *Sale) notice(ctx context.Context, h pay.Hint) (isNews bool, err error) 
 	return true, s.reopen(h.Purchase)
 }
 
-// reopen schedules a finished purchase for settling. A running step is followed by another settling.
+// unreadMark stands in the column marks for a refund or dispute that was reported before the first settling.
+const unreadMark = "unread"
+
+// reopen schedules a finished purchase for settling. A running step is followed by another settling. A purchase that is
+// not settled yet gets a mark, so that its payment is read again.
 func (s *Sale) reopen(id string) error {
 	return s.Store.Tx(func(tx *sql.Tx) error {
-		_, err := tx.Exec(`update purchases set stale = busy, version = version + 1 - busy,
+		_, err := tx.Exec(`update purchases set marks = $2 where purchase = $1 and step in ($3, $4, $5)`,
+			id, unreadMark, Pay, Arriving, Confirm)
+		if err != nil {
+			return err
+		}
+		_, err = tx.Exec(`update purchases set stale = busy, version = version + 1 - busy,
 			step = case when due is null then $2 else step end, due = case when busy = 0 then $3 else due end
 			where purchase = $1 and step in ($2, $4, $5)`, id, Settle, work.Now(), work.Done, work.Failed)
 		return err

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -103,6 +104,9 @@ type Purchase struct {
 	hasEndedCard bool  // a gift card that has paid is blocked
 	askedAt      int64 // when the payment page was opened
 	round        int   // is part of the core's keys: it rises when the buyer chooses again
+
+	hasMarks bool         // the provider has reported a refund or a dispute
+	justPaid *pay.Payment // as this worker read it before the step Confirm; nil = it has to be read
 }
 
 // Find reads a purchase; sql.ErrNoRows = there is none.
@@ -111,14 +115,14 @@ func (s *Sale) Find(ctx context.Context, id string) (*Purchase, error) {
 	err := s.Store.QueryRowContext(ctx, `select step, busy = 1, event, language, request, places, hold, extras, payer,
 		pay_until, payment, payment_url, currency, amount, captured, refunded, sold_at, reason, cancelling, origin,
 		season, bill, asked_at, unfunded, owed, outstanding, charged_back, billing,
-		code, code_uses, code_limit, discount, gift_card,
+		code, code_uses, code_limit, discount, gift_card, marks != '',
 		exists (select 1 from payments where purchase = $1) from purchases where purchase = $1`, id).
 		Scan(&p.Step, &p.Busy, &p.Event, &p.Language, asJSON{&p.Request}, asJSON{&p.Places}, &p.Hold,
 			asJSON{&p.Extras}, &p.Payer,
 			&p.PayUntil, &p.Payment, &p.PaymentURL, &p.Currency, &p.Amount, &p.Captured, &p.Refunded, &p.SoldAt,
 			&p.Reason, asJSON{&p.Cancelling}, &p.Origin, asJSON{&p.Season}, asJSON{&p.Bill},
 			&p.askedAt, &p.Unfunded, &p.Owed, &p.Outstanding, &p.ChargedBack, &p.Billing,
-			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &hasPayments)
+			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &p.hasMarks, &hasPayments)
 	if err == nil && hasPayments {
 		p.Payments, err = paymentsOf(s.Store, id)
 	}

@@ -25,7 +25,7 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *work.Task) (work.Next
 		return s.finish(ctx, p, sold, &ledger{money: money}), nil
 	}
 	if p.HasProvider() {
-		if money, err = s.Pay.Read(ctx, p.Payment); err != nil {
+		if money, err = s.paymentFor(ctx, p, sold.total-p.Payments.Sum()); err != nil {
 			return work.Next{}, err
 		}
 	}

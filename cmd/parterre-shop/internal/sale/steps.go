@@ -22,7 +22,11 @@ func (s *Sale) do(ctx context.Context, t *work.Task) (work.Next, error) {
 		return work.Next{}, err
 	}
 	p.round = t.Round
+	p.justPaid, _ = t.Found.(*pay.Payment)
 	next, err := s.step(ctx, p, t)
+	if t.Found = nil; next.Step == Confirm || t.Step == Confirm && next.Step == Settle {
+		t.Found = p.justPaid
+	}
 	if errors.Is(err, pay.ErrUnknown) || errors.Is(err, pay.ErrRefused) && t.Tries >= mostRefusals {
 		t.Round++ // the refusal is stuck to the key
 		return s.stuck(p, pay.Reason(err)), nil
