@@ -30,11 +30,16 @@ func (e *StripeError) Error() string {
 	return fmt.Sprintf("stripe: %d %s %s: %s", e.Status, e.Type, e.Code, e.Message)
 }
 
-// Is reports whether the answer means ErrRefused, ErrUnknown or ErrUndecided.
+// Is reports whether the answer means ErrRefused, ErrUnknown, ErrBusy or ErrUndecided.
 func (e *StripeError) Is(target error) bool {
 	switch e.Status {
-	case http.StatusBadRequest: // older accounts get a 400 for too many calls
-		return target == ErrRefused && e.Type == "invalid_request_error" && e.Code != "rate_limit"
+	case http.StatusTooManyRequests:
+		return target == ErrBusy
+	case http.StatusBadRequest:
+		if e.Code == "rate_limit" { // older accounts get this for too many calls
+			return target == ErrBusy
+		}
+		return target == ErrRefused && e.Type == "invalid_request_error"
 	case http.StatusPaymentRequired, http.StatusForbidden:
 		return target == ErrRefused
 	case http.StatusNotFound:

@@ -118,6 +118,8 @@ var (
 	ErrRefused = errors.New("pay: the provider refuses this request for good")
 	// ErrUnknown says that the provider has no such payment, as after a change of the account.
 	ErrUnknown = errors.New("pay: the provider does not know this payment")
+	// ErrBusy says that the provider has done nothing, since it gets more calls than it allows.
+	ErrBusy = errors.New("pay: the provider gets too many calls")
 	// ErrUndecided says that the provider failed in the middle of a write, and may still complete it later.
 	ErrUndecided = errors.New("pay: the provider may or may not do what was asked")
 )

@@ -188,7 +188,7 @@ func TestACallBeyondTheLimitIsRepeated(t *testing.T) {
 		read(t, s, p.ID, pay.Paid, 12000, 0)
 	}
 	_, err := s.Read(t.Context(), p.ID)
-	if err == nil || errors.Is(err, pay.ErrRefused) || bank.Counts()["over the limit"] != 4 {
+	if !errors.Is(err, pay.ErrBusy) || errors.Is(err, pay.ErrRefused) || bank.Counts()["over the limit"] != 4 {
 		t.Errorf("%v after %v", err, bank.Counts())
 	}
 	refund(t, s, p, 100) // another route

@@ -1,15 +1,19 @@
 package sale_test
 
 import (
+	"context"
 	"net/http"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
+	"github.com/parterre/parterre/httpapi/client"
 )
 
 const (
@@ -80,5 +84,61 @@ func TestAPaymentThatChangesAfterItsRead(t *testing.T) {
 		if p := finish(c, fake.AtOnce, network); p.Refunded != 2000 || p.Outstanding != 2000 {
 			t.Errorf("after a refund in the dashboard: %+v", p)
 		}
+	}
+}
+
+// crowded is a provider that gets too many calls.
+type crowded struct{ pay.Provider }
+
+func (crowded) Open(context.Context, string, *pay.Order) (*pay.Payment, error) {
+	return nil, pay.ErrBusy
+}
+
+func (crowded) Read(context.Context, string) (*pay.Payment, error) { return nil, pay.ErrBusy }
+
+func TestBuyersWaitInLineAndKeepTheirPlaces(t *testing.T) {
+	w, ctx := newWorld(t), t.Context()
+	shop := w.shop(t, http.DefaultTransport)
+	provider := shop.Pay
+	// isKept checks that the core holds all places for some time after the next try, and that the shop knows it.
+	isKept := func(c *counter, step string, after time.Duration) {
+		t.Helper()
+		p, least := c.now(), time.Now().Add(c.wait()+after)
+		if p.Step != step || p.Busy || p.PayUntil < least.UnixMilli() {
+			t.Errorf("%s until %s, want %s until %s", p.Step, time.UnixMilli(p.PayUntil), step, least)
+		}
+		for event, hold := range holdsOf(p) {
+			h, err := shop.Core.GetHold(ctx, event, hold)
+			if c.must(err); h.ExpiresAt.Before(least) {
+				t.Errorf("%s is held until %s, want %s", event, h.ExpiresAt, least)
+			}
+		}
+	}
+	// shorten leaves a cart half a minute.
+	shorten := func(c *counter) {
+		for event, hold := range holdsOf(c.now()) {
+			h, err := shop.Core.ExtendOverriding(ctx, event, hold, 30)
+			c.must(err)
+			c.exec(`pay_until = $2`, h.ExpiresAt.UnixMilli())
+		}
+	}
+	c := &counter{w, shop, t, "p1"}
+	_, err := shop.Core.PatchEvent(ctx, shoptest.Event, client.Settings{HoldExtensions: new(0)})
+	c.must(err)
+	c.must(shop.Start(ctx, newPurchase(c.id)))
+	c.must(shop.SetExtra(ctx, c.id, sale.Extra{Event: shoptest.Parking, Area: "Parking", Quantity: 1}))
+	shorten(c)
+	shop.Pay = crowded{provider}
+	c.must(shop.Checkout(ctx, c.id, sale.Person{Name: "Ann", Mail: "ann@buyer.test"}))
+	isKept(c, sale.Open, 2*time.Minute)
+
+	shop.Pay = provider
+	c.bank.Pay(c.end(t, shop, c.id, sale.Pay).Payment, fake.Good)
+	shorten(c)
+	shop.Pay = crowded{provider}
+	c.must(shop.LookAtPayment(ctx, c.id))
+	isKept(c, sale.Pay, 35*time.Second)
+	if p := c.finish(t, c.id); p.SoldAt == 0 || p.Captured != p.Amount || c.calls(openRoute) != 1 {
+		t.Errorf("%+v after %d pages", p, c.calls(openRoute))
 	}
 }

@@ -12,7 +12,7 @@
 //	price    the core gives the places the prices of a code; it comes between hold and cart
 //	cart     the buyer looks at them, and says who they are
 //	edit     the core removes a place from the cart, or changes its ticket type; then comes hold
-//	open     the provider is asked for a payment
+//	open     the provider is asked for a payment; while it refuses calls as too many, the purchase waits in line
 //	pay      the buyer pays on the provider's page
 //	back     the buyer changes the cart after all: the provider's page is closed; then comes hold
 //	arriving the buyer has paid, and the bank has not answered yet; it comes between pay and confirm

@@ -93,6 +93,22 @@ func (r *reservation) extend(
 	return h.ExpiresAt, nil
 }
 
+// prolong works like extend, but needs no extension of the event if the shop may override that limit.
+func (r *reservation) prolong(
+	ctx context.Context, core *client.Client, seconds int, options ...client.Option,
+) (*time.Time, error) {
+	if r.group == "" {
+		h, err := core.ExtendOverriding(ctx, r.parts[0].Event, r.parts[0].Hold, seconds, options...)
+		if err == nil {
+			return h.ExpiresAt, nil
+		}
+		if client.CodeOf(err) != client.CodeNotAllowed {
+			return nil, err
+		}
+	}
+	return r.extend(ctx, core, seconds, options...)
+}
+
 func (r *reservation) confirm(
 	ctx context.Context, core *client.Client, reference string, key client.Option,
 ) (err error) {

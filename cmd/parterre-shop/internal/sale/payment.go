@@ -24,8 +24,11 @@ const (
 )
 
 // pay looks at the payment, in the steps Pay and Arriving.
-func (s *Sale) pay(ctx context.Context, p *Purchase) (work.Next, error) {
+func (s *Sale) pay(ctx context.Context, p *Purchase, t *work.Task) (work.Next, error) {
 	money, err := s.Pay.Read(ctx, p.Payment)
+	if errors.Is(err, pay.ErrBusy) && p.Step == Pay { // the buyer may have paid in time
+		return s.putOff(ctx, p, t, crowdedPause, keptForRead)
+	}
 	if err != nil {
 		return work.Next{}, err
 	}

@@ -58,7 +58,7 @@ func (s *Sale) step(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 	case Open:
 		return s.open(ctx, p, t)
 	case Pay, Arriving:
-		return s.pay(ctx, p)
+		return s.pay(ctx, p, t)
 	case Confirm:
 		return s.confirm(ctx, p)
 	case Undo:
@@ -259,8 +259,13 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 	if others := len(p.Season.Others); others > 0 {
 		title = fmt.Sprintf("%s + %d", title, others)
 	}
-	until, err := s.extend(ctx, p, event.HoldTTLSeconds)
-	if err != nil {
+	toPay := time.Duration(event.HoldTTLSeconds) * time.Second
+	if t.Tries == 0 { // else its turn has come
+		if wait := s.line.join(time.Now(), false); wait > 0 {
+			return s.putOff(ctx, p, t, wait, toPay)
+		}
+	}
+	if p.PayUntil, err = s.extend(ctx, p, event.HoldTTLSeconds); err != nil {
 		return work.Next{}, err
 	}
 	made, err := s.Pay.Open(ctx, p.key(t, Open), &pay.Order{
@@ -268,6 +273,13 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 		Currency: p.Currency, Amount: p.ToPay(), Return: s.Return(p.ID), Language: p.Language,
 		SecondFactor: risk.Decision == AskBank,
 	})
+	if errors.Is(err, pay.ErrBusy) {
+		wait := s.line.join(time.Now(), true)
+		if t.Tries > 0 { // it stays at the front, and those who come later wait one turn longer
+			wait = crowdedPause
+		}
+		return s.putOff(ctx, p, t, wait, toPay)
+	}
 	if errors.Is(err, pay.ErrRefused) {
 		s.Log.Error("nobody can pay for this order: look at the prices, and run parterre-shop check",
 			"purchase", p.ID, "event", p.Event, "error", err)
@@ -276,10 +288,11 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 	if err != nil {
 		return work.Next{}, err
 	}
+	s.line.count(time.Now())
 	return work.Next{
-		Step: Pay, Wait: s.nextLook(0, until),
+		Step: Pay, Wait: s.nextLook(0, p.PayUntil),
 		Write: both(risk.write(p), p.set(`payment = $2, payment_url = $3, pay_until = $4, asked_at = $5`,
-			made.ID, made.URL, until, work.Now())),
+			made.ID, made.URL, p.PayUntil, work.Now())),
 	}, nil
 }
 
@@ -299,7 +312,7 @@ func (s *Sale) extend(ctx context.Context, p *Purchase, seconds int) (until int6
 			return 0, err
 		}
 		if i == 0 && ends != nil {
-			until = ends.UnixMilli()
+			until = max(until, ends.UnixMilli()) // a repeated key gets the first answer, from before a wait in line
 		}
 	}
 	return until, nil

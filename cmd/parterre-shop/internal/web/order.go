@@ -138,15 +138,24 @@ const (
 // waiting is the query of a buyer who is back from the payment page, and may have paid.
 const waiting = "waiting"
 
+// inLine is the query of a buyer who has asked for the payment page, and waits for it.
+const inLine = "line"
+
 // showOrder shows a purchase as it is now. A purchase that is under way gets a page that reloads itself.
 func (v *visit) showOrder(page *orderPage) (err error) {
 	if page.Buyer, err = v.Sale.Buyer(v.r.Context(), page.ID); err != nil {
 		return err
 	}
 	name, shown := "wait", &view{Title: v.T("wait_title"), Refresh: soon, Data: page}
+	canPay, query := page.Step == sale.Pay && page.IsHeld(), v.r.URL.Query()
 	switch {
 	case page.Busy:
-	case page.Step == sale.Cart, page.Step == sale.Pay && page.IsHeld() && !v.r.URL.Query().Has(waiting):
+	case page.Step == sale.Open:
+		shown.Title, shown.Refresh = v.T("line_title"), later
+	case canPay && query.Has(inLine): // the page has a link, too, for browsers that do not go on by themselves
+		name, shown.Title, shown.Refresh = "pay", v.T("pay_title"), 0
+		v.w.Header().Set("Refresh", "0; url="+page.PaymentURL)
+	case page.Step == sale.Cart, canPay && !query.Has(waiting):
 		return v.showCart(page)
 	case page.Step == sale.Pay:
 		name, shown.Title, shown.Refresh = "pay", v.T("pay_title"), later
@@ -292,6 +301,9 @@ func (v *visit) checkOut(p *sale.Purchase) error {
 	p, err := v.purchase() // another request may be opening the payment
 	if err == nil && p.Step == sale.Pay {
 		return v.goTo(p.PaymentURL)
+	}
+	if err == nil && p.Step == sale.Open {
+		return v.goTo(v.Tickets.Path(p.ID) + "?" + inLine)
 	}
 	return v.backTo(p, err)
 }

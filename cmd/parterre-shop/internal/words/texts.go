@@ -105,6 +105,10 @@ var pageTexts = table{
 		"Sie werden gleich automatisch weitergeleitet.",
 		"Cette page va s’actualiser automatiquement.",
 	},
+	"line_title": {
+		"You are in line for the payment page", "Sie sind in der Warteschlange für die Zahlung",
+		"Vous êtes dans la file d’attente pour le paiement",
+	},
 	"pay_title": {"Waiting for your payment", "Wir warten auf Ihre Zahlung", "En attente de votre paiement"},
 	"pay_text": {
 		"Your places are reserved until %s.",

@@ -1,0 +1,27 @@
+package sale
+
+import (
+	"testing"
+	"time"
+)
+
+func TestTurnsFollowThePaceOfTheProvider(t *testing.T) {
+	var l line
+	now := time.Unix(1000, 0)
+	joins := func(wasRefused bool, want time.Duration) {
+		t.Helper()
+		if wait := l.join(now, wasRefused); wait != want {
+			t.Errorf("the wait is %s, want %s", wait, want)
+		}
+	}
+	joins(false, 0)
+	joins(true, time.Second)
+	joins(false, 1040*time.Millisecond)
+	joins(true, 1080*time.Millisecond)
+	for i := range 200 { // an account with a higher limit
+		l.count(now.Add(time.Duration(i) * 10 * time.Millisecond))
+	}
+	joins(false, 1090*time.Millisecond)
+	now = now.Add(2 * time.Second)
+	joins(false, 0)
+}
