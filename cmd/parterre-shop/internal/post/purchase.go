@@ -48,7 +48,7 @@ func (p *Post) writeReport(ctx context.Context, q *queued) (*Mail, error) {
 		m.Button("", r.T("mail_pay_button"), r.Link)
 	default:
 		if q.template == sale.MailTickets || q.template == sale.MailReceived {
-			err = p.welcome(ctx, m, r.Order)
+			err = p.welcome(ctx, m, r.Order, q.sealedName)
 		}
 		r.tell(m)
 		if len(r.Tickets) > 0 {
@@ -67,8 +67,10 @@ func (p *Post) readReport(ctx context.Context, purchase, template, news string) 
 	if r.Order, err = p.Tickets.Order(ctx, purchase, ""); err != nil {
 		return nil, err
 	}
-	if r.paid, err = p.Tickets.Sale.Find(ctx, cmp.Or(r.news.Purchase, purchase)); err != nil {
-		return nil, err
+	if r.paid = r.Purchase; cmp.Or(r.news.Purchase, purchase) != purchase {
+		if r.paid, err = p.Tickets.Sale.Find(ctx, r.news.Purchase); err != nil {
+			return nil, err
+		}
 	}
 	for _, ended := range r.news.Ended {
 		e, err := p.Tickets.Catalog.Event(ctx, ended.Event)

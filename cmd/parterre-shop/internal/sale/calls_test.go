@@ -14,6 +14,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/sqlcount"
 )
 
 const (
@@ -49,6 +50,23 @@ func TestAPurchaseMakesOneCallOfEachKind(t *testing.T) {
 				t.Errorf("%s, %s: %s with %d after %q", how, order, p.Step, p.Captured, got)
 			}
 		}
+	}
+}
+
+// The counts are those of the whole process, so this test does not run beside others.
+func TestAPurchaseHasFewStatementsAndTransactions(t *testing.T) {
+	const mostStatements, mostTransactions = 36, 9
+	w, ctx := newWorldAt(t, shoptest.StartSecondNode(t)), t.Context()
+	c := &counter{w, w.shop(t, http.DefaultTransport), t, "p1"}
+	statements, transactions := sqlcount.Statements.Load(), sqlcount.Transactions.Load()
+	c.must(c.Start(ctx, newPurchase(c.id)))
+	c.must(c.Checkout(ctx, c.id, sale.Person{Name: "Ann", Mail: "ann@buyer.test"}))
+	c.bank.Pay(c.now().Payment, fake.Good)
+	c.must(c.TakeHint(ctx, pay.Hint{Purchase: c.id}))
+	c.must(c.LookAtPayment(ctx, c.id))
+	statements, transactions = sqlcount.Statements.Load()-statements, sqlcount.Transactions.Load()-transactions
+	if step := c.now().Step; step != work.Done || statements > mostStatements || transactions > mostTransactions {
+		t.Errorf("%s after %d statements in %d transactions", step, statements, transactions)
 	}
 }
 

@@ -47,11 +47,9 @@ func GiftShare(balance, toPay int64) int64 {
 }
 
 // chargeGiftCard books the share of a cart's gift card. The caller has moved the cart on in this transaction.
-func chargeGiftCard(tx *sql.Tx, id string) error {
-	var card string
-	err := tx.QueryRow(`select gift_card from purchases where purchase = $1`, id).Scan(&card)
-	if err != nil || card == "" {
-		return err
+func chargeGiftCard(tx *sql.Tx, id, card string) error {
+	if card == "" {
+		return nil
 	}
 	if err := payWith(tx, id, card, "", GiftShare); !errors.Is(err, ErrCardEmpty) {
 		return err

@@ -151,7 +151,7 @@ func (l *ledger) await() {
 	l.found = slices.DeleteFunc(l.found, func(c Case) bool { return c.Kind == CaseMissing })
 }
 
-// write writes the cases and the purchase's sums.
+// write writes the cases, and books what goes back to gift cards.
 func (l *ledger) write(tx *sql.Tx) (err error) {
 	for i := range l.known {
 		c := &l.known[i]
@@ -160,21 +160,30 @@ func (l *ledger) write(tx *sql.Tx) (err error) {
 			err = c.drop(tx)
 		}
 	}
-	var owed, unfunded int64
 	for i := range l.found {
-		c := &l.found[i]
-		if err = errors.Join(err, c.open(tx), c.tell(tx)); c.IsOwed() {
-			owed += c.Amount
+		err = errors.Join(err, l.found[i].open(tx), l.found[i].tell(tx))
+	}
+	return errors.Join(err, returnToGiftCards(tx, l.p.ID, l.toGiftCard))
+}
+
+// owed returns what the buyer has yet to get, and the provider is not sending.
+func (l *ledger) owed() (sum int64) {
+	for i := range l.found {
+		if c := &l.found[i]; c.IsOwed() {
+			sum += c.Amount
 		}
 	}
+	return sum
+}
+
+// unfunded returns the sum of the refunds that wait for the seller's balance.
+func (l *ledger) unfunded() (sum int64) {
 	for _, r := range l.money.Refunds {
 		if r.State == pay.RefundUnfunded {
-			unfunded += r.Amount
+			sum += r.Amount
 		}
 	}
-	return errors.Join(err, returnToGiftCards(tx, l.p.ID, l.toGiftCard),
-		l.p.set(`owed = $2, unfunded = $3, outstanding = $4, charged_back = $5, marks = $6`,
-			owed, unfunded, l.outstanding, l.money.ChargedBack, strings.Join(l.money.Marks, " "))(tx))
+	return sum
 }
 
 // tell queues a mail for a case that breaks a promise to the buyer: a refund has failed, or is refused after the news

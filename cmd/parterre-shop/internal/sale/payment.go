@@ -86,7 +86,7 @@ func (s *Sale) paid(ctx context.Context, p *Purchase, money *pay.Payment) (work.
 		return p.refuse(risk), nil
 	}
 	p.justPaid = money
-	return work.Next{Step: Confirm, Write: p.set(`card = $2, stale = 0`, money.Card)}, nil
+	return work.Next{Step: Confirm, Update: withStep(`card = $8, stale = 0`, money.Card)}, nil
 }
 
 // paymentFor returns the payment of a purchase for which the provider should have an amount. The provider limits

@@ -186,6 +186,14 @@ func (p *Purchase) set(columns string, values ...any) func(*sql.Tx) error {
 	}
 }
 
+// withStep writes columns of a purchase in the statement that writes its next step. Their values begin at $8.
+func withStep(columns string, values ...any) func(*sql.Tx, ...any) (sql.Result, error) {
+	return func(tx *sql.Tx, step ...any) (sql.Result, error) {
+		return tx.Exec(`update purchases set `+work.StepColumns+`, `+columns+` where purchase = $1 and `+work.IfClaimed,
+			append(step, values...)...)
+	}
+}
+
 // undo returns the step that gives the places back, with a reason.
 func (p *Purchase) undo(reason string) work.Next {
 	return work.Next{Step: Undo, Write: p.set(`reason = $2`, reason)}

@@ -38,7 +38,12 @@ type world struct {
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
-	w := &world{node: shoptest.StartNode(t), bank: fake.New()}
+	return newWorldAt(t, shoptest.StartNode(t))
+}
+
+func newWorldAt(t *testing.T, node string) *world {
+	t.Helper()
+	w := &world{node: node, bank: fake.New()}
 	server := httptest.NewServer(w.bank)
 	t.Cleanup(server.Close)
 	w.url = server.URL

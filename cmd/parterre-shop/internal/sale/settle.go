@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
@@ -22,7 +23,7 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *work.Task) (work.Next
 	}
 	money := &pay.Payment{State: pay.Cancelled}
 	if p.Payer != "" { // the money is another purchase's matter
-		return s.finish(ctx, p, sold, &ledger{money: money}), nil
+		return s.finish(ctx, p, sold, &ledger{money: money, outstanding: p.Outstanding}), nil
 	}
 	if p.HasProvider() {
 		if money, err = s.paymentFor(ctx, p, sold.total-p.Payments.Sum()); err != nil {
@@ -210,7 +211,7 @@ func (s *Sale) capture(
 	return money, nil
 }
 
-// finish writes the tickets, and queues a mail if they have changed.
+// finish writes the tickets and the sums, and queues a mail if they have changed.
 func (s *Sale) finish(ctx context.Context, p *Purchase, sold *sold, l *ledger) work.Next {
 	next, money := work.Next{Step: work.Done}, l.money
 	soldAt := p.SoldAt
@@ -224,13 +225,14 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *sold, l *ledger) w
 	}
 	ctx = context.WithoutCancel(ctx) // the step's time is over when this is written
 	_, feesKept := sold.bill.kept()
+	next.Update = withStep(`captured = $8, refunded = $9, sold_at = $10, bill = $11, fees_kept = $12, event = $13,
+		hold = $14, season = $15, owed = $16, unfunded = $17, outstanding = $18, charged_back = $19, marks = $20`,
+		money.Captured, money.Refunded, soldAt, asJSON{sold.bill}, feesKept, p.Event, p.Hold, asJSON{&p.Season},
+		l.owed(), l.unfunded(), l.outstanding, money.ChargedBack, strings.Join(money.Marks, " "))
 	next.Write = func(tx *sql.Tx) error {
 		return errors.Join(
 			writeOrders(ctx, tx, sold.orders),
 			salesdb.CountKept(ctx, tx, sold.bill.keptSince(p.Bill)),
-			p.set(`captured = $2, refunded = $3, sold_at = $4, bill = $5, fees_kept = $6, event = $7, hold = $8, season = $9`,
-				money.Captured, money.Refunded, soldAt, asJSON{sold.bill}, feesKept,
-				p.Event, p.Hold, asJSON{&p.Season})(tx),
 			s.settleAnswers(ctx, tx, p),
 			p.settleCode(tx, sold),
 			s.issueGiftCards(tx, p, sold),

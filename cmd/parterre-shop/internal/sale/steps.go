@@ -142,8 +142,8 @@ func (s *Sale) fillCart(
 	}
 	return work.Next{
 		Step: Cart, Wait: time.Until(*first.ExpiresAt),
-		Write: p.set(`hold = $2, places = $3, season = $4, extras = $5, bill = $6, amount = $7, currency = $8,
-			pay_until = $9, discount = $10`,
+		Update: withStep(`hold = $8, places = $9, season = $10, extras = $11, bill = $12, amount = $13, currency = $14,
+			pay_until = $15, discount = $16`,
 			first.Hold, asJSON{p.Places}, asJSON{&p.Season}, asJSON{extras}, asJSON{bill}, total, first.Currency,
 			first.ExpiresAt.UnixMilli(), p.Discount),
 	}, nil
@@ -290,9 +290,9 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 	}
 	s.line.count(time.Now())
 	return work.Next{
-		Step: Pay, Wait: s.nextLook(0, p.PayUntil),
-		Write: both(risk.write(p), p.set(`payment = $2, payment_url = $3, pay_until = $4, asked_at = $5`,
-			made.ID, made.URL, p.PayUntil, work.Now())),
+		Step: Pay, Wait: s.nextLook(0, p.PayUntil), Write: risk.write(p),
+		Update: withStep(`payment = $8, payment_url = $9, pay_until = $10, asked_at = $11`,
+			made.ID, made.URL, p.PayUntil, work.Now()),
 	}, nil
 }
 

@@ -23,6 +23,9 @@ type Ticket struct {
 
 // Tickets returns the valid tickets of a purchase.
 func (s *Sale) Tickets(ctx context.Context, p *Purchase) (tickets []Ticket, err error) {
+	if p.Step == Cart || p.Step == Open { // nothing is sold yet
+		return nil, nil
+	}
 	const query = `select ticket, place, kind, category, ticket_type, price,
 		exists (select 1 from admissions a where a.event = t.event and a.order_id = t.order_id and a.ticket = t.ticket)
 		from tickets t

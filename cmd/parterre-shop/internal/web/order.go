@@ -323,6 +323,9 @@ func (v *visit) hasNewTotal(p *sale.Purchase) (bool, error) {
 }
 
 func (v *visit) returnFromPayment(p *sale.Purchase) error {
+	if p.Step == work.Done { // the webhook was faster
+		return v.backTo(p, nil)
+	}
 	if err := v.Sale.LookAtPayment(v.r.Context(), p.ID); err != nil {
 		return err
 	}
