@@ -82,6 +82,8 @@ const (
 	grace = 30 * time.Second
 	// look is when a payment is first looked at if no webhook tells of it: providers limit how often one may ask.
 	look = 15 * time.Second
+	// gather is how long sales gather in a rush before they are copied together.
+	gather = 250 * time.Millisecond
 
 	drainTimeout = 20 * time.Second
 )
@@ -115,6 +117,7 @@ func (c *config) run(ctx context.Context) error {
 	c.analytics.Store, c.analytics.Log = db, c.log
 	copier := &salesdb.Copier{
 		API: c.core, DB: db.DB, Log: c.log, Count: func(int, int, int) {}, Write: db.Background, Portion: store.Portion,
+		Gather: gather,
 	}
 	copier.Also = func(ctx context.Context, tx *sql.Tx, changes []client.Change) error {
 		return errors.Join(server.Sale.Follow(ctx, tx, changes), server.Notify.Follow(ctx, tx, changes),

@@ -29,6 +29,9 @@ type Copier struct {
 	Write Writer
 	// Portion is after how many changes, orders and places a transaction ends; 0 = after several thousand.
 	Portion int
+	// Gather is the time between two pages while changes keep coming, so that they share transactions; 0 = none. It
+	// delays neither the first pages after a quiet time nor a copier that is behind.
+	Gather time.Duration
 }
 
 // Writer runs a function in a transaction, which an error undoes. The function may be called again after such an error.
@@ -74,9 +77,10 @@ func (c *Copier) Run(ctx context.Context) error {
 	var all sync.WaitGroup
 	for partition := range partitions {
 		guard.Process("a partition would silently fall behind; each attempt has a guard of its own").GoIn(&all, func() {
+			pages := &pace{gap: c.Gather}
 			for ctx.Err() == nil {
 				c.insist(ctx, func() error {
-					err := c.next(ctx, partition)
+					err := c.next(ctx, partition, pages)
 					if client.CodeOf(err) == client.CodeHistoryChanged {
 						stop(ErrOtherHistory)
 					}
@@ -127,7 +131,7 @@ func (c *Copier) partitions(ctx context.Context) (int, error) {
 }
 
 // next copies the next page of a partition.
-func (c *Copier) next(ctx context.Context, partition int) error {
+func (c *Copier) next(ctx context.Context, partition int, pages *pace) error {
 	var position string
 	err := c.DB.QueryRowContext(ctx, `select position from positions where partition_number = $1`, partition).Scan(&position)
 	if err != nil {
@@ -153,6 +157,9 @@ func (c *Copier) next(ctx context.Context, partition int) error {
 	err = c.storePage(ctx, partition, position, page, seen)
 	if errors.Is(err, errMoved) {
 		return nil // continue after the changes that another copier has stored
+	}
+	if err == nil && len(page.Changes) < c.portion() { // else the copier may be behind
+		pages.wait(ctx)
 	}
 	return err
 }
