@@ -73,7 +73,8 @@ const (
 
 // call makes a call. Stripe does nothing before it answers 429, so that call is safe to repeat.
 func (s *Stripe) call(ctx context.Context, method, path, key string, form url.Values, out any) error {
-	return repeat(ctx, func() error { return s.callOnce(ctx, method, path, key, form, out) }, isOneTooMany)
+	once := func() error { return s.callOnce(ctx, method, path, key, form, out) }
+	return repeat(ctx, func() error { return s.paceOf(method, path).run(ctx, once) }, isOneTooMany)
 }
 
 func isOneTooMany(err error) bool { return statusOf(err) == http.StatusTooManyRequests }

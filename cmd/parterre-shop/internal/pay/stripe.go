@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -19,6 +20,8 @@ type Stripe struct {
 	URL    string // "" = Stripe's own
 	Secret string // sk_…
 	HTTP   *http.Client
+
+	paces sync.Map // *pace, by method and kind of object
 }
 
 const (

@@ -6,13 +6,12 @@ import (
 	"sync"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 const (
-	// usualPace is how many payment pages a provider opens in a second, unless it has opened more before.
-	usualPace = 25
 	// longestLine bounds the wait for a payment page.
 	longestLine = time.Hour
 	// crowdedPause is the pause of a purchase whose turn has come, after the provider refused it as one too many.
@@ -26,22 +25,16 @@ const (
 // line gives purchases their turns for a payment page while the provider refuses calls as too many. A turn is stored as
 // the time at which the row is due, so nobody loses it in a crash.
 type line struct {
-	mu     sync.Mutex
-	last   time.Time // the last turn; in the past = there is no line
-	second int64     // in which the latest page was opened
-	opened int       // in that second
-	most   int       // in any second
+	mu   sync.Mutex
+	last time.Time // the last turn; in the past = there is no line
+	rate pay.Rate
 }
 
 // count notes that the provider has opened a page.
 func (l *line) count(now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.second != now.Unix() {
-		l.second, l.opened = now.Unix(), 0
-	}
-	l.opened++
-	l.most = max(l.most, l.opened)
+	l.rate.Count(now)
 }
 
 // join returns the time until the next free turn. If there is no line, it begins one for a purchase that the provider
@@ -52,7 +45,7 @@ func (l *line) join(now time.Time, wasRefused bool) time.Duration {
 	wait := l.last.Sub(now)
 	switch {
 	case wait > 0:
-		wait = min(wait+time.Second/time.Duration(max(usualPace, l.most)), longestLine)
+		wait = min(wait+l.rate.Gap(), longestLine)
 	case wasRefused:
 		wait = crowdedPause
 	default:

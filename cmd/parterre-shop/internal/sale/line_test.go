@@ -16,12 +16,12 @@ func TestTurnsFollowThePaceOfTheProvider(t *testing.T) {
 	}
 	joins(false, 0)
 	joins(true, time.Second)
-	joins(false, 1040*time.Millisecond)
-	joins(true, 1080*time.Millisecond)
+	joins(false, 1040400*time.Microsecond)
+	joins(true, 1080800*time.Microsecond)
 	for i := range 200 { // an account with a higher limit
 		l.count(now.Add(time.Duration(i) * 10 * time.Millisecond))
 	}
-	joins(false, 1090*time.Millisecond)
+	joins(false, 1090900*time.Microsecond)
 	now = now.Add(2 * time.Second)
 	joins(false, 0)
 }
