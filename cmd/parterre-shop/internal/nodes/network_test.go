@@ -84,3 +84,25 @@ func TestLiveUpdatesOfAFrozenNodeEndAndBeginAtAnother(t *testing.T) {
 		t.Fatal(got, err)
 	}
 }
+
+func TestStreamsGoToAllNodesAndOtherRequestsStay(t *testing.T) {
+	n := &Nodes{Log: slog.New(slog.DiscardHandler)}
+	for _, name := range []string{"a", "b", "c"} {
+		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, name) }))
+		defer node.Close()
+		n.Endpoints = append(n.Endpoints, node.URL)
+	}
+	shop := httptest.NewServer(n.Proxy(func(*httputil.ProxyRequest) {}, nil))
+	defer shop.Close()
+	var streams, others string
+	for range 3 {
+		for _, path := range []string{"/v1/events/gala/live", "/v1/events/gala/room/visitors/me/events"} {
+			_, stream, _ := ask(t, shop, "GET", path, "", "")
+			_, other, _ := ask(t, shop, "GET", "/v1/events/gala/seats", "", "")
+			streams, others = streams+stream, others+other
+		}
+	}
+	if streams != "abcabc" || others != "aaaaaa" {
+		t.Errorf("streams went to %s, and other requests to %s", streams, others)
+	}
+}
