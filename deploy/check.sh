@@ -5,6 +5,7 @@ cd "$(dirname "$0")"
 promtool check config prometheus/prometheus.yml
 promtool test rules prometheus/alerts_test.yml
 haproxy -c -f haproxy/haproxy.cfg
+haproxy -c -f haproxy/shop.cfg
 
 # systemd requires the program to exist.
 work=$(mktemp -d)
