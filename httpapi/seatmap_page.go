@@ -6,8 +6,18 @@ import (
 	"github.com/parterre/parterre/httpapi/seatmap"
 )
 
-// getSeatMapScript handles GET /seatmap.js, which pages of any origin import.
-func (a *api) getSeatMapScript(r *request) { r.sendFile(seatmap.Script()) }
+// cacheForAll lets browsers and proxies cache public content that is addressed by its hash.
+var cacheForAll = []string{"public, max-age=31536000, immutable"}
+
+// getSeatMapScript handles GET /seatmap.js, which pages of any origin import. The hash of another version gets this
+// node's script, which must not be kept under that address.
+func (a *api) getSeatMapScript(r *request) {
+	script, cache := seatmap.Script(), cacheControl
+	if r.Request.URL.Query().Get("h") == script.Hash {
+		cache = cacheForAll
+	}
+	r.sendFile(script, cache)
+}
 
 // getMapPage handles GET /map/{event}, a page with the seat map. Its script checks that the event exists, with the
 // visitor's token.
@@ -16,10 +26,10 @@ func (a *api) getMapPage(r *request) {
 	h := r.Writer.Header()
 	h.Set("Content-Security-Policy", seatmap.Policy)
 	h.Set("Referrer-Policy", "no-referrer")
-	r.sendFile(seatmap.Page)
+	r.sendFile(seatmap.Page, cacheControl)
 }
 
-func (r *request) sendFile(file *seatmap.File) {
+func (r *request) sendFile(file *seatmap.File, cache []string) {
 	if r.problem != nil {
 		return
 	}
@@ -28,7 +38,7 @@ func (r *request) sendFile(file *seatmap.File) {
 		body, suffix = file.Gzip, ".gz"
 	}
 	r.Writer.Header().Set("X-Content-Type-Options", "nosniff")
-	if r.notModified(`"`+file.Hash+suffix+`"`, cacheControl) {
+	if r.notModified(`"`+file.Hash+suffix+`"`, cache) {
 		return
 	}
 	if zipped {

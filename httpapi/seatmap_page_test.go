@@ -16,6 +16,12 @@ func TestTheSeatMapIsForPagesOfAnyOrigin(t *testing.T) {
 	if again.status != http.StatusNotModified {
 		t.Errorf("the script is sent again: %d", again.status)
 	}
+	hash := strings.TrimSuffix(strings.Trim(script.header.Get("ETag"), `"`), ".gz")
+	for query, want := range map[string]string{"?h=" + hash: cacheForAll[0], "?h=0": "no-cache", "?v=3": "no-cache"} {
+		if got := h.raw("GET", "/seatmap.js"+query, ""); got.status != 200 || got.header.Get("Cache-Control") != want {
+			t.Errorf("%s: %d %v", query, got.status, got.header)
+		}
+	}
 	page := h.raw("GET", "/map/opening", "")
 	if !strings.Contains(page.header.Get("Content-Security-Policy"), "default-src 'none'") {
 		t.Errorf("%d %v", page.status, page.header)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/httpapi/seatmap"
 )
 
 // Look is what an organiser's pages look like.
@@ -77,7 +78,8 @@ const typefaceStyle = `@font-face {
 :root { --face: House, system-ui, sans-serif }
 `
 
-// dress puts colour, logo, typeface and name of the shop into one of the program's files.
+// dress puts colour, logo, typeface and name of the shop into one of the program's files, and the hash of the seat
+// map's script into its address. Nodes of the same version let browsers cache that address.
 func (s *Server) dress(name string, file []byte) []byte {
 	text := string(file)
 	if c := s.Look.Colour; c != "" {
@@ -87,6 +89,8 @@ func (s *Server) dress(name string, file []byte) []byte {
 	case name == "shop.webmanifest":
 		title, _ := json.Marshal(s.Name) // it is a text
 		text = strings.ReplaceAll(text, `"Tickets"`, string(title))
+	case strings.HasSuffix(name, ".js"):
+		text = strings.ReplaceAll(text, "/seatmap.js", "/seatmap.js?h="+seatmap.Script().Hash)
 	case name == "icon.svg" && s.Look.Logo != nil:
 		return s.Look.Logo
 	case strings.HasSuffix(name, ".css") && s.Look.Typeface != nil:

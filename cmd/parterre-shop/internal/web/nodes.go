@@ -49,6 +49,7 @@ func (s *Server) routeNodes(mux *form.Mux) {
 		}
 	}, func(answer *http.Response) error {
 		allowSites(answer)
+		shareImmutable(answer)
 		return s.offerTurn(answer)
 	})
 	for _, route := range nodeRoutes {
