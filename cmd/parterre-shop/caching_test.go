@@ -57,4 +57,20 @@ func TestWhatVisitorsDownload(t *testing.T) {
 		isCached(t, forGood, "/v1/charts/hall/layout?h="+e.Layout, token)
 		isCached(t, "no-cache", "/v1/charts/hall/layout", token)
 	})
+
+	t.Run("proxies may keep only the pages that are the same for all", func(t *testing.T) {
+		show := "/s/" + shoptest.Event
+		for _, path := range []string{"/", "/?q=night", show} {
+			isCached(t, "public, max-age=0, s-maxage=5", path)
+			answer, _ := s.fetch(t, path)
+			if vary := strings.Join(answer.Header.Values("Vary"), ", "); !strings.Contains(vary, "Accept-Language, Cookie") {
+				t.Errorf("%s varies by %q", path, vary)
+			}
+			isCached(t, "no-store", path, "Cookie: member=1")
+		}
+		cart := newBuyer(t).choose(s, "1").at.Path
+		for _, path := range []string{event, cart, show + "?instead=" + cart, "/orders", "/s/none"} {
+			isCached(t, "no-store", path)
+		}
+	})
 }

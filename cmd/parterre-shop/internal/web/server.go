@@ -296,6 +296,7 @@ func (v *visit) send(status int, name string, shown *view) error {
 		return err
 	}
 	v.w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	v.sharePage(name)
 	v.w.WriteHeader(status)
 	_, _ = page.WriteTo(v.w) // the buyer has gone
 	return nil
