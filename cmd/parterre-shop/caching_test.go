@@ -1,13 +1,16 @@
 package main
 
 import (
+	"compress/gzip"
 	"io"
 	"net/http"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/httpapi/client"
 )
 
 // fetch asks for a path with headers such as "Cookie: a=b", and returns the answer with its body as it was sent.
@@ -71,6 +74,40 @@ func TestWhatVisitorsDownload(t *testing.T) {
 		cart := newBuyer(t).choose(s, "1").at.Path
 		for _, path := range []string{event, cart, show + "?instead=" + cart, "/orders", "/s/none"} {
 			isCached(t, "no-store", path)
+		}
+	})
+
+	t.Run("pages are compressed unless their length could tell a secret", func(t *testing.T) {
+		if _, err := s.core.PutRoom(t.Context(), shoptest.Parking, client.RoomSettings{Mode: "fifo"}); err != nil {
+			t.Fatal(err)
+		}
+		const cookie, own, other = "Cookie: lang=en", "Sec-Fetch-Site: same-origin", "Sec-Fetch-Site: cross-site"
+		room := "/room/" + shoptest.Parking
+		for _, c := range []struct {
+			path    string
+			headers []string
+			want    bool
+		}{
+			{"/?q=night", []string{other}, true},
+			{event, []string{cookie, own}, true},
+			{room, []string{cookie, other}, true},
+			{event, []string{cookie, other}, false},
+			{event, []string{cookie}, false},
+			{"/?q=night", []string{cookie, own}, false},
+			{"/", []string{"Accept-Encoding: br, gzip;q=0"}, false},
+			{"/", []string{"Accept-Encoding: br, gzip;q=0.5"}, true},
+			{room, []string{"Accept-Encoding: identity"}, false},
+		} {
+			answer, page := s.fetch(t, c.path, append([]string{"Accept-Encoding: gzip, br"}, c.headers...)...)
+			if unpacked, err := gzip.NewReader(strings.NewReader(page)); err == nil {
+				text, _ := io.ReadAll(unpacked)
+				page = string(text)
+			}
+			isCompressed := answer.Header.Get("Content-Encoding") == "gzip"
+			varies := slices.Contains(answer.Header.Values("Vary"), "Accept-Encoding")
+			if isCompressed != c.want || !varies || !strings.Contains(page, "</html>") {
+				t.Errorf("%s with %q: %v\n%s", c.path, c.headers, answer.Header, page)
+			}
 		}
 	})
 }

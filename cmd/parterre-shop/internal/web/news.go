@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"strconv"
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
@@ -192,11 +191,12 @@ func (s *Server) offerTurn(answer *http.Response) error {
 	}
 	page = bytes.Replace(page, []byte("</section>"), append([]byte("</section>"), offer.Bytes()...), 1)
 	page = bytes.Replace(page, []byte("</head>"), []byte(`<link rel="stylesheet" href="/room.css"></head>`), 1)
-	answer.Body = io.NopCloser(bytes.NewReader(page))
+	_ = answer.Body.Close()                               // it was read to its end
+	mayCompress, _ := r.Context().Value(gzipKey{}).(bool) // the page has no secret
+	answer.Body = io.NopCloser(bytes.NewReader(encodePage(answer.Header, page, mayCompress)))
 	policy := strings.NewReplacer("script-src ", "script-src 'self' ", "style-src ", "font-src 'self'; style-src 'self' ",
 		"img-src ", "img-src 'self' ")
 	h := answer.Header
-	h.Set("Content-Length", strconv.Itoa(len(page)))
 	h.Set("Content-Security-Policy", policy.Replace(h.Get("Content-Security-Policy")))
 	return nil
 }

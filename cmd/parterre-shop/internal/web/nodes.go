@@ -1,6 +1,7 @@
 package web
 
 import (
+	"context"
 	"net/http"
 	"net/http/httputil"
 	"time"
@@ -37,6 +38,9 @@ var nodeRoutes = []string{
 // maxNodeBytes bounds a body that is passed on. Nodes refuse far shorter ones themselves.
 const maxNodeBytes = 1 << 20
 
+// gzipKey finds in the context of a request for a room's page whether the browser accepts gzip.
+type gzipKey struct{}
+
 // routeNodes passes requests on to the nodes.
 func (s *Server) routeNodes(mux *form.Mux) {
 	proxy := s.Nodes.Proxy(func(r *httputil.ProxyRequest) {
@@ -46,6 +50,7 @@ func (s *Server) routeNodes(mux *form.Mux) {
 		}
 		if isRoom(r.In) {
 			r.Out.Header.Del("Accept-Encoding") // so that the answer can be changed
+			r.Out = r.Out.WithContext(context.WithValue(r.Out.Context(), gzipKey{}, acceptsGzip(r.In)))
 		}
 	}, func(answer *http.Response) error {
 		allowSites(answer)

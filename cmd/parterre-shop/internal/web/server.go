@@ -297,8 +297,9 @@ func (v *visit) send(status int, name string, shown *view) error {
 	}
 	v.w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	v.sharePage(name)
+	body := encodePage(v.w.Header(), page.Bytes(), acceptsGzip(v.r) && !mayLeakByLength(v.r))
 	v.w.WriteHeader(status)
-	_, _ = page.WriteTo(v.w) // the buyer has gone
+	_, _ = v.w.Write(body) // the buyer has gone
 	return nil
 }
 

@@ -9,7 +9,6 @@ import (
 	"mime"
 	"net/http"
 	"path"
-	"strings"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
@@ -40,7 +39,7 @@ func serveFile(name string, file []byte) http.HandlerFunc {
 		h.Set("Content-Type", media)
 		h.Set("ETag", tag)
 		h.Set("Vary", "Accept-Encoding")
-		if strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") && len(packed) < len(file) {
+		if acceptsGzip(r) && len(packed) < len(file) {
 			h.Set("Content-Encoding", "gzip")
 			sent = packed
 		}

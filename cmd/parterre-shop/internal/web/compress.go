@@ -1,0 +1,47 @@
+package web
+
+import (
+	"bytes"
+	"net/http"
+	"regexp"
+	"slices"
+	"strconv"
+	"sync"
+
+	"github.com/klauspost/compress/gzip"
+)
+
+// gzipCoding matches a value of Accept-Encoding that has gzip, unless its weight is 0.
+var gzipCoding = regexp.MustCompile(`(?i)(^|,)\s*gzip\s*(;\s*q=(1|0\.0*[1-9])[\d.]*\s*)?(,|$)`)
+
+func acceptsGzip(r *http.Request) bool {
+	return slices.ContainsFunc(r.Header.Values("Accept-Encoding"), gzipCoding.MatchString)
+}
+
+// mayLeakByLength reports whether another site could find a page's secrets by its compressed length (BREACH). Cookies
+// bring secrets into a page, such as the link to a cart, and pages repeat their address. Without cookies a page has
+// only new secrets, or its address is a secret itself. A query counts even from the shop's own pages, which reload
+// themselves with it.
+func mayLeakByLength(r *http.Request) bool {
+	site := r.Header.Get("Sec-Fetch-Site")
+	return hasCookies(r) && (r.URL.RawQuery != "" || site != "same-origin" && site != "none")
+}
+
+var compressors = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
+
+// encodePage returns a page's body, compressed if that is allowed, and sets the headers that describe it.
+func encodePage(h http.Header, page []byte, mayCompress bool) []byte {
+	h.Add("Vary", "Accept-Encoding")
+	if mayCompress {
+		var packed bytes.Buffer
+		w := compressors.Get().(*gzip.Writer)
+		defer compressors.Put(w)
+		w.Reset(&packed)
+		_, _ = w.Write(page) // a buffer takes everything
+		_ = w.Close()
+		page = packed.Bytes()
+		h.Set("Content-Encoding", "gzip")
+	}
+	h.Set("Content-Length", strconv.Itoa(len(page)))
+	return page
+}
