@@ -74,7 +74,7 @@ func (a *api) getEvent(r *request) {
 
 // listEvents handles GET /v1/events.
 func (a *api) listEvents(r *request) {
-	p := a.page(r, command.MaxEventKeyBytes, "group", "state", "since", "before")
+	p := a.page(r, command.MaxEventKeyBytes, "group", "state", "since", "before", "active_since")
 	wanted := r.eventFilter(p.values)
 	if r.problem != nil {
 		return
@@ -95,18 +95,22 @@ func (a *api) listEvents(r *request) {
 	})
 }
 
-// eventFilter reads the parameters that select events. An event without a start matches no time.
+// eventFilter reads the parameters that select events. An event without a start matches neither since nor before,
+// and is always active.
 func (r *request) eventFilter(values url.Values) func(*seatmap.Config) bool {
 	if reason := chartNameReason(values.Get("group")); values.Has("group") && reason != "" {
 		r.refuse(invalid("group", reason))
 	}
 	state, since, before := seatmap.SaleState(0), r.moment(values, "since"), r.moment(values, "before")
+	activeSince := r.moment(values, "active_since")
 	if values.Has("state") {
 		state = seatmap.SaleDraft + seatmap.SaleState(r.choice(values, "state", saleStateWords))
 	}
 	return func(c *seatmap.Config) bool {
 		starts := c.StartsAtMillis
-		return (state == 0 || c.State == state) && starts >= since && (before == 0 || starts != 0 && starts < before)
+		isActive := starts == 0 || max(starts, c.SaleClosesMillis) >= activeSince
+		isInRange := starts >= since && (before == 0 || starts != 0 && starts < before)
+		return (state == 0 || c.State == state) && isInRange && isActive
 	}
 }
 

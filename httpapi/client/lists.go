@@ -113,6 +113,9 @@ func (c *Client) GroupHolds(ctx context.Context, group string, q ListQuery, opti
 type EventQuery struct {
 	Group, State  string
 	Since, Before time.Time // range of StartsAt
+	// ActiveSince leaves out the events that began before it, unless their sale closes at that time or later. Events
+	// without a start stay. Nodes of older releases refuse it with CodeInvalid.
+	ActiveSince time.Time
 }
 
 // Matching returns an option with which Events and AllEvents list only the events that match.
@@ -123,6 +126,7 @@ func Matching(q EventQuery) Option {
 			{"state", q.State},
 			{"since", timeParameter(q.Since)},
 			{"before", timeParameter(q.Before)},
+			{"active_since", timeParameter(q.ActiveSince)},
 		} {
 			if p[1] != "" {
 				k.set(p[0], url.QueryEscape(p[1]))

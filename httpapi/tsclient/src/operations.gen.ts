@@ -62,6 +62,8 @@ export class Operations extends Transport {
     since?: string;
     /** Only entries before this time. */
     before?: string;
+    /** Leaves out the events that began before this time, unless their sale closes at this time or later. Events without starts_at stay. */
+    active_since?: string;
     /** The previous page's next. */
     after?: string;
     /** The maximum number of rows in a page. */
