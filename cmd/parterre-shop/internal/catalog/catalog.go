@@ -164,20 +164,18 @@ func (c *Catalog) listed(ctx context.Context) (listed, error) {
 }
 
 func (c *Catalog) list(ctx context.Context) (listed, error) {
-	events, err := c.All(ctx, c.Core)
+	events, err := c.NotPast(ctx, c.Core)
 	if err != nil {
 		return listed{}, err
 	}
 	slices.SortStableFunc(events, CompareDates)
-	all := listed{groups: map[string][]*Event{}, seated: &Recent[*seatedEvents]{}, sorted: &Recent[*Programme]{}}
+	all := listed{
+		coming: events, groups: map[string][]*Event{}, seated: &Recent[*seatedEvents]{}, sorted: &Recent[*Programme]{},
+	}
 	for _, e := range events {
 		if e.OnSale() {
 			all.onSale = append(all.onSale, e)
 		}
-		if e.IsPast() {
-			continue
-		}
-		all.coming = append(all.coming, e)
 		if e.IsAnnounced() {
 			group := setting.Group(e.Key())
 			all.announced, all.groups[group] = append(all.announced, e), append(all.groups[group], e)
@@ -187,15 +185,31 @@ func (c *Catalog) list(ctx context.Context) (listed, error) {
 }
 
 // All reads the events that a client may see, without their charts, in the order of their keys.
-func (c *Catalog) All(ctx context.Context, core *client.Client) ([]*Event, error) {
+func (c *Catalog) All(ctx context.Context, core *client.Client, options ...client.Option) ([]*Event, error) {
 	var read []client.Event
-	for e, err := range core.AllEvents(ctx) {
+	for e, err := range core.AllEvents(ctx, options...) {
 		if err != nil {
 			return nil, err
 		}
 		read = append(read, *e)
 	}
 	return c.Timed(ctx, read)
+}
+
+// NotPast works like All, without the events that are past. Only the shop knows how long events last, so it asks the
+// cluster for as many past days as its longest event has.
+func (c *Catalog) NotPast(ctx context.Context, core *client.Client) (events []*Event, err error) {
+	var longest time.Duration
+	if c.Store != nil {
+		if longest, err = setting.Longest(ctx, c.Store); err != nil {
+			return nil, err
+		}
+	}
+	events, err = c.All(ctx, core, client.Matching(client.EventQuery{ActiveSince: time.Now().Add(-pastAfter(longest))}))
+	if client.CodeOf(err) == client.CodeInvalid { // a node of an older release lacks that filter
+		events, err = c.All(ctx, core)
+	}
+	return slices.DeleteFunc(events, (*Event).IsPast), err
 }
 
 // CompareDates orders events by their beginnings. Events without a date come last.

@@ -27,7 +27,11 @@ func newEvent(read *client.Event, show setting.Show) *Event {
 func (c *Catalog) Timed(ctx context.Context, read []client.Event) (events []*Event, err error) {
 	var shows setting.Shows
 	if c.Store != nil {
-		if shows, err = setting.ReadShows(ctx, c.Store); err != nil {
+		keys := make([]string, len(read))
+		for i := range read {
+			keys[i] = read[i].Event
+		}
+		if shows, err = setting.ReadShows(ctx, c.Store, keys); err != nil {
 			return nil, err
 		}
 	}
@@ -55,12 +59,17 @@ func (e *Event) EndsAt() *time.Time {
 // HasEnded reports whether the event's end is known, and has come.
 func (e *Event) HasEnded() bool { return hasCome(e.EndsAt()) }
 
+// overrun is how long gates and news go on after the end of an event.
+const overrun = 6 * time.Hour
+
+// pastAfter returns how long after its beginning an event of some length is past, unless its sale goes on.
+func pastAfter(lasts time.Duration) time.Duration { return max(24*time.Hour, lasts+overrun) }
+
 // IsPast reports whether gates and news are done with an event: it began more than a day ago, and neither the event nor
 // its sale goes on.
 func (e *Event) IsPast() bool {
-	const day, overrun = 24 * time.Hour, 6 * time.Hour
 	switch {
-	case e.StartsAt == nil || time.Since(*e.StartsAt) < max(day, e.Lasts+overrun):
+	case e.StartsAt == nil || time.Since(*e.StartsAt) < pastAfter(e.Lasts):
 		return false
 	case e.Lasts == 0 && e.SaleClosesAt != nil:
 		return time.Since(*e.SaleClosesAt) >= overrun

@@ -5,7 +5,9 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"maps"
 	"strings"
 	"time"
 
@@ -90,13 +92,50 @@ const (
 
 func scopesOf(event string) []any { return []any{event, Group(event), All} }
 
-// ReadShows reads the settings of all scopes.
-func ReadShows(ctx context.Context, s *store.Store) (Shows, error) {
-	all, err := readShows(ctx, s, `true`)
-	if err != nil {
+// ReadShows reads the settings of some events, and of the scopes from which they inherit.
+func ReadShows(ctx context.Context, s *store.Store, events []string) (Shows, error) {
+	all, wider := Shows{}, []string{All}
+	if err := all.add(ctx, s, events); err != nil {
 		return nil, err
 	}
-	return all, all.noteDates(ctx, s, `true`)
+	for _, event := range events {
+		if group := Group(event); group != event {
+			wider = append(wider, group)
+		}
+		wider = append(wider, all[event].DateOf)
+	}
+	if err := all.add(ctx, s, wider); err != nil {
+		return nil, err
+	}
+	for batch := range store.Batches(events) {
+		if err := all.noteDates(ctx, s, `event`+store.InBatch, batch...); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// add reads the settings of some scopes.
+func (all Shows) add(ctx context.Context, s *store.Store, scopes []string) error {
+	for batch := range store.Batches(scopes) {
+		some, err := readShows(ctx, s, `scope`+store.InBatch, batch...)
+		if err != nil {
+			return err
+		}
+		maps.Copy(all, some)
+	}
+	return nil
+}
+
+// Longest returns the greatest length that any scope gives its events.
+func Longest(ctx context.Context, s *store.Store) (time.Duration, error) {
+	var minutes int64
+	err := s.QueryRowContext(ctx, `select minutes from shows where minutes > 0 order by minutes desc limit 1`).
+		Scan(&minutes)
+	if errors.Is(err, sql.ErrNoRows) {
+		return 0, nil
+	}
+	return time.Duration(minutes) * time.Minute, err
 }
 
 // ShowOf reads the settings of an event, with all that it inherits.

@@ -1,6 +1,7 @@
 package setting
 
 import (
+	"fmt"
 	"bytes"
 	"errors"
 	"image"
@@ -40,7 +41,11 @@ func TestAnEventInheritsFromShowGroupAndAll(t *testing.T) {
 	}
 	one, err := ShowOf(t.Context(), s, "long-tour:1")
 	must(t, err)
-	all, err := ReadShows(t.Context(), s)
+	events := []string{"long-tour:1"}
+	for i := range 250 { // more than one statement asks for
+		events = append(events, fmt.Sprint("gala-", i))
+	}
+	all, err := ReadShows(t.Context(), s, events)
 	must(t, err)
 	if diff := cmp.Diff(want, one) + cmp.Diff(want, all.Of("long-tour:1")); diff != "" {
 		t.Error(diff)

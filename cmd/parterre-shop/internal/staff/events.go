@@ -43,6 +43,14 @@ func (v *Visit) events() ([]*catalog.Event, error) {
 	return v.Tickets.Catalog.All(v.R.Context(), v.Core)
 }
 
+// comingEvents works like events, but leaves out the past events unless they are asked for.
+func (v *Visit) comingEvents(withPast bool) ([]*catalog.Event, error) {
+	if withPast {
+		return v.events()
+	}
+	return v.Tickets.Catalog.NotPast(v.R.Context(), v.Core)
+}
+
 // eventPath returns the path of a page about the request's event.
 func (v *Visit) eventPath(page string) string {
 	return "/staff/events/" + v.R.PathValue("event") + page

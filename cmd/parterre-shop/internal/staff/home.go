@@ -10,6 +10,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
 
 // homePage has what needs the staff, the takings, and the shows.
@@ -72,11 +73,11 @@ func (v *Visit) showHome() error {
 	if err != nil {
 		return err
 	}
-	all, err := v.events()
+	p := &homePage{List: v.text("list")}
+	all, err := v.comingEvents(p.List == "past")
 	if err != nil {
 		return err
 	}
-	p := &homePage{List: v.text("list")}
 	rows, err := v.rowsOf(p.choose(v, byDate(all)))
 	if err != nil {
 		return err
@@ -126,18 +127,9 @@ func (v *Visit) rowsOf(events []*catalog.Event) ([]*showRow, error) {
 	if err != nil {
 		return nil, err
 	}
-	const query = `select event, cast(sum(tickets_sold - tickets_returned) as bigint),
-		cast(sum(prices + fees - prices_returned - fees_returned) as bigint) from sales_totals where `
-	wanted := &reports.Query{Allowed: v.Me.Events}
-	condition, args := wanted.Condition("event", nil)
-	sums := map[string]sum{}
-	for scan := range v.store().Rows(v.R.Context(), query+condition+` group by event`, args...) {
-		var event string
-		var s sum
-		if err := scan(&event, &s.Places, &s.Money); err != nil {
-			return nil, err
-		}
-		sums[event] = s
+	sums, err := v.salesOf(events)
+	if err != nil {
+		return nil, err
 	}
 	rows := make([]*showRow, len(events))
 	for i, e := range events {
@@ -148,6 +140,30 @@ func (v *Visit) rowsOf(events []*catalog.Event) ([]*showRow, error) {
 		}
 	}
 	return rows, nil
+}
+
+// salesOf returns the places and the money of some events, by their keys. It leaves out events that are not the user's.
+func (v *Visit) salesOf(events []*catalog.Event) (map[string]sum, error) {
+	var keys []string
+	for _, e := range events {
+		if v.isFor(e.Key()) {
+			keys = append(keys, e.Key())
+		}
+	}
+	const query = `select event, cast(sum(tickets_sold - tickets_returned) as bigint),
+		cast(sum(prices + fees - prices_returned - fees_returned) as bigint) from sales_totals where event`
+	sums := map[string]sum{}
+	for batch := range store.Batches(keys) {
+		for scan := range v.store().Rows(v.R.Context(), query+store.InBatch+` group by event`, batch...) {
+			var event string
+			var s sum
+			if err := scan(&event, &s.Places, &s.Money); err != nil {
+				return nil, err
+			}
+			sums[event] = s
+		}
+	}
+	return sums, nil
 }
 
 // byShow adds up the dates of each show.

@@ -32,6 +32,7 @@ var helpPages = []page{
 type searchPage struct {
 	Text, Event string
 	Events      []*catalog.Event
+	HasPast     bool // Events has the past events, too
 	Asked       bool
 	Found       []foundOrder
 	Others      int64 // that were found, and cannot be shown
@@ -46,7 +47,8 @@ type foundOrder struct {
 func (v *Visit) showSearch() error { return v.showFound(&searchPage{}) }
 
 func (v *Visit) showFound(p *searchPage) (err error) {
-	if p.Events, err = v.events(); err != nil {
+	p.HasPast = v.R.FormValue("list") == "past"
+	if p.Events, err = v.comingEvents(p.HasPast); err != nil {
 		return err
 	}
 	return v.Show("orders", "Help a buyer", p)

@@ -20,7 +20,7 @@ type allowedScan struct {
 	why   string
 }
 
-// overEvents matches the condition of reports.Query, and that of a list of all events.
+// overEvents matches the condition of reports.Query.
 const overEvents = `(where|and) true\b`
 
 var allowedScans = []allowedScan{
@@ -32,7 +32,8 @@ var allowedScans = []allowedScan{
 	},
 	{`codes_gift_cards|codes_members|payments_closings`, ``, "these indexes have only what staff list or count"},
 	{`events|tickets`, `having count\(a.ticket\)`, "the report of attendance, if it is about most events"},
-	{`events|shows|pictures|watched_events|sales_totals`, overEvents, "lists and reports of all events"},
+	{`events|sales_totals`, overEvents, "reports of all events"},
+	{`shows_minutes`, `order by minutes desc limit 1`, "the last row of the index"},
 	{`events`, `state !?= 'deleted'|counted = 0`, "staff's pages and background work that are about all events"},
 	{`purchases_created|payments_at|invoices_at`, `\b(created|at) >= \$1\b`, "a report reads only its period"},
 	{

@@ -1,0 +1,86 @@
+package main
+
+import (
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+func TestPagesReadNoPastEvents(t *testing.T) {
+	var isOldNode atomic.Bool
+	var wholeLists atomic.Int32
+	s := openAt(t, proxy(t, shoptest.StartNode(t), func(w http.ResponseWriter, r *http.Request) bool {
+		switch isFiltered := r.URL.Query().Has("active_since"); {
+		case r.URL.Path != "/v1/events":
+		case !isFiltered:
+			wholeLists.Add(1)
+		case isOldNode.Load():
+			w.Header().Set("Content-Type", "application/problem+json")
+			w.WriteHeader(http.StatusUnprocessableEntity)
+			_, _ = io.WriteString(w, `{"status": 422, "code": "invalid"}`)
+			return true
+		}
+		return false
+	}), func(*config) {})
+	books := s.openBooks(t)
+	day := func(n int) *time.Time { return new(time.Now().AddDate(0, 0, n)) }
+	for key, e := range map[string]client.Settings{
+		"ancient": {StartsAt: day(-400)}, "recent": {StartsAt: day(-3)}, "festival": {StartsAt: day(-5)},
+		"museum": {StartsAt: day(-300), SaleClosesAt: day(30)}, "undated": {},
+	} {
+		e.Chart, e.Currency, e.Prices, e.State = "hall", "CHF", map[string]int64{"1": 100}, "on_sale"
+		if _, err := s.core.PutEvent(t.Context(), key, e); err != nil {
+			t.Fatal(err)
+		}
+	}
+	week := setting.Show{Times: setting.Times{Lasts: 7 * 24 * time.Hour}}
+	if err := week.Save(books, "festival", setting.LastsColumn); err != nil {
+		t.Fatal(err)
+	}
+	expect := func(what string, want []string, events []*catalog.Event, err error) {
+		t.Helper()
+		var keys []string
+		for _, e := range events {
+			keys = append(keys, e.Key())
+		}
+		if want = append(want, shoptest.Event, shoptest.Parking); err != nil ||
+			!slices.Equal(keys, slices.Sorted(slices.Values(want))) {
+			t.Errorf("%s: %q, %v", what, keys, err)
+		}
+	}
+	coming, events := []string{"festival", "museum", "undated"}, &catalog.Catalog{Core: s.core, Store: books}
+	active, err := events.All(t.Context(), s.core, client.Matching(client.EventQuery{ActiveSince: *day(-4)}))
+	expect("active for four days", []string{"museum", "recent", "undated"}, active, err)
+	notPast, err := events.NotPast(t.Context(), s.core)
+	expect("not past", coming, notPast, err)
+
+	newBuyer(t).get(s.shop + "/").get("/e/" + shoptest.Event)
+	olga := s.signIn(t, "/staff/", s.key(t, "olga", "box_office", "planner"))
+	pages := []string{"/staff/", "/staff/orders"}
+	for _, path := range pages {
+		if olga.open(path); !strings.Contains(olga.page, "festival") || strings.Contains(olga.page, "ancient") {
+			t.Errorf("%s: %s", path, olga.page)
+		}
+	}
+	if n := wholeLists.Load(); n > 0 {
+		t.Errorf("all events were read %d times", n)
+	}
+	for _, path := range pages {
+		if olga.open(path + "?list=past"); !strings.Contains(olga.page, "ancient") {
+			t.Errorf("%s lacks the past events: %s", path, olga.page)
+		}
+	}
+
+	isOldNode.Store(true)
+	notPast, err = events.NotPast(t.Context(), s.core)
+	expect("not past, at an older node", coming, notPast, err)
+}
