@@ -101,13 +101,6 @@ func (b Bill) keptSince(earlier Bill) map[string]int64 {
 // addVAT sets the VAT of the lines. A line that was on an earlier bill keeps its rate.
 func (s *Sale) addVAT(ctx context.Context, bill, earlier Bill) error {
 	rates := map[string]setting.Rates{}
-	giftEvents, err := s.giftEvents(ctx)
-	if err != nil {
-		return err
-	}
-	for _, event := range giftEvents { // VAT is due when a card is used
-		rates[event] = setting.Rates{}
-	}
 	for i := range bill {
 		l := &bill[i]
 		if rate, found := earlier.rateOf(l); found {

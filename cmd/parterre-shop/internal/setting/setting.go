@@ -119,12 +119,8 @@ func (r Rates) Of(category string) int {
 // RatesOf returns the rates of an event. Missing rates come from its wider scopes. A donation has no VAT, and the
 // VAT of a gift card is due when it is used.
 func RatesOf(ctx context.Context, s *store.Store, event string) (Rates, error) {
-	untaxed, err := s.Texts(ctx, `select kind from shows where scope = $1 and kind in ($2, $3)`,
-		event, string(Donation), string(GiftCard))
-	if err != nil || len(untaxed) > 0 {
-		return Rates{}, err
-	}
-	return readRates(ctx, s, inScopes+nearestFirst, scopesOf(event)...)
+	const isTaxed = ` and not exists (select 1 from shows where shows.scope = $1 and kind in ($4, $5))`
+	return readRates(ctx, s, inScopes+isTaxed+nearestFirst, append(scopesOf(event), string(Donation), string(GiftCard))...)
 }
 
 // ReadRates returns the rates that are set for exactly this scope.

@@ -35,6 +35,8 @@ type Show struct {
 	Kind   Kind
 	// HadDate reports whether the public has ever seen a date of the event.
 	HadDate bool
+	// IsLaunching reports whether the sale is open for a share of the visitors only: see Share.
+	IsLaunching bool
 	// AllotmentLog has the changes that staff made to the event's allotments, as JSON.
 	AllotmentLog string
 
@@ -155,17 +157,18 @@ func ReadShow(ctx context.Context, s *store.Store, scope string) (Show, error) {
 
 func readShows(ctx context.Context, s *store.Store, which string, values ...any) (Shows, error) {
 	all := Shows{}
-	const query = `select scope, date_of, kind, allotments, zone, minutes, texts, place, age, questions, keep
+	const query = `select scope, date_of, kind, allotments, zone, minutes, texts, place, age, questions, keep, percent
 		from shows where `
 	for scan := range s.Rows(ctx, query+which, values...) {
 		var sh Show
 		var scope, zone, texts, place string
+		var percent int
 		err := scan(&scope, &sh.DateOf, &sh.Kind, &sh.AllotmentLog, &zone, &sh.Lasts, &texts, &place, &sh.Age, &sh.Questions,
-			&sh.Keep)
+			&sh.Keep, &percent)
 		if err != nil {
 			return nil, err
 		}
-		sh.Lasts, sh.Keep = sh.Lasts*time.Minute, sh.Keep*time.Minute
+		sh.Lasts, sh.Keep, sh.IsLaunching = sh.Lasts*time.Minute, sh.Keep*time.Minute, percent < Everybody
 		sh.Zone, err = ParseZone(zone)
 		if err = cmp.Or(err, decode(texts, &sh.Texts), decode(place, &sh.Place)); err != nil {
 			return nil, fmt.Errorf("the table shows, scope %q: %w", scope, err)

@@ -1,9 +1,9 @@
 package setting
 
 import (
-	"fmt"
 	"bytes"
 	"errors"
+	"fmt"
 	"image"
 	"image/png"
 	"strings"
@@ -126,6 +126,17 @@ func TestAShowTakesOverItsFirstDateAndCanBeCopied(t *testing.T) {
 		must(t, err)
 		if sh.Age != 6 || len(sh.Pictures) != 1 || rates.Of("") != 260 || sh.Texts.In("en", Note).Text != note {
 			t.Errorf("%s: %+v %v", event, sh, rates)
+		}
+	}
+}
+
+func TestGiftCardsAndDonationsInheritNoVAT(t *testing.T) {
+	s := storetest.Open(t, storetest.Database(t))
+	must(t, (&Layout{}).Save(s, All, Rates{"": 810}))
+	for kind, want := range map[Kind]int{Event: 810, Extra: 810, Donation: 0, GiftCard: 0} {
+		must(t, Show{Kind: kind}.Save(s, string(kind), KindColumn))
+		if rates, err := RatesOf(t.Context(), s, string(kind)); err != nil || rates.Of("") != want {
+			t.Errorf("%s: %v, %v", kind, rates, err)
 		}
 	}
 }

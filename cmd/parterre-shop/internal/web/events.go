@@ -168,10 +168,10 @@ func (v *visit) sendEvent() error {
 // only, the others find it paused.
 func (v *visit) event() (*catalog.Event, error) {
 	event, err := v.Catalog.Event(v.r.Context(), v.r.PathValue("event"))
-	if err != nil || !event.OnSale() {
+	if err != nil || !event.OnSale() || !event.IsLaunching {
 		return event, err
 	}
-	percent, err := setting.Share(v.r.Context(), v.Sale.Store, event.Key())
+	percent, err := setting.Share(v.r.Context(), v.Sale.Store, event.Key()) // a larger share counts at once
 	if err == nil && percent < setting.Everybody && !setting.Admits(v.visitor(), event.Key(), percent) {
 		event.State = "paused" // in this copy
 	}

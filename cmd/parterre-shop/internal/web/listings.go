@@ -34,6 +34,9 @@ func (v *visit) listingsOf(e *catalog.Event, places *client.Availability) (l lis
 	return l, err
 }
 
+// freshPostponement is how long an event's previous start is cached.
+const freshPostponement = time.Second
+
 // describe describes an event for search engines; nil = it is not for them, such as a draft or the car park.
 func (s *Server) describe(
 	ctx context.Context, in *words.Words, e *catalog.Event, places *client.Availability,
@@ -42,7 +45,10 @@ func (s *Server) describe(
 	if err != nil || isExtra || !e.IsAnnounced() {
 		return nil, err
 	}
-	from, err := s.Notify.PostponedFrom(ctx, e)
+	name := fmt.Sprint(e.Key(), " ", e.StartsAt) // a new date counts at once
+	from, err := s.postponed.Read(ctx, name, freshPostponement, func(ctx context.Context) (*time.Time, error) {
+		return s.Notify.PostponedFrom(ctx, e)
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -16,6 +16,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
@@ -60,7 +61,8 @@ type Server struct {
 
 	seasons    catalog.Recent[*client.SeatMap] // by path
 	feed       catalog.Recent[[]byte]
-	thumbnails catalog.Recent[[]byte] // by picture
+	thumbnails catalog.Recent[[]byte]     // by picture
+	postponed  catalog.Recent[*time.Time] // by event and start
 	also       *listing.Also
 	guard      codes.Guard
 }
