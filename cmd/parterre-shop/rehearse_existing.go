@@ -10,12 +10,14 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
 )
 
+// testEventMark is in the key of every event that may be sold in a shop that exists. A flag would stay in the command
+// when the event is changed, and theatres sell real events that are called "rehearsal".
+const testEventMark = "load-test"
+
 // checkExisting checks the flags for a rehearsal in a shop that exists.
 func (r *rehearsed) checkExisting() error {
 	address, err := url.Parse(r.existing)
 	switch {
-	case r.existing == "" && r.maySell:
-		return errors.New("--sell-its-seats needs --shop")
 	case r.existing == "":
 		return nil
 	case err != nil || address.Host == "" || address.Scheme != "http" && address.Scheme != "https":
@@ -24,9 +26,9 @@ func (r *rehearsed) checkExisting() error {
 		return errors.New("--shop needs an --event")
 	case r.speed != 1:
 		return errors.New("--shop needs --speed 1, since its holds and its waiting room keep their times")
-	case !r.maySell:
-		return fmt.Errorf("--shop sells the seats of %s itself, for good: if it is an event for tests, add "+
-			"--sell-its-seats", r.event)
+	case !strings.Contains(r.event, testEventMark):
+		return fmt.Errorf("--shop would sell the seats of %s for good, and it may be a real event: make a new event "+
+			"with %s in its key, such as %[2]s-1", r.event, testEventMark)
 	}
 	return nil
 }

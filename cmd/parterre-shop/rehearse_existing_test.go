@@ -49,6 +49,9 @@ func TestARehearsalSellsAnUnsoldEventInAShopThatExists(t *testing.T) {
 			t.Errorf("the report does not say %q", want)
 		}
 	}
+	if err == nil && !strings.HasSuffix(said.String(), "The gates were not rehearsed.\n") {
+		t.Error("the verdict does not name the gates")
+	}
 	if err := r.playInExisting(t.Context(), ""); err == nil || !strings.Contains(err.Error(), "it may be real") {
 		t.Errorf("an event with sales was not refused: %v", err)
 	}
@@ -90,17 +93,21 @@ func TestARehearsalEndsIfTheShopSellsInAnotherCluster(t *testing.T) {
 	}
 }
 
-func TestAShopThatExistsSellsNothingUnasked(t *testing.T) {
+func TestAShopThatExistsSellsOnlyAnEventForTests(t *testing.T) {
 	const shop = "http://127.0.0.1:8090"
 	for want, r := range map[string]*rehearsed{
-		"add --sell-its-seats": {existing: shop, event: "gala"},
-		"needs an --event":     {existing: shop, maySell: true},
-		"the shop's --url":     {existing: "theatre.example", event: "gala", maySell: true},
-		"needs --shop":         {event: "gala", maySell: true},
+		"such as load-test-1": {existing: shop, event: "gala"},
+		"may be a real event": {existing: shop, event: "opera:rehearsal"},
+		"needs an --event":    {existing: shop},
+		"the shop's --url":    {existing: "theatre.example", event: "load-test-1"},
 	} {
 		r.replayed = &replayed{speed: 1}
 		if err := r.checkExisting(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
 		}
+	}
+	r := &rehearsed{replayed: &replayed{speed: 1}, existing: shop, event: "opera:load-test-1"}
+	if err := r.checkExisting(); err != nil {
+		t.Error(err)
 	}
 }

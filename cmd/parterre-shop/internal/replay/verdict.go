@@ -24,8 +24,8 @@ func CountPlaces(ctx context.Context, core *client.Client, events []*Event) (all
 }
 
 // Verdict returns what a rehearsal has shown: how much was sold, why no more, and whether anything would have broken.
-// The verdict is an error if there were problems, or if nobody bought.
-func (r *Result) Verdict(places client.Counts, problems []string) (string, error) {
+// The verdict is an error if there were problems, or if nobody bought. It names what was not rehearsed.
+func (r *Result) Verdict(places client.Counts, problems []string, hadGates bool) (string, error) {
 	unsold := places.Free + places.Held
 	text := fmt.Sprintf("%d of %d places were sold, in %d purchases.\n", places.Sold, places.Sold+unsold, r.Sold())
 	if unsold > 0 {
@@ -37,11 +37,17 @@ func (r *Result) Verdict(places client.Counts, problems []string) (string, error
 		return text, fmt.Errorf("this would have broken:\n- %s", strings.Join(problems, "\n- "))
 	case r.outcomes[sold] == 0: // the purchase of a bot or of Try is not enough
 		return text, errors.New("the rehearsal shows nothing: nobody had tickets, of all the people who came")
-	case unsold > 0:
-		return text + fmt.Sprintf("Nothing would have broken in the sale of these %d places. "+
-			"The sale of the other %d was not rehearsed.\n", places.Sold, unsold), nil
+	case unsold == 0 && hadGates:
+		return text + "Nothing would have broken.\n", nil
 	}
-	return text + "Nothing would have broken.\n", nil
+	text += fmt.Sprintf("Nothing would have broken in the sale of these %d places.", places.Sold)
+	if unsold > 0 {
+		text += fmt.Sprintf(" The sale of the other %d was not rehearsed.", unsold)
+	}
+	if !hadGates {
+		text += " The gates were not rehearsed."
+	}
+	return text + "\n", nil
 }
 
 // whyNoMore names the most common reason for which people who wanted tickets got none.

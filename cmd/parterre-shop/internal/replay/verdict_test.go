@@ -11,11 +11,16 @@ func TestTheVerdictIsAboutWhatWasSold(t *testing.T) {
 	for name, c := range map[string]struct {
 		places     client.Counts
 		turnedAway int
+		noGates    bool
 		problems   []string
 		says       []string
 		fails      string
 	}{
 		"sold out": {places: client.Counts{Sold: 90}, says: []string{"90 of 90", "Nothing would have broken.\n"}},
+		"no gates": {
+			places: client.Counts{Sold: 90}, noGates: true,
+			says: []string{"broken in the sale of these 90 places. The gates were not rehearsed.\n"},
+		},
 		"a narrow room": {
 			places: client.Counts{Sold: 30, Held: 2, Free: 58}, turnedAway: 274,
 			says: []string{"30 of 90", "274 people were not let in", "these 30 places", "other 60 was not rehearsed"},
@@ -30,7 +35,7 @@ func TestTheVerdictIsAboutWhatWasSold(t *testing.T) {
 			r.sell("/o/1")
 			r.outcomes[sold] = int(c.places.Sold) / Party
 		}
-		text, err := r.Verdict(c.places, c.problems)
+		text, err := r.Verdict(c.places, c.problems, !c.noGates)
 		for _, want := range c.says {
 			if !strings.Contains(text, want) {
 				t.Errorf("%s: %q lacks %q", name, text, want)
