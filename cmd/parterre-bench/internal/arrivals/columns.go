@@ -39,8 +39,9 @@ var (
 	arrivalHeadings = strings.Fields(`timestamp time datetime created createdat createdutc createddateutc datecreated
 		orderdate orderdatetime ordertime orderedat orderplaced placedat purchasedate purchasedat bookingdate
 		bestelldatum kaufdatum datedecommande`)
-	countHeadings = strings.Fields(`count counts n arrivals requests hits visitors visits sessions users views pageviews
-		orders anzahl anfragen besucher bestellungen nombre visiteurs commandes`)
+	// "Count" and "Anzahl" do not say what they count: in a list of orders, it is tickets.
+	countHeadings = strings.Fields(`arrivals requests hits visitors visits sessions users views pageviews orders
+		anfragen besucher bestellungen visiteurs commandes`)
 	orderHeadings = strings.Fields(`order orderid orderno ordernumber ordercode orderreference bookingid bestellung
 		bestellnummer bestellnr commande numérodecommande`)
 
@@ -231,32 +232,34 @@ func isDay(cell string) bool {
 	return false
 }
 
-// findCount decides what a row stands for: a request, a part of an order, a count, or one arrival.
+// findCount decides what a row stands for: a request, a part of an order, a count, or one arrival. A heading
+// proves counts only in a table without further headings: beside a buyer's name, "visitors" is the size of a party.
 func (c *columns) findCount(name string) (err error) {
 	others := c.where(func(i int) bool { return i != c.time && i != c.clock })
 	numbers := slices.DeleteFunc(slices.Clone(others), func(i int) bool { return !c.mostly(i, isAmount) })
+	named := slices.DeleteFunc(slices.Clone(others), func(i int) bool { return c.heading.cell(i) == "" })
 	counts, orders, metrics := c.headed(countHeadings...), c.headed(orderHeadings...), c.headed("metricname")
 	if len(c.headed("lineitemquantity")) > 0 { // Shopify
 		orders = c.headed("name")
+	}
+	if len(metrics) > 0 {
+		c.maker, c.metric = "k6's ", metrics[0]
 	}
 	switch {
 	case name != "" && name != NoCount:
 		c.count, err = c.chosen("--arrivals-count", name)
 	case c.isJMeter():
 		c.maker = "JMeter's "
-	case len(metrics) > 0:
-		c.maker, c.metric = "k6's ", metrics[0]
-	case name == NoCount:
+	case c.metric != none, name == NoCount:
 	case len(orders) > 0:
 		c.order = orders[0]
-	case len(counts) == 1 && slices.Contains(others, counts[0]):
+	case len(counts) == 1 && slices.Equal(named, counts):
 		c.count = counts[0]
 	case len(numbers) == 0:
 		c.mayHideCounts = len(others) > 0
-	case c.heading.line == 0 && len(others) == 1 && others[0] > c.time:
-		c.count = others[0]
 	default:
-		err = fmt.Errorf("the numbers in %s may count arrivals: %s", c.names(numbers...), nameTheCount)
+		err = fmt.Errorf("the numbers in %s may count arrivals, or something else such as tickets: %s",
+			c.names(numbers...), nameTheCount)
 	}
 	return err
 }

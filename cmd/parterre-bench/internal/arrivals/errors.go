@@ -2,11 +2,11 @@ package arrivals
 
 import "errors"
 
-const whatWouldDo = "give an access log of Apache or nginx, a CSV file of orders or of counts such as " +
-	"2027-03-01 10:00,250, JMeter's JTL, or the file of k6 run --out json=FILE"
+const whatWouldDo = "give an access log of Apache or nginx, a CSV file of orders or with the columns time and " +
+	"requests, JMeter's JTL, or the file of k6 run --out json=FILE"
 
-const nameTheCount = "name the column with --arrivals-count, or give --arrivals-count " + NoCount +
-	" if each row is one arrival"
+const nameTheCount = "give --arrivals-count with the heading or number of the column that counts arrivals, or " +
+	"--arrivals-count " + NoCount + " if each row is one arrival"
 
 // Errors about a whole file.
 var (

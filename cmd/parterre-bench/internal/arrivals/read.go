@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"regexp"
 	"time"
@@ -37,7 +38,7 @@ func Read(file io.Reader, o Options) (curve *trace.Curve, report []string, err e
 	if err != nil {
 		return nil, nil, err
 	}
-	read, err := readerOf(head)
+	read, err := readerOf(head, o)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -74,8 +75,11 @@ var (
 	jsonStart    = regexp.MustCompile(`^(\{|\[\s*[\[{"])`)
 )
 
+// reader counts the arrivals of a file in one format.
+type reader func(*tally, *bufio.Reader) error
+
 // readerOf returns the reader for the format of a file that begins with head.
-func readerOf(head []byte) (func(*tally, *bufio.Reader) error, error) {
+func readerOf(head []byte, o Options) (reader, error) {
 	switch {
 	case bytes.HasPrefix(head, []byte("PTRC")):
 		return nil, errTrace
@@ -91,15 +95,24 @@ func readerOf(head []byte) (func(*tally, *bufio.Reader) error, error) {
 	case harBeginning.Match(start):
 		return nil, errHAR
 	case start[0] == '<' && bytes.Contains(start, []byte("<testResults")):
-		return (*tally).readJMeterXML, nil
+		return o.withoutColumns("JMeter's XML", (*tally).readJMeterXML)
 	case start[0] != '[' && k6Line.Match(start):
-		return (*tally).readK6, nil
+		return o.withoutColumns("k6's JSON", (*tally).readK6)
 	case logTime(start) != nil && httpMethod.Match(start): // counts that uniq -c makes of a log have only its times
-		return (*tally).readAccessLog, nil
+		return o.withoutColumns("an access log", (*tally).readAccessLog)
 	case start[0] == '<':
 		return nil, errXML
 	case jsonStart.Match(start):
 		return nil, errJSON
 	}
 	return func(t *tally, text *bufio.Reader) error { return t.readTable(text, head) }, nil
+}
+
+// withoutColumns returns the reader of a format that has no columns, or an error if the options name a column.
+func (o Options) withoutColumns(format string, read reader) (reader, error) {
+	if o.Column != "" || o.Count != "" && o.Count != NoCount {
+		return nil, fmt.Errorf("the file is read as %s, which has no columns: leave out --arrivals-column and "+
+			"--arrivals-count, or give a CSV file with only the times and the counts", format)
+	}
+	return read, nil
 }

@@ -57,7 +57,7 @@ var samples = map[string]string{
 	"access log": written(`shop:443 [2001:db8::1] - ann [@] "GET /?a[]=1 HTTP/2.0" 200 5 "-" "Bot [x]"`, logLayout),
 
 	`CSV, time in column "time", counts in column "requests"`: counts,
-	"time in column no. 1, counts in column no. 2":            "1803891600;1\n1803891601;3\n1803891603;2\n",
+	`time in column "Unix", counts in column "Hits"`:          "Unix;Hits\n1803891600;1\n1803891601;3\n1803891603;2\n",
 	`time in column "Zeit", one arrival for each row`:         "Zeit\n" + written("@", "02.01.06 15:04:05"),
 	"skipped 2 lines above the headings":                      "Exported:,2027-04-01 09:00\n\nLoad\n,\n" + counts,
 	"skipped 1 line that cannot be read, first line 5":        counts + "Total,6\n",
@@ -145,11 +145,18 @@ func zurich(t *testing.T) *time.Location {
 
 const (
 	aroundMidnight = "01/02/2027 23:59,1\n02/02/2027 00:00,2\n"
+	shortYears     = "1/2/27 9:00,1\n1/2/27 9:01,2"
 	clocksChange   = "2027-03-28 01:59,1\n2027-03-28 03:00,2\n"
 	twoOffsets     = "2027-03-28T01:59:00+01:00,1\n2027-03-28T03:00:00+02:00,2\n"
 	twoColumns     = "seen,left,eu,us\n2027-03-01 10:00,2027-03-01 11:00,7,1\n2027-03-01 10:01,2027-03-01 11:05,7,2\n"
 	strayDate      = "1970-01-01 00:00,9\n2027-03-01 10:00,10\n2027-03-01 10:01,20\n"
 )
+
+// parties are the orders of rush, with three tickets each.
+var parties = written("@;3", time.DateTime)
+
+// secondCounts names the second column as that of the counts.
+var secondCounts = Options{Count: "2"}
 
 var roundedOrders = "Order ID,Order date\n" + written("1.23457E+11,@", time.DateTime)
 
@@ -171,21 +178,26 @@ func TestOptionsDecideWhatAFileLeavesOpen(t *testing.T) {
 		want     trace.Curve
 		inReport string
 	}{
-		"day first":   {aroundMidnight, Options{Dates: DayFirst}, minutes(1, 2), "from 2027-02-01T23:59:00 "},
-		"month first": {"1/2/27 9:00,1\n1/2/27 9:01,2", Options{Dates: MonthFirst}, minutes(1, 2), "2027-01-02T09:00"},
-		"plain dates": {"1/13/2027 9:00,1\n1/13/2027 9:01,2", Options{}, minutes(1, 2), "the times name no zone"},
-		"zone":        {clocksChange, Options{Zone: zurich(t)}, minutes(1, 2), "to 2027-03-28T03:00:00+02:00"},
-		"offsets":     {twoOffsets, Options{}, minutes(1, 2), "from 2027-03-28T01:59:00+01:00, in periods of 1m0s"},
-		"columns":     {twoColumns, Options{Column: "Seen", Count: "4"}, minutes(1, 2), `counts in column "us"`},
-		"no count":    {twoColumns, Options{Column: "1", Count: NoCount}, minutes(1, 1), "one arrival for each row"},
-		"even rows":   {series(0, 5, "Ann"), Options{Count: NoCount}, minutes(1, 1, 1, 1, 1), "for each row"},
-		"each row":    {roundedOrders, Options{Count: NoCount}, rush, "one arrival for each row"},
+		"day first":    {aroundMidnight, Options{Dates: DayFirst, Count: "2"}, minutes(1, 2), "from 2027-02-01T23:59"},
+		"month first":  {shortYears, Options{Dates: MonthFirst, Count: "2"}, minutes(1, 2), "2027-01-02T09:00"},
+		"plain dates":  {"1/13/2027 9:00,1\n1/13/2027 9:01,2", secondCounts, minutes(1, 2), "the times name no zone"},
+		"zone":         {clocksChange, Options{Zone: zurich(t), Count: "2"}, minutes(1, 2), "28T03:00:00+02:00"},
+		"offsets":      {twoOffsets, secondCounts, minutes(1, 2), "from 2027-03-28T01:59:00+01:00, in periods of 1m0s"},
+		"columns":      {twoColumns, Options{Column: "Seen", Count: "4"}, minutes(1, 2), `counts in column "us"`},
+		"no count":     {twoColumns, Options{Column: "1", Count: NoCount}, minutes(1, 1), "one arrival for each row"},
+		"even rows":    {series(0, 5, "Ann"), Options{Count: NoCount}, minutes(1, 1, 1, 1, 1), "for each row"},
+		"each row":     {roundedOrders, Options{Count: NoCount}, rush, "one arrival for each row"},
+		"tickets":      {"Datum;Anzahl\n" + parties, Options{Count: NoCount}, rush, "one arrival for each row"},
+		"a log's rows": {accessLog, Options{Count: NoCount}, rush, "access log"},
+		"k6's values":  {samples["k6's CSV"], Options{Count: "metric_value"}, rush, "6 arrivals"},
 		"from": {
-			strayDate, Options{From: "2027-03-01 09:59", Duration: time.Hour}, minutes(0, 10, 20), "has 30 of",
+			strayDate,
+			Options{From: "2027-03-01 09:59", Duration: time.Hour, Count: "2"},
+			minutes(0, 10, 20), "has 30 of",
 		},
 		"within periods": {
 			strayDate,
-			Options{From: "2027-03-01 10:00:30", Duration: time.Minute},
+			Options{From: "2027-03-01 10:00:30", Duration: time.Minute, Count: "2"},
 			trace.Curve{Seconds: 60, Weights: []float64{5, 10}},
 			"39 arrivals",
 		},
@@ -207,7 +219,7 @@ func TestOptionsDecideWhatAFileLeavesOpen(t *testing.T) {
 
 func TestCountsAtUnevenTimesMakeNoSpikes(t *testing.T) {
 	file := "1803891600,60\n1803891660,61\n1803891721,59\n1803891780,60\n1803891840,60\n"
-	expect(t, file, Options{}, trace.Curve{Seconds: 300, Weights: slices.Repeat([]float64{60}, 5)}, "300 arrivals")
+	expect(t, file, secondCounts, trace.Curve{Seconds: 300, Weights: slices.Repeat([]float64{60}, 5)}, "300 arrivals")
 }
 
 func TestALongCurveHasWiderPeriods(t *testing.T) {
@@ -235,23 +247,30 @@ func TestAFileThatIsNoCurveIsRefusedWithWhatWouldDo(t *testing.T) {
 		{"minute,count\n1,5\n2,7\n", Options{}, "no column with a day and a time"},
 		{"id,name\n1234567890,Ann\n1234567899,Bo\n", Options{}, "no column with a day and a time"},
 		{oneLine, Options{}, "only one time, 2027-03-01T10:00:01+01:00"},
-		{"1803891600,0\n1803891601,0\n", Options{}, "too few arrive"},
-		{strayDate, Options{}, "from 1970-01-01T00:00:00 (line 1) to 2027-03-01T10:01:00 (line 3), too long"},
-		{strayDate, Options{Duration: time.Hour}, "--arrivals-from 2027-03-01T10:00:00 --duration 40m"},
-		{strayDate, Options{From: "2028-01-01 10:00"}, "too few arrive from 2028-01-01T10:00:00 on"},
+		{"1803891600,0\n1803891601,0\n", secondCounts, "too few arrive"},
+		{strayDate, secondCounts, "from 1970-01-01T00:00:00 (line 1) to 2027-03-01T10:01:00 (line 3), too long"},
+		{strayDate, Options{Duration: time.Hour, Count: "2"}, "--arrivals-from 2027-03-01T10:00:00 --duration 40m"},
+		{strayDate, Options{From: "2028-01-01 10:00", Count: "2"}, "too few arrive from 2028-01-01T10:00:00 on"},
 		{counts, Options{From: "soon"}, `--arrivals-from: "soon" is not a day`},
 		{counts, Options{From: "2027-03-01T10:00:00Z"}, "the file's times have none"},
-		{twoOffsets, Options{From: "2027-03-28 01:59"}, "the file's times have several"},
-		{aroundMidnight, Options{}, `line 1: "01/02/2027 23:59" could mean two days: give --arrivals-dates`},
-		{"27/03/01 10:00,1\n27/03/01 10:01,2\n", Options{}, "could mean two days"},
+		{twoOffsets, Options{From: "2027-03-28 01:59", Count: "2"}, "the file's times have several"},
+		{aroundMidnight, secondCounts, `line 1: "01/02/2027 23:59" could mean two days: give --arrivals-dates`},
+		{"27/03/01 10:00,1\n27/03/01 10:01,2\n", secondCounts, "could mean two days"},
 		{counts + "2027-03-01T09:00:04Z,1\n", Options{}, "only one of lines 2 and 5 has an offset"},
-		{"2027-10-31 02:10,1\n2027-10-31 02:11,2\n", Options{Zone: zurich(t)}, "comes twice in that night"},
-		{"2027-03-01 10:00 CST,1\n2027-03-01 10:01 CST,1\n", Options{}, "names its zone by letters"},
+		{"2027-10-31 02:10\n2027-10-31 02:11\n", Options{Zone: zurich(t)}, "comes twice in that night"},
+		{"2027-03-01 10:00 CST,1\n2027-03-01 10:01 CST,1\n", secondCounts, "names its zone by letters"},
 		{"Order Date,Event Date\n2027-03-01,2027-06-01 20:00\n", Options{}, `"Order Date" has days, and no column`},
 		{twoColumns, Options{}, `the columns "seen", "left" have times`},
 		{twoColumns, Options{Column: "seen"}, `the numbers in "eu", "us" may count arrivals`},
 		{"Time,web\n2027-03-01 10:00,250 req/s\n", Options{}, `the numbers in "web" may count arrivals`},
 		{`{"type":"Metric"}` + "\n" + `{"type":"?","metric":"http_reqs"}`, Options{}, "line 2: it is not one of k6's"},
+		{parties, Options{}, "the numbers in no. 2 may count arrivals, or something else such as tickets: give"},
+		{"Datum;Anzahl\n" + parties, Options{}, `the numbers in "Anzahl" may count arrivals`},
+		{"time;count\n" + parties, Options{}, `the numbers in "count" may count arrivals`},
+		{"Time;Visitors;Name\n" + written("@;3;Ann", time.DateTime), Options{}, `the numbers in "Visitors" may count`},
+		{accessLog, secondCounts, "read as an access log, which has no columns"},
+		{samples["k6's JSON"], Options{Column: "time"}, "read as k6's JSON, which has no columns"},
+		{samples["JMeter's XML"], Options{Column: "ts"}, "read as JMeter's XML, which has no columns"},
 		{twoColumns, Options{Column: "5"}, `--arrivals-column: "5" does not name one column`},
 		{counts + "2027-03-01 10:00:04,1.250\n", Options{}, `line 5: the count "1.250" could mean two numbers`},
 		{counts + "2027-03-01 10:00:04,-1\n", Options{}, "line 5: the count"},
@@ -259,7 +278,7 @@ func TestAFileThatIsNoCurveIsRefusedWithWhatWouldDo(t *testing.T) {
 		{accessLog + strings.Repeat("PHP warning\n", 4), Options{}, "4 of 10 lines cannot be read"},
 		{accessLog, Options{Match: regexp.MustCompile("POST")}, "no line matches"},
 		{counts + "2027-03-01 10:00:04,1,250\n", Options{}, "line 5 has more cells than the table has columns"},
-		{series(0, sampleRows, "7") + series(sampleRows, 1, "1,250"), Options{}, "line 61 has more cells"},
+		{series(0, sampleRows, "7") + series(sampleRows, 1, "1,250"), secondCounts, "line 61 has more cells"},
 		{"Time,web\n" + series(0, sampleRows, "") + series(sampleRows, 3, "250"), Options{}, "a table of counts"},
 		{"Time,web\n" + series(0, 5, "1.2K"), Options{}, "looks like a table of counts"},
 		{written("    250 [@]", logLayout), Options{}, "no column with a day and a time"},
