@@ -1,8 +1,6 @@
 package staff
 
 import (
-	"slices"
-
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 )
@@ -29,23 +27,32 @@ func (v *Visit) tasks(events []*catalog.Event) (tasks []task, err error) {
 	return append(tasks, ofEvents...), err
 }
 
-// lostMails returns a task for each order of a coming event whose address the mail server has refused.
+// lostMails returns a task for each order of a coming event whose address the mail server has refused. The
+// query has no limit, since only the catalogue knows which events are past.
 func (v *Visit) lostMails(events []*catalog.Event) (tasks []task, err error) {
+	coming := map[string]*catalog.Event{}
+	for _, e := range events {
+		if !e.IsPast() {
+			coming[e.Key()] = e
+		}
+	}
 	wanted := &reports.Query{Allowed: v.Me.Events}
 	condition, args := wanted.Condition("p.event", nil)
 	for scan := range v.store().Rows(v.R.Context(), `select p.purchase, p.event from refused_addresses r
 		cross join people cross join purchases p where people.mail_hash = r.mail_hash and p.purchase = people.purchase
-		and r.for_good = 1 and p.sold_at > 0 and `+condition+` order by r.at desc limit 100`, args...) {
+		and r.for_good = 1 and p.sold_at > 0 and `+condition+` order by r.at desc`, args...) {
 		var purchase, event string
 		if err := scan(&purchase, &event); err != nil {
 			return nil, err
 		}
-		i := slices.IndexFunc(events, func(e *catalog.Event) bool { return e.Key() == event && !e.IsPast() })
-		if i >= 0 && len(tasks) < mostTasks {
+		if e := coming[event]; e != nil {
 			tasks = append(tasks, task{
-				v.EventName(events[i]), v.T("A mail with tickets came back."), "/staff/orders/" + purchase,
+				v.EventName(e), v.T("A mail with tickets came back."), "/staff/orders/" + purchase,
 				v.T("Correct the address"),
 			})
+		}
+		if len(tasks) == mostTasks {
+			break
 		}
 	}
 	return tasks, nil

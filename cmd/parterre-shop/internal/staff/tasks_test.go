@@ -27,7 +27,7 @@ func TestLostMailsAreThoseOfSoldOrdersOfComingEvents(t *testing.T) {
 	for at, r := range []struct {
 		mail    string
 		forGood int
-	}{{"ann", 1}, {"bob", 1}, {"busy", 0}, {"cat", 1}, {"no buyer", 1}} {
+	}{{"ann", 1}, {"bob", 1}, {"busy", 0}, {"cat", 1}, {"no buyer", 1}, {"regular", 1}} {
 		exec(`insert into refused_addresses (address, mail_hash, at, for_good, of_text, answer)
 			values ($1, $2, $3, $4, 0, $2)`, r.mail, db.HashMail(r.mail), at, r.forGood)
 	}
@@ -47,6 +47,12 @@ func TestLostMailsAreThoseOfSoldOrdersOfComingEvents(t *testing.T) {
 			p.id, p.event, p.soldAt)
 		exec(`insert into people (purchase, name, mail, mail_hash) values ($1, $2, $2, $2)`, p.id, db.HashMail(p.mail))
 	}
+	// The address that was refused last has many orders, all of a past event.
+	exec(`with recursive numbers (n) as (select 1 union all select n + 1 from numbers where n < 150)
+		insert into purchases (purchase, step, created, event, request, sold_at)
+		select 'old-' || cast(n as text), '', 1, 'past', '', 1 from numbers`)
+	exec(`insert into people (purchase, name, mail, mail_hash) select purchase, mail_hash, mail_hash, mail_hash
+		from purchases, refused_addresses where purchase like 'old-%' and address = 'regular'`)
 	var events []*catalog.Event
 	for _, key := range []string{"past", "gala", "tour:a", "tour:b"} {
 		events = append(events, &catalog.Event{Event: client.Event{Event: key}})

@@ -42,7 +42,7 @@ var allowedScans = []allowedScan{
 	},
 	{`purchases`, `purchase between \$1 and \$2`, "a short link is the beginning of a key"},
 	{`invoices`, `order by number desc limit`, "one page, in the order of the key"},
-	{`refused_addresses_at`, `order by r.at desc limit`, "the newest rows, in the order of the index"},
+	{`refused_addresses_at`, `order by r.at desc`, "the newest rows, until the reader has enough"},
 	{`order_metadata|changes_metadata_of`, `^select exists \(select 1 from order_metadata\)`, "stops at the first row"},
 	{`\w+`, `\) portion$|^delete from \w+ where \w+ > \$1 and \w+ <= \$2`, "old rows are deleted daily, in portions"},
 	{`purchases|staff_actions|answers`, `^update staff_actions set why|^select distinct event from answers$`, "daily"},
