@@ -30,8 +30,13 @@ type rushed struct {
 	limit             string // of the provider
 	json              string // file for the report; "" = none
 	shop              string // its binary
+	history           benchmark.History
+	waiting           int           // visitors in the waiting room
+	streams           string        // where theirs go
+	stay              time.Duration // how long they wait
 
 	events []*replay.Event
+	bought []*replay.Result // also before the measurement
 	meter  benchmark.Meter
 	report benchmark.Report
 }
@@ -83,6 +88,11 @@ func newRush(std cli.Streams) *cobra.Command {
 	f.StringVar(&r.node, "binary", "",
 		"parterre of another build, with that build's parterre-shop beside it (default: this build)")
 	f.StringVar(&r.json, "json", "", "file to write the report to, as JSON (default: none)")
+	f.IntVar(&r.history.Purchases, "earlier-purchases", 0, "purchases that the shop's database has before the run")
+	f.IntVar(&r.history.Events, "past-events", 0, "past events that cluster and shop have before the run")
+	f.IntVar(&r.waiting, "waiting", 0, "visitors who join a waiting room after the purchases, to measure the memory")
+	f.StringVar(&r.streams, "streams", toNodes, "where their streams go: nodes (past the shop), or shop")
+	f.DurationVar(&r.stay, "stay", 30*time.Second, "how long the memory is watched once they have all come")
 	return cmd
 }
 
@@ -92,6 +102,10 @@ func (r *rushed) checkFlags() error {
 		return fmt.Errorf("--purchases must be 1 to %d", mostPurchases)
 	case r.warmUp < 0 || r.warmUp > mostPurchases:
 		return fmt.Errorf("--warm-up must be 0 to %d", mostPurchases)
+	case r.history.Purchases < 0 || r.history.Purchases > mostPurchases:
+		return fmt.Errorf("--earlier-purchases must be 0 to %d", mostPurchases)
+	case r.history.Events < 0 || r.history.Events > mostPastEvents:
+		return fmt.Errorf("--past-events must be 0 to %d", mostPastEvents)
 	case !(r.minutes >= 0 && r.minutes <= mostMinutes):
 		return fmt.Errorf("--minutes must be 0 to %d", mostMinutes)
 	case r.buyers < 1 || r.buyers > replay.MostAtOnce:
@@ -105,13 +119,16 @@ func (r *rushed) checkFlags() error {
 	if r.minutes > 0 {
 		r.purchases = 1 + int(r.minutes*mostPerMinute)
 	}
-	return r.checkSeats()
+	if r.history.Purchases > 0 { // they belong to past events
+		r.history.Events = max(1, r.history.Events)
+	}
+	return errors.Join(r.checkSeats(), r.checkRoom())
 }
 
 func (r *rushed) rush(ctx context.Context) error {
 	r.report = benchmark.Report{
 		Format: benchmark.Format, Database: benchmark.SQLite, ProviderLimit: r.limit, Cores: runtime.NumCPU(),
-		Buyers: r.buyers,
+		Buyers: r.buyers, EarlierPurchases: r.history.Purchases, PastEvents: r.history.Events,
 	}
 	if r.limit == usualLimit {
 		r.bank.Second = time.Second
@@ -138,12 +155,11 @@ func (r *rushed) rush(ctx context.Context) error {
 	return nil
 }
 
-// measure warms the shop up, and fills the report with the purchases after that.
+// measure warms the shop up, and fills the report with the purchases after that, and with the waiting room.
 func (r *rushed) measure(ctx context.Context) error {
 	buyers := replay.Buyers{Count: r.warmUp, AtOnce: r.buyers, PerEvent: r.buyersPerDate()}
 	fmt.Fprintf(r.std.Err, "%d purchases warm the shop up.\n", r.warmUp)
-	warm, err := r.buy(ctx, buyers)
-	if err != nil {
+	if _, err := r.buy(ctx, buyers); err != nil {
 		return err
 	}
 	before, err := r.meter.Read(ctx)
@@ -172,33 +188,45 @@ func (r *rushed) measure(ctx context.Context) error {
 	p.ProviderCalls = float64(len(r.bank.Calls())-calls) / float64(p.Purchases)
 	p.ProviderRefusals = r.bank.Counts()[fake.OverTheLimit] - refusals
 	p.Waits, p.Errors = result.Waits(), result.Errors()
-	return r.compare(ctx, warm, result)
+	if err := r.compare(ctx); err != nil {
+		return err
+	}
+	return r.measureRoom(ctx)
+}
+
+func (r *rushed) options() *replay.Options {
+	return &replay.Options{Events: r.events, Speed: 1, Shop: r.url, Core: r.core, Progress: r.std.Err}
 }
 
 // buy lets buyers buy, and waits for their mails.
 func (r *rushed) buy(ctx context.Context, buyers replay.Buyers) (*replay.Result, error) {
-	o := &replay.Options{Events: r.events, Speed: 1, Shop: r.url, Core: r.core, Progress: r.std.Err}
-	result, err := replay.Rush(ctx, o, buyers)
+	result, err := replay.Rush(ctx, r.options(), buyers)
 	if err != nil {
 		return nil, err
 	}
+	r.bought = append(r.bought, result)
 	r.note(result.WithoutTickets(), "buyers got no tickets: "+result.People())
 	r.note(result.AwaitMails(ctx, r.box, replay.DefaultBudgets()), "buyers had no mail a minute after the end")
 	return result, ctx.Err()
 }
 
 // compare notes where money, tickets and mails differ.
-func (r *rushed) compare(ctx context.Context, warm, result *replay.Result) error {
+func (r *rushed) compare(ctx context.Context) error {
 	totals, err := replay.Agree(ctx, r.core, r.bank, replay.Names(r.events)...)
 	if err != nil {
 		return err
 	}
 	r.report.Problems = append(r.report.Problems, totals.Differences...)
-	if shown := int64(warm.Sold()+result.Sold()) * replay.Party; shown != totals.Places {
+	shown, repeated := int64(0), 0
+	for _, result := range r.bought {
+		shown += int64(result.Sold()) * replay.Party
+		repeated += result.RepeatedMails(r.box)
+	}
+	if shown != totals.Places {
 		r.report.Problems = append(r.report.Problems,
 			fmt.Sprintf("%d places were sold, but buyers saw %d tickets", totals.Places, shown))
 	}
-	r.note(warm.RepeatedMails(r.box)+result.RepeatedMails(r.box), "mails came more than once")
+	r.note(repeated, "mails came more than once")
 	return nil
 }
 

@@ -24,9 +24,10 @@ func TestARushIsMeasured(t *testing.T) {
 		t.Fatal(err)
 	}
 	file := filepath.Join(t.TempDir(), "rush.json")
-	args := []string{"rush", "--purchases", "3", "--warm-up", "1", "--buyers", "2", "--seats", "100", "--json", file}
+	args := append(strings.Fields(`rush --purchases 3 --warm-up 1 --buyers 2 --seats 100 --earlier-purchases 30
+		--past-events 3 --waiting 7 --stay 0s --json`), file)
 	if storetest.OnPostgres {
-		args = append(args, "--postgres", storetest.Empty(t))
+		args = append(args, "--postgres", storetest.Empty(t), "--streams", toShop)
 	}
 	command := exec.CommandContext(t.Context(), os.Args[0], args...)
 	command.Env = append(os.Environ(), asShop+"=1", "PARTERRE="+node)
@@ -45,6 +46,10 @@ func TestARushIsMeasured(t *testing.T) {
 	}
 	if r.Purchases != 3 || r.TicketsPerHour <= 0 || r.TotalMillis == nil || *r.TotalMillis <= 0 || len(r.Waits) == 0 ||
 		r.ProviderCalls < 2 || r.SQL == nil || r.SQL.Transactions < 1 || r.SQL.Statements <= r.SQL.Transactions {
+		t.Error(string(text))
+	}
+	if r.Room == nil || r.Room.Visitors != 7 || r.Room.Streams != 7 || len(r.Room.Bytes) != 4 ||
+		r.Room.Bytes["shop"] <= 0 {
 		t.Error(string(text))
 	}
 }

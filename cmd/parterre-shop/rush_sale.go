@@ -57,8 +57,8 @@ func (r *rushed) openDates(ctx context.Context, _ string) error {
 	return nil
 }
 
-// describeDates stores the season's texts and pictures in the tables that the shop has made.
-func (r *rushed) describeDates() (err error) {
+// withStore calls do with the tables that the shop has made.
+func (r *rushed) withStore(do func(*store.Store) error) (err error) {
 	keys, err := store.ReadKeys(r.keys)
 	if err != nil {
 		return err
@@ -68,6 +68,11 @@ func (r *rushed) describeDates() (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
+	return do(db)
+}
+
+// describeDates stores the season's texts and pictures.
+func (r *rushed) describeDates(db *store.Store) error {
 	date := setting.Show{DateOf: setting.ShowScope(rushedShow)}
 	for _, e := range r.events {
 		if err := date.Save(db, e.Name, setting.DateOfColumn); err != nil {

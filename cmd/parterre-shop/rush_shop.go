@@ -18,6 +18,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/benchmark"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/example"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/internal/guard"
 )
 
@@ -75,10 +76,11 @@ func (r *rushed) measureShop(ctx context.Context, dir string) error {
 	if err := example.WriteTexts(r.texts); err != nil {
 		return err
 	}
-	if err := r.withShop(ctx, func(context.Context) error { return nil }); err != nil {
+	if err := r.withShop(ctx, r.makeHistory); err != nil {
 		return err
 	}
-	if err := r.describeDates(); err != nil {
+	err := r.withStore(func(db *store.Store) error { return errors.Join(r.describeDates(db), r.copyHistory(ctx, db)) })
+	if err != nil {
 		return err
 	}
 	return r.withShop(ctx, r.measure)

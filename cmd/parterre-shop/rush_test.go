@@ -14,6 +14,11 @@ func TestARushRefusesWrongFlags(t *testing.T) {
 		"--buyers 10000":            "--buyers must be",
 		"--provider-limit none":     "usual or raised",
 		"--json missing/rush.json":  "--json: ",
+		"--earlier-purchases -1":    "--earlier-purchases must be",
+		"--past-events 1000000":     "--past-events must be",
+		"--waiting 100001":          "--waiting must be",
+		"--streams proxy":           "nodes or shop",
+		"--stay 2h":                 "--stay must be",
 		"--seats 2":                 "--seats must be",
 		"--seats 100 --minutes 10":  "give more --seats",
 	} {

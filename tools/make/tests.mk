@@ -41,10 +41,11 @@ test-shop-race: ## the shop's concurrent parts under the race detector; needs Po
 test-net-http: ## the tests of the HTTP API once more, as with --fast-http=false: net/http serves all requests
 	$(TEST) ./httpapi -args -net-http
 
-test-postgres: ## all tests of shop and relay on PostgreSQL, and the shop's kills on SQLite; needs PgBouncer, too
+test-postgres: ## all tests of shop and relay on PostgreSQL, and the shop's kills and rush on SQLite; needs PgBouncer, too
 	tools/with-postgres $(TEST) $(RACE) -tags $(TAGS),peers -parallel 6 ./cmd/parterre-relay/...
 	tools/with-postgres $(TEST) -tags $(TAGS),peers -parallel 6 $(STORING) -args -postgres
-	$(TEST) -tags $(TAGS),peers $(call shoptests,TestMoneyAndTicketsAgreeWhateverIsKilled TestACodeInARush)
+	$(TEST) -tags $(TAGS),peers $(call shoptests,TestMoneyAndTicketsAgreeWhateverIsKilled TestACodeInARush \
+		TestARushIsMeasured)
 
 test-other-peers: ## a short run of each system in the comparison; needs PostgreSQL, Redis and etcd
 	$(TEST) -tags $(TAGS),peers ./bench/peers/... ./bench/compare/...

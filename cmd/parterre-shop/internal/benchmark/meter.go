@@ -37,13 +37,32 @@ type Reading struct {
 	metrics map[string]float64       // of the shop
 }
 
-// Read takes a reading.
-func (m *Meter) Read(ctx context.Context) (r *Reading, err error) {
-	r = &Reading{used: map[string]time.Duration{}}
-	processes := map[string]int{shopProgram: m.Shop, ownProgram: os.Getpid()}
+// servers returns the processes of shop and nodes, by their names.
+func (m *Meter) servers() map[string]int {
+	processes := map[string]int{shopProgram: m.Shop}
 	for _, n := range m.Nodes {
 		processes["node "+n.Name] = n.PID()
 	}
+	return processes
+}
+
+// NoteMemory raises the figures for shop and nodes in most to their resident bytes.
+func (m *Meter) NoteMemory(most map[string]int64) error {
+	for name, pid := range m.servers() {
+		_, resident, err := process.Usage(pid)
+		if err != nil {
+			return fmt.Errorf("memory of %s: %w", name, err)
+		}
+		most[name] = max(most[name], resident)
+	}
+	return nil
+}
+
+// Read takes a reading.
+func (m *Meter) Read(ctx context.Context) (r *Reading, err error) {
+	r = &Reading{used: map[string]time.Duration{}}
+	processes := m.servers()
+	processes[ownProgram] = os.Getpid()
 	for name, pid := range processes {
 		if r.used[name], err = process.ProcessorTime(pid); err != nil {
 			return nil, fmt.Errorf("processor time of %s: %w", name, err)

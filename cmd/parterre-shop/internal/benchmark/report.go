@@ -29,6 +29,9 @@ type Report struct {
 	Cores         int    `json:"cores"`
 	Buyers        int    `json:"buyers"` // at once
 
+	EarlierPurchases int `json:"earlier_purchases"`
+	PastEvents       int `json:"past_events"`
+
 	Purchases      int     `json:"purchases"`
 	Seconds        float64 `json:"seconds"`
 	TicketsPerHour float64 `json:"tickets_per_hour"`
@@ -44,8 +47,27 @@ type Report struct {
 
 	ProviderRefusals int           `json:"provider_refusals"` // calls beyond its limit
 	Waits            []replay.Wait `json:"waits"`
+	Room             *Room         `json:"room,omitempty"`
 	Errors           []string      `json:"errors,omitempty"`   // that buyers met
 	Problems         []string      `json:"problems,omitempty"` // none = money, tickets and mails agree
+}
+
+// Room is what visitors in a waiting room cost. Memory is resident bytes, by program.
+type Room struct {
+	Visitors    int              `json:"visitors"`
+	Streams     int              `json:"streams"` // open at the end; the other visitors poll
+	StreamsTo   string           `json:"streams_to"`
+	BytesBefore map[string]int64 `json:"bytes_before"`
+	Bytes       map[string]int64 `json:"bytes"` // the most, while all visitors were there
+}
+
+func (r *Room) print(w io.Writer) {
+	fmt.Fprintf(w, "\n%d visitors waited: %d with a stream to the %s, and %d polled.\n", r.Visitors, r.Streams,
+		r.StreamsTo, r.Visitors-r.Streams)
+	fmt.Fprintln(w, "memory\tbefore\twith the visitors")
+	for _, name := range slices.Sorted(maps.Keys(r.Bytes)) {
+		fmt.Fprintf(w, "%s\t%d MiB\t%d MiB\n", name, r.BytesBefore[name]>>20, r.Bytes[name]>>20)
+	}
 }
 
 // SQL is what a purchase asks of the database.
@@ -73,6 +95,9 @@ func (r *Report) SetCost(before, after *Reading) {
 func (r *Report) Print(w io.Writer) {
 	fmt.Fprintf(w, "%s on %s, %d cores, %d buyers at once, the provider's limit %s\n", r.Build, r.Database, r.Cores,
 		r.Buyers, r.ProviderLimit)
+	if r.PastEvents > 0 {
+		fmt.Fprintf(w, "The shop had %d earlier purchases and %d past events.\n", r.EarlierPurchases, r.PastEvents)
+	}
 	fmt.Fprintf(w, "%d purchases in %.1f s: %.1f a second, %.0f tickets an hour. The mails took %.0f s more.\n",
 		r.Purchases, r.Seconds, float64(r.Purchases)/r.Seconds, r.TicketsPerHour, r.MailSeconds)
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
@@ -81,6 +106,9 @@ func (r *Report) Print(w io.Writer) {
 	for _, s := range r.Waits {
 		fmt.Fprintf(table, "%s\t%d\t%.0f ms\t%.0f ms\t%.0f ms\n", s.Step, s.Times, s.MedianMillis, s.P99Millis,
 			s.SlowestMillis)
+	}
+	if r.Room != nil {
+		r.Room.print(table)
 	}
 	_ = table.Flush() // to a reader's terminal
 	fmt.Fprintf(w, "\nThe provider refused %d calls for its limit.\n", r.ProviderRefusals)

@@ -18,6 +18,8 @@
 // [Rush] uses the same shoppers and browsers without a trace: a fixed number of buyers act at once, and each makes one
 // purchase. Only these browsers follow the live seat map, since a trace does not say when a page is closed.
 //
+// [Stand] fills a waiting room with such browsers. They keep the streams of their places open, and never go in.
+//
 // Each person counts once, with one outcome. Bots ask and hold places as the trace says, but they do not count as
 // people, and their waits are not measured.
 //

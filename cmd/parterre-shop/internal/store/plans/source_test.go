@@ -22,6 +22,8 @@ const (
 	shop   = "cmd/parterre-shop"
 	// salesdb has the statements with which the shop copies sales.
 	salesdb = "cmd/parterre-relay/salesdb"
+	// benchmark fills a database before a measurement. A shop that serves sends none of its statements.
+	benchmark = shop + "/internal/benchmark"
 	// driverConn stands below database/sql, and only passes statements on.
 	driverConn = "*keepingConn"
 )
@@ -90,7 +92,7 @@ func (s *source) Import(name string) (*types.Package, error) {
 		return known, nil
 	}
 	dir := strings.TrimPrefix(name, module)
-	if !strings.HasPrefix(dir, shop) && dir != salesdb {
+	if !strings.HasPrefix(dir, shop) && dir != salesdb || dir == benchmark {
 		empty := types.NewPackage(name, path.Base(name))
 		empty.MarkComplete()
 		return empty, nil
