@@ -36,6 +36,9 @@ var ErrRemoved = errors.New("cluster: this node was removed from the cluster")
 
 var errRemoved = fmt.Errorf("%w: %w", ErrNoLeader, ErrRemoved)
 
+// ErrClocksDisagree is ErrNoLeader's reason where a log's time cannot be set back yet.
+var ErrClocksDisagree = errors.New("most voters' clocks must agree first: `parterre status` shows which are wrong")
+
 // errClosing wraps ErrNoLeader, because the caller's remedy is the same: ask another node.
 var errClosing = fmt.Errorf("%w: this node is closing", ErrNoLeader)
 

@@ -1,12 +1,15 @@
 package httpapi
 
 import (
+	"context"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cluster/access"
 )
 
@@ -25,6 +28,24 @@ func TestAHoldIsDatedByTheClusterAndNotByOneClock(t *testing.T) {
 		if made := holdIDAt(a.nowNanos()).Millis(); made != now.UnixMilli() {
 			t.Errorf("the hold is dated %v, want %v", time.UnixMilli(made).UTC(), now)
 		}
+	}
+}
+
+// disagreeing is a node of a cluster whose voters' clocks disagree.
+type disagreeing struct{ otherTime }
+
+func (disagreeing) SetTimeBack(context.Context) error {
+	return fmt.Errorf("%w: %w: %w", cluster.ErrNoLeader, cluster.ErrClocksDisagree, context.DeadlineExceeded)
+}
+
+func TestClocksThatDisagreeAreNamedAsTheReason(t *testing.T) {
+	h := New(Options{Node: quick{}, Auth: access.Off})
+	h.api.clock = disagreeing{otherTime{now: time.Now()}}
+	answer := httptest.NewRecorder()
+	h.ServeHTTP(answer, httptest.NewRequest(http.MethodPost, "/v1/cluster/time", nil))
+	if text := answer.Body.String(); answer.Code != http.StatusServiceUnavailable ||
+		!strings.Contains(text, codeNoLeader) || !strings.Contains(text, "clocks must agree") {
+		t.Errorf("got %d %s", answer.Code, text)
 	}
 }
 

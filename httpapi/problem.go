@@ -122,6 +122,8 @@ func problemOfError(err error, write bool) *problem {
 		return &problem{code: codeOutcomeUnknown}
 	case errors.Is(err, cluster.ErrUnknownEvent):
 		return &problem{code: codeUnknownEvent}
+	case errors.Is(err, cluster.ErrClocksDisagree):
+		return &problem{code: codeNoLeader, detail: sentence(cluster.ErrClocksDisagree.Error())}
 	case errors.Is(err, cluster.ErrNoLeader), errors.Is(err, cluster.ErrBehind):
 		return &problem{code: codeNoLeader}
 	case errors.Is(err, cluster.ErrOverloaded):

@@ -550,7 +550,7 @@ export class Operations extends Transport {
     return this.call({ method: "POST", route: "/v1/cluster/level", names: { }, body, ...options });
   }
 
-  /** Set a log time that is ahead back to the cluster's time. Holds and waiting rooms keep their remaining time. If no log is ahead, nothing changes. */
+  /** Set a log time that is ahead back to the cluster's time. Holds and waiting rooms keep their remaining time. If no log is ahead, nothing changes. Most voters' clocks must agree; until they do, the answer is 503 no_leader with that reason. */
   setTimeBack(options?: CallOptions): Promise<void> {
     return this.call({ method: "POST", route: "/v1/cluster/time", names: { }, ...options });
   }
