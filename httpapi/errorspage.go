@@ -1,13 +1,14 @@
 package httpapi
 
 import (
-	"bytes"
 	"cmp"
 	_ "embed"
-	"html/template"
+	"fmt"
+	"html"
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 )
 
@@ -15,7 +16,7 @@ import (
 const errorsRoute = "/errors"
 
 //go:embed errors.html
-var errorsTemplate string
+var errorsFrame string
 
 // errorRow explains one code.
 type errorRow struct {
@@ -38,12 +39,27 @@ func errorRows() (rows []errorRow) {
 	return rows
 }
 
+// errorSection is the HTML of a row, without its payment and its end.
+const errorSection = `<section id="%[1]s">
+  <h2>%[2]d <code>%[1]s</code></h2>
+  <p><small><code>%[3]s</code></small></p>
+  <p>%[4]s</p>
+  <p><b>What to do:</b> %[5]s</p>
+`
+
+// errorsPage returns the page. It uses no html/template, with which the linker would keep all unused methods.
 var errorsPage = sync.OnceValue(func() []byte {
-	var page bytes.Buffer
-	if err := template.Must(template.New("").Parse(errorsTemplate)).Execute(&page, errorRows()); err != nil {
-		panic(err) // template and rows are constants
+	var sections strings.Builder
+	escape := html.EscapeString
+	for _, r := range errorRows() {
+		fmt.Fprintf(&sections, errorSection, escape(r.Code), r.Status, escape(r.Type), escape(r.Happened),
+			escape(r.Advice))
+		if r.Payment != "" {
+			fmt.Fprintf(&sections, "  <p><b>Payment:</b> %s.</p>\n", escape(r.Payment))
+		}
+		sections.WriteString("</section>\n")
 	}
-	return page.Bytes()
+	return []byte(strings.Replace(errorsFrame, "{{sections}}\n", sections.String(), 1))
 })
 
 // getErrorsPage handles GET /errors.

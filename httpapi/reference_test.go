@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"html"
 	"maps"
 	"net/http"
 	"net/http/httptest"
@@ -34,6 +35,9 @@ func TestTheErrorsPageHasEveryCode(t *testing.T) {
 		}
 		if !strings.Contains(string(errorsPage()), `id="`+r.Code+`"`) {
 			t.Errorf("the doc_url of %s leads nowhere", r.Code)
+		}
+		if !strings.Contains(string(errorsPage()), "</b> "+html.EscapeString(r.Advice)+"</p>") {
+			t.Errorf("the page lacks the advice for %s, or does not escape it", r.Code)
 		}
 		want += fmt.Sprintf("| %d | <a id=%q></a>`%[2]s` | %s | %s | %s |\n", r.Status, r.Code, r.Happened, r.Advice,
 			r.Payment)
