@@ -20,9 +20,10 @@ const MaxBytes = 32 << 10
 //go:embed web/*.js web/*.css web/*.html
 var Files embed.FS
 
-// modules lists the script's modules, each after its imports.
+// modules lists the script's modules, each after its imports. Texts and style come first, since the code is
+// compressed better in one piece.
 var modules = []string{
-	"client.js", "names.js", "prices.js", "hall.js", "cart.js", "words.js", "style.js", "view.js", "paint.js",
+	"words.js", "style.js", "client.js", "names.js", "prices.js", "hall.js", "cart.js", "view.js", "paint.js",
 	"panels.js", "basket.js", "seatmap.js",
 }
 
