@@ -39,8 +39,9 @@ type Options struct {
 	// stream, which is faster, but gives them no X-Request-Id in the nodes' records. If HTTP is set, calls never share a
 	// stream, since that client may need to see each request.
 	SeparateRequests bool
-	// IgnoreLeader keeps calls at the node that answered last. Otherwise, calls about holds and orders go to the event's
-	// leader, if it is among the Endpoints.
+	// IgnoreLeader makes the client stay with its node: the first of the Endpoints, and after a failure the node that
+	// answered instead. Otherwise, calls about holds and orders go to the event's leader, if it is among the Endpoints.
+	// Staying takes work off the leader if the clients are spread, so give each client another first endpoint.
 	IgnoreLeader bool
 }
 

@@ -15,7 +15,9 @@
 // until it answers again (package silence). The client does wait for a busy node or a slow call.
 //
 // A node that forwards a request names the event's leader in its answer. If that node is among the endpoints, later calls
-// about holds and orders go there, which saves a hop. Reads stay at the node that answered last.
+// about holds and orders go there, which saves a hop. Reads stay at the node that answered last. The leader then reads
+// and answers every request itself. If the nodes have machines of their own and the leader is the limit, set
+// Options.IgnoreLeader: the client stays with its node, which forwards many operations in one message.
 //
 // Concurrent calls share a stream automatically, so a shop that calls Hold and Confirm from hundreds of goroutines gets
 // a stream's speed. A call uses its own request if few others are in flight, or if the stream did not decide it.

@@ -69,14 +69,35 @@ func TestALeaderThatTheClientCannotReachIsTriedOnce(t *testing.T) {
 	}
 }
 
-func TestAClientCanIgnoreTheLeader(t *testing.T) {
+func TestAClientThatIgnoresTheLeaderStaysUntilItsNodeFails(t *testing.T) {
 	ctx, c, first, second := twoFreezers(t, Options{IgnoreLeader: true})
 	var leader atomic.Pointer[string]
-	leader.Store(&second.URL)
 	naming(first, &leader)
-	for range 2 {
-		if _, err := c.Sell(ctx, "e", SaleRequest{}); err != nil || second.asked.Load() > 0 {
-			t.Fatal(err, second.asked.Load())
+	naming(second, &leader)
+	var failing atomic.Bool
+	healthy := first.answer
+	first.answer = func(w http.ResponseWriter) {
+		if failing.Load() {
+			w.WriteHeader(http.StatusBadGateway)
+			return
+		}
+		healthy(w)
+	}
+	for i, step := range []struct {
+		leader, want *freezer
+		firstFails   bool
+	}{
+		{second, first, false},
+		{second, first, false},
+		{second, second, true},
+		{first, second, false},
+		{first, second, false},
+	} {
+		leader.Store(&step.leader.URL)
+		failing.Store(step.firstFails)
+		var meta Meta
+		if _, err := c.Sell(ctx, "e", SaleRequest{}, WithMeta(&meta)); err != nil || meta.Endpoint != step.want.URL {
+			t.Fatalf("call %d: %v, %+v; want an answer of %s", i, err, meta, step.want.URL)
 		}
 	}
 }
