@@ -13,6 +13,9 @@ type System struct {
 	// Modes are the peer's modes that the plain cells measure; nil = all modes that suit every work.
 	Modes []string
 	Cases []Case
+	// Family names the systems that must get the same number of connections, such as two versions of one program. The
+	// first member's trial decides for all. If Family is empty, the system has its own trial.
+	Family string
 }
 
 // Case is a measurement besides the plain ones, of chosen seats.

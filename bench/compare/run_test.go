@@ -132,6 +132,19 @@ func TestThePoolThatDidBestInATrialIsUsed(t *testing.T) {
 	}
 }
 
+func TestAFamilySharesOneTrial(t *testing.T) {
+	mode := peers.Mode{Name: "p", Transport: report.Single, MostPerSecond: mostInMemory, Pools: []int{1, 2}}
+	older, newer, stranger := newMemory("older", mode), newMemory("newer", mode), newMemory("stranger", mode)
+	o := options(t, System{Peer: older, Family: "f"}, System{Peer: newer, Family: "f"}, System{Peer: stranger})
+	o.Works, o.Clients, o.Rounds = []Work{Chosen}, []int{4}, 1
+	if _, err := Run(t.Context(), o); err != nil {
+		t.Fatal(err)
+	}
+	if len(older.pools) != 3 || !slices.Equal(newer.pools, older.pools[2:]) || len(stranger.pools) != 3 {
+		t.Errorf("pools opened: older %v, newer %v, stranger %v", older.pools, newer.pools, stranger.pools)
+	}
+}
+
 func TestCasesHaveRatesAndEventsOfTheirOwn(t *testing.T) {
 	plain := peers.Mode{Name: "plain", Transport: report.Single, MostPerSecond: mostInMemory}
 	many := plain

@@ -62,6 +62,9 @@ func TestParterreStandsAmongItsPeers(t *testing.T) {
 		if s.Ours != (s.Peer.Facts().Name == "parterre") {
 			t.Errorf("%s: ours is %t", s.Peer.Facts().Name, s.Ours)
 		}
+		if (s.Family == ours) != strings.HasPrefix(s.Peer.Facts().Name, "parterre") {
+			t.Errorf("%s is of the family %q", s.Peer.Facts().Name, s.Family)
+		}
 	}
 	want := []string{
 		"postgres",
