@@ -1,5 +1,7 @@
 package report
 
+import "slices"
+
 // Aim is a target of the benchmark and its measurement. Whether it is met is computed, not stored.
 type Aim struct {
 	Work     string   `json:"work"`               // "HTTP, one request per step, 64 connections"
@@ -10,6 +12,13 @@ type Aim struct {
 	Measured *Spread  `json:"measured"`           // null: not measured; its median decides
 	Limit    string   `json:"limit,omitempty"`    // the bottleneck, if the aim is not met
 	Evidence []string `json:"evidence,omitempty"` // evidence for Limit: a profile's file, or a command
+	// Hidden keeps the aim out of pages and terminals, unless Merge finds it in another run that does not hide it.
+	Hidden bool `json:"hidden,omitempty"`
+}
+
+// shownAims returns the aims that are not hidden.
+func (r *Run) shownAims() []Aim {
+	return slices.DeleteFunc(slices.Clone(r.Aims), func(a Aim) bool { return a.Hidden })
 }
 
 // AtLeast returns an aim with a lower bound.

@@ -140,7 +140,7 @@ func differences(here, published *Headline) (list []string) {
 	return list
 }
 
-// WriteHeadline writes a run's headline table, its measured aims and the reasons for differences, for a terminal.
+// WriteHeadline writes a run's headline table, its visible aims and the reasons for differences, for a terminal.
 func WriteHeadline(w io.Writer, r *Run) error {
 	var text strings.Builder
 	t := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
@@ -157,7 +157,9 @@ func WriteHeadline(w io.Writer, r *Run) error {
 		fmt.Fprint(t, "\n\n")
 	}
 	write(headlineTable(r.Headline, r.Published))
-	write(aimsTable(slices.DeleteFunc(slices.Clone(r.Aims), func(a Aim) bool { return a.Measured == nil })))
+	if aims := slices.DeleteFunc(r.shownAims(), func(a Aim) bool { return a.Measured == nil }); len(aims) > 0 {
+		write(aimsTable(aims))
+	}
 	_ = t.Flush() // into memory
 	for _, c := range r.Comparisons {
 		for _, s := range c.Systems {

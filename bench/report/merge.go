@@ -45,6 +45,7 @@ func (r *Run) aim(a *Aim) {
 	if a.Measured != nil {
 		old.Measured = a.Measured
 	}
+	old.Hidden = old.Hidden && a.Hidden
 	old.Limit = cmp.Or(a.Limit, old.Limit)
 	if len(a.Evidence) > 0 {
 		old.Evidence = a.Evidence

@@ -38,8 +38,8 @@ func compose(r *Run) *document {
 
 // conclusions returns the sections for aims and comparisons.
 func conclusions(r *Run, ids names) (list []section) {
-	if len(r.Aims) > 0 {
-		list = append(list, aimsSection(r.Aims))
+	if aims := r.shownAims(); len(aims) > 0 {
+		list = append(list, aimsSection(aims))
 	}
 	for i := range r.Comparisons {
 		list = append(list, comparisonSection(&r.Comparisons[i], ids.unique("peers", idForm)))
@@ -113,13 +113,13 @@ func sentence(s string) string {
 // facts returns the page's headline figures.
 func facts(r *Run) []fact {
 	var list []fact
-	if n := len(r.Aims); n > 0 {
-		met, measured := 0, 0
-		for i := range r.Aims {
-			if r.Aims[i].Measured != nil {
+	if aims := r.shownAims(); len(aims) > 0 {
+		n, met, measured := len(aims), 0, 0
+		for i := range aims {
+			if aims[i].Measured != nil {
 				measured++
 			}
-			if r.Aims[i].Met() {
+			if aims[i].Met() {
 				met++
 			}
 		}

@@ -21,10 +21,12 @@ const (
 	streamed  = "streams, 4,096 operations under way"
 )
 
-// aims measures Parterre's aims. A peer counts with the best of the selected modes.
+// aims measures Parterre's aims. A peer counts with the best of the selected modes. The aims concern the project and
+// not its users, so only the JSON has them.
 func aims(r *compare.Result) []report.Aim {
 	var list []report.Aim
 	for _, t := range targets() {
+		t.Hidden = true
 		list = append(list, r.Measure(&t))
 	}
 	return list

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/bench/compare"
+	"github.com/parterre/parterre/bench/report"
 	"github.com/parterre/parterre/cmd/cli"
 )
 
@@ -124,6 +125,13 @@ func TestEveryAimNamesWhatIsMeasured(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestOurAimsAreKeptButHidden(t *testing.T) {
+	list := aims(&compare.Result{})
+	if len(list) == 0 || slices.ContainsFunc(list, func(a report.Aim) bool { return !a.Hidden }) {
+		t.Errorf("the aims are %+v", list)
 	}
 }
 
