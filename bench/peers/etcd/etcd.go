@@ -13,11 +13,12 @@ import (
 
 	"github.com/parterre/parterre/bench/internal/roads"
 	"github.com/parterre/parterre/bench/peers"
+	"github.com/parterre/parterre/bench/peers/web"
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/bench/report"
 )
 
-// Txn is the one mode.
+// Txn is the mode without a web server.
 const Txn = "txn"
 
 // members are the nodes.
@@ -47,7 +48,7 @@ func (Peer) Facts() peers.Facts {
 		Modes: roads.Complete(peers.Mode{
 			Name: Txn, Title: "one transaction a step", Transport: report.Single, MostPerSecond: mostPerSecond,
 			Pools: connections,
-		}),
+		}, web.Mode("etcd's client", mostPerSecond, connections)),
 	}
 }
 
@@ -58,7 +59,7 @@ type server struct {
 	leader    string
 	control   *clientv3.Client
 	version   string
-	blocks    *blocks
+	events    int
 }
 
 const (
@@ -164,32 +165,4 @@ func (s *server) Close() error {
 		p.Kill()
 	}
 	return errors.Join(errs...)
-}
-
-// Open creates clients that share size connections.
-func (s *server) Open(_ context.Context, mode string, clients, size int) ([]peers.Client, error) {
-	if mode != Txn {
-		return nil, fmt.Errorf("etcd: %w: %s", peers.ErrMode, mode)
-	}
-	if size <= 0 || size > clients {
-		size = clients
-	}
-	var shared []*clientv3.Client
-	list := make([]peers.Client, 0, clients)
-	for i := range clients {
-		k := &client{ttl: s.setup.HoldTTL, blocks: s.blocks, owner: i < size}
-		if k.owner {
-			c, err := connect(s.leader)
-			if err != nil {
-				for _, c := range shared {
-					err = errors.Join(err, c.Close())
-				}
-				return nil, err
-			}
-			shared = append(shared, c)
-		}
-		k.etcd = shared[i%size]
-		list = append(list, k)
-	}
-	return list, nil
 }

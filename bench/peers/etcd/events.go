@@ -11,7 +11,7 @@ import (
 
 // Fresh deletes every key and compacts the history. A seat without a key is free.
 func (s *server) Fresh(ctx context.Context, _ string, events int, _ bool) error {
-	s.blocks = newBlocks(s.setup.Hall, events)
+	s.events = events
 	deleted, err := s.control.Delete(ctx, "", clientv3.WithPrefix())
 	if err != nil {
 		return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -17,32 +18,50 @@ type pool struct {
 	users int // clients that are not closed; the last one closes the connections
 }
 
-// Open connects, and prepares a client for each caller.
+// target says how to reach the primary, and which clients to make.
+type target struct {
+	DSN                  string
+	Mode                 string
+	HoldTTL              time.Duration
+	Clients, Connections int
+}
+
+const driver = "postgres"
+
+func init() { web.ServeIfAsked(driver, (*target).connect) }
+
+// Open makes a client for each caller: of the primary, or of a web server in front of it.
 func (s *server) Open(ctx context.Context, mode string, clients, size int) ([]peers.Client, error) {
 	if size <= 0 || size > clients {
 		size = clients
 	}
-	p := &pool{idle: make(chan *pgx.Conn, size), users: clients}
-	for range size {
-		conn, err := pgx.Connect(ctx, s.dsn(primaryPort))
+	t := &target{DSN: s.dsn(primaryPort), Mode: mode, HoldTTL: s.setup.HoldTTL, Clients: clients, Connections: size}
+	if mode == web.Name {
+		return web.Start(ctx, driver, t, clients, s.setup.Log)
+	}
+	return t.connect(ctx)
+}
+
+// connect opens a pool of connections, and returns the clients that share it.
+func (t *target) connect(ctx context.Context) ([]peers.Client, error) {
+	p := &pool{idle: make(chan *pgx.Conn, t.Connections), users: t.Clients}
+	for range t.Connections {
+		conn, err := pgx.Connect(ctx, t.DSN)
 		if err != nil {
 			return nil, errors.Join(err, p.close())
 		}
 		p.idle <- conn
 	}
-	list := make([]peers.Client, clients)
+	list := make([]peers.Client, t.Clients)
 	for i := range list {
-		switch mode {
+		switch t.Mode {
 		case Usual:
-			list[i] = &usualClient{pool: p, ttl: s.setup.HoldTTL}
+			list[i] = &usualClient{pool: p, ttl: t.HoldTTL}
 		case Function, web.Name:
 			list[i] = &functionClient{pool: p}
 		default:
-			return nil, errors.Join(fmt.Errorf("postgres: %w: %s", peers.ErrMode, mode), p.close())
+			return nil, errors.Join(fmt.Errorf("postgres: %w: %s", peers.ErrMode, t.Mode), p.close())
 		}
-	}
-	if mode == web.Name {
-		return web.Open(list)
 	}
 	return list, nil
 }
