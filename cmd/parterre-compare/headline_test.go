@@ -33,7 +33,7 @@ func TestTheHeadlineStartsOnlyItsOwnSystems(t *testing.T) {
 	for _, s := range onlyHeadline(c.systems("parterre")) {
 		got = append(got, fmt.Sprint(s.Peer.Facts().Name, len(s.Modes), len(s.Cases)))
 	}
-	const want = "postgres1 0, parterre-before2 2, parterre2 2, redis-always1 0"
+	const want = "postgres1 0, redis-always1 0, parterre-before2 2, parterre2 2"
 	if strings.Join(got, ", ") != want {
 		t.Errorf("systems with their numbers of modes and cases: %q, want %s", got, want)
 	}

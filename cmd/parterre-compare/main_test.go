@@ -70,9 +70,10 @@ func TestParterreStandsAmongItsPeers(t *testing.T) {
 	want := []string{
 		"postgres",
 		"postgres-sync",
+		"redis-always",
 		"parterre-before",
 		"parterre",
-		"redis-always",
+		"redis-replicas",
 		"redis-everysec",
 		"etcd",
 	}

@@ -37,14 +37,7 @@ func (s *server) Fresh(ctx context.Context, _ string, events int, _ bool) error 
 		return err
 	}
 	return process.Await(ctx, rewriteTimeout, func(ctx context.Context) error {
-		info, err := s.control.InfoMap(ctx, "persistence").Result()
-		if err != nil {
-			return err
-		}
-		if p := info["Persistence"]; p["aof_rewrite_in_progress"] != "0" || p["aof_rewrite_scheduled"] != "0" {
-			return fmt.Errorf("redis: %w: the append-only file is being rewritten", process.ErrNotReady)
-		}
-		return nil
+		return reports(ctx, s.control, "aof_rewrite_in_progress:0", "aof_rewrite_scheduled:0")
 	}, s.process)
 }
 

@@ -3,11 +3,16 @@
 package redis
 
 import (
+	"context"
+	"syscall"
 	"testing"
+	"time"
 
 	"go.uber.org/goleak"
 
+	"github.com/parterre/parterre/bench/peers"
 	"github.com/parterre/parterre/bench/peers/peertest"
+	"github.com/parterre/parterre/bench/process"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -17,3 +22,29 @@ func TestFsyncAlwaysKeepsThePromises(t *testing.T) { peertest.Promises(t, Peer{F
 func TestFsyncEverySecondKeepsThePromises(t *testing.T) { peertest.Promises(t, Peer{Fsync: EverySec}) }
 
 func TestAHoldExpires(t *testing.T) { peertest.Expire(t, Peer{Fsync: Always}) }
+
+func TestReplicasKeepThePromises(t *testing.T) { peertest.Promises(t, Peer{Replicated: true}) }
+
+func TestAStepWaitsForOneOfTwoReplicas(t *testing.T) {
+	peer := Peer{Replicated: true}
+	ctx, started := peertest.Start(t, peer, peers.HoldTTL)
+	s := started.(*server)
+	c := peertest.Open(ctx, t, s, peer.Facts().Modes[0], 1, false)[0]
+	for _, replica := range s.replicas {
+		if err := replica.Signal(syscall.SIGSTOP); err != nil {
+			t.Fatal(err)
+		}
+	}
+	p, answered := peertest.Party(1, 0, 1, 0), make(chan error, 1)
+	go func() { answered <- c.Hold(ctx, p) }()
+	blocked := func(ctx context.Context) error { return reports(ctx, s.control, "blocked_clients:1") }
+	if err := process.Await(ctx, time.Minute, blocked); err != nil || len(answered) > 0 {
+		t.Errorf("the hold did not wait: %v", err)
+	}
+	if err := s.replicas[1].Signal(syscall.SIGCONT); err != nil {
+		t.Error(err)
+	}
+	if err := <-answered; err != nil || p.Outcome != peers.Held {
+		t.Errorf("with one replica: outcome %d, %v", p.Outcome, err)
+	}
+}
