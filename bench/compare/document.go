@@ -52,12 +52,14 @@ func (s *systemState) failures() (list []string) {
 	return list
 }
 
-// reported returns the report's systems for a peer: one, or one for each mode that counts as a system of its own.
+// reported returns the report's systems for a peer: one, and one for each planned mode that counts as a system of its
+// own.
 func (s *systemState) reported() []report.System {
 	var list []report.System
 	for _, m := range s.facts.Modes {
 		name := systemName(&s.facts, &m)
-		if len(list) > 0 && list[len(list)-1].Name == name {
+		planned := m.System == "" || slices.ContainsFunc(s.cells, func(c *cellState) bool { return c.System == name })
+		if !planned || slices.ContainsFunc(list, func(listed report.System) bool { return listed.Name == name }) {
 			continue
 		}
 		system := report.System{
@@ -140,14 +142,15 @@ func (c *cellState) entry() report.Entry {
 }
 
 // reported converts a measurement for the report.
-func reported(m *peers.Measured) *report.Measure {
-	return &report.Measure{
+func reported(m *peers.Measured, used cost) *report.Measure {
+	r := &report.Measure{
 		OrdersPerSecond:  float64(m.Orders) / m.Elapsed.Seconds(),
 		TicketsPerSecond: float64(m.Tickets) / m.Elapsed.Seconds(),
 		Refused:          m.Refused, Retried: m.Retried,
 		HoldP50: m.Hold.ValueAtQuantile(50), HoldP99: m.Hold.ValueAtQuantile(99),
 		ConfirmP50: m.Confirm.ValueAtQuantile(50), ConfirmP99: m.Confirm.ValueAtQuantile(99),
 		OrderP50: m.Order.ValueAtQuantile(50), OrderP99: m.Order.ValueAtQuantile(99),
-		ProcessorPerOrder: m.Processor.Microseconds() / max(1, m.Orders),
 	}
+	used.fill(r, m.Orders)
+	return r
 }

@@ -119,7 +119,7 @@ type Driver interface {
 type Measured struct {
 	Orders, Tickets, Refused, Retried int64
 	Elapsed                           time.Duration
-	Processor                         time.Duration // processor time that a Metered server used meanwhile
+	Processor                         time.Duration // processor time that the servers used, if a Driver knows it
 	Hold, Confirm, Order              *hdrhistogram.Histogram
 
 	// Requests counts the calls of Client.Hold and Client.Confirm.
@@ -128,9 +128,15 @@ type Measured struct {
 	Requests int64 `json:"-"`
 }
 
-// Metered is a Server that knows the processor time of its processes.
+// Metered is a Server that knows the processor time of its processes in sum. It is not asked if it is Local.
 type Metered interface {
 	ProcessorTime() (time.Duration, error)
+}
+
+// Local is a Server whose processes run on this machine, or a Client of a web server that does.
+type Local interface {
+	// PIDs returns a process id for each server that would have a machine of its own. Children count with their parent.
+	PIDs() []int
 }
 
 // NewMeasured returns an empty measurement.

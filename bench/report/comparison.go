@@ -66,8 +66,11 @@ type Measure struct {
 	ConfirmP99       int64   `json:"confirm_p99_micros,omitempty"`
 	OrderP50         int64   `json:"order_p50_micros,omitempty"` // from the hold to the confirmation's answer
 	OrderP99         int64   `json:"order_p99_micros,omitempty"`
-	// ProcessorPerOrder is the processor time that the system's own processes used per order.
+	// ProcessorPerOrder is the processor time that all the system's servers used per order. BusiestPerOrder is the part
+	// of the busiest server that keeps a copy, and WebPerOrder the part of a web server in front of them.
 	ProcessorPerOrder int64 `json:"processor_micros_per_order,omitempty"`
+	BusiestPerOrder   int64 `json:"busiest_micros_per_order,omitempty"`
+	WebPerOrder       int64 `json:"web_micros_per_order,omitempty"`
 	Refused           int64 `json:"refused,omitempty"`
 	Retried           int64 `json:"retried,omitempty"`
 }
@@ -103,4 +106,6 @@ var (
 	OrderP99         Figure = func(m *Measure) float64 { return float64(m.OrderP99) }
 
 	ProcessorPerOrder Figure = func(m *Measure) float64 { return float64(m.ProcessorPerOrder) }
+	BusiestPerOrder   Figure = func(m *Measure) float64 { return float64(m.BusiestPerOrder) }
+	WebPerOrder       Figure = func(m *Measure) float64 { return float64(m.WebPerOrder) }
 )

@@ -98,11 +98,32 @@ func (c *Comparison) workBlocks(w *Work, id string) []block {
 	for i, p := range c.panels(w) {
 		blocks = append(blocks, p.block(c, fmt.Sprintf("%s-%d", id, i+1)))
 	}
+	if t := processorTable(w); len(t.Rows) > 0 {
+		blocks = append(blocks, block{Table: t})
+	}
 	tickets := ratioTable(pairs, "Tickets per second, Parterre ÷ peer: more than 1 means that Parterre sells more",
 		func(p *Pair) *Spread { return p.Tickets }, false)
 	holds := ratioTable(pairs, "Hold p99, Parterre ÷ peer: less than 1 means that Parterre answers sooner",
 		func(p *Pair) *Spread { return p.HoldP99 }, true)
 	return append(blocks, block{Table: tickets}, block{Table: holds})
+}
+
+// processorTable returns a table with a row for each entry whose servers were metered one by one.
+func processorTable(w *Work) *table {
+	t := &table{
+		Caption: "Processor time an order: medians over the rounds, in brackets least and most",
+		Columns: columns("System", "Load", ">Busiest server with a copy", ">Web server", ">All servers"),
+	}
+	for i := range w.Entries {
+		if e := &w.Entries[i]; e.Spread(BusiestPerOrder) != nil {
+			row := cells(e.label(false), e.load())
+			for _, f := range []Figure{BusiestPerOrder, WebPerOrder, ProcessorPerOrder} {
+				row = append(row, spreadCell(e.Spread(f), Micros))
+			}
+			t.Rows = append(t.Rows, row)
+		}
+	}
+	return t
 }
 
 // alone returns a warning if Parterre's batched figures have no single-request figures beside them.

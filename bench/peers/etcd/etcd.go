@@ -166,3 +166,6 @@ func (s *server) Close() error {
 	}
 	return errors.Join(errs...)
 }
+
+// PIDs returns the ids of the nodes' processes.
+func (s *server) PIDs() []int { return process.PIDs(s.processes...) }

@@ -175,6 +175,14 @@ func (s *server) prepare(ctx context.Context) error {
 // Version returns the nodes' version.
 func (s *server) Version() string { return "Parterre " + s.version }
 
+// PIDs returns the ids of the nodes' processes.
+func (s *server) PIDs() (pids []int) {
+	for _, n := range s.cluster.Nodes {
+		pids = append(pids, n.PID())
+	}
+	return pids
+}
+
 // Fresh creates events with new names. The events of earlier measurements stay idle.
 func (s *server) Fresh(ctx context.Context, mode string, events int, _ bool) error {
 	s.generation, s.names = generations.Add(1), s.names[:0]

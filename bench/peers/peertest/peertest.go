@@ -64,6 +64,10 @@ func Promises(t *testing.T, peer peers.Peer) {
 	if server.Version() == "" {
 		t.Error("it does not say its version")
 	}
+	// Copies is a majority of the servers.
+	if local, ok := server.(peers.Local); ok && len(local.PIDs())/2+1 != peer.Facts().Copies {
+		t.Errorf("it answers with %d copies, but names the processes %v", peer.Facts().Copies, local.PIDs())
+	}
 	for _, mode := range peer.Facts().Modes {
 		t.Run(mode.Name, func(t *testing.T) {
 			if drives(server, mode) {

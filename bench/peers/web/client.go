@@ -14,6 +14,7 @@ import (
 // running is a server that has been started.
 type running struct {
 	address string
+	pids    []int // empty if the server is in this process
 	end     func() error
 }
 
@@ -87,6 +88,9 @@ func (c *client) Confirm(_ context.Context, p *peers.Party) error {
 	}
 	return nil
 }
+
+// PIDs returns the id of the server's process.
+func (c *client) PIDs() []int { return c.server.pids }
 
 // Close closes the connection. The last client also closes the server.
 func (c *client) Close() error {

@@ -61,7 +61,7 @@ func Start(
 		p.Kill() // this also waits for the last line
 		return nil, fmt.Errorf("%w; its last line: %q", err, lastLine)
 	}
-	r := &running{address: address, end: func() error {
+	r := &running{address: address, pids: process.PIDs(p), end: func() error {
 		p.Kill() // it has no data of its own
 		return nil
 	}}

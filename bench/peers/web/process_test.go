@@ -53,6 +53,9 @@ func TestTheServerIsAProcessThatEndsWithItsLastClient(t *testing.T) {
 	if err != nil || pid == os.Getpid() || len(p.Seats) != 1 {
 		t.Fatalf("the process %q has held the seats %v: %v", p.Token, p.Seats, err)
 	}
+	if named := clients[0].(peers.Local).PIDs(); len(named) != 1 || named[0] != pid {
+		t.Errorf("the server is %d, but its client names %v", pid, named)
+	}
 	if server, err := os.FindProcess(pid); err == nil && server.Signal(syscall.Signal(0)) == nil {
 		t.Error("the server still runs")
 	}
