@@ -15,7 +15,7 @@ import (
 type Headline struct {
 	Date    time.Time `json:"date"`
 	Machine Machine   `json:"machine"`
-	Lines   []Line    `json:"lines"` // the lines of one work are adjacent, and the first is Parterre's
+	Lines   []Line    `json:"lines"` // the lines of one work are adjacent, and Parterre's come first
 }
 
 // Line is one system's figure for one work.
@@ -76,7 +76,7 @@ func headlineSection(here, published *Headline) section {
 		bars := plot.Bars{ID: fmt.Sprintf("headline-%d", from), Title: first.Work, XTitle: first.Unit, Label: Number}
 		for to = from; to < len(here.Lines) && here.Lines[to].Work == first.Work; to++ {
 			l, class := &here.Lines[to], "peer"
-			if to == from {
+			if strings.HasPrefix(l.System, "Parterre") {
 				class = "ours"
 			}
 			m := l.Measured
@@ -107,7 +107,7 @@ func differences(here, published *Headline) (list []string) {
 		say("Cores: %d here. Nodes and load wait less for each other, which helps most at 256 connections and on streams.",
 			m.Cores)
 	case m.Cores < p.Cores:
-		say("Cores: %d here. Three nodes and the load take turns on it, so Parterre loses more than the peers.", m.Cores)
+		say("Cores: %d here. All servers and the load take turns on it, so three copies lose more than one.", m.Cores)
 	}
 	if m.CPU != p.CPU && m.CPU != "" {
 		say("Processor: %s here. Its speed shows in the processor time of an order, and on streams.", m.CPU)

@@ -15,7 +15,8 @@ const (
 
 // The peers' names, and the names of the works that aims and headline are about.
 const (
-	ours, before, onePostgres, oneRedis = "parterre", "parterre-before", "postgres", "redis-always"
+	ours, before, onePostgres, oneRedis  = "parterre", "parterre-before", "postgres", "redis-always"
+	threePostgres, threeRedis, threeEtcd = "postgres-sync", "redis-replicas", "etcd"
 
 	few, many = "HTTP, 64 connections", "HTTP, 256 connections"
 	streamed  = "streams, 4,096 operations under way"
@@ -54,11 +55,24 @@ func targets() []compare.Target {
 		aim := report.AtLeast(work, "orders/s ÷ "+than, want, "×", nil)
 		return compare.Target{Aim: aim, Ours: our, Theirs: their, Value: report.OrdersPerSecond}
 	}
+	cheaper := func(figure string, want float64, value report.Figure, our, their compare.Select) compare.Target {
+		return compare.Target{Aim: report.AtMost(few, figure, want, "×", nil), Ours: our, Theirs: their, Value: value}
+	}
+	behindWeb := func(peer string) compare.Select { return of(peer, fewClients, web.Name) }
 	const older = "the older version's"
 	at64, at256 := of(ours, fewClients, parterre.HTTP), of(ours, manyClients, parterre.HTTP)
 	return []compare.Target{
+		faster(few, "Redis's with three copies", 1, at64, behindWeb(threeRedis)),
+		faster(few, "PostgreSQL's with three copies", 1, at64, behindWeb(threePostgres)),
+		faster(few, "etcd's", 1, at64, behindWeb(threeEtcd)),
+		cheaper("processor time in sum ÷ Redis's with three copies", 0.4, report.ProcessorPerOrder,
+			at64, behindWeb(threeRedis)),
+		cheaper("processor time in sum ÷ PostgreSQL's with three copies", 0.14, report.ProcessorPerOrder,
+			at64, behindWeb(threePostgres)),
+		cheaper("processor time of the busiest node with clients that stay ÷ Redis's primary's", 0.7,
+			report.BusiestPerOrder, of(ours, fewClients, parterre.HTTPStay), behindWeb(threeRedis)),
 		faster(few, older, 1.25, at64, of(before, fewClients, parterre.HTTP)),
-		faster(few, "Redis's behind HTTP", 1.2, at64, of(oneRedis, fewClients, web.Name)),
+		faster(few, "Redis's behind HTTP", 1.2, at64, behindWeb(oneRedis)),
 		faster(few, "PostgreSQL's", 3.5, at64, of(onePostgres, fewClients)),
 		faster(many, older, 1.2, at256, of(before, manyClients, parterre.HTTP)),
 		faster(streamed, older, 1.2, of(ours, 0, parterre.Stream4096), of(before, 0, parterre.Stream4096)),

@@ -68,7 +68,7 @@ func newCompare(std cli.Streams) *cobra.Command {
 	f.Uint64Var(&c.Seed, "seed", 1, "seed of the parties' wishes")
 	f.BoolVar(&c.Thin, "short", false, "three short rounds within 8 minutes; best available with the fewest clients only")
 	f.BoolVar(&c.headline, "headline", false,
-		"measure only the headline table of docs/BENCHMARKS.md, within 5 minutes, and compare it with the published one")
+		"measure only the headline table of docs/BENCHMARKS.md, within 8 minutes, and compare it with the published one")
 	f.StringVar(&c.report, "report", "", "directory for the page, its Markdown version and all measurements")
 	f.StringVar(&c.workDir, "work-dir", "", "directory for all systems' data, open to an unprivileged account")
 	return cmd
@@ -81,7 +81,7 @@ const (
 	shortWithin   = 8 * time.Minute
 
 	headlineDuration = 2 * time.Second
-	headlineWithin   = 5 * time.Minute
+	headlineWithin   = 8 * time.Minute
 )
 
 // check completes and validates the configuration.
@@ -194,7 +194,7 @@ func (c *compareConfig) options(dir string, std cli.Streams) (*compare.Options, 
 	o := &c.Options
 	o.Systems, o.Hall, o.Dir = c.systems(binary), peers.Arena, dir
 	if c.headline {
-		o.Systems = onlyHeadline(o.Systems)
+		o.Systems, o.Thin = onlyHeadline(o.Systems), true // one trial for all numbers of clients
 	}
 	o.Progress = func(line string) { fmt.Fprintln(std.Err, line) }
 	for _, w := range c.works {

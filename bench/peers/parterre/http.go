@@ -26,12 +26,17 @@ type httpClient struct {
 // requestTimeout bounds one request. After it, the key is retried.
 const requestTimeout = 10 * time.Second
 
-func newHTTPClient(s *server, hosts []string, i int) *httpClient {
+// newHTTPClient returns the i-th client. If it follows, it moves to the leader that an answer names.
+func newHTTPClient(s *server, hosts []string, i int, follows bool) *httpClient {
+	options := wire.Options{Timeout: requestTimeout}
+	if follows {
+		options.Nodes = hosts
+	}
 	prefix := strconv.AppendInt(nil, s.generation, 36)
 	prefix = strconv.AppendInt(append(prefix, '-'), int64(i), 36)
 	return &httpClient{
 		labels: s.labels, names: s.names, hosts: hosts, prefix: append(prefix, '-'),
-		conn:    wire.New(hosts[i%len(hosts)], wire.Options{Timeout: requestTimeout, Nodes: hosts}),
+		conn:    wire.New(hosts[i%len(hosts)], options),
 		request: wire.Request{Method: wire.Post},
 	}
 }

@@ -22,6 +22,7 @@ import (
 // Modes.
 const (
 	HTTP       = "http"        // one request a step, connections to all three nodes
+	HTTPStay   = "http-stay"   // as HTTP, but the connections do not move to the leader
 	HTTPSpread = "http-spread" // as HTTP, events over all partitions instead of one
 	Batch16    = "batch-16"    // 16 operations a request, 16 connections
 	Batch256   = "batch-256"   // 256 operations a request, 16 connections
@@ -98,6 +99,10 @@ var modes = []peers.Mode{
 		MostPerSecond: mostByMany, Width: 64, Clients: 64, Pools: streams, Only: "chosen",
 	},
 	pipeline.Mode,
+	{
+		Name: HTTPStay, Title: "HTTP, one request a step", System: "clients that stay", Transport: report.Single,
+		MostPerSecond: mostByHTTP, Only: "chosen",
+	},
 }
 
 func single(name, title, only string) peers.Mode {
@@ -237,7 +242,7 @@ func (s *server) Open(_ context.Context, mode string, clients, _ int) ([]peers.C
 	}
 	list := make([]peers.Client, clients)
 	for i := range list {
-		list[i] = newHTTPClient(s, hosts, i)
+		list[i] = newHTTPClient(s, hosts, i, mode != HTTPStay)
 	}
 	return list, nil
 }

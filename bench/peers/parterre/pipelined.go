@@ -23,7 +23,7 @@ func (s *server) drivePipelined(ctx context.Context, connections int, w pipeline
 	hosts := s.leaderFirst()
 	return pipeline.Drive(ctx, connections, w, func(i int) (pipeline.Connection, error) {
 		conn, err := net.Dial("tcp", hosts[i%len(hosts)])
-		return pipeline.Connection{Conn: conn, Protocol: pipelined{newHTTPClient(s, hosts, i)}}, err
+		return pipeline.Connection{Conn: conn, Protocol: pipelined{newHTTPClient(s, hosts, i, false)}}, err
 	})
 }
 
