@@ -27,6 +27,7 @@ import (
 type compareConfig struct {
 	compare.Options
 	peers, works, rows, logStores []string
+	directWrites                  []string
 	report, workDir, oldBinary    string
 	headline                      bool
 }
@@ -45,7 +46,8 @@ func newCompare(std cli.Streams) *cobra.Command {
 			"  single     one request a step, of --clients each\n" +
 			"  rates      latency and processor time at 300 and 1,200 orders/s, and at half of the peak of single\n" +
 			"  events     1,000 events at once\n" +
-			"  batch, stream, pipelined   many operations under way on few connections",
+			"  batch, stream, pipelined   many operations under way on few connections\n" +
+			"  ordinary   only if named: clients of net/http that stay at their node, and nodes that take all cores",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := c.check(cmd.Flags().Changed); err != nil {
@@ -58,7 +60,8 @@ func newCompare(std cli.Streams) *cobra.Command {
 	f.StringSliceVar(&c.peers, "peers", allPeers, "peers to compare with; peers that cannot start count as absent")
 	f.StringVar(&c.oldBinary, "old-binary", "", "binary of an older Parterre version, to measure beside this one")
 	f.StringSliceVar(&c.logStores, "log-store", []string{"wal"}, "Parterre's log stores: wal, bolt or both")
-	f.StringSliceVar(&c.rows, "rows", allRows, "what is measured")
+	f.StringSliceVar(&c.directWrites, "direct-writes", []string{"on"}, "Parterre's direct writes: on, off or on,off")
+	f.StringSliceVar(&c.rows, "rows", usualRows, "what is measured")
 	f.StringSliceVar(&c.works, "work", []string{string(compare.Chosen), string(compare.Best)},
 		"how parties get their seats: chosen, best")
 	f.IntSliceVar(&c.Clients, "clients", []int{64, 256}, "clients, each with one request under way")
@@ -124,11 +127,40 @@ func (c *compareConfig) check(given func(flag string) bool) error {
 			return fmt.Errorf("--rows %s: choose from %s", r, strings.Join(allRows, ", "))
 		}
 	}
+	if err := c.checkVersions(); err != nil {
+		return err
+	}
 	if c.Rounds < 1 || c.Duration <= 0 || len(c.Clients) == 0 || slices.Min(c.Clients) < 1 || len(c.works) == 0 ||
 		len(c.rows) == 0 {
 		return errors.New("at least one round, row, kind of work and client, and a duration are needed")
 	}
 	return nil
+}
+
+// checkVersions refuses settings of Parterre that the run could not measure or show.
+func (c *compareConfig) checkVersions() error {
+	for _, word := range c.directWrites {
+		if word != "on" && word != "off" {
+			return fmt.Errorf("--direct-writes %s: want on or off", word)
+		}
+	}
+	cached := slices.Contains(c.directWrites, "off")
+	switch {
+	case cached && !slices.Contains(c.logStores, "wal"):
+		return errors.New("--direct-writes off needs --log-store wal, since bolt never writes directly")
+	case c.headline && (cached || slices.Contains(c.rows, ordinaryRow)):
+		return errors.New("the headline table has neither --direct-writes off nor --rows ordinary: leave out --headline")
+	}
+	return nil
+}
+
+// checkDisk refuses to compare direct writes on a file system that does not get them.
+func (c *compareConfig) checkDisk(disk string) error {
+	if !slices.Contains(c.directWrites, "on") || !slices.Contains(c.directWrites, "off") ||
+		disk == "ext4" || disk == "xfs" {
+		return nil
+	}
+	return fmt.Errorf("--direct-writes on,off needs Linux's ext4 or xfs, not %q: name a directory with --work-dir", disk)
 }
 
 func runCompare(ctx context.Context, c *compareConfig, std cli.Streams) (err error) {
@@ -140,6 +172,9 @@ func runCompare(ctx context.Context, c *compareConfig, std cli.Streams) (err err
 	defer func() { err = errors.Join(err, remove()) }()
 	machine, err := report.ThisMachine(dir)
 	if err != nil {
+		return err
+	}
+	if err := c.checkDisk(machine.Disk); err != nil {
 		return err
 	}
 	o, err := c.options(dir, std)

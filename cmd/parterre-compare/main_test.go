@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -16,7 +17,8 @@ import (
 func goodComparison() compareConfig {
 	return compareConfig{
 		Options: compare.Options{Clients: []int{64, 256}, Rounds: 5, Duration: 5 * time.Second},
-		peers:   allPeers, rows: allRows, oldBinary: "before", works: []string{"chosen", "best"},
+		peers:   allPeers, rows: usualRows, logStores: []string{"wal"}, oldBinary: "before",
+		works: []string{"chosen", "best"},
 	}
 }
 
@@ -27,12 +29,15 @@ func TestBenchCompareRefusesInvalidArguments(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, change := range map[string]func(*compareConfig){
-		"an unknown peer": func(c *compareConfig) { c.peers = []string{"oracle"} },
-		"an unknown work": func(c *compareConfig) { c.works = []string{"worst"} },
-		"an unknown row":  func(c *compareConfig) { c.rows = []string{"tape"} },
-		"no rounds":       func(c *compareConfig) { c.Rounds = 0 },
-		"no clients":      func(c *compareConfig) { c.Clients = nil },
-		"nobody":          func(c *compareConfig) { c.Clients = []int{0} },
+		"an unknown peer":            func(c *compareConfig) { c.peers = []string{"oracle"} },
+		"an unknown work":            func(c *compareConfig) { c.works = []string{"worst"} },
+		"an unknown row":             func(c *compareConfig) { c.rows = []string{"tape"} },
+		"direct writes, maybe":       func(c *compareConfig) { c.directWrites = []string{"maybe"} },
+		"bolt without direct writes": func(c *compareConfig) { c.directWrites, c.logStores = []string{"off"}, nil },
+		"an ordinary headline":       func(c *compareConfig) { c.headline, c.rows = true, allRows },
+		"no rounds":                  func(c *compareConfig) { c.Rounds = 0 },
+		"no clients":                 func(c *compareConfig) { c.Clients = nil },
+		"nobody":                     func(c *compareConfig) { c.Clients = []int{0} },
 	} {
 		c := goodComparison()
 		change(&c)
@@ -95,6 +100,26 @@ func TestBothLogStoresAreMeasuredWhenBothAreNamed(t *testing.T) {
 	}
 }
 
+func TestOrdinaryClientsMeetBothVersionsAndBothWaysToWrite(t *testing.T) {
+	c := goodComparison()
+	c.rows, c.directWrites = []string{ordinaryRow}, []string{"on", "off"}
+	var got []string
+	for _, s := range c.systems("parterre") {
+		got = append(got, fmt.Sprint(s.Peer.Facts().Title, " ", s.Ours, s.Modes))
+	}
+	want := []string{
+		"Parterre, an older version, three nodes, ordinary clients false [http]",
+		"Parterre, three nodes, ordinary clients true [http]",
+		"Parterre, three nodes, direct writes off, ordinary clients false [http]",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("systems are %q, want %q", got, want)
+	}
+	if c.checkDisk("ext4") != nil || c.checkDisk("tmpfs") == nil {
+		t.Error("direct writes must be compared on ext4, and not on tmpfs")
+	}
+}
+
 func TestRowsThatNobodyWantsStartNoPeer(t *testing.T) {
 	c := goodComparison()
 	c.rows = []string{"events"}
@@ -107,6 +132,7 @@ func TestRowsThatNobodyWantsStartNoPeer(t *testing.T) {
 
 func TestEveryAimNamesWhatIsMeasured(t *testing.T) {
 	c := goodComparison()
+	c.rows = allRows
 	measured := map[string][]string{}
 	for _, s := range c.systems("parterre") {
 		name := s.Peer.Facts().Name

@@ -5,6 +5,8 @@
 // move to the leader if the answers name it, except in the mode HTTPStay. Every request has an idempotency key; 429,
 // 503, 504 and broken connections are retried with the same key, and counted.
 //
+// With Peer.Ordinary, single requests go through net/http instead, and stay at their node.
+//
 // Batches and streams go through bench/many, which runs its own load loop. Streams use msgpack and connect to the
 // leader first. Clients share the streams; a trial finds the best number of streams.
 //

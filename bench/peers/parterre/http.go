@@ -17,7 +17,7 @@ type httpClient struct {
 	labels   *labels
 	names    []string
 	hosts    []string
-	conn     *wire.Conn
+	conn     connection
 	prefix   []byte // prefix of its idempotency keys
 	sequence int64
 	request  wire.Request
@@ -32,12 +32,15 @@ func newHTTPClient(s *server, hosts []string, i int, follows bool) *httpClient {
 	if follows {
 		options.Nodes = hosts
 	}
+	var conn connection = wire.New(hosts[i%len(hosts)], options)
+	if s.ordinary {
+		conn = newOrdinaryConnection(conn.Addr())
+	}
 	prefix := strconv.AppendInt(nil, s.generation, 36)
 	prefix = strconv.AppendInt(append(prefix, '-'), int64(i), 36)
 	return &httpClient{
 		labels: s.labels, names: s.names, hosts: hosts, prefix: append(prefix, '-'),
-		conn:    wire.New(hosts[i%len(hosts)], options),
-		request: wire.Request{Method: wire.Post},
+		conn: conn, request: wire.Request{Method: wire.Post},
 	}
 }
 

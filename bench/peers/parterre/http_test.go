@@ -54,3 +54,9 @@ func TestClientsFollowTheLeaderUnlessTheyStay(t *testing.T) {
 		}
 	}
 }
+
+func TestOrdinaryClientsStay(t *testing.T) {
+	if got := askedByTwoClients(t, &server{ordinary: true}, HTTP); got != 3 {
+		t.Errorf("the follower got %d requests, want 3", got)
+	}
+}

@@ -49,6 +49,11 @@ type Peer struct {
 	// Bolt keeps the log in bolt. Name tells two peers of this version apart; "" = parterre.
 	Bolt bool
 	Name string
+	// CachedWrites turns the log's direct writes off.
+	CachedWrites bool
+	// Ordinary measures what most users do: each node takes all cores, and clients use net/http and stay at their node.
+	// HTTP is the only mode then, and "-ordinary" is added to the name.
+	Ordinary bool
 
 	// LogStore is Bolt or WAL. It becomes part of the default name, and adds the modes HTTPLeader and HTTPOthers.
 	//
@@ -75,10 +80,17 @@ func (p Peer) Facts() peers.Facts {
 	if p.Before {
 		f.Name, f.Title = "parterre-before", "Parterre, an older version, three nodes"
 	}
+	if p.CachedWrites {
+		f.Title, f.Settings = f.Title+", direct writes off", append(f.Settings, "--direct-writes=false")
+	}
+	if p.Ordinary {
+		f.Name, f.Title, f.Modes = f.Name+"-ordinary", f.Title+", ordinary clients", f.Modes[:1]
+		f.Settings = append(f.Settings, "each node takes all cores; clients use net/http and stay at their node")
+	}
 	return f
 }
 
-// modes are the ways to drive it.
+// modes are the ways to drive it. HTTP is the first.
 var modes = []peers.Mode{
 	single(HTTP, "HTTP, one request a step", ""),
 	single(HTTPSpread, "HTTP, events spread over the partitions", peers.Special),
@@ -123,6 +135,7 @@ type server struct {
 	made       []uint64 // their revisions before anything was sold
 	labels     *labels
 	leader     string // host:port of the node that leads the first event
+	ordinary   bool
 }
 
 const (
@@ -138,14 +151,18 @@ func (p Peer) Start(ctx context.Context, setup peers.Setup) (peers.Server, error
 	} else if p.LogStore != "" {
 		args = append(args, "--log-store", p.LogStore)
 	}
-	cluster, err := nodes.Start(nodes.Options{
-		Binary: p.Binary, Dir: setup.Dir, Count: nodeCount, Output: setup.Log,
-		Args: args,
-	})
+	if p.CachedWrites {
+		args = append(args, "--direct-writes=false")
+	}
+	options := nodes.Options{Binary: p.Binary, Dir: setup.Dir, Count: nodeCount, Output: setup.Log, Args: args}
+	if p.Ordinary {
+		options.PrefixOf = func(string) []string { return []string{"env", "-u", "GOMAXPROCS"} }
+	}
+	cluster, err := nodes.Start(options)
 	if err != nil {
 		return nil, err
 	}
-	s := &server{setup: setup, cluster: cluster}
+	s := &server{setup: setup, cluster: cluster, ordinary: p.Ordinary}
 	if err := s.prepare(ctx); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}

@@ -13,17 +13,23 @@ import (
 	"github.com/parterre/parterre/bench/peers"
 	"github.com/parterre/parterre/bench/peers/pipeline"
 	"github.com/parterre/parterre/bench/process"
+	"github.com/parterre/parterre/bench/wire"
 )
 
 // pipelined are requests that are written one behind the other.
-type pipelined struct{ *httpClient }
+type pipelined struct {
+	*httpClient
+	encoder *wire.Conn // is never dialled
+}
 
 // drivePipelined drives connections to all nodes in turn.
 func (s *server) drivePipelined(ctx context.Context, connections int, w pipeline.Work) (*peers.Measured, error) {
 	hosts := s.leaderFirst()
 	return pipeline.Drive(ctx, connections, w, func(i int) (pipeline.Connection, error) {
-		conn, err := net.Dial("tcp", hosts[i%len(hosts)])
-		return pipeline.Connection{Conn: conn, Protocol: pipelined{newHTTPClient(s, hosts, i, false)}}, err
+		host := hosts[i%len(hosts)]
+		conn, err := net.Dial("tcp", host)
+		protocol := pipelined{newHTTPClient(s, hosts, i, false), wire.New(host, wire.Options{})}
+		return pipeline.Connection{Conn: conn, Protocol: protocol}, err
 	})
 }
 
@@ -42,7 +48,7 @@ func (c pipelined) Confirm(b []byte, p *peers.Party) []byte {
 // append appends the request with the key of the party's step. A retry keeps that key.
 func (c pipelined) append(b []byte, p *peers.Party, step byte) []byte {
 	c.request.Key = strconv.AppendInt(append(append(c.request.Key[:0], c.prefix...), step), p.Number, 36)
-	return c.conn.Append(b, &c.request)
+	return c.encoder.Append(b, &c.request)
 }
 
 func (c pipelined) Held(r *bufio.Reader, p *peers.Party) error {

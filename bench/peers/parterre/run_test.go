@@ -26,4 +26,10 @@ func build(t *testing.T) string {
 	return path
 }
 
-func TestThreeNodesKeepThePromises(t *testing.T) { peertest.Promises(t, Peer{Binary: build(t)}) }
+func TestThreeNodesKeepThePromises(t *testing.T) {
+	binary := build(t)
+	t.Run("default", func(t *testing.T) { peertest.Promises(t, Peer{Binary: binary}) })
+	t.Run("ordinary", func(t *testing.T) {
+		peertest.Promises(t, Peer{Binary: binary, Ordinary: true, CachedWrites: true})
+	})
+}
