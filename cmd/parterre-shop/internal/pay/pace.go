@@ -2,6 +2,7 @@ package pay
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"sync"
 	"time"
@@ -20,17 +21,32 @@ const (
 
 // Rate learns how many calls of a kind the provider takes in a second. It is not safe for concurrent use.
 type Rate struct {
-	second      int64 // of the latest call
-	calls, most int   // in that second, and in any second
+	second        int64 // of the latest call
+	calls, before int   // in that second, and in the one before
+	most          int   // in any second since just before the last refusal
 }
 
 // Count notes a call that the provider has taken.
 func (r *Rate) Count(now time.Time) {
-	if r.second != now.Unix() {
-		r.second, r.calls = now.Unix(), 0
-	}
+	r.advance(now)
 	r.calls++
 	r.most = max(r.most, r.calls)
+}
+
+// Refused notes that the provider has refused a call as one too many: its limit is what it has just taken.
+func (r *Rate) Refused(now time.Time) {
+	r.advance(now)
+	r.most = max(r.calls, r.before)
+}
+
+// advance begins a new count if another second has begun.
+func (r *Rate) advance(now time.Time) {
+	switch second := now.Unix(); {
+	case second == r.second+1:
+		r.second, r.calls, r.before = second, 0, r.calls
+	case second != r.second:
+		r.second, r.calls, r.before = second, 0, 0
+	}
 }
 
 // Gap returns the time between two calls that keeps them within the limit.
@@ -72,7 +88,8 @@ func (p *pace) note(now time.Time, err error) {
 	defer p.mu.Unlock()
 	if err == nil {
 		p.rate.Count(now)
-	} else if isOneTooMany(err) {
+	} else if errors.Is(err, ErrBusy) {
+		p.rate.Refused(now)
 		p.until = now.Add(pacedFor)
 	}
 }

@@ -1,10 +1,28 @@
 package pay
 
 import (
+	"errors"
+	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"testing"
 	"time"
 )
+
+func TestARefusalOfStripeBeginsTheSpacing(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusBadRequest) // as an older account answers
+		fmt.Fprint(w, `{"error": {"type": "invalid_request_error", "code": "rate_limit"}}`)
+	}))
+	defer server.Close()
+	s, before := &Stripe{URL: server.URL, HTTP: server.Client()}, time.Now()
+	if _, err := s.Read(t.Context(), "cs_1"); !errors.Is(err, ErrBusy) {
+		t.Fatal(err)
+	}
+	if until := s.paceOf(http.MethodGet, "/v1/checkout/sessions/cs_2").until; until.Before(before.Add(pacedFor)) {
+		t.Errorf("reads are spaced until %s", until)
+	}
+}
 
 func TestCallsAreSpacedAfterARefusal(t *testing.T) {
 	s, now := &Stripe{}, time.Unix(1000, 0)
