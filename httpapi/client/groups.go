@@ -62,6 +62,14 @@ func (c *Client) ExtendGroup(
 	return into[GroupHold](ctx, c, http.MethodPost, groupPath(group, "holds", hold, "extend"), in, options)
 }
 
+// ExtendGroupOverriding works like ExtendGroup, even if a hold has no extension left. It needs the role box_office.
+func (c *Client) ExtendGroupOverriding(
+	ctx context.Context, group, hold string, ttlSeconds int, options ...Option,
+) (*GroupHold, error) {
+	in := map[string]any{"ttl_seconds": ttlSeconds, "override": true}
+	return into[GroupHold](ctx, c, http.MethodPost, groupPath(group, "holds", hold, "extend"), in, options)
+}
+
 // JointConfirmRequest confirms holds that were made one by one, in several events of a group. The other fields are as
 // in ConfirmRequest.
 type JointConfirmRequest struct {

@@ -30,7 +30,7 @@ type Copier struct {
 	// Portion is after how many changes, orders and places a transaction ends; 0 = after several thousand.
 	Portion int
 	// Gather is the time between two pages while changes keep coming, so that they share transactions; 0 = none. It
-	// delays neither the first pages after a quiet time nor a copier that is behind.
+	// delays neither the first pages after a quiet time nor those that fill a portion.
 	Gather time.Duration
 }
 

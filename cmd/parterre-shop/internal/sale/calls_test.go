@@ -159,4 +159,31 @@ func TestBuyersWaitInLineAndKeepTheirPlaces(t *testing.T) {
 	if p := c.finish(t, c.id); p.SoldAt == 0 || p.Captured != p.Amount || c.calls(openRoute) != 1 {
 		t.Errorf("%+v after %d pages", p, c.calls(openRoute))
 	}
+
+	c = &counter{w, shop, t, "season"}
+	for _, event := range shoptest.Season {
+		_, err := shop.Core.PatchEvent(ctx, event, client.Settings{HoldExtensions: new(0)})
+		c.must(err)
+	}
+	c.must(shop.Start(ctx, newSeason(c.id)))
+	sale.LengthenLine(shop, 30*time.Minute)
+	c.must(shop.Checkout(ctx, c.id, sale.Person{Name: "Ben", Mail: "ben@buyer.test"}))
+	isKept(c, sale.Open, 2*time.Minute)
+}
+
+func TestALateBuyerJoinsTheLineAndPaysForNoCancelledEvent(t *testing.T) {
+	w, ctx := newWorld(t), t.Context()
+	shop := w.shop(t, http.DefaultTransport)
+	who := sale.Person{Name: "Ann", Mail: "ann@buyer.test"}
+	c := &counter{w, shop, t, "p1"}
+	c.must(shop.Start(ctx, newPurchase(c.id)))
+	sale.LengthenLine(shop, time.Hour)
+	c.must(shop.Checkout(ctx, c.id, who))
+	if p := c.now(); p.Step != sale.Open || c.wait() < 50*time.Minute || c.calls(openRoute) > 0 {
+		t.Errorf("%s for %s after %d pages", p.Step, c.wait(), c.calls(openRoute))
+	}
+	w.setState(t, "cancelled")
+	if p := c.finish(t, c.id); p.Reason != client.CodeNotOnSale || c.calls(openRoute) > 0 {
+		t.Errorf("%+v after %d pages", p, c.calls(openRoute))
+	}
 }

@@ -42,6 +42,9 @@ func (l *line) count(now time.Time) {
 func (l *line) join(now time.Time, wasRefused bool) time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if wasRefused {
+		l.rate.Refused(now)
+	}
 	wait := l.last.Sub(now)
 	switch {
 	case wait > 0:
@@ -66,8 +69,8 @@ func (s *Sale) putOff(ctx context.Context, p *Purchase, t *work.Task, wait, afte
 	return work.Next{Wait: wait, Write: p.set(`pay_until = $2`, p.PayUntil)}, nil
 }
 
-// keepFor keeps a purchase's places for a time from now, and notes that in PayUntil. A season, and a key without the
-// role box_office, need one of the extensions that the event allows.
+// keepFor keeps a purchase's places for a time from now, and notes that in PayUntil. A key without the role
+// box_office needs one of the extensions that the event allows.
 func (s *Sale) keepFor(ctx context.Context, p *Purchase, long time.Duration) error {
 	const longestHold = 24 * time.Hour // that the core allows
 	seconds := int(math.Ceil(min(long, longestHold).Seconds()))

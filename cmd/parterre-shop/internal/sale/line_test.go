@@ -24,4 +24,10 @@ func TestTurnsFollowThePaceOfTheProvider(t *testing.T) {
 	joins(false, 1090900*time.Microsecond)
 	now = now.Add(2 * time.Second)
 	joins(false, 0)
+	now = now.Add(time.Minute)
+	for range 50 { // the limit has fallen, or was a burst
+		l.count(now)
+	}
+	joins(true, time.Second)
+	joins(false, 1020200*time.Microsecond)
 }

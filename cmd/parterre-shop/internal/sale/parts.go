@@ -97,14 +97,20 @@ func (r *reservation) extend(
 func (r *reservation) prolong(
 	ctx context.Context, core *client.Client, seconds int, options ...client.Option,
 ) (*time.Time, error) {
-	if r.group == "" {
-		h, err := core.ExtendOverriding(ctx, r.parts[0].Event, r.parts[0].Hold, seconds, options...)
-		if err == nil {
+	var err error
+	if r.group != "" {
+		var h *client.GroupHold
+		if h, err = core.ExtendGroupOverriding(ctx, r.group, r.hold, seconds, options...); err == nil {
 			return h.ExpiresAt, nil
 		}
-		if client.CodeOf(err) != client.CodeNotAllowed {
-			return nil, err
+	} else {
+		var h *client.Hold
+		if h, err = core.ExtendOverriding(ctx, r.parts[0].Event, r.parts[0].Hold, seconds, options...); err == nil {
+			return h.ExpiresAt, nil
 		}
+	}
+	if client.CodeOf(err) != client.CodeNotAllowed {
+		return nil, err
 	}
 	return r.extend(ctx, core, seconds, options...)
 }

@@ -255,6 +255,9 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 	if err != nil {
 		return work.Next{}, err
 	}
+	if event.State == stateCancelled && !p.IsSeason() { // perhaps while its buyer was in line
+		return p.undo(client.CodeNotOnSale), nil
+	}
 	title := cmp.Or(event.Name, p.Event)
 	if others := len(p.Season.Others); others > 0 {
 		title = fmt.Sprintf("%s + %d", title, others)

@@ -1,0 +1,6 @@
+package sale
+
+import "time"
+
+// LengthenLine makes the line for the payment page so long.
+func LengthenLine(s *Sale, wait time.Duration) { s.line.last = time.Now().Add(wait) }
