@@ -48,7 +48,7 @@ func (p *Post) writeReport(ctx context.Context, q *queued) (*Mail, error) {
 		m.Button("", r.T("mail_pay_button"), r.Link)
 	default:
 		if q.template == sale.MailTickets || q.template == sale.MailReceived {
-			err = p.welcome(ctx, m, r.Order, q.sealedName)
+			err = p.welcome(ctx, m, r.Order)
 		}
 		r.tell(m)
 		if len(r.Tickets) > 0 {

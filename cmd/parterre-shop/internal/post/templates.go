@@ -15,7 +15,6 @@ var errOutdated = errors.New("post: a mail is out of date")
 type queued struct {
 	id, purchase, template, news string
 	address                      string
-	sealedName                   []byte
 }
 
 // writers describe the mails of the table mails, by their templates. A template that is not here needs texts only: see

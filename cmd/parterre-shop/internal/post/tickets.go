@@ -32,17 +32,17 @@ func shown(name string) string { return harmless.FindString(name) }
 var banner = image.Pt(13, 5)
 
 // welcome gives the first mail of an order the show's picture, and a headline that greets the buyer by name.
-func (p *Post) welcome(ctx context.Context, m *Mail, o *ticket.Order, sealedName []byte) (err error) {
+func (p *Post) welcome(ctx context.Context, m *Mail, o *ticket.Order) (err error) {
 	if m.Picture, err = p.Tickets.Cut(ctx, o.Event.Banner(), banner); err != nil || !o.HasAllCodes() {
 		return err
 	}
-	name, err := p.Store.Unseal(sealedName, "name", o.ID)
+	who, err := p.Tickets.Sale.BuyerOf(o.Purchase)
 	if m.Headline = o.T("tickets"); o.Event.StartsAt != nil && !o.IsSeason() {
 		m.Headline = o.T("mail_see_you", o.DayAndMonth(o.Event.StartsAt))
 	} else if o.Event.Kind == setting.GiftCard {
 		m.Headline = o.T("gift_mail")
 	}
-	m.Headline = ticket.Join(", ", m.Headline, shown(name))
+	m.Headline = ticket.Join(", ", m.Headline, shown(who.Name))
 	if len(o.Tickets) <= mostCards {
 		m.Preview = o.T("mail_preview")
 	}

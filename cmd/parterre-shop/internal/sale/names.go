@@ -150,7 +150,13 @@ func (s *Sale) indexKeys(words []word) (keys [][]byte) {
 }
 
 func (s *Sale) writeNameWords(tx *sql.Tx, purchase, name string) error {
-	_, err := tx.Exec(`delete from name_words where purchase = $1`, purchase)
+	if _, err := tx.Exec(`delete from name_words where purchase = $1`, purchase); err != nil {
+		return err
+	}
+	return s.addNameWords(tx, purchase, name)
+}
+
+func (s *Sale) addNameWords(tx *sql.Tx, purchase, name string) (err error) {
 	for _, key := range s.indexKeys(formsOf(name)) {
 		if err == nil {
 			_, err = tx.Exec(`insert into name_words (word, purchase) values ($1, $2)`, key, purchase)

@@ -105,6 +105,9 @@ type Purchase struct {
 	askedAt      int64 // when the payment page was opened
 	round        int   // is part of the core's keys: it rises when the buyer chooses again
 
+	IsNew bool // Start has begun it, and not found it under way
+
+	sealed   sealedPerson // its buyer
 	hasMarks bool         // the provider has reported a refund or a dispute
 	justPaid *pay.Payment // as this worker read it before the step Confirm; nil = it has to be read
 }
@@ -116,13 +119,15 @@ func (s *Sale) Find(ctx context.Context, id string) (*Purchase, error) {
 		pay_until, payment, payment_url, currency, amount, captured, refunded, sold_at, reason, cancelling, origin,
 		season, bill, asked_at, unfunded, owed, outstanding, charged_back, billing,
 		code, code_uses, code_limit, discount, gift_card, marks != '',
-		exists (select 1 from payments where purchase = $1) from purchases where purchase = $1`, id).
+		exists (select 1 from payments where purchase = $1), people.name, people.mail
+		from purchases left join people using (purchase) where purchases.purchase = $1`, id).
 		Scan(&p.Step, &p.Busy, &p.Event, &p.Language, asJSON{&p.Request}, asJSON{&p.Places}, &p.Hold,
 			asJSON{&p.Extras}, &p.Payer,
 			&p.PayUntil, &p.Payment, &p.PaymentURL, &p.Currency, &p.Amount, &p.Captured, &p.Refunded, &p.SoldAt,
 			&p.Reason, asJSON{&p.Cancelling}, &p.Origin, asJSON{&p.Season}, asJSON{&p.Bill},
 			&p.askedAt, &p.Unfunded, &p.Owed, &p.Outstanding, &p.ChargedBack, &p.Billing,
-			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &p.hasMarks, &hasPayments)
+			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &p.hasMarks, &hasPayments,
+			&p.sealed.name, &p.sealed.mail)
 	if err == nil && hasPayments {
 		p.Payments, err = paymentsOf(s.Store, id)
 	}

@@ -17,15 +17,13 @@ import (
 
 // do makes the call that a purchase's step names.
 func (s *Sale) do(ctx context.Context, t *work.Task) (work.Next, error) {
-	p, err := s.Find(ctx, t.ID)
+	p, err := s.findFor(ctx, t)
 	if err != nil {
 		return work.Next{}, err
 	}
-	p.round = t.Round
-	p.justPaid, _ = t.Found.(*pay.Payment)
 	next, err := s.step(ctx, p, t)
 	if t.Found = nil; next.Step == Confirm || t.Step == Confirm && next.Step == Settle {
-		t.Found = p.justPaid
+		t.Found = p
 	}
 	if errors.Is(err, pay.ErrUnknown) || errors.Is(err, pay.ErrRefused) && t.Tries >= mostRefusals {
 		t.Round++ // the refusal is stuck to the key
@@ -35,6 +33,19 @@ func (s *Sale) do(ctx context.Context, t *work.Task) (work.Next, error) {
 		next.Write = both(next.Write, p.giveUp)
 	}
 	return next, err
+}
+
+// findFor reads the purchase for a step. The step Confirm needs only its holds, which the step before it has read.
+func (s *Sale) findFor(ctx context.Context, t *work.Task) (*Purchase, error) {
+	before, _ := t.Found.(*Purchase)
+	if before != nil && t.Step == Confirm {
+		return before, nil
+	}
+	p, err := s.Find(ctx, t.ID)
+	if p.round = t.Round; before != nil {
+		p.justPaid = before.justPaid
+	}
+	return p, err
 }
 
 // mostRefusals is how often the provider may refuse a step before a person is asked. A single refusal often only means

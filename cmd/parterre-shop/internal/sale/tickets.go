@@ -69,18 +69,27 @@ func (s *Sale) OfMail(ctx context.Context, hash []byte) (purchases []*Purchase, 
 	return purchases, nil
 }
 
+// sealedPerson is a row of the table people. Its fields are nil if there is none.
+type sealedPerson struct{ name, mail []byte }
+
 // Buyer returns the buyer of a purchase, or an empty Person if the buyer was erased.
-func (s *Sale) Buyer(ctx context.Context, purchase string) (who Person, err error) {
-	var name, mail []byte
-	err = s.Store.QueryRowContext(ctx, `select name, mail from people where purchase = $1`, purchase).Scan(&name, &mail)
-	if errors.Is(err, sql.ErrNoRows) {
+func (s *Sale) Buyer(ctx context.Context, purchase string) (Person, error) {
+	p := &Purchase{ID: purchase}
+	err := s.Store.QueryRowContext(ctx, `select name, mail from people where purchase = $1`, purchase).
+		Scan(&p.sealed.name, &p.sealed.mail)
+	if err != nil && !errors.Is(err, sql.ErrNoRows) {
+		return Person{}, err
+	}
+	return s.BuyerOf(p)
+}
+
+// BuyerOf works like Buyer, for a purchase that Find has read.
+func (s *Sale) BuyerOf(p *Purchase) (who Person, err error) {
+	if p.sealed.name == nil {
 		return who, nil
 	}
-	if err == nil {
-		who.Name, err = s.Store.Unseal(name, "name", purchase)
-	}
-	if err == nil {
-		who.Mail, err = s.Store.Unseal(mail, "mail", purchase)
+	if who.Name, err = s.Store.Unseal(p.sealed.name, "name", p.ID); err == nil {
+		who.Mail, err = s.Store.Unseal(p.sealed.mail, "mail", p.ID)
 	}
 	return who, err
 }

@@ -50,7 +50,7 @@ func (m *Maker) ask(ctx context.Context, o *Order) error {
 	if err != nil {
 		return err
 	}
-	who, err := m.Sale.Buyer(ctx, o.ID)
+	who, err := m.Sale.BuyerOf(o.Purchase)
 	if err != nil {
 		return err
 	}

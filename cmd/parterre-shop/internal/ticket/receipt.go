@@ -123,7 +123,7 @@ func (m *Maker) Receipt(ctx context.Context, o *Order) ([]byte, error) {
 }
 
 func (m *Maker) drawReceipt(ctx context.Context, s *sheets, o *Order) error {
-	who, err := m.Sale.Buyer(ctx, o.ID)
+	who, err := m.Sale.BuyerOf(o.Purchase)
 	if err != nil {
 		return err
 	}

@@ -79,13 +79,13 @@ func (v *visit) begin(p *sale.Purchase) (err error) {
 			return err
 		}
 	}
-	to := v.Tickets.Path(p.ID)
-	if v.isOther(p) {
-		to += "?note=other_tab"
-		v.releaseSecond(p)
-	}
 	if err := v.Sale.Start(v.r.Context(), p); err != nil {
 		return err
+	}
+	to := v.Tickets.Path(p.ID)
+	if !p.IsNew && v.isOther(p) {
+		to += "?note=other_tab"
+		v.releaseSecond(p)
 	}
 	return v.goTo(to)
 }

@@ -143,7 +143,7 @@ const inLine = "line"
 
 // showOrder shows a purchase as it is now. A purchase that is under way gets a page that reloads itself.
 func (v *visit) showOrder(page *orderPage) (err error) {
-	if page.Buyer, err = v.Sale.Buyer(v.r.Context(), page.ID); err != nil {
+	if page.Buyer, err = v.Sale.BuyerOf(page.Purchase); err != nil {
 		return err
 	}
 	name, shown := "wait", &view{Title: v.T("wait_title"), Refresh: soon, Data: page}
