@@ -2,12 +2,14 @@ package main
 
 import (
 	"compress/gzip"
+	"fmt"
 	"io"
 	"net/http"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -83,6 +85,7 @@ func TestWhatVisitorsDownload(t *testing.T) {
 		}
 		const cookie, own, other = "Cookie: lang=en", "Sec-Fetch-Site: same-origin", "Sec-Fetch-Site: cross-site"
 		room := "/room/" + shoptest.Parking
+		cart := fmt.Sprintf("Cookie: cart=1~%d~/o/secret", time.Now().Add(time.Hour).UnixMilli())
 		for _, c := range []struct {
 			path    string
 			headers []string
@@ -94,6 +97,7 @@ func TestWhatVisitorsDownload(t *testing.T) {
 			{event, []string{cookie, other}, false},
 			{event, []string{cookie}, false},
 			{"/?q=night", []string{cookie, own}, false},
+			{"/o/guess", []string{cart, own}, false},
 			{"/", []string{"Accept-Encoding: br, gzip;q=0"}, false},
 			{"/", []string{"Accept-Encoding: br, gzip;q=0.5"}, true},
 			{room, []string{"Accept-Encoding: identity"}, false},

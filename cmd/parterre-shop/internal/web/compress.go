@@ -19,12 +19,13 @@ func acceptsGzip(r *http.Request) bool {
 }
 
 // mayLeakByLength reports whether another site could find a page's secrets by its compressed length (BREACH). Cookies
-// bring secrets into a page, such as the link to a cart, and pages repeat their address. Without cookies a page has
-// only new secrets, or its address is a secret itself. A query counts even from the shop's own pages, which reload
-// themselves with it.
-func mayLeakByLength(r *http.Request) bool {
+// bring secrets into a page, and pages repeat their address. Without cookies a page has only new secrets, or its
+// address is a secret itself. A query counts even from the shop's own pages, which reload themselves with it. The link
+// to a cart always counts: the service worker repeats requests for any address below /o/, and a browser may call these
+// same-origin, whichever site began them.
+func mayLeakByLength(r *http.Request, shown *view) bool {
 	site := r.Header.Get("Sec-Fetch-Site")
-	return hasCookies(r) && (r.URL.RawQuery != "" || site != "same-origin" && site != "none")
+	return shown.Cart != nil || hasCookies(r) && (r.URL.RawQuery != "" || site != "same-origin" && site != "none")
 }
 
 var compressors = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}

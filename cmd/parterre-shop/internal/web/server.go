@@ -299,7 +299,7 @@ func (v *visit) send(status int, name string, shown *view) error {
 	}
 	v.w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	v.sharePage(name)
-	body := encodePage(v.w.Header(), page.Bytes(), acceptsGzip(v.r) && !mayLeakByLength(v.r))
+	body := encodePage(v.w.Header(), page.Bytes(), acceptsGzip(v.r) && !mayLeakByLength(v.r, shown))
 	v.w.WriteHeader(status)
 	_, _ = v.w.Write(body) // the buyer has gone
 	return nil
