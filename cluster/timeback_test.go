@@ -1,6 +1,8 @@
 package cluster_test
 
 import (
+	"errors"
+	"fmt"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -101,4 +103,23 @@ func TestALogTimeIsSetBackRightAfterTheClocks(t *testing.T) {
 	if ahead := time.Until(time.UnixMilli(sold.NowMillis)); ahead > time.Minute {
 		t.Errorf("an entry is still %v ahead", ahead)
 	}
+}
+
+func TestClocksAreTheReasonOnlyWhileMostVotersAnswer(t *testing.T) {
+	var skew atomic.Int64 // milliseconds from each clock to the next
+	c := clustertest.Start(t, 3, clustertest.Partitions(1), clustertest.Configure(func(i int, config *cluster.Config) {
+		config.ClockMillis = func() int64 { return time.Now().UnixMilli() + int64(i)*skew.Load() }
+	}))
+	blamesClocks := func(want bool) func() (bool, string) {
+		return func() (bool, string) {
+			err := c.Node(0).SetTimeBack(within(t, 100*time.Millisecond))
+			isRefused := errors.Is(err, cluster.ErrNoLeader)
+			return isRefused && errors.Is(err, cluster.ErrClocksDisagree) == want, fmt.Sprint(err)
+		}
+	}
+	skew.Store(time.Hour.Milliseconds())
+	c.Wait("the clocks to be the reason", blamesClocks(true))
+	c.Kill(1)
+	c.Kill(2)
+	c.Wait("the lost majority to be the reason", blamesClocks(false))
 }
