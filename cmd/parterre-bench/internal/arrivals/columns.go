@@ -242,7 +242,7 @@ func (c *columns) findCount(name string) (err error) {
 	if len(c.headed("lineitemquantity")) > 0 { // Shopify
 		orders = c.headed("name")
 	}
-	if len(metrics) > 0 {
+	if len(metrics) > 0 && len(c.headed("metricvalue")) > 0 { // other programs export a "Metric name", too
 		c.maker, c.metric = "k6's ", metrics[0]
 	}
 	switch {

@@ -149,6 +149,7 @@ const (
 	clocksChange   = "2027-03-28 01:59,1\n2027-03-28 03:00,2\n"
 	twoOffsets     = "2027-03-28T01:59:00+01:00,1\n2027-03-28T03:00:00+02:00,2\n"
 	twoColumns     = "seen,left,eu,us\n2027-03-01 10:00,2027-03-01 11:00,7,1\n2027-03-01 10:01,2027-03-01 11:05,7,2\n"
+	otherMetrics   = "Time,Metric name,Sum\n2027-03-01 10:00,RequestCount,1\n2027-03-01 10:01,RequestCount,2\n"
 	strayDate      = "1970-01-01 00:00,9\n2027-03-01 10:00,10\n2027-03-01 10:01,20\n"
 )
 
@@ -190,6 +191,7 @@ func TestOptionsDecideWhatAFileLeavesOpen(t *testing.T) {
 		"tickets":      {"Datum;Anzahl\n" + parties, Options{Count: NoCount}, rush, "one arrival for each row"},
 		"a log's rows": {accessLog, Options{Count: NoCount}, rush, "access log"},
 		"k6's values":  {samples["k6's CSV"], Options{Count: "metric_value"}, rush, "6 arrivals"},
+		"not k6's":     {otherMetrics, Options{Count: "Sum"}, minutes(1, 2), `counts in column "Sum"`},
 		"from": {
 			strayDate,
 			Options{From: "2027-03-01 09:59", Duration: time.Hour, Count: "2"},
