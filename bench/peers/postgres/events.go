@@ -19,6 +19,9 @@ var functionSchema string
 
 // Fresh drops everything and makes new tables. The checkpoint comes before the seats are written, so that their pages
 // are in the log since then and no measurement pays for full-page images.
+//
+// Only the filled tables are analysed. If the planner knew that holds is empty, it would read that table without its
+// index, and each connection would keep this plan while the table grows.
 func (s *server) Fresh(ctx context.Context, mode string, events int, best bool) error {
 	statements := []string{
 		"SET synchronous_commit = local", // the standbys follow at their own pace while nothing is measured
@@ -28,7 +31,7 @@ func (s *server) Fresh(ctx context.Context, mode string, events int, best bool) 
 		"FROM generate_series(0, %d) e, generate_series(0, %d) s", events-1, s.setup.Hall.Seats()-1)
 	switch mode {
 	case Usual:
-		statements = append(statements, usualSchema, fill)
+		statements = append(statements, usualSchema, fill, "VACUUM ANALYZE seats")
 		if best {
 			statements = append(statements, "CREATE INDEX seats_free ON seats (event, seat) WHERE status = 0")
 		}
@@ -38,19 +41,18 @@ func (s *server) Fresh(ctx context.Context, mode string, events int, best bool) 
 		).Replace(functionSchema)
 		statements = append(statements, schema, fill, fmt.Sprintf(
 			"INSERT INTO rows SELECT e, r, %d FROM generate_series(0, %d) e, generate_series(0, %d) r",
-			peers.MaxParty, events-1, s.setup.Hall.Rows()-1))
+			peers.MaxParty, events-1, s.setup.Hall.Rows()-1), "VACUUM ANALYZE seats, rows")
 	default:
 		return fmt.Errorf("postgres: %w: %s", peers.ErrMode, mode)
 	}
-	statements = append(statements, "VACUUM ANALYZE", "SET synchronous_commit = on")
+	// The last commit flushes the log with all of the above.
+	statements = append(statements, "SET synchronous_commit = on", "CREATE TABLE caught_up ()")
 	for _, statement := range statements {
 		if _, err := s.control.Exec(ctx, statement); err != nil {
 			return fmt.Errorf("postgres: %.60s: %w", statement, err)
 		}
 	}
-	// A commit that waits for the standbys: afterwards they have all of the above.
-	_, err := s.control.Exec(ctx, "CREATE TABLE caught_up ()")
-	return err
+	return s.awaitReplay(ctx)
 }
 
 // Queries for the server's own totals.

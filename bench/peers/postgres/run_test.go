@@ -3,8 +3,10 @@
 package postgres
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/parterre/parterre/bench/peers"
 	"github.com/parterre/parterre/bench/peers/peertest"
 )
 
@@ -13,3 +15,19 @@ func TestOneCopyKeepsThePromises(t *testing.T) { peertest.Promises(t, Peer{}) }
 func TestSynchronousStandbysKeepThePromises(t *testing.T) { peertest.Promises(t, Peer{Standbys: 2}) }
 
 func TestAHoldExpires(t *testing.T) { peertest.Expire(t, Peer{}) }
+
+// A connection keeps the plans that it makes in a measurement's first moment.
+func TestAFreshTableOfHoldsIsReadByItsIndex(t *testing.T) {
+	ctx, started := peertest.Start(t, Peer{}, peers.HoldTTL)
+	s := started.(*server)
+	for _, mode := range []string{Usual, Function} {
+		if err := s.Fresh(ctx, mode, 1, false); err != nil {
+			t.Fatal(err)
+		}
+		var plan string
+		err := s.control.QueryRow(ctx, "EXPLAIN SELECT until FROM holds WHERE id = 1").Scan(&plan)
+		if err != nil || !strings.HasPrefix(plan, "Index Scan") {
+			t.Errorf("%s: the plan is %q, %v", mode, plan, err)
+		}
+	}
+}

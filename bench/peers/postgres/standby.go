@@ -33,14 +33,29 @@ func (s *server) startStandbys(ctx context.Context) error {
 	if _, err := s.control.Exec(ctx, "SELECT pg_reload_conf()"); err != nil {
 		return err
 	}
+	return s.awaitStandbys(ctx, "state = 'streaming' AND sync_state = 'quorum'")
+}
+
+// awaitReplay waits until all standbys have replayed the log, so that a measurement does not pay for earlier work. A
+// commit waits only until one of them has it on disk.
+func (s *server) awaitReplay(ctx context.Context) error {
+	var end string
+	if err := s.control.QueryRow(ctx, "SELECT pg_current_wal_flush_lsn()::text").Scan(&end); err != nil {
+		return err
+	}
+	return s.awaitStandbys(ctx, "replay_lsn >= '"+end+"'")
+}
+
+// awaitStandbys waits until each standby's row in pg_stat_replication meets the condition.
+func (s *server) awaitStandbys(ctx context.Context, condition string) error {
+	query, standbys := "SELECT count(*) FROM pg_stat_replication WHERE "+condition, len(s.processes)-1
 	return process.Await(ctx, startTimeout, func(ctx context.Context) error {
-		var quorum int
-		const query = "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' AND sync_state = 'quorum'"
-		if err := s.control.QueryRow(ctx, query).Scan(&quorum); err != nil {
+		var count int
+		if err := s.control.QueryRow(ctx, query).Scan(&count); err != nil {
 			return err
 		}
-		if quorum != len(standbyNames) {
-			return fmt.Errorf("%w: %d of %d", ErrNotSynchronous, quorum, len(standbyNames))
+		if count < standbys {
+			return fmt.Errorf("%w: %d of %d have %s", ErrNotSynchronous, count, standbys, condition)
 		}
 		return nil
 	}, s.processes...)
