@@ -71,13 +71,14 @@ const (
 	firstPause, lastPause = 250 * time.Millisecond, time.Second
 )
 
-// call makes a call. Stripe does nothing before it answers 429, so that call is safe to repeat.
+// call makes a call. Stripe does nothing before it refuses one as too many, so that call is safe to repeat.
 func (s *Stripe) call(ctx context.Context, method, path, key string, form url.Values, out any) error {
 	once := func() error { return s.callOnce(ctx, method, path, key, form, out) }
 	return repeat(ctx, func() error { return s.paceOf(method, path).run(ctx, once) }, isOneTooMany)
 }
 
-func isOneTooMany(err error) bool { return statusOf(err) == http.StatusTooManyRequests }
+// isOneTooMany reports whether Stripe has refused a call for its rate limit, which older accounts do with status 400.
+func isOneTooMany(err error) bool { return statusOf(err) != 0 && errors.Is(err, ErrBusy) }
 
 // mayPass reports whether an error is temporary: it comes from the network or from Stripe, not from the request.
 func mayPass(err error) bool {

@@ -23,7 +23,8 @@ const (
 type Rate struct {
 	second        int64 // of the latest call
 	calls, before int   // in that second, and in the one before
-	most          int   // in any second since just before the last refusal
+	most          int   // in a second, as far as known
+	lowered       int64 // the second of the last refusal
 }
 
 // Count notes a call that the provider has taken.
@@ -33,18 +34,20 @@ func (r *Rate) Count(now time.Time) {
 	r.most = max(r.most, r.calls)
 }
 
-// Refused notes that the provider has refused a call as one too many: its limit is what it has just taken.
+// Refused notes that the provider has refused a call as one too many: its limit is what it has just taken. One slow
+// second proves little, so the rate falls by half in a second at most.
 func (r *Rate) Refused(now time.Time) {
-	r.advance(now)
-	r.most = max(r.calls, r.before)
+	if r.advance(now); r.lowered != r.second {
+		r.most, r.lowered = max(r.calls, r.before, r.most/2), r.second
+	}
 }
 
-// advance begins a new count if another second has begun.
+// advance begins a new count if another second has begun. A caller's time may be a little older than the last one.
 func (r *Rate) advance(now time.Time) {
 	switch second := now.Unix(); {
 	case second == r.second+1:
 		r.second, r.calls, r.before = second, 0, r.calls
-	case second != r.second:
+	case second != r.second && second != r.second-1:
 		r.second, r.calls, r.before = second, 0, 0
 	}
 }

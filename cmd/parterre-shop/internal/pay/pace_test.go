@@ -5,19 +5,22 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"sync/atomic"
 	"testing"
 	"time"
 )
 
 func TestARefusalOfStripeBeginsTheSpacing(t *testing.T) {
+	var calls atomic.Int32
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		calls.Add(1)
 		w.WriteHeader(http.StatusBadRequest) // as an older account answers
 		fmt.Fprint(w, `{"error": {"type": "invalid_request_error", "code": "rate_limit"}}`)
 	}))
 	defer server.Close()
 	s, before := &Stripe{URL: server.URL, HTTP: server.Client()}, time.Now()
-	if _, err := s.Read(t.Context(), "cs_1"); !errors.Is(err, ErrBusy) {
-		t.Fatal(err)
+	if _, err := s.Read(t.Context(), "cs_1"); !errors.Is(err, ErrBusy) || calls.Load() != 4 {
+		t.Fatalf("after %d calls: %v", calls.Load(), err)
 	}
 	if until := s.paceOf(http.MethodGet, "/v1/checkout/sessions/cs_2").until; until.Before(before.Add(pacedFor)) {
 		t.Errorf("reads are spaced until %s", until)
@@ -46,4 +49,22 @@ func TestCallsAreSpacedAfterARefusal(t *testing.T) {
 	now = now.Add(pacedFor + time.Second)
 	waits(reads, 0)
 	waits(reads, 0)
+}
+
+func TestARateSurvivesALateTimeAndASlowSecond(t *testing.T) {
+	var r Rate
+	now := time.Unix(1000, 0)
+	for range 99 {
+		r.Count(now)
+	}
+	r.Count(now.Add(-time.Millisecond))
+	if r.Refused(now); r.Gap() != paddedSecond/100 {
+		t.Errorf("after a late time the gap is %s", r.Gap())
+	}
+	for range 10 {
+		r.Refused(now.Add(time.Minute))
+	}
+	if r.Gap() != paddedSecond/50 {
+		t.Errorf("after a slow second the gap is %s", r.Gap())
+	}
 }
