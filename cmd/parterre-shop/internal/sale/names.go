@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -156,12 +157,16 @@ func (s *Sale) writeNameWords(tx *sql.Tx, purchase, name string) error {
 	return s.addNameWords(tx, purchase, name)
 }
 
-func (s *Sale) addNameWords(tx *sql.Tx, purchase, name string) (err error) {
+func (s *Sale) addNameWords(tx *sql.Tx, purchase, name string) error {
+	rows, values := []string{}, []any{purchase}
 	for _, key := range s.indexKeys(formsOf(name)) {
-		if err == nil {
-			_, err = tx.Exec(`insert into name_words (word, purchase) values ($1, $2)`, key, purchase)
-		}
+		values = append(values, key)
+		rows = append(rows, fmt.Sprintf("($%d, $1)", len(values)))
 	}
+	if len(rows) == 0 {
+		return nil
+	}
+	_, err := tx.Exec(`insert into name_words (word, purchase) values `+strings.Join(rows, ", "), values...)
 	return err
 }
 

@@ -83,19 +83,23 @@ func (v *visit) begin(p *sale.Purchase) (err error) {
 		return err
 	}
 	to := v.Tickets.Path(p.ID)
-	if !p.IsNew && v.isOther(p) {
-		to += "?note=other_tab"
-		v.releaseSecond(p)
+	if p.IsNew {
+		return v.goTo(to)
+	}
+	had, err := v.Sale.Find(v.r.Context(), p.ID)
+	if err != nil {
+		return err
+	}
+	if isOther(had, p) {
+		if v.releaseSecond(had, p); had.Step != work.Failed {
+			to += "?note=other_tab"
+		}
 	}
 	return v.goTo(to)
 }
 
 // isOther reports whether a purchase has begun with other places: two tabs can have the same purchase.
-func (v *visit) isOther(p *sale.Purchase) bool {
-	had, err := v.Sale.Find(v.r.Context(), p.ID)
-	if err != nil || had.Step == work.Failed { // then the second choice counts
-		return false
-	}
+func isOther(had, p *sale.Purchase) bool {
 	if p.Hold != "" {
 		return had.Hold != p.Hold
 	}
@@ -106,9 +110,8 @@ func (v *visit) isOther(p *sale.Purchase) bool {
 
 // releaseSecond gives back what a second tab holds for a purchase that has begun with other places: no page would
 // show it any more.
-func (v *visit) releaseSecond(p *sale.Purchase) {
-	had, err := v.Sale.Find(v.r.Context(), p.ID)
-	if err != nil || p.Hold == "" || had.Hold == "" {
+func (v *visit) releaseSecond(had, p *sale.Purchase) {
+	if p.Hold == "" || had.Hold == "" {
 		return
 	}
 	hold, err := v.Sale.Core.GetHold(v.r.Context(), p.Event, p.Hold)
