@@ -183,7 +183,14 @@ func TestALateBuyerJoinsTheLineAndPaysForNoCancelledEvent(t *testing.T) {
 		t.Errorf("%s for %s after %d pages", p.Step, c.wait(), c.calls(openRoute))
 	}
 	w.setState(t, "cancelled")
-	if p := c.finish(t, c.id); p.Reason != client.CodeNotOnSale || c.calls(openRoute) > 0 {
+	for isSeen := false; !isSeen; { // a node repeats its answer to a plain read for a moment
+		event, err := shop.Core.Event(ctx, shoptest.Event)
+		c.must(err)
+		isSeen = event.State == "cancelled"
+	}
+	c.exec(`due = 1`)
+	shop.Queue().Run(ctx, c.id)
+	if p := c.now(); p.Step != work.Failed || p.Reason != client.CodeNotOnSale || c.calls(openRoute) > 0 {
 		t.Errorf("%+v after %d pages", p, c.calls(openRoute))
 	}
 }
