@@ -16,6 +16,7 @@ import (
 	"github.com/parterre/parterre/cluster/peerport"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi"
+	"github.com/parterre/parterre/internal/gcpace"
 	"github.com/parterre/parterre/internal/httpserver"
 	"github.com/parterre/parterre/raftlog"
 )
@@ -68,8 +69,8 @@ type runningNode struct {
 
 // serve runs a node until ctx ends (drain) or the node must stop (a disk fault).
 func serve(ctx context.Context, c *serveConfig, r *reloader) error {
-	useLargePages(gcHeadroomBytes)
-	defer paceGC(gcHeadroomBytes)()
+	useLargePages(gcpace.Headroom)
+	defer gcpace.Start()()
 	registry, err := newRegistry(c.Data)
 	if err != nil {
 		return err

@@ -1,4 +1,4 @@
-package main
+package gcpace
 
 import (
 	"runtime"
@@ -27,9 +27,7 @@ func TestTheGarbageCollectorsPaceLeavesHeadroom(t *testing.T) {
 
 func TestThePaceFollowsTheLiveHeap(t *testing.T) {
 	t.Setenv("GOGC", "")
-	const headroom = 64 << 20
-	stop := paceGC(headroom)
-	defer stop()
+	defer Start()()
 	pace := func() int {
 		p := debug.SetGCPercent(100)
 		debug.SetGCPercent(p)
@@ -49,7 +47,7 @@ func TestAnOperatorsGOGCIsKept(t *testing.T) {
 	t.Setenv("GOGC", "80")
 	before := debug.SetGCPercent(80)
 	defer debug.SetGCPercent(before)
-	defer paceGC(1 << 40)()
+	defer Start()()
 	if got := debug.SetGCPercent(80); got != 80 {
 		t.Errorf("got %d", got)
 	}

@@ -1,4 +1,4 @@
-package main
+package gcpace
 
 import (
 	"os"
@@ -7,11 +7,11 @@ import (
 	"runtime/metrics"
 )
 
-// gcHeadroomBytes is the minimum allocation between two garbage collections. By default Go collects when the heap has
-// doubled, so a new node with a heap of a few megabytes would collect many times a second under load. The headroom
+// Headroom is the minimum allocation between two garbage collections. By default Go collects when the heap has
+// doubled, so a program with a heap of a few megabytes would collect many times a second under load. The headroom
 // costs at most this much memory, and a larger heap keeps Go's default pace. More headroom does not help: touching
 // fresh memory costs more than reusing collected memory.
-const gcHeadroomBytes = 64 << 20
+const Headroom = 64 << 20
 
 const leastGCPercent, mostGCPercent = 100, 2_000
 
@@ -21,14 +21,14 @@ func gcPercent(live, headroom uint64) int {
 	return int(min(max(100*headroom/max(live, 1), leastGCPercent), mostGCPercent))
 }
 
-// paceGC adjusts the pace to the live heap after each collection, until stop is called. It does nothing if GOGC is set.
-func paceGC(headroom uint64) (stop func()) {
+// Start adjusts the pace to the live heap after each collection, until stop is called. It does nothing if GOGC is set.
+func Start() (stop func()) {
 	if os.Getenv("GOGC") != "" {
 		return func() {}
 	}
-	before := debug.SetGCPercent(gcPercent(liveHeap(), headroom))
+	before := debug.SetGCPercent(gcPercent(liveHeap(), Headroom))
 	ended := make(chan struct{})
-	followGC(headroom, ended)
+	followGC(ended)
 	return func() {
 		close(ended)
 		debug.SetGCPercent(before)
@@ -36,14 +36,14 @@ func paceGC(headroom uint64) (stop func()) {
 }
 
 // followGC adjusts the pace after the next collection, which it detects by the cleanup of a dead object.
-func followGC(headroom uint64, ended <-chan struct{}) {
+func followGC(ended <-chan struct{}) {
 	type sentinel struct{ _ [16]byte }
 	runtime.AddCleanup(&sentinel{}, func(struct{}) {
 		select {
 		case <-ended:
 		default:
-			debug.SetGCPercent(gcPercent(liveHeap(), headroom))
-			followGC(headroom, ended)
+			debug.SetGCPercent(gcPercent(liveHeap(), Headroom))
+			followGC(ended)
 		}
 	}, struct{}{})
 }

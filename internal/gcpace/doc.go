@@ -1,0 +1,2 @@
+// Package gcpace keeps a busy program with a small heap from collecting garbage many times a second.
+package gcpace
