@@ -15,7 +15,7 @@ func TestLengthsHaveTwoDecimals(t *testing.T) {
 // Documents share outlines and compressors. Their bytes must not depend on what other documents left there.
 func TestDocumentsThatAreWrittenAtOnceDoNotMix(t *testing.T) {
 	fonts := ownFonts(t)
-	file := func(text string, bold bool) []byte {
+	file := func(fonts *Fonts, text string, bold bool) []byte {
 		d, style := New(fonts, 20), plain
 		style.Bold = bold
 		d.AddPage()
@@ -27,10 +27,12 @@ func TestDocumentsThatAreWrittenAtOnceDoNotMix(t *testing.T) {
 	for _, text := range []string{"Così fan tutte", "אבג tutte", "Đêm nhạc"} {
 		for _, bold := range []bool{false, true} {
 			outlines.Purge()
-			alone := file(text, bold)
+			alone := file(ownFonts(t), text, bold)
 			checks = append(checks, func() {
-				if !bytes.Equal(file(text, bold), alone) {
-					t.Errorf("%q has other bytes than alone", text)
+				for range 3 { // with what earlier documents have left
+					if !bytes.Equal(file(fonts, text, bold), alone) {
+						t.Errorf("%q has other bytes than alone", text)
+					}
 				}
 			})
 		}
