@@ -16,6 +16,7 @@ import (
 	"regexp"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -354,6 +355,7 @@ func TestABuyersEvening(t *testing.T) {
 		anna.t = t
 		anna.send("Return for a refund", url.Values{}).sees("Please select at least one")
 		var sending sync.WaitGroup
+		var taken atomic.Int32
 		form := url.Values{"ticket": anna.tickets()[:1]}
 		for range 4 { // somebody is impatient
 			sending.Go(func() {
@@ -361,7 +363,9 @@ func TestABuyersEvening(t *testing.T) {
 				const busyLimit = 20 * time.Second
 				began := time.Now()
 				got := anna.status(anna.http.PostForm(order+"/return", form))
-				if took := time.Since(began); got != http.StatusOK && (got != http.StatusConflict || took < busyLimit) {
+				if took := time.Since(began); got == http.StatusOK {
+					taken.Add(1)
+				} else if got != http.StatusConflict || took < busyLimit {
 					t.Errorf("status %d after %v", got, took)
 				}
 			})
@@ -372,6 +376,9 @@ func TestABuyersEvening(t *testing.T) {
 			t.Errorf("%d tickets are left", n)
 		}
 		s.mail(t, "anna@buyer.test", "Tickets returned: Opening night")
+		if money := s.bank.Books()[anna.cartID()]; taken.Load() == 0 || money.Refunded != 5000 {
+			t.Errorf("%d returns were taken, and the provider has %+v", taken.Load(), money)
+		}
 	})
 	t.Run("passes one on", func(t *testing.T) {
 		anna.t = t
