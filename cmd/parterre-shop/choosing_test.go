@@ -130,16 +130,29 @@ func TestABrowserFindsAllItsCartsAndKeepsItsNextPurchase(t *testing.T) {
 	anna.get(event).sees(first).sees(second)
 
 	// A tab that was open before holds other places for the purchase that has begun.
-	hold, err := s.core.Hold(t.Context(), shoptest.Event, client.HoldRequest{
-		Buyer: id, Selection: client.Selection{Seats: []string{"A-30-1"}},
-	})
-	if err != nil {
+	sendStale := func(seat, shown string) {
+		t.Helper()
+		hold, err := s.core.Hold(t.Context(), shoptest.Event, client.HoldRequest{
+			Buyer: id, Selection: client.Selection{Seats: []string{seat}},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		tab := stale
+		tab.send("quantity", url.Values{"hold": {hold.Hold}}).sees(shown)
+		hold, err = s.core.GetHold(t.Context(), shoptest.Event, hold.Hold, client.Strong())
+		if err == nil && hold.State == "held" {
+			t.Errorf("%s stays held, and no cart shows it", seat)
+		}
+	}
+	sendStale("A-30-1", "Your places")
+
+	// A purchase that has failed with a payment cannot begin again, so it takes no other places either.
+	const fail = `update purchases set step = 'failed', due = null, reason = 'not_paid', payment = 'cs_1' where purchase = $1`
+	if _, err := s.openBooks(t).Exec(fail, id); err != nil {
 		t.Fatal(err)
 	}
-	stale.send("quantity", url.Values{"hold": {hold.Hold}}).sees("Your places")
-	if hold, err = s.core.GetHold(t.Context(), shoptest.Event, hold.Hold); err == nil && hold.State == "held" {
-		t.Error("places stay held that no cart shows")
-	}
+	sendStale("A-29-1", "reservation expired")
 }
 
 func TestTheCartKeepsWhatWasTyped(t *testing.T) {

@@ -55,7 +55,7 @@ func TestAPurchaseMakesOneCallOfEachKind(t *testing.T) {
 
 // The counts are those of the whole process, so this test does not run beside others.
 func TestAPurchaseHasFewStatementsAndTransactions(t *testing.T) {
-	const mostStatements, mostTransactions = 36, 9
+	const mostStatements, mostTransactions = 30, 9
 	w, ctx := newWorldAt(t, shoptest.StartSecondNode(t)), t.Context()
 	c := &counter{w, w.shop(t, http.DefaultTransport), t, "p1"}
 	statements, transactions := sqlcount.Statements.Load(), sqlcount.Transactions.Load()
