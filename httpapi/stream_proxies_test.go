@@ -78,6 +78,8 @@ func TestProxyHAProxyAsDocumented(t *testing.T) {
 	h := newHarness(t, 1, withoutAccessControl)
 	h.opening("opening")
 	h.behind(`defaults
+  log stderr format raw local0
+  option httplog
   timeout connect 5s
   timeout client 50s
   timeout server 50s

@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"bufio"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -68,7 +69,10 @@ func (h *harness) stream(node int, http2 bool, headers ...string) *talk {
 		name, value, _ := strings.Cut(header, ": ")
 		r.Header.Set(name, value)
 	}
+	// If the connection breaks, RoundTrip returns only after the body has ended.
+	keepBody := context.AfterFunc(h.ctx(), func() { _ = send.Close() })
 	answer, err := transport.RoundTrip(r)
+	keepBody()
 	h.ok(err)
 	k := &talk{h: h, send: send, answer: answer, lines: bufio.NewReader(answer.Body)}
 	h.t.Cleanup(func() { _ = send.Close(); _ = answer.Body.Close() })
