@@ -158,15 +158,16 @@ func (s *Sale) writeNameWords(tx *sql.Tx, purchase, name string) error {
 }
 
 func (s *Sale) addNameWords(tx *sql.Tx, purchase, name string) error {
-	rows, values := []string{}, []any{purchase}
-	for _, key := range s.indexKeys(formsOf(name)) {
-		values = append(values, key)
-		rows = append(rows, fmt.Sprintf("($%d, $1)", len(values)))
-	}
-	if len(rows) == 0 {
+	keys := s.indexKeys(formsOf(name))
+	if len(keys) == 0 {
 		return nil
 	}
-	_, err := tx.Exec(`insert into name_words (word, purchase) values `+strings.Join(rows, ", "), values...)
+	insert, values := `insert into name_words (word, purchase) values ($2, $1)`, []any{purchase, keys[0]}
+	for _, key := range keys[1:] {
+		values = append(values, key)
+		insert += fmt.Sprintf(", ($%d, $1)", len(values))
+	}
+	_, err := tx.Exec(insert, values...)
 	return err
 }
 

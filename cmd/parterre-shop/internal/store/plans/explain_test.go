@@ -49,7 +49,7 @@ func sqlitePlanner(t *testing.T, s *store.Store) planner {
 	views := strings.Join(texts(t, s, `select sql from sqlite_schema where type = 'view'`), " ")
 	aliases := regexp.MustCompile(`\b(` + strings.Join(tables, "|") + `) (?:as )?(\w+)`)
 	return func(statement string) (scans []scan, err error) {
-		subqueries := map[string]bool{"CONSTANT": true}
+		subqueries := map[string]bool{}
 		for row := range s.Rows(t.Context(), `explain query plan `+statement, nulls(statement)...) {
 			var line string
 			if err := row(new(int), new(int), new(int), &line); err != nil {
@@ -59,7 +59,8 @@ func sqlitePlanner(t *testing.T, s *store.Store) planner {
 				subqueries[name] = true
 			}
 			step := sqliteStep.FindStringSubmatch(line)
-			if step == nil || subqueries[step[1]] || sqliteByKey.MatchString(line) {
+			isOfValues := line == "SCAN CONSTANT ROW" || strings.HasSuffix(line, "-ROW VALUES CLAUSE")
+			if step == nil || isOfValues || subqueries[step[1]] || sqliteByKey.MatchString(line) {
 				continue
 			}
 			found := scan{step[1], step[2]}
