@@ -3,7 +3,8 @@
 // Data flow: a text is split by direction, script and font (text.go, direction.go, fonts.go), shaped by
 // go-text/typesetting, and broken into lines. The outlines of the glyphs that were used, and no others, become Type 3
 // fonts of the file (glyphs.go), whichever format their font has. The text can be searched and copied. All
-// documents share a cache of at most [mostOutlines] compressed outlines.
+// documents share a cache of at most [mostOutlines] compressed outlines. Documents with the same [Fonts] also reuse
+// typeset lines, for [longestUse] at most.
 //
 // Fonts are tried in this order: Go's own, which is part of the program; the organiser's folder; the system's folders.
 // The folders are read once, when the first character appears that Go's font lacks.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"sync"
 	"testing"
+	"time"
 )
 
 func TestLengthsHaveTwoDecimals(t *testing.T) {
@@ -41,6 +42,34 @@ func TestDocumentsThatAreWrittenAtOnceDoNotMix(t *testing.T) {
 		writing.Go(check)
 	}
 	writing.Wait()
+}
+
+func TestTypesetLinesStayWithTheirFontsAndNotForLong(t *testing.T) {
+	write := func(fonts *Fonts) (*typesetter, []byte) {
+		d := New(fonts, 20)
+		setter := d.setter
+		d.AddPage()
+		d.Write("אבג", plain)
+		return setter, d.Bytes()
+	}
+	fonts := ownFonts(t)
+	last, file := write(fonts)
+	if _, other := write(&Fonts{}); bytes.Equal(file, other) {
+		t.Error("a document got the letters of other fonts")
+	}
+	for tries := 0; ; tries++ { // a pool may drop what it gets
+		before := last
+		if last, _ = write(fonts); last == before {
+			break
+		}
+		if tries == 100 {
+			t.Fatal("no typesetter is used again")
+		}
+	}
+	last.made = time.Now().Add(-longestUse)
+	if next, _ := write(fonts); next == last {
+		t.Error("an old typesetter still has its texts")
+	}
 }
 
 func TestARepeatedTextFollowsEachStyle(t *testing.T) {

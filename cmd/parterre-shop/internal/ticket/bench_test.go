@@ -40,7 +40,7 @@ func BenchmarkPNG(b *testing.B) {
 	}
 }
 
-// BenchmarkPDF prints three tickets whose codes were drawn before.
+// BenchmarkPDF prints three tickets whose codes and texts were drawn before.
 func BenchmarkPDF(b *testing.B) {
 	codes := newCodes(3)
 	b.ReportAllocs()
