@@ -8,9 +8,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/internal/gcpace"
 )
 
-func main() { cli.Main(newRoot) }
+func main() {
+	gcpace.Start()
+	cli.Main(newRoot)
+}
 
 func newRoot(std cli.Streams) *cobra.Command {
 	root := &cobra.Command{Use: "parterre-shop", Short: "A shop for tickets, in front of a Parterre cluster"}

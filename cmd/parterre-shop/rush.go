@@ -17,7 +17,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/benchmark"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
-	"github.com/parterre/parterre/internal/gcpace"
 )
 
 // rushed is a benchmark of the whole system. Buyers, payment provider and mail server run in this process, so that they
@@ -68,7 +67,6 @@ func newRush(std cli.Streams) *cobra.Command {
 			"Linux. Exit code 1: a buyer got no tickets, or money, tickets and mails do not agree.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			defer gcpace.Start()() // the buyers share the cores with the shop
 			if cmd.Flags().Changed("purchases") && cmd.Flags().Changed("minutes") {
 				return errors.New("give --purchases or --minutes, not both")
 			}

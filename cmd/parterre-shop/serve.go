@@ -19,7 +19,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/gcpace"
 )
 
 // Secrets come from the environment: a command line shows them to everybody on the machine.
@@ -76,7 +75,6 @@ func newServe(std cli.Streams) *cobra.Command {
 			"With --shops it serves several. Each file there has these flags and variables of a shop, as name: City Theatre.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			defer gcpace.Start()()
 			s.exporter = &exporter{}
 			var err error
 			count, moreMail := s.countShops(directory)

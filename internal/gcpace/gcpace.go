@@ -9,7 +9,7 @@ import (
 
 // Headroom is the minimum allocation between two garbage collections. By default Go collects when the heap has
 // doubled, so a program with a heap of a few megabytes would collect many times a second under load. The headroom
-// costs at most this much memory, and a larger heap keeps Go's default pace. More headroom does not help: touching
+// costs about this much memory, and a larger heap keeps Go's default pace. More headroom does not help: touching
 // fresh memory costs more than reusing collected memory.
 const Headroom = 64 << 20
 

@@ -33,6 +33,9 @@ func TestThePaceFollowsTheLiveHeap(t *testing.T) {
 		debug.SetGCPercent(p)
 		return p
 	}
+	if got := pace(); got <= 400 {
+		t.Errorf("%d %% with a small heap", got)
+	}
 	ballast := make([]byte, 48<<20)
 	for deadline := time.Now().Add(time.Minute); pace() > 140; time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(deadline) {
