@@ -70,7 +70,7 @@ func (h *harness) stream(node int, http2 bool, headers ...string) *talk {
 		r.Header.Set(name, value)
 	}
 	// If the connection breaks, RoundTrip returns only after the body has ended.
-	keepBody := context.AfterFunc(h.ctx(), func() { _ = send.Close() })
+	keepBody := context.AfterFunc(h.ctx(), func() { _ = send.CloseWithError(errors.New("no header in time")) })
 	answer, err := transport.RoundTrip(r)
 	keepBody()
 	h.ok(err)

@@ -141,8 +141,8 @@ func TestABrowserFindsAllItsCartsAndKeepsItsNextPurchase(t *testing.T) {
 		tab := stale
 		tab.send("quantity", url.Values{"hold": {hold.Hold}}).sees(shown)
 		hold, err = s.core.GetHold(t.Context(), shoptest.Event, hold.Hold, client.Strong())
-		if err == nil && hold.State == "held" {
-			t.Errorf("%s stays held, and no cart shows it", seat)
+		if client.CodeOf(err) != client.CodeUnknownHold && (err != nil || hold.State == "held") {
+			t.Errorf("%s stays held, and no cart shows it: %v", seat, err)
 		}
 	}
 	sendStale("A-30-1", "Your places")

@@ -183,8 +183,10 @@ func TestALateBuyerJoinsTheLineAndPaysForNoCancelledEvent(t *testing.T) {
 		t.Errorf("%s for %s after %d pages", p.Step, c.wait(), c.calls(openRoute))
 	}
 	w.setState(t, "cancelled")
-	for isSeen := false; !isSeen; { // a node repeats its answer to a plain read for a moment
-		event, err := shop.Core.Event(ctx, shoptest.Event)
+	limited, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	for isSeen := false; !isSeen; time.Sleep(time.Millisecond) { // a node repeats its answer to a read for a moment
+		event, err := shop.Core.Event(limited, shoptest.Event)
 		c.must(err)
 		isSeen = event.State == "cancelled"
 	}
