@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"os"
@@ -57,8 +58,11 @@ func isRefusedKey(err error) bool {
 	return errors.As(err, &p) && (p.Status == 401 || p.Status == 403)
 }
 
-// withKeyAdvice adds the roles that a command needs to an error about its API key.
-func withKeyAdvice(err error, roles string) error {
+// withAccessAdvice adds what to do to an error about the nodes' certificates or the API key, which needs some roles.
+func withAccessAdvice(err error, roles string) error {
+	if errors.As(err, new(x509.UnknownAuthorityError)) {
+		return fmt.Errorf("%w\nName the authority that signed the nodes' certificates with --ca", err)
+	}
 	if !isRefusedKey(err) {
 		return err
 	}

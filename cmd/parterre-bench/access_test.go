@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/pem"
+	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
@@ -46,6 +47,15 @@ func makeKey(t *testing.T, endpoints []string, with, name string, roles ...strin
 		t.Fatal(err)
 	}
 	return key.Secret
+}
+
+func TestAnUnknownAuthorityIsAnsweredWithItsFlag(t *testing.T) {
+	server := httptest.NewTLSServer(http.NotFoundHandler())
+	defer server.Close()
+	code, _, errs := call(t, "replay", "--trace", smallTrace(t, "--minutes", "0.2"), "--endpoints", server.URL)
+	if code != cli.ExitFailure || !strings.Contains(errs, "certificates with --ca") {
+		t.Errorf("exit code %d\n%s", code, errs)
+	}
 }
 
 func TestReplayAndCheckUseAClusterWithKeysAndTLS(t *testing.T) {

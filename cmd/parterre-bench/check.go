@@ -71,7 +71,7 @@ func runCheck(ctx context.Context, c *checkConfig, std cli.Streams) (err error) 
 	}
 	result, err := check.Run(ctx, c.input, c.options)
 	if err != nil {
-		return cli.Fail(cli.ExitFailure, withKeyAdvice(err, "seller and operator"))
+		return cli.Fail(cli.ExitFailure, withAccessAdvice(err, "seller and operator"))
 	}
 	if c.output == "json" {
 		encoder := json.NewEncoder(std.Out)
