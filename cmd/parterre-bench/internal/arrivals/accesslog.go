@@ -5,8 +5,8 @@ import (
 	"bytes"
 )
 
-// readAccessLog counts the lines of a log in the common or combined format. It needs only their time, so fields may be
-// added before and after it.
+// readAccessLog counts the lines of a log in the common, the combined or HAProxy's format. It needs only their time, so
+// fields may be added before and after it.
 func (t *tally) readAccessLog(text *bufio.Reader) error {
 	t.format = "access log, one arrival for each request"
 	return eachLine(text, func(number int, line []byte) error {
@@ -22,16 +22,20 @@ func (t *tally) readAccessLog(text *bufio.Reader) error {
 	})
 }
 
-// logTime returns the first text in brackets that has the shape of Apache's %t and nginx's $time_local, or nil.
+// logTime returns the first text in brackets that has the shape of Apache's %t, nginx's $time_local or HAProxy's %tr,
+// or nil.
 func logTime(text []byte) []byte {
-	const n = len(logLayout)
+	const short, long = len(haproxyLayout), len(logLayout)
 	for {
 		_, text, _ = bytes.Cut(text, []byte("["))
 		switch {
-		case len(text) <= n:
+		case len(text) <= short:
 			return nil
-		case text[n] == ']' && text[2] == '/' && text[6] == '/' && text[11] == ':':
-			return text[:n]
+		case text[2] != '/' || text[6] != '/' || text[11] != ':':
+		case text[short] == ']':
+			return text[:short]
+		case len(text) > long && text[long] == ']':
+			return text[:long]
 		}
 	}
 }

@@ -14,7 +14,11 @@ import (
 // asWritten is the zone of times without an offset, if the user names none. Its clocks are never changed.
 var asWritten = time.FixedZone("as written", 0)
 
-const logLayout = "02/Jan/2006:15:04:05 -0700"
+// The times of access logs. HAProxy writes the local time, without a zone.
+const (
+	logLayout     = "02/Jan/2006:15:04:05 -0700"
+	haproxyLayout = "02/Jan/2006:15:04:05.000"
+)
 
 // yearLast matches a day in digits whose year comes last, and the rest of the text.
 var yearLast = regexp.MustCompile(`^(\d\d?)([-/.])(\d\d?)[-/.](\d{4}|\d\d)([ ,T].*)?$`)
@@ -27,6 +31,9 @@ func readTime(text, dates string, zone *time.Location) (typed.Moment, error) {
 	}
 	if at, err := time.Parse(logLayout, text); err == nil {
 		return typed.Moment{Time: at}, nil
+	}
+	if at, err := time.Parse(haproxyLayout, text); err == nil {
+		text = at.Format(time.DateTime)
 	}
 	if p := yearLast.FindStringSubmatch(text); p != nil {
 		day, month, year := number(p[1]), number(p[3]), number(p[4])

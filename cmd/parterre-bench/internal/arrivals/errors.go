@@ -2,8 +2,8 @@ package arrivals
 
 import "errors"
 
-const whatWouldDo = "give an access log of Apache or nginx, a CSV file of orders or with the columns time and " +
-	"requests, JMeter's JTL, or the file of k6 run --out json=FILE"
+const whatWouldDo = "give an access log of Apache, nginx or HAProxy, a CSV file of orders or with the columns time " +
+	"and requests, JMeter's JTL, or the file of k6 run --out json=FILE"
 
 const nameTheCount = "give --arrivals-count with the heading or number of the column that counts arrivals, or " +
 	"--arrivals-count " + NoCount + " if each row is one arrival"

@@ -56,6 +56,9 @@ var samples = map[string]string{
 
 	"access log": written(`shop:443 [2001:db8::1] - ann [@] "GET /?a[]=1 HTTP/2.0" 200 5 "-" "Bot [x]"`, logLayout),
 
+	"each request\n6 arrivals from 2027-03-01T10:00:00 to ": written(`lb haproxy[812]: 192.0.2.1:51234 [@] tickets `+
+		`shops/s1 0/0/1/2/3 200 2326 - - ---- 1/1/0/0/0 0/0 "GET /seats HTTP/1.1"`, haproxyLayout),
+
 	`CSV, time in column "time", counts in column "requests"`: counts,
 	`time in column "Unix", counts in column "Hits"`:          "Unix;Hits\n1803891600;1\n1803891601;3\n1803891603;2\n",
 	`time in column "Zeit", one arrival for each row`:         "Zeit\n" + written("@", "02.01.06 15:04:05"),
