@@ -74,6 +74,9 @@ func findColumns(head []byte, o Options) (*columns, error) {
 			c.separator, c.sample, most = separator, sample, cells
 		}
 	}
+	if most == 0 && !bytes.ContainsAny(bytes.TrimSpace(head), "\r\n") {
+		return nil, errOneLine
+	}
 	if most == 0 {
 		return nil, errNoTimes
 	}

@@ -50,8 +50,12 @@ func (t *tally) curve() (*trace.Curve, []string, error) {
 		}
 	}
 	if inside < 2 || slices.Max(weights) == 0 {
-		return nil, nil, fmt.Errorf("too few arrive from %s on to make a curve: %s. Correct a stray date, or %s",
-			t.show(begin), t.span(), t.proposal(times, step))
+		suspect := "a stray date"
+		if t.From != "" {
+			suspect = "--arrivals-from"
+		}
+		return nil, nil, fmt.Errorf("too few arrive from %s on to make a curve: %s. Correct %s, or %s",
+			t.show(begin), t.span(), suspect, t.proposal(times, step))
 	}
 	c := &trace.Curve{Seconds: float64(length), Weights: weights}
 	return c, t.report(c, begin), nil

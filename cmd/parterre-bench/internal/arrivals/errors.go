@@ -18,6 +18,7 @@ var (
 	errHAR     = errors.New("a HAR file holds the visit of one browser, and not the arrivals of many: " + whatWouldDo)
 	errJSON    = errors.New("the file is JSON, but does not have one of k6's points on each line: " + whatWouldDo)
 	errXML     = errors.New("the file is XML or HTML, but does not have JMeter's <testResults>: " + whatWouldDo)
+	errOneLine = errors.New("the file has only one line, such as headings without rows: " + whatWouldDo)
 	errNoTimes = errors.New("the file has no column with a day and a time (a spreadsheet's 46447.4 or 1.8E+12 " +
 		"is none): " + whatWouldDo)
 	errHiddenCounts = errors.New("the file looks like a table of counts, since its rows come at even distances: " +

@@ -256,6 +256,8 @@ func TestAFileThatIsNoCurveIsRefusedWithWhatWouldDo(t *testing.T) {
 		{strayDate, secondCounts, "from 1970-01-01T00:00:00 (line 1) to 2027-03-01T10:01:00 (line 3), too long"},
 		{strayDate, Options{Duration: time.Hour, Count: "2"}, "--arrivals-from 2027-03-01T10:00:00 --duration 40m"},
 		{strayDate, Options{From: "2028-01-01 10:00", Count: "2"}, "too few arrive from 2028-01-01T10:00:00 on"},
+		{"time,requests\r\n", Options{}, "headings without rows"},
+		{counts, Options{From: "2027-03-01 09:00", Duration: 40 * time.Minute}, "Correct --arrivals-from, or choose"},
 		{counts, Options{From: "soon"}, `--arrivals-from: "soon" is not a day`},
 		{counts, Options{From: "2027-03-01T10:00:00Z"}, "the file's times have none"},
 		{twoOffsets, Options{From: "2027-03-28 01:59", Count: "2"}, "the file's times have several"},
