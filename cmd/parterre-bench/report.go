@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -67,6 +68,10 @@ func readRuns(files []string) ([]*report.Run, error) {
 	runs := make([]*report.Run, len(files))
 	for i, name := range files {
 		run, err := report.ReadFile(name)
+		if errors.As(err, new(*json.SyntaxError)) {
+			err = fmt.Errorf("%s is not JSON, or is cut off: give the %s that --report wrote, or the output of "+
+				"-o json. A history is for parterre-bench check", name, report.RunFile)
+		}
 		if err != nil {
 			return nil, cli.Fail(cli.ExitFailure, err)
 		}

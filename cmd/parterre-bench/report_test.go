@@ -59,6 +59,13 @@ func TestBenchReportMakesOnePageOfSeveralRuns(t *testing.T) {
 	}
 }
 
+func TestDiffSaysWhichFilesItTakes(t *testing.T) {
+	code, _, errs := call(t, "diff", saved(t, &report.Run{}), file(t, "PHST"))
+	if code != cli.ExitFailure || !strings.Contains(errs, "give the run.json that --report wrote") {
+		t.Errorf("exit code %d: %s", code, errs)
+	}
+}
+
 func TestBenchReportTellsMistakesFromFailures(t *testing.T) {
 	good := saved(t, &report.Run{})
 	for _, test := range []struct {
