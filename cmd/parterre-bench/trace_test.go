@@ -59,6 +59,9 @@ func TestBenchTraceShowSummarizesATrace(t *testing.T) {
 			t.Errorf("exit code %d, %q is missing in:\n%s%s", code, want, out, errs)
 		}
 	}
+	if !strings.Contains(out, "shoppers (with scrapers) from") {
+		t.Errorf("the number of shoppers does not say whom it counts:\n%s", out)
+	}
 	var shown struct {
 		Tally struct{ Records, Shoppers int }
 		Head  []struct{ Action string }

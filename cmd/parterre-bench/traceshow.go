@@ -102,7 +102,11 @@ func writeTraceText(out io.Writer, r *trace.Reader, t *trace.Tally, first []json
 	if !t.Whole {
 		end = "CUT OFF: its end is missing"
 	}
-	fmt.Fprintf(out, "%d records of %d shoppers from %s to %s, %d dropped, %s\n\n", t.Records, t.Shoppers,
+	who := "shoppers"
+	if h.Made == trace.Generated && t.Bots > 0 {
+		who = "shoppers (with scrapers)"
+	}
+	fmt.Fprintf(out, "%d records of %d %s from %s to %s, %d dropped, %s\n\n", t.Records, t.Shoppers, who,
 		time.Duration(t.FirstTime)*time.Microsecond, time.Duration(t.LastTime)*time.Microsecond, t.Dropped, end)
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	writeCounts(table, t.Actions, t.Records)
