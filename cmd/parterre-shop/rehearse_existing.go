@@ -42,6 +42,8 @@ func (r *rehearsed) playInExisting(ctx context.Context, _ string) error {
 	}
 	r.events, r.url, r.paymentHost = []*replay.Event{event}, strings.TrimRight(r.existing, "/"), r.at(paymentPort)
 	r.bank.Webhook = r.url + "/webhooks/payment"
+	fmt.Fprintf(r.std.Out, "The rehearsal's payment provider is http://%s, and its mail server %s.\n", r.paymentHost,
+		r.mailServer)
 	places, err := replay.CountPlaces(ctx, r.core, r.events)
 	if err != nil {
 		return err
@@ -62,12 +64,16 @@ func (r *rehearsed) playInExisting(ctx context.Context, _ string) error {
 // tryShop makes one purchase, and returns an error unless it has reached the rehearsal's provider, cluster and mailbox.
 func (r *rehearsed) tryShop(ctx context.Context, event string) (err error) {
 	fmt.Fprintln(r.std.Out, "One buyer tries the shop.")
-	if r.trial, err = replay.Try(ctx, r.options()); err != nil {
+	if r.trial, err = replay.Try(ctx, r.options(), r.limits); err != nil {
 		return err
 	}
 	if r.trial.Sold() == 0 {
 		if met := r.trial.Errors(); len(met) > 0 {
 			fmt.Fprintln(r.std.Out, "The buyer met errors:", strings.Join(met, "; "))
+		}
+		if r.trial.CouldNotPay() && len(r.bank.Calls()) == 0 {
+			return fmt.Errorf("the shop has not called the payment provider at %s, so the rehearsal ends: check that "+
+				"the shop runs with --stripe http://%[1]s, or give the --port that fits its --stripe", r.paymentHost)
 		}
 		return fmt.Errorf("the first buyer got no ticket, so the rehearsal ends: put %s on sale, and start the shop "+
 			"with --url %s --stripe http://%s", event, r.url, r.paymentHost)

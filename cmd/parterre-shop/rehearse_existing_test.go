@@ -62,10 +62,14 @@ func TestARehearsalPaysWithNoOtherProvider(t *testing.T) {
 	own := fake.New()
 	server := httptest.NewServer(own)
 	defer server.Close()
-	r, _ := rehearsalIn(t, s, server.URL)
+	r, said := rehearsalIn(t, s, server.URL)
 	r.bank = own
-	if err := r.playInExisting(t.Context(), ""); err == nil || !strings.Contains(err.Error(), "--stripe "+server.URL) {
+	err := r.playInExisting(t.Context(), "")
+	if err == nil || !strings.Contains(err.Error(), "the shop runs with --stripe "+server.URL) {
 		t.Errorf("the rehearsal did not end at its first buyer: %v", err)
+	}
+	if !strings.Contains(said.String(), "payment provider is "+server.URL) {
+		t.Errorf("the provider's address is missing: %s", said)
 	}
 	books := s.bank.Books()
 	for purchase, money := range books {

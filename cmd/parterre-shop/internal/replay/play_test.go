@@ -78,6 +78,34 @@ func TestAVisitorWhoIsNotLetInCountsOnceAndLeaves(t *testing.T) {
 	})
 }
 
+// endlessCart is a shop that gives everybody a cart, and never the payment page.
+type endlessCart struct{}
+
+func (endlessCart) RoundTrip(r *http.Request) (*http.Response, error) {
+	body := io.NopCloser(strings.NewReader(`<body data-refresh="5"><form action="/o/1/checkout">`))
+	return &http.Response{StatusCode: http.StatusOK, Body: body, Request: r}, nil
+}
+
+func inEndlessCart(t *testing.T) *player {
+	t.Helper()
+	o := &Options{Events: []*Event{{Name: "gala", holdTTL: time.Hour}}, Speed: 1, Shop: "http://shop.test"}
+	p, err := newPlayer(t.Context(), o, endlessCart{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
+func TestTheTrialBuyerSoonGivesUpOnThePaymentPage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := inEndlessCart(t)
+		p.playTrial(DefaultBudgets())
+		if took := time.Since(p.began); took > 20*time.Second || !p.CouldNotPay() {
+			t.Errorf("after %s, %s", took, p.People())
+		}
+	})
+}
+
 // brokenProxy answers every request with 502.
 type brokenProxy struct{}
 
