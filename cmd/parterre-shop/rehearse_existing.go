@@ -53,7 +53,8 @@ func (r *rehearsed) playInExisting(ctx context.Context, _ string) error {
 			places.Sold)
 	}
 	if _, err := replay.Compare(ctx, r.core, r.bank, event.Name); err != nil {
-		return fmt.Errorf("the event's orders cannot be read: %w", err)
+		return fmt.Errorf("the event's orders cannot be read (--shop needs a key with the role box_office, which "+
+			"includes seller): %w", err)
 	}
 	if err := r.tryShop(ctx, event.Name); err != nil {
 		return err
