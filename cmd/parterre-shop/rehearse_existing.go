@@ -49,8 +49,8 @@ func (r *rehearsed) playInExisting(ctx context.Context, _ string) error {
 		return err
 	}
 	if places.Sold > 0 {
-		return fmt.Errorf("%s has sold %d places, so it may be real: make a new event for each rehearsal", event.Name,
-			places.Sold)
+		return fmt.Errorf("%s has sold %s, so it may be real: make a new event for each rehearsal", event.Name,
+			replay.Plural(places.Sold, "place", "places"))
 	}
 	if _, err := replay.Compare(ctx, r.core, r.bank, event.Name); err != nil {
 		return fmt.Errorf("the event's orders cannot be read (--shop needs a key with the role box_office, which "+

@@ -44,7 +44,7 @@ func TestARehearsalSellsAnUnsoldEventInAShopThatExists(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Log(said)
-	for _, want := range []string{"agree, purchase by purchase", "gates are NOT rehearsed", "places were sold"} {
+	for _, want := range []string{"agree, purchase by purchase", "gates are NOT rehearsed", "Sold: "} {
 		if !strings.Contains(said.String(), want) {
 			t.Errorf("the report does not say %q", want)
 		}

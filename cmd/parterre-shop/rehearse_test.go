@@ -95,7 +95,8 @@ func TestAnEveningIsRehearsed(t *testing.T) {
 	}
 	t.Log(said.String())
 	for _, want := range []string{
-		"waiting-room", "mail", "scan", "agree, purchase by purchase", "3 phones let ", " of 90 places were sold",
+		"waiting-room", "mail", "scan", "agree, purchase by purchase", "3 phones let ", " of 90 places, in ",
+		"the provider took CHF ",
 	} {
 		if !strings.Contains(said.String(), want) {
 			t.Errorf("the report does not say %q", want)

@@ -171,8 +171,8 @@ func (r *replayed) compare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(r.std.Out, "\n%d places sold; the provider took %d and gave back %d, in minor units.\n", totals.Places,
-		totals.Captured, totals.Refunded)
+	fmt.Fprintf(r.std.Out, "\n%s sold; the provider took %s and gave back %s.\n",
+		replay.Plural(totals.Places, "place", "places"), totals.Money(totals.Captured), totals.Money(totals.Refunded))
 	if len(totals.Differences) > 0 {
 		return fmt.Errorf("money and tickets do not agree:\n%s", strings.Join(totals.Differences, "\n"))
 	}

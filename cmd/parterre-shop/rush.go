@@ -158,7 +158,9 @@ func (r *rushed) rush(ctx context.Context) error {
 // measure warms the shop up, and fills the report with the purchases after that, and with the waiting room.
 func (r *rushed) measure(ctx context.Context) error {
 	buyers := replay.Buyers{Count: r.warmUp, AtOnce: r.buyers, PerEvent: r.buyersPerDate()}
-	fmt.Fprintf(r.std.Err, "%d purchases warm the shop up.\n", r.warmUp)
+	if r.warmUp > 0 {
+		fmt.Fprintln(r.std.Err, replay.Plural(r.warmUp, "purchase warms", "purchases warm"), "the shop up.")
+	}
 	if _, err := r.buy(ctx, buyers); err != nil {
 		return err
 	}

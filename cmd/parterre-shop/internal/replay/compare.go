@@ -3,9 +3,12 @@ package replay
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -13,6 +16,21 @@ import (
 type Totals struct {
 	Places, Captured, Refunded int64
 	Differences                []string // each about one purchase
+
+	currencies []string // of the orders
+}
+
+// Money writes one of the totals' amounts, in the orders' currency if they have only one.
+func (t *Totals) Money(amount int64) string {
+	switch {
+	case amount == 0:
+		return "nothing"
+	case len(t.currencies) == 0:
+		return fmt.Sprintf("%d minor units", amount)
+	case len(t.currencies) == 1:
+		return t.currencies[0] + " " + words.Decimal(amount, t.currencies[0])
+	}
+	return fmt.Sprintf("%d minor units of %s", amount, strings.Join(t.currencies, " and "))
 }
 
 // Compare compares the core's orders with the provider's payments, purchase by purchase.
@@ -33,6 +51,9 @@ func CompareOwing(
 				return nil, err
 			}
 			orders[o.Reference] += o.Total // the new owner of passed-on tickets has an order with the payer's reference
+			if o.Total != 0 && !slices.Contains(t.currencies, o.Currency) {
+				t.currencies = append(t.currencies, o.Currency)
+			}
 			for i := range o.Places {
 				t.Places += int64(max(o.Places[i].Quantity, 1))
 			}

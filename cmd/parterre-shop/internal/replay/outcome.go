@@ -15,6 +15,9 @@ const (
 	left       = "did not buy"
 )
 
+// singular returns an outcome as it is said of one person.
+func singular(outcome string) string { return strings.Replace(outcome, "were ", "was ", 1) }
+
 // note replaces a person's outcome. A person who has tickets keeps that outcome, and a bot has none.
 func (s *shopper) note(b *browser, outcome string) {
 	if b.bot || s.outcome == sold {
@@ -46,8 +49,8 @@ func (r *Result) People() string {
 	var parts []string
 	for _, outcome := range []string{sold, turnedAway, refused, late, declined, left} {
 		if n := r.outcomes[outcome]; n > 0 || outcome == sold {
-			parts = append(parts, fmt.Sprint(n, " ", outcome))
+			parts = append(parts, Plural(n, singular(outcome), outcome))
 		}
 	}
-	return fmt.Sprintf("%d people came: %s", r.came(), strings.Join(parts, ", "))
+	return fmt.Sprintf("%s came: %s", Plural(r.came(), "person", "people"), strings.Join(parts, ", "))
 }

@@ -63,7 +63,7 @@ func TestAVisitorWhoIsNotLetInCountsOnceAndLeaves(t *testing.T) {
 		r, progress, took := playBehind(t, 24*time.Hour, record(0, trace.Look, trace.Always),
 			record(time.Minute, trace.Hold, trace.Always), record(2*time.Minute, trace.Hold, trace.IfEmptyHanded),
 			record(3*time.Minute, trace.Confirm, trace.IfHeld))
-		if want := "1 people came: 0 had tickets, 1 were not let in"; r.People() != want {
+		if want := "1 person came: 0 had tickets, 1 was not let in"; r.People() != want {
 			t.Errorf("%q, want %q", r.People(), want)
 		}
 		if n := r.steps[waitingRoom].TotalCount(); n != 1 {
@@ -72,7 +72,7 @@ func TestAVisitorWhoIsNotLetInCountsOnceAndLeaves(t *testing.T) {
 		if took > 3*time.Minute+lastWait+10*time.Second {
 			t.Errorf("the replay went on until %s", took)
 		}
-		if !strings.HasPrefix(progress, "15s: 1 people have come, 1 wait in line, 0 have tickets\n30s: ") {
+		if !strings.HasPrefix(progress, "15s: 1 person has come, 1 waits in line, 0 have tickets\n30s: ") {
 			t.Errorf("progress: %q", progress)
 		}
 	})

@@ -36,6 +36,7 @@ func (p *player) showProgress() (stop func()) {
 func (p *player) progress() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return fmt.Sprintf("%s: %d people have come, %d wait in line, %d have tickets",
-		time.Since(p.began).Round(time.Second), p.came(), p.inLine.Load(), p.outcomes[sold])
+	return fmt.Sprintf("%s: %s come, %s in line, %s tickets", time.Since(p.began).Round(time.Second),
+		Plural(p.came(), "person has", "people have"), Plural(p.inLine.Load(), "waits", "wait"),
+		Plural(p.outcomes[sold], "has", "have"))
 }

@@ -27,10 +27,11 @@ func CountPlaces(ctx context.Context, core *client.Client, events []*Event) (all
 // The verdict is an error if there were problems, or if nobody bought. It names what was not rehearsed.
 func (r *Result) Verdict(places client.Counts, problems []string, hadGates bool) (string, error) {
 	unsold := places.Free + places.Held
-	text := fmt.Sprintf("%d of %d places were sold, in %d purchases.\n", places.Sold, places.Sold+unsold, r.Sold())
+	text := fmt.Sprintf("Sold: %d of %s, in %s.\n", places.Sold, Plural(places.Sold+unsold, "place", "places"),
+		Plural(r.Sold(), "purchase", "purchases"))
 	if unsold > 0 {
-		text += fmt.Sprintf("%d places are free, and %d still held by people or bots.\n%s\n", places.Free, places.Held,
-			r.whyNoMore())
+		text += fmt.Sprintf("%s free, and %d still held by people or bots.\n%s\n",
+			Plural(places.Free, "place is", "places are"), places.Held, r.whyNoMore())
 	}
 	switch {
 	case len(problems) > 0:
@@ -40,7 +41,7 @@ func (r *Result) Verdict(places client.Counts, problems []string, hadGates bool)
 	case unsold == 0 && hadGates:
 		return text + "Nothing would have broken.\n", nil
 	}
-	text += fmt.Sprintf("Nothing would have broken in the sale of these %d places.", places.Sold)
+	text += fmt.Sprintf("Nothing would have broken in the sale of %s.", Plural(places.Sold, "place", "places"))
 	if unsold > 0 {
 		text += fmt.Sprintf(" The sale of the other %d was not rehearsed.", unsold)
 	}
@@ -60,7 +61,8 @@ func (r *Result) whyNoMore() string {
 		{declined, "rehearse with more visitors or minutes"},
 	} {
 		if n := r.outcomes[reason.outcome]; n > most {
-			most, why = n, fmt.Sprintf("%d people %s: %s.", n, reason.outcome, reason.advice)
+			who := Plural(n, "person "+singular(reason.outcome), "people "+reason.outcome)
+			most, why = n, who+": "+reason.advice+"."
 		}
 	}
 	return why

@@ -7,6 +7,14 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+func TestTotalsAreWrittenAsMoney(t *testing.T) {
+	one, two := &Totals{currencies: []string{"CHF"}}, &Totals{currencies: []string{"CHF", "EUR"}}
+	got := one.Money(155000) + ", " + one.Money(0) + ", " + two.Money(155000)
+	if want := "CHF 1550.00, nothing, 155000 minor units of CHF and EUR"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
 func TestTheVerdictIsAboutWhatWasSold(t *testing.T) {
 	for name, c := range map[string]struct {
 		places     client.Counts
@@ -19,11 +27,11 @@ func TestTheVerdictIsAboutWhatWasSold(t *testing.T) {
 		"sold out": {places: client.Counts{Sold: 90}, says: []string{"90 of 90", "Nothing would have broken.\n"}},
 		"no gates": {
 			places: client.Counts{Sold: 90}, noGates: true,
-			says: []string{"broken in the sale of these 90 places. The gates were not rehearsed.\n"},
+			says: []string{"broken in the sale of 90 places. The gates were not rehearsed.\n"},
 		},
 		"a narrow room": {
 			places: client.Counts{Sold: 30, Held: 2, Free: 58}, turnedAway: 274,
-			says: []string{"30 of 90", "274 people were not let in", "these 30 places", "other 60 was not rehearsed"},
+			says: []string{"30 of 90", "274 people were not let in", "sale of 30 places", "other 60 was not rehearsed"},
 		},
 		"no sale":      {places: client.Counts{Free: 90}, says: []string{"more visitors"}, fails: "nobody had tickets"},
 		"a trial only": {places: client.Counts{Sold: 1, Free: 89}, fails: "nobody had tickets"},
