@@ -64,7 +64,7 @@ func (r *rehearsed) playInExisting(ctx context.Context, _ string) error {
 
 // tryShop makes one purchase, and returns an error unless it has reached the rehearsal's provider, cluster and mailbox.
 func (r *rehearsed) tryShop(ctx context.Context, event string) (err error) {
-	fmt.Fprintln(r.std.Out, "One buyer tries the shop.")
+	fmt.Fprintln(r.std.Out, "A trial buyer goes first.")
 	if r.trial, err = replay.Try(ctx, r.options(), r.limits); err != nil {
 		return err
 	}
@@ -76,7 +76,7 @@ func (r *rehearsed) tryShop(ctx context.Context, event string) (err error) {
 			return fmt.Errorf("the shop has not called the payment provider at %s, so the rehearsal ends: check that "+
 				"the shop runs with --stripe http://%[1]s, or give the --port that fits its --stripe", r.paymentHost)
 		}
-		return fmt.Errorf("the first buyer got no ticket, so the rehearsal ends: put %s on sale, and start the shop "+
+		return fmt.Errorf("the trial buyer got no ticket, so the rehearsal ends: put %s on sale, and start the shop "+
 			"with --url %s --stripe http://%s", event, r.url, r.paymentHost)
 	}
 	places, err := replay.CountPlaces(ctx, r.core, r.events)
@@ -88,7 +88,7 @@ func (r *rehearsed) tryShop(ctx context.Context, event string) (err error) {
 			"order, and give the shop's own --endpoints", event)
 	}
 	if r.trial.AwaitMails(ctx, r.box, r.limits) > 0 && ctx.Err() == nil {
-		return fmt.Errorf("the first buyer got no mail, so the rehearsal ends: start the shop with %s=%s, and make "+
+		return fmt.Errorf("the trial buyer got no mail, so the rehearsal ends: start the shop with %s=%s, and make "+
 			"a new event", mailVariable, r.mailServer)
 	}
 	return ctx.Err()

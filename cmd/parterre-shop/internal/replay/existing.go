@@ -45,8 +45,11 @@ func (p *player) playTrial(budgets Budgets) {
 // CouldNotPay reports whether somebody had a cart and wanted to pay, but got no tickets.
 func (r *Result) CouldNotPay() bool { return r.outcomes[late] > 0 }
 
-// AddPurchases adds the purchases of an earlier result.
-func (r *Result) AddPurchases(earlier *Result) { maps.Copy(r.bought, earlier.bought) }
+// AddTrial adds the purchase of [Try].
+func (r *Result) AddTrial(trial *Result) {
+	maps.Copy(r.bought, trial.bought)
+	r.hasTrial = true
+}
 
 // fence lets browsers reach the shop and the simulated payment page, and no other server. So they cannot pay with a
 // real provider, wherever the shop sends them.

@@ -83,17 +83,21 @@ func (p *player) play(next func(*trace.Record) error) error {
 	waiting, leave := context.WithCancel(p.ctx)
 	defer leave()
 	p.waiting = waiting
-	end, err := p.dispatch(next)
+	unfinished := map[uint64]*shopper{}
+	end, err := p.dispatch(next, unfinished)
 	left := max(0, end-time.Since(p.began))
 	defer time.AfterFunc(left+max(leastLastWait, time.Duration(float64(lastWait)/p.Speed)), leave).Stop()
 	p.acting.Wait()
+	for _, s := range unfinished {
+		s.noteCart()
+	}
 	return err
 }
 
 // dispatch gives each record to its shopper, and returns when the last one is due. It waits until a record is due,
-// unless the record has a condition: only the shopper knows whether that is worth waiting for.
-func (p *player) dispatch(next func(*trace.Record) error) (end time.Duration, err error) {
-	shoppers := map[uint64]*shopper{}
+// unless the record has a condition: only the shopper knows whether that is worth waiting for. Shoppers stay in the map
+// until their last record, which a trace of the first minutes may lack.
+func (p *player) dispatch(next func(*trace.Record) error, shoppers map[uint64]*shopper) (end time.Duration, err error) {
 	for p.ctx.Err() == nil {
 		r := &trace.Record{} // shoppers keep it
 		err := next(r)

@@ -106,6 +106,24 @@ func TestTheTrialBuyerSoonGivesUpOnThePaymentPage(t *testing.T) {
 	})
 }
 
+func TestACartAtTheEndOfATraceIsNotCountedAsGivenUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, read := inEndlessCart(t), uint64(0)
+		err := p.play(func(r *trace.Record) error {
+			if read++; read > 2 {
+				return io.EOF
+			}
+			*r = record(0, trace.Hold, trace.Always)
+			r.Shopper, r.Last = read, read == 2 // the second shopper will never pay
+			return nil
+		})
+		want := "2 people came: 0 had tickets, 1 still had a cart at the end, 1 did not buy"
+		if err != nil || p.People() != want {
+			t.Errorf("%q, want %q: %v", p.People(), want, err)
+		}
+	})
+}
+
 // brokenProxy answers every request with 502.
 type brokenProxy struct{}
 

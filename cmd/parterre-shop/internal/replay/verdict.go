@@ -27,8 +27,16 @@ func CountPlaces(ctx context.Context, core *client.Client, events []*Event) (all
 // The verdict is an error if there were problems, or if nobody bought. It names what was not rehearsed.
 func (r *Result) Verdict(places client.Counts, problems []string, hadGates bool) (string, error) {
 	unsold := places.Free + places.Held
-	text := fmt.Sprintf("Sold: %d of %s, in %s.\n", places.Sold, Plural(places.Sold+unsold, "place", "places"),
-		Plural(r.Sold(), "purchase", "purchases"))
+	purchases, nobody := Plural(r.Sold(), "purchase", "purchases"), "nobody had tickets"
+	if r.hasTrial {
+		purchases += ", including the trial buyer's"
+		nobody += " but the trial buyer"
+	}
+	if r.outcomes[inCart] > 0 {
+		nobody += "; " + playLonger
+	}
+	all := Plural(places.Sold+unsold, "place", "places")
+	text := fmt.Sprintf("Sold: %d of %s, in %s.\n", places.Sold, all, purchases)
 	if unsold > 0 {
 		text += fmt.Sprintf("%s free, and %d still held by people or bots.\n%s\n",
 			Plural(places.Free, "place is", "places are"), places.Held, r.whyNoMore())
@@ -37,7 +45,7 @@ func (r *Result) Verdict(places client.Counts, problems []string, hadGates bool)
 	case len(problems) > 0:
 		return text, fmt.Errorf("this would have broken:\n- %s", strings.Join(problems, "\n- "))
 	case r.outcomes[sold] == 0: // the purchase of a bot or of Try is not enough
-		return text, errors.New("the rehearsal shows nothing: nobody had tickets, of all the people who came")
+		return text, errors.New("the rehearsal shows nothing: " + nobody)
 	case unsold == 0 && hadGates:
 		return text + "Nothing would have broken.\n", nil
 	}
@@ -51,6 +59,9 @@ func (r *Result) Verdict(places client.Counts, problems []string, hadGates bool)
 	return text + "\n", nil
 }
 
+// playLonger is the advice if a rehearsal ends while people have carts.
+const playLonger = "give more --minutes or a longer --trace, since simulated buyers pay after a median of 90 s"
+
 // whyNoMore names the most common reason for which people who wanted tickets got none.
 func (r *Result) whyNoMore() string {
 	most, why := 0, "Nobody else wanted to buy: rehearse with more visitors or minutes."
@@ -59,6 +70,7 @@ func (r *Result) whyNoMore() string {
 		{refused, "the places that they wanted were sold or in carts at that time"},
 		{late, "see whether places are held long enough"},
 		{declined, "rehearse with more visitors or minutes"},
+		{inCart, playLonger},
 	} {
 		if n := r.outcomes[reason.outcome]; n > most {
 			who := Plural(n, "person "+singular(reason.outcome), "people "+reason.outcome)

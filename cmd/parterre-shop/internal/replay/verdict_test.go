@@ -7,6 +7,22 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+func TestAShortRehearsalNamesTheTrialBuyerAndAsksForMinutes(t *testing.T) {
+	r, trial := newResult(), newResult()
+	trial.sell("/o/1")
+	r.AddTrial(trial)
+	r.outcomes[inCart] = 4
+	text, err := r.Verdict(client.Counts{Sold: 1, Held: 9, Free: 90}, nil, false)
+	for _, want := range []string{"1 purchase, including the trial buyer's", "4 people still had a cart at the end"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("%q lacks %q", text, want)
+		}
+	}
+	if err == nil || !strings.Contains(err.Error(), "but the trial buyer; give more --minutes") {
+		t.Errorf("the verdict is %v", err)
+	}
+}
+
 func TestTotalsAreWrittenAsMoney(t *testing.T) {
 	one, two := &Totals{currencies: []string{"CHF"}}, &Totals{currencies: []string{"CHF", "EUR"}}
 	got := one.Money(155000) + ", " + one.Money(0) + ", " + two.Money(155000)
