@@ -52,9 +52,13 @@ func (r *Result) Judge(budgets Budgets) (line string, err error) {
 	var all, missed []string
 	for _, step := range slices.Sorted(maps.Keys(budgets)) {
 		p99, lack := r.p99(steps[step])
-		says := fmt.Sprintf("%s p99 %s of %s", step, round(p99), budgets[step])
+		name := step
+		if step == "hold" { // an operation has this name, too
+			name = "hold (chosen seats and best available)"
+		}
+		says := fmt.Sprintf("%s p99 %s of %s", name, round(p99), budgets[step])
 		if lack != "" {
-			says = step + " " + lack
+			says = name + " " + lack
 		}
 		if all = append(all, says); lack != "" || p99 > budgets[step] {
 			missed = append(missed, says)

@@ -8,16 +8,17 @@ import (
 )
 
 func TestABudgetIsForNinetyNineOfAHundredRequests(t *testing.T) {
+	const holds = "hold (chosen seats and best available)"
 	for says, c := range map[string]struct {
 		quick, slow, givenUp int
 		missed               bool
 	}{
-		"hold p99 1ms of 500ms":      {quick: 99, slow: 1},
-		"hold p99 2":                 {quick: 98, slow: 2, missed: true},
-		"budgets: hold p99 1ms":      {quick: 99, givenUp: 1},
-		"budgets: hold p99 2":        {quick: 98, slow: 1, givenUp: 1, missed: true},
-		"answer to 2 of 100 request": {quick: 98, givenUp: 2, missed: true},
-		"hold had no requests":       {missed: true},
+		holds + " p99 1ms of 500ms":      {quick: 99, slow: 1},
+		holds + " p99 2":                 {quick: 98, slow: 2, missed: true},
+		"budgets: " + holds + " p99 1ms": {quick: 99, givenUp: 1},
+		"budgets: " + holds + " p99 2":   {quick: 98, slow: 1, givenUp: 1, missed: true},
+		"answer to 2 of 100 request":     {quick: 98, givenUp: 2, missed: true},
+		holds + " had no requests":       {missed: true},
 	} {
 		m := &measure{}
 		answer := func(op operation, times int, took time.Duration) {

@@ -23,7 +23,7 @@ func (r *Result) Summary() (lines []string) {
 	if r.Speed == Max {
 		from = "in a closed loop"
 	}
-	say("latency: holds %s; all requests %s (%s)", r.HoldLatency(), percentiles(r.Waited()), from)
+	say("latency: all holds %s; all requests %s (%s)", r.HoldLatency(), percentiles(r.Waited()), from)
 	say("errors that shoppers saw: %s; requests that their pages sent again unnoticed: %s", r.Errors, n(p.Retried))
 	if refusals := r.measure.refusals; len(refusals) > 0 {
 		var most []string

@@ -106,8 +106,8 @@ func latencyTable(w io.Writer, a, b *Replay) (verdict []string) {
 	fmt.Fprintln(table, "\noperation\told median\tnew\t\told p99\tnew\t")
 	var slower, faster, few []string
 	compared := 0
-	for _, name := range (&Replay{Curves: slices.Concat(a.Curves, b.Curves)}).operations() {
-		x, y := a.whole(name), b.whole(name)
+	for _, operation := range (&Replay{Curves: slices.Concat(a.Curves, b.Curves)}).operations() {
+		x, y, name := a.whole(operation), b.whole(operation), operationLabel(operation)
 		if x == nil || y == nil || min(x.Count, y.Count) < leastRequests {
 			few = append(few, name)
 			continue

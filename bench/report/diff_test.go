@@ -10,14 +10,15 @@ func TestADiffSaysWhatChanged(t *testing.T) {
 	for says, alter := range map[string]func(*Run, *Replay){
 		"latencies are about the same": func(_ *Run, p *Replay) { p.Curves[0].P99 += p.Curves[0].P99 / 10 },
 		"3.0 times slower":             func(_ *Run, p *Replay) { p.Curves[0].P99 *= 3 },
-		"slower in: hold (p99).":       func(_ *Run, p *Replay) { p.Curves[0].P99 *= 3 },
-		"faster in: hold (median).":    func(_ *Run, p *Replay) { p.Curves[0].P50 /= 2 },
 		"too short to compare":         func(_ *Run, p *Replay) { p.Curves[0].Count = 99 },
 		"given up: 0, then 7":          func(_ *Run, p *Replay) { p.Pressure.GivenUp = 7 },
 		"new run BROKE a promise":      func(_ *Run, p *Replay) { p.Audit.Rules[0].Violations = 1 },
 		"new run has no verdict":       func(_ *Run, p *Replay) { p.Audit = nil },
 		"new run the load generator":   func(_ *Run, p *Replay) { p.Pressure.LateActions = 100 },
 		"log store: bolt, then wal":    func(r *Run, _ *Replay) { r.Commands[0].Settings.LogStore = "wal" },
+
+		"slower in: hold chosen seats (p99).":    func(_ *Run, p *Replay) { p.Curves[0].P99 *= 3 },
+		"faster in: hold chosen seats (median).": func(_ *Run, p *Replay) { p.Curves[0].P50 /= 2 },
 	} {
 		var text strings.Builder
 		newer := smallRun()

@@ -35,6 +35,15 @@ func (r *Replay) latencyBlocks(id string) []block {
 			"maximum speed, show the service time, which counts from sending.")...)
 }
 
+// operationLabel returns an operation's name for readers. A budget's "hold" includes best available, and the operation
+// does not. Files keep the short name, so that runs of all versions can be compared.
+func operationLabel(operation string) string {
+	if operation == "hold" {
+		return "hold chosen seats"
+	}
+	return operation
+}
+
 // explained returns figures below a heading and a text, or nothing if there are no figures.
 func explained(heading string, list []figure, says string) []block {
 	shown := figures("", list...)
@@ -59,7 +68,7 @@ func (r *Replay) latencyTable(parts bool) *table {
 			if c.Operation != operation || c.Count == 0 || (c.Phase != "") != parts {
 				continue
 			}
-			name := operation
+			name := operationLabel(operation)
 			if c.Phase != "" {
 				name += ", " + c.Phase
 			}

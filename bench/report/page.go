@@ -196,7 +196,7 @@ func replayFacts(r *Run) []fact {
 	}
 	if c := p.whole("hold"); c != nil {
 		note := "from the " + c.From + "; slowest " + Micros(float64(c.Max))
-		list = append(list, fact{Name: "hold, p99", Value: Micros(float64(c.P99)), Note: note})
+		list = append(list, fact{Name: operationLabel("hold") + ", p99", Value: Micros(float64(c.P99)), Note: note})
 	}
 	return list
 }
