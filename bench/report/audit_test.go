@@ -57,6 +57,15 @@ func TestSeriesOfOtherIntervalsAreAddedWhereTheyBelong(t *testing.T) {
 	}
 }
 
+func TestAMissedBudgetIsAmongTheHeadlines(t *testing.T) {
+	run := smallRun()
+	run.Replays[0].OverBudget = "confirm p99 2s of 1s"
+	const want = "- **budgets:** MISSED (confirm p99 2s of 1s)\n"
+	if page := read(t, pageOf(t, "missed", run), MarkdownFile); !strings.Contains(page, want) {
+		t.Errorf("%q is missing in:\n%.800s", want, page)
+	}
+}
+
 func TestARunOfNothingStillMakesAPage(t *testing.T) {
 	empty := &Run{
 		Comparisons: []Comparison{{}},

@@ -133,6 +133,11 @@ func facts(r *Run) []fact {
 		list = append(list, f)
 	}
 	list = append(list, auditFacts(r)...)
+	for i := range r.Replays {
+		if over := r.Replays[i].OverBudget; over != "" {
+			list = append(list, fact{Name: "budgets", Value: "MISSED", Tone: bad, Note: over})
+		}
+	}
 	for i := range r.Comparisons {
 		c := &r.Comparisons[i]
 		ahead, behind, neither := c.score()
@@ -171,11 +176,11 @@ func auditFacts(r *Run) []fact {
 			checked += rule.Checked
 		}
 	}
-	f := fact{Name: "audit", Value: "passed", Tone: good, Note: Grouped(checked) + " checks, nothing found"}
+	f := fact{Name: "audit", Value: "passed", Tone: good, Note: Grouped(checked) + " cases, nothing found"}
 	switch {
 	case violations > 0:
 		f.Value, f.Tone = "FAILED", bad
-		f.Note = fmt.Sprintf("%s violations in %s checks", Grouped(violations), Grouped(checked))
+		f.Note = fmt.Sprintf("%s violations in %s cases", Grouped(violations), Grouped(checked))
 	case passed < len(audits):
 		f.Value, f.Tone = "not done", bad
 		f.Note = fmt.Sprintf("in %d of %d audits nothing was checked", len(audits)-passed, len(audits))

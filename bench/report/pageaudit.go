@@ -37,12 +37,12 @@ func auditBlocks(a *Audit) []block {
 func (a *Audit) result(checked, broken int64) *para {
 	switch {
 	case broken > 0:
-		return &para{fmt.Sprintf("FAILED: %s violations in %s checks.", Grouped(broken), Grouped(checked)), bad}
+		return &para{fmt.Sprintf("FAILED: %s violations in %s cases.", Grouped(broken), Grouped(checked)), bad}
 	case a.Failure != "":
 		return &para{"No verdict: the audit could not be done: " + a.Failure, bad}
 	case !a.Passed():
 		return &para{"No verdict: nothing was checked.", bad}
 	}
 	promises := count(len(a.Rules), "promise", "promises")
-	return &para{fmt.Sprintf("Passed: %s in %s checks, nothing found.", promises, Grouped(checked)), good}
+	return &para{fmt.Sprintf("Passed: %s in %s cases, nothing found.", promises, Grouped(checked)), good}
 }

@@ -22,6 +22,7 @@ type Replay struct {
 	Faults     []Fault      `json:"faults,omitempty"`
 	Audit      *Audit       `json:"audit,omitempty"`
 	Notes      []string     `json:"notes,omitempty"`
+	OverBudget string       `json:"over_budget,omitempty"` // the budgets for latency that were missed, in words
 }
 
 // Trace is what was replayed.
