@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"net/url"
 	"strings"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // testEventMark is in the key of every event that may be sold in a shop that exists. A flag would stay in the command
@@ -65,7 +67,10 @@ func (r *rehearsed) playInExisting(ctx context.Context, _ string) error {
 // tryShop makes one purchase, and returns an error unless it has reached the rehearsal's provider, cluster and mailbox.
 func (r *rehearsed) tryShop(ctx context.Context, event string) (err error) {
 	fmt.Fprintln(r.std.Out, "A trial buyer goes first.")
-	if r.trial, err = replay.Try(ctx, r.options(), r.limits); err != nil {
+	stop := r.warnIfNotCalled()
+	r.trial, err = replay.Try(ctx, r.options())
+	stop()
+	if err != nil {
 		return err
 	}
 	if r.trial.Sold() == 0 {
@@ -92,4 +97,25 @@ func (r *rehearsed) tryShop(ctx context.Context, event string) (err error) {
 			"a new event", mailVariable, r.mailServer)
 	}
 	return ctx.Err()
+}
+
+// usualFirstCall is the time in which a shop usually calls the payment provider for the trial buyer.
+const usualFirstCall = 10 * time.Second
+
+// warnIfNotCalled names the likely mistake if the payment provider has no call after [usualFirstCall], unless stop is
+// called before. The trial buyer goes on waiting, since the shop may only be slow.
+func (r *rehearsed) warnIfNotCalled() (stop func()) {
+	done := make(chan struct{})
+	warning := time.AfterFunc(usualFirstCall, guard.Task(r.log, "warning of a wrong --stripe").Func(func() {
+		defer close(done)
+		if len(r.bank.Calls()) == 0 {
+			fmt.Fprintf(r.std.Out, "The shop has not called the payment provider yet. If the shop does not run with "+
+				"--stripe http://%s, press Ctrl-C.\n", r.paymentHost)
+		}
+	}))
+	return func() {
+		if !warning.Stop() {
+			<-done
+		}
+	}
 }

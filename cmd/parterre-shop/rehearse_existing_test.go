@@ -5,6 +5,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
@@ -114,4 +116,19 @@ func TestAShopThatExistsSellsOnlyAnEventForTests(t *testing.T) {
 	if err := r.checkExisting(); err != nil {
 		t.Error(err)
 	}
+}
+
+func TestARehearsalSoonSaysThatItsProviderHasNoCall(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := &rehearsed{replayed: &replayed{demo: &demo{bank: fake.New()}, paymentHost: "127.0.0.1:7001"}}
+		said := &strings.Builder{}
+		r.std.Out = said
+		r.warnIfNotCalled()() // a quick shop causes no warning
+		stop := r.warnIfNotCalled()
+		time.Sleep(2 * usualFirstCall)
+		stop()
+		if strings.Count(said.String(), "--stripe http://127.0.0.1:7001") != 1 {
+			t.Errorf("want one warning: %q", said)
+		}
+	})
 }

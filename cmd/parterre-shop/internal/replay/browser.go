@@ -154,7 +154,7 @@ func (b *browser) choose(r *trace.Record) (order string) {
 // begin sends the form of the event's page. A purchase begins once, so the page must be opened again for the next one.
 func (b *browser) begin(step string, wish form) (order string) {
 	wish["id"], wish["pass"], b.name = b.name, b.visit.pass, ""
-	b.time(step, func() { order = b.await(b.send("", b.path(), wish), cartForm, pagePatience) })
+	b.time(step, func() { order = b.await(b.send("", b.path(), wish), cartForm) })
 	return order
 }
 
@@ -163,7 +163,7 @@ func (b *browser) checkOut(order, mail string) (payment string) {
 	b.time(checkout, func() {
 		shown := b.send("", order+"/checkout", form{"name": "Shopper", "mail": mail})
 		if payment = shown.at.String(); !strings.Contains(payment, "/pay/") { // the shop asks to wait for it
-			payment = b.await(shown, paymentLink, b.checkoutPatience)
+			payment = b.await(shown, paymentLink)
 		}
 	})
 	return payment
@@ -171,9 +171,7 @@ func (b *browser) checkOut(order, mail string) (payment string) {
 
 // pay pays, and reports whether the buyer got tickets.
 func (b *browser) pay(payment, card string) (hasTickets bool) {
-	b.time(ticketPage, func() {
-		hasTickets = b.await(b.send("", payment, form{"card": card}), shownTicket, pagePatience) != ""
-	})
+	b.time(ticketPage, func() { hasTickets = b.await(b.send("", payment, form{"card": card}), shownTicket) != "" })
 	return hasTickets
 }
 
@@ -194,8 +192,8 @@ const longestRefresh = 5
 const pagePatience = 2 * time.Minute
 
 // await reloads a page as often as the page asks, until the pattern matches; "" = it never will, or takes too long.
-func (b *browser) await(shown *page, what *regexp.Regexp, patience time.Duration) string {
-	for end := time.Now().Add(patience); ; {
+func (b *browser) await(shown *page, what *regexp.Regexp) string {
+	for end := time.Now().Add(pagePatience); ; {
 		if found := find(what, shown.text); found != "" {
 			return found
 		}

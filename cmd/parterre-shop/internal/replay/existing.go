@@ -25,21 +25,16 @@ func (c *Copy) Original() (e *Event, err error) {
 const trialShopper = 1<<64 - 1
 
 // Try lets one buyer buy one place of the first event. A buyer who gets no ticket empties the cart.
-func Try(ctx context.Context, o *Options, budgets Budgets) (*Result, error) {
+func Try(ctx context.Context, o *Options) (*Result, error) {
 	return withPlayer(ctx, o, func(p *player) error {
-		p.playTrial(budgets)
+		p.waiting = ctx
+		s, wish := p.newShopper(trialShopper), &trace.Record{Action: trace.Sale, Way: trace.WayBest, Quantity: 1}
+		s.act(wish)
+		if k := s.slots[0]; k.order != "" && k.State != trace.SlotOrdered {
+			s.browserFor(wish).leave(k.order)
+		}
 		return nil
 	})
-}
-
-// playTrial plays the buyer of [Try]. Nobody else is in line for the payment page, so the buyer gives up on it soon.
-func (p *player) playTrial(budgets Budgets) {
-	p.waiting, p.checkoutPatience = p.ctx, 5*budgets[checkout]
-	s, wish := p.newShopper(trialShopper), &trace.Record{Action: trace.Sale, Way: trace.WayBest, Quantity: 1}
-	s.act(wish)
-	if k := s.slots[0]; k.order != "" && k.State != trace.SlotOrdered {
-		s.browserFor(wish).leave(k.order)
-	}
 }
 
 // CouldNotPay reports whether somebody had a cart and wanted to pay, but got no tickets.

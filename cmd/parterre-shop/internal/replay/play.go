@@ -37,8 +37,6 @@ type player struct {
 	acting  sync.WaitGroup  // shoppers
 	inLine  atomic.Int64    // shoppers who wait in a room
 	*Result
-
-	checkoutPatience time.Duration // how long buyers wait for the payment page
 }
 
 // connections limits the connections to the shop. Waiting for a connection counts as waiting for the page.
@@ -72,10 +70,7 @@ func newPlayer(ctx context.Context, o *Options, network http.RoundTripper) (*pla
 		network = fenced
 	}
 	line, err := client.New(client.Options{Endpoints: []string{o.Shop}, HTTP: &http.Client{Transport: network}})
-	return &player{
-		Options: o, ctx: ctx, began: time.Now(), network: network, line: line, Result: newResult(),
-		checkoutPatience: pagePatience,
-	}, err
+	return &player{Options: o, ctx: ctx, began: time.Now(), network: network, line: line, Result: newResult()}, err
 }
 
 // play plays the records that next reads, and waits for the last shopper.

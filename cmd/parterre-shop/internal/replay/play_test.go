@@ -86,30 +86,15 @@ func (endlessCart) RoundTrip(r *http.Request) (*http.Response, error) {
 	return &http.Response{StatusCode: http.StatusOK, Body: body, Request: r}, nil
 }
 
-func inEndlessCart(t *testing.T) *player {
-	t.Helper()
-	o := &Options{Events: []*Event{{Name: "gala", holdTTL: time.Hour}}, Speed: 1, Shop: "http://shop.test"}
-	p, err := newPlayer(t.Context(), o, endlessCart{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return p
-}
-
-func TestTheTrialBuyerSoonGivesUpOnThePaymentPage(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		p := inEndlessCart(t)
-		p.playTrial(DefaultBudgets())
-		if took := time.Since(p.began); took > 20*time.Second || !p.CouldNotPay() {
-			t.Errorf("after %s, %s", took, p.People())
-		}
-	})
-}
-
 func TestACartAtTheEndOfATraceIsNotCountedAsGivenUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p, read := inEndlessCart(t), uint64(0)
-		err := p.play(func(r *trace.Record) error {
+		o := &Options{Events: []*Event{{Name: "gala", holdTTL: time.Hour}}, Speed: 1, Shop: "http://shop.test"}
+		p, err := newPlayer(t.Context(), o, endlessCart{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		read := uint64(0)
+		err = p.play(func(r *trace.Record) error {
 			if read++; read > 2 {
 				return io.EOF
 			}
