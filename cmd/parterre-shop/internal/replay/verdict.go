@@ -60,7 +60,7 @@ func (r *Result) Verdict(places client.Counts, problems []string, hadGates bool)
 }
 
 // playLonger is the advice if a rehearsal ends while people have carts.
-const playLonger = "give more --minutes or a longer --trace, since simulated buyers pay after a median of 90 s"
+const playLonger = "give more --minutes or a longer --trace, since buyers pay after a median of 90 s by default"
 
 // whyNoMore names the most common reason for which people who wanted tickets got none.
 func (r *Result) whyNoMore() string {
