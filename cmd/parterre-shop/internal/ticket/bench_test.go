@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
 )
 
 // newCodes returns codes that were never drawn.
@@ -42,10 +43,10 @@ func BenchmarkPNG(b *testing.B) {
 
 // BenchmarkPDF prints three tickets whose codes and texts were drawn before.
 func BenchmarkPDF(b *testing.B) {
-	codes := newCodes(3)
+	codes, fonts := newCodes(3), &pdf.Fonts{}
 	b.ReportAllocs()
 	for b.Loop() {
-		s := newSheets(nil)
+		s := newSheets(fonts)
 		for k, code := range codes {
 			err := s.drawStub(&stub{
 				Facts: Facts{Title: "Così fan tutte", When: "Sun 14 March 2027, 19:30", Doors: "Doors open 18:45"},
