@@ -27,6 +27,7 @@ func TestTheGarbageCollectorsPaceLeavesHeadroom(t *testing.T) {
 
 func TestThePaceFollowsTheLiveHeap(t *testing.T) {
 	t.Setenv("GOGC", "")
+	runtime.GC() // with -count, the last collection saw the ballast of the run before
 	defer Start()()
 	pace := func() int {
 		p := debug.SetGCPercent(100)
