@@ -140,8 +140,8 @@ func TestABrowserFindsAllItsCartsAndKeepsItsNextPurchase(t *testing.T) {
 		}
 		tab := stale
 		tab.send("quantity", url.Values{"hold": {hold.Hold}}).sees(shown)
-		hold, err = s.core.GetHold(t.Context(), shoptest.Event, hold.Hold, client.Strong())
-		if client.CodeOf(err) != client.CodeUnknownHold && (err != nil || hold.State == "held") {
+		_, err = s.core.GetHold(t.Context(), shoptest.Event, hold.Hold, client.Strong())
+		if client.CodeOf(err) != client.CodeHoldReleased {
 			t.Errorf("%s stays held, and no cart shows it: %v", seat, err)
 		}
 	}
