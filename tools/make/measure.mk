@@ -8,7 +8,7 @@ record: ## the on-sale of 15 November 2022 to scale, on a live page; about eleve
 	$(call compile,./cmd/parterre ./cmd/parterre-bench)
 	./bin/parterre-bench tour bench/tour/2022-11-15.yaml $(RECORDFLAGS)
 
-compare: ## the headline table on this machine beside the published one, with a page; BESIDE=49a68660 adds that version
+compare: ## the headline table on this machine beside the published one, with a page; BESIDE=85c52e85 adds that version
 	$(call compile,./cmd/parterre ./cmd/parterre-compare)
 	$(if $(BESIDE),PGO=auto tools/with-old $(BESIDE) )./bin/parterre-compare --headline --report $(BENCHOUT) \
 		$(COMPAREFLAGS) $(if $(BESIDE),--old-binary)
