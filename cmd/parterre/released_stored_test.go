@@ -11,6 +11,7 @@ import (
 
 	"filippo.io/age"
 
+	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/released"
@@ -82,7 +83,11 @@ func (s *storedNode) checkArchive(t *testing.T, answers []released.Exchange) {
 	archive, restored := "file://"+s.path("archive"), s.path("restored")
 	s.run(t, "changes", "verify", "--data", s.path("data"))
 	s.run(t, "backup", "verify", "--all", "--archive", archive)
-	s.run(t, "restore", "--from", archive, "--node", "n1", "--data", restored)
+	peer, err := process.FreeAddress() // another test may listen at the recorded address
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.run(t, "restore", "--from", archive, "--node", "n1", "--data", restored, "--peer", peer)
 	session := s.start(t, restored)
 	for _, e := range answers {
 		if e.Label == "order" {
