@@ -5,10 +5,11 @@ go 1.26.0
 // Pins that look old on purpose (docs/decisions/0001-upstream-pins.md):
 //   raft v1.8.0 does not build with raft-boltdb/v2 v2.3.1, so raft stays at v1.7.3;
 //   go-metrics is pinned because build tag `hashicorpmetrics` picks it over armon/go-metrics;
+//   raft-wal v0.4.0 is safe only behind raftlog/disk/internal/waltrim;
 //   protoactor-go has no usable tags; only its package `actor` is imported.
 require (
 	github.com/HdrHistogram/hdrhistogram-go v1.4.0
-	github.com/asynkron/protoactor-go v0.0.0-20260118094027-288962e52f3f
+	github.com/asynkron/protoactor-go v0.0.0-20240822202345-3c0e61ca19c9
 	github.com/cespare/xxhash/v2 v2.3.0
 	github.com/cockroachdb/datadriven v1.0.3
 	github.com/getkin/kin-openapi v0.152.0
@@ -23,7 +24,7 @@ require (
 	github.com/hashicorp/go-msgpack/v2 v2.1.2 // indirect
 	github.com/hashicorp/raft v1.7.3
 	github.com/hashicorp/raft-boltdb/v2 v2.3.1
-	github.com/hashicorp/raft-wal v0.4.2
+	github.com/hashicorp/raft-wal v0.4.0
 	github.com/prometheus/client_golang v1.25.0
 	github.com/spf13/cobra v1.10.2
 	github.com/spf13/pflag v1.0.10
@@ -168,7 +169,7 @@ require (
 	go.uber.org/multierr v1.11.0 // indirect
 	golang.org/x/arch v0.22.0 // indirect
 	golang.org/x/crypto v0.59.0
-	golang.org/x/exp v0.0.0-20251002181428-27f1f14c8bb9 // indirect
+	golang.org/x/exp v0.0.0-20261121134650-e1094eeca1b5 // indirect
 	google.golang.org/genproto/googleapis/api v0.0.0-20260803160001-6ac0973c030d // indirect
 	google.golang.org/genproto/googleapis/rpc v0.0.0-20260803160001-6ac0973c030d // indirect
 	google.golang.org/grpc v1.83.2 // indirect

@@ -18,6 +18,7 @@ import (
 
 	"github.com/parterre/parterre/internal/segmentsize"
 	"github.com/parterre/parterre/raftlog/disk/hclogslog"
+	"github.com/parterre/parterre/raftlog/disk/internal/waltrim"
 )
 
 // backend holds the stores of one kind, without guards.
@@ -137,12 +138,12 @@ func (b *backend) openWAL(o Options, m *metrics) error {
 	b.closers = append(b.closers, direct)
 	log, err := wal.Open(dir,
 		wal.WithSegmentFiler(segment.NewFiler(dir, segmentFiles{walfs.New(), direct})),
-		wal.WithMetaStore(meta), wal.WithSegmentSize(segmentsize.Bytes),
+		wal.WithMetaStore(waltrim.WithIndex(dir, meta)), wal.WithSegmentSize(segmentsize.Bytes),
 		wal.WithLogger(hclogslog.New(o.Logger, "wal")))
 	if err != nil {
 		return fmt.Errorf("disk: opening %s: %w", dir, err)
 	}
-	b.log, b.closers = log, append(b.closers, log)
+	b.log, b.closers = &waltrim.Log{WAL: log}, append(b.closers, log)
 	return nil
 }
 

@@ -35,8 +35,8 @@ func TestWhatWasWrittenIsThereAfterReopening(t *testing.T) {
 	})
 }
 
-// A former leader rejoins as a follower and deletes its uncommitted entries. raft-wal v0.4.0 sealed the segment without
-// its index, which made it unreadable after the next restart (hashicorp/raft-wal#31).
+// A former leader rejoins as a follower and deletes its uncommitted entries. raft-wal v0.4.0 seals the segment without
+// its index, which would make it unreadable after the next restart (hashicorp/raft-wal#31).
 func TestALogWhoseSuffixWasClearedIsThereAfterReopening(t *testing.T) {
 	onBothKinds(t, func(t *testing.T, kind string) {
 		o := disk.Options{Dir: t.TempDir(), Kind: kind}
@@ -60,6 +60,33 @@ func TestALogWhoseSuffixWasClearedIsThereAfterReopening(t *testing.T) {
 			}
 		}
 	})
+}
+
+// raft-wal begins the successor of a full segment in the background. A deletion must not overtake that.
+func TestADeletionRightAfterASegmentWasFilledLosesNothing(t *testing.T) {
+	defer disk.SetSegmentBytes(disk.SegmentBytes())
+	disk.SetSegmentBytes(8 << 10)
+	o := disk.Options{Dir: t.TempDir(), Kind: disk.KindWAL}
+	s := open(t, o)
+	const rounds = 40
+	for index := uint64(1); index <= rounds; index++ {
+		filling := entries(index, index+1, index)
+		filling[1].Data = make([]byte, disk.SegmentBytes())
+		store(t, s.Log, filling)
+		if err := s.Log.DeleteRange(index+1, index+1); err != nil {
+			t.Fatal(err)
+		}
+	}
+	closeStores(t, s)
+
+	s = open(t, o)
+	wantBounds(t, s.Log, 1, rounds)
+	for index := uint64(1); index <= rounds; index++ {
+		var entry raft.Log
+		if err := s.Log.GetLog(index, &entry); err != nil || entry.Term != index || string(entry.Data) != "seat" {
+			t.Errorf("entry %d is %+v, %v", index, entry, err)
+		}
+	}
 }
 
 func TestADirectoryOfTheOtherKindIsRefusedInWords(t *testing.T) {

@@ -19,8 +19,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// repairWAL runs before raft-wal v0.4.2 opens the directory, and repairs the crash damage that raft-wal does not
-// handle:
+// repairWAL runs before raft-wal opens the directory, and repairs the crash damage that raft-wal does not handle:
 //
 //   - An append that fills a segment seals it, and a goroutine begins the next one. After a crash in between, raft-wal
 //     opens the sealed segment as the newest one, and refuses every append from then on.
@@ -72,7 +71,7 @@ type soundEnd struct {
 	indexStart uint64 // where the index of a sealed segment begins, else 0
 }
 
-// A segment is a 32-byte header followed by frames (raft-wal v0.4.2, segment/format.go). A frame has one byte for its
+// A segment is a 32-byte header followed by frames (raft-wal v0.4.0, segment/format.go). A frame has one byte for its
 // kind, three zero bytes, four bytes of length, and its content, padded to a multiple of eight. An append ends with a
 // commit frame, which has no content. Its length field holds the checksum of everything since the previous commit
 // frame.
