@@ -171,7 +171,7 @@ func (c *config) build(db *store.Store) (*web.Server, error) {
 	tickets.Sale.BeforeSale = c.notify.Watch
 	office := &staff.Server{
 		Shop: c.name, Cluster: c.core, Nodes: &nodes.Nodes{Endpoints: c.endpoints, Network: network, Log: c.log},
-		Tickets: tickets, Log: c.log, RefundAfter: c.notify.Delay,
+		Sale: tickets.Sale, Catalog: tickets.Catalog, Tickets: tickets, Log: c.log, RefundAfter: c.notify.Delay,
 		Letters: &letters.Letters{Post: mails, Log: c.log}, Members: &membership.List{Post: mails, Log: c.log},
 		SignIn: signIn(&c.staff, db.Keys, tickets.URL+"/staff/sign-in/back"), HelpDesk: c.helpDesk, Frames: c.frames,
 		Events: c.events, Notify: &c.notify,

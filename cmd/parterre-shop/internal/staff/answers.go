@@ -50,7 +50,7 @@ func (v *Visit) answersAt(e *catalog.Event, order string, all bool) (b *answerBo
 		}
 	}
 	if len(b.questions) > 0 {
-		b.answered, err = v.Tickets.Sale.AnswersAt(v.R.Context(), e.Key(), order)
+		b.answered, err = v.Sale.AnswersAt(v.R.Context(), e.Key(), order)
 	}
 	return b, err
 }

@@ -41,11 +41,11 @@ func (v *Visit) showBank() error {
 	if err != nil {
 		return err
 	}
-	transfers, err := v.Tickets.Sale.OpenTransfers(v.R.Context(), skip, ofPage+1)
+	transfers, err := v.Sale.OpenTransfers(v.R.Context(), skip, ofPage+1)
 	if err != nil {
 		return err
 	}
-	unpaid, err := v.Tickets.Sale.UnpaidInvoices(v.R.Context())
+	unpaid, err := v.Sale.UnpaidInvoices(v.R.Context())
 	if err != nil {
 		return err
 	}
@@ -88,7 +88,7 @@ func (v *Visit) readBankFile() error {
 	if err != nil {
 		return invalidAt("file", "The file %s. Nothing was read.", err)
 	}
-	done, err := v.Tickets.Sale.ImportTransfers(ctx, file, v.Me.Key)
+	done, err := v.Sale.ImportTransfers(ctx, file, v.Me.Key)
 	if err != nil {
 		return err
 	}
@@ -112,7 +112,7 @@ func (v *Visit) bookTransfer() error {
 	if references := bank.References(v.text("invoices")); len(references) > 0 {
 		numbers = references
 	}
-	switch err := v.Tickets.Sale.BookTransfer(v.R.Context(), v.text("transfer"), numbers, v.Me.Key); {
+	switch err := v.Sale.BookTransfer(v.R.Context(), v.text("transfer"), numbers, v.Me.Key); {
 	case errors.Is(err, sale.ErrNoSuchInvoice):
 		return invalidAt("invoices", "Type the number of an invoice in this currency, or several numbers with commas.")
 	case errors.Is(err, sale.ErrTransferGone):
@@ -132,7 +132,7 @@ func (v *Visit) setAside() error {
 		return v.ask(v.T("Set %s aside?", v.Count(len(ids), "payment")), v.T("Yes, set aside"),
 			v.T("No invoice gets this money. It leaves the list, and does not come back with the next file."))
 	}
-	if err := v.Tickets.Sale.SetAside(ids); err != nil {
+	if err := v.Sale.SetAside(ids); err != nil {
 		return err
 	}
 	return v.Done(bankPath, "Set aside: %s.", v.Count(len(ids), "payment"))

@@ -61,7 +61,7 @@ func (v *Visit) showCancel(e *catalog.Event) (err error) {
 	if p.Buyers, err = v.affected(v.R.Context(), e.Key()); err != nil {
 		return err
 	}
-	if p.Extras, err = v.Tickets.Catalog.Extras(v.R.Context(), e); err != nil {
+	if p.Extras, err = v.Catalog.Extras(v.R.Context(), e); err != nil {
 		return err
 	}
 	p.Extras = slices.DeleteFunc(p.Extras, func(x *catalog.Event) bool { return x.StartsAt == nil }) // as gift cards

@@ -19,22 +19,6 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// codePages are for discounts, hidden tickets and presales, and for gift cards.
-var codePages = []page{
-	{planner, "GET /staff/codes", func(v *Visit) error { return v.showCodes(nil) }},
-	{planner, "POST /staff/codes", func(v *Visit) error { return v.makeCodes(nil) }},
-	{planner, "GET /staff/events/{event}/codes", with((*Visit).readEvent, (*Visit).showCodes)},
-	{planner, "POST /staff/events/{event}/codes", with((*Visit).readEvent, (*Visit).makeCodes)},
-	{planner, "GET /staff/codes/{batch}/codes.csv", with((*Visit).readBatch, (*Visit).sendCodes)},
-	{planner, "POST /staff/codes/{batch}", with((*Visit).readBatch, (*Visit).changeCodes)},
-
-	{boxOffice, "GET " + giftPath, (*Visit).showGiftCards},
-	{boxOffice, "POST " + giftPath, (*Visit).findGiftCard},
-	{boxOffice, "POST " + giftPath + "/new", (*Visit).giveGiftCard},
-	{boxOffice, "GET " + giftPath + "/{card}", with((*Visit).readGiftCard, (*Visit).showGiftCard)},
-	{boxOffice, "POST " + giftPath + "/{card}", with((*Visit).readGiftCard, (*Visit).blockGiftCard)},
-}
-
 // option is a value of a form, and what it is called.
 type option struct{ Value, Name string }
 
@@ -98,7 +82,7 @@ func (v *Visit) readCodesPage(e *catalog.Event) (p *codesPage, err error) {
 	}
 	events := []*catalog.Event{e}
 	if e == nil {
-		if events, err = v.Tickets.Catalog.Coming(v.R.Context()); err != nil {
+		if events, err = v.Catalog.Coming(v.R.Context()); err != nil {
 			return nil, err
 		}
 		v.offerScope(p, setting.All, v.T("All events"))

@@ -28,7 +28,7 @@ func (v *Visit) buyer() (who sale.Person, err error) {
 	if err != nil {
 		return who, err
 	}
-	who, err = v.Tickets.Sale.Buyer(v.R.Context(), o.ID)
+	who, err = v.Sale.Buyer(v.R.Context(), o.ID)
 	if err == nil && who.Mail == "" {
 		err = &refusal{http.StatusNotFound, "Other orders are found by the mail address, and this buyer has none here."}
 	}
@@ -37,7 +37,7 @@ func (v *Visit) buyer() (who sale.Person, err error) {
 
 func (v *Visit) showCustomer(who sale.Person) error {
 	p, hash := &customerPage{Buyer: who}, v.store().HashMail(who.Mail)
-	ids, err := v.Tickets.Sale.Search(v.R.Context(), who.Mail)
+	ids, err := v.Sale.Search(v.R.Context(), who.Mail)
 	if err != nil {
 		return err
 	}

@@ -12,15 +12,6 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-var showPages = []page{
-	{planner, "GET /staff/events/{event}/page", with((*Visit).readEvent, (*Visit).showTexts)},
-	{planner, "POST /staff/events/{event}/page", with((*Visit).readShow, (*Visit).setTexts)},
-	{planner, "GET /staff/events/{event}/dates", with((*Visit).readEvent, (*Visit).showDates)},
-	{planner, "POST /staff/events/{event}/dates", with((*Visit).readShow, (*Visit).makeDates)},
-	{planner, "POST /staff/events/{event}/dates/sell", with((*Visit).readShow, (*Visit).sellDrafts)},
-	{planner, "POST /staff/events/{event}/copy", with((*Visit).readEvent, (*Visit).copyShow)},
-}
-
 // readShow reads the event that the path names, for a form that changes all dates of its show.
 func (v *Visit) readShow() (*catalog.Event, error) {
 	e, err := v.readEvent()

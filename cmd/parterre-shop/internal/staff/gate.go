@@ -9,20 +9,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 )
 
-// gatePages let people in. Keys for gates may read tickets and nothing else, so the shop reads the rest for them.
-var gatePages = []page{
-	{gate, "GET /staff/gate/{$}", (*Visit).listGateEvents},
-	{gate, "GET /staff/gate/worker.js", (*Visit).sendGateWorker},
-	{gate, "GET /staff/gate/{event}", with((*Visit).gateEvent, (*Visit).openGate)},
-	{gate, "POST /staff/gate/{event}", with((*Visit).gateEvent, (*Visit).letIn)},
-	{gate, "POST /staff/gate/{event}/scans", with((*Visit).gateEvent, (*Visit).takeScans)},
-	{gate, "GET /staff/gate/{event}/tickets", with((*Visit).gateEvent, (*Visit).listTickets)},
-	{gate, "POST /staff/gate/{event}/tickets", with((*Visit).gateEvent, (*Visit).listTickets)}, // keeps names out of logs
-	{gate, "GET /staff/gate/{event}/tickets.csv", with((*Visit).gateEvent, (*Visit).sendTicketsFile)},
-	{gate, "GET /staff/gate/{event}/tickets.xlsx", with((*Visit).gateEvent, (*Visit).sendTicketsFile)},
-	{gate, "GET /staff/gate/{event}/tickets.json", with((*Visit).gateEvent, (*Visit).sendTicketsJSON)},
-}
-
 // sendGateWorker sends the script that answers phones without a connection. Browsers use it for the pages under the
 // same path.
 func (v *Visit) sendGateWorker() error {
@@ -31,7 +17,7 @@ func (v *Visit) sendGateWorker() error {
 }
 
 func (v *Visit) listGateEvents() error {
-	events, err := v.Tickets.Catalog.Coming(v.R.Context())
+	events, err := v.Catalog.Coming(v.R.Context())
 	if err != nil {
 		return err
 	}
@@ -43,7 +29,7 @@ func (v *Visit) listGateEvents() error {
 
 // gateEvent reads the event that the path names. The page leads to all that can be done with it.
 func (v *Visit) gateEvent() (*catalog.Event, error) {
-	return v.about(v.Tickets.Catalog.Event(v.R.Context(), v.R.PathValue("event")))
+	return v.about(v.Catalog.Event(v.R.Context(), v.R.PathValue("event")))
 }
 
 // gatePage has the scanner, and how many have come in.

@@ -126,7 +126,7 @@ func (v *Visit) findElsewhere(event string, s *scan) error {
 
 // eventMarks returns title and date of events by the marks that their codes have.
 func (v *Visit) eventMarks() (map[string]string, error) {
-	events, err := v.Tickets.Catalog.Coming(v.R.Context())
+	events, err := v.Catalog.Coming(v.R.Context())
 	marks, inShop := map[string]string{}, v.At(nil)
 	for _, e := range events {
 		marks[ticket.Mark(e.Key())] = strings.TrimSuffix(e.Title()+", "+inShop.Date(e.StartsAt), ", ")

@@ -144,7 +144,7 @@ func (v *Visit) listTickets(e *catalog.Event) error {
 
 // wantedTickets returns the tickets that a text finds.
 func (v *Visit) wantedTickets(e *catalog.Event, all []gateTicket, text string) ([]gateTicket, error) {
-	hits, err := v.Tickets.Sale.LookUp(v.R.Context(), &sale.Query{
+	hits, err := v.Sale.LookUp(v.R.Context(), &sale.Query{
 		Text: text, Event: e, People: v.Has(boxOffice), Holders: v.mayFindHolders(e),
 	})
 	isFound := map[string]bool{}

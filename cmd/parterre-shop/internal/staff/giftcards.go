@@ -31,7 +31,7 @@ func (v *Visit) checkGiftCards() error {
 
 // currencies returns the currencies of the coming events.
 func (v *Visit) currencies() (all []string, err error) {
-	events, err := v.Tickets.Catalog.Coming(v.R.Context())
+	events, err := v.Catalog.Coming(v.R.Context())
 	for _, e := range events {
 		if !slices.Contains(all, e.Currency) {
 			all = append(all, e.Currency)
@@ -120,7 +120,7 @@ type giftCardPage struct {
 }
 
 func (v *Visit) showGiftCard(c *codes.Code) error {
-	payments, err := v.Tickets.Sale.PaidByCard(v.R.Context(), c.ID)
+	payments, err := v.Sale.PaidByCard(v.R.Context(), c.ID)
 	if err != nil {
 		return err
 	}

@@ -326,7 +326,7 @@ func (v *Visit) release(c *hallChange, d *movingDate, refusal string) error {
 
 // settleIn blocks what cannot be used in the new hall, and gives its new places to the waiting list.
 func (v *Visit) settleIn(c *hallChange, d *movingDate) error {
-	e, err := v.Tickets.Catalog.Event(v.R.Context(), d.Event, client.Strong())
+	e, err := v.Catalog.Event(v.R.Context(), d.Event, client.Strong())
 	if err != nil {
 		return err
 	}

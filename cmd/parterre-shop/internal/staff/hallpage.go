@@ -12,17 +12,6 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// hallPages change an event's hall during the sale, and draw halls.
-var hallPages = []page{
-	{planner, "GET /staff/events/{event}/hall", with((*Visit).readEvent, (*Visit).showHall)},
-	{planner, "POST /staff/events/{event}/hall", with((*Visit).readEvent, (*Visit).beginHallChange)},
-	{planner, "POST /staff/events/{event}/hall/step", with((*Visit).readEvent, (*Visit).stepHallChange)},
-	{planner, "/staff/events/{event}/hall/editor/{file...}", (*Visit).editEventsHall},
-	{planner, "GET /staff/halls", (*Visit).listHalls},
-	{planner, "/staff/halls/{chart}/editor/{file...}", (*Visit).editHall},
-	{planner, "/staff/new-hall/{file...}", (*Visit).editHall},
-}
-
 // hallPage offers what can be changed in a hall.
 type hallPage struct {
 	*catalog.Event

@@ -85,7 +85,7 @@ func (v *Visit) listNewSeats(c *hallChange, date *waitingDate) error {
 	if len(tried) == 0 {
 		return nil
 	}
-	old, err := v.Tickets.Catalog.Event(v.R.Context(), date.Event, client.Strong())
+	old, err := v.Catalog.Event(v.R.Context(), date.Event, client.Strong())
 	if err != nil {
 		return err
 	}
@@ -105,7 +105,7 @@ func (v *Visit) listNewSeats(c *hallChange, date *waitingDate) error {
 
 // namedHall returns the names of a chart.
 func (v *Visit) namedHall(name string) (*catalog.Event, error) {
-	return v.Tickets.Catalog.WithChart(v.R.Context(), &catalog.Event{Event: client.Event{Chart: name}})
+	return v.Catalog.WithChart(v.R.Context(), &catalog.Event{Event: client.Event{Chart: name}})
 }
 
 // readNewSeats reads the new seats of the form, by the old ones.

@@ -139,7 +139,7 @@ func (s *Server) noteOnce(ctx context.Context, ticket, mail string) error {
 
 // noteOn names the last orders of a mail address, with links that staff can open; "" = there are none.
 func (s *Server) noteOn(ctx context.Context, mail string) (string, error) {
-	ids, err := s.Tickets.Sale.Search(ctx, mail)
+	ids, err := s.Sale.Search(ctx, mail)
 	if err != nil {
 		return "", err
 	}

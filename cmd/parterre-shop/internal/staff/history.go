@@ -16,7 +16,7 @@ func (v *Visit) history(o *ticket.Order) ([]sale.Action, error) {
 	if err != nil {
 		return nil, err
 	}
-	byStaff, err := v.Tickets.Sale.Actions(v.R.Context(), o.ID)
+	byStaff, err := v.Sale.Actions(v.R.Context(), o.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -67,7 +67,7 @@ func (v *Visit) endedTickets(of *ticket.Order) (all []sale.Action, err error) {
 		if err != nil {
 			return nil, err
 		}
-		e, err := v.Tickets.Catalog.Event(v.R.Context(), part.Event)
+		e, err := v.Catalog.Event(v.R.Context(), part.Event)
 		if err != nil {
 			return nil, err
 		}

@@ -123,7 +123,7 @@ func (p *homePage) choose(v *Visit, all []*catalog.Event) (chosen []*catalog.Eve
 
 // rowsOf returns a row for each event. The cluster has the places of those on sale, and the books have the rest.
 func (v *Visit) rowsOf(events []*catalog.Event) ([]*showRow, error) {
-	stocks, err := v.Tickets.Catalog.Stocks(v.R.Context(), "")
+	stocks, err := v.Catalog.Stocks(v.R.Context(), "")
 	if err != nil {
 		return nil, err
 	}

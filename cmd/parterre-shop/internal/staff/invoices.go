@@ -21,22 +21,6 @@ const (
 	accountPath  = "/staff/account"
 )
 
-// invoicePages are for buyers who pay by bank transfer.
-var invoicePages = []page{
-	{boxOffice, "GET /staff/orders/{purchase}/invoice", with((*Visit).readOrder, (*Visit).showNewInvoice)},
-	{boxOffice, "POST /staff/orders/{purchase}/invoice", with((*Visit).readOrder, (*Visit).makeInvoice)},
-	{boxOffice, "GET /staff/orders/{purchase}/recipient", with((*Visit).readOrder, (*Visit).showRecipient)},
-	{boxOffice, "POST /staff/orders/{purchase}/recipient", with((*Visit).readOrder, (*Visit).readdress)},
-	{boxOffice, "GET " + invoicesPath, (*Visit).showInvoices},
-	{boxOffice, "GET " + invoicesPath + "/{number}", (*Visit).sendInvoice},
-	{boxOffice, "GET " + bankPath, (*Visit).showBank},
-	{boxOffice, "POST " + bankPath, (*Visit).readBankFile},
-	{boxOffice, "POST " + bankPath + "/book", (*Visit).bookTransfer},
-	{boxOffice, "POST " + bankPath + "/aside", (*Visit).setAside},
-	{planner, "GET " + accountPath, (*Visit).showAccount},
-	{planner, "POST " + accountPath, (*Visit).saveAccount},
-}
-
 // newInvoicePage asks who gets an invoice: for a cart, or for an order that is paid.
 type newInvoicePage struct {
 	*totalPage
@@ -52,7 +36,7 @@ func (v *Visit) showNewInvoice(o *ticket.Order) error {
 		return err
 	}
 	p := &newInvoicePage{totalPage: total}
-	account, err := v.Tickets.Sale.Account(v.R.Context())
+	account, err := v.Sale.Account(v.R.Context())
 	if err != nil {
 		return err
 	}
@@ -91,7 +75,7 @@ func (v *Visit) makeInvoice(o *ticket.Order) error {
 		return err
 	}
 	if o.CanGetInvoice() {
-		if err := v.Tickets.Sale.AskForInvoice(v.R.Context(), o.Purchase, to); err != nil {
+		if err := v.Sale.AskForInvoice(v.R.Context(), o.Purchase, to); err != nil {
 			return invoiceError(err)
 		}
 		return v.Done(orderPath(o.ID), "The invoice is made.")
@@ -107,12 +91,12 @@ func (v *Visit) makeInvoice(o *ticket.Order) error {
 	if v.text("codes") != "" {
 		billing = sale.Invoiced
 	}
-	err = v.Tickets.Sale.CheckoutByInvoice(v.R.Context(), o.Purchase, who, to, billing, action)
+	err = v.Sale.CheckoutByInvoice(v.R.Context(), o.Purchase, who, to, billing, action)
 	return v.endSale(o.ID, 0, invoiceError(err))
 }
 
 func (v *Visit) showRecipient(o *ticket.Order) error {
-	all, err := v.Tickets.Sale.InvoicesOf(v.R.Context(), o.Purchase)
+	all, err := v.Sale.InvoicesOf(v.R.Context(), o.Purchase)
 	if err != nil || len(all) == 0 {
 		return cmp.Or(err, sql.ErrNoRows)
 	}
@@ -125,7 +109,7 @@ func (v *Visit) readdress(o *ticket.Order) error {
 		return err
 	}
 	action := &sale.Action{Who: v.Me.Key, What: "Invoice’s address corrected"}
-	if err := v.Tickets.Sale.Readdress(v.R.Context(), o.ID, to, action); err != nil {
+	if err := v.Sale.Readdress(v.R.Context(), o.ID, to, action); err != nil {
 		return invoiceError(err)
 	}
 	return v.Done(orderPath(o.ID), "The newest invoice has this address.")
@@ -160,11 +144,11 @@ func (v *Visit) showInvoices() (err error) {
 	}
 	ctx, p := v.R.Context(), &invoicesPage{Now: work.Now()}
 	if below == 0 {
-		if p.Unpaid, err = v.Tickets.Sale.UnpaidInvoices(ctx); err != nil {
+		if p.Unpaid, err = v.Sale.UnpaidInvoices(ctx); err != nil {
 			return err
 		}
 	}
-	p.All, err = v.Tickets.Sale.FindInvoices(ctx, `number < $1 or $1 = 0 order by number desc limit $2`,
+	p.All, err = v.Sale.FindInvoices(ctx, `number < $1 or $1 = 0 order by number desc limit $2`,
 		int64(below), ofPage)
 	if err != nil {
 		return err
@@ -187,7 +171,7 @@ func (v *Visit) sendInvoice() error {
 	if err != nil {
 		return err
 	}
-	p, err := v.Tickets.Sale.Find(ctx, id)
+	p, err := v.Sale.Find(ctx, id)
 	if err != nil {
 		return err
 	}
@@ -214,7 +198,7 @@ func (v *Visit) showAccount() error {
 	if err := v.checkMoney(); err != nil {
 		return err
 	}
-	account, err := v.Tickets.Sale.Account(v.R.Context())
+	account, err := v.Sale.Account(v.R.Context())
 	if err != nil {
 		return err
 	}
@@ -244,7 +228,7 @@ func (v *Visit) saveAccount() error {
 	case utf8.RuneCountInString(account.VATNumber) > maxVATNumber:
 		return invalidAt("vat_number", "%s may have %s characters.", phrase("“VAT number”"), maxVATNumber)
 	}
-	if err := v.Tickets.Sale.SetAccount(account); err != nil {
+	if err := v.Sale.SetAccount(account); err != nil {
 		return err
 	}
 	v.Log.Info("the bank account for invoices was set", "by", v.Me.Key, "iban", account.IBAN)

@@ -10,14 +10,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
-// letterPages are for writing to many people, and for all that the shop knows of one person.
-var letterPages = []page{
-	{planner, "GET /staff/letters", (*Visit).showLetters},
-	{planner, "POST /staff/letters", (*Visit).writeLetter},
-	{boxOffice, "GET /staff/orders/{purchase}/buyer", with((*Visit).buyer, (*Visit).showCustomer)},
-	{boxOffice, "POST /staff/orders/{purchase}/buyer", with((*Visit).buyer, (*Visit).endLetters)},
-}
-
 // lettersPage has a letter that is being written, and those that were sent.
 type lettersPage struct {
 	letters.Letter

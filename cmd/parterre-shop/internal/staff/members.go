@@ -7,12 +7,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
-// memberPages are for the organiser's members.
-var memberPages = []page{
-	{boxOffice, "GET /staff/members", (*Visit).showMembers},
-	{boxOffice, "POST /staff/members", (*Visit).setMembers},
-}
-
 // checkAll refuses a user who may see only some events, since memberships apply to all events.
 func (v *Visit) checkAll() error {
 	all, err := v.seesAll(v.R.Context())

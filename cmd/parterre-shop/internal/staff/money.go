@@ -12,12 +12,6 @@ import (
 
 const moneyPath = "/staff/money"
 
-// moneyPages are for money that needs a person.
-var moneyPages = []page{
-	{boxOffice, "GET " + moneyPath, (*Visit).showMoney},
-	{boxOffice, "POST " + moneyPath, (*Visit).decideCase},
-}
-
 // advice is what staff read about a kind of case.
 type advice struct{ Title, Next, Button string }
 
@@ -132,7 +126,7 @@ func (v *Visit) showMoney() error {
 	if _, known := advices[only]; err != nil || only != "" && !known {
 		return &refusal{http.StatusNotFound, "There is no such page of this list."}
 	}
-	counts, err := v.Tickets.Sale.CountCases(v.R.Context())
+	counts, err := v.Sale.CountCases(v.R.Context())
 	if err != nil {
 		return err
 	}
@@ -151,7 +145,7 @@ func (v *Visit) showMoney() error {
 }
 
 func (v *Visit) fillGroup(g *caseGroup, skip int) error {
-	cases, err := v.Tickets.Sale.OpenCases(v.R.Context(), g.Kind, skip, casesOfPage)
+	cases, err := v.Sale.OpenCases(v.R.Context(), g.Kind, skip, casesOfPage)
 	if err != nil {
 		return err
 	}
@@ -160,7 +154,7 @@ func (v *Visit) fillGroup(g *caseGroup, skip int) error {
 		names = &eventNames{Visit: v}
 	}
 	for i := range cases {
-		buyer, err := v.Tickets.Sale.Buyer(v.R.Context(), cases[i].Purchase)
+		buyer, err := v.Sale.Buyer(v.R.Context(), cases[i].Purchase)
 		if err != nil {
 			return err
 		}
@@ -168,7 +162,7 @@ func (v *Visit) fillGroup(g *caseGroup, skip int) error {
 		if c.IsOwed() {
 			c.Usual = sale.Bank
 		} else if c.CanPay() {
-			p, err := v.Tickets.Sale.Find(v.R.Context(), c.Purchase)
+			p, err := v.Sale.Find(v.R.Context(), c.Purchase)
 			if err != nil {
 				return err
 			}
@@ -195,7 +189,7 @@ func (v *Visit) decideCase() error {
 		return err
 	}
 	note := ""
-	c, err := v.Tickets.Sale.OpenCase(v.R.Context(), v.text("case"), amount)
+	c, err := v.Sale.OpenCase(v.R.Context(), v.text("case"), amount)
 	if err == nil {
 		note, err = v.decide(c)
 	}
@@ -217,19 +211,19 @@ func (v *Visit) decide(c *sale.Case) (note string, err error) {
 	case do == "retry":
 		a.What = fillIn("Tried again: %s", []string{money})
 		note = v.T("It was tried again. If it is still listed, it has not worked.")
-		return note, v.Tickets.Sale.RetryCase(v.R.Context(), c, a)
+		return note, v.Sale.RetryCase(v.R.Context(), c, a)
 	case a.Why == "" && (do != "pay" || c.IsOwed()):
 		return "", invalidAt("note", "“Note” is empty. Write what was done, such as the day of the transfer.")
 	case do == "pay":
 		return v.payCase(c, sale.Bank, a.Why)
 	}
 	a.What = about.Title + ", " + money + ": " + strings.ToLower(about.Button)
-	return v.T("Settled: %s.", money), v.Tickets.Sale.SettleCase(v.R.Context(), c, a)
+	return v.T("Settled: %s.", money), v.Sale.SettleCase(v.R.Context(), c, a)
 }
 
 // moneyBadge returns how many cases wait for a person, for the menu. A failure only leaves the number out.
 func (v *Visit) moneyBadge() string {
-	counts, _ := v.Tickets.Sale.CountCases(v.R.Context())
+	counts, _ := v.Sale.CountCases(v.R.Context())
 	var waiting int64
 	for kind, count := range counts {
 		if kind != sale.CasePending {

@@ -29,7 +29,7 @@ func (v *Visit) MoneyOf(o *ticket.Order) (m *orderMoney, err error) {
 	if m.Invoices, err = v.Tickets.Invoices(v.R.Context(), o); err != nil || o.Outstanding == 0 {
 		return m, err
 	}
-	cases, err := v.Tickets.Sale.CasesOf(v.R.Context(), o.ID)
+	cases, err := v.Sale.CasesOf(v.R.Context(), o.ID)
 	for i := range cases {
 		if c := &cases[i]; c.Kind == sale.CaseGiveBack {
 			m.GiveBack = c
@@ -69,14 +69,14 @@ func (v *Visit) moveMoney(o *ticket.Order) error {
 		done, err = v.payInvoice(o)
 	case "longer":
 		a.What, done = "More time for paying", v.T("The buyer has more time.")
-		err = v.Tickets.Sale.WaitLonger(v.R.Context(), o.Purchase, a)
+		err = v.Sale.WaitLonger(v.R.Context(), o.Purchase, a)
 	case "codes":
 		if !v.isSure() {
 			return v.ask(v.T("Send the tickets before they are paid?"), v.T("Yes, send them"),
 				v.T("%s are still owed. The places are then never cancelled by themselves.", v.Money(o.Outstanding, o.Currency)))
 		}
 		a.What, done = "Tickets sent before the invoice was paid", v.T("The tickets are on their way.")
-		err = v.Tickets.Sale.ShowCodes(v.R.Context(), o.Purchase, a)
+		err = v.Sale.ShowCodes(v.R.Context(), o.Purchase, a)
 	default:
 		err = errIncomplete
 	}
@@ -94,7 +94,7 @@ func (v *Visit) payCaseOf(o *ticket.Order) (done string, err error) {
 	if err != nil {
 		return "", err
 	}
-	c, err := v.Tickets.Sale.OpenCase(v.R.Context(), v.text("case"), amount)
+	c, err := v.Sale.OpenCase(v.R.Context(), v.text("case"), amount)
 	if err != nil {
 		return "", err
 	}
@@ -116,7 +116,7 @@ func (v *Visit) payCase(c *sale.Case, usual, note string) (done string, err erro
 	}
 	money := v.Money(c.Amount, c.Currency)
 	a := &sale.Action{Who: v.Me.Key, What: fillIn(what, []string{money}), Why: note}
-	return v.T(what, money), v.Tickets.Sale.PayCase(v.R.Context(), c, means, till, a)
+	return v.T(what, money), v.Sale.PayCase(v.R.Context(), c, means, till, a)
 }
 
 func (v *Visit) payInvoice(o *ticket.Order) (done string, err error) {
@@ -136,5 +136,5 @@ func (v *Visit) payInvoice(o *ticket.Order) (done string, err error) {
 	}
 	money := v.Money(m.Amount, m.Currency)
 	a := &sale.Action{Who: v.Me.Key, What: fillIn("Paid: %s", []string{money})}
-	return v.T("Paid: %s", money), v.Tickets.Sale.PayInvoice(v.R.Context(), m, outstanding, a)
+	return v.T("Paid: %s", money), v.Sale.PayInvoice(v.R.Context(), m, outstanding, a)
 }

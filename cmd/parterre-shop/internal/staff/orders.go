@@ -14,20 +14,6 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// helpPages are for staff who help buyers.
-var helpPages = []page{
-	{boxOffice, "GET /staff/orders", (*Visit).showSearch},
-	{boxOffice, "POST /staff/orders", (*Visit).search}, // so that no log has the names of buyers
-	{boxOffice, "GET /staff/orders/{purchase}", with((*Visit).readOrder, (*Visit).showOrder)},
-	{boxOffice, "POST /staff/orders/{purchase}", with((*Visit).readOrder, (*Visit).helpBuyer)},
-	{boxOffice, "GET /staff/orders/{purchase}/seats/{event}", with((*Visit).readOrder, (*Visit).showSeats)},
-	{boxOffice, "POST /staff/orders/{purchase}/seats/{event}", with((*Visit).readOrder, (*Visit).changeSeats)},
-	{boxOffice, "GET /staff/orders/{purchase}/exchange/{event}", with((*Visit).readEvent, (*Visit).showSell)},
-	{boxOffice, "POST /staff/orders/{purchase}/exchange/{event}", with((*Visit).readEvent, (*Visit).sell)},
-	{boxOffice, "GET /staff/events/{event}/sell", with((*Visit).readEvent, (*Visit).showSell)},
-	{boxOffice, "POST /staff/events/{event}/sell", with((*Visit).readEvent, (*Visit).sell)},
-}
-
 // searchPage looks for orders.
 type searchPage struct {
 	Text, Event string
@@ -69,7 +55,7 @@ func (v *Visit) search() error {
 	}
 	p.Others, p.IsCut = others, len(ids) == sale.MostFound
 	for _, o := range found {
-		who, err := v.Tickets.Sale.Buyer(v.R.Context(), o.ID)
+		who, err := v.Sale.Buyer(v.R.Context(), o.ID)
 		if err != nil {
 			return err
 		}
@@ -85,16 +71,16 @@ func (v *Visit) search() error {
 // find finds purchases at an event, where one is chosen and has matches, and else in all events.
 func (v *Visit) find(text, event string) (ids []string, err error) {
 	if event != "" && v.isFor(event) {
-		e, err := v.Tickets.Catalog.Event(v.R.Context(), event)
+		e, err := v.Catalog.Event(v.R.Context(), event)
 		if err != nil {
 			return nil, err
 		}
-		hits, err := v.Tickets.Sale.LookUp(v.R.Context(), &sale.Query{Text: text, Event: e, People: true})
+		hits, err := v.Sale.LookUp(v.R.Context(), &sale.Query{Text: text, Event: e, People: true})
 		if ids = sale.OwnersOf(hits); err != nil || len(ids) > 0 {
 			return ids[:min(len(ids), sale.MostFound)], err
 		}
 	}
-	return v.Tickets.Sale.Search(v.R.Context(), text)
+	return v.Sale.Search(v.R.Context(), text)
 }
 
 // orders reads the orders that the user may see, and counts the others.
@@ -164,7 +150,7 @@ type orderPage struct {
 
 func (v *Visit) showOrder(o *ticket.Order) (err error) {
 	p := &orderPage{Order: o, NewID: rand.Text()}
-	if p.Buyer, err = v.Tickets.Sale.Buyer(v.R.Context(), o.ID); err != nil {
+	if p.Buyer, err = v.Sale.Buyer(v.R.Context(), o.ID); err != nil {
 		return err
 	}
 	for i := range o.Tickets {
@@ -235,7 +221,7 @@ func (v *Visit) checkOut(o *ticket.Order) error {
 	if err != nil {
 		return err
 	}
-	err = v.Tickets.Sale.Change(v.R.Context(), o.Purchase, action, func() error {
+	err = v.Sale.Change(v.R.Context(), o.Purchase, action, func() error {
 		for i := range o.Tickets {
 			t := &o.Tickets[i]
 			if !slices.Contains(tickets, t.Name) {
@@ -270,14 +256,14 @@ func (v *Visit) passOn(o *ticket.Order) error {
 		return v.ask(v.T("Pass %s on to %s?", v.Count(len(tickets), "ticket"), who.Name), v.T("Yes, pass them on"),
 			titlesOf(o, tickets), v.T("The buyer’s codes end, and the new owner gets others. No money moves."))
 	}
-	if err := v.Tickets.Sale.PassOn(v.R.Context(), o.Purchase, tickets, id, who, action); err != nil {
+	if err := v.Sale.PassOn(v.R.Context(), o.Purchase, tickets, id, who, action); err != nil {
 		return err
 	}
 	return v.Done("/staff/orders/"+id, "This is the new owner’s order. The old codes end.")
 }
 
 func (v *Visit) sendAgain(o *ticket.Order) error {
-	who, err := v.Tickets.Sale.Buyer(v.R.Context(), o.ID)
+	who, err := v.Sale.Buyer(v.R.Context(), o.ID)
 	if err != nil {
 		return err
 	}
@@ -293,7 +279,7 @@ func (v *Visit) sendAgain(o *ticket.Order) error {
 	if err != nil {
 		return err
 	}
-	if err := v.Tickets.Sale.SendAgain(v.R.Context(), o.ID, who, action); err != nil {
+	if err := v.Sale.SendAgain(v.R.Context(), o.ID, who, action); err != nil {
 		return err
 	}
 	return v.Done("/staff/orders/"+o.ID, "The tickets are on their way.")

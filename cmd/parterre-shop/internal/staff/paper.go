@@ -14,14 +14,6 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// paperPages are for how tickets look on paper, and the VAT that stands on receipts.
-var paperPages = []page{
-	{planner, "GET /staff/paper", (*Visit).showPaper},
-	{planner, "POST /staff/paper", (*Visit).savePaper},
-	{planner, "GET /staff/paper/sample.pdf", (*Visit).sendSample},
-	{boxOffice, "GET /staff/orders/{purchase}/tickets.pdf", with((*Visit).readOrder, (*Visit).printOrder)},
-}
-
 // paperPage shows the settings for an event, for a group, or for all events.
 type paperPage struct {
 	Scope  string
@@ -84,7 +76,7 @@ func (v *Visit) findScopes(page *paperPage) (categories []catalog.Part, err erro
 		page.Names[e.ShowScope()] = v.T("%s, all dates", e.Title())
 		page.Names[e.Key()] = v.EventName(e)
 		if categories == nil && (e.Key() == page.Scope || e.ShowScope() == page.Scope) {
-			described, err := v.Tickets.Catalog.Describe(v.R.Context(), &e.Event)
+			described, err := v.Catalog.Describe(v.R.Context(), &e.Event)
 			if err != nil {
 				return nil, err
 			}
@@ -188,7 +180,7 @@ func (v *Visit) sendSample() error {
 	}
 	var e *catalog.Event
 	if scope != setting.All {
-		e, err = v.Tickets.Catalog.Event(v.R.Context(), scope)
+		e, err = v.Catalog.Event(v.R.Context(), scope)
 	}
 	if err != nil && client.CodeOf(err) != client.CodeUnknownEvent { // a group is no event
 		return err

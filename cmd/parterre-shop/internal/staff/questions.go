@@ -14,14 +14,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
-// questionPages are for what buyers are asked after paying, and for their answers.
-var questionPages = []page{
-	{planner, "GET /staff/events/{event}/questions", with((*Visit).readQuestions, (*Visit).showQuestions)},
-	{planner, "POST /staff/events/{event}/questions", with((*Visit).readQuestions, (*Visit).changeQuestions)},
-	{boxOffice, "GET /staff/orders/{purchase}/answers", with((*Visit).readAnswers, (*Visit).showAnswers)},
-	{boxOffice, "POST /staff/orders/{purchase}/answers", with((*Visit).readAnswers, (*Visit).saveAnswers)},
-}
-
 // questionsPage lists an event's questions, and has the form for one of them.
 type questionsPage struct {
 	*catalog.Event

@@ -18,10 +18,10 @@ func (v *Visit) refund(o *ticket.Order) error {
 	if !v.isSure() {
 		return v.askForRefund(o, tickets)
 	}
-	if err := v.Tickets.Sale.Refund(v.R.Context(), o.ID, tickets, action); err != nil {
+	if err := v.Sale.Refund(v.R.Context(), o.ID, tickets, action); err != nil {
 		return err
 	}
-	after, err := v.Tickets.Sale.Find(v.R.Context(), o.ID)
+	after, err := v.Sale.Find(v.R.Context(), o.ID)
 	if err != nil {
 		return err
 	}
@@ -53,7 +53,7 @@ func (v *Visit) askForRefund(o *ticket.Order, tickets []string) error {
 // its last ticket. The fee stays while tickets that were passed on are valid.
 func (v *Visit) worth(o *ticket.Order, tickets []string) (amount int64, err error) {
 	if o.Payer == "" { // an invoice may be open, or the bank may have taken money back
-		return v.Tickets.Sale.Worth(v.R.Context(), o.Purchase, tickets)
+		return v.Sale.Worth(v.R.Context(), o.Purchase, tickets)
 	}
 	const query = `select t.ticket, t.price + t.fees, case when exists (select 1 from orders x join tickets y
 			on y.event = x.event and y.order_id = x.order_id and y.cancelled_at is null

@@ -10,12 +10,6 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// renewalPages keep the seats of a season's ticket holders for them in the next season.
-var renewalPages = []page{
-	{planner, "GET /staff/renewal", (*Visit).showRenewal},
-	{planner, "POST /staff/renewal", (*Visit).keepSeats},
-}
-
 // renewalPage has the groups whose season tickets were sold, and the seasons on sale.
 type renewalPage struct {
 	Groups []string
@@ -39,7 +33,7 @@ func (v *Visit) showRenewal() error {
 
 // seasons returns the seasons on sale that the user may see.
 func (v *Visit) seasons() ([]*season.Season, error) {
-	events, err := v.Tickets.Catalog.OnSale(v.R.Context())
+	events, err := v.Catalog.OnSale(v.R.Context())
 	isHidden := func(s *season.Season) bool {
 		return slices.ContainsFunc(s.Keys(), func(key string) bool { return !v.isFor(key) })
 	}

@@ -49,7 +49,7 @@ func (n *eventNames) Event(key string) string {
 // Category returns the name of an event's category, or else its key.
 func (n *eventNames) Category(event, key string) string {
 	if e := n.known[event]; e != nil {
-		if e, err := n.Tickets.Catalog.WithChart(n.R.Context(), e); err == nil {
+		if e, err := n.Catalog.WithChart(n.R.Context(), e); err == nil {
 			return e.CategoryName(key)
 		}
 	}

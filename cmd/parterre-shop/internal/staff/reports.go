@@ -220,7 +220,7 @@ func compareMoney(ctx context.Context, v *Visit, q *reports.Query) (*reports.Tab
 	if all, err := v.seesAll(ctx); err != nil || !all {
 		return nil, errors.Join(err, &refusal{http.StatusForbidden, "This needs a key for all events of the shop."})
 	}
-	c := &reports.Comparison{Books: v.books(), Sale: v.Tickets.Sale, Patience: comparePatience}
+	c := &reports.Comparison{Books: v.books(), Sale: v.Sale, Patience: comparePatience}
 	return c.Since(ctx, q.From)
 }
 

@@ -35,7 +35,7 @@ func seatsAt(o *ticket.Order, event string) (seats []numberedTicket) {
 
 func (v *Visit) showSeats(o *ticket.Order) (err error) {
 	p := &seatsPage{Order: o, Seats: seatsAt(o, v.R.PathValue("event"))}
-	if p.Event, err = v.Tickets.Catalog.Event(v.R.Context(), v.R.PathValue("event")); err != nil {
+	if p.Event, err = v.Catalog.Event(v.R.Context(), v.R.PathValue("event")); err != nil {
 		return err
 	}
 	if p.Map, err = v.readMap(p.Event); err != nil {
@@ -76,14 +76,14 @@ func (v *Visit) changeSeats(o *ticket.Order) error {
 	if err != nil {
 		return err
 	}
-	err = v.Tickets.Sale.Change(v.R.Context(), o.Purchase, action, func() error {
+	err = v.Sale.Change(v.R.Context(), o.Purchase, action, func() error {
 		_, err := v.Core.ChangeOrder(v.R.Context(), event, order, change)
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	who, err := v.Tickets.Sale.Buyer(v.R.Context(), o.ID)
+	who, err := v.Sale.Buyer(v.R.Context(), o.ID)
 	if err != nil {
 		return err
 	}

@@ -111,7 +111,7 @@ func (v *Visit) newSale(e *catalog.Event) (*sale.Purchase, error) {
 	if err != nil {
 		return nil, err
 	}
-	passedOn, err := v.Tickets.Sale.PassedOn(v.R.Context(), had.Purchase)
+	passedOn, err := v.Sale.PassedOn(v.R.Context(), had.Purchase)
 	if err == nil && len(passedOn) > 0 {
 		err = invalid("A ticket of this season was passed on. Sell the new places, then refund these.")
 	}
@@ -122,7 +122,7 @@ func (v *Visit) newSale(e *catalog.Event) (*sale.Purchase, error) {
 // that is sent twice holds them once. After going back it may come again with other places, which replace the cart's.
 // The browser names the purchase: that may be the name of a buyer's cart, which is not to be sold here.
 func (v *Visit) holdFor(p *sale.Purchase, request *client.HoldRequest) (*sale.Purchase, error) {
-	ctx, shop := v.R.Context(), v.Tickets.Sale
+	ctx, shop := v.R.Context(), v.Sale
 	wanted, err := json.Marshal([]any{p.Event, request, request.Tickets}) // the request's JSON omits Tickets
 	if err != nil {
 		return nil, err

@@ -18,6 +18,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/nodes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
@@ -31,7 +32,9 @@ type Server struct {
 	Cluster *client.Client
 	// Nodes are asked by the seat map.
 	Nodes   *nodes.Nodes
-	Tickets *ticket.Maker // with the orders and the database
+	Sale    *sale.Sale
+	Catalog *catalog.Catalog
+	Tickets *ticket.Maker
 	Log     *slog.Logger
 	// RefundAfter is how long after staff have cancelled an event its orders still stand, so that a slip can be put right.
 	RefundAfter time.Duration

@@ -93,7 +93,7 @@ func hashOf(session string) string {
 	return hex.EncodeToString(hash[:])
 }
 
-func (s *Server) store() *store.Store { return s.Tickets.Sale.Store }
+func (s *Server) store() *store.Store { return s.Sale.Store }
 
 // token returns a session's token, and renews it if it expires soon. Concurrent requests share one renewal, because
 // providers treat a second use of a refresh token as theft.

@@ -18,13 +18,6 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// stewardPages let a manager sign phones in for the gate of one event. A phone scans in the manager's name, and never
-// learns the manager's key.
-var stewardPages = []page{
-	{planner, "GET /staff/gate/{event}/stewards", with((*Visit).gateEvent, (*Visit).showStewards)},
-	{planner, "POST /staff/gate/{event}/stewards", with((*Visit).gateEvent, (*Visit).changeStewards)},
-}
-
 const (
 	joinPath = "/staff/steward/"
 	codeTime = 10 * time.Minute
@@ -153,7 +146,7 @@ func (s *Server) join(w http.ResponseWriter, r *http.Request) {
 		err = v.signStewardIn(codes[0])
 	default:
 		var e *catalog.Event
-		if e, err = s.Tickets.Catalog.Event(r.Context(), codes[0].event); err == nil {
+		if e, err = s.Catalog.Event(r.Context(), codes[0].event); err == nil {
 			err = v.Show("steward", "Sign in at the gate", e)
 		}
 	}

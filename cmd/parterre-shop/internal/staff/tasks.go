@@ -63,7 +63,7 @@ func (v *Visit) eventTasks(events []*catalog.Event) (tasks []task, err error) {
 	if !v.Has(planner) {
 		return nil, nil
 	}
-	stocks, err := v.Tickets.Catalog.Stocks(v.R.Context(), "")
+	stocks, err := v.Catalog.Stocks(v.R.Context(), "")
 	if err != nil {
 		return nil, err
 	}
@@ -108,7 +108,7 @@ func (v *Visit) taskOf(e *catalog.Event, stock *catalog.Stock) (task, error) {
 }
 
 func (v *Visit) soldOutTask(e *catalog.Event) (task, error) {
-	allotments, err := v.Tickets.Catalog.Allotments(v.R.Context(), e.Key())
+	allotments, err := v.Catalog.Allotments(v.R.Context(), e.Key())
 	if err != nil {
 		return task{}, err
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -61,7 +60,7 @@ func TestLostMailsAreThoseOfSoldOrdersOfComingEvents(t *testing.T) {
 
 	for allowed, want := range map[string]string{"": "cat bob ann", "tour:*": "cat bob", "gala tour:b": "cat ann"} {
 		v := &Visit{
-			Server: &Server{Tickets: &ticket.Maker{Sale: &sale.Sale{Store: db}}}, Words: words.In("en", time.UTC),
+			Server: &Server{Sale: &sale.Sale{Store: db}}, Words: words.In("en", time.UTC),
 			R: httptest.NewRequest(http.MethodGet, "/", nil), Me: &client.Key{},
 		}
 		v.Me.Events = strings.Fields(allowed)

@@ -18,20 +18,6 @@ import (
 
 const tillPath = "/staff/till"
 
-// tillPages are for selling over the counter, and for the drawer.
-var tillPages = []page{
-	{boxOffice, "GET /staff/orders/{purchase}/pay", with((*Visit).readOrder, (*Visit).showTotal)},
-	{boxOffice, "POST /staff/orders/{purchase}/pay", with((*Visit).readOrder, (*Visit).takePayment)},
-	{boxOffice, "GET /staff/orders/{purchase}/sold", with((*Visit).readOrder, (*Visit).showSold)},
-	{boxOffice, "POST /staff/orders/{purchase}/money", with((*Visit).readOrder, (*Visit).moveMoney)},
-	{boxOffice, "GET " + tillPath, forAllMoney((*Visit).showTill)},
-	{boxOffice, "POST " + tillPath + "/name", forAllMoney((*Visit).nameTill)},
-	{boxOffice, "POST " + tillPath + "/cash", forAllMoney((*Visit).moveCash)},
-	{boxOffice, "POST " + tillPath + "/swap", forAllMoney((*Visit).swapMeans)},
-	{boxOffice, "POST " + tillPath + "/close", forAllMoney((*Visit).closeTill)},
-	{boxOffice, "GET " + tillPath + "/closings/{closing}", forAllMoney((*Visit).showClosing)},
-}
-
 // forAllMoney refuses a key that is for some events only, since a drawer has the money of all.
 func forAllMoney(handle func(*Visit) error) func(*Visit) error {
 	return func(v *Visit) error {
@@ -110,7 +96,7 @@ func (v *Visit) paymentRows(all sale.Payments) (rows []paymentRow, err error) {
 	}
 	for i := len(all) - 1; i >= 0; i-- {
 		m := &all[i]
-		note, err := v.Tickets.Sale.Note(m)
+		note, err := v.Sale.Note(m)
 		if err != nil {
 			return nil, err
 		}
@@ -150,7 +136,7 @@ func (v *Visit) showTill() (err error) {
 	}
 	for _, currency := range currencies {
 		d := drawerView{NewID: rand.Text()}
-		if d.Drawer, err = v.Tickets.Sale.OpenDrawer(ctx, v.Till(), currency); err != nil {
+		if d.Drawer, err = v.Sale.OpenDrawer(ctx, v.Till(), currency); err != nil {
 			return err
 		}
 		if d.Rows, err = v.paymentRows(d.Payments); err != nil {
@@ -163,7 +149,7 @@ func (v *Visit) showTill() (err error) {
 	if err != nil {
 		return err
 	}
-	if p.Closings, err = v.Tickets.Sale.Closings(ctx, closingsOfPage); err != nil {
+	if p.Closings, err = v.Sale.Closings(ctx, closingsOfPage); err != nil {
 		return err
 	}
 	v.rememberTill(v.Till())
@@ -218,14 +204,14 @@ func (v *Visit) moveCash() error {
 	if v.text("do") == "out" {
 		m.Amount, done = -m.Amount, "%s are taken out."
 	}
-	if err := v.Tickets.Sale.MoveCash(m, note); err != nil {
+	if err := v.Sale.MoveCash(m, note); err != nil {
 		return err
 	}
 	return v.Done(tillPath, done, money)
 }
 
 func (v *Visit) swapMeans() error {
-	err := v.Tickets.Sale.SwapMeans(v.text("payment"), v.Me.Key)
+	err := v.Sale.SwapMeans(v.text("payment"), v.Me.Key)
 	if errors.Is(err, sale.ErrClosed) {
 		return &refusal{http.StatusConflict, "The till was closed since this payment, and a closing never changes."}
 	}
@@ -252,7 +238,7 @@ func (v *Visit) closeTill() error {
 		return v.ask(v.T("Close the till %s?", closing.Till), v.T("Yes, close it"), v.Difference(&closing),
 			v.T("The next evening begins with %s. A closing never changes.", v.Money(counted, closing.Currency)))
 	}
-	err = v.Tickets.Sale.CloseTill(closing, counted, expected)
+	err = v.Sale.CloseTill(closing, counted, expected)
 	if errors.Is(err, sale.ErrSumChanged) {
 		return &refusal{http.StatusConflict, "Cash has moved at this till meanwhile. Count again."}
 	}
@@ -264,7 +250,7 @@ func (v *Visit) closeTill() error {
 
 func (v *Visit) showClosing() (err error) {
 	var d drawerView
-	d.Drawer, err = v.Tickets.Sale.ClosedDrawer(v.R.Context(), v.R.PathValue("closing"))
+	d.Drawer, err = v.Sale.ClosedDrawer(v.R.Context(), v.R.PathValue("closing"))
 	if errors.Is(err, sql.ErrNoRows) {
 		return &refusal{http.StatusNotFound, "There is no such closing."}
 	}

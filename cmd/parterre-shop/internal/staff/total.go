@@ -62,10 +62,10 @@ func (v *Visit) readTotal(o *ticket.Order) (p *totalPage, err error) {
 	if o.Request.Instead == "" {
 		return p, nil
 	}
-	if p.Buyer, err = v.Tickets.Sale.Buyer(v.R.Context(), o.Request.Instead); err != nil {
+	if p.Buyer, err = v.Sale.Buyer(v.R.Context(), o.Request.Instead); err != nil {
 		return nil, err
 	}
-	cases, err := v.Tickets.Sale.CasesOf(v.R.Context(), o.Request.Instead)
+	cases, err := v.Sale.CasesOf(v.R.Context(), o.Request.Instead)
 	for i := range cases {
 		if c := &cases[i]; c.Kind == sale.CaseGiveBack && c.Currency == o.Currency && c.Amount >= o.ToPay() && o.ToPay() > 0 {
 			p.Credit = c
@@ -108,7 +108,7 @@ func (v *Visit) takePayment(o *ticket.Order) error {
 	}
 	way := v.text("pay")
 	if way == "leave" {
-		if err := v.Tickets.Sale.LeaveCart(v.R.Context(), o.ID); err != nil {
+		if err := v.Sale.LeaveCart(v.R.Context(), o.ID); err != nil {
 			return err
 		}
 		return v.Done("/staff/events/"+o.Purchase.Event+"/sell", "The places are free again.")
@@ -158,11 +158,11 @@ func (v *Visit) checkOutAs(p *sale.Purchase, way string) error {
 	if err != nil {
 		return err
 	}
-	return v.endSale(p.ID, given, v.Tickets.Sale.CheckoutFor(v.R.Context(), p, who, paid, action))
+	return v.endSale(p.ID, given, v.Sale.CheckoutFor(v.R.Context(), p, who, paid, action))
 }
 
 func (v *Visit) takeGiftCard(o *ticket.Order) error {
-	err := v.Tickets.Sale.PayByGiftCard(o.ID, v.text("card"), v.Me.Key)
+	err := v.Sale.PayByGiftCard(o.ID, v.text("card"), v.Me.Key)
 	if errors.Is(err, sale.ErrCardEmpty) {
 		return invalidAt("card", "There is no such gift card, or it has no money in this currency.")
 	}
@@ -206,7 +206,7 @@ func (v *Visit) giveAway(o *ticket.Order) error {
 	}
 	ctx := v.R.Context()
 	if o.Code != "" { // an exchange has the code of its old tickets, which would set the prices again
-		if err := v.Tickets.Sale.UseCode(ctx, o.Purchase, ""); errors.Is(err, sale.ErrCodeNeeded) {
+		if err := v.Sale.UseCode(ctx, o.Purchase, ""); errors.Is(err, sale.ErrCodeNeeded) {
 			return invalid("These places need the code of the old tickets. Sell free tickets without an exchange.")
 		} else if err != nil {
 			return err
@@ -218,10 +218,10 @@ func (v *Visit) giveAway(o *ticket.Order) error {
 			return err
 		}
 	}
-	if err := v.Tickets.Sale.ReadCartAgain(ctx, o.ID); err != nil {
+	if err := v.Sale.ReadCartAgain(ctx, o.ID); err != nil {
 		return err
 	}
-	p, err := v.Tickets.Sale.Await(ctx, o.ID, startPatience)
+	p, err := v.Sale.Await(ctx, o.ID, startPatience)
 	switch {
 	case err != nil:
 		return err
@@ -272,7 +272,7 @@ func (v *Visit) payWithCredit(o *ticket.Order) error {
 	if err != nil {
 		return err
 	}
-	return v.endSale(o.ID, 0, v.Tickets.Sale.CheckoutWithCredit(v.R.Context(), o.Purchase, who, p.Credit, action))
+	return v.endSale(o.ID, 0, v.Sale.CheckoutWithCredit(v.R.Context(), o.Purchase, who, p.Credit, action))
 }
 
 // endSale leads to the outcome of a checkout. given is the cash that the buyer has handed over; 0 = nobody said.
@@ -305,7 +305,7 @@ func (v *Visit) showSold(o *ticket.Order) error {
 	}
 	switch {
 	case o.SoldAt > 0:
-		who, err := v.Tickets.Sale.Buyer(v.R.Context(), o.ID)
+		who, err := v.Sale.Buyer(v.R.Context(), o.ID)
 		if err != nil {
 			return err
 		}

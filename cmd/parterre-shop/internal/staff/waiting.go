@@ -8,12 +8,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 )
 
-// waitingPages are for the waiting list that keeps places.
-var waitingPages = []page{
-	{planner, "GET /staff/events/{event}/waiting", with((*Visit).readEvent, (*Visit).showWaiting)},
-	{planner, "POST /staff/events/{event}/waiting", with((*Visit).readEvent, (*Visit).setWaiting)},
-}
-
 // waitingPage is an event's waiting list.
 type waitingPage struct {
 	*catalog.Event
