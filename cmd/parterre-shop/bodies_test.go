@@ -17,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/helpdesk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
@@ -117,7 +118,7 @@ func (s *street) stillCopy(t *testing.T) (address string, db *store.Store, route
 	c := &config{
 		url: s.url, name: s.name, endpoints: []string{node}, log: s.log, zone: s.zone, returns: s.returns,
 		provider: &pay.Stripe{URL: node, HTTP: http.DefaultClient}, webhookSecret: s.webhookSecret,
-		mailServer: s.mailServer, from: s.from, helpDesk: &staff.HelpDesk{URL: node, Secret: "desk"},
+		mailServer: s.mailServer, from: s.from, helpDesk: &helpdesk.Desk{URL: node, Secret: "desk"},
 	}
 	core, err := cli.Client("test", c.endpoints, "")
 	if err != nil {

@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/helpdesk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -315,7 +315,7 @@ func TestAHelpDesk(t *testing.T) {
 	defer tickets.Close()
 	const desk = "https://theatre.zendesk.com"
 	s := openAt(t, shoptest.StartNode(t), func(c *config) {
-		c.frames, c.helpDesk = []string{desk}, &staff.HelpDesk{URL: tickets.URL, Secret: "s"}
+		c.frames, c.helpDesk = []string{desk}, &helpdesk.Desk{URL: tickets.URL, Secret: "s"}
 	})
 	anna := newBuyer(t).buy(s, "anna", "2")
 	for _, c := range []struct {

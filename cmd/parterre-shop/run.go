@@ -19,6 +19,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/analytics"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/helpdesk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/letters"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/membership"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/nodes"
@@ -27,6 +28,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
@@ -60,7 +62,7 @@ type config struct {
 	addressHeader     string
 	staff             signin.Provider // without an issuer, staff sign in by key
 	members           signin.Provider // without an issuer there are none
-	helpDesk          *staff.HelpDesk // nil = none
+	helpDesk          *helpdesk.Desk  // nil = none
 	frames            []string        // origins of help desks
 	embedIn           []string        // origins of the organiser's own sites
 	perAddress        int             // purchases that one address may begin in 10 minutes; 0 = any number
@@ -169,12 +171,18 @@ func (c *config) build(db *store.Store) (*web.Server, error) {
 	mails := &post.Post{Store: db, Tickets: tickets, From: c.from, Server: mailer, Workers: c.mailWorkers, Log: c.log}
 	c.notify.Post, c.notify.Log = mails, c.log
 	tickets.Sale.BeforeSale = c.notify.Watch
+	if c.helpDesk != nil {
+		c.helpDesk.Store = db
+	}
+	sessions := &session.Sessions{
+		Store: db, Cluster: c.core, Events: c.events,
+		Provider: signIn(&c.staff, db.Keys, tickets.URL+"/staff/sign-in/back"),
+	}
 	office := &staff.Server{
 		Shop: c.name, Cluster: c.core, Nodes: &nodes.Nodes{Endpoints: c.endpoints, Network: network, Log: c.log},
 		Sale: tickets.Sale, Catalog: tickets.Catalog, Tickets: tickets, Log: c.log, RefundAfter: c.notify.Delay,
 		Letters: &letters.Letters{Post: mails, Log: c.log}, Members: &membership.List{Post: mails, Log: c.log},
-		SignIn: signIn(&c.staff, db.Keys, tickets.URL+"/staff/sign-in/back"), HelpDesk: c.helpDesk, Frames: c.frames,
-		Events: c.events, Notify: &c.notify,
+		Sessions: sessions, HelpDesk: c.helpDesk, Frames: c.frames, Notify: &c.notify,
 	}
 	return &web.Server{
 		Sale: tickets.Sale, Catalog: tickets.Catalog, Tickets: tickets, Post: mails, Notify: &c.notify, Log: c.log,

@@ -13,9 +13,9 @@ import (
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/analytics"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/helpdesk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
@@ -178,7 +178,7 @@ func (s *settings) prepare(secret func(string) string) (err error) {
 	note("--fonts: ", err)
 	s.wallets, err = s.passes.read()
 	note("", err)
-	s.helpDesk, err = staff.ReadHelpDesk(secret(helpDeskVariable))
+	s.helpDesk, err = helpdesk.Read(secret(helpDeskVariable))
 	note(helpDeskVariable+": ", err)
 	s.analytics.Services, err = analytics.Parse(secret(analyticsVariable))
 	note(analyticsVariable+": ", err)

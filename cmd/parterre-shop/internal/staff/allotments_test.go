@@ -8,6 +8,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -28,7 +29,7 @@ func TestAnAllotmentOfManySeats(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer core.Close()
-	v := &Visit{Core: core, R: httptest.NewRequest(http.MethodPost, "/", nil)}
+	v := &Visit{User: session.User{Core: core}, R: httptest.NewRequest(http.MethodPost, "/", nil)}
 	seats := client.Selection{Seats: make([]string, 45_000), Areas: []client.AreaQuantity{{Area: "Floor", Quantity: 1}}}
 	err = v.putAllotment("match", "fans", &client.AllotmentRequest{Add: &client.AllottedPlaces{Selection: seats}})
 	if err != nil || !slices.Equal(named, []int{20_001, 20_000, 5000}) {

@@ -70,7 +70,7 @@ func (v *Visit) answerMap() error {
 			query.Set("allotments", v.R.PathValue("allotment"))
 			r.Out.URL.RawQuery = query.Encode()
 		}
-		r.Out.Header.Set("Authorization", "Bearer "+v.key)
+		r.Out.Header.Set("Authorization", "Bearer "+v.Credential)
 	}, nil).ServeHTTP(v.W, v.R)
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -54,12 +55,16 @@ func (v *Visit) describe(err error) *returned {
 	if wrong, is := errors.AsType[*formError](err); is {
 		return &returned{status: wrong.status, text: v.T(wrong.text, wrong.values...), field: wrong.field}
 	}
+	if foreign, is := errors.AsType[*session.ForeignKeyError](err); is {
+		text := v.T("The key %s is not for this shop alone.", foreign.Key)
+		return &returned{status: http.StatusForbidden, text: text, field: "key"}
+	}
 	var refused *refusal
 	var problem *client.Problem
 	switch {
 	case errors.Is(err, errBack):
 		return &returned{status: http.StatusOK}
-	case errors.Is(err, errNobody):
+	case errors.Is(err, session.ErrNobody):
 		return &returned{
 			status: http.StatusUnauthorized,
 			text:   v.T("You are not signed in any more. Sign in in another tab, and then reload this one."),

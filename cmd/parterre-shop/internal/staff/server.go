@@ -9,17 +9,16 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sync/singleflight"
-
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/helpdesk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/letters"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/membership"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/nodes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
@@ -28,7 +27,7 @@ import (
 // Server answers browsers of the staff.
 type Server struct {
 	Shop string // its name
-	// Cluster is the shop's own client. A user's requests go through that user's client, [Visit.Core].
+	// Cluster is the shop's own client. A user's requests go through that user's client, [session.User.Core].
 	Cluster *client.Client
 	// Nodes are asked by the seat map.
 	Nodes   *nodes.Nodes
@@ -41,20 +40,14 @@ type Server struct {
 	Letters     *letters.Letters
 	Members     *membership.List
 	Notify      *notify.Notify
-	// SignIn is where people sign in; nil = by API key only.
-	SignIn *signin.Provider
+	Sessions    *session.Sessions
 	// HelpDesk tells of new tickets, and gets notes; nil = there is none.
-	HelpDesk *HelpDesk
+	HelpDesk *helpdesk.Desk
 	// Frames are the origins of pages that may show the search for orders in a frame.
 	Frames []string
-	// Events are this shop's events, if the cluster has other organisers too; empty = all. A user who may see other
-	// events cannot sign in.
-	Events []string
 
-	routes   *form.Mux
-	halls    catalog.Recent[*hallNames] // by chart
-	renewing singleflight.Group         // by session
-	noting   singleflight.Group         // by ticket of the help desk
+	routes *form.Mux
+	halls  catalog.Recent[*hallNames] // by chart
 }
 
 // The roles, as the cluster names them.
@@ -117,12 +110,7 @@ type Visit struct {
 	*Server
 	W http.ResponseWriter
 	R *http.Request
-	// Me is the user's key, with its rights.
-	Me *client.Key
-	// Core asks the cluster in the user's name.
-	Core    *client.Client
-	key     string // that Core has
-	session string // the hash of the cookie
+	session.User
 	// About is the event that the page is about; nil = none.
 	About *catalog.Event
 	// Again shows the page of a refused form, if that page is the answer to another form; nil = it has an address.
@@ -149,12 +137,12 @@ func (s *Server) serve(p *page) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		v, err := s.visit(w, r)
 		switch {
-		case errors.Is(err, errNobody) && r.Method == http.MethodGet:
+		case errors.Is(err, session.ErrNobody) && r.Method == http.MethodGet:
 			http.Redirect(w, r, "/staff/sign-in?to="+url.QueryEscape(r.URL.RequestURI()), http.StatusSeeOther)
 			return
 		case err == nil:
 			err = v.open(p)
-		case !errors.Is(err, errNobody):
+		case !errors.Is(err, session.ErrNobody):
 			v.keepForm(p.route)
 		}
 		if err != nil {

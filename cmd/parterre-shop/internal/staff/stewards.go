@@ -1,109 +1,46 @@
 package staff
 
 import (
-	"cmp"
-	"context"
-	"crypto/rand"
-	"database/sql"
+	"errors"
 	"html/template"
 	"net/http"
-	"slices"
-	"strings"
-	"time"
-	"unicode/utf8"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
-	"github.com/parterre/parterre/httpapi/client"
 )
 
-const (
-	joinPath = "/staff/steward/"
-	codeTime = 10 * time.Minute
-	// stewardMark begins the cookie of a steward's phone.
-	stewardMark = "steward."
-	// These marks begin what a steward borrows. A provider's token ends within minutes, so its session is borrowed.
-	lentKey, lentSession = "key ", "session "
-	maxStewardName       = 60
-)
-
-// steward is a row of the table stewards.
-type steward struct {
-	Secret, Name, Manager string
-	Since, Until          int64
-	event, lender         string
-}
+const joinPath = "/staff/steward/"
 
 // stewardsPage has a new code, and the phones that are signed in.
 type stewardsPage struct {
 	Code     template.HTML // "" = the page shows none
 	Link     string
 	Until    int64 // when the last code ends; 0 = no code is valid
-	Phones   []steward
+	Phones   []session.Steward
 	IsOnLoan bool // the phones stop when the manager signs out
 }
 
 func (v *Visit) showStewards(e *catalog.Event) error { return v.listStewards(e, &stewardsPage{}) }
 
 func (v *Visit) listStewards(e *catalog.Event, p *stewardsPage) (err error) {
-	if p.Phones, err = v.stewards(v.R.Context(), `is_code = 0 and event = $2`, e.Key()); err != nil {
+	if p.Phones, p.Until, err = v.Sessions.Phones(v.R.Context(), e.Key()); err != nil {
 		return err
-	}
-	codes, err := v.stewards(v.R.Context(), `is_code = 1 and event = $2`, e.Key())
-	if err != nil {
-		return err
-	}
-	for i := range codes {
-		p.Until = max(p.Until, codes[i].Until)
 	}
 	return v.Show("stewards", "Stewards", p)
 }
 
-// stewards reads the rows that have not ended. The condition's parameter is $2.
-func (s *Server) stewards(ctx context.Context, condition, value string) (all []steward, err error) {
-	query := `select secret, event, name, manager, lender, since, until from stewards where until > $1 and ` + condition
-	for scan := range s.store().Rows(ctx, query+` order by since`, time.Now().UnixMilli(), value) {
-		var row steward
-		var name, lender []byte
-		if err := scan(&row.Secret, &row.event, &name, &row.Manager, &lender, &row.Since, &row.Until); err != nil {
-			return nil, err
-		}
-		if row.Name, err = s.store().Unseal(name, "name", row.Secret); err != nil {
-			return nil, err
-		}
-		if row.lender, err = s.store().Unseal(lender, "lender", row.Secret); err != nil {
-			return nil, err
-		}
-		all = append(all, row)
-	}
-	return all, nil
-}
-
-// addSteward writes a code or a phone, which lasts for a time.
-func (s *Server) addSteward(secret string, isCode int, row steward, lasts time.Duration) error {
-	now, hash := time.Now(), hashOf(secret)
-	return s.store().Tx(func(tx *sql.Tx) error {
-		_, err := tx.Exec(`insert into stewards (secret, is_code, event, name, manager, lender, since, until)
-			values ($1, $2, $3, $4, $5, $6, $7, $8)`, hash, isCode, row.event, s.store().Seal(row.Name, "name", hash),
-			row.Manager, s.store().Seal(row.lender, "lender", hash), now.UnixMilli(), now.Add(lasts).UnixMilli())
-		if err == nil {
-			_, err = tx.Exec(`delete from stewards where until < $1`, now.UnixMilli())
-		}
-		return err
-	})
-}
-
 // changeStewards shows a new code, ends the codes, or signs a phone out.
-func (v *Visit) changeStewards(e *catalog.Event) error {
-	condition, args, note := `is_code = 1`, []any{e.Key()}, "The code signs nobody in any more."
+func (v *Visit) changeStewards(e *catalog.Event) (err error) {
+	note := "The code signs nobody in any more."
 	switch {
 	case v.text("do") == "code":
 		return v.showCode(e)
 	case v.text("phone") != "":
-		condition, args, note = `secret = $2`, append(args, v.text("phone")), "The phone is signed out."
+		note, err = "The phone is signed out.", v.Sessions.EndPhone(e.Key(), v.text("phone"))
+	default:
+		err = v.Sessions.EndCodes(e.Key())
 	}
-	_, err := v.store().ExecContext(v.R.Context(), `delete from stewards where event = $1 and `+condition, args...)
 	if err != nil {
 		return err
 	}
@@ -114,39 +51,30 @@ func (v *Visit) showCode(e *catalog.Event) error {
 	if err := v.need(gate); err != nil {
 		return err
 	}
-	token, err := v.readToken(v.R.Context(), v.session)
+	code, isOnLoan, err := v.Sessions.NewCode(v.R.Context(), &v.User, e.Key())
 	if err != nil {
 		return err
 	}
-	code, row := rand.Text(), steward{event: e.Key(), Manager: v.Me.Key, lender: lentKey + token.ID}
-	p := &stewardsPage{Link: v.Tickets.URL + joinPath + code, IsOnLoan: !token.ExpiresAt.IsZero()}
-	if p.IsOnLoan {
-		row.lender = lentSession + v.session
-	}
-	if err := v.addSteward(code, 1, row, codeTime); err != nil {
-		return err
-	}
+	p := &stewardsPage{Link: v.Tickets.URL + joinPath + code, IsOnLoan: isOnLoan}
 	if p.Code, err = ticket.SVG(p.Link, v.T("Code for stewards")); err != nil {
 		return err
 	}
 	return v.listStewards(e, p)
 }
 
-var errNoCode = &refusal{http.StatusNotFound, "This code has ended. Ask the manager for a new one."}
-
 // join asks for a steward's name, and then signs the phone in.
 func (s *Server) join(w http.ResponseWriter, r *http.Request) {
 	v := s.nobody(w, r)
-	codes, err := s.stewards(r.Context(), `is_code = 1 and secret = $2`, hashOf(r.PathValue("code")))
+	code, err := s.Sessions.Code(r.Context(), r.PathValue("code"))
 	switch {
+	case errors.Is(err, session.ErrNoCode):
+		err = &refusal{http.StatusNotFound, "This code has ended. Ask the manager for a new one."}
 	case err != nil:
-	case len(codes) == 0:
-		err = errNoCode
 	case r.Method == http.MethodPost:
-		err = v.signStewardIn(codes[0])
+		err = v.signStewardIn(code)
 	default:
 		var e *catalog.Event
-		if e, err = s.Catalog.Event(r.Context(), codes[0].event); err == nil {
+		if e, err = s.Catalog.Event(r.Context(), code.Event); err == nil {
 			err = v.Show("steward", "Sign in at the gate", e)
 		}
 	}
@@ -155,43 +83,14 @@ func (s *Server) join(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (v *Visit) signStewardIn(row steward) error {
-	if row.Name = v.text("name"); row.Name == "" || utf8.RuneCountInString(row.Name) > maxStewardName {
-		return invalidAt("name", "Type your name, in at most %s characters.", maxStewardName)
+func (v *Visit) signStewardIn(code *session.Steward) error {
+	secret, err := v.Sessions.Join(*code, v.text("name"))
+	if errors.Is(err, session.ErrName) {
+		return invalidAt("name", "Type your name, in at most %s characters.", session.MaxName)
 	}
-	cookie := stewardMark + rand.Text()
-	if err := v.addSteward(cookie, 0, row, sessionTime); err != nil {
-		return err
-	}
-	http.SetCookie(v.W, v.sessionCookie(cookie, int(sessionTime.Seconds())))
-	return v.Done("/staff/gate/"+row.event, "")
-}
-
-// visitAsSteward gives a visit the gate of one event, for as long as the manager may scan there.
-func (v *Visit) visitAsSteward() error {
-	ctx := v.R.Context()
-	phones, err := v.stewards(ctx, `is_code = 0 and secret = $2`, v.session)
-	if err != nil || len(phones) == 0 {
-		return cmp.Or(err, errNobody)
-	}
-	phone := phones[0]
-	key, isKey := strings.CutPrefix(phone.lender, lentKey)
-	if !isKey {
-		token, err := v.token(ctx, strings.TrimPrefix(phone.lender, lentSession))
-		if err != nil {
-			return err
-		}
-		key = token.ID
-	}
-	core := v.Cluster.As(key)
-	manager, err := v.identify(ctx, core)
 	if err != nil {
 		return err
 	}
-	if !slices.Contains(manager.Roles, gate) || !reports.Matches(manager.Events, phone.event) {
-		return errNobody
-	}
-	v.Core = core
-	v.Me = &client.Key{Key: phone.Name, KeySettings: client.KeySettings{Roles: []string{gate}, Events: []string{phone.event}}}
-	return nil
+	http.SetCookie(v.W, v.sessionCookie(secret, int(session.Lifetime.Seconds())))
+	return v.Done("/staff/gate/"+code.Event, "")
 }

@@ -61,9 +61,9 @@ func TestLostMailsAreThoseOfSoldOrdersOfComingEvents(t *testing.T) {
 	for allowed, want := range map[string]string{"": "cat bob ann", "tour:*": "cat bob", "gala tour:b": "cat ann"} {
 		v := &Visit{
 			Server: &Server{Sale: &sale.Sale{Store: db}}, Words: words.In("en", time.UTC),
-			R: httptest.NewRequest(http.MethodGet, "/", nil), Me: &client.Key{},
+			R: httptest.NewRequest(http.MethodGet, "/", nil),
 		}
-		v.Me.Events = strings.Fields(allowed)
+		v.Me = &client.Key{KeySettings: client.KeySettings{Events: strings.Fields(allowed)}}
 		tasks, err := v.lostMails(events)
 		var orders []string
 		for _, task := range tasks {

@@ -23,6 +23,15 @@ func (s *Store) Tx(do func(*sql.Tx) error) error {
 	return s.write(do)
 }
 
+// ExecTx runs one statement as [Store.Tx] does, and reports whether it changed a row.
+func (s *Store) ExecTx(query string, args ...any) (isChanged bool, err error) {
+	err = s.Tx(func(tx *sql.Tx) (err error) {
+		isChanged, err = Changed(tx.Exec(query, args...))
+		return err
+	})
+	return isChanged, err
+}
+
 func (s *Store) write(unguarded func(*sql.Tx) error) error {
 	sqlcount.Transactions.Add(1)
 	do := func(tx *sql.Tx) error {

@@ -1,4 +1,4 @@
-package staff
+package helpdesk
 
 import (
 	"io"
@@ -27,7 +27,7 @@ func TestNotesAreAsTheDocumentationHasThem(t *testing.T) {
 		"freshdesk://k0:X@theatre.freshdesk.com?webhook=s": `POST /api/v2/tickets/81/notes ` +
 			`k0:X {"body":"a \u0026amp; b\u003cbr\u003ec","private":true}`,
 	} {
-		d, err := ReadHelpDesk(address)
+		d, err := Read(address)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -36,11 +36,11 @@ func TestNotesAreAsTheDocumentationHasThem(t *testing.T) {
 			t.Errorf("%s, want %s: %v", got, want, err)
 		}
 	}
-	if err := (&HelpDesk{URL: server.URL}).addNote(t.Context(), "404", "x"); err == nil {
+	if err := (&Desk{URL: server.URL}).addNote(t.Context(), "404", "x"); err == nil {
 		t.Error("a refusal was taken for a success")
 	}
 	for _, address := range []string{"https://a:b@c?webhook=s", "zendesk://c?webhook=s", "zendesk://a:b@c"} {
-		if _, err := ReadHelpDesk(address); err == nil {
+		if _, err := Read(address); err == nil {
 			t.Errorf("%s was taken", address)
 		}
 	}

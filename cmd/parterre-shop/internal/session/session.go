@@ -1,0 +1,207 @@
+package session
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"database/sql"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/singleflight"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+const (
+	// Lifetime is a long day at the box office.
+	Lifetime    = 12 * time.Hour
+	renewBefore = time.Minute // a token ends
+)
+
+// Sessions signs the staff in and out.
+type Sessions struct {
+	Store   *store.Store
+	Cluster *client.Client
+	// Provider is where people sign in; nil = by API key only.
+	Provider *signin.Provider
+	// Events are this shop's events, if the cluster has other organisers too; empty = all. A user who may see other
+	// events cannot sign in.
+	Events []string
+
+	renewing singleflight.Group // by session
+}
+
+// User is a person who is signed in.
+type User struct {
+	// Me is the user's key, with its rights.
+	Me *client.Key
+	// Core asks the cluster in the user's name.
+	Core *client.Client
+	// Credential is the API key or the token that Core sends; "" = the user is a steward, who only borrows it.
+	Credential string
+
+	session string // the hash of the secret
+}
+
+// Begin starts a session if the cluster accepts the token, and returns its secret.
+func (s *Sessions) Begin(ctx context.Context, token *signin.Token) (secret string, err error) {
+	if _, err := s.identify(ctx, s.Cluster.As(token.ID)); err != nil {
+		return "", err
+	}
+	secret = rand.Text()
+	return secret, s.insert(hashOf(secret), token)
+}
+
+// User returns the owner of a secret, with the current rights. It returns a user with a [ForeignKeyError], too.
+func (s *Sessions) User(ctx context.Context, secret string) (*User, error) {
+	session := hashOf(secret)
+	if strings.HasPrefix(secret, stewardMark) {
+		return s.steward(ctx, session)
+	}
+	token, err := s.token(ctx, session)
+	if err != nil {
+		return nil, err
+	}
+	core := s.Cluster.As(token.ID)
+	me, err := s.identify(ctx, core)
+	if me == nil {
+		return nil, err
+	}
+	return &User{Me: me, Core: core, Credential: token.ID, session: session}, err
+}
+
+// End signs the owner of a secret out, and returns the session's token; nil = it had expired. A steward's token is
+// empty.
+func (s *Sessions) End(ctx context.Context, secret string) (*signin.Token, error) {
+	if strings.HasPrefix(secret, stewardMark) {
+		_, err := s.Store.ExecTx(`delete from stewards where secret = $1`, hashOf(secret))
+		return &signin.Token{}, err
+	}
+	token, _ := s.readToken(ctx, hashOf(secret)) // it may have expired
+	_, err := s.Store.ExecTx(`delete from staff_sessions where session = $1`, hashOf(secret))
+	return token, err
+}
+
+// identify asks the cluster for the identity of a client's key.
+func (s *Sessions) identify(ctx context.Context, core *client.Client) (*client.Key, error) {
+	me, err := core.Me(ctx)
+	switch client.CodeOf(err) {
+	case client.CodeKeyUnknown, client.CodeKeyExpired:
+		return nil, ErrNobody
+	}
+	if err != nil {
+		return nil, err
+	}
+	return me, s.admit(me)
+}
+
+// admit refuses a key that could see another organiser's events or change its halls. That includes all staff of other
+// organisers.
+func (s *Sessions) admit(me *client.Key) error {
+	if len(s.Events) == 0 {
+		return nil
+	}
+	isForeign := func(events string) bool { return !reports.Matches(s.Events, events) }
+	isPlanner := slices.Contains(me.Roles, "planner")
+	if len(me.Events) == 0 || slices.ContainsFunc(me.Events, isForeign) || isPlanner && len(me.Charts) == 0 {
+		return &ForeignKeyError{me.Key}
+	}
+	return nil
+}
+
+func hashOf(secret string) string {
+	hash := sha256.Sum256([]byte(secret))
+	return hex.EncodeToString(hash[:])
+}
+
+// token returns a session's token, and renews it if it expires soon. Concurrent requests share one renewal, because
+// providers treat a second use of a refresh token as theft.
+func (s *Sessions) token(ctx context.Context, session string) (*signin.Token, error) {
+	token, err := s.readToken(ctx, session)
+	if err != nil || !s.endsSoon(token) {
+		return token, err
+	}
+	renewed, err, _ := s.renewing.Do(session, func() (any, error) {
+		return s.renew(context.WithoutCancel(ctx), session) // the others need it though this browser leaves
+	})
+	if err != nil {
+		return nil, err
+	}
+	return renewed.(*signin.Token), nil
+}
+
+func (s *Sessions) readToken(ctx context.Context, session string) (*signin.Token, error) {
+	var sealed []byte
+	err := s.Store.QueryRowContext(ctx, `select token from staff_sessions where session = $1 and until > $2`,
+		session, time.Now().UnixMilli()).Scan(&sealed)
+	if errors.Is(err, sql.ErrNoRows) {
+		return nil, ErrNobody
+	}
+	if err != nil {
+		return nil, err
+	}
+	text, err := s.Store.Unseal(sealed, "token", session)
+	if err != nil {
+		return nil, err
+	}
+	token := &signin.Token{}
+	return token, json.Unmarshal([]byte(text), token)
+}
+
+func (s *Sessions) endsSoon(token *signin.Token) bool {
+	return token.Refresh != "" && s.Provider != nil && time.Until(token.ExpiresAt) <= renewBefore
+}
+
+// renew exchanges a session's token for a new one, unless another request has just done it.
+func (s *Sessions) renew(ctx context.Context, session string) (*signin.Token, error) {
+	token, err := s.readToken(ctx, session)
+	if err != nil || !s.endsSoon(token) {
+		return token, err
+	}
+	renewed, err := s.Provider.Renew(ctx, token)
+	if err != nil { // another shop program may have done it, or the provider is away
+		return token, nil //nolint:nilerr // the cluster says whether it is still good
+	}
+	if renewed.Refresh == "" {
+		renewed.Refresh = token.Refresh
+	}
+	sealed, err := s.seal(session, renewed)
+	if err != nil {
+		return nil, err
+	}
+	isThere, err := s.Store.ExecTx(`update staff_sessions set token = $2 where session = $1`, session, sealed)
+	if err == nil && !isThere { // they have signed out meanwhile
+		err = ErrNobody
+	}
+	return renewed, err
+}
+
+func (s *Sessions) seal(session string, token *signin.Token) ([]byte, error) {
+	text, err := json.Marshal(token)
+	return s.Store.Seal(string(text), "token", session), err
+}
+
+// insert writes a new session.
+func (s *Sessions) insert(session string, token *signin.Token) error {
+	sealed, err := s.seal(session, token)
+	if err != nil {
+		return err
+	}
+	now := time.Now()
+	return s.Store.Tx(func(tx *sql.Tx) error {
+		_, err := tx.Exec(`insert into staff_sessions (session, token, until) values ($1, $2, $3)`,
+			session, sealed, now.Add(Lifetime).UnixMilli())
+		if err == nil {
+			_, err = tx.Exec(`delete from staff_sessions where until < $1`, now.UnixMilli())
+		}
+		return err
+	})
+}
