@@ -70,7 +70,7 @@ func TestTheLargestUploadNeedsNoTemporaryFile(t *testing.T) {
 	body := "--b\r\nContent-Disposition: form-data; name=a; filename=a\r\n\r\n" + strings.Repeat("x", size) + "\r\n--b--"
 	r := httptest.NewRequest("POST", "/", strings.NewReader(body))
 	r.Header.Set("Content-Type", inParts)
-	if refused := Read(httptest.NewRecorder(), r, Fields(int64(len(body)))); refused != nil {
+	if refused := Read(httptest.NewRecorder(), r, Upload(int64(len(body)))); refused != nil {
 		t.Fatal(refused)
 	}
 	if got := r.MultipartForm.File["a"][0].Size; got != size {

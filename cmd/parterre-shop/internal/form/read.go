@@ -9,56 +9,77 @@ import (
 	"mime/multipart"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 )
 
-// Body describes the bodies that a route takes.
+// Body describes the bodies and the fields that a route takes.
 type Body struct {
 	Bytes int64 // at most
 	// IsRaw means that the handler interprets the bytes, whatever their Content-Type. Otherwise they must be a form.
 	IsRaw bool
 	// Otherwise stands for a body that arrives whole but is no form; nil = such a body is refused.
 	Otherwise url.Values
+	// HasFiles means that the form may have files.
+	HasFiles bool
+	// IsLinked means that other sites and mails link to the route, and add fields of their own to its query. Such a
+	// field is dropped if it is outside its limit. Only the fields that With names are refused there.
+	IsLinked bool
+	// HasLongURL means that the URL lists tickets, and may have LongURLBytes in place of URLBytes.
+	HasLongURL bool
+
+	limits map[string]Limit
 }
 
 var (
-	// Public is a form that anybody may send. Each connection can make the shop hold that much memory.
-	Public = Fields(1 << 20)
-	// Ordinary is a form without large files, from a sender who was checked. The limit is that of net/http.
-	Ordinary = Fields(10 << 20)
+	// Small is the usual form. Anybody may send it, so each connection can make the shop hold that much memory.
+	Small = Fields(64 << 10)
+	// Public is a form with any fields that anybody may send.
+	Public = Fields(1<<20).With(Text(1<<20), "*")
+	// Ordinary is a form with any fields, from a sender who was checked. The limit is that of net/http.
+	Ordinary = Fields(10<<20).With(Text(10<<20), "*")
 )
 
-// Fields describes a form, URL-encoded or multipart.
+// Fields describes a form without files, URL-encoded or multipart. Each field is a short Line, unless With names it.
 func Fields(bytes int64) Body { return Body{Bytes: bytes} }
+
+// Upload works like Fields, for a form with files.
+func Upload(bytes int64) Body { return Body{Bytes: bytes, HasFiles: true} }
 
 // Raw describes a body that is no form, such as JSON.
 func Raw(bytes int64) Body { return Body{Bytes: bytes, IsRaw: true} }
 
-// Read reads a request's whole body, and returns nil or the refusal. It ignores the bodies of GET and HEAD.
+// Read reads a request's whole body, and returns nil or the refusal. It ignores the bodies of GET and HEAD. Even a
+// refused request keeps no field that is outside its limit.
 func Read(w http.ResponseWriter, r *http.Request, b Body) *Error {
-	if r.Form == nil {
-		setFields(r, url.Values{})
-	}
-	if r.Method == http.MethodGet || r.Method == http.MethodHead || r.ContentLength == 0 {
-		return nil
+	refused := b.admitAddress(r)
+	setFields(r, url.Values{})
+	if refused != nil || r.Method == http.MethodGet || r.Method == http.MethodHead || r.ContentLength == 0 {
+		return refused
 	}
 	if r.ContentLength > b.Bytes {
-		return &Error{http.StatusRequestEntityTooLarge, b.Bytes}
+		return &Error{Status: http.StatusRequestEntityTooLarge, Bytes: b.Bytes}
 	}
 	body := http.MaxBytesReader(w, r.Body, b.Bytes)
 	err := read(r, body, b)
 	if err != nil && b.Otherwise != nil {
 		if _, err = io.Copy(io.Discard, body); err == nil { // the reader repeats its own errors
 			setFields(r, maps.Clone(b.Otherwise))
+			return nil
 		}
 	}
 	if _, is := errors.AsType[*http.MaxBytesError](err); is || errors.Is(err, multipart.ErrMessageTooLarge) {
-		return &Error{http.StatusRequestEntityTooLarge, b.Bytes}
+		return &Error{Status: http.StatusRequestEntityTooLarge, Bytes: b.Bytes}
 	}
 	if err != nil {
-		return &Error{http.StatusBadRequest, b.Bytes}
+		return &Error{Status: http.StatusBadRequest, Bytes: b.Bytes}
 	}
-	return nil
+	refused = b.admit(r.PostForm, false)
+	if parts := r.MultipartForm; parts != nil && len(parts.File) > 0 && !b.HasFiles {
+		refused, parts.File = wrongField(slices.Min(slices.Collect(maps.Keys(parts.File))), Limit{}), nil
+	}
+	setFields(r, r.PostForm)
+	return refused
 }
 
 // read changes the request only if the whole body is good.
@@ -79,7 +100,7 @@ func read(r *http.Request, body io.Reader, b Body) error {
 	}
 	fields, err := url.ParseQuery(string(content))
 	if err == nil {
-		setFields(r, fields)
+		r.PostForm = fields
 	}
 	return err
 }
@@ -95,8 +116,7 @@ func readParts(r *http.Request, body io.Reader, boundary string, memoryBytes int
 	if _, err := io.Copy(io.Discard, body); err != nil {
 		return err
 	}
-	setFields(r, form.Value)
-	r.MultipartForm = form
+	r.PostForm, r.MultipartForm = form.Value, form
 	return nil
 }
 

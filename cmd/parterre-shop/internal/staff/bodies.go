@@ -20,10 +20,10 @@ const fieldBytes = 4096
 
 // specialBodies lists them by route.
 var specialBodies = map[string]specialBody{
-	"POST /staff/new-event":           {Body: form.Fields(maxUpload)},
-	"POST /staff/paper":               {Body: form.Fields(maxPictureBytes)},
-	"POST /staff/events/{event}/page": {Body: form.Fields(maxPicturesBytes)},
-	"POST " + bankPath:                {Body: form.Fields(bank.MaxFile + fieldBytes), check: (*Visit).checkMoney},
+	"POST /staff/new-event":           {Body: form.Upload(maxUpload).With(form.Text(1<<20), "*")},
+	"POST /staff/paper":               {Body: form.Upload(maxPictureBytes).With(form.Text(1<<20), "*")},
+	"POST /staff/events/{event}/page": {Body: form.Upload(maxPicturesBytes).With(form.Text(1<<20), "*")},
+	"POST " + bankPath:                {Body: form.Upload(bank.MaxFile + fieldBytes), check: (*Visit).checkMoney},
 	"POST /staff/gate/{event}/scans":  {Body: form.Raw(maxScanBytes)},
 
 	"/staff/events/{event}/hall/editor/{file...}": {Body: form.Raw(chart.MaxDocumentBytes)},
@@ -61,6 +61,9 @@ func (v *Visit) refuseBody(e *form.Error) {
 	text := v.T("The form did not arrive in full, and nothing was done. Go back and send it again.")
 	if e.IsTooLarge() {
 		text = v.T("The form is too large, and nothing was done. With its files it may have at most %d MiB.", e.Bytes>>20)
+	}
+	if e.Field != "" {
+		text = v.T("error_422", e.Field)
 	}
 	if specialBodies[v.R.Pattern].IsRaw {
 		http.Error(v.W, text, e.Status)

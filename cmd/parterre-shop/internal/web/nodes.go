@@ -58,6 +58,6 @@ func (s *Server) routeNodes(mux *form.Mux) {
 		return s.offerTurn(answer)
 	})
 	for _, route := range nodeRoutes {
-		mux.Handle(route, form.Raw(maxNodeBytes), form.Send, proxy.ServeHTTP)
+		mux.Handle(route, form.Raw(maxNodeBytes).With(form.Text(form.URLBytes), "*"), form.Send, proxy.ServeHTTP)
 	}
 }

@@ -183,10 +183,16 @@ func (s *Server) Routes() *form.Mux {
 		switch route {
 		case "POST /news/{link}", "POST /letters/{link}":
 			mux.Handle(route, oneClickBody, refuse, serve)
+		case "GET /o/{link}/return", "GET /o/{link}/pass", "GET /take/{link}", "POST /take/{link}", "GET /language/{lang}":
+			long := form.Public.With(form.Line(form.LongURLBytes), "{link}")
+			long.HasLongURL, long.IsLinked = true, true
+			mux.Handle(route, long, refuse, serve)
 		case "POST /o/{link}/answers":
 			mux.HandleUnread(route, serve)
 		default:
-			mux.Handle(route, form.Public, refuse, serve)
+			linked := form.Public
+			linked.IsLinked = true
+			mux.Handle(route, linked, refuse, serve)
 		}
 	}
 	mux.Handle("POST /webhooks/payment", form.Raw(maxWebhookBytes), form.Send, s.takeWebhook)
@@ -318,25 +324,27 @@ var errNotFound = errors.New("web: not found")
 
 // fail explains an error on a page.
 func (v *visit) fail(err error) {
-	status, text := http.StatusServiceUnavailable, "error_503"
+	status, text := http.StatusServiceUnavailable, v.T("error_503")
 	refused, isRefused := errors.AsType[*form.Error](err)
 	switch code := client.CodeOf(err); {
+	case isRefused && refused.Field != "":
+		status, text = refused.Status, v.T("error_422", refused.Field)
 	case isRefused && refused.IsTooLarge():
-		status, text = refused.Status, "error_413"
+		status, text = refused.Status, v.T("error_413")
 	case isRefused:
-		status, text = refused.Status, "error_400"
+		status, text = refused.Status, v.T("error_400")
 	case errors.Is(err, sql.ErrNoRows), errors.Is(err, errNotFound), code == client.CodeUnknownEvent:
-		status, text = http.StatusNotFound, "error_404"
+		status, text = http.StatusNotFound, v.T("error_404")
 	case errors.Is(err, sale.ErrBusy):
-		status, text = http.StatusConflict, "error_409"
+		status, text = http.StatusConflict, v.T("error_409")
 	default:
 		if v.r.Context().Err() != nil { // the buyer has gone
 			return
 		}
 		v.Log.Warn("a request failed", "path", v.r.Pattern, "error", err) // the path itself may be a secret
 	}
-	if v.send(status, "error", &view{Title: v.T(text)}) != nil {
-		http.Error(v.w, v.T(text), status)
+	if v.send(status, "error", &view{Title: text}) != nil {
+		http.Error(v.w, text, status)
 	}
 }
 

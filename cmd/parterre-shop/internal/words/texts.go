@@ -393,6 +393,14 @@ var pageTexts = table{
 		"Das Formular ist zu lang, und es wurde nichts ausgeführt. Bitte gehen Sie zurück und kürzen Sie Ihre Angaben.",
 		"Le formulaire est trop long et rien n’a été fait. Veuillez revenir en arrière et raccourcir vos réponses.",
 	},
+	"error_422": {
+		"The field “%s” is too long or has characters that are not allowed, and nothing was done. Please go back and " +
+			"correct it.",
+		"Das Feld „%s“ ist zu lang oder enthält unzulässige Zeichen, und es wurde nichts ausgeführt. Bitte gehen Sie " +
+			"zurück und korrigieren Sie es.",
+		"Le champ « %s » est trop long ou contient des caractères non admis, et rien n’a été fait. Veuillez revenir en " +
+			"arrière et le corriger.",
+	},
 	"error_503": {
 		"Something went wrong. Please try again: nothing will be booked or charged twice.",
 		"Das hat leider nicht geklappt. Bitte versuchen Sie es noch einmal: Es wird nichts doppelt gebucht oder " +
