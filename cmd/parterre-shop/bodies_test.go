@@ -17,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/helpdesk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
@@ -185,6 +186,10 @@ func TestNoRouteActsOnABodyThatBreaksOff(t *testing.T) {
 	take := order.send("Create a link", url.Values{"ticket": order.tickets()[:1]}).link("/take/")
 	gina := s.signIn(t, "/staff/", s.keyFor(t, "gina", []string{shoptest.Parking}, "box_office")).buyer
 	shop, db, routes := s.stillCopy(t)
+	batch := &codes.Code{Kind: codes.Plain, Name: "FRIENDS", Batch: "friends", Percent: 1000}
+	if err := codes.Make(db, batch); err != nil {
+		t.Fatal(err)
+	}
 	last := func(address string) string { return address[strings.LastIndex(address, "/")+1:] }
 	// A wildcard is looked up with the path before it, and then alone.
 	valid := map[string][]string{
@@ -192,7 +197,7 @@ func TestNoRouteActsOnABodyThatBreaksOff(t *testing.T) {
 		"/letters/{link}":       {last((&post.Post{Store: db, Tickets: &ticket.Maker{}}).LettersLink("carla@buyer.test"))},
 		"/staff/steward/{code}": {last(stewardsLink.FindString(olga.page))},
 		"{event}":               {shoptest.Event}, "{purchase}": {purchase},
-		"{chart}": {"hall"}, "{file...}": {"chart", "check"},
+		"{chart}": {"hall"}, "{batch}": {batch.Batch}, "{file...}": {"chart", "check"},
 	}
 	before, tried := allRows(t, db), 0
 	for _, route := range routes {

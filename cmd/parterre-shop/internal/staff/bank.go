@@ -34,9 +34,6 @@ func (t *openTransfer) Numbers() string {
 
 func (v *Visit) showBank() error {
 	const ofPage = 100
-	if err := v.checkMoney(); err != nil {
-		return err
-	}
 	skip, err := v.count("skip")
 	if err != nil {
 		return err
@@ -63,9 +60,6 @@ func (v *Visit) showBank() error {
 }
 
 func (v *Visit) readBankFile() error {
-	if err := v.checkMoney(); err != nil {
-		return err
-	}
 	content, err := v.file("file")
 	if err != nil {
 		return err
@@ -101,9 +95,6 @@ func (v *Visit) readBankFile() error {
 }
 
 func (v *Visit) bookTransfer() error {
-	if err := v.checkMoney(); err != nil {
-		return err
-	}
 	var numbers []int64
 	for _, text := range strings.FieldsFunc(v.text("invoices"), func(r rune) bool { return !unicode.IsDigit(r) }) {
 		number, _ := strconv.ParseInt(text, 10, 64) // no invoice has the number 0
@@ -124,9 +115,6 @@ func (v *Visit) bookTransfer() error {
 }
 
 func (v *Visit) setAside() error {
-	if err := v.checkMoney(); err != nil {
-		return err
-	}
 	ids := v.R.PostForm["transfer"]
 	if !v.isSure() {
 		return v.ask(v.T("Set %s aside?", v.Count(len(ids), "payment")), v.T("Yes, set aside"),

@@ -8,50 +8,53 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 )
 
-// specialBody is the body of a route that takes no ordinary form.
-type specialBody struct {
-	form.Body
-	// check refuses more senders than the route's role does, before the body is read; nil = the role is enough.
-	check func(*Visit) error
-}
-
 // fieldBytes are the rest of a form whose file has a limit of its own.
 const fieldBytes = 4096
 
-// specialBodies lists them by route.
-var specialBodies = map[string]specialBody{
-	"POST /staff/new-event":           {Body: form.Upload(maxUpload).With(form.Text(1<<20), "*")},
-	"POST /staff/paper":               {Body: form.Upload(maxPictureBytes).With(form.Text(1<<20), "*")},
-	"POST /staff/events/{event}/page": {Body: form.Upload(maxPicturesBytes).With(form.Text(1<<20), "*")},
-	"POST " + bankPath:                {Body: form.Upload(bank.MaxFile + fieldBytes), check: (*Visit).checkMoney},
-	"POST /staff/gate/{event}/scans":  {Body: form.Raw(maxScanBytes)},
+// The sizes of forms without files that are larger than form.Small.
+const (
+	longBytes = 1 << 20  // with a long text, a table, or the places of an order
+	listBytes = 10 << 20 // with all seats of a hall, all members, or all answers of a large order
+)
 
-	"/staff/events/{event}/hall/editor/{file...}": {Body: form.Raw(chart.MaxDocumentBytes)},
-	"/staff/halls/{chart}/editor/{file...}":       {Body: form.Raw(chart.MaxDocumentBytes)},
-	"/staff/new-hall/{file...}":                   {Body: form.Raw(chart.MaxDocumentBytes)},
-}
+// The limits of fields that are more than a short line. Where a handler has a limit, it is lower: the handler's refusal
+// comes back with the form.
+var (
+	paragraph = form.Text(form.URLBytes) // also what a scanner types, a token, or an address
+	longText  = form.Text(longBytes)
+	longList  = form.Text(listBytes)
+)
 
-// readBody reads the body of a user who may use the route.
-func (v *Visit) readBody(route string) error {
-	body, isSpecial := specialBodies[route]
-	if !isSpecial {
-		body.Body = form.Ordinary
-	}
-	if body.check != nil {
-		if err := body.check(v); err != nil {
-			return err
-		}
-	}
-	if refused := form.Read(v.W, v.R, body.Body); refused != nil {
-		return refused
-	}
-	return nil
-}
+// The bodies that routes take.
+var (
+	smallForm  = form.Small
+	signInForm = form.Small.With(paragraph, "*") // a provider chooses its fields
+	notedForm  = form.Small.With(paragraph, "why", "note")
+	scanForm   = form.Small.With(paragraph, "code", "wanted", "text")
 
-// keepForm reads an ordinary form that will not be carried out, so that it comes back as it was typed.
-func (v *Visit) keepForm(route string) {
-	if _, isSpecial := specialBodies[route]; !isSpecial {
-		_ = form.Read(v.W, v.R, form.Public) // the sender is unchecked, and the request fails either way
+	pricesForm    = form.Fields(longBytes)
+	datesForm     = form.Fields(longBytes).With(longText, "days")
+	questionsForm = form.Fields(longBytes).With(longText, "label_*", "choices_*")
+	letterForm    = form.Fields(longBytes).With(longText, "body")
+	ticketsForm   = form.Fields(longBytes).With(longText, "places").With(paragraph, "why")
+	placesForm    = form.Fields(listBytes).With(longList, "seats", "tables", "rows")
+	membersForm   = form.Fields(listBytes).With(longList, "addresses")
+	answersForm   = form.Fields(listBytes).With(longText, "*") // named after events and tickets
+
+	drawingForm = form.Upload(maxUpload).With(form.Text(maxUpload), keptField).With(longText, notesField)
+	paperForm   = form.Upload(maxPictureBytes).With(longText, "terms", "sponsor")
+	showForm    = form.Upload(maxPicturesBytes).With(longText, "*") // texts in each language
+	bankForm    = form.Upload(bank.MaxFile + fieldBytes)
+	scansJSON   = form.Raw(maxScanBytes)
+	chartJSON   = form.Raw(chart.MaxDocumentBytes)
+)
+
+// keepForm reads a form that will not be carried out, so that it comes back as it was typed. Its sender is unchecked,
+// so a long list or a large file is not read.
+func (v *Visit) keepForm() {
+	if body := v.route.Body; !body.IsRaw {
+		body.Bytes = min(body.Bytes, longBytes)
+		_ = form.Read(v.W, v.R, body) // the request fails either way
 	}
 }
 
@@ -59,13 +62,15 @@ func (v *Visit) keepForm(route string) {
 // cannot show what was typed, but the browser still has it.
 func (v *Visit) refuseBody(e *form.Error) {
 	text := v.T("The form did not arrive in full, and nothing was done. Go back and send it again.")
-	if e.IsTooLarge() {
+	if e.IsTooLarge() && e.Bytes < 1<<20 {
+		text = v.T("The form is too large, and nothing was done. It may have at most %d KiB.", e.Bytes>>10)
+	} else if e.IsTooLarge() {
 		text = v.T("The form is too large, and nothing was done. With its files it may have at most %d MiB.", e.Bytes>>20)
 	}
 	if e.Field != "" {
 		text = v.T("error_422", e.Field)
 	}
-	if specialBodies[v.R.Pattern].IsRaw {
+	if v.route != nil && v.route.Body.IsRaw {
 		http.Error(v.W, text, e.Status)
 		return
 	}

@@ -12,15 +12,6 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// readShow reads the event that the path names, for a form that changes all dates of its show.
-func (v *Visit) readShow() (*catalog.Event, error) {
-	e, err := v.readEvent()
-	if err == nil && !v.mayName(e.ShowScope()) {
-		err = invalid("The key %s is not for all dates of this show.", v.Me.Key)
-	}
-	return e, err
-}
-
 // datesPage lists the dates of a show, and makes more.
 type datesPage struct {
 	*catalog.Event

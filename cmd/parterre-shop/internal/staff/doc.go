@@ -3,9 +3,9 @@
 // Staff sign in with an API key of the cluster, or with the provider that the nodes know, too. The cluster decides what
 // they may do (docs/SECURITY-GUIDE.md), and whatever they change there is changed in their name.
 //
-// To add a page: write its handler as a method of [Visit], its template in pages, and a line in one of the lists that
-// [Server.Handler] puts together. prices.go is an example. Pages work without script; what script there is adds to
-// them.
+// To add a page: write its handler as a method of [Visit], its template in pages, and a line in routetable.go, which
+// declares a role, a [Scope] and the largest body, and a handler gets only requests that meet them. prices.go is an
+// example. Pages work without script; what script there is adds to them.
 //
 // A handler refuses a form with invalid or invalidAt. The form's page is then made again, with all that was typed and
 // the reason beside its field. Before it does harm, a handler asks with [Visit.ask].

@@ -7,7 +7,6 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
@@ -19,14 +18,6 @@ type giftCardsPage struct {
 	Sums       []codes.Cards
 	Newest     []*codes.Code
 	Currencies []string
-}
-
-// checkGiftCards refuses a user who may see only some events.
-func (v *Visit) checkGiftCards() error {
-	if !v.mayHave(setting.All) {
-		return &refusal{http.StatusForbidden, "Gift cards pay for all events, and your key is for some events only."}
-	}
-	return nil
 }
 
 // currencies returns the currencies of the coming events.
@@ -41,9 +32,6 @@ func (v *Visit) currencies() (all []string, err error) {
 }
 
 func (v *Visit) showGiftCards() (err error) {
-	if err := v.checkGiftCards(); err != nil {
-		return err
-	}
 	const shown = 50
 	p := &giftCardsPage{ID: rand.Text()}
 	if p.Sums, err = codes.SumCards(v.R.Context(), v.store()); err != nil {
@@ -60,9 +48,6 @@ func (v *Visit) showGiftCards() (err error) {
 
 // findGiftCard leads to the card with a typed code. The code is in no address, since addresses are logged.
 func (v *Visit) findGiftCard() error {
-	if err := v.checkGiftCards(); err != nil {
-		return err
-	}
 	c, err := codes.Find(v.R.Context(), v.store(), codes.IDOf(v.store().Keys, v.R.FormValue("code")))
 	if err != nil {
 		return err
@@ -76,9 +61,6 @@ func (v *Visit) findGiftCard() error {
 
 // giveGiftCard makes a gift card that nobody pays for, such as a prize.
 func (v *Visit) giveGiftCard() error {
-	if err := v.checkGiftCards(); err != nil {
-		return err
-	}
 	c := &codes.Code{Kind: codes.GiftCard, Batch: v.R.FormValue("id"), Who: v.Me.Key, Currency: v.R.FormValue("currency")}
 	currencies, err := v.currencies()
 	if err != nil {
@@ -103,9 +85,6 @@ func (v *Visit) giveGiftCard() error {
 }
 
 func (v *Visit) readGiftCard() (*codes.Code, error) {
-	if err := v.checkGiftCards(); err != nil {
-		return nil, err
-	}
 	c, err := codes.Find(v.R.Context(), v.store(), v.R.PathValue("card"))
 	if err == nil && (c == nil || c.Kind != codes.GiftCard) {
 		err = &refusal{http.StatusNotFound, "No gift card has this code."}

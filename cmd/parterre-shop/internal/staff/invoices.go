@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"errors"
 	"io"
-	"net/http"
 	"strconv"
 	"unicode/utf8"
 
@@ -135,9 +134,6 @@ type invoicesPage struct {
 
 func (v *Visit) showInvoices() (err error) {
 	const ofPage = 50
-	if err := v.checkMoney(); err != nil {
-		return err
-	}
 	below, err := v.count("below")
 	if err != nil {
 		return err
@@ -159,28 +155,24 @@ func (v *Visit) showInvoices() (err error) {
 	return v.Show("invoices", "Invoices", p)
 }
 
+// invoiceOwner reads the number of the invoice that the path names, and its purchase.
+func (v *Visit) invoiceOwner() (number int64, p *sale.Purchase, err error) {
+	number, _ = strconv.ParseInt(v.R.PathValue("number"), 10, 64) // no invoice has the number 0
+	var id string
+	err = v.store().QueryRowContext(v.R.Context(), `select purchase from invoices where number = $1`, number).Scan(&id)
+	if err == nil {
+		p, err = v.Sale.Find(v.R.Context(), id)
+	}
+	return number, p, err
+}
+
 // sendInvoice sends an invoice, also if its event was deleted since.
 func (v *Visit) sendInvoice() error {
-	ctx, none := v.R.Context(), &refusal{http.StatusNotFound, "There is no such invoice."}
-	number, _ := strconv.ParseInt(v.R.PathValue("number"), 10, 64) // no invoice has the number 0
-	var id string
-	err := v.store().QueryRowContext(ctx, `select purchase from invoices where number = $1`, number).Scan(&id)
-	if errors.Is(err, sql.ErrNoRows) {
-		return none
-	}
+	number, p, err := v.invoiceOwner()
 	if err != nil {
 		return err
 	}
-	p, err := v.Sale.Find(ctx, id)
-	if err != nil {
-		return err
-	}
-	for _, event := range p.Events() {
-		if !v.isFor(event) {
-			return none
-		}
-	}
-	invoice, err := v.Tickets.Invoice(ctx, p, number)
+	invoice, err := v.Tickets.Invoice(v.R.Context(), p, number)
 	if err != nil {
 		return err
 	}
@@ -195,9 +187,6 @@ func (v *Visit) sendInvoice() error {
 }
 
 func (v *Visit) showAccount() error {
-	if err := v.checkMoney(); err != nil {
-		return err
-	}
 	account, err := v.Sale.Account(v.R.Context())
 	if err != nil {
 		return err
@@ -211,9 +200,6 @@ func (v *Visit) showAccount() error {
 
 func (v *Visit) saveAccount() error {
 	const maxVATNumber = 70
-	if err := v.checkMoney(); err != nil {
-		return err
-	}
 	address, err := v.postalAddress()
 	if err != nil {
 		return err

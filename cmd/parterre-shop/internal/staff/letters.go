@@ -90,7 +90,7 @@ func (v *Visit) readLetter() (*letters.Letter, error) {
 	case l.Body == "":
 		return nil, invalidAt("body", "The letter needs a subject and a text.")
 	case l.To == letters.Members:
-		return l, v.checkAll()
+		return l, v.checkShop()
 	}
 	return l, nil
 }

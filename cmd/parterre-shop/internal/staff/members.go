@@ -1,20 +1,10 @@
 package staff
 
 import (
-	"net/http"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
-
-// checkAll refuses a user who may see only some events, since memberships apply to all events.
-func (v *Visit) checkAll() error {
-	all, err := v.seesAll(v.R.Context())
-	if err == nil && !all {
-		err = &refusal{http.StatusForbidden, "Memberships apply to all events, and your key is for some events only."}
-	}
-	return err
-}
 
 type membersPage struct {
 	Members int64
@@ -22,9 +12,6 @@ type membersPage struct {
 }
 
 func (v *Visit) showMembers() error {
-	if err := v.checkAll(); err != nil {
-		return err
-	}
 	count, err := v.Members.Count(v.R.Context())
 	if err != nil {
 		return err
@@ -38,9 +25,6 @@ func (v *Visit) showMembers() error {
 
 // setMembers makes people members, or ends that.
 func (v *Visit) setMembers() error {
-	if err := v.checkAll(); err != nil {
-		return err
-	}
 	addresses, err := v.addresses("addresses")
 	if err != nil {
 		return err

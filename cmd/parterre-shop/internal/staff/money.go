@@ -108,19 +108,7 @@ type moneyCase struct {
 // Reason returns the provider's reason in words.
 func (c *moneyCase) Reason() string { return strings.ReplaceAll(c.Detail, "_", " ") }
 
-// checkMoney refuses a key that is for some events only.
-func (v *Visit) checkMoney() error {
-	all, err := v.seesAll(v.R.Context())
-	if err == nil && !all {
-		err = &refusal{http.StatusForbidden, "This is the money of all events, and your key is for some of them."}
-	}
-	return err
-}
-
 func (v *Visit) showMoney() error {
-	if err := v.checkMoney(); err != nil {
-		return err
-	}
 	only := v.text("kind")
 	skip, err := v.count("skip")
 	if _, known := advices[only]; err != nil || only != "" && !known {
@@ -181,9 +169,6 @@ const maxNote = 500
 
 // decideCase marks a case as settled, or schedules another request to the provider.
 func (v *Visit) decideCase() error {
-	if err := v.checkMoney(); err != nil {
-		return err
-	}
 	amount, err := v.seen("amount")
 	if err != nil {
 		return err
@@ -230,7 +215,7 @@ func (v *Visit) moneyBadge() string {
 			waiting += count
 		}
 	}
-	if waiting == 0 || v.checkMoney() != nil {
+	if waiting == 0 || v.checkShop() != nil {
 		return ""
 	}
 	return " (" + strconv.FormatInt(waiting, 10) + ")"

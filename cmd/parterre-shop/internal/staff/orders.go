@@ -99,22 +99,23 @@ func (v *Visit) orders(ids []string) (found []*ticket.Order, others int64, err e
 	return found, others, nil
 }
 
+var errNoOrder = &refusal{http.StatusNotFound, "There is no such order in this shop."}
+
 // readOrder reads the order that the path names.
 func (v *Visit) readOrder() (*ticket.Order, error) { return v.order(v.R.PathValue("purchase")) }
 
 // order reads an order, if the user may see all events that it is about.
 func (v *Visit) order(id string) (*ticket.Order, error) {
-	none := &refusal{http.StatusNotFound, "There is no such order in this shop."}
 	o, err := v.Tickets.Order(v.R.Context(), id, v.Lang)
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
-		return nil, none
+		return nil, errNoOrder
 	case client.CodeOf(err) == client.CodeUnknownEvent:
 		return nil, &refusal{http.StatusNotFound, "The event of this order was deleted."}
 	case err != nil:
 		return nil, err
-	case slices.ContainsFunc(o.Purchase.Events(), func(event string) bool { return !v.isFor(event) }):
-		return nil, none
+	case !v.isForAll(o.Purchase.Events()):
+		return nil, errNoOrder
 	}
 	o.Tickets = append(o.Tickets, o.Donations...) // staff can refund them
 	return o, nil

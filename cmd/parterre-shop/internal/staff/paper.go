@@ -26,26 +26,13 @@ type paperPage struct {
 // vatField is the rate of a category.
 type vatField struct{ Field, Name, Percent string }
 
-// scope returns what a request is about: an event, a group, or all events. A key for some events cannot change the
-// settings of other events.
-func (v *Visit) scope() (scope string, err error) {
-	scope = v.R.FormValue("for")
-	if !v.mayName(scope) {
-		return "", &refusal{http.StatusForbidden, "Your key is for other events."}
-	}
-	return scope, nil
-}
-
 func (v *Visit) mayName(scope string) bool {
 	scope = setting.ShowKey(scope)
 	return reports.Matches(v.Me.Events, scope) || reports.Matches(v.Me.Events, scope+":") // as a group
 }
 
-func (v *Visit) showPaper() error {
-	scope, err := v.scope()
-	if err != nil {
-		return err
-	}
+func (v *Visit) showPaper() (err error) {
+	scope := v.R.FormValue(choiceField)
 	page := &paperPage{Scope: scope}
 	if page.Layout, err = setting.ReadLayout(v.R.Context(), v.store(), scope); err != nil {
 		return err
@@ -113,10 +100,7 @@ func (v *Visit) rates(scope string, categories []catalog.Part) ([]vatField, erro
 const maxPictureBytes = 10 << 20
 
 func (v *Visit) savePaper() error {
-	scope, err := v.scope()
-	if err != nil {
-		return err
-	}
+	scope := v.R.FormValue(choiceField)
 	rates, err := v.formRates()
 	if err != nil {
 		return err
@@ -173,11 +157,8 @@ func (v *Visit) takePicture(layout *setting.Layout, scope string) error {
 }
 
 // sendSample shows how a ticket looks.
-func (v *Visit) sendSample() error {
-	scope, err := v.scope()
-	if err != nil {
-		return err
-	}
+func (v *Visit) sendSample() (err error) {
+	scope := v.R.FormValue(choiceField)
 	var e *catalog.Event
 	if scope != setting.All {
 		e, err = v.Catalog.Event(v.R.Context(), scope)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"net/http"
 	"time"
 
 	"github.com/parterre/parterre/actors/typed"
@@ -70,10 +69,14 @@ var allReports = []report{
 	},
 }
 
-func reportPages() []page {
-	all := []page{{reader, "GET /staff/reports/{$}", (*Visit).listReports}}
+func reportPages() []Route {
+	all := []Route{get(reader, Filtered, "/staff/reports/{$}", (*Visit).listReports)}
 	for _, r := range allReports {
-		all = append(all, page{r.role, "GET /staff/reports/" + r.Key, func(v *Visit) error { return v.showReport(&r) }})
+		scope := Filtered
+		if r.Key == "comparison" {
+			scope = OfShop
+		}
+		all = append(all, get(r.role, scope, "/staff/reports/"+r.Key, func(v *Visit) error { return v.showReport(&r) }))
 	}
 	return all
 }
@@ -217,9 +220,6 @@ func pivotTable(ctx context.Context, v *Visit, q *reports.Query) (*reports.Table
 }
 
 func compareMoney(ctx context.Context, v *Visit, q *reports.Query) (*reports.Table, error) {
-	if all, err := v.seesAll(ctx); err != nil || !all {
-		return nil, errors.Join(err, &refusal{http.StatusForbidden, "This needs a key for all events of the shop."})
-	}
 	c := &reports.Comparison{Books: v.books(), Sale: v.Sale, Patience: comparePatience}
 	return c.Since(ctx, q.From)
 }

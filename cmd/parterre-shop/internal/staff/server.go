@@ -1,11 +1,8 @@
 package staff
 
 import (
-	"errors"
-	"io/fs"
 	"log/slog"
 	"net/http"
-	"net/url"
 	"slices"
 	"time"
 
@@ -57,14 +54,15 @@ const (
 	boxOffice = "box_office"
 	gate      = "gate"
 	planner   = "planner"
-	anyRole   = "" // the handler decides
 )
 
-// page is a route, and the role that it needs.
-type page struct {
-	role, route string
-	do          func(*Visit) error
-}
+// These stand in place of a role.
+const (
+	// Everybody may use a route without signing in.
+	Everybody = "everybody"
+	anyRole   = "any"       // of a user who has signed in
+	helpDesk  = "help_desk" // the sender of the help desk's secret
+)
 
 // noPage is the route of all addresses that have no page.
 const noPage = "/staff/"
@@ -78,31 +76,22 @@ func (s *Server) Handler() http.Handler {
 // Routes returns the routes without the headers of Handler.
 func (s *Server) Routes() *form.Mux {
 	mux := &form.Mux{}
-	for _, p := range slices.Concat(eventPages, reportPages(), paperPages, questionPages, helpPages, moneyPages,
-		tillPages, invoicePages,
-		letterPages, memberPages, codePages, waitingPages, renewalPages, gatePages, stewardPages, hallPages, showPages) {
-		mux.HandleUnread(p.route, s.serve(&p))
+	for _, route := range AllRoutes() {
+		if err := route.validate(); err != nil {
+			panic(err)
+		}
+		mux.HandleUnread(route.Pattern, func(w http.ResponseWriter, r *http.Request) { s.serve(&route, w, r) })
 	}
-	refuse := func(w http.ResponseWriter, r *http.Request, e *form.Error) { s.nobody(w, r).refuseBody(e) }
-	for route, handler := range map[string]http.HandlerFunc{
-		"GET /staff/sign-in":          s.showSignIn,
-		"POST /staff/sign-in":         s.signInWithKey,
-		"GET /staff/sign-in/provider": s.goToProvider,
-		"GET /staff/sign-in/back":     s.comeFromProvider,
-		"GET " + joinPath + "{code}":  s.join,
-		"POST " + joinPath + "{code}": s.join,
-		"POST /staff/sign-out":        s.signOut,
-	} {
-		mux.Handle(route, form.Public, refuse, handler)
-	}
-	mux.HandleUnread("POST /staff/help-desk", s.answerHelpDesk)
-	static := must(fs.Sub(staticFiles, "static"))
-	mux.HandleUnread(noPage, func(w http.ResponseWriter, r *http.Request) {
-		v, _ := s.visit(w, r) // the page is the same for all
-		v.show(http.StatusNotFound, "error", &view{Title: v.T("There is no such page"), Data: v.T("Check the address.")})
-	})
-	mux.HandleUnread("GET /staff/static/", http.StripPrefix("/staff/static/", http.FileServerFS(static)).ServeHTTP)
 	return mux
+}
+
+func (*Server) sendStatic(w http.ResponseWriter, r *http.Request) {
+	http.StripPrefix("/staff/", http.FileServerFS(staticFiles)).ServeHTTP(w, r)
+}
+
+func (s *Server) showNoPage(w http.ResponseWriter, r *http.Request) {
+	v, _ := s.visit(w, r) // the page is the same for all
+	v.show(http.StatusNotFound, "error", &view{Title: v.T("There is no such page"), Data: v.T("Check the address.")})
 }
 
 // Visit is a request of a signed-in user.
@@ -116,56 +105,11 @@ type Visit struct {
 	// Again shows the page of a refused form, if that page is the answer to another form; nil = it has an address.
 	Again    func() error
 	names    reports.Names // for the report that is being made
+	route    *Route        // nil = the page needs no session
 	returned *returned     // the form that this page gives back; nil = none
 	// Warning stands on top of the page; "" = there is none.
 	Warning string
 	*words.Words
-}
-
-// with reads what the path of a page names, as an event or an order, and gives it to the page's handler.
-func with[T any](read func(*Visit) (T, error), do func(*Visit, T) error) func(*Visit) error {
-	return func(v *Visit) error {
-		named, err := read(v)
-		if err != nil {
-			return err
-		}
-		return do(v, named)
-	}
-}
-
-func (s *Server) serve(p *page) http.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) {
-		v, err := s.visit(w, r)
-		switch {
-		case errors.Is(err, session.ErrNobody) && r.Method == http.MethodGet:
-			http.Redirect(w, r, "/staff/sign-in?to="+url.QueryEscape(r.URL.RequestURI()), http.StatusSeeOther)
-			return
-		case err == nil:
-			err = v.open(p)
-		case !errors.Is(err, session.ErrNobody):
-			v.keepForm(p.route)
-		}
-		if err != nil {
-			v.fail(err)
-		}
-	}
-}
-
-// open checks the user's rights, reads the body, and calls the page's handler.
-func (v *Visit) open(p *page) error {
-	if p.role != anyRole && !v.Has(p.role) {
-		return v.need(p.role)
-	}
-	if !v.isFor(v.R.PathValue("event")) {
-		return &refusal{http.StatusForbidden, v.T("The key %s is not for this event.", v.Me.Key)}
-	}
-	if err := v.readBody(p.route); err != nil {
-		return err
-	}
-	if v.isGoingBack() {
-		return errBack
-	}
-	return p.do(v)
 }
 
 // Has reports whether the user has a role.
@@ -178,7 +122,3 @@ func (v *Visit) need(role string) error {
 	}
 	return &refusal{http.StatusForbidden, v.T("This needs the role %s, which %s does not have.", role, v.Me.Key)}
 }
-
-// isFor reports whether the user's key is for the event that a path names; "" = it names none. The cluster checks this
-// too, but not while its access is off or only warns.
-func (v *Visit) isFor(event string) bool { return event == "" || reports.Matches(v.Me.Events, event) }

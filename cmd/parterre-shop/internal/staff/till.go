@@ -18,16 +18,6 @@ import (
 
 const tillPath = "/staff/till"
 
-// forAllMoney refuses a key that is for some events only, since a drawer has the money of all.
-func forAllMoney(handle func(*Visit) error) func(*Visit) error {
-	return func(v *Visit) error {
-		if err := v.checkMoney(); err != nil {
-			return err
-		}
-		return handle(v)
-	}
-}
-
 const (
 	tillCookie  = "staff-till"
 	firstTill   = "1"

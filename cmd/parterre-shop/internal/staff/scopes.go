@@ -1,0 +1,105 @@
+package staff
+
+import (
+	"database/sql"
+	"errors"
+	"net/http"
+	"regexp"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+)
+
+// Scope says which events a user's key must be for. The cluster checks keys, too, but not while its access is off or
+// only warns, and it knows nothing of the shop's own tables.
+type Scope string
+
+// The scopes of routes. All but OfChoice are checked before the body is read.
+const (
+	NoEvents  Scope = "no events" // the route needs no session
+	Filtered  Scope = "filtered"  // any key: the page has only what the key is for
+	OfEvent   Scope = "event"     // the event in the path
+	OfShow    Scope = "show"      // all dates of that event's show
+	OfOrder   Scope = "order"     // all events of the order in the path, and the event in the path if it has one
+	OfInvoice Scope = "invoice"   // all events of the invoice in the path
+	OfCodes   Scope = "codes"     // the events at which the codes in the path count
+	OfChart   Scope = "chart"     // the chart in the path
+	OfChoice  Scope = "choice"    // the event, show, group or whole shop that choiceField names
+	OfShop    Scope = "shop"      // all events of this shop
+)
+
+const choiceField = "for"
+
+var (
+	// wildcards are the parts of a path that the scopes check.
+	wildcards = map[Scope]string{
+		OfEvent: "event", OfShow: "event", OfOrder: "purchase", OfInvoice: "number", OfCodes: "batch", OfChart: "chart",
+	}
+	checkedWildcard = regexp.MustCompile(`\{(event|purchase|number|batch|chart)\}`)
+
+	errOtherEvents = &refusal{http.StatusForbidden, "Your key is for other events."}
+)
+
+// checkScope refuses a user whose key is not for what the request's path names.
+func (v *Visit) checkScope() error {
+	if event := v.R.PathValue("event"); event != "" && !v.isFor(event) {
+		return &refusal{http.StatusForbidden, v.T("The key %s is not for this event.", v.Me.Key)}
+	}
+	switch v.route.Scope {
+	case OfShow:
+		return v.checkShow()
+	case OfOrder:
+		p, err := v.Sale.Find(v.R.Context(), v.R.PathValue("purchase"))
+		return v.checkPurchase(p, err, errNoOrder)
+	case OfInvoice:
+		_, p, err := v.invoiceOwner()
+		return v.checkPurchase(p, err, &refusal{http.StatusNotFound, "There is no such invoice."})
+	case OfCodes:
+		_, err := v.readBatch()
+		return err
+	case OfChart:
+		return v.checkChart(v.R.PathValue("chart"))
+	case OfShop:
+		return v.checkShop()
+	}
+	return nil
+}
+
+func (v *Visit) checkShow() error {
+	e, err := v.readEvent()
+	if err == nil && !v.mayName(e.ShowScope()) {
+		err = &refusal{http.StatusForbidden, v.T("The key %s is not for all dates of this show.", v.Me.Key)}
+	}
+	return err
+}
+
+// checkPurchase returns the same refusal for a purchase that is missing and for a purchase of other events.
+func (v *Visit) checkPurchase(p *sale.Purchase, err, none error) error {
+	if errors.Is(err, sql.ErrNoRows) || err == nil && !v.isForAll(p.Events()) {
+		return none
+	}
+	return err
+}
+
+func (v *Visit) checkChart(name string) error {
+	if !reports.Matches(v.Me.Charts, name) {
+		return &refusal{http.StatusForbidden, v.T("The key %s is not for the hall %s.", v.Me.Key, name)}
+	}
+	return nil
+}
+
+func (v *Visit) checkShop() error {
+	all, err := v.seesAll(v.R.Context())
+	if err == nil && !all {
+		err = &refusal{http.StatusForbidden, "This needs a key for all events of the shop."}
+	}
+	return err
+}
+
+// isFor reports whether the user's key is for an event.
+func (v *Visit) isFor(event string) bool { return reports.Matches(v.Me.Events, event) }
+
+func (v *Visit) isForAll(events []string) bool {
+	return !slices.ContainsFunc(events, func(event string) bool { return !v.isFor(event) })
+}
