@@ -19,7 +19,7 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/helpdesk"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
@@ -118,7 +118,7 @@ func (s *street) stillCopy(t *testing.T) (address string, db *store.Store, route
 	})
 	c := &config{
 		url: s.url, name: s.name, endpoints: []string{node}, log: s.log, zone: s.zone, returns: s.returns,
-		provider: &pay.Stripe{URL: node, HTTP: http.DefaultClient}, webhookSecret: s.webhookSecret,
+		provider:   &stripe.Client{URL: node, WebhookSecret: s.bank.WebhookSecret, HTTP: http.DefaultClient},
 		mailServer: s.mailServer, from: s.from, helpDesk: &helpdesk.Desk{URL: node, Secret: "desk"},
 	}
 	core, err := cli.Client("test", c.endpoints, "")

@@ -32,7 +32,12 @@ func (c *checkup) probes(wrong error) []probe {
 		}
 		all = append(all, probe{"key", c.probeKey})
 	}
-	all = append(all, probe{"database", c.probeDatabase}, probe{"address", c.probeAddress}, probe{"Stripe", c.probeStripe})
+	all = append(all, probe{"database", c.probeDatabase}, probe{"address", c.probeAddress})
+	for _, p := range append(pay.Providers{c.provider}, c.former...) {
+		if p != nil { // else --payment-provider is wrong
+			all = append(all, probe{p.Name(), c.probeProvider(p)})
+		}
+	}
 	all = append(all, c.mailProbes()...)
 	for _, optional := range []struct {
 		isSet bool
@@ -136,16 +141,14 @@ func (c *checkup) probeAddress(ctx context.Context) (string, error) {
 	return "the shop answers at " + c.url, nil
 }
 
-func (c *checkup) probeStripe(ctx context.Context) (string, error) {
-	stripe, is := c.provider.(*pay.Stripe)
-	if !is || stripe.Secret == "" {
-		return "", untried(stripeVariable + " is not set")
+func (c *checkup) probeProvider(p pay.Provider) func(context.Context) (string, error) {
+	return func(ctx context.Context) (string, error) {
+		found, err := p.Check(ctx, c.at("/webhooks/payment"))
+		if errors.Is(err, pay.ErrNoKeys) {
+			err = untried(err.Error())
+		}
+		return found, err
 	}
-	found, err := stripe.Check(ctx, c.at("/webhooks/payment"))
-	if c.webhookSecret != "" && !strings.HasPrefix(c.webhookSecret, "whsec_") {
-		err = errors.Join(err, errors.New(webhookVariable+" does not begin with whsec_: copy the webhook's signing secret"))
-	}
-	return found, err
 }
 
 func (c *checkup) probeSignIn(p *signin.Provider, back string) func(context.Context) (string, error) {

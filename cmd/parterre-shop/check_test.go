@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 	"github.com/parterre/parterre/httpapi/signin/signintest"
@@ -37,7 +37,7 @@ func TestTheNumberOfMailWorkersHasLimits(t *testing.T) {
 	for workers, isGood := range map[int]bool{-1: false, 0: false, 1: true, 100: true, 101: false} {
 		file := filepath.Join(t.TempDir(), "city.yaml")
 		text := fmt.Sprintf("mail-workers: %d\n%s: sk_test_1\n%s: whsec_1\n%s: smtp://127.0.0.1:1\n",
-			workers, stripeVariable, webhookVariable, mailVariable)
+			workers, stripe.KeyVariable, stripe.WebhookVariable, mailVariable)
 		succeeds(t, os.WriteFile(file, []byte(text), 0o600))
 		s, err := readShop(file, openFiles{}, slog.New(slog.DiscardHandler))
 		if !isGood {
@@ -70,14 +70,15 @@ func goodRecords() map[string][]string {
 func (s *street) runCheck(t *testing.T, key string, changes map[string]string, flags ...string) (int, string) {
 	t.Helper()
 	records, variables := goodRecords(), map[string]string{
-		cli.KeyVariable: key, stripeVariable: "sk_test_1", webhookVariable: s.webhookSecret, mailVariable: s.mailServer,
+		cli.KeyVariable: key, stripe.KeyVariable: "sk_test_1", stripe.WebhookVariable: s.bank.WebhookSecret,
+		mailVariable: s.mailServer,
 	}
 	for name, value := range changes {
 		records[name], variables[name] = strings.Split(value, "|"), value
 	}
 	return runCheck(t, variables, append([]string{
 		"--http", "127.0.0.1:1", "--url", s.shop, "--endpoints", s.node, "--database", s.database, "--keys", s.keys,
-		"--stripe", s.provider.(*pay.Stripe).URL, "--mail-from", "Theatre <tickets@mail.shop.test>",
+		"--stripe", s.provider.(*stripe.Client).URL, "--mail-from", "Theatre <tickets@mail.shop.test>",
 		"--resolver", shoptest.StartNameServer(t, records),
 	}, flags...))
 }
@@ -125,14 +126,14 @@ func TestCheckSaysWhatIsMissing(t *testing.T) {
 		flag            string
 		variable, value string // or a record and its values
 	}{
-		{"MISSING settings .*must be set(?s:.*)ok database", "", stripeVariable, ""},
+		{"MISSING settings .*must be set(?s:.*)ok database", "", stripe.KeyVariable, ""},
 		{"MISSING settings .*--time-zone.*Europe/Zurich(?s:.*)--mail-from", "--time-zone=Zurich --mail-from=tickets", "", ""},
 		{"MISSING key rita lacks the role seller", "", cli.KeyVariable, s.key(t, "rita", "reader")},
 		{"MISSING key .*parterre key make", "", cli.KeyVariable, "ptk_abcdefgh_x"},
 		{"MISSING database .*another key file", "--keys=" + filepath.Join(dir, "shop.keys"), "", ""},
 		{"ok database it is new", "--database=" + filepath.Join(dir, "shop.db"), "", ""},
 		{"not tried address(?s:.*)MISSING Stripe no webhook leads to", "--url=" + nothing.URL, "", ""},
-		{"MISSING Stripe .*whsec_", "", webhookVariable, "we_1"},
+		{"MISSING Stripe .*whsec_", "", stripe.WebhookVariable, "we_1"},
 		{"MISSING mail server (?s:.*)user and password", "", mailVariable, strings.Replace(s.mailServer, "//", "//a:b@", 1)},
 		{"MISSING mail server .*User unknown\n make a mailbox", "--mail-from=unknown@mail.shop.test", "", ""},
 		{"MISSING test mail --send-to", "--send-to=olga@theatre", "", ""},

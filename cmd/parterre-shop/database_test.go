@@ -150,7 +150,7 @@ func TestOtherShopsGoOnWhenOneVanishesWhileItWrites(t *testing.T) {
 	others := startRush(t, s)
 	twin := &config{
 		listener: listen(t), url: s.url, name: s.name, endpoints: s.endpoints, core: s.config.core, log: s.log,
-		database: network.DSN(), keys: s.keys, provider: s.provider, webhookSecret: s.webhookSecret,
+		database: network.DSN(), keys: s.keys, provider: s.provider,
 		mailServer: s.mailServer, from: s.from, zone: s.zone,
 	}
 	ctx, stop := context.WithCancel(context.Background())

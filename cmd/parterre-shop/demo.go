@@ -17,8 +17,8 @@ import (
 
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/httpapi/client"
@@ -180,9 +180,10 @@ func (d *demo) serveAll(ctx context.Context, dir string) error {
 		defer httpserver.Start(listener, httpserver.New(handler), options).Close()
 	}
 	d.listen, d.url, d.name = d.at(0), "http://"+d.at(0), "Parterre"
-	d.webhookSecret = "whsec_demo"
-	d.bank.Webhook, d.bank.WebhookSecret = d.url+"/webhooks/payment", d.webhookSecret
-	d.provider = &pay.Stripe{URL: "http://" + d.at(paymentPort), HTTP: http.DefaultClient}
+	d.bank.Webhook, d.bank.WebhookSecret = d.url+"/webhooks/payment", "whsec_demo"
+	d.provider = &stripe.Client{
+		URL: "http://" + d.at(paymentPort), WebhookSecret: d.bank.WebhookSecret, HTTP: http.DefaultClient,
+	}
 	d.mailServer, d.from = "smtp://"+mails.Addr().String(), "Parterre <tickets@shop.example>"
 	d.database, d.keys = cmp.Or(d.database, filepath.Join(dir, "shop.db")), filepath.Join(dir, "shop.keys")
 	if d.serveShop != nil {

@@ -29,6 +29,7 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb/pgtest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
@@ -123,7 +124,7 @@ func newStorm(t *testing.T) *storm {
 		"--database", database, "--keys", filepath.Join(dir, "shop.keys"), "--stripe", provider.URL, "--returns", "1h",
 	}
 	for name, value := range map[string]string{
-		asShop: "1", stripeVariable: "sk_test", webhookVariable: "whsec_test",
+		asShop: "1", stripe.KeyVariable: "sk_test", stripe.WebhookVariable: "whsec_test",
 		mailVariable: "smtp://" + mails.Addr().String(), cli.KeyVariable: s.makeKey("shop", "box_office", "planner"),
 	} {
 		s.env = append(s.env, name+"="+value)

@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -40,7 +40,7 @@ func rehearsalIn(t *testing.T, s *street, provider string) (*rehearsed, *strings
 
 func TestARehearsalSellsAnUnsoldEventInAShopThatExists(t *testing.T) {
 	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.returns, c.addressHeader = 0, replay.AddressHeader })
-	r, said := rehearsalIn(t, s, s.provider.(*pay.Stripe).URL)
+	r, said := rehearsalIn(t, s, s.provider.(*stripe.Client).URL)
 	err := r.playInExisting(t.Context(), "")
 	if err != nil && !strings.HasPrefix(err.Error(), "this would have broken") { // as it may on a busy machine
 		t.Fatal(err)
@@ -87,7 +87,7 @@ func TestARehearsalPaysWithNoOtherProvider(t *testing.T) {
 
 func TestARehearsalEndsIfTheShopSellsInAnotherCluster(t *testing.T) {
 	s := open(t)
-	r, _ := rehearsalIn(t, s, s.provider.(*pay.Stripe).URL)
+	r, _ := rehearsalIn(t, s, s.provider.(*stripe.Client).URL)
 	other, err := client.New(client.Options{Endpoints: []string{shoptest.StartSecondNode(t)}})
 	if err != nil {
 		t.Fatal(err)

@@ -49,8 +49,8 @@ type config struct {
 	ca                string // file with the authority of the nodes' certificates; "" = those of this machine
 	core              *client.Client
 	database, keys    string
-	provider          pay.Provider
-	webhookSecret     string
+	provider          pay.Provider  // takes new payments
+	former            pay.Providers // the others whose keys are set
 	mailServer, from  string
 	mailWorkers       int    // 0 = the usual number
 	texts             string // directory of the organiser's own; "" = none
@@ -186,7 +186,7 @@ func (c *config) build(db *store.Store) (*web.Server, error) {
 	}
 	return &web.Server{
 		Sale: tickets.Sale, Catalog: tickets.Catalog, Tickets: tickets, Post: mails, Notify: &c.notify, Log: c.log,
-		Name: c.name, Nodes: office.Nodes, WebhookSecret: c.webhookSecret, Look: c.look,
+		Name: c.name, Nodes: office.Nodes, Look: c.look,
 		Wallets: c.wallets, Members: signIn(&c.members, db.Keys, tickets.URL+"/members/back"),
 		Memberships: office.Members, Staff: office.Handler(), AddressHeader: c.addressHeader, EmbedIn: c.embedIn,
 	}, nil
@@ -199,7 +199,7 @@ func (c *config) tickets(db *store.Store, texts words.Texts) *ticket.Maker {
 		Fonts: c.fonts, Shop: c.name, Colour: c.look.Colour, Returns: c.returns,
 	}
 	m.Sale = &sale.Sale{
-		Store: db, Core: c.core, Pay: c.provider, Log: c.log, Grace: grace, Look: look,
+		Store: db, Core: c.core, Pay: c.provider, Former: c.former, Log: c.log, Grace: grace, Look: look,
 		Zone: c.zone, NameLine: m.NameLine,
 		Rules:  sale.Rules{Window: 10 * time.Minute, AskBank: 3, Refuse: 20, RefuseAddress: c.perAddress},
 		Return: func(purchase string) string { return m.URL + m.Path(purchase) + "/paid" },

@@ -17,6 +17,7 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/benchmark"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/example"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/internal/guard"
@@ -120,7 +121,7 @@ func (r *rushed) shopCommand() process.Command {
 		},
 		Env: []string{
 			cli.KeyVariable + "=" + r.shopKey, databaseVariable + "=" + r.database, mailVariable + "=" + r.mailServer,
-			stripeVariable + "=sk_test_rush", webhookVariable + "=" + r.webhookSecret,
+			stripe.KeyVariable + "=sk_test_rush", stripe.WebhookVariable + "=" + r.bank.WebhookSecret,
 			analyticsVariable + "=", helpDeskVariable + "=", // real services must not hear of these purchases
 		},
 		Log: func(_, line string) {

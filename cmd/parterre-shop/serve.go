@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net/http"
 	"os"
 	"time"
 
@@ -14,7 +13,6 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/analytics"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/helpdesk"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
@@ -25,8 +23,6 @@ import (
 const (
 	databaseVariable = "PARTERRE_SHOP_DATABASE"
 	mailVariable     = "PARTERRE_SHOP_MAIL"
-	stripeVariable   = "STRIPE_SECRET_KEY"
-	webhookVariable  = "STRIPE_WEBHOOK_SECRET"
 	staffVariable    = "PARTERRE_SHOP_STAFF_SECRET"
 	helpDeskVariable = "PARTERRE_SHOP_HELP_DESK"
 	membersVariable  = "PARTERRE_SHOP_MEMBERS_SECRET"
@@ -34,19 +30,17 @@ const (
 	analyticsVariable = "PARTERRE_SHOP_ANALYTICS"
 )
 
-// providerTimeout bounds a call to the payment provider. It is made again then.
-const providerTimeout = 8 * time.Second
-
 // newsDelay is how long notices about a changed event wait, so that a mistake can be corrected.
 const newsDelay = time.Minute
 
 // settings are a shop's flags and secrets.
 type settings struct {
 	config
-	zoneName, stripe, colour, logo string
-	typeface                       string
-	fontFolder                     string
-	passes                         walletFlags
+	zoneName, colour, logo string
+	typeface               string
+	fontFolder             string
+	passes                 walletFlags
+	payments               paymentFlags
 }
 
 func newSettings(log *slog.Logger) *settings {
@@ -63,8 +57,7 @@ func newServe(std cli.Streams) *cobra.Command {
 		Short: "Serve the shop",
 		Long: "Serve the shop. It makes its tables itself. Secrets are read from the environment:\n\n" +
 			"  " + cli.KeyVariable + "            API key of the cluster with the role seller, if keys are on\n" +
-			"  " + stripeVariable + "       Stripe's secret key\n" +
-			"  " + webhookVariable + "   Stripe's secret for webhooks, which go to /webhooks/payment\n" +
+			describePaymentSecrets() +
 			"  " + mailVariable + "      mail server, as smtp://user:password@mail.example:587\n" +
 			"  " + staffVariable + "  what the staff's sign-in provider knows this shop by, with --staff-client\n" +
 			"  " + membersVariable + "  the same for members, with --members-client\n" +
@@ -145,13 +138,11 @@ func (s *settings) define(f *pflag.FlagSet) {
 	f.StringSliceVar(&s.embedIn, "embed-in", nil,
 		"your own sites, in which buyers may choose seats with embed.js, as https://www.theatre.example (default: none)")
 	s.passes.define(f)
-	f.StringVar(&s.stripe, "stripe", "", "address of another provider with Stripe's API")
+	s.payments.define(f)
 }
 
 // prepare makes what a shop needs of flags and secrets. Its error names all that is wrong with them.
 func (s *settings) prepare(secret func(string) string) (err error) {
-	stripe := &pay.Stripe{URL: s.stripe, Secret: secret(stripeVariable), HTTP: &http.Client{Timeout: providerTimeout}}
-	s.provider, s.webhookSecret, s.mailServer = stripe, secret(webhookVariable), secret(mailVariable)
 	s.staff.Secret, s.members.Secret = secret(staffVariable), secret(membersVariable)
 	var wrong []error
 	note := func(setting string, err error) {
@@ -159,8 +150,10 @@ func (s *settings) prepare(secret func(string) string) (err error) {
 			wrong = append(wrong, fmt.Errorf("%s%w", setting, err))
 		}
 	}
-	if stripe.Secret == "" || s.webhookSecret == "" || s.mailServer == "" {
-		note("", errors.New(stripeVariable+", "+webhookVariable+" and "+mailVariable+" must be set"))
+	s.provider, s.former, err = s.payments.read(secret)
+	note("", err)
+	if s.mailServer = secret(mailVariable); s.mailServer == "" {
+		note("", errors.New(mailVariable+" must be set"))
 	}
 	if s.mailWorkers < 1 || s.mailWorkers > work.MostWorkers {
 		note("--mail-workers: ", fmt.Errorf("%d is not a number from 1 to %d", s.mailWorkers, work.MostWorkers))

@@ -22,8 +22,8 @@ import (
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
@@ -73,13 +73,13 @@ func openAt(t *testing.T, node string, change func(*config)) *street {
 	c := &config{
 		listener: shop, url: s.shop, name: "Theatre", endpoints: []string{s.node}, log: testlog.New(t, "the shop"),
 		database: storetest.Database(t), keys: filepath.Join(t.TempDir(), "shop.keys"),
-		provider: &pay.Stripe{URL: provider.URL, HTTP: http.DefaultClient}, webhookSecret: "whsec_test",
+		provider:   &stripe.Client{URL: provider.URL, WebhookSecret: "whsec_test", HTTP: http.DefaultClient},
 		mailServer: "smtp://" + mails.Addr().String(), from: "tickets@shop.test", zone: time.UTC, returns: time.Hour,
 	}
 	c.notify.Push = notify.Push{HTTP: s.device.HTTP, Services: []string{shoptest.DeviceHost}}
 	change(c)
 	s.config = c
-	s.bank.Webhook, s.bank.WebhookSecret = s.shop+"/webhooks/payment", c.webhookSecret
+	s.bank.Webhook, s.bank.WebhookSecret = s.shop+"/webhooks/payment", "whsec_test"
 	var err error
 	if c.core, err = cli.Client("test", c.endpoints, c.ca); err != nil {
 		t.Fatal(err)

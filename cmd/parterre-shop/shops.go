@@ -137,10 +137,9 @@ func (s *shops) runOne(ctx context.Context, file string, log *slog.Logger) error
 	return c.run(ctx)
 }
 
-// secrets are the variables that a shop's file has beside flags.
+// secrets are the variables that a shop's file has beside flags and the payment providers' secrets.
 var secrets = []string{
-	cli.KeyVariable, stripeVariable, webhookVariable, mailVariable, staffVariable, membersVariable, helpDeskVariable,
-	analyticsVariable,
+	cli.KeyVariable, mailVariable, staffVariable, membersVariable, helpDeskVariable, analyticsVariable,
 }
 
 // readShop reads a shop's file. Nothing comes from elsewhere, so that no shop gets another shop's settings.
@@ -161,7 +160,7 @@ func readShop(file string, files openFiles, log *slog.Logger) (*settings, error)
 		if line.Value == "" {
 			return nil, line.Wrong(errors.New("it is empty; a value that begins with # needs quotation marks"))
 		}
-		if slices.Contains(secrets, line.Name) {
+		if slices.Contains(secrets, line.Name) || isPaymentSecret(line.Name) {
 			given[line.Name] = typed.Unquote(line.Value)
 			continue
 		}

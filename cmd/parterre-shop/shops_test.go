@@ -18,8 +18,8 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
@@ -101,8 +101,8 @@ func (o *organisers) add(t *testing.T, node string, boss *client.Client, name, a
 		"url": address, "name": "The " + name, "endpoints": node, "time-zone": "UTC", "stripe": provider.URL,
 		"mail-from": name + "@shop.test", "purchases-per-address": 0,
 		"colour": colours[name], "logo": o.drawLogo(t, colours[name]),
-		cli.KeyVariable: s.keyFor(t, name, []string{events}, "seller"), stripeVariable: "sk_" + name,
-		webhookVariable: s.bank.WebhookSecret, mailVariable: "smtp://" + mails.Addr().String(),
+		cli.KeyVariable: s.keyFor(t, name, []string{events}, "seller"), stripe.KeyVariable: "sk_" + name,
+		stripe.WebhookVariable: s.bank.WebhookSecret, mailVariable: "smtp://" + mails.Addr().String(),
 	}
 	if storetest.OnPostgres { // otherwise the shop names its own file
 		settings["database"] = storetest.Database(t)
@@ -188,7 +188,7 @@ func sendWebhook(t *testing.T, shop, secret string) int {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.Header.Set("Stripe-Signature", "t="+at+",v1="+pay.SignWebhook(secret, at, body))
+	r.Header.Set("Stripe-Signature", "t="+at+",v1="+stripe.SignWebhook(secret, at, body))
 	return newBuyer(t).status(http.DefaultClient.Do(r))
 }
 
@@ -240,7 +240,7 @@ func TestSettingsOfShopsNameMistakes(t *testing.T) {
 	o := &organisers{directory: t.TempDir()}
 	for name, value := range map[string]string{
 		"returns": "soon", "colour": "", "colours": "#14532d", "http": ":80", "staff-issuer": "https://id.test",
-		stripeVariable: "sk_only",
+		stripe.KeyVariable: "sk_only",
 	} {
 		_, err := readShop(o.write(t, "city", map[string]any{name: value}), openFiles{}, slog.New(slog.DiscardHandler))
 		if err == nil || !strings.Contains(err.Error(), name) || strings.Contains(err.Error(), "sk_only") {

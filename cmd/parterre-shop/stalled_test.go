@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/nodes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/internal/httpserver"
 )
@@ -83,7 +84,7 @@ func TestMailWorkersGetFilesOfTheirOwn(t *testing.T) {
 	directory, c := t.TempDir(), &config{mailWorkers: 100}
 	for name, workers := range map[string]int{"city": 100, "club": 46, "hall": 1} {
 		text := fmt.Sprintf("mail-workers: %d\n%s: sk_test_1\n%s: whsec_1\n%s: smtp://127.0.0.1:1\n",
-			workers, stripeVariable, webhookVariable, mailVariable)
+			workers, stripe.KeyVariable, stripe.WebhookVariable, mailVariable)
 		succeeds(t, os.WriteFile(filepath.Join(directory, name+".yaml"), []byte(text), 0o600))
 	}
 	for from, clients := range map[string]int{"": 276, directory: 223} {

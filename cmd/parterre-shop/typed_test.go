@@ -15,6 +15,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/parterre/parterre/actors/chart"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -37,8 +38,8 @@ func TestAShopsFileIsReadAsPeopleWriteIt(t *testing.T) {
 		}
 		s.core.Close()
 		if s.name != want || s.returns != 48*time.Hour || s.perAddress != 1000 || len(s.endpoints) != 2 ||
-			s.webhookSecret != "whsec_1" {
-			t.Error(s.name, s.returns, s.perAddress, s.endpoints, s.webhookSecret)
+			s.provider.(*stripe.Client).WebhookSecret != "whsec_1" {
+			t.Error(s.name, s.returns, s.perAddress, s.endpoints, s.provider)
 		}
 	}
 }

@@ -75,7 +75,7 @@ test-fonts: ## tickets in many scripts; needs fonts-noto-core, fonts-noto-cjk an
 STRIPE_MOCKS_COPY = $$($(GO) list -modfile=tools/go.mod -f '{{.Dir}}' github.com/stripe/stripe-mock)/embedded/openapi/spec3.json
 test-stripe: ## the shop's calls against stripe-mock and its OpenAPI document; STRIPE_OPENAPI=spec3.json takes a newer one
 	STRIPE_OPENAPI="$(or $(abspath $(STRIPE_OPENAPI)),$(STRIPE_MOCKS_COPY))" \
-		$(TEST) -tags $(TAGS),stripe ./cmd/parterre-shop/internal/pay
+		$(TEST) -tags $(TAGS),stripe ./cmd/parterre-shop/internal/pay/stripe
 
 OTHERS := $(foreach folder,others next,tools/js/tests/$(folder)/node_modules/.package-lock.json)
 $(OTHERS): %/node_modules/.package-lock.json: %/package-lock.json

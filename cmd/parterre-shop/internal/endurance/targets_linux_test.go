@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/unreliable"
@@ -140,7 +140,7 @@ func (s *site) shopTargets(pages, metrics string) []target {
 	bearer := "Bearer " + token.Token
 	const webhook = `{"type": "checkout.session.completed", "data": {"object": {"metadata": {}}}}`
 	now := strconv.FormatInt(time.Now().Unix(), 10)
-	signature := "t=" + now + ",v1=" + pay.SignWebhook(webhookSecret, now, []byte(webhook))
+	signature := "t=" + now + ",v1=" + stripe.SignWebhook(webhookSecret, now, []byte(webhook))
 	form := func(name, path string, fields url.Values) unreliable.Exchange {
 		return exchange(name, http.MethodPost+" "+path, fields.Encode(), "Content-Type", formMedia)
 	}

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
@@ -126,7 +126,7 @@ func (w *world) shop(c *crash) *Notify {
 	server.Connect = c.dial
 	log := slog.New(slog.DiscardHandler)
 	tickets := &ticket.Maker{Catalog: &catalog.Catalog{Core: core}, URL: "https://shop.test", Zone: time.UTC}
-	tickets.Sale = &sale.Sale{Store: w.store, Core: core, Pay: &pay.Stripe{}, Log: log}
+	tickets.Sale = &sale.Sale{Store: w.store, Core: core, Pay: &stripe.Client{}, Log: log}
 	n := &Notify{
 		Post: &post.Post{Store: w.store, Tickets: tickets, From: "Shop <tickets@shop.test>", Server: server, Log: log},
 		Push: Push{HTTP: h, Services: []string{shoptest.DeviceHost}}, Log: log,

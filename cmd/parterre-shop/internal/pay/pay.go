@@ -1,17 +1,10 @@
-// Package pay takes money and gives it back. [Provider] is what the shop needs of a payment provider, and [Stripe]
-// implements it. No card number ever comes here: buyers pay on the provider's own page.
-//
-// A payment by card is reserved on the buyer's account (authorised), and only taken (captured) once the places are
-// sold. Other methods, such as TWINT or iDEAL, take the money at once or after a while. No answer is final: refunds
-// wait or fail weeks later, and banks take payments back.
-//
-// The shop believes only what it reads at the provider. Webhooks and the buyer's return just say when to look.
 package pay
 
 import (
 	"context"
 	"errors"
 	"iter"
+	"net/http"
 	"time"
 )
 
@@ -85,6 +78,7 @@ type Dispute struct {
 
 // Hint says that a payment may have changed.
 type Hint struct {
+	Provider string // that sent the webhook; [Providers.ReadWebhook] sets it
 	Purchase string // "" = see Reference
 	// Reference is the payment's, for [Provider.PurchaseOf].
 	Reference string
@@ -122,10 +116,25 @@ var (
 	ErrBusy = errors.New("pay: the provider gets too many calls")
 	// ErrUndecided says that the provider failed in the middle of a write, and may still complete it later.
 	ErrUndecided = errors.New("pay: the provider may or may not do what was asked")
+	// ErrWebhook says that a webhook is not the provider's.
+	ErrWebhook = errors.New("pay: the webhook has no valid signature")
+	// ErrNoKeys says that the provider cannot be asked.
+	ErrNoKeys = errors.New("its keys are not set")
 )
+
+// Reason returns an error's words for people: those of its method Reason, if the provider has given it one.
+func Reason(err error) string {
+	var worded interface{ Reason() string }
+	if errors.As(err, &worded) {
+		return worded.Reason()
+	}
+	return err.Error()
+}
 
 // Provider is a payment provider. Each write has an idempotency key: a retry with the same key has no further effect.
 type Provider interface {
+	// Name returns the name of its [Setup].
+	Name() string
 	Open(ctx context.Context, key string, o *Order) (*Payment, error)
 	Read(ctx context.Context, id string) (*Payment, error)
 	// Capture takes all or part of an authorised payment, and returns its new state.
@@ -142,4 +151,9 @@ type Provider interface {
 	PurchaseOf(ctx context.Context, reference string) (string, error)
 	// Stuck reports whether the provider would answer with this error for ever under the same key.
 	Stuck(err error) bool
+	// ReadWebhook verifies a webhook that came at a time, and returns what it is about.
+	ReadWebhook(header http.Header, body []byte, now time.Time) (Hint, error)
+	// Check tries the keys and the account's settings, and changes nothing. webhook is the address at which the shop
+	// takes webhooks. The text says what was found, and the error what is missing.
+	Check(ctx context.Context, webhook string) (found string, err error)
 }

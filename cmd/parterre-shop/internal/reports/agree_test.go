@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
@@ -53,7 +53,7 @@ func newTheatre(t *testing.T) *theatre {
 	}
 	t.Cleanup(core.Close)
 	s := &sale.Sale{
-		Store: newStore(t), Core: core, Pay: &pay.Stripe{URL: provider.URL, HTTP: http.DefaultClient},
+		Store: newStore(t), Core: core, Pay: &stripe.Client{URL: provider.URL, HTTP: http.DefaultClient},
 		Log: slog.New(slog.DiscardHandler), Look: time.Second, Return: func(string) string { return "http://shop.test" },
 	}
 	w := &theatre{t: t, sale: s, bank: bank}

@@ -36,12 +36,18 @@ const (
 // orderName names an order.
 type orderName struct{ event, order string }
 
+// paymentName names a payment.
+type paymentName struct {
+	provider pay.Provider
+	id       string
+}
+
 // account is what belongs to one purchase, or an order that this shop did not sell.
 type account struct {
 	purchase              string // "" = another seller sold the order, and has the money
 	currency              string
 	orders                map[orderName]bool
-	payments              []string
+	payments              []paymentName
 	core, books, provider int64
 	// kept are fees that stay due though the cluster gave them back: a ticket that was passed on is still valid.
 	kept int64
@@ -184,8 +190,15 @@ func (c *comparing) listCore(ctx context.Context, event, after string) error {
 	return nil
 }
 
-func (c *comparing) readPayments(ctx context.Context) error {
-	for money, err := range c.Sale.Pay.List(ctx, c.since.Add(-paidLater)) {
+func (c *comparing) readPayments(ctx context.Context) (err error) {
+	for _, provider := range c.Sale.Providers() {
+		err = errors.Join(err, c.readPaymentsAt(ctx, provider))
+	}
+	return err
+}
+
+func (c *comparing) readPaymentsAt(ctx context.Context, provider pay.Provider) error {
+	for money, err := range provider.List(ctx, c.since.Add(-paidLater)) {
 		if err != nil {
 			return err
 		}
@@ -199,7 +212,7 @@ func (c *comparing) readPayments(ctx context.Context) error {
 			}
 		}
 		if a != nil {
-			a.payments = append(a.payments, money.ID)
+			a.payments = append(a.payments, paymentName{provider, money.ID})
 			a.provider += money.Kept()
 		}
 	}
@@ -262,8 +275,8 @@ func (c *comparing) look(ctx context.Context, a *account) error {
 			return err
 		}
 	}
-	for _, id := range a.payments {
-		money, err := c.Sale.Pay.Read(ctx, id)
+	for _, name := range a.payments {
+		money, err := name.provider.Read(ctx, name.id)
 		if err != nil {
 			return err
 		}

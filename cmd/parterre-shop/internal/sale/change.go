@@ -72,7 +72,7 @@ func (s *Sale) BackToCart(ctx context.Context, id string) error {
 
 // back closes the payment page, so that nobody can pay the old amount for a cart that changes.
 func (s *Sale) back(ctx context.Context, p *Purchase, t *work.Task) (work.Next, error) {
-	money, err := s.Pay.Read(ctx, p.Payment)
+	money, err := s.readPayment(ctx, p)
 	if err != nil {
 		return work.Next{}, err
 	}
@@ -80,7 +80,7 @@ func (s *Sale) back(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 		return work.Next{Step: Pay}, nil
 	}
 	if money.State == pay.Open {
-		if err := s.Pay.Cancel(ctx, p.key(t, Back), money); err != nil { // the next try finds out whether it was paid
+		if err := s.providerOf(p).Cancel(ctx, p.key(t, Back), money); err != nil { // the next try sees if it was paid
 			return work.Next{}, err
 		}
 	}

@@ -226,7 +226,8 @@ func (s *Sale) settleMoney(
 	}
 	l := newLedger(p, money, known, sold.total)
 	if l.refund > 0 {
-		if money, err = s.Pay.Refund(ctx, p.key(t, fmt.Sprint("refund", len(money.Refunds))), money, l.refund); err != nil {
+		key := p.key(t, fmt.Sprint("refund", len(money.Refunds)))
+		if money, err = s.providerOf(p).Refund(ctx, key, money, l.refund); err != nil {
 			return s.refundFailed(l, t, err)
 		}
 		l = newLedger(p, money, known, sold.total)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -23,9 +24,24 @@ const (
 	atOnce = 1
 )
 
+// Providers returns all providers whose keys are set, first the provider that takes new payments.
+func (s *Sale) Providers() pay.Providers { return append(pay.Providers{s.Pay}, s.Former...) }
+
+// providerOf returns the provider that has a purchase's payment. It is not nil once readPayment has succeeded.
+func (s *Sale) providerOf(p *Purchase) pay.Provider { return s.Providers().Named(p.Provider) }
+
+// readPayment reads a purchase's payment at its own provider. No other provider is asked in its place.
+func (s *Sale) readPayment(ctx context.Context, p *Purchase) (*pay.Payment, error) {
+	provider := s.providerOf(p)
+	if provider == nil {
+		return nil, fmt.Errorf("%s has this payment, and %w", p.Provider, pay.ErrNoKeys)
+	}
+	return provider.Read(ctx, p.Payment)
+}
+
 // pay looks at the payment, in the steps Pay and Arriving.
 func (s *Sale) pay(ctx context.Context, p *Purchase, t *work.Task) (work.Next, error) {
-	money, err := s.Pay.Read(ctx, p.Payment)
+	money, err := s.readPayment(ctx, p)
 	if errors.Is(err, pay.ErrBusy) && p.Step == Pay { // the buyer may have paid in time
 		return s.putOff(ctx, p, t, crowdedPause, keptForRead)
 	}
@@ -96,7 +112,7 @@ func (s *Sale) paymentFor(ctx context.Context, p *Purchase, amount int64) (*pay.
 	if p.justPaid != nil && p.justPaid.Amount == amount && !p.hasMarks {
 		return p.justPaid, nil
 	}
-	return s.Pay.Read(ctx, p.Payment)
+	return s.readPayment(ctx, p)
 }
 
 // LookAtPayment checks whether a purchase was paid, and continues it. It is called when the buyer returns from paying.
@@ -115,8 +131,8 @@ func hurry(tx *sql.Tx, id string) error {
 // the buyer waiting until its webhook is answered.
 func (s *Sale) TakeHint(ctx context.Context, h pay.Hint) (err error) {
 	s.hinted.Store(work.Now())
-	if h.Purchase == "" && h.Reference != "" {
-		if h.Purchase, err = s.Pay.PurchaseOf(ctx, h.Reference); errors.Is(err, pay.ErrUnknown) {
+	if from := s.Providers().Named(h.Provider); from != nil && h.Purchase == "" && h.Reference != "" {
+		if h.Purchase, err = from.PurchaseOf(ctx, h.Reference); errors.Is(err, pay.ErrUnknown) {
 			return nil
 		}
 	}

@@ -108,7 +108,7 @@ func TestAHintIsWrittenDownAndNotWorkedOn(t *testing.T) {
 	money, err := c.returns().Pay.Read(t.Context(), c.now().Payment)
 	c.must(err)
 	for _, hint := range []struct{ mark, step string }{{money.Marks[0], work.Done}, {"du_1:lost", sale.Settle}} {
-		c.must(c.TakeHint(t.Context(), pay.Hint{Reference: money.Reference, Mark: hint.mark}))
+		c.must(c.TakeHint(t.Context(), pay.Hint{Provider: c.Pay.Name(), Reference: money.Reference, Mark: hint.mark}))
 		if step := c.now().Step; step != hint.step {
 			t.Errorf("after %s: %s", hint.mark, step)
 		}

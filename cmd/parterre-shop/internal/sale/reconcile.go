@@ -38,18 +38,30 @@ func (s *Sale) ReconcileDaily(ctx context.Context) {
 	}
 }
 
-// Reconcile goes through the provider's payments since then. A purchase that the books lack, as after a restore from a
+// Reconcile goes through each provider's payments since then. A purchase that the books lack, as after a restore from a
 // backup, goes on where its payment is looked at; a purchase whose sums differ is settled again. Refunds and disputes
 // are compared however old their payments are.
 func (s *Sale) Reconcile(ctx context.Context, since time.Time) (found int, err error) {
-	for money, err := range s.Pay.List(ctx, since) {
+	for _, provider := range s.Providers() { // a provider that fails does not hold up the others
+		differing, failed := s.comparePayments(ctx, provider, since)
+		found, err = found+differing, errors.Join(err, failed)
+	}
+	unclear, failed := s.cases(ctx, `settled_at = 0 and kind = $1`, CaseUnclear) // the provider never answered a refund
+	for i := range unclear {
+		err = errors.Join(err, s.reopen(unclear[i].Purchase))
+	}
+	return found, errors.Join(err, failed)
+}
+
+func (s *Sale) comparePayments(ctx context.Context, provider pay.Provider, since time.Time) (found int, err error) {
+	for money, err := range provider.List(ctx, since) {
 		if err != nil {
 			return found, err
 		}
 		if money.Purchase == "" || money.Shop != s.Store.Shop() || money.State == pay.Cancelled {
 			continue
 		}
-		differed, err := s.compare(ctx, money)
+		differed, err := s.compare(ctx, provider.Name(), money)
 		if err != nil {
 			return found, err
 		}
@@ -57,14 +69,13 @@ func (s *Sale) Reconcile(ctx context.Context, since time.Time) (found int, err e
 			found++
 		}
 	}
-	changed, err := s.compareChanges(ctx)
+	changed, err := s.compareChanges(ctx, provider)
 	return found + changed, err
 }
 
-// compareChanges schedules purchases for settling if their refunds or disputes have changed without a webhook, or if
-// the provider never answered a refund.
-func (s *Sale) compareChanges(ctx context.Context) (found int, err error) {
-	for hint, err := range s.Pay.Changes(ctx, time.Now().Add(-changesBack)) {
+// compareChanges schedules purchases for settling if their refunds or disputes have changed without a webhook.
+func (s *Sale) compareChanges(ctx context.Context, provider pay.Provider) (found int, err error) {
+	for hint, err := range provider.Changes(ctx, time.Now().Add(-changesBack)) {
 		isNews := false
 		if err == nil {
 			isNews, err = s.notice(ctx, hint)
@@ -76,18 +87,14 @@ func (s *Sale) compareChanges(ctx context.Context) (found int, err error) {
 			found++
 		}
 	}
-	unclear, err := s.cases(ctx, `settled_at = 0 and kind = $1`, CaseUnclear)
-	for i := range unclear {
-		err = errors.Join(err, s.reopen(unclear[i].Purchase))
-	}
-	return found, err
+	return found, nil
 }
 
-func (s *Sale) compare(ctx context.Context, money *pay.Payment) (differed bool, err error) {
-	var step, payment string
+func (s *Sale) compare(ctx context.Context, provider string, money *pay.Payment) (differed bool, err error) {
+	var step, booked, payment string
 	var captured, refunded int64
-	const query = `select step, payment, captured, refunded from purchases where purchase = $1`
-	err = s.Store.QueryRowContext(ctx, query, money.Purchase).Scan(&step, &payment, &captured, &refunded)
+	const query = `select step, provider, payment, captured, refunded from purchases where purchase = $1`
+	err = s.Store.QueryRowContext(ctx, query, money.Purchase).Scan(&step, &booked, &payment, &captured, &refunded)
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
 		known, err := s.isKnown(ctx, money)
@@ -97,10 +104,10 @@ func (s *Sale) compare(ctx context.Context, money *pay.Payment) (differed bool, 
 		if !known {
 			return false, s.unknown(money)
 		}
-		return s.bringBack(money)
+		return s.bringBack(provider, money)
 	case err != nil || step != work.Done && step != work.Failed: // it is under way
 		return false, err
-	case payment != money.ID: // Open was answered by an error though it was done, or the row comes from a backup
+	case booked != provider || payment != money.ID: // Open was done despite an error, or the row comes from a backup
 		return false, s.unknown(money)
 	case captured == money.Captured && refunded == money.Refunded && money.State == pay.Paid:
 		return false, nil
@@ -142,14 +149,15 @@ func (s *Sale) unknown(money *pay.Payment) error {
 	return s.Store.Tx(c.open)
 }
 
-func (s *Sale) bringBack(money *pay.Payment) (isNew bool, err error) {
+func (s *Sale) bringBack(provider string, money *pay.Payment) (isNew bool, err error) {
 	gifts := readGiftShares(money.Gifts, money.Purchase, money.Currency)
 	err = s.Store.Tx(func(tx *sql.Tx) (err error) {
 		isNew, err = store.Insert(tx, `insert into purchases
-			(purchase, step, due, created, event, request, hold, season, extras, payment, amount, currency)
-			values ($1, $2, $3, $3, $4, '', $5, $6, $7, $8, $9, $10)`, money.Purchase, Pay, work.Now(), money.Event, money.Hold,
+			(purchase, step, due, created, event, request, hold, season, extras, payment, amount, currency, provider)
+			values ($1, $2, $3, $3, $4, '', $5, $6, $7, $8, $9, $10, $11)`,
+			money.Purchase, Pay, work.Now(), money.Event, money.Hold,
 			asJSON{seasonOf(&money.About)}, asJSON{extrasOf(&money.About)}, money.ID, money.Amount+gifts.Sum(),
-			money.Currency)
+			money.Currency, provider)
 		for i := 0; i < len(gifts) && isNew && err == nil; i++ { // the backup has the cards as they were before
 			_, err = book(tx, &gifts[i])
 		}

@@ -20,6 +20,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
@@ -64,7 +65,7 @@ func (w *world) shop(t *testing.T, network http.RoundTripper) *sale.Sale {
 		t.Fatal(err)
 	}
 	return &sale.Sale{
-		Store: w.store, Core: core, Pay: &pay.Stripe{URL: w.url, HTTP: h}, Log: slog.New(slog.DiscardHandler),
+		Store: w.store, Core: core, Pay: &stripe.Client{URL: w.url, HTTP: h}, Log: slog.New(slog.DiscardHandler),
 		Return: func(id string) string { return "http://shop.test/o/" + id }, Look: time.Hour,
 	}
 }

@@ -202,11 +202,11 @@ func (s *Sale) capture(
 ) (*pay.Payment, error) {
 	switch {
 	case money.State == pay.Authorised && total > 0:
-		return s.Pay.Capture(ctx, p.key(t, "capture"), money, total)
+		return s.providerOf(p).Capture(ctx, p.key(t, "capture"), money, total)
 	case money.State == pay.Authorised || money.State == pay.Open:
 		now := *money
 		now.State = pay.Cancelled
-		return &now, s.Pay.Cancel(ctx, p.key(t, "cancel"), money)
+		return &now, s.providerOf(p).Cancel(ctx, p.key(t, "cancel"), money)
 	}
 	return money, nil
 }

@@ -25,7 +25,8 @@ func (s *Sale) do(ctx context.Context, t *work.Task) (work.Next, error) {
 	if t.Found = nil; next.Step == Confirm || t.Step == Confirm && next.Step == Settle {
 		t.Found = p
 	}
-	if errors.Is(err, pay.ErrUnknown) || errors.Is(err, pay.ErrRefused) && t.Tries >= mostRefusals {
+	isOutOfReach := errors.Is(err, pay.ErrUnknown) || errors.Is(err, pay.ErrNoKeys)
+	if isOutOfReach || errors.Is(err, pay.ErrRefused) && t.Tries >= mostRefusals {
 		t.Round++ // the refusal is stuck to the key
 		return s.stuck(p, pay.Reason(err)), nil
 	}
@@ -305,8 +306,8 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 	s.line.count(time.Now())
 	return work.Next{
 		Step: Pay, Wait: s.nextLook(0, p.PayUntil), Write: risk.write(p),
-		Update: withStep(`payment = $8, payment_url = $9, pay_until = $10, asked_at = $11`,
-			made.ID, made.URL, p.PayUntil, work.Now()),
+		Update: withStep(`payment = $8, payment_url = $9, pay_until = $10, asked_at = $11, provider = $12`,
+			made.ID, made.URL, p.PayUntil, work.Now(), s.Pay.Name()),
 	}, nil
 }
 

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 )
 
 // maxWebhookBytes bounds what a payment provider may send.
@@ -16,7 +15,7 @@ const maxWebhookBytes = 1 << 20
 // takeWebhook schedules a look at a payment, which happens after the response. The webhook's claims about the payment
 // are not trusted.
 func (s *Server) takeWebhook(w http.ResponseWriter, r *http.Request) {
-	hint, err := pay.ReadWebhook(s.WebhookSecret, r.Header.Get("Stripe-Signature"), form.Bytes(r), time.Now())
+	hint, err := s.Sale.Providers().ReadWebhook(r.Header, form.Bytes(r), time.Now())
 	if err != nil {
 		http.Error(w, "the signature is wrong", http.StatusBadRequest)
 		return

@@ -44,11 +44,9 @@ type Server struct {
 	Log     *slog.Logger
 	Name    string // of the shop
 	// Nodes are the core's, to which the seat map's requests are passed on.
-	Nodes *nodes.Nodes
-	// WebhookSecret is what the payment provider signs its webhooks with.
-	WebhookSecret string
-	Look          Look
-	Wallets       Wallets
+	Nodes   *nodes.Nodes
+	Look    Look
+	Wallets Wallets
 	// Members is where buyers with an account at the organiser sign in; nil = there are no accounts.
 	Members     *signin.Provider
 	Memberships *membership.List

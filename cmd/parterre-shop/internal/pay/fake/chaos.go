@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/internal/guard"
 )
 
@@ -216,7 +216,7 @@ func (p *Provider) post(body []byte) {
 		return
 	}
 	at := strconv.FormatInt(now(), 10)
-	request.Header.Set("Stripe-Signature", "t="+at+",v1="+pay.SignWebhook(p.WebhookSecret, at, body))
+	request.Header.Set("Stripe-Signature", "t="+at+",v1="+stripe.SignWebhook(p.WebhookSecret, at, body))
 	if answer, err := http.DefaultClient.Do(request); err == nil {
 		_ = answer.Body.Close()
 	}

@@ -1,5 +1,5 @@
-// Package fake is a payment provider for tests and demonstrations. It answers like Stripe, as far as package pay asks,
-// and is as strict, but moves no money. Buyers pay on a page of its own.
+// Package fake is a payment provider for tests and demonstrations. It answers like Stripe, as far as package stripe
+// asks, and is as strict, but moves no money. Buyers pay on a page of its own.
 //
 // Each rule names the page of Stripe that it follows, or says that it is an assumption. Much happens days later:
 // [Provider.Pass] and [Provider.Run] let the days go by. Where Stripe names no number of days, it is our own.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 )
 
 // Provider is the payment provider. It is an http.Handler.
@@ -54,7 +54,7 @@ type Call struct {
 // New makes a provider that behaves well, and takes any number of calls.
 func New() *Provider {
 	p := &Provider{
-		Events: pay.WebhookEvents, Methods: []string{"card", "twint", "ideal", "bancontact", "pay_by_bank", "sepa_debit"},
+		Events: stripe.WebhookEvents, Methods: []string{"card", "twint", "ideal", "bancontact", "pay_by_bank", "sepa_debit"},
 		sessions: map[string]*session{}, intents: map[string]*intent{}, agenda: map[int][]func(){},
 		answers: map[string]*answer{}, planned: map[string]Trouble{}, admitted: map[string][]time.Time{},
 		counts: map[string]int{},

@@ -1,4 +1,4 @@
-package pay
+package stripe
 
 import (
 	"errors"
@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 )
 
 func TestARefusalOfStripeBeginsTheSpacing(t *testing.T) {
@@ -18,8 +20,8 @@ func TestARefusalOfStripeBeginsTheSpacing(t *testing.T) {
 		fmt.Fprint(w, `{"error": {"type": "invalid_request_error", "code": "rate_limit"}}`)
 	}))
 	defer server.Close()
-	s, before := &Stripe{URL: server.URL, HTTP: server.Client()}, time.Now()
-	if _, err := s.Read(t.Context(), "cs_1"); !errors.Is(err, ErrBusy) || calls.Load() != 4 {
+	s, before := &Client{URL: server.URL, HTTP: server.Client()}, time.Now()
+	if _, err := s.Read(t.Context(), "cs_1"); !errors.Is(err, pay.ErrBusy) || calls.Load() != 4 {
 		t.Fatalf("after %d calls: %v", calls.Load(), err)
 	}
 	if until := s.paceOf(http.MethodGet, "/v1/checkout/sessions/cs_2").until; until.Before(before.Add(pacedFor)) {
@@ -28,7 +30,7 @@ func TestARefusalOfStripeBeginsTheSpacing(t *testing.T) {
 }
 
 func TestCallsAreSpacedAfterARefusal(t *testing.T) {
-	s, now := &Stripe{}, time.Unix(1000, 0)
+	s, now := &Client{}, time.Unix(1000, 0)
 	reads := s.paceOf(http.MethodGet, "/v1/checkout/sessions/cs_1")
 	waits := func(p *pace, want time.Duration) {
 		t.Helper()
@@ -38,8 +40,8 @@ func TestCallsAreSpacedAfterARefusal(t *testing.T) {
 	}
 	waits(reads, 0)
 	waits(reads, 0)
-	reads.note(now, &StripeError{Status: http.StatusTooManyRequests})
-	for wait := time.Duration(0); wait <= longestTurn; wait += paddedSecond / usualLimit {
+	reads.note(now, &Error{Status: http.StatusTooManyRequests})
+	for wait := time.Duration(0); wait <= longestTurn; wait += new(pay.Rate).Gap() {
 		waits(s.paceOf(http.MethodGet, "/v1/checkout/sessions/cs_2"), wait)
 		waits(s.paceOf(http.MethodPost, "/v1/checkout/sessions"), 0)
 	}
@@ -49,22 +51,4 @@ func TestCallsAreSpacedAfterARefusal(t *testing.T) {
 	now = now.Add(pacedFor + time.Second)
 	waits(reads, 0)
 	waits(reads, 0)
-}
-
-func TestARateSurvivesALateTimeAndASlowSecond(t *testing.T) {
-	var r Rate
-	now := time.Unix(1000, 0)
-	for range 99 {
-		r.Count(now)
-	}
-	r.Count(now.Add(-time.Millisecond))
-	if r.Refused(now); r.Gap() != paddedSecond/100 {
-		t.Errorf("after a late time the gap is %s", r.Gap())
-	}
-	for range 10 {
-		r.Refused(now.Add(time.Minute))
-	}
-	if r.Gap() != paddedSecond/50 {
-		t.Errorf("after a slow second the gap is %s", r.Gap())
-	}
 }

@@ -1,4 +1,4 @@
-package pay
+package stripe
 
 import (
 	"net/http"
@@ -13,7 +13,7 @@ func TestTheSecretFollowsNoRedirectToAnotherServer(t *testing.T) {
 	defer other.Close()
 	provider := httptest.NewServer(http.RedirectHandler(other.URL, http.StatusFound))
 	defer provider.Close()
-	s := &Stripe{URL: provider.URL, Secret: "sk_test", HTTP: provider.Client()}
+	s := &Client{URL: provider.URL, Secret: "sk_test", HTTP: provider.Client()}
 	if err := s.callOnce(t.Context(), http.MethodGet, "/v1/account", "", nil, new(any)); err == nil {
 		t.Error("a redirect counts as a success")
 	}

@@ -1,14 +1,16 @@
-package pay
+package stripe
 
 import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
+	"net/http"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 )
 
 // webhookAge is the maximum age of a webhook. It prevents replays.
@@ -21,15 +23,12 @@ var WebhookEvents = []string{
 	"charge.dispute.created", "charge.dispute.closed",
 }
 
-// ErrWebhook says that a webhook is not Stripe's.
-var ErrWebhook = errors.New("pay: the webhook has no valid signature")
-
-// ReadWebhook checks a webhook's signature, and returns what it is about. signature is the header
-// Stripe-Signature, as in "t=1798056000,v1=5257a8…".
-func ReadWebhook(secret, signature string, body []byte, now time.Time) (Hint, error) {
+// ReadWebhook checks a webhook's signature, and returns what it is about. The header Stripe-Signature has it,
+// as in "t=1798056000,v1=5257a8…".
+func (s *Client) ReadWebhook(header http.Header, body []byte, now time.Time) (pay.Hint, error) {
 	var at string
 	var signatures []string
-	for part := range strings.SplitSeq(signature, ",") {
+	for part := range strings.SplitSeq(header.Get("Stripe-Signature"), ",") {
 		switch name, value, _ := strings.Cut(part, "="); name {
 		case "t":
 			at = value
@@ -38,16 +37,16 @@ func ReadWebhook(secret, signature string, body []byte, now time.Time) (Hint, er
 		}
 	}
 	seconds, err := strconv.ParseInt(at, 10, 64)
-	if err != nil || now.Sub(time.Unix(seconds, 0)).Abs() > webhookAge {
-		return Hint{}, ErrWebhook
+	if err != nil || s.WebhookSecret == "" || now.Sub(time.Unix(seconds, 0)).Abs() > webhookAge {
+		return pay.Hint{}, pay.ErrWebhook
 	}
-	want := SignWebhook(secret, at, body)
-	for _, s := range signatures {
-		if hmac.Equal([]byte(s), []byte(want)) {
+	want := SignWebhook(s.WebhookSecret, at, body)
+	for _, signature := range signatures {
+		if hmac.Equal([]byte(signature), []byte(want)) {
 			return hintOf(body)
 		}
 	}
-	return Hint{}, ErrWebhook
+	return pay.Hint{}, pay.ErrWebhook
 }
 
 // SignWebhook returns the signature of a webhook that is sent at a time in seconds.
@@ -59,7 +58,7 @@ func SignWebhook(secret, at string, body []byte) string {
 }
 
 // hintOf reads an event. Disputes, and refunds that staff made in the dashboard, name only their payment intent.
-func hintOf(body []byte) (Hint, error) {
+func hintOf(body []byte) (pay.Hint, error) {
 	var event struct {
 		Data struct {
 			Object struct {
@@ -72,7 +71,7 @@ func hintOf(body []byte) (Hint, error) {
 	}
 	err := json.Unmarshal(body, &event)
 	about := &event.Data.Object
-	hint := Hint{Purchase: about.Metadata.Purchase}
+	hint := pay.Hint{Purchase: about.Metadata.Purchase}
 	if about.Object == "refund" || about.Object == "dispute" {
 		hint.Reference, hint.Mark = about.Intent, about.mark()
 	}

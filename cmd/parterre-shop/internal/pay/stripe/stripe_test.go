@@ -1,4 +1,4 @@
-package pay_test
+package stripe_test
 
 import (
 	"net/http"
@@ -9,6 +9,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 )
 
 var order = &pay.Order{
@@ -17,12 +18,12 @@ var order = &pay.Order{
 }
 
 // newBank returns a payment provider, and the shop's client for it.
-func newBank(t *testing.T) (*fake.Provider, *pay.Stripe) {
+func newBank(t *testing.T) (*fake.Provider, *stripe.Client) {
 	t.Helper()
 	bank := fake.New()
 	server := httptest.NewServer(bank)
 	t.Cleanup(server.Close)
-	return bank, &pay.Stripe{URL: server.URL, HTTP: checked(t, server.Client())}
+	return bank, &stripe.Client{URL: server.URL, Secret: "sk_1", HTTP: checked(t, server.Client())}
 }
 
 func TestAPaymentFromItsPageToTheRefund(t *testing.T) {
@@ -78,7 +79,7 @@ func TestStripeCountsCrownsInHundredths(t *testing.T) {
 	}
 }
 
-func read(t *testing.T, s *pay.Stripe, id string, state pay.State, captured, refunded int64) *pay.Payment {
+func read(t *testing.T, s *stripe.Client, id string, state pay.State, captured, refunded int64) *pay.Payment {
 	t.Helper()
 	p, err := s.Read(t.Context(), id)
 	if err != nil || p.State != state || p.Captured != captured || p.Refunded != refunded {
@@ -119,7 +120,7 @@ func TestABrokenConnectionIsAnErrorAndNoSecondRefund(t *testing.T) {
 		_, _ = w.Write([]byte(`{}`))
 	}))
 	defer server.Close()
-	s := &pay.Stripe{URL: server.URL, HTTP: server.Client()}
+	s := &stripe.Client{URL: server.URL, HTTP: server.Client()}
 	p, err := s.Read(t.Context(), "cs_1") // so that the connection has been used before
 	if err != nil {
 		t.Fatal(err)
@@ -133,20 +134,25 @@ func TestAWebhookNeedsItsSignature(t *testing.T) {
 	const secret = "whsec_1"
 	body := []byte(`{"data":{"object":{"metadata":{"purchase":"p1"}}}}`)
 	now := time.Unix(1798056000, 0)
-	good := "t=1798056000,v1=" + pay.SignWebhook(secret, "1798056000", body)
-	if got, err := pay.ReadWebhook(secret, "v1=00,"+good, body, now); err != nil || got.Purchase != "p1" {
+	good := "t=1798056000,v1=" + stripe.SignWebhook(secret, "1798056000", body)
+	if got, err := readWebhook(secret, "v1=00,"+good, body, now); err != nil || got.Purchase != "p1" {
 		t.Error(got, err)
 	}
 	for name, err := range map[string]error{
-		"none":         second(pay.ReadWebhook(secret, "", body, now)),
-		"other secret": second(pay.ReadWebhook("whsec_2", good, body, now)),
-		"other body":   second(pay.ReadWebhook(secret, good, []byte(`{}`), now)),
-		"too old":      second(pay.ReadWebhook(secret, good, body, now.Add(time.Hour))),
+		"none":         second(readWebhook(secret, "", body, now)),
+		"other secret": second(readWebhook("whsec_2", good, body, now)),
+		"no secret":    second(readWebhook("", "t=1798056000,v1="+stripe.SignWebhook("", "1798056000", body), body, now)),
+		"other body":   second(readWebhook(secret, good, []byte(`{}`), now)),
+		"too old":      second(readWebhook(secret, good, body, now.Add(time.Hour))),
 	} {
 		if err == nil {
 			t.Error(name)
 		}
 	}
+}
+
+func readWebhook(secret, signature string, body []byte, now time.Time) (pay.Hint, error) {
+	return (&stripe.Client{WebhookSecret: secret}).ReadWebhook(http.Header{"Stripe-Signature": {signature}}, body, now)
 }
 
 func second(_ pay.Hint, err error) error { return err }

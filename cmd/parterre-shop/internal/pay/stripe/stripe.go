@@ -1,4 +1,4 @@
-package pay
+package stripe
 
 import (
 	"cmp"
@@ -12,17 +12,46 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 )
 
-// Stripe takes money by Stripe's hosted page (Checkout), with cards, Apple Pay, Google Pay and whatever else is
+// Client takes money by Stripe's hosted page (Checkout), with cards, Apple Pay, Google Pay and whatever else is
 // switched on in its dashboard. A payment is a Checkout session; once the buyer pays, there is a payment intent, too.
-type Stripe struct {
-	URL    string // "" = Stripe's own
-	Secret string // sk_…
-	HTTP   *http.Client
+type Client struct {
+	URL           string // "" = Stripe's own
+	Secret        string // sk_…
+	WebhookSecret string // whsec_…
+	HTTP          *http.Client
 
 	paces sync.Map // *pace, by method and kind of object
 }
+
+// The variables with Stripe's secrets.
+const (
+	KeyVariable     = "STRIPE_SECRET_KEY"
+	WebhookVariable = "STRIPE_WEBHOOK_SECRET"
+)
+
+const providerName, urlFlag = "Stripe", "stripe"
+
+// Setup makes a client from a shop's settings.
+var Setup = pay.Setup{
+	Name: providerName,
+	Secrets: []pay.Setting{
+		{Name: KeyVariable, Help: "Stripe's secret key"},
+		{Name: WebhookVariable, Help: "Stripe's secret for webhooks, which go to /webhooks/payment"},
+	},
+	Flags: []pay.Setting{{Name: urlFlag, Help: "address of another provider with Stripe's API"}},
+	New: func(values map[string]string, network *http.Client) pay.Provider {
+		return &Client{
+			URL: values[urlFlag], Secret: values[KeyVariable], WebhookSecret: values[WebhookVariable], HTTP: network,
+		}
+	},
+}
+
+// Name returns "Stripe".
+func (*Client) Name() string { return providerName }
 
 const (
 	stripeURL = "https://api.stripe.com"
@@ -45,7 +74,7 @@ var tooSlow = []string{
 }
 
 // Open makes a Checkout session.
-func (s *Stripe) Open(ctx context.Context, key string, o *Order) (*Payment, error) {
+func (s *Client) Open(ctx context.Context, key string, o *pay.Order) (*pay.Payment, error) {
 	form := url.Values{
 		"expand[]": {expand}, "mode": {"payment"}, "success_url": {o.Return}, "cancel_url": {o.Return},
 		"excluded_payment_method_types[]":               tooSlow,
@@ -104,7 +133,7 @@ func join(metadata map[string]string, name string) string {
 }
 
 // Read reads a session and what was paid by it.
-func (s *Stripe) Read(ctx context.Context, id string) (*Payment, error) {
+func (s *Client) Read(ctx context.Context, id string) (*pay.Payment, error) {
 	read := &session{}
 	path := "/v1/checkout/sessions/" + url.PathEscape(id) + "?expand[]=" + expand
 	if err := s.call(ctx, http.MethodGet, path, "", nil, read); err != nil {
@@ -114,28 +143,28 @@ func (s *Stripe) Read(ctx context.Context, id string) (*Payment, error) {
 }
 
 // Capture captures the payment intent.
-func (s *Stripe) Capture(ctx context.Context, key string, p *Payment, amount int64) (*Payment, error) {
+func (s *Client) Capture(ctx context.Context, key string, p *pay.Payment, amount int64) (*pay.Payment, error) {
 	units := strconv.FormatInt(amount*unitsOf(p.Currency), 10)
 	form := url.Values{"amount_to_capture": {units}}
 	taken, now := &intent{}, *p
 	if err := s.call(ctx, http.MethodPost, "/v1/payment_intents/"+p.Reference+"/capture", key, form, taken); err != nil {
 		return nil, err
 	}
-	now.State, now.Captured = taken.state(Arriving), taken.Received/unitsOf(p.Currency)
+	now.State, now.Captured = taken.state(pay.Arriving), taken.Received/unitsOf(p.Currency)
 	return &now, nil
 }
 
 // Cancel ends a session that the buyer could still pay, or gives up what is reserved.
-func (s *Stripe) Cancel(ctx context.Context, key string, p *Payment) error {
+func (s *Client) Cancel(ctx context.Context, key string, p *pay.Payment) error {
 	path := "/v1/payment_intents/" + p.Reference + "/cancel"
-	if p.State == Open {
+	if p.State == pay.Open {
 		path = "/v1/checkout/sessions/" + p.ID + "/expire"
 	}
 	return s.call(ctx, http.MethodPost, path, key, nil, new(json.RawMessage))
 }
 
 // Refund makes a refund. Its metadata leads webhooks to the purchase.
-func (s *Stripe) Refund(ctx context.Context, key string, p *Payment, amount int64) (*Payment, error) {
+func (s *Client) Refund(ctx context.Context, key string, p *pay.Payment, amount int64) (*pay.Payment, error) {
 	form := url.Values{
 		"payment_intent": {p.Reference}, "amount": {strconv.FormatInt(amount*unitsOf(p.Currency), 10)},
 		"metadata[purchase]": {p.Purchase},
@@ -144,15 +173,15 @@ func (s *Stripe) Refund(ctx context.Context, key string, p *Payment, amount int6
 	if err := s.call(ctx, http.MethodPost, "/v1/refunds", key, form, made); err != nil {
 		return nil, err
 	}
-	now.addRefund(made)
+	addRefund(&now, made)
 	return &now, nil
 }
 
 // List lists sessions, the newest first.
-func (s *Stripe) List(ctx context.Context, since time.Time) iter.Seq2[*Payment, error] {
-	return func(yield func(*Payment, error) bool) {
+func (s *Client) List(ctx context.Context, since time.Time) iter.Seq2[*pay.Payment, error] {
+	return func(yield func(*pay.Payment, error) bool) {
 		for listed, err := range list[session](ctx, s, "checkout/sessions", createdSince(since, expand)) {
-			var p *Payment
+			var p *pay.Payment
 			if err == nil {
 				p, err = s.payment(ctx, &listed)
 			}
@@ -168,15 +197,15 @@ func createdSince(since time.Time, expand string) string {
 }
 
 // Changes lists refunds, and then disputes.
-func (s *Stripe) Changes(ctx context.Context, since time.Time) iter.Seq2[Hint, error] {
+func (s *Client) Changes(ctx context.Context, since time.Time) iter.Seq2[pay.Hint, error] {
 	type change struct {
 		standing
 		Intent intent `json:"payment_intent"`
 	}
-	return func(yield func(Hint, error) bool) {
+	return func(yield func(pay.Hint, error) bool) {
 		for _, kind := range []string{"refunds", "disputes"} {
 			for c, err := range list[change](ctx, s, kind, createdSince(since, "payment_intent")) {
-				if !yield(Hint{Purchase: c.Intent.Metadata["purchase"], Mark: c.mark()}, err) || err != nil {
+				if !yield(pay.Hint{Purchase: c.Intent.Metadata["purchase"], Mark: c.mark()}, err) || err != nil {
 					return
 				}
 			}
@@ -185,7 +214,7 @@ func (s *Stripe) Changes(ctx context.Context, since time.Time) iter.Seq2[Hint, e
 }
 
 // PurchaseOf reads the metadata of a payment intent.
-func (s *Stripe) PurchaseOf(ctx context.Context, reference string) (string, error) {
+func (s *Client) PurchaseOf(ctx context.Context, reference string) (string, error) {
 	read := &intent{}
 	err := s.call(ctx, http.MethodGet, "/v1/payment_intents/"+url.PathEscape(reference), "", nil, read)
 	return read.Metadata["purchase"], err

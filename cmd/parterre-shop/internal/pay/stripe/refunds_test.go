@@ -1,4 +1,4 @@
-package pay_test
+package stripe_test
 
 import (
 	"crypto/rand"
@@ -13,10 +13,11 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 )
 
 // paid returns a payment of 120.00, of which an amount is captured if it was only reserved.
-func paid(t *testing.T, bank *fake.Provider, s *pay.Stripe, how string, capture int64) *pay.Payment {
+func paid(t *testing.T, bank *fake.Provider, s *stripe.Client, how string, capture int64) *pay.Payment {
 	t.Helper()
 	p, err := s.Open(t.Context(), rand.Text(), order)
 	if err != nil || !bank.Pay(p.ID, how) {
@@ -31,7 +32,7 @@ func paid(t *testing.T, bank *fake.Provider, s *pay.Stripe, how string, capture 
 	return p
 }
 
-func refund(t *testing.T, s *pay.Stripe, p *pay.Payment, amount int64) *pay.Payment {
+func refund(t *testing.T, s *stripe.Client, p *pay.Payment, amount int64) *pay.Payment {
 	t.Helper()
 	p, err := s.Refund(t.Context(), rand.Text(), p, amount)
 	if err != nil {
@@ -55,8 +56,8 @@ func (change rewriting) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // earlier returns a client that asks as earlier versions of the shop did.
-func earlier(s *pay.Stripe) *pay.Stripe {
-	return &pay.Stripe{URL: s.URL, HTTP: &http.Client{Transport: rewriting(func(r *http.Request, form url.Values) {
+func earlier(s *stripe.Client) *stripe.Client {
+	return &stripe.Client{URL: s.URL, HTTP: &http.Client{Transport: rewriting(func(r *http.Request, form url.Values) {
 		r.Header.Set("Stripe-Version", "2024-06-20")
 		form.Del("metadata[version]")
 		form.Del("payment_method_options[card][capture_method]")
@@ -66,7 +67,7 @@ func earlier(s *pay.Stripe) *pay.Stripe {
 
 func TestAnUncapturedAmountIsNoRefund(t *testing.T) {
 	bank, s := newBank(t)
-	for _, seller := range []*pay.Stripe{earlier(s), s} {
+	for _, seller := range []*stripe.Client{earlier(s), s} {
 		p := paid(t, bank, seller, fake.Good, 8000)
 		read(t, s, p.ID, pay.Paid, 8000, 0)
 		if !bank.RefundByHand(p.ID, 4000) { // as much as was never captured

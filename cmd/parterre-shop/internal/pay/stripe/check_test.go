@@ -1,4 +1,4 @@
-package pay_test
+package stripe_test
 
 import (
 	"strings"

@@ -1,6 +1,6 @@
 //go:build stripe
 
-package pay_test
+package stripe_test
 
 import (
 	"errors"
@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
@@ -32,7 +33,7 @@ func (c *routeCounter) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // mustCallAllRoutes fails the test if it leaves out a route. The fake provider has all routes that the shop calls.
-func mustCallAllRoutes(t *testing.T, s *pay.Stripe) {
+func mustCallAllRoutes(t *testing.T, s *stripe.Client) {
 	counter, routes := &routeCounter{called: map[string]bool{}, next: s.HTTP.Transport}, fake.New().Routes()
 	for _, route := range routes {
 		counter.routes.Handle(route, http.NotFoundHandler())
@@ -100,7 +101,9 @@ func TestRequestsFollowStripesDocument(t *testing.T) {
 }
 
 func TestStripesDocumentHasTheEventsOfWebhooks(t *testing.T) {
-	form := url.Values{"url": {"https://shop.test/"}, "enabled_events[]": append([]string{"other"}, pay.WebhookEvents...)}
+	form := url.Values{
+		"url": {"https://shop.test/"}, "enabled_events[]": append([]string{"other"}, stripe.WebhookEvents...),
+	}
 	got := neededDocument(t).faults(http.MethodPost, "/v1/webhook_endpoints", form)
 	if !slices.Equal(got, []string{`[enabled_events][] cannot be "other"`}) {
 		t.Errorf("got %q", got)
@@ -126,7 +129,7 @@ func startMock(t *testing.T) string {
 	t.Helper()
 	var complaints strings.Builder
 	build := exec.CommandContext(t.Context(), "go", "tool", "-modfile=tools/go.mod", "-n", "stripe-mock")
-	build.Dir, build.Stderr = "../../../..", &complaints
+	build.Dir, build.Stderr = "../../../../..", &complaints
 	path, err := build.Output()
 	if err != nil {
 		t.Fatalf("stripe-mock cannot be built: %v: %s", err, &complaints)
@@ -157,7 +160,7 @@ func startMock(t *testing.T) string {
 
 // stripe-mock answers in Stripe's shape, and checks what is expanded. It keeps no state, so all payments are open.
 func TestCallsAreInStripesShape(t *testing.T) {
-	s := &pay.Stripe{URL: startMock(t), Secret: "sk_test_1", HTTP: &http.Client{Transport: http.DefaultTransport}}
+	s := &stripe.Client{URL: startMock(t), Secret: "sk_test_1", HTTP: &http.Client{Transport: http.DefaultTransport}}
 	mustCallAllRoutes(t, s)
 	ctx, ok := t.Context(), succeeds(t)
 	p, err := s.Open(ctx, "k1", fullOrder("de"))
@@ -166,7 +169,8 @@ func TestCallsAreInStripesShape(t *testing.T) {
 	}
 	ok(s.Read(ctx, p.ID))
 	ok(nil, s.Cancel(ctx, "k2", p))
-	paid := pay.WithIntent(p, "pi_1")
+	paid := new(*p)
+	paid.State, paid.Reference = pay.Authorised, "pi_1"
 	ok(s.Capture(ctx, "k3", paid, 12000))
 	ok(nil, s.Cancel(ctx, "k4", paid))
 	ok(s.Refund(ctx, "k5", paid, 100))
@@ -179,7 +183,7 @@ func TestCallsAreInStripesShape(t *testing.T) {
 	}
 	// The mock's account is not set up for the shop, but all of it can be read.
 	_, err = s.Check(ctx, "https://shop.test/webhooks/payment")
-	if _, refused := errors.AsType[*pay.StripeError](err); refused || err == nil ||
+	if _, refused := errors.AsType[*stripe.Error](err); refused || err == nil ||
 		!strings.HasPrefix(err.Error(), "no webhook leads to") || strings.Contains(err.Error(), "could not be checked") {
 		t.Errorf("the check: %v", err)
 	}

@@ -1,4 +1,4 @@
-package pay
+package stripe
 
 import (
 	"context"
@@ -6,6 +6,8 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 )
 
 // session is a Checkout session.
@@ -93,14 +95,14 @@ func unitsOf(currency string) int64 {
 }
 
 // payment returns a session's payment, and reads the refunds and disputes that did not come with it.
-func (s *Stripe) payment(ctx context.Context, from *session) (*Payment, error) {
+func (s *Client) payment(ctx context.Context, from *session) (*pay.Payment, error) {
 	m, i, units := from.Metadata, &from.Intent.object, unitsOf(from.Currency)
 	c := &i.Charge.object
-	p := &Payment{
+	p := &pay.Payment{
 		ID: from.ID, URL: from.URL, State: from.state(), Currency: strings.ToUpper(from.Currency),
 		Amount: from.Amount / units, Captured: i.Received / units,
 		Card: c.Method.Card.Fingerprint, Risky: c.Outcome.Risk == "highest", Reference: i.ID,
-		About: About{
+		About: pay.About{
 			Shop: m["shop"], Purchase: m["purchase"], Event: m["event"], Hold: m["hold"],
 			Season: join(m, "season"), Extras: join(m, "extras"), Gifts: join(m, "gifts"),
 		},
@@ -121,14 +123,14 @@ func (s *Stripe) payment(ctx context.Context, from *session) (*Payment, error) {
 		p.Marks, refunds = []string{refunds[0].mark()}, refunds[1:]
 	}
 	for k := range refunds {
-		p.addRefund(&refunds[k])
+		addRefund(p, &refunds[k])
 	}
 	if !c.Disputed {
 		return p, nil
 	}
 	disputes, err := collect(list[dispute](ctx, s, "disputes", ofIntent))
 	for k := range disputes {
-		p.addDispute(&disputes[k])
+		addDispute(p, &disputes[k])
 	}
 	return p, err
 }
@@ -142,57 +144,59 @@ func (s *session) isRelease(first *refund) bool {
 }
 
 // state returns a session's state. Money counts even if the session has expired while the buyer was in a bank's app.
-func (s *session) state() State {
+func (s *session) state() pay.State {
 	switch i := &s.Intent.object; {
 	case s.Status == "expired":
-		return i.state(Cancelled)
+		return i.state(pay.Cancelled)
 	case s.Status != "complete":
-		return i.state(Open)
+		return i.state(pay.Open)
 	case i.Status == "requires_payment_method": // the bank has said no after all, and the page is closed
-		return Cancelled
+		return pay.Cancelled
 	default:
-		return i.state(Arriving)
+		return i.state(pay.Arriving)
 	}
 }
 
 // state returns an intent's state, or otherwise if it waits for the buyer.
-func (i *intent) state(otherwise State) State {
+func (i *intent) state(otherwise pay.State) pay.State {
 	switch i.Status {
 	case "processing":
-		return Arriving
+		return pay.Arriving
 	case "requires_capture":
-		return Authorised
+		return pay.Authorised
 	case "succeeded":
-		return Paid
+		return pay.Paid
 	case "canceled":
-		if otherwise != Open { // an open page can still be paid, and has to be closed
-			return Cancelled
+		if otherwise != pay.Open { // an open page can still be paid, and has to be closed
+			return pay.Cancelled
 		}
 	}
 	return otherwise
 }
 
-func (p *Payment) addRefund(from *refund) {
-	r := Refund{ID: from.ID, Amount: from.Amount / unitsOf(p.Currency), State: RefundPending}
+func addRefund(p *pay.Payment, from *refund) {
+	r := pay.Refund{ID: from.ID, Amount: from.Amount / unitsOf(p.Currency), State: pay.RefundPending}
 	switch {
 	case from.Status == "succeeded":
-		r.State = RefundSent
+		r.State = pay.RefundSent
 	case from.Status == "failed" || from.Status == "canceled":
-		r.State, r.Why = RefundFailed, from.Failure
+		r.State, r.Why = pay.RefundFailed, from.Failure
 	case from.Waiting == noFunds:
-		r.State = RefundUnfunded
+		r.State = pay.RefundUnfunded
 	}
-	if r.State != RefundFailed {
+	if r.State != pay.RefundFailed {
 		p.Refunded += r.Amount
 	}
-	if r.State == RefundPending || r.State == RefundUnfunded {
+	if r.State == pay.RefundPending || r.State == pay.RefundUnfunded {
 		p.Pending += r.Amount
 	}
 	p.Refunds, p.Marks = append(slices.Clip(p.Refunds), r), append(slices.Clip(p.Marks), from.mark())
 }
 
-func (p *Payment) addDispute(from *dispute) {
-	d := Dispute{ID: from.ID, Amount: from.Amount / unitsOf(p.Currency), IsLost: from.Status == "lost", Why: from.Reason}
+func addDispute(p *pay.Payment, from *dispute) {
+	d := pay.Dispute{
+		ID: from.ID, Amount: from.Amount / unitsOf(p.Currency), IsLost: from.Status == "lost", Why: from.Reason,
+	}
 	p.Marks = append(p.Marks, from.mark())
 	switch from.Status {
 	case "won", "warning_closed", "prevented":

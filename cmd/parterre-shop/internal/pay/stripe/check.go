@@ -1,4 +1,4 @@
-package pay
+package stripe
 
 import (
 	"context"
@@ -9,11 +9,16 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 )
 
 // Check tries the key, and looks at the webhook and the payment methods. It changes nothing. webhook is the address at
 // which the shop takes webhooks. The text says what was found, and the error what is missing, a line for each thing.
-func (s *Stripe) Check(ctx context.Context, webhook string) (found string, err error) {
+func (s *Client) Check(ctx context.Context, webhook string) (found string, err error) {
+	if s.Secret == "" {
+		return "", pay.ErrNoKeys
+	}
 	var account struct {
 		Charges bool `json:"charges_enabled"`
 	}
@@ -39,7 +44,11 @@ func (s *Stripe) Check(ctx context.Context, webhook string) (found string, err e
 	if isTest {
 		found += "; the key is for tests, so no money moves"
 	}
-	return found, errors.Join(err, s.checkWebhook(ctx, webhook), lacking)
+	err = errors.Join(err, s.checkWebhook(ctx, webhook), lacking)
+	if s.WebhookSecret != "" && !strings.HasPrefix(s.WebhookSecret, "whsec_") {
+		err = errors.Join(err, errors.New(WebhookVariable+" does not begin with whsec_: copy the webhook's signing secret"))
+	}
+	return found, err
 }
 
 func unreadable(what string, err error) error {
@@ -49,7 +58,7 @@ func unreadable(what string, err error) error {
 	return fmt.Errorf("%s could not be checked: %w", what, err)
 }
 
-func (s *Stripe) checkWebhook(ctx context.Context, address string) error {
+func (s *Client) checkWebhook(ctx context.Context, address string) error {
 	type endpoint struct {
 		named
 		URL    string   `json:"url"`
@@ -85,7 +94,7 @@ type methodSettings map[string]json.RawMessage
 func (m methodSettings) name() string { return strings.Trim(string(m["id"]), `"`) }
 
 // checkMethods returns the methods that are switched on, and that the shop offers.
-func (s *Stripe) checkMethods(ctx context.Context) (methods []string, err error) {
+func (s *Client) checkMethods(ctx context.Context) (methods []string, err error) {
 	for settings, err := range list[methodSettings](ctx, s, "payment_method_configurations", "") {
 		if err != nil {
 			return nil, unreadable("the list of payment methods", err)

@@ -1,4 +1,4 @@
-package pay
+package stripe
 
 import (
 	"cmp"
@@ -14,11 +14,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/internal/redirect"
 )
 
-// StripeError is an answer that is not a success.
-type StripeError struct {
+// Error is an answer that is not a success.
+type Error struct {
 	Status  int
 	Type    string `json:"type"`
 	Code    string `json:"code"`
@@ -26,43 +27,38 @@ type StripeError struct {
 	isWrite bool
 }
 
-func (e *StripeError) Error() string {
+func (e *Error) Error() string {
 	return fmt.Sprintf("stripe: %d %s %s: %s", e.Status, e.Type, e.Code, e.Message)
 }
 
 // Is reports whether the answer means ErrRefused, ErrUnknown, ErrBusy or ErrUndecided.
-func (e *StripeError) Is(target error) bool {
+func (e *Error) Is(target error) bool {
 	switch e.Status {
 	case http.StatusTooManyRequests:
-		return target == ErrBusy
+		return target == pay.ErrBusy
 	case http.StatusBadRequest:
 		if e.Code == "rate_limit" { // older accounts get this for too many calls
-			return target == ErrBusy
+			return target == pay.ErrBusy
 		}
-		return target == ErrRefused && e.Type == "invalid_request_error"
+		return target == pay.ErrRefused && e.Type == "invalid_request_error"
 	case http.StatusPaymentRequired, http.StatusForbidden:
-		return target == ErrRefused
+		return target == pay.ErrRefused
 	case http.StatusNotFound:
-		return target == ErrUnknown && e.Code == "resource_missing"
+		return target == pay.ErrUnknown && e.Code == "resource_missing"
 	case http.StatusInternalServerError:
-		return target == ErrUndecided && e.isWrite
+		return target == pay.ErrUndecided && e.isWrite
 	}
 	return false
 }
 
-// Reason returns the provider's own words for an error, for people.
-func Reason(err error) string {
-	if e, found := errors.AsType[*StripeError](err); found {
-		return cmp.Or(e.Message, e.Code)
-	}
-	return err.Error()
-}
+// Reason returns Stripe's own words, for people.
+func (e *Error) Reason() string { return cmp.Or(e.Message, e.Code) }
 
 // Stuck reports whether a new key is needed. Stripe stores its first answer to a key, even an internal error, and
 // refuses a different request with that key.
-func (s *Stripe) Stuck(err error) bool {
-	e, found := errors.AsType[*StripeError](err)
-	return found && (e.Is(ErrUndecided) || e.Status == http.StatusBadRequest && e.Type == "idempotency_error")
+func (s *Client) Stuck(err error) bool {
+	e, found := errors.AsType[*Error](err)
+	return found && (e.Is(pay.ErrUndecided) || e.Status == http.StatusBadRequest && e.Type == "idempotency_error")
 }
 
 const (
@@ -72,13 +68,13 @@ const (
 )
 
 // call makes a call. Stripe does nothing before it refuses one as too many, so that call is safe to repeat.
-func (s *Stripe) call(ctx context.Context, method, path, key string, form url.Values, out any) error {
+func (s *Client) call(ctx context.Context, method, path, key string, form url.Values, out any) error {
 	once := func() error { return s.callOnce(ctx, method, path, key, form, out) }
 	return repeat(ctx, func() error { return s.paceOf(method, path).run(ctx, once) }, isOneTooMany)
 }
 
 // isOneTooMany reports whether Stripe has refused a call for its rate limit, which older accounts do with status 400.
-func isOneTooMany(err error) bool { return statusOf(err) != 0 && errors.Is(err, ErrBusy) }
+func isOneTooMany(err error) bool { return statusOf(err) != 0 && errors.Is(err, pay.ErrBusy) }
 
 // mayPass reports whether an error is temporary: it comes from the network or from Stripe, not from the request.
 func mayPass(err error) bool {
@@ -103,13 +99,13 @@ func repeat(ctx context.Context, call func() error, isOfKind func(error) bool) e
 
 // statusOf returns the HTTP status of a refusal; 0 = err is no refusal.
 func statusOf(err error) int {
-	if e, found := errors.AsType[*StripeError](err); found {
+	if e, found := errors.AsType[*Error](err); found {
 		return e.Status
 	}
 	return 0
 }
 
-func (s *Stripe) callOnce(ctx context.Context, method, path, key string, form url.Values, out any) error {
+func (s *Client) callOnce(ctx context.Context, method, path, key string, form url.Values, out any) error {
 	address := cmp.Or(s.URL, stripeURL) + path
 	request, err := http.NewRequestWithContext(ctx, method, address, strings.NewReader(form.Encode()))
 	if err != nil {
@@ -131,7 +127,7 @@ func (s *Stripe) callOnce(ctx context.Context, method, path, key string, form ur
 	defer func() { _ = answer.Body.Close() }()
 	body := json.NewDecoder(io.LimitReader(answer.Body, maxAnswerBytes))
 	if answer.StatusCode != http.StatusOK {
-		var problem struct{ Error StripeError }
+		var problem struct{ Error Error }
 		_ = body.Decode(&problem) // the status says enough
 		problem.Error.Status, problem.Error.isWrite = answer.StatusCode, method == http.MethodPost
 		return &problem.Error
@@ -156,7 +152,7 @@ type page[T any] struct {
 }
 
 // list reads a list page by page, the newest first. query is empty, or begins with "&".
-func list[T interface{ name() string }](ctx context.Context, s *Stripe, kind, query string) iter.Seq2[T, error] {
+func list[T interface{ name() string }](ctx context.Context, s *Client, kind, query string) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		for after, more := "", true; more; {
 			var next page[T]
