@@ -65,13 +65,21 @@ func (n Number) Scaled(decimals int) (int64, bool) {
 // Thousands returns the other meaning of an ambiguous number.
 func (n Number) Thousands() Number { return Number{Whole: n.Whole + n.Fraction} }
 
+// ambiguous is the error for a text with two meanings. Its message has a way to write each.
+type ambiguous struct{ format, one, other string }
+
+func (e *ambiguous) Error() string { return fmt.Sprintf(e.format, e.one, e.other) }
+
+// Text returns the message and its values apart, for programs that translate it.
+func (e *ambiguous) Text() (format string, values []any) { return e.format, []any{e.one, e.other} }
+
 var errWhole = errors.New("is not a whole number, such as 4000")
 
 // Whole reads a whole number without a sign. Leading zeros are ignored: 010 is ten.
 func Whole(text string) (int64, error) {
 	n, ok := ReadNumber(text)
 	if n.Doubt == '.' {
-		return 0, fmt.Errorf("could mean two numbers: write %s or %s", n.Thousands().Whole, n.Whole)
+		return 0, &ambiguous{"could mean two numbers: write %s or %s", n.Thousands().Whole, n.Whole}
 	}
 	if n.Doubt == ',' {
 		n = n.Thousands()

@@ -91,8 +91,9 @@ func readDay(text string) (time.Time, error) {
 		case month > len(months):
 			month, date = date, month
 		case date <= len(months) && date != month:
-			return time.Time{}, fmt.Errorf("could mean two days: write %d-%02d-%02d or %[1]d-%02[3]d-%02[2]d", year,
-				month, date)
+			const day = "%d-%02d-%02d"
+			one, other := fmt.Sprintf(day, year, month, date), fmt.Sprintf(day, year, date, month)
+			return time.Time{}, &ambiguous{"could mean two days: write %s or %s", one, other}
 		}
 	}
 	at := time.Date(year, time.Month(month), date, 0, 0, 0, 0, time.UTC)
@@ -166,8 +167,8 @@ func inZone(shown time.Time, zone *time.Location) (m Moment, err error) {
 func OneTime(text string, zone *time.Location) (Moment, error) {
 	m, err := Time(text, zone)
 	if err == nil && !m.Twin.IsZero() {
-		return Moment{}, fmt.Errorf("comes twice in that night, when clocks are put back: write %s or %s",
-			m.Format(time.RFC3339), m.Twin.Format(time.RFC3339))
+		one, other := m.Format(time.RFC3339), m.Twin.Format(time.RFC3339)
+		return Moment{}, &ambiguous{"comes twice in that night, when clocks are put back: write %s or %s", one, other}
 	}
 	return m, err
 }

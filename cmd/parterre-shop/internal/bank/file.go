@@ -4,7 +4,6 @@ import (
 	"archive/zip"
 	"bytes"
 	"errors"
-	"fmt"
 	"io"
 	"path"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/actors/typed"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 // MaxFile is how many bytes a file may have, also when it is unpacked.
@@ -115,9 +115,9 @@ func joined(texts ...string) string {
 }
 
 func wrongAmount(text string) error {
-	return fmt.Errorf("has the amount “%s”, which cannot be read", text)
+	return words.NewText("has the amount “%s”, which cannot be read", text)
 }
 
 func wrongDay(text string) error {
-	return fmt.Errorf("has the day “%s”, which cannot be read", text)
+	return words.NewText("has the day “%s”, which cannot be read", text)
 }

@@ -10,10 +10,14 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 // means are the ways of paying outside the provider, with the names of their columns.
-var means = []struct{ key, name string }{
+var means = []struct {
+	key  string
+	name words.Label
+}{
 	{sale.Cash, "Cash"},
 	{sale.Terminal, "Card terminal"},
 	{sale.Bank, "Bank transfer"},
@@ -54,14 +58,12 @@ func (b *Books) Payments(ctx context.Context, q *Query) (*Table, error) {
 		}
 		sums[k] = sum
 	}
-	t := &Table{
-		Note:    "Money counts on the day on which it moved. The payment provider’s money is not in this report.",
-		Columns: []string{"Day", "Means", "Till", "Paid", "Given back", "Takings"},
-	}
+	t := &Table{Columns: labels("Day", "Means", "Till", "Paid", "Given back", "Takings")}
+	t.note("Money counts on the day on which it moved. The payment provider’s money is not in this report.")
 	for _, k := range slices.SortedFunc(maps.Keys(sums), func(a, b key) int {
 		return cmp.Or(cmp.Compare(a.day, b.day), cmp.Compare(a.means+" "+a.till+a.currency, b.means+" "+b.till+b.currency))
 	}) {
-		name, sum := k.means, sums[k]
+		name, sum := any(k.means), sums[k]
 		for _, m := range means {
 			if m.key == k.means {
 				name = m.name
@@ -81,7 +83,7 @@ type taxed struct {
 }
 
 // withVAT returns a table with a bill's total, and for each rate the sum that has it and the VAT in that sum.
-func withVAT(rows []taxed, before, after []string) *Table {
+func withVAT(rows []taxed, before, after []any) *Table {
 	var rates []int
 	for i := range rows {
 		for _, tax := range rows[i].bill.Taxes() {
@@ -91,9 +93,10 @@ func withVAT(rows []taxed, before, after []string) *Table {
 		}
 	}
 	slices.Sort(rates)
-	t := &Table{Columns: append(before, "Total", "Without a rate of VAT")}
+	t := &Table{Columns: append(before, labels("Total", "Without a rate of VAT")...)}
 	for _, rate := range rates {
-		t.Columns = append(t.Columns, "Net at "+english.TaxRate(rate), "VAT "+english.TaxRate(rate))
+		percent := english.TaxRate(rate)
+		t.Columns = append(t.Columns, words.NewText("Net at %s", percent), words.NewText("VAT %s", percent))
 	}
 	t.Columns = append(t.Columns, after...)
 	for i := range rows {
@@ -115,7 +118,7 @@ func withVAT(rows []taxed, before, after []string) *Table {
 
 // Orders returns each order that this shop sold in the period, as it is today: its VAT, and how it was paid.
 func (b *Books) Orders(ctx context.Context, q *Query) (*Table, error) {
-	after, sums := []string{"Payment provider"}, ""
+	after, sums := labels("Payment provider"), ""
 	for _, m := range means {
 		after = append(after, m.name)
 		sums += `, cast(coalesce((select sum(amount) from payments m where m.purchase = p.purchase and means = '` + m.key +
@@ -154,8 +157,8 @@ func (b *Books) Orders(ctx context.Context, q *Query) (*Table, error) {
 	if len(rows) > maxLines {
 		return nil, ErrTooMuch
 	}
-	t := withVAT(rows, []string{"Day", "Order", "Event"}, append(after, "Not paid"))
-	t.Note = "Each order stands as it is today, less what was given back. Below 0, “Not paid” is owed to the buyer."
+	t := withVAT(rows, labels("Day", "Order", "Event"), append(after, words.Label("Not paid")))
+	t.note("Each order stands as it is today, less what was given back. Below 0, “Not paid” is owed to the buyer.")
 	return t, nil
 }
 
@@ -181,5 +184,5 @@ func (b *Books) Invoices(ctx context.Context, q *Query) (*Table, error) {
 	if len(rows) > maxLines {
 		return nil, ErrTooMuch
 	}
-	return withVAT(rows, []string{"Day", "Invoice", "Order", "Event"}, nil), nil
+	return withVAT(rows, labels("Day", "Invoice", "Order", "Event"), nil), nil
 }

@@ -273,10 +273,11 @@ func TestTheMoneyAgrees(t *testing.T) {
 	w.allot("fans", "Floor", max(*purchases/2, 1))
 	w.sell()
 	table := w.compare(patience)
-	t.Log(table.Note)
+	note := fmt.Sprint(table.Notes)
+	t.Log(note)
 	want := fmt.Sprintf("agree to the cent. Purchases: %d, CHF", *purchases)
-	if len(table.Rows) > 0 || !strings.Contains(table.Note, want) {
-		t.Fatalf("%s: %v", table.Note, table.Rows)
+	if len(table.Rows) > 0 || !strings.Contains(note, want) {
+		t.Fatalf("%s: %v", note, table.Rows)
 	}
 	w.wantTotals(w.sale.Store)
 	w.wantAllotments()

@@ -4,9 +4,9 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -305,7 +305,7 @@ func (c *comparing) addOwnOrders(ctx context.Context, a *account) error {
 }
 
 func (c *comparing) table(differing []*account) *Table {
-	t := &Table{Columns: []string{"Purchase", "Orders", "Cluster", "Books", "Payment provider", "Other payments"}}
+	t := &Table{Columns: labels("Purchase", "Orders", "Cluster", "Books", "Payment provider", "Other payments")}
 	sums, purchases, others := map[string]Money{}, 0, 0
 	for _, a := range c.accounts {
 		switch {
@@ -317,17 +317,18 @@ func (c *comparing) table(differing []*account) *Table {
 			sums[a.currency] += Money(a.core)
 		}
 	}
-	t.Note = "Cluster, books and payment provider agree to the cent."
 	if len(differing) > 0 {
-		t.Note = fmt.Sprintf("These do not agree: %d.", len(differing))
+		t.note("These do not agree: %d.", len(differing))
+	} else {
+		t.note("Cluster, books and payment provider agree to the cent.")
 	}
-	t.Note += fmt.Sprintf(" Purchases: %d", purchases)
+	bought := strconv.Itoa(purchases)
 	for _, currency := range slices.Sorted(maps.Keys(sums)) {
-		t.Note += ", " + english.Money(int64(sums[currency]), currency)
+		bought += ", " + english.Money(int64(sums[currency]), currency)
 	}
-	t.Note += "."
+	t.note("Purchases: %s.", bought)
 	if others > 0 {
-		t.Note += fmt.Sprintf(" Orders that others sold, of which only cluster and books are compared: %d.", others)
+		t.note("Orders that others sold, of which only cluster and books are compared: %d.", others)
 	}
 	for _, a := range differing[:min(len(differing), maxDiffering)] {
 		t.Rows = append(t.Rows, a.row())

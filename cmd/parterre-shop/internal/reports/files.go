@@ -22,7 +22,7 @@ func (t *Table) sheet() []Row {
 	hasMoney := slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Currency != "" })
 	names := Row{}
 	for _, name := range t.Columns {
-		names.Cells = append(names.Cells, name)
+		names.Cells = append(names.Cells, fmt.Sprint(name))
 	}
 	if hasMoney {
 		names.Cells = append(names.Cells, "Currency")
@@ -67,7 +67,7 @@ func (t *Table) WriteCSV(out io.Writer, d Dialect) error {
 		var texts []string
 		for _, cell := range row.Cells {
 			text := row.plain(cell)
-			if _, isText := cell.(string); d.DecimalComma && !isText {
+			if d.DecimalComma && row.IsNumber(cell) {
 				text = strings.Replace(text, ".", ",", 1)
 			}
 			texts = append(texts, text)

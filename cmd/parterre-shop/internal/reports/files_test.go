@@ -9,7 +9,7 @@ import (
 
 func TestCSVIsWrittenForTheSpreadsheetsOfACountry(t *testing.T) {
 	table := &reports.Table{
-		Columns: []string{"Name", "Sum"},
+		Columns: []any{"Name", "Sum"},
 		Rows:    []reports.Row{{Cells: []any{"J. Groß", reports.Money(1250)}, Currency: "EUR"}},
 	}
 	for languages, want := range map[string]string{

@@ -2,10 +2,10 @@ package reports
 
 import (
 	"context"
-	"fmt"
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 // noteOwed adds to a table's note how much of the money that counts as given back has not reached its buyers. The sum
@@ -42,7 +42,7 @@ func (b *Books) noteGiftCards(ctx context.Context, q *Query, t *Table) error {
 }
 
 // noteSums adds the sum of each currency that a query finds to a table's note.
-func (b *Books) noteSums(ctx context.Context, t *Table, text, query string, args []any) error {
+func (b *Books) noteSums(ctx context.Context, t *Table, text words.Label, query string, args []any) error {
 	var sums []string
 	for scan := range b.Store.Rows(ctx, query+` group by currency order by currency`, args...) {
 		var currency string
@@ -53,7 +53,7 @@ func (b *Books) noteSums(ctx context.Context, t *Table, text, query string, args
 		sums = append(sums, english.Money(sum, currency))
 	}
 	if len(sums) > 0 {
-		t.Note = strings.TrimSpace(t.Note + " " + fmt.Sprintf(text, strings.Join(sums, ", ")))
+		t.note(text, strings.Join(sums, ", "))
 	}
 	return nil
 }

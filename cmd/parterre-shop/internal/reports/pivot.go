@@ -1,17 +1,21 @@
 package reports
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 // Measure is a quantity that can be summed up.
 type Measure struct {
-	Key, Name string
-	column    string // of the view sales
-	isMoney   bool
+	Key     string
+	Name    words.Label
+	column  string // of the view sales
+	isMoney bool
 }
 
 // Measures lists all measures.
@@ -38,7 +42,7 @@ func (b *Books) Pivot(ctx context.Context, q *Query, c Choice) (*Table, error) {
 	if rows == nil || columns == nil && c.Columns != "" || i < 0 {
 		return nil, fmt.Errorf("%w: %+v", ErrNoChoice, c)
 	}
-	p := pivot{measure: &Measures[i], table: &Table{Columns: []string{rows.Name}}}
+	p := pivot{measure: &Measures[i], table: &Table{Columns: labels(rows.Name)}}
 	by := []*Dimension{rows}
 	if columns != nil {
 		by = append(by, columns)
@@ -65,23 +69,24 @@ var ErrNoChoice = errors.New("reports: there is no such sum")
 type pivot struct {
 	measure *Measure
 	table   *Table
-	columns []string
+	columns []any
 }
 
 func (p *pivot) fill(lines []line) (*Table, error) {
 	for i := range lines {
-		if name := fmt.Sprint(lines[i].cells[1]); !slices.Contains(p.columns, name) {
+		if name := lines[i].cells[1]; !slices.Contains(p.columns, name) {
 			p.columns = append(p.columns, name)
 		}
 		if len(p.columns) > maxColumns {
 			return nil, fmt.Errorf("%w: the table would have over %d columns", ErrTooMuch, maxColumns)
 		}
 	}
-	slices.Sort(p.columns) // days and hours, too, are written so that this is their order
+	// Days and hours, too, are written so that this is their order.
+	slices.SortStableFunc(p.columns, func(a, b any) int { return cmp.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
 	t := p.table
 	t.Columns = append(t.Columns, p.columns...)
 	if len(p.columns) > 1 {
-		t.Columns = append(t.Columns, "Total")
+		t.Columns = append(t.Columns, words.Label("Total"))
 	}
 	t.Drawn = len(t.Columns) - 1
 	at := map[[2]any]int{}
@@ -106,7 +111,7 @@ func (p *pivot) add(at map[[2]any]int, l *line) {
 		cells[0] = l.cells[0]
 		t.Rows = append(t.Rows, Row{l.currency, cells})
 	}
-	columns := []int{1 + slices.Index(p.columns, fmt.Sprint(l.cells[1]))}
+	columns := []int{1 + slices.Index(p.columns, l.cells[1])}
 	if len(p.columns) > 1 {
 		columns = append(columns, len(t.Columns)-1) // the total
 	}

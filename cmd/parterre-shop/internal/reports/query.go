@@ -12,6 +12,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 // Books answers from the shop's database.
@@ -34,6 +35,20 @@ func (b *Books) eventName(key string) string {
 		return key
 	}
 	return b.Names.Event(key)
+}
+
+// DeletedEvents returns the names and days of the events that only the books still have, by their keys.
+func (b *Books) DeletedEvents(ctx context.Context) (map[string]string, error) {
+	names := map[string]string{}
+	for scan := range b.Store.Rows(ctx, `select event, name, coalesce(substr(cast(starts_at as text), 1, 10), '')
+		from events where state = 'deleted'`) {
+		var event, name, day string
+		if err := scan(&event, &name, &day); err != nil {
+			return nil, err
+		}
+		names[event] = strings.TrimSuffix(cmp.Or(name, event)+", "+day, ", ")
+	}
+	return names, nil
 }
 
 // column returns the SQL of a dimension. Halls use the same keys for other categories, so a category belongs to its
@@ -65,7 +80,7 @@ func (b *Books) cell(d *Dimension, text string, isOfEvent bool) any {
 	return d.cell(text)
 }
 
-const orderFees = "Fees for orders"
+const orderFees words.Label = "Fees for orders"
 
 // Query says what a report is about.
 type Query struct {
@@ -131,9 +146,10 @@ func (q *Query) SalesCondition(args []any) (string, []any) {
 
 // Dimension is a property by which sums are grouped.
 type Dimension struct {
-	Key, Name string
-	column    string // of the view sales; clock is what clocks show, in seconds since 1970
-	cell      func(string) any
+	Key    string
+	Name   words.Label
+	column string // of the view sales; clock is what clocks show, in seconds since 1970
+	cell   func(string) any
 }
 
 // Dimensions lists all dimensions.
@@ -149,12 +165,20 @@ var Dimensions = []Dimension{
 }
 
 // none stands for no ticket type, and for the category of what is paid for an order.
-const none = "(none)"
+const none words.Label = "(none)"
 
-func plain(text string) any { return cmp.Or(text, none) }
+func plain(text string) any { return nameOr(text, none) }
+
+// nameOr returns the cell for a name, or a label if the name is empty.
+func nameOr(name string, empty words.Label) any {
+	if name == "" {
+		return empty
+	}
+	return name
+}
 
 // notKnown stands for the allotment of tickets that were sold before the books had it.
-const notKnown = "(not known)"
+const notKnown words.Label = "(not known)"
 
 // soldFrom returns the cell for an allotment. No allotment's name has a question mark.
 func soldFrom(text string) any {

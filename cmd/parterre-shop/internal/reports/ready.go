@@ -1,13 +1,13 @@
 package reports
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -37,7 +37,7 @@ func (b *Books) takings(ctx context.Context, q *Query, by ...*Dimension) (all []
 func (b *Books) Sales(ctx context.Context, q *Query) (*Table, error) {
 	lines, err := b.takings(ctx, q, dimension("day"))
 	t := &Table{
-		Columns: []string{"Day", "Takings", "Tickets sold", "Prices", "Fees", "Tickets returned", "Given back"}, Drawn: 1,
+		Columns: labels("Day", "Takings", "Tickets sold", "Prices", "Fees", "Tickets returned", "Given back"), Drawn: 1,
 	}
 	for i := range lines {
 		s := &lines[i]
@@ -55,11 +55,13 @@ func (b *Books) Settlement(ctx context.Context, q *Query) (*Table, error) {
 	if q.single() {
 		by = []*Dimension{dimension("category"), dimension("type")}
 	}
-	t := &Table{Note: "Fees are what buyers paid besides the prices. They stay with the shop."}
+	t := &Table{}
+	t.note("Fees are what buyers paid besides the prices. They stay with the shop.")
 	for _, d := range by {
 		t.Columns = append(t.Columns, d.Name)
 	}
-	t.Columns = append(t.Columns, "Tickets", "Prices", "Fees", "Given back", "Takings", "Owed to the organiser")
+	t.Columns = append(t.Columns,
+		labels("Tickets", "Prices", "Fees", "Given back", "Takings", "Owed to the organiser")...)
 	lines, err := b.takings(ctx, q, by...)
 	for i := range lines {
 		s := &lines[i]
@@ -74,10 +76,8 @@ func (b *Books) Settlement(ctx context.Context, q *Query) (*Table, error) {
 
 // Refunds returns the tickets that were returned or cancelled.
 func (b *Books) Refunds(ctx context.Context, q *Query) (*Table, error) {
-	t := &Table{
-		Note:    "Tickets that were exchanged or passed on are not among those returned.",
-		Columns: []string{"Event", "Tickets sold", "Returned", "Share", "Prices given back", "Fees given back"},
-	}
+	t := &Table{Columns: labels("Event", "Tickets sold", "Returned", "Share", "Prices given back", "Fees given back")}
+	t.note("Tickets that were exchanged or passed on are not among those returned.")
 	all := *q
 	all.withGiftCards = true
 	lines, err := b.takings(ctx, &all, dimension("event"))
@@ -93,10 +93,8 @@ func (b *Books) Refunds(ctx context.Context, q *Query) (*Table, error) {
 
 // NoShows returns the unused tickets of the events that began in the period.
 func (b *Books) NoShows(ctx context.Context, q *Query) (*Table, error) {
-	t := &Table{
-		Note:    "Events at which no ticket was scanned are left out.",
-		Columns: []string{"Event", "Tickets", "Came", "Did not come", "Share"},
-	}
+	t := &Table{Columns: labels("Event", "Tickets", "Came", "Did not come", "Share")}
+	t.note("Events at which no ticket was scanned are left out.")
 	condition, args := q.Condition("e.event", []any{q.From.UTC(), q.Until.UTC()})
 	query := `select e.event, count(*), count(a.ticket) from events e
 		join tickets t on t.event = e.event and t.cancelled_at is null
@@ -115,7 +113,10 @@ func (b *Books) NoShows(ctx context.Context, q *Query) (*Table, error) {
 }
 
 // ends are how purchases end, in the order in which buyers come to them.
-var ends = []struct{ key, name string }{
+var ends = []struct {
+	key  string
+	name words.Label
+}{
 	{"places", "Before they had places"},
 	{"cart", "With places in the cart"},
 	{"payment", "On the payment page"},
@@ -125,7 +126,7 @@ var ends = []struct{ key, name string }{
 
 // GivingUp returns how far buyers came who began a purchase in the time.
 func (b *Books) GivingUp(ctx context.Context, q *Query) (*Table, error) {
-	t := &Table{Columns: []string{"Where they stopped", "Why", "Purchases", "Share"}}
+	t := &Table{Columns: labels("Where they stopped", "Why", "Purchases", "Share")}
 	condition, args := q.Condition("event", []any{q.From.UnixMilli(), q.Until.UnixMilli()})
 	found, all := map[string][]Row{}, int64(0)
 	query := `select case when sold_at > 0 then 'bought' when due is not null then 'open' when places = '' then 'places'
@@ -175,11 +176,9 @@ type soldPlaces struct {
 // Allotments returns the places that are free and held in each allotment according to the cluster, and all places ever
 // sold from it.
 func (b *Books) Allotments(ctx context.Context, core *client.Client, q *Query) (*Table, error) {
-	t := &Table{
-		Note: "Sold and takings are without what was returned. Fees that are paid once for an order are in no allotment. " +
-			"What is sold after an allotment’s release counts as open.",
-		Columns: []string{"Event", "Allotment", "Free", "Held", "Sold", "Takings"},
-	}
+	t := &Table{Columns: labels("Event", "Allotment", "Free", "Held", "Sold", "Takings")}
+	t.note("Sold and takings are without what was returned. Fees that are paid once for an order are in no allotment. " +
+		"What is sold after an allotment’s release counts as open.")
 	events, err := b.allottedSales(ctx, q)
 	if err != nil {
 		return nil, err
@@ -240,7 +239,7 @@ func (e *allottedSales) rows(title string, allotments []client.Allotment) (rows 
 		return nil
 	}
 	for _, name := range names {
-		cells := append([]any{title, cmp.Or(name, notKnown)}, left[name]...)
+		cells := append([]any{title, nameOr(name, notKnown)}, left[name]...)
 		if left[name] == nil {
 			cells = append(cells, "", "")
 		}

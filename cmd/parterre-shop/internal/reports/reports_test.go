@@ -187,7 +187,7 @@ Bought,,2,40.0 %
 }
 
 func TestAWorkbookHasNumbersAndDays(t *testing.T) {
-	table := &reports.Table{Columns: []string{"Day", "A & B", "Sum"}, Drawn: 2, Rows: []reports.Row{
+	table := &reports.Table{Columns: []any{"Day", "A & B", "Sum"}, Drawn: 2, Rows: []reports.Row{
 		{Currency: "CHF", Cells: []any{reports.Day(20_000), "<x>", reports.Money(-5)}},
 		{Currency: "JPY", Cells: []any{reports.Day(20_002), "", reports.Money(1250)}},
 		{Currency: "CHF", Cells: []any{reports.Day(20_003), "", reports.Money(15)}},
@@ -272,7 +272,7 @@ func TestTheViewIsAsDocumented(t *testing.T) {
 // Category names are users' text. Excel must not compute them as formulas.
 func TestCSVHasNoFormulas(t *testing.T) {
 	table := &reports.Table{
-		Columns: []string{"Category", "=1+1"},
+		Columns: []any{"Category", "=1+1"},
 		Rows:    []reports.Row{{Currency: "CHF", Cells: []any{"=1+1", reports.Money(-5)}}},
 	}
 	var out strings.Builder

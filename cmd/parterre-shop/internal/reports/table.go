@@ -9,18 +9,32 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
-// Table is a report.
+// Table is a report. Its own words are a words.Label or a *words.Text, which pages translate. A string is a name or a
+// key, and stays as it is.
 type Table struct {
-	Note    string // on top of it
-	Columns []string
+	Notes   []*words.Text // on top of it
+	Columns []any
 	Rows    []Row
 	Drawn   int // the column that charts show; 0 = there are none
+}
+
+// labels returns the names of columns.
+func labels(names ...words.Label) (columns []any) {
+	for _, name := range names {
+		columns = append(columns, name)
+	}
+	return columns
+}
+
+// note adds a text to the notes.
+func (t *Table) note(key words.Label, values ...any) {
+	t.Notes = append(t.Notes, words.NewText(key, values...))
 }
 
 // Row is a line of a table. Its money is in one currency.
 type Row struct {
 	Currency string
-	Cells    []any // string, int64, Money or Day
+	Cells    []any // words.Label, string, int64, Money or Day
 }
 
 // Money is an amount in minor units.
@@ -75,7 +89,7 @@ func (t *Table) Totals() (totals []Row) {
 		if i < 0 {
 			i = len(totals)
 			totals = append(totals, Row{row.Currency, slices.Repeat([]any{""}, len(row.Cells))})
-			totals[i].Cells[0] = "Total"
+			totals[i].Cells[0] = words.Label("Total")
 		}
 		total := totals[i].Cells
 		for k, cell := range row.Cells {

@@ -3,7 +3,6 @@ package sale
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"database/sql"
 	"errors"
 	"fmt"
@@ -11,39 +10,6 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
-
-// Action is what a staff member does for a buyer, and why. It is stored with the purchase, in the transaction that
-// begins the action.
-type Action struct {
-	At             int64
-	Who, What, Why string
-}
-
-func (s *Sale) keep(tx *sql.Tx, purchase string, a *Action) (id string, err error) {
-	id = rand.Text()
-	_, err = tx.Exec(`insert into staff_actions (action, purchase, at, who, what, why) values ($1, $2, $3, $4, $5, $6)`,
-		id, purchase, work.Now(), a.Who, a.What, s.Store.Seal(a.Why, "why", id))
-	return id, err
-}
-
-// Actions returns what staff did for the buyer of a purchase.
-func (s *Sale) Actions(ctx context.Context, purchase string) (actions []Action, err error) {
-	const query = `select action, at, who, what, why from staff_actions where purchase = $1 order by at, action`
-	for scan := range s.Store.Rows(ctx, query, purchase) {
-		var id string
-		var why []byte
-		a := Action{}
-		err := scan(&id, &a.At, &a.Who, &a.What, &why)
-		if err == nil && len(why) > 0 {
-			a.Why, err = s.Store.Unseal(why, "why", id)
-		}
-		if err != nil {
-			return nil, err
-		}
-		actions = append(actions, a)
-	}
-	return actions, nil
-}
 
 // How long a request waits for a busy order, and how often it checks.
 const (

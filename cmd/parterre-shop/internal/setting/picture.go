@@ -3,7 +3,6 @@ package setting
 import (
 	"bytes"
 	"encoding/binary"
-	"fmt"
 	"image"
 	"image/color"
 	"image/jpeg"
@@ -11,6 +10,8 @@ import (
 
 	"golang.org/x/image/draw"
 	_ "golang.org/x/image/webp" // for pictures from websites
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 const (
@@ -33,11 +34,11 @@ func ReadPicture(file []byte) ([]byte, error) {
 func decodePicture(file []byte, side int) (*image.RGBA, error) {
 	size, _, err := image.DecodeConfig(bytes.NewReader(file))
 	if err != nil || size.Width*size.Height > mostPixels || size.Width*size.Height == 0 {
-		return nil, fmt.Errorf("the picture is not a PNG or JPEG of at most %d million pixels", mostPixels/1_000_000)
+		return nil, words.NewText("the picture is not a PNG or JPEG of at most %s million pixels", mostPixels/1_000_000)
 	}
 	picture, _, err := image.Decode(bytes.NewReader(file))
 	if err != nil {
-		return nil, fmt.Errorf("the picture cannot be read: %w", err)
+		return nil, words.NewText("the picture cannot be read: %s", err)
 	}
 	return upright(shrink(shrink(picture, 2*side), side), orientationIn(exifOf(file))), nil
 }

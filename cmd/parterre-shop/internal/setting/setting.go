@@ -18,6 +18,7 @@ import (
 
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 // All is the scope of what holds for all events.
@@ -78,11 +79,11 @@ func IsColour(text string) bool { return colour.MatchString(text) }
 func (l *Layout) Check() error {
 	switch {
 	case l.Colour != "" && !IsColour(l.Colour):
-		return fmt.Errorf("the colour %q is not a hex code such as #14532d", l.Colour)
+		return words.NewText("the colour %s is not a hex code such as #14532d", strconv.Quote(l.Colour))
 	case utf8.RuneCountInString(l.Terms) > maxTerms:
-		return fmt.Errorf("the terms have more than %d characters", maxTerms)
+		return words.NewText("the terms have more than %s characters", maxTerms)
 	case utf8.RuneCountInString(l.Sponsor) > maxSponsor:
-		return fmt.Errorf("the sponsor's line has more than %d characters", maxSponsor)
+		return words.NewText("the sponsor's line has more than %s characters", maxSponsor)
 	}
 	return nil
 }

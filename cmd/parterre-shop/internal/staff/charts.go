@@ -56,7 +56,7 @@ func (v *Visit) drawReport(t *reports.Table) (all []figure) {
 			continue
 		}
 		chart := &plot.Columns{
-			ID: "report" + currency, Title: v.Retell(t.Columns[t.Drawn]), XTitle: v.Retell(t.Columns[0]),
+			ID: "report" + currency, Title: v.Translate(t.Columns[t.Drawn]), XTitle: v.Translate(t.Columns[0]),
 			YTitle: currency, Label: whole, Class: "now",
 			Desc: v.T("The table has the same numbers."), Columns: columns,
 		}
@@ -87,7 +87,7 @@ func (v *Visit) columnsOf(t *reports.Table, rows []reports.Row) (columns []plot.
 		}
 		value, _ := reports.Number(row.Cells[t.Drawn])
 		columns = append(columns, plot.Column{
-			Name: v.Retell(shortName(row.Text(row.Cells[0]))), Value: float64(max(0, value)),
+			Name: shortName(v.Cell(row, row.Cells[0])), Value: float64(max(0, value)),
 			Text: row.Text(row.Cells[t.Drawn]),
 		})
 	}

@@ -12,7 +12,7 @@ import (
 // A day without sales leaves a gap, and money of several currencies is not in one chart.
 func TestAReportIsDrawn(t *testing.T) {
 	v := &Visit{Words: words.In("en", time.UTC)}
-	table := &reports.Table{Columns: []string{"Day", "Takings"}, Drawn: 1, Rows: []reports.Row{
+	table := &reports.Table{Columns: []any{"Day", "Takings"}, Drawn: 1, Rows: []reports.Row{
 		{Currency: "CHF", Cells: []any{reports.Day(20_000), reports.Money(-5)}},
 		{Currency: "JPY", Cells: []any{reports.Day(20_002), reports.Money(1250)}},
 		{Currency: "CHF", Cells: []any{reports.Day(20_003), reports.Money(1500)}},

@@ -281,7 +281,7 @@ func (v *Visit) sendCodes(first *codes.Code) error {
 	if err != nil {
 		return err
 	}
-	table := &reports.Table{Columns: []string{v.T("Code"), v.T("Link"), v.T("Places")}}
+	table := &reports.Table{Columns: []any{v.T("Code"), v.T("Link"), v.T("Places")}}
 	for _, c := range all {
 		table.Rows = append(table.Rows, reports.Row{Cells: []any{c.Text, v.CodeLink(c), c.Used}})
 	}

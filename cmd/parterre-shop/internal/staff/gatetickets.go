@@ -166,8 +166,10 @@ func (v *Visit) sendTicketsFile(e *catalog.Event) error {
 	if err != nil {
 		return err
 	}
-	table := &reports.Table{Columns: []string{v.T("Place"), v.T("Ticket"), v.T("Buyer"), v.T("State")}}
-	table.Columns = append(table.Columns, questions...)
+	table := &reports.Table{Columns: []any{v.T("Place"), v.T("Ticket"), v.T("Buyer"), v.T("State")}}
+	for _, question := range questions {
+		table.Columns = append(table.Columns, question)
+	}
 	for i := range tickets {
 		t := &tickets[i]
 		cells := []any{t.Place, t.Ticket, t.Buyer, t.State(v)}

@@ -194,7 +194,7 @@ func (v *Visit) decide(c *sale.Case) (note string, err error) {
 	case utf8.RuneCountInString(a.Why) > maxNote:
 		return "", invalidAt("note", "“Note” may have %s characters.", maxNote)
 	case do == "retry":
-		a.What = fillIn("Tried again: %s", []string{money})
+		a.What, a.Values = "Tried again: %s", []any{money}
 		note = v.T("It was tried again. If it is still listed, it has not worked.")
 		return note, v.Sale.RetryCase(v.R.Context(), c, a)
 	case a.Why == "" && (do != "pay" || c.IsOwed()):
@@ -202,7 +202,7 @@ func (v *Visit) decide(c *sale.Case) (note string, err error) {
 	case do == "pay":
 		return v.payCase(c, sale.Bank, a.Why)
 	}
-	a.What = about.Title + ", " + money + ": " + strings.ToLower(about.Button)
+	a.What, a.Values = "%s, %s: %s", []any{phrase(about.Title), money, phrase(about.Button)}
 	return v.T("Settled: %s.", money), v.Sale.SettleCase(v.R.Context(), c, a)
 }
 

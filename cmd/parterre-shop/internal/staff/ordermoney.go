@@ -7,6 +7,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 // orderMoney is what was paid for an order, and what staff can do about the rest.
@@ -110,13 +111,13 @@ func (v *Visit) payCase(c *sale.Case, usual, note string) (done string, err erro
 	if err != nil {
 		return "", err
 	}
-	what := "Given back: %s"
+	what := words.Label("Given back: %s")
 	if c.Kind == sale.CaseMissing {
 		what = "Paid: %s"
 	}
 	money := v.Money(c.Amount, c.Currency)
-	a := &sale.Action{Who: v.Me.Key, What: fillIn(what, []string{money}), Why: note}
-	return v.T(what, money), v.Sale.PayCase(v.R.Context(), c, means, till, a)
+	a := &sale.Action{Who: v.Me.Key, What: what, Values: []any{money}, Why: note}
+	return v.Translate(a.Text()), v.Sale.PayCase(v.R.Context(), c, means, till, a)
 }
 
 func (v *Visit) payInvoice(o *ticket.Order) (done string, err error) {
@@ -135,6 +136,6 @@ func (v *Visit) payInvoice(o *ticket.Order) (done string, err error) {
 		return "", invalidAt("amount", "“Amount” must be more than 0.")
 	}
 	money := v.Money(m.Amount, m.Currency)
-	a := &sale.Action{Who: v.Me.Key, What: fillIn("Paid: %s", []string{money})}
+	a := &sale.Action{Who: v.Me.Key, What: "Paid: %s", Values: []any{money}}
 	return v.T("Paid: %s", money), v.Sale.PayInvoice(v.R.Context(), m, outstanding, a)
 }

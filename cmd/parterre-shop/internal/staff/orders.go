@@ -168,12 +168,12 @@ func (v *Visit) showOrder(o *ticket.Order) (err error) {
 }
 
 // action returns the record of what the user does for a buyer, with the form's reason.
-func (v *Visit) action(what string) (*sale.Action, error) {
+func (v *Visit) action(what phrase, values ...any) (*sale.Action, error) {
 	why := v.text("why")
 	if why == "" {
 		return nil, invalidAt("why", "“Why” is empty. The reason is kept with the order.")
 	}
-	return &sale.Action{Who: v.Me.Key, What: what, Why: why}, nil
+	return &sale.Action{Who: v.Me.Key, What: what, Values: values, Why: why}, nil
 }
 
 // person reads the person that a form names. The mail address is optional.
@@ -203,7 +203,7 @@ func (v *Visit) helpBuyer(o *ticket.Order) error {
 }
 
 // chosen returns the tickets that a form names, and the action on them. what has a %s for their places.
-func (v *Visit) chosen(o *ticket.Order, what string) (tickets []string, a *sale.Action, err error) {
+func (v *Visit) chosen(o *ticket.Order, what phrase) (tickets []string, a *sale.Action, err error) {
 	for i := range o.Tickets {
 		if t := &o.Tickets[i]; slices.Contains(v.R.PostForm["ticket"], t.Name) {
 			tickets = append(tickets, t.Name)
@@ -212,7 +212,7 @@ func (v *Visit) chosen(o *ticket.Order, what string) (tickets []string, a *sale.
 	if len(tickets) == 0 {
 		return nil, nil, invalidAt("ticket", "Choose at least one ticket.")
 	}
-	a, err = v.action(fillIn(what, []string{titlesOf(o, tickets)}))
+	a, err = v.action(what, titlesOf(o, tickets))
 	return tickets, a, err
 }
 
@@ -272,7 +272,7 @@ func (v *Visit) sendAgain(o *ticket.Order) error {
 	if err != nil {
 		return err
 	}
-	what := "Tickets sent again"
+	what := phrase("Tickets sent again")
 	if address != who.Mail {
 		who.Mail, what = address, "Tickets sent to another address"
 	}

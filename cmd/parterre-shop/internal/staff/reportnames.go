@@ -20,22 +20,15 @@ type eventNames struct {
 }
 
 func (v *Visit) eventNames(ctx context.Context) (n *eventNames, err error) {
-	n = &eventNames{Visit: v, known: map[string]*catalog.Event{}, deleted: map[string]string{}}
+	n = &eventNames{Visit: v, known: map[string]*catalog.Event{}}
 	if n.sorted, err = v.events(); err != nil {
 		return nil, err
 	}
 	for _, e := range byDate(n.sorted) {
 		n.known[e.Key()] = e
 	}
-	for scan := range v.store().Rows(ctx, `select event, name, coalesce(substr(cast(starts_at as text), 1, 10), '')
-		from events where state = 'deleted'`) {
-		var event, name, day string
-		if err := scan(&event, &name, &day); err != nil {
-			return nil, err
-		}
-		n.deleted[event] = strings.TrimSuffix(cmp.Or(name, event)+", "+day, ", ")
-	}
-	return n, nil
+	n.deleted, err = v.books().DeletedEvents(ctx)
+	return n, err
 }
 
 // Event returns an event's title and date, or else its key.
@@ -83,24 +76,8 @@ func (n *eventNames) choices(chosen string) (all []catalog.Part) {
 
 // Cell returns a cell of a report in the user's language.
 func (v *Visit) Cell(row reports.Row, cell any) string {
-	switch cell := cell.(type) {
-	case reports.Money:
-		return v.Money(int64(cell), row.Currency)
-	case string:
-		return v.Retell(cell)
+	if amount, isMoney := cell.(reports.Money); isMoney {
+		return v.Money(int64(amount), row.Currency)
 	}
-	return row.Text(cell)
-}
-
-// Sentences translates the English of another package sentence by sentence.
-func (v *Visit) Sentences(english string) string {
-	all := sentencesOf(english)
-	for i := range all {
-		all[i] = v.Retell(all[i])
-	}
-	return strings.Join(all, " ")
-}
-
-func sentencesOf(text string) []string {
-	return strings.Split(strings.ReplaceAll(strings.TrimSpace(text), ". ", ".\n"), "\n")
+	return v.Translate(cell)
 }

@@ -72,7 +72,7 @@ func (v *Visit) changeSeats(o *ticket.Order) error {
 	if len(what) == 0 {
 		return invalid("Name the new seat of at least one ticket.")
 	}
-	action, err := v.action(fillIn("Other seats: %s", []string{strings.Join(what, ", ")}))
+	action, err := v.action("Other seats: %s", strings.Join(what, ", "))
 	if err != nil {
 		return err
 	}

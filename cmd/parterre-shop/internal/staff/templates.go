@@ -119,5 +119,5 @@ func translateText(source string, translate func(string) string) string {
 	if !twoLetter.MatchString(notAWord.ReplaceAllString(english, " ")) {
 		return source
 	}
-	return strings.Replace(source, text, fillIn(translate(english), valueMark.FindAllString(text, -1)), 1)
+	return strings.Replace(source, text, words.Fill(translate(english), valueMark.FindAllString(text, -1)), 1)
 }

@@ -2,7 +2,6 @@ package words
 
 import (
 	"errors"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -53,7 +52,7 @@ func ReadAmount(text, code string) (int64, error) {
 	case decimals == 0:
 		n = n.Thousands()
 	default:
-		return 0, fmt.Errorf("could mean two sums: write %s or %s.%s", n.Thousands().Whole, n.Whole, n.Fraction[:2])
+		return 0, NewText("could mean two sums: write %s or %s", n.Thousands().Whole, n.Whole+"."+n.Fraction[:2])
 	}
 	amount, fits := n.Scaled(decimals)
 	const hundredth = 10
@@ -84,7 +83,7 @@ func withoutCurrency(text, code string) (string, error) {
 	case name == "" || strings.EqualFold(name, code) || slices.Contains(strings.Fields(codes), code):
 		return typed.Trim(number), nil
 	case number != "" && (isSign || len(name) == len(code)):
-		return "", fmt.Errorf("is in %s, and has to be in %s", name, code)
+		return "", NewText("is in %s, and has to be in %s", name, code)
 	}
 	return "", errAmount
 }

@@ -54,10 +54,11 @@ func load(texts map[string]string, file string) error {
 	key := strings.TrimSuffix(filepath.Base(file), ".txt")
 	text := strings.TrimSpace(lineEnds.ReplaceAllString(string(content), ""))
 	was, known := texts[key]
+	isName := strings.HasPrefix(key, "type_") || strings.HasPrefix(key, hallPrefix)
 	switch {
-	case !known && !strings.HasPrefix(key, "type_") && !strings.HasPrefix(key, hallPrefix):
+	case !known && !isName:
 		return fmt.Errorf("%s: there is no text %q", file, key)
-	case !isOwn(key) && !slices.Equal(values.FindAllString(text, -1), values.FindAllString(was, -1)):
+	case !isName && !isOwn(key) && !slices.Equal(values.FindAllString(text, -1), values.FindAllString(was, -1)):
 		return fmt.Errorf("%s: it must have the same %%s in the same order as %q", file, was)
 	}
 	texts[key] = text
