@@ -33,9 +33,10 @@ DATA      ?= data
 BENCHOUT  ?= bench-report
 ROUNDS    ?= 5
 CHAOSOUT  ?= chaos-report
-# the oldest version that this one can be upgraded from
-OLD       ?= 6faf4ee
-RELEASES  ?= 6faf4ee 49a68660 85c52e85
+# OLD, RELEASES, BESIDE and RUSHBUILD take a release's number or a commit.
+NUMBERS   := $(shell awk '/^[0-9]/ { print $$1 }' tools/releases.txt)
+OLD       ?= $(firstword $(NUMBERS))
+RELEASES  ?= $(NUMBERS)
 TIMES     ?= 10
 DOCKER    ?= docker
 ARCH      ?= $(shell $(GO) env GOARCH)

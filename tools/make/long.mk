@@ -18,7 +18,7 @@ other-systems: ## all programs compile for macOS, and shop and relay for Windows
 chaos: build ## ten minutes of faults on three real processes, checked; CHAOSFLAGS="--seed 7 --minutes 60"
 	./bin/parterre-bench chaos --minutes 10 $(CHAOSFLAGS)
 
-chaos-mixed: build ## the same on two versions: most nodes start on the commit OLD and are upgraded late in the run
+chaos-mixed: build ## the same on two versions: most nodes start on the release OLD and are upgraded late in the run
 	tools/with-old $(OLD) ./bin/parterre-bench chaos --minutes 10 $(CHAOSFLAGS) --old-binary
 
 chaos-releases: ## chaos-mixed with each release

@@ -8,7 +8,7 @@ record: ## the on-sale of 15 November 2022 to scale, on a live page; about eleve
 	$(call compile,./cmd/parterre ./cmd/parterre-bench)
 	./bin/parterre-bench tour bench/tour/2022-11-15.yaml $(RECORDFLAGS)
 
-compare: ## the headline table on this machine beside the published one, with a page; BESIDE=85c52e85 adds that version
+compare: ## the headline table on this machine beside the published one, with a page; BESIDE=0.3.0 adds that version
 	$(call compile,./cmd/parterre ./cmd/parterre-compare)
 	$(if $(BESIDE),PGO=auto tools/with-old $(BESIDE) )./bin/parterre-compare --headline --report $(BENCHOUT) \
 		$(COMPAREFLAGS) $(if $(BESIDE),--old-binary)
@@ -16,7 +16,7 @@ compare: ## the headline table on this machine beside the published one, with a 
 # The shop has no profile of its own, so an older one is built with its node's, as `make build` does.
 RUSH = $(if $(RUSHBUILD),WITH_SHOP=yes PGO=cmd/parterre/default.pgo tools/with-old $(RUSHBUILD) )./bin/parterre-shop rush \
 	$(RUSHFLAGS) $(if $(POSTGRES),--postgres "$$PARTERRE_TEST_POSTGRES") $(if $(RUSHBUILD),--binary)
-rush: ## tickets an hour through shop and nodes, and a purchase's cost; POSTGRES=yes, RUSHBUILD=85c52e85, RUSHFLAGS="--minutes 10"
+rush: ## tickets an hour through shop and nodes, and a purchase's cost; POSTGRES=yes, RUSHBUILD=0.3.0, RUSHFLAGS="--minutes 10"
 	$(call compile,./cmd/parterre ./cmd/parterre-shop)
 	$(if $(POSTGRES),tools/with-postgres sh -c '$(RUSH)',$(RUSH))
 
@@ -27,7 +27,7 @@ bench-long: build ## the long comparison: an on-sale replayed, then all peers an
 	./bin/parterre-bench trace --venue arena --seats 30000 --users-per-ticket 20 --seed 7 --out $(BENCHOUT).trace
 	./bin/parterre-bench replay --trace $(BENCHOUT).trace --speed 1 --until 5m --report $(BENCHOUT)/opening
 	./bin/parterre-bench replay --trace $(BENCHOUT).trace --speed 10 --report $(BENCHOUT)/replay
-	PGO=auto tools/with-old $(or $(BESIDE),49a68660) ./bin/parterre-bench compare --rounds $(ROUNDS) --report $(BENCHOUT)/compare --old-binary
+	PGO=auto tools/with-old $(or $(BESIDE),0.2.0) ./bin/parterre-bench compare --rounds $(ROUNDS) --report $(BENCHOUT)/compare --old-binary
 	./bin/parterre-bench report --in $(BENCHOUT)/opening/run.json --in $(BENCHOUT)/replay/run.json --in $(BENCHOUT)/compare/run.json \
 		--out $(BENCHOUT)
 

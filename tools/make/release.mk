@@ -25,8 +25,8 @@ npm: $(LINTERS) ## pack @parterre/seatmap and @parterre/client into ./bin
 
 RECORD = $(GO) test -pgo=off -count=1 -timeout 30m -run '^TestRecordRelease'
 RECORDED = -args -record $(RELEASE) -programs $(CURDIR)/bin -source $(CURDIR)
-release-fixtures: build ## at a release: record its answers and stored data as fixtures; RELEASE=name; needs PostgreSQL and Chromium
-	@[ -n "$(RELEASE)" ] || { echo "make release-fixtures: name the release, as RELEASE=v1.0.0"; exit 1; }
+release-fixtures: build ## at a release: record its answers and stored data as fixtures; RELEASE=commit; needs PostgreSQL and Chromium
+	@[ -n "$(RELEASE)" ] || { echo "make release-fixtures: give RELEASE=commit, as tools/releases.txt writes it"; exit 1; }
 	$(RECORD) -tags $(TAGS),peers,browser ./cmd/parterre ./cmd/parterre-relay ./cmd/parterre-shop $(RECORDED)
 	$(RECORD)Shop -tags $(TAGS),peers ./cmd/parterre-shop $(RECORDED) -postgres
 	$(RECORD) -tags $(TAGS) ./cmd/released $(RECORDED)

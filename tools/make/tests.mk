@@ -106,7 +106,7 @@ test-deploy: ## the commands of OPERATIONS.md, alerts, panels and HAProxy with r
 	deploy/check.sh
 	$(call tagged,deploy) -parallel 8 -exec '$(AS_ROOT)'
 
-upgrade: ## nodes of each release upgraded under load, and back; requests between two versions; needs the git history; RELEASES=6faf4ee
+upgrade: ## nodes of each release upgraded under load, and back; requests between two versions; needs the git history; RELEASES=0.1.0
 	for release in $(RELEASES); do tools/with-old $$release $(TEST) -parallel 5 ./cmd/parterre \
 		-run 'TestAnUpgrade|TestPromise2_' -args -old || exit 1; done
 

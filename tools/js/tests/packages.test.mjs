@@ -8,7 +8,9 @@ import { test } from 'node:test';
 import { blocksOf, choose, clientIn, documented, filesOf, installed, ports, root, run, serve, startBrowser, startNode,
   startSale } from './world.mjs';
 
-const releases = ['49a68660', '85c52e85']; // 6faf4ee had no seat map
+// The commits of the releases, but of the first, which had no seat map.
+const releases = [...readFileSync(join(root, 'tools/releases.txt'), 'utf8').matchAll(/^\d\S+ (\S+)/gm)]
+  .map(line => line[1]).slice(1);
 
 /** @param {string} release @param {string} path */
 const released = (release, path) => run(`git show ${release}:${path}`, { cwd: root });
