@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -377,6 +378,35 @@ func TestAnAuthorizationIsReadAsTheStandardHasIt(t *testing.T) {
 	r := h.raw(http.MethodGet, "/v1/events", "", "Authorization: Bearer "+key, "Authorization: Bearer "+key)
 	if p := r.problem(t); p.Code != codeMalformed || !strings.Contains(p.Detail, "twice") {
 		t.Errorf("%+v", p)
+	}
+}
+
+// The first node answers by package http1, and the second by net/http. Two of the three pass the hold on to the leader.
+func TestWhatAShopPassesOnNeedsATokenInEveryMode(t *testing.T) {
+	const holds, free = "/v1/events/opening/holds", `{"buyer": "b", "areas": [{"area": "Floor", "quantity": 1, "price": 0}]}`
+	const viaShop = "Via: 1.1 cache, 1.1 parterre-shop"
+	h := newHarness(t, 3)
+	h.opening("opening")
+	boss := h.with(h.key(access.Key{Name: "boss", Roles: []string{"operator", "seller"}}))
+	token, err := boss.BuyerToken(h.ctx(), "opening", client.BuyerTokenRequest{Buyer: "b"})
+	h.ok(err)
+	for _, mode := range []string{"warn", "off"} {
+		_, err := boss.SetAccess(h.ctx(), mode)
+		h.ok(err)
+		for i := range h.urls {
+			node := *h
+			node.urls = h.urls[i:]
+			want := func(status int, body string, headers ...string) {
+				t.Helper()
+				if r := node.raw("POST", holds, body, append(headers, asJSON, headerKey+": "+rand.Text())...); r.status != status {
+					t.Errorf("%s, node %d, %q: %d %s", mode, i, headers, r.status, r.body)
+				}
+			}
+			want(http.StatusCreated, free, "Via: 1.1 cache")
+			want(http.StatusUnauthorized, free, viaShop)
+			want(http.StatusUnauthorized, free, "Via: 1.1 cache", "Via: 1.1 parterre-shop")
+			want(http.StatusCreated, `{"areas": [{"area": "Floor", "quantity": 1}]}`, viaShop, "Authorization: Bearer "+token.Token)
+		}
 	}
 }
 

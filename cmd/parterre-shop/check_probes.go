@@ -30,7 +30,7 @@ func (c *checkup) probes(wrong error) []probe {
 		for i := range c.core.Endpoints() {
 			all = append(all, probe{"node", func(ctx context.Context) (string, error) { return probeNode(ctx, c.core.At(i)) }})
 		}
-		all = append(all, probe{"key", c.probeKey})
+		all = append(all, probe{"key", c.probeKey}, probe{"access", c.probeAccess})
 	}
 	all = append(all, probe{"database", c.probeDatabase}, probe{"address", c.probeAddress})
 	for _, p := range append(pay.Providers{c.provider}, c.former...) {
@@ -107,6 +107,25 @@ func (c *checkup) probeKey(ctx context.Context) (string, error) {
 		return me.Key + " may sell; for codes and waiting lists " + howTo, nil
 	}
 	return me.Key + " may sell", nil
+}
+
+// probeAccess asks each node without a key, since only an operator's key may read the mode.
+func (c *checkup) probeAccess(ctx context.Context) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, nodeLimit)
+	defer cancel()
+	for i, name := range c.core.Endpoints() {
+		stranger := c.core.At(i).As("")
+		if told, err := stranger.Access(ctx); err == nil && told.NodeMode == "on" { // this machine needs no key yet
+			continue
+		}
+		if _, err := stranger.Charts(ctx, client.Page{Limit: 1}); err == nil {
+			return "", fmt.Errorf("access is warn or off at %s, so anybody who reaches it can sell and cancel: "+
+				"run `parterre access on`, and start the node without --auth", name)
+		} else if client.CodeOf(err) != client.CodeKeyRequired {
+			return "", untried(name + " does not answer")
+		}
+	}
+	return "the nodes refuse strangers", nil
 }
 
 func (c *checkup) probeConfinement(ctx context.Context) (string, error) {

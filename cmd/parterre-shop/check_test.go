@@ -102,7 +102,7 @@ func TestCheckSaysWhatIsMissing(t *testing.T) {
 	code, text := s.runCheck(t, key, nil, "--members-issuer", provider.URL)
 	for _, name := range []string{
 		"settings", "node", "key", "database it answers", "address", "Stripe", "mail server", "SPF", "DKIM", "DMARC", "MX",
-		"members' sign-in",
+		"members' sign-in", "access",
 	} {
 		if code != cli.ExitOK || !strings.Contains(text, "ok "+name) {
 			t.Fatalf("%s is not ok: %d\n%s", name, code, text)

@@ -505,7 +505,7 @@ export class Operations extends Transport {
     return this.call({ method: "GET", route: "/v1/access", names: { }, ...options });
   }
 
-  /** Set whether requests need a key. If clients have no keys yet, start with warn: it allows all requests, and counts and logs those that on would refuse. */
+  /** Set whether requests need a key. If clients have no keys yet, start with warn: it allows all requests, and counts and logs those that on would refuse. A request whose header Via names parterre-shop is treated as with on, in every mode. */
   setAccess(body: S.AccessSettings, options?: CallOptions): Promise<S.Access> {
     return this.call({ method: "PATCH", route: "/v1/access", names: { }, body, ...options });
   }

@@ -43,7 +43,8 @@ type gzipKey struct{}
 // routeNodes passes requests on to the nodes.
 func (s *Server) routeNodes(mux *form.Mux) {
 	proxy := s.Nodes.Proxy(func(r *httputil.ProxyRequest) {
-		r.Out.Header.Add("Via", "1.1 parterre-shop") // without it, nodes take all buyers for one address
+		// With this header, nodes ask for a token in every mode of access, and do not take all buyers for one address.
+		r.Out.Header.Add("Via", "1.1 parterre-shop")
 		if address := s.address(r.In); address != "" {
 			r.Out.Header.Set("X-Forwarded-For", address) // nodes limit what one address may hold
 		}
