@@ -21,12 +21,14 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/helpdesk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/letters"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/listing"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/membership"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/nodes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
@@ -88,6 +90,8 @@ const (
 	gather = 250 * time.Millisecond
 
 	drainTimeout = 20 * time.Second
+	// maxHeaderBytes has room for the longest URL, the same URL as the referrer, and the cookies.
+	maxHeaderBytes = 128 << 10
 )
 
 // run serves the shop until ctx ends. Then it takes nothing new, and finishes what is under way.
@@ -138,7 +142,7 @@ func (c *config) run(ctx context.Context) error {
 		"sending newsletters":     func(ctx context.Context) { server.Post.SendSlowly(ctx, newsletters.Queue()) },
 		"reconciling payments":    server.Sale.ReconcileDaily,
 		"indexing names":          server.Sale.IndexNames,
-		"forgetting expired data": func(ctx context.Context) { forgetDaily(ctx, db, server.Catalog, c.log) },
+		"forgetting expired data": func(ctx context.Context) { forgetDaily(ctx, db, server.Tickets.Catalog, c.log) },
 	} {
 		working.Go(guard.Task(c.log, name).Restarting(ctx, func() { loop(ctx) }))
 	}
@@ -185,7 +189,8 @@ func (c *config) build(db *store.Store) (*web.Server, error) {
 		Sessions: sessions, HelpDesk: c.helpDesk, Frames: c.frames, Notify: &c.notify,
 	}
 	return &web.Server{
-		Sale: tickets.Sale, Catalog: tickets.Catalog, Tickets: tickets, Post: mails, Notify: &c.notify, Log: c.log,
+		Sale: tickets.Sale, Catalog: tickets.Catalog.Public(), Tickets: tickets, Post: mails, Notify: &c.notify,
+		Also: &listing.Also{Store: db, Log: c.log}, Log: c.log,
 		Name: c.name, Nodes: office.Nodes, Look: c.look,
 		Wallets: c.wallets, Members: signIn(&c.members, db.Keys, tickets.URL+"/members/back"),
 		Memberships: office.Members, Staff: office.Handler(), AddressHeader: c.addressHeader, EmbedIn: c.embedIn,
@@ -198,6 +203,7 @@ func (c *config) tickets(db *store.Store, texts words.Texts) *ticket.Maker {
 		Catalog: &catalog.Catalog{Core: c.core, Store: db}, URL: strings.TrimRight(c.url, "/"), Zone: c.zone, Texts: texts,
 		Fonts: c.fonts, Shop: c.name, Colour: c.look.Colour, Returns: c.returns,
 	}
+	m.Catalog.Owns = func(event string) bool { return reports.Matches(c.events, event) }
 	m.Sale = &sale.Sale{
 		Store: db, Core: c.core, Pay: c.provider, Former: c.former, Log: c.log, Grace: grace, Look: look,
 		Zone: c.zone, NameLine: m.NameLine,
@@ -254,7 +260,9 @@ func (c *config) serve(ctx context.Context, handler http.Handler) error {
 	if c.exporter != nil {
 		options.Registerer = c.exporter.ports
 	}
-	server := httpserver.Start(c.listener, httpserver.New(handler), options)
+	pages := httpserver.New(handler)
+	pages.MaxHeaderBytes = maxHeaderBytes
+	server := httpserver.Start(c.listener, pages, options)
 	if c.ready != nil {
 		c.ready()
 	}

@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"net/url"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -272,19 +271,12 @@ func (o *openShop) set(until context.Context, pages http.Handler) {
 	o.until, o.pages = until, pages
 }
 
-// eventPath has the name of an event that buyers ask for.
-var eventPath = regexp.MustCompile(`^/(?:e|room|v1/events)/([^/]+)`)
-
 // answer answers a request, if the shop serves. Pages that follow the hall end with it.
 func (o *openShop) answer(w http.ResponseWriter, r *http.Request) (served bool) {
 	o.answering.RLock()
 	defer o.answering.RUnlock()
 	if o.pages == nil {
 		return false
-	}
-	if event := eventPath.FindStringSubmatch(r.URL.Path); event != nil && !reports.Matches(o.events, event[1]) {
-		http.NotFound(w, r)
-		return true
 	}
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()

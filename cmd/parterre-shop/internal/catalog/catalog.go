@@ -27,6 +27,8 @@ const (
 type Catalog struct {
 	Core  *client.Client
 	Store *store.Store // has the settings of shows; nil = none has any
+	// Owns reports whether an event is this shop's, where the cluster has other organisers too; nil = all are.
+	Owns func(event string) bool
 
 	events     Recent[listed]
 	single     Recent[*Event]
@@ -35,6 +37,9 @@ type Catalog struct {
 	stocks     Recent[map[string]*Stock]
 	mayPrice   Recent[bool]
 	charts     Recent[*Chart] // by name and hash of the layout
+
+	isAnnounced Recent[bool]
+	thumbnails  Recent[[]byte] // by picture
 }
 
 // Event is an event with the settings of its show, and with what its chart says.
@@ -168,6 +173,7 @@ func (c *Catalog) list(ctx context.Context) (listed, error) {
 	if err != nil {
 		return listed{}, err
 	}
+	events = slices.DeleteFunc(events, func(e *Event) bool { return !c.IsOwn(e.Key()) })
 	slices.SortStableFunc(events, CompareDates)
 	all := listed{
 		coming: events, groups: map[string][]*Event{}, seated: &Recent[*seatedEvents]{}, sorted: &Recent[*Programme]{},

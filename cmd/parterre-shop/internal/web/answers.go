@@ -4,15 +4,11 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 )
 
 // answer stores what a buyer has answered. A form with a mistake comes back as it was typed.
 func (v *visit) answer(page *orderPage) error {
-	if refused := form.Read(v.w, v.r, form.Ordinary); refused != nil { // a large order may need more than form.Public
-		return refused
-	}
 	if !page.IsAsked {
 		return v.backTo(page.Purchase, nil)
 	}

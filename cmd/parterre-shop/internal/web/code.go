@@ -93,9 +93,11 @@ func (v *visit) followCode() error {
 	v.keepCode(c.Kind, c.ID)
 	to := "/"
 	if show := setting.ShowKey(c.Scope); show != c.Scope {
-		to = "/s/" + show
+		if all, err := v.Catalog.Programme(v.r.Context()); err == nil && all.Show(c.Scope) != nil {
+			to = "/s/" + show
+		}
 	} else if c.Scope != setting.All {
-		if e, err := v.Catalog.Event(v.r.Context(), c.Scope); err == nil { // else it is a group
+		if e, err := v.Catalog.Event(v.r.Context(), c.Scope); err == nil { // else it is a group, or a draft
 			to = e.Path()
 		}
 	}

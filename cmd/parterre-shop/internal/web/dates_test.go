@@ -45,7 +45,7 @@ func TestTheFeedHasAllDatesOfAMuseum(t *testing.T) {
 	}
 	defer core.Close()
 	v, answer := newVisit(t)
-	v.Catalog.Core, v.Catalog.Store = core, v.Sale.Store
+	v.Tickets.Catalog.Core, v.Tickets.Catalog.Store = core, v.Sale.Store
 	v.Notify, v.Log = &notify.Notify{Post: v.Post}, slog.New(slog.DiscardHandler)
 	if err := v.sendFeed(); err != nil {
 		t.Fatal(err)

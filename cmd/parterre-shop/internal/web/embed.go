@@ -120,7 +120,7 @@ func (v *visit) sendEmbeddedShow() error {
 // sendEmbeddedMap sends the attributes of a seat map. The form's field names has what the last answer had in it.
 func (v *visit) sendEmbeddedMap(event *catalog.Event) error {
 	page := &eventPage{Event: event, Types: event.Types(false)}
-	percent, err := setting.Share(v.r.Context(), v.Sale.Store, event.Key())
+	percent, err := v.Catalog.Share(v.r.Context(), event)
 	if err != nil || page.Closed() != "" || percent < setting.Everybody { // a silent launch needs the shop's cookie
 		return cmp.Or(err, errNotFound) // the script leads to the shop's page
 	}

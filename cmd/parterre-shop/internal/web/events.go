@@ -71,9 +71,6 @@ func (p *eventPage) Closed() string {
 }
 
 func (v *visit) showEvent(event *catalog.Event) error {
-	if event.IsDraft() {
-		return errNotFound
-	}
 	r, err := v.rightsAt(event)
 	if err != nil {
 		return err
@@ -151,9 +148,6 @@ func (v *visit) sendEvent() error {
 	if err != nil {
 		return err
 	}
-	if !event.IsAnnounced() {
-		return errNotFound
-	}
 	types, err := v.mapTypes(event)
 	if err != nil {
 		return err
@@ -171,7 +165,7 @@ func (v *visit) event() (*catalog.Event, error) {
 	if err != nil || !event.OnSale() || !event.IsLaunching {
 		return event, err
 	}
-	percent, err := setting.Share(v.r.Context(), v.Sale.Store, event.Key()) // a larger share counts at once
+	percent, err := v.Catalog.Share(v.r.Context(), event) // a larger share counts at once
 	if err == nil && percent < setting.Everybody && !setting.Admits(v.visitor(), event.Key(), percent) {
 		event.State = "paused" // in this copy
 	}

@@ -37,12 +37,12 @@ func (v *visit) listingsOf(e *catalog.Event, places *client.Availability) (l lis
 // freshPostponement is how long an event's previous start is cached.
 const freshPostponement = time.Second
 
-// describe describes an event for search engines; nil = it is not for them, such as a draft or the car park.
+// describe describes an event for search engines; nil = it is not for them, such as the car park.
 func (s *Server) describe(
 	ctx context.Context, in *words.Words, e *catalog.Event, places *client.Availability,
 ) (*listing.Event, error) {
 	isExtra, err := s.Catalog.IsExtra(ctx, e)
-	if err != nil || isExtra || !e.IsAnnounced() {
+	if err != nil || isExtra {
 		return nil, err
 	}
 	name := fmt.Sprint(e.Key(), " ", e.StartsAt) // a new date counts at once
@@ -63,7 +63,7 @@ func (v *visit) alsoWent(event string) (found []*catalog.Event, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, key := range v.also.WentTo(v.r.Context(), event) {
+	for _, key := range v.Also.WentTo(v.r.Context(), event) {
 		i := slices.IndexFunc(events, func(e *catalog.Event) bool { return e.Key() == key })
 		if i < 0 || len(found) == most {
 			continue

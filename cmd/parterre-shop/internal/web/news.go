@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
@@ -97,6 +96,7 @@ func (v *visit) showNews() error {
 	if err != nil {
 		return err
 	}
+	v.owns(event)
 	of, err := v.Catalog.Event(v.r.Context(), event)
 	if err != nil {
 		return err
@@ -111,10 +111,6 @@ func (v *visit) showNews() error {
 	}
 	return v.show("news", v.T(title), page)
 }
-
-// oneClickBody is the body of a route that unsubscribes. Browsers send valid forms, so any other whole body comes from
-// a mail program's button. Even the multipart example in RFC 8058 is malformed.
-var oneClickBody = form.Body{Bytes: form.Public.Bytes, Otherwise: url.Values{"List-Unsubscribe": {"One-Click"}}}
 
 // decideNews takes the answer of the page, and that of mail programs with a button for it (RFC 8058).
 func (v *visit) decideNews() error {

@@ -25,24 +25,20 @@ func (s *Server) takeWebhook(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// nodeRoutes are what the seat map and the waiting room's page ask of the core.
-var nodeRoutes = []string{
-	"GET /seatmap.js", "GET /v1/charts/{chart}/layout", "GET /v1/events/{event}/seats",
-	"GET /v1/events/{event}/live", "POST /v1/events/{event}/holds", "GET /v1/events/{event}/holds/{hold}",
-	"PATCH /v1/events/{event}/holds/{hold}", "DELETE /v1/events/{event}/holds/{hold}",
-	"GET /room/{event}", "GET /v1/events/{event}/room", "/v1/events/{event}/room/visitors",
-	"/v1/events/{event}/room/visitors/",
-}
-
 // maxNodeBytes bounds a body that is passed on. Nodes refuse far shorter ones themselves.
 const maxNodeBytes = 1 << 20
 
 // gzipKey finds in the context of a request for a room's page whether the browser accepts gzip.
 type gzipKey struct{}
 
-// routeNodes passes requests on to the nodes.
-func (s *Server) routeNodes(mux *form.Mux) {
-	proxy := s.Nodes.Proxy(func(r *httputil.ProxyRequest) {
+func (v *visit) passToNodes() error {
+	v.proxy.ServeHTTP(v.w, v.r)
+	return nil
+}
+
+// nodeProxy returns the handler that passes requests on to the nodes.
+func (s *Server) nodeProxy() http.Handler {
+	return s.Nodes.Proxy(func(r *httputil.ProxyRequest) {
 		// With this header, nodes ask for a token in every mode of access, and do not take all buyers for one address.
 		r.Out.Header.Add("Via", "1.1 parterre-shop")
 		if address := s.address(r.In); address != "" {
@@ -57,7 +53,4 @@ func (s *Server) routeNodes(mux *form.Mux) {
 		shareImmutable(answer)
 		return s.offerTurn(answer)
 	})
-	for _, route := range nodeRoutes {
-		mux.Handle(route, form.Raw(maxNodeBytes).With(form.Text(form.URLBytes), "*"), form.Send, proxy.ServeHTTP)
-	}
 }

@@ -96,7 +96,11 @@ func (v *visit) purchase() (*sale.Purchase, error) {
 		}
 	}
 	const moment = 600 * time.Millisecond // then the page says that it goes on by itself
-	return v.Sale.Await(v.r.Context(), id, moment)
+	p, err := v.Sale.Await(v.r.Context(), id, moment)
+	if err == nil {
+		v.owns(p.Events()...)
+	}
+	return p, err
 }
 
 func (v *visit) pageOf(o *ticket.Order) *orderPage {

@@ -26,10 +26,11 @@ func newVisit(t *testing.T) (v *visit, answer *httptest.ResponseRecorder) {
 	tickets := &ticket.Maker{Catalog: &catalog.Catalog{Core: core}, Zone: time.UTC}
 	tickets.Sale = &sale.Sale{Store: storetest.Open(t, storetest.Database(t)), Core: core}
 	s := &Server{
-		Sale: tickets.Sale, Catalog: tickets.Catalog, Tickets: tickets, Post: &post.Post{Store: tickets.Sale.Store, Tickets: tickets},
+		Sale: tickets.Sale, Catalog: tickets.Catalog.Public(), Tickets: tickets,
+		Post: &post.Post{Store: tickets.Sale.Store, Tickets: tickets},
 	}
 	answer = httptest.NewRecorder()
-	return &visit{s, tickets.Words("en"), answer, httptest.NewRequest(http.MethodGet, "/", nil)}, answer
+	return s.visit(answer, httptest.NewRequest(http.MethodGet, "/", nil)), answer
 }
 
 // Three standing places cost three times as much as one, also in the cart's line.

@@ -1,21 +1,17 @@
 package web
 
 import (
-	"context"
 	"database/sql"
 	"errors"
 	"net/http"
 	"strconv"
 	"strings"
-	"time"
-
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 )
 
 // sendPicture sends a size of a show's picture. Its address changes with its content, so browsers keep it for ever.
 func (s *Server) sendPicture(w http.ResponseWriter, r *http.Request) {
 	side, _ := strconv.Atoi(strings.TrimSuffix(r.PathValue("file"), ".jpg")) // 0 is no size
-	file, err := s.picture(r.Context(), r.PathValue("picture"), side)
+	file, err := s.Catalog.Picture(r.Context(), r.PathValue("picture"), side)
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
 		http.NotFound(w, r)
@@ -27,14 +23,4 @@ func (s *Server) sendPicture(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")
 		_, _ = w.Write(file) // the buyer has gone
 	}
-}
-
-// picture returns a size of a picture. A thumbnail is kept for an hour, since it has to be made.
-func (s *Server) picture(ctx context.Context, id string, side int) ([]byte, error) {
-	if side != setting.Tiny {
-		return setting.PictureFile(ctx, s.Sale.Store, id, side)
-	}
-	return s.thumbnails.Read(ctx, id, time.Hour, func(ctx context.Context) ([]byte, error) {
-		return setting.Thumbnail(ctx, s.Sale.Store, id)
-	})
 }

@@ -37,10 +37,11 @@ import (
 // Server answers buyers' browsers.
 type Server struct {
 	Sale    *sale.Sale
-	Catalog *catalog.Catalog
+	Catalog catalog.Public
 	Tickets *ticket.Maker
 	Post    *post.Post
 	Notify  *notify.Notify
+	Also    *listing.Also
 	Log     *slog.Logger
 	Name    string // of the shop
 	// Nodes are the core's, to which the seat map's requests are passed on.
@@ -57,149 +58,11 @@ type Server struct {
 	// EmbedIn are the origins of the sites in which buyers may choose places.
 	EmbedIn []string
 
-	seasons    catalog.Recent[*client.SeatMap] // by path
-	feed       catalog.Recent[[]byte]
-	thumbnails catalog.Recent[[]byte]     // by picture
-	postponed  catalog.Recent[*time.Time] // by event and start
-	also       *listing.Also
-	guard      codes.Guard
-}
-
-// routes are the pages, and what their forms ask for. First comes the path of a purchase.
-var routes = map[string]func(*visit) error{
-	"GET /{$}":                (*visit).showHome,
-	"GET /s/{show}":           with((*visit).production, (*visit).showShow),
-	"GET /e/{event}":          with((*visit).event, (*visit).showEvent),
-	"POST /e/{event}":         with((*visit).event, (*visit).start),
-	"GET /o/{link}":           with((*visit).order, (*visit).showOrder),
-	"POST /o/{link}/add":      with((*visit).cart, (*visit).setExtra),
-	"POST /o/{link}/drop":     with((*visit).cart, (*visit).drop),
-	"POST /o/{link}/update":   with((*visit).cart, (*visit).updateCart),
-	"POST /o/{link}/donate":   with((*visit).cart, (*visit).donate),
-	"POST /o/{link}/leave":    with((*visit).cart, (*visit).leave),
-	"POST /o/{link}/checkout": with((*visit).purchase, (*visit).checkOut),
-	"GET /o/{link}/paid":      with((*visit).purchase, (*visit).returnFromPayment),
-	"POST /o/{link}/again":    with((*visit).order, (*visit).again),
-
-	"GET /e/{event}/sale.ics": with((*visit).event, (*visit).sendReminder),
-	"GET /o/{link}/return":    with((*visit).order, (*visit).askAboutReturn),
-	"GET /o/{link}/pass":      with((*visit).order, (*visit).passOn),
-	"POST /o/{link}/address":  with((*visit).order, (*visit).correctAddress),
-	"POST /orders/forget":     (*visit).forgetOrders,
-
-	"GET /embed/s/{show}":        (*visit).sendEmbeddedShow,
-	"POST /embed/e/{event}/map":  with((*visit).event, (*visit).sendEmbeddedMap),
-	"POST /embed/e/{event}/cart": with((*visit).event, (*visit).start),
-
-	"GET /c/{code}":        (*visit).followCode,
-	"POST /e/{event}/code": with((*visit).event, (*visit).typeCode),
-	"POST /o/{link}/code":  with((*visit).cart, (*visit).useCode),
-
-	"GET /v1/events/{event}": (*visit).sendEvent,
-
-	"GET /o/{link}/tickets.pdf":     with((*visit).order, (*visit).sendPDF),
-	"GET /o/{link}/receipt.pdf":     with((*visit).order, (*visit).sendReceipt),
-	"GET /o/{link}/event.ics":       with((*visit).order, (*visit).sendCalendar),
-	"GET /o/{link}/apple/{ticket}":  with((*visit).pass, (*visit).sendApplePass),
-	"GET /o/{link}/google/{ticket}": with((*visit).pass, (*visit).openGoogleWallet),
-
-	"GET /o/{link}/invoices/{number}": with((*visit).purchase, (*visit).sendInvoice),
-	"POST /o/{link}/invoice":          with((*visit).purchase, (*visit).askForInvoice),
-
-	"POST /o/{link}/return":  with((*visit).order, (*visit).giveBack),
-	"POST /o/{link}/answers": with((*visit).order, (*visit).answer),
-	"POST /o/{link}/pass":    with((*visit).order, (*visit).passOn),
-	"POST /o/{link}/renew":   with((*visit).order, (*visit).renew),
-	"GET /o/{link}/{form}":   with((*visit).purchase, (*visit).showOrderAgain),
-	"GET /take/{link}":       (*visit).showTake,
-	"POST /take/{link}":      (*visit).take,
-
-	// The seat map takes a season for an event.
-	"GET /season/{group}/{type}":                          with((*visit).season, (*visit).showSeason),
-	"POST /season/{group}/{type}":                         with((*visit).season, (*visit).startSeason),
-	"GET /season/{group}/{type}/v1/events/{event}":        with((*visit).season, (*visit).sendSeason),
-	"GET /season/{group}/{type}/v1/events/{event}/seats":  with((*visit).season, (*visit).sendSeasonMap),
-	"GET /season/{group}/{type}/v1/events/{event}/live":   with((*visit).season, (*visit).followSeason),
-	"GET /season/{group}/{type}/v1/charts/{chart}/layout": (*visit).findLayout,
-
-	"GET /orders":         (*visit).askForOrders,
-	"POST /orders":        (*visit).sendOrders,
-	"GET /orders/{link}":  (*visit).listOrders,
-	"GET /members":        (*visit).signInMember,
-	"GET /members/back":   (*visit).showMember,
-	"GET /members/{link}": (*visit).showMembership,
-
-	"GET /e/{event}/news":     (*visit).showEventAgain,
-	"POST /e/{event}/news":    (*visit).tellOfSeats,
-	"POST /o/{link}/news":     with((*visit).order, (*visit).tellOfOrder),
-	"POST /room/{event}/news": (*visit).tellOfTurn,
-	"GET /news/{link}":        (*visit).showNews,
-	"POST /news/{link}":       (*visit).decideNews,
-	"GET /letters/{link}":     (*visit).showLetters,
-	"POST /letters/{link}":    (*visit).decideLetters,
-
-	"GET /terms":           (*visit).showLegal,
-	"GET /privacy":         (*visit).showLegal,
-	"GET /imprint":         (*visit).showLegal,
-	"GET /access":          (*visit).showLegal,
-	"GET /directions":      (*visit).showLegal,
-	"GET /language/{lang}": (*visit).setLanguage,
-	"GET /events.json":     (*visit).sendFeed,
-	"GET /sitemap.xml":     (*visit).sendSitemap,
-	"GET /robots.txt":      (*visit).sendRobots,
-}
-
-// with answers a request that needs something to be read first.
-func with[T any](read func(*visit) (T, error), do func(*visit, T) error) func(*visit) error {
-	return func(v *visit) error {
-		needed, err := read(v)
-		if err != nil {
-			return err
-		}
-		return do(v, needed)
-	}
-}
-
-// Handler returns all routes. It refuses forms that other sites' pages send (CSRF).
-func (s *Server) Handler() http.Handler {
-	s.also = &listing.Also{Store: s.Sale.Store, Log: s.Log}
-	mux := s.Routes()
-	return secure(s.admitSites(mux, http.NewCrossOriginProtection().Handler(mux)))
-}
-
-// Routes returns the routes without the checks of Handler.
-func (s *Server) Routes() *form.Mux {
-	mux := &form.Mux{}
-	refuse := func(w http.ResponseWriter, r *http.Request, e *form.Error) { s.visit(w, r).fail(e) }
-	for route, do := range routes {
-		serve := func(w http.ResponseWriter, r *http.Request) {
-			v := s.visit(w, r)
-			if err := do(v); err != nil {
-				v.fail(err)
-			}
-		}
-		switch route {
-		case "POST /news/{link}", "POST /letters/{link}":
-			mux.Handle(route, oneClickBody, refuse, serve)
-		case "GET /o/{link}/return", "GET /o/{link}/pass", "GET /take/{link}", "POST /take/{link}", "GET /language/{lang}":
-			long := form.Public.With(form.Line(form.LongURLBytes), "{link}")
-			long.HasLongURL, long.IsLinked = true, true
-			mux.Handle(route, long, refuse, serve)
-		case "POST /o/{link}/answers":
-			mux.HandleUnread(route, serve)
-		default:
-			linked := form.Public
-			linked.IsLinked = true
-			mux.Handle(route, linked, refuse, serve)
-		}
-	}
-	mux.Handle("POST /webhooks/payment", form.Raw(maxWebhookBytes), form.Send, s.takeWebhook)
-	mux.HandleUnread("/", func(w http.ResponseWriter, r *http.Request) { s.visit(w, r).fail(errNotFound) })
-	mux.HandleUnread("/staff/", func(w http.ResponseWriter, r *http.Request) { s.Staff.ServeHTTP(w, r) })
-	mux.HandleUnread("GET /pictures/{picture}/{file}", s.sendPicture)
-	s.routeStatic(mux)
-	s.routeNodes(mux)
-	return mux
+	seasons   catalog.Recent[*client.SeatMap] // by path
+	feed      catalog.Recent[[]byte]
+	postponed catalog.Recent[*time.Time] // by event and start
+	proxy     http.Handler
+	guard     codes.Guard
 }
 
 // policy allows nothing from elsewhere: neither script nor style in the page, and no frames around it.
@@ -223,10 +86,13 @@ type visit struct {
 	*words.Words
 	w http.ResponseWriter
 	r *http.Request
+	// Catalog has the events that this visitor may see.
+	Catalog catalog.Public
+	scope   Scope
 }
 
 func (s *Server) visit(w http.ResponseWriter, r *http.Request) *visit {
-	return &visit{s, s.Tickets.Words(words.Of(r)), w, r}
+	return &visit{Server: s, Words: s.Tickets.Words(words.Of(r)), w: w, r: r, Catalog: s.Catalog}
 }
 
 var (

@@ -10,30 +10,32 @@ import (
 	"net/http"
 	"path"
 	"time"
-
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 )
 
-// routeStatic serves what is the same for all buyers.
-func (s *Server) routeStatic(mux *form.Mux) {
+// staticRoutes returns the routes of what is the same for all buyers.
+func (s *Server) staticRoutes() (all []Route) {
+	add := func(name string, file []byte) {
+		all = append(all, Route{Anybody, NoEvents, "GET /" + name, linked, plainly(serveFile(name, file))})
+	}
 	entries, _ := fs.ReadDir(staticFiles, "static") // they are part of the program
 	for _, entry := range entries {
 		file, _ := staticFiles.ReadFile("static/" + entry.Name())
-		mux.HandleUnread("GET /"+entry.Name(), serveFile(entry.Name(), s.dress(entry.Name(), file)))
+		add(entry.Name(), s.dress(entry.Name(), file))
 	}
 	if s.Look.Typeface != nil {
-		mux.HandleUnread("GET /typeface.woff2", serveFile("typeface.woff2", s.Look.Typeface))
+		add("typeface.woff2", s.Look.Typeface)
 	}
+	return all
 }
 
 // serveFile returns a handler that sends a file, compressed if the browser allows it.
-func serveFile(name string, file []byte) http.HandlerFunc {
+func serveFile(name string, file []byte) func(*Server, http.ResponseWriter, *http.Request) {
 	packed, tag := pack(file), fmt.Sprintf(`W/"%.8x"`, sha256.Sum256(file))
 	media := mime.TypeByExtension(path.Ext(name))
 	if media == "" {
 		media = http.DetectContentType(file)
 	}
-	return func(w http.ResponseWriter, r *http.Request) {
+	return func(_ *Server, w http.ResponseWriter, r *http.Request) {
 		h, sent := w.Header(), file
 		h.Set("Cache-Control", "public, max-age=300")
 		h.Set("Content-Type", media)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/wallet"
 )
@@ -26,7 +25,7 @@ func (v *visit) pass() (*wallet.Pass, error) {
 		if t.Name != v.r.PathValue("ticket") || t.Code == "" {
 			continue
 		}
-		layout, err := setting.LayoutOf(v.r.Context(), v.Sale.Store, t.Event)
+		layout, err := v.Catalog.Layout(v.r.Context(), t.Of)
 		if err != nil {
 			return nil, err
 		}

@@ -1,0 +1,155 @@
+package web
+
+import (
+	"net/url"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
+)
+
+const (
+	tokenChars = 2048 // of a waiting room's pass, or of its visitor's token
+	printable  = "!-~"
+)
+
+// The bodies and fields of the routes. All other fields are short lines.
+var (
+	// linked is for a page to which other sites link, and for its forms: they keep the page's query.
+	linked = form.Body{Bytes: form.Small.Bytes, IsLinked: true}.
+		With(form.Line(form.LineChars), "q", "month", "page", "from", "instead", "left")
+	// mailForm leaves it to package mailaddr to say what is wrong with an address.
+	mailForm = linked.With(form.Text(1000), "mail")
+	// choiceForm begins a purchase. Its fields are stored, and the pass is sent on in a header.
+	choiceForm = linked.With(form.Word(26, "0-9A-Za-z"), "hold").With(form.Word(tokenChars, printable), "pass").
+			With(form.Line(300), "where").With(form.Line(60_000), "choice")
+	// cartForm has a ticket type for each of up to 1,000 seats.
+	cartForm  = form.Fields(256<<10).With(form.Text(1000), "mail")
+	embedForm = form.Small.With(form.Line(2000), "names")
+	// answersForm has the answers for a large order, and pasted lists of names.
+	answersForm = form.Fields(10<<20).With(form.Text(10_000), "*").With(form.Text(256<<10), "names/*")
+	newsForm    = mailForm.With(form.Line(4096), "device").With(form.Word(tokenChars, printable), "visitor")
+	// ticketList is for an address that names tickets, or leads back to such an address.
+	ticketList = form.Body{Bytes: form.Small.Bytes, IsLinked: true, HasLongURL: true}.
+			With(form.Line(form.LongURLBytes), "{link}", "to").With(form.Line(64), "ticket").With(form.Text(1000), "mail")
+	// oneClick unsubscribes. Browsers send valid forms, so any other whole body comes from a mail program's button. Even
+	// the multipart example in RFC 8058 is malformed.
+	oneClick = form.Body{
+		Bytes: form.Small.Bytes, IsLinked: true, Otherwise: url.Values{"List-Unsubscribe": {"One-Click"}},
+	}
+	signedIn = linked.With(form.Text(form.URLBytes), "code", "error_description")
+	// forNodes leaves the query to the nodes. It may have a token.
+	forNodes = form.Body{Bytes: maxNodeBytes, IsRaw: true, IsLinked: true}.With(form.Line(form.URLBytes), "*")
+)
+
+// AllRoutes returns the lines of all routes but the staff's.
+func (s *Server) AllRoutes() []Route { return slices.Concat(routes, s.staticRoutes()) }
+
+// routes are the pages, and what their forms ask for. First comes the path of a purchase.
+var routes = []Route{
+	{Anybody, Announced, "GET /{$}", linked, (*visit).showHome},
+	{Anybody, Announced, "GET /s/{show}", linked, with((*visit).production, (*visit).showShow)},
+	{Anybody, Announced, "GET /e/{event}", linked, with((*visit).event, (*visit).showEvent)},
+	{Anybody, Announced, "POST /e/{event}", choiceForm, with((*visit).event, (*visit).start)},
+	{ByLink, Own, "GET /o/{link}", linked, with((*visit).order, (*visit).showOrder)},
+	{ByLink, Own, "POST /o/{link}/add", cartForm, with((*visit).cart, (*visit).setExtra)},
+	{ByLink, Own, "POST /o/{link}/drop", cartForm, with((*visit).cart, (*visit).drop)},
+	{ByLink, Own, "POST /o/{link}/update", cartForm, with((*visit).cart, (*visit).updateCart)},
+	{ByLink, Own, "POST /o/{link}/donate", cartForm, with((*visit).cart, (*visit).donate)},
+	{ByLink, Own, "POST /o/{link}/leave", cartForm, with((*visit).cart, (*visit).leave)},
+	{ByLink, Own, "POST /o/{link}/checkout", cartForm, with((*visit).purchase, (*visit).checkOut)},
+	{ByLink, Own, "GET /o/{link}/paid", linked, with((*visit).purchase, (*visit).returnFromPayment)},
+	{ByLink, Own, "POST /o/{link}/again", form.Small, with((*visit).order, (*visit).again)},
+
+	{Anybody, Announced, "GET /e/{event}/sale.ics", linked, with((*visit).event, (*visit).sendReminder)},
+	{ByLink, Own, "GET /o/{link}/return", ticketList, with((*visit).order, (*visit).askAboutReturn)},
+	{ByLink, Own, "GET /o/{link}/pass", ticketList, with((*visit).order, (*visit).passOn)},
+	{ByLink, Own, "POST /o/{link}/address", mailForm, with((*visit).order, (*visit).correctAddress)},
+	{Anybody, NoEvents, "POST /orders/forget", form.Small, (*visit).forgetOrders},
+
+	{Anybody, Announced, "GET /embed/s/{show}", linked, (*visit).sendEmbeddedShow},
+	{Anybody, Announced, "POST /embed/e/{event}/map", embedForm, with((*visit).event, (*visit).sendEmbeddedMap)},
+	{Anybody, Announced, "POST /embed/e/{event}/cart", choiceForm, with((*visit).event, (*visit).start)},
+
+	{Anybody, Announced, "GET /c/{code}", linked, (*visit).followCode},
+	{Anybody, Announced, "POST /e/{event}/code", form.Small, with((*visit).event, (*visit).typeCode)},
+	{ByLink, Own, "POST /o/{link}/code", cartForm, with((*visit).cart, (*visit).useCode)},
+
+	{Anybody, Announced, "GET /v1/events/{event}", linked, (*visit).sendEvent},
+
+	{ByLink, Own, "GET /o/{link}/tickets.pdf", linked, with((*visit).order, (*visit).sendPDF)},
+	{ByLink, Own, "GET /o/{link}/receipt.pdf", linked, with((*visit).order, (*visit).sendReceipt)},
+	{ByLink, Own, "GET /o/{link}/event.ics", linked, with((*visit).order, (*visit).sendCalendar)},
+	{ByLink, Own, "GET /o/{link}/apple/{ticket}", linked, with((*visit).pass, (*visit).sendApplePass)},
+	{ByLink, Own, "GET /o/{link}/google/{ticket}", linked, with((*visit).pass, (*visit).openGoogleWallet)},
+
+	{ByLink, Own, "GET /o/{link}/invoices/{number}", linked, with((*visit).purchase, (*visit).sendInvoice)},
+	{ByLink, Own, "POST /o/{link}/invoice", form.Small, with((*visit).purchase, (*visit).askForInvoice)},
+
+	{ByLink, Own, "POST /o/{link}/return", ticketList, with((*visit).order, (*visit).giveBack)},
+	{ByLink, Own, "POST /o/{link}/answers", answersForm, with((*visit).order, (*visit).answer)},
+	{ByLink, Own, "POST /o/{link}/pass", ticketList, with((*visit).order, (*visit).passOn)},
+	{ByLink, Own, "POST /o/{link}/renew", form.Small, with((*visit).order, (*visit).renew)},
+	{ByLink, Own, "GET /o/{link}/{form}", linked, with((*visit).purchase, (*visit).showOrderAgain)},
+	{ByLink, Own, "GET /take/{link}", ticketList, (*visit).showTake},
+	{ByLink, Own, "POST /take/{link}", ticketList, (*visit).take},
+
+	// The seat map takes a season for an event.
+	{Anybody, Announced, "GET /season/{group}/{type}", linked, with((*visit).season, (*visit).showSeason)},
+	{Anybody, Announced, "POST /season/{group}/{type}", choiceForm, with((*visit).season, (*visit).startSeason)},
+	{
+		Anybody, Announced, "GET /season/{group}/{type}/v1/events/{season}", linked,
+		with((*visit).season, (*visit).sendSeason),
+	},
+	{
+		Anybody, Announced, "GET /season/{group}/{type}/v1/events/{season}/seats", linked,
+		with((*visit).season, (*visit).sendSeasonMap),
+	},
+	{
+		Anybody, Announced, "GET /season/{group}/{type}/v1/events/{season}/live", linked,
+		with((*visit).season, (*visit).followSeason),
+	},
+	{Anybody, NoEvents, "GET /season/{group}/{type}/v1/charts/{chart}/layout", linked, (*visit).findLayout},
+
+	{Anybody, Own, "GET /orders", linked, (*visit).askForOrders},
+	{Anybody, NoEvents, "POST /orders", mailForm, (*visit).sendOrders},
+	{ByLink, Own, "GET /orders/{link}", linked, (*visit).listOrders},
+	{Anybody, NoEvents, "GET /members", linked, (*visit).signInMember},
+	{Anybody, NoEvents, "GET /members/back", signedIn, (*visit).showMember},
+	{ByLink, NoEvents, "GET /members/{link}", linked, (*visit).showMembership},
+
+	{Anybody, Announced, "GET /e/{event}/news", linked, (*visit).showEventAgain},
+	{Anybody, Announced, "POST /e/{event}/news", newsForm, (*visit).tellOfSeats},
+	{ByLink, Own, "POST /o/{link}/news", newsForm, with((*visit).order, (*visit).tellOfOrder)},
+	{Anybody, Rooms, "POST /room/{event}/news", newsForm, (*visit).tellOfTurn},
+	{ByLink, Own, "GET /news/{link}", linked, (*visit).showNews},
+	{ByLink, Own, "POST /news/{link}", oneClick, (*visit).decideNews},
+	{ByLink, NoEvents, "GET /letters/{link}", linked, (*visit).showLetters},
+	{ByLink, NoEvents, "POST /letters/{link}", oneClick, (*visit).decideLetters},
+
+	{Anybody, NoEvents, "GET /terms", linked, (*visit).showLegal},
+	{Anybody, NoEvents, "GET /privacy", linked, (*visit).showLegal},
+	{Anybody, NoEvents, "GET /imprint", linked, (*visit).showLegal},
+	{Anybody, NoEvents, "GET /access", linked, (*visit).showLegal},
+	{Anybody, NoEvents, "GET /directions", linked, (*visit).showLegal},
+	{Anybody, NoEvents, "GET /language/{lang}", ticketList, (*visit).setLanguage},
+	{Anybody, Announced, "GET /events.json", linked, (*visit).sendFeed},
+	{Anybody, Announced, "GET /sitemap.xml", linked, (*visit).sendSitemap},
+	{Anybody, NoEvents, "GET /robots.txt", linked, (*visit).sendRobots},
+
+	{Anybody, NoEvents, "GET /pictures/{picture}/{file}", linked, plainly((*Server).sendPicture)},
+	{Provider, NoEvents, "POST /webhooks/payment", form.Raw(maxWebhookBytes), plainly((*Server).takeWebhook)},
+
+	// The seat map and the waiting room's page ask these of the core. A buyer token opens only its own event's chart.
+	{ByNodes, NoEvents, "GET /seatmap.js", forNodes, (*visit).passToNodes},
+	{ByNodes, NoEvents, "GET /v1/charts/{chart}/layout", forNodes, (*visit).passToNodes},
+	{ByNodes, Announced, "GET /v1/events/{event}/seats", forNodes, (*visit).passToNodes},
+	{ByNodes, Announced, "GET /v1/events/{event}/live", forNodes, (*visit).passToNodes},
+	{ByNodes, Announced, "POST /v1/events/{event}/holds", forNodes, (*visit).passToNodes},
+	{ByNodes, Announced, "GET /v1/events/{event}/holds/{hold}", forNodes, (*visit).passToNodes},
+	{ByNodes, Announced, "PATCH /v1/events/{event}/holds/{hold}", forNodes, (*visit).passToNodes},
+	{ByNodes, Announced, "DELETE /v1/events/{event}/holds/{hold}", forNodes, (*visit).passToNodes},
+	{ByNodes, Rooms, "GET /room/{event}", forNodes, (*visit).passToNodes},
+	{ByNodes, Rooms, "GET /v1/events/{event}/room", forNodes, (*visit).passToNodes},
+	{ByNodes, Rooms, "/v1/events/{event}/room/visitors", forNodes, (*visit).passToNodes},
+	{ByNodes, Rooms, "/v1/events/{event}/room/visitors/", forNodes, (*visit).passToNodes},
+}
