@@ -309,8 +309,14 @@ func (w *walk) tryBuyers(route web.Route) {
 		w.Errorf("%s: the test does not know the users %q", route.Pattern, route.Who)
 	}
 	if hidden := strings.NewReplacer("{event}", secretEvent, "{show}", secretEvent).Replace(pattern); hidden != pattern {
-		if route.Scope != web.Rooms || method == "GET" { // the draft has no room
-			w.send(nobody, method, fillWildcards(hidden, w.valid)[0], whole, http.StatusNotFound)
+		switch path := fillWildcards(hidden, w.valid)[0]; {
+		case route.Scope == web.NoEvents: // it leads on without a look at the event
+			w.send(nobody, method, path, whole, http.StatusSeeOther)
+		case route.Scope != web.Rooms:
+			w.send(nobody, method, strings.Replace(path, secretEvent, "no%20key", 1), whole, http.StatusNotFound)
+			fallthrough
+		case method == "GET": // the draft has no room
+			w.send(nobody, method, path, whole, http.StatusNotFound)
 		}
 	}
 }

@@ -47,9 +47,9 @@ func (c *Catalog) IsOwn(event string) bool { return c.Owns == nil || c.Owns(even
 
 var errHidden = &client.Problem{Code: client.CodeUnknownEvent}
 
-// hide returns errHidden for an event that the shop's key is not for, and any other error as it is.
+// hide returns errHidden for an event that the shop's key is not for, or whose key is malformed. Other errors stay.
 func hide(err error) error {
-	if client.CodeOf(err) == client.CodeNotAllowed {
+	if code := client.CodeOf(err); code == client.CodeNotAllowed || code == client.CodeInvalid {
 		return errHidden
 	}
 	return err

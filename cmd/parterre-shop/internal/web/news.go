@@ -6,9 +6,9 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"net/url"
 	"strings"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
@@ -17,7 +17,7 @@ import (
 // On these pages people subscribe to notices, and unsubscribe.
 
 // showEventAgain redirects to the event's page. A change of language can lead to an address that takes only forms.
-func (v *visit) showEventAgain(e *catalog.Event) error { return v.goTo(e.Path()) }
+func (v *visit) showEventAgain() error { return v.goTo("/e/" + url.PathEscape(v.r.PathValue("event"))) }
 
 // tellOfSeats subscribes a visitor to notices of free places at an event.
 func (v *visit) tellOfSeats() error {

@@ -117,7 +117,7 @@ var routes = []Route{
 	{Anybody, NoEvents, "GET /members/back", signedIn, (*visit).showMember},
 	{ByLink, NoEvents, "GET /members/{link}", linked, (*visit).showMembership},
 
-	{Anybody, Announced, "GET /e/{event}/news", linked, with((*visit).event, (*visit).showEventAgain)},
+	{Anybody, NoEvents, "GET /e/{event}/news", linked, (*visit).showEventAgain},
 	{Anybody, Announced, "POST /e/{event}/news", newsForm, (*visit).tellOfSeats},
 	{ByLink, Own, "POST /o/{link}/news", newsForm, with((*visit).order, (*visit).tellOfOrder)},
 	{Anybody, Rooms, "POST /room/{event}/news", newsForm, (*visit).tellOfTurn},
