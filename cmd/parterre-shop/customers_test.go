@@ -86,7 +86,9 @@ func TestLettersAndTheirReaders(t *testing.T) {
 	o.sees("Wants no letters since")
 
 	lena := s.signIn(t, "/staff/orders", s.keyFor(t, "lena", []string{"league:*"}, "box_office"))
-	lena.find("anna@buyer.test").sees("not yours: 1 order.")
+	if page := lena.find("anna@buyer.test").sees("Nothing was found").page; strings.Contains(page, "1 order") {
+		t.Errorf("a key for other events learns of the order: %s", page)
+	}
 	s.eraseAnna(t)
 }
 

@@ -28,8 +28,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
@@ -203,7 +203,7 @@ func (c *config) tickets(db *store.Store, texts words.Texts) *ticket.Maker {
 		Catalog: &catalog.Catalog{Core: c.core, Store: db}, URL: strings.TrimRight(c.url, "/"), Zone: c.zone, Texts: texts,
 		Fonts: c.fonts, Shop: c.name, Colour: c.look.Colour, Returns: c.returns,
 	}
-	m.Catalog.Owns = func(event string) bool { return reports.Matches(c.events, event) }
+	m.Catalog.Owns = scope.Names(c.events).Has
 	m.Sale = &sale.Sale{
 		Store: db, Core: c.core, Pay: c.provider, Former: c.former, Log: c.log, Grace: grace, Look: look,
 		Zone: c.zone, NameLine: m.NameLine,

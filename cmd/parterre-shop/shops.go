@@ -19,7 +19,7 @@ import (
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/cli/settingsfile"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/guard"
@@ -40,7 +40,7 @@ type shops struct {
 // openShop is what tells a shop from others, and its pages.
 type openShop struct {
 	host, keys string // keys is the name of its key file's first key
-	events     []string
+	events     scope.Names
 
 	answering sync.RWMutex // is read-locked by each request
 	pages     http.Handler // nil = it does not serve
@@ -224,11 +224,9 @@ func (o *openShop) compare(other *openShop) error {
 	case o.keys == other.keys:
 		return fmt.Errorf("keys: the shop at %s has the same", other.host)
 	}
-	for _, events := range o.events {
-		for _, theirs := range other.events {
-			if reports.Matches([]string{events}, theirs) || reports.Matches([]string{theirs}, events) {
-				return fmt.Errorf("%s: the shop at %s sells %s, too", cli.KeyVariable, other.host, theirs)
-			}
+	for _, theirs := range other.events {
+		if o.events.Overlaps(scope.Names{theirs}) {
+			return fmt.Errorf("%s: the shop at %s sells %s, too", cli.KeyVariable, other.host, theirs)
 		}
 	}
 	return nil

@@ -170,6 +170,7 @@ func TestOrganisersSeeNothingOfEachOther(t *testing.T) {
 	})
 	t.Run("files", func(t *testing.T) { refusesFiles(t, o.city.shop) })
 	t.Run("staff", func(t *testing.T) { o.trySignIn(t) })
+	t.Run("the day's work", o.doTheDaysWork)
 	t.Run("a mistake closes one shop only", func(t *testing.T) {
 		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, o.city.shop, nil)
 		if err != nil {

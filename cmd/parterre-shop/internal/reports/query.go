@@ -96,18 +96,7 @@ type Query struct {
 // single reports whether it is about one event.
 func (q *Query) single() bool { return q.Events != "" && !strings.HasSuffix(q.Events, "*") }
 
-// Matches reports whether an event matches one of the patterns. Without patterns all events match.
-func Matches(patterns []string, event string) bool {
-	for _, pattern := range patterns {
-		prefix, isOpen := strings.CutSuffix(pattern, "*")
-		if event == pattern || isOpen && strings.HasPrefix(event, prefix) {
-			return true
-		}
-	}
-	return len(patterns) == 0
-}
-
-// Condition returns SQL that does what Matches does, for a column. Its parameters come after args.
+// Condition returns SQL that selects the wanted and allowed events in a column. Its parameters come after args.
 func (q *Query) Condition(column string, args []any) (string, []any) {
 	wanted := [][]string{q.Allowed}
 	if q.Events != "" {

@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/sync/singleflight"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
@@ -34,7 +34,7 @@ type Sessions struct {
 	Provider *signin.Provider
 	// Events are this shop's events, if the cluster has other organisers too; empty = all. A user who may see other
 	// events cannot sign in.
-	Events []string
+	Events scope.Names
 
 	renewing singleflight.Group // by session
 }
@@ -103,15 +103,11 @@ func (s *Sessions) identify(ctx context.Context, core *client.Client) (*client.K
 	return me, s.admit(me)
 }
 
-// admit refuses a key that could see another organiser's events or change its halls. That includes all staff of other
-// organisers.
+// admit refuses a key that could see another organiser's events or halls. That includes all staff of other organisers.
+// Only planners have pages that name a hall, so other keys need no charts.
 func (s *Sessions) admit(me *client.Key) error {
-	if len(s.Events) == 0 {
-		return nil
-	}
-	isForeign := func(events string) bool { return !reports.Matches(s.Events, events) }
-	isPlanner := slices.Contains(me.Roles, "planner")
-	if len(me.Events) == 0 || slices.ContainsFunc(me.Events, isForeign) || isPlanner && len(me.Charts) == 0 {
+	seesAllHalls := slices.Contains(me.Roles, "planner") && scope.Names(me.Charts).IsAll()
+	if !s.Events.IsAll() && (!s.Events.Covers(me.Events) || seesAllHalls) {
 		return &ForeignKeyError{me.Key}
 	}
 	return nil

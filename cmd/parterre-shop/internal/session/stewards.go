@@ -10,7 +10,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -110,7 +110,7 @@ func (s *Sessions) steward(ctx context.Context, id string) (*User, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !slices.Contains(manager.Roles, gate) || !reports.Matches(manager.Events, phone.Event) {
+	if !slices.Contains(manager.Roles, gate) || !scope.Names(manager.Events).Has(phone.Event) {
 		return nil, ErrNobody
 	}
 	rights := client.KeySettings{Roles: []string{gate}, Events: []string{phone.Event}}

@@ -65,15 +65,6 @@ func (v *Visit) keyCommand() (string, error) {
 	return catalog.MakeKey, nil
 }
 
-// mayHave reports whether the user may see and make the codes of a scope.
-func (v *Visit) mayHave(scope string) bool {
-	if scope == setting.All {
-		all, err := v.seesAll(v.R.Context())
-		return err == nil && all
-	}
-	return v.mayName(setting.ShowKey(scope))
-}
-
 // readCodesPage reads the form's choices for an event, or for all coming events if e is nil.
 func (v *Visit) readCodesPage(e *catalog.Event) (p *codesPage, err error) {
 	p = &codesPage{ID: rand.Text(), names: map[string]string{setting.All: v.T("All events")}}
@@ -89,9 +80,6 @@ func (v *Visit) readCodesPage(e *catalog.Event) (p *codesPage, err error) {
 	}
 	var currencies []string
 	for _, of := range events {
-		if !v.isFor(of.Key()) {
-			continue
-		}
 		v.offerScopes(p, of, e != nil)
 		for _, key := range of.Types(true, catalog.HiddenTypes) {
 			if catalog.IsHidden(key) || catalog.IsForMembers(key) {
@@ -134,7 +122,7 @@ func (v *Visit) offerScopes(p *codesPage, e *catalog.Event, isOwnPage bool) {
 }
 
 func (v *Visit) offerScope(p *codesPage, scope, name string) {
-	if !slices.ContainsFunc(p.Scopes, func(o option) bool { return o.Value == scope }) && v.mayHave(scope) {
+	if !slices.ContainsFunc(p.Scopes, func(o option) bool { return o.Value == scope }) && v.covers(scope) {
 		p.Scopes, p.names[scope] = append(p.Scopes, option{scope, name}), name
 	}
 }
@@ -147,10 +135,8 @@ func (v *Visit) showCodes(e *catalog.Event) error {
 	if p.Batches, err = codes.Batches(v.R.Context(), v.store()); err != nil {
 		return err
 	}
-	seesAll := v.mayHave(setting.All)
 	p.Batches = slices.DeleteFunc(p.Batches, func(b *codes.Batch) bool {
-		isHidden := b.Scope == setting.All && !seesAll || b.Scope != setting.All && !v.mayHave(b.Scope)
-		return isHidden || e != nil && !b.Covers(e.Key(), &e.Show, e.Currency)
+		return !v.covers(b.Scope) || e != nil && !b.Covers(e.Key(), &e.Show, e.Currency)
 	})
 	return v.Show("codes", "Codes", p)
 }
@@ -269,7 +255,7 @@ func (v *Visit) readPeriod(c *codes.Code) error {
 // readBatch returns one of the codes that the path names.
 func (v *Visit) readBatch() (*codes.Code, error) {
 	c, err := codes.FirstOf(v.R.Context(), v.store(), v.R.PathValue("batch"))
-	if err == nil && (c == nil || c.Kind != codes.Plain || !v.mayHave(c.Scope)) {
+	if err == nil && (c == nil || c.Kind != codes.Plain || !v.covers(c.Scope)) {
 		err = &refusal{http.StatusNotFound, "There is no such code."}
 	}
 	return c, err

@@ -262,7 +262,7 @@ func (v *Visit) copyShow(model *catalog.Event) error {
 		key = group + ":" + key
 	}
 	settings.Name = &name
-	if key, err = v.putAs(key, &settings); err != nil {
+	if key, err = v.putAs(v.newKey(key), &settings); err != nil {
 		return err
 	}
 	made, err := setting.ReadShow(v.R.Context(), v.store(), key)

@@ -7,6 +7,9 @@
 // declares a role, a [Scope] and the largest body, and a handler gets only requests that meet them. prices.go is an
 // example. Pages work without script; what script there is adds to them.
 //
+// A handler reads events from [Visit.Catalog], which has only those of the user's key, and asks the cluster in the
+// user's name. TestPagesDoNotReadWithTheShopsKey lists the exceptions.
+//
 // A handler refuses a form with invalid or invalidAt. The form's page is then made again, with all that was typed and
 // the reason beside its field. Before it does harm, a handler asks with [Visit.ask].
 //

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"net/http"
 	"net/http/httputil"
+	"slices"
 	"strings"
 
 	"github.com/parterre/parterre/actors/chart"
@@ -59,10 +60,17 @@ func (v *Visit) KeptFor(allotment string) string {
 	return allotment
 }
 
-// answerMap forwards the requests of the map's script to a node, in the user's name. The allotment is in the path,
-// since the script does not know of it.
+// answerMap forwards the requests of the map's script to a node, in the user's name: only the script's own paths, for
+// the event in the address. The allotment is in the path, since the script does not know of it.
 func (v *Visit) answerMap() error {
-	path := v.R.PathValue("path")
+	e, err := v.Core.Event(v.R.Context(), v.R.PathValue("event"), client.Strong())
+	if err != nil {
+		return err
+	}
+	path, event := v.R.PathValue("path"), "events/"+e.Event
+	if !slices.Contains([]string{event, event + "/seats", event + "/live", "charts/" + e.Chart + "/layout"}, path) {
+		return &refusal{http.StatusNotFound, "Check the address."}
+	}
 	v.Nodes.Proxy(func(r *httputil.ProxyRequest) {
 		r.Out.URL.Path, r.Out.URL.RawPath = "/v1/"+path, ""
 		if strings.HasSuffix(path, "/seats") || strings.HasSuffix(path, "/live") {

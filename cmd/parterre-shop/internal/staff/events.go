@@ -16,7 +16,7 @@ func (v *Visit) readEvent() (*catalog.Event, error) {
 
 // events returns all events that the user may see, in the order of their keys.
 func (v *Visit) events() ([]*catalog.Event, error) {
-	return v.Catalog.All(v.R.Context(), v.Core)
+	return v.Catalog.All(v.R.Context())
 }
 
 // comingEvents works like events, but leaves out the past events unless they are asked for.
@@ -24,7 +24,7 @@ func (v *Visit) comingEvents(withPast bool) ([]*catalog.Event, error) {
 	if withPast {
 		return v.events()
 	}
-	return v.Catalog.NotPast(v.R.Context(), v.Core)
+	return v.Catalog.NotPast(v.R.Context())
 }
 
 // eventPath returns the path of a page about the request's event.

@@ -28,7 +28,7 @@ func (v *Visit) hall(event string, drawing *chart.Document) (name string, err er
 		if name = v.R.FormValue("chart"); name == "" {
 			return "", invalidAt("chart", "The event needs a hall: choose one, or say how many rows it has.")
 		}
-		return name, nil
+		return name, v.checkChart(name)
 	}
 	if called := chart.Tidy(v.text("hall")); called != "" {
 		drawing.Name = called
@@ -41,7 +41,10 @@ func (v *Visit) hall(event string, drawing *chart.Document) (name string, err er
 
 // putChart stores a chart. Charts never change: a different chart with the same name gets a name of its own.
 func (v *Visit) putChart(name string, drawing *chart.Document) (string, error) {
-	text := drawing.Canonical()
+	name, text := v.Catalog.Charts.New(name), drawing.Canonical()
+	if err := v.checkChart(name); err != nil {
+		return "", err
+	}
 	_, err := v.Core.PutChart(v.R.Context(), name, text)
 	if client.CodeOf(err) == client.CodeChartExists {
 		name += "-" + shortHash(text)

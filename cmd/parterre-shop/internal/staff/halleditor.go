@@ -21,6 +21,9 @@ func (v *Visit) hallChoices() (halls []catalog.Part, err error) {
 	}
 	uses := map[string]int{}
 	for _, c := range charts.Charts {
+		if !v.Catalog.Charts.Has(c.Chart) {
+			continue
+		}
 		hall, err := v.namedHall(c.Chart)
 		if err != nil {
 			return nil, err

@@ -39,7 +39,9 @@ func (v *Visit) readWish(e *catalog.Event) (w *hallWish, err error) {
 		if w.chart, w.field = v.text("chart"), "chart"; w.chart == "" || w.chart == e.Event.Chart {
 			return nil, invalidAt("chart", "Choose another hall than the one that the event has.")
 		}
-		w.to, err = v.drawingOf(w.chart)
+		if err = v.checkChart(w.chart); err == nil {
+			w.to, err = v.drawingOf(w.chart)
+		}
 		return w, err
 	}
 	if w.to, err = chart.Parse(w.from.Canonical()); err != nil {

@@ -47,8 +47,7 @@ func (v *Visit) isForLater() bool { return v.R.FormValue("later") != "" }
 func (v *Visit) laterDates(e *catalog.Event) ([]*catalog.Event, error) {
 	all, err := v.events()
 	return slices.DeleteFunc(datesOf(e, all), func(date *catalog.Event) bool {
-		return date.Key() == e.Key() || date.IsCancelled() || !v.isFor(date.Key()) || date.StartsAt == nil ||
-			catalog.CompareDates(date, e) < 0
+		return date.Key() == e.Key() || date.IsCancelled() || date.StartsAt == nil || catalog.CompareDates(date, e) < 0
 	}), err
 }
 

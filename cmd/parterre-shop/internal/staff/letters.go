@@ -38,7 +38,7 @@ func (v *Visit) showLetter(p *lettersPage) (err error) {
 	if err != nil {
 		return err
 	}
-	isHidden := func(s letters.Sent) bool { return s.Who != v.Me.Key && !v.mayName(s.Event) }
+	isHidden := func(s letters.Sent) bool { return s.Who != v.Me.Key && !v.covers(s.Event) }
 	p.Sent = slices.DeleteFunc(sent, isHidden)
 	for i := range p.Sent {
 		if at := slices.IndexFunc(p.Events, func(e *catalog.Event) bool { return e.Key() == p.Sent[i].Event }); at >= 0 {

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 )
 
 const moneyPath = "/staff/money"
@@ -215,7 +216,7 @@ func (v *Visit) moneyBadge() string {
 			waiting += count
 		}
 	}
-	if waiting == 0 || v.checkShop() != nil {
+	if waiting == 0 || !v.covers(setting.All) {
 		return ""
 	}
 	return " (" + strconv.FormatInt(waiting, 10) + ")"

@@ -201,7 +201,16 @@ func (v *Visit) putEvent(settings *client.Settings, group string) (string, error
 	if group != "" {
 		name = keyOf(group) + ":" + name
 	}
-	return v.putAs(name, settings)
+	return v.putAs(v.newKey(name), settings)
+}
+
+// newKey returns a name with the beginning that the user's key demands. It never chooses between several beginnings,
+// and never replaces the name's group.
+func (v *Visit) newKey(name string) string {
+	if key := v.Catalog.Events.New(name); len(v.Catalog.Events) == 1 && strings.Count(key, ":") <= 1 {
+		return key
+	}
+	return name
 }
 
 // putAs makes an event under a key that begins with a name.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
@@ -53,7 +54,8 @@ func (v *Visit) search() error {
 	if err != nil {
 		return err
 	}
-	p.Others, p.IsCut = others, len(ids) == sale.MostFound
+	// The limit counts the orders of other events, too, and a key for some events must not learn of them.
+	p.Others, p.IsCut = others, len(ids) == sale.MostFound || !v.covers(setting.All)
 	for _, o := range found {
 		who, err := v.Sale.Buyer(v.R.Context(), o.ID)
 		if err != nil {
@@ -83,7 +85,7 @@ func (v *Visit) find(text, event string) (ids []string, err error) {
 	return v.Sale.Search(v.R.Context(), text)
 }
 
-// orders reads the orders that the user may see, and counts the others.
+// orders reads the orders that the user may see. It counts the others only for a user with all events of the shop.
 func (v *Visit) orders(ids []string) (found []*ticket.Order, others int64, err error) {
 	for _, id := range ids {
 		o, err := v.order(id)
@@ -95,6 +97,9 @@ func (v *Visit) orders(ids []string) (found []*ticket.Order, others int64, err e
 			return nil, 0, err
 		}
 		found = append(found, o)
+	}
+	if !v.covers(setting.All) {
+		others = 0
 	}
 	return found, others, nil
 }
@@ -114,7 +119,7 @@ func (v *Visit) order(id string) (*ticket.Order, error) {
 		return nil, &refusal{http.StatusNotFound, "The event of this order was deleted."}
 	case err != nil:
 		return nil, err
-	case !v.isForAll(o.Purchase.Events()):
+	case !v.Catalog.Events.Covers(o.Purchase.Events()):
 		return nil, errNoOrder
 	}
 	o.Tickets = append(o.Tickets, o.Donations...) // staff can refund them

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/httpapi/client"
@@ -25,11 +24,6 @@ type paperPage struct {
 
 // vatField is the rate of a category.
 type vatField struct{ Field, Name, Percent string }
-
-func (v *Visit) mayName(scope string) bool {
-	scope = setting.ShowKey(scope)
-	return reports.Matches(v.Me.Events, scope) || reports.Matches(v.Me.Events, scope+":") // as a group
-}
 
 func (v *Visit) showPaper() (err error) {
 	scope := v.R.FormValue(choiceField)
@@ -74,7 +68,7 @@ func (v *Visit) findScopes(page *paperPage) (categories []catalog.Part, err erro
 		}
 	}
 	slices.Sort(page.Scopes)
-	page.Scopes = slices.DeleteFunc(slices.Compact(page.Scopes), func(scope string) bool { return !v.mayName(scope) })
+	page.Scopes = slices.DeleteFunc(slices.Compact(page.Scopes), func(scope string) bool { return !v.covers(scope) })
 	return categories, nil
 }
 

@@ -3,7 +3,6 @@ package staff
 import (
 	"cmp"
 	"crypto/rand"
-	"net/http"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -97,8 +96,8 @@ func (v *Visit) changeQuestions(p *questionsPage) (err error) {
 }
 
 func (v *Visit) saveQuestions(p *questionsPage, scope, column string) error {
-	if scope != p.Key() && !v.mayName(setting.ShowKey(scope)) {
-		return &refusal{http.StatusForbidden, "Your key is for other events."}
+	if scope != p.Key() && !v.covers(scope) {
+		return errOtherEvents
 	}
 	if err := (setting.Show{Questions: column}).Save(v.store(), scope, setting.QuestionsColumn); err != nil {
 		return err

@@ -17,7 +17,7 @@ type renewalPage struct {
 }
 
 func (v *Visit) showRenewal() error {
-	next, err := v.seasons()
+	next, err := v.Catalog.Seasons(v.R.Context())
 	if err != nil {
 		return err
 	}
@@ -29,15 +29,6 @@ func (v *Visit) showRenewal() error {
 		groups[i] = setting.Group(event)
 	}
 	return v.Show("renewal", "Renew season tickets", &renewalPage{slices.Compact(groups), next})
-}
-
-// seasons returns the seasons on sale that the user may see.
-func (v *Visit) seasons() ([]*season.Season, error) {
-	events, err := v.Catalog.OnSale(v.R.Context())
-	isHidden := func(s *season.Season) bool {
-		return slices.ContainsFunc(s.Keys(), func(key string) bool { return !v.isFor(key) })
-	}
-	return slices.DeleteFunc(season.Find(events), isHidden), err
 }
 
 // seasonTickets returns the values that a column has in valid season tickets, in order.
@@ -58,7 +49,7 @@ func (v *Visit) keepSeats() error {
 	if err != nil {
 		return err
 	}
-	all, err := v.seasons()
+	all, err := v.Catalog.Seasons(v.R.Context())
 	if err != nil {
 		return err
 	}

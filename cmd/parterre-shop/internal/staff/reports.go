@@ -223,20 +223,3 @@ func compareMoney(ctx context.Context, v *Visit, q *reports.Query) (*reports.Tab
 	c := &reports.Comparison{Books: v.books(), Sale: v.Sale, Patience: comparePatience}
 	return c.Since(ctx, q.From)
 }
-
-// seesAll reports whether the user may see all events that the shop sells.
-func (v *Visit) seesAll(ctx context.Context) (bool, error) {
-	if len(v.Me.Events) == 0 {
-		return true, nil
-	}
-	shop, err := v.Cluster.Me(ctx)
-	if err != nil || len(shop.Events) == 0 {
-		return false, err
-	}
-	for _, events := range shop.Events {
-		if !reports.Matches(v.Me.Events, events) {
-			return false, nil
-		}
-	}
-	return true, nil
-}

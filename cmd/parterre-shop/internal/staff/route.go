@@ -113,7 +113,7 @@ func (v *Visit) open() error {
 	if refused := form.Read(v.W, v.R, v.route.Body); refused != nil {
 		return refused
 	}
-	if v.route.Scope == OfChoice && !v.mayName(v.R.FormValue(choiceField)) {
+	if v.route.Scope == OfChoice && !v.covers(v.R.FormValue(choiceField)) {
 		return errOtherEvents
 	}
 	if v.isGoingBack() {

@@ -1,6 +1,14 @@
 package staff
 
-import "testing"
+import (
+	"io/fs"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
 
 func TestEveryRouteDeclaresRoleScopeAndBody(t *testing.T) {
 	for _, route := range AllRoutes() {
@@ -19,5 +27,33 @@ func TestEveryRouteDeclaresRoleScopeAndBody(t *testing.T) {
 		if route.validate() == nil {
 			t.Errorf("a route with %s is accepted", name)
 		}
+	}
+}
+
+// The shop's key is for more than the user's. A page that needs it says here why that tells the user nothing.
+func TestPagesDoNotReadWithTheShopsKey(t *testing.T) {
+	allowed := []string{
+		"scope.Cut(r.Context(), s.Catalog,",        // it makes the user's catalogue
+		"s.Catalog.Event(r.Context(), code.Event)", // a steward's code names the event
+		"v.Cluster.Me(",                           // only the roles of the shop's key are used
+		"v.Cluster.Chart(ctx, e.Event.Chart)",     // of an event that the user has read
+		"v.Cluster.AllHolds(v.R.Context(), date.", // only counted, at a date of the user
+	}
+	shopsKey := regexp.MustCompile(`\.(Cluster|(Server|Tickets|Sale|Notify)\.(Catalog|Core))\b|\bs\.Catalog\b`)
+	err := fs.WalkDir(os.DirFS("."), ".", func(file string, _ fs.DirEntry, err error) error {
+		if kind := path.Ext(file); err != nil || kind != ".go" && kind != ".html" || strings.HasSuffix(file, "_test.go") {
+			return err
+		}
+		source, err := os.ReadFile(file)
+		for line := range strings.Lines(string(source)) {
+			isAllowed := slices.ContainsFunc(allowed, func(use string) bool { return strings.Contains(line, use) })
+			if shopsKey.MatchString(line) && !isAllowed {
+				t.Errorf("%s: %s", file, line)
+			}
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
 }

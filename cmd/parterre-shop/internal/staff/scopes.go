@@ -5,10 +5,9 @@ import (
 	"errors"
 	"net/http"
 	"regexp"
-	"slices"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 )
 
 // Scope says which events a user's key must be for. The cluster checks keys, too, but not while its access is off or
@@ -68,38 +67,41 @@ func (v *Visit) checkScope() error {
 
 func (v *Visit) checkShow() error {
 	e, err := v.readEvent()
-	if err == nil && !v.mayName(e.ShowScope()) {
-		err = &refusal{http.StatusForbidden, v.T("The key %s is not for all dates of this show.", v.Me.Key)}
+	if err != nil {
+		return err
 	}
-	return err
+	return v.checkCovers(e.ShowScope(), v.T("The key %s is not for all dates of this show.", v.Me.Key))
 }
 
 // checkPurchase returns the same refusal for a purchase that is missing and for a purchase of other events.
 func (v *Visit) checkPurchase(p *sale.Purchase, err, none error) error {
-	if errors.Is(err, sql.ErrNoRows) || err == nil && !v.isForAll(p.Events()) {
+	if errors.Is(err, sql.ErrNoRows) || err == nil && !v.Catalog.Events.Covers(p.Events()) {
 		return none
 	}
 	return err
 }
 
 func (v *Visit) checkChart(name string) error {
-	if !reports.Matches(v.Me.Charts, name) {
+	if !v.Catalog.Charts.Has(name) {
 		return &refusal{http.StatusForbidden, v.T("The key %s is not for the hall %s.", v.Me.Key, name)}
 	}
 	return nil
 }
 
 func (v *Visit) checkShop() error {
-	all, err := v.seesAll(v.R.Context())
-	if err == nil && !all {
-		err = &refusal{http.StatusForbidden, "This needs a key for all events of the shop."}
+	return v.checkCovers(setting.All, "This needs a key for all events of the shop.")
+}
+
+func (v *Visit) checkCovers(scope, why string) error {
+	covers, err := v.Catalog.Covers(scope)
+	if err == nil && !covers {
+		err = &refusal{http.StatusForbidden, why}
 	}
 	return err
 }
 
-// isFor reports whether the user's key is for an event.
-func (v *Visit) isFor(event string) bool { return reports.Matches(v.Me.Events, event) }
+// covers reports whether the user's key is for all events of a setting's scope. A failure counts as no.
+func (v *Visit) covers(scope string) bool { return v.checkCovers(scope, "") == nil }
 
-func (v *Visit) isForAll(events []string) bool {
-	return !slices.ContainsFunc(events, func(event string) bool { return !v.isFor(event) })
-}
+// isFor reports whether the user's key is for an event.
+func (v *Visit) isFor(event string) bool { return v.Catalog.Events.Has(event) }

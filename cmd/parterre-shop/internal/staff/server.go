@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
@@ -100,6 +101,8 @@ type Visit struct {
 	W http.ResponseWriter
 	R *http.Request
 	session.User
+	// Catalog has only the events of the user's key. It hides that of the Server; nil = nobody has signed in.
+	Catalog *scope.Catalog
 	// About is the event that the page is about; nil = none.
 	About *catalog.Event
 	// Again shows the page of a refused form, if that page is the answer to another form; nil = it has an address.

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/actors/typed"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
@@ -29,7 +30,7 @@ func (s *Server) visit(w http.ResponseWriter, r *http.Request) (*Visit, error) {
 	}
 	user, err := s.Sessions.User(r.Context(), cookie.Value)
 	if user != nil {
-		v.User = *user
+		v.User, v.Catalog = *user, scope.Cut(r.Context(), s.Catalog, user.Me, user.Core)
 	}
 	return v, err
 }

@@ -50,7 +50,7 @@ func (v *Visit) setWaiting(e *catalog.Event) error {
 		keep.Keep = -time.Minute // so that a wider scope does not count
 	}
 	scope := e.Key()
-	if v.R.FormValue("all") != "" && e.DateOf != "" && v.mayHave(e.DateOf) {
+	if v.R.FormValue("all") != "" && e.DateOf != "" && v.covers(e.DateOf) {
 		scope = e.DateOf
 		if err := (setting.Show{}).Save(v.store(), e.Key(), setting.KeepColumn); err != nil {
 			return err

@@ -1,0 +1,140 @@
+package scope
+
+import (
+	"context"
+	"maps"
+	"net/http"
+	"slices"
+	"sync"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/season"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// Catalog is the shop's catalogue, cut to the events of a key. Its lists leave other events out, and its methods treat
+// them as unknown. Its methods work like those of [catalog.Catalog]. It lives for one request.
+type Catalog struct {
+	Events, Charts Names
+
+	whole      *catalog.Catalog
+	core       *client.Client                  // has the key
+	shopEvents func() (Names, error)           // that the shop's own key is for
+	shared     func() (map[string]bool, error) // the scopes of settings that other keys' events inherit
+}
+
+// Cut returns the catalogue for a key, which core sends.
+func Cut(ctx context.Context, whole *catalog.Catalog, key *client.Key, core *client.Client) *Catalog {
+	c := &Catalog{Events: key.Events, Charts: key.Charts, whole: whole, core: core}
+	c.shopEvents = sync.OnceValues(func() (Names, error) {
+		shop, err := whole.Core.Me(ctx)
+		if client.CodeOf(err) == client.CodeKeyRequired { // the shop has no key
+			return nil, nil
+		} else if err != nil {
+			return nil, err
+		}
+		return shop.Events, nil
+	})
+	c.shared = sync.OnceValues(func() (map[string]bool, error) {
+		events, err := whole.Coming(ctx)
+		shared := map[string]bool{}
+		for _, e := range events {
+			if !c.Events.Has(e.Key()) {
+				shared[e.ShowScope()], shared[setting.Group(e.Key())] = true, true
+			}
+		}
+		return shared, err
+	})
+	return c
+}
+
+// Covers reports whether the key is for all events of a scope of package setting: an event, a show, a group, or all
+// events of this shop. An event and a group may have the same scope, and a show may have dates with any keys, so the
+// name alone does not decide.
+func (c *Catalog) Covers(scope string) (bool, error) {
+	switch name := setting.ShowKey(scope); {
+	case c.Events.IsAll():
+		return true, nil
+	case scope == setting.All:
+		shop, err := c.shopEvents()
+		return err == nil && c.Events.Covers(shop), err
+	case !c.Events.Has(name) && (name != scope || !c.Events.Has(name+":*")):
+		return false, nil
+	}
+	shared, err := c.shared()
+	return err == nil && !shared[scope], err
+}
+
+var errUnknown = &client.Problem{Status: http.StatusNotFound, Code: client.CodeUnknownEvent}
+
+// Event reads an event. Without options it may be a second old.
+func (c *Catalog) Event(ctx context.Context, key string, options ...client.Option) (*catalog.Event, error) {
+	if !c.Events.Has(key) {
+		return nil, errUnknown
+	}
+	return c.whole.Event(ctx, key, options...)
+}
+
+// Describe adds the settings of its show and the chart's names to an event.
+func (c *Catalog) Describe(ctx context.Context, e *client.Event) (*catalog.Event, error) {
+	if !c.Events.Has(e.Event) {
+		return nil, errUnknown
+	}
+	return c.whole.Describe(ctx, e)
+}
+
+// WithChart adds the chart's names to an event of a list, or to an event that has nothing but a chart of the key.
+func (c *Catalog) WithChart(ctx context.Context, e *catalog.Event) (*catalog.Event, error) {
+	if e.Key() == "" && !c.Charts.Has(e.Event.Chart) || e.Key() != "" && !c.Events.Has(e.Key()) {
+		return nil, errUnknown
+	}
+	return c.whole.WithChart(ctx, e)
+}
+
+// Allotments returns the cached allotments of an event.
+func (c *Catalog) Allotments(ctx context.Context, event string) ([]client.Allotment, error) {
+	if !c.Events.Has(event) {
+		return nil, errUnknown
+	}
+	return c.whole.Allotments(ctx, event)
+}
+
+// All reads the events in the key's name, in the order of their keys.
+func (c *Catalog) All(ctx context.Context) ([]*catalog.Event, error) {
+	return c.cut(c.whole.All(ctx, c.core))
+}
+
+// NotPast works like All, without the events that are past.
+func (c *Catalog) NotPast(ctx context.Context) ([]*catalog.Event, error) {
+	return c.cut(c.whole.NotPast(ctx, c.core))
+}
+
+// Coming returns the cached events that are not past, the next one first.
+func (c *Catalog) Coming(ctx context.Context) ([]*catalog.Event, error) {
+	return c.cut(c.whole.Coming(ctx))
+}
+
+// Seasons returns the seasons on sale of which the key has all events.
+func (c *Catalog) Seasons(ctx context.Context) ([]*season.Season, error) {
+	events, err := c.whole.OnSale(ctx)
+	return slices.DeleteFunc(season.Find(events), func(s *season.Season) bool { return !c.Events.Covers(s.Keys()) }), err
+}
+
+// Extras returns what can be bought together with an event.
+func (c *Catalog) Extras(ctx context.Context, with *catalog.Event) ([]*catalog.Event, error) {
+	return c.cut(c.whole.Extras(ctx, with))
+}
+
+// Stocks returns the stocks of the events on sale by their keys.
+func (c *Catalog) Stocks(ctx context.Context, allotment string) (map[string]*catalog.Stock, error) {
+	all, err := c.whole.Stocks(ctx, allotment)
+	all = maps.Clone(all)
+	maps.DeleteFunc(all, func(event string, _ *catalog.Stock) bool { return !c.Events.Has(event) })
+	return all, err
+}
+
+// cut returns a copy of a list without other keys' events.
+func (c *Catalog) cut(events []*catalog.Event, err error) ([]*catalog.Event, error) {
+	return slices.DeleteFunc(slices.Clone(events), func(e *catalog.Event) bool { return !c.Events.Has(e.Key()) }), err
+}

@@ -1,0 +1,132 @@
+package main
+
+import (
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// officeKey makes the key that the manual gives to the office of one of several organisers.
+func (s *street) officeKey(t *testing.T, name, events, charts string) string {
+	t.Helper()
+	made, err := s.core.PutKey(t.Context(), name, client.KeySettings{
+		Roles: []string{"box_office", "planner", "gate"}, Events: []string{events}, Charts: []string{charts},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return made.Secret
+}
+
+// doTheDaysWork uses the pages with a key for all events of the city's shop, and for the charts with its name.
+func (o *organisers) doTheDaysWork(t *testing.T) {
+	s := o.city
+	key := s.officeKey(t, "cora", "tour:*", "city-*")
+	cora := s.signIn(t, "/staff/paper", key)
+	cora.fill("VAT in prices and fees", "8.1")
+	cora.press("Save")
+	cora.says("Saved.")
+	for _, path := range []string{"/staff/paper/sample.pdf?for=tour", "/staff/gift-cards", "/staff/account"} {
+		if got := cora.status(cora.http.Get(s.shop + path)); got != http.StatusOK {
+			t.Errorf("%s: %d", path, got)
+		}
+	}
+	for want, fields := range map[string]url.Values{
+		"tour:gift city-gift":     {"name": {"Gift"}, "kind": {"gift_card"}},
+		"tour:hamlet city-studio": {"name": {"Hamlet"}, "hall": {"Studio"}, "rows": {"2"}, "seats": {"3"}},
+	} {
+		fields.Set("currency", "CHF")
+		fields.Set("price", "50")
+		cora.take(cora.http.PostForm(s.shop+"/staff/new-event", fields))
+		event, chart, _ := strings.Cut(want, " ")
+		if e, err := s.core.As(key).Event(t.Context(), event, client.Strong()); err != nil || e.Chart != chart {
+			t.Errorf("want %s: %+v, %v", want, e, err)
+		}
+	}
+	cora.isRefused(s.shop+"/staff/new-event", url.Values{
+		"name": {"Ball"}, "group": {"gala"}, "chart": {"city-studio"}, "currency": {"CHF"}, "price": {"1"},
+	}, http.StatusUnprocessableEntity, "is not for the event gala:ball")
+
+	cashier := s.signIn(t, "/staff/", s.keyFor(t, "cashier", []string{"tour:*"}, "box_office"))
+	for _, path := range []string{"charts", "charts/garage", "charts/garage/layout"} {
+		address := s.shop + "/staff/events/" + shoptest.Event + "/map/open/v1/" + path
+		if got := cashier.status(cashier.http.Get(address)); got != http.StatusNotFound {
+			t.Errorf("%s: %d", path, got)
+		}
+	}
+	all := url.Values{"key": {s.officeKey(t, "greedy", "tour:*", "*")}}
+	newBuyer(t).isRefused(s.shop+"/staff/sign-in", all, http.StatusForbidden, "not for this shop alone")
+}
+
+// Under warn the cluster answers every key, so the shop alone keeps the key to its events and halls.
+func TestAKeyForOneEventSeesNoOtherWhileTheClusterOnlyWarns(t *testing.T) {
+	s := open(t)
+	anna := newBuyer(t).buy(s, "anna", "1")
+	purchase, _, _ := strings.Cut(strings.TrimPrefix(anna.at.Path, "/o/"), ".")
+	s.awaitCopy(t, shoptest.Event)
+	pia := s.signIn(t, "/staff/", s.officeKey(t, "pia", shoptest.Parking, "garage"))
+	if _, err := s.core.SetAccess(t.Context(), "warn"); err != nil {
+		t.Fatal(err)
+	}
+	own := map[string][]string{"{event}": {shoptest.Parking}, "{chart}": {"garage"}, "{$}": {""}, "{file...}": {""}}
+	others := map[string][]string{"{event}": {shoptest.Event}, "{chart}": {"hall"}, "{purchase}": {purchase}}
+	shown := 0
+	for _, route := range staff.AllRoutes() {
+		method, pattern, hasMethod := strings.Cut(route.Pattern, " ")
+		if !hasMethod {
+			method, pattern = "GET", route.Pattern
+		}
+		if route.Scope != staff.NoEvents && route.Scope != staff.Filtered {
+			path := fillWildcards(pattern, others)[0] + "?for=tour"
+			r, err := http.NewRequestWithContext(t.Context(), method, s.shop+path, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := pia.status(pia.http.Do(r)); got != http.StatusForbidden && got != http.StatusNotFound {
+				t.Errorf("%s %s: %d", method, path, got)
+			}
+		}
+		if method != "GET" || route.Scope == staff.NoEvents {
+			continue
+		}
+		path := fillWildcards(pattern, own)[0] + "?for=" + shoptest.Parking
+		answer, err := pia.http.Get(s.shop + path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		page, _ := io.ReadAll(answer.Body) // a part is searched, too
+		_ = answer.Body.Close()
+		if answer.StatusCode == http.StatusOK {
+			shown++
+		}
+		for _, secret := range []string{shoptest.Event, "Opening night", `value="hall"`, "/halls/hall/", "anna", "50.00"} {
+			if strings.Contains(string(page), secret) {
+				t.Errorf("%s shows %s", path, secret)
+			}
+		}
+	}
+	if shown < 35 {
+		t.Errorf("only %d pages were shown", shown)
+	}
+
+	const event = "events/" + shoptest.Parking
+	for path, want := range map[string]int{
+		event: http.StatusOK, event + "/seats": http.StatusOK, "charts/garage/layout": http.StatusOK,
+		event + "/orders": http.StatusNotFound, "charts/hall/layout": http.StatusNotFound, "events": http.StatusNotFound,
+		"events/" + shoptest.Event + "/orders": http.StatusNotFound,
+	} {
+		if got := pia.status(pia.http.Get(s.shop + "/staff/" + event + "/map/open/v1/" + path)); got != want {
+			t.Errorf("the map's %s: %d, want %d", path, got, want)
+		}
+	}
+	pia.isRefused(s.shop+"/staff/"+event+"/hall", url.Values{"version": {"1"}, "do": {"chart"}, "chart": {"hall"}},
+		http.StatusForbidden, "not for the hall")
+	inHall := url.Values{"name": {"X"}, "chart": {"hall"}, "currency": {"CHF"}, "price": {"1"}}
+	pia.isRefused(s.shop+"/staff/new-event", inHall, http.StatusForbidden, "not for the hall")
+}
