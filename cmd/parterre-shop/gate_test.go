@@ -110,6 +110,14 @@ func TestAGateSaysWhatAStewardCanDo(t *testing.T) {
 			t.Errorf("the cluster was asked for %d lists", got)
 		}
 	})
+	t.Run("a key for one event learns no title of another", func(t *testing.T) {
+		una := s.signIn(t, gatePath, s.keyFor(t, "una", []string{shoptest.Event}, "gate"))
+		una.fill("Code", ticket.Code(signer, shoptest.Parking, tickets[0]))
+		una.press("Check the ticket")
+		una.sees("This is for another event.")
+		una.get(s.shop + gatePath + "/tickets.json").lacks(shoptest.Parking)
+		steward.get(s.shop + gatePath + "/tickets.json").sees(shoptest.Parking)
+	})
 	t.Run("other events are for others", func(t *testing.T) {
 		otto := s.signIn(t, "/staff/gate/", s.keyFor(t, "otto", []string{"league:*"}, "gate"))
 		if got := otto.status(otto.http.Get(s.shop + gatePath + "/tickets.json")); got != http.StatusForbidden {

@@ -19,6 +19,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/analytics"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/gate"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/helpdesk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/letters"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/listing"
@@ -186,6 +187,7 @@ func (c *config) build(db *store.Store) (*web.Server, error) {
 		Shop: c.name, Cluster: c.core, Nodes: &nodes.Nodes{Endpoints: c.endpoints, Network: network, Log: c.log},
 		Sale: tickets.Sale, Catalog: tickets.Catalog, Tickets: tickets, Log: c.log, RefundAfter: c.notify.Delay,
 		Letters: &letters.Letters{Post: mails, Log: c.log}, Members: &membership.List{Post: mails, Log: c.log},
+		Gates:    &gate.Gates{Store: db, Sale: tickets.Sale, Catalog: tickets.Catalog, Log: c.log},
 		Sessions: sessions, HelpDesk: c.helpDesk, Frames: c.frames, Notify: &c.notify,
 	}
 	return &web.Server{

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	gates "github.com/parterre/parterre/cmd/parterre-shop/internal/gate"
 	asked "github.com/parterre/parterre/cmd/parterre-shop/internal/question"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
@@ -64,7 +65,7 @@ func (v *Visit) addAnswers(e *catalog.Event, tickets []gateTicket, all bool) (la
 	for i := range tickets {
 		t := &tickets[i]
 		if t.Answers = make([]string, len(labels)); t.Void == "" {
-			t.Answers, t.Holder = b.of(t.owner, t.Ticket), b.line(t.owner, t.Ticket)
+			t.Answers, t.Holder = b.of(t.Owner, t.Ticket), b.line(t.Owner, t.Ticket)
 		}
 	}
 	return labels, err
@@ -94,9 +95,9 @@ func (b *answerBook) line(purchase, name string) string {
 }
 
 // holderOf returns that line for a scanned ticket. People come in even if it cannot be read.
-func (v *Visit) holderOf(e *catalog.Event, s *scan) string {
-	order, _, _ := strings.Cut(s.ticket.Ticket, "-")
-	if _, isVoid := whyEnded[s.result]; order == "" || isVoid || s.Offline {
+func (v *Visit) holderOf(e *catalog.Event, s *gates.Scan) string {
+	order, _, _ := strings.Cut(s.Ticket.Ticket, "-")
+	if _, isVoid := whyEnded[s.Result]; order == "" || isVoid || s.Offline {
 		return ""
 	}
 	b, err := v.answersAt(e, order, false)
@@ -104,7 +105,7 @@ func (v *Visit) holderOf(e *catalog.Event, s *scan) string {
 		v.Log.Warn("the answers of a scanned ticket were not read", "event", e.Key(), "error", err)
 	}
 	for about := range b.answered { // all are of the ticket's owner
-		return b.line(about.Purchase, s.ticket.Ticket)
+		return b.line(about.Purchase, s.Ticket.Ticket)
 	}
 	return ""
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	gates "github.com/parterre/parterre/cmd/parterre-shop/internal/gate"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 )
 
@@ -35,53 +36,27 @@ func (v *Visit) gateEvent() (*catalog.Event, error) {
 // gatePage has the scanner, and how many have come in.
 type gatePage struct {
 	*catalog.Event
-	Scan    string // names the next scan, so that a form that is sent twice counts once
-	Gate    string
-	Answer  *scanAnswer // to the last one; nil = there was none
-	Tickets int64
-	In      int64
-	Gates   []gateCount
-}
-
-// gateCount is how many came in at a gate.
-type gateCount struct {
-	Gate string
-	In   int64
+	Scan   string // names the next scan, so that a form that is sent twice counts once
+	Gate   string
+	Answer *scanAnswer // to the last one; nil = there was none
+	gates.Attendance
 }
 
 func (v *Visit) openGate(e *catalog.Event) error { return v.showGate(e, nil) }
 
-func (v *Visit) showGate(e *catalog.Event, last *scanAnswer) error {
+func (v *Visit) showGate(e *catalog.Event, last *scanAnswer) (err error) {
 	p := &gatePage{Event: e, Scan: rand.Text(), Gate: v.R.FormValue("gate"), Answer: last}
-	if err := p.count(v); err != nil {
+	if p.Attendance, err = v.Gates.Attendance(v.R.Context(), e.Key()); err != nil {
 		return err
 	}
 	return v.Show("gate", "Scan tickets", p)
 }
 
-// count reads from the books who is inside: each ticket counts once, at the gate that let it in first.
-func (p *gatePage) count(v *Visit) error {
-	const valid = `select count(*) from tickets where event = $1 and cancelled_at is null`
-	if err := v.store().QueryRowContext(v.R.Context(), valid, p.Key()).Scan(&p.Tickets); err != nil {
-		return err
-	}
-	const byGate = `select gate, count(*) from admissions where event = $1 and left_at is null group by gate order by gate`
-	for scan := range v.store().Rows(v.R.Context(), byGate, p.Key()) {
-		var c gateCount
-		if err := scan(&c.Gate, &c.In); err != nil {
-			return err
-		}
-		p.Gates = append(p.Gates, c)
-		p.In += c.In
-	}
-	return nil
-}
-
 // letIn takes a code from the page's form, where there is no script.
 func (v *Visit) letIn(e *catalog.Event) error {
 	form := v.R.FormValue
-	one := scan{ID: form("id"), Code: form("code"), Gate: form("gate"), Out: form("out") != ""}
-	answers, err := v.decideScans(e, []scan{one})
+	one := gates.Scan{ID: form("id"), Code: form("code"), Gate: form("gate"), Out: form("out") != ""}
+	answers, err := v.decideScans(e, []gates.Scan{one})
 	if err != nil {
 		return err
 	}

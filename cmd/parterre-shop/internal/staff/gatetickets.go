@@ -3,7 +3,6 @@ package staff
 import (
 	"cmp"
 	"compress/gzip"
-	"crypto/ed25519"
 	"crypto/rand"
 	"encoding/json"
 	"io"
@@ -16,25 +15,19 @@ import (
 	"golang.org/x/text/language"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	gates "github.com/parterre/parterre/cmd/parterre-shop/internal/gate"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/scanner"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 )
 
-// gateTicket is a ticket as lists have it. Phones get no names of buyers, and only the answers that are for the gate.
+// gateTicket is a ticket with its words. Phones get only the answers that are for the gate.
 type gateTicket struct {
-	Ticket  string   `json:"ticket"`
+	gates.Entry
 	Place   string   `json:"place"`
-	Void    string   `json:"void,omitempty"`  // why it lets nobody in: cancelled, changed, split or unpaid
-	Since   int64    `json:"since,omitempty"` // when the holder came in, if still inside; in Unix milliseconds
-	Left    int64    `json:"left,omitempty"`  // when they went out again
-	Gate    string   `json:"gate,omitempty"`
 	Holder  string   `json:"holder,omitempty"` // those answers in a line
-	Buyer   string   `json:"-"`
-	Answers []string `json:"-"` // all that the user may see
-
-	order, owner string // the owner is a purchase
+	Answers []string `json:"-"`                // all that the user may see
 }
 
 // State returns a ticket's state in words, for the printed list.
@@ -50,61 +43,22 @@ func (t *gateTicket) State(v *Visit) string {
 	return ""
 }
 
-// gateTickets reads an event's tickets from the books.
-func (v *Visit) gateTickets(e *catalog.Event) (tickets []gateTicket, err error) {
-	const query = `select o.buyer, t.order_id, t.ticket, t.kind, t.place, t.ticket_type,
-			case when t.cancelled_at is null and p.billing = $2 then '` + scanUnpaid + `'
-			when t.cancelled_at is null then ''
-				when t.cancelled_why = '' then 'cancelled' else t.cancelled_why end,
-			coalesce(a.gate, ''), coalesce(substr(cast(a.at as text), 1, 19), ''),
-			coalesce(substr(cast(a.left_at as text), 1, 19), '')
-		from tickets t join orders o on o.event = t.event and o.order_id = t.order_id
-		left join admissions a on a.event = t.event and a.order_id = t.order_id and a.ticket = t.ticket
-		left join purchases p on p.purchase = o.buyer
-		where t.event = $1 order by length(t.place), t.place, t.ticket`
-	tickets = []gateTicket{} // an empty list in JSON, not null
-	for scan := range v.store().Rows(v.R.Context(), query, e.Key(), sale.Withheld) {
-		var t gateTicket
-		var kind, ticketType, since, left string
-		err := scan(&t.owner, &t.order, &t.Ticket, &kind, &t.Place, &ticketType, &t.Void, &t.Gate, &since, &left)
-		if err != nil {
-			return nil, err
-		}
-		t.Place = v.gatePlace(e, t.Place, kind == "area", ticketType)
-		if at, err := time.Parse(time.DateTime, left); err == nil {
-			t.Left = at.UnixMilli()
-		} else if at, err := time.Parse(time.DateTime, since); err == nil {
-			t.Since = at.UnixMilli()
-		}
-		tickets = append(tickets, t)
+// gateTickets returns the tickets that a text finds, or all if it is empty, and the questions of their answers. isFull
+// adds the buyers' names, and the answers that are not for the gate.
+func (v *Visit) gateTickets(e *catalog.Event, text string, isFull bool) (_ []gateTicket, questions []string, _ error) {
+	entries, err := v.Gates.List(v.R.Context(), &sale.Query{
+		Text: text, Event: e, People: isFull, Holders: v.mayFindHolders(e),
+	})
+	if err != nil {
+		return nil, nil, err
 	}
-	return tickets, nil
-}
-
-// namedTickets works like gateTickets, and adds the owners' names for users who may see them. A ticket that was passed
-// on has its new owner's name, not the payer's.
-func (v *Visit) namedTickets(e *catalog.Event) ([]gateTicket, error) {
-	tickets, err := v.gateTickets(e)
-	sortByPlace(tickets)
-	if err != nil || !v.Has(boxOffice) {
-		return tickets, err
+	tickets := make([]gateTicket, len(entries))
+	for i := range entries {
+		t := &entries[i]
+		tickets[i] = gateTicket{Entry: *t, Place: v.gatePlace(e, t.Label, t.IsArea, t.Type)}
 	}
-	names := map[string]string{}
-	const query = `select purchase, name from people where purchase in (select buyer from orders where event = $1)`
-	for scan := range v.store().Rows(v.R.Context(), query, e.Key()) {
-		var purchase string
-		var sealed []byte
-		if err := scan(&purchase, &sealed); err != nil {
-			return nil, err
-		}
-		if names[purchase], err = v.store().Unseal(sealed, "name", purchase); err != nil {
-			return nil, err
-		}
-	}
-	for i := range tickets {
-		tickets[i].Buyer = names[tickets[i].owner]
-	}
-	return tickets, nil
+	questions, err = v.addAnswers(e, tickets, isFull)
+	return tickets, questions, err
 }
 
 // sortByPlace sorts tickets as a steward looks for them: seat 9 comes before seat 10.
@@ -130,42 +84,20 @@ type ticketsPage struct {
 func (v *Visit) listTickets(e *catalog.Event) error {
 	p := &ticketsPage{Event: e, Gate: v.R.FormValue("gate"), Wanted: v.text("wanted"), Scan: rand.Text()}
 	var err error
-	if p.Tickets, err = v.namedTickets(e); err == nil && p.Wanted != "" {
-		p.Tickets, err = v.wantedTickets(e, p.Tickets, p.Wanted)
-	}
-	if err == nil {
-		p.Questions, err = v.addAnswers(e, p.Tickets, v.Has(boxOffice))
-	}
-	if err != nil {
+	if p.Tickets, p.Questions, err = v.gateTickets(e, p.Wanted, v.Has(boxOffice)); err != nil {
 		return err
 	}
+	sortByPlace(p.Tickets)
 	return v.Show("gate-tickets", "List of tickets", p)
-}
-
-// wantedTickets returns the tickets that a text finds.
-func (v *Visit) wantedTickets(e *catalog.Event, all []gateTicket, text string) ([]gateTicket, error) {
-	hits, err := v.Sale.LookUp(v.R.Context(), &sale.Query{
-		Text: text, Event: e, People: v.Has(boxOffice), Holders: v.mayFindHolders(e),
-	})
-	isFound := map[string]bool{}
-	for _, hit := range hits {
-		isFound[cmp.Or(hit.Ticket, hit.Order, hit.Owner)] = true
-	}
-	return slices.DeleteFunc(all, func(t gateTicket) bool {
-		return !isFound[t.Ticket] && !isFound[t.order] && !isFound[t.owner]
-	}), err
 }
 
 // sendTicketsFile sends the list for a spreadsheet, in the format that the path ends with.
 func (v *Visit) sendTicketsFile(e *catalog.Event) error {
-	tickets, err := v.namedTickets(e)
+	tickets, questions, err := v.gateTickets(e, "", v.Has(boxOffice))
 	if err != nil {
 		return err
 	}
-	questions, err := v.addAnswers(e, tickets, v.Has(boxOffice))
-	if err != nil {
-		return err
-	}
+	sortByPlace(tickets)
 	table := &reports.Table{Columns: []any{v.T("Place"), v.T("Ticket"), v.T("Buyer"), v.T("State")}}
 	for _, question := range questions {
 		table.Columns = append(table.Columns, question)
@@ -203,19 +135,16 @@ type offlineList struct {
 func (v *Visit) sendTicketsJSON(e *catalog.Event) (err error) {
 	list := &offlineList{
 		Event: e.Key(), At: time.Now().UnixMilli(), Cancelled: e.State == "cancelled", Mark: ticket.Mark(e.Key()),
-		Key: v.store().TicketSigner.Public().(ed25519.PublicKey), Words: v.gateTexts(), Elsewhen: v.T("another day"),
+		Key: v.Gates.PublicKey(), Words: v.gateTexts(), Elsewhen: v.unnamedEvent(),
 		Zone: v.Zone().String(), Keyboards: scanner.Keyboards(),
 	}
 	if e.DoorsOpenAt != nil {
 		list.Doors = e.DoorsOpenAt.UnixMilli()
 	}
-	if list.Others, err = v.eventMarks(); err != nil {
+	if list.Others, err = v.eventsByMark(); err != nil {
 		return err
 	}
-	if list.Tickets, err = v.gateTickets(e); err != nil {
-		return err
-	}
-	if _, err := v.addAnswers(e, list.Tickets, false); err != nil {
+	if list.Tickets, _, err = v.gateTickets(e, "", false); err != nil {
 		return err
 	}
 	v.W.Header().Set("Content-Type", "application/json")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
+	gates "github.com/parterre/parterre/cmd/parterre-shop/internal/gate"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/helpdesk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/letters"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/membership"
@@ -38,6 +39,7 @@ type Server struct {
 	Letters     *letters.Letters
 	Members     *membership.List
 	Notify      *notify.Notify
+	Gates       *gates.Gates
 	Sessions    *session.Sessions
 	// HelpDesk tells of new tickets, and gets notes; nil = there is none.
 	HelpDesk *helpdesk.Desk
