@@ -20,6 +20,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/analytics"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/gate"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/helpdesk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/letters"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/listing"
@@ -183,12 +184,15 @@ func (c *config) build(db *store.Store) (*web.Server, error) {
 		Store: db, Cluster: c.core, Events: c.events,
 		Provider: signIn(&c.staff, db.Keys, tickets.URL+"/staff/sign-in/back"),
 	}
+	planner := &hall.Planner{
+		Store: db, Catalog: tickets.Catalog, Notify: &c.notify, Cluster: c.core, Zone: c.zone, Log: c.log,
+	}
 	office := &staff.Server{
 		Shop: c.name, Cluster: c.core, Nodes: &nodes.Nodes{Endpoints: c.endpoints, Network: network, Log: c.log},
 		Sale: tickets.Sale, Catalog: tickets.Catalog, Tickets: tickets, Log: c.log, RefundAfter: c.notify.Delay,
 		Letters: &letters.Letters{Post: mails, Log: c.log}, Members: &membership.List{Post: mails, Log: c.log},
-		Gates:    &gate.Gates{Store: db, Sale: tickets.Sale, Catalog: tickets.Catalog, Log: c.log},
-		Sessions: sessions, HelpDesk: c.helpDesk, Frames: c.frames, Notify: &c.notify,
+		Gates:    &gate.Gates{Store: db, Sale: tickets.Sale, Log: c.log},
+		Sessions: sessions, Planner: planner, HelpDesk: c.helpDesk, Frames: c.frames, Notify: &c.notify,
 	}
 	return &web.Server{
 		Sale: tickets.Sale, Catalog: tickets.Catalog.Public(), Tickets: tickets, Post: mails, Notify: &c.notify,

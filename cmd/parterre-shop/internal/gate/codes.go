@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/scanner"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
@@ -101,17 +100,4 @@ func (g *Gates) findElsewhere(ctx context.Context, event string, s *Scan) error 
 		s.Result, s.Marks = OtherEvent, []string{ticket.Mark(events[0])}
 	}
 	return err
-}
-
-// EventsByMark returns the coming events by the marks that their codes have. It leaves out the events that a user's key
-// is not for.
-func (g *Gates) EventsByMark(ctx context.Context, isFor func(event string) bool) (map[string]*catalog.Event, error) {
-	events, err := g.Catalog.Coming(ctx)
-	marks := map[string]*catalog.Event{}
-	for _, e := range events {
-		if isFor(e.Key()) {
-			marks[ticket.Mark(e.Key())] = e
-		}
-	}
-	return marks, err
 }

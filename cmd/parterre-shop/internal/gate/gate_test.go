@@ -34,7 +34,7 @@ func newHouse(t *testing.T) *house {
 	t.Cleanup(core.Close)
 	db := storetest.Open(t, storetest.Database(t))
 	return &house{&Gates{
-		Store: db, Sale: &sale.Sale{Store: db, Core: core}, Catalog: &catalog.Catalog{Core: core, Store: db},
+		Store: db, Sale: &sale.Sale{Store: db, Core: core},
 		Log: slog.New(slog.DiscardHandler),
 	}, t, core}
 }
@@ -130,7 +130,7 @@ func TestListsNameBuyersOnlyIfThatIsAllowed(t *testing.T) {
 	h := newHouse(t)
 	h.sell("anna", "", "A-1-1", "A-1-2")
 	h.sell("school", sale.Withheld, "A-2-1")
-	e, err := h.Catalog.Event(t.Context(), shoptest.Event)
+	e, err := (&catalog.Catalog{Core: h.core}).Event(t.Context(), shoptest.Event)
 	h.must(err)
 	for _, c := range []struct {
 		query sale.Query
@@ -155,13 +155,5 @@ func TestListsNameBuyersOnlyIfThatIsAllowed(t *testing.T) {
 		if forPhones, _ := json.Marshal(list); strings.Contains(string(forPhones), "anna") {
 			t.Errorf("phones get %s", forPhones)
 		}
-	}
-}
-
-func TestOnlyTheUsersEventsAreNamed(t *testing.T) {
-	h := newHouse(t)
-	events, err := h.EventsByMark(t.Context(), func(event string) bool { return event == shoptest.Parking })
-	if err != nil || len(events) != 1 || events[ticket.Mark(shoptest.Parking)] == nil {
-		t.Error(events, err)
 	}
 }

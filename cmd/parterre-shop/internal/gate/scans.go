@@ -10,7 +10,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
@@ -19,10 +18,9 @@ import (
 
 // Gates serves the entrances of all events.
 type Gates struct {
-	Store   *store.Store
-	Sale    *sale.Sale
-	Catalog *catalog.Catalog
-	Log     *slog.Logger
+	Store *store.Store
+	Sale  *sale.Sale
+	Log   *slog.Logger
 }
 
 // Scan is a code that a visitor has shown at a gate.

@@ -1,7 +1,6 @@
 package staff
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"net/url"
@@ -51,14 +50,18 @@ func (v *Visit) setAllotment(e *catalog.Event) error {
 	if err != nil {
 		return err
 	}
-	request := &client.AllotmentRequest{Add: places, OpensAt: unlessEmpty(opens), ReleasesAt: unlessEmpty(releases)}
+	request := client.AllotmentRequest{Add: places, OpensAt: unlessEmpty(opens), ReleasesAt: unlessEmpty(releases)}
 	if v.R.FormValue("do") == "remove" {
 		request.Add, request.Remove = nil, places
 	}
-	where := places.Where
-	later, err := v.keepPlaces(e, name, request)
+	if err := v.planner().KeepPlaces(v.R.Context(), e, name, request); err != nil {
+		return unknownRow(err, places.Where)
+	}
+	later, err := v.forLaterDates(e, func(model, date *catalog.Event) error {
+		return v.planner().KeepLike(v.R.Context(), model, date, name, request)
+	})
 	if err != nil {
-		return unknownRow(err, where)
+		return err
 	}
 	return v.Done(v.eventPath("/allotments?show="+url.QueryEscape(name)), "%s%s",
 		v.T("“%s” is changed. The map shows what is free in it.", name), later)
@@ -82,22 +85,6 @@ func unlessEmpty(at *time.Time) *client.Moment {
 		return nil
 	}
 	return &client.Moment{Time: *at}
-}
-
-// putAllotment makes or changes an allotment, step by step if there are more seats than one request may name.
-func (v *Visit) putAllotment(event, name string, r *client.AllotmentRequest) error {
-	const most = 20_000
-	places := cmp.Or(r.Add, r.Remove)
-	for left := places.Seats; ; left = left[most:] {
-		places.Seats = left[:min(len(left), most)]
-		if _, err := v.Core.PutAllotment(v.R.Context(), event, name, *r); err != nil {
-			return err
-		}
-		if len(left) <= most {
-			return nil
-		}
-		*places = client.AllottedPlaces{} // all but the other seats is done
-	}
 }
 
 // readPlaces reads which places a form names.
@@ -152,7 +139,12 @@ func (v *Visit) openAllotment(e *catalog.Event) error {
 		}
 		return v.ask(v.T("Open “%s” to everybody?", name), v.T("Yes, open them"), effects...)
 	}
-	later, err := v.openPlaces(e, name)
+	if err := v.planner().OpenPlaces(v.R.Context(), e, name, false); err != nil {
+		return err
+	}
+	later, err := v.forLaterDates(e, func(_, date *catalog.Event) error {
+		return v.planner().OpenPlaces(v.R.Context(), date, name, true)
+	})
 	if err != nil {
 		return err
 	}

@@ -11,12 +11,13 @@ import (
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/actors/chart/svg"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 const (
-	open    = "open"    // all places in no allotment
-	blocked = "blocked" // places for nobody
+	open    = "open" // all places in no allotment
+	blocked = hall.Blocked
 )
 
 // eventMap is an event's map. It shows as free what can be bought from one allotment.

@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	gates "github.com/parterre/parterre/cmd/parterre-shop/internal/gate"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -117,10 +118,10 @@ func (v *Visit) decideScans(e *catalog.Event, scans []gates.Scan) (answers []sca
 
 // eventsByMark returns title and date of the user's events by the marks that their codes have.
 func (v *Visit) eventsByMark() (map[string]string, error) {
-	events, err := v.Gates.EventsByMark(v.R.Context(), v.isFor)
+	events, err := v.Catalog.Coming(v.R.Context())
 	names, inShop := map[string]string{}, v.At(nil)
-	for mark, e := range events {
-		names[mark] = strings.TrimSuffix(e.Title()+", "+inShop.Date(e.StartsAt), ", ")
+	for _, e := range events {
+		names[ticket.Mark(e.Key())] = strings.TrimSuffix(e.Title()+", "+inShop.Date(e.StartsAt), ", ")
 	}
 	return names, err
 }

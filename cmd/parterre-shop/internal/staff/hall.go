@@ -10,7 +10,6 @@ import (
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/actors/chart/importer"
 	"github.com/parterre/parterre/actors/typed"
-	"github.com/parterre/parterre/httpapi/client"
 )
 
 // maxUpload bounds a form with a drawing.
@@ -36,21 +35,7 @@ func (v *Visit) hall(event string, drawing *chart.Document) (name string, err er
 	if drawing.Name != "" {
 		event = drawing.Name
 	}
-	return v.putChart(keyOf(event), drawing)
-}
-
-// putChart stores a chart. Charts never change: a different chart with the same name gets a name of its own.
-func (v *Visit) putChart(name string, drawing *chart.Document) (string, error) {
-	name, text := v.Catalog.Charts.New(name), drawing.Canonical()
-	if err := v.checkChart(name); err != nil {
-		return "", err
-	}
-	_, err := v.Core.PutChart(v.R.Context(), name, text)
-	if client.CodeOf(err) == client.CodeChartExists {
-		name += "-" + shortHash(text)
-		_, err = v.Core.PutChart(v.R.Context(), name, text)
-	}
-	return name, err
+	return v.planner().PutChart(v.R.Context(), keyOf(event), drawing)
 }
 
 // upload is the drawing that came with a form.

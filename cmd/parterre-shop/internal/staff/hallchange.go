@@ -1,166 +1,133 @@
 package staff
 
 import (
-	"database/sql"
-	"encoding/json"
 	"errors"
-	"maps"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// hallChange moves some dates to another chart. Each date is paused, waits for its last cart and for a look at its
-// new seats, is moved, and sells again. The change is stored, so that anybody who opens the page Hall can finish it.
-type hallChange struct {
-	Event string           `json:"event"` // at which it was begun
-	Chart string           `json:"chart"`
-	Block client.Selection `json:"block"` // places that the new chart still has
-	Dates []*movingDate    `json:"dates"`
+// planner returns the planner that works in the user's name.
+func (v *Visit) planner() *hall.Planner { return v.Planner.As(v.Core, v.Me) }
+
+// hallProgress shows what the dates of a change wait for.
+type hallProgress struct {
+	Dates    []*waitingDate
+	HasSeats bool // new seats are listed, so the page waits for the user
 }
 
-// movingDate is a date of a hallChange, with what it was before.
-type movingDate struct {
-	Event     string           `json:"event"`
-	Name      string           `json:"name"`
-	Version   uint32           `json:"version"`
-	WasOnSale bool             `json:"was_on_sale"`
-	Prices    map[string]int64 `json:"prices"` // in the new chart
-	// Types are the old ticket types, if they have prices in categories that the new chart lacks.
-	Types   []client.TicketType `json:"types"`
-	IsOver  bool                `json:"is_over"`
-	Refusal string              `json:"refusal"` // why it stays as it was
+// waitingDate is a date of a change as it is now.
+type waitingDate struct {
+	hall.Progress
+	Event, Name, Refusal string
+	IsOver               bool
+	Seats                []newSeat
 }
 
-// isPrepared reports whether the settings change before the move.
-func (d *movingDate) isPrepared() bool { return d.WasOnSale || d.Types != nil }
+// newSeat is a sold seat, and the seat that its buyer would get.
+type newSeat struct{ Field, From, To, ToName string }
 
-// hallChangeOf returns the change that an event is part of; nil = there is none.
-func (v *Visit) hallChangeOf(event string) (*hallChange, error) {
-	plans, err := v.store().Texts(v.R.Context(), `select plan from hall_changes`)
-	for _, plan := range plans {
-		c := &hallChange{}
-		if err := json.Unmarshal([]byte(plan), c); err != nil {
-			return nil, err
+const newSeatPrefix = "seat:"
+
+func newSeatField(event, from string) string { return newSeatPrefix + event + " " + from }
+
+func (v *Visit) showHallChange(c *hall.Change) (err error) {
+	p := &hallProgress{}
+	for _, d := range c.Dates {
+		if !v.isFor(d.Event) {
+			continue
 		}
-		if c.Event == event || slices.ContainsFunc(c.Dates, func(d *movingDate) bool { return d.Event == event && !d.IsOver }) {
-			return c, nil
+		date := &waitingDate{Event: d.Event, Name: v.dateName(d), Refusal: v.refusalText(&d.Refusal), IsOver: d.IsOver}
+		if p.Dates = append(p.Dates, date); d.IsOver {
+			continue
 		}
-	}
-	return nil, err
-}
-
-// planHallChange blocks seats where that is enough, and stores the change before any date is paused.
-func (v *Visit) planHallChange(wish *hallWish, review *hallReview, prices map[string]int64) (*hallChange, error) {
-	c := &hallChange{Event: v.About.Key(), Block: selectionOf(wish.to, wish.gone)}
-	for _, f := range review.Dates {
-		d := &movingDate{Event: f.Key(), Name: v.EventName(f.Event), Version: f.Version, Refusal: f.Refusal}
-		c.Dates, d.IsOver = append(c.Dates, d), f.Refusal != "" || f.OnlyBlock
-		switch {
-		case f.Refusal != "":
-		case f.OnlyBlock:
-			gone := selectionOf(wish.from, wish.gone)
-			if _, err := v.Core.Block(v.R.Context(), d.Event, gone); err != nil {
-				d.Refusal = v.describe(err).text
-			} else if err := v.saveLog(d.Event, append(logOf(f.Event), blocking(gone))); err != nil {
-				return nil, err
-			}
-		default:
-			if err := wish.storeChart(v, f.Event.Event.Chart); err != nil {
-				return nil, err
-			}
-			d.remember(&f.Event.Event, wish.to.CategoryKeys(), prices)
+		if date.Progress, err = v.planner().Progress(v.R.Context(), c, d); err != nil {
+			return err
 		}
-	}
-	c.Chart = wish.chart
-	return c, v.saveHallChange(`insert into hall_changes (event, plan) values ($1, $2)`, c)
-}
-
-// remember notes a date's state, and works out its prices in the categories of the new chart.
-func (d *movingDate) remember(e *client.Event, categories []string, newPrices map[string]int64) {
-	isGone := func(category string, _ int64) bool { return !slices.Contains(categories, category) }
-	d.WasOnSale = e.State == "on_sale"
-	if len(e.Prices) > 0 {
-		d.Prices = maps.Clone(e.Prices)
-		maps.DeleteFunc(d.Prices, isGone)
-		maps.Copy(d.Prices, newPrices)
-	}
-	for i := range e.TicketTypes {
-		for category := range e.TicketTypes[i].Prices {
-			if isGone(category, 0) {
-				d.Types = e.TicketTypes
+		if len(date.Reseated) > 0 {
+			if p.HasSeats, err = true, v.nameNewSeats(c.Chart, date); err != nil {
+				return err
 			}
 		}
 	}
+	return v.Show("hall-change", "The hall is being changed", p)
 }
 
-func (v *Visit) saveHallChange(query string, c *hallChange) error {
-	plan, err := json.Marshal(c)
+func (v *Visit) dateName(d *hall.Date) string {
+	return strings.TrimSuffix(d.Name+", "+v.Date(d.Begins), ", ")
+}
+
+// nameNewSeats names a date's sold seats as its hall does, and their new seats as the new chart does.
+func (v *Visit) nameNewSeats(chart string, date *waitingDate) error {
+	from, err := v.Catalog.Event(v.R.Context(), date.Event, client.Strong())
 	if err != nil {
 		return err
 	}
-	return v.store().Tx(func(tx *sql.Tx) error {
-		_, err := tx.Exec(query, c.Event, string(plan))
+	to, err := v.namedHall(chart)
+	if err != nil {
 		return err
-	})
+	}
+	for _, r := range date.Reseated {
+		date.Seats = append(date.Seats, newSeat{
+			newSeatField(date.Event, r.From), from.PlaceName(v.Words, r.From, false).String(), r.To,
+			to.PlaceName(v.Words, r.To, false).String(),
+		})
+	}
+	return nil
+}
+
+// namedHall returns the names of a chart.
+func (v *Visit) namedHall(name string) (*catalog.Event, error) {
+	return v.Catalog.WithChart(v.R.Context(), &catalog.Event{Event: client.Event{Chart: name}})
 }
 
 // stepHallChange goes on with the change that an event is part of, or gives it up.
 func (v *Visit) stepHallChange(e *catalog.Event) error {
-	c, err := v.hallChangeOf(e.Key())
+	c, err := v.Planner.ChangeOf(v.R.Context(), e.Key())
 	if err != nil {
 		return err
 	}
 	if c == nil { // another page has finished it
 		return v.Done(v.eventPath("/hall"), "")
 	}
-	isEnded := func(d *movingDate) bool { return d.Event == v.text("end") && !d.IsOver && v.isFor(d.Event) }
-	if slices.ContainsFunc(c.Dates, isEnded) {
-		if err := v.Notify.EndOffers(v.R.Context(), v.text("end")); err != nil {
-			return err
+	decision := &hall.Decision{
+		GiveUp: v.text("do") == "stop", EndOffers: v.text("end"),
+		Seen: map[string]string{}, Seats: map[hall.Seat]string{},
+	}
+	for _, d := range c.Dates {
+		decision.Seen[d.Event] = v.text("listed:" + d.Event)
+	}
+	for field := range v.R.PostForm {
+		if seat, isSeat := strings.CutPrefix(field, newSeatPrefix); isSeat {
+			event, label, _ := strings.Cut(seat, " ")
+			decision.Seats[hall.Seat{Event: event, Label: label}] = v.text(field)
 		}
 	}
-	return v.goOnWith(c, v.text("do") == "stop")
+	return v.goOnWith(c, decision)
 }
 
-// goOnWith takes each date as far as it gets now, and ends the change when no date waits.
-func (v *Visit) goOnWith(c *hallChange, isStopped bool) error {
-	var failed error
-	for _, d := range c.Dates {
-		var err error
-		switch {
-		case d.IsOver || !v.isFor(d.Event):
-		case isStopped:
-			err = v.release(c, d, v.T("The change was given up."))
-		default:
-			err = v.advance(c, d)
-		}
-		if failed == nil {
-			failed = err
-		}
-	}
-	if slices.ContainsFunc(c.Dates, func(d *movingDate) bool { return !d.IsOver }) {
-		if err := v.saveHallChange(`update hall_changes set plan = $2 where event = $1`, c); err != nil || failed != nil {
-			return errors.Join(failed, err)
-		}
-		return v.Done(v.eventPath("/hall"), "")
-	}
-	if _, err := v.store().ExecContext(v.R.Context(), `delete from hall_changes where event = $1`, c.Event); err != nil {
+// goOnWith takes a step of a change, and says what became of the dates if it was the last.
+func (v *Visit) goOnWith(c *hall.Change, decision *hall.Decision) error {
+	hasEnded, err := v.planner().Step(v.R.Context(), c, decision)
+	switch {
+	case err != nil:
 		return err
+	case !hasEnded:
+		return v.Done(v.eventPath("/hall"), "")
 	}
 	return v.Done(v.eventPath("/hall"), v.outcomeOf(c))
 }
 
 // outcomeOf returns in words what became of the dates.
-func (v *Visit) outcomeOf(c *hallChange) string {
+func (v *Visit) outcomeOf(c *hall.Change) string {
 	var refusals []string
 	for _, d := range c.Dates {
-		if d.Refusal != "" {
-			refusals = append(refusals, v.T("%s stays as it is: %s", d.Name, d.Refusal))
+		if d.Reason != "" {
+			refusals = append(refusals, v.T("%s stays as it is: %s", v.dateName(d), v.refusalText(&d.Refusal)))
 		}
 	}
 	done := v.T("The hall is changed.")
@@ -175,171 +142,61 @@ func (v *Visit) outcomeOf(c *hallChange) string {
 	return strings.TrimSpace(done + v.some(refusals))
 }
 
-// advance pauses a date, and moves it if no cart is open and the user has seen its new seats.
-func (v *Visit) advance(c *hallChange, d *movingDate) error {
-	e, err := v.Core.Event(v.R.Context(), d.Event, client.Strong())
+// refusalTexts explain the refusals that have no values.
+var refusalTexts = map[string]string{
+	hall.UnderWay:      "Another change of its hall is under way.",
+	hall.OtherHall:     "It is in another hall.",
+	hall.OtherCurrency: "It has another currency.",
+	hall.GivenUp:       "The change was given up.",
+	hall.Unavailable:   "This does not work at the moment. Try again.",
+}
+
+// refusalText returns in words why a date stays as it is; "" = nothing is refused.
+func (v *Visit) refusalText(r *hall.Refusal) string {
+	switch r.Reason {
+	case hall.TableTaken:
+		return v.T("%s is taken. Places at tables are not moved: give the buyer others in the order first.",
+			v.About.PlaceName(v.Words, r.Place, false).Name)
+	case hall.AreaTooSmall:
+		return v.T("%s: %s are sold, and there would be only %s places.", v.About.AreaName(r.Place), r.Sold, r.Places)
+	case hall.TooManyMoves:
+		from := v.When(r.NextAt.Add(time.Minute - time.Second).UnixMilli()) // rounded up to a minute
+		return v.T("Its hall was changed eight times in a day. The next change is possible from %s.", from)
+	case hall.Changed:
+		return v.describe(errChanged).text
+	}
+	if r.Problem != nil {
+		return v.describe(r.Problem).text
+	}
+	if text, isKnown := refusalTexts[r.Reason]; isKnown {
+		return v.T(text)
+	}
+	return r.Reason // the sentence of an earlier version
+}
+
+// explainHall returns an error of package hall as a form's refusal, and other errors as they are.
+func (v *Visit) explainHall(err error) error {
+	if e, is := errors.AsType[*hall.SeatError](err); is && e.IsTaken {
+		return invalidAt(newSeatField(e.Old.Event, e.Old.Label), "%s is taken. Choose a free seat.", e.Chosen)
+	} else if is {
+		return invalidAt(newSeatField(e.Old.Event, e.Old.Label), "The hall has no seat “%s”.", e.Chosen)
+	}
+	if e, is := errors.AsType[*hall.AllotmentError](err); is {
+		return invalid("The places of %s could not be copied. Keep them again, for all later dates.", e.Allotment)
+	}
+	if e, is := errors.AsType[*hall.ForeignEventError](err); is {
+		return invalid("The key %s is not for the event %s.", v.Me.Key, e.Event)
+	}
+	if e, is := errors.AsType[*hall.ForeignChartError](err); is {
+		return &formError{&refusal{http.StatusForbidden, "The key %s is not for the hall %s."}, "", []any{v.Me.Key, e.Chart}}
+	}
 	switch {
-	case err != nil:
-		return v.refuseDate(c, d, err)
-	case e.Chart == c.Chart: // an earlier step was cut short
-		return v.release(c, d, "")
-	case e.Version == d.Version && d.isPrepared():
-		if _, err := v.Core.PatchEvent(v.R.Context(), d.Event, d.preparation()); err != nil {
-			return v.refuseDate(c, d, err)
-		}
-	case e.Version != d.preparedVersion():
-		return v.refuseDate(c, d, errChanged)
+	case errors.Is(err, hall.ErrOtherHall):
+		return invalid(refusalTexts[hall.OtherHall])
+	case errors.Is(err, hall.ErrOtherCurrency):
+		return invalid(refusalTexts[hall.OtherCurrency])
+	case errors.Is(err, hall.ErrEventExists):
+		return invalidAt("name", "There is another event of this name at this time. Choose another name.")
 	}
-	tried, err := v.tryMove(d.Event, c.request(d))
-	if client.CodeOf(err) == client.CodeHoldsOpen {
-		return nil
-	}
-	if err != nil {
-		return v.refuseDate(c, d, err)
-	}
-	if len(tried) > 0 && v.text("listed:"+d.Event) != digestOf(tried) {
-		return nil
-	}
-	return v.move(c, d, tried)
-}
-
-func (d *movingDate) preparedVersion() uint32 {
-	if d.isPrepared() {
-		return d.Version + 1
-	}
-	return d.Version
-}
-
-// preparation returns the settings with which a date can be moved.
-func (d *movingDate) preparation() client.Settings {
-	s := client.Settings{IfVersion: d.Version, TicketTypes: slices.Clone(d.Types)}
-	if d.WasOnSale {
-		s.State = "paused"
-	}
-	for i := range s.TicketTypes {
-		t := &s.TicketTypes[i]
-		t.Prices = maps.Clone(t.Prices)
-		maps.DeleteFunc(t.Prices, func(category string, _ int64) bool { _, stays := d.Prices[category]; return !stays })
-	}
-	return s
-}
-
-func (c *hallChange) request(d *movingDate) client.MoveRequest {
-	return client.MoveRequest{Chart: c.Chart, Prices: d.Prices, Rest: "best_available"}
-}
-
-// tryMove returns the seats that a move would replace.
-func (v *Visit) tryMove(event string, request client.MoveRequest) ([]client.Reseated, error) {
-	request.DryRun = true
-	moved, err := v.Core.MoveEvent(v.R.Context(), event, request)
-	if err != nil {
-		return nil, err
-	}
-	return moved.Reseated, nil
-}
-
-// digestOf returns a hash that tells whether a list is the one that was seen before.
-func digestOf(list any) string {
-	text, _ := json.Marshal(list) // it never fails
-	return shortHash(text)
-}
-
-// move moves a date, with the new seats that the form names. If they are refused, the date waits for others.
-func (v *Visit) move(c *hallChange, d *movingDate, tried []client.Reseated) error {
-	request := c.request(d)
-	if len(tried) > 0 {
-		var err error
-		if request.Places, err = v.readNewSeats(c, d, tried); err != nil {
-			return err
-		}
-		if tried, err = v.tryMove(d.Event, request); err != nil {
-			return err
-		}
-		for _, r := range tried { // the cluster finds another seat for one that is taken
-			if wanted := request.Places[r.From]; wanted != "" && wanted != r.To {
-				return invalidAt(newSeatField(d.Event, r.From), "%s is taken. Choose a free seat.", wanted)
-			}
-		}
-	}
-	_, err := v.Core.MoveEvent(v.R.Context(), d.Event, request)
-	switch {
-	case client.CodeOf(err) == client.CodeHoldsOpen: // the box office sells during a pause
-		return nil
-	case err != nil:
-		return v.refuseDate(c, d, err)
-	}
-	return v.release(c, d, "")
-}
-
-// refuseDate leaves a date as it was, unless the error may pass.
-func (v *Visit) refuseDate(c *hallChange, d *movingDate, why error) error {
-	if next, is := nextMoveOf(why); is {
-		from := v.When(next.Add(time.Minute - time.Second).UnixMilli()) // rounded up to a minute
-		return v.release(c, d, v.T("Its hall was changed eight times in a day. The next change is possible from %s.", from))
-	}
-	described := v.describe(why)
-	if described.status >= http.StatusInternalServerError || described.status == http.StatusTooManyRequests {
-		return why
-	}
-	return v.release(c, d, described.text)
-}
-
-// nextMoveOf returns the time that ends the refusal of too many moves.
-func nextMoveOf(err error) (_ time.Time, is bool) {
-	p, is := errors.AsType[*client.Problem](err)
-	if !is || p.Code != client.CodeInUse {
-		return time.Time{}, false
-	}
-	next, err := time.Parse(time.RFC3339+".", p.Detail[strings.LastIndexByte(p.Detail, ' ')+1:])
-	return next, err == nil
-}
-
-// release ends a date's part in the change, and resumes its sale. The refusal counts unless the date has moved.
-func (v *Visit) release(c *hallChange, d *movingDate, refusal string) error {
-	e, err := v.Core.Event(v.R.Context(), d.Event, client.Strong())
-	if client.CodeOf(err) == client.CodeUnknownEvent {
-		d.IsOver, d.Refusal = true, refusal
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	var back client.Settings
-	if e.Chart == c.Chart {
-		if refusal, err = "", v.settleIn(c, d); err != nil {
-			return err
-		}
-	} else if d.Types != nil && digestOf(e.TicketTypes) == digestOf(d.preparation().TicketTypes) {
-		back.TicketTypes = d.Types
-	}
-	if d.WasOnSale && e.State == "paused" {
-		back.State = "on_sale"
-	}
-	if back.State != "" || back.TicketTypes != nil {
-		if _, err := v.Core.PatchEvent(v.R.Context(), d.Event, back); err != nil {
-			return err
-		}
-	}
-	d.IsOver, d.Refusal = true, refusal
-	return nil
-}
-
-// settleIn blocks what cannot be used in the new hall, and gives its new places to the waiting list.
-func (v *Visit) settleIn(c *hallChange, d *movingDate) error {
-	e, err := v.Catalog.Event(v.R.Context(), d.Event, client.Strong())
-	if err != nil {
-		return err
-	}
-	changes, err := v.logWithin(e)
-	if err == nil && len(c.Block.Seats)+len(c.Block.Tables) > 0 {
-		changes = append(changes, blocking(c.Block))
-		err = v.repeat(blocking(c.Block), d.Event, nil, nil) // unlike Block, this takes a place that was sold meanwhile
-	}
-	if err == nil {
-		err = v.saveLog(d.Event, changes)
-	}
-	if err != nil {
-		return err
-	}
-	return v.Notify.KeepAgain(v.R.Context(), d.Event)
+	return err
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/httpapi/seatmap/editor"
 )
@@ -24,11 +25,11 @@ func (v *Visit) hallChoices() (halls []catalog.Part, err error) {
 		if !v.Catalog.Charts.Has(c.Chart) {
 			continue
 		}
-		hall, err := v.namedHall(c.Chart)
+		named, err := v.namedHall(c.Chart)
 		if err != nil {
 			return nil, err
 		}
-		name := cmp.Or(hall.Hall, c.Chart)
+		name := cmp.Or(named.Hall, c.Chart)
 		halls, uses[name] = append(halls, catalog.Part{Key: c.Chart, Name: name}), uses[name]+1
 	}
 	for i := range halls {
@@ -69,7 +70,7 @@ func (v *Visit) serveEditor(from, back, next string) error {
 			if from == "" {
 				return []byte("{}"), nil
 			}
-			d, err := v.drawingOf(from)
+			d, err := v.planner().Drawing(v.R.Context(), from)
 			if err != nil {
 				return nil, err
 			}
@@ -103,5 +104,5 @@ func (v *Visit) saveDrawing(from string, text []byte) (string, error) {
 	case chart.Tidy(d.Name) == "":
 		return "", invalid("The hall needs a name.")
 	}
-	return v.putChart(cmp.Or(hashInName.ReplaceAllString(from, ""), keyOf(d.Name)), d)
+	return v.planner().PutChart(v.R.Context(), cmp.Or(hall.ChartName(from), keyOf(d.Name)), d)
 }

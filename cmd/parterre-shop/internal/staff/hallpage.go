@@ -8,6 +8,7 @@ import (
 
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -24,7 +25,7 @@ type hallPage struct {
 }
 
 func (v *Visit) showHall(e *catalog.Event) error {
-	change, err := v.hallChangeOf(e.Key())
+	change, err := v.Planner.ChangeOf(v.R.Context(), e.Key())
 	if err != nil {
 		return err
 	}
@@ -54,7 +55,8 @@ func (v *Visit) showHall(e *catalog.Event) error {
 type hallReview struct {
 	Fields     url.Values
 	Name       string // of the new hall, if buyers know it by another name than the old one
-	Dates      []*hallForecast
+	Dates      []*hall.Forecast
+	Refusals   []string         // of the dates, in words
 	Categories []chart.Category // that need a price
 	Currency   string
 	OnlyBlock  bool
@@ -89,20 +91,20 @@ func (v *Visit) beginHallChange(e *catalog.Event) error {
 			return invalidAt("price:"+c.Key, "The price of %s %s. Enter 0 for free tickets.", cmp.Or(c.Name, c.Key), err)
 		}
 	}
-	change, err := v.planHallChange(wish, review, prices)
+	change, err := v.planner().Begin(v.R.Context(), wish.Wish, review.Dates, prices)
 	if err != nil {
 		return err
 	}
-	return v.goOnWith(change, false)
+	return v.goOnWith(change, &hall.Decision{})
 }
 
 func (v *Visit) reviewHall(e *catalog.Event, wish *hallWish) (*hallReview, error) {
-	r := &hallReview{Fields: v.askedFields(), Currency: e.Currency, OnlyBlock: true, Gone: len(wish.gone)}
+	r := &hallReview{Fields: v.askedFields(), Currency: e.Currency, OnlyBlock: true, Gone: len(wish.Gone)}
 	maps.DeleteFunc(r.Fields, func(name string, _ []string) bool { return strings.HasPrefix(name, "price:") })
 	if len(e.Prices) > 0 {
-		r.Categories = wish.newCategories()
+		r.Categories = wish.NewCategories()
 	}
-	if name := cmp.Or(wish.to.Name, wish.chart); name != cmp.Or(wish.from.Name, e.Event.Chart) {
+	if name := cmp.Or(wish.To.Name, wish.Chart); name != cmp.Or(wish.From.Name, e.Event.Chart) {
 		r.Name = name
 	}
 	dates := []*catalog.Event{e}
@@ -114,41 +116,16 @@ func (v *Visit) reviewHall(e *catalog.Event, wish *hallWish) (*hallReview, error
 		dates = append(dates, later...)
 	}
 	for _, date := range dates {
-		f, err := v.forecastDate(e, date, wish)
+		f, err := v.planner().Forecast(v.R.Context(), wish.Wish, e, date)
 		if err != nil {
 			return nil, err
 		}
-		if f.Refusal != "" && len(dates) == 1 {
-			return nil, invalidAt(wish.field, f.Refusal)
+		if f.Refusal.Reason != "" && len(dates) == 1 {
+			return nil, invalidAt(wish.field, "%s", v.refusalText(&f.Refusal))
 		}
-		r.Dates, r.OnlyBlock = append(r.Dates, f), r.OnlyBlock && (f.OnlyBlock || f.Refusal != "")
+		r.Dates, r.Refusals = append(r.Dates, f), append(r.Refusals, v.refusalText(&f.Refusal))
+		r.OnlyBlock = r.OnlyBlock && (f.OnlyBlock || f.Refusal.Reason != "")
 	}
-	r.OnlyBlock = r.OnlyBlock && len(wish.gone) > 0
+	r.OnlyBlock = r.OnlyBlock && len(wish.Gone) > 0
 	return r, nil
-}
-
-func (v *Visit) forecastDate(first, date *catalog.Event, wish *hallWish) (*hallForecast, error) {
-	running, err := v.hallChangeOf(date.Key())
-	if err != nil {
-		return nil, err
-	}
-	if date != first { // a list may be older than the last change
-		now, err := v.Core.Event(v.R.Context(), date.Key(), client.Strong())
-		if err != nil {
-			return nil, err
-		}
-		date.Event = *now
-	}
-	refused := &hallForecast{Event: date}
-	switch {
-	case running != nil:
-		refused.Refusal = v.T("Another change of its hall is under way.")
-	case date.Event.Chart != first.Event.Chart:
-		refused.Refusal = v.T("It is in another hall.")
-	case date.Currency != first.Currency:
-		refused.Refusal = v.T("It has another currency.")
-	default:
-		return wish.forecast(v, date)
-	}
-	return refused, nil
 }

@@ -7,13 +7,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/internal/guard"
 )
 
 func TestADateWhoseChangePanicsFailsAloneAndIsNotCalledUnchanged(t *testing.T) {
 	v := &Visit{Server: &Server{Log: slog.New(slog.DiscardHandler)}, R: &http.Request{}, Words: &words.Words{Lang: "en"}}
-	errs := each(v.Log, []string{"panics", "refused", "changed"}, func(date string) error {
+	errs := hall.Each(v.Log, []string{"panics", "refused", "changed"}, func(date string) error {
 		if date == "panics" {
 			panic("oh")
 		}

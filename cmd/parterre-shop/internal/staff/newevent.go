@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/actors/currency"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
@@ -106,7 +107,7 @@ func (v *Visit) clashOf(key string) (string, error) {
 		return "", err
 	}
 	e := all[at]
-	other := plan(e, []time.Time{*e.StartsAt}, all)[0].clash
+	other := hall.Plan(e, []time.Time{*e.StartsAt}, all)[0].Clash
 	if other == nil {
 		return "", nil
 	}
@@ -201,43 +202,7 @@ func (v *Visit) putEvent(settings *client.Settings, group string) (string, error
 	if group != "" {
 		name = keyOf(group) + ":" + name
 	}
-	return v.putAs(v.newKey(name), settings)
-}
-
-// newKey returns a name with the beginning that the user's key demands. It never chooses between several beginnings,
-// and never replaces the name's group.
-func (v *Visit) newKey(name string) string {
-	if key := v.Catalog.Events.New(name); len(v.Catalog.Events) == 1 && strings.Count(key, ":") <= 1 {
-		return key
-	}
-	return name
-}
-
-// putAs makes an event under a key that begins with a name.
-func (v *Visit) putAs(name string, settings *client.Settings) (key string, err error) {
-	keys := []string{name}
-	if settings.StartsAt != nil {
-		at := settings.StartsAt.In(v.Zone())
-		keys = []string{name + at.Format("-"+time.DateOnly), name + at.Format("-"+time.DateOnly+"-1504")}
-	}
-	for _, key = range keys {
-		if !v.isFor(key) {
-			return "", invalid("The key %s is not for the event %s.", v.Me.Key, key)
-		}
-		err = v.sendSettings(v.Core.PutEvent, key, *settings)
-		if client.CodeOf(err) == client.CodeEventExists {
-			continue
-		}
-		if err != nil {
-			return key, err
-		}
-		// The core also accepts the settings with which an event was made that has moved to another time since.
-		e, err := v.Core.Event(v.R.Context(), key, client.Strong())
-		if err != nil || sameTime(e.StartsAt, unlessZero(settings.StartsAt)) {
-			return key, err
-		}
-	}
-	return "", invalidAt("name", "There is another event of this name at this time. Choose another name.")
+	return v.planner().PutEvent(v.R.Context(), v.planner().NewKey(name), v.Zone(), settings)
 }
 
 // keyOf makes a name into one that a path can have: "Così fan tutte" is cosi-fan-tutte.

@@ -92,7 +92,9 @@ func (v *Visit) setPrices(e *catalog.Event) error {
 	if _, err := v.Core.PatchEvent(v.R.Context(), e.Key(), settings); err != nil {
 		return err
 	}
-	later, err := v.forLaterDates(e, v.copyPrices)
+	later, err := v.forLaterDates(e, func(model, date *catalog.Event) error {
+		return v.planner().CopyPrices(v.R.Context(), model, date)
+	})
 	if err != nil {
 		return err
 	}

@@ -52,7 +52,7 @@ var (
 
 // describe returns what the user reads about an error. The cluster's refusals bring their own explanation.
 func (v *Visit) describe(err error) *returned {
-	if wrong, is := errors.AsType[*formError](err); is {
+	if wrong, is := errors.AsType[*formError](v.explainHall(err)); is {
 		return &returned{status: wrong.status, text: v.T(wrong.text, wrong.values...), field: wrong.field}
 	}
 	if foreign, is := errors.AsType[*session.ForeignKeyError](err); is {

@@ -65,7 +65,7 @@ func (v *Visit) keepSeats() error {
 			Add:     &client.AllottedPlaces{Selection: client.Selection{Seats: seats}},
 			OpensAt: &client.Moment{Time: time.Now()}, ReleasesAt: &client.Moment{Time: *until},
 		}
-		if err := v.putAllotment(event, season.RenewalOf(group), kept); err != nil {
+		if err := v.planner().PutAllotment(v.R.Context(), event, season.RenewalOf(group), kept); err != nil {
 			return err
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -96,7 +97,7 @@ func roomChanges(is *client.Room, wanted *client.RoomSettings) map[string]any {
 	if wanted.Mode != is.Mode {
 		changed["mode"] = wanted.Mode
 	}
-	if !sameTime(wanted.OpensAt, is.OpensAt) {
+	if !hall.SameTime(wanted.OpensAt, is.OpensAt) {
 		changed["opens_at"] = wanted.OpensAt
 	}
 	if wanted.MaxInside != is.MaxInside {

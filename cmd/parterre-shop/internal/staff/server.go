@@ -9,6 +9,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	gates "github.com/parterre/parterre/cmd/parterre-shop/internal/gate"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/helpdesk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/letters"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/membership"
@@ -40,6 +41,7 @@ type Server struct {
 	Members     *membership.List
 	Notify      *notify.Notify
 	Gates       *gates.Gates
+	Planner     *hall.Planner
 	Sessions    *session.Sessions
 	// HelpDesk tells of new tickets, and gets notes; nil = there is none.
 	HelpDesk *helpdesk.Desk

@@ -97,7 +97,7 @@ func (v *Visit) taskOf(e *catalog.Event, stock *catalog.Stock) (task, error) {
 			Button: v.T("Open the event"),
 		}, nil
 	case e.State == "paused":
-		if change, err := v.hallChangeOf(e.Key()); err != nil || change != nil {
+		if change, err := v.Planner.ChangeOf(v.R.Context(), e.Key()); err != nil || change != nil {
 			return task{Text: v.T("The sale is paused for a change of the hall."), Path: "/hall", Button: v.T("Finish it")}, err
 		}
 		return task{Text: v.T("The sale is paused."), Button: v.T("Open the event")}, nil

@@ -2,10 +2,10 @@ package staff
 
 import (
 	"cmp"
-	"context"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -27,7 +27,7 @@ type postponedPage struct {
 // setTimes sets an event's name and times. Where people have tickets for another date, it asks the user to confirm
 // first.
 func (v *Visit) setTimes(e *catalog.Event) error {
-	name, was, began := v.text("name"), v.Date(e.StartsAt), v.begins(e)
+	name, was, began := v.text("name"), v.Date(e.StartsAt), v.Planner.Begins(e)
 	version, err := v.version()
 	if err != nil {
 		return err
@@ -45,10 +45,10 @@ func (v *Visit) setTimes(e *catalog.Event) error {
 	isNewDate := settings.StartsAt != nil && v.R.FormValue("sure") == ""
 	if isNewDate {
 		if keepsDoors {
-			settings.DoorsOpenAt = movedAlong(e.DoorsOpenAt, began, settings.StartsAt)
+			settings.DoorsOpenAt = hall.MovedAlong(e.DoorsOpenAt, began, settings.StartsAt)
 		}
 		if keepsClose {
-			settings.SaleClosesAt = movedAlong(e.SaleClosesAt, began, settings.StartsAt)
+			settings.SaleClosesAt = hall.MovedAlong(e.SaleClosesAt, began, settings.StartsAt)
 		}
 	}
 	if err := checkOpenings(&settings, &e.Event); err != nil {
@@ -66,7 +66,7 @@ func (v *Visit) setTimes(e *catalog.Event) error {
 	if times.ZoneName() != e.TimeZone {
 		settings.TimeZone = new(times.ZoneName())
 	}
-	if err := v.sendSettings(v.Core.PatchEvent, e.Key(), settings); err != nil {
+	if err := hall.SendSettings(v.R.Context(), v.Core.PatchEvent, e.Key(), settings); err != nil {
 		return err
 	}
 	if err := v.saveTimes(e, times); err != nil {
@@ -75,7 +75,7 @@ func (v *Visit) setTimes(e *catalog.Event) error {
 	later, err := v.forLaterDates(e, func(model, date *catalog.Event) error {
 		var to client.Settings
 		if model.StartsAt != nil { // else its doors have no distance to keep
-			to = v.timesLike(model, v.begins(date))
+			to = v.Planner.TimesLike(model, v.Planner.Begins(date))
 		}
 		to.Name = &model.Name
 		if _, err := v.Core.PatchEvent(v.R.Context(), date.Key(), to); err != nil {
@@ -103,21 +103,6 @@ func checkOpenings(to *client.Settings, from *client.Event) error {
 		return invalidAt("sale_opens_at", "“Sale begins” must be before “Sale ends”, or before “Begins” if that is empty.")
 	}
 	return nil
-}
-
-// sendSettings makes or changes an event. A cluster below feature level 5 refuses a time zone, and gets the other
-// settings: the shop's own table has the zone, too.
-func (v *Visit) sendSettings(
-	send func(context.Context, string, client.Settings, ...client.Option) (*client.Receipt, error),
-	event string, settings client.Settings,
-) error {
-	_, err := send(v.R.Context(), event, settings)
-	if code := client.CodeOf(err); settings.TimeZone != nil &&
-		(code == client.CodeUpgradePending || code == client.CodeInvalid) {
-		settings.TimeZone = nil
-		_, err = send(v.R.Context(), event, settings)
-	}
-	return err
 }
 
 // saveTimes stores the zone and the length of an event where they differ. An unchanged length stays its show's.
@@ -197,44 +182,9 @@ func (v *Visit) readTimes(to *client.Settings, from *client.Event) error {
 		if err != nil {
 			return err
 		}
-		if !sameTime(at, f.is) {
+		if !hall.SameTime(at, f.is) {
 			*f.into = at
 		}
 	}
 	return nil
-}
-
-// sameTime compares times as forms have them: without seconds. Nil and the zero time mean unknown.
-func sameTime(a, b *time.Time) bool {
-	minute := func(t *time.Time) int64 {
-		if t == nil || t.IsZero() {
-			return 0
-		}
-		return t.Unix() / 60
-	}
-	return minute(a) == minute(b)
-}
-
-// movedAlong returns a time that keeps its distance from an event's beginning; nil = it stays as it is. Both beginnings
-// are in their local zones.
-func movedAlong(at, began, begins *time.Time) *time.Time {
-	switch {
-	case at == nil || began == nil:
-		return nil
-	case begins.IsZero():
-		return &time.Time{}
-	}
-	const near = 6 * time.Hour
-	if at.Sub(*began).Abs() < near {
-		return new(at.Add(begins.Sub(*began)))
-	}
-	// "The day before at 23:59" stays that, also when clocks change in between.
-	to := shown(*begins).Add(shown(at.In(began.Location())).Sub(shown(*began)))
-	return new(time.Date(to.Year(), to.Month(), to.Day(), to.Hour(), to.Minute(), to.Second(), 0, begins.Location()))
-}
-
-// shown returns the time that a clock shows, as if it were UTC.
-func shown(at time.Time) time.Time {
-	_, offset := at.Zone()
-	return at.UTC().Add(time.Duration(offset) * time.Second)
 }

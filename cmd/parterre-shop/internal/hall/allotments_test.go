@@ -1,4 +1,4 @@
-package staff
+package hall
 
 import (
 	"encoding/json"
@@ -8,7 +8,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -29,9 +28,10 @@ func TestAnAllotmentOfManySeats(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer core.Close()
-	v := &Visit{User: session.User{Core: core}, R: httptest.NewRequest(http.MethodPost, "/", nil)}
+	p := &Planner{core: core}
 	seats := client.Selection{Seats: make([]string, 45_000), Areas: []client.AreaQuantity{{Area: "Floor", Quantity: 1}}}
-	err = v.putAllotment("match", "fans", &client.AllotmentRequest{Add: &client.AllottedPlaces{Selection: seats}})
+	request := &client.AllotmentRequest{Add: &client.AllottedPlaces{Selection: seats}}
+	err = p.PutAllotment(t.Context(), "match", "fans", request)
 	if err != nil || !slices.Equal(named, []int{20_001, 20_000, 5000}) {
 		t.Error(named, err)
 	}

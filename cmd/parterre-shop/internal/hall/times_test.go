@@ -1,4 +1,4 @@
-package staff
+package hall
 
 import (
 	"testing"
@@ -11,13 +11,13 @@ func TestTimesMoveWithTheEvent(t *testing.T) {
 		moment := time.Date(2030, 5, 1, hours, 0, 0, 0, time.UTC)
 		return &moment
 	}
-	if doors := movedAlong(at(19), at(20), at(44)); !doors.Equal(*at(43)) {
+	if doors := MovedAlong(at(19), at(20), at(44)); !doors.Equal(*at(43)) {
 		t.Errorf("doors open %v", doors)
 	}
-	if doors := movedAlong(at(19), at(20), &time.Time{}); !doors.IsZero() {
+	if doors := MovedAlong(at(19), at(20), &time.Time{}); !doors.IsZero() {
 		t.Errorf("nobody knows when it begins, and doors open %v", doors)
 	}
-	if closes := movedAlong(at(18), nil, at(20)); closes != nil {
+	if closes := MovedAlong(at(18), nil, at(20)); closes != nil {
 		t.Errorf("the event has got its first date, and its sale ends %v", closes)
 	}
 }

@@ -1,0 +1,76 @@
+package hall
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/parterre/parterre/actors/chart"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// Progress is what a date of a change waits for.
+type Progress struct {
+	Carts  int
+	Until  *time.Time     // when the last cart ends
+	Offers []notify.Offer // of the waiting list
+	// Reseated are sold seats, and the seats that their buyers would get. More are not listed.
+	Reseated []client.Reseated
+	More     int
+	Digest   string // of all new seats, for [Decision]
+}
+
+// Seat is a sold seat of a date.
+type Seat struct{ Event, Label string }
+
+// mostListed is how many new seats of a date can be changed by hand.
+const mostListed = 200
+
+// Progress finds the holds that a date waits for, and tries the move if there are none. A refusal lists nothing: the
+// next step names it, and resumes the sale.
+func (p *Planner) Progress(ctx context.Context, c *Change, d *Date) (now Progress, err error) {
+	line, err := p.Notify.ReadLine(ctx, d.Event)
+	if err != nil {
+		return now, err
+	}
+	now.Offers = line.Offers
+	for hold, err := range p.Cluster.AllHolds(ctx, d.Event, client.ListQuery{}) {
+		if err != nil {
+			return now, err
+		}
+		if slices.ContainsFunc(now.Offers, func(o notify.Offer) bool { return o.Purchase == hold.Buyer }) {
+			continue
+		}
+		if now.Carts++; hold.ExpiresAt != nil && (now.Until == nil || hold.ExpiresAt.After(*now.Until)) {
+			now.Until = hold.ExpiresAt
+		}
+	}
+	if now.Carts+len(now.Offers) == 0 {
+		tried, _ := p.tryMove(ctx, d.Event, c.request(d))
+		now.Digest, now.More = digestOf(tried), max(0, len(tried)-mostListed)
+		now.Reseated = tried[:len(tried)-now.More]
+	}
+	return now, nil
+}
+
+// newSeats returns the typed seats as the new chart spells them, by the old seats.
+func (p *Planner) newSeats(
+	ctx context.Context, c *Change, d *Date, tried []client.Reseated, typed map[Seat]string,
+) (map[string]string, error) {
+	drawing, err := p.Drawing(ctx, c.Chart)
+	if err != nil {
+		return nil, err
+	}
+	labels := drawing.Labels()
+	names, known, places := chart.NewNames(labels), setOf(labels), map[string]string{}
+	for _, r := range tried[:min(len(tried), mostListed)] {
+		old := Seat{d.Event, r.From}
+		seat := names.Spell(typed[old])
+		if !known[seat] || slices.Contains(c.Block.Seats, seat) {
+			return nil, &SeatError{Old: old, Chosen: seat}
+		}
+		places[r.From] = seat
+	}
+	return places, nil
+}
