@@ -123,7 +123,7 @@ func (c *Code) insert(tx *sql.Tx, keys *store.Keys, text string) (isNew bool, er
 	}
 	name, balance := c.Name, int64(0)
 	if c.Kind == GiftCard {
-		name, balance = "…"+text[len(text)-groupLength:], c.Amount
+		name, balance = cardName(text), c.Amount
 	}
 	return store.Insert(tx, `insert into codes (code, created, kind, name, typed, batch, who, scope, types, allotments,
 		percent, amount, balance, currency, uses, per_buyer, bank, purchase, ticket, since, until)

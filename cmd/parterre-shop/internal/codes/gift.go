@@ -17,6 +17,22 @@ func Issue(tx *sql.Tx, keys *store.Keys, purchase, ticket string, worth int64, c
 	return err
 }
 
+// Replace gives a gift card that was bought another code, and returns the card's new ID. The old code stays as a card
+// that has ended and is worth nothing, so that Issue does not store it again.
+func (c *Code) Replace(tx *sql.Tx, keys *store.Keys, seed string) (id string, err error) {
+	text := generate(keys, "ticket "+c.Ticket+" "+seed, cardGroups)
+	id = IDOf(keys, text)
+	_, err = tx.Exec(`update codes set code = $2, name = $3, typed = $4 where code = $1`,
+		c.ID, id, cardName(text), keys.Seal(text, typedColumn, id))
+	if err == nil {
+		_, err = (&Code{Kind: GiftCard, Currency: c.Currency, Until: work.Now()}).insert(tx, keys, c.Text)
+	}
+	return id, err
+}
+
+// cardName returns the end of a gift card's code, by which staff and buyers recognise the card.
+func cardName(text string) string { return "…" + text[len(text)-groupLength:] }
+
 // BoughtBy returns the gift cards that a purchase has bought.
 func BoughtBy(ctx context.Context, s *store.Store, purchase string) ([]*Code, error) {
 	return read(ctx, s, `purchase = $1 and purchase != ''`, purchase)

@@ -129,13 +129,28 @@ func (l *Letters) send(ctx context.Context, t *work.Task) (work.Next, error) {
 	if refusal, err := l.Post.Refusal(ctx, address); err != nil || refusal.IsOfAddress() {
 		return work.Next{Step: work.Failed}, err
 	}
-	purchase := ""
-	if letter.To == Visitors {
-		_, purchase, _ = strings.Cut(t.ID, ".")
+	path := ""
+	if _, purchase, _ := strings.Cut(t.ID, "."); letter.To == Visitors && purchase != "" {
+		if path, err = l.pathFor(ctx, address, purchase); err != nil {
+			return work.Next{}, err
+		}
 	}
 	return l.Post.Deliver(ctx, t, t.ID, address, func(context.Context) (*mail.Msg, error) {
-		return l.write(letter, address, language, purchase)
+		return l.write(letter, address, language, path)
 	})
+}
+
+// pathFor returns the path of a purchase's page; "" = the purchase has another address by now.
+func (l *Letters) pathFor(ctx context.Context, address, purchase string) (string, error) {
+	p, err := l.Post.Tickets.Sale.Find(ctx, purchase)
+	if err != nil {
+		return "", err
+	}
+	who, err := l.Post.Tickets.Sale.BuyerOf(p)
+	if err != nil || !strings.EqualFold(who.Mail, address) {
+		return "", err
+	}
+	return l.Post.Tickets.PathOf(p), nil
 }
 
 // read returns a mail's letter and address, or sql.ErrNoRows if it has no recipient.
@@ -172,13 +187,13 @@ func (l *Letters) find(ctx context.Context, mailHash []byte) (address, language 
 	return address, language, err
 }
 
-// write makes a letter's mail, with a link to a purchase unless that is "".
-func (l *Letters) write(letter *Letter, address, language, purchase string) (*mail.Msg, error) {
+// write makes a letter's mail, with a link to the path of a purchase unless that is "".
+func (l *Letters) write(letter *Letter, address, language, path string) (*mail.Msg, error) {
 	w := l.Post.Tickets.Words(language)
 	m := &post.Mail{Words: w, Subject: letter.Subject}
 	m.Say(letter.Body)
-	if purchase != "" {
-		m.Button(w.T("mail_order_link"), w.T("mail_order_button"), l.Post.Tickets.URL+l.Post.Tickets.Path(purchase))
+	if path != "" {
+		m.Button(w.T("mail_order_link"), w.T("mail_order_button"), l.Post.Tickets.URL+path)
 	}
 	m.OfferStop(l.Post.LettersLink(address))
 	return l.Post.Write(address, m)

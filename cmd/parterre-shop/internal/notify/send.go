@@ -104,14 +104,8 @@ func (n *Notify) prepare(ctx context.Context, x *notice) (err error) {
 	if _, ends := lives[x.template]; ends && time.Since(time.UnixMilli(x.created)) > x.life() {
 		return errNeedless
 	}
-	lang := ""
-	if x.subscriber != "" {
-		s, err := n.subscriber(ctx, x.subscriber)
-		if err != nil {
-			return err
-		}
-		x.to, lang = s.to, s.Language
-	} else if x.to.Mail, err = n.Post.Recipient(ctx, x.purchase); err != nil {
+	lang, err := n.readRecipient(ctx, x)
+	if err != nil {
 		return err
 	}
 	if x.of, err = n.Post.Tickets.Catalog.Event(ctx, x.event); client.CodeOf(err) == client.CodeUnknownEvent {
@@ -127,7 +121,24 @@ func (n *Notify) prepare(ctx context.Context, x *notice) (err error) {
 	if x.template == newsOffer {
 		return n.prepareOffer(ctx, x)
 	}
-	return n.prepareOrder(ctx, x, lang)
+	if err = n.prepareOrder(ctx, x, lang); err == nil {
+		_, err = n.readRecipient(ctx, x) // the order's link may be newer than the first read, and not for that address
+	}
+	return err
+}
+
+// readRecipient reads where a notice goes, and returns its language; "" = the purchase's.
+func (n *Notify) readRecipient(ctx context.Context, x *notice) (lang string, err error) {
+	if x.subscriber == "" {
+		x.to.Mail, err = n.Post.Recipient(ctx, x.purchase)
+		return "", err
+	}
+	s, err := n.subscriber(ctx, x.subscriber)
+	if err != nil {
+		return "", err
+	}
+	x.to = s.to
+	return s.Language, nil
 }
 
 // errStale means that the cached event does not show the change yet that a notice is about.

@@ -14,7 +14,7 @@ func (p *Post) writeInvoice(ctx context.Context, q *queued) (*Mail, error) {
 	if err != nil {
 		return nil, err
 	}
-	o, err := p.Tickets.Order(ctx, q.purchase, "")
+	o, err := p.Tickets.OrderOf(ctx, q.bought, q.bought.Language)
 	if err != nil {
 		return nil, err
 	}

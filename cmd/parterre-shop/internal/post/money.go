@@ -10,10 +10,7 @@ import (
 // writeAboutMoney makes a mail about a payment or a refund that has failed. It needs no event: a bank may answer weeks
 // after a cancelled one was deleted.
 func (p *Post) writeAboutMoney(ctx context.Context, q *queued) (*Mail, error) {
-	bought, err := p.Tickets.Sale.Find(ctx, q.purchase)
-	if err != nil {
-		return nil, err
-	}
+	bought := q.bought
 	o := &ticket.Order{Purchase: bought, Words: p.Tickets.Words(bought.Language)}
 	text := o.T("mail_unpaid_text")
 	if q.template == sale.MailOwed {
@@ -28,7 +25,7 @@ func (p *Post) writeAboutMoney(ctx context.Context, q *queued) (*Mail, error) {
 	}
 	m := NewMail(o.Words, o.T("mail_"+q.template))
 	m.Say(text)
-	m.Button(o.T("money_order", q.purchase), o.T("mail_order_button"), p.Tickets.URL+p.Tickets.Path(q.purchase))
+	m.Button(o.T("money_order", q.purchase), o.T("mail_order_button"), p.Tickets.URL+p.Tickets.PathOf(bought))
 	return m, nil
 }
 

@@ -29,7 +29,7 @@ type report struct {
 
 // writeReport describes a mail about an order's tickets.
 func (p *Post) writeReport(ctx context.Context, q *queued) (*Mail, error) {
-	r, err := p.readReport(ctx, q.purchase, q.template, q.news)
+	r, err := p.readReport(ctx, q)
 	if err != nil {
 		return nil, err
 	}
@@ -59,15 +59,15 @@ func (p *Post) writeReport(ctx context.Context, q *queued) (*Mail, error) {
 	return m, err
 }
 
-func (p *Post) readReport(ctx context.Context, purchase, template, news string) (r *report, err error) {
-	r = &report{template: template, events: map[string]*catalog.Event{}}
-	if r.news, err = sale.ReadNews(news); err != nil {
+func (p *Post) readReport(ctx context.Context, q *queued) (r *report, err error) {
+	r = &report{template: q.template, events: map[string]*catalog.Event{}}
+	if r.news, err = sale.ReadNews(q.news); err != nil {
 		return nil, err
 	}
-	if r.Order, err = p.Tickets.Order(ctx, purchase, ""); err != nil {
+	if r.Order, err = p.Tickets.OrderOf(ctx, q.bought, q.bought.Language); err != nil {
 		return nil, err
 	}
-	if r.paid = r.Purchase; cmp.Or(r.news.Purchase, purchase) != purchase {
+	if r.paid = r.Purchase; cmp.Or(r.news.Purchase, q.purchase) != q.purchase {
 		if r.paid, err = p.Tickets.Sale.Find(ctx, r.news.Purchase); err != nil {
 			return nil, err
 		}

@@ -15,6 +15,8 @@ var errOutdated = errors.New("post: a mail is out of date")
 type queued struct {
 	id, purchase, template, news string
 	address                      string
+	// bought is the purchase as it was when the address was read. A later read could have a link for another address.
+	bought *sale.Purchase
 }
 
 // writers describe the mails of the table mails, by their templates. A template that is not here needs texts only: see
@@ -39,7 +41,7 @@ func (p *Post) describe(ctx context.Context, q *queued) (*Mail, error) {
 	if write, has := writers[q.template]; has {
 		return write(p, ctx, q)
 	}
-	o, err := p.Tickets.Order(ctx, q.purchase, "")
+	o, err := p.Tickets.OrderOf(ctx, q.bought, q.bought.Language)
 	if err != nil {
 		return nil, err
 	}

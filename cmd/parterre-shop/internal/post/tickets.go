@@ -55,7 +55,7 @@ func (p *Post) welcome(ctx context.Context, m *Mail, o *ticket.Order) (err error
 // handOver adds the tickets that a buyer has now, with their link, their sum and their files.
 func (p *Post) handOver(ctx context.Context, m *Mail, r *report) error {
 	link := r.Link
-	if short := p.Tickets.Sale.ShortLink(r.ID); short != "" {
+	if short := p.Tickets.Sale.ShortLink(r.ID, r.Edition); short != "" {
 		link = p.Tickets.URL + "/o/" + short
 	}
 	m.LeadTo(r.Order, link)

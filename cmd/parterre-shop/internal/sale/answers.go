@@ -1,6 +1,7 @@
 package sale
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"encoding/json"
@@ -92,8 +93,11 @@ func (s *Sale) Answer(
 ) error {
 	ctx = context.WithoutCancel(ctx) // on SQLite other requests share the transaction
 	return s.Store.Tx(func(tx *sql.Tx) error {
-		if err := p.set(`stale = stale`)(tx); err != nil { // locks the row, as settling does
-			return err
+		var isReissuing bool // then it is unknown which tickets the purchase has
+		err := tx.QueryRow(`update purchases set stale = stale where purchase = $1 returning step = $2, reissued`,
+			p.ID, Reissue).Scan(&isReissuing, asJSON{&p.Reissued}) // locks the row, as settling does
+		if err != nil || isReissuing {
+			return cmp.Or(err, ErrBusy)
 		}
 		all, err := s.readAnswers(ctx, tx, `purchase = $1`, p.ID)
 		if err != nil {
@@ -186,8 +190,8 @@ func (s *Sale) handDown(tx *sql.Tx, answers Answered, old, heirs []seat) error {
 	return nil
 }
 
-// followTickets moves a purchase's answers from changed seats to the new ones, and deletes the answers of all tickets
-// that have ended.
+// followTickets moves a purchase's answers from changed or reissued tickets to the new ones, and deletes the answers of
+// all tickets that have ended.
 func (s *Sale) followTickets(ctx context.Context, tx *sql.Tx, p *Purchase) error {
 	answers, err := s.readAnswers(ctx, tx, `purchase = $1`, p.ID)
 	if err != nil || len(answers) == 0 {
@@ -198,9 +202,19 @@ func (s *Sale) followTickets(ctx context.Context, tx *sql.Tx, p *Purchase) error
 		return err
 	}
 	var old, heirs []seat
-	stays := map[About]bool{}
+	stays, moved := map[About]bool{}, map[[2]string]question.Answers{}
+	for _, one := range seats {
+		if given, has := answers[one.About]; has && one.void == WhyPassedOn {
+			moved[[2]string{one.Event, numberOf(one.Ticket)}] = given
+		}
+	}
 	for _, one := range seats {
 		_, has := answers[one.About]
+		if given, is := moved[[2]string{one.Event, numberOf(one.Ticket)}]; is && !has && one.void == "" {
+			if has, err = true, s.writeAnswers(tx, one.About, given); err != nil {
+				return err
+			}
+		}
 		switch {
 		case one.void == "":
 			stays[one.About], stays[About{p.ID, one.Event, ""}] = true, true

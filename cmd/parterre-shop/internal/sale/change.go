@@ -4,8 +4,6 @@ import (
 	"context"
 	"crypto/rand"
 	"database/sql"
-	"errors"
-	"fmt"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
@@ -86,38 +84,4 @@ func (s *Sale) back(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 	}
 	t.Round++ // the next payment needs another key
 	return work.Next{Step: Hold, Write: p.set(`payment = '', payment_url = '', stale = 0`)}, nil
-}
-
-// maxCorrections is how often a buyer may correct the address: each time a mail goes to an address that anybody
-// may type.
-const maxCorrections = 3
-
-// CorrectAddress gives a purchase another mail address, and sends the tickets there, or the invoice that withholds
-// them. It reports false, and changes nothing, if the address was corrected too often.
-func (s *Sale) CorrectAddress(ctx context.Context, id, address string) (isDone bool, err error) {
-	who, err := s.Buyer(ctx, id)
-	if err != nil || who.Mail == address { // the form came twice
-		return true, err
-	}
-	who.Mail = address
-	err = s.Store.Tx(func(tx *sql.Tx) error {
-		var corrections int
-		err := tx.QueryRow(`update purchases set corrections = corrections + 1 where purchase = $1
-			returning corrections`, id).Scan(&corrections)
-		if isDone = corrections <= maxCorrections; err != nil || !isDone {
-			return err
-		}
-		if err := s.writePerson(tx, id, who); err != nil {
-			return err
-		}
-		name, unpaid := fmt.Sprintf("%s.address.%d", id, corrections), News{}
-		err = tx.QueryRow(`select coalesce(max(i.number), 0) from invoices i join purchases p on p.purchase = i.purchase
-			where p.purchase = $1 and p.billing = $2`, id, Withheld).Scan(&unpaid.Invoice)
-		if err != nil || unpaid.Invoice == 0 {
-			return errors.Join(err, AddMail(tx, name, id, MailTickets))
-		}
-		_, err = addNews(tx, name, id, MailInvoice, &unpaid)
-		return err
-	})
-	return isDone, err
 }

@@ -22,6 +22,7 @@
 //	undo     the core gives the places back, sold or not
 //	cancel   the core cancels tickets that the buyer returns
 //	take     tickets that somebody passes on become this purchase's; then it is settled
+//	reissue  the tickets get new codes, since the mail address was corrected; then it is settled
 //
 // What was chosen is one hold of the core, or one for all events of a season. Extras, as a place in the car park, are
 // holds of their own.

@@ -5,10 +5,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
 	"time"
-
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
 
 // How long a request waits for a busy order, and how often it checks.
@@ -59,15 +56,6 @@ func (s *Sale) PassOn(ctx context.Context, from *Purchase, tickets []string, id 
 	return s.give(ctx, from, tickets, id, from.Language, who, func(tx *sql.Tx) error {
 		_, err := s.keep(tx, from.ID, a)
 		return err
-	})
-}
-
-// SendAgain queues the mail with the tickets again, possibly for a corrected address.
-func (s *Sale) SendAgain(ctx context.Context, id string, who Person, a *Action) error {
-	return s.Store.Tx(func(tx *sql.Tx) error {
-		_, err := s.keep(tx, id, a)
-		return errors.Join(err, s.writePerson(tx, id, who),
-			AddMail(tx, fmt.Sprintf("%s.again.%d", id, work.Now()), id, MailTickets))
 	})
 }
 

@@ -31,8 +31,23 @@ func (p *Purchase) Parts() (parts []Part) {
 	for _, r := range p.reservations() {
 		parts = append(parts, r.parts...)
 	}
-	return parts
+	return append(parts, p.Reissued...)
 }
+
+// chosenParts returns the parts with the places that were chosen: all except extras.
+func (p *Purchase) chosenParts() []Part {
+	events := p.SeasonEvents()
+	isExtra := func(part Part) bool { return !slices.Contains(events, part.Event) }
+	return append(p.reservations()[0].parts, slices.DeleteFunc(slices.Clone(p.Reissued), isExtra)...)
+}
+
+// IsReissued reports whether an order has tickets of the purchase under new codes. Such tickets were not passed on.
+func (p *Purchase) IsReissued(event, order string) bool {
+	return slices.Contains(p.Reissued, Part{event, order})
+}
+
+// numberOf returns the part of a ticket's name that stays the same when the ticket moves to another order.
+func numberOf(ticket string) string { return ticket[strings.LastIndexByte(ticket, '-')+1:] }
 
 // Events returns the keys of all events that a purchase is about.
 func (p *Purchase) Events() (keys []string) {

@@ -61,6 +61,8 @@ type Request struct {
 	Take []string `json:"take,omitempty"`
 	// Instead is a purchase that is given back once this one is paid: the buyer exchanges places.
 	Instead string `json:"instead,omitempty"`
+	// InsteadEdition is the edition of the link with which the buyer began the exchange.
+	InsteadEdition string `json:"instead_edition,omitempty"`
 	// Season is for the places to be held at several events; nil = at the purchase's own.
 	Season *SeasonRequest `json:"season,omitempty"`
 }
@@ -91,6 +93,9 @@ type Purchase struct {
 	Cancelling                []string // tickets
 	Origin                    string   // a keyed hash of where the buyer's connection came from
 
+	Edition  string // for which its links are signed
+	Reissued []Part // the orders that its tickets have moved to for new codes, each after the order that had them
+
 	// Billing is Invoiced, Withheld or Lapsed; "" = it gets no invoices.
 	Billing string
 	// Payments did not go through the provider. Captured and Refunded do not count them.
@@ -119,7 +124,7 @@ func (s *Sale) Find(ctx context.Context, id string) (*Purchase, error) {
 	err := s.Store.QueryRowContext(ctx, `select step, busy = 1, event, language, request, places, hold, extras, payer,
 		pay_until, payment, payment_url, currency, amount, captured, refunded, sold_at, reason, cancelling, origin,
 		season, bill, asked_at, unfunded, owed, outstanding, charged_back, billing,
-		code, code_uses, code_limit, discount, gift_card, provider, marks != '',
+		code, code_uses, code_limit, discount, gift_card, provider, marks != '', edition, reissued,
 		exists (select 1 from payments where purchase = $1), people.name, people.mail
 		from purchases left join people using (purchase) where purchases.purchase = $1`, id).
 		Scan(&p.Step, &p.Busy, &p.Event, &p.Language, asJSON{&p.Request}, asJSON{&p.Places}, &p.Hold,
@@ -127,8 +132,8 @@ func (s *Sale) Find(ctx context.Context, id string) (*Purchase, error) {
 			&p.PayUntil, &p.Payment, &p.PaymentURL, &p.Currency, &p.Amount, &p.Captured, &p.Refunded, &p.SoldAt,
 			&p.Reason, asJSON{&p.Cancelling}, &p.Origin, asJSON{&p.Season}, asJSON{&p.Bill},
 			&p.askedAt, &p.Unfunded, &p.Owed, &p.Outstanding, &p.ChargedBack, &p.Billing,
-			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &p.Provider, &p.hasMarks, &hasPayments,
-			&p.sealed.name, &p.sealed.mail)
+			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &p.Provider, &p.hasMarks,
+			&p.Edition, asJSON{&p.Reissued}, &hasPayments, &p.sealed.name, &p.sealed.mail)
 	if err == nil && hasPayments {
 		p.Payments, err = paymentsOf(s.Store, id)
 	}

@@ -107,7 +107,7 @@ func hitsOf(purchases []string) (hits []Hit) {
 // byNumber finds a purchase, an order or a ticket by its name, alone or in a link or a code.
 func (s *Sale) byNumber(ctx context.Context, text string) (hits []Hit, err error) {
 	if _, link, found := strings.Cut(text, "/o/"); found {
-		if text, err = s.ReadShortLink(ctx, strings.TrimSpace(link)); err != nil {
+		if text, err = s.readShortLink(ctx, strings.TrimSpace(link)); err != nil {
 			return nil, err
 		}
 		if text == "" {

@@ -37,15 +37,22 @@ func (s *Sale) PassedOn(ctx context.Context, p *Purchase) (places []string, err 
 	if !p.IsSeason() {
 		return nil, nil
 	}
-	for _, part := range p.reservations()[0].parts {
-		more, err := s.Store.Texts(ctx, `select place from tickets
-			where event = $1 and order_id = $2 and cancelled_why = 'split'`, part.Event, part.Hold)
-		if err != nil {
-			return nil, err
+	gone := map[About]string{} // by the tickets' numbers
+	for _, part := range p.chosenParts() {
+		for scan := range s.Store.Rows(ctx, `select ticket, place, cancelled_why from tickets
+			where event = $1 and order_id = $2`, part.Event, part.Hold) {
+			var ticket, place, why string
+			if err := scan(&ticket, &place, &why); err != nil {
+				return nil, err
+			}
+			if about := (About{Event: part.Event, Ticket: numberOf(ticket)}); why == WhyPassedOn {
+				gone[about] = place
+			} else { // it may be the same ticket with a new code
+				delete(gone, about)
+			}
 		}
-		places = append(places, more...)
 	}
-	return places, nil
+	return slices.Sorted(maps.Values(gone)), nil
 }
 
 // isLeftOver reports whether tickets of a season, or any if none are named, are for a place of which another ticket was
@@ -55,7 +62,7 @@ func (s *Sale) isLeftOver(ctx context.Context, p *Purchase, tickets []string) (b
 		return false, nil
 	}
 	var had, passedOn []string
-	for _, part := range p.reservations()[0].parts {
+	for _, part := range p.chosenParts() {
 		o, err := s.Core.Order(ctx, part.Event, part.Hold, client.Strong())
 		if refused(err) { // the event is long over, and was deleted
 			continue
@@ -69,7 +76,7 @@ func (s *Sale) isLeftOver(ctx context.Context, p *Purchase, tickets []string) (b
 			}
 		}
 		for i := range o.Removed {
-			if at := &o.Removed[i]; at.Order != "" {
+			if at := &o.Removed[i]; at.Order != "" && !p.IsReissued(o.Event, at.Order) {
 				passedOn = append(passedOn, at.Seat+at.Table+at.Area)
 			}
 		}

@@ -109,9 +109,10 @@ func (s *sold) remember(bill Bill, event string) {
 	}
 }
 
-// family reads an order and those that were split off from it.
+// family reads an order and those that were split off from it, and adds the purchase's own among them to Reissued. A
+// reissued order has no family: it belongs to the family of the order that was sold.
 func (s *Sale) family(ctx context.Context, p *Purchase, first Part) (orders []*client.Order, err error) {
-	seen := map[Part]bool{}
+	seen := map[Part]bool{first: p.IsReissued(first.Event, first.Hold)}
 	for left := []Part{first}; len(left) > 0; {
 		next := left[0]
 		if left = left[1:]; seen[next] {
@@ -124,6 +125,9 @@ func (s *Sale) family(ctx context.Context, p *Purchase, first Part) (orders []*c
 		}
 		if err != nil {
 			return nil, err
+		}
+		if next != first && o.Buyer == p.ID && !p.IsReissued(next.Event, next.Hold) {
+			p.Reissued = append(p.Reissued, next)
 		}
 		orders = append(orders, o)
 		for i := range o.Removed {
@@ -226,9 +230,10 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *sold, l *ledger) w
 	ctx = context.WithoutCancel(ctx) // the step's time is over when this is written
 	_, feesKept := sold.bill.kept()
 	next.Update = withStep(`captured = $8, refunded = $9, sold_at = $10, bill = $11, fees_kept = $12, event = $13,
-		hold = $14, season = $15, owed = $16, unfunded = $17, outstanding = $18, charged_back = $19, marks = $20`,
+		hold = $14, season = $15, owed = $16, unfunded = $17, outstanding = $18, charged_back = $19, marks = $20,
+		reissued = $21`,
 		money.Captured, money.Refunded, soldAt, asJSON{sold.bill}, feesKept, p.Event, p.Hold, asJSON{&p.Season},
-		l.owed(), l.unfunded(), l.outstanding, money.ChargedBack, strings.Join(money.Marks, " "))
+		l.owed(), l.unfunded(), l.outstanding, money.ChargedBack, strings.Join(money.Marks, " "), asJSON{p.Reissued})
 	next.Write = func(tx *sql.Tx) error {
 		return errors.Join(
 			writeOrders(ctx, tx, sold.orders),

@@ -77,6 +77,8 @@ func (s *Sale) step(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 		return s.undo(ctx, p)
 	case Cancel:
 		return s.cancel(ctx, p)
+	case Reissue:
+		return s.reissue(ctx, p)
 	case Settle:
 		return s.settle(ctx, p, t)
 	case Owed:
@@ -335,6 +337,9 @@ func (s *Sale) extend(ctx context.Context, p *Purchase, seconds int) (until int6
 
 // confirm sells the places. Where a hold has expired meanwhile, they are taken again if they are still free.
 func (s *Sale) confirm(ctx context.Context, p *Purchase) (work.Next, error) {
+	if isLost, err := s.hasLostExchange(ctx, p); err != nil || isLost {
+		return p.undo(client.CodeHoldExpired), err
+	}
 	if s.BeforeSale != nil {
 		for _, part := range p.Parts() {
 			if err := s.BeforeSale(ctx, part.Event); err != nil {
@@ -377,7 +382,7 @@ func (s *Sale) undo(ctx context.Context, p *Purchase) (work.Next, error) {
 func (s *Sale) cancel(ctx context.Context, p *Purchase) (work.Next, error) {
 	parts, reason := p.Parts(), ""
 	if len(p.Cancelling) == 0 { // the buyer takes other places, and still comes by car
-		parts = p.reservations()[0].parts
+		parts = p.chosenParts()
 		isLeft, err := s.isLeftOver(ctx, p, nil)
 		if err != nil {
 			return work.Next{}, err

@@ -163,9 +163,12 @@ func (p *Purchase) newsSince(before *told, sold *sold) (*News, *told) {
 		if isOwn {
 			now.Changes += o.Version
 		}
+		if p.IsReissued(o.Event, o.Order) { // its own mail has told of this order's first version, and the old order's next
+			now.Changes -= 2
+		}
 		for i := range o.Removed {
 			r := &o.Removed[i]
-			if !isOwn && (r.Why != WhyCancelled || p.Payer != "") {
+			if !isOwn && (r.Why != WhyCancelled || p.Payer != "") || p.IsReissued(o.Event, r.Order) {
 				continue
 			}
 			if now.Ended = append(now.Ended, r.Ticket); !slices.Contains(before.Ended, r.Ticket) {

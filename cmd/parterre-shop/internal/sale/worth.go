@@ -26,9 +26,13 @@ func (s *Sale) Worth(ctx context.Context, p *Purchase, tickets []string) (int64,
 			continue
 		}
 		before.add(family)
-		family[0] = without(family[0], func(place client.Place) bool {
-			return slices.Contains(tickets, place.Ticket) || len(tickets) == 0 && slices.Contains(chosen, part)
-		})
+		for i, o := range family {
+			if i == 0 || p.IsReissued(o.Event, o.Order) {
+				family[i] = without(o, func(place client.Place) bool {
+					return slices.Contains(tickets, place.Ticket) || len(tickets) == 0 && slices.Contains(chosen, part)
+				})
+			}
+		}
 		after.add(family)
 	}
 	kept := p.Taken() - p.GivenBack() - p.ChargedBack // an invoice may not be paid yet

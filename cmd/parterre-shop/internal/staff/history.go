@@ -51,6 +51,9 @@ func (v *Visit) endedTickets(of *ticket.Order) (all []sale.Action, err error) {
 		}
 		for i := range o.Removed {
 			r := &o.Removed[i]
+			if of.IsReissued(part.Event, r.Order) { // the buyer still has the place
+				continue
+			}
 			place := e.PlaceName(v.Words, r.Seat+r.Table+r.Area, r.Area != "").Name
 			all = append(all, sale.Action{At: r.At.UnixMilli(), What: whyEnded[r.Why], Values: []any{place}})
 		}

@@ -279,13 +279,13 @@ func (v *Visit) sendAgain(o *ticket.Order) error {
 	}
 	what := phrase("Tickets sent again")
 	if address != who.Mail {
-		who.Mail, what = address, "Tickets sent to another address"
+		what = "Tickets sent to another address"
 	}
 	action, err := v.action(what)
 	if err != nil {
 		return err
 	}
-	if err := v.Sale.SendAgain(v.R.Context(), o.ID, who, action); err != nil {
+	if err := v.Sale.SendAgain(v.R.Context(), o.ID, address, action); err != nil {
 		return err
 	}
 	return v.Done("/staff/orders/"+o.ID, "The tickets are on their way.")

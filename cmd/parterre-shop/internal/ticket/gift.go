@@ -1,11 +1,13 @@
 package ticket
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 )
 
@@ -17,6 +19,9 @@ func (m *Maker) addGiftCards(ctx context.Context, o *Order) error {
 		return nil
 	}
 	cards, err := codes.BoughtBy(ctx, m.Sale.Store, o.ID)
+	if now, err := m.Sale.Find(ctx, o.ID); err != nil || now.Edition != o.Edition { // the cards are another reader's
+		return cmp.Or(err, sale.ErrBusy)
+	}
 	for i := range o.Tickets {
 		t := &o.Tickets[i]
 		if at := slices.IndexFunc(cards, func(c *codes.Code) bool { return c.Ticket == t.Name }); at >= 0 && t.Code != "" {

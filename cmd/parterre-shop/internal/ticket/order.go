@@ -66,11 +66,11 @@ type Ticket struct {
 	keptCode         string
 }
 
-// LinkPurpose is what links to an order's page are signed for.
-const LinkPurpose = "order"
+// Path returns the path of a cart's page. It ends when the mail address of the paid order is corrected.
+func (m *Maker) Path(cart string) string { return m.PathOf(&sale.Purchase{ID: cart}) }
 
-// Path returns the path of a purchase's page. Anybody who has the path can show and return the tickets.
-func (m *Maker) Path(purchase string) string { return "/o/" + m.Sale.Store.Link(LinkPurpose, purchase) }
+// PathOf returns the path of a purchase's page. Anybody who has the path can show and return the tickets.
+func (m *Maker) PathOf(p *sale.Purchase) string { return "/o/" + m.Sale.Link(p.ID, p.Edition) }
 
 // Order reads a purchase. Its texts are in lang; "" = the language in which it was bought.
 func (m *Maker) Order(ctx context.Context, purchase, lang string) (*Order, error) {
@@ -83,7 +83,7 @@ func (m *Maker) Order(ctx context.Context, purchase, lang string) (*Order, error
 
 // OrderOf works like Order, for a purchase that is already read.
 func (m *Maker) OrderOf(ctx context.Context, p *sale.Purchase, lang string) (*Order, error) {
-	o := &Order{Purchase: p, Words: m.Words(lang), Path: m.Path(p.ID)}
+	o := &Order{Purchase: p, Words: m.Words(lang), Path: m.PathOf(p)}
 	o.Link = m.URL + o.Path
 	if err := m.readEvents(ctx, o); err != nil {
 		return nil, err

@@ -2,6 +2,7 @@ package web
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"maps"
@@ -12,7 +13,6 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -75,9 +75,11 @@ func (v *visit) start(event *catalog.Event) error {
 // begin begins a purchase, maybe in place of another one, and leads to it.
 func (v *visit) begin(p *sale.Purchase) (err error) {
 	if instead := v.r.FormValue("instead"); instead != "" {
-		if p.Request.Instead, err = v.exchanged(instead); err != nil {
+		old, err := v.exchanged(instead)
+		if err != nil {
 			return err
 		}
+		p.Request.Instead, p.Request.InsteadEdition = old.ID, old.Edition
 	}
 	if err := v.Sale.Start(v.r.Context(), p); err != nil {
 		return err
@@ -125,23 +127,19 @@ func (v *visit) releaseSecond(had, p *sale.Purchase) {
 }
 
 // exchanged returns the purchase at a path, if its tickets can be returned now.
-func (v *visit) exchanged(path string) (id string, err error) {
-	id, valid := v.Sale.Store.ReadLink(ticket.LinkPurpose, strings.TrimPrefix(path, "/o/"))
-	if !valid {
-		return "", errNotFound
-	}
-	o, err := v.Tickets.Order(v.r.Context(), id, v.Lang)
-	if err != nil {
-		return "", err
+func (v *visit) exchanged(path string) (*sale.Purchase, error) {
+	o, err := v.orderAt(path)
+	if o == nil {
+		return nil, cmp.Or(err, errNotFound)
 	}
 	passedOn, err := v.Sale.PassedOn(v.r.Context(), o.Purchase)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	if _, can := v.Tickets.ReturnUntil(o); !can || o.SoldAt == 0 || len(passedOn) > 0 {
-		return "", errNotFound
+	if _, can := v.Tickets.ReturnUntil(o.Order); !can || o.SoldAt == 0 || len(passedOn) > 0 {
+		return nil, errNotFound
 	}
-	return id, nil
+	return o.Purchase, nil
 }
 
 // mostPlaces bounds the requested places of a kind. The core allows fewer, but the shop adds them up before it asks.

@@ -25,7 +25,7 @@ func (v *visit) showCart(page *orderPage) (err error) {
 		return err
 	}
 	known := page.Buyer
-	if known.Mail == "" && page.Instead != "" {
+	if known.Mail == "" && page.Exchange != nil {
 		if known, err = v.Sale.Buyer(v.r.Context(), page.Request.Instead); err != nil {
 			return err
 		}

@@ -3,7 +3,9 @@ package web
 import (
 	"crypto/rand"
 	"crypto/sha256"
+	"database/sql"
 	"encoding/base32"
+	"errors"
 	"net/url"
 	"slices"
 	"strconv"
@@ -136,7 +138,7 @@ func (v *visit) dropFromSeason(p *sale.Purchase, place int) error {
 		old.Places = slices.Delete(old.Places, place, place+1)
 	}
 	if p.Request.Instead != "" {
-		v.r.Form.Set("instead", v.Tickets.Path(p.Request.Instead))
+		v.r.Form.Set("instead", v.insteadOf(p))
 	}
 	return v.again(old)
 }
@@ -149,7 +151,7 @@ func (v *visit) leave(p *sale.Purchase) error {
 	v.forgetCart(v.Tickets.Path(p.ID))
 	query := url.Values{"left": {v.Tickets.Path(p.ID)}}
 	if p.Request.Instead != "" {
-		query.Set("instead", v.Tickets.Path(p.Request.Instead))
+		query.Set("instead", v.insteadOf(p))
 	}
 	return v.goTo((&orderPage{Order: &ticket.Order{Purchase: p}}).Choice() + "?" + query.Encode())
 }
@@ -232,13 +234,30 @@ func (v *visit) askForSame(p *sale.Purchase, old *orderPage) error {
 	return nil
 }
 
+// insteadOf returns the path with which a purchase began to exchange another one; "" = it is no exchange.
+func (v *visit) insteadOf(p *sale.Purchase) string {
+	if p.Request.Instead == "" {
+		return ""
+	}
+	return v.Tickets.PathOf(&sale.Purchase{ID: p.Request.Instead, Edition: p.Request.InsteadEdition})
+}
+
+// purchaseAt reads the purchase whose page has a path; nil = there is none.
+func (v *visit) purchaseAt(path string) (*sale.Purchase, error) {
+	p, err := v.Sale.FindByLink(v.r.Context(), strings.TrimPrefix(path, "/o/"), 0)
+	if errors.Is(err, sql.ErrNoRows) {
+		err = nil
+	}
+	return p, err
+}
+
 // orderAt reads the order whose page has a path; nil = there is none.
 func (v *visit) orderAt(path string) (*orderPage, error) {
-	id, valid := v.Sale.Store.ReadLink(ticket.LinkPurpose, strings.TrimPrefix(path, "/o/"))
-	if !valid {
-		return nil, nil
+	p, err := v.purchaseAt(path)
+	if p == nil {
+		return nil, err
 	}
-	o, err := v.Tickets.Order(v.r.Context(), id, v.Lang)
+	o, err := v.Tickets.OrderOf(v.r.Context(), p, v.Lang)
 	if err != nil {
 		return nil, err
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/membership"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -168,12 +167,8 @@ func (v *visit) rightsAt(event *catalog.Event) (r rights, err error) {
 
 // exchangedCode returns the code of the purchase that a request exchanges, or nil.
 func (v *visit) exchangedCode() (*codes.Code, error) {
-	id, valid := v.Sale.Store.ReadLink(ticket.LinkPurpose, strings.TrimPrefix(v.r.FormValue("instead"), "/o/"))
-	if !valid {
-		return nil, nil
-	}
-	p, err := v.Sale.Find(v.r.Context(), id)
-	if err != nil || p.CodeUses == 0 {
+	p, err := v.purchaseAt(v.r.FormValue("instead"))
+	if p == nil || p.CodeUses == 0 {
 		return nil, err
 	}
 	v.keepCode(codes.Plain, p.Code) // for the seat map's requests

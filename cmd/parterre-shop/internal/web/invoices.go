@@ -57,7 +57,7 @@ func (v *visit) invoiceAddress(p *sale.Purchase) *bank.Address {
 	to := bank.ReadAddress(v.r.FormValue)
 	if to.Check() != nil {
 		v.keepTyped()
-		_ = v.goTo(v.Tickets.Path(p.ID) + "?note=address") // it cannot fail
+		_ = v.goTo(v.Tickets.PathOf(p) + "?note=address") // it cannot fail
 		return nil
 	}
 	return to
@@ -76,7 +76,7 @@ func (v *visit) checkOutByBank(p *sale.Purchase, who sale.Person) error {
 	if errors.Is(err, sale.ErrNoTransfer) || errors.Is(err, sale.ErrNoAccount) {
 		return v.goTo(v.Tickets.Path(p.ID) + "?note=no_transfer")
 	}
-	v.keepOrder(p.ID)
+	v.keepOrder(p)
 	return v.backTo(p, err)
 }
 

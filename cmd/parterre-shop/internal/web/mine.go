@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
 
@@ -62,19 +61,18 @@ func (v *visit) lastCart() *cartLink {
 }
 
 // keepOrder notes in the browser that it has bought or accepted a purchase.
-func (v *visit) keepOrder(id string) {
-	v.setCookie(orderCookie+id, v.Sale.Store.Link(ticket.LinkPurpose, id), "/orders", orderTime)
+func (v *visit) keepOrder(p *sale.Purchase) {
+	v.setCookie(orderCookie+p.ID, v.Sale.Link(p.ID, p.Edition), "/orders", orderTime)
 }
 
 // ownPurchases returns the purchases of this browser that led to tickets, the newest first.
 func (v *visit) ownPurchases() (all []*sale.Purchase, err error) {
 	const most = 30 // proxies refuse requests with many more cookies
 	for _, c := range slices.Backward(v.r.Cookies()) {
-		id, valid := v.Sale.Store.ReadLink(ticket.LinkPurpose, c.Value)
-		if !valid || c.Name != orderCookie+id {
+		if id, _, _ := strings.Cut(c.Value, "."); c.Name != orderCookie+id {
 			continue
 		}
-		switch p, err := v.Sale.Find(v.r.Context(), id); {
+		switch p, err := v.Sale.FindByLink(v.r.Context(), c.Value, 0); {
 		case errors.Is(err, sql.ErrNoRows), err == nil && (p.Step == work.Failed || len(all) == most):
 			v.setCookie(c.Name, "", "/orders", -time.Second)
 		case err != nil:

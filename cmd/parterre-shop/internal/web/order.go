@@ -88,15 +88,8 @@ func (p *orderPage) Shown() (all []ticketView) {
 
 // purchase reads the purchase that the request's link names.
 func (v *visit) purchase() (*sale.Purchase, error) {
-	id, valid := v.Sale.Store.ReadLink(ticket.LinkPurpose, v.r.PathValue("link"))
-	if !valid {
-		var err error
-		if id, err = v.Sale.ReadShortLink(v.r.Context(), v.r.PathValue("link")); id == "" {
-			return nil, cmp.Or(err, errNotFound)
-		}
-	}
 	const moment = 600 * time.Millisecond // then the page says that it goes on by itself
-	p, err := v.Sale.Await(v.r.Context(), id, moment)
+	p, err := v.Sale.FindByLink(v.r.Context(), v.r.PathValue("link"), moment)
 	if err == nil {
 		v.owns(p.Events()...)
 	}
@@ -104,11 +97,7 @@ func (v *visit) purchase() (*sale.Purchase, error) {
 }
 
 func (v *visit) pageOf(o *ticket.Order) *orderPage {
-	page := &orderPage{Order: o, Wallets: v.Wallets}
-	if o.Request.Instead != "" {
-		page.Instead = v.Tickets.Path(o.Request.Instead)
-	}
-	return page
+	return &orderPage{Order: o, Wallets: v.Wallets, Instead: v.insteadOf(o.Purchase)}
 }
 
 // order reads all that its buyer sees of a purchase.
@@ -191,7 +180,7 @@ func (v *visit) backTo(p *sale.Purchase, err error) error {
 	if err != nil {
 		return err
 	}
-	return v.goTo(v.Tickets.Path(p.ID))
+	return v.goTo(v.Tickets.PathOf(p))
 }
 
 // setExtra sets how many places of another event are in the cart. A cart of an earlier version has a field for
@@ -301,7 +290,7 @@ func (v *visit) checkOut(p *sale.Purchase) error {
 	if err := v.Sale.Checkout(v.r.Context(), p.ID, who); err != nil {
 		return err
 	}
-	v.keepOrder(p.ID)
+	v.keepOrder(p)
 	p, err := v.purchase() // another request may be opening the payment
 	if err == nil && p.Step == sale.Pay {
 		return v.goTo(p.PaymentURL)

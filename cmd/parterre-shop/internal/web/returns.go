@@ -107,23 +107,3 @@ func (v *visit) exchangeOf(path string) (*exchange, error) {
 	}
 	return &exchange{old.Path, what, v.Money(back, old.Currency)}, err
 }
-
-// correctAddress sends the tickets to another mail address, which then gets all news of the order.
-func (v *visit) correctAddress(page *orderPage) error {
-	if page.SoldAt == 0 {
-		return v.backTo(page.Purchase, nil)
-	}
-	address, note := readMail(v.r, v.Post)
-	if note != "" {
-		v.keepTyped()
-		return v.goTo(page.Path + "?note=" + note)
-	}
-	isDone, err := v.Sale.CorrectAddress(v.r.Context(), page.ID, address)
-	if note = "corrected"; !isDone {
-		note = "corrected_often"
-	}
-	if err != nil {
-		return err
-	}
-	return v.goTo(page.Path + "?note=" + note)
-}

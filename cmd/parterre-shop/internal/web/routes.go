@@ -63,7 +63,7 @@ var routes = []Route{
 	{Anybody, Announced, "GET /e/{event}/sale.ics", linked, with((*visit).event, (*visit).sendReminder)},
 	{ByLink, Own, "GET /o/{link}/return", ticketList, with((*visit).order, (*visit).askAboutReturn)},
 	{ByLink, Own, "GET /o/{link}/pass", ticketList, with((*visit).order, (*visit).passOn)},
-	{ByLink, Own, "POST /o/{link}/address", mailForm, with((*visit).order, (*visit).correctAddress)},
+	{ByLink, Own, "POST /o/{link}/address", mailForm, (*visit).correctAddress},
 	{Anybody, NoEvents, "POST /orders/forget", form.Small, (*visit).forgetOrders},
 
 	{Anybody, Announced, "GET /embed/s/{show}", linked, (*visit).sendEmbeddedShow},

@@ -43,7 +43,7 @@ func (v *visit) passOn(page *orderPage) error {
 	}
 	return v.show("pass", v.T("pass_title"), &passPage{
 		page, slices.DeleteFunc(page.Passable(), func(t ticket.Ticket) bool { return !slices.Contains(names, t.Name) }),
-		v.Tickets.URL + "/take/" + v.Sale.Store.Link(takePurpose, page.ID+"~"+strings.Join(names, "~")),
+		v.Tickets.URL + "/take/" + v.Sale.Store.Link(takePurpose+page.Edition, page.ID+"~"+strings.Join(names, "~")),
 	})
 }
 
@@ -58,13 +58,15 @@ type takePage struct {
 
 // offered returns the purchase and the tickets that a link names.
 func (v *visit) offered() (p *sale.Purchase, tickets []string, err error) {
-	id, valid := v.Sale.Store.ReadLink(takePurpose, v.r.PathValue("link"))
-	if !valid {
+	id, _, _ := strings.Cut(v.r.PathValue("link"), ".")
+	parts := strings.Split(id, "~")
+	if p, err = v.Sale.FindNamed(v.r.Context(), parts[0], 0); err != nil {
+		return nil, nil, err
+	}
+	if _, valid := v.Sale.Store.ReadLink(takePurpose+p.Edition, v.r.PathValue("link")); !valid {
 		return nil, nil, errNotFound
 	}
-	parts := strings.Split(id, "~")
-	p, err = v.Sale.Find(v.r.Context(), parts[0])
-	return p, parts[1:], err
+	return p, parts[1:], nil
 }
 
 func (v *visit) showTake() error {
@@ -115,6 +117,6 @@ func (v *visit) take() error {
 		v.keepTyped()
 		return v.goTo(v.r.URL.Path + "?note=" + wrong)
 	}
-	v.keepOrder(taken.ID)
+	v.keepOrder(taken)
 	return v.backTo(taken, err)
 }

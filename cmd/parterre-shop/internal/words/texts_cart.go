@@ -94,6 +94,13 @@ var cartTexts = table{
 	"address_send": {
 		"Send the tickets to this address", "Tickets an diese Adresse schicken", "Envoyer les billets à cette adresse",
 	},
+	"address_ends": {
+		"You get a new link and new codes. The old ones stop working, also on paper, in a wallet or on a gift card.",
+		"Sie erhalten einen neuen Link und neue Codes. Die alten gelten nicht mehr, auch nicht auf Papier, im Wallet " +
+			"oder auf einem Gutschein.",
+		"Vous recevrez un nouveau lien et de nouveaux codes. Les anciens ne seront plus valables, même sur papier, " +
+			"dans un wallet ou sur une carte cadeau.",
+	},
 	"note_corrected": {
 		"We have sent the tickets to your new address.",
 		"Wir haben die Tickets an Ihre neue Adresse geschickt.",

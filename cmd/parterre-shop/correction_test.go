@@ -1,0 +1,76 @@
+package main
+
+import (
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"testing"
+)
+
+// A stranger gets the mails of a wrong address. All that they lead to ends with the correction.
+func TestACorrectedAddressEndsTheOldLinksAndCodes(t *testing.T) {
+	s := open(t)
+	books := s.openBooks(t)
+	anna, stranger := newBuyer(t).buy(s, "wrong", "2"), newBuyer(t)
+	id, order, old := anna.cartID(), s.shop+anna.at.Path, anna.tickets()
+	short := regexp.MustCompile(`http\S+/o/[A-Z2-7]{8}-[A-Z2-7]{16}`).FindString(s.mail(t, "wrong@buyer.test", "Your tickets").Text)
+	stranger.get(short).sees("Your tickets")
+	take := stranger.get(order + "/pass?ticket=" + old[0]).link("/take/")
+	exchange := stranger.get(order).link("instead=")
+	stranger.get(exchange).sees("Instead of")
+	stranger.get(s.shop+"/orders").send(`name="mail"`, url.Values{"mail": {"wrong@buyer.test"}})
+	list := regexp.MustCompile(`http\S+/orders/\S+`).FindString(s.mail(t, "wrong@buyer.test", "Your orders").Text)
+	stranger.get(list).sees(id)
+	_, err := books.Exec(`insert into subscribers (subscriber, topic, event, purchase, language, created, address,
+		address_hash, confirmed) values ('phone', 'order', '', $1, '', 1, '', '', 1)`, id)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	form := url.Values{"mail": {"anna@buyer.test"}}
+	anna.send("/address", form).sees("We write to you at anna@buyer.test")
+	corrected := anna.at.Path
+	if anna.take(anna.http.PostForm(order+"/address", form)); anna.at.Path != corrected {
+		t.Errorf("the repeated form leads to %s, not to %s", anna.at, corrected)
+	}
+	ended := func(links ...string) {
+		t.Helper()
+		for _, link := range links {
+			if status := stranger.status(stranger.http.Get(link)); status != http.StatusNotFound {
+				t.Errorf("%s: %d", link, status)
+			}
+		}
+	}
+	ended(order, short, take, order+"/tickets.pdf", order+"/receipt.pdf", order+"/return?ticket="+old[0])
+	stranger.get(exchange).lacks("Instead of").get(list).lacks(id)
+	for _, once := range []string{"", "guessed"} {
+		guess := url.Values{"mail": {"anna@buyer.test"}, "once": {once}}
+		if status := stranger.status(stranger.http.PostForm(order+"/address", guess)); status != http.StatusNotFound {
+			t.Errorf("the old link and the right address: %d", status)
+		}
+	}
+	if phones, err := books.Texts(t.Context(), `select subscriber from subscribers`); len(phones) > 0 || err != nil {
+		t.Errorf("the stranger's phone still gets the order's link: %v %v", phones, err)
+	}
+	mailed := regexp.MustCompile(`http\S+/o/\S+`).FindString(s.mail(t, "anna@buyer.test", "Your tickets").Text)
+	second := newBuyer(t).get(mailed).sees("Your tickets").tickets()
+	anna.get(s.shop + "/orders").says(corrected).get(corrected).get(anna.link("instead=")).sees("Instead of")
+	newBuyer(t).get(anna.get(corrected + "/pass?ticket=" + second[0]).link("/take/")).sees(`name="mail"`)
+
+	o := s.newSteward(t, "olga")
+	staff := newBuyer(t)
+	page := "/staff/orders/" + id
+	staff.take(staff.http.PostForm(s.shop+"/staff/sign-in", url.Values{"key": {s.key(t, "otto", "box_office")}, "to": {page}}))
+	staff.take(staff.http.PostForm(s.shop+page, url.Values{"do": {"send"}, "mail": {"ann@buyer.test"}, "why": {"Typo"}}))
+	staff.lacks("has another owner")
+	ended(mailed, s.shop+corrected)
+	if status := anna.status(anna.http.PostForm(order+"/address", form)); status != http.StatusNotFound {
+		t.Errorf("the first form after the second correction: %d", status)
+	}
+	mailed = regexp.MustCompile(`http\S+/o/\S+`).FindString(s.mail(t, "ann@buyer.test", "Your tickets").Text)
+	third := newBuyer(t).get(mailed).sees("Your tickets").tickets()
+	if good := o.scan(t, "north", false, slices.Concat(old, second, third)); len(good) != 2 || !slices.Equal(good, third) {
+		t.Errorf("the gate lets in %v, want %v", good, third)
+	}
+}

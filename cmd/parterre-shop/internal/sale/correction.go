@@ -1,0 +1,210 @@
+package sale
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// A stranger may have got the mails of a wrong address. So one transaction writes the right address, and ends the
+// purchase's links, the codes of its gift cards and the notices to its devices. The step Reissue then ends the codes of
+// its tickets as passing on does: the core moves the tickets to new orders, which have the same buyer.
+
+// Reissue is the step that gives a purchase's tickets new codes. It leads to Settle.
+const Reissue = "reissue"
+
+// maxCorrections is how often a buyer may correct the address: each time a mail goes to an address that anybody
+// may type.
+const maxCorrections = 3
+
+// ErrCorrectedOften says that a buyer may not correct the address again.
+var ErrCorrectedOften = errors.New("sale: the address was corrected too often")
+
+// CorrectAddress gives a sold purchase the mail address that its buyer has typed, and updates p.Edition. next is the
+// edition that begins if the old address loses the purchase. It returns sql.ErrNoRows if p's edition has ended.
+func (s *Sale) CorrectAddress(ctx context.Context, p *Purchase, address, next string) error {
+	who, err := s.BuyerOf(p)
+	if err != nil || who.Mail == address {
+		return err
+	}
+	edition, err := s.sendTo(ctx, p.ID, address, next, func(tx *sql.Tx) error {
+		var corrections int
+		err := tx.QueryRow(`update purchases set corrections = corrections + 1 where purchase = $1 and edition = $2
+			returning corrections`, p.ID, p.Edition).Scan(&corrections)
+		if err == nil && corrections > maxCorrections {
+			err = ErrCorrectedOften
+		}
+		return err
+	})
+	if err == nil {
+		p.Edition = edition
+	}
+	return err
+}
+
+// SendAgain sends a purchase's tickets again for staff, who may correct the address any number of times.
+func (s *Sale) SendAgain(ctx context.Context, id, address string, a *Action) error {
+	_, err := s.sendTo(ctx, id, address, rand.Text(), func(tx *sql.Tx) error {
+		_, err := s.keep(tx, id, a)
+		return err
+	})
+	return err
+}
+
+// sendTo sends a purchase's tickets to an address, and returns the edition of its links. The edition next begins if
+// another mailbox had the tickets. allow is called in the transaction, and may refuse.
+func (s *Sale) sendTo(ctx context.Context, id, address, next string, allow func(*sql.Tx) error) (string, error) {
+	var edition string
+	err := whenFree(ctx, func() error {
+		p, err := s.Find(ctx, id)
+		if err != nil {
+			return err
+		}
+		old, err := s.BuyerOf(p)
+		cards, cardsErr := codes.BoughtBy(ctx, s.Store, id)
+		if err := errors.Join(err, cardsErr); err != nil {
+			return err
+		}
+		isNew := p.SoldAt > 0 && old.Mail != "" && !bytes.Equal(s.Store.HashMail(old.Mail), s.Store.HashMail(address))
+		if edition = p.Edition; isNew {
+			edition = next
+		}
+		return s.change(ctx, id, func(tx *sql.Tx) error {
+			var isFree bool
+			err := tx.QueryRow(`update purchases set stale = stale where purchase = $1
+				returning edition = $2 and (not $3 or busy = 0 and step != $4)`, id, p.Edition, isNew, Cancel).Scan(&isFree)
+			if err == nil && !isFree {
+				err = ErrBusy
+			}
+			if err == nil {
+				err = allow(tx)
+			}
+			if err == nil {
+				err = s.writePerson(tx, id, Person{old.Name, address})
+			}
+			switch {
+			case err != nil:
+				return err
+			case isNew:
+				return s.beginEdition(tx, p, next, cards)
+			}
+			return p.mailAgain(tx, fmt.Sprint("again.", work.Now()))
+		})
+	})
+	return edition, err
+}
+
+// beginEdition ends all that the old address got from the shop's own tables, and schedules the step Reissue.
+func (s *Sale) beginEdition(tx *sql.Tx, p *Purchase, edition string, cards []*codes.Code) error {
+	for _, card := range cards {
+		if err := s.replaceCard(tx, card, edition); err != nil {
+			return err
+		}
+	}
+	return errors.Join(personal.ForgetDevices(tx, p.ID),
+		p.set(`edition = $2, step = $3, due = $4, tries = 0, version = version + 1`, edition, Reissue, work.Now())(tx))
+}
+
+// replaceCard gives a gift card another code. Its payments follow it, so that their refunds go to the new code.
+func (s *Sale) replaceCard(tx *sql.Tx, card *codes.Code, edition string) error {
+	_, err := tx.Exec(`update purchases set stale = stale
+		where purchase in (select purchase from payments where till = $1 and till != '')`, card.ID) // waits for refunds
+	if err != nil {
+		return err
+	}
+	id, err := card.Replace(tx, s.Store.Keys, edition)
+	if err == nil {
+		_, err = tx.Exec(`update payments set till = $2 where till = $1 and till != ''`, card.ID, id)
+	}
+	return err
+}
+
+// mailAgain queues a mail with the tickets, or with the invoice that withholds them.
+func (p *Purchase) mailAgain(tx *sql.Tx, name string) error {
+	var unpaid News
+	err := tx.QueryRow(`select coalesce(max(i.number), 0) from invoices i join purchases p on p.purchase = i.purchase
+		where p.purchase = $1 and p.billing = $2`, p.ID, Withheld).Scan(&unpaid.Invoice)
+	if err != nil || unpaid.Invoice == 0 {
+		return errors.Join(err, AddMail(tx, p.ID+"."+name, p.ID, MailTickets))
+	}
+	_, err = addNews(tx, p.ID+"."+name, p.ID, MailInvoice, &unpaid)
+	return err
+}
+
+// reissue gives a purchase's tickets new codes, and sends them. It needs no payment provider.
+func (s *Sale) reissue(ctx context.Context, p *Purchase) (work.Next, error) {
+	giftEvents, err := s.giftEvents(ctx)
+	for _, part := range p.Parts() {
+		if err == nil && !slices.Contains(giftEvents, part.Event) { // a gift card's ticket has no code of its own
+			err = s.reissuePart(ctx, part)
+		}
+	}
+	if err != nil {
+		return work.Next{}, err
+	}
+	sold, err := s.sold(ctx, p) // finds the new orders, also those that were made before a crash
+	ctx = context.WithoutCancel(ctx)
+	return work.Next{Step: Settle, Write: func(tx *sql.Tx) error {
+		return errors.Join(writeOrders(ctx, tx, sold.orders), p.set(`reissued = $2`, asJSON{p.Reissued})(tx),
+			s.followTickets(ctx, tx, p), p.mailAgain(tx, "address."+p.Edition))
+	}}, err
+}
+
+// reissuePart moves the tickets of an order to a new order. A ticket stays if its holder is inside, since a new code
+// would let a second person in.
+func (s *Sale) reissuePart(ctx context.Context, part Part) error {
+	o, err := s.Core.Order(ctx, part.Event, part.Hold, client.Strong())
+	if refused(err) { // the event is long over, and was deleted
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	err = s.splitOff(ctx, o, false)
+	if client.CodeOf(err) == client.CodeAlreadyInside {
+		err = s.splitOff(ctx, o, true)
+	}
+	code := client.CodeOf(err)
+	if refused(err) && code != client.CodeAlreadyInside && code != client.CodeVersionChanged { // a retry is useless
+		s.Log.Error("tickets keep their old codes", "event", part.Event, "order", part.Hold, "error", err)
+		return nil
+	}
+	return err
+}
+
+func (s *Sale) splitOff(ctx context.Context, o *client.Order, isAnybodyInside bool) (err error) {
+	request := client.OrderSplitRequest{IfVersion: o.Version}
+	for _, place := range o.Places {
+		t := &client.Ticket{}
+		if isAnybodyInside {
+			if t, err = s.Core.Ticket(ctx, o.Event, place.Ticket); err != nil {
+				return err
+			}
+		}
+		if t.State != "inside" {
+			request.Tickets = append(request.Tickets, place.Ticket)
+		}
+	}
+	if len(request.Tickets) > 0 {
+		_, err = s.Core.SplitOrder(ctx, o.Event, o.Order, request)
+	}
+	return err
+}
+
+// hasLostExchange reports whether a buyer's exchange began with a link that has ended since.
+func (s *Sale) hasLostExchange(ctx context.Context, p *Purchase) (isLost bool, err error) {
+	if r := &p.Request; r.Instead != "" && !r.ByStaff {
+		err = s.Store.QueryRowContext(ctx, `select exists (select 1 from purchases where purchase = $1 and edition != $2)`,
+			r.Instead, r.InsteadEdition).Scan(&isLost)
+	}
+	return isLost, err
+}

@@ -1,0 +1,232 @@
+package sale_test
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"testing"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/question"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+func must(t *testing.T, errs ...error) {
+	t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (w *world) ticketsOf(t *testing.T, id string) []sale.Ticket {
+	t.Helper()
+	tickets, err := w.shop(t, http.DefaultTransport).Tickets(t.Context(), w.find(t, id))
+	must(t, err)
+	return tickets
+}
+
+// corrects gives a purchase another address, and waits until that is done.
+func (w *world) corrects(t *testing.T, id, address string) *sale.Purchase {
+	t.Helper()
+	must(t, w.shop(t, http.DefaultTransport).CorrectAddress(t.Context(), w.finish(t, id), address, address))
+	return w.finish(t, id)
+}
+
+// checkReissued checks that a purchase has the places of some old tickets, and that only its new tickets are valid.
+func (w *world) checkReissued(t *testing.T, id string, old []sale.Ticket) {
+	t.Helper()
+	core, now := w.shop(t, http.DefaultTransport).Core, w.ticketsOf(t, id)
+	var had, has []string
+	for i, one := range slices.Concat(old, now) {
+		want := "void"
+		if place := one.Event + " " + one.Place; i < len(old) {
+			had = append(had, place)
+		} else {
+			has, want = append(has, place), "valid"
+		}
+		if got, err := core.Ticket(t.Context(), one.Event, one.Name); err != nil || got.State != want {
+			t.Errorf("%s: %+v %v, want %s", id, got, err, want)
+		}
+	}
+	slices.Sort(had)
+	if slices.Sort(has); len(had) == 0 || !slices.Equal(had, has) {
+		t.Errorf("%s had %v, and has %v", id, had, has)
+	}
+}
+
+func TestACorrectionIsKilledAtEveryCall(t *testing.T) {
+	w := newWorld(t)
+	ctx, shop := t.Context(), w.shop(t, http.DefaultTransport)
+	for _, answered := range []bool{false, true} {
+		for n, more := 1, true; more; n++ {
+			id, c := fmt.Sprint("car-", answered, n), &crash{n: n, answered: answered, long: true}
+			w.live(t, "comes-by-car", id)
+			before, old := w.find(t, id), w.ticketsOf(t, id)
+			name := sale.About{Purchase: id, Event: old[1].Event, Ticket: old[1].Name}
+			isComplete := func(sale.Answered) bool { return true }
+			must(t, shop.Answer(ctx, before, sale.Answered{name: {question.Name: "Ben"}}, isComplete, nil))
+			l := &life{world: w, t: t, id: id, crash: c}
+			l.act(func(s *sale.Sale) error { return s.CorrectAddress(ctx, w.find(t, id), "right@buyer.test", "second") })
+			if _, err := shop.FindByLink(ctx, shop.Link(id, ""), 0); !errors.Is(err, sql.ErrNoRows) {
+				t.Errorf("killed at %s: the old link: %v", c.at, err)
+			}
+			if err := shop.CorrectAddress(ctx, w.find(t, id), "right@buyer.test", "third"); err != nil {
+				t.Errorf("killed at %s: the same address again: %v", c.at, err)
+			}
+			after := w.finish(t, id)
+			w.checkReissued(t, id, old)
+			if money := w.bank.Books()[id]; money.Refunded != 0 || sumOf(after.Bill) != sumOf(before.Bill) ||
+				after.Step != work.Done || after.Edition != "second" || after.Outstanding != 0 {
+				t.Errorf("killed at %s: %+v %+v", c.at, money, after)
+			}
+			answers, err := shop.Answers(ctx, id)
+			name.Ticket = w.ticketsOf(t, id)[1].Name
+			if len(answers) != 1 || answers[name][question.Name] != "Ben" {
+				t.Errorf("killed at %s: the answers are %v %v", c.at, answers, err)
+			}
+			mails, err := w.store.Texts(ctx, `select template from mails where purchase = $1`, id)
+			if !slices.Equal(mails, []string{sale.MailTickets, sale.MailTickets}) {
+				t.Errorf("killed at %s: the mails are %v %v", c.at, mails, err)
+			}
+			more = c.at != "" && !t.Failed()
+		}
+	}
+}
+
+func TestACorrectedOrderGoesOnAsBefore(t *testing.T) {
+	w := newWorld(t)
+	ctx, shop := t.Context(), w.shop(t, http.DefaultTransport)
+	_, err := shop.Core.PutEvent(ctx, "gala", client.Settings{
+		Chart: "hall", Currency: "CHF", Prices: map[string]int64{"1": 5000}, State: "on_sale",
+		Fees: []client.Fee{{Key: "booking", Per: "order", Amount: 350}, {Key: "system", Per: "ticket", Amount: 100}},
+	})
+	must(t, err)
+	atGala := func(t *testing.T, id string) []sale.Ticket {
+		wish := newPurchase(id)
+		wish.Event = "gala"
+		return w.ticketsOf(t, w.buy(t, wish).ID)
+	}
+	returns := func(t *testing.T, id string, worth int64, tickets ...string) {
+		t.Helper()
+		p := w.finish(t, id)
+		said, err := shop.Worth(ctx, p, tickets)
+		must(t, err, shop.ReturnTickets(ctx, p, tickets))
+		if back := w.finish(t, id).Refunded - p.Refunded; said != worth || back != worth {
+			t.Errorf("%d were promised and %d came back, want %d", said, back, worth)
+		}
+	}
+	friend := sale.Person{Name: "Ben", Mail: "ben@buyer.test"}
+	t.Run("twice, and then all is returned", func(t *testing.T) {
+		atGala(t, "anna")
+		stale := w.corrects(t, "anna", "one@buyer.test")
+		old := w.ticketsOf(t, "anna")
+		w.corrects(t, "anna", "two@buyer.test")
+		w.checkReissued(t, "anna", old)
+		if err := shop.CorrectAddress(ctx, stale, "thief@buyer.test", "x"); !errors.Is(err, sql.ErrNoRows) {
+			t.Errorf("a request of an ended link: %v", err)
+		}
+		returns(t, "anna", 5100, w.ticketsOf(t, "anna")[0].Name)
+		returns(t, "anna", 5450)
+	})
+	t.Run("a friend keeps a ticket, and the fee stays", func(t *testing.T) {
+		old := atGala(t, "cleo")
+		must(t, shop.TakeOver(ctx, w.find(t, "cleo"), []string{old[0].Name}, "ben", "en", friend))
+		given := w.ticketsOf(t, w.finish(t, "ben").ID)
+		w.corrects(t, "cleo", "cleo@buyer.test")
+		w.checkReissued(t, "cleo", old[1:])
+		w.corrects(t, "ben", "benno@buyer.test")
+		w.checkReissued(t, "ben", given)
+		returns(t, "cleo", 5100)
+	})
+	t.Run("a visitor is inside", func(t *testing.T) {
+		old := atGala(t, "dora")
+		_, err := shop.Core.CheckIn(ctx, "gala", old[0].Name, client.Scan{})
+		must(t, err)
+		w.corrects(t, "dora", "dora@buyer.test")
+		if now := w.ticketsOf(t, "dora"); len(now) != 2 || now[0].Name != old[0].Name || now[1].Name == old[1].Name {
+			t.Errorf("she had %v, and has %v", old, now)
+		}
+		returns(t, "dora", 5100, w.ticketsOf(t, "dora")[1].Name)
+	})
+	t.Run("a season is not passed on by it", func(t *testing.T) {
+		old := w.ticketsOf(t, w.buy(t, newSeason("emil")).ID)
+		p := w.corrects(t, "emil", "emil@buyer.test")
+		w.checkReissued(t, "emil", old)
+		if places, err := shop.PassedOn(ctx, p); len(places) > 0 || err != nil {
+			t.Errorf("passed on: %v %v", places, err)
+		}
+		one := w.ticketsOf(t, "emil")[0]
+		must(t, shop.TakeOver(ctx, p, []string{one.Name}, "fay", "en", friend))
+		w.finish(t, "fay")
+		if places, err := shop.PassedOn(ctx, w.corrects(t, "emil", "e@buyer.test")); !slices.Equal(places, []string{one.Place}) {
+			t.Errorf("passed on: %v %v", places, err)
+		}
+		p = w.buy(t, newSeason("gil"))
+		w.corrects(t, "gil", "gil@buyer.test")
+		returns(t, "gil", p.Captured)
+	})
+	t.Run("an exchange of the old link ends", func(t *testing.T) {
+		w.buy(t, newPurchase("hana"))
+		other := newPurchase("stranger")
+		other.Request.Instead = "hana"
+		must(t, shop.Start(ctx, other))
+		w.corrects(t, "hana", "hana@buyer.test")
+		if other = w.buy(t, other); other.SoldAt > 0 || other.Captured > 0 || w.finish(t, "hana").Refunded > 0 {
+			t.Errorf("%+v", other)
+		}
+	})
+	t.Run("a buyer without an address keeps the printed tickets", func(t *testing.T) {
+		must(t, shop.Start(ctx, newPurchase("ida")))
+		p := w.find(t, "ida")
+		must(t, shop.CheckoutFor(ctx, p, sale.Person{Name: "Ida"}, cash(p), byOlga))
+		old := w.ticketsOf(t, w.finish(t, "ida").ID)
+		must(t, shop.SendAgain(ctx, "ida", "ida@buyer.test", byOlga), shop.SendAgain(ctx, "ida", "Ida@buyer.test", byOlga))
+		if p = w.finish(t, "ida"); p.Edition != "" || !slices.Equal(old, w.ticketsOf(t, "ida")) {
+			t.Errorf("%+v", p)
+		}
+	})
+}
+
+func TestACorrectionGivesGiftCardsNewCodes(t *testing.T) {
+	w := newWorld(t)
+	w.sellGiftCards(t)
+	ctx, shop := t.Context(), w.shop(t, http.DefaultTransport)
+	w.live(t, "buys-gift-cards", "giver")
+	old, err := codes.BoughtBy(ctx, w.store, "giver")
+	must(t, err)
+	l := &life{world: w, t: t, id: "spender", crash: &crash{at: "never"}, story: story{card: fake.Good}}
+	l.story.begin = func(ctx context.Context, s *sale.Sale, _ *sale.Purchase, id string) error {
+		p := newPurchase(id)
+		p.GiftCard = old[0].ID
+		return s.Start(ctx, p)
+	}
+	l.live()
+	must(t, shop.SendAgain(ctx, "giver", "right@buyer.test", byOlga))
+	w.finish(t, "giver")
+	owes := func(want int64) {
+		t.Helper()
+		sums, err := codes.SumCards(ctx, w.store)
+		if len(sums) != 1 || sums[0].Count != 2 || sums[0].Worth != 100_00 || sums[0].Balance != want {
+			t.Errorf("%+v %v, want a balance of %d", sums, err, want)
+		}
+		for _, card := range old {
+			if c, err := codes.Find(ctx, w.store, card.ID); err != nil || c.IsValid() || c.Balance != 0 {
+				t.Errorf("the old code: %+v %v", c, err)
+			}
+		}
+	}
+	owes(50_00)
+	must(t, shop.GiveBack(ctx, "spender", nil))
+	w.finish(t, "spender")
+	owes(100_00)
+	must(t, returnFirst(ctx, shop, w.find(t, "giver")))
+	if p := w.finish(t, "giver"); p.Refunded != 50_00 {
+		t.Errorf("a card that is returned gives %d back", p.Refunded)
+	}
+}

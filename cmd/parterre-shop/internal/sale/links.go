@@ -1,0 +1,82 @@
+package sale
+
+import (
+	"context"
+	"crypto/sha256"
+	"crypto/subtle"
+	"database/sql"
+	"encoding/base32"
+	"regexp"
+	"strings"
+	"time"
+	"unicode/utf8"
+)
+
+// Links are signed for an edition of their purchase. The first edition is "", and each correction of the mail address
+// begins another one.
+
+// Link returns the secret name of a purchase. Anybody who has it can show and return the tickets.
+func (s *Sale) Link(id, edition string) string { return s.Store.Link("order"+edition, id) }
+
+// FindByLink returns the purchase that a link or a short link names, or sql.ErrNoRows if the link is wrong or has
+// ended. It waits for a busy purchase as [Sale.Await] does.
+func (s *Sale) FindByLink(ctx context.Context, link string, patience time.Duration) (p *Purchase, err error) {
+	id, _, isLong := strings.Cut(link, ".")
+	if !isLong {
+		link = strings.ToUpper(link)
+		id, err = s.readShortLink(ctx, link)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if p, err = s.FindNamed(ctx, id, patience); err != nil {
+		return nil, err
+	}
+	if isLong && !isSame(link, s.Link(id, p.Edition)) || !isLong && !isSame(link, s.ShortLink(id, p.Edition)) {
+		return nil, sql.ErrNoRows
+	}
+	return p, nil
+}
+
+// FindNamed works like [Sale.Await], for an id in a link whose signature cannot be checked without the purchase.
+func (s *Sale) FindNamed(ctx context.Context, id string, patience time.Duration) (*Purchase, error) {
+	if id == "" || !utf8.ValidString(id) || strings.ContainsRune(id, 0) { // PostgreSQL would refuse such a text
+		return nil, sql.ErrNoRows
+	}
+	return s.Await(ctx, id, patience)
+}
+
+func isSame(a, b string) bool { return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1 }
+
+// A short link has the beginning of a purchase's ID, and 80 bits of a signature.
+const idLetters, signatureBytes = 8, 10
+
+var (
+	randomID  = regexp.MustCompile(`^[A-Z2-7]{26}$`)
+	shortLink = regexp.MustCompile(`^[A-Z2-7]{8}-[A-Z2-7]{16}$`)
+)
+
+// ShortLink returns a secret name of a purchase that is short enough to be read in a mail; "" = it has none.
+func (s *Sale) ShortLink(id, edition string) string {
+	if !randomID.MatchString(id) {
+		return ""
+	}
+	sum := sha256.Sum256([]byte(s.Store.Link("short link"+edition, id)))
+	return id[:idLetters] + "-" + base32.StdEncoding.EncodeToString(sum[:signatureBytes])
+}
+
+// readShortLink returns the purchase that a short link names; "" = there is none.
+func (s *Sale) readShortLink(ctx context.Context, link string) (id string, err error) {
+	if link = strings.ToUpper(link); !shortLink.MatchString(link) {
+		return "", nil
+	}
+	const rest = 26 - idLetters
+	for scan := range s.Store.Rows(ctx, `select purchase, edition from purchases where purchase between $1 and $2`,
+		link[:idLetters], link[:idLetters]+strings.Repeat("Z", rest)) {
+		var edition string
+		if err := scan(&id, &edition); err != nil || isSame(link, s.ShortLink(id, edition)) {
+			return id, err
+		}
+	}
+	return "", nil
+}
