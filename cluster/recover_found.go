@@ -26,7 +26,7 @@ type Successor struct {
 
 // skippedNumbers is added to each partition's log index and to each event's revision. It exceeds any number that the
 // former cluster can have used for lost data.
-const skippedNumbers = 1 << 32 // documented in EVENTS.md; parterre-relay counts on it
+const skippedNumbers = 1 << 32 // documented in docs/reference/changes.md; parterre-relay counts on it
 
 // unfinishedFile marks a new directory until it is complete.
 const unfinishedFile = "unfinished"

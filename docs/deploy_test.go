@@ -1,7 +1,6 @@
 package docs
 
 import (
-	"cmp"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -30,25 +29,6 @@ func TestEachAlertHasItsPlaceInTheRunbook(t *testing.T) {
 		}
 		if !strings.Contains(rules, "/docs/RUNBOOK.md#"+strings.ToLower(alert[1])+"\n") {
 			t.Errorf("%s does not link to its section", alert[1])
-		}
-	}
-}
-
-func TestLinksOfTheRunbookLeadToSections(t *testing.T) {
-	texts := documents(t)
-	links := regexp.MustCompile(`\]\(([\w-]*(?:\.md)?)#([\w-]+)\)`).FindAllStringSubmatch(texts["../docs/RUNBOOK.md"], -1)
-	if len(links) < 5 {
-		t.Fatalf("%d links", len(links))
-	}
-	heading := regexp.MustCompile(`(?m)^#+ (.+)$`)
-	for _, link := range links {
-		sections := map[string]bool{}
-		for _, found := range heading.FindAllStringSubmatch(texts["../docs/"+cmp.Or(link[1], "RUNBOOK.md")], -1) {
-			plain := regexp.MustCompile(`[^\w -]`).ReplaceAllString(strings.ToLower(found[1]), "")
-			sections[strings.ReplaceAll(plain, " ", "-")] = true
-		}
-		if !sections[link[2]] {
-			t.Errorf("%s has no section %s", link[1], link[2])
 		}
 	}
 }

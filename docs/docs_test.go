@@ -1,8 +1,9 @@
-// Package docs checks the documents: links lead somewhere, the files that HACKING.md names are the right ones, and
-// metrics exist.
+// Package docs checks the documents: links lead somewhere, the manual keeps its size and order, the files that it
+// names are the right ones, and metrics exist.
 package docs
 
 import (
+	"cmp"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -42,15 +43,45 @@ func files(t *testing.T, extension, but string) map[string]string {
 	return found
 }
 
+var (
+	codeBlock = regexp.MustCompile("(?ms)^ *```.*?^ *```$")
+	link      = regexp.MustCompile(`(?:\]\(|src=")([^)"\s]+)`)
+	heading   = regexp.MustCompile(`(?m)^#+ (.+)$|<a id="(\w+)">`)
+	notInSlug = regexp.MustCompile(`[^\w -]`)
+)
+
+// target is a file of the repository, and perhaps a section in it.
+type target struct{ path, anchor string }
+
+// linksOf returns the targets of a document's links and pictures, except those on other sites.
+func linksOf(path, text string) (targets []target) {
+	for _, m := range link.FindAllStringSubmatch(codeBlock.ReplaceAllString(text, ""), -1) {
+		file, anchor, _ := strings.Cut(m[1], "#")
+		if !strings.Contains(file, ":") {
+			targets = append(targets, target{filepath.Join(filepath.Dir(path), cmp.Or(file, filepath.Base(path))), anchor})
+		}
+	}
+	return targets
+}
+
+// hasAnchor reports whether a document has a heading or an id to which this anchor leads.
+func hasAnchor(text, anchor string) bool {
+	for _, m := range heading.FindAllStringSubmatch(codeBlock.ReplaceAllString(text, ""), -1) {
+		if anchor == strings.ReplaceAll(notInSlug.ReplaceAllString(strings.ToLower(m[1]+m[2]), ""), " ", "-") {
+			return true
+		}
+	}
+	return false
+}
+
 func TestLinksLeadSomewhere(t *testing.T) {
-	link := regexp.MustCompile(`(?:\]\(|src=")([^)"#\s]+)`)
-	for path, text := range documents(t) {
-		for _, m := range link.FindAllStringSubmatch(text, -1) {
-			if strings.Contains(m[1], ":") {
-				continue // another site
-			}
-			if _, err := os.Stat(filepath.Join(filepath.Dir(path), m[1])); err != nil {
+	texts := documents(t)
+	for path, text := range texts {
+		for _, to := range linksOf(path, text) {
+			if _, err := os.Stat(to.path); err != nil {
 				t.Errorf("%s: %v", path, err)
+			} else if to.anchor != "" && !hasAnchor(texts[to.path], to.anchor) {
+				t.Errorf("%s: %s has no section %s", path, to.path, to.anchor)
 			}
 		}
 	}
@@ -80,10 +111,10 @@ func TestMetricsAreThere(t *testing.T) {
 	}
 }
 
-// TestHackingNamesTheRightFiles reads the tables of HACKING.md: each file exists, and has the code word that the second
-// column begins with.
-func TestHackingNamesTheRightFiles(t *testing.T) {
-	text, err := os.ReadFile("HACKING.md")
+// TestTheListsForChangesNameTheRightFiles reads the tables of change-the-code.md: each file exists, and has the code
+// word that the second column begins with.
+func TestTheListsForChangesNameTheRightFiles(t *testing.T) {
+	text, err := os.ReadFile("how-to/develop/change-the-code.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -102,7 +133,7 @@ func TestHackingNamesTheRightFiles(t *testing.T) {
 		for _, file := range quoted.FindAllStringSubmatch(files, -1) {
 			info, err := os.Stat(filepath.Join(root, file[1]))
 			if err != nil {
-				t.Errorf("HACKING.md: %v", err)
+				t.Errorf("change-the-code.md: %v", err)
 				continue
 			}
 			if info.IsDir() {
@@ -110,11 +141,11 @@ func TestHackingNamesTheRightFiles(t *testing.T) {
 			}
 			code, err := os.ReadFile(filepath.Join(root, file[1]))
 			if err != nil || !strings.Contains(string(code), strings.TrimSuffix(word, "…)")) {
-				t.Errorf("HACKING.md: %s has no %s: %v", file[1], word, err)
+				t.Errorf("change-the-code.md: %s has no %s: %v", file[1], word, err)
 			}
 		}
 	}
 	if rows < 15 {
-		t.Errorf("HACKING.md has %d rows with files", rows)
+		t.Errorf("change-the-code.md has %d rows with files", rows)
 	}
 }

@@ -11,7 +11,7 @@ import (
 )
 
 func TestASeedMakesTheSameScheduleForEver(t *testing.T) {
-	published, err := ParseKinds("all,-client") // the kinds of the runs that docs/reliability/chaos.md lists
+	published, err := ParseKinds("all,-client") // the kinds of the runs in docs/explanation/chaos.md
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,8 @@ type Run struct {
 	Replays     []Replay     `json:"replays,omitempty"`
 	Comparisons []Comparison `json:"comparisons,omitempty"`
 	Aims        []Aim        `json:"aims,omitempty"`
-	// Headline has the main figures of this run, and Published those of docs/BENCHMARKS.md. Both are set, or neither.
+	// Headline has the main figures of this run, and Published those of docs/explanation/benchmarks.md.
+	// Both are set, or neither.
 	Headline  *Headline `json:"headline,omitempty"`
 	Published *Headline `json:"published,omitempty"`
 

@@ -1,5 +1,5 @@
 # The on-sale of 15 November 2022, for `parterre-bench tour`. Each line is a flag of that command, and a flag on the
-# command line wins. docs/TRACES.md explains the shoppers' parameters.
+# command line wins. parterre-bench trace --help explains the shoppers' parameters.
 title: The on-sale of 15 November 2022
 
 # Facts from Ticketmaster's statement of 17 November 2022, in which it also counts 3.5 million registrations, and

@@ -9,7 +9,7 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
-// clocks follows the one case in which a wrong clock counts (docs/OPERATIONS.md, "Clocks"): two of three nodes start
+// clocks follows the one case in which a wrong clock counts (docs/explanation/failures.md): two of three nodes start
 // with clocks that disagree. They cannot tell which is right, and take the earlier one until the third is back.
 type clocks struct {
 	w      *world

@@ -12,12 +12,12 @@ import (
 	"github.com/parterre/parterre/bench/report"
 )
 
-// publishedJSON is the field "headline" of the run.json behind docs/BENCHMARKS.md.
+// publishedJSON is the field "headline" of the run.json behind docs/explanation/benchmarks.md.
 //
 //go:embed published.json
 var publishedJSON []byte
 
-// published returns the headline table of docs/BENCHMARKS.md.
+// published returns the headline table of docs/explanation/benchmarks.md.
 func published() (*report.Headline, error) {
 	h := &report.Headline{}
 	return h, json.Unmarshal(publishedJSON, h)

@@ -17,7 +17,7 @@ func TestTheDocumentsHaveThePublishedFigures(t *testing.T) {
 	if err != nil || len(h.Lines) == 0 {
 		t.Fatal("nothing is published:", err)
 	}
-	page, err := os.ReadFile("../../docs/BENCHMARKS.md")
+	page, err := os.ReadFile("../../docs/explanation/benchmarks.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -29,7 +29,7 @@ func TestTheDocumentsHaveThePublishedFigures(t *testing.T) {
 		m := l.Measured
 		want := fmt.Sprintf("| %.0f (%.0f–%.0f) |", math.Round(m.Median), math.Round(m.Least), math.Round(m.Most))
 		if !strings.Contains(text, want) {
-			t.Errorf("%s, %s: docs/BENCHMARKS.md lacks %s", l.Work, l.System, want)
+			t.Errorf("%s, %s: docs/explanation/benchmarks.md lacks %s", l.Work, l.System, want)
 		}
 	}
 }

@@ -41,8 +41,8 @@ func newCompare(std cli.Streams) *cobra.Command {
 		Short: "Parterre and the usual alternatives, the same orders on this machine in the same run, in turns",
 		Long: "Starts each peer from its locally installed program, and three nodes of Parterre, one system at a\n" +
 			"time; sells the same seats with each, in rounds; checks that no seat was sold twice; and prints\n" +
-			"medians, spread and ratios. docs/PEERS.md says how each peer is set up and driven, and why that is\n" +
-			"its best. --rows leaves out what takes long:\n" +
+			"medians, spread and ratios. docs/explanation/benchmark-setups.md says how each peer is set up\n" +
+			"and driven, and why that is its best. --rows leaves out what takes long:\n" +
 			"  single     one request a step, of --clients each\n" +
 			"  rates      latency and processor time at 300 and 1,200 orders/s, and at half of the peak of single\n" +
 			"  events     1,000 events at once\n" +
@@ -71,7 +71,7 @@ func newCompare(std cli.Streams) *cobra.Command {
 	f.Uint64Var(&c.Seed, "seed", 1, "seed of the parties' wishes")
 	f.BoolVar(&c.Thin, "short", false, "three short rounds within 8 minutes; best available with the fewest clients only")
 	f.BoolVar(&c.headline, "headline", false,
-		"measure only the headline table of docs/BENCHMARKS.md, within 8 minutes, and compare it with the published one")
+		"measure only the headline table, within 8 minutes, and compare it with docs/explanation/benchmarks.md")
 	f.StringVar(&c.report, "report", "", "directory for the page, its Markdown version and all measurements")
 	f.StringVar(&c.workDir, "work-dir", "", "directory for all systems' data, open to an unprivileged account")
 	return cmd

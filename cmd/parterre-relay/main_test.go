@@ -432,16 +432,16 @@ func TestMissingChangesAreReadFromTheLists(t *testing.T) {
 	wantDocumented(t, db)
 }
 
-// wantDocumented runs the queries of docs/RELAY.md.
+// wantDocumented runs the queries of docs/how-to/develop/relay.md.
 func wantDocumented(t *testing.T, db *sql.DB) {
 	t.Helper()
-	text, err := os.ReadFile("../../docs/RELAY.md")
+	text, err := os.ReadFile("../../docs/how-to/develop/relay.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	queries := strings.Split(string(text), "```sql\n")[1:]
 	if len(queries) == 0 {
-		t.Error("docs/RELAY.md has no queries")
+		t.Error("docs/how-to/develop/relay.md has no queries")
 	}
 	for _, query := range queries {
 		query, _, _ = strings.Cut(query, "```")

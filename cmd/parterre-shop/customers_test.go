@@ -143,7 +143,7 @@ func (s *street) openPresale(t *testing.T) {
 			Add: &client.AllottedPlaces{Where: &client.Where{Rows: []string{"A-7"}}}, OpensAt: &client.Moment{Time: before},
 		})
 	}
-	if err == nil { // as docs/ORGANISER.md says
+	if err == nil { // as docs/how-to/staff/members.md says
 		_, err = s.core.PutKey(t.Context(), "shop", client.KeySettings{
 			Roles: []string{"seller"}, Allotments: []string{"members", "open"},
 		})

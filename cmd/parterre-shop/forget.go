@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// keepFor is how long the shop keeps the data of people who never got what they asked for. docs/SHOP.md names it,
-	// too.
+	// keepFor is how long the shop keeps the data of people who never got what they asked for.
+	// docs/how-to/shop/personal-data.md names it, too.
 	keepFor     = 30 * 24 * time.Hour
 	forgetEvery = 24 * time.Hour
 )

@@ -74,7 +74,7 @@ func (b *phoneBrowser) signIn(path, key string) {
 	b.press("Sign in")
 }
 
-// An organiser makes an event as docs/ORGANISER.md says, watches another one sell, and draws a box on its map.
+// An organiser makes an event as the tutorial says, watches another one sell, and draws a box on its map.
 func TestBrowserAnOrganisersDay(t *testing.T) {
 	s := open(t)
 	s.openOpera(t)

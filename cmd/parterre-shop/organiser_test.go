@@ -17,10 +17,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-const organisersPage = "../../docs/ORGANISER.md"
+const organisersPage = "../../docs/tutorials/box-office.md"
 
-// This test follows the numbered steps of docs/ORGANISER.md, and does nothing else. It checks the result of each part
-// of that page.
+// This test follows the numbered steps of docs/tutorials/box-office.md, and does nothing else. It checks the result
+// of each part of that page.
 func TestTheStepsForOrganisersWork(t *testing.T) {
 	s := open(t)
 	s.openTheatre(t)

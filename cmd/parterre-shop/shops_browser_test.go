@@ -30,7 +30,7 @@ func TestBrowserTwoOrganisers(t *testing.T) {
 	seesOnly(t, p, o.gala.shop, "gala", "Winter ball", "Opening night")
 }
 
-// officeKey creates a key for the staff of one organiser, as docs/SHOP.md makes it.
+// officeKey creates a key for the staff of one organiser, as docs/how-to/shop/organisers.md does.
 func (s *street) officeKey(t *testing.T, group string) string {
 	t.Helper()
 	made, err := s.core.PutKey(t.Context(), group+"-office", client.KeySettings{

@@ -151,7 +151,7 @@ func TestShows(t *testing.T) {
 }
 
 func (h *showHouse) followsTheSteps(key string) {
-	page, err := os.ReadFile("../../docs/SHOWS.md")
+	page, err := os.ReadFile("../../docs/tutorials/first-show.md")
 	if err != nil {
 		h.t.Fatal(err)
 	}

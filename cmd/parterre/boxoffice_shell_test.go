@@ -10,13 +10,17 @@ import (
 	"testing"
 )
 
-// The commands of docs/BOX-OFFICE.md, pasted one after the other into one shell. It needs bash, curl and jq.
+// The commands of three guides, pasted one after the other into one shell. It needs bash, curl and jq.
 func TestTheShellExamplesOfTheBoxOfficeWork(t *testing.T) {
 	p := startNodes(t, 1)
 	p.atNewestLevel(t)
-	page, err := os.ReadFile("../../docs/BOX-OFFICE.md")
-	if err != nil {
-		t.Fatal(err)
+	var pages []byte
+	for _, name := range []string{"api-prices.md", "api-orders.md", "api-events.md"} {
+		page, err := os.ReadFile("../../docs/how-to/develop/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		pages = append(pages, page...)
 	}
 	binary, err := os.Executable()
 	if err != nil {
@@ -25,7 +29,7 @@ func TestTheShellExamplesOfTheBoxOfficeWork(t *testing.T) {
 	node := p.Endpoints()[0]
 	script := "set -euo pipefail\ncurl() { command curl --fail-with-body \"$@\" || { [[ \"$*\" == *scan-81* ]] && return; echo \"refused: $*\"; exit 1; }; }\n" +
 		"parterre() { " + binary + " \"$@\" --endpoints " + node + "; }\n"
-	for _, block := range strings.Split(string(page), "\n```sh\n")[1:] {
+	for _, block := range strings.Split(string(pages), "\n```sh\n")[1:] {
 		block, _, _ = strings.Cut(block, "\n```\n")
 		script += strings.ReplaceAll(block, "http://127.0.0.1:8081", node) + "\necho\n"
 	}

@@ -240,7 +240,7 @@ func TestARunningNodeTakesOverItsLogLevelAndLimits(t *testing.T) {
 	}
 }
 
-// Three nodes get certificates of another authority, as docs/OPERATIONS.md says, while they sell.
+// Three nodes get certificates of another authority, as docs/how-to/cluster/tls.md says, while they sell.
 func TestTheAuthorityOfTheNodesIsReplacedWhileSalesGoOn(t *testing.T) {
 	dir, before, after := t.TempDir(), newAuthority(t), newAuthority(t)
 	names := []string{"n1", "n2", "n3"}

@@ -11,33 +11,39 @@ import (
 	"time"
 )
 
-// operators carries out the commands of a section of docs/OPERATIONS.md.
+// operators carries out the commands of a section of a guide in docs/how-to/cluster.
 type operators struct {
 	*machines
 	page   map[string][]string // the blocks of each section
 	blocks []string            // this section's blocks that have not run yet
-	// Every cluster starts with the blocks of "A cluster of three".
+	// Every cluster starts with the blocks of "Found the cluster".
 	founding, shopKey string
 }
 
-// TestDeployCommandsOfTheOperatorsPage runs every command of docs/OPERATIONS.md as written, and starts each section
+// TestDeployCommandsOfTheOperatorsPage runs every command of the operators' guides as written, and starts each section
 // with empty directories. It only replaces times, and expands "in the same way". It skips commands that need Amazon S3:
 // package archive tests those with an S3 server.
 func TestDeployCommandsOfTheOperatorsPage(t *testing.T) {
 	t.Setenv("PARTERRE_DRAIN_DELAY", "0s") // there is no load balancer
 	t.Setenv("PARTERRE_ARCHIVE_INTERVAL", "1s")
-	page := blocksOf(t, "../../docs/OPERATIONS.md")
-	first := page["A cluster of three"]
+	page := map[string][]string{}
+	for _, guide := range strings.Fields(
+		"install load-balancer tls disks monitor restart upgrade backup restore recover members move-a-node") {
+		for heading, blocks := range blocksOf(t, "../../docs/how-to/cluster/"+guide+".md") {
+			page[heading] = append(page[heading], blocks...)
+		}
+	}
+	first := page["Found the cluster"]
 	sections := map[string]func(*operators){
-		"A cluster of three":                 (*operators).aCluster,
-		"Certificates":                       (*operators).certificates,
-		"Disks":                              (*operators).encryption,
-		"Backups":                            (*operators).backups,
-		"Members: add, promote, remove":      (*operators).members,
-		"Moving a data directory":            (*operators).movedDirectory,
-		"A member whose address has changed": (*operators).movedMembers,
-		"A lost majority":                    (*operators).lostMajority,
-		"Restoring an earlier state":         (*operators).restore,
+		"Found the cluster":               (*operators).aCluster,
+		"Make the certificates":           (*operators).certificates,
+		"Encrypt the data":                (*operators).encryption,
+		"Archive and verify":              (*operators).backups,
+		"Add voters and gateways":         (*operators).members,
+		"To another disk":                 (*operators).movedDirectory,
+		"To another address":              (*operators).movedMembers,
+		"Make the survivor a new cluster": (*operators).lostMajority,
+		"Restore, settle and resume":      (*operators).restore,
 	}
 	for heading, blocks := range page {
 		if sections[heading] == nil && len(blocks) > 0 {
@@ -322,7 +328,7 @@ func (o *operators) lostMajority() {
 }
 
 func (o *operators) restore() {
-	o.archive(o.page["Backups"][0])
+	o.archive(o.page["Archive and verify"][0])
 	moment := now()
 	time.Sleep(2 * time.Millisecond) // log time has milliseconds
 	o.sell("A-1-2")

@@ -14,7 +14,7 @@ import (
 )
 
 // changedOnPurpose has today's answers, by the label of the request, where they differ from those of 6faf4ee. Each has
-// its row in the table of docs/API.md. An entry with a status replaces the whole answer.
+// its row in docs/reference/corrections.md. An entry with a status replaces the whole answer.
 var changedOnPurpose = map[string]map[string]any{
 	"foreign-page":       {"status": 403.0, "body.code": "cross_origin"},
 	"no-key":             {"status": 401.0, "body.code": "key_required"},

@@ -49,7 +49,7 @@ func (s *startedWith) print(t *testing.T, binary string) (settings map[string]an
 	return settings
 }
 
-// otherDefaults lists the defaults that differ from 6faf4ee. docs/API.md has a row for them.
+// otherDefaults lists the defaults that differ from 6faf4ee. docs/reference/corrections.md has a row for them.
 var otherDefaults = map[string]any{"drain-delay": "7s", "partitions": "0", "log-store": ""}
 
 // Every setting of a release means the same today as a flag, in a file and as a variable, and has the same default.

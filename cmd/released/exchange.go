@@ -22,7 +22,7 @@ type Exchange struct {
 	// Request is "METHOD path", "ADMIN path" for the admin port, or "parterre arguments". Headers and a body may follow,
 	// each after " | ". $name stands for the latest string that an answer had in a field of that name.
 	Request string `json:"request"`
-	// Label names a request that docs/API.md or a test refers to.
+	// Label names a request that docs/reference/corrections.md or a test refers to.
 	Label string `json:"label,omitempty"`
 	// Answer has the status, some headers, and each field of the body, by paths such as body.places.0.seat.
 	Answer map[string]any `json:"answer"`

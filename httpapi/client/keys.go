@@ -9,7 +9,7 @@ import (
 
 // KeySettings say what an API key allows. An empty list of events, charts or addresses means all.
 type KeySettings struct {
-	Roles     []string `json:"roles"`              // such as seller or planner: see docs/SECURITY-GUIDE.md
+	Roles     []string `json:"roles"`              // such as seller or planner: see docs/how-to/cluster/keys.md
 	Events    []string `json:"events,omitzero"`    // keys of events, or prefixes that end in *
 	Charts    []string `json:"charts,omitzero"`    // same form as Events
 	Origins   []string `json:"origins,omitzero"`   // web pages that may use its buyer tokens, as https://shop.example

@@ -83,7 +83,7 @@ $(OTHERS): %/node_modules/.package-lock.json: %/package-lock.json
 
 # The programs have a folder of their own, since other parts may be running those in ./bin.
 NPMTEST := $(COMPILE) -o bin/test-npm/ ./cmd/parterre ./cmd/parterre-relay && node --test --test-reporter=spec
-test-npm: npm $(OTHERS) ## both packages in Next.js, Deno, Bun and more; docs/OWN-SHOP.md and CLIENTS.md; needs Node.js 20.19, Chromium, PostgreSQL, PHP, Python, Java, .NET
+test-npm: npm $(OTHERS) ## both packages in Next.js, Deno, Bun and more; the manual's own shop and clients; needs Node.js 20.19, Chromium, PostgreSQL, PHP, Python, Java, .NET
 	$(NPMTEST) --test-concurrency=2 tools/js/tests/*.test.mjs
 
 # need fails unless the programs are in PATH, and names their Debian packages.
@@ -93,13 +93,13 @@ need = @for tool in $1; do command -v $$tool >/dev/null || \
 # Debian keeps nginx and HAProxy where only root's PATH looks.
 test-proxies test-deploy: export PATH := $(PATH):/usr/sbin:/sbin
 
-test-proxies: ## the shell examples of STREAM.md and BOX-OFFICE.md; streams through proxies; needs curl, jq, nginx, HAProxy
+test-proxies: ## the shell examples of the API's guides; streams through proxies; needs curl, jq, nginx, HAProxy
 	$(call need,bash curl jq nginx haproxy,curl jq nginx-light haproxy)
 	$(call tagged,proxies)
 
 # Only the test programs get root, so that no file of root's lands in the user's build cache. sudo would replace PATH.
 AS_ROOT = $(if $(filter 0,$(shell id -u)),,sudo -n --preserve-env=TMPDIR,GOGC env "PATH=$(PATH)")
-test-deploy: ## the commands of OPERATIONS.md, alerts, panels and HAProxy with real nodes; needs root or sudo
+test-deploy: ## the commands of the operators' guides, alerts, panels and HAProxy with real nodes; needs root or sudo
 	$(call need,prometheus promtool haproxy systemd-analyze age-keygen curl openssl ip unshare nsenter fallocate mount,\
 		prometheus haproxy systemd age curl openssl iproute2 util-linux mount)
 	@$(AS_ROOT) true || { echo "make test-deploy: it needs root, or sudo without a password"; exit 1; }

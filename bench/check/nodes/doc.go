@@ -15,8 +15,8 @@
 // deadline). It was possibly owned from that first call until the last return (or the deadline plus the 250 ms that
 // expiry may take). Forbidden states are checked with the sure intervals, and required ones with the possible
 // intervals. An operation of unknown outcome is always possible and never sure. So a correct cluster is never blamed,
-// whatever the interleaving. Package linear finds further violations by its search, and docs/AUDIT.md lists the
-// remaining gaps.
+// whatever the interleaving. Package linear finds further violations by its search, and docs/reference/check-rules.md
+// lists the remaining gaps.
 //
 // The nodes are only read: neither events nor orders change. The history must hold all that was done to its events
 // since they were created, except blocking.

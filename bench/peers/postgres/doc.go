@@ -10,5 +10,5 @@
 // that is not written; no index but the primary keys, so that every update stays on its page. (schema_function.sql,
 // function.go)
 //
-// The settings are in settings.go, each with its reason. docs/PEERS.md describes the alternatives that were tried.
+// The settings are in settings.go, each with its reason. See also docs/explanation/benchmark-setups.md.
 package postgres

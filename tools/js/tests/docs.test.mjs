@@ -1,5 +1,5 @@
 // @ts-check
-// The commands and programs of docs/OWN-SHOP.md and docs/CLIENTS.md, as they stand there.
+// The commands and programs of two pages of the manual, as they stand there.
 
 import assert from 'node:assert/strict';
 import { createHmac, randomBytes } from 'node:crypto';
@@ -30,10 +30,12 @@ async function startPostgres(t) {
   return env;
 }
 
-test('OWN-SHOP.md leads from an empty folder to a paid ticket and its webhook', async t => {
+const [ownShop, clients] = ['tutorials/own-shop.md', 'how-to/develop/clients.md'];
+
+test('own-shop.md leads from an empty folder to a paid ticket and its webhook', async t => {
   needs('curl', 'Debian: apt install curl');
   const [node, port] = [await ports(9), await ports()];
-  const blocks = documented('OWN-SHOP.md', node, port);
+  const blocks = documented(ownShop, node, port);
   const [cwd, open] = [folder(filesOf(blocks)), await startBrowser(t)];
   const env = await startPostgres(t);
   const terminal = start(t, 'bash -e', { cwd, env });
@@ -82,7 +84,7 @@ const config :Workerd.Config = (
     (name = "node", network = (allow = ["127.0.0.1/32"]))],
   sockets = [(name = "http", address = "127.0.0.1:${port}", http = (), service = "shop")]);`;
 
-test('the shop of OWN-SHOP.md runs unchanged', async t => {
+test('the shop of own-shop.md runs unchanged', async t => {
   const sale = await startSale(t);
   const secret = randomBytes(32);
   for (const [name, line] of Object.entries({
@@ -92,7 +94,7 @@ test('the shop of OWN-SHOP.md runs unchanged', async t => {
   })) {
     await t.test(`on ${name}`, async t => {
       const port = await ports();
-      const cwd = await installed({ ...filesOf(documented('OWN-SHOP.md', sale.port)), 'shop.capnp': workerd(port) });
+      const cwd = await installed({ ...filesOf(documented(ownShop, sale.port)), 'shop.capnp': workerd(port) });
       const env = { ...sale.env, PORT: String(port), WEBHOOK_SECRET: `whsec_${secret.toString('base64')}` };
       const shop = start(t, line, { cwd, env });
       const url = `http://127.0.0.1:${port}`;
@@ -120,13 +122,13 @@ test('the shop of OWN-SHOP.md runs unchanged', async t => {
   }
 });
 
-test('the shop of OWN-SHOP.md keeps no money without an order, and knows of cancellations', async t => {
+test('the shop of own-shop.md keeps no money without an order, and knows of cancellations', async t => {
   const sale = await startSale(t);
   let isAway = true;
   const node = await serve(t, async (request, answer) => (isAway && request.url?.endsWith('/orders')
     ? answer.writeHead(404).end() : (await forward(sale.url, request))(answer)));
   const port = await ports();
-  const cwd = await installed(filesOf(documented('OWN-SHOP.md', Number(new URL(node).port))));
+  const cwd = await installed(filesOf(documented(ownShop, Number(new URL(node).port))));
   const shop = start(t, 'bun shop.mjs', { cwd, env: { ...sale.env, PORT: String(port) } });
   await until(() => shop.output, () => fetch(`http://127.0.0.1:${port}`));
   const parterre = new (await clientIn(cwd)).Parterre(sale);
@@ -155,9 +157,9 @@ const dotnet = {
   DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE: 'true',
 };
 
-test('CLIENTS.md', async t => {
+test('clients.md', async t => {
   const { port, url, key, env } = await startSale(t);
-  const blocks = documented('CLIENTS.md', port);
+  const blocks = documented(clients, port);
   const cwd = await installed(filesOf(blocks));
   const tsc = `"${root}tools/js/node_modules/.bin/tsc" --strict --target es2022 --module nodenext --types node`;
 
@@ -190,7 +192,7 @@ test('CLIENTS.md', async t => {
   t.after(() => flaky.close());
   flaky.listen(front, '127.0.0.1');
   const files = {
-    ...filesOf(documented('CLIENTS.md', front)), 'confirm.csproj': project,
+    ...filesOf(documented(clients, front)), 'confirm.csproj': project,
     'nuget.config': '<configuration><packageSources><clear/></packageSources></configuration>',
   };
   const parterre = new (await clientIn(cwd)).Parterre({ url, key });

@@ -189,12 +189,13 @@ export async function startNode(t) {
 }
 
 /**
- * Starts a node with the event of OWN-SHOP.md, and makes a key for pages of an origin.
+ * Starts a node with the event of own-shop.md, and makes a key for pages of an origin.
  * @param {TestContext} t
  */
 export async function startSale(t, origin = 'http://localhost:3000') {
   const { cwd, port, url } = await startNode(t);
-  await run(documented('OWN-SHOP.md', port).find(({ code }) => code.startsWith('put()'))?.code ?? 'false');
+  const blocks = documented('tutorials/own-shop.md', port);
+  await run(blocks.find(({ code }) => code.startsWith('put()'))?.code ?? 'false');
   const key = (await run(`parterre key make shop --role seller --role planner --origins ${origin}`, { cwd })).trim();
   return { port, url, key, env: { PARTERRE_KEY: key, PARTERRE_URL: url } };
 }

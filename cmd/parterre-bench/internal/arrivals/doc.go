@@ -1,5 +1,6 @@
 // Package arrivals reads when people came from a file of another system, for `parterre-bench trace --arrivals`: an
-// access log, a CSV file of counts or of orders, or the results of JMeter or k6. docs/TRACES.md describes the formats.
+// access log, a CSV file of counts or of orders, or the results of JMeter or k6.
+// docs/how-to/develop/traces.md describes the formats.
 //
 // Data flow: file → plain text (text.go) → the reader of its format (read.go chooses it by the content) → a tally of
 // arrivals by second → a trace.Curve and a report for the user (curve.go).

@@ -239,14 +239,12 @@ func TestAWorkbookHasNumbersAndDays(t *testing.T) {
 // The document describes each column of the view for everybody's reports, and its queries run.
 func TestTheViewIsAsDocumented(t *testing.T) {
 	s := newStore(t)
-	text, err := os.ReadFile("../../../../docs/REPORTS.md")
+	text, err := os.ReadFile("../../../../docs/reference/sales-view.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, section, _ := strings.Cut(string(text), "### The view `sales`")
-	section, _, _ = strings.Cut(section, "\n## ")
 	var documented []string
-	for _, m := range regexp.MustCompile("(?m)^\\| `([a-z_]+)` \\|").FindAllStringSubmatch(section, -1) {
+	for _, m := range regexp.MustCompile("(?m)^\\| `([a-z_]+)` \\|").FindAllStringSubmatch(string(text), -1) {
 		documented = append(documented, m[1])
 	}
 	rows, err := s.Query(`select * from sales`)

@@ -1,7 +1,7 @@
 // Package staff has the pages for an organiser's staff: they watch the sale and steer it, help buyers, and let them in.
 //
 // Staff sign in with an API key of the cluster, or with the provider that the nodes know, too. The cluster decides what
-// they may do (docs/SECURITY-GUIDE.md), and whatever they change there is changed in their name.
+// they may do (docs/how-to/cluster/keys.md), and whatever they change there is changed in their name.
 //
 // To add a page: write its handler as a method of [Visit], its template in pages, and a line in routetable.go, which
 // declares a role, a [Scope] and the largest body, and a handler gets only requests that meet them. prices.go is an
