@@ -196,7 +196,7 @@ func (c *config) build(db *store.Store) (*web.Server, error) {
 	}
 	return &web.Server{
 		Sale: tickets.Sale, Catalog: tickets.Catalog.Public(), Tickets: tickets, Post: mails, Notify: &c.notify,
-		Also: &listing.Also{Store: db, Log: c.log}, Log: c.log,
+		Keys: db.Keys, Also: &listing.Also{Store: db, Log: c.log}, Log: c.log,
 		Name: c.name, Nodes: office.Nodes, Look: c.look,
 		Wallets: c.wallets, Members: signIn(&c.members, db.Keys, tickets.URL+"/members/back"),
 		Memberships: office.Members, Staff: office.Handler(), AddressHeader: c.addressHeader, EmbedIn: c.embedIn,

@@ -34,8 +34,6 @@ type Body struct {
 var (
 	// Small is the usual form. Anybody may send it, so each connection can make the shop hold that much memory.
 	Small = Fields(64 << 10)
-	// Public is a form with any fields that anybody may send.
-	Public = Fields(1<<20).With(Text(1<<20), "*")
 	// Ordinary is a form with any fields, from a sender who was checked. The limit is that of net/http.
 	Ordinary = Fields(10<<20).With(Text(10<<20), "*")
 )

@@ -28,7 +28,7 @@ func (v *visit) newPurchase(event string) (*sale.Purchase, error) {
 }
 
 func (v *visit) purchaseFor(purpose, event string) (*sale.Purchase, error) {
-	id, valid := v.Sale.Store.ReadLink(purpose, v.r.FormValue("id"))
+	id, valid := v.Keys.ReadLink(purpose, v.r.FormValue("id"))
 	if !valid {
 		return nil, errNotFound
 	}

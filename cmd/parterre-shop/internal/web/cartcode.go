@@ -11,10 +11,10 @@ import (
 type cartCodes struct{ Coded, Card *codes.Code }
 
 func (v *visit) readCartCodes(p *sale.Purchase) (c cartCodes, err error) {
-	if c.Coded, err = codes.Find(v.r.Context(), v.Sale.Store, p.Code); err != nil {
+	if c.Coded, err = v.Sale.FindCode(v.r.Context(), p.Code); err != nil {
 		return c, err
 	}
-	c.Card, err = codes.Find(v.r.Context(), v.Sale.Store, p.GiftCard)
+	c.Card, err = v.Sale.FindCode(v.r.Context(), p.GiftCard)
 	return c, err
 }
 
@@ -88,7 +88,7 @@ func (v *visit) useCode(p *sale.Purchase) error {
 // code already.
 func (v *visit) readCartCode(p *sale.Purchase) (c *codes.Code, wrong string, err error) {
 	text := v.r.FormValue("code")
-	if codes.Plainest(text) == "" || p.CodeUses > 0 && p.Code == codes.IDOf(v.Sale.Store.Keys, text) {
+	if codes.Plainest(text) == "" || p.CodeUses > 0 && p.Code == v.Sale.CodeID(text) {
 		return nil, "", nil
 	}
 	event, err := v.Catalog.Event(v.r.Context(), p.Event)

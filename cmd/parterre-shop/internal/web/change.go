@@ -3,7 +3,6 @@ package web
 import (
 	"crypto/rand"
 	"crypto/sha256"
-	"database/sql"
 	"encoding/base32"
 	"errors"
 	"net/url"
@@ -12,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/season"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
@@ -169,7 +167,7 @@ func (v *visit) again(old *orderPage) error {
 	if !old.CanBeHadAgain() {
 		return v.backTo(old.Purchase, nil)
 	}
-	id := sha256.Sum256([]byte(v.Sale.Store.Link("again", old.ID)))
+	id := sha256.Sum256([]byte(v.Keys.Link("again", old.ID)))
 	p := &sale.Purchase{
 		ID: base32.StdEncoding.EncodeToString(id[:])[:len(old.ID)], Event: old.Purchase.Event, Language: v.Lang,
 		Origin: v.origin(),
@@ -196,7 +194,7 @@ func (v *visit) again(old *orderPage) error {
 
 // askForSame makes a purchase ask for the places of an earlier one, as far as its visitor may have their ticket types.
 func (v *visit) askForSame(p *sale.Purchase, old *orderPage) error {
-	code, err := codes.Find(v.r.Context(), v.Sale.Store, old.Code)
+	code, err := v.Sale.FindCode(v.r.Context(), old.Code)
 	if err != nil {
 		return err
 	}
@@ -245,7 +243,7 @@ func (v *visit) insteadOf(p *sale.Purchase) string {
 // purchaseAt reads the purchase whose page has a path; nil = there is none.
 func (v *visit) purchaseAt(path string) (*sale.Purchase, error) {
 	p, err := v.Sale.FindByLink(v.r.Context(), strings.TrimPrefix(path, "/o/"), 0)
-	if errors.Is(err, sql.ErrNoRows) {
+	if errors.Is(err, sale.ErrNotFound) {
 		err = nil
 	}
 	return p, err

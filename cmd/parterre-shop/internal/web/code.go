@@ -26,7 +26,7 @@ func (v *visit) keepCode(kind, id string) {
 		Secure: strings.HasPrefix(v.Tickets.URL, "https:"),
 	}
 	if id != "" {
-		c.Value, c.MaxAge = v.Sale.Store.Link(kind, id), int(codeTime.Seconds())
+		c.Value, c.MaxAge = v.Keys.Link(kind, id), int(codeTime.Seconds())
 	}
 	http.SetCookie(v.w, c)
 }
@@ -37,16 +37,16 @@ func (v *visit) keptCode(kind string) (*codes.Code, error) {
 	if err != nil {
 		return nil, nil
 	}
-	id, valid := v.Sale.Store.ReadLink(kind, c.Value)
+	id, valid := v.Keys.ReadLink(kind, c.Value)
 	if !valid {
 		return nil, nil
 	}
-	return codes.Find(v.r.Context(), v.Sale.Store, id)
+	return v.Sale.FindCode(v.r.Context(), id)
 }
 
 // readCode looks up a typed code. wrong is the note that says why it does not count at an event; a nil event means any.
 func (v *visit) readCode(text string, at *catalog.Event) (c *codes.Code, wrong string, err error) {
-	if c, err = codes.Find(v.r.Context(), v.Sale.Store, codes.IDOf(v.Sale.Store.Keys, text)); err != nil {
+	if c, err = v.Sale.FindCode(v.r.Context(), v.Sale.CodeID(text)); err != nil {
 		return nil, "", err
 	}
 	switch {
@@ -172,7 +172,7 @@ func (v *visit) exchangedCode() (*codes.Code, error) {
 		return nil, err
 	}
 	v.keepCode(codes.Plain, p.Code) // for the seat map's requests
-	return codes.Find(v.r.Context(), v.Sale.Store, p.Code)
+	return v.Sale.FindCode(v.r.Context(), p.Code)
 }
 
 // mapTypes returns the ticket types that the seat map may show. A code that is used up still shows its types, since an

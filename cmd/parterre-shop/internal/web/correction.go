@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/rand"
 	"crypto/sha256"
-	"database/sql"
 	"errors"
 	"fmt"
 	"strings"
@@ -33,7 +32,7 @@ func (v *visit) correctAddress() error {
 		}
 		err = v.Sale.CorrectAddress(v.r.Context(), p, address, next)
 	}
-	if errors.Is(err, sql.ErrNoRows) { // the link has ended, perhaps by this same form
+	if errors.Is(err, sale.ErrNotFound) { // the link has ended, perhaps by this same form
 		id, _, _ := strings.Cut(link, ".")
 		p, err = v.Sale.FindByLink(v.r.Context(), v.Sale.Link(id, next), 0)
 	}

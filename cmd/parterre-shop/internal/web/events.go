@@ -181,11 +181,11 @@ const (
 // visitor names a browser by a cookie. The name is signed, so that a visitor cannot compute a name that is admitted.
 func (v *visit) visitor() string {
 	if c, err := v.r.Cookie(visitorCookie); err == nil {
-		if _, valid := v.Sale.Store.ReadLink(visitorPurpose, c.Value); valid {
+		if _, valid := v.Keys.ReadLink(visitorPurpose, c.Value); valid {
 			return c.Value
 		}
 	}
-	name := v.Sale.Store.Link(visitorPurpose, rand.Text())
+	name := v.Keys.Link(visitorPurpose, rand.Text())
 	http.SetCookie(v.w, &http.Cookie{
 		Name: visitorCookie, Value: name, Path: "/e/", MaxAge: int(visitorTime.Seconds()), HttpOnly: true,
 		SameSite: http.SameSiteLaxMode,

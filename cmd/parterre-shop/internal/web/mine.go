@@ -1,7 +1,6 @@
 package web
 
 import (
-	"database/sql"
 	"errors"
 	"fmt"
 	"net/http"
@@ -73,7 +72,7 @@ func (v *visit) ownPurchases() (all []*sale.Purchase, err error) {
 			continue
 		}
 		switch p, err := v.Sale.FindByLink(v.r.Context(), c.Value, 0); {
-		case errors.Is(err, sql.ErrNoRows), err == nil && (p.Step == work.Failed || len(all) == most):
+		case errors.Is(err, sale.ErrNotFound), err == nil && (p.Step == work.Failed || len(all) == most):
 			v.setCookie(c.Name, "", "/orders", -time.Second)
 		case err != nil:
 			return nil, err

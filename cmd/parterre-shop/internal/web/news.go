@@ -2,7 +2,6 @@ package web
 
 import (
 	"bytes"
-	"database/sql"
 	"errors"
 	"io"
 	"net/http"
@@ -10,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
@@ -90,7 +90,7 @@ type newsPage struct {
 
 func (v *visit) showNews() error {
 	event, isConfirmed, err := v.Notify.Subscribed(v.r.Context(), v.r.PathValue("link"))
-	if errors.Is(err, sql.ErrNoRows) {
+	if errors.Is(err, sale.ErrNotFound) {
 		return v.show("news", v.T("news_title"), &newsPage{})
 	}
 	if err != nil {
@@ -161,7 +161,7 @@ type deviceOffer struct {
 }
 
 func (s *Server) offerDevice(r *http.Request, to, text string) *deviceOffer {
-	_, key := s.Sale.Store.Push()
+	_, key := s.Keys.Push()
 	return &deviceOffer{s.Tickets.Words(words.Of(r)), to, text, key}
 }
 

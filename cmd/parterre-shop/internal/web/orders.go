@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/httpapi/client"
@@ -45,7 +44,7 @@ func (v *visit) sendOrders() error {
 }
 
 func (v *visit) listOrders() error {
-	hash, valid := post.ReadOrdersLink(v.Sale.Store.Keys, v.r.PathValue("link"))
+	hash, valid := v.Post.ReadOrdersLink(v.r.PathValue("link"))
 	if !valid {
 		return errNotFound
 	}

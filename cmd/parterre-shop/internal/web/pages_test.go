@@ -26,6 +26,7 @@ func newVisit(t *testing.T) (v *visit, answer *httptest.ResponseRecorder) {
 	tickets := &ticket.Maker{Catalog: &catalog.Catalog{Core: core}, Zone: time.UTC}
 	tickets.Sale = &sale.Sale{Store: storetest.Open(t, storetest.Database(t)), Core: core}
 	s := &Server{
+		Keys: tickets.Sale.Store.Keys,
 		Sale: tickets.Sale, Catalog: tickets.Catalog.Public(), Tickets: tickets,
 		Post: &post.Post{Store: tickets.Sale.Store, Tickets: tickets},
 	}

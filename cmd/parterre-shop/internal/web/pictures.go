@@ -1,11 +1,12 @@
 package web
 
 import (
-	"database/sql"
 	"errors"
 	"net/http"
 	"strconv"
 	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 )
 
 // sendPicture sends a size of a show's picture. Its address changes with its content, so browsers keep it for ever.
@@ -13,7 +14,7 @@ func (s *Server) sendPicture(w http.ResponseWriter, r *http.Request) {
 	side, _ := strconv.Atoi(strings.TrimSuffix(r.PathValue("file"), ".jpg")) // 0 is no size
 	file, err := s.Catalog.Picture(r.Context(), r.PathValue("picture"), side)
 	switch {
-	case errors.Is(err, sql.ErrNoRows):
+	case errors.Is(err, sale.ErrNotFound):
 		http.NotFound(w, r)
 	case err != nil:
 		http.Error(w, "The picture cannot be read now.", http.StatusServiceUnavailable)

@@ -2,12 +2,12 @@ package web
 
 import (
 	"crypto/rand"
-	"database/sql"
 	"errors"
 	"net/http"
 	"strings"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
 
@@ -50,12 +50,12 @@ func (v *visit) purchasesOf(names, purpose string) (*purchases, error) {
 	next := &purchases{}
 	var open []string
 	for _, known := range strings.SplitN(names, nameSeparator, maxCarts+2) {
-		id, valid := v.Sale.Store.ReadLink(purpose, known)
+		id, valid := v.Keys.ReadLink(purpose, known)
 		if !valid {
 			continue
 		}
 		switch p, err := v.Sale.Find(v.r.Context(), id); {
-		case errors.Is(err, sql.ErrNoRows):
+		case errors.Is(err, sale.ErrNotFound):
 			next.name, next.id = known, id
 		case err != nil: // a new name would hide what is held for this one
 			return nil, err
@@ -65,7 +65,7 @@ func (v *visit) purchasesOf(names, purpose string) (*purchases, error) {
 	}
 	if next.id == "" {
 		next.id = rand.Text()
-		next.name = v.Sale.Store.Link(purpose, next.id)
+		next.name = v.Keys.Link(purpose, next.id)
 	}
 	next.names = strings.Join(append([]string{next.name}, open...), nameSeparator)
 	return next, nil

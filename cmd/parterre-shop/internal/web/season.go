@@ -239,7 +239,7 @@ func (v *visit) renewalOf(o *ticket.Order) (*renewal, error) {
 	if !o.IsSeason() {
 		return nil, nil
 	}
-	offer := &renewal{Name: v.Sale.Store.Link(beginPurpose, rand.Text())}
+	offer := &renewal{Name: v.Keys.Link(beginPurpose, rand.Text())}
 	for i := range o.Tickets {
 		t := &o.Tickets[i]
 		isKnown := slices.ContainsFunc(offer.Seats, func(known client.SeatTicket) bool { return known.Seat == t.Place })

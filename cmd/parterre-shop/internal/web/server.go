@@ -3,7 +3,6 @@ package web
 import (
 	"bytes"
 	"cmp"
-	"database/sql"
 	"embed"
 	"encoding/hex"
 	"errors"
@@ -34,8 +33,19 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// Keys sign and seal what the pages give to browsers: links, forms and cookies.
+type Keys interface {
+	Link(purpose, id string) string
+	ReadLink(purpose, link string) (id string, valid bool)
+	Seal(value, column, row string) []byte
+	Unseal(sealed []byte, column, row string) (string, error)
+	HashAddress(address string) []byte
+	Push() (private, public string)
+}
+
 // Server answers buyers' browsers.
 type Server struct {
+	Keys    Keys
 	Sale    *sale.Sale
 	Catalog catalog.Public
 	Tickets *ticket.Maker
@@ -197,7 +207,7 @@ func (v *visit) fail(err error) {
 		status, text = refused.Status, v.T("error_413")
 	case isRefused:
 		status, text = refused.Status, v.T("error_400")
-	case errors.Is(err, sql.ErrNoRows), errors.Is(err, errNotFound), code == client.CodeUnknownEvent:
+	case errors.Is(err, sale.ErrNotFound), errors.Is(err, errNotFound), code == client.CodeUnknownEvent:
 		status, text = http.StatusNotFound, v.T("error_404")
 	case errors.Is(err, sale.ErrBusy):
 		status, text = http.StatusConflict, v.T("error_409")
@@ -226,7 +236,7 @@ func (v *visit) origin() string {
 	if address == "" {
 		return ""
 	}
-	return hex.EncodeToString(v.Sale.Store.HashAddress(address))
+	return hex.EncodeToString(v.Keys.HashAddress(address))
 }
 
 // ownPath matches the paths of this shop. Browsers drop tabs and line breaks, and read \ as /, so paths with them may

@@ -43,7 +43,7 @@ func (v *visit) passOn(page *orderPage) error {
 	}
 	return v.show("pass", v.T("pass_title"), &passPage{
 		page, slices.DeleteFunc(page.Passable(), func(t ticket.Ticket) bool { return !slices.Contains(names, t.Name) }),
-		v.Tickets.URL + "/take/" + v.Sale.Store.Link(takePurpose+page.Edition, page.ID+"~"+strings.Join(names, "~")),
+		v.Tickets.URL + "/take/" + v.Keys.Link(takePurpose+page.Edition, page.ID+"~"+strings.Join(names, "~")),
 	})
 }
 
@@ -63,7 +63,7 @@ func (v *visit) offered() (p *sale.Purchase, tickets []string, err error) {
 	if p, err = v.Sale.FindNamed(v.r.Context(), parts[0], 0); err != nil {
 		return nil, nil, err
 	}
-	if _, valid := v.Sale.Store.ReadLink(takePurpose+p.Edition, v.r.PathValue("link")); !valid {
+	if _, valid := v.Keys.ReadLink(takePurpose+p.Edition, v.r.PathValue("link")); !valid {
 		return nil, nil, errNotFound
 	}
 	return p, parts[1:], nil
@@ -82,7 +82,7 @@ func (v *visit) showTake() error {
 	if err != nil {
 		return err
 	}
-	page := &takePage{Event: o.Title(), From: giver.Name, Name: v.Sale.Store.Link(beginPurpose, rand.Text())}
+	page := &takePage{Event: o.Title(), From: giver.Name, Name: v.Keys.Link(beginPurpose, rand.Text())}
 	var events []*catalog.Event
 	for _, t := range (&orderPage{Order: o}).Passable() {
 		if slices.Contains(names, t.Name) {

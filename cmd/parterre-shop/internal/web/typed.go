@@ -42,7 +42,7 @@ func (v *visit) keepBuyer(purchase string) error {
 
 func (v *visit) keepFields(fields url.Values) {
 	if text := fields.Encode(); text != "" && len(text) <= maxTypedBytes {
-		sealed := v.Sale.Store.Seal(text, typedCookie, "")
+		sealed := v.Keys.Seal(text, typedCookie, "")
 		v.setTyped(base64.RawURLEncoding.EncodeToString(sealed), int(typedTime.Seconds()))
 	}
 }
@@ -62,7 +62,7 @@ func (v *visit) typed() url.Values {
 		return nil
 	}
 	sealed, _ := base64.RawURLEncoding.DecodeString(c.Value)
-	text, _ := v.Sale.Store.Unseal(sealed, typedCookie, "")
+	text, _ := v.Keys.Unseal(sealed, typedCookie, "")
 	fields, _ := url.ParseQuery(text)
 	return fields
 }
