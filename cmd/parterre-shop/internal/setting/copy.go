@@ -3,12 +3,13 @@ package setting
 import (
 	"database/sql"
 	"fmt"
+	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
 
-// shared are the columns that all dates of a show have in common, unless a date says otherwise. The texts are, too.
-const shared = `colour, picture, terms, sponsor, minutes, place, age, questions, keep`
+// layoutColumns are those of a Layout. All dates of a show share them.
+const layoutColumns = `colour, picture, terms, sponsor`
 
 // statements runs statements until one fails.
 type statements struct {
@@ -33,11 +34,25 @@ func (s *statements) lock(scope string) {
 	s.run(`insert into shows (scope) values ($1) on conflict (scope) do update set scope = excluded.scope`, scope)
 }
 
-// copy replaces some columns and the VAT of a scope by those of another.
-func (s *statements) copy(from, to, columns string) {
+// save writes some columns of a scope.
+func (s *statements) save(sh *Show, scope string, names []Column) {
+	for _, c := range columns {
+		if slices.Contains(names, c.name) {
+			s.run(fmt.Sprintf(`insert into shows (scope, %[1]s) values ($1, $2)
+				on conflict (scope) do update set %[1]s = excluded.%[1]s`, c.name), scope, c.stored(sh))
+		}
+	}
+}
+
+// copy replaces the layout, the VAT and some columns of a scope by those of another.
+func (s *statements) copy(from, to string, names []Column) {
+	list := layoutColumns
+	for _, name := range names {
+		list += ", " + string(name)
+	}
 	s.lock(from)
 	s.lock(to)
-	s.run(`update shows set (`+columns+`) = (select `+columns+` from shows where scope = $1) where scope = $2`, from, to)
+	s.run(`update shows set (`+list+`) = (select `+list+` from shows where scope = $1) where scope = $2`, from, to)
 	s.run(`delete from vat_rates where scope = $1`, to)
 	s.run(`insert into vat_rates (scope, category, rate)
 		select cast($2 as text), category, rate from vat_rates where scope = $1`, from, to)
@@ -64,15 +79,15 @@ func MakeShow(s *store.Store, event, wanted string) (scope string, err error) {
 		var stored string
 		var texts Texts
 		if st.read(&stored, `select texts from shows where scope = $1`, event); st.err == nil {
-			st.err = decode(stored, &texts)
+			texts, st.err = decode[Texts](stored)
 		}
 		notes, rest := texts.Split()
-		st.copy(event, scope, shared)
-		st.run(`update shows set texts = $2 where scope = $1`, scope, encode(rest))
+		st.copy(event, scope, columnsWith(shared))
+		st.save(&Show{Texts: rest}, scope, []Column{TextsColumn})
 		st.run(`update pictures set scope = $2 where scope = $1`, event, scope)
 		st.run(`delete from vat_rates where scope = $1`, event)
-		st.run(`update shows set date_of = $2, texts = $3, colour = '', picture = null, terms = '', sponsor = '',
-			minutes = 0, place = '', age = 0, questions = '', keep = 0 where scope = $1`, event, scope, encode(notes))
+		st.run(`update shows set colour = '', picture = null, terms = '', sponsor = '' where scope = $1`, event)
+		st.save(&Show{DateOf: scope, Texts: notes}, event, append(columnsWith(shared), DateOfColumn, TextsColumn))
 	})
 	return scope, err
 }
@@ -92,13 +107,13 @@ func (s *statements) freeScope(wanted, event string) string {
 
 // CopyDate gives an event the settings of another date of its show, without that date's note.
 func CopyDate(s *store.Store, from, to string) error {
-	return change(s, func(st *statements) { st.copy(from, to, shared+`, date_of, kind, zone, percent`) })
+	return change(s, func(st *statements) { st.copy(from, to, append(columnsWith(shared|ofDate), "percent")) })
 }
 
 // CopyShow gives an event that is its own show the settings and pictures of a scope, without the texts.
 func CopyShow(s *store.Store, from, to string) error {
 	return change(s, func(st *statements) {
-		st.copy(from, to, shared)
+		st.copy(from, to, columnsWith(shared))
 		st.run(`delete from pictures where scope = $1`, to)
 		st.run(`insert into pictures (picture, scope, place, width, height, small, medium, jpeg)
 			select substr(picture, 1, 20) || $3, cast($2 as text), place, width, height, small, medium, jpeg

@@ -1,10 +1,8 @@
 package setting
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -76,9 +74,11 @@ func (all Shows) Of(event string) Show {
 }
 
 func (sh *Show) inherit(wider *Show) {
-	sh.Zone, sh.Lasts = cmp.Or(sh.Zone, wider.Zone), cmp.Or(sh.Lasts, wider.Lasts)
-	sh.Texts, sh.Place, sh.Age = sh.Texts.or(wider.Texts), cmp.Or(sh.Place, wider.Place), cmp.Or(sh.Age, wider.Age)
-	sh.Questions, sh.Keep = cmp.Or(sh.Questions, wider.Questions), cmp.Or(sh.Keep, wider.Keep)
+	for _, c := range columns {
+		if c.traits&inherited != 0 {
+			c.inherit(sh, wider)
+		}
+	}
 	if len(sh.Pictures) == 0 {
 		sh.Pictures = wider.Pictures
 	}
@@ -157,21 +157,21 @@ func ReadShow(ctx context.Context, s *store.Store, scope string) (Show, error) {
 
 func readShows(ctx context.Context, s *store.Store, which string, values ...any) (Shows, error) {
 	all := Shows{}
-	const query = `select scope, date_of, kind, allotments, zone, minutes, texts, place, age, questions, keep, percent
-		from shows where `
-	for scan := range s.Rows(ctx, query+which, values...) {
-		var sh Show
-		var scope, zone, texts, place string
-		var percent int
-		err := scan(&scope, &sh.DateOf, &sh.Kind, &sh.AllotmentLog, &zone, &sh.Lasts, &texts, &place, &sh.Age, &sh.Questions,
-			&sh.Keep, &percent)
-		if err != nil {
+	var scope string
+	var percent int
+	query, stored, row := `select scope, percent`, make([]string, len(columns)), []any{&scope, &percent}
+	for i, c := range columns {
+		query, row = query+", "+string(c.name), append(row, &stored[i])
+	}
+	for scan := range s.Rows(ctx, query+` from shows where `+which, values...) {
+		if err := scan(row...); err != nil {
 			return nil, err
 		}
-		sh.Lasts, sh.Keep, sh.IsLaunching = sh.Lasts*time.Minute, sh.Keep*time.Minute, percent < Everybody
-		sh.Zone, err = ParseZone(zone)
-		if err = cmp.Or(err, decode(texts, &sh.Texts), decode(place, &sh.Place)); err != nil {
-			return nil, fmt.Errorf("the table shows, scope %q: %w", scope, err)
+		sh := Show{IsLaunching: percent < Everybody}
+		for i, c := range columns {
+			if err := c.read(&sh, stored[i]); err != nil {
+				return nil, fmt.Errorf("the table shows, scope %q: %w", scope, err)
+			}
 		}
 		all[scope] = sh
 	}
@@ -190,54 +190,7 @@ func (all Shows) noteDates(ctx context.Context, s *store.Store, which string, va
 	return err
 }
 
-func decode(text string, into any) error {
-	if text == "" {
-		return nil
-	}
-	return json.Unmarshal([]byte(text), into)
-}
-
-// encode returns a value as JSON, or nothing for an empty one.
-func encode(value any) string {
-	text, _ := json.Marshal(value) // texts never fail
-	if string(text) == "{}" || string(text) == "null" {
-		return ""
-	}
-	return string(text)
-}
-
-// Column names a part of a Show that is saved.
-type Column string
-
-// The columns.
-const (
-	DateOfColumn       Column = "date_of"
-	KindColumn         Column = "kind"
-	AllotmentLogColumn Column = "allotments"
-	ZoneColumn         Column = "zone"
-	LastsColumn        Column = "minutes"
-	TextsColumn        Column = "texts"
-	PlaceColumn        Column = "place"
-	AgeColumn          Column = "age"
-	QuestionsColumn    Column = "questions"
-	KeepColumn         Column = "keep"
-)
-
 // Save writes some columns of a scope, and leaves its other columns as they are.
 func (sh Show) Save(s *store.Store, scope string, first Column, more ...Column) error {
-	values := map[Column]any{
-		DateOfColumn: sh.DateOf, KindColumn: string(sh.Kind), AllotmentLogColumn: sh.AllotmentLog, ZoneColumn: sh.ZoneName(),
-		LastsColumn: int64(sh.Lasts / time.Minute), TextsColumn: encode(sh.Texts), PlaceColumn: encode(sh.Place),
-		AgeColumn: sh.Age, QuestionsColumn: sh.Questions, KeepColumn: int64(sh.Keep / time.Minute),
-	}
-	return s.Tx(func(tx *sql.Tx) error {
-		for _, column := range append([]Column{first}, more...) {
-			query := fmt.Sprintf(`insert into shows (scope, %[1]s) values ($1, $2)
-				on conflict (scope) do update set %[1]s = excluded.%[1]s`, column)
-			if _, err := tx.Exec(query, scope, values[column]); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
+	return change(s, func(st *statements) { st.save(&sh, scope, append([]Column{first}, more...)) })
 }

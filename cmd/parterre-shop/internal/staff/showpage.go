@@ -1,15 +1,12 @@
 package staff
 
 import (
-	"encoding/json"
 	"errors"
-	"hash/crc32"
 	"io"
 	"mime/multipart"
 	"net/http"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -71,7 +68,7 @@ func (v *Visit) showTexts(e *catalog.Event) error {
 	}
 	p := &textsPage{
 		Event: e, Minutes: int(e.Lasts / time.Minute), IsAway: e.DateOf != "" && own.Place != setting.Place{},
-		NoAddress: !e.IsGoods() && !listing.HasAddress(e, v.Words), State: checksumOf(&e.Show),
+		NoAddress: !e.IsGoods() && !listing.HasAddress(e, v.Words), State: e.Checksum(),
 	}
 	for _, lang := range words.Languages {
 		texts := languageTexts{lang, languageNames[lang], map[string]string{}}
@@ -87,20 +84,13 @@ func (v *Visit) showTexts(e *catalog.Event) error {
 	return v.Show("show-page", "Page and texts", p)
 }
 
-// checksumOf returns a checksum of the texts and facts of a show.
-func checksumOf(sh *setting.Show) string {
-	notes, rest := sh.Texts.Split()
-	text, _ := json.Marshal([]any{notes, rest, sh.Place, sh.Age, sh.Lasts}) // texts and numbers never fail
-	return strconv.FormatUint(uint64(crc32.ChecksumIEEE(text)), 10)
-}
-
 // setTexts stores the page of a show. Nothing is stored if a field or a picture is refused.
 func (v *Visit) setTexts(e *catalog.Event) error {
 	sent, err := v.readAbout()
 	if err != nil {
 		return err
 	}
-	if now := checksumOf(&e.Show); v.R.FormValue("version") != now && checksumOf(sent) != now {
+	if now := e.Checksum(); v.R.FormValue("version") != now && sent.Checksum() != now {
 		return &client.Problem{Status: http.StatusConflict, Code: client.CodeVersionChanged}
 	}
 	if err := v.changePictures(e); err != nil {
