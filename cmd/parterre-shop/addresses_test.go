@@ -45,6 +45,8 @@ func TestMailAddressesAreTakenAsPeoplePasteThem(t *testing.T) {
 	for address, why := range map[string]string{"ben@buyer": "not a whole domain", "jürg@buyer.test": "before the @"} {
 		o.isRefused(s.shop+"/staff/members", url.Values{"addresses": {"mia@buyer.test, " + address}}, 422, why)
 	}
+	many := url.Values{"addresses": {strings.Repeat("mia@buyer.test\n", 10_001)}}
+	o.isRefused(s.shop+"/staff/members", many, 422, "This list is too long")
 	o.find("mailto:" + ascii).sees("dora@kfz-müller.example")
 	if erased, err := eraseAddress(s.openBooks(t), "<"+ascii+">"); erased != 1 || err != nil {
 		t.Error(erased, err)

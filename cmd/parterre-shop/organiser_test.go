@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"errors"
+	"io"
 	"mime/multipart"
 	"net/http"
 	"net/url"
@@ -295,19 +296,28 @@ func sendDrawing(t *testing.T, s *street, o *plainBrowser) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var body bytes.Buffer
-	form := multipart.NewWriter(&body)
-	file, err := form.CreateFormFile("drawing", "playhouse.json")
-	if err == nil {
-		_, err = file.Write(drawing)
+	send := func(drawing []byte) (*http.Response, error) {
+		var body bytes.Buffer
+		form := multipart.NewWriter(&body)
+		file, err := form.CreateFormFile("drawing", "playhouse.json")
+		if err == nil {
+			_, err = file.Write(drawing)
+		}
+		for name, value := range map[string]string{"name": "Hamlet", "price": "30", "currency": "eur", "state": "draft"} {
+			err = errors.Join(err, form.WriteField(name, value))
+		}
+		if err := errors.Join(err, form.Close()); err != nil {
+			t.Fatal(err)
+		}
+		return o.http.Post(s.shop+"/staff/new-event", form.FormDataContentType(), &body)
 	}
-	for name, value := range map[string]string{"name": "Hamlet", "price": "30", "currency": "eur", "state": "draft"} {
-		err = errors.Join(err, form.WriteField(name, value))
+	answer, err := send([]byte(`{"zones": [` + strings.Repeat("{},", 1_000_000) + `{}]}`))
+	succeeds(t, err)
+	page, err := io.ReadAll(answer.Body)
+	if succeeds(t, errors.Join(err, answer.Body.Close())); !bytes.Contains(page, []byte("The drawing has more than")) {
+		t.Errorf("a drawing with a million zones gets %d: %s", answer.StatusCode, page)
 	}
-	if err := errors.Join(err, form.Close()); err != nil {
-		t.Fatal(err)
-	}
-	o.take(o.http.Post(s.shop+"/staff/new-event", form.FormDataContentType(), &body))
+	o.take(send(drawing))
 	e, err := s.core.Event(t.Context(), "hamlet", client.Strong())
 	if err != nil || e.Currency != "EUR" || len(e.Prices) == 0 || e.Chart == "hall" {
 		t.Errorf("%+v %v", e, err)

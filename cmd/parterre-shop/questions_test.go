@@ -247,6 +247,8 @@ func TestNamesAndQuestions(t *testing.T) {
 			http.StatusUnprocessableEntity, "Names in this list: 26. Tickets without a name: 25.")
 		teacher.isRefused(teacher.at.String()+"/answers", url.Values{"names/" + cosi: {"Ann\n?\nCid"}},
 			http.StatusUnprocessableEntity, "Entry 2 of the list is no name.")
+		teacher.isRefused(teacher.at.String()+"/answers", url.Values{"names/" + cosi: {strings.Repeat("A\n", 4000)}},
+			http.StatusUnprocessableEntity, "This list is too long for 25 tickets.")
 		teacher.answers("names/"+cosi, list).says("<strong>Pupil Y</strong>")
 		a.olga.find("pupil y").press("Names and answers")
 		a.olga.keepPage("answers-staff")

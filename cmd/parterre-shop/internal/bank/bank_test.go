@@ -117,6 +117,7 @@ func TestFiles(t *testing.T) {
 			"2027-03-02 131250 EUR Anna 4b",
 		},
 		"French CSV":      {"Date;Libellé;Débit;Crédit\n02/03/2027;4b;;312,50\n", "2027-03-02 31250 CHF  4b"},
+		"capitals":        {"DATUM;GUTSCHRIFT IN EUR\n02.03.2027;5.00\n", "2027-03-02 500 EUR  "},
 		"with directions": {"Date,Amount,Credit/Debit\n2027-03-02,5.00,DBIT\n2027-03-02,6.00,CRDT", "2027-03-02 600 CHF  "},
 		"a doubtful sum":  {"Date;Amount\n2027-03-02;1,250\n", "line 2 has the amount “1,250”"},
 		"a torn sum":      {"Date,Amount\n2027-03-02,312,50\n", "line 2 has more cells"},

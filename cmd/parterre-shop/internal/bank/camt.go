@@ -70,6 +70,11 @@ func (a amount) minor() (int64, error) {
 var formats = map[string]string{"BkToCstmrStmt": "camt.053", "BkToCstmrDbtCdtNtfctn": "camt.054"}
 
 func (f *File) readCamt(text []byte) (found []Transfer, err error) {
+	count := func(mark string) int { return bytes.Count(text, []byte(mark)) }
+	// Details are counted before they are read, since each takes memory. Each has two tags, unless it is empty.
+	if f.count(0, count("<")-count("</")+count("=")) != nil || count("TxDtls") > 2*maxEntries {
+		return nil, errTooMany
+	}
 	decoder, format := xml.NewDecoder(bytes.NewReader(text)), ""
 	decoder.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // it is UTF-8 by now
 	for {
@@ -89,6 +94,9 @@ func (f *File) readCamt(text []byte) (found []Transfer, err error) {
 		e := &entry{}
 		if decoder.DecodeElement(e, &start) != nil {
 			return nil, errDamaged
+		}
+		if err := f.count(max(1, len(e.Details)), 0); err != nil {
+			return nil, err
 		}
 		more, err := f.transfersOf(e, format)
 		if err != nil {
@@ -135,6 +143,9 @@ func (f *File) transfersOf(e *entry, format string) (found []Transfer, err error
 			t.Amount = -t.Amount
 		}
 		t.Payer, t.Text = joined(d.OnBehalf, d.OnBehalf7, d.Payer, d.PayerParty, d.IBAN), d.text()
+		if len(t.Name) > maxName || len(t.Payer)+len(t.Text) > maxText {
+			return nil, errDamaged
+		}
 		found = append(found, t)
 	}
 	return found, nil

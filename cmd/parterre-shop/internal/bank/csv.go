@@ -48,7 +48,7 @@ var headings = [meanings]*regexp.Regexp{
 
 var (
 	// unit matches the currency in a heading such as "Gutschrift in CHF" or "Betrag (€)".
-	unit      = regexp.MustCompile(`(?: in| en)?(?: ?\(([A-Za-z]{3}|€)\)| ([A-Z]{3}|€|euros))$`)
+	unit      = regexp.MustCompile(`(?i: in| en)?(?: ?\(([A-Za-z]{3}|€)\)| ([A-Z]{3}|€|euros))$`)
 	isDebit   = regexp.MustCompile(`(?i)^(d|s|db|dr|dbit|d[eé]bit|soll|belastung)$`)
 	isPending = regexp.MustCompile(`(?i)pending|vorgemerkt|en attente|declined|reverted`)
 	noCents   = strings.NewReplacer(".-", "", ",-", "")
@@ -92,31 +92,53 @@ func readHeading(row []string, currency string) *layout {
 // mostTitleRows is how many rows may stand above the heading, with the account's name and balance.
 const mostTitleRows = 40
 
-func readCSV(text, currency string) ([]Transfer, error) {
+// rowReader reads rows of about maxText bytes at most, since each cell takes many times its bytes.
+type rowReader struct {
+	*csv.Reader
+	text *io.LimitedReader
+}
+
+func (r rowReader) read() ([]string, error) {
+	r.text.N = maxText
+	row, err := r.Read()
+	if r.text.N == 0 {
+		return nil, errDamaged
+	}
+	return row, err
+}
+
+func (f *File) readCSV(text, currency string) ([]Transfer, error) {
 	for _, separator := range ";,\t|" {
-		r := csv.NewReader(strings.NewReader(text))
+		limited := &io.LimitedReader{R: strings.NewReader(text)}
+		r := rowReader{csv.NewReader(limited), limited}
 		r.Comma, r.FieldsPerRecord, r.LazyQuotes, r.TrimLeadingSpace = separator, -1, true, separator != '\t'
 		for range mostTitleRows {
-			row, err := r.Read()
+			row, err := r.read()
 			if err != nil {
 				break
 			}
+			if err := f.count(0, 10*len(row)); err != nil {
+				return nil, err
+			}
 			if l := readHeading(row, currency); l != nil {
-				return l.readRows(r)
+				return f.readRows(l, r)
 			}
 		}
 	}
 	return nil, errFormat
 }
 
-func (l *layout) readRows(r *csv.Reader) (found []Transfer, err error) {
+func (f *File) readRows(l *layout, r rowReader) (found []Transfer, err error) {
 	for {
-		row, err := r.Read()
+		row, err := r.read()
 		if errors.Is(err, io.EOF) {
 			return found, nil
 		}
 		if err != nil {
 			return nil, errDamaged
+		}
+		if err := f.count(1, 0); err != nil {
+			return nil, err
 		}
 		t, err := l.readRow(row)
 		if err != nil {

@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"path"
 	"slices"
@@ -16,6 +17,14 @@ import (
 
 // MaxFile is how many bytes a file may have, also when it is unpacked.
 const MaxFile = 20 << 20
+
+// The limits below bound the time and the memory that a small file can cost. They hold for a ZIP file as a whole.
+const (
+	maxEntries = 20_000    // rows of CSV, or transfers of XML; debits count, too
+	maxPieces  = 1_000_000 // elements and attributes of XML; a cell of CSV above the rows counts as 10
+	maxText    = 16 << 10  // bytes of a row of CSV, or of the texts of a transfer
+	maxName    = 200       // bytes of the bank's name for a transfer; ISO 20022 allows 35 characters
+)
 
 // Transfer is money that has arrived.
 type Transfer struct {
@@ -34,6 +43,16 @@ type File struct {
 	Parts [][]Transfer
 	// Sums is the number of entries that add up several transfers without naming them. A camt.054 file has those.
 	Sums int
+
+	entries, pieces int // so far
+}
+
+// count adds to what the file has cost, and returns an error beyond the limits.
+func (f *File) count(entries, pieces int) error {
+	if f.entries, f.pieces = f.entries+entries, f.pieces+pieces; f.entries > maxEntries || f.pieces > maxPieces {
+		return errTooMany
+	}
+	return nil
 }
 
 // The errors of files as a whole. They are written for the staff.
@@ -41,6 +60,7 @@ var (
 	errFormat = errors.New("is no bank file: it must be camt.053, camt.054, " +
 		"or CSV with columns for the day and the amount")
 	errTooLarge = errors.New("has more than 20 MiB when it is unpacked")
+	errTooMany  = errors.New("has more than 20,000 entries, or too many details: download fewer days at a time")
 	errDamaged  = errors.New("is damaged or incomplete: download it again")
 )
 
@@ -96,7 +116,7 @@ func (f *File) add(file []byte, currency string) (err error) {
 	if text := typed.Text(file); bytes.HasPrefix(bytes.TrimSpace(text), []byte("<")) {
 		found, err = f.readCamt(text)
 	} else {
-		found, err = readCSV(string(text), currency)
+		found, err = f.readCSV(string(text), currency)
 	}
 	// Some banks test an account with 0.00.
 	f.Parts = append(f.Parts, slices.DeleteFunc(found, func(t Transfer) bool { return t.Amount == 0 }))
@@ -106,18 +126,19 @@ func (f *File) add(file []byte, currency string) (err error) {
 // joined returns texts as one line, each once.
 func joined(texts ...string) string {
 	var parts []string
+	seen := map[string]bool{"": true}
 	for _, text := range texts {
-		if text = strings.Join(strings.Fields(text), " "); text != "" && !slices.Contains(parts, text) {
-			parts = append(parts, text)
+		if text = strings.Join(strings.Fields(text), " "); !seen[text] {
+			parts, seen[text] = append(parts, text), true
 		}
 	}
 	return strings.Join(parts, " · ")
 }
 
 func wrongAmount(text string) error {
-	return words.NewText("has the amount “%s”, which cannot be read", text)
+	return words.NewText("has the amount “%s”, which cannot be read", fmt.Sprintf("%.40s", text))
 }
 
 func wrongDay(text string) error {
-	return words.NewText("has the day “%s”, which cannot be read", text)
+	return words.NewText("has the day “%s”, which cannot be read", fmt.Sprintf("%.40s", text))
 }

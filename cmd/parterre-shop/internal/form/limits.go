@@ -14,6 +14,7 @@ import (
 type Limit struct {
 	chars    int
 	hasLines bool
+	breaks   int            // between the items of a list; 0 = any number
 	alphabet *regexp.Regexp // nil = any
 }
 
@@ -26,6 +27,17 @@ func Line(chars int) Limit { return Limit{chars: chars} }
 
 // Text allows several lines, with any character but NUL.
 func Text(chars int) Limit { return Limit{chars: chars, hasLines: true} }
+
+// List allows a Text with a number of line breaks, tabs, commas and semicolons: each item costs many times its bytes.
+func List(chars, breaks int) Limit { return Limit{chars: chars, hasLines: true, breaks: breaks} }
+
+// breaksIn returns the number of characters in a text that may end an item of a list.
+func breaksIn(text string) (breaks int) {
+	for _, end := range "\n\r\v\u0085\u2028\u2029\t,;|，；、" {
+		breaks += strings.Count(text, string(end))
+	}
+	return breaks
+}
 
 // Word allows a Line whose characters are all in a class of package regexp, such as "0-9A-Z".
 func Word(chars int, class string) Limit {
@@ -65,6 +77,7 @@ func (l Limit) admit(value string) (string, bool) {
 		value, isForbidden = strings.ReplaceAll(strings.Trim(value, "\t\n\v\f\r"), "\t", " "), unicode.IsControl
 	}
 	return value, utf8.ValidString(value) && utf8.RuneCountInString(value) <= l.chars &&
+		(l.breaks == 0 || breaksIn(value) <= l.breaks) &&
 		!strings.ContainsFunc(value, isForbidden) && (l.alphabet == nil || l.alphabet.MatchString(value))
 }
 

@@ -13,7 +13,7 @@ func TestAHandlerSeesNoFieldOutsideItsLimit(t *testing.T) {
 	line := strings.Repeat("ü", LineChars)
 	long := url.QueryEscape(line + "ü")
 	body := Small.With(Text(10), "note", "answer/*").With(Line(2), "answer/short/*").With(Word(3, "A-Z"), "hold").
-		With(Line(2*LineChars), "{link}")
+		With(Line(2*LineChars), "{link}").With(List(20, 2), "seats")
 	const file = "--b\r\nContent-Disposition: form-data; name=photo; filename=a\r\n\r\n1\r\n--b--"
 	for name, c := range map[string]struct {
 		address, body, media string
@@ -26,6 +26,8 @@ func TestAHandlerSeesNoFieldOutsideItsLimit(t *testing.T) {
 		"words":                 {body: "hold=ABC&hold=", want: "hold=ABC&hold="},
 		"a long link":           {address: "/e/" + long},
 		"trackers":              {address: "/e/l?utm=%E4&id=" + long + "&q=1", isLinked: true, want: "q=1"},
+		"a list":                {body: "seats=a,b%0Ac", want: "seats=a%2Cb%0Ac"},
+		"a long list":           {body: "seats=a,b%0Ac%09d", refused: "seats"},
 		"a long line":           {body: "a=" + long, refused: "a"},
 		"a second value":        {body: "a=1&a=" + long, refused: "a"},
 		"a line break":          {body: "b=1%0A2&a=1%0D2", refused: "a"},

@@ -56,9 +56,10 @@ func isHeading(line string) bool {
 
 // readLine returns the addresses of one line. Cells without an @ are names, or whatever else a spreadsheet has.
 func readLine(line string) (addresses []string, err error) {
+	isRow := strings.Contains(line, "\t")
 	for _, entry := range cell.FindAllString(line, -1) {
 		entry = clean(entry)
-		if !strings.Contains(entry, "@") && (strings.Contains(line, "\t") || !mistyped.MatchString(entry)) {
+		if !strings.Contains(entry, "@") && (isRow || !mistyped.MatchString(entry)) {
 			continue
 		}
 		found, err := readCell(entry)

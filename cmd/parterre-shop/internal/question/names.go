@@ -20,12 +20,26 @@ var (
 	firstName = regexp.MustCompile(`(?i)^((first|given|vor)[ _-]?name[sn]?|pr[ée]noms?)$`)
 )
 
+// The limits of a list leave room for titles, and for the other columns of a spreadsheet.
+const (
+	listBytes, bytesPerTicket = 32 << 10, 500
+	listCells, cellsPerTicket = 2000, 40
+	mostNameColumns           = 20
+)
+
 // ReadNames returns the names in a pasted list, which has a line for each person. It joins the columns of a
 // spreadsheet's row. If the list has headings, it takes only their columns of names, and nothing above them.
 // Otherwise it leaves out cells with digits or a mail address. A line such as "?" before the last name gives "".
-func ReadNames(text string) (names []string) {
+// It reports false for a list that is far too long or too wide for a number of tickets.
+func ReadNames(text string, tickets int) (names []string, fits bool) {
+	if len(text) > listBytes+tickets*bytesPerTicket {
+		return nil, false
+	}
 	var columns []int // of names, by the headings
 	text = lineBreak.ReplaceAllString(strings.TrimPrefix(text, "\ufeff"), "\n")
+	if countCells(text) > listCells+tickets*cellsPerTicket {
+		return nil, false
+	}
 	for _, cells := range rowsOf(text, separatorOf(text)) {
 		if columns == nil && slices.ContainsFunc(cells, heading.MatchString) {
 			for i := range cells {
@@ -35,7 +49,9 @@ func ReadNames(text string) (names []string) {
 					columns = append(columns, i)
 				}
 			}
-			names = nil
+			if names = nil; len(columns) > mostNameColumns {
+				return nil, false
+			}
 			continue
 		}
 		isBlank := strings.Join(cells, "") == ""
@@ -59,7 +75,14 @@ func ReadNames(text string) (names []string) {
 	for len(names) > 0 && names[len(names)-1] == "" {
 		names = names[:len(names)-1]
 	}
-	return names
+	return names, true
+}
+
+func countCells(text string) (cells int) {
+	for _, end := range "\n\t;,|" {
+		cells += strings.Count(text, string(end))
+	}
+	return cells
 }
 
 // separatorOf returns what parts the cells of a list. Commas do so only below headings, since "Muster, Anna" is a name.

@@ -26,17 +26,17 @@ func TestNamesAreReadAsPeoplePasteThem(t *testing.T) {
 		"Class 4b\n\nNr.\tVorname\tNachname\tOrt\n1\tAnna\tMuster\tBern\n2\tZoé\tO’Brien\tBiel",
 		"\"Prénom\",\"Nom\",\"Classe\"\n\"Anna\",\"Muster\",\"CM\"\nZoé,O’Brien,CM",
 	} {
-		if got := ReadNames(text); !slices.Equal(got, want) {
+		if got, _ := ReadNames(text, 3); !slices.Equal(got, want) {
 			t.Errorf("%q is read as %q", text, got)
 		}
 	}
 	for _, text := range []string{"Ann\n?\nCid\n---", "Ann\n-\nCid", "1. Ann\n2.\n3. Cid\n4.", "1\tAnn\n2\t\n3\tCid"} {
-		if got := ReadNames(text); !slices.Equal(got, []string{"Ann", "", "Cid"}) {
+		if got, _ := ReadNames(text, 3); !slices.Equal(got, []string{"Ann", "", "Cid"}) {
 			t.Errorf("%q is read as %q", text, got)
 		}
 	}
 	for _, name := range []string{"Muster, Anna", "Guest 1", "Anna-Lena \"Leni\" Muster", "李雷"} {
-		if got := ReadNames(name); !slices.Equal(got, []string{name}) {
+		if got, _ := ReadNames(name, 3); !slices.Equal(got, []string{name}) {
 			t.Errorf("%q is read as %q", name, got)
 		}
 	}

@@ -32,12 +32,16 @@ const transfersPerCommit = 100
 // any number of times, also after a crash, and files may overlap.
 func (s *Sale) ImportTransfers(ctx context.Context, file *bank.File, who string) (done Import, err error) {
 	for _, part := range file.Parts {
-		seen := map[string]bool{}
+		rows := &transferRows{taken: map[string]bool{}, next: map[string]int{}, passed: map[string][]string{}}
 		for chunk := range slices.Chunk(part, transfersPerCommit) {
 			var ids []string
-			var added int
+			added, isRetry := 0, false
 			err := s.Store.Tx(func(tx *sql.Tx) (err error) {
-				ids, added, err = s.addTransfers(tx, chunk, seen)
+				if isRetry {
+					rows.giveUp(ids)
+				}
+				isRetry = true
+				ids, added, err = s.addTransfers(tx, chunk, rows)
 				return err
 			})
 			if err != nil {
@@ -45,7 +49,6 @@ func (s *Sale) ImportTransfers(ctx context.Context, file *bank.File, who string)
 			}
 			done.New += added
 			for i, id := range ids {
-				seen[id] = true
 				isBooked, err := s.match(ctx, &Transfer{id, chunk[i]}, who)
 				if err != nil {
 					return done, err
@@ -59,34 +62,61 @@ func (s *Sale) ImportTransfers(ctx context.Context, file *bank.File, who string)
 	return done, nil
 }
 
+// transferRows remembers the rows that a file's transfers have tried, so that equal transfers try each row once.
+type transferRows struct {
+	taken  map[string]bool
+	next   map[string]int      // the number of the first untried row, by the kind of transfer
+	passed map[string][]string // the rows that wait for a transfer of another name, by the kind and that name
+}
+
+// giveUp frees the rows of a transaction that was rolled back, and lets the search begin anew.
+func (r *transferRows) giveUp(ids []string) {
+	for _, id := range ids {
+		delete(r.taken, id)
+	}
+	clear(r.next)
+	clear(r.passed)
+}
+
 // addTransfers returns the row of each transfer, and how many rows are new. Banks name a transfer differently in each
 // format, or not at all, so day, sum and reference name its row. Equal transfers of one file get rows of their own, and
 // so do equal transfers that a bank has named differently in one format.
 func (s *Sale) addTransfers(
-	tx *sql.Tx, all []bank.Transfer, seen map[string]bool,
+	tx *sql.Tx, all []bank.Transfer, rows *transferRows,
 ) (ids []string, added int, err error) {
 	for i := range all {
 		t, hash := &all[i], s.hashTransfer(&all[i])
-		for n := 0; len(ids) == i; n++ {
-			id := fmt.Sprintf("%s.%d", hash, n)
-			if seen[id] || slices.Contains(ids, id) {
+		kind := hash
+		if t.Name != "" {
+			kind += " " + t.Format
+		}
+		for len(ids) == i {
+			id := fmt.Sprintf("%s.%d", hash, rows.next[kind])
+			if own := rows.passed[kind+" "+t.Name]; len(own) > 0 {
+				id, rows.passed[kind+" "+t.Name] = own[0], own[1:]
+			} else {
+				rows.next[kind]++
+			}
+			if rows.taken[id] {
 				continue
 			}
 			isNew, err := store.Insert(tx, `insert into transfers (transfer, at, amount, currency, format, name, about)
 				values ($1, $2, $3, $4, $5, $6, $7)`, id, t.Day.UnixMilli(), t.Amount, t.Currency, t.Format, t.Name,
 				s.sealJSON(transferAbout{t.Payer, t.Text}, "transfer", id))
-			isOther := false
+			var other string
 			if isNew {
 				added++
 			} else if err == nil && t.Name != "" {
-				err = tx.QueryRow(`select format = $2 and name != '' and name != $3 from transfers where transfer = $1`,
-					id, t.Format, t.Name).Scan(&isOther)
+				err = tx.QueryRow(`select case when format = $2 and name != $3 then name else '' end
+					from transfers where transfer = $1`, id, t.Format, t.Name).Scan(&other)
 			}
 			if err != nil {
-				return nil, 0, err
+				return ids, 0, err
 			}
-			if !isOther {
-				ids = append(ids, id)
+			if other == "" {
+				ids, rows.taken[id] = append(ids, id), true
+			} else {
+				rows.passed[kind+" "+other] = append(rows.passed[kind+" "+other], id)
 			}
 		}
 	}

@@ -77,7 +77,8 @@ func coded[T any](
 func orElse[T comparable](own, wider T) T { return cmp.Or(own, wider) }
 
 func plain(name Column, is traits, field func(*Show) *string) column {
-	return coded(name, is, field, func(s string) (string, error) { return s, nil }, func(s string) any { return s }, orElse)
+	read := func(stored string) (string, error) { return stored, nil }
+	return coded(name, is, field, read, func(s string) any { return s }, orElse)
 }
 
 // asJSON returns the column of a value that is stored as JSON, as a whole number is, too.

@@ -7,6 +7,8 @@ import (
 	"image/color"
 	"image/jpeg"
 	_ "image/png" // for pictures
+	"runtime/debug"
+	"sync"
 
 	"golang.org/x/image/draw"
 	_ "golang.org/x/image/webp" // for pictures from websites
@@ -14,10 +16,10 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
-const (
-	mostPixels     = 40_000_000 // of a picture that is read: each takes up to 8 bytes of memory, however small the file
-	printedPicture = 1200       // pixels of the longest side, sharp enough at 90 mm
-)
+const printedPicture = 1200 // pixels of the longest side, sharp enough at 90 mm
+
+// decoding lets the whole program unpack one uploaded picture at a time.
+var decoding sync.Mutex
 
 // ReadPicture makes a picture from a PNG or JPEG file that a ticket can have: small, upright, and on white.
 func ReadPicture(file []byte) ([]byte, error) {
@@ -32,9 +34,17 @@ func ReadPicture(file []byte) ([]byte, error) {
 
 // decodePicture returns the picture of a file upright, on white, and with at most so many pixels a side.
 func decodePicture(file []byte, side int) (*image.RGBA, error) {
-	size, _, err := image.DecodeConfig(bytes.NewReader(file))
-	if err != nil || size.Width*size.Height > mostPixels || size.Width*size.Height == 0 {
+	size, format, err := image.DecodeConfig(bytes.NewReader(file))
+	if err != nil || size.Width == 0 || size.Height == 0 {
 		return nil, words.NewText("the picture is not a PNG or JPEG of at most %s million pixels", mostPixels/1_000_000)
+	}
+	if isTooLarge(file, format, size) {
+		return nil, ErrPictureTooLarge
+	}
+	decoding.Lock()
+	defer decoding.Unlock()
+	if size.Width*size.Height > Large*Large {
+		defer debug.FreeOSMemory() // or the next picture would be unpacked beside this one
 	}
 	picture, _, err := image.Decode(bytes.NewReader(file))
 	if err != nil {
@@ -113,16 +123,11 @@ func exifOf(file []byte) []byte {
 		}
 		return nil
 	}
-	const marker, app1 = 0xff, 0xe1
-	for rest := file[2:]; len(rest) >= 4 && rest[0] == marker; {
-		end := 2 + int(binary.BigEndian.Uint16(rest[2:]))
-		if end < 4 || end > len(rest) {
-			return nil
-		}
-		if exif, found := bytes.CutPrefix(rest[4:end], []byte("Exif\x00\x00")); found && rest[1] == app1 {
+	const app1 = 0xe1
+	for marker, data := range jpegSegments(file) {
+		if exif, found := bytes.CutPrefix(data, []byte("Exif\x00\x00")); found && marker == app1 {
 			return exif
 		}
-		rest = rest[end:]
 	}
 	return nil
 }

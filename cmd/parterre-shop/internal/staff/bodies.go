@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/parterre/parterre/actors/chart"
+	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 )
@@ -22,7 +23,7 @@ const (
 var (
 	paragraph = form.Text(form.URLBytes) // also what a scanner types, a token, or an address
 	longText  = form.Text(longBytes)
-	longList  = form.Text(listBytes)
+	longList  = form.List(listBytes, 2*seatmap.MaxSeats) // a line break may have two characters
 )
 
 // The bodies that routes take.

@@ -10,6 +10,7 @@ import (
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/actors/chart/importer"
 	"github.com/parterre/parterre/actors/typed"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 )
 
 // maxUpload bounds a form with a drawing.
@@ -55,6 +56,10 @@ func (v *Visit) readDrawing() (u upload, err error) {
 	file, err := v.file("drawing")
 	if err != nil || len(file) == 0 {
 		return u, err
+	}
+	const most = 500_000 // the largest hall has fewer seats, rows and points; the reader of a chart counts for itself
+	if text := importer.Text(file); form.Items(text) > most && importer.FormatOf(text) != importer.Chart {
+		return u, invalidAt("drawing", "The drawing has more than %s seats, rows and points.", most)
 	}
 	u.drawing, u.notes, err = importer.Read(file, "", nil)
 	if u.needsStage = errors.Is(err, importer.ErrNoStage); u.needsStage {

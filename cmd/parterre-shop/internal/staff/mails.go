@@ -2,6 +2,7 @@ package staff
 
 import (
 	"errors"
+	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
@@ -21,6 +22,10 @@ func (v *Visit) address(field string) (string, error) {
 
 // addresses reads a pasted list of mail addresses.
 func (v *Visit) addresses(field string) ([]string, error) {
+	const most = 10_000 // buyers wait while these are written
+	if text := v.R.FormValue(field); strings.Count(text, "@") > most || len(text) > 2*longBytes {
+		return nil, invalidAt(field, "This list is too long. Paste at most %s addresses at a time.", most)
+	}
 	addresses, err := mailaddr.ReadList(v.R.FormValue(field))
 	if wrong, is := errors.AsType[*mailaddr.ListError](err); is {
 		return nil, invalidAt(field, unreachableInList, wrong.Entry, wrong.Err)

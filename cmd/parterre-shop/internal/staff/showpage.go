@@ -201,6 +201,9 @@ func (v *Visit) changePictures(e *catalog.Event) error {
 	var added []*setting.Upload
 	for _, file := range files {
 		picture, err := readPicture(file)
+		if errors.Is(err, setting.ErrPictureTooLarge) {
+			return invalidAt("pictures", "%s cannot be used: %s.", file.Filename, err)
+		}
 		if err != nil {
 			return invalidAt("pictures", "%s is no JPEG, PNG or WebP picture of at most 40 million pixels.", file.Filename)
 		}

@@ -208,7 +208,12 @@ func (m *Maker) Answer(ctx context.Context, o *Order, request url.Values, a *sal
 
 // readPaste gives the names of a list to the tickets without a name. A list with a name for each ticket replaces all.
 func (o *Order) readPaste(p *Paste, pasted map[*Field]string) {
-	names, fields := question.ReadNames(p.Typed), p.Fields
+	fields := p.Fields
+	names, fits := question.ReadNames(p.Typed, len(fields))
+	if !fits {
+		p.Problem = o.T("answers_long_list", len(fields))
+		return
+	}
 	if gap := slices.Index(names, ""); gap >= 0 { // the later names would go to the wrong seats
 		p.Problem = o.T("answers_gap", gap+1)
 		return

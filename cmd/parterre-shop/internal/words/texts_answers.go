@@ -48,6 +48,11 @@ var answerTexts = table{
 		"Eintrag %d der Liste ist kein Name. Bitte schreiben Sie dort einen Namen, oder nutzen Sie die Felder unten.",
 		"L’entrée %d de la liste n’est pas un nom. Veuillez y écrire un nom, ou utiliser les champs ci-dessous.",
 	},
+	"answers_long_list": {
+		"This list is too long for %d tickets. Please paste only the names.",
+		"Diese Liste ist zu lang für %d Tickets. Bitte fügen Sie nur die Namen ein.",
+		"Cette liste est trop longue pour %d billets. Veuillez ne coller que les noms.",
+	},
 	"answers_count": {
 		"Names in this list: %d. Tickets without a name: %d. Please check the list.",
 		"Namen in dieser Liste: %d. Tickets ohne Namen: %d. Bitte prüfen Sie die Liste.",

@@ -1,0 +1,76 @@
+package bank_test
+
+import (
+	"archive/zip"
+	"bytes"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/costtest"
+)
+
+func TestASmallFileCostsLittle(t *testing.T) {
+	const (
+		tooMany, tooLarge, damaged = "has more than 20,000 entries", "has more than 20 MiB", "is damaged"
+		heading, row               = "Date;Amount;Text\n", "2027-03-02;5.00;Gift\n"
+		transfer                   = `<TxDtls><Amt Ccy="CHF">5</Amt></TxDtls>`
+	)
+	many := strings.Repeat
+	batch := func(name, details string) string {
+		return camt(entry("5", "CRDT", "BOOK", "<AcctSvcrRef>"+name+"</AcctSvcrRef><NtryDtls>"+details+"</NtryDtls>"))
+	}
+	var lines strings.Builder
+	for i := range 100_000 {
+		fmt.Fprintf(&lines, "<AddtlRmtInf>%d</AddtlRmtInf>", i)
+	}
+	for name, c := range map[string]struct{ file, want string }{
+		"4.5 MB of empty details": {zipped(t, "a.xml", batch("", many("<TxDtls/>", 500_000))), tooMany},
+		"ten times that":          {zipped(t, "a.xml", batch("", many("<TxDtls/>", 5_000_000))), tooLarge},
+		"the largest batch":       {batch("", many(transfer, 20_000)), "20000 transfers"},
+		"a larger batch":          {batch("", many(transfer, 20_001)), tooMany},
+		"empty entries":           {camt(many("<Ntry/>", 500_000)), tooMany},
+		"deep elements":           {camt(many("<a>", 2_000_000)), tooMany},
+		"attributes":              {camt("<a" + many(` b=""`, 2_000_000) + "/>"), tooMany},
+		"a long name for a batch": {batch(many("x", 1<<20), many(transfer, 1000)), damaged},
+		"a long text":             {batch("", "<TxDtls><RmtInf><Strd>"+lines.String()+"</Strd></RmtInf></TxDtls>"), damaged},
+		"the most rows":           {heading + many(row, 20_000), "20000 transfers"},
+		"80,000 rows":             {heading + many(row, 80_000), tooMany},
+		"a wide heading":          {many(";", 8<<20), "is no bank file"},
+		"a wide row":              {heading + many(";", 8<<20), damaged},
+		"rows in many parts":      {zippedOften(t, 3, heading+many(row, 8000)), tooMany},
+		"titles in many parts":    {zippedOften(t, 100, many(many("a;", 500)+"\n", 30)+heading), tooMany},
+		"a file for each day":     {zippedOften(t, 366, heading+many(row, 40)), "14640 transfers"},
+	} {
+		costtest.AtMost(t, 128, name, func() {
+			file, err := bank.Read([]byte(c.file), "CHF")
+			got := fmt.Sprint(err)
+			if err == nil {
+				got = fmt.Sprint(len(file.Parts)*len(file.Parts[0]), " transfers")
+			}
+			if !strings.HasPrefix(got, c.want) {
+				t.Errorf("%s: %s, want %s", name, got, c.want)
+			}
+		})
+	}
+}
+
+func zippedOften(t *testing.T, parts int, content string) string {
+	var file bytes.Buffer
+	z := zip.NewWriter(&file)
+	for i := range parts {
+		part, err := z.Create(fmt.Sprint(i, ".csv"))
+		if err == nil {
+			_, err = part.Write([]byte(content))
+		}
+		if err != nil {
+			t.Fatal(errors.Join(err, z.Close()))
+		}
+	}
+	if err := z.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return file.String()
+}
