@@ -143,7 +143,8 @@ func (b *backend) openWAL(o Options, m *metrics) error {
 	if err != nil {
 		return fmt.Errorf("disk: opening %s: %w", dir, err)
 	}
-	b.log, b.closers = &waltrim.Log{WAL: log}, append(b.closers, log)
+	safe := &waltrim.Log{WAL: log}
+	b.log, b.closers = safe, append(b.closers, safe)
 	return nil
 }
 

@@ -67,9 +67,9 @@ func appendIndex(path string) (start uint64, err error) {
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
-	index, end, err := readOffsets(file)
-	if err != nil {
-		return 0, err
+	index, end, isSealed, err := readOffsets(file)
+	if err != nil || isSealed { // raft-wal has filled the segment, but could not begin the next one
+		return uint64(end + frameHeaderBytes), err
 	}
 	frames := appendFrameHeader(nil, segment.FrameIndex, uint32(len(index)))
 	frames = append(frames, index...)
@@ -81,8 +81,9 @@ func appendIndex(path string) (start uint64, err error) {
 	return uint64(end + frameHeaderBytes), file.Sync()
 }
 
-// readOffsets returns the index of a segment's committed entries, and the offset after their last commit frame.
-func readOffsets(file io.Reader) (index []byte, end int, err error) {
+// readOffsets returns the index of a segment's committed entries, and the offset after their last commit frame. If
+// the segment has an index frame, it returns that frame's offset instead.
+func readOffsets(file io.Reader) (index []byte, end int, isSealed bool, err error) {
 	r := bufio.NewReaderSize(file, 64<<10)
 	var offsets []byte
 	for at, length := 0, segmentHeaderBytes; ; {
@@ -93,16 +94,18 @@ func readOffsets(file io.Reader) (index []byte, end int, err error) {
 		at, length = at+length, frameHeaderBytes
 		switch {
 		case err != nil && !errors.Is(err, io.EOF):
-			return nil, 0, err
+			return nil, 0, false, err
 		case err == nil && header[0] == segment.FrameEntry:
 			offsets = binary.LittleEndian.AppendUint32(offsets, uint32(at))
 			length += padded(int(binary.LittleEndian.Uint32(header[4:])))
 		case err == nil && header[0] == segment.FrameCommit:
 			index, end = offsets, at+frameHeaderBytes
+		case err == nil && header[0] == segment.FrameIndex:
+			return nil, at, true, nil
 		case len(index) == 0:
-			return nil, 0, errors.New("the segment has no entries")
+			return nil, 0, false, errors.New("the segment has no entries")
 		default:
-			return index, end, nil
+			return index, end, false, nil
 		}
 	}
 }

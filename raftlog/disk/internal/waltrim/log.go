@@ -38,3 +38,10 @@ func (l *Log) DeleteRange(first, last uint64) error {
 	}
 	return l.WAL.DeleteRange(first, last)
 }
+
+// Close waits for an append that is under way, and closes the log.
+func (l *Log) Close() error {
+	l.writing.Lock()
+	defer l.writing.Unlock()
+	return l.WAL.Close()
+}
