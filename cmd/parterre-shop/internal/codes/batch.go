@@ -80,8 +80,8 @@ func MakeMany(ctx context.Context, s *store.Store, c *Code, count int) error {
 }
 
 // OfBatch returns the codes that one form has made.
-func OfBatch(ctx context.Context, s *store.Store, batch string) ([]*Code, error) {
-	return read(ctx, s, `batch = $1 and batch != '' order by code`, batch)
+func (l List) OfBatch(ctx context.Context, batch string) ([]*Code, error) {
+	return read(ctx, l.Store, `batch = $1 and batch != '' order by code`, batch)
 }
 
 // FirstOf returns one code of a batch, or nil if there is no such batch.
@@ -94,13 +94,13 @@ func FirstOf(ctx context.Context, s *store.Store, batch string) (*Code, error) {
 }
 
 // EndBatch ends the codes of a batch now. Carts that have them keep them.
-func EndBatch(s *store.Store, batch string) error {
-	return s.Tx(func(tx *sql.Tx) error { return end(tx, `batch = $2 and batch != ''`, batch) })
+func (l List) EndBatch(batch string) error {
+	return l.Store.Tx(func(tx *sql.Tx) error { return end(tx, `batch = $2 and batch != ''`, batch) })
 }
 
 // End ends a code or a gift card now.
-func End(s *store.Store, id string) error {
-	return s.Tx(func(tx *sql.Tx) error { return end(tx, `code = $2`, id) })
+func (l List) End(id string) error {
+	return l.Store.Tx(func(tx *sql.Tx) error { return end(tx, `code = $2`, id) })
 }
 
 func end(tx *sql.Tx, which, value string) error {
@@ -109,8 +109,8 @@ func end(tx *sql.Tx, which, value string) error {
 }
 
 // SetUses changes how many places may have each code of a batch. Places that have a code keep it.
-func SetUses(s *store.Store, batch string, uses int64) error {
-	return s.Tx(func(tx *sql.Tx) error {
+func (l List) SetUses(batch string, uses int64) error {
+	return l.Store.Tx(func(tx *sql.Tx) error {
 		_, err := tx.Exec(`update codes set uses = $2 where batch = $1 and batch != ''`, batch, uses)
 		return err
 	})
@@ -130,9 +130,9 @@ type Sales struct {
 }
 
 // Batches returns the batches of plain codes, the newest first.
-func Batches(ctx context.Context, s *store.Store) ([]*Batch, error) {
+func (l List) Batches(ctx context.Context) ([]*Batch, error) {
 	const isBatch = `batch != '' and kind = 'code'`
-	first, err := read(ctx, s, `code in (select min(code) from codes where `+isBatch+` group by batch)
+	first, err := read(ctx, l.Store, `code in (select min(code) from codes where `+isBatch+` group by batch)
 		order by created desc`)
 	if err != nil {
 		return nil, err
@@ -142,7 +142,7 @@ func Batches(ctx context.Context, s *store.Store) ([]*Batch, error) {
 		all[i] = &Batch{Code: c}
 		byName[c.Batch] = all[i]
 	}
-	for scan := range s.Rows(ctx, `select batch, count(*) from codes where `+isBatch+` group by batch`) {
+	for scan := range l.Store.Rows(ctx, `select batch, count(*) from codes where `+isBatch+` group by batch`) {
 		var name string
 		var count int64
 		if err := scan(&name, &count); err != nil {
@@ -152,7 +152,7 @@ func Batches(ctx context.Context, s *store.Store) ([]*Batch, error) {
 			b.Count = count
 		}
 	}
-	return all, addSales(ctx, s, byName)
+	return all, addSales(ctx, l.Store, byName)
 }
 
 func addSales(ctx context.Context, s *store.Store, batches map[string]*Batch) error {

@@ -75,10 +75,10 @@ type Cards struct {
 }
 
 // SumCards returns the sums of the valid gift cards.
-func SumCards(ctx context.Context, s *store.Store) (all []Cards, err error) {
+func (l List) SumCards(ctx context.Context) (all []Cards, err error) {
 	const query = `select currency, count(*), cast(sum(amount) as bigint), cast(sum(balance) as bigint) from codes
 		where kind = 'gift_card' and (until = 0 or until > $1) group by currency order by currency`
-	for scan := range s.Rows(ctx, query, work.Now()) {
+	for scan := range l.Store.Rows(ctx, query, work.Now()) {
 		var c Cards
 		if err := scan(&c.Currency, &c.Count, &c.Worth, &c.Balance); err != nil {
 			return nil, err
@@ -89,6 +89,6 @@ func SumCards(ctx context.Context, s *store.Store) (all []Cards, err error) {
 }
 
 // NewestCards returns the last gift cards that were made.
-func NewestCards(ctx context.Context, s *store.Store, most int) ([]*Code, error) {
-	return read(ctx, s, `kind = 'gift_card' order by created desc, code limit $1`, most)
+func (l List) NewestCards(ctx context.Context, most int) ([]*Code, error) {
+	return read(ctx, l.Store, `kind = 'gift_card' order by created desc, code limit $1`, most)
 }

@@ -130,6 +130,11 @@ func Find(ctx context.Context, s *store.Store, mailHash []byte) (*Member, error)
 	return find(ctx, s, nameOf(mailHash))
 }
 
+// Find works like [Find].
+func (l *List) Find(ctx context.Context, mailHash []byte) (*Member, error) {
+	return Find(ctx, l.Post.Store, mailHash)
+}
+
 func find(ctx context.Context, s *store.Store, name string) (*Member, error) {
 	m := &Member{name: name}
 	var address []byte

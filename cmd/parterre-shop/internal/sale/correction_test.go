@@ -211,7 +211,7 @@ func TestACorrectionGivesGiftCardsNewCodes(t *testing.T) {
 	w.finish(t, "giver")
 	owes := func(want int64) {
 		t.Helper()
-		sums, err := codes.SumCards(ctx, w.store)
+		sums, err := codes.List{Store: w.store}.SumCards(ctx)
 		if len(sums) != 1 || sums[0].Count != 2 || sums[0].Worth != 100_00 || sums[0].Balance != want {
 			t.Errorf("%+v %v, want a balance of %d", sums, err, want)
 		}

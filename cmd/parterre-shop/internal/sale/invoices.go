@@ -1,6 +1,7 @@
 package sale
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"encoding/json"
@@ -276,4 +277,22 @@ func EraseMoney(db *store.Store, addresses []string) (invoices int64, err error)
 		invoices += count
 	}
 	return invoices, nil
+}
+
+// FindByInvoice returns the purchase of an invoice.
+func (s *Sale) FindByInvoice(ctx context.Context, number int64) (*Purchase, error) {
+	ids, err := s.Store.Texts(ctx, `select purchase from invoices where number = $1`, number)
+	if len(ids) == 0 {
+		return nil, cmp.Or(err, ErrNotFound)
+	}
+	return s.Find(ctx, ids[0])
+}
+
+// InvoiceCurrency returns the currency that all invoices have; "" = they have several, or there are none.
+func (s *Sale) InvoiceCurrency(ctx context.Context) (string, error) {
+	currencies, err := s.Store.Texts(ctx, `select distinct currency from invoices`)
+	if len(currencies) != 1 {
+		return "", err
+	}
+	return currencies[0], nil
 }

@@ -35,17 +35,30 @@ type ledger struct {
 	toGiftCard, outstanding int64
 }
 
+// funds are what the shop has of a purchase's money.
+type funds struct {
+	provider, outside int64
+	gifts             int64 // a part of outside
+	hasEndedCard      bool
+}
+
+// beyond returns how the money beyond a total goes back: by the provider, by the hands of staff, and to gift cards.
+func (f funds) beyond(total int64) (refund, giveBack, toGiftCard int64) {
+	byHand := f.outside - f.gifts // below 0 = staff have given back some of the provider's money
+	surplus := max(0, f.provider+f.outside-total)
+	refund = max(0, min(surplus, f.provider+min(0, byHand)))
+	giveBack = min(surplus-refund, max(0, byHand))
+	toGiftCard = min(surplus-refund-giveBack, f.gifts)
+	if f.hasEndedCard { // nobody could spend the money there
+		return refund, giveBack + toGiftCard, 0
+	}
+	return refund, giveBack, toGiftCard
+}
+
 func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledger {
 	l := &ledger{p: p, money: money, known: known}
-	outside, gifts := p.Payments.Sum(), p.Payments.By(Gift)
-	byHand := outside - gifts // below 0 = staff have given back some of the provider's money
-	surplus := max(0, money.Kept()+outside-total)
-	l.refund = max(0, min(surplus, money.Kept()+min(0, byHand)))
-	giveBack := min(surplus-l.refund, max(0, byHand))
-	l.toGiftCard = min(surplus-l.refund-giveBack, gifts)
-	if p.hasEndedCard { // nobody could spend the money there
-		giveBack, l.toGiftCard = giveBack+l.toGiftCard, 0
-	}
+	outside, giveBack := p.Payments.Sum(), int64(0)
+	l.refund, giveBack, l.toGiftCard = funds{money.Kept(), outside, p.Payments.By(Gift), p.hasEndedCard}.beyond(total)
 	for _, r := range money.Refunds {
 		switch r.State {
 		case pay.RefundFailed:

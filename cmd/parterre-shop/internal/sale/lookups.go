@@ -17,3 +17,6 @@ func (s *Sale) FindCode(ctx context.Context, id string) (*codes.Code, error) {
 
 // CodeID returns the id that a typed code or gift card would have.
 func (s *Sale) CodeID(text string) string { return codes.IDOf(s.Store.Keys, text) }
+
+// MailHash returns the hash by which the shop's tables know a mail address.
+func (s *Sale) MailHash(address string) []byte { return s.Store.HashMail(address) }

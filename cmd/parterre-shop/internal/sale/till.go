@@ -182,3 +182,15 @@ func (s *Sale) SwapMeans(id, who string) error {
 		return err
 	})
 }
+
+// TillCurrencies returns the currencies of a till's drawers: those of the events, and those that it has taken.
+func (s *Sale) TillCurrencies(ctx context.Context, till string) ([]string, error) {
+	return s.Store.Texts(ctx, `select currency from events where currency != '' and state != 'deleted'
+		union select currency from payments where till = $1 and till != '' order by 1`, till)
+}
+
+// Tills returns the names of the tills that have taken money.
+func (s *Sale) Tills(ctx context.Context) ([]string, error) {
+	return s.Store.Texts(ctx, `select distinct till from payments
+		where till != '' and means in ('cash', 'terminal') order by 1`)
+}

@@ -27,16 +27,26 @@ func (s *Sale) Worth(ctx context.Context, p *Purchase, tickets []string) (int64,
 		}
 		before.add(family)
 		for i, o := range family {
-			if i == 0 || p.IsReissued(o.Event, o.Order) {
-				family[i] = without(o, func(place client.Place) bool {
-					return slices.Contains(tickets, place.Ticket) || len(tickets) == 0 && slices.Contains(chosen, part)
-				})
+			takesAll := len(tickets) == 0 && slices.Contains(chosen, part) && (i == 0 || p.IsReissued(o.Event, o.Order))
+			isReturned := func(place client.Place) bool { return takesAll || slices.Contains(tickets, place.Ticket) }
+			if slices.ContainsFunc(o.Places, isReturned) {
+				family[i] = without(o, isReturned)
 			}
 		}
 		after.add(family)
 	}
 	kept := p.Taken() - p.GivenBack() - p.ChargedBack // an invoice may not be paid yet
 	return max(0, min(before.total, kept)-after.total), nil
+}
+
+// WorthToPayer works like Worth. For tickets that were passed on, it returns what goes back to the person who paid.
+func (s *Sale) WorthToPayer(ctx context.Context, p *Purchase, tickets []string) (_ int64, err error) {
+	for p.Payer != "" { // they may have been passed on several times
+		if p, err = s.Find(ctx, p.Payer); err != nil {
+			return 0, err
+		}
+	}
+	return s.Worth(ctx, p, tickets)
 }
 
 // without returns an order as the core would have it after some of its places were cancelled.

@@ -24,8 +24,8 @@ func Share(ctx context.Context, db *store.Store, event string) (percent int, err
 }
 
 // SetShare opens an event's sale for a share of the visitors.
-func SetShare(db *store.Store, event string, percent int) error {
-	return db.Tx(func(tx *sql.Tx) error {
+func (t Tables) SetShare(event string, percent int) error {
+	return t.Store.Tx(func(tx *sql.Tx) error {
 		_, err := tx.Exec(`insert into shows (scope, percent) values ($1, $2)
 			on conflict (scope) do update set percent = excluded.percent`, event, percent)
 		return err

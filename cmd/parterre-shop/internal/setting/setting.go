@@ -44,8 +44,8 @@ func LayoutOf(ctx context.Context, s *store.Store, event string) (*Layout, error
 }
 
 // ReadLayout returns the layout that is set for exactly this scope.
-func ReadLayout(ctx context.Context, s *store.Store, scope string) (*Layout, error) {
-	return readLayout(ctx, s, isScope, scope)
+func (t Tables) ReadLayout(ctx context.Context, scope string) (*Layout, error) {
+	return readLayout(ctx, t.Store, isScope, scope)
 }
 
 func readLayout(ctx context.Context, s *store.Store, which string, scopes ...any) (*Layout, error) {
@@ -125,8 +125,8 @@ func RatesOf(ctx context.Context, s *store.Store, event string) (Rates, error) {
 }
 
 // ReadRates returns the rates that are set for exactly this scope.
-func ReadRates(ctx context.Context, s *store.Store, scope string) (Rates, error) {
-	return readRates(ctx, s, isScope, scope)
+func (t Tables) ReadRates(ctx context.Context, scope string) (Rates, error) {
+	return readRates(ctx, t.Store, isScope, scope)
 }
 
 func readRates(ctx context.Context, s *store.Store, which string, scopes ...any) (Rates, error) {

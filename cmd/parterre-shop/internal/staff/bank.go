@@ -67,13 +67,10 @@ func (v *Visit) readBankFile() error {
 	if len(content) == 0 {
 		return invalidAt("file", "Choose the file that you have downloaded from your bank.")
 	}
-	ctx, currency := v.R.Context(), ""
-	currencies, err := v.store().Texts(ctx, `select distinct currency from invoices`)
+	ctx := v.R.Context()
+	currency, err := v.Sale.InvoiceCurrency(ctx)
 	if err != nil {
 		return err
-	}
-	if len(currencies) == 1 {
-		currency = currencies[0]
 	}
 	file, err := bank.Read(content, currency)
 	if inLine, is := errors.AsType[*bank.LineError](err); is {

@@ -107,7 +107,7 @@ func shortName(name string) string {
 // course is how the sale of an event went.
 type course struct {
 	Class         string // of its line
-	Sold          []sold
+	Sold          []reports.Sold
 	Begins, Until time.Time
 }
 
@@ -147,14 +147,14 @@ func (v *Visit) drawCourses(courses []*course) []figure {
 }
 
 // drawLastDay draws what was sold in each of the last 24 hours.
-func (v *Visit) drawLastDay(all []sold, now time.Time, currency string) figure {
+func (v *Visit) drawLastDay(all []reports.Sold, now time.Time, currency string) figure {
 	const shown = 24
 	last := now.In(v.Tickets.Zone)
 	last = last.Add(-time.Duration(last.Minute()) * time.Minute).Truncate(time.Minute)
-	hours := make([]sum, shown)
+	hours := make([]reports.Sum, shown)
 	for _, part := range all {
 		if ago := int(max(0, last.Add(time.Hour).Sub(part.At)-1) / time.Hour); ago < shown {
-			hours[shown-1-ago] = hours[shown-1-ago].plus(part.sum)
+			hours[shown-1-ago] = hours[shown-1-ago].Plus(part.Sum)
 		}
 	}
 	chart := &plot.Columns{

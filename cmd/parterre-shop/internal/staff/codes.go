@@ -132,7 +132,7 @@ func (v *Visit) showCodes(e *catalog.Event) error {
 	if err != nil {
 		return err
 	}
-	if p.Batches, err = codes.Batches(v.R.Context(), v.store()); err != nil {
+	if p.Batches, err = v.Codes.Batches(v.R.Context()); err != nil {
 		return err
 	}
 	p.Batches = slices.DeleteFunc(p.Batches, func(b *codes.Batch) bool {
@@ -171,12 +171,12 @@ func (v *Visit) makeCodes(e *catalog.Event) error {
 	case !c.Reduces() && len(c.Types)+len(c.Allotments) == 0 && !c.Bank:
 		return invalidAt("percent", "The code would change nothing. Enter a discount, or tick what it opens.")
 	case count > 0:
-		if err := codes.MakeMany(v.R.Context(), v.store(), c, count); err != nil {
+		if err := v.Codes.MakeMany(v.R.Context(), c, count); err != nil {
 			return err
 		}
 		return v.Done(v.R.URL.Path, "The codes are made. Download them from the list.")
 	}
-	if err = codes.Make(v.store(), c); errors.Is(err, codes.ErrTaken) {
+	if err = v.Codes.Make(c); errors.Is(err, codes.ErrTaken) {
 		return invalidAt("name", "This code exists already, or has existed. Choose another one.")
 	} else if err != nil {
 		return err
@@ -254,7 +254,7 @@ func (v *Visit) readPeriod(c *codes.Code) error {
 
 // readBatch returns one of the codes that the path names.
 func (v *Visit) readBatch() (*codes.Code, error) {
-	c, err := codes.FirstOf(v.R.Context(), v.store(), v.R.PathValue("batch"))
+	c, err := v.Codes.FirstOf(v.R.Context(), v.R.PathValue("batch"))
 	if err == nil && (c == nil || c.Kind != codes.Plain || !v.covers(c.Scope)) {
 		err = &refusal{http.StatusNotFound, "There is no such code."}
 	}
@@ -263,7 +263,7 @@ func (v *Visit) readBatch() (*codes.Code, error) {
 
 // sendCodes sends the codes of a batch as a file for spreadsheets.
 func (v *Visit) sendCodes(first *codes.Code) error {
-	all, err := codes.OfBatch(v.R.Context(), v.store(), first.Batch)
+	all, err := v.Codes.OfBatch(v.R.Context(), first.Batch)
 	if err != nil {
 		return err
 	}
@@ -284,14 +284,14 @@ func (v *Visit) changeCodes(c *codes.Code) error {
 			return v.ask(v.T("End %s?", c.Name), v.T("End it now"),
 				v.T("Nobody can use it any more. Carts and tickets that have it keep it."))
 		}
-		if err := codes.EndBatch(v.store(), c.Batch); err != nil {
+		if err := v.Codes.EndBatch(c.Batch); err != nil {
 			return err
 		}
 		return v.Done(back, "%s has ended.", c.Name)
 	}
 	uses, err := v.whole("uses", "“Places for each code”")
 	if err == nil {
-		err = codes.SetUses(v.store(), c.Batch, int64(uses))
+		err = v.Codes.SetUses(c.Batch, int64(uses))
 	}
 	if err != nil {
 		return err

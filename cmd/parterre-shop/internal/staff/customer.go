@@ -36,7 +36,7 @@ func (v *Visit) buyer() (who sale.Person, err error) {
 }
 
 func (v *Visit) showCustomer(who sale.Person) error {
-	p, hash := &customerPage{Buyer: who}, v.store().HashMail(who.Mail)
+	p, hash := &customerPage{Buyer: who}, v.Sale.MailHash(who.Mail)
 	ids, err := v.Sale.Search(v.R.Context(), who.Mail)
 	if err != nil {
 		return err
@@ -48,7 +48,7 @@ func (v *Visit) showCustomer(who sale.Person) error {
 	if p.Letters, err = v.Letters.Post.Consent(v.R.Context(), hash); err != nil {
 		return err
 	}
-	if p.Member, err = membership.Find(v.R.Context(), v.store(), hash); err != nil {
+	if p.Member, err = v.Members.Find(v.R.Context(), hash); err != nil {
 		return err
 	}
 	return v.showAs("customer", cmp.Or(who.Name, v.T("A buyer")), p)
@@ -74,7 +74,7 @@ func (v *Visit) endLetters(who sale.Person) error {
 		return v.ask(v.T("No more letters to %s?", who.Mail), v.T("Yes, no more letters"),
 			v.T("Only the buyer can allow letters again. Mails with tickets are still sent."))
 	}
-	if err := v.Letters.Post.AllowLetters(v.store().HashMail(who.Mail), false); err != nil {
+	if err := v.Letters.Post.AllowLetters(v.Sale.MailHash(who.Mail), false); err != nil {
 		return err
 	}
 	return v.Done(v.R.URL.Path, "This address gets no more letters.")

@@ -34,10 +34,10 @@ func (v *Visit) currencies() (all []string, err error) {
 func (v *Visit) showGiftCards() (err error) {
 	const shown = 50
 	p := &giftCardsPage{ID: rand.Text()}
-	if p.Sums, err = codes.SumCards(v.R.Context(), v.store()); err != nil {
+	if p.Sums, err = v.Codes.SumCards(v.R.Context()); err != nil {
 		return err
 	}
-	if p.Newest, err = codes.NewestCards(v.R.Context(), v.store(), shown); err != nil {
+	if p.Newest, err = v.Codes.NewestCards(v.R.Context(), shown); err != nil {
 		return err
 	}
 	if p.Currencies, err = v.currencies(); err != nil {
@@ -48,7 +48,7 @@ func (v *Visit) showGiftCards() (err error) {
 
 // findGiftCard leads to the card with a typed code. The code is in no address, since addresses are logged.
 func (v *Visit) findGiftCard() error {
-	c, err := codes.Find(v.R.Context(), v.store(), codes.IDOf(v.store().Keys, v.R.FormValue("code")))
+	c, err := v.Sale.FindCode(v.R.Context(), v.Sale.CodeID(v.R.FormValue("code")))
 	if err != nil {
 		return err
 	}
@@ -75,17 +75,17 @@ func (v *Visit) giveGiftCard() error {
 	if c.Amount <= 0 {
 		return invalidAt("amount", "A gift card must be worth something.")
 	}
-	if err := codes.MakeMany(v.R.Context(), v.store(), c, 1); err != nil {
+	if err := v.Codes.MakeMany(v.R.Context(), c, 1); err != nil {
 		return err
 	}
-	if c, err = codes.FirstOf(v.R.Context(), v.store(), c.Batch); err != nil {
+	if c, err = v.Codes.FirstOf(v.R.Context(), c.Batch); err != nil {
 		return err
 	}
 	return v.Done(giftPath+"/"+c.ID, "The gift card is made.")
 }
 
 func (v *Visit) readGiftCard() (*codes.Code, error) {
-	c, err := codes.Find(v.R.Context(), v.store(), v.R.PathValue("card"))
+	c, err := v.Sale.FindCode(v.R.Context(), v.R.PathValue("card"))
 	if err == nil && (c == nil || c.Kind != codes.GiftCard) {
 		err = &refusal{http.StatusNotFound, "No gift card has this code."}
 	}
@@ -111,7 +111,7 @@ func (v *Visit) blockGiftCard(c *codes.Code) error {
 		return v.ask(v.T("Block the gift card %s?", c.Name), v.T("Block it"),
 			v.T("Nobody can spend its %s any more. This cannot be undone.", v.Money(c.Balance, c.Currency)))
 	}
-	if err := codes.End(v.store(), c.ID); err != nil {
+	if err := v.Codes.End(c.ID); err != nil {
 		return err
 	}
 	return v.Done(giftPath+"/"+c.ID, "The gift card is blocked.")

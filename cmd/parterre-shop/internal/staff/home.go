@@ -10,7 +10,6 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
 
 // homePage has what needs the staff, the takings, and the shows.
@@ -127,7 +126,11 @@ func (v *Visit) rowsOf(events []*catalog.Event) ([]*showRow, error) {
 	if err != nil {
 		return nil, err
 	}
-	sums, err := v.salesOf(events)
+	keys := make([]string, len(events))
+	for i, e := range events {
+		keys[i] = e.Key()
+	}
+	sums, err := v.Books.SumsOf(v.R.Context(), keys)
 	if err != nil {
 		return nil, err
 	}
@@ -140,30 +143,6 @@ func (v *Visit) rowsOf(events []*catalog.Event) ([]*showRow, error) {
 		}
 	}
 	return rows, nil
-}
-
-// salesOf returns the places and the money of some events, by their keys. It leaves out events that are not the user's.
-func (v *Visit) salesOf(events []*catalog.Event) (map[string]sum, error) {
-	var keys []string
-	for _, e := range events {
-		if v.isFor(e.Key()) {
-			keys = append(keys, e.Key())
-		}
-	}
-	const query = `select event, cast(sum(tickets_sold - tickets_returned) as bigint),
-		cast(sum(prices + fees - prices_returned - fees_returned) as bigint) from sales_totals where event`
-	sums := map[string]sum{}
-	for batch := range store.Batches(keys) {
-		for scan := range v.store().Rows(v.R.Context(), query+store.InBatch+` group by event`, batch...) {
-			var event string
-			var s sum
-			if err := scan(&event, &s.Places, &s.Money); err != nil {
-				return nil, err
-			}
-			sums[event] = s
-		}
-	}
-	return sums, nil
 }
 
 // byShow adds up the dates of each show.
@@ -220,23 +199,16 @@ func (v *Visit) midnight(daysAgo int) time.Time {
 	return time.Date(year, month, day-daysAgo, 0, 0, 0, 0, v.Tickets.Zone)
 }
 
+// ownEvents returns the query for all events of the user's key.
+func (v *Visit) ownEvents() *reports.Query { return &reports.Query{Allowed: v.Me.Events} }
+
 func (v *Visit) salesOfDays(days int) (sales recentSales, err error) {
-	wanted := &reports.Query{Allowed: v.Me.Events}
-	condition, args := wanted.SalesCondition([]any{v.midnight(days - 1).Unix()})
-	money := map[string]int64{}
-	for scan := range v.store().Rows(v.R.Context(), `select currency, cast(sum(tickets_sold - tickets_returned) as bigint),
-		cast(sum(takings) as bigint) from sales where quarter >= $1 and `+condition+` group by currency`, args...) {
-		var currency string
-		var s sum
-		if err := scan(&currency, &s.Places, &s.Money); err != nil {
-			return sales, err
-		}
-		sales.Places, money[currency] = sales.Places+s.Places, s.Money
+	sums, err := v.Books.SumsSince(v.R.Context(), &reports.Query{Allowed: v.Me.Events, From: v.midnight(days - 1)})
+	for _, currency := range slices.Sorted(maps.Keys(sums)) {
+		sales.Places += sums[currency].Places
+		sales.Money = append(sales.Money, v.Money(sums[currency].Money, currency))
 	}
-	for _, currency := range slices.Sorted(maps.Keys(money)) {
-		sales.Money = append(sales.Money, v.Money(money[currency], currency))
-	}
-	return sales, nil
+	return sales, err
 }
 
 // EventName returns an event's title with its date, for lists in which a show has several.

@@ -2,9 +2,9 @@ package staff
 
 import (
 	"cmp"
-	"database/sql"
 	"errors"
 	"io"
+	"net/http"
 	"strconv"
 	"unicode/utf8"
 
@@ -97,7 +97,7 @@ func (v *Visit) makeInvoice(o *ticket.Order) error {
 func (v *Visit) showRecipient(o *ticket.Order) error {
 	all, err := v.Sale.InvoicesOf(v.R.Context(), o.Purchase)
 	if err != nil || len(all) == 0 {
-		return cmp.Or(err, sql.ErrNoRows)
+		return cmp.Or[error](err, &refusal{http.StatusNotFound, "There is no such invoice."})
 	}
 	return v.Show("readdress", "Correct the invoice’s address", all.Last().To)
 }
@@ -158,11 +158,7 @@ func (v *Visit) showInvoices() (err error) {
 // invoiceOwner reads the number of the invoice that the path names, and its purchase.
 func (v *Visit) invoiceOwner() (number int64, p *sale.Purchase, err error) {
 	number, _ = strconv.ParseInt(v.R.PathValue("number"), 10, 64) // no invoice has the number 0
-	var id string
-	err = v.store().QueryRowContext(v.R.Context(), `select purchase from invoices where number = $1`, number).Scan(&id)
-	if err == nil {
-		p, err = v.Sale.Find(v.R.Context(), id)
-	}
+	p, err = v.Sale.FindByInvoice(v.R.Context(), number)
 	return number, p, err
 }
 

@@ -9,7 +9,6 @@ import (
 
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 )
 
@@ -86,7 +85,7 @@ func (v *Visit) warnOfEvent(e *catalog.Event) error {
 	if err != nil {
 		return err
 	}
-	layout, err := setting.LayoutOf(v.R.Context(), v.store(), e.Key())
+	layout, err := v.Settings.LayoutOf(v.R.Context(), e.Key())
 	if err != nil {
 		return err
 	}

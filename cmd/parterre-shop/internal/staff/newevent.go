@@ -88,7 +88,8 @@ func (v *Visit) makeEvent() error {
 	if err != nil {
 		return err
 	}
-	err = about.Save(v.store(), key, setting.KindColumn, setting.ZoneColumn, setting.LastsColumn, setting.PlaceColumn)
+	err = v.Settings.SaveShow(about, key,
+		setting.KindColumn, setting.ZoneColumn, setting.LastsColumn, setting.PlaceColumn)
 	if err != nil {
 		return err
 	}

@@ -2,7 +2,6 @@ package staff
 
 import (
 	"crypto/rand"
-	"database/sql"
 	"errors"
 	"net/http"
 	"slices"
@@ -113,7 +112,7 @@ func (v *Visit) readOrder() (*ticket.Order, error) { return v.order(v.R.PathValu
 func (v *Visit) order(id string) (*ticket.Order, error) {
 	o, err := v.Tickets.Order(v.R.Context(), id, v.Lang)
 	switch {
-	case errors.Is(err, sql.ErrNoRows):
+	case errors.Is(err, sale.ErrNotFound):
 		return nil, errNoOrder
 	case client.CodeOf(err) == client.CodeUnknownEvent:
 		return nil, &refusal{http.StatusNotFound, "The event of this order was deleted."}

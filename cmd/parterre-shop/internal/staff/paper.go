@@ -28,7 +28,7 @@ type vatField struct{ Field, Name, Percent string }
 func (v *Visit) showPaper() (err error) {
 	scope := v.R.FormValue(choiceField)
 	page := &paperPage{Scope: scope}
-	if page.Layout, err = setting.ReadLayout(v.R.Context(), v.store(), scope); err != nil {
+	if page.Layout, err = v.Settings.ReadLayout(v.R.Context(), scope); err != nil {
 		return err
 	}
 	v.warnOfLetters(page.Layout.Terms, page.Layout.Sponsor, v.Seller())
@@ -74,7 +74,7 @@ func (v *Visit) findScopes(page *paperPage) (categories []catalog.Part, err erro
 
 // rates returns a field for the default rate, and a field for each category of an event.
 func (v *Visit) rates(scope string, categories []catalog.Part) ([]vatField, error) {
-	rates, err := setting.ReadRates(v.R.Context(), v.store(), scope)
+	rates, err := v.Settings.ReadRates(v.R.Context(), scope)
 	if err != nil {
 		return nil, err
 	}
@@ -108,7 +108,7 @@ func (v *Visit) savePaper() error {
 	if err := layout.Check(); err != nil {
 		return invalid("%s", err)
 	}
-	if err := layout.Save(v.store(), scope, rates); err != nil {
+	if err := v.Settings.SaveLayout(layout, scope, rates); err != nil {
 		return err
 	}
 	return v.Done("/staff/paper?for="+url.QueryEscape(scope), "Saved.")
@@ -138,7 +138,7 @@ func (v *Visit) takePicture(layout *setting.Layout, scope string) error {
 		return err
 	}
 	if content == nil {
-		before, err := setting.ReadLayout(v.R.Context(), v.store(), scope)
+		before, err := v.Settings.ReadLayout(v.R.Context(), scope)
 		if err == nil && v.R.FormValue("remove") == "" {
 			layout.Picture = before.Picture
 		}

@@ -37,11 +37,11 @@ func (v *Visit) readQuestions() (*questionsPage, error) {
 	if err != nil {
 		return nil, err
 	}
-	show, err := setting.ShowOf(v.R.Context(), v.store(), e.Key())
+	show, err := v.Settings.ShowOf(v.R.Context(), e.Key())
 	if err != nil {
 		return nil, err
 	}
-	own, err := setting.ReadShow(v.R.Context(), v.store(), e.Key())
+	own, err := v.Settings.ReadShow(v.R.Context(), e.Key())
 	if err != nil {
 		return nil, err
 	}
@@ -99,7 +99,7 @@ func (v *Visit) saveQuestions(p *questionsPage, scope, column string) error {
 	if scope != p.Key() && !v.covers(scope) {
 		return errOtherEvents
 	}
-	if err := (setting.Show{Questions: column}).Save(v.store(), scope, setting.QuestionsColumn); err != nil {
+	if err := v.Settings.SaveShow(setting.Show{Questions: column}, scope, setting.QuestionsColumn); err != nil {
 		return err
 	}
 	return v.Done(p.path(), "Saved.")

@@ -29,7 +29,7 @@ func (v *Visit) refund(o *ticket.Order) error {
 }
 
 func (v *Visit) askForRefund(o *ticket.Order, tickets []string) error {
-	amount, err := v.worth(o, tickets)
+	amount, err := v.Sale.WorthToPayer(v.R.Context(), o.Purchase, tickets)
 	if err != nil {
 		return err
 	}
@@ -47,38 +47,6 @@ func (v *Visit) askForRefund(o *ticket.Order, tickets []string) error {
 	}
 	return v.ask(v.T("Refund %s?", v.Count(len(tickets), "ticket")), v.T("Yes, refund"),
 		titlesOf(o, tickets), effect, v.T("The codes end, and others can buy the places. This cannot be undone."))
-}
-
-// worth returns the money that goes back for some tickets: their prices and fees, and the fee of an order that loses
-// its last ticket. The fee stays while tickets that were passed on are valid.
-func (v *Visit) worth(o *ticket.Order, tickets []string) (amount int64, err error) {
-	if o.Payer == "" { // an invoice may be open, or the bank may have taken money back
-		return v.Sale.Worth(v.R.Context(), o.Purchase, tickets)
-	}
-	const query = `select t.ticket, t.price + t.fees, case when exists (select 1 from orders x join tickets y
-			on y.event = x.event and y.order_id = x.order_id and y.cancelled_at is null
-			where x.event = o.event and x.reference = o.reference and x.order_id != o.order_id) then 0 else o.fees end
-		from tickets t join orders o on o.event = t.event and o.order_id = t.order_id
-		where t.event = $1 and t.order_id = $2 and t.cancelled_at is null`
-	for _, part := range o.Parts() {
-		orderFee, isEmptied := int64(0), true
-		for scan := range v.store().Rows(v.R.Context(), query, part.Event, part.Hold) {
-			var name string
-			var price int64
-			if err := scan(&name, &price, &orderFee); err != nil {
-				return 0, err
-			}
-			if slices.Contains(tickets, name) {
-				amount += price
-			} else {
-				isEmptied = false
-			}
-		}
-		if isEmptied {
-			amount += orderFee
-		}
-	}
-	return amount, nil
 }
 
 // titlesOf returns what some tickets of an order are called.

@@ -21,7 +21,7 @@ func (v *Visit) showRenewal() error {
 	if err != nil {
 		return err
 	}
-	groups, err := v.seasonTickets("event", &reports.Query{Allowed: v.Me.Events})
+	groups, err := v.Books.SeasonEvents(v.R.Context(), v.ownEvents())
 	if err != nil {
 		return err
 	}
@@ -31,17 +31,10 @@ func (v *Visit) showRenewal() error {
 	return v.Show("renewal", "Renew season tickets", &renewalPage{slices.Compact(groups), next})
 }
 
-// seasonTickets returns the values that a column has in valid season tickets, in order.
-func (v *Visit) seasonTickets(column string, q *reports.Query) ([]string, error) {
-	condition, args := q.Condition("event", nil)
-	return v.store().Texts(v.R.Context(), `select distinct `+column+` from tickets
-		where ticket_type like 'season%' and kind = 'seat' and cancelled_at is null and `+condition+` order by 1`, args...)
-}
-
 // keepSeats puts the seats of a season's ticket holders into an allotment of each event of the next season.
 func (v *Visit) keepSeats() error {
 	group := v.R.FormValue("group")
-	seats, err := v.seasonTickets("place", &reports.Query{Allowed: v.Me.Events, Events: group + ":*"})
+	seats, err := v.Books.SeasonSeats(v.R.Context(), &reports.Query{Allowed: v.Me.Events, Events: group + ":*"})
 	if err != nil {
 		return err
 	}

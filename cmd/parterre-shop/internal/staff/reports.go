@@ -82,7 +82,9 @@ func reportPages() []Route {
 }
 
 func (v *Visit) books() *reports.Books {
-	return &reports.Books{Store: v.store(), Zone: v.Tickets.Zone, Names: v.names}
+	named := v.Books
+	named.Names = v.names
+	return &named
 }
 
 func (v *Visit) listReports() error {

@@ -26,7 +26,7 @@ func (v *Visit) showRoom(e *catalog.Event) (err error) {
 	if p.Room, err = v.readRoom(e); err != nil {
 		return err
 	}
-	if p.Share, err = setting.Share(v.R.Context(), v.store(), e.Key()); err != nil {
+	if p.Share, err = v.Settings.Share(v.R.Context(), e.Key()); err != nil {
 		return err
 	}
 	if p.Room != nil {
@@ -129,7 +129,7 @@ func (v *Visit) setShare(e *catalog.Event) error {
 	if err != nil || percent < 1 || percent > setting.Everybody {
 		return invalidAt("percent", "“Share of visitors” must be a number from 1 to 100.")
 	}
-	if err := setting.SetShare(v.store(), e.Key(), percent); err != nil {
+	if err := v.Settings.SetShare(e.Key(), percent); err != nil {
 		return err
 	}
 	return v.Done(v.eventPath("/room"), "The sale is for %s % of the visitors.", percent)

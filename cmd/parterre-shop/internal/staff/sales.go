@@ -2,7 +2,6 @@ package staff
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -23,8 +22,8 @@ type salePage struct {
 	Tasks   []task
 	Dates   []*showRow // of its show, if that has several
 	Now     *sales
-	Past    []pastEvent // that it can be compared with
-	Then    *pastEvent  // the chosen one; nil = none
+	Past    []reports.PastEvent // that it can be compared with
+	Then    *pastEvent          // the chosen one; nil = none
 	Tables  []table
 	Charts  []figure
 }
@@ -35,11 +34,10 @@ type table struct {
 	Rows [][]string
 }
 
-// pastEvent is an earlier event.
+// pastEvent is the earlier event that was chosen.
 type pastEvent struct {
-	Key, Name string
-	StartsAt  *time.Time
-	Sales     *sales // its sales at the same time before its start
+	reports.PastEvent
+	Sales *sales // at the same time before its start
 }
 
 func (v *Visit) showSale(e *catalog.Event) error {
@@ -86,7 +84,7 @@ func (p *salePage) readSales(v *Visit) (err error) {
 	if p.StartsAt != nil {
 		begins = *p.StartsAt
 	}
-	sold, err := v.sold(v.R.Context(), p.Key())
+	sold, err := v.Books.Sold(v.R.Context(), p.Key())
 	if err != nil {
 		return err
 	}
@@ -107,15 +105,15 @@ func (p *salePage) readSales(v *Visit) (err error) {
 // compare finds the earlier event that was chosen, and what it had sold at the same time before its start; nil = none
 // was chosen.
 func (p *salePage) compare(v *Visit, near time.Duration) (_ *course, err error) {
-	if p.Past, err = v.pastEvents(v.R.Context(), &p.Event.Event); err != nil {
+	if p.Past, err = v.Books.PastEvents(v.R.Context(), v.ownEvents(), &p.Event.Event); err != nil {
 		return nil, err
 	}
-	chosen := slices.IndexFunc(p.Past, func(e pastEvent) bool { return e.Key == v.R.FormValue("with") })
+	chosen := slices.IndexFunc(p.Past, func(e reports.PastEvent) bool { return e.Key == v.R.FormValue("with") })
 	if chosen < 0 {
 		return nil, nil
 	}
-	p.Then = &p.Past[chosen]
-	sold, err := v.sold(v.R.Context(), p.Then.Key)
+	p.Then = &pastEvent{PastEvent: p.Past[chosen]}
+	sold, err := v.Books.Sold(v.R.Context(), p.Then.Key)
 	p.Then.Sales = sumUp(sold, p.Then.StartsAt.Add(-near))
 	return &course{Class: "then", Sold: sold, Begins: *p.Then.StartsAt, Until: *p.Then.StartsAt}, err
 }
@@ -127,7 +125,7 @@ func (p *salePage) addTables(v *Visit, free *client.Availability) {
 		types := table{Head: append([]string{v.T("Ticket type")}, p.head(v)...)}
 		for i := range p.TicketTypes {
 			key := p.TicketTypes[i].Key
-			row := p.cells(v, func(s *sales) sum { return s.Types[key] })
+			row := p.cells(v, func(s *sales) reports.Sum { return s.Types[key] })
 			types.Rows = append(types.Rows, append([]string{v.Type(key)}, row...))
 		}
 		p.Tables = append(p.Tables, types)
@@ -144,11 +142,11 @@ func (p *salePage) categoryTable(v *Visit, free *client.Availability) table {
 	}
 	t := table{Head: append([]string{v.T("Category"), v.T("Free")}, p.head(v)...)}
 	categories := p.Categories
-	if p.Now.Categories[""] != (sum{}) {
+	if p.Now.Categories[""] != (reports.Sum{}) {
 		categories = append(slices.Clone(categories), catalog.Part{Name: v.T("Fees for orders")})
 	}
 	for _, c := range categories {
-		row := p.cells(v, func(s *sales) sum { return s.Categories[c.Key] })
+		row := p.cells(v, func(s *sales) reports.Sum { return s.Categories[c.Key] })
 		t.Rows = append(t.Rows, append([]string{cmp.Or(c.Name, c.Key), left[c.Key]}, row...))
 	}
 	return t
@@ -163,7 +161,7 @@ func (p *salePage) head(v *Visit) []string {
 }
 
 // cells returns the places and money of a part of the sales, now and then.
-func (p *salePage) cells(v *Visit, of func(*sales) sum) (cells []string) {
+func (p *salePage) cells(v *Visit, of func(*sales) reports.Sum) (cells []string) {
 	all := []*sales{p.Now}
 	if p.Then != nil {
 		all = append(all, p.Then.Sales)
@@ -183,7 +181,7 @@ func (p *salePage) allotmentTable(v *Visit) table {
 	}
 	t := table{Head: append([]string{v.T("Kept for"), v.T("Free"), v.T("In carts")}, p.head(v)...)}
 	for _, name := range p.allotments() {
-		row := p.cells(v, func(s *sales) sum { return s.Allotments[name] })
+		row := p.cells(v, func(s *sales) reports.Sum { return s.Allotments[name] })
 		t.Rows = append(t.Rows, append([]string{v.KeptFor(name), left[name].free, left[name].held}, row...))
 	}
 	return t
@@ -197,7 +195,7 @@ func (p *salePage) allotments() []string {
 		maps.Copy(all, p.Then.Sales.Allotments)
 	}
 	for _, a := range p.Map.Allotments {
-		all[a.Allotment] = sum{}
+		all[a.Allotment] = reports.Sum{}
 	}
 	names := slices.Sorted(maps.Keys(all))
 	if !slices.ContainsFunc(names, func(name string) bool { return name != "" && name != open }) {
@@ -206,83 +204,29 @@ func (p *salePage) allotments() []string {
 	return names
 }
 
-// sum is a number of places, and what was paid for them in minor units.
-type sum struct{ Places, Money int64 }
-
-func (s sum) plus(other sum) sum { return sum{s.Places + other.Places, s.Money + other.Money} }
-
-// sold is what was sold in a quarter of an hour, less what was given back.
-type sold struct {
-	At                        time.Time
-	Category, Type, Allotment string // without a category it is fees for orders
-	sum
-}
-
-// sold reads the totals that the books keep of an event.
-func (s *Server) sold(ctx context.Context, event string) (all []sold, err error) {
-	const query = `select quarter, category, ticket_type, allotment, tickets_sold - tickets_returned,
-		prices + fees - prices_returned - fees_returned from sales_totals where event = $1 order by quarter`
-	for scan := range s.store().Rows(ctx, query, event) {
-		var part sold
-		var at int64
-		if err := scan(&at, &part.Category, &part.Type, &part.Allotment, &part.Places, &part.Money); err != nil {
-			return nil, err
-		}
-		part.At = time.Unix(at, 0)
-		all = append(all, part)
-	}
-	return all, nil
-}
-
 // sales are what an event had sold at a moment.
 type sales struct {
-	Total             sum
-	Categories, Types map[string]sum // Categories[""] are the fees for orders
-	Allotments        map[string]sum // without the fees for orders; "" = the allotment is unknown
+	Total             reports.Sum
+	Categories, Types map[string]reports.Sum // Categories[""] are the fees for orders
+	Allotments        map[string]reports.Sum // without the fees for orders; "" = the allotment is unknown
 }
 
-func sumUp(all []sold, until time.Time) *sales {
-	s := &sales{Categories: map[string]sum{}, Types: map[string]sum{}, Allotments: map[string]sum{}}
+func sumUp(all []reports.Sold, until time.Time) *sales {
+	s := &sales{
+		Categories: map[string]reports.Sum{}, Types: map[string]reports.Sum{}, Allotments: map[string]reports.Sum{},
+	}
 	for _, part := range all {
 		if part.At.After(until) {
 			break
 		}
-		s.Total = s.Total.plus(part.sum)
-		s.Categories[part.Category] = s.Categories[part.Category].plus(part.sum)
-		s.Types[part.Type] = s.Types[part.Type].plus(part.sum)
+		s.Total = s.Total.Plus(part.Sum)
+		s.Categories[part.Category] = s.Categories[part.Category].Plus(part.Sum)
+		s.Types[part.Type] = s.Types[part.Type].Plus(part.Sum)
 		if part.Category != "" {
-			s.Allotments[part.Allotment] = s.Allotments[part.Allotment].plus(part.sum)
+			s.Allotments[part.Allotment] = s.Allotments[part.Allotment].Plus(part.Sum)
 		}
 	}
 	return s
-}
-
-// pastEvents returns the last events before an event that were sold in the same currency. Events that the cluster has
-// deleted are still in the books.
-func (v *Visit) pastEvents(ctx context.Context, than *client.Event) (past []pastEvent, err error) {
-	before := time.Now()
-	if than.StartsAt != nil {
-		before = *than.StartsAt
-	}
-	allowed := &reports.Query{Allowed: v.Me.Events}
-	condition, args := allowed.Condition("event", []any{before.UTC(), than.Event, than.Currency})
-	query := `select event, name, substr(cast(starts_at as text), 1, 19) from events
-		where starts_at < $1 and event != $2 and currency = $3 and ` + condition + `
-		order by starts_at desc, event limit 100`
-	for scan := range v.store().Rows(ctx, query, args...) {
-		var e pastEvent
-		var at string
-		if err := scan(&e.Key, &e.Name, &at); err != nil {
-			return nil, err
-		}
-		begins, err := time.Parse(time.DateTime, at)
-		if err != nil {
-			return nil, err
-		}
-		e.StartsAt, e.Name = &begins, cmp.Or(e.Name, e.Key)
-		past = append(past, e)
-	}
-	return past, nil
 }
 
 // stateChange is a state that an event can have next, and what a button calls the step to it.

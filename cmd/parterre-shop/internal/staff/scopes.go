@@ -1,7 +1,6 @@
 package staff
 
 import (
-	"database/sql"
 	"errors"
 	"net/http"
 	"regexp"
@@ -75,7 +74,7 @@ func (v *Visit) checkShow() error {
 
 // checkPurchase returns the same refusal for a purchase that is missing and for a purchase of other events.
 func (v *Visit) checkPurchase(p *sale.Purchase, err, none error) error {
-	if errors.Is(err, sql.ErrNoRows) || err == nil && !v.Catalog.Events.Covers(p.Events()) {
+	if errors.Is(err, sale.ErrNotFound) || err == nil && !v.Catalog.Events.Covers(p.Events()) {
 		return none
 	}
 	return err

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/rand"
 	"crypto/sha256"
-	"database/sql"
 	"encoding/base32"
 	"encoding/json"
 	"errors"
@@ -130,7 +129,7 @@ func (v *Visit) holdFor(p *sale.Purchase, request *client.HoldRequest) (*sale.Pu
 	p.Request.AtCounter = shortHash(wanted)
 	before, err := shop.Find(ctx, p.ID)
 	switch {
-	case errors.Is(err, sql.ErrNoRows):
+	case errors.Is(err, sale.ErrNotFound):
 	case err != nil:
 		return nil, err
 	case before.Request.AtCounter == "" && before.Step == sale.Hold:

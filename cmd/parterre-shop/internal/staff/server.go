@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	gates "github.com/parterre/parterre/cmd/parterre-shop/internal/gate"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
@@ -19,6 +20,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
@@ -42,6 +44,9 @@ type Server struct {
 	Notify      *notify.Notify
 	Gates       *gates.Gates
 	Planner     *hall.Planner
+	Books       reports.Books
+	Codes       codes.List
+	Settings    setting.Tables
 	Sessions    *session.Sessions
 	// HelpDesk tells of new tickets, and gets notes; nil = there is none.
 	HelpDesk *helpdesk.Desk

@@ -11,7 +11,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -42,8 +41,6 @@ func (s *Server) nobody(w http.ResponseWriter, r *http.Request) *Visit {
 		Server: s, W: w, R: r, User: session.User{Me: &client.Key{}}, Words: s.Tickets.Words(words.Of(r)), returned: form,
 	}
 }
-
-func (s *Server) store() *store.Store { return s.Sale.Store }
 
 // begin starts a session if the cluster accepts the token.
 func (s *Server) begin(w http.ResponseWriter, r *http.Request, token *signin.Token, to string) error {

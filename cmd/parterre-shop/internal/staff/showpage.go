@@ -62,7 +62,7 @@ type languageTexts struct {
 var languageNames = map[string]string{"en": "English", "de": "Deutsch", "fr": "Français"}
 
 func (v *Visit) showTexts(e *catalog.Event) error {
-	own, err := setting.ReadShow(v.R.Context(), v.store(), e.Key())
+	own, err := v.Settings.ReadShow(v.R.Context(), e.Key())
 	if err != nil {
 		return err
 	}
@@ -108,7 +108,7 @@ func (v *Visit) saveAbout(e *catalog.Event, sent *setting.Show) error {
 	forShow, forDate := []setting.Column{setting.AgeColumn}, []setting.Column{setting.PlaceColumn}
 	if v.R.FormValue("away") != "" && e.DateOf != "" {
 		date.Place = sent.Place
-	} else if own, err := setting.ReadShow(v.R.Context(), v.store(), e.Key()); err != nil {
+	} else if own, err := v.Settings.ReadShow(v.R.Context(), e.Key()); err != nil {
 		return err
 	} else if e.DateOf == "" || own.Place != sent.Place || own.Place == (setting.Place{}) { // else the date comes home
 		forShow = append(forShow, setting.PlaceColumn)
@@ -118,11 +118,12 @@ func (v *Visit) saveAbout(e *catalog.Event, sent *setting.Show) error {
 	}
 	if e.DateOf != "" {
 		date.Texts, show.Texts = sent.Texts.Split()
-		if err := date.Save(v.store(), e.Key(), setting.TextsColumn, append(forDate, setting.AgeColumn)...); err != nil {
+		err := v.Settings.SaveShow(date, e.Key(), setting.TextsColumn, append(forDate, setting.AgeColumn)...)
+		if err != nil {
 			return err
 		}
 	}
-	return show.Save(v.store(), e.ShowScope(), setting.TextsColumn, forShow...)
+	return v.Settings.SaveShow(show, e.ShowScope(), setting.TextsColumn, forShow...)
 }
 
 func (v *Visit) readAbout() (sh *setting.Show, err error) {
@@ -210,12 +211,12 @@ func (v *Visit) changePictures(e *catalog.Event) error {
 		added = append(added, picture)
 	}
 	scope := e.ShowScope()
-	if own, err := setting.ReadShow(v.R.Context(), v.store(), e.Key()); err != nil {
+	if own, err := v.Settings.ReadShow(v.R.Context(), e.Key()); err != nil {
 		return err
 	} else if len(own.Pictures) > 0 { // it had them before it joined the show
 		scope = e.Key()
 	}
-	err := setting.ChangePictures(v.store(), scope, v.R.PostForm["remove"], v.R.FormValue("first"), added...)
+	err := v.Settings.ChangePictures(scope, v.R.PostForm["remove"], v.R.FormValue("first"), added...)
 	if errors.Is(err, setting.ErrTooManyPictures) {
 		return tooMany
 	}

@@ -1,9 +1,6 @@
 package staff
 
-import (
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
-)
+import "github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 
 // task is something that needs the staff, with the link that leads to it.
 type task struct{ About, Text, Path, Button string }
@@ -27,8 +24,7 @@ func (v *Visit) tasks(events []*catalog.Event) (tasks []task, err error) {
 	return append(tasks, ofEvents...), err
 }
 
-// lostMails returns a task for each order of a coming event whose address the mail server has refused. The
-// query has no limit, since only the catalogue knows which events are past.
+// lostMails returns a task for each order of a coming event whose address the mail server has refused.
 func (v *Visit) lostMails(events []*catalog.Event) (tasks []task, err error) {
 	coming := map[string]*catalog.Event{}
 	for _, e := range events {
@@ -36,26 +32,15 @@ func (v *Visit) lostMails(events []*catalog.Event) (tasks []task, err error) {
 			coming[e.Key()] = e
 		}
 	}
-	wanted := &reports.Query{Allowed: v.Me.Events}
-	condition, args := wanted.Condition("p.event", nil)
-	for scan := range v.store().Rows(v.R.Context(), `select p.purchase, p.event from refused_addresses r
-		cross join people cross join purchases p where people.mail_hash = r.mail_hash and p.purchase = people.purchase
-		and r.for_good = 1 and p.sold_at > 0 and `+condition+` order by r.at desc`, args...) {
-		var purchase, event string
-		if err := scan(&purchase, &event); err != nil {
-			return nil, err
-		}
-		if e := coming[event]; e != nil {
-			tasks = append(tasks, task{
-				v.EventName(e), v.T("A mail with tickets came back."), "/staff/orders/" + purchase,
-				v.T("Correct the address"),
-			})
-		}
-		if len(tasks) == mostTasks {
-			break
-		}
+	isComing := func(event string) bool { return coming[event] != nil }
+	mails, err := v.Books.LostMails(v.R.Context(), v.ownEvents(), isComing, mostTasks)
+	for _, m := range mails {
+		tasks = append(tasks, task{
+			v.EventName(coming[m.Event]), v.T("A mail with tickets came back."), "/staff/orders/" + m.Purchase,
+			v.T("Correct the address"),
+		})
 	}
-	return tasks, nil
+	return tasks, err
 }
 
 // eventTasks returns what a planner has to do for some events.
@@ -120,9 +105,7 @@ func (v *Visit) soldOutTask(e *catalog.Event) (task, error) {
 			}, nil
 		}
 	}
-	var waiting int64
-	err = v.store().QueryRowContext(v.R.Context(),
-		`select count(*) from subscribers where event = $1 and topic = 'seats' and confirmed != 0`, e.Key()).Scan(&waiting)
+	waiting, err := v.Books.Waiting(v.R.Context(), e.Key())
 	if err != nil || waiting == 0 {
 		return task{}, err
 	}

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
@@ -60,7 +60,7 @@ func TestLostMailsAreThoseOfSoldOrdersOfComingEvents(t *testing.T) {
 
 	for allowed, want := range map[string]string{"": "cat bob ann", "tour:*": "cat bob", "gala tour:b": "cat ann"} {
 		v := &Visit{
-			Server: &Server{Sale: &sale.Sale{Store: db}}, Words: words.In("en", time.UTC),
+			Server: &Server{Books: reports.Books{Store: db}}, Words: words.In("en", time.UTC),
 			R: httptest.NewRequest(http.MethodGet, "/", nil),
 		}
 		v.Me = &client.Key{KeySettings: client.KeySettings{Events: strings.Fields(allowed)}}

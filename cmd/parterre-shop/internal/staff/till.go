@@ -3,7 +3,6 @@ package staff
 import (
 	"cmp"
 	"crypto/rand"
-	"database/sql"
 	"errors"
 	"net/http"
 	"net/url"
@@ -119,8 +118,7 @@ type tillPage struct {
 func (v *Visit) showTill() (err error) {
 	const closingsOfPage = 60
 	ctx, p := v.R.Context(), &tillPage{}
-	currencies, err := v.store().Texts(ctx, `select currency from events where currency != '' and state != 'deleted'
-		union select currency from payments where till = $1 and till != '' order by 1`, v.Till())
+	currencies, err := v.Sale.TillCurrencies(ctx, v.Till())
 	if err != nil {
 		return err
 	}
@@ -134,9 +132,7 @@ func (v *Visit) showTill() (err error) {
 		}
 		p.Drawers = append(p.Drawers, d)
 	}
-	p.Tills, err = v.store().Texts(ctx, `select distinct till from payments
-		where till != '' and means in ('cash', 'terminal') order by 1`)
-	if err != nil {
+	if p.Tills, err = v.Sale.Tills(ctx); err != nil {
 		return err
 	}
 	if p.Closings, err = v.Sale.Closings(ctx, closingsOfPage); err != nil {
@@ -241,7 +237,7 @@ func (v *Visit) closeTill() error {
 func (v *Visit) showClosing() (err error) {
 	var d drawerView
 	d.Drawer, err = v.Sale.ClosedDrawer(v.R.Context(), v.R.PathValue("closing"))
-	if errors.Is(err, sql.ErrNoRows) {
+	if errors.Is(err, sale.ErrNotFound) {
 		return &refusal{http.StatusNotFound, "There is no such closing."}
 	}
 	if err != nil {

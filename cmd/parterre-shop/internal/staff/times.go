@@ -6,6 +6,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -20,7 +21,7 @@ type postponedPage struct {
 	Was           string // the old date, in its old zone
 	To            client.Settings
 	Ends, NewZone string // as the form had them
-	Buyers        *affected
+	Buyers        *sale.Affected
 	IsForLater    bool // dates, too
 }
 
@@ -109,7 +110,7 @@ func checkOpenings(to *client.Settings, from *client.Event) error {
 func (v *Visit) saveTimes(e *catalog.Event, times setting.Times) error {
 	own := setting.Show{Times: times}
 	if times.Zone != e.Zone {
-		if err := own.Save(v.store(), e.Key(), setting.ZoneColumn); err != nil {
+		if err := v.Settings.SaveShow(own, e.Key(), setting.ZoneColumn); err != nil {
 			return err
 		}
 	}
@@ -119,7 +120,7 @@ func (v *Visit) saveTimes(e *catalog.Event, times setting.Times) error {
 	if own.Lasts == 0 && e.DateOf != "" {
 		own.Lasts = setting.NoEnd
 	}
-	return own.Save(v.store(), e.Key(), setting.LastsColumn)
+	return v.Settings.SaveShow(own, e.Key(), setting.LastsColumn)
 }
 
 // readZoneAndEnd reads the zone and the length of an event from a form, whose other times are read in that zone
@@ -159,7 +160,7 @@ func (v *Visit) askAboutBuyers(page *postponedPage) (isAsked bool, err error) {
 	if err != nil || places.Total.Sold == 0 {
 		return false, err
 	}
-	if page.Buyers, err = v.affected(v.R.Context(), page.Key()); err != nil {
+	if page.Buyers, err = v.Sale.Affected(v.R.Context(), page.Key()); err != nil {
 		return false, err
 	}
 	return true, v.Show("postpone", "Another date", page)

@@ -52,11 +52,11 @@ func (v *Visit) setWaiting(e *catalog.Event) error {
 	scope := e.Key()
 	if v.R.FormValue("all") != "" && e.DateOf != "" && v.covers(e.DateOf) {
 		scope = e.DateOf
-		if err := (setting.Show{}).Save(v.store(), e.Key(), setting.KeepColumn); err != nil {
+		if err := v.Settings.SaveShow(setting.Show{}, e.Key(), setting.KeepColumn); err != nil {
 			return err
 		}
 	}
-	if err := keep.Save(v.store(), scope, setting.KeepColumn); err != nil {
+	if err := v.Settings.SaveShow(keep, scope, setting.KeepColumn); err != nil {
 		return err
 	}
 	if err := v.Notify.LookAt(scope); err != nil {
