@@ -383,8 +383,9 @@ func TestAnAuthorizationIsReadAsTheStandardHasIt(t *testing.T) {
 
 // The first node answers by package http1, and the second by net/http. Two of the three pass the hold on to the leader.
 func TestWhatAShopPassesOnNeedsATokenInEveryMode(t *testing.T) {
-	const holds, free = "/v1/events/opening/holds", `{"buyer": "b", "areas": [{"area": "Floor", "quantity": 1, "price": 0}]}`
-	const viaShop = "Via: 1.1 cache, 1.1 parterre-shop"
+	const holds, viaShop = "/v1/events/opening/holds", "Via: 1.1 cache, 1.1 parterre-shop"
+	const free = `{"buyer": "b", "areas": [{"area": "Floor", "quantity": 1, "price": 0}]}`
+	const plain = `{"areas": [{"area": "Floor", "quantity": 1}]}`
 	h := newHarness(t, 3)
 	h.opening("opening")
 	boss := h.with(h.key(access.Key{Name: "boss", Roles: []string{"operator", "seller"}}))
@@ -405,7 +406,7 @@ func TestWhatAShopPassesOnNeedsATokenInEveryMode(t *testing.T) {
 			want(http.StatusCreated, free, "Via: 1.1 cache")
 			want(http.StatusUnauthorized, free, viaShop)
 			want(http.StatusUnauthorized, free, "Via: 1.1 cache", "Via: 1.1 parterre-shop")
-			want(http.StatusCreated, `{"areas": [{"area": "Floor", "quantity": 1}]}`, viaShop, "Authorization: Bearer "+token.Token)
+			want(http.StatusCreated, plain, viaShop, "Authorization: Bearer "+token.Token)
 		}
 	}
 }

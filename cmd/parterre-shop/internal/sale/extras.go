@@ -64,7 +64,7 @@ func replaceExtra(extras []Extra, e Extra) []Extra {
 func (s *Sale) holdExtras(ctx context.Context, p *Purchase) (extras []Extra, holds []client.Hold, err error) {
 	for _, e := range p.Extras {
 		if e.Quantity == 0 {
-			if err := s.Core.Release(ctx, e.Event, e.Hold); err != nil && !refused(err) {
+			if err := s.Core.Release(ctx, e.Event, e.Hold); err != nil && !isHopeless(err) {
 				return nil, nil, err
 			}
 			continue
@@ -72,7 +72,7 @@ func (s *Sale) holdExtras(ctx context.Context, p *Purchase) (extras []Extra, hol
 		request := client.HoldRequest{Buyer: p.ID, Override: e.Price != nil}
 		request.Areas = []client.AreaQuantity{{Area: e.Area, Quantity: e.Quantity, Price: e.Price}}
 		h, err := s.Core.Hold(ctx, e.Event, request, client.WithKey(e.Key))
-		if refused(err) || err == nil && !isHeld(h, p.ID) {
+		if isHopeless(err) || err == nil && !isHeld(h, p.ID) {
 			continue
 		}
 		if err != nil {

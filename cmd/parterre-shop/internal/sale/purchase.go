@@ -78,7 +78,7 @@ type Purchase struct {
 	Extras                    []Extra
 	Bill                      Bill   // what it costs
 	Payer                     string // the purchase that paid for tickets which were passed on
-	PayUntil                  int64  // in milliseconds, as all times here
+	Created, PayUntil         int64  // in milliseconds, as all times here
 	Payment, PaymentURL       string
 	Provider                  string // the name of the provider that has the payment, if HasProvider
 	Currency                  string
@@ -124,7 +124,7 @@ func (s *Sale) Find(ctx context.Context, id string) (*Purchase, error) {
 	err := s.Store.QueryRowContext(ctx, `select step, busy = 1, event, language, request, places, hold, extras, payer,
 		pay_until, payment, payment_url, currency, amount, captured, refunded, sold_at, reason, cancelling, origin,
 		season, bill, asked_at, unfunded, owed, outstanding, charged_back, billing,
-		code, code_uses, code_limit, discount, gift_card, provider, marks != '', edition, reissued,
+		code, code_uses, code_limit, discount, gift_card, provider, created, marks != '', edition, reissued,
 		exists (select 1 from payments where purchase = $1), people.name, people.mail
 		from purchases left join people using (purchase) where purchases.purchase = $1`, id).
 		Scan(&p.Step, &p.Busy, &p.Event, &p.Language, asJSON{&p.Request}, asJSON{&p.Places}, &p.Hold,
@@ -132,7 +132,7 @@ func (s *Sale) Find(ctx context.Context, id string) (*Purchase, error) {
 			&p.PayUntil, &p.Payment, &p.PaymentURL, &p.Currency, &p.Amount, &p.Captured, &p.Refunded, &p.SoldAt,
 			&p.Reason, asJSON{&p.Cancelling}, &p.Origin, asJSON{&p.Season}, asJSON{&p.Bill},
 			&p.askedAt, &p.Unfunded, &p.Owed, &p.Outstanding, &p.ChargedBack, &p.Billing,
-			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &p.Provider, &p.hasMarks,
+			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &p.Provider, &p.Created, &p.hasMarks,
 			&p.Edition, asJSON{&p.Reissued}, &hasPayments, &p.sealed.name, &p.sealed.mail)
 	if err == nil && hasPayments {
 		p.Payments, err = paymentsOf(s.Store, id)

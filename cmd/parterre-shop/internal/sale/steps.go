@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -21,6 +20,7 @@ func (s *Sale) do(ctx context.Context, t *work.Task) (work.Next, error) {
 	if err != nil {
 		return work.Next{}, err
 	}
+	isOverdue := p.isOverdue()
 	next, err := s.step(ctx, p, t)
 	if t.Found = nil; next.Step == Confirm || t.Step == Confirm && next.Step == Settle {
 		t.Found = p
@@ -29,6 +29,12 @@ func (s *Sale) do(ctx context.Context, t *work.Task) (work.Next, error) {
 	if isOutOfReach || errors.Is(err, pay.ErrRefused) && t.Tries >= mostRefusals {
 		t.Round++ // the refusal is stuck to the key
 		return s.stuck(p, pay.Reason(err)), nil
+	}
+	if t.Step == Hold && isHopeless(err) {
+		next, err = p.cannotHold(cmp.Or(client.CodeOf(err), client.CodeInvalid)), nil
+	} else if err != nil && isOverdue {
+		s.Log.Warn("a cart is given up, since its time has passed", "purchase", p.ID, "step", t.Step, "error", err)
+		next, err = p.cannotHold(client.CodeHoldExpired), nil
 	}
 	if next.Step == work.Failed {
 		next.Write = both(next.Write, p.giveUp)
@@ -85,119 +91,6 @@ func (s *Sale) step(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 		return s.owed(ctx, p)
 	}
 	return work.Next{}, fmt.Errorf("no step %q", t.Step)
-}
-
-func (s *Sale) hold(ctx context.Context, p *Purchase) (work.Next, error) {
-	risk, err := s.assess(ctx, p)
-	if err != nil {
-		return work.Next{}, err
-	}
-	if risk.Decision == Refuse {
-		next := p.refuse(risk)
-		next.Step = work.Failed // the owner of the form's hold is not known yet, so the hold must not be released
-		return next, nil
-	}
-	if p.Request.Season != nil && p.Request.BestAvailable != nil && p.Season.Chosen == nil {
-		return s.chooseSeats(ctx, p)
-	}
-	holds, err := s.held(ctx, p)
-	if lacksPass(err) {
-		return p.cannotHold(client.CodePassRequired), nil
-	}
-	problem, isProblem := errors.AsType[*client.Problem](err)
-	if isProblem && (refused(err) || problem.Code == client.CodeTooManyHolds) {
-		return p.cannotHold(problem.Code), nil
-	}
-	if err != nil {
-		return work.Next{}, err
-	}
-	if p.Request.Season == nil && !p.isPlain(&holds[0]) {
-		return s.takeUses(ctx, p, &holds[0])
-	}
-	return s.addExtras(ctx, p, holds, placesOf(holds))
-}
-
-// addExtras holds the extras, and fills the cart. listed are the chosen places at their list prices.
-func (s *Sale) addExtras(
-	ctx context.Context, p *Purchase, holds []client.Hold, listed []client.Place,
-) (work.Next, error) {
-	extras, more, err := s.holdExtras(ctx, p)
-	if err != nil {
-		return work.Next{}, err
-	}
-	p.Places, p.Discount = listed, worth(listed)-worth(placesOf(holds))
-	return s.fillCart(ctx, p, holds, extras, more)
-}
-
-// cannotHold ends a purchase whose places are not available.
-func (p *Purchase) cannotHold(why string) work.Next {
-	switch {
-	case len(p.Extras) > 0:
-		return p.undo(why)
-	case why == client.CodeSeatUnavailable && p.Season.Chosen != nil && p.Season.Tries < mostTries:
-		return p.chooseAgain()
-	}
-	return work.Next{Step: work.Failed, Write: p.set(`reason = $2`, why)}
-}
-
-// fillCart writes the held places into the cart, which then waits for the buyer.
-func (s *Sale) fillCart(
-	ctx context.Context, p *Purchase, holds []client.Hold, extras []Extra, more []client.Hold,
-) (work.Next, error) {
-	var bill Bill
-	total, first := int64(0), &holds[0]
-	for _, h := range slices.Concat(holds, more) {
-		bill.addPlaces(h.Event, h.Places)
-		bill.addFees(h.Event, h.Fees)
-		total += h.Total
-	}
-	if err := s.addVAT(ctx, bill, nil); err != nil {
-		return work.Next{}, err
-	}
-	return work.Next{
-		Step: Cart, Wait: time.Until(*first.ExpiresAt),
-		Update: withStep(`hold = $8, places = $9, season = $10, extras = $11, bill = $12, amount = $13, currency = $14,
-			pay_until = $15, discount = $16`,
-			first.Hold, asJSON{p.Places}, asJSON{&p.Season}, asJSON{extras}, asJSON{bill}, total, first.Currency,
-			first.ExpiresAt.UnixMilli(), p.Discount),
-	}, nil
-}
-
-// held returns what a purchase holds: in one event, or in several of a season.
-func (s *Sale) held(ctx context.Context, p *Purchase) (holds []client.Hold, err error) {
-	if p.Request.Season != nil {
-		holds, err = s.holdSeason(ctx, p)
-	} else {
-		holds, err = s.holdOne(ctx, p)
-	}
-	for i := range holds {
-		if !isHeld(&holds[i], p.ID) { // a key that comes again may find that it is over
-			return nil, &client.Problem{Status: http.StatusGone, Code: client.CodeHoldExpired}
-		}
-	}
-	return holds, err
-}
-
-// holdOne finds the hold that the buyer's seat map has made, or makes one.
-func (s *Sale) holdOne(ctx context.Context, p *Purchase) (holds []client.Hold, err error) {
-	var h *client.Hold
-	if p.Hold != "" {
-		h, err = s.Core.GetHold(ctx, p.Event, p.Hold)
-	} else {
-		p.Request.Buyer, p.Request.Tickets = p.ID, p.Request.TypedSeats
-		options := append(p.showPass(), client.WithKey(fmt.Sprintf("%s/hold/%d", p.ID, p.round)))
-		if h, err = s.Core.Hold(ctx, p.Event, p.Request.HoldRequest, options...); err == nil {
-			h, err = s.keepLonger(ctx, p, h)
-		}
-	}
-	if err != nil {
-		return nil, err
-	}
-	return []client.Hold{*h}, nil
-}
-
-func isHeld(h *client.Hold, buyer string) bool {
-	return h.Buyer == buyer && h.State == "held" && h.ExpiresAt != nil
 }
 
 // takeOver makes tickets of another purchase orders of their own: one in each event.
