@@ -122,9 +122,11 @@ func (b Bill) hasEvent(event string) bool {
 	return slices.ContainsFunc(b, func(l Line) bool { return l.Event == event })
 }
 
-// has reports whether there is a ticket type of some kind.
-func (b Bill) has(isOfKind func(ticketType string) bool) bool {
-	return slices.ContainsFunc(b, func(l Line) bool { return isOfKind(l.Type) })
+// charges reports whether a line has the category, the ticket type and the price of a place.
+func (b Bill) charges(event string, place *client.Place) bool {
+	return slices.ContainsFunc(b, func(l Line) bool {
+		return l.Event == event && l.Category == place.Category && l.Type == place.Type && l.Price == place.Price
+	})
 }
 
 func (b Bill) rateOf(l *Line) (rate int, found bool) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"database/sql"
+	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
@@ -51,13 +52,22 @@ func (s *Sale) edit(ctx context.Context, p *Purchase) (work.Next, error) {
 	if len(edit.Types) > 0 {
 		change.Add = &client.Selection{Tickets: edit.Types}
 	}
-	if !p.IsSeason() {
-		_, err = s.Core.Change(ctx, p.Event, p.Hold, change, append(p.showPass(), client.WithKey(edit.Key))...)
+	if p.IsSeason() {
+		return work.Next{Step: Hold, Write: p.set(`edit = ''`)}, nil
 	}
-	if err != nil && !refused(err) && !lacksPass(err) && client.CodeOf(err) != client.CodeInvalid {
+	h, err := s.Core.Change(ctx, p.Event, p.Hold, change, append(p.showPass(), client.WithKey(edit.Key))...)
+	if isHopeless(err) {
+		h = &client.Hold{}
+	} else if err != nil {
 		return work.Next{}, err
 	}
-	return work.Next{Step: Hold, Write: p.set(`edit = ''`)}, nil
+	for _, place := range p.atListPrices(h.Places) { // the new types have the prices of the time when the hold was made
+		at := slices.IndexFunc(p.Places, func(o client.Place) bool { return o.Seat == place.Seat })
+		if at >= 0 && slices.Contains(edit.Types, client.SeatTicket{Seat: place.Seat, Type: place.Type}) {
+			p.Places[at] = place
+		}
+	}
+	return work.Next{Step: Hold, Write: p.set(`edit = '', places = $2`, asJSON{p.Places})}, nil
 }
 
 // BackToCart makes a purchase that waits for its payment a cart again. A purchase that was paid meanwhile goes on.

@@ -40,7 +40,7 @@ func (s *Sale) CheckoutByInvoice(
 	})
 }
 
-// ErrNoTransfer says that a cart has no code that allows bank transfers.
+// ErrNoTransfer says that a cart has no code that allows bank transfers for all its places.
 var ErrNoTransfer = errors.New("sale: the cart cannot be paid by bank transfer")
 
 // CheckoutByBank works like [Sale.Checkout] for a buyer whose code allows bank transfers. The places are sold at once,
@@ -50,10 +50,15 @@ func (s *Sale) CheckoutByBank(ctx context.Context, id string, who Person, to *ba
 }
 
 func (s *Sale) payByBank(tx *sql.Tx, id string, to *bank.Address) error {
-	isAllowed, err := store.Changed(tx.Exec(`update purchases set payment = $2 where purchase = $1 and code_uses > 0
-		and exists (select 1 from codes c where c.code = purchases.code and c.bank = 1)`, id, ByInvoice))
-	if err != nil || !isAllowed {
-		return cmp.Or(err, ErrNoTransfer)
+	p := &Purchase{}
+	err := tx.QueryRow(`update purchases set payment = $2 where purchase = $1
+		and exists (select 1 from codes c where c.code = purchases.code and c.bank = 1) returning places, code_uses`,
+		id, ByInvoice).Scan(asJSON{&p.Places}, &p.CodeUses)
+	if errors.Is(err, sql.ErrNoRows) || err == nil && p.CodeUses < int64(p.PlaceCount()) {
+		err = ErrNoTransfer
+	}
+	if err != nil {
+		return err
 	}
 	return s.beginBilling(tx, id, Withheld, to)
 }

@@ -81,12 +81,7 @@ func (s *Sale) claimOf(ctx context.Context, p *Purchase, listed []client.Place, 
 	if err != nil {
 		return nil, err
 	}
-	c := &claim{code: code}
-	for _, place := range listed {
-		quantity := max(1, place.Quantity)
-		place.Quantity = min(1, place.Quantity)
-		c.places = append(c.places, slices.Repeat([]client.Place{place}, quantity)...)
-	}
+	c := &claim{code: code, places: singles(listed)}
 	rank := func(place client.Place) int64 {
 		if p.needsCode(place) {
 			return 1<<62 + place.Price
@@ -135,8 +130,7 @@ func (p *Purchase) isPlain(h *client.Hold) bool {
 }
 
 // takeUses ends the step Hold of a cart that has a code, had one, or needs one.
-func (s *Sale) takeUses(ctx context.Context, p *Purchase, h *client.Hold) (work.Next, error) {
-	listed := p.atListPrices(h.Places)
+func (s *Sale) takeUses(ctx context.Context, p *Purchase, h *client.Hold, listed []client.Place) (work.Next, error) {
 	c, err := s.claimOf(ctx, p, listed, h.Currency)
 	if err != nil {
 		return work.Next{}, err
@@ -183,47 +177,6 @@ func lockCode(tx *sql.Tx, code string) error {
 	return err
 }
 
-// atListPrices returns places of the purchase's hold or order with the prices that they had before any code. A place
-// of a kind that the purchase has not seen yet is at its list price.
-func (p *Purchase) atListPrices(places []client.Place) (listed []client.Place) {
-	for _, place := range places {
-		sameKind := func(o client.Place) bool { return o.Category == place.Category && o.Type == place.Type }
-		sameSeat := func(o client.Place) bool { return sameKind(o) && o.Seat == place.Seat && o.Table == place.Table }
-		if at := slices.IndexFunc(p.Places, sameSeat); at >= 0 {
-			place.Price = p.Places[at].Price
-		} else if at := slices.IndexFunc(p.Places, sameKind); at >= 0 {
-			place.Price = p.Places[at].Price
-		}
-		listed = addPlace(listed, place)
-	}
-	return listed
-}
-
-// addPlace appends a place, or adds it to equal places of the same area.
-func addPlace(places []client.Place, place client.Place) []client.Place {
-	for i := range places {
-		if o := &places[i]; place.Area != "" && o.Area == place.Area && o.Type == place.Type && o.Price == place.Price {
-			o.Quantity += max(1, place.Quantity)
-			return places
-		}
-	}
-	if place.Area != "" {
-		place.Quantity = max(1, place.Quantity)
-	}
-	return append(places, place)
-}
-
-func worth(places []client.Place) (sum int64) {
-	for i := range places {
-		sum += places[i].Price * int64(max(1, places[i].Quantity))
-	}
-	return sum
-}
-
-func samePlaces(a, b []client.Place) bool {
-	return len(a) == len(b) && !slices.ContainsFunc(a, func(place client.Place) bool { return !slices.Contains(b, place) })
-}
-
 // price makes the core sell the places for what they cost with the uses that the cart has.
 func (s *Sale) price(ctx context.Context, p *Purchase) (work.Next, error) {
 	h, err := s.Core.GetHold(ctx, p.Event, p.Hold)
@@ -238,9 +191,6 @@ func (s *Sale) price(ctx context.Context, p *Purchase) (work.Next, error) {
 	c, err := s.claimOf(ctx, p, p.Places, h.Currency)
 	if err != nil {
 		return work.Next{}, err
-	}
-	if reason := c.lack(p); reason != "" {
-		return p.undo(reason), nil
 	}
 	if priced := c.priced(p.CodeUses, h.Currency); !samePlaces(priced, h.Places) {
 		h, err = s.Core.Change(ctx, p.Event, p.Hold, repricing(priced))
@@ -362,24 +312,9 @@ func (p *Purchase) settleCode(tx *sql.Tx, sold *sold) error {
 	return errors.Join(p.keepUses(tx, int64(len(places))), p.set(`discount = $2`, discount)(tx))
 }
 
-// hasOtherTypes reports whether the seat map has added tickets that need a code after the cart was priced.
-func (p *Purchase) hasOtherTypes(sold *sold) bool {
-	if p.Request.Season != nil {
-		return sold.bill.has(func(ticketType string) bool { return !p.Request.mayTake(ticketType) })
-	}
-	left := map[string]int{}
-	for i := range p.Places {
-		left[p.Places[i].Type] += max(1, p.Places[i].Quantity)
-	}
-	return slices.ContainsFunc(sold.chosenPlaces(p), func(place client.Place) bool {
-		left[place.Type]--
-		return left[place.Type] < 0 && !p.Request.mayTake(place.Type)
-	})
-}
-
-// MayPayByBank reports whether the code of a cart lets its buyer pay by bank transfer.
+// MayPayByBank reports whether the code of a cart lets its buyer pay by bank transfer. Each place needs a use.
 func (s *Sale) MayPayByBank(ctx context.Context, p *Purchase) (bool, error) {
-	if p.CodeUses == 0 {
+	if p.CodeUses < int64(p.PlaceCount()) {
 		return false, nil
 	}
 	code, err := codes.Find(ctx, s.Store, p.Code)

@@ -60,23 +60,24 @@ func replaceExtra(extras []Extra, e Extra) []Extra {
 	return extras
 }
 
-// holdExtras holds the extras. Extras that are not available are left out.
+// holdExtras holds the extras. Extras that are not available to the buyer are left out.
 func (s *Sale) holdExtras(ctx context.Context, p *Purchase) (extras []Extra, holds []client.Hold, err error) {
 	for _, e := range p.Extras {
-		if e.Quantity == 0 {
-			if err := s.Core.Release(ctx, e.Event, e.Hold); err != nil && !isHopeless(err) {
-				return nil, nil, err
-			}
-			continue
+		h, err := &client.Hold{Hold: e.Hold}, error(nil)
+		if e.Quantity > 0 {
+			request := client.HoldRequest{Buyer: p.ID, Override: e.Price != nil}
+			request.Areas = []client.AreaQuantity{{Area: e.Area, Quantity: e.Quantity, Price: e.Price}}
+			h, err = s.Core.Hold(ctx, e.Event, request, client.WithKey(e.Key))
 		}
-		request := client.HoldRequest{Buyer: p.ID, Override: e.Price != nil}
-		request.Areas = []client.AreaQuantity{{Area: e.Area, Quantity: e.Quantity, Price: e.Price}}
-		h, err := s.Core.Hold(ctx, e.Event, request, client.WithKey(e.Key))
-		if isHopeless(err) || err == nil && !isHeld(h, p.ID) {
-			continue
+		isWanted := err == nil && isHeld(h, p.ID) && p.Request.mayTake(h.Places[0].Type)
+		if err == nil && !isWanted {
+			err = s.Core.Release(ctx, e.Event, h.Hold)
 		}
-		if err != nil {
+		if err != nil && !isHopeless(err) {
 			return nil, nil, err
+		}
+		if !isWanted {
+			continue
 		}
 		e.Hold, e.Total = h.Hold, h.Total
 		extras, holds = append(extras, e), append(holds, *h)

@@ -1,6 +1,7 @@
 package sale
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,10 +34,18 @@ func (s *Sale) hold(ctx context.Context, p *Purchase) (work.Next, error) {
 	if err != nil {
 		return work.Next{}, err
 	}
-	if p.Request.Season == nil && !p.isPlain(&holds[0]) {
-		return s.takeUses(ctx, p, &holds[0])
+	h := &holds[0]
+	if p.Request.Season != nil || p.Request.ByStaff && p.isPlain(h) { // no browser can change these holds
+		return s.addExtras(ctx, p, holds, placesOf(holds))
 	}
-	return s.addExtras(ctx, p, holds, placesOf(holds))
+	listed, err := s.listPrices(ctx, p, h)
+	switch {
+	case err != nil:
+		return work.Next{}, err
+	case p.isPlain(h):
+		return s.addExtras(ctx, p, holds, listed)
+	}
+	return s.takeUses(ctx, p, h, listed)
 }
 
 // addExtras holds the extras, and fills the cart. listed are the chosen places at their list prices.
@@ -47,8 +56,8 @@ func (s *Sale) addExtras(
 	if err != nil {
 		return work.Next{}, err
 	}
-	p.Places, p.Discount = listed, worth(listed)-worth(placesOf(holds))
-	return s.fillCart(ctx, p, holds, extras, more)
+	p.Places, p.Extras, p.Discount = listed, extras, worth(listed)-worth(placesOf(holds))
+	return s.fillCart(ctx, p, slices.Concat(holds, more))
 }
 
 // cartTime is how long places are usually held.
@@ -80,27 +89,30 @@ func (p *Purchase) cannotHold(why string) work.Next {
 	return work.Next{Step: work.Failed, Write: p.set(`reason = $2`, why)}
 }
 
-// fillCart writes the held places into the cart, which then waits for the buyer.
-func (s *Sale) fillCart(
-	ctx context.Context, p *Purchase, holds []client.Hold, extras []Extra, more []client.Hold,
-) (work.Next, error) {
-	var bill Bill
-	total, first := int64(0), &holds[0]
-	for _, h := range slices.Concat(holds, more) {
-		bill.addPlaces(h.Event, h.Places)
-		bill.addFees(h.Event, h.Fees)
-		total += h.Total
+// fillCart writes the held places into the cart, which then waits for the buyer. Places that the buyer may not have end
+// the purchase.
+func (s *Sale) fillCart(ctx context.Context, p *Purchase, holds []client.Hold) (work.Next, error) {
+	first, got := &holds[0], map[Part][]client.Place{}
+	p.Bill, p.Amount, p.Currency = nil, 0, first.Currency
+	for i := range holds {
+		h := &holds[i]
+		p.Bill.addPlaces(h.Event, h.Places)
+		p.Bill.addFees(h.Event, h.Fees)
+		p.Amount, got[Part{h.Event, h.Hold}] = p.Amount+h.Total, h.Places
 	}
-	if err := s.addVAT(ctx, bill, nil); err != nil {
+	reason, err := s.judge(ctx, p, got)
+	if err = cmp.Or(err, s.addVAT(ctx, p.Bill, nil)); err != nil {
 		return work.Next{}, err
 	}
-	return work.Next{
-		Step: Cart, Wait: time.Until(*first.ExpiresAt),
-		Update: withStep(`hold = $8, places = $9, season = $10, extras = $11, bill = $12, amount = $13, currency = $14,
-			pay_until = $15, discount = $16`,
-			first.Hold, asJSON{p.Places}, asJSON{&p.Season}, asJSON{extras}, asJSON{bill}, total, first.Currency,
-			first.ExpiresAt.UnixMilli(), p.Discount),
-	}, nil
+	next := work.Next{Step: Cart, Wait: time.Until(*first.ExpiresAt)}
+	if reason != "" {
+		next = p.undo(reason)
+	}
+	next.Update = withStep(`hold = $8, places = $9, season = $10, extras = $11, bill = $12, amount = $13, currency = $14,
+		pay_until = $15, discount = $16`,
+		first.Hold, asJSON{p.Places}, asJSON{&p.Season}, asJSON{p.Extras}, asJSON{p.Bill}, p.Amount, p.Currency,
+		first.ExpiresAt.UnixMilli(), p.Discount)
+	return next, nil
 }
 
 // held returns what a purchase holds: in one event, or in several of a season.

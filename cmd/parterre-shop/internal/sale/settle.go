@@ -1,6 +1,7 @@
 package sale
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -8,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
@@ -30,7 +30,13 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *work.Task) (work.Next
 			return work.Next{}, err
 		}
 	}
-	switch reason := unpaid(p, sold, money); {
+	var reason string
+	if p.SoldAt == 0 && sold.places > 0 {
+		if reason, err = s.judge(ctx, p, sold.asSold(p)); err != nil {
+			return work.Next{}, err
+		}
+	}
+	switch reason = cmp.Or(reason, unpaid(p, sold, money)); {
 	case money.State == pay.Arriving:
 		return s.lookAgain(p, Arriving), nil
 	case sold.isGone && p.Captured == 0 && money.Kept() > 0: // as after a restore from an old backup
@@ -175,13 +181,7 @@ func wasPassedOn(o *client.Order) bool {
 func unpaid(p *Purchase, sold *sold, money *pay.Payment) string {
 	left := sold.total - p.Payments.Sum()
 	switch {
-	case p.SoldAt > 0 || p.Payment == AtTill:
-		return ""
-	case !p.IsSeason() && sold.bill.has(catalog.IsSeason): // the seat map takes any ticket type, also one that is free
-		return ReasonPriceChanged
-	case len(p.Bill) > 0 && p.hasOtherTypes(sold): // else the row was lost and found
-		return ReasonPriceChanged
-	case p.Payment == ByInvoice:
+	case p.SoldAt > 0 || p.IsPaidToStaff():
 		return ""
 	case money.State == pay.Paid && left > money.Amount && len(p.Bill) > 0 && sold.isUnchanged():
 		return ReasonPriceChanged // the money came at once, and the places were taken again at a higher price

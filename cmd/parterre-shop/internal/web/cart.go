@@ -75,14 +75,6 @@ func (p *orderPage) PriceOf(place *client.Place) int64 {
 	return place.Price * int64(max(place.Quantity, 1))
 }
 
-// PlaceCount returns how many places the cart has, without extras.
-func (p *orderPage) PlaceCount() (n int) {
-	for i := range p.Places {
-		n += max(p.Places[i].Quantity, 1)
-	}
-	return n
-}
-
 // PlacesPrice returns what the places cost, without extras and fees.
 func (p *orderPage) PlacesPrice() (sum int64) {
 	for i := range p.Places {

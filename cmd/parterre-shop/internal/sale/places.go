@@ -1,0 +1,84 @@
+package sale
+
+import (
+	"slices"
+
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// PlaceCount returns how many places the cart has, without extras.
+func (p *Purchase) PlaceCount() int { return len(singles(p.Places)) }
+
+// findKind returns the index of a place in the cart, or else of a place with its category and ticket type, or -1.
+func (p *Purchase) findKind(place client.Place) int {
+	sameKind := func(o client.Place) bool { return o.Category == place.Category && o.Type == place.Type }
+	sameSeat := func(o client.Place) bool { return sameKind(o) && o.Seat == place.Seat && o.Table == place.Table }
+	if at := slices.IndexFunc(p.Places, sameSeat); at >= 0 {
+		return at
+	}
+	return slices.IndexFunc(p.Places, sameKind)
+}
+
+// atListPrices returns places of the purchase's hold or order with the prices that they had before any code. A place
+// of a kind that the purchase has not seen yet keeps its price.
+func (p *Purchase) atListPrices(places []client.Place) (listed []client.Place) {
+	for _, place := range places {
+		if at := p.findKind(place); at >= 0 {
+			place.Price = p.Places[at].Price
+		}
+		listed = addPlace(listed, place)
+	}
+	return listed
+}
+
+// singles returns an entry for each single place.
+func singles(places []client.Place) (all []client.Place) {
+	for _, place := range places {
+		quantity := max(1, place.Quantity)
+		place.Quantity = min(1, place.Quantity)
+		all = append(all, slices.Repeat([]client.Place{place}, quantity)...)
+	}
+	return all
+}
+
+// merged returns places as a hold has them: without tickets, and with one entry for equal places of an area.
+func merged(places []client.Place) (all []client.Place) {
+	for _, place := range places {
+		place.Ticket = ""
+		all = addPlace(all, place)
+	}
+	return all
+}
+
+// labels works like merged, and keeps only where the places are.
+func labels(places []client.Place) (all []client.Place) {
+	for _, at := range places {
+		all = addPlace(all, client.Place{Seat: at.Seat, Table: at.Table, Area: at.Area, Quantity: at.Quantity})
+	}
+	return all
+}
+
+// addPlace appends a place, or adds it to equal places of the same area.
+func addPlace(places []client.Place, place client.Place) []client.Place {
+	for i := range places {
+		if o := &places[i]; place.Area != "" && o.Area == place.Area && o.Type == place.Type && o.Price == place.Price {
+			o.Quantity += max(1, place.Quantity)
+			return places
+		}
+	}
+	if place.Area != "" {
+		place.Quantity = max(1, place.Quantity)
+	}
+	return append(places, place)
+}
+
+func worth(places []client.Place) (sum int64) {
+	for i := range places {
+		sum += places[i].Price * int64(max(1, places[i].Quantity))
+	}
+	return sum
+}
+
+func samePlaces(a, b []client.Place) bool {
+	return len(a) == len(b) && !slices.ContainsFunc(a, func(place client.Place) bool { return !slices.Contains(b, place) })
+}
