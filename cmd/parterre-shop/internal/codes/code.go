@@ -171,22 +171,23 @@ func (c *Code) Reduce(price int64, currency string) int64 {
 	return min(price, (price*(Whole-c.Percent)+coin*Whole/2)/(coin*Whole)*coin)
 }
 
-// Take changes how many uses a purchase has from had to at most wanted, and returns the new number. The code may go
-// beyond its uses by extra.
-func Take(tx *sql.Tx, id string, had, wanted, extra int64) (has int64, err error) {
-	has = wanted
-	if wanted > had {
+// Take changes how many uses a purchase has from had to at most wanted, and returns the new number. The purchase has a
+// right to granted uses. Further uses need a code that is valid and has them left.
+func Take(tx *sql.Tx, id string, had, wanted, granted int64) (has int64, err error) {
+	if has = min(wanted, granted); has < wanted {
 		// The update locks the row and reads it as it is now. A buyer who is too late waits for no lock.
 		var uses, used int64
-		err = tx.QueryRow(`update codes set used = used where code = $1 and (uses = 0 or used < uses + $2)
-			returning uses, used`, id, extra).Scan(&uses, &used)
+		err = tx.QueryRow(`update codes set used = used where code = $1 and (uses = 0 or used < uses)
+			and since <= $2 and (until = 0 or until > $2) returning uses, used`, id, work.Now()).Scan(&uses, &used)
 		switch {
 		case errors.Is(err, sql.ErrNoRows):
-			return had, nil
+			err = nil
 		case err != nil:
 			return had, err
 		case uses > 0:
-			has = min(wanted, had+uses+extra-used)
+			has = min(wanted, has+uses-used)
+		default:
+			has = wanted
 		}
 	}
 	if has != had {

@@ -22,6 +22,7 @@ const (
 	ReasonCodeNeeded   = "code_needed"
 	ReasonCodeUsedUp   = "code_used_up"
 	ReasonCodePerBuyer = "code_per_buyer"
+	ReasonCodeKept     = "code_kept" // by the tickets that were to be exchanged
 )
 
 // noLimit is the CodeLimit of a cart whose buyer is not known yet.
@@ -102,26 +103,20 @@ func (s *Sale) claimOf(ctx context.Context, p *Purchase, listed []client.Place, 
 	return c, nil
 }
 
-// codeOf returns a cart's code, or nil if no code counts for the cart. A code that has ended still counts for the carts
-// that have it, and for exchanges of its tickets.
+// codeOf returns a cart's code, or nil if it has no code for its event.
 func (s *Sale) codeOf(ctx context.Context, p *Purchase, currency string) (*codes.Code, error) {
 	code, err := codes.Find(ctx, s.Store, p.Code)
 	if code == nil || code.Kind != codes.Plain || p.Request.Season != nil {
 		return nil, err
 	}
+	if p.CodeUses > 0 {
+		return code, nil
+	}
 	show, err := setting.ShowOf(ctx, s.Store, p.Event)
 	if err != nil || !code.Covers(p.Event, &show, currency) {
 		return nil, err
 	}
-	counts := code.IsValid() || p.CodeUses > 0
-	if !counts && p.Request.Instead != "" {
-		err = s.Store.QueryRowContext(ctx, `select exists (select 1 from purchases
-			where purchase = $1 and code = $2 and code_uses > 0)`, p.Request.Instead, p.Code).Scan(&counts)
-	}
-	if !counts {
-		return nil, err
-	}
-	return code, err
+	return code, nil
 }
 
 // isPlain reports whether the places of a hold have nothing to do with codes.
@@ -144,32 +139,22 @@ func (s *Sale) takeUses(ctx context.Context, p *Purchase, h *client.Hold, listed
 	case c.code.PerBuyer > 0:
 		wanted = min(wanted, c.code.PerBuyer)
 	}
+	lendable, err := s.lendable(ctx, p)
+	if err != nil {
+		return work.Next{}, err
+	}
+	own := max(0, p.CodeUses-int64(len(p.borrowed))) // the cart keeps these uses, even if the code has ended
 	return work.Next{Step: Price, Write: func(tx *sql.Tx) error {
-		extra, err := p.usesOfExchange(tx)
+		borrowed, err := p.borrow(tx, lendable, wanted)
 		if err != nil {
 			return err
 		}
-		has, err := codes.Take(tx, p.Code, p.CodeUses, wanted, extra)
+		has, err := codes.Take(tx, p.Code, p.CodeUses, wanted, own+borrowed)
 		if err != nil {
 			return err
 		}
 		return p.set(`hold = $2, places = $3, code_uses = $4`, h.Hold, asJSON{listed}, has)(tx)
 	}}, nil
-}
-
-// usesOfExchange returns how many uses an exchange may borrow from the purchase that it replaces. All exchanges of that
-// purchase share them.
-func (p *Purchase) usesOfExchange(tx *sql.Tx) (uses int64, err error) {
-	if p.Request.Instead == "" || p.Code == "" {
-		return 0, nil
-	}
-	if err := lockCode(tx, p.Code); err != nil {
-		return 0, err
-	}
-	err = tx.QueryRow(`select cast(coalesce(sum(case purchase when $2 then code_uses else -code_uses end), 0) as bigint)
-		from purchases where code = $1 and code != '' and purchase != $3 and (purchase = $2 or request like $4)`,
-		p.Code, p.Request.Instead, p.ID, `%"instead":"`+p.Request.Instead+`"%`).Scan(&uses)
-	return max(0, uses), err
 }
 
 func lockCode(tx *sql.Tx, code string) error {
@@ -213,6 +198,8 @@ func (c *claim) lack(p *Purchase) string {
 		return ReasonCodeNeeded
 	case c.needed <= p.CodeUses:
 		return ""
+	case p.CodeUses == 0 && !c.code.IsValid():
+		return ReasonCodeNeeded
 	case p.CodeLimit != noLimit && c.needed > p.CodeLimit, c.code.PerBuyer > 0 && c.needed > c.code.PerBuyer:
 		return ReasonCodePerBuyer
 	}
@@ -261,55 +248,24 @@ func repricing(places []client.Place) client.ChangeRequest {
 func limitBuyer(tx *sql.Tx, id string) (isLimited bool, err error) {
 	p := &Purchase{ID: id}
 	var perBuyer, others int64
-	err = tx.QueryRow(`select p.code, p.code_uses, p.request, c.per_buyer from purchases p join codes c on c.code = p.code
-		where p.purchase = $1 and p.code_uses > 0 and c.per_buyer > 0`, id).
-		Scan(&p.Code, &p.CodeUses, asJSON{&p.Request}, &perBuyer)
+	err = tx.QueryRow(`select p.code, p.code_uses, p.lender, p.borrowed, c.per_buyer
+		from purchases p join codes c on c.code = p.code where p.purchase = $1 and p.code_uses > 0 and c.per_buyer > 0`, id).
+		Scan(&p.Code, &p.CodeUses, &p.Request.Instead, asJSON{&p.borrowed}, &perBuyer)
 	if errors.Is(err, sql.ErrNoRows) {
 		return false, nil
 	}
 	if err = cmp.Or(err, lockCode(tx, p.Code)); err != nil {
 		return false, err
 	}
-	err = tx.QueryRow(`select cast(coalesce(sum(p.code_uses), 0) as bigint) from people one
+	err = tx.QueryRow(`select cast(coalesce(sum(case when p.purchase != $3 then p.code_uses
+			when p.code_uses > $4 then p.code_uses - $4 else 0 end), 0) as bigint) from people one
 		join people other on other.mail_hash = one.mail_hash join purchases p on p.purchase = other.purchase
-		where one.purchase = $1 and p.code = $2 and p.purchase not in ($1, $3)`, id, p.Code, p.Request.Instead).
+		where one.purchase = $1 and p.code = $2 and p.purchase != $1`, id, p.Code, p.Request.Instead, len(p.borrowed)).
 		Scan(&others)
 	if err != nil || p.CodeUses+others <= perBuyer {
 		return false, err
 	}
 	return true, p.set(`step = $2, code_limit = $3`, Hold, max(0, perBuyer-others))(tx)
-}
-
-// keepUses gives back the uses that a purchase has beyond a number.
-func (p *Purchase) keepUses(tx *sql.Tx, most int64) error {
-	var code string
-	var had int64
-	err := tx.QueryRow(`select code, code_uses from purchases where purchase = $1`, p.ID).Scan(&code, &had)
-	if err != nil || had <= most {
-		return err
-	}
-	_, err = codes.Take(tx, code, had, most, 0)
-	return errors.Join(err, p.set(`code_uses = $2`, most)(tx))
-}
-
-// chosenPlaces returns the valid places of the purchase's own event, also those that were passed on.
-func (s *sold) chosenPlaces(p *Purchase) (places []client.Place) {
-	for _, o := range s.orders {
-		if o.Event == p.Event {
-			places = append(places, o.Places...)
-		}
-	}
-	return places
-}
-
-// settleCode gives back the uses of returned tickets, and writes the discount of the remaining tickets.
-func (p *Purchase) settleCode(tx *sql.Tx, sold *sold) error {
-	if p.CodeUses == 0 || sold.over > 0 {
-		return nil
-	}
-	places := sold.chosenPlaces(p)
-	discount := max(0, worth(p.atListPrices(places))-worth(places))
-	return errors.Join(p.keepUses(tx, int64(len(places))), p.set(`discount = $2`, discount)(tx))
 }
 
 // MayPayByBank reports whether the code of a cart lets its buyer pay by bank transfer. Each place needs a use.

@@ -25,6 +25,7 @@ func init() {
 		"has-a-code":                 {card: fake.Good, parks: true, begin: withCode},
 		"leaves-with-a-code":         {leaves: true, begin: withCode, fails: true},
 		"returns-a-ticket-of-a-code": {card: fake.Good, begin: withCode, after: returnFirst},
+		"exchanges-with-a-code":      {card: fake.Good, begin: exchange, had: "has-a-code"},
 		"stands-with-a-code":         {card: fake.Good, begin: standingWithCode},
 		"pays-a-part-by-gift-card":   {card: fake.Good, begin: withGiftCard, after: returnFirst},
 		"never-pays-the-rest":        {tooLate: true, begin: withGiftCard, fails: true},

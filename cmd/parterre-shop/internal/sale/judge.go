@@ -41,7 +41,14 @@ func (s *Sale) judge(ctx context.Context, p *Purchase, got map[Part][]client.Pla
 			return ReasonPriceChanged, nil
 		}
 	}
-	return "", nil
+	if p.CodeUses == 0 || len(p.borrowed) == 0 {
+		return "", nil
+	}
+	lendable, err := s.lendable(ctx, p)
+	if slices.ContainsFunc(p.borrowed, func(number string) bool { return !slices.Contains(lendable, number) }) {
+		reason = ReasonCodeKept
+	}
+	return reason, err
 }
 
 // asSold returns the places that each part had when it was sold. It leaves out an order to which the box office has

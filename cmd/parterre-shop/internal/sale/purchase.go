@@ -107,6 +107,9 @@ type Purchase struct {
 	Discount  int64  // the code takes it off Places, which keep their list prices
 	GiftCard  string // that is to pay at the checkout
 
+	codeTickets []string // numbers of the tickets that have the uses; nil = they are not assigned yet
+	borrowed    []string // numbers of the tickets of Request.Instead whose uses the cart has, if it has any uses
+
 	hasEndedCard bool  // a gift card that has paid is blocked
 	askedAt      int64 // when the payment page was opened
 	round        int   // is part of the core's keys: it rises when the buyer chooses again
@@ -125,7 +128,7 @@ func (s *Sale) Find(ctx context.Context, id string) (*Purchase, error) {
 		pay_until, payment, payment_url, currency, amount, captured, refunded, sold_at, reason, cancelling, origin,
 		season, bill, asked_at, unfunded, owed, outstanding, charged_back, billing,
 		code, code_uses, code_limit, discount, gift_card, provider, created, marks != '', edition, reissued,
-		exists (select 1 from payments where purchase = $1), people.name, people.mail
+		code_tickets, borrowed, exists (select 1 from payments where purchase = $1), people.name, people.mail
 		from purchases left join people using (purchase) where purchases.purchase = $1`, id).
 		Scan(&p.Step, &p.Busy, &p.Event, &p.Language, asJSON{&p.Request}, asJSON{&p.Places}, &p.Hold,
 			asJSON{&p.Extras}, &p.Payer,
@@ -133,7 +136,8 @@ func (s *Sale) Find(ctx context.Context, id string) (*Purchase, error) {
 			&p.Reason, asJSON{&p.Cancelling}, &p.Origin, asJSON{&p.Season}, asJSON{&p.Bill},
 			&p.askedAt, &p.Unfunded, &p.Owed, &p.Outstanding, &p.ChargedBack, &p.Billing,
 			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &p.Provider, &p.Created, &p.hasMarks,
-			&p.Edition, asJSON{&p.Reissued}, &hasPayments, &p.sealed.name, &p.sealed.mail)
+			&p.Edition, asJSON{&p.Reissued}, asJSON{&p.codeTickets}, asJSON{&p.borrowed}, &hasPayments,
+			&p.sealed.name, &p.sealed.mail)
 	if err == nil && hasPayments {
 		p.Payments, err = paymentsOf(s.Store, id)
 	}

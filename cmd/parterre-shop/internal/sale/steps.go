@@ -95,6 +95,9 @@ func (s *Sale) step(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 
 // takeOver makes tickets of another purchase orders of their own: one in each event.
 func (s *Sale) takeOver(ctx context.Context, p *Purchase) (work.Next, error) {
+	if err := s.awaitExchange(ctx, p.Payer); err != nil {
+		return work.Next{}, err
+	}
 	var taken []Extra
 	currency := ""
 	for i, from := range p.Parts() {

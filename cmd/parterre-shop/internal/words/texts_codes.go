@@ -65,6 +65,11 @@ var codeTexts = table{
 		"Ihr Code ist aufgebraucht oder reicht nicht mehr für so viele Plätze.",
 		"Votre code est épuisé, ou ne suffit plus pour autant de places.",
 	},
+	"why_code_kept": {
+		"Your old tickets were used, returned or passed on meanwhile, so their code cannot move to new places.",
+		"Die alten Tickets wurden inzwischen benutzt, zurück- oder weitergegeben. Ihr Code gilt nicht für neue Plätze.",
+		"Vos anciens billets ont été utilisés, rendus ou transmis entre-temps : leur code ne passe pas à d’autres places.",
+	},
 	"why_code_per_buyer": {
 		"Your code is for fewer places for each buyer, earlier orders included.",
 		"Ihr Code gilt pro Person für weniger Plätze, frühere Bestellungen eingerechnet.",
