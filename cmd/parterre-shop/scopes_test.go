@@ -12,8 +12,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// officeKey makes the key that the manual gives to the office of one of several organisers.
-func (s *street) officeKey(t *testing.T, name, events, charts string) string {
+// hallKey makes a key for the office's work with some events and halls.
+func (s *street) hallKey(t *testing.T, name, events, charts string) string {
 	t.Helper()
 	made, err := s.core.PutKey(t.Context(), name, client.KeySettings{
 		Roles: []string{"box_office", "planner", "gate"}, Events: []string{events}, Charts: []string{charts},
@@ -27,7 +27,7 @@ func (s *street) officeKey(t *testing.T, name, events, charts string) string {
 // doTheDaysWork uses the pages with a key for all events of the city's shop, and for the charts with its name.
 func (o *organisers) doTheDaysWork(t *testing.T) {
 	s := o.city
-	key := s.officeKey(t, "cora", "tour:*", "city-*")
+	key := s.hallKey(t, "cora", "tour:*", "city-*")
 	cora := s.signIn(t, "/staff/paper", key)
 	cora.fill("VAT in prices and fees", "8.1")
 	cora.press("Save")
@@ -60,7 +60,7 @@ func (o *organisers) doTheDaysWork(t *testing.T) {
 			t.Errorf("%s: %d", path, got)
 		}
 	}
-	all := url.Values{"key": {s.officeKey(t, "greedy", "tour:*", "*")}}
+	all := url.Values{"key": {s.hallKey(t, "greedy", "tour:*", "*")}}
 	newBuyer(t).isRefused(s.shop+"/staff/sign-in", all, http.StatusForbidden, "not for this shop alone")
 }
 
@@ -70,7 +70,7 @@ func TestAKeyForOneEventSeesNoOtherWhileTheClusterOnlyWarns(t *testing.T) {
 	anna := newBuyer(t).buy(s, "anna", "1")
 	purchase, _, _ := strings.Cut(strings.TrimPrefix(anna.at.Path, "/o/"), ".")
 	s.awaitCopy(t, shoptest.Event)
-	pia := s.signIn(t, "/staff/", s.officeKey(t, "pia", shoptest.Parking, "garage"))
+	pia := s.signIn(t, "/staff/", s.hallKey(t, "pia", shoptest.Parking, "garage"))
 	if _, err := s.core.SetAccess(t.Context(), "warn"); err != nil {
 		t.Fatal(err)
 	}

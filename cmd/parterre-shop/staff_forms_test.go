@@ -47,9 +47,9 @@ func TestRefusedFormsComeBackAsTheyWereTyped(t *testing.T) {
 			t.Fatal(err)
 		}
 		o.fill("Name of ticket type 1", "child")
+		o.pressRefused("Set the prices", http.StatusConflict, "changed by others")
 		o.pressRefused("Set the prices", http.StatusUnprocessableEntity, "is not an amount")
 		o.fill("Stalls, type 1", "5")
-		o.pressRefused("Set the prices", http.StatusConflict, "changed by others")
 		o.press("Set the prices")
 		o.sees("The prices are set")
 	})

@@ -93,13 +93,16 @@ func TestAnEventOnTourHasItsOwnZoneAndEnd(t *testing.T) {
 	})
 	t.Run("a wrong end or zone is refused", func(t *testing.T) {
 		o.t = t
+		o.open(times)
+		version, _ := attribute(o.all(named("version"))[0], "value")
+		version, _, _ = strings.Cut(version, ".") // as the forms of older releases have it
 		for _, c := range [][3]string{
 			{"ends_at", "2030-06-02T20:00", "must be after"},
 			{"ends_at", "2030-09-02T20:00", "at most 60 days"},
 			{"zone", "EST", "is no time zone"},
 			{"zone", "../../etc/passwd", "is no time zone"},
 		} {
-			form := url.Values{"name": {"Gala"}, "version": {"1"}, "starts_at": {"2030-06-02T23:00"}, c[0]: {c[1]}}
+			form := url.Values{"name": {"Gala"}, "version": {version}, "starts_at": {"2030-06-02T23:00"}, c[0]: {c[1]}}
 			o.isRefused(s.shop+times, form, http.StatusUnprocessableEntity, c[2])
 		}
 	})

@@ -43,3 +43,8 @@ func (t Tables) Share(ctx context.Context, event string) (int, error) {
 func (t Tables) ChangePictures(scope string, remove []string, first string, add ...*Upload) error {
 	return ChangePictures(t.Store, scope, remove, first, add...)
 }
+
+// Lock works like [store.Store.Lock]. Forms that change a setting take turns with it.
+func (t Tables) Lock(ctx context.Context, name string) (unlock func(), err error) {
+	return t.Store.Lock(ctx, name)
+}

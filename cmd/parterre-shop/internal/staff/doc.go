@@ -10,6 +10,8 @@
 // A handler reads events from [Visit.Catalog], which has only those of the user's key, and asks the cluster in the
 // user's name. TestPagesDoNotReadWithTheShopsKey lists the exceptions.
 //
+// A form that changes a setting, and its page, name that setting on their lines: see versions.go.
+//
 // A handler refuses a form with invalid or invalidAt. The form's page is then made again, with all that was typed and
 // the reason beside its field. Before it does harm, a handler asks with [Visit.ask].
 //

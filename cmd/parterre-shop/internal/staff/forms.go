@@ -3,7 +3,6 @@ package staff
 import (
 	"cmp"
 	"io"
-	"strconv"
 	"time"
 
 	"github.com/parterre/parterre/actors/typed"
@@ -11,16 +10,6 @@ import (
 
 // text returns the text that was typed into a field.
 func (v *Visit) text(field string) string { return typed.Trim(v.R.FormValue(field)) }
-
-// version returns the event's version for which a form was filled in. It keeps a stale form from undoing another
-// person's changes.
-func (v *Visit) version() (uint32, error) {
-	version, err := strconv.ParseUint(v.R.FormValue("version"), 10, 32)
-	if err != nil {
-		return 0, errIncomplete
-	}
-	return uint32(version), nil
-}
 
 // whole reads a whole number; an empty field is 0. name is what the form calls it.
 func (v *Visit) whole(field, name string) (int, error) {

@@ -119,7 +119,7 @@ func (r *returned) write(c *html.Node, typed []string, n int) (isChanged bool) {
 	case n >= len(typed) || kind == "password" || kind == "file":
 	case kind == "hidden":
 		// A form whose outcome is unknown keeps its names, so that it counts once. Otherwise they are new.
-		if r.status >= http.StatusInternalServerError || !hasAttr(c, "value") || attr(c, "name") == "version" && !r.isStale {
+		if r.status >= http.StatusInternalServerError || !hasAttr(c, "value") || attr(c, "name") == versionField && !r.isStale {
 			setAttr(c, "value", typed[n])
 		}
 	case c.DataAtom == atom.Select:

@@ -82,7 +82,8 @@ func (v *Visit) describe(err error) *returned {
 	case client.CodeOf(err) == client.CodeVersionChanged:
 		return &returned{
 			status: http.StatusConflict, isStale: true,
-			text: v.T("It was changed by others meanwhile, and nothing was done. Open the page again to see how it is now."),
+			text: v.T("It was changed by others meanwhile, and nothing was done. Open the page again to see how it is " +
+				"now. If you send this form again, it replaces their change."),
 		}
 	case errors.As(err, &problem) && problem.Status < http.StatusInternalServerError:
 		r := &returned{status: problem.Status, text: v.problemText(problem)}

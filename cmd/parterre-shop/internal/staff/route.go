@@ -17,8 +17,9 @@ type Route struct {
 	Scope   Scope
 	Body    form.Body
 
-	do    func(*Visit) error
-	plain func(*Server, http.ResponseWriter, *http.Request) // in place of do, if the route needs no session
+	do      func(*Visit) error
+	version versionReader                                     // nil = the route is about no setting
+	plain   func(*Server, http.ResponseWriter, *http.Request) // in place of do, if the route needs no session
 }
 
 // get declares a page or a file.
@@ -116,8 +117,13 @@ func (v *Visit) open() error {
 	if v.route.Scope == OfChoice && !v.covers(v.R.FormValue(choiceField)) {
 		return errOtherEvents
 	}
-	if v.isGoingBack() {
+	switch {
+	case v.isGoingBack():
 		return errBack
+	case v.route.version == nil:
+		return v.route.do(v)
+	case v.R.Method == http.MethodPost:
+		return v.saveSetting()
 	}
-	return v.route.do(v)
+	return v.showSetting()
 }

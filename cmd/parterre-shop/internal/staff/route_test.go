@@ -57,3 +57,28 @@ func TestPagesDoNotReadWithTheShopsKey(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+// Planners set things. A form of theirs has a version, or is listed here with the reason why it needs none.
+func TestEveryFormOfASettingHasAVersion(t *testing.T) {
+	const makes, event = "it only makes new things", "POST /staff/events/{event}"
+	exempt := map[string]string{
+		"POST /staff/new-event": makes, event + "/dates": makes, event + "/copy": makes, event + "/codes": makes,
+		"POST /staff/codes": makes, "POST /staff/letters": makes, "POST /staff/renewal": "it only adds seats",
+		event + "/room/pause":               "the button says all that it does",
+		event + "/room/resume":              "the button says all that it does",
+		event + "/hall/step":                "it has digests of what it listed",
+		"POST /staff/gate/{event}/stewards": "it makes or ends single codes and phones",
+	}
+	for _, route := range AllRoutes() {
+		isSetting := route.Role == planner && strings.HasPrefix(route.Pattern, "POST ") && exempt[route.Pattern] == ""
+		if isSetting && route.version == nil {
+			t.Errorf("%s has no version", route.Pattern)
+		}
+		if route.version == nil {
+			delete(exempt, route.Pattern)
+		}
+	}
+	if len(exempt) > 0 {
+		t.Errorf("these need no exemption: %v", exempt)
+	}
+}

@@ -31,26 +31,34 @@ var eventPages = []Route{
 	get(anyRole, Filtered, "/staff/{$}", (*Visit).showHome),
 	get(planner, Filtered, "/staff/new-event", (*Visit).showNewEvent),
 	submit(planner, Filtered, "/staff/new-event", drawingForm, (*Visit).makeEvent),
-	get(reader, OfEvent, "/staff/events/{event}", with((*Visit).readEvent, (*Visit).showSale)),
+	get(reader, OfEvent, "/staff/events/{event}", with((*Visit).readEvent, (*Visit).showSale)).of(eventVersion),
 	get(reader, OfEvent, "/staff/events/{event}/map.svg", (*Visit).drawMap),
 	get(reader, OfEvent, "/staff/events/{event}/map/{allotment}/v1/{path...}", (*Visit).answerMap),
-	submit(planner, OfEvent, "/staff/events/{event}/state", smallForm, with((*Visit).readEvent, (*Visit).setState)),
-	get(planner, OfEvent, "/staff/events/{event}/prices", with((*Visit).readEvent, (*Visit).showPrices)),
-	submit(planner, OfEvent, "/staff/events/{event}/prices", pricesForm, with((*Visit).readEvent, (*Visit).setPrices)),
-	get(planner, OfEvent, "/staff/events/{event}/allotments", with((*Visit).readEvent, (*Visit).showAllotments)),
+	submit(planner, OfEvent, "/staff/events/{event}/state", smallForm,
+		with((*Visit).readEvent, (*Visit).setState)).of(eventVersion),
+	get(planner, OfEvent, "/staff/events/{event}/prices",
+		with((*Visit).readEvent, (*Visit).showPrices)).of(eventVersion),
+	submit(planner, OfEvent, "/staff/events/{event}/prices", pricesForm,
+		with((*Visit).readEvent, (*Visit).setPrices)).of(eventVersion),
+	get(planner, OfEvent, "/staff/events/{event}/allotments",
+		with((*Visit).readEvent, (*Visit).showAllotments)).of(placesVersion),
 	submit(planner, OfEvent, "/staff/events/{event}/allotments", placesForm,
-		with((*Visit).readEvent, (*Visit).setAllotment)),
+		with((*Visit).readEvent, (*Visit).setAllotment)).of(placesVersion),
 	submit(planner, OfEvent, "/staff/events/{event}/allotments/{allotment}/open", smallForm,
-		with((*Visit).readEvent, (*Visit).openAllotment)),
-	get(planner, OfEvent, "/staff/events/{event}/times", with((*Visit).readEvent, (*Visit).showTimes)),
-	submit(planner, OfEvent, "/staff/events/{event}/times", smallForm, with((*Visit).readEvent, (*Visit).setTimes)),
-	get(planner, OfEvent, "/staff/events/{event}/room", with((*Visit).readEvent, (*Visit).showRoom)),
-	submit(planner, OfEvent, "/staff/events/{event}/room", smallForm, with((*Visit).readEvent, (*Visit).setRoom)),
+		with((*Visit).readEvent, (*Visit).openAllotment)).of(placesVersion),
+	get(planner, OfEvent, "/staff/events/{event}/times", with((*Visit).readEvent, (*Visit).showTimes)).of(timesVersion),
+	submit(planner, OfEvent, "/staff/events/{event}/times", smallForm,
+		with((*Visit).readEvent, (*Visit).setTimes)).of(timesVersion),
+	get(planner, OfEvent, "/staff/events/{event}/room", with((*Visit).readEvent, (*Visit).showRoom)).of(roomVersion),
+	submit(planner, OfEvent, "/staff/events/{event}/room", smallForm,
+		with((*Visit).readEvent, (*Visit).setRoom)).of(roomVersion),
 	submit(planner, OfEvent, "/staff/events/{event}/room/pause", smallForm, (*Visit).pauseRoom),
 	submit(planner, OfEvent, "/staff/events/{event}/room/resume", smallForm, (*Visit).resumeRoom),
-	submit(planner, OfEvent, "/staff/events/{event}/share", smallForm, with((*Visit).readEvent, (*Visit).setShare)),
-	get(planner, OfEvent, "/staff/events/{event}/cancel", with((*Visit).readEvent, (*Visit).showCancel)),
-	submit(planner, OfEvent, "/staff/events/{event}/cancel", smallForm, (*Visit).cancelEvent),
+	submit(planner, OfEvent, "/staff/events/{event}/share", smallForm,
+		with((*Visit).readEvent, (*Visit).setShare)).of(roomVersion),
+	get(planner, OfEvent, "/staff/events/{event}/cancel",
+		with((*Visit).readEvent, (*Visit).showCancel)).of(eventVersion),
+	submit(planner, OfEvent, "/staff/events/{event}/cancel", smallForm, (*Visit).cancelEvent).of(eventVersion),
 }
 
 // codePages are for discounts, hidden tickets and presales, and for gift cards.
@@ -60,7 +68,8 @@ var codePages = []Route{
 	get(planner, OfEvent, "/staff/events/{event}/codes", with((*Visit).readEvent, (*Visit).showCodes)),
 	submit(planner, OfEvent, "/staff/events/{event}/codes", smallForm, with((*Visit).readEvent, (*Visit).makeCodes)),
 	get(planner, OfCodes, "/staff/codes/{batch}/codes.csv", with((*Visit).readBatch, (*Visit).sendCodes)),
-	submit(planner, OfCodes, "/staff/codes/{batch}", smallForm, with((*Visit).readBatch, (*Visit).changeCodes)),
+	submit(planner, OfCodes, "/staff/codes/{batch}", smallForm,
+		with((*Visit).readBatch, (*Visit).changeCodes)).of(usesVersion),
 
 	get(boxOffice, OfShop, giftPath, (*Visit).showGiftCards),
 	submit(boxOffice, OfShop, giftPath, smallForm, (*Visit).findGiftCard),
@@ -70,12 +79,14 @@ var codePages = []Route{
 }
 
 var showPages = []Route{
-	get(planner, OfEvent, "/staff/events/{event}/page", with((*Visit).readEvent, (*Visit).showTexts)),
-	submit(planner, OfShow, "/staff/events/{event}/page", showForm, with((*Visit).readEvent, (*Visit).setTexts)),
-	get(planner, OfEvent, "/staff/events/{event}/dates", with((*Visit).readEvent, (*Visit).showDates)),
+	get(planner, OfEvent, "/staff/events/{event}/page", with((*Visit).readEvent, (*Visit).showTexts)).of(pageVersion),
+	submit(planner, OfShow, "/staff/events/{event}/page", showForm,
+		with((*Visit).readEvent, (*Visit).setTexts)).of(pageVersion),
+	get(planner, OfEvent, "/staff/events/{event}/dates",
+		with((*Visit).readEvent, (*Visit).showDates)).of(draftsVersion),
 	submit(planner, OfShow, "/staff/events/{event}/dates", datesForm, with((*Visit).readEvent, (*Visit).makeDates)),
 	submit(planner, OfShow, "/staff/events/{event}/dates/sell", smallForm,
-		with((*Visit).readEvent, (*Visit).sellDrafts)),
+		with((*Visit).readEvent, (*Visit).sellDrafts)).of(draftsVersion),
 	submit(planner, OfEvent, "/staff/events/{event}/copy", smallForm, with((*Visit).readEvent, (*Visit).copyShow)),
 }
 
@@ -98,7 +109,7 @@ var gatePages = []Route{
 var hallPages = []Route{
 	get(planner, OfEvent, "/staff/events/{event}/hall", with((*Visit).readEvent, (*Visit).showHall)),
 	submit(planner, OfEvent, "/staff/events/{event}/hall", placesForm,
-		with((*Visit).readEvent, (*Visit).beginHallChange)),
+		with((*Visit).readEvent, (*Visit).beginHallChange)).of(eventVersion),
 	submit(planner, OfEvent, "/staff/events/{event}/hall/step", ticketsForm,
 		with((*Visit).readEvent, (*Visit).stepHallChange)),
 	editorAt(planner, OfEvent, "/staff/events/{event}/hall/editor/{file...}", (*Visit).editEventsHall),
@@ -121,8 +132,8 @@ var invoicePages = []Route{
 	submit(boxOffice, OfShop, bankPath, bankForm, (*Visit).readBankFile),
 	submit(boxOffice, OfShop, bankPath+"/book", smallForm, (*Visit).bookTransfer),
 	submit(boxOffice, OfShop, bankPath+"/aside", smallForm, (*Visit).setAside),
-	get(planner, OfShop, accountPath, (*Visit).showAccount),
-	submit(planner, OfShop, accountPath, smallForm, (*Visit).saveAccount),
+	get(planner, OfShop, accountPath, (*Visit).showAccount).of(accountVersion),
+	submit(planner, OfShop, accountPath, smallForm, (*Visit).saveAccount).of(accountVersion),
 }
 
 // letterPages are for writing to many people, and for all that the shop knows of one person.
@@ -163,17 +174,18 @@ var helpPages = []Route{
 
 // paperPages are for how tickets look on paper, and the VAT that stands on receipts.
 var paperPages = []Route{
-	get(planner, OfChoice, "/staff/paper", (*Visit).showPaper),
-	submit(planner, OfChoice, "/staff/paper", paperForm, (*Visit).savePaper),
+	get(planner, OfChoice, "/staff/paper", (*Visit).showPaper).of(paperVersion),
+	submit(planner, OfChoice, "/staff/paper", paperForm, (*Visit).savePaper).of(paperVersion),
 	get(planner, OfChoice, "/staff/paper/sample.pdf", (*Visit).sendSample),
 	get(boxOffice, OfOrder, "/staff/orders/{purchase}/tickets.pdf", with((*Visit).readOrder, (*Visit).printOrder)),
 }
 
 // questionPages are for what buyers are asked after paying, and for their answers.
 var questionPages = []Route{
-	get(planner, OfEvent, "/staff/events/{event}/questions", with((*Visit).readQuestions, (*Visit).showQuestions)),
+	get(planner, OfEvent, "/staff/events/{event}/questions",
+		with((*Visit).readQuestions, (*Visit).showQuestions)).of(questionsVersion),
 	submit(planner, OfEvent, "/staff/events/{event}/questions", questionsForm,
-		with((*Visit).readQuestions, (*Visit).changeQuestions)),
+		with((*Visit).readQuestions, (*Visit).changeQuestions)).of(questionsVersion),
 	get(boxOffice, OfOrder, "/staff/orders/{purchase}/answers", with((*Visit).readAnswers, (*Visit).showAnswers)),
 	submit(boxOffice, OfOrder, "/staff/orders/{purchase}/answers", answersForm,
 		with((*Visit).readAnswers, (*Visit).saveAnswers)),
@@ -211,6 +223,8 @@ var tillPages = []Route{
 
 // waitingPages are for the waiting list that keeps places.
 var waitingPages = []Route{
-	get(planner, OfEvent, "/staff/events/{event}/waiting", with((*Visit).readEvent, (*Visit).showWaiting)),
-	submit(planner, OfEvent, "/staff/events/{event}/waiting", smallForm, with((*Visit).readEvent, (*Visit).setWaiting)),
+	get(planner, OfEvent, "/staff/events/{event}/waiting",
+		with((*Visit).readEvent, (*Visit).showWaiting)).of(waitingVersion),
+	submit(planner, OfEvent, "/staff/events/{event}/waiting", smallForm,
+		with((*Visit).readEvent, (*Visit).setWaiting)).of(waitingVersion),
 }

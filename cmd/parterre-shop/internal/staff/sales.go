@@ -241,12 +241,20 @@ var stateChanges = map[string][]stateChange{
 	"cancelled": {{"paused", "It takes place after all"}},
 }
 
+// setState takes one of the steps that the Overview offers in the event's state.
 func (v *Visit) setState(e *catalog.Event) error {
 	state := v.R.FormValue("state")
-	if state == "on_sale" && len(e.Prices) == 0 {
+	switch {
+	case state == e.State: // the form was sent twice
+		return v.Done(v.eventPath(""), "Now: %s.", v.State(state))
+	case !slices.ContainsFunc(stateChanges[e.State], func(step stateChange) bool { return step.State == state }):
+		return errChanged
+	case state == "on_sale" && len(e.Prices) == 0:
 		return errNoPrices
 	}
-	if _, err := v.Core.PatchEvent(v.R.Context(), e.Key(), client.Settings{State: state}); err != nil {
+	seen, _ := v.version() // 0 = the form has none
+	settings := client.Settings{State: state, IfVersion: cmp.Or(seen, e.Version)}
+	if _, err := v.Core.PatchEvent(v.R.Context(), e.Key(), settings); err != nil {
 		return err
 	}
 	return v.Done(v.eventPath(""), "Now: %s.", v.State(state))

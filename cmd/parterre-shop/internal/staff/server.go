@@ -4,6 +4,7 @@ import (
 	"log/slog"
 	"net/http"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
@@ -53,8 +54,9 @@ type Server struct {
 	// Frames are the origins of pages that may show the search for orders in a frame.
 	Frames []string
 
-	routes *form.Mux
-	halls  catalog.Recent[*hallNames] // by chart
+	routes    *form.Mux
+	lastSaves sync.Map                   // by route: the form that last changed a setting, and the version after it
+	halls     catalog.Recent[*hallNames] // by chart
 }
 
 // The roles, as the cluster names them.
@@ -119,6 +121,8 @@ type Visit struct {
 	names    reports.Names // for the report that is being made
 	route    *Route        // nil = the page needs no session
 	returned *returned     // the form that this page gives back; nil = none
+	// FormVersion is the version of the route's setting, for the page's forms.
+	FormVersion string
 	// Warning stands on top of the page; "" = there is none.
 	Warning string
 	*words.Words

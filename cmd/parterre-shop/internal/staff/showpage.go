@@ -4,7 +4,6 @@ import (
 	"errors"
 	"io"
 	"mime/multipart"
-	"net/http"
 	"regexp"
 	"slices"
 	"strings"
@@ -19,7 +18,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/listing"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
-	"github.com/parterre/parterre/httpapi/client"
 )
 
 // Limits of the form for a show's page.
@@ -49,9 +47,8 @@ type textsPage struct {
 	*catalog.Event
 	Languages []languageTexts // the user's first
 	Minutes   int
-	IsAway    bool   // this date has a place of its own
-	NoAddress bool   // search engines get no address
-	State     string // of all that the form has, so that a stale form undoes nobody's changes
+	IsAway    bool // this date has a place of its own
+	NoAddress bool // search engines get no address
 }
 
 type languageTexts struct {
@@ -68,7 +65,7 @@ func (v *Visit) showTexts(e *catalog.Event) error {
 	}
 	p := &textsPage{
 		Event: e, Minutes: int(e.Lasts / time.Minute), IsAway: e.DateOf != "" && own.Place != setting.Place{},
-		NoAddress: !e.IsGoods() && !listing.HasAddress(e, v.Words), State: e.Checksum(),
+		NoAddress: !e.IsGoods() && !listing.HasAddress(e, v.Words),
 	}
 	for _, lang := range words.Languages {
 		texts := languageTexts{lang, languageNames[lang], map[string]string{}}
@@ -90,8 +87,8 @@ func (v *Visit) setTexts(e *catalog.Event) error {
 	if err != nil {
 		return err
 	}
-	if now := e.Checksum(); v.R.FormValue("version") != now && sent.Checksum() != now {
-		return &client.Problem{Status: http.StatusConflict, Code: client.CodeVersionChanged}
+	if v.R.FormValue(versionField) == "" { // the form replaces all texts
+		return errChanged
 	}
 	if err := v.changePictures(e); err != nil {
 		return err

@@ -11,6 +11,7 @@ import (
 	"log/slog"
 	"os"
 	"strings"
+	"sync"
 	"time"
 
 	"modernc.org/sqlite" // without a C compiler
@@ -29,6 +30,7 @@ type Store struct {
 	*Keys
 	commits chan commit // nil on PostgreSQL, which has many writers
 	turns   turns
+	locks   sync.Map // of channels, by name
 	log     *slog.Logger
 }
 

@@ -68,7 +68,7 @@ func (a allowedScan) matcher() matcher {
 var (
 	hasNoPlan    = regexp.MustCompile(`^($|create |savepoint |rollback |release )`)
 	onlySQLite   = regexp.MustCompile(`sqlite_master`)
-	onlyPostgres = regexp.MustCompile(`current_setting\(|to_regclass\(|pg_stat_activity| skip locked$`)
+	onlyPostgres = regexp.MustCompile(`current_setting\(|to_regclass\(|pg_stat_activity|pg_advisory| skip locked$`)
 )
 
 // newPlanner returns the planner of a new database, and the statements that are never sent to it.

@@ -1,0 +1,46 @@
+package store_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+)
+
+func TestALockKeepsOthersOutUntilItsEnd(t *testing.T) {
+	database := storetest.Database(t)
+	first := storetest.Open(t, database)
+	second := first
+	if storetest.OnPostgres { // as another program
+		other, err := store.OpenAsIs(database, first.Keys, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = other.Close() })
+		second = other
+	}
+	request, leave := context.WithCancel(t.Context())
+	unlock, err := first.Lock(request, "a")
+	if err != nil {
+		t.Fatal(err)
+	}
+	leave()
+	brief, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+	defer cancel()
+	if _, err := second.Lock(brief, "a"); err == nil {
+		t.Fatal("two callers have the lock")
+	}
+	take := func(name string) {
+		t.Helper()
+		unlock, err := second.Lock(t.Context(), name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		unlock()
+	}
+	take("b")
+	unlock()
+	take("a")
+}
