@@ -297,8 +297,8 @@ func (s *storm) ask(path string, form url.Values) (page, location string) {
 }
 
 var (
-	session = regexp.MustCompile(`/pay/(cs_\w+)`)
-	offer   = regexp.MustCompile(`/take/[^"<]+`)
+	sessionID = regexp.MustCompile(`/pay/(cs_\w+)`)
+	offer     = regexp.MustCompile(`/take/[^"<]+`)
 )
 
 // someone is a buyer who does any of the things that buyers do.
@@ -347,7 +347,7 @@ func (b *someone) checkOut() (payment string) {
 		if location == b.order {
 			page, _ = b.ask(b.order, nil)
 		}
-		if found := session.FindStringSubmatch(page + location); found != nil {
+		if found := sessionID.FindStringSubmatch(page + location); found != nil {
 			return found[1]
 		}
 		if strings.Contains(page, "Order not completed") || len((&buyer{page: page}).tickets()) > 0 { // a gift card has paid
