@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 )
 
 // payAs goes from the cart to the tickets with a mail address as it was pasted.
@@ -48,7 +50,7 @@ func TestMailAddressesAreTakenAsPeoplePasteThem(t *testing.T) {
 	many := url.Values{"addresses": {strings.Repeat("mia@buyer.test\n", 10_001)}}
 	o.isRefused(s.shop+"/staff/members", many, 422, "This list is too long")
 	o.find("mailto:" + ascii).sees("dora@kfz-müller.example")
-	if erased, err := eraseAddress(s.openBooks(t), "<"+ascii+">"); erased != 1 || err != nil {
+	if erased, err := personal.Erase(t.Context(), s.openBooks(t), "<"+ascii+">", sale.HasName); erased.Purchases != 1 || err != nil {
 		t.Error(erased, err)
 	}
 }

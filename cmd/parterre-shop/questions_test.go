@@ -15,7 +15,9 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/question"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -272,7 +274,7 @@ func TestNamesAndQuestions(t *testing.T) {
 	})
 	example("the answers of an erased person are gone, and the tickets let people in", func(t *testing.T) {
 		teacher := newBuyer(t).get(regexp.MustCompile(`http\S+/o/\S+`).FindString(a.mail(t, "teacher@buyer.test", "").Text))
-		_, err := eraseAddress(a.books, "teacher@buyer.test")
+		_, err := personal.Erase(t.Context(), a.books, "teacher@buyer.test", sale.HasName)
 		succeeds(t, err)
 		a.export(t, "!Pupil", "!Pollen", "Ben Graf")
 		teacher.get(teacher.at.String()).shows(25, 0)
@@ -287,7 +289,7 @@ func TestNamesAndQuestions(t *testing.T) {
 			})
 			succeeds(t, err)
 			events := &catalog.Catalog{Core: a.core, Store: a.books}
-			succeeds(t, forgetAnswers(t.Context(), a.books, events, time.Now().Add(-keepFor)))
+			succeeds(t, forgetAnswers(t.Context(), a.books, events, time.Now().Add(-personal.Briefly)))
 		}
 		ended(0)
 		anna.get(order).sees("Name on the ticket<br><strong>Anna Muster").answers(a.field(t, tickets[0], name), "Late")

@@ -221,21 +221,3 @@ func (l *Letters) Last(ctx context.Context) (all []Sent, err error) {
 	}
 	return all, nil
 }
-
-// Erase deletes an address's consent, and the record of the letters that were sent to it.
-func Erase(tx *sql.Tx, mailHash []byte) (erased int64, err error) {
-	for _, statement := range []string{
-		`delete from letter_mails where mail_hash = $1`, `delete from consents where mail_hash = $1`,
-	} {
-		result, err := tx.Exec(statement, mailHash)
-		if err != nil {
-			return erased, err
-		}
-		rows, err := result.RowsAffected()
-		if err != nil {
-			return erased, err
-		}
-		erased += rows
-	}
-	return erased, nil
-}

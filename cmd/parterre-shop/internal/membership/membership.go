@@ -207,12 +207,3 @@ func (l *List) write(to *Member) (*mail.Msg, error) {
 	m.Button(w.T("member_mail_link"), w.T("mail_open"), l.Post.Tickets.URL+"/members/"+l.Link(to.Address))
 	return l.Post.Write(to.Address, m)
 }
-
-// Erase forgets the membership of an address.
-func Erase(tx *sql.Tx, mailHash []byte) (erased int64, err error) {
-	result, err := tx.Exec(`delete from codes where mail_hash = $1`, mailHash)
-	if err != nil {
-		return 0, err
-	}
-	return result.RowsAffected()
-}

@@ -19,6 +19,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
@@ -659,15 +660,7 @@ func TestSeasonTicketsAreRemindedOfEachEvent(t *testing.T) {
 
 func (w *world) erase(address string) {
 	w.t.Helper()
-	hash := w.store.HashMail(address)
-	err := w.store.Tx(func(tx *sql.Tx) error {
-		_, err := Erase(tx, hash)
-		if err == nil {
-			_, err = tx.Exec(`delete from people where mail_hash = $1`, hash)
-		}
-		return err
-	})
-	if err != nil {
+	if _, err := personal.Erase(w.t.Context(), w.store, address, sale.HasName); err != nil {
 		w.t.Fatal(err)
 	}
 }

@@ -92,10 +92,7 @@ func (p *Post) Deliver(
 	f, failed := errors.AsType[*Failure](err)
 	if !failed {
 		p.count(taken)
-		return work.Next{Step: work.Done, Write: func(tx *sql.Tx) error {
-			_, err := Erase(tx, p.Store.HashMail(address))
-			return err
-		}}, nil
+		return work.Next{Step: work.Done, Write: func(tx *sql.Tx) error { return p.forgetRefusal(tx, address) }}, nil
 	}
 	p.count(f.Kind)
 	p.Log.Warn("the mail server did not take a mail", "mail", id, "kind", f.Kind, "tries", t.Tries, "error", f)

@@ -49,11 +49,8 @@ func (p *Post) Refusal(ctx context.Context, address string) (*Refusal, error) {
 	return r, err
 }
 
-// Erase deletes the record that the mail server refused an address.
-func Erase(tx *sql.Tx, mailHash []byte) (erased int64, err error) {
-	result, err := tx.Exec(`delete from refused_addresses where mail_hash = $1`, mailHash)
-	if err != nil {
-		return 0, err
-	}
-	return result.RowsAffected()
+// forgetRefusal deletes the record that the mail server refused an address.
+func (p *Post) forgetRefusal(tx *sql.Tx, address string) error {
+	_, err := tx.Exec(`delete from refused_addresses where mail_hash = $1`, p.Store.HashMail(address))
+	return err
 }

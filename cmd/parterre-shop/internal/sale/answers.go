@@ -292,9 +292,3 @@ func (s *Sale) byHolder(ctx context.Context, q *Query) (hits []Hit, err error) {
 	}
 	return hits, err
 }
-
-// EraseAnswers deletes the answers of all purchases of a mail address.
-func EraseAnswers(tx *sql.Tx, mailHash []byte) error {
-	_, err := tx.Exec(`delete from answers where purchase in (select purchase from people where mail_hash = $1)`, mailHash)
-	return err
-}

@@ -257,28 +257,6 @@ func (s *Sale) writeInvoice(tx *sql.Tx, i *Invoice) error {
 	return err
 }
 
-// EraseMoney deletes what banks have told of the buyer with some mail addresses, and returns how many invoices stay.
-func EraseMoney(db *store.Store, addresses []string) (invoices int64, err error) {
-	const theirs = ` where purchase in (select purchase from people where mail_hash = $1)`
-	seen := map[string]bool{}
-	for _, address := range addresses {
-		hash, count := db.HashMail(address), int64(0)
-		if seen[string(hash)] {
-			continue
-		}
-		seen[string(hash)] = true
-		err := db.Tx(func(tx *sql.Tx) error {
-			_, err := tx.Exec(`update payments set about = null`+theirs, hash)
-			return errors.Join(err, tx.QueryRow(`select count(*) from invoices`+theirs, hash).Scan(&count))
-		})
-		if err != nil {
-			return 0, err
-		}
-		invoices += count
-	}
-	return invoices, nil
-}
-
 // FindByInvoice returns the purchase of an invoice.
 func (s *Sale) FindByInvoice(ctx context.Context, number int64) (*Purchase, error) {
 	ids, err := s.Store.Texts(ctx, `select purchase from invoices where number = $1`, number)

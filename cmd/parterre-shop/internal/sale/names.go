@@ -120,6 +120,19 @@ func fitOfName(name string, wanted []word) fit {
 	return worst
 }
 
+// HasName reports whether a text has all words of a name, in any spelling. A name of one word could be anybody's.
+func HasName(text, name string) bool {
+	var said []string
+	for part := range strings.FieldsSeq(strings.ReplaceAll(text, `\n`, " ")) { // the text may be JSON
+		for _, w := range wordsOf(part) {
+			said = append(said, w[:]...)
+		}
+	}
+	wanted := wordsOf(name)
+	lacks := func(w word) bool { return !slices.Contains(said, w[0]) && !slices.Contains(said, w[1]) }
+	return len(wanted) > 1 && !slices.ContainsFunc(wanted, lacks)
+}
+
 func (w word) fits(wanted string) fit {
 	switch {
 	case w[0] == wanted || w[1] == wanted:

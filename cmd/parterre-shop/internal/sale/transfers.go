@@ -291,7 +291,7 @@ func (s *Sale) transfers(ctx context.Context, which string, args ...any) (all []
 		var sealed []byte
 		var about transferAbout
 		err := scan(&t.ID, &at, &t.Amount, &t.Currency, &sealed)
-		if err == nil {
+		if err == nil && sealed != nil { // else the payer was erased, or has expired
 			err = s.unsealJSON(sealed, "transfer", t.ID, &about)
 		}
 		if err != nil {

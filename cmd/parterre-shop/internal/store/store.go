@@ -34,9 +34,10 @@ type Store struct {
 	log     *slog.Logger
 }
 
-// SQLite waits for the lock of another process, and writes every commit to the disk before it is done.
+// SQLite waits for the lock of another process, writes every commit to the disk before it is done, and overwrites what
+// is deleted.
 const sqliteOptions = "_txlock=immediate&_time_format=sqlite&_pragma=busy_timeout(10000)&_pragma=journal_mode(wal)" +
-	"&_pragma=synchronous(full)&_pragma=foreign_keys(1)"
+	"&_pragma=synchronous(full)&_pragma=foreign_keys(1)&_pragma=secure_delete(1)"
 
 // connections is how many are open at most.
 const connections = 16

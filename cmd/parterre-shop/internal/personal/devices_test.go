@@ -1,7 +1,7 @@
-package notify
+package personal
 
 import (
-	"database/sql"
+	"errors"
 	"slices"
 	"testing"
 
@@ -18,7 +18,8 @@ func TestEraseDeletesTheSubscriptionsOfAnAddressAndOfItsDevices(t *testing.T) {
 	}
 	for purchase, mail := range map[string]string{"ann1": "ann", "ann2": "ann", "bob1": "bob"} {
 		exec(`insert into purchases (purchase, step, created, event, request) values ($1, '', 1, 'gala', '')`, purchase)
-		exec(`insert into people (purchase, name, mail, mail_hash) values ($1, $2, $2, $2)`, purchase, db.HashMail(mail))
+		exec(`insert into people (purchase, name, mail, mail_hash) values ($1, $2, $3, $4)`,
+			purchase, db.Seal(mail, "name", purchase), db.Seal(mail, "mail", purchase), db.HashMail(mail))
 	}
 	for _, s := range []struct{ topic, address, purchase string }{
 		{"seats", "ann", ""},
@@ -34,14 +35,9 @@ func TestEraseDeletesTheSubscriptionsOfAnAddressAndOfItsDevices(t *testing.T) {
 			confirmed) values ($1, $2, 'gala', $3, 'en', 1, $4, $4, 1)`,
 			s.address+"/"+s.purchase, s.topic, s.purchase, db.HashMail(s.address))
 	}
-	for mail, want := range map[string]int64{"ann": 5, "no buyer": 1, "unknown": 0} {
-		var erased int64
-		err := db.Tx(func(tx *sql.Tx) (err error) {
-			erased, err = Erase(tx, db.HashMail(mail))
-			return err
-		})
-		if err != nil || erased != want {
-			t.Errorf("%d subscriptions of %s were erased, want %d: %v", erased, mail, want, err)
+	for mail, want := range map[string]error{"ann": nil, "no buyer": nil, "unknown": ErrUnknown} {
+		if _, err := Erase(t.Context(), db, mail, nil); !errors.Is(err, want) {
+			t.Errorf("%s: %v, want %v", mail, err, want)
 		}
 	}
 	left, err := db.Texts(t.Context(), `select subscriber from subscribers`)

@@ -1,8 +1,9 @@
-package main
+package personal
 
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 )
@@ -31,7 +32,7 @@ func TestDataOfPeopleWhoNeverBoughtExpires(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := forget(t.Context(), db, 5); err != nil {
+	if err := Expire(t.Context(), db, time.UnixMilli(5).Add(Briefly)); err != nil {
 		t.Fatal(err)
 	}
 	for query, want := range map[string][]string{

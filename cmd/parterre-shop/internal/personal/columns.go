@@ -1,0 +1,123 @@
+package personal
+
+import "time"
+
+const day = 24 * time.Hour
+
+// The lifetimes. docs/how-to/shop/personal-data.md names them, too.
+const (
+	// Briefly is for the data of people who never got what they asked for, and for data that has served its purpose.
+	Briefly      = 30 * day
+	openTransfer = 365 * day
+	note         = 2 * 365 * day
+)
+
+// data is what a table knows about people, and when that goes.
+type data struct {
+	table, key string
+	columns    string // with spaces between them
+	remove     string // the beginning of the statement that removes the data
+	whose      string // the condition for the rows of a person: $1 is the hash of the mail address
+	expired    string // the condition for the rows that are too old: $2 is the time that lies lasts before now
+	lasts      time.Duration
+	// texts selects key and column of a text that may tell of anybody, and sealedAs is the name for which it is sealed.
+	texts, sealedAs string
+}
+
+const (
+	never  = `false`
+	byMail = `mail_hash = $1`
+	bought = `purchase in (select purchase from people where mail_hash = $1)`
+	unsold = `exists (select 1 from purchases p
+		where p.purchase = own.purchase and p.step = 'failed' and p.sold_at = 0 and p.created < $2)`
+)
+
+// removable lists the data that is erased or expires. An entry comes before those through which its rows are found.
+var removable = []data{
+	{
+		table: "notices", key: "notice", columns: "notice subscriber", remove: `delete from notices`,
+		whose:   `subscriber in (select subscriber from subscribers where address_hash = $1)`,
+		expired: `due is null and created < $2`, lasts: Briefly,
+	},
+	{ // all subscriptions of a device go if it follows an order. Package notify deletes those of events that are over
+		table: "subscribers", key: "subscriber", columns: "subscriber address address_hash origin",
+		remove: `delete from subscribers`,
+		whose: `address_hash in (select address_hash from subscribers where address_hash = $1
+			union select address_hash from subscribers where purchase != '' and ` + bought + `)`,
+		expired: `(confirmed = 0 or topic = 'turn') and created < $2`, lasts: Briefly,
+	},
+	{
+		table: "consents", key: "mail_hash", columns: "mail_hash asked given ended", remove: `delete from consents`,
+		whose: byMail, expired: `given = 0 and ended = 0 and asked < $2`, lasts: Briefly,
+	},
+	{
+		table: "letter_mails", key: "mail", columns: "mail mail_hash", remove: `delete from letter_mails`,
+		whose: byMail, expired: never,
+	},
+	{ // members
+		table: "codes", key: "code", columns: "code mail mail_hash", remove: `delete from codes`,
+		whose: byMail, expired: never,
+	},
+	{
+		table: "refused_addresses", key: "address", columns: "address mail_hash answer",
+		remove: `delete from refused_addresses`, whose: byMail, expired: `at < $2`, lasts: Briefly,
+	},
+	{ // ExpireAnswers deletes them briefly after their event
+		table: "answers", key: "purchase", columns: "answers", remove: `delete from answers`,
+		whose: bought, expired: never,
+	},
+	{ // the note about a ticket that staff have passed on is with the giver's order
+		table: "staff_actions", key: "action", columns: "why", remove: `update staff_actions as own set why = ''`,
+		whose: `(` + bought + ` or what like 'Passed on:%'
+			and purchase in (select payer from purchases where ` + bought + `))`,
+		expired: `length(why) > 0 and at < $2`, lasts: note,
+		texts: `select action, why from staff_actions where length(why) > 0`, sealedAs: "why",
+	},
+	{
+		table: "staff_actions", key: "action", columns: "why", remove: `update staff_actions as own set why = ''`,
+		whose: never, expired: `length(why) > 0 and at < $2 and ` + unsold, lasts: Briefly,
+	},
+	{
+		table: "money_cases", key: "id", columns: "note", remove: `update money_cases set note = null`,
+		whose: never, expired: `note is not null and settled_at < $2`, lasts: note,
+		texts: `select id, note from money_cases where note is not null`, sealedAs: "why",
+	},
+	{ // the payer of a bank transfer, or a note in a till's cash book
+		table: "payments", key: "payment", columns: "about", remove: `update payments set about = null`,
+		whose: bought, expired: never,
+		texts: `select payment, about from payments where purchase = '' and about is not null`, sealedAs: "payment",
+	},
+	{ // the transfer stays open with its day and its sum, by which staff find it in the bank's statement
+		table: "transfers", key: "transfer", columns: "about", remove: `update transfers set about = null`,
+		whose: never, expired: `about is not null and at < $2`, lasts: openTransfer,
+		texts: `select transfer, about from transfers where state = 'open' and about is not null`, sealedAs: "transfer",
+	},
+	{ // the rules against fraud need them for minutes
+		table: "purchases", key: "purchase", columns: "origin card", remove: `update purchases set origin = '', card = ''`,
+		whose: bought, expired: `(origin != '' or card != '') and created < $2`, lasts: Briefly,
+	},
+	{
+		table: "people", key: "purchase", columns: "name mail mail_hash address", remove: `delete from people as own`,
+		whose: byMail, lasts: Briefly,
+		expired: unsold + ` and not exists (select 1 from money_cases c
+			where c.purchase = own.purchase and c.settled_at = 0)`,
+	},
+	{
+		table: "staff_sessions", key: "session", columns: "token", remove: `delete from staff_sessions`,
+		whose: never, expired: `until < $2`,
+	},
+	{
+		table: "stewards", key: "secret", columns: "name manager lender", remove: `delete from stewards`,
+		whose: never, expired: `until < $2`,
+	},
+}
+
+// Elsewhere names the columns with data about people that this package does not remove, by what becomes of them.
+var Elsewhere = map[string]string{
+	"they are deleted with the name that they find": "name_words.word holder_words.word",
+	"invoices must be kept for ten years":           "invoices.address",
+	"the books say who of the staff has acted": "staff_actions.who payments.who money_cases.settled_by codes.who " +
+		"letters.who",
+	"other sellers put them into the cluster, and erase them there": "orders.buyer orders.reference " +
+		"order_metadata.value changes.body",
+}

@@ -1,0 +1,103 @@
+package personal
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+)
+
+// queue has the columns of package work.
+const queue = "step due busy version tries round created "
+
+// harmless are the columns that tell of nobody once the listed data is gone.
+var harmless = map[string]string{
+	"admissions":       "event order_id ticket gate at left_at",
+	"analytics":        queue + "message service event sale",
+	"answers":          "purchase event ticket",
+	"cancelled_events": queue + "event last_order",
+	"changes":          "event revision type at metadata_of",
+	"codes": queue + "kind name batch typed scope types allotments percent amount balance currency uses per_buyer " +
+		"used bank purchase ticket language since until",
+	"events":         "event revision chart name starts_at currency state partition_number changes_revision listed_at counted",
+	"hall_changes":   "event plan",
+	"holder_words":   "purchase event ticket",
+	"invoices":       "number purchase at currency bill to_pay pay_until account",
+	"letter_mails":   queue + "letter",
+	"letters":        "letter created readers event subject body",
+	"mails":          queue + "mail purchase template news waits_for",
+	"money_cases":    "id kind purchase event payment amount currency detail since settled_at",
+	"name_words":     "purchase",
+	"noted_tickets":  "ticket at",
+	"notices":        queue + "event template purchase",
+	"order_metadata": "event order_id ticket name",
+	"orders":         "event order_id state confirmed_at fees counted",
+	"payments":       "payment purchase at means amount currency till corrects closing",
+	"people":         "purchase indexed",
+	"pictures":       "picture scope place width height small medium jpeg",
+	"positions":      "partition_number position complete_until",
+	"purchases": queue + "purchase stale event request language places hold extras payer pay_until payment " +
+		"payment_url currency amount captured refunded sold_at reason cancelling bill fees_kept season asked_at " +
+		"unfunded owed charged_back marks told outstanding code code_uses code_limit discount gift_card billing edit " +
+		"corrections edition reissued provider",
+	"refused_addresses": "at for_good of_text",
+	"risk_checks":       "purchase at decision rule facts",
+	"sales_totals": "event quarter category ticket_type allotment begins tickets_sold prices fees tickets_returned " +
+		"prices_returned fees_returned",
+	"schema_version":      "one version",
+	"shop":                "one name invoices account",
+	"shop_schema_version": "one version",
+	"shows": "scope colour picture terms sponsor zone minutes percent date_of kind texts place age questions " +
+		"allotments keep",
+	"staff_actions":  "action purchase at what what_parts",
+	"staff_sessions": "session until",
+	"stewards":       "secret is_code event since until",
+	"subscribers":    "topic event purchase language created confirmed told lane place quantity category offer",
+	"tickets": "event order_id ticket kind place category price sold_at cancelled_at ticket_type fees cancelled_why " +
+		"counted allotment",
+	"transfers": "transfer at amount currency format name state",
+	"vat_rates": "scope category rate",
+	"watched_events": queue + "event stale cancelled starts_at hall differs_at reminded public_start previous_start " +
+		"keeps sold_out_at kept",
+	"webhook_endpoints": "endpoint failing_since off_at off_reason",
+	"webhook_positions": "endpoint event revision failures next_attempt",
+}
+
+func TestEveryColumnIsPersonalOrHarmless(t *testing.T) {
+	isPersonal := map[string]bool{}
+	for _, d := range removable {
+		for column := range strings.FieldsSeq(d.columns) {
+			isPersonal[d.table+"."+column] = true
+		}
+		if d.whose == never && d.expired == never {
+			t.Errorf("%s of %s is never removed", d.columns, d.table)
+		}
+	}
+	for _, columns := range Elsewhere {
+		for column := range strings.FieldsSeq(columns) {
+			isPersonal[column] = true
+		}
+	}
+	for table, columns := range harmless {
+		for column := range strings.FieldsSeq(columns) {
+			if isPersonal[table+"."+column] {
+				t.Errorf("%s.%s is on both lists", table, column)
+			}
+			isPersonal[table+"."+column] = false
+		}
+	}
+	columns, err := storetest.Open(t, storetest.File(t)).Texts(t.Context(),
+		`select m.name || '.' || c.name from sqlite_master m, pragma_table_info(m.name) c where m.type = 'table'`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, column := range columns {
+		if _, isListed := isPersonal[column]; !isListed {
+			t.Errorf("%s is new: add it to removable if it may tell of a person, and else to harmless", column)
+		}
+		delete(isPersonal, column)
+	}
+	for column := range isPersonal {
+		t.Errorf("%s is listed, and does not exist", column)
+	}
+}
