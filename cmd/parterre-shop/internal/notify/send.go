@@ -31,10 +31,10 @@ type notice struct {
 	tickets []ticket.Ticket
 }
 
-// lives are the times after which notices expire. Other notices are sent however late they are.
+// lives are the times after which notices expire. Other notices are sent however late they are. A request to confirm
+// waits as long as its subscriber is stored: without it, that person never gets in line.
 var lives = map[string]time.Duration{
-	topicTurn: 5 * time.Minute, topicSeats: time.Hour, newsConfirm: time.Hour, newsReminder: remindBefore,
-	newsOffer: 24 * time.Hour,
+	topicTurn: 5 * time.Minute, topicSeats: time.Hour, newsReminder: remindBefore, newsOffer: 24 * time.Hour,
 }
 
 // longestLife is how long push services keep a notice for a device that is switched off.
