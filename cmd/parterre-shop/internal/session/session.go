@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sync/singleflight"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
@@ -21,8 +22,8 @@ import (
 )
 
 const (
-	// Lifetime is a long day at the box office.
-	Lifetime    = 12 * time.Hour
+	// Lifetime is as long as the browser keeps its cookie.
+	Lifetime    = cookies.SessionTime
 	renewBefore = time.Minute // a token ends
 )
 

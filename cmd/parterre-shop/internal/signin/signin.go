@@ -10,13 +10,13 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
-	"strings"
 	"sync/atomic"
 	"time"
 
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/internal/redirect"
 )
@@ -41,10 +41,8 @@ type Token struct {
 }
 
 const (
-	cookie    = "sign-in"
-	patience  = 10 * time.Minute // for the user to find the second factor
-	timeLimit = 8 * time.Second  // for the provider
-	clockSkew = time.Minute      // that the provider's clock may differ
+	timeLimit = 8 * time.Second // for the provider
+	clockSkew = time.Minute     // that the provider's clock may differ
 )
 
 // pending is the sealed state that a browser keeps during a sign-in.
@@ -64,21 +62,14 @@ func (p *Provider) Begin(w http.ResponseWriter, r *http.Request, back string) er
 	if err != nil {
 		return err
 	}
-	sealed := base64.RawURLEncoding.EncodeToString(p.Keys.Seal(string(text), cookie, p.Client))
-	http.SetCookie(w, p.cookie(cookie, sealed, int(patience.Seconds())))
+	sealed := base64.RawURLEncoding.EncodeToString(p.Keys.Seal(string(text), cookies.SignIn.Name, p.Client))
+	http.SetCookie(w, cookies.SignIn.New(sealed, p.Callback))
 	options := []oauth2.AuthCodeOption{oauth2.S256ChallengeOption(began.Verifier), oidc.Nonce(began.Nonce)}
-	if _, err := r.Cookie(leftCookie); err == nil {
+	if _, err := r.Cookie(cookies.SignedOut.Name); err == nil {
 		options = append(options, oauth2.SetAuthURLParam("prompt", "login"))
 	}
 	http.Redirect(w, r, config.AuthCodeURL(began.State, options...), http.StatusSeeOther)
 	return nil
-}
-
-func (p *Provider) cookie(name, value string, seconds int) *http.Cookie {
-	return &http.Cookie{
-		Name: name, Value: value, Path: "/", MaxAge: seconds, HttpOnly: true, SameSite: http.SameSiteLaxMode,
-		Secure: strings.HasPrefix(p.Callback, "https:"),
-	}
 }
 
 // Finish reads the provider's answer, with which a browser comes back.
@@ -87,7 +78,7 @@ func (p *Provider) Finish(w http.ResponseWriter, r *http.Request) (token *Token,
 	if err != nil {
 		return nil, "", err
 	}
-	http.SetCookie(w, p.cookie(cookie, "", -1))
+	http.SetCookie(w, cookies.SignIn.New("", p.Callback))
 	if problem := r.FormValue("error"); problem != "" {
 		return nil, "", errors.New("signin: the provider says " + problem + " " + r.FormValue("error_description"))
 	}
@@ -103,22 +94,16 @@ func (p *Provider) Finish(w http.ResponseWriter, r *http.Request) (token *Token,
 	}
 	token, err = p.read(ctx, provider, answer, began.Nonce)
 	if err == nil {
-		http.SetCookie(w, p.cookie(leftCookie, "", -1))
+		http.SetCookie(w, cookies.SignedOut.New("", p.Callback))
 	}
 	return token, began.Back, err
 }
-
-// leftCookie marks a browser in which a person has signed out, until the next person has signed in.
-const (
-	leftCookie = "signed-out"
-	leftTime   = 365 * 24 * time.Hour
-)
 
 // Leave makes the provider ask the next person at this browser for a password, although its own session may go on
 // (OpenID Connect Core, 3.1.2.1). It returns the provider's page that ends that session (RP-Initiated Logout, 2); "" =
 // it has none, or does not answer.
 func (p *Provider) Leave(w http.ResponseWriter, r *http.Request, token *Token) (page string) {
-	http.SetCookie(w, p.cookie(leftCookie, "1", int(leftTime.Seconds())))
+	http.SetCookie(w, cookies.SignedOut.New("1", p.Callback))
 	var says struct {
 		Page string `json:"end_session_endpoint"`
 	}
@@ -138,7 +123,7 @@ func (p *Provider) Leave(w http.ResponseWriter, r *http.Request, token *Token) (
 }
 
 func (p *Provider) began(r *http.Request) (*pending, error) {
-	c, err := r.Cookie(cookie)
+	c, err := r.Cookie(cookies.SignIn.Name)
 	if err != nil {
 		return nil, ErrOther
 	}
@@ -146,7 +131,7 @@ func (p *Provider) began(r *http.Request) (*pending, error) {
 	if err != nil {
 		return nil, ErrOther
 	}
-	text, err := p.Keys.Unseal(sealed, cookie, p.Client)
+	text, err := p.Keys.Unseal(sealed, cookies.SignIn.Name, p.Client)
 	if err != nil {
 		return nil, ErrOther
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 )
 
 // section is a page that the menu or a tab leads to.
@@ -205,26 +206,21 @@ func (v *Visit) When(milliseconds int64) string {
 	return v.Date(&at)
 }
 
-const noteCookie = "staff-note"
-
 // Done ends what a form asked for: the browser goes to a page, which says what was done. The note is translated, with
 // values in place of %s.
 func (v *Visit) Done(path, note string, values ...any) error {
-	http.SetCookie(v.W, v.inFrames(&http.Cookie{
-		Name: noteCookie, Value: url.QueryEscape(v.T(note, values...)), Path: "/staff/", HttpOnly: true,
-		SameSite: http.SameSiteLaxMode, MaxAge: int(time.Minute.Seconds()),
-	}))
+	v.setCookie(v.W, cookies.Note, url.QueryEscape(v.T(note, values...)))
 	http.Redirect(v.W, v.R, path, http.StatusSeeOther)
 	return nil
 }
 
 // takeNote returns the outcome of the last form. The note is shown once.
 func (v *Visit) takeNote() string {
-	cookie, err := v.R.Cookie(noteCookie)
+	cookie, err := v.R.Cookie(cookies.Note.Name)
 	if err != nil {
 		return ""
 	}
-	http.SetCookie(v.W, v.inFrames(&http.Cookie{Name: noteCookie, Path: "/staff/", MaxAge: -1}))
+	v.setCookie(v.W, cookies.Note, "")
 	note, _ := url.QueryUnescape(cookie.Value) // another program's cookie says nothing
 	return note
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -87,11 +88,12 @@ func (s *Server) allowFrames(next http.Handler) http.Handler {
 // IsFramed reports whether a browser shows the page in a frame, which offers only the pages for helping buyers.
 func (v *Visit) IsFramed() bool { return v != nil && v.R.Header.Get("Sec-Fetch-Dest") == "iframe" }
 
-// inFrames makes browsers send a cookie in frames of help desks, too. They keep it apart from the cookie of other
-// windows.
-func (s *Server) inFrames(c *http.Cookie) *http.Cookie {
-	if len(s.Frames) > 0 && strings.HasPrefix(s.Tickets.URL, "https:") {
-		c.SameSite, c.Secure, c.Partitioned = http.SameSiteNoneMode, true, true
+// setCookie sets a cookie that browsers send in frames of help desks, too. They keep it apart from the cookie of other
+// windows. An empty value deletes the cookie.
+func (s *Server) setCookie(w http.ResponseWriter, kind cookies.Kind, value string) {
+	c := kind.New(value, s.Tickets.URL)
+	if len(s.Frames) > 0 && c.Secure {
+		c.SameSite, c.Partitioned = http.SameSiteNoneMode, true
 	}
-	return c
+	http.SetCookie(w, c)
 }

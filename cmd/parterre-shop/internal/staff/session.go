@@ -5,9 +5,9 @@ import (
 	"errors"
 	"net/http"
 	"regexp"
-	"strings"
 
 	"github.com/parterre/parterre/actors/typed"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
@@ -15,15 +15,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-const (
-	signInPath    = "/staff/sign-in"
-	sessionCookie = "staff"
-)
+const signInPath = "/staff/sign-in"
 
 // visit returns the request's user with the current rights.
 func (s *Server) visit(w http.ResponseWriter, r *http.Request) (*Visit, error) {
 	v := s.nobody(w, r)
-	cookie, err := r.Cookie(sessionCookie)
+	cookie, err := r.Cookie(cookies.Session.Name)
 	if err != nil {
 		return v, session.ErrNobody
 	}
@@ -51,19 +48,12 @@ func (s *Server) begin(w http.ResponseWriter, r *http.Request, token *signin.Tok
 	if err != nil {
 		return err
 	}
-	http.SetCookie(w, s.sessionCookie(secret, int(session.Lifetime.Seconds())))
+	s.setCookie(w, cookies.Session, secret)
 	if !ownPath.MatchString(to) {
 		to = "/staff/"
 	}
 	http.Redirect(w, r, to, http.StatusSeeOther)
 	return nil
-}
-
-func (s *Server) sessionCookie(value string, seconds int) *http.Cookie {
-	return s.inFrames(&http.Cookie{
-		Name: sessionCookie, Value: value, Path: "/staff/", MaxAge: seconds, HttpOnly: true,
-		SameSite: http.SameSiteLaxMode, Secure: strings.HasPrefix(s.Tickets.URL, "https:"),
-	})
 }
 
 // ownPath matches the paths of these pages.
@@ -116,13 +106,13 @@ func (s *Server) comeFromProvider(w http.ResponseWriter, r *http.Request) {
 
 func (s *Server) signOut(w http.ResponseWriter, r *http.Request) {
 	var token *signin.Token
-	if cookie, err := r.Cookie(sessionCookie); err == nil {
+	if cookie, err := r.Cookie(cookies.Session.Name); err == nil {
 		if token, err = s.Sessions.End(r.Context(), cookie.Value); err != nil {
 			s.nobody(w, r).fail(err)
 			return
 		}
 	}
-	http.SetCookie(w, s.sessionCookie("", -1))
+	s.setCookie(w, cookies.Session, "")
 	http.Redirect(w, r, cmp.Or(s.leaveProvider(w, r, token), "/staff/sign-in"), http.StatusSeeOther)
 }
 

@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 )
@@ -91,6 +92,6 @@ func (v *Visit) signStewardIn(code *session.Steward) error {
 	if err != nil {
 		return err
 	}
-	http.SetCookie(v.W, v.sessionCookie(secret, int(session.Lifetime.Seconds())))
+	v.setCookie(v.W, cookies.Session, secret)
 	return v.Done("/staff/gate/"+code.Event, "")
 }

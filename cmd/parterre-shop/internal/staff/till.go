@@ -7,10 +7,10 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-	"time"
 	"unicode/utf8"
 
 	"github.com/parterre/parterre/actors/typed"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
@@ -18,16 +18,13 @@ import (
 const tillPath = "/staff/till"
 
 const (
-	tillCookie  = "staff-till"
 	firstTill   = "1"
 	maxTillName = 40
-	// tillMemory is the longest time for which browsers keep a cookie. The page Till begins it anew.
-	tillMemory = 400 * 24 * time.Hour
 )
 
 // Till returns the name of the till that this browser is.
 func (v *Visit) Till() string {
-	if cookie, err := v.R.Cookie(tillCookie); err == nil {
+	if cookie, err := v.R.Cookie(cookies.Till.Name); err == nil {
 		if name, err := url.QueryUnescape(cookie.Value); err == nil && isTillName(name) {
 			return name
 		}
@@ -39,12 +36,7 @@ func isTillName(name string) bool {
 	return name != "" && utf8.ValidString(name) && utf8.RuneCountInString(name) <= maxTillName && name == typed.Name(name)
 }
 
-func (v *Visit) rememberTill(name string) {
-	http.SetCookie(v.W, v.inFrames(&http.Cookie{
-		Name: tillCookie, Value: url.QueryEscape(name), Path: "/staff/", HttpOnly: true, SameSite: http.SameSiteLaxMode,
-		MaxAge: int(tillMemory.Seconds()),
-	}))
-}
+func (v *Visit) rememberTill(name string) { v.setCookie(v.W, cookies.Till, url.QueryEscape(name)) }
 
 func (v *Visit) nameTill() error {
 	name := typed.Name(v.text("till"))

@@ -84,6 +84,7 @@ func (v *visit) begin(p *sale.Purchase) (err error) {
 	if err := v.Sale.Start(v.r.Context(), p); err != nil {
 		return err
 	}
+	v.keepPage()
 	to := v.Tickets.Path(p.ID)
 	if p.IsNew {
 		return v.goTo(to)

@@ -2,7 +2,6 @@ package web
 
 import (
 	"maps"
-	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -11,24 +10,23 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/membership"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 // A browser keeps one code and one gift card for the next carts. Each has a signed cookie that is named after its kind.
 
-const codeTime = 24 * time.Hour
-
 // keepCode stores a code or gift card in the browser. An empty id removes it.
 func (v *visit) keepCode(kind, id string) {
-	c := &http.Cookie{
-		Name: kind, Path: "/", MaxAge: -1, HttpOnly: true, SameSite: http.SameSiteLaxMode,
-		Secure: strings.HasPrefix(v.Tickets.URL, "https:"),
+	cookie := cookies.Code
+	if kind == codes.GiftCard {
+		cookie = cookies.GiftCard
 	}
 	if id != "" {
-		c.Value, c.MaxAge = v.Keys.Link(kind, id), int(codeTime.Seconds())
+		id = v.Keys.Link(kind, id)
 	}
-	http.SetCookie(v.w, c)
+	v.setCookie(cookie, id)
 }
 
 // keptCode returns the browser's code or gift card, or nil.

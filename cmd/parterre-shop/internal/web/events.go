@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/season"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
@@ -125,7 +126,8 @@ func (v *visit) showChoice(page *eventPage, title string, allotments ...string) 
 		}
 	}
 	shown := &view{Title: title, Data: page}
-	if page.IsEarly() && time.Until(*page.OpensAt) < purchaseTime { // waiting browsers come back spread over two minutes
+	// Waiting browsers come back spread over two minutes.
+	if page.IsEarly() && time.Until(*page.OpensAt) < cookies.Purchase.Lasts {
 		shown.Refresh = int((time.Until(*page.OpensAt) - lastMinutes + mathrand.N(2*time.Minute)).Seconds()) + soon
 	}
 	return v.send(http.StatusOK, "event", shown)
@@ -172,23 +174,16 @@ func (v *visit) event() (*catalog.Event, error) {
 	return event, err
 }
 
-const (
-	visitorCookie  = "visitor"
-	visitorPurpose = "visitor"
-	visitorTime    = 30 * 24 * time.Hour
-)
+const visitorPurpose = "visitor"
 
 // visitor names a browser by a cookie. The name is signed, so that a visitor cannot compute a name that is admitted.
 func (v *visit) visitor() string {
-	if c, err := v.r.Cookie(visitorCookie); err == nil {
+	if c, err := v.r.Cookie(cookies.Visitor.Name); err == nil {
 		if _, valid := v.Keys.ReadLink(visitorPurpose, c.Value); valid {
 			return c.Value
 		}
 	}
 	name := v.Keys.Link(visitorPurpose, rand.Text())
-	http.SetCookie(v.w, &http.Cookie{
-		Name: visitorCookie, Value: name, Path: "/e/", MaxAge: int(visitorTime.Seconds()), HttpOnly: true,
-		SameSite: http.SameSiteLaxMode,
-	})
+	v.setCookie(cookies.Visitor, name)
 	return name
 }

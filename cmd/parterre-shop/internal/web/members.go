@@ -2,9 +2,8 @@ package web
 
 import (
 	"encoding/json"
-	"net/http"
-	"strings"
-	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 )
 
 // A buyer with an account at the organiser finds all orders without a mail. A membership shows prices and places of its
@@ -62,22 +61,12 @@ func (v *visit) showMembership() error {
 	return v.goTo("/?note=member")
 }
 
-const (
-	memberCookie = "member"
-	memberTime   = 365 * 24 * time.Hour
-)
-
 // keepMembership stores a membership's link in the browser. Each request checks that the membership is still valid.
-func (v *visit) keepMembership(link string) {
-	http.SetCookie(v.w, &http.Cookie{
-		Name: memberCookie, Value: link, Path: "/", MaxAge: int(memberTime.Seconds()), HttpOnly: true,
-		SameSite: http.SameSiteLaxMode, Secure: strings.HasPrefix(v.Tickets.URL, "https:"),
-	})
-}
+func (v *visit) keepMembership(link string) { v.setCookie(cookies.Member, link) }
 
 // isMember reports whether a request comes from a member.
 func (v *visit) isMember() bool {
-	c, err := v.r.Cookie(memberCookie)
+	c, err := v.r.Cookie(cookies.Member.Name)
 	if err != nil {
 		return false
 	}

@@ -1,24 +1,20 @@
 package web
 
 import (
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
 
 // A browser keeps its last cart and its orders in cookies, so that the top of every page leads to them without a look
 // into the database.
-const (
-	cartCookie  = "cart"
-	orderCookie = "order-" // and the purchase; these cookies are sent to /orders only
-	orderTime   = 400 * 24 * time.Hour
-)
 
 // cartLink leads to a cart.
 type cartLink struct {
@@ -27,27 +23,25 @@ type cartLink struct {
 	until int64
 }
 
-func (v *visit) setCookie(name, value, path string, lasts time.Duration) {
-	http.SetCookie(v.w, &http.Cookie{
-		Name: name, Value: value, Path: path, MaxAge: int(lasts.Seconds()), HttpOnly: true,
-		SameSite: http.SameSiteLaxMode, Secure: strings.HasPrefix(v.Tickets.URL, "https:"),
-	})
+// setCookie stores a value in the browser. An empty value deletes the cookie.
+func (v *visit) setCookie(kind cookies.Kind, value string) {
+	http.SetCookie(v.w, kind.New(value, v.Tickets.URL))
 }
 
 func (v *visit) keepCart(c *cartLink) {
-	v.setCookie(cartCookie, fmt.Sprintf("%d~%d~%s", c.Count, c.until, c.Path), "/", purchaseTime)
+	v.setCookie(cookies.Cart, fmt.Sprintf("%d~%d~%s", c.Count, c.until, c.Path))
 }
 
 // forgetCart forgets the cart at a path, unless the browser has a newer one.
 func (v *visit) forgetCart(path string) {
 	if c := v.lastCart(); c != nil && c.Path == path {
-		v.setCookie(cartCookie, "", "/", -time.Second)
+		v.setCookie(cookies.Cart, "")
 	}
 }
 
 // lastCart returns the cart that the browser has seen last; nil = there is none, or its time is over.
 func (v *visit) lastCart() *cartLink {
-	cookie, err := v.r.Cookie(cartCookie)
+	cookie, err := v.r.Cookie(cookies.Cart.Name)
 	if err != nil {
 		return nil
 	}
@@ -59,21 +53,33 @@ func (v *visit) lastCart() *cartLink {
 	return c
 }
 
-// keepOrder notes in the browser that it has bought or accepted a purchase.
+// keepOrder notes in the browser that it has bought or accepted a purchase. The browser forgets a gift card that has
+// paid, since the next buyer there may be another person.
 func (v *visit) keepOrder(p *sale.Purchase) {
-	v.setCookie(orderCookie+p.ID, v.Sale.Link(p.ID, p.Edition), "/orders", orderTime)
+	v.setCookie(cookies.Order.For(p.ID), v.Sale.Link(p.ID, p.Edition))
+	if p.GiftCard != "" {
+		v.setCookie(cookies.GiftCard, "")
+	}
+}
+
+// keepPage notes the page whose cookie leads to a cart that begins now. forgetOrders does not get that cookie itself.
+func (v *visit) keepPage() {
+	if _, err := v.r.Cookie(cookies.Purchase.Name); err == nil {
+		v.setCookie(cookies.Page.For(base64.RawURLEncoding.EncodeToString([]byte(v.r.URL.Path))), "1")
+	}
 }
 
 // ownPurchases returns the purchases of this browser that led to tickets, the newest first.
 func (v *visit) ownPurchases() (all []*sale.Purchase, err error) {
 	const most = 30 // proxies refuse requests with many more cookies
 	for _, c := range slices.Backward(v.r.Cookies()) {
-		if id, _, _ := strings.Cut(c.Value, "."); c.Name != orderCookie+id {
+		id, _, _ := strings.Cut(c.Value, ".")
+		if c.Name != cookies.Order.For(id).Name {
 			continue
 		}
 		switch p, err := v.Sale.FindByLink(v.r.Context(), c.Value, 0); {
 		case errors.Is(err, sale.ErrNotFound), err == nil && (p.Step == work.Failed || len(all) == most):
-			v.setCookie(c.Name, "", "/orders", -time.Second)
+			v.setCookie(cookies.Order.For(id), "")
 		case err != nil:
 			return nil, err
 		case p.SoldAt > 0:
@@ -83,11 +89,19 @@ func (v *visit) ownPurchases() (all []*sale.Purchase, err error) {
 	return all, nil
 }
 
-// forgetOrders removes the orders from a browser that other people use, too.
+// forgetOrders removes the orders and all other cookies of a buyer from a browser that other people use, too.
 func (v *visit) forgetOrders() error {
+	for _, kind := range cookies.OfBuyers {
+		v.setCookie(kind, "")
+	}
 	for _, c := range v.r.Cookies() {
-		if strings.HasPrefix(c.Name, orderCookie) {
-			v.setCookie(c.Name, "", "/orders", -time.Second)
+		if id, is := strings.CutPrefix(c.Name, cookies.Order.Name); is {
+			v.setCookie(cookies.Order.For(id), "")
+		}
+		if page, is := strings.CutPrefix(c.Name, cookies.Page.Name); is {
+			path, _ := base64.RawURLEncoding.DecodeString(page) // a wrong path has no cookie
+			v.setCookie(cookies.Purchase.At(string(path)), "")
+			v.setCookie(cookies.Page.For(page), "")
 		}
 	}
 	return v.goTo("/orders")

@@ -3,21 +3,18 @@ package web
 import (
 	"crypto/rand"
 	"errors"
-	"net/http"
 	"strings"
-	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
 
-// purchaseCookie has the names of a browser's purchases on one page, with nameSeparator between them: first the
+// cookies.Purchase has the names of a browser's purchases on one page, with nameSeparator between them: first the
 // purchase that begins next, then the purchases that are under way.
 const (
-	purchaseCookie = "purchase"
-	purchaseTime   = 24 * time.Hour
-	nameSeparator  = "~"
-	maxCarts       = 16
+	nameSeparator = "~"
+	maxCarts      = 16
 )
 
 // purchases are a browser's purchases on one page.
@@ -31,17 +28,14 @@ type purchases struct {
 // the same until the purchase begins, since the seat map holds places for it.
 func (v *visit) nextPurchase(purpose string) (name, id string, carts []string, err error) {
 	var had string
-	if c, err := v.r.Cookie(purchaseCookie); err == nil {
+	if c, err := v.r.Cookie(cookies.Purchase.Name); err == nil {
 		had = c.Value
 	}
 	next, err := v.purchasesOf(had, purpose)
 	if err != nil {
 		return "", "", nil, err
 	}
-	http.SetCookie(v.w, &http.Cookie{
-		Name: purchaseCookie, Value: next.names, Path: v.r.URL.Path,
-		MaxAge: int(purchaseTime.Seconds()), HttpOnly: true, SameSite: http.SameSiteLaxMode,
-	})
+	v.setCookie(cookies.Purchase.At(v.r.URL.Path), next.names)
 	return next.name, next.id, next.carts, nil
 }
 

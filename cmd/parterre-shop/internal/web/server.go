@@ -24,6 +24,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/membership"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/nodes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
@@ -244,10 +245,7 @@ func (v *visit) origin() string {
 var ownPath = regexp.MustCompile(`^/([^/\\\x00-\x20][^\\\x00-\x20]*)?$`)
 
 func (v *visit) setLanguage() error {
-	http.SetCookie(v.w, &http.Cookie{
-		Name: words.Cookie, Value: v.r.PathValue("lang"), Path: "/", MaxAge: 365 * 24 * 3600,
-		SameSite: http.SameSiteLaxMode, HttpOnly: true,
-	})
+	v.setCookie(cookies.Language, v.r.PathValue("lang"))
 	back := v.r.FormValue("to")
 	if !ownPath.MatchString(back) {
 		back = "/"

@@ -2,18 +2,14 @@ package web
 
 import (
 	"encoding/base64"
-	"net/http"
 	"net/url"
-	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 )
 
-// typedCookie keeps what a buyer has typed while a form's buttons lead from page to page. It is sealed, and ends when
-// the buyer has tickets.
-const (
-	typedCookie   = "typed"
-	typedTime     = 2 * time.Hour
-	maxTypedBytes = 2048 // browsers keep cookies of 4 kB
-)
+// cookies.Typed keeps what a buyer has typed while a form's buttons lead from page to page. It is sealed, and ends
+// when the buyer has tickets.
+const maxTypedBytes = 2048 // browsers keep cookies of 4 kB
 
 var typedFields = []string{
 	"name", "mail", "letters", "quantity", "category", donationField,
@@ -42,27 +38,21 @@ func (v *visit) keepBuyer(purchase string) error {
 
 func (v *visit) keepFields(fields url.Values) {
 	if text := fields.Encode(); text != "" && len(text) <= maxTypedBytes {
-		sealed := v.Keys.Seal(text, typedCookie, "")
-		v.setTyped(base64.RawURLEncoding.EncodeToString(sealed), int(typedTime.Seconds()))
+		sealed := v.Keys.Seal(text, cookies.Typed.Name, "")
+		v.setCookie(cookies.Typed, base64.RawURLEncoding.EncodeToString(sealed))
 	}
 }
 
-func (v *visit) forgetTyped() { v.setTyped("", -1) }
-
-func (v *visit) setTyped(value string, seconds int) {
-	http.SetCookie(v.w, &http.Cookie{
-		Name: typedCookie, Value: value, Path: "/", MaxAge: seconds, HttpOnly: true, SameSite: http.SameSiteLaxMode,
-	})
-}
+func (v *visit) forgetTyped() { v.setCookie(cookies.Typed, "") }
 
 // typed returns the fields that were kept. A cookie that cannot be read counts as none.
 func (v *visit) typed() url.Values {
-	c, err := v.r.Cookie(typedCookie)
+	c, err := v.r.Cookie(cookies.Typed.Name)
 	if err != nil {
 		return nil
 	}
 	sealed, _ := base64.RawURLEncoding.DecodeString(c.Value)
-	text, _ := v.Keys.Unseal(sealed, typedCookie, "")
+	text, _ := v.Keys.Unseal(sealed, cookies.Typed.Name, "")
 	fields, _ := url.ParseQuery(text)
 	return fields
 }

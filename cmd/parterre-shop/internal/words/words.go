@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"golang.org/x/text/language"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 )
 
 // Words are the texts of one language.
@@ -45,13 +47,10 @@ func (t Texts) In(lang string, zone *time.Location) *Words {
 // In returns the built-in words of a language.
 func In(lang string, zone *time.Location) *Words { return Texts(nil).In(lang, zone) }
 
-// Cookie keeps the language that a visitor chose.
-const Cookie = "lang"
-
 // Of returns the language that a visitor chose, or that the browser asks for.
 func Of(r *http.Request) string {
 	chosen := ""
-	if c, err := r.Cookie(Cookie); err == nil {
+	if c, err := r.Cookie(cookies.Language.Name); err == nil {
 		chosen = c.Value
 	}
 	_, i := language.MatchStrings(matcher, chosen, r.Header.Get("Accept-Language"))

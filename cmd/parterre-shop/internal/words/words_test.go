@@ -102,7 +102,7 @@ func TestTheLanguageIsTheChosenOneOrTheBrowsers(t *testing.T) {
 	if got := Of(r); got != "fr" {
 		t.Error(got)
 	}
-	r.AddCookie(&http.Cookie{Name: Cookie, Value: "de"})
+	r.AddCookie(&http.Cookie{Name: "lang", Value: "de"})
 	if got := Of(r); got != "de" {
 		t.Error(got)
 	}

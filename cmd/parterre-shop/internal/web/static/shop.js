@@ -59,6 +59,7 @@ if (map) {
 try {
   const key = 'parterre.typed.1';
   if (document.querySelector('.ticket')) sessionStorage.removeItem(key);
+  document.querySelector('[action="/orders/forget"]')?.addEventListener('submit', () => sessionStorage.clear());
   const kept = JSON.parse(sessionStorage.getItem(key)) ?? {};
   const part = field => (field.type === 'checkbox' ? 'checked' : 'value');
   const fields = ':is(input, textarea):not([type=hidden], [type=radio], [autocomplete=off])'; // a code counts once

@@ -1,0 +1,32 @@
+package cookies
+
+import (
+	"io/fs"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// setsCookie matches the ways in which Go or a script can make a cookie that is not on the list.
+var setsCookie = regexp.MustCompile(
+	`http\.Cookie\{|new\(http\.Cookie\)|cookies\.Kind\{|(?i:(add|set)\("set-cookie"|\["set-cookie"\] *=)|` +
+		`document\.cookie|cookieStore`)
+
+func TestEveryCookieIsOnTheList(t *testing.T) {
+	shop, read := os.DirFS("../../.."), 0
+	err := fs.WalkDir(shop, ".", func(path string, entry fs.DirEntry, err error) error {
+		isCode := strings.HasSuffix(path, ".go") || strings.HasSuffix(path, ".js")
+		if err != nil || !isCode || strings.HasSuffix(path, "_test.go") || strings.Contains(path, "personal/cookies/") {
+			return err
+		}
+		code, err := fs.ReadFile(shop, path)
+		if read++; setsCookie.Match(code) {
+			t.Errorf("%s makes a cookie of its own with %s: add it to package cookies", path, setsCookie.Find(code))
+		}
+		return err
+	})
+	if err != nil || read < 100 {
+		t.Errorf("%d files were read: %v", read, err)
+	}
+}
