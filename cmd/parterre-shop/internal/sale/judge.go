@@ -57,7 +57,8 @@ func (s *sold) asSold(p *Purchase) map[Part][]client.Place {
 	got := map[Part][]client.Place{}
 	for _, o := range s.orders {
 		isChanged := slices.ContainsFunc(o.Removed, func(r client.RemovedPlace) bool { return r.Why == WhyChanged })
-		if part := (Part{o.Event, o.Order}); !isChanged && slices.Contains(p.Parts(), part) {
+		part := Part{o.Event, o.Order}
+		if !isChanged && slices.Contains(p.Parts(), part) && !p.IsReissued(o.Event, o.Order) { // it was not sold itself
 			got[part] = slices.Clone(o.Places)
 			for i := range o.Removed {
 				got[part] = append(got[part], o.Removed[i].Place)
