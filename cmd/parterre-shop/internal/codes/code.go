@@ -195,3 +195,9 @@ func Take(tx *sql.Tx, id string, had, wanted, granted int64) (has int64, err err
 	}
 	return has, err
 }
+
+// Lock makes other transactions wait that count the uses of a code.
+func Lock(tx *sql.Tx, id string) error {
+	_, err := tx.Exec(`update codes set used = used where code = $1`, id)
+	return err
+}

@@ -116,7 +116,8 @@ func (g *Gates) Attendance(ctx context.Context, event string) (a Attendance, err
 	if err := g.Store.QueryRowContext(ctx, valid, event).Scan(&a.Tickets); err != nil {
 		return a, err
 	}
-	const byGate = `select gate, count(*) from admissions where event = $1 and left_at is null group by gate order by gate`
+	const byGate = `select gate, count(*) from admissions where event = $1 and left_at is null
+		group by gate order by gate`
 	for scan := range g.Store.Rows(ctx, byGate, event) {
 		var c Count
 		if err := scan(&c.Gate, &c.In); err != nil {

@@ -74,8 +74,8 @@ func overlaps(e *catalog.Event, begins time.Time, lasts time.Duration) bool {
 // dateInKey matches the day and the time at the end of an event's key.
 var dateInKey = regexp.MustCompile(`-\d{4}-\d\d-\d\d(-\d{4})?$`)
 
-// MakeDates copies an event to the dates that Plan has returned, and sets their keys and errors. If the model is on sale
-// and no date has an error, it puts them on sale, and reports that.
+// MakeDates copies an event to the dates that Plan has returned, and sets their keys and errors. If the model is on
+// sale and no date has an error, it puts them on sale, and reports that.
 func (p *Planner) MakeDates(ctx context.Context, model *catalog.Event, dates []*NewDate) (isOnSale bool, err error) {
 	showKey := dateInKey.ReplaceAllString(model.Key(), "")
 	if model.DateOf, err = setting.MakeShow(p.Store, model.Key(), showKey); err != nil {

@@ -36,15 +36,16 @@ func newHouse(t *testing.T) *house {
 	t.Cleanup(core.Close)
 	db := storetest.Open(t, storetest.Database(t))
 	shop := &Planner{
-		Store: db, Catalog: &catalog.Catalog{Core: core, Store: db}, Notify: &notify.Notify{Post: &post.Post{Store: db}},
-		Cluster: core, Zone: time.UTC, Log: slog.New(slog.DiscardHandler),
+		Store: db, Catalog: &catalog.Catalog{Core: core, Store: db},
+		Notify: &notify.Notify{Post: &post.Post{Store: db}}, Cluster: core, Zone: time.UTC,
+		Log: slog.New(slog.DiscardHandler),
 	}
 	h := &house{shop.As(core, &client.Key{}), t}
 	_, err = core.PutChart(t.Context(), "club", client.Drawing(club))
 	h.must(err)
 	_, err = core.PutEvent(t.Context(), "gig", client.Settings{
-		Chart: "club", Name: new("Gig"), StartsAt: new(time.Now().AddDate(0, 1, 0).Truncate(time.Hour)), Currency: "CHF",
-		Prices: map[string]int64{"1": 5000}, State: "on_sale",
+		Chart: "club", Name: new("Gig"), StartsAt: new(time.Now().AddDate(0, 1, 0).Truncate(time.Hour)),
+		Currency: "CHF", Prices: map[string]int64{"1": 5000}, State: "on_sale",
 	})
 	h.must(err)
 	return h

@@ -17,6 +17,7 @@ import (
 
 	"github.com/wneessen/go-mail"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
@@ -45,7 +46,6 @@ type Member struct {
 func (m *Member) Holds() bool { return !time.Now().Before(m.Since) && time.Now().Before(m.Until) }
 
 const (
-	write         = "write" // the only step
 	linkPurpose   = "member"
 	addressColumn = "member" // for which addresses are sealed
 	// linkPause is the shortest time between two mails with the link to one address.
@@ -56,23 +56,17 @@ const (
 // nameOf returns a member's name that does not reveal the address.
 func nameOf(mailHash []byte) string { return base64.RawURLEncoding.EncodeToString(mailHash) }
 
-// Put makes people members for a period, and queues a mail with the link for each. An existing member gets the new
-// period and another mail only if the end differs, or if the beginning differs and the old or the new beginning is in
-// the future.
+// Put makes people members for a period, and queues a mail with the link for each. An existing member gets a new
+// period and another mail as [codes.PutMember] says.
 func (l *List) Put(addresses []string, since, until time.Time, language string) error {
 	return l.Post.Store.Tx(func(tx *sql.Tx) error {
 		for _, address := range addresses {
 			hash := l.Post.Store.HashMail(address)
 			name := nameOf(hash)
-			_, err := tx.Exec(`insert into codes
-				(code, step, due, created, mail, mail_hash, language, since, until, kind, name, types, allotments)
-				values ($1, $2, $3, $3, $4, $5, $6, $7, $8, 'member', 'Members', '["member"]', '["members"]')
-				on conflict (code) do update
-				set step = excluded.step, due = excluded.due, created = excluded.created, busy = 0, tries = 0,
-					version = codes.version + 1, language = excluded.language, since = excluded.since, until = excluded.until
-				where codes.until != excluded.until
-					or codes.since != excluded.since and (codes.since > $3 or excluded.since > $3)`, name, write, work.Now(),
-				l.Post.Store.Seal(address, addressColumn, name), hash, language, since.UnixMilli(), until.UnixMilli())
+			err := codes.PutMember(tx, &codes.Membership{
+				ID: name, Language: language, Sealed: l.Post.Store.Seal(address, addressColumn, name), Hash: hash,
+				Since: since, Until: until,
+			})
 			if err != nil {
 				return err
 			}
@@ -89,9 +83,7 @@ func (l *List) End(addresses []string) error {
 			spellings = append(spellings, mailaddr.Spellings(address)...)
 		}
 		for _, address := range spellings {
-			_, err := tx.Exec(`update codes set until = $2 where code = $1 and until > $2`,
-				nameOf(l.Post.Store.HashMail(address)), work.Now())
-			if err != nil {
+			if err := codes.EndMember(tx, nameOf(l.Post.Store.HashMail(address))); err != nil {
 				return err
 			}
 		}
@@ -101,13 +93,7 @@ func (l *List) End(addresses []string) error {
 
 // SendLink queues the link for a member again. Other addresses get no mail.
 func (l *List) SendLink(address string) error {
-	return l.Post.Store.Tx(func(tx *sql.Tx) error {
-		now := work.Now()
-		_, err := tx.Exec(`update codes set step = $2, due = $3, created = $3, tries = 0, version = version + 1
-			where code = $1 and kind = 'member' and busy = 0 and until > $3 and created < $4`,
-			nameOf(l.Post.Store.HashMail(address)), write, now, now-linkPause.Milliseconds())
-		return err
-	})
+	return codes.QueueLink(l.Post.Store, nameOf(l.Post.Store.HashMail(address)), linkPause)
 }
 
 // Link returns the link that proves a membership. Its holder counts as the member.
@@ -183,9 +169,9 @@ func (l *List) Refused(ctx context.Context) (addresses []string, err error) {
 
 // Queue returns the queue of the mails with the link. They are sent slowly, because a whole club may join at once.
 func (l *List) Queue() *work.Queue {
-	return &work.Queue{
-		Store: l.Post.Store, Table: "codes", Key: "code", Do: l.send, Log: l.Log, Pause: time.Hour, Tries: mostTries,
-	}
+	q := codes.MemberQueue(l.Post.Store)
+	q.Do, q.Log, q.Pause, q.Tries = l.send, l.Log, time.Hour, mostTries
+	return q
 }
 
 func (l *List) send(ctx context.Context, t *work.Task) (work.Next, error) {

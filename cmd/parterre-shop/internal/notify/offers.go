@@ -58,8 +58,8 @@ func (l *look) tidyLine() error {
 			if err == nil {
 				_, err = tx.Exec(`delete from subscribers where event = $1 and offer != '' and offer = $2`, l.event.Key(), id)
 			}
-			if err == nil { // no person has seen such a purchase
-				_, err = tx.Exec(`delete from purchases where purchase = $1 and hold = '' and step = 'failed'`, id)
+			if err == nil {
+				err = sale.DeleteUnmadeOffer(tx, id)
 			}
 			if err != nil {
 				return err

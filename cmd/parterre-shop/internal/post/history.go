@@ -15,7 +15,7 @@ var stepLabels = map[string]words.Label{work.Done: "Mail sent: %s", work.Failed:
 // History returns a line for each mail about a purchase, in no order.
 func (p *Post) History(ctx context.Context, purchase string) (all []sale.Action, err error) {
 	for scan := range p.Store.Rows(ctx, `select created, step, template from mails
-		where purchase = $1 and template != $2`, purchase, Claimed) {
+		where purchase = $1 and template != $2`, purchase, sale.Claimed) {
 		var at int64
 		var step, template string
 		if err := scan(&at, &step, &template); err != nil {

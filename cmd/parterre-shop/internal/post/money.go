@@ -14,7 +14,7 @@ func (p *Post) writeAboutMoney(ctx context.Context, q *queued) (*Mail, error) {
 	o := &ticket.Order{Purchase: bought, Words: p.Tickets.Words(bought.Language)}
 	text := o.T("mail_unpaid_text")
 	if q.template == sale.MailOwed {
-		isFirst, err := p.claim(ctx, debtOf(bought), q.id, q.purchase, 0)
+		isFirst, err := sale.Claim(p.Store, debtOf(bought), q.id, q.purchase, 0)
 		if err != nil {
 			return nil, err
 		}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"database/sql"
 	"errors"
 	"fmt"
 	"math"
@@ -13,27 +12,9 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
-
-// Claimed is the template of the rows in mails that are no mails. Each says which of several mails tells a fact.
-const Claimed = "claimed"
-
-// claim stores a value for a fact, such as the mail that tells it. It reports false if the fact has got another value
-// since a time.
-func (p *Post) claim(ctx context.Context, fact, value, purchase string, since int64) (isFirst bool, err error) {
-	err = p.Store.Tx(func(tx *sql.Tx) (err error) {
-		isFirst, err = store.Changed(tx.ExecContext(context.WithoutCancel(ctx), `insert into mails
-			(mail, step, created, purchase, template, news) values ($1, $2, $3, $4, $5, $6)
-			on conflict (mail) do update set news = excluded.news, created = excluded.created
-			where mails.news = excluded.news or mails.created < $7`,
-			fact, work.Done, work.Now(), purchase, Claimed, value, since))
-		return err
-	})
-	return isFirst, err
-}
 
 // debtOf names the fact that the shop owes a buyer a sum.
 func debtOf(p *sale.Purchase) string { return fmt.Sprintf("%s.owes.%d.%d", p.ID, p.Owed, p.ByHand()) }
@@ -48,7 +29,7 @@ func (p *Post) claimDebt(ctx context.Context, q *queued, r *report) error {
 	if err != nil || r.isDebtTold {
 		return err
 	}
-	isFirst, err := p.claim(ctx, debtOf(r.paid), q.id, r.paid.ID, 0)
+	isFirst, err := sale.Claim(p.Store, debtOf(r.paid), q.id, r.paid.ID, 0)
 	r.isDebtTold = !isFirst
 	return err
 }
@@ -86,7 +67,7 @@ func (p *Post) claimMove(ctx context.Context, q *queued, r *report) error {
 	if e.Layout != r.events[e.Key()].Layout {
 		return errors.New("post: the event's new hall is not in the cache yet") // the mail is tried again
 	}
-	r.isMove, err = p.claim(ctx, moveOf(q.purchase, e.Key()), hallOf(e), q.purchase, math.MaxInt64)
+	r.isMove, err = sale.Claim(p.Store, moveOf(q.purchase, e.Key()), hallOf(e), q.purchase, math.MaxInt64)
 	return err
 }
 

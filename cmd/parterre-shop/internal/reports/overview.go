@@ -147,5 +147,6 @@ func (b *Books) SeasonSeats(ctx context.Context, q *Query) ([]string, error) {
 func (b *Books) ofSeasons(ctx context.Context, q *Query, column string) ([]string, error) {
 	condition, args := q.Condition("event", nil)
 	return b.Store.Texts(ctx, `select distinct `+column+` from tickets
-		where ticket_type like 'season%' and kind = 'seat' and cancelled_at is null and `+condition+` order by 1`, args...)
+		where ticket_type like 'season%' and kind = 'seat' and cancelled_at is null and `+condition+` order by 1`,
+		args...)
 }

@@ -36,8 +36,8 @@ func TestACancellationCountsPaymentsAndNotPrices(t *testing.T) {
 	adds := func(what string, more sale.Affected) {
 		t.Helper()
 		want = sale.Affected{
-			Orders: want.Orders + more.Orders, Tickets: want.Tickets + more.Tickets, ByItself: want.ByItself + more.ByItself,
-			AtTill: want.AtTill + more.AtTill, ByBank: want.ByBank + more.ByBank,
+			Orders: want.Orders + more.Orders, Tickets: want.Tickets + more.Tickets,
+			ByItself: want.ByItself + more.ByItself, AtTill: want.AtTill + more.AtTill, ByBank: want.ByBank + more.ByBank,
 		}
 		if got, err := shop.Affected(t.Context(), shoptest.Event); err != nil || *got != want {
 			t.Fatalf("with %s: %+v, want %+v: %v", what, got, want, err)
@@ -57,7 +57,8 @@ func TestACancellationCountsPaymentsAndNotPrices(t *testing.T) {
 	if err := shop.Start(t.Context(), newPurchase("open")); err != nil {
 		t.Fatal(err)
 	}
-	err := shop.CheckoutByInvoice(t.Context(), w.find(t, "open"), sale.Person{Name: "Rain"}, school, sale.Withheld, byOlga)
+	who := sale.Person{Name: "Rain"}
+	err := shop.CheckoutByInvoice(t.Context(), w.find(t, "open"), who, school, sale.Withheld, byOlga)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,7 +84,8 @@ func TestACancellationCountsPaymentsAndNotPrices(t *testing.T) {
 	for _, id := range ids {
 		w.settleAsFollowed(t, id)
 	}
-	if byItself, byHand := sums(); byItself-itselfBefore != want.ByItself || byHand-handBefore != want.AtTill+want.ByBank {
+	byItself, byHand := sums()
+	if byItself-itselfBefore != want.ByItself || byHand-handBefore != want.AtTill+want.ByBank {
 		t.Errorf("%d went back by itself, and %d by hand, want %+v", byItself-itselfBefore, byHand-handBefore, want)
 	}
 }
@@ -102,7 +104,7 @@ func TestTicketsThatWerePassedOnAreWorthWhatTheirPayerGetsBack(t *testing.T) {
 			}
 			worth, err := shop.WorthToPayer(t.Context(), p, []string{tickets[0].Name})
 			if err == nil {
-				err = shop.Refund(t.Context(), p.ID, []string{tickets[0].Name}, &sale.Action{Who: "olga", What: "Refund"})
+				err = shop.Refund(t.Context(), p.ID, []string{tickets[0].Name}, byOlga)
 			}
 			w.settleAsFollowed(t, l.had)
 			if back := w.find(t, l.had).Refunded - before; err != nil || worth != want || back != want {

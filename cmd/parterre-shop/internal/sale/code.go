@@ -157,11 +157,6 @@ func (s *Sale) takeUses(ctx context.Context, p *Purchase, h *client.Hold, listed
 	}}, nil
 }
 
-func lockCode(tx *sql.Tx, code string) error {
-	_, err := tx.Exec(`update codes set used = used where code = $1`, code)
-	return err
-}
-
 // price makes the core sell the places for what they cost with the uses that the cart has.
 func (s *Sale) price(ctx context.Context, p *Purchase) (work.Next, error) {
 	h, err := s.Core.GetHold(ctx, p.Event, p.Hold)
@@ -254,7 +249,7 @@ func limitBuyer(tx *sql.Tx, id string) (isLimited bool, err error) {
 	if errors.Is(err, sql.ErrNoRows) {
 		return false, nil
 	}
-	if err = cmp.Or(err, lockCode(tx, p.Code)); err != nil {
+	if err = cmp.Or(err, codes.Lock(tx, p.Code)); err != nil {
 		return false, err
 	}
 	err = tx.QueryRow(`select cast(coalesce(sum(case when p.purchase != $3 then p.code_uses

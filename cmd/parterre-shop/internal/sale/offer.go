@@ -46,3 +46,9 @@ func (s *Sale) EndOffer(ctx context.Context, id string) error {
 		return (&Purchase{ID: id}).set(`reason = $2`, ReasonOfferEnded)(tx)
 	})
 }
+
+// DeleteUnmadeOffer deletes the purchase of an offer that has failed before it had places. No person has seen it.
+func DeleteUnmadeOffer(tx *sql.Tx, id string) error {
+	_, err := tx.Exec(`delete from purchases where purchase = $1 and hold = '' and step = 'failed'`, id)
+	return err
+}

@@ -133,7 +133,7 @@ func (p *Purchase) borrow(tx *sql.Tx, lendable []string, wanted int64) (uses int
 	if p.Request.Instead == "" {
 		return 0, nil
 	}
-	if err := lockCode(tx, p.Code); err != nil {
+	if err := codes.Lock(tx, p.Code); err != nil {
 		return 0, err
 	}
 	rows, err := tx.Query(`select borrowed from purchases where lender = $1 and lender != '' and purchase != $2

@@ -101,7 +101,7 @@ func TestAnEndedCodeGivesNoFurtherTickets(t *testing.T) {
 	old.buys()
 	old.exec(`code_tickets = ''`)
 	old.must(old.CorrectAddress(t.Context(), old.now(), "anne@buyer.test", "2")) // the ticket moves to another order
-	old.must(codes.End(w.store, code))
+	old.must((codes.List{Store: w.store}).End(code))
 
 	open.tamper(adding("A-40-1"))
 	if open.must(open.ReadCartAgain(t.Context(), open.id)); open.now().Amount != 5000 {

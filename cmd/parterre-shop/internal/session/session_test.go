@@ -128,7 +128,8 @@ func TestAStewardBorrowsOneGate(t *testing.T) {
 	manager := o.begin(signin.Token{ID: o.putKey("olga", nil, "planner", "box_office", "gate")})
 	sam, tom := o.phone(manager, "Sam"), o.phone(manager, "Tom")
 	u := o.user(sam)
-	if !slices.Equal(u.Me.Roles, []string{"gate"}) || !slices.Equal(u.Me.Events, []string{"gala"}) || u.Credential != "" {
+	if !slices.Equal(u.Me.Roles, []string{"gate"}) || !slices.Equal(u.Me.Events, []string{"gala"}) ||
+		u.Credential != "" {
 		t.Errorf("the steward is %+v with %+v", u, u.Me)
 	}
 	if _, _, err := o.NewCode(t.Context(), u, "gala"); !errors.Is(err, ErrNobody) {

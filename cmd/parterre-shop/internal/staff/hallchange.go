@@ -188,7 +188,8 @@ func (v *Visit) explainHall(err error) error {
 		return invalid("The key %s is not for the event %s.", v.Me.Key, e.Event)
 	}
 	if e, is := errors.AsType[*hall.ForeignChartError](err); is {
-		return &formError{&refusal{http.StatusForbidden, "The key %s is not for the hall %s."}, "", []any{v.Me.Key, e.Chart}}
+		forbidden := &refusal{http.StatusForbidden, "The key %s is not for the hall %s."}
+		return &formError{refusal: forbidden, values: []any{v.Me.Key, e.Chart}}
 	}
 	switch {
 	case errors.Is(err, hall.ErrOtherHall):

@@ -35,9 +35,8 @@ func TestPagesDoNotReadWithTheShopsKey(t *testing.T) {
 	allowed := []string{
 		"scope.Cut(r.Context(), s.Catalog,",        // it makes the user's catalogue
 		"s.Catalog.Event(r.Context(), code.Event)", // a steward's code names the event
-		"v.Cluster.Me(",                           // only the roles of the shop's key are used
-		"v.Cluster.Chart(ctx, e.Event.Chart)",     // of an event that the user has read
-		"v.Cluster.AllHolds(v.R.Context(), date.", // only counted, at a date of the user
+		"v.Cluster.Me(",                       // only the roles of the shop's key are used
+		"v.Cluster.Chart(ctx, e.Event.Chart)", // of an event that the user has read
 	}
 	shopsKey := regexp.MustCompile(`\.(Cluster|(Server|Tickets|Sale|Notify)\.(Catalog|Core))\b|\bs\.Catalog\b`)
 	err := fs.WalkDir(os.DirFS("."), ".", func(file string, _ fs.DirEntry, err error) error {
