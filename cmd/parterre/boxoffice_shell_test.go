@@ -10,12 +10,12 @@ import (
 	"testing"
 )
 
-// The commands of three guides, pasted one after the other into one shell. It needs bash, curl and jq.
+// The commands of the API's guides, pasted one after the other into one shell. It needs bash, curl and jq.
 func TestTheShellExamplesOfTheBoxOfficeWork(t *testing.T) {
 	p := startNodes(t, 1)
 	p.atNewestLevel(t)
 	var pages []byte
-	for _, name := range []string{"api-prices.md", "api-orders.md", "api-events.md"} {
+	for _, name := range []string{"api-prices.md", "api-orders.md", "api-move.md", "api-check-in.md", "api-events.md"} {
 		page, err := os.ReadFile("../../docs/how-to/develop/" + name)
 		if err != nil {
 			t.Fatal(err)

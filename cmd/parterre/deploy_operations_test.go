@@ -28,7 +28,7 @@ func TestDeployCommandsOfTheOperatorsPage(t *testing.T) {
 	t.Setenv("PARTERRE_ARCHIVE_INTERVAL", "1s")
 	page := map[string][]string{}
 	for _, guide := range strings.Fields(
-		"install load-balancer tls disks monitor restart upgrade backup restore recover members move-a-node") {
+		"install load-balancer tls disks encryption monitor restart upgrade backup restore recover members move-a-node") {
 		for heading, blocks := range blocksOf(t, "../../docs/how-to/cluster/"+guide+".md") {
 			page[heading] = append(page[heading], blocks...)
 		}
