@@ -14,7 +14,11 @@ func TestACorrectedAddressEndsTheOldLinksAndCodes(t *testing.T) {
 	books := s.openBooks(t)
 	anna, stranger := newBuyer(t).buy(s, "wrong", "2"), newBuyer(t)
 	id, order, old := anna.cartID(), s.shop+anna.at.Path, anna.tickets()
-	short := regexp.MustCompile(`http\S+/o/[A-Z2-7]{8}-[A-Z2-7]{16}`).FindString(s.mail(t, "wrong@buyer.test", "Your tickets").Text)
+	linkFor := func(name string) string {
+		text := s.mail(t, name+"@buyer.test", "Your tickets").Text
+		return regexp.MustCompile(`http\S+/o/[A-Z2-7]{8}-[A-Z2-7]{16}`).FindString(text)
+	}
+	short := linkFor("wrong")
 	stranger.get(short).sees("Your tickets")
 	take := stranger.get(order + "/pass?ticket=" + old[0]).link("/take/")
 	exchange := stranger.get(order).link("instead=")
@@ -53,7 +57,7 @@ func TestACorrectedAddressEndsTheOldLinksAndCodes(t *testing.T) {
 	if phones, err := books.Texts(t.Context(), `select subscriber from subscribers`); len(phones) > 0 || err != nil {
 		t.Errorf("the stranger's phone still gets the order's link: %v %v", phones, err)
 	}
-	mailed := regexp.MustCompile(`http\S+/o/\S+`).FindString(s.mail(t, "anna@buyer.test", "Your tickets").Text)
+	mailed := linkFor("anna")
 	second := newBuyer(t).get(mailed).sees("Your tickets").tickets()
 	anna.get(s.shop + "/orders").says(corrected).get(corrected).get(anna.link("instead=")).sees("Instead of")
 	newBuyer(t).get(anna.get(corrected + "/pass?ticket=" + second[0]).link("/take/")).sees(`name="mail"`)
@@ -61,16 +65,19 @@ func TestACorrectedAddressEndsTheOldLinksAndCodes(t *testing.T) {
 	o := s.newSteward(t, "olga")
 	staff := newBuyer(t)
 	page := "/staff/orders/" + id
-	staff.take(staff.http.PostForm(s.shop+"/staff/sign-in", url.Values{"key": {s.key(t, "otto", "box_office")}, "to": {page}}))
-	staff.take(staff.http.PostForm(s.shop+page, url.Values{"do": {"send"}, "mail": {"ann@buyer.test"}, "why": {"Typo"}}))
-	staff.lacks("has another owner")
+	signIn := url.Values{"key": {s.key(t, "otto", "box_office")}, "to": {page}}
+	staff.take(staff.http.PostForm(s.shop+"/staff/sign-in", signIn))
+	send := url.Values{"do": {"send"}, "mail": {"ann@buyer.test"}, "why": {"Typo"}}
+	staff.take(staff.http.PostForm(s.shop+page, send))
+	staff.says("Tickets sent to another address").lacks("has another owner")
 	ended(mailed, s.shop+corrected)
 	if status := anna.status(anna.http.PostForm(order+"/address", form)); status != http.StatusNotFound {
 		t.Errorf("the first form after the second correction: %d", status)
 	}
-	mailed = regexp.MustCompile(`http\S+/o/\S+`).FindString(s.mail(t, "ann@buyer.test", "Your tickets").Text)
+	mailed = linkFor("ann")
 	third := newBuyer(t).get(mailed).sees("Your tickets").tickets()
-	if good := o.scan(t, "north", false, slices.Concat(old, second, third)); len(good) != 2 || !slices.Equal(good, third) {
+	good := o.scan(t, "north", false, slices.Concat(old, second, third))
+	if len(good) != 2 || !slices.Equal(good, third) {
 		t.Errorf("the gate lets in %v, want %v", good, third)
 	}
 }

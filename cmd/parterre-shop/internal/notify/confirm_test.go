@@ -13,7 +13,8 @@ func TestARequestToConfirmOutlastsAnOutage(t *testing.T) {
 	w.event("show", "Hall", 1)
 	shop := w.shop(&crash{})
 	w.box.Set(mailbox.Closing)
-	if err := shop.Subscribe(t.Context(), &Subscriber{Event: "show", Language: "en", Mail: "ann@waits.test"}); err != nil {
+	ann := &Subscriber{Event: "show", Language: "en", Mail: "ann@waits.test"}
+	if err := shop.Subscribe(t.Context(), ann); err != nil {
 		t.Fatal(err)
 	}
 	if w.work(shop); len(w.box.Mails()) > 0 {

@@ -93,8 +93,9 @@ var removable = []data{
 		texts: `select transfer, about from transfers where state = 'open' and about is not null`, sealedAs: "transfer",
 	},
 	{ // the rules against fraud need them for minutes
-		table: "purchases", key: "purchase", columns: "origin card", remove: `update purchases set origin = '', card = ''`,
-		whose: bought, expired: `(origin != '' or card != '') and created < $2`, lasts: Briefly,
+		table: "purchases", key: "purchase", columns: "origin card",
+		remove: `update purchases set origin = '', card = ''`, whose: bought,
+		expired: `(origin != '' or card != '') and created < $2`, lasts: Briefly,
 	},
 	{
 		table: "people", key: "purchase", columns: "name mail mail_hash address", remove: `delete from people as own`,

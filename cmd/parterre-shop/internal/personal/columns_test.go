@@ -19,7 +19,8 @@ var harmless = map[string]string{
 	"changes":          "event revision type at metadata_of",
 	"codes": queue + "kind name batch typed scope types allotments percent amount balance currency uses per_buyer " +
 		"used bank purchase ticket language since until",
-	"events":         "event revision chart name starts_at currency state partition_number changes_revision listed_at counted",
+	"events": "event revision chart name starts_at currency state partition_number " +
+		"changes_revision listed_at counted",
 	"hall_changes":   "event plan",
 	"holder_words":   "purchase event ticket",
 	"invoices":       "number purchase at currency bill to_pay pay_until account",

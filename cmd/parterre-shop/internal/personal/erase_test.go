@@ -71,8 +71,8 @@ func fill(t *testing.T, database string) books {
 	b.transfer("name", `{"Payer":"MUELLER ANNA","Text":""}`)
 	b.transfer("address", `{"Payer":"A. M.","Text":"Tickets\u003cAnna@buyer.test\u003e."}`)
 	b.transfer("other", `{"Payer":"Anna Meier","Text":""}`)
-	b.exec(`insert into money_cases (id, kind, purchase, event, payment, amount, currency, detail, since, settled_at, note)
-		values ('case', '', '', '', '', 1, '', '', 1, 1, $1)`, b.Seal("Paid back to Anna Müller", "why", "case"))
+	b.exec(`insert into money_cases (id, kind, purchase, event, payment, amount, currency, detail, since, settled_at,
+		note) values ('case', '', '', '', '', 1, '', '', 1, 1, $1)`, b.Seal("Paid back to Anna Müller", "why", "case"))
 	for id, purchase := range map[string]string{"bank": "OWN", "drawer": "", "other": "GIVER"} {
 		b.exec(`insert into payments (payment, purchase, at, means, amount, currency, about)
 			values ($1, $2, 1, '', 1, '', $3)`, id, purchase, b.Seal("Anna Müller", "payment", id))

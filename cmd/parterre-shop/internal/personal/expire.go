@@ -23,7 +23,7 @@ func Expire(ctx context.Context, db *store.Store, now time.Time) (err error) {
 	return err
 }
 
-// expire removes the expired data of one entry. It looks for the rows outside of the transactions, in their keys' order.
+// expire removes the expired data of one entry. It looks for the rows outside of the transactions.
 func (d *data) expire(ctx context.Context, db *store.Store, before int64) error {
 	next := fmt.Sprintf(`select %[2]s from (select %[2]s from %[1]s own where %[2]s > $1 and %[3]s
 		order by %[2]s limit %[4]d) portion order by 1 desc limit 1`, d.table, d.key, d.expired, portion)

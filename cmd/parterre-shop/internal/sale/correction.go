@@ -1,13 +1,13 @@
 package sale
 
 import (
-	"bytes"
 	"context"
 	"crypto/rand"
 	"database/sql"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
@@ -74,14 +74,15 @@ func (s *Sale) sendTo(ctx context.Context, id, address, next string, allow func(
 		if err := errors.Join(err, cardsErr); err != nil {
 			return err
 		}
-		isNew := p.SoldAt > 0 && old.Mail != "" && !bytes.Equal(s.Store.HashMail(old.Mail), s.Store.HashMail(address))
+		isNew := p.SoldAt > 0 && old.Mail != "" && !strings.EqualFold(old.Mail, address)
 		if edition = p.Edition; isNew {
 			edition = next
 		}
 		return s.change(ctx, id, func(tx *sql.Tx) error {
 			var isFree bool
 			err := tx.QueryRow(`update purchases set stale = stale where purchase = $1
-				returning edition = $2 and (not $3 or busy = 0 and step != $4)`, id, p.Edition, isNew, Cancel).Scan(&isFree)
+				returning edition = $2 and (not $3 or busy = 0 and step != $4)`,
+				id, p.Edition, isNew, Cancel).Scan(&isFree)
 			if err == nil && !isFree {
 				err = ErrBusy
 			}
@@ -174,7 +175,7 @@ func (s *Sale) reissuePart(ctx context.Context, part Part) error {
 		err = s.splitOff(ctx, o, true)
 	}
 	code := client.CodeOf(err)
-	if refused(err) && code != client.CodeAlreadyInside && code != client.CodeVersionChanged { // a retry is useless
+	if refused(err) && code != client.CodeAlreadyInside && code != client.CodeVersionChanged { // as at a cancelled event
 		s.Log.Error("tickets keep their old codes", "event", part.Event, "order", part.Hold, "error", err)
 		return nil
 	}
@@ -203,8 +204,8 @@ func (s *Sale) splitOff(ctx context.Context, o *client.Order, isAnybodyInside bo
 // hasLostExchange reports whether a buyer's exchange began with a link that has ended since.
 func (s *Sale) hasLostExchange(ctx context.Context, p *Purchase) (isLost bool, err error) {
 	if r := &p.Request; r.Instead != "" && !r.ByStaff {
-		err = s.Store.QueryRowContext(ctx, `select exists (select 1 from purchases where purchase = $1 and edition != $2)`,
-			r.Instead, r.InsteadEdition).Scan(&isLost)
+		err = s.Store.QueryRowContext(ctx, `select exists (select 1 from purchases
+			where purchase = $1 and edition != $2)`, r.Instead, r.InsteadEdition).Scan(&isLost)
 	}
 	return isLost, err
 }

@@ -17,6 +17,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+const right = "right@buyer.test"
+
 func must(t *testing.T, errs ...error) {
 	t.Helper()
 	if err := errors.Join(errs...); err != nil {
@@ -72,11 +74,11 @@ func TestACorrectionIsKilledAtEveryCall(t *testing.T) {
 			isComplete := func(sale.Answered) bool { return true }
 			must(t, shop.Answer(ctx, before, sale.Answered{name: {question.Name: "Ben"}}, isComplete, nil))
 			l := &life{world: w, t: t, id: id, crash: c}
-			l.act(func(s *sale.Sale) error { return s.CorrectAddress(ctx, w.find(t, id), "right@buyer.test", "second") })
+			l.act(func(s *sale.Sale) error { return s.CorrectAddress(ctx, w.find(t, id), right, "second") })
 			if _, err := shop.FindByLink(ctx, shop.Link(id, ""), 0); !errors.Is(err, sql.ErrNoRows) {
 				t.Errorf("killed at %s: the old link: %v", c.at, err)
 			}
-			if err := shop.CorrectAddress(ctx, w.find(t, id), "right@buyer.test", "third"); err != nil {
+			if err := shop.CorrectAddress(ctx, w.find(t, id), right, "third"); err != nil {
 				t.Errorf("killed at %s: the same address again: %v", c.at, err)
 			}
 			after := w.finish(t, id)
@@ -164,7 +166,8 @@ func TestACorrectedOrderGoesOnAsBefore(t *testing.T) {
 		one := w.ticketsOf(t, "emil")[0]
 		must(t, shop.TakeOver(ctx, p, []string{one.Name}, "fay", "en", friend))
 		w.finish(t, "fay")
-		if places, err := shop.PassedOn(ctx, w.corrects(t, "emil", "e@buyer.test")); !slices.Equal(places, []string{one.Place}) {
+		p = w.corrects(t, "emil", "e@buyer.test")
+		if places, err := shop.PassedOn(ctx, p); !slices.Equal(places, []string{one.Place}) {
 			t.Errorf("passed on: %v %v", places, err)
 		}
 		p = w.buy(t, newSeason("gil"))
@@ -186,7 +189,8 @@ func TestACorrectedOrderGoesOnAsBefore(t *testing.T) {
 		p := w.find(t, "ida")
 		must(t, shop.CheckoutFor(ctx, p, sale.Person{Name: "Ida"}, cash(p), byOlga))
 		old := w.ticketsOf(t, w.finish(t, "ida").ID)
-		must(t, shop.SendAgain(ctx, "ida", "ida@buyer.test", byOlga), shop.SendAgain(ctx, "ida", "Ida@buyer.test", byOlga))
+		must(t, shop.SendAgain(ctx, "ida", "ida@buyer.test", byOlga))
+		must(t, shop.SendAgain(ctx, "ida", "Ida@buyer.test", byOlga))
 		if p = w.finish(t, "ida"); p.Edition != "" || !slices.Equal(old, w.ticketsOf(t, "ida")) {
 			t.Errorf("%+v", p)
 		}
@@ -207,7 +211,7 @@ func TestACorrectionGivesGiftCardsNewCodes(t *testing.T) {
 		return s.Start(ctx, p)
 	}
 	l.live()
-	must(t, shop.SendAgain(ctx, "giver", "right@buyer.test", byOlga))
+	must(t, shop.SendAgain(ctx, "giver", right, byOlga))
 	w.finish(t, "giver")
 	owes := func(want int64) {
 		t.Helper()

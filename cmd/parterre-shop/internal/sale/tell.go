@@ -163,7 +163,7 @@ func (p *Purchase) newsSince(before *told, sold *sold) (*News, *told) {
 		if isOwn {
 			now.Changes += o.Version
 		}
-		if p.IsReissued(o.Event, o.Order) { // its own mail has told of this order's first version, and the old order's next
+		if p.IsReissued(o.Event, o.Order) { // a version of this order and one of the old order are no news
 			now.Changes -= 2
 		}
 		for i := range o.Removed {

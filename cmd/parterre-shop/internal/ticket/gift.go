@@ -19,7 +19,7 @@ func (m *Maker) addGiftCards(ctx context.Context, o *Order) error {
 		return nil
 	}
 	cards, err := codes.BoughtBy(ctx, m.Sale.Store, o.ID)
-	if now, err := m.Sale.Find(ctx, o.ID); err != nil || now.Edition != o.Edition { // the cards may have new codes by now
+	if now, err := m.Sale.Find(ctx, o.ID); err != nil || now.Edition != o.Edition { // the cards may have new codes
 		return cmp.Or(err, sale.ErrBusy)
 	}
 	for i := range o.Tickets {

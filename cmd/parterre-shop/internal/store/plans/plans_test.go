@@ -47,7 +47,10 @@ var allowedScans = []allowedScan{
 	{`\w+`, `\) portion order by| where \w+ > \$1 and \w+ <= \$2`, "expired data is removed daily, in portions"},
 	{`answers`, `^select distinct event from answers$`, "daily"},
 	{`\w+`, ` where false$`, "personal data that is not erased by its address; the statement is never sent"},
-	{`notices|staff_actions|money_cases`, `^delete from notices where subscriber|^select \w+, (why|note) from`, "erase"},
+	{
+		`notices|staff_actions|money_cases`, `^delete from notices where subscriber|'Passed on:|^select \w+, (why|note) `,
+		"an operator erases a person",
+	},
 	{`codes_batch|purchases_code`, `group by batch`, "the page of codes sums up all batches"},
 	{`letters`, `from letters order by created desc`, "staff write few letters"},
 	{`money_cases`, `from money_cases where kind in`, "a note of a report; few purchases have a case"},
