@@ -105,13 +105,19 @@ shop: ## a shop to try: nodes, a season on sale, a payment page and a mailbox, u
 	./bin/parterre-shop demo $(SHOPFLAGS)
 
 ##@ Now and then
-.PHONY: test-all soak run clean help lint-js lint-shell test-concurrent test-processes test-without-race test-pure
+.PHONY: test-all soak reference run clean help lint-js lint-shell
+.PHONY: test-concurrent test-processes test-without-race test-pure
 
 test-all: build ## the tests that need more than Go, three parts at a time; .ci/install installs what they need
 	@MAKE=$(MAKE) tools/test-env tools/run-targets 3 40m $(PARTS)
 
 soak: ## before a release: the checks and long tests below, for several hours; SOAK="fuzz model" runs only those
 	@MAKE=$(MAKE) tools/run-targets 1 4h $(SOAK)
+
+# One package at a time, since several write into one page.
+reference: ## rewrite the manual's commands, settings, metrics, limits, tables and errors from the code
+	$(TEST) -p 1 -run '^TestReferenceOf' $$(git grep -l --untracked '^func TestReferenceOf' '*_test.go' | \
+		sed 's|^|./|; s|/[^/]*$$||' | sort -u) -args -write-reference
 
 run: ## three nodes on loopback, data kept in ./data, until Ctrl-C
 	$(call compile,./cmd/parterre)

@@ -92,3 +92,17 @@ func TestThePagesThatTheCodeNamesAreThere(t *testing.T) {
 		}
 	}
 }
+
+func TestTheManualHasTheReleasesOfTheTools(t *testing.T) {
+	table, err := os.ReadFile(root + "/tools/releases.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	release := regexp.MustCompile(`(?m)^[| ]*(\d+\.\d+\.\d+)[| ]+([0-9a-f]{7,})`)
+	tools := release.FindAllStringSubmatch(string(table), -1)
+	manual := release.FindAllStringSubmatch(pages(t)["reference/releases.md"], -1)
+	same := func(a, b []string) bool { return slices.Equal(a[1:], b[1:]) }
+	if len(tools) == 0 || !slices.EqualFunc(tools, manual, same) {
+		t.Errorf("tools/releases.txt has %q, but reference/releases.md has %q", tools, manual)
+	}
+}

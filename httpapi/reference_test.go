@@ -2,13 +2,11 @@ package httpapi
 
 import (
 	"encoding/json"
-	"flag"
 	"fmt"
 	"html"
 	"maps"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -17,18 +15,11 @@ import (
 	"github.com/getkin/kin-openapi/openapi3"
 
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/reference"
 )
 
-var writeErrors = flag.Bool("write-errors", false, "write the table of docs/ERRORS.md anew")
-
-func TestTheErrorsPageHasEveryCode(t *testing.T) {
-	const file, head = "../docs/ERRORS.md", "| status | code | what happened | what to do | payment |\n"
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	prose, _, _ := strings.Cut(string(text), head)
-	want := prose + head + "|---|---|---|---|---|\n"
+func TestReferenceOfErrors(t *testing.T) {
+	want := reference.Head("status", "code", "what happened", "what to do", "payment")
 	for _, r := range errorRows() {
 		if _, known := paymentWords[kinds[r.Code].payment]; !known || r.Advice == "" {
 			t.Errorf("%s lacks what to do, or what becomes of a payment", r.Code)
@@ -42,12 +33,7 @@ func TestTheErrorsPageHasEveryCode(t *testing.T) {
 		want += fmt.Sprintf("| %d | <a id=%q></a>`%[2]s` | %s | %s | %s |\n", r.Status, r.Code, r.Happened, r.Advice,
 			r.Payment)
 	}
-	if *writeErrors {
-		err = os.WriteFile(file, []byte(want), 0o644)
-	}
-	if err != nil || !*writeErrors && string(text) != want {
-		t.Errorf("docs/ERRORS.md differs from problems.txt: run this test with -write-errors (%v)", err)
-	}
+	reference.Part(t, "ERRORS.md", "errors", want)
 }
 
 func eachOperation(t *testing.T, visit func(o *openapi3.Operation)) {

@@ -9,6 +9,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/spf13/cobra"
 
 	"github.com/parterre/parterre/cluster"
@@ -53,7 +54,11 @@ func newServe(std cli.Streams) *cobra.Command {
 		for _, warning := range warnings(cmd.Flags(), r.certificates) {
 			r.log.Warn(warning)
 		}
-		return settings.logExit(std, cli.ExitFailure, serve(cmd.Context(), settings, r))
+		registry, err := newRegistry(settings.Data)
+		if err == nil {
+			err = serve(cmd.Context(), settings, r, registry)
+		}
+		return settings.logExit(std, cli.ExitFailure, err)
 	}
 	return cmd
 }
@@ -68,13 +73,9 @@ type runningNode struct {
 }
 
 // serve runs a node until ctx ends (drain) or the node must stop (a disk fault).
-func serve(ctx context.Context, c *serveConfig, r *reloader) error {
+func serve(ctx context.Context, c *serveConfig, r *reloader, registry *prometheus.Registry) error {
 	useLargePages(gcpace.Headroom)
 	defer gcpace.Start()()
-	registry, err := newRegistry(c.Data)
-	if err != nil {
-		return err
-	}
 	for _, port := range r.certificates {
 		registry.MustRegister(port.expiry())
 	}

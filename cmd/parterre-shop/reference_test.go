@@ -1,0 +1,41 @@
+package main
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/internal/reference"
+)
+
+func TestReferenceOfCommands(t *testing.T) {
+	variable := func(flag string) string {
+		return map[string]string{"database": reference.Code(databaseVariable)}[flag]
+	}
+	key := func(flag string) string {
+		if slices.Contains(commonFlags, flag) {
+			return ""
+		}
+		return reference.Code(flag + ":")
+	}
+	reference.Program(t, newRoot, []string{"serve"}, variable, key)
+}
+
+func TestReferenceOfMetrics(t *testing.T) {
+	e, serving := &exporter{}, make(chan struct{})
+	e.handler()
+	openAt(t, shoptest.StartNode(t), func(c *config) { c.exporter, c.ready = e, func() { close(serving) } })
+	select {
+	case <-serving:
+	case <-time.After(patience):
+		t.Fatal("the shop does not serve")
+	}
+	registries := []*prometheus.Registry{e.ports.(*prometheus.Registry)}
+	for registry := range e.registries {
+		registries = append(registries, registry.(*prometheus.Registry))
+	}
+	reference.Metrics(t, "parterre-shop", registries...)
+}

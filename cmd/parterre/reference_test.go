@@ -1,0 +1,62 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/parterre/parterre/internal/reference"
+)
+
+func TestReferenceOfCommands(t *testing.T) {
+	variable := func(flag string) string { return reference.Code(envName(flag)) }
+	key := func(flag string) string {
+		if flag == "config" {
+			return ""
+		}
+		return reference.Code(flag + ":")
+	}
+	onHangup := func(flag string) string { return map[bool]string{true: "also on SIGHUP"}[changeable[flag]] }
+	reference.Program(t, newRoot, []string{"serve"}, variable, key, onHangup)
+}
+
+// TestReferenceOfMetrics runs a node with each setting that adds metrics.
+func TestReferenceOfMetrics(t *testing.T) {
+	dir, cmd := t.TempDir(), &cobra.Command{}
+	newAuthority(t).issue(t, dir, "n1", time.Hour)
+	settings, _ := serveFlags(cmd)
+	err := cmd.ParseFlags([]string{
+		"--node", "n1", "--data", t.TempDir(), "--drain-delay", "0", "--log-level", "error",
+		"--http", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--admin", "127.0.0.1:0",
+		"--http-cert", filepath.Join(dir, "n1.crt"), "--http-key", filepath.Join(dir, "n1.key"),
+		"--archive", "file://" + t.TempDir(), "--record", t.TempDir(), "--encryption-key-file", "",
+	})
+	r, reloaderErr := newReloader(cmd.Flags(), settings, t.Output())
+	registry, registryErr := newRegistry(settings.Data)
+	if err := errors.Join(err, reloaderErr, registryErr); err != nil {
+		t.Fatal(err)
+	}
+	ctx, stop := context.WithTimeout(t.Context(), patience)
+	defer stop()
+	ended := make(chan error, 1)
+	go func() { ended <- serve(ctx, settings, r, registry) }()
+	for isServing := false; !isServing; time.Sleep(10 * time.Millisecond) {
+		if len(ended) > 0 {
+			t.Fatalf("the node has ended: %v", <-ended)
+		}
+		r.mu.Lock()
+		isServing = r.setLimits != nil
+		r.mu.Unlock()
+	}
+	defer func() {
+		stop()
+		if err := <-ended; err != nil {
+			t.Error(err)
+		}
+	}()
+	reference.Metrics(t, "parterre", registry)
+}
