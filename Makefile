@@ -105,7 +105,7 @@ shop: ## a shop to try: nodes, a season on sale, a payment page and a mailbox, u
 	./bin/parterre-shop demo $(SHOPFLAGS)
 
 ##@ Now and then
-.PHONY: test-all soak reference run clean help lint-js lint-shell
+.PHONY: test-all soak reference docs run clean help lint-js lint-shell
 .PHONY: test-concurrent test-processes test-without-race test-pure
 
 test-all: build ## the tests that need more than Go, three parts at a time; .ci/install installs what they need
@@ -118,6 +118,16 @@ soak: ## before a release: the checks and long tests below, for several hours; S
 reference: ## rewrite the manual's commands, settings, metrics, limits, tables and errors from the code
 	$(TEST) -p 1 -run '^TestReferenceOf' $$(git grep -l --untracked '^func TestReferenceOf' '*_test.go' | \
 		sed 's|^|./|; s|/[^/]*$$||' | sort -u) -args -write-reference
+
+# Only Scalar's script for browsers is used, so npm's warning that Scalar wants a newer Node.js is silenced.
+SITE := tools/site/node_modules/.package-lock.json
+$(SITE): tools/site/package-lock.json
+	$(call need,npm,npm)
+	cd tools/site && npm ci --no-audit --no-fund --ignore-scripts --loglevel=error
+
+docs: $(SITE) ## the manual as a site with search, into bin/docs; needs npm; DOCSBASE=/manual/ if it is served below a path
+	cd tools/site && node_modules/.bin/vitepress build --base $(or $(DOCSBASE),/)
+	@echo "To read it: python3 -m http.server --bind 127.0.0.1 --directory bin/docs"
 
 run: ## three nodes on loopback, data kept in ./data, until Ctrl-C
 	$(call compile,./cmd/parterre)
@@ -136,7 +146,7 @@ $(LINTERS): tools/js/package-lock.json
 	@command -v npm >/dev/null || { echo "no npm in PATH (Debian: apt install npm)"; exit 1; }
 	cd tools/js && npm ci --no-audit --no-fund
 
-lint-js: $(LINTERS) ## ESLint and the type checker for all TypeScript, and JavaScript that begins with // @ts-check; needs npm
+lint-js: $(LINTERS) $(SITE) ## ESLint and the type checker for all TypeScript, and JavaScript that begins with // @ts-check; needs npm
 	tools/js/lint
 
 # Scripts from before ShellCheck.

@@ -2,7 +2,7 @@
 
 # The parts of `make test-all`, the longest first.
 PARTS := test-browser test-postgres test-shop-race test-deploy test-npm upgrade chaos-short test-net-http \
-	test-proxies test-paper test-api test-other-peers test-fonts test-stripe
+	test-proxies test-paper test-api docs test-other-peers test-fonts test-stripe
 
 ##@ The parts of test-all; .ci/install installs what they need
 .PHONY: $(PARTS) test-peers
