@@ -32,7 +32,8 @@ func openOffice(t *testing.T) *office {
 	s := open(t)
 	s.setPrice(t, 1250)
 	o := &office{street: s, db: s.openBooks(t)}
-	if err := (&setting.Layout{}).Save(o.db, setting.All, setting.Rates{"": 810}); err != nil {
+	vat := setting.Rates{"": 810}
+	if err := (setting.Tables{Store: o.db}).SaveLayout(&setting.Layout{}, setting.All, vat); err != nil {
 		t.Fatal(err)
 	}
 	o.plainBrowser = s.signIn(t, "/staff/account", s.key(t, "olga", "box_office", "planner", "gate"))

@@ -55,8 +55,8 @@ func openPlayhouse(t *testing.T) *inbox {
 	show.Age, show.Lasts = 10, 190*time.Minute
 	succeeds(t, show.Save(in.books, cosi, setting.PlaceColumn, setting.AgeColumn, setting.LastsColumn))
 	layout := &setting.Layout{Terms: "Late guests are let in at the interval."}
-	succeeds(t, layout.Save(in.books, setting.All, setting.Rates{"": 260}))
-	succeeds(t, setting.ChangePictures(in.books, cosi, nil, "", moons(t)))
+	succeeds(t, setting.Tables{Store: in.books}.SaveLayout(layout, setting.All, setting.Rates{"": 260}))
+	succeeds(t, setting.Tables{Store: in.books}.ChangePictures(cosi, nil, "", moons(t)))
 	return in
 }
 

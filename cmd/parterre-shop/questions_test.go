@@ -65,7 +65,7 @@ func (a *asking) adds(fields ...string) {
 // field returns the name of a ticket's field, by the position of its question.
 func (a *asking) field(t *testing.T, ticket string, position int) string {
 	t.Helper()
-	show, err := setting.ShowOf(t.Context(), a.books, cosi)
+	show, err := setting.Tables{Store: a.books}.ShowOf(t.Context(), cosi)
 	succeeds(t, err)
 	list, err := question.Read(show.Questions)
 	succeeds(t, err)

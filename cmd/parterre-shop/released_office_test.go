@@ -43,7 +43,7 @@ func recordOffice(t *testing.T, h *house) *givenByOffice {
 
 	olga.open("/staff/events/dinner/questions")
 	(&asking{olga: olga}).adds("Question in English", "Allergies")
-	show, err := setting.ShowOf(t.Context(), h.db, "dinner")
+	show, err := setting.Tables{Store: h.db}.ShowOf(t.Context(), "dinner")
 	succeeds(t, err)
 	questions, err := question.Read(show.Questions)
 	succeeds(t, err)

@@ -194,8 +194,9 @@ func beginWalk(t *testing.T) *walk {
 	}
 
 	w.shop, w.db, w.server = s.stillCopy(t)
-	succeeds(t, codes.Make(w.db, &codes.Code{Kind: codes.Plain, Name: "FRIENDS", Batch: "friends", Percent: 1000}))
-	succeeds(t, codes.Make(w.db, &codes.Code{Kind: codes.Plain, Name: "EARLY", Batch: "early", Scope: secretEvent}))
+	list := codes.List{Store: w.db}
+	succeeds(t, list.Make(&codes.Code{Kind: codes.Plain, Name: "FRIENDS", Batch: "friends", Percent: 1000}))
+	succeeds(t, list.Make(&codes.Code{Kind: codes.Plain, Name: "EARLY", Batch: "early", Scope: secretEvent}))
 	last := func(address string) []string { return []string{address[strings.LastIndex(address, "/")+1:]} }
 	purchase, _, _ := strings.Cut(orderLink, ".")
 	w.valid = map[string][]string{

@@ -74,7 +74,7 @@ func (h *showHouse) event(key string) *client.Event {
 
 func (h *showHouse) show(key string) setting.Show {
 	h.t.Helper()
-	sh, err := setting.ShowOf(h.t.Context(), h.books, key)
+	sh, err := setting.Tables{Store: h.books}.ShowOf(h.t.Context(), key)
 	if err != nil {
 		h.t.Fatal(err)
 	}
@@ -239,14 +239,14 @@ func (h *showHouse) keepsWhom() {
 
 func (h *showHouse) takesOver() {
 	old := &setting.Layout{Colour: "#123456", Terms: "No dogs"}
-	if err := old.Save(h.books, shoptest.Event, setting.Rates{"1": 260}); err != nil {
+	if err := (setting.Tables{Store: h.books}).SaveLayout(old, shoptest.Event, setting.Rates{"1": 260}); err != nil {
 		h.t.Fatal(err)
 	}
 	h.visit("/").sees("/e/" + shoptest.Event)
 	h.copyTo(shoptest.Event, "1.6.2030", "Make 1 date")
 	for _, key := range []string{shoptest.Event, shoptest.Event + "-2030-06-01"} {
 		h.visit("/e/" + key).says("Opening night")
-		layout, err := setting.LayoutOf(h.t.Context(), h.books, key)
+		layout, err := setting.Tables{Store: h.books}.LayoutOf(h.t.Context(), key)
 		rates, ratesErr := setting.RatesOf(h.t.Context(), h.books, key)
 		if err != nil || ratesErr != nil || layout.Terms != old.Terms || rates.Of("1") != 260 {
 			h.t.Errorf("%s: %+v %v %v %v", key, layout, rates, err, ratesErr)
@@ -471,7 +471,8 @@ func (h *showHouse) hidesExtras() {
 }
 
 func (h *showHouse) takesDonation() {
-	if err := (&setting.Layout{}).Save(h.books, setting.All, setting.Rates{"": 810}); err != nil {
+	vat := setting.Rates{"": 810}
+	if err := (setting.Tables{Store: h.books}).SaveLayout(&setting.Layout{}, setting.All, vat); err != nil {
 		h.t.Fatal(err)
 	}
 	h.sell("Friends", "Kind of offer", "A donation", "Price of a place", "10")

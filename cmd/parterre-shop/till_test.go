@@ -76,7 +76,7 @@ func (s *street) setPrice(t *testing.T, price int64, fees ...client.Fee) {
 func makeCode(t *testing.T, db *store.Store, c *codes.Code) {
 	t.Helper()
 	c.Batch = c.Name
-	succeeds(t, codes.Make(db, c))
+	succeeds(t, codes.List{Store: db}.Make(c))
 }
 
 func numberOf(t *testing.T, db *store.Store, query string, args ...any) (number int64) {

@@ -125,7 +125,7 @@ func TestAFestivalIsListedUntilItsEnd(t *testing.T) {
 	s := open(t)
 	books := s.openBooks(t)
 	for key, lasts := range map[string]time.Duration{"festival": 96 * time.Hour, "recital": 2 * time.Hour} {
-		if err := (setting.Times{Lasts: lasts}).Save(books, key); err != nil {
+		if err := (setting.Show{Times: setting.Times{Lasts: lasts}}).Save(books, key, setting.LastsColumn); err != nil {
 			t.Fatal(err)
 		}
 	}

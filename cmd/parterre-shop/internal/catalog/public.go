@@ -88,12 +88,12 @@ func (p Public) Check(ctx context.Context, key string) error {
 
 // Share returns the percentage of visitors for whom an event's sale is open. It is not cached.
 func (p Public) Share(ctx context.Context, e *Event) (int, error) {
-	return setting.Share(ctx, p.whole.Store, e.Key())
+	return setting.Tables{Store: p.whole.Store}.Share(ctx, e.Key())
 }
 
 // Layout returns the layout of an event's tickets.
 func (p Public) Layout(ctx context.Context, e *Event) (*setting.Layout, error) {
-	return setting.LayoutOf(ctx, p.whole.Store, e.Key())
+	return setting.Tables{Store: p.whole.Store}.LayoutOf(ctx, e.Key())
 }
 
 // Picture returns a size of a picture. Its id is a hash of its content, so only the readers of a page with the picture

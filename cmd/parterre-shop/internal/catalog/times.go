@@ -45,7 +45,7 @@ func (c *Catalog) showOf(ctx context.Context, event string) (setting.Show, error
 	if c.Store == nil {
 		return setting.Show{}, nil
 	}
-	return setting.ShowOf(ctx, c.Store, event)
+	return setting.Tables{Store: c.Store}.ShowOf(ctx, event)
 }
 
 // EndsAt returns when the event ends; nil = that is not known. The end moves along with the beginning.

@@ -41,14 +41,17 @@ func generate(keys *store.Keys, seed string, groups int) string {
 // ErrTaken says that another code has the same letters and digits.
 var ErrTaken = errors.New("codes: this code exists already")
 
+// List has the codes and gift cards. Pages read and write them through it, since they have no database.
+type List struct{ Store *store.Store }
+
 // Make stores a code that buyers type as its Name says. Repeating it with the same Batch changes nothing.
-func Make(s *store.Store, c *Code) error {
-	return s.Tx(func(tx *sql.Tx) error {
-		if isNew, err := c.insert(tx, s.Keys, c.Name); isNew || err != nil {
+func (l List) Make(c *Code) error {
+	return l.Store.Tx(func(tx *sql.Tx) error {
+		if isNew, err := c.insert(tx, l.Store.Keys, c.Name); isNew || err != nil {
 			return err
 		}
 		var batch string
-		err := tx.QueryRow(`select batch from codes where code = $1`, IDOf(s.Keys, c.Name)).Scan(&batch)
+		err := tx.QueryRow(`select batch from codes where code = $1`, IDOf(l.Store.Keys, c.Name)).Scan(&batch)
 		if err == nil && batch != c.Batch {
 			err = ErrTaken
 		}
@@ -58,15 +61,16 @@ func Make(s *store.Store, c *Code) error {
 
 // MakeMany stores codes or gift cards with generated texts and the same rights. It writes small portions, so that
 // buyers do not wait. Repeating it with the same Batch makes only the missing codes.
-func MakeMany(ctx context.Context, s *store.Store, c *Code, count int) error {
+func (l List) MakeMany(ctx context.Context, c *Code, count int) error {
 	groups := codeGroups
 	if c.Kind == GiftCard {
 		groups = cardGroups
 	}
 	for first := 0; first < count; first += store.Portion {
-		err := s.Background(context.WithoutCancel(ctx), func(tx *sql.Tx) error {
+		err := l.Store.Background(context.WithoutCancel(ctx), func(tx *sql.Tx) error {
 			for i := first; i < min(count, first+store.Portion); i++ {
-				if _, err := c.insert(tx, s.Keys, generate(s.Keys, fmt.Sprint("batch ", c.Batch, " ", i), groups)); err != nil {
+				text := generate(l.Store.Keys, fmt.Sprint("batch ", c.Batch, " ", i), groups)
+				if _, err := c.insert(tx, l.Store.Keys, text); err != nil {
 					return err
 				}
 			}
@@ -85,8 +89,8 @@ func (l List) OfBatch(ctx context.Context, batch string) ([]*Code, error) {
 }
 
 // FirstOf returns one code of a batch, or nil if there is no such batch.
-func FirstOf(ctx context.Context, s *store.Store, batch string) (*Code, error) {
-	all, err := read(ctx, s, `batch = $1 and batch != '' limit 1`, batch)
+func (l List) FirstOf(ctx context.Context, batch string) (*Code, error) {
+	all, err := read(ctx, l.Store, `batch = $1 and batch != '' limit 1`, batch)
 	if len(all) == 0 {
 		return nil, err
 	}

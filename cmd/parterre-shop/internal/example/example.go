@@ -149,10 +149,12 @@ const Code = "WELCOME"
 
 // Describe stores the texts, pictures and places of the shows, their VAT, and Code.
 func (s *Season) Describe(db *store.Store) error {
-	if err := codes.Make(db, &codes.Code{Kind: codes.Plain, Name: Code, Batch: Code, Percent: 20_00}); err != nil {
+	code := &codes.Code{Kind: codes.Plain, Name: Code, Batch: Code, Percent: 20_00}
+	if err := (codes.List{Store: db}).Make(code); err != nil {
 		return err
 	}
-	if err := (&setting.Layout{}).Save(db, setting.All, setting.Rates{"": 260}); err != nil {
+	vat := setting.Rates{"": 260}
+	if err := (setting.Tables{Store: db}).SaveLayout(&setting.Layout{}, setting.All, vat); err != nil {
 		return err
 	}
 	return eachShow(func(sh *show) error {
@@ -199,7 +201,7 @@ func (sh *show) describe(db *store.Store, scope string) (err error) {
 		if err != nil {
 			return err
 		}
-		if err := setting.ChangePictures(db, scope, nil, "", picture); err != nil {
+		if err := (setting.Tables{Store: db}).ChangePictures(scope, nil, "", picture); err != nil {
 			return err
 		}
 	}

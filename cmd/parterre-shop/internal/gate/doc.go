@@ -3,5 +3,4 @@
 //
 // The cluster alone knows who is inside, and a scan's ID is its idempotency key. Lists and counts come from the books,
 // which follow the change feed. The package writes no table.
-
 package gate

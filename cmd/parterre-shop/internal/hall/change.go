@@ -66,7 +66,7 @@ func (p *Planner) Begin(ctx context.Context, w *Wish, dates []*Forecast, prices 
 		case f.OnlyBlock:
 			gone := selectionOf(w.From, w.Gone)
 			if _, failed := p.core.Block(ctx, d.Event, gone); failed != nil {
-				p.Log.Warn("seats were not Blocked", "event", d.Event, "error", failed)
+				p.Log.Warn("seats were not blocked", "event", d.Event, "error", failed)
 				d.Refusal = refusalOf(failed)
 			} else {
 				err = p.saveLog(d.Event, append(logOf(f.Event), blocking(gone)))

@@ -176,7 +176,7 @@ func (p *Planner) CopyShow(
 	if key, err = p.PutEvent(ctx, p.NewKey(plainName), cmp.Or(model.Zone, p.Zone), &settings); err != nil {
 		return "", err
 	}
-	made, err := setting.ReadShow(ctx, p.Store, key)
+	made, err := setting.Tables{Store: p.Store}.ReadShow(ctx, key)
 	if err != nil {
 		return "", err
 	}

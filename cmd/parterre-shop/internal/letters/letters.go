@@ -170,7 +170,7 @@ func (l *Letters) read(ctx context.Context, id string) (letter *Letter, address,
 
 // find returns the address of a buyer or member by its hash, or sql.ErrNoRows.
 func (l *Letters) find(ctx context.Context, mailHash []byte) (address, language string, err error) {
-	member, err := membership.Find(ctx, l.Post.Store, mailHash)
+	member, err := (&membership.List{Post: l.Post}).Find(ctx, mailHash)
 	if err != nil {
 		return "", "", err
 	}

@@ -112,13 +112,8 @@ func (l *List) IsMember(ctx context.Context, link string) (bool, error) {
 }
 
 // Find returns the current or former member with an address, or nil.
-func Find(ctx context.Context, s *store.Store, mailHash []byte) (*Member, error) {
-	return find(ctx, s, nameOf(mailHash))
-}
-
-// Find works like [Find].
 func (l *List) Find(ctx context.Context, mailHash []byte) (*Member, error) {
-	return Find(ctx, l.Post.Store, mailHash)
+	return find(ctx, l.Post.Store, nameOf(mailHash))
 }
 
 func find(ctx context.Context, s *store.Store, name string) (*Member, error) {

@@ -112,7 +112,7 @@ func (s *Sale) codeOf(ctx context.Context, p *Purchase, currency string) (*codes
 	if p.CodeUses > 0 {
 		return code, nil
 	}
-	show, err := setting.ShowOf(ctx, s.Store, p.Event)
+	show, err := setting.Tables{Store: s.Store}.ShowOf(ctx, p.Event)
 	if err != nil || !code.Covers(p.Event, &show, currency) {
 		return nil, err
 	}

@@ -41,7 +41,7 @@ func init() {
 // makeCode makes a code that takes 20 % off, and returns its key.
 func makeCode(s *sale.Sale, name string, uses int64) (string, error) {
 	c := &codes.Code{Kind: codes.Plain, Name: name, Batch: name, Percent: 20_00, Uses: uses}
-	return codes.IDOf(s.Store.Keys, name), codes.Make(s.Store, c)
+	return codes.IDOf(s.Store.Keys, name), codes.List{Store: s.Store}.Make(c)
 }
 
 func withCode(ctx context.Context, s *sale.Sale, _ *sale.Purchase, id string) (err error) {
@@ -62,11 +62,12 @@ func standingWithCode(ctx context.Context, s *sale.Sale, _ *sale.Purchase, id st
 }
 
 func withGiftCard(ctx context.Context, s *sale.Sale, _ *sale.Purchase, id string) error {
-	err := codes.MakeMany(ctx, s.Store, &codes.Code{Kind: codes.GiftCard, Batch: id, Amount: 7000, Currency: "CHF"}, 1)
+	gift := &codes.Code{Kind: codes.GiftCard, Batch: id, Amount: 7000, Currency: "CHF"}
+	err := codes.List{Store: s.Store}.MakeMany(ctx, gift, 1)
 	if err != nil {
 		return err
 	}
-	card, err := codes.FirstOf(ctx, s.Store, id)
+	card, err := codes.List{Store: s.Store}.FirstOf(ctx, id)
 	if err != nil {
 		return err
 	}
@@ -190,11 +191,12 @@ func TestACodeHasExactlyItsUses(t *testing.T) {
 func TestTheTillTakesAGiftCardBeforeTheRest(t *testing.T) {
 	w := newWorld(t)
 	s := w.shop(t, http.DefaultTransport)
-	err := codes.MakeMany(t.Context(), w.store, &codes.Code{Kind: codes.GiftCard, Batch: "b", Amount: 9990, Currency: "CHF"}, 1)
+	gift := &codes.Code{Kind: codes.GiftCard, Batch: "b", Amount: 9990, Currency: "CHF"}
+	err := codes.List{Store: w.store}.MakeMany(t.Context(), gift, 1)
 	if err = errors.Join(err, s.Start(t.Context(), newPurchase("till"))); err != nil {
 		t.Fatal(err)
 	}
-	card, err := codes.FirstOf(t.Context(), w.store, "b")
+	card, err := codes.List{Store: w.store}.FirstOf(t.Context(), "b")
 	if err != nil {
 		t.Fatal(err)
 	}

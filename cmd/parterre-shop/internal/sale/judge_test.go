@@ -29,7 +29,7 @@ func (w *world) putEvent(t *testing.T, key string, price int64) {
 func (w *world) code(t *testing.T, name string, c codes.Code) string {
 	t.Helper()
 	c.Kind, c.Name, c.Batch = codes.Plain, name, name
-	if err := codes.Make(w.store, &c); err != nil {
+	if err := (codes.List{Store: w.store}).Make(&c); err != nil {
 		t.Fatal(err)
 	}
 	return codes.IDOf(w.store.Keys, name)

@@ -48,7 +48,7 @@ func TestEachColumnIsSavedInheritedAndCopied(t *testing.T) {
 	s, whole := storetest.Open(t, storetest.Database(t)), wholeShow(t)
 	is := func(scope string, want Show) {
 		t.Helper()
-		got, err := ReadShow(t.Context(), s, scope)
+		got, err := Tables{s}.ReadShow(t.Context(), scope)
 		if must(t, err); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s is %+v, want %+v", scope, got, want)
 		}
@@ -60,7 +60,7 @@ func TestEachColumnIsSavedInheritedAndCopied(t *testing.T) {
 
 	want := whole
 	want.DateOf, want.Kind, want.AllotmentLog = "", "", ""
-	if got, err := ShowOf(t.Context(), s, "tour:bern"); err != nil || !reflect.DeepEqual(got, want) {
+	if got, err := (Tables{s}).ShowOf(t.Context(), "tour:bern"); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("an event inherits %+v, %v", got, err)
 	}
 	want.Texts, want.Zone = nil, nil

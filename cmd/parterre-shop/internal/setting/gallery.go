@@ -129,8 +129,8 @@ var ErrTooManyPictures = fmt.Errorf("a show can have at most %d pictures", MaxPi
 
 // ChangePictures removes pictures of a scope, puts one first ("" = none), and adds others at the end. It does all of
 // that or nothing. A picture that the scope has already is not added again.
-func ChangePictures(s *store.Store, scope string, remove []string, first string, add ...*Upload) error {
-	return change(s, func(st *statements) {
+func (t Tables) ChangePictures(scope string, remove []string, first string, add ...*Upload) error {
+	return change(t.Store, func(st *statements) {
 		st.lock(scope)
 		for _, id := range remove {
 			st.run(`delete from pictures where scope = $1 and picture = $2`, scope, id)

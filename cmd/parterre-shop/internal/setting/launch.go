@@ -6,8 +6,6 @@ import (
 	"database/sql"
 	"encoding/binary"
 	"errors"
-
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
 
 // Everybody is the share of a sale that is open for all, in percent. A silent launch is for fewer visitors first: for all
@@ -15,8 +13,8 @@ import (
 const Everybody = 100
 
 // Share returns the percentage of visitors for whom an event's sale is open.
-func Share(ctx context.Context, db *store.Store, event string) (percent int, err error) {
-	err = db.QueryRowContext(ctx, `select percent from shows where scope = $1`, event).Scan(&percent)
+func (t Tables) Share(ctx context.Context, event string) (percent int, err error) {
+	err = t.Store.QueryRowContext(ctx, `select percent from shows where scope = $1`, event).Scan(&percent)
 	if errors.Is(err, sql.ErrNoRows) {
 		return Everybody, nil
 	}

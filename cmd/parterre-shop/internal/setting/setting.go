@@ -39,8 +39,8 @@ type Layout struct {
 }
 
 // LayoutOf returns the layout of an event's tickets. Missing values come from its wider scopes.
-func LayoutOf(ctx context.Context, s *store.Store, event string) (*Layout, error) {
-	return readLayout(ctx, s, inScopes+nearestFirst, scopesOf(event)...)
+func (t Tables) LayoutOf(ctx context.Context, event string) (*Layout, error) {
+	return readLayout(ctx, t.Store, inScopes+nearestFirst, scopesOf(event)...)
 }
 
 // ReadLayout returns the layout that is set for exactly this scope.
@@ -88,9 +88,9 @@ func (l *Layout) Check() error {
 	return nil
 }
 
-// Save replaces the layout and the rates of a scope.
-func (l *Layout) Save(s *store.Store, scope string, vat Rates) error {
-	return s.Tx(func(tx *sql.Tx) error {
+// SaveLayout replaces the layout and the rates of a scope.
+func (t Tables) SaveLayout(l *Layout, scope string, vat Rates) error {
+	return t.Store.Tx(func(tx *sql.Tx) error {
 		_, err := tx.Exec(`insert into shows (scope, colour, picture, terms, sponsor) values ($1, $2, $3, $4, $5)
 			on conflict (scope) do update set colour = excluded.colour, picture = excluded.picture, terms = excluded.terms,
 			sponsor = excluded.sponsor`, scope, l.Colour, l.Picture, l.Terms, l.Sponsor)

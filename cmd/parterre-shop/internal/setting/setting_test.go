@@ -28,11 +28,11 @@ func TestTheNearestSettingHolds(t *testing.T) {
 		{"tour:zurich", Layout{Colour: "#333333"}, Rates{"T": 0}},
 		{"tour:basel", Layout{Colour: "#444444"}, Rates{"": 1}},
 	} {
-		if err := said.Save(s, said.scope, said.Rates); err != nil {
+		if err := (Tables{s}).SaveLayout(&said.Layout, said.scope, said.Rates); err != nil {
 			t.Fatal(err)
 		}
 	}
-	l, err := LayoutOf(t.Context(), s, "tour:zurich")
+	l, err := Tables{s}.LayoutOf(t.Context(), "tour:zurich")
 	if diff := cmp.Diff(&Layout{Colour: "#333333", Terms: "tour", Sponsor: "all"}, l); diff != "" || err != nil {
 		t.Error(diff, err)
 	}

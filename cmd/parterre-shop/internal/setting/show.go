@@ -141,17 +141,17 @@ func Longest(ctx context.Context, s *store.Store) (time.Duration, error) {
 }
 
 // ShowOf reads the settings of an event, with all that it inherits.
-func ShowOf(ctx context.Context, s *store.Store, event string) (Show, error) {
-	all, err := readShows(ctx, s, inScopes, scopesOf(event)...)
+func (t Tables) ShowOf(ctx context.Context, event string) (Show, error) {
+	all, err := readShows(ctx, t.Store, inScopes, scopesOf(event)...)
 	if err == nil {
-		err = all.noteDates(ctx, s, `event = $1`, event)
+		err = all.noteDates(ctx, t.Store, `event = $1`, event)
 	}
 	return all.Of(event), err
 }
 
 // ReadShow reads the settings of exactly this scope.
-func ReadShow(ctx context.Context, s *store.Store, scope string) (Show, error) {
-	all, err := readShows(ctx, s, isScope, scope)
+func (t Tables) ReadShow(ctx context.Context, scope string) (Show, error) {
+	all, err := readShows(ctx, t.Store, isScope, scope)
 	return all[scope], err
 }
 

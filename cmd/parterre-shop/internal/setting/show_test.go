@@ -32,14 +32,14 @@ func TestAnEventInheritsFromShowGroupAndAll(t *testing.T) {
 		"long-tour:1": {DateOf: "/cats", Texts: Texts{"en": {Note: "First night"}}},
 	} {
 		must(t, sh.Save(s, scope, DateOfColumn, KindColumn, AgeColumn, PlaceColumn, KeepColumn, LastsColumn, TextsColumn))
-		must(t, (&Layout{Sponsor: scope[:min(len(scope), 9)]}).Save(s, scope, Rates{"": len(scope)}))
+		must(t, Tables{s}.SaveLayout(&Layout{Sponsor: scope[:min(len(scope), 9)]}, scope, Rates{"": len(scope)}))
 	}
-	must(t, (&Layout{}).Save(s, "long-tour:1", nil))
+	must(t, Tables{s}.SaveLayout(&Layout{}, "long-tour:1", nil))
 	want := Show{
 		DateOf: "/cats", Age: 12, Place: Place{Name: "House"}, Keep: time.Hour, Times: Times{Lasts: time.Hour},
 		Texts: Texts{"de": {Line: "Katzen", Text: "Miau"}, "en": {Note: "First night", Cast: "tour"}},
 	}
-	one, err := ShowOf(t.Context(), s, "long-tour:1")
+	one, err := Tables{s}.ShowOf(t.Context(), "long-tour:1")
 	must(t, err)
 	events := []string{"long-tour:1"}
 	for i := range 250 { // more than one statement asks for
@@ -53,7 +53,7 @@ func TestAnEventInheritsFromShowGroupAndAll(t *testing.T) {
 	if said := one.Texts.In("en", Line); said != (Said{"Katzen", "de"}) {
 		t.Errorf("the line for English readers is %#v", said)
 	}
-	layout, err := LayoutOf(t.Context(), s, "long-tour:1")
+	layout, err := Tables{s}.LayoutOf(t.Context(), "long-tour:1")
 	must(t, err)
 	rates, err := RatesOf(t.Context(), s, "long-tour:1")
 	must(t, err)
@@ -74,8 +74,8 @@ func upload(t *testing.T, width, height int) *Upload {
 func TestAShowHasAtMostEightPicturesInThreeSizes(t *testing.T) {
 	s := storetest.Open(t, storetest.Database(t))
 	wide, tall := upload(t, 2000, 20), upload(t, 20, 500)
-	must(t, ChangePictures(s, "/cats", nil, "", wide, tall, wide))
-	sh, err := ReadShow(t.Context(), s, "/cats")
+	must(t, Tables{s}.ChangePictures("/cats", nil, "", wide, tall, wide))
+	sh, err := Tables{s}.ReadShow(t.Context(), "/cats")
 	must(t, err)
 	if len(sh.Pictures) != 2 || sh.Banner().Width != Large || sh.Poster().Height != 500 {
 		t.Fatalf("%+v", sh.Pictures)
@@ -94,14 +94,14 @@ func TestAShowHasAtMostEightPicturesInThreeSizes(t *testing.T) {
 	for i := range 7 {
 		seven = append(seven, upload(t, 1+i, 1))
 	}
-	if err := ChangePictures(s, "/cats", nil, "", seven...); !errors.Is(err, ErrTooManyPictures) {
+	if err := (Tables{s}).ChangePictures("/cats", nil, "", seven...); !errors.Is(err, ErrTooManyPictures) {
 		t.Errorf("nine pictures: %v", err)
 	}
-	must(t, ChangePictures(s, "/cats", []string{sh.Banner().ID}, "", seven...))
-	sh, err = ReadShow(t.Context(), s, "/cats")
+	must(t, Tables{s}.ChangePictures("/cats", []string{sh.Banner().ID}, "", seven...))
+	sh, err = Tables{s}.ReadShow(t.Context(), "/cats")
 	must(t, err)
-	must(t, ChangePictures(s, "/cats", nil, sh.Pictures[7].ID))
-	if sh, _ = ReadShow(t.Context(), s, "/cats"); len(sh.Pictures) != MaxPictures || sh.Pictures[0].Width != 7 {
+	must(t, Tables{s}.ChangePictures("/cats", nil, sh.Pictures[7].ID))
+	if sh, _ = (Tables{s}).ReadShow(t.Context(), "/cats"); len(sh.Pictures) != MaxPictures || sh.Pictures[0].Width != 7 {
 		t.Errorf("%+v", sh.Pictures)
 	}
 }
@@ -110,8 +110,8 @@ func TestAShowTakesOverItsFirstDateAndCanBeCopied(t *testing.T) {
 	s := storetest.Open(t, storetest.Database(t))
 	first := Show{Kind: Event, Age: 6, Texts: Texts{"en": {Line: "Miaow", Note: "First night"}}}
 	must(t, first.Save(s, "cats-1", KindColumn, AgeColumn, TextsColumn))
-	must(t, (&Layout{Terms: "No dogs"}).Save(s, "cats-1", Rates{"": 260}))
-	must(t, ChangePictures(s, "cats-1", nil, "", upload(t, 2, 2)))
+	must(t, Tables{s}.SaveLayout(&Layout{Terms: "No dogs"}, "cats-1", Rates{"": 260}))
+	must(t, Tables{s}.ChangePictures("cats-1", nil, "", upload(t, 2, 2)))
 	for _, c := range [][2]string{{"cats-1", "/cats"}, {"cats-1", "/cats"}, {"cats-revived", "/cats-revived"}} {
 		if scope, err := MakeShow(s, c[0], "cats"); scope != c[1] || err != nil {
 			t.Fatalf("the show of %s is %q: %v", c[0], scope, err)
@@ -120,7 +120,7 @@ func TestAShowTakesOverItsFirstDateAndCanBeCopied(t *testing.T) {
 	must(t, CopyDate(s, "cats-1", "cats-2"))
 	must(t, CopyShow(s, "/cats", "dogs"))
 	for event, note := range map[string]string{"cats-1": "First night", "cats-2": "", "dogs": ""} {
-		sh, err := ShowOf(t.Context(), s, event)
+		sh, err := Tables{s}.ShowOf(t.Context(), event)
 		must(t, err)
 		rates, err := RatesOf(t.Context(), s, event)
 		must(t, err)
@@ -132,7 +132,7 @@ func TestAShowTakesOverItsFirstDateAndCanBeCopied(t *testing.T) {
 
 func TestGiftCardsAndDonationsInheritNoVAT(t *testing.T) {
 	s := storetest.Open(t, storetest.Database(t))
-	must(t, (&Layout{}).Save(s, All, Rates{"": 810}))
+	must(t, Tables{s}.SaveLayout(&Layout{}, All, Rates{"": 810}))
 	for kind, want := range map[Kind]int{Event: 810, Extra: 810, Donation: 0, GiftCard: 0} {
 		must(t, Show{Kind: kind}.Save(s, string(kind), KindColumn))
 		if rates, err := RatesOf(t.Context(), s, string(kind)); err != nil || rates.Of("") != want {

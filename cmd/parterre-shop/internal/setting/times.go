@@ -6,8 +6,6 @@ import (
 	"sync"
 	"time"
 	_ "time/tzdata" // small containers and Windows have no zones of their own
-
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
 
 // Times are the time zone of an event and its length. The cluster knows only the moment at which it begins.
@@ -21,11 +19,6 @@ const LongestEvent = 60 * 24 * time.Hour
 
 // NoEnd is the length of a date whose end is not known, although its show has a length.
 const NoEnd = -time.Minute
-
-// Save writes the times of a scope.
-func (t Times) Save(s *store.Store, scope string) error {
-	return Show{Times: t}.Save(s, scope, ZoneColumn, LastsColumn)
-}
 
 // ZoneName returns a name such as Europe/London, or nothing for the shop's zone.
 func (t Times) ZoneName() string {

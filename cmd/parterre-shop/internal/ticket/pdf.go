@@ -28,7 +28,7 @@ func (m *Maker) PDF(ctx context.Context, o *Order) ([]byte, error) {
 	layouts, events := map[string]*setting.Layout{}, []*setting.Layout(nil)
 	for i := range tickets {
 		if event := tickets[i].Event; layouts[event] == nil {
-			layout, err := setting.LayoutOf(ctx, m.Sale.Store, event)
+			layout, err := setting.Tables{Store: m.Sale.Store}.LayoutOf(ctx, event)
 			if err != nil {
 				return nil, err
 			}
@@ -121,7 +121,7 @@ func (s *sheets) drawOwn(layouts []*setting.Layout) error {
 // Sample returns a ticket that lets nobody in, as the settings of a scope make it look. e is an event of the scope, or
 // nil.
 func (m *Maker) Sample(ctx context.Context, w *words.Words, scope string, e *catalog.Event) ([]byte, error) {
-	layout, err := setting.LayoutOf(ctx, m.Sale.Store, scope)
+	layout, err := setting.Tables{Store: m.Sale.Store}.LayoutOf(ctx, scope)
 	if err != nil {
 		return nil, err
 	}
