@@ -43,7 +43,7 @@ func (b *buyer) sendAsItIs(method, address, rest string, stops bool) (status int
 	}
 	_ = conn.SetDeadline(time.Now().Add(patience))
 	_, _ = io.WriteString(conn, head+rest) // the answer is then missing
-	if stops { // this also cancels a request that was whole
+	if stops {                             // this also cancels a request that was whole
 		_ = conn.(*net.TCPConn).CloseWrite()
 	}
 	answer, err := http.ReadResponse(bufio.NewReader(conn), nil)

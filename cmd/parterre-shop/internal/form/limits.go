@@ -22,8 +22,11 @@ type Limit struct {
 const LineChars = 500
 
 // Line allows one line without control characters. Pasted text is tidied first: it loses line breaks and tabs at its
-// ends, and other tabs become spaces.
+// ends, and other blanks become spaces.
 func Line(chars int) Limit { return Limit{chars: chars} }
+
+// blanks are the control characters between words that a browser leaves in a line when text is pasted into it.
+var blanks = strings.NewReplacer("\t", " ", "\v", " ", "\f", " ", "\u0085", " ")
 
 // Text allows several lines, with any character but NUL.
 func Text(chars int) Limit { return Limit{chars: chars, hasLines: true} }
@@ -74,7 +77,7 @@ func (b Body) limitOf(field string) (limit Limit, isNamed bool) {
 func (l Limit) admit(value string) (string, bool) {
 	isForbidden := func(r rune) bool { return r == 0 }
 	if !l.hasLines {
-		value, isForbidden = strings.ReplaceAll(strings.Trim(value, "\t\n\v\f\r"), "\t", " "), unicode.IsControl
+		value, isForbidden = blanks.Replace(strings.Trim(value, "\t\n\v\f\r")), unicode.IsControl
 	}
 	return value, utf8.ValidString(value) && utf8.RuneCountInString(value) <= l.chars &&
 		(l.breaks == 0 || breaksIn(value) <= l.breaks) &&

@@ -22,6 +22,7 @@ func TestAHandlerSeesNoFieldOutsideItsLimit(t *testing.T) {
 	}{
 		"the longest line":      {body: "a=" + url.QueryEscape(line), want: "a=" + url.QueryEscape(line)},
 		"pasted text":           {address: "/e/l?q=x%0A", body: "a=%09Anna%09Muster%0D%0A", want: "a=Anna+Muster&q=x"},
+		"from a word processor": {body: "a=Anna%0BMuster%E2%80%8C", want: "a=Anna+Muster%E2%80%8C"},
 		"lines":                 {body: "note=a%0D%0A%09b&answer%2F1=%0A", want: "answer%2F1=%0A&note=a%0D%0A%09b"},
 		"words":                 {body: "hold=ABC&hold=", want: "hold=ABC&hold="},
 		"a long link":           {address: "/e/" + long},

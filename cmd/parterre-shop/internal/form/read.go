@@ -31,12 +31,8 @@ type Body struct {
 	limits map[string]Limit
 }
 
-var (
-	// Small is the usual form. Anybody may send it, so each connection can make the shop hold that much memory.
-	Small = Fields(64 << 10)
-	// Ordinary is a form with any fields, from a sender who was checked. The limit is that of net/http.
-	Ordinary = Fields(10<<20).With(Text(10<<20), "*")
-)
+// Small is the usual form. Anybody may send it, so each connection can make the shop hold that much memory.
+var Small = Fields(64 << 10)
 
 // Fields describes a form without files, URL-encoded or multipart. Each field is a short Line, unless With names it.
 func Fields(bytes int64) Body { return Body{Bytes: bytes} }
@@ -56,7 +52,7 @@ func Read(w http.ResponseWriter, r *http.Request, b Body) *Error {
 		return refused
 	}
 	if r.ContentLength > b.Bytes {
-		return &Error{Status: http.StatusRequestEntityTooLarge, Bytes: b.Bytes}
+		return b.tooLarge()
 	}
 	body := http.MaxBytesReader(w, r.Body, b.Bytes)
 	err := read(r, body, b)
@@ -67,24 +63,28 @@ func Read(w http.ResponseWriter, r *http.Request, b Body) *Error {
 		}
 	}
 	if _, is := errors.AsType[*http.MaxBytesError](err); is || errors.Is(err, multipart.ErrMessageTooLarge) {
-		return &Error{Status: http.StatusRequestEntityTooLarge, Bytes: b.Bytes}
+		return b.tooLarge()
+	}
+	if refused, is := errors.AsType[*Error](err); is {
+		return refused
 	}
 	if err != nil {
 		return &Error{Status: http.StatusBadRequest, Bytes: b.Bytes}
 	}
 	refused = b.admit(r.PostForm, false)
-	if parts := r.MultipartForm; parts != nil && len(parts.File) > 0 && !b.HasFiles {
-		refused, parts.File = wrongField(slices.Min(slices.Collect(maps.Keys(parts.File))), Limit{}), nil
-	}
 	setFields(r, r.PostForm)
 	return refused
+}
+
+func (b Body) tooLarge() *Error {
+	return &Error{Status: http.StatusRequestEntityTooLarge, Bytes: b.Bytes}
 }
 
 // read changes the request only if the whole body is good.
 func read(r *http.Request, body io.Reader, b Body) error {
 	media, parameters, _ := mime.ParseMediaType(r.Header.Get("Content-Type")) // a broken type is no form's
 	if !b.IsRaw && media == "multipart/form-data" {
-		return readParts(r, body, parameters["boundary"], b.Bytes)
+		return readParts(r, body, parameters["boundary"], b)
 	}
 	content, err := io.ReadAll(body)
 	switch {
@@ -96,23 +96,44 @@ func read(r *http.Request, body io.Reader, b Body) error {
 	case len(content) > 0 && media != "application/x-www-form-urlencoded":
 		return errors.New("form: the body is no form")
 	}
-	fields, err := url.ParseQuery(string(content))
-	if err == nil {
-		r.PostForm = fields
+	return readPairs(r, string(content), b)
+}
+
+// A form may have usualFields, or one field for each bytesPerField of its largest body: even an empty one costs memory.
+const usualFields, bytesPerField = 10_000, 200
+
+// readPairs reads a URL-encoded form. It parses each pair alone, since url.ParseQuery refuses more than 10,000.
+func readPairs(r *http.Request, content string, b Body) error {
+	if int64(strings.Count(content, "&")) >= max(usualFields, b.Bytes/bytesPerField) {
+		return b.tooLarge()
 	}
-	return err
+	fields := url.Values{}
+	for pair := range strings.SplitSeq(content, "&") {
+		field, err := url.ParseQuery(pair)
+		if err != nil {
+			return err
+		}
+		for name := range field {
+			fields.Add(name, field.Get(name))
+		}
+	}
+	r.PostForm = fields
+	return nil
 }
 
 // readParts reads a multipart form. Its memory is as large as the body may be, so no file goes to the disk.
-func readParts(r *http.Request, body io.Reader, boundary string, memoryBytes int64) error {
+func readParts(r *http.Request, body io.Reader, boundary string, b Body) error {
 	// Package multipart takes an end right after a boundary for the form's end. A whole form ends before this reader.
 	parts := io.MultiReader(body, strings.NewReader("\r\n"), brokenOff{})
-	form, err := multipart.NewReader(parts, boundary).ReadForm(memoryBytes)
+	form, err := multipart.NewReader(parts, boundary).ReadForm(b.Bytes)
 	if err != nil {
 		return err
 	}
 	if _, err := io.Copy(io.Discard, body); err != nil {
 		return err
+	}
+	if len(form.File) > 0 && !b.HasFiles {
+		return wrongField(slices.Min(slices.Collect(maps.Keys(form.File))), Limit{})
 	}
 	r.PostForm, r.MultipartForm = form.Value, form
 	return nil

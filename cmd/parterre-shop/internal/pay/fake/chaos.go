@@ -74,12 +74,15 @@ func (p *Provider) admit(route string) bool {
 
 const maxDelay = 5 * time.Second
 
+// anyForm leaves it to the handlers to refuse fields, in the provider's own words.
+var anyForm = form.Fields(10<<20).With(form.Text(10<<20), "*")
+
 // route serves a route of the API: with limits, keys that are remembered, and trouble.
 func (p *Provider) route(pattern string, do func(*http.Request) any) {
 	refuseBody := func(w http.ResponseWriter, _ *http.Request, e *form.Error) {
 		send(w, encode(refuse(e.Status, "invalid_request_error", "")))
 	}
-	p.mux.Handle(pattern, form.Ordinary, refuseBody, func(w http.ResponseWriter, r *http.Request) {
+	p.mux.Handle(pattern, anyForm, refuseBody, func(w http.ResponseWriter, r *http.Request) {
 		send(w, p.serve(r, pattern, do))
 	})
 }

@@ -73,7 +73,7 @@ func New() *Provider {
 	p.route("GET /v1/webhook_endpoints", p.listWebhooks)
 	p.route("GET /v1/payment_method_configurations", p.listMethods)
 	p.mux.HandleUnread("GET /pay/{id}", p.showPage)
-	p.mux.Handle("POST /pay/{id}", form.Ordinary, form.Send, p.takePage)
+	p.mux.Handle("POST /pay/{id}", anyForm, form.Send, p.takePage)
 	return p
 }
 
