@@ -112,6 +112,8 @@ func TestAMailProgramUnsubscribesWithAnyWholeBody(t *testing.T) {
 		"Content-Type: text/plain\r\n": "List-Unsubscribe=One-Click",
 		"Content-Type: multipart/form-data; boundary=---b\r\n": "---b\r\n" +
 			"Content-Disposition: form-data; name=\"List-Unsubscribe\"\r\n\r\nOne-Click\r\n---b--",
+		"Content-Type: multipart/form-data; boundary=b\r\n": "--b\r\n" +
+			"Content-Disposition: form-data; name=List-Unsubscribe; filename=a\r\n\r\nOne-Click\r\n--b--",
 	} {
 		for _, address := range []string{question, letters} {
 			rest := fmt.Sprintf("%sContent-Length: %d\r\n\r\n%s", header, len(body), body)
@@ -145,6 +147,14 @@ func TestAFieldOutsideItsLimitBeginsNoPurchase(t *testing.T) {
 	}
 	anna.send("quantity", url.Values{"quantity": {"1\n"}, "pass": {strings.Repeat("a", 2048)}}).sees("Your places")
 	newBuyer(t).get(s.shop + "/members/back?error_description=a%0D%0Ab&code=" + strings.Repeat("a", 3000))
+}
+
+func TestARefusedCartKeepsItsOtherFields(t *testing.T) {
+	s := open(t)
+	anna := newBuyer(t).choose(s, "1")
+	cart, fields := s.shop+anna.at.Path, url.Values{"name": {"Anna\x1bMuster"}, "mail": {"anna@buyer.test"}}
+	anna.isRefused(cart+"/checkout", fields, http.StatusUnprocessableEntity, "The field “name”")
+	anna.get(cart).says(`name="mail" value="anna@buyer.test"`)
 }
 
 // refusesFiles sends files of unknown length to forms that take none. TestTheLargestUploadNeedsNoTemporaryFile is about

@@ -10,6 +10,8 @@ import (
 const (
 	tokenChars = 2048 // of a waiting room's pass, or of its visitor's token
 	printable  = "!-~"
+	// listBytes have room for a field for each place of the largest order, with labels in any script.
+	listBytes = 1 << 20
 )
 
 // The bodies and fields of the routes. All other fields are short lines.
@@ -21,15 +23,19 @@ var (
 	mailForm = linked.With(form.Text(1000), "mail")
 	// choiceForm begins a purchase. Its fields are stored, and the pass is sent on in a header.
 	choiceForm = linked.With(form.Word(26, "0-9A-Za-z"), "hold").With(form.Word(tokenChars, printable), "pass").
-			With(form.Line(300), "where").With(form.Line(60_000), "choice")
-	// cartForm has a ticket type for each of up to 1,000 seats.
-	cartForm  = form.Fields(256<<10).With(form.Text(1000), "mail")
+			With(form.Line(300), "where")
+	// seasonForm has the places that were chosen on the map. Its handler bounds them by the season's own limit.
+	seasonForm = form.Body{Bytes: listBytes, IsLinked: true}.
+			With(form.Line(300), "where").With(form.Line(listBytes), "choice")
+	// cartForm has a ticket type for each seat.
+	cartForm  = form.Fields(listBytes).With(form.Text(1000), "mail")
 	embedForm = form.Small.With(form.Line(2000), "names")
-	// answersForm has the answers for a large order, and pasted lists of names.
-	answersForm = form.Fields(10<<20).With(form.Text(10_000), "*").With(form.Text(256<<10), "names/*")
+	// answersForm has the answers for a large order, and pasted lists of names. The questions have lower limits, and
+	// their refusal comes back with the form.
+	answersForm = form.Fields(10<<20).With(form.Text(listBytes), "*")
 	newsForm    = mailForm.With(form.Line(4096), "device").With(form.Word(tokenChars, printable), "visitor")
 	// ticketList is for an address that names tickets, or leads back to such an address.
-	ticketList = form.Body{Bytes: form.Small.Bytes, IsLinked: true, HasLongURL: true}.
+	ticketList = form.Body{Bytes: listBytes, IsLinked: true, HasLongURL: true}.
 			With(form.Line(form.LongURLBytes), "{link}", "to").With(form.Line(64), "ticket").With(form.Text(1000), "mail")
 	// oneClick unsubscribes. Browsers send valid forms, so any other whole body comes from a mail program's button. Even
 	// the multipart example in RFC 8058 is malformed.
@@ -95,7 +101,7 @@ var routes = []Route{
 
 	// The seat map takes a season for an event.
 	{Anybody, Announced, "GET /season/{group}/{type}", linked, with((*visit).season, (*visit).showSeason)},
-	{Anybody, Announced, "POST /season/{group}/{type}", choiceForm, with((*visit).season, (*visit).startSeason)},
+	{Anybody, Announced, "POST /season/{group}/{type}", seasonForm, with((*visit).season, (*visit).startSeason)},
 	{
 		Anybody, Announced, "GET /season/{group}/{type}/v1/events/{season}", linked,
 		with((*visit).season, (*visit).sendSeason),

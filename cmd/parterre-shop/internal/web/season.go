@@ -12,7 +12,10 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
+	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/season"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
@@ -76,6 +79,17 @@ type choice struct {
 	Areas  []client.AreaQuantity `json:"areas"`
 }
 
+// errChoice refuses a choice that no seat map has made. It would be stored with a purchase that cannot succeed.
+var errChoice = &form.Error{Status: http.StatusUnprocessableEntity, Field: "choice"}
+
+// hasLongLabel reports whether a choice names a place that no chart can have.
+func (c *choice) hasLongLabel() bool {
+	isLong := func(label string) bool { return utf8.RuneCountInString(label) > seatmap.MaxLabelChars }
+	return slices.ContainsFunc(c.Seats, func(s choiceOfSeat) bool { return isLong(s.Seat) }) ||
+		slices.ContainsFunc(c.Tables, func(t client.Table) bool { return isLong(t.Table) }) ||
+		slices.ContainsFunc(c.Areas, func(a client.AreaQuantity) bool { return isLong(a.Area) })
+}
+
 // choiceOfSeat is a label, or a label with a ticket type.
 type choiceOfSeat client.SeatTicket
 
@@ -94,9 +108,16 @@ func chooseSeason(r *http.Request, found *season.Season, request *sale.Request) 
 		choose(r, found.Types, &request.HoldRequest)
 		return nil
 	}
+	const emptyLists = 2 // each counts as an item
+	if form.Items([]byte(text)) > found.AsEvent().MaxPlacesPerHold+emptyLists {
+		return errChoice
+	}
 	var chosen choice
 	if err := json.Unmarshal([]byte(text), &chosen); err != nil {
 		return errors.Join(errNotFound, err)
+	}
+	if chosen.hasLongLabel() {
+		return errChoice
 	}
 	for _, c := range chosen.Seats {
 		seat := client.SeatTicket{Seat: c.Seat, Type: typeIn(found, c.Type)}

@@ -204,6 +204,10 @@ func (v *visit) fail(err error) {
 	switch code := client.CodeOf(err); {
 	case isRefused && refused.Field != "":
 		status, text = refused.Status, v.T("error_422", refused.Field)
+		if len(v.r.PostForm) > 0 { // the form's page will show the other fields again
+			v.r.PostForm.Set(refused.Field, "")
+			v.keepTyped()
+		}
 	case isRefused && refused.IsTooLarge():
 		status, text = refused.Status, v.T("error_413")
 	case isRefused:
