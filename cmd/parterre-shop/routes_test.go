@@ -370,6 +370,35 @@ func (w *walk) tryStaff(route staff.Route) {
 	}
 }
 
+// Its address may be printed or shared before the prices are known.
+func TestAnEventWithoutPricesSaysThatItIsNotOnSale(t *testing.T) {
+	s := open(t)
+	_, err := s.core.PutEvent(t.Context(), "soon", client.Settings{
+		Chart: "hall", Name: new("Soon"), Currency: "CHF", State: "on_sale",
+	})
+	succeeds(t, err)
+	if page := newBuyer(t).get(s.shop+"/e/soon").says("Soon", "not on sale").page; strings.Contains(page, "ld+json") {
+		t.Errorf("it is described for search engines: %s", page)
+	}
+	if answer, _ := s.fetch(t, "/v1/events/soon"); answer.StatusCode != http.StatusNotFound {
+		t.Errorf("its prices: %s", answer.Status)
+	}
+}
+
+// A room promises that nobody loses a place while its event is a draft.
+func TestVisitorsQueueForADraftThatHasARoom(t *testing.T) {
+	s := open(t)
+	_, err := s.core.PutEvent(t.Context(), secretEvent, client.Settings{Chart: "hall", Currency: "CHF", State: "draft"})
+	succeeds(t, err)
+	_, err = s.core.PutRoom(t.Context(), secretEvent, client.RoomSettings{Mode: "fifo"})
+	succeeds(t, err)
+	for path, want := range map[string]int{"/room/": http.StatusOK, "/e/": http.StatusNotFound} {
+		if answer, _ := s.fetch(t, path+secretEvent); answer.StatusCode != want {
+			t.Errorf("%s: %s", path, answer.Status)
+		}
+	}
+}
+
 // Each route is tried by each kind of user with requests that its line must refuse, so none may change anything.
 func TestEveryRouteKeepsToItsLine(t *testing.T) {
 	w := beginWalk(t)

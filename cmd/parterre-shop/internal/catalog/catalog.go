@@ -38,8 +38,8 @@ type Catalog struct {
 	mayPrice   Recent[bool]
 	charts     Recent[*Chart] // by name and hash of the layout
 
-	isAnnounced Recent[bool]
-	thumbnails  Recent[[]byte] // by picture
+	isPublic   Recent[bool]
+	thumbnails Recent[[]byte] // by picture
 }
 
 // Event is an event with the settings of its show, and with what its chart says.

@@ -9,8 +9,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// Public is the catalogue as a buyer may see it: the announced events of this shop. It answers for any other event as
-// the cluster does for an unknown one, so a buyer cannot even learn that a draft exists.
+// Public is the catalogue as a buyer may see it. It answers for a draft, and for another shop's event, as the cluster
+// does for an unknown one. An event without prices is in no list, but is found by its key.
 type Public struct {
 	announcedOnly
 	whole *Catalog
@@ -26,9 +26,6 @@ type announcedOnly interface {
 	Stocks(ctx context.Context, allotment string) (map[string]*Stock, error)
 	IsExtra(ctx context.Context, e *Event) (bool, error)
 	WithChart(ctx context.Context, listed *Event) (*Event, error)
-	Places(ctx context.Context, event string, allotments ...string) (*client.Availability, error)
-	Allotments(ctx context.Context, event string) ([]client.Allotment, error)
-	Allotment(ctx context.Context, event, name string) (*client.Allotment, error)
 	MaySetPrices(ctx context.Context) (bool, error)
 	IsOwn(event string) bool
 }
@@ -61,29 +58,39 @@ func (p Public) Event(ctx context.Context, key string) (*Event, error) {
 		return nil, errHidden
 	}
 	e, err := p.whole.Event(ctx, key)
-	if err == nil && !e.IsAnnounced() && !slices.Contains(p.known, key) {
+	if err == nil && e.IsDraft() && !slices.Contains(p.known, key) {
 		return nil, errHidden
 	}
 	return e, hide(err)
 }
 
-// Check returns nil for an announced event of this shop. It is for the seat map's many requests: it needs no database,
-// and asks the cluster once a minute. While the cluster does not answer, an announced event stays announced.
+// Check returns nil for an event that buyers may see. It is for the seat map's many requests: it needs no database,
+// and asks the cluster once a minute. While the cluster does not answer, a public event stays public.
 func (p Public) Check(ctx context.Context, key string) error {
 	if !p.IsOwn(key) {
 		return errHidden
 	}
-	_, err := p.whole.isAnnounced.Read(ctx, key, time.Minute, func(ctx context.Context) (bool, error) {
+	_, err := p.whole.isPublic.Read(ctx, key, time.Minute, func(ctx context.Context) (bool, error) {
 		e, err := p.whole.Core.Event(ctx, key)
 		switch err = hide(err); {
-		case err == nil && !(&Event{Event: *e}).IsAnnounced():
+		case err == nil && e.State == draft:
 			err = errHidden // errors are not cached, so the map works as soon as the sale does
-		case client.CodeOf(err) != client.CodeUnknownEvent && p.whole.isAnnounced.Last(key):
+		case client.CodeOf(err) != client.CodeUnknownEvent && p.whole.isPublic.Last(key):
 			err = nil
 		}
 		return true, err
 	})
 	return err
+}
+
+// Places works like Catalog.Places. It takes an event, since a key might name a draft.
+func (p Public) Places(ctx context.Context, e *Event, allotments ...string) (*client.Availability, error) {
+	return p.whole.Places(ctx, e.Key(), allotments...)
+}
+
+// Allotment works like Catalog.Allotment.
+func (p Public) Allotment(ctx context.Context, e *Event, name string) (*client.Allotment, error) {
+	return p.whole.Allotment(ctx, e.Key(), name)
 }
 
 // Share returns the percentage of visitors for whom an event's sale is open. It is not cached.

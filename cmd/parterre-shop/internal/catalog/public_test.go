@@ -39,7 +39,7 @@ func (n *memoryNode) RoundTrip(r *http.Request) (*http.Response, error) {
 	return w.Result(), err
 }
 
-func TestBuyersSeeOnlyTheAnnouncedEventsOfTheirShop(t *testing.T) {
+func TestBuyersSeeNeitherDraftsNorOtherShopsEvents(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		prices := map[string]int64{"1": 100}
 		node := &memoryNode{events: []client.Event{
@@ -57,7 +57,7 @@ func TestBuyersSeeOnlyTheAnnouncedEventsOfTheirShop(t *testing.T) {
 		defer core.Close()
 		public := (&Catalog{Core: core, Owns: func(event string) bool { return event != "theirs" }}).Public()
 		for key, want := range map[string]string{
-			"open": "", "draft": client.CodeUnknownEvent, "unpriced": client.CodeUnknownEvent,
+			"open": "", "draft": client.CodeUnknownEvent, "unpriced": "",
 			"theirs": client.CodeUnknownEvent, "refused": client.CodeUnknownEvent,
 		} {
 			_, err := public.Event(t.Context(), key)
@@ -70,7 +70,7 @@ func TestBuyersSeeOnlyTheAnnouncedEventsOfTheirShop(t *testing.T) {
 		if all, err := public.Announced(t.Context()); err != nil || len(all) != 1 {
 			t.Errorf("%d events are listed: %v", len(all), err)
 		}
-		if _, err := public.With("unpriced").Event(t.Context(), "unpriced"); err != nil {
+		if _, err := public.With("draft").Event(t.Context(), "draft"); err != nil {
 			t.Errorf("the event of the buyer's order: %v", err)
 		}
 		node.events[1].State = onSale
@@ -79,7 +79,7 @@ func TestBuyersSeeOnlyTheAnnouncedEventsOfTheirShop(t *testing.T) {
 		}
 		node.isDown = true
 		time.Sleep(time.Hour)
-		known, other := public.Check(t.Context(), "open"), public.Check(t.Context(), "unpriced")
+		known, other := public.Check(t.Context(), "open"), public.Check(t.Context(), "refused")
 		if known != nil || other == nil {
 			t.Errorf("without the cluster: %v and %v", known, other)
 		}

@@ -195,7 +195,7 @@ func (v *visit) reach(event *catalog.Event, r *rights) (reach catalog.Reach, byC
 	}
 	var own []*client.Allotment
 	for _, name := range names {
-		a, err := v.Catalog.Allotment(v.r.Context(), event.Key(), name)
+		a, err := v.Catalog.Allotment(v.r.Context(), event, name)
 		if err != nil {
 			return reach, false, err
 		}

@@ -88,7 +88,7 @@ func (v *visit) showEvent(event *catalog.Event) error {
 	page.OpensAt, page.RestOpensAt = reach.OpensAt, reach.RestOpensAt
 	var places *client.Availability
 	if event.OnSale() {
-		if places, err = v.Catalog.Places(v.r.Context(), event.Key(), reach.OnSale...); err != nil {
+		if places, err = v.Catalog.Places(v.r.Context(), event, reach.OnSale...); err != nil {
 			return err
 		}
 		page.Left, page.Device = catalog.StockOf(places), v.offerDevice(v.r, v.r.URL.Path+"/news", "seats_push")
@@ -149,6 +149,9 @@ func (v *visit) sendEvent() error {
 	event, err := v.Catalog.Event(v.r.Context(), v.r.PathValue("event"))
 	if err != nil {
 		return err
+	}
+	if !event.IsAnnounced() { // it has no prices
+		return errNotFound
 	}
 	types, err := v.mapTypes(event)
 	if err != nil {

@@ -37,12 +37,12 @@ func (v *visit) listingsOf(e *catalog.Event, places *client.Availability) (l lis
 // freshPostponement is how long an event's previous start is cached.
 const freshPostponement = time.Second
 
-// describe describes an event for search engines; nil = it is not for them, such as the car park.
+// describe describes an event for search engines; nil = it is not for them: it has no prices, or is an extra.
 func (s *Server) describe(
 	ctx context.Context, in *words.Words, e *catalog.Event, places *client.Availability,
 ) (*listing.Event, error) {
 	isExtra, err := s.Catalog.IsExtra(ctx, e)
-	if err != nil || isExtra {
+	if err != nil || isExtra || !e.IsAnnounced() {
 		return nil, err
 	}
 	name := fmt.Sprint(e.Key(), " ", e.StartsAt) // a new date counts at once
@@ -133,7 +133,7 @@ func (s *Server) describeNow(ctx context.Context, listed *catalog.Event) (*listi
 	}
 	var places *client.Availability
 	if e.OnSale() {
-		if places, err = s.Catalog.Places(ctx, e.Key()); err != nil {
+		if places, err = s.Catalog.Places(ctx, e); err != nil {
 			return nil, err
 		}
 	}

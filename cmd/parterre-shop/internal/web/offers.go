@@ -60,7 +60,7 @@ func (o *offers) of(e *catalog.Event) offer {
 			opens = reach.OpensAt
 		}
 		if opens == nil { // only the presale's places count
-			if places, err := o.Catalog.Places(o.r.Context(), e.Key(), reach.OnSale...); err == nil {
+			if places, err := o.Catalog.Places(o.r.Context(), e, reach.OnSale...); err == nil {
 				left = catalog.StockOf(places)
 			}
 		}

@@ -29,12 +29,12 @@ const (
 // Scope says which events a route may show.
 type Scope string
 
-// The scopes of routes. Each handler's catalogue has only announced events, unless the scope is Own.
+// The scopes of routes. No handler's catalogue has drafts, unless the scope is Own.
 const (
 	NoEvents  Scope = "no events"
 	Announced Scope = "announced"
 	Own       Scope = "own"   // also the events of the visitor's own order or subscription, in any state
-	Rooms     Scope = "rooms" // this shop's events with a waiting room, which may open before they are announced
+	Rooms     Scope = "rooms" // this shop's events with a waiting room: visitors may queue for a draft, too
 )
 
 // with answers a request that needs something to be read first.

@@ -275,17 +275,14 @@ func (v *visit) renewalOf(o *ticket.Order) (*renewal, error) {
 	if err != nil {
 		return nil, err
 	}
-	kept := season.RenewalOf(o.Purchase.Event)
 	for _, offer.Next = range season.Find(events) {
-		all, err := v.Catalog.Allotments(v.r.Context(), offer.Next.Events[0].Key())
+		kept, err := v.Catalog.Allotment(v.r.Context(), offer.Next.Events[0], season.RenewalOf(o.Purchase.Event))
 		if err != nil {
 			return nil, err
 		}
-		for _, a := range all {
-			if a.Allotment == kept && !a.Released {
-				offer.Until = a.ReleasesAt
-				return offer, nil
-			}
+		if kept != nil && !kept.Released {
+			offer.Until = kept.ReleasesAt
+			return offer, nil
 		}
 	}
 	return nil, nil

@@ -218,7 +218,7 @@ func (v *visit) sendReminder(e *catalog.Event) error {
 	if err != nil {
 		return err
 	}
-	if reach.OpensAt == nil {
+	if reach.OpensAt == nil || !e.IsAnnounced() {
 		return v.goTo(e.Path())
 	}
 	return v.sendFile("text/calendar; charset=utf-8", v.Tickets.Reminder(v.Words, e, *reach.OpensAt), nil)

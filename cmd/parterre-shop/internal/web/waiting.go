@@ -20,7 +20,7 @@ func (v *visit) waitingListOf(page *eventPage) (*waitingList, error) {
 	if !page.Left.IsEmpty() || !notify.HasList(page.Event) {
 		return nil, nil
 	}
-	kept, err := v.Catalog.Allotment(v.r.Context(), page.Key(), catalog.Waiting)
+	kept, err := v.Catalog.Allotment(v.r.Context(), page.Event, catalog.Waiting)
 	if err != nil || kept == nil || kept.Free == 0 {
 		return &waitingList{HasBegun: kept != nil}, err
 	}
