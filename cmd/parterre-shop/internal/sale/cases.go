@@ -14,6 +14,7 @@ const (
 	CaseFailed   = "refund_failed"   // the provider took the refund, and it never reached the buyer
 	CaseRefused  = "refund_refused"  // the provider did not take it
 	CaseUnclear  = "refund_unclear"  // the provider failed while it was asked, and may still make it
+	CaseHeld     = "refund_held"     // staff have settled the purchase by hand, and may have paid it already
 	CaseUnfunded = "refund_unfunded" // it waits until the seller's balance covers it
 	CasePending  = "refund_pending"  // the provider is working on it
 	CaseDispute  = "dispute"         // the buyer has complained to the bank
@@ -26,8 +27,8 @@ const (
 
 // CaseKinds are all of them, the most urgent first.
 var CaseKinds = []string{
-	CaseFailed, CaseRefused, CaseUnfunded, CaseDispute, CaseLost, CaseUnknown, CaseStuck, CaseGiveBack, CaseMissing,
-	CaseUnclear, CasePending,
+	CaseFailed, CaseRefused, CaseHeld, CaseUnfunded, CaseDispute, CaseLost, CaseUnknown, CaseStuck, CaseGiveBack,
+	CaseMissing, CaseUnclear, CasePending,
 }
 
 // Case is a row of money_cases: money that needs a person.
@@ -40,14 +41,14 @@ type Case struct {
 	SettledAt                int64 // 0 = it is open
 }
 
-// IsOwed reports whether the buyer has yet to get the case's amount, and the provider is not sending it.
+// IsOwed reports whether the books owe the buyer the case's amount, and the provider is not sending it.
 func (c *Case) IsOwed() bool {
-	return c.Kind == CaseFailed || c.Kind == CaseRefused || c.Kind == CaseUnclear
+	return c.Kind == CaseFailed || c.Kind == CaseRefused || c.Kind == CaseUnclear || c.Kind == CaseHeld
 }
 
 // CanRetry reports whether the provider may answer differently when it is asked again.
 func (c *Case) CanRetry() bool {
-	return c.Kind == CaseRefused || c.Kind == CaseUnclear || c.Kind == CaseStuck
+	return c.Kind == CaseRefused || c.Kind == CaseUnclear || c.Kind == CaseStuck || c.Kind == CaseHeld
 }
 
 // open writes a case, or brings it up to date. A settled case stays as it is.
@@ -153,7 +154,8 @@ func (c *Case) remove(tx *sql.Tx) (sql.Result, error) {
 }
 
 // SettleCase records that staff have dealt with a case. A refund that has failed counts as transferred by bank; other
-// sums are waived.
+// sums are waived. The shop cannot know what staff did about a stuck purchase, so it no longer takes or refunds that
+// money by itself.
 func (s *Sale) SettleCase(ctx context.Context, c *Case, a *Action) error {
 	if c.IsOwed() {
 		return s.PayCase(ctx, c, Bank, "", a)
@@ -167,12 +169,19 @@ func (s *Sale) SettleCase(ctx context.Context, c *Case, a *Action) error {
 	})
 }
 
-// RetryCase schedules another request to the provider. The case comes back if the answer is the same.
+// RetryCase schedules another request to the provider. The case comes back if the answer is the same. After a
+// held refund, the shop moves the purchase's money by itself again.
 func (s *Sale) RetryCase(ctx context.Context, c *Case, a *Action) error {
 	if !c.CanRetry() {
 		return ErrCaseChanged
 	}
 	return s.decideCase(ctx, c, a, func(tx *sql.Tx, _ bool) (sql.Result, error) {
+		if c.Kind == CaseHeld {
+			_, err := tx.Exec(`delete from money_cases where purchase = $1 and kind = $2`, c.Purchase, CaseStuck)
+			if err != nil {
+				return nil, err
+			}
+		}
 		return c.remove(tx)
 	})
 }

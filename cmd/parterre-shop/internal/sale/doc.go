@@ -38,4 +38,5 @@
 //
 // Money that the shop cannot move by itself is a [Case] for staff: a refund that waits, fails or is refused, a
 // charge-back, a sum that is missing. settle works a purchase's cases out anew each time, so a case ends with its cause.
+// The shop never moves money that staff have settled by hand. Where it cannot tell what they did, it asks them again.
 package sale

@@ -58,7 +58,8 @@ func (f funds) beyond(total int64) (refund, giveBack, toGiftCard int64) {
 func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledger {
 	l := &ledger{p: p, money: money, known: known}
 	outside, giveBack := p.Payments.Sum(), int64(0)
-	l.refund, giveBack, l.toGiftCard = funds{money.Kept(), outside, p.Payments.By(Gift), p.hasEndedCard}.beyond(total)
+	left := funds{money.Kept(), outside - l.waived(CaseGiveBack), p.Payments.By(Gift), p.hasEndedCard}
+	l.refund, giveBack, l.toGiftCard = left.beyond(total)
 	for _, r := range money.Refunds {
 		switch r.State {
 		case pay.RefundFailed:
@@ -82,8 +83,11 @@ func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledg
 			l.owe(kind, l.serial(kind), l.refund, c.Detail)
 		}
 	}
+	if p.isSettledByHand {
+		l.add(CaseHeld, l.serial(CaseHeld), l.refund+l.toGiftCard, "")
+		l.refund, l.toGiftCard = 0, 0
+	}
 	missing := max(0, total-(money.Captured-money.Refunded+outside)-l.waived(CaseMissing))
-	giveBack = max(0, giveBack-l.waived(CaseGiveBack))
 	l.add(CaseMissing, l.serial(CaseMissing), missing, "")
 	l.add(CaseGiveBack, l.serial(CaseGiveBack), giveBack, "")
 	l.outstanding = missing - giveBack
@@ -179,10 +183,10 @@ func (l *ledger) write(tx *sql.Tx) (err error) {
 	return errors.Join(err, returnToGiftCards(tx, l.p.ID, l.toGiftCard))
 }
 
-// owed returns what the buyer has yet to get, and the provider is not sending.
+// owed returns what the buyer has yet to get, and the provider is not sending. The buyer may have a held refund.
 func (l *ledger) owed() (sum int64) {
 	for i := range l.found {
-		if c := &l.found[i]; c.IsOwed() {
+		if c := &l.found[i]; c.IsOwed() && c.Kind != CaseHeld {
 			sum += c.Amount
 		}
 	}
@@ -277,9 +281,14 @@ func (s *Sale) refundFailed(l *ledger, t *work.Task, err error) (work.Next, erro
 	return work.Next{Step: Settle, Write: both(c.drop, c.open)}, nil // its time begins anew
 }
 
-// stuck opens a case for a purchase that cannot go on, and pauses the purchase.
+// stuck opens a case for a purchase that cannot go on, and pauses the purchase. The case is named after the order's
+// cost, so that a settled case does not hide a later refund.
 func (s *Sale) stuck(p *Purchase, why string) work.Next {
-	c := p.newCase(CaseStuck, "", p.Amount, why)
+	c := p.newCase(CaseStuck, p.cost, p.Amount, why)
 	s.logCase(c)
-	return work.Next{Wait: stuckPause, Write: c.open}
+	return work.Next{Wait: stuckPause, Write: both(c.open, func(tx *sql.Tx) error {
+		_, err := tx.Exec(`delete from money_cases where purchase = $1 and kind = $2 and id != $3 and settled_at = 0`,
+			p.ID, CaseStuck, c.ID)
+		return err
+	})}
 }

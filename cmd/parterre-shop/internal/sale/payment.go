@@ -57,10 +57,10 @@ func (s *Sale) pay(ctx context.Context, p *Purchase, t *work.Task) (work.Next, e
 		return next, nil
 	case p.Reason != "": // the places were given back while the money was on its way
 		return work.Next{Step: Settle}, nil
+	case money.State == pay.Cancelled || p.isSettledByHand: // the buyer may have the money, or other tickets
+		return p.undo(ReasonPaymentLost), nil
 	case money.State == pay.Authorised || money.State == pay.Paid:
 		return s.paid(ctx, p, money)
-	case money.State == pay.Cancelled:
-		return p.undo(ReasonPaymentLost), nil
 	case time.Since(time.UnixMilli(p.PayUntil)) >= s.Grace:
 		return p.undo(ReasonNotPaid), nil
 	}

@@ -181,6 +181,9 @@ func returnToGiftCards(tx *sql.Tx, purchase string, amount int64) error {
 // giveUp gives back all that a purchase has taken from the shop's own tables. It runs in every transaction that writes
 // the step Failed, which can happen more than once for a purchase.
 func (p *Purchase) giveUp(tx *sql.Tx) error {
+	if p.isSettledByHand && p.HasProvider() { // the ledger holds the gift cards' shares
+		return p.keepUses(tx, 0)
+	}
 	return errors.Join(p.keepUses(tx, 0), returnToGiftCards(tx, p.ID, p.Payments.By(Gift)))
 }
 

@@ -114,6 +114,9 @@ type Purchase struct {
 	askedAt      int64 // when the payment page was opened
 	round        int   // is part of the core's keys: it rises when the buyer chooses again
 
+	isSettledByHand bool   // staff have settled it while it was stuck
+	cost            string // of its orders, once the step Settle has read them
+
 	IsNew bool // Start has begun it, and not found it under way
 
 	sealed   sealedPerson // its buyer
@@ -128,8 +131,9 @@ func (s *Sale) Find(ctx context.Context, id string) (*Purchase, error) {
 		pay_until, payment, payment_url, currency, amount, captured, refunded, sold_at, reason, cancelling, origin,
 		season, bill, asked_at, unfunded, owed, outstanding, charged_back, billing,
 		code, code_uses, code_limit, discount, gift_card, provider, created, marks != '', edition, reissued,
-		code_tickets, borrowed, exists (select 1 from payments where purchase = $1), people.name, people.mail
-		from purchases left join people using (purchase) where purchases.purchase = $1`, id).
+		code_tickets, borrowed, exists (select 1 from payments where purchase = $1), people.name, people.mail,
+		exists (select 1 from money_cases where purchase = $1 and kind = $2 and settled_at > 0)
+		from purchases left join people using (purchase) where purchases.purchase = $1`, id, CaseStuck).
 		Scan(&p.Step, &p.Busy, &p.Event, &p.Language, asJSON{&p.Request}, asJSON{&p.Places}, &p.Hold,
 			asJSON{&p.Extras}, &p.Payer,
 			&p.PayUntil, &p.Payment, &p.PaymentURL, &p.Currency, &p.Amount, &p.Captured, &p.Refunded, &p.SoldAt,
@@ -137,7 +141,7 @@ func (s *Sale) Find(ctx context.Context, id string) (*Purchase, error) {
 			&p.askedAt, &p.Unfunded, &p.Owed, &p.Outstanding, &p.ChargedBack, &p.Billing,
 			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &p.Provider, &p.Created, &p.hasMarks,
 			&p.Edition, asJSON{&p.Reissued}, asJSON{&p.codeTickets}, asJSON{&p.borrowed}, &hasPayments,
-			&p.sealed.name, &p.sealed.mail)
+			&p.sealed.name, &p.sealed.mail, &p.isSettledByHand)
 	if err == nil && hasPayments {
 		p.Payments, err = paymentsOf(s.Store, id)
 	}

@@ -149,9 +149,18 @@ func (s *Sale) unknown(money *pay.Payment) error {
 	return s.Store.Tx(c.open)
 }
 
+// bringBack writes the purchase of a payment that the books lack, unless staff have settled the payment as unknown.
 func (s *Sale) bringBack(provider string, money *pay.Payment) (isNew bool, err error) {
 	gifts := readGiftShares(money.Gifts, money.Purchase, money.Currency)
 	err = s.Store.Tx(func(tx *sql.Tx) (err error) {
+		if err := (&Case{ID: money.ID}).drop(tx); err != nil {
+			return err
+		}
+		var isSettled bool
+		err = tx.QueryRow(`select exists (select 1 from money_cases where id = $1)`, money.ID).Scan(&isSettled)
+		if err != nil || isSettled {
+			return err
+		}
 		isNew, err = store.Insert(tx, `insert into purchases
 			(purchase, step, due, created, event, request, hold, season, extras, payment, amount, currency, provider)
 			values ($1, $2, $3, $3, $4, '', $5, $6, $7, $8, $9, $10, $11)`,

@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"errors"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
@@ -21,6 +22,7 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *work.Task) (work.Next
 	if err != nil {
 		return work.Next{}, err
 	}
+	p.cost = strconv.FormatInt(sold.total, 10)
 	money := &pay.Payment{State: pay.Cancelled}
 	if p.Payer != "" { // the money is another purchase's matter
 		return s.finish(ctx, p, sold, &ledger{money: money, outstanding: p.Outstanding}), nil
@@ -187,7 +189,7 @@ func unpaid(p *Purchase, sold *sold, money *pay.Payment) string {
 		return ReasonPriceChanged // the money came at once, and the places were taken again at a higher price
 	case left <= 0 || money.State == pay.Paid:
 		return ""
-	case money.State != pay.Authorised:
+	case money.State != pay.Authorised || p.isSettledByHand:
 		return ReasonPaymentLost
 	case left > money.Amount:
 		return ReasonPriceChanged

@@ -31,6 +31,12 @@ var advices = map[string]advice{
 			"ask the buyer for a bank account, transfer the amount, and note it here.",
 		paidByHand,
 	},
+	sale.CaseHeld: {
+		"Refunds that wait for your decision",
+		"This purchase was settled by hand, so the buyer may have the money already: see the order’s history. If " +
+			"so, transfer any rest, and note it here. Press Try again only if the buyer has got none of it.",
+		paidByHand,
+	},
 	sale.CaseUnfunded: {
 		"Refunds that wait for your balance",
 		"Top up your balance in the provider’s dashboard, and they go out by themselves. Otherwise they fail after " +
@@ -58,8 +64,9 @@ var advices = map[string]advice{
 	},
 	sale.CaseStuck: {
 		"Purchases that cannot go on",
-		"The shop tries again every six hours. Look the payment up in the provider’s dashboard, and put right what " +
-			"the reason says.",
+		"The shop tries again every six hours. Look the payment up in the provider’s dashboard, put right what " +
+			"the reason says, and press Try again. After “It is settled”, the shop sells no tickets for this payment, " +
+			"and asks before it refunds it.",
 		"It is settled",
 	},
 	sale.CaseMissing: {
