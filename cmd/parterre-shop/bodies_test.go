@@ -28,6 +28,16 @@ func (b *buyer) sendAndStop(method, address, rest string) (status int, page stri
 
 func (b *buyer) sendAsItIs(method, address, rest string, stops bool) (status int, page string) {
 	b.t.Helper()
+	conn := b.beginRequest(method, address, rest)
+	defer func() { _ = conn.Close() }()
+	if stops { // this also cancels a request that was whole
+		_ = conn.CloseWrite()
+	}
+	return b.readAnswer(conn, method+" "+address)
+}
+
+func (b *buyer) beginRequest(method, address, rest string) *net.TCPConn {
+	b.t.Helper()
 	to, err := url.Parse(address)
 	if err != nil {
 		b.t.Fatal(err)
@@ -36,19 +46,20 @@ func (b *buyer) sendAsItIs(method, address, rest string, stops bool) (status int
 	if err != nil {
 		b.t.Fatal(err)
 	}
-	defer func() { _ = conn.Close() }()
 	head := fmt.Sprintf("%s %s HTTP/1.1\r\nHost: %s\r\n", method, to.RequestURI(), to.Host)
 	for _, cookie := range b.http.Jar.Cookies(to) {
 		head += "Cookie: " + cookie.String() + "\r\n"
 	}
 	_ = conn.SetDeadline(time.Now().Add(patience))
 	_, _ = io.WriteString(conn, head+rest) // the answer is then missing
-	if stops {                             // this also cancels a request that was whole
-		_ = conn.(*net.TCPConn).CloseWrite()
-	}
+	return conn.(*net.TCPConn)
+}
+
+func (b *buyer) readAnswer(conn net.Conn, request string) (status int, page string) {
+	b.t.Helper()
 	answer, err := http.ReadResponse(bufio.NewReader(conn), nil)
 	if err != nil {
-		b.t.Fatalf("%s %s: %v", method, address, err)
+		b.t.Fatalf("%s: %v", request, err)
 	}
 	defer func() { _ = answer.Body.Close() }()
 	text, _ := io.ReadAll(answer.Body) // the caller checks it
@@ -170,4 +181,26 @@ func refusesFiles(t *testing.T, shop string) {
 			}
 		}
 	}
+}
+
+// The limit is the whole program's, so this test must not run in parallel.
+func TestLargeUploadsBeyondTwoAreRefusedUnread(t *testing.T) {
+	s := open(t)
+	olga := s.signIn(t, "/staff/", s.key(t, "olga", "planner"))
+	announce := func(bytes int64, want int, says string) *net.TCPConn {
+		t.Helper()
+		conn := olga.beginRequest("POST", s.shop+"/staff/events/"+shoptest.Event+"/page", announcedForm(bytes))
+		t.Cleanup(func() { _ = conn.Close() })
+		if status, page := olga.readAnswer(conn, "an upload"); status != want || !strings.Contains(page, says) {
+			t.Fatalf("%d bytes get %d, want %d: %s", bytes, status, want, page)
+		}
+		return conn
+	}
+	first := announce(64<<20, http.StatusContinue, "")
+	announce(64<<20, http.StatusContinue, "")
+	announce(2<<20, http.StatusServiceUnavailable, "busy with other large files")
+	announce(100<<10, http.StatusContinue, "") // the same form without pictures
+	succeeds(t, first.CloseWrite())
+	olga.readAnswer(first, "the upload that broke off")
+	announce(64<<20, http.StatusContinue, "")
 }

@@ -12,5 +12,5 @@
 // A Mux bounds the URL, and calls Read for its routes. A route that takes large bodies checks its sender first, and
 // calls Read itself. Package httpserver sets the deadline for reading.
 //
-// Bodies stay in memory, files too, so no temporary file is ever left.
+// Bodies stay in memory, files too, so no temporary file is ever left. Reserve bounds the large bodies together.
 package form

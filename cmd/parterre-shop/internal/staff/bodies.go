@@ -67,6 +67,8 @@ func (v *Visit) refuseBody(e *form.Error) {
 		text = v.T("The form is too large, and nothing was done. It may have at most %d KiB.", e.Bytes>>10)
 	} else if e.IsTooLarge() {
 		text = v.T("The form is too large, and nothing was done. With its files it may have at most %d MiB.", e.Bytes>>20)
+	} else if e.Status == http.StatusServiceUnavailable {
+		text = v.T("The shop is busy with other large files, and nothing was done. Go back and send it again in a minute.")
 	}
 	if e.Field != "" {
 		text = v.T("error_422", e.Field)

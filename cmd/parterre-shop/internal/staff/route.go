@@ -111,6 +111,11 @@ func (v *Visit) open() error {
 		}
 		return err
 	}
+	release, refused := form.Reserve(v.R, v.route.Body)
+	if refused != nil {
+		return refused
+	}
+	defer release()
 	if refused := form.Read(v.W, v.R, v.route.Body); refused != nil {
 		return refused
 	}
