@@ -133,6 +133,9 @@ func (s *Sale) hashTransfer(t *bank.Transfer) string {
 	return fmt.Sprintf("%x", s.Store.HashAddress(text)[:hashBytes])
 }
 
+// mostPayments bounds the payments that files book for one purchase, since each transfer reads them all.
+const mostPayments = 50
+
 // match books a transfer by its references, and reports whether it did. A person has to decide about a reversal, about
 // one sum that does not fit several invoices, and about money that staff may have booked by hand.
 func (s *Sale) match(ctx context.Context, t *Transfer, who string) (isBooked bool, err error) {
@@ -149,7 +152,7 @@ func (s *Sale) match(ctx context.Context, t *Transfer, who string) (isBooked boo
 	}
 	var outstanding int64
 	for _, p := range purchases {
-		if p.WasBookedByHand() {
+		if p.WasBookedByHand() || len(p.Payments) >= mostPayments {
 			return false, nil
 		}
 		outstanding += max(0, p.Outstanding)

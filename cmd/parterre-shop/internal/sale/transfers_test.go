@@ -7,6 +7,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/costtest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 )
@@ -42,5 +43,18 @@ func TestEqualTransfersCostNoMoreThanOthers(t *testing.T) {
 				t.Errorf("%s: %d new transfers, want %d: %v", c.name, done.New, c.want, err)
 			}
 		})
+	}
+}
+
+// Each transfer reads all payments of its invoice.
+func TestAFileBooksALimitedNumberOfTransfersForOneInvoice(t *testing.T) {
+	c := newWorld(t).counter(t).pays(fake.Good)
+	c.must(c.AskForInvoice(t.Context(), c.now(), school))
+	invoices, err := c.InvoicesOf(t.Context(), c.finish(t, c.id))
+	c.must(err)
+	paid := []bank.Transfer{{Amount: 500, Currency: "CHF", Text: bank.Reference(invoices[0].Number)}}
+	done, err := c.ImportTransfers(t.Context(), &bank.File{Parts: [][]bank.Transfer{slices.Repeat(paid, 60)}}, "olga")
+	if c.must(err); done != (sale.Import{New: 60, Booked: 50}) {
+		t.Errorf("%+v", done)
 	}
 }
