@@ -12,6 +12,7 @@ import (
 
 var (
 	lineBreak = regexp.MustCompile(`[\r\n\v\x{85}\x{2028}\x{2029}]`)
+	cellEnd   = regexp.MustCompile(`[\n\t;,|]`)
 	// bullet matches what word processors put before the lines of a list.
 	bullet = regexp.MustCompile(`^(\d{1,4}[.):]?\s+|\d{1,4}[.)]|[-–—•·*]\s*)`)
 	// heading matches the names that lists give to a column of names.
@@ -37,7 +38,7 @@ func ReadNames(text string, tickets int) (names []string, fits bool) {
 	}
 	var columns []int // of names, by the headings
 	text = lineBreak.ReplaceAllString(strings.TrimPrefix(text, "\ufeff"), "\n")
-	if countCells(text) > listCells+tickets*cellsPerTicket {
+	if most := listCells + tickets*cellsPerTicket; len(cellEnd.FindAllString(text, most+1)) > most {
 		return nil, false
 	}
 	for _, cells := range rowsOf(text, separatorOf(text)) {
@@ -76,13 +77,6 @@ func ReadNames(text string, tickets int) (names []string, fits bool) {
 		names = names[:len(names)-1]
 	}
 	return names, true
-}
-
-func countCells(text string) (cells int) {
-	for _, end := range "\n\t;,|" {
-		cells += strings.Count(text, string(end))
-	}
-	return cells
 }
 
 // separatorOf returns what parts the cells of a list. Commas do so only below headings, since "Muster, Anna" is a name.
