@@ -147,11 +147,11 @@ func (c *Code) IsUsedUp() bool {
 	return c.Uses > 0 && c.Used >= c.Uses || c.Kind == GiftCard && c.Balance <= 0
 }
 
-// Covers reports whether the code counts at an event. Codes do not count for extras, and gift cards count everywhere in
-// their currency.
+// Covers reports whether the code counts at an event. Codes do not count for extras, and gift cards count in their
+// currency for all but gift cards.
 func (c *Code) Covers(event string, show *setting.Show, currency string) bool {
 	switch {
-	case c.Currency != "" && c.Currency != currency, c.Kind == Plain && show.Kind.IsNoEvent():
+	case c.Currency != "" && c.Currency != currency, c.Kind == Plain && show.Kind.IsNoEvent(), show.Kind == setting.GiftCard:
 		return false
 	case c.Scope == setting.All:
 		return true

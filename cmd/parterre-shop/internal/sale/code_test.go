@@ -212,3 +212,24 @@ func TestTheTillTakesAGiftCardBeforeTheRest(t *testing.T) {
 		t.Errorf("the card has %d after the cart has ended: %v", card.Balance, err)
 	}
 }
+
+func TestAGiftCardCannotBuyAGiftCard(t *testing.T) {
+	w, ctx := newWorld(t), t.Context()
+	w.sellGiftCards(t)
+	c := &counter{w, w.shop(t, http.DefaultTransport), t, "extra"}
+	c.must(errors.Join(withGiftCard(ctx, c.Sale, nil, c.id), c.Checkout(ctx, c.id, ann)))
+	if p := c.now(); p.ToPay() != 3000 {
+		t.Fatalf("%d are left to pay for the seats", p.ToPay())
+	}
+	c.must(c.BackToCart(ctx, c.id))
+	c.must(c.SetExtra(ctx, c.id, sale.Extra{Event: giftEvent, Area: "Parking", Quantity: 1}))
+	if p := c.buys(); p.Captured != 15000 || p.Payments.Sum() != 0 {
+		t.Errorf("the provider has %d, and the card has paid %d", p.Captured, p.Payments.Sum())
+	}
+
+	card, err := codes.Find(ctx, w.store, c.now().GiftCard)
+	c.must(errors.Join(err, forGiftCards(ctx, c.Sale, nil, "till")))
+	if err := c.PayByGiftCard("till", card.Text, "olga"); !errors.Is(err, sale.ErrCardForCard) || card.Balance != 7000 {
+		t.Errorf("the till: %v; the card has %d", err, card.Balance)
+	}
+}

@@ -1,6 +1,7 @@
 package sale
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -22,6 +23,8 @@ var (
 	ErrCardEmpty = errors.New("sale: the gift card has no money in this currency, or has ended")
 	ErrCardUsed  = errors.New("sale: a gift card that was used cannot be returned")
 	ErrCardKept  = errors.New("sale: a gift card is passed on by its code")
+	// ErrCardForCard keeps a finder from moving a balance to a new card before the lost card is blocked.
+	ErrCardForCard = errors.New("sale: a gift card cannot pay for a cart with a gift card")
 )
 
 // UseGiftCard names the gift card that is to pay for a cart at its checkout. "" removes the card. An earlier card gets
@@ -51,10 +54,10 @@ func chargeGiftCard(tx *sql.Tx, id, card string) error {
 	if card == "" {
 		return nil
 	}
-	if err := payWith(tx, id, card, "", GiftShare); !errors.Is(err, ErrCardEmpty) {
+	if err := payWith(tx, id, card, "", GiftShare); !errors.Is(err, ErrCardEmpty) && !errors.Is(err, ErrCardForCard) {
 		return err
 	}
-	return nil // another cart was faster, and the provider is asked for all
+	return nil // the provider is asked for all
 }
 
 // PayByGiftCard books as much of a cart as a typed gift card can pay, at once: staff take the rest. The money goes back
@@ -81,10 +84,14 @@ func (s *Sale) PayByGiftCard(id, typed, who string) error {
 func payWith(tx *sql.Tx, id, card, who string, share func(balance, toPay int64) int64) error {
 	m := &Payment{Purchase: id, Means: Gift, Till: card, Who: who}
 	var toPay int64
+	var bill Bill
 	err := tx.QueryRow(`select currency, amount - cast(coalesce((select sum(amount) from payments where purchase = $1), 0)
-		as bigint) from purchases where purchase = $1`, id).Scan(&m.Currency, &toPay)
+		as bigint), bill from purchases where purchase = $1`, id).Scan(&m.Currency, &toPay, asJSON{&bill})
 	if err != nil {
 		return err
+	}
+	if has, err := bill.hasGiftCard(tx); err != nil || has {
+		return cmp.Or(err, ErrCardForCard)
 	}
 	balance, err := codes.Available(tx, card, m.Currency)
 	switch m.Amount = share(balance, toPay); {
@@ -95,6 +102,33 @@ func payWith(tx *sql.Tx, id, card, who string, share func(balance, toPay int64) 
 		_, err = book(tx, m)
 	}
 	return err
+}
+
+// BuysGiftCard reports whether a cart has a gift card among its places or extras. No gift card pays for such a cart.
+func (s *Sale) BuysGiftCard(p *Purchase) (bool, error) { return p.Bill.hasGiftCard(s.Store) }
+
+func (b Bill) hasGiftCard(db querier) (has bool, err error) {
+	rows, err := db.QueryContext(context.Background(), `select scope from shows where kind = $1`, string(setting.GiftCard))
+	if err != nil {
+		return false, err
+	}
+	for err == nil && !has && rows.Next() {
+		var event string
+		err = rows.Scan(&event)
+		has = b.hasEvent(event)
+	}
+	return has, errors.Join(err, rows.Err(), rows.Close())
+}
+
+// refuseCardForCard gives a gift card its share back if the buyer has come back to the cart, and added a gift card.
+func (p *Purchase) refuseCardForCard(tx *sql.Tx) error {
+	if p.Payments.By(Gift) == 0 {
+		return nil
+	}
+	if has, err := p.Bill.hasGiftCard(tx); err != nil || !has {
+		return err
+	}
+	return returnToGiftCards(tx, p.ID, math.MaxInt64)
 }
 
 // PaidByCard returns the payments of a gift card, the oldest first.

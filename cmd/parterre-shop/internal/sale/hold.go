@@ -104,7 +104,7 @@ func (s *Sale) fillCart(ctx context.Context, p *Purchase, holds []client.Hold) (
 	if err = cmp.Or(err, s.addVAT(ctx, p.Bill, nil)); err != nil {
 		return work.Next{}, err
 	}
-	next := work.Next{Step: Cart, Wait: time.Until(*first.ExpiresAt)}
+	next := work.Next{Step: Cart, Wait: time.Until(*first.ExpiresAt), Write: p.refuseCardForCard}
 	if reason != "" {
 		next = p.undo(reason)
 	}

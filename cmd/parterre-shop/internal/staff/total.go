@@ -166,6 +166,9 @@ func (v *Visit) takeGiftCard(o *ticket.Order) error {
 	if errors.Is(err, sale.ErrCardEmpty) {
 		return invalidAt("card", "There is no such gift card, or it has no money in this currency.")
 	}
+	if errors.Is(err, sale.ErrCardForCard) {
+		return invalidAt("card", "A gift card cannot pay for a gift card.")
+	}
 	if err != nil {
 		return err
 	}

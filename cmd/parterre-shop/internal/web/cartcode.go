@@ -8,13 +8,18 @@ import (
 )
 
 // cartCodes are the code and the gift card of a cart; nil = it has none.
-type cartCodes struct{ Coded, Card *codes.Code }
+type cartCodes struct {
+	Coded, Card *codes.Code
+	BuysCard    bool // so Card pays nothing
+}
 
 func (v *visit) readCartCodes(p *sale.Purchase) (c cartCodes, err error) {
 	if c.Coded, err = v.Sale.FindCode(v.r.Context(), p.Code); err != nil {
 		return c, err
 	}
-	c.Card, err = v.Sale.FindCode(v.r.Context(), p.GiftCard)
+	if c.Card, err = v.Sale.FindCode(v.r.Context(), p.GiftCard); c.Card != nil {
+		c.BuysCard, err = v.Sale.BuysGiftCard(p)
+	}
 	return c, err
 }
 
@@ -42,7 +47,7 @@ func (p *orderPage) IsPartlyCoded() bool { return p.CodeUses < int64(p.PlaceCoun
 // GiftShare returns how much the cart's gift card has paid, or would pay now.
 func (p *orderPage) GiftShare() int64 {
 	share := p.Payments.By(sale.Gift) // the buyer has come back from the payment page
-	if p.Step == sale.Cart && p.Card != nil && p.Card.IsValid() {
+	if p.Step == sale.Cart && p.Card != nil && p.Card.IsValid() && !p.BuysCard {
 		share += sale.GiftShare(p.Card.Balance, p.ToPay())
 	}
 	return min(share, p.Purchase.Amount)
