@@ -25,7 +25,7 @@ type CartEdit struct {
 }
 
 // EditCart removes places from a cart, or gives its seats other ticket types. A change that the core refuses leaves the
-// cart as it was. The places of a season cannot be changed.
+// cart as it was. A season can only lose one place.
 func (s *Sale) EditCart(ctx context.Context, id string, edit CartEdit) error {
 	edit.Key = rand.Text()
 	return s.change(ctx, id, func(tx *sql.Tx) error {
@@ -53,7 +53,7 @@ func (s *Sale) edit(ctx context.Context, p *Purchase) (work.Next, error) {
 		change.Add = &client.Selection{Tickets: edit.Types}
 	}
 	if p.IsSeason() {
-		return work.Next{Step: Hold, Write: p.set(`edit = ''`)}, nil
+		return p.dropFromSeason(&edit.Remove), nil
 	}
 	h, err := s.Core.Change(ctx, p.Event, p.Hold, change, append(p.showPass(), client.WithKey(edit.Key))...)
 	if isHopeless(err) {

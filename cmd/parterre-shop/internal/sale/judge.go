@@ -63,6 +63,9 @@ func (s *sold) asSold(p *Purchase) map[Part][]client.Place {
 			for i := range o.Removed {
 				got[part] = append(got[part], o.Removed[i].Place)
 			}
+			if slices.Contains(p.SeasonEvents(), o.Event) {
+				got[part] = slices.DeleteFunc(got[part], p.Season.matchDropped())
+			}
 		}
 	}
 	return got

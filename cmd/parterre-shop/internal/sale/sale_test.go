@@ -167,6 +167,7 @@ var stories = map[string]story{
 	"is-charged-back":            {card: fake.Disputed, after: returnFirst, days: 5, cases: "dispute 5000"},
 
 	"buys-a-season":               {card: fake.Good, season: true, parks: true},
+	"drops-a-seat-of-a-season":    {card: fake.Good, season: true, changes: true},
 	"leaves-a-season":             {leaves: true, season: true},
 	"bank-changes-its-mind-later": {card: fake.Good, season: true, lapse: true},
 	"returns-a-place-of-a-season": {card: fake.Good, season: true, after: returnPlace},

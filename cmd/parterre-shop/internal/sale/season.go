@@ -22,10 +22,11 @@ type SeasonRequest struct {
 
 // Season is what is held at all events of a season, in one step.
 type Season struct {
-	Hold   string              `json:"hold,omitempty"`   // of all of them
-	Others []Part              `json:"others,omitempty"` // beside that in the purchase's own event
-	Chosen []client.SeatTicket `json:"chosen,omitempty"` // for a buyer who wants the best seats: they are held next
-	Tries  int                 `json:"tries,omitempty"`  // attempts in which another buyer was faster
+	Hold    string              `json:"hold,omitempty"`    // of all of them
+	Others  []Part              `json:"others,omitempty"`  // beside that in the purchase's own event
+	Chosen  []client.SeatTicket `json:"chosen,omitempty"`  // for a buyer who wants the best seats: they are held next
+	Tries   int                 `json:"tries,omitempty"`   // attempts in which another buyer was faster
+	Dropped []client.Place      `json:"dropped,omitempty"` // from the cart: single places that are still held
 }
 
 // IsSeason reports whether all events were bought in one step.
@@ -132,6 +133,7 @@ func (s *Sale) holdSeason(ctx context.Context, p *Purchase) (holds []client.Hold
 		if err != nil {
 			return nil, err
 		}
+		p.Season.leaveOutDropped(h)
 		holds = append(holds, *h)
 	}
 	return holds, nil

@@ -301,3 +301,44 @@ func sumOf(bill sale.Bill) (sum int64) {
 	}
 	return sum
 }
+
+func TestDroppingAPlaceOfASeasonNeverFreesTheOthers(t *testing.T) {
+	w, ctx := newWorld(t), t.Context()
+	c := &counter{w, w.shop(t, http.DefaultTransport), t, "p1"}
+	const floor = `{"categories": [{"key": "1"}], "areas": [{"key": "Floor", "category": "1", "capacity": 3}],
+		"sections": [{"key": "A", "category": "1", "rows": [{"key": "1", "seats": {"count": 2, "dx": 1}}]}]}`
+	_, err := c.Core.PutChart(ctx, "club", client.Drawing(floor))
+	c.must(err)
+	p := &sale.Purchase{ID: c.id, Event: "club:a"}
+	p.Request.Areas = []client.AreaQuantity{{Area: "Floor", Quantity: 3, Type: "season"}}
+	p.Request.Season = &sale.SeasonRequest{Group: "club", Type: "season", Events: []string{"a", "b"}}
+	p.Request.Season.Seats = []client.SeatTicket{{Seat: "A-1-1", Type: "season"}, {Seat: "A-1-2", Type: "season"}}
+	for _, event := range []string{"club:a", "club:b"} {
+		_, err := c.Core.PutEvent(ctx, event, client.Settings{
+			Chart: "club", Currency: "CHF", Prices: map[string]int64{"1": 4000}, State: "on_sale",
+			TicketTypes: []client.TicketType{{Key: "adult"}, {Key: "season", Price: new(int64(2500))}},
+			Fees:        []client.Fee{{Key: "booking", Per: "order", Amount: 350}, {Key: "system", Per: "ticket", Amount: 100}},
+		})
+		c.must(err)
+	}
+	c.must(c.Start(ctx, p))
+	held := c.now().Season.Hold
+	seat := client.Selection{Seats: []string{"A-1-2"}}
+	standing := client.Selection{Areas: []client.AreaQuantity{{Area: "Floor", Quantity: 1, Type: "season"}}}
+	for _, drop := range []client.Selection{seat, seat, standing} {
+		c.must(c.EditCart(ctx, c.id, sale.CartEdit{Remove: drop}))
+	}
+	const total = 2 * (3*2600 + 350)
+	if p := c.now(); p.Season.Hold != held || p.PlaceCount() != 3 || p.Amount != total {
+		t.Fatalf("%+v", p)
+	}
+	if p := c.buys(); p.Captured != total || p.Refunded != 0 || sumOf(p.Bill) != total {
+		t.Errorf("%+v", p)
+	}
+	for _, event := range []string{"club:a", "club:b"} {
+		free, err := c.Core.Availability(ctx, event, client.Strong())
+		if c.must(err); free.Total.Free != 2 || free.Total.Sold != 3 {
+			t.Errorf("%s: %+v", event, free.Total)
+		}
+	}
+}

@@ -252,7 +252,7 @@ func (s *Sale) confirm(ctx context.Context, p *Purchase) (work.Next, error) {
 			return work.Next{}, err
 		}
 	}
-	return work.Next{Step: Settle}, nil
+	return work.Next{Step: Settle}, s.cancelDropped(ctx, p)
 }
 
 // undo gives the places back for good. A confirm that is still on its way finds a released hold, or gets the order's

@@ -101,9 +101,6 @@ func (v *visit) drop(p *sale.Purchase) error {
 	if i < 0 {
 		return v.backTo(p, nil)
 	}
-	if p.IsSeason() {
-		return v.dropFromSeason(p, i)
-	}
 	var edit sale.CartEdit
 	switch at := &p.Places[i]; {
 	case at.Seat != "":
@@ -118,27 +115,6 @@ func (v *visit) drop(p *sale.Purchase) error {
 	}
 	now, err := v.purchase()
 	return v.afterEdit(now, err == nil && slices.ContainsFunc(now.Places, isIt), err)
-}
-
-// dropFromSeason gives a season's places back, and holds all but one of them again: the core changes no group's hold.
-func (v *visit) dropFromSeason(p *sale.Purchase, place int) error {
-	if err := v.Sale.LeaveCart(v.r.Context(), p.ID); err != nil {
-		return err
-	}
-	path := v.Tickets.Path(p.ID)
-	v.forgetCart(path)
-	old, err := v.orderAt(path)
-	if err != nil {
-		return err
-	}
-	old.Places = slices.Clone(p.Places)
-	if old.Places[place].Quantity--; old.Places[place].Quantity <= 0 {
-		old.Places = slices.Delete(old.Places, place, place+1)
-	}
-	if p.Request.Instead != "" {
-		v.r.Form.Set("instead", v.insteadOf(p))
-	}
-	return v.again(old)
 }
 
 // leave gives the places of a cart back, and leads to where others can be chosen. That page offers the old ones again.
