@@ -384,3 +384,19 @@ func (h *house) guessingIsSlow(t *testing.T) {
 	try("192.0.2.1", "SECRET").sees("Too many wrong codes")
 	try("192.0.2.2", "SECRET").sees("Your code is saved")
 }
+
+// The shop has no --address-header, and the guesser's proxy names no address.
+func TestAGuesserDoesNotBlockTheCodesOfCarts(t *testing.T) {
+	h := openHouse(t, func(*config) {})
+	h.putEvent(t, "guess", nil)
+	h.makeCode("guess", "SECRET", "Percent off", "10")
+	b, guesser := h.cart(newBuyer(t), "guess", "adult", "1"), newBuyer(t)
+	_, err := h.db.Exec(`update purchases set created = created - 60000`)
+	succeeds(t, err)
+	for end := time.Now().Add(patience); !strings.Contains(guesser.page, "Too many wrong codes"); {
+		if guesser.get(h.shop + "/c/wrong"); time.Now().After(end) {
+			t.Fatal("guessing is not slowed down")
+		}
+	}
+	b.redeem("SECRET").says("Pay " + chf("44.00"))
+}

@@ -22,6 +22,10 @@ var (
 	ofUnknown = allowance{300, time.Second}
 	// ofApparent is one apparent address's part of ofUnknown. It is wider than ofAddress, since it may be a proxy's.
 	ofApparent = allowance{30, 5 * time.Second}
+	// ofCart is for a buyer of unknown address after others have used ofUnknown up. A cart earns its first try by its
+	// age, so a guesser must hold 150 carts at once to use up ofAllCarts, too.
+	ofCart     = allowance{1, 30 * time.Second}
+	ofAllCarts = allowance{300, 200 * time.Millisecond}
 )
 
 const (
@@ -37,10 +41,20 @@ type Guard struct {
 	tidied time.Time
 }
 
-// Allows counts a try that has been looked up, and reports whether its result may be shown. A client beyond its
-// allowance learns nothing, even about a right code. The address is "" if it is unknown. The apparent address then keeps
-// one client from using up the allowance of all; a forged one gains no more than that allowance.
-func (g *Guard) Allows(address, apparent string, isRight bool, now time.Time) bool {
+// Try is a typed code that has been looked up.
+type Try struct {
+	Found *Code // nil = it is wrong
+	// Address is "" if it is unknown. Apparent then keeps one client from using up the allowance of all; a forged
+	// address gains no more than that allowance.
+	Address, Apparent string
+	Cart              string // that holds places, and into which the code was typed; "" = none
+	CartBegan         time.Time
+}
+
+// Allows counts a try, and reports whether its result may be shown. A client beyond its allowance learns nothing, even
+// about a right code. But clients of unknown address share their allowance, so they can always use a generated code or
+// a gift card, which nobody can guess.
+func (g *Guard) Allows(t *Try, now time.Time) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.clear == nil {
@@ -50,12 +64,21 @@ func (g *Guard) Allows(address, apparent string, isRight bool, now time.Time) bo
 		maps.DeleteFunc(g.clear, func(_ string, at time.Time) bool { return at.Before(now) })
 		g.tidied = now
 	}
+	isRight := t.Found != nil
+	if network := networkOf(t.Address); g.canCount(network) {
+		return g.count(map[string]allowance{network: ofAddress}, isRight, now)
+	}
 	limits := map[string]allowance{"": ofUnknown}
-	if network := networkOf(address); g.canCount(network) {
-		limits = map[string]allowance{network: ofAddress}
-	} else if network := networkOf(apparent); g.canCount(network) {
+	if network := networkOf(t.Apparent); g.canCount(network) {
 		limits["apparent "+network] = ofApparent
 	}
+	isGenerated := isRight && t.Found.Text != t.Found.Name
+	return isGenerated || g.count(limits, isRight, now) || t.Cart != "" && now.Sub(t.CartBegan) >= ofCart.pause &&
+		g.count(map[string]allowance{"cart " + t.Cart: ofCart, "carts": ofAllCarts}, isRight, now)
+}
+
+// count reports whether a try is within all limits, and then counts it against them if it is wrong.
+func (g *Guard) count(limits map[string]allowance, isRight bool, now time.Time) bool {
 	debt := func(client string) time.Duration { return max(0, g.clear[client].Sub(now)) }
 	for client, limit := range limits {
 		if debt(client) > time.Duration(limit.burst-1)*limit.pause {

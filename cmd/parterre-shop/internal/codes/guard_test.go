@@ -20,7 +20,7 @@ func TestAnHourOfGuessingGetsFewAnswers(t *testing.T) {
 	} {
 		g, began, answers := &Guard{}, time.Now(), 0
 		for try := range 36_000 {
-			if g.Allows(c.address(try), "", false, began.Add(time.Duration(try)*100*time.Millisecond)) {
+			if g.Allows(&Try{Address: c.address(try)}, began.Add(time.Duration(try)*100*time.Millisecond)) {
 				answers++
 			}
 		}
@@ -33,7 +33,7 @@ func TestAnHourOfGuessingGetsFewAnswers(t *testing.T) {
 func TestRightCodesAreNotCounted(t *testing.T) {
 	g, now := &Guard{}, time.Now()
 	for try := range 1000 {
-		if !g.Allows("192.0.2.1", "", true, now) {
+		if !g.Allows(&Try{Address: "192.0.2.1", Found: word}, now) {
 			t.Fatalf("try %d is refused", try)
 		}
 	}
@@ -51,8 +51,8 @@ func TestAGuesserOfUnknownAddressDoesNotBlockOtherBuyers(t *testing.T) {
 		g, now := &Guard{}, time.Now()
 		for try := range 6000 {
 			now = now.Add(100 * time.Millisecond)
-			g.Allows("", ApparentAddress(from("192.0.2.1")), false, now)
-			if !g.Allows("", ApparentAddress(from("192.0.2.2")), true, now) {
+			g.Allows(&Try{Apparent: ApparentAddress(from("192.0.2.1"))}, now)
+			if !g.Allows(&Try{Apparent: ApparentAddress(from("192.0.2.2")), Found: word}, now) {
 				t.Fatalf("%s: a buyer is refused after %d tries of another", name, try)
 			}
 		}
@@ -62,11 +62,43 @@ func TestAGuesserOfUnknownAddressDoesNotBlockOtherBuyers(t *testing.T) {
 func TestForgedAddressesGetNoMoreAnswers(t *testing.T) {
 	g, now, answers := &Guard{}, time.Now(), 0
 	for try := range 1000 {
-		if g.Allows("", fmt.Sprintf("2001:db8:%x::1", try), false, now) {
+		if g.Allows(&Try{Apparent: fmt.Sprintf("2001:db8:%x::1", try)}, now) {
 			answers++
 		}
 	}
 	if answers != ofUnknown.burst {
 		t.Errorf("%d answers, want %d", answers, ofUnknown.burst)
+	}
+}
+
+var word = &Code{Name: "SUMMER27", Text: "SUMMER27"}
+
+// The guesser forges addresses, and has 100 old carts and any number of new carts.
+func TestAGuesserWhoLooksLikeEverybodyBlocksNoCartAndNoGeneratedCode(t *testing.T) {
+	g, began := &Guard{}, time.Now()
+	generated := &Code{Name: "Raffle", Text: "7F3K-M2QX-9HTA"}
+	for try := range 30_000 {
+		now := began.Add(time.Duration(try) * 20 * time.Millisecond)
+		forged := fmt.Sprintf("2001:db8:%x::1", try)
+		g.Allows(&Try{Apparent: forged, Cart: fmt.Sprint("new", try), CartBegan: now}, now)
+		g.Allows(&Try{Apparent: forged, Cart: fmt.Sprint("old", try%100)}, now)
+		inCart := &Try{Found: word, Cart: "anna", CartBegan: now.Add(-ofCart.pause)}
+		if !g.Allows(inCart, now) || !g.Allows(&Try{Found: generated}, now) {
+			t.Fatalf("a buyer is refused after %d tries of another", try)
+		}
+	}
+}
+
+func TestManyCartsGetFewAnswers(t *testing.T) {
+	for address, most := range map[string]int{"": 300 + 600 + 300 + 5*600, "192.0.2.1": 10 + 10} {
+		g, began, answers := &Guard{}, time.Now(), 0
+		for try := range 30_000 { // in ten minutes
+			if g.Allows(&Try{Address: address, Cart: fmt.Sprint(try)}, began.Add(time.Duration(try)*20*time.Millisecond)) {
+				answers++
+			}
+		}
+		if answers > most || answers < most-2 {
+			t.Errorf("%q: %d answers, want %d", address, answers, most)
+		}
 	}
 }

@@ -100,7 +100,7 @@ func (v *visit) readCartCode(p *sale.Purchase) (c *codes.Code, wrong string, err
 	if err != nil {
 		return nil, "", err
 	}
-	if c, wrong, err = v.readCode(text, event); wrong == "" && err == nil && c.Kind == codes.Plain && p.IsSeason() {
+	if c, wrong, err = v.readCode(text, event, p); wrong == "" && err == nil && c.Kind == codes.Plain && p.IsSeason() {
 		wrong = "code_elsewhere"
 	}
 	return c, wrong, err

@@ -11,6 +11,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/membership"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -43,12 +44,17 @@ func (v *visit) keptCode(kind string) (*codes.Code, error) {
 }
 
 // readCode looks up a typed code. wrong is the note that says why it does not count at an event; a nil event means any.
-func (v *visit) readCode(text string, at *catalog.Event) (c *codes.Code, wrong string, err error) {
+// in is the purchase into which it was typed, or nil.
+func (v *visit) readCode(text string, at *catalog.Event, in *sale.Purchase) (c *codes.Code, wrong string, err error) {
 	if c, err = v.Sale.FindCode(v.r.Context(), v.Sale.CodeID(text)); err != nil {
 		return nil, "", err
 	}
+	try := &codes.Try{Found: c, Address: v.address(v.r), Apparent: codes.ApparentAddress(v.r)}
+	if in != nil && in.Step == sale.Cart && in.IsHeld() {
+		try.Cart, try.CartBegan = in.ID, time.UnixMilli(in.Created)
+	}
 	switch {
-	case !v.guard.Allows(v.address(v.r), codes.ApparentAddress(v.r), c != nil, time.Now()):
+	case !v.guard.Allows(try, time.Now()):
 		wrong = "code_slow"
 	case c == nil:
 		wrong = "code_unknown"
@@ -80,7 +86,7 @@ func (v *visit) covers(c *codes.Code, e *catalog.Event) bool {
 
 // followCode takes the code of a link, and leads to the events for which it counts.
 func (v *visit) followCode() error {
-	c, wrong, err := v.readCode(v.r.PathValue("code"), nil)
+	c, wrong, err := v.readCode(v.r.PathValue("code"), nil, nil)
 	if err != nil {
 		return err
 	}
@@ -112,7 +118,7 @@ func (v *visit) typeCode(event *catalog.Event) error {
 		v.keepCode(kind, "")
 		return back("")
 	}
-	c, wrong, err := v.readCode(v.r.FormValue("code"), event)
+	c, wrong, err := v.readCode(v.r.FormValue("code"), event, nil)
 	if err != nil {
 		return err
 	}
