@@ -6,7 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/httpapi/client"
 )
 
 // Half of the visitors can buy, and the others cannot, whatever they send.
@@ -47,4 +49,33 @@ func TestASilentLaunch(t *testing.T) {
 	olga.fill("Share of visitors, in percent", "100")
 	olga.press("Set the share")
 	outside.buy(s, "ben", "1")
+}
+
+func TestNoWayLeadsAroundASilentLaunchOrAWaitingRoom(t *testing.T) {
+	s := open(t)
+	shoptest.OpenSeason(t, s.core)
+	db := s.openBooks(t)
+	const closed, season = "Tickets are not on sale at the moment.", "/season/league/season"
+	left := func() *buyer { return newBuyer(t).choose(s, "1").send("/leave", url.Values{}) }
+	again, queues, inCart := left(), left(), newBuyer(t).choose(s, "1").says(">Add<")
+	seasonAgain := newBuyer(t).get(s.shop+season).send("type:season", url.Values{"type:season": {"1"}})
+	seasonAgain.send("/leave", url.Values{})
+	seasonForm := newBuyer(t).get(s.shop + season)
+
+	_, err := s.core.PutRoom(t.Context(), shoptest.Event, client.RoomSettings{Mode: "fifo"})
+	succeeds(t, err)
+	queues.send("/again", url.Values{}).sees("Please join the waiting room first.")
+
+	for _, event := range []string{shoptest.Event, shoptest.Parking, shoptest.Season[1]} {
+		succeeds(t, setting.SetShare(db, event, 0))
+	}
+	newBuyer(t).get(s.shop + season).sees(closed)
+	newBuyer(t).get(s.shop + "/e/" + shoptest.Season[1]).sees(closed)
+	newBuyer(t).get(s.shop + "/e/" + shoptest.Event).sees(closed)
+	seasonForm.send("type:season", url.Values{"type:season": {"1"}}).says(closed)
+	seasonAgain.send("/again", url.Values{}).says(closed)
+	again.send("/again", url.Values{}).says(closed)
+	inCart.get(inCart.at.Path).lacks(">Add<")
+	parking := url.Values{"event": {shoptest.Parking}, "area": {"Parking"}, "quantity": {"1"}}
+	inCart.isRefused(inCart.at.String()+"/add", parking, http.StatusNotFound, "")
 }

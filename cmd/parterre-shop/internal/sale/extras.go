@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"database/sql"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -60,6 +61,11 @@ func replaceExtra(extras []Extra, e Extra) []Extra {
 	return extras
 }
 
+// mayAdd reports whether an extra may have a ticket type. Buyers add extras by themselves, also to a cart from staff.
+func (r *Request) mayAdd(ticketType string) bool {
+	return (&Request{IsMember: r.IsMember}).mayTake(ticketType) && !catalog.IsSeason(ticketType)
+}
+
 // holdExtras holds the extras. Extras that are not available to the buyer are left out.
 func (s *Sale) holdExtras(ctx context.Context, p *Purchase) (extras []Extra, holds []client.Hold, err error) {
 	for _, e := range p.Extras {
@@ -69,7 +75,7 @@ func (s *Sale) holdExtras(ctx context.Context, p *Purchase) (extras []Extra, hol
 			request.Areas = []client.AreaQuantity{{Area: e.Area, Quantity: e.Quantity, Price: e.Price}}
 			h, err = s.Core.Hold(ctx, e.Event, request, client.WithKey(e.Key))
 		}
-		isWanted := err == nil && isHeld(h, p.ID) && p.Request.mayTake(h.Places[0].Type)
+		isWanted := err == nil && isHeld(h, p.ID) && p.Request.mayAdd(h.Places[0].Type)
 		if err == nil && !isWanted {
 			err = s.Core.Release(ctx, e.Event, h.Hold)
 		}

@@ -33,7 +33,7 @@ func (s *Sale) judge(ctx context.Context, p *Purchase, got map[Part][]client.Pla
 		}
 		isWrong := func(place client.Place) bool {
 			return !p.Bill.charges(part.Event, &place) || catalog.IsSeason(place.Type) && !isOfSeason ||
-				at >= 0 && !p.Request.mayTake(place.Type)
+				at >= 0 && !p.Request.mayAdd(place.Type)
 		}
 		hasOwnPrices := at < 0 && !isOfSeason // the cart has only the sums of the other prices
 		if slices.ContainsFunc(places, isWrong) || !samePlaces(labels(places), labels(cart)) ||

@@ -153,7 +153,9 @@ func TestAnExtraForMembersIsForMembers(t *testing.T) {
 		TicketTypes: []client.TicketType{{Key: "member"}},
 	})
 	for seat, isMember := range map[string]bool{"A-1-1": true, "A-2-1": false} {
-		c := w.mapCart(t, seat, shoptest.Event, func(p *sale.Purchase) { p.Request.IsMember = isMember }, seat)
+		c := w.mapCart(t, seat, shoptest.Event, func(p *sale.Purchase) {
+			p.Request.IsMember, p.Request.ByStaff = isMember, true // as a link for paying
+		}, seat)
 		c.must(errors.Join(err, c.SetExtra(t.Context(), c.id, sale.Extra{Event: "lounge", Area: "Parking", Quantity: 1})))
 		if p := c.buys(); p.SoldAt == 0 || (len(p.Extras) > 0) != isMember {
 			t.Errorf("a member: %t; %s with %+v", isMember, p.Step, p.Extras)

@@ -12,7 +12,7 @@ import (
 
 // showCart shows a cart, also while its payment page is open. Its fields have what was typed last.
 func (v *visit) showCart(page *orderPage) (err error) {
-	if page.Offers, err = v.Catalog.Extras(v.r.Context(), page.Event); err != nil {
+	if page.Offers, err = v.extrasWith(page.Event); err != nil {
 		return err
 	}
 	if page.Donation, err = v.donationAmong(page.Offers, page.Purchase); err != nil {

@@ -143,6 +143,17 @@ func (v *visit) again(old *orderPage) error {
 	if !old.CanBeHadAgain() {
 		return v.backTo(old.Purchase, nil)
 	}
+	var events []*catalog.Event
+	for _, key := range old.SeasonEvents() {
+		e, err := v.Catalog.Event(v.r.Context(), key)
+		if err != nil {
+			return err
+		}
+		events = append(events, e)
+	}
+	if !v.isAdmitted(events...) { // the page says so
+		return v.goTo(old.Choice())
+	}
 	id := sha256.Sum256([]byte(v.Keys.Link("again", old.ID)))
 	p := &sale.Purchase{
 		ID: base32.StdEncoding.EncodeToString(id[:])[:len(old.ID)], Event: old.Purchase.Event, Language: v.Lang,
@@ -152,7 +163,7 @@ func (v *visit) again(old *orderPage) error {
 	if err := v.askForSame(p, old); err != nil {
 		return err
 	}
-	offers, err := v.Catalog.Extras(v.r.Context(), old.Event)
+	offers, err := v.extrasWith(old.Event)
 	if err != nil {
 		return err
 	}

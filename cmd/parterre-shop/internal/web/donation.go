@@ -45,7 +45,7 @@ func (v *visit) donationOf(p *sale.Purchase) (*donation, error) {
 	if err != nil {
 		return nil, err
 	}
-	offers, err := v.Catalog.Extras(v.r.Context(), bought)
+	offers, err := v.extrasWith(bought)
 	if err != nil {
 		return nil, err
 	}

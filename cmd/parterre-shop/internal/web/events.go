@@ -167,14 +167,39 @@ func (v *visit) sendEvent() error {
 // only, the others find it paused.
 func (v *visit) event() (*catalog.Event, error) {
 	event, err := v.Catalog.Event(v.r.Context(), v.r.PathValue("event"))
-	if err != nil || !event.OnSale() || !event.IsLaunching {
+	if err != nil || !event.OnSale() {
 		return event, err
 	}
-	percent, err := v.Catalog.Share(v.r.Context(), event) // a larger share counts at once
-	if err == nil && percent < setting.Everybody && !setting.Admits(v.visitor(), event.Key(), percent) {
+	if !v.isAdmitted(event) {
 		event.State = "paused" // in this copy
 	}
-	return event, err
+	return event, nil
+}
+
+// isAdmitted reports whether the visitor may buy at events in one step. The smallest share of their silent launches
+// decides, and a share that cannot be read admits nobody.
+func (v *visit) isAdmitted(events ...*catalog.Event) bool {
+	least, key := setting.Everybody, ""
+	for _, e := range events {
+		if !e.IsLaunching {
+			continue
+		}
+		percent, err := v.Catalog.Share(v.r.Context(), e) // a larger share counts at once
+		if err != nil {
+			v.Log.Warn("the share of a silent launch cannot be read", "error", err)
+			return false
+		}
+		if percent < least {
+			least, key = percent, e.Key()
+		}
+	}
+	return least == setting.Everybody || setting.Admits(v.visitor(), key, least)
+}
+
+// extrasWith returns what the visitor can buy together with an event.
+func (v *visit) extrasWith(e *catalog.Event) ([]*catalog.Event, error) {
+	offers, err := v.Catalog.Extras(v.r.Context(), e)
+	return slices.DeleteFunc(offers, func(offer *catalog.Event) bool { return !v.isAdmitted(offer) }), err
 }
 
 const visitorPurpose = "visitor"

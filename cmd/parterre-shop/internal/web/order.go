@@ -218,7 +218,7 @@ func (v *visit) checkOffer(with, event string) error {
 	if err != nil {
 		return err
 	}
-	offers, err := v.Catalog.Extras(v.r.Context(), bought)
+	offers, err := v.extrasWith(bought)
 	if err == nil && !slices.ContainsFunc(offers, func(e *catalog.Event) bool { return e.Key() == event }) {
 		err = errNotFound
 	}

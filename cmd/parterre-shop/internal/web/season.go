@@ -42,7 +42,9 @@ func (v *visit) showSeason(found *season.Season) error {
 		return err
 	}
 	event := found.AsEvent()
-	event.Chart = first.Chart
+	if event.Chart = first.Chart; !v.isAdmitted(found.Events...) {
+		event.State = "paused"
+	}
 	page := &eventPage{Event: event, Types: found.Types, Usual: found.Types[0], Season: found, OpensAt: event.OpensAt()}
 	return v.showChoice(page, v.Type(found.Types[0]))
 }
@@ -62,6 +64,9 @@ func (v *visit) newSeason(of *season.Season) (*sale.Purchase, error) {
 
 // startSeason begins the purchase of a season, with chosen places or the best.
 func (v *visit) startSeason(found *season.Season) error {
+	if !v.isAdmitted(found.Events...) { // the page says so
+		return v.goTo(found.Path())
+	}
 	p, err := v.newSeason(found)
 	if err != nil {
 		return err

@@ -35,7 +35,8 @@ var (
 	Code     = ofBuyer("code", "/", day)
 	GiftCard = ofBuyer("gift_card", "/", day)
 	Member   = ofBuyer("member", "/", 365*day)
-	Visitor  = ofBuyer("visitor", "/e/", 30*day)
+	Visitor  = ofBuyer("visitor", "/", 30*day)
+	_        = ofBuyer("visitor", "/e/", 30*day) // as releases have set it
 	Language = ofBuyer("lang", "/", 365*day)
 	SignIn   = ofBuyer("sign-in", "/", 10*time.Minute) // long enough to find the second factor; staff have it, too
 )
