@@ -125,6 +125,16 @@ func TestBuyersChangeTheirMindsAndLoseNothing(t *testing.T) {
 			t.Errorf("he has %v", got)
 		}
 	})
+	t.Run("a second tab's seat map changes the hold", func(t *testing.T) {
+		tab := newBuyer(t).get(s.shop + "/e/" + matinee)
+		seat := client.HoldRequest{Selection: client.Selection{Seats: []string{"A-40-1"}}}
+		form, second := (&house{street: s}).holdByHand(tab, matinee, seat), *tab
+		tab.send("type:adult", form).sees("Pay " + francs("55.50"))
+		more := client.ChangeRequest{Add: &client.Selection{Seats: []string{"A-40-2"}}}
+		_, err := s.core.Change(t.Context(), matinee, form.Get("hold"), more)
+		succeeds(t, err)
+		second.send("type:adult", form).says("Pay " + francs("107.50")).pay("otto")
+	})
 	t.Run("an expired cart", func(t *testing.T) {
 		fay := cartOf(t, "2").send(">Add<", url.Values{}).sees("Pay " + francs("122.50"))
 		seats := fay.seats()

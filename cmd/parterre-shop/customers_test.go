@@ -201,6 +201,14 @@ func TestMembersHavePricesAndPlaces(t *testing.T) {
 	provider.Say(time.Hour, map[string]any{"email": "max@buyer.test", "email_verified": true})
 	newBuyer(t).get(s.shop + "/members").get(event).sees("type:member")
 
+	t.Run("the token of a member's map is of no use to others", func(t *testing.T) {
+		mia.get(event)
+		seat := client.HoldRequest{Selection: client.Selection{Seats: []string{"A-7-50"}}}
+		fields := (&house{street: s}).holdByHand(mia, shoptest.Event, seat)
+		fields.Set("id", regexp.MustCompile(`name="id" value="([^"]+)"`).FindStringSubmatch(mia.page)[1])
+		newBuyer(t).isRefused(event, fields, http.StatusNotFound, "")
+		mia.send("type:member", fields).sees("Row 7")
+	})
 	t.Run("others do not", func(t *testing.T) {
 		now := time.Now().Add(-time.Minute)
 		if _, err := s.core.PatchEvent(t.Context(), shoptest.Event, client.Settings{SaleOpensAt: &now}); err != nil {

@@ -140,7 +140,7 @@ func (p *Purchase) payRest(tx *sql.Tx, m Payment, who string) error {
 	return err
 }
 
-// ReadCartAgain brings a cart up to date after staff have changed its hold.
+// ReadCartAgain brings a cart up to date after its hold was changed.
 func (s *Sale) ReadCartAgain(ctx context.Context, id string) error {
 	return s.change(ctx, id, func(tx *sql.Tx) error {
 		_, err := moveOn(tx, id, Cart, Hold)

@@ -44,10 +44,11 @@ func (v *visit) start(event *catalog.Event) error {
 	if err != nil {
 		return err
 	}
-	p, err := v.newPurchase(event.Key())
-	if err != nil && r.Code != nil {
-		if p, err = v.purchaseFor(purposeWith(r.Code), event.Key()); err == nil {
-			p.Request.InCodeAllotment = true
+	var p *sale.Purchase
+	for _, needed := range []rights{{}, {IsMember: r.IsMember}, {Code: r.Code}, r} {
+		if p, err = v.purchaseFor(needed.purpose(), event.Key()); err == nil {
+			p.Request.InCodeAllotment = needed.Code != nil
+			break
 		}
 	}
 	if err != nil {
@@ -97,6 +98,11 @@ func (v *visit) begin(p *sale.Purchase) (err error) {
 		if v.releaseSecond(had, p); had.Step != work.Failed {
 			to += "?note=other_tab"
 		}
+	} else if p.Hold != "" { // the seat map of a second tab may have changed the hold
+		err = v.Sale.ReadCartAgain(v.r.Context(), p.ID)
+	}
+	if err != nil {
+		return err
 	}
 	return v.goTo(to)
 }

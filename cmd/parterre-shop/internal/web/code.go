@@ -189,8 +189,8 @@ func (v *visit) mapTypes(event *catalog.Event) ([]string, error) {
 	return event.Types(v.isMember(), c.Types...), err
 }
 
-// reach returns where a buyer may take places at an event, and whether the buyer's code opens some of these places.
-func (v *visit) reach(event *catalog.Event, r *rights) (reach catalog.Reach, byCode bool, err error) {
+// reach returns where a buyer may take places at an event, and the rights that open some of these places.
+func (v *visit) reach(event *catalog.Event, r *rights) (reach catalog.Reach, needed rights, err error) {
 	var names []string
 	if r.IsMember {
 		names = append(names, membership.Allotment)
@@ -203,16 +203,29 @@ func (v *visit) reach(event *catalog.Event, r *rights) (reach catalog.Reach, byC
 	for _, name := range names {
 		a, err := v.Catalog.Allotment(v.r.Context(), event, name)
 		if err != nil {
-			return reach, false, err
+			return reach, needed, err
 		}
-		own, byCode = append(own, a), byCode || a != nil && !slices.Contains(names[:free], name)
+		if own = append(own, a); a != nil && slices.Contains(names[:free], name) {
+			needed.IsMember = true
+		} else if a != nil {
+			needed.Code = r.Code
+		}
 	}
-	return event.Reach(own...), byCode, nil
+	return event.Reach(own...), needed, nil
 }
 
-// purposeWith returns what the name of a purchase is signed for if its seat map may take places that only a code opens.
-// Such a purchase cannot begin without that code.
-func purposeWith(code *codes.Code) string { return beginPurpose + " with " + code.ID }
+// purpose returns what the name of a purchase is signed for if its seat map may take places that only these rights
+// open. Such a purchase cannot begin without them.
+func (r *rights) purpose() string {
+	purpose := beginPurpose
+	if r.IsMember {
+		purpose += " as member"
+	}
+	if r.Code != nil {
+		purpose += " with " + r.Code.ID
+	}
+	return purpose
+}
 
 // Off returns what a code takes off each place, in words.
 func (p *view) Off(c *codes.Code) string {

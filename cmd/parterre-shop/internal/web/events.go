@@ -1,7 +1,6 @@
 package web
 
 import (
-	"cmp"
 	"crypto/rand"
 	mathrand "math/rand/v2"
 	"net/http"
@@ -39,8 +38,8 @@ type eventPage struct {
 	Season               *season.Season // nil = it is one event
 	listings
 	rights
-	List    *waitingList // nil = none is offered
-	purpose string       // for which Name is signed; "" = the usual one
+	List   *waitingList // nil = none is offered
+	needed rights       // for the places that Token reaches
 }
 
 // Facts returns what the page says of the show.
@@ -78,14 +77,11 @@ func (v *visit) showEvent(event *catalog.Event) error {
 	}
 	page := &eventPage{Event: event, rights: r}
 	page.Types, page.Usual = event.Types(r.IsMember, r.opened()...), event.UsualType(r.IsMember, r.opened()...)
-	reach, byCode, err := v.reach(event, &r)
+	reach, needed, err := v.reach(event, &r)
 	if err != nil {
 		return err
 	}
-	if byCode {
-		page.purpose = purposeWith(r.Code)
-	}
-	page.OpensAt, page.RestOpensAt = reach.OpensAt, reach.RestOpensAt
+	page.needed, page.OpensAt, page.RestOpensAt = needed, reach.OpensAt, reach.RestOpensAt
 	var places *client.Availability
 	if event.OnSale() {
 		if places, err = v.Catalog.Places(v.r.Context(), event, reach.OnSale...); err != nil {
@@ -110,7 +106,7 @@ func (v *visit) showEvent(event *catalog.Event) error {
 func (v *visit) showChoice(page *eventPage, title string, allotments ...string) (err error) {
 	var buyer string
 	page.Chart = page.NamedIn(v.Lang)
-	if page.Name, buyer, page.Carts, err = v.nextPurchase(cmp.Or(page.purpose, beginPurpose)); err != nil {
+	if page.Name, buyer, page.Carts, err = v.nextPurchase(page.needed.purpose()); err != nil {
 		return err
 	}
 	page.Max, page.Instead = page.MaxPlacesPerHold, v.r.FormValue("instead")
