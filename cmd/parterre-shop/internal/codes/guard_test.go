@@ -97,7 +97,7 @@ func TestManyCartsGetFewAnswers(t *testing.T) {
 				answers++
 			}
 		}
-		if answers > most || answers < most-2 {
+		if answers > most || answers < most*9/10 {
 			t.Errorf("%q: %d answers, want %d", address, answers, most)
 		}
 	}
