@@ -159,7 +159,8 @@ func (h *house) twoCartsShareACard(t *testing.T) {
 func (h *house) usedCardStays(t *testing.T) {
 	giver, code := h.buyGiftCard(t, "gaby")
 	b := h.cart(newBuyer(t).get(h.shop+"/c/"+code), "forty", "adult", "1").sees("Pay with the gift card")
-	b.send("event=gifts", url.Values{}).sees("Pay "+chf("90.00")).says("A gift card cannot pay").send("/leave", url.Values{})
+	b.sees("event=gifts").send("event=gifts", url.Values{}).sees("Pay " + chf("90.00")).says("A gift card cannot pay")
+	b.send("/leave", url.Values{})
 	b.get(h.shop+"/e/gifts").send("/code", url.Values{"code": {code}}).says("not valid for these tickets")
 	h.cart(newBuyer(t), "show", "child", "1").redeem(code).send("checkout", who("kim")).sees("Your tickets")
 	ticket := giver.tickets()[0]

@@ -32,6 +32,10 @@
 // any number of times: after a crash, after the box office has changed an order, or because a row was lost and found
 // again. Only the first settling of a purchase that went well uses the read of the step pay, which saves a call.
 //
+// A browser can change a hold until it is sold. So one function, judge, compares every place with the buyer's rights
+// and with the cart: when the cart is filled, and again on the orders before money is taken. A use of a code belongs to
+// a ticket, and an exchange borrows it only from a ticket that it cancels.
+//
 // Money outside the provider is a list of [Payment] rows: cash, card terminal, bank and gift cards. The provider is
 // asked for the total less that list, and what a purchase owes follows from it. All that lies in the shop's own tables
 // is taken in the transaction that writes a step, and given back in the transaction that writes failed.

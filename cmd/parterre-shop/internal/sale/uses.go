@@ -77,7 +77,7 @@ func (p *Purchase) settleCode(tx *sql.Tx, sold *sold) error {
 	for _, o := range orders {
 		discount += worth(p.atListPrices(o.Places)) - worth(o.Places)
 	}
-	return errors.Join(p.keepUses(tx, int64(len(numbers))),
+	return errors.Join(p.recallUses(tx, numbers), p.keepUses(tx, int64(len(numbers))),
 		p.set(`discount = $2, code_tickets = $3`, max(0, discount), asJSON{numbers})(tx))
 }
 
@@ -136,31 +136,62 @@ func (p *Purchase) borrow(tx *sql.Tx, lendable []string, wanted int64) (uses int
 	if err := codes.Lock(tx, p.Code); err != nil {
 		return 0, err
 	}
-	rows, err := tx.Query(`select borrowed from purchases where lender = $1 and lender != '' and purchase != $2
-		and (code_uses > 0 or sold_at > 0)`, p.Request.Instead, p.ID)
+	lent, err := lentBy(tx, p.Request.Instead)
 	if err != nil {
 		return 0, err
 	}
-	for err == nil && rows.Next() {
-		var lent []string
-		err = rows.Scan(asJSON{&lent})
-		lendable = slices.DeleteFunc(slices.Clone(lendable), func(n string) bool { return slices.Contains(lent, n) })
-	}
-	if err := errors.Join(err, rows.Err(), rows.Close()); err != nil {
-		return 0, err
-	}
+	lendable = slices.DeleteFunc(slices.Clone(lendable), func(n string) bool { return lent[n] != "" && lent[n] != p.ID })
 	uses = min(wanted, int64(len(lendable)))
 	return uses, p.set(`borrowed = $2, lender = $3`, asJSON{lendable[:uses]}, p.Request.Instead)(tx)
 }
 
-// awaitExchange returns ErrBusy from the sale of an exchange until it has cancelled the tickets of a purchase. The
-// caller's step Take is written before this read, and the exchange reads for that step after writing its own. So at
-// least one of them sees the other.
+// lentBy returns the exchanges that have borrowed the uses of a purchase's tickets, by the tickets' numbers.
+func lentBy(tx *sql.Tx, lender string) (map[string]string, error) {
+	rows, err := tx.Query(`select purchase, borrowed from purchases where lender = $1 and lender != '' and code_uses > 0`,
+		lender)
+	if err != nil {
+		return nil, err
+	}
+	lent := map[string]string{}
+	for err == nil && rows.Next() {
+		var exchange string
+		var numbers []string
+		err = rows.Scan(&exchange, asJSON{&numbers})
+		for _, number := range numbers {
+			lent[number] = exchange
+		}
+	}
+	return lent, errors.Join(err, rows.Err(), rows.Close())
+}
+
+// recallUses cancels a sold exchange whose old tickets keep their uses, since a guest went in at the last moment.
+func (p *Purchase) recallUses(tx *sql.Tx, numbers []string) error {
+	if p.Reason != client.CodeAlreadyInside {
+		return nil
+	}
+	lent, err := lentBy(tx, p.ID)
+	for _, number := range numbers {
+		var isSold bool
+		if err == nil && lent[number] != "" {
+			err = tx.QueryRow(`select sold_at > 0 from purchases where purchase = $1`, lent[number]).Scan(&isSold)
+		}
+		if isSold {
+			return giveBack(tx, lent[number], nil) // while it is busy, this fails and is tried again
+		}
+	}
+	return err
+}
+
+// awaitExchange returns ErrBusy for both purchases of an exchange, from its sale until the old tickets are cancelled or
+// the uses recalled. The caller's step Take is written before this read, and the exchange reads for that step after
+// writing its own. So at least one of them sees the other.
 func (s *Sale) awaitExchange(ctx context.Context, purchase string) error {
 	var isExchanged bool
-	err := s.Store.QueryRowContext(ctx, `select exists (select 1 from purchases where purchase = $1 and step = $2)
+	err := s.Store.QueryRowContext(ctx, `select exists (select 1 from purchases
+			where purchase in ($1, (select lender from purchases where purchase = $1))
+			and (step = $2 or step = $4 and reason = $5))
 		or exists (select 1 from purchases where lender = $1 and lender != '' and sold_at = 0 and step in ($3, $4))`,
-		purchase, Cancel, Confirm, Settle).Scan(&isExchanged)
+		purchase, Cancel, Confirm, Settle, client.CodeAlreadyInside).Scan(&isExchanged)
 	if err == nil && isExchanged {
 		err = ErrBusy
 	}

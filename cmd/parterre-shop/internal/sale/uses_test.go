@@ -160,6 +160,21 @@ func TestAnExchangeMovesOnlyTheUsesOfTicketsThatItCancels(t *testing.T) {
 	}
 	next.hasUsed(code, 1)
 
+	// The guest goes in with the old ticket at that moment.
+	code, old, next = begin("gate", codes.Code{Uses: 1}, 2)
+	next.must(next.Checkout(ctx, next.id, ann))
+	w.bank.Pay(next.now().Payment, fake.Good)
+	ticket = old.ticketAt(0).Name
+	next.must(w.shop(t, beforeCapture(func() {
+		_, err := old.Core.CheckIn(ctx, shoptest.Event, ticket, client.Scan{})
+		old.must(err)
+	})).LookAtPayment(ctx, next.id))
+	w.finish(t, old.id)
+	if p := w.finish(t, next.id); p.Captured != 5000 || p.Refunded != 5000 {
+		t.Errorf("%d of %d came back", p.Refunded, p.Captured)
+	}
+	next.hasUsed(code, 1)
+
 	// The limit for each buyer counts a ticket that was passed on, also in an exchange of its order.
 	code, old, next = begin("each", codes.Code{PerBuyer: 1}, 1)
 	next.must(next.LeaveCart(ctx, next.id))
