@@ -158,10 +158,6 @@ func (h *house) twoCartsShareACard(t *testing.T) {
 
 func (h *house) usedCardStays(t *testing.T) {
 	giver, code := h.buyGiftCard(t, "gaby")
-	b := h.cart(newBuyer(t).get(h.shop+"/c/"+code), "forty", "adult", "1").sees("Pay with the gift card")
-	b.sees("event=gifts").send("event=gifts", url.Values{}).sees("Pay " + chf("90.00")).says("A gift card cannot pay")
-	b.send("/leave", url.Values{})
-	b.get(h.shop+"/e/gifts").send("/code", url.Values{"code": {code}}).says("not valid for these tickets")
 	h.cart(newBuyer(t), "show", "child", "1").redeem(code).send("checkout", who("kim")).sees("Your tickets")
 	ticket := giver.tickets()[0]
 	shop := h.tickets(h.db, nil).Sale
@@ -225,4 +221,14 @@ func (h *house) cardPaysAPartOfALink(t *testing.T) {
 
 	o.holdsAt("gifts", "1")
 	o.pressRefused("Free", http.StatusUnprocessableEntity, "worth nothing")
+}
+
+func TestTheCartSaysThatAGiftCardBuysNoGiftCard(t *testing.T) {
+	h := openHouse(t, func(*config) {})
+	h.putEvent(t, "show", nil)
+	h.sellGiftCards(t)
+	_, code := h.buyGiftCard(t, "gina")
+	b := h.cart(newBuyer(t).get(h.shop+"/c/"+code), "show", "adult", "1").sees("Pay with the gift card")
+	b.sees("event=gifts").send("event=gifts", url.Values{}).says("Pay "+chf("98.50"), "A gift card cannot pay")
+	b.get(h.shop+"/e/gifts").send("/code", url.Values{"code": {code}}).says("not valid for these tickets")
 }

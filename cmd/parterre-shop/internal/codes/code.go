@@ -151,7 +151,8 @@ func (c *Code) IsUsedUp() bool {
 // currency for all but gift cards.
 func (c *Code) Covers(event string, show *setting.Show, currency string) bool {
 	switch {
-	case c.Currency != "" && c.Currency != currency, c.Kind == Plain && show.Kind.IsNoEvent(), show.Kind == setting.GiftCard:
+	case c.Currency != "" && c.Currency != currency, c.Kind == Plain && show.Kind.IsNoEvent(),
+		show.Kind == setting.GiftCard:
 		return false
 	case c.Scope == setting.All:
 		return true

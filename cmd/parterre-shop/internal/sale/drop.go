@@ -9,7 +9,8 @@ import (
 )
 
 // The core changes no hold of a group, and another buyer could take the places between a release and a new hold. So a
-// place that is dropped from a season's cart stays held. It is sold with the others, and cancelled before money is taken.
+// place that is dropped from a season's cart stays held. It is sold with the others, and cancelled before money is
+// taken.
 
 // dropFromSeason ends the step Edit of a season. The last place stays.
 func (p *Purchase) dropFromSeason(r *client.Selection) work.Next {

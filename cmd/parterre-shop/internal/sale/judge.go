@@ -12,8 +12,8 @@ import (
 // map's token can change a hold until it is sold. So judge runs whenever the cart is filled, and again on the orders
 // before money is taken.
 //
-// The core does not tell the allotment of a place. A purchase whose token or request reaches an allotment says so in its
-// Request, and the right to it is then needed for every place.
+// The core does not tell the allotment of a place. A purchase whose token or request reaches an allotment says so in
+// its Request, and the right to it is then needed for every place.
 func (s *Sale) judge(ctx context.Context, p *Purchase, got map[Part][]client.Place) (reason string, err error) {
 	if len(p.Bill) == 0 { // the row was lost and found, so only its payment says what was bought
 		return "", nil
