@@ -181,7 +181,7 @@ func (s *Sale) price(ctx context.Context, p *Purchase) (work.Next, error) {
 		if err != nil {
 			return work.Next{}, err
 		}
-		return s.addExtras(ctx, p, []client.Hold{*h}, p.Places)
+		return s.fillCart(ctx, p, []client.Hold{*h}, p.Places)
 	}
 	return p.undo(client.CodeOf(err)), nil
 }

@@ -36,28 +36,16 @@ func (s *Sale) hold(ctx context.Context, p *Purchase) (work.Next, error) {
 	}
 	h := &holds[0]
 	if p.Request.Season != nil || p.Request.ByStaff && p.isPlain(h) { // no browser can change these holds
-		return s.addExtras(ctx, p, holds, placesOf(holds))
+		return s.fillCart(ctx, p, holds, placesOf(holds))
 	}
 	listed, err := s.listPrices(ctx, p, h)
 	switch {
 	case err != nil:
 		return work.Next{}, err
 	case p.isPlain(h):
-		return s.addExtras(ctx, p, holds, listed)
+		return s.fillCart(ctx, p, holds, listed)
 	}
 	return s.takeUses(ctx, p, h, listed)
-}
-
-// addExtras holds the extras, and fills the cart. listed are the chosen places at their list prices.
-func (s *Sale) addExtras(
-	ctx context.Context, p *Purchase, holds []client.Hold, listed []client.Place,
-) (work.Next, error) {
-	extras, more, err := s.holdExtras(ctx, p)
-	if err != nil {
-		return work.Next{}, err
-	}
-	p.Places, p.Extras, p.Discount = listed, extras, worth(listed)-worth(placesOf(holds))
-	return s.fillCart(ctx, p, slices.Concat(holds, more))
 }
 
 // cartTime is how long places are usually held.
@@ -89,10 +77,17 @@ func (p *Purchase) cannotHold(why string) work.Next {
 	return work.Next{Step: work.Failed, Write: p.set(`reason = $2`, why)}
 }
 
-// fillCart writes the held places into the cart, which then waits for the buyer. Places that the buyer may not have end
-// the purchase.
-func (s *Sale) fillCart(ctx context.Context, p *Purchase, holds []client.Hold) (work.Next, error) {
-	first, got := &holds[0], map[Part][]client.Place{}
+// fillCart holds the extras, and writes all places into the cart, which then waits for the buyer. listed are the chosen
+// places at their list prices. Places that the buyer may not have end the purchase.
+func (s *Sale) fillCart(
+	ctx context.Context, p *Purchase, chosen []client.Hold, listed []client.Place,
+) (work.Next, error) {
+	extras, more, err := s.holdExtras(ctx, p)
+	if err != nil {
+		return work.Next{}, err
+	}
+	p.Places, p.Extras, p.Discount = listed, extras, worth(listed)-worth(placesOf(chosen))
+	first, holds, got := &chosen[0], slices.Concat(chosen, more), map[Part][]client.Place{}
 	p.Bill, p.Amount, p.Currency = nil, 0, first.Currency
 	for i := range holds {
 		h := &holds[i]

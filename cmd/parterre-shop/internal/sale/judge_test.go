@@ -55,6 +55,9 @@ func (c *counter) buys() *sale.Purchase {
 // isUndone checks that a purchase has ended without tickets, money or uses.
 func (c *counter) isUndone(reason string) {
 	c.t.Helper()
+	if c.now().SoldAt > 0 { // an invoice would wait for ever
+		c.t.Fatalf("%s was sold", c.id)
+	}
 	p, money := c.finish(c.t, c.id), c.bank.Books()[c.id]
 	if p.Step != work.Failed || p.Reason != reason || p.CodeUses > 0 || money.Captured+money.Reserved > 0 {
 		c.t.Errorf("%s: %s %q with %d uses, and the bank has %+v", c.id, p.Step, p.Reason, p.CodeUses, money)

@@ -183,11 +183,7 @@ func wasPassedOn(o *client.Order) bool {
 func unpaid(p *Purchase, sold *sold, money *pay.Payment) string {
 	left := sold.total - p.Payments.Sum()
 	switch {
-	case p.SoldAt > 0 || p.IsPaidToStaff():
-		return ""
-	case money.State == pay.Paid && left > money.Amount && len(p.Bill) > 0 && sold.isUnchanged():
-		return ReasonPriceChanged // the money came at once, and the places were taken again at a higher price
-	case left <= 0 || money.State == pay.Paid:
+	case p.SoldAt > 0 || p.IsPaidToStaff() || left <= 0 || money.State == pay.Paid:
 		return ""
 	case money.State != pay.Authorised || p.isSettledByHand:
 		return ReasonPaymentLost
@@ -195,11 +191,6 @@ func unpaid(p *Purchase, sold *sold, money *pay.Payment) string {
 		return ReasonPriceChanged
 	}
 	return ""
-}
-
-// isUnchanged reports whether the orders are as they were sold.
-func (s *sold) isUnchanged() bool {
-	return !slices.ContainsFunc(s.orders, func(o *client.Order) bool { return len(o.Removed) > 0 })
 }
 
 // capture takes what the order costs of a reserved payment, or gives the payment up if it costs nothing.

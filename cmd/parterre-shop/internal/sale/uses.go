@@ -118,8 +118,9 @@ func (s *Sale) lendable(ctx context.Context, p *Purchase) (numbers []string, err
 		var isInside bool
 		err = cmp.Or(err, s.Store.QueryRowContext(ctx, `select exists (select 1 from admissions
 			where event = $1 and order_id = $2)`, o.Event, o.Order).Scan(&isInside))
+		isCancelled := !isInside && slices.Contains(old.Parts(), Part{o.Event, o.Order})
 		for _, t := range o.Places {
-			if !isInside && slices.Contains(old.Parts(), Part{o.Event, o.Order}) && slices.Contains(coded, numberOf(t.Ticket)) {
+			if isCancelled && slices.Contains(coded, numberOf(t.Ticket)) {
 				numbers = append(numbers, numberOf(t.Ticket))
 			}
 		}
