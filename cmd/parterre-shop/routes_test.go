@@ -21,6 +21,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
@@ -323,9 +324,9 @@ func (w *walk) tryBuyers(route web.Route) {
 }
 
 // refusals returns the statuses with which a staff's route may refuse a user; nil = the user may use it.
-func (w *walk) refusals(u *walker, route staff.Route) []int {
+func (w *walk) refusals(u *walker, route desk.Route) []int {
 	switch {
-	case route.Role == staff.Everybody, route.Role == "help_desk" && u.header != "":
+	case route.Role == desk.Everybody, route.Role == "help_desk" && u.header != "":
 		return nil
 	case u.roles == nil && strings.HasPrefix(route.Pattern, "GET "):
 		return []int{http.StatusSeeOther} // to the sign-in
@@ -336,11 +337,11 @@ func (w *walk) refusals(u *walker, route staff.Route) []int {
 	}
 	isFor := u.event == ""
 	switch route.Scope {
-	case staff.Filtered:
+	case desk.Filtered:
 		isFor = true
-	case staff.OfEvent, staff.OfShow, staff.OfOrder, staff.OfInvoice:
+	case desk.OfEvent, desk.OfShow, desk.OfOrder, desk.OfInvoice:
 		isFor = isFor || u.event == shoptest.Event
-	case staff.OfCodes, staff.OfChart, staff.OfChoice, staff.OfShop:
+	case desk.OfCodes, desk.OfChart, desk.OfChoice, desk.OfShop:
 	default:
 		w.Fatalf("%s: the test does not know the scope %q", route.Pattern, route.Scope)
 	}
@@ -350,7 +351,7 @@ func (w *walk) refusals(u *walker, route staff.Route) []int {
 	return []int{http.StatusForbidden, http.StatusNotFound}
 }
 
-func (w *walk) tryStaff(route staff.Route) {
+func (w *walk) tryStaff(route desk.Route) {
 	method, pattern := split(route.Pattern)
 	path := fillWildcards(pattern, w.valid)[0]
 	for _, u := range w.walkers {
@@ -360,7 +361,7 @@ func (w *walk) tryStaff(route staff.Route) {
 			w.send(u, method, "/staff/nothing", brokenBodies[0], http.StatusNotFound)
 		case want == nil:
 			w.tryLimits(u, method, path, route.Body)
-		case route.Scope == staff.OfChoice: // the form names the event
+		case route.Scope == desk.OfChoice: // the form names the event
 			w.send(u, method, path+"?for=booth", wholeForm("sure=yes"), want...)
 		default:
 			if w.send(u, method, path, wholeForm("sure=yes"), want...); method != "GET" { // a stranger's body is not read
@@ -420,7 +421,7 @@ func TestEveryRouteKeepsToItsLine(t *testing.T) {
 	w.send(w.walkers[0], "POST", "/nothing", brokenBodies[0], http.StatusNotFound)
 	refusesFiles(t, w.shop)
 
-	served := slices.Concat(w.server.Routes().Patterns(), (&staff.Server{}).Routes().Patterns())
+	served := slices.Concat(w.server.Routes().Patterns(), (&desk.Server{}).Serve(staff.AllRoutes()).Patterns())
 	slices.Sort(served)
 	if slices.Sort(declared); !slices.Equal(served, declared) || len(served) < 200 {
 		t.Errorf("of %d routes, some have no line: %s", len(served), cmp.Diff(declared, served))

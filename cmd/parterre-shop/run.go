@@ -38,6 +38,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
@@ -190,7 +191,7 @@ func (c *config) build(db *store.Store) (*web.Server, error) {
 	planner := &hall.Planner{
 		Store: db, Catalog: tickets.Catalog, Notify: &c.notify, Cluster: c.core, Zone: c.zone, Log: c.log,
 	}
-	office := &staff.Server{
+	office := &desk.Server{
 		Shop: c.name, Cluster: c.core, Nodes: &nodes.Nodes{Endpoints: c.endpoints, Network: network, Log: c.log},
 		Sale: tickets.Sale, Catalog: tickets.Catalog, Tickets: tickets, Log: c.log, RefundAfter: c.notify.Delay,
 		Letters: &letters.Letters{Post: mails, Log: c.log}, Members: &membership.List{Post: mails, Log: c.log},
@@ -203,7 +204,7 @@ func (c *config) build(db *store.Store) (*web.Server, error) {
 		Keys: db.Keys, Also: &listing.Also{Store: db, Log: c.log}, Log: c.log,
 		Name: c.name, Nodes: office.Nodes, Look: c.look,
 		Wallets: c.wallets, Members: signIn(&c.members, db.Keys, tickets.URL+"/members/back"),
-		Memberships: office.Members, Staff: office.Handler(), AddressHeader: c.addressHeader, EmbedIn: c.embedIn,
+		Memberships: office.Members, Staff: staff.Handler(office), AddressHeader: c.addressHeader, EmbedIn: c.embedIn,
 	}, nil
 }
 

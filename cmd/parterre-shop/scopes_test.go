@@ -9,6 +9,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -82,7 +83,7 @@ func TestAKeyForOneEventSeesNoOtherWhileTheClusterOnlyWarns(t *testing.T) {
 		if !hasMethod {
 			method, pattern = "GET", route.Pattern
 		}
-		if route.Scope != staff.NoEvents && route.Scope != staff.Filtered {
+		if route.Scope != desk.NoEvents && route.Scope != desk.Filtered {
 			path := fillWildcards(pattern, others)[0] + "?for=tour"
 			r, err := http.NewRequestWithContext(t.Context(), method, s.shop+path, nil)
 			if err != nil {
@@ -92,7 +93,7 @@ func TestAKeyForOneEventSeesNoOtherWhileTheClusterOnlyWarns(t *testing.T) {
 				t.Errorf("%s %s: %d", method, path, got)
 			}
 		}
-		if method != "GET" || route.Scope == staff.NoEvents {
+		if method != "GET" || route.Scope == desk.NoEvents {
 			continue
 		}
 		path := fillWildcards(pattern, own)[0] + "?for=" + shoptest.Parking

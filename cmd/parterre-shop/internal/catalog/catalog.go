@@ -221,6 +221,18 @@ func (c *Catalog) NotPast(ctx context.Context, core *client.Client) (events []*E
 // CompareDates orders events by their beginnings. Events without a date come last.
 func CompareDates(a, b *Event) int { return begins(a).Compare(begins(b)) }
 
+// SortByDate sorts events with CompareDates, and returns them.
+func SortByDate(events []*Event) []*Event {
+	slices.SortStableFunc(events, CompareDates)
+	return events
+}
+
+// DatesOf returns the dates of an event's show that are among some events, the earliest first.
+func DatesOf(e *Event, among []*Event) []*Event {
+	isOther := func(other *Event) bool { return other.ShowScope() != e.ShowScope() }
+	return SortByDate(slices.DeleteFunc(slices.Clone(among), isOther))
+}
+
 func begins(e *Event) time.Time {
 	if e.StartsAt == nil {
 		return time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)

@@ -89,6 +89,11 @@ func (s *Sale) InvoicesOf(ctx context.Context, p *Purchase) (Invoices, error) {
 	return s.FindInvoices(ctx, `purchase = $1 order by number`, p.ID)
 }
 
+// InvoicesBelow returns the newest invoices whose numbers are below a number; 0 = of all invoices.
+func (s *Sale) InvoicesBelow(ctx context.Context, number int64, most int) (Invoices, error) {
+	return s.FindInvoices(ctx, `number < $1 or $1 = 0 order by number desc limit $2`, number, most)
+}
+
 // FindInvoices returns the invoices that meet a condition in SQL.
 func (s *Sale) FindInvoices(ctx context.Context, which string, args ...any) (all Invoices, err error) {
 	const columns = `select number, purchase, at, currency, bill, to_pay, pay_until, account, address from invoices where `

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -20,7 +20,7 @@ const (
 
 // answerHelpDesk adds a note with the requester's orders to a new ticket. Zendesk and Freshdesk send the body that is
 // configured there, and retry if they get no answer.
-func (s *Server) answerHelpDesk(w http.ResponseWriter, r *http.Request) {
+func answerHelpDesk(s *desk.Server, w http.ResponseWriter, r *http.Request) {
 	if s.HelpDesk == nil {
 		http.NotFound(w, r)
 		return
@@ -42,7 +42,7 @@ func (s *Server) answerHelpDesk(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, `want {"ticket": 81, "mail": "anna@buyer.example"}`, http.StatusBadRequest)
 		return
 	}
-	write := func(ctx context.Context) (string, error) { return s.noteOn(ctx, asked.Mail) }
+	write := func(ctx context.Context) (string, error) { return noteOn(ctx, s, asked.Mail) }
 	if err := s.HelpDesk.NoteOnce(r.Context(), asked.Ticket.String(), write); err != nil {
 		s.Log.Warn("the help desk's ticket has no note yet", "ticket", asked.Ticket, "error", err)
 		w.Header().Set("Retry-After", "30") // Zendesk repeats a 503 only if this is below 60
@@ -51,7 +51,7 @@ func (s *Server) answerHelpDesk(w http.ResponseWriter, r *http.Request) {
 }
 
 // noteOn names the last orders of a mail address, with links that staff can open; "" = there are none.
-func (s *Server) noteOn(ctx context.Context, mail string) (string, error) {
+func noteOn(ctx context.Context, s *desk.Server, mail string) (string, error) {
 	ids, err := s.Sale.Search(ctx, mail)
 	if err != nil {
 		return "", err
@@ -71,29 +71,16 @@ func (s *Server) noteOn(ctx context.Context, mail string) (string, error) {
 }
 
 // allowFrames lets help desks show the search for orders beside their tickets. All other pages stay without frames.
-func (s *Server) allowFrames(next http.Handler) http.Handler {
-	if len(s.Frames) == 0 {
+func allowFrames(origins []string, next http.Handler) http.Handler {
+	if len(origins) == 0 {
 		return next
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasPrefix(r.URL.Path, "/staff/orders") || strings.HasPrefix(r.URL.Path, "/staff/sign-in") {
 			const policy = "Content-Security-Policy"
-			allowed := "frame-ancestors " + strings.Join(s.Frames, " ")
+			allowed := "frame-ancestors " + strings.Join(origins, " ")
 			w.Header().Set(policy, strings.Replace(w.Header().Get(policy), "frame-ancestors 'none'", allowed, 1))
 		}
 		next.ServeHTTP(w, r)
 	})
-}
-
-// IsFramed reports whether a browser shows the page in a frame, which offers only the pages for helping buyers.
-func (v *Visit) IsFramed() bool { return v != nil && v.R.Header.Get("Sec-Fetch-Dest") == "iframe" }
-
-// setCookie sets a cookie that browsers send in frames of help desks, too. They keep it apart from the cookie of other
-// windows. An empty value deletes the cookie.
-func (s *Server) setCookie(w http.ResponseWriter, kind cookies.Kind, value string) {
-	c := kind.New(value, s.Tickets.URL)
-	if len(s.Frames) > 0 && c.Secure {
-		c.SameSite, c.Partitioned = http.SameSiteNoneMode, true
-	}
-	http.SetCookie(w, c)
 }

@@ -8,23 +8,27 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 )
 
 func TestEveryRouteDeclaresRoleScopeAndBody(t *testing.T) {
 	for _, route := range AllRoutes() {
-		if err := route.validate(); err != nil {
+		if err := route.Validate(); err != nil {
 			t.Error(err)
 		}
 	}
-	for name, route := range map[string]Route{
-		"no role":              get("", Filtered, "/staff/x", nil),
-		"no scope":             get(reader, "", "/staff/x", nil),
-		"no body":              {Pattern: "POST /staff/x", Role: reader, Scope: Filtered},
-		"an unchecked order":   get(reader, OfEvent, "/staff/orders/{purchase}/x/{event}", nil),
-		"an unchecked chart":   get(reader, Filtered, "/staff/x/{chart}", nil),
-		"a show without event": get(reader, OfShow, "/staff/x", nil),
+	for name, route := range map[string]desk.Route{
+		"no role":               desk.Get("", desk.Filtered, "/staff/x", nil),
+		"no scope":              desk.Get(desk.Reader, "", "/staff/x", nil),
+		"no body":               {Pattern: "POST /staff/x", Role: desk.Reader, Scope: desk.Filtered},
+		"an unchecked order":    desk.Get(desk.Reader, desk.OfEvent, "/staff/orders/{purchase}/x/{event}", nil),
+		"an unchecked chart":    desk.Get(desk.Reader, desk.Filtered, "/staff/x/{chart}", nil),
+		"a role and no session": desk.Get(desk.Reader, desk.NoEvents, "/staff/x", nil),
+		"events for everybody":  desk.Get(desk.Everybody, desk.Filtered, "/staff/x", nil),
+		"a show without event":  desk.Get(desk.Reader, desk.OfShow, "/staff/x", nil),
 	} {
-		if route.validate() == nil {
+		if route.Validate() == nil {
 			t.Errorf("a route with %s is accepted", name)
 		}
 	}
@@ -33,12 +37,12 @@ func TestEveryRouteDeclaresRoleScopeAndBody(t *testing.T) {
 // The shop's key is for more than the user's. A page that needs it says here why that tells the user nothing.
 func TestPagesDoNotReadWithTheShopsKey(t *testing.T) {
 	allowed := []string{
-		"scope.Cut(r.Context(), s.Catalog,",        // it makes the user's catalogue
-		"s.Catalog.Event(r.Context(), code.Event)", // a steward's code names the event
+		"scope.Cut(v.R.Context(), v.Server.Catalog,",        // it makes the user's catalogue
+		"v.Server.Catalog.Event(v.R.Context(), code.Event)", // a steward's code names the event
 		"v.Cluster.Me(",                       // only the roles of the shop's key are used
 		"v.Cluster.Chart(ctx, e.Event.Chart)", // of an event that the user has read
 	}
-	shopsKey := regexp.MustCompile(`\.(Cluster|(Server|Tickets|Sale|Notify)\.(Catalog|Core))\b|\bs\.Catalog\b`)
+	shopsKey := regexp.MustCompile(`\.(Cluster|(Server|Tickets|Sale|Notify|Planner)\.(Catalog|Core))\b|\bs\.Catalog\b`)
 	err := fs.WalkDir(os.DirFS("."), ".", func(file string, _ fs.DirEntry, err error) error {
 		if kind := path.Ext(file); err != nil || kind != ".go" && kind != ".html" || strings.HasSuffix(file, "_test.go") {
 			return err
@@ -69,11 +73,11 @@ func TestEveryFormOfASettingHasAVersion(t *testing.T) {
 		"POST /staff/gate/{event}/stewards": "it makes or ends single codes and phones",
 	}
 	for _, route := range AllRoutes() {
-		isSetting := route.Role == planner && strings.HasPrefix(route.Pattern, "POST ") && exempt[route.Pattern] == ""
-		if isSetting && route.version == nil {
+		isSetting := route.Role == desk.Planner && strings.HasPrefix(route.Pattern, "POST ") && exempt[route.Pattern] == ""
+		if isSetting && route.Version == nil {
 			t.Errorf("%s has no version", route.Pattern)
 		}
-		if route.version == nil {
+		if route.Version == nil {
 			delete(exempt, route.Pattern)
 		}
 	}

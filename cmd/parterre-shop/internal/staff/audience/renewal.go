@@ -1,0 +1,68 @@
+package audience
+
+import (
+	"slices"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/season"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// renewalPage has the groups whose season tickets were sold, and the seasons on sale.
+type renewalPage struct {
+	Groups []string
+	Next   []*season.Season
+}
+
+func showRenewal(v *desk.Visit) error {
+	next, err := v.Catalog.Seasons(v.R.Context())
+	if err != nil {
+		return err
+	}
+	groups, err := v.Books.SeasonEvents(v.R.Context(), &reports.Query{Allowed: v.Me.Events})
+	if err != nil {
+		return err
+	}
+	for i, event := range groups {
+		groups[i] = setting.Group(event)
+	}
+	return v.Show("renewal", "Renew season tickets", &renewalPage{slices.Compact(groups), next})
+}
+
+// keepSeats puts the seats of a season's ticket holders into an allotment of each event of the next season.
+func keepSeats(v *desk.Visit) error {
+	group := v.R.FormValue("group")
+	seats, err := v.Books.SeasonSeats(v.R.Context(), &reports.Query{Allowed: v.Me.Events, Events: group + ":*"})
+	if err != nil {
+		return err
+	}
+	until, err := v.TimeField("until", "“Kept until”")
+	if err != nil {
+		return err
+	}
+	all, err := v.Catalog.Seasons(v.R.Context())
+	if err != nil {
+		return err
+	}
+	next := slices.IndexFunc(all, func(s *season.Season) bool { return s.Path() == v.R.FormValue("next") })
+	switch {
+	case len(seats) == 0 || next < 0 || all[next].Group == group:
+		return desk.Invalid("Choose a season whose tickets were sold, and another one that is on sale.")
+	case !until.After(time.Now()):
+		return desk.InvalidAt("until", "“Kept until” must be in the future.")
+	}
+	for _, event := range all[next].Keys() {
+		kept := &client.AllotmentRequest{
+			Add:     &client.AllottedPlaces{Selection: client.Selection{Seats: seats}},
+			OpensAt: &client.Moment{Time: time.Now()}, ReleasesAt: &client.Moment{Time: *until},
+		}
+		if err := v.Planner.PutAllotment(v.R.Context(), event, season.RenewalOf(group), kept); err != nil {
+			return err
+		}
+	}
+	return v.Done("/staff/renewal", "%s kept. Write to the ticket holders now: their orders’ pages offer them the seats.",
+		v.Count(len(seats), "seat"))
+}

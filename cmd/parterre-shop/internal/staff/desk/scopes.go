@@ -1,0 +1,125 @@
+package desk
+
+import (
+	"errors"
+	"net/http"
+	"regexp"
+	"strconv"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+)
+
+// Scope says which events a user's key must be for. The cluster checks keys, too, but not while its access is off or
+// only warns, and it knows nothing of the shop's own tables.
+type Scope string
+
+// The scopes of routes. All but OfChoice are checked before the body is read.
+const (
+	NoEvents  Scope = "no events" // the route needs no session
+	Filtered  Scope = "filtered"  // any key: the page has only what the key is for
+	OfEvent   Scope = "event"     // the event in the path
+	OfShow    Scope = "show"      // all dates of that event's show
+	OfOrder   Scope = "order"     // all events of the order in the path, and the event in the path if it has one
+	OfInvoice Scope = "invoice"   // all events of the invoice in the path
+	OfCodes   Scope = "codes"     // the events at which the codes in the path count
+	OfChart   Scope = "chart"     // the chart in the path
+	OfChoice  Scope = "choice"    // the event, show, group or whole shop that ChoiceField names
+	OfShop    Scope = "shop"      // all events of this shop
+)
+
+// ChoiceField is the field that the scope OfChoice checks.
+const ChoiceField = "for"
+
+var (
+	// wildcards are the parts of a path that the scopes check.
+	wildcards = map[Scope]string{
+		OfEvent: "event", OfShow: "event", OfOrder: "purchase", OfInvoice: "number", OfCodes: "batch", OfChart: "chart",
+	}
+	checkedWildcard = regexp.MustCompile(`\{(event|purchase|number|batch|chart)\}`)
+)
+
+// checkScope refuses a user whose key is not for what the request's path names.
+func (v *Visit) checkScope() error {
+	if event := v.R.PathValue("event"); event != "" && !v.IsFor(event) {
+		return Refuse(http.StatusForbidden, "The key %s is not for this event.", v.Me.Key)
+	}
+	switch v.route.Scope {
+	case OfShow:
+		return v.checkShow()
+	case OfOrder:
+		p, err := v.Sale.Find(v.R.Context(), v.R.PathValue("purchase"))
+		return v.checkPurchase(p, err, ErrNoOrder)
+	case OfInvoice:
+		_, p, err := ReadInvoiceOwner(v)
+		return v.checkPurchase(p, err, Refuse(http.StatusNotFound, "There is no such invoice."))
+	case OfCodes:
+		_, err := ReadBatch(v)
+		return err
+	case OfChart:
+		return v.CheckChart(v.R.PathValue("chart"))
+	case OfShop:
+		return v.CheckShop()
+	}
+	return nil
+}
+
+func (v *Visit) checkShow() error {
+	e, err := ReadEvent(v)
+	if err != nil {
+		return err
+	}
+	return v.checkCovers(e.ShowScope(), v.T("The key %s is not for all dates of this show.", v.Me.Key))
+}
+
+// checkPurchase returns the same refusal for a purchase that is missing and for a purchase of other events.
+func (v *Visit) checkPurchase(p *sale.Purchase, err, none error) error {
+	if errors.Is(err, sale.ErrNotFound) || err == nil && !v.Catalog.Events.Covers(p.Events()) {
+		return none
+	}
+	return err
+}
+
+// CheckChart refuses a user whose key is not for a chart.
+func (v *Visit) CheckChart(name string) error {
+	if !v.Catalog.Charts.Has(name) {
+		return Refuse(http.StatusForbidden, "The key %s is not for the hall %s.", v.Me.Key, name)
+	}
+	return nil
+}
+
+// CheckShop refuses a user whose key is not for all events of the shop.
+func (v *Visit) CheckShop() error {
+	return v.checkCovers(setting.All, "This needs a key for all events of the shop.")
+}
+
+func (v *Visit) checkCovers(scope, why string) error {
+	covers, err := v.Catalog.Covers(scope)
+	if err == nil && !covers {
+		err = Refuse(http.StatusForbidden, why)
+	}
+	return err
+}
+
+// Covers reports whether the user's key is for all events of a setting's scope. A failure counts as no.
+func (v *Visit) Covers(scope string) bool { return v.checkCovers(scope, "") == nil }
+
+// IsFor reports whether the user's key is for an event.
+func (v *Visit) IsFor(event string) bool { return v.Catalog.Events.Has(event) }
+
+// ReadInvoiceOwner reads the number of the invoice that the path names, and its purchase.
+func ReadInvoiceOwner(v *Visit) (number int64, p *sale.Purchase, err error) {
+	number, _ = strconv.ParseInt(v.R.PathValue("number"), 10, 64) // no invoice has the number 0
+	p, err = v.Sale.FindByInvoice(v.R.Context(), number)
+	return number, p, err
+}
+
+// ReadBatch returns one of the codes that the path names.
+func ReadBatch(v *Visit) (*codes.Code, error) {
+	c, err := v.Codes.FirstOf(v.R.Context(), v.R.PathValue("batch"))
+	if err == nil && (c == nil || c.Kind != codes.Plain || !v.Covers(c.Scope)) {
+		err = Refuse(http.StatusNotFound, "There is no such code.")
+	}
+	return c, err
+}

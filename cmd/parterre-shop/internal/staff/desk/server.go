@@ -1,0 +1,159 @@
+package desk
+
+import (
+	"log/slog"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
+	gates "github.com/parterre/parterre/cmd/parterre-shop/internal/gate"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/helpdesk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/letters"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/membership"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/nodes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// Server has the services that the staff's pages call.
+type Server struct {
+	Shop string // its name
+	// Cluster is the shop's own client. A user's requests go through that user's client, [session.User.Core].
+	Cluster *client.Client
+	// Nodes are asked by the seat map.
+	Nodes   *nodes.Nodes
+	Sale    *sale.Sale
+	Catalog *catalog.Catalog
+	Tickets *ticket.Maker
+	Log     *slog.Logger
+	// RefundAfter is how long after staff have cancelled an event its orders still stand, so that a slip can be put right.
+	RefundAfter time.Duration
+	Letters     *letters.Letters
+	Members     *membership.List
+	Notify      *notify.Notify
+	Gates       *gates.Gates
+	Planner     *hall.Planner
+	Books       reports.Books
+	Codes       codes.List
+	Settings    setting.Tables
+	Sessions    *session.Sessions
+	// HelpDesk tells of new tickets, and gets notes; nil = there is none.
+	HelpDesk *helpdesk.Desk
+	// Frames are the origins of pages that may show the search for orders in a frame.
+	Frames []string
+
+	routes    *form.Mux
+	lastSaves sync.Map                   // by route: the form that last changed a setting, and the version after it
+	halls     catalog.Recent[*HallNames] // by chart
+}
+
+// The roles, as the cluster names them.
+const (
+	Reader    = "reader"
+	Seller    = "seller"
+	BoxOffice = "box_office"
+	Gate      = "gate"
+	Planner   = "planner"
+)
+
+// These stand in place of a role.
+const (
+	// Everybody may use a route without signing in.
+	Everybody = "everybody"
+	AnyRole   = "any"       // of a user who has signed in
+	HelpDesk  = "help_desk" // the sender of the help desk's secret
+)
+
+// NoPage is the route of all addresses that have no page.
+const NoPage = "/staff/"
+
+// Serve returns the handler of all routes. It panics if a route's line is not valid.
+func (s *Server) Serve(all []Route) *form.Mux {
+	s.routes = &form.Mux{}
+	for _, route := range all {
+		if err := route.Validate(); err != nil {
+			panic(err)
+		}
+		s.routes.HandleUnread(route.Pattern, func(w http.ResponseWriter, r *http.Request) { s.serve(&route, w, r) })
+	}
+	return s.routes
+}
+
+// ShowNoPage answers an address that has no page, with the menu if the user is signed in.
+func ShowNoPage(v *Visit) error {
+	_ = v.identify() // the page is the same for all
+	return v.ShowWithStatus(http.StatusNotFound, "error", v.T("There is no such page"), v.T("Check the address."))
+}
+
+// Visit is a request with its user.
+type Visit struct {
+	*Server
+	W http.ResponseWriter
+	R *http.Request
+	session.User
+	// Catalog and Planner work in the user's name, and hide those of the Server; nil = nobody has signed in.
+	Catalog *scope.Catalog
+	Planner *hall.Planner
+	// About is the event that the page is about; nil = none.
+	About *catalog.Event
+	// Again shows the page of a refused form, if that page is the answer to another form; nil = it has an address.
+	Again    func() error
+	route    *Route
+	returned *Returned // the form that this page gives back; nil = none
+	// FormVersion is the version of the route's setting, for the page's forms.
+	FormVersion string
+	// Warning and Note stand on top of the page; "" = there is none. Note is the outcome of the last form.
+	Warning, Note string
+	*words.Words
+}
+
+// Has reports whether the user has a role.
+func (v *Visit) Has(role string) bool { return slices.Contains(v.Me.Roles, role) }
+
+// NeedRole refuses a user who lacks a role.
+func (v *Visit) NeedRole(role string) error {
+	if v.Has(role) {
+		return nil
+	}
+	return Refuse(http.StatusForbidden, "This needs the role %s, which %s does not have.", role, v.Me.Key)
+}
+
+// identify reads the request's user with the current rights.
+func (v *Visit) identify() error {
+	cookie, err := v.R.Cookie(cookies.Session.Name)
+	if err != nil {
+		return session.ErrNobody
+	}
+	user, err := v.Sessions.User(v.R.Context(), cookie.Value)
+	if user != nil {
+		v.User, v.Planner = *user, v.Server.Planner.As(user.Core, user.Me)
+		v.Catalog = scope.Cut(v.R.Context(), v.Server.Catalog, user.Me, user.Core)
+	}
+	return err
+}
+
+// IsFramed reports whether a browser shows the page in a frame, which offers only the pages for helping buyers.
+func (v *Visit) IsFramed() bool { return v.R.Header.Get("Sec-Fetch-Dest") == "iframe" }
+
+// SetCookie sets a cookie that browsers send in frames of help desks, too. They keep it apart from the cookie of other
+// windows. An empty value deletes the cookie.
+func (v *Visit) SetCookie(kind cookies.Kind, value string) {
+	c := kind.New(value, v.Tickets.URL)
+	if len(v.Frames) > 0 && c.Secure {
+		c.SameSite, c.Partitioned = http.SameSiteNoneMode, true
+	}
+	http.SetCookie(v.W, c)
+}

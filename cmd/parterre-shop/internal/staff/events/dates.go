@@ -1,0 +1,141 @@
+package events
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+)
+
+// datesPage lists the dates of a show, and makes more.
+type datesPage struct {
+	*catalog.Event
+	Dates    []*catalog.Event
+	Drafts   int
+	At       string // the time of day at which the event begins
+	Weekdays []weekday
+}
+
+type weekday struct {
+	Number int
+	Name   string
+}
+
+func showDates(v *desk.Visit, e *catalog.Event) error {
+	all, err := v.AllEvents()
+	if err != nil {
+		return err
+	}
+	p := &datesPage{Event: e, Dates: catalog.DatesOf(e, all)}
+	p.Drafts = len(hall.Drafts(p.Dates))
+	if begins := v.Planner.Begins(e); begins != nil {
+		p.At = begins.Format("15:04")
+	}
+	names := strings.Fields(v.Words.T("weekdays"))
+	for i := range names {
+		number := (i + int(time.Monday)) % len(names)
+		p.Weekdays = append(p.Weekdays, weekday{number, names[number]})
+	}
+	return v.Show("dates", "More dates", p)
+}
+
+// makeDates copies an event to other days, once the user has seen them. A form that is sent again makes no date twice.
+func makeDates(v *desk.Visit, model *catalog.Event) error {
+	if model.StartsAt == nil {
+		return desk.Invalid("Say first when this event begins, under “Name and times”.")
+	}
+	days, err := readDays(v, *v.Planner.Begins(model))
+	if err != nil {
+		return err
+	}
+	all, err := v.AllEvents()
+	if err != nil {
+		return err
+	}
+	dates := hall.Plan(model, days, all)
+	if !v.IsSure() {
+		return askAboutDates(v, model, dates)
+	}
+	isOnSale, err := v.Planner.MakeDates(v.R.Context(), model, dates)
+	if err != nil {
+		return err
+	}
+	var made, remarks []string
+	for _, d := range dates {
+		switch {
+		case d.Err != nil:
+			remarks = slices.Insert(remarks, 0, v.T("%s is not ready: %s", v.Date(&d.Begins), v.Describe(d.Err).Text))
+		case d.Key == "":
+			remarks = append(remarks, v.T("%s is there already.", v.Date(&d.Begins)))
+		default:
+			made = append(made, d.Key)
+		}
+	}
+	note := "New dates, as drafts: %s.%s"
+	if isOnSale {
+		note = "New dates on sale: %s.%s"
+	}
+	return v.Done(v.EventPath("/dates"), note, len(made), fitSentences(v, remarks))
+}
+
+func askAboutDates(v *desk.Visit, model *catalog.Event, dates []*hall.NewDate) error {
+	effects := []string{v.T("The new dates are drafts until you put them on sale.")}
+	if model.State == "on_sale" {
+		effects[0] = v.T("The new dates go on sale as soon as the last one is made.")
+	}
+	count := 0
+	for _, d := range dates {
+		line := v.Date(&d.Begins)
+		switch {
+		case !d.IsToMake(model):
+			line = v.T("%s is there already.", line)
+			count--
+		case d.There != nil && model.State == "on_sale":
+			line = v.T("%s is a draft, and goes on sale.", line)
+		case d.Clash != nil:
+			line = v.T("%s: the hall has “%s” at that time.", line, d.Clash.Title())
+		}
+		effects, count = append(effects, line), count+1
+	}
+	return v.Ask(v.T("Make these dates?"), v.T("Make %s", v.Count(count, "date")), effects...)
+}
+
+// sellDrafts puts all drafts of a show on sale.
+func sellDrafts(v *desk.Visit, e *catalog.Event) error {
+	all, err := v.AllEvents()
+	if err != nil {
+		return err
+	}
+	drafts := hall.Drafts(catalog.DatesOf(e, all))
+	if err := v.Planner.PutOnSale(v.R.Context(), drafts); err != nil {
+		return err
+	}
+	return v.Done(v.EventPath("/dates"), "New dates on sale: %s.%s", len(drafts), "")
+}
+
+// copyShow makes a draft of another show.
+func copyShow(v *desk.Visit, model *catalog.Event) error {
+	name := v.Field("name")
+	if name == "" {
+		return desk.InvalidAt("name", "The event needs a name.")
+	}
+	begins, err := readBeginning(v)
+	if err != nil {
+		return err
+	}
+	if begins == nil && model.StartsAt != nil {
+		return desk.InvalidAt("starts_at", "Say when the copy begins.")
+	}
+	key, err := v.Planner.CopyShow(v.R.Context(), model, name, keyOf(name), begins)
+	if key == "" {
+		return err
+	}
+	remark := ""
+	if err != nil {
+		remark = " " + v.Describe(err).Text
+	}
+	return v.Done("/staff/events/"+key+"/page", "This is the copy. It is a draft until you put it on sale.%s", remark)
+}

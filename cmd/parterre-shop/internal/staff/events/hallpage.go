@@ -1,0 +1,199 @@
+package events
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/actors/chart"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// hallPage offers what can be changed in a hall.
+type hallPage struct {
+	*catalog.Event
+	Map      *desk.EventMap
+	Counts   []client.AreaCounts
+	Halls    []catalog.Part
+	Chosen   string // the hall that the editor has just saved
+	HasLater bool   // the show has later dates
+	HasSeats bool
+}
+
+func showHall(v *desk.Visit, e *catalog.Event) error {
+	change, err := v.Planner.ChangeOf(v.R.Context(), e.Key())
+	if err != nil {
+		return err
+	}
+	if change != nil {
+		return showHallChange(v, change)
+	}
+	p := &hallPage{Event: e, Chosen: v.Field("chart"), HasSeats: len(e.Sections)+len(e.Tables) > 0}
+	if p.Map, err = desk.ReadMap(v, e); err != nil {
+		return err
+	}
+	places, err := v.Core.Availability(v.R.Context(), e.Key(), client.Strong())
+	if err != nil {
+		return err
+	}
+	if p.Halls, err = hallChoices(v); err != nil {
+		return err
+	}
+	later, err := laterDates(v, e)
+	if err != nil {
+		return err
+	}
+	p.Counts, p.HasLater = places.Areas, len(later) > 0
+	return v.Show("hall", "Hall", p)
+}
+
+// hallReview says what a change of the hall will do, before anything is done.
+type hallReview struct {
+	Fields     url.Values
+	Name       string // of the new hall, if buyers know it by another name than the old one
+	Dates      []*hall.Forecast
+	Refusals   []string         // of the dates, in words
+	Categories []chart.Category // that need a price
+	Currency   string
+	OnlyBlock  bool
+	Gone       int
+}
+
+// beginHallChange shows what a form of the page Hall will do, and begins it when the user is sure.
+func beginHallChange(v *desk.Visit, e *catalog.Event) error {
+	version, err := v.SeenVersion()
+	if err != nil {
+		return err
+	}
+	if version != e.Version {
+		return desk.ErrChanged
+	}
+	wish, err := readWish(v, e)
+	if err != nil {
+		return err
+	}
+	review, err := reviewHall(v, e, wish)
+	if err != nil {
+		return err
+	}
+	show := func() error { return v.Show("hall-review", "Effects of the change", review) }
+	if !v.IsSure() {
+		return show()
+	}
+	prices := map[string]int64{}
+	for _, c := range review.Categories {
+		if prices[c.Key], err = words.ReadAmount(v.Field("price:"+c.Key), e.Currency); err != nil {
+			v.Again = show
+			return desk.InvalidAt("price:"+c.Key, "The price of %s %s. Enter 0 for free tickets.", cmp.Or(c.Name, c.Key), err)
+		}
+	}
+	change, err := v.Planner.Begin(v.R.Context(), wish.Wish, review.Dates, prices)
+	if err != nil {
+		return err
+	}
+	return goOnWith(v, change, &hall.Decision{})
+}
+
+func reviewHall(v *desk.Visit, e *catalog.Event, wish *hallWish) (*hallReview, error) {
+	r := &hallReview{Fields: v.AskedFields(), Currency: e.Currency, OnlyBlock: true, Gone: len(wish.Gone)}
+	maps.DeleteFunc(r.Fields, func(name string, _ []string) bool { return strings.HasPrefix(name, "price:") })
+	if len(e.Prices) > 0 {
+		r.Categories = wish.NewCategories()
+	}
+	if name := cmp.Or(wish.To.Name, wish.Chart); name != cmp.Or(wish.From.Name, e.Event.Chart) {
+		r.Name = name
+	}
+	dates := []*catalog.Event{e}
+	if isForLater(v) {
+		later, err := laterDates(v, e)
+		if err != nil {
+			return nil, err
+		}
+		dates = append(dates, later...)
+	}
+	for _, date := range dates {
+		f, err := v.Planner.Forecast(v.R.Context(), wish.Wish, e, date)
+		if err != nil {
+			return nil, err
+		}
+		if f.Refusal.Reason != "" && len(dates) == 1 {
+			return nil, desk.InvalidAt(wish.field, "%s", refusalText(v, &f.Refusal))
+		}
+		r.Dates, r.Refusals = append(r.Dates, f), append(r.Refusals, refusalText(v, &f.Refusal))
+		r.OnlyBlock = r.OnlyBlock && (f.OnlyBlock || f.Refusal.Reason != "")
+	}
+	r.OnlyBlock = r.OnlyBlock && len(wish.Gone) > 0
+	return r, nil
+}
+
+// hallWish is the hall that a form asks for.
+type hallWish struct {
+	*hall.Wish
+	field string // of the form, for refusals
+}
+
+// readWish reads one of the forms of the page Hall.
+func readWish(v *desk.Visit, e *catalog.Event) (w *hallWish, err error) {
+	w = &hallWish{}
+	var stored string
+	if v.Field("do") == "chart" {
+		if stored, w.field = v.Field("chart"), "chart"; stored == "" || stored == e.Event.Chart {
+			return nil, desk.InvalidAt("chart", "Choose another hall than the one that the event has.")
+		}
+	}
+	if w.Wish, err = v.Planner.NewWish(v.R.Context(), e, stored); err != nil || stored != "" {
+		return w, err
+	}
+	if v.Field("do") == "areas" {
+		return w, w.readAreas(v)
+	}
+	return w, w.readSeats(v, e)
+}
+
+func (w *hallWish) readAreas(v *desk.Visit) error {
+	for i := range w.To.Areas {
+		area := &w.To.Areas[i]
+		field := "capacity:" + area.Key
+		places, err := v.WholeField(field, "The number of places")
+		if err != nil {
+			return err
+		}
+		if places < 1 {
+			return desk.InvalidAt(field, "An area needs at least one place.")
+		}
+		if int64(places) != area.Capacity {
+			area.Capacity, w.field = int64(places), field
+		}
+	}
+	if w.field == "" {
+		return desk.Invalid("These are the numbers that the hall has now.")
+	}
+	return nil
+}
+
+func (w *hallWish) readSeats(v *desk.Visit, e *catalog.Event) error {
+	names, err := desk.ReadHallNames(v, e)
+	if err != nil {
+		return err
+	}
+	w.field = "seats"
+	gone := slices.Concat(names.Places.List(v.Field("seats")), names.Places.List(v.Field("tables")))
+	err = w.Remove(gone, names.Rows.List(v.Field("rows")))
+	switch unknown, is := errors.AsType[*hall.PlaceError](err); {
+	case is && unknown.IsRow:
+		sample := cmp.Or(w.From.RowLabels()...)
+		return desk.InvalidAt("rows", "The hall has no row “%s”. Rows are written as “%s”.", unknown.Label, sample)
+	case is:
+		return desk.InvalidAt("seats", "The hall has no seat “%s”.", unknown.Label)
+	case len(w.Gone) == 0:
+		return desk.InvalidAt("seats", "Name the seats or rows that cannot be used.")
+	}
+	return err
+}

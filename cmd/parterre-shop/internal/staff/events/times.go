@@ -1,0 +1,194 @@
+package events
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+func showTimes(v *desk.Visit, e *catalog.Event) error {
+	return v.Show("times", "Name and times", e)
+}
+
+// postponedPage says what follows from another date before it is set.
+type postponedPage struct {
+	*catalog.Event
+	Was           string // the old date, in its old zone
+	To            client.Settings
+	Ends, NewZone string // as the form had them
+	Buyers        *sale.Affected
+	IsForLater    bool // dates, too
+}
+
+// setTimes sets an event's name and times. Where people have tickets for another date, it asks the user to confirm
+// first.
+func setTimes(v *desk.Visit, e *catalog.Event) error {
+	name, was, began := v.Field("name"), v.Date(e.StartsAt), v.Planner.Begins(e)
+	version, err := v.SeenVersion()
+	if err != nil {
+		return err
+	}
+	keepsDoors := v.Field("doors_open_at") == v.Local(e.DoorsOpenAt)
+	keepsClose := v.Field("sale_closes_at") == v.Local(e.SaleClosesAt)
+	times, err := readZoneAndEnd(v, e)
+	if err != nil {
+		return err
+	}
+	settings := client.Settings{Name: &name, IfVersion: version}
+	if err := readTimes(v, &settings, &e.Event); err != nil {
+		return err
+	}
+	isNewDate := settings.StartsAt != nil && v.R.FormValue("sure") == ""
+	if isNewDate {
+		if keepsDoors {
+			settings.DoorsOpenAt = hall.MovedAlong(e.DoorsOpenAt, began, settings.StartsAt)
+		}
+		if keepsClose {
+			settings.SaleClosesAt = hall.MovedAlong(e.SaleClosesAt, began, settings.StartsAt)
+		}
+	}
+	if err := checkOpenings(&settings, &e.Event); err != nil {
+		return err
+	}
+	if isNewDate {
+		page := &postponedPage{Event: e, Was: was, To: settings, NewZone: times.ZoneName(), IsForLater: isForLater(v)}
+		if times.Lasts > 0 && !settings.StartsAt.IsZero() {
+			page.Ends = v.Local(new(settings.StartsAt.Add(times.Lasts)))
+		}
+		if isAsked, err := askAboutBuyers(v, page); err != nil || isAsked {
+			return err
+		}
+	}
+	if times.ZoneName() != e.TimeZone {
+		settings.TimeZone = new(times.ZoneName())
+	}
+	if err := hall.SendSettings(v.R.Context(), v.Core.PatchEvent, e.Key(), settings); err != nil {
+		return err
+	}
+	if err := saveTimes(v, e, times); err != nil {
+		return err
+	}
+	later, err := forLaterDates(v, e, func(model, date *catalog.Event) error {
+		var to client.Settings
+		if model.StartsAt != nil { // else its doors have no distance to keep
+			to = v.Planner.TimesLike(model, v.Planner.Begins(date))
+		}
+		to.Name = &model.Name
+		if _, err := v.Core.PatchEvent(v.R.Context(), date.Key(), to); err != nil {
+			return err
+		}
+		return saveTimes(v, date, setting.Times{Zone: date.Zone, Lasts: model.Lasts})
+	})
+	if err != nil {
+		return err
+	}
+	return v.Done(v.EventPath("/times"), "Name and times are set.%s", later)
+}
+
+// checkOpenings refuses a new time at which the doors or the sale would open too late.
+func checkOpenings(to *client.Settings, from *client.Event) error {
+	isSet := func(at *time.Time) bool { return at != nil && !at.IsZero() }
+	begins, closes := cmp.Or(to.StartsAt, from.StartsAt), cmp.Or(to.SaleClosesAt, from.SaleClosesAt)
+	if !isSet(closes) {
+		closes = begins
+	}
+	switch {
+	case isSet(to.DoorsOpenAt) && isSet(begins) && to.DoorsOpenAt.After(*begins):
+		return desk.InvalidAt("doors_open_at", "“Doors open” must not be after “Begins”.")
+	case isSet(to.SaleOpensAt) && isSet(closes) && !to.SaleOpensAt.Before(*closes):
+		return desk.InvalidAt("sale_opens_at",
+			"“Sale begins” must be before “Sale ends”, or before “Begins” if that is empty.")
+	}
+	return nil
+}
+
+// saveTimes stores the zone and the length of an event where they differ. An unchanged length stays its show's.
+func saveTimes(v *desk.Visit, e *catalog.Event, times setting.Times) error {
+	own := setting.Show{Times: times}
+	if times.Zone != e.Zone {
+		if err := v.Settings.SaveShow(own, e.Key(), setting.ZoneColumn); err != nil {
+			return err
+		}
+	}
+	if times.Lasts == e.Lasts {
+		return nil
+	}
+	if own.Lasts == 0 && e.DateOf != "" {
+		own.Lasts = setting.NoEnd
+	}
+	return v.Settings.SaveShow(own, e.Key(), setting.LastsColumn)
+}
+
+// readZoneAndEnd reads the zone and the length of an event from a form, whose other times are read in that zone
+// afterwards. An end that was not edited moves along with the beginning, and an event without a date keeps its length.
+func readZoneAndEnd(v *desk.Visit, e *catalog.Event) (times setting.Times, err error) {
+	times = e.Times
+	zone, end := v.Field("zone"), v.Field("ends_at")
+	keepsEnd := !v.R.Form.Has("ends_at") || end == v.Local(e.EndsAt()) && v.Field("sure") == ""
+	if v.R.Form.Has("zone") {
+		if times.Zone, err = setting.ParseZone(zone); err != nil {
+			return times, desk.InvalidAt("zone",
+				"%s is no time zone. Name a large town that has the same time, such as London.", zone)
+		}
+	}
+	v.Words = v.At(times.Zone)
+	begins, err := v.TimeField("starts_at", "“Begins”")
+	if err != nil || keepsEnd {
+		return times, err
+	}
+	ends, err := v.TimeField("ends_at", "“Ends”")
+	switch {
+	case err != nil, begins.IsZero() && ends.IsZero():
+	case ends.IsZero():
+		times.Lasts = 0
+	case begins.IsZero() || !ends.After(*begins):
+		err = desk.InvalidAt("ends_at", "“Ends” must be after “Begins”.")
+	case ends.Sub(*begins) > setting.LongestEvent:
+		err = desk.InvalidAt("ends_at", "“Ends” must be at most 60 days after “Begins”.")
+	default:
+		times.Lasts = ends.Sub(*begins)
+	}
+	return times, err
+}
+
+// askAboutBuyers shows what another date means for ticket holders, if there are any.
+func askAboutBuyers(v *desk.Visit, page *postponedPage) (isAsked bool, err error) {
+	places, err := v.Core.Availability(v.R.Context(), page.Key())
+	if err != nil || places.Total.Sold == 0 {
+		return false, err
+	}
+	if page.Buyers, err = v.Sale.Affected(v.R.Context(), page.Key()); err != nil {
+		return false, err
+	}
+	return true, v.Show("postpone", "Another date", page)
+}
+
+// readTimes reads the times that the form changes. A form has no seconds, so they are ignored: editing the name must
+// not move the event.
+func readTimes(v *desk.Visit, to *client.Settings, from *client.Event) error {
+	for _, f := range []struct {
+		field, name string
+		is          *time.Time
+		into        **time.Time
+	}{
+		{"starts_at", "“Begins”", from.StartsAt, &to.StartsAt},
+		{"doors_open_at", "“Doors open”", from.DoorsOpenAt, &to.DoorsOpenAt},
+		{"sale_opens_at", "“Sale begins”", from.SaleOpensAt, &to.SaleOpensAt},
+		{"sale_closes_at", "“Sale ends”", from.SaleClosesAt, &to.SaleClosesAt},
+	} {
+		at, err := v.TimeField(f.field, f.name)
+		if err != nil {
+			return err
+		}
+		if !hall.SameTime(at, f.is) {
+			*f.into = at
+		}
+	}
+	return nil
+}

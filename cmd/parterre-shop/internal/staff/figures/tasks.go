@@ -1,0 +1,120 @@
+package figures
+
+import (
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+)
+
+// task is something that needs the staff, with the link that leads to it.
+type task struct{ About, Text, Path, Button string }
+
+// mostTasks is how many tasks of a kind a page shows.
+const mostTasks = 5
+
+// shopTasks returns what needs the user in the whole shop.
+func shopTasks(v *desk.Visit, events []*catalog.Event) (tasks []task, err error) {
+	if v.Has(desk.BoxOffice) {
+		if desk.MoneyBadge(v) != "" {
+			tasks = append(tasks, task{"", v.T("Some money needs a person."), "/staff/money", v.T("See the cases")})
+		}
+		mails, err := lostMails(v, events)
+		if err != nil {
+			return nil, err
+		}
+		tasks = append(tasks, mails...)
+	}
+	ofEvents, err := eventTasks(v, events)
+	return append(tasks, ofEvents...), err
+}
+
+// lostMails returns a task for each order of a coming event whose address the mail server has refused.
+func lostMails(v *desk.Visit, events []*catalog.Event) (tasks []task, err error) {
+	coming := map[string]*catalog.Event{}
+	for _, e := range events {
+		if !e.IsPast() {
+			coming[e.Key()] = e
+		}
+	}
+	isComing := func(event string) bool { return coming[event] != nil }
+	mails, err := v.Books.LostMails(v.R.Context(), ownEvents(v), isComing, mostTasks)
+	for _, m := range mails {
+		tasks = append(tasks, task{
+			v.EventName(coming[m.Event]), v.T("A mail with tickets came back."), "/staff/orders/" + m.Purchase,
+			v.T("Correct the address"),
+		})
+	}
+	return tasks, err
+}
+
+// eventTasks returns what a planner has to do for some events.
+func eventTasks(v *desk.Visit, events []*catalog.Event) (tasks []task, err error) {
+	if !v.Has(desk.Planner) {
+		return nil, nil
+	}
+	stocks, err := v.Catalog.Stocks(v.R.Context(), "")
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range events {
+		if len(tasks) == mostTasks {
+			break
+		}
+		if e.IsPast() || e.IsOver() || e.IsCancelled() {
+			continue
+		}
+		t, err := taskOf(v, e, stocks[e.Key()])
+		if err != nil {
+			return nil, err
+		}
+		if t.Text != "" {
+			t.About, t.Path = v.EventName(e), "/staff/events/"+e.Key()+t.Path
+			tasks = append(tasks, t)
+		}
+	}
+	return tasks, nil
+}
+
+// taskOf returns an event's most urgent task, whose path is below the event's. A task without a text is none.
+func taskOf(v *desk.Visit, e *catalog.Event, stock *catalog.Stock) (task, error) {
+	switch {
+	case len(e.Prices) == 0:
+		return task{Text: v.T("It has no prices yet."), Path: "/prices", Button: v.T("Set the prices")}, nil
+	case e.State == "draft" && e.SaleOpensAt != nil:
+		return task{
+			Text:   v.T("The sale is to begin on %s, but a draft does not go on sale by itself.", v.InSentence(e.SaleOpensAt)),
+			Button: v.T("Open the event"),
+		}, nil
+	case e.State == "paused":
+		if change, err := v.Planner.ChangeOf(v.R.Context(), e.Key()); err != nil || change != nil {
+			return task{Text: v.T("The sale is paused for a change of the hall."), Path: "/hall", Button: v.T("Finish it")}, err
+		}
+		return task{Text: v.T("The sale is paused."), Button: v.T("Open the event")}, nil
+	case stock.IsSoldOut():
+		return soldOutTask(v, e)
+	}
+	return task{}, nil
+}
+
+func soldOutTask(v *desk.Visit, e *catalog.Event) (task, error) {
+	allotments, err := v.Catalog.Allotments(v.R.Context(), e.Key())
+	if err != nil {
+		return task{}, err
+	}
+	for _, a := range allotments {
+		if a.Allotment != hall.Blocked && a.Allotment != catalog.Waiting && a.Free > 0 && !a.Released {
+			return task{
+				Text: v.T("It is sold out. Still kept for “%s”: %s.", a.Allotment, v.Count(a.Free, "place")),
+				Path: "/allotments", Button: v.T("See the kept places"),
+			}, nil
+		}
+	}
+	waiting, err := v.Books.Waiting(v.R.Context(), e.Key())
+	if err != nil || waiting == 0 {
+		return task{}, err
+	}
+	return task{
+		Text: v.T("It is sold out. On the waiting list: %s.", v.Count(waiting, "person|people")),
+		Path: "/dates", Button: v.T("Add a date"),
+	}, nil
+}

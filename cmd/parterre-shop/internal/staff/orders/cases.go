@@ -1,0 +1,216 @@
+package orders
+
+import (
+	"errors"
+	"net/http"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+)
+
+const moneyPath = "/staff/money"
+
+// advice is what staff read about a kind of case.
+type advice struct{ Title, Next, Button string }
+
+const paidByHand = "The buyer has the money"
+
+var advices = map[string]advice{
+	sale.CaseFailed: {
+		"Refunds that failed",
+		"The money is back with you, and the buyer was told by mail. The provider will not try again: " +
+			"ask the buyer for a bank account, transfer the amount, and note it here.",
+		paidByHand,
+	},
+	sale.CaseRefused: {
+		"Refunds that were refused",
+		"The buyer has not got the money. If your balance was too low, top it up and try again. Otherwise " +
+			"ask the buyer for a bank account, transfer the amount, and note it here.",
+		paidByHand,
+	},
+	sale.CaseHeld: {
+		"Refunds that wait for your decision",
+		"This purchase was settled by hand, so the buyer may have the money already: see the order’s history. If " +
+			"so, transfer any rest, and note it here. Press Try again only if the buyer has got none of it.",
+		paidByHand,
+	},
+	sale.CaseUnfunded: {
+		"Refunds that wait for your balance",
+		"Top up your balance in the provider’s dashboard, and they go out by themselves. Otherwise they fail after " +
+			"45 days. Do not pay these buyers in another way.",
+		"Take it off the list",
+	},
+	sale.CaseDispute: {
+		"Disputed payments",
+		"The buyer has complained to the bank, which as a rule takes the money back at once. Answer in the provider’s " +
+			"dashboard before its deadline. The tickets stay valid until you cancel them with Refund, which does not " +
+			"pay the disputed amount a second time.",
+		"It is answered",
+	},
+	sale.CaseLost: {
+		"Charge-backs that are final",
+		"The buyer’s bank keeps the money. Cancel the tickets with Refund if they are still valid, or ask the buyer " +
+			"to pay again.",
+		"It is settled",
+	},
+	sale.CaseUnknown: {
+		"Payments without a purchase",
+		"Somebody paid in this shop’s name, but no purchase belongs to it, as after a restore from a backup. Look " +
+			"the payment up in the provider’s dashboard, and refund it there or give the buyer tickets.",
+		"It is settled",
+	},
+	sale.CaseStuck: {
+		"Purchases that cannot go on",
+		"The shop tries again every six hours. Look the payment up in the provider’s dashboard, put right what " +
+			"the reason says, and press Try again. After “It is settled”, the shop sells no tickets for this payment, " +
+			"and asks before it refunds it.",
+		"It is settled",
+	},
+	sale.CaseMissing: {
+		"Sums that are missing",
+		"Less was paid than the order costs, as after a change to dearer seats or a refund in the provider’s " +
+			"dashboard. An invoice may also be overdue. Ask the buyer for the rest, cancel tickets, or waive it.",
+		"Waive it",
+	},
+	sale.CaseGiveBack: {
+		"Money to give back",
+		"This was paid at a till or by bank transfer, so it does not go back by itself. Cash and cards are booked at your till.",
+		"The house keeps it",
+	},
+	sale.CaseUnclear: {
+		"Refunds without an answer",
+		"The provider failed while it was asked, and may still make the refund. The shop waits a day and then asks " +
+			"again. Try again sooner only if the provider’s dashboard does not show the refund.",
+		paidByHand,
+	},
+	sale.CasePending: {
+		"Refunds under way",
+		"There is nothing to do: they leave this list within days. Ask the provider about one that is older than " +
+			"two weeks.",
+		"Take it off the list",
+	},
+}
+
+// casesOfPage is how many cases of a kind a page shows.
+const casesOfPage = 50
+
+// caseGroup is a page of the open cases of a kind.
+type caseGroup struct {
+	advice
+	Kind  string
+	Count int64
+	Cases []moneyCase
+	More  int // how many come before the next page; 0 = there is none
+}
+
+type moneyCase struct {
+	sale.Case
+	Buyer sale.Person
+	Title string // of the event, with its date
+	Usual string // the means by which it is most likely paid; "" = no money moves
+}
+
+// Reason returns the provider's reason in words.
+func (c *moneyCase) Reason() string { return strings.ReplaceAll(c.Detail, "_", " ") }
+
+func showMoney(v *desk.Visit) error {
+	only := v.Field("kind")
+	skip, err := v.CountField("skip")
+	if _, known := advices[only]; err != nil || only != "" && !known {
+		return desk.Refuse(http.StatusNotFound, "There is no such page of this list.")
+	}
+	counts, err := v.Sale.CountCases(v.R.Context())
+	if err != nil {
+		return err
+	}
+	var groups []*caseGroup
+	for _, kind := range sale.CaseKinds {
+		if counts[kind] == 0 || only != "" && kind != only {
+			continue
+		}
+		g := &caseGroup{advice: advices[kind], Kind: kind, Count: counts[kind]}
+		if err := fillGroup(v, g, skip); err != nil {
+			return err
+		}
+		groups = append(groups, g)
+	}
+	return v.Show("money", "Money that needs a person", groups)
+}
+
+func fillGroup(v *desk.Visit, g *caseGroup, skip int) error {
+	cases, err := v.Sale.OpenCases(v.R.Context(), g.Kind, skip, casesOfPage)
+	if err != nil {
+		return err
+	}
+	names, err := desk.ReadEventNames(v.R.Context(), v)
+	if err != nil { // the list must work while the cluster does not answer
+		names = &desk.EventNames{Visit: v}
+	}
+	for i := range cases {
+		buyer, err := v.Sale.Buyer(v.R.Context(), cases[i].Purchase)
+		if err != nil {
+			return err
+		}
+		c := moneyCase{Case: cases[i], Buyer: buyer, Title: names.Event(cases[i].Event)}
+		if c.IsOwed() {
+			c.Usual = sale.Bank
+		} else if c.CanPay() {
+			p, err := v.Sale.Find(v.R.Context(), c.Purchase)
+			if err != nil {
+				return err
+			}
+			c.Usual = usualMeans(p)
+		}
+		g.Cases = append(g.Cases, c)
+	}
+	if shown := skip + len(cases); len(cases) > 0 && int64(shown) < g.Count {
+		g.More = shown
+	}
+	return nil
+}
+
+// maxNote is how many characters a note about a case may have.
+const maxNote = 500
+
+// decideCase marks a case as settled, or schedules another request to the provider.
+func decideCase(v *desk.Visit) error {
+	amount, err := seenAmount(v, "amount")
+	if err != nil {
+		return err
+	}
+	note := ""
+	c, err := v.Sale.OpenCase(v.R.Context(), v.Field("case"), amount)
+	if err == nil {
+		note, err = applyDecision(v, c)
+	}
+	if errors.Is(err, sale.ErrCaseChanged) {
+		return desk.Refuse(http.StatusConflict,
+			"This has changed meanwhile, or is settled already. Open the page Money again.")
+	}
+	if err != nil {
+		return err
+	}
+	return v.Done(moneyPath, "%s", note)
+}
+
+func applyDecision(v *desk.Visit, c *sale.Case) (note string, err error) {
+	about, money, do := advices[c.Kind], v.Money(c.Amount, c.Currency), v.Field("do")
+	a := &sale.Action{Who: v.Me.Key, Why: v.Field("note")}
+	switch {
+	case utf8.RuneCountInString(a.Why) > maxNote:
+		return "", desk.InvalidAt("note", "“Note” may have %s characters.", maxNote)
+	case do == "retry":
+		a.What, a.Values = "Tried again: %s", []any{money}
+		note = v.T("It was tried again. If it is still listed, it has not worked.")
+		return note, v.Sale.RetryCase(v.R.Context(), c, a)
+	case a.Why == "" && (do != "pay" || c.IsOwed()):
+		return "", desk.InvalidAt("note", "“Note” is empty. Write what was done, such as the day of the transfer.")
+	case do == "pay":
+		return payCase(v, c, sale.Bank, a.Why)
+	}
+	a.What, a.Values = "%s, %s: %s", []any{words.Label(about.Title), money, words.Label(about.Button)}
+	return v.T("Settled: %s.", money), v.Sale.SettleCase(v.R.Context(), c, a)
+}

@@ -1,0 +1,69 @@
+package orders
+
+import (
+	"embed"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
+)
+
+//go:embed pages
+var files embed.FS
+
+const orderRoute = "/staff/orders/{purchase}"
+
+// Routes are the lines of this area's routes.
+var Routes = desk.Area(files,
+	desk.Get(desk.BoxOffice, desk.Filtered, "/staff/orders", showSearch),
+	desk.Submit(desk.BoxOffice, desk.Filtered, "/staff/orders", desk.ScanForm, search), // a form keeps names out of logs
+	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute, withOrder(showOrder)),
+	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute, desk.TicketsForm, withOrder(helpBuyer)),
+	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/tickets.pdf", withOrder(printOrder)),
+	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/answers", desk.With(readAnswers, showAnswers)),
+	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/answers", answersForm, desk.With(readAnswers, saveAnswers)),
+	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/invoice", withOrder(showNewInvoice)),
+	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/invoice", notedForm, withOrder(makeInvoice)),
+	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/recipient", withOrder(showRecipient)),
+	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/recipient", form.Small, withOrder(readdress)),
+	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/seats/{event}", withOrder(showSeats)),
+	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/seats/{event}", desk.TicketsForm, withOrder(changeSeats)),
+	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/exchange/{event}", desk.WithEvent(showSell)),
+	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/exchange/{event}", desk.TicketsForm, desk.WithEvent(sell)),
+	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/pay", withOrder(showTotal)),
+	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/pay", notedForm, withOrder(takePayment)),
+	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/sold", withOrder(showSold)),
+	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/money", notedForm, withOrder(moveMoney)),
+	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/buyer", desk.With(readBuyer, showCustomer)),
+	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/buyer", form.Small, desk.With(readBuyer, endLetters)),
+	desk.Get(desk.BoxOffice, desk.OfEvent, "/staff/events/{event}/sell", desk.WithEvent(showSell)),
+	desk.Submit(desk.BoxOffice, desk.OfEvent, "/staff/events/{event}/sell", desk.TicketsForm, desk.WithEvent(sell)),
+	desk.Get(desk.BoxOffice, desk.OfShop, tillPath, showTill),
+	desk.Submit(desk.BoxOffice, desk.OfShop, tillPath+"/name", form.Small, nameTill),
+	desk.Submit(desk.BoxOffice, desk.OfShop, tillPath+"/cash", notedForm, moveCash),
+	desk.Submit(desk.BoxOffice, desk.OfShop, tillPath+"/swap", form.Small, swapMeans),
+	desk.Submit(desk.BoxOffice, desk.OfShop, tillPath+"/close", notedForm, closeTill),
+	desk.Get(desk.BoxOffice, desk.OfShop, tillPath+"/closings/{closing}", showClosing),
+	desk.Get(desk.BoxOffice, desk.OfShop, moneyPath, showMoney),
+	desk.Submit(desk.BoxOffice, desk.OfShop, moneyPath, notedForm, decideCase),
+	desk.Get(desk.BoxOffice, desk.OfShop, invoicesPath, showInvoices),
+	desk.Get(desk.BoxOffice, desk.OfInvoice, invoicesPath+"/{number}", sendInvoice),
+	desk.Get(desk.BoxOffice, desk.OfShop, bankPath, showBank),
+	desk.Submit(desk.BoxOffice, desk.OfShop, bankPath, bankForm, readBankFile),
+	desk.Submit(desk.BoxOffice, desk.OfShop, bankPath+"/book", form.Small, bookTransfer),
+	desk.Submit(desk.BoxOffice, desk.OfShop, bankPath+"/aside", form.Small, setAside),
+	desk.Get(desk.Planner, desk.OfShop, accountPath, showAccount).Of(accountVersion),
+	desk.Submit(desk.Planner, desk.OfShop, accountPath, form.Small, saveAccount).Of(accountVersion),
+)
+
+// The bodies that the routes take.
+var (
+	notedForm   = form.Small.With(desk.Paragraph, "why", "note")
+	answersForm = form.Fields(desk.ListFormBytes).With(desk.LongText, "*") // named after events and tickets
+	bankForm    = form.Upload(bank.MaxFile + 4096)                         // the rest is for its fields
+)
+
+func withOrder(do func(*desk.Visit, *ticket.Order) error) desk.Handler {
+	return desk.With(readOrder, do)
+}

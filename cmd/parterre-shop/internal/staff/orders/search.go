@@ -1,0 +1,175 @@
+package orders
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"net/http"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/membership"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
+)
+
+// customerPage is what the shop knows about the owner of a mail address.
+type customerPage struct {
+	Buyer       sale.Person
+	Paid        []string // less what was given back, by currency
+	Orders      []foundOrder
+	Others      int64 // that cannot be shown
+	Letters     *post.Consent
+	Member      *membership.Member // nil = never a member
+	MailTrouble string
+}
+
+// readBuyer reads who bought the order that the path names.
+func readBuyer(v *desk.Visit) (who sale.Person, err error) {
+	o, err := readOrder(v)
+	if err != nil {
+		return who, err
+	}
+	who, err = v.Sale.Buyer(v.R.Context(), o.ID)
+	if err == nil && who.Mail == "" {
+		err = desk.Refuse(http.StatusNotFound, "Other orders are found by the mail address, and this buyer has none here.")
+	}
+	return who, err
+}
+
+func showCustomer(v *desk.Visit, who sale.Person) error {
+	p, hash := &customerPage{Buyer: who}, v.Sale.MailHash(who.Mail)
+	ids, err := v.Sale.Search(v.R.Context(), who.Mail)
+	if err != nil {
+		return err
+	}
+	if p.Orders, p.Others, err = visibleOrders(v, ids); err != nil {
+		return err
+	}
+	p.Paid = sumsOf(v, p.Orders)
+	if p.Letters, err = v.Letters.Post.Consent(v.R.Context(), hash); err != nil {
+		return err
+	}
+	if p.Member, err = v.Members.Find(v.R.Context(), hash); err != nil {
+		return err
+	}
+	if p.MailTrouble, err = mailTrouble(v, who.Mail); err != nil {
+		return err
+	}
+	return v.ShowTitled("customer", cmp.Or(who.Name, v.T("A buyer")), p)
+}
+
+// sumsOf returns the amounts paid for orders, less refunds, in each currency.
+func sumsOf(v *desk.Visit, orders []foundOrder) (sums []string) {
+	paid := map[string]int64{}
+	for _, o := range orders {
+		if o.Taken() > 0 {
+			paid[o.Currency] += o.Taken() - o.GivenBack() - o.ChargedBack
+		}
+	}
+	for _, currency := range slices.Sorted(maps.Keys(paid)) {
+		sums = append(sums, v.Money(paid[currency], currency))
+	}
+	return sums
+}
+
+// endLetters opts a buyer out of letters, at the buyer's request to staff.
+func endLetters(v *desk.Visit, who sale.Person) error {
+	if !v.IsSure() {
+		return v.Ask(v.T("No more letters to %s?", who.Mail), v.T("Yes, no more letters"),
+			v.T("Only the buyer can allow letters again. Mails with tickets are still sent."))
+	}
+	if err := v.Letters.Post.AllowLetters(v.Sale.MailHash(who.Mail), false); err != nil {
+		return err
+	}
+	return v.Done(v.R.URL.Path, "This address gets no more letters.")
+}
+
+// searchPage looks for orders.
+type searchPage struct {
+	Text, Event string
+	Events      []*catalog.Event
+	HasPast     bool // Events has the past events, too
+	Asked       bool
+	Found       []foundOrder
+	Others      int64 // that were found, and cannot be shown
+	IsCut       bool  // the search has stopped at its limit
+}
+
+type foundOrder struct {
+	*ticket.Order
+	Buyer    sale.Person
+	Progress string
+}
+
+func showSearch(v *desk.Visit) error { return showFound(v, &searchPage{}) }
+
+func showFound(v *desk.Visit, p *searchPage) (err error) {
+	p.HasPast = v.R.FormValue("list") == "past"
+	if p.Events, err = v.ComingEvents(p.HasPast); err != nil {
+		return err
+	}
+	return v.Show("orders", "Help a buyer", p)
+}
+
+func search(v *desk.Visit) error {
+	p := &searchPage{Text: v.Field("text"), Event: v.R.FormValue("event"), Asked: true}
+	if p.Text == "" {
+		return desk.InvalidAt("text", "Type what the buyer tells you, such as the name.")
+	}
+	ids, err := findPurchases(v, p.Text, p.Event)
+	if err != nil {
+		return err
+	}
+	if p.Found, p.Others, err = visibleOrders(v, ids); err != nil {
+		return err
+	}
+	// The limit counts the orders of other events, too, and a key for some events must not learn of them.
+	p.IsCut = len(ids) == sale.MostFound || !v.Covers(setting.All)
+	for i, o := range p.Found {
+		if p.Found[i].Buyer, err = v.Sale.Buyer(v.R.Context(), o.ID); err != nil {
+			return err
+		}
+	}
+	if len(p.Found) == 1 && p.Others == 0 {
+		return v.GoTo("/staff/orders/" + p.Found[0].ID)
+	}
+	return showFound(v, p)
+}
+
+// findPurchases finds purchases at an event, where one is chosen and has matches, and else in all events.
+func findPurchases(v *desk.Visit, text, event string) (ids []string, err error) {
+	if event != "" && v.IsFor(event) {
+		e, err := v.Catalog.Event(v.R.Context(), event)
+		if err != nil {
+			return nil, err
+		}
+		hits, err := v.Sale.LookUp(v.R.Context(), &sale.Query{Text: text, Event: e, People: true})
+		if ids = sale.OwnersOf(hits); err != nil || len(ids) > 0 {
+			return ids[:min(len(ids), sale.MostFound)], err
+		}
+	}
+	return v.Sale.Search(v.R.Context(), text)
+}
+
+// visibleOrders reads the orders that the user may see. It counts the others only for a key with all events.
+func visibleOrders(v *desk.Visit, ids []string) (found []foundOrder, others int64, err error) {
+	for _, id := range ids {
+		o, err := readOrderByID(v, id)
+		if _, isHidden := errors.AsType[*desk.Refusal](err); isHidden {
+			others++
+			continue
+		}
+		if err != nil {
+			return nil, 0, err
+		}
+		found = append(found, foundOrder{Order: o, Progress: progressOf(v, o)})
+	}
+	if !v.Covers(setting.All) {
+		others = 0
+	}
+	return found, others, nil
+}

@@ -1,0 +1,59 @@
+package staff
+
+import (
+	"embed"
+	"net/http"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/audience"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/events"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/figures"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/gate"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/orders"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/settings"
+)
+
+var (
+	//go:embed pages
+	files embed.FS
+	//go:embed static
+	staticFiles embed.FS
+)
+
+var ownRoutes = desk.Area(files,
+	desk.Public("GET /staff/sign-in", showSignIn),
+	desk.Public("POST /staff/sign-in", signInWithKey),
+	desk.Public("GET /staff/sign-in/provider", goToProvider),
+	desk.Public("GET /staff/sign-in/back", comeFromProvider),
+	desk.Public("POST /staff/sign-out", signOut),
+	desk.Public("GET /staff/static/", sendStatic),
+	desk.Get(desk.Gate, desk.Filtered, "/staff/gate/worker.js", sendGateWorker),
+	desk.Handle(desk.Everybody, desk.NoEvents, desk.NoPage, form.Small, desk.ShowNoPage),
+	desk.Handle(desk.HelpDesk, desk.NoEvents, "POST /staff/help-desk", form.Raw(maxWebhook), func(v *desk.Visit) error {
+		answerHelpDesk(v.Server, v.W, v.R)
+		return nil
+	}),
+)
+
+// AllRoutes returns the lines of all routes below /staff/.
+func AllRoutes() []desk.Route {
+	return slices.Concat(ownRoutes, events.Routes, settings.Routes, orders.Routes, gate.Routes,
+		audience.Routes, figures.Routes)
+}
+
+// Handler returns the handler of all routes below /staff/.
+func Handler(s *desk.Server) http.Handler { return allowFrames(s.Frames, s.Serve(AllRoutes())) }
+
+func sendStatic(v *desk.Visit) error {
+	http.StripPrefix("/staff/", http.FileServerFS(staticFiles)).ServeHTTP(v.W, v.R)
+	return nil
+}
+
+// sendGateWorker sends the script that answers phones without a connection. Browsers use it for the pages under the
+// same path.
+func sendGateWorker(v *desk.Visit) error {
+	http.ServeFileFS(v.W, v.R, staticFiles, "static/gate/worker.js")
+	return nil
+}

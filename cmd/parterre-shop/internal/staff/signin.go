@@ -1,0 +1,89 @@
+package staff
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+
+	"github.com/parterre/parterre/actors/typed"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+)
+
+// beginSession starts a session if the cluster accepts the token.
+func beginSession(v *desk.Visit, token *signin.Token, to string) error {
+	secret, err := v.Sessions.Begin(v.R.Context(), token)
+	if errors.Is(err, session.ErrNobody) {
+		return &desk.Refusal{Status: http.StatusUnauthorized, Text: "The cluster does not know this key.", Field: "key"}
+	}
+	if err != nil {
+		return err
+	}
+	v.SetCookie(cookies.Session, secret)
+	if !desk.OwnPath.MatchString(to) {
+		to = "/staff/"
+	}
+	return v.GoTo(to)
+}
+
+type signInPage struct {
+	To       string
+	Provider bool
+}
+
+func showSignIn(v *desk.Visit) error {
+	page := &signInPage{v.R.FormValue("to"), v.Sessions.Provider != nil}
+	return v.ShowWithStatus(http.StatusOK, "sign-in", v.T("Sign in"), page)
+}
+
+func signInWithKey(v *desk.Visit) error {
+	return beginSession(v, &signin.Token{ID: typed.Key(v.R.FormValue("key"))}, v.R.FormValue("to"))
+}
+
+func goToProvider(v *desk.Visit) error {
+	if v.Sessions.Provider == nil {
+		return desk.Refuse(http.StatusNotFound, "There is no provider to sign in with.")
+	}
+	return v.Sessions.Provider.Begin(v.W, v.R, v.R.FormValue("to"))
+}
+
+func comeFromProvider(v *desk.Visit) error {
+	err := error(signin.ErrOther)
+	if v.Sessions.Provider != nil {
+		var token *signin.Token
+		var to string
+		if token, to, err = v.Sessions.Provider.Finish(v.W, v.R); err == nil {
+			err = beginSession(v, token, to)
+		}
+	}
+	if errors.Is(err, signin.ErrOther) {
+		return desk.Refuse(http.StatusBadRequest, "This sign-in took too long, or began in another browser. Sign in again.")
+	}
+	return err
+}
+
+func signOut(v *desk.Visit) error {
+	var token *signin.Token
+	if cookie, err := v.R.Cookie(cookies.Session.Name); err == nil {
+		if token, err = v.Sessions.End(v.R.Context(), cookie.Value); err != nil {
+			return err
+		}
+	}
+	v.SetCookie(cookies.Session, "")
+	return v.GoTo(cmp.Or(leaveProvider(v, token), "/staff/sign-in"))
+}
+
+// leaveProvider keeps the next person at a shared machine from getting in with a click. It returns the provider's page
+// for signing out; "" = there is none to go to. token is the session's token; nil = it had ended.
+func leaveProvider(v *desk.Visit, token *signin.Token) string {
+	if v.Sessions.Provider == nil || token != nil && token.ExpiresAt.IsZero() { // an API key
+		return ""
+	}
+	page := v.Sessions.Provider.Leave(v.W, v.R, cmp.Or(token, &signin.Token{}))
+	if token == nil || v.R.Header.Get("Sec-Fetch-Dest") == "iframe" { // providers refuse frames
+		return ""
+	}
+	return page
+}
