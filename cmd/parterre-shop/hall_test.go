@@ -67,6 +67,14 @@ func (m *houseManager) asksForFloor(places string) {
 	m.press("Change the numbers")
 }
 
+func (m *houseManager) ticksLater() {
+	for _, box := range m.all(isField) {
+		if name, _ := attribute(box, "name"); name == "later" {
+			set(box, "checked", "")
+		}
+	}
+}
+
 func TestTheHallChangesDuringTheSale(t *testing.T) {
 	s := open(t)
 	if _, err := s.core.PutChart(t.Context(), "club", client.Drawing(clubHall)); err != nil {
@@ -286,11 +294,7 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 			m.opensClub(t, event, day, map[int]int{4: 180}[day])
 		}
 		m.fill("Places in Floor", "150")
-		for _, box := range m.all(isField) {
-			if name, _ := attribute(box, "name"); name == "later" {
-				set(box, "checked", "")
-			}
-		}
+		m.ticksLater()
 		m.press("Change the numbers")
 		m.press(goOn)
 		m.says("Dates whose hall is changed: 9 of 10", time.Now().UTC().AddDate(0, 0, 4).Format("2 January 2006, "),
@@ -299,6 +303,24 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 		m.finds("on_sale", true, client.Counts{Free: 166})
 		m.event = "date-4"
 		m.finds("on_sale", false, client.Counts{Free: 36, Sold: 180})
+	})
+	t.Run("a key for one date learns nothing of the others", func(t *testing.T) {
+		for _, event := range []string{"foreign", "own"} {
+			succeeds(t, setting.Show{DateOf: "/pair"}.Save(db, event, setting.DateOfColumn))
+		}
+		m.opensClub(t, "foreign", 21, 180)
+		m.opensClub(t, "own", 20, 0)
+		cart := client.HoldRequest{Selection: client.Selection{Seats: []string{"A-1-1"}}}
+		_, err := s.core.Hold(t.Context(), "own", cart)
+		succeeds(t, err)
+		m.ticksLater()
+		m.asksForFloor("150")
+		m.press(goOn)
+		m.says("180 are sold")
+		una := s.signIn(t, "/staff/events/own/hall", s.keyFor(t, "una", []string{"own"}, "planner"))
+		una.lacks("180 are sold")
+		una.press("Leave the hall as it was")
+		una.sees("The change was given up.").lacks("180 are sold")
 	})
 	t.Run("somebody else has changed the event", func(t *testing.T) {
 		rename := func(name string) {

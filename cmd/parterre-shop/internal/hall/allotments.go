@@ -11,6 +11,7 @@ import (
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -95,7 +96,7 @@ func (p *Planner) KeepLike(
 	ctx context.Context, model, date *catalog.Event, name string, r client.AllotmentRequest,
 ) error {
 	if date.Event.Chart != model.Event.Chart {
-		return ErrOtherHall
+		return words.NewText(otherHall).At("")
 	}
 	if r.ReleasesAt != nil {
 		r.ReleasesAt = p.releaseLike(model, &r.ReleasesAt.Time, p.Begins(date))
@@ -155,6 +156,7 @@ func (p *Planner) copyAllotments(
 	return p.checkAllotments(ctx, has, draft)
 }
 
+// checkAllotments refuses a draft at which an allotment has fewer places, as when it was made through the API.
 func (p *Planner) checkAllotments(ctx context.Context, wanted []client.Allotment, draft string) error {
 	now, err := p.core.Allotments(ctx, draft, client.Strong())
 	if err != nil {
@@ -166,7 +168,8 @@ func (p *Planner) checkAllotments(ctx context.Context, wanted []client.Allotment
 			return b.Allotment == a.Allotment && (b.Released || places(b) >= places(a))
 		}
 		if !a.Released && places(a) > 0 && !slices.ContainsFunc(now.Allotments, isKept) {
-			return &AllotmentError{a.Allotment}
+			const notCopied = "The places of %s could not be copied. Keep them again, for all later dates."
+			return words.NewText(notCopied, a.Allotment).At("")
 		}
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -115,9 +116,8 @@ type Decision struct {
 	GiveUp bool
 	// EndOffers is a date whose offers of the waiting list end now; "" = none.
 	EndOffers string
-	// Seen has, by date, the digest of the new seats that the user has seen. Seats has the seats that were typed.
-	Seen  map[string]string
-	Seats map[Seat]string
+	Seen      map[string]string // by date, the digest of the new seats that the user has seen
+	Seats     map[string]string // that were typed, by [SeatField]
 }
 
 // Step takes each of the user's dates as far as it gets now. It reports whether the change has ended: no date waits.
@@ -127,7 +127,7 @@ func (p *Planner) Step(ctx context.Context, c *Change, decision *Decision) (hasE
 		switch {
 		case d.IsOver || !p.events.Has(d.Event):
 		case decision.GiveUp:
-			err = p.release(ctx, c, d, Refusal{Reason: GivenUp})
+			err = p.release(ctx, c, d, Refusal{Reason: givenUp})
 		default:
 			err = p.advance(ctx, c, d, decision)
 		}
@@ -160,7 +160,7 @@ func (p *Planner) advance(ctx context.Context, c *Change, d *Date, decision *Dec
 			return p.refuseDate(ctx, c, d, err)
 		}
 	case e.Version != d.preparedVersion():
-		return p.release(ctx, c, d, Refusal{Reason: Changed})
+		return p.release(ctx, c, d, Refusal{Reason: changed})
 	}
 	tried, err := p.tryMove(ctx, d.Event, c.request(d))
 	if client.CodeOf(err) == client.CodeHoldsOpen {
@@ -172,7 +172,7 @@ func (p *Planner) advance(ctx context.Context, c *Change, d *Date, decision *Dec
 	if len(tried) > 0 && decision.Seen[d.Event] != digestOf(tried) {
 		return nil
 	}
-	return p.move(ctx, c, d, tried, decision.Seats)
+	return p.move(ctx, c, d, tried, decision)
 }
 
 func (d *Date) preparedVersion() uint32 {
@@ -217,11 +217,11 @@ func digestOf(list any) string {
 }
 
 // move moves a date, with the new seats that were typed. If they are refused, the date waits for others.
-func (p *Planner) move(ctx context.Context, c *Change, d *Date, tried []client.Reseated, typed map[Seat]string) error {
+func (p *Planner) move(ctx context.Context, c *Change, d *Date, tried []client.Reseated, chosen *Decision) error {
 	request := c.request(d)
 	if len(tried) > 0 {
 		var err error
-		if request.Places, err = p.newSeats(ctx, c, d, tried, typed); err != nil {
+		if request.Places, err = p.newSeats(ctx, c, d, tried, chosen.Seats); err != nil {
 			return err
 		}
 		if tried, err = p.tryMove(ctx, d.Event, request); err != nil {
@@ -229,7 +229,7 @@ func (p *Planner) move(ctx context.Context, c *Change, d *Date, tried []client.R
 		}
 		for _, r := range tried { // the cluster finds another seat for one that is taken
 			if wanted := request.Places[r.From]; wanted != "" && wanted != r.To {
-				return &SeatError{Seat{d.Event, r.From}, wanted, true}
+				return words.NewText("%s is taken. Choose a free seat.", wanted).At(SeatField(d.Event, r.From))
 			}
 		}
 	}
@@ -246,7 +246,7 @@ func (p *Planner) move(ctx context.Context, c *Change, d *Date, tried []client.R
 // refuseDate leaves a date as it was, unless the error may pass.
 func (p *Planner) refuseDate(ctx context.Context, c *Change, d *Date, why error) error {
 	refusal := refusalOf(why)
-	if refusal.Reason == Unavailable {
+	if refusal.Reason == unavailable {
 		return why
 	}
 	return p.release(ctx, c, d, refusal)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -181,7 +182,7 @@ func (p *Planner) CopyShow(
 		return "", err
 	}
 	if key == model.Key() || made.DateOf != "" {
-		return "", ErrEventExists
+		return "", errEventExists
 	}
 	if err := p.copyTexts(model, key); err != nil {
 		return "", err
@@ -206,9 +207,9 @@ func (p *Planner) copyTexts(model *catalog.Event, to string) error {
 func (p *Planner) CopyPrices(ctx context.Context, model, date *catalog.Event) error {
 	switch {
 	case date.Event.Chart != model.Event.Chart:
-		return ErrOtherHall
+		return words.NewText(otherHall).At("")
 	case date.Currency != model.Currency:
-		return ErrOtherCurrency
+		return words.NewText(otherCurrency).At("")
 	}
 	types := typesOf(model, false)
 	if seasons := typesOf(date, true); len(seasons) > 0 {

@@ -13,6 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -129,12 +130,14 @@ func TestAChangeWaitsForCartsAndForALookAtTheNewSeats(t *testing.T) {
 
 	now, err := h.Progress(ctx, c, c.Dates[0])
 	h.must(err)
+	field := SeatField("gig", "A-1-1")
 	choose := func(seat string) Decision {
-		return Decision{Seen: map[string]string{"gig": now.Digest}, Seats: map[Seat]string{{"gig", "A-1-1"}: seat}}
+		return Decision{Seen: map[string]string{"gig": now.Digest}, Seats: map[string]string{field: seat}}
 	}
-	for seat, isTaken := range map[string]bool{"A-1-5": true, "A-1-1": false, "": false} {
+	for seat, why := range map[string]string{"A-1-5": "is taken", "A-1-1": "has no seat", "": "has no seat"} {
 		_, err := h.Step(ctx, h.stored(), new(choose(seat)))
-		if refused, is := errors.AsType[*SeatError](err); !is || refused.IsTaken != isTaken {
+		refused, is := errors.AsType[*words.Refusal](err)
+		if !is || refused.Field != field || !strings.Contains(err.Error(), why) {
 			t.Errorf("the seat %q: %v", seat, err)
 		}
 	}
@@ -155,7 +158,7 @@ func TestFreeSeatsAreBlockedWithoutAPause(t *testing.T) {
 	}
 }
 
-func TestRefusalsAreStoredAsCodes(t *testing.T) {
+func TestRefusalsAreStoredUntranslated(t *testing.T) {
 	h := newHouse(t)
 	h.sell(client.Selection{Areas: []client.AreaQuantity{{Area: "Floor", Quantity: 5}}})
 	h.begin(4)
@@ -169,7 +172,7 @@ func TestRefusalsAreStoredAsCodes(t *testing.T) {
 	h.must(err)
 	_, err = h.core.PatchEvent(t.Context(), "gig", client.Settings{Name: new("Gig")})
 	h.must(err)
-	if got := h.step(Decision{}, true, "closed").Dates[0]; got.Reason != Changed {
+	if got := h.step(Decision{}, true, "closed").Dates[0]; got.Reason != changed {
 		t.Errorf("%+v", got)
 	}
 }
@@ -181,7 +184,7 @@ func TestOnlyAUserOfTheDateGivesItsChangeUp(t *testing.T) {
 	h.step(Decision{}, false, "paused")
 	stranger := &house{h.asKeyFor("other"), t}
 	stranger.step(Decision{GiveUp: true}, false, "paused")
-	if got := h.step(Decision{GiveUp: true}, true, "on_sale").Dates[0]; got.Reason != GivenUp {
+	if got := h.step(Decision{GiveUp: true}, true, "on_sale").Dates[0]; got.Reason != givenUp {
 		t.Errorf("%+v", got)
 	}
 	if chart := h.event("gig").Event.Chart; chart != "club" {
@@ -238,7 +241,7 @@ func TestDatesAreCopiedOnceWithTheirKeptPlaces(t *testing.T) {
 
 	stranger := h.asKeyFor("gig")
 	key, err := stranger.CopyShow(ctx, h.event("gig"), "Jam", "jam", &day)
-	if _, is := errors.AsType[*ForeignEventError](err); key != "" || !is {
+	if key != "" || err == nil || !strings.Contains(err.Error(), "is not for the event jam-") {
 		t.Errorf("a key for one event has made %q: %v", key, err)
 	}
 }

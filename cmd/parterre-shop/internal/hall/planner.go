@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/guard"
 )
@@ -29,13 +30,14 @@ type Planner struct {
 	Log     *slog.Logger
 
 	core           *client.Client
-	events, charts scope.Names // that its key is for
+	key            string      // the name of the user's key
+	events, charts scope.Names // that the key is for
 }
 
 // As returns a planner that asks the cluster with a user's client, and refuses what the user's key is not for.
 func (p *Planner) As(core *client.Client, key *client.Key) *Planner {
 	user := *p
-	user.core, user.events, user.charts = core, key.Events, key.Charts
+	user.core, user.key, user.events, user.charts = core, key.Key, key.Events, key.Charts
 	return &user
 }
 
@@ -48,11 +50,19 @@ func (p *Planner) Drawing(ctx context.Context, name string) (*chart.Document, er
 	return chart.Parse(text)
 }
 
+// checkChart refuses a chart that the user's key is not for.
+func (p *Planner) checkChart(name string) error {
+	if !p.charts.Has(name) {
+		return words.NewText("The key %s is not for the hall %s.", p.key, name).Forbidden()
+	}
+	return nil
+}
+
 // PutChart stores a chart. Charts never change: a different chart with the same name gets a name of its own.
 func (p *Planner) PutChart(ctx context.Context, name string, drawing *chart.Document) (string, error) {
 	name, text := p.charts.New(name), drawing.Canonical()
-	if !p.charts.Has(name) {
-		return "", &ForeignChartError{name}
+	if err := p.checkChart(name); err != nil {
+		return "", err
 	}
 	_, err := p.core.PutChart(ctx, name, text)
 	if client.CodeOf(err) == client.CodeChartExists {
@@ -71,6 +81,8 @@ func (p *Planner) NewKey(name string) string {
 	return name
 }
 
+var errEventExists = words.NewText("There is another event of this name at this time. Choose another name.").At("name")
+
 // PutEvent makes an event under a key that begins with a name, and ends with its day in a zone. A second
 // event of the day has its time, too.
 func (p *Planner) PutEvent(
@@ -83,7 +95,7 @@ func (p *Planner) PutEvent(
 	}
 	for _, key = range keys {
 		if !p.events.Has(key) {
-			return "", &ForeignEventError{key}
+			return "", words.NewText("The key %s is not for the event %s.", p.key, key).At("")
 		}
 		err = SendSettings(ctx, p.core.PutEvent, key, *settings)
 		if client.CodeOf(err) == client.CodeEventExists {
@@ -98,7 +110,7 @@ func (p *Planner) PutEvent(
 			return key, err
 		}
 	}
-	return "", ErrEventExists
+	return "", errEventExists
 }
 
 // SendSettings makes or changes an event. A cluster below feature level 5 refuses a time zone, and gets the other

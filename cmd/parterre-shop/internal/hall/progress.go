@@ -7,6 +7,7 @@ import (
 
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -21,8 +22,8 @@ type Progress struct {
 	Digest   string // of all new seats, for [Decision]
 }
 
-// Seat is a sold seat of a date.
-type Seat struct{ Event, Label string }
+// SeatField returns the name under which a user chooses another seat for a sold seat of a date.
+func SeatField(event, sold string) string { return "seat:" + event + " " + sold }
 
 // mostListed is how many new seats of a date can be changed by hand.
 const mostListed = 200
@@ -56,7 +57,7 @@ func (p *Planner) Progress(ctx context.Context, c *Change, d *Date) (now Progres
 
 // newSeats returns the typed seats as the new chart spells them, by the old seats.
 func (p *Planner) newSeats(
-	ctx context.Context, c *Change, d *Date, tried []client.Reseated, typed map[Seat]string,
+	ctx context.Context, c *Change, d *Date, tried []client.Reseated, typed map[string]string,
 ) (map[string]string, error) {
 	drawing, err := p.Drawing(ctx, c.Chart)
 	if err != nil {
@@ -65,10 +66,10 @@ func (p *Planner) newSeats(
 	labels := drawing.Labels()
 	names, known, places := chart.NewNames(labels), setOf(labels), map[string]string{}
 	for _, r := range tried[:min(len(tried), mostListed)] {
-		old := Seat{d.Event, r.From}
-		seat := names.Spell(typed[old])
+		field := SeatField(d.Event, r.From)
+		seat := names.Spell(typed[field])
 		if !known[seat] || slices.Contains(c.Block.Seats, seat) {
-			return nil, &SeatError{Old: old, Chosen: seat}
+			return nil, words.NewText("The hall has no seat “%s”.", seat).At(field)
 		}
 		places[r.From] = seat
 	}

@@ -5,13 +5,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 // Refusal says why a date stays as it is.
 type Refusal struct {
-	// Reason is one of the codes below; "" = nothing is refused. Earlier versions stored a translated sentence.
-	Reason  string          `json:"refusal"`
+	// Reason is one of the labels below; "" = nothing is refused. Earlier versions stored a translated sentence.
+	Reason  words.Label     `json:"refusal"`
 	Place   string          `json:"place,omitempty"` // a label
 	Sold    int64           `json:"sold,omitempty"`
 	Places  int64           `json:"places,omitempty"`
@@ -19,25 +20,26 @@ type Refusal struct {
 	Problem *client.Problem `json:"problem,omitempty"`
 }
 
-// The reasons of refusals. They are stored.
+// The reasons of refusals. They are stored, and the other fields of a refusal have their values.
 const (
-	UnderWay      = "under_way" // another change
-	OtherHall     = "other_hall"
-	OtherCurrency = "other_currency"
-	TableTaken    = "table_taken"    // Place is at a table, and is held or sold
-	AreaTooSmall  = "area_too_small" // Place would have Places, and Sold are sold
-	Changed       = "changed"        // by others meanwhile
-	GivenUp       = "given_up"
-	TooManyMoves  = "too_many_moves" // until NextAt
-	ByCluster     = "by_cluster"     // with Problem
-	Unavailable   = "unavailable"    // the error may pass
+	TableTaken   = words.Label("%s is taken. Places at tables are not moved: give the buyer others in the order first.")
+	AreaTooSmall = words.Label("%s: %s are sold, and there would be only %s places.")
+	TooManyMoves = words.Label("Its hall was changed eight times in a day. The next change is possible from %s.")
+	ByCluster    = words.Label("The cluster has refused it: %s")
+
+	underWay      = words.Label("Another change of its hall is under way.")
+	otherHall     = words.Label("It is in another hall.")
+	otherCurrency = words.Label("It has another currency.")
+	changed       = words.Label("It was changed by others meanwhile.")
+	givenUp       = words.Label("The change was given up.")
+	unavailable   = words.Label("This does not work at the moment. Try again.")
 )
 
 // refusalOf returns the refusal for an error of a request to the cluster.
 func refusalOf(err error) Refusal {
 	p, is := errors.AsType[*client.Problem](err)
 	if !is || p.Status >= 500 || p.Status == 429 {
-		return Refusal{Reason: Unavailable}
+		return Refusal{Reason: unavailable}
 	}
 	next, err := time.Parse(time.RFC3339+".", p.Detail[strings.LastIndexByte(p.Detail, ' ')+1:])
 	if err == nil && p.Code == client.CodeInUse {

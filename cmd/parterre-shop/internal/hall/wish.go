@@ -10,6 +10,7 @@ import (
 
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -22,8 +23,8 @@ type Wish struct {
 
 // NewWish returns the wish to move an event to a stored chart. Without a chart, To is a copy for the caller to change.
 func (p *Planner) NewWish(ctx context.Context, e *catalog.Event, stored string) (w *Wish, err error) {
-	if stored != "" && !p.charts.Has(stored) {
-		return nil, &ForeignChartError{stored}
+	if err := p.checkChart(stored); err != nil && stored != "" {
+		return nil, err
 	}
 	w = &Wish{Chart: stored}
 	if w.From, err = p.Drawing(ctx, e.Event.Chart); err != nil {
@@ -42,11 +43,12 @@ func (w *Wish) Remove(labels, rows []string) error {
 	gone, known, knownRows := setOf(labels), setOf(w.From.Labels()), setOf(w.From.RowLabels())
 	for _, label := range labels {
 		if !known[label] || slices.ContainsFunc(w.From.Areas, func(a chart.Area) bool { return a.Key == label }) {
-			return &PlaceError{Label: label}
+			return words.NewText("The hall has no seat “%s”.", label).At("seats")
 		}
 	}
 	if i := slices.IndexFunc(rows, func(row string) bool { return !knownRows[row] }); i >= 0 {
-		return &PlaceError{Label: rows[i], IsRow: true}
+		sample := cmp.Or(w.From.RowLabels()...)
+		return words.NewText("The hall has no row “%s”. Rows are written as “%s”.", rows[i], sample).At("rows")
 	}
 	w.From.EachSeat(func(s *chart.Section, r *chart.Row, seat chart.Seat) {
 		if slices.Contains(rows, chart.Label("", s.Key, r.Key)) {
@@ -137,11 +139,11 @@ func (p *Planner) Forecast(ctx context.Context, w *Wish, first, date *catalog.Ev
 	refused := &Forecast{Event: date}
 	switch {
 	case running != nil:
-		refused.Refusal.Reason = UnderWay
+		refused.Refusal.Reason = underWay
 	case date.Event.Chart != first.Event.Chart:
-		refused.Refusal.Reason = OtherHall
+		refused.Refusal.Reason = otherHall
 	case date.Currency != first.Currency:
-		refused.Refusal.Reason = OtherCurrency
+		refused.Refusal.Reason = otherCurrency
 	default:
 		return p.compare(ctx, w, date)
 	}

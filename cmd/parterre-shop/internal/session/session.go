@@ -18,6 +18,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -61,7 +62,7 @@ func (s *Sessions) Begin(ctx context.Context, token *signin.Token) (secret strin
 	return secret, s.insert(hashOf(secret), token)
 }
 
-// User returns the owner of a secret, with the current rights. It returns a user with a [ForeignKeyError], too.
+// User returns the owner of a secret, with the current rights. It returns the user of a refused key, too.
 func (s *Sessions) User(ctx context.Context, secret string) (*User, error) {
 	session := hashOf(secret)
 	if strings.HasPrefix(secret, stewardMark) {
@@ -109,7 +110,7 @@ func (s *Sessions) identify(ctx context.Context, core *client.Client) (*client.K
 func (s *Sessions) admit(me *client.Key) error {
 	seesAllHalls := slices.Contains(me.Roles, "planner") && scope.Names(me.Charts).IsAll()
 	if !s.Events.IsAll() && (!s.Events.Covers(me.Events) || seesAllHalls) {
-		return &ForeignKeyError{me.Key}
+		return words.NewText("The key %s is not for this shop alone.", me.Key).Forbidden()
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -112,7 +113,7 @@ func TestAKeyThatSeesOtherOrganisersIsRefused(t *testing.T) {
 	o.Events = []string{"city:*"}
 	for name, events := range map[string][]string{"all": nil, "other": {"opera:*"}, "both": {"city:*", "opera:1"}} {
 		_, err := o.Begin(t.Context(), &signin.Token{ID: o.putKey(name, events, "reader")})
-		if foreign, is := errors.AsType[*ForeignKeyError](err); !is || foreign.Key != name {
+		if refused, is := errors.AsType[*words.Refusal](err); !is || !refused.IsForbidden {
 			t.Errorf("a key for %v: %v", events, err)
 		}
 	}
@@ -168,8 +169,9 @@ func TestACodeNeedsANameAndEnds(t *testing.T) {
 	o.must(err)
 	row, err := o.Code(t.Context(), code)
 	o.must(err)
-	for _, name := range []string{"", strings.Repeat("é", MaxName+1)} {
-		if _, err := o.Join(*row, name); !errors.Is(err, ErrName) {
+	for _, name := range []string{"", strings.Repeat("é", maxName+1)} {
+		_, err := o.Join(*row, name)
+		if refused, is := errors.AsType[*words.Refusal](err); !is || refused.Field != "name" {
 			t.Errorf("the name %q: %v", name, err)
 		}
 	}

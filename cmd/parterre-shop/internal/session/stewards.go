@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -20,8 +21,7 @@ const (
 	stewardMark = "steward."
 	// These marks begin what a steward borrows. A provider's token ends within minutes, so its session is borrowed.
 	lentKey, lentSession = "key ", "session "
-	// MaxName is how many characters a steward's name may have.
-	MaxName = 60
+	maxName              = 60 // characters
 )
 
 // Steward is a row of the table stewards: a phone, or a code that signs phones in.
@@ -57,8 +57,8 @@ func (s *Sessions) Code(ctx context.Context, code string) (*Steward, error) {
 
 // Join signs a phone in with a row that Code has returned, and returns the phone's secret.
 func (s *Sessions) Join(code Steward, name string) (secret string, err error) {
-	if code.Name = name; name == "" || utf8.RuneCountInString(name) > MaxName {
-		return "", ErrName
+	if code.Name = name; name == "" || utf8.RuneCountInString(name) > maxName {
+		return "", words.NewText("Type your name, in at most %s characters.", maxName).At("name")
 	}
 	secret = stewardMark + rand.Text()
 	return secret, s.addSteward(secret, 0, code, Lifetime)

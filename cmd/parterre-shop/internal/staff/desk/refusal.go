@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -53,12 +53,13 @@ var (
 
 // Describe returns what the user reads about an error. The cluster's refusals bring their own explanation.
 func (v *Visit) Describe(err error) *Returned {
-	if wrong, is := errors.AsType[*Refusal](v.explainHall(err)); is {
+	if wrong, is := errors.AsType[*Refusal](err); is {
 		return &Returned{Status: wrong.Status, Text: v.T(wrong.Text, wrong.values...), field: wrong.Field}
 	}
-	if foreign, is := errors.AsType[*session.ForeignKeyError](err); is {
-		text := v.T("The key %s is not for this shop alone.", foreign.Key)
-		return &Returned{Status: http.StatusForbidden, Text: text, field: "key"}
+	if wrong, is := errors.AsType[*words.Refusal](err); is && wrong.IsForbidden {
+		return &Returned{Status: http.StatusForbidden, Text: v.Translate(wrong.Text)}
+	} else if is {
+		return &Returned{Status: http.StatusUnprocessableEntity, Text: v.Translate(wrong.Text), field: wrong.Field}
 	}
 	var problem *client.Problem
 	switch {
@@ -210,25 +211,3 @@ const signInPath = "/staff/sign-in"
 
 // OwnPath matches the paths of the staff's pages.
 var OwnPath = regexp.MustCompile(`^/staff/[^\\\x00-\x20]*$`)
-
-// explainHall returns an error of package hall as a form's refusal, and other errors as they are.
-func (v *Visit) explainHall(err error) error {
-	if e, is := errors.AsType[*hall.AllotmentError](err); is {
-		return Invalid("The places of %s could not be copied. Keep them again, for all later dates.", e.Allotment)
-	}
-	if e, is := errors.AsType[*hall.ForeignEventError](err); is {
-		return Invalid("The key %s is not for the event %s.", v.Me.Key, e.Event)
-	}
-	if e, is := errors.AsType[*hall.ForeignChartError](err); is {
-		return Refuse(http.StatusForbidden, "The key %s is not for the hall %s.", v.Me.Key, e.Chart)
-	}
-	switch {
-	case errors.Is(err, hall.ErrOtherHall):
-		return Invalid("It is in another hall.")
-	case errors.Is(err, hall.ErrOtherCurrency):
-		return Invalid("It has another currency.")
-	case errors.Is(err, hall.ErrEventExists):
-		return InvalidAt("name", "There is another event of this name at this time. Choose another name.")
-	}
-	return err
-}

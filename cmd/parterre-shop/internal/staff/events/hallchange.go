@@ -1,7 +1,7 @@
 package events
 
 import (
-	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -28,16 +28,9 @@ type waitingDate struct {
 // newSeat is a sold seat, and the seat that its buyer would get.
 type newSeat struct{ Field, From, To, ToName string }
 
-const newSeatPrefix = "seat:"
-
-func newSeatField(event, from string) string { return newSeatPrefix + event + " " + from }
-
 func showHallChange(v *desk.Visit, c *hall.Change) (err error) {
 	p := &hallProgress{}
-	for _, d := range c.Dates {
-		if !v.IsFor(d.Event) {
-			continue
-		}
+	for _, d := range ownDates(v, c) {
 		date := &waitingDate{Event: d.Event, Name: dateName(v, d), Refusal: refusalText(v, &d.Refusal), IsOver: d.IsOver}
 		if p.Dates = append(p.Dates, date); d.IsOver {
 			continue
@@ -52,6 +45,11 @@ func showHallChange(v *desk.Visit, c *hall.Change) (err error) {
 		}
 	}
 	return v.Show("hall-change", "The hall is being changed", p)
+}
+
+// ownDates returns the dates of a change that the user's key is for.
+func ownDates(v *desk.Visit, c *hall.Change) []*hall.Date {
+	return slices.DeleteFunc(slices.Clone(c.Dates), func(d *hall.Date) bool { return !v.IsFor(d.Event) })
 }
 
 func dateName(v *desk.Visit, d *hall.Date) string {
@@ -70,7 +68,7 @@ func nameNewSeats(v *desk.Visit, chart string, date *waitingDate) error {
 	}
 	for _, r := range date.Reseated {
 		date.Seats = append(date.Seats, newSeat{
-			newSeatField(date.Event, r.From), from.PlaceName(v.Words, r.From, false).String(), r.To,
+			hall.SeatField(date.Event, r.From), from.PlaceName(v.Words, r.From, false).String(), r.To,
 			to.PlaceName(v.Words, r.To, false).String(),
 		})
 	}
@@ -93,16 +91,13 @@ func stepHallChange(v *desk.Visit, e *catalog.Event) error {
 	}
 	decision := &hall.Decision{
 		GiveUp: v.Field("do") == "stop", EndOffers: v.Field("end"),
-		Seen: map[string]string{}, Seats: map[hall.Seat]string{},
+		Seen: map[string]string{}, Seats: map[string]string{},
 	}
 	for _, d := range c.Dates {
 		decision.Seen[d.Event] = v.Field("listed:" + d.Event)
 	}
 	for field := range v.R.PostForm {
-		if seat, isSeat := strings.CutPrefix(field, newSeatPrefix); isSeat {
-			event, label, _ := strings.Cut(seat, " ")
-			decision.Seats[hall.Seat{Event: event, Label: label}] = v.Field(field)
-		}
+		decision.Seats[field] = v.Field(field)
 	}
 	return goOnWith(v, c, decision)
 }
@@ -110,11 +105,6 @@ func stepHallChange(v *desk.Visit, e *catalog.Event) error {
 // goOnWith takes a step of a change, and says what became of the dates if it was the last.
 func goOnWith(v *desk.Visit, c *hall.Change, decision *hall.Decision) error {
 	hasEnded, err := v.Planner.Step(v.R.Context(), c, decision)
-	if e, is := errors.AsType[*hall.SeatError](err); is && e.IsTaken {
-		return desk.InvalidAt(newSeatField(e.Old.Event, e.Old.Label), "%s is taken. Choose a free seat.", e.Chosen)
-	} else if is {
-		return desk.InvalidAt(newSeatField(e.Old.Event, e.Old.Label), "The hall has no seat “%s”.", e.Chosen)
-	}
 	switch {
 	case err != nil:
 		return err
@@ -124,18 +114,19 @@ func goOnWith(v *desk.Visit, c *hall.Change, decision *hall.Decision) error {
 	return v.Done(v.EventPath("/hall"), outcomeOf(v, c))
 }
 
-// outcomeOf returns in words what became of the dates.
+// outcomeOf returns in words what became of the user's dates.
 func outcomeOf(v *desk.Visit, c *hall.Change) string {
 	var refusals []string
-	for _, d := range c.Dates {
+	dates := ownDates(v, c)
+	for _, d := range dates {
 		if d.Reason != "" {
 			refusals = append(refusals, v.T("%s stays as it is: %s", dateName(v, d), refusalText(v, &d.Refusal)))
 		}
 	}
 	done := v.T("The hall is changed.")
 	switch {
-	case len(c.Dates) > 1:
-		done = v.T("Dates whose hall is changed: %s of %s.", len(c.Dates)-len(refusals), len(c.Dates))
+	case len(dates) > 1:
+		done = v.T("Dates whose hall is changed: %s of %s.", len(dates)-len(refusals), len(dates))
 	case len(refusals) > 0:
 		done = ""
 	case c.Chart == "":
@@ -144,34 +135,18 @@ func outcomeOf(v *desk.Visit, c *hall.Change) string {
 	return strings.TrimSpace(done + fitSentences(v, refusals))
 }
 
-// refusalTexts explain the refusals that have no values.
-var refusalTexts = map[string]string{
-	hall.UnderWay:      "Another change of its hall is under way.",
-	hall.OtherHall:     "It is in another hall.",
-	hall.OtherCurrency: "It has another currency.",
-	hall.GivenUp:       "The change was given up.",
-	hall.Unavailable:   "This does not work at the moment. Try again.",
-}
-
 // refusalText returns in words why a date stays as it is; "" = nothing is refused.
 func refusalText(v *desk.Visit, r *hall.Refusal) string {
+	var values []any
 	switch r.Reason {
-	case hall.TableTaken:
-		return v.T("%s is taken. Places at tables are not moved: give the buyer others in the order first.",
-			v.About.PlaceName(v.Words, r.Place, false).Name)
-	case hall.AreaTooSmall:
-		return v.T("%s: %s are sold, and there would be only %s places.", v.About.AreaName(r.Place), r.Sold, r.Places)
-	case hall.TooManyMoves:
-		from := v.When(r.NextAt.Add(time.Minute - time.Second).UnixMilli()) // rounded up to a minute
-		return v.T("Its hall was changed eight times in a day. The next change is possible from %s.", from)
-	case hall.Changed:
-		return v.Describe(desk.ErrChanged).Text
-	}
-	if r.Problem != nil {
+	case hall.ByCluster:
 		return v.Describe(r.Problem).Text
+	case hall.TableTaken:
+		values = []any{v.About.PlaceName(v.Words, r.Place, false).Name}
+	case hall.AreaTooSmall:
+		values = []any{v.About.AreaName(r.Place), r.Sold, r.Places}
+	case hall.TooManyMoves:
+		values = []any{v.When(r.NextAt.Add(time.Minute - time.Second).UnixMilli())} // rounded up to a minute
 	}
-	if text, isKnown := refusalTexts[r.Reason]; isKnown {
-		return v.T(text)
-	}
-	return r.Reason // the sentence of an earlier version
+	return v.T(string(r.Reason), values...)
 }

@@ -2,7 +2,6 @@ package events
 
 import (
 	"cmp"
-	"errors"
 	"maps"
 	"net/url"
 	"slices"
@@ -186,13 +185,7 @@ func (w *hallWish) readSeats(v *desk.Visit, e *catalog.Event) error {
 	w.field = "seats"
 	gone := slices.Concat(names.Places.List(v.Field("seats")), names.Places.List(v.Field("tables")))
 	err = w.Remove(gone, names.Rows.List(v.Field("rows")))
-	switch unknown, is := errors.AsType[*hall.PlaceError](err); {
-	case is && unknown.IsRow:
-		sample := cmp.Or(w.From.RowLabels()...)
-		return desk.InvalidAt("rows", "The hall has no row “%s”. Rows are written as “%s”.", unknown.Label, sample)
-	case is:
-		return desk.InvalidAt("seats", "The hall has no seat “%s”.", unknown.Label)
-	case len(w.Gone) == 0:
+	if err == nil && len(w.Gone) == 0 {
 		return desk.InvalidAt("seats", "Name the seats or rows that cannot be used.")
 	}
 	return err

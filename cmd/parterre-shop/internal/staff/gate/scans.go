@@ -175,9 +175,9 @@ func eventsByMark(v *desk.Visit) (map[string]string, error) {
 	return names, err
 }
 
-// unnamedEvent returns what stands for an event that eventsByMark lacks. For a user of all events it is over.
+// unnamedEvent returns what stands for an event that eventsByMark lacks. For a key of all events, that event is over.
 func unnamedEvent(v *desk.Visit) string {
-	if len(v.Me.Events) > 0 {
+	if !v.Catalog.Events.IsAll() {
 		return v.T("another event")
 	}
 	return v.T("another day")

@@ -84,9 +84,6 @@ func join(v *desk.Visit) error {
 
 func signStewardIn(v *desk.Visit, code *session.Steward) error {
 	secret, err := v.Sessions.Join(*code, v.Field("name"))
-	if errors.Is(err, session.ErrName) {
-		return desk.InvalidAt("name", "Type your name, in at most %s characters.", session.MaxName)
-	}
 	if err != nil {
 		return err
 	}
