@@ -157,7 +157,7 @@ func TestAnOrganiserSteersASale(t *testing.T) {
 		o.press("Cancel the event")
 		o.sees("1 order with 3 tickets will be cancelled").sees("CHF\u00a0150.00 will go back")
 		o.press("Cancel the event for good")
-		o.sees("No orders are left")
+		o.sees("No orders are left.").sees("lists what has to be given back at the till or by bank transfer")
 		s.mail(t, "anna@buyer.test", "Opening night has been cancelled")
 		newBuyer(t).get(s.shop + "/e/" + shoptest.Event).sees("This event has been cancelled")
 		for purchase := range s.bank.Books() { // the notice about the event does not wait for the refund
