@@ -71,17 +71,6 @@ func (p *phone) deliver(origin, message string) {
 	}))
 }
 
-func (s *street) push(t *testing.T, n int) string {
-	t.Helper()
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
-		if got := s.device.Got(); len(got) >= n {
-			return got[n-1]
-		}
-	}
-	t.Fatalf("message %d did not come", n)
-	return ""
-}
-
 // A buyer gets the news of an order on the phone, and then the news of the waiting room.
 func TestBrowserShowsNewsOnThePhone(t *testing.T) {
 	s := open(t)
@@ -109,6 +98,26 @@ func TestBrowserShowsNewsOnThePhone(t *testing.T) {
 	if got := s.push(t, 2); !strings.Contains(got, "Nearly your turn: Opening night") {
 		t.Errorf("the phone was told %s", got)
 	}
+}
+
+// Push messages end with their service worker.
+func TestBrowserForgetsTheKeptTicketsAndPushMessages(t *testing.T) {
+	s := open(t)
+	anna := newBuyer(t).buy(s, "anna", "1")
+	p := phoneIn(t, browsertest.Alone(t))
+	keeps := func(want string) {
+		t.Helper()
+		p.until(`(Promise.all([caches.match("` + anna.at.Path + `"), navigator.serviceWorker.getRegistration("/")])
+			.then(all => { window.kept = all.map(Boolean).join() }), window.kept) === "` + want + `"`)
+	}
+	p.do(chromedp.Navigate(anna.at.String()))
+	keeps("true,true")
+	link := strings.TrimPrefix(anna.at.Path, "/o/")
+	p.eval(`document.cookie = "order-` + anna.cartID() + `=` + link + `; path=/orders", ""`)
+	p.do(chromedp.Navigate(s.shop + "/orders"))
+	p.click(`[action="/orders/forget"] button`)
+	p.until(`document.querySelector("form[data-keep]") && !document.querySelector(".mine")`)
+	keeps("false,false")
 }
 
 func TestBrowserAxeFindsNothingWhereAnEventIsSoldOut(t *testing.T) {

@@ -5,7 +5,12 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/httpapi/client"
 )
 
 // A stranger gets the mails of a wrong address. All that they lead to ends with the correction.
@@ -26,11 +31,6 @@ func TestACorrectedAddressEndsTheOldLinksAndCodes(t *testing.T) {
 	stranger.get(s.shop+"/orders").send(`name="mail"`, url.Values{"mail": {"wrong@buyer.test"}})
 	list := regexp.MustCompile(`http\S+/orders/\S+`).FindString(s.mail(t, "wrong@buyer.test", "Your orders").Text)
 	stranger.get(list).sees(id)
-	_, err := books.Exec(`insert into subscribers (subscriber, topic, event, purchase, language, created, address,
-		address_hash, confirmed) values ('phone', 'order', '', $1, '', 1, '', '', 1)`, id)
-	if err != nil {
-		t.Fatal(err)
-	}
 
 	form := url.Values{"mail": {"anna@buyer.test"}}
 	anna.send("/address", form).sees("We write to you at anna@buyer.test")
@@ -54,13 +54,15 @@ func TestACorrectedAddressEndsTheOldLinksAndCodes(t *testing.T) {
 			t.Errorf("the old link and the right address: %d", status)
 		}
 	}
-	if phones, err := books.Texts(t.Context(), `select subscriber from subscribers`); len(phones) > 0 || err != nil {
-		t.Errorf("the stranger's phone still gets the order's link: %v %v", phones, err)
-	}
 	mailed := linkFor("anna")
 	second := newBuyer(t).get(mailed).sees("Your tickets").tickets()
 	anna.get(s.shop + "/orders").says(corrected).get(corrected).get(anna.link("instead=")).sees("Instead of")
 	newBuyer(t).get(anna.get(corrected + "/pass?ticket=" + second[0]).link("/take/")).sees(`name="mail"`)
+	anna.status(anna.http.PostForm(s.shop+corrected+"/news", url.Values{"device": {s.device.Subscription()}}))
+	_, err := s.core.PatchEvent(t.Context(), shoptest.Event, client.Settings{StartsAt: new(time.Now().Add(time.Hour))})
+	if succeeds(t, err); !strings.Contains(s.push(t, 1), corrected) {
+		t.Errorf("the buyer's phone got %q", s.device.Got())
+	}
 
 	o := s.newSteward(t, "olga")
 	staff := newBuyer(t)
@@ -80,4 +82,22 @@ func TestACorrectedAddressEndsTheOldLinksAndCodes(t *testing.T) {
 	if len(good) != 2 || !slices.Equal(good, third) {
 		t.Errorf("the gate lets in %v, want %v", good, third)
 	}
+
+	h := &house{db: books}
+	h.becomes(t, 2, `select count(*) from changes where type = 'order.split'`)
+	h.becomes(t, 2, `select cast(sum(tickets_sold) as bigint) from sales where allotment = 'open'`)
+	h.becomes(t, 0, `select cast(sum(tickets_returned) + sum(takings) as bigint)
+		- (select captured from purchases where purchase = $1) from sales`, id)
+}
+
+// push waits for the n-th message to the phone.
+func (s *street) push(t *testing.T, n int) string {
+	t.Helper()
+	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+		if got := s.device.Got(); len(got) >= n {
+			return got[n-1]
+		}
+	}
+	t.Fatalf("message %d did not come", n)
+	return ""
 }

@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -104,9 +105,13 @@ func (n *Notify) prepare(ctx context.Context, x *notice) (err error) {
 	if _, ends := lives[x.template]; ends && time.Since(time.UnixMilli(x.created)) > x.life() {
 		return errNeedless
 	}
-	lang, err := n.readRecipient(ctx, x)
-	if err != nil {
-		return err
+	lang := ""
+	if x.subscriber != "" {
+		s, err := n.subscriber(ctx, x.subscriber)
+		if err != nil {
+			return err
+		}
+		x.to, lang = s.to, s.Language
 	}
 	if x.of, err = n.Post.Tickets.Catalog.Event(ctx, x.event); client.CodeOf(err) == client.CodeUnknownEvent {
 		return errNeedless
@@ -121,24 +126,7 @@ func (n *Notify) prepare(ctx context.Context, x *notice) (err error) {
 	if x.template == newsOffer {
 		return n.prepareOffer(ctx, x)
 	}
-	if err = n.prepareOrder(ctx, x, lang); err == nil {
-		_, err = n.readRecipient(ctx, x) // the order's link may be newer than the first read, and not for that address
-	}
-	return err
-}
-
-// readRecipient reads where a notice goes, and returns its language; "" = the purchase's.
-func (n *Notify) readRecipient(ctx context.Context, x *notice) (lang string, err error) {
-	if x.subscriber == "" {
-		x.to.Mail, err = n.Post.Recipient(ctx, x.purchase)
-		return "", err
-	}
-	s, err := n.subscriber(ctx, x.subscriber)
-	if err != nil {
-		return "", err
-	}
-	x.to = s.to
-	return s.Language, nil
+	return n.prepareOrder(ctx, x, lang)
 }
 
 // errStale means that the cached event does not show the change yet that a notice is about.
@@ -159,6 +147,14 @@ func (n *Notify) checkCache(ctx context.Context, x *notice) error {
 func (n *Notify) prepareOrder(ctx context.Context, x *notice, lang string) (err error) {
 	if x.order, err = n.Post.Tickets.Order(ctx, x.purchase, lang); err != nil {
 		return err
+	}
+	if x.subscriber == "" { // the address comes from the same read as the link, since a correction changes both
+		who, err := n.Post.Tickets.Sale.BuyerOf(x.order.Purchase)
+		if x.to.Mail = who.Mail; err != nil || who.Mail == "" {
+			return cmp.Or(err, errNeedless)
+		}
+	} else if x.to.Edition != x.order.Edition {
+		return errNeedless
 	}
 	x.words = x.order.Words
 	for i := range x.order.Tickets {

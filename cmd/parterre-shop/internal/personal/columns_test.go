@@ -40,7 +40,7 @@ var harmless = map[string]string{
 	"purchases": queue + "purchase stale event request language places hold extras payer pay_until payment " +
 		"payment_url currency amount captured refunded sold_at reason cancelling bill fees_kept season asked_at " +
 		"unfunded owed charged_back marks told outstanding code code_uses code_limit discount gift_card billing edit " +
-		"corrections edition reissued provider code_tickets borrowed lender",
+		"corrections edition reissued old_codes provider code_tickets borrowed lender",
 	"refused_addresses": "at for_good of_text",
 	"risk_checks":       "purchase at decision rule facts",
 	"sales_totals": "event quarter category ticket_type allotment begins tickets_sold prices fees tickets_returned " +

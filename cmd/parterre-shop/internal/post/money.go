@@ -9,7 +9,7 @@ import (
 
 // writeAboutMoney makes a mail about a payment or a refund that has failed. It needs no event: a bank may answer weeks
 // after a cancelled one was deleted.
-func (p *Post) writeAboutMoney(ctx context.Context, q *queued) (*Mail, error) {
+func (p *Post) writeAboutMoney(_ context.Context, q *queued) (*Mail, error) {
 	bought := q.bought
 	o := &ticket.Order{Purchase: bought, Words: p.Tickets.Words(bought.Language)}
 	text := o.T("mail_unpaid_text")

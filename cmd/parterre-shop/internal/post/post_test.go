@@ -34,7 +34,11 @@ func TestTheLinkToAllOrdersNeedsNoEvent(t *testing.T) {
 		URL: "https://shop.test", Zone: time.UTC,
 	}
 	p := &Post{Store: db, Tickets: tickets, From: "Shop <tickets@shop.test>"}
-	m, err := p.describe(t.Context(), &queued{purchase: "p1", template: MailOrders, address: "ann@buyer.test"})
+	q := &queued{purchase: "p1", template: MailOrders, address: "ann@buyer.test"}
+	if q.bought, err = tickets.Sale.Find(t.Context(), "p1"); err != nil {
+		t.Fatal(err)
+	}
+	m, err := p.describe(t.Context(), q)
 	if err != nil {
 		t.Fatal(err)
 	}

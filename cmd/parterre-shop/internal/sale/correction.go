@@ -10,14 +10,14 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 // A stranger may have got the mails of a wrong address. So one transaction writes the right address, and ends the
-// purchase's links, the codes of its gift cards and the notices to its devices. The step Reissue then ends the codes of
-// its tickets as passing on does: the core moves the tickets to new orders, which have the same buyer.
+// purchase's links and the codes of its gift cards. The step Reissue then ends the codes of its tickets as passing on
+// does: the core moves the tickets to new orders, which have the same buyer. The core moves no ticket of a cancelled
+// event, so the step is repeated if that event takes place after all.
 
 // Reissue is the step that gives a purchase's tickets new codes. It leads to Settle.
 const Reissue = "reissue"
@@ -111,8 +111,8 @@ func (s *Sale) beginEdition(tx *sql.Tx, p *Purchase, edition string, cards []*co
 			return err
 		}
 	}
-	return errors.Join(personal.ForgetDevices(tx, p.ID),
-		p.set(`edition = $2, step = $3, due = $4, tries = 0, version = version + 1`, edition, Reissue, work.Now())(tx))
+	return p.set(`edition = $2, old_codes = $3, step = $4, due = $5, tries = 0, version = version + 1`,
+		edition, strings.Join(p.Events(), " "), Reissue, work.Now())(tx)
 }
 
 // replaceCard gives a gift card another code. Its payments follow it, so that their refunds go to the new code.
@@ -141,12 +141,16 @@ func (p *Purchase) mailAgain(tx *sql.Tx, name string) error {
 	return err
 }
 
-// reissue gives a purchase's tickets new codes, and sends them. It needs no payment provider.
+// reissue gives new codes to the tickets that have old codes, and sends them. It needs no payment provider.
 func (s *Sale) reissue(ctx context.Context, p *Purchase) (work.Next, error) {
-	giftEvents, err := s.giftEvents(ctx)
+	giftEvents, err := s.giftEvents(ctx) // a gift card's ticket has no code of its own
+	events, cancelled := strings.Fields(p.oldCodes), ""
 	for _, part := range p.Parts() {
-		if err == nil && !slices.Contains(giftEvents, part.Event) { // a gift card's ticket has no code of its own
+		if err == nil && slices.Contains(events, part.Event) && !slices.Contains(giftEvents, part.Event) {
 			err = s.reissuePart(ctx, part)
+		}
+		if client.CodeOf(err) == client.CodeEventCancelled {
+			cancelled, err = cancelled+" "+part.Event, nil
 		}
 	}
 	if err != nil {
@@ -155,9 +159,31 @@ func (s *Sale) reissue(ctx context.Context, p *Purchase) (work.Next, error) {
 	sold, err := s.sold(ctx, p) // finds the new orders, also those that were made before a crash
 	ctx = context.WithoutCancel(ctx)
 	return work.Next{Step: Settle, Write: func(tx *sql.Tx) error {
-		return errors.Join(writeOrders(ctx, tx, sold.orders), p.set(`reissued = $2`, asJSON{p.Reissued})(tx),
-			s.followTickets(ctx, tx, p), p.mailAgain(tx, "address."+p.Edition))
+		return errors.Join(writeOrders(ctx, tx, sold.orders),
+			p.set(`reissued = $2, old_codes = $3`, asJSON{p.Reissued}, cancelled)(tx),
+			s.followTickets(ctx, tx, p), p.mailAgain(tx, fmt.Sprint("address.", p.Edition, ".", len(p.Reissued))))
 	}}, err
+}
+
+// canReissue reports whether an event whose tickets have kept their old codes is not cancelled any more.
+func (s *Sale) canReissue(ctx context.Context, p *Purchase) (bool, error) {
+	for key := range strings.FieldsSeq(p.oldCodes) {
+		event, err := s.Core.Event(ctx, key, client.Strong())
+		if !refused(err) && (err != nil || event.State != stateCancelled) { // a refusal means that it was deleted
+			return err == nil, err
+		}
+	}
+	return false, nil
+}
+
+// settleOldCodes schedules the purchases for settling whose tickets for an event have kept their old codes. It
+// treats a busy purchase as settleAgain does.
+func settleOldCodes(ctx context.Context, tx *sql.Tx, event string) error {
+	_, err := tx.ExecContext(ctx, `update purchases set stale = busy, version = version + 1 - busy,
+		step = case busy when 0 then $2 else step end, due = case busy when 0 then $3 else due end
+		where old_codes != '' and old_codes like $1 and (busy = 1 or step in ($4, $5))`,
+		"%"+event+"%", Settle, work.Now(), work.Done, Owed)
+	return err
 }
 
 // reissuePart moves the tickets of an order to a new order. A ticket stays if its holder is inside, since a new code
@@ -174,14 +200,15 @@ func (s *Sale) reissuePart(ctx context.Context, part Part) error {
 	if client.CodeOf(err) == client.CodeAlreadyInside {
 		err = s.splitOff(ctx, o, true)
 	}
-	code := client.CodeOf(err)
-	if refused(err) && code != client.CodeAlreadyInside && code != client.CodeVersionChanged { // as at a cancelled event
+	temporary := []string{client.CodeAlreadyInside, client.CodeVersionChanged, client.CodeEventCancelled}
+	if refused(err) && !slices.Contains(temporary, client.CodeOf(err)) {
 		s.Log.Error("tickets keep their old codes", "event", part.Event, "order", part.Hold, "error", err)
 		return nil
 	}
 	return err
 }
 
+// splitOff moves the tickets of an order whose holders are outside to a new order.
 func (s *Sale) splitOff(ctx context.Context, o *client.Order, isAnybodyInside bool) (err error) {
 	request := client.OrderSplitRequest{IfVersion: o.Version}
 	for _, place := range o.Places {

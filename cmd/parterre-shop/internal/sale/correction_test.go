@@ -8,11 +8,14 @@ import (
 	"net/http"
 	"slices"
 	"testing"
+	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/question"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -184,6 +187,20 @@ func TestACorrectedOrderGoesOnAsBefore(t *testing.T) {
 			t.Errorf("%+v", other)
 		}
 	})
+	t.Run("a stranger corrects first, and staff put it right", func(t *testing.T) {
+		atGala(t, "jon")
+		for i := range 3 {
+			w.corrects(t, "jon", fmt.Sprintf("thief%d@buyer.test", i))
+		}
+		stolen, old := w.find(t, "jon"), w.ticketsOf(t, "jon")
+		must(t, shop.SendAgain(ctx, "jon", "jon@buyer.test", byOlga))
+		w.finish(t, "jon")
+		w.checkReissued(t, "jon", old)
+		if _, err := shop.FindByLink(ctx, shop.Link("jon", stolen.Edition), 0); !errors.Is(err, sql.ErrNoRows) {
+			t.Errorf("the stranger's link: %v", err)
+		}
+		returns(t, "jon", 2*5100+350)
+	})
 	t.Run("a buyer without an address keeps the printed tickets", func(t *testing.T) {
 		must(t, shop.Start(ctx, newPurchase("ida")))
 		p := w.find(t, "ida")
@@ -211,8 +228,13 @@ func TestACorrectionGivesGiftCardsNewCodes(t *testing.T) {
 		return s.Start(ctx, p)
 	}
 	l.live()
+	stale := w.find(t, "giver")
 	must(t, shop.SendAgain(ctx, "giver", right, byOlga))
 	w.finish(t, "giver")
+	printer := &ticket.Maker{Sale: shop, Catalog: &catalog.Catalog{Core: shop.Core, Store: w.store}, Zone: time.UTC}
+	if o, err := printer.OrderOf(ctx, stale, "en"); !errors.Is(err, sale.ErrBusy) {
+		t.Errorf("a page or a mail of the old link gets the new cards: %+v %v", o, err)
+	}
 	owes := func(want int64) {
 		t.Helper()
 		sums, err := codes.List{Store: w.store}.SumCards(ctx)
@@ -233,4 +255,61 @@ func TestACorrectionGivesGiftCardsNewCodes(t *testing.T) {
 	if p := w.finish(t, "giver"); p.Refunded != 50_00 {
 		t.Errorf("a card that is returned gives %d back", p.Refunded)
 	}
+}
+
+func TestTicketsGetNewCodesWhenACancelledEventTakesPlaceAfterAll(t *testing.T) {
+	w := newWorld(t)
+	ctx, shop := t.Context(), w.shop(t, http.DefaultTransport)
+	old := w.ticketsOf(t, w.buy(t, newSeason("anna")).ID)
+	event := old[0].Event
+	becomes := func(state string, mails int) []sale.Ticket {
+		t.Helper()
+		_, err := shop.Core.PatchEvent(ctx, event, client.Settings{State: state})
+		must(t, err, w.store.Tx(func(tx *sql.Tx) error {
+			return shop.Follow(ctx, tx, []client.Change{{Event: event, Type: client.ChangeEventChanged}})
+		}))
+		w.finish(t, "anna")
+		if got, err := w.store.Texts(ctx, `select mail from mails where purchase = 'anna'`); len(got) != mails {
+			t.Errorf("%s: the mails are %v %v, want %d", state, got, err, mails)
+		}
+		return w.ticketsOf(t, "anna")
+	}
+	becomes("cancelled", 1)
+	w.corrects(t, "anna", right)
+	between := becomes("cancelled", 2)
+	now := becomes("paused", 3)
+	w.checkReissued(t, "anna", old)
+	for _, one := range between {
+		if slices.Contains(now, one) == (one.Event == event) {
+			t.Errorf("only %s needs new codes once more: %v, and then %v", event, between, now)
+		}
+	}
+	if later := becomes("on_sale", 3); !slices.Equal(later, now) || w.find(t, "anna").Refunded > 0 {
+		t.Errorf("%v, and then %v", now, later)
+	}
+}
+
+func TestReissuedTicketsKeepTheUsesOfTheirCode(t *testing.T) {
+	w := newWorld(t)
+	code := w.code(t, "GUEST", codes.Code{Percent: codes.Whole, Uses: 2})
+	c := w.codeCart(t, "anna", code, "", 4)
+	c.buys()
+	for _, address := range []string{"one@buyer.test", "two@buyer.test"} {
+		if p := w.corrects(t, c.id, address); p.Discount != 2*5000 || p.Refunded != 0 {
+			t.Errorf("%+v", p)
+		}
+		c.hasUsed(code, 2)
+	}
+	c.returnsAt(5000)
+	c.hasUsed(code, 2)
+	c.returnsAt(0)
+	c.hasUsed(code, 1)
+
+	c.must((codes.List{Store: w.store}).End(code))
+	next := w.codeCart(t, "next", "", c.id, 2).buys()
+	old := w.finish(t, c.id)
+	if next.Captured != 5000 || old.Refunded != 2*5000 || len(w.ticketsOf(t, c.id)) > 0 {
+		t.Errorf("the exchange costs %d, and the old order got %d back", next.Captured, old.Refunded)
+	}
+	c.hasUsed(code, 1)
 }

@@ -95,6 +95,7 @@ type Purchase struct {
 
 	Edition  string // for which its links are signed
 	Reissued []Part // the orders that its tickets have moved to for new codes, each after the order that had them
+	oldCodes string // the events whose tickets have yet to get new codes, with spaces between them
 
 	// Billing is Invoiced, Withheld or Lapsed; "" = it gets no invoices.
 	Billing string
@@ -131,7 +132,7 @@ func (s *Sale) Find(ctx context.Context, id string) (*Purchase, error) {
 		pay_until, payment, payment_url, currency, amount, captured, refunded, sold_at, reason, cancelling, origin,
 		season, bill, asked_at, unfunded, owed, outstanding, charged_back, billing,
 		code, code_uses, code_limit, discount, gift_card, provider, created, marks != '', edition, reissued,
-		code_tickets, borrowed, exists (select 1 from payments where purchase = $1), people.name, people.mail,
+		old_codes, code_tickets, borrowed, exists (select 1 from payments where purchase = $1), people.name, people.mail,
 		exists (select 1 from money_cases where purchase = $1 and kind = $2 and settled_at > 0)
 		from purchases left join people using (purchase) where purchases.purchase = $1`, id, CaseStuck).
 		Scan(&p.Step, &p.Busy, &p.Event, &p.Language, asJSON{&p.Request}, asJSON{&p.Places}, &p.Hold,
@@ -140,8 +141,8 @@ func (s *Sale) Find(ctx context.Context, id string) (*Purchase, error) {
 			&p.Reason, asJSON{&p.Cancelling}, &p.Origin, asJSON{&p.Season}, asJSON{&p.Bill},
 			&p.askedAt, &p.Unfunded, &p.Owed, &p.Outstanding, &p.ChargedBack, &p.Billing,
 			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &p.Provider, &p.Created, &p.hasMarks,
-			&p.Edition, asJSON{&p.Reissued}, asJSON{&p.codeTickets}, asJSON{&p.borrowed}, &hasPayments,
-			&p.sealed.name, &p.sealed.mail, &p.isSettledByHand)
+			&p.Edition, asJSON{&p.Reissued}, &p.oldCodes, asJSON{&p.codeTickets}, asJSON{&p.borrowed},
+			&hasPayments, &p.sealed.name, &p.sealed.mail, &p.isSettledByHand)
 	if err == nil && hasPayments {
 		p.Payments, err = paymentsOf(s.Store, id)
 	}

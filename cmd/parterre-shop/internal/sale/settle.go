@@ -18,6 +18,9 @@ import (
 
 // settle makes the money agree with what the core has sold.
 func (s *Sale) settle(ctx context.Context, p *Purchase, t *work.Task) (work.Next, error) {
+	if can, err := s.canReissue(ctx, p); can || err != nil {
+		return work.Next{Step: Reissue}, err
+	}
 	sold, err := s.sold(ctx, p)
 	if err != nil {
 		return work.Next{}, err

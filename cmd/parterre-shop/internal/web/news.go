@@ -39,7 +39,7 @@ func (v *visit) tellOfSeats() error {
 
 // tellOfOrder subscribes a device to the news of an order.
 func (v *visit) tellOfOrder(page *orderPage) error {
-	return v.subscribe(&notify.Subscriber{Event: lastEvent(page.Order), Purchase: page.ID})
+	return v.subscribe(&notify.Subscriber{Event: lastEvent(page.Order), Purchase: page.ID, Edition: page.Edition})
 }
 
 // lastEvent returns the event of an order that comes last, with which its news end.

@@ -27,7 +27,7 @@ var allowedScans = []allowedScan{
 	{`shop|\w*schema_version|sqlite_master|pg_\w+`, ``, "one row, or the database's own tables"},
 	{`staff_sessions|stewards|hall_changes`, ``, "a few rows, which are deleted when they end"},
 	{
-		`\w+_due|people_not_indexed|purchases_unpaid|money_cases_open|transfers_open`, ``,
+		`\w+_due|people_not_indexed|purchases_unpaid|purchases_old_codes|money_cases_open|transfers_open`, ``,
 		"these indexes have only the rows that wait for work",
 	},
 	{`codes_gift_cards|codes_members|payments_closings`, ``, "these indexes have only what staff list or count"},
