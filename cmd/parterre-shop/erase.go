@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"log/slog"
 
 	"github.com/spf13/cobra"
@@ -16,9 +17,12 @@ import (
 func newErase(std cli.Streams) *cobra.Command {
 	var database, keyFile string
 	cmd := &cobra.Command{
-		Use:   "erase MAIL|ORDER",
-		Short: "Erase a person: all that the shop knows of a mail address, or of the buyer of an order",
-		Args:  cobra.ExactArgs(1),
+		Use:   "erase MAIL|ORDER|TEXT",
+		Short: "Erase a person: all that the shop knows of a mail address, or the buyer of one order",
+		Long: "Erase a person: all that the shop knows of a mail address, or the buyer of one order.\n\n" +
+			"Notes and open bank transfers that have only the person's name stay, since they may tell of a namesake.\n" +
+			"The command lists them. Erase each by the ID before it, once you are sure.",
+		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			keys, err := store.ReadKeys(keyFile)
 			if err != nil {
@@ -33,19 +37,31 @@ func newErase(std cli.Streams) *cobra.Command {
 			if err != nil {
 				return cli.Fail(cli.ExitFailure, err)
 			}
-			fmt.Fprintf(std.Out, "erased from %d purchases\n", erased.Purchases)
-			if erased.Texts > 0 {
-				fmt.Fprintf(std.Out, "notes and texts of open bank transfers that named the person: %d\n", erased.Texts)
-			}
-			if erased.Invoices > 0 {
-				fmt.Fprintf(std.Out, "invoices that keep their address, since they must be kept for ten years: %d\n",
-					erased.Invoices)
-			}
+			printErased(std.Out, &erased)
 			return nil
 		},
 	}
 	databaseFlags(cmd.Flags(), &database, &keyFile)
 	return cmd
+}
+
+func printErased(w io.Writer, erased *personal.Erased) {
+	fmt.Fprintf(w, "erased from %d purchases\n", erased.Purchases)
+	if erased.Texts > 0 {
+		fmt.Fprintf(w, "erased notes and texts of open bank transfers: %d\n", erased.Texts)
+	}
+	if erased.Invoices > 0 {
+		fmt.Fprintf(w, "invoices that keep their address, since they must be kept for ten years: %d\n", erased.Invoices)
+	}
+	if erased.Address != "" {
+		fmt.Fprintf(w, "other orders and subscriptions of its mail address stay, until you erase %q\n", erased.Address)
+	}
+	if len(erased.Namesakes) > 0 {
+		fmt.Fprintln(w, "these texts have the name and stay; if one tells of this person, erase it by its ID:")
+	}
+	for _, t := range erased.Namesakes {
+		fmt.Fprintf(w, "  %q %q\n", t.ID, t.Text)
+	}
 }
 
 func databaseFlags(f *pflag.FlagSet, database, keys *string) {

@@ -10,6 +10,7 @@ const (
 	Briefly      = 30 * day
 	openTransfer = 365 * day
 	note         = 2 * 365 * day
+	books        = 11 * 366 * day // they must be kept for ten years after the end of their year
 )
 
 // data is what a table knows about people, and when that goes.
@@ -77,9 +78,9 @@ var removable = []data{
 		table: "staff_actions", key: "action", columns: "why", remove: `update staff_actions as own set why = ''`,
 		whose: never, expired: `length(why) > 0 and at < $2 and ` + unsold, lasts: Briefly,
 	},
-	{
+	{ // the note is the only record of what became of a payment that has no purchase
 		table: "money_cases", key: "id", columns: "note", remove: `update money_cases set note = null`,
-		whose: never, expired: `note is not null and settled_at < $2`, lasts: note,
+		whose: never, expired: `note is not null and settled_at < $2`, lasts: books,
 		texts: `select id, note from money_cases where note is not null`, sealedAs: "why",
 	},
 	{ // the payer of a bank transfer, or a note in a till's cash book

@@ -14,99 +14,122 @@ import (
 )
 
 // ErrUnknown says that the database has nothing of a person.
-var ErrUnknown = errors.New("nothing was erased: this --database does not know this address or order")
+var ErrUnknown = errors.New("nothing was erased: this --database does not know this address, order or text")
 
-// Erased counts the purchases that a person had, the texts that named the person, and the invoices that stay.
-type Erased struct{ Purchases, Texts, Invoices int64 }
+// Erased says what was erased, and what stays.
+type Erased struct {
+	Purchases, Texts int64
+	Invoices         int64  // keep their address
+	Address          string // of an order that was erased alone; "" = it had none
+	// Namesakes are the texts that stay although they have the person's name, since they may tell of somebody else.
+	Namesakes []Text
+}
+
+// Text is a note of the staff, or what a bank says of an open transfer.
+type Text struct {
+	ID, Text string
+	of       *data
+	key      string
+}
 
 // person is what the shop knows a person by.
 type person struct {
-	hashes           [][]byte
+	order            string // if only this purchase is meant
 	addresses, names []string
 }
 
-// Erase removes the data of the person who has a mail address, or who bought the order with a number. It also removes
-// the texts that have that address, or one of the person's names as hasName finds them.
+// Erase removes what who names: all data of a mail address with the texts that have it, the buyer of one order, or the
+// text with that ID. A name alone removes no text: a namesake's money must stay attributable, and buyers choose their
+// names. hasName finds these texts for the operator.
 func Erase(ctx context.Context, db *store.Store, who string, hasName func(text, name string) bool) (Erased, error) {
 	var erased Erased
-	p, err := find(ctx, db, who)
+	p, err := find(ctx, db, who, &erased)
 	if err != nil {
 		return erased, err
 	}
-	texts, err := p.textsIn(ctx, db, hasName)
+	texts, err := findTexts(ctx, db, func(t *Text) bool {
+		return t.ID == who || slices.ContainsFunc(p.addresses, func(a string) bool { return hasAddress(t.Text, a) })
+	})
 	if err != nil {
 		return erased, err
 	}
-	err = db.Tx(func(tx *sql.Tx) (err error) {
-		isKnown := false
-		remove := func(statement string, value any) {
-			if err == nil {
-				var changed bool
-				changed, err = store.Changed(tx.Exec(statement, value))
-				isKnown = isKnown || changed
-			}
-		}
-		for _, hash := range p.hashes {
-			var purchases, invoices int64
-			err = errors.Join(err, tx.QueryRow(`select count(*), (select count(*) from invoices where `+bought+`)
-				from people where `+byMail, hash).Scan(&purchases, &invoices))
-			erased.Purchases, erased.Invoices = erased.Purchases+purchases, erased.Invoices+invoices
-			for _, d := range removable {
-				if d.whose != never {
-					remove(d.remove+` where `+d.whose, hash)
-				}
-			}
-		}
-		for i, d := range removable {
-			for _, key := range texts[i] {
-				remove(d.remove+` where `+d.key+` = $1`, key)
-				erased.Texts++
-			}
-		}
-		if err == nil && !isKnown {
-			return ErrUnknown
-		}
-		return err
+	erased.Texts = int64(len(texts))
+	if err := db.Tx(func(tx *sql.Tx) error { return p.erase(tx, db.Keys, texts, &erased) }); err != nil {
+		return erased, err
+	}
+	erased.Namesakes, err = findTexts(ctx, db, func(t *Text) bool {
+		return slices.ContainsFunc(p.names, func(name string) bool { return hasName(t.Text, name) })
 	})
 	return erased, err
 }
 
-// find reads the hashes, addresses and names of a person.
-func find(ctx context.Context, db *store.Store, who string) (*person, error) {
-	p := &person{}
-	var id string
-	var sealed []byte
-	err := db.QueryRowContext(ctx, `select purchase, mail from people where purchase in ($1, $2)`,
-		who, strings.ToUpper(strings.Join(strings.Fields(who), ""))).Scan(&id, &sealed)
-	if err == nil {
-		who, err = db.Unseal(sealed, "mail", id)
-		who = cmp.Or(who, id) // the hash of a buyer without an address is that of the order's number
+// erase removes a person's rows and some texts, and counts the purchases and invoices.
+func (p *person) erase(tx *sql.Tx, keys *store.Keys, texts []Text, erased *Erased) (err error) {
+	isKnown := false
+	change := func(statement string, values ...any) {
+		if err == nil {
+			var changed bool
+			changed, err = store.Changed(tx.Exec(statement, values...))
+			isKnown = isKnown || changed
+		}
 	}
-	if err != nil && !errors.Is(err, sql.ErrNoRows) {
+	if p.order != "" { // the order leaves its address, and gets the hash of a buyer without one
+		change(`update people set mail_hash = $2 where purchase = $1`, p.order, keys.HashMail(p.order))
+	}
+	erased.Purchases, erased.Invoices = 0, 0 // the transaction may be repeated
+	for _, address := range p.addresses {
+		var purchases, invoices int64
+		hash := keys.HashMail(address)
+		err = errors.Join(err, tx.QueryRow(`select count(*), (select count(*) from invoices where `+bought+`)
+			from people where `+byMail, hash).Scan(&purchases, &invoices))
+		erased.Purchases, erased.Invoices = erased.Purchases+purchases, erased.Invoices+invoices
+		for _, d := range removable {
+			if d.whose != never {
+				change(d.remove+` where `+d.whose, hash)
+			}
+		}
+	}
+	for _, t := range texts {
+		change(t.of.remove+` where `+t.of.key+` = $1`, t.key)
+	}
+	if err == nil && !isKnown {
+		return ErrUnknown
+	}
+	return err
+}
+
+// find reads the addresses and names of a person.
+func find(ctx context.Context, db *store.Store, who string, erased *Erased) (*person, error) {
+	p := &person{addresses: mailaddr.Spellings(who)}
+	var id string
+	var name, mail []byte
+	err := db.QueryRowContext(ctx, `select purchase, name, mail from people where purchase in ($1, $2)`,
+		who, strings.ToUpper(strings.Join(strings.Fields(who), ""))).Scan(&id, &name, &mail)
+	if err == nil {
+		buyer, nameErr := db.Unseal(name, "name", id)
+		erased.Address, err = db.Unseal(mail, "mail", id)
+		return &person{order: id, addresses: []string{id}, names: []string{buyer}}, cmp.Or(nameErr, err)
+	}
+	if !errors.Is(err, sql.ErrNoRows) {
 		return nil, err
 	}
-	for _, address := range mailaddr.Spellings(who) {
-		p.hashes, p.addresses = append(p.hashes, db.HashMail(address)), append(p.addresses, address)
-	}
-	for _, hash := range p.hashes {
-		for scan := range db.Rows(ctx, `select purchase, name from people where `+byMail, hash) {
-			err := scan(&id, &sealed)
-			name, unsealErr := db.Unseal(sealed, "name", id)
+	for _, address := range p.addresses {
+		for scan := range db.Rows(ctx, `select purchase, name from people where `+byMail, db.HashMail(address)) {
+			err := scan(&id, &name)
+			buyer, unsealErr := db.Unseal(name, "name", id)
 			if err := cmp.Or(err, unsealErr); err != nil {
 				return nil, err
 			}
-			p.names = append(p.names, name)
+			p.names = append(p.names, buyer)
 		}
 	}
 	return p, nil
 }
 
-// textsIn returns the keys of the texts that tell of a person, by their entries in removable.
-func (p *person) textsIn(
-	ctx context.Context, db *store.Store, hasName func(text, name string) bool,
-) (map[int][]string, error) {
-	keys := map[int][]string{}
-	for i, d := range removable {
+// findTexts returns the texts for which is reports true.
+func findTexts(ctx context.Context, db *store.Store, is func(*Text) bool) (found []Text, err error) {
+	for i := range removable {
+		d := &removable[i]
 		if d.texts == "" {
 			continue
 		}
@@ -118,13 +141,12 @@ func (p *person) textsIn(
 			if err := cmp.Or(err, unsealErr); err != nil {
 				return nil, err
 			}
-			if slices.ContainsFunc(p.addresses, func(address string) bool { return hasAddress(text, address) }) ||
-				slices.ContainsFunc(p.names, func(name string) bool { return hasName(text, name) }) {
-				keys[i] = append(keys[i], key)
+			if t := (Text{d.table + "/" + key, text, d, key}); is(&t) {
+				found = append(found, t)
 			}
 		}
 	}
-	return keys, nil
+	return found, nil
 }
 
 // anyAddress matches the mail addresses in a text, and JSON's escapes, which are no part of them.
@@ -134,10 +156,4 @@ var anyAddress = regexp.MustCompile(`\\u....|\\.|[\pL\pN._+'-]+@[\pL\pN.-]*[\pL\
 func hasAddress(text, address string) bool {
 	isIt := func(found string) bool { return strings.EqualFold(found, address) }
 	return slices.ContainsFunc(anyAddress.FindAllString(text, -1), isIt)
-}
-
-// ForgetDevices deletes the devices that follow a purchase.
-func ForgetDevices(tx *sql.Tx, purchase string) error {
-	_, err := tx.Exec(`delete from subscribers where purchase = $1 and purchase != ''`, purchase)
-	return err
 }

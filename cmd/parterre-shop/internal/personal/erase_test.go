@@ -89,28 +89,56 @@ func fill(t *testing.T, database string) books {
 	return b
 }
 
+func (b books) erase(who string) personal.Erased {
+	b.t.Helper()
+	erased, err := personal.Erase(b.t.Context(), b.Store, who, sale.HasName)
+	if err != nil {
+		b.t.Fatalf("%s: %v", who, err)
+	}
+	return erased
+}
+
 func TestErasingLeavesNothingOfAPerson(t *testing.T) {
-	for _, who := range []string{"Anna@buyer.test", "gi ft"} {
-		b := fill(t, storetest.Database(t))
-		erased, err := personal.Erase(t.Context(), b.Store, who, sale.HasName)
-		if err != nil || erased != (personal.Erased{Purchases: 2, Texts: 5}) {
-			t.Errorf("%s: %+v %v", who, erased, err)
-		}
-		b.has(`select purchase from people`, "GIVER TILL")
-		b.has(`select purchase from purchases where origin != '' or card != ''`, "GIVER TILL")
-		b.has(`select action from staff_actions where length(why) > 0`, "other")
-		b.has(`select transfer from transfers where about is not null`, "other")
-		b.has(`select id from money_cases where note is not null`, "")
-		b.has(`select payment from payments where about is not null`, "other")
-		b.has(`select subscriber from subscribers union all select notice from notices`, "ben ben")
-		b.has(`select given from consents`, "2")
-		if open, err := (&sale.Sale{Store: b.Store}).OpenTransfers(t.Context(), 0, 10); len(open) != 3 {
-			t.Errorf("the money of the transfers must stay: %v %v", open, err)
-		}
-		if _, err := personal.Erase(t.Context(), b.Store, who, sale.HasName); !errors.Is(err, personal.ErrUnknown) {
-			t.Errorf("%s again: %v", who, err)
+	b := fill(t, storetest.Database(t))
+	erased := b.erase("Anna@buyer.test")
+	if erased.Purchases != 2 || erased.Texts != 1 || erased.Address != "" || len(erased.Namesakes) != 4 {
+		t.Errorf("%+v", erased)
+	}
+	b.has(`select purchase from people`, "GIVER TILL")
+	b.has(`select purchase from purchases where origin != '' or card != ''`, "GIVER TILL")
+	b.has(`select subscriber from subscribers union all select notice from notices`, "ben ben")
+	b.has(`select given from consents`, "2")
+	const texts = `select 'note-' || action from staff_actions where length(why) > 0
+		union all select 'transfer-' || transfer from transfers where about is not null
+		union all select id from money_cases where note is not null
+		union all select 'payment-' || payment from payments where about is not null`
+	// Another Anna Müller may have paid, so the operator decides about each text that has only her name.
+	b.has(texts, "case note-named note-other payment-drawer payment-other transfer-name transfer-other")
+	for _, text := range erased.Namesakes {
+		if one := b.erase(text.ID); one.Texts != 1 || one.Purchases != 0 {
+			t.Errorf("%s: %+v", text.ID, one)
 		}
 	}
+	b.has(texts, "note-other payment-other transfer-other")
+	if open, err := (&sale.Sale{Store: b.Store}).OpenTransfers(t.Context(), 0, 10); len(open) != 3 {
+		t.Errorf("the money of the transfers must stay: %v %v", open, err)
+	}
+	for _, who := range []string{"Anna@buyer.test", "GIFT", "transfers/name", "Anna Meier", ""} {
+		if _, err := personal.Erase(t.Context(), b.Store, who, sale.HasName); !errors.Is(err, personal.ErrUnknown) {
+			t.Errorf("%q: %v", who, err)
+		}
+	}
+}
+
+// A box office may type its own address for many buyers.
+func TestAnOrderIsErasedWithoutTheOthersOfItsAddress(t *testing.T) {
+	b := fill(t, storetest.Database(t))
+	if erased := b.erase("gi ft"); erased.Purchases != 1 || erased.Texts != 0 || erased.Address != "anna@buyer.test" {
+		t.Errorf("%+v", erased)
+	}
+	b.has(`select purchase from people`, "GIVER OWN TILL")
+	b.has(`select action from staff_actions where length(why) > 0`, "named other own")
+	b.has(`select subscriber from subscribers`, "anna ben")
 }
 
 func TestABuyerWithoutAnAddressIsErasedFromTheFile(t *testing.T) {
@@ -152,6 +180,9 @@ func TestNotesAndOpenTransfersExpire(t *testing.T) {
 	b.has(`select count(*) from staff_actions where length(why) > 0`, "4")
 	after(731)
 	b.has(`select action from staff_actions where length(why) > 0`, "")
+	after(11 * 365)
+	b.has(`select id from money_cases where note is not null`, "case")
+	after(12 * 365)
 	b.has(`select id from money_cases where note is null`, "case")
 	b.has(`select purchase from people`, "GIFT GIVER OWN TILL")
 }
