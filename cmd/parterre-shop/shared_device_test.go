@@ -1,7 +1,9 @@
 package main
 
 import (
+	"net/http"
 	"net/url"
+	"strings"
 	"testing"
 )
 
@@ -27,4 +29,16 @@ func TestTheNextPersonAtADeviceGetsNothingOfTheLast(t *testing.T) {
 		}
 	}
 	b.get(h.shop + "/e/show").lacks(open).lacks(card)
+}
+
+func TestTheListOfOrdersReadsFewCookies(t *testing.T) {
+	r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, open(t).shop+"/orders", http.NoBody)
+	succeeds(t, err)
+	r.Header.Set("Cookie", strings.Repeat("order-A=A.forged; ", 2000))
+	answer, err := http.DefaultClient.Do(r)
+	succeeds(t, err)
+	succeeds(t, answer.Body.Close())
+	if deleted := len(answer.Cookies()); answer.StatusCode != http.StatusOK || deleted == 0 || deleted > 100 {
+		t.Errorf("%d: %d cookies were looked up and deleted", answer.StatusCode, deleted)
+	}
 }

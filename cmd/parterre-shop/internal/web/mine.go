@@ -71,11 +71,15 @@ func (v *visit) keepPage() {
 
 // ownPurchases returns the purchases of this browser that led to tickets, the newest first.
 func (v *visit) ownPurchases() (all []*sale.Purchase, err error) {
-	const most = 30 // proxies refuse requests with many more cookies
+	const most = 30  // proxies refuse requests with many more cookies
+	left := 3 * most // reads of the database: anybody can send thousands of such cookies
 	for _, c := range slices.Backward(v.r.Cookies()) {
 		id, _, _ := strings.Cut(c.Value, ".")
 		if c.Name != cookies.Order.For(id).Name {
 			continue
+		}
+		if left--; left < 0 {
+			break
 		}
 		switch p, err := v.Sale.FindByLink(v.r.Context(), c.Value, 0); {
 		case errors.Is(err, sale.ErrNotFound), err == nil && (p.Step == work.Failed || len(all) == most):

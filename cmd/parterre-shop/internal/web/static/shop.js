@@ -59,7 +59,6 @@ if (map) {
 try {
   const key = 'parterre.typed.1';
   if (document.querySelector('.ticket')) sessionStorage.removeItem(key);
-  document.querySelector('[action="/orders/forget"]')?.addEventListener('submit', () => sessionStorage.clear());
   const kept = JSON.parse(sessionStorage.getItem(key)) ?? {};
   const part = field => (field.type === 'checkbox' ? 'checked' : 'value');
   const fields = ':is(input, textarea):not([type=hidden], [type=radio], [autocomplete=off])'; // a code counts once
@@ -115,3 +114,15 @@ if (document.querySelector('.ticket') && 'serviceWorker' in navigator) {
     note.style.visibility = '';
   }).catch(() => {});
 }
+
+// A shared device forgets the typed text, the kept tickets, and the service worker with its push messages, which lead
+// to the orders. The header Clear-Site-Data would also delete the scans that a gate has yet to send.
+document.querySelector('[action="/orders/forget"]')?.addEventListener('submit', async event => {
+  event.preventDefault();
+  await Promise.allSettled([
+    () => sessionStorage.clear(),
+    () => caches.delete('tickets'),
+    async () => (await navigator.serviceWorker.getRegistration('/'))?.unregister(),
+  ].map(async forget => forget())); // a browser may lack or forbid each of them
+  event.target.submit();
+});
