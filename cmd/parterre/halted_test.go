@@ -22,12 +22,12 @@ func TestTheRunbookLeadsOutOfAHaltOnAllNodes(t *testing.T) {
 	t.Parallel()
 	faulty, page := buildPatched(t, "testdata/panic.patch"), blocksOf(t, "../../docs/RUNBOOK.md")
 	look := page["All nodes halt at one index"]
-	t.Run("a mended version", func(t *testing.T) {
+	t.Run("a fixed version", func(t *testing.T) {
 		h := haltAll(t, faulty, 0, look) // the partition with the keys
 		h.restartAll()
 		h.wantHalted()
 		h.wantHealthySelling()
-		h.mend(page["The way out with a mended version"])
+		h.mend(page["The way out with a fixed version"])
 	})
 	t.Run("a restore", func(t *testing.T) {
 		haltAll(t, faulty, 1, look).restore(page["The way out without a new version"])
