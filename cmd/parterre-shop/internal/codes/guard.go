@@ -1,9 +1,7 @@
 package codes
 
 import (
-	"cmp"
 	"maps"
-	"net/http"
 	"net/netip"
 	"strings"
 	"sync"
@@ -97,17 +95,6 @@ func (g *Guard) count(limits map[string]allowance, isRight bool, now time.Time) 
 func (g *Guard) canCount(network string) bool {
 	_, hasCount := g.clear[network]
 	return network != "" && (hasCount || len(g.clear) < maxAddresses)
-}
-
-// ApparentAddress returns where a request seems to come from: the connection's address if that is public, or else the
-// address that a proxy usually writes. Clients can forge the latter.
-func ApparentAddress(r *http.Request) string {
-	if peer, err := netip.ParseAddrPort(r.RemoteAddr); err == nil {
-		if address := peer.Addr().Unmap(); address.IsGlobalUnicast() && !address.IsPrivate() {
-			return address.String()
-		}
-	}
-	return cmp.Or(strings.Join(r.Header.Values("X-Forwarded-For"), ","), r.Header.Get("X-Real-IP"))
 }
 
 // networkOf returns the client of a proxy's header. The last address counts, since clients can send the others.

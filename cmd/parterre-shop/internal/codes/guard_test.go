@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"testing"
 	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 )
 
 // A client that tries all the time gets its burst, and then one answer for each pause.
@@ -51,8 +53,8 @@ func TestAGuesserOfUnknownAddressDoesNotBlockOtherBuyers(t *testing.T) {
 		g, now := &Guard{}, time.Now()
 		for try := range 6000 {
 			now = now.Add(100 * time.Millisecond)
-			g.Allows(&Try{Apparent: ApparentAddress(from("192.0.2.1"))}, now)
-			if !g.Allows(&Try{Apparent: ApparentAddress(from("192.0.2.2")), Found: word}, now) {
+			g.Allows(&Try{Apparent: form.ApparentAddress(from("192.0.2.1"))}, now)
+			if !g.Allows(&Try{Apparent: form.ApparentAddress(from("192.0.2.2")), Found: word}, now) {
 				t.Fatalf("%s: a buyer is refused after %d tries of another", name, try)
 			}
 		}

@@ -2,12 +2,14 @@ package form
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io"
 	"maps"
 	"mime"
 	"mime/multipart"
 	"net/http"
+	"net/netip"
 	"net/url"
 	"slices"
 	"strings"
@@ -163,4 +165,15 @@ func Bytes(r *http.Request) []byte {
 		return body.content
 	}
 	return nil
+}
+
+// ApparentAddress returns where a request seems to come from: the connection's address if that is public, or else the
+// address that a proxy usually writes. Clients can forge the latter.
+func ApparentAddress(r *http.Request) string {
+	if peer, err := netip.ParseAddrPort(r.RemoteAddr); err == nil {
+		if address := peer.Addr().Unmap(); address.IsGlobalUnicast() && !address.IsPrivate() {
+			return address.String()
+		}
+	}
+	return cmp.Or(strings.Join(r.Header.Values("X-Forwarded-For"), ","), r.Header.Get("X-Real-IP"))
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/membership"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
@@ -49,7 +50,7 @@ func (v *visit) readCode(text string, at *catalog.Event, in *sale.Purchase) (c *
 	if c, err = v.Sale.FindCode(v.r.Context(), v.Sale.CodeID(text)); err != nil {
 		return nil, "", err
 	}
-	try := &codes.Try{Found: c, Address: v.address(v.r), Apparent: codes.ApparentAddress(v.r)}
+	try := &codes.Try{Found: c, Address: v.address(v.r), Apparent: form.ApparentAddress(v.r)}
 	if in != nil && in.Step == sale.Cart && in.IsHeld() {
 		try.Cart, try.CartBegan = in.ID, time.UnixMilli(in.Created)
 	}

@@ -1,0 +1,3 @@
+// Package floors has only tests. They read the shop's source, and hold each package to the rules of its floor: pages,
+// services, adapters or ground. They also check the staff's templates against the types of their data.
+package floors

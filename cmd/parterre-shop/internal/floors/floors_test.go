@@ -1,0 +1,226 @@
+//go:build !race
+
+package floors
+
+import (
+	"go/ast"
+	"go/types"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+type floor string
+
+const (
+	wiring   floor = "the program"
+	pages    floor = "pages"    // read a form, call a service, and show the result
+	services floor = "services" // have the rules, and own their tables
+	adapters floor = "adapters" // know one outside system or format
+	ground   floor = "ground"   // serves all floors
+	tools    floor = "tools"    // are for tests, demonstrations and measurements
+)
+
+// packagesOn has every package of the shop.
+var packagesOn = map[floor]string{
+	wiring: program,
+	pages:  "web staff staff/desk staff/audience staff/events staff/figures staff/gate staff/orders staff/settings",
+	services: `catalog codes gate hall letters membership notify personal post question reports sale scope season session
+		setting ticket`,
+	adapters: "analytics bank helpdesk listing mailaddr nodes pay pay/stripe pdf remote scanner signin wallet",
+	ground:   "form personal/cookies store words work",
+	tools: `benchmark costtest endurance example floors pay/fake post/mailbox replay shoptest store/plans
+		store/storetest`,
+}
+
+// mayImport has the floors that a floor may import.
+var mayImport = map[floor][]floor{
+	wiring:   {pages, services, adapters, ground, tools},
+	pages:    {pages, services, adapters, ground},
+	services: {services, adapters, ground},
+	adapters: {services, adapters, ground},
+	ground:   {ground},
+	tools:    {services, adapters, ground, tools},
+}
+
+func floorOf(name string) floor {
+	for f, names := range packagesOn {
+		if slices.Contains(strings.Fields(names), name) {
+			return f
+		}
+	}
+	return ""
+}
+
+func unitsOn(floors ...floor) []*unit {
+	isElsewhere := func(u *unit) bool { return !slices.Contains(floors, floorOf(u.name)) }
+	return slices.DeleteFunc(slices.Clone(shopUnits()), isElsewhere)
+}
+
+func TestEveryPackageHasOneFloor(t *testing.T) {
+	counts := map[string]int{}
+	for name := range strings.FieldsSeq(strings.Join(slices.Collect(maps.Values(packagesOn)), " ")) {
+		counts[name]++
+	}
+	for _, u := range shopUnits() {
+		if counts[u.name] != 1 {
+			t.Errorf("packagesOn names %s %d times, want once", u.name, counts[u.name])
+		}
+		if (u.name == "staff" || strings.HasPrefix(u.name, "staff/")) && floorOf(u.name) != pages {
+			t.Errorf("%s must be among the pages", u.name)
+		}
+		delete(counts, u.name)
+	}
+	for name := range counts {
+		t.Errorf("packagesOn names %s, which does not exist", name)
+	}
+}
+
+// Among the pages, staff imports its areas, and they import nothing but desk.
+func TestImportsKeepToTheFloors(t *testing.T) {
+	for _, u := range shopUnits() {
+		for _, imported := range u.Imports() {
+			name, isShops := strings.CutPrefix(imported.Path(), internal)
+			from, to := floorOf(u.name), floorOf(name)
+			isJoined := u.name == "staff" && strings.HasPrefix(name, "staff/") ||
+				strings.HasPrefix(u.name, "staff/") && name == "staff/desk"
+			if isShops && (!slices.Contains(mayImport[from], to) || from == pages && to == pages && !isJoined) {
+				t.Errorf("%s (%s) must not import %s (%s)", u.name, from, name, to)
+			}
+		}
+	}
+}
+
+var (
+	// databases matches the packages with which the database is reached, and their types.
+	databases = regexp.MustCompile(`^(database/sql|` + regexp.QuoteMeta(internal) + `store)($|[./])`)
+	// looksLikeSQL matches statements, and parts of them with a parameter.
+	looksLikeSQL = regexp.MustCompile(`(?s)\bselect\s.+\sfrom\s|\b(insert\s+into|delete\s+from|order\s+by)\s|` +
+		`\bupdate\s+\w+\s+set\s|[=<>(,]\s?\$\d`)
+)
+
+func TestPagesDoNotReachTheDatabase(t *testing.T) {
+	for _, u := range unitsOn(pages) {
+		for _, imported := range u.Imports() {
+			if databases.MatchString(imported.Path()) {
+				t.Errorf("%s imports %s: ask a service", u.name, imported.Path())
+			}
+		}
+		for _, at := range u.places(func(n ast.Node) bool {
+			name, _ := n.(*ast.Ident)
+			used := u.Uses[name] // as a method that a service has from an embedded store
+			return databases.MatchString(u.typeOf(n)) ||
+				used != nil && used.Pkg() != nil && databases.MatchString(used.Pkg().Path())
+		}) {
+			t.Errorf("%s reaches the database: ask a service", at)
+		}
+		for _, at := range u.places(func(n ast.Node) bool { return looksLikeSQL.MatchString(u.text(n)) }) {
+			t.Errorf("%s has SQL: move it into a service", at)
+		}
+	}
+}
+
+// TestPagesDoNotReadWithTheShopsKey holds the same rule for the staff's pages.
+func TestBuyersPagesDoNotReachTheWholeCatalogue(t *testing.T) {
+	u := known.read(internal + "web")
+	for _, at := range u.places(func(n ast.Node) bool { return u.typeOf(n) == internal+"catalog.Catalog" }) {
+		t.Errorf("%s reaches events that are not announced: use the visit's catalogue", at)
+	}
+}
+
+func TestServicesKnowNoRequest(t *testing.T) {
+	for _, u := range unitsOn(services) {
+		var outgoing ast.Node = &ast.BadDecl{}
+		for _, at := range u.places(func(n ast.Node) bool {
+			if f, is := n.(*ast.FuncDecl); is && u.name == "notify" && f.Name.Name == "stay" {
+				outgoing = f // it refuses the redirects of a request that the shop sends
+			}
+			isOutgoing := n.Pos() >= outgoing.Pos() && n.Pos() < outgoing.End()
+			return !isOutgoing && (u.typeOf(n) == "net/http.Request" || u.typeOf(n) == "net/http.ResponseWriter")
+		}) {
+			t.Errorf("%s handles a request: let the page read it, and pass values", at)
+		}
+	}
+}
+
+// writes matches the beginning of a statement that writes, with its table. A table that is not in the text is "" or %.
+var writes = regexp.MustCompile(`(?i)\b(?:insert\s+(?:or\s+\w+\s+)?into|delete\s+from)\s+(\w+|%|$)|` +
+	`\bupdate\s+(?:(\w+)\s+(?:as\s+\w+\s+)?set\b|(%)\S+\s+set\b|$)`)
+
+// writtenTables returns the tables that a node writes: by a statement, or as the table of a queue.
+func (u *unit) writtenTables(n ast.Node) (tables []string) {
+	if queue, is := n.(*ast.CompositeLit); is && u.typeOf(n) == internal+"work.Queue" {
+		for _, field := range queue.Elts {
+			if pair, is := field.(*ast.KeyValueExpr); is && types.ExprString(pair.Key) == "Table" {
+				tables = append(tables, u.text(pair.Value))
+			}
+		}
+	}
+	for _, found := range writes.FindAllStringSubmatch(u.text(n), -1) {
+		tables = append(tables, strings.Trim(strings.ToLower(strings.Join(found[1:], "")), "%"))
+	}
+	return tables
+}
+
+// Package personal erases in all tables, and package store makes the one row of the table shop. Its migrations are no
+// Go. Package work writes the table of a queue for the package that made the queue.
+func TestEveryTableHasOneWriter(t *testing.T) {
+	writers := map[string][]string{}
+	for _, u := range append(unitsOn(wiring, pages, services, adapters, ground), known.read(salesdb)) {
+		for n := range u.nodes() {
+			for _, table := range u.writtenTables(n) {
+				switch {
+				case u.name == "personal", u.name == "store" && table == "shop":
+				case table == "" && u.name != "work" && u.name != salesdb:
+					t.Errorf("%s does not name the table that it writes", positions.Position(n.Pos()))
+				case table != "" && !slices.Contains(writers[table], u.name):
+					writers[table] = append(writers[table], u.name)
+				}
+			}
+		}
+	}
+	for table, names := range writers {
+		if len(names) > 1 {
+			t.Errorf("the table %s is written by %s: let one of them own it", table, strings.Join(names, " and "))
+		}
+	}
+	for table, want := range map[string]string{"purchases": "sale", "stewards": "session", "tickets": salesdb} {
+		if !slices.Contains(writers[table], want) {
+			t.Errorf("the statements with which %s writes %s were not found", want, table)
+		}
+	}
+}
+
+const (
+	mostLines   = 4000 // of Go in a package, without its tests
+	mostMethods = 60   // of a type, without those of embedded types
+)
+
+// tooLarge are the packages that were beyond a limit before there was one. The list must not grow.
+var tooLarge = []string{"sale", "web"}
+
+func TestPackagesAndTypesStaySmall(t *testing.T) {
+	for _, u := range shopUnits() {
+		if slices.Contains(tooLarge, u.name) {
+			continue
+		}
+		lines := 0
+		for _, file := range u.files {
+			lines += positions.File(file.Pos()).LineCount()
+		}
+		if lines > mostLines {
+			t.Errorf("%s has %d lines, and may have %d: give one of its jobs a package", u.name, lines, mostLines)
+		}
+		for _, name := range u.Scope().Names() {
+			declared, _ := u.Scope().Lookup(name).(*types.TypeName)
+			if declared == nil {
+				continue
+			}
+			if named, is := declared.Type().(*types.Named); is && named.NumMethods() > mostMethods {
+				t.Errorf("%s.%s has %d methods, and may have %d", u.name, name, named.NumMethods(), mostMethods)
+			}
+		}
+	}
+}
