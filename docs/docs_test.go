@@ -111,10 +111,17 @@ func TestMetricsAreThere(t *testing.T) {
 	}
 }
 
-// TestTheListsForChangesNameTheRightFiles reads the tables of change-the-code.md: each file exists, and has the code
+// TestTheListsForChangesNameTheRightFiles reads the tables of the developers' lists: each file exists, and has the code
 // word that the second column begins with.
 func TestTheListsForChangesNameTheRightFiles(t *testing.T) {
-	text, err := os.ReadFile("how-to/develop/change-the-code.md")
+	checkLists(t, "change-the-code.md", "")
+	checkLists(t, "change-the-shop.md", "cmd/parterre-shop/internal")
+}
+
+// checkLists checks the tables of a page whose paths are below a folder, unless they begin with cmd or docs.
+func checkLists(t *testing.T, page, folder string) {
+	t.Helper()
+	text, err := os.ReadFile("how-to/develop/" + page)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -131,21 +138,25 @@ func TestTheListsForChangesNameTheRightFiles(t *testing.T) {
 			word = quoted.FindStringSubmatch(what)[1]
 		}
 		for _, file := range quoted.FindAllStringSubmatch(files, -1) {
-			info, err := os.Stat(filepath.Join(root, file[1]))
+			path := filepath.Join(root, folder, file[1])
+			if strings.HasPrefix(file[1], "cmd/") || strings.HasPrefix(file[1], "docs/") {
+				path = filepath.Join(root, file[1])
+			}
+			info, err := os.Stat(path)
 			if err != nil {
-				t.Errorf("change-the-code.md: %v", err)
+				t.Errorf("%s: %v", page, err)
 				continue
 			}
 			if info.IsDir() {
 				continue
 			}
-			code, err := os.ReadFile(filepath.Join(root, file[1]))
+			code, err := os.ReadFile(path)
 			if err != nil || !strings.Contains(string(code), strings.TrimSuffix(word, "…)")) {
-				t.Errorf("change-the-code.md: %s has no %s: %v", file[1], word, err)
+				t.Errorf("%s: %s has no %s: %v", page, file[1], word, err)
 			}
 		}
 	}
 	if rows < 15 {
-		t.Errorf("change-the-code.md has %d rows with files", rows)
+		t.Errorf("%s has %d rows with files", page, rows)
 	}
 }
