@@ -135,6 +135,38 @@ func TestBuyersChangeTheirMindsAndLoseNothing(t *testing.T) {
 		succeeds(t, err)
 		second.send("type:adult", form).says("Pay " + francs("107.50")).pay("otto")
 	})
+	t.Run("a second tab's seat map changes the hold while its payment page is open", func(t *testing.T) {
+		tab := newBuyer(t).get(s.shop + "/e/" + matinee)
+		seat := client.HoldRequest{Selection: client.Selection{Seats: []string{"A-39-1"}}}
+		form, second, third := (&house{street: s}).holdByHand(tab, matinee, seat), *tab, *tab
+		id := tab.send("type:adult", form).cartID()
+		tab.send("checkout", who("pia")).goToPayment()
+		second.send("type:adult", form)
+		if numberOf(t, books, `select count(*) from purchases where purchase = $1 and step = 'pay'`, id) != 1 {
+			t.Error("a form without a change has closed the payment page")
+		}
+		other := client.ChangeRequest{Add: &client.Selection{Seats: []string{"A-38-1"}}, Remove: &seat.Selection}
+		_, err := s.core.Change(t.Context(), matinee, form.Get("hold"), other)
+		succeeds(t, err)
+		third.send("type:adult", form).says("Row 38").pay("pia")
+		if s.bank.Pay(path.Base(tab.at.Path), fake.Good) {
+			t.Error("the old places can still be paid")
+		}
+	})
+	t.Run("the price rises between the seat map and the cart", func(t *testing.T) {
+		const event = "tour:evening"
+		_, err := s.core.PutEvent(t.Context(), event, client.Settings{
+			Chart: "hall", Currency: "CHF", State: "on_sale", Prices: map[string]int64{"1": 5000},
+		})
+		succeeds(t, err)
+		b := newBuyer(t).get(s.shop + "/e/" + event)
+		seat := client.HoldRequest{Selection: client.Selection{Seats: []string{"A-37-1"}}}
+		form := (&house{street: s}).holdByHand(b, event, seat)
+		_, err = s.core.PatchEvent(t.Context(), event, client.Settings{Prices: map[string]int64{"1": 6000}})
+		succeeds(t, err)
+		b.send("quantity", form).sees("The price has changed").says("Reserve these places again")
+		b.send("/again", url.Values{}).sees("Pay " + francs("60.00")).says("Row 37").pay("rita")
+	})
 	t.Run("an expired cart", func(t *testing.T) {
 		fay := cartOf(t, "2").send(">Add<", url.Values{}).sees("Pay " + francs("122.50"))
 		seats := fay.seats()

@@ -78,6 +78,22 @@ func (s *Sale) BackToCart(ctx context.Context, id string) error {
 	})
 }
 
+// FollowMap brings a purchase up to date whose seat map may have changed the hold, as in a second tab. A payment page
+// for other places is closed, since that sale would be undone.
+func (s *Sale) FollowMap(ctx context.Context, p *Purchase) error {
+	if p.Step != Pay {
+		return s.ReadCartAgain(ctx, p.ID)
+	}
+	h, err := s.Core.GetHold(ctx, p.Event, p.Hold)
+	if refused(err) || err == nil && samePlaces(p.atListPrices(h.Places), p.Places) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return s.BackToCart(ctx, p.ID)
+}
+
 // back closes the payment page, so that nobody can pay the old amount for a cart that changes.
 func (s *Sale) back(ctx context.Context, p *Purchase, t *work.Task) (work.Next, error) {
 	money, err := s.readPayment(ctx, p)

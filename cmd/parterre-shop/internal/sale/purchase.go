@@ -35,7 +35,7 @@ const (
 	ReasonNotPaid       = "not_paid"        // in time
 	ReasonPaymentLost   = "payment_lost"    // the bank withdrew its authorisation
 	ReasonPaymentFailed = "payment_failed"  // the money was on its way, and never came
-	ReasonPriceChanged  = "price_changed"   // it would cost more than was authorised
+	ReasonPriceChanged  = "price_changed"   // its places or prices are not the cart's
 	ReasonNotPayable    = "not_payable"     // the provider does not take such an amount
 	ReasonRefusedByRule = "refused_by_rule" // see the table risk_checks
 )

@@ -98,8 +98,8 @@ func (v *visit) begin(p *sale.Purchase) (err error) {
 		if v.releaseSecond(had, p); had.Step != work.Failed {
 			to += "?note=other_tab"
 		}
-	} else if p.Hold != "" { // the seat map of a second tab may have changed the hold
-		err = v.Sale.ReadCartAgain(v.r.Context(), p.ID)
+	} else if p.Hold != "" {
+		err = v.Sale.FollowMap(v.r.Context(), had)
 	}
 	if err != nil {
 		return err

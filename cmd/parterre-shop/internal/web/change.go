@@ -132,7 +132,10 @@ func (v *visit) leave(p *sale.Purchase) error {
 
 // CanBeHadAgain reports whether a cart has ended for no reason that would end it again.
 func (p *orderPage) CanBeHadAgain() bool {
-	harmless := []string{"", sale.ReasonNotPaid, sale.ReasonPaymentLost, sale.ReasonPaymentFailed, client.CodeHoldExpired}
+	harmless := []string{
+		"", sale.ReasonNotPaid, sale.ReasonPaymentLost, sale.ReasonPaymentFailed, sale.ReasonPriceChanged,
+		client.CodeHoldExpired,
+	}
 	return p.Step == work.Failed && len(p.Places) > 0 && p.Event.OnSale() && slices.Contains(harmless, p.Reason) &&
 		!p.IsOffer() // those places are the next person's
 }
