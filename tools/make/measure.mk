@@ -2,7 +2,7 @@
 
 ##@ Measurements
 .PHONY: record compare bench bench-long bench-go bench-http bench-browser availability restart rejoin shop-copying
-.PHONY: reports-speed rush
+.PHONY: reports-speed rush kills
 
 record: ## the on-sale of 15 November 2022 to scale, on a live page; about eleven minutes; RECORDFLAGS="--scale 25"
 	$(call compile,./cmd/parterre ./cmd/parterre-bench)
@@ -44,6 +44,10 @@ bench-browser: ## frames a second of a stadium's seat map on a slow phone, and p
 
 availability: build ## each kind of fault alone, TIMES times: the gap, and the requests that failed; AVAILABILITYFLAGS="--faults kill-leader"
 	./bin/parterre-bench chaos --availability $(TIMES) --faults all $(AVAILABILITYFLAGS)
+
+# The name that 0.1.0 had for a part of availability.
+kills: build
+	./bin/parterre-bench chaos --availability 10 --faults kill-leader
 
 restart: build ## all three nodes killed and started again with 1,000 events of 30,000 seats; time until all are ready
 	./bin/parterre-bench restart $(RESTARTFLAGS)
