@@ -52,6 +52,9 @@ func TestDeployCommandsOfTheOperatorsPage(t *testing.T) {
 	}
 	for _, heading := range slices.Sorted(maps.Keys(sections)) {
 		t.Run(heading, func(t *testing.T) {
+			if _, found := page[heading]; !found {
+				t.Fatal("no guide has this heading")
+			}
 			o := &operators{machines: newMachines(t), page: page, blocks: page[heading], founding: first[0], shopKey: first[1]}
 			sections[heading](o)
 			if len(o.blocks) > 0 {

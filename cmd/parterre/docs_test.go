@@ -68,7 +68,7 @@ func blocksOf(t *testing.T, path string) map[string][]string {
 	sections := map[string][]string{}
 	code := regexp.MustCompile("(?ms)^```\\w+\n(.*?)\n```$")
 	for _, section := range regexp.MustCompile(`(?m)^##+ `).Split(string(page), -1) {
-		heading, text, _ := strings.Cut(section, "\n")
+		heading, text, _ := strings.Cut(strings.TrimPrefix(section, "# "), "\n")
 		sections[heading] = nil
 		for _, block := range code.FindAllStringSubmatch(text, -1) {
 			sections[heading] = append(sections[heading], block[1])
