@@ -71,6 +71,9 @@ func TestEveryPackageHasOneFloor(t *testing.T) {
 		if (u.name == "staff" || strings.HasPrefix(u.name, "staff/")) && floorOf(u.name) != pages {
 			t.Errorf("%s must be among the pages", u.name)
 		}
+		if len(u.unread) > 0 && floorOf(u.name) != tools {
+			t.Errorf("%s has files behind build tags, which these tests do not read: %s", u.name, u.unread)
+		}
 		delete(counts, u.name)
 	}
 	for name := range counts {
@@ -95,13 +98,25 @@ func TestImportsKeepToTheFloors(t *testing.T) {
 
 var (
 	// databases matches the packages with which the database is reached, and their types.
-	databases = regexp.MustCompile(`^(database/sql|` + regexp.QuoteMeta(internal) + `store)($|[./])`)
+	databases = regexp.MustCompile(`^(database/sql|github\.com/jackc|modernc\.org|` +
+		regexp.QuoteMeta(internal+"store") + `|` + regexp.QuoteMeta(salesdb) + `)($|[./])`)
 	// looksLikeSQL matches statements, and parts of them with a parameter.
 	looksLikeSQL = regexp.MustCompile(`(?s)\bselect\s.+\sfrom\s|\b(insert\s+into|delete\s+from|order\s+by)\s|` +
-		`\bupdate\s+\w+\s+set\s|[=<>(,]\s?\$\d`)
+		`\bupdate\s+\w+\s+set\s|[=<>(,]\s?\$\d|\b(SELECT|INSERT|UPDATE|FROM|WHERE)\s`)
 )
 
+// wantUse fails unless a package has a value of a type. So a rule about that type cannot pass because the type was
+// renamed, or was not read.
+func wantUse(t *testing.T, name, of string) {
+	t.Helper()
+	u := known.read(internal + name)
+	if len(u.places(func(n ast.Node) bool { return u.typeOf(n) == of })) == 0 {
+		t.Errorf("%s has no %s, so this test may check nothing", name, of)
+	}
+}
+
 func TestPagesDoNotReachTheDatabase(t *testing.T) {
+	wantUse(t, "sale", internal+"store.Store")
 	for _, u := range unitsOn(pages) {
 		for _, imported := range u.Imports() {
 			if databases.MatchString(imported.Path()) {
@@ -124,13 +139,18 @@ func TestPagesDoNotReachTheDatabase(t *testing.T) {
 
 // TestPagesDoNotReadWithTheShopsKey holds the same rule for the staff's pages.
 func TestBuyersPagesDoNotReachTheWholeCatalogue(t *testing.T) {
+	wantUse(t, "scope", internal+"catalog.Catalog")
 	u := known.read(internal + "web")
 	for _, at := range u.places(func(n ast.Node) bool { return u.typeOf(n) == internal+"catalog.Catalog" }) {
 		t.Errorf("%s reaches events that are not announced: use the visit's catalogue", at)
 	}
 }
 
+// serving matches the types with which a request is read or answered.
+var serving = regexp.MustCompile(`^net/http\.(Request|ResponseWriter|Cookie|Handler|HandlerFunc|ServeMux)$`)
+
 func TestServicesKnowNoRequest(t *testing.T) {
+	wantUse(t, "form", "net/http.Request")
 	for _, u := range unitsOn(services) {
 		var outgoing ast.Node = &ast.BadDecl{}
 		for _, at := range u.places(func(n ast.Node) bool {
@@ -138,7 +158,7 @@ func TestServicesKnowNoRequest(t *testing.T) {
 				outgoing = f // it refuses the redirects of a request that the shop sends
 			}
 			isOutgoing := n.Pos() >= outgoing.Pos() && n.Pos() < outgoing.End()
-			return !isOutgoing && (u.typeOf(n) == "net/http.Request" || u.typeOf(n) == "net/http.ResponseWriter")
+			return !isOutgoing && serving.MatchString(u.typeOf(n))
 		}) {
 			t.Errorf("%s handles a request: let the page read it, and pass values", at)
 		}
@@ -146,8 +166,19 @@ func TestServicesKnowNoRequest(t *testing.T) {
 }
 
 // writes matches the beginning of a statement that writes, with its table. A table that is not in the text is "" or %.
-var writes = regexp.MustCompile(`(?i)\b(?:insert\s+(?:or\s+\w+\s+)?into|delete\s+from)\s+(\w+|%|$)|` +
-	`\bupdate\s+(?:(\w+)\s+(?:as\s+\w+\s+)?set\b|(%)\S+\s+set\b|$)`)
+var writes = regexp.MustCompile(`(?i)\b(?:(?:insert(?:\s+or\s+\w+)?|replace|merge)\s+into|delete\s+from)\s+"?(\w+|%|$)|` +
+	`\bupdate\s+(?:or\s+\w+\s+)?"?(?:(\w+)"?\s+(?:(?:as\s+)?\w+\s+)?set\b|(%)\S+\s+set\b|$)`)
+
+func TestEveryWayOfWritingATableIsFound(t *testing.T) {
+	for _, statement := range []string{
+		`insert into t`, `INSERT OR IGNORE INTO "t"`, `replace into t`, `merge into t`, `delete from "t"`,
+		`update t set`, `update "t" as a set`, `update t a set`, `update or ignore t set`,
+	} {
+		if found := writes.FindStringSubmatch(statement); found == nil || strings.Join(found[1:], "") != "t" {
+			t.Errorf("%s: found %q", statement, found)
+		}
+	}
+}
 
 // writtenTables returns the tables that a node writes: by a statement, or as the table of a queue.
 func (u *unit) writtenTables(n ast.Node) (tables []string) {

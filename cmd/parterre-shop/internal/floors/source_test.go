@@ -44,6 +44,7 @@ type unit struct {
 	types.Info
 	name, dir string // name is the path below internal, or program
 	files     []*ast.File
+	unread    []string // files that build tags leave out
 }
 
 // source has the packages that were read, by their import paths.
@@ -104,6 +105,9 @@ func (s source) read(name string) *unit {
 	if _, isEmpty := errors.AsType[*build.NoGoError](err); err != nil && !isEmpty {
 		panic(err)
 	}
+	u.unread = slices.DeleteFunc(listed.IgnoredGoFiles, func(file string) bool {
+		return strings.HasSuffix(file, "_test.go")
+	})
 	for _, file := range listed.GoFiles {
 		u.files = append(u.files, must(parser.ParseFile(positions, u.dir+"/"+file, nil, parser.SkipObjectResolution)))
 	}
