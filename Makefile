@@ -126,7 +126,7 @@ $(SITE): tools/site/package-lock.json
 	cd tools/site && npm ci --no-audit --no-fund --ignore-scripts --loglevel=error
 
 docs: $(SITE) ## the manual as a site with search, into bin/docs; needs npm; DOCSBASE=/manual/ if it is served below a path
-	cd tools/site && node_modules/.bin/vitepress build --base $(or $(DOCSBASE),/)
+	cd tools/site && node_modules/.bin/vitepress build --base $(DOCSBASE:%/=%)/
 	@echo "To read it: python3 -m http.server --bind 127.0.0.1 --directory bin/docs"
 
 run: ## three nodes on loopback, data kept in ./data, until Ctrl-C
