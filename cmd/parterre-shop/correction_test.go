@@ -101,3 +101,103 @@ func (s *street) push(t *testing.T, n int) string {
 	t.Fatalf("message %d did not come", n)
 	return ""
 }
+
+// The stranger has the first mail, and guesses the buyer's address.
+func TestOnlyTheBrowserThatBoughtIsLedToTheNewLink(t *testing.T) {
+	s := open(t)
+	anna, stranger := newBuyer(t).buy(s, "wrong", "1"), newBuyer(t).buy(s, "stranger", "1")
+	order := s.shop + anna.at.Path
+	stranger.take(stranger.http.PostForm(order+"/checkout", who("wrong")))
+	form := url.Values{"mail": {"anna@buyer.test"}}
+	stranger.get(order).send("/address", form).says("We have sent a new link").lacks(anna.cartID())
+	stranger.take(stranger.http.PostForm(order+"/address", form))
+	stranger.says("We have sent a new link").lacks(anna.cartID())
+	anna.get(s.linkIn(t, "anna", "Your tickets")).says("We write to you at anna@buyer.test")
+}
+
+var mailedLink = regexp.MustCompile(`http\S+/o/\S+`)
+
+// linkIn returns the order's link in a buyer's mail.
+func (s *street) linkIn(t *testing.T, name, subject string) string {
+	t.Helper()
+	return mailedLink.FindString(s.mail(t, name+"@buyer.test", subject).Text)
+}
+
+func TestAnotherAddressEndsALinkForPaying(t *testing.T) {
+	s := open(t)
+	o := s.signIn(t, "/staff/orders", s.key(t, "olga", "box_office"))
+	mails := func(name string) string {
+		o.fill("Name", "Carl")
+		o.fill("Mail address", name+"@buyer.test")
+		o.press("Make a link for paying")
+		return s.linkIn(t, name, "Your places")
+	}
+	sells := func(name string) string {
+		o.open("/staff/events/" + shoptest.Event + "/sell")
+		o.fill("How many", "2")
+		o.press("Continue")
+		return mails(name)
+	}
+	ended := func(link string) {
+		t.Helper()
+		if b := newBuyer(t); b.status(b.http.Get(link)) != http.StatusNotFound {
+			t.Errorf("%s has not ended", link)
+		}
+	}
+
+	first := sells("wrong")
+	carl := newBuyer(t).get(first)
+	id := carl.cartID()
+	carl.send("checkout", who("carl")).says("We have sent a new link").lacks(id)
+	ended(first)
+	second := s.linkIn(t, "carl", "Your places")
+	carl.get(second).send("checkout", url.Values{"mail": {"carl@buyer.test"}}).sees("Your places") // without a name
+	if got := carl.pay("carl").tickets(); len(got) != 2 || s.shop+carl.at.Path != second {
+		t.Errorf("he has %v at %s", got, carl.at)
+	}
+	ended(first)
+
+	first = sells("typo")
+	dora := newBuyer(t).get(first)
+	dora.take(dora.http.PostForm(first+"/update", nil)) // closes the payment page
+	o.open("/staff/orders/" + dora.cartID() + "/pay")
+	second = mails("dora")
+	ended(first)
+	dora.get(second).pay("dora")
+
+	first = sells("slip")
+	emil := newBuyer(t).get(first)
+	emil.take(emil.http.PostForm(first+"/leave", nil))
+	emil.get(first).send("/again", url.Values{}).pay("emil")
+	if stranger := newBuyer(t).get(first).send("/again", url.Values{}); stranger.at.Path == emil.at.Path {
+		t.Error("the link of an ended cart leads to the order that took its place")
+	}
+}
+
+func TestATicketThatWasCheckedOutStaysUsed(t *testing.T) {
+	s := open(t)
+	books := &house{db: s.openBooks(t)}
+	anna := newBuyer(t).buy(s, "wrong", "2")
+	used := anna.tickets()[0]
+	_, err := s.core.CheckIn(t.Context(), shoptest.Event, used, client.Scan{})
+	succeeds(t, err)
+	_, err = s.core.CheckOut(t.Context(), shoptest.Event, used, client.Scan{})
+	succeeds(t, err)
+	books.becomes(t, 1, `select count(*) from admissions where left_at is not null`)
+	for _, address := range []string{"wrong@buyer.test", "anna@buyer.test", "ann@buyer.test"} {
+		anna.send("/address", url.Values{"mail": {address}}).lacks("instead=")
+		order, ticket := anna.at.Path, url.Values{"ticket": anna.tickets()[:1]}
+		anna.get(order + "/return?" + ticket.Encode()).says("cannot be returned")
+		anna.take(anna.http.PostForm(s.shop+order+"/return", ticket))
+		if got := anna.says("cannot be returned").tickets(); len(got) != 2 {
+			t.Fatalf("%s has %v", address, got)
+		}
+		other := newBuyer(t).get(s.shop + "/e/" + shoptest.Event)
+		form := url.Values{"instead": {order}, "quantity": {"1"}}
+		form.Set("id", regexp.MustCompile(`name="id" value="([^"]*)"`).FindStringSubmatch(other.page)[1])
+		if status := other.status(other.http.PostForm(other.at.String(), form)); status != http.StatusNotFound {
+			t.Errorf("%s begins an exchange: %d", address, status)
+		}
+	}
+	anna.get(anna.at.Path + "/return?ticket=" + anna.tickets()[1]).says("Return this ticket?")
+}

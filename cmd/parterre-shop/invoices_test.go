@@ -184,6 +184,7 @@ func TestInvoices(t *testing.T) {
 		rain.page.take(rain.page.http.PostForm(order+"/address", url.Values{"mail": {"office@school.test"}}))
 		rain.mail = "office@school.test"
 		o.mailSays(rain, "Invoice 1", "RF74 1")
+		rain.page.get(mailedLink.FindString(o.mail(t, rain.mail, "Invoice 1").Text))
 		o.open("/staff/reports/invoices")
 		o.reads("CHF 312.50 CHF 0.00 CHF 289.08 CHF 23.42")
 		o.open("/staff/reports/comparison")

@@ -149,6 +149,13 @@ func TestOtherSitesCanReadTheEvents(t *testing.T) {
 		match := shoptest.Season[2]
 		writeBuyers(t, db, listing.MinBuyers, match, shoptest.Season[0])
 		writeBuyers(t, db, listing.MinBuyers-1, shoptest.Season[1])
+		for _, corrected := range []string{
+			`update purchases set edition = 'second' where purchase = $1`,
+			`update orders set state = 'cancelled' where order_id = $1`, // its tickets are in a new order
+		} {
+			_, err := db.Exec(corrected, shoptest.Season[0]+"0")
+			succeeds(t, err)
+		}
 		visitor.get(s.shop + "/e/" + match)
 		if !strings.Contains(visitor.page, shoptest.Season[0]) || strings.Contains(visitor.page, shoptest.Season[1]) {
 			t.Error(visitor.page)

@@ -219,7 +219,7 @@ func (c *config) tickets(db *store.Store, texts words.Texts) *ticket.Maker {
 		Store: db, Core: c.core, Pay: c.provider, Former: c.former, Log: c.log, Grace: grace, Look: look,
 		Zone: c.zone, NameLine: m.NameLine,
 		Rules:  sale.Rules{Window: 10 * time.Minute, AskBank: 3, Refuse: 20, RefuseAddress: c.perAddress},
-		Return: func(purchase string) string { return m.URL + m.Path(purchase) + "/paid" },
+		Return: func(link string) string { return m.URL + "/o/" + link + "/paid" },
 	}
 	return m
 }

@@ -68,7 +68,8 @@ func (a *Also) remember(event string, events []string) {
 	a.known[event] = others{events, time.Now()}
 }
 
-// read finds people by their hashed mail addresses: each purchase is another buyer for the cluster.
+// read finds people by their hashed mail addresses: each purchase is another buyer for the cluster. The tickets of a
+// corrected purchase have left its first order.
 func (a *Also) read(ctx context.Context, event string) ([]string, error) {
 	return a.Store.Texts(ctx, `select theirs.event from (
 			select buyer from orders where event = $1 and state = 'confirmed' order by confirmed_at desc limit $3
@@ -76,7 +77,7 @@ func (a *Also) read(ctx context.Context, event string) ([]string, error) {
 		join people again on again.mail_hash = people.mail_hash
 		join purchases on purchases.purchase = again.purchase
 		join orders theirs on theirs.event = purchases.event and theirs.order_id = purchases.hold
-		where theirs.event != $1 and theirs.state = 'confirmed'
+		where theirs.event != $1 and (theirs.state = 'confirmed' or purchases.edition != '')
 		group by theirs.event having count(distinct people.mail_hash) >= $2
 		order by count(distinct people.mail_hash) desc, theirs.event limit 20`, event, MinBuyers, lastOrders)
 }

@@ -3,6 +3,7 @@ package sale
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"database/sql"
 	"errors"
 
@@ -26,7 +27,7 @@ func (s *Sale) CheckoutFor(ctx context.Context, p *Purchase, who Person, paid *P
 		if p.ToPay() <= 0 {
 			return nil
 		}
-		return AddMail(tx, p.ID+".pay", p.ID, MailPay)
+		return AddMail(tx, p.ID+".pay"+p.Edition, p.ID, MailPay)
 	})
 }
 
@@ -115,8 +116,11 @@ func (s *Sale) checkOutFor(
 				return err
 			}
 		}
-		err = errors.Join(p.set(`payment = $2, language = $3, pay_until = $4`, payment, p.Language, p.PayUntil)(tx),
-			s.writePerson(tx, p.ID, who))
+		if s.WasMailedToOther(p, who.Mail) {
+			p.Edition = rand.Text()
+		}
+		err = errors.Join(s.writePerson(tx, p.ID, who), p.set(`payment = $2, language = $3, pay_until = $4,
+			edition = $5`, payment, p.Language, p.PayUntil, p.Edition)(tx))
 		if err != nil {
 			return err
 		}

@@ -36,19 +36,48 @@ func (s *Sale) CorrectAddress(ctx context.Context, p *Purchase, address, next st
 	if err != nil || who.Mail == address {
 		return err
 	}
-	edition, err := s.sendTo(ctx, p.ID, address, next, func(tx *sql.Tx) error {
-		var corrections int
-		err := tx.QueryRow(`update purchases set corrections = corrections + 1 where purchase = $1 and edition = $2
-			returning corrections`, p.ID, p.Edition).Scan(&corrections)
-		if err == nil && corrections > maxCorrections {
-			err = ErrCorrectedOften
-		}
-		return err
-	})
+	edition, err := s.sendTo(ctx, p.ID, address, next, p.countCorrection)
 	if err == nil {
 		p.Edition = edition
 	}
 	return err
+}
+
+// countCorrection counts a buyer's correction, unless it is one too many or p's edition has ended.
+func (p *Purchase) countCorrection(tx *sql.Tx) error {
+	var corrections int
+	err := tx.QueryRow(`update purchases set corrections = corrections + 1 where purchase = $1 and edition = $2
+		returning corrections`, p.ID, p.Edition).Scan(&corrections)
+	if err == nil && corrections > maxCorrections {
+		err = ErrCorrectedOften
+	}
+	return err
+}
+
+// WasMailedToOther reports whether staff have mailed the link of a cart to another mailbox than the given one.
+func (s *Sale) WasMailedToOther(p *Purchase, address string) bool {
+	old, err := s.BuyerOf(p)
+	return p.Request.ByStaff && (err != nil || old.Mail != "" && !strings.EqualFold(old.Mail, address))
+}
+
+// CorrectCart gives a cart another buyer, ends its link and mails a new link. It closes a payment page first, which
+// would lead back to the old link. It returns sql.ErrNoRows if the purchase is no cart now, or p's edition has ended.
+func (s *Sale) CorrectCart(ctx context.Context, p *Purchase, who Person) error {
+	if err := s.BackToCart(ctx, p.ID); err != nil {
+		return err
+	}
+	return s.change(ctx, p.ID, func(tx *sql.Tx) error {
+		if err := p.countCorrection(tx); err != nil {
+			return err
+		}
+		var edition string
+		err := tx.QueryRow(`update purchases set edition = $2 where purchase = $1 and step = $3 and busy = 0
+			returning edition`, p.ID, rand.Text(), Cart).Scan(&edition)
+		if err != nil {
+			return err
+		}
+		return errors.Join(s.writePerson(tx, p.ID, who), AddMail(tx, p.ID+".pay"+edition, p.ID, MailPay))
+	})
 }
 
 // SendAgain sends a purchase's tickets again for staff, who may correct the address any number of times.

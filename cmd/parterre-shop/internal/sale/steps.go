@@ -183,7 +183,7 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 	}
 	made, err := s.Pay.Open(ctx, p.key(t, Open), &pay.Order{
 		About: p.about(s.Store.Shop()), Title: title,
-		Currency: p.Currency, Amount: p.ToPay(), Return: s.Return(p.ID), Language: p.Language,
+		Currency: p.Currency, Amount: p.ToPay(), Return: s.Return(s.Link(p.ID, p.Edition)), Language: p.Language,
 		SecondFactor: risk.Decision == AskBank,
 	})
 	if errors.Is(err, pay.ErrBusy) {

@@ -26,18 +26,23 @@ func (s *Sale) Tickets(ctx context.Context, p *Purchase) (tickets []Ticket, err 
 	if p.Step == Cart || p.Step == Open { // nothing is sold yet
 		return nil, nil
 	}
-	const query = `select ticket, place, kind, category, ticket_type, price,
+	const query = `select ticket, place, kind, category, ticket_type, price, cancelled_at is null,
 		exists (select 1 from admissions a where a.event = t.event and a.order_id = t.order_id and a.ticket = t.ticket)
 		from tickets t
-		where event = $1 and order_id = $2 and cancelled_at is null order by length(ticket), ticket`
+		where event = $1 and order_id = $2 order by length(ticket), ticket`
+	used := map[[2]string]bool{} // by event and number: a reissued ticket was scanned under its old name
 	for _, part := range p.Parts() {
 		first := len(tickets)
 		for scan := range s.Store.Rows(ctx, query, part.Event, part.Hold) {
-			t := Ticket{Event: part.Event}
-			if err := scan(&t.Name, &t.Place, &t.Kind, &t.Category, &t.Type, &t.Price, &t.IsUsed); err != nil {
+			t, isValid := Ticket{Event: part.Event}, false
+			if err := scan(&t.Name, &t.Place, &t.Kind, &t.Category, &t.Type, &t.Price, &isValid, &t.IsUsed); err != nil {
 				return nil, err
 			}
-			tickets = append(tickets, t)
+			key := [2]string{t.Event, numberOf(t.Name)}
+			t.IsUsed = t.IsUsed || used[key]
+			if used[key] = t.IsUsed; isValid {
+				tickets = append(tickets, t)
+			}
 		}
 		slices.SortStableFunc(tickets[first:], func(a, b Ticket) int { return comparePlaces(a.Place, b.Place) })
 	}

@@ -66,7 +66,7 @@ type Ticket struct {
 	keptCode         string
 }
 
-// Path returns the path of a cart's page. It ends when the mail address of the paid order is corrected.
+// Path returns the first path of a purchase's page. It ends when the mail address is corrected.
 func (m *Maker) Path(cart string) string { return m.PathOf(&sale.Purchase{ID: cart}) }
 
 // PathOf returns the path of a purchase's page. Anybody who has the path can show and return the tickets.

@@ -143,7 +143,7 @@ func (v *visit) exchanged(path string) (*sale.Purchase, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, can := v.Tickets.ReturnUntil(o.Order); !can || o.SoldAt == 0 || len(passedOn) > 0 {
+	if _, can := v.Tickets.ReturnUntil(o.Order); !can || o.SoldAt == 0 || len(passedOn) > 0 || o.HasUsedPlace() {
 		return nil, errNotFound
 	}
 	return o.Purchase, nil

@@ -73,7 +73,7 @@ func (v *visit) useCode(p *sale.Purchase) error {
 			return v.backTo(p, err)
 		}
 		if wrong != "" {
-			return v.goTo(v.Tickets.Path(p.ID) + "?note=" + wrong)
+			return v.goTo(v.Tickets.PathOf(p) + "?note=" + wrong)
 		}
 		kind, id = c.Kind, c.ID
 	}
@@ -83,7 +83,7 @@ func (v *visit) useCode(p *sale.Purchase) error {
 	}
 	err := v.Sale.UseCode(v.r.Context(), p, id)
 	if errors.Is(err, sale.ErrCodeNeeded) {
-		return v.goTo(v.Tickets.Path(p.ID) + "?note=code_needed")
+		return v.goTo(v.Tickets.PathOf(p) + "?note=code_needed")
 	}
 	v.keepCode(kind, id)
 	return v.backTo(p, err)

@@ -85,9 +85,9 @@ func (v *visit) afterEdit(p *sale.Purchase, isRefused bool, err error) error {
 		return err
 	}
 	if isRefused && p.Step == sale.Cart && !p.Busy {
-		return v.goTo(v.Tickets.Path(p.ID) + "?note=not_changed")
+		return v.goTo(v.Tickets.PathOf(p) + "?note=not_changed")
 	}
-	return v.goTo(v.Tickets.Path(p.ID) + "#places")
+	return v.goTo(v.Tickets.PathOf(p) + "#places")
 }
 
 // drop removes one place from a cart. The form names how many there were, so that a double click removes one.
@@ -122,8 +122,8 @@ func (v *visit) leave(p *sale.Purchase) error {
 	if err := v.Sale.LeaveCart(v.r.Context(), p.ID); err != nil {
 		return err
 	}
-	v.forgetCart(v.Tickets.Path(p.ID))
-	query := url.Values{"left": {v.Tickets.Path(p.ID)}}
+	v.forgetCart(v.Tickets.PathOf(p))
+	query := url.Values{"left": {v.Tickets.PathOf(p)}}
 	if p.Request.Instead != "" {
 		query.Set("instead", v.insteadOf(p))
 	}
@@ -141,7 +141,8 @@ func (p *orderPage) CanBeHadAgain() bool {
 }
 
 // again begins a purchase with the places and extras of a cart that has ended. Its id follows from the old one's, so
-// that the button begins one purchase, however often it is pressed.
+// that the button begins one purchase, however often it is pressed. The form has a secret if the old
+// link may be in a stranger's mail.
 func (v *visit) again(old *orderPage) error {
 	if !old.CanBeHadAgain() {
 		return v.backTo(old.Purchase, nil)
@@ -157,7 +158,7 @@ func (v *visit) again(old *orderPage) error {
 	if !v.isAdmitted(events...) { // the page says so
 		return v.goTo(old.Choice())
 	}
-	id := sha256.Sum256([]byte(v.Keys.Link("again", old.ID)))
+	id := sha256.Sum256([]byte(v.Keys.Link("again", old.ID) + v.r.PostFormValue("once")))
 	p := &sale.Purchase{
 		ID: base32.StdEncoding.EncodeToString(id[:])[:len(old.ID)], Event: old.Purchase.Event, Language: v.Lang,
 		Origin: v.origin(),

@@ -8,14 +8,47 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 )
 
-// Once returns the secret of a form that corrects the mail address.
+// linkMailed is where a browser goes that gets no new link: it may be the stranger's, who can type any address.
+const linkMailed = "/orders?note=link_mailed"
+
+// keepBought gives a browser the proof that it has had a purchase's link before any mail had it.
+func (v *visit) keepBought(p *sale.Purchase) {
+	v.setCookie(cookies.Bought, v.Keys.Link(cookies.Bought.Name, p.ID))
+}
+
+// hasBought reports whether the browser has the proof of keepBought.
+func (v *visit) hasBought(p *sale.Purchase) bool {
+	c, err := v.r.Cookie(cookies.Bought.Name)
+	if err != nil {
+		return false
+	}
+	id, valid := v.Keys.ReadLink(cookies.Bought.Name, c.Value)
+	return valid && id == p.ID
+}
+
+// correctCart mails a new link for paying to the address that was typed into a cart.
+func (v *visit) correctCart(p *sale.Purchase, who sale.Person) error {
+	switch err := v.Sale.CorrectCart(v.r.Context(), p, who); {
+	case err == nil:
+		v.forgetCart(v.Tickets.PathOf(p))
+		return v.goTo(linkMailed)
+	case errors.Is(err, sale.ErrCorrectedOften):
+		return v.goTo(v.Tickets.PathOf(p) + "?note=corrected_often")
+	case !errors.Is(err, sale.ErrNotFound):
+		return err
+	}
+	return v.backTo(p, nil)
+}
+
+// Once returns the secret of a form whose result must stay hidden from a stranger with the same link.
 func (*orderPage) Once() string { return rand.Text() }
 
-// correctAddress sends the tickets to another mail address, and leads to the order's new link. That link follows from
-// the old link and the form's secret. So a repeated form finds it again, and a stranger with the old link does not.
+// correctAddress sends the tickets to another mail address, and leads the browser that bought to the new link. That
+// link follows from the old link and the form's secret, so a repeated form finds it again.
 func (v *visit) correctAddress() error {
 	link := v.r.PathValue("link")
 	sum := sha256.Sum256([]byte(link + " " + cmp.Or(v.r.PostFormValue("once"), rand.Text())))
@@ -41,6 +74,9 @@ func (v *visit) correctAddress() error {
 	}
 	if err != nil {
 		return err
+	}
+	if p.Edition == next && !v.hasBought(p) {
+		return v.goTo(linkMailed)
 	}
 	v.keepOrder(p)
 	return v.goTo(v.Tickets.PathOf(p) + "?note=corrected")

@@ -91,7 +91,7 @@ func (v *visit) setDonation(p *sale.Purchase, d *donation, text, note string) er
 	amount, err := words.ReadAmount(text, p.Currency)
 	if err != nil || amount > most {
 		v.keepTyped()
-		return v.goTo(v.Tickets.Path(p.ID) + "?note=donation_wrong")
+		return v.goTo(v.Tickets.PathOf(p) + "?note=donation_wrong")
 	}
 	v.r.PostForm.Del(donationField) // the field shows the cart's amount from now on
 	v.keepTyped()
@@ -99,7 +99,7 @@ func (v *visit) setDonation(p *sale.Purchase, d *donation, text, note string) er
 	if err := v.Sale.SetExtra(v.r.Context(), p.ID, extra); err != nil {
 		return err
 	}
-	return v.goTo(v.Tickets.Path(p.ID) + note)
+	return v.goTo(v.Tickets.PathOf(p) + note)
 }
 
 // isDonation reports whether an extra is the donation that has its own field in the cart.

@@ -74,7 +74,7 @@ func (v *visit) checkOutByBank(p *sale.Purchase, who sale.Person) error {
 	}
 	err := v.Sale.CheckoutByBank(v.r.Context(), p.ID, who, to)
 	if errors.Is(err, sale.ErrNoTransfer) || errors.Is(err, sale.ErrNoAccount) {
-		return v.goTo(v.Tickets.Path(p.ID) + "?note=no_transfer")
+		return v.goTo(v.Tickets.PathOf(p) + "?note=no_transfer")
 	}
 	v.keepOrder(p)
 	return v.backTo(p, err)

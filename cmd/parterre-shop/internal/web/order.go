@@ -201,7 +201,7 @@ func (v *visit) setExtra(p *sale.Purchase) error {
 		return err
 	}
 	if v.hasExtra(p.ID, &extra) {
-		return v.goTo(v.Tickets.Path(p.ID) + "#extras")
+		return v.goTo(v.Tickets.PathOf(p) + "#extras")
 	}
 	if i := slices.IndexFunc(p.Extras, func(e sale.Extra) bool { return e.Event == event && e.Area == area }); i >= 0 {
 		extra.Quantity = p.Extras[i].Quantity // the cart keeps what it had
@@ -209,7 +209,7 @@ func (v *visit) setExtra(p *sale.Purchase) error {
 			return err
 		}
 	}
-	return v.goTo(v.Tickets.Path(p.ID) + "?note=too_few")
+	return v.goTo(v.Tickets.PathOf(p) + "?note=too_few")
 }
 
 // checkOffer refuses an event that is not offered with another one: it may lack its prices, or have another currency.
@@ -277,7 +277,13 @@ func (v *visit) checkOut(p *sale.Purchase) error {
 		wrong = cmp.Or(wrong, "new_total")
 	}
 	if wrong != "" {
-		return v.goTo(v.Tickets.Path(p.ID) + "?note=" + wrong)
+		return v.goTo(v.Tickets.PathOf(p) + "?note=" + wrong)
+	}
+	if v.Sale.WasMailedToOther(p, who.Mail) {
+		return v.correctCart(p, who)
+	}
+	if !p.Request.ByStaff && slices.Contains([]string{sale.Cart, sale.Open, sale.Pay}, p.Step) {
+		v.keepBought(p)
 	}
 	if v.r.FormValue("letters") != "" { // before the mail goes out that asks about it
 		if err := v.Post.AskForLetters(who.Mail); err != nil {
@@ -296,7 +302,7 @@ func (v *visit) checkOut(p *sale.Purchase) error {
 		return v.goTo(p.PaymentURL)
 	}
 	if err == nil && p.Step == sale.Open {
-		return v.goTo(v.Tickets.Path(p.ID) + "?" + inLine)
+		return v.goTo(v.Tickets.PathOf(p) + "?" + inLine)
 	}
 	return v.backTo(p, err)
 }
@@ -324,7 +330,7 @@ func (v *visit) returnFromPayment(p *sale.Purchase) error {
 	}
 	now, err := v.purchase()
 	if err == nil && now.Step == sale.Pay {
-		return v.goTo(v.Tickets.Path(p.ID) + "?" + waiting)
+		return v.goTo(v.Tickets.PathOf(p) + "?" + waiting)
 	}
 	return v.backTo(p, err)
 }

@@ -52,7 +52,12 @@ func (v *visit) giveBack(page *orderPage) (err error) {
 	if v.r.FormValue("ticket") == "" {
 		return v.goTo(page.Path + noneTicked)
 	}
-	if tickets := page.whole(chosen(v.r, page.Tickets)); page.CanReturn && len(tickets) > 0 {
+	tickets := page.whole(chosen(v.r, page.Tickets))
+	isUsed := func(t ticket.Ticket) bool { return t.IsUsed && slices.Contains(tickets, t.Name) }
+	if slices.ContainsFunc(page.Tickets, isUsed) {
+		return v.goTo(page.Path + "?note=already_inside") // the core would cancel a ticket that was checked out
+	}
+	if page.CanReturn && len(tickets) > 0 {
 		err = v.Sale.ReturnTickets(v.r.Context(), page.Purchase, tickets)
 	}
 	if errors.Is(err, sale.ErrCardUsed) {
@@ -88,6 +93,12 @@ func (p *orderPage) OwnPlaces() (names []string) {
 		}
 	}
 	return names
+}
+
+// HasUsedPlace reports whether a ticket that an exchange would take back was scanned.
+func (p *orderPage) HasUsedPlace() bool {
+	isUsed := func(t ticket.Ticket) bool { return t.IsUsed && slices.Contains(p.SeasonEvents(), t.Event) }
+	return slices.ContainsFunc(p.Tickets, isUsed)
 }
 
 // exchangeOf describes the exchange of the order at a path; nil = there is no such order, or nothing is left of it.

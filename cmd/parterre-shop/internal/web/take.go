@@ -118,5 +118,6 @@ func (v *visit) take() error {
 		return v.goTo(v.r.URL.Path + "?note=" + wrong)
 	}
 	v.keepOrder(taken)
+	v.keepBought(taken)
 	return v.backTo(taken, err)
 }

@@ -106,6 +106,11 @@ var cartTexts = table{
 		"Wir haben die Tickets an Ihre neue Adresse geschickt.",
 		"Nous avons envoyé les billets à votre nouvelle adresse.",
 	},
+	"note_link_mailed": {
+		"We have sent a new link to your new address. Please continue from that email.",
+		"Wir haben einen neuen Link an Ihre neue Adresse geschickt. Bitte fahren Sie mit dieser E-Mail fort.",
+		"Nous avons envoyé un nouveau lien à votre nouvelle adresse. Veuillez continuer à partir de cet e-mail.",
+	},
 	"note_corrected_often": {
 		"This address has been changed too many times. Please contact the box office.",
 		"Diese Adresse wurde schon zu oft geändert. Bitte wenden Sie sich an die Kasse.",

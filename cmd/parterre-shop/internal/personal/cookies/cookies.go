@@ -31,6 +31,7 @@ var (
 	Order    = ofBuyer("order-", "/orders", 400*day) // the purchase follows in the name
 	Purchase = ofBuyer("purchase", "", day)          // has the path of each page on which places are chosen
 	Page     = ofBuyer("page-", "/orders", day)      // such a path follows in the name, if a purchase began there
+	Bought   = ofBuyer("bought", "/o/", day)         // proves the last checkout
 	Typed    = ofBuyer("typed", "/", 2*time.Hour)
 	Code     = ofBuyer("code", "/", day)
 	GiftCard = ofBuyer("gift_card", "/", day)
