@@ -172,6 +172,19 @@ func TestAnotherAddressEndsALinkForPaying(t *testing.T) {
 	if stranger := newBuyer(t).get(first).send("/again", url.Values{}); stranger.at.Path == emil.at.Path {
 		t.Error("the link of an ended cart leads to the order that took its place")
 	}
+
+	o.open("/staff/orders/" + emil.cartID())
+	o.press("Exchange")
+	o.fill("How many", "3")
+	o.press("Continue")
+	o.fill("Why", "One more")
+	first = mails("miss")
+	stranger := newBuyer(t).get(first).says("Instead of").lacks(emil.cartID())
+	stranger.take(stranger.http.PostForm(first+"/leave", nil))
+	if strings.Contains(stranger.at.String(), emil.cartID()) {
+		t.Errorf("the link of an exchange leads to %s", stranger.at)
+	}
+	stranger.get(first).lacks(emil.cartID()).lacks("/again")
 }
 
 func TestATicketThatWasCheckedOutStaysUsed(t *testing.T) {

@@ -124,8 +124,8 @@ func (v *visit) leave(p *sale.Purchase) error {
 	}
 	v.forgetCart(v.Tickets.PathOf(p))
 	query := url.Values{"left": {v.Tickets.PathOf(p)}}
-	if p.Request.Instead != "" {
-		query.Set("instead", v.insteadOf(p))
+	if instead := v.insteadOf(p); instead != "" {
+		query.Set("instead", instead)
 	}
 	return v.goTo((&orderPage{Order: &ticket.Order{Purchase: p}}).Choice() + "?" + query.Encode())
 }
@@ -137,7 +137,8 @@ func (p *orderPage) CanBeHadAgain() bool {
 		client.CodeHoldExpired,
 	}
 	return p.Step == work.Failed && len(p.Places) > 0 && p.Event.OnSale() && slices.Contains(harmless, p.Reason) &&
-		!p.IsOffer() // those places are the next person's
+		!p.IsOffer() && // those places are the next person's
+		(p.Request.Instead == "" || p.Instead != "") // else it would be no exchange any more
 }
 
 // again begins a purchase with the places and extras of a cart that has ended. Its id follows from the old one's, so
@@ -223,9 +224,10 @@ func (v *visit) askForSame(p *sale.Purchase, old *orderPage) error {
 	return nil
 }
 
-// insteadOf returns the path with which a purchase began to exchange another one; "" = it is no exchange.
+// insteadOf returns the path with which a purchase began to exchange another one; "" = it is no exchange, or
+// staff began it, who may have mailed its link to a stranger.
 func (v *visit) insteadOf(p *sale.Purchase) string {
-	if p.Request.Instead == "" {
+	if p.Request.Instead == "" || p.Request.ByStaff {
 		return ""
 	}
 	return v.Tickets.PathOf(&sale.Purchase{ID: p.Request.Instead, Edition: p.Request.InsteadEdition})
