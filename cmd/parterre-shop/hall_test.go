@@ -375,3 +375,16 @@ func (b *plainBrowser) saves(editor, drawing string) string {
 	text, _ := io.ReadAll(answer.Body)
 	return answer.Header.Get("Location") + string(text)
 }
+
+func TestNewSeatsAreListedForAKeyThatLacksTheNewHall(t *testing.T) {
+	s := open(t)
+	olga := s.signIn(t, eventPages+"/hall", s.key(t, "olga", "planner", "box_office"))
+	olga.tab(s, eventPages).sellsTo("Anna", "anna@buyer.test", "A-1-1")
+	olga.fill("Rows", "A-1")
+	olga.press("Take them out of use")
+	olga.press("Pause the sale and go on")
+	pia := s.signIn(t, "/staff/", s.hallKey(t, "pia", shoptest.Event, "hall"))
+	_, err := s.core.SetAccess(t.Context(), "warn")
+	succeeds(t, err)
+	pia.tab(s, eventPages+"/hall").says("Proposed: ")
+}

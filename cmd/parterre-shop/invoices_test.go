@@ -338,6 +338,7 @@ func TestAWrongAddressGetsACreditNoteAndANewInvoice(t *testing.T) {
 	o := openOffice(t)
 	c := o.invoices("Rian", "4")
 	o.uploads(statement("20.00", "RF74 1"))
+	old := o.tab(o.street, "/staff/orders/"+c.purchase+"/recipient")
 	for range 2 { // the second time changes nothing
 		o.open("/staff/orders/" + c.purchase)
 		o.press("Correct the invoice’s address")
@@ -345,6 +346,7 @@ func TestAWrongAddressGetsACreditNoteAndANewInvoice(t *testing.T) {
 		o.press("Make the new invoice")
 		o.says("Credit note 2", "Invoice 3", "Invoice’s address corrected")
 	}
+	old.pressRefused("Make the new invoice", http.StatusConflict, "changed by others")
 	o.mailSays(c, "Credit note 2", "CHF 50.00", "No money moves: invoice 3")
 	o.mailSays(c, "Invoice 3", "Please transfer CHF 30.00")
 	o.uploads(statement("30.00", "RF74 1"))

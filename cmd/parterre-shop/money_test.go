@@ -51,6 +51,24 @@ func TestAFailedRefundReachesStaffAndBuyer(t *testing.T) {
 	anna.sees("The box office has refunded CHF\u00a050.00 to you directly")
 }
 
+func TestARefundWaitsForStaffWhoHaveSettledThePurchaseByHand(t *testing.T) {
+	s := open(t)
+	anna := newBuyer(t).buy(s, "anna", "2")
+	purchase, _, _ := strings.Cut(strings.TrimPrefix(anna.at.Path, "/o/"), ".")
+	_, err := s.openBooks(t).ExecTx(`insert into money_cases
+		(id, kind, purchase, event, payment, amount, currency, detail, since, settled_at)
+		values ($1, 'stuck', $2, $3, '', 10000, 'CHF', '', 1, 2)`, purchase+"/stuck/", purchase, shoptest.Event)
+	succeeds(t, err)
+	olga := s.signIn(t, "/staff/", s.key(t, "olga", "box_office"))
+	olga.refundsOne(purchase)
+	olga.says("the money has not gone back")
+	olga.open("/staff/money")
+	olga.says("Refunds that wait for your decision (1)", "anna@buyer.test", "50.00")
+	olga.press("Try again")
+	olga.sees("Nothing needs you")
+	anna.sees("50.00 to your original")
+}
+
 func TestAChargeBackComesByWebhook(t *testing.T) {
 	s := open(t)
 	newBuyer(t).choose(s, "1").payBy("ben", fake.Disputed).sees("Your tickets")

@@ -1,12 +1,15 @@
 package main
 
 import (
+	"crypto/rand"
+	"fmt"
 	"io"
 	"net/http"
 	"net/url"
 	"strings"
 	"testing"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
@@ -61,8 +64,9 @@ func (o *organisers) doTheDaysWork(t *testing.T) {
 			t.Errorf("%s: %d", path, got)
 		}
 	}
-	all := url.Values{"key": {s.hallKey(t, "greedy", "tour:*", "*")}}
+	all := url.Values{"key": {s.keyFor(t, "greedy", []string{"tour:*"}, "planner")}}
 	newBuyer(t).isRefused(s.shop+"/staff/sign-in", all, http.StatusForbidden, "not for this shop alone")
+	s.signIn(t, "/staff/halls", s.hallKey(t, "wide", "tour:*", "*")).says("city-studio")
 }
 
 // Under warn the cluster answers every key, so the shop alone keeps the key to its events and halls.
@@ -130,4 +134,43 @@ func TestAKeyForOneEventSeesNoOtherWhileTheClusterOnlyWarns(t *testing.T) {
 		http.StatusForbidden, "not for the hall")
 	inHall := url.Values{"name": {"X"}, "chart": {"hall"}, "currency": {"CHF"}, "price": {"1"}}
 	pia.isRefused(s.shop+"/staff/new-event", inHall, http.StatusForbidden, "not for the hall")
+}
+
+func TestAKeyForOneDateSetsNothingForTheShow(t *testing.T) {
+	s := openInZurich(t)
+	h := &showHouse{s, s.signIn(t, "/staff/", s.key(t, "olga", "planner")), s.openBooks(t)}
+	h.sell("Owls", "Begins", "1 August 2030, 20:00")
+	h.copyTo("owls-2030-08-01", "2030-08-05 20:00", "Make 1 date")
+	const date = "/staff/events/owls-2030-08-01"
+	pia := s.signIn(t, date, s.hallKey(t, "pia", "owls-2030-08-01", "*"))
+	for _, path := range []string{"/page", "/dates", "/dates/sell", "/waiting"} {
+		pia.isRefused(s.shop+date+path, url.Values{"all": {"1"}}, http.StatusForbidden, "is not for all")
+	}
+	if got := pia.status(pia.http.Get(s.shop + date + "/page")); got != http.StatusForbidden {
+		t.Errorf("the form that cannot be saved: %d", got)
+	}
+}
+
+func TestOrdersOfOtherEventsDoNotUseUpTheSearch(t *testing.T) {
+	s := open(t)
+	olga := s.signIn(t, "/staff/", s.key(t, "olga", "box_office"))
+	olga.sellsTo("Anna Meier", "meier@buyer.test", "A-1-1")
+	olga.sellsTo("Beat Meier", "meier@buyer.test", "A-1-2")
+	olga.open("/staff/events/" + shoptest.Parking + "/sell")
+	area := olga.page[strings.Index(olga.page, `value="area:`)+len(`value="`):]
+	area, _, _ = strings.Cut(area, `"`)
+	for i := range sale.MostFound {
+		olga.take(olga.http.PostForm(s.shop+"/staff/events/"+shoptest.Parking+"/sell", url.Values{
+			"id": {rand.Text()}, "category": {area}, "quantity": {"1"}, "pay": {"till"},
+			"name": {fmt.Sprint("Otto Meier ", i)}, "mail": {"meier@buyer.test"},
+		}))
+	}
+	pia := s.signIn(t, "/staff/orders", s.keyFor(t, "pia", []string{shoptest.Event}, "box_office"))
+	for _, text := range []string{"Meier", "meier@buyer.test"} {
+		pia.take(pia.http.PostForm(s.shop+"/staff/orders", url.Values{"text": {text}}))
+		pia.says("Anna Meier", "Beat Meier")
+		if strings.Contains(pia.page, "There may be more") || strings.Contains(pia.page, "Otto") {
+			t.Errorf("%s: %s", text, pia.page)
+		}
+	}
 }

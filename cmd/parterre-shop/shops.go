@@ -225,7 +225,7 @@ func (o *openShop) compare(other *openShop) error {
 		return fmt.Errorf("keys: the shop at %s has the same", other.host)
 	}
 	for _, theirs := range other.events {
-		if o.events.Overlaps(scope.Names{theirs}) {
+		if o.events.Has(theirs) || slices.ContainsFunc(o.events, scope.Names{theirs}.Has) {
 			return fmt.Errorf("%s: the shop at %s sells %s, too", cli.KeyVariable, other.host, theirs)
 		}
 	}

@@ -1,9 +1,13 @@
 package main
 
 import (
+	"cmp"
+	"crypto/rand"
 	"fmt"
 	"net/http"
 	"net/url"
+	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -70,6 +74,7 @@ func TestAStaleFormUndoesNoSetting(t *testing.T) {
 		{eventPages + "/page", "Save the page", "Town", "A", "B", nil},
 		{eventPages + "/waiting", "Set the waiting list", "Keep places for so many minutes", "10", "20", nil},
 		{eventPages + "/room", "Set the share", "Share of visitors, in percent", "10", "20", nil},
+		{eventPages + "/room", "Open a waiting room|Change the waiting room", "Buyers inside at once", "10", "20", nil},
 		{eventPages + "/questions", "Save the question", "Question in English", "A?", "B?", nil},
 		{eventPages + "/allotments", "Keep these places", "Rows", "A-1", "A-2", []string{"Kept for", "press"}},
 	} {
@@ -80,12 +85,13 @@ func TestAStaleFormUndoesNoSetting(t *testing.T) {
 			}
 			tab.fill(c.field, value)
 		}
-		first.press(c.button)
-		second.pressRefused(c.button, http.StatusConflict, "changed by others")
+		before, after, _ := strings.Cut(c.button, "|")
+		first.press(before)
+		second.pressRefused(before, http.StatusConflict, "changed by others")
 		if typed, _ := attribute(second.field(c.field), "value"); typed != c.second {
 			t.Errorf("%s comes back with %q", c.path, typed)
 		}
-		second.press(c.button) // now the user knows of the other change
+		second.press(cmp.Or(after, before)) // now the user knows of the other change
 	}
 
 	t.Run("the length of an event is part of its times", func(t *testing.T) {
@@ -94,6 +100,39 @@ func TestAStaleFormUndoesNoSetting(t *testing.T) {
 		set(page.all(named("minutes"))[0], "value", "90")
 		page.press("Save the page")
 		times.pressRefused("Set name and times", http.StatusConflict, "changed by others")
+	})
+	t.Run("a form that is sent twice is done once", func(t *testing.T) {
+		const parking = "/staff/events/" + shoptest.Parking + "/allotments"
+		area := regexp.MustCompile(`name="(area:[^"]*)"`).FindStringSubmatch(olga.tab(s, parking).page)[1]
+		for path, form := range map[string]url.Values{
+			parking: {"name": {"press"}, area: {"3"}, "do": {"add"}}, eventPages + "/times": {"name": {"New"}},
+		} {
+			version, _ := attribute(olga.tab(s, path).all(named("version"))[0], "value")
+			form.Set("version", version)
+			for range 3 {
+				olga.take(olga.http.PostForm(s.shop+path, form))
+			}
+		}
+		kept, err := s.core.Allotments(t.Context(), shoptest.Parking, client.Strong())
+		succeeds(t, err)
+		if !slices.ContainsFunc(kept.Allotments, func(a client.Allotment) bool {
+			return a.Allotment == "press" && a.Free == 3
+		}) {
+			t.Errorf("%+v", kept)
+		}
+	})
+	t.Run("pictures are part of the page, and a script may leave its texts alone", func(t *testing.T) {
+		old, page := olga.tab(s, eventPages+"/page"), olga.tab(s, eventPages+"/page")
+		page.fill("Add pictures", "bluehour-wide.png")
+		page.press("Save the page")
+		old.pressRefused("Save the page", http.StatusConflict, "changed by others")
+		olga.take(olga.http.PostForm(s.shop+eventPages+"/page", url.Values{"town": {"B"}, "minutes": {"90"}}))
+		olga.isRefused(s.shop+eventPages+"/page", url.Values{"town": {"C"}}, http.StatusConflict, "changed by others")
+	})
+	t.Run("a new price does not stand in the way of a pause", func(t *testing.T) {
+		overview := olga.tab(s, eventPages)
+		s.setPrice(t, 1234)
+		overview.press("Pause the sale")
 	})
 	t.Run("of two saves at once one wins, and may be sent twice", func(t *testing.T) {
 		version, _ := attribute(olga.tab(s, "/staff/paper").all(named("version"))[0], "value")
@@ -122,4 +161,48 @@ func TestAStaleFormUndoesNoSetting(t *testing.T) {
 
 func named(name string) func(*html.Node) bool {
 	return func(n *html.Node) bool { value, _ := attribute(n, "name"); return value == name }
+}
+
+func TestAnOldTabPutsNoNewDraftOnSale(t *testing.T) {
+	s := openInZurich(t)
+	h := &showHouse{s, s.signIn(t, "/staff/", s.key(t, "olga", "planner")), s.openBooks(t)}
+	const date = "/staff/events/owls-2030-08-01"
+	h.open("/staff/new-event")
+	h.fillAll("Name", "Owls", "Hall", "hall", "Price of a place", "50", "Begins", "1 August 2030, 20:00")
+	h.use(h.all(func(n *html.Node) bool { return isA("button")(n) && strings.Contains(textOf(n), "draft") })[0])
+	h.tab(s, date+"/room").says("makes the event’s name public")
+	old := h.tab(s, date+"/dates")
+	h.copyTo("owls-2030-08-01", "2030-08-05 20:00", "Make 1 date")
+	old.pressRefused("Put all drafts on sale", http.StatusConflict, "changed by others")
+}
+
+func TestAnOldTabAsksBeforeItUndoesACorrectedEmail(t *testing.T) {
+	s := open(t)
+	olga := s.signIn(t, "/staff/", s.key(t, "olga", "box_office"))
+	path := "/staff/orders/" + olga.sellsTo("Anna", "typo@buyer.test", "A-1-1")
+	first, old := olga.tab(s, path), olga.tab(s, path)
+	first.fill("To", "right@buyer.test")
+	for _, tab := range []*plainBrowser{first, old} {
+		set(tab.all(named("why"))[0], "value", "She called")
+		tab.press("Send all tickets")
+	}
+	old.says("Send the tickets to typo@buyer.test?", "was changed to right@buyer.test")
+	olga.tab(s, path).says(`value="right@buyer.test"`)
+	old.press("Yes, send them")
+	old.says(`value="typo@buyer.test"`)
+}
+
+func TestAnOldTabErasesNoAnswer(t *testing.T) {
+	a := openAsking(t)
+	id := rand.Text()
+	a.olga.take(a.olga.http.PostForm(a.shop+"/staff/events/"+cosi+"/sell", url.Values{
+		"id": {id}, "pay": {"cash"}, "name": {"Anna"}, "quantity": {"1"}, "type:adult": {"1"},
+	}))
+	path := "/staff/orders/" + id + "/answers"
+	first, old := a.olga.tab(a.street, path), a.olga.tab(a.street, path)
+	first.fill("Allergies", "peanuts")
+	first.press("Save")
+	old.fill("Meal", "Fish")
+	old.pressRefused("Save", http.StatusConflict, "changed by others")
+	a.olga.tab(a.street, path).says("peanuts")
 }

@@ -282,7 +282,7 @@ func (s *Sale) byHolder(ctx context.Context, q *Query) (hits []Hit, err error) {
 	}
 	all, err := s.readAnswers(ctx, s.Store, which, values...)
 	for about, answers := range all {
-		if fitOfName(answers[question.Name], wanted) != fitsNot {
+		if fitOfName(answers[question.Name], wanted) != fitsNot && q.Events.Has(about.Event) {
 			hits = append(hits, Hit{Owner: about.Purchase, Ticket: about.Ticket})
 		}
 	}

@@ -36,8 +36,8 @@ func (s *Sale) keep(tx *sql.Tx, purchase string, a *Action) (id string, err erro
 	return id, err
 }
 
-// Actions returns what staff did for the buyer of a purchase.
-func (s *Sale) Actions(ctx context.Context, purchase string) (actions []Action, err error) {
+// actions returns what staff did for the buyer of a purchase.
+func (s *Sale) actions(ctx context.Context, purchase string) (actions []Action, err error) {
 	for scan := range s.Store.Rows(ctx, `select action, at, who, what, what_parts, why from staff_actions
 		where purchase = $1 order by at, action`, purchase) {
 		var id, english, parts string
@@ -96,6 +96,6 @@ func (s *Sale) History(ctx context.Context, purchase string) (all []Action, err 
 		a.Values = []any{decision + ", " + rule + ", " + facts}
 		all = append(all, a)
 	}
-	byStaff, err := s.Actions(ctx, purchase)
+	byStaff, err := s.actions(ctx, purchase)
 	return append(all, byStaff...), err
 }

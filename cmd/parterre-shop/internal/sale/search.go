@@ -11,6 +11,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/scanner"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
 )
 
 // MostFound is how many purchases a search in all events finds at most.
@@ -22,6 +23,8 @@ type Query struct {
 	Text string
 	// Event is the only one whose names and places count; nil = names of all events, and no places.
 	Event *catalog.Event
+	// Events are those whose buyers and holders count, if there is no Event.
+	Events scope.Names
 	// People allows names and mail addresses.
 	People bool
 	// Holders allows the names on tickets. People does that, too.
@@ -35,9 +38,9 @@ type Hit struct {
 	IsVoid        bool   // the ticket had the place once
 }
 
-// Search returns the purchases that a text finds in all events.
-func (s *Sale) Search(ctx context.Context, text string) (ids []string, err error) {
-	hits, err := s.LookUp(ctx, &Query{Text: text, People: true})
+// Search returns the purchases that a text finds in some events, or else in all.
+func (s *Sale) Search(ctx context.Context, text string, events ...string) (ids []string, err error) {
+	hits, err := s.LookUp(ctx, &Query{Text: text, Events: events, People: true})
 	return OwnersOf(hits), err
 }
 
@@ -83,16 +86,20 @@ func (s *Sale) byMail(ctx context.Context, q *Query) (hits []Hit, err error) {
 		return nil, nil
 	}
 	for _, address := range mailaddr.Spellings(q.Text) {
-		where, values := `order by created desc limit $2`, []any{s.Store.HashMail(address), MostFound - len(hits)}
+		where, values := `order by created desc`, []any{s.Store.HashMail(address)}
 		if q.Event != nil {
-			where, values[1] = `and p.purchase in (select buyer from orders where event = $2)`, q.Event.Key()
+			where, values = `and p.purchase in (select buyer from orders where event = $2)`, append(values, q.Event.Key())
 		}
-		ids, err := s.Store.Texts(ctx, `select p.purchase from people join purchases p on p.purchase = people.purchase
-			where mail_hash = $1 `+where, values...)
-		if err != nil {
-			return nil, err
+		for scan := range s.Store.Rows(ctx, `select p.purchase, p.event from people
+			join purchases p on p.purchase = people.purchase where mail_hash = $1 `+where, values...) {
+			var id, event string
+			if err := scan(&id, &event); err != nil || q.Event == nil && len(hits) == MostFound {
+				return hits, err
+			}
+			if q.Events.Has(event) {
+				hits = append(hits, Hit{Owner: id})
+			}
 		}
-		hits = append(hits, hitsOf(ids)...)
 	}
 	return hits, nil
 }
@@ -241,19 +248,19 @@ func (s *Sale) byName(ctx context.Context, q *Query) ([]Hit, error) {
 	}
 	candidates, values := s.candidates(q, wanted)
 	found := map[fit][]string{}
-	for scan := range s.Store.Rows(ctx, `select p.purchase, people.name from people
+	for scan := range s.Store.Rows(ctx, `select p.purchase, p.event, people.name from people
 		join purchases p on p.purchase = people.purchase where p.purchase in (`+candidates+`) order by p.created desc`,
 		values...) {
-		var id string
+		var id, event string
 		var sealed []byte
-		if err := scan(&id, &sealed); err != nil {
+		if err := scan(&id, &event, &sealed); err != nil {
 			return nil, err
 		}
 		name, err := s.Store.Unseal(sealed, "name", id)
 		if err != nil {
 			return nil, err
 		}
-		if how := fitOfName(name, wanted); how != fitsNot {
+		if how := fitOfName(name, wanted); how != fitsNot && q.Events.Has(event) {
 			found[how] = append(found[how], id)
 		}
 		if q.Event == nil && len(found[fitsWholly]) == MostFound {

@@ -24,11 +24,6 @@ func (n Names) Covers(other Names) bool {
 	return n.IsAll() || len(other) > 0 && !slices.ContainsFunc(other, func(name string) bool { return !n.Has(name) })
 }
 
-// Overlaps reports whether a name is included in both.
-func (n Names) Overlaps(other Names) bool {
-	return len(n) == 0 || slices.ContainsFunc(n, other.Has) || slices.ContainsFunc(other, n.Has)
-}
-
 // New returns the name for a new thing: the wanted name if it is included, or else that name behind the first
 // beginning. Without a beginning it returns the wanted name.
 func (n Names) New(wanted string) string {

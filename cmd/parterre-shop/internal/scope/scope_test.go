@@ -15,22 +15,22 @@ import (
 
 func TestNames(t *testing.T) {
 	for _, c := range []struct {
-		names, other     string
-		covers, overlaps bool
+		names, other string
+		covers       bool
 	}{
-		{"", "", true, true},
-		{"*", "", true, true},
-		{"", "a", true, true},
-		{"a:*", "", false, true},
-		{"a:*", "*", false, true},
-		{"a:*", "a:x a:y*", true, true},
-		{"a:*", "a*", false, true},
-		{"a:*", "a", false, false},
-		{"a b", "b c", false, true},
-		{"a", "ab", false, false},
+		{"", "", true},
+		{"*", "", true},
+		{"", "a", true},
+		{"a:*", "", false},
+		{"a:*", "*", false},
+		{"a:*", "a:x a:y*", true},
+		{"a:*", "a*", false},
+		{"a:*", "a", false},
+		{"a b", "b c", false},
+		{"a", "ab", false},
 	} {
 		names, other := scope.Names(strings.Fields(c.names)), scope.Names(strings.Fields(c.other))
-		if names.Covers(other) != c.covers || names.Overlaps(other) != c.overlaps || other.Overlaps(names) != c.overlaps {
+		if names.Covers(other) != c.covers {
 			t.Errorf("want %+v", c)
 		}
 	}

@@ -105,11 +105,11 @@ func (s *Sessions) identify(ctx context.Context, core *client.Client) (*client.K
 	return me, s.admit(me)
 }
 
-// admit refuses a key that could see another organiser's events or halls. That includes all staff of other organisers.
-// Only planners have pages that name a hall, so other keys need no charts.
+// admit refuses a key that could see another organiser's events. That includes all staff of other organisers.
+// A planner's key must also name its charts, if only as *. Other roles have no pages that name a hall.
 func (s *Sessions) admit(me *client.Key) error {
-	seesAllHalls := slices.Contains(me.Roles, "planner") && scope.Names(me.Charts).IsAll()
-	if !s.Events.IsAll() && (!s.Events.Covers(me.Events) || seesAllHalls) {
+	lacksCharts := slices.Contains(me.Roles, "planner") && len(me.Charts) == 0
+	if !s.Events.IsAll() && (!s.Events.Covers(me.Events) || lacksCharts) {
 		return words.NewText("The key %s is not for this shop alone.", me.Key).Forbidden()
 	}
 	return nil

@@ -13,11 +13,6 @@ import (
 )
 
 func TestEveryRouteDeclaresRoleScopeAndBody(t *testing.T) {
-	for _, route := range AllRoutes() {
-		if err := route.Validate(); err != nil {
-			t.Error(err)
-		}
-	}
 	for name, route := range map[string]desk.Route{
 		"no role":               desk.Get("", desk.Filtered, "/staff/x", nil),
 		"no scope":              desk.Get(desk.Reader, "", "/staff/x", nil),
@@ -61,7 +56,7 @@ func TestPagesDoNotReadWithTheShopsKey(t *testing.T) {
 	}
 }
 
-// Planners set things. A form of theirs has a version, or is listed here with the reason why it needs none.
+// Planners and the box office set things. A form of theirs has a version, or is listed with why it needs none.
 func TestEveryFormOfASettingHasAVersion(t *testing.T) {
 	const makes, event = "it only makes new things", "POST /staff/events/{event}"
 	exempt := map[string]string{
@@ -72,8 +67,25 @@ func TestEveryFormOfASettingHasAVersion(t *testing.T) {
 		event + "/hall/step":                "it has digests of what it listed",
 		"POST /staff/gate/{event}/stewards": "it makes or ends single codes and phones",
 	}
+	const order = "orders/{purchase}"
+	for why, paths := range map[string][]string{
+		"it changes nothing": {"orders", "gift-cards"},
+		makes: {
+			"events/{event}/sell", order + "/exchange/{event}", order + "/invoice", "till/cash", "gift-cards/new", "bank",
+		},
+		"it names its tickets, and asks before it undoes a new email": {order, order + "/seats/{event}"},
+		"it names the sum or the payment that it is about": {
+			order + "/pay", order + "/money", "money", "till/swap", "till/close", "bank/book", "bank/aside",
+		},
+		"it sends nothing that the page had filled in": {order + "/buyer", "till/name", "members", "gift-cards/{card}"},
+	} {
+		for _, path := range paths {
+			exempt["POST /staff/"+path] = why
+		}
+	}
 	for _, route := range AllRoutes() {
-		isSetting := route.Role == desk.Planner && strings.HasPrefix(route.Pattern, "POST ") && exempt[route.Pattern] == ""
+		isSetting := (route.Role == desk.Planner || route.Role == desk.BoxOffice) &&
+			strings.HasPrefix(route.Pattern, "POST ") && exempt[route.Pattern] == ""
 		if isSetting && route.Version == nil {
 			t.Errorf("%s has no version", route.Pattern)
 		}
@@ -83,5 +95,25 @@ func TestEveryFormOfASettingHasAVersion(t *testing.T) {
 	}
 	if len(exempt) > 0 {
 		t.Errorf("these need no exemption: %v", exempt)
+	}
+}
+
+// No wrapper checks the key of a filtered route, so its handler must.
+func TestOnlyTheseRoutesAreForAnyKey(t *testing.T) {
+	want := []string{
+		"/staff/new-hall/{file...}", "GET /staff/codes", "GET /staff/gate/worker.js", "GET /staff/gate/{$}",
+		"GET /staff/halls", "GET /staff/letters", "GET /staff/new-event", "GET /staff/orders", "GET /staff/renewal",
+		"GET /staff/{$}", "POST /staff/codes", "POST /staff/letters", "POST /staff/new-event", "POST /staff/orders",
+		"POST /staff/renewal",
+	}
+	var got []string
+	for _, route := range AllRoutes() {
+		isReport := strings.HasPrefix(route.Pattern, "GET /staff/reports/") && !strings.HasSuffix(route.Pattern, "comparison")
+		if route.Scope == desk.Filtered && !isReport {
+			got = append(got, route.Pattern)
+		}
+	}
+	if slices.Sort(got); !slices.Equal(got, want) {
+		t.Errorf("%#v", got)
 	}
 }

@@ -7,26 +7,39 @@ import "context"
 func (s *Store) Lock(ctx context.Context, name string) (unlock func(), err error) {
 	known, _ := s.locks.LoadOrStore(name, make(chan struct{}, 1))
 	turn := known.(chan struct{})
-	select {
-	case turn <- struct{}{}:
-	case <-ctx.Done():
-		return nil, ctx.Err()
+	if err := take(ctx, turn); err != nil {
+		return nil, err
 	}
 	if s.commits != nil {
 		return func() { <-turn }, nil
 	}
+	if err := take(ctx, s.lockers); err != nil {
+		<-turn
+		return nil, err
+	}
+	leave := func() { <-s.lockers; <-turn }
 	tx, err := s.BeginTx(context.WithoutCancel(ctx), nil) // the lock lasts until unlock
 	if err != nil {
-		<-turn
+		leave()
 		return nil, err
 	}
 	unlock = func() {
 		_ = tx.Rollback() // a broken connection has lost its lock, too
-		<-turn
+		leave()
 	}
 	if _, err := tx.ExecContext(ctx, `select pg_advisory_xact_lock(hashtext($1))`, name); err != nil {
 		unlock()
 		return nil, err
 	}
 	return unlock, nil
+}
+
+// take waits for room in a channel.
+func take(ctx context.Context, room chan struct{}) error {
+	select {
+	case room <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 }

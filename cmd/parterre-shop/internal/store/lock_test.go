@@ -2,6 +2,7 @@ package store_test
 
 import (
 	"context"
+	"fmt"
 	"testing"
 	"time"
 
@@ -43,4 +44,19 @@ func TestALockKeepsOthersOutUntilItsEnd(t *testing.T) {
 	take("b")
 	unlock()
 	take("a")
+}
+
+func TestLocksLeaveConnectionsForTheirHolders(t *testing.T) {
+	s := storetest.Open(t, storetest.Database(t))
+	for i := range s.Stats().MaxOpenConnections {
+		brief, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+		unlock, err := s.Lock(brief, fmt.Sprint(i))
+		if cancel(); err != nil {
+			break
+		}
+		defer unlock()
+	}
+	if stats := s.Stats(); stats.InUse > stats.MaxOpenConnections/2 {
+		t.Errorf("locks occupy %d connections", stats.InUse)
+	}
 }

@@ -30,7 +30,8 @@ type Store struct {
 	*Keys
 	commits chan commit // nil on PostgreSQL, which has many writers
 	turns   turns
-	locks   sync.Map // of channels, by name
+	locks   sync.Map      // of channels, by name
+	lockers chan struct{} // limits the connections of locks, whose holders need others
 	log     *slog.Logger
 }
 
@@ -69,7 +70,7 @@ func OpenAsIs(url string, keys *Keys, log *slog.Logger) (*Store, error) {
 	}
 	db.SetMaxOpenConns(connections)
 	db.SetMaxIdleConns(connections)
-	s := &Store{DB: db, Keys: keys, log: log}
+	s := &Store{DB: db, Keys: keys, lockers: make(chan struct{}, connections/4), log: log}
 	if isSQLite {
 		s.commits = make(chan commit)
 		guard.Process("all writers would wait for ever; their functions have guards of their own").Go(s.commitTogether)

@@ -51,7 +51,10 @@ func setWaiting(v *desk.Visit, e *catalog.Event) error {
 		keep.Keep = -time.Minute // so that a wider scope does not count
 	}
 	scope := e.Key()
-	if v.R.FormValue("all") != "" && e.DateOf != "" && v.Covers(e.DateOf) {
+	if v.R.FormValue("all") != "" && e.DateOf != "" {
+		if err := desk.CheckShow(v, e); err != nil {
+			return err
+		}
 		scope = e.DateOf
 		if err := v.Settings.SaveShow(setting.Show{}, e.Key(), setting.KeepColumn); err != nil {
 			return err

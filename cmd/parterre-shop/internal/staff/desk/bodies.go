@@ -49,7 +49,7 @@ func (v *Visit) refuseBody(e *form.Error) {
 		text = v.T("The shop is busy with other large files, and nothing was done. Go back and send it again in a minute.")
 	}
 	if e.Field != "" {
-		text = v.T("error_422", e.Field)
+		text = v.Words.T("error_422", e.Field)
 	}
 	if v.route.Body.IsRaw {
 		http.Error(v.W, text, e.Status)

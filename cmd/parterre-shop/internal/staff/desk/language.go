@@ -82,8 +82,7 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// T returns an English text in the user's language, with values in place of %s. The text must be the shop's own. A key
-// of package words gives the text that buyers read.
+// T returns an English text in the user's language, with values in place of %s. The text must be the shop's own.
 func (v *Visit) T(english string, values ...any) string {
 	return v.Translate(words.NewText(words.Label(english), values...))
 }
@@ -91,7 +90,7 @@ func (v *Visit) T(english string, values ...any) string {
 // Translate returns a label, a text or an error in the user's language. Any other value stays as it is.
 func (v *Visit) Translate(value any) string {
 	return words.Translate(value, func(english string) string {
-		return cmp.Or(dictionaries[v.Lang]().all[english], v.Words.T(english))
+		return cmp.Or(dictionaries[v.Lang]().all[english], english)
 	})
 }
 

@@ -118,7 +118,8 @@ func findTexts(n ast.Node, isStaff bool, add func(string)) bool {
 	}
 	name := types.ExprString(call.Fun)
 	if text, is := constantText(call.Args[0]); is {
-		if slices.Contains(labelNames, name) || isStaff && strings.HasSuffix(name, ".T") && !isBuyersKey(text) {
+		isForBuyers := strings.HasSuffix(name, ".Words.T")
+		if slices.Contains(labelNames, name) || isStaff && strings.HasSuffix(name, ".T") && !isForBuyers {
 			add(text)
 		}
 	}
@@ -127,8 +128,6 @@ func findTexts(n ast.Node, isStaff bool, add func(string)) bool {
 	}
 	return !notForPeople.MatchString(name)
 }
-
-func isBuyersKey(text string) bool { return words.In("en", time.UTC).T(text) != text }
 
 func constantText(n ast.Node) (string, bool) {
 	switch n := n.(type) {
@@ -155,6 +154,15 @@ func TestEveryTextIsTranslated(t *testing.T) {
 	for _, file := range slices.Sorted(maps.Keys(missing)) {
 		slices.Sort(missing[file])
 		t.Errorf("%s has texts without German or French:\n%s", file, strings.Join(missing[file], ""))
+	}
+}
+
+func TestEnglishStaysAsItIsWritten(t *testing.T) {
+	v := &Visit{Words: words.In("en", time.UTC)}
+	for english := range dictionaries["de"]().all {
+		if got := v.Translate(words.Label(english)); got != english {
+			t.Errorf("%q becomes %q", english, got)
+		}
 	}
 }
 

@@ -119,7 +119,8 @@ func (r *Returned) write(c *html.Node, typed []string, n int) (isChanged bool) {
 	case n >= len(typed) || kind == "password" || kind == "file":
 	case kind == "hidden":
 		// A form whose outcome is unknown keeps its names, so that it counts once. Otherwise they are new.
-		if r.Status >= http.StatusInternalServerError || !hasAttr(c, "value") || attr(c, "name") == VersionField && !r.isStale {
+		keepsVersion := attr(c, "name") == VersionField && !r.isStale
+		if r.Status >= http.StatusInternalServerError || !hasAttr(c, "value") || keepsVersion {
 			setAttr(c, "value", typed[n])
 		}
 	case c.DataAtom == atom.Select:

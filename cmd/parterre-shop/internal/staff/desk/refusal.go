@@ -75,7 +75,7 @@ func (v *Visit) Describe(err error) *Returned {
 	case errors.Is(err, sale.ErrCardKept):
 		return &Returned{Status: http.StatusConflict, Text: v.T("A gift card is passed on by giving its code away.")}
 	case errors.Is(err, sale.ErrUnpaid):
-		return &Returned{Status: http.StatusConflict, Text: v.T("note_unpaid")}
+		return &Returned{Status: http.StatusConflict, Text: v.Words.T("note_unpaid")}
 	case errors.Is(err, sale.ErrBusy):
 		return &Returned{Status: http.StatusConflict, Text: v.T("Something else is being done with this order. Try again.")}
 	case client.CodeOf(err) == client.CodeVersionChanged:

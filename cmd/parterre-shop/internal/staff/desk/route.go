@@ -119,7 +119,7 @@ func (s *Server) serve(route *Route, w http.ResponseWriter, r *http.Request) {
 }
 
 // open checks the user's rights, reads the body, and calls the route's handler.
-func (v *Visit) open() error {
+func (v *Visit) open() (err error) {
 	if v.route.Role != AnyRole && !v.Has(v.route.Role) {
 		return v.NeedRole(v.route.Role)
 	}
@@ -137,10 +137,12 @@ func (v *Visit) open() error {
 	if refused := form.Read(v.W, v.R, v.route.Body); refused != nil {
 		return refused
 	}
-	if v.route.Scope == OfChoice && !v.Covers(v.R.FormValue(ChoiceField)) {
-		return ErrOtherEvents
+	if v.route.Scope == OfChoice {
+		err = v.CheckCovers(v.R.FormValue(ChoiceField), ErrOtherEvents)
 	}
 	switch {
+	case err != nil:
+		return err
 	case v.R.PostFormValue(sureField) == "back": // the user has answered a question with no
 		return errBack
 	case v.route.Version == nil:
@@ -148,5 +150,9 @@ func (v *Visit) open() error {
 	case v.R.Method == http.MethodPost:
 		return v.saveSetting()
 	}
-	return v.showSetting()
+	// The version is read before the setting, so a page is never older than its version.
+	if v.FormVersion, err = v.route.Version(v); err != nil {
+		return err
+	}
+	return v.route.do(v)
 }

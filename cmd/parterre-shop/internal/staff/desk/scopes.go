@@ -1,11 +1,13 @@
 package desk
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"regexp"
 	"strconv"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
@@ -47,7 +49,7 @@ func (v *Visit) checkScope() error {
 	}
 	switch v.route.Scope {
 	case OfShow:
-		return v.checkShow()
+		return WithEvent(CheckShow)(v)
 	case OfOrder:
 		p, err := v.Sale.Find(v.R.Context(), v.R.PathValue("purchase"))
 		return v.checkPurchase(p, err, ErrNoOrder)
@@ -65,12 +67,10 @@ func (v *Visit) checkScope() error {
 	return nil
 }
 
-func (v *Visit) checkShow() error {
-	e, err := ReadEvent(v)
-	if err != nil {
-		return err
-	}
-	return v.checkCovers(e.ShowScope(), v.T("The key %s is not for all dates of this show.", v.Me.Key))
+// CheckShow refuses a user whose key is not for all dates of an event's show.
+func CheckShow(v *Visit, e *catalog.Event) error {
+	return v.CheckCovers(e.ShowScope(),
+		Refuse(http.StatusForbidden, "The key %s is not for all dates of this show.", v.Me.Key))
 }
 
 // checkPurchase returns the same refusal for a purchase that is missing and for a purchase of other events.
@@ -91,19 +91,20 @@ func (v *Visit) CheckChart(name string) error {
 
 // CheckShop refuses a user whose key is not for all events of the shop.
 func (v *Visit) CheckShop() error {
-	return v.checkCovers(setting.All, "This needs a key for all events of the shop.")
+	return v.CheckCovers(setting.All, Refuse(http.StatusForbidden, "This needs a key for all events of the shop."))
 }
 
-func (v *Visit) checkCovers(scope, why string) error {
+// CheckCovers returns the refusal if the user's key is not for all events of a setting's scope.
+func (v *Visit) CheckCovers(scope string, refusal error) error {
 	covers, err := v.Catalog.Covers(scope)
 	if err == nil && !covers {
-		err = Refuse(http.StatusForbidden, why)
+		err = refusal
 	}
 	return err
 }
 
-// Covers reports whether the user's key is for all events of a setting's scope. A failure counts as no.
-func (v *Visit) Covers(scope string) bool { return v.checkCovers(scope, "") == nil }
+// Covers works like CheckCovers, for what a list shows. A failure counts as no.
+func (v *Visit) Covers(scope string) bool { return v.CheckCovers(scope, ErrOtherEvents) == nil }
 
 // IsFor reports whether the user's key is for an event.
 func (v *Visit) IsFor(event string) bool { return v.Catalog.Events.Has(event) }
@@ -118,8 +119,9 @@ func ReadInvoiceOwner(v *Visit) (number int64, p *sale.Purchase, err error) {
 // ReadBatch returns one of the codes that the path names.
 func ReadBatch(v *Visit) (*codes.Code, error) {
 	c, err := v.Codes.FirstOf(v.R.Context(), v.R.PathValue("batch"))
-	if err == nil && (c == nil || c.Kind != codes.Plain || !v.Covers(c.Scope)) {
-		err = Refuse(http.StatusNotFound, "There is no such code.")
+	none := Refuse(http.StatusNotFound, "There is no such code.")
+	if err != nil || c == nil || c.Kind != codes.Plain {
+		return nil, cmp.Or(err, none)
 	}
-	return c, err
+	return c, v.CheckCovers(c.Scope, none)
 }

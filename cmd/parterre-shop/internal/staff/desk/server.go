@@ -56,7 +56,7 @@ type Server struct {
 	Frames []string
 
 	routes    *form.Mux
-	lastSaves sync.Map                   // by route: the form that last changed a setting, and the version after it
+	lastSaves sync.Map                   // by route: the last save
 	halls     catalog.Recent[*HallNames] // by chart
 }
 

@@ -6,8 +6,10 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 )
@@ -25,40 +27,46 @@ func (r Route) Of(version VersionReader) Route {
 	return r
 }
 
-// showSetting reads the version before the page reads the setting, so the page is never older than its version.
-func (v *Visit) showSetting() (err error) {
-	if v.FormVersion, err = v.route.Version(v); err != nil {
-		return err
-	}
-	return v.route.do(v)
-}
+// sameSetting gives the routes that change one setting the same name.
+var sameSetting = strings.NewReplacer(
+	"/cancel", "/state", "/{allotment}/open", "", "/share", "/room", "/times", "/page")
 
-// saveSetting calls the route's handler unless the setting has changed since the form was shown. The forms of a route
-// take turns, so of two at once the second is stale. A form that is sent twice is not: its own change does not count.
-// A form without a version is not checked.
+// saveSetting calls the route's handler unless the setting has changed since the form was shown. The forms of a setting
+// take turns, so of two at once the second is stale. A form that is sent twice is done once, and leads to the same
+// page. A form without a version is not checked.
 func (v *Visit) saveSetting() error {
-	unlock, err := v.Settings.Lock(v.R.Context(), v.route.Pattern)
+	unlock, err := v.Settings.Lock(v.R.Context(), sameSetting.Replace(v.route.Pattern))
 	if err != nil {
 		return err
 	}
 	defer unlock()
+	// A second click ends the first request, which must not stop halfway.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(v.R.Context()), 5*time.Minute)
+	defer func(r *http.Request) { v.R = r; cancel() }(v.R)
+	v.R = v.R.WithContext(ctx)
 	if v.FormVersion, err = v.route.Version(v); err != nil {
 		return err
 	}
-	seen, sent := v.R.FormValue(VersionField), Digest(v.R.URL.Path, v.R.Form)
-	last, _ := v.lastSaves.Load(v.route.Pattern)
+	seen, sent := v.R.FormValue(VersionField), Digest(v.R.URL.Path, v.R.Form, v.R.MultipartForm) // files by name and size
 	// A version may have parts, of which the forms of older releases have only the first.
-	if seen != "" && !strings.HasPrefix(v.FormVersion+".", seen+".") && last != sent+v.FormVersion {
+	if seen != "" && !strings.HasPrefix(v.FormVersion+".", seen+".") {
+		last, _ := v.lastSaves.Load(v.route.Pattern)
+		if last, _ := last.(save); last.form == sent && last.version == v.FormVersion {
+			return v.Done(last.ledTo, "Saved.")
+		}
 		return ErrChanged
 	}
-	failure := v.route.do(v)
-	after := *v
-	after.R = v.R.WithContext(context.WithoutCancel(v.R.Context())) // a second click ends the first request
-	if version, err := v.route.Version(&after); err == nil && version != v.FormVersion {
-		v.lastSaves.Store(v.route.Pattern, sent+version)
+	if err := v.route.do(v); err != nil {
+		return err
 	}
-	return failure
+	if version, err := v.route.Version(v); err == nil && v.W.Header().Get("Location") != "" {
+		v.lastSaves.Store(v.route.Pattern, save{sent, version, v.W.Header().Get("Location")})
+	}
+	return nil
 }
+
+// save is the digest of a form that was carried out, the version after it, and the page that it led to.
+type save struct{ form, version, ledTo string }
 
 // Digest returns a hash of values that JSON can hold.
 func Digest(values ...any) string {

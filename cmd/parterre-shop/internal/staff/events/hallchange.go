@@ -63,13 +63,16 @@ func nameNewSeats(v *desk.Visit, chart string, date *waitingDate) error {
 		return err
 	}
 	to, err := namedHall(v, chart)
-	if err != nil {
+	if err != nil && v.Catalog.Charts.Has(chart) {
 		return err
 	}
 	for _, r := range date.Reseated {
+		name := r.To // in a hall that the key is not for
+		if to != nil {
+			name = to.PlaceName(v.Words, r.To, false).String()
+		}
 		date.Seats = append(date.Seats, newSeat{
-			hall.SeatField(date.Event, r.From), from.PlaceName(v.Words, r.From, false).String(), r.To,
-			to.PlaceName(v.Words, r.To, false).String(),
+			hall.SeatField(date.Event, r.From), from.PlaceName(v.Words, r.From, false).String(), r.To, name,
 		})
 	}
 	return nil

@@ -67,12 +67,8 @@ type hallReview struct {
 
 // beginHallChange shows what a form of the page Hall will do, and begins it when the user is sure.
 func beginHallChange(v *desk.Visit, e *catalog.Event) error {
-	version, err := v.SeenVersion()
-	if err != nil {
+	if _, err := v.SeenVersion(); err != nil {
 		return err
-	}
-	if version != e.Version {
-		return desk.ErrChanged
 	}
 	wish, err := readWish(v, e)
 	if err != nil {

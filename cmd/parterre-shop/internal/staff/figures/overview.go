@@ -242,6 +242,9 @@ var stateChanges = map[string][]stateChange{
 	"cancelled": {{"paused", "It takes place after all"}},
 }
 
+// stateVersion is the state alone, since an Overview stays open while prices and times change.
+var stateVersion = desk.VersionWithEvent(func(_ *desk.Visit, e *catalog.Event) (string, error) { return e.State, nil })
+
 // setState takes one of the steps that the Overview offers in the event's state.
 func setState(v *desk.Visit, e *catalog.Event) error {
 	state := v.R.FormValue("state")
@@ -253,8 +256,7 @@ func setState(v *desk.Visit, e *catalog.Event) error {
 	case state == "on_sale" && len(e.Prices) == 0:
 		return desk.ErrNoPrices
 	}
-	seen, _ := v.SeenVersion() // 0 = the form has none
-	settings := client.Settings{State: state, IfVersion: cmp.Or(seen, e.Version)}
+	settings := client.Settings{State: state, IfVersion: e.Version}
 	if _, err := v.Core.PatchEvent(v.R.Context(), e.Key(), settings); err != nil {
 		return err
 	}

@@ -13,9 +13,9 @@ var files embed.FS
 // Routes are the lines of this area's routes.
 var Routes = desk.Area(files, append(reportRoutes(),
 	desk.Get(desk.AnyRole, desk.Filtered, "/staff/{$}", showHome),
-	desk.Get(desk.Reader, desk.OfEvent, "/staff/events/{event}", desk.WithEvent(showSale)).Of(desk.EventVersion),
+	desk.Get(desk.Reader, desk.OfEvent, "/staff/events/{event}", desk.WithEvent(showSale)).Of(stateVersion),
 	desk.Submit(desk.Planner, desk.OfEvent, "/staff/events/{event}/state", form.Small,
-		desk.WithEvent(setState)).Of(desk.EventVersion),
+		desk.WithEvent(setState)).Of(stateVersion),
 	desk.Get(desk.Reader, desk.Filtered, "/staff/reports/{$}", listReports),
 )...)
 

@@ -105,6 +105,14 @@ func showRecipient(v *desk.Visit, o *ticket.Order) error {
 	return v.Show("readdress", "Correct the invoice’s address", all.Last().To)
 }
 
+var recipientVersion = desk.VersionWith(readOrder, func(v *desk.Visit, o *ticket.Order) (string, error) {
+	all, err := v.Sale.InvoicesOf(v.R.Context(), o.Purchase)
+	if len(all) == 0 {
+		return "", err
+	}
+	return desk.Digest(all.Last().To), err
+})
+
 func readdress(v *desk.Visit, o *ticket.Order) error {
 	to, err := postalAddress(v)
 	if err != nil {

@@ -87,6 +87,7 @@ func showOrder(v *desk.Visit, o *ticket.Order) (err error) {
 	if p.Account, err = readMoney(v, o); err != nil {
 		return err
 	}
+	v.FormVersion = desk.Digest(p.Buyer.Mail) // for sendAgain
 	warnOfOrder(v, o, p.Buyer.Name)
 	return v.ShowTitled("order", o.Title(), p)
 }
@@ -204,6 +205,11 @@ func sendAgain(v *desk.Visit, o *ticket.Order) error {
 	if err != nil {
 		return err
 	}
+	seen := v.Field(desk.VersionField)
+	if seen != "" && seen != desk.Digest(who.Mail) && address != who.Mail && !v.IsSure() {
+		return v.Ask(v.T("Send the tickets to %s?", address), v.T("Yes, send them"),
+			v.T("The order’s email was changed to %s meanwhile. The link and the codes that went there will end.", who.Mail))
+	}
 	if err := v.Sale.SendAgain(v.R.Context(), o.ID, address, action); err != nil {
 		return err
 	}
@@ -243,6 +249,16 @@ func readAnswers(v *desk.Visit) (*ticket.Order, error) {
 func showAnswers(v *desk.Visit, o *ticket.Order) error {
 	return v.Show("answers", "Names and answers", o)
 }
+
+var answersVersion = desk.VersionWith(readAnswers, func(_ *desk.Visit, o *ticket.Order) (string, error) {
+	answers := map[string]string{}
+	for _, f := range o.Forms {
+		for _, field := range f.Fields {
+			answers[field.Name] = field.Answer
+		}
+	}
+	return desk.Digest(answers), nil
+})
 
 func saveAnswers(v *desk.Visit, o *ticket.Order) error {
 	problem, err := v.Tickets.Answer(v.R.Context(), o, v.R.PostForm, &sale.Action{Who: v.Me.Key, What: "Answers changed"})

@@ -26,7 +26,12 @@ func refund(v *desk.Visit, o *ticket.Order) error {
 	if err != nil {
 		return err
 	}
-	return v.Done("/staff/orders/"+o.ID, refundOutcome(v, o.Purchase, after))
+	cases, err := v.Sale.CasesOf(v.R.Context(), o.ID)
+	if err != nil {
+		return err
+	}
+	isHeld := slices.ContainsFunc(cases, func(c sale.Case) bool { return c.Kind == sale.CaseHeld })
+	return v.Done("/staff/orders/"+o.ID, refundOutcome(v, o.Purchase, after, isHeld))
 }
 
 func askForRefund(v *desk.Visit, o *ticket.Order, tickets []string) error {
@@ -61,8 +66,8 @@ func titlesOf(o *ticket.Order, tickets []string) string {
 	return strings.Join(titles, ", ")
 }
 
-// refundOutcome returns the outcome of a refund in words.
-func refundOutcome(v *desk.Visit, before, after *sale.Purchase) string {
+// refundOutcome returns the outcome of a refund in words. isHeld means that it waits for a decision of staff.
+func refundOutcome(v *desk.Visit, before, after *sale.Purchase, isHeld bool) string {
 	money := v.Money(after.GivenBack()-before.GivenBack(), after.Currency)
 	switch {
 	case after.Reason == client.CodeAlreadyInside && !v.Has(desk.Gate):
@@ -73,7 +78,7 @@ func refundOutcome(v *desk.Visit, before, after *sale.Purchase) string {
 		return "The tickets are returned. The money goes back to the person who paid."
 	case after.Taken() == 0:
 		return "The tickets are returned. Nothing was paid for them."
-	case after.Owed > before.Owed || after.Unfunded > before.Unfunded:
+	case isHeld || after.Owed > before.Owed || after.Unfunded > before.Unfunded:
 		return "The tickets are returned, but the money has not gone back. The page Money says what to do."
 	case after.ChargedBack > 0 && after.Refunded == before.Refunded:
 		return "The tickets are returned. The buyer’s bank has taken the money back already."

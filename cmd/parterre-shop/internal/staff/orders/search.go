@@ -42,7 +42,7 @@ func readBuyer(v *desk.Visit) (who sale.Person, err error) {
 
 func showCustomer(v *desk.Visit, who sale.Person) error {
 	p, hash := &customerPage{Buyer: who}, v.Sale.MailHash(who.Mail)
-	ids, err := v.Sale.Search(v.R.Context(), who.Mail)
+	ids, err := v.Sale.Search(v.R.Context(), who.Mail, v.Catalog.Events...)
 	if err != nil {
 		return err
 	}
@@ -127,14 +127,13 @@ func search(v *desk.Visit) error {
 	if p.Found, p.Others, err = visibleOrders(v, ids); err != nil {
 		return err
 	}
-	// The limit counts the orders of other events, too, and a key for some events must not learn of them.
-	p.IsCut = len(ids) == sale.MostFound || !v.Covers(setting.All)
+	p.IsCut = len(ids) >= sale.MostFound
 	for i, o := range p.Found {
 		if p.Found[i].Buyer, err = v.Sale.Buyer(v.R.Context(), o.ID); err != nil {
 			return err
 		}
 	}
-	if len(p.Found) == 1 && p.Others == 0 {
+	if len(p.Found) == 1 && p.Others == 0 && !p.IsCut {
 		return v.GoTo("/staff/orders/" + p.Found[0].ID)
 	}
 	return showFound(v, p)
@@ -152,7 +151,7 @@ func findPurchases(v *desk.Visit, text, event string) (ids []string, err error) 
 			return ids[:min(len(ids), sale.MostFound)], err
 		}
 	}
-	return v.Sale.Search(v.R.Context(), text)
+	return v.Sale.Search(v.R.Context(), text, v.Catalog.Events...)
 }
 
 // visibleOrders reads the orders that the user may see. It counts the others only for a key with all events.

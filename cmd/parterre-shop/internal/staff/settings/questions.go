@@ -97,8 +97,8 @@ func changeQuestions(v *desk.Visit, p *questionsPage) (err error) {
 }
 
 func saveQuestions(v *desk.Visit, p *questionsPage, scope, column string) error {
-	if scope != p.Key() && !v.Covers(scope) {
-		return desk.ErrOtherEvents
+	if err := v.CheckCovers(scope, desk.ErrOtherEvents); err != nil && scope != p.Key() {
+		return err
 	}
 	if err := v.Settings.SaveShow(setting.Show{Questions: column}, scope, setting.QuestionsColumn); err != nil {
 		return err

@@ -13,7 +13,7 @@ var files embed.FS
 
 // Routes are the lines of this area's routes.
 var Routes = desk.Area(files,
-	desk.Get(desk.Planner, desk.OfEvent, "/staff/events/{event}/page", desk.WithEvent(showTexts)).Of(pageVersion),
+	desk.Get(desk.Planner, desk.OfShow, "/staff/events/{event}/page", desk.WithEvent(showTexts)).Of(pageVersion),
 	desk.Submit(desk.Planner, desk.OfShow, "/staff/events/{event}/page", showForm,
 		desk.WithEvent(setTexts)).Of(pageVersion),
 	desk.Get(desk.Planner, desk.OfChoice, "/staff/paper", showPaper).Of(paperVersion),
@@ -35,7 +35,7 @@ var (
 // The versions of the settings that the forms change.
 var (
 	pageVersion = desk.VersionWithEvent(func(_ *desk.Visit, e *catalog.Event) (string, error) {
-		return e.Checksum(), nil
+		return e.Checksum() + "." + desk.Digest(e.Pictures), nil
 	})
 	questionsVersion = desk.VersionWith(readQuestions, func(_ *desk.Visit, p *questionsPage) (string, error) {
 		return desk.Digest(p.Scope, p.List.Column()), nil

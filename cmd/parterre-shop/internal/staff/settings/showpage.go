@@ -85,7 +85,7 @@ func setTexts(v *desk.Visit, e *catalog.Event) error {
 	if err != nil {
 		return err
 	}
-	if v.R.FormValue(desk.VersionField) == "" { // the form replaces all texts
+	if v.R.FormValue(desk.VersionField) == "" && sent.Checksum() != e.Checksum() { // the form replaces all texts
 		return desk.ErrChanged
 	}
 	if err := changePictures(v, e); err != nil {
