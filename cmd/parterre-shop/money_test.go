@@ -55,7 +55,7 @@ func TestARefundWaitsForStaffWhoHaveSettledThePurchaseByHand(t *testing.T) {
 	s := open(t)
 	anna := newBuyer(t).buy(s, "anna", "2")
 	purchase, _, _ := strings.Cut(strings.TrimPrefix(anna.at.Path, "/o/"), ".")
-	_, err := s.openBooks(t).ExecTx(`insert into money_cases
+	err := s.openBooks(t).ExecTx(`insert into money_cases
 		(id, kind, purchase, event, payment, amount, currency, detail, since, settled_at)
 		values ($1, 'stuck', $2, $3, '', 10000, 'CHF', '', 1, 2)`, purchase+"/stuck/", purchase, shoptest.Event)
 	succeeds(t, err)

@@ -99,25 +99,21 @@ func (l List) FirstOf(ctx context.Context, batch string) (*Code, error) {
 
 // EndBatch ends the codes of a batch now. Carts that have them keep them.
 func (l List) EndBatch(batch string) error {
-	return l.Store.Tx(func(tx *sql.Tx) error { return end(tx, `batch = $2 and batch != ''`, batch) })
+	return l.end(`batch = $2 and batch != ''`, batch)
 }
 
 // End ends a code or a gift card now.
 func (l List) End(id string) error {
-	return l.Store.Tx(func(tx *sql.Tx) error { return end(tx, `code = $2`, id) })
+	return l.end(`code = $2`, id)
 }
 
-func end(tx *sql.Tx, which, value string) error {
-	_, err := tx.Exec(`update codes set until = $1 where (until = 0 or until > $1) and `+which, work.Now(), value)
-	return err
+func (l List) end(which, value string) error {
+	return l.Store.ExecTx(`update codes set until = $1 where (until = 0 or until > $1) and `+which, work.Now(), value)
 }
 
 // SetUses changes how many places may have each code of a batch. Places that have a code keep it.
 func (l List) SetUses(batch string, uses int64) error {
-	return l.Store.Tx(func(tx *sql.Tx) error {
-		_, err := tx.Exec(`update codes set uses = $2 where batch = $1 and batch != ''`, batch, uses)
-		return err
-	})
+	return l.Store.ExecTx(`update codes set uses = $2 where batch = $1 and batch != ''`, batch, uses)
 }
 
 // Batch is one code, or the codes that one form has made, with what buyers did with them.

@@ -78,14 +78,9 @@ type Cards struct {
 func (l List) SumCards(ctx context.Context) (all []Cards, err error) {
 	const query = `select currency, count(*), cast(sum(amount) as bigint), cast(sum(balance) as bigint) from codes
 		where kind = 'gift_card' and (until = 0 or until > $1) group by currency order by currency`
-	for scan := range l.Store.Rows(ctx, query, work.Now()) {
-		var c Cards
-		if err := scan(&c.Currency, &c.Count, &c.Worth, &c.Balance); err != nil {
-			return nil, err
-		}
-		all = append(all, c)
-	}
-	return all, nil
+	return store.All(l.Store.Rows(ctx, query, work.Now()), func(c *Cards) []any {
+		return []any{&c.Currency, &c.Count, &c.Worth, &c.Balance}
+	})
 }
 
 // NewestCards returns the last gift cards that were made.

@@ -47,8 +47,7 @@ func EndMember(tx *sql.Tx, id string) error {
 // QueueLink queues the link of a member again, unless that was done within a pause.
 func QueueLink(s *store.Store, id string, pause time.Duration) error {
 	now := work.Now()
-	_, err := s.ExecTx(`update codes set step = $2, due = $3, created = $3, tries = 0, version = version + 1
+	return s.ExecTx(`update codes set step = $2, due = $3, created = $3, tries = 0, version = version + 1
 		where code = $1 and kind = 'member' and busy = 0 and until > $3 and created < $4`,
 		id, sendLink, now, now-pause.Milliseconds())
-	return err
 }

@@ -106,7 +106,7 @@ func (d *Date) remember(e *client.Event, categories []string, newPrices map[stri
 func (p *Planner) save(query string, c *Change) error {
 	plan, err := json.Marshal(c)
 	if err == nil {
-		_, err = p.Store.ExecTx(query, c.Event, string(plan))
+		err = p.Store.ExecTx(query, c.Event, string(plan))
 	}
 	return err
 }
@@ -138,8 +138,7 @@ func (p *Planner) Step(ctx context.Context, c *Change, decision *Decision) (hasE
 	if slices.ContainsFunc(c.Dates, func(d *Date) bool { return !d.IsOver }) {
 		return false, errors.Join(failed, p.save(`update hall_changes set plan = $2 where event = $1`, c))
 	}
-	_, err := p.Store.ExecTx(`delete from hall_changes where event = $1`, c.Event)
-	return true, err
+	return true, p.Store.ExecTx(`delete from hall_changes where event = $1`, c.Event)
 }
 
 // advance pauses a date, and moves it if no cart is open and the user has seen its new seats.

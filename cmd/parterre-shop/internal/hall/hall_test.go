@@ -201,7 +201,7 @@ func TestAChangeThatAReleaseStoredIsFinished(t *testing.T) {
 	h := newHouse(t)
 	_, err := h.core.PutChart(t.Context(), "larger", client.Drawing(strings.Replace(club, "20", "30", 1)))
 	h.must(err)
-	_, err = h.Store.ExecTx(`insert into hall_changes (event, plan) values ('gig', $1)`, plan)
+	err = h.Store.ExecTx(`insert into hall_changes (event, plan) values ('gig', $1)`, plan)
 	h.must(err)
 	c := h.step(Decision{}, true, "on_sale")
 	if h.event("gig").Event.Chart != "larger" || c.Dates[1].Reason != "Er ist in einem anderen Saal." {

@@ -64,7 +64,7 @@ func (d *Desk) NoteOnce(ctx context.Context, ticket string, write func(context.C
 		if err := d.addNote(ctx, ticket, note); err != nil {
 			return nil, err
 		}
-		return d.Store.ExecTx(`insert into noted_tickets (ticket, at) values ($1, $2) on conflict do nothing`,
+		return nil, d.Store.ExecTx(`insert into noted_tickets (ticket, at) values ($1, $2) on conflict do nothing`,
 			ticket, work.Now())
 	})
 	return err

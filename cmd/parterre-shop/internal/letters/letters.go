@@ -212,12 +212,7 @@ func (l *Letters) Last(ctx context.Context) (all []Sent, err error) {
 			count(case m.step when 'done' then 1 end), count(case m.step when 'failed' then 1 end)
 		from (select * from letters order by created desc limit 50) l left join letter_mails m on m.letter = l.letter
 		group by l.letter, l.created, l.who, l.event, l.subject order by l.created desc`
-	for scan := range l.Post.Store.Rows(ctx, query) {
-		var s Sent
-		if err := scan(&s.At, &s.Who, &s.Event, &s.Subject, &s.Readers, &s.Done, &s.Left); err != nil {
-			return nil, err
-		}
-		all = append(all, s)
-	}
-	return all, nil
+	return store.All(l.Post.Store.Rows(ctx, query), func(s *Sent) []any {
+		return []any{&s.At, &s.Who, &s.Event, &s.Subject, &s.Readers, &s.Done, &s.Left}
+	})
 }

@@ -185,10 +185,6 @@ func (n *Notify) KeepAgain(ctx context.Context, event string) error {
 
 // LookAt schedules a look at an event, or at all dates of a show, after a change that the cluster does not report.
 func (n *Notify) LookAt(scope string) error {
-	return n.Post.Store.Tx(func(tx *sql.Tx) error {
-		_, err := tx.Exec(lookAgainAt+` where event in (select cast($1 as text)
-			union select scope from shows where date_of = $1) and `+
-			ifLater, scope, work.Now())
-		return err
-	})
+	return n.Post.Store.ExecTx(lookAgainAt+` where event in (select cast($1 as text)
+		union select scope from shows where date_of = $1) and `+ifLater, scope, work.Now())
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
 
 // Line is an event's waiting list as staff see it, without addresses.
@@ -53,14 +55,10 @@ func (n *Notify) ReadLine(ctx context.Context, event string) (*Line, error) {
 	}
 	const open = `select s.offer, s.quantity, p.pay_until` + withOffer +
 		` and p.sold_at = 0 and p.hold != '' and p.step != 'failed' order by p.pay_until limit $2`
-	for scan := range db.Rows(ctx, open, event, shown) {
-		var o Offer
-		if err := scan(&o.Purchase, &o.Quantity, &o.Until); err != nil {
-			return nil, err
-		}
-		line.Offers = append(line.Offers, o)
-	}
-	return line, nil
+	line.Offers, err = store.All(db.Rows(ctx, open, event, shown), func(o *Offer) []any {
+		return []any{&o.Purchase, &o.Quantity, &o.Until}
+	})
+	return line, err
 }
 
 // IsAwaited reports whether any person waits for places at an event.

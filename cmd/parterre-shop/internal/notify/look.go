@@ -10,6 +10,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -241,11 +242,8 @@ func (l *look) tellBuyers(n *news) {
 	if n.isOfMainEvent {
 		mainOnly = 1
 	}
-	l.writes = append(l.writes, func(tx *sql.Tx) error {
-		_, err := tx.Exec(write, l.event.Key(), n.since.UTC(), mainOnly, suffix(n.template, l.now), l.now.UnixMilli(),
-			n.template)
-		return err
-	})
+	l.writes = append(l.writes, store.Statement(write,
+		l.event.Key(), n.since.UTC(), mainOnly, suffix(n.template, l.now), l.now.UnixMilli(), n.template))
 }
 
 // suffix returns the suffix that turns a recipient's name into a notice's name.

@@ -72,12 +72,9 @@ func (n *Notify) Run(ctx context.Context) {
 // learn starts watching all events in the database. Follow does that for each new event, but changes can be missed: the
 // cluster keeps them for some weeks only.
 func (n *Notify) learn() error {
-	return n.Post.Store.Tx(func(tx *sql.Tx) error {
-		_, err := tx.Exec(`insert into watched_events (event, step, due, created)
-			select event, 'learn', cast($1 as bigint), cast($1 as bigint) from events where state != 'deleted'
-			order by event on conflict do nothing`, work.Now())
-		return err
-	})
+	return n.Post.Store.ExecTx(`insert into watched_events (event, step, due, created)
+		select event, 'learn', cast($1 as bigint), cast($1 as bigint) from events where state != 'deleted'
+		order by event on conflict do nothing`, work.Now())
 }
 
 // Follow schedules a look at each event that has changed. It is a hook for salesdb.Copier.

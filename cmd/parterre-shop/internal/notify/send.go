@@ -13,6 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
@@ -58,10 +59,7 @@ func (n *Notify) send(ctx context.Context, t *work.Task) (work.Next, error) {
 		return work.Next{Wait: shortestPause}, nil
 	}
 	if errors.Is(err, errNeedless) && x.template == newsOffer && t.Tries == 0 { // its person stays in line: see tidyLine
-		return work.Next{Step: work.Failed, Write: func(tx *sql.Tx) error {
-			_, err := tx.Exec(`delete from notices where notice = $1`, x.id)
-			return err
-		}}, nil
+		return work.Next{Step: work.Failed, Write: store.Statement(`delete from notices where notice = $1`, x.id)}, nil
 	}
 	if errors.Is(err, errNeedless) || errors.Is(err, sql.ErrNoRows) { // as when somebody was erased
 		return work.Next{Step: work.Failed}, nil
@@ -204,10 +202,8 @@ func (n *Notify) sendToDevice(ctx context.Context, t *work.Task, x *notice) (wor
 		t.Tries++
 		next = work.Next{Wait: busy.wait}
 	case errors.Is(err, errDeviceGone):
-		next = work.Next{Step: work.Failed, Write: func(tx *sql.Tx) error {
-			_, err := tx.Exec(`delete from subscribers where address_hash = $1`, n.hash(&x.to))
-			return err
-		}}
+		next.Step = work.Failed
+		next.Write = store.Statement(`delete from subscribers where address_hash = $1`, n.hash(&x.to))
 	case errors.Is(err, errRefused):
 		n.Log.Error("a notice was not sent", "notice", x.id, "error", err)
 		next.Step = work.Failed

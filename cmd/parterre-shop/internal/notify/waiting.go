@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -144,18 +145,13 @@ func (l *look) findPlaces(ctx context.Context) error {
 			return err
 		}
 		lane, place, err := l.placeOf(ctx, s.Event, s.to.Visitor)
-		statement := `update subscribers set lane = $2, place = $3 where subscriber = $1`
-		values := []any{id, lane, place}
+		write := store.Statement(`update subscribers set lane = $2, place = $3 where subscriber = $1`, id, lane, place)
 		if errors.Is(err, ErrNotWaiting) {
-			statement, values, err = `delete from subscribers where subscriber = $1`, []any{id}, nil
-		}
-		if err != nil {
+			write = store.Statement(`delete from subscribers where subscriber = $1`, id)
+		} else if err != nil {
 			return err
 		}
-		l.writes = append(l.writes, func(tx *sql.Tx) error {
-			_, err := tx.Exec(statement, values...)
-			return err
-		})
+		l.writes = append(l.writes, write)
 	}
 	return nil
 }

@@ -34,7 +34,7 @@ func (d *data) expire(ctx context.Context, db *store.Store, before int64) error 
 			return nil
 		}
 		if err == nil {
-			err = inBackground(ctx, db, remove, done, before, last)
+			err = db.Background(ctx, store.Statement(remove, done, before, last))
 		}
 		if err != nil {
 			return err
@@ -48,16 +48,9 @@ func ExpireAnswers(ctx context.Context, db *store.Store, isOver func(event strin
 	for _, event := range events {
 		is, err := isOver(event)
 		if is {
-			err = inBackground(ctx, db, `delete from answers where event = $1`, event)
+			err = db.Background(ctx, store.Statement(`delete from answers where event = $1`, event))
 		}
 		failed = errors.Join(failed, err)
 	}
 	return failed
-}
-
-func inBackground(ctx context.Context, db *store.Store, statement string, values ...any) error {
-	return db.Background(ctx, func(tx *sql.Tx) error {
-		_, err := tx.Exec(statement, values...)
-		return err
-	})
 }

@@ -40,11 +40,8 @@ func (p *Post) Consent(ctx context.Context, mailHash []byte) (*Consent, error) {
 // AskForLetters records that a buyer wants letters. Anybody can type any address, so the mail with the tickets asks for
 // a confirmation.
 func (p *Post) AskForLetters(address string) error {
-	return p.Store.Tx(func(tx *sql.Tx) error {
-		_, err := tx.Exec(`insert into consents (mail_hash, asked) values ($1, $2) on conflict (mail_hash) do update
-			set asked = excluded.asked where consents.given <= consents.ended`, p.Store.HashMail(address), work.Now())
-		return err
-	})
+	return p.Store.ExecTx(`insert into consents (mail_hash, asked) values ($1, $2) on conflict (mail_hash) do update
+		set asked = excluded.asked where consents.given <= consents.ended`, p.Store.HashMail(address), work.Now())
 }
 
 // AllowLetters records the answer of an address's owner.
@@ -53,11 +50,8 @@ func (p *Post) AllowLetters(mailHash []byte, yes bool) error {
 	if yes {
 		column = "given"
 	}
-	return p.Store.Tx(func(tx *sql.Tx) error {
-		_, err := tx.Exec(fmt.Sprintf(`insert into consents (mail_hash, %[1]s) values ($1, $2)
-			on conflict (mail_hash) do update set %[1]s = excluded.%[1]s`, column), mailHash, work.Now())
-		return err
-	})
+	return p.Store.ExecTx(fmt.Sprintf(`insert into consents (mail_hash, %[1]s) values ($1, $2)
+		on conflict (mail_hash) do update set %[1]s = excluded.%[1]s`, column), mailHash, work.Now())
 }
 
 const lettersPurpose = "letters"

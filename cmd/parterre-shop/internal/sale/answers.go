@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -12,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/question"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
 
@@ -38,30 +38,22 @@ func (s *Sale) AnswersAt(ctx context.Context, event, order string) (Answered, er
 		`purchase = (select buyer from orders where event = $1 and order_id = $2) and event = $1`, event, order)
 }
 
-func (s *Sale) readAnswers(ctx context.Context, db querier, which string, values ...any) (Answered, error) {
-	rows, err := db.QueryContext(ctx, `select purchase, event, ticket, answers from answers where `+which, values...)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = rows.Close() }()
+func (s *Sale) readAnswers(ctx context.Context, db store.Querier, which string, values ...any) (Answered, error) {
+	const columns = `select purchase, event, ticket, answers from answers where `
 	all := Answered{}
-	for rows.Next() {
+	for scan := range store.RowsIn(ctx, db, columns+which, values...) {
 		var about About
 		var sealed []byte
-		if err := rows.Scan(&about.Purchase, &about.Event, &about.Ticket, &sealed); err != nil {
+		if err := scan(&about.Purchase, &about.Event, &about.Ticket, &sealed); err != nil {
 			return nil, err
 		}
 		answers := question.Answers{}
-		text, err := s.Store.Unseal(sealed, "answers", about.row())
-		if err == nil {
-			err = json.Unmarshal([]byte(text), &answers)
-		}
-		if err != nil {
+		if err := s.unsealJSON(sealed, "answers", about.row(), &answers); err != nil {
 			return nil, err
 		}
 		all[about] = answers
 	}
-	return all, rows.Err()
+	return all, nil
 }
 
 func deleteAnswers(tx *sql.Tx, a About) error {
@@ -71,11 +63,10 @@ func deleteAnswers(tx *sql.Tx, a About) error {
 }
 
 func (s *Sale) writeAnswers(tx *sql.Tx, a About, answers question.Answers) error {
-	text, _ := json.Marshal(answers) // texts never fail
 	err := deleteAnswers(tx, a)
 	if err == nil {
 		_, err = tx.Exec(`insert into answers (purchase, event, ticket, answers) values ($1, $2, $3, $4)`,
-			a.Purchase, a.Event, a.Ticket, s.Store.Seal(string(text), "answers", a.row()))
+			a.Purchase, a.Event, a.Ticket, s.sealJSON(answers, "answers", a.row()))
 	}
 	for _, key := range s.indexKeys(formsOf(answers[question.Name])) {
 		if err == nil {
@@ -152,17 +143,12 @@ func seatsOf(ctx context.Context, tx *sql.Tx, purchase string, orders []Part) (s
 	const query = `select ticket, place, ticket_type, case when cancelled_at is null then '' when cancelled_why = ''
 		then 'cancelled' else cancelled_why end from tickets where event = $1 and order_id = $2 order by ticket`
 	for _, order := range orders {
-		rows, err := tx.QueryContext(ctx, query, order.Event, order.Hold)
-		if err != nil {
-			return nil, err
-		}
-		for err == nil && rows.Next() {
+		for scan := range store.RowsIn(ctx, tx, query, order.Event, order.Hold) {
 			one := seat{About: About{Purchase: purchase, Event: order.Event}}
-			err = rows.Scan(&one.Ticket, &one.place, &one.ticketType, &one.void)
+			if err := scan(&one.Ticket, &one.place, &one.ticketType, &one.void); err != nil {
+				return nil, err
+			}
 			seats = append(seats, one)
-		}
-		if err := errors.Join(err, rows.Err(), rows.Close()); err != nil {
-			return nil, err
 		}
 	}
 	slices.SortStableFunc(seats, func(a, b seat) int { return comparePlaces(a.place, b.place) })

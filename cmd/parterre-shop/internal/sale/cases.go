@@ -69,16 +69,11 @@ func (c *Case) drop(tx *sql.Tx) error {
 func (s *Sale) cases(ctx context.Context, which string, args ...any) (cases []Case, err error) {
 	const columns = `select id, kind, purchase, event, payment, amount, currency, detail, since, settled_at
 		from money_cases where `
-	for scan := range s.Store.Rows(ctx, columns+which, args...) {
-		var c Case
-		err := scan(&c.ID, &c.Kind, &c.Purchase, &c.Event, &c.Payment, &c.Amount, &c.Currency, &c.Detail, &c.Since,
-			&c.SettledAt)
-		if err != nil {
-			return nil, err
+	return store.All(s.Store.Rows(ctx, columns+which, args...), func(c *Case) []any {
+		return []any{
+			&c.ID, &c.Kind, &c.Purchase, &c.Event, &c.Payment, &c.Amount, &c.Currency, &c.Detail, &c.Since, &c.SettledAt,
 		}
-		cases = append(cases, c)
-	}
-	return cases, nil
+	})
 }
 
 // OpenCases returns a page of the open cases of a kind, the oldest first.

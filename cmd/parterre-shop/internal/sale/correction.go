@@ -172,10 +172,10 @@ func (p *Purchase) mailAgain(tx *sql.Tx, name string) error {
 
 // reissue gives new codes to the tickets that have old codes, and sends them. It needs no payment provider.
 func (s *Sale) reissue(ctx context.Context, p *Purchase) (work.Next, error) {
-	giftEvents, err := s.giftEvents(ctx) // a gift card's ticket has no code of its own
+	gifts, err := giftEvents(ctx, s.Store) // a gift card's ticket has no code of its own
 	events, cancelled := strings.Fields(p.oldCodes), ""
 	for _, part := range p.Parts() {
-		if err == nil && slices.Contains(events, part.Event) && !slices.Contains(giftEvents, part.Event) {
+		if err == nil && slices.Contains(events, part.Event) && !slices.Contains(gifts, part.Event) {
 			err = s.reissuePart(ctx, part)
 		}
 		if client.CodeOf(err) == client.CodeEventCancelled {

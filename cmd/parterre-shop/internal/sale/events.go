@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -47,11 +48,8 @@ func RefundAgain(event string, at time.Time) func(*sql.Tx) error {
 // KeepOrders deletes the requests of RefundEvent up to a moment at which the event was not cancelled. If the event is
 // cancelled again, the full delay applies again.
 func KeepOrders(event string, until time.Time) func(*sql.Tx) error {
-	return func(tx *sql.Tx) error {
-		_, err := tx.Exec(`update cancelled_events set step = $3, due = null, busy = 0, version = version + 1
-			where event = $1 and created <= $2`, event, until.UnixMilli(), work.Done)
-		return err
-	}
+	return store.Statement(`update cancelled_events set step = $3, due = null, busy = 0, version = version + 1
+		where event = $1 and created <= $2`, event, until.UnixMilli(), work.Done)
 }
 
 // CancelledEvents returns the queue of events whose orders are to be cancelled, for the caller to sweep.
@@ -111,8 +109,6 @@ func (s *Sale) cancelPage(ctx context.Context, event string, page *client.OrderP
 	if page.Next == "" {
 		return work.Next{Step: work.Done}, nil
 	}
-	return work.Next{Step: cancelOrders, Write: func(tx *sql.Tx) error {
-		_, err := tx.Exec(`update cancelled_events set last_order = $2 where event = $1`, event, page.Next)
-		return err
-	}}, nil
+	keepLast := store.Statement(`update cancelled_events set last_order = $2 where event = $1`, event, page.Next)
+	return work.Next{Step: cancelOrders, Write: keepLast}, nil
 }

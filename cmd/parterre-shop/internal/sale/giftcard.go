@@ -107,17 +107,9 @@ func payWith(tx *sql.Tx, id, card, who string, share func(balance, toPay int64) 
 // BuysGiftCard reports whether a cart has a gift card among its places or extras. No gift card pays for such a cart.
 func (s *Sale) BuysGiftCard(p *Purchase) (bool, error) { return p.Bill.hasGiftCard(s.Store) }
 
-func (b Bill) hasGiftCard(db querier) (has bool, err error) {
-	rows, err := db.QueryContext(context.Background(), `select scope from shows where kind = $1`, string(setting.GiftCard))
-	if err != nil {
-		return false, err
-	}
-	for err == nil && !has && rows.Next() {
-		var event string
-		err = rows.Scan(&event)
-		has = b.hasEvent(event)
-	}
-	return has, errors.Join(err, rows.Err(), rows.Close())
+func (b Bill) hasGiftCard(db store.Querier) (has bool, err error) {
+	events, err := giftEvents(context.Background(), db)
+	return slices.ContainsFunc(events, b.hasEvent), err
 }
 
 // refuseCardForCard gives a gift card its share back if the buyer has come back to the cart, and added a gift card.
@@ -137,8 +129,9 @@ func (s *Sale) PaidByCard(ctx context.Context, card string) (Payments, error) {
 }
 
 // giftEvents returns the keys of the events whose tickets are gift cards.
-func (s *Sale) giftEvents(ctx context.Context) ([]string, error) {
-	return s.Store.Texts(ctx, `select scope from shows where kind = $1`, string(setting.GiftCard))
+func giftEvents(ctx context.Context, db store.Querier) ([]string, error) {
+	rows := store.RowsIn(ctx, db, `select scope from shows where kind = $1`, string(setting.GiftCard))
+	return store.All(rows, func(event *string) []any { return []any{event} })
 }
 
 // noteGiftCards adds an order's gift cards to what is sold, and ends the cards of cancelled tickets. The buyer still

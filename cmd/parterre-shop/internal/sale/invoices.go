@@ -134,10 +134,7 @@ func (s *Sale) Account(ctx context.Context) (account *bank.Account, err error) {
 
 // SetAccount sets the account for the invoices from now on.
 func (s *Sale) SetAccount(account *bank.Account) error {
-	return s.Store.Tx(func(tx *sql.Tx) error {
-		_, err := tx.Exec(`update shop set account = $1`, asJSON{account})
-		return err
-	})
+	return s.Store.ExecTx(`update shop set account = $1`, asJSON{account})
 }
 
 // ErrNoAccount says that staff have not entered the seller's address and IBAN yet.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
 
@@ -286,9 +287,7 @@ func (s *Sale) refundFailed(l *ledger, t *work.Task, err error) (work.Next, erro
 func (s *Sale) stuck(p *Purchase, why string) work.Next {
 	c := p.newCase(CaseStuck, p.cost, p.Amount, why)
 	s.logCase(c)
-	return work.Next{Wait: stuckPause, Write: both(c.open, func(tx *sql.Tx) error {
-		_, err := tx.Exec(`delete from money_cases where purchase = $1 and kind = $2 and id != $3 and settled_at = 0`,
-			p.ID, CaseStuck, c.ID)
-		return err
-	})}
+	dropOthers := store.Statement(`delete from money_cases
+		where purchase = $1 and kind = $2 and id != $3 and settled_at = 0`, p.ID, CaseStuck, c.ID)
+	return work.Next{Wait: stuckPause, Write: both(c.open, dropOthers)}
 }

@@ -14,7 +14,7 @@ const Claimed = "claimed"
 // Claim stores a value for a fact, such as the mail that tells it. It reports false if the fact has got another value
 // since a time.
 func Claim(s *store.Store, fact, value, purchase string, since int64) (isFirst bool, err error) {
-	return s.ExecTx(`insert into mails (mail, step, created, purchase, template, news) values ($1, $2, $3, $4, $5, $6)
+	return s.ChangeTx(`insert into mails (mail, step, created, purchase, template, news) values ($1, $2, $3, $4, $5, $6)
 		on conflict (mail) do update set news = excluded.news, created = excluded.created
 		where mails.news = excluded.news or mails.created < $7`,
 		fact, work.Done, work.Now(), purchase, Claimed, value, since)

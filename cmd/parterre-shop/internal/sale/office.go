@@ -72,10 +72,7 @@ func (s *Sale) Change(ctx context.Context, p *Purchase, a *Action, call func() e
 	}
 	if err := call(); err != nil {
 		if refused(err) { // nothing was done
-			err = errors.Join(err, s.Store.Tx(func(tx *sql.Tx) error {
-				_, err := tx.Exec(`delete from staff_actions where action = $1`, action)
-				return err
-			}))
+			err = errors.Join(err, s.Store.ExecTx(`delete from staff_actions where action = $1`, action))
 		}
 		return err
 	}

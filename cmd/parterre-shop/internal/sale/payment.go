@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
 
@@ -86,10 +87,9 @@ func (s *Sale) nextLook(age time.Duration, holdEnds int64) time.Duration {
 // lookAgain schedules the next look at a payment: later, or at once if a hint came while the payment was read.
 func (s *Sale) lookAgain(p *Purchase, step string) work.Next {
 	wait := s.nextLook(time.Since(time.UnixMilli(p.askedAt)), p.PayUntil)
-	return work.Next{Step: step, Wait: wait, Write: func(tx *sql.Tx) error {
-		_, err := tx.Exec(`update purchases set stale = 0, due = $2 where purchase = $1 and stale = 1`, p.ID, atOnce)
-		return err
-	}}
+	hurryIfStale := store.Statement(`update purchases set stale = 0, due = $2 where purchase = $1 and stale = 1`,
+		p.ID, atOnce)
+	return work.Next{Step: step, Wait: wait, Write: hurryIfStale}
 }
 
 // paid goes on to the core, unless the card looks stolen: then the money is not taken.

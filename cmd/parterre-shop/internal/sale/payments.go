@@ -83,33 +83,19 @@ func (p *Purchase) GivenBack() int64 { return p.Refunded + p.ByHand() + p.ToGift
 // ToGiveBack returns what staff have yet to give back.
 func (p *Purchase) ToGiveBack() int64 { return max(0, -p.Outstanding) }
 
-// querier is a database or a transaction.
-type querier interface {
-	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
-}
-
 // readPayments returns the payments that meet a condition.
-func readPayments(ctx context.Context, db querier, which string, args ...any) (all Payments, err error) {
-	rows, err := db.QueryContext(ctx, `select payment, purchase, at, means, amount, currency, till, who, corrects,
-		closing, about from payments where `+which, args...)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = rows.Close() }()
-	for rows.Next() {
-		var m Payment
-		err := rows.Scan(&m.ID, &m.Purchase, &m.At, &m.Means, &m.Amount, &m.Currency, &m.Till, &m.Who, &m.Corrects,
-			&m.Closing, &m.about)
-		if err != nil {
-			return nil, err
+func readPayments(ctx context.Context, db store.Querier, which string, args ...any) (all Payments, err error) {
+	const columns = `select payment, purchase, at, means, amount, currency, till, who, corrects, closing, about
+		from payments where `
+	return store.All(store.RowsIn(ctx, db, columns+which, args...), func(m *Payment) []any {
+		return []any{
+			&m.ID, &m.Purchase, &m.At, &m.Means, &m.Amount, &m.Currency, &m.Till, &m.Who, &m.Corrects, &m.Closing, &m.about,
 		}
-		all = append(all, m)
-	}
-	return all, rows.Err()
+	})
 }
 
 // paymentsOf returns the payments of a purchase. A transaction passes no context of its own, as in [store.Store.Tx].
-func paymentsOf(db querier, purchase string) (Payments, error) {
+func paymentsOf(db store.Querier, purchase string) (Payments, error) {
 	return readPayments(context.Background(), db, `purchase = $1 order by at, payment`, purchase)
 }
 

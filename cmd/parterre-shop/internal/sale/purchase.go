@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -200,10 +201,7 @@ func (j asJSON) Value() (driver.Value, error) {
 
 // set writes columns of a purchase in the transaction that writes its next step.
 func (p *Purchase) set(columns string, values ...any) func(*sql.Tx) error {
-	return func(tx *sql.Tx) error {
-		_, err := tx.Exec(`update purchases set `+columns+` where purchase = $1`, append([]any{p.ID}, values...)...)
-		return err
-	}
+	return store.Statement(`update purchases set `+columns+` where purchase = $1`, append([]any{p.ID}, values...)...)
 }
 
 // withStep writes columns of a purchase in the statement that writes its next step. Their values begin at $8.

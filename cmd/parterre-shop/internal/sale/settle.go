@@ -76,7 +76,7 @@ type sold struct {
 // whoever owns them.
 func (s *Sale) sold(ctx context.Context, p *Purchase) (*sold, error) {
 	all := &sold{}
-	giftEvents, err := s.giftEvents(ctx)
+	gifts, err := giftEvents(ctx, s.Store)
 	if err != nil {
 		return nil, err
 	}
@@ -93,7 +93,7 @@ func (s *Sale) sold(ctx context.Context, p *Purchase) (*sold, error) {
 			all.never = append(all.never, part)
 		default:
 			all.add(family)
-			if p.Payer == "" && slices.Contains(giftEvents, part.Event) {
+			if p.Payer == "" && slices.Contains(gifts, part.Event) {
 				err = s.noteGiftCards(p, all, family)
 			}
 			if err != nil {

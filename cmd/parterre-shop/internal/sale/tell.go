@@ -263,14 +263,10 @@ func (s *Sale) AnnounceCancellation(purchase, event string, withRefund bool, sin
 	if withRefund {
 		template = mailCancellationWithRefund
 	}
-	err = s.Store.Tx(func(tx *sql.Tx) (err error) {
-		isFirst, err = store.Changed(tx.Exec(`insert into mails (mail, step, created, purchase, template)
-			values ($1, $2, $3, $4, $5) on conflict (mail) do update set template = excluded.template
-			where mails.due is null and (mails.template != $6 or mails.created < $7)`,
-			cancellationMail(purchase, event), work.Done, work.Now(), purchase, template, MailCalledOff, since))
-		return err
-	})
-	return isFirst, err
+	return s.Store.ChangeTx(`insert into mails (mail, step, created, purchase, template)
+		values ($1, $2, $3, $4, $5) on conflict (mail) do update set template = excluded.template
+		where mails.due is null and (mails.template != $6 or mails.created < $7)`,
+		cancellationMail(purchase, event), work.Done, work.Now(), purchase, template, MailCalledOff, since)
 }
 
 // AddMail queues a mail. Its name is the Message-ID, and a name is queued only once.

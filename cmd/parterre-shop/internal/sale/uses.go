@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -148,21 +149,19 @@ func (p *Purchase) borrow(tx *sql.Tx, lendable []string, wanted int64) (uses int
 
 // lentBy returns the exchanges that have borrowed the uses of a purchase's tickets, by the tickets' numbers.
 func lentBy(tx *sql.Tx, lender string) (map[string]string, error) {
-	rows, err := tx.Query(`select purchase, borrowed from purchases where lender = $1 and lender != '' and code_uses > 0`,
-		lender)
-	if err != nil {
-		return nil, err
-	}
+	const query = `select purchase, borrowed from purchases where lender = $1 and lender != '' and code_uses > 0`
 	lent := map[string]string{}
-	for err == nil && rows.Next() {
+	for scan := range store.RowsIn(context.Background(), tx, query, lender) {
 		var exchange string
 		var numbers []string
-		err = rows.Scan(&exchange, asJSON{&numbers})
+		if err := scan(&exchange, asJSON{&numbers}); err != nil {
+			return nil, err
+		}
 		for _, number := range numbers {
 			lent[number] = exchange
 		}
 	}
-	return lent, errors.Join(err, rows.Err(), rows.Close())
+	return lent, nil
 }
 
 // recallUses cancels a sold exchange whose old tickets keep their uses, since a guest went in at the last moment.

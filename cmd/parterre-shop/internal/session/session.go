@@ -84,12 +84,10 @@ func (s *Sessions) User(ctx context.Context, secret string) (*User, error) {
 // empty.
 func (s *Sessions) End(ctx context.Context, secret string) (*signin.Token, error) {
 	if strings.HasPrefix(secret, stewardMark) {
-		_, err := s.Store.ExecTx(`delete from stewards where secret = $1`, hashOf(secret))
-		return &signin.Token{}, err
+		return &signin.Token{}, s.Store.ExecTx(`delete from stewards where secret = $1`, hashOf(secret))
 	}
 	token, _ := s.readToken(ctx, hashOf(secret)) // it may have expired
-	_, err := s.Store.ExecTx(`delete from staff_sessions where session = $1`, hashOf(secret))
-	return token, err
+	return token, s.Store.ExecTx(`delete from staff_sessions where session = $1`, hashOf(secret))
 }
 
 // identify asks the cluster for the identity of a client's key.
@@ -175,7 +173,7 @@ func (s *Sessions) renew(ctx context.Context, session string) (*signin.Token, er
 	if err != nil {
 		return nil, err
 	}
-	isThere, err := s.Store.ExecTx(`update staff_sessions set token = $2 where session = $1`, session, sealed)
+	isThere, err := s.Store.ChangeTx(`update staff_sessions set token = $2 where session = $1`, session, sealed)
 	if err == nil && !isThere { // they have signed out meanwhile
 		err = ErrNobody
 	}

@@ -94,7 +94,7 @@ func TestASessionHasTheRightsThatItsKeyHasNow(t *testing.T) {
 		t.Errorf("the ended session had the token %v: %v", ended, err)
 	}
 	o.isNobody(first, "she has signed out")
-	_, err := o.Store.ExecTx(`update staff_sessions set until = until - $2 where session = $1`,
+	err := o.Store.ExecTx(`update staff_sessions set until = until - $2 where session = $1`,
 		hashOf(second), Lifetime.Milliseconds())
 	o.must(err)
 	o.isNobody(second, "the session has expired")

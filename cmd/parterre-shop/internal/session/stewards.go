@@ -79,14 +79,12 @@ func (s *Sessions) Phones(ctx context.Context, event string) (phones []Steward, 
 
 // EndCodes ends the codes of an event. Its phones stay signed in.
 func (s *Sessions) EndCodes(event string) error {
-	_, err := s.Store.ExecTx(`delete from stewards where event = $1 and is_code = 1`, event)
-	return err
+	return s.Store.ExecTx(`delete from stewards where event = $1 and is_code = 1`, event)
 }
 
 // EndPhone signs a phone of an event out.
 func (s *Sessions) EndPhone(event, id string) error {
-	_, err := s.Store.ExecTx(`delete from stewards where event = $1 and secret = $2`, event, id)
-	return err
+	return s.Store.ExecTx(`delete from stewards where event = $1 and secret = $2`, event, id)
 }
 
 // steward returns the user of a phone, who has the gate of one event for as long as the manager may scan there.

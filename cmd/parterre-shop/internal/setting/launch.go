@@ -23,11 +23,8 @@ func (t Tables) Share(ctx context.Context, event string) (percent int, err error
 
 // SetShare opens an event's sale for a share of the visitors.
 func (t Tables) SetShare(event string, percent int) error {
-	return t.Store.Tx(func(tx *sql.Tx) error {
-		_, err := tx.Exec(`insert into shows (scope, percent) values ($1, $2)
-			on conflict (scope) do update set percent = excluded.percent`, event, percent)
-		return err
-	})
+	return t.Store.ExecTx(`insert into shows (scope, percent) values ($1, $2)
+		on conflict (scope) do update set percent = excluded.percent`, event, percent)
 }
 
 // Admits reports whether a visitor belongs to a share. The answer is always the same, and an admitted visitor stays

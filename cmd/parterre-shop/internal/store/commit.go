@@ -23,8 +23,19 @@ func (s *Store) Tx(do func(*sql.Tx) error) error {
 	return s.write(do)
 }
 
-// ExecTx runs one statement as [Store.Tx] does, and reports whether it changed a row.
-func (s *Store) ExecTx(query string, args ...any) (isChanged bool, err error) {
+// Statement returns the function of a transaction that runs one statement.
+func Statement(query string, args ...any) func(*sql.Tx) error {
+	return func(tx *sql.Tx) error {
+		_, err := tx.Exec(query, args...)
+		return err
+	}
+}
+
+// ExecTx runs one statement as [Store.Tx] does.
+func (s *Store) ExecTx(query string, args ...any) error { return s.Tx(Statement(query, args...)) }
+
+// ChangeTx works like [Store.ExecTx], and reports whether the statement changed a row.
+func (s *Store) ChangeTx(query string, args ...any) (isChanged bool, err error) {
 	err = s.Tx(func(tx *sql.Tx) (err error) {
 		isChanged, err = Changed(tx.Exec(query, args...))
 		return err

@@ -170,22 +170,37 @@ func (s *Store) SkipLocked() string {
 }
 
 // Texts returns the values of a query's only column.
-func (s *Store) Texts(ctx context.Context, query string, args ...any) (texts []string, err error) {
-	for scan := range s.Rows(ctx, query, args...) {
-		var text string
-		if err := scan(&text); err != nil {
+func (s *Store) Texts(ctx context.Context, query string, args ...any) ([]string, error) {
+	return All(s.Rows(ctx, query, args...), func(text *string) []any { return []any{text} })
+}
+
+// All returns a value for each row. fields returns the places in a value that get the row's columns.
+func All[T any](rows iter.Seq[func(...any) error], fields func(*T) []any) (all []T, err error) {
+	for scan := range rows {
+		var value T
+		if err := scan(fields(&value)...); err != nil {
 			return nil, err
 		}
-		texts = append(texts, text)
+		all = append(all, value)
 	}
-	return texts, nil
+	return all, nil
+}
+
+// Querier is a database or a transaction.
+type Querier interface {
+	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
 }
 
 // Rows yields, for each row of a query, a function that scans its columns. If the query fails, the last function
 // returns the error.
 func (s *Store) Rows(ctx context.Context, query string, args ...any) iter.Seq[func(...any) error] {
+	return RowsIn(ctx, s, query, args...)
+}
+
+// RowsIn works like [Store.Rows], also in a transaction.
+func RowsIn(ctx context.Context, db Querier, query string, args ...any) iter.Seq[func(...any) error] {
 	return func(yield func(func(...any) error) bool) {
-		rows, err := s.QueryContext(ctx, query, args...)
+		rows, err := db.QueryContext(ctx, query, args...)
 		if err != nil {
 			yield(func(...any) error { return err })
 			return
