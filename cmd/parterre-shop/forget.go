@@ -10,6 +10,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -23,10 +24,7 @@ func forgetDaily(ctx context.Context, db *store.Store, events *catalog.Catalog, 
 		if err != nil && ctx.Err() == nil {
 			log.Warn("old names and addresses were not deleted; trying again tomorrow", "error", err)
 		}
-		select {
-		case <-time.After(forgetEvery):
-		case <-ctx.Done():
-		}
+		_ = work.Sleep(ctx, forgetEvery)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/benchmark"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/httpserver"
 )
@@ -83,10 +84,8 @@ func (r *rushed) measureRoom(ctx context.Context) error {
 			if err := r.meter.NoteMemory(room.Bytes); err != nil || !time.Now().Before(end) {
 				return err
 			}
-			select {
-			case <-time.After(time.Second):
-			case <-ctx.Done():
-				return ctx.Err()
+			if err := work.Sleep(ctx, time.Second); err != nil {
+				return err
 			}
 		}
 	})

@@ -21,6 +21,7 @@ import (
 	"github.com/parterre/parterre/cmd/cli/settingsfile"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/guard"
 )
@@ -111,10 +112,7 @@ func (s *shops) keepOpen(ctx context.Context, file string) {
 		if err := s.runOne(ctx, file, log); err != nil {
 			log.Error("this shop is closed; its settings are read again soon", "error", err, "pause", readAgain)
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(readAgain):
-		}
+		_ = work.Sleep(ctx, readAgain)
 	}
 }
 

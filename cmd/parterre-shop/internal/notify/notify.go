@@ -62,10 +62,7 @@ func (n *Notify) Run(ctx context.Context) {
 		if err := task.Run(n.learn); err != nil {
 			n.Log.Warn("looking for new events failed", "error", err)
 		}
-		select {
-		case <-time.After(longestPause):
-		case <-ctx.Done():
-		}
+		_ = work.Sleep(ctx, longestPause)
 	}
 }
 

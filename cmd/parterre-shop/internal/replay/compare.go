@@ -9,6 +9,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -89,10 +90,8 @@ func Agree(ctx context.Context, core *client.Client, bank *fake.Provider, events
 		if t, err = Compare(ctx, core, bank, events...); err != nil || len(t.Differences) == 0 || time.Now().After(end) {
 			return t, err
 		}
-		select {
-		case <-time.After(time.Second):
-		case <-ctx.Done():
-			return t, ctx.Err()
+		if err := work.Sleep(ctx, time.Second); err != nil {
+			return t, err
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
 
 // orderLink matches what the path of an order's page has in common with the short link in its mail.
@@ -27,10 +28,7 @@ func (r *Result) AwaitMails(ctx context.Context, box *mailbox.Mailbox, budgets B
 			r.recordMails(came)
 			return missing
 		}
-		select {
-		case <-time.After(time.Second):
-		case <-ctx.Done():
-		}
+		_ = work.Sleep(ctx, time.Second)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/bench/trace"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -126,10 +127,7 @@ func (p *player) due(r *trace.Record) time.Duration {
 // sleepUntil waits for a time since the beginning, or until ctx ends.
 func (p *player) sleepUntil(ctx context.Context, due time.Duration) {
 	if pause := due - time.Since(p.began); pause > 0 {
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-		}
+		_ = work.Sleep(ctx, pause)
 	}
 }
 

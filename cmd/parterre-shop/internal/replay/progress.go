@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"sync"
 	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
 
 // progressInterval is the time between two lines of progress.
@@ -18,13 +20,8 @@ func (p *player) showProgress() (stop func()) {
 	ctx, cancel := context.WithCancel(p.ctx)
 	var showing sync.WaitGroup
 	showing.Go(func() {
-		for {
-			select {
-			case <-time.After(progressInterval):
-				fmt.Fprintln(p.Progress, p.progress())
-			case <-ctx.Done():
-				return
-			}
+		for work.Sleep(ctx, progressInterval) == nil {
+			fmt.Fprintln(p.Progress, p.progress())
 		}
 	})
 	return func() {

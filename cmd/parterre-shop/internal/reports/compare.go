@@ -12,6 +12,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -240,10 +241,8 @@ func (c *comparing) lookAgain(ctx context.Context) (differing []*account, err er
 	}
 	end := time.Now().Add(c.Patience)
 	for len(differing) > 0 && len(differing) <= maxSecondLooks && time.Now().Before(end) {
-		select {
-		case <-time.After(secondLook):
-		case <-ctx.Done():
-			return nil, ctx.Err()
+		if err := work.Sleep(ctx, secondLook); err != nil {
+			return nil, err
 		}
 		for _, a := range differing {
 			if err := c.look(ctx, a); err != nil {

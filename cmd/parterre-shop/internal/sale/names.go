@@ -11,6 +11,8 @@ import (
 	"unicode"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
 
 // writtenFor maps letters to what people write for them on other keyboards: the short way and, after a slash, the long
@@ -201,9 +203,7 @@ func (s *Sale) IndexNames(ctx context.Context) {
 			s.Log.Warn("names were not indexed; trying again in a minute", "error", err)
 			wait = afterError
 		}
-		select {
-		case <-time.After(wait):
-		case <-ctx.Done():
+		if work.Sleep(ctx, wait) != nil {
 			return
 		}
 	}

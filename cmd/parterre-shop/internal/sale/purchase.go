@@ -173,10 +173,8 @@ func (s *Sale) Await(ctx context.Context, id string, most time.Duration) (*Purch
 		if err != nil || !p.Busy || time.Now().After(end) {
 			return p, err
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-			return nil, ctx.Err()
+		if err := work.Sleep(ctx, pause); err != nil {
+			return nil, err
 		}
 	}
 }

@@ -31,10 +31,7 @@ func (s *Sale) ReconcileDaily(ctx context.Context) {
 		} else if retry = reconcileRetry; found > 0 { // some may only have changed while the list was read
 			s.Log.Warn("payments differ from the books, and are settled again", "payments", found)
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-		}
+		_ = work.Sleep(ctx, pause)
 	}
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/season"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -194,10 +195,8 @@ func (v *visit) followSeason(found *season.Season) error {
 			_, _ = fmt.Fprint(v.w, "\n")
 			return nil
 		}
-		select {
-		case <-v.r.Context().Done():
+		if work.Sleep(v.r.Context(), freshSeason) != nil {
 			return nil
-		case <-time.After(freshSeason):
 		}
 	}
 	return nil
