@@ -107,10 +107,8 @@ func (s *Sale) Answer(
 			}
 			all[about] = now
 		}
-		if a != nil {
-			if _, err := s.keep(tx, p.ID, a); err != nil {
-				return err
-			}
+		if err := s.keep(tx, p.ID, a); err != nil {
+			return err
 		}
 		if err := s.followTickets(ctx, tx, p); err != nil || wasComplete || !isComplete(all) || p.HidesCodes() {
 			return err // a ticket may have ended since the form was read

@@ -1,6 +1,7 @@
 package sale
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -101,11 +102,8 @@ var ErrCaseChanged = errors.New("sale: the case has changed")
 // OpenCase returns an open case, if it is still about an amount.
 func (s *Sale) OpenCase(ctx context.Context, id string, amount int64) (*Case, error) {
 	cases, err := s.cases(ctx, `id = $1 and amount = $2 and settled_at = 0`, id, amount)
-	if err != nil {
-		return nil, err
-	}
 	if len(cases) == 0 {
-		return nil, ErrCaseChanged
+		return nil, cmp.Or(err, ErrCaseChanged)
 	}
 	return &cases[0], nil
 }
@@ -191,19 +189,17 @@ func (s *Sale) decideCase(
 	if err != nil {
 		return err
 	}
-	return whenFree(ctx, func() error {
-		return s.change(ctx, c.Purchase, func(tx *sql.Tx) error {
-			if hasPurchase {
-				if err := s.resume(tx, c.Purchase, a); err != nil {
-					return err
-				}
+	return s.changeWhenFree(ctx, c.Purchase, func(tx *sql.Tx) error {
+		if hasPurchase {
+			if err := s.resume(tx, c.Purchase, a); err != nil {
+				return err
 			}
-			changed, err := store.Changed(write(tx, hasPurchase))
-			if err == nil && !changed {
-				err = ErrCaseChanged
-			}
-			return err
-		})
+		}
+		changed, err := store.Changed(write(tx, hasPurchase))
+		if err == nil && !changed {
+			err = ErrCaseChanged
+		}
+		return err
 	})
 }
 
@@ -212,14 +208,8 @@ func (s *Sale) resume(tx *sql.Tx, id string, a *Action) error {
 	isFree, err := store.Changed(tx.Exec(`update purchases set step = case when due is null or step = $4 then $2
 		else step end, due = $3, tries = 0, version = version + 1 where purchase = $1 and busy = 0`,
 		id, Settle, work.Now(), Owed))
-	if err != nil {
-		return err
+	if err != nil || !isFree {
+		return cmp.Or(err, ErrBusy)
 	}
-	if !isFree {
-		return ErrBusy
-	}
-	if a != nil {
-		_, err = s.keep(tx, id, a)
-	}
-	return err
+	return s.keep(tx, id, a)
 }

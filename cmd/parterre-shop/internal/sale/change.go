@@ -3,7 +3,6 @@ package sale
 import (
 	"context"
 	"crypto/rand"
-	"database/sql"
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
@@ -28,14 +27,7 @@ type CartEdit struct {
 // cart as it was. A season can only lose one place.
 func (s *Sale) EditCart(ctx context.Context, id string, edit CartEdit) error {
 	edit.Key = rand.Text()
-	return s.change(ctx, id, func(tx *sql.Tx) error {
-		moved, err := moveOn(tx, id, Cart, Edit)
-		if err != nil || !moved {
-			return err
-		}
-		_, err = tx.Exec(`update purchases set edit = $2 where purchase = $1`, id, asJSON{&edit})
-		return err
-	})
+	return s.advance(ctx, id, Cart, Edit, (&Purchase{ID: id}).set(`edit = $2`, asJSON{&edit}))
 }
 
 // edit changes the hold. The step Hold then reads what it has become.
@@ -72,10 +64,7 @@ func (s *Sale) edit(ctx context.Context, p *Purchase) (work.Next, error) {
 
 // BackToCart makes a purchase that waits for its payment a cart again. A purchase that was paid meanwhile goes on.
 func (s *Sale) BackToCart(ctx context.Context, id string) error {
-	return s.change(ctx, id, func(tx *sql.Tx) error {
-		_, err := moveOn(tx, id, Pay, Back)
-		return err
-	})
+	return s.advance(ctx, id, Pay, Back, nil)
 }
 
 // FollowMap brings a purchase up to date whose seat map may have changed the hold, as in a second tab. A payment page

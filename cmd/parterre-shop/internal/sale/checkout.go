@@ -103,23 +103,19 @@ func (s *Sale) checkOutFor(
 	if payment == "" {
 		next = Open
 	}
-	return s.change(ctx, p.ID, func(tx *sql.Tx) error {
-		moved, err := moveOn(tx, p.ID, Cart, next)
-		if err != nil || !moved { // it was sent twice
-			return err
-		}
-		if _, err := s.keep(tx, p.ID, a); err != nil {
+	return s.advance(ctx, p.ID, Cart, next, func(tx *sql.Tx) error {
+		if err := s.keep(tx, p.ID, a); err != nil {
 			return err
 		}
 		if p.Request.Instead != "" {
-			if _, err := s.keep(tx, p.Request.Instead, a); err != nil {
+			if err := s.keep(tx, p.Request.Instead, a); err != nil {
 				return err
 			}
 		}
 		if s.WasMailedToOther(p, who.Mail) {
 			p.Edition = rand.Text()
 		}
-		err = errors.Join(s.writePerson(tx, p.ID, who), p.set(`payment = $2, language = $3, pay_until = $4,
+		err := errors.Join(s.writePerson(tx, p.ID, who), p.set(`payment = $2, language = $3, pay_until = $4,
 			edition = $5`, payment, p.Language, p.PayUntil, p.Edition)(tx))
 		if err != nil {
 			return err
@@ -146,8 +142,5 @@ func (p *Purchase) payRest(tx *sql.Tx, m Payment, who string) error {
 
 // ReadCartAgain brings a cart up to date after its hold was changed.
 func (s *Sale) ReadCartAgain(ctx context.Context, id string) error {
-	return s.change(ctx, id, func(tx *sql.Tx) error {
-		_, err := moveOn(tx, id, Cart, Hold)
-		return err
-	})
+	return s.advance(ctx, id, Cart, Hold, nil)
 }

@@ -36,11 +36,7 @@ func (s *Sale) UseCode(ctx context.Context, p *Purchase, code string) error {
 	if code != p.Code && slices.ContainsFunc(p.Places, p.needsCode) {
 		return ErrCodeNeeded
 	}
-	return s.change(ctx, p.ID, func(tx *sql.Tx) error {
-		moved, err := moveOn(tx, p.ID, Cart, Hold)
-		if err != nil || !moved {
-			return err
-		}
+	return s.advance(ctx, p.ID, Cart, Hold, func(tx *sql.Tx) error {
 		if err := p.keepUses(tx, 0); err != nil {
 			return err
 		}

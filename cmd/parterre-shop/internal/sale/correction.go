@@ -82,10 +82,7 @@ func (s *Sale) CorrectCart(ctx context.Context, p *Purchase, who Person) error {
 
 // SendAgain sends a purchase's tickets again for staff, who may correct the address any number of times.
 func (s *Sale) SendAgain(ctx context.Context, id, address string, a *Action) error {
-	_, err := s.sendTo(ctx, id, address, rand.Text(), func(tx *sql.Tx) error {
-		_, err := s.keep(tx, id, a)
-		return err
-	})
+	_, err := s.sendTo(ctx, id, address, rand.Text(), func(tx *sql.Tx) error { return s.keep(tx, id, a) })
 	return err
 }
 

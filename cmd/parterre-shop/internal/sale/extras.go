@@ -7,7 +7,6 @@ import (
 	"database/sql"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -27,18 +26,12 @@ type Extra struct {
 // place of it.
 func (s *Sale) SetExtra(ctx context.Context, id string, e Extra) error {
 	e.Key = rand.Text()
-	return s.change(ctx, id, func(tx *sql.Tx) error {
-		moved, err := moveOn(tx, id, Cart, Hold)
-		if err != nil || !moved {
-			return err
-		}
+	return s.advance(ctx, id, Cart, Hold, func(tx *sql.Tx) error {
 		var extras []Extra
 		if err := tx.QueryRow(`select extras from purchases where purchase = $1`, id).Scan(asJSON{&extras}); err != nil {
 			return err
 		}
-		extras = replaceExtra(extras, e)
-		_, err = store.Changed(tx.Exec(`update purchases set extras = $2 where purchase = $1`, id, asJSON{extras}))
-		return err
+		return (&Purchase{ID: id}).set(`extras = $2`, asJSON{replaceExtra(extras, e)})(tx)
 	})
 }
 

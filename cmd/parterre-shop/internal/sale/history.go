@@ -24,16 +24,23 @@ type Action struct {
 // Text returns what was done.
 func (a *Action) Text() *words.Text { return words.NewText(a.What, a.Values...) }
 
-func (s *Sale) keep(tx *sql.Tx, purchase string, a *Action) (id string, err error) {
+// keep writes an action into a purchase's history. It writes nothing for nil.
+func (s *Sale) keep(tx *sql.Tx, purchase string, a *Action) error {
+	if a == nil {
+		return nil
+	}
+	return s.keepAs(tx, rand.Text(), purchase, a)
+}
+
+func (s *Sale) keepAs(tx *sql.Tx, id, purchase string, a *Action) error {
 	text, err := json.Marshal(a.Text())
 	if err != nil {
-		return "", err
+		return err
 	}
-	id = rand.Text()
 	_, err = tx.Exec(`insert into staff_actions (action, purchase, at, who, what, what_parts, why)
 		values ($1, $2, $3, $4, $5, $6, $7)`,
 		id, purchase, work.Now(), a.Who, a.Text().Error(), string(text), s.Store.Seal(a.Why, "why", id))
-	return id, err
+	return err
 }
 
 // actions returns what staff did for the buyer of a purchase.

@@ -144,12 +144,14 @@ var ErrNoAccount = errors.New("sale: the shop has no bank account")
 func (s *Sale) beginBilling(tx *sql.Tx, id, billing string, to *bank.Address) error {
 	hasAccount, err := store.Changed(tx.Exec(`update purchases set billing = $2
 		where purchase = $1 and exists (select 1 from shop where account != '')`, id, billing))
-	if err != nil {
-		return err
+	if err != nil || !hasAccount {
+		return cmp.Or(err, ErrNoAccount)
 	}
-	if !hasAccount {
-		return ErrNoAccount
-	}
+	return s.writeAddress(tx, id, to)
+}
+
+// writeAddress writes the address for a purchase's next invoices. It returns ErrNoInvoice if the buyer was erased.
+func (s *Sale) writeAddress(tx *sql.Tx, id string, to *bank.Address) error {
 	hasBuyer, err := store.Changed(tx.Exec(`update people set address = $2 where purchase = $1`,
 		id, s.sealJSON(to, "address", id)))
 	if err == nil && !hasBuyer {
@@ -174,13 +176,11 @@ func (s *Sale) AskForInvoice(ctx context.Context, p *Purchase, to *bank.Address)
 	if !p.CanGetInvoice() {
 		return ErrNoInvoice
 	}
-	return whenFree(ctx, func() error {
-		return s.change(ctx, p.ID, func(tx *sql.Tx) error {
-			if err := s.resume(tx, p.ID, nil); err != nil {
-				return err
-			}
-			return s.beginBilling(tx, p.ID, Invoiced, to)
-		})
+	return s.changeWhenFree(ctx, p.ID, func(tx *sql.Tx) error {
+		if err := s.resume(tx, p.ID, nil); err != nil {
+			return err
+		}
+		return s.beginBilling(tx, p.ID, Invoiced, to)
 	})
 }
 

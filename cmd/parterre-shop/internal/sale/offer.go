@@ -38,13 +38,7 @@ func (s *Sale) keepLonger(ctx context.Context, p *Purchase, h *client.Hold) (*cl
 
 // EndOffer gives the places of an offer back, unless its buyer has begun to pay.
 func (s *Sale) EndOffer(ctx context.Context, id string) error {
-	return s.change(ctx, id, func(tx *sql.Tx) error {
-		moved, err := moveOn(tx, id, Cart, Undo)
-		if err != nil || !moved {
-			return err
-		}
-		return (&Purchase{ID: id}).set(`reason = $2`, ReasonOfferEnded)(tx)
-	})
+	return s.advance(ctx, id, Cart, Undo, (&Purchase{ID: id}).set(`reason = $2`, ReasonOfferEnded))
 }
 
 // DeleteUnmadeOffer deletes the purchase of an offer that has failed before it had places. No person has seen it.

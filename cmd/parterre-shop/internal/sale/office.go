@@ -3,6 +3,7 @@ package sale
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"database/sql"
 	"errors"
 	"time"
@@ -19,14 +20,11 @@ func (s *Sale) Refund(ctx context.Context, id string, tickets []string, a *Actio
 	if err := s.checkGiftCards(ctx, id, tickets, false); err != nil {
 		return err
 	}
-	return whenFree(ctx, func() error {
-		return s.change(ctx, id, func(tx *sql.Tx) error {
-			if err := giveBack(tx, id, tickets); err != nil {
-				return err
-			}
-			_, err := s.keep(tx, id, a)
+	return s.changeWhenFree(ctx, id, func(tx *sql.Tx) error {
+		if err := giveBack(tx, id, tickets); err != nil {
 			return err
-		})
+		}
+		return s.keep(tx, id, a)
 	})
 }
 
@@ -51,23 +49,23 @@ func whenFree(ctx context.Context, change func() error) (err error) {
 	return cmp.Or(err, ErrBusy)
 }
 
+// changeWhenFree works like change, and tries again while write finds the order busy.
+func (s *Sale) changeWhenFree(ctx context.Context, id string, write func(*sql.Tx) error) error {
+	return whenFree(ctx, func() error { return s.change(ctx, id, write) })
+}
+
 // PassOn works like TakeOver, for staff, who may do it any number of times.
 func (s *Sale) PassOn(ctx context.Context, from *Purchase, tickets []string, id string, who Person, a *Action) error {
 	return s.give(ctx, from, tickets, id, from.Language, who, func(tx *sql.Tx) error {
-		_, err := s.keep(tx, from.ID, a)
-		return err
+		return s.keep(tx, from.ID, a)
 	})
 }
 
 // Change runs a call by which staff change an order in their own name, and then settles the purchase. If the shop
 // crashes in between, Follow schedules the settling.
 func (s *Sale) Change(ctx context.Context, p *Purchase, a *Action, call func() error) error {
-	var action string
-	err := s.Store.Tx(func(tx *sql.Tx) (err error) {
-		action, err = s.keep(tx, p.ID, a)
-		return err
-	})
-	if err != nil {
+	action := rand.Text()
+	if err := s.Store.Tx(func(tx *sql.Tx) error { return s.keepAs(tx, action, p.ID, a) }); err != nil {
 		return err
 	}
 	if err := call(); err != nil {

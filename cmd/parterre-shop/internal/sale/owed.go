@@ -170,19 +170,17 @@ var ErrNotOwed = errors.New("sale: the purchase does not wait for this")
 
 // changeUnpaid changes a purchase of which a sum is outstanding, and settles it.
 func (s *Sale) changeUnpaid(ctx context.Context, id string, sum int64, a *Action, write func(*sql.Tx) error) error {
-	return whenFree(ctx, func() error {
-		return s.change(ctx, id, func(tx *sql.Tx) error {
-			if err := s.resume(tx, id, a); err != nil {
-				return err
-			}
-			var isOwed bool
-			err := tx.QueryRow(`select payment = $2 and outstanding > 0 and outstanding = $3 from purchases
-				where purchase = $1`, id, ByInvoice, sum).Scan(&isOwed)
-			if err != nil || !isOwed {
-				return cmp.Or(err, ErrNotOwed)
-			}
-			return write(tx)
-		})
+	return s.changeWhenFree(ctx, id, func(tx *sql.Tx) error {
+		if err := s.resume(tx, id, a); err != nil {
+			return err
+		}
+		var isOwed bool
+		err := tx.QueryRow(`select payment = $2 and outstanding > 0 and outstanding = $3 from purchases
+			where purchase = $1`, id, ByInvoice, sum).Scan(&isOwed)
+		if err != nil || !isOwed {
+			return cmp.Or(err, ErrNotOwed)
+		}
+		return write(tx)
 	})
 }
 

@@ -1,6 +1,7 @@
 package sale
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -103,10 +104,7 @@ func paymentsOf(db store.Querier, purchase string) (Payments, error) {
 // the purchase's row in the same transaction, so that no worker goes on with an older list. A payment without an ID is
 // named after its purchase and its position there.
 func book(tx *sql.Tx, m *Payment) (isNew bool, err error) {
-	id, at := m.ID, m.At
-	if at == 0 {
-		at = work.Now()
-	}
+	id, at := m.ID, cmp.Or(m.At, work.Now())
 	if id == "" {
 		var before int
 		if err := tx.QueryRow(`select count(*) from payments where purchase = $1`, m.Purchase).Scan(&before); err != nil {

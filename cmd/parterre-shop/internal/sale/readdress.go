@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
 
 // net returns the lines of all invoices, less those of the credit notes.
@@ -61,10 +60,8 @@ func (s *Sale) replaceInvoices(tx *sql.Tx, p *Purchase, all Invoices, to *bank.A
 	if err != nil || !isCurrent {
 		return cmp.Or(err, ErrBusy)
 	}
-	hasBuyer, err := store.Changed(tx.Exec(`update people set address = $2 where purchase = $1`,
-		p.ID, s.sealJSON(to, "address", p.ID)))
-	if err != nil || !hasBuyer {
-		return cmp.Or(err, ErrNoInvoice)
+	if err := s.writeAddress(tx, p.ID, to); err != nil {
+		return err
 	}
 	next := &Invoice{
 		Purchase: p.ID, Currency: p.Currency, Lines: all.net(), ToPay: max(p.Outstanding, 0), PayUntil: p.PayUntil, To: *to,

@@ -1,6 +1,7 @@
 package sale
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -161,11 +162,8 @@ func (s *Sale) SwapMeans(id, who string) error {
 	return s.Store.Tx(func(tx *sql.Tx) error {
 		isOpen, err := store.Changed(tx.Exec(`update payments set closing = '' where payment = $1 and closing = ''
 			and purchase != '' and means in ('cash', 'terminal') and payment != corrects || $2`, id, undoing))
-		if err != nil {
-			return err
-		}
-		if !isOpen {
-			return ErrClosed
+		if err != nil || !isOpen {
+			return cmp.Or(err, ErrClosed)
 		}
 		found, err := readPayments(context.Background(), tx, `payment = $1`, id)
 		if err != nil {
