@@ -33,11 +33,7 @@ func (v *visit) keepCode(kind, id string) {
 
 // keptCode returns the browser's code or gift card, or nil.
 func (v *visit) keptCode(kind string) (*codes.Code, error) {
-	c, err := v.r.Cookie(kind)
-	if err != nil {
-		return nil, nil
-	}
-	id, valid := v.Keys.ReadLink(kind, c.Value)
+	id, valid := v.Keys.ReadLink(kind, v.cookie(kind))
 	if !valid {
 		return nil, nil
 	}

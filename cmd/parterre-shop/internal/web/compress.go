@@ -34,15 +34,20 @@ var compressors = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
 func encodePage(h http.Header, page []byte, mayCompress bool) []byte {
 	h.Add("Vary", "Accept-Encoding")
 	if mayCompress {
-		var packed bytes.Buffer
-		w := compressors.Get().(*gzip.Writer)
-		defer compressors.Put(w)
-		w.Reset(&packed)
-		_, _ = w.Write(page) // a buffer takes everything
-		_ = w.Close()
-		page = packed.Bytes()
+		page = pack(page)
 		h.Set("Content-Encoding", "gzip")
 	}
 	h.Set("Content-Length", strconv.Itoa(len(page)))
 	return page
+}
+
+// pack compresses a page or a file.
+func pack(file []byte) []byte {
+	var packed bytes.Buffer
+	w := compressors.Get().(*gzip.Writer)
+	defer compressors.Put(w)
+	w.Reset(&packed)
+	_, _ = w.Write(file) // a buffer takes everything
+	_ = w.Close()
+	return packed.Bytes()
 }

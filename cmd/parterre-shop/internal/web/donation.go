@@ -41,11 +41,7 @@ func (v *visit) donationAmong(offers []*catalog.Event, p *sale.Purchase) (*donat
 }
 
 func (v *visit) donationOf(p *sale.Purchase) (*donation, error) {
-	bought, err := v.Catalog.Event(v.r.Context(), p.Event)
-	if err != nil {
-		return nil, err
-	}
-	offers, err := v.extrasWith(bought)
+	offers, err := v.extrasAt(p.Event)
 	if err != nil {
 		return nil, err
 	}

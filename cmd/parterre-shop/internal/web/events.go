@@ -198,16 +198,24 @@ func (v *visit) extrasWith(e *catalog.Event) ([]*catalog.Event, error) {
 	return slices.DeleteFunc(offers, func(offer *catalog.Event) bool { return !v.isAdmitted(offer) }), err
 }
 
+// extrasAt works like extrasWith, for an event's key.
+func (v *visit) extrasAt(key string) ([]*catalog.Event, error) {
+	e, err := v.Catalog.Event(v.r.Context(), key)
+	if err != nil {
+		return nil, err
+	}
+	return v.extrasWith(e)
+}
+
 const visitorPurpose = "visitor"
 
 // visitor names a browser by a cookie. The name is signed, so that a visitor cannot compute a name that is admitted.
 func (v *visit) visitor() string {
-	if c, err := v.r.Cookie(cookies.Visitor.Name); err == nil {
-		if _, valid := v.Keys.ReadLink(visitorPurpose, c.Value); valid {
-			return c.Value
-		}
+	name := v.cookie(cookies.Visitor.Name)
+	if _, valid := v.Keys.ReadLink(visitorPurpose, name); valid {
+		return name
 	}
-	name := v.Keys.Link(visitorPurpose, rand.Text())
+	name = v.Keys.Link(visitorPurpose, rand.Text())
 	v.setCookie(cookies.Visitor, name)
 	return name
 }

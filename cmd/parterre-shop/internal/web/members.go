@@ -66,11 +66,7 @@ func (v *visit) keepMembership(link string) { v.setCookie(cookies.Member, link) 
 
 // isMember reports whether a request comes from a member.
 func (v *visit) isMember() bool {
-	c, err := v.r.Cookie(cookies.Member.Name)
-	if err != nil {
-		return false
-	}
-	is, err := v.Memberships.IsMember(v.r.Context(), c.Value)
+	is, err := v.Memberships.IsMember(v.r.Context(), v.cookie(cookies.Member.Name))
 	if err != nil {
 		v.Log.Warn("a membership cannot be looked up", "error", err)
 	}

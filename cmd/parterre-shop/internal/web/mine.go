@@ -28,6 +28,15 @@ func (v *visit) setCookie(kind cookies.Kind, value string) {
 	http.SetCookie(v.w, kind.New(value, v.Tickets.URL))
 }
 
+// cookie returns the value that the browser has sent under a name; "" = none.
+func (v *visit) cookie(name string) string {
+	c, err := v.r.Cookie(name)
+	if err != nil {
+		return ""
+	}
+	return c.Value
+}
+
 func (v *visit) keepCart(c *cartLink) {
 	v.setCookie(cookies.Cart, fmt.Sprintf("%d~%d~%s", c.Count, c.until, c.Path))
 }
@@ -41,12 +50,8 @@ func (v *visit) forgetCart(path string) {
 
 // lastCart returns the cart that the browser has seen last; nil = there is none, or its time is over.
 func (v *visit) lastCart() *cartLink {
-	cookie, err := v.r.Cookie(cookies.Cart.Name)
-	if err != nil {
-		return nil
-	}
 	c := &cartLink{}
-	_, err = fmt.Sscanf(cookie.Value, "%d~%d~%s", &c.Count, &c.until, &c.Path)
+	_, err := fmt.Sscanf(v.cookie(cookies.Cart.Name), "%d~%d~%s", &c.Count, &c.until, &c.Path)
 	if err != nil || c.until < work.Now() || !strings.HasPrefix(c.Path, "/o/") {
 		return nil
 	}

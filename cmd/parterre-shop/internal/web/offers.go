@@ -1,7 +1,6 @@
 package web
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -113,7 +112,7 @@ func (o *offers) offer(e *catalog.Event, ticketType string, left *catalog.Stock,
 		return offer{State: o.T(lack(left)), chance: isEmpty}
 	}
 	var prices []int64
-	for category := range maps.Keys(e.Prices) {
+	for category := range e.Prices {
 		if left.Has(category) {
 			prices = append(prices, e.PriceAlone(e.Price(ticketType, category)))
 		}

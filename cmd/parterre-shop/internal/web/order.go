@@ -214,11 +214,7 @@ func (v *visit) setExtra(p *sale.Purchase) error {
 
 // checkOffer refuses an event that is not offered with another one: it may lack its prices, or have another currency.
 func (v *visit) checkOffer(with, event string) error {
-	bought, err := v.Catalog.Event(v.r.Context(), with)
-	if err != nil {
-		return err
-	}
-	offers, err := v.extrasWith(bought)
+	offers, err := v.extrasAt(with)
 	if err == nil && !slices.ContainsFunc(offers, func(e *catalog.Event) bool { return e.Key() == event }) {
 		err = errNotFound
 	}

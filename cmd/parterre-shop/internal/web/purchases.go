@@ -27,11 +27,7 @@ type purchases struct {
 // nextPurchase returns the purchase that begins next in this browser, and the addresses of its carts. The name stays
 // the same until the purchase begins, since the seat map holds places for it.
 func (v *visit) nextPurchase(purpose string) (name, id string, carts []string, err error) {
-	var had string
-	if c, err := v.r.Cookie(cookies.Purchase.Name); err == nil {
-		had = c.Value
-	}
-	next, err := v.purchasesOf(had, purpose)
+	next, err := v.purchasesOf(v.cookie(cookies.Purchase.Name), purpose)
 	if err != nil {
 		return "", "", nil, err
 	}

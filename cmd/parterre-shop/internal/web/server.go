@@ -229,9 +229,6 @@ func (v *visit) fail(err error) {
 
 // address returns the buyer's client address. Behind a proxy only a header can tell it.
 func (s *Server) address(r *http.Request) string {
-	if s.AddressHeader == "" {
-		return ""
-	}
 	return r.Header.Get(s.AddressHeader)
 }
 

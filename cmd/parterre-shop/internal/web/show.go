@@ -3,11 +3,13 @@ package web
 import (
 	"cmp"
 	"net/url"
+	"slices"
 	"strconv"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
@@ -93,12 +95,7 @@ func (v *visit) showShow(show *catalog.Production) error {
 }
 
 func isOnTour(w *words.Words, show *catalog.Production) bool {
-	for _, e := range show.Dates {
-		if e.Venue(w) != show.Venue(w) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(show.Dates, func(e *catalog.Event) bool { return e.Venue(w) != show.Venue(w) })
 }
 
 // dates returns a page of a show's dates.
@@ -116,12 +113,7 @@ func (v *visit) dates(show *catalog.Production, from int, offers *offers) (all [
 		if isOnTour {
 			place = cmp.Or(e.Venue(v.Words).Town, e.Venue(v.Words).Name)
 		}
-		for _, part := range []string{clock, place, e.In(v.Lang).Note.Text} {
-			if d.Details != "" && part != "" {
-				d.Details += " · "
-			}
-			d.Details += part
-		}
+		d.Details = ticket.Join(" · ", clock, place, e.In(v.Lang).Note.Text)
 		all = append(all, d)
 	}
 	return all

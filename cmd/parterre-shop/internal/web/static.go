@@ -2,7 +2,6 @@ package web
 
 import (
 	"bytes"
-	"compress/gzip"
 	"crypto/sha256"
 	"fmt"
 	"io/fs"
@@ -47,12 +46,4 @@ func serveFile(name string, file []byte) func(*Server, http.ResponseWriter, *htt
 		}
 		http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(sent))
 	}
-}
-
-func pack(file []byte) []byte {
-	var packed bytes.Buffer
-	w := gzip.NewWriter(&packed)
-	_, _ = w.Write(file) // a buffer takes everything
-	_ = w.Close()
-	return packed.Bytes()
 }

@@ -47,11 +47,7 @@ func (v *visit) forgetTyped() { v.setCookie(cookies.Typed, "") }
 
 // typed returns the fields that were kept. A cookie that cannot be read counts as none.
 func (v *visit) typed() url.Values {
-	c, err := v.r.Cookie(cookies.Typed.Name)
-	if err != nil {
-		return nil
-	}
-	sealed, _ := base64.RawURLEncoding.DecodeString(c.Value)
+	sealed, _ := base64.RawURLEncoding.DecodeString(v.cookie(cookies.Typed.Name))
 	text, _ := v.Keys.Unseal(sealed, cookies.Typed.Name, "")
 	fields, _ := url.ParseQuery(text)
 	return fields
