@@ -1,9 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"log/slog"
+	"os"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -65,7 +67,8 @@ func printErased(w io.Writer, erased *personal.Erased) {
 }
 
 func databaseFlags(f *pflag.FlagSet, database, keys *string) {
-	f.StringVar(database, "database", databaseDefault(), "file for SQLite, or URL of PostgreSQL")
+	f.StringVar(database, "database", cmp.Or(os.Getenv(databaseVariable), "shop.db"),
+		"file for SQLite, or URL of PostgreSQL")
 	f.StringVar(keys, "keys", "shop.keys",
 		"file with the keys that seal names and sign tickets; serve makes it if it is not there")
 }

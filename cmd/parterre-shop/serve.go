@@ -200,10 +200,3 @@ func (s *settings) connect(key string) error {
 	s.core = core.As(key)
 	return nil
 }
-
-func databaseDefault() string {
-	if url := os.Getenv(databaseVariable); url != "" {
-		return url
-	}
-	return "shop.db"
-}

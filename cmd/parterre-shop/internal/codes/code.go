@@ -117,10 +117,7 @@ func writeList(list []string) string {
 
 // insert writes a code under a text, and reports whether no other code has that text.
 func (c *Code) insert(tx *sql.Tx, keys *store.Keys, text string) (isNew bool, err error) {
-	id, bank := IDOf(keys, text), 0
-	if c.Bank {
-		bank = 1
-	}
+	id, bank := IDOf(keys, text), store.Bit(c.Bank)
 	name, balance := c.Name, int64(0)
 	if c.Kind == GiftCard {
 		name, balance = cardName(text), c.Amount

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -155,12 +156,8 @@ func (l *look) endList(ctx context.Context) error {
 }
 
 func (l *look) writeList(tx *sql.Tx) error {
-	keeps := 0
-	if l.list.keeps {
-		keeps = 1
-	}
 	_, err := tx.Exec(`update watched_events set keeps = $2, sold_out_at = $3, kept = $4 where event = $1`,
-		l.event.Key(), keeps, l.list.soldOutAt, l.list.kept)
+		l.event.Key(), store.Bit(l.list.keeps), l.list.soldOutAt, l.list.kept)
 	return err
 }
 

@@ -42,14 +42,6 @@ func knownOf(e *catalog.Event) known {
 	return k
 }
 
-// cancelledColumn returns isCancelled as watched_events stores it.
-func (k known) cancelledColumn() int {
-	if k.isCancelled {
-		return 1
-	}
-	return 0
-}
-
 // look is an event's current state, and the notices that follow from it.
 type look struct {
 	*Notify
@@ -238,12 +230,8 @@ func (l *look) tellBuyers(n *news) {
 		)
 		select name || cast($4 as text), 'send', cast($5 as bigint), cast($5 as bigint), cast($1 as text),
 			cast($6 as text), purchase, subscriber from receivers where true on conflict do nothing`
-	mainOnly := 0
-	if n.isOfMainEvent {
-		mainOnly = 1
-	}
 	l.writes = append(l.writes, store.Statement(write,
-		l.event.Key(), n.since.UTC(), mainOnly, suffix(n.template, l.now), l.now.UnixMilli(), n.template))
+		l.event.Key(), n.since.UTC(), store.Bit(n.isOfMainEvent), suffix(n.template, l.now), l.now.UnixMilli(), n.template))
 }
 
 // suffix returns the suffix that turns a recipient's name into a notice's name.
@@ -254,8 +242,9 @@ func suffix(template string, at time.Time) string {
 // write writes the notices, and what people know from now on.
 func (l *look) write(tx *sql.Tx) error {
 	_, err := tx.Exec(`update watched_events set cancelled = $2, starts_at = $3, hall = $4, differs_at = $5,
-		reminded = $6, public_start = $7, previous_start = $8 where event = $1`, l.event.Key(), l.known.cancelledColumn(),
-		l.known.startsAt, l.known.hall, l.differsAt, l.reminded, l.dates.public, l.dates.previous)
+		reminded = $6, public_start = $7, previous_start = $8 where event = $1`, l.event.Key(),
+		store.Bit(l.known.isCancelled), l.known.startsAt, l.known.hall, l.differsAt, l.reminded,
+		l.dates.public, l.dates.previous)
 	for _, write := range l.writes {
 		if err == nil {
 			err = write(tx)

@@ -37,7 +37,6 @@ const (
 	stepWatch = "watch"
 	// stepResold marks an event that was sold again while its row said that it is cancelled.
 	stepResold = "resold"
-	stepSend   = "send"
 )
 
 func (n *Notify) events() *work.Queue {

@@ -57,9 +57,9 @@ func TestTheAnswerOfAPushServiceDecidesWhatFollows(t *testing.T) {
 		wait        time.Duration // at least
 		subscribers int
 	}{
-		{http.StatusTooManyRequests, "3600", stepSend, time.Hour, 1},
-		{http.StatusServiceUnavailable, later, stepSend, 2 * time.Hour, 1},
-		{http.StatusTooManyRequests, "", stepSend, 0, 1},
+		{http.StatusTooManyRequests, "3600", "send", time.Hour, 1},
+		{http.StatusServiceUnavailable, later, "send", 2 * time.Hour, 1},
+		{http.StatusTooManyRequests, "", "send", 0, 1},
 		{http.StatusRequestEntityTooLarge, "", work.Failed, 0, 1},
 		{http.StatusNotFound, "", work.Failed, 0, 0},
 	} {

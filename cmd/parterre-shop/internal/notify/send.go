@@ -43,10 +43,7 @@ var lives = map[string]time.Duration{
 const longestLife = 7 * 24 * time.Hour
 
 func (x *notice) life() time.Duration {
-	if life, is := lives[x.template]; is {
-		return life
-	}
-	return longestLife
+	return cmp.Or(lives[x.template], longestLife)
 }
 
 // send sends a notice. It is the queue's only step.

@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"errors"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
 
@@ -23,12 +24,13 @@ func (r *Refusal) IsOfAddress() bool { return r != nil && r.ForGood && !r.OfText
 const answerColumn = "answer" // for which answers are sealed
 
 func (p *Post) keepRefusal(tx *sql.Tx, address string, f *Failure) error {
-	hash, number := p.Store.HashMail(address), map[bool]int{true: 1}
+	hash := p.Store.HashMail(address)
 	name := base64.RawURLEncoding.EncodeToString(hash)
 	_, err := tx.Exec(`insert into refused_addresses (address, mail_hash, at, for_good, of_text, answer)
 		values ($1, $2, $3, $4, $5, $6) on conflict (address) do update
 		set at = excluded.at, for_good = excluded.for_good, of_text = excluded.of_text, answer = excluded.answer`,
-		name, hash, work.Now(), number[f.Kind == Refused], number[f.isOfText], p.Store.Seal(f.Error(), answerColumn, name))
+		name, hash, work.Now(), store.Bit(f.Kind == Refused), store.Bit(f.isOfText),
+		p.Store.Seal(f.Error(), answerColumn, name))
 	return err
 }
 

@@ -87,12 +87,10 @@ func withVAT(rows []taxed, before, after []any) *Table {
 	var rates []int
 	for i := range rows {
 		for _, tax := range rows[i].bill.Taxes() {
-			if !slices.Contains(rates, tax.Rate) {
-				rates = append(rates, tax.Rate)
-			}
+			rates = append(rates, tax.Rate)
 		}
 	}
-	slices.Sort(rates)
+	rates = slices.Compact(slices.Sorted(slices.Values(rates)))
 	t := &Table{Columns: append(before, labels("Total", "Without a rate of VAT")...)}
 	for _, rate := range rates {
 		percent := english.TaxRate(rate)

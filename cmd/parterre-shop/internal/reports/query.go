@@ -177,11 +177,8 @@ func soldFrom(text string) any {
 	return plain(text)
 }
 
-// groupOf returns the part of an event's key before the colon.
-func groupOf(event string) any {
-	group, _, _ := strings.Cut(event, ":")
-	return group
-}
+// groupOf returns the cell for an event's group.
+func groupOf(event string) any { return setting.Group(event) }
 
 // atoi reads a number that the database gave.
 func atoi(text string) (number int64) {

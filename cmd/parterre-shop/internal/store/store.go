@@ -230,3 +230,11 @@ func Changed(result sql.Result, err error) (bool, error) {
 	rows, err := result.RowsAffected()
 	return rows > 0, err
 }
+
+// Bit returns a truth value as the tables have it.
+func Bit(is bool) int {
+	if is {
+		return 1
+	}
+	return 0
+}

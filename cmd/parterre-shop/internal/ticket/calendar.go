@@ -46,6 +46,11 @@ func (o *Order) Calendar() []byte {
 	if events == nil {
 		return nil
 	}
+	return calendarOf(events)
+}
+
+// calendarOf returns a calendar file with the lines of some events.
+func calendarOf(events []string) []byte {
 	var b strings.Builder
 	// A METHOD would make it a message, which needs an ORGANIZER (RFC 5546, 3.2.1).
 	b.WriteString("BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:-//Parterre//Shop//EN\r\n")

@@ -1,7 +1,6 @@
 package ticket
 
 import (
-	"strings"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
@@ -11,16 +10,12 @@ import (
 // Reminder returns a calendar entry for the beginning of an event's sale. It rings a quarter of an hour before.
 func (m *Maker) Reminder(w *words.Words, e *catalog.Event, opens time.Time) []byte {
 	title := icalEscapes.Replace(w.T("remind_title", e.TitleIn(w.Lang)))
-	var b strings.Builder
-	for _, line := range []string{
-		"BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//Parterre//Shop//EN", "BEGIN:VEVENT",
+	return calendarOf([]string{
+		"BEGIN:VEVENT",
 		"UID:" + icalEscapes.Replace(m.URL+e.Path()), "DTSTAMP:" + time.Now().UTC().Format(icalTime),
 		"DTSTART:" + opens.UTC().Format(icalTime), "DURATION:PT15M", "SUMMARY:" + title, "URL:" + m.URL + e.Path(),
 		"DESCRIPTION:" + icalEscapes.Replace(m.URL+e.Path()),
 		"BEGIN:VALARM", "ACTION:DISPLAY", "TRIGGER:-PT15M", "DESCRIPTION:" + title, "END:VALARM",
-		"END:VEVENT", "END:VCALENDAR",
-	} {
-		fold(&b, line)
-	}
-	return []byte(b.String())
+		"END:VEVENT",
+	})
 }

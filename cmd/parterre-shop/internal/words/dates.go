@@ -1,6 +1,7 @@
 package words
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -15,15 +16,12 @@ func (w *Words) At(zone *time.Location) *Words {
 
 // Zone returns the time zone in which these words format times.
 func (w *Words) Zone() *time.Location {
-	if w.away != nil {
-		return w.away
-	}
-	return w.zone
+	return cmp.Or(w.away, w.zone)
 }
 
-// local returns a time as people read it. A time in the zone of a town stays there: package catalog gives the times of
+// Local returns a time as people read it. A time in the zone of a town stays there: package catalog gives the times of
 // an event its zone.
-func (w *Words) local(t *time.Time) time.Time {
+func (w *Words) Local(t *time.Time) time.Time {
 	if zone := t.Location(); zone != time.Local && strings.Contains(zone.String(), "/") {
 		return *t
 	}
@@ -39,7 +37,7 @@ func (w *Words) Period(begins, ends *time.Time) string {
 		return ""
 	}
 	const night = 12 * time.Hour
-	from := w.local(begins)
+	from := w.Local(begins)
 	text := w.dayAndTime(from)
 	if ends != nil {
 		until := ends.In(from.Location())
@@ -57,7 +55,7 @@ func (w *Words) InSentence(t *time.Time) string {
 	if t == nil || t.IsZero() {
 		return ""
 	}
-	at := w.local(t)
+	at := w.Local(t)
 	return w.T("at", w.day(at, "weekdays"), w.spoken(at)) + w.elsewhere(at)
 }
 
@@ -106,11 +104,11 @@ func (w *Words) DayAndMonth(t *time.Time) string {
 }
 
 // Day returns the day of the month, for a calendar's leaf.
-func (w *Words) Day(t *time.Time) int { return w.local(t).Day() }
+func (w *Words) Day(t *time.Time) int { return w.Local(t).Day() }
 
 // Month returns the name of a date's month.
 func (w *Words) Month(t *time.Time) string {
-	return strings.Fields(w.texts["months"])[w.local(t).Month()-1]
+	return strings.Fields(w.texts["months"])[w.Local(t).Month()-1]
 }
 
 // Clock writes a time of today, for a sentence.

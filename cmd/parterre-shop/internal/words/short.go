@@ -6,12 +6,9 @@ import (
 	"time"
 )
 
-// Local returns a time in the zone in which people read it.
-func (w *Words) Local(t *time.Time) time.Time { return w.local(t) }
-
 // NearDay writes "22 January", with the year if the day is not within the next ten months.
 func (w *Words) NearDay(t *time.Time) string {
-	at := w.local(t)
+	at := w.Local(t)
 	day := strconv.Itoa(at.Day())
 	if at.Day() == 1 {
 		day = w.texts["first"]
@@ -25,12 +22,12 @@ func (w *Words) NearDay(t *time.Time) string {
 
 // ShortDay writes "Fri 22 January".
 func (w *Words) ShortDay(t *time.Time) string {
-	return w.T("short_day", w.Weekdays()[(w.local(t).Weekday()+6)%7], w.NearDay(t))
+	return w.T("short_day", w.Weekdays()[(w.Local(t).Weekday()+6)%7], w.NearDay(t))
 }
 
 // LongDay writes "Friday, 22 January".
 func (w *Words) LongDay(t *time.Time) string {
-	return w.T("long_day", strings.Fields(w.texts["weekdays"])[w.local(t).Weekday()], w.NearDay(t))
+	return w.T("long_day", strings.Fields(w.texts["weekdays"])[w.Local(t).Weekday()], w.NearDay(t))
 }
 
 // Weekdays returns the short names of the days of the week, from Monday on.
@@ -41,13 +38,13 @@ func (w *Words) Weekdays() []string {
 
 // TimeOfDay writes "19:30", with the town if its zone is not the shop's.
 func (w *Words) TimeOfDay(t *time.Time) string {
-	at := w.local(t)
+	at := w.Local(t)
 	return clock(at) + w.elsewhere(at)
 }
 
 // MonthAndYear writes "January", with the year if the month is not within the next eleven months.
 func (w *Words) MonthAndYear(t *time.Time) string {
-	at, now := w.local(t), time.Now().In(w.Zone())
+	at, now := w.Local(t), time.Now().In(w.Zone())
 	name := []rune(w.Month(t))
 	text := strings.ToUpper(string(name[:1])) + string(name[1:]) // it stands alone
 	if (at.Year()-now.Year())*12+int(at.Month()-now.Month()) > 11 {
