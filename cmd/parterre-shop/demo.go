@@ -17,10 +17,12 @@ import (
 
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/example"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/guard"
 	"github.com/parterre/parterre/internal/httpserver"
@@ -197,4 +199,29 @@ func (d *demo) serveAll(ctx context.Context, dir string) error {
 		}
 	}
 	return d.run(ctx)
+}
+
+func (d *demo) season() *example.Season { return &example.Season{Today: d.today, Seats: d.seats} }
+
+// openSale puts the example's season on sale.
+func (d *demo) openSale(ctx context.Context, _ string) error {
+	d.today = time.Now()
+	return d.season().Open(ctx, d.core)
+}
+
+// describeSeason gives the shop the example's texts and pictures, before it starts.
+func (d *demo) describeSeason(ctx context.Context, dir string) error {
+	d.texts = filepath.Join(dir, "texts")
+	if err := example.WriteTexts(d.texts); err != nil {
+		return err
+	}
+	keys, err := store.OpenKeys(d.keys)
+	if err != nil {
+		return err
+	}
+	db, err := store.Open(ctx, d.database, keys, d.log)
+	if err != nil {
+		return err
+	}
+	return errors.Join(d.season().Describe(db), db.Close())
 }

@@ -3,6 +3,7 @@ package replay
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"sync"
@@ -135,4 +136,33 @@ func (p *player) sleepUntil(ctx context.Context, due time.Duration) {
 func (p *player) sleep(pause time.Duration) bool {
 	p.sleepUntil(p.ctx, time.Since(p.began)+pause)
 	return p.ctx.Err() == nil
+}
+
+// progressInterval is the time between two lines of progress.
+const progressInterval = 15 * time.Second
+
+// showProgress writes a line every few seconds, until stop is called.
+func (p *player) showProgress() (stop func()) {
+	if p.Progress == nil {
+		return func() {}
+	}
+	ctx, cancel := context.WithCancel(p.ctx)
+	var showing sync.WaitGroup
+	showing.Go(func() {
+		for work.Sleep(ctx, progressInterval) == nil {
+			fmt.Fprintln(p.Progress, p.progress())
+		}
+	})
+	return func() {
+		cancel()
+		showing.Wait()
+	}
+}
+
+func (p *player) progress() string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return fmt.Sprintf("%s: %s come, %s in line, %s tickets", time.Since(p.began).Round(time.Second),
+		Plural(p.came(), "person has", "people have"), Plural(p.inLine.Load(), "waits", "wait"),
+		Plural(p.outcomes[sold], "has", "have"))
 }

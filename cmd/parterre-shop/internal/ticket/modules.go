@@ -1,11 +1,19 @@
 package ticket
 
 import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"hash/crc32"
 	"hash/maphash"
+	"html/template"
 	"image"
+	"strconv"
 
 	lru "github.com/hashicorp/golang-lru/v2"
 	qr "github.com/piglig/go-qr"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
 )
 
 // quiet is the light border, in modules, that scanners need around a code.
@@ -70,4 +78,55 @@ func bars(q *qr.QrCode) []image.Rectangle {
 		}
 	}
 	return dark
+}
+
+// PNG draws a code for a mail, with its light border: mail programs do not show SVG. A module has 8 by 8 pixels of one
+// bit, so it is one byte in each of 8 lines. Package image/png would visit each pixel.
+func PNG(code string) ([]byte, error) {
+	const pixels, noFilter = 8, 0
+	dark, size, err := modules(code)
+	if err != nil {
+		return nil, err
+	}
+	side := size + 2*quiet
+	white := append([]byte{noFilter}, bytes.Repeat([]byte{0xff}, side)...)
+	lines := bytes.Repeat(white, side*pixels)
+	for _, bar := range dark {
+		for y := range pixels {
+			line := lines[((quiet+bar.Min.Y)*pixels+y)*len(white)+1:]
+			clear(line[quiet+bar.Min.X : quiet+bar.Max.X])
+		}
+	}
+	const oneBitOfGrey = "\x01\x00\x00\x00\x00" // with the usual compression and filters, and not interlaced
+	length := binary.BigEndian.AppendUint32(nil, uint32(side*pixels))
+	file := appendChunk([]byte("\x89PNG\r\n\x1a\n"), "IHDR", append(bytes.Repeat(length, 2), oneBitOfGrey...))
+	return appendChunk(appendChunk(file, "IDAT", pdf.Pack(lines)), "IEND", nil), nil
+}
+
+func appendChunk(file []byte, kind string, content []byte) []byte {
+	file = binary.BigEndian.AppendUint32(file, uint32(len(content)))
+	begin := len(file)
+	file = append(append(file, kind...), content...)
+	return binary.BigEndian.AppendUint32(file, crc32.ChecksumIEEE(file[begin:]))
+}
+
+// SVG draws a code for a page. It is black on white in dark mode, too: scanners want it so.
+func SVG(code, label string) (template.HTML, error) {
+	dark, size, err := modules(code)
+	if err != nil {
+		return "", err
+	}
+	path := make([]byte, 0, len(dark)*len("M10 10h1v1h-1z "))
+	add := func(before string, n int) { path = strconv.AppendInt(append(path, before...), int64(n), 10) }
+	for _, bar := range dark {
+		add("M", bar.Min.X+quiet)
+		add(" ", bar.Min.Y+quiet)
+		add("h", bar.Dx())
+		add("v1h-", bar.Dx())
+		path = append(path, 'z')
+	}
+	side := size + 2*quiet
+	const svg = `<svg class="code" role="img" aria-label="%s" viewBox="0 0 %d %d" shape-rendering="crispEdges">` +
+		`<path fill="#fff" d="M0 0h%dv%dH0z"/><path d="%s"/></svg>`
+	return template.HTML(fmt.Sprintf(svg, template.HTMLEscapeString(label), side, side, side, side, path)), nil
 }

@@ -3,12 +3,17 @@ package web
 import (
 	"bytes"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"io/fs"
 	"mime"
 	"net/http"
 	"path"
+	"strconv"
+	"strings"
 	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 )
 
 // staticRoutes returns the routes of what is the same for all buyers.
@@ -45,5 +50,22 @@ func serveFile(name string, file []byte) func(*Server, http.ResponseWriter, *htt
 			sent = packed
 		}
 		http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(sent))
+	}
+}
+
+// sendPicture sends a size of a show's picture. Its address changes with its content, so browsers keep it for ever.
+func (s *Server) sendPicture(w http.ResponseWriter, r *http.Request) {
+	side, _ := strconv.Atoi(strings.TrimSuffix(r.PathValue("file"), ".jpg")) // 0 is no size
+	file, err := s.Catalog.Picture(r.Context(), r.PathValue("picture"), side)
+	switch {
+	case errors.Is(err, sale.ErrNotFound):
+		http.NotFound(w, r)
+	case err != nil:
+		http.Error(w, "The picture cannot be read now.", http.StatusServiceUnavailable)
+	default:
+		w.Header().Set("Content-Type", "image/jpeg")
+		w.Header().Set("Content-Length", strconv.Itoa(len(file)))
+		w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")
+		_, _ = w.Write(file) // the buyer has gone
 	}
 }
