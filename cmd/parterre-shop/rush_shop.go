@@ -18,6 +18,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/benchmark"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/example"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/remote"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/internal/guard"
@@ -53,18 +54,14 @@ func (r *rushed) findPrograms(ctx context.Context) (err error) {
 }
 
 // checkPostgres finds the server of --postgres, and refuses a database that is in use.
-func (r *rushed) checkPostgres(ctx context.Context) error {
+func (r *rushed) checkPostgres(ctx context.Context) (err error) {
 	if r.database == "" {
 		return nil
 	}
 	if !strings.HasPrefix(r.database, "postgres") && !strings.HasPrefix(r.database, "host=") {
 		return errors.New("--postgres: write a URL, as postgres://user@localhost/rush")
 	}
-	err := benchmark.CheckEmpty(ctx, r.database)
-	if err == nil {
-		r.meter.Postgres, err = benchmark.FindPostgres(ctx, r.database)
-	}
-	if err != nil {
+	if r.meter.Postgres, err = benchmark.InspectPostgres(ctx, r.database); err != nil {
 		return fmt.Errorf("--postgres: %w", err)
 	}
 	r.report.Database = benchmark.PostgreSQL
@@ -134,17 +131,5 @@ func (r *rushed) shopCommand() process.Command {
 
 // askShop returns nil if the shop shows its front page.
 func (r *rushed) askShop(ctx context.Context) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, r.url, http.NoBody)
-	if err != nil {
-		return err
-	}
-	answer, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = answer.Body.Close() }()
-	if answer.StatusCode != http.StatusOK {
-		return errors.New(answer.Status)
-	}
-	return nil
+	return (&remote.Request{Method: http.MethodGet, URL: r.url}).Do(ctx)
 }

@@ -104,13 +104,22 @@ func familyTime(pid int) (used time.Duration, err error) {
 	return used, err
 }
 
-// FindPostgres returns the first process of the server at a URL, or 0 if that server does not run on this machine.
-func FindPostgres(ctx context.Context, url string) (pid int, err error) {
+// InspectPostgres returns the first process of the server at a URL, or 0 if that server does not run on this machine.
+// It refuses a database that has tables. They may be a shop's or a relay's, which a run would upgrade and fill.
+func InspectPostgres(ctx context.Context, url string) (pid int, err error) {
 	conn, err := pgx.Connect(ctx, url)
 	if err != nil {
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, conn.Close(ctx)) }()
+	const query = `select exists (select 1 from pg_tables where schemaname = any(current_schemas(false)))`
+	var hasTables bool
+	if err := conn.QueryRow(ctx, query).Scan(&hasTables); err != nil {
+		return 0, err
+	}
+	if hasTables {
+		return 0, errors.New("this database has tables: name an empty one")
+	}
 	session, err := procfs.NewProc(int(conn.PgConn().PID()))
 	if err != nil {
 		return 0, nil
@@ -120,20 +129,4 @@ func FindPostgres(ctx context.Context, url string) (pid int, err error) {
 		return 0, nil
 	}
 	return s.PPID, nil
-}
-
-// CheckEmpty returns an error if the PostgreSQL database at a URL has tables. They may be a shop's or a relay's, which
-// a run would upgrade and fill.
-func CheckEmpty(ctx context.Context, url string) (err error) {
-	conn, err := pgx.Connect(ctx, url)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, conn.Close(ctx)) }()
-	var tables int
-	err = conn.QueryRow(ctx, `select count(*) from pg_tables where schemaname = any(current_schemas(false))`).Scan(&tables)
-	if tables > 0 {
-		return errors.New("this database has tables: name an empty one")
-	}
-	return err
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
 
 // Provider is the payment provider. It is an http.Handler.
@@ -99,13 +100,8 @@ func (p *Provider) Pass(days int) {
 
 // Run lets days of a given length go by until ctx ends.
 func (p *Provider) Run(ctx context.Context, day time.Duration) {
-	for {
-		select {
-		case <-time.After(day):
-			p.Pass(1)
-		case <-ctx.Done():
-			return
-		}
+	for work.Sleep(ctx, day) == nil {
+		p.Pass(1)
 	}
 }
 
