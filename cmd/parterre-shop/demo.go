@@ -37,8 +37,8 @@ type demo struct {
 	box   *mailbox.Mailbox
 	// manager is the API key of the theatre's manager.
 	manager string
-	shopKey string                                         // the shop's API key
-	open    func(ctx context.Context, binary string) error // puts something on sale, with the help of parterre
+	shopKey string                      // the shop's API key
+	open    func(context.Context) error // puts something on sale
 	// describe fills the shop's database and texts; nil = they stay empty.
 	describe func(ctx context.Context, dir string) error
 	today    time.Time
@@ -134,7 +134,7 @@ func (d *demo) start(ctx context.Context) (err error) {
 		return err
 	}
 	defer d.core.Close()
-	if err := d.open(ctx, binary); err != nil {
+	if err := d.open(ctx); err != nil {
 		return err
 	}
 	if err := d.makeKeys(ctx); err != nil {
@@ -204,7 +204,7 @@ func (d *demo) serveAll(ctx context.Context, dir string) error {
 func (d *demo) season() *example.Season { return &example.Season{Today: d.today, Seats: d.seats} }
 
 // openSale puts the example's season on sale.
-func (d *demo) openSale(ctx context.Context, _ string) error {
+func (d *demo) openSale(ctx context.Context) error {
 	d.today = time.Now()
 	return d.season().Open(ctx, d.core)
 }

@@ -76,7 +76,7 @@ func newRehearsal(t *testing.T) *rehearsed {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := r.openEvents(t.Context(), ""); err != nil {
+	if err := r.openEvents(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	return r

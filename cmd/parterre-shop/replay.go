@@ -102,38 +102,34 @@ func (r *replayed) run(ctx context.Context, play func(context.Context) error) er
 	return errors.Join(err, played)
 }
 
-// openTrace opens a trace with one of package trace's functions. The caller closes the file.
-func (r *replayed) openTrace(read func(io.Reader) (*trace.Reader, error)) (*os.File, *trace.Reader, error) {
+// withTrace opens the trace with one of package trace's functions, and calls use with it.
+func (r *replayed) withTrace(read func(io.Reader) (*trace.Reader, error), use func(*trace.Reader) error) error {
 	file, err := os.Open(r.trace)
-	if err != nil {
-		return nil, nil, err
-	}
-	reader, err := read(bufio.NewReader(file))
-	if err != nil {
-		return nil, nil, errors.Join(fmt.Errorf("%s: %w", r.trace, err), file.Close())
-	}
-	return file, reader, nil
-}
-
-func (r *replayed) openEvents(ctx context.Context, _ string) error {
-	file, front, err := r.openTrace(trace.ReadFront) // recorded ones have events anywhere
 	if err != nil {
 		return err
 	}
-	r.events, err = replay.Open(ctx, r.core, front, r.speed)
-	return errors.Join(err, file.Close())
+	defer func() { _ = file.Close() }() // it was only read
+	reader, err := read(bufio.NewReader(file))
+	if err != nil {
+		return fmt.Errorf("%s: %w", r.trace, err)
+	}
+	return use(reader)
+}
+
+func (r *replayed) openEvents(ctx context.Context) error {
+	return r.withTrace(trace.ReadFront, func(front *trace.Reader) (err error) { // recorded ones have events anywhere
+		r.events, err = replay.Open(ctx, r.core, front, r.speed)
+		return err
+	})
 }
 
 // playTrace plays the trace. It returns a result even if it was interrupted.
-func (r *replayed) playTrace(ctx context.Context) (*replay.Result, error) {
-	file, source, err := r.openTrace(trace.NewReader)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = file.Close() }() // it was only read
-	o := r.options()
-	o.Source = source
-	return replay.Play(ctx, o)
+func (r *replayed) playTrace(ctx context.Context) (result *replay.Result, err error) {
+	err = r.withTrace(trace.NewReader, func(source *trace.Reader) (err error) {
+		result, err = replay.Play(ctx, r.options(), source)
+		return err
+	})
+	return result, err
 }
 
 func (r *replayed) options() *replay.Options {

@@ -20,8 +20,8 @@ func TestATraceIsPlayedThroughTheShop(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := &replay.Options{Source: source, Events: events, Speed: speed, Shop: s.shop, Core: s.core}
-	result, err := replay.Play(t.Context(), o)
+	o := &replay.Options{Events: events, Speed: speed, Shop: s.shop, Core: s.core}
+	result, err := replay.Play(t.Context(), o, source)
 	if err != nil || result.Sold() == 0 {
 		t.Errorf("%d purchases came to tickets, %v", result.Sold(), err)
 	}

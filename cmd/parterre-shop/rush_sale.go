@@ -35,7 +35,7 @@ func (r *rushed) checkSeats() error {
 
 // openDates puts the example's season on sale, and as many further dates of one show as the run needs. Nothing is sold
 // yet, so the shop has no sales to copy while it is measured.
-func (r *rushed) openDates(ctx context.Context, _ string) error {
+func (r *rushed) openDates(ctx context.Context) error {
 	r.today = time.Now()
 	season := r.season()
 	season.Unsold = true

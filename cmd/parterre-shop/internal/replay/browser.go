@@ -34,17 +34,6 @@ type browser struct {
 	visit    *visit
 }
 
-// form is what a buyer fills in.
-type form map[string]string
-
-func (f form) values() url.Values {
-	values := url.Values{}
-	for name, value := range f {
-		values.Set(name, value)
-	}
-	return values
-}
-
 // page is what the browser shows in the end, after all redirects. Without an answer it is empty.
 type page struct {
 	at     *url.URL
@@ -132,9 +121,9 @@ func (b *browser) choose(r *trace.Record) (order string) {
 		b.open()
 	}
 	if r.Way == trace.WayBest {
-		wish := form{b.quantity: strconv.Itoa(int(r.Quantity))}
+		wish := url.Values{b.quantity: {strconv.Itoa(int(r.Quantity))}}
 		if len(r.Categories) > 0 && int(r.Categories[0]) < len(b.event.Categories) {
-			wish["where"] = "category:" + b.event.Categories[r.Categories[0]]
+			wish.Set("where", "category:"+b.event.Categories[r.Categories[0]])
 		}
 		return b.begin(hold, wish)
 	}
@@ -148,20 +137,22 @@ func (b *browser) choose(r *trace.Record) (order string) {
 	if answer.status != http.StatusCreated || json.Unmarshal([]byte(answer.text), &held) != nil {
 		return ""
 	}
-	return b.begin(cart, form{"hold": held.Hold})
+	return b.begin(cart, url.Values{"hold": {held.Hold}})
 }
 
 // begin sends the form of the event's page. A purchase begins once, so the page must be opened again for the next one.
-func (b *browser) begin(step string, wish form) (order string) {
-	wish["id"], wish["pass"], b.name = b.name, b.visit.pass, ""
-	b.time(step, func() { order = b.await(b.send("", b.path(), wish), cartForm) })
+func (b *browser) begin(step string, wish url.Values) (order string) {
+	wish.Set("id", b.name)
+	wish.Set("pass", b.visit.pass)
+	b.name = ""
+	b.time(step, func() { order = b.await(b.send(b.path(), wish), cartForm) })
 	return order
 }
 
 // checkOut goes from the cart to the payment page, and returns its address; "" = it was too late.
 func (b *browser) checkOut(order, mail string) (payment string) {
 	b.time(checkout, func() {
-		shown := b.send("", order+"/checkout", form{"name": "Shopper", "mail": mail})
+		shown := b.send(order+"/checkout", url.Values{"name": {"Shopper"}, "mail": {mail}})
 		if payment = shown.at.String(); !strings.Contains(payment, "/pay/") { // the shop asks to wait for it
 			payment = b.await(shown, paymentLink)
 		}
@@ -171,16 +162,16 @@ func (b *browser) checkOut(order, mail string) (payment string) {
 
 // pay pays, and reports whether the buyer got tickets.
 func (b *browser) pay(payment, card string) (hasTickets bool) {
-	b.time(ticketPage, func() { hasTickets = b.await(b.send("", payment, form{"card": card}), shownTicket) != "" })
+	b.time(ticketPage, func() { hasTickets = b.await(b.send(payment, url.Values{"card": {card}}), shownTicket) != "" })
 	return hasTickets
 }
 
-func (b *browser) leave(order string)     { b.send("", order+"/leave", form{}) }
+func (b *browser) leave(order string)     { b.send(order+"/leave", nil) }
 func (b *browser) readOrder(order string) { b.get(orderPage, order) }
 
 func (b *browser) giveBack(order string) {
 	if name := find(ticketName, b.get(orderPage, order).text); name != "" {
-		b.send("", order+"/return", form{"ticket": name})
+		b.send(order+"/return", url.Values{"ticket": {name}})
 	}
 }
 
@@ -209,9 +200,8 @@ func (b *browser) get(step, address string) *page {
 	return b.request(step, http.MethodGet, address, "", nil)
 }
 
-func (b *browser) send(step, address string, f form) *page {
-	const urlencoded = "application/x-www-form-urlencoded"
-	return b.request(step, http.MethodPost, address, urlencoded, []byte(f.values().Encode()))
+func (b *browser) send(address string, form url.Values) *page {
+	return b.request("", http.MethodPost, address, "application/x-www-form-urlencoded", []byte(form.Encode()))
 }
 
 // time measures what people wait for.

@@ -18,7 +18,7 @@ func (r *Result) PrintCalls(w io.Writer, calls []fake.Call, speed float64) {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "\npayment provider\tcalls\tin the busiest second")
 	for _, what := range slices.Sorted(maps.Keys(counted)) {
-		fmt.Fprintf(table, "%s\t%d\t%d\n", what, counted[what].all, counted[what].busiest())
+		fmt.Fprintf(table, "%s\t%d\t%d\n", what, counted[what].all, counted[what].busiest)
 	}
 	_ = table.Flush() // to a reader's terminal
 	fmt.Fprintf(w, "Stripe allows %d calls of each kind in a second and %d together; with test keys %[1]d together.\n",
@@ -33,7 +33,7 @@ func TooManyCalls(calls []fake.Call, speed float64) (problems []string) {
 		if what == allCalls {
 			limit = fake.TotalLimit
 		}
-		if most := counted[what].busiest(); most > limit {
+		if most := counted[what].busiest; most > limit {
 			problems = append(problems, fmt.Sprintf("payment provider, %s: %d in a second, where Stripe allows %d",
 				what, most, limit))
 		}
@@ -41,33 +41,22 @@ func TooManyCalls(calls []fake.Call, speed float64) (problems []string) {
 	return problems
 }
 
-// callCount is how many calls there were, in all and in each second.
-type callCount struct {
-	all       int
-	perSecond map[int64]int
-}
-
-func (c *callCount) busiest() (most int) {
-	for _, calls := range c.perSecond {
-		most = max(most, calls)
-	}
-	return most
-}
+// callCount is how many calls there were, in all and in the busiest second.
+type callCount struct{ all, busiest int }
 
 // countCalls counts calls by their route, and all together.
-func countCalls(calls []fake.Call, speed float64) map[string]*callCount {
-	counted := map[string]*callCount{}
-	add := func(what string, second int64) {
-		if counted[what] == nil {
-			counted[what] = &callCount{perSecond: map[int64]int{}}
-		}
-		counted[what].all++
-		counted[what].perSecond[second]++
+func countCalls(calls []fake.Call, speed float64) map[string]callCount {
+	type when struct {
+		what   string
+		second int64
 	}
+	counted, perSecond := map[string]callCount{}, map[when]int{}
 	for _, c := range calls {
-		second := int64(c.At.Sub(calls[0].At).Seconds() * speed)
-		add(c.Route, second)
-		add(allCalls, second)
+		for _, what := range []string{c.Route, allCalls} {
+			at := when{what, int64(c.At.Sub(calls[0].At).Seconds() * speed)}
+			perSecond[at]++
+			counted[what] = callCount{counted[what].all + 1, max(counted[what].busiest, perSecond[at])}
+		}
 	}
 	return counted
 }

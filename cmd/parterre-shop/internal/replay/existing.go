@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 	"net/http"
-	"net/url"
 	"time"
 
 	"github.com/parterre/parterre/bench/trace"
@@ -51,14 +50,6 @@ func (r *Result) AddTrial(trial *Result) {
 type fence struct {
 	http.RoundTripper
 	shop, provider string // their hosts and ports
-}
-
-func newFence(network http.RoundTripper, o *Options) (*fence, error) {
-	shop, err := url.Parse(o.Shop)
-	if err != nil {
-		return nil, err
-	}
-	return &fence{network, shop.Host, o.Provider}, nil
 }
 
 // RoundTrip sends a request, or answers it with 403 if it is for another server.

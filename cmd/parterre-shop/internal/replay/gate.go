@@ -12,6 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -43,36 +45,35 @@ func (g *Gates) LetIn(ctx context.Context, core *client.Client, event string, r 
 	}
 	steward := g.newSteward(ctx, r)
 	defer steward.http.CloseIdleConnections()
-	shown := steward.send("", "/staff/sign-in", form{"key": g.Key, "to": "/staff/gate/"})
+	shown := steward.send("/staff/sign-in", url.Values{"key": {g.Key}, "to": {"/staff/gate/"}})
 	if shown.status != http.StatusOK {
 		return nil, fmt.Errorf("a steward cannot sign in: status %d", shown.status)
 	}
 	e, began := &Entry{Refused: map[string]int{}}, time.Now()
 	var mu sync.Mutex
-	var scanning sync.WaitGroup
-	for range g.Phones {
-		scanning.Go(func() {
-			for name := range tickets {
-				var word string
-				r.time(scan, func() { word = g.scan(steward, event, name) })
-				mu.Lock()
-				if word == "" {
-					e.People++
-				} else {
-					e.Refused[word]++
-				}
-				mu.Unlock()
+	var scanning errgroup.Group
+	scanning.SetLimit(g.Phones)
+	for _, name := range tickets {
+		scanning.Go(func() error {
+			var word string
+			r.time(scan, func() { word = g.scan(steward, event, name) })
+			mu.Lock()
+			defer mu.Unlock()
+			if word == "" {
+				e.People++
+			} else {
+				e.Refused[word]++
 			}
+			return ctx.Err()
 		})
 	}
-	scanning.Wait()
+	err = scanning.Wait()
 	e.Seconds = time.Since(began).Seconds()
-	return e, ctx.Err()
+	return e, err
 }
 
-// ticketsOf returns all valid tickets of an event, in a channel that is closed already.
-func ticketsOf(ctx context.Context, core *client.Client, event string) (<-chan string, error) {
-	var names []string
+// ticketsOf returns all valid tickets of an event.
+func ticketsOf(ctx context.Context, core *client.Client, event string) (names []string, err error) {
 	const most = 1000
 	for o, err := range core.AllOrders(ctx, event, client.ListQuery{Limit: most}) {
 		if err != nil {
@@ -82,12 +83,7 @@ func ticketsOf(ctx context.Context, core *client.Client, event string) (<-chan s
 			names = append(names, o.Places[i].Ticket)
 		}
 	}
-	tickets := make(chan string, len(names))
-	for _, name := range names {
-		tickets <- name
-	}
-	close(tickets)
-	return tickets, nil
+	return names, nil
 }
 
 func (g *Gates) newSteward(ctx context.Context, r *Result) *browser {

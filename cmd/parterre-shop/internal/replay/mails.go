@@ -15,51 +15,36 @@ var orderLink = regexp.MustCompile(`/o/\w{8}`)
 // AwaitMails measures how much later than the tickets each buyer had the mail with them. It waits for the last ones as
 // long as the budget allows, and returns how many did not come.
 func (r *Result) AwaitMails(ctx context.Context, box *mailbox.Mailbox, budgets Budgets) (missing int) {
-	end := time.Now().Add(budgets[mail])
-	for {
-		came := firstMails(box)
-		missing = 0
-		for order := range r.bought {
-			if came[orderLink.FindString(order)].IsZero() {
-				missing++
-			}
-		}
-		if missing == 0 || time.Now().After(end) || ctx.Err() != nil {
-			r.recordMails(came)
-			return missing
-		}
+	came := r.mailsIn(box)
+	for end := time.Now().Add(budgets[mail]); len(came) < len(r.bought) && time.Now().Before(end) && ctx.Err() == nil; {
 		_ = work.Sleep(ctx, time.Second)
+		came = r.mailsIn(box)
 	}
+	for order, times := range came {
+		r.record(mail, max(0, times[0].Sub(r.bought[order])))
+	}
+	return len(r.bought) - len(came)
 }
 
 // RepeatedMails returns how many mails buyers got about their orders after the first one.
 func (r *Result) RepeatedMails(box *mailbox.Mailbox) (repeated int) {
-	mails := map[string]int{}
-	for _, m := range box.Mails() {
-		mails[orderLink.FindString(m.Text)]++
-	}
-	for order := range r.bought {
-		repeated += max(0, mails[orderLink.FindString(order)]-1)
+	for _, times := range r.mailsIn(box) {
+		repeated += len(times) - 1
 	}
 	return repeated
 }
 
-// firstMails returns when the first mail about each order came.
-func firstMails(box *mailbox.Mailbox) map[string]time.Time {
-	came := map[string]time.Time{}
+// mailsIn returns when the mails about each bought order came, the first one first. Orders without any are left out.
+func (r *Result) mailsIn(box *mailbox.Mailbox) map[string][]time.Time {
+	byLink, came := map[string][]time.Time{}, map[string][]time.Time{}
 	for _, m := range box.Mails() {
-		order := orderLink.FindString(m.Text)
-		if _, known := came[order]; !known {
-			came[order] = m.At
+		link := orderLink.FindString(m.Text)
+		byLink[link] = append(byLink[link], m.At)
+	}
+	for order := range r.bought {
+		if times := byLink[orderLink.FindString(order)]; times != nil {
+			came[order] = times
 		}
 	}
 	return came
-}
-
-func (r *Result) recordMails(came map[string]time.Time) {
-	for order, at := range r.bought {
-		if first := came[orderLink.FindString(order)]; !first.IsZero() {
-			r.record(mail, max(0, first.Sub(at)))
-		}
-	}
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -17,8 +18,7 @@ import (
 
 // Options say what is played where.
 type Options struct {
-	Source *trace.Reader
-	Events []*Event // of the source, from Open
+	Events []*Event // from Open
 	Speed  float64  // how many times faster than the trace
 	Shop   string   // its address
 	Core   *client.Client
@@ -45,8 +45,8 @@ type player struct {
 const connections = 1024
 
 // Play plays a trace to its end, and returns when the last shopper has left.
-func Play(ctx context.Context, o *Options) (*Result, error) {
-	return withPlayer(ctx, o, func(p *player) error { return p.play(o.Source.Next) })
+func Play(ctx context.Context, o *Options, source *trace.Reader) (*Result, error) {
+	return withPlayer(ctx, o, func(p *player) error { return p.play(source.Next) })
 }
 
 // withPlayer calls play with a new player, and returns what its shoppers saw.
@@ -65,11 +65,11 @@ func withPlayer(ctx context.Context, o *Options, play func(*player) error) (*Res
 
 func newPlayer(ctx context.Context, o *Options, network http.RoundTripper) (*player, error) {
 	if o.Provider != "" {
-		fenced, err := newFence(network, o)
+		shop, err := url.Parse(o.Shop)
 		if err != nil {
 			return nil, err
 		}
-		network = fenced
+		network = &fence{network, shop.Host, o.Provider}
 	}
 	line, err := client.New(client.Options{Endpoints: []string{o.Shop}, HTTP: &http.Client{Transport: network}})
 	return &player{Options: o, ctx: ctx, began: time.Now(), network: network, line: line, Result: newResult()}, err

@@ -2,6 +2,7 @@ package replay
 
 import (
 	"fmt"
+	"net/url"
 	"sync"
 	"time"
 
@@ -167,7 +168,7 @@ func (s *shopper) pay(b *browser, k *slot, card string) {
 	case payment == "":
 		s.note(b, late)
 	case card == fake.Declined:
-		b.send("", payment, form{"card": card})
+		b.send(payment, url.Values{"card": {card}})
 		s.note(b, declined)
 	case b.pay(payment, card):
 		k.State = trace.SlotOrdered
