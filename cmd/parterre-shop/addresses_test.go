@@ -37,7 +37,7 @@ func TestMailAddressesAreTakenAsPeoplePasteThem(t *testing.T) {
 	s.mail(t, ascii, "Your orders")
 
 	o := s.signIn(t, "/staff/members", s.key(t, "olga", "box_office"))
-	o.fill("Mail addresses", "Name\tMail\r\nAnna Muster\t\ufeffanna@buyer.test\r\nAiko\ta..b@docomo.ne.jp\u00a0\r\n"+
+	o.fill("Email addresses", "Name\tMail\r\nAnna Muster\t\ufeffanna@buyer.test\r\nAiko\ta..b@docomo.ne.jp\u00a0\r\n"+
 		"Uwe <unknown@buyer.test>")
 	o.fill("Until", "31 December 2099, 23:59")
 	o.press("Make them members")
@@ -80,7 +80,7 @@ func TestStaffSeeWhyAMailDoesNotArrive(t *testing.T) {
 	o.fill("To", "dora@buyer.test")
 	o.fill("Why", "She had mistyped it")
 	o.press("Send all tickets")
-	o.sees("No mails go out at the moment (421")
+	o.sees("No emails go out at the moment (421")
 	s.box.Set(mailbox.None)
 	s.mail(t, "dora@buyer.test", "Your tickets")
 }

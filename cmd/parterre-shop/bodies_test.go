@@ -79,7 +79,7 @@ func (b *buyer) losesSignal(address, fields string) {
 func (s *street) sellDonations(t *testing.T) (manager *plainBrowser) {
 	t.Helper()
 	manager = s.signIn(t, "/staff/", s.key(t, "olga", "planner", "box_office", "gate"))
-	(&showHouse{street: s, plainBrowser: manager}).sell("Friends", "Kind of offer", "A donation", "Price of a place", "10")
+	(&showHouse{street: s, plainBrowser: manager}).sell("Friends", "Kind of offer", "A donation", "Ticket price", "10")
 	return manager
 }
 

@@ -52,7 +52,7 @@ func (s *street) holdAt(t *testing.T, seats ...string) *client.Hold {
 func (s *street) memberLink(t *testing.T) string {
 	t.Helper()
 	o := s.signIn(t, "/staff/members", s.key(t, "mona", "box_office", "planner"))
-	o.fill("Mail addresses", "mia@buyer.test")
+	o.fill("Email addresses", "mia@buyer.test")
 	o.fill("Until", "31 December 2099, 23:59")
 	o.press("Make them members")
 	return regexp.MustCompile(`http\S+/members/\S+`).FindString(s.mail(t, "mia@buyer.test", "").Text)

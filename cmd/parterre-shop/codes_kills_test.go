@@ -42,7 +42,7 @@ func TestACodeInARush(t *testing.T) {
 	o.press("Sign in")
 	o.fill("Code", "RUSH")
 	o.fill("Percent off", "20")
-	o.fill("Places for each code", fmt.Sprint(uses))
+	o.fill("Tickets for each code", fmt.Sprint(uses))
 	o.press("Make the code")
 
 	orders := make([]string, *carts)

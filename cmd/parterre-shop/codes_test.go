@@ -186,7 +186,7 @@ func (h *house) lastUsesGoToTheDearest(t *testing.T) {
 	for _, chart := range []string{"hall", "club"} {
 		event := "five-" + chart
 		h.putEvent(t, event, func(s *client.Settings) { s.Chart = chart })
-		h.makeCode(event, "TEN"+chart, "Or CHF off each place", "10", "Places for each code", "3")
+		h.makeCode(event, "TEN"+chart, "Or CHF off each ticket", "10", "Tickets for each code", "3")
 		b := h.cart(newBuyer(t), event, "child", "1", "adult", "4").redeem("TEN" + chart).sees("for 3 of 5 places")
 		b.sees("Pay " + chf("176.00")).pay("eva")
 		h.becomes(t, 3, `select count(*) from tickets where event = $1 and price = 3500`, event)
@@ -196,7 +196,7 @@ func (h *house) lastUsesGoToTheDearest(t *testing.T) {
 
 func (h *house) buyerHasOnlySoMany(t *testing.T) {
 	h.putEvent(t, "six", nil)
-	h.makeCode("six", "PAIR", "Percent off", "20", "Places for each buyer", "2")
+	h.makeCode("six", "PAIR", "Percent off", "20", "Tickets for each customer", "2")
 	b := newBuyer(t).get(h.shop + "/c/PAIR")
 	h.cart(b, "six", "adult", "3").sees("for 2 of 3 places").pay("ben")
 	h.cart(b, "six", "adult", "1").sees("Pay "+chf("39.50")).send("checkout", who("Ben"))
@@ -227,9 +227,9 @@ func (h *house) hiddenTypeNeedsItsCode(t *testing.T) {
 	h.olga.open("/staff/events/seven/prices")
 	h.olga.fill("Name of ticket type 2", "patron")
 	h.olga.fill("Stalls, type 2", "5")
-	h.olga.fill("For whom type 2 is", "Buyers with a code")
+	h.olga.fill("For whom type 2 is", "Customers with a code")
 	h.olga.press("Set the prices")
-	h.makeCode("seven", "PATRON", "patron", "yes", "Places for each code", "2")
+	h.makeCode("seven", "PATRON", "patron", "yes", "Tickets for each code", "2")
 	patron := func(seat string) client.Selection {
 		return client.Selection{Tickets: []client.SeatTicket{{Seat: seat, Type: "code-patron"}}}
 	}
@@ -282,7 +282,7 @@ func (h *house) returnsGiveUsesBack(t *testing.T) {
 
 func (h *house) exchangeKeepsItsCode(t *testing.T) {
 	h.putEvent(t, "swap", nil)
-	h.makeCode("swap", "ONCE", "Percent off", "20", "Places for each code", "1")
+	h.makeCode("swap", "ONCE", "Percent off", "20", "Tickets for each code", "1")
 	order := h.cart(newBuyer(t), "swap", "adult", "1").redeem("ONCE").pay("finn").at.Path
 	b := h.cart(newBuyer(t), "swap?instead="+order, "adult", "1").sees("Pay " + chf("39.50"))
 	h.cart(newBuyer(t), "swap?instead="+order, "adult", "1").sees("Pay " + chf("48.50")).sees("used up")
@@ -296,8 +296,8 @@ func (h *house) exchangeKeepsItsCode(t *testing.T) {
 	h.olga.press("Continue")
 	h.olga.says("Discount")
 	h.olga.fill("Why", "A guest of the house")
-	h.olga.press("Free")
-	h.olga.press("Yes, they are free")
+	h.olga.press("Comp")
+	h.olga.press("Yes, issue comps")
 	h.becomes(t, 1, `select count(*) from purchases where event = 'swap' and sold_at > 0 and amount = 0`)
 }
 
@@ -310,7 +310,7 @@ func (h *house) presaleHasItsLimit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h.makeCode("early", "FANS", "fans", "yes", "Places for each code", "2")
+	h.makeCode("early", "FANS", "fans", "yes", "Tickets for each code", "2")
 	h.cart(newBuyer(t), "early", "adult", "1").sees("Order not completed")
 
 	b := newBuyer(t).get(h.shop + "/c/FANS")
@@ -358,7 +358,7 @@ func (h *house) codesCountWhereTheyShould(t *testing.T) {
 
 func (h *house) staffMakeManyCodes(t *testing.T) {
 	h.putEvent(t, "many", nil)
-	h.makeCode("many", "Raffle", "Percent off", "50", "Places for each code", "1", "Different codes", "250")
+	h.makeCode("many", "Raffle", "Percent off", "50", "Tickets for each code", "1", "Unique codes", "250")
 	h.olga.press("Download 250 codes")
 	found := regexp.MustCompile(`(?m)^(\w{4}-\w{4}-\w{4}),http\S+/c/`).FindAllStringSubmatch(h.olga.page, -1)
 	if len(found) != 250 {

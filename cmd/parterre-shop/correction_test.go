@@ -128,8 +128,8 @@ func TestAnotherAddressEndsALinkForPaying(t *testing.T) {
 	o := s.signIn(t, "/staff/orders", s.key(t, "olga", "box_office"))
 	mails := func(name string) string {
 		o.fill("Name", "Carl")
-		o.fill("Mail address", name+"@buyer.test")
-		o.press("Make a link for paying")
+		o.fill("Email", name+"@buyer.test")
+		o.press("Pay by link")
 		return s.linkIn(t, name, "Your places")
 	}
 	sells := func(name string) string {

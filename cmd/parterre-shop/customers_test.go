@@ -36,7 +36,7 @@ func (b *plainBrowser) write(to, subject string) *plainBrowser {
 	b.fill("Of the event", b.optionWith("Opening night"))
 	b.fill("Subject", subject)
 	b.fill("Text", "Dear friends,\n\nthe spring begins.")
-	b.press("See it before it goes")
+	b.press("Preview")
 	return b
 }
 
@@ -54,13 +54,13 @@ func TestLettersAndTheirReaders(t *testing.T) {
 	reader.send("Yes, email me", url.Values{}).sees("You are subscribed")
 
 	o := s.signIn(t, "/staff/letters", s.key(t, "olga", "planner", "box_office"))
-	o.write("who allows letters", "Spring")
-	o.fill("Your mail address", "olga@theatre.test")
+	o.write("newsletter subscribers", "Spring")
+	o.fill("Your email", "olga@theatre.test")
 	o.press("Send me a test")
 	o.sees("The test is on its way to olga@theatre.test")
 	s.mail(t, "olga@theatre.test", "Spring")
 	o.press("Send it to 1 reader")
-	o.sees("The letter is on its way")
+	o.sees("The newsletter is on its way")
 	letter := s.mail(t, "anna@buyer.test", "Spring")
 	if !strings.HasPrefix(letter.Text, "Dear friends,") || letter.Stop != question {
 		t.Errorf("%+v", letter)
@@ -73,17 +73,17 @@ func TestLettersAndTheirReaders(t *testing.T) {
 	}
 	o.unsubscribe(letter)
 	o.write("everybody with tickets, about their visit", "More").sees("Send it to 2 readers")
-	o.write("who allows letters", "Summer").sees("Nobody would get it")
+	o.write("newsletter subscribers", "Summer").sees("Nobody would get it")
 
 	o.find("anna@buyer.test")
-	o.press("All of this buyer’s orders")
-	o.sees("Paid: CHF\u00a050.00").sees("Wants no letters since").sees("Opening night")
+	o.press("All of this customer’s orders")
+	o.sees("Paid: CHF\u00a050.00").sees("Unsubscribed since").sees("Opening night")
 	o.find("ben@buyer.test")
-	o.press("All of this buyer’s orders")
+	o.press("All of this customer’s orders")
 	o.sees("has not confirmed it")
-	o.press("No more letters")
-	o.press("Yes, no more letters")
-	o.sees("Wants no letters since")
+	o.press("Unsubscribe")
+	o.press("Yes, unsubscribe")
+	o.sees("Unsubscribed since")
 
 	lena := s.signIn(t, "/staff/orders", s.keyFor(t, "lena", []string{"league:*"}, "box_office"))
 	if page := lena.find("anna@buyer.test").sees("Nothing was found").page; strings.Contains(page, "1 order") {
@@ -186,7 +186,7 @@ func TestMembersHavePricesAndPlaces(t *testing.T) {
 	s.openPresale(t)
 	event := s.shop + "/e/" + shoptest.Event
 	o := s.signIn(t, "/staff/members", s.key(t, "olga", "box_office", "planner"))
-	o.fill("Mail addresses", "mia@buyer.test; max@buyer.test")
+	o.fill("Email addresses", "mia@buyer.test; max@buyer.test")
 	o.fill("Until", "31 December 2099, 23:59")
 	o.press("Make them members")
 	o.sees("2 memberships set").sees("2 members now")
@@ -230,7 +230,7 @@ func TestMembersHavePricesAndPlaces(t *testing.T) {
 	t.Run("nor when it has ended", func(t *testing.T) {
 		o.t, mia.t = t, t
 		o.open("/staff/members")
-		o.fill("Mail addresses", "mia@buyer.test")
+		o.fill("Email addresses", "mia@buyer.test")
 		o.press("End their memberships now")
 		o.sees("1 member now")
 		if mia.get(event); strings.Contains(mia.page, "type:member") {
@@ -298,7 +298,7 @@ func TestAPresaleNamesThePriceOfItsOwnPlaces(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := s.signIn(t, "/staff/members", s.key(t, "olga", "box_office", "planner"))
-	o.fill("Mail addresses", "mia@buyer.test")
+	o.fill("Email addresses", "mia@buyer.test")
 	o.fill("Until", "31 December 2099, 23:59")
 	o.press("Make them members")
 	mia := newBuyer(t).get(linkIn(s.mail(t, "mia@buyer.test", "Your membership"), "members"))

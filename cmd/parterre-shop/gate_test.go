@@ -72,7 +72,7 @@ func TestAGateSaysWhatAStewardCanDo(t *testing.T) {
 		{"the same again", codeOf(0), "at gate S1."},
 		{"the same, typed", strings.ToLower(tickets[0]), "<strong>Already in</strong>"},
 		{"one that was returned", codeOf(1), "<strong>Returned</strong>"},
-		{"one that was passed on", codeOf(2), "<strong>Passed on</strong>"},
+		{"one that was passed on", codeOf(2), "<strong>Transferred</strong>"},
 		{"one from another gate", codeOf(3), "at gate N2."},
 		{"another event's", ticket.Code(signer, shoptest.Parking, tickets[0]), "This is for tour:parking"},
 		{"a forged one", ticket.Code(stranger, shoptest.Event, tickets[0]), "<strong>Not a real ticket</strong>"},
@@ -132,7 +132,7 @@ func TestTicketsAreFoundWithoutTheirCodes(t *testing.T) {
 	anna := newBuyer(t).buy(s, "anna", "2").tickets()
 	newBuyer(t).buy(s, "=ben", "1")
 	b := s.signIn(t, gatePath+"/tickets", s.key(t, "olga", "gate", "box_office"))
-	b.fill("Place, name or ticket", "Anna")
+	b.fill("Seat, name or ticket", "Anna")
 	b.fill("Gate", "desk")
 	b.press("Find")
 	if strings.Contains(b.page, "=ben") || strings.Count(b.page, "<td>anna</td>") != 2 {
@@ -298,5 +298,5 @@ func TestTheGateNamesADistantDayAndTheOrderShowsTheScan(t *testing.T) {
 	o.find("anna").lacks("Was scanned")
 	scanWithDoorsAt(time.Now()).sees("<strong>Come in")
 	scanWithDoorsAt(time.Now()).sees("at gate without a name")
-	o.find("anna").sees("Was scanned at the gate")
+	o.find("anna").sees("Was scanned at check-in")
 }

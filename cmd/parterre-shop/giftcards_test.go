@@ -71,7 +71,7 @@ func (h *house) cardCountsOnce(t *testing.T) {
 	o.press("Continue")
 	o.press("Cash")
 	o.press("The order")
-	o.press("As the buyer sees it")
+	o.press("As the customer sees it")
 	code := cardCode.FindString(o.page)
 	o.open("/staff/events/show/sell")
 	o.fill("Adult", "2")
@@ -213,14 +213,14 @@ func (h *house) cardPaysAPartOfALink(t *testing.T) {
 	o.fill("Gift card’s code", code)
 	o.press("Use the gift card")
 	o.fill("Name", "Pia")
-	o.fill("Mail address", "pia@buyer.test")
-	o.press("Make a link for paying")
+	o.fill("Email", "pia@buyer.test")
+	o.press("Pay by link")
 	newBuyer(t).get(h.shop + o.link("/o/")).sees("Pay " + chf("43.50"))
 	o.open("/staff/reports/comparison")
 	o.sees("agree to the cent")
 
 	o.holdsAt("gifts", "1")
-	o.pressRefused("Free", http.StatusUnprocessableEntity, "worth nothing")
+	o.pressRefused("Comp", http.StatusUnprocessableEntity, "worth nothing")
 }
 
 func TestTheCartSaysThatAGiftCardBuysNoGiftCard(t *testing.T) {

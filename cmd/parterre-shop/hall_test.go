@@ -63,7 +63,7 @@ func (m *houseManager) finds(state string, hasMoved bool, want client.Counts) {
 
 func (m *houseManager) asksForFloor(places string) {
 	m.t.Helper()
-	m.fill("Places in Floor", places)
+	m.fill("Seats in Floor", places)
 	m.press("Change the numbers")
 }
 
@@ -87,17 +87,17 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 	t.Run("a floor gets more places", func(t *testing.T) {
 		m.opensClub(t, "more", 30, 180)
 		m.asksForFloor("250")
-		m.says("The hall has 266 places instead of 216", "All sold tickets stay valid")
+		m.says("The seating plan has 266 seats instead of 216", "All sold tickets stay valid")
 		m.finds("on_sale", false, client.Counts{Free: 36, Sold: 180})
 		m.press(goOn)
-		m.says("The hall is changed")
+		m.says("The seating plan is changed")
 		m.finds("on_sale", true, client.Counts{Free: 70 + 16, Sold: 180})
 	})
 	t.Run("a floor cannot get fewer than are sold", func(t *testing.T) {
 		m.opensClub(t, "fewer", 30, 180)
-		m.fill("Places in Floor", "150")
+		m.fill("Seats in Floor", "150")
 		m.pressRefused("Change the numbers", http.StatusUnprocessableEntity, "180 are sold")
-		m.has("Places in Floor", "150", true)
+		m.has("Seats in Floor", "150", true)
 		m.finds("on_sale", false, client.Counts{Free: 36, Sold: 180})
 	})
 	t.Run("a ninth change in a day has to wait", func(t *testing.T) {
@@ -115,7 +115,7 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 		m.open("/staff/events/often/hall")
 		m.asksForFloor("250")
 		m.press(goOn)
-		m.says("stays as it is: Its hall was changed eight times in a day. The next change is possible from")
+		m.says("stays as it is: Its seating plan was changed eight times in a day. The next change is possible from")
 		m.finds("on_sale", false, client.Counts{Free: 36, Sold: 180})
 	})
 	t.Run("a sold seat is broken", func(t *testing.T) {
@@ -138,7 +138,7 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 		m.pressRefused("Give these seats", http.StatusUnprocessableEntity, "A-40-8 is taken")
 		m.fill(field, "A-40-7")
 		m.press("Give these seats")
-		m.says("The hall is changed")
+		m.says("The seating plan is changed")
 		order, err := s.core.Order(t.Context(), shoptest.Event, old.Order)
 		if err != nil || order.Places[0].Seat != "A-40-7" || order.Total != 5000 {
 			t.Errorf("%+v %v", order, err)
@@ -161,7 +161,7 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 			t.Errorf("%d new seats are listed: %s", got, m.page)
 		}
 		m.finds("paused", false, client.Counts{Free: 210, Sold: 6})
-		m.press("Leave the hall as it was")
+		m.press("Leave the seating plan as it was")
 		m.finds("on_sale", false, client.Counts{Free: 210, Sold: 6})
 		m.fill("Rows", "A-1")
 		m.press("Take them out of use")
@@ -183,9 +183,9 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 	t.Run("new dates have the blocked seats, and the kept seats that are left", func(t *testing.T) {
 		m.t = t
 		m.open("/staff/events/free/allotments")
-		m.fill("Kept for", "press")
+		m.fill("Allotment for", "press")
 		m.fill("Seats", "A-1-1, A-1-2")
-		m.press("Keep these places")
+		m.press("Add to the allotment")
 		m.open("/staff/events/free/hall")
 		m.fill("Seats", "A-1-1")
 		m.press("Take them out of use")
@@ -193,8 +193,8 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 		m.press("Give these seats")
 		m.open("/staff/events/free/dates")
 		m.fill("Days and times", "2030-06-01 20:00")
-		m.press("Show the dates")
-		m.press("Make 1 date")
+		m.press("Show the performances")
+		m.press("Make 1 performance")
 		m.event = "free-2030-06-01"
 		m.finds("on_sale", true, client.Counts{Free: 212, Blocked: 3})
 	})
@@ -229,7 +229,7 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 		m.press(goOn)
 		m.says("An offer of the waiting list is open until")
 		m.press("End it")
-		for end := time.Now().Add(patience); !strings.Contains(m.page, "The hall is changed"); m.press("Look again") {
+		for end := time.Now().Add(patience); !strings.Contains(m.page, "The seating plan is changed"); m.press("Look again") {
 			if time.Sleep(pause); time.Now().After(end) {
 				t.Fatal(m.page)
 			}
@@ -254,7 +254,7 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 			t.Fatal(err)
 		}
 		m.open(m.at.Path)
-		m.fill("New hall", "Lounge club")
+		m.fill("New seating plan", "Lounge club")
 		m.press("Move the event")
 		m.says("has moved to <strong>Lounge club</strong>")
 		m.pressRefused(goOn, http.StatusUnprocessableEntity, "The price of Lounge")
@@ -274,7 +274,7 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 		_, err = s.core.Hold(t.Context(), m.event, client.HoldRequest{Selection: client.Selection{Seats: []string{"A-1-1"}}})
 		succeeds(t, err)
 		m.open(m.at.Path)
-		m.fill("New hall", "Lounge club")
+		m.fill("New seating plan", "Lounge club")
 		m.press("Move the event")
 		m.fill("Price of Lounge, in CHF", "35")
 		m.press(goOn)
@@ -293,11 +293,11 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 			}
 			m.opensClub(t, event, day, map[int]int{4: 180}[day])
 		}
-		m.fill("Places in Floor", "150")
+		m.fill("Seats in Floor", "150")
 		m.ticksLater()
 		m.press("Change the numbers")
 		m.press(goOn)
-		m.says("Dates whose hall is changed: 9 of 10", time.Now().UTC().AddDate(0, 0, 4).Format("2 January 2006, "),
+		m.says("Performances whose seating plan is changed: 9 of 10", time.Now().UTC().AddDate(0, 0, 4).Format("2 January 2006, "),
 			"stays as it is: Floor: 180 are sold")
 		m.event = "date-10"
 		m.finds("on_sale", true, client.Counts{Free: 166})
@@ -319,7 +319,7 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 		m.says("180 are sold")
 		una := s.signIn(t, "/staff/events/own/hall", s.keyFor(t, "una", []string{"own"}, "planner"))
 		una.lacks("180 are sold")
-		una.press("Leave the hall as it was")
+		una.press("Leave the seating plan as it was")
 		una.sees("The change was given up.").lacks("180 are sold")
 	})
 	t.Run("somebody else has changed the event", func(t *testing.T) {
@@ -344,7 +344,7 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 	t.Run("the editor saves a new hall", func(t *testing.T) {
 		m.opensClub(t, "drawn", 30, 0)
 		m.press("Change it in the editor")
-		m.says("Hall editor")
+		m.says("Seating plan editor")
 		editor := m.at.String()
 		drawing := strings.Replace(m.get(editor+"chart").page, `"capacity":200`, `"capacity":300`, 1)
 		if why := m.saves(editor, strings.Replace(drawing, `"category":"F"`, `"category":"X"`, 1)); !strings.Contains(why, "cannot be used") {
@@ -356,7 +356,7 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 		m.finds("on_sale", true, client.Counts{Free: 316})
 
 		m.get(m.saves(s.shop+"/staff/new-hall/", strings.Replace(clubHall, "Club", "Studio", 1)))
-		m.has("Hall", "studio", false)
+		m.has("Seating plan", "studio", false)
 	})
 }
 

@@ -26,7 +26,7 @@ var (
 func (s *storm) listed(clerk *buyer, kinds ...string) (cases []sale.Case) {
 	for _, kind := range kinds {
 		for next := moneyPage + "?kind=" + kind; next != ""; {
-			page := clerk.get(next).sees("Money that needs a person").page
+			page := clerk.get(next).sees("Open items").page
 			for _, form := range caseForm.FindAllStringSubmatch(page, -1) {
 				purchase, _, _ := strings.Cut(form[1], "/")
 				amount, _ := strconv.ParseInt(form[2], 10, 64) // digits

@@ -38,13 +38,13 @@ func TestAFailedRefundReachesStaffAndBuyer(t *testing.T) {
 	}
 
 	olga := s.signIn(t, "/staff/reports/refunds", s.key(t, "olga", "box_office"))
-	olga.sees("still owed to buyers today: CHF\u00a050.00")
+	olga.sees("still owed to customers today: CHF\u00a050.00")
 	olga.open("/staff/reports/comparison")
-	olga.sees("These do not agree: 1.").sees("still owed to buyers today")
-	olga.press("Money (1)")
+	olga.sees("These do not agree: 1.").sees("still owed to customers today")
+	olga.press("Finance (1)")
 	olga.sees("Refunds that failed (1)").sees("anna@buyer.test").sees("expired or canceled card")
 	olga.fill("Note", "Transferred on Monday")
-	olga.press("The buyer has the money")
+	olga.press("The customer has the money")
 	olga.sees("Nothing needs you")
 	olga.open("/staff/reports/comparison")
 	olga.sees("agree to the cent")
@@ -84,7 +84,7 @@ func TestAChargeBackComesByWebhook(t *testing.T) {
 		other := s.signIn(t, "/staff/reports/", key)
 		shown := other.status(other.http.Get(s.shop + moneyPage))
 		sent := other.status(other.http.PostForm(s.shop+moneyPage, nil))
-		if shown != http.StatusForbidden || sent != http.StatusForbidden || strings.Contains(other.page, "Money (") {
+		if shown != http.StatusForbidden || sent != http.StatusForbidden || strings.Contains(other.page, "Finance (") {
 			t.Errorf("%d and %d after %s", shown, sent, other.page)
 		}
 		if till := other.status(other.http.Get(s.shop + "/staff/till")); till != http.StatusForbidden {

@@ -41,7 +41,7 @@ func TestUsersWordsAreNeverTranslated(t *testing.T) {
 	o.isTill(till)
 	sell := func(at string) (order string) {
 		o.open(at)
-		o.fill("Places", "2*"+area)
+		o.fill("Seats", "2*"+area)
 		o.press("Continue")
 		order = path.Dir(o.at.Path)
 		o.fill("Name", visitor)
@@ -68,8 +68,8 @@ func TestUsersWordsAreNeverTranslated(t *testing.T) {
 	cell := func(name string) string { return "<td>" + name + "</td>" }
 	head := func(name string) string { return ">" + name + "</th>" }
 	for lang, own := range map[string]struct{ takings, fees, refund, passed, mark string }{
-		"Deutsch":  {"Einnahmen", "Bestellgebühren", "Erstattung: ", "Weitergegeben: ", "Gebühren sind"},
-		"Français": {"Recettes", "Frais de commande", "Remboursement\u00a0: ", "Cession\u00a0: ", "Les frais"},
+		"Deutsch":  {"Umsatz", "Bestellgebühren", "Erstattung: ", "Übertragen: ", "Gebühren sind"},
+		"Français": {"Recettes", "Frais de commande", "Remboursement\u00a0: ", "Transfert\u00a0: ", "Les frais"},
 	} {
 		o.open("/staff/")
 		o.press(lang)

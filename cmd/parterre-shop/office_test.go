@@ -24,7 +24,7 @@ var seat = regexp.MustCompile(`(A) · Row (\d+) · Seat (\d+)`)
 func (b *plainBrowser) find(text string) *plainBrowser {
 	b.t.Helper()
 	b.open("/staff/orders")
-	b.fill("Name, mail address, ticket or number", text)
+	b.fill("Name, email, ticket or number", text)
 	b.press("Find the order")
 	return b
 }
@@ -51,7 +51,7 @@ func TestStaffHelpABuyer(t *testing.T) {
 		}
 		o.find("A-1-1").sees("If it is a seat, choose its event, too")
 		o.open("/staff/orders")
-		o.fill("Name, mail address, ticket or number", anna.places()[0])
+		o.fill("Name, email, ticket or number", anna.places()[0])
 		o.fill("For a seat, the event", o.optionWith("Opening night"))
 		o.press("Find the order")
 		o.sees("anna@buyer.test")
@@ -84,7 +84,7 @@ func TestStaffHelpABuyer(t *testing.T) {
 		o.fill("A · Row 40 · Seat 1", "")
 		o.fill("Why", "She is ill")
 		o.press("Refund")
-		o.sees("Refund 1 ticket?").sees("CHF\u00a050.00 go back to where the buyer paid from")
+		o.sees("Refund 1 ticket?").sees("CHF\u00a050.00 are refunded to the customer’s payment method")
 		o.press("No, go back")
 		o.has("Why", "She is ill", false)
 		if !strings.Contains(o.page, "3 tickets") {
@@ -92,7 +92,7 @@ func TestStaffHelpABuyer(t *testing.T) {
 		}
 		o.press("Refund")
 		o.press("Yes, refund")
-		o.sees("Given back: CHF\u00a050.00").sees("She is ill").sees("2 tickets")
+		o.sees("Refunded: CHF\u00a050.00").sees("She is ill").sees("2 tickets")
 		for purchase, money := range s.bank.Books() {
 			if money.Refunded != 5000 {
 				t.Errorf("%s: the bank has %+v", purchase, money)
@@ -104,9 +104,9 @@ func TestStaffHelpABuyer(t *testing.T) {
 		o.fill(seat.FindString(o.page), "")
 		o.fill("Why", "She asked for it")
 		o.fill("New name", "Ben")
-		o.fill("New mail address", "ben@buyer.test")
-		o.press("Pass the tickets on")
-		o.press("Yes, pass them on")
+		o.fill("New email", "ben@buyer.test")
+		o.press("Transfer the tickets")
+		o.press("Yes, transfer them")
 		o.sees("ben@buyer.test").sees("1 ticket ")
 		s.mail(t, "ben@buyer.test", "Your tickets")
 		o.find("anna").sees("has another owner")
@@ -157,8 +157,8 @@ func TestStaffSell(t *testing.T) {
 
 	t.Run("at the till", func(t *testing.T) {
 		o.t = t
-		o.press("Sell")
-		o.fill("Places", "A-7-1, A-7-2")
+		o.press("Till")
+		o.fill("Seats", "A-7-1, A-7-2")
 		o.press("Continue")
 		o.fill("Name", "Anna Muster")
 		o.press("Cash")
@@ -168,7 +168,7 @@ func TestStaffSell(t *testing.T) {
 		o.fill("Why", "One is enough")
 		o.press("Refund")
 		o.press("Yes, refund")
-		o.sees("To give back: CHF\u00a050.00").sees("1 ticket ")
+		o.sees("To refund: CHF\u00a050.00").sees("1 ticket ")
 		newBuyer(t).get(s.shop + o.link("/o/")).sees("The box office will refund you")
 	})
 	t.Run("instead of these", func(t *testing.T) {
@@ -190,10 +190,10 @@ func TestStaffSell(t *testing.T) {
 		o.fill("How many", "2")
 		o.press("Continue")
 		o.fill("Name", "Carl")
-		o.fill("Mail address", "carl@buyer.test")
+		o.fill("Email", "carl@buyer.test")
 		o.fill("Language", "German")
-		o.press("The buyer calls, and pays online")
-		o.press("Make a link for paying")
+		o.press("The customer calls, and pays online")
+		o.press("Pay by link")
 		o.sees("Not paid yet")
 		holds, err := s.core.Holds(t.Context(), shoptest.Event, client.ListQuery{})
 		if err != nil || len(holds.Holds) != 1 || time.Until(*holds.Holds[0].ExpiresAt) < 20*time.Minute {
@@ -215,7 +215,7 @@ func TestStaffSell(t *testing.T) {
 			t.Fatal(err)
 		}
 		o.open("/staff/events/" + shoptest.Event + "/sell")
-		o.fill("Places", "A-8-1=child, A-8-2")
+		o.fill("Seats", "A-8-1=child, A-8-2")
 		o.press("Continue")
 		o.fill("Name", "Emil")
 		o.press("Cash")
@@ -225,12 +225,12 @@ func TestStaffSell(t *testing.T) {
 		o.fill("New seat 1", "A-8-3")
 		o.fill("Why", "To sit together")
 		o.press("Change the seats")
-		o.sees("there is no mail address").sees("A · Row 8 · Seat 3").sees("Stalls · Child · CHF\u00a025.00").sees("Paid at the till: CHF\u00a075.00")
+		o.sees("there is no email address").sees("A · Row 8 · Seat 3").sees("Stalls · Child · CHF\u00a025.00").sees("Paid at the till: CHF\u00a075.00")
 	})
 	t.Run("two of one type and one of another", func(t *testing.T) {
 		o.t = t
 		o.press("Exchange")
-		o.sees("Season tickets are sold on the buyers’ pages only")
+		o.sees("Subscriptions are sold on the customers’ pages only")
 		o.fill("Adult", "2")
 		o.fill("Child", "1")
 		o.press("Continue")
@@ -242,7 +242,7 @@ func TestStaffSell(t *testing.T) {
 	t.Run("standing places", func(t *testing.T) {
 		o.t = t
 		o.open("/staff/events/" + shoptest.Parking + "/sell")
-		o.fill("Places", "2*Parking")
+		o.fill("Seats", "2*Parking")
 		o.press("Continue")
 		o.fill("Name", "Fritz")
 		o.press("Cash")

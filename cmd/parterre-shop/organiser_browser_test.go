@@ -29,7 +29,9 @@ const reading = `globalThis.textOf = e => [...e.childNodes].filter(n => !n.match
 globalThis.field = name => document.querySelector("[aria-label=" + JSON.stringify(name) + "]")
 	?? [...document.querySelectorAll("label")].find(l => textOf(l) === name)?.control,
 globalThis.thing = name => [...document.querySelectorAll("a, button, summary")]
-	.find(e => e.offsetParent && textOf(e) === name), `
+	.find(e => e.offsetParent && textOf(e) === name),
+globalThis.unfold = name => [...document.querySelectorAll("[popovertarget]")].find(e => e.offsetParent &&
+	[...e.popoverTargetElement.querySelectorAll("a")].some(a => textOf(a) === name))?.click(), `
 
 func (b *phoneBrowser) open(path string) { b.do(chromedp.Navigate(b.shop + path)) }
 
@@ -51,7 +53,7 @@ func (b *phoneBrowser) fill(name, value string) {
 // press waits for the next page where there is one, so that the next step does not see this one.
 func (b *phoneBrowser) press(name string) {
 	b.t.Helper()
-	b.until(fmt.Sprintf("%s thing(%q)", reading, name))
+	b.until(fmt.Sprintf("%s thing(%[2]q) ?? (unfold(%[2]q), thing(%[2]q))", reading, name))
 	b.eval(fmt.Sprintf(`(e => {
 		globalThis.leaves = e.matches("a[href], form button");
 		e.click();
@@ -99,16 +101,16 @@ func TestBrowserAnOrganisersDay(t *testing.T) {
 	b.eval(`scrollTo(0, 0), ""`)
 	b.check("organiser-desk")
 	b.resize(844)
-	b.press("Places")
+	b.press("Allotments")
 	b.awaitMap()
-	b.fill("Kept for", "fans")
+	b.fill("Allotment for", "fans")
 	b.press("Choose with a box")
 	b.drawBox()
-	b.until(`document.getElementById("drawn").textContent.includes("Places in the box")`)
+	b.until(`document.getElementById("drawn").textContent.includes("Seats in the box")`)
 	b.check("organiser-box")
 	names := b.eval(`(f => f.seats.value + "," + f.tables.value)(document.forms.allotment.elements)`)
 	chosen := len(strings.FieldsFunc(names, func(r rune) bool { return r == ',' })) // the box may have no table
-	b.press("Keep these places")
+	b.press("Add to the allotment")
 	b.until(`document.body.textContent.includes("“fans” is changed")`)
 	all, err := s.core.Allotments(t.Context(), mozart, client.Strong())
 	if err != nil || len(all.Allotments) < 2 {

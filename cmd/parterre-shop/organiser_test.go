@@ -76,8 +76,8 @@ func TestAnOrganiserSteersASale(t *testing.T) {
 	}
 	t.Run("watches it", func(t *testing.T) {
 		o.t = t
-		o.sees("<dt>Sold</dt><dd>3</dd>").sees("<dt>Money</dt><dd>CHF\u00a0150.00</dd>")
-		o.sees(`3 places, CHF` + "\u00a0" + `150.00`)
+		o.sees("<dt>Sold</dt><dd>3</dd>").sees("<dt>Revenue</dt><dd>CHF\u00a0150.00</dd>")
+		o.sees(`3 tickets, CHF` + "\u00a0" + `150.00`)
 	})
 	t.Run("sets prices", func(t *testing.T) {
 		o.t = t
@@ -85,7 +85,7 @@ func TestAnOrganiserSteersASale(t *testing.T) {
 		o.fill("Stalls, type 0", "60")
 		o.fill("Name of ticket type 1", "child")
 		o.fill("Stalls, type 1", "25.50")
-		o.fill("Fee for each order", "3.50")
+		o.fill("Booking fee for each order", "3.50")
 		o.press("Set the prices")
 		e := event(t)
 		if len(e.Fees) != 1 || e.Fees[0].Amount != 350 || len(e.TicketTypes) != 2 ||
@@ -95,21 +95,21 @@ func TestAnOrganiserSteersASale(t *testing.T) {
 	})
 	t.Run("keeps places", func(t *testing.T) {
 		o.t = t
-		o.press("Places")
-		o.fill("Kept for", "fans")
+		o.press("Allotments")
+		o.fill("Allotment for", "fans")
 		o.fill("Rows", "A-40, Z")
-		o.pressRefused("Keep these places", http.StatusUnprocessableEntity, "The hall has no row “Z”")
+		o.pressRefused("Add to the allotment", http.StatusUnprocessableEntity, "The seating plan has no row “Z”")
 		o.fill("Rows", "A-40")
 		o.fill("Seats", "A-39-1, A-39-2")
-		o.press("Keep these places")
+		o.press("Add to the allotment")
 		all, err := s.core.Allotments(t.Context(), shoptest.Event, client.Strong())
 		if err != nil || all.Allotments[1].Allotment != "fans" || all.Allotments[1].Free != 52 {
 			t.Errorf("%+v %v", all, err)
 		}
 		o.press("Open “fans” to everybody")
-		o.sees("Anybody can buy these at once: 52 places")
+		o.sees("Anybody can buy these at once: 52 seats")
 		o.press("Yes, open them")
-		o.sees("The places of “fans” are open to everybody")
+		o.sees("The seats of “fans” are open to everybody")
 	})
 	t.Run("opens a waiting room", func(t *testing.T) {
 		o.t = t
@@ -125,15 +125,15 @@ func TestAnOrganiserSteersASale(t *testing.T) {
 	t.Run("postpones it", func(t *testing.T) {
 		o.t = t
 		was, to := event(t).StartsAt, time.Date(2040, 5, 1, 19, 30, 0, 0, time.UTC)
-		o.press("Dates")
-		o.press("Set name and times")
+		o.press("Times")
+		o.press("Save the times")
 		if e := event(t); !e.StartsAt.Equal(*was) {
 			t.Errorf("nobody has moved it, and it begins at %v, not %v", e.StartsAt, was)
 		}
 		old := url.Values{"name": {"A slip"}, "version": {"99"}, "sure": {"yes"}} // a page of what is not there any more
 		o.isRefused(s.shop+"/staff/events/"+shoptest.Event+"/times", old, http.StatusConflict, "meanwhile")
 		o.fill("Begins", "1 May 2040, 19:30")
-		o.press("Set name and times")
+		o.press("Save the times")
 		o.sees("1 order with 3 tickets stay valid")
 		if e := event(t); !e.StartsAt.Equal(*was) {
 			t.Errorf("it was postponed before anybody knew what follows: %v", e.StartsAt)
@@ -155,9 +155,9 @@ func TestAnOrganiserSteersASale(t *testing.T) {
 	t.Run("cancels it", func(t *testing.T) {
 		o.t = t
 		o.press("Cancel the event")
-		o.sees("1 order with 3 tickets will be cancelled").sees("CHF\u00a0150.00 will go back")
+		o.sees("1 order with 3 tickets will be cancelled").sees("CHF\u00a0150.00 will be refunded")
 		o.press("Cancel the event for good")
-		o.sees("No orders are left.").sees("lists what has to be given back at the till or by bank transfer")
+		o.sees("No orders are left.").sees("lists what has to be refunded at the till or by bank transfer")
 		s.mail(t, "anna@buyer.test", "Opening night has been cancelled")
 		newBuyer(t).get(s.shop + "/e/" + shoptest.Event).sees("This event has been cancelled")
 		for purchase := range s.bank.Books() { // the notice about the event does not wait for the refund
@@ -248,12 +248,12 @@ func TestNewEvents(t *testing.T) {
 		o.open("/staff/new-event")
 		o.fill("Name", "Barn dance")
 		o.fill("Begins", "1 July 2030, 20:00")
-		o.fill("Name of the hall", "Old Barn")
+		o.fill("Name of the seating plan", "Old Barn")
 		o.fill("Rows", "2")
 		o.fill("Seats in a row", "10")
-		o.fill("Price of a place", "0")
+		o.fill("Ticket price", "0")
 		o.press("Keep it as a draft")
-		o.sees("the hall has “Fête de l’été” at that time")
+		o.sees("the venue has “Fête de l’été” at that time")
 	})
 	t.Run("but none in the past", func(t *testing.T) {
 		o.t = t
@@ -271,12 +271,12 @@ func makeHall(t *testing.T, s *street, o *plainBrowser) {
 		o.open("/staff/new-event")
 		o.fill("Name", "Fête de l’été")
 		o.fill("Begins", "1 July 2030, 20:00")
-		o.fill("Name of the hall", "Old Barn")
+		o.fill("Name of the seating plan", "Old Barn")
 		o.fill("Rows", "3")
 		o.fill("Seats in a row", "10")
 		o.fill("Standing places", "50")
 		o.fill("Group", "Summer 2030")
-		o.fill("Price of a place", "0")
+		o.fill("Ticket price", "0")
 		o.press("Keep it as a draft")
 	}
 	const key = "summer-2030:fete-de-l-ete-2030-07-01"

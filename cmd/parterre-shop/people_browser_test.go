@@ -43,7 +43,7 @@ func TestBrowserAFriendComesToAnEventOnTour(t *testing.T) {
 		b.fill("Begins", "1 May 2030, 19:30")
 		b.fill("Ends", "1 May 2030, 22:15")
 		b.fill("Time zone", "London")
-		b.press("Set name and times")
+		b.press("Save the times")
 		b.check("times-" + width)
 
 		anna := newBuyer(t).get(s.shop+"/e/"+shoptest.Event).sees(when).buy(s, "anna", "2")
@@ -65,7 +65,7 @@ func TestBrowserAFriendComesToAnEventOnTour(t *testing.T) {
 		b.until(`document.querySelector(".ticket")`)
 
 		b.open(gatePath + "/tickets")
-		b.fill("Place, name or ticket", "gross ben")
+		b.fill("Seat, name or ticket", "gross ben")
 		b.press("Find")
 		b.reads("Ben Groß")
 		b.check("gate-found-" + width)
@@ -107,7 +107,7 @@ func TestBrowserScannersOfAnyCountryWithAndWithoutConnection(t *testing.T) {
 			b.shows(mistype(codeOf(tickets[len(ways)+i])), "Come in")
 			b.shows(codeOf(tickets[len(ways)+i]), "Already in")
 		}
-		b.shows(codeOf(old), "Passed on")
+		b.shows(codeOf(old), "Transferred")
 		b.eval(`document.querySelector("button[name=out]").focus(), ""`) // as after somebody has left
 		b.do(chromedp.KeyEvent(codeOf(given) + "\r"))
 		b.reads("In: 15, as far as this phone knows")

@@ -42,7 +42,7 @@ func openAsking(t *testing.T) *asking {
 	}
 	a.olga.press("Ask for a name on each ticket")
 	a.adds("Kind of answer", "A choice from a list", "Question in English", "Meal", "Question in German", "Essen",
-		"List in English", "Meat\r\nFish\r\nVegetarian", "Shown at the gate", "x")
+		"List in English", "Meat\r\nFish\r\nVegetarian", "Shown at check-in", "x")
 	a.adds("Question in English", "Allergies")
 	// The shop caches an event together with its questions. A page that has this later change has the questions, too.
 	doors := time.Now().Add(-time.Hour).UTC()

@@ -29,7 +29,7 @@ func recordOffice(t *testing.T, h *house) *givenByOffice {
 	h.cart(newBuyer(t), "gala", "adult", "1").redeem("SUMMER27").pay("sina")
 
 	olga.isTill("Foyer")
-	olga.movesCash("Put cash in", "200")
+	olga.movesCash("Paid in", "200")
 	olga.holds("2")
 	olga.press("Cash")
 

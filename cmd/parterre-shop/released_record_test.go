@@ -77,11 +77,11 @@ func recordEvening(t *testing.T, s *street) *givenOut {
 		send("card", url.Values{"card": {fake.Good}}).sees("Your tickets")
 	consent := lettersPage.FindString(s.mail(t, "zoe@buyer.test", "Your tickets").Text)
 	given.Letters = newBuyer(t).get(consent).send("Yes, email me", url.Values{}).sees("You are subscribed").at.Path
-	olga.write("who allows letters", "Spring").press("Send it to 1 reader")
+	olga.write("newsletter subscribers", "Spring").press("Send it to 1 reader")
 	s.mail(t, "zoe@buyer.test", "Spring")
 
 	olga.open("/staff/members")
-	olga.fill("Mail addresses", "mia@buyer.test")
+	olga.fill("Email addresses", "mia@buyer.test")
 	olga.fill("Until", "31 December 2099, 23:59")
 	olga.press("Make them members")
 	given.Membership = regexp.MustCompile(`/members/\S+`).FindString(s.mail(t, "mia@buyer.test", "Your membership").Text)

@@ -140,7 +140,7 @@ func TestAReleasedShopGoesOn(t *testing.T) {
 			olga.find(text).sees("Zoë Müller")
 		}
 		olga.find("carla").sees("A pillar before her")
-		olga.find(given.Orders["anna"].Tickets[0]).sees("Given back: CHF\u00a050.00")
+		olga.find(given.Orders["anna"].Tickets[0]).sees("Refunded: CHF\u00a050.00")
 		if paper := newBuyer(t).get(s.shop + given.Orders["zoe"].Path).file("tickets.pdf"); !strings.HasPrefix(paper, "%PDF") {
 			t.Error("an old order has no tickets to print")
 		}

@@ -111,9 +111,9 @@ func (b *phoneBrowser) sellByTelephone(s *street) {
 	b.fill("How many", "2")
 	b.press("Continue")
 	b.fill("Name", "Carl Muster")
-	b.fill("Mail address", "carl@buyer.test")
-	b.press("The buyer calls, and pays online")
-	b.press("Make a link for paying")
+	b.fill("Email", "carl@buyer.test")
+	b.press("The customer calls, and pays online")
+	b.press("Pay by link")
 	b.until(`document.querySelector("a.long")`)
 	b.check("office-telephone")
 	text := s.mail(b.t, "carl@buyer.test", "Your places for Così fan tutte").Text
@@ -307,7 +307,7 @@ func (b *phoneBrowser) buyAsMember(s *street) {
 		b.t.Fatal(err)
 	}
 	b.open("/staff/members")
-	b.fill("Mail addresses", "mia@buyer.test")
+	b.fill("Email addresses", "mia@buyer.test")
 	b.fill("Until", "31 December 2099, 23:59")
 	b.press("Make them members")
 	text := s.mail(b.t, "mia@buyer.test", "Your membership").Text

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/net/html"
+
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
@@ -131,16 +133,58 @@ func TestAKeyForOneEventSeesNoOtherWhileTheClusterOnlyWarns(t *testing.T) {
 		}
 	}
 	pia.isRefused(s.shop+"/staff/"+event+"/hall", url.Values{"version": {"1"}, "do": {"chart"}, "chart": {"hall"}},
-		http.StatusForbidden, "not for the hall")
+		http.StatusForbidden, "not for the seating plan")
 	inHall := url.Values{"name": {"X"}, "chart": {"hall"}, "currency": {"CHF"}, "price": {"1"}}
-	pia.isRefused(s.shop+"/staff/new-event", inHall, http.StatusForbidden, "not for the hall")
+	pia.isRefused(s.shop+"/staff/new-event", inHall, http.StatusForbidden, "not for the seating plan")
+}
+
+// Each link of the menu opens for the user who sees it, and the menu leaves out no page that the user may open.
+func TestTheMenuHasWhatRoleAndKeyMayOpen(t *testing.T) {
+	s := open(t)
+	linksOf := func(key string) map[string]bool {
+		const overview = "/staff/events/" + shoptest.Event // alone, it has no column
+		b, found := s.signIn(t, "/staff/", key), map[string]bool{overview: true}
+		for next := []string{overview, "/staff/gate/" + shoptest.Event}; len(next) > 0; {
+			b.open(next[0])
+			next = next[1:]
+			for _, menu := range b.all(func(n *html.Node) bool { _, is := attribute(n, "popover"); return is }) {
+				for _, link := range within(menu, isA("a")) {
+					if to, _ := attribute(link, "href"); !found[to] {
+						found[to], next = true, append(next, to)
+					}
+				}
+			}
+		}
+		return found
+	}
+	all := linksOf(s.key(t, "olga", "box_office", "planner", "gate"))
+	for name, key := range map[string]string{
+		"cashier": s.key(t, "carl", "box_office", "gate"),
+		"planner": s.key(t, "paula", "planner", "gate"),
+		"guest":   s.keyFor(t, "gina", []string{shoptest.Event}, "box_office", "planner", "gate"),
+	} {
+		own, b := linksOf(key), s.signIn(t, "/staff/", key)
+		for to := range all {
+			answer, err := b.http.Get(s.shop + to)
+			if err != nil {
+				t.Fatal(err)
+			}
+			_ = answer.Body.Close()
+			if own[to] != (answer.StatusCode == http.StatusOK) {
+				t.Errorf("%s: %s is answered with %d, in the menu: %t", name, to, answer.StatusCode, own[to])
+			}
+		}
+		if len(own) < 5 || len(own) >= len(all) {
+			t.Errorf("%s has %d of %d links", name, len(own), len(all))
+		}
+	}
 }
 
 func TestAKeyForOneDateSetsNothingForTheShow(t *testing.T) {
 	s := openInZurich(t)
 	h := &showHouse{s, s.signIn(t, "/staff/", s.key(t, "olga", "planner")), s.openBooks(t)}
 	h.sell("Owls", "Begins", "1 August 2030, 20:00")
-	h.copyTo("owls-2030-08-01", "2030-08-05 20:00", "Make 1 date")
+	h.copyTo("owls-2030-08-01", "2030-08-05 20:00", "Make 1 performance")
 	const date = "/staff/events/owls-2030-08-01"
 	pia := s.signIn(t, date, s.hallKey(t, "pia", "owls-2030-08-01", "*"))
 	for _, path := range []string{"/page", "/dates", "/dates/sell", "/waiting"} {

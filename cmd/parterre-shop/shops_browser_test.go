@@ -58,17 +58,17 @@ func seesOnly(t *testing.T, p *phone, shop, name, own, other string) {
 			t.Errorf("%s%s names %s", shop, path, other)
 		}
 	}
-	b.press("Help a buyer")
-	b.fill("Name, mail address, ticket or number", "anna")
+	b.press("Orders")
+	b.fill("Name, email, ticket or number", "anna")
 	b.press("Find the order")
 	b.until(fmt.Sprintf(`document.querySelector("h1").textContent === %q`, own)) // it is the only one
-	b.press("Audience")
-	b.press("Letters")
+	b.press("Marketing")
+	b.press("Newsletters")
 	b.fill("To", "everybody with tickets, about their visit")
 	b.eval(`document.querySelector("[name=event]").selectedIndex = 1, ""`) // behind "all events"
 	b.fill("Subject", "Doors")
 	b.fill("Text", "They open at 19:00.")
-	b.press("See it before it goes")
+	b.press("Preview")
 	b.press("Send it to 1 reader")
 	b.until(`document.querySelector("tbody").rows.length === 1`)
 }

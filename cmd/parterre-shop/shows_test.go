@@ -93,7 +93,7 @@ func (h *showHouse) fillAll(fields ...string) {
 func (h *showHouse) sell(name string, fields ...string) {
 	h.t.Helper()
 	h.open("/staff/new-event")
-	h.fillAll(append([]string{"Name", name, "Hall", "hall", "Price of a place", "50"}, fields...)...)
+	h.fillAll(append([]string{"Name", name, "Seating plan", "hall", "Ticket price", "50"}, fields...)...)
 	h.press("Put on sale")
 }
 
@@ -102,7 +102,7 @@ func (h *showHouse) copyTo(event, days, button string) {
 	h.t.Helper()
 	h.open("/staff/events/" + event + "/dates")
 	h.fill("Days and times", days)
-	h.press("Show the dates")
+	h.press("Show the performances")
 	h.press(button)
 }
 
@@ -199,12 +199,12 @@ func (h *showHouse) kept(event, name string) client.Allotment {
 
 func (h *showHouse) overwritesNothing() {
 	h.sell("Owls", "Begins", "1 August 2030, 20:00")
-	h.copyTo("owls-2030-08-01", "2030-08-05 20:00", "Make 1 date")
+	h.copyTo("owls-2030-08-01", "2030-08-05 20:00", "Make 1 performance")
 	moved := time.Date(2030, 8, 5, 13, 0, 0, 0, time.UTC)
 	_, err := h.street.core.PatchEvent(h.t.Context(), "owls-2030-08-05", client.Settings{StartsAt: &moved, State: "paused"})
 	succeeds(h.t, err)
 	h.sees("5 August 2030, 15:00")
-	h.copyTo("owls-2030-08-01", "2030-08-05 20:00", "Make 1 date")
+	h.copyTo("owls-2030-08-01", "2030-08-05 20:00", "Make 1 performance")
 	if h.isAt(h.event("owls-2030-08-05-2000").StartsAt, "2030-08-05 20:00"); h.event("owls-2030-08-05").State != "paused" {
 		h.t.Error("the date that had moved is on sale again")
 	}
@@ -212,9 +212,9 @@ func (h *showHouse) overwritesNothing() {
 	_, err = h.street.core.PatchEvent(h.t.Context(), "owls-2030-08-05-2000", doors)
 	succeeds(h.t, err)
 	h.open("/staff/events/owls-2030-08-01/times")
-	h.fillAll("Begins", "", "For all later dates, too", "")
-	h.press("Set name and times")
-	if h.says("Name and times are set"); h.event("owls-2030-08-05-2000").DoorsOpenAt == nil {
+	h.fillAll("Begins", "", "For all later performances, too", "")
+	h.press("Save the times")
+	if h.says("The name and the times are saved"); h.event("owls-2030-08-05-2000").DoorsOpenAt == nil {
 		h.t.Error("a later date has lost its doors")
 	}
 	if scope, err := setting.MakeShow(h.books, "owls", "owls"); err != nil || scope != "/owls-2" {
@@ -224,10 +224,10 @@ func (h *showHouse) overwritesNothing() {
 
 func (h *showHouse) keepsWhom() {
 	h.open("/staff/new-event")
-	h.fillAll("Name", "Secret", "Hall", "hall", "Price of a place", "50", "Begins", "1 September 2030, 20:00")
+	h.fillAll("Name", "Secret", "Seating plan", "hall", "Ticket price", "50", "Begins", "1 September 2030, 20:00")
 	h.press("Keep it as a draft")
 	h.open("/staff/events/secret-2030-09-01/prices")
-	h.fill("For whom type 0 is", "Buyers with a code")
+	h.fill("For whom type 0 is", "Customers with a code")
 	h.press("Set the prices")
 	if types := h.event("secret-2030-09-01").TicketTypes; len(types) != 1 || types[0].Key != "code-adult" {
 		h.t.Errorf("the ticket types are %+v", types)
@@ -243,7 +243,7 @@ func (h *showHouse) takesOver() {
 		h.t.Fatal(err)
 	}
 	h.visit("/").sees("/e/" + shoptest.Event)
-	h.copyTo(shoptest.Event, "1.6.2030", "Make 1 date")
+	h.copyTo(shoptest.Event, "1.6.2030", "Make 1 performance")
 	for _, key := range []string{shoptest.Event, shoptest.Event + "-2030-06-01"} {
 		h.visit("/e/" + key).says("Opening night")
 		layout, err := setting.Tables{Store: h.books}.LayoutOf(h.t.Context(), key)
@@ -252,8 +252,8 @@ func (h *showHouse) takesOver() {
 			h.t.Errorf("%s: %+v %v %v %v", key, layout, rates, err, ratesErr)
 		}
 	}
-	h.press("Page and texts")
-	h.press("Paper and VAT")
+	h.press("Description")
+	h.press("Ticket layout and VAT")
 	h.says("No dogs", `value="2.6"`)
 }
 
@@ -270,11 +270,11 @@ func (h *showHouse) copiesOnce() {
 	if err := (setting.Show{Keep: time.Hour}).Save(h.books, "cats-2030-08-01", setting.KeepColumn); err != nil {
 		h.t.Fatal(err)
 	}
-	h.copyTo("cats-2030-08-01", days, "Make 9 dates")
+	h.copyTo("cats-2030-08-01", days, "Make 9 performances")
 	shop.becomes(h.t, 1, `select keeps from watched_events where event = 'cats-2030-08-05'`) // the show's waiting list
-	h.says("New dates on sale: 9.", "Mon 5 August 2030, 20:00 is there already.", "11 dates")
-	h.copyTo("cats-2030-08-01", days, "Make 0 dates")
-	h.says("New dates on sale: 0.", "11 dates")
+	h.says("New performances on sale: 9.", "Mon 5 August 2030, 20:00 is there already.", "11 performances")
+	h.copyTo("cats-2030-08-01", days, "Make 0 performances")
+	h.says("New performances on sale: 0.", "11 performances")
 	if e := h.event("cats-2030-08-11"); e.State != "on_sale" || h.show("cats-2030-08-05").DateOf != "/cats" {
 		h.t.Errorf("%+v", e)
 	}
@@ -284,15 +284,15 @@ func (h *showHouse) keepsLocalTimes() {
 	h.sell("Spring", "Begins", "30 March 2030, 19:30")
 	h.open("/staff/events/spring-2030-03-30/times")
 	h.fillAll("Doors open", "30 March 2030, 18:30", "Sale ends", "29 March 2030, 23:59")
-	h.press("Set name and times")
-	h.copyTo("spring-2030-03-30", "31 March 2030", "Make 1 date")
+	h.press("Save the times")
+	h.copyTo("spring-2030-03-30", "31 March 2030", "Make 1 performance")
 	sunday := h.event("spring-2030-03-31")
 	h.isAt(sunday.StartsAt, "2030-03-31 19:30")
 	h.isAt(sunday.DoorsOpenAt, "2030-03-31 18:30")
 	h.isAt(sunday.SaleClosesAt, "2030-03-30 23:59")
 
 	h.sell("Away", "Begins", "1 May 2030, 19:30", "Time zone", "London")
-	h.copyTo("away-2030-05-01", "2 May 2030", "Make 1 date")
+	h.copyTo("away-2030-05-01", "2 May 2030", "Make 1 performance")
 	h.isAt(h.event("away-2030-05-02").StartsAt, "2030-05-02 20:30")
 	if zone := h.event("away-2030-05-02").TimeZone; zone != "Europe/London" {
 		h.t.Errorf("the cluster has the zone %q", zone)
@@ -312,17 +312,17 @@ func (h *showHouse) changesLaterDates() {
 		h.t.Fatal(err)
 	}
 	h.open("/staff/events/cats-2030-08-09/prices")
-	h.fillAll("Stalls, type 0", "70", "For all later dates, too", "")
+	h.fillAll("Stalls, type 0", "70", "For all later performances, too", "")
 	h.press("Set the prices")
-	h.says("changed, too: 2.", "Tue 20 August 2030, 20:00 stays as it is: It is in another hall.")
+	h.says("changed, too: 2.", "Tue 20 August 2030, 20:00 stays as it is: It has another seating plan.")
 	for day, want := range map[string]int64{"08": 5000, "09": 7000, "10": 7000, "11": 7000} {
 		if e := h.event("cats-2030-08-" + day); e.Prices["1"] != want || len(e.TicketTypes) == 2 != (day == "10") {
 			h.t.Errorf("%+v", e)
 		}
 	}
 	h.open("/staff/events/cats-2030-08-10/times")
-	h.fillAll("Name", "Dogs", "Doors open", "10 August 2030, 19:15", "For all later dates, too", "")
-	h.press("Set name and times")
+	h.fillAll("Name", "Dogs", "Doors open", "10 August 2030, 19:15", "For all later performances, too", "")
+	h.press("Save the times")
 	last := h.event("cats-2030-08-11")
 	h.isAt(last.StartsAt, "2030-08-11 20:00")
 	h.isAt(last.DoorsOpenAt, "2030-08-11 19:15")
@@ -338,18 +338,18 @@ func (h *showHouse) copiesAllotments() {
 	if _, err := h.street.core.PutAllotment(h.t.Context(), first, "press", press); err != nil {
 		h.t.Fatal(err)
 	}
-	h.copyTo(first, "20.9.2030", "Make 1 date")
-	h.says("The places of press could not be copied")
+	h.copyTo(first, "20.9.2030", "Make 1 performance")
+	h.says("The seats of press could not be copied")
 	if e := h.event(second); e.State != "draft" {
 		h.t.Errorf("a date without its allotment is %s", e.State)
 	}
 	h.open("/staff/events/" + first + "/allotments")
-	h.fillAll("Kept for", "press", "Rows", "A-40", "For everybody from", "31 August 2030, 12:00")
+	h.fillAll("Allotment for", "press", "Rows", "A-40", "For everybody from", "31 August 2030, 12:00")
 	for _, box := range h.all(func(n *html.Node) bool { name, _ := attribute(n, "name"); return name == "later" }) {
 		set(box, "checked", "")
 	}
-	h.press("Keep these places")
-	h.copyTo(first, "20.9.2030", "Make 1 date")
+	h.press("Add to the allotment")
+	h.copyTo(first, "20.9.2030", "Make 1 performance")
 	kept := h.kept(second, "press")
 	if h.isAt(kept.ReleasesAt, "2030-09-19 12:00"); kept.Free != 50 || h.event(second).State != "on_sale" {
 		h.t.Errorf("%+v", kept)
@@ -383,17 +383,18 @@ func (h *showHouse) refuses() {
 		{"/dates", "Days and times", "05/03/2031", "could mean two days"},
 		{"/dates", "Days and times", "2020-03-05", "is in the past"},
 		{"/dates", "Days and times", "2031-03-30 02:30", "when clocks are put forward"},
-		{"/dates", "Days and times", strings.Repeat("2031-03-05\n", 201), "more than 200 dates"},
+		{"/dates", "Days and times", strings.Repeat("2031-03-05\n", 201), "more than 200 performances"},
 	} {
 		h.open(event + c[0])
 		h.fill(c[1], c[2])
-		button := map[string]string{"/page": "Save the page", "/dates": "Show the dates"}[c[0]]
+		button := map[string]string{"/page": "Save the page", "/dates": "Show the performances"}[c[0]]
 		h.pressRefused(button, http.StatusUnprocessableEntity, c[3])
 	}
 	h.open(event + "/page")
 	stale := *h.plainBrowser
 	stale.buyer = new(*h.buyer)
-	h.fillAll("Town", "Eastmoor", "This place is for this date only, as on a tour", "", "Note for this date only", "Away")
+	h.fillAll("Town", "Eastmoor", "This venue is for this performance only, as "+
+		"on a tour", "", "Note for this performance only", "Away")
 	h.press("Save the page")
 	stale.fill("Town", "Westmoor")
 	stale.pressRefused("Save the page", http.StatusConflict, "changed by others")
@@ -407,8 +408,8 @@ func (h *showHouse) refuses() {
 func (h *showHouse) missesAddress() {
 	const note = "Search engines show an event only with its address."
 	h.sell("Nomads", "Begins", "9 September 2030, 20:00")
-	h.press("Page and texts")
-	h.fillAll("Name of the place", "Tent", "Street", "", "Postcode", "", "Town", "", "Country", "")
+	h.press("Description")
+	h.fillAll("Name of the venue", "Tent", "Street", "", "Postcode", "", "Town", "", "Country", "")
 	h.press("Save the page")
 	h.says(note)
 	h.fillAll("Street", "Meadow 1", "Town", "Lindenport")
@@ -456,7 +457,7 @@ func (h *showHouse) losesDate() {
 }
 
 func (h *showHouse) hidesExtras() {
-	h.sell("Car park", "Kind of offer", "An extra, such as a car park or a programme", "How many there are", "80",
+	h.sell("Car park", "Kind of offer", "An add-on, such as a car park or a programme", "How many there are", "80",
 		"Begins", "1 December 2030, 18:00", "Group", "opera")
 	h.sell("Marker", "Begins", "2 December 2030, 18:00")
 	const park = "opera:car-park-2030-12-01"
@@ -475,7 +476,7 @@ func (h *showHouse) takesDonation() {
 	if err := (setting.Tables{Store: h.books}).SaveLayout(&setting.Layout{}, setting.All, vat); err != nil {
 		h.t.Fatal(err)
 	}
-	h.sell("Friends", "Kind of offer", "A donation", "Price of a place", "10")
+	h.sell("Friends", "Kind of offer", "A donation", "Ticket price", "10")
 	dora := h.visit("/e/marker-2030-12-02").send("quantity", url.Values{"quantity": {"2"}}).sees("Your donation in CHF")
 	dora.send("Donate", url.Values{"donation": {"viel"}, "name": {""}}).says("as a number", `value="viel"`)
 	dora.send("Donate", url.Values{"donation": {""}}).sees("CHF\u00a0110.00")

@@ -56,7 +56,7 @@ func (b *phoneBrowser) looksAt(name string) {
 
 var notInAName = regexp.MustCompile(`[^a-z]+`)
 
-// The test follows the menu and the tabs, so it also sees the pages that are added to them. German has the longest words.
+// The test follows the menu, so it also sees the pages that are added to it. German has the longest words.
 func TestBrowserStaffsPagesFitAndAreAccessible(t *testing.T) {
 	s := openExample(t)
 	event := strings.TrimPrefix(newBuyer(t).get(s.shop+"/s/mozart:cosi").link("/e/"), "/e/")
@@ -67,7 +67,7 @@ func TestBrowserStaffsPagesFitAndAreAccessible(t *testing.T) {
 	b.signIn("/staff/", s.key(t, "olga", "box_office", "planner", "gate"))
 	b.looksAt("home")
 	b.open("/language/de?to=/staff/")
-	paths := []string{"/staff/", "/staff/events/" + event, "/staff/new-event", "/staff/reports/pivot", "/staff/nothing"}
+	paths := []string{"/staff/", "/staff/events/" + event, "/staff/events/" + event + "/cancel", "/staff/new-event", "/staff/reports/pivot", "/staff/nothing"}
 	seen := map[string]bool{}
 	for i := 0; i < len(paths); i++ {
 		path, _, _ := strings.Cut(paths[i], "?show=")
@@ -81,7 +81,7 @@ func TestBrowserStaffsPagesFitAndAreAccessible(t *testing.T) {
 		b.looksAt("de" + strings.TrimRight(notInAName.ReplaceAllString(strings.Replace(path[len("/staff"):], event, "", 1), "-"), "-"))
 	}
 	b.open("/language/en?to=/staff/orders")
-	b.fill("Name, mail address, ticket or number", "anna")
+	b.fill("Name, email, ticket or number", "anna")
 	b.press("Find the order")
 	b.looksAt("order")
 	b.eval(`document.querySelector("[name=ticket]").click(), ""`)
@@ -89,7 +89,7 @@ func TestBrowserStaffsPagesFitAndAreAccessible(t *testing.T) {
 	b.press("Refund")
 	b.looksAt("question")
 	b.open("/staff/events/" + event + "/prices")
-	b.fill("Fee for each order", "five")
+	b.fill("Booking fee for each order", "five")
 	b.press("Set the prices")
 	b.until(`document.activeElement.name === "fee:order"`)
 	b.looksAt("refused")
@@ -133,7 +133,7 @@ func TestBrowserTheHallChanges(t *testing.T) {
 	b.eval(`document.getElementById("save").click(), ""`)
 	b.press("Move the event")
 	b.press("Pause the sale and go on")
-	b.until(`document.body.textContent.includes("The hall is changed")`)
+	b.until(`document.body.textContent.includes("The seating plan is changed")`)
 	e, err := s.core.Event(t.Context(), shoptest.Event, client.Strong())
 	if err != nil {
 		t.Fatal(err)

@@ -34,12 +34,12 @@ func TestRefusedFormsComeBackAsTheyWereTyped(t *testing.T) {
 		o.open(event + "/prices")
 		o.fill("Name of ticket type 1", `child "<b>`)
 		o.fill("Stalls, type 1", "fünf")
-		o.fill("Fee for each order", "3.50")
+		o.fill("Booking fee for each order", "3.50")
 		o.pressRefused("Set the prices", http.StatusUnprocessableEntity, "is not an amount")
 		o.has("Stalls, type 0", "50.00", false)
 		o.has("Stalls, type 1", "fünf", true)
 		o.has("Name of ticket type 1", `child "<b>`, false)
-		o.has("Fee for each order", "3.50", false)
+		o.has("Booking fee for each order", "3.50", false)
 	})
 	t.Run("the refused form is still for the old version", func(t *testing.T) {
 		o.t = t
@@ -67,17 +67,17 @@ func TestRefusedFormsComeBackAsTheyWereTyped(t *testing.T) {
 	t.Run("kept places with a name that the cluster refuses", func(t *testing.T) {
 		o.t = t
 		o.open(event + "/allotments")
-		o.fill("Kept for", "Friends of the house")
+		o.fill("Allotment for", "Friends of the house")
 		o.fill("Seats", "A-1-1")
-		o.pressRefused("Keep these places", http.StatusUnprocessableEntity, "as in friends-of-the-house")
-		o.has("Kept for", "Friends of the house", true)
+		o.pressRefused("Add to the allotment", http.StatusUnprocessableEntity, "as in friends-of-the-house")
+		o.has("Allotment for", "Friends of the house", true)
 	})
 	t.Run("doors and a sale that open too late", func(t *testing.T) {
 		o.t = t
 		for _, field := range []string{"Doors open", "Sale begins"} {
 			o.open(event + "/times")
 			o.fill(field, "1 May 2090, 19:30")
-			o.pressRefused("Set name and times", http.StatusUnprocessableEntity, "“"+field+"” must")
+			o.pressRefused("Save the times", http.StatusUnprocessableEntity, "“"+field+"” must")
 			o.has(field, "2090-05-01T19:30", true)
 		}
 	})
@@ -85,8 +85,8 @@ func TestRefusedFormsComeBackAsTheyWereTyped(t *testing.T) {
 		o.t = t
 		o.open(event + "/allotments")
 		o.fill("Seats", "A-1-1, Z-9")
-		o.fill("Of these only wheelchair places, with their companions’", "")
-		o.pressRefused("Keep these places", http.StatusUnprocessableEntity, "for whom")
+		o.fill("Of these only wheelchair spaces, with their companions’ seats", "")
+		o.pressRefused("Add to the allotment", http.StatusUnprocessableEntity, "whom")
 		o.has("Seats", "A-1-1, Z-9", false)
 		if !strings.Contains(o.page, `name="accessible" checked`) {
 			t.Error(o.page)

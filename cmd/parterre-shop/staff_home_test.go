@@ -70,21 +70,22 @@ func TestStaffReadNamesNumbersAndTasks(t *testing.T) {
 			o.fill(seat.FindString(o.page), "")
 			o.fill("Why", "She is ill")
 			o.press("Refund")
-			o.says("CHF\u00a0" + step[0] + " go back")
+			o.says("CHF\u00a0" + step[0] + " are refunded")
 			o.press("Yes, refund")
-			o.sees("Given back: CHF\u00a0" + step[1])
+			o.sees("Refunded: CHF\u00a0" + step[1])
 		}
 	})
 	t.Run("in German and French", func(t *testing.T) {
 		o.t = t
 		o.open("/staff/events/jazz/prices")
 		o.press("Deutsch")
-		o.fill("Gebühr pro Ticket", "fünf")
-		o.pressRefused("Preise festlegen", http.StatusUnprocessableEntity, "Die Gebühr ist kein Betrag wie 12 oder 12.50.")
+		o.fill("Buchungsgebühr pro Ticket", "fünf")
+		o.pressRefused("Preise festlegen", http.StatusUnprocessableEntity, "Die Buchungsgebühr ist kein Betrag wie 12 "+
+			"oder 12.50.")
 		o.press("Français")
-		o.says(`<html lang="fr">`, "Frais par billet")
+		o.says(`<html lang="fr">`, "Frais de dossier par billet")
 		o.take(o.http.PostForm(s.shop+"/staff/orders", url.Values{"text": {"anna"}}))
-		if o.says("Remboursement\u00a0: A · "); strings.Contains(o.page, "Mail sent") {
+		if o.says("Remboursement\u00a0: A · "); strings.Contains(o.page, "Email sent") {
 			t.Error(o.page)
 		}
 	})

@@ -15,7 +15,7 @@ func TestStewardsSignInWithAManagersCode(t *testing.T) {
 	s := open(t)
 	_, tickets := s.sellSeats(t, 1)
 	olga := s.signIn(t, gatePath, s.key(t, "olga", "planner", "box_office", "gate"))
-	olga.press("Sign stewards in")
+	olga.press("Sign door staff in")
 	showCode := func(t *testing.T) string {
 		olga.t = t
 		olga.open(gatePath + "/stewards")

@@ -23,7 +23,7 @@ func TestBrowserShowsTheTillAndInvoices(t *testing.T) {
 	b.signIn("/staff/events/"+shoptest.Event+"/sell", o.key(t, "otto", "box_office"))
 	b.fill("How many", "2")
 	b.press("Continue")
-	b.fill("Given", "50")
+	b.fill("Tendered", "50")
 	shows("till-total", "Nothing is sold yet")
 	b.takeCash()
 	shows("till-sold", "back")

@@ -94,7 +94,7 @@ func TestAnEveningAtTheTill(t *testing.T) {
 	db, key := s.openBooks(t), s.key(t, "olga", "box_office")
 	o := s.signIn(t, "/staff/till", key)
 	o.isTill("Foyer")
-	o.movesCash("Put cash in", "200")
+	o.movesCash("Paid in", "200")
 	var first, second, closing string
 	step := func(name string, do func(t *testing.T)) {
 		if !t.Run(name, func(t *testing.T) { o.t = t; do(t) }) {
@@ -103,13 +103,13 @@ func TestAnEveningAtTheTill(t *testing.T) {
 	}
 	step("the total comes before the sale, and the change after it", func(t *testing.T) {
 		first = o.holds("2")
-		o.reads("Take CHF 83.00", "Fees CHF 3.00")
+		o.reads("Take CHF 83.00", "Booking fees CHF 3.00")
 		if sold := s.soldAt(t, shoptest.Event); sold != 0 {
 			t.Errorf("%d places are sold", sold)
 		}
-		o.fill("Given", "80")
+		o.fill("Tendered", "80")
 		o.pressRefused("Cash", http.StatusUnprocessableEntity, "CHF 3.00 are missing")
-		o.fill("Given", "100.-")
+		o.fill("Tendered", "100.-")
 		o.press("Cash")
 		o.reads("CHF 17.00 back", "2 tickets", "Next")
 		if !strings.HasPrefix(o.file("tickets.pdf"), "%PDF") {
@@ -118,8 +118,8 @@ func TestAnEveningAtTheTill(t *testing.T) {
 	})
 	step("free tickets have no fees", func(t *testing.T) {
 		press := o.holds("2")
-		o.press("Free")
-		o.press("Yes, they are free")
+		o.press("Comp")
+		o.press("Yes, issue comps")
 		o.reads("Sold", "2 tickets")
 		if cost := numberOf(t, db, `select amount + outstanding from purchases where purchase = $1`, press); cost != 0 {
 			t.Errorf("they cost %d", cost)
@@ -127,10 +127,10 @@ func TestAnEveningAtTheTill(t *testing.T) {
 	})
 	step("free standing places", func(*testing.T) {
 		o.open("/staff/events/" + shoptest.Parking + "/sell")
-		o.fill("Places", "2*Parking")
+		o.fill("Seats", "2*Parking")
 		o.press("Continue")
-		o.press("Free")
-		o.press("Yes, they are free")
+		o.press("Comp")
+		o.press("Yes, issue comps")
 		o.reads("Sold", "2 tickets")
 	})
 	step("standing places are sold by their number", func(*testing.T) {
@@ -138,7 +138,7 @@ func TestAnEveningAtTheTill(t *testing.T) {
 		o.fill("How many", "3")
 		o.press("Continue")
 		o.reads("Take CHF 45.00")
-		o.press("Give the places back")
+		o.press("Clear cart")
 	})
 	step("a form that is sent twice is one order and one payment", func(t *testing.T) {
 		second = o.holds("2")
@@ -156,7 +156,7 @@ func TestAnEveningAtTheTill(t *testing.T) {
 			o.take(o.http.PostForm(s.shop+"/staff/events/"+shoptest.Event+"/sell", url.Values{"id": {"back"}, "places": {places}}))
 		}
 		o.reads("Row 40 · Seat 3", "Take CHF 83.00")
-		o.press("Give the places back")
+		o.press("Clear cart")
 		if a, err := s.core.Availability(t.Context(), shoptest.Event, client.Strong()); err != nil || a.Total.Held != 0 {
 			t.Errorf("%+v %v", a, err)
 		}
@@ -187,23 +187,23 @@ func TestAnEveningAtTheTill(t *testing.T) {
 			t.Fatal(err)
 		}
 		o.open("/staff/money")
-		o.sees("Money to give back (1)").sees(unbroken("CHF 40.00"))
-		o.press("The buyer has the money")
+		o.sees("Refunds to make (1)").sees(unbroken("CHF 40.00"))
+		o.press("The customer has the money")
 		o.sees("Nothing needs you")
 		o.refundsOne(first)
-		o.press("Give back CHF 40.00")
-		o.reads("Given back by hand: CHF 40.00")
+		o.press("Refund CHF 40.00")
+		o.reads("Refunded by hand: CHF 40.00")
 	})
 	step("the closing says what is missing, and tomorrow begins with the truth", func(*testing.T) {
-		o.movesCash("Take cash out", "300")
+		o.movesCash("Paid out", "300")
 		o.fill("Cash counted", "230")
 		o.press("Close the till")
 		o.press("Yes, close it")
-		o.reads("CHF 5.00 are missing", "Put in CHF 200.00", "Paid by buyers CHF 415.00", "Given back CHF 80.00",
-			"Taken out CHF 300.00", "Cash counted CHF 230.00", "Card terminal, not in the drawer CHF 83.00")
+		o.reads("CHF 5.00 are missing", "Paid in CHF 200.00", "Paid by customers CHF 415.00", "Refunded CHF 80.00",
+			"Paid out CHF 300.00", "Cash counted CHF 230.00", "Card terminal, not in the drawer CHF 83.00")
 		closing = o.at.Path
 		o.open("/staff/till")
-		o.reads("At first CHF 230.00", "In the drawer: CHF 230.00")
+		o.reads("Opening float CHF 230.00", "In the drawer: CHF 230.00")
 		o.isRefused(s.shop+"/staff/till/swap", url.Values{"payment": {second + "/000"}}, http.StatusConflict, "was closed")
 	})
 	step("yesterday's ticket is given back at another till", func(t *testing.T) {
@@ -212,9 +212,9 @@ func TestAnEveningAtTheTill(t *testing.T) {
 		other := s.signIn(t, "/staff/till", key)
 		other.isTill("Balcony")
 		other.refundsOne(second)
-		other.press("Give back CHF 40.00")
+		other.press("Refund CHF 40.00")
 		other.open("/staff/till")
-		other.reads("Given back CHF 40.00")
+		other.reads("Refunded CHF 40.00")
 		if o.open(closing); textOf(o.all(isA("section"))[0]) != before {
 			t.Error("the closing has changed")
 		}

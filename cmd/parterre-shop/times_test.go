@@ -44,8 +44,8 @@ func TestAnEventOnTourHasItsOwnZoneAndEnd(t *testing.T) {
 		{"Begins", "1 May 2030, 19:30"},
 		{"Ends", "1 May 2030, 22:15"},
 		{"Time zone", "london"},
-		{"Hall", "hall"},
-		{"Price of a place", "50"},
+		{"Seating plan", "hall"},
+		{"Ticket price", "50"},
 	} {
 		o.fill(f[0], f[1])
 	}
@@ -71,10 +71,10 @@ func TestAnEventOnTourHasItsOwnZoneAndEnd(t *testing.T) {
 		o.t = t
 		o.open(times)
 		o.fill("Doors open", "1 May 2030, 18:30")
-		o.press("Set name and times")
+		o.press("Save the times")
 		o.fill("Begins", "2 June 2030, 23:00")
 		o.fill("Time zone", "new york")
-		o.press("Set name and times")
+		o.press("Save the times")
 		o.says("1 May 2030, 19:30 (London time)", "2 June 2030, 23:00 (New York time)")
 		o.press("Set the new date")
 		o.says(`"2030-06-02T23:00"`, `"2030-06-03T01:45"`, `"2030-06-02T22:00"`, `"America/New_York"`)
@@ -87,7 +87,7 @@ func TestAnEventOnTourHasItsOwnZoneAndEnd(t *testing.T) {
 		o.t = t
 		o.fill("Begins", "3 June 2030, 23:00")
 		o.fill("Doors open", "3 June 2030, 20:00")
-		o.press("Set name and times")
+		o.press("Save the times")
 		o.press("Set the new date")
 		o.says(`"2030-06-03T20:00"`)
 	})

@@ -60,8 +60,8 @@ func TestBrowserATapSaysWherePeopleLook(t *testing.T) {
 	asStaffAtBothWidths(t, s, "/staff/new-event", func(b *phoneBrowser, width int64) {
 		event := fmt.Sprint("match-", width)
 		b.fill("Name", event)
-		b.fill("Price of a place", "80.-")
-		b.press("Another hall")
+		b.fill("Ticket price", "80.-")
+		b.press("Another seating plan")
 		b.do(browsertest.Upload("[name=drawing]", file))
 		b.press("Put on sale")
 		const sketch = `[...document.querySelectorAll("input[type=image]")].find(e => e.offsetParent)`

@@ -85,7 +85,7 @@ func TestStaffNamePlacesWithCommasAndSignsAndAreWarnedOfLetters(t *testing.T) {
 	o.sees("cannot show these characters: ♭ א.")
 
 	o.open("/staff/events/odd/sell")
-	o.fill("Places", "Parkett, links-1-1, Parkett,\u00a0links-1-2=child\r\nBalkón*=-א-1=child, 3*2*Steh, A=B")
+	o.fill("Seats", "Parkett, links-1-1, Parkett,\u00a0links-1-2=child\r\nBalkón*=-א-1=child, 3*2*Steh, A=B")
 	o.press("Continue")
 	o.fill("Name", "王小明")
 	o.press("Cash")
@@ -96,10 +96,10 @@ func TestStaffNamePlacesWithCommasAndSignsAndAreWarnedOfLetters(t *testing.T) {
 	}
 
 	o.open("/staff/events/odd/allotments")
-	o.fill("Kept for", "fans")
+	o.fill("Allotment for", "fans")
 	o.fill("Rows", "Parkett, links-1")
 	o.fill("Seats", "Balkón*=-א-2")
-	o.press("Keep these places")
+	o.press("Add to the allotment")
 	o.sees("<strong>fans</strong>\n<small>8 free")
 }
 

@@ -68,15 +68,15 @@ func TestAStaleFormUndoesNoSetting(t *testing.T) {
 	}{
 		{"/staff/paper", "Save", "VAT in prices and fees", "8.1", "2.6", nil},
 		{"/staff/account", "Save the account", "VAT number", "A", "B", account},
-		{"/staff/codes", "Save", "New number of places", "5", "9", nil},
-		{eventPages + "/prices", "Set the prices", "Fee for each order", "1", "2", nil},
-		{eventPages + "/times", "Set name and times", "Name", "A", "B", nil},
+		{"/staff/codes", "Save", "New number of tickets", "5", "9", nil},
+		{eventPages + "/prices", "Set the prices", "Booking fee for each order", "1", "2", nil},
+		{eventPages + "/times", "Save the times", "Name", "A", "B", nil},
 		{eventPages + "/page", "Save the page", "Town", "A", "B", nil},
-		{eventPages + "/waiting", "Set the waiting list", "Keep places for so many minutes", "10", "20", nil},
+		{eventPages + "/waiting", "Set the waiting list", "Keep seats for so many minutes", "10", "20", nil},
 		{eventPages + "/room", "Set the share", "Share of visitors, in percent", "10", "20", nil},
-		{eventPages + "/room", "Open a waiting room|Change the waiting room", "Buyers inside at once", "10", "20", nil},
+		{eventPages + "/room", "Open a waiting room|Change the waiting room", "Customers inside at once", "10", "20", nil},
 		{eventPages + "/questions", "Save the question", "Question in English", "A?", "B?", nil},
-		{eventPages + "/allotments", "Keep these places", "Rows", "A-1", "A-2", []string{"Kept for", "press"}},
+		{eventPages + "/allotments", "Add to the allotment", "Rows", "A-1", "A-2", []string{"Allotment for", "press"}},
 	} {
 		first, second := olga.tab(s, c.path), olga.tab(s, c.path)
 		for tab, value := range map[*plainBrowser]string{first: c.first, second: c.second} {
@@ -99,7 +99,7 @@ func TestAStaleFormUndoesNoSetting(t *testing.T) {
 		page := olga.tab(s, eventPages+"/page")
 		set(page.all(named("minutes"))[0], "value", "90")
 		page.press("Save the page")
-		times.pressRefused("Set name and times", http.StatusConflict, "changed by others")
+		times.pressRefused("Save the times", http.StatusConflict, "changed by others")
 	})
 	t.Run("a form that is sent twice is done once", func(t *testing.T) {
 		const parking = "/staff/events/" + shoptest.Parking + "/allotments"
@@ -168,11 +168,11 @@ func TestAnOldTabPutsNoNewDraftOnSale(t *testing.T) {
 	h := &showHouse{s, s.signIn(t, "/staff/", s.key(t, "olga", "planner")), s.openBooks(t)}
 	const date = "/staff/events/owls-2030-08-01"
 	h.open("/staff/new-event")
-	h.fillAll("Name", "Owls", "Hall", "hall", "Price of a place", "50", "Begins", "1 August 2030, 20:00")
+	h.fillAll("Name", "Owls", "Seating plan", "hall", "Ticket price", "50", "Begins", "1 August 2030, 20:00")
 	h.use(h.all(func(n *html.Node) bool { return isA("button")(n) && strings.Contains(textOf(n), "draft") })[0])
 	h.tab(s, date+"/room").says("makes the event’s name public")
 	old := h.tab(s, date+"/dates")
-	h.copyTo("owls-2030-08-01", "2030-08-05 20:00", "Make 1 date")
+	h.copyTo("owls-2030-08-01", "2030-08-05 20:00", "Make 1 performance")
 	old.pressRefused("Put all drafts on sale", http.StatusConflict, "changed by others")
 }
 

@@ -54,7 +54,7 @@ func (h *house) openList(t *testing.T, event string, places int, standing bool) 
 	}
 	h.putEvent(t, event, func(s *client.Settings) { s.Chart = event })
 	h.olga.open("/staff/events/" + event + "/waiting")
-	h.olga.fill("Keep places for so many minutes", "120")
+	h.olga.fill("Keep seats for so many minutes", "120")
 	h.olga.press("Set the waiting list")
 	return &soldOut{house: h, t: t, event: event}
 }

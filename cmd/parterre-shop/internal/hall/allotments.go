@@ -168,7 +168,7 @@ func (p *Planner) checkAllotments(ctx context.Context, wanted []client.Allotment
 			return b.Allotment == a.Allotment && (b.Released || places(b) >= places(a))
 		}
 		if !a.Released && places(a) > 0 && !slices.ContainsFunc(now.Allotments, isKept) {
-			const notCopied = "The places of %s could not be copied. Keep them again, for all later dates."
+			const notCopied = "The seats of %s could not be copied. Allot them again, for all later performances."
 			return words.NewText(notCopied, a.Allotment).At("")
 		}
 	}

@@ -53,7 +53,7 @@ func (p *Planner) Drawing(ctx context.Context, name string) (*chart.Document, er
 // checkChart refuses a chart that the user's key is not for.
 func (p *Planner) checkChart(name string) error {
 	if !p.charts.Has(name) {
-		return words.NewText("The key %s is not for the hall %s.", p.key, name).Forbidden()
+		return words.NewText("The key %s is not for the seating plan %s.", p.key, name).Forbidden()
 	}
 	return nil
 }

@@ -69,7 +69,7 @@ func (p *Planner) newSeats(
 		field := SeatField(d.Event, r.From)
 		seat := names.Spell(typed[field])
 		if !known[seat] || slices.Contains(c.Block.Seats, seat) {
-			return nil, words.NewText("The hall has no seat “%s”.", seat).At(field)
+			return nil, words.NewText("The seating plan has no seat “%s”.", seat).At(field)
 		}
 		places[r.From] = seat
 	}

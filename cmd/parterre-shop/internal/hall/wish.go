@@ -43,12 +43,12 @@ func (w *Wish) Remove(labels, rows []string) error {
 	gone, known, knownRows := setOf(labels), setOf(w.From.Labels()), setOf(w.From.RowLabels())
 	for _, label := range labels {
 		if !known[label] || slices.ContainsFunc(w.From.Areas, func(a chart.Area) bool { return a.Key == label }) {
-			return words.NewText("The hall has no seat “%s”.", label).At("seats")
+			return words.NewText("The seating plan has no seat “%s”.", label).At("seats")
 		}
 	}
 	if i := slices.IndexFunc(rows, func(row string) bool { return !knownRows[row] }); i >= 0 {
 		sample := cmp.Or(w.From.RowLabels()...)
-		return words.NewText("The hall has no row “%s”. Rows are written as “%s”.", rows[i], sample).At("rows")
+		return words.NewText("The seating plan has no row “%s”. Rows are written as “%s”.", rows[i], sample).At("rows")
 	}
 	w.From.EachSeat(func(s *chart.Section, r *chart.Row, seat chart.Seat) {
 		if slices.Contains(rows, chart.Label("", s.Key, r.Key)) {

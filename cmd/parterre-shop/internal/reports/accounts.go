@@ -156,7 +156,7 @@ func (b *Books) Orders(ctx context.Context, q *Query) (*Table, error) {
 		return nil, ErrTooMuch
 	}
 	t := withVAT(rows, labels("Day", "Order", "Event"), append(after, words.Label("Not paid")))
-	t.note("Each order stands as it is today, less what was given back. Below 0, “Not paid” is owed to the buyer.")
+	t.note("Each order stands as it is today, less what was refunded. Below 0, “Not paid” is owed to the customer.")
 	return t, nil
 }
 

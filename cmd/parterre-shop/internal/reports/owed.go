@@ -14,8 +14,8 @@ func (b *Books) noteOwed(ctx context.Context, q *Query, t *Table) error {
 	which, args := q.Condition("event", []any{
 		sale.CaseFailed, sale.CaseRefused, sale.CaseUnclear, sale.CaseUnfunded, sale.CaseGiveBack,
 	})
-	return b.noteSums(ctx, t, "Counted as given back, but still owed to buyers today: %s. "+
-		"The page Money lists these refunds.",
+	return b.noteSums(ctx, t, "Counted as refunded, but still owed to customers today: %s. The page Open items lists "+
+		"these refunds.",
 		`select currency, cast(sum(amount) as bigint) from money_cases
 		where settled_at = 0 and kind in ($1, $2, $3, $4, $5) and `+which, args)
 }
@@ -23,8 +23,8 @@ func (b *Books) noteOwed(ctx context.Context, q *Query, t *Table) error {
 // noteChargedBack adds to a table's note how much buyers' banks have taken back of the purchases of the table's days.
 func (b *Books) noteChargedBack(ctx context.Context, q *Query, t *Table) error {
 	which, args := q.Condition("event", []any{sale.CaseDispute, sale.CaseLost, q.From.UnixMilli(), q.Until.UnixMilli()})
-	return b.noteSums(ctx, t, "Counted as sold, but disputed and taken back by buyers’ banks as of today: %s. "+
-		"The page Money lists these disputes.",
+	return b.noteSums(ctx, t, "Counted as sold, but disputed and taken back by customers’ banks as of today: %s. The "+
+		"page Open items lists these disputes.",
 		`select currency, cast(sum(charged_back) as bigint) from purchases
 		where purchase in (select purchase from money_cases where kind in ($1, $2))
 		and charged_back > 0 and sold_at >= $3 and sold_at < $4 and `+which, args)

@@ -56,7 +56,7 @@ func (b *Books) Settlement(ctx context.Context, q *Query) (*Table, error) {
 		by = []*Dimension{dimension("category"), dimension("type")}
 	}
 	t := &Table{}
-	t.note("Fees are what buyers paid besides the prices. They stay with the shop.")
+	t.note("Fees are what customers paid besides the prices. They stay with the shop.")
 	for _, d := range by {
 		t.Columns = append(t.Columns, d.Name)
 	}
@@ -77,7 +77,7 @@ func (b *Books) Settlement(ctx context.Context, q *Query) (*Table, error) {
 // Refunds returns the tickets that were returned or cancelled.
 func (b *Books) Refunds(ctx context.Context, q *Query) (*Table, error) {
 	t := &Table{Columns: labels("Event", "Tickets sold", "Returned", "Share", "Prices given back", "Fees given back")}
-	t.note("Tickets that were exchanged or passed on are not among those returned.")
+	t.note("Tickets that were exchanged or transferred are not among those returned.")
 	all := *q
 	all.withGiftCards = true
 	lines, err := b.takings(ctx, &all, dimension("event"))
@@ -177,7 +177,7 @@ type soldPlaces struct {
 // sold from it.
 func (b *Books) Allotments(ctx context.Context, core *client.Client, q *Query) (*Table, error) {
 	t := &Table{Columns: labels("Event", "Allotment", "Free", "Held", "Sold", "Takings")}
-	t.note("Sold and takings are without what was returned. Fees that are paid once for an order are in no allotment. " +
+	t.note("Sold and revenue are without what was returned. Fees that are paid once for an order are in no allotment. " +
 		"What is sold after an allotment’s release counts as open.")
 	events, err := b.allottedSales(ctx, q)
 	if err != nil {

@@ -117,7 +117,7 @@ func offerScopes(v *desk.Visit, p *codesPage, e *catalog.Event, isOwnPage bool) 
 		offerScope(v, p, e.Key(), name)
 	}
 	if e.DateOf != "" {
-		offerScope(v, p, e.DateOf, v.T("%s, all dates", e.Title()))
+		offerScope(v, p, e.DateOf, v.T("%s, all performances", e.Title()))
 	}
 	if group := setting.Group(e.Key()); group != e.Key() {
 		offerScope(v, p, group, v.T("All events of the group %s", group))
@@ -141,7 +141,7 @@ func showCodes(v *desk.Visit, e *catalog.Event) error {
 	p.Batches = slices.DeleteFunc(p.Batches, func(b *codes.Batch) bool {
 		return !v.Covers(b.Scope) || e != nil && !b.Covers(e.Key(), &e.Show, e.Currency)
 	})
-	return v.Show("codes", "Codes", p)
+	return v.Show("codes", "Promo codes", p)
 }
 
 func makeCodes(v *desk.Visit, e *catalog.Event) error {
@@ -196,7 +196,7 @@ func allIn(chosen, offered []string) bool {
 
 // readName checks a code's name, and returns how many codes are to be generated; 0 = the name is the code.
 func readName(v *desk.Visit, c *codes.Code) (count int, err error) {
-	count, err = v.WholeField("count", "“Different codes”")
+	count, err = v.WholeField("count", "“Unique codes”")
 	switch letters := utf8.RuneCountInString(codes.Plainest(c.Name)); {
 	case err != nil:
 	case count > codes.MaxBatch:
@@ -230,11 +230,11 @@ func readDiscount(v *desk.Visit, c *codes.Code, currency string) (err error) {
 }
 
 func readUses(v *desk.Visit, c *codes.Code) error {
-	uses, err := v.WholeField("uses", "“Places for each code”")
+	uses, err := v.WholeField("uses", "“Tickets for each code”")
 	if err != nil {
 		return err
 	}
-	perBuyer, err := v.WholeField("per_buyer", "“Places for each buyer”")
+	perBuyer, err := v.WholeField("per_buyer", "“Tickets for each customer”")
 	c.Uses, c.PerBuyer = int64(uses), int64(perBuyer)
 	return err
 }
@@ -281,7 +281,7 @@ func changeCodes(v *desk.Visit, c *codes.Code) error {
 		}
 		return v.Done(back, "%s has ended.", c.Name)
 	}
-	uses, err := v.WholeField("uses", "“Places for each code”")
+	uses, err := v.WholeField("uses", "“Tickets for each code”")
 	if err == nil {
 		err = v.Codes.SetUses(c.Batch, int64(uses))
 	}

@@ -30,7 +30,7 @@ func showLetter(v *desk.Visit, p *lettersPage) (err error) {
 		if p.Readers, err = v.Letters.Count(v.R.Context(), &p.Letter); err != nil {
 			return err
 		}
-		return v.Show("letters", "Letters", p)
+		return v.Show("letters", "Newsletters", p)
 	}
 	if p.Events, err = v.AllEvents(); err != nil {
 		return err
@@ -46,7 +46,7 @@ func showLetter(v *desk.Visit, p *lettersPage) (err error) {
 			p.Sent[i].Event = v.EventName(p.Events[at])
 		}
 	}
-	return v.Show("letters", "Letters", p)
+	return v.Show("letters", "Newsletters", p)
 }
 
 // writeLetter shows a letter, or sends it to its author or to all its readers.
@@ -68,7 +68,7 @@ func writeLetter(v *desk.Visit) error {
 		if err := v.Letters.Send(l); err != nil {
 			return err
 		}
-		return v.Done("/staff/letters", "The letter is on its way. Mails with tickets are sent first.")
+		return v.Done("/staff/letters", "The newsletter is on its way. Emails with tickets are sent first.")
 	}
 	return showLetter(v, p)
 }
@@ -85,11 +85,11 @@ func readLetter(v *desk.Visit) (*letters.Letter, error) {
 	case l.To == letters.Members && l.Event != "":
 		return nil, desk.InvalidAt("event", "Memberships apply to all events.")
 	case l.To == letters.Visitors && l.Event == "":
-		return nil, desk.InvalidAt("event", "Choose the event whose visitors get the letter.")
+		return nil, desk.InvalidAt("event", "Choose the event whose visitors get the newsletter.")
 	case l.Subject == "":
-		return nil, desk.InvalidAt("subject", "The letter needs a subject and a text.")
+		return nil, desk.InvalidAt("subject", "The newsletter needs a subject and a text.")
 	case l.Body == "":
-		return nil, desk.InvalidAt("body", "The letter needs a subject and a text.")
+		return nil, desk.InvalidAt("body", "The newsletter needs a subject and a text.")
 	case l.To == letters.Members:
 		return l, v.CheckShop()
 	}

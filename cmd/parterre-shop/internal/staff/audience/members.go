@@ -60,7 +60,7 @@ func setMembers(v *desk.Visit) error {
 	if err := v.Members.Put(addresses, *since, *until, words.Of(v.R)); err != nil {
 		return err
 	}
-	return v.Done("/staff/members", "%s set. Each new one gets a mail with its link.", count)
+	return v.Done("/staff/members", "%s set. Each new one gets an email with its link.", count)
 }
 
 // readAddresses reads a pasted list of mail addresses.
@@ -74,7 +74,7 @@ func readAddresses(v *desk.Visit, field string) ([]string, error) {
 		return nil, desk.InvalidAt(field, unreachableInList, wrong.Entry, wrong.Err)
 	}
 	if len(addresses) == 0 {
-		return nil, desk.InvalidAt(field, "Type the members’ mail addresses.")
+		return nil, desk.InvalidAt(field, "Type the members’ email addresses.")
 	}
 	return addresses, nil
 }

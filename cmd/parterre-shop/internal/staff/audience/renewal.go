@@ -29,7 +29,7 @@ func showRenewal(v *desk.Visit) error {
 	for i, event := range groups {
 		groups[i] = setting.Group(event)
 	}
-	return v.Show("renewal", "Renew season tickets", &renewalPage{slices.Compact(groups), next})
+	return v.Show("renewal", "Renew subscriptions", &renewalPage{slices.Compact(groups), next})
 }
 
 // keepSeats puts the seats of a season's ticket holders into an allotment of each event of the next season.
@@ -63,6 +63,6 @@ func keepSeats(v *desk.Visit) error {
 			return err
 		}
 	}
-	return v.Done("/staff/renewal", "%s kept. Write to the ticket holders now: their orders’ pages offer them the seats.",
+	return v.Done("/staff/renewal", "%s kept. Write to the subscribers now: their orders’ pages offer them the seats.",
 		v.Count(len(seats), "seat"))
 }

@@ -39,7 +39,7 @@ func setWaiting(v *desk.Visit, e *catalog.Event) error {
 		return err
 	}
 	if minutes != 0 && (minutes < least || minutes > most) {
-		return desk.InvalidAt("keep", "Places can be kept for %d to %d minutes.", least, most)
+		return desk.InvalidAt("keep", "Seats can be kept for %d to %d minutes.", least, most)
 	}
 	if command, err := keyCommand(v); err != nil {
 		return err

@@ -4,7 +4,7 @@
 // To add a page, give an area a [Handler], a template in its folder pages, and a line in its routes.go. The line
 // declares a role, a [Scope] and the largest body, and the handler gets only requests that meet them. If the path names
 // an event or an order, [With] gives it to the handler. A form that changes a setting, and its page, name that setting
-// with [Route.Of]. Links to the page are in menu or tabs. events/prices.go is an example. Pages work without script.
+// with [Route.Of]. Links to the page are in menu.go. events/prices.go is an example. Pages work without script.
 //
 // A handler reads events from [Visit.Catalog], which has only those of the user's key, and asks the cluster in the
 // user's name. TestPagesDoNotReadWithTheShopsKey lists the exceptions.

@@ -85,7 +85,7 @@ func PlainLines(text string) string {
 // MailField reads the mail address in a field of the form.
 func (v *Visit) MailField(field string) (string, error) {
 	if v.Field(field) == "" {
-		return "", InvalidAt(field, "The mail address is missing.")
+		return "", InvalidAt(field, "The email address is missing.")
 	}
 	address, err := v.Letters.Post.Read(v.R.Context(), v.Field(field))
 	if err != nil {

@@ -20,6 +20,9 @@ import (
 // text: a line of English, a line that begins with "de: ", and a line that begins with "fr: ". Lines that begin with #
 // are comments. In a text, %s stands for the next value, and %[2]s for the second.
 //
+// A text that is stored, or that files have, must not change. A line that begins with "en: " gives it other words on
+// English pages.
+//
 //go:embed texts/*.txt
 var textFiles embed.FS
 
@@ -37,7 +40,7 @@ const commonTexts = "common"
 
 var (
 	dictionaries = map[string]func() *dictionary{
-		"en": func() *dictionary { return &dictionary{} },
+		"en": sync.OnceValue(func() *dictionary { return readDictionary("en") }),
 		"de": sync.OnceValue(func() *dictionary { return readDictionary("de") }),
 		"fr": sync.OnceValue(func() *dictionary { return readDictionary("fr") }),
 	}

@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"go/ast"
@@ -160,7 +161,7 @@ func TestEveryTextIsTranslated(t *testing.T) {
 func TestEnglishStaysAsItIsWritten(t *testing.T) {
 	v := &Visit{Words: words.In("en", time.UTC)}
 	for english := range dictionaries["de"]().all {
-		if got := v.Translate(words.Label(english)); got != english {
+		if got := v.Translate(words.Label(english)); got != cmp.Or(dictionaries["en"]().all[english], english) {
 			t.Errorf("%q becomes %q", english, got)
 		}
 	}

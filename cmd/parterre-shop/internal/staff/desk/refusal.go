@@ -73,7 +73,7 @@ func (v *Visit) Describe(err error) *Returned {
 	case errors.Is(err, sale.ErrCardUsed):
 		return &Returned{Status: http.StatusConflict, Text: v.T("A gift card that was used cannot be returned.")}
 	case errors.Is(err, sale.ErrCardKept):
-		return &Returned{Status: http.StatusConflict, Text: v.T("A gift card is passed on by giving its code away.")}
+		return &Returned{Status: http.StatusConflict, Text: v.T("A gift card is transferred by giving its code away.")}
 	case errors.Is(err, sale.ErrUnpaid):
 		return &Returned{Status: http.StatusConflict, Text: v.Words.T("note_unpaid")}
 	case errors.Is(err, sale.ErrBusy):
@@ -110,9 +110,9 @@ func (v *Visit) problemText(p *client.Problem) string {
 // problemTexts explain the refusals that staff meet in their daily work.
 var problemTexts = map[string]string{
 	client.CodeUnknownEvent:    "There is no such event.",
-	client.CodeUnknownSeat:     "The hall has no such place.",
-	client.CodeSeatUnavailable: "These places are not free.",
-	client.CodeNotEnoughSeats:  "There are not enough free places.",
+	client.CodeUnknownSeat:     "The seating plan has no such seat.",
+	client.CodeSeatUnavailable: "These seats are not free.",
+	client.CodeNotEnoughSeats:  "There are not enough free seats.",
 	client.CodeAlreadyInside:   "A ticket holder is inside. Check them out first.",
 }
 

@@ -70,7 +70,7 @@ func (v *Visit) checkScope() error {
 // CheckShow refuses a user whose key is not for all dates of an event's show.
 func CheckShow(v *Visit, e *catalog.Event) error {
 	return v.CheckCovers(e.ShowScope(),
-		Refuse(http.StatusForbidden, "The key %s is not for all dates of this show.", v.Me.Key))
+		Refuse(http.StatusForbidden, "The key %s is not for all performances of this event.", v.Me.Key))
 }
 
 // checkPurchase returns the same refusal for a purchase that is missing and for a purchase of other events.
@@ -84,7 +84,7 @@ func (v *Visit) checkPurchase(p *sale.Purchase, err, none error) error {
 // CheckChart refuses a user whose key is not for a chart.
 func (v *Visit) CheckChart(name string) error {
 	if !v.Catalog.Charts.Has(name) {
-		return Refuse(http.StatusForbidden, "The key %s is not for the hall %s.", v.Me.Key, name)
+		return Refuse(http.StatusForbidden, "The key %s is not for the seating plan %s.", v.Me.Key, name)
 	}
 	return nil
 }

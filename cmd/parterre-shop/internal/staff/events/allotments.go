@@ -29,7 +29,7 @@ func showAllotments(v *desk.Visit, e *catalog.Event) error {
 	if err != nil {
 		return err
 	}
-	return v.Show("allotments", "Kept places", &allotmentsPage{e, m})
+	return v.Show("allotments", "Allotments", &allotmentsPage{e, m})
 }
 
 // allotmentName matches the names that the cluster takes.
@@ -39,7 +39,7 @@ var allotmentName = regexp.MustCompile(`^[A-Za-z0-9._-]+$`)
 func setAllotment(v *desk.Visit, e *catalog.Event) error {
 	name := v.Field("name")
 	if name == "" {
-		return desk.InvalidAt("name", "Say for whom the places are kept.")
+		return desk.InvalidAt("name", "Say whom the allotment is for.")
 	}
 	if !allotmentName.MatchString(name) {
 		return desk.InvalidAt("name", "Use only the letters A to Z, digits and hyphens here, as in friends-of-the-house.")
@@ -78,7 +78,7 @@ func unknownRow(err error, where *client.Where) error {
 	if p, is := errors.AsType[*client.Problem](err); is && len(p.Errors) > 0 && where != nil {
 		for i, row := range where.Rows {
 			if strings.HasSuffix(p.Errors[0].Field, fmt.Sprintf(".rows[%d]", i)) {
-				return desk.InvalidAt("rows", "The hall has no row “%s”. Write rows as the map names them.", row)
+				return desk.InvalidAt("rows", "The seating plan has no row “%s”. Write rows as the map names them.", row)
 			}
 		}
 	}
@@ -105,7 +105,7 @@ func readPlaces(v *desk.Visit, e *catalog.Event) (*client.AllottedPlaces, error)
 		places.Tables = append(places.Tables, client.Table{Table: table})
 	}
 	for _, area := range e.Areas {
-		quantity, err := v.WholeField("area:"+area.Key, "The number of places")
+		quantity, err := v.WholeField("area:"+area.Key, "The number of seats")
 		if err != nil {
 			return nil, err
 		}
@@ -138,10 +138,11 @@ func openAllotment(v *desk.Visit, e *catalog.Event) error {
 			}
 		}
 		effects := []string{
-			v.T("Anybody can buy these at once: %s.", v.Count(free, "place")), v.T("The shop forgets which places were kept."),
+			v.T("Anybody can buy these at once: %s.", v.Count(free, "seat")), v.T("The shop forgets which seats were in " +
+				"the allotment."),
 		}
 		if isForLater(v) {
-			effects = append(effects, v.T("The same is done for all later dates."))
+			effects = append(effects, v.T("The same is done for all later performances."))
 		}
 		return v.Ask(v.T("Open “%s” to everybody?", name), v.T("Yes, open them"), effects...)
 	}
@@ -154,5 +155,5 @@ func openAllotment(v *desk.Visit, e *catalog.Event) error {
 	if err != nil {
 		return err
 	}
-	return v.Done(v.EventPath("/allotments"), "%s%s", v.T("The places of “%s” are open to everybody.", name), later)
+	return v.Done(v.EventPath("/allotments"), "%s%s", v.T("The seats of “%s” are open to everybody.", name), later)
 }

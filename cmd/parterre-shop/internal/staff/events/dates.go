@@ -39,13 +39,13 @@ func showDates(v *desk.Visit, e *catalog.Event) error {
 		number := (i + int(time.Monday)) % len(names)
 		p.Weekdays = append(p.Weekdays, weekday{number, names[number]})
 	}
-	return v.Show("dates", "More dates", p)
+	return v.Show("dates", "Performances", p)
 }
 
 // makeDates copies an event to other days, once the user has seen them. A form that is sent again makes no date twice.
 func makeDates(v *desk.Visit, model *catalog.Event) error {
 	if model.StartsAt == nil {
-		return desk.Invalid("Say first when this event begins, under “Name and times”.")
+		return desk.Invalid("Say first when this event begins, under “Times”.")
 	}
 	days, err := readDays(v, *v.Planner.Begins(model))
 	if err != nil {
@@ -74,17 +74,17 @@ func makeDates(v *desk.Visit, model *catalog.Event) error {
 			made = append(made, d.Key)
 		}
 	}
-	note := "New dates, as drafts: %s.%s"
+	note := "New performances, as drafts: %s.%s"
 	if isOnSale {
-		note = "New dates on sale: %s.%s"
+		note = "New performances on sale: %s.%s"
 	}
 	return v.Done(v.EventPath("/dates"), note, len(made), fitSentences(v, remarks))
 }
 
 func askAboutDates(v *desk.Visit, model *catalog.Event, dates []*hall.NewDate) error {
-	effects := []string{v.T("The new dates are drafts until you put them on sale.")}
+	effects := []string{v.T("The new performances are drafts until you put them on sale.")}
 	if model.State == "on_sale" {
-		effects[0] = v.T("The new dates go on sale as soon as the last one is made.")
+		effects[0] = v.T("The new performances go on sale as soon as the last one is made.")
 	}
 	count := 0
 	for _, d := range dates {
@@ -96,11 +96,11 @@ func askAboutDates(v *desk.Visit, model *catalog.Event, dates []*hall.NewDate) e
 		case d.There != nil && model.State == "on_sale":
 			line = v.T("%s is a draft, and goes on sale.", line)
 		case d.Clash != nil:
-			line = v.T("%s: the hall has “%s” at that time.", line, d.Clash.Title())
+			line = v.T("%s: the venue has “%s” at that time.", line, d.Clash.Title())
 		}
 		effects, count = append(effects, line), count+1
 	}
-	return v.Ask(v.T("Make these dates?"), v.T("Make %s", v.Count(count, "date")), effects...)
+	return v.Ask(v.T("Make these performances?"), v.T("Make %s", v.Count(count, "performance")), effects...)
 }
 
 // sellDrafts puts all drafts of a show on sale.
@@ -113,7 +113,7 @@ func sellDrafts(v *desk.Visit, e *catalog.Event) error {
 	if err := v.Planner.PutOnSale(v.R.Context(), drafts); err != nil {
 		return err
 	}
-	return v.Done(v.EventPath("/dates"), "New dates on sale: %s.%s", len(drafts), "")
+	return v.Done(v.EventPath("/dates"), "New performances on sale: %s.%s", len(drafts), "")
 }
 
 // copyShow makes a draft of another show.

@@ -14,7 +14,7 @@ import (
 // maxDates is how many dates one form can make.
 const maxDates = 200
 
-var errTooManyDates = desk.Invalid("These are more than %s dates. Make them in several steps.", maxDates)
+var errTooManyDates = desk.Invalid("These are more than %s performances. Make them in several steps.", maxDates)
 
 // readDays reads the beginnings that a form names, in order and each once. A day without a time takes that of first.
 func readDays(v *desk.Visit, first time.Time) ([]time.Time, error) {
@@ -111,7 +111,7 @@ func weeklyDays(v *desk.Visit, first time.Time) (days []time.Time, err error) {
 		}
 	}
 	if len(days) == 0 {
-		return nil, desk.InvalidAt("until", "There is no such day between this date and “Until”.")
+		return nil, desk.InvalidAt("until", "There is no such day between this performance and “Until”.")
 	}
 	return days, nil
 }

@@ -27,7 +27,7 @@ func chooseHall(v *desk.Visit, event string, drawing *chart.Document) (name stri
 	}
 	if drawing == nil {
 		if name = v.R.FormValue("chart"); name == "" {
-			return "", desk.InvalidAt("chart", "The event needs a hall: choose one, or say how many rows it has.")
+			return "", desk.InvalidAt("chart", "The event needs a seating plan: choose one, or say how many rows it has.")
 		}
 		return name, v.CheckChart(name)
 	}

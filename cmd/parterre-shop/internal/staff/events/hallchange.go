@@ -44,7 +44,7 @@ func showHallChange(v *desk.Visit, c *hall.Change) (err error) {
 			}
 		}
 	}
-	return v.Show("hall-change", "The hall is being changed", p)
+	return v.Show("hall-change", "The seating plan is being changed", p)
 }
 
 // ownDates returns the dates of a change that the user's key is for.
@@ -126,14 +126,14 @@ func outcomeOf(v *desk.Visit, c *hall.Change) string {
 			refusals = append(refusals, v.T("%s stays as it is: %s", dateName(v, d), refusalText(v, &d.Refusal)))
 		}
 	}
-	done := v.T("The hall is changed.")
+	done := v.T("The seating plan is changed.")
 	switch {
 	case len(dates) > 1:
-		done = v.T("Dates whose hall is changed: %s of %s.", len(dates)-len(refusals), len(dates))
+		done = v.T("Performances whose seating plan is changed: %s of %s.", len(dates)-len(refusals), len(dates))
 	case len(refusals) > 0:
 		done = ""
 	case c.Chart == "":
-		done = v.T("The seats are blocked. The page Kept places opens them again.")
+		done = v.T("The seats are blocked. The page Allotments opens them again.")
 	}
 	return strings.TrimSpace(done + fitSentences(v, refusals))
 }

@@ -46,7 +46,7 @@ func listHalls(v *desk.Visit) error {
 	if err != nil {
 		return err
 	}
-	return v.Show("halls", "Halls", halls)
+	return v.Show("halls", "Seating plans", halls)
 }
 
 // editHall serves the editor for a stored hall, or for a new one. Saving leads to the form for a new event.
@@ -103,7 +103,7 @@ func saveDrawing(v *desk.Visit, from string, text []byte) (string, error) {
 	case len(problems) > 0:
 		return "", desk.Invalid("The drawing cannot be used: %s", problemsOf(&chart.Invalid{Problems: problems}))
 	case chart.Tidy(d.Name) == "":
-		return "", desk.Invalid("The hall needs a name.")
+		return "", desk.Invalid("The seating plan needs a name.")
 	}
 	return v.Planner.PutChart(v.R.Context(), cmp.Or(hall.ChartName(from), keyOf(d.Name)), d)
 }

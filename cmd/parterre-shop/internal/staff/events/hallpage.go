@@ -50,7 +50,7 @@ func showHall(v *desk.Visit, e *catalog.Event) error {
 		return err
 	}
 	p.Counts, p.HasLater = places.Areas, len(later) > 0
-	return v.Show("hall", "Hall", p)
+	return v.Show("hall", "Seating plan", p)
 }
 
 // hallReview says what a change of the hall will do, before anything is done.
@@ -140,7 +140,7 @@ func readWish(v *desk.Visit, e *catalog.Event) (w *hallWish, err error) {
 	var stored string
 	if v.Field("do") == "chart" {
 		if stored, w.field = v.Field("chart"), "chart"; stored == "" || stored == e.Event.Chart {
-			return nil, desk.InvalidAt("chart", "Choose another hall than the one that the event has.")
+			return nil, desk.InvalidAt("chart", "Choose another seating plan than the one that the event has.")
 		}
 	}
 	if w.Wish, err = v.Planner.NewWish(v.R.Context(), e, stored); err != nil || stored != "" {
@@ -156,7 +156,7 @@ func (w *hallWish) readAreas(v *desk.Visit) error {
 	for i := range w.To.Areas {
 		area := &w.To.Areas[i]
 		field := "capacity:" + area.Key
-		places, err := v.WholeField(field, "The number of places")
+		places, err := v.WholeField(field, "The number of seats")
 		if err != nil {
 			return err
 		}
@@ -168,7 +168,7 @@ func (w *hallWish) readAreas(v *desk.Visit) error {
 		}
 	}
 	if w.field == "" {
-		return desk.Invalid("These are the numbers that the hall has now.")
+		return desk.Invalid("These are the numbers that the seating plan has now.")
 	}
 	return nil
 }

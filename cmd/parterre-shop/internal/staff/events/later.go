@@ -41,7 +41,7 @@ func forLaterDates(v *desk.Visit, e *catalog.Event, change func(model, date *cat
 			left = append(left, notChanged(v, v.Date(v.Planner.Begins(later[i])), err))
 		}
 	}
-	return " " + v.T("Later dates that were changed, too: %s.", len(later)-len(left)) + fitSentences(v, left), nil
+	return " " + v.T("Later performances that were changed, too: %s.", len(later)-len(left)) + fitSentences(v, left), nil
 }
 
 // notChanged explains why a date was not changed. Only a refusal proves that it is as it was.

@@ -113,7 +113,7 @@ func clashOf(v *desk.Visit, key string) (string, error) {
 	if other == nil {
 		return "", nil
 	}
-	return " " + v.T("%s: the hall has “%s” at that time.", v.Date(e.StartsAt), other.Title()), nil
+	return " " + v.T("%s: the venue has “%s” at that time.", v.Date(e.StartsAt), other.Title()), nil
 }
 
 // readKind reads what a form makes. An extra gets a hall of its own, in which each place is one thing.

@@ -99,7 +99,7 @@ func setPrices(v *desk.Visit, e *catalog.Event) error {
 		return err
 	}
 	return v.Done(v.EventPath("/prices"), "%s%s",
-		words.Label("The prices are set. Places that are in a cart already cost what they did."), later)
+		words.Label("The prices are set. Seats that are in a cart already cost what they did."), later)
 }
 
 // readTypes reads the table: as many fields "type" as there are columns, and as many of each category. The first column
@@ -170,7 +170,7 @@ func readFees(v *desk.Visit, e *catalog.Event) ([]client.Fee, error) {
 			amount, err = words.ReadAmount(text, e.Currency)
 		}
 		if err != nil {
-			return nil, desk.InvalidAt("fee:"+f.per, "The fee %s.", err)
+			return nil, desk.InvalidAt("fee:"+f.per, "The booking fee %s.", err)
 		}
 		switch i := feeFor(fees, f.per); {
 		case i >= 0 && amount == 0:

@@ -13,7 +13,7 @@ import (
 )
 
 func showTimes(v *desk.Visit, e *catalog.Event) error {
-	return v.Show("times", "Name and times", e)
+	return v.Show("times", "Times", e)
 }
 
 // postponedPage says what follows from another date before it is set.
@@ -88,7 +88,7 @@ func setTimes(v *desk.Visit, e *catalog.Event) error {
 	if err != nil {
 		return err
 	}
-	return v.Done(v.EventPath("/times"), "Name and times are set.%s", later)
+	return v.Done(v.EventPath("/times"), "The name and the times are saved.%s", later)
 }
 
 // checkOpenings refuses a new time at which the doors or the sale would open too late.

@@ -127,7 +127,7 @@ func (c *course) points() (points []plot.Point) {
 // begun.
 func drawCourses(v *desk.Visit, courses []*course) []figure {
 	chart := &plot.Chart{
-		ID: "course", Title: v.T("Places sold"), XTitle: v.T("days before the event"), YTitle: v.T("places sold"),
+		ID: "course", Title: v.T("Tickets sold"), XTitle: v.T("days before the event"), YTitle: v.T("tickets sold"),
 		Desc: v.T("The tables have the numbers of this moment."),
 	}
 	first, last, most := 0.0, math.Inf(-1), 1.0
@@ -159,14 +159,14 @@ func drawLastDay(v *desk.Visit, all []reports.Sold, now time.Time, currency stri
 		}
 	}
 	chart := &plot.Columns{
-		ID: "day", Title: v.T("Places sold in each hour"), XTitle: v.T("hour"), YTitle: v.T("places sold"),
+		ID: "day", Title: v.T("Tickets sold in each hour"), XTitle: v.T("hour"), YTitle: v.T("tickets sold"),
 		Label: whole, Class: "now",
-		Desc: v.T("Each column is an hour, less what was given back in it."),
+		Desc: v.T("Each column is an hour, less what was returned in it."),
 	}
 	for i, sold := range hours {
 		chart.Columns = append(chart.Columns, plot.Column{
 			Name:  last.Add(time.Duration(i+1-shown) * time.Hour).Format("15"),
-			Value: max(0, float64(sold.Places)), Text: v.Count(sold.Places, "place") + ", " + v.Money(sold.Money, currency),
+			Value: max(0, float64(sold.Places)), Text: v.Count(sold.Places, "ticket") + ", " + v.Money(sold.Money, currency),
 		})
 	}
 	return draw(v.T("The last 24 hours"), chart)

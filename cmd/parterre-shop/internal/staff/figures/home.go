@@ -157,7 +157,7 @@ func byShow(v *desk.Visit, dates []*showRow) (shows []*showRow) {
 		}
 		show.Sold, show.Free, show.Money = show.Sold+date.Sold, show.Free+date.Free, show.Money+date.Money
 		show.Dates++
-		show.When = v.Count(show.Dates, "date")
+		show.When = v.Count(show.Dates, "performance")
 		if show.StartsAt != nil && date.StartsAt != nil {
 			days := []time.Time{*show.StartsAt, *date.StartsAt}
 			slices.SortFunc(days, time.Time.Compare)

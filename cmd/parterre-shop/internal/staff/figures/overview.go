@@ -141,7 +141,7 @@ func (p *salePage) categoryTable(v *desk.Visit, free *client.Availability) table
 	for i := range free.Categories {
 		left[free.Categories[i].Category] = fmt.Sprint(free.Categories[i].Free)
 	}
-	t := table{Head: append([]string{v.T("Category"), v.T("Free")}, p.head(v)...)}
+	t := table{Head: append([]string{v.T("Price category"), v.T("Free")}, p.head(v)...)}
 	categories := p.Categories
 	if p.Now.Categories[""] != (reports.Sum{}) {
 		categories = append(slices.Clone(categories), catalog.Part{Name: v.T("Fees for orders")})
@@ -180,7 +180,7 @@ func (p *salePage) allotmentTable(v *desk.Visit) table {
 	for _, a := range p.Map.Allotments {
 		left[a.Allotment] = struct{ free, held string }{fmt.Sprint(a.Free), fmt.Sprint(a.Held)}
 	}
-	t := table{Head: append([]string{v.T("Kept for"), v.T("Free"), v.T("In carts")}, p.head(v)...)}
+	t := table{Head: append([]string{v.T("Allotment for"), v.T("Free"), v.T("In carts")}, p.head(v)...)}
 	for _, name := range p.allotments() {
 		row := p.cells(v, func(s *sales) reports.Sum { return s.Allotments[name] })
 		t.Rows = append(t.Rows, append([]string{desk.AllotmentName(v, name), left[name].free, left[name].held}, row...))

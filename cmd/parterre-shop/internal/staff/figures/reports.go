@@ -39,25 +39,25 @@ func fromBooks(read func(*reports.Books, context.Context, *reports.Query) (*repo
 
 var allReports = []report{
 	{
-		"sales", "Sales by day", "Tickets, fees and money that was given back, for each day.", desk.Reader,
+		"sales", "Sales by day", "Tickets, fees and refunds, for each day.", desk.Reader,
 		fromBooks((*reports.Books).Sales),
 	},
 	{
 		"settlement", "Settlement",
-		"The takings of each event, and the share that is owed to the organiser. Choose one event to see its categories.",
+		"The revenue of each event, and the share that is owed to the organiser. Choose one event to see its categories.",
 		desk.Reader, fromBooks((*reports.Books).Settlement),
 	},
 	{"refunds", "Refunds", "Tickets that were returned or cancelled.", desk.Reader, fromBooks((*reports.Books).Refunds)},
 	{"no-shows", "No-shows", "Tickets that were not used.", desk.Reader, fromBooks((*reports.Books).NoShows)},
 	{
-		"allotments", "Kept places",
+		"allotments", "Allotments",
 		"What is free and held in each allotment now, and what was sold and taken from it.", desk.Reader,
 		func(ctx context.Context, v asking, q *reports.Query) (*reports.Table, error) {
 			return v.books.Allotments(ctx, v.Core, q)
 		},
 	},
 	{
-		"giving-up", "Where buyers give up", "How far buyers got after they began a purchase.", desk.Reader,
+		"giving-up", "Where customers give up", "How far customers got after they began a purchase.", desk.Reader,
 		fromBooks((*reports.Books).GivingUp),
 	},
 	{
@@ -72,9 +72,12 @@ var allReports = []report{
 		"invoices", "Invoices with VAT", "For the accountant: each invoice and credit note with its VAT.", desk.BoxOffice,
 		fromBooks((*reports.Books).Invoices),
 	},
-	{"pivot", "Any sum", "Tickets or money by any two things, such as categories and days.", desk.Reader, pivotTable},
 	{
-		"comparison", "Does the money agree?",
+		"pivot", "Custom report", "Tickets or revenue by any two things, such as categories and days.", desk.Reader,
+		pivotTable,
+	},
+	{
+		"comparison", "Reconciliation",
 		"Compares cluster, books and payment provider to the cent, purchase by purchase, and names those that differ.",
 		desk.Seller, compareMoney,
 	},

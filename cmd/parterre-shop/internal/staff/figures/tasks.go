@@ -16,7 +16,7 @@ const mostTasks = 5
 func shopTasks(v *desk.Visit, events []*catalog.Event) (tasks []task, err error) {
 	if v.Has(desk.BoxOffice) {
 		if desk.MoneyBadge(v) != "" {
-			tasks = append(tasks, task{"", v.T("Some money needs a person."), "/staff/money", v.T("See the cases")})
+			tasks = append(tasks, task{"", v.T("There are open items."), "/staff/money", v.T("See the open items")})
 		}
 		mails, err := lostMails(v, events)
 		if err != nil {
@@ -40,7 +40,7 @@ func lostMails(v *desk.Visit, events []*catalog.Event) (tasks []task, err error)
 	mails, err := v.Books.LostMails(v.R.Context(), ownEvents(v), isComing, mostTasks)
 	for _, m := range mails {
 		tasks = append(tasks, task{
-			v.EventName(coming[m.Event]), v.T("A mail with tickets came back."), "/staff/orders/" + m.Purchase,
+			v.EventName(coming[m.Event]), v.T("An email with tickets came back."), "/staff/orders/" + m.Purchase,
 			v.T("Correct the address"),
 		})
 	}
@@ -87,7 +87,8 @@ func taskOf(v *desk.Visit, e *catalog.Event, stock *catalog.Stock) (task, error)
 		}, nil
 	case e.State == "paused":
 		if change, err := v.Planner.ChangeOf(v.R.Context(), e.Key()); err != nil || change != nil {
-			return task{Text: v.T("The sale is paused for a change of the hall."), Path: "/hall", Button: v.T("Finish it")}, err
+			return task{Text: v.T("The sale is paused for a change of the " +
+				"seating plan."), Path: "/hall", Button: v.T("Finish it")}, err
 		}
 		return task{Text: v.T("The sale is paused."), Button: v.T("Open the event")}, nil
 	case stock.IsSoldOut():
@@ -104,8 +105,8 @@ func soldOutTask(v *desk.Visit, e *catalog.Event) (task, error) {
 	for _, a := range allotments {
 		if a.Allotment != hall.Blocked && a.Allotment != catalog.Waiting && a.Free > 0 && !a.Released {
 			return task{
-				Text: v.T("It is sold out. Still kept for “%s”: %s.", a.Allotment, v.Count(a.Free, "place")),
-				Path: "/allotments", Button: v.T("See the kept places"),
+				Text: v.T("It is sold out. Still in the allotment “%s”: %s.", a.Allotment, v.Count(a.Free, "seat")),
+				Path: "/allotments", Button: v.T("See the allotments"),
 			}, nil
 		}
 	}
@@ -115,6 +116,6 @@ func soldOutTask(v *desk.Visit, e *catalog.Event) (task, error) {
 	}
 	return task{
 		Text: v.T("It is sold out. On the waiting list: %s.", v.Count(waiting, "person|people")),
-		Path: "/dates", Button: v.T("Add a date"),
+		Path: "/dates", Button: v.T("Add a performance"),
 	}, nil
 }

@@ -27,7 +27,7 @@ func listGateEvents(v *desk.Visit) error {
 	isHidden := func(e *catalog.Event) bool {
 		return !v.IsFor(e.Key()) || e.Kind == setting.Donation || e.Kind == setting.GiftCard
 	}
-	return v.Show("gates", "Gate", slices.DeleteFunc(slices.Clone(events), isHidden))
+	return v.Show("gates", "Check-in", slices.DeleteFunc(slices.Clone(events), isHidden))
 }
 
 // gateEvent reads the event that the path names. The page leads to all that can be done with it.
@@ -94,16 +94,16 @@ var gateWords = map[string][2]string{
 	gates.Undecided:  {"Nobody knows yet", "The cluster does not answer. Scan it again."},
 	gates.Unpaid:     {"The invoice is not paid", "Send them to the box office."},
 
-	"cancelled": {"Returned", "It was given back. This needs another ticket."},
-	"changed":   {"Exchanged", "The buyer has another place. The new code counts."},
-	"split":     {"Passed on", "It has a new owner. The new code counts."},
+	"cancelled": {"Returned", "It was returned. This needs another ticket."},
+	"changed":   {"Exchanged", "The customer has another seat. The new code counts."},
+	"split":     {"Transferred", "It has a new owner. The new code counts."},
 
 	noGate: {"without a name", ""},
 
 	client.CodeAlreadyInside:  {"Already in", "Since {since}, at gate {gate}. Send them to the box office."},
 	client.CodeEventCancelled: {"The event is cancelled", "Nobody comes in."},
 	client.CodeDoorsClosed:    {"Too early", "Doors open at {since}."},
-	client.CodeUnknownTicket:  {"No ticket of this event", "Look for the place in the list of tickets."},
+	client.CodeUnknownTicket:  {"No ticket of this event", "Look for the seat in the door list."},
 }
 
 // gateTexts returns gateWords in the user's language.

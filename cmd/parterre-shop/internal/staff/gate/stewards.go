@@ -29,7 +29,7 @@ func listStewards(v *desk.Visit, e *catalog.Event, p *stewardsPage) (err error) 
 	if p.Phones, p.Until, err = v.Sessions.Phones(v.R.Context(), e.Key()); err != nil {
 		return err
 	}
-	return v.Show("stewards", "Stewards", p)
+	return v.Show("stewards", "Door staff", p)
 }
 
 // changeStewards shows a new code, ends the codes, or signs a phone out.
@@ -58,7 +58,7 @@ func showCode(v *desk.Visit, e *catalog.Event) error {
 		return err
 	}
 	p := &stewardsPage{Link: v.Tickets.URL + joinPath + code, IsOnLoan: isOnLoan}
-	if p.Code, err = ticket.SVG(p.Link, v.T("Code for stewards")); err != nil {
+	if p.Code, err = ticket.SVG(p.Link, v.T("Code for door staff")); err != nil {
 		return err
 	}
 	return listStewards(v, e, p)
@@ -79,7 +79,7 @@ func join(v *desk.Visit) error {
 	if err != nil {
 		return err
 	}
-	return v.Show("steward", "Sign in at the gate", e)
+	return v.Show("steward", "Sign in for check-in", e)
 }
 
 func signStewardIn(v *desk.Visit, code *session.Steward) error {

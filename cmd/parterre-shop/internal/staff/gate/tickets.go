@@ -91,7 +91,7 @@ func listTickets(v *desk.Visit, e *catalog.Event) error {
 		return err
 	}
 	sortByPlace(p.Tickets)
-	return v.Show("gate-tickets", "List of tickets", p)
+	return v.Show("gate-tickets", "Door list", p)
 }
 
 // sendTicketsFile sends the list for a spreadsheet, in the format that the path ends with.
@@ -108,6 +108,9 @@ func sendTicketsFile(v *desk.Visit, e *catalog.Event) error {
 	for i := range tickets {
 		t := &tickets[i]
 		cells := []any{t.Place, t.Ticket, t.Buyer, t.State(v)}
+		if t.Void == "split" { // files keep the words of the releases
+			cells[3] = v.T("Passed on")
+		}
 		for _, answer := range t.Answers {
 			cells = append(cells, answer)
 		}

@@ -57,7 +57,7 @@ func showBank(v *desk.Visit) error {
 			p.Strangers = append(p.Strangers, t.ID)
 		}
 	}
-	return v.Show("bank", "Bank", p)
+	return v.Show("bank", "Bank import", p)
 }
 
 func readBankFile(v *desk.Visit) error {
@@ -105,7 +105,7 @@ func bookTransfer(v *desk.Visit) error {
 	case errors.Is(err, sale.ErrNoSuchInvoice):
 		return desk.InvalidAt("invoices", "Type the number of an invoice in this currency, or several numbers with commas.")
 	case errors.Is(err, sale.ErrTransferGone):
-		return desk.Refuse(http.StatusConflict, "This payment is booked or set aside already.")
+		return desk.Refuse(http.StatusConflict, "This payment is booked or ignored already.")
 	case err != nil:
 		return err
 	}
@@ -115,11 +115,11 @@ func bookTransfer(v *desk.Visit) error {
 func setAside(v *desk.Visit) error {
 	ids := v.R.PostForm["transfer"]
 	if !v.IsSure() {
-		return v.Ask(v.T("Set %s aside?", v.Count(len(ids), "payment")), v.T("Yes, set aside"),
+		return v.Ask(v.T("Ignore %s?", v.Count(len(ids), "payment")), v.T("Yes, ignore"),
 			v.T("No invoice gets this money. It leaves the list, and does not come back with the next file."))
 	}
 	if err := v.Sale.SetAside(ids); err != nil {
 		return err
 	}
-	return v.Done(bankPath, "Set aside: %s.", v.Count(len(ids), "payment"))
+	return v.Done(bankPath, "Ignored: %s.", v.Count(len(ids), "payment"))
 }

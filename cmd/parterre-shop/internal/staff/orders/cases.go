@@ -16,50 +16,50 @@ const moneyPath = "/staff/money"
 // advice is what staff read about a kind of case.
 type advice struct{ Title, Next, Button string }
 
-const paidByHand = "The buyer has the money"
+const paidByHand = "The customer has the money"
 
 var advices = map[string]advice{
 	sale.CaseFailed: {
 		"Refunds that failed",
-		"The money is back with you, and the buyer was told by mail. The provider will not try again: " +
-			"ask the buyer for a bank account, transfer the amount, and note it here.",
+		"The money is back with you, and the customer was told by email. The provider will not try again: ask the " +
+			"customer for a bank account, transfer the amount, and note it here.",
 		paidByHand,
 	},
 	sale.CaseRefused: {
 		"Refunds that were refused",
-		"The buyer has not got the money. If your balance was too low, top it up and try again. Otherwise " +
-			"ask the buyer for a bank account, transfer the amount, and note it here.",
+		"The customer has not got the money. If your balance was too low, top it up and try again. Otherwise ask the " +
+			"customer for a bank account, transfer the amount, and note it here.",
 		paidByHand,
 	},
 	sale.CaseHeld: {
 		"Refunds that wait for your decision",
-		"This purchase was settled by hand, so the buyer may have the money already: see the order’s history. If " +
-			"so, transfer any rest, and note it here. Press Try again only if the buyer has got none of it.",
+		"This purchase was settled by hand, so the customer may have the money already: see the order’s history. If so, " +
+			"transfer any rest, and note it here. Press Try again only if the customer has got none of it.",
 		paidByHand,
 	},
 	sale.CaseUnfunded: {
 		"Refunds that wait for your balance",
-		"Top up your balance in the provider’s dashboard, and they go out by themselves. Otherwise they fail after " +
-			"45 days. Do not pay these buyers in another way.",
+		"Top up your balance in the provider’s dashboard, and they go out by themselves. Otherwise they fail after 45 " +
+			"days. Do not pay these customers in another way.",
 		"Take it off the list",
 	},
 	sale.CaseDispute: {
 		"Disputed payments",
-		"The buyer has complained to the bank, which as a rule takes the money back at once. Answer in the provider’s " +
-			"dashboard before its deadline. The tickets stay valid until you cancel them with Refund, which does not " +
-			"pay the disputed amount a second time.",
+		"The customer has complained to the bank, which as a rule takes the money back at once. Answer in the provider’s " +
+			"dashboard before its deadline. The tickets stay valid until you cancel them with Refund, which does not pay " +
+			"the disputed amount a second time.",
 		"It is answered",
 	},
 	sale.CaseLost: {
 		"Charge-backs that are final",
-		"The buyer’s bank keeps the money. Cancel the tickets with Refund if they are still valid, or ask the buyer " +
-			"to pay again.",
+		"The customer’s bank keeps the money. Cancel the tickets with Refund if they are still valid, or ask the " +
+			"customer to pay again.",
 		"It is settled",
 	},
 	sale.CaseUnknown: {
 		"Payments without a purchase",
-		"Somebody paid in this shop’s name, but no purchase belongs to it, as after a restore from a backup. Look " +
-			"the payment up in the provider’s dashboard, and refund it there or give the buyer tickets.",
+		"Somebody paid in this shop’s name, but no purchase belongs to it, as after a restore from a backup. Look the " +
+			"payment up in the provider’s dashboard, and refund it there or give the customer tickets.",
 		"It is settled",
 	},
 	sale.CaseStuck: {
@@ -71,12 +71,12 @@ var advices = map[string]advice{
 	},
 	sale.CaseMissing: {
 		"Sums that are missing",
-		"Less was paid than the order costs, as after a change to dearer seats or a refund in the provider’s " +
-			"dashboard. An invoice may also be overdue. Ask the buyer for the rest, cancel tickets, or waive it.",
+		"Less was paid than the order costs, as after a change to dearer seats or a refund in the provider’s dashboard. " +
+			"An invoice may also be overdue. Ask the customer for the rest, cancel tickets, or waive it.",
 		"Waive it",
 	},
 	sale.CaseGiveBack: {
-		"Money to give back",
+		"Refunds to make",
 		"This was paid at a till or by bank transfer, so it does not go back by itself. Cash and cards are booked at your till.",
 		"The house keeps it",
 	},
@@ -137,7 +137,7 @@ func showMoney(v *desk.Visit) error {
 		}
 		groups = append(groups, g)
 	}
-	return v.Show("money", "Money that needs a person", groups)
+	return v.Show("money", "Open items", groups)
 }
 
 func fillGroup(v *desk.Visit, g *caseGroup, skip int) error {
@@ -188,7 +188,7 @@ func decideCase(v *desk.Visit) error {
 	}
 	if errors.Is(err, sale.ErrCaseChanged) {
 		return desk.Refuse(http.StatusConflict,
-			"This has changed meanwhile, or is settled already. Open the page Money again.")
+			"This has changed meanwhile, or is settled already. Open the page Open items again.")
 	}
 	if err != nil {
 		return err

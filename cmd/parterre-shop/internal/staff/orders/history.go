@@ -73,21 +73,21 @@ func mailTrouble(v *desk.Visit, address string) (string, error) {
 		return explainRefusal(v, refusal), err
 	}
 	if why := v.Letters.Post.Server.Trouble(); why != nil {
-		return v.T("No mails go out at the moment (%s). They wait, and are sent as soon as the mail server takes them. "+
+		return v.T("No emails go out at the moment (%s). They wait, and are sent as soon as the mail server takes them. "+
 			"If this lasts, tell the shop’s operator.", why), err
 	}
 	return "", err
 }
 
 func explainRefusal(v *desk.Visit, r *post.Refusal) string {
-	text := "The last mail to this address was put off on %s (%s). The shop tries each mail for five days. If the " +
-		"buyer cannot wait, enter another address under “Send again” in the order."
+	text := "The last email to this address was put off on %s (%s). The shop tries each email for five days. If the " +
+		"customer cannot wait, enter another address under “Resend” in the order."
 	if r.IsOfAddress() {
-		text = "The last mail to this address was refused on %s (%s). Ask the buyer for the right address, and enter " +
-			"it under “Send again” in the order."
+		text = "The last email to this address was refused on %s (%s). Ask the customer for the right address, and enter " +
+			"it under “Resend” in the order."
 	} else if r.ForGood {
-		text = "The last mail to this address was refused on %s (%s). The address itself was accepted. Try once more, " +
-			"or enter another one, under “Send again” in the order."
+		text = "The last email to this address was refused on %s (%s). The address itself was accepted. Try once more, " +
+			"or enter another one, under “Resend” in the order."
 	}
 	return v.T(text, v.When(r.At), r.Answer)
 }

@@ -130,7 +130,7 @@ func invoiceError(err error) error {
 	case errors.Is(err, sale.ErrNoAccount):
 		return desk.Invalid("Invoices need the house’s address and IBAN. A planner enters them under Settings, Bank account.")
 	case errors.Is(err, sale.ErrNoInvoice):
-		return desk.Invalid("This order cannot get an invoice: its buyer was erased, or it has no tickets left.")
+		return desk.Invalid("This order cannot get an invoice: its customer was erased, or it has no tickets left.")
 	}
 	return err
 }

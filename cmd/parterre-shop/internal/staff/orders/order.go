@@ -106,7 +106,7 @@ func readPerson(v *desk.Visit, name, mail string) (who sale.Person, err error) {
 	who = sale.Person{Name: v.Field(name), Mail: v.Field(mail)}
 	switch {
 	case who.Name == "":
-		err = desk.InvalidAt(name, "The buyer’s name is missing.")
+		err = desk.InvalidAt(name, "The customer’s name is missing.")
 	case who.Mail != "":
 		who.Mail, err = v.MailField(mail)
 	}
@@ -179,8 +179,8 @@ func passOn(v *desk.Visit, o *ticket.Order) error {
 		return desk.ErrIncomplete
 	}
 	if !v.IsSure() {
-		return v.Ask(v.T("Pass %s on to %s?", v.Count(len(tickets), "ticket"), who.Name), v.T("Yes, pass them on"),
-			titlesOf(o, tickets), v.T("The buyer’s codes end, and the new owner gets others. No money moves."))
+		return v.Ask(v.T("Transfer %s to %s?", v.Count(len(tickets), "ticket"), who.Name), v.T("Yes, transfer them"),
+			titlesOf(o, tickets), v.T("The customer’s codes end, and the new owner gets others. No money moves."))
 	}
 	if err := v.Sale.PassOn(v.R.Context(), o.Purchase, tickets, id, who, action); err != nil {
 		return err

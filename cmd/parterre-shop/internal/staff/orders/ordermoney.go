@@ -70,12 +70,12 @@ func moveMoney(v *desk.Visit, o *ticket.Order) error {
 	case "paid":
 		done, err = payInvoice(v, o)
 	case "longer":
-		a.What, done = "More time for paying", v.T("The buyer has more time.")
+		a.What, done = "More time for paying", v.T("The customer has more time.")
 		err = v.Sale.WaitLonger(v.R.Context(), o.Purchase, a)
 	case "codes":
 		if !v.IsSure() {
 			return v.Ask(v.T("Send the tickets before they are paid?"), v.T("Yes, send them"),
-				v.T("%s are still owed. The places are then never cancelled by themselves.", v.Money(o.Outstanding, o.Currency)))
+				v.T("%s are still owed. The seats are then never cancelled by themselves.", v.Money(o.Outstanding, o.Currency)))
 		}
 		a.What, done = "Tickets sent before the invoice was paid", v.T("The tickets are on their way.")
 		err = v.Sale.ShowCodes(v.R.Context(), o.Purchase, a)

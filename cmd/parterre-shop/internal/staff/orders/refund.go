@@ -45,14 +45,14 @@ func askForRefund(v *desk.Visit, o *ticket.Order, tickets []string) error {
 	case amount == 0:
 		effect = v.T("No money goes back.")
 	case o.Payer != "":
-		effect = v.T("%s go back to the person who paid.", money)
+		effect = v.T("%s are refunded to the person who paid.", money)
 	case o.Captured == 0:
-		effect = v.T("%s are to be given back in the way in which they were paid.", money)
+		effect = v.T("%s are to be refunded in the way in which they were paid.", money)
 	default:
-		effect = v.T("%s go back to where the buyer paid from.", money)
+		effect = v.T("%s are refunded to the customer’s payment method.", money)
 	}
 	return v.Ask(v.T("Refund %s?", v.Count(len(tickets), "ticket")), v.T("Yes, refund"),
-		titlesOf(o, tickets), effect, v.T("The codes end, and others can buy the places. This cannot be undone."))
+		titlesOf(o, tickets), effect, v.T("The codes end, and others can buy the seats. This cannot be undone."))
 }
 
 // titlesOf returns what some tickets of an order are called.
@@ -79,17 +79,17 @@ func refundOutcome(v *desk.Visit, before, after *sale.Purchase, isHeld bool) str
 	case after.Taken() == 0:
 		return "The tickets are returned. Nothing was paid for them."
 	case isHeld || after.Owed > before.Owed || after.Unfunded > before.Unfunded:
-		return "The tickets are returned, but the money has not gone back. The page Money says what to do."
+		return "The tickets are returned, but the money has not gone back. The page Open items says what to do."
 	case after.ChargedBack > 0 && after.Refunded == before.Refunded:
-		return "The tickets are returned. The buyer’s bank has taken the money back already."
+		return "The tickets are returned. The customer’s bank has taken the money back already."
 	case after.ToGiveBack() > 0 && usualMeans(after) == sale.Bank:
-		return v.T("Transfer %s back to the buyer, and then book it here.", v.Money(after.ToGiveBack(), after.Currency))
+		return v.T("Transfer %s back to the customer, and then book it here.", v.Money(after.ToGiveBack(), after.Currency))
 	case after.ToGiveBack() > 0:
-		return v.T("Give %s back at the till.", v.Money(after.ToGiveBack(), after.Currency))
+		return v.T("Refund %s at the till.", v.Money(after.ToGiveBack(), after.Currency))
 	case after.GivenBack() == before.GivenBack() && after.Outstanding < before.Outstanding:
-		return "The tickets are returned. No money goes back: the buyer owes less now."
+		return "The tickets are returned. No money goes back: the customer owes less now."
 	case after.GivenBack() == before.GivenBack():
 		return "The refund is under way."
 	}
-	return v.T("%s go back to where the buyer paid from.", money)
+	return v.T("%s are refunded to the customer’s payment method.", money)
 }

@@ -35,7 +35,8 @@ func readBuyer(v *desk.Visit) (who sale.Person, err error) {
 	}
 	who, err = v.Sale.Buyer(v.R.Context(), o.ID)
 	if err == nil && who.Mail == "" {
-		err = desk.Refuse(http.StatusNotFound, "Other orders are found by the mail address, and this buyer has none here.")
+		err = desk.Refuse(http.StatusNotFound, "Other orders are found by the email address, and this customer has "+
+			"none here.")
 	}
 	return who, err
 }
@@ -59,7 +60,7 @@ func showCustomer(v *desk.Visit, who sale.Person) error {
 	if p.MailTrouble, err = mailTrouble(v, who.Mail); err != nil {
 		return err
 	}
-	return v.ShowTitled("customer", cmp.Or(who.Name, v.T("A buyer")), p)
+	return v.ShowTitled("customer", cmp.Or(who.Name, v.T("A customer")), p)
 }
 
 // sumsOf returns the amounts paid for orders, less refunds, in each currency.
@@ -79,13 +80,13 @@ func sumsOf(v *desk.Visit, orders []foundOrder) (sums []string) {
 // endLetters opts a buyer out of letters, at the buyer's request to staff.
 func endLetters(v *desk.Visit, who sale.Person) error {
 	if !v.IsSure() {
-		return v.Ask(v.T("No more letters to %s?", who.Mail), v.T("Yes, no more letters"),
-			v.T("Only the buyer can allow letters again. Mails with tickets are still sent."))
+		return v.Ask(v.T("Unsubscribe %s?", who.Mail), v.T("Yes, unsubscribe"),
+			v.T("Only the customer can subscribe again. Emails with tickets are still sent."))
 	}
 	if err := v.Letters.Post.AllowLetters(v.Sale.MailHash(who.Mail), false); err != nil {
 		return err
 	}
-	return v.Done(v.R.URL.Path, "This address gets no more letters.")
+	return v.Done(v.R.URL.Path, "This address gets no more newsletters.")
 }
 
 // searchPage looks for orders.
@@ -112,13 +113,13 @@ func showFound(v *desk.Visit, p *searchPage) (err error) {
 	if p.Events, err = v.ComingEvents(p.HasPast); err != nil {
 		return err
 	}
-	return v.Show("orders", "Help a buyer", p)
+	return v.Show("orders", "Orders", p)
 }
 
 func search(v *desk.Visit) error {
 	p := &searchPage{Text: v.Field("text"), Event: v.R.FormValue("event"), Asked: true}
 	if p.Text == "" {
-		return desk.InvalidAt("text", "Type what the buyer tells you, such as the name.")
+		return desk.InvalidAt("text", "Type what the customer tells you, such as the name.")
 	}
 	ids, err := findPurchases(v, p.Text, p.Event)
 	if err != nil {

@@ -90,7 +90,7 @@ func changeSeats(v *desk.Visit, o *ticket.Order) error {
 	}
 	note := "The seats are changed, and the new tickets are on their way."
 	if who.Mail == "" {
-		note = "The seats are changed. Give the buyer the new tickets: there is no mail address."
+		note = "The seats are changed. Give the customer the new tickets: there is no email address."
 	}
 	return v.Done("/staff/orders/"+o.ID, note)
 }

@@ -49,7 +49,7 @@ func kindsOf(e *catalog.Event) (keys []string) {
 }
 
 func showSell(v *desk.Visit, e *catalog.Event) (err error) {
-	p, title := &sellPage{Event: e, NewID: rand.Text(), Lang: v.Lang}, "Sell"
+	p, title := &sellPage{Event: e, NewID: rand.Text(), Lang: v.Lang}, "Till"
 	if instead := v.R.PathValue("purchase"); instead != "" {
 		if p.Instead, err = readOrderByID(v, instead); err != nil {
 			return err
@@ -113,7 +113,7 @@ func newSale(v *desk.Visit, e *catalog.Event) (*sale.Purchase, error) {
 	}
 	passedOn, err := v.Sale.PassedOn(v.R.Context(), had.Purchase)
 	if err == nil && len(passedOn) > 0 {
-		err = desk.Invalid("A ticket of this season was passed on. Sell the new places, then refund these.")
+		err = desk.Invalid("A ticket of this season was transferred. Sell the new seats, then refund these.")
 	}
 	return p, err
 }
@@ -197,11 +197,11 @@ func readWanted(v *desk.Visit, e *catalog.Event) (*client.HoldRequest, error) {
 	isNamed, isCounted := len(r.Tickets)+len(r.Tables)+len(r.Areas) > 0, best.Quantity+len(best.Types) > 0
 	switch {
 	case isNamed && isCounted:
-		return nil, desk.Invalid("Name the places, or say how many the buyer wants, but not both.")
+		return nil, desk.Invalid("Name the seats, or say how many the customer wants, but not both.")
 	case isNamed:
 		return r, nil
 	case !isCounted:
-		return nil, desk.Invalid("Name the places, or say how many the buyer wants.")
+		return nil, desk.Invalid("Name the seats, or say how many the customer wants.")
 	}
 	where := v.R.FormValue("category")
 	if area, isArea := strings.CutPrefix(where, "area:"); isArea {
@@ -244,7 +244,7 @@ func readBest(v *desk.Visit, kinds []string) (*client.BestAvailable, error) {
 	return &client.BestAvailable{Types: types}, nil
 }
 
-var errSeason = desk.Invalid("Season tickets are sold for the whole season, on the buyers’ pages.")
+var errSeason = desk.Invalid("Subscriptions are sold for the whole season, on the customers’ pages.")
 
 // addPlace adds the place that a text names. kind is the ticket type to use if the text names no type.
 func addPlace(e *catalog.Event, names *desk.HallNames, chosen *client.Selection, text, kind string) error {

@@ -136,7 +136,7 @@ func showTill(v *desk.Visit) (err error) {
 		return err
 	}
 	rememberTill(v, p.Till)
-	return v.ShowTitled("till", v.T("Till %s", p.Till), p)
+	return v.ShowTitled("till", v.T("Cash-up: till %s", p.Till), p)
 }
 
 // readAmount reads an amount from a form. name is what the form calls it.
@@ -180,12 +180,12 @@ func moveCash(v *desk.Visit) error {
 	if m.Amount == 0 {
 		return desk.InvalidAt("amount", "“Amount” must be more than 0.")
 	}
-	note, money, done := v.Field("note"), v.Money(m.Amount, m.Currency), "%s are put in."
+	note, money, done := v.Field("note"), v.Money(m.Amount, m.Currency), "%s are paid in."
 	if utf8.RuneCountInString(note) > maxNote {
 		return desk.InvalidAt("note", "“Note” may have %s characters.", maxNote)
 	}
 	if v.Field("do") == "out" {
-		m.Amount, done = -m.Amount, "%s are taken out."
+		m.Amount, done = -m.Amount, "%s are paid out."
 	}
 	if err := v.Sale.MoveCash(m, note); err != nil {
 		return err

@@ -113,7 +113,7 @@ func takePayment(v *desk.Visit, o *ticket.Order) error {
 		if err := v.Sale.LeaveCart(v.R.Context(), o.ID); err != nil {
 			return err
 		}
-		return v.Done("/staff/events/"+o.Purchase.Event+"/sell", "The places are free again.")
+		return v.Done("/staff/events/"+o.Purchase.Event+"/sell", "The seats are free again.")
 	}
 	if way == sale.Gift {
 		return takeGiftCard(v, o)
@@ -146,11 +146,11 @@ func checkOutAs(v *desk.Visit, p *sale.Purchase, way string) error {
 	paid, given := &sale.Payment{Means: way, Till: tillOf(v), Amount: p.ToPay()}, int64(0)
 	switch {
 	case way == "link" && who.Name == "":
-		err = desk.InvalidAt("name", "The buyer’s name is missing.")
+		err = desk.InvalidAt("name", "The customer’s name is missing.")
 	case way == "link":
 		paid, err = nil, keepLonger(v, p)
 	case way == sale.Cash && v.Field("given") != "":
-		if given, err = readAmount(v, "given", "“Given”", p.Currency); err == nil && given < paid.Amount {
+		if given, err = readAmount(v, "given", "“Tendered”", p.Currency); err == nil && given < paid.Amount {
 			err = desk.InvalidAt("given", "%s are missing.", v.Money(paid.Amount-given, p.Currency))
 		}
 	case way != sale.Cash && way != sale.Terminal:
@@ -199,19 +199,19 @@ func giveAway(v *desk.Visit, o *ticket.Order) error {
 		return err
 	}
 	if o.Event.Kind == setting.GiftCard {
-		return desk.Invalid("A free gift card would be worth nothing. Give one away under Audience, Gift cards.")
+		return desk.Invalid("A free gift card would be worth nothing. Give one away under Marketing, Gift cards.")
 	}
 	if o.Payments.Sum() > 0 {
-		return desk.Invalid("A gift card has paid a part of this. Give the places back, and choose them again.")
+		return desk.Invalid("A gift card has paid a part of this. Clear the cart, and choose the seats again.")
 	}
 	if !v.IsSure() {
-		return v.Ask(v.T("Give these places away?"), v.T("Yes, they are free"),
-			v.T("The buyer pays nothing in place of %s.", v.Money(o.Purchase.Amount, o.Currency)))
+		return v.Ask(v.T("Issue these tickets as comps?"), v.T("Yes, issue comps"),
+			v.T("The customer pays nothing instead of %s.", v.Money(o.Purchase.Amount, o.Currency)))
 	}
 	ctx := v.R.Context()
 	if o.Code != "" { // an exchange has the code of its old tickets, which would set the prices again
 		if err := v.Sale.UseCode(ctx, o.Purchase, ""); errors.Is(err, sale.ErrCodeNeeded) {
-			return desk.Invalid("These places need the code of the old tickets. Sell free tickets without an exchange.")
+			return desk.Invalid("These seats need the code of the old tickets. Sell free tickets without an exchange.")
 		} else if err != nil {
 			return err
 		}
@@ -232,8 +232,8 @@ func giveAway(v *desk.Visit, o *ticket.Order) error {
 	case p.Step == sale.Hold:
 		return sale.ErrBusy
 	case p.Step == sale.Cart && p.ToPay() > 0:
-		return v.Done(orderPath(p.ID)+"/pay", "The places are free now, but this event’s fees are also for free tickets. "+
-			"That ends for later sales once a planner saves the page Prices again.")
+		return v.Done(orderPath(p.ID)+"/pay", "The tickets are comps now, but this event’s fees are also for free "+
+			"tickets. That ends for later sales once a planner saves the page Prices again.")
 	}
 	return checkOutAs(v, p, sale.Terminal) // there is nothing to book
 }
@@ -318,7 +318,7 @@ func showSold(v *desk.Visit, o *ticket.Order) (err error) {
 	case o.Step == work.Failed:
 		title = "Nothing was sold"
 	case o.Step == sale.Pay:
-		return v.Done(orderPath(o.ID), "The places are kept until the buyer has paid.")
+		return v.Done(orderPath(o.ID), "The seats are kept until the customer has paid.")
 	case o.Step == sale.Cart:
 		return v.Done(orderPath(o.ID), "In the cart")
 	default:

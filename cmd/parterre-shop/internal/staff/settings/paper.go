@@ -38,7 +38,7 @@ func showPaper(v *desk.Visit) (err error) {
 	if page.VAT, err = vatFields(v, scope, categories); err != nil {
 		return err
 	}
-	return v.Show("paper", "Paper and VAT", page)
+	return v.Show("paper", "Ticket layout and VAT", page)
 }
 
 // findScopes lists the scopes that the user may choose, and returns the categories of the chosen scope if it is an
@@ -53,7 +53,7 @@ func findScopes(v *desk.Visit, page *paperPage) (categories []catalog.Part, err 
 		group := setting.Group(e.Key())
 		page.Scopes = append(page.Scopes, group, e.ShowScope(), e.Key())
 		page.Names[group] = cmp.Or(page.Names[group], v.T("The group “%s”", group))
-		page.Names[e.ShowScope()] = v.T("%s, all dates", e.Title())
+		page.Names[e.ShowScope()] = v.T("%s, all performances", e.Title())
 		page.Names[e.Key()] = v.EventName(e)
 		if categories == nil && (e.Key() == page.Scope || e.ShowScope() == page.Scope) {
 			described, err := v.Catalog.Describe(v.R.Context(), &e.Event)

@@ -70,8 +70,8 @@ func changeQuestions(v *desk.Visit, p *questionsPage) (err error) {
 		scope = p.Key()
 	case do == "shared":
 		if !v.IsSure() {
-			return v.Ask(v.T("Ask the show’s questions again?"), v.T("Ask the show’s questions"),
-				v.T("The questions that only this date has are removed, and their answers are no longer shown."))
+			return v.Ask(v.T("Ask the event’s questions again?"), v.T("Ask the event’s questions"),
+				v.T("The questions that only this performance has are removed, and their answers are no longer shown."))
 		}
 		return saveQuestions(v, p, p.Key(), "")
 	case do == "names" && p.List.Index(asked.Name) < 0:
@@ -82,7 +82,7 @@ func changeQuestions(v *desk.Visit, p *questionsPage) (err error) {
 	case do == "remove" && i >= 0:
 		if !v.IsSure() {
 			return v.Ask(v.T("Remove “%s”?", p.List[i].Label(v.Words)), v.T("Remove the question"),
-				v.T("Buyers are not asked any more, and the answers that they gave are no longer shown."))
+				v.T("Customers are not asked any more, and the answers that they gave are no longer shown."))
 		}
 		p.List = slices.Delete(p.List, i, i+1)
 	case do == "save":
@@ -134,7 +134,7 @@ func takeQuestion(v *desk.Visit, p *questionsPage, i int) error {
 	case label == "" && q.Kind != asked.Name:
 		return desk.InvalidAt("label_"+v.Lang, "Write the question in at least one language.")
 	case choices == 0 && q.Kind == asked.Choice:
-		return desk.InvalidAt("choices_"+v.Lang, "Write what buyers can choose, one on each line.")
+		return desk.InvalidAt("choices_"+v.Lang, "Write what customers can choose, one on each line.")
 	case i >= 0:
 		p.List[i] = q
 	default:

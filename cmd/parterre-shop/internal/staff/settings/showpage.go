@@ -76,7 +76,7 @@ func showTexts(v *desk.Visit, e *catalog.Event) error {
 		}
 		p.Languages = slices.Insert(p.Languages, at, texts)
 	}
-	return v.Show("show-page", "Page and texts", p)
+	return v.Show("show-page", "Description", p)
 }
 
 // setTexts stores the page of a show. Nothing is stored if a field or a picture is refused.
@@ -94,7 +94,7 @@ func setTexts(v *desk.Visit, e *catalog.Event) error {
 	if err := saveAbout(v, e, sent); err != nil {
 		return err
 	}
-	return v.Done(v.EventPath("/page"), "The page is saved. Buyers see it within seconds.")
+	return v.Done(v.EventPath("/page"), "The page is saved. Customers see it within seconds.")
 }
 
 // saveAbout stores the note at the date, the place where the form says, and all else at the show.
@@ -177,7 +177,7 @@ func changePictures(v *desk.Visit, e *catalog.Event) error {
 	if v.R.MultipartForm != nil {
 		files = v.R.MultipartForm.File["pictures"]
 	}
-	tooMany := desk.InvalidAt("pictures", "A show can have at most %s pictures.", setting.MaxPictures)
+	tooMany := desk.InvalidAt("pictures", "An event can have at most %s pictures.", setting.MaxPictures)
 	if len(files) > setting.MaxPictures {
 		return tooMany
 	}
