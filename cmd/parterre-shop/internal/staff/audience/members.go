@@ -40,8 +40,10 @@ func setMembers(v *desk.Visit) error {
 		}
 		return v.Done("/staff/members", "%s ended.", count)
 	}
-	if err := checkReach(v, addresses); err != nil {
-		return err
+	for _, address := range addresses {
+		if err := v.Letters.Post.Server.Reaches(v.R.Context(), address); err != nil {
+			return desk.InvalidAt("addresses", unreachableInList, address, err)
+		}
 	}
 	since, err := v.TimeField("since", "“From”")
 	if err != nil {
@@ -77,16 +79,6 @@ func readAddresses(v *desk.Visit, field string) ([]string, error) {
 		return nil, desk.InvalidAt(field, "Type the members’ email addresses.")
 	}
 	return addresses, nil
-}
-
-// checkReach refuses a list with an address that the mail server cannot send to.
-func checkReach(v *desk.Visit, addresses []string) error {
-	for _, address := range addresses {
-		if err := v.Letters.Post.Server.Reaches(v.R.Context(), address); err != nil {
-			return desk.InvalidAt("addresses", unreachableInList, address, err)
-		}
-	}
-	return nil
 }
 
 const unreachableInList = "Nothing can be sent to “%s”: %s. Correct this address, or leave it out."

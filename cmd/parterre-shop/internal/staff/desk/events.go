@@ -72,7 +72,7 @@ func ReadMap(v *Visit, e *catalog.Event) (*EventMap, error) {
 }
 
 // AllotmentName returns an allotment's name for people.
-func AllotmentName(v *Visit, allotment string) string {
+func (v *Visit) AllotmentName(allotment string) string {
 	switch allotment {
 	case "":
 		return v.T("Not known")

@@ -3,6 +3,7 @@ package desk
 import (
 	"cmp"
 	"io"
+	"mime/multipart"
 	"strings"
 	"time"
 	"unicode"
@@ -60,7 +61,12 @@ func (v *Visit) FileField(field string) ([]byte, error) {
 	if v.R.MultipartForm == nil || len(v.R.MultipartForm.File[field]) == 0 {
 		return nil, nil
 	}
-	file, err := v.R.MultipartForm.File[field][0].Open()
+	return ReadFile(v.R.MultipartForm.File[field][0])
+}
+
+// ReadFile reads a file that came with a form.
+func ReadFile(sent *multipart.FileHeader) ([]byte, error) {
+	file, err := sent.Open()
 	if err != nil {
 		return nil, err
 	}

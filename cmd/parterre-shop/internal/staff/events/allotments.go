@@ -19,11 +19,6 @@ type allotmentsPage struct {
 	Map *desk.EventMap
 }
 
-// KeptFor returns an allotment's name for people.
-func (*allotmentsPage) KeptFor(v *desk.Visit, allotment string) string {
-	return desk.AllotmentName(v, allotment)
-}
-
 func showAllotments(v *desk.Visit, e *catalog.Event) error {
 	m, err := desk.ReadMap(v, e)
 	if err != nil {

@@ -96,12 +96,10 @@ func serveEditor(v *desk.Visit, from, back, next string) error {
 
 // saveDrawing stores a drawing as a new chart, and returns its name.
 func saveDrawing(v *desk.Visit, from string, text []byte) (string, error) {
-	d, problems, err := chart.Read(text)
+	d, err := chart.Parse(text)
 	switch {
 	case err != nil:
 		return "", desk.Invalid("The drawing cannot be used: %s", problemsOf(err))
-	case len(problems) > 0:
-		return "", desk.Invalid("The drawing cannot be used: %s", problemsOf(&chart.Invalid{Problems: problems}))
 	case chart.Tidy(d.Name) == "":
 		return "", desk.Invalid("The seating plan needs a name.")
 	}

@@ -55,7 +55,10 @@ var eventLists = []struct {
 	{"past", "Past", (*catalog.Event).IsPast},
 }
 
-const showsOfPage = 100
+const (
+	showsOfPage = 100
+	daysOfWeek  = 7
+)
 
 // showHome shows the events that the user may see. A key for the gate alone is led there.
 func showHome(v *desk.Visit) error {
@@ -82,7 +85,10 @@ func showHome(v *desk.Visit) error {
 	if p.Shows = shows[min(skip, len(shows)):]; len(p.Shows) > showsOfPage {
 		p.Shows, p.More = p.Shows[:showsOfPage], skip+showsOfPage
 	}
-	if err := p.readTakings(v); err != nil {
+	if p.Today, err = salesOfDays(v, 1); err != nil {
+		return err
+	}
+	if p.Week, err = salesOfDays(v, daysOfWeek); err != nil {
 		return err
 	}
 	if p.Tasks, err = shopTasks(v, all); err != nil {
@@ -165,16 +171,6 @@ func byShow(v *desk.Visit, dates []*showRow) (shows []*showRow) {
 		}
 	}
 	return shows
-}
-
-// readTakings reads what was sold today, and in the last seven days.
-func (p *homePage) readTakings(v *desk.Visit) (err error) {
-	if p.Today, err = salesOfDays(v, 1); err != nil {
-		return err
-	}
-	const week = 7
-	p.Week, err = salesOfDays(v, week)
-	return err
 }
 
 // midnight returns the beginning of the day some days ago, in the shop's zone.

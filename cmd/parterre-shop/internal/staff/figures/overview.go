@@ -183,7 +183,7 @@ func (p *salePage) allotmentTable(v *desk.Visit) table {
 	t := table{Head: append([]string{v.T("Allotment for"), v.T("Free"), v.T("In carts")}, p.head(v)...)}
 	for _, name := range p.allotments() {
 		row := p.cells(v, func(s *sales) reports.Sum { return s.Allotments[name] })
-		t.Rows = append(t.Rows, append([]string{desk.AllotmentName(v, name), left[name].free, left[name].held}, row...))
+		t.Rows = append(t.Rows, append([]string{v.AllotmentName(name), left[name].free, left[name].held}, row...))
 	}
 	return t
 }

@@ -23,17 +23,12 @@ type report struct {
 	make             reportMaker
 }
 
-type reportMaker func(context.Context, asking, *reports.Query) (*reports.Table, error)
-
-// asking is a user's request for a report.
-type asking struct {
-	*desk.Visit
-	books *reports.Books // with the names of the user's events
-}
+// reportMaker makes a report from books that have the names of the user's events.
+type reportMaker func(context.Context, *desk.Visit, *reports.Books, *reports.Query) (*reports.Table, error)
 
 func fromBooks(read func(*reports.Books, context.Context, *reports.Query) (*reports.Table, error)) reportMaker {
-	return func(ctx context.Context, v asking, q *reports.Query) (*reports.Table, error) {
-		return read(v.books, ctx, q)
+	return func(ctx context.Context, _ *desk.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {
+		return read(b, ctx, q)
 	}
 }
 
@@ -52,8 +47,8 @@ var allReports = []report{
 	{
 		"allotments", "Allotments",
 		"What is free and held in each allotment now, and what was sold and taken from it.", desk.Reader,
-		func(ctx context.Context, v asking, q *reports.Query) (*reports.Table, error) {
-			return v.books.Allotments(ctx, v.Core, q)
+		func(ctx context.Context, v *desk.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {
+			return b.Allotments(ctx, v.Core, q)
 		},
 	},
 	{
@@ -98,10 +93,8 @@ const defaultDays = 28
 
 // readQuery reads what a form asks for. Without dates it takes the most recent days. The last day counts in full.
 func readQuery(v *desk.Visit, days int) (*reports.Query, error) {
-	year, month, day := time.Now().In(v.Tickets.Zone).Date()
 	q := &reports.Query{Events: v.R.FormValue("events"), Allowed: v.Me.Events}
-	q.From = time.Date(year, month, day-days+1, 0, 0, 0, 0, v.Tickets.Zone)
-	q.Until = time.Date(year, month, day, 0, 0, 0, 0, v.Tickets.Zone)
+	q.From, q.Until = midnight(v, days-1), midnight(v, 0)
 	for _, f := range []struct {
 		field, name string
 		into        *time.Time
@@ -167,7 +160,7 @@ func showReport(v *desk.Visit, r *report) error {
 	}
 	books := v.Books
 	books.Names = names
-	table, err := r.make(ctx, asking{v, &books}, q)
+	table, err := r.make(ctx, v, &books, q)
 	switch {
 	case errors.Is(err, reports.ErrTooMuch):
 		return desk.Invalid("That would be too long. Choose fewer events or days, or another sum.")
@@ -197,12 +190,12 @@ func readChoice(v *desk.Visit) reports.Choice {
 	return c
 }
 
-func pivotTable(ctx context.Context, v asking, q *reports.Query) (*reports.Table, error) {
-	return v.books.Pivot(ctx, q, readChoice(v.Visit))
+func pivotTable(ctx context.Context, v *desk.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {
+	return b.Pivot(ctx, q, readChoice(v))
 }
 
-func compareMoney(ctx context.Context, v asking, q *reports.Query) (*reports.Table, error) {
-	c := &reports.Comparison{Books: v.books, Sale: v.Sale, Patience: comparePatience}
+func compareMoney(ctx context.Context, v *desk.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {
+	c := &reports.Comparison{Books: b, Sale: v.Sale, Patience: comparePatience}
 	return c.Since(ctx, q.From)
 }
 

@@ -24,9 +24,7 @@ func listGateEvents(v *desk.Visit) error {
 	if err != nil {
 		return err
 	}
-	isHidden := func(e *catalog.Event) bool {
-		return !v.IsFor(e.Key()) || e.Kind == setting.Donation || e.Kind == setting.GiftCard
-	}
+	isHidden := func(e *catalog.Event) bool { return e.Kind == setting.Donation || e.Kind == setting.GiftCard }
 	return v.Show("gates", "Check-in", slices.DeleteFunc(slices.Clone(events), isHidden))
 }
 

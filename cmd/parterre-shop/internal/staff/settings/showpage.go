@@ -2,7 +2,6 @@ package settings
 
 import (
 	"errors"
-	"io"
 	"mime/multipart"
 	"regexp"
 	"slices"
@@ -183,7 +182,11 @@ func changePictures(v *desk.Visit, e *catalog.Event) error {
 	}
 	var added []*setting.Upload
 	for _, file := range files {
-		picture, err := readPicture(file)
+		content, err := desk.ReadFile(file)
+		if err != nil {
+			return err
+		}
+		picture, err := setting.ReadUpload(content)
 		if errors.Is(err, setting.ErrPictureTooLarge) {
 			return desk.InvalidAt("pictures", "%s cannot be used: %s.", file.Filename, err)
 		}
@@ -203,17 +206,4 @@ func changePictures(v *desk.Visit, e *catalog.Event) error {
 		return tooMany
 	}
 	return err
-}
-
-func readPicture(sent *multipart.FileHeader) (*setting.Upload, error) {
-	file, err := sent.Open()
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = file.Close() }()
-	content, err := io.ReadAll(file)
-	if err != nil {
-		return nil, err
-	}
-	return setting.ReadUpload(content)
 }
