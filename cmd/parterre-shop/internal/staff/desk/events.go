@@ -1,8 +1,13 @@
 package desk
 
 import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
 	"strings"
 
+	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
 	"github.com/parterre/parterre/httpapi/client"
@@ -98,4 +103,105 @@ func ReadDatesOf(v *Visit, e *catalog.Event) ([]*catalog.Event, error) {
 	}
 	all, err := v.AllEvents()
 	return catalog.DatesOf(e, all), err
+}
+
+// HallNames are the names in an event's chart, for the fields in which staff type them.
+type HallNames struct {
+	Places, Rows *chart.Names
+	unprintable  string // the characters of labels that no font has
+}
+
+// ReadHallNames reads the names, once for each chart.
+func ReadHallNames(v *Visit, e *catalog.Event) (*HallNames, error) {
+	const forEver = math.MaxInt64
+	name := e.Event.Chart + " " + e.Layout
+	return v.halls.Read(v.R.Context(), name, forEver, func(ctx context.Context) (*HallNames, error) {
+		text, err := v.Cluster.Chart(ctx, e.Event.Chart)
+		if err != nil {
+			return nil, err
+		}
+		d, err := chart.Parse(text)
+		if err != nil {
+			return nil, err
+		}
+		labels := d.Labels()
+		return &HallNames{
+			chart.NewNames(labels), chart.NewNames(d.RowLabels()), string(v.Tickets.Fonts.Missing(labels...)),
+		}, nil
+	})
+}
+
+// WarnOfCharacters puts a warning on the page that names the characters which will be missing on paper.
+func WarnOfCharacters(v *Visit, texts ...string) {
+	missing := v.Tickets.Fonts.Missing(texts...)
+	if len(missing) == 0 {
+		return
+	}
+	const most = 12
+	shown := strings.Join(strings.Split(string(missing[:min(len(missing), most)]), ""), " ")
+	if len(missing) > most {
+		shown += " …"
+	}
+	v.Warning = v.T("Printed tickets and receipts cannot show these characters: %s. Write others, or "+
+		"have a font with them installed on the shop’s server.", shown)
+}
+
+// WarnOfEvent calls WarnOfCharacters with all that an event's tickets and receipts say.
+func WarnOfEvent(v *Visit, e *catalog.Event) error {
+	names, err := ReadHallNames(v, e)
+	if err != nil {
+		return err
+	}
+	layout, err := v.Settings.LayoutOf(v.R.Context(), e.Key())
+	if err != nil {
+		return err
+	}
+	texts := []string{e.Title(), names.unprintable, layout.Terms, layout.Sponsor, v.Seller()}
+	for _, part := range slices.Concat(e.Categories, e.Areas) {
+		texts = append(texts, cmp.Or(part.Name, part.Key))
+	}
+	for i := range e.TicketTypes {
+		texts = append(texts, v.Type(e.TicketTypes[i].Key))
+	}
+	WarnOfCharacters(v, texts...)
+	return nil
+}
+
+// EventNames gives reports and lists the names of events and of their categories.
+type EventNames struct {
+	*Visit
+	Sorted  []*catalog.Event // the next one first
+	known   map[string]*catalog.Event
+	Deleted map[string]string // names that only the books have
+}
+
+// ReadEventNames reads the names of the user's events.
+func ReadEventNames(ctx context.Context, v *Visit) (n *EventNames, err error) {
+	n = &EventNames{Visit: v, known: map[string]*catalog.Event{}}
+	if n.Sorted, err = v.AllEvents(); err != nil {
+		return nil, err
+	}
+	for _, e := range catalog.SortByDate(n.Sorted) {
+		n.known[e.Key()] = e
+	}
+	n.Deleted, err = v.Books.DeletedEvents(ctx)
+	return n, err
+}
+
+// Event returns an event's title and date, or else its key.
+func (n *EventNames) Event(key string) string {
+	if e := n.known[key]; e != nil {
+		return n.EventName(e)
+	}
+	return cmp.Or(n.Deleted[key], key)
+}
+
+// Category returns the name of an event's category, or else its key.
+func (n *EventNames) Category(event, key string) string {
+	if e := n.known[event]; e != nil {
+		if e, err := n.Catalog.WithChart(n.R.Context(), e); err == nil {
+			return e.CategoryName(key)
+		}
+	}
+	return key
 }
