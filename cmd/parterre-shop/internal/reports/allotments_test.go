@@ -66,7 +66,7 @@ func TestSalesAreCountedByAllotment(t *testing.T) {
 	}
 	w.copied(w.sale.Store)
 	w.wantTotals(w.sale.Store)
-	b := &reports.Books{Store: w.sale.Store, Zone: time.UTC}
+	b := &reports.Books{Store: w.sale.Store, Zone: time.UTC, Names: keyNames{}}
 	table, err := b.Allotments(ctx, core, &reports.Query{})
 	if got, want := csvOf(t, table, err), `Event,Allotment,Free,Held,Sold,Takings,Currency
 day:show,fans,,,2,122.98,CHF
@@ -97,7 +97,7 @@ func (w *theatre) wantAllotments() {
 			takings[from[p.Ticket]] += reports.Money(p.Price + 99)
 		}
 	}
-	b := &reports.Books{Store: w.sale.Store, Zone: time.UTC}
+	b := &reports.Books{Store: w.sale.Store, Zone: time.UTC, Names: keyNames{}}
 	table, err := b.Allotments(w.t.Context(), w.sale.Core, &reports.Query{})
 	if err != nil {
 		w.t.Fatal(err)

@@ -30,7 +30,7 @@ func (t *Table) sheet() []Row {
 	rows := []Row{names}
 	for _, row := range t.Rows {
 		if hasMoney {
-			row.Cells = append(row.Cells[:len(row.Cells):len(row.Cells)], row.Currency)
+			row.Cells = append(slices.Clip(row.Cells), row.Currency)
 		}
 		rows = append(rows, row)
 	}

@@ -51,7 +51,7 @@ func (b *Books) Pivot(ctx context.Context, q *Query, c Choice) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	hasColumns := func(l line) bool { return len(l.cells) > 1 && (b.Names == nil || l.cells[1] != none) }
+	hasColumns := func(l line) bool { return len(l.cells) > 1 && l.cells[1] != none }
 	if !slices.ContainsFunc(lines, hasColumns) {
 		for i := range lines {
 			lines[i].cells = append(lines[i].cells[:1], p.measure.Name)

@@ -61,7 +61,7 @@ func TestReportsOverManyOrders(t *testing.T) {
 		}
 		t.Logf("%v: %.60s", time.Since(began).Round(time.Millisecond), query)
 	}
-	b := &reports.Books{Store: s, Zone: zone(t, "Europe/Zurich")}
+	b := &reports.Books{Store: s, Zone: zone(t, "Europe/Zurich"), Names: keyNames{}}
 	years := &reports.Query{From: time.Now().AddDate(-3, 0, 0), Until: time.Now()}
 	weeks := &reports.Query{From: time.Now().AddDate(0, 0, -28), Until: time.Now()}
 	pivot := func(rows, columns string) func(context.Context, *reports.Query) (*reports.Table, error) {

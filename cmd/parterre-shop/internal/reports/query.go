@@ -19,7 +19,7 @@ import (
 type Books struct {
 	Store *store.Store
 	Zone  *time.Location // in which days and hours are told
-	Names Names          // nil = cells have keys
+	Names Names          // for the cells of tables
 }
 
 // Names says what people call the things that the books have keys of.
@@ -28,13 +28,6 @@ type Names interface {
 	Category(event, key string) string
 	Type(key string) string
 	Why(reason string) string
-}
-
-func (b *Books) eventName(key string) string {
-	if b.Names == nil {
-		return key
-	}
-	return b.Names.Event(key)
 }
 
 // DeletedEvents returns the names and days of the events that only the books still have, by their keys.
@@ -51,19 +44,9 @@ func (b *Books) DeletedEvents(ctx context.Context) (map[string]string, error) {
 	return names, nil
 }
 
-// column returns the SQL of a dimension. Halls use the same keys for other categories, so a category belongs to its
-// event.
-func (b *Books) column(d *Dimension) string {
-	if b.Names != nil && d.Key == "category" {
-		return "case when category = '' then '' else event || ' ' || category end"
-	}
-	return d.column
-}
-
 // cell returns the cell for a value of a dimension. isOfEvent says that the table names the event elsewhere.
 func (b *Books) cell(d *Dimension, text string, isOfEvent bool) any {
 	switch {
-	case b.Names == nil:
 	case d.Key == "category" && text == "":
 		return orderFees
 	case d.Key == "category":
@@ -137,23 +120,24 @@ func (q *Query) SalesCondition(args []any) (string, []any) {
 type Dimension struct {
 	Key    string
 	Name   words.Label
-	column string // of the view sales; clock is what clocks show, in seconds since 1970
-	cell   func(string) any
+	column string           // of the view sales; clock is what clocks show, in seconds since 1970
+	cell   func(string) any // for the values that Names does not name
 }
 
 // Dimensions lists all dimensions.
 var Dimensions = []Dimension{
-	{"event", "Event", "event", plain},
+	{"event", "Event", "event", nil},
 	{"group", "Group", "event", groupOf}, // there are few events: to cut each line's name would take longer
 	{"day", "Day", "clock / 86400", func(text string) any { return Day(atoi(text)) }},
 	{"hour", "Hour of the day", "clock / 3600 % 24", func(text string) any { return fmt.Sprintf("%02d:00", atoi(text)) }},
-	{"category", "Category", "category", plain},
+	// Halls use the same keys for other categories, so a category belongs to its event.
+	{"category", "Category", "case when category = '' then '' else event || ' ' || category end", nil},
 	{"type", "Ticket type", "ticket_type", plain},
 	{"allotment", "Allotment", "case when category != '' and allotment = '' then '?' else allotment end", soldFrom},
 	{"state", "State of the event", "event_state", plain},
 }
 
-// none stands for no ticket type, and for the category of what is paid for an order.
+// none stands for no ticket type, or no allotment.
 const none words.Label = "(none)"
 
 func plain(text string) any { return nameOr(text, none) }
@@ -212,7 +196,7 @@ var ErrTooMuch = errors.New("reports: too many lines")
 func (b *Books) sum(ctx context.Context, q *Query, columns []string, by ...*Dimension) (lines []line, err error) {
 	keys, sums := "", ""
 	for _, d := range by {
-		keys += b.column(d) + ", "
+		keys += d.column + ", "
 	}
 	for _, column := range columns {
 		sums += ", cast(sum(" + column + ") as bigint)"

@@ -65,9 +65,6 @@ func (b *Books) Settlement(ctx context.Context, q *Query) (*Table, error) {
 	lines, err := b.takings(ctx, q, by...)
 	for i := range lines {
 		s := &lines[i]
-		if q.single() && s.cells[0] == none {
-			s.cells[0] = orderFees
-		}
 		t.Rows = append(t.Rows, Row{s.currency, append(s.cells, s.sold-s.returned, Money(s.prices), Money(s.fees),
 			s.givenBack(), s.total(), Money(s.prices-s.pricesReturned))})
 	}
@@ -107,7 +104,8 @@ func (b *Books) NoShows(ctx context.Context, q *Query) (*Table, error) {
 		if err := scan(&event, &tickets, &came); err != nil {
 			return nil, err
 		}
-		t.Rows = append(t.Rows, Row{"", []any{b.eventName(event), tickets, came, tickets - came, share(tickets-came, tickets)}})
+		absent := tickets - came
+		t.Rows = append(t.Rows, Row{"", []any{b.Names.Event(event), tickets, came, absent, share(absent, tickets)}})
 	}
 	return t, nil
 }
@@ -140,10 +138,8 @@ func (b *Books) GivingUp(ctx context.Context, q *Query) (*Table, error) {
 		if err := scan(&end, &reason, &purchases); err != nil {
 			return nil, err
 		}
-		if reason != "" && b.Names != nil {
+		if reason != "" {
 			reason = b.Names.Why(reason)
-		} else if reason != "" {
-			reason = english.Why(reason)
 		}
 		found[end] = append(found[end], Row{"", []any{"", reason, purchases, ""}})
 		all += purchases
@@ -194,7 +190,7 @@ func (b *Books) Allotments(ctx context.Context, core *client.Client, q *Query) (
 		if err != nil {
 			return nil, err
 		}
-		t.Rows = append(t.Rows, events[i].rows(b.eventName(events[i].event), list.Allotments)...)
+		t.Rows = append(t.Rows, events[i].rows(b.Names.Event(events[i].event), list.Allotments)...)
 	}
 	return t, nil
 }

@@ -17,7 +17,16 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
+
+// keyNames calls things by their keys.
+type keyNames struct{}
+
+func (keyNames) Event(key string) string       { return key }
+func (keyNames) Category(_, key string) string { return key }
+func (keyNames) Type(key string) string        { return key }
+func (keyNames) Why(reason string) string      { return words.In("en", time.UTC).Why(reason) }
 
 // fill writes what three events have sold: in Zurich an hour before and after the day ends on which the clocks change.
 func fill(t *testing.T, s *store.Store) {
@@ -70,7 +79,7 @@ func TestReports(t *testing.T) {
 	s := newStore(t)
 	fill(t, s)
 	zurich := zone(t, "Europe/Zurich")
-	b := &reports.Books{Store: s, Zone: zurich}
+	b := &reports.Books{Store: s, Zone: zurich, Names: keyNames{}}
 	year := func(events string, allowed ...string) *reports.Query {
 		return &reports.Query{
 			Events: events, Allowed: allowed,
@@ -168,7 +177,7 @@ func TestAbandonedPurchasesAndNoShowsAreReported(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b := &reports.Books{Store: s, Zone: time.UTC}
+	b := &reports.Books{Store: s, Zone: time.UTC, Names: keyNames{}}
 	day := &reports.Query{From: now.Add(-time.Hour), Until: now.Add(time.Hour)}
 	table, err := b.GivingUp(t.Context(), day)
 	got := csvOf(t, table, err)
