@@ -3,7 +3,6 @@ package codes
 import (
 	"context"
 	"database/sql"
-	"errors"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
@@ -43,10 +42,7 @@ func Void(tx *sql.Tx, purchase, ticket string) (spent int64, err error) {
 	err = tx.QueryRow(`update codes set until = case until when 0 then $3 else until end
 		where purchase = $1 and purchase != '' and ticket = $2 returning amount - balance`, purchase, ticket, work.Now()).
 		Scan(&spent)
-	if errors.Is(err, sql.ErrNoRows) { // it was cancelled before it was paid
-		err = nil
-	}
-	return spent, err
+	return spent, store.Optional(err) // it may have been cancelled before it was paid
 }
 
 // Spent returns how much of a gift card was spent.
@@ -56,10 +52,7 @@ func (c *Code) Spent() int64 { return c.Amount - c.Balance }
 func Available(tx *sql.Tx, id, currency string) (balance int64, err error) {
 	err = tx.QueryRow(`update codes set balance = balance where code = $1 and kind = 'gift_card' and currency = $2
 		and balance > 0 and (until = 0 or until > $3) returning balance`, id, currency, work.Now()).Scan(&balance)
-	if errors.Is(err, sql.ErrNoRows) {
-		err = nil
-	}
-	return balance, err
+	return balance, store.Optional(err)
 }
 
 // Charge takes an amount off a gift card. A negative amount goes back to it.

@@ -79,23 +79,17 @@ func (g *Gates) found(ctx context.Context, q *sale.Query, all []Entry) ([]Entry,
 	}), err
 }
 
-func (g *Gates) addBuyers(ctx context.Context, event string, tickets []Entry) (err error) {
-	names := map[string]string{}
+func (g *Gates) addBuyers(ctx context.Context, event string, tickets []Entry) error {
 	const query = `select purchase, name from people where purchase in (select buyer from orders where event = $1)`
-	for scan := range g.Store.Rows(ctx, query, event) {
-		var purchase string
-		var sealed []byte
-		if err := scan(&purchase, &sealed); err != nil {
-			return err
-		}
-		if names[purchase], err = g.Store.Unseal(sealed, "name", purchase); err != nil {
-			return err
-		}
+	buyers, err := g.Store.UnsealAll(ctx, "name", query, event)
+	names := map[string]string{}
+	for _, buyer := range buyers {
+		names[buyer.Row] = buyer.Text
 	}
 	for i := range tickets {
 		tickets[i].Buyer = names[tickets[i].Owner]
 	}
-	return nil
+	return err
 }
 
 // Attendance is how many of an event's valid tickets are inside.

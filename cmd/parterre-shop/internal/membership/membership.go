@@ -10,7 +10,6 @@ import (
 	"context"
 	"database/sql"
 	"encoding/base64"
-	"errors"
 	"fmt"
 	"log/slog"
 	"time"
@@ -122,11 +121,8 @@ func find(ctx context.Context, s *store.Store, name string) (*Member, error) {
 	var since, until int64
 	err := s.QueryRowContext(ctx, `select mail, language, since, until, created from members where member = $1`, name).
 		Scan(&address, &m.Language, &since, &until, &m.asked)
-	if errors.Is(err, sql.ErrNoRows) {
-		return nil, nil
-	}
 	if err != nil {
-		return nil, err
+		return nil, store.Optional(err)
 	}
 	m.Since, m.Until = time.UnixMilli(since), time.UnixMilli(until)
 	m.Address, err = s.Unseal(address, addressColumn, name)
@@ -147,19 +143,11 @@ const mostRefused = 200
 func (l *List) Refused(ctx context.Context) (addresses []string, err error) {
 	const query = `select m.member, m.mail from refused_addresses r join members m on m.mail_hash = r.mail_hash
 		where m.until > $1 order by r.at desc limit $2`
-	for scan := range l.Post.Store.Rows(ctx, query, work.Now(), mostRefused) {
-		var name string
-		var sealed []byte
-		if err := scan(&name, &sealed); err != nil {
-			return nil, err
-		}
-		address, err := l.Post.Store.Unseal(sealed, addressColumn, name)
-		if err != nil {
-			return nil, err
-		}
-		addresses = append(addresses, address)
+	members, err := l.Post.Store.UnsealAll(ctx, addressColumn, query, work.Now(), mostRefused)
+	for _, m := range members {
+		addresses = append(addresses, m.Text)
 	}
-	return addresses, nil
+	return addresses, err
 }
 
 // Queue returns the queue of the mails with the link. They are sent slowly, because a whole club may join at once.

@@ -166,10 +166,7 @@ func (l *look) firstWhoFits(
 	err = l.Post.Store.QueryRowContext(ctx, `select s.subscriber, s.language, s.category, s.quantity`+inLine+
 		` and (`+strings.Join(fits, " or ")+`) order by s.created, s.subscriber limit 1`, values...).
 		Scan(&id, &language, &w.category, &w.quantity)
-	if errors.Is(err, sql.ErrNoRows) {
-		err = nil
-	}
-	return id, language, w, err
+	return id, language, w, store.Optional(err)
 }
 
 // freeIn returns the free seats of a category, and its area with the most free places. "" means all categories.

@@ -114,13 +114,12 @@ func find(ctx context.Context, db *store.Store, who string, erased *Erased) (*pe
 		return nil, err
 	}
 	for _, address := range p.addresses {
-		for scan := range db.Rows(ctx, `select purchase, name from people where `+byMail, db.HashMail(address)) {
-			err := scan(&id, &name)
-			buyer, unsealErr := db.Unseal(name, "name", id)
-			if err := cmp.Or(err, unsealErr); err != nil {
-				return nil, err
-			}
-			p.names = append(p.names, buyer)
+		buyers, err := db.UnsealAll(ctx, "name", `select purchase, name from people where `+byMail, db.HashMail(address))
+		if err != nil {
+			return nil, err
+		}
+		for _, buyer := range buyers {
+			p.names = append(p.names, buyer.Text)
 		}
 	}
 	return p, nil
@@ -133,15 +132,12 @@ func findTexts(ctx context.Context, db *store.Store, is func(*Text) bool) (found
 		if d.texts == "" {
 			continue
 		}
-		for scan := range db.Rows(ctx, d.texts) {
-			var key string
-			var sealed []byte
-			err := scan(&key, &sealed)
-			text, unsealErr := db.Unseal(sealed, d.sealedAs, key)
-			if err := cmp.Or(err, unsealErr); err != nil {
-				return nil, err
-			}
-			if t := (Text{d.table + "/" + key, text, d, key}); is(&t) {
+		texts, err := db.UnsealAll(ctx, d.sealedAs, d.texts)
+		if err != nil {
+			return nil, err
+		}
+		for _, text := range texts {
+			if t := (Text{d.table + "/" + text.Row, text.Text, d, text.Row}); is(&t) {
 				found = append(found, t)
 			}
 		}

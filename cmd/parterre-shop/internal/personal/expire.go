@@ -2,7 +2,6 @@ package personal
 
 import (
 	"context"
-	"database/sql"
 	"errors"
 	"fmt"
 	"time"
@@ -29,14 +28,10 @@ func (d *data) expire(ctx context.Context, db *store.Store, before int64) error 
 		order by %[2]s limit %[4]d) portion order by 1 desc limit 1`, d.table, d.key, d.expired, portion)
 	remove := fmt.Sprintf(`%[1]s where %[2]s > $1 and %[2]s <= $3 and %[3]s`, d.remove, d.key, d.expired)
 	for done, last := any(""), any(nil); ; done = last {
-		err := db.QueryRowContext(ctx, next, done, before).Scan(&last)
-		if errors.Is(err, sql.ErrNoRows) {
-			return nil
+		if err := db.QueryRowContext(ctx, next, done, before).Scan(&last); err != nil {
+			return store.Optional(err)
 		}
-		if err == nil {
-			err = db.Background(ctx, store.Statement(remove, done, before, last))
-		}
-		if err != nil {
+		if err := db.Background(ctx, store.Statement(remove, done, before, last)); err != nil {
 			return err
 		}
 	}

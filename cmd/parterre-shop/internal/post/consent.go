@@ -2,11 +2,10 @@ package post
 
 import (
 	"context"
-	"database/sql"
 	"encoding/base64"
-	"errors"
 	"fmt"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
 
@@ -31,10 +30,7 @@ func (p *Post) Consent(ctx context.Context, mailHash []byte) (*Consent, error) {
 	c := &Consent{}
 	err := p.Store.QueryRowContext(ctx, `select asked, given, ended from consents where mail_hash = $1`, mailHash).
 		Scan(&c.Asked, &c.Given, &c.Ended)
-	if errors.Is(err, sql.ErrNoRows) {
-		err = nil
-	}
-	return c, err
+	return c, store.Optional(err)
 }
 
 // AskForLetters records that a buyer wants letters. Anybody can type any address, so the mail with the tickets asks for

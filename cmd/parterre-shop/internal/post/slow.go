@@ -2,11 +2,10 @@ package post
 
 import (
 	"context"
-	"database/sql"
-	"errors"
 	"fmt"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
 
@@ -40,8 +39,5 @@ func (p *Post) nextSlow(ctx context.Context, q *work.Queue) (id string, err erro
 		and not exists (select 1 from mails where due <= $1 and tries = 0)
 		and not exists (select 1 from notices where due <= $1 and tries = 0)
 		order by due limit 1`, q.Key, q.Table), work.Now()).Scan(&id)
-	if errors.Is(err, sql.ErrNoRows) {
-		err = nil
-	}
-	return id, err
+	return id, store.Optional(err)
 }

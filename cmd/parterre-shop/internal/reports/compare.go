@@ -2,7 +2,6 @@ package reports
 
 import (
 	"context"
-	"database/sql"
 	"errors"
 	"maps"
 	"slices"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -165,7 +165,7 @@ func (c *comparing) readCore(ctx context.Context, event string) error {
 	var before string
 	err := c.Store.QueryRowContext(ctx, `select order_id from orders where event = $1 and confirmed_at < $2
 		order by confirmed_at desc, order_id desc limit 1`, event, c.since.UTC()).Scan(&before)
-	if err != nil && !errors.Is(err, sql.ErrNoRows) {
+	if store.Optional(err) != nil {
 		return err
 	}
 	err = c.listCore(ctx, event, before)
@@ -287,11 +287,8 @@ func (c *comparing) look(ctx context.Context, a *account) error {
 // addOwnOrders adds what a purchase has come to since the lists were read.
 func (c *comparing) addOwnOrders(ctx context.Context, a *account) error {
 	p, err := c.Sale.Find(ctx, a.purchase)
-	if errors.Is(err, sql.ErrNoRows) {
-		return nil
-	}
 	if err != nil {
-		return err
+		return store.Optional(err)
 	}
 	a.outside = p.Payments.Sum()
 	for _, part := range p.Parts() {

@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"database/sql"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -244,10 +243,7 @@ func (n *News) cancelledEvent(tx *sql.Tx) (event string, err error) {
 	err = tx.QueryRow(`select event from events where event = $1 and state = $2
 		union select event from cancelled_events where event = $1 and step = $3 and due is not null`,
 		n.Ended[0].Event, stateCancelled, cancelOrders).Scan(&event)
-	if errors.Is(err, sql.ErrNoRows) {
-		err = nil
-	}
-	return event, err
+	return event, store.Optional(err)
 }
 
 // cancellationMail returns the name of the mail that tells a buyer that an event is cancelled.

@@ -2,8 +2,6 @@ package setting
 
 import (
 	"context"
-	"database/sql"
-	"errors"
 	"fmt"
 	"maps"
 	"strings"
@@ -134,10 +132,7 @@ func Longest(ctx context.Context, s *store.Store) (time.Duration, error) {
 	var minutes int64
 	err := s.QueryRowContext(ctx, `select minutes from shows where minutes > 0 order by minutes desc limit 1`).
 		Scan(&minutes)
-	if errors.Is(err, sql.ErrNoRows) {
-		return 0, nil
-	}
-	return time.Duration(minutes) * time.Minute, err
+	return time.Duration(minutes) * time.Minute, store.Optional(err)
 }
 
 // ShowOf reads the settings of an event, with all that it inherits.

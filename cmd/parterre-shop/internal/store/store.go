@@ -186,6 +186,33 @@ func All[T any](rows iter.Seq[func(...any) error], fields func(*T) []any) (all [
 	return all, nil
 }
 
+// Unsealed is a value that was sealed, and the key of its row.
+type Unsealed struct{ Row, Text string }
+
+// UnsealAll returns the values of a query that selects a row's key, and a value that was sealed for a column.
+func (s *Store) UnsealAll(ctx context.Context, column, query string, args ...any) (all []Unsealed, err error) {
+	for scan := range s.Rows(ctx, query, args...) {
+		var u Unsealed
+		var sealed []byte
+		if err := scan(&u.Row, &sealed); err != nil {
+			return nil, err
+		}
+		if u.Text, err = s.Unseal(sealed, column, u.Row); err != nil {
+			return nil, err
+		}
+		all = append(all, u)
+	}
+	return all, nil
+}
+
+// Optional takes the error of reading a row that may be missing, and returns nil if it is.
+func Optional(err error) error {
+	if errors.Is(err, sql.ErrNoRows) {
+		return nil
+	}
+	return err
+}
+
 // Querier is a database or a transaction.
 type Querier interface {
 	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)

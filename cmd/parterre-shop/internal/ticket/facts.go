@@ -3,8 +3,6 @@ package ticket
 import (
 	"bytes"
 	"context"
-	"database/sql"
-	"errors"
 	"image"
 	"image/jpeg"
 	"math"
@@ -15,6 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
@@ -71,10 +70,7 @@ func (m *Maker) Cut(ctx context.Context, picture *setting.Picture, frame image.P
 		}
 		return middleOf(file, frame)
 	})
-	if errors.Is(err, sql.ErrNoRows) { // it was removed a moment ago
-		err = nil
-	}
-	return cut, err
+	return cut, store.Optional(err) // it may have been removed a moment ago
 }
 
 func middleOf(file []byte, frame image.Point) ([]byte, error) {
