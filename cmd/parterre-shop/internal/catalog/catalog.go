@@ -173,8 +173,7 @@ func (c *Catalog) list(ctx context.Context) (listed, error) {
 	if err != nil {
 		return listed{}, err
 	}
-	events = slices.DeleteFunc(events, func(e *Event) bool { return !c.IsOwn(e.Key()) })
-	slices.SortStableFunc(events, CompareDates)
+	events = SortByDate(slices.DeleteFunc(events, func(e *Event) bool { return !c.IsOwn(e.Key()) }))
 	all := listed{
 		coming: events, groups: map[string][]*Event{}, seated: &Recent[*seatedEvents]{}, sorted: &Recent[*Programme]{},
 	}
@@ -191,15 +190,25 @@ func (c *Catalog) list(ctx context.Context) (listed, error) {
 }
 
 // All reads the events that a client may see, without their charts, in the order of their keys.
-func (c *Catalog) All(ctx context.Context, core *client.Client, options ...client.Option) ([]*Event, error) {
+func (c *Catalog) All(ctx context.Context, core *client.Client, options ...client.Option) (events []*Event, err error) {
 	var read []client.Event
+	var keys []string
 	for e, err := range core.AllEvents(ctx, options...) {
 		if err != nil {
 			return nil, err
 		}
-		read = append(read, *e)
+		read, keys = append(read, *e), append(keys, e.Event)
 	}
-	return c.Timed(ctx, read)
+	var shows setting.Shows
+	if c.Store != nil {
+		if shows, err = setting.ReadShows(ctx, c.Store, keys); err != nil {
+			return nil, err
+		}
+	}
+	for i, key := range keys {
+		events = append(events, newEvent(&read[i], shows.Of(key)))
+	}
+	return events, nil
 }
 
 // NotPast works like All, without the events that are past. Only the shop knows how long events last, so it asks the
@@ -260,10 +269,12 @@ func (c *Catalog) Event(ctx context.Context, key string, options ...client.Optio
 }
 
 // Describe adds the settings of its show and the chart's names to an event.
-func (c *Catalog) Describe(ctx context.Context, e *client.Event) (*Event, error) {
-	show, err := c.showOf(ctx, e.Event)
-	if err != nil {
-		return nil, err
+func (c *Catalog) Describe(ctx context.Context, e *client.Event) (_ *Event, err error) {
+	var show setting.Show
+	if c.Store != nil {
+		if show, err = (setting.Tables{Store: c.Store}).ShowOf(ctx, e.Event); err != nil {
+			return nil, err
+		}
 	}
 	return c.WithChart(ctx, newEvent(e, show))
 }

@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"context"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
@@ -21,31 +20,6 @@ func newEvent(read *client.Event, show setting.Show) *Event {
 		}
 	}
 	return e
-}
-
-// Timed adds to events the settings of their shows, but not their charts.
-func (c *Catalog) Timed(ctx context.Context, read []client.Event) (events []*Event, err error) {
-	var shows setting.Shows
-	if c.Store != nil {
-		keys := make([]string, len(read))
-		for i := range read {
-			keys[i] = read[i].Event
-		}
-		if shows, err = setting.ReadShows(ctx, c.Store, keys); err != nil {
-			return nil, err
-		}
-	}
-	for i := range read {
-		events = append(events, newEvent(&read[i], shows.Of(read[i].Event)))
-	}
-	return events, nil
-}
-
-func (c *Catalog) showOf(ctx context.Context, event string) (setting.Show, error) {
-	if c.Store == nil {
-		return setting.Show{}, nil
-	}
-	return setting.Tables{Store: c.Store}.ShowOf(ctx, event)
 }
 
 // EndsAt returns when the event ends; nil = that is not known. The end moves along with the beginning.

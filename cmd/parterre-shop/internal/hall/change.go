@@ -1,6 +1,7 @@
 package hall
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -131,9 +132,7 @@ func (p *Planner) Step(ctx context.Context, c *Change, decision *Decision) (hasE
 		default:
 			err = p.advance(ctx, c, d, decision)
 		}
-		if failed == nil {
-			failed = err
-		}
+		failed = cmp.Or(failed, err)
 	}
 	if slices.ContainsFunc(c.Dates, func(d *Date) bool { return !d.IsOver }) {
 		return false, errors.Join(failed, p.save(`update hall_changes set plan = $2 where event = $1`, c))

@@ -106,7 +106,7 @@ func (p *Planner) PutEvent(
 		}
 		// The core also accepts the settings with which an event was made that has moved to another time since.
 		e, err := p.core.Event(ctx, key, client.Strong())
-		if err != nil || SameTime(e.StartsAt, unlessZero(settings.StartsAt)) {
+		if err != nil || SameTime(e.StartsAt, settings.StartsAt) {
 			return key, err
 		}
 	}

@@ -39,13 +39,10 @@ func unlessZero(at *time.Time) *time.Time {
 
 // SameTime compares times as forms have them: without seconds. Nil and the zero time mean unknown.
 func SameTime(a, b *time.Time) bool {
-	minute := func(t *time.Time) int64 {
-		if t == nil || t.IsZero() {
-			return 0
-		}
-		return t.Unix() / 60
+	if a, b = unlessZero(a), unlessZero(b); a == nil || b == nil {
+		return a == b
 	}
-	return minute(a) == minute(b)
+	return a.Unix()/60 == b.Unix()/60
 }
 
 // MovedAlong returns a time that keeps its distance from an event's beginning; nil = it stays as it is. Both beginnings

@@ -77,13 +77,11 @@ func (l *List) Put(addresses []string, since, until time.Time, language string) 
 // End ends memberships now.
 func (l *List) End(addresses []string) error {
 	return l.Post.Store.Tx(func(tx *sql.Tx) error {
-		var spellings []string
 		for _, address := range addresses {
-			spellings = append(spellings, mailaddr.Spellings(address)...)
-		}
-		for _, address := range spellings {
-			if err := codes.EndMember(tx, nameOf(l.Post.Store.HashMail(address))); err != nil {
-				return err
+			for _, spelling := range mailaddr.Spellings(address) {
+				if err := codes.EndMember(tx, nameOf(l.Post.Store.HashMail(spelling))); err != nil {
+					return err
+				}
 			}
 		}
 		return nil

@@ -166,9 +166,6 @@ func (s *Sessions) renew(ctx context.Context, session string) (*signin.Token, er
 	if err != nil { // another shop program may have done it, or the provider is away
 		return token, nil //nolint:nilerr // the cluster says whether it is still good
 	}
-	if renewed.Refresh == "" {
-		renewed.Refresh = token.Refresh
-	}
 	sealed, err := s.seal(session, renewed)
 	if err != nil {
 		return nil, err

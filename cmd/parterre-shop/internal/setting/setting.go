@@ -9,7 +9,6 @@ package setting
 import (
 	"cmp"
 	"context"
-	"database/sql"
 	"fmt"
 	"regexp"
 	"strconv"
@@ -90,19 +89,14 @@ func (l *Layout) Check() error {
 
 // SaveLayout replaces the layout and the rates of a scope.
 func (t Tables) SaveLayout(l *Layout, scope string, vat Rates) error {
-	return t.Store.Tx(func(tx *sql.Tx) error {
-		_, err := tx.Exec(`insert into shows (scope, colour, picture, terms, sponsor) values ($1, $2, $3, $4, $5)
+	return change(t.Store, func(st *statements) {
+		st.run(`insert into shows (scope, colour, picture, terms, sponsor) values ($1, $2, $3, $4, $5)
 			on conflict (scope) do update set colour = excluded.colour, picture = excluded.picture, terms = excluded.terms,
 			sponsor = excluded.sponsor`, scope, l.Colour, l.Picture, l.Terms, l.Sponsor)
-		if err == nil {
-			_, err = tx.Exec(`delete from vat_rates where scope = $1`, scope)
-		}
+		st.run(`delete from vat_rates where scope = $1`, scope)
 		for category, rate := range vat {
-			if err == nil {
-				_, err = tx.Exec(`insert into vat_rates (scope, category, rate) values ($1, $2, $3)`, scope, category, rate)
-			}
+			st.run(`insert into vat_rates (scope, category, rate) values ($1, $2, $3)`, scope, category, rate)
 		}
-		return err
 	})
 }
 

@@ -144,6 +144,7 @@ func (p *Provider) began(r *http.Request) (*pending, error) {
 
 // Renew exchanges a token that expires for a new one. The provider may send no ID token (OpenID Connect Core, 12.2): the
 // old one is returned then, with the new refresh token, since providers take a second use of the old one for theft.
+// If the provider sends no new refresh token, package oauth2 keeps the old one.
 func (p *Provider) Renew(ctx context.Context, old *Token) (*Token, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeLimit)
 	defer cancel()
