@@ -76,7 +76,7 @@ func TestReportsOverManyOrders(t *testing.T) {
 	}{
 		{"sales by day, three years", b.Sales, years},
 		{"settlement of all events, three years", b.Settlement, years},
-		{"takings by hour and category, three years", pivot("hour", "category"), years},
+		{"takings by hour and ticket type, three years", pivot("hour", "type"), years},
 		{"takings by group and ticket type, three years", pivot("group", "type"), years},
 		{"sales by day, four weeks", b.Sales, weeks},
 		{"where buyers give up, four weeks", b.GivingUp, weeks},
