@@ -26,6 +26,9 @@ func newProvider(t *testing.T) *Provider {
 		if r.URL.Path == "/token" {
 			answer = map[string]string{"access_token": "a", "refresh_token": r.FormValue("refresh_token") + "+1"}
 		}
+		if r.FormValue("refresh_token") == "lasting" {
+			delete(answer, "refresh_token")
+		}
 		w.Header().Set("Content-Type", "application/json")
 		_ = json.NewEncoder(w).Encode(answer)
 	}))
@@ -36,6 +39,13 @@ func newProvider(t *testing.T) *Provider {
 func TestARenewalWithoutAnIDTokenKeepsTheNewRefreshToken(t *testing.T) {
 	renewed, err := newProvider(t).Renew(t.Context(), &Token{ID: "old", Refresh: "r"})
 	if err != nil || renewed.ID != "old" || renewed.Refresh != "r+1" {
+		t.Errorf("%+v, %v", renewed, err)
+	}
+}
+
+func TestARenewalWithoutARefreshTokenKeepsTheOldOne(t *testing.T) {
+	renewed, err := newProvider(t).Renew(t.Context(), &Token{ID: "old", Refresh: "lasting"})
+	if err != nil || renewed.Refresh != "lasting" {
 		t.Errorf("%+v, %v", renewed, err)
 	}
 }
