@@ -34,7 +34,7 @@ func TestARequestToConfirmOutlastsAnOutage(t *testing.T) {
 	if err := shop.Decide(link, true); err != nil {
 		t.Fatal(err)
 	}
-	if _, isConfirmed, err := shop.Subscribed(t.Context(), link); !isConfirmed {
+	if s, err := shop.Subscribed(t.Context(), link); !s.IsConfirmed {
 		t.Errorf("the link confirms nothing: %v", err)
 	}
 }

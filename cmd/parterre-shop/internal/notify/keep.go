@@ -2,13 +2,10 @@ package notify
 
 import (
 	"context"
-	"database/sql"
-	"errors"
 	"fmt"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -70,7 +67,7 @@ func (l *look) runList(ctx context.Context) error {
 			err = l.serveLine(ctx)
 		}
 	}
-	l.writes = append(l.writes, l.announceOffers)
+	l.announceOffers()
 	if code := client.CodeOf(err); code == client.CodeNotAllowed || code == client.CodeUpgradePending {
 		l.Log.Error("the waiting list cannot keep places: the shop needs feature level 5, and the key of "+catalog.MakeKey,
 			"event", l.event.Key(), "error", err)
@@ -155,22 +152,13 @@ func (l *look) endList(ctx context.Context) error {
 	return nil
 }
 
-func (l *look) writeList(tx *sql.Tx) error {
-	_, err := tx.Exec(`update watched_events set keeps = $2, sold_out_at = $3, kept = $4 where event = $1`,
-		l.event.Key(), store.Bit(l.list.keeps), l.list.soldOutAt, l.list.kept)
-	return err
-}
-
 // KeepAgain gives a waiting list that has begun all open places of its event. A move opens the sold places, so call it
 // after the move and before the sale goes on. It does nothing for other events.
 func (n *Notify) KeepAgain(ctx context.Context, event string) error {
 	var hasBegun bool
-	err := n.Post.Store.QueryRowContext(ctx, `select kept != '' from watched_events where event = $1`, event).
-		Scan(&hasBegun)
-	if errors.Is(err, sql.ErrNoRows) || err == nil && !hasBegun {
-		return nil
-	}
-	if err != nil {
+	err := n.Post.Store.QueryRowContext(ctx, `select exists (select 1 from watched_events
+		where event = $1 and kept != '')`, event).Scan(&hasBegun)
+	if err != nil || !hasBegun {
 		return err
 	}
 	e, err := n.Post.Tickets.Catalog.Event(ctx, event, client.Strong())

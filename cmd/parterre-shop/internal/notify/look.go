@@ -21,9 +21,6 @@ const (
 	// An event is checked after each change that the cluster reports. The pauses catch changes that it did not report.
 	longestPause  = 6 * time.Hour
 	shortestPause = time.Second
-
-	cancelled = "cancelled" // a state of events
-	draft     = "draft"     // another one
 )
 
 // known is what buyers know of their event.
@@ -35,7 +32,7 @@ type known struct {
 
 func knownOf(e *catalog.Event) known {
 	// A chart of the same name is the same hall, with a broken seat say.
-	k := known{isCancelled: e.State == cancelled, hall: cmp.Or(e.Hall, e.Event.Chart)}
+	k := known{isCancelled: e.IsCancelled(), hall: cmp.Or(e.Hall, e.Event.Chart)}
 	if e.StartsAt != nil {
 		k.startsAt = e.StartsAt.UnixMilli()
 	}
@@ -81,7 +78,7 @@ func (n *Notify) look(ctx context.Context, t *work.Task) (work.Next, error) {
 		l.known = l.is
 	}
 	l.tellChanges()
-	if l.differsAt == 0 && l.event.State != draft {
+	if l.differsAt == 0 && !l.event.IsDraft() {
 		l.dates.note(l.is.startsAt)
 	}
 	l.remind()
@@ -121,6 +118,11 @@ func lookOnceMore(tx *sql.Tx, event string) error {
 // until schedules the next look for the given time at the latest.
 func (l *look) until(at time.Time) { l.next = min(l.next, at.Sub(l.now)) }
 
+// later adds a statement to the transaction that ends the look.
+func (l *look) later(query string, args ...any) {
+	l.writes = append(l.writes, store.Statement(query, args...))
+}
+
 // tellChanges notifies buyers of changes that they do not know, once the changes have lasted for a while.
 func (l *look) tellChanges() {
 	refunds := l.is.isCancelled && l.RefundAfter > 0
@@ -139,7 +141,7 @@ func (l *look) tellChanges() {
 		return
 	}
 	for _, template := range l.news() {
-		l.tellBuyers(&news{template: template, since: since})
+		l.tellBuyers(template, since)
 	}
 	if l.known.isCancelled && !l.is.isCancelled || l.isResold && refunds {
 		l.writes = append(l.writes, sale.KeepOrders(l.event.Key(), since))
@@ -197,7 +199,7 @@ func (l *look) remind() {
 	}
 	l.reminded = l.is.startsAt
 	if l.now.Before(*l.event.StartsAt) {
-		l.tellBuyers(&news{template: newsReminder, since: l.now, isOfMainEvent: true})
+		l.tellBuyers(newsReminder, l.now)
 	}
 }
 
@@ -205,15 +207,9 @@ func (l *look) isSoon() bool {
 	return l.event.StartsAt != nil && !l.now.Before(l.event.StartsAt.Add(-remindBefore))
 }
 
-// news are notices for all who have tickets.
-type news struct {
-	template      string
-	since         time.Time // buyers whose tickets were cancelled after this time are notified, too
-	isOfMainEvent bool      // skips buyers who took the event only as an extra, such as a car park
-}
-
-// tellBuyers writes notices for buyers, by mail and on the phones that they chose. Erased buyers get no notice.
-func (l *look) tellBuyers(n *news) {
+// tellBuyers writes notices for buyers, by mail and on the phones that they chose, also if their tickets were cancelled
+// after since. Erased buyers get no notice, and those who took the event as an extra, such as a car park, no reminder.
+func (l *look) tellBuyers(template string, since time.Time) {
 	const write = `insert into notices (notice, step, due, created, event, template, purchase, subscriber)
 		with buyers as (
 			select distinct p.purchase from orders o
@@ -230,8 +226,8 @@ func (l *look) tellBuyers(n *news) {
 		)
 		select name || cast($4 as text), 'send', cast($5 as bigint), cast($5 as bigint), cast($1 as text),
 			cast($6 as text), purchase, subscriber from receivers where true on conflict do nothing`
-	l.writes = append(l.writes, store.Statement(write,
-		l.event.Key(), n.since.UTC(), store.Bit(n.isOfMainEvent), suffix(n.template, l.now), l.now.UnixMilli(), n.template))
+	l.later(write, l.event.Key(), since.UTC(), store.Bit(template == newsReminder), suffix(template, l.now),
+		l.now.UnixMilli(), template)
 }
 
 // suffix returns the suffix that turns a recipient's name into a notice's name.
@@ -242,13 +238,13 @@ func suffix(template string, at time.Time) string {
 // write writes the notices, and what people know from now on.
 func (l *look) write(tx *sql.Tx) error {
 	_, err := tx.Exec(`update watched_events set cancelled = $2, starts_at = $3, hall = $4, differs_at = $5,
-		reminded = $6, public_start = $7, previous_start = $8 where event = $1`, l.event.Key(),
-		store.Bit(l.known.isCancelled), l.known.startsAt, l.known.hall, l.differsAt, l.reminded,
-		l.dates.public, l.dates.previous)
+		reminded = $6, public_start = $7, previous_start = $8, keeps = $9, sold_out_at = $10, kept = $11
+		where event = $1`, l.event.Key(), store.Bit(l.known.isCancelled), l.known.startsAt, l.known.hall, l.differsAt,
+		l.reminded, l.dates.public, l.dates.previous, store.Bit(l.list.keeps), l.list.soldOutAt, l.list.kept)
 	for _, write := range l.writes {
 		if err == nil {
 			err = write(tx)
 		}
 	}
-	return errors.Join(err, l.writeList(tx), lookOnceMore(tx, l.event.Key()))
+	return errors.Join(err, lookOnceMore(tx, l.event.Key()))
 }

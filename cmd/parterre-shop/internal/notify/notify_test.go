@@ -31,6 +31,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+const cancelled = "cancelled" // a state of events
+
 // world is what goes on while a shop crashes.
 type world struct {
 	t     *testing.T
@@ -782,7 +784,7 @@ func TestPlacesAreFreeAgain(t *testing.T) {
 	if err := shop.Decide(link, false); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := shop.Subscribed(t.Context(), link); !errors.Is(err, sql.ErrNoRows) {
+	if _, err := shop.Subscribed(t.Context(), link); !errors.Is(err, sql.ErrNoRows) {
 		t.Errorf("who wants no more mails is still there: %v", err)
 	}
 }

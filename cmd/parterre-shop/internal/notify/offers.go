@@ -229,11 +229,10 @@ func offerEnds(now time.Time, e *catalog.Event) time.Time {
 
 // announceOffers writes a notice for each offer that has its places. It goes before all other notices, such as
 // thousands of requests to confirm, and after earlier offers.
-func (l *look) announceOffers(tx *sql.Tx) error {
-	_, err := tx.Exec(`insert into notices (notice, step, due, created, event, template, purchase, subscriber)
+func (l *look) announceOffers() {
+	l.later(`insert into notices (notice, step, due, created, event, template, purchase, subscriber)
 		select s.offer || '.offer', 'send', p.created / 1000, cast($2 as bigint), s.event, 'offer', s.offer, s.subscriber`+
 		withOffer+` and p.step = 'cart' on conflict do nothing`, l.event.Key(), l.now.UnixMilli())
-	return err
 }
 
 // prepareOffer reads the cart of an offer, unless the offer is over.

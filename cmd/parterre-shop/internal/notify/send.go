@@ -52,30 +52,20 @@ func (n *Notify) send(ctx context.Context, t *work.Task) (work.Next, error) {
 	if err == nil {
 		err = n.prepare(ctx, x)
 	}
-	if errors.Is(err, errStale) {
+	if err == nil && x.template == newsHall && x.order != nil && x.to.Device == nil {
+		err = n.Post.CheckMove(ctx, x.created, x.purchase, x.of)
+	}
+	switch {
+	case errors.Is(err, errStale), errors.Is(err, post.ErrTooEarly):
 		return work.Next{Wait: shortestPause}, nil
-	}
-	if errors.Is(err, errNeedless) && x.template == newsOffer && t.Tries == 0 { // its person stays in line: see tidyLine
+	case errors.Is(err, errNeedless) && x.template == newsOffer && t.Tries == 0: // its person stays in line: see tidyLine
 		return work.Next{Step: work.Failed, Write: store.Statement(`delete from notices where notice = $1`, x.id)}, nil
-	}
-	if errors.Is(err, errNeedless) || errors.Is(err, sql.ErrNoRows) { // as when somebody was erased
+	case errors.Is(err, errNeedless), errors.Is(err, post.ErrTold), errors.Is(err, sql.ErrNoRows): // as after an erasure
 		return work.Next{Step: work.Failed}, nil
-	}
-	if err != nil {
+	case err != nil:
 		return work.Next{}, err
-	}
-	if x.to.Device != nil {
+	case x.to.Device != nil:
 		return n.sendToDevice(ctx, t, x)
-	}
-	if x.template == newsHall && x.order != nil {
-		switch err := n.Post.CheckMove(ctx, x.created, x.purchase, x.of); {
-		case errors.Is(err, post.ErrTooEarly):
-			return work.Next{Wait: shortestPause}, nil
-		case errors.Is(err, post.ErrTold):
-			return work.Next{Step: work.Failed}, nil
-		case err != nil:
-			return work.Next{}, err
-		}
 	}
 	next, err := n.Post.Deliver(ctx, t, x.id, x.to.Mail, func(ctx context.Context) (*mail.Msg, error) {
 		return n.mail(ctx, x)

@@ -2,13 +2,11 @@ package notify
 
 import (
 	"context"
-	"database/sql"
 	"errors"
 	"math"
 	"strings"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -47,22 +45,19 @@ func (l *look) offerSeats(ctx context.Context) error {
 		return err
 	}
 	l.until(l.now.Add(nextPause))
-	l.writes = append(l.writes, func(tx *sql.Tx) error {
-		_, err := tx.Exec(`update subscribers set told = $3 where subscriber in (
-			select s.subscriber`+wanting+` order by s.told, s.created limit $4)`,
-			l.event.Key(), before, l.now.UnixMilli(), perPlace*places.Total.Free)
-		return errors.Join(err, l.tellSubscribers(tx, topicSeats))
-	})
+	l.later(`update subscribers set told = $3 where subscriber in (
+		select s.subscriber`+wanting+` order by s.told, s.created limit $4)`,
+		l.event.Key(), before, l.now.UnixMilli(), perPlace*places.Total.Free)
+	l.tellSubscribers(topicSeats)
 	return nil
 }
 
 // tellSubscribers writes notices for the subscribers who are told now.
-func (l *look) tellSubscribers(tx *sql.Tx, topic string) error {
-	_, err := tx.Exec(`insert into notices (notice, step, due, created, event, template, subscriber)
+func (l *look) tellSubscribers(topic string) {
+	l.later(`insert into notices (notice, step, due, created, event, template, subscriber)
 		select subscriber || cast($1 as text), 'send', cast($2 as bigint), cast($2 as bigint), event, topic, subscriber
 		from subscribers where event = $3 and topic = $4 and told = $2 on conflict do nothing`,
 		suffix(topic, l.now), l.now.UnixMilli(), l.event.Key(), topic)
-	return err
 }
 
 const (
@@ -98,16 +93,11 @@ func (l *look) announceTurns(ctx context.Context) error {
 	if err := l.findPlaces(ctx); err != nil {
 		return err
 	}
-	l.writes = append(l.writes, func(tx *sql.Tx) error {
-		for i := range room.Lanes {
-			_, err := tx.Exec(`update subscribers set told = $2 where event = $1 and topic = 'turn' and told = 0
-				and lane = $3 and place >= 0 and place <= $4`, l.event.Key(), l.now.UnixMilli(), i, near(room, i))
-			if err != nil {
-				return err
-			}
-		}
-		return l.tellSubscribers(tx, topicTurn)
-	})
+	for i := range room.Lanes {
+		l.later(`update subscribers set told = $2 where event = $1 and topic = 'turn' and told = 0
+			and lane = $3 and place >= 0 and place <= $4`, l.event.Key(), l.now.UnixMilli(), i, near(room, i))
+	}
+	l.tellSubscribers(topicTurn)
 	return nil
 }
 
@@ -144,14 +134,14 @@ func (l *look) findPlaces(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		lane, place, err := l.placeOf(ctx, s.Event, s.to.Visitor)
-		write := store.Statement(`update subscribers set lane = $2, place = $3 where subscriber = $1`, id, lane, place)
-		if errors.Is(err, ErrNotWaiting) {
-			write = store.Statement(`delete from subscribers where subscriber = $1`, id)
-		} else if err != nil {
+		switch lane, place, err := l.placeOf(ctx, s.Event, s.to.Visitor); {
+		case errors.Is(err, ErrNotWaiting):
+			l.later(`delete from subscribers where subscriber = $1`, id)
+		case err != nil:
 			return err
+		default:
+			l.later(`update subscribers set lane = $2, place = $3 where subscriber = $1`, id, lane, place)
 		}
-		l.writes = append(l.writes, write)
 	}
 	return nil
 }

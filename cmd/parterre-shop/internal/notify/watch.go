@@ -46,11 +46,11 @@ func (n *Notify) storeKnown(ctx context.Context, event string) error {
 	if err != nil {
 		return err
 	}
-	if e.State == cancelled {
+	if e.IsCancelled() {
 		return errCancelled
 	}
 	k, public := knownOf(e), dates{}
-	if e.State != draft {
+	if !e.IsDraft() {
 		public.note(k.startsAt)
 	}
 	// The new version keeps a look that is running from writing: it may read the event after the sale.
@@ -92,6 +92,5 @@ func (n *Notify) PostponedFrom(ctx context.Context, e *catalog.Event) (*time.Tim
 	if d.previous == 0 || d.previous == d.public {
 		return nil, nil
 	}
-	at := time.UnixMilli(d.previous)
-	return &at, nil
+	return new(time.UnixMilli(d.previous)), nil
 }

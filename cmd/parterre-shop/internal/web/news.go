@@ -85,30 +85,25 @@ func (v *visit) subscribe(who *notify.Subscriber) error {
 
 // newsPage shows whether a subscriber gets notices of free places.
 type newsPage struct {
-	Event       string // "" = of none
-	IsConfirmed bool
-	HasOffer    bool // places are kept for the subscriber
-	HasList     bool // the event has a waiting list
+	notify.Subscription
+	Title   string // of its event; "" = there is no subscription
+	HasList bool   // the event has a waiting list
 }
 
 func (v *visit) showNews() error {
-	event, isConfirmed, err := v.Notify.Subscribed(v.r.Context(), v.r.PathValue("link"))
+	s, err := v.Notify.Subscribed(v.r.Context(), v.r.PathValue("link"))
 	if errors.Is(err, sale.ErrNotFound) {
 		return v.show("news", v.T("news_title"), &newsPage{})
 	}
 	if err != nil {
 		return err
 	}
-	v.owns(event)
-	of, err := v.Catalog.Event(v.r.Context(), event)
+	v.owns(s.Event)
+	of, err := v.Catalog.Event(v.r.Context(), s.Event)
 	if err != nil {
 		return err
 	}
-	hasOffer, err := v.Notify.HasOffer(v.r.Context(), v.r.PathValue("link"))
-	if err != nil {
-		return err
-	}
-	page, title := &newsPage{of.TitleIn(v.Lang), isConfirmed, hasOffer, notify.HasList(of)}, "news_title"
+	page, title := &newsPage{s, of.TitleIn(v.Lang), notify.HasList(of)}, "news_title"
 	if page.HasList {
 		title = "list_title"
 	}
