@@ -181,10 +181,14 @@ func (l *Letters) find(ctx context.Context, mailHash []byte) (address, language 
 	err = l.Post.Store.QueryRowContext(ctx, `select p.purchase, p.language from people
 		join purchases p on p.purchase = people.purchase where mail_hash = $1 order by p.created desc limit 1`, mailHash).
 		Scan(&purchase, &language)
-	if err == nil {
-		address, err = l.Post.Recipient(ctx, purchase)
+	if err != nil {
+		return "", "", err
 	}
-	return address, language, err
+	who, err := l.Post.Tickets.Sale.Buyer(ctx, purchase)
+	if err == nil && who.Mail == "" {
+		err = sql.ErrNoRows
+	}
+	return who.Mail, language, err
 }
 
 // write makes a letter's mail, with a link to the path of a purchase unless that is "".

@@ -2,7 +2,6 @@ package post
 
 import (
 	"context"
-	"database/sql"
 	"errors"
 	netmail "net/mail"
 	"strings"
@@ -92,7 +91,7 @@ func (p *Post) Deliver(
 	f, failed := errors.AsType[*Failure](err)
 	if !failed {
 		p.count(taken)
-		return work.Next{Step: work.Done, Write: func(tx *sql.Tx) error { return p.forgetRefusal(tx, address) }}, nil
+		return work.Next{Step: work.Done, Write: p.forgetRefusal(address)}, nil
 	}
 	p.count(f.Kind)
 	p.Log.Warn("the mail server did not take a mail", "mail", id, "kind", f.Kind, "tries", t.Tries, "error", f)
@@ -104,7 +103,7 @@ func (p *Post) Deliver(
 		next.Step = work.Failed
 	}
 	if f.Kind != Blocked && f.code() != 0 || next.Step == work.Failed {
-		next.Write = func(tx *sql.Tx) error { return p.keepRefusal(tx, address, f) }
+		next.Write = p.keepRefusal(address, f)
 	}
 	return next, nil
 }

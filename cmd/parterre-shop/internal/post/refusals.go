@@ -23,15 +23,14 @@ func (r *Refusal) IsOfAddress() bool { return r != nil && r.ForGood && !r.OfText
 
 const answerColumn = "answer" // for which answers are sealed
 
-func (p *Post) keepRefusal(tx *sql.Tx, address string, f *Failure) error {
+func (p *Post) keepRefusal(address string, f *Failure) func(*sql.Tx) error {
 	hash := p.Store.HashMail(address)
 	name := base64.RawURLEncoding.EncodeToString(hash)
-	_, err := tx.Exec(`insert into refused_addresses (address, mail_hash, at, for_good, of_text, answer)
+	return store.Statement(`insert into refused_addresses (address, mail_hash, at, for_good, of_text, answer)
 		values ($1, $2, $3, $4, $5, $6) on conflict (address) do update
 		set at = excluded.at, for_good = excluded.for_good, of_text = excluded.of_text, answer = excluded.answer`,
 		name, hash, work.Now(), store.Bit(f.Kind == Refused), store.Bit(f.isOfText),
 		p.Store.Seal(f.Error(), answerColumn, name))
-	return err
 }
 
 // Refusal returns why the last mail to an address was not taken; nil = it was, or there was none.
@@ -52,7 +51,6 @@ func (p *Post) Refusal(ctx context.Context, address string) (*Refusal, error) {
 }
 
 // forgetRefusal deletes the record that the mail server refused an address.
-func (p *Post) forgetRefusal(tx *sql.Tx, address string) error {
-	_, err := tx.Exec(`delete from refused_addresses where mail_hash = $1`, p.Store.HashMail(address))
-	return err
+func (p *Post) forgetRefusal(address string) func(*sql.Tx) error {
+	return store.Statement(`delete from refused_addresses where mail_hash = $1`, p.Store.HashMail(address))
 }

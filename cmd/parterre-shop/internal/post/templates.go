@@ -49,11 +49,11 @@ func (p *Post) describe(ctx context.Context, q *queued) (*Mail, error) {
 }
 
 // About returns a mail about an order from three texts: the subject mail_TEMPLATE with the event's title in it,
-// mail_TEMPLATE_text with values in it, and mail_TEMPLATE_button, which leads to the order's page.
-func About(o *ticket.Order, template string, values ...any) *Mail {
+// mail_TEMPLATE_text, and mail_TEMPLATE_button, which leads to the order's page.
+func About(o *ticket.Order, template string) *Mail {
 	key := "mail_" + template
 	m := NewMail(o.Words, o.T(key, o.Title()))
-	m.Say(o.T(key+"_text", values...))
+	m.Say(o.T(key + "_text"))
 	if o.IsSeason() {
 		m.Facts(o.Title())
 	} else {

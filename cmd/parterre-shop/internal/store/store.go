@@ -50,7 +50,7 @@ func Open(ctx context.Context, url string, keys *Keys, log *slog.Logger) (*Store
 	if err != nil {
 		return nil, err
 	}
-	if err = s.migrate(ctx, log); err != nil {
+	if err = s.migrate(ctx); err != nil {
 		_ = s.Close()
 		return nil, fmt.Errorf("store: %w", err)
 	}
@@ -128,7 +128,7 @@ func makePrivate(path string) error {
 
 // migrate makes the tables, and checks that they belong to these keys. It retries: the database may be starting, and on
 // PostgreSQL two programs that make a table at once disturb each other.
-func (s *Store) migrate(ctx context.Context, log *slog.Logger) error {
+func (s *Store) migrate(ctx context.Context) error {
 	schema, err := fs.Sub(migrations, "schema")
 	if err != nil {
 		return err
@@ -144,7 +144,7 @@ func (s *Store) migrate(ctx context.Context, log *slog.Logger) error {
 		if err == nil || errors.Is(err, ErrOtherKeys) || try == tries {
 			return err
 		}
-		log.Warn("the database is not ready; trying again", "error", err)
+		s.log.Warn("the database is not ready; trying again", "error", err)
 		select {
 		case <-time.After(time.Second):
 		case <-ctx.Done():

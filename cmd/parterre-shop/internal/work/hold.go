@@ -2,12 +2,10 @@ package work
 
 import (
 	"context"
-	"database/sql"
 	"fmt"
 	"sync"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/internal/guard"
 )
 
@@ -82,10 +80,6 @@ func (c *claim) keep(ctx context.Context) {
 
 func (c *claim) renew() (isMine bool, err error) {
 	q := c.queue
-	err = q.Store.Tx(func(tx *sql.Tx) (err error) {
-		isMine, err = store.Changed(tx.Exec(fmt.Sprintf(`update %s set due = $1 where %s = $2 and version = $3`,
-			q.Table, q.Key), Now()+heldLease.Milliseconds(), c.task.ID, c.task.version))
-		return err
-	})
-	return isMine, err
+	return q.Store.ChangeTx(fmt.Sprintf(`update %s set due = $1 where %s = $2 and version = $3`, q.Table, q.Key),
+		Now()+heldLease.Milliseconds(), c.task.ID, c.task.version)
 }
