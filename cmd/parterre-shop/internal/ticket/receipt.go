@@ -11,20 +11,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
-// Tax is how much VAT of a rate an order contains.
-type Tax struct {
-	Rate   string // in percent
-	Amount int64
-}
-
-// Taxes returns the VAT of each rate in an order.
-func (o *Order) Taxes() (taxes []Tax) {
-	for _, tax := range o.Bill.Taxes() {
-		taxes = append(taxes, Tax{o.TaxRate(tax.Rate), tax.Amount})
-	}
-	return taxes
-}
-
 // HasReceipt reports whether an order was paid by its owner. Tickets that were passed on have no receipt.
 func (o *Order) HasReceipt() bool { return o.Taken() > 0 && len(o.Bill) > 0 }
 
@@ -161,8 +147,8 @@ func (m *Maker) drawReceipt(ctx context.Context, s *sheets, o *Order) error {
 		line(body-1, false, item.Amount, item.Name...)
 	}
 	line(heading, true, o.Total(), o.T("total"))
-	for _, tax := range o.Taxes() {
-		line(body-1, false, tax.Amount, o.T("vat", tax.Rate))
+	for _, tax := range o.Bill.Taxes() {
+		line(body-1, false, tax.Amount, o.T("vat", o.TaxRate(tax.Rate)))
 	}
 	return nil
 }

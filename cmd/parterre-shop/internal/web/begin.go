@@ -13,7 +13,6 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
@@ -24,12 +23,8 @@ import (
 // request that begins it learns its address.
 const beginPurpose = "begin"
 
-// newPurchase returns the purchase that a form begins.
-func (v *visit) newPurchase(event string) (*sale.Purchase, error) {
-	return v.purchaseFor(beginPurpose, event)
-}
-
-func (v *visit) purchaseFor(purpose, event string) (*sale.Purchase, error) {
+// newPurchase returns the purchase that a form begins, if its name was signed for a purpose.
+func (v *visit) newPurchase(purpose, event string) (*sale.Purchase, error) {
 	id, valid := v.Keys.ReadLink(purpose, v.r.FormValue("id"))
 	if !valid {
 		return nil, errNotFound
@@ -48,7 +43,7 @@ func (v *visit) start(event *catalog.Event) error {
 	}
 	var p *sale.Purchase
 	for _, needed := range []rights{{}, {IsMember: r.IsMember}, {Code: r.Code}, r} {
-		if p, err = v.purchaseFor(needed.purpose(), event.Key()); err == nil {
+		if p, err = v.newPurchase(needed.purpose(), event.Key()); err == nil {
 			p.Request.InCodeAllotment = needed.Code != nil
 			break
 		}
@@ -203,18 +198,8 @@ type purchases struct {
 	names    string   // all names, for the browser to keep
 }
 
-// nextPurchase returns the purchase that begins next in this browser, and the addresses of its carts. The name stays
-// the same until the purchase begins, since the seat map holds places for it.
-func (v *visit) nextPurchase(purpose string) (name, id string, carts []string, err error) {
-	next, err := v.purchasesOf(v.cookie(cookies.Purchase.Name), purpose)
-	if err != nil {
-		return "", "", nil, err
-	}
-	v.setCookie(cookies.Purchase.At(v.r.URL.Path), next.names)
-	return next.name, next.id, next.carts, nil
-}
-
-// purchasesOf finds out what has become of the purchases whose names a browser has kept.
+// purchasesOf finds out what has become of the purchases whose names a browser has kept. The name of the next one stays
+// the same until it begins, since the seat map holds places for it.
 func (v *visit) purchasesOf(names, purpose string) (*purchases, error) {
 	next := &purchases{}
 	var open []string

@@ -123,11 +123,8 @@ func (v *visit) leave(p *sale.Purchase) error {
 		return err
 	}
 	v.forgetCart(v.Tickets.PathOf(p))
-	query := url.Values{"left": {v.Tickets.PathOf(p)}}
-	if instead := v.insteadOf(p); instead != "" {
-		query.Set("instead", instead)
-	}
-	return v.goTo((&orderPage{Order: &ticket.Order{Purchase: p}}).Choice() + "?" + query.Encode())
+	query := url.Values{"left": {v.Tickets.PathOf(p)}, "instead": {v.insteadOf(p)}}
+	return v.goTo(withQuery((&orderPage{Order: &ticket.Order{Purchase: p}}).Choice(), query))
 }
 
 // CanBeHadAgain reports whether a cart has ended for no reason that would end it again.

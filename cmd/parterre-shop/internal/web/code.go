@@ -1,10 +1,8 @@
 package web
 
 import (
-	"maps"
 	"net/url"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
@@ -107,9 +105,7 @@ func (v *visit) followCode() error {
 // typeCode takes the code of an event's form, or removes the browser's code or gift card.
 func (v *visit) typeCode(event *catalog.Event) error {
 	back := func(note string) error {
-		query := url.Values{"note": {note}, "instead": {v.r.FormValue("instead")}}
-		maps.DeleteFunc(query, func(_ string, values []string) bool { return values[0] == "" })
-		return v.goTo(strings.TrimSuffix(event.Path()+"?"+query.Encode(), "?"))
+		return v.goTo(withQuery(event.Path(), url.Values{"note": {note}, "instead": {v.r.FormValue("instead")}}))
 	}
 	if kind := v.r.FormValue("remove"); kind == codes.Plain || kind == codes.GiftCard {
 		v.keepCode(kind, "")

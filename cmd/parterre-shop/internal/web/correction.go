@@ -22,11 +22,7 @@ func (v *visit) keepBought(p *sale.Purchase) {
 
 // hasBought reports whether the browser has the proof of keepBought.
 func (v *visit) hasBought(p *sale.Purchase) bool {
-	c, err := v.r.Cookie(cookies.Bought.Name)
-	if err != nil {
-		return false
-	}
-	id, valid := v.Keys.ReadLink(cookies.Bought.Name, c.Value)
+	id, valid := v.Keys.ReadLink(cookies.Bought.Name, v.cookie(cookies.Bought.Name))
 	return valid && id == p.ID
 }
 

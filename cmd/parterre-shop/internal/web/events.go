@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/listing"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/season"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
@@ -35,8 +36,9 @@ type eventPage struct {
 	OpensAt, RestOpensAt *time.Time
 	Left                 *catalog.Stock // for this visitor
 	Device               *deviceOffer
-	Season               *season.Season // nil = it is one event
-	listings
+	Season               *season.Season   // nil = it is one event
+	About                *listing.Event   // for search engines; nil = it is nothing for them
+	Also                 []*catalog.Event // that its buyers went to
 	rights
 	List   *waitingList // nil = none is offered
 	needed rights       // for the places that Token reaches
@@ -92,7 +94,10 @@ func (v *visit) showEvent(event *catalog.Event) error {
 	if page.List, err = v.waitingListOf(page); err != nil {
 		return err
 	}
-	if page.listings, err = v.listingsOf(event, places); err != nil {
+	if page.About, err = v.describe(v.r.Context(), v.Words, event, places); err != nil {
+		return err
+	}
+	if page.Also, err = v.alsoWent(event.Key()); err != nil {
 		return err
 	}
 	if page.IsExtra, err = v.Catalog.IsExtra(v.r.Context(), event); err != nil {
@@ -103,12 +108,13 @@ func (v *visit) showEvent(event *catalog.Event) error {
 }
 
 // showChoice shows a page on which places are chosen. The cluster is asked for no more than the seat map's token.
-func (v *visit) showChoice(page *eventPage, title string, allotments ...string) (err error) {
-	var buyer string
-	page.Chart = page.NamedIn(v.Lang)
-	if page.Name, buyer, page.Carts, err = v.nextPurchase(page.needed.purpose()); err != nil {
+func (v *visit) showChoice(page *eventPage, title string, allotments ...string) error {
+	next, err := v.purchasesOf(v.cookie(cookies.Purchase.Name), page.needed.purpose())
+	if err != nil {
 		return err
 	}
+	v.setCookie(cookies.Purchase.At(v.r.URL.Path), next.names)
+	page.Name, page.Carts, page.Chart = next.name, next.carts, page.NamedIn(v.Lang)
 	page.Max, page.Instead = page.MaxPlacesPerHold, v.r.FormValue("instead")
 	if page.Exchange, err = v.exchangeOf(page.Instead); err != nil {
 		return err
@@ -117,7 +123,7 @@ func (v *visit) showChoice(page *eventPage, title string, allotments ...string) 
 		return err
 	}
 	if page.Closed() == "" {
-		if page.Token, err = v.mapToken(page.Event, buyer, allotments...); err != nil {
+		if page.Token, err = v.mapToken(page.Event, next.id, allotments...); err != nil {
 			return err
 		}
 	}

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"maps"
 	"net/url"
 	"slices"
 	"strconv"
@@ -102,13 +103,11 @@ func (v *visit) monthName(t *time.Time) string {
 
 // address returns the address of the front page with the same search, and with a month and a page's number.
 func (p *homePage) address(month string, number int) string {
-	query := url.Values{}
-	for name, value := range map[string]string{"q": p.Query, "month": month, "page": strconv.Itoa(number)} {
-		if value != "" && (name != "page" || number > 0) {
-			query.Set(name, value)
-		}
+	query := url.Values{"q": {p.Query}, "month": {month}}
+	if number > 0 {
+		query.Set("page", strconv.Itoa(number))
 	}
-	return strings.TrimSuffix("/?"+query.Encode(), "?")
+	return withQuery("/", query)
 }
 
 // turnTo returns the shows of one page. A number beyond the last page is taken for the last.
@@ -126,20 +125,18 @@ func (p *homePage) turnTo(number int, shows []*catalog.Production) []*catalog.Pr
 // chips returns a link for all months, and one for each month that has a date. A single month needs none.
 func (v *visit) chips(page *homePage, shows []*catalog.Production) []chip {
 	names := map[string]string{}
-	var keys []string
 	for _, show := range shows {
 		for _, e := range show.Dates {
 			if key := v.monthOf(e); key != "" && names[key] == "" {
-				names[key], keys = v.MonthAndYear(e.StartsAt), append(keys, key)
+				names[key] = v.MonthAndYear(e.StartsAt)
 			}
 		}
 	}
-	if len(keys) < 2 && page.Month == "" {
+	if len(names) < 2 && page.Month == "" {
 		return nil
 	}
-	slices.Sort(keys)
 	all := []chip{{v.T("all_months"), page.address("", 0), page.Month == ""}}
-	for _, key := range keys {
+	for _, key := range slices.Sorted(maps.Keys(names)) {
 		all = append(all, chip{names[key], page.address(key, 0), key == page.Month})
 	}
 	return all

@@ -18,21 +18,8 @@ import (
 	"github.com/parterre/parterre/internal/guard"
 )
 
-// listings are what the page of an event has for search engines, and what it says of other events.
-type listings struct {
-	About *listing.Event // nil = it is nothing for them
-	Also  []*catalog.Event
-}
-
-// MinBuyers returns how many buyers the other events have in common with this one.
-func (*listings) MinBuyers() int { return listing.MinBuyers }
-
-func (v *visit) listingsOf(e *catalog.Event, places *client.Availability) (l listings, err error) {
-	if l.About, err = v.describe(v.r.Context(), v.Words, e, places); err == nil {
-		l.Also, err = v.alsoWent(e.Key())
-	}
-	return l, err
-}
+// MinBuyers returns how many buyers the other events on an event's page have in common with it.
+func (*eventPage) MinBuyers() int { return listing.MinBuyers }
 
 // freshPostponement is how long an event's previous start is cached.
 const freshPostponement = time.Second

@@ -30,7 +30,7 @@ func ReadLook(colour, logo, typeface string) (l Look, err error) {
 	if colour != "" && !setting.IsColour(colour) {
 		return l, fmt.Errorf("--colour: %q is not a colour such as %s", colour, plainColour)
 	}
-	if colour != "" && contrast(channels(colour)) < minContrast {
+	if colour != "" && contrast(colour) < minContrast {
 		return l, fmt.Errorf("--colour: white letters cannot be read on %s; take a darker one", colour)
 	}
 	l.Colour = colour
@@ -58,16 +58,12 @@ func readMarked(name, mark, format string) ([]byte, error) {
 // minContrast to white leaves 4.5 to the pages' ground, as WCAG 2.2 wants it.
 const minContrast = 5
 
-func channels(colour string) [3]byte {
-	b, _ := hex.DecodeString(colour[1:]) // it was checked
-	return [3]byte(b)
-}
-
 // contrast returns a colour's contrast to white, as WCAG 2.2 defines it.
-func contrast(colour [3]byte) float64 {
+func contrast(colour string) float64 {
+	channels, _ := hex.DecodeString(colour[1:]) // it was checked
 	luminance := 0.0
 	for i, weight := range []float64{0.2126, 0.7152, 0.0722} {
-		luminance += weight * math.Pow((float64(colour[i])/255+0.055)/1.055, 2.4)
+		luminance += weight * math.Pow((float64(channels[i])/255+0.055)/1.055, 2.4)
 	}
 	return 1.05 / (luminance + 0.05)
 }

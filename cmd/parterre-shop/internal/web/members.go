@@ -23,7 +23,7 @@ func (v *visit) showMember() error {
 	if address == "" {
 		return v.goTo("/orders?note=sign_in")
 	}
-	v.keepMembership(v.Memberships.Link(address))
+	v.setCookie(cookies.Member, v.Memberships.Link(address))
 	return v.goTo(v.Post.OrdersLink(address))
 }
 
@@ -57,14 +57,11 @@ func (v *visit) showMembership() error {
 	if !is {
 		return v.goTo("/?note=no_member")
 	}
-	v.keepMembership(v.r.PathValue("link"))
+	v.setCookie(cookies.Member, v.r.PathValue("link"))
 	return v.goTo("/?note=member")
 }
 
-// keepMembership stores a membership's link in the browser. Each request checks that the membership is still valid.
-func (v *visit) keepMembership(link string) { v.setCookie(cookies.Member, link) }
-
-// isMember reports whether a request comes from a member.
+// isMember reports whether a request comes from a member. The link in its cookie is checked each time.
 func (v *visit) isMember() bool {
 	is, err := v.Memberships.IsMember(v.r.Context(), v.cookie(cookies.Member.Name))
 	if err != nil {

@@ -14,15 +14,14 @@ const maxWebhookBytes = 1 << 20
 
 // takeWebhook schedules a look at a payment, which happens after the response. The webhook's claims about the payment
 // are not trusted.
-func (s *Server) takeWebhook(w http.ResponseWriter, r *http.Request) {
-	hint, err := s.Sale.Providers().ReadWebhook(r.Header, form.Bytes(r), time.Now())
+func (v *visit) takeWebhook() error {
+	hint, err := v.Sale.Providers().ReadWebhook(v.r.Header, form.Bytes(v.r), time.Now())
 	if err != nil {
-		http.Error(w, "the signature is wrong", http.StatusBadRequest)
-		return
+		http.Error(v.w, "the signature is wrong", http.StatusBadRequest)
+	} else if err := v.Sale.TakeHint(v.r.Context(), hint); err != nil { // the provider sends it again
+		http.Error(v.w, "try again", http.StatusServiceUnavailable)
 	}
-	if err := s.Sale.TakeHint(r.Context(), hint); err != nil { // the provider sends it again
-		http.Error(w, "try again", http.StatusServiceUnavailable)
-	}
+	return nil
 }
 
 // maxNodeBytes bounds a body that is passed on. Nodes refuse far shorter ones themselves.

@@ -16,10 +16,6 @@ type ordersPage struct {
 	Orders       []*ticket.Order
 }
 
-func (v *visit) showOrders(page *ordersPage) error {
-	return v.show("orders", v.T("orders_title"), page)
-}
-
 // askForOrders lists what this browser has bought, and offers to find other orders.
 func (v *visit) askForOrders() error {
 	purchases, err := v.ownPurchases()
@@ -40,7 +36,7 @@ func (v *visit) sendOrders() error {
 			return err
 		}
 	}
-	return v.showOrders(&ordersPage{Sent: true})
+	return v.list(&ordersPage{Sent: true}, nil)
 }
 
 func (v *visit) listOrders() error {
@@ -66,5 +62,5 @@ func (v *visit) list(page *ordersPage, purchases []*sale.Purchase) error {
 		}
 		page.Orders = append(page.Orders, o)
 	}
-	return v.showOrders(page)
+	return v.show("orders", v.T("orders_title"), page)
 }

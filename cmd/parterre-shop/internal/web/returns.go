@@ -80,10 +80,7 @@ func chosen(r *http.Request, among []ticket.Ticket) (names []string) {
 }
 
 // exchange is what goes back when new places are paid.
-type exchange struct {
-	Path         string // of the old order
-	Places, Back string
-}
+type exchange struct{ Places, Back string }
 
 // OwnPlaces returns the names of the places that an exchange takes back. Extras are not among them.
 func (p *orderPage) OwnPlaces() (names []string) {
@@ -116,5 +113,5 @@ func (v *visit) exchangeOf(path string) (*exchange, error) {
 	if !old.IsSeason() && old.Event.StartsAt != nil {
 		what += " (" + v.ShortDay(old.Event.StartsAt) + ")"
 	}
-	return &exchange{old.Path, what, v.Money(back, old.Currency)}, err
+	return &exchange{what, v.Money(back, old.Currency)}, err
 }

@@ -48,14 +48,6 @@ func with[T any](read func(*visit) (T, error), do func(*visit, T) error) func(*v
 	}
 }
 
-// plainly answers a request with a handler that shows no page.
-func plainly(handle func(*Server, http.ResponseWriter, *http.Request)) func(*visit) error {
-	return func(v *visit) error {
-		handle(v.Server, v.w, v.r)
-		return nil
-	}
-}
-
 // Handler returns all routes. It refuses forms that other sites' pages send (CSRF).
 func (s *Server) Handler() http.Handler {
 	s.proxy = s.nodeProxy()
@@ -94,13 +86,15 @@ func (s *Server) Routes() *form.Mux {
 func (r *Route) isLarge() bool { return r.Body.Bytes > maxNodeBytes }
 
 // open checks a route's scope, and calls its handler.
-func (v *visit) open(route *Route) (err error) {
+func (v *visit) open(route *Route) error {
 	v.scope = route.Scope
 	switch event := v.r.PathValue("event"); {
 	case event != "" && !v.Catalog.IsOwn(event):
 		return errNotFound
 	case event != "" && route.Who == ByNodes && route.Scope != Rooms: // nodes would show a draft
-		err = v.Catalog.Check(v.r.Context(), event)
+		if err := v.Catalog.Check(v.r.Context(), event); err != nil {
+			return err
+		}
 	case route.isLarge():
 		if _, err := v.purchase(); err != nil {
 			return err
@@ -108,9 +102,6 @@ func (v *visit) open(route *Route) (err error) {
 		if refused := form.Read(v.w, v.r, route.Body); refused != nil {
 			return refused
 		}
-	}
-	if err != nil {
-		return err
 	}
 	return route.do(v)
 }

@@ -142,8 +142,8 @@ var routes = []Route{
 	{Anybody, Announced, "GET /sitemap.xml", linked, (*visit).sendSitemap},
 	{Anybody, NoEvents, "GET /robots.txt", linked, (*visit).sendRobots},
 
-	{Anybody, NoEvents, "GET /pictures/{picture}/{file}", linked, plainly((*Server).sendPicture)},
-	{Provider, NoEvents, "POST /webhooks/payment", form.Raw(maxWebhookBytes), plainly((*Server).takeWebhook)},
+	{Anybody, NoEvents, "GET /pictures/{picture}/{file}", linked, (*visit).sendPicture},
+	{Provider, NoEvents, "POST /webhooks/payment", form.Raw(maxWebhookBytes), (*visit).takeWebhook},
 
 	// The seat map and the waiting room's page ask these of the core. A buyer token opens only its own event's chart.
 	{ByNodes, NoEvents, "GET /seatmap.js", forNodes, (*visit).passToNodes},

@@ -52,7 +52,7 @@ func (v *visit) showSeason(found *season.Season) error {
 
 // newSeason returns the purchase of a season that a form begins.
 func (v *visit) newSeason(of *season.Season) (*sale.Purchase, error) {
-	p, err := v.newPurchase(of.Events[0].Key())
+	p, err := v.newPurchase(beginPurpose, of.Events[0].Key())
 	if err != nil {
 		return nil, err
 	}

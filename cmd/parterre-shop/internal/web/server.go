@@ -9,6 +9,7 @@ import (
 	"html/template"
 	"io/fs"
 	"log/slog"
+	"maps"
 	"net/http"
 	"net/url"
 	"path"
@@ -116,7 +117,7 @@ var (
 	pages     = parsePages()
 )
 
-// parsePages returns the pages by their names. The files in parts fill the blocks that a page leaves open.
+// parsePages returns the pages by their names. The files in parts define the templates that pages call.
 func parsePages() map[string]*template.Template {
 	all := map[string]*template.Template{}
 	files, _ := fs.Glob(pageFiles, "pages/*.html") // the pattern is right
@@ -184,6 +185,12 @@ func (v *visit) send(status int, name string, shown *view) error {
 	v.w.WriteHeader(status)
 	_, _ = v.w.Write(body) // the buyer has gone
 	return nil
+}
+
+// withQuery returns a path with those fields of a query that are not empty.
+func withQuery(path string, query url.Values) string {
+	maps.DeleteFunc(query, func(_ string, values []string) bool { return values[0] == "" })
+	return strings.TrimSuffix(path+"?"+query.Encode(), "?")
 }
 
 // goTo leads the browser to another page.

@@ -121,18 +121,11 @@ func (v *visit) dates(show *catalog.Production, from int, offers *offers) (all [
 
 // linkTo returns the address of an event's page. An exchange goes on there.
 func (v *visit) linkTo(e *catalog.Event) string {
-	if instead := v.r.FormValue("instead"); instead != "" {
-		return e.Path() + "?instead=" + url.QueryEscape(instead)
-	}
-	return e.Path()
+	return withQuery(e.Path(), url.Values{"instead": {v.r.FormValue("instead")}})
 }
 
 func (v *visit) datesFrom(first int) string {
-	query := url.Values{"from": {strconv.Itoa(first)}}
-	if instead := v.r.FormValue("instead"); instead != "" {
-		query.Set("instead", instead)
-	}
-	return "?" + query.Encode() + "#dates"
+	return withQuery("", url.Values{"from": {strconv.Itoa(first)}, "instead": {v.r.FormValue("instead")}}) + "#dates"
 }
 
 // calendarMonth has the weeks of a month in which a show has dates.

@@ -102,7 +102,7 @@ func (v *visit) take() error {
 	if err != nil {
 		return err
 	}
-	taken, err := v.newPurchase(from.Event)
+	taken, err := v.newPurchase(beginPurpose, from.Event)
 	if err != nil {
 		return err
 	}
