@@ -35,6 +35,6 @@ func TestBrowserLettersAndMembers(t *testing.T) {
 	b.fill("Name, email, ticket or number", "anna")
 	b.press("Find the order")
 	b.press("All of this customer’s orders")
-	b.until(`document.body.textContent.includes("Allows letters since")`)
+	b.until(`document.body.textContent.includes("Subscribed to newsletters since")`)
 	b.check("office-buyer")
 }
