@@ -3,6 +3,7 @@ package sale
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/httpapi/client"
@@ -41,14 +42,43 @@ func (s *Sale) judge(ctx context.Context, p *Purchase, got map[Part][]client.Pla
 			return ReasonPriceChanged, nil
 		}
 	}
-	if p.CodeUses == 0 || len(p.borrowed) == 0 {
-		return "", nil
+	if p.CodeUses > 0 && len(p.borrowed) > 0 {
+		lendable, err := s.lendable(ctx, p)
+		if slices.ContainsFunc(p.borrowed, func(n string) bool { return !slices.Contains(lendable, n) }) || err != nil {
+			return ReasonCodeKept, err
+		}
 	}
-	lendable, err := s.lendable(ctx, p)
-	if slices.ContainsFunc(p.borrowed, func(number string) bool { return !slices.Contains(lendable, number) }) {
-		reason = ReasonCodeKept
+	if isUsed, err := s.exchangesUsed(ctx, p); isUsed || err != nil {
+		return client.CodeAlreadyInside, err
 	}
-	return reason, err
+	return "", nil
+}
+
+// exchangesUsed reports whether an exchange would refund a ticket that was scanned: the core cancels a ticket that was
+// checked out. Staff may exchange such a ticket, so for their exchange only a scan since its beginning counts.
+func (s *Sale) exchangesUsed(ctx context.Context, p *Purchase) (bool, error) {
+	if p.Request.Instead == "" {
+		return false, nil
+	}
+	old, err := s.Find(ctx, p.Request.Instead)
+	if err != nil {
+		return false, err
+	}
+	tickets, err := s.Tickets(ctx, old)
+	isUsed := slices.ContainsFunc(tickets, func(t Ticket) bool {
+		return t.IsUsed && slices.Contains(old.SeasonEvents(), t.Event)
+	})
+	if !isUsed || !p.Request.ByStaff {
+		return isUsed, err
+	}
+	for _, part := range old.chosenParts() {
+		err := s.Store.QueryRowContext(ctx, `select exists (select 1 from admissions where event = $1 and order_id = $2
+			and at > $3)`, part.Event, part.Hold, time.UnixMilli(p.Created).UTC()).Scan(&isUsed)
+		if isUsed || err != nil {
+			return isUsed, err
+		}
+	}
+	return false, nil
 }
 
 // asSold returns the places that each part had when it was sold. It leaves out an order to which the box office has

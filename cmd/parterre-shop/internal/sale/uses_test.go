@@ -187,6 +187,36 @@ func TestAnExchangeMovesOnlyTheUsesOfTicketsThatItCancels(t *testing.T) {
 	next.hasUsed(code, 1)
 }
 
+func TestAnExchangeRefundsNoTicketThatWasUsedMeanwhile(t *testing.T) {
+	w := newWorld(t)
+	for _, c := range []struct {
+		id                string
+		byStaff, isUndone bool
+		scanned           time.Duration // after the exchange began
+	}{
+		{"buyer", false, true, time.Minute},
+		{"offline", false, true, -time.Minute},
+		{"link", true, true, time.Minute},
+		{"goodwill", true, false, -time.Minute},
+	} {
+		old := w.codeCart(t, c.id, "", "", 1)
+		old.buys()
+		next, p := &counter{w, old.Sale, t, c.id + "-next"}, newPurchase(c.id+"-next")
+		p.Request.Instead, p.Request.ByStaff = old.id, c.byStaff
+		next.must(next.Start(t.Context(), p))
+		_, err := w.store.Exec(`insert into admissions (event, order_id, ticket, gate, at, left_at)
+			values ($1, $2, $3, 'N', $4, $4)`,
+			shoptest.Event, old.now().Hold, old.ticketAt(5000).Name, time.Now().Add(c.scanned).UTC())
+		old.must(err)
+		if next.buys(); c.isUndone {
+			next.isUndone(client.CodeAlreadyInside)
+		}
+		if refunded := w.finish(t, old.id).Refunded; (refunded == 0) != c.isUndone {
+			t.Errorf("%s: %d were refunded", c.id, refunded)
+		}
+	}
+}
+
 // beforeCapture is a network that calls a function before a payment is captured.
 type beforeCapture func()
 
