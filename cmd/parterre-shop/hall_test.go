@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"strings"
 	"testing"
 	"time"
@@ -376,7 +377,7 @@ func (b *plainBrowser) saves(editor, drawing string) string {
 	return answer.Header.Get("Location") + string(text)
 }
 
-func TestNewSeatsAreListedForAKeyThatLacksTheNewHall(t *testing.T) {
+func TestAKeyThatLacksTheNewHallLeavesAChangeAlone(t *testing.T) {
 	s := open(t)
 	olga := s.signIn(t, eventPages+"/hall", s.key(t, "olga", "planner", "box_office"))
 	olga.tab(s, eventPages).sellsTo("Anna", "anna@buyer.test", "A-1-1")
@@ -384,7 +385,16 @@ func TestNewSeatsAreListedForAKeyThatLacksTheNewHall(t *testing.T) {
 	olga.press("Take them out of use")
 	olga.press("Pause the sale and go on")
 	pia := s.signIn(t, "/staff/", s.hallKey(t, "pia", shoptest.Event, "hall"))
-	_, err := s.core.SetAccess(t.Context(), "warn")
-	succeeds(t, err)
-	pia.tab(s, eventPages+"/hall").says("Proposed: ")
+	for _, access := range []string{"on", "warn"} {
+		_, err := s.core.SetAccess(t.Context(), access)
+		succeeds(t, err)
+		pia.open(eventPages + "/hall")
+		pia.says("a colleague has to finish")
+		if strings.Contains(pia.page, "Nothing stands") || strings.Contains(pia.page, "data-again") {
+			t.Errorf("%s: %s", access, pia.page)
+		}
+		pia.isRefused(s.shop+eventPages+"/hall/step", url.Values{}, http.StatusForbidden, "not for the seating plan")
+	}
+	olga.press("Give these seats")
+	olga.says("The seating plan is changed.")
 }

@@ -192,6 +192,7 @@ func (w *hallWish) readSeats(v *desk.Visit, e *catalog.Event) error {
 type hallProgress struct {
 	Dates    []*waitingDate
 	HasSeats bool // new seats are listed, so the page waits for the user
+	IsOthers bool // the user's key is not for the new chart, so the user can only give the change up
 }
 
 // waitingDate is a date of a change as it is now.
@@ -206,10 +207,10 @@ type waitingDate struct {
 type newSeat struct{ Field, From, To, ToName string }
 
 func showHallChange(v *desk.Visit, c *hall.Change) (err error) {
-	p := &hallProgress{}
+	p := &hallProgress{IsOthers: c.Chart != "" && !v.Catalog.Charts.Has(c.Chart)}
 	for _, d := range ownDates(v, c) {
 		date := &waitingDate{Event: d.Event, Name: dateName(v, d), Refusal: refusalText(v, &d.Refusal), IsOver: d.IsOver}
-		if p.Dates = append(p.Dates, date); d.IsOver {
+		if p.Dates = append(p.Dates, date); d.IsOver || p.IsOthers {
 			continue
 		}
 		if date.Progress, err = v.Planner.Progress(v.R.Context(), c, d); err != nil {
@@ -240,16 +241,13 @@ func nameNewSeats(v *desk.Visit, chart string, date *waitingDate) error {
 		return err
 	}
 	to, err := namedHall(v, chart)
-	if err != nil && v.Catalog.Charts.Has(chart) {
+	if err != nil {
 		return err
 	}
 	for _, r := range date.Reseated {
-		name := r.To // in a hall that the key is not for
-		if to != nil {
-			name = to.PlaceName(v.Words, r.To, false).String()
-		}
 		date.Seats = append(date.Seats, newSeat{
-			hall.SeatField(date.Event, r.From), from.PlaceName(v.Words, r.From, false).String(), r.To, name,
+			hall.SeatField(date.Event, r.From), from.PlaceName(v.Words, r.From, false).String(), r.To,
+			to.PlaceName(v.Words, r.To, false).String(),
 		})
 	}
 	return nil
