@@ -1,6 +1,12 @@
 package store
 
-import "context"
+import (
+	"context"
+	"time"
+)
+
+// unlockLimit is how long the database may take to end a lock. Then its connection is closed, which ends it, too.
+const unlockLimit = 10 * time.Second
 
 // Lock waits until no other caller has a name, and keeps the others waiting until unlock. On PostgreSQL that includes
 // all programs on the database, and a lock occupies a connection. Names must come from a short, fixed list.
@@ -17,17 +23,25 @@ func (s *Store) Lock(ctx context.Context, name string) (unlock func(), err error
 		<-turn
 		return nil, err
 	}
-	leave := func() { <-s.lockers; <-turn }
-	tx, err := s.BeginTx(context.WithoutCancel(ctx), nil) // the lock lasts until unlock
-	if err != nil {
-		leave()
-		return nil, err
+	held, end := context.WithCancel(context.WithoutCancel(ctx)) // ctx ends the waiting, but not the lock
+	keep := context.AfterFunc(ctx, end)
+	tx, err := s.BeginTx(held, nil)
+	if err == nil {
+		_, err = tx.ExecContext(held, `select pg_advisory_xact_lock(hashtext($1))`, name)
 	}
 	unlock = func() {
-		_ = tx.Rollback() // a broken connection has lost its lock, too
-		leave()
+		if tx != nil {
+			defer time.AfterFunc(unlockLimit, end).Stop()
+			_ = tx.Rollback() // a broken connection has lost its lock, too
+		}
+		end()
+		<-s.lockers
+		<-turn
 	}
-	if _, err := tx.ExecContext(ctx, `select pg_advisory_xact_lock(hashtext($1))`, name); err != nil {
+	if !keep() {
+		err = ctx.Err()
+	}
+	if err != nil {
 		unlock()
 		return nil, err
 	}

@@ -60,3 +60,19 @@ func TestLocksLeaveConnectionsForTheirHolders(t *testing.T) {
 		t.Errorf("locks occupy %d connections", stats.InUse)
 	}
 }
+
+func TestALockWaitsForAConnectionNoLongerThanItsCaller(t *testing.T) {
+	s := storetest.Open(t, storetest.Database(t))
+	for range s.Stats().MaxOpenConnections {
+		conn, err := s.Conn(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+	}
+	brief, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+	defer cancel()
+	if _, err := s.Lock(brief, "a"); (err != nil) != storetest.OnPostgres { // on SQLite a lock needs no connection
+		t.Errorf("without a free connection: %v", err)
+	}
+}
