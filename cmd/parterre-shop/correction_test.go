@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -148,7 +149,16 @@ func TestAnotherAddressEndsALinkForPaying(t *testing.T) {
 	first := sells("wrong")
 	carl := newBuyer(t).get(first)
 	id := carl.cartID()
-	carl.send("checkout", who("carl")).says("We have sent a new link").lacks(id)
+	typed := who("carl")
+	typed.Set("once", regexp.MustCompile(`name="once" value="([^"]*)"`).FindStringSubmatch(carl.page)[1])
+	checkout := carl.at.String() + "/checkout"
+	for range 2 { // a double click
+		carl.take(carl.http.PostForm(checkout, typed))
+		carl.says("We have sent a new link").lacks(id)
+	}
+	if got := carl.status(carl.http.PostForm(checkout, who("carl"))); got != http.StatusNotFound {
+		t.Errorf("the old link confirms a guess of the new address: %d", got)
+	}
 	ended(first)
 	second := s.linkIn(t, "carl", "Your places")
 	carl.get(second).send("checkout", url.Values{"mail": {"carl@buyer.test"}}).sees("Your places") // without a name
@@ -185,6 +195,30 @@ func TestAnotherAddressEndsALinkForPaying(t *testing.T) {
 		t.Errorf("the link of an exchange leads to %s", stranger.at)
 	}
 	stranger.get(first).lacks(emil.cartID()).lacks("/again")
+}
+
+func TestACorrectionEndsAnExchangeByStaffForTheWrongAddress(t *testing.T) {
+	s := open(t)
+	o := s.signIn(t, "/staff/orders", s.key(t, "olga", "box_office"))
+	anna := newBuyer(t).buy(s, "wrong", "2")
+	exchange := func(name string) string {
+		o.open("/staff/orders/" + anna.cartID())
+		o.press("Exchange")
+		o.fill("How many", "3")
+		o.press("Continue")
+		o.fill("Why", "One more")
+		o.fill("Email", name+"@buyer.test")
+		o.press("Pay by link")
+		return s.linkIn(t, name, "Your places")
+	}
+	mailed, right := exchange("wrong"), exchange("anna")
+	anna.send("/address", url.Values{"mail": {"anna@buyer.test"}})
+	newBuyer(t).get(mailed).send("checkout", who("wrong")).
+		send("card", url.Values{"card": {fake.Good}}).sees("Order not completed")
+	newBuyer(t).get(exchange("ann")).says("Instead of")
+	if got := newBuyer(t).get(right).pay("anna").tickets(); len(got) != 3 {
+		t.Errorf("she has %v", got)
+	}
 }
 
 func TestATicketThatWasCheckedOutStaysUsed(t *testing.T) {

@@ -61,9 +61,13 @@ func (s *Sale) WasMailedToOther(p *Purchase, address string) bool {
 }
 
 // CorrectCart gives a cart another buyer, ends its link and mails a new link. It closes a payment page first, which
-// would lead back to the old link. It returns sql.ErrNoRows if the purchase is no cart now, or p's edition has ended.
-func (s *Sale) CorrectCart(ctx context.Context, p *Purchase, who Person) error {
+// would lead back to the old link. next is the new link's edition. It returns sql.ErrNoRows if the purchase is no cart
+// now, or p's edition has ended.
+func (s *Sale) CorrectCart(ctx context.Context, p *Purchase, who Person, next string) error {
 	if err := s.BackToCart(ctx, p.ID); err != nil {
+		return err
+	}
+	if _, err := s.Await(ctx, p.ID, busyLimit); err != nil { // the first of two clicks may be closing the page
 		return err
 	}
 	return s.change(ctx, p.ID, func(tx *sql.Tx) error {
@@ -72,7 +76,7 @@ func (s *Sale) CorrectCart(ctx context.Context, p *Purchase, who Person) error {
 		}
 		var edition string
 		err := tx.QueryRow(`update purchases set edition = $2 where purchase = $1 and step = $3 and busy = 0
-			returning edition`, p.ID, rand.Text(), Cart).Scan(&edition)
+			returning edition`, p.ID, next, Cart).Scan(&edition)
 		if err != nil {
 			return err
 		}
@@ -254,11 +258,17 @@ func (s *Sale) splitOff(ctx context.Context, o *client.Order, isAnybodyInside bo
 	return err
 }
 
-// hasLostExchange reports whether a buyer's exchange began with a link that has ended since.
+// hasLostExchange reports whether the address of the exchanged purchase was corrected since the exchange began. An
+// exchange by staff goes on if it has the right address, too: its link has then ended or never reached the stranger.
 func (s *Sale) hasLostExchange(ctx context.Context, p *Purchase) (isLost bool, err error) {
-	if r := &p.Request; r.Instead != "" && !r.ByStaff {
-		err = s.Store.QueryRowContext(ctx, `select exists (select 1 from purchases
-			where purchase = $1 and edition != $2)`, r.Instead, r.InsteadEdition).Scan(&isLost)
+	r := &p.Request
+	if r.Instead == "" {
+		return false, nil
 	}
-	return isLost, err
+	var hasSameAddress bool
+	err = s.Store.QueryRowContext(ctx, `select exists (select 1 from purchases where purchase = $1 and edition != $2),
+		exists (select 1 from people where purchase = $1
+			and mail_hash = (select mail_hash from people where purchase = $3))`,
+		r.Instead, r.InsteadEdition, p.ID).Scan(&isLost, &hasSameAddress)
+	return isLost && (!r.ByStaff || !hasSameAddress), err
 }

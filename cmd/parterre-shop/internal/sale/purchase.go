@@ -62,7 +62,7 @@ type Request struct {
 	Take []string `json:"take,omitempty"`
 	// Instead is a purchase that is given back once this one is paid: the buyer exchanges places.
 	Instead string `json:"instead,omitempty"`
-	// InsteadEdition is the edition of the link with which the buyer began the exchange.
+	// InsteadEdition is the edition of that purchase's links when the exchange began.
 	InsteadEdition string `json:"instead_edition,omitempty"`
 	// Season is for the places to be held at several events; nil = at the purchase's own.
 	Season *SeasonRequest `json:"season,omitempty"`

@@ -26,9 +26,34 @@ func (v *visit) hasBought(p *sale.Purchase) bool {
 	return valid && id == p.ID
 }
 
+// nextEdition returns the edition that a form begins. It follows from the old link, the form's secret and what must be
+// the same, so a repeated form finds it again.
+func (v *visit) nextEdition(same string) string {
+	sum := sha256.Sum256([]byte(v.r.PathValue("link") + " " + cmp.Or(v.r.PostFormValue("once"), rand.Text()) + same))
+	return fmt.Sprintf("%x", sum[:16])
+}
+
+// purchaseIn reads the purchase that the request's link named, if it is in an edition now.
+func (v *visit) purchaseIn(edition string) (*sale.Purchase, error) {
+	id, _, _ := strings.Cut(v.r.PathValue("link"), ".")
+	return v.Sale.FindByLink(v.r.Context(), v.Sale.Link(id, edition), 0)
+}
+
+// checkOutOnce works like checkOut. A second click finds that the first has ended the link, and gets the same answer.
+func (v *visit) checkOutOnce() error {
+	err := with((*visit).purchase, (*visit).checkOut)(v)
+	if errors.Is(err, sale.ErrNotFound) {
+		if _, err = v.purchaseIn(v.nextEdition(v.r.FormValue("mail"))); err == nil {
+			v.forgetCart("/o/" + v.r.PathValue("link"))
+			return v.goTo(linkMailed)
+		}
+	}
+	return err
+}
+
 // correctCart mails a new link for paying to the address that was typed into a cart.
 func (v *visit) correctCart(p *sale.Purchase, who sale.Person) error {
-	switch err := v.Sale.CorrectCart(v.r.Context(), p, who); {
+	switch err := v.Sale.CorrectCart(v.r.Context(), p, who, v.nextEdition(v.r.FormValue("mail"))); {
 	case err == nil:
 		v.forgetCart(v.Tickets.PathOf(p))
 		return v.goTo(linkMailed)
@@ -37,18 +62,15 @@ func (v *visit) correctCart(p *sale.Purchase, who sale.Person) error {
 	case !errors.Is(err, sale.ErrNotFound):
 		return err
 	}
-	return v.backTo(p, nil)
+	return v.backTo(v.purchase())
 }
 
 // Once returns the secret of a form whose result must stay hidden from a stranger with the same link.
 func (*orderPage) Once() string { return rand.Text() }
 
-// correctAddress sends the tickets to another mail address, and leads the browser that bought to the new link. That
-// link follows from the old link and the form's secret, so a repeated form finds it again.
+// correctAddress sends the tickets to another mail address, and leads the browser that bought to the new link.
 func (v *visit) correctAddress() error {
-	link := v.r.PathValue("link")
-	sum := sha256.Sum256([]byte(link + " " + cmp.Or(v.r.PostFormValue("once"), rand.Text())))
-	next := fmt.Sprintf("%x", sum[:16])
+	next := v.nextEdition("")
 	p, err := v.purchase()
 	if err == nil {
 		if p.SoldAt == 0 {
@@ -62,8 +84,7 @@ func (v *visit) correctAddress() error {
 		err = v.Sale.CorrectAddress(v.r.Context(), p, address, next)
 	}
 	if errors.Is(err, sale.ErrNotFound) { // the link has ended, perhaps by this same form
-		id, _, _ := strings.Cut(link, ".")
-		p, err = v.Sale.FindByLink(v.r.Context(), v.Sale.Link(id, next), 0)
+		p, err = v.purchaseIn(next)
 	}
 	if errors.Is(err, sale.ErrCorrectedOften) {
 		return v.goTo(v.Tickets.PathOf(p) + "?note=corrected_often")

@@ -62,7 +62,7 @@ var routes = []Route{
 	{ByLink, Own, "POST /o/{link}/update", cartForm, with((*visit).cart, (*visit).updateCart)},
 	{ByLink, Own, "POST /o/{link}/donate", cartForm, with((*visit).cart, (*visit).donate)},
 	{ByLink, Own, "POST /o/{link}/leave", cartForm, with((*visit).cart, (*visit).leave)},
-	{ByLink, Own, "POST /o/{link}/checkout", cartForm, with((*visit).purchase, (*visit).checkOut)},
+	{ByLink, Own, "POST /o/{link}/checkout", cartForm, (*visit).checkOutOnce},
 	{ByLink, Own, "GET /o/{link}/paid", linked, with((*visit).purchase, (*visit).returnFromPayment)},
 	{ByLink, Own, "POST /o/{link}/again", form.Small, with((*visit).order, (*visit).again)},
 
