@@ -139,6 +139,10 @@ func TestEachMailSaysTheOneThingThatHappened(t *testing.T) {
 	if _, err := s.core.CheckIn(t.Context(), shoptest.Event, anna.tickets()[0], client.Scan{}); err != nil {
 		t.Fatal(err)
 	}
+	// The shop refuses the exchange if it knows of the scan. Here it does not, as when the guest goes in at that moment.
+	(&house{db: in.books}).becomes(t, 1, `select count(*) from admissions`)
+	_, err := in.books.Exec(`delete from admissions`)
+	succeeds(t, err)
 	anna.get(again).send("quantity", url.Values{"quantity": {"1"}}).pay("anna")
 	in.gets(t, "anna", "Your new tickets for", "they remain valid", "!exchanged")
 }
