@@ -100,9 +100,7 @@ func (s *Sale) cancelPage(ctx context.Context, event string, page *client.OrderP
 		_, err := s.Core.CancelOrder(ctx, event, order)
 		if refused(err) {
 			s.Log.Warn("an order of a cancelled event could not be cancelled", "event", event, "order", order, "error", err)
-			continue
-		}
-		if err != nil {
+		} else if err != nil {
 			return work.Next{}, err
 		}
 	}

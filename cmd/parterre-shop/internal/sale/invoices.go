@@ -191,18 +191,11 @@ func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill) (*Invoic
 		return nil, err
 	}
 	differs := slices.Clone(bill)
-	for i := range earlier {
-		for _, l := range earlier[i].Bill() {
-			l.Quantity = -l.Quantity
-			differs.add(&l)
-		}
+	for _, l := range earlier.net() {
+		l.Quantity = -l.Quantity
+		differs.add(&l.Line)
 	}
-	next := &Invoice{Purchase: p.ID, Currency: p.Currency}
-	for _, l := range differs {
-		if l.Quantity != 0 {
-			next.Lines = append(next.Lines, InvoiceLine{l, earlier.nameOf(l)})
-		}
-	}
+	next := &Invoice{Purchase: p.ID, Currency: p.Currency, Lines: earlier.linesOf(differs)}
 	if len(next.Lines) == 0 {
 		return nil, nil
 	}
@@ -219,13 +212,20 @@ func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill) (*Invoic
 	}
 	var address []byte
 	err = s.Store.QueryRowContext(ctx, `select address from people where purchase = $1`, p.ID).Scan(&address)
-	if errors.Is(err, sql.ErrNoRows) || err == nil && address == nil { // the buyer was erased meanwhile
-		return next, nil
-	}
-	if err != nil {
-		return nil, err
+	if err != nil || address == nil { // the buyer may have been erased meanwhile
+		return next, store.Optional(err)
 	}
 	return next, s.unsealJSON(address, "address", p.ID, &next.To)
+}
+
+// linesOf returns the lines of a bill that have a quantity, with their names on the invoices.
+func (all Invoices) linesOf(bill Bill) (lines []InvoiceLine) {
+	for _, l := range bill {
+		if l.Quantity != 0 {
+			lines = append(lines, InvoiceLine{l, all.nameOf(l)})
+		}
+	}
+	return lines
 }
 
 // nameOf returns the name that a line had on an earlier invoice; "" = it is new.

@@ -79,7 +79,10 @@ func (s *Sale) keepFor(ctx context.Context, p *Purchase, long time.Duration) err
 		if i == 0 {
 			options = p.showPass()
 		}
-		ends, err := r.prolong(ctx, s.Core, seconds, options...)
+		ends, err := r.extend(ctx, s.Core, seconds, true, options...)
+		if client.CodeOf(err) == client.CodeNotAllowed {
+			ends, err = r.extend(ctx, s.Core, seconds, false, options...)
+		}
 		if err != nil && !refused(err) && !lacksPass(err) { // it may have had its extensions, or be over
 			return err
 		}

@@ -91,43 +91,27 @@ func (p *Purchase) reservations() []reservation {
 	return all
 }
 
+// extend keeps the places for a time from now, and returns its end. Unless it is overriding, it uses up one of the
+// extensions that the event allows.
 func (r *reservation) extend(
-	ctx context.Context, core *client.Client, seconds int, options ...client.Option,
+	ctx context.Context, core *client.Client, seconds int, isOverriding bool, options ...client.Option,
 ) (*time.Time, error) {
+	extendGroup, extendOne := core.ExtendGroup, core.Extend
+	if isOverriding {
+		extendGroup, extendOne = core.ExtendGroupOverriding, core.ExtendOverriding
+	}
 	if r.group != "" {
-		h, err := core.ExtendGroup(ctx, r.group, r.hold, seconds, options...)
+		h, err := extendGroup(ctx, r.group, r.hold, seconds, options...)
 		if err != nil {
 			return nil, err
 		}
 		return h.ExpiresAt, nil
 	}
-	h, err := core.Extend(ctx, r.parts[0].Event, r.parts[0].Hold, seconds, options...)
+	h, err := extendOne(ctx, r.parts[0].Event, r.parts[0].Hold, seconds, options...)
 	if err != nil {
 		return nil, err
 	}
 	return h.ExpiresAt, nil
-}
-
-// prolong works like extend, but needs no extension of the event if the shop may override that limit.
-func (r *reservation) prolong(
-	ctx context.Context, core *client.Client, seconds int, options ...client.Option,
-) (*time.Time, error) {
-	var err error
-	if r.group != "" {
-		var h *client.GroupHold
-		if h, err = core.ExtendGroupOverriding(ctx, r.group, r.hold, seconds, options...); err == nil {
-			return h.ExpiresAt, nil
-		}
-	} else {
-		var h *client.Hold
-		if h, err = core.ExtendOverriding(ctx, r.parts[0].Event, r.parts[0].Hold, seconds, options...); err == nil {
-			return h.ExpiresAt, nil
-		}
-	}
-	if client.CodeOf(err) != client.CodeNotAllowed {
-		return nil, err
-	}
-	return r.extend(ctx, core, seconds, options...)
 }
 
 func (r *reservation) confirm(

@@ -117,14 +117,13 @@ func (s *Sale) paymentFor(ctx context.Context, p *Purchase, amount int64) (*pay.
 
 // LookAtPayment checks whether a purchase was paid, and continues it. It is called when the buyer returns from paying.
 func (s *Sale) LookAtPayment(ctx context.Context, id string) error {
-	return s.change(ctx, id, func(tx *sql.Tx) error { return hurry(tx, id) })
+	return s.change(ctx, id, hurry(id))
 }
 
 // hurry makes a payment the next to be checked. A check that is running is repeated.
-func hurry(tx *sql.Tx, id string) error {
-	_, err := tx.Exec(`update purchases set stale = busy, due = case when busy = 0 then $2 else due end
+func hurry(id string) func(*sql.Tx) error {
+	return store.Statement(`update purchases set stale = busy, due = case when busy = 0 then $2 else due end
 		where purchase = $1 and step in ($3, $4)`, id, atOnce, Pay, Arriving)
-	return err
 }
 
 // TakeHint writes down that a payment is to be looked at, and leaves the work to the sweep: the provider's page keeps
@@ -139,7 +138,7 @@ func (s *Sale) TakeHint(ctx context.Context, h pay.Hint) (err error) {
 	switch {
 	case err != nil || h.Purchase == "":
 	case h.Mark == "":
-		err = s.Store.Tx(func(tx *sql.Tx) error { return hurry(tx, h.Purchase) })
+		err = s.Store.Tx(hurry(h.Purchase))
 	default:
 		_, err = s.notice(ctx, h)
 	}
@@ -151,11 +150,8 @@ func (s *Sale) TakeHint(ctx context.Context, h pay.Hint) (err error) {
 func (s *Sale) notice(ctx context.Context, h pay.Hint) (isNews bool, err error) {
 	var marks string
 	err = s.Store.QueryRowContext(ctx, `select marks from purchases where purchase = $1`, h.Purchase).Scan(&marks)
-	switch {
-	case errors.Is(err, sql.ErrNoRows): // others may use the same account
-		return false, nil
-	case err != nil || slices.Contains(strings.Fields(marks), h.Mark):
-		return false, err
+	if err != nil || slices.Contains(strings.Fields(marks), h.Mark) {
+		return false, store.Optional(err) // others may use the same account
 	}
 	return true, s.reopen(h.Purchase)
 }

@@ -10,19 +10,14 @@ import (
 )
 
 // net returns the lines of all invoices, less those of the credit notes.
-func (all Invoices) net() (lines []InvoiceLine) {
+func (all Invoices) net() []InvoiceLine {
 	var sum Bill
 	for i := range all {
 		for _, l := range all[i].Bill() {
 			sum.add(&l)
 		}
 	}
-	for _, l := range sum {
-		if l.Quantity != 0 {
-			lines = append(lines, InvoiceLine{l, all.nameOf(l)})
-		}
-	}
-	return lines
+	return all.linesOf(sum)
 }
 
 // Readdress gives a purchase's invoices another recipient. An invoice never changes, so the old recipient gets a credit

@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/scanner"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
 
 // MostFound is how many purchases a search in all events finds at most.
@@ -104,13 +105,6 @@ func (s *Sale) byMail(ctx context.Context, q *Query) (hits []Hit, err error) {
 	return hits, nil
 }
 
-func hitsOf(purchases []string) (hits []Hit) {
-	for _, id := range purchases {
-		hits = append(hits, Hit{Owner: id})
-	}
-	return hits
-}
-
 // byNumber finds a purchase, an order or a ticket by its name, alone or in a link or a code.
 func (s *Sale) byNumber(ctx context.Context, text string) (hits []Hit, err error) {
 	if _, link, found := strings.Cut(text, "/o/"); found {
@@ -122,9 +116,9 @@ func (s *Sale) byNumber(ctx context.Context, text string) (hits []Hit, err error
 		}
 	}
 	for _, id := range purchaseNumbers(text) {
-		ids, err := s.Store.Texts(ctx, `select purchase from purchases where purchase = $1`, id)
-		if err != nil || len(ids) > 0 {
-			return hitsOf(ids), err
+		rows := s.Store.Rows(ctx, `select purchase from purchases where purchase = $1`, id)
+		if hits, err = store.All(rows, func(hit *Hit) []any { return []any{&hit.Owner} }); err != nil || len(hits) > 0 {
+			return hits, err
 		}
 	}
 	name, _, _ := strings.Cut(text, "/")
@@ -246,8 +240,12 @@ func (s *Sale) byName(ctx context.Context, q *Query) ([]Hit, error) {
 	if len(wanted) == 0 {
 		return nil, nil
 	}
-	candidates, values := s.candidates(q, wanted)
-	found := map[fit][]string{}
+	candidates, values := s.having("name_words", wanted) // the purchases whose names are worth unsealing
+	candidates += ` union select purchase from people where indexed = 0`
+	if q.Event != nil {
+		candidates, values = `select buyer from orders where event = $1`, []any{q.Event.Key()}
+	}
+	found := map[fit][]Hit{}
 	for scan := range s.Store.Rows(ctx, `select p.purchase, p.event, people.name from people
 		join purchases p on p.purchase = people.purchase where p.purchase in (`+candidates+`) order by p.created desc`,
 		values...) {
@@ -261,26 +259,17 @@ func (s *Sale) byName(ctx context.Context, q *Query) ([]Hit, error) {
 			return nil, err
 		}
 		if how := fitOfName(name, wanted); how != fitsNot && q.Events.Has(event) {
-			found[how] = append(found[how], id)
+			found[how] = append(found[how], Hit{Owner: id})
 		}
 		if q.Event == nil && len(found[fitsWholly]) == MostFound {
 			break
 		}
 	}
-	ids := append(found[fitsWholly], found[fitsPartly]...)
+	hits := append(found[fitsWholly], found[fitsPartly]...)
 	if q.Event == nil {
-		ids = ids[:min(len(ids), MostFound)]
+		hits = hits[:min(len(hits), MostFound)]
 	}
-	return hitsOf(ids), nil
-}
-
-// candidates returns SQL for the purchases whose names are worth unsealing.
-func (s *Sale) candidates(q *Query, wanted []word) (query string, values []any) {
-	if q.Event != nil {
-		return `select buyer from orders where event = $1`, []any{q.Event.Key()}
-	}
-	query, values = s.having("name_words", wanted)
-	return query + ` union select purchase from people where indexed = 0`, values
+	return hits, nil
 }
 
 // having returns SQL for the purchases that have all wanted words in an index. The index knows a word by its first

@@ -220,7 +220,7 @@ func (s *Sale) extend(ctx context.Context, p *Purchase, seconds int) (until int6
 		if i == 0 {
 			options = append(options, p.showPass()...)
 		}
-		ends, err := r.extend(ctx, s.Core, seconds, options...)
+		ends, err := r.extend(ctx, s.Core, seconds, false, options...)
 		if err != nil && !refused(err) && !lacksPass(err) { // it may have had its extensions, or be over
 			return 0, err
 		}

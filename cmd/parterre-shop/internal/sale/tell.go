@@ -3,7 +3,6 @@ package sale
 import (
 	"crypto/sha256"
 	"database/sql"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
@@ -64,10 +63,7 @@ type Ended struct {
 // ReadNews reads the column news of a mail. Mails of earlier versions have none.
 func ReadNews(column string) (*News, error) {
 	n := &News{}
-	if column == "" {
-		return n, nil
-	}
-	return n, json.Unmarshal([]byte(column), n)
+	return n, asJSON{n}.Scan(column)
 }
 
 // told is what a buyer knows of a purchase.

@@ -20,26 +20,19 @@ type Drawer struct {
 }
 
 func (d *Drawer) cash(ofBuyers bool, sign int64) int64 {
-	wrong := d.Payments.corrected()
-	return sign * d.Payments.sum(func(m *Payment) bool {
-		return m.Means == Cash && (m.Purchase != "") == ofBuyers && m.Amount*sign > 0 && !wrong[m.ID]
+	return sign * d.Payments.Valid().sum(func(m *Payment) bool {
+		return m.Means == Cash && (m.Purchase != "") == ofBuyers && m.Amount*sign > 0
 	})
 }
 
-// corrected returns the payments that were booked with the wrong means, and the rows that undo them.
-func (all Payments) corrected() map[string]bool {
+// Valid returns the payments without those that were booked with the wrong means, and the rows that undo them.
+func (all Payments) Valid() Payments {
 	wrong := map[string]bool{}
 	for i := range all {
 		if id := all[i].Corrects; id != "" {
 			wrong[id], wrong[id+undoing] = true, true
 		}
 	}
-	return wrong
-}
-
-// Valid returns the payments without the mistakes that were put right.
-func (all Payments) Valid() Payments {
-	wrong := all.corrected()
 	return slices.DeleteFunc(slices.Clone(all), func(m Payment) bool { return wrong[m.ID] })
 }
 

@@ -53,18 +53,18 @@ func (s *Sale) WorthToPayer(ctx context.Context, p *Purchase, tickets []string) 
 func without(o *client.Order, isCancelled func(client.Place) bool) *client.Order {
 	left := *o
 	left.Places, left.Fees, left.Removed = nil, slices.Clone(o.Fees), slices.Clone(o.Removed)
-	left.Total = 0
 	paid := int64(0)
 	for _, place := range o.Places {
 		if isCancelled(place) {
 			left.Removed = append(left.Removed, client.RemovedPlace{Place: place, Why: WhyCancelled})
 			continue
 		}
-		left.Places, left.Total = append(left.Places, place), left.Total+place.Price*int64(max(place.Quantity, 1))
+		left.Places = append(left.Places, place)
 		if place.Price > 0 {
 			paid++
 		}
 	}
+	left.Total = worth(left.Places)
 	for i := range left.Fees {
 		switch fee := &left.Fees[i]; {
 		case len(left.Places) == 0:
