@@ -78,6 +78,7 @@ func TestReportsOverManyOrders(t *testing.T) {
 		{"settlement of all events, three years", b.Settlement, years},
 		{"takings by hour and ticket type, three years", pivot("hour", "type"), years},
 		{"takings by group and ticket type, three years", pivot("group", "type"), years},
+		{"takings by category and ticket type, three years", pivot("category", "type"), years},
 		{"sales by day, four weeks", b.Sales, weeks},
 		{"where buyers give up, four weeks", b.GivingUp, weeks},
 		{"no-shows, four weeks", b.NoShows, weeks},
