@@ -166,7 +166,8 @@ func TestServicesKnowNoRequest(t *testing.T) {
 }
 
 // writes matches the beginning of a statement that writes, with its table. A table that is not in the text is "" or %.
-var writes = regexp.MustCompile(`(?i)\b(?:(?:insert(?:\s+or\s+\w+)?|replace|merge)\s+into|delete\s+from)\s+"?(\w+|%|$)|` +
+var writes = regexp.MustCompile(`(?i)\b(?:(?:insert(?:\s+or\s+\w+)?|replace|merge)\s+into|delete\s+from)` +
+	`\s+"?(\w+|%|$)|` +
 	`\bupdate\s+(?:or\s+\w+\s+)?"?(?:(\w+)"?\s+(?:(?:as\s+)?\w+\s+)?set\b|(%)\S+\s+set\b|$)`)
 
 func TestEveryWayOfWritingATableIsFound(t *testing.T) {
