@@ -1,20 +1,22 @@
 package audience
 
 import (
+	"cmp"
 	"crypto/rand"
 	"errors"
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -103,7 +105,7 @@ func readCodesPage(v *desk.Visit, e *catalog.Event) (p *codesPage, err error) {
 		return nil, err
 	}
 	for i := range kept.Allotments {
-		if name := kept.Allotments[i].Allotment; name != "blocked" && name != catalog.Waiting {
+		if name := kept.Allotments[i].Allotment; name != hall.Blocked && name != catalog.Waiting {
 			p.Allotments = append(p.Allotments, name)
 		}
 	}
@@ -161,14 +163,7 @@ func makeCodes(v *desk.Visit, e *catalog.Event) error {
 		return desk.ErrIncomplete
 	}
 	count, err := readName(v, c)
-	for _, read := range []func(*desk.Visit, *codes.Code) error{
-		func(v *desk.Visit, c *codes.Code) error { return readDiscount(v, c, p.Currency) }, readUses, readPeriod,
-	} {
-		if err == nil {
-			err = read(v, c)
-		}
-	}
-	switch {
+	switch err = cmp.Or(err, readDiscount(v, c, p.Currency), readUses(v, c), readValidity(v, c)); {
 	case err != nil:
 		return err
 	case !c.Reduces() && len(c.Types)+len(c.Allotments) == 0 && !c.Bank:
@@ -221,30 +216,28 @@ func readDiscount(v *desk.Visit, c *codes.Code, currency string) (err error) {
 	case amount != "" && currency == "":
 		return desk.ErrIncomplete
 	case amount != "":
-		if c.Amount, err = words.ReadAmount(amount, currency); err != nil {
-			return desk.InvalidAt("amount", "%s %s.", words.Label("The amount"), err)
-		}
+		c.Amount, err = v.AmountField("amount", "The amount", currency)
 		c.Currency = currency
 	}
-	return nil
-}
-
-func readUses(v *desk.Visit, c *codes.Code) error {
-	uses, err := v.WholeField("uses", "“Tickets for each code”")
-	if err != nil {
-		return err
-	}
-	perBuyer, err := v.WholeField("per_buyer", "“Tickets for each customer”")
-	c.Uses, c.PerBuyer = int64(uses), int64(perBuyer)
 	return err
 }
 
-func readPeriod(v *desk.Visit, c *codes.Code) error {
-	since, err := v.TimeField("since", "“From”")
-	if err != nil {
-		return err
-	}
-	until, err := v.TimeField("until", "“Until”")
+func readUses(v *desk.Visit, c *codes.Code) error {
+	uses, usesErr := v.WholeField("uses", "“Tickets for each code”")
+	perBuyer, perBuyerErr := v.WholeField("per_buyer", "“Tickets for each customer”")
+	c.Uses, c.PerBuyer = int64(uses), int64(perBuyer)
+	return cmp.Or(usesErr, perBuyerErr)
+}
+
+// readPeriod reads the fields “From” and “Until”.
+func readPeriod(v *desk.Visit) (since, until *time.Time, err error) {
+	since, sinceErr := v.TimeField("since", "“From”")
+	until, untilErr := v.TimeField("until", "“Until”")
+	return since, until, cmp.Or(sinceErr, untilErr)
+}
+
+func readValidity(v *desk.Visit, c *codes.Code) error {
+	since, until, err := readPeriod(v)
 	if err != nil {
 		return err
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 const giftPath = "/staff/gift-cards"
@@ -69,8 +68,8 @@ func giveGiftCard(v *desk.Visit) error {
 	if !isFormID(c.Batch) || !slices.Contains(currencies, c.Currency) {
 		return desk.ErrIncomplete
 	}
-	if c.Amount, err = words.ReadAmount(v.Field("amount"), c.Currency); err != nil {
-		return desk.InvalidAt("amount", "%s %s.", words.Label("The amount"), err)
+	if c.Amount, err = v.AmountField("amount", "The amount", c.Currency); err != nil {
+		return err
 	}
 	if c.Amount <= 0 {
 		return desk.InvalidAt("amount", "A gift card must be worth something.")

@@ -33,7 +33,7 @@ func setMembers(v *desk.Visit) error {
 	if err != nil {
 		return err
 	}
-	count := v.Count(int64(len(addresses)), "membership")
+	count := v.Count(len(addresses), "membership")
 	if v.R.FormValue("do") == "end" {
 		if err := v.Members.End(addresses); err != nil {
 			return err
@@ -45,11 +45,7 @@ func setMembers(v *desk.Visit) error {
 			return desk.InvalidAt("addresses", unreachableInList, address, err)
 		}
 	}
-	since, err := v.TimeField("since", "“From”")
-	if err != nil {
-		return err
-	}
-	until, err := v.TimeField("until", "“Until”")
+	since, until, err := readPeriod(v)
 	if err != nil {
 		return err
 	}

@@ -29,6 +29,15 @@ func (v *Visit) WholeField(field, name string) (int, error) {
 // CountField reads a number of places. An empty field is 0.
 func (v *Visit) CountField(field string) (int, error) { return v.WholeField(field, "“How many”") }
 
+// AmountField reads an amount of money. name is what the form calls it.
+func (v *Visit) AmountField(field, name, currency string) (int64, error) {
+	amount, err := words.ReadAmount(v.Field(field), currency)
+	if err != nil {
+		return 0, InvalidAt(field, "%s %s.", words.Label(name), err)
+	}
+	return amount, nil
+}
+
 // localTime is how browsers send a day and a time.
 const localTime = "2006-01-02T15:04"
 

@@ -337,11 +337,8 @@ func payInvoice(v *desk.Visit, o *ticket.Order) (done string, err error) {
 	if m.Means, m.Till, err = readMeans(v, sale.Bank); err != nil {
 		return "", err
 	}
-	if m.Amount, err = readAmount(v, "amount", "“Amount”", o.Currency); err != nil {
+	if m.Amount, err = readPaid(v, o.Currency); err != nil {
 		return "", err
-	}
-	if m.Amount == 0 {
-		return "", desk.InvalidAt("amount", "“Amount” must be more than 0.")
 	}
 	money := v.Money(m.Amount, m.Currency)
 	a := &sale.Action{Who: v.Me.Key, What: "Paid: %s", Values: []any{money}}

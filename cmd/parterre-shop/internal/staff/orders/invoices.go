@@ -28,8 +28,8 @@ type newInvoicePage struct {
 }
 
 func showNewInvoice(v *desk.Visit, o *ticket.Order) error {
-	if !o.CanGetInvoice() && !isAtTill(v, o) {
-		return nil
+	if !o.CanGetInvoice() && !isAtTill(o) {
+		return goToOutcome(v, o)
 	}
 	total, err := readTotal(v, o)
 	if err != nil {
@@ -69,8 +69,8 @@ func postalAddress(v *desk.Visit) (*bank.Address, error) {
 }
 
 func makeInvoice(v *desk.Visit, o *ticket.Order) error {
-	if !o.CanGetInvoice() && !isAtTill(v, o) {
-		return nil
+	if !o.CanGetInvoice() && !isAtTill(o) {
+		return goToOutcome(v, o)
 	}
 	to, err := postalAddress(v)
 	if err != nil {
@@ -86,9 +86,7 @@ func makeInvoice(v *desk.Visit, o *ticket.Order) error {
 	if err != nil {
 		return err
 	}
-	if who.Name == "" {
-		who.Name = to.Name
-	}
+	who.Name = cmp.Or(who.Name, to.Name)
 	billing := sale.Withheld
 	if v.Field("codes") != "" {
 		billing = sale.Invoiced
@@ -189,9 +187,7 @@ func showAccount(v *desk.Visit) error {
 	if err != nil {
 		return err
 	}
-	if account == nil {
-		account = &bank.Account{}
-	}
+	account = cmp.Or(account, &bank.Account{})
 	account.IBAN = bank.InFours(account.IBAN)
 	return v.Show("account", "Bank account", account)
 }

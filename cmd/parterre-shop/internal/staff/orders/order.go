@@ -42,7 +42,7 @@ func readOrderByID(v *desk.Visit, id string) (*ticket.Order, error) {
 func progressOf(v *desk.Visit, o *ticket.Order) string {
 	switch {
 	case len(o.Tickets) > 0:
-		return v.Count(int64(len(o.Tickets)), "ticket")
+		return v.Count(len(o.Tickets), "ticket")
 	case o.SoldAt > 0:
 		return v.T("No ticket is valid any more")
 	case o.Step == work.Failed:
@@ -163,7 +163,7 @@ func checkOut(v *desk.Visit, o *ticket.Order) error {
 	if err != nil {
 		return err
 	}
-	return v.Done("/staff/orders/"+o.ID, "They are checked out, and can come in again.")
+	return v.Done(orderPath(o.ID), "They are checked out, and can come in again.")
 }
 
 func passOn(v *desk.Visit, o *ticket.Order) error {
@@ -186,7 +186,7 @@ func passOn(v *desk.Visit, o *ticket.Order) error {
 	if err := v.Sale.PassOn(v.R.Context(), o.Purchase, tickets, id, who, action); err != nil {
 		return err
 	}
-	return v.Done("/staff/orders/"+id, "This is the new owner’s order. The old codes end.")
+	return v.Done(orderPath(id), "This is the new owner’s order. The old codes end.")
 }
 
 func sendAgain(v *desk.Visit, o *ticket.Order) error {
@@ -214,7 +214,7 @@ func sendAgain(v *desk.Visit, o *ticket.Order) error {
 	if err := v.Sale.SendAgain(v.R.Context(), o.ID, address, action); err != nil {
 		return err
 	}
-	return v.Done("/staff/orders/"+o.ID, "The tickets are on their way.")
+	return v.Done(orderPath(o.ID), "The tickets are on their way.")
 }
 
 // warnOfOrder warns of the characters that paper lacks in what an order's tickets say, and in its buyer's name.
@@ -269,7 +269,7 @@ func saveAnswers(v *desk.Visit, o *ticket.Order) error {
 	if problem != nil {
 		return desk.InvalidAt(problem.Field, "%s", problem.Text)
 	}
-	return v.Done("/staff/orders/"+o.ID, "Saved.")
+	return v.Done(orderPath(o.ID), "Saved.")
 }
 
 // refund cancels tickets and gives their money back, after a question that names the amount.
@@ -293,7 +293,7 @@ func refund(v *desk.Visit, o *ticket.Order) error {
 		return err
 	}
 	isHeld := slices.ContainsFunc(cases, func(c sale.Case) bool { return c.Kind == sale.CaseHeld })
-	return v.Done("/staff/orders/"+o.ID, refundOutcome(v, o.Purchase, after, isHeld))
+	return v.Done(orderPath(o.ID), refundOutcome(v, o.Purchase, after, isHeld))
 }
 
 func askForRefund(v *desk.Visit, o *ticket.Order, tickets []string) error {

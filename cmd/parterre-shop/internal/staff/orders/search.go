@@ -135,7 +135,7 @@ func search(v *desk.Visit) error {
 		}
 	}
 	if len(p.Found) == 1 && p.Others == 0 && !p.IsCut {
-		return v.GoTo("/staff/orders/" + p.Found[0].ID)
+		return v.GoTo(orderPath(p.Found[0].ID))
 	}
 	return showFound(v, p)
 }

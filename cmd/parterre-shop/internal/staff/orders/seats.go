@@ -92,5 +92,5 @@ func changeSeats(v *desk.Visit, o *ticket.Order) error {
 	if who.Mail == "" {
 		note = "The seats are changed. Give the customer the new tickets: there is no email address."
 	}
-	return v.Done("/staff/orders/"+o.ID, note)
+	return v.Done(orderPath(o.ID), note)
 }

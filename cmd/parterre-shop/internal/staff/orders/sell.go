@@ -50,8 +50,8 @@ func kindsOf(e *catalog.Event) (keys []string) {
 
 func showSell(v *desk.Visit, e *catalog.Event) (err error) {
 	p, title := &sellPage{Event: e, NewID: rand.Text(), Lang: v.Lang}, "Till"
-	if instead := v.R.PathValue("purchase"); instead != "" {
-		if p.Instead, err = readOrderByID(v, instead); err != nil {
+	if v.R.PathValue("purchase") != "" {
+		if p.Instead, err = readOrder(v); err != nil {
 			return err
 		}
 		title, p.Lang, p.Progress = "Exchange", p.Instead.Language, progressOf(v, p.Instead)
@@ -107,7 +107,7 @@ func newSale(v *desk.Visit, e *catalog.Event) (*sale.Purchase, error) {
 	if p.Request.Instead == "" {
 		return p, nil
 	}
-	had, err := readOrderByID(v, p.Request.Instead)
+	had, err := readOrder(v)
 	if err != nil {
 		return nil, err
 	}

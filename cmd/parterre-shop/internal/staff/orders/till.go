@@ -13,7 +13,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 const tillPath = "/staff/till"
@@ -139,13 +138,13 @@ func showTill(v *desk.Visit) (err error) {
 	return v.ShowTitled("till", v.T("Cash-up: till %s", p.Till), p)
 }
 
-// readAmount reads an amount from a form. name is what the form calls it.
-func readAmount(v *desk.Visit, field, name, currency string) (int64, error) {
-	amount, err := words.ReadAmount(v.Field(field), currency)
-	if err != nil {
-		return 0, desk.InvalidAt(field, "%s %s.", words.Label(name), err)
+// readPaid reads the field “Amount”, which must be more than 0.
+func readPaid(v *desk.Visit, currency string) (int64, error) {
+	amount, err := v.AmountField("amount", "“Amount”", currency)
+	if err == nil && amount == 0 {
+		err = desk.InvalidAt("amount", "“Amount” must be more than 0.")
 	}
-	return amount, nil
+	return amount, err
 }
 
 // seenAmount reads a sum that stood on a form's page.
@@ -174,11 +173,8 @@ func moveCash(v *desk.Visit) error {
 	if err != nil {
 		return err
 	}
-	if m.Amount, err = readAmount(v, "amount", "“Amount”", m.Currency); err != nil {
+	if m.Amount, err = readPaid(v, m.Currency); err != nil {
 		return err
-	}
-	if m.Amount == 0 {
-		return desk.InvalidAt("amount", "“Amount” must be more than 0.")
 	}
 	note, money, done := v.Field("note"), v.Money(m.Amount, m.Currency), "%s are paid in."
 	if utf8.RuneCountInString(note) > maxNote {
@@ -213,7 +209,7 @@ func closeTill(v *desk.Visit) error {
 	if err != nil {
 		return err
 	}
-	counted, err := readAmount(v, "counted", "“Cash counted”", closing.Currency)
+	counted, err := v.AmountField("counted", "“Cash counted”", closing.Currency)
 	if err != nil {
 		return err
 	}

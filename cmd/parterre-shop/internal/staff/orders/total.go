@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
@@ -49,15 +48,11 @@ func (p *totalPage) ByGiftCard() int64 { return p.Payments.By(sale.Gift) }
 
 func orderPath(id string) string { return "/staff/orders/" + id }
 
-// isAtTill reports whether a purchase is a cart that staff have filled. Otherwise it leads to the outcome of the sale,
-// since a form may have come twice.
-func isAtTill(v *desk.Visit, o *ticket.Order) bool {
-	if o.Request.AtCounter != "" && o.Step == sale.Cart {
-		return true
-	}
-	http.Redirect(v.W, v.R, orderPath(o.ID)+"/sold", http.StatusSeeOther)
-	return false
-}
+// isAtTill reports whether a purchase is a cart that staff have filled.
+func isAtTill(o *ticket.Order) bool { return o.Request.AtCounter != "" && o.Step == sale.Cart }
+
+// goToOutcome answers for a cart that is not at the till any more, since a form may have come twice.
+func goToOutcome(v *desk.Visit, o *ticket.Order) error { return v.GoTo(orderPath(o.ID) + "/sold") }
 
 func readTotal(v *desk.Visit, o *ticket.Order) (p *totalPage, err error) {
 	p = &totalPage{Order: o, Till: tillOf(v)}
@@ -77,8 +72,8 @@ func readTotal(v *desk.Visit, o *ticket.Order) (p *totalPage, err error) {
 }
 
 func showTotal(v *desk.Visit, o *ticket.Order) error {
-	if !isAtTill(v, o) {
-		return nil
+	if !isAtTill(o) {
+		return goToOutcome(v, o)
 	}
 	p, err := readTotal(v, o)
 	if err != nil {
@@ -105,8 +100,8 @@ func buyerOf(v *desk.Visit, p *sale.Purchase) (who sale.Person, a *sale.Action, 
 }
 
 func takePayment(v *desk.Visit, o *ticket.Order) error {
-	if !isAtTill(v, o) {
-		return nil
+	if !isAtTill(o) {
+		return goToOutcome(v, o)
 	}
 	way := v.Field("pay")
 	if way == "leave" {
@@ -119,16 +114,14 @@ func takePayment(v *desk.Visit, o *ticket.Order) error {
 		return takeGiftCard(v, o)
 	}
 	seen, err := seenAmount(v, "sum")
-	if err != nil {
+	switch {
+	case err != nil:
 		return err
-	}
-	if seen != o.ToPay() {
+	case seen != o.ToPay():
 		return errSumChanged
-	}
-	if way == "free" {
+	case way == "free":
 		return giveAway(v, o)
-	}
-	if way == "credit" {
+	case way == "credit":
 		return payWithCredit(v, o)
 	}
 	return checkOutAs(v, o.Purchase, way)
@@ -150,7 +143,7 @@ func checkOutAs(v *desk.Visit, p *sale.Purchase, way string) error {
 	case way == "link":
 		paid, err = nil, keepLonger(v, p)
 	case way == sale.Cash && v.Field("given") != "":
-		if given, err = readAmount(v, "given", "“Tendered”", p.Currency); err == nil && given < paid.Amount {
+		if given, err = v.AmountField("given", "“Tendered”", p.Currency); err == nil && given < paid.Amount {
 			err = desk.InvalidAt("given", "%s are missing.", v.Money(paid.Amount-given, p.Currency))
 		}
 	case way != sale.Cash && way != sale.Terminal:
@@ -163,14 +156,12 @@ func checkOutAs(v *desk.Visit, p *sale.Purchase, way string) error {
 }
 
 func takeGiftCard(v *desk.Visit, o *ticket.Order) error {
-	err := v.Sale.PayByGiftCard(o.ID, v.Field("card"), v.Me.Key)
-	if errors.Is(err, sale.ErrCardEmpty) {
+	switch err := v.Sale.PayByGiftCard(o.ID, v.Field("card"), v.Me.Key); {
+	case errors.Is(err, sale.ErrCardEmpty):
 		return desk.InvalidAt("card", "There is no such gift card, or it has no money in this currency.")
-	}
-	if errors.Is(err, sale.ErrCardForCard) {
+	case errors.Is(err, sale.ErrCardForCard):
 		return desk.InvalidAt("card", "A gift card cannot pay for a gift card.")
-	}
-	if err != nil {
+	case err != nil:
 		return err
 	}
 	return v.Done(orderPath(o.ID)+"/pay", "The gift card has paid its share.")
@@ -182,8 +173,7 @@ func keepLonger(v *desk.Visit, p *sale.Purchase) error {
 	if minutes <= 0 {
 		return nil
 	}
-	seconds := int((time.Duration(minutes) * time.Minute).Seconds())
-	hold, err := v.Core.Extend(v.R.Context(), p.Event, p.Hold, seconds, client.WithKey(p.Hold+"/longer"))
+	hold, err := v.Core.Extend(v.R.Context(), p.Event, p.Hold, 60*minutes, client.WithKey(p.Hold+"/longer"))
 	if client.CodeOf(err) == client.CodeInvalid { // the event allows no extension: the order's page says until when it is
 		return nil
 	}
