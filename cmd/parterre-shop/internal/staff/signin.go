@@ -82,7 +82,7 @@ func leaveProvider(v *desk.Visit, token *signin.Token) string {
 		return ""
 	}
 	page := v.Sessions.Provider.Leave(v.W, v.R, cmp.Or(token, &signin.Token{}))
-	if token == nil || v.R.Header.Get("Sec-Fetch-Dest") == "iframe" { // providers refuse frames
+	if token == nil || v.IsFramed() { // providers refuse frames
 		return ""
 	}
 	return page

@@ -1,6 +1,7 @@
 package events
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/url"
@@ -43,12 +44,9 @@ func setAllotment(v *desk.Visit, e *catalog.Event) error {
 	if err != nil {
 		return err
 	}
-	opens, err := v.TimeField("opens_at", "“On sale from”")
-	if err != nil {
-		return err
-	}
-	releases, err := v.TimeField("releases_at", "“For everybody from”")
-	if err != nil {
+	opens, opensErr := v.TimeField("opens_at", "“On sale from”")
+	releases, releasesErr := v.TimeField("releases_at", "“For everybody from”")
+	if err := cmp.Or(opensErr, releasesErr); err != nil {
 		return err
 	}
 	request := client.AllotmentRequest{Add: places, OpensAt: unlessEmpty(opens), ReleasesAt: unlessEmpty(releases)}
@@ -94,8 +92,7 @@ func readPlaces(v *desk.Visit, e *catalog.Event) (*client.AllottedPlaces, error)
 	if err != nil {
 		return nil, err
 	}
-	places := &client.AllottedPlaces{}
-	places.Seats = names.Places.List(v.R.FormValue("seats"))
+	places := &client.AllottedPlaces{Selection: client.Selection{Seats: names.Places.List(v.R.FormValue("seats"))}}
 	for _, table := range names.Places.List(v.R.FormValue("tables")) {
 		places.Tables = append(places.Tables, client.Table{Table: table})
 	}

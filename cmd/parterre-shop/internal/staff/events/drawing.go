@@ -2,6 +2,7 @@ package events
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"encoding/base64"
 	"errors"
@@ -36,13 +37,8 @@ func chooseHall(v *desk.Visit, event string, drawing *chart.Document) (name stri
 		}
 		return name, v.CheckChart(name)
 	}
-	if called := chart.Tidy(v.Field("hall")); called != "" {
-		drawing.Name = called
-	}
-	if drawing.Name != "" {
-		event = drawing.Name
-	}
-	return v.Planner.PutChart(v.R.Context(), keyOf(event), drawing)
+	drawing.Name = cmp.Or(chart.Tidy(v.Field("hall")), drawing.Name)
+	return v.Planner.PutChart(v.R.Context(), keyOf(cmp.Or(drawing.Name, event)), drawing)
 }
 
 // upload is the drawing that came with a form.
@@ -81,8 +77,8 @@ func readDrawing(v *desk.Visit) (u upload, err error) {
 
 // problemsOf returns what is wrong with a drawing.
 func problemsOf(err error) string {
-	var wrong *chart.Invalid
-	if !errors.As(err, &wrong) {
+	wrong, isInvalid := errors.AsType[*chart.Invalid](err)
+	if !isInvalid {
 		return strings.TrimPrefix(err.Error(), "chart: ") + "."
 	}
 	var all []string
@@ -118,11 +114,7 @@ func inShort(remarks []string) string {
 func readRows(v *desk.Visit) (*chart.Document, error) {
 	numbers := map[string]int64{}
 	for field, most := range map[string]int64{"rows": 500, "seats": 500, "standing": 1_000_000} {
-		text := v.Field(field)
-		if text == "" {
-			continue
-		}
-		n, err := typed.Whole(text)
+		n, err := typed.Whole(cmp.Or(v.Field(field), "0"))
 		if err != nil || n > most {
 			return nil, desk.InvalidAt(field, "The number of %s must be 0 to %s.", words.Label(field), most)
 		}

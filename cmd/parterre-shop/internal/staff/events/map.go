@@ -62,7 +62,6 @@ func drawMap(v *desk.Visit) error {
 	}
 	v.W.Header().Set("Content-Type", "image/svg+xml")
 	v.W.Header().Set("Content-Security-Policy", "default-src 'none'; img-src data:; style-src 'unsafe-inline'")
-	v.W.WriteHeader(http.StatusOK)
 	_, _ = image.WriteTo(v.W) // the browser has gone
 	return nil
 }

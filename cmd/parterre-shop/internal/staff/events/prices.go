@@ -165,10 +165,7 @@ func readColumn(v *desk.Visit, e *catalog.Event, column int) (map[string]int64, 
 func readFees(v *desk.Visit, e *catalog.Event) ([]client.Fee, error) {
 	fees := append([]client.Fee{}, e.Fees...)
 	for _, f := range feeKeys {
-		text, amount, err := v.R.FormValue("fee:"+f.per), int64(0), error(nil)
-		if strings.TrimSpace(text) != "" {
-			amount, err = words.ReadAmount(text, e.Currency)
-		}
+		amount, err := words.ReadAmount(cmp.Or(strings.TrimSpace(v.R.FormValue("fee:"+f.per)), "0"), e.Currency)
 		if err != nil {
 			return nil, desk.InvalidAt("fee:"+f.per, "The booking fee %s.", err)
 		}

@@ -81,10 +81,7 @@ func (p *salePage) readShow(v *desk.Visit) error {
 // readSales reads what was sold, and draws it.
 func (p *salePage) readSales(v *desk.Visit) (err error) {
 	now := time.Now()
-	begins := now
-	if p.StartsAt != nil {
-		begins = *p.StartsAt
-	}
+	begins := *cmp.Or(p.StartsAt, &now)
 	sold, err := v.Books.Sold(v.R.Context(), p.Key())
 	if err != nil {
 		return err
@@ -176,14 +173,14 @@ func (p *salePage) cells(v *desk.Visit, of func(*sales) reports.Sum) (cells []st
 
 // allotmentTable returns what is left in each allotment, and what was sold from it.
 func (p *salePage) allotmentTable(v *desk.Visit) table {
-	left := map[string]struct{ free, held string }{}
+	free, held := map[string]string{}, map[string]string{}
 	for _, a := range p.Map.Allotments {
-		left[a.Allotment] = struct{ free, held string }{fmt.Sprint(a.Free), fmt.Sprint(a.Held)}
+		free[a.Allotment], held[a.Allotment] = fmt.Sprint(a.Free), fmt.Sprint(a.Held)
 	}
 	t := table{Head: append([]string{v.T("Allotment for"), v.T("Free"), v.T("In carts")}, p.head(v)...)}
 	for _, name := range p.allotments() {
 		row := p.cells(v, func(s *sales) reports.Sum { return s.Allotments[name] })
-		t.Rows = append(t.Rows, append([]string{v.AllotmentName(name), left[name].free, left[name].held}, row...))
+		t.Rows = append(t.Rows, append([]string{v.AllotmentName(name), free[name], held[name]}, row...))
 	}
 	return t
 }

@@ -166,8 +166,7 @@ func showReport(v *desk.Visit, r *report) error {
 		return desk.Invalid("That would be too long. Choose fewer events or days, or another sum.")
 	case errors.Is(err, reports.ErrNoChoice):
 		return desk.Invalid("There is no such sum.")
-	}
-	if err != nil {
+	case err != nil:
 		return err
 	}
 	switch v.R.FormValue("as") {

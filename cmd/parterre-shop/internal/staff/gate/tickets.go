@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"io"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -84,10 +83,9 @@ type ticketsPage struct {
 	FindsNames   bool   // the user may look for any names
 }
 
-func listTickets(v *desk.Visit, e *catalog.Event) error {
+func listTickets(v *desk.Visit, e *catalog.Event) (err error) {
 	p := &ticketsPage{Event: e, Gate: v.R.FormValue("gate"), Wanted: v.Field("wanted"), Scan: rand.Text()}
 	p.FindsNames = v.Has(desk.BoxOffice) || mayFindHolders(v, e)
-	var err error
 	if p.Tickets, p.Questions, err = gateTickets(v, e, p.Wanted, v.Has(desk.BoxOffice)); err != nil {
 		return err
 	}
@@ -162,7 +160,6 @@ func sendTicketsJSON(v *desk.Visit, e *catalog.Event) (err error) {
 		defer func() { _ = z.Close() }()
 		out = z
 	}
-	v.W.WriteHeader(http.StatusOK)
 	_ = json.NewEncoder(out).Encode(list) // the browser has gone
 	return nil
 }

@@ -31,8 +31,6 @@ func (p *questionsPage) Choices(lang string) string {
 	return strings.Join(p.Edited.Texts[lang].Choices, "\n")
 }
 
-func (p *questionsPage) path() string { return "/staff/events/" + p.Key() + "/questions" }
-
 func readQuestions(v *desk.Visit) (*questionsPage, error) {
 	e, err := desk.ReadEvent(v)
 	if err != nil {
@@ -103,7 +101,7 @@ func saveQuestions(v *desk.Visit, p *questionsPage, scope, column string) error 
 	if err := v.Settings.SaveShow(setting.Show{Questions: column}, scope, setting.QuestionsColumn); err != nil {
 		return err
 	}
-	return v.Done(p.path(), "Saved.")
+	return v.Done(v.EventPath("/questions"), "Saved.")
 }
 
 // takeQuestion puts the form's question at a position of the list, or at its end. A question keeps its kind, and what
