@@ -242,8 +242,8 @@ func TestATicketThatWasCheckedOutStaysUsed(t *testing.T) {
 		other := newBuyer(t).get(s.shop + "/e/" + shoptest.Event)
 		form := url.Values{"instead": {order}, "quantity": {"1"}}
 		form.Set("id", regexp.MustCompile(`name="id" value="([^"]*)"`).FindStringSubmatch(other.page)[1])
-		if status := other.status(other.http.PostForm(other.at.String(), form)); status != http.StatusNotFound {
-			t.Errorf("%s begins an exchange: %d", address, status)
+		if other.take(other.http.PostForm(other.at.String(), form)); other.at.RequestURI() != order+"?note=already_inside" {
+			t.Errorf("%s begins an exchange: %s", address, other.at)
 		}
 	}
 	anna.get(anna.at.Path + "/return?ticket=" + anna.tickets()[1]).says("Return this ticket?")

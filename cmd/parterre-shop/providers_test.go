@@ -20,6 +20,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 )
 
 // tab is a second payment provider. It has one payment, which a webhook with its key pays.
@@ -155,7 +156,7 @@ func TestSettingsChooseAmongRegisteredProviders(t *testing.T) {
 
 func TestAfterASwitchEachProviderRefundsItsOwnPayments(t *testing.T) {
 	registerTab(t)
-	before := open(t)
+	before := openAt(t, shoptest.StartSecondNode(t), func(*config) {}) // open would run beside other tests
 	anna, key := newBuyer(t).buy(before, "anna", "2"), before.key(t, "switched", "box_office", "planner")
 	before.stop()
 	front := listen(t)

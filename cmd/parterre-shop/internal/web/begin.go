@@ -77,6 +77,9 @@ func (v *visit) begin(p *sale.Purchase) (err error) {
 		if err != nil {
 			return err
 		}
+		if old.HasUsedPlace() {
+			return v.goTo(old.Path + "?note=already_inside")
+		}
 		p.Request.Instead, p.Request.InsteadEdition = old.ID, old.Edition
 	}
 	if err := v.Sale.Start(v.r.Context(), p); err != nil {
@@ -130,8 +133,8 @@ func (v *visit) releaseSecond(had, p *sale.Purchase) {
 	}
 }
 
-// exchanged returns the purchase at a path, if its tickets can be returned now.
-func (v *visit) exchanged(path string) (*sale.Purchase, error) {
+// exchanged returns the order at a path, if its tickets can be returned now.
+func (v *visit) exchanged(path string) (*orderPage, error) {
 	o, err := v.orderAt(path)
 	if o == nil {
 		return nil, cmp.Or(err, errNotFound)
@@ -140,10 +143,10 @@ func (v *visit) exchanged(path string) (*sale.Purchase, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, can := v.Tickets.ReturnUntil(o.Order); !can || o.SoldAt == 0 || len(passedOn) > 0 || o.HasUsedPlace() {
+	if _, can := v.Tickets.ReturnUntil(o.Order); !can || o.SoldAt == 0 || len(passedOn) > 0 {
 		return nil, errNotFound
 	}
-	return o.Purchase, nil
+	return o, nil
 }
 
 // mostPlaces bounds the requested places of a kind. The core allows fewer, but the shop adds them up before it asks.
