@@ -89,7 +89,9 @@ func TestLettersAndTheirReaders(t *testing.T) {
 	if page := lena.find("anna@buyer.test").sees("Nothing was found").page; strings.Contains(page, "1 order") {
 		t.Errorf("a key for other events learns of the order: %s", page)
 	}
+	erased := o.find("anna@buyer.test").at.String()
 	s.eraseAnna(t)
+	o.get(erased).sees("<strong>No name</strong>") // she bought online, so it is no walk-up sale
 }
 
 // unsubscribe presses the button of a mail program that ends such mails.

@@ -64,7 +64,7 @@ func (m *houseManager) finds(state string, hasMoved bool, want client.Counts) {
 
 func (m *houseManager) asksForFloor(places string) {
 	m.t.Helper()
-	m.fill("Seats in Floor", places)
+	m.fill("Places in Floor", places)
 	m.press("Change the numbers")
 }
 
@@ -88,7 +88,7 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 	t.Run("a floor gets more places", func(t *testing.T) {
 		m.opensClub(t, "more", 30, 180)
 		m.asksForFloor("250")
-		m.says("The seating plan has 266 seats instead of 216", "All sold tickets stay valid")
+		m.says("The seating plan has 266 places instead of 216", "All sold tickets stay valid")
 		m.finds("on_sale", false, client.Counts{Free: 36, Sold: 180})
 		m.press(goOn)
 		m.says("The seating plan is changed")
@@ -96,9 +96,9 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 	})
 	t.Run("a floor cannot get fewer than are sold", func(t *testing.T) {
 		m.opensClub(t, "fewer", 30, 180)
-		m.fill("Seats in Floor", "150")
+		m.fill("Places in Floor", "150")
 		m.pressRefused("Change the numbers", http.StatusUnprocessableEntity, "180 are sold")
-		m.has("Seats in Floor", "150", true)
+		m.has("Places in Floor", "150", true)
 		m.finds("on_sale", false, client.Counts{Free: 36, Sold: 180})
 	})
 	t.Run("a ninth change in a day has to wait", func(t *testing.T) {
@@ -294,7 +294,7 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 			}
 			m.opensClub(t, event, day, map[int]int{4: 180}[day])
 		}
-		m.fill("Seats in Floor", "150")
+		m.fill("Places in Floor", "150")
 		m.ticksLater()
 		m.press("Change the numbers")
 		m.press(goOn)

@@ -157,7 +157,12 @@ func TestTheMenuHasWhatRoleAndKeyMayOpen(t *testing.T) {
 		}
 		return found
 	}
-	all := linksOf(s.key(t, "olga", "box_office", "planner", "gate"))
+	manager := s.key(t, "olga", "box_office", "planner", "gate")
+	o := s.signIn(t, "/staff/", manager)
+	o.open("/staff/events/" + shoptest.Event)
+	o.press("Check-in") // stays with the event, which may be over
+	o.press("Door list")
+	all := linksOf(manager)
 	for name, key := range map[string]string{
 		"cashier": s.key(t, "carl", "box_office", "gate"),
 		"planner": s.key(t, "paula", "planner", "gate"),

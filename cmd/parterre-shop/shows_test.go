@@ -393,8 +393,8 @@ func (h *showHouse) refuses() {
 	h.open(event + "/page")
 	stale := *h.plainBrowser
 	stale.buyer = new(*h.buyer)
-	h.fillAll("Town", "Eastmoor", "This venue is for this performance only, as "+
-		"on a tour", "", "Note for this performance only", "Away")
+	h.fillAll("Town", "Eastmoor", "This venue is for this performance only, as on a tour", "",
+		"Note for this performance only", "Away")
 	h.press("Save the page")
 	stale.fill("Town", "Westmoor")
 	stale.pressRefused("Save the page", http.StatusConflict, "changed by others")

@@ -124,6 +124,8 @@ func TestAnEveningAtTheTill(t *testing.T) {
 		if cost := numberOf(t, db, `select amount + outstanding from purchases where purchase = $1`, press); cost != 0 {
 			t.Errorf("they cost %d", cost)
 		}
+		o.open("/staff/orders/" + press)
+		o.reads("Walk-up sale")
 	})
 	step("free standing places", func(*testing.T) {
 		o.open("/staff/events/" + shoptest.Parking + "/sell")

@@ -37,7 +37,7 @@ var sections = []struct {
 		{Planner, OfEvent, "/staff/events/{event}/waiting", "Waiting list"},
 	}},
 	{entry{BoxOffice, Filtered, "/staff/orders", "Orders"}, nil},
-	{entry{Gate, Filtered, "/staff/gate/", "Check-in"}, []entry{
+	{entry{Gate, Filtered, checkInPath, "Check-in"}, []entry{
 		{Gate, OfEvent, "/staff/gate/{event}", "Scan tickets"},
 		{Gate, OfEvent, "/staff/gate/{event}/tickets", "Door list"},
 		{Planner, OfEvent, "/staff/gate/{event}/stewards", "Door staff"},
@@ -63,7 +63,10 @@ var sections = []struct {
 	}},
 }
 
-const openItemsPath = "/staff/money"
+const (
+	checkInPath   = "/staff/gate/"
+	openItemsPath = "/staff/money"
+)
 
 // Link is a link of the frame.
 type Link struct {
@@ -94,6 +97,9 @@ func (v *view) Menu() (m menu) {
 		first := Link{Path: all[0].Path, Name: v.T(s.name)}
 		if first.Path == openItemsPath {
 			first.Name += MoneyBadge(v.Visit)
+		}
+		if first.Path == checkInPath && len(pages) > 0 { // its list has no past events
+			first.Path = pages[0].Path
 		}
 		m.Sections = append(m.Sections, first)
 	}

@@ -97,7 +97,7 @@ func readPlaces(v *desk.Visit, e *catalog.Event) (*client.AllottedPlaces, error)
 		places.Tables = append(places.Tables, client.Table{Table: table})
 	}
 	for _, area := range e.Areas {
-		quantity, err := v.WholeField("area:"+area.Key, "The number of seats")
+		quantity, err := v.WholeField("area:"+area.Key, "The number of places")
 		if err != nil {
 			return nil, err
 		}
@@ -130,8 +130,8 @@ func openAllotment(v *desk.Visit, e *catalog.Event) error {
 			}
 		}
 		effects := []string{
-			v.T("Anybody can buy these at once: %s.", v.Count(free, "seat")), v.T("The shop forgets which seats were in " +
-				"the allotment."),
+			v.T("Anybody can buy these at once: %s.", v.Count(free, "seat")),
+			v.T("The shop forgets which seats were in the allotment."),
 		}
 		if isForLater(v) {
 			effects = append(effects, v.T("The same is done for all later performances."))

@@ -157,7 +157,7 @@ func (w *hallWish) readAreas(v *desk.Visit) error {
 	for i := range w.To.Areas {
 		area := &w.To.Areas[i]
 		field := "capacity:" + area.Key
-		places, err := v.WholeField(field, "The number of seats")
+		places, err := v.WholeField(field, "The number of places")
 		if err != nil {
 			return err
 		}

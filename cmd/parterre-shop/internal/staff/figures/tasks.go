@@ -87,8 +87,8 @@ func taskOf(v *desk.Visit, e *catalog.Event, stock *catalog.Stock) (task, error)
 		}, nil
 	case e.State == "paused":
 		if change, err := v.Planner.ChangeOf(v.R.Context(), e.Key()); err != nil || change != nil {
-			return task{Text: v.T("The sale is paused for a change of the " +
-				"seating plan."), Path: "/hall", Button: v.T("Finish it")}, err
+			text := v.T("The sale is paused for a change of the seating plan.")
+			return task{Text: text, Path: "/hall", Button: v.T("Finish it")}, err
 		}
 		return task{Text: v.T("The sale is paused."), Button: v.T("Open the event")}, nil
 	case stock.IsSoldOut():

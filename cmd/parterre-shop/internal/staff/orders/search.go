@@ -35,8 +35,8 @@ func readBuyer(v *desk.Visit) (who sale.Person, err error) {
 	}
 	who, err = v.Sale.Buyer(v.R.Context(), o.ID)
 	if err == nil && who.Mail == "" {
-		err = desk.Refuse(http.StatusNotFound, "Other orders are found by the email address, and this customer has "+
-			"none here.")
+		err = desk.Refuse(http.StatusNotFound,
+			"Other orders are found by the email address, and this customer has none here.")
 	}
 	return who, err
 }

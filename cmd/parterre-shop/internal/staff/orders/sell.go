@@ -114,7 +114,7 @@ func newSale(v *desk.Visit, e *catalog.Event) (*sale.Purchase, error) {
 	p.Request.InsteadEdition = had.Edition
 	passedOn, err := v.Sale.PassedOn(v.R.Context(), had.Purchase)
 	if err == nil && len(passedOn) > 0 {
-		err = desk.Invalid("A ticket of this season was transferred. Sell the new seats, then refund these.")
+		err = desk.Invalid("A ticket of this subscription was transferred. Sell the new seats, then refund these.")
 	}
 	return p, err
 }
