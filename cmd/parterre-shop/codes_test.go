@@ -339,8 +339,11 @@ func (h *house) codesCountWhereTheyShould(t *testing.T) {
 
 	h.olga.open("/staff/events/" + shoptest.Event + "/codes")
 	h.olga.press("End it now")
+	batch := h.olga.at.String()
 	h.olga.press("End it now")
 	h.olga.sees("TOUR has ended")
+	h.olga.take(h.olga.http.PostForm(batch, url.Values{"do": {"end"}, "sure": {"yes"}})) // without a Referer
+	h.olga.sees("New promo code")
 	newBuyer(t).get(h.shop + "/c/TOUR").sees("no longer valid")
 	b.pay("hugo")
 	h.becomes(t, 6000, `select captured from purchases where purchase = $1`, b.cartID())

@@ -68,7 +68,7 @@ func newDemo(std cli.Streams) *cobra.Command {
 			d.ready = func() {
 				fmt.Fprintf(std.Out, "Open %s (Ctrl-C ends it)\nMails come to http://%s\n", d.url, d.at(mailboxPort))
 				fmt.Fprintf(std.Out, "Staff sign in at %s/staff/ with the key %s\n", d.url, d.manager)
-				fmt.Fprintf(std.Out, "The cluster answers at %s\n", d.endpoints[0])
+				fmt.Fprintf(std.Out, "The cluster answers at %s\nThe shop's data is in %s\n", d.endpoints[0], filepath.Dir(d.keys))
 			}
 			d.bank.Second = time.Second
 			guard.Task(d.log, "playing the payment provider").Go(func() { d.bank.Run(cmd.Context(), demoDay) })

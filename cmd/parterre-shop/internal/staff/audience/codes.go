@@ -263,7 +263,7 @@ func sendCodes(v *desk.Visit, first *codes.Code) error {
 
 // changeCodes ends the codes of a batch, or changes their number of uses.
 func changeCodes(v *desk.Visit, c *codes.Code) error {
-	back := v.FormPage().Path
+	back := strings.TrimSuffix(v.FormPage().Path, "/"+c.Batch) // without a Referer it is the form's own address
 	if v.R.FormValue("do") == "end" {
 		if !v.IsSure() {
 			return v.Ask(v.T("End %s?", c.Name), v.T("End it now"),

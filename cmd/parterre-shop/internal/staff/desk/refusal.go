@@ -82,7 +82,7 @@ func (v *Visit) Describe(err error) *Returned {
 		return &Returned{
 			Status: http.StatusConflict, isStale: true,
 			Text: v.T("It was changed by others meanwhile, and nothing was done. Open the page again to see how it is " +
-				"now. If you send this form again, it replaces their change."),
+				"now. Whatever you save next replaces their change."),
 		}
 	case errors.As(err, &problem) && problem.Status < http.StatusInternalServerError:
 		r := &Returned{Status: problem.Status, Text: v.problemText(problem)}
