@@ -48,6 +48,9 @@ func TestACorrectedAddressEndsTheOldLinksAndCodes(t *testing.T) {
 		}
 	}
 	ended(order, short, take, order+"/tickets.pdf", order+"/receipt.pdf", order+"/return?ticket="+old[0])
+	for _, link := range []string{order, order + "x"} { // an ended link reads like one that never was
+		stranger.isRefused(link+"/again", nil, http.StatusNotFound, "a new link comes by email")
+	}
 	stranger.get(exchange).lacks("Instead of").get(list).lacks(id)
 	for _, once := range []string{"", "guessed"} {
 		guess := url.Values{"mail": {"anna@buyer.test"}, "once": {once}}

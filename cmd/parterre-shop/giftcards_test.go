@@ -230,5 +230,5 @@ func TestTheCartSaysThatAGiftCardBuysNoGiftCard(t *testing.T) {
 	_, code := h.buyGiftCard(t, "gina")
 	b := h.cart(newBuyer(t).get(h.shop+"/c/"+code), "show", "adult", "1").sees("Pay with the gift card")
 	b.sees("event=gifts").send("event=gifts", url.Values{}).says("Pay "+chf("98.50"), "A gift card cannot pay")
-	b.get(h.shop+"/e/gifts").send("/code", url.Values{"code": {code}}).says("not valid for these tickets")
+	b.get(h.shop+"/e/gifts").send("/code", url.Values{"code": {code}}).says("A gift card cannot pay")
 }

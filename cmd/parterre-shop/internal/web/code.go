@@ -61,6 +61,8 @@ func (v *visit) readCode(text string, at *catalog.Event, in *sale.Purchase) (c *
 		wrong = "gift_empty"
 	case c.IsUsedUp():
 		wrong = "code_used_up"
+	case at != nil && c.Kind == codes.GiftCard && at.Show.Kind == setting.GiftCard:
+		wrong = "gift_for_gift"
 	case at != nil && !v.covers(c, at):
 		wrong = "code_elsewhere"
 	}

@@ -229,7 +229,8 @@ func (v *visit) fail(err error) {
 		}
 		v.Log.Warn("a request failed", "path", v.r.Pattern, "error", err) // the path itself may be a secret
 	}
-	if v.send(status, "error", &view{Title: text}) != nil {
+	isOfOrder := status == http.StatusNotFound && strings.HasPrefix(v.r.URL.Path, "/o/") // whether it exists or not
+	if v.send(status, "error", &view{Title: text, Data: isOfOrder}) != nil {
 		http.Error(v.w, text, status)
 	}
 }

@@ -383,6 +383,11 @@ var pageTexts = table{
 		"Diese Seite wurde nicht gefunden.",
 		"Cette page est introuvable.",
 	},
+	"link_ended": {
+		"If an order’s email address is corrected, a new link comes by email. You can also ask for it here:",
+		"Wird die E-Mail-Adresse einer Bestellung korrigiert, kommt ein neuer Link per E-Mail. Hier fordern Sie ihn an:",
+		"Si l’adresse e-mail d’une commande est corrigée, un nouveau lien arrive par e-mail. Vous pouvez le demander ici :",
+	},
 	"error_409": {
 		"This order is being updated. Please try again in a moment.",
 		"Diese Bestellung wird gerade bearbeitet. Bitte versuchen Sie es gleich noch einmal.",

@@ -90,7 +90,7 @@ var codeTexts = table{
 		"Geben Sie den Code %s im Warenkorb ein, oder zeigen Sie ihn an der Kasse.",
 		"Saisissez le code %s dans le panier, ou présentez-le au guichet.",
 	},
-	"gift_for_gift": {
+	"note_gift_for_gift": {
 		"A gift card cannot pay for an order with a gift card in it.",
 		"Eine Bestellung, die einen Gutschein enthält, lässt sich nicht mit einem Gutschein bezahlen.",
 		"Une carte cadeau ne peut pas payer une commande qui contient une carte cadeau.",
