@@ -3,6 +3,8 @@ package store
 import (
 	"context"
 	"time"
+
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // unlockLimit is how long the database may take to end a lock. Then its connection is closed, which ends it, too.
@@ -24,14 +26,15 @@ func (s *Store) Lock(ctx context.Context, name string) (unlock func(), err error
 		return nil, err
 	}
 	held, end := context.WithCancel(context.WithoutCancel(ctx)) // ctx ends the waiting, but not the lock
-	keep := context.AfterFunc(ctx, end)
+	ending := guard.Task(nil, "ending a lock")
+	keep := context.AfterFunc(ctx, ending.Func(end))
 	tx, err := s.BeginTx(held, nil)
 	if err == nil {
 		_, err = tx.ExecContext(held, `select pg_advisory_xact_lock(hashtext($1))`, name)
 	}
 	unlock = func() {
 		if tx != nil {
-			defer time.AfterFunc(unlockLimit, end).Stop()
+			defer time.AfterFunc(unlockLimit, ending.Func(end)).Stop()
 			_ = tx.Rollback() // a broken connection has lost its lock, too
 		}
 		end()
