@@ -33,8 +33,10 @@ type Body struct {
 	limits map[string]Limit
 }
 
+const smallBytes = 64 << 10
+
 // Small is the usual form. Anybody may send it, so each connection can make the shop hold that much memory.
-var Small = Fields(64 << 10)
+var Small = Fields(smallBytes)
 
 // Fields describes a form without files, URL-encoded or multipart. Each field is a short Line, unless With names it.
 func Fields(bytes int64) Body { return Body{Bytes: bytes} }

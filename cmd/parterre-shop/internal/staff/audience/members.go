@@ -61,11 +61,12 @@ func setMembers(v *desk.Visit) error {
 	return v.Done("/staff/members", "%s set. Each new one gets an email with its link.", count)
 }
 
+const mostAddresses = 10_000 // buyers wait while these are written
+
 // readAddresses reads a pasted list of mail addresses.
 func readAddresses(v *desk.Visit, field string) ([]string, error) {
-	const most = 10_000 // buyers wait while these are written
-	if text := v.R.FormValue(field); strings.Count(text, "@") > most || len(text) > 2*desk.LongFormBytes {
-		return nil, desk.InvalidAt(field, "This list is too long. Paste at most %s addresses at a time.", most)
+	if text := v.R.FormValue(field); strings.Count(text, "@") > mostAddresses || len(text) > 2*desk.LongFormBytes {
+		return nil, desk.InvalidAt(field, "This list is too long. Paste at most %s addresses at a time.", mostAddresses)
 	}
 	addresses, err := mailaddr.ReadList(v.R.FormValue(field))
 	if wrong, is := errors.AsType[*mailaddr.ListError](err); is {

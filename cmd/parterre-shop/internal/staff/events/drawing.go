@@ -24,6 +24,8 @@ import (
 // maxUpload bounds a form with a drawing.
 const maxUpload = 32 << 20
 
+const mostItems = 500_000 // the largest hall has fewer seats, rows and points; the reader of a chart counts for itself
+
 // chooseHall returns the chart that a form for an event chooses: its drawing, a few rows, or a stored chart.
 func chooseHall(v *desk.Visit, event string, drawing *chart.Document) (name string, err error) {
 	if drawing == nil {
@@ -59,9 +61,8 @@ func readDrawing(v *desk.Visit) (u upload, err error) {
 	if err != nil || len(file) == 0 {
 		return u, err
 	}
-	const most = 500_000 // the largest hall has fewer seats, rows and points; the reader of a chart counts for itself
-	if text := importer.Text(file); form.Items(text) > most && importer.FormatOf(text) != importer.Chart {
-		return u, desk.InvalidAt("drawing", "The drawing has more than %s seats, rows and points.", most)
+	if text := importer.Text(file); form.Items(text) > mostItems && importer.FormatOf(text) != importer.Chart {
+		return u, desk.InvalidAt("drawing", "The drawing has more than %s seats, rows and points.", mostItems)
 	}
 	u.drawing, u.notes, err = importer.Read(file, "", nil)
 	if u.needsStage = errors.Is(err, importer.ErrNoStage); u.needsStage {
