@@ -216,10 +216,10 @@ func TestACorrectionEndsAnExchangeByStaffForTheWrongAddress(t *testing.T) {
 	}
 	mailed, right := exchange("wrong"), exchange("anna")
 	anna.send("/address", url.Values{"mail": {"anna@buyer.test"}})
-	newBuyer(t).get(mailed).send("checkout", who("wrong")).
+	newBuyer(t).get(mailed).lacks("Instead of").send("checkout", who("wrong")).
 		send("card", url.Values{"card": {fake.Good}}).sees("Order not completed")
 	newBuyer(t).get(exchange("ann")).says("Instead of")
-	if got := newBuyer(t).get(right).pay("anna").tickets(); len(got) != 3 {
+	if got := newBuyer(t).get(right).says("Instead of").pay("anna").tickets(); len(got) != 3 {
 		t.Errorf("she has %v", got)
 	}
 }

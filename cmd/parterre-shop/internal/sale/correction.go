@@ -258,9 +258,9 @@ func (s *Sale) splitOff(ctx context.Context, o *client.Order, isAnybodyInside bo
 	return err
 }
 
-// hasLostExchange reports whether the address of the exchanged purchase was corrected since the exchange began. An
+// HasLostExchange reports whether the address of the exchanged purchase was corrected since the exchange began. An
 // exchange by staff goes on if it has the right address, too: its link has then ended or never reached the stranger.
-func (s *Sale) hasLostExchange(ctx context.Context, p *Purchase) (isLost bool, err error) {
+func (s *Sale) HasLostExchange(ctx context.Context, p *Purchase) (isLost bool, err error) {
 	r := &p.Request
 	if r.Instead == "" {
 		return false, nil

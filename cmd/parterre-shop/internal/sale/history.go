@@ -12,7 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
 
-// Action is a line of a purchase's history. What a staff member does for a buyer is stored with the purchase, in the
+// Action is a line of a purchase's history. A staff member's action for a buyer is stored with the purchase, in the
 // transaction that begins the action.
 type Action struct {
 	At       int64

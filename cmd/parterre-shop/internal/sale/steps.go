@@ -233,7 +233,7 @@ func (s *Sale) extend(ctx context.Context, p *Purchase, seconds int) (until int6
 
 // confirm sells the places. Where a hold has expired meanwhile, they are taken again if they are still free.
 func (s *Sale) confirm(ctx context.Context, p *Purchase) (work.Next, error) {
-	if isLost, err := s.hasLostExchange(ctx, p); err != nil || isLost {
+	if isLost, err := s.HasLostExchange(ctx, p); err != nil || isLost {
 		return p.undo(client.CodeHoldExpired), err
 	}
 	if s.BeforeSale != nil {

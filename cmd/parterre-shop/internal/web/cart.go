@@ -18,11 +18,7 @@ func (v *visit) showCart(page *orderPage) (err error) {
 	if page.Donation, err = v.donationAmong(page.Offers, page.Purchase); err != nil {
 		return err
 	}
-	old := &sale.Purchase{ID: page.Request.Instead, Edition: page.Request.InsteadEdition}
-	if old.ID != "" {
-		page.Exchange, err = v.exchangeOf(v.Tickets.PathOf(old))
-	}
-	if err != nil {
+	if page.Exchange, err = v.exchangeIn(page.Purchase); err != nil {
 		return err
 	}
 	if page.cartCodes, err = v.readCartCodes(page.Purchase); err != nil {

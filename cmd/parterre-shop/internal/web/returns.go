@@ -98,6 +98,18 @@ func (p *orderPage) HasUsedPlace() bool {
 	return slices.ContainsFunc(p.Tickets, isUsed)
 }
 
+// exchangeIn describes the exchange that paying a cart would make; nil = none.
+func (v *visit) exchangeIn(p *sale.Purchase) (*exchange, error) {
+	if isLost, err := v.Sale.HasLostExchange(v.r.Context(), p); isLost || err != nil || p.Request.Instead == "" {
+		return nil, err
+	}
+	old, err := v.Sale.Find(v.r.Context(), p.Request.Instead)
+	if err != nil {
+		return nil, err
+	}
+	return v.exchangeOf(v.Tickets.PathOf(old))
+}
+
 // exchangeOf describes the exchange of the order at a path; nil = there is no such order, or nothing is left of it.
 func (v *visit) exchangeOf(path string) (*exchange, error) {
 	old, err := v.orderAt(path)

@@ -15,7 +15,7 @@ type Route struct {
 	do      func(*visit) error
 }
 
-// Who says who may use a route.
+// Who names the users of a route.
 type Who string
 
 // The users of routes. A handler learns what a link or a webhook is about only by checking its signature.
