@@ -154,8 +154,9 @@ func (c *checkup) probeAddress(ctx context.Context) (string, error) {
 	switch {
 	case err != nil:
 		return "", untried(fmt.Sprintf("no shop answers at %s (%v): check again while it runs", c.url, err))
-	case c.addressHeader == "" && strings.HasPrefix(c.url, "https:") && c.perAddress > 0:
-		return "", errors.New("one buyer can hold every place: name your proxy's header for addresses with --address-header")
+	case c.addressHeader == "" && strings.HasPrefix(c.url, "https:"):
+		return "", errors.New("one buyer can hold every place, and block promo codes: " +
+			"name your proxy's header for addresses with --address-header")
 	}
 	return "the shop answers at " + c.url, nil
 }

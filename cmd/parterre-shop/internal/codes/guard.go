@@ -45,6 +45,7 @@ type Try struct {
 	// Address is "" if it is unknown. Apparent then keeps one client from using up the allowance of all; a forged
 	// address gains no more than that allowance.
 	Address, Apparent string
+	IsOfConnection    bool   // Apparent cannot be forged, so it shares no allowance with other addresses
 	Cart              string // that holds places, and into which the code was typed; "" = none
 	CartBegan         time.Time
 }
@@ -69,6 +70,9 @@ func (g *Guard) Allows(t *Try, now time.Time) bool {
 	limits := map[string]allowance{"": ofUnknown}
 	if network := networkOf(t.Apparent); g.canCount(network) {
 		limits["apparent "+network] = ofApparent
+		if t.IsOfConnection {
+			delete(limits, "")
+		}
 	}
 	isGenerated := isRight && t.Found.Text != t.Found.Name
 	return isGenerated || g.count(limits, isRight, now) || t.Cart != "" && now.Sub(t.CartBegan) >= ofCart.pause &&

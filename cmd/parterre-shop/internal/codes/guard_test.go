@@ -53,10 +53,29 @@ func TestAGuesserOfUnknownAddressDoesNotBlockOtherBuyers(t *testing.T) {
 		g, now := &Guard{}, time.Now()
 		for try := range 6000 {
 			now = now.Add(100 * time.Millisecond)
-			g.Allows(&Try{Apparent: form.ApparentAddress(from("192.0.2.1"))}, now)
-			if !g.Allows(&Try{Apparent: form.ApparentAddress(from("192.0.2.2")), Found: word}, now) {
+			g.Allows(tryOf(from("192.0.2.1"), nil), now)
+			if !g.Allows(tryOf(from("192.0.2.2"), word), now) {
 				t.Fatalf("%s: a buyer is refused after %d tries of another", name, try)
 			}
+		}
+	}
+}
+
+func tryOf(r *http.Request, found *Code) *Try {
+	t := &Try{Found: found}
+	t.Apparent, t.IsOfConnection = form.ApparentAddress(r)
+	return t
+}
+
+// Without a proxy no header can tell addresses. The guesser has 1,000 of them.
+func TestAGuesserWithManyAddressesBlocksNoDirectConnection(t *testing.T) {
+	g, now := &Guard{}, time.Now()
+	buyer := &http.Request{RemoteAddr: "192.0.2.2:4711"}
+	for try := range 6000 {
+		now = now.Add(10 * time.Millisecond)
+		g.Allows(tryOf(&http.Request{RemoteAddr: fmt.Sprintf("[2001:db8:%x::1]:4711", try%1000)}, nil), now)
+		if !g.Allows(tryOf(buyer, word), now) {
+			t.Fatalf("the buyer is refused after %d tries of the guesser", try)
 		}
 	}
 }

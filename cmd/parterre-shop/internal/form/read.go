@@ -170,12 +170,12 @@ func Bytes(r *http.Request) []byte {
 }
 
 // ApparentAddress returns where a request seems to come from: the connection's address if that is public, or else the
-// address that a proxy usually writes. Clients can forge the latter.
-func ApparentAddress(r *http.Request) string {
+// address that a proxy usually writes. Clients can forge only the latter.
+func ApparentAddress(r *http.Request) (_ string, isOfConnection bool) {
 	if peer, err := netip.ParseAddrPort(r.RemoteAddr); err == nil {
 		if address := peer.Addr().Unmap(); address.IsGlobalUnicast() && !address.IsPrivate() {
-			return address.String()
+			return address.String(), true
 		}
 	}
-	return cmp.Or(strings.Join(r.Header.Values("X-Forwarded-For"), ","), r.Header.Get("X-Real-IP"))
+	return cmp.Or(strings.Join(r.Header.Values("X-Forwarded-For"), ","), r.Header.Get("X-Real-IP")), false
 }

@@ -44,7 +44,8 @@ func (v *visit) readCode(text string, at *catalog.Event, in *sale.Purchase) (c *
 	if c, err = v.Sale.FindCode(v.r.Context(), v.Sale.CodeID(text)); err != nil {
 		return nil, "", err
 	}
-	try := &codes.Try{Found: c, Address: v.address(v.r), Apparent: form.ApparentAddress(v.r)}
+	try := &codes.Try{Found: c, Address: v.address(v.r)}
+	try.Apparent, try.IsOfConnection = form.ApparentAddress(v.r)
 	if in != nil && in.Step == sale.Cart && in.IsHeld() {
 		try.Cart, try.CartBegan = in.ID, time.UnixMilli(in.Created)
 	}
