@@ -219,3 +219,32 @@ func TestTheShopTellsNodesThatItPassesRequestsOn(t *testing.T) {
 		t.Errorf("Via is %q, so nodes take all buyers for one address", got)
 	}
 }
+
+func TestAwaitReturnsOnlyWhenTheCopyHasAllChanges(t *testing.T) {
+	const places = 60
+	core, db := connectTo(t, shoptest.StartNode(t)), storetest.Open(t, storetest.Database(t))
+	succeeds(t, sellElsewhere(t.Context(), core, places))
+	list, err := core.Events(t.Context(), client.Page{})
+	succeeds(t, err)
+	copier := &salesdb.Copier{
+		API: core, DB: db.DB, Log: slog.New(slog.DiscardHandler), Portion: 5, Count: func(int, int, int) {},
+		Write: db.Background,
+	}
+	ctx, stop := context.WithTimeout(t.Context(), patience)
+	var copying sync.WaitGroup
+	defer copying.Wait()
+	defer stop()
+	succeeds(t, copier.Await(ctx, "deleted"))
+	soon, cancel := context.WithTimeout(ctx, 100*time.Millisecond)
+	defer cancel()
+	if copier.Await(soon, list.Events[0].Event) == nil {
+		t.Error("it returns although nothing copies")
+	}
+	copying.Go(func() { _ = copier.Run(ctx) })
+	for i := range list.Events {
+		succeeds(t, copier.Await(ctx, list.Events[i].Event))
+	}
+	if got := copied(t, db); got != places {
+		t.Errorf("it returns after %d places of %d", got, places)
+	}
+}

@@ -226,14 +226,14 @@ func TestACorrectionEndsAnExchangeByStaffForTheWrongAddress(t *testing.T) {
 
 func TestATicketThatWasCheckedOutStaysUsed(t *testing.T) {
 	s := open(t)
-	books := &house{db: s.openBooks(t)}
 	anna := newBuyer(t).buy(s, "wrong", "2")
 	used := anna.tickets()[0]
 	_, err := s.core.CheckIn(t.Context(), shoptest.Event, used, client.Scan{})
 	succeeds(t, err)
 	_, err = s.core.CheckOut(t.Context(), shoptest.Event, used, client.Scan{})
 	succeeds(t, err)
-	books.becomes(t, 1, `select count(*) from admissions where left_at is not null`)
+	anna.take(anna.http.PostForm(s.shop+anna.at.Path+"/return", url.Values{"ticket": {used}})) // before the copy has it
+	anna.says("cannot be returned")
 	for _, address := range []string{"wrong@buyer.test", "anna@buyer.test", "ann@buyer.test"} {
 		anna.send("/address", url.Values{"mail": {address}}).lacks("instead=")
 		order, ticket := anna.at.Path, url.Values{"ticket": anna.tickets()[:1]}

@@ -135,6 +135,7 @@ func (c *config) run(ctx context.Context) error {
 		return errors.Join(server.Sale.Follow(ctx, tx, changes), server.Notify.Follow(ctx, tx, changes),
 			c.analytics.Follow(ctx, tx, changes))
 	}
+	server.Sale.AwaitCopy = copier.Await
 	newsletters := &letters.Letters{Post: server.Post, Log: c.log}
 	for name, loop := range map[string]func(context.Context){
 		"copying sales":           func(ctx context.Context) { stop(copier.Run(ctx)) },

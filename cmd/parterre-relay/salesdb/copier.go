@@ -96,6 +96,23 @@ func (c *Copier) Run(ctx context.Context) error {
 	return nil
 }
 
+// Await returns once the copy has all that the cluster has decided about an event so far. Run must be running.
+func (c *Copier) Await(ctx context.Context, event string) error {
+	const pause = 20 * time.Millisecond
+	e, err := c.API.Event(ctx, event, client.Strong())
+	if client.CodeOf(err) == client.CodeUnknownEvent {
+		return nil
+	}
+	for isCopied := false; err == nil; time.Sleep(pause) {
+		err = c.DB.QueryRowContext(ctx, `select exists (select 1 from events where event = $1 and changes_revision >= $2)`,
+			event, int64(e.Revision)).Scan(&isCopied)
+		if isCopied {
+			break
+		}
+	}
+	return err
+}
+
 // insist retries a function until it succeeds, with growing pauses.
 func (c *Copier) insist(ctx context.Context, do func() error) {
 	for pause := firstPause; ; pause = min(2*pause, lastPause) {

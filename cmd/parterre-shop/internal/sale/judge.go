@@ -54,8 +54,8 @@ func (s *Sale) judge(ctx context.Context, p *Purchase, got map[Part][]client.Pla
 	return "", nil
 }
 
-// exchangesUsed reports whether an exchange would refund a ticket that was scanned: the core cancels a ticket that was
-// checked out. Staff may exchange such a ticket, so for their exchange only a scan since its beginning counts.
+// exchangesUsed reports whether an exchange would refund a ticket that was scanned. Staff may exchange such a ticket, so
+// for their exchange only a scan since its beginning counts.
 func (s *Sale) exchangesUsed(ctx context.Context, p *Purchase) (bool, error) {
 	if p.Request.Instead == "" {
 		return false, nil
@@ -64,10 +64,8 @@ func (s *Sale) exchangesUsed(ctx context.Context, p *Purchase) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	tickets, err := s.Tickets(ctx, old)
-	isUsed := slices.ContainsFunc(tickets, func(t Ticket) bool {
-		return t.IsUsed && slices.Contains(old.SeasonEvents(), t.Event)
-	})
+	used, err := s.usedTickets(ctx, old)
+	isUsed := slices.ContainsFunc(used, func(t Ticket) bool { return slices.Contains(old.SeasonEvents(), t.Event) })
 	if !isUsed || !p.Request.ByStaff {
 		return isUsed, err
 	}

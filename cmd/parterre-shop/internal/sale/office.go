@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"database/sql"
 	"errors"
+	"slices"
 	"time"
 )
 
@@ -32,6 +33,10 @@ func (s *Sale) Refund(ctx context.Context, id string, tickets []string, a *Actio
 // The remaining tickets of a season's place that was partly passed on stay valid.
 func (s *Sale) ReturnTickets(ctx context.Context, p *Purchase, tickets []string) error {
 	return whenFree(ctx, func() error {
+		used, err := s.usedTickets(ctx, p)
+		if err != nil || slices.ContainsFunc(used, func(t Ticket) bool { return slices.Contains(tickets, t.Name) }) {
+			return cmp.Or(err, ErrTicketUsed)
+		}
 		if isLeft, err := s.isLeftOver(ctx, p, tickets); err != nil || isLeft {
 			return err
 		}

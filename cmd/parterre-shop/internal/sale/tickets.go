@@ -49,6 +49,25 @@ func (s *Sale) Tickets(ctx context.Context, p *Purchase) (tickets []Ticket, err 
 	return tickets, nil
 }
 
+// ErrTicketUsed says that a buyer cannot return a ticket, since it was scanned.
+var ErrTicketUsed = errors.New("sale: the ticket was used")
+
+// usedTickets returns the valid tickets of a purchase that were ever scanned. The core forgets a ticket that was checked
+// out, and would cancel it. Only the copy of its changes knows, so usedTickets waits for the copy.
+func (s *Sale) usedTickets(ctx context.Context, p *Purchase) ([]Ticket, error) {
+	ctx, cancel := context.WithTimeout(ctx, busyLimit)
+	defer cancel()
+	for _, event := range p.Events() {
+		if s.AwaitCopy != nil {
+			if err := s.AwaitCopy(ctx, event); err != nil {
+				return nil, err
+			}
+		}
+	}
+	tickets, err := s.Tickets(ctx, p)
+	return slices.DeleteFunc(tickets, func(t Ticket) bool { return !t.IsUsed }), err
+}
+
 // comparePlaces orders labels as people count: A-1-9, A-1-10, A-2-1, and row Z before row AA.
 func comparePlaces(a, b string) int {
 	return slices.CompareFunc(strings.Split(a, "-"), strings.Split(b, "-"), func(a, b string) int {

@@ -1,6 +1,8 @@
 package sale_test
 
 import (
+	"context"
+	"errors"
 	"net/http"
 	"path"
 	"testing"
@@ -214,6 +216,31 @@ func TestAnExchangeRefundsNoTicketThatWasUsedMeanwhile(t *testing.T) {
 		if refunded := w.finish(t, old.id).Refunded; (refunded == 0) != c.isUndone {
 			t.Errorf("%s: %d were refunded", c.id, refunded)
 		}
+	}
+}
+
+// The scan reaches the shop's copy only when the shop waits for it.
+func TestAScanThatIsNotCopiedYetStopsReturnAndExchange(t *testing.T) {
+	w := newWorld(t)
+	old := w.codeCart(t, "old", "", "", 1)
+	old.buys()
+	ticket := old.ticketAt(5000).Name
+	copyScan := func(context.Context, string) error {
+		_, err := w.store.Exec(`insert into admissions (event, order_id, ticket, gate, at, left_at)
+			values ($1, $2, $3, 'N', $4, $4) on conflict do nothing`, shoptest.Event, old.now().Hold, ticket, time.Now().UTC())
+		return err
+	}
+	next := w.codeCart(t, "next", "", old.id, 1)
+	next.AwaitCopy, old.AwaitCopy = copyScan, copyScan
+	next.buys()
+	next.isUndone(client.CodeAlreadyInside)
+	_, err := w.store.Exec(`delete from admissions`)
+	old.must(err)
+	if err := old.ReturnTickets(t.Context(), old.now(), []string{ticket}); !errors.Is(err, sale.ErrTicketUsed) {
+		t.Errorf("the return gives %v", err)
+	}
+	if refunded := w.finish(t, old.id).Refunded; refunded != 0 {
+		t.Errorf("%d were refunded", refunded)
 	}
 }
 

@@ -54,6 +54,9 @@ func (m *Maker) ReturnUntil(o *Order) (until *time.Time, can bool) {
 		return nil, false
 	}
 	last := o.Event.StartsAt.Add(-m.Returns)
+	if doors := o.Event.DoorsOpenAt; doors != nil && doors.Before(last) { // an offline gate may have let the guest in
+		last = *doors
+	}
 	return &last, time.Now().Before(last)
 }
 

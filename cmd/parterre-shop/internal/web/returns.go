@@ -53,12 +53,11 @@ func (v *visit) giveBack(page *orderPage) (err error) {
 		return v.goTo(page.Path + noneTicked)
 	}
 	tickets := page.whole(chosen(v.r, page.Tickets))
-	isUsed := func(t ticket.Ticket) bool { return t.IsUsed && slices.Contains(tickets, t.Name) }
-	if slices.ContainsFunc(page.Tickets, isUsed) {
-		return v.goTo(page.Path + "?note=already_inside") // the core would cancel a ticket that was checked out
-	}
 	if page.CanReturn && len(tickets) > 0 {
 		err = v.Sale.ReturnTickets(v.r.Context(), page.Purchase, tickets)
+	}
+	if errors.Is(err, sale.ErrTicketUsed) {
+		return v.goTo(page.Path + "?note=already_inside")
 	}
 	if errors.Is(err, sale.ErrCardUsed) {
 		return v.goTo(page.Path + "?note=gift_used")
