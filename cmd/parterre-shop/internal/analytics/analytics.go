@@ -172,10 +172,7 @@ func (a *Analytics) send(ctx context.Context, t *work.Task) (work.Next, error) {
 		a.Log.Warn("a sale is missing in analytics", "service", service.Name(), "event", s.Event, "error", err)
 		err = nil
 	}
-	return work.Next{Step: work.Done, Write: func(tx *sql.Tx) error {
-		_, err := tx.Exec(`delete from analytics where message = $1`, t.ID)
-		return err
-	}}, err
+	return work.Next{Step: work.Done, Write: store.Statement(`delete from analytics where message = $1`, t.ID)}, err
 }
 
 // read returns the sale to send and its service; nil = the service is not configured any more.

@@ -94,25 +94,19 @@ func (n *Notify) look(ctx context.Context, t *work.Task) (work.Next, error) {
 
 // forget deletes the subscribers of an event that has ended.
 func forget(event string) func(*sql.Tx) error {
-	return func(tx *sql.Tx) error {
-		_, err := tx.Exec(`delete from subscribers where event = $1`, event)
-		return errors.Join(err, lookOnceMore(tx, event))
-	}
+	return store.InOrder(store.Statement(`delete from subscribers where event = $1`, event), lookOnceMore(event))
 }
 
 // forgetDeleted also deletes the event's row, so that a new event of that name inherits nothing.
 func forgetDeleted(event string) func(*sql.Tx) error {
-	return func(tx *sql.Tx) error {
-		_, err := tx.Exec(`delete from watched_events where event = $1 and stale = 0`, event)
-		return errors.Join(err, forget(event)(tx))
-	}
+	const remove = `delete from watched_events where event = $1 and stale = 0`
+	return store.InOrder(store.Statement(remove, event), forget(event))
 }
 
 // lookOnceMore schedules another look if the event changed during this look.
-func lookOnceMore(tx *sql.Tx, event string) error {
-	_, err := tx.Exec(`update watched_events set stale = 0, due = $2,
+func lookOnceMore(event string) func(*sql.Tx) error {
+	return store.Statement(`update watched_events set stale = 0, due = $2,
 		step = case step when 'done' then 'watch' else step end where event = $1 and stale = 1`, event, work.Now())
-	return err
 }
 
 // until schedules the next look for the given time at the latest.
@@ -237,14 +231,9 @@ func suffix(template string, at time.Time) string {
 
 // write writes the notices, and what people know from now on.
 func (l *look) write(tx *sql.Tx) error {
-	_, err := tx.Exec(`update watched_events set cancelled = $2, starts_at = $3, hall = $4, differs_at = $5,
+	known := store.Statement(`update watched_events set cancelled = $2, starts_at = $3, hall = $4, differs_at = $5,
 		reminded = $6, public_start = $7, previous_start = $8, keeps = $9, sold_out_at = $10, kept = $11
 		where event = $1`, l.event.Key(), store.Bit(l.known.isCancelled), l.known.startsAt, l.known.hall, l.differsAt,
 		l.reminded, l.dates.public, l.dates.previous, store.Bit(l.list.keeps), l.list.soldOutAt, l.list.kept)
-	for _, write := range l.writes {
-		if err == nil {
-			err = write(tx)
-		}
-	}
-	return errors.Join(err, lookOnceMore(tx, l.event.Key()))
+	return store.InOrder(known, store.InOrder(l.writes...), lookOnceMore(l.event.Key()))(tx)
 }

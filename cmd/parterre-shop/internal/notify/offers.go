@@ -49,24 +49,16 @@ func (l *look) tidyLine() error {
 	if err != nil || len(ended) == 0 {
 		return err
 	}
-	return l.Post.Store.Tx(func(tx *sql.Tx) error {
-		for _, id := range ended {
-			_, err := tx.Exec(`update subscribers set offer = '' where event = $1 and offer != '' and offer = (select purchase
-				from purchases where purchase = $2 and (hold = '' or reason = $3 or sold_at = 0 and not exists
-					(select 1 from notices where notice = $4 and (step != 'send' or tries > 0))))`,
-				l.event.Key(), id, sale.ReasonOfferEnded, id+".offer")
-			if err == nil {
-				_, err = tx.Exec(`delete from subscribers where event = $1 and offer != '' and offer = $2`, l.event.Key(), id)
-			}
-			if err == nil {
-				err = sale.DeleteUnmadeOffer(tx, id)
-			}
-			if err != nil {
-				return err
-			}
-		}
-		return nil
-	})
+	var writes []func(*sql.Tx) error
+	for _, id := range ended {
+		stay := store.Statement(`update subscribers set offer = '' where event = $1 and offer != ''
+			and offer = (select purchase from purchases where purchase = $2 and (hold = '' or reason = $3 or sold_at = 0
+				and not exists (select 1 from notices where notice = $4 and (step != 'send' or tries > 0))))`,
+			l.event.Key(), id, sale.ReasonOfferEnded, id+".offer")
+		leave := store.Statement(`delete from subscribers where event = $1 and offer != '' and offer = $2`, l.event.Key(), id)
+		writes = append(writes, stay, leave, func(tx *sql.Tx) error { return sale.DeleteUnmadeOffer(tx, id) })
+	}
+	return l.Post.Store.Tx(store.InOrder(writes...))
 }
 
 // wish is what a person in line wants.

@@ -189,12 +189,8 @@ func (s *Sessions) insert(session string, token *signin.Token) error {
 		return err
 	}
 	now := time.Now()
-	return s.Store.Tx(func(tx *sql.Tx) error {
-		_, err := tx.Exec(`insert into staff_sessions (session, token, until) values ($1, $2, $3)`,
-			session, sealed, now.Add(Lifetime).UnixMilli())
-		if err == nil {
-			_, err = tx.Exec(`delete from staff_sessions where until < $1`, now.UnixMilli())
-		}
-		return err
-	})
+	return s.Store.Tx(store.InOrder(
+		store.Statement(`insert into staff_sessions (session, token, until) values ($1, $2, $3)`,
+			session, sealed, now.Add(Lifetime).UnixMilli()),
+		store.Statement(`delete from staff_sessions where until < $1`, now.UnixMilli())))
 }

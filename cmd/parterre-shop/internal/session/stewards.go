@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"database/sql"
 	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -138,13 +138,9 @@ func (s *Sessions) stewards(ctx context.Context, condition, value string) (all [
 // addSteward writes a code or a phone, which lasts for a time.
 func (s *Sessions) addSteward(secret string, isCode int, row Steward, lasts time.Duration) error {
 	now, hash := time.Now(), hashOf(secret)
-	return s.Store.Tx(func(tx *sql.Tx) error {
-		_, err := tx.Exec(`insert into stewards (secret, is_code, event, name, manager, lender, since, until)
+	return s.Store.Tx(store.InOrder(
+		store.Statement(`insert into stewards (secret, is_code, event, name, manager, lender, since, until)
 			values ($1, $2, $3, $4, $5, $6, $7, $8)`, hash, isCode, row.Event, s.Store.Seal(row.Name, "name", hash),
-			row.Manager, s.Store.Seal(row.lender, "lender", hash), now.UnixMilli(), now.Add(lasts).UnixMilli())
-		if err == nil {
-			_, err = tx.Exec(`delete from stewards where until < $1`, now.UnixMilli())
-		}
-		return err
-	})
+			row.Manager, s.Store.Seal(row.lender, "lender", hash), now.UnixMilli(), now.Add(lasts).UnixMilli()),
+		store.Statement(`delete from stewards where until < $1`, now.UnixMilli())))
 }

@@ -3,9 +3,9 @@ package setting
 import (
 	"context"
 	"crypto/sha256"
-	"database/sql"
 	"encoding/binary"
-	"errors"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
 
 // Everybody is the share of a sale that is open for all, in percent. A silent launch is for fewer visitors first: for all
@@ -14,11 +14,9 @@ const Everybody = 100
 
 // Share returns the percentage of visitors for whom an event's sale is open.
 func (t Tables) Share(ctx context.Context, event string) (percent int, err error) {
+	percent = Everybody
 	err = t.Store.QueryRowContext(ctx, `select percent from shows where scope = $1`, event).Scan(&percent)
-	if errors.Is(err, sql.ErrNoRows) {
-		return Everybody, nil
-	}
-	return percent, err
+	return percent, store.Optional(err)
 }
 
 // SetShare opens an event's sale for a share of the visitors.

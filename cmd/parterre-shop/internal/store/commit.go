@@ -31,6 +31,18 @@ func Statement(query string, args ...any) func(*sql.Tx) error {
 	}
 }
 
+// InOrder returns the function of a transaction that calls others, until one fails.
+func InOrder(writes ...func(*sql.Tx) error) func(*sql.Tx) error {
+	return func(tx *sql.Tx) error {
+		for _, write := range writes {
+			if err := write(tx); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}
+
 // ExecTx runs one statement as [Store.Tx] does.
 func (s *Store) ExecTx(query string, args ...any) error { return s.Tx(Statement(query, args...)) }
 
