@@ -4,11 +4,9 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"maps"
 	"net"
 	"net/http"
 	"net/url"
-	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -24,10 +22,8 @@ import (
 
 // exporter has the metrics of all shops of this process. The zero value is ready.
 type exporter struct {
-	ports prometheus.Registerer // takes the metrics of the process's listeners; set by handler
-
-	mu         sync.Mutex
-	registries map[prometheus.Gatherer]bool
+	ports      prometheus.Registerer // takes the metrics of the process's listeners; set by handler
+	registries sync.Map              // has the registries of the shops that run as its keys
 }
 
 // add returns a registry for one run of the shop at an address, and a function that removes it again. Its metrics have
@@ -37,24 +33,17 @@ func (e *exporter) add(address string) (_ prometheus.Registerer, remove func()) 
 	if u, err := url.Parse(address); err == nil {
 		name = hostName(u.Host)
 	}
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if e.registries == nil {
-		e.registries = map[prometheus.Gatherer]bool{}
-	}
-	e.registries[registry] = true
-	return prometheus.WrapRegistererWith(prometheus.Labels{"shop": name}, registry), func() {
-		e.mu.Lock()
-		defer e.mu.Unlock()
-		delete(e.registries, registry)
-	}
+	e.registries.Store(registry, nil)
+	remove = func() { e.registries.Delete(registry) }
+	return prometheus.WrapRegistererWith(prometheus.Labels{"shop": name}, registry), remove
 }
 
 // Gather returns the metrics of the shops that run now.
 func (e *exporter) Gather() ([]*dto.MetricFamily, error) {
-	e.mu.Lock()
-	all := prometheus.Gatherers(slices.Collect(maps.Keys(e.registries)))
-	e.mu.Unlock()
+	var all prometheus.Gatherers
+	for registry := range e.registries.Range {
+		all = append(all, registry.(prometheus.Gatherer))
+	}
 	return all.Gather()
 }
 

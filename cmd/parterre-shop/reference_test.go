@@ -34,7 +34,7 @@ func TestReferenceOfMetrics(t *testing.T) {
 		t.Fatal("the shop does not serve")
 	}
 	registries := []*prometheus.Registry{e.ports.(*prometheus.Registry)}
-	for registry := range e.registries {
+	for registry := range e.registries.Range {
 		registries = append(registries, registry.(*prometheus.Registry))
 	}
 	reference.Metrics(t, "parterre-shop", registries...)

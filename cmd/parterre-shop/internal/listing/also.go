@@ -26,8 +26,7 @@ type Also struct {
 	Store *store.Store
 	Log   *slog.Logger
 
-	mu    sync.Mutex
-	known map[string]others // by event
+	known sync.Map // of others, by event
 }
 
 type others struct {
@@ -37,11 +36,12 @@ type others struct {
 
 // WentTo returns the events with the most buyers in common, the largest number first.
 func (a *Also) WentTo(ctx context.Context, event string) []string {
-	had := a.before(event)
+	known, _ := a.known.Load(event)
+	had, _ := known.(others)
 	if time.Since(had.readAt) < freshOthers {
 		return had.events
 	}
-	a.remember(event, had.events)
+	a.known.Store(event, others{had.events, time.Now()})
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), mostPatience)
 	defer cancel()
 	events, err := a.read(ctx, event)
@@ -49,23 +49,8 @@ func (a *Also) WentTo(ctx context.Context, event string) []string {
 		a.Log.Warn("the other events for an event's page could not be read", "event", event, "error", err)
 		return had.events
 	}
-	a.remember(event, events)
+	a.known.Store(event, others{events, time.Now()})
 	return events
-}
-
-func (a *Also) before(event string) others {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return a.known[event]
-}
-
-func (a *Also) remember(event string, events []string) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.known == nil {
-		a.known = map[string]others{}
-	}
-	a.known[event] = others{events, time.Now()}
 }
 
 // read finds people by their hashed mail addresses: each purchase is another buyer for the cluster. The tickets of a

@@ -2,6 +2,7 @@ package setting
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"sync"
 	"time"
@@ -46,7 +47,8 @@ func ParseZone(text string) (*time.Location, error) {
 	if zone, found := zones.Load(typed); found {
 		return zone.(*time.Location), nil
 	}
-	for _, town := range []string{capitalised(typed), typed} {
+	capitalised := initial.ReplaceAllStringFunc(strings.ToLower(typed), strings.ToUpper)
+	for _, town := range []string{capitalised, typed} {
 		for _, region := range regions {
 			name := region + town
 			if zone, err := time.LoadLocation(name); err == nil && strings.Contains(name, "/") {
@@ -58,13 +60,5 @@ func ParseZone(text string) (*time.Location, error) {
 	return nil, fmt.Errorf("%q is no time zone such as Europe/London or New York", text)
 }
 
-// capitalised writes each word of a zone's name with a capital.
-func capitalised(name string) string {
-	letters := []byte(strings.ToLower(name))
-	for i, letter := range letters {
-		if letter >= 'a' && letter <= 'z' && (i == 0 || letters[i-1] == '/' || letters[i-1] == '_') {
-			letters[i] -= 'a' - 'A'
-		}
-	}
-	return string(letters)
-}
+// initial matches the first letter of each word in a zone's name.
+var initial = regexp.MustCompile(`(^|[/_])[a-z]`)

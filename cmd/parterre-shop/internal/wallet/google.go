@@ -7,7 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
+	"regexp"
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
@@ -94,14 +94,12 @@ func (g *Google) Link(p *Pass, now time.Time) (string, error) {
 	return saveURL + token, err
 }
 
-// id returns the issuer's name of a class or an object, in the letters, digits, dots, dashes and underscores that Google
-// allows. Google keeps the first content that it saw under an id, so another content gets another id.
+// notInID matches all but the letters, digits, dots, dashes and underscores that Google allows in an id.
+var notInID = regexp.MustCompile(`[^\w.-]`)
+
+// id returns the issuer's name of a class or an object. Google keeps the first content that it saw under an id, so
+// another content gets another id.
 func (g *Google) id(name string, content object) string {
 	sum := sha256.Sum256(fmt.Append(nil, name, content)) // maps are printed in order
-	return fmt.Sprintf("%s.%x-", g.issuer, sum[:4]) + strings.Map(func(r rune) rune {
-		if r < 128 && (r == '.' || r == '-' || r == '_' || r >= '0' && r <= '9' || r|0x20 >= 'a' && r|0x20 <= 'z') {
-			return r
-		}
-		return '_'
-	}, name)
+	return fmt.Sprintf("%s.%x-", g.issuer, sum[:4]) + notInID.ReplaceAllString(name, "_")
 }

@@ -5,10 +5,10 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
-	"unicode"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -208,19 +208,16 @@ func putEvent(v *desk.Visit, settings *client.Settings, group string) (string, e
 	return v.Planner.PutEvent(v.R.Context(), v.Planner.NewKey(name), v.Zone(), settings)
 }
 
+var (
+	accents  = regexp.MustCompile(`\p{Mn}`)
+	notInKey = regexp.MustCompile(`[^a-z0-9]+`)
+)
+
 // keyOf makes a name into one that a path can have: "Così fan tutte" is cosi-fan-tutte.
 func keyOf(name string) string {
-	plain := strings.Map(func(r rune) rune {
-		switch {
-		case unicode.Is(unicode.Mn, r): // an accent
-			return -1
-		case r >= 'a' && r <= 'z', r >= '0' && r <= '9':
-			return r
-		}
-		return ' '
-	}, norm.NFD.String(strings.ToLower(name)))
 	const most = 60
-	key := strings.Join(strings.Fields(plain), "-")
+	plain := accents.ReplaceAllString(norm.NFD.String(strings.ToLower(name)), "")
+	key := strings.Trim(notInKey.ReplaceAllString(plain, "-"), "-")
 	key = strings.Trim(key[:min(len(key), most)], "-")
 	return cmp.Or(key, fmt.Sprintf("event-%.4x", sha256.Sum256([]byte(name)))) // it may be in another script
 }
