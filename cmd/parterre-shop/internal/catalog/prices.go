@@ -63,15 +63,3 @@ func (e *Event) feesPer(what string, isPaid bool) (sum int64) {
 	}
 	return sum
 }
-
-// From returns the lowest price, with fees, among the categories in which places are free. A nil stock means all.
-func (e *Event) From(ticketType string, left *Stock) (lowest int64) {
-	first := true
-	for category := range e.Prices {
-		price := e.PriceWithFees(ticketType, category)
-		if left.Has(category) && (first || price < lowest) {
-			lowest, first = price, false
-		}
-	}
-	return lowest
-}

@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -25,17 +26,15 @@ func TestMembersUsuallyHaveTheirOwnType(t *testing.T) {
 	}
 }
 
-func TestTheLowestPriceIsAvailable(t *testing.T) {
-	e := &Event{Event: client.Event{
-		Prices: map[string]int64{"1": 9000, "2": 4000, "3": 2000},
-		Fees:   []client.Fee{{Per: "ticket", Amount: 200}, {Per: "order", Amount: 350}},
-	}}
+func TestAStockHasTheCategoriesThatAreFreeEverywhere(t *testing.T) {
 	stock := func(free ...string) *Stock { return &Stock{Counts: client.Counts{Free: 1}, categories: free} }
-	for want, left := range map[int64]*Stock{
-		2200: nil, 4200: stock("1", "2"), 9200: stock("1", "2").And(nil).And(stock("1", "3")),
+	for want, left := range map[string]*Stock{
+		"1 2 3": nil, "1 2": stock("1", "2"), "1": stock("1", "2").And(nil).And(stock("1", "3")),
 	} {
-		if got := e.From("", left); got != want {
-			t.Errorf("%+v: from %d, want %d", left, got, want)
+		for _, category := range []string{"1", "2", "3"} {
+			if left.Has(category) != strings.Contains(want, category) {
+				t.Errorf("%+v: Has(%s) is %v, want only %s", left, category, left.Has(category), want)
+			}
 		}
 	}
 	if !stock("1").And(stock("2")).IsEmpty() {
