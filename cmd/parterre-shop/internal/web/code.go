@@ -222,11 +222,3 @@ func (r *rights) purpose() string {
 	}
 	return purpose
 }
-
-// Off returns what a code takes off each place, in words.
-func (p *view) Off(c *codes.Code) string {
-	if c.Percent > 0 {
-		return p.Percent(c.Percent)
-	}
-	return p.Money(c.Amount, c.Currency)
-}

@@ -43,6 +43,14 @@ func (w *Words) Percent(hundredths int64) string {
 	return number + "\u00a0%"
 }
 
+// Off writes what a code takes off each place: hundredths of a percent, or else an amount.
+func (w *Words) Off(hundredths, amount int64, code string) string {
+	if hundredths > 0 {
+		return w.Percent(hundredths)
+	}
+	return w.Money(amount, code)
+}
+
 // Money writes an amount in minor units. French has the currency last. So has German, with a comma, except for Swiss
 // francs.
 func (w *Words) Money(amount int64, code string) string {

@@ -43,14 +43,6 @@ func (p *codesPage) ScopeName(scope string) string {
 	return setting.ShowKey(scope)
 }
 
-// Off returns what a code takes off each place.
-func (*codesPage) Off(v *desk.Visit, c *codes.Code) string {
-	if c.Percent > 0 {
-		return v.Percent(c.Percent)
-	}
-	return v.Money(c.Amount, c.Currency)
-}
-
 // Link returns the address that gives a browser a code.
 func (*codesPage) Link(v *desk.Visit, c *codes.Code) string { return linkOf(v, c) }
 
