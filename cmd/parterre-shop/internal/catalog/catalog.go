@@ -286,18 +286,6 @@ func (c *Catalog) WithChart(ctx context.Context, listed *Event) (_ *Event, err e
 	return &e, err
 }
 
-// Places returns the cached availability of an event: in the given allotments, or else of the open places.
-func (c *Catalog) Places(ctx context.Context, event string, allotments ...string) (*client.Availability, error) {
-	name, options := event, []client.Option(nil)
-	if len(allotments) > 0 {
-		name += " " + strings.Join(allotments, " ")
-		options = append(options, client.TakingFrom(allotments...))
-	}
-	return c.places.Read(ctx, name, recent, func(ctx context.Context) (*client.Availability, error) {
-		return c.Core.Availability(ctx, event, options...)
-	})
-}
-
 // Allotments returns the cached allotments of an event.
 func (c *Catalog) Allotments(ctx context.Context, event string) ([]client.Allotment, error) {
 	all, err := c.allotments.Read(ctx, event, recent, func(ctx context.Context) (*client.Allotments, error) {

@@ -3,12 +3,14 @@ package catalog
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"encoding/json"
 	"regexp"
 	"slices"
 
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/httpapi/client"
 )
 
 // Chart holds the names of a chart's parts.
@@ -53,6 +55,15 @@ func readChart(drawing []byte) (*Chart, error) {
 		}
 	}
 	return c, nil
+}
+
+// ReadDrawing reads a whole chart from the cluster. The caller may change it.
+func ReadDrawing(ctx context.Context, core *client.Client, name string) (*chart.Document, error) {
+	text, err := core.Chart(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	return chart.Parse(text)
 }
 
 // NamedIn returns the chart with the names that the seat map shows in a language.

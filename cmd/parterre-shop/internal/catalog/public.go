@@ -3,6 +3,7 @@ package catalog
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
@@ -83,9 +84,17 @@ func (p Public) Check(ctx context.Context, key string) error {
 	return err
 }
 
-// Places works like Catalog.Places. It takes an event, since a key might name a draft.
+// Places returns the cached availability of an event: in the given allotments, or else of the open places. It takes an
+// event, since a key might name a draft.
 func (p Public) Places(ctx context.Context, e *Event, allotments ...string) (*client.Availability, error) {
-	return p.whole.Places(ctx, e.Key(), allotments...)
+	name, options := e.Key(), []client.Option(nil)
+	if len(allotments) > 0 {
+		name += " " + strings.Join(allotments, " ")
+		options = append(options, client.TakingFrom(allotments...))
+	}
+	return p.whole.places.Read(ctx, name, recent, func(ctx context.Context) (*client.Availability, error) {
+		return p.whole.Core.Availability(ctx, e.Key(), options...)
+	})
 }
 
 // Allotment works like Catalog.Allotment.

@@ -142,7 +142,7 @@ func (p *Planner) Step(ctx context.Context, c *Change, decision *Decision) (hasE
 
 // advance pauses a date, and moves it if no cart is open and the user has seen its new seats.
 func (p *Planner) advance(ctx context.Context, c *Change, d *Date, decision *Decision) error {
-	if err := p.checkChart(c.Chart); err != nil { // the cluster's refusal would end a colleague's change
+	if err := p.CheckChart(c.Chart); err != nil { // the cluster's refusal would end a colleague's change
 		return err
 	}
 	if d.Event == decision.EndOffers {

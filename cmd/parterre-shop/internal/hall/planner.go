@@ -41,17 +41,8 @@ func (p *Planner) As(core *client.Client, key *client.Key) *Planner {
 	return &user
 }
 
-// Drawing reads a chart. The caller may change it.
-func (p *Planner) Drawing(ctx context.Context, name string) (*chart.Document, error) {
-	text, err := p.core.Chart(ctx, name)
-	if err != nil {
-		return nil, err
-	}
-	return chart.Parse(text)
-}
-
-// checkChart refuses a chart that the user's key is not for.
-func (p *Planner) checkChart(name string) error {
+// CheckChart refuses a chart that the user's key is not for.
+func (p *Planner) CheckChart(name string) error {
 	if !p.charts.Has(name) {
 		return words.NewText("The key %s is not for the seating plan %s.", p.key, name).Forbidden()
 	}
@@ -61,7 +52,7 @@ func (p *Planner) checkChart(name string) error {
 // PutChart stores a chart. Charts never change: a different chart with the same name gets a name of its own.
 func (p *Planner) PutChart(ctx context.Context, name string, drawing *chart.Document) (string, error) {
 	name, text := p.charts.New(name), drawing.Canonical()
-	if err := p.checkChart(name); err != nil {
+	if err := p.CheckChart(name); err != nil {
 		return "", err
 	}
 	_, err := p.core.PutChart(ctx, name, text)

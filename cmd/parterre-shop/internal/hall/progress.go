@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/actors/chart"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
@@ -59,7 +60,7 @@ func (p *Planner) Progress(ctx context.Context, c *Change, d *Date) (now Progres
 func (p *Planner) newSeats(
 	ctx context.Context, c *Change, d *Date, tried []client.Reseated, typed map[string]string,
 ) (map[string]string, error) {
-	drawing, err := p.Drawing(ctx, c.Chart)
+	drawing, err := catalog.ReadDrawing(ctx, p.core, c.Chart)
 	if err != nil {
 		return nil, err
 	}

@@ -23,15 +23,15 @@ type Wish struct {
 
 // NewWish returns the wish to move an event to a stored chart. Without a chart, To is a copy for the caller to change.
 func (p *Planner) NewWish(ctx context.Context, e *catalog.Event, stored string) (w *Wish, err error) {
-	if err := p.checkChart(stored); err != nil && stored != "" {
+	if err := p.CheckChart(stored); err != nil && stored != "" {
 		return nil, err
 	}
 	w = &Wish{Chart: stored}
-	if w.From, err = p.Drawing(ctx, e.Event.Chart); err != nil {
+	if w.From, err = catalog.ReadDrawing(ctx, p.core, e.Event.Chart); err != nil {
 		return nil, err
 	}
 	if stored != "" {
-		w.To, err = p.Drawing(ctx, stored)
+		w.To, err = catalog.ReadDrawing(ctx, p.core, stored)
 	} else if w.To, err = chart.Parse(w.From.Canonical()); err == nil {
 		w.To.Name = cmp.Or(w.To.Name, e.Event.Chart) // buyers are told of a hall with another name
 	}

@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/httpapi/client"
@@ -98,11 +97,7 @@ func (h *Halls) Best(ctx context.Context, core *client.Client, events []string, 
 }
 
 func readPlan(ctx context.Context, core *client.Client, name string) (*seatmap.PlanSpec, error) {
-	text, err := core.Chart(ctx, name)
-	if err != nil {
-		return nil, err
-	}
-	drawing, err := chart.Parse(text)
+	drawing, err := catalog.ReadDrawing(ctx, core, name)
 	if err != nil {
 		return nil, err
 	}

@@ -34,8 +34,8 @@ func TestPagesDoNotReadWithTheShopsKey(t *testing.T) {
 	allowed := []string{
 		"scope.Cut(v.R.Context(), v.Server.Catalog,",        // it makes the user's catalogue
 		"v.Server.Catalog.Event(v.R.Context(), code.Event)", // a steward's code names the event
-		"v.Cluster.Me(",                       // only the roles of the shop's key are used
-		"v.Cluster.Chart(ctx, e.Event.Chart)", // of an event that the user has read
+		"v.Cluster.Me(",                   // only the roles of the shop's key are used
+		"(ctx, v.Cluster, e.Event.Chart)", // of an event that the user has read
 	}
 	shopsKey := regexp.MustCompile(`\.(Cluster|(Server|Tickets|Sale|Notify|Planner)\.(Catalog|Core))\b|\bs\.Catalog\b`)
 	err := fs.WalkDir(os.DirFS("."), ".", func(file string, _ fs.DirEntry, err error) error {

@@ -116,11 +116,7 @@ func ReadHallNames(v *Visit, e *catalog.Event) (*HallNames, error) {
 	const forEver = math.MaxInt64
 	name := e.Event.Chart + " " + e.Layout
 	return v.halls.Read(v.R.Context(), name, forEver, func(ctx context.Context) (*HallNames, error) {
-		text, err := v.Cluster.Chart(ctx, e.Event.Chart)
-		if err != nil {
-			return nil, err
-		}
-		d, err := chart.Parse(text)
+		d, err := catalog.ReadDrawing(ctx, v.Cluster, e.Event.Chart)
 		if err != nil {
 			return nil, err
 		}

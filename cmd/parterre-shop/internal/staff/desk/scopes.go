@@ -60,7 +60,7 @@ func (v *Visit) checkScope() error {
 		_, err := ReadBatch(v)
 		return err
 	case OfChart:
-		return v.CheckChart(v.R.PathValue("chart"))
+		return v.Planner.CheckChart(v.R.PathValue("chart"))
 	case OfShop:
 		return v.CheckShop()
 	}
@@ -79,14 +79,6 @@ func (v *Visit) checkPurchase(p *sale.Purchase, err, none error) error {
 		return none
 	}
 	return err
-}
-
-// CheckChart refuses a user whose key is not for a chart.
-func (v *Visit) CheckChart(name string) error {
-	if !v.Catalog.Charts.Has(name) {
-		return Refuse(http.StatusForbidden, "The key %s is not for the seating plan %s.", v.Me.Key, name)
-	}
-	return nil
 }
 
 // CheckShop refuses a user whose key is not for all events of the shop.

@@ -37,7 +37,7 @@ func chooseHall(v *desk.Visit, event string, drawing *chart.Document) (name stri
 		if name = v.R.FormValue("chart"); name == "" {
 			return "", desk.InvalidAt("chart", "The event needs a seating plan: choose one, or say how many rows it has.")
 		}
-		return name, v.CheckChart(name)
+		return name, v.Planner.CheckChart(name)
 	}
 	drawing.Name = cmp.Or(chart.Tidy(v.Field("hall")), drawing.Name)
 	return v.Planner.PutChart(v.R.Context(), keyOf(cmp.Or(drawing.Name, event)), drawing)

@@ -71,7 +71,7 @@ func serveEditor(v *desk.Visit, from, back, next string) error {
 			if from == "" {
 				return []byte("{}"), nil
 			}
-			d, err := v.Planner.Drawing(v.R.Context(), from)
+			d, err := catalog.ReadDrawing(v.R.Context(), v.Core, from)
 			if err != nil {
 				return nil, err
 			}

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/actors/chart/svg"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -44,11 +44,7 @@ func drawMap(v *desk.Visit) error {
 	if err != nil {
 		return err
 	}
-	text, err := v.Core.Chart(ctx, e.Chart)
-	if err != nil {
-		return err
-	}
-	drawing, err := chart.Parse(text)
+	drawing, err := catalog.ReadDrawing(ctx, v.Core, e.Chart)
 	if err != nil {
 		return err
 	}
