@@ -3,6 +3,7 @@
 package example
 
 import (
+	"cmp"
 	"context"
 	"embed"
 	"errors"
@@ -158,28 +159,22 @@ func (s *Season) Describe(db *store.Store) error {
 		return err
 	}
 	return eachShow(func(sh *show) error {
-		scope := sh.key
+		dateOf := ""
 		if len(sh.dates) > 1 {
-			scope = setting.ShowScope(sh.key)
+			dateOf = setting.ShowScope(sh.key)
 		}
 		for i, d := range sh.dates {
-			own := setting.Show{Kind: sh.Kind, Texts: d.note}
-			if len(sh.dates) > 1 {
-				own.DateOf = scope
-			}
+			own := setting.Show{Kind: sh.Kind, DateOf: dateOf, Texts: d.note}
 			if err := own.Save(db, s.keyOf(sh, i), setting.KindColumn, setting.DateOfColumn, setting.TextsColumn); err != nil {
 				return err
 			}
 		}
-		return sh.describe(db, scope)
+		return sh.describe(db, cmp.Or(dateOf, sh.key))
 	})
 }
 
 func (sh *show) describe(db *store.Store, scope string) (err error) {
-	_, name, inGroup := strings.Cut(sh.key, ":")
-	if !inGroup {
-		name = sh.key
-	}
+	name := strings.TrimPrefix(sh.key, setting.Group(sh.key)+":")
 	about := sh.Show
 	if about.Keep = sh.keep; sh.asks != nil {
 		about.Questions = sh.asks.Column()

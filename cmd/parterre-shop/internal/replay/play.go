@@ -133,10 +133,7 @@ func (p *player) sleepUntil(ctx context.Context, due time.Duration) {
 }
 
 // sleep pauses, and reports whether the replay goes on.
-func (p *player) sleep(pause time.Duration) bool {
-	p.sleepUntil(p.ctx, time.Since(p.began)+pause)
-	return p.ctx.Err() == nil
-}
+func (p *player) sleep(pause time.Duration) bool { return work.Sleep(p.ctx, pause) == nil }
 
 // progressInterval is the time between two lines of progress.
 const progressInterval = 15 * time.Second

@@ -47,6 +47,8 @@ var (
 	forNodes = form.Body{Bytes: maxNodeBytes, IsRaw: true, IsLinked: true}.With(form.Line(form.URLBytes), "*")
 )
 
+const seasonAsEvent = "/season/{group}/{type}/v1/events/{season}"
+
 // AllRoutes returns the lines of all routes but the staff's.
 func (s *Server) AllRoutes() []Route { return slices.Concat(routes, s.staticRoutes()) }
 
@@ -102,18 +104,9 @@ var routes = []Route{
 	// The seat map takes a season for an event.
 	{Anybody, Announced, "GET /season/{group}/{type}", linked, with((*visit).season, (*visit).showSeason)},
 	{Anybody, Announced, "POST /season/{group}/{type}", seasonForm, with((*visit).season, (*visit).startSeason)},
-	{
-		Anybody, Announced, "GET /season/{group}/{type}/v1/events/{season}", linked,
-		with((*visit).season, (*visit).sendSeason),
-	},
-	{
-		Anybody, Announced, "GET /season/{group}/{type}/v1/events/{season}/seats", linked,
-		with((*visit).season, (*visit).sendSeasonMap),
-	},
-	{
-		Anybody, Announced, "GET /season/{group}/{type}/v1/events/{season}/live", linked,
-		with((*visit).season, (*visit).followSeason),
-	},
+	{Anybody, Announced, "GET " + seasonAsEvent, linked, with((*visit).season, (*visit).sendSeason)},
+	{Anybody, Announced, "GET " + seasonAsEvent + "/seats", linked, with((*visit).season, (*visit).sendSeasonMap)},
+	{Anybody, Announced, "GET " + seasonAsEvent + "/live", linked, with((*visit).season, (*visit).followSeason)},
 	{Anybody, NoEvents, "GET /season/{group}/{type}/v1/charts/{chart}/layout", linked, (*visit).findLayout},
 
 	{Anybody, Own, "GET /orders", linked, (*visit).askForOrders},
