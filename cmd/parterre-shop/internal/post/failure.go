@@ -89,7 +89,7 @@ func classify(err error, to string) error {
 // accounts that try a wrong password for each of a thousand mails.
 type pause struct {
 	mu     sync.Mutex
-	why    *Failure // nil = there is no pause
+	why    error // nil = there is no pause
 	length time.Duration
 	since  time.Time // the last failure that made it longer
 	until  time.Time
@@ -137,8 +137,5 @@ func (p *pause) note(began time.Time, err error) time.Duration {
 func (p *pause) reason() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.why == nil {
-		return nil
-	}
 	return p.why
 }
