@@ -66,6 +66,19 @@ type Ticket struct {
 	keptCode         string
 }
 
+// Only returns the tickets that have one of some names.
+func Only(tickets []Ticket, names []string) []Ticket {
+	return slices.DeleteFunc(slices.Clone(tickets), func(t Ticket) bool { return !slices.Contains(names, t.Name) })
+}
+
+// Names returns the names of tickets.
+func Names(tickets []Ticket) (names []string) {
+	for i := range tickets {
+		names = append(names, tickets[i].Name)
+	}
+	return names
+}
+
 // Path returns the first path of a purchase's page. It ends when the mail address is corrected.
 func (m *Maker) Path(cart string) string { return m.PathOf(&sale.Purchase{ID: cart}) }
 

@@ -2,7 +2,6 @@ package web
 
 import (
 	"errors"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -24,19 +23,13 @@ func (v *visit) askAboutReturn(page *orderPage) (err error) {
 	if v.r.FormValue("ticket") == "" {
 		return v.goTo(page.Path + noneTicked)
 	}
-	names := page.whole(chosen(v.r, page.Tickets))
+	names := page.whole(v.r.Form["ticket"])
 	if !page.CanReturn || len(names) == 0 {
 		return v.backTo(page.Purchase, nil)
 	}
-	asked, title := &returnPage{orderPage: page}, v.T("return_ask")
-	for _, t := range page.Tickets {
-		if !slices.Contains(names, t.Name) {
-			continue
-		}
-		if t.IsUsed {
-			return v.goTo(page.Path + "?note=already_inside")
-		}
-		asked.Chosen = append(asked.Chosen, t)
+	asked, title := &returnPage{orderPage: page, Chosen: ticket.Only(page.Tickets, names)}, v.T("return_ask")
+	if slices.ContainsFunc(asked.Chosen, func(t ticket.Ticket) bool { return t.IsUsed }) {
+		return v.goTo(page.Path + "?note=already_inside")
 	}
 	if len(names) > 1 {
 		title = v.T("return_ask_many", len(names))
@@ -52,7 +45,7 @@ func (v *visit) giveBack(page *orderPage) (err error) {
 	if v.r.FormValue("ticket") == "" {
 		return v.goTo(page.Path + noneTicked)
 	}
-	tickets := page.whole(chosen(v.r, page.Tickets))
+	tickets := page.whole(v.r.Form["ticket"])
 	if page.CanReturn && len(tickets) > 0 {
 		err = v.Sale.ReturnTickets(v.r.Context(), page.Purchase, tickets)
 	}
@@ -67,16 +60,6 @@ func (v *visit) giveBack(page *orderPage) (err error) {
 
 // noneTicked is the note for a form that came without a ticket.
 const noneTicked = "?note=none_ticked"
-
-// chosen returns the names of the given tickets that a form has ticked.
-func chosen(r *http.Request, among []ticket.Ticket) (names []string) {
-	for i := range among {
-		if slices.Contains(r.Form["ticket"], among[i].Name) {
-			names = append(names, among[i].Name)
-		}
-	}
-	return names
-}
 
 // exchange is what goes back when new places are paid.
 type exchange struct{ Places, Back string }

@@ -241,11 +241,8 @@ func (p *orderPage) Returnable() (tickets []ticket.Ticket) {
 // whole returns all returnable tickets for the places of the given tickets.
 func (p *orderPage) whole(tickets []string) (all []string) {
 	for _, of := range p.places() {
-		if !slices.ContainsFunc(of, func(t ticket.Ticket) bool { return slices.Contains(tickets, t.Name) }) {
-			continue
-		}
-		for i := range of {
-			all = append(all, of[i].Name)
+		if len(ticket.Only(of, tickets)) > 0 {
+			all = append(all, ticket.Names(of)...)
 		}
 	}
 	return all

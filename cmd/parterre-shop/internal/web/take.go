@@ -37,14 +37,12 @@ func (v *visit) passOn(page *orderPage) error {
 	if v.r.FormValue("ticket") == "" {
 		return v.goTo(page.Path + noneTicked)
 	}
-	names := chosen(v.r, page.Passable())
-	if len(names) == 0 {
+	chosen := ticket.Only(page.Passable(), v.r.Form["ticket"])
+	if len(chosen) == 0 {
 		return v.backTo(page.Purchase, nil)
 	}
-	return v.show("pass", v.T("pass_title"), &passPage{
-		page, slices.DeleteFunc(page.Passable(), func(t ticket.Ticket) bool { return !slices.Contains(names, t.Name) }),
-		v.Tickets.URL + "/take/" + v.Keys.Link(takePurpose+page.Edition, page.ID+"~"+strings.Join(names, "~")),
-	})
+	link := v.Keys.Link(takePurpose+page.Edition, page.ID+"~"+strings.Join(ticket.Names(chosen), "~"))
+	return v.show("pass", v.T("pass_title"), &passPage{page, chosen, v.Tickets.URL + "/take/" + link})
 }
 
 // takePage shows which tickets are to be had.
@@ -84,10 +82,8 @@ func (v *visit) showTake() error {
 	}
 	page := &takePage{Event: o.Title(), From: giver.Name, Name: v.Keys.Link(beginPurpose, rand.Text())}
 	var events []*catalog.Event
-	for _, t := range (&orderPage{Order: o}).Passable() {
-		if slices.Contains(names, t.Name) {
-			page.Places, events = append(page.Places, t.Title), append(events, t.Of)
-		}
+	for _, t := range ticket.Only((&orderPage{Order: o}).Passable(), names) {
+		page.Places, events = append(page.Places, t.Title), append(events, t.Of)
 	}
 	if events = slices.Compact(events); len(events) == 1 {
 		page.Event, page.Of = events[0].TitleIn(v.Lang), events[0]

@@ -130,11 +130,7 @@ func helpBuyer(v *desk.Visit, o *ticket.Order) error {
 
 // chosenTickets returns the tickets that a form names, and the action on them. what has a %s for their places.
 func chosenTickets(v *desk.Visit, o *ticket.Order, what words.Label) (tickets []string, a *sale.Action, err error) {
-	for i := range o.Tickets {
-		if t := &o.Tickets[i]; slices.Contains(v.R.PostForm["ticket"], t.Name) {
-			tickets = append(tickets, t.Name)
-		}
-	}
+	tickets = ticket.Names(ticket.Only(o.Tickets, v.R.PostForm["ticket"]))
 	if len(tickets) == 0 {
 		return nil, nil, desk.InvalidAt("ticket", "Choose at least one ticket.")
 	}
@@ -149,11 +145,7 @@ func checkOut(v *desk.Visit, o *ticket.Order) error {
 		return err
 	}
 	err = v.Sale.Change(v.R.Context(), o.Purchase, action, func() error {
-		for i := range o.Tickets {
-			t := &o.Tickets[i]
-			if !slices.Contains(tickets, t.Name) {
-				continue
-			}
+		for _, t := range ticket.Only(o.Tickets, tickets) {
 			if _, err := v.Core.CheckOut(v.R.Context(), t.Event, t.Name, client.Scan{}); err != nil {
 				return err
 			}
@@ -320,10 +312,8 @@ func askForRefund(v *desk.Visit, o *ticket.Order, tickets []string) error {
 // titlesOf returns what some tickets of an order are called.
 func titlesOf(o *ticket.Order, tickets []string) string {
 	var titles []string
-	for i := range o.Tickets {
-		if t := &o.Tickets[i]; slices.Contains(tickets, t.Name) {
-			titles = append(titles, t.Title)
-		}
+	for _, t := range ticket.Only(o.Tickets, tickets) {
+		titles = append(titles, t.Title)
 	}
 	return strings.Join(titles, ", ")
 }
