@@ -24,25 +24,19 @@ const (
 // that time. The money goes back as for any order that the box office cancels. Of several requests the earliest time
 // counts, until KeepOrders. Each request begins with the first order again, since more may have been sold.
 func RefundEvent(event string, at time.Time) func(*sql.Tx) error {
-	return func(tx *sql.Tx) error {
-		_, err := tx.Exec(`insert into cancelled_events as c (event, step, due, created) values ($1, $2, $3, $4)
-			on conflict (event) do update set step = excluded.step, last_order = '', version = c.version + 1,
-			due = case when c.due <= excluded.due then c.due else excluded.due end,
-			created = case when c.due <= excluded.due then c.created else excluded.created end`,
-			event, cancelOrders, at.UnixMilli(), work.Now())
-		return err
-	}
+	return store.Statement(`insert into cancelled_events as c (event, step, due, created) values ($1, $2, $3, $4)
+		on conflict (event) do update set step = excluded.step, last_order = '', version = c.version + 1,
+		due = case when c.due <= excluded.due then c.due else excluded.due end,
+		created = case when c.due <= excluded.due then c.created else excluded.created end`,
+		event, cancelOrders, at.UnixMilli(), work.Now())
 }
 
 // RefundAgain renews a request of RefundEvent that is given up, because the event was not cancelled when it was due.
 // Call it after seeing the event cancelled: a request that it leaves alone will read the event again before it fails.
 func RefundAgain(event string, at time.Time) func(*sql.Tx) error {
-	return func(tx *sql.Tx) error {
-		_, err := tx.Exec(`update cancelled_events set step = $2, due = $3, created = $4, last_order = '', busy = 0,
-			version = version + 1 where event = $1 and step in ($5, $6)`,
-			event, cancelOrders, at.UnixMilli(), work.Now(), giveUp, work.Failed)
-		return err
-	}
+	return store.Statement(`update cancelled_events set step = $2, due = $3, created = $4, last_order = '', busy = 0,
+		version = version + 1 where event = $1 and step in ($5, $6)`,
+		event, cancelOrders, at.UnixMilli(), work.Now(), giveUp, work.Failed)
 }
 
 // KeepOrders deletes the requests of RefundEvent up to a moment at which the event was not cancelled. If the event is

@@ -162,15 +162,10 @@ const unreadMark = "unread"
 // reopen schedules a finished purchase for settling. A running step is followed by another settling. A purchase that is
 // not settled yet gets a mark, so that its payment is read again.
 func (s *Sale) reopen(id string) error {
-	return s.Store.Tx(func(tx *sql.Tx) error {
-		_, err := tx.Exec(`update purchases set marks = $2 where purchase = $1 and step in ($3, $4, $5)`,
-			id, unreadMark, Pay, Arriving, Confirm)
-		if err != nil {
-			return err
-		}
-		_, err = tx.Exec(`update purchases set stale = busy, version = version + 1 - busy,
-			step = case when due is null then $2 else step end, due = case when busy = 0 then $3 else due end
-			where purchase = $1 and step in ($2, $4, $5)`, id, Settle, work.Now(), work.Done, work.Failed)
-		return err
-	})
+	mark := store.Statement(`update purchases set marks = $2 where purchase = $1 and step in ($3, $4, $5)`,
+		id, unreadMark, Pay, Arriving, Confirm)
+	schedule := store.Statement(`update purchases set stale = busy, version = version + 1 - busy,
+		step = case when due is null then $2 else step end, due = case when busy = 0 then $3 else due end
+		where purchase = $1 and step in ($2, $4, $5)`, id, Settle, work.Now(), work.Done, work.Failed)
+	return s.Store.Tx(store.InOrder(mark, schedule))
 }
