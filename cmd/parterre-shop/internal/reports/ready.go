@@ -161,12 +161,7 @@ const (
 // allottedSales are what an event sold from each allotment, less what was returned.
 type allottedSales struct {
 	event, currency string
-	sold            map[string]soldPlaces
-}
-
-type soldPlaces struct {
-	tickets int64
-	money   Money
+	sold            map[string]Sum
 }
 
 // Allotments returns the places that are free and held in each allotment according to the cluster, and all places ever
@@ -206,14 +201,14 @@ func (b *Books) allottedSales(ctx context.Context, q *Query) (events []allottedS
 		group by e.event, e.currency, s.allotment order by e.event`
 	for scan := range b.Store.Rows(ctx, query, args...) {
 		var event, currency, allotment string
-		var part soldPlaces
-		if err := scan(&event, &currency, &allotment, &part.tickets, &part.money); err != nil {
+		var part Sum
+		if err := scan(&event, &currency, &allotment, &part.Places, &part.Money); err != nil {
 			return nil, err
 		}
 		if n := len(events); n == 0 || events[n-1].event != event {
-			events = append(events, allottedSales{event, currency, map[string]soldPlaces{}})
+			events = append(events, allottedSales{event, currency, map[string]Sum{}})
 		}
-		if part != (soldPlaces{}) {
+		if part != (Sum{}) {
 			events[len(events)-1].sold[allotment] = part
 		}
 	}
@@ -239,7 +234,7 @@ func (e *allottedSales) rows(title string, allotments []client.Allotment) (rows 
 		if left[name] == nil {
 			cells = append(cells, "", "")
 		}
-		rows = append(rows, Row{e.currency, append(cells, e.sold[name].tickets, e.sold[name].money)})
+		rows = append(rows, Row{e.currency, append(cells, e.sold[name].Places, Money(e.sold[name].Money))})
 	}
 	return rows
 }

@@ -19,9 +19,6 @@ func (v *visit) answer(page *orderPage) error {
 	if problem == nil {
 		return v.goTo(page.Path + "?note=answered")
 	}
-	if page.Buyer, err = v.Sale.BuyerOf(page.Purchase); err != nil {
-		return err
-	}
 	return v.send(http.StatusUnprocessableEntity, "tickets", &view{Title: v.T("tickets"), Data: page})
 }
 

@@ -111,6 +111,9 @@ func (v *visit) order() (*orderPage, error) {
 		return nil, err
 	}
 	page := v.pageOf(o)
+	if page.Buyer, err = v.Sale.BuyerOf(p); err != nil {
+		return nil, err
+	}
 	page.Device = v.offerDevice(v.r, o.Path+"/news", "order_push")
 	if page.PassedOn, err = v.Sale.PassedOn(v.r.Context(), p); err != nil {
 		return nil, err
@@ -135,10 +138,7 @@ const waiting = "waiting"
 const inLine = "line"
 
 // showOrder shows a purchase as it is now. A purchase that is under way gets a page that reloads itself.
-func (v *visit) showOrder(page *orderPage) (err error) {
-	if page.Buyer, err = v.Sale.BuyerOf(page.Purchase); err != nil {
-		return err
-	}
+func (v *visit) showOrder(page *orderPage) error {
 	name, shown := "wait", &view{Title: v.T("wait_title"), Refresh: soon, Data: page}
 	canPay, query := page.Step == sale.Pay && page.IsHeld(), v.r.URL.Query()
 	switch {

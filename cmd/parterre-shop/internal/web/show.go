@@ -43,13 +43,9 @@ func aboutOf(w *words.Words, e *catalog.Event) about {
 }
 
 // Gallery returns the pictures besides the one on top, and besides the poster, which lists show.
-func (a about) Gallery() (more []setting.Picture) {
-	for _, p := range a.Pictures {
-		if p != *a.Banner() && p != *a.Poster() {
-			more = append(more, p)
-		}
-	}
-	return more
+func (a about) Gallery() []setting.Picture {
+	isShown := func(p setting.Picture) bool { return p == *a.Banner() || p == *a.Poster() }
+	return slices.DeleteFunc(slices.Clone(a.Pictures), isShown)
 }
 
 // date is a line of a show's list of dates.

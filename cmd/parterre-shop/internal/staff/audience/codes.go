@@ -20,15 +20,12 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// option is a value of a form, and what it is called.
-type option struct{ Value, Name string }
-
 // codesPage lists the codes that count at an event, or all codes, and makes more.
 type codesPage struct {
 	ID         string // of the form
 	MakeKey    string // the command that the shop needs first; "" = none
 	Batches    []*codes.Batch
-	Scopes     []option
+	Scopes     []catalog.Part
 	Types      []string // that are not for everybody
 	Allotments []string
 	Currency   string // of an amount; "" = the events have several
@@ -119,8 +116,8 @@ func offerScopes(v *desk.Visit, p *codesPage, e *catalog.Event, isOwnPage bool) 
 }
 
 func offerScope(v *desk.Visit, p *codesPage, scope, name string) {
-	if !slices.ContainsFunc(p.Scopes, func(o option) bool { return o.Value == scope }) && v.Covers(scope) {
-		p.Scopes, p.names[scope] = append(p.Scopes, option{scope, name}), name
+	if !slices.ContainsFunc(p.Scopes, func(o catalog.Part) bool { return o.Key == scope }) && v.Covers(scope) {
+		p.Scopes, p.names[scope] = append(p.Scopes, catalog.Part{Key: scope, Name: name}), name
 	}
 }
 
@@ -150,7 +147,7 @@ func makeCodes(v *desk.Visit, e *catalog.Event) error {
 		Kind: codes.Plain, Name: v.Field("name"), Batch: v.R.FormValue("id"), Who: v.Me.Key, Scope: v.R.FormValue("for"),
 		Types: v.R.PostForm["type"], Allotments: v.R.PostForm["allotment"], Bank: v.R.FormValue("bank") != "",
 	}
-	if !isFormID(c.Batch) || !slices.ContainsFunc(p.Scopes, func(o option) bool { return o.Value == c.Scope }) ||
+	if !isFormID(c.Batch) || !slices.ContainsFunc(p.Scopes, func(o catalog.Part) bool { return o.Key == c.Scope }) ||
 		!allIn(c.Types, p.Types) || !allIn(c.Allotments, p.Allotments) {
 		return desk.ErrIncomplete
 	}

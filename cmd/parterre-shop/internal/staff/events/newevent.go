@@ -3,7 +3,6 @@ package events
 import (
 	"cmp"
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"regexp"
 	"slices"
@@ -184,16 +183,12 @@ func readBeginning(v *desk.Visit) (*time.Time, error) {
 
 // priceForAll returns the same price in all categories of a chart.
 func priceForAll(v *desk.Visit, chart string, price int64) (map[string]int64, error) {
-	drawing, err := v.Core.Chart(v.R.Context(), chart)
+	drawing, err := catalog.ReadDrawing(v.R.Context(), v.Core, chart)
 	if err != nil {
 		return nil, err
 	}
-	parts := &catalog.Chart{}
-	if err := json.Unmarshal(drawing, parts); err != nil {
-		return nil, err
-	}
 	prices := map[string]int64{}
-	for _, c := range parts.Categories {
+	for _, c := range drawing.Categories {
 		prices[c.Key] = price
 	}
 	return prices, nil

@@ -177,11 +177,7 @@ type answerBook struct {
 func answersAt(v *desk.Visit, e *catalog.Event, order string, all bool) (b *answerBook, err error) {
 	b = &answerBook{v: v, event: e.Key()}
 	list, err := asked.Read(e.Questions)
-	for _, q := range list {
-		if all || q.Gate {
-			b.questions = append(b.questions, q)
-		}
-	}
+	b.questions = slices.DeleteFunc(list, func(q asked.Question) bool { return !all && !q.Gate })
 	if len(b.questions) > 0 {
 		b.answered, err = v.Sale.AnswersAt(v.R.Context(), e.Key(), order)
 	}

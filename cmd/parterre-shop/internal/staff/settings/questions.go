@@ -36,10 +36,6 @@ func readQuestions(v *desk.Visit) (*questionsPage, error) {
 	if err != nil {
 		return nil, err
 	}
-	show, err := v.Settings.ShowOf(v.R.Context(), e.Key())
-	if err != nil {
-		return nil, err
-	}
 	own, err := v.Settings.ReadShow(v.R.Context(), e.Key())
 	if err != nil {
 		return nil, err
@@ -48,7 +44,7 @@ func readQuestions(v *desk.Visit) (*questionsPage, error) {
 	if own.Questions == "" && own.DateOf != "" {
 		p.Scope = own.DateOf
 	}
-	p.List, err = asked.Read(show.Questions)
+	p.List, err = asked.Read(e.Questions)
 	return p, err
 }
 
