@@ -45,11 +45,17 @@ func openAsking(t *testing.T) *asking {
 		"List in English", "Meat\r\nFish\r\nVegetarian", "Shown at check-in", "x")
 	a.adds("Question in English", "Allergies")
 	// The shop caches an event together with its questions. A page that has this later change has the questions, too.
-	doors := time.Now().Add(-time.Hour).UTC()
-	_, err := in.core.PatchEvent(t.Context(), cosi, client.Settings{DoorsOpenAt: &doors})
-	succeeds(t, err)
-	newBuyer(t).get(in.shop + "/e/" + cosi).sees(`"doorTime":"` + doors.Format(time.DateOnly))
+	a.opensDoors(t, -time.Hour)
 	return a
+}
+
+// opensDoors sets the doors to a time from now, and waits until the shop's pages have it.
+func (a *asking) opensDoors(t *testing.T, from time.Duration) {
+	t.Helper()
+	doors := time.Now().Add(from).UTC()
+	_, err := a.core.PatchEvent(t.Context(), cosi, client.Settings{DoorsOpenAt: &doors})
+	succeeds(t, err)
+	newBuyer(t).get(a.shop + "/e/" + cosi).sees(`"doorTime":"` + doors.Format(time.DateOnly))
 }
 
 // adds fills the form for a question with labels and their values, and saves it.
@@ -234,6 +240,10 @@ func TestNamesAndQuestions(t *testing.T) {
 	example("an exchange keeps the answers", func(t *testing.T) {
 		dora := a.buysCosi(t, "en", "Dora", "dora", "SC-F-5")
 		dora.answers(a.field(t, dora.tickets()[0], name), "Dora Frei")
+		dora.lacks("instead=") // exchanges have ended, since the doors are open
+		a.opensDoors(t, 48*time.Hour)
+		defer a.opensDoors(t, -time.Hour)
+		dora.get(dora.at.String())
 		dora.get(dora.link("instead="))
 		dora.send(`name="hold"`, url.Values{"hold": {a.holdsCosi(t, dora, "SC-F-6")}}).sees("checkout")
 		dora.send("checkout", who("dora")).send("card", url.Values{"card": {fake.Good}}).sees(`class="ticket"`)
