@@ -2,6 +2,7 @@ package session
 
 import (
 	"errors"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -113,7 +114,7 @@ func TestAKeyThatSeesOtherOrganisersIsRefused(t *testing.T) {
 	o.Events = []string{"city:*"}
 	for name, events := range map[string][]string{"all": nil, "other": {"opera:*"}, "both": {"city:*", "opera:1"}} {
 		_, err := o.Begin(t.Context(), &signin.Token{ID: o.putKey(name, events, "reader")})
-		if refused, is := errors.AsType[*words.Refusal](err); !is || !refused.IsForbidden {
+		if refused, is := errors.AsType[*words.Refusal](err); !is || refused.Status != http.StatusForbidden {
 			t.Errorf("a key for %v: %v", events, err)
 		}
 	}

@@ -10,13 +10,15 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 // beginSession starts a session if the cluster accepts the token.
 func beginSession(v *desk.Visit, token *signin.Token, to string) error {
 	secret, err := v.Sessions.Begin(v.R.Context(), token)
 	if errors.Is(err, session.ErrNobody) {
-		return &desk.Refusal{Status: http.StatusUnauthorized, Text: "The cluster does not know this key.", Field: "key"}
+		text := words.NewText("The cluster does not know this key.")
+		return &words.Refusal{Text: text, Status: http.StatusUnauthorized, Field: "key"}
 	}
 	if err != nil {
 		return err

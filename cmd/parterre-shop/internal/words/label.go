@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"regexp"
 	"strconv"
 	"strings"
@@ -24,18 +25,18 @@ func NewText(key Label, values ...any) *Text { return &Text{key, values} }
 
 func (t *Text) Error() string { return Translate(t, func(english string) string { return english }) }
 
-// Refusal is an error of a service that the user can do something about. Pages show it as it is.
+// Refusal is an error that the user can do something about. Pages show it as it is.
 type Refusal struct {
 	*Text
-	Field       string // of the user's input; "" = it is about no single field
-	IsForbidden bool   // the input is right, but the user's key lacks a right
+	Status int    // of the page that shows it
+	Field  string // of the user's input; "" = it is about no single field
 }
 
 // At returns the text as the refusal of a field.
-func (t *Text) At(field string) error { return &Refusal{Text: t, Field: field} }
+func (t *Text) At(field string) error { return &Refusal{t, http.StatusUnprocessableEntity, field} }
 
 // Forbidden returns the text as the refusal of a user's key.
-func (t *Text) Forbidden() error { return &Refusal{Text: t, IsForbidden: true} }
+func (t *Text) Forbidden() error { return &Refusal{Text: t, Status: http.StatusForbidden} }
 
 // errorWithValues is a text that a package outside the shop has made.
 type errorWithValues interface {

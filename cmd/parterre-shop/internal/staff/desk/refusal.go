@@ -17,18 +17,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// Refusal is an error that the staff can do something about.
-type Refusal struct {
-	Status int
-	Text   string // in English, or translated already
-	Field  string // that it is about; "" = the whole form
-	values []any
-}
-
-func (r *Refusal) Error() string { return r.Text }
-
 // Refuse returns a refusal with a status. Values stand in place of %s.
-func Refuse(status int, text string, values ...any) error { return &Refusal{status, text, "", values} }
+func Refuse(status int, text string, values ...any) error {
+	return &words.Refusal{Text: words.NewText(words.Label(text), values...), Status: status}
+}
 
 // Invalid refuses a form, which comes back as it was typed, with the text on top. Values stand in place of %s.
 func Invalid(text string, values ...any) error { return InvalidAt("", text, values...) }
@@ -36,7 +28,7 @@ func Invalid(text string, values ...any) error { return InvalidAt("", text, valu
 // InvalidAt works like Invalid, and puts the text beside a field. Of several fields with one name, "price#2" is the
 // third.
 func InvalidAt(field, text string, values ...any) error {
-	return &Refusal{http.StatusUnprocessableEntity, text, field, values}
+	return words.NewText(words.Label(text), values...).At(field)
 }
 
 // The refusals that several areas have.
@@ -53,13 +45,8 @@ var (
 
 // Describe returns what the user reads about an error. The cluster's refusals bring their own explanation.
 func (v *Visit) Describe(err error) *Returned {
-	if wrong, is := errors.AsType[*Refusal](err); is {
-		return &Returned{Status: wrong.Status, Text: v.T(wrong.Text, wrong.values...), field: wrong.Field}
-	}
-	if wrong, is := errors.AsType[*words.Refusal](err); is && wrong.IsForbidden {
-		return &Returned{Status: http.StatusForbidden, Text: v.Translate(wrong.Text)}
-	} else if is {
-		return &Returned{Status: http.StatusUnprocessableEntity, Text: v.Translate(wrong.Text), field: wrong.Field}
+	if wrong, is := errors.AsType[*words.Refusal](err); is {
+		return &Returned{Status: wrong.Status, Text: v.Translate(wrong.Text), field: wrong.Field}
 	}
 	var problem *client.Problem
 	switch {

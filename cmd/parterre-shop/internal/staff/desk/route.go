@@ -64,7 +64,7 @@ func Public(pattern string, do Handler) Route {
 	})
 }
 
-// With reads what the path of a page names, as an event or an order, and gives it to the page's handler.
+// With reads what a page is about, such as the event or the order in its path, and gives it to the page's handler.
 func With[T any](read func(*Visit) (T, error), do func(*Visit, T) error) Handler {
 	return func(v *Visit) error {
 		named, err := read(v)
@@ -125,7 +125,7 @@ func (v *Visit) open() (err error) {
 		return v.NeedRole(v.route.Role)
 	}
 	if err := v.checkScope(); err != nil {
-		if _, isRefused := errors.AsType[*Refusal](err); !isRefused {
+		if _, isRefused := errors.AsType[*words.Refusal](err); !isRefused {
 			v.keepForm()
 		}
 		return err

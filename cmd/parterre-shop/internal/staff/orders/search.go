@@ -14,6 +14,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 // customerPage is what the shop knows about the owner of a mail address.
@@ -94,7 +95,6 @@ type searchPage struct {
 	Text, Event string
 	Events      []*catalog.Event
 	HasPast     bool // Events has the past events, too
-	Asked       bool
 	Found       []foundOrder
 	Others      int64 // that were found, and cannot be shown
 	IsCut       bool  // the search has stopped at its limit
@@ -117,7 +117,7 @@ func showFound(v *desk.Visit, p *searchPage) (err error) {
 }
 
 func search(v *desk.Visit) error {
-	p := &searchPage{Text: v.Field("text"), Event: v.R.FormValue("event"), Asked: true}
+	p := &searchPage{Text: v.Field("text"), Event: v.R.FormValue("event")}
 	if p.Text == "" {
 		return desk.InvalidAt("text", "Type what the customer tells you, such as the name.")
 	}
@@ -159,7 +159,7 @@ func findPurchases(v *desk.Visit, text, event string) (ids []string, err error) 
 func visibleOrders(v *desk.Visit, ids []string) (found []foundOrder, others int64, err error) {
 	for _, id := range ids {
 		o, err := readOrderByID(v, id)
-		if _, isHidden := errors.AsType[*desk.Refusal](err); isHidden {
+		if _, isHidden := errors.AsType[*words.Refusal](err); isHidden {
 			others++
 			continue
 		}
