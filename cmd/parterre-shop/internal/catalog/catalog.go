@@ -5,7 +5,6 @@ package catalog
 import (
 	"cmp"
 	"context"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -16,11 +15,10 @@ import (
 )
 
 const (
-	fresh   = 5 * time.Second
-	recent  = time.Second // for a single event: a rush opens its page thousands of times meanwhile
-	forEver = math.MaxInt64
-	onSale  = "on_sale"
-	draft   = "draft"
+	fresh  = 5 * time.Second
+	recent = time.Second // for a single event: a rush opens its page thousands of times meanwhile
+	onSale = "on_sale"
+	draft  = "draft"
 )
 
 // Catalog reads events and their charts.
@@ -58,10 +56,11 @@ func (e *Event) Title() string { return cmp.Or(e.Name, e.Key()) }
 // IsGoods reports whether this entry sells things to take home, which have no date and no seats. A standing
 // concert that has lost its date stays an event.
 func (e *Event) IsGoods() bool {
-	return e.StartsAt == nil && !e.hasSeats() && !e.HadDate && e.Kind != setting.Event
+	return e.StartsAt == nil && !e.HasSeats() && !e.HadDate && e.Kind != setting.Event
 }
 
-func (e *Event) hasSeats() bool { return len(e.Sections)+len(e.Tables) > 0 }
+// HasSeats reports whether an event has seats or tables.
+func (e *Event) HasSeats() bool { return len(e.Sections)+len(e.Tables) > 0 }
 
 // IsSeason reports whether a ticket type is that of a season: it is not sold for one event.
 func IsSeason(ticketType string) bool { return strings.HasPrefix(ticketType, "season") }
@@ -299,7 +298,7 @@ func (c *Catalog) Allotments(ctx context.Context, event string) ([]client.Allotm
 
 // chart reads a chart once: it never changes.
 func (c *Catalog) chart(ctx context.Context, e *client.Event) (*Chart, error) {
-	return c.charts.Read(ctx, e.Chart+" "+e.Layout, forEver, func(ctx context.Context) (*Chart, error) {
+	return c.charts.Read(ctx, e.Chart+" "+e.Layout, ForEver, func(ctx context.Context) (*Chart, error) {
 		drawing, err := c.Core.Chart(ctx, e.Chart)
 		if err != nil {
 			return nil, err

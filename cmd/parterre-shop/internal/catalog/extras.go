@@ -29,7 +29,7 @@ func (c *Catalog) Extras(ctx context.Context, with *Event) (found []*Event, err 
 		if err != nil {
 			return nil, err
 		}
-		if !e.hasSeats() {
+		if !e.HasSeats() {
 			found = append(found, e)
 		}
 	}
@@ -42,14 +42,14 @@ func (c *Catalog) IsExtra(ctx context.Context, e *Event) (bool, error) {
 		return e.Kind.IsNoEvent(), nil
 	}
 	group, _, inGroup := strings.Cut(e.Key(), ":")
-	if e.hasSeats() || e.StartsAt == nil || !inGroup {
+	if e.HasSeats() || e.StartsAt == nil || !inGroup {
 		return e.IsGoods(), nil
 	}
 	all, err := c.listed(ctx)
 	if err != nil {
 		return false, err
 	}
-	seated, err := all.seated.Read(ctx, group, forEver, func(ctx context.Context) (*seatedEvents, error) {
+	seated, err := all.seated.Read(ctx, group, ForEver, func(ctx context.Context) (*seatedEvents, error) {
 		return c.seatedOf(ctx, all.groups[group])
 	})
 	return err == nil && seated.haveBeside(e), err
@@ -67,7 +67,7 @@ func (c *Catalog) seatedOf(ctx context.Context, group []*Event) (*seatedEvents, 
 		switch e, err := c.WithChart(ctx, listed); {
 		case err != nil:
 			return nil, err
-		case !e.hasSeats():
+		case !e.HasSeats():
 		case e.StartsAt == nil:
 			s.undated = append(s.undated, e)
 		default:

@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"context"
+	"math"
 	"sync"
 	"time"
 
@@ -27,6 +28,9 @@ const (
 	readLimit     = 30 * time.Second
 	longReadLimit = 10 * time.Minute
 )
+
+// ForEver is how long a value lasts that cannot change under its name.
+const ForEver = math.MaxInt64
 
 // Read returns the cached value, and reads it again if it has expired.
 func (r *Recent[T]) Read(

@@ -94,7 +94,7 @@ func (c *Catalog) Programme(ctx context.Context) (*Programme, error) {
 	if err != nil {
 		return nil, err
 	}
-	return all.sorted.Read(ctx, "", forEver, func(ctx context.Context) (*Programme, error) {
+	return all.sorted.Read(ctx, "", ForEver, func(ctx context.Context) (*Programme, error) {
 		return c.sort(ctx, all.announced)
 	})
 }

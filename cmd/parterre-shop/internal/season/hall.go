@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"math"
 	"math/rand/v2"
 	"slices"
 
@@ -87,9 +86,8 @@ func (h *Halls) Best(ctx context.Context, core *client.Client, events []string, 
 	if err != nil {
 		return nil, err
 	}
-	const forEver = math.MaxInt64
 	read := func(ctx context.Context) (*seatmap.PlanSpec, error) { return readPlan(ctx, core, first.Chart) }
-	plan, err := h.plans.Read(ctx, first.Chart+" "+first.Layout, forEver, read)
+	plan, err := h.plans.Read(ctx, first.Chart+" "+first.Layout, catalog.ForEver, read)
 	if err != nil {
 		return nil, err
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"image"
 	"image/jpeg"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -65,8 +64,8 @@ func (m *Maker) Cut(ctx context.Context, picture *setting.Picture, frame image.P
 	if picture == nil {
 		return nil, nil
 	}
-	const forEver = math.MaxInt64 // a picture's ID is its hash
-	cut, err := m.cuts.Read(ctx, picture.ID+frame.String(), forEver, func(ctx context.Context) ([]byte, error) {
+	name := picture.ID + frame.String() // a picture's ID is its hash
+	cut, err := m.cuts.Read(ctx, name, catalog.ForEver, func(ctx context.Context) ([]byte, error) {
 		file, err := setting.PictureFile(ctx, m.Sale.Store, picture.ID, setting.Medium)
 		if err != nil {
 			return nil, err

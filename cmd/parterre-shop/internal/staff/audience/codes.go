@@ -34,10 +34,7 @@ type codesPage struct {
 
 // ScopeName returns what the scope of a code is called.
 func (p *codesPage) ScopeName(scope string) string {
-	if name, found := p.names[scope]; found {
-		return name
-	}
-	return setting.ShowKey(scope)
+	return cmp.Or(p.names[scope], setting.ShowKey(scope))
 }
 
 // Link returns the address that gives a browser a code.

@@ -31,16 +31,13 @@ func comingCurrencies(v *desk.Visit) (all []string, err error) {
 	return all, err
 }
 
-func showGiftCards(v *desk.Visit) (err error) {
+func showGiftCards(v *desk.Visit, currencies []string) (err error) {
 	const shown = 50
-	p := &giftCardsPage{ID: rand.Text()}
+	p := &giftCardsPage{ID: rand.Text(), Currencies: currencies}
 	if p.Sums, err = v.Codes.SumCards(v.R.Context()); err != nil {
 		return err
 	}
 	if p.Newest, err = v.Codes.NewestCards(v.R.Context(), shown); err != nil {
-		return err
-	}
-	if p.Currencies, err = comingCurrencies(v); err != nil {
 		return err
 	}
 	return v.Show("gift-cards", "Gift cards", p)
@@ -59,12 +56,8 @@ func findGiftCard(v *desk.Visit) error {
 }
 
 // giveGiftCard makes a gift card that nobody pays for, such as a prize.
-func giveGiftCard(v *desk.Visit) error {
+func giveGiftCard(v *desk.Visit, currencies []string) (err error) {
 	c := &codes.Code{Kind: codes.GiftCard, Batch: v.R.FormValue("id"), Who: v.Me.Key, Currency: v.R.FormValue("currency")}
-	currencies, err := comingCurrencies(v)
-	if err != nil {
-		return err
-	}
 	if !isFormID(c.Batch) || !slices.Contains(currencies, c.Currency) {
 		return desk.ErrIncomplete
 	}

@@ -17,11 +17,9 @@ type renewalPage struct {
 	Next   []*season.Season
 }
 
-func showRenewal(v *desk.Visit) error {
-	next, err := v.Catalog.Seasons(v.R.Context())
-	if err != nil {
-		return err
-	}
+func seasonsOnSale(v *desk.Visit) ([]*season.Season, error) { return v.Catalog.Seasons(v.R.Context()) }
+
+func showRenewal(v *desk.Visit, next []*season.Season) error {
 	groups, err := v.Books.SeasonEvents(v.R.Context(), &reports.Query{Allowed: v.Me.Events})
 	if err != nil {
 		return err
@@ -33,17 +31,13 @@ func showRenewal(v *desk.Visit) error {
 }
 
 // keepSeats puts the seats of a season's ticket holders into an allotment of each event of the next season.
-func keepSeats(v *desk.Visit) error {
+func keepSeats(v *desk.Visit, all []*season.Season) error {
 	group := v.R.FormValue("group")
 	seats, err := v.Books.SeasonSeats(v.R.Context(), &reports.Query{Allowed: v.Me.Events, Events: group + ":*"})
 	if err != nil {
 		return err
 	}
 	until, err := v.TimeField("until", "“Kept until”")
-	if err != nil {
-		return err
-	}
-	all, err := v.Catalog.Seasons(v.R.Context())
 	if err != nil {
 		return err
 	}

@@ -3,7 +3,6 @@ package desk
 import (
 	"cmp"
 	"context"
-	"math"
 	"slices"
 	"strings"
 
@@ -113,9 +112,8 @@ type HallNames struct {
 
 // ReadHallNames reads the names, once for each chart.
 func ReadHallNames(v *Visit, e *catalog.Event) (*HallNames, error) {
-	const forEver = math.MaxInt64
 	name := e.Event.Chart + " " + e.Layout
-	return v.halls.Read(v.R.Context(), name, forEver, func(ctx context.Context) (*HallNames, error) {
+	return v.halls.Read(v.R.Context(), name, catalog.ForEver, func(ctx context.Context) (*HallNames, error) {
 		d, err := catalog.ReadDrawing(ctx, v.Cluster, e.Event.Chart)
 		if err != nil {
 			return nil, err

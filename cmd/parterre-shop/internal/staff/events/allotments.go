@@ -14,18 +14,13 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// allotmentsPage is for places that are kept for some buyers.
-type allotmentsPage struct {
-	*catalog.Event
-	Map *desk.EventMap
-}
-
+// showAllotments shows the places that are kept for some buyers.
 func showAllotments(v *desk.Visit, e *catalog.Event) error {
 	m, err := desk.ReadMap(v, e)
 	if err != nil {
 		return err
 	}
-	return v.Show("allotments", "Allotments", &allotmentsPage{e, m})
+	return v.Show("allotments", "Allotments", m)
 }
 
 // allotmentName matches the names that the cluster takes.
@@ -56,14 +51,11 @@ func setAllotment(v *desk.Visit, e *catalog.Event) error {
 	if err := v.Planner.KeepPlaces(v.R.Context(), e, name, request); err != nil {
 		return unknownRow(err, places.Where)
 	}
-	later, err := forLaterDates(v, e, func(model, date *catalog.Event) error {
+	path := v.EventPath("/allotments?show=" + url.QueryEscape(name))
+	note := v.T("“%s” is changed. The map shows what is free in it.", name)
+	return doneWithLater(v, e, path, note, func(model, date *catalog.Event) error {
 		return v.Planner.KeepLike(v.R.Context(), model, date, name, request)
 	})
-	if err != nil {
-		return err
-	}
-	return v.Done(v.EventPath("/allotments?show="+url.QueryEscape(name)), "%s%s",
-		v.T("“%s” is changed. The map shows what is free in it.", name), later)
 }
 
 // unknownRow returns a refusal that names the row, if the cluster has refused one. It returns other errors as they are.
@@ -141,11 +133,8 @@ func openAllotment(v *desk.Visit, e *catalog.Event) error {
 	if err := v.Planner.OpenPlaces(v.R.Context(), e, name, false); err != nil {
 		return err
 	}
-	later, err := forLaterDates(v, e, func(_, date *catalog.Event) error {
+	note := v.T("The seats of “%s” are open to everybody.", name)
+	return doneWithLater(v, e, v.EventPath("/allotments"), note, func(_, date *catalog.Event) error {
 		return v.Planner.OpenPlaces(v.R.Context(), date, name, true)
 	})
-	if err != nil {
-		return err
-	}
-	return v.Done(v.EventPath("/allotments"), "%s%s", v.T("The seats of “%s” are open to everybody.", name), later)
 }

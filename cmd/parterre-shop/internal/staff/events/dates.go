@@ -18,13 +18,8 @@ type datesPage struct {
 	*catalog.Event
 	Dates    []*catalog.Event
 	Drafts   int
-	At       string // the time of day at which the event begins
-	Weekdays []weekday
-}
-
-type weekday struct {
-	Number int
-	Name   string
+	At       string         // the time of day at which the event begins
+	Weekdays []catalog.Part // from Monday on, with the numbers of package time as keys
 }
 
 func showDates(v *desk.Visit, e *catalog.Event) error {
@@ -40,7 +35,7 @@ func showDates(v *desk.Visit, e *catalog.Event) error {
 	names := strings.Fields(v.Words.T("weekdays"))
 	for i := range names {
 		number := (i + int(time.Monday)) % len(names)
-		p.Weekdays = append(p.Weekdays, weekday{number, names[number]})
+		p.Weekdays = append(p.Weekdays, catalog.Part{Key: strconv.Itoa(number), Name: names[number]})
 	}
 	return v.Show("dates", "Performances", p)
 }

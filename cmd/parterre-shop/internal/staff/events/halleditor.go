@@ -41,11 +41,7 @@ func hallChoices(v *desk.Visit) (halls []catalog.Part, err error) {
 	return halls, nil
 }
 
-func listHalls(v *desk.Visit) error {
-	halls, err := hallChoices(v)
-	if err != nil {
-		return err
-	}
+func listHalls(v *desk.Visit, halls []catalog.Part) error {
 	return v.Show("halls", "Seating plans", halls)
 }
 
@@ -55,12 +51,8 @@ func editHall(v *desk.Visit) error {
 }
 
 // editEventsHall serves the editor for an event's hall. Saving leads back to the page Hall, which moves the event.
-func editEventsHall(v *desk.Visit) error {
-	e, err := v.Core.Event(v.R.Context(), v.R.PathValue("event"))
-	if err != nil {
-		return err
-	}
-	return serveEditor(v, e.Chart, v.EventPath("/hall"), v.EventPath("/hall"))
+func editEventsHall(v *desk.Visit, e *catalog.Event) error {
+	return serveEditor(v, e.Event.Chart, v.EventPath("/hall"), v.EventPath("/hall"))
 }
 
 // serveEditor answers a request of the editor's page. from is the chart that it begins with; "" = an empty hall.

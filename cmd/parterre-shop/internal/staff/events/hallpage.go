@@ -24,7 +24,6 @@ type hallPage struct {
 	Halls    []catalog.Part
 	Chosen   string // the hall that the editor has just saved
 	HasLater bool   // the show has later dates
-	HasSeats bool
 }
 
 func showHall(v *desk.Visit, e *catalog.Event) error {
@@ -35,7 +34,7 @@ func showHall(v *desk.Visit, e *catalog.Event) error {
 	if change != nil {
 		return showHallChange(v, change)
 	}
-	p := &hallPage{Event: e, Chosen: v.Field("chart"), HasSeats: len(e.Sections)+len(e.Tables) > 0}
+	p := &hallPage{Event: e, Chosen: v.Field("chart")}
 	if p.Map, err = desk.ReadMap(v, e); err != nil {
 		return err
 	}

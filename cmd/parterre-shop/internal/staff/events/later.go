@@ -21,19 +21,22 @@ func laterDates(v *desk.Visit, e *catalog.Event) ([]*catalog.Event, error) {
 	}), err
 }
 
-// forLaterDates changes the later dates of an event's show, if the form asks for it. The model is the event as it is
-// now. The result says what was done, in sentences that each begin with a space. A date that is refused stays as it is.
-func forLaterDates(v *desk.Visit, e *catalog.Event, change func(model, date *catalog.Event) error) (string, error) {
+// changeLike changes a date of a show. The model is the form's event as it is now.
+type changeLike func(model, date *catalog.Event) error
+
+// doneWithLater ends a form that has changed an event, as [desk.Visit.Done] does, with a translated note. If the
+// form asks for it, it first changes the later dates of the show. A date that is refused stays as it is.
+func doneWithLater(v *desk.Visit, e *catalog.Event, path, note string, change changeLike) error {
 	if !isForLater(v) {
-		return "", nil
+		return v.Done(path, "%s", note)
 	}
 	model, err := desk.ReadEvent(v)
 	if err != nil {
-		return "", err
+		return err
 	}
 	later, err := laterDates(v, e)
 	if err != nil {
-		return "", err
+		return err
 	}
 	var left []string
 	for i, err := range hall.Each(v.Log, later, func(date *catalog.Event) error { return change(model, date) }) {
@@ -41,7 +44,8 @@ func forLaterDates(v *desk.Visit, e *catalog.Event, change func(model, date *cat
 			left = append(left, notChanged(v, v.Date(v.Planner.Begins(later[i])), err))
 		}
 	}
-	return " " + v.T("Later performances that were changed, too: %s.", len(later)-len(left)) + fitSentences(v, left), nil
+	note += " " + v.T("Later performances that were changed, too: %s.", len(later)-len(left))
+	return v.Done(path, "%s%s", note, fitSentences(v, left))
 }
 
 // notChanged explains why a date was not changed. Only a refusal proves that it is as it was.

@@ -16,13 +16,9 @@ import (
 
 // answerMap forwards the requests of the map's script to a node, in the user's name: only the script's own paths, for
 // the event in the address. The allotment is in the path, since the script does not know of it.
-func answerMap(v *desk.Visit) error {
-	e, err := v.Core.Event(v.R.Context(), v.R.PathValue("event"), client.Strong())
-	if err != nil {
-		return err
-	}
-	path, event := v.R.PathValue("path"), "events/"+e.Event
-	if !slices.Contains([]string{event, event + "/seats", event + "/live", "charts/" + e.Chart + "/layout"}, path) {
+func answerMap(v *desk.Visit, e *catalog.Event) error {
+	path, event, hall := v.R.PathValue("path"), "events/"+e.Key(), "charts/"+e.Event.Chart
+	if !slices.Contains([]string{event, event + "/seats", event + "/live", hall + "/layout"}, path) {
 		return desk.Refuse(http.StatusNotFound, "Check the address.")
 	}
 	v.Nodes.Proxy(func(r *httputil.ProxyRequest) {
@@ -38,17 +34,13 @@ func answerMap(v *desk.Visit) error {
 }
 
 // drawMap draws the map for browsers without script.
-func drawMap(v *desk.Visit) error {
-	ctx, key := v.R.Context(), v.R.PathValue("event")
-	e, err := v.Core.Event(ctx, key)
+func drawMap(v *desk.Visit, e *catalog.Event) error {
+	ctx := v.R.Context()
+	drawing, err := catalog.ReadDrawing(ctx, v.Core, e.Event.Chart)
 	if err != nil {
 		return err
 	}
-	drawing, err := catalog.ReadDrawing(ctx, v.Core, e.Chart)
-	if err != nil {
-		return err
-	}
-	seats, err := v.Core.SeatMap(ctx, key, client.TakingFrom(cmp.Or(v.R.FormValue("show"), desk.OpenAllotment)))
+	seats, err := v.Core.SeatMap(ctx, e.Key(), client.TakingFrom(cmp.Or(v.R.FormValue("show"), desk.OpenAllotment)))
 	if err != nil {
 		return err
 	}

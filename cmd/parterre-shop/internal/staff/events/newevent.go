@@ -27,11 +27,7 @@ type newEventPage struct {
 	Chart, Currency string
 }
 
-func showNewEvent(v *desk.Visit) error {
-	charts, err := hallChoices(v)
-	if err != nil {
-		return err
-	}
+func showNewEvent(v *desk.Visit, charts []catalog.Part) error {
 	p := &newEventPage{Charts: charts, Currency: "EUR"}
 	events, err := v.AllEvents()
 	if err != nil {

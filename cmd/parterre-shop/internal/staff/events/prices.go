@@ -50,31 +50,30 @@ func showPrices(v *desk.Visit, e *catalog.Event) error {
 	for _, c := range e.Categories {
 		row := priceRow{Part: c}
 		for i := range p.Types {
-			text := ""
-			if price := priceOf(e, i, c.Key); price != nil {
-				text = v.Amount(*price, e.Currency)
-			}
-			row.Prices = append(row.Prices, text)
+			row.Prices = append(row.Prices, priceOf(v, e, i, c.Key))
 		}
 		p.Rows = append(p.Rows, row)
 	}
 	return v.Show("prices", "Prices", p)
 }
 
-// priceOf returns what a ticket type costs in a category; nil = no price is set. The first type costs the event's
+// priceOf returns what a ticket type costs in a category; "" = no price is set. The first type costs the event's
 // prices.
-func priceOf(e *catalog.Event, column int, category string) *int64 {
-	prices, otherwise := e.Prices, (*int64)(nil)
+func priceOf(v *desk.Visit, e *catalog.Event, column int, category string) string {
 	if column >= max(1, len(e.TicketTypes)) {
-		return nil
+		return ""
 	}
+	t := client.TicketType{Prices: e.Prices}
 	if column > 0 {
-		prices, otherwise = e.TicketTypes[column].Prices, e.TicketTypes[column].Price
+		t = e.TicketTypes[column]
 	}
-	if price, said := prices[category]; said {
-		return &price
+	if price, said := t.Prices[category]; said {
+		return v.Amount(price, e.Currency)
 	}
-	return otherwise
+	if t.Price != nil {
+		return v.Amount(*t.Price, e.Currency)
+	}
+	return ""
 }
 
 func setPrices(v *desk.Visit, e *catalog.Event) error {
@@ -92,14 +91,10 @@ func setPrices(v *desk.Visit, e *catalog.Event) error {
 	if _, err := v.Core.PatchEvent(v.R.Context(), e.Key(), settings); err != nil {
 		return err
 	}
-	later, err := forLaterDates(v, e, func(model, date *catalog.Event) error {
+	note := v.T("The prices are set. Seats that are in a cart already cost what they did.")
+	return doneWithLater(v, e, v.EventPath("/prices"), note, func(model, date *catalog.Event) error {
 		return v.Planner.CopyPrices(v.R.Context(), model, date)
 	})
-	if err != nil {
-		return err
-	}
-	return v.Done(v.EventPath("/prices"), "%s%s",
-		words.Label("The prices are set. Seats that are in a cart already cost what they did."), later)
 }
 
 // readTypes reads the table: as many fields "type" as there are columns, and as many of each category. The first column

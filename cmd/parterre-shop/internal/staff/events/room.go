@@ -143,15 +143,5 @@ var roomPhases = map[string]string{
 	"sale_not_open": "Visitors wait until the sale begins.",
 }
 
-// Modes returns the orders in which visitors can be let in.
-func (p *roomPage) Modes() []catalog.Part {
-	return []catalog.Part{
-		{Key: "fifo", Name: "In the order of arrival"},
-		{Key: "random", Name: "Drawn by lot when it opens"},
-		{Key: "open", Name: "Nobody has to queue"},
-		{Key: "closed", Name: "Nobody is let in"},
-	}
-}
-
 // Phase returns what the waiting room does, in words.
 func (p *roomPage) Phase() string { return roomPhases[p.Room.Phase] }

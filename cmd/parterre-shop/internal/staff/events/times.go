@@ -74,7 +74,8 @@ func setTimes(v *desk.Visit, e *catalog.Event) error {
 	if err := saveTimes(v, e, times); err != nil {
 		return err
 	}
-	later, err := forLaterDates(v, e, func(model, date *catalog.Event) error {
+	note := v.T("The name and the times are saved.")
+	return doneWithLater(v, e, v.EventPath("/times"), note, func(model, date *catalog.Event) error {
 		var to client.Settings
 		if model.StartsAt != nil { // else its doors have no distance to keep
 			to = v.Planner.TimesLike(model, v.Planner.Begins(date))
@@ -85,10 +86,6 @@ func setTimes(v *desk.Visit, e *catalog.Event) error {
 		}
 		return saveTimes(v, date, setting.Times{Zone: date.Zone, Lasts: model.Lasts})
 	})
-	if err != nil {
-		return err
-	}
-	return v.Done(v.EventPath("/times"), "The name and the times are saved.%s", later)
 }
 
 // checkOpenings refuses a new time at which the doors or the sale would open too late.
