@@ -20,7 +20,6 @@ type Public struct {
 
 // announcedOnly are the methods of a Catalog that return only announced events, or facts about a given event.
 type announcedOnly interface {
-	Announced(ctx context.Context) ([]*Event, error)
 	OnSale(ctx context.Context) ([]*Event, error)
 	Programme(ctx context.Context) (*Programme, error)
 	Extras(ctx context.Context, with *Event) ([]*Event, error)

@@ -67,7 +67,7 @@ func TestBuyersSeeNeitherDraftsNorOtherShopsEvents(t *testing.T) {
 				}
 			}
 		}
-		if all, err := public.Announced(t.Context()); err != nil || len(all) != 1 {
+		if all, err := public.OnSale(t.Context()); err != nil || len(all) != 1 {
 			t.Errorf("%d events are listed: %v", len(all), err)
 		}
 		if _, err := public.With("draft").Event(t.Context(), "draft"); err != nil {

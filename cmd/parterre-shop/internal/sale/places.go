@@ -72,6 +72,9 @@ func addPlace(places []client.Place, place client.Place) []client.Place {
 	return append(places, place)
 }
 
+// PlacesPrice returns what the places cost, without extras and fees.
+func (p *Purchase) PlacesPrice() int64 { return worth(p.Places) }
+
 func worth(places []client.Place) (sum int64) {
 	for i := range places {
 		sum += places[i].Price * int64(max(1, places[i].Quantity))

@@ -75,14 +75,6 @@ func (p *orderPage) PriceOf(place *client.Place) int64 {
 	return place.Price * int64(max(place.Quantity, 1))
 }
 
-// PlacesPrice returns what the places cost, without extras and fees.
-func (p *orderPage) PlacesPrice() (sum int64) {
-	for i := range p.Places {
-		sum += p.PriceOf(&p.Places[i])
-	}
-	return sum
-}
-
 // Fees returns the part of the cart's total that is not for places.
 func (p *orderPage) Fees() int64 {
 	fees := p.Purchase.Amount + p.Discount - p.PlacesPrice()

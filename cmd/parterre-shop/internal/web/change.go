@@ -245,9 +245,5 @@ func (v *visit) orderAt(path string) (*orderPage, error) {
 	if p == nil {
 		return nil, err
 	}
-	o, err := v.Tickets.OrderOf(v.r.Context(), p, v.Lang)
-	if err != nil {
-		return nil, err
-	}
-	return v.pageOf(o), nil
+	return v.pageOf(p)
 }

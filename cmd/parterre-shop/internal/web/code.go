@@ -44,7 +44,7 @@ func (v *visit) readCode(text string, at *catalog.Event, in *sale.Purchase) (c *
 	if c, err = v.Sale.FindCode(v.r.Context(), v.Sale.CodeID(text)); err != nil {
 		return nil, "", err
 	}
-	try := &codes.Try{Found: c, Address: v.address(v.r)}
+	try := &codes.Try{Found: c, Address: v.r.Header.Get(v.AddressHeader)}
 	try.Apparent, try.IsOfConnection = form.ApparentAddress(v.r)
 	if in != nil && in.Step == sale.Cart && in.IsHeld() {
 		try.Cart, try.CartBegan = in.ID, time.UnixMilli(in.Created)
@@ -94,7 +94,7 @@ func (v *visit) followCode() error {
 	v.keepCode(c.Kind, c.ID)
 	to := "/"
 	if show := setting.ShowKey(c.Scope); show != c.Scope {
-		if all, err := v.Catalog.Programme(v.r.Context()); err == nil && all.Show(c.Scope) != nil {
+		if all, err := v.programme(); err == nil && all.Show(c.Scope) != nil {
 			to = "/s/" + show
 		}
 	} else if c.Scope != setting.All {

@@ -24,13 +24,11 @@ type eventPage struct {
 	Carts []string // addresses of the buyer's carts
 	Types []string
 	Usual string // the ticket type whose prices are shown
-	Max   int
 	// Instead is the path of an order whose places are exchanged.
 	Instead  string
 	Exchange *exchange
 	Former   *orderPage // a cart that the buyer has just left
 	IsExtra  bool       // it is sold by a form, without a map
-	HasDates bool       // its show has others
 	// OpensAt is when the sale begins for this visitor, and RestOpensAt when the sale of further places begins; nil = it
 	// has.
 	OpensAt, RestOpensAt *time.Time
@@ -103,7 +101,6 @@ func (v *visit) showEvent(event *catalog.Event) error {
 	if page.IsExtra, err = v.Catalog.IsExtra(v.r.Context(), event); err != nil {
 		return err
 	}
-	page.HasDates = event.DateOf != "" && !page.IsExtra
 	return v.showChoice(page, event.TitleIn(v.Lang), reach.Allotments...)
 }
 
@@ -115,7 +112,7 @@ func (v *visit) showChoice(page *eventPage, title string, allotments ...string) 
 	}
 	v.setCookie(cookies.Purchase.At(v.r.URL.Path), next.names)
 	page.Name, page.Carts, page.Chart = next.name, next.carts, page.NamedIn(v.Lang)
-	page.Max, page.Instead = page.MaxPlacesPerHold, v.r.FormValue("instead")
+	page.Instead = v.r.FormValue("instead")
 	if page.Exchange, err = v.exchangeOf(page.Instead); err != nil {
 		return err
 	}
@@ -147,11 +144,7 @@ func (v *visit) mapToken(e *catalog.Event, buyer string, allotments ...string) (
 }
 
 // sendEvent sends the prices to the seat map. The map must not offer tickets of seasons, nor other buyers' types.
-func (v *visit) sendEvent() error {
-	event, err := v.Catalog.Event(v.r.Context(), v.r.PathValue("event"))
-	if err != nil {
-		return err
-	}
+func (v *visit) sendEvent(event *catalog.Event) error {
 	if !event.IsAnnounced() { // it has no prices
 		return errNotFound
 	}
@@ -165,17 +158,19 @@ func (v *visit) sendEvent() error {
 	return v.sendJSON(&event.Event)
 }
 
-// event reads the event that a path names, as it is for this visitor: while its sale is open for a share of the visitors
-// only, the others find it paused.
+// namedEvent reads the event that a path names.
+func (v *visit) namedEvent() (*catalog.Event, error) {
+	return v.Catalog.Event(v.r.Context(), v.r.PathValue("event"))
+}
+
+// event works like namedEvent, and returns the event as it is for this visitor: while its sale is open for a share of
+// the visitors only, the others find it paused.
 func (v *visit) event() (*catalog.Event, error) {
-	event, err := v.Catalog.Event(v.r.Context(), v.r.PathValue("event"))
-	if err != nil || !event.OnSale() {
-		return event, err
-	}
-	if !v.isAdmitted(event) {
+	event, err := v.namedEvent()
+	if err == nil && event.OnSale() && !v.isAdmitted(event) {
 		event.State = "paused" // in this copy
 	}
-	return event, nil
+	return event, err
 }
 
 // isAdmitted reports whether the visitor may buy at events in one step. The smallest share of their silent launches

@@ -51,11 +51,7 @@ const (
 	monthFormat  = "2006-01"
 )
 
-func (v *visit) showHome() error {
-	programme, err := v.Catalog.Programme(v.r.Context())
-	if err != nil {
-		return err
-	}
+func (v *visit) showHome(programme *catalog.Programme) error {
 	offers, err := v.offers()
 	if err != nil {
 		return err

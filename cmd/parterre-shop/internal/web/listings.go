@@ -90,10 +90,11 @@ func (v *visit) sendFeed() error {
 }
 
 func (s *Server) describeAll(ctx context.Context) ([]*listing.Event, error) {
-	events, err := s.Catalog.Announced(ctx)
+	programme, err := s.Catalog.Programme(ctx)
 	if err != nil {
 		return nil, err
 	}
+	events := programme.Events
 	all := make([]*listing.Event, len(events))
 	reading, ctx := errgroup.WithContext(ctx)
 	reading.SetLimit(feedRequests)
@@ -113,11 +114,7 @@ func (s *Server) describeAll(ctx context.Context) ([]*listing.Event, error) {
 	return slices.DeleteFunc(all, func(about *listing.Event) bool { return about == nil }), nil
 }
 
-func (s *Server) describeNow(ctx context.Context, listed *catalog.Event) (*listing.Event, error) {
-	e, err := s.Catalog.WithChart(ctx, listed)
-	if err != nil {
-		return nil, err
-	}
+func (s *Server) describeNow(ctx context.Context, e *catalog.Event) (_ *listing.Event, err error) {
 	var places *client.Availability
 	if e.OnSale() {
 		if places, err = s.Catalog.Places(ctx, e); err != nil {
@@ -137,11 +134,7 @@ type sitemapPage struct {
 	Address string `xml:"loc"`
 }
 
-func (v *visit) sendSitemap() error {
-	programme, err := v.Catalog.Programme(v.r.Context())
-	if err != nil {
-		return err
-	}
+func (v *visit) sendSitemap(programme *catalog.Programme) error {
 	all, isListed := sitemap{Pages: []sitemapPage{{v.Tickets.URL + "/"}}}, map[string]bool{}
 	for _, e := range slices.Concat(programme.Events, programme.Goods) {
 		paths := []string{e.Path()}

@@ -23,11 +23,7 @@ import (
 func (v *visit) showEventAgain() error { return v.goTo("/e/" + url.PathEscape(v.r.PathValue("event"))) }
 
 // tellOfSeats subscribes a visitor to notices of free places at an event.
-func (v *visit) tellOfSeats() error {
-	event, err := v.Catalog.Event(v.r.Context(), v.r.PathValue("event"))
-	if err != nil {
-		return err
-	}
+func (v *visit) tellOfSeats(event *catalog.Event) error {
 	to, wrong := readMail(v.r, v.Post)
 	if wrong != "" && v.r.FormValue("mail") != "" { // a device has no address
 		v.keepTyped()

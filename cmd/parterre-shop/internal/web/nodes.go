@@ -40,7 +40,7 @@ func (s *Server) nodeProxy() http.Handler {
 	return s.Nodes.Proxy(func(r *httputil.ProxyRequest) {
 		// With this header, nodes ask for a token in every mode of access, and do not take all buyers for one address.
 		r.Out.Header.Add("Via", "1.1 parterre-shop")
-		if address := s.address(r.In); address != "" {
+		if address := r.In.Header.Get(s.AddressHeader); address != "" {
 			r.Out.Header.Set("X-Forwarded-For", address) // nodes limit what one address may hold
 		}
 		if isRoom(r.In) {

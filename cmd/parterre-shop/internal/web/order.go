@@ -96,8 +96,12 @@ func (v *visit) purchase() (*sale.Purchase, error) {
 	return p, err
 }
 
-func (v *visit) pageOf(o *ticket.Order) *orderPage {
-	return &orderPage{Order: o, Wallets: v.Wallets, Instead: v.insteadOf(o.Purchase)}
+func (v *visit) pageOf(p *sale.Purchase) (*orderPage, error) {
+	o, err := v.Tickets.OrderOf(v.r.Context(), p, v.Lang)
+	if err != nil {
+		return nil, err
+	}
+	return &orderPage{Order: o, Wallets: v.Wallets, Instead: v.insteadOf(p)}, nil
 }
 
 // order reads all that its buyer sees of a purchase.
@@ -106,22 +110,21 @@ func (v *visit) order() (*orderPage, error) {
 	if err != nil {
 		return nil, err
 	}
-	o, err := v.Tickets.OrderOf(v.r.Context(), p, v.Lang)
+	page, err := v.pageOf(p)
 	if err != nil {
 		return nil, err
 	}
-	page := v.pageOf(o)
 	if page.Buyer, err = v.Sale.BuyerOf(p); err != nil {
 		return nil, err
 	}
-	page.Device = v.offerDevice(v.r, o.Path+"/news", "order_push")
+	page.Device = v.offerDevice(v.r, page.Path+"/news", "order_push")
 	if page.PassedOn, err = v.Sale.PassedOn(v.r.Context(), p); err != nil {
 		return nil, err
 	}
-	if page.Renewal, err = v.renewalOf(o); err != nil { // the tickets are more important
+	if page.Renewal, err = v.renewalOf(page.Order); err != nil { // the tickets are more important
 		v.Log.Warn("the seats kept for the next season could not be read", "error", err)
 	}
-	page.Until, page.CanReturn = v.Tickets.ReturnUntil(o)
+	page.Until, page.CanReturn = v.Tickets.ReturnUntil(page.Order)
 	return page, v.readBilling(page)
 }
 

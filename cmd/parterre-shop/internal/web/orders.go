@@ -17,11 +17,7 @@ type ordersPage struct {
 }
 
 // askForOrders lists what this browser has bought, and offers to find other orders.
-func (v *visit) askForOrders() error {
-	purchases, err := v.ownPurchases()
-	if err != nil {
-		return err
-	}
+func (v *visit) askForOrders(purchases []*sale.Purchase) error {
 	return v.list(&ordersPage{Members: v.Members != nil}, purchases)
 }
 

@@ -54,7 +54,7 @@ func (s *Server) AllRoutes() []Route { return slices.Concat(routes, s.staticRout
 
 // routes are the pages, and what their forms ask for. First comes the path of a purchase.
 var routes = []Route{
-	{Anybody, Announced, "GET /{$}", linked, (*visit).showHome},
+	{Anybody, Announced, "GET /{$}", linked, with((*visit).programme, (*visit).showHome)},
 	{Anybody, Announced, "GET /s/{show}", linked, with((*visit).production, (*visit).showShow)},
 	{Anybody, Announced, "GET /e/{event}", linked, with((*visit).event, (*visit).showEvent)},
 	{Anybody, Announced, "POST /e/{event}", choiceForm, with((*visit).event, (*visit).start)},
@@ -82,7 +82,7 @@ var routes = []Route{
 	{Anybody, Announced, "POST /e/{event}/code", form.Small, with((*visit).event, (*visit).typeCode)},
 	{ByLink, Own, "POST /o/{link}/code", cartForm, with((*visit).cart, (*visit).useCode)},
 
-	{Anybody, Announced, "GET /v1/events/{event}", linked, (*visit).sendEvent},
+	{Anybody, Announced, "GET /v1/events/{event}", linked, with((*visit).namedEvent, (*visit).sendEvent)},
 
 	{ByLink, Own, "GET /o/{link}/tickets.pdf", linked, with((*visit).order, (*visit).sendPDF)},
 	{ByLink, Own, "GET /o/{link}/receipt.pdf", linked, with((*visit).order, (*visit).sendReceipt)},
@@ -109,7 +109,7 @@ var routes = []Route{
 	{Anybody, Announced, "GET " + seasonAsEvent + "/live", linked, with((*visit).season, (*visit).followSeason)},
 	{Anybody, NoEvents, "GET /season/{group}/{type}/v1/charts/{chart}/layout", linked, (*visit).findLayout},
 
-	{Anybody, Own, "GET /orders", linked, (*visit).askForOrders},
+	{Anybody, Own, "GET /orders", linked, with((*visit).ownPurchases, (*visit).askForOrders)},
 	{Anybody, NoEvents, "POST /orders", mailForm, (*visit).sendOrders},
 	{ByLink, Own, "GET /orders/{link}", linked, (*visit).listOrders},
 	{Anybody, NoEvents, "GET /members", linked, (*visit).signInMember},
@@ -117,7 +117,7 @@ var routes = []Route{
 	{ByLink, NoEvents, "GET /members/{link}", linked, (*visit).showMembership},
 
 	{Anybody, NoEvents, "GET /e/{event}/news", linked, (*visit).showEventAgain},
-	{Anybody, Announced, "POST /e/{event}/news", newsForm, (*visit).tellOfSeats},
+	{Anybody, Announced, "POST /e/{event}/news", newsForm, with((*visit).namedEvent, (*visit).tellOfSeats)},
 	{ByLink, Own, "POST /o/{link}/news", newsForm, with((*visit).order, (*visit).tellOfOrder)},
 	{Anybody, Rooms, "POST /room/{event}/news", newsForm, (*visit).tellOfTurn},
 	{ByLink, Own, "GET /news/{link}", linked, (*visit).showNews},
@@ -132,7 +132,7 @@ var routes = []Route{
 	{Anybody, NoEvents, "GET /directions", linked, (*visit).showLegal},
 	{Anybody, NoEvents, "GET /language/{lang}", ticketList, (*visit).setLanguage},
 	{Anybody, Announced, "GET /events.json", linked, (*visit).sendFeed},
-	{Anybody, Announced, "GET /sitemap.xml", linked, (*visit).sendSitemap},
+	{Anybody, Announced, "GET /sitemap.xml", linked, with((*visit).programme, (*visit).sendSitemap)},
 	{Anybody, NoEvents, "GET /robots.txt", linked, (*visit).sendRobots},
 
 	{Anybody, NoEvents, "GET /pictures/{picture}/{file}", linked, (*visit).sendPicture},

@@ -235,14 +235,9 @@ func (v *visit) fail(err error) {
 	}
 }
 
-// address returns the buyer's client address. Behind a proxy only a header can tell it.
-func (s *Server) address(r *http.Request) string {
-	return r.Header.Get(s.AddressHeader)
-}
-
-// origin returns a keyed hash of the address, by which the rules against fraud count.
+// origin returns a keyed hash of the client's address, by which the rules against fraud count.
 func (v *visit) origin() string {
-	address := v.address(v.r)
+	address := v.r.Header.Get(v.AddressHeader)
 	if address == "" {
 		return ""
 	}

@@ -57,9 +57,11 @@ type date struct {
 
 const datesPerPage = 20
 
+func (v *visit) programme() (*catalog.Programme, error) { return v.Catalog.Programme(v.r.Context()) }
+
 // production reads the show that a path names. An event that is its own show has its key there.
 func (v *visit) production() (*catalog.Production, error) {
-	programme, err := v.Catalog.Programme(v.r.Context())
+	programme, err := v.programme()
 	if err != nil {
 		return nil, err
 	}

@@ -72,7 +72,7 @@ func (v *visit) showTake() error {
 	if err != nil {
 		return err
 	}
-	o, err := v.Tickets.OrderOf(v.r.Context(), from, v.Lang)
+	o, err := v.pageOf(from)
 	if err != nil {
 		return err
 	}
@@ -82,7 +82,7 @@ func (v *visit) showTake() error {
 	}
 	page := &takePage{Event: o.Title(), From: giver.Name, Name: v.Keys.Link(beginPurpose, rand.Text())}
 	var events []*catalog.Event
-	for _, t := range ticket.Only((&orderPage{Order: o}).Passable(), names) {
+	for _, t := range ticket.Only(o.Passable(), names) {
 		page.Places, events = append(page.Places, t.Title), append(events, t.Of)
 	}
 	if events = slices.Compact(events); len(events) == 1 {
