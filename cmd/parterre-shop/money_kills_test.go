@@ -58,7 +58,7 @@ func (s *storm) compareMoney(clerk *buyer) (*replay.Totals, error) {
 	if err != nil {
 		return nil, err
 	}
-	totals, err := replay.CompareOwing(s.t.Context(), s.core, s.bank, owed, outside, shoptest.Event, shoptest.Parking)
+	totals, err := replay.Compare(s.t.Context(), s.core, s.bank, owed, outside, shoptest.Event, shoptest.Parking)
 	if err != nil {
 		return nil, err
 	}

@@ -54,7 +54,7 @@ func (r *rehearsed) playInExisting(ctx context.Context, _ string) error {
 		return fmt.Errorf("%s has sold %s, so it may be real: make a new event for each rehearsal", event.Name,
 			replay.Plural(places.Sold, "place", "places"))
 	}
-	if _, err := replay.Compare(ctx, r.core, r.bank, event.Name); err != nil {
+	if _, err := replay.Compare(ctx, r.core, r.bank, nil, nil, event.Name); err != nil {
 		return fmt.Errorf("the event's orders cannot be read (--shop needs a key with the role box_office, which "+
 			"includes seller): %w", err)
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
 
 // Entry is a ticket as lists have it. Its JSON is for phones, and names nobody.
@@ -112,12 +113,9 @@ func (g *Gates) Attendance(ctx context.Context, event string) (a Attendance, err
 	}
 	const byGate = `select gate, count(*) from admissions where event = $1 and left_at is null
 		group by gate order by gate`
-	for scan := range g.Store.Rows(ctx, byGate, event) {
-		var c Count
-		if err := scan(&c.Gate, &c.In); err != nil {
-			return a, err
-		}
-		a.Gates, a.In = append(a.Gates, c), a.In+c.In
+	a.Gates, err = store.All(g.Store.Rows(ctx, byGate, event), func(c *Count) []any { return []any{&c.Gate, &c.In} })
+	for _, c := range a.Gates {
+		a.In += c.In
 	}
-	return a, nil
+	return a, err
 }

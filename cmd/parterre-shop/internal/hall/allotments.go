@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
@@ -40,12 +39,8 @@ func blocking(places client.Selection) placesChange {
 
 // logWithin returns an event's changes without the seats, tables and rows that its chart has lost.
 func (p *Planner) logWithin(ctx context.Context, e *catalog.Event) ([]placesChange, error) {
-	drawing, err := p.core.Chart(ctx, e.Event.Chart)
+	d, err := catalog.ReadDrawing(ctx, p.core, e.Event.Chart)
 	if err != nil {
-		return nil, err
-	}
-	d, _, err := chart.Read(drawing)
-	if d == nil {
 		return nil, err
 	}
 	known := setOf(slices.Concat(d.Labels(), d.RowLabels()))

@@ -37,7 +37,6 @@ type Member struct {
 	Address, Language string
 	Since, Until      time.Time
 
-	name  string
 	asked int64 // when the last mail was asked for
 }
 
@@ -114,7 +113,7 @@ func (l *List) Find(ctx context.Context, mailHash []byte) (*Member, error) {
 }
 
 func find(ctx context.Context, s *store.Store, name string) (*Member, error) {
-	m := &Member{name: name}
+	m := &Member{}
 	var address []byte
 	var since, until int64
 	err := s.QueryRowContext(ctx, `select mail, language, since, until, created from members where member = $1`, name).
@@ -163,7 +162,7 @@ func (l *List) send(ctx context.Context, t *work.Task) (work.Next, error) {
 	if m == nil || time.Now().After(m.Until) { // erased, or ended meanwhile
 		return work.Next{Step: work.Failed}, nil
 	}
-	id := fmt.Sprintf("%s.%d", m.name, m.asked)
+	id := fmt.Sprintf("%s.%d", t.ID, m.asked)
 	return l.Post.Deliver(ctx, t, id, m.Address, func(context.Context) (*mail.Msg, error) { return l.write(m) })
 }
 

@@ -2,8 +2,6 @@ package notify
 
 import (
 	"context"
-	"database/sql"
-	"errors"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
@@ -37,7 +35,7 @@ func (n *Notify) ReadLine(ctx context.Context, event string) (*Line, error) {
 	line, db := &Line{}, n.Post.Store
 	err := db.QueryRowContext(ctx, `select kept != '', sold_out_at from watched_events where event = $1`, event).
 		Scan(&line.HasBegun, &line.SoldOutAt)
-	if err == nil || errors.Is(err, sql.ErrNoRows) {
+	if store.Optional(err) == nil {
 		err = db.QueryRowContext(ctx, `select count(*), cast(coalesce(sum(s.quantity), 0) as bigint), (select count(*)
 			from subscribers where event = $1 and topic = 'seats' and confirmed = 0)`+inLine, event).
 			Scan(&line.People, &line.Places, &line.Unconfirmed)

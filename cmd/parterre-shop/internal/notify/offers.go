@@ -56,7 +56,7 @@ func (l *look) tidyLine() error {
 				and not exists (select 1 from notices where notice = $4 and (step != 'send' or tries > 0))))`,
 			l.event.Key(), id, sale.ReasonOfferEnded, id+".offer")
 		leave := store.Statement(`delete from subscribers where event = $1 and offer != '' and offer = $2`, l.event.Key(), id)
-		writes = append(writes, stay, leave, func(tx *sql.Tx) error { return sale.DeleteUnmadeOffer(tx, id) })
+		writes = append(writes, stay, leave, sale.DeleteUnmadeOffer(id))
 	}
 	return l.Post.Store.Tx(store.InOrder(writes...))
 }

@@ -48,7 +48,9 @@ func (x *notice) life() time.Duration {
 
 // send sends a notice. It is the queue's only step.
 func (n *Notify) send(ctx context.Context, t *work.Task) (work.Next, error) {
-	x, err := n.read(ctx, t.ID)
+	x := &notice{id: t.ID}
+	err := n.Post.Store.QueryRowContext(ctx, `select event, template, purchase, subscriber, created from notices
+		where notice = $1`, t.ID).Scan(&x.event, &x.template, &x.purchase, &x.subscriber, &x.created)
 	if err == nil {
 		err = n.prepare(ctx, x)
 	}
@@ -74,12 +76,6 @@ func (n *Notify) send(ctx context.Context, t *work.Task) (work.Next, error) {
 		return work.Next{Step: work.Failed}, nil
 	}
 	return next, err
-}
-
-func (n *Notify) read(ctx context.Context, id string) (*notice, error) {
-	x := &notice{id: id}
-	return x, n.Post.Store.QueryRowContext(ctx, `select event, template, purchase, subscriber, created from notices
-		where notice = $1`, id).Scan(&x.event, &x.template, &x.purchase, &x.subscriber, &x.created)
 }
 
 // errNeedless means that a notice is obsolete.

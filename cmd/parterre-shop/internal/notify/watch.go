@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -35,7 +36,7 @@ func (n *Notify) storeKnown(ctx context.Context, event string) error {
 	step, isCancelled := stepLearn, false
 	err := n.Post.Store.QueryRowContext(ctx, `select step, cancelled = 1 from watched_events where event = $1`, event).
 		Scan(&step, &isCancelled)
-	if err != nil && !errors.Is(err, sql.ErrNoRows) {
+	if store.Optional(err) != nil {
 		return err
 	}
 	if step == stepResold || step != stepLearn && !isCancelled {
@@ -85,7 +86,7 @@ func (n *Notify) PostponedFrom(ctx context.Context, e *catalog.Event) (*time.Tim
 	var d dates
 	err := n.Post.Store.QueryRowContext(ctx, `select public_start, previous_start from watched_events where event = $1`,
 		e.Key()).Scan(&d.public, &d.previous)
-	if err != nil && !errors.Is(err, sql.ErrNoRows) {
+	if store.Optional(err) != nil {
 		return nil, err
 	}
 	d.note(knownOf(e).startsAt) // the row may not know it yet

@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"encoding/base64"
-	"errors"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
@@ -40,11 +39,8 @@ func (p *Post) Refusal(ctx context.Context, address string) (*Refusal, error) {
 	var sealed []byte
 	err := p.Store.QueryRowContext(ctx, `select address, at, for_good = 1, of_text = 1, answer from refused_addresses
 		where mail_hash = $1`, p.Store.HashMail(address)).Scan(&name, &r.At, &r.ForGood, &r.OfText, &sealed)
-	if errors.Is(err, sql.ErrNoRows) {
-		return nil, nil
-	}
 	if err != nil {
-		return nil, err
+		return nil, store.Optional(err)
 	}
 	r.Answer, err = p.Store.Unseal(sealed, answerColumn, name)
 	return r, err

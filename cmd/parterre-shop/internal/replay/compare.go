@@ -34,14 +34,9 @@ func (t *Totals) Money(amount int64) string {
 	return fmt.Sprintf("%d minor units of %s", amount, strings.Join(t.currencies, " and "))
 }
 
-// Compare compares the core's orders with the provider's payments, purchase by purchase.
-func Compare(ctx context.Context, core *client.Client, bank *fake.Provider, events ...string) (*Totals, error) {
-	return CompareOwing(ctx, core, bank, nil, nil, events...)
-}
-
-// CompareOwing works like Compare, for a shop that says what it still owes for each purchase, since refunds have
-// failed, and what it has got outside the provider.
-func CompareOwing(
+// Compare compares the core's orders with the provider's payments, purchase by purchase. owed is what the shop still
+// owes for each purchase, since refunds have failed, and outside what it has got outside the provider; nil = nothing.
+func Compare(
 	ctx context.Context, core *client.Client, bank *fake.Provider, owed, outside map[string]int64, events ...string,
 ) (*Totals, error) {
 	t, orders := &Totals{}, map[string]int64{}
@@ -87,7 +82,8 @@ const settleTime = 2 * time.Minute
 // Agree compares until there are no differences any more, or it has taken too long.
 func Agree(ctx context.Context, core *client.Client, bank *fake.Provider, events ...string) (t *Totals, err error) {
 	for end := time.Now().Add(settleTime); ; {
-		if t, err = Compare(ctx, core, bank, events...); err != nil || len(t.Differences) == 0 || time.Now().After(end) {
+		t, err = Compare(ctx, core, bank, nil, nil, events...)
+		if err != nil || len(t.Differences) == 0 || time.Now().After(end) {
 			return t, err
 		}
 		if err := work.Sleep(ctx, time.Second); err != nil {

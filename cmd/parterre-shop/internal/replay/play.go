@@ -127,9 +127,7 @@ func (p *player) due(r *trace.Record) time.Duration {
 
 // sleepUntil waits for a time since the beginning, or until ctx ends.
 func (p *player) sleepUntil(ctx context.Context, due time.Duration) {
-	if pause := due - time.Since(p.began); pause > 0 {
-		_ = work.Sleep(ctx, pause)
-	}
+	_ = work.Sleep(ctx, due-time.Since(p.began))
 }
 
 // sleep pauses, and reports whether the replay goes on.

@@ -6,6 +6,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -42,7 +43,6 @@ func (s *Sale) EndOffer(ctx context.Context, id string) error {
 }
 
 // DeleteUnmadeOffer deletes the purchase of an offer that has failed before it had places. No person has seen it.
-func DeleteUnmadeOffer(tx *sql.Tx, id string) error {
-	_, err := tx.Exec(`delete from purchases where purchase = $1 and hold = '' and step = 'failed'`, id)
-	return err
+func DeleteUnmadeOffer(id string) func(*sql.Tx) error {
+	return store.Statement(`delete from purchases where purchase = $1 and hold = '' and step = 'failed'`, id)
 }

@@ -3,10 +3,11 @@ package sale
 import (
 	"cmp"
 	"context"
-	"database/sql"
 	"errors"
 	"slices"
 	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
 
 // Ticket is a place that a buyer has.
@@ -101,7 +102,7 @@ func (s *Sale) Buyer(ctx context.Context, purchase string) (Person, error) {
 	p := &Purchase{ID: purchase}
 	err := s.Store.QueryRowContext(ctx, `select name, mail from people where purchase = $1`, purchase).
 		Scan(&p.sealed.name, &p.sealed.mail)
-	if err != nil && !errors.Is(err, sql.ErrNoRows) {
+	if store.Optional(err) != nil {
 		return Person{}, err
 	}
 	return s.BuyerOf(p)

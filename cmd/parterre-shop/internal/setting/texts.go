@@ -31,10 +31,7 @@ func (s Said) String() string { return s.Text }
 
 // In returns a text in a language, or else in the first language that has it.
 func (t Texts) In(lang string, field Field) Said {
-	if text := t[lang][field]; text != "" {
-		return Said{text, lang}
-	}
-	for _, other := range words.Languages {
+	for _, other := range append([]string{lang}, words.Languages...) {
 		if text := t[other][field]; text != "" {
 			return Said{text, other}
 		}

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/internal/redirect"
 )
 
@@ -89,9 +90,7 @@ func repeat(ctx context.Context, call func() error, isOfKind func(error) bool) e
 		if !isOfKind(err) || pause > lastPause {
 			return err
 		}
-		select {
-		case <-time.After(pause/2 + rand.N(pause)):
-		case <-ctx.Done():
+		if work.Sleep(ctx, pause/2+rand.N(pause)) != nil {
 			return err
 		}
 	}

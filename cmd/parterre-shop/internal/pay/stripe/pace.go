@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
 
 const (
@@ -65,10 +66,8 @@ func (p *pace) run(ctx context.Context, call func() error) error {
 	if !found {
 		return pay.ErrBusy
 	}
-	select {
-	case <-time.After(wait):
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := work.Sleep(ctx, wait); err != nil {
+		return err
 	}
 	err := call()
 	p.note(time.Now(), err)
