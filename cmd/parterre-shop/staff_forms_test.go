@@ -100,3 +100,13 @@ func TestRefusedFormsComeBackAsTheyWereTyped(t *testing.T) {
 		b.has("API key", "", true)
 	})
 }
+
+func TestTheFormsOfferTheRoomsOwnOrderAndTheWeekFromMonday(t *testing.T) {
+	s, event := open(t), "/staff/events/"+shoptest.Event
+	olga := s.signIn(t, event+"/room", s.key(t, "olga", "planner", "reader"))
+	olga.fill("Who comes in first", "Drawn by lot when it opens")
+	olga.press("Open a waiting room")
+	olga.matches(`<option value="random" selected`)
+	olga.open(event + "/dates")
+	olga.matches(`(?s)name="weekday" value="1"/?> Monday.*name="weekday" value="0"/?> Sunday`)
+}
