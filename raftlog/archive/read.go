@@ -88,6 +88,9 @@ func FindAll(ctx context.Context, address string) (Store, []Cluster, error) {
 	found, err := clusters(ctx, store)
 	if err == nil && len(found) == 0 {
 		err = fmt.Errorf("archive: no archive was found at %s", address)
+		if cut, _, isCut := strings.Cut(address, "#"); isCut {
+			err = fmt.Errorf("%w; version 0.3.0 and older cut this name at #, and wrote to %q", err, cut)
+		}
 	}
 	if len(found) > 1 {
 		err = sortByAge(ctx, store, found)

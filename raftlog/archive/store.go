@@ -10,6 +10,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -44,15 +45,23 @@ func Try(ctx context.Context, s Store) error {
 	return err
 }
 
+// literal matches the signs that are a part of a name: #, and a % that begins no escape such as %20.
+var literal = regexp.MustCompile(`#|%(?:[[:xdigit:]]{2})?`)
+
 // Open opens file:///directory or s3://bucket/prefix?endpoint=host:port&region=…&insecure=true. It does not check that
 // the place exists.
 func Open(address string) (Store, error) {
-	u, err := url.Parse(address)
+	u, err := url.Parse(literal.ReplaceAllStringFunc(address, func(sign string) string {
+		if len(sign) > 1 {
+			return sign
+		}
+		return url.PathEscape(sign)
+	}))
 	if err != nil {
 		return nil, fmt.Errorf("archive: %w", err)
 	}
 	switch {
-	case u.Scheme == "file" && u.Host == "" && u.Path != "" && u.RawQuery == "":
+	case u.Scheme == "file" && u.Host == "" && u.Path != "" && u.RawQuery == "" && !u.ForceQuery:
 		return directory(path.Clean(u.Path)), nil
 	case u.Scheme == "s3" && u.Host != "":
 		return openS3(u)

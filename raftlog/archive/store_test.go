@@ -111,6 +111,23 @@ func checkFind(t *testing.T, s Store, address string) {
 	}
 }
 
+func TestANameMayHaveTheSignsOfAnAddress(t *testing.T) {
+	for typed, want := range map[string]directory{
+		"Backup #2": "/Backup #2", "100% safe": "/100% safe", "100%": "/100%", "a%20b%23": "/a b#", "why%3F": "/why?",
+	} {
+		if s, err := Open("file:///" + typed); err != nil || s != want {
+			t.Errorf("%q opens %v: %v", typed, s, err)
+		}
+	}
+	if s, err := Open("file:///why?"); err == nil {
+		t.Errorf("the name is cut to %v", s)
+	}
+	cut := "file://" + t.TempDir() + "/backup"
+	if _, _, err := Find(t.Context(), cut+"#2"); err == nil || !strings.Contains(err.Error(), `wrote to "`+cut+`"`) {
+		t.Errorf("a restore does not say where earlier backups are: %v", err)
+	}
+}
+
 func TestWhatACrashLeftIsNotListedAndIsRemovedADayLater(t *testing.T) {
 	dir := t.TempDir()
 	s, err := Open("file://" + dir)
