@@ -14,6 +14,7 @@ import (
 	"github.com/parterre/parterre/actors/chart/venue"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/filekind"
 )
 
 // newChart creates `parterre chart make|edit|draw|import|check|delete`. Only delete, and drawing an event's state, need
@@ -82,6 +83,10 @@ func readIn(cmd *cobra.Command, name string, limit int64) ([]byte, error) {
 	}
 	// UTF-16 needs twice the bytes. Leave room for a byte order mark, a line end and one character past the limit.
 	data, err := io.ReadAll(io.LimitReader(in, 2*(limit+4)))
+	if kind := filekind.Of(data); kind != "" {
+		return nil, cli.Fail(cli.ExitFailure, fmt.Errorf("%s is a picture or a document (%s), not JSON: "+
+			"to trace a picture of a plan, start 'parterre chart edit' with a new file", name, kind))
+	}
 	data = bytes.TrimSuffix(importer.Text(data), []byte("\n"))
 	if err == nil && int64(len(data)) > limit {
 		err = fmt.Errorf("%s: larger than %d MiB", name, limit>>20)

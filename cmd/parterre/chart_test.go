@@ -114,6 +114,15 @@ func TestChartCheckTellsEveryFault(t *testing.T) {
 	}
 }
 
+func TestChartCommandsSayThatAPictureIsNoChart(t *testing.T) {
+	for _, command := range []string{"check", "import", "draw", "edit"} {
+		code, _, errs := call(t, "chart", command, file(t, "%PDF-1.7\n\xe2\xe3"))
+		if code != cli.ExitFailure || !strings.Contains(errs, "a document (PDF)") {
+			t.Errorf("%s: exit code %d: %s", command, code, errs)
+		}
+	}
+}
+
 func TestChartCheckTellsWhereJSONEnds(t *testing.T) {
 	code, _, errs := call(t, "chart", "check", file(t, `{"name": `))
 	if code != cli.ExitFailure || !strings.Contains(errs, "malformed in line 1, column 9") {
