@@ -6,6 +6,7 @@
 //
 //	drawing.js   the chart's JSON and what can be done to it     tools.js   what the mouse does on the plan
 //	panel.js     the fields beside the plan                      editor.js  the page, undo, save
+//	copy.js      copies and mirrored copies                      backdrop.js  the picture for tracing
 //
 // Invariants: the JSON belongs to package chart. The page changes the fields that it knows, and preserves all others.
 // Reading or writing the file needs the secret in the page's address.

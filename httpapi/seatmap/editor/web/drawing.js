@@ -30,8 +30,9 @@ export function following(name) {
 }
 
 // unused returns the first name, from a start on, that the list does not use.
-const unused = (name, list) => {
-  while (list.some(({ key }) => key === name)) name = following(name);
+export const unused = (name, list) => {
+  const used = new Set(list.map(({ key }) => key));
+  while (used.has(name)) name = following(name);
   return name;
 };
 
@@ -149,6 +150,19 @@ export class Drawing {
       return row;
     });
     return added.flatMap(row => row.seats);
+  }
+
+  // behind returns the places of straight rows behind all others, in front of the stage's middle.
+  behind(rows, seats) {
+    const { pitch, gap, focal: [x, y] } = this;
+    const ends = [
+      ...this.sections.flatMap(s => s.rows.flatMap(r => r.seats)).map(seat => seat.y ?? 0),
+      ...this.tables.map(table => (table.y ?? 0) + 2 * pitch),
+      ...this.areas.flatMap(area => area.outline?.map(p => p.y) ?? [(area.y ?? 0) + (area.height ?? 0)]),
+    ];
+    const top = ends.reduce((last, end) => Math.max(last, end + gap), y + 3 * pitch);
+    const half = ((seats - 1) * pitch) / 2;
+    return grid([x - half, top], [x + half, top + (rows - 1) * gap], pitch, gap, x);
   }
 
   goesOn({ rows }, points) {

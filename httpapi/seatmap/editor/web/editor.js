@@ -1,5 +1,7 @@
 // The page of `parterre chart edit`: the plan, undo, and the file.
 
+import { Backdrop } from './backdrop.js';
+import { copy } from './copy.js';
 import { Drawing, round } from './drawing.js';
 import { Hall } from './hall.js';
 import { Painter } from './paint.js';
@@ -24,6 +26,17 @@ const sheet = new CSSStyleSheet();
 sheet.replaceSync(`@layer map {${style}}`); // the editor's own style comes before it
 document.adoptedStyleSheets = [sheet];
 
+// Tracer paints the backdrop below the ground.
+class Tracer extends Painter {
+  paintGround(c) {
+    this.backdrop.paint(c);
+    if (this.backdrop.picture) this.outlines = new Path2D(); // the surface around the rows would hide it
+    super.paintGround(c);
+  }
+}
+
+const arrows = { ArrowLeft: [-1, 0], ArrowRight: [1, 0], ArrowUp: [0, -1], ArrowDown: [0, 1] };
+
 class Editor {
   constructor() {
     this.picked = new Set();
@@ -39,9 +52,10 @@ class Editor {
       choose: i => this.pick([this.order[i]], true),
     };
     this.view = new View(frame, near, act);
-    this.painter = new Painter({
+    this.painter = new Tracer({
       root: document.body, canvas: near, far, mini, view: this.view, words: languages.en, money: () => '',
     });
+    this.backdrop = this.painter.backdrop = new Backdrop(this);
     this.tools = new Tools({ editor: this, frame, canvas: near, overlay });
     this.panel = new Panel(this);
     this.listen();
@@ -58,6 +72,7 @@ class Editor {
     $('closer').onclick = () => this.view.zoom(1.5);
     $('whole').onclick = () => this.view.showAll();
     document.addEventListener('keydown', e => this.key(e));
+    $('frame').addEventListener('keydown', e => this.nudge(e), true); // ahead of the map, whose cursor would move
     window.addEventListener('beforeunload', e => { if (this.changed) e.preventDefault(); });
     matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => {
       this.painter.style();
@@ -69,6 +84,7 @@ class Editor {
     for (const b of $('tools').children) b.ariaPressed = b === tool;
     this.tools.name = this.near.dataset.tool = tool.dataset.tool;
     $('hint').textContent = tool.dataset.sayHint;
+    for (const part of document.querySelectorAll('[data-with]')) part.hidden = part.dataset.with !== this.tools.name;
     this.tools.draw();
   }
 
@@ -80,6 +96,7 @@ class Editor {
       ...(!writes && {
         z: () => this.step(...(e.shiftKey ? [this.undone, this.steps] : [this.steps, this.undone])),
         y: () => this.step(this.undone, this.steps),
+        d: () => this.copy(e.shiftKey),
         a: () => this.pick([...this.order, ...this.drawing.tables, ...this.drawing.areas]),
       }),
     }[control && e.key.toLowerCase()] ?? (!writes && {
@@ -88,6 +105,16 @@ class Editor {
     if (!run) return;
     e.preventDefault();
     run();
+  }
+
+  // nudge moves the picture, or else the selection, by half a seat for Shift and an arrow key.
+  nudge(e) {
+    const by = e.shiftKey && arrows[e.key]?.map(n => (n * this.drawing.pitch) / 2);
+    if (!by) return;
+    e.preventDefault();
+    e.stopPropagation();
+    if (this.tools.name === 'picture') this.backdrop.move(...by);
+    else this.edit(d => d.move(this.picked, ...by));
   }
 
   // ---- the file
@@ -160,6 +187,10 @@ class Editor {
     this.drawing = new Drawing(this.steps.at(-1), this.drawing);
     this.picked.clear();
     this.refresh();
+  }
+
+  copy(mirrored) {
+    if (this.picked.size) this.edit(d => this.pick(copy(d, this.picked, mirrored)));
   }
 
   remove() {
@@ -280,11 +311,12 @@ class Editor {
     painter.style();
   }
 
-  // room returns the drawing area. It always extends beyond the hall, and never shrinks.
+  // room returns the drawing area. It always extends beyond the hall and the backdrop, and never shrinks.
   room({ bounds, pitch }, scale) {
     const margin = [-8, -4, 8, 10].map(n => (n * pitch) / scale);
     const wanted = bounds.map((v, i) => v / scale + margin[i]);
-    this.bounds = (this.bounds ?? wanted).map((v, i) => (i < 2 ? Math.min(v, wanted[i]) : Math.max(v, wanted[i])));
+    const picture = this.backdrop.box ?? wanted;
+    this.bounds = (this.bounds ?? wanted).map((v, i) => Math[i < 2 ? 'min' : 'max'](v, wanted[i], picture[i]));
     return this.bounds.map(v => v * scale);
   }
 

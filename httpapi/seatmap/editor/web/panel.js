@@ -6,13 +6,16 @@ const $ = id => document.getElementById(id);
 
 // say returns a text of the page, which may be translated.
 export const say = (text, name) => document.body.dataset[`say${text}`].replace('{name}', () => name);
-const count = (n, things) => n && `${n} ${say(things).split('|')[n === 1 ? 0 : 1]}`;
+export const count = (n, things) => n && `${n} ${say(things).split('|')[n === 1 ? 0 : 1]}`;
 
 export class Panel {
   constructor(editor) {
     this.editor = editor;
     $('numbers').onsubmit = e => this.number(e);
     $('add-category').onclick = () => editor.edit(d => { editor.category = d.addCategory(); });
+    $('new-rows').onsubmit = e => this.addRows(e);
+    $('copy').onclick = () => editor.copy(false);
+    $('mirror').onclick = () => editor.copy(true);
     $('remove').onclick = () => editor.remove();
     $('floor').onchange = e => editor.showFloor(e.target.value);
     for (const [id, method] of [['bend', 'bendTo'], ['turn', 'turn']]) this.slider($(id), method);
@@ -27,6 +30,13 @@ export class Panel {
     const { editor } = this;
     input.oninput = () => editor.tryOut(d => d[method](editor.picked, Number(input.value)));
     input.onchange = () => editor.keep();
+  }
+
+  addRows(e) {
+    e.preventDefault();
+    const { editor } = this;
+    const { rows, seats } = e.target.elements;
+    editor.edit(d => editor.pick(d.addRows(d.behind(rows.valueAsNumber, seats.valueAsNumber), editor.category)));
   }
 
   number(e) {
@@ -59,7 +69,7 @@ export class Panel {
       count(items.areas.length, 'Areas')];
     $('picked').textContent = parts.filter(Boolean).join(', ') || say('Nothing');
     for (const part of document.querySelectorAll('[data-for]')) part.hidden = !items[part.dataset.for].length;
-    $('remove').hidden = !picked.size;
+    $('actions').hidden = !picked.size;
     this.showCategories();
     this.showFloors();
     if (rows.length) this.showSeats(items.seats);

@@ -3,6 +3,7 @@
 //   done(from, to, clicked): the change, once the button is up
 
 import { grid } from './drawing.js';
+import { count } from './panel.js';
 
 const boxOf = ([ax, ay], [bx, by]) => [Math.min(ax, bx), Math.min(ay, by), Math.max(ax, bx), Math.max(ay, by)];
 const tableSpace = 4.5; // from table to table, in seats: chairs of both and an aisle
@@ -19,6 +20,7 @@ export class Tools {
   get tool() {
     return {
       select: this.select, rows: this.rows, aisle: this.aisle, table: this.table, area: this.area, stage: this.stage,
+      picture: this.picture,
     }[this.name];
   }
 
@@ -27,7 +29,7 @@ export class Tools {
   // at returns a point in the chart's units. It snaps to a grid of half a seat, unless Alt is pressed.
   at(e) {
     const { view, scale, drawing } = this.editor;
-    const free = e.altKey || this.name === 'aisle' || (this.name === 'select' && !this.holds);
+    const free = e.altKey || ['aisle', 'picture'].includes(this.name) || (this.name === 'select' && !this.holds);
     const step = drawing.pitch / 2;
     return view.toHall(...view.at(e)).map(v => (free ? v / scale : Math.round(v / scale / step) * step));
   }
@@ -100,7 +102,7 @@ export class Tools {
     show: (from, to) => {
       const rows = this.rows.places(from, to);
       this.dots(rows.flat());
-      this.say(`${rows.length} × ${rows[0].length} = ${rows.length * rows[0].length} seats`, to);
+      this.say(`${rows.length} × ${rows[0].length} = ${count(rows.length * rows[0].length, 'Seats')}`, to);
     },
     done: (from, to) => {
       const { editor } = this;
@@ -116,7 +118,7 @@ export class Tools {
     show: (from, to) => {
       const tables = this.table.places(from, to);
       this.dots(tables, 2.6);
-      this.say(`${tables.length} × 8 chairs`, to);
+      this.say(count(tables.length, 'Tables'), to);
     },
     done: (from, to) => {
       const { editor } = this;
@@ -143,6 +145,14 @@ export class Tools {
   stage = {
     show: (_, to) => this.dots([to], 2),
     done: (_, to) => this.editor.edit(d => { d.focal = to; }),
+  };
+
+  picture = {
+    show: (from, to) => {
+      const box = this.editor.backdrop.box?.map((v, i) => v + to[i % 2] - from[i % 2]);
+      if (box) this.box(box.slice(0, 2), box.slice(2));
+    },
+    done: (from, to) => this.editor.backdrop.move(to[0] - from[0], to[1] - from[1]),
   };
 
   // ---- drawing on top of the plan
