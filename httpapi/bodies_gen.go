@@ -52,6 +52,8 @@ func (d *decoder) readHoldRequest(v *seatmap.Request) {
 			d.readBestAvailable(&v.BestAvailable)
 		case "buyer":
 			v.Buyer = d.Words(128, false)
+		case "max_places_per_hold":
+			v.WithBoxOffice().PlacesPerHold = int32(d.Number(1, 1000))
 		case "metadata":
 			v.WithBoxOffice().Metadata = d.metadata()
 		case "override":
@@ -61,7 +63,7 @@ func (d *decoder) readHoldRequest(v *seatmap.Request) {
 		case "tables":
 			v.Add.Tables = d.tableTickets(1000)
 		default:
-			return d.Unknown("allotments areas best_available buyer metadata override seats tables")
+			return d.Unknown("allotments areas best_available buyer max_places_per_hold metadata override seats tables")
 		}
 		return true
 	})
@@ -78,12 +80,14 @@ func (d *decoder) readConfirmRequest(v *seatmap.Request) {
 			v.Retake = d.Choice("refuse", "retake") == 1
 		case "metadata":
 			v.WithBoxOffice().Metadata = d.metadata()
+		case "order_fees":
+			v.WithBoxOffice().NoOrderFees = d.denied()
 		case "override":
 			v.WithBoxOffice().Override = d.Boolean()
 		case "reference":
 			v.Reference = d.Words(128, false)
 		default:
-			return d.Unknown("expected_total hold if_expired metadata override reference")
+			return d.Unknown("expected_total hold if_expired metadata order_fees override reference")
 		}
 		return true
 	})
@@ -142,6 +146,8 @@ func (d *decoder) readChangeRequest(v *seatmap.Request) {
 			d.readSelectionOrSeats(&v.Add)
 		case "allotments":
 			v.WithBoxOffice().Allotments = d.allotments()
+		case "max_places_per_hold":
+			v.WithBoxOffice().PlacesPerHold = int32(d.Number(1, 1000))
 		case "metadata":
 			v.WithBoxOffice().Metadata = d.metadata()
 		case "override":
@@ -149,7 +155,7 @@ func (d *decoder) readChangeRequest(v *seatmap.Request) {
 		case "remove":
 			d.readSelectionOrSeats(&v.Remove)
 		default:
-			return d.Unknown("add allotments metadata override remove")
+			return d.Unknown("add allotments max_places_per_hold metadata override remove")
 		}
 		return true
 	})
@@ -335,6 +341,8 @@ func (d *decoder) readHoldChange(v *seatmap.Request) {
 			v.WithBoxOffice().Allotments = d.allotments()
 		case "hold":
 			d.about = d.Words(128, true)
+		case "max_places_per_hold":
+			v.WithBoxOffice().PlacesPerHold = int32(d.Number(1, 1000))
 		case "metadata":
 			v.WithBoxOffice().Metadata = d.metadata()
 		case "override":
@@ -342,7 +350,7 @@ func (d *decoder) readHoldChange(v *seatmap.Request) {
 		case "remove":
 			d.readSelectionOrSeats(&v.Remove)
 		default:
-			return d.Unknown("add allotments hold metadata override remove")
+			return d.Unknown("add allotments hold max_places_per_hold metadata override remove")
 		}
 		return true
 	})
@@ -486,6 +494,8 @@ func (d *decoder) groupPartField(name string, v *seatmap.Request) bool {
 		v.Add.Areas = d.areaTickets(1000)
 	case "best_available":
 		d.readBestAvailable(&v.BestAvailable)
+	case "max_places_per_hold":
+		v.WithBoxOffice().PlacesPerHold = int32(d.Number(1, 1000))
 	case "override":
 		v.WithBoxOffice().Override = d.Boolean()
 	case "seats":
@@ -493,7 +503,7 @@ func (d *decoder) groupPartField(name string, v *seatmap.Request) bool {
 	case "tables":
 		v.Add.Tables = d.tableTickets(1000)
 	default:
-		return d.Unknown("allotments areas best_available override pass seats tables")
+		return d.Unknown("allotments areas best_available max_places_per_hold override pass seats tables")
 	}
 	return true
 }
@@ -508,12 +518,14 @@ func (d *decoder) groupConfirmField(name string, v *seatmap.Request) bool {
 		v.Retake = d.Choice("refuse", "retake") == 1
 	case "metadata":
 		v.WithBoxOffice().Metadata = d.metadata()
+	case "order_fees":
+		v.WithBoxOffice().NoOrderFees = d.denied()
 	case "override":
 		v.WithBoxOffice().Override = d.Boolean()
 	case "reference":
 		v.Reference = d.Words(128, false)
 	default:
-		return d.Unknown("expected_total hold holds if_expired metadata override reference")
+		return d.Unknown("expected_total hold holds if_expired metadata order_fees override reference")
 	}
 	return true
 }

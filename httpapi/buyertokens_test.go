@@ -131,3 +131,43 @@ func TestPagesUseTokensOfKeysThatNameTheirOrigin(t *testing.T) {
 		}
 	}
 }
+
+func TestTheBoxOfficeGivesAHoldOrATokenItsOwnLimit(t *testing.T) {
+	h, seller, token := buyers(t)
+	office := h.with(h.key(access.Key{Name: "office", Roles: []string{"box_office", "planner"}}))
+	_, err := h.cluster.Node(0).SetAccessMode(h.ctx(), access.On)
+	h.ok(err)
+	standing := func(n int) *client.Selection {
+		return &client.Selection{Areas: []client.AreaQuantity{{Area: "Floor", Quantity: n}}}
+	}
+	class := client.HoldRequest{Selection: *standing(18), MaxPlacesPerHold: 20}
+	wish := client.BuyerTokenRequest{Buyer: "school", MaxPlacesPerHold: 20, Allotments: []string{"open"}}
+	for _, c := range []*client.Client{seller, token("jo", 0)} {
+		_, err = c.Hold(h.ctx(), "opening", class)
+		h.refused(err, codeNotAllowed)
+	}
+	_, err = seller.BuyerToken(h.ctx(), "opening", wish)
+	h.refused(err, codeNotAllowed)
+
+	made, err := office.BuyerToken(h.ctx(), "opening", wish)
+	h.ok(err)
+	for c, limit := range map[*client.Client]int{office: 20, h.with(made.Token): 0} {
+		class.MaxPlacesPerHold = limit
+		hold, err := c.Hold(h.ctx(), "opening", class)
+		h.ok(err)
+		if _, err = c.Change(h.ctx(), "opening", hold.Hold, client.ChangeRequest{Add: standing(3), MaxPlacesPerHold: limit}); err == nil {
+			t.Error("a hold has 21 places")
+		}
+		_, err = c.Change(h.ctx(), "opening", hold.Hold, client.ChangeRequest{Add: standing(2), MaxPlacesPerHold: limit})
+		h.ok(err)
+		h.ok(c.Release(h.ctx(), "opening", hold.Hold))
+	}
+
+	_, err = office.PatchEvent(h.ctx(), "opening", client.Settings{State: "paused"})
+	h.ok(err)
+	_, err = h.with(made.Token).Hold(h.ctx(), "opening", client.HoldRequest{Selection: *standing(18)})
+	h.refused(err, client.CodeNotOnSale)
+	wish.Places = 5
+	_, err = office.BuyerToken(h.ctx(), "opening", wish)
+	h.refusedField(err, "places")
+}

@@ -47,7 +47,8 @@ func (p *problem) orBadPass(badPass *problem) *problem {
 	return p
 }
 
-// checkPart checks the override, the allotments and the pass of a command, or of one event's part of a group's command.
+// checkPart checks the exceptions from the event's rules, the allotments and the pass of a command, or of one event's
+// part of a group's command.
 func (a *api) checkPart(
 	who *identity, route string, c *command.Command, buyer string, pass passFor,
 ) (p, badPass *problem) {
@@ -55,11 +56,17 @@ func (a *api) checkPart(
 	if c.Kind == command.KindGroup {
 		event = "" // only the parts name events and places
 	}
-	if r.Overrides() {
+	if r.Overrides() || r.HasOwnLimit() {
 		p = a.authorize(who, need{route: route, role: ops.BoxOffice, event: event})
+	}
+	if p == nil && r.WaivesOrderFees() && (who.key == nil || !who.key.Has(ops.BoxOffice)) {
+		p = a.authorize(who, need{route: route, role: ops.Pricing, event: event})
 	}
 	if event == "" {
 		return p, nil
+	}
+	if token := who.buyer; token != nil && token.IsPerHold && takesPlaces(r) {
+		r.WithBoxOffice().PlacesPerHold = int32(token.Places)
 	}
 	if r.NamesPrices() && !r.Overrides() { // the seat map refuses a price that neither allows
 		r.BoxOffice.MayPrice = who.mayPrice()

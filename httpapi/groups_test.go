@@ -168,3 +168,20 @@ func TestASellerSetsNoRulesAsideForAGroup(t *testing.T) {
 	_, err = shop.ConfirmGroup(h.ctx(), "tour", payment)
 	h.refused(err, client.CodeUnknownHold)
 }
+
+func TestOnlyTheBoxOfficeGivesAPartItsOwnLimit(t *testing.T) {
+	h := newHarness(t, 1)
+	h.opening("tour:zurich")
+	shop := h.with(h.key(access.Key{Name: "shop", Roles: []string{"seller"}}))
+	office := h.with(h.key(access.Key{Name: "office", Roles: []string{"box_office"}}))
+	hold := func(c *client.Client, limit int) error {
+		class := client.Selection{Areas: []client.AreaQuantity{{Area: "Floor", Quantity: 18}}}
+		_, err := c.HoldGroup(h.ctx(), "tour", client.GroupHoldRequest{Events: map[string]client.GroupPart{
+			"zurich": {Selection: class, MaxPlacesPerHold: limit},
+		}})
+		return err
+	}
+	h.refused(hold(shop, 18), client.CodeNotAllowed)
+	h.refusedField(hold(office, 17), "events.zurich.areas")
+	h.ok(hold(office, 18))
+}

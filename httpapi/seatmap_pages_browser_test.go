@@ -238,7 +238,7 @@ func TestBrowserSeatMapInAPageOfOnesOwn(t *testing.T) {
 		p.choose("SC-F-6")
 		p.choose("SC-J-1")
 		p.holds(`/^Parkett · Row J · Seat 1\s+Restricted view[^]*Row F · Seat 6\s+First/.test(map.foot.innerText.trim())
-			&& /133.50\s+2 places, fees included/.test(map.foot.innerText)`)
+			&& /133.50\s+2 tickets, fees included/.test(map.foot.innerText)`)
 		gate := make(chan struct{})
 		writes.Store(&gate)
 		p.press("Continue")

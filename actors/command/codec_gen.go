@@ -822,6 +822,12 @@ func appendBoxOfficeRequest(b []byte, v *seatmap.BoxOfficeRequest) []byte {
 	if v.MayPrice {
 		length = 18
 	}
+	if v.NoOrderFees {
+		length = 19
+	}
+	if v.PlacesPerHold != 0 {
+		length = 20
+	}
 	b = pack.AppendArray(b, length)
 	if length > 0 {
 		b = pack.AppendUint(b, asNumber(v.Override))
@@ -885,11 +891,17 @@ func appendBoxOfficeRequest(b []byte, v *seatmap.BoxOfficeRequest) []byte {
 	if length > 17 {
 		b = pack.AppendUint(b, asNumber(v.MayPrice))
 	}
+	if length > 18 {
+		b = pack.AppendUint(b, asNumber(v.NoOrderFees))
+	}
+	if length > 19 {
+		b = pack.AppendInt(b, int64(v.PlacesPerHold))
+	}
 	return b
 }
 
 func readBoxOfficeRequest(r *pack.Reader, v *seatmap.BoxOfficeRequest) {
-	length := readLengthBetween(r, 0, 18)
+	length := readLengthBetween(r, 0, 20)
 	v.Override = false
 	if length > 0 {
 		v.Override = readNumbered(r, 0, 2) == 1
@@ -972,6 +984,13 @@ func readBoxOfficeRequest(r *pack.Reader, v *seatmap.BoxOfficeRequest) {
 	v.MayPrice = false
 	if length > 17 {
 		v.MayPrice = readNumbered(r, 0, 2) == 1
+	}
+	v.NoOrderFees = false
+	if length > 18 {
+		v.NoOrderFees = readNumbered(r, 0, 2) == 1
+	}
+	if length > 19 {
+		v.PlacesPerHold = int32(r.Int(math.MinInt32, math.MaxInt32))
 	}
 }
 
@@ -1340,6 +1359,10 @@ func printBoxOfficeRequest(b []byte, v *seatmap.BoxOfficeRequest) []byte {
 		b = printMoveRequest(append(b, 16), v.Move)
 	}
 	b = printMetadataFieldList(b, 17, v.Metadata)
+	if v.NoOrderFees {
+		b = append(b, 19)
+	}
+	b = printNumber(b, 20, int64(v.PlacesPerHold))
 	return append(b, 0)
 }
 

@@ -185,6 +185,12 @@ func levelOfRequest(r *seatmap.Request) uint8 {
 		if p := r.BoxOffice.Allotment; p != nil && (namesAreas(p.AddWhere) || namesAreas(p.RemoveWhere)) {
 			level = feature.WholeAreas
 		}
+		if r.WaivesOrderFees() {
+			level = max(level, feature.WaivedFees)
+		}
+		if r.BoxOffice.PlacesPerHold != 0 {
+			level = max(level, feature.OwnHoldLimit)
+		}
 	}
 	if r.By != "" || r.RequestID != "" {
 		level = max(level, feature.NamedCallers)

@@ -28,3 +28,15 @@ func TestCommandsOfAShopsOwnDataNeedTheirLevel(t *testing.T) {
 		}
 	}
 }
+
+func TestWaivedFeesNeedTheirLevelAndAreAnotherRequest(t *testing.T) {
+	for _, kind := range []command.Kind{command.KindEvent, command.KindGroup} {
+		c := command.Command{Kind: kind, Request: seatmap.Request{Op: seatmap.OpConfirm}}
+		c.Request.WithBoxOffice().Override = true
+		charged := command.Fingerprint(&c)
+		c.Request.BoxOffice.NoOrderFees = true
+		if c.Level() != feature.WaivedFees || command.Fingerprint(&c) == charged {
+			t.Errorf("%v needs level %d, and has the fingerprint %x for %x", kind, c.Level(), command.Fingerprint(&c), charged)
+		}
+	}
+}

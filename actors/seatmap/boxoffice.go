@@ -47,6 +47,10 @@ type BoxOfficeRequest struct {
 	// MayPrice allows prices of their own without Override. A node sets it by the caller's role. It needs
 	// feature.Pricing.
 	MayPrice bool
+	// NoOrderFees makes OpConfirm waive the fees per order. It needs feature.WaivedFees.
+	NoOrderFees bool
+	// PlacesPerHold replaces the event's setting for this request; 0 = it does not. It needs feature.OwnHoldLimit.
+	PlacesPerHold int32
 }
 
 // WithBoxOffice returns r.BoxOffice, and creates it if it is nil.
@@ -68,6 +72,12 @@ func (r *Request) boxOffice() (part BoxOfficeRequest) {
 // Overrides reports whether r overrides the rules.
 func (r *Request) Overrides() bool { return r.BoxOffice != nil && r.BoxOffice.Override }
 
+// WaivesOrderFees reports whether r waives the fees per order.
+func (r *Request) WaivesOrderFees() bool { return r.BoxOffice != nil && r.BoxOffice.NoOrderFees }
+
+// HasOwnLimit reports whether r replaces the event's limit of places in one hold.
+func (r *Request) HasOwnLimit() bool { return r.BoxOffice != nil && r.BoxOffice.PlacesPerHold > 0 }
+
 // checkVersion refuses a request that was made for another version.
 func (d *decision) checkVersion(version uint32) Code {
 	if d.req.BoxOffice == nil || d.req.BoxOffice.IfVersion == 0 || d.req.BoxOffice.IfVersion == version {
@@ -78,8 +88,11 @@ func (d *decision) checkVersion(version uint32) Code {
 
 // placesPerHold returns how many places a hold may have after a request.
 func (m *Map) placesPerHold(r *Request) int32 {
-	if r.Overrides() {
+	switch {
+	case r.Overrides():
 		return MaxPlacesPerHold
+	case r.HasOwnLimit():
+		return min(r.BoxOffice.PlacesPerHold, MaxPlacesPerHold)
 	}
 	return m.config.PlacesPerHold
 }

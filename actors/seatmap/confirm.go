@@ -26,7 +26,7 @@ func (m *Map) confirm(d *decision) Code {
 		if d.req.Group == GroupTry {
 			return CodeOK
 		}
-		m.sell(number, d.req.Reference, d.now)
+		m.sell(number, d.req, d.now)
 	case HoldExpired:
 		if !d.req.Retake {
 			return CodeHoldExpired
@@ -52,7 +52,7 @@ func (m *Map) confirm(d *decision) Code {
 }
 
 // sell makes a held hold an order.
-func (m *Map) sell(number uint32, reference string, now int64) {
+func (m *Map) sell(number uint32, r *Request, now int64) {
 	m.unschedule(number)
 	h := m.open(number)
 	for slot := h.firstSlot; slot != none; {
@@ -68,7 +68,8 @@ func (m *Map) sell(number uint32, reference string, now int64) {
 		m.moveArea(c.move(StatusHeld, StatusSold))
 		i = c.next
 	}
-	m.becomeOrder(h, reference, now)
+	h.waive(r)
+	m.becomeOrder(h, r.Reference, now)
 	m.close(number)
 }
 
@@ -100,6 +101,7 @@ func (m *Map) retake(d *decision, number uint32) Code {
 	m.own(number, h, p.slots, StatusSold)
 	m.claimAreas(h, p.areas, StatusSold)
 	m.addPlaces(h, int(p.places))
+	h.waive(d.req)
 	m.becomeOrder(h, d.req.Reference, d.now)
 	m.close(number)
 	m.tidy(number)

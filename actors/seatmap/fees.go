@@ -37,11 +37,36 @@ func HasPaidOnly(fees []Fee) bool {
 	return slices.ContainsFunc(fees, func(f Fee) bool { return f.PaidOnly })
 }
 
+// orderFees says whether a hold or order pays the fees per order. The numbers are hashed: never renumber.
+type orderFees uint8
+
+const (
+	feesCharged orderFees = 0
+	feesParted  orderFees = 1 // the hold or order that it was split off from pays them
+	feesWaived  orderFees = 2 // by its confirmation; the answers from before still have them
+)
+
+// waive waives the fees per order of an opened hold, if its confirmation asks for that.
+func (h *hold) waive(r *Request) {
+	if r.WaivesOrderFees() && h.orderFees == feesCharged {
+		h.orderFees = feesWaived
+	}
+}
+
+// feesOfPart returns the orderFees of a part that is split off. The part takes the fees over if no place remains.
+func (h *hold) feesOfPart(placesRemain bool) orderFees {
+	if placesRemain || h.orderFees != feesCharged {
+		return feesParted
+	}
+	return feesCharged
+}
+
 // feeBase counts the places for which a hold or order pays fees.
 type feeBase struct {
 	places  int64
 	paid    int64 // the places that cost something
 	hadPaid bool  // a ticket that cost something has left the order
+	held    bool  // the places are not confirmed yet, so no fee is waived
 }
 
 func (b *feeBase) add(price, quantity int64) {
@@ -87,7 +112,8 @@ func (m *Map) appendFees(charges []Charge, h *hold, base feeBase) []Charge {
 		case fee.Per == FeePerTicket && fee.PaidOnly:
 			times = base.paid
 		case fee.Per == FeePerTicket:
-		case h.noOrderFee, fee.PaidOnly && base.paid == 0 && !base.hadPaid:
+		case h.orderFees == feesParted, h.orderFees == feesWaived && !base.held,
+			fee.PaidOnly && base.paid == 0 && !base.hadPaid:
 			continue
 		default:
 			times = min(1, times)
@@ -99,9 +125,10 @@ func (m *Map) appendFees(charges []Charge, h *hold, base feeBase) []Charge {
 	return charges
 }
 
-// addFees adds the fees of a hold to an answer that has its places.
-func (m *Map) addFees(h *hold, ans *Answer) {
-	base := feeBase{hadPaid: slices.ContainsFunc(ans.Cancelled, func(c Cancelled) bool { return c.Place.Price > 0 })}
+// addFees adds the fees that a hold had in a state to an answer that has its places.
+func (m *Map) addFees(h *hold, state HoldState, ans *Answer) {
+	base := feeBase{held: state == HoldHeld}
+	base.hadPaid = slices.ContainsFunc(ans.Cancelled, func(c Cancelled) bool { return c.Place.Price > 0 })
 	for i := range ans.Places {
 		base.add(ans.Places[i].Price, int64(ans.Places[i].Quantity))
 	}

@@ -24,7 +24,7 @@ func (m *Map) tried(d *decision, code Code) {
 	}
 	if code == CodeOK && d.req.Op == OpConfirm && d.req.expectsTotal() {
 		if number, ok := m.findHold(d.req.ID); ok {
-			d.ans.Total = m.totalToPay(number)
+			d.ans.Total = m.totalAfter(d.req, number)
 		}
 	}
 }

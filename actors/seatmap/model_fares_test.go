@@ -294,7 +294,7 @@ func (h *history) swap(req *Request, hold *modelHold) {
 func (h *history) expect(req *Request) {
 	total := int64(h.d.IntN(3))
 	if hold := h.model.holds[req.ID]; hold != nil && h.d.IntN(4) > 0 {
-		total = h.model.shown(hold).Total
+		total = h.model.shown(hold.confirmedBy(req)).Total
 	}
 	req.WithBoxOffice().ExpectedTotal = AmountOf(total)
 }

@@ -913,9 +913,10 @@ func (m *model) confirm(now int64, req *Request) (Answer, bool) {
 		}
 		return m.shown(h), false
 	case h.state == HoldHeld:
-		if refusal, other := mismatch(req, m.shown(h).Total); other {
+		if refusal, other := mismatch(req, m.shown(h.confirmedBy(req)).Total); other {
 			return refusal, false
 		}
+		*h = *h.confirmedBy(req)
 		m.sell(now, h, &Selection{}, &BoxOfficeRequest{}, nil, req.Reference)
 		return m.shown(h), true
 	case !req.Retake:
@@ -929,12 +930,19 @@ func (m *model) confirm(now int64, req *Request) (Answer, bool) {
 	if !ok {
 		return refusal, false
 	}
-	if refusal, other := mismatch(req, m.priced(h, &h.lost, &h.lostFares)); other {
+	if refusal, other := mismatch(req, m.priced(h.confirmedBy(req), &h.lost, &h.lostFares)); other {
 		return refusal, false
 	}
+	*h = *h.confirmedBy(req)
 	m.tombstones = slices.DeleteFunc(m.tombstones, func(id ID) bool { return id == h.id })
 	m.sell(now, h, &h.lost, &h.lostFares, areas, req.Reference)
 	return m.shown(h), true
+}
+
+// confirmedBy returns a copy of the hold with the fees that a confirmation leaves it.
+func (h modelHold) confirmedBy(req *Request) *modelHold {
+	h.noOrderFee = h.noOrderFee || faresOf(req).NoOrderFees
+	return &h
 }
 
 func (m *model) release(now int64, h *modelHold) (Answer, bool) {

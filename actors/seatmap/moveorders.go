@@ -29,7 +29,7 @@ func (t *transfer) carry(was *hold, number uint32) {
 		id: was.id, deadlineMillis: was.deadlineMillis, buyer: to.joinBuyer(t.from.buyerName(was.buyer)),
 		reference: to.text.put(t.from.text.get(was.reference)), firstSlot: none, firstClaim: none, past: none,
 		position: none, epoch: was.epoch, book: t.book(was.book),
-		noOrderFee: was.noOrderFee,
+		orderFees: was.orderFees,
 	}
 	to.setState(h, was.state)
 	t.carryCancelled(was, h)

@@ -425,6 +425,9 @@ func (h *history) boxOffice(req *Request) {
 	if h.d.IntN(2) == 0 && (req.Op == OpHold || req.Op == OpSale || req.Op == OpChange) {
 		h.nameFares(req)
 	}
+	if req.Op == OpConfirm && h.level(len(h.requests)) >= feature.WaivedFees && h.d.IntN(3) == 0 {
+		req.WithBoxOffice().NoOrderFees = true
+	}
 	if h.d.IntN(4) == 0 && (req.Op == OpConfirm || req.Op == OpSale) {
 		h.expect(req)
 	}

@@ -64,7 +64,7 @@ func (m *Map) answer(r *receipt, ans *Answer) {
 		m.listPlaces(r, h, ans)
 	}
 	if len(m.books[h.book].fees) > 0 && r.state != HoldReleased {
-		m.addFees(h, ans)
+		m.addFees(h, r.state, ans)
 	}
 }
 

@@ -25,7 +25,7 @@ type hold struct {
 	state      HoldState
 	extensions uint8 // how often it was extended
 	grouped    bool  // paid, extended and released with holds of other events; never set in an order
-	noOrderFee bool  // the hold that it was split off from pays the fees per order
+	orderFees  orderFees
 }
 
 // States of a hold whose tombstone was forgotten while remembered keys still refer to it. Such a hold is not in the

@@ -305,6 +305,8 @@ func (s *scenario) request(t *testing.T, words []string) *Request {
 			req.WithBoxOffice().Offline = true
 		case word == "override":
 			req.WithBoxOffice().Override = true
+		case word == "no-order-fees":
+			req.WithBoxOffice().NoOrderFees = true
 		case word == "expects":
 			req.WithBoxOffice().ExpectedTotal = AmountOf(int64(100 * number(t, value())))
 		case word == "if-version":

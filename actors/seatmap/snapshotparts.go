@@ -22,7 +22,7 @@ func snapshotParts() []snapshotPart {
 		{func(m *Map) bool { return m.fares.used() }, (*snapshot).fares},
 		{(*Map).hasTypes, (*snapshot).types},
 		{func(m *Map) bool { return m.configured > 0 }, (*snapshot).configured},
-		{(*Map).hasParted, (*snapshot).parted},
+		withoutOrderFees(feesParted),
 		{(*Map).hasRemovals, (*snapshot).removals},
 		{func(m *Map) bool { return m.allotments != nil }, (*snapshot).allotments},
 		{func(m *Map) bool { return m.inside.used() }, (*snapshot).checkIns},
@@ -31,6 +31,7 @@ func snapshotParts() []snapshotPart {
 		{func(m *Map) bool { return m.metadata.count > 0 }, (*snapshot).metadata},
 		{func(m *Map) bool { return m.config.TimeZone != "" }, (*snapshot).timeZone},
 		{func(m *Map) bool { return m.recent.records.Tail > 0 }, (*snapshot).recent},
+		withoutOrderFees(feesWaived),
 	}
 }
 
@@ -170,18 +171,30 @@ func (s *snapshot) recent() {
 	s.Want("keys", s.m.recent.records.Tail > 0)
 }
 
-// parted codes which holds pay no fee per order, since they were split off from a hold that does.
-func (s *snapshot) parted() {
-	holds := func(visit func(*hold)) {
-		for number := range s.m.holds.high {
-			visit(s.m.holds.at(number))
+// withoutOrderFees returns the part that codes which holds pay no fee per order for a reason.
+func withoutOrderFees(why orderFees) snapshotPart {
+	const what = "hold without fee"
+	used := func(m *Map) bool {
+		for number := range m.holds.high {
+			if m.holds.at(number).orderFees == why {
+				return true
+			}
 		}
+		return false
 	}
-	sparse(s, "hold without fee", holds, func(h *hold) bool { return h.noOrderFee }, func(h *hold) {
-		if s.Reads {
-			h.noOrderFee = h.state != 0
+	return snapshotPart{used, func(s *snapshot) {
+		holds := func(visit func(*hold)) {
+			for number := range s.m.holds.high {
+				visit(s.m.holds.at(number))
+			}
 		}
-	})
+		sparse(s, what, holds, func(h *hold) bool { return h.orderFees == why }, func(h *hold) {
+			if s.Reads && h.state != 0 {
+				s.Want(what, h.orderFees == feesCharged && (why == feesParted || h.ordered()))
+				h.orderFees = why
+			}
+		})
+	}}
 }
 
 // removals codes the tickets that left an order otherwise than by a cancellation.

@@ -110,7 +110,7 @@ func (m *Map) makeOfPart(d *decision, from uint32, p *picks, buyer string) (made
 	*n = hold{
 		id: d.req.BoxOffice.Into, deadlineMillis: h.deadlineMillis, buyer: m.joinBuyer(buyer), firstSlot: none,
 		firstClaim: none, past: none, position: none, book: h.book, extensions: h.extensions,
-		noOrderFee: h.noOrderFee || p.places < int64(h.places),
+		orderFees: h.feesOfPart(p.places < int64(h.places)),
 	}
 	if h.state == HoldConfirmed {
 		m.noteRemoved(h, d.req.Tickets, removal{d.now, RemovedSplit, made})
@@ -190,15 +190,6 @@ func (m *Map) noteMove(v move) {
 		v.place = m.placeOf(v.place)
 		m.recorder.moves = append(m.recorder.moves, v)
 	}
-}
-
-func (m *Map) hasParted() bool {
-	for number := range m.holds.high {
-		if m.holds.at(number).noOrderFee {
-			return true
-		}
-	}
-	return false
 }
 
 // Removal is the reason why a place left an order. Numbers are stored in snapshots: never renumber.

@@ -190,9 +190,23 @@ func (m *Map) checkHoldTotal(d *decision, number uint32) Code {
 	if !d.req.expectsTotal() || d.req.Group != GroupNone {
 		return CodeOK
 	}
-	return d.checkTotal(m.totalToPay(number))
+	return d.checkTotal(m.totalAfter(d.req, number))
 }
 
+// totalAfter returns the total that a hold has after a confirmation. An order keeps its fees.
+func (m *Map) totalAfter(confirm *Request, number uint32) int64 {
+	total := m.totalToPay(number)
+	if confirm.WaivesOrderFees() && !m.holds.at(number).ordered() {
+		for _, fee := range m.scratch.priced.Fees {
+			if fee.Per == FeePerOrder {
+				total -= fee.Amount
+			}
+		}
+	}
+	return total
+}
+
+// totalToPay returns the total of a hold or order, and leaves its places and fees in m.scratch.priced.
 func (m *Map) totalToPay(number uint32) int64 {
 	h, priced := m.holds.at(number), &m.scratch.priced
 	shown := receipt{hold: number, state: HoldHeld, about: h.epoch}

@@ -17,7 +17,7 @@ type Moment struct {
 }
 
 var (
-	errTime = errors.New("is not a day or a time, such as 2027-03-01, 2027-03-01 19:30 or 2027-03-01T19:30:00+01:00")
+	errTime = errors.New("is not a day or a time, such as 2027-03-01, 1.3.2027 19:30 or 1 March 2027, 7:30 pm")
 
 	// clock matches a day, and behind it hour, minute, second, its fraction, am or pm, and the zone.
 	clock = pattern(`^(.+?\d)(?:t|,? +(?:at |um |à )?)(\d\d?)(?:[:.h](\d\d)(?::(\d\d)([.,]\d+)?)?)? *(am|pm|uhr|h)? *` +

@@ -22,7 +22,8 @@ const BuyerPrefix = "ptb_"
 
 const (
 	buyerVersion     = 1
-	allottedVersion  = 2 // version of a token that names allotments
+	allottedVersion  = 2    // version of a token that names allotments
+	perHoldBit       = 0x80 // in the version of a token that IsPerHold
 	issuerAt         = 1 + 4
 	expiresAt        = issuerAt + idBytes
 	placesAt         = expiresAt + 4
@@ -44,6 +45,7 @@ type BuyerToken struct {
 	Issuer        *Grant
 	ExpiresMillis int64  // in whole seconds
 	Places        uint16 // most places that the buyer may hold at once; 0 = the event's limit
+	IsPerHold     bool   // Places also replaces the event's limit for one hold
 	Nonce         uint64 // tells the tokens of a buyer apart
 }
 
@@ -107,6 +109,9 @@ func (t *Table) SignBuyer(b BuyerToken, nowMillis int64) (string, error) {
 		version = allottedVersion
 	}
 	raw := binary.BigEndian.AppendUint32([]byte{version}, key.number)
+	if b.IsPerHold {
+		raw[0] |= perHoldBit
+	}
 	var issuer [idBytes]byte
 	if b.Issuer != nil {
 		copy(issuer[:], b.Issuer.ID)
@@ -175,8 +180,9 @@ func (b *Buffer) decode(text string) []byte {
 	if err != nil || buyerEncoding.EncodedLen(n) != len(in) { // the decoder skips line ends, which makes n smaller
 		return nil
 	}
-	raw := b.raw[:n]
-	if n <= eventAt+signatureBytes || raw[0] != buyerVersion && raw[0] != allottedVersion || eventAt+1+int(raw[eventAt])+signatureBytes > n {
+	raw, version := b.raw[:n], b.raw[0]&^perHoldBit
+	if n <= eventAt+signatureBytes || version != buyerVersion && version != allottedVersion ||
+		eventAt+1+int(raw[eventAt])+signatureBytes > n {
 		return nil
 	}
 	return raw
@@ -185,12 +191,12 @@ func (b *Buffer) decode(text string) []byte {
 func readBuyer(body []byte) BuyerToken {
 	event := body[eventAt+1:][:body[eventAt]]
 	rest, allotments := body[eventAt+1+len(event):], []byte(nil)
-	if body[0] == allottedVersion {
+	if body[0]&^perHoldBit == allottedVersion {
 		length := int(rest[0])
 		allotments, rest = rest[1:1+length], rest[1+length:]
 	}
 	return BuyerToken{
-		Event: event, Buyer: rest, Allotments: allotments,
+		Event: event, Buyer: rest, Allotments: allotments, IsPerHold: body[0]&perHoldBit != 0,
 		ExpiresMillis: int64(binary.BigEndian.Uint32(body[expiresAt:])) * 1000,
 		Places:        binary.BigEndian.Uint16(body[placesAt:]),
 		Nonce:         binary.BigEndian.Uint64(body[nonceAt:]),

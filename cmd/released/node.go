@@ -22,6 +22,12 @@ const patience = 3 * time.Minute
 // does not exist yet. The node is ready and at the newest feature level.
 func StartNode(t *testing.T, dir string, changes ...func(*cluster.Config)) (url string) {
 	t.Helper()
+	return StartNodeAt(t, dir, feature.Newest, changes...)
+}
+
+// StartNodeAt works like StartNode, but leaves a fixture at its own feature level unless level is the newest.
+func StartNodeAt(t *testing.T, dir string, level uint8, changes ...func(*cluster.Config)) (url string) {
+	t.Helper()
 	peers, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	must(t, err)
 	config := cluster.Config{Node: "n1", Dir: dir, Listener: peers}
@@ -41,11 +47,13 @@ func StartNode(t *testing.T, dir string, changes ...func(*cluster.Config)) (url 
 	node, err := cluster.Start(t.Context(), config)
 	must(t, err)
 	t.Cleanup(func() { must(t, node.Close()) })
-	for end := time.Now().Add(patience); !node.Ready() || node.FeatureLevel().Level != feature.Newest; {
+	for end := time.Now().Add(patience); !node.Ready() || node.FeatureLevel().Level != level; {
 		if time.Now().After(end) {
 			t.Fatalf("the node is not ready: %+v, %+v", node.Checks(), node.FeatureLevel())
 		}
-		_ = node.RaiseLevel(t.Context()) // it is refused until the node is ready
+		if level == feature.Newest {
+			_ = node.RaiseLevel(t.Context()) // it is refused until the node is ready
+		}
 		time.Sleep(10 * time.Millisecond)
 	}
 	options.Node = node

@@ -20,6 +20,8 @@ type GroupPart struct {
 	BestAvailable *BestAvailable `json:"best_available,omitempty"`
 	Pass          string         `json:"pass,omitempty"`       // needed if the event has a waiting room
 	Allotments    []string       `json:"allotments,omitempty"` // as in HoldRequest
+
+	MaxPlacesPerHold int `json:"max_places_per_hold,omitempty"` // as in HoldRequest
 }
 
 // GroupHold is a hold in each of several events, which are paid, extended and given back together.
@@ -79,6 +81,7 @@ type JointConfirmRequest struct {
 	IfExpired     string            `json:"if_expired,omitempty"`
 	Override      bool              `json:"override,omitempty"`
 	Metadata      Metadata          `json:"metadata,omitempty"`
+	OrderFees     *bool             `json:"order_fees,omitempty"`
 }
 
 // ConfirmHolds confirms all the holds as orders, or none of them.

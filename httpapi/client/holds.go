@@ -57,6 +57,8 @@ type HoldRequest struct {
 	// Allotments lists the allotments to take places from. "open", the default, means places in no allotment.
 	Allotments []string `json:"allotments,omitempty"`
 	Metadata   Metadata `json:"metadata,omitempty"`
+	// MaxPlacesPerHold replaces the event's setting; 0 = it does not. It needs the role box_office and feature level 6.
+	MaxPlacesPerHold int `json:"max_places_per_hold,omitempty"`
 }
 
 // SaleRequest asks for an order in one step.
@@ -82,6 +84,8 @@ type ConfirmRequest struct {
 	Override  bool   `json:"override,omitempty"` // as in HoldRequest
 	// Metadata is added to the hold's. The pointer keeps requests comparable.
 	Metadata *Metadata `json:"metadata,omitempty"`
+	// OrderFees set to false waives the fees per order; nil = true. See Client.MayWaiveOrderFees.
+	OrderFees *bool `json:"order_fees,omitempty"`
 }
 
 // ChangeRequest changes a hold in one step.
@@ -92,6 +96,8 @@ type ChangeRequest struct {
 	Override   bool     `json:"override,omitempty"`
 	Allotments []string `json:"allotments,omitempty"`
 	Metadata   Metadata `json:"metadata,omitempty"`
+
+	MaxPlacesPerHold int `json:"max_places_per_hold,omitempty"` // as in HoldRequest
 }
 
 // SplitRequest moves a part of a hold into a new hold.

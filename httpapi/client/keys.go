@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"net/url"
+	"slices"
 	"time"
 )
 
@@ -54,6 +55,8 @@ type BuyerTokenRequest struct {
 	Places  int    `json:"places,omitempty"`  // how many the buyer may have; 0 = as many as the event allows
 	// Allotments lists the allotments to take places from; empty = open places.
 	Allotments []string `json:"allotments,omitempty"`
+	// MaxPlacesPerHold is sent instead of Places. It works like Places, and as in HoldRequest.
+	MaxPlacesPerHold int `json:"max_places_per_hold,omitempty"`
 }
 
 // BuyerToken lets a browser or phone hold places for one buyer.
@@ -96,6 +99,24 @@ func (c *Client) RotateTokenKeys(ctx context.Context, options ...Option) (*Acces
 // Me returns the permissions of the client's own key, with all implied roles.
 func (c *Client) Me(ctx context.Context, options ...Option) (*Key, error) {
 	return into[Key](ctx, c, http.MethodGet, "/v1/me", nil, options)
+}
+
+// MayWaiveOrderFees reports whether the cluster accepts this client's confirmations with OrderFees set to false. That
+// needs the role pricing or box_office, and feature level 6. Ask before you show a buyer a total.
+func (c *Client) MayWaiveOrderFees(ctx context.Context, options ...Option) (bool, error) {
+	const level = 6
+	me, err := into[struct {
+		Roles        []string `json:"roles"`
+		FeatureLevel int      `json:"feature_level"`
+	}](ctx, c, http.MethodGet, "/v1/me", nil, options)
+	if CodeOf(err) == CodeKeyRequired { // a cluster that needs no key shows its status to everybody
+		status, err := c.Cluster(ctx, options...)
+		return err == nil && status.FeatureLevel >= level, err
+	}
+	if err != nil {
+		return false, err
+	}
+	return me.FeatureLevel >= level && (slices.Contains(me.Roles, "pricing") || slices.Contains(me.Roles, "box_office")), nil
 }
 
 // Access returns whether requests need a key.

@@ -153,6 +153,8 @@ var structs = map[reflect.Type][]field{
 		{path: "Move", name: "-", later: true},
 		{path: "Metadata", later: true, max: "seatmap.MaxMetadataFields", read: "metadata"},
 		{path: "MayPrice", later: true, made: true},
+		{path: "NoOrderFees", later: true, name: "order_fees", read: "denied"},
+		{path: "PlacesPerHold", later: true, name: "max_places_per_hold"},
 	},
 	reflect.TypeFor[seatmap.MetadataField](): {
 		{path: "Name", max: "seatmap.MaxMetadataNameBytes"}, {path: "Value", max: "seatmap.MaxMetadataValueBytes"},

@@ -403,6 +403,14 @@ func WriteOrder(ctx context.Context, tx *sql.Tx, o *client.Order) error {
 	return r.write()
 }
 
+// WriteBuyer replaces the buyer of a stored order, for a program that knows one buyer under several names. The copier
+// never changes it back.
+func WriteBuyer(ctx context.Context, tx *sql.Tx, o *client.Order) error {
+	_, err := tx.ExecContext(ctx, `update orders set buyer = $3 where event = $1 and order_id = $2 and buyer != $3`,
+		o.Event, o.Order, o.Buyer)
+	return err
+}
+
 // listed adds an order as its event's list has it. That does not tell from which allotments places were sold.
 func (r *rows) listed(o *client.Order) error {
 	soldAt := o.CreatedAt // clusters did not always record when an order was confirmed

@@ -25,7 +25,8 @@ type Element = HTMLElementTagNameMap['parterre-seatmap'];
 
 /** The element's attributes. React 19 turns the props in lower case into listeners. */
 export interface SeatMapAttributes extends DetailedHTMLProps<HTMLAttributes<Element>, Element>,
-  Pick<Options, 'event' | 'api' | 'pass' | 'buyer' | 'hold' | 'theme' | 'max' | 'type' | 'money' | 'remember'> {
+  Pick<Options, 'event' | 'api' | 'pass' | 'buyer' | 'hold' | 'theme' | 'max' | 'type' | 'money' | 'remember'>,
+  Pick<Options, 'quantity' | 'waive'> {
   token?: string;
   /** JSON. */
   messages?: string;

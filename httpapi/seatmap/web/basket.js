@@ -29,7 +29,7 @@ export class Basket {
     this.act = act;
     this.best = best;
     this.categories = usedCategories(hall);
-    this.quantity = Math.min(2, cart.max);
+    this.quantity = Math.min(Math.max(Math.trunc(cart.options.quantity) || 1, 1), cart.max);
     this.said = 0;
     this.onward = cart.options.hold === 'continue' ? words.onward : words.pay;
     ghost.replaceChildren(...this.ghosts());
@@ -87,7 +87,7 @@ export class Basket {
     const entries = categories.map(c => {
       const { name, color } = hall.categories[c];
       const price = money(hall.prices[c]).replace(/^\D+|\D+$/g, ''); // without the currency
-      return colored(element('li', {}, element('i'), `${name} · ${price}`), color);
+      return colored(element('li', {}, element('i'), element('b', {}, price), ` ${name}`), color);
     });
     const fee = cart.prices.perOrder > 0 && element('li', {}, words.perOrder(money(cart.prices.perOrder)));
     const more = this.best ? words.pickMore : words.atMost; // a page's own text may be a string
@@ -167,7 +167,8 @@ export class Basket {
     if (!cart.count) {
       return this.best ? [this.howMany(), go(words.best, () => act.best(this.quantity), !!this.lack)] : [];
     }
-    const total = this.money(cart.held && (cart.fixed || !cart.difference()) ? cart.held.total : cart.total);
+    const isHeld = cart.held && (cart.fixed || !cart.difference()) && !cart.options.waive; // a hold has all fees
+    const total = this.money(isHeld ? cart.held.total : cart.total);
     const about = element('small', {}, this.clock, cart.busy ? words.busy : this.about(cart.count));
     const sum = cell('sum', element('b', {}, total), about);
     if (cart.held || cart.options.hold === 'continue') return [sum, go(this.onward, act.pay)];
@@ -176,7 +177,8 @@ export class Basket {
 
   howMany() {
     const { cart, words } = this;
-    const most = Array.from({ length: Math.min(cart.max, 10) }, (_, i) => element('option', { value: i + 1 }, i + 1));
+    const length = Math.min(cart.max, Math.max(10, this.quantity));
+    const most = Array.from({ length }, (_, i) => element('option', { value: i + 1 }, i + 1));
     const quantity = element('select', { className: 'count', 'aria-label': words.howMany }, ...most);
     quantity.value = this.quantity;
     quantity.onchange = () => { this.quantity = Number(quantity.value); };

@@ -12,14 +12,15 @@ export class Prices {
   /**
    * @param {{ prices: Record<string, number>, ticket_types?: TicketType[], fees?: Fee[] }} event
    * @param {string} [wanted] the ticket type that the page asks for
+   * @param {string} [waived] the kind of fees that the page does not charge
    */
-  constructor({ prices, ticket_types: types = [], fees = [] }, wanted) {
+  constructor({ prices, ticket_types: types = [], fees = [] }, wanted, waived) {
     this.plain = prices;
     this.kinds = types.filter(type => !type.box_office_only);
     this.usual = spelled(this.kinds.map(({ key }) => key), wanted) ?? this.kinds[0]?.key;
     // Requests name the usual type unless it is certain that a node takes the same one.
     this.named = wanted || this.usual !== types[0]?.key ? this.usual : undefined;
-    this.fees = fees;
+    this.fees = fees.filter(fee => fee.per !== waived);
     this.perTicket = this.feesPer('ticket');
     this.perOrder = this.feesPer('order');
   }

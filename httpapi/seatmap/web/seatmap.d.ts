@@ -93,6 +93,10 @@ export interface Options {
   remember?: 'tab' | 'browser';
   /** Offers the best seats that are free. Default: true. */
   best?: boolean;
+  /** How many of the best seats are offered at first. Default: 2. */
+  quantity?: number;
+  /** Shows no fees per order, for a page that confirms its holds with order_fees: false. */
+  waive?: 'order';
   /** en, de or fr. Default: the page's, or the browser's. */
   language?: string;
   /** Texts in place of the map's own, by their names in web/words.js; also type:child, category:R, section:SC. */

@@ -15,7 +15,7 @@ import { style } from './style.js';
 import { View } from './view.js';
 import { languages } from './words.js';
 
-const defaults = { max: 8, hold: 'button', live: true, best: true, theme: 'auto' };
+const defaults = { max: 8, quantity: 2, hold: 'button', live: true, best: true, theme: 'auto' };
 
 // besideScript returns the API of the node that served the script. Bundlers would take URL() for a missing file.
 const besideScript = () => import.meta.url.replace(/[^/?#]*([?#].*)?$/, 'v1');
@@ -216,9 +216,9 @@ export class SeatMap {
     const digits = decimals(currency);
     const style = { style: 'currency', currency, trailingZeroDisplay: 'stripIfInteger', minimumFractionDigits: digits };
     const format = new Intl.NumberFormat(this.options.language, style);
-    const { money: sample, type } = this.options;
+    const { money: sample, type, waive } = this.options;
     this.money = amount => writeLike(sample ?? '', digits, amount) || format.format(amount / 10 ** digits);
-    this.prices = new Prices(this.event, type);
+    this.prices = new Prices(this.event, type, waive);
     const plan = this.translated(layout);
     const prices = Object.fromEntries(plan.categories.map(({ key }) => [key, this.prices.of(key)]));
     this.hall = new Hall(plan, prices, this.words.tables);
@@ -427,6 +427,7 @@ export class SeatMap {
 
 const attributes = [
   'event', 'api', 'token', 'pass', 'buyer', 'hold', 'lang', 'messages', 'theme', 'max', 'type', 'money', 'remember',
+  'quantity', 'waive',
 ];
 
 class SeatMapElement extends (globalThis.HTMLElement ?? Object) {

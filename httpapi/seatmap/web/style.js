@@ -89,7 +89,9 @@ canvas:focus-visible { outline-offset: -3px; }
 .hint, .chosen { flex: 1; min-width: 0; max-height: 100%; overflow: auto; scrollbar-width: thin; }
 .hint b, .chosen b span { display: inline-block; }
 .hint b::first-letter { text-transform: uppercase; }
-.dock .legend { display: flex; flex-wrap: wrap; gap: 0 .9em; margin-top: .2em; }
+.dock .legend { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(100%, 10.5em), 1fr)); gap: 0 .9em;
+  margin-top: .2em; }
+.legend b { font-weight: 600; font-variant-numeric: tabular-nums; }
 .legend i { display: inline-block; width: .8em; height: .8em; margin-right: .35em; border-radius: 50%;
   background: var(--c); }
 .chosen { display: flex; gap: 8px; align-self: stretch; scrollbar-width: none; outline-offset: -3px; }

@@ -657,6 +657,8 @@ export type HoldRequest = {
   best_available?: BestAvailable;
   areas?: AreaTicket[];
   tables?: TableTicket[];
+  /** Replaces the event's setting of this name for this request, as for a school class. All other rules apply. Needs the role box_office and feature level 6. */
+  max_places_per_hold?: number;
   /** Ignores the event's state and sale window, the waiting room, the limits per hold and buyer, and the orphan rule. It never takes a held or sold place. Needs the role box_office. */
   override?: boolean;
   metadata?: MetadataPatch;
@@ -697,6 +699,8 @@ export type GroupPart = {
   areas?: AreaTicket[];
   tables?: TableTicket[];
   /** As in a hold. */
+  max_places_per_hold?: number;
+  /** As in a hold. */
   override?: boolean;
 };
 
@@ -731,6 +735,8 @@ export type GroupConfirmRequest = {
   expected_total?: number;
   /** The shop's reference for the payment. */
   reference?: string;
+  /** false waives the fees per order for good, as for all orders of a cart but one. Fees per ticket remain. A hold that is already an order keeps its fees. Needs the role pricing or box_office, and feature level 6: GET /v1/me has both. Default: true. */
+  order_fees?: boolean;
   /** What to do if the hold has expired. retake: take the same places again if all are still free. Default: refuse. */
   if_expired?: "refuse" | "retake";
   /** Ignores the event's state and sale window, the waiting room, the limits per hold and buyer, and the orphan rule. It never takes a held or sold place. Needs the role box_office. */
@@ -851,6 +857,8 @@ export type ChangeRequest = {
   add?: SeatTicket[] | Selection;
   /** Seats, or a selection. */
   remove?: string[] | LeavingSelection;
+  /** Replaces the event's setting of this name for this request, as for a school class. All other rules apply. Needs the role box_office and feature level 6. */
+  max_places_per_hold?: number;
   /** Ignores the event's state and sale window, the waiting room, the limits per hold and buyer, and the orphan rule. It never takes a held or sold place. Needs the role box_office. */
   override?: boolean;
   metadata?: MetadataPatch;
@@ -869,6 +877,8 @@ export type ConfirmRequest = {
   expected_total?: number;
   /** The shop's reference for the payment. */
   reference?: string;
+  /** false waives the fees per order for good, as for all orders of a cart but one. Fees per ticket remain. A hold that is already an order keeps its fees. Needs the role pricing or box_office, and feature level 6: GET /v1/me has both. Default: true. */
+  order_fees?: boolean;
   /** What to do if the hold has expired. retake: take the same places again if all are still free. Default: refuse. */
   if_expired?: "refuse" | "retake";
   /** Ignores the event's state and sale window, the waiting room, the limits per hold and buyer, and the orphan rule. It never takes a held or sold place. Needs the role box_office. */
@@ -1064,6 +1074,8 @@ export type HoldChange = {
   add?: SeatTicket[] | Selection;
   /** Seats, or a selection. */
   remove?: string[] | LeavingSelection;
+  /** Replaces the event's setting of this name for this request, as for a school class. All other rules apply. Needs the role box_office and feature level 6. */
+  max_places_per_hold?: number;
   /** Ignores the event's state and sale window, the waiting room, the limits per hold and buyer, and the orphan rule. It never takes a held or sold place. Needs the role box_office. */
   override?: boolean;
   metadata?: MetadataPatch;
@@ -1908,7 +1920,7 @@ export type KeySettings = {
   allotments?: string[];
   /** The namespace of its idempotency keys. Default: the key's name. A replacement key with the same account can retry the old key's requests. */
   account?: string;
-  /** Its roles. seller and planner include reader, and pricing and box_office include seller. pricing may also give places prices of their own. gateway only lets a gateway node join by itself; operator includes gateway. */
+  /** Its roles. seller and planner include reader, and pricing and box_office include seller. pricing may also give places prices of their own, and waive fees per order. gateway only lets a gateway node join by itself; operator includes gateway. */
   roles: Array<"reader" | "seller" | "pricing" | "box_office" | "gate" | "planner" | "gateway" | "operator">;
   /** Keys of events, or prefixes that end in *, such as tour-2027:*. Empty = all. */
   events?: string[];
@@ -1933,7 +1945,7 @@ export type Key = {
   id: string;
   /** The namespace of its idempotency keys. */
   account: string;
-  /** Its roles. seller and planner include reader, and pricing and box_office include seller. pricing may also give places prices of their own. gateway only lets a gateway node join by itself; operator includes gateway. */
+  /** Its roles. seller and planner include reader, and pricing and box_office include seller. pricing may also give places prices of their own, and waive fees per order. gateway only lets a gateway node join by itself; operator includes gateway. */
   roles: Array<"reader" | "seller" | "pricing" | "box_office" | "gate" | "planner" | "gateway" | "operator">;
   /** Keys of events, or prefixes that end in *, such as tour-2027:*. Empty = all. */
   events: string[];
@@ -1965,7 +1977,7 @@ export type MadeKey = {
   id: string;
   /** The namespace of its idempotency keys. */
   account: string;
-  /** Its roles. seller and planner include reader, and pricing and box_office include seller. pricing may also give places prices of their own. gateway only lets a gateway node join by itself; operator includes gateway. */
+  /** Its roles. seller and planner include reader, and pricing and box_office include seller. pricing may also give places prices of their own, and waive fees per order. gateway only lets a gateway node join by itself; operator includes gateway. */
   roles: Array<"reader" | "seller" | "pricing" | "box_office" | "gate" | "planner" | "gateway" | "operator">;
   /** Keys of events, or prefixes that end in *, such as tour-2027:*. Empty = all. */
   events: string[];
@@ -1998,7 +2010,7 @@ export type AccessSettings = {
 export type Me = {
   /** The name of the key, or of the signed-in person. */
   key: string;
-  /** All effective roles: seller and planner include reader, and pricing and box_office include seller. pricing may also give places prices of their own. */
+  /** All effective roles: seller and planner include reader, and pricing and box_office include seller. pricing may also give places prices of their own, and waive fees per order. */
   roles: Array<"reader" | "seller" | "pricing" | "box_office" | "gate" | "planner" | "gateway" | "operator">;
   /** As in the key. Empty = all. */
   events: string[];
@@ -2007,6 +2019,8 @@ export type Me = {
   /** As in the key. Empty = open. */
   allotments: string[];
   expires_at: string | null;
+  /** The cluster's feature level, as this node knows it. It never falls. Nodes of 0.3.0 and earlier omit it. */
+  feature_level?: number;
 };
 
 export type Access = {
@@ -2030,6 +2044,8 @@ export type BuyerTokenRequest = {
   seconds?: number;
   /** The buyer's limit of places, even if the event allows more. */
   places?: number;
+  /** Send it instead of places: it is the buyer's limit, and also replaces the event's setting of this name. Needs the role box_office and feature level 6. */
+  max_places_per_hold?: number;
 };
 
 export type BuyerToken = {
