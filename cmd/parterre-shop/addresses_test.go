@@ -41,12 +41,23 @@ func TestMailAddressesAreTakenAsPeoplePasteThem(t *testing.T) {
 		"Uwe <unknown@buyer.test>")
 	o.fill("Until", "31 December 2099, 23:59")
 	o.press("Make them members")
+	o.sees("anna@buyer.test, a..b@docomo.ne.jp, unknown@buyer.test").sees("Left out of the list: Name Mail")
+	o.press("No, go back")
+	o.sees("0 members now")
+	o.press("Make them members")
+	o.press("Set 3 memberships")
 	o.sees("3 memberships set").sees("Check their addresses:</p>\n<p>unknown@buyer.test")
 	s.mail(t, "anna@buyer.test", "Your membership")
 	s.mail(t, "a..b@docomo.ne.jp", "Your membership")
 	for address, why := range map[string]string{"ben@buyer": "not a whole domain", "jürg@buyer.test": "before the @"} {
 		o.isRefused(s.shop+"/staff/members", url.Values{"addresses": {"mia@buyer.test, " + address}}, 422, why)
 	}
+	o.isRefused(s.shop+"/staff/members", url.Values{"addresses": {"Name;Mail\nAnn;\nBen;\nCid;"}}, 422, "too: Ben; · Cid;")
+	twoColumns := []string{"Mail 1;Mail 2\nanna@buyer.test;a..b@docomo.ne.jp"}
+	o.isRefused(s.shop+"/staff/members", url.Values{"addresses": twoColumns, "preview": {"yes"}}, 422, "which column")
+	asOfRelease := url.Values{"addresses": twoColumns, "do": {"end"}} // it has no preview
+	o.take(o.http.PostForm(s.shop+"/staff/members", asOfRelease))
+	o.sees("2 memberships ended")
 	many := url.Values{"addresses": {strings.Repeat("mia@buyer.test\n", 10_001)}}
 	o.isRefused(s.shop+"/staff/members", many, 422, "This list is too long")
 	o.find("mailto:" + ascii).sees("dora@kfz-müller.example")

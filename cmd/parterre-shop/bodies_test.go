@@ -156,7 +156,7 @@ func TestAFieldOutsideItsLimitBeginsNoPurchase(t *testing.T) {
 	if rows := allRows(t, s.openBooks(t))["purchases"]; len(rows) > 0 {
 		t.Errorf("purchases: %.500s", rows)
 	}
-	anna.send("quantity", url.Values{"quantity": {"1\n"}, "pass": {strings.Repeat("a", 2048)}}).sees("Your places")
+	anna.send("quantity", url.Values{"quantity": {"1\n"}, "pass": {strings.Repeat("a", 2048)}}).sees("Your cart")
 	newBuyer(t).get(s.shop + "/members/back?error_description=a%0D%0Ab&code=" + strings.Repeat("a", 3000))
 }
 

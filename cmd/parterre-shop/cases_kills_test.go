@@ -32,6 +32,13 @@ func (s *storm) buyEachCase() {
 			b.use("schools")
 			b.orderOnInvoice()
 		},
+		"exchange": func(b *someone) { // whose difference is not paid in time
+			b.bank.Pay(b.checkOut(), fake.Good)
+			if b.awaitTickets(); b.choose(3, b.order) {
+				b.use("schools")
+				b.orderOnInvoice()
+			}
+		},
 		"gift": func(b *someone) {
 			b.use("card0")
 			b.use("fifth")

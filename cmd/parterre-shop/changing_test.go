@@ -56,7 +56,7 @@ func TestBuyersChangeTheirMindsAndLoseNothing(t *testing.T) {
 	cartOf := func(t *testing.T, adults string) *buyer {
 		t.Helper()
 		return newBuyer(t).get(s.shop+"/e/"+matinee).send("type:adult", url.Values{"type:adult": {adults}}).
-			sees("Your places")
+			sees("Your cart")
 	}
 
 	t.Run("one seat out of three", func(t *testing.T) {
@@ -108,7 +108,7 @@ func TestBuyersChangeTheirMindsAndLoseNothing(t *testing.T) {
 		first := path.Base(dora.at.Path)
 		dora.get(s.shop+cart+"/paid").says("Waiting for your payment", "dora@buyer.test", "Change the order")
 		dora = newBuyer(t).get(s.shop + cart) // without cookies, too
-		dora.says("Your places", `value="dora"`, `value="dora@buyer.test"`)
+		dora.says("Your cart", `value="dora"`, `value="dora@buyer.test"`)
 		dora.send("drop?place="+seats[0]+"&", who("dora")).sees("Pay " + francs("55.50"))
 		if s.bank.Pay(first, fake.Good) {
 			t.Error("the old amount can still be paid")
@@ -164,7 +164,7 @@ func TestBuyersChangeTheirMindsAndLoseNothing(t *testing.T) {
 		form := (&house{street: s}).holdByHand(b, event, seat)
 		_, err = s.core.PatchEvent(t.Context(), event, client.Settings{Prices: map[string]int64{"1": 6000}})
 		succeeds(t, err)
-		b.send("quantity", form).sees("The price has changed").says("Reserve these places again")
+		b.send("quantity", form).sees("The price has changed").says("Reserve these tickets again")
 		b.send("/again", url.Values{}).sees("Pay " + francs("60.00")).says("Row 37").pay("rita")
 	})
 	t.Run("an expired cart", func(t *testing.T) {
@@ -187,21 +187,21 @@ func TestBuyersChangeTheirMindsAndLoseNothing(t *testing.T) {
 		gil := cartOf(t, "2")
 		seats := gil.seats()
 		gil.send("/leave", url.Values{}).sees("You had chosen").lacks(">Cart <b>")
-		gil.send("/again", url.Values{}).sees("Your places")
+		gil.send("/again", url.Values{}).sees("Your cart")
 		if got := gil.seats(); strings.Join(got, " ") != strings.Join(seats, " ") {
 			t.Errorf("he had %v, and has %v", seats, got)
 		}
 	})
 	t.Run("a wrong address", func(t *testing.T) {
-		hana := cartOf(t, "1").pay("hnaa").says("We write to you at hnaa@buyer.test")
+		hana := cartOf(t, "1").pay("hnaa").says("We send our emails to hnaa@buyer.test")
 		correct := func(address string) *buyer { return hana.send("/address", url.Values{"mail": {address}}) }
 		correct("hana@buyer").says(`value="hana@buyer"`, `class="error"`)
-		correct("hana@buyer.test").says("We write to you at hana@buyer.test")
+		correct("hana@buyer.test").says("We send our emails to hana@buyer.test")
 		s.mail(t, "hana@buyer.test", "Your tickets")
 		correct("hana@buyer.test").says("We have sent the tickets") // it does not count
 		correct("two@buyer.test")
 		correct("three@buyer.test")
-		correct("four@buyer.test").says("changed too many times", "We write to you at three@buyer.test")
+		correct("four@buyer.test").says("changed too many times", "We send our emails to three@buyer.test")
 	})
 	t.Run("a return names its amount first", func(t *testing.T) {
 		ida := cartOf(t, "3").pay("ida")
@@ -223,11 +223,11 @@ func TestBuyersChangeTheirMindsAndLoseNothing(t *testing.T) {
 	t.Run("an exchange names both amounts first", func(t *testing.T) {
 		kim := cartOf(t, "2").pay("kim")
 		order, places := kim.at.Path, strings.Join(kim.placeNames(), ", ")
-		kim.get(kim.link("instead=")).get(kim.link("/language/en"))
-		kim.says("Instead of "+places, "Then you get "+francs("107.50"))
-		kim.send("type:adult", url.Values{"type:adult": {"1"}}).sees("Your places").
-			says("Instead of "+places, `value="kim@buyer.test"`, "You pay "+francs("55.50")+" now, and get "+francs("107.50"))
-		kim.pay("kim").get(order).sees("refunding " + francs("107.50"))
+		kim.exchanges("").get(kim.link("/language/en"))
+		kim.says("Instead of "+places, "are worth "+francs("107.50"))
+		kim.send("type:adult", url.Values{"type:adult": {"1"}}).sees("Your cart").
+			says("You give back", places, `value="kim@buyer.test"`, "Exchange and get "+francs("52.00"))
+		kim.confirms("kim").get(order).sees("refunding " + francs("52.00"))
 	})
 	t.Run("a refused form keeps its fields", func(t *testing.T) {
 		lea := cartOf(t, "1").pay("lea")

@@ -13,6 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/payouts"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/remote"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
@@ -165,7 +166,14 @@ func (c *checkup) probeProvider(p pay.Provider) func(context.Context) (string, e
 	return func(ctx context.Context) (string, error) {
 		found, err := p.Check(ctx, c.at("/webhooks/payment"))
 		if errors.Is(err, pay.ErrNoKeys) {
-			err = untried(err.Error())
+			return found, untried(err.Error())
+		}
+		if c.noProviderFees {
+			return found, err
+		}
+		if failed := payouts.Check(ctx, p); errors.Is(failed, pay.ErrRefused) || failed != nil && err == nil {
+			err = errors.Join(err, fmt.Errorf("fees and payouts cannot be booked: %s, or set --no-provider-fees",
+				pay.Reason(failed)))
 		}
 		return found, err
 	}

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
@@ -89,6 +90,47 @@ func runCheck(t *testing.T, variables map[string]string, args []string) (int, st
 	std := cli.Streams{Out: &out, Err: &out}
 	code := cli.Run(t.Context(), newCheck(std, func(name string) string { return variables[name] }), args, std)
 	return code, regexp.MustCompile(` +`).ReplaceAllString(out.String(), " ")
+}
+
+func TestAKeyThatMayNotReadTheBalanceStillSells(t *testing.T) {
+	bank := fake.New()
+	bank.Forbidden = []string{"GET /v1/balance", "GET /v1/balance_transactions"}
+	provider := httptest.NewServer(bank)
+	t.Cleanup(provider.Close)
+	s := openAt(t, shoptest.StartNode(t), func(c *config) {
+		bank.Webhook, bank.WebhookSecret = c.url+"/webhooks/payment", "whsec_test"
+		c.provider.(*stripe.Client).URL = provider.URL
+	})
+	h := &house{street: s, db: s.openBooks(t)}
+	h.putEvent(t, "show", nil)
+	h.cart(newBuyer(t), "show", "adult", "1").pay("ann").sees("Your tickets")
+	key := s.key(t, "sam", "seller")
+	const want = "MISSING Stripe fees and payouts cannot be booked: allow this restricted key to read Balance"
+	if code, text := s.runCheck(t, key, nil); code != cli.ExitFailure || !strings.Contains(text, want) {
+		t.Errorf("%d: %s", code, text)
+	}
+	if code, text := s.runCheck(t, key, nil, "--no-provider-fees"); code != cli.ExitOK {
+		t.Errorf("%d: %s", code, text)
+	}
+
+	olga := s.signIn(t, "/staff/reports/books", s.key(t, "olga", "box_office"))
+	olga.press("Close the books")
+	olga.pressRefused("Yes, close them", http.StatusServiceUnavailable,
+		"with --no-provider-fees. The reason: allow this restricted key to read Balance")
+	olga.open("/staff/reports/balances")
+	olga.reads("fees and payouts are not in the books")
+	succeeds(t, h.db.ExecTx(`insert into provider_readings (provider, newest, at) values ('Stripe', 0, 1700000000000)`))
+	olga.open("/staff/reports/balances")
+	olga.reads("were last read on 2023-11-14")
+}
+
+func TestAFlagTurnsTheBookingOfFeesOff(t *testing.T) {
+	for flags, want := range map[string]bool{"": true, "--no-provider-fees": false} {
+		s, err := prepareWith(t, flags, stripe.KeyVariable+"=sk_test_1", stripe.WebhookVariable+"=whsec_1")
+		if succeeds(t, err); s.payouts(nil).IsOn() != want {
+			t.Errorf("%q: it is not %t", flags, want)
+		}
+	}
 }
 
 func TestCheckSaysWhatIsMissing(t *testing.T) {

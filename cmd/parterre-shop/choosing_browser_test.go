@@ -152,7 +152,7 @@ func TestBrowserTheWheelchairFilterCountsForTheBestSeats(t *testing.T) {
 		p.eval(`seatMap().clear(), ""`)
 		s.holdAt(p.t, "A-W-1")
 		p.touchButton("Best seats")
-		p.mapSays("No wheelchair place is free")
+		p.mapSays("No wheelchair space is free")
 		p.until(`chosen() === ""`)
 		p.check("map-no-wheelchair-" + width)
 	})
@@ -197,7 +197,7 @@ func TestBrowserEveryHoldIsShownSomewhere(t *testing.T) {
 		p.touchButton("Continue")
 		p.until(`document.getElementById("buyer")`)
 		p.eval(`history.back(), ""`)
-		p.until(`document.body.innerText.includes("You have places in your cart")`)
+		p.until(`document.body.innerText.includes("You have tickets in your cart")`)
 		p.openMap()
 		p.touchButton("Best seats")
 		p.until(`seatMap().cart.held`)
@@ -209,7 +209,12 @@ func TestBrowserEveryHoldIsShownSomewhere(t *testing.T) {
 		tab.goToMap(event)
 		tab.until(fmt.Sprintf(`seatMap().cart.held && chosen() === %q`, second))
 		tab.press("Continue")
-		p.until(`document.querySelectorAll(".note a").length === 2`) // the first tab knows of both carts
+
+		// The second hold joins the cart, and the first tab lets go of it.
+		tab.until(`document.querySelectorAll("#places .place").length === 4`)
+		p.until(`typeof seatMap === "undefined" && document.querySelectorAll(".note a").length === 1`) // loaded anew
+		p.openMap()
+		p.until(`!seatMap().cart.held`)
 	})
 }
 
@@ -247,13 +252,14 @@ func TestBrowserTheCartKeepsWhatWasTyped(t *testing.T) {
 		p.touchButton("Continue")
 		p.until(`document.readyState === "complete" && /CHF\s187.50/.test(document.querySelector(".total")?.innerText)`)
 		p.do(browsertest.Type(`input[name=name]`, "Zoë Muster"))
+		p.click(`details:has(#extras) summary`)
 		p.click(`#extras button`)
 		p.until(`document.readyState === "complete" && /CHF\s202.50/.test(document.querySelector(".total").innerText)`)
 		p.do(browsertest.Type(`input[name=mail]`, "zoe@buyer.test"))
 		p.click(`.language summary`)
 		p.click(`a[lang=de]`)
 		p.until(`document.documentElement.lang === "de" &&
-			[...new FormData(buyer).values()].join() === "20250,Zoë Muster,zoe@buyer.test,"`)
+			/^20250,\w+,Zoë Muster,zoe@buyer.test,$/.test([...new FormData(buyer).values()].join())`)
 		p.check("cart-extras-" + width)
 		p.do(browsertest.Type(`input[name=mail]`, kb.Enter))
 		p.until(`document.querySelector("button[value=good]")`) // Enter pays, and presses no other button
@@ -276,5 +282,5 @@ func TestBrowserAnExchangeGoesOnAfterTheWaitingRoom(t *testing.T) {
 	p.openMap()
 	p.touchButton("Best seats")
 	p.touchButton("Continue")
-	p.until(`document.getElementById("buyer") && document.body.innerText.includes("Instead of")`)
+	p.until(`document.getElementById("buyer") && document.body.innerText.includes("You give back")`)
 }

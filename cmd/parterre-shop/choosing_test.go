@@ -78,8 +78,8 @@ func TestPricesIncludeFeesAndSoldOutMeansSold(t *testing.T) {
 		s.holdAt(t, "A-2-1", "A-2-2"), s.holdAt(t, "A-W-1", "A-W-2"),
 		s.holdAt(t, "A-1-1", "A-1-2", "A-1-3", "A-1-4", "A-1-5", "A-1-6", "A-1-7", "A-1-8"),
 	}
-	page.sees("All remaining places are reserved").lacks("Sold out").sees(`<button class="main" disabled>`)
-	list.sees("All remaining places are reserved").lacks("Sold out")
+	page.sees("All remaining tickets are reserved").lacks("Sold out").sees(`<button class="main" disabled>`)
+	list.sees("All remaining tickets are reserved").lacks("Sold out")
 	for _, hold := range holds {
 		if _, err := s.core.Confirm(t.Context(), studio, client.ConfirmRequest{Hold: hold.Hold}); err != nil {
 			t.Fatal(err)
@@ -96,8 +96,8 @@ func TestTheFormFindsAWheelchairPlaceOrSaysThatNoneIsFree(t *testing.T) {
 		return newBuyer(t).get(s.shop+"/e/"+studio).sees(`<option value="wheelchair">`).
 			send("type:adult", url.Values{"type:adult": {"2"}, "where": {"wheelchair"}})
 	}
-	ask().sees("Row W · Seat 1").sees("Wheelchair place").sees("Row W · Seat 2")
-	ask().sees("No wheelchair place is free")
+	ask().sees("Row W · Seat 1").sees("Wheelchair space").sees("Row W · Seat 2")
+	ask().sees("No wheelchair space is free")
 	newBuyer(t).get(s.shop + "/e/" + shoptest.Event).lacks("wheelchair")
 }
 
@@ -105,7 +105,7 @@ func TestTheFormOffersMembersTheirPrice(t *testing.T) {
 	s := open(t)
 	s.openPresale(t)
 	mia := newBuyer(t).get(s.memberLink(t)).get(s.shop + "/e/" + shoptest.Event)
-	mia.sees("More places go on sale").sees("Stalls · CHF\u00a020.00")
+	mia.sees("More tickets go on sale").sees("Stalls · CHF\u00a020.00")
 	for field, want := range map[string]string{"type:member": "2", "type:adult": "0"} {
 		got := regexp.MustCompile(`name="` + field + `"[^>]* value="(\d)"`).FindStringSubmatch(mia.page)
 		if got == nil || got[1] != want {
@@ -114,23 +114,26 @@ func TestTheFormOffersMembersTheirPrice(t *testing.T) {
 	}
 }
 
-func TestABrowserFindsAllItsCartsAndKeepsItsNextPurchase(t *testing.T) {
+func TestABrowserFindsItsCartAndKeepsItsNextPurchase(t *testing.T) {
 	s := open(t)
 	anna, event := newBuyer(t), s.shop+"/e/"+shoptest.Event
 	next := func() string {
 		return regexp.MustCompile(`name="id" value="([^.]+)\.`).FindStringSubmatch(anna.get(event).page)[1]
 	}
-	first := anna.choose(s, "2").at.Path
 	id := next()
 	if again := next(); again != id {
 		t.Errorf("after a reload the map holds for %s, and cannot find what it held for %s", again, id)
 	}
 	stale := *anna
-	second := anna.choose(s, "1").at.Path
-	anna.get(event).sees(first).sees(second)
+	cart := anna.choose(s, "2").at.Path
+	second := next()
+	if anna.choose(s, "1").sees("3 tickets"); anna.at.Path != cart || next() == second {
+		t.Errorf("the second choice is in %s, or its name is used again", anna.at)
+	}
+	anna.sees(cart)
 
 	// A tab that was open before holds other places for the purchase that has begun.
-	sendStale := func(seat, shown string) {
+	sendStale := func(seat, shown, wantCode string) {
 		t.Helper()
 		hold, err := s.core.Hold(t.Context(), shoptest.Event, client.HoldRequest{
 			Buyer: id, Selection: client.Selection{Seats: []string{seat}},
@@ -141,18 +144,18 @@ func TestABrowserFindsAllItsCartsAndKeepsItsNextPurchase(t *testing.T) {
 		tab := stale
 		tab.send("quantity", url.Values{"hold": {hold.Hold}}).sees(shown)
 		_, err = s.core.GetHold(t.Context(), shoptest.Event, hold.Hold, client.Strong())
-		if client.CodeOf(err) != client.CodeHoldReleased {
-			t.Errorf("%s stays held, and no cart shows it: %v", seat, err)
+		if client.CodeOf(err) != wantCode {
+			t.Errorf("the hold of %s: %v, want %q", seat, err, wantCode)
 		}
 	}
-	sendStale("A-30-1", "Your places")
+	sendStale("A-30-1", "4 tickets", "")
 
 	// A purchase that has failed with a payment cannot begin again, so it takes no other places either.
 	const fail = `update purchases set step = 'failed', due = null, reason = 'not_paid', payment = 'cs_1' where purchase = $1`
 	if _, err := s.openBooks(t).Exec(fail, id); err != nil {
 		t.Fatal(err)
 	}
-	sendStale("A-29-1", "reservation expired")
+	sendStale("A-29-1", "reservation expired", client.CodeHoldReleased)
 }
 
 func TestTheCartKeepsWhatWasTyped(t *testing.T) {

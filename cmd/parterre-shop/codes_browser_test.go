@@ -30,7 +30,7 @@ func TestBrowserCodesAndTheWaitingList(t *testing.T) {
 		b.until(`document.body.textContent.includes("` + text + `")`)
 		b.check(name)
 	}
-	look("code-cart", cart.at.Path, "for 3 of 4 places")
+	look("code-cart", cart.at.Path, "for 3 of 4 tickets")
 	look("gift-card", giver.at.Path, "Balance")
 	look("gift-card-saved", "/c/"+card, "gift card is saved")
 	look("waiting-list", "/e/gala", "Join the waiting list")

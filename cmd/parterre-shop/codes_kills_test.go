@@ -64,7 +64,7 @@ func TestACodeInARush(t *testing.T) {
 	eachOrder(orders, len(orders), func(i int) {
 		_, to := s.ask(orders[i]+"/code", url.Values{"code": {"rush"}})
 		page, _ := s.ask(to, nil)
-		for end := time.Now().Add(patience); !strings.Contains(page, "Your places") && time.Now().Before(end); {
+		for end := time.Now().Add(patience); !strings.Contains(page, "Your cart") && time.Now().Before(end); {
 			time.Sleep(time.Second) // the killed shop's claim has to end
 			page, _ = s.ask(to, nil)
 		}

@@ -145,7 +145,7 @@ func TestCodes(t *testing.T) {
 func (h *house) discountIsTheSameEverywhere(t *testing.T) {
 	h.putEvent(t, "three", nil)
 	h.makeCode("three", "SUMMER27", "Percent off", "20")
-	b := h.cart(newBuyer(t), "three", "adult", "1", "child", "1").sees(chf("71.00")).redeem(" summer-27")
+	b := h.cart(newBuyer(t), "three", "adult", "1", "child", "1").sees(chf("71.00")).redeem(" 5ümmer-27")
 	b.sees("Pay " + chf("57.50")).sees("−" + chf("13.50"))
 	b.send("remove=code", url.Values{}).sees("Pay " + chf("71.00"))
 	h.becomes(t, 0, usedOf, "SUMMER27")
@@ -187,7 +187,7 @@ func (h *house) lastUsesGoToTheDearest(t *testing.T) {
 		event := "five-" + chart
 		h.putEvent(t, event, func(s *client.Settings) { s.Chart = chart })
 		h.makeCode(event, "TEN"+chart, "Or CHF off each ticket", "10", "Tickets for each code", "3")
-		b := h.cart(newBuyer(t), event, "child", "1", "adult", "4").redeem("TEN" + chart).sees("for 3 of 5 places")
+		b := h.cart(newBuyer(t), event, "child", "1", "adult", "4").redeem("TEN" + chart).sees("for 3 of 5 tickets")
 		b.sees("Pay " + chf("176.00")).pay("eva")
 		h.becomes(t, 3, `select count(*) from tickets where event = $1 and price = 3500`, event)
 		h.cart(newBuyer(t), event, "adult", "1").redeem("TEN" + chart).sees("This code is used up")
@@ -198,7 +198,7 @@ func (h *house) buyerHasOnlySoMany(t *testing.T) {
 	h.putEvent(t, "six", nil)
 	h.makeCode("six", "PAIR", "Percent off", "20", "Tickets for each customer", "2")
 	b := newBuyer(t).get(h.shop + "/c/PAIR")
-	h.cart(b, "six", "adult", "3").sees("for 2 of 3 places").pay("ben")
+	h.cart(b, "six", "adult", "3").sees("for 2 of 3 tickets").pay("ben")
 	h.cart(b, "six", "adult", "1").sees("Pay "+chf("39.50")).send("checkout", who("Ben"))
 	b.sees("Pay " + chf("48.50")).sees("for each buyer: 2")
 	if money := h.bank.Books()[b.cartID()]; money.Payments > 0 {
@@ -243,7 +243,7 @@ func (h *house) hiddenTypeNeedsItsCode(t *testing.T) {
 	h.becomes(t, 1, `select count(*) from purchases where purchase = $1 and step = 'failed' and payment = ''`, b.cartID())
 
 	b.get(h.shop+"/e/seven").send("/code", url.Values{"code": {"patron"}}).sees("type:code-patron")
-	h.cart(b, "seven", "code-patron", "3").sees("left for fewer places")
+	h.cart(b, "seven", "code-patron", "3").sees("left for fewer tickets")
 	h.cart(b, "seven", "code-patron", "1", "adult", "1").sees("Pay " + chf("53.50"))
 	b.send("remove=code", url.Values{}).sees("need their code")
 
@@ -284,17 +284,16 @@ func (h *house) exchangeKeepsItsCode(t *testing.T) {
 	h.putEvent(t, "swap", nil)
 	h.makeCode("swap", "ONCE", "Percent off", "20", "Tickets for each code", "1")
 	order := h.cart(newBuyer(t), "swap", "adult", "1").redeem("ONCE").pay("finn").at.Path
-	b := h.cart(newBuyer(t), "swap?instead="+order, "adult", "1").sees("Pay " + chf("39.50"))
-	h.cart(newBuyer(t), "swap?instead="+order, "adult", "1").sees("Pay " + chf("48.50")).sees("used up")
-	b.pay("finn")
+	b := h.cart(newBuyer(t), "swap?instead="+order, "adult", "1").sees("Exchange now").says(chf("39.50"))
+	h.cart(newBuyer(t), "swap?instead="+order, "adult", "1").sees("Pay " + chf("9.00")).sees("used up")
+	b.confirms("finn")
 	h.becomes(t, 1, usedOf, "ONCE")
 	newBuyer(t).get(h.shop+"/e/swap?instead="+b.at.Path).send("Redeem", url.Values{"code": {"WRONG"}}).says("Instead of")
 
 	h.olga.open("/staff/orders/" + b.cartID())
 	h.olga.press("Exchange")
-	h.olga.fill("Adult", "1")
-	h.olga.press("Continue")
-	h.olga.says("Discount")
+	h.olga.enters("2*1")
+	h.olga.says("Promo code ONCE")
 	h.olga.fill("Why", "A guest of the house")
 	h.olga.press("Comp")
 	h.olga.press("Yes, issue comps")
@@ -319,7 +318,7 @@ func (h *house) presaleHasItsLimit(t *testing.T) {
 	if got := b.status(http.PostForm(h.shop+"/e/early", fields)); got != http.StatusNotFound {
 		t.Errorf("a form without the code's cookie takes a place of the presale: %d", got)
 	}
-	h.cart(b, "early", "adult", "3").sees("left for fewer places")
+	h.cart(b, "early", "adult", "3").sees("left for fewer tickets")
 	h.cart(b, "early", "adult", "2").sees("Row 7").pay("gil")
 	b.get(h.shop + "/e/early").sees("This code is used up")
 	h.cart(b, "early", "adult", "1").sees("Order not completed")
@@ -385,7 +384,9 @@ func (h *house) guessingIsSlow(t *testing.T) {
 		try("192.0.2.1", "wrong").sees("do not know this code")
 	}
 	try("192.0.2.1", "SECRET").sees("Too many wrong codes")
+	try("192.0.2.1", "5ECRET").sees("Too many wrong codes")
 	try("192.0.2.2", "SECRET").sees("Your code is saved")
+	try("192.0.2.2", "5ECRET").sees("Your code is saved")
 }
 
 // The shop has no --address-header, and the guesser's proxy names no address.

@@ -27,14 +27,14 @@ func TestACorrectedAddressEndsTheOldLinksAndCodes(t *testing.T) {
 	short := linkFor("wrong")
 	stranger.get(short).sees("Your tickets")
 	take := stranger.get(order + "/pass?ticket=" + old[0]).link("/take/")
-	exchange := stranger.get(order).link("instead=")
+	exchange := stranger.get(order).exchanges("").at.String()
 	stranger.get(exchange).sees("Instead of")
 	stranger.get(s.shop+"/orders").send(`name="mail"`, url.Values{"mail": {"wrong@buyer.test"}})
 	list := regexp.MustCompile(`http\S+/orders/\S+`).FindString(s.mail(t, "wrong@buyer.test", "Your orders").Text)
 	stranger.get(list).sees(id)
 
 	form := url.Values{"mail": {"anna@buyer.test"}}
-	anna.send("/address", form).sees("We write to you at anna@buyer.test")
+	anna.send("/address", form).sees("We send our emails to anna@buyer.test")
 	corrected := anna.at.Path
 	if anna.take(anna.http.PostForm(order+"/address", form)); anna.at.Path != corrected {
 		t.Errorf("the repeated form leads to %s, not to %s", anna.at, corrected)
@@ -60,7 +60,7 @@ func TestACorrectedAddressEndsTheOldLinksAndCodes(t *testing.T) {
 	}
 	mailed := linkFor("anna")
 	second := newBuyer(t).get(mailed).sees("Your tickets").tickets()
-	anna.get(s.shop + "/orders").says(corrected).get(corrected).get(anna.link("instead=")).sees("Instead of")
+	anna.get(s.shop + "/orders").says(corrected).get(corrected).exchanges("").sees("Instead of")
 	newBuyer(t).get(anna.get(corrected + "/pass?ticket=" + second[0]).link("/take/")).sees(`name="mail"`)
 	anna.status(anna.http.PostForm(s.shop+corrected+"/news", url.Values{"device": {s.device.Subscription()}}))
 	_, err := s.core.PatchEvent(t.Context(), shoptest.Event, client.Settings{StartsAt: new(time.Now().Add(time.Hour))})
@@ -116,7 +116,7 @@ func TestOnlyTheBrowserThatBoughtIsLedToTheNewLink(t *testing.T) {
 	stranger.get(order).send("/address", form).says("We have sent a new link").lacks(anna.cartID())
 	stranger.take(stranger.http.PostForm(order+"/address", form))
 	stranger.says("We have sent a new link").lacks(anna.cartID())
-	anna.get(s.linkIn(t, "anna", "Your tickets")).says("We write to you at anna@buyer.test")
+	anna.get(s.linkIn(t, "anna", "Your tickets")).says("We send our emails to anna@buyer.test")
 }
 
 var mailedLink = regexp.MustCompile(`http\S+/o/\S+`)
@@ -130,16 +130,13 @@ func (s *street) linkIn(t *testing.T, name, subject string) string {
 func TestAnotherAddressEndsALinkForPaying(t *testing.T) {
 	s := open(t)
 	o := s.signIn(t, "/staff/orders", s.key(t, "olga", "box_office"))
-	mails := func(name string) string {
-		o.fill("Name", "Carl")
-		o.fill("Email", name+"@buyer.test")
-		o.press("Pay by link")
-		return s.linkIn(t, name, "Your places")
+	mails := func(name string, why ...string) string {
+		o.sendsLink(append(why, "Name", "Carl", "Email", name+"@buyer.test")...)
+		return s.linkIn(t, name, "Your reservation")
 	}
 	sells := func(name string) string {
 		o.open("/staff/events/" + shoptest.Event + "/sell")
-		o.fill("How many", "2")
-		o.press("Continue")
+		o.enters("2*1")
 		return mails(name)
 	}
 	ended := func(link string) {
@@ -163,8 +160,8 @@ func TestAnotherAddressEndsALinkForPaying(t *testing.T) {
 		t.Errorf("the old link confirms a guess of the new address: %d", got)
 	}
 	ended(first)
-	second := s.linkIn(t, "carl", "Your places")
-	carl.get(second).send("checkout", url.Values{"mail": {"carl@buyer.test"}}).sees("Your places") // without a name
+	second := s.linkIn(t, "carl", "Your reservation")
+	carl.get(second).send("checkout", url.Values{"mail": {"carl@buyer.test"}}).sees("Your cart") // without a name
 	if got := carl.pay("carl").tickets(); len(got) != 2 || s.shop+carl.at.Path != second {
 		t.Errorf("he has %v at %s", got, carl.at)
 	}
@@ -188,11 +185,9 @@ func TestAnotherAddressEndsALinkForPaying(t *testing.T) {
 
 	o.open("/staff/orders/" + emil.cartID())
 	o.press("Exchange")
-	o.fill("How many", "3")
-	o.press("Continue")
-	o.fill("Why", "One more")
-	first = mails("miss")
-	stranger := newBuyer(t).get(first).says("Instead of").lacks(emil.cartID())
+	o.enters("3*1")
+	first = mails("miss", "Why", "One more")
+	stranger := newBuyer(t).get(first).says("You give back").lacks(emil.cartID())
 	stranger.take(stranger.http.PostForm(first+"/leave", nil))
 	if strings.Contains(stranger.at.String(), emil.cartID()) {
 		t.Errorf("the link of an exchange leads to %s", stranger.at)
@@ -207,19 +202,16 @@ func TestACorrectionEndsAnExchangeByStaffForTheWrongAddress(t *testing.T) {
 	exchange := func(name string) string {
 		o.open("/staff/orders/" + anna.cartID())
 		o.press("Exchange")
-		o.fill("How many", "3")
-		o.press("Continue")
-		o.fill("Why", "One more")
-		o.fill("Email", name+"@buyer.test")
-		o.press("Pay by link")
-		return s.linkIn(t, name, "Your places")
+		o.enters("3*1")
+		o.sendsLink("Why", "One more", "Email", name+"@buyer.test")
+		return s.linkIn(t, name, "Your reservation")
 	}
 	mailed, right := exchange("wrong"), exchange("anna")
 	anna.send("/address", url.Values{"mail": {"anna@buyer.test"}})
-	newBuyer(t).get(mailed).lacks("Instead of").send("checkout", who("wrong")).
+	newBuyer(t).get(mailed).lacks("You give back").send("checkout", who("wrong")).
 		send("card", url.Values{"card": {fake.Good}}).sees("Order not completed")
-	newBuyer(t).get(exchange("ann")).says("Instead of")
-	if got := newBuyer(t).get(right).says("Instead of").pay("anna").tickets(); len(got) != 3 {
+	newBuyer(t).get(exchange("ann")).says("You give back")
+	if got := newBuyer(t).get(right).says("You give back").pay("anna").tickets(); len(got) != 3 {
 		t.Errorf("she has %v", got)
 	}
 }
@@ -235,7 +227,10 @@ func TestATicketThatWasCheckedOutStaysUsed(t *testing.T) {
 	anna.take(anna.http.PostForm(s.shop+anna.at.Path+"/return", url.Values{"ticket": {used}})) // before the copy has it
 	anna.says("cannot be returned")
 	for _, address := range []string{"wrong@buyer.test", "anna@buyer.test", "ann@buyer.test"} {
-		anna.send("/address", url.Values{"mail": {address}}).lacks("instead=")
+		anna.send("/address", url.Values{"mail": {address}})
+		if strings.Contains(exchangeForm.FindString(anna.page), anna.tickets()[0]) {
+			t.Errorf("%s is offered an exchange of the used ticket", address)
+		}
 		order, ticket := anna.at.Path, url.Values{"ticket": anna.tickets()[:1]}
 		anna.get(order + "/return?" + ticket.Encode()).says("cannot be returned")
 		anna.take(anna.http.PostForm(s.shop+order+"/return", ticket))

@@ -191,11 +191,12 @@ func TestMembersHavePricesAndPlaces(t *testing.T) {
 	o.fill("Email addresses", "mia@buyer.test; max@buyer.test")
 	o.fill("Until", "31 December 2099, 23:59")
 	o.press("Make them members")
+	o.press("Set 2 memberships")
 	o.sees("2 memberships set").sees("2 members now")
 
 	link := regexp.MustCompile(`http\S+/members/\S+`).FindString(s.mail(t, "mia@buyer.test", "Your membership").Text)
-	mia := newBuyer(t).get(link).sees("prices and places for members").get(event)
-	mia.send("type:member", url.Values{"type:member": {"2"}}).sees("Your places").sees("Row 7").sees("CHF\u00a040.00")
+	mia := newBuyer(t).get(link).sees("prices and seats for members").get(event)
+	mia.send("type:member", url.Values{"type:member": {"2"}}).sees("Your cart").sees("Row 7").sees("CHF\u00a040.00")
 	mia.pay("mia")
 	if offer := mia.get(event).askForMap(); !strings.Contains(offer, `"member"`) {
 		t.Errorf("the seat map does not offer the price to members: %s", offer)

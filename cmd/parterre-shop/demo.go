@@ -23,6 +23,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/guard"
 	"github.com/parterre/parterre/internal/httpserver"
@@ -201,7 +202,9 @@ func (d *demo) serveAll(ctx context.Context, dir string) error {
 	return d.run(ctx)
 }
 
-func (d *demo) season() *example.Season { return &example.Season{Today: d.today, Seats: d.seats} }
+func (d *demo) season() *example.Season {
+	return &example.Season{Today: d.today, Seats: d.seats, HasOrders: true}
+}
 
 // openSale puts the example's season on sale.
 func (d *demo) openSale(ctx context.Context) error {
@@ -209,7 +212,7 @@ func (d *demo) openSale(ctx context.Context) error {
 	return d.season().Open(ctx, d.core)
 }
 
-// describeSeason gives the shop the example's texts and pictures, before it starts.
+// describeSeason gives the shop the example's texts, pictures and orders, before it starts.
 func (d *demo) describeSeason(ctx context.Context, dir string) error {
 	d.texts = filepath.Join(dir, "texts")
 	if err := example.WriteTexts(d.texts); err != nil {
@@ -219,9 +222,13 @@ func (d *demo) describeSeason(ctx context.Context, dir string) error {
 	if err != nil {
 		return err
 	}
-	db, err := store.Open(ctx, d.database, keys, d.log)
+	db, err := openDatabase(ctx, d.database, keys, d.log)
 	if err != nil {
 		return err
 	}
-	return errors.Join(d.season().Describe(db), db.Close())
+	texts, err := words.Load(d.texts)
+	if err = cmp.Or(err, d.season().Describe(db)); err == nil {
+		err = d.season().SellOut(ctx, d.tickets(db, texts).Sale)
+	}
+	return errors.Join(err, db.Close())
 }

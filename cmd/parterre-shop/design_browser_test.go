@@ -50,7 +50,7 @@ func (s *street) buyersPages(t *testing.T) [][2]string {
 	date := newBuyer(t).get(s.shop + show).link("/e/")
 	cart := func() *buyer {
 		form := url.Values{"type:adult": {"2"}, "type:child": {"1"}, "where": {"wheelchair"}}
-		return newBuyer(t).get(s.shop+date).send("type:adult", form).sees("Your places")
+		return newBuyer(t).get(s.shop+date).send("type:adult", form).sees("Your cart")
 	}
 	anna := cart().pay("anna")
 	order, ticket := anna.at.Path, "?ticket="+anna.tickets()[0]

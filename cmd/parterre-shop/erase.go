@@ -30,7 +30,7 @@ func newErase(std cli.Streams) *cobra.Command {
 			if err != nil {
 				return cli.Fail(cli.ExitFailure, err)
 			}
-			db, err := store.Open(cmd.Context(), database, keys, slog.New(slog.DiscardHandler))
+			db, err := openDatabase(cmd.Context(), database, keys, slog.New(slog.DiscardHandler))
 			if err != nil {
 				return cli.Fail(cli.ExitFailure, err)
 			}

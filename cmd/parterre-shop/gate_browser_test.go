@@ -114,3 +114,30 @@ func TestBrowserAtTheGate(t *testing.T) {
 	b.open(gatePath + "/tickets")
 	b.check("organiser-gate-tickets")
 }
+
+func TestBrowserTheGateMissesANameAlsoOffline(t *testing.T) {
+	a := openAsking(t)
+	anna := a.buysCosi(t, "en", "Anna Muster", "anna", "SC-F-1", "SC-F-2", "SC-F-3").sees("Allergies")
+	tickets := anna.tickets()
+	anna.answers(a.field(t, tickets[2], 0), "Carl Roth")
+	a.awaitCopy(t, cosi)
+	var isCut atomic.Bool
+	b := &phoneBrowser{newPhone(t), proxy(t, a.shop, func(http.ResponseWriter, *http.Request) bool {
+		if isCut.Load() {
+			panic(http.ErrAbortHandler)
+		}
+		return false
+	})}
+	b.signIn(cosiGate, a.key(t, "gustav", "gate"))
+	b.until(`document.getElementById("state").textContent.includes("The list has")`)
+	for i, name := range []string{"online", "offline"} {
+		b.shows(tickets[i], "Details missing")
+		b.until(`document.querySelector(".answer.warn .missing").textContent === "Missing: Name on the ticket"`)
+		b.check("gate-missing-" + name)
+		b.shows(tickets[i], "Already in")
+		b.until(`!document.querySelector(".missing").textContent`)
+		isCut.Store(true)
+	}
+	b.shows(tickets[2], "Come in")
+	b.reads("No connection")
+}

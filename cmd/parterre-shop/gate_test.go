@@ -118,6 +118,16 @@ func TestAGateSaysWhatAStewardCanDo(t *testing.T) {
 		una.get(s.shop + gatePath + "/tickets.json").lacks(shoptest.Parking)
 		steward.get(s.shop + gatePath + "/tickets.json").sees(shoptest.Parking)
 	})
+	t.Run("the list is compressed only if the browser wants that", func(t *testing.T) {
+		for accepted, want := range map[string]string{"br, gzip": "gzip", "gzip;q=0": ""} {
+			r, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, s.shop+gatePath+"/tickets.json", nil)
+			r.Header.Set("Accept-Encoding", accepted)
+			answer, err := steward.http.Do(r)
+			if steward.status(answer, err) != http.StatusOK || answer.Header.Get("Content-Encoding") != want {
+				t.Errorf("%s: %s with %v", accepted, answer.Status, answer.Header)
+			}
+		}
+	})
 	t.Run("other events are for others", func(t *testing.T) {
 		otto := s.signIn(t, "/staff/gate/", s.keyFor(t, "otto", []string{"league:*"}, "gate"))
 		if got := otto.status(otto.http.Get(s.shop + gatePath + "/tickets.json")); got != http.StatusForbidden {

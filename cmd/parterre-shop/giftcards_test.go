@@ -33,8 +33,8 @@ func (h *house) sellGiftCards(t *testing.T) {
 func (h *house) buyGiftCard(t *testing.T, name string) (b *buyer, code string) {
 	t.Helper()
 	b = newBuyer(t).get(h.shop + "/e/gifts")
-	b.send(`name="where"`, url.Values{"where": {"area:Floor"}, "quantity": {"1"}}).sees("Your choice").
-		lacks("1 place").lacks("other places").send("checkout", who(name))
+	b.send(`name="where"`, url.Values{"where": {"area:Floor"}, "quantity": {"1"}}).sees("Your cart").
+		lacks("1 ticket").lacks("other seats").send("checkout", who(name))
 	b.send("card", url.Values{"card": {fake.Good}}).sees("Your tickets")
 	if code = cardCode.FindString(b.page); code == "" {
 		t.Fatalf("the page does not show a gift card: %s", b.page)
@@ -67,18 +67,15 @@ func TestGiftCards(t *testing.T) {
 func (h *house) cardCountsOnce(t *testing.T) {
 	o := h.olga
 	o.open("/staff/events/gifts/sell")
-	o.fill("How many", "1")
-	o.press("Continue")
+	o.enters("1*1")
 	o.press("Cash")
 	o.press("The order")
 	o.press("As the customer sees it")
 	code := cardCode.FindString(o.page)
 	o.open("/staff/events/show/sell")
-	o.fill("Adult", "2")
-	o.press("Continue")
-	o.fill("Gift card’s code", code)
-	o.press("Use the gift card")
-	o.reads("Take CHF 43.50")
+	o.enters("2*1")
+	o.enters(code)
+	o.reads("2 tickets CHF 43.50")
 	o.press("Cash")
 	h.becomes(t, 5000+9350, `select coalesce(sum(takings), 0) from sales`)
 	for _, report := range []string{"sales", "settlement", "pivot"} {
@@ -208,13 +205,9 @@ func (h *house) cardPaysAPartOfALink(t *testing.T) {
 	_, code := h.buyGiftCard(t, "pia")
 	o := h.olga
 	o.open("/staff/events/show/sell")
-	o.fill("Adult", "2")
-	o.press("Continue")
-	o.fill("Gift card’s code", code)
-	o.press("Use the gift card")
-	o.fill("Name", "Pia")
-	o.fill("Email", "pia@buyer.test")
-	o.press("Pay by link")
+	o.enters("2*1")
+	o.enters(code)
+	o.sendsLink("Name", "Pia", "Email", "pia@buyer.test")
 	newBuyer(t).get(h.shop + o.link("/o/")).sees("Pay " + chf("43.50"))
 	o.open("/staff/reports/comparison")
 	o.sees("agree to the cent")

@@ -88,24 +88,37 @@ func (b *someone) buyOnInvoice() {
 	}
 }
 
-// transfer pays what an invoice asks for. Staff send the bank's file until a shop has read it.
+// transfer pays what an invoice asks for. Staff send the bank's file until the payment is booked.
 func (s *storm) transfer(number string) {
 	kind, body, form := "", []byte(nil), url.Values{"key": {s.clerk}}
 	for end := time.Now().Add(5 * patience); time.Now().Before(end); time.Sleep(500 * time.Millisecond) {
-		var invoice, toPay int64
+		var reference string
+		var toPay int64
 		if body == nil {
-			if s.db.QueryRow(`select number, to_pay from invoices where cast(number as text) = $1`, number).
-				Scan(&invoice, &toPay) != nil {
+			if s.db.QueryRow(`select reference, to_pay from invoices where cast(number as text) = $1`, number).
+				Scan(&reference, &toPay) != nil {
 				continue
 			}
-			kind, body = bankForm(s.t, statement(fmt.Sprintf("%d.%02d", toPay/100, toPay%100), bank.Reference(invoice)))
+			if toPay == 0 { // a gift card has paid it all
+				return
+			}
+			kind, body = bankForm(s.t, statement(fmt.Sprintf("%d.%02d", toPay/100, toPay%100), reference))
 		}
 		clerk, shop := newBuyer(s.t).http, "http://"+s.shops[rand.IntN(2)].address
 		if !answerHas(clerk.PostForm(shop+"/staff/sign-in", form))("Sign out") {
 			continue
 		}
-		if answerHas(clerk.Post(shop+"/staff/bank", kind, bytes.NewReader(body)))("Booked by their reference") {
+		if !answerHas(clerk.Post(shop+"/staff/bank", kind, bytes.NewReader(body)))("Booked by their reference") {
+			continue
+		}
+		var id, state, reason string
+		err := s.db.QueryRow(`select transfer, state, reason from transfers join transfer_purchases using (transfer)
+			join invoices using (purchase) where cast(number as text) = $1`, number).Scan(&id, &state, &reason)
+		if err == nil && state == "booked" {
 			return
+		}
+		if reason == "too_much" { // a ticket was returned first
+			answerHas(clerk.PostForm(shop+"/staff/bank/book", url.Values{"transfer": {id}, "invoices": {number}}))
 		}
 	}
 	s.t.Errorf("the payment of invoice %s was not read in time", number)
@@ -121,10 +134,24 @@ func answerHas(answer *http.Response, err error) func(string) bool {
 	return func(text string) bool { return bytes.Contains(page, []byte(text)) }
 }
 
-// endInvoices lets the time for all open invoices run out.
+// endInvoices lets the time for all open invoices run out. An exchange has paid a part with its old tickets, so it is
+// not cancelled: it becomes an open item, and its tickets stay withheld until the rest comes.
 func (s *storm) endInvoices() {
 	_, err := s.books.Exec(`update purchases set pay_until = 1, due = 1 where step = 'owed'`)
 	succeeds(s.t, err)
+	s.settle()
+	late, err := s.books.Texts(s.t.Context(), `select cast(min(i.number) as text) from purchases p
+		join invoices i on i.purchase = p.purchase
+		join money_cases c on c.purchase = p.purchase and c.kind = 'missing' and c.amount = p.outstanding
+		where p.billing = 'withheld' and exists (
+			select 1 from payments m where m.purchase = p.purchase and m.means = 'credit' and m.amount > 0)
+		group by p.purchase`)
+	if err != nil || len(late) == 0 {
+		s.t.Errorf("no exchange with an unpaid invoice is an open item: %v", err)
+	}
+	for _, number := range late {
+		s.transfer(number)
+	}
 	s.settle()
 }
 

@@ -63,6 +63,7 @@ func (o *office) banksWith(iban, country string) {
 type class struct {
 	purchase, mail string
 	number         int64
+	reference      string // as paper has it
 	page           *buyer
 }
 
@@ -83,8 +84,14 @@ func (o *office) invoicesFor(event, name, quantity string) *class {
 	(&house{db: o.db}).becomes(o.t, 1, `select count(*) from invoices where purchase = $1`, c.purchase)
 	o.press("The order")
 	c.number = numberOf(o.t, o.db, `select number from invoices where purchase = $1`, c.purchase)
-	c.page = newBuyer(o.t).get(o.street.shop + o.link("/o/"))
+	c.page, c.reference = newBuyer(o.t).get(o.street.shop+o.link("/o/")), bank.InFours(o.reference(c.number))
 	return c
+}
+
+// reference returns the reference of an invoice. A released shop has stored none.
+func (o *office) reference(number int64) string {
+	found, _ := o.db.Texts(o.t.Context(), `select reference from invoices where number = $1`, number)
+	return strings.Join(found, "")
 }
 
 // statement returns a camt.053 file with a transfer for each amount and text.
@@ -162,8 +169,8 @@ func TestInvoices(t *testing.T) {
 	}
 	step("the places are sold, and no codes are shown", func(t *testing.T) {
 		rain = o.invoices("Rain", "25")
-		rain.page.sees(unbroken("Please transfer CHF 312.50 by")).sees("RF74 1").lacks(ticketCode)
-		o.mailSays(rain, "Invoice 1", "CHF 312.50", "CH93 0076 2011 6238 5295 7", "RF74 1")
+		rain.page.sees(unbroken("Please transfer CHF 312.50 by")).sees(rain.reference).lacks(ticketCode)
+		o.mailSays(rain, "Invoice 1", "CHF 312.50", "CH93 0076 2011 6238 5295 7", rain.reference)
 		if sold := o.soldAt(t, shoptest.Event); sold != 25 {
 			t.Errorf("%d places are sold", sold)
 		}
@@ -183,7 +190,7 @@ func TestInvoices(t *testing.T) {
 		o.says(`class="answer bad"`, "The invoice is not paid")
 		rain.page.take(rain.page.http.PostForm(order+"/address", url.Values{"mail": {"office@school.test"}}))
 		rain.mail = "office@school.test"
-		o.mailSays(rain, "Invoice 1", "RF74 1")
+		o.mailSays(rain, "Invoice 1", rain.reference)
 		rain.page.get(mailedLink.FindString(o.mail(t, rain.mail, "Invoice 1").Text))
 		o.open("/staff/reports/invoices")
 		o.reads("CHF 312.50 CHF 0.00 CHF 289.08 CHF 23.42")
@@ -191,7 +198,7 @@ func TestInvoices(t *testing.T) {
 		o.sees("agree to the cent")
 	})
 	step("the reference pays it, and only once", func(t *testing.T) {
-		file := statement("312.50", "Klasse 4b RF74 1")
+		file := statement("312.50", "Klasse 4b "+rain.reference)
 		o.uploads(file)
 		o.reads("1 new payment. Booked by their reference: 1.")
 		o.mailSays(rain, "Your tickets")
@@ -212,7 +219,7 @@ func TestInvoices(t *testing.T) {
 	})
 	step("the reminder asks for the rest, and staff decide in the end", func(*testing.T) {
 		c := o.invoices("Halde", "25")
-		o.uploads(statement("300.00", bank.Reference(c.number)))
+		o.uploads(statement("300.00", c.reference))
 		c.page.sees(unbroken("Please transfer CHF 12.50"))
 		o.ages(c, -1)
 		o.mailSays(c, "Reminder for invoice 3", "Please transfer CHF 12.50")
@@ -229,7 +236,7 @@ func TestInvoices(t *testing.T) {
 		late = o.invoices("Feld", "25")
 		o.refundsOne(late.purchase)
 		o.reads("Credit note 5", "Still to pay: CHF 300.00")
-		o.mailSays(late, "Credit note 5", "CHF 12.50", "Please transfer CHF 300.00", bank.InFours(bank.Reference(4)))
+		o.mailSays(late, "Credit note 5", "CHF 12.50", "Please transfer CHF 300.00", late.reference)
 	})
 	step("nobody pays", func(t *testing.T) {
 		o.ages(late, 7)
@@ -239,22 +246,24 @@ func TestInvoices(t *testing.T) {
 		}
 	})
 	step("the money comes too late, and buys places again", func(*testing.T) {
-		o.uploads(statement("312.50", bank.Reference(late.number)))
+		o.uploads(statement("312.50", late.reference))
+		o.reads("It is more than is open.", "Probably for invoice 4, of which CHF 0.00 are open")
+		o.press("Book it")
 		o.open("/staff/money")
 		o.sees("Refunds to make (1)").sees(unbroken("CHF 312.50"))
 		o.open("/staff/orders/" + late.purchase)
 		o.press("Sell again")
-		o.fill("How many", "25")
-		o.press("Continue")
+		o.enters("25*1")
 		o.fill("Why", "The money came late")
 		o.press("Use the CHF 312.50 that the customer has paid already")
+		o.press("The order")
 		o.sees("Invoice 7").sees("25 tickets")
 		o.open("/staff/money")
 		o.sees("Nothing needs you")
 	})
 	step("one payment names two invoices", func(*testing.T) {
 		a, b := o.invoices("Ost", "2"), o.invoices("West", "4")
-		both := bank.Reference(a.number) + " " + bank.Reference(b.number)
+		both := a.reference + " " + b.reference
 		o.uploads(statement("70.00", both))
 		o.reads("Booked by their reference: 0", "Probably for invoice 8", "Probably for invoice 9")
 		o.uploads(statement("75.00", both))
@@ -267,7 +276,7 @@ func TestInvoices(t *testing.T) {
 		o.press("Yes, send them")
 		c.page.sees(ticketCode)
 		o.press("Book the payment")
-		o.uploads(statement("25.00", bank.Reference(c.number)))
+		o.uploads(statement("25.00", c.reference))
 		o.reads("1 new payment. Booked by their reference: 0")
 	})
 	step("a buyer who paid by card asks for an invoice", func(t *testing.T) {
@@ -291,7 +300,7 @@ func TestInvoices(t *testing.T) {
 		ben.take(ben.http.PostForm(order+"/code", url.Values{"code": {"schools"}}))
 		ben.sees("Pay by bank transfer").send("Order on invoice", form)
 		ben.sees(unbroken("Please transfer CHF 50.00")).lacks(ticketCode)
-		o.uploads(statement("50.00", bank.Reference(12)))
+		o.uploads(statement("50.00", o.reference(12)))
 		ben.sees(ticketCode)
 	})
 	step("an erased teacher's invoice stays", func(t *testing.T) {
@@ -310,7 +319,7 @@ func TestInvoices(t *testing.T) {
 	})
 	step("a pupil is ill after it is paid", func(*testing.T) {
 		c := o.invoices("Tal", "25")
-		o.uploads(statement("312.50", bank.Reference(c.number)))
+		o.uploads(statement("312.50", c.reference))
 		o.refundsOne(c.purchase)
 		o.reads("Transfer CHF 12.50 back to the customer")
 		o.open("/staff/money")
@@ -320,7 +329,7 @@ func TestInvoices(t *testing.T) {
 		c := o.invoices("Teil", "4")
 		o.fill("Amount", "20")
 		o.press("Book the payment")
-		o.uploads(statement("20.00", bank.Reference(c.number)))
+		o.uploads(statement("20.00", c.reference))
 		o.reads("1 new payment. Booked by their reference: 0")
 		o.refundsOne(c.purchase)
 		o.reads("the customer owes less now", "Still to pay: CHF 17.50")
@@ -337,7 +346,7 @@ func TestInvoices(t *testing.T) {
 func TestAWrongAddressGetsACreditNoteAndANewInvoice(t *testing.T) {
 	o := openOffice(t)
 	c := o.invoices("Rian", "4")
-	o.uploads(statement("20.00", "RF74 1"))
+	o.uploads(statement("20.00", c.reference))
 	old := o.tab(o.street, "/staff/orders/"+c.purchase+"/recipient")
 	for range 2 { // the second time changes nothing
 		o.open("/staff/orders/" + c.purchase)
@@ -349,7 +358,7 @@ func TestAWrongAddressGetsACreditNoteAndANewInvoice(t *testing.T) {
 	old.pressRefused("Make the new invoice", http.StatusConflict, "changed by others")
 	o.mailSays(c, "Credit note 2", "CHF 50.00", "No money moves: invoice 3")
 	o.mailSays(c, "Invoice 3", "Please transfer CHF 30.00")
-	o.uploads(statement("30.00", "RF74 1"))
+	o.uploads(statement("30.00", c.reference))
 	o.mailSays(c, "Your tickets")
 
 	shop := &sale.Sale{Store: o.db}

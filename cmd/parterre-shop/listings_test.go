@@ -149,11 +149,11 @@ func TestOtherSitesCanReadTheEvents(t *testing.T) {
 		match := shoptest.Season[2]
 		writeBuyers(t, db, listing.MinBuyers, match, shoptest.Season[0])
 		writeBuyers(t, db, listing.MinBuyers-1, shoptest.Season[1])
-		for _, corrected := range []string{
-			`update purchases set edition = 'second' where purchase = $1`,
-			`update orders set state = 'cancelled' where order_id = $1`, // its tickets are in a new order
+		for _, change := range []string{
+			`update purchases set event = 'first-line', hold = 'first-line' where purchase = $1`,
+			`update orders set order_id = 'new' where order_id = $1`, // as after a corrected address
 		} {
-			_, err := db.Exec(corrected, shoptest.Season[0]+"0")
+			_, err := db.Exec(change, shoptest.Season[0]+"0")
 			succeeds(t, err)
 		}
 		visitor.get(s.shop + "/e/" + match)

@@ -131,11 +131,11 @@ func TestEachMailSaysTheOneThingThatHappened(t *testing.T) {
 	s.cancelTicket(t, tickets[3])
 	in.gets(t, "anna", "no longer valid:\n"+places[3]+"\n\n", "!"+places[4], "!passed on")
 
-	anna.get(anna.sees("instead=").link("instead=")).send("quantity", url.Values{"quantity": {"1"}}).pay("anna")
-	in.gets(t, "anna", "Your new tickets for", "current tickets:\n\n"+anna.placeNames()[0], "CHF 100.00",
+	anna.exchanges("").send("quantity", url.Values{"quantity": {"1"}}).confirms("anna")
+	in.gets(t, "anna", "Your new tickets for", "current tickets:\n\n"+anna.placeNames()[0], "refunding CHF 50.00",
 		"exchanged, and their codes are no longer valid:\n"+places[1]+"\n"+places[2], "!no tickets")
 
-	again := anna.link("instead=")
+	order, again := anna.at.Path, newBuyer(t).get(anna.at.String()).exchanges("").at.String()
 	if _, err := s.core.CheckIn(t.Context(), shoptest.Event, anna.tickets()[0], client.Scan{}); err != nil {
 		t.Fatal(err)
 	}
@@ -143,8 +143,10 @@ func TestEachMailSaysTheOneThingThatHappened(t *testing.T) {
 	(&house{db: in.books}).becomes(t, 1, `select count(*) from admissions`)
 	_, err := in.books.Exec(`delete from admissions`)
 	succeeds(t, err)
-	anna.get(again).send("quantity", url.Values{"quantity": {"1"}}).pay("anna")
-	in.gets(t, "anna", "Your new tickets for", "they remain valid", "!exchanged")
+	anna.get(again).send("quantity", url.Values{"quantity": {"1"}}).sees("checkout").send("checkout", who("anna"))
+	if got := anna.sees("Order not completed").get(order).sees("Your tickets").tickets(); len(got) != 1 {
+		t.Errorf("she has %v", got)
+	}
 }
 
 func TestACancellationIsOneMailForBuyerFriendAndGuest(t *testing.T) {
@@ -153,7 +155,7 @@ func TestACancellationIsOneMailForBuyerFriendAndGuest(t *testing.T) {
 	newBuyer(t).buy(s, "anna", "1").passes("ben")
 	newBuyer(t).buy(s, "carla", "2")
 	o := s.signIn(t, "/staff/events/"+shoptest.Event+"/sell", s.key(t, "olga", "box_office", "planner"))
-	o.take(o.http.PostForm(o.at.String(), url.Values{
+	o.take(o.http.PostForm(s.shop+"/staff/events/"+shoptest.Event+"/sell", url.Values{
 		"id": {"guest"}, "quantity": {"1"}, "name": {"Gus"}, "mail": {"gus@buyer.test"}, "pay": {"till"},
 	}))
 	for _, name := range []string{"anna", "ben", "carla", "gus"} {

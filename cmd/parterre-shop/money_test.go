@@ -97,7 +97,7 @@ const moneyPage = "/staff/money"
 
 func TestABuyerReadsThatTheMoneyIsOnItsWay(t *testing.T) {
 	s := open(t)
-	carl := newBuyer(t).choose(s, "1").payBy("carl", fake.Slow).sees("Please do not pay again").sees("are reserved until")
+	carl := newBuyer(t).choose(s, "1").payBy("carl", fake.Slow).sees("Please do not pay again").sees("reservation lasts until")
 	dora := newBuyer(t).choose(s, "1").payBy("dora", fake.Bounced).sees("Please do not pay again")
 	s.bank.Pass(1)
 	carl.sees("Your tickets")

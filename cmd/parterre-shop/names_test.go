@@ -41,9 +41,8 @@ func TestUsersWordsAreNeverTranslated(t *testing.T) {
 	o.isTill(till)
 	sell := func(at string) (order string) {
 		o.open(at)
-		o.fill("Seats", "2*"+area)
-		o.press("Continue")
-		order = path.Dir(o.at.Path)
+		o.picks("2*" + area)
+		order = "/staff/orders/" + o.tillState("cart")
 		o.fill("Name", visitor)
 		o.press("Cash")
 		return order

@@ -93,7 +93,7 @@ func TestBrowserTwoNeighboursAreTheSeatsThatWereClicked(t *testing.T) {
 			s := open(t)
 			s.openStudio(t)
 			p, page := newPhone(t), s.shop+"/e/"+studio
-			switch till := "/staff/events/" + studio + "/sell"; name {
+			switch till := "/staff/sell?view=plan&date=" + studio; name {
 			case "till":
 				(&phoneBrowser{p, s.shop}).signIn(till, s.key(t, "olga", "box_office"))
 				page = s.shop + till

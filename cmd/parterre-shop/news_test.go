@@ -31,7 +31,7 @@ func openBooth(t *testing.T, s *street) string {
 func buyBooth(t *testing.T, booth string) *buyer {
 	t.Helper()
 	anna := newBuyer(t).get(booth).send("quantity", url.Values{"quantity": {"1"}, "where": {"area:Booth"}})
-	return anna.sees("Your places").send("checkout", who("anna")).sees("Your tickets")
+	return anna.sees("Your cart").send("checkout", who("anna")).sees("Your tickets")
 }
 
 // askForPlaces leaves an address on the page of an event that is sold out.

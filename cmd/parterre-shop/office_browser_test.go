@@ -17,10 +17,12 @@ func TestBrowserStaffHelpABuyer(t *testing.T) {
 		b.awaitMap()
 		b.eval(`seatMap().select(` + seats + `), ""`)
 	}
+	b.press("Seating plan")
 	choose(`["A-3-1", "A-3-2"]`)
 	b.until(`document.querySelector("[name=places]").value === "A-3-1, A-3-2"`)
 	b.check("office-sell")
-	b.press("Continue")
+	b.press("Add to the cart")
+	b.press("Customer")
 	b.fill("Name", "Anna Muster")
 	b.takeCash()
 	b.press("The order")

@@ -157,9 +157,8 @@ func TestStaffSell(t *testing.T) {
 
 	t.Run("at the till", func(t *testing.T) {
 		o.t = t
-		o.press("Till")
-		o.fill("Seats", "A-7-1, A-7-2")
-		o.press("Continue")
+		o.press("Sell tickets")
+		o.picks("A-7-1, A-7-2")
 		o.fill("Name", "Anna Muster")
 		o.press("Cash")
 		o.press("The order")
@@ -175,8 +174,7 @@ func TestStaffSell(t *testing.T) {
 		o.t = t
 		had := o.at.String()
 		o.press("Exchange")
-		o.fill("How many", "3")
-		o.press("Continue")
+		o.enters("3*1")
 		o.fill("Why", "The children come, too")
 		o.press("Cash")
 		o.press("The order")
@@ -187,13 +185,8 @@ func TestStaffSell(t *testing.T) {
 	t.Run("by telephone", func(t *testing.T) {
 		o.t = t
 		o.open("/staff/events/" + shoptest.Event + "/sell")
-		o.fill("How many", "2")
-		o.press("Continue")
-		o.fill("Name", "Carl")
-		o.fill("Email", "carl@buyer.test")
-		o.fill("Language", "German")
-		o.press("The customer calls, and pays online")
-		o.press("Pay by link")
+		o.enters("2*1")
+		o.sendsLink("Name", "Carl", "Email", "carl@buyer.test", "Language", "German")
 		o.sees("Not paid yet")
 		holds, err := s.core.Holds(t.Context(), shoptest.Event, client.ListQuery{})
 		if err != nil || len(holds.Holds) != 1 || time.Until(*holds.Holds[0].ExpiresAt) < 20*time.Minute {
@@ -215,8 +208,7 @@ func TestStaffSell(t *testing.T) {
 			t.Fatal(err)
 		}
 		o.open("/staff/events/" + shoptest.Event + "/sell")
-		o.fill("Seats", "A-8-1=child, A-8-2")
-		o.press("Continue")
+		o.picks("A-8-1=child, A-8-2")
 		o.fill("Name", "Emil")
 		o.press("Cash")
 		o.press("The order")
@@ -230,10 +222,8 @@ func TestStaffSell(t *testing.T) {
 	t.Run("two of one type and one of another", func(t *testing.T) {
 		o.t = t
 		o.press("Exchange")
-		o.sees("Subscriptions are sold on the customers’ pages only")
-		o.fill("Adult", "2")
-		o.fill("Child", "1")
-		o.press("Continue")
+		o.enters("2*1")
+		o.enters("2")
 		o.fill("Why", "A friend comes, too")
 		o.press("Cash")
 		o.press("The order")
@@ -242,8 +232,7 @@ func TestStaffSell(t *testing.T) {
 	t.Run("standing places", func(t *testing.T) {
 		o.t = t
 		o.open("/staff/events/" + shoptest.Parking + "/sell")
-		o.fill("Seats", "2*Parking")
-		o.press("Continue")
+		o.picks("2*Parking")
 		o.fill("Name", "Fritz")
 		o.press("Cash")
 		o.press("The order")
@@ -273,6 +262,7 @@ func TestStaffSell(t *testing.T) {
 		}
 		form.Set("places", "A-9-10") // after going back
 		o.take(o.http.PostForm(page, form))
+		o.press("The order")
 		o.sees("A · Row 9 · Seat 10")
 	})
 }

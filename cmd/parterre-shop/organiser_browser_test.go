@@ -57,16 +57,11 @@ func (b *phoneBrowser) press(name string) {
 	b.eval(fmt.Sprintf(`(e => {
 		globalThis.leaves = e.matches("a[href], form button");
 		e.click();
+		globalThis.stays = !!document.querySelector("#till[data-busy]"); // the till's script has taken the press
 		return "";
 	})(thing(%q))`, name))
-	b.until(`!globalThis.leaves && document.readyState === "complete"`)
-}
-
-// takeCash sells for cash, and waits until the page no longer reloads itself.
-func (b *phoneBrowser) takeCash() {
-	b.t.Helper()
-	b.press("Cash")
-	b.until(`document.readyState === "complete" && !document.querySelector("meta[http-equiv=refresh]")`)
+	b.until(`(!globalThis.leaves || globalThis.stays && !document.querySelector("[data-busy]")) &&
+		document.readyState === "complete"`)
 }
 
 func (b *phoneBrowser) signIn(path, key string) {

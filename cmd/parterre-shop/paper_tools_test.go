@@ -12,8 +12,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 // output runs a program in tools/mail, and returns what it prints.
@@ -25,9 +27,18 @@ func output(t *testing.T, input, program string, args ...string) string {
 	out, err := cmd.Output()
 	const pageWithoutCode = 4 // says zbarimg
 	if err != nil && (program != "zbarimg" || cmd.ProcessState.ExitCode() != pageWithoutCode) {
-		t.Fatalf("%s: %v: %s\nmake test-paper needs npm, poppler-utils and zbar-tools", program, err, &complaints)
+		t.Fatalf("%s: %v: %s\nmake test-paper needs npm, poppler-utils, qpdf and zbar-tools", program, err, &complaints)
 	}
 	return string(out)
+}
+
+// isCalled checks that a PDF file is sound, and has a language and a title that readers show.
+func isCalled(t *testing.T, file, lang, title string) {
+	t.Helper()
+	output(t, "", "qpdf", "--check", file)
+	objects := output(t, "", "qpdf", "--json=2", "--json-key=qpdf", file)
+	hasAll(t, file, objects, `"/Lang": "u:`+lang+`"`, `"/DisplayDocTitle": true`)
+	hasAll(t, file, strings.Join(strings.Fields(output(t, "", "pdfinfo", file)), " "), "Title: "+title)
 }
 
 // lint prints, for each feature of a mail, the programs that do not have it at all. It first marks the gaps in the data
@@ -115,6 +126,9 @@ func TestOtherProgramsReadMailsAndPaper(t *testing.T) {
 			}
 
 			pdf := save(t, "tickets-"+c.lang+".pdf", m.Files[0].Content)
+			w := words.In(c.lang, time.UTC)
+			isCalled(t, pdf, c.lang, w.T("tickets")+" · Così fan tutte")
+			isCalled(t, save(t, "receipt-"+c.lang+".pdf", m.Files[1].Content), c.lang, w.T("receipt")+" · Così fan tutte")
 			text := strings.Join(strings.Fields(output(t, "", "pdftotext", "-raw", pdf, "-")), " ")
 			hasAll(t, "the PDF", text, c.says...)
 			for _, percent := range []int{100, 70} {
@@ -132,7 +146,9 @@ func TestOtherProgramsReadMailsAndPaper(t *testing.T) {
 		paula := in.signIn(t, "/staff/paper?for="+cosi, in.key(t, "paula", "planner"))
 		for scope, title := range map[string]string{cosi: "Così fan tutte Fri 22 January", "tour": "Your event"} {
 			paula.open("/staff/paper/sample.pdf?for=" + scope)
-			text := output(t, "", "pdftotext", "-raw", save(t, "sample-"+scope+".pdf", []byte(paula.page)), "-")
+			pdf := save(t, "sample-"+scope+".pdf", []byte(paula.page))
+			isCalled(t, pdf, "en", "Sample, not valid · ")
+			text := output(t, "", "pdftotext", "-raw", pdf, "-")
 			hasAll(t, "the sample", strings.Join(strings.Fields(text), " "), title, "Sample, not valid", "Late guests")
 		}
 	})

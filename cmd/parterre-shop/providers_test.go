@@ -93,6 +93,13 @@ func (*tab) Changes(context.Context, time.Time) iter.Seq2[pay.Hint, error] {
 	return func(func(pay.Hint, error) bool) {}
 }
 
+func (*tab) Movements(context.Context, time.Time) iter.Seq2[pay.Movement, error] {
+	return func(func(pay.Movement, error) bool) {}
+}
+
+func (*tab) Balance(context.Context) (map[string]int64, error)  { return nil, nil }
+func (*tab) IsTest() bool                                       { return false }
+func (*tab) Least(string) int64                                 { return 1 }
 func (*tab) Name() string                                       { return "Tab" }
 func (*tab) Cancel(context.Context, string, *pay.Payment) error { return pay.ErrRefused }
 func (*tab) Stuck(error) bool                                   { return false }

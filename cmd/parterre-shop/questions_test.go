@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"crypto/rand"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -14,7 +15,6 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/question"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
@@ -129,6 +129,32 @@ func (a *asking) rows(t *testing.T, which string, values ...any) (n int) {
 	return n
 }
 
+func TestTheGateSaysWhatIsMissing(t *testing.T) {
+	a := openAsking(t)
+	a.adds("Kind of answer", "Yes or no", "Asked", "Once for the order", "Question in English", "I am healthy",
+		"List in English", "", "Required", "x")
+	a.opensDoors(t, -48*time.Hour)
+	anna := a.buysCosi(t, "en", "Anna Muster", "anna", "SC-F-1", "SC-F-2", "SC-F-3").sees("I am healthy")
+	tickets := anna.tickets()
+	a.awaitCopy(t, cosi)
+	scan := func(i int, wanted ...string) {
+		t.Helper()
+		form := url.Values{"id": {rand.Text()}, "code": {tickets[i]}}
+		a.steward.take(a.steward.http.PostForm(a.shop+cosiGate, form))
+		hasAll(t, "the answer", a.steward.page, append(wanted, "!healthy")...)
+	}
+	scan(0, "Details missing", "Missing: Name on the ticket · an answer for the box office", "!Come in")
+	scan(0, "Already in", "!Missing:")
+	anna.answers(a.field(t, tickets[1], 0), "Mia Keller", a.field(t, tickets[2], 0), "Carl Roth", a.field(t, "", 3), "no")
+	scan(1, "Details missing", "Mia Keller", "Missing: an answer for the box office")
+	for _, list := range []string{"tickets.json", "tickets"} {
+		a.steward.open(cosiGate + "/" + list)
+		hasAll(t, list, a.steward.page, "Missing: an answer for the box office", "!healthy")
+	}
+	anna.answers(a.field(t, "", 3), "yes")
+	scan(2, "Come in", "Carl Roth", "!Missing:")
+}
+
 func TestNamesAndQuestions(t *testing.T) {
 	a := openAsking(t)
 	const name, meal, allergies = 0, 1, 2
@@ -240,14 +266,13 @@ func TestNamesAndQuestions(t *testing.T) {
 	example("an exchange keeps the answers", func(t *testing.T) {
 		dora := a.buysCosi(t, "en", "Dora", "dora", "SC-F-5")
 		dora.answers(a.field(t, dora.tickets()[0], name), "Dora Frei")
-		dora.lacks("instead=") // exchanges have ended, since the doors are open
+		dora.lacks("/exchange") // exchanges have ended, since the doors are open
 		a.opensDoors(t, 48*time.Hour)
 		defer a.opensDoors(t, -time.Hour)
 		dora.get(dora.at.String())
-		dora.get(dora.link("instead="))
+		dora.exchanges("")
 		dora.send(`name="hold"`, url.Values{"hold": {a.holdsCosi(t, dora, "SC-F-6")}}).sees("checkout")
-		dora.send("checkout", who("dora")).send("card", url.Values{"card": {fake.Good}}).sees(`class="ticket"`)
-		dora.says("Dora Frei").shows(1, 0)
+		dora.confirms("dora").says("Dora Frei").shows(1, 0)
 	})
 	example("a pasted list gives names in the order of the seats", func(t *testing.T) {
 		var seats, names []string
@@ -261,7 +286,27 @@ func TestNamesAndQuestions(t *testing.T) {
 			http.StatusUnprocessableEntity, "Entry 2 of the list is no name.")
 		teacher.isRefused(teacher.at.String()+"/answers", url.Values{"names/" + cosi: {strings.Repeat("A\n", 4000)}},
 			http.StatusUnprocessableEntity, "This list is too long for 25 tickets.")
-		teacher.answers("names/"+cosi, list).says("<strong>Pupil Y</strong>")
+		for text, why := range map[string]string{"Ausflug\nA One\nB Two": "Is “Ausflug” a name?", "Kids:": "Entry 1 of"} {
+			teacher.isRefused(teacher.at.String()+"/answers", url.Values{"names/" + cosi: {text}, "preview": {"yes"}},
+				http.StatusUnprocessableEntity, why)
+		}
+		page := teacher.at.String()
+		titled := url.Values{"names/" + cosi: {"Kids:\n" + list}, "preview": {"yes"}}
+		teacher.take(teacher.http.PostForm(page+"/answers", titled))
+		teacher.says("Names read from the list: 25.", "Left out: Kids:", `value="Pupil Y"`)
+		teacher.get(page).lacks("Pupil Y")
+		asOfRelease := url.Values{"names/" + cosi: {strings.Replace(list, "\tY", "\tX\tY", 1)}} // it has no preview
+		teacher.take(teacher.http.PostForm(page+"/answers", asOfRelease))
+		teacher.says("<strong>Pupil X Y</strong>")
+		teacher.take(teacher.http.PostForm(page+"/answers", url.Values{"names/" + cosi: {list}}))
+		a.olga.find("pupil y").press("Names and answers")
+		a.olga.fill("Up to 25 names, one on each line, in the order of the seats", strings.Replace(list, "\tY", "\tZ", 1))
+		a.olga.press("Save")
+		a.olga.says("not saved yet", `value="Pupil Z"`)
+		teacher.get(page).lacks("Pupil Z")
+		a.olga.press("Save")
+		teacher.get(page).says("<strong>Pupil Z</strong>")
+		teacher.take(teacher.http.PostForm(page+"/answers", url.Values{"names/" + cosi: {list}}))
 		a.olga.find("pupil y").press("Names and answers")
 		a.olga.keepPage("answers-staff")
 		a.olga.fill("Allergies", "Pollen")

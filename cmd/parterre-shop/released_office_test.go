@@ -1,11 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"net/url"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/question"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/httpapi/client"
@@ -36,7 +38,7 @@ func recordOffice(t *testing.T, h *house) *givenByOffice {
 	o := &office{h.street, olga, h.db}
 	o.banksWith("CH93 0076 2011 6238 5295 7", "CH")
 	paid := o.invoices("Rain", "2")
-	o.uploads(statement("100.00", "Klasse 4b RF74 1", "7.00", "Thank you"))
+	o.uploads(statement("100.00", "Klasse 4b "+cmp.Or(paid.reference, "RF74 1"), "7.00", "Thank you"))
 	o.mailSays(paid, "Your tickets")
 	given.Invoiced = paid.page.at.Path
 	o.mailSays(o.invoices("Moos", "1"), "Invoice 2")
@@ -74,7 +76,18 @@ func (given *givenByOffice) stillHolds(t *testing.T, s *street) {
 	if !strings.HasPrefix(invoiced.file("invoices/1"), "%PDF") {
 		t.Error("an old invoice cannot be printed")
 	}
-	if next := (&office{s, h.olga, h.db}).invoices("Egg", "1"); next.number < 3 {
+	o := &office{s, h.olga, h.db}
+	o.saysWhatItSaid(t)
+	if first := o.reference(1); !bank.HasShopDigits(first) { // the release had the bare number, and has read this file
+		day := time.UnixMilli(numberOf(t, h.db, `select min(at) from transfers`)).UTC().Format(time.DateOnly)
+		file := statement("100.00", "Klasse 4b RF74 1", "7.00", "Thank you")
+		o.uploads(strings.ReplaceAll(file, time.Now().UTC().Format(time.DateOnly), day))
+		o.reads("Rows read: 2. Booked: 0. Listed for you: 0. Already known: 2.", "Thank you")
+		if second := o.reference(2); first != "RF741" || second != "RF472" {
+			t.Errorf("the old invoices have the references %s and %s", first, second)
+		}
+	}
+	if next := o.invoices("Egg", "1"); next.number < 3 {
 		t.Errorf("the invoice number %d is used again", next.number)
 	}
 	newBuyer(t).get(s.shop+"/e/full").send("/news", url.Values{"mail": {"vic@full.test"}, "quantity": {"1"}})

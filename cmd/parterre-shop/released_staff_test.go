@@ -22,6 +22,7 @@ func TestStaffFindTheirWorkAfterAnUpgrade(t *testing.T) {
 		stored := newStoredShop(t, dir)
 		stored.migrate(t, dir)
 		s := stored.open(t, dir, &given)
+		checkOpened(t, s.openBooks(t))
 		if left := numberOf(t, s.openBooks(t), `select sum(captured - refunded) from purchases`); left != 50_00 {
 			t.Errorf("the purchases have %d from the provider", left)
 		}
@@ -52,11 +53,11 @@ func (b *plainBrowser) findsTheMember(link string) {
 	b.press("Preview")
 	b.sees("Send it to 1 reader")
 
-	newBuyer(b.t).get(b.shop + link).sees("prices and places for members")
+	newBuyer(b.t).get(b.shop + link).sees("prices and seats for members")
 	b.open("/staff/members")
 	b.sees("1 member now")
 	b.fill("Email addresses", "mia@buyer.test")
 	b.press("End their memberships now")
 	b.sees("0 members now")
-	newBuyer(b.t).get(b.shop + link).lacks("prices and places for members")
+	newBuyer(b.t).get(b.shop + link).lacks("prices and seats for members")
 }

@@ -128,6 +128,7 @@ func TestAReleasedShopGoesOn(t *testing.T) {
 			t.Errorf("the key for push services was %s and is %s", given.PushKey, public)
 		}
 		s := stored.open(t, dir, &given)
+		checkOpened(t, s.openBooks(t))
 		olga := s.signIn(t, "/staff/orders", s.key(t, "today", "box_office", "gate"))
 		for name, order := range given.Orders {
 			b := newBuyer(t).get(s.shop + order.Path).sees("Your tickets")
@@ -150,7 +151,7 @@ func TestAReleasedShopGoesOn(t *testing.T) {
 			t.Errorf("the gate refuses a ticket that was printed before the upgrade: %v, %v", answers, err)
 		}
 		newBuyer(t).get(s.shop + given.Letters).sees("You are subscribed")
-		newBuyer(t).get(s.shop + given.Membership).sees("prices and places for members")
+		newBuyer(t).get(s.shop + given.Membership).sees("prices and seats for members")
 		newBuyer(t).get(s.shop+given.Offer).send("Accept the tickets", who("hans")).sees("Your tickets")
 		newBuyer(t).get(s.shop+"/e/"+shoptest.Event).send("quantity", url.Values{"quantity": {"1"}}).pay("ida")
 		if given.Office != nil {

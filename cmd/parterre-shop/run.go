@@ -18,6 +18,7 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/analytics"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/banking"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/gate"
@@ -29,6 +30,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/nodes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/payouts"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
@@ -43,6 +45,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/guard"
 	"github.com/parterre/parterre/internal/httpserver"
@@ -59,6 +62,7 @@ type config struct {
 	database, keys    string
 	provider          pay.Provider  // takes new payments
 	former            pay.Providers // the others whose keys are set
+	noProviderFees    bool          // their fees and payouts are not booked
 	mailServer, from  string
 	mailWorkers       int    // 0 = the usual number
 	texts             string // directory of the organiser's own; "" = none
@@ -110,7 +114,7 @@ func (c *config) run(ctx context.Context) error {
 		return err
 	}
 	pulse := salesdb.NewPulse(c.metrics, "parterre_shop_database_silent_seconds")
-	db, err := store.Open(ctx, c.database, keys, c.log)
+	db, err := openDatabase(ctx, c.database, keys, c.log)
 	if err != nil {
 		return err
 	}
@@ -148,7 +152,9 @@ func (c *config) run(ctx context.Context) error {
 		"writing to members":      func(ctx context.Context) { server.Post.SendSlowly(ctx, server.Memberships.Queue()) },
 		"sending newsletters":     func(ctx context.Context) { server.Post.SendSlowly(ctx, newsletters.Queue()) },
 		"reconciling payments":    server.Sale.ReconcileDaily,
+		"booking payouts":         c.payouts(db).ImportDaily,
 		"indexing names":          server.Sale.IndexNames,
+		"converting lengths":      func(ctx context.Context) { convertLengths(ctx, server.Tickets.Catalog, c.log) },
 		"forgetting expired data": func(ctx context.Context) { forgetDaily(ctx, db, server.Tickets.Catalog, c.log) },
 	} {
 		working.Go(guard.Task(c.log, name).Restarting(ctx, func() { loop(ctx) }))
@@ -159,6 +165,15 @@ func (c *config) run(ctx context.Context) error {
 		return cause
 	}
 	return nil
+}
+
+// convertLengths keeps the ends of the events of an earlier version. It tries until the cluster answers.
+func convertLengths(ctx context.Context, events *catalog.Catalog, log *slog.Logger) {
+	const pause = 10 * time.Second
+	for err := events.ConvertLengths(ctx); err != nil && ctx.Err() == nil; err = events.ConvertLengths(ctx) {
+		log.Warn("the lengths of events were not converted; trying again", "error", err)
+		_ = work.Sleep(ctx, pause)
+	}
 }
 
 // build puts the parts together.
@@ -178,6 +193,9 @@ func (c *config) build(db *store.Store) (*web.Server, error) {
 	if err != nil {
 		return nil, err
 	}
+	if why := c.look.NotPrinted; why != nil {
+		c.log.Warn("paper has no logo: give --logo as PNG, or as SVG with only shapes in plain colours", "why", why)
+	}
 	tickets := c.tickets(db, texts)
 	mails := &post.Post{Store: db, Tickets: tickets, From: c.from, Server: mailer, Workers: c.mailWorkers, Log: c.log}
 	c.notify.Post, c.notify.Log = mails, c.log
@@ -196,9 +214,10 @@ func (c *config) build(db *store.Store) (*web.Server, error) {
 		Shop: c.name, Cluster: c.core, Nodes: &nodes.Nodes{Endpoints: c.endpoints, Network: network, Log: c.log},
 		Sale: tickets.Sale, Catalog: tickets.Catalog, Tickets: tickets, Log: c.log, RefundAfter: c.notify.Delay,
 		Letters: &letters.Letters{Post: mails, Log: c.log}, Members: &membership.List{Post: mails, Log: c.log},
-		Gates: &gate.Gates{Store: db, Sale: tickets.Sale, Log: c.log},
+		Gates: &gate.Gates{Store: db, Sale: tickets.Sale, Log: c.log}, Bank: banking.Import{Sale: tickets.Sale},
 		Books: reports.Books{Store: db, Zone: c.zone}, Codes: codes.List{Store: db}, Settings: setting.Tables{Store: db},
 		Sessions: sessions, Planner: planner, HelpDesk: c.helpDesk, Frames: c.frames, Notify: &c.notify,
+		Payouts: c.payouts(db),
 	}
 	return &web.Server{
 		Sale: tickets.Sale, Catalog: tickets.Catalog.Public(), Tickets: tickets, Post: mails, Notify: &c.notify,
@@ -212,17 +231,26 @@ func (c *config) build(db *store.Store) (*web.Server, error) {
 // tickets creates the parts that sell and make tickets.
 func (c *config) tickets(db *store.Store, texts words.Texts) *ticket.Maker {
 	m := &ticket.Maker{
-		Catalog: &catalog.Catalog{Core: c.core, Store: db}, URL: strings.TrimRight(c.url, "/"), Zone: c.zone, Texts: texts,
-		Fonts: c.fonts, Shop: c.name, Colour: c.look.Colour, Returns: c.returns,
+		Catalog: &catalog.Catalog{Core: c.core, Store: db, Zone: c.zone}, URL: strings.TrimRight(c.url, "/"), Zone: c.zone,
+		Texts: texts, Fonts: c.fonts, Shop: c.name, Colour: c.look.Colour, Logo: c.look.Printed, Returns: c.returns,
 	}
 	m.Catalog.Owns = scope.Names(c.events).Has
 	m.Sale = &sale.Sale{
 		Store: db, Core: c.core, Pay: c.provider, Former: c.former, Log: c.log, Grace: grace, Look: look,
-		Zone: c.zone, NameLine: m.NameLine,
+		Zone: c.zone, NameLine: m.NameLine, MayReturn: m.MayReturn, MayWaive: m.Catalog.MayWaiveFees,
 		Rules:  sale.Rules{Window: 10 * time.Minute, AskBank: 3, Refuse: 20, RefuseAddress: c.perAddress},
 		Return: func(link string) string { return m.URL + "/o/" + link + "/paid" },
 	}
 	return m
+}
+
+// payouts creates the part that books the providers' fees and payouts.
+func (c *config) payouts(db *store.Store) *payouts.Importer {
+	i := &payouts.Importer{Store: db, Log: c.log}
+	if !c.noProviderFees {
+		i.Providers = append(pay.Providers{c.provider}, c.former...)
+	}
+	return i
 }
 
 // signIn returns a provider with its callback address, or nil if no provider is configured.

@@ -54,6 +54,19 @@ func TestARushIsMeasured(t *testing.T) {
 	}
 }
 
+// A rush writes into the older shop's tables with today's code.
+func TestAnUpgradeCanBeMeasuredAgainstTheOldShop(t *testing.T) {
+	if *oldNode == "" {
+		t.Skip("make upgrade runs it")
+	}
+	args := strings.Fields("rush --purchases 3 --warm-up 1 --buyers 2 --seats 100 --earlier-purchases 30 --binary")
+	command := exec.CommandContext(t.Context(), os.Args[0], append(args, *oldNode)...)
+	command.Env = append(os.Environ(), asShop+"=1")
+	if said, err := command.CombinedOutput(); err != nil || !strings.Contains(string(said), "Money, tickets and mails agree") {
+		t.Fatalf("the run has failed: %v\n%s", err, said)
+	}
+}
+
 func TestARushRefusesTheDatabaseOfARelay(t *testing.T) {
 	t.Parallel()
 	r := &rushed{demo: &demo{}}

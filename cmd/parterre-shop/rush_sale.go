@@ -79,5 +79,5 @@ func (r *rushed) describeDates(db *store.Store) error {
 			return err
 		}
 	}
-	return r.season().Describe(db)
+	return r.season().DescribeShows(db)
 }

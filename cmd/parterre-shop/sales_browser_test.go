@@ -108,15 +108,14 @@ func (s *street) openFigaro(t *testing.T) {
 // sellByTelephone ends when the buyer has opened the link, and has paid.
 func (b *phoneBrowser) sellByTelephone(s *street) {
 	b.t.Helper()
-	b.fill("How many", "2")
-	b.press("Continue")
+	b.enters("2*1")
+	b.press("Pay by link")
 	b.fill("Name", "Carl Muster")
 	b.fill("Email", "carl@buyer.test")
-	b.press("The customer calls, and pays online")
-	b.press("Pay by link")
+	b.press("Send the link")
 	b.until(`document.querySelector("a.long")`)
 	b.check("office-telephone")
-	text := s.mail(b.t, "carl@buyer.test", "Your places for Così fan tutte").Text
+	text := s.mail(b.t, "carl@buyer.test", "Your reservation for Così fan tutte").Text
 	b.do(chromedp.Navigate(regexp.MustCompile(`http\S+/o/\S+`).FindString(text) + "?waiting")) // this page reloads
 	b.delay("main a.button")
 	b.press("Continue to payment")

@@ -205,12 +205,9 @@ func TestOrdersOfOtherEventsDoNotUseUpTheSearch(t *testing.T) {
 	olga := s.signIn(t, "/staff/", s.key(t, "olga", "box_office"))
 	olga.sellsTo("Anna Meier", "meier@buyer.test", "A-1-1")
 	olga.sellsTo("Beat Meier", "meier@buyer.test", "A-1-2")
-	olga.open("/staff/events/" + shoptest.Parking + "/sell")
-	area := olga.page[strings.Index(olga.page, `value="area:`)+len(`value="`):]
-	area, _, _ = strings.Cut(area, `"`)
 	for i := range sale.MostFound {
 		olga.take(olga.http.PostForm(s.shop+"/staff/events/"+shoptest.Parking+"/sell", url.Values{
-			"id": {rand.Text()}, "category": {area}, "quantity": {"1"}, "pay": {"till"},
+			"id": {rand.Text()}, "category": {"area:Parking"}, "quantity": {"1"}, "pay": {"till"},
 			"name": {fmt.Sprint("Otto Meier ", i)}, "mail": {"meier@buyer.test"},
 		}))
 	}

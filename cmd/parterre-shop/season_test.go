@@ -60,7 +60,7 @@ func TestSeasonsAndThingsToTakeHome(t *testing.T) {
 			t.Errorf("%d tickets", len(got))
 		}
 		had := ben.at.String()
-		ben.get(ben.link("instead=")).send("type:season", url.Values{"type:season": {"1"}}).pay("ben")
+		ben.exchanges("").send("type:season", url.Values{"type:season": {"1"}}).confirms("ben")
 		if got := ben.tickets(); len(got) != 3 {
 			t.Errorf("%d tickets for another place", len(got))
 		}
@@ -124,7 +124,7 @@ func buySeason(t *testing.T, s *street) {
 	third.sees("<h2>league:third</h2>")
 	anna.take(anna.http.PostForm(order+"/return", left))
 	anna.sees("Your tickets").sees("only if you have not passed on any")
-	if got := anna.tickets(); len(got) != 1 || strings.Contains(anna.page, "instead=") {
+	if got := anna.tickets(); len(got) != 1 || strings.Contains(anna.page, "/exchange") {
 		t.Errorf("after two were passed on, there are %v, and the rest of the season can be exchanged", got)
 	}
 }

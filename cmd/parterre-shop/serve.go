@@ -107,7 +107,7 @@ func (s *settings) define(f *pflag.FlagSet) {
 	f.StringVar(&s.name, "name", "Tickets", "name of the shop")
 	f.StringVar(&s.colour, "colour", "",
 		"colour of the shop's pages, as #14532d: dark enough for white letters (default: green)")
-	f.StringVar(&s.logo, "logo", "", "picture beside the shop's name (an SVG file; default: none)")
+	f.StringVar(&s.logo, "logo", "", "picture beside the shop's name, also on paper (SVG, PNG or JPEG; default: none)")
 	f.StringVar(&s.typeface, "typeface", "", "letters of the shop's pages (a WOFF2 file; default: the device's own)")
 	f.StringVar(&s.fontFolder, "fonts", "",
 		"directory with fonts for tickets in other scripts, tried before this machine's (default: none)")
@@ -126,7 +126,7 @@ func (s *settings) define(f *pflag.FlagSet) {
 	f.StringVar(&s.addressHeader, "address-header", "",
 		"header in which your proxy writes the buyer's address, as X-Real-IP, for the rules against fraud (default: none)")
 	f.IntVar(&s.perAddress, "purchases-per-address", 20,
-		"purchases that one address may begin in 10 minutes, paid or not; companies and mobile networks share one (0 = any)")
+		"choices of seats from one address in 10 minutes, paid or not; companies and mobile networks share one (0 = any)")
 	f.StringVar(&s.staff.Issuer, "staff-issuer", "",
 		"the provider that staff sign in with, as the nodes' --oidc-issuer (default: API keys of the cluster)")
 	f.StringVar(&s.staff.Client, "staff-client", "parterre",
@@ -138,6 +138,8 @@ func (s *settings) define(f *pflag.FlagSet) {
 		"origins of pages that may show the search for orders in a frame, as https://theatre.zendesk.com")
 	f.StringSliceVar(&s.embedIn, "embed-in", nil,
 		"your own sites, in which buyers may choose seats with embed.js, as https://www.theatre.example (default: none)")
+	f.BoolVar(&s.noProviderFees, "no-provider-fees", false,
+		"do not book the payment provider's fees and payouts, as when another shop on the same account does")
 	s.passes.define(f)
 	s.payments.define(f)
 }

@@ -14,9 +14,9 @@ func TestTheNextPersonAtADeviceGetsNothingOfTheLast(t *testing.T) {
 	h.sellGiftCards(t)
 	_, code := h.buyGiftCard(t, "gina")
 	card := "…" + code[len(code)-4:]
-	b := h.cart(newBuyer(t), "show", "adult", "1").sees("Your places").redeem(code).sees(card)
+	b := h.cart(newBuyer(t), "show", "adult", "1").sees("Your cart").redeem(code).sees(card)
 	b.send("checkout", who("rolf")).sees("Your tickets")
-	h.cart(b, "show", "adult", "1").sees("Your places").lacks(card)
+	h.cart(b, "show", "adult", "1").sees("Your cart").lacks(card)
 
 	open := b.redeem(code).sees(card).at.Path
 	h.cart(b, "forty", "adult", "1").sees(card).send("checkout", url.Values{"name": {"Rolf"}, "mail": {"no address"}})

@@ -323,13 +323,13 @@ func who(name string) url.Values { return url.Values{"name": {name}, "mail": {na
 func (b *buyer) choose(s *street, quantity string) *buyer {
 	b.t.Helper()
 	b.get(s.shop).get(b.link("/e/" + shoptest.Event))
-	return b.send("quantity", url.Values{"quantity": {quantity}}).sees("Your places")
+	return b.send("quantity", url.Values{"quantity": {quantity}}).sees("Your cart")
 }
 
 // pay goes from the cart to the tickets.
 func (b *buyer) pay(name string) *buyer {
 	b.t.Helper()
-	b.sees("Your places").send("checkout", who(name))
+	b.sees("Your cart").send("checkout", who(name))
 	return b.send("card", url.Values{"card": {fake.Good}}).sees("Your tickets")
 }
 
@@ -411,7 +411,7 @@ func TestABuyersEvening(t *testing.T) {
 		if got := dora.tickets(); len(got) != 3 {
 			t.Errorf("%v", got)
 		}
-		dora.get(dora.link("instead=")).send("quantity", url.Values{"quantity": {"1"}}).pay("dora")
+		dora.exchanges("").send("quantity", url.Values{"quantity": {"1"}}).confirms("dora")
 		dora.get(cart).sees("to your original payment method").lacks("Exchange tickets") // only an extra is left
 		if got := dora.tickets(); len(got) != 1 || !strings.Contains(dora.page, "tour:parking") {
 			t.Errorf("after the seats were exchanged there are %v", got)
@@ -420,7 +420,7 @@ func TestABuyersEvening(t *testing.T) {
 	t.Run("takes other places", func(t *testing.T) {
 		carla := newBuyer(t).buy(s, "carla", "2")
 		had := carla.at.String()
-		carla.get(carla.link("instead=")).send("quantity", url.Values{"quantity": {"1"}}).pay("carla")
+		carla.exchanges("").send("quantity", url.Values{"quantity": {"1"}}).confirms("carla")
 		carla.get(had).sees("no longer has any valid tickets")
 	})
 	t.Run("corrects the address", func(t *testing.T) {
@@ -458,15 +458,19 @@ func TestABuyersEvening(t *testing.T) {
 		gil := newBuyer(t).get(s.shop)
 		gil.get(gil.link("/e/" + shoptest.Event))
 		before := *gil
-		gil.send("quantity", url.Values{"quantity": {"99"}}).sees("check the number of places")
-		before.send("quantity", url.Values{"quantity": {"2"}}).sees("Your places") // after going back
+		gil.send("quantity", url.Values{"quantity": {"99"}}).sees("check the number of tickets")
+		before.send("quantity", url.Values{"quantity": {"2"}}).sees("Your cart") // after going back
 	})
 	t.Run("has two tabs", func(t *testing.T) {
 		eva := newBuyer(t).get(s.shop)
 		eva.get(eva.link("/e/" + shoptest.Event))
-		second := *eva
-		eva.send("quantity", url.Values{"quantity": {"1"}}).sees("Your places")
-		second.send("quantity", url.Values{"quantity": {"2"}}).sees("Your second selection was not added")
+		second, third := *eva, *eva
+		eva.send("quantity", url.Values{"quantity": {"1"}}).sees("Your cart")
+		second.send("quantity", url.Values{"quantity": {"2"}}).sees("3 tickets").pay("eva")
+		third.send("quantity", url.Values{"quantity": {"4"}}).sees("Your second selection was not added")
+		if got := third.tickets(); len(got) != 3 {
+			t.Errorf("she has %v", got)
+		}
 	})
 	t.Run("comes when it has begun", func(t *testing.T) { comesLate(t, s) })
 	t.Run("finds the order by mail", func(t *testing.T) {
@@ -486,7 +490,7 @@ func comesLate(t *testing.T, s *street) {
 	}
 	ida := newBuyer(t).get(late)
 	jan := *ida
-	ida.send("quantity", url.Values{"quantity": {"1"}}).sees("Your places")
+	ida.send("quantity", url.Values{"quantity": {"1"}}).sees("Your cart")
 	begun := time.Now().Add(-time.Minute)
 	if _, err := s.core.PatchEvent(t.Context(), "parade", client.Settings{StartsAt: &begun}); err != nil {
 		t.Fatal(err)

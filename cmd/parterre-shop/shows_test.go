@@ -291,6 +291,26 @@ func (h *showHouse) keepsLocalTimes() {
 	h.isAt(sunday.DoorsOpenAt, "2030-03-31 18:30")
 	h.isAt(sunday.SaleClosesAt, "2030-03-30 23:59")
 
+	h.sell("Club", "Begins", "23 March 2030, 23:00")
+	h.open("/staff/events/club-2030-03-23/times")
+	h.fillAll("Ends", "24 March 2030, 05:00", "Sale ends", "24 March 2030, 04:00")
+	h.press("Save the times")
+	h.copyTo("club-2030-03-23", "30 March 2030\n26 October 2030", "Make 2 performances")
+	for key, day := range map[string]string{"club-2030-03-30": "2030-03-31", "club-2030-10-26": "2030-10-27"} {
+		h.isAt(h.event(key).SaleClosesAt, day+" 04:00")
+		h.visit("/e/"+key).says("05:00", `"endDate":"`+day+"T05:00:00")
+		h.open("/staff/events/" + key + "/times")
+		h.has("Ends", day+"T05:00", false)
+	}
+	h.open("/staff/events/club-2030-03-30/times")
+	h.fillAll("Ends", "31 March 2030, 06:00")
+	h.press("Save the times")
+	h.has("Ends", "2030-03-31T06:00", false)
+	h.fillAll("Begins", "6 April 2030, 23:00")
+	h.press("Save the times")
+	h.has("Ends", "2030-04-07T06:00", false)
+	h.has("Sale ends", "2030-04-07T04:00", false)
+
 	h.sell("Away", "Begins", "1 May 2030, 19:30", "Time zone", "London")
 	h.copyTo("away-2030-05-01", "2 May 2030", "Make 1 performance")
 	h.isAt(h.event("away-2030-05-02").StartsAt, "2030-05-02 20:30")
@@ -378,9 +398,11 @@ func (h *showHouse) refuses() {
 	for _, c := range [][4]string{
 		{"/page", "Text", strings.Repeat("ü", 20_001), "has 20001 characters"},
 		{"/page", "Length in minutes", "86401", "at most 60 days"},
-		{"/page", "Add pictures", "../shows/cosi.txt", "cosi.txt is no JPEG"},
+		{"/page", "Add pictures", "../shows/cosi.txt", "cosi.txt cannot be used: the file is no JPEG"},
 		{"/page", "Add pictures", seven, "at most 8 pictures"},
 		{"/dates", "Days and times", "05/03/2031", "could mean two days"},
+		{"/dates", "Days and times", "Sa 05.03.31", "names a day of the week"},
+		{"/dates", "Days and times", "5.3. 19:30", "such as 5.3.2027 19:30"},
 		{"/dates", "Days and times", "2020-03-05", "is in the past"},
 		{"/dates", "Days and times", "2031-03-30 02:30", "when clocks are put forward"},
 		{"/dates", "Days and times", strings.Repeat("2031-03-05\n", 201), "more than 200 performances"},
@@ -437,7 +459,7 @@ func (h *showHouse) losesDate() {
 	const key = "rave"
 	h.putDate(h.t, key, "garage", 100, nil) // through the API, so it has no kind
 	order := h.visit("/e/"+key).send("quantity", url.Values{"quantity": {"1"}, "where": {"area:Parking"}})
-	order.sees("Your places").send("checkout", who("rita")).sees("event.ics") // it is free
+	order.sees("Your cart").send("checkout", who("rita")).sees("event.ics") // it is free
 	for end := time.Now().Add(patience); !h.show(key).HadDate; time.Sleep(50 * time.Millisecond) {
 		if time.Now().After(end) {
 			h.t.Fatal("the shop does not learn of the date")

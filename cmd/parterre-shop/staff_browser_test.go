@@ -71,12 +71,12 @@ func TestBrowserStaffsPagesFitAndAreAccessible(t *testing.T) {
 	seen := map[string]bool{}
 	for i := 0; i < len(paths); i++ {
 		path, _, _ := strings.Cut(paths[i], "?show=")
-		if seen[path] || strings.Contains(path, "?list=") {
+		if seen[path] || strings.Contains(path, "?list=") || strings.Contains(path, "/sell?") {
 			continue
 		}
 		seen[path] = true
 		b.open(path)
-		paths = append(paths, strings.Fields(b.eval(`[...document.querySelectorAll("nav a[href^='/staff/'], .heads a[href$='/sell']")]
+		paths = append(paths, strings.Fields(b.eval(`[...document.querySelectorAll("nav a[href^='/staff/']")]
 			.map(a => a.getAttribute("href")).concat(document.querySelector("#scan a")?.pathname ?? []).join(" ")`))...)
 		b.looksAt("de" + strings.TrimRight(notInAName.ReplaceAllString(strings.Replace(path[len("/staff"):], event, "", 1), "-"), "-"))
 	}

@@ -90,3 +90,26 @@ func TestStaffReadNamesNumbersAndTasks(t *testing.T) {
 		}
 	})
 }
+
+func TestStaffReadGiftCardsApartAndEventsByName(t *testing.T) {
+	h := openHouse(t, func(*config) {})
+	o := &office{h.street, h.olga, h.db}
+	o.banksWith("CH93 0076 2011 6238 5295 7", "CH")
+	h.sellGiftCards(t)
+	h.buyGiftCard(t, "gina")
+	o.open("/staff/")
+	shows, extras, _ := strings.Cut(o.page, "<h2>Add-ons, donations and gift cards</h2>")
+	hasAll(t, "the shows", shows, "Opening night", "!/staff/events/gifts")
+	hasAll(t, "the add-ons", extras, "/staff/events/gifts", "!<meter")
+
+	o.invoices("Rain", "2")
+	for _, report := range []string{"orders", "invoices", "journal"} {
+		o.open("/staff/reports/" + report)
+		_, rows, _ := strings.Cut(o.page, "<tbody>")
+		hasAll(t, report, rows, ">Opening night, ", "!>"+shoptest.Event+"<")
+		o.open("/staff/reports/" + report + "?as=csv")
+		hasAll(t, report+"'s file", o.page, shoptest.Event, "!Opening night")
+	}
+	o.open("/staff/events/" + shoptest.Event + "/prices")
+	o.says(`<th scope="row">Ticket type</th>`)
+}

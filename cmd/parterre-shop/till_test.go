@@ -1,11 +1,14 @@
 package main
 
 import (
+	"crypto/rand"
 	"net/http"
 	"net/url"
-	"path"
+	"slices"
 	"strings"
 	"testing"
+
+	"golang.org/x/net/html"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
@@ -35,20 +38,66 @@ func (b *plainBrowser) holds(quantity string) (purchase string) {
 
 func (b *plainBrowser) holdsAt(event, quantity string) (purchase string) {
 	b.t.Helper()
-	b.open("/staff/events/" + event + "/sell")
-	b.fill("How many", quantity)
-	b.press("Continue")
-	return path.Base(path.Dir(b.at.Path))
+	purchase = rand.Text()
+	b.open("/staff/sell?date=" + event + "&cart=" + purchase)
+	b.enters(quantity + "*1")
+	return purchase
+}
+
+// enters types a text into the till's one field, and presses Enter.
+func (b *plainBrowser) enters(text string) {
+	b.t.Helper()
+	b.fill("Scan or type", text)
+	b.press("Enter")
+}
+
+// entersRefused types a text that the till refuses.
+func (b *plainBrowser) entersRefused(text, why string) {
+	b.t.Helper()
+	b.fill("Scan or type", text)
+	b.pressRefused("Enter", http.StatusUnprocessableEntity, why)
+}
+
+// picks puts named places into the till's cart.
+func (b *plainBrowser) picks(places string) {
+	b.t.Helper()
+	b.press("Seating plan")
+	b.fill("Seats", places)
+	b.press("Add to the cart")
+}
+
+// tillState returns a hidden field of the till, such as its cart or its last sale.
+func (b *plainBrowser) tillState(field string) string {
+	b.t.Helper()
+	return valuesOf(b.all(func(n *html.Node) bool { id, _ := attribute(n, "id"); return id == "till" })[0]).Get(field)
+}
+
+// sendsLink sells the till's cart to a caller.
+func (b *plainBrowser) sendsLink(fields ...string) {
+	b.t.Helper()
+	if fields[0] == "Why" {
+		b.fill("Why", fields[1])
+	}
+	b.press("Pay by link")
+	for pair := range slices.Chunk(fields, 2) {
+		b.fill(pair[0], pair[1])
+	}
+	b.press("Send the link")
 }
 
 // refundsOne refunds the first ticket of an order.
 func (b *plainBrowser) refundsOne(purchase string) {
 	b.t.Helper()
+	b.asksToRefundOne(purchase)
+	b.press("Yes, refund")
+}
+
+func (b *plainBrowser) asksToRefundOne(purchase string) {
+	b.t.Helper()
 	b.open("/staff/orders/" + purchase)
 	b.fill(seat.FindString(b.page[strings.Index(b.page, `name="ticket"`):]), "")
 	b.fill("Why", "Ill")
 	b.press("Refund")
-	b.press("Yes, refund")
 }
 
 func (b *plainBrowser) isTill(name string) {
@@ -95,6 +144,7 @@ func TestAnEveningAtTheTill(t *testing.T) {
 	o := s.signIn(t, "/staff/till", key)
 	o.isTill("Foyer")
 	o.movesCash("Paid in", "200")
+	o.reads("Paid in: CHF 200.00")
 	var first, second, closing string
 	step := func(name string, do func(t *testing.T)) {
 		if !t.Run(name, func(t *testing.T) { o.t = t; do(t) }) {
@@ -103,15 +153,14 @@ func TestAnEveningAtTheTill(t *testing.T) {
 	}
 	step("the total comes before the sale, and the change after it", func(t *testing.T) {
 		first = o.holds("2")
-		o.reads("Take CHF 83.00", "Booking fees CHF 3.00")
+		o.reads("2 tickets CHF 83.00", "Booking fees Waive 3.00")
 		if sold := s.soldAt(t, shoptest.Event); sold != 0 {
 			t.Errorf("%d places are sold", sold)
 		}
-		o.fill("Tendered", "80")
-		o.pressRefused("Cash", http.StatusUnprocessableEntity, "CHF 3.00 are missing")
-		o.fill("Tendered", "100.-")
 		o.press("Cash")
-		o.reads("CHF 17.00 back", "2 tickets", "Next")
+		o.entersRefused("=80", "CHF 3.00 are missing")
+		o.enters("=100.-")
+		o.reads("Change: CHF 17.00", "2 tickets")
 		if !strings.HasPrefix(o.file("tickets.pdf"), "%PDF") {
 			t.Error("there is nothing to print")
 		}
@@ -120,7 +169,7 @@ func TestAnEveningAtTheTill(t *testing.T) {
 		press := o.holds("2")
 		o.press("Comp")
 		o.press("Yes, issue comps")
-		o.reads("Sold", "2 tickets")
+		o.reads("Paid CHF 0.00", "2 tickets")
 		if cost := numberOf(t, db, `select amount + outstanding from purchases where purchase = $1`, press); cost != 0 {
 			t.Errorf("they cost %d", cost)
 		}
@@ -129,25 +178,23 @@ func TestAnEveningAtTheTill(t *testing.T) {
 	})
 	step("free standing places", func(*testing.T) {
 		o.open("/staff/events/" + shoptest.Parking + "/sell")
-		o.fill("Seats", "2*Parking")
-		o.press("Continue")
+		o.picks("2*Parking")
 		o.press("Comp")
 		o.press("Yes, issue comps")
-		o.reads("Sold", "2 tickets")
+		o.reads("Paid CHF 0.00", "2 tickets")
 	})
 	step("standing places are sold by their number", func(*testing.T) {
 		o.open("/staff/events/" + shoptest.Parking + "/sell")
-		o.fill("How many", "3")
-		o.press("Continue")
-		o.reads("Take CHF 45.00")
+		o.enters("3*1")
+		o.reads("3 tickets CHF 45.00")
 		o.press("Clear cart")
 	})
 	step("a form that is sent twice is one order and one payment", func(t *testing.T) {
 		second = o.holds("2")
-		pay := o.at.String()
+		pay := s.shop + "/staff/orders/" + second + "/pay"
 		for range 2 {
 			o.take(o.http.PostForm(pay, url.Values{"pay": {"cash"}, "sum": {"8300"}}))
-			o.reads("Sold")
+			o.reads("Paid CHF 83.00")
 		}
 		if paid := numberOf(t, db, `select sum(amount) from payments where purchase = $1`, second); paid != 8300 {
 			t.Errorf("%d are paid", paid)
@@ -157,7 +204,7 @@ func TestAnEveningAtTheTill(t *testing.T) {
 		for _, places := range []string{"A-40-1, A-40-2", "A-40-2, A-40-3", "A-40-2, A-40-3"} {
 			o.take(o.http.PostForm(s.shop+"/staff/events/"+shoptest.Event+"/sell", url.Values{"id": {"back"}, "places": {places}}))
 		}
-		o.reads("Row 40 · Seat 3", "Take CHF 83.00")
+		o.reads("Row 40 · Seat 3", "2 tickets CHF 83.00")
 		o.press("Clear cart")
 		if a, err := s.core.Availability(t.Context(), shoptest.Event, client.Strong()); err != nil || a.Total.Held != 0 {
 			t.Errorf("%+v %v", a, err)
@@ -197,6 +244,9 @@ func TestAnEveningAtTheTill(t *testing.T) {
 		o.reads("Refunded by hand: CHF 40.00")
 	})
 	step("the closing says what is missing, and tomorrow begins with the truth", func(*testing.T) {
+		o.open("/staff/till")
+		o.fill("Amount", "5000")
+		o.pressRefused("Paid out", http.StatusUnprocessableEntity, "The drawer has less than CHF 5 000.00")
 		o.movesCash("Paid out", "300")
 		o.fill("Cash counted", "230")
 		o.press("Close the till")
@@ -216,7 +266,7 @@ func TestAnEveningAtTheTill(t *testing.T) {
 		other.refundsOne(second)
 		other.press("Refund CHF 40.00")
 		other.open("/staff/till")
-		other.reads("Refunded CHF 40.00")
+		other.reads("Refunded CHF 40.00", "More cash has left this till than has come in")
 		if o.open(closing); textOf(o.all(isA("section"))[0]) != before {
 			t.Error("the closing has changed")
 		}
@@ -224,12 +274,11 @@ func TestAnEveningAtTheTill(t *testing.T) {
 	step("a gift card pays a part", func(t *testing.T) {
 		makeCode(t, db, &codes.Code{Kind: codes.GiftCard, Name: "PRESENT", Amount: 5000, Currency: "CHF"})
 		o.holds("2")
-		o.fill("Gift card’s code", "absent")
-		o.pressRefused("Use the gift card", http.StatusUnprocessableEntity, "no such gift card")
-		o.fill("Gift card’s code", "present")
-		o.press("Use the gift card")
-		o.reads("Take CHF 33.00")
+		o.entersRefused("absent", "is no code, gift card")
+		o.enters("present")
+		o.reads("2 tickets CHF 33.00")
 		o.press("Card")
+		o.press("The order")
 		o.reads("Gift card: CHF 50.00", "Card: CHF 33.00")
 	})
 	step("reports have the means of payment, and the books agree", func(*testing.T) {

@@ -53,7 +53,7 @@ func TestAnEventOnTourHasItsOwnZoneAndEnd(t *testing.T) {
 	o.says(when)
 	anna := newBuyer(t).get(s.shop + "/e/" + key).sees(when)
 	anna.says(`"startDate":"2030-05-01T19:30:00`, `"endDate":"2030-05-01T22:15:00`)
-	anna.send("quantity", url.Values{"quantity": {"1"}}).sees("Your places").says(when).pay("anna").says(when)
+	anna.send("quantity", url.Values{"quantity": {"1"}}).sees("Your cart").says(when).pay("anna").says(when)
 	order := anna.at.String()
 	if m := s.mail(t, "anna@buyer.test", "Your tickets for Gala"); !strings.Contains(m.Text, when) {
 		t.Error(m.Text)

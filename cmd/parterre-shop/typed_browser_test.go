@@ -83,11 +83,12 @@ func TestBrowserSeatsWithCommasAreSoldFromTheMap(t *testing.T) {
 	s := open(t)
 	s.openOddHall(t)
 	sold := int64(0)
-	asStaffAtBothWidths(t, s, "/staff/events/odd/sell", func(b *phoneBrowser, width int64) {
+	asStaffAtBothWidths(t, s, "/staff/sell?date=odd&view=plan", func(b *phoneBrowser, width int64) {
 		b.awaitMap()
 		b.eval(fmt.Sprintf(`seatMap().select(["Parkett, links-1-%d", "Balko\u0301n*=-א-%[1]d"]), ""`, sold+1))
 		b.until(`document.querySelector("[name=places]").value.includes("א")`)
-		b.press("Continue")
+		b.press("Add to the cart")
+		b.press("Customer")
 		b.fill("Name", "ليلى (أم سامي)")
 		if b.eval(`getComputedStyle(field("Name")).unicodeBidi`) != "plaintext" {
 			t.Error("a name in Arabic does not run from the right")

@@ -85,8 +85,7 @@ func TestStaffNamePlacesWithCommasAndSignsAndAreWarnedOfLetters(t *testing.T) {
 	o.sees("cannot show these characters: ♭ א.")
 
 	o.open("/staff/events/odd/sell")
-	o.fill("Seats", "Parkett, links-1-1, Parkett,\u00a0links-1-2=child\r\nBalkón*=-א-1=child, 3*2*Steh, A=B")
-	o.press("Continue")
+	o.picks("Parkett, links-1-1, Parkett,\u00a0links-1-2=child\r\nBalkón*=-א-1=child, 3*2*Steh, A=B")
 	o.fill("Name", "王小明")
 	o.press("Cash")
 	o.press("The order")

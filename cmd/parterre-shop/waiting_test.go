@@ -21,7 +21,7 @@ import (
 
 var comeBack = flag.Duration("come-back", 0, "over how long 200 places come back to a line of 5,000; 0 = a small line")
 
-const offerSubject = "We are keeping places for you"
+const offerSubject = "We are keeping tickets for you"
 
 // soldOut is an event whose places are sold one by one.
 type soldOut struct {
@@ -48,11 +48,19 @@ func (h *house) openList(t *testing.T, event string, places int, standing bool) 
 	if standing {
 		parts = `"areas": [{"key": "Floor", "category": "1", "capacity": %d}]`
 	}
-	drawing := fmt.Sprintf(`{"categories": [{"key": "1"}], `+parts+`}`, places)
+	return h.openListIn(t, event, fmt.Sprintf(`{"categories": [{"key": "1"}], `+parts+`}`, places))
+}
+
+func (h *house) openListIn(t *testing.T, event, drawing string) *soldOut {
+	t.Helper()
 	if _, err := h.core.PutChart(t.Context(), event, client.Drawing(drawing)); err != nil {
 		t.Fatal(err)
 	}
-	h.putEvent(t, event, func(s *client.Settings) { s.Chart = event })
+	h.putEvent(t, event, func(s *client.Settings) {
+		if s.Chart = event; drawing == mixedHall {
+			s.Prices["2"] = 2000
+		}
+	})
 	h.olga.open("/staff/events/" + event + "/waiting")
 	h.olga.fill("Keep seats for so many minutes", "120")
 	h.olga.press("Set the waiting list")
@@ -86,8 +94,16 @@ func (s *soldOut) address(name string) string { return name + "@" + s.event + ".
 // join puts a person into the line, who confirms the address.
 func (s *soldOut) join(name, quantity string) *buyer {
 	s.t.Helper()
+	return s.wish(name, "quantity="+quantity)
+}
+
+// wish works like join, with any fields of the form.
+func (s *soldOut) wish(name, fields string) *buyer {
+	s.t.Helper()
+	form, _ := url.ParseQuery(fields)
+	form.Set("mail", s.address(name))
 	b := newBuyer(s.t).get(s.shop + "/e/" + s.event).sees("/news")
-	b.send("/news", url.Values{"mail": {s.address(name)}, "quantity": {quantity}}).sees("We have sent you an email")
+	b.send("/news", form).sees("We have sent you an email")
 	m := s.mail(s.t, s.address(name), "May we email you")
 	if !strings.Contains(m.Text, "waiting list") {
 		s.t.Errorf("the mail does not name the list: %s", m.Text)
@@ -113,7 +129,7 @@ func (s *soldOut) giveBack(places int) {
 // offer waits for a person's offer, and opens its cart.
 func (s *soldOut) offer(name string) *buyer {
 	s.t.Helper()
-	return newBuyer(s.t).get(linkIn(s.mail(s.t, s.address(name), offerSubject), "o")).sees("Your places")
+	return newBuyer(s.t).get(linkIn(s.mail(s.t, s.address(name), offerSubject), "o")).sees("Your cart")
 }
 
 func (s *soldOut) waits(people int64) {
@@ -180,13 +196,13 @@ func (h *house) nextWhoFitsIsServed(t *testing.T) {
 	s.join("anna", "4")
 	s.join("ben", "2")
 	s.giveBack(2)
-	s.offer("ben").sees("2 places")
+	s.offer("ben").sees("2 tickets")
 	h.olga.open("/staff/events/four/waiting")
 	if h.olga.sees("Open offers").sees("Next in line"); strings.Contains(h.olga.page, "anna") {
 		t.Error("staff see who waits")
 	}
 	s.giveBack(4)
-	s.offer("anna").sees("4 places")
+	s.offer("anna").sees("4 tickets")
 }
 
 func (h *house) firstInLineBeginsTheList(t *testing.T) {
@@ -215,9 +231,9 @@ func (h *house) offersCartWarns(t *testing.T) {
 	s := h.sellOut(t, "warned", 1, false)
 	s.join("anna", "1")
 	s.giveBack(1)
-	anna := s.offer("anna").sees("you leave the list").lacks("Choose other places")
+	anna := s.offer("anna").sees("you leave the list").lacks("Choose other seats")
 	anna.take(anna.http.PostForm(anna.at.String()+"/leave", nil))
-	anna.lacks("Reserve these places again")
+	anna.lacks("Reserve these tickets again")
 }
 
 func (h *house) buyerJoinsAgain(t *testing.T) {

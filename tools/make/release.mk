@@ -1,7 +1,7 @@
 # Packages, and what a release needs. The Makefile includes this file.
 
 ##@ Packages and releases
-.PHONY: packages image npm release-fixtures pgo
+.PHONY: packages image npm test-en16931 release-fixtures pgo
 
 # Programs that are installed elsewhere must not need this machine's C library.
 STATIC := CGO_ENABLED=0 GOOS=linux GOARCH=$(ARCH) $(COMPILE) -o bin/static/
@@ -22,6 +22,10 @@ image: ## the container image parterre:VERSION; needs Docker or something like i
 npm: $(LINTERS) ## pack @parterre/seatmap and @parterre/client into ./bin
 	mkdir -p bin && rm -f bin/parterre-*.tgz
 	for package in seatmap tsclient; do (cd httpapi/$$package && npm pack --silent --pack-destination ../../bin) || exit 1; done
+
+# No package has the standard's rules, so make test-all checks a schema and the rules that the tests restate.
+test-en16931: ## e-invoices against the standard's own schema and rules; EN16931=a copy of ConnectingEurope/eInvoicing-EN16931; needs libxml2-utils, libsaxonhe-java
+	EN16931="$(abspath $(EN16931))" $(call tagged,en16931)
 
 RECORD = $(GO) test -pgo=off -count=1 -timeout 30m -run '^TestRecordRelease'
 RECORDED = -args -record $(RELEASE) -programs $(CURDIR)/bin -source $(CURDIR)

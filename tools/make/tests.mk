@@ -1,8 +1,8 @@
 # Tests that `make test` leaves out. Most need more than Go. The Makefile includes this file.
 
 # The parts of `make test-all`, the longest first.
-PARTS := test-browser test-postgres test-shop-race test-deploy test-npm upgrade chaos-short test-net-http \
-	test-proxies test-paper test-api docs test-other-peers test-fonts test-stripe
+PARTS := test-browser test-postgres test-shop-race test-deploy test-npm upgrade chaos-short test-ledger \
+	test-net-http test-proxies test-paper test-api docs test-other-peers test-fonts test-stripe
 
 ##@ The parts of test-all; .ci/install installs what they need
 .PHONY: $(PARTS) test-peers
@@ -30,12 +30,12 @@ shoptests = $(foreach name,$1,$(if $(shell grep -l '^func $(name)\b' cmd/parterr
 	$(error cmd/parterre-shop has no $(name); correct its name in tools/make/tests.mk))) \
 	./cmd/parterre-shop -run '^($(subst $() ,|,$(strip $1)))$$'
 
-# SQLite in Go is very slow under the race detector. The package example and the kills at every call are slow,
-# too, and do one thing at a time.
+# SQLite in Go is very slow under the race detector. The package example, the kills at every call and the storm
+# are slow, too, and do one thing at a time.
 test-shop-race: ## the shop's concurrent parts under the race detector; needs PostgreSQL
 	tools/with-postgres $(TEST) -race -tags $(TAGS),peers $(call shoptests,$(RACING)) -args -postgres
 	tools/with-postgres $(TEST) -race -tags $(TAGS),peers $(filter-out %/parterre-shop %/example,$(STORING)) \
-		-skip KilledAtEveryCall -args -postgres
+		-skip 'KilledAtEveryCall|BooksOfAStorm' -args -postgres
 	$(TEST) -race -tags $(TAGS),peers $(STORELESS) ./cmd/parterre-shop/internal/store ./cmd/parterre-shop/internal/work
 
 test-net-http: ## the tests of the HTTP API once more, as with --fast-http=false: net/http serves all requests
@@ -63,13 +63,17 @@ test-browser: $(MODULES) ## all pages in Chromium; needs npm, fonts-dejavu-core,
 
 MAILCHECK := tools/mail/node_modules/.package-lock.json
 $(MAILCHECK): tools/mail/package-lock.json
-	cd tools/mail && npm ci --no-audit --no-fund
+	cd tools/mail && npm ci --no-audit --no-fund --omit=optional --ignore-scripts
 
-test-paper: $(MAILCHECK) ## mails against caniemail's data, printed codes against a scanner; needs npm, poppler-utils, zbar-tools; SHOTS=dir
+test-paper: $(MAILCHECK) ## mails, PDF files and e-invoices, read by other programs; needs npm, poppler-utils, zbar-tools, qpdf, libxml2-utils; SHOTS=dir
 	SHOTS=$(SHOTS) $(call tagged,paper)
 
 test-fonts: ## tickets in many scripts; needs fonts-noto-core, fonts-noto-cjk and poppler-utils; SHOTS=dir keeps the PDF
 	SHOTS=$(SHOTS) $(call tagged,fonts)
+
+test-ledger: ## ledger files, also of a storm of 2,000 purchases on each database; needs hledger, PostgreSQL
+	$(call tagged,ledger)
+	tools/with-postgres $(TEST) -tags $(TAGS),ledger,peers ./cmd/parterre-shop/internal/sale -run LongStorm -args -postgres
 
 # All tests of the package run, since each holds its requests against the document.
 STRIPE_MOCKS_COPY = $$($(GO) list -modfile=tools/go.mod -f '{{.Dir}}' github.com/stripe/stripe-mock)/embedded/openapi/spec3.json
@@ -109,6 +113,9 @@ test-deploy: ## the commands of the operators' guides, alerts, panels and HAProx
 upgrade: ## nodes of each release upgraded under load, and back; requests between two versions; needs the git history; RELEASES=0.1.0
 	for release in $(RELEASES); do tools/with-old $$release $(TEST) -parallel 5 ./cmd/parterre \
 		-run 'TestAnUpgrade|TestPromise2_' -args -old || exit 1; done
+ifneq ($(filter 0.3.0,$(RELEASES)),)
+	WITH_SHOP=yes tools/with-old 0.3.0 $(TEST) -tags $(TAGS),peers ./cmd/parterre-shop -run TestAnUpgrade -args -old
+endif
 
 # It builds programs of its own, because other parts run those in ./bin meanwhile. `make chaos-mixed` tries other seeds.
 chaos-short: ## a minute of chaos-mixed with the newest release; needs the git history

@@ -1,75 +1,38 @@
 package bank
 
 import (
+	"cmp"
 	"errors"
-	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
-	"unicode/utf8"
-
-	"github.com/parterre/parterre/actors/typed"
 )
 
-// Address is a seller's or a buyer's address on an invoice.
-type Address struct {
-	Name     string `json:"name"`
-	Street   string `json:"street,omitempty"` // with the number of the house
-	Postcode string `json:"postcode"`
-	Town     string `json:"town"`
-	Country  string `json:"country"` // as CH
-}
-
-// ReadAddress returns the address in a form's fields to_name, to_street, to_postcode, to_town and to_country.
-func ReadAddress(field func(name string) string) *Address {
-	line := func(name string) string { return strings.Join(strings.Fields(typed.Name(field("to_"+name))), " ") }
-	return &Address{line("name"), line("street"), line("postcode"), line("town"), strings.ToUpper(line("country"))}
-}
-
-// FieldError says which part of an address is wrong.
-type FieldError struct {
-	Field string // name, street, postcode, town or country
-	Most  int    // above 0 = it has more characters than this
-}
-
-func (e *FieldError) Error() string { return "bank: the " + e.Field + " is missing or wrong" }
-
-var country = regexp.MustCompile(`^[A-Z]{2}$`)
-
-// Check returns a [FieldError] for the first part that a QR-bill cannot hold.
-func (a *Address) Check() error {
-	for _, f := range []struct {
-		field, text string
-		most        int
-	}{{"name", a.Name, 70}, {"street", a.Street, 70}, {"postcode", a.Postcode, 16}, {"town", a.Town, 35}} {
-		if f.text == "" && f.field != "street" {
-			return &FieldError{Field: f.field}
-		}
-		if utf8.RuneCountInString(f.text) > f.most {
-			return &FieldError{f.field, f.most}
-		}
-	}
-	if !country.MatchString(a.Country) {
-		return &FieldError{Field: "country"}
-	}
-	return nil
-}
-
-// Lines returns the address as it is printed. The country is named if it is not the home country.
-func (a *Address) Lines(home string) []string {
-	town := a.Postcode + " " + a.Town
-	if a.Country != home {
-		town = a.Country + "-" + town
-	}
-	return slices.DeleteFunc([]string{a.Name, a.Street, town}, func(line string) bool { return line == "" })
-}
-
-// Account is the seller, with the account to which buyers transfer money.
+// Account is the seller, with the account to which buyers transfer money. Each invoice keeps a copy.
 type Account struct {
 	Address
 	IBAN      string `json:"iban"`
-	VATNumber string `json:"vat_number,omitempty"`
+	Holder    string `json:"holder,omitempty"`     // of the account; "" = the seller's name
+	TaxNumber string `json:"tax_number,omitempty"` // from the tax office, for a seller without a VAT number
+	Exemption string `json:"exemption,omitempty"`  // says why a sale has no VAT
+	Footer    string `json:"footer,omitempty"`     // lines with the legal form, the register, late interest
+	Logo      string `json:"logo,omitempty"`       // the key of a picture
+	Numbering
+}
+
+// Numbering says how invoices are numbered. Its zero value counts from 1.
+type Numbering struct {
+	Prefix string `json:"prefix,omitempty"` // may name the year
+	// First is the count with which the series FirstIn begins. Other series begin with 1.
+	First   int64  `json:"first,omitempty"`
+	FirstIn string `json:"first_in,omitempty"`
+}
+
+// Payee returns the account's holder at the seller's address. Banks compare that name with their own.
+func (a *Account) Payee() *Address {
+	payee := a.Address
+	payee.Name = cmp.Or(a.Holder, a.Name)
+	return &payee
 }
 
 // The reasons for which [ReadIBAN] refuses a text.
@@ -114,31 +77,4 @@ func InFours(text string) string {
 		groups = append(groups, string(group))
 	}
 	return strings.Join(groups, " ")
-}
-
-// Reference returns the creditor reference of an invoice's number.
-func Reference(number int64) string {
-	return fmt.Sprintf("RF%02d%d", 98-remainder(fmt.Sprintf("%dRF00", number)), number)
-}
-
-var reference = regexp.MustCompile(`(?i)R ?F[ -]?(\d[\d ]*)`)
-
-// References returns the numbers of all valid references in a text. People and banks put spaces anywhere, and other
-// numbers may follow, so a reference may end at each space. If its check digits fit at two, both numbers count.
-func References(text string) (numbers []int64) {
-	const longest = 23 // digits of a reference
-	for _, match := range reference.FindAllStringSubmatch(text, -1) {
-		digits := ""
-		for _, group := range strings.Fields(match[1]) {
-			if digits += group; len(digits) > longest {
-				break
-			}
-			if len(digits) > 2 && remainder(digits[2:]+"RF"+digits[:2]) == 1 {
-				if number, err := strconv.ParseInt(digits[2:], 10, 64); err == nil && !slices.Contains(numbers, number) {
-					numbers = append(numbers, number)
-				}
-			}
-		}
-	}
-	return numbers
 }

@@ -8,152 +8,129 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"time"
-
-	"github.com/parterre/parterre/actors/typed"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
-// entry is a booking in a statement (camt.053) or a notification (camt.054) of ISO 20022, versions 2 to 8.
-type entry struct {
-	Amount     amount `xml:"Amt"`
-	Direction  string `xml:"CdtDbtInd"`
-	IsReversal bool   `xml:"RvslInd"`
-	State      struct {
-		Plain string `xml:",chardata"`
-		Code  string `xml:"Cd"` // since version 7
-	} `xml:"Sts"`
-	Day       string    `xml:"BookgDt>Dt"`
-	Moment    string    `xml:"BookgDt>DtTm"`
-	ValueDay  string    `xml:"ValDt>Dt"`
-	ValueTime string    `xml:"ValDt>DtTm"`
-	Name      string    `xml:"AcctSvcrRef"`
-	Count     int       `xml:"NtryDtls>Btch>NbOfTxs"`
-	Details   []details `xml:"NtryDtls>TxDtls"`
-	Text      string    `xml:"AddtlNtryInf"`
-}
-
-// details are one transfer of an entry.
-type details struct {
-	Amount     amount   `xml:"Amt"`
-	Moved      amount   `xml:"AmtDtls>TxAmt>Amt"` // version 2 has only this one
-	Direction  string   `xml:"CdtDbtInd"`
-	Name       string   `xml:"Refs>AcctSvcrRef"`
-	EndToEnd   string   `xml:"Refs>EndToEndId"`
-	Payer      string   `xml:"RltdPties>Dbtr>Nm"`
-	PayerParty string   `xml:"RltdPties>Dbtr>Pty>Nm"` // since version 7
-	OnBehalf   string   `xml:"RltdPties>UltmtDbtr>Nm"`
-	OnBehalf7  string   `xml:"RltdPties>UltmtDbtr>Pty>Nm"`
-	IBAN       string   `xml:"RltdPties>DbtrAcct>Id>IBAN"`
-	References []string `xml:"RmtInf>Strd>CdtrRefInf>Ref"`
-	Remarks    []string `xml:"RmtInf>Strd>AddtlRmtInf"`
-	Lines      []string `xml:"RmtInf>Ustrd"`
-	Text       string   `xml:"AddtlTxInf"`
-}
-
-type amount struct {
-	Text     string `xml:",chardata"`
-	Currency string `xml:"Ccy,attr"`
-}
-
-// minor returns the amount in minor units. XML has a point before the fraction, so 1.250 has one meaning.
-func (a amount) minor() (int64, error) {
-	text := strings.TrimSpace(a.Text)
-	whole, fraction, _ := strings.Cut(strings.TrimPrefix(text, "+"), ".")
-	minor, fits := typed.Number{Whole: cmp.Or(whole, "0"), Fraction: fraction}.Scaled(words.Decimals(a.Currency))
-	if !fits || minor < 0 || minor > maxAmount || text == "" || len(a.Currency) != len("CHF") {
-		return 0, wrongAmount(strings.TrimSpace(text + " " + a.Currency))
+// camtStatement is what a report (camt.052), a statement (camt.053) or a notification (camt.054) of ISO 20022 says of
+// one account, beside its entries.
+type camtStatement struct {
+	line    int
+	format  string
+	account struct {
+		IBAN     string `xml:"Id>IBAN"`
+		Other    string `xml:"Id>Othr>Id"`
+		Other1   string `xml:"Id>PrtryAcct>Id"` // in version 1
+		Currency string `xml:"Ccy"`
 	}
-	return minor, nil
+	balances  []camtBalance
+	isPage    bool   // its balances may be those of all pages
+	sum       int64  // of the booked entries
+	hasDebits bool   // among those
+	currency  string // of the entries
+	firstRow  int
 }
 
-var formats = map[string]string{"BkToCstmrStmt": "camt.053", "BkToCstmrDbtCdtNtfctn": "camt.054"}
+type camtBalance struct {
+	Kind      string `xml:"Tp>CdOrPrtry>Cd"`
+	Amount    amount `xml:"Amt"`
+	Direction string `xml:"CdtDbtInd"`
+}
 
-func (f *File) readCamt(text []byte) (found []Transfer, err error) {
+var formats = map[string]string{
+	"BkToCstmrAcctRpt": "camt.052", "BkToCstmrStmt": "camt.053", "BkToCstmrDbtCdtNtfctn": "camt.054",
+}
+
+func (f *File) readCamt(text []byte, s *Statement) error {
 	count := func(mark string) int { return bytes.Count(text, []byte(mark)) }
 	// Details are counted before they are read, since each takes memory. Each has two tags, unless it is empty.
-	if f.count(0, count("<")-count("</")+count("=")) != nil || count("TxDtls") > 2*maxEntries {
-		return nil, errTooMany
+	if f.count(0, count("<")-count("</")+count("=")) != nil || count("TxDtls") > 2*maxEntries ||
+		count("Ntry/>") > maxEntries || count("Bal>")+count("Bal/>") > 2*maxEntries {
+		return errTooMany
 	}
-	decoder, format := xml.NewDecoder(bytes.NewReader(text)), ""
+	decoder := xml.NewDecoder(bytes.NewReader(text))
 	decoder.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // it is UTF-8 by now
+	c, isPage := &camtStatement{}, false
 	for {
 		token, err := decoder.Token()
 		switch {
-		case format == "" && err != nil:
-			return nil, errFormat
+		case c.format == "" && err != nil:
+			return errFormat
 		case errors.Is(err, io.EOF):
-			return found, nil
+			c.check(s)
+			return nil
 		case err != nil:
-			return nil, errDamaged
+			return errDamaged
 		}
 		start, _ := token.(xml.StartElement)
-		if format = cmp.Or(formats[start.Name.Local], format); format == "" || start.Name.Local != "Ntry" {
-			continue
+		line, _ := decoder.InputPos()
+		format := formats[strings.TrimSuffix(start.Name.Local, "V01")]
+		switch name := start.Name.Local; {
+		case format != "", c.format != "" && (name == "Stmt" || name == "Rpt" || name == "Ntfctn"):
+			c.check(s)
+			isPage = isPage && format == ""
+			*c = camtStatement{line: line, format: cmp.Or(format, c.format), isPage: isPage, firstRow: len(s.Rows)}
+		case c.format == "":
+		case strings.HasSuffix(name, "Pgntn"):
+			var page struct{ PgNb, LastPgInd string }
+			err = decoder.DecodeElement(&page, &start)
+			c.isPage = c.isPage || numberOf(strings.TrimSpace(page.PgNb)) > 1 || !isTrue(page.LastPgInd)
+			isPage = isPage || c.isPage && name == "MsgPgntn"
+		case name == "Acct":
+			err = decoder.DecodeElement(&c.account, &start)
+		case name == "Bal":
+			c.balances = append(c.balances, camtBalance{})
+			err = decoder.DecodeElement(&c.balances[len(c.balances)-1], &start)
+			s.ignore(line, isBalance)
+		case name == "Ntry":
+			e := &entry{}
+			if decoder.DecodeElement(e, &start) != nil {
+				return errDamaged
+			}
+			if err := f.count(max(1, len(e.Details)), 0); err != nil {
+				return err
+			}
+			if len(e.Name) > maxName {
+				return errDamaged
+			}
+			if err := c.addEntry(e, line, s); err != nil {
+				return &LineError{Line: line, Err: err}
+			}
 		}
-		e := &entry{}
-		if decoder.DecodeElement(e, &start) != nil {
-			return nil, errDamaged
-		}
-		if err := f.count(max(1, len(e.Details)), 0); err != nil {
-			return nil, err
-		}
-		more, err := f.transfersOf(e, format)
 		if err != nil {
-			return nil, err
+			return errDamaged
 		}
-		found = append(found, more...)
 	}
 }
 
-// transfersOf returns the transfers of an entry: money that has arrived, or the reversal of such money.
-func (f *File) transfersOf(e *entry, format string) (found []Transfer, err error) {
-	direction := strings.TrimSpace(e.Direction)
-	if strings.TrimSpace(e.State.Plain+e.State.Code) != "BOOK" || (direction == "CRDT") == e.IsReversal {
-		return nil, nil
-	}
-	written := strings.TrimSpace(cmp.Or(e.Day, e.Moment, e.ValueDay, e.ValueTime))
-	day, err := time.Parse(time.DateOnly, written[:min(len(written), len(time.DateOnly))])
-	if err != nil {
-		return nil, wrongDay(written)
-	}
-	if len(e.Details) <= 1 && e.Count <= 1 { // the entry has the amount in the account's currency
-		e.Details = append(e.Details, details{})[:1]
-		e.Details[0].Amount, e.Details[0].Direction = e.Amount, ""
-		if d := &e.Details[0]; len(d.References)+len(d.Lines) == 0 {
-			d.Remarks = append(d.Remarks, e.Text)
-		}
-	}
-	lacksAmount := func(d details) bool { return cmp.Or(d.Amount, d.Moved).Text == "" }
-	if len(e.Details) < min(e.Count, 2) || slices.ContainsFunc(e.Details, lacksAmount) {
-		f.Sums++
-		return nil, nil
-	}
-	for i := range e.Details {
-		d := &e.Details[i]
-		if own := strings.TrimSpace(d.Direction); own != "" && own != direction {
-			continue
-		}
-		sum := cmp.Or(d.Amount, d.Moved)
-		t := Transfer{Day: day, Currency: sum.Currency, Format: format, Name: strings.TrimSpace(cmp.Or(d.Name, e.Name))}
-		if t.Amount, err = sum.minor(); err != nil {
-			return nil, err
-		}
-		if e.IsReversal {
-			t.Amount = -t.Amount
-		}
-		t.Payer, t.Text = joined(d.OnBehalf, d.OnBehalf7, d.Payer, d.PayerParty, d.IBAN), d.text()
-		if len(t.Name) > maxName || len(t.Payer)+len(t.Text) > maxText {
-			return nil, errDamaged
-		}
-		found = append(found, t)
-	}
-	return found, nil
+func isTrue(text string) bool {
+	text = strings.ToLower(strings.TrimSpace(text))
+	return text == "true" || text == "1" || text == "yes"
 }
 
-func (d *details) text() string {
-	if d.EndToEnd == "NOTPROVIDED" {
-		d.EndToEnd = ""
+// check compares a statement's entries with its balances. If it has credits only and the last balance is lower than
+// they explain, a filter has left out the debits: that makes no credit less certain.
+func (c *camtStatement) check(s *Statement) {
+	var openings, closings []int64
+	for _, b := range c.balances {
+		amount, err := b.Amount.minor()
+		if strings.TrimSpace(b.Direction) == "DBIT" {
+			amount = -amount
+		}
+		switch kind := strings.TrimSpace(b.Kind); {
+		case err != nil || either(c.currency, b.Amount.Currency) == unclear:
+		case kind == "OPBD" || kind == "PRCD":
+			openings = append(openings, amount)
+		case kind == "CLBD":
+			closings = append(closings, amount)
+		}
 	}
-	return joined(slices.Concat(d.References, []string{strings.Join(d.Lines, " "), d.Text, d.EndToEnd}, d.Remarks)...)
+	if c.isPage || c.currency == unclear || closings == nil {
+		return
+	}
+	explained := closings[len(closings)-1] - c.sum
+	isFiltered := func(opening int64) bool { return opening > explained && !c.hasDebits }
+	if slices.Contains(openings, explained) {
+		s.setEnds(c.firstRow, explained, explained+c.sum)
+	} else if openings != nil && !slices.ContainsFunc(openings, isFiltered) {
+		s.doubtFrom(c.firstRow, c.line)
+	}
 }

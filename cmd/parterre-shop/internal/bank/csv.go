@@ -1,217 +1,237 @@
 package bank
 
 import (
-	"cmp"
-	"encoding/csv"
-	"errors"
-	"fmt"
-	"io"
 	"regexp"
 	"slices"
 	"strings"
-	"time"
-
-	"github.com/parterre/parterre/actors/typed"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
-// The meanings of columns. All other columns are a transfer's text.
-const (
-	ofDay = iota
-	ofValueDay
-	ofCredit // has only money that arrives
-	ofAmount // has a sign, or a column with the direction beside it
-	ofDirection
-	ofCurrency
-	ofPayer
-	ofState
-	ofNothing // such as the balance, which would look like an invoice's number
-	meanings
-)
-
-// headings match the names that banks give to columns in English, German and French, in small letters.
-var headings = [meanings]*regexp.Regexp{
-	ofDay: regexp.MustCompile(`^((booking|posting|transaction|entry|completed) )?date( completed)?$|^booked( at| on)?$|` +
-		`^(buchungs)?(datum|tag)$|^buchung$|^date (de |d')?(comptabilisation|comptable|op[ée]ration|transaction)$`),
-	ofValueDay: regexp.MustCompile(`^value( date)?$|^valuta|^wertstellung|^(date (de )?)?valeur$|^abschlussdatum$`),
-	ofCredit:   regexp.MustCompile(`^(credit( amount)?|paid in|money in|gutschrift|haben|eingang|crédit)$`),
-	ofAmount:   regexp.MustCompile(`^((transaction |credit/debit )?amount|betrag|umsatz|montant)$`),
-	ofDirection: regexp.MustCompile(
-		`^(credit ?/ ?debit|debit ?/ ?credit|soll ?/ ?haben|s/h|sens|crédit ?/ ?débit|débit ?/ ?crédit)( indicator)?$`),
-	ofCurrency: regexp.MustCompile(`^(currency|ccy|w(ä|ae)hrung|whg|devise|monnaie)$`),
-	ofPayer: regexp.MustCompile(`^(name|payer|counterparty|nom|donneur d'ordre)$|auftraggeber|zahlungspflichtige|` +
-		`^name zahlungsbeteiligter$`),
-	ofState: regexp.MustCompile(`^(status|state|info|statut|état)$`),
-	ofNothing: regexp.MustCompile(`balance|saldo|solde|auftragskonto|` +
-		`^(debit|débit|belastung|lastschrift|soll|paid out|money out|ausgang)\b`),
+// posting is a row of CSV with the lines below it that belong to it.
+type posting struct {
+	Row
+	from        *record
+	texts       []string
+	isUndated   bool   // it has no day of any kind
+	mayShareDay bool   // and nothing else calls it pending: some banks write a day only in its first row
+	isSigned    bool   // it has a minus in the column of debits
+	balance     *int64 // behind it, if the file has one
+	details     []*posting
+	parts       []int64 // the amounts in which lines of more text end
 }
 
-var (
-	// unit matches the currency in a heading such as "Gutschrift in CHF" or "Betrag (€)".
-	unit      = regexp.MustCompile(`(?i: in| en)?(?: ?\(([A-Za-z]{3}|€)\)| ([A-Z]{3}|€|euros))$`)
-	isDebit   = regexp.MustCompile(`(?i)^(d|s|db|dr|dbit|d[eé]bit|soll|belastung)$`)
-	isPending = regexp.MustCompile(`(?i)pending|vorgemerkt|en attente|declined|reverted`)
-	noCents   = strings.NewReplacer(".-", "", ",-", "")
-	shortDay  = regexp.MustCompile(`^(\d\d?)[./-](\d\d?)[./-](\d\d|\d{4})\b`)
-)
-
-// layout is the meaning of a file's columns.
-type layout struct {
-	at       map[int]int // the first column of each meaning
-	texts    []int
-	currency string
-	width    int
+// csvReader turns the lines of a table into rows.
+type csvReader struct {
+	*table
+	*layout
+	*Statement
+	notes       *notes
+	postings    []*posting
+	totals      []*record
+	former      *formerLayout
+	ends        [2]int64 // as [Row.Ends]
+	showsDebits bool     // a debit would be seen as one
+	tries       int      // of lines as totals, since each try reads all rows
 }
 
-// readHeading returns the layout that a row describes; nil = it is no heading.
-func readHeading(row []string, currency string) *layout {
-	l := &layout{at: map[int]int{}, currency: currency, width: len(row)}
-	for column, name := range row {
-		name, named := strings.ReplaceAll(typed.Name(name), "’", "'"), ""
-		if m := unit.FindStringSubmatch(name); m != nil && m[0] != name {
-			name, named = strings.TrimSuffix(name, m[0]), strings.ToUpper(m[1]+m[2])
-		}
-		name = strings.ReplaceAll(strings.ToLower(name), "_", " ")
-		meaning := slices.IndexFunc(headings[:], func(h *regexp.Regexp) bool { return h.MatchString(name) })
-		if _, isKnown := l.at[meaning]; meaning < 0 {
-			l.texts = append(l.texts, column)
-		} else if !isKnown {
-			l.at[meaning] = column
-		}
-		if named != "" && (meaning == ofCredit || meaning == ofAmount) {
-			l.currency = strings.NewReplacer("€", "EUR", "EUROS", "EUR").Replace(named)
+func (f *File) readCSV(text string, s *Statement) error {
+	t, err := f.readTable(text)
+	if err != nil {
+		return err
+	}
+	c := &csvReader{table: t, Statement: s, notes: &notes{}, former: readFormerHeading(t.heading.cells)}
+	for _, r := range t.titles {
+		if err := c.readNote(r); err != nil {
+			return &LineError{Line: r.line, Err: err}
 		}
 	}
-	has := func(meaning int) bool { _, has := l.at[meaning]; return has }
-	if (has(ofDay) || has(ofValueDay)) && (has(ofCredit) || has(ofAmount)) {
-		return l
+	if t.heading.line > 0 {
+		s.ignore(t.heading.line, isHeading)
+		if err := c.notes.readMentions(t.heading); err != nil {
+			return &LineError{Line: t.heading.line, Err: err}
+		}
+	}
+	if c.layout, err = t.layout(f.named, c.notes); err != nil {
+		return err
+	}
+	c.showsDebits, c.notes.isAmongRows = t.showsDirections(c.layout), true
+	// Notes come first, since one below the rows may name their currency.
+	var lines []*record
+	for i, r := range t.records {
+		isRow, err := c.sortOut(r, i > 0 && len(lines) > 0 && lines[len(lines)-1] == t.records[i-1])
+		if err != nil {
+			return &LineError{Line: r.line, Err: err}
+		}
+		if isRow {
+			lines, r.section = append(lines, r), c.notes.section
+		}
+	}
+	for _, r := range lines {
+		if err := c.readLine(r); err != nil {
+			if r.width < t.width && r.hasDay() {
+				err = errTooNarrow
+			}
+			return &LineError{Line: r.line, Err: err}
+		}
+	}
+	c.joinUndated()
+	if err := c.checkSums(); err != nil {
+		return err
+	}
+	s.Rows = slices.Grow(s.Rows, len(c.postings))
+	for i, p := range c.postings {
+		if c.notes.namesDebits && !c.showsDebits {
+			p.doubt(contradictsItself)
+		}
+		if p.mayShareDay && i > 0 && c.postings[i-1].State == Booked {
+			p.State, p.Day = Booked, c.postings[i-1].Day
+			p.doubt(mayBePending)
+		}
+		if p.from == t.unfinished && c.lacksCents(p) {
+			p.doubt(mayBeCutOff)
+		}
+		c.addRows(p)
+	}
+	if s.setEnds(0, c.ends[0], c.ends[1]); c.mayBeMistaken() {
+		s.Lookalike = c.Layout
 	}
 	return nil
 }
 
-// mostTitleRows is how many rows may stand above the heading, with the account's name and balance.
-const mostTitleRows = 40
-
-// rowReader reads rows of about maxText bytes at most, since each cell takes many times its bytes.
-type rowReader struct {
-	*csv.Reader
-	text *io.LimitedReader
+// mayBeMistaken reports whether only the places of its columns tell a file's credits from debits and balances, or only
+// what staff have said of another file.
+func (c *csvReader) mayBeMistaken() bool {
+	if c.heading.line > 0 {
+		return c.HasOnlyCredits && !c.showsDebits
+	}
+	for column, m := range c.Meanings {
+		if m != OfAmount && (m.isMoney() || m == OfBalance || c.some(column, hasCents)) {
+			return true
+		}
+	}
+	return !c.showsDebits
 }
 
-func (r rowReader) read() ([]string, error) {
-	r.text.N = maxText
-	row, err := r.Read()
-	if r.text.N == 0 {
-		return nil, errDamaged
-	}
-	return row, err
-}
-
-func (f *File) readCSV(text, currency string) ([]Transfer, error) {
-	for _, separator := range ";,\t|" {
-		limited := &io.LimitedReader{R: strings.NewReader(text)}
-		r := rowReader{csv.NewReader(limited), limited}
-		r.Comma, r.FieldsPerRecord, r.LazyQuotes, r.TrimLeadingSpace = separator, -1, true, separator != '\t'
-		for range mostTitleRows {
-			row, err := r.read()
-			if err != nil {
-				break
-			}
-			if err := f.count(0, 10*len(row)); err != nil {
-				return nil, err
-			}
-			if l := readHeading(row, currency); l != nil {
-				return f.readRows(l, r)
-			}
-		}
-	}
-	return nil, errFormat
-}
-
-func (f *File) readRows(l *layout, r rowReader) (found []Transfer, err error) {
-	for {
-		row, err := r.read()
-		if errors.Is(err, io.EOF) {
-			return found, nil
-		}
-		if err != nil {
-			return nil, errDamaged
-		}
-		if err := f.count(1, 0); err != nil {
-			return nil, err
-		}
-		t, err := l.readRow(row)
-		if err != nil {
-			line, _ := r.FieldPos(0)
-			return nil, &LineError{line, err}
-		}
-		found = append(found, t)
-	}
-}
-
-// LineError is an error in one line of a file.
-type LineError struct {
-	Line int
-	Err  error
-}
-
-func (e *LineError) Error() string { return fmt.Sprintf("line %d %v", e.Line, e.Err) }
-
-var (
-	errNoCurrency = errors.New("names no currency: add a column Currency")
-	errTooWide    = errors.New("has more cells than the heading")
-)
-
-// readRow returns a row's transfer. Its amount is 0 if no money has arrived, as in a debit or a total.
-func (l *layout) readRow(row []string) (t Transfer, err error) {
-	cell := func(meaning int) string {
-		if column, has := l.at[meaning]; has && column < len(row) {
-			return strings.Trim(typed.Trim(strings.TrimPrefix(row[column], `="`)), `"`)
-		}
-		return ""
-	}
-	day, sum := cmp.Or(cell(ofDay), cell(ofValueDay)), cell(ofCredit)
-	if _, has := l.at[ofCredit]; !has {
-		sum = cell(ofAmount)
-	}
-	const digits = "0123456789"
-	isNegative := strings.ContainsAny(noCents.Replace(sum), "-−(") || isDebit.MatchString(cell(ofDirection))
-	if !strings.ContainsAny(day, digits) || strings.Trim(sum, "-–") == "" || isNegative || isPending.MatchString(cell(ofState)) {
-		return t, nil
-	}
-	t = Transfer{Currency: strings.ToUpper(cmp.Or(cell(ofCurrency), l.currency)), Format: "csv"}
+func (c *csvReader) readNote(r *record) error {
+	c.ignore(r.line, isNote)
 	switch {
-	case len(row) > l.width && joined(row[l.width:]...) != "": // a comma in an amount would cut off its cents
-		return t, errTooWide
-	case len(t.Currency) != len("CHF"):
-		return t, errNoCurrency
+	case len(c.dated) > 0 && r.isSummary(c.dated[0]) && r.looksPaid():
+		return c.notes.readMentions(r)
+	case r.looksPaid():
+		return errNoRow
 	}
-	if t.Amount, err = words.ReadAmount(strings.Trim(sum, "+"), t.Currency); err != nil {
-		return t, wrongAmount(sum)
-	}
-	var texts []string
-	for _, column := range l.texts {
-		if column < len(row) {
-			texts = append(texts, row[column])
-		}
-	}
-	t.Payer, t.Text = joined(cell(ofPayer)), joined(texts...)
-	t.Day, err = readDay(day)
-	return t, err
+	return c.notes.read(r)
 }
 
-// readDay reads a day as European banks write it: the month never stands first, and a year may have two digits.
-func readDay(written string) (time.Time, error) {
-	text := written
-	if m := shortDay.FindStringSubmatch(text); m != nil {
-		text = m[1] + "." + m[2] + "." + "20"[:4-len(m[3])] + m[3]
-	} else if day, err := time.Parse("20060102", text); err == nil {
-		return day, nil
+// sortOut reads a line that is no payment nor part of one, and reports whether the line is still to be read.
+func (c *csvReader) sortOut(r *record, isBelowRow bool) (isRow bool, err error) {
+	day := r.cell(c.dayColumn())
+	isDated := isDay(day)
+	if !isDated && slices.EqualFunc(r.cells, c.heading.cells, func(a, b string) bool { return plain(a) == plain(b) }) {
+		c.notes.headings++
+		c.ignore(r.line, isHeading)
+		return false, nil
 	}
-	at, err := typed.Time(text, time.UTC)
-	if err != nil {
-		return time.Time{}, wrongDay(written)
+	if !isDated && !slices.ContainsFunc(r.filled(), isFigure) && r.isHeading() {
+		return false, errOtherHeading
 	}
-	year, month, day := at.Date()
-	return time.Date(year, month, day, 0, 0, 0, 0, time.UTC), nil
+	if c.isBalance(r) {
+		c.ignore(r.line, isBalance)
+		return false, c.notes.read(c.asNote(r))
+	}
+	if !r.hasDay() && c.isMoved(r, OfCredit) && c.isMoved(r, OfDebit) &&
+		!mentionsReference.MatchString(joined(r.cells...)) {
+		c.totals = append(c.totals, r)
+		c.ignore(r.line, isBalance)
+		return false, nil
+	}
+	hasMoney := c.hasMoney(r) || c.money(r, OfDetail) != ""
+	if isDated || hasMoney && (day == "" || stateOf(day) != "" || countDigits(day) > 0 && !strings.Contains(day, ":")) {
+		return true, c.checkCells(c.layout, r)
+	}
+	if isBelowRow && !hasMoney && c.goesOn(r) {
+		if text := joined(r.cells...); len(text) <= longestWord && pendingTitle.MatchString(plain(text)) {
+			c.notes.section = max(c.notes.section, perhapsPending) // a payer may have written that
+		}
+		return true, c.checkCells(c.layout, r)
+	}
+	label, _ := r.label()
+	values, text := r.filled(), strings.Join(r.cells, " ")
+	isLabelled := strings.HasSuffix(values[0], ":") || accountLabel.MatchString(label) || balanceLabel.MatchString(label)
+	hasAmount := slices.ContainsFunc(values, hasCents) || hasDayAndAmount(text)
+	hasWords := slices.ContainsFunc(values, func(value string) bool { return !isFigure(value) })
+	if !isLabelled && hasAmount && (hasMoney || hasWords) || mentionsReference.MatchString(text) {
+		return true, c.checkCells(c.layout, r) // a total, or a row that cannot be read
+	}
+	return false, c.readNote(r)
+}
+
+// goesOn reports whether a line without an amount has more of the text above it. That may be a payer's, and must not
+// count as a note of the bank's.
+func (c *csvReader) goesOn(r *record) bool {
+	isIndented := r.cell(0) == ""
+	if r.hasFigureAndDay() || !isIndented && (r.isAfterGap || !c.Meanings[0].isWords() || len(r.cells) > 1) {
+		return false
+	}
+	label, _ := r.label()
+	return isIndented && !r.isAfterGap || !slices.ContainsFunc(
+		[]*regexp.Regexp{accountLabel, currencyLabel, pendingTitle, bookedTitle, debitTitle, countLabel},
+		func(pattern *regexp.Regexp) bool { return pattern.MatchString(label) })
+}
+
+func (r *record) hasFigureAndDay() bool {
+	return r.hasDay() && slices.ContainsFunc(r.filled(), hasCents)
+}
+
+// isMoved reports whether a line has an amount other than 0 in a column.
+func (l *layout) isMoved(r *record, m Meaning) bool {
+	f, ok := readFigure(l.money(r, m))
+	return ok && strings.Trim(f.Whole+f.Fraction, "0") != ""
+}
+
+var mentionsReference = regexp.MustCompile(`(?i)\bRF ?\d\d`)
+
+// wordsOf returns the cells of a line that are neither days, amounts nor currencies.
+func (l *layout) wordsOf(r *record) (found []string) {
+	for column := range r.cells {
+		if value := r.cell(column); value != "" && (column >= len(l.Meanings) || l.Meanings[column] == OfText ||
+			l.Meanings[column] == OfPayer || l.Meanings[column] == OfReference || column == l.dayColumn() && !isDay(value)) {
+			found = append(found, value)
+		}
+	}
+	return found
+}
+
+// isBalance reports whether a line states a balance or a total. A payer may write "Saldo" or "Solde final", so a line
+// with a day and an amount needs the bank's words for the first or the last balance, and the file must have a first.
+func (l *layout) isBalance(r *record) bool {
+	found := l.wordsOf(r)
+	if len(found) == 0 || len(found[0]) > 2*longestWord || mentionsReference.MatchString(strings.Join(found, " ")) {
+		return false
+	}
+	if len(r.filled()) == 2 && isFigure(r.cell(l.column(OfBalance))) && countDigits(found[0]) == 0 {
+		return true
+	}
+	label, _, _ := strings.Cut(found[0], ":")
+	label = strings.TrimSpace(plain(label))
+	isExact := openingLabel.MatchString(label) || closingLabel.MatchString(label)
+	if day := r.cell(l.dayColumn()); isDay(day) || day == "" && isDay(r.cell(l.column(OfValueDay))) {
+		return isExact && len(found) == 1 && l.hasOpening ||
+			!l.hasMoney(r) && l.money(r, OfDetail) == "" && balanceLabel.MatchString(label)
+	}
+	isOfPayer := r.cell(l.dayColumn()) == "" && (l.money(r, OfDetail) != "" || !slices.ContainsFunc(r.filled(), isFigure))
+	return !isOfPayer && (isExact || balanceLabel.MatchString(label) || totalLabel.MatchString(label))
+}
+
+// asNote returns a line with a balance as one that begins with its label, and remembers a total.
+func (c *csvReader) asNote(r *record) *record {
+	label := c.wordsOf(r)[0]
+	if totalLabel.MatchString(plain(label)) {
+		c.totals = append(c.totals, r)
+	}
+	others := slices.DeleteFunc(r.filled(), func(value string) bool { return value == label })
+	if at := slices.IndexFunc(others, hasCents); at >= 0 && !hasSign(others[at]) &&
+		directionOf(r.cell(c.column(OfDirection))) == MeansDebit {
+		others[at] = "-" + others[at]
+	}
+	return &record{cells: slices.Insert(others, 0, label)}
 }

@@ -9,10 +9,8 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/parterre/parterre/actors/typed"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 // MaxFile is how many bytes a file may have, also when it is unpacked.
@@ -20,30 +18,19 @@ const MaxFile = 20 << 20
 
 // The limits below bound the time and the memory that a small file can cost. They hold for a ZIP file as a whole.
 const (
-	maxEntries = 20_000    // rows of CSV, or transfers of XML; debits count, too
-	maxPieces  = 1_000_000 // elements and attributes of XML; a cell of CSV above the rows counts as 10
-	maxText    = 16 << 10  // bytes of a row of CSV, or of the texts of a transfer
-	maxName    = 200       // bytes of the bank's name for a transfer; ISO 20022 allows 35 characters
+	maxEntries   = 20_000    // rows of CSV, or transfers of XML; debits count, too
+	maxPieces    = 1_000_000 // elements and attributes of XML; a cell of CSV above the rows counts as 10
+	maxText      = 16 << 10  // bytes of a row of CSV, or of the texts of a transfer
+	piecesOfFile = 100       // what a file in a ZIP file counts as
+	maxName      = 200       // bytes of the bank's name for a transfer; ISO 20022 allows 35 characters
 )
-
-// Transfer is money that has arrived.
-type Transfer struct {
-	Day      time.Time // of its booking, at midnight in UTC
-	Amount   int64     // in minor units; below 0 = the bank has reversed a transfer
-	Currency string
-	Payer    string
-	Text     string // all that the payer and the bank have written, with the reference
-	// Format is the kind of file, and Name the bank's name for the transfer in such files; "" = it has none.
-	Format, Name string
-}
 
 // File is what a bank's file says.
 type File struct {
-	// Parts has the transfers of each file in a ZIP file. Two parts may list the same transfer.
-	Parts [][]Transfer
-	// Sums is the number of entries that add up several transfers without naming them. A camt.054 file has those.
-	Sums int
+	// Statements has one for each file in a ZIP file. Two of them may list the same payment.
+	Statements []Statement
 
+	named           []Columns
 	entries, pieces int // so far
 }
 
@@ -55,45 +42,49 @@ func (f *File) count(entries, pieces int) error {
 	return nil
 }
 
-// The errors of files as a whole. They are written for the staff.
-var (
-	errFormat = errors.New("is no bank file: it must be camt.053, camt.054, " +
-		"or CSV with columns for the day and the amount")
-	errTooLarge = errors.New("has more than 20 MiB when it is unpacked")
-	errTooMany  = errors.New("has more than 20,000 entries, or too many details: download fewer days at a time")
-	errDamaged  = errors.New("is damaged or incomplete: download it again")
-)
-
-// Read reads a bank's file. The currency is for a CSV file that names none.
-func Read(file []byte, currency string) (*File, error) {
-	f := &File{}
+// Read reads a bank's file. Named are the columns that staff have named, of any layouts; of two for one layout, the
+// later counts. The error is an [Unsure], a [LineError], or a text that goes on from "The file".
+func Read(file []byte, named ...Columns) (*File, error) {
+	f := &File{named: named}
 	if !bytes.HasPrefix(file, []byte("PK\x03\x04")) {
-		return f, f.add(file, currency)
+		if err := f.add("", file); err != nil {
+			return nil, err
+		}
+		return f, nil
 	}
 	packed, err := zip.NewReader(bytes.NewReader(file), int64(len(file)))
 	if err != nil {
 		return nil, errDamaged
 	}
-	left := int64(MaxFile)
+	left, hasStatement := int64(MaxFile), false
 	for _, part := range packed.File {
-		name := strings.ToLower(path.Base(part.Name))
-		if strings.HasPrefix(name, ".") || !slices.Contains([]string{".xml", ".csv"}, path.Ext(name)) {
+		name := path.Base(part.Name)
+		kind := strings.ToLower(path.Ext(name))
+		if strings.HasPrefix(name, ".") || part.FileInfo().IsDir() {
 			continue
 		}
-		content, err := unpack(part, left)
-		if err == nil {
-			err = f.add(content, currency)
+		var content []byte
+		if err = f.count(0, piecesOfFile); err == nil && !slices.Contains(otherFiles, kind) {
+			content, err = unpack(part, left)
 		}
-		if err != nil {
+		if err == nil {
+			err = f.add(fmt.Sprintf("%.*s", maxName, name), content)
+		}
+		if errors.Is(err, errFormat) && kind != ".xml" && kind != ".csv" {
+			f.Statements[len(f.Statements)-1].ignore(1, isOtherFile)
+		} else if hasStatement = true; err != nil {
 			return nil, err
 		}
 		left -= int64(len(content))
 	}
-	if len(f.Parts) == 0 {
+	if !hasStatement {
 		return nil, errFormat
 	}
 	return f, nil
 }
+
+// otherFiles are the kinds of files in a ZIP file that are not even unpacked.
+var otherFiles = []string{".pdf", ".png", ".jpg", ".tif", ".tiff", ".xls", ".xlsx"}
 
 func unpack(part *zip.File, most int64) ([]byte, error) {
 	r, err := part.Open()
@@ -111,16 +102,43 @@ func unpack(part *zip.File, most int64) ([]byte, error) {
 	return content, nil
 }
 
-func (f *File) add(file []byte, currency string) (err error) {
-	var found []Transfer
-	if text := typed.Text(file); bytes.HasPrefix(bytes.TrimSpace(text), []byte("<")) {
-		found, err = f.readCamt(text)
-	} else {
-		found, err = f.readCSV(string(text), currency)
+func (f *File) add(name string, file []byte) (err error) {
+	f.Statements = append(f.Statements, Statement{Name: name})
+	s := &f.Statements[len(f.Statements)-1]
+	switch text := typed.Text(file); {
+	case bytes.HasPrefix(bytes.TrimSpace(text), []byte("<")):
+		err = f.readCamt(text, s)
+	case isMT940(text):
+		if other := fromDOS(file); !bytes.Equal(other, file) {
+			text = typed.Text(other)
+		}
+		err = f.readMT940(string(text), s)
+	default:
+		err = f.readCSV(string(text), s)
 	}
-	// Some banks test an account with 0.00.
-	f.Parts = append(f.Parts, slices.DeleteFunc(found, func(t Transfer) bool { return t.Amount == 0 }))
+	if inLine, is := errors.AsType[*LineError](err); is {
+		inLine.Name = name
+	}
+	if unsure, is := errors.AsType[*Unsure](err); is {
+		unsure.Name = name
+	}
+	if err == nil && slices.ContainsFunc(s.Rows, func(r Row) bool { return len(r.Payer)+len(r.Text) > maxText }) {
+		return errDamaged
+	}
+	slices.SortStableFunc(s.Ignored, func(a, b Ignored) int { return a.Line - b.Line })
 	return err
+}
+
+// names returns those of a bank's names that say something, each once.
+func names(texts ...string) (found []string) {
+	for _, text := range texts {
+		text = strings.TrimSpace(text)
+		if strings.Trim(text, "0") != "" && text != "NONREF" && text != "NOTPROVIDED" && len(text) <= maxName &&
+			!slices.Contains(found, text) {
+			found = append(found, text)
+		}
+	}
+	return found
 }
 
 // joined returns texts as one line, each once.
@@ -133,12 +151,4 @@ func joined(texts ...string) string {
 		}
 	}
 	return strings.Join(parts, " · ")
-}
-
-func wrongAmount(text string) error {
-	return words.NewText("has the amount “%s”, which cannot be read", fmt.Sprintf("%.40s", text))
-}
-
-func wrongDay(text string) error {
-	return words.NewText("has the day “%s”, which cannot be read", fmt.Sprintf("%.40s", text))
 }

@@ -17,6 +17,7 @@ func TestASmallFileCostsLittle(t *testing.T) {
 		tooMany, tooLarge, damaged = "has more than 20,000 entries", "has more than 20 MiB", "is damaged"
 		heading, row               = "Date;Amount;Text\n", "2027-03-02;5.00;Gift\n"
 		transfer                   = `<TxDtls><Amt Ccy="CHF">5</Amt></TxDtls>`
+		swiftEntry                 = ":61:2703020302C5,NTRFNONREF\n:86:166?00GUTSCHRIFT?20SVWZ+Gift?32Anna\n"
 	)
 	many := strings.Repeat
 	batch := func(name, details string) string {
@@ -42,13 +43,22 @@ func TestASmallFileCostsLittle(t *testing.T) {
 		"a wide row":              {heading + many(";", 8<<20), damaged},
 		"rows in many parts":      {zippedOften(t, 3, heading+many(row, 8000)), tooMany},
 		"titles in many parts":    {zippedOften(t, 100, many(many("a;", 500)+"\n", 30)+heading), tooMany},
+		"many cells":              {heading + many("2027-03-02;5.00"+many(";a", 4000)+"\n", 600), tooMany},
+		"loose marks":             {heading + many("2027-03-02;5.00;\"a\" b\n", 20_000), "20000 transfers"},
+		"a mark without an end":   {heading + "2027-03-02;5.00;\"" + many("a", 8<<20), damaged},
+		"rows without days":       {heading + row + many(";7.00;Gift\n", 19_999), "20000 transfers"},
+		"the most balances":       {"Date;Amount;Balance\n" + many("2027-03-02;5.00;7.00\n", 20_000), "20000 transfers"},
+		"the largest MT940":       {statement("0,", "100000,", many(swiftEntry, 20_000)), "20000 transfers"},
+		"a larger MT940":          {statement("0,", "100005,", many(swiftEntry, 20_001)), tooMany},
+		"many fields":             {statement("0,", "0,", many(":86:\n", 1<<20)), tooMany},
+		"a long text in MT940":    {statement("0,", "5,", swiftEntry+many("?20a", 1<<20)), damaged},
 		"a file for each day":     {zippedOften(t, 366, heading+many(row, 40)), "14640 transfers"},
 	} {
 		costtest.AtMost(t, 128, name, func() {
-			file, err := bank.Read([]byte(c.file), "CHF")
+			file, err := bank.Read([]byte(c.file))
 			got := fmt.Sprint(err)
 			if err == nil {
-				got = fmt.Sprint(len(file.Parts)*len(file.Parts[0]), " transfers")
+				got = fmt.Sprint(len(file.Statements)*len(file.Statements[0].Rows), " transfers")
 			}
 			if !strings.HasPrefix(got, c.want) {
 				t.Errorf("%s: %s, want %s", name, got, c.want)

@@ -1,6 +1,7 @@
 package bank
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -42,11 +43,13 @@ func (s *Slip) SwissCode() string {
 }
 
 // EPCCode returns the text of the code for a SEPA transfer (European Payments Council, EPC069-12): version 2, which
-// needs no BIC, in UTF-8.
+// needs no BIC, in UTF-8. The payee loses its last letters if the code would have more bytes than banks read.
 func (s *Slip) EPCCode() string {
-	return strings.Join([]string{
-		"BCD", "002", "1", "SCT", "", Latin(s.To.Name), s.To.IBAN, "EUR" + s.amount(), "", s.Reference,
-	}, "\n")
+	const mostBytes = 331
+	head := "BCD\n002\n1\nSCT\n\n"
+	tail := strings.Join([]string{"", s.To.IBAN, "EUR" + s.amount(), "", s.Reference}, "\n")
+	payee := strings.Join(strings.Fields(s.To.Name), " ")
+	return head + strings.ToValidUTF8(payee[:min(len(payee), mostBytes-len(head)-len(tail))], "") + tail
 }
 
 var (
@@ -62,7 +65,8 @@ func (a *Address) structured() []string {
 	} else if m := numberFirst.FindStringSubmatch(street); m != nil {
 		street, number = m[2], m[1]
 	}
-	return []string{"S", Latin(a.Name), street, number, Latin(a.Postcode), Latin(a.Town), a.Country}
+	country := cmp.Or(countryOf(a.Country), a.Country) // earlier versions have stored UK
+	return []string{"S", Latin(a.Name), street, number, Latin(a.Postcode), Latin(a.Town), country}
 }
 
 // Latin returns a text in the characters that Swiss banks take. Other characters become points, as the banks would

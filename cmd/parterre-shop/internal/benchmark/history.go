@@ -8,6 +8,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -42,7 +43,7 @@ func (h History) CheckSettled(ctx context.Context, db *store.Store, orders int) 
 // copiedTable is a table in which a purchase has rows.
 type copiedTable struct {
 	name string
-	by   string            // the column that finds these rows: purchase or event
+	by   string            // the column that finds these rows: purchase, subject or event
 	own  map[string]string // like ownValues, for this table only
 }
 
@@ -56,6 +57,11 @@ var copiedTables = []copiedTable{
 	{"orders", "event", nil},
 	{"tickets", "event", nil},
 	{"changes", "event", map[string]string{"revision": "t.revision - 1000 * c.number"}}, // below the event's own
+}
+
+// copiedPostings are copied last, unless an earlier build of the shop has made a database without them.
+var copiedPostings = copiedTable{
+	"postings", "subject", map[string]string{"subject": "c.tag", "event": "case t.event when '' then '' else c.event end"},
 }
 
 // ownValues are the columns in which a copy c differs from the original row t.
@@ -73,13 +79,17 @@ const copiesAtOnce = 5000
 func (h History) CopyPurchase(ctx context.Context, db *store.Store) error {
 	var purchase, event string
 	err := db.QueryRowContext(ctx, `select purchase, event from purchases where sold_at > 0`).Scan(&purchase, &event)
-	original := map[string]string{"purchase": purchase, "event": event}
+	original := map[string]string{"purchase": purchase, "subject": purchase, "event": event}
+	tables := copiedTables
+	if _, missing := db.ExecContext(ctx, `select 1 from postings limit 0`); missing == nil {
+		tables = append(slices.Clone(tables), copiedPostings)
+	}
 	for done := 0; err == nil && done < h.Purchases; done += copiesAtOnce {
 		err = db.Tx(func(tx *sql.Tx) error {
 			if err := h.nameCopies(ctx, tx, done+1, min(done+copiesAtOnce, h.Purchases)); err != nil {
 				return err
 			}
-			for _, table := range copiedTables {
+			for _, table := range tables {
 				if err := table.copyRows(ctx, tx, original[table.by]); err != nil {
 					return fmt.Errorf("table %s: %w", table.name, err)
 				}

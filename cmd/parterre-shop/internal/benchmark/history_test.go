@@ -25,6 +25,8 @@ func TestEarlierPurchasesAreCopiesWithTheirOwnBuyers(t *testing.T) {
 		exec(`insert into tickets (event, order_id, ticket, kind, place, category, price, sold_at)
 			values ('gala', 'o', $1, 'seat', $1, '1', 50, $2)`, ticket, time.Now().UTC())
 	}
+	exec(`insert into postings values ('real', 1, 'sale', 'buyers', 'tickets', 'gala', 0, 'CHF', 100, 0, 1),
+		('real', 1, 'payment', 'provider', 'buyers', '', 0, 'CHF', 100, 0, 1)`)
 	h := History{Purchases: 6, Events: 3}
 	if h.CheckSettled(t.Context(), db, 1) == nil {
 		t.Error("a shop with work to do counts as settled")
@@ -33,6 +35,8 @@ func TestEarlierPurchasesAreCopiesWithTheirOwnBuyers(t *testing.T) {
 		t.Fatal(err)
 	}
 	const copies = ` from purchases p join people on people.purchase = p.purchase
+		join postings sold on sold.subject = p.purchase and sold.event = p.event
+		join postings paid on paid.subject = p.purchase and paid.event = ''
 		join mails m on m.purchase = p.purchase
 		join orders o on o.buyer = p.purchase and o.event = p.event
 		join tickets t on t.event = o.event and t.order_id = o.order_id where p.event like 'past:%' and p.due is null`
@@ -43,5 +47,11 @@ func TestEarlierPurchasesAreCopiesWithTheirOwnBuyers(t *testing.T) {
 		if err := db.QueryRow(`select count(` + what + `)` + copies).Scan(&got); err != nil || got != want {
 			t.Errorf("count(%s) is %d, want %d: %v", what, got, want, err)
 		}
+	}
+	exec(`drop view journal`) // as in a build from before the books
+	exec(`drop table postings`)
+	exec(`update purchases set sold_at = 0 where purchase != 'real'`)
+	if err := h.CopyPurchase(t.Context(), db); err != nil {
+		t.Error(err)
 	}
 }

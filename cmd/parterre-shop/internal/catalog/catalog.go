@@ -24,16 +24,19 @@ const (
 // Catalog reads events and their charts.
 type Catalog struct {
 	Core  *client.Client
-	Store *store.Store // has the settings of shows; nil = none has any
+	Store *store.Store   // has the settings of shows; nil = none has any
+	Zone  *time.Location // of the events that have none; nil = UTC
 	// Owns reports whether an event is this shop's, where the cluster has other organisers too; nil = all are.
 	Owns func(event string) bool
 
 	events     Recent[listed]
 	single     Recent[*Event]
 	places     Recent[*client.Availability]
+	vacancies  Recent[Traits]
 	allotments Recent[*client.Allotments]
 	stocks     Recent[map[string]*Stock]
 	mayPrice   Recent[bool]
+	mayWaive   Recent[bool]
 	charts     Recent[*Chart] // by name and hash of the layout
 
 	isPublic   Recent[bool]
@@ -45,6 +48,9 @@ type Event struct {
 	client.Event
 	*Chart
 	setting.Show
+	shopZone *time.Location
+	// Subscriptions are those of the whole shop. Only the cached lists set them, for events with a type of a season.
+	Subscriptions setting.Subscriptions
 }
 
 // Key returns the core's name of the event.
@@ -173,6 +179,9 @@ func (c *Catalog) list(ctx context.Context) (listed, error) {
 		return listed{}, err
 	}
 	events = SortByDate(slices.DeleteFunc(events, func(e *Event) bool { return !c.IsOwn(e.Key()) }))
+	if err := c.addSubscriptions(ctx, events); err != nil {
+		return listed{}, err
+	}
 	all := listed{
 		coming: events, groups: map[string][]*Event{}, seated: &Recent[*seatedEvents]{}, sorted: &Recent[*Programme]{},
 	}
@@ -186,6 +195,20 @@ func (c *Catalog) list(ctx context.Context) (listed, error) {
 		}
 	}
 	return all, nil
+}
+
+func (c *Catalog) addSubscriptions(ctx context.Context, events []*Event) error {
+	events = slices.DeleteFunc(slices.Clone(events), func(e *Event) bool {
+		return !slices.ContainsFunc(e.TicketTypes, func(t client.TicketType) bool { return IsSeason(t.Key) })
+	})
+	if len(events) == 0 || c.Store == nil {
+		return nil
+	}
+	all, err := setting.Tables{Store: c.Store}.ReadSubscriptions(ctx)
+	for _, e := range events {
+		e.Subscriptions = all
+	}
+	return err
 }
 
 // All reads the events that a client may see, without their charts, in the order of their keys.
@@ -205,7 +228,7 @@ func (c *Catalog) All(ctx context.Context, core *client.Client, options ...clien
 		}
 	}
 	for i, key := range keys {
-		events = append(events, newEvent(&read[i], shows.Of(key)))
+		events = append(events, c.newEvent(&read[i], shows.Of(key)))
 	}
 	return events, nil
 }
@@ -275,7 +298,7 @@ func (c *Catalog) Describe(ctx context.Context, e *client.Event) (_ *Event, err 
 			return nil, err
 		}
 	}
-	return c.WithChart(ctx, newEvent(e, show))
+	return c.WithChart(ctx, c.newEvent(e, show))
 }
 
 // WithChart returns a copy of an event of a list, with its chart's names.

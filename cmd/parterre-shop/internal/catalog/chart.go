@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"regexp"
 	"slices"
+	"sync"
 
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
@@ -24,6 +25,7 @@ type Chart struct {
 	HasWheelchair bool `json:"-"`
 
 	spots     spots
+	compile   func() *seating
 	languages map[string]*Chart // the same chart with translated names; nil = it has no translations
 }
 
@@ -31,6 +33,7 @@ type Chart struct {
 type Part struct {
 	Key, Name    string
 	Category     string // of an area
+	Color        string // of a category
 	Translations chart.Translations
 }
 
@@ -40,6 +43,7 @@ var wheelchairMark = regexp.MustCompile(`"accessible"\s*:\s*true`)
 // readChart reads the names in a drawing, also in each of the shop's languages.
 func readChart(drawing []byte) (*Chart, error) {
 	c := &Chart{HasWheelchair: wheelchairMark.Match(drawing), spots: spotsOf(drawing, "")}
+	c.compile = sync.OnceValue(func() *seating { return seatingOf(drawing) })
 	if err := json.Unmarshal(drawing, c); err != nil || !bytes.Contains(drawing, []byte(`"translations"`)) {
 		return c, err
 	}

@@ -116,3 +116,10 @@ func (c *Catalog) MaySetPrices(ctx context.Context) (bool, error) {
 		return err == nil && MayOverride(me), err
 	})
 }
+
+// MayWaiveFees reports whether the cluster lets the shop's key confirm a hold without its fees per order.
+func (c *Catalog) MayWaiveFees(ctx context.Context) (bool, error) {
+	return c.mayWaive.Read(ctx, "", time.Minute, func(ctx context.Context) (bool, error) {
+		return c.Core.MayWaiveOrderFees(ctx)
+	})
+}

@@ -24,8 +24,8 @@ func TestAPlaceHasOneName(t *testing.T) {
 	en := words.In("en", time.UTC)
 	for label, want := range map[string]string{
 		"SC-F-6":   "Stalls centre · Row F · Seat 6",
-		"SC-A-1":   "Stalls centre · Row A · Seat 1 (Wheelchair place)",
-		"SC-A-2":   "Stalls centre · Row A · Seat 2 (Companion seat, next to a wheelchair place)",
+		"SC-A-1":   "Stalls centre · Row A · Seat 1 (Wheelchair space)",
+		"SC-A-2":   "Stalls centre · Row A · Seat 2 (Companion seat, next to a wheelchair space)",
 		"SC-A-3-a": "Stalls centre · Row A · Seat 3-a (Restricted view)",
 		"SC-A-4-a": "Stalls centre · Row A · Seat 4-a",
 		"7-2":      "Row 7 · Seat 2",

@@ -96,6 +96,22 @@ func (p Public) Places(ctx context.Context, e *Event, allotments ...string) (*cl
 	})
 }
 
+// FreeTraits returns the cached traits of an event's free places, in some allotments or else among the open places.
+func (p Public) FreeTraits(ctx context.Context, e *Event, allotments ...string) (Traits, error) {
+	name := strings.Join(append([]string{e.Key()}, allotments...), " ")
+	return p.whole.vacancies.Read(ctx, name, recent, func(ctx context.Context) (Traits, error) {
+		var options []client.Option
+		if len(allotments) > 0 {
+			options = append(options, client.TakingFrom(allotments...))
+		}
+		free, err := p.whole.Vacancies(ctx, e, options...)
+		if err != nil {
+			return 0, err
+		}
+		return free.Traits(), nil
+	})
+}
+
 // Allotment works like Catalog.Allotment.
 func (p Public) Allotment(ctx context.Context, e *Event, name string) (*client.Allotment, error) {
 	return p.whole.Allotment(ctx, e.Key(), name)

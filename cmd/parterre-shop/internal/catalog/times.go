@@ -1,6 +1,8 @@
 package catalog
 
 import (
+	"cmp"
+	"context"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
@@ -9,11 +11,11 @@ import (
 
 // newEvent returns an event whose times are in its own time zone, where it has one. Package words formats them in that
 // zone.
-func newEvent(read *client.Event, show setting.Show) *Event {
+func (c *Catalog) newEvent(read *client.Event, show setting.Show) *Event {
 	if zone, _ := setting.ParseZone(read.TimeZone); zone != nil { // else the shop's setting counts
 		show.Zone = zone
 	}
-	e := &Event{Event: *read, Show: show}
+	e := &Event{Event: *read, Show: show, shopZone: c.Zone}
 	for _, at := range []**time.Time{&e.StartsAt, &e.DoorsOpenAt, &e.SaleOpensAt, &e.SaleClosesAt} {
 		if *at != nil && show.Zone != nil {
 			*at = new((*at).In(show.Zone))
@@ -22,12 +24,37 @@ func newEvent(read *client.Event, show setting.Show) *Event {
 	return e
 }
 
-// EndsAt returns when the event ends; nil = that is not known. The end moves along with the beginning.
+// InZone returns a time in milliseconds in the event's own time zone, where it has one.
+func (e *Event) InZone(millis int64) time.Time {
+	if e.Zone == nil {
+		return time.UnixMilli(millis)
+	}
+	return time.UnixMilli(millis).In(e.Zone)
+}
+
+// EndsAt returns when the event ends; nil = that is not known. The end moves along with the beginning, by the
+// local clock.
 func (e *Event) EndsAt() *time.Time {
 	if e.StartsAt == nil || e.Lasts == 0 {
 		return nil
 	}
-	return new(e.StartsAt.Add(e.Lasts))
+	return new(setting.AddByClock(e.localStart(), e.Lasts).In(e.StartsAt.Location()))
+}
+
+func (e *Event) localStart() time.Time { return e.StartsAt.In(cmp.Or(e.Zone, e.shopZone, time.UTC)) }
+
+// ConvertLengths runs [setting.ConvertLengths] for the cluster's events.
+func (c *Catalog) ConvertLengths(ctx context.Context) error {
+	return setting.ConvertLengths(ctx, c.Store, func() (map[string]time.Time, error) {
+		events, err := c.All(ctx, c.Core, client.Strong())
+		beginnings := map[string]time.Time{}
+		for _, e := range events {
+			if e.StartsAt != nil {
+				beginnings[e.Key()] = e.localStart()
+			}
+		}
+		return beginnings, err
+	})
 }
 
 // HasEnded reports whether the event's end is known, and has come.

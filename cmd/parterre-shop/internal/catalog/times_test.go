@@ -14,7 +14,7 @@ func TestACarParkIsForEveryDayOfAFestival(t *testing.T) {
 	at := func(key string, hours, lasts time.Duration) *Event {
 		begins := time.Date(2027, 1, 22, 0, 0, 0, 0, time.UTC).Add(hours * time.Hour)
 		show := setting.Show{Times: setting.Times{Lasts: lasts * time.Hour}}
-		return newEvent(&client.Event{Event: "x:" + key, StartsAt: &begins}, show)
+		return new(Catalog).newEvent(&client.Event{Event: "x:" + key, StartsAt: &begins}, show)
 	}
 	seated := &seatedEvents{dated: []*Event{at("festival", 0, 96), at("opera", 500, 3)}, longest: 96 * time.Hour}
 	for hours, want := range map[time.Duration]bool{-13: false, -2: true, 50: true, 97: false, 499: true, 513: false} {

@@ -1,12 +1,16 @@
 package codes
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/books"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
@@ -108,7 +112,14 @@ func (l List) End(id string) error {
 }
 
 func (l List) end(which, value string) error {
-	return l.Store.ExecTx(`update codes set until = $1 where (until = 0 or until > $1) and `+which, work.Now(), value)
+	return l.Store.Tx(func(tx *sql.Tx) error {
+		ended, err := store.All(store.RowsIn(context.Background(), tx, `update codes set until = $1
+			where (until = 0 or until > $1) and `+which+` returning `+posted, work.Now(), value), postedFields)
+		for i := 0; i < len(ended) && err == nil; i++ {
+			err = ended[i].post(tx, ended[i].Until, true)
+		}
+		return err
+	})
 }
 
 // SetUses changes how many places may have each code of a batch. Places that have a code keep it.
@@ -155,23 +166,35 @@ func (l List) Batches(ctx context.Context) ([]*Batch, error) {
 	return all, addSales(ctx, l.Store, byName)
 }
 
+// addSales adds the purchases with a code to their batches.
 func addSales(ctx context.Context, s *store.Store, batches map[string]*Batch) error {
-	const query = `select batch, currency, count(*) - count(takings), cast(sum(places) as bigint),
-			cast(sum(discount) as bigint), cast(coalesce(sum(takings), 0) as bigint)
-		from (select c.batch, p.currency, case when sold_at > 0 then code_uses else 0 end as places,
-			case when sold_at > 0 then discount else 0 end as discount,
-			case when sold_at > 0 then captured - refunded - owed + outstanding +
-				coalesce((select sum(amount) from payments m where m.purchase = p.purchase), 0) end as takings
-			from purchases p join codes c on c.code = p.code where p.code != '' and code_uses > 0) as used
-		group by batch, currency order by currency`
-	for scan := range s.Rows(ctx, query) {
-		var name string
-		var sales Sales
-		if err := scan(&name, &sales.Currency, &sales.Carts, &sales.Places, &sales.Discount, &sales.Takings); err != nil {
+	sold := map[string]*Batch{} // by purchase
+	for scan := range s.Rows(ctx, `select c.batch, p.purchase, p.currency, sold_at > 0, code_uses, discount
+		from purchases p join codes c on c.code = p.code where p.code != '' and code_uses > 0 order by p.currency`) {
+		var name, purchase, currency string
+		var isSold bool
+		var places, discount int64
+		if err := scan(&name, &purchase, &currency, &isSold, &places, &discount); err != nil {
 			return err
 		}
-		if b := batches[name]; b != nil {
-			b.Sales = append(b.Sales, sales)
+		b := cmp.Or(batches[name], &Batch{}) // it may have been made just now
+		if len(b.Sales) == 0 || b.Sales[len(b.Sales)-1].Currency != currency {
+			b.Sales = append(b.Sales, Sales{Currency: currency})
+		}
+		if sum := &b.Sales[len(b.Sales)-1]; isSold {
+			sum.Places, sum.Discount, sold[purchase] = sum.Places+places, sum.Discount+discount, b
+		} else {
+			sum.Carts++
+		}
+	}
+	for l, err := range books.SumOf(ctx, s, slices.Collect(maps.Keys(sold))) {
+		if err != nil {
+			return err
+		}
+		for i, sum := range sold[l.Subject].Sales {
+			if l.Kind == books.KindSale && l.Currency == sum.Currency {
+				sold[l.Subject].Sales[i].Takings += l.Amount
+			}
 		}
 	}
 	return nil

@@ -38,6 +38,7 @@ type Code struct {
 	Currency     string
 	Uses         int64 // places that may have it; 0 = any number
 	PerBuyer     int64
+	PerOrder     int64 // places of one date in an order with the code; 0 = as many as the event allows
 	Used         int64
 	Bank         bool // its buyers may pay by bank transfer
 	Purchase     string
@@ -80,14 +81,14 @@ const typedColumn = "code" // for which texts are sealed
 
 func read(ctx context.Context, s *store.Store, which string, values ...any) (all []*Code, err error) {
 	const query = `select code, kind, name, typed, batch, who, scope, types, allotments, percent, amount, balance,
-		currency, uses, per_buyer, used, bank = 1, purchase, ticket, created, since, until from codes where `
+		currency, uses, per_buyer, used, bank = 1, purchase, ticket, created, since, until, per_order from codes where `
 	for scan := range s.Rows(ctx, query+which, values...) {
 		c := &Code{}
 		var sealed []byte
 		var types, allotments string
 		err := scan(&c.ID, &c.Kind, &c.Name, &sealed, &c.Batch, &c.Who, &c.Scope, &types, &allotments, &c.Percent,
 			&c.Amount, &c.Balance, &c.Currency, &c.Uses, &c.PerBuyer, &c.Used, &c.Bank, &c.Purchase, &c.Ticket, &c.Created,
-			&c.Since, &c.Until)
+			&c.Since, &c.Until, &c.PerOrder)
 		if err != nil {
 			return nil, err
 		}
@@ -118,16 +119,26 @@ func writeList(list []string) string {
 // insert writes a code under a text, and reports whether no other code has that text.
 func (c *Code) insert(tx *sql.Tx, keys *store.Keys, text string) (isNew bool, err error) {
 	id, bank := IDOf(keys, text), store.Bit(c.Bank)
-	name, balance := c.Name, int64(0)
+	name, balance, alike := c.Name, int64(0), ""
 	if c.Kind == GiftCard {
 		name, balance = cardName(text), c.Amount
+	} else if text == name {
+		alike = spellingsOf(text).key()
 	}
-	return store.Insert(tx, `insert into codes (code, created, kind, name, typed, batch, who, scope, types, allotments,
-		percent, amount, balance, currency, uses, per_buyer, bank, purchase, ticket, since, until)
-		values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21)`,
+	isNew, err = store.Insert(tx, `insert into codes (code, created, kind, name, typed, batch, who, scope, types,
+		allotments, percent, amount, balance, currency, uses, per_buyer, bank, purchase, ticket, since, until, alike,
+		per_order)
+		values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21, $22,
+		$23)`,
 		id, work.Now(), c.Kind, name, keys.Seal(text, typedColumn, id), c.Batch, c.Who, c.Scope, writeList(c.Types),
 		writeList(c.Allotments), c.Percent, c.Amount, balance, c.Currency, c.Uses, c.PerBuyer, bank, c.Purchase, c.Ticket,
-		c.Since, c.Until)
+		c.Since, c.Until, alike, c.PerOrder)
+	if isNew && c.Purchase == "" {
+		made := *c
+		made.ID = id
+		err = made.post(tx, work.Now(), false)
+	}
+	return isNew, err
 }
 
 // HasBegun reports whether the code's time has begun.

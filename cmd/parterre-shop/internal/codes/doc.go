@@ -8,5 +8,7 @@
 // transaction that ends the purchase. It locks the purchase's row first, and then the code's. So a code's column used
 // is always the sum of its purchases' uses, and a gift card's balance is its first value less its payments.
 //
-// [Guard] makes guessing slow.
+// The transaction that gives a gift card away, or changes the balance of an ended card, also posts that in the books.
+//
+// [LookUp] finds what was typed, and [Guard] makes guessing slow.
 package codes

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/books"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
@@ -37,12 +38,17 @@ func BoughtBy(ctx context.Context, s *store.Store, purchase string) ([]*Code, er
 	return read(ctx, s, `purchase = $1 and purchase != ''`, purchase)
 }
 
-// Void ends the gift card of a ticket, and returns how much of it was spent.
+// Void ends the gift card of a ticket, and returns how much of it was spent. The rest belongs to its purchase again,
+// also if the card was blocked.
 func Void(tx *sql.Tx, purchase, ticket string) (spent int64, err error) {
+	c, now := &Code{}, work.Now()
 	err = tx.QueryRow(`update codes set until = case until when 0 then $3 else until end
-		where purchase = $1 and purchase != '' and ticket = $2 returning amount - balance`, purchase, ticket, work.Now()).
-		Scan(&spent)
-	return spent, store.Optional(err) // it may have been cancelled before it was paid
+		where purchase = $1 and purchase != '' and ticket = $2 returning `+posted, purchase, ticket, now).
+		Scan(postedFields(c)...)
+	if err != nil {
+		return 0, store.Optional(err) // it may have been cancelled before it was paid
+	}
+	return c.Spent(), c.post(tx, now, false)
 }
 
 // Spent returns how much of a gift card was spent.
@@ -55,25 +61,52 @@ func Available(tx *sql.Tx, id, currency string) (balance int64, err error) {
 	return balance, store.Optional(err)
 }
 
-// Charge takes an amount off a gift card. A negative amount goes back to it.
-func Charge(tx *sql.Tx, id string, amount int64) error {
-	_, err := tx.Exec(`update codes set balance = balance - $2 where code = $1`, id, amount)
-	return err
+// Charge takes an amount off a gift card. A negative amount goes back to it. If the card has ended meanwhile, its
+// balance counts as blocked, and Charge returns the purchase that bought it. That has to be settled again: if it has
+// cancelled the card, the money is its buyer's.
+func Charge(tx *sql.Tx, id string, amount int64) (unsettled string, err error) {
+	c := &Code{}
+	err = tx.QueryRow(`update codes set balance = balance - $2 where code = $1 returning `+posted, id, amount).
+		Scan(postedFields(c)...)
+	if err != nil || c.Until == 0 {
+		return "", store.Optional(err) // a restore may have lost it
+	}
+	return c.Purchase, c.post(tx, work.Now(), true)
 }
 
-// Cards sums up the valid gift cards of a currency.
+// Cards sums up the valid gift cards of a currency. Cards whose codes wait for the payment of an invoice count only as
+// Unpaid.
 type Cards struct {
-	Currency              string
-	Count, Worth, Balance int64
+	Currency                      string
+	Count, Worth, Balance, Unpaid int64
 }
 
-// SumCards returns the sums of the valid gift cards.
+// SumCards returns the sums of the valid gift cards. Their balance is that of the journal.
 func (l List) SumCards(ctx context.Context) (all []Cards, err error) {
-	const query = `select currency, count(*), cast(sum(amount) as bigint), cast(sum(balance) as bigint) from codes
-		where kind = 'gift_card' and (until = 0 or until > $1) group by currency order by currency`
-	return store.All(l.Store.Rows(ctx, query, work.Now()), func(c *Cards) []any {
-		return []any{&c.Currency, &c.Count, &c.Worth, &c.Balance}
+	const query = `select currency, cast(sum(1 - waits) as bigint), cast(sum(amount * (1 - waits)) as bigint),
+			cast(sum(balance * waits) as bigint)
+		from (select currency, amount, balance,
+				(select count(*) from purchases p where p.purchase = c.purchase and billing = 'withheld') as waits
+			from codes c where kind = 'gift_card' and (until = 0 or until > $1)) as cards
+		group by currency order by currency`
+	all, err = store.All(l.Store.Rows(ctx, query, work.Now()), func(c *Cards) []any {
+		return []any{&c.Currency, &c.Count, &c.Worth, &c.Unpaid}
 	})
+	if err != nil {
+		return nil, err
+	}
+	owed := map[string]int64{}
+	for line, err := range books.Sum(ctx, l.Store, `(debit = 'gift_cards' or credit = 'gift_cards')`, nil,
+		books.ByDebit, books.ByCredit) {
+		if err != nil {
+			return nil, err
+		}
+		owed[line.Currency] -= line.Into(books.GiftCards)
+	}
+	for i := range all {
+		all[i].Balance = owed[all[i].Currency] - all[i].Unpaid
+	}
+	return all, nil
 }
 
 // NewestCards returns the last gift cards that were made.

@@ -33,6 +33,8 @@ type Season struct {
 	Today  time.Time // in the shop's time zone
 	Seats  int       // of the theatre
 	Unsold bool      // all places stay free
+	// HasOrders leaves the dates with a waiting list to SellOut.
+	HasOrders bool
 }
 
 // Open makes the halls and events in the cluster, and sells some of their places.
@@ -102,7 +104,7 @@ func (s *Season) openDate(ctx context.Context, core *client.Client, sh *show, ha
 	if _, err := core.PutEvent(ctx, key, settings); err != nil {
 		return err
 	}
-	if s.Unsold {
+	if s.Unsold || s.HasOrders && sh.keep > 0 && i == 0 {
 		return nil
 	}
 	return sell(ctx, core, key, sh.dates[i].sold)
@@ -148,12 +150,17 @@ func sell(ctx context.Context, core *client.Client, event string, percent int) e
 // Code takes a fifth off the price of each place.
 const Code = "WELCOME"
 
-// Describe stores the texts, pictures and places of the shows, their VAT, and Code.
+// Describe stores Code, and describes the shows.
 func (s *Season) Describe(db *store.Store) error {
 	code := &codes.Code{Kind: codes.Plain, Name: Code, Batch: Code, Percent: 20_00}
 	if err := (codes.List{Store: db}).Make(code); err != nil {
 		return err
 	}
+	return s.DescribeShows(db)
+}
+
+// DescribeShows stores the texts, pictures and places of the shows, and their VAT. It works with the tables of 0.3.0, too.
+func (s *Season) DescribeShows(db *store.Store) error {
 	vat := setting.Rates{"": 260}
 	if err := (setting.Tables{Store: db}).SaveLayout(&setting.Layout{}, setting.All, vat); err != nil {
 		return err

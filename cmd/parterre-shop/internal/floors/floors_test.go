@@ -26,11 +26,13 @@ const (
 // packagesOn has every package of the shop.
 var packagesOn = map[floor]string{
 	wiring: program,
-	pages:  "web staff staff/desk staff/audience staff/events staff/figures staff/gate staff/orders staff/settings",
-	services: `catalog codes gate hall letters membership notify personal post question reports sale scope season session
-		setting ticket`,
-	adapters: "analytics bank helpdesk listing mailaddr nodes pay pay/stripe pdf remote scanner signin wallet",
-	ground:   "form personal/cookies store words work",
+	pages: `web staff staff/desk staff/audience staff/events staff/figures staff/gate staff/orders staff/settings
+		staff/till`,
+	services: `banking books catalog codes gate hall letters membership notify payouts personal post question reports
+		sale scope season session setting ticket`,
+	adapters: `analytics bank einvoice helpdesk icc listing mailaddr nodes pasted pay pay/stripe pdf remote scanner signin
+		wallet`,
+	ground: "form personal/cookies store words work",
 	tools: `benchmark costtest endurance example floors pay/fake post/mailbox replay shoptest store/plans
 		store/storetest`,
 }

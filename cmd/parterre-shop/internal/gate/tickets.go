@@ -93,6 +93,16 @@ func (g *Gates) addBuyers(ctx context.Context, event string, tickets []Entry) er
 	return err
 }
 
+// Asked returns the purchases at an event that can have answers: only that of an order, unless order is "". Orders of
+// other sellers have none, and neither have those of erased buyers.
+func (g *Gates) Asked(ctx context.Context, event, order string) ([]string, error) {
+	const query = `select purchase from people where purchase in (select buyer from orders where event = $1`
+	if order == "" {
+		return g.Store.Texts(ctx, query+`)`, event)
+	}
+	return g.Store.Texts(ctx, query+` and order_id = $2)`, event, order)
+}
+
 // Attendance is how many of an event's valid tickets are inside.
 type Attendance struct {
 	Tickets, In int64

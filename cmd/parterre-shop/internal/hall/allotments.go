@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/season"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
@@ -177,7 +178,7 @@ func (p *Planner) allotmentsToCopy(ctx context.Context, e *catalog.Event) ([]cli
 		return nil, err
 	}
 	return slices.DeleteFunc(all.Allotments, func(a client.Allotment) bool {
-		return a.Allotment == "open" || a.Allotment == catalog.Waiting || strings.HasPrefix(a.Allotment, "renewal-")
+		return a.Allotment == "open" || a.Allotment == catalog.Waiting || strings.HasPrefix(a.Allotment, season.Renewals)
 	}), nil
 }
 

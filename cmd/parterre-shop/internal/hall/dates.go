@@ -68,8 +68,8 @@ func hallOf(chart string) string { return versionInKey.ReplaceAllString(chart, "
 
 // overlaps reports whether an event goes on during some time after a beginning.
 func overlaps(e *catalog.Event, begins time.Time, lasts time.Duration) bool {
-	later := e.StartsAt.Sub(begins)
-	return later < max(lasts, time.Minute) && -later < max(e.Lasts, time.Minute)
+	ends := cmp.Or(e.EndsAt(), new(e.StartsAt.Add(time.Minute)))
+	return e.StartsAt.Before(setting.AddByClock(begins, max(lasts, time.Minute))) && begins.Before(*ends)
 }
 
 // dateInKey matches the day and the time at the end of an event's key.
@@ -203,9 +203,12 @@ func (p *Planner) copyTexts(model *catalog.Event, to string) error {
 		setting.TextsColumn, setting.KindColumn, setting.ZoneColumn, setting.LastsColumn, setting.PlaceColumn)
 }
 
-// CopyPrices gives a date the prices, ticket types and fees of a model.
-func (p *Planner) CopyPrices(ctx context.Context, model, date *catalog.Event) error {
+// CopyPrices gives a date the prices, ticket types and fees of a model, and a limit for one order unless that is nil.
+func (p *Planner) CopyPrices(ctx context.Context, model *catalog.Event, event string, limit *int) error {
+	date, err := p.Catalog.Event(ctx, event, client.Strong())
 	switch {
+	case err != nil:
+		return err
 	case date.Event.Chart != model.Event.Chart:
 		return words.NewText(otherHall).At("")
 	case date.Currency != model.Currency:
@@ -218,8 +221,9 @@ func (p *Planner) CopyPrices(ctx context.Context, model, date *catalog.Event) er
 		}
 		types = append(types, seasons...)
 	}
-	_, err := p.core.PatchEvent(ctx, date.Key(), client.Settings{
+	_, err = p.core.PatchEvent(ctx, event, client.Settings{
 		Prices: model.Prices, TicketTypes: types, Fees: append([]client.Fee{}, model.Fees...),
+		MaxPlacesPerHold: limit, IfVersion: date.Version, // a subscription may be adding its type
 	})
 	return err
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -45,8 +46,8 @@ func SameTime(a, b *time.Time) bool {
 	return a.Unix()/60 == b.Unix()/60
 }
 
-// MovedAlong returns a time that keeps its distance from an event's beginning; nil = it stays as it is. Both beginnings
-// are in their local zones.
+// MovedAlong returns a time that keeps its distance from an event's beginning by the local clock; nil = it stays as it
+// is. Both beginnings are in their local zones.
 func MovedAlong(at, began, begins *time.Time) *time.Time {
 	switch {
 	case at == nil || began == nil:
@@ -54,17 +55,5 @@ func MovedAlong(at, began, begins *time.Time) *time.Time {
 	case begins.IsZero():
 		return &time.Time{}
 	}
-	const near = 6 * time.Hour
-	if at.Sub(*began).Abs() < near {
-		return new(at.Add(begins.Sub(*began)))
-	}
-	// "The day before at 23:59" stays that, also when clocks change in between.
-	to := shown(*begins).Add(shown(at.In(began.Location())).Sub(shown(*began)))
-	return new(time.Date(to.Year(), to.Month(), to.Day(), to.Hour(), to.Minute(), to.Second(), 0, begins.Location()))
-}
-
-// shown returns the time that a clock shows, as if it were UTC.
-func shown(at time.Time) time.Time {
-	_, offset := at.Zone()
-	return at.UTC().Add(time.Duration(offset) * time.Second)
+	return new(setting.AddByClock(*begins, setting.DistanceByClock(*began, *at)))
 }

@@ -53,16 +53,14 @@ func (a *Also) WentTo(ctx context.Context, event string) []string {
 	return events
 }
 
-// read finds people by their hashed mail addresses: each purchase is another buyer for the cluster. The tickets of a
-// corrected purchase have left its first order.
+// read finds people by their hashed mail addresses: each purchase is another buyer for the cluster.
 func (a *Also) read(ctx context.Context, event string) ([]string, error) {
 	return a.Store.Texts(ctx, `select theirs.event from (
 			select buyer from orders where event = $1 and state = 'confirmed' order by confirmed_at desc limit $3
 		) o join people on people.purchase = o.buyer
 		join people again on again.mail_hash = people.mail_hash
-		join purchases on purchases.purchase = again.purchase
-		join orders theirs on theirs.event = purchases.event and theirs.order_id = purchases.hold
-		where theirs.event != $1 and (theirs.state = 'confirmed' or purchases.edition != '')
+		join orders theirs on theirs.buyer = again.purchase
+		where theirs.event != $1 and theirs.state = 'confirmed'
 		group by theirs.event having count(distinct people.mail_hash) >= $2
 		order by count(distinct people.mail_hash) desc, theirs.event limit 20`, event, MinBuyers, lastOrders)
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/remote"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 )
 
 // Eventbrite follows https://www.eventbrite.com/platform/api, and was not tried against the real service.
@@ -84,7 +85,7 @@ func (s *Eventbrite) List(ctx context.Context, e *Ours) (where string, err error
 	var made struct{ ID string }
 	err = s.ask(ctx, http.MethodPost, "", map[string]any{"event": map[string]any{
 		"name": map[string]string{"html": html.EscapeString(e.Name)}, "summary": "Tickets: " + e.URL,
-		"start": moment(begins), "end": moment(begins.Add(lasts)), "currency": e.Currency,
+		"start": moment(begins), "end": moment(setting.AddByClock(begins, lasts)), "currency": e.Currency,
 	}}, &made)
 	if err != nil {
 		return "", err

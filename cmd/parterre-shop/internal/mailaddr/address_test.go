@@ -93,35 +93,6 @@ func TestADomainIsSentInASCIIAndFoundInBothSpellings(t *testing.T) {
 	}
 }
 
-func TestListsAreReadAsPeoplePasteThem(t *testing.T) {
-	want := []string{"anna@buyer.example", "ben@buyer.example"}
-	for _, text := range []string{
-		"\ufeffanna@buyer.example\u00a0 ben@buyer.example\u200b",
-		"anna@buyer.example,ben@buyer.example, ANNA@buyer.example,",
-		`"Muster, Anna" <anna@buyer.example>, Ben <ben@buyer.example>`,
-		"Muster, Anna <anna@buyer.example>; 'ben@buyer.example'",
-		"Name\tE-Mail\tSeit\r\nAnna Muster\tanna@buyer.example\t1.3.2024\r\n\t\t\r\nBen\tben@buyer.example\tben.example\r\n",
-		"\"name\";\"courriel\"\r\"Anna\";\"anna@buyer.example\"\r\"Ben\";\"ben@buyer.example\"",
-	} {
-		if got, err := ReadList(text); !slices.Equal(got, want) || err != nil {
-			t.Errorf("%q: %q, %v", text, got, err)
-		}
-	}
-	for text, entry := range map[string]string{
-		"anna@buyer.example ben@buyer":           "ben@buyer",
-		"anna@buyer.example, ben.buyer.example":  "ben.buyer.example",
-		"anna.gmail.example\nben@buyer.example":  "anna.gmail.example",
-		"Anna\tanna@buyer.example\nBen Muster\t": "Ben Muster",
-		"Anna Muster\t\nBen\tben@buyer.example":  "Anna Muster",
-		"anna muster@buyer.example":              "anna muster@buyer.example",
-	} {
-		got, err := ReadList(text)
-		if wrong, is := errors.AsType[*ListError](err); !is || wrong.Entry != entry || got != nil {
-			t.Errorf("%q: %q, %v; want an error about %q", text, got, err, entry)
-		}
-	}
-}
-
 func TestSendersAreReadAsPeopleWriteThem(t *testing.T) {
 	for text, want := range map[string]netmail.Address{
 		"tickets@localhost":                            {Address: "tickets@localhost"},

@@ -18,6 +18,8 @@ const (
 	listPause = 10 * time.Second
 	// allKept stands in place of the time since which an event is sold out, once the allotment has all places.
 	allKept = -1
+	// mostKept stands there while special places, which were free when the list began, are still on sale.
+	mostKept = -2
 )
 
 // list is the state of an event's waiting list.
@@ -57,7 +59,7 @@ func (l *look) runList(ctx context.Context) error {
 	if l.list.keeps = HasList(l.event); !l.list.keeps && l.list.kept == "" && l.list.soldOutAt == 0 {
 		return nil
 	}
-	err := l.tidyLine()
+	err := l.tidyLine(ctx)
 	switch {
 	case err != nil:
 	case !l.list.keeps:
@@ -83,14 +85,14 @@ func (l *look) keepPlaces(ctx context.Context) error {
 	if l.event.StartsAt != nil {
 		l.until(listEnds(l.event))
 	}
-	open, err := l.Post.Tickets.Sale.Core.Availability(ctx, l.event.Key(), client.Strong())
+	open, special, err := l.readOpen(ctx, l.event)
 	if err != nil {
 		return err
 	}
 	switch {
-	case open.Total.Free > 0 || open.Total.Sold == 0:
+	case open.Total.Free > 0 && special == nil || open.Total.Sold == 0:
 		l.list.soldOutAt = 0
-	case l.list.soldOutAt == 0:
+	case l.list.soldOutAt == 0, l.list.soldOutAt == mostKept && special == nil:
 		l.list.soldOutAt = l.now.UnixMilli()
 	}
 	isDue := l.list.kept != "" && l.list.kept != keptFor(l.event)
@@ -107,16 +109,49 @@ func (l *look) keepPlaces(ctx context.Context) error {
 	if !isDue {
 		return nil
 	}
-	if err := l.allot(ctx, l.event); err != nil {
+	if err := l.allot(ctx, l.event, special); err != nil {
 		return err
 	}
-	l.list.soldOutAt, l.list.kept = allKept, keptFor(l.event)
+	if l.list.soldOutAt, l.list.kept = allKept, keptFor(l.event); special != nil {
+		l.list.soldOutAt = mostKept
+	}
 	return nil
 }
 
-// allot puts all open places of an event into the allotment of its waiting list, whoever has them. The core opens the
-// allotment in time, even if no shop runs.
-func (n *Notify) allot(ctx context.Context, e *catalog.Event) error {
+// readOpen counts an event's open places. special has the free ones if all of them are special seats or whole tables,
+// and is otherwise nil. For most people the event is then sold out.
+func (n *Notify) readOpen(
+	ctx context.Context, e *catalog.Event,
+) (open *client.Availability, special *client.AllottedPlaces, err error) {
+	open, err = n.Post.Tickets.Sale.Core.Availability(ctx, e.Key(), client.Strong())
+	if err != nil || open.Total.Free == 0 || !e.MayAllBeSpecial(open.Total.Free) {
+		return open, nil, err
+	}
+	free, err := n.Post.Tickets.Catalog.Vacancies(ctx, e, client.Strong())
+	if err != nil || free.Traits().Has(catalog.Plain) || len(free.Seats)+len(free.Tables) == 0 {
+		return open, nil, err
+	}
+	special = &client.AllottedPlaces{Selection: client.Selection{Tables: free.Tables}}
+	for i := range free.Seats {
+		special.Seats = append(special.Seats, free.Seats[i].Label)
+	}
+	return open, special, nil
+}
+
+// allot puts all open places of an event but the special ones into the allotment of its waiting list, whoever has them.
+// The core opens the allotment in time, even if no shop runs.
+//
+// Meanwhile the special places are in an allotment that is released. So they are on sale wherever the shop is killed.
+func (n *Notify) allot(ctx context.Context, e *catalog.Event, special *client.AllottedPlaces) error {
+	const spared = catalog.Waiting + "-spared"
+	core := n.Post.Tickets.Sale.Core
+	_, err := core.PutAllotment(ctx, e.Key(), spared, client.AllotmentRequest{
+		Remove: &client.AllottedPlaces{Where: &client.Where{}}, // what an earlier attempt has left
+		Add:    special, ReleasesAt: &client.Moment{Time: time.Unix(1, 0)},
+	})
+	if err != nil {
+		return err
+	}
 	all := []*client.Where{{}}
 	if len(e.Areas) > 0 {
 		all = append(all, &client.Where{})
@@ -128,11 +163,20 @@ func (n *Notify) allot(ctx context.Context, e *catalog.Event) error {
 		request := client.AllotmentRequest{
 			Add: &client.AllottedPlaces{Where: where}, ReleasesAt: &client.Moment{Time: listEnds(e)},
 		}
-		if _, err := n.Post.Tickets.Sale.Core.PutAllotment(ctx, e.Key(), catalog.Waiting, request); err != nil {
+		if _, err := core.PutAllotment(ctx, e.Key(), catalog.Waiting, request); err != nil {
 			return err
 		}
 	}
-	return nil
+	return n.openAllotment(ctx, e, spared)
+}
+
+// openAllotment deletes an allotment, if it exists.
+func (n *Notify) openAllotment(ctx context.Context, e *catalog.Event, name string) error {
+	err := n.Post.Tickets.Sale.Core.DeleteAllotment(ctx, e.Key(), name)
+	if client.CodeOf(err) == client.CodeUnknownAllotment {
+		return nil
+	}
+	return err
 }
 
 // endList opens the kept places to everybody. Open offers go on, unless the event is cancelled.
@@ -143,8 +187,7 @@ func (l *look) endList(ctx context.Context) error {
 		}
 	}
 	if l.list.kept != "" {
-		err := l.Post.Tickets.Sale.Core.DeleteAllotment(ctx, l.event.Key(), catalog.Waiting)
-		if err != nil && client.CodeOf(err) != client.CodeUnknownAllotment {
+		if err := l.openAllotment(ctx, l.event, catalog.Waiting); err != nil {
 			return err
 		}
 	}
@@ -165,7 +208,11 @@ func (n *Notify) KeepAgain(ctx context.Context, event string) error {
 	if err != nil || !HasList(e) {
 		return err
 	}
-	return n.allot(ctx, e)
+	_, special, err := n.readOpen(ctx, e)
+	if err != nil {
+		return err
+	}
+	return n.allot(ctx, e, special)
 }
 
 // LookAt schedules a look at an event, or at all dates of a show, after a change that the cluster does not report.

@@ -12,15 +12,7 @@ type Line struct {
 	SoldOutAt      int64 // above 0: the list begins a cart's time later
 	People, Places int64 // in line, and wanted by them
 	Unconfirmed    int64
-	First          []Wish
 	Offers         []Offer
-}
-
-// Wish is a person in line.
-type Wish struct {
-	Position         int
-	Joined, Quantity int64
-	Category         string // "" = any
 }
 
 // Offer is an open offer.
@@ -29,7 +21,7 @@ type Offer struct {
 	Quantity, Until int64
 }
 
-// ReadLine returns the waiting list of an event, with its first people and the offers that end first.
+// ReadLine returns the waiting list of an event, with the offers that end first.
 func (n *Notify) ReadLine(ctx context.Context, event string) (*Line, error) {
 	const shown = 100
 	line, db := &Line{}, n.Post.Store
@@ -42,14 +34,6 @@ func (n *Notify) ReadLine(ctx context.Context, event string) (*Line, error) {
 	}
 	if err != nil {
 		return nil, err
-	}
-	const first = `select s.created, s.quantity, s.category` + inLine + ` order by s.created, s.subscriber limit $2`
-	for scan := range db.Rows(ctx, first, event, shown) {
-		w := Wish{Position: len(line.First) + 1}
-		if err := scan(&w.Joined, &w.Quantity, &w.Category); err != nil {
-			return nil, err
-		}
-		line.First = append(line.First, w)
 	}
 	const open = `select s.offer, s.quantity, p.pay_until` + withOffer +
 		` and p.sold_at = 0 and p.hold != '' and p.step != 'failed' order by p.pay_until limit $2`

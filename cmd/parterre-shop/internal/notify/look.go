@@ -143,6 +143,9 @@ func (l *look) tellChanges() {
 	if refunds { // since may be the time of another change, before the cancellation
 		l.writes = append(l.writes, sale.RefundEvent(l.event.Key(), l.now.Add(l.RefundAfter)))
 	}
+	if l.is.startsAt != l.known.startsAt {
+		l.writes = append(l.writes, sale.FollowEvent(l.event.Key()))
+	}
 	if l.is.startsAt != l.known.startsAt && l.isSoon() {
 		l.reminded = l.is.startsAt // the news are a reminder
 	}
@@ -204,14 +207,14 @@ func (l *look) isSoon() bool {
 // tellBuyers writes notices for buyers, by mail and on the phones that they chose, also if their tickets were cancelled
 // after since. Erased buyers get no notice, and those who took the event as an extra, such as a car park, no reminder.
 func (l *look) tellBuyers(template string, since time.Time) {
-	const write = `insert into notices (notice, step, due, created, event, template, purchase, subscriber)
+	write := `insert into notices (notice, step, due, created, event, template, purchase, subscriber)
 		with buyers as (
 			select distinct p.purchase from orders o
 			join tickets t on t.event = o.event and t.order_id = o.order_id
 			join purchases p on p.purchase = o.buyer
 			join people on people.purchase = p.purchase
 			where o.event = $1 and (t.cancelled_at is null or t.cancelled_at >= $2)
-			and (p.event = o.event or p.season like '%"' || o.event || '"%' or $3 = 0)
+			and (` + sale.HasDate("o.event") + ` or $3 = 0)
 		), receivers as (
 			select purchase as name, purchase, '' as subscriber from buyers
 			union all

@@ -5,9 +5,6 @@ import (
 	"crypto/rand"
 	"database/sql"
 	"errors"
-	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/wneessen/go-mail"
@@ -31,40 +28,63 @@ const newsOffer = "offer"
 const offerTime = 2 * time.Second
 
 // hasBought says that the subscriber s has bought places since joining.
-const hasBought = `exists (select 1 from people join purchases p on p.purchase = people.purchase
-	where people.mail_hash = s.address_hash and p.event = s.event and p.sold_at >= s.created)`
+var hasBought = `exists (select 1 from people join purchases p on p.purchase = people.purchase
+	where people.mail_hash = s.address_hash and ` + sale.HasDate("s.event") + ` and p.sold_at >= s.created)`
 
 // inLine selects the people who wait at the event $1.
-const inLine = ` from subscribers s where s.event = $1 and s.topic = 'seats' and s.confirmed = 1 and s.offer = ''
+var inLine = ` from subscribers s where s.event = $1 and s.topic = 'seats' and s.confirmed = 1 and s.offer = ''
 	and not ` + hasBought
 
 // withOffer selects the open offers of the event $1.
 const withOffer = ` from subscribers s join purchases p on p.purchase = s.offer where s.event = $1 and s.offer != ''`
 
 // tidyLine removes the people whose offers were paid or have passed. A person stays in line if the offer got no places,
-// if staff ended it, or if the mail server took no mails meanwhile.
-func (l *look) tidyLine() error {
+// if staff ended it, if the mail server took no mails meanwhile, or if the person had not asked for its places.
+func (l *look) tidyLine(ctx context.Context) error {
 	const over = `select s.offer` + withOffer + ` and (p.sold_at > 0 or p.step = 'failed')`
-	ended, err := l.Post.Store.Texts(context.Background(), over, l.event.Key())
+	ended, err := l.Post.Store.Texts(ctx, over, l.event.Key())
 	if err != nil || len(ended) == 0 {
 		return err
 	}
 	var writes []func(*sql.Tx) error
 	for _, id := range ended {
+		isUnasked, err := l.isUnasked(ctx, id)
+		if err != nil {
+			return err
+		}
 		stay := store.Statement(`update subscribers set offer = '' where event = $1 and offer != ''
 			and offer = (select purchase from purchases where purchase = $2 and (hold = '' or reason = $3 or sold_at = 0
-				and not exists (select 1 from notices where notice = $4 and (step != 'send' or tries > 0))))`,
-			l.event.Key(), id, sale.ReasonOfferEnded, id+".offer")
+				and ($5 = 1 or not exists (select 1 from notices where notice = $4 and (step != 'send' or tries > 0)))))`,
+			l.event.Key(), id, sale.ReasonOfferEnded, id+".offer", store.Bit(isUnasked))
 		leave := store.Statement(`delete from subscribers where event = $1 and offer != '' and offer = $2`, l.event.Key(), id)
 		writes = append(writes, stay, leave, sale.DeleteUnmadeOffer(id))
 	}
 	return l.Post.Store.Tx(store.InOrder(writes...))
 }
 
-// wish is what a person in line wants.
-type wish struct {
-	category string // "" = any
-	quantity int64
+// isUnasked reports whether an offer has places that its person has not asked for. Only release 0.3.0 made such offers:
+// it let the core choose.
+func (n *Notify) isUnasked(ctx context.Context, offer string) (bool, error) {
+	p, err := n.Post.Tickets.Sale.Find(ctx, offer)
+	if err != nil || len(p.Request.TypedSeats) > 0 {
+		return false, store.Optional(err)
+	}
+	e, err := n.Post.Tickets.Catalog.Event(ctx, p.Event)
+	if err != nil {
+		return false, err
+	}
+	var w Wish
+	err = n.Post.Store.QueryRowContext(ctx, `select `+wishColumns+` from subscribers s
+		where s.event = $1 and s.offer != '' and s.offer = $2`, p.Event, offer).Scan(w.fields()...)
+	return err == nil && !w.at(e).allows(e.TraitsOf(p.Lines[0].Places)), store.Optional(err)
+}
+
+// DeclineText returns the key of the text that says what follows from a no to an offer.
+func (n *Notify) DeclineText(ctx context.Context, offer string) (string, error) {
+	if stays, err := n.isUnasked(ctx, offer); stays || err != nil {
+		return "offer_no_stay", err
+	}
+	return "offer_no_text", nil
 }
 
 // serveLine offers the free places to the first people whose wishes fit.
@@ -85,119 +105,81 @@ func (l *look) serveLine(ctx context.Context) error {
 	if l.until(l.now.Add(listPause)); !l.event.OnSale() || l.event.OpensAt() != nil {
 		return nil
 	}
-	most := map[string]int64{} // by category: wishes for more places have failed
-	for began := time.Now(); time.Since(began) < offerTime; {
-		if goesOn, err := l.offerNext(ctx, most); err != nil || !goesOn {
+	free, err := l.Post.Tickets.Catalog.Vacancies(ctx, l.event, client.Strong(), client.TakingFrom(offeredFrom...))
+	if client.CodeOf(err) == client.CodeUnknownAllotment { // staff have opened its places
+		l.list, l.next = list{keeps: true}, shortestPause
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return l.offerInOrder(ctx, free)
+}
+
+// offeredFrom are the allotments whose places the line gets.
+var offeredFrom = []string{catalog.Waiting, "open"}
+
+// waiter is a person in line.
+type waiter struct {
+	id, language string
+	created      int64
+	Wish
+}
+
+// offerInOrder goes through the line, and offers each person the places that fit, until no places are left.
+func (l *look) offerInOrder(ctx context.Context, free *catalog.Vacancies) error {
+	const atOnce, mostTries = 500, 3
+	next := `select s.subscriber, s.language, s.created, ` + wishColumns + inLine + ` and s.quantity <= $2
+		and (s.created, s.subscriber) > ($3, $4) order by s.created, s.subscriber limit $5`
+	failures, began := map[Wish]int{}, time.Now()
+	for last := (waiter{}); free.Count() > 0; {
+		rows := l.Post.Store.Rows(ctx, next, l.event.Key(), free.Count(), last.created, last.id, atOnce)
+		people, err := store.All(rows, func(w *waiter) []any {
+			return append([]any{&w.id, &w.language, &w.created}, w.fields()...)
+		})
+		if err != nil || len(people) == 0 {
 			return err
 		}
+		for _, last = range people {
+			for ; failures[last.Wish] < mostTries; failures[last.Wish]++ {
+				places := last.choose(l.event, free)
+				if len(places.Tickets)+len(places.Areas) == 0 {
+					failures[last.Wish] = mostTries
+					break
+				}
+				p, err := l.offer(ctx, &last, places)
+				if errors.Is(err, sql.ErrNoRows) { // the person has just left the line
+					break
+				}
+				if err != nil || p.Step != work.Failed && p.Hold == "" || time.Since(began) > offerTime {
+					l.next = shortestPause // if the core has not answered, the places may be anybody's
+					return err
+				}
+				if take(free, places); p.Step != work.Failed {
+					break
+				}
+				if err := l.tidyLine(ctx); err != nil { // a buyer was faster, or the places are not to be had like that
+					return err
+				}
+			}
+		}
 	}
-	l.next = shortestPause
 	return nil
 }
 
-// offerNext begins one offer, and reports whether another one may follow.
-func (l *look) offerNext(ctx context.Context, most map[string]int64) (goesOn bool, err error) {
-	shop, from := l.Post.Tickets.Sale, []string{catalog.Waiting, "open"}
-	free, err := shop.Core.Availability(ctx, l.event.Key(), client.Strong(), client.TakingFrom(from...))
-	if client.CodeOf(err) == client.CodeUnknownAllotment { // staff have opened its places
-		l.list, l.next = list{keeps: true}, shortestPause
-		return false, nil
-	}
-	if err != nil || free.Total.Free == 0 {
-		return false, err
-	}
-	id, language, w, err := l.firstWhoFits(ctx, free, most)
-	if id == "" {
-		return false, err
-	}
-	p := &sale.Purchase{ID: rand.Text(), Event: l.event.Key(), Language: language}
-	p.Request.HoldRequest = requestFor(l.event, free, w)
-	p.Request.Allotments, p.Request.Override = from, true // nobody in line has a pass for a waiting room
+// offer begins the purchase that keeps some places for a person.
+func (l *look) offer(ctx context.Context, to *waiter, places client.Selection) (*sale.Purchase, error) {
+	shop, p := l.Post.Tickets.Sale, &sale.Purchase{ID: rand.Text(), Event: l.event.Key(), Language: to.language}
+	p.Request.TypedSeats, p.Request.Areas = places.Tickets, places.Areas
+	p.Request.Allotments, p.Request.Override = offeredFrom, true // nobody in line has a pass for a waiting room
 	p.Request.KeepUntil = offerEnds(time.Now().In(l.Post.Tickets.Words("").At(l.event.Zone).Zone()), l.event).UnixMilli()
-	err = shop.Offer(ctx, p, func(tx *sql.Tx) (bool, error) {
-		return store.Changed(tx.Exec(`update subscribers set offer = $2 where subscriber = $1 and offer = ''`, id, p.ID))
+	err := shop.Offer(ctx, p, func(tx *sql.Tx) (bool, error) {
+		return store.Changed(tx.Exec(`update subscribers set offer = $2 where subscriber = $1 and offer = ''`, to.id, p.ID))
 	})
-	if err == nil {
-		p, err = shop.Find(ctx, p.ID)
+	if err != nil {
+		return nil, err
 	}
-	switch {
-	case errors.Is(err, sql.ErrNoRows): // the person has just left the line
-		return true, nil
-	case err != nil:
-		return false, err
-	case p.Step == work.Failed: // the seats are free, and are not to be had like that
-		most[w.category] = w.quantity - 1
-		return true, l.tidyLine()
-	case p.Hold == "": // the core has not answered
-		l.next = shortestPause
-	}
-	return p.Hold != "", nil
-}
-
-// firstWhoFits returns the first person in line for whose wish enough places are free, or an empty id.
-func (l *look) firstWhoFits(
-	ctx context.Context, free *client.Availability, most map[string]int64,
-) (id, language string, w wish, err error) {
-	categories := []string{""}
-	for i := range free.Categories {
-		if c := &free.Categories[i]; c.Free > 0 {
-			categories = append(categories, c.Category)
-		}
-	}
-	var fits []string
-	values := []any{l.event.Key()}
-	for _, category := range categories {
-		seats, standing, _ := freeIn(l.event, free, category)
-		largest := max(seats, standing)
-		if bound, hasFailed := most[category]; hasFailed {
-			largest = min(largest, bound)
-		}
-		values = append(values, category, largest)
-		fits = append(fits, fmt.Sprintf(`s.category = $%d and s.quantity <= $%d`, len(values)-1, len(values)))
-	}
-	err = l.Post.Store.QueryRowContext(ctx, `select s.subscriber, s.language, s.category, s.quantity`+inLine+
-		` and (`+strings.Join(fits, " or ")+`) order by s.created, s.subscriber limit 1`, values...).
-		Scan(&id, &language, &w.category, &w.quantity)
-	return id, language, w, store.Optional(err)
-}
-
-// freeIn returns the free seats of a category, and its area with the most free places. "" means all categories.
-func freeIn(e *catalog.Event, free *client.Availability, category string) (seats, standing int64, area string) {
-	for i := range free.Categories {
-		if c := &free.Categories[i]; category == "" || c.Category == category {
-			seats += c.Free
-		}
-	}
-	for i := range free.Areas {
-		a := &free.Areas[i]
-		isIt := func(p catalog.Part) bool { return p.Key == a.Area && p.Category == category }
-		if category != "" && !slices.ContainsFunc(e.Areas, isIt) {
-			continue
-		}
-		if seats -= a.Free; a.Free > standing {
-			standing, area = a.Free, a.Area
-		}
-	}
-	return seats, standing, area
-}
-
-// requestFor returns the request for a wish: standing places, or else the best seats. The core counts whole tables
-// among the free seats, and never chooses them.
-func requestFor(e *catalog.Event, free *client.Availability, w wish) (r client.HoldRequest) {
-	_, standing, area := freeIn(e, free, w.category)
-	quantity, ticketType := int(w.quantity), e.UsualType(false)
-	if standing >= w.quantity {
-		r.Areas = []client.AreaQuantity{{Area: area, Quantity: quantity, Type: ticketType}}
-		return r
-	}
-	r.BestAvailable = &client.BestAvailable{Quantity: quantity}
-	if ticketType != "" {
-		r.BestAvailable = &client.BestAvailable{Types: map[string]int{ticketType: quantity}}
-	}
-	if w.category != "" {
-		r.BestAvailable.Categories = []string{w.category}
-	}
-	return r
+	return shop.Find(ctx, p.ID)
 }
 
 // offerEnds returns the end of an offer that begins now, in the event's zone. An offer that would end at night lasts
@@ -235,7 +217,8 @@ func (n *Notify) prepareOffer(ctx context.Context, x *notice) (err error) {
 	if x.words = x.order.Words; x.order.SoldAt > 0 || x.order.Step == work.Failed || !x.order.IsHeld() {
 		return errNeedless
 	}
-	return nil
+	x.declineText, err = n.DeclineText(ctx, x.purchase)
+	return err
 }
 
 // mailOffer writes the mail that leads to the cart of an offer.
@@ -243,15 +226,18 @@ func (n *Notify) mailOffer(x *notice) (*mail.Msg, error) {
 	o, w := x.order, x.words.At(x.of.Zone)
 	m := post.NewMail(w, w.T("news_offer", x.of.TitleIn(w.Lang)))
 	m.Say(w.T("news_offer_text"), w.T("offer_until", w.InSentence(new(time.UnixMilli(o.PayUntil)))))
+	if x.of.TraitsOf(o.Lines[0].Places).Has(catalog.Apart) {
+		m.Say(w.T("offer_apart"))
+	}
 	m.Event(x.of)
 	var places []string
-	for i := range o.Places {
-		p := &o.Places[i]
+	for i := range o.Lines[0].Places {
+		p := &o.Lines[0].Places[i]
 		places = append(places, words.Count(int64(max(1, p.Quantity)))+o.PlaceName(x.of, p.Seat+p.Table+p.Area, p.Area != ""))
 	}
 	m.Facts(w.Money(o.Purchase.Amount, o.Currency), places...)
 	m.Button("", w.T("offer_button"), o.Link)
-	m.Note(w.T("offer_no_text"), w.T("offer_no"), n.link(x.subscriber))
+	m.Note(w.T(x.declineText), w.T("offer_no"), n.link(x.subscriber))
 	return n.Post.Write(x.to.Mail, m)
 }
 

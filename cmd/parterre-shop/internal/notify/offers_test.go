@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -64,6 +65,54 @@ func TestKilledWhileMakingAnOffer(t *testing.T) {
 			}
 			w.expectOneOffer(event, c.at)
 			more = c.at != "" && !t.Failed()
+		}
+	}
+}
+
+// The shop is killed before and after each call that begins a list while only a wheelchair place is free.
+func TestKilledWhileLeavingASpecialSeatOnSale(t *testing.T) {
+	w, ctx := newWorld(t), t.Context()
+	_, err := w.core.PutChart(ctx, "mixed", client.Drawing(`{"categories": [{"key": "1"}], "sections": [{"key": "A",
+		"category": "1", "rows": [{"key": "1", "seats": [{"key": "1", "x": 1}, {"key": "2", "x": 2, "accessible": true}]}]}]}`))
+	w.must(err)
+	shop := func(c *crash) *Notify {
+		n := w.shop(c)
+		n.Post.Tickets.Catalog.Store = w.store
+		return n
+	}
+	look := func(n *Notify, event string) {
+		w.must(w.store.ExecTx(`update watched_events set due = 1 where event = $1`, event))
+		var ended sync.WaitGroup
+		ended.Go(func() { n.events().Run(ctx, event) })
+		ended.Wait()
+	}
+	expect := func(event, when string) {
+		places, err := w.core.Availability(ctx, event, client.Strong())
+		kept, failed := w.core.Allotments(ctx, event, client.Strong())
+		w.must(err, failed)
+		if all := kept.Allotments; places.Total.Free != 1 || len(all) != 2 || all[1].Sold != 1 { // the first is “blocked”
+			t.Errorf("%s: %d places are on sale, and the allotments are %+v", when, places.Total.Free, all)
+		}
+	}
+	for _, answered := range []bool{false, true} {
+		for n, more := 1, true; more; n++ {
+			event, c := fmt.Sprintf("e-%t-%d", answered, n), &crash{n: n, answered: answered}
+			_, err := w.core.PutEvent(ctx, event, client.Settings{
+				Chart: "mixed", Currency: "CHF", Prices: map[string]int64{"1": 0}, State: "on_sale",
+			})
+			w.must(err, setting.Show{Keep: time.Hour}.Save(w.store, event, setting.KeepColumn))
+			_, err = w.core.Sell(ctx, event, client.SaleRequest{Selection: client.Selection{Seats: []string{"A-1-1"}}})
+			w.report(event)
+			w.must(err, w.store.ExecTx(`update watched_events set sold_out_at = 1 where event = $1`, event))
+			look(shop(c), event)
+			_, err = w.core.PatchEvent(ctx, event, client.Settings{Name: &event}) // the core catches up with its clock
+			w.must(err)
+			look(shop(&crash{}), event)
+			expect(event, "killed at "+c.at)
+			if more = c.at != "" && !t.Failed(); !more {
+				w.must(shop(&crash{}).KeepAgain(ctx, event))
+				expect(event, "after a move")
+			}
 		}
 	}
 }

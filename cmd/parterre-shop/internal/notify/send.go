@@ -31,6 +31,8 @@ type notice struct {
 	of      *catalog.Event
 	order   *ticket.Order // of the purchase; nil = there is none
 	tickets []ticket.Ticket
+
+	declineText string // of an offer
 }
 
 // lives are the times after which notices expire. Other notices are sent however late they are. A request to confirm
@@ -208,6 +210,9 @@ func (n *Notify) mail(ctx context.Context, x *notice) (*mail.Msg, error) {
 	} else {
 		m.Say(w.T("news_" + x.template + "_text"))
 	}
+	if err := n.explain(ctx, m, x); err != nil {
+		return nil, err
+	}
 	m.Event(x.of)
 	if x.template == newsCancelled {
 		about, err := n.aboutMoney(ctx, x)
@@ -249,6 +254,10 @@ func (n *Notify) aboutMoney(ctx context.Context, x *notice) (text []string, err 
 	if err != nil {
 		return nil, err
 	}
+	isByHand, err := n.Post.Tickets.Sale.GoesBackByHand(ctx, x.order.Purchase)
+	if err != nil {
+		return nil, err
+	}
 	isFirst, err := n.Post.Tickets.Sale.AnnounceCancellation(x.purchase, x.event, isUnderWay, lately)
 	switch {
 	case err != nil:
@@ -257,7 +266,7 @@ func (n *Notify) aboutMoney(ctx context.Context, x *notice) (text []string, err 
 	case x.order.Payer != "":
 		text = []string{x.words.T("refunded_payer")}
 	case x.order.Taken() <= x.order.GivenBack():
-	case x.order.IsPaidToStaff():
+	case isByHand:
 		text = []string{x.words.T("news_money_till")}
 	case isUnderWay:
 		text = []string{x.words.T("news_refund")}

@@ -7,6 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -21,15 +24,15 @@ const (
 )
 
 // offerSeats notifies the first subscribers who wait for places that some are free. It skips people who have bought
-// meanwhile. A waiting list that has begun makes offers instead.
+// meanwhile, or have not asked for such places. A waiting list that has begun makes offers instead.
 func (l *look) offerSeats(ctx context.Context) error {
 	if l.list.kept != "" {
 		return nil
 	}
-	const wanting = ` from subscribers s where s.event = $1 and s.topic = 'seats' and s.confirmed = 1 and s.told <= $2
+	wanting := ` from subscribers s where s.event = $1 and s.topic = 'seats' and s.confirmed = 1 and s.told <= $2
 		and s.offer = ''
 		and not exists (select 1 from people join purchases p on p.purchase = people.purchase
-			where people.mail_hash = s.address_hash and p.event = s.event and p.sold_at > 0)`
+			where people.mail_hash = s.address_hash and ` + sale.HasDate("s.event") + ` and p.sold_at > 0)`
 	before, waiting, last := l.now.Add(-sameAgain).UnixMilli(), 0, int64(0)
 	err := l.Post.Store.QueryRowContext(ctx, `select count(*), (select coalesce(max(told), 0) from subscribers
 		where event = $1 and topic = 'seats')`+wanting, l.event.Key(), before).Scan(&waiting, &last)
@@ -40,14 +43,19 @@ func (l *look) offerSeats(ctx context.Context) error {
 		l.until(next)
 		return nil
 	}
-	places, err := l.Post.Tickets.Sale.Core.Availability(ctx, l.event.Key(), client.Strong())
-	if err != nil || places.Total.Free == 0 {
+	free, err := l.Post.Tickets.Catalog.Vacancies(ctx, l.event, client.Strong())
+	if err != nil || free.Count()+int64(len(free.Tables)) == 0 {
 		return err
 	}
+	has := free.Traits()
+	suitsAll := has.Has(catalog.Plain) || !l.event.TraitsIn("").Has(catalog.Plain) ||
+		!l.list.keeps && (has.Has(catalog.Restricted) || len(free.Tables) > 0) // without a list nobody was asked
 	l.until(l.now.Add(nextPause))
 	l.later(`update subscribers set told = $3 where subscriber in (
-		select s.subscriber`+wanting+` order by s.told, s.created limit $4)`,
-		l.event.Key(), before, l.now.UnixMilli(), perPlace*places.Total.Free)
+		select s.subscriber`+wanting+` and (s.wheelchairs > 0 and $5 = 1 or s.wheelchairs = 0 and ($6 = 1 or s.accepts & $7 != 0))
+		order by s.told, s.created limit $4)`,
+		l.event.Key(), before, l.now.UnixMilli(), perPlace*(free.Count()+int64(len(free.Tables))),
+		store.Bit(has.Has(catalog.Wheelchair)), store.Bit(suitsAll), has)
 	l.tellSubscribers(topicSeats)
 	return nil
 }

@@ -90,8 +90,9 @@ type Hint struct {
 type About struct {
 	Shop                  string // the shop that asked for the payment; other shops may use the same account
 	Purchase, Event, Hold string
-	Season                string // the holds of a season
-	Extras                string // what is paid with it in other events
+	Season                string // the holds of a season, as release 0.3.0 wrote them
+	Extras                string // all further holds
+	Lines                 string // how the holds make the lines of the purchase
 	Gifts                 string // what gift cards have paid besides
 }
 
@@ -135,6 +136,8 @@ func Reason(err error) string {
 type Provider interface {
 	// Name returns the name of its [Setup].
 	Name() string
+	// IsTest reports whether its keys move no real money. It makes no call.
+	IsTest() bool
 	Open(ctx context.Context, key string, o *Order) (*Payment, error)
 	Read(ctx context.Context, id string) (*Payment, error)
 	// Capture takes all or part of an authorised payment, and returns its new state.
@@ -147,6 +150,12 @@ type Provider interface {
 	List(ctx context.Context, since time.Time) iter.Seq2[*Payment, error]
 	// Changes returns a hint for each refund and dispute that began since then, however old its payment is.
 	Changes(ctx context.Context, since time.Time) iter.Seq2[Hint, error]
+	// Movements returns the changes of the balance since then, in any order. Since the zero time it returns all.
+	Movements(ctx context.Context, since time.Time) iter.Seq2[Movement, error]
+	// Balance returns what the provider holds for the seller in each currency, available or not yet.
+	Balance(ctx context.Context) (map[string]int64, error)
+	// Least returns the smallest payment that the provider takes in a currency. It makes no call.
+	Least(currency string) int64
 	// PurchaseOf returns the purchase that a hint's reference belongs to; "" = none.
 	PurchaseOf(ctx context.Context, reference string) (string, error)
 	// Stuck reports whether the provider would answer with this error for ever under the same key.

@@ -1,4 +1,4 @@
-// Package pdf writes A4 pages with text in any script, boxes and JPEG pictures.
+// Package pdf writes A4 pages with text in any script, boxes, JPEG pictures and plain SVG drawings.
 //
 // Data flow: a text is split by direction, script and font (text.go, direction.go, fonts.go), shaped by
 // go-text/typesetting, and broken into lines. The outlines of the glyphs that were used, and no others, become Type 3

@@ -17,7 +17,7 @@ func TestLengthsHaveTwoDecimals(t *testing.T) {
 func TestDocumentsThatAreWrittenAtOnceDoNotMix(t *testing.T) {
 	fonts := ownFonts(t)
 	file := func(fonts *Fonts, text string, bold bool) []byte {
-		d, style := New(fonts, 20), plain
+		d, style := New(fonts, 20, About{}), plain
 		style.Bold = bold
 		d.AddPage()
 		d.Write(text, style)
@@ -46,7 +46,7 @@ func TestDocumentsThatAreWrittenAtOnceDoNotMix(t *testing.T) {
 
 func TestTypesetLinesStayWithTheirFontsAndNotForLong(t *testing.T) {
 	write := func(fonts *Fonts) (*typesetter, []byte) {
-		d := New(fonts, 20)
+		d := New(fonts, 20, About{})
 		setter := d.setter
 		d.AddPage()
 		d.Write("אבג", plain)
@@ -74,11 +74,11 @@ func TestTypesetLinesStayWithTheirFontsAndNotForLong(t *testing.T) {
 
 func TestARepeatedTextFollowsEachStyle(t *testing.T) {
 	const text = "Così fan tutte, ossia La scuola degli amanti"
-	d := New(nil, 20)
+	d := New(nil, 20, About{})
 	for _, style := range []Style{
 		{Size: 9, Width: 170}, {Size: 9, Width: 30}, {Size: 14, Width: 30}, {Size: 14, Width: 30, Bold: true},
 	} {
-		if got, want := d.WidthOf(text, style), New(nil, 20).WidthOf(text, style); got != want {
+		if got, want := d.WidthOf(text, style), New(nil, 20, About{}).WidthOf(text, style); got != want {
 			t.Errorf("%+v: the width is %g, want %g", style, got, want)
 		}
 	}

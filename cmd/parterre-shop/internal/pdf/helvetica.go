@@ -2,6 +2,7 @@ package pdf
 
 import (
 	"fmt"
+	"strings"
 
 	"golang.org/x/text/encoding/charmap"
 )
@@ -28,4 +29,27 @@ func (d *Document) WriteHelvetica(y float64, text string, style Style) {
 	fmt.Fprintf(d.page(), "BT /%s %g Tf %.2f %.2f Td <%X> Tj ET\n",
 		name, style.Size, left, middle-halfLetter*style.Size, encoded)
 	d.standard = helvetica
+}
+
+// widened replaces spaces, and the letters that are wider in Helvetica than in Go's font. That font has Helvetica's
+// widths for most letters, and greater ones for the rest.
+var widened = strings.NewReplacer(
+	" ", "t", "·", "t", "ì", "t", "í", "t", "î", "t", "ï", "t", "J", "L", "–", "L", "\u00ad", "-")
+
+// BreakForHelvetica breaks a paragraph into lines that fit a style's width when [Document.WriteHelvetica] writes them.
+func (d *Document) BreakForHelvetica(text string, style Style) (lines []string) {
+	text = strings.Join(strings.Fields(text), " ")
+	for text != "" {
+		end, taken := len(text), 0.0
+		for at, letter := range text {
+			if taken += d.WidthOf(widened.Replace(string(letter)), style); taken > style.Width && at > 0 {
+				if end = strings.LastIndexByte(text[:at+1], ' '); end < 0 {
+					end = at
+				}
+				break
+			}
+		}
+		lines, text = append(lines, text[:end]), strings.TrimPrefix(text[end:], " ")
+	}
+	return lines
 }

@@ -56,7 +56,7 @@ func TestFontsOfTheSystemShapeTheirScripts(t *testing.T) {
 
 func TestFontsOfTheSystemGiveASmallFileThatPopplerReads(t *testing.T) {
 	fonts := system(t)
-	d := New(fonts, 20)
+	d := New(fonts, 20, About{})
 	for _, bold := range []bool{false, true} {
 		d.AddPage()
 		for _, text := range samples {

@@ -3,7 +3,7 @@ package pdf
 import "testing"
 
 func TestPartsOfALineKeepTheirOrderAndTheirOwnDirection(t *testing.T) {
-	lines := New(nil, 20).setter.join([]string{"", "אב c 1", " · ", "גד", " · ", "e"}, Style{Size: 9, Width: 100})
+	lines := New(nil, 20, About{}).setter.join([]string{"", "אב c 1", " · ", "גד", " · ", "e"}, Style{Size: 9, Width: 100})
 	if len(lines) != 1 {
 		t.Fatalf("%d lines", len(lines))
 	}

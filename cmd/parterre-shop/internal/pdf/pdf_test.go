@@ -137,7 +137,7 @@ func TestAFolderWithoutFontsIsRefused(t *testing.T) {
 func TestOnlyTheGlyphsThatAreUsedAreInTheFile(t *testing.T) {
 	fonts := ownFonts(t)
 	file := func(text string) (*Document, []byte) {
-		d := New(fonts, 20)
+		d := New(fonts, 20, About{})
 		d.AddPage()
 		d.Write(text, plain)
 		return d, d.Bytes()
@@ -165,7 +165,7 @@ func FuzzAnyTextIsWritten(f *testing.F) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		d := New(nil, 20)
+		d := New(nil, 20, About{})
 		d.AddPage()
 		d.Write(text, plain)
 		if !bytes.HasSuffix(d.Bytes(), []byte("%%EOF\n")) {

@@ -7,7 +7,10 @@ const day = 24 * time.Hour
 // The lifetimes. docs/how-to/shop/personal-data.md names them, too.
 const (
 	// Briefly is for the data of people who never got what they asked for, and for data that has served its purpose.
-	Briefly      = 30 * day
+	Briefly = 30 * day
+	// BankDraft is for a bank's file that waits until staff have named its columns.
+	BankDraft    = time.Hour
+	greeting     = 90 * day // the buyer's mail has the sheet for good
 	openTransfer = 365 * day
 	note         = 2 * 365 * day
 	books        = 11 * 366 * day // they must be kept for ten years after the end of their year
@@ -67,6 +70,11 @@ var removable = []data{
 		table: "answers", key: "purchase", columns: "answers", remove: `delete from answers`,
 		whose: bought, expired: never,
 	},
+	{
+		table: "greetings", key: "greeting", columns: "words", remove: `delete from greetings as own`,
+		whose:   `exists (select 1 from purchases where ` + bought + ` and lines like '%"' || own.greeting || '"%')`,
+		expired: `created < $2`, lasts: greeting,
+	},
 	{ // the note about a ticket that staff have passed on is with the giver's order
 		table: "staff_actions", key: "action", columns: "why", remove: `update staff_actions as own set why = ''`,
 		whose: `(` + bought + ` or what like 'Passed on:%'
@@ -92,6 +100,20 @@ var removable = []data{
 		table: "transfers", key: "transfer", columns: "about", remove: `update transfers set about = null`,
 		whose: never, expired: `about is not null and at < $2`, lasts: openTransfer,
 		texts: `select transfer, about from transfers where state = 'open' and about is not null`, sealedAs: "transfer",
+	},
+	{ // a payment's name is bank/TRANSFER/0
+		table: "sightings", key: "sighting", columns: "words", remove: `update sightings set words = null`,
+		whose: `transfer in (select substr(rtrim(rtrim(payment, '0123456789'), '/'), 6) from payments where ` + bought + `
+			union select transfer from transfer_purchases where ` + bought + `)`,
+		expired: `words is not null and at < $2`, lasts: openTransfer,
+	},
+	{ // it has payers and their texts, and any of them may tell of a buyer
+		table: "bank_reports", key: "report", columns: "lines", remove: `delete from bank_reports`,
+		whose: `exists (select 1 from people where ` + byMail + `)`, expired: `at < $2`, lasts: Briefly,
+	},
+	{ // any of these files may tell of a buyer
+		table: "bank_drafts", key: "draft", columns: "content tried", remove: `delete from bank_drafts`,
+		whose: `exists (select 1 from people where ` + byMail + `)`, expired: `at < $2`, lasts: BankDraft,
 	},
 	{ // the rules against fraud need them for minutes
 		table: "purchases", key: "purchase", columns: "origin card",

@@ -12,18 +12,28 @@ const queue = "step due busy version tries round created "
 
 // harmless are the columns that tell of nobody once the listed data is gone.
 var harmless = map[string]string{
+	"account_numbers":  "one numbers",
 	"admissions":       "event order_id ticket gate at left_at",
 	"analytics":        queue + "message service event sale",
 	"answers":          "purchase event ticket",
+	"bank_drafts":      "draft at",
+	"bank_layouts":     "layout at columns",
+	"bank_reports":     "report at",
 	"cancelled_events": queue + "event last_order",
 	"changes":          "event revision type at metadata_of",
+	"closed_clocks":    "until ahead next_day",
+	"closed_events":    "event until day",
 	"codes": queue + "kind name batch typed scope types allotments percent amount balance currency uses per_buyer " +
-		"used bank purchase ticket language since until",
+		"alike per_order used bank purchase ticket language since until",
 	"events": "event revision chart name starts_at currency state partition_number " +
 		"changes_revision listed_at counted",
+	"coins":          "currency coin",
 	"hall_changes":   "event plan",
 	"holder_words":   "purchase event ticket",
-	"invoices":       "number purchase at currency bill to_pay pay_until account",
+	"greetings":      "greeting created",
+	"invoice_logos":  "logo picture",
+	"invoice_series": "series issued",
+	"invoices":       "number reference purchase at currency bill to_pay pay_until account printed facts taxes",
 	"letter_mails":   queue + "letter",
 	"letters":        "letter created readers event subject body",
 	"mails":          queue + "mail purchase template news waits_for",
@@ -33,31 +43,41 @@ var harmless = map[string]string{
 	"notices":        queue + "event template purchase",
 	"order_metadata": "event order_id ticket name",
 	"orders":         "event order_id state confirmed_at fees counted",
-	"payments":       "payment purchase at means amount currency till corrects closing",
+	"exchanges":      "purchase place event order_id version tickets prices fees at",
+	"payments":       "payment purchase at means amount currency till corrects closing booked rounding source",
 	"people":         "purchase indexed",
 	"pictures":       "picture scope place width height small medium jpeg",
 	"positions":      "partition_number position complete_until",
-	"purchases": queue + "purchase stale event request language places hold extras payer pay_until payment " +
+	"postings":       "subject entry kind debit credit event rate currency amount vat at",
+	"purchases": queue + "worth credit swapped " +
+		"purchase stale event request language places hold extras payer pay_until payment " +
 		"payment_url currency amount captured refunded sold_at reason cancelling bill fees_kept season asked_at " +
 		"unfunded owed charged_back marks told outstanding code code_uses code_limit discount gift_card billing edit " +
-		"corrections edition reissued old_codes provider code_tickets borrowed lender",
+		"corrections edition reissued old_codes provider code_tickets borrowed lender due_for cart_event " +
+		"lines dates refused joined choices",
+	"provider_readings": "provider newest at",
 	"refused_addresses": "at for_good of_text",
 	"risk_checks":       "purchase at decision rule facts",
 	"sales_totals": "event quarter category ticket_type allotment begins tickets_sold prices fees tickets_returned " +
 		"prices_returned fees_returned",
 	"schema_version":      "one version",
-	"shop":                "one name invoices account",
+	"subscriptions":       "subscription name events percent on_sale",
+	"shop":                "one name invoices account closed_until books_opened opening",
 	"shop_schema_version": "one version",
 	"shows": "scope colour picture terms sponsor zone minutes percent date_of kind texts place age questions " +
-		"allotments keep",
+		"reason returns_until allotments keep is_elapsed",
+	"sightings":      "sighting transfer at marks",
 	"staff_actions":  "action purchase at what what_parts",
 	"staff_sessions": "session until",
 	"stewards":       "secret is_code event since until",
-	"subscribers":    "topic event purchase language created confirmed told lane place quantity category offer",
+	"subscribers": "topic event purchase language created confirmed told lane place quantity category offer " +
+		"wheelchairs accepts",
 	"tickets": "event order_id ticket kind place category price sold_at cancelled_at ticket_type fees cancelled_why " +
 		"counted allotment",
-	"transfers": "transfer at amount currency format name state",
-	"vat_rates": "scope category rate",
+	"till_counts":        "till currency counted",
+	"transfers":          "transfer at amount currency format name state reason otherwise",
+	"transfer_purchases": "transfer purchase",
+	"vat_rates":          "scope category rate",
 	"watched_events": queue + "event stale cancelled starts_at hall differs_at reminded public_start previous_start " +
 		"keeps sold_out_at kept",
 	"webhook_endpoints": "endpoint failing_since off_at off_reason",

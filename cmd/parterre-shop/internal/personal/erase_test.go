@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/banking"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
@@ -68,6 +69,7 @@ func fill(t *testing.T, database string) books {
 	b.note("passed", "GIVER", "Passed on: A-1-2", "His sister needs a wheelchair")
 	b.note("named", "TILL", "Refund: A-1-3", "Bought for Müller, Anna")
 	b.note("other", "GIVER", "Refund: A-1-4", "Anna Meier and joanna@buyer.test cannot come")
+	b.exec(`insert into bank_reports (report, at, lines) values ('rows', 1, $1)`, b.Seal("Anna Müller", "report", "rows"))
 	b.transfer("name", `{"Payer":"MUELLER ANNA","Text":""}`)
 	b.transfer("address", `{"Payer":"A. M.","Text":"Tickets\u003cAnna@buyer.test\u003e."}`)
 	b.transfer("other", `{"Payer":"Anna Meier","Text":""}`)
@@ -77,6 +79,11 @@ func fill(t *testing.T, database string) books {
 		b.exec(`insert into payments (payment, purchase, at, means, amount, currency, about)
 			values ($1, $2, 1, '', 1, '', $3)`, id, purchase, b.Seal("Anna Müller", "payment", id))
 	}
+	b.exec(`insert into payments (payment, purchase, at, means, amount, currency)
+		values ('bank/a.0/0', 'OWN', 1, '', 1, '')`)
+	b.exec(`insert into transfer_purchases (transfer, purchase) values ('name', 'OWN'), ('other', 'GIVER')`)
+	b.exec(`insert into sightings (sighting, transfer, at, marks, words)
+		values ('booked', 'a.0', 1, '', '{}'), ('listed', 'name', 1, '', '{}'), ('other', 'other', 1, '', '{}')`)
 	for _, name := range []string{"anna", "ben"} {
 		hash := b.HashMail(name + "@buyer.test")
 		b.exec(`insert into subscribers (subscriber, topic, event, language, created, address, address_hash, confirmed)
@@ -108,6 +115,8 @@ func TestErasingLeavesNothingOfAPerson(t *testing.T) {
 	b.has(`select purchase from purchases where origin != '' or card != ''`, "GIVER TILL")
 	b.has(`select subscriber from subscribers union all select notice from notices`, "ben ben")
 	b.has(`select given from consents`, "2")
+	b.has(`select sighting from sightings where words is not null`, "other")
+	b.has(`select report from bank_reports`, "")
 	const texts = `select 'note-' || action from staff_actions where length(why) > 0
 		union all select 'transfer-' || transfer from transfers where about is not null
 		union all select id from money_cases where note is not null
@@ -120,7 +129,7 @@ func TestErasingLeavesNothingOfAPerson(t *testing.T) {
 		}
 	}
 	b.has(texts, "note-other payment-other transfer-other")
-	if open, err := (&sale.Sale{Store: b.Store}).OpenTransfers(t.Context(), 0, 10); len(open) != 3 {
+	if open, err := (banking.Import{Sale: &sale.Sale{Store: b.Store}}).Listed(t.Context(), 0, 10); len(open) != 3 {
 		t.Errorf("the money of the transfers must stay: %v %v", open, err)
 	}
 	for _, who := range []string{"Anna@buyer.test", "GIFT", "transfers/name", "Anna Meier", ""} {

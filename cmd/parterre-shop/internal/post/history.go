@@ -12,8 +12,20 @@ import (
 
 var stepLabels = map[string]words.Label{work.Done: "Mail sent: %s", work.Failed: "Mail not sent: %s"}
 
-// History returns a line for each mail about a purchase, in no order.
+// nameOf returns what histories call the mails of a template.
+func nameOf(template string) words.Label {
+	if template == sale.MailPay {
+		return words.Label("link for paying")
+	}
+	return words.Label(strings.ReplaceAll(template, "_", " "))
+}
+
+// History returns a line for each mail about a purchase, in no order. Mails that had no address are left out.
 func (p *Post) History(ctx context.Context, purchase string) (all []sale.Action, err error) {
+	who, err := p.Tickets.Sale.Buyer(ctx, purchase)
+	if err != nil {
+		return nil, err
+	}
 	for scan := range p.Store.Rows(ctx, `select created, step, template from mails
 		where purchase = $1 and template != $2`, purchase, sale.Claimed) {
 		var at int64
@@ -21,10 +33,10 @@ func (p *Post) History(ctx context.Context, purchase string) (all []sale.Action,
 		if err := scan(&at, &step, &template); err != nil {
 			return nil, err
 		}
-		name := words.Label(strings.ReplaceAll(template, "_", " "))
-		if template == sale.MailPay {
-			name = words.Label("link for paying")
+		if step == work.Failed && who.Mail == "" {
+			continue
 		}
+		name := nameOf(template)
 		all = append(all, sale.Action{At: at, What: cmp.Or(stepLabels[step], "Mail on its way: %s"), Values: []any{name}})
 	}
 	return all, nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/einvoice"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 )
@@ -35,20 +36,29 @@ func (p *Post) writeInvoice(ctx context.Context, q *queued) (*Mail, error) {
 	switch {
 	case q.template == sale.MailReminder:
 		m.Say(o.T("mail_invoice_reminder"))
+	case q.template == sale.MailDueDay:
+		m.Say(o.T("mail_invoice_moved"))
 	case o.Billing == sale.Lapsed && len(o.Tickets) == 0 && i.IsCredit():
 		m.Say(o.T("invoice_lapsed"))
 	default:
 		m.Say(o.T("mail_invoice_attached", i.Title(), o.Money(max(i.Total(), -i.Total()), i.Currency)))
 	}
-	m.Say(i.Request())
+	if i == all[len(all)-1] && i.ToPay > 0 && o.PayUntil > 0 && o.PayUntil != i.PayUntil { // the day has moved since
+		m.Say(i.Reminder(o.Purchase).Request())
+	} else {
+		m.Say(i.Request())
+	}
 	if i.ToPay > 0 {
 		m.Facts(o.T("invoice_transfer"), i.BankDetails()...)
 		if o.Billing == sale.Withheld {
-			m.Say(o.T("invoice_withheld"))
+			m.Say(o.Withheld())
 		}
 	}
 	m.Button("", o.T("mail_invoice_button"), o.Link)
-	file, err := p.Tickets.InvoicePDF(i)
+	file, err := p.Tickets.InvoicePDF(ctx, i)
 	m.Attach(File{Name: i.FileName(), Type: PDFType, Content: file})
+	if xml := i.XML(); xml != nil {
+		m.Attach(File{Name: i.XMLName(), Type: einvoice.MediaType, Content: xml})
+	}
 	return m, err
 }

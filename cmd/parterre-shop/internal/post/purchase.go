@@ -44,13 +44,15 @@ func (p *Post) writeReport(ctx context.Context, q *queued) (*Mail, error) {
 	case sale.MailRefunded:
 		m.Say(r.unsold())
 	case sale.MailPay:
+		r.tellLines(m)
+		m.Sum(sumOf(r.Order)...)
 		m.Say(r.T("mail_pay_text", r.InSentence(new(time.UnixMilli(r.PayUntil)))))
 		m.Button("", r.T("mail_pay_button"), r.Link)
 	default:
 		if q.template == sale.MailTickets || q.template == sale.MailReceived {
 			err = p.welcome(ctx, m, r.Order)
 		}
-		r.tell(m)
+		err = errors.Join(err, p.tell(ctx, m, r))
 		if len(r.Tickets) > 0 {
 			err = errors.Join(err, p.handOver(ctx, m, r))
 		}
@@ -144,26 +146,29 @@ func (r *report) subject() string {
 	return r.T(key, r.Title())
 }
 
-// event returns the event that the mail is about; nil = all events of a season.
+// event returns the event that the mail is about; nil = several.
 func (r *report) event() *catalog.Event {
 	switch {
 	case r.template == sale.MailCalledOff || r.template == sale.MailRefund || r.isMove:
 		return r.events[r.news.Ended[0].Event]
-	case r.IsSeason():
+	case r.HasDates():
 		return nil
 	}
 	return r.Event
 }
 
 // tell writes which event the mail is about, what has happened, and where the money goes.
-func (r *report) tell(m *Mail) {
+func (p *Post) tell(ctx context.Context, m *Mail, r *report) (err error) {
 	if e := r.event(); e != nil {
 		m.Event(e)
+	} else if r.HasSeveral() && len(r.news.Ended) == 0 && len(r.Tickets) > 0 {
+		r.tellDates(m)
 	} else {
 		m.Facts(r.Title())
 	}
 	if r.template == sale.MailCalledOff {
 		m.Say(r.T("news_cancelled_text"))
+		err = p.SayReason(ctx, m, r.event(), true)
 	}
 	if r.isMove {
 		m.Say(r.T("news_hall_text"))
@@ -172,6 +177,40 @@ func (r *report) tell(m *Mail) {
 	m.Say(r.money())
 	if len(r.Tickets)+len(r.news.Ended) == 0 && r.news.Refunded == 0 {
 		m.Say(r.T("mail_none"))
+	}
+	return err
+}
+
+// tellDates writes the times and the place of each date that has tickets, and the name of each season.
+func (r *report) tellDates(m *Mail) {
+	told := map[string]bool{}
+	for i := range r.Tickets {
+		t := &r.Tickets[i]
+		switch l := r.LineOf(t.Name); {
+		case l.IsSeason() && !told[l.ID]:
+			told[l.ID] = true
+			m.Facts(r.TitleOf(l))
+		case !l.IsSeason() && !l.IsExtra && !told[t.Event]:
+			told[t.Event] = true
+			m.Event(t.Of)
+		}
+	}
+}
+
+// tellLines writes the date and the places of each line of a cart.
+func (r *report) tellLines(m *Mail) {
+	for _, l := range r.Chosen() {
+		e := r.EventOf(l.Event)
+		if l.IsSeason() {
+			m.Facts(r.TitleOf(l))
+		} else {
+			m.Event(e)
+		}
+		var places []string
+		for _, p := range l.Places {
+			places = append(places, r.PlaceName(e, p.Seat+p.Table+p.Area, p.Area != ""))
+		}
+		m.Say(strings.Join(slices.Compact(places), "\n"))
 	}
 }
 
@@ -201,7 +240,7 @@ func (r *report) ended(why string, wasGiven bool) string {
 		e := r.events[t.Event]
 		place := r.PlaceName(e, t.Place, t.IsArea)
 		if about := r.event(); about == nil || about.Key() != t.Event {
-			place = e.TitleIn(r.Lang) + ": " + place
+			place = r.EventName(e) + ": " + place
 		}
 		lines.WriteString("\n" + place)
 	}
@@ -226,5 +265,5 @@ func (r *report) money() string {
 		return r.T(key, r.Money(amount, paid.Currency))
 	}
 	return ticket.Join(" ", say("refunded", refunded), say("refunded_till", r.news.ToGiveBack),
-		say("money_gift_card", r.news.ToGiftCard))
+		say("money_gift_card", r.news.ToGiftCard), say("money_earlier", r.news.ToEarlier))
 }

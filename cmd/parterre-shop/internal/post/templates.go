@@ -23,6 +23,7 @@ type queued struct {
 var writers = map[string]func(*Post, context.Context, *queued) (*Mail, error){
 	MailOrders:         (*Post).writeOrders,
 	sale.MailInvoice:   (*Post).writeInvoice,
+	sale.MailDueDay:    (*Post).writeInvoice,
 	sale.MailReminder:  (*Post).writeInvoice,
 	sale.MailOwed:      (*Post).writeAboutMoney,
 	sale.MailUnpaid:    (*Post).writeAboutMoney,

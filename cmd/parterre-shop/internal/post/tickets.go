@@ -37,7 +37,7 @@ func (p *Post) welcome(ctx context.Context, m *Mail, o *ticket.Order) (err error
 		return err
 	}
 	who, err := p.Tickets.Sale.BuyerOf(o.Purchase)
-	if m.Headline = o.T("tickets"); o.Event.StartsAt != nil && !o.IsSeason() {
+	if m.Headline = o.T("tickets"); o.Event.StartsAt != nil && !o.HasDates() {
 		m.Headline = o.T("mail_see_you", o.DayAndMonth(o.Event.StartsAt))
 	} else if o.Event.Kind == setting.GiftCard {
 		m.Headline = o.T("gift_mail")
@@ -74,7 +74,7 @@ func (p *Post) handOver(ctx context.Context, m *Mail, r *report) error {
 	}
 	err := p.Attach(ctx, m, r.Order)
 	if until, can := p.Tickets.ReturnUntil(r.Order); can {
-		m.Note(r.T("mail_plans", r.InSentence(until)), "", "")
+		m.Note(r.T("mail_plans", r.InSentence(until))+r.OtherDeadlines(until), "", "")
 	}
 	return err
 }
@@ -107,7 +107,7 @@ func (m *Mail) Tickets(o *ticket.Order, tickets []ticket.Ticket) (err error) {
 		if rest, has := strings.CutPrefix(c.Title, t.Named.Parts[0].Value+" · "); has {
 			c.Above, c.Title = t.Named.Parts[0].Value, rest
 		}
-		if t.Event != o.Purchase.Event || o.IsSeason() {
+		if !o.IsAllAbout(t.Event) {
 			c.Above = ticket.Join(" · ", t.Of.TitleIn(o.Lang), o.Date(t.Of.StartsAt), c.Above)
 		}
 		if t.Gift != nil {
@@ -154,6 +154,9 @@ func sumOf(o *ticket.Order) (rows []Row) {
 		total.Name, paid = paid[0].Name[0], nil
 	}
 	rows = append(rows, total)
+	if o.Discount > 0 {
+		add([]ticket.Item{{Name: []string{o.T("receipt_discount")}, Amount: o.Discount}})
+	}
 	if o.GivenBack() == 0 { // otherwise they add up to more than the total
 		add(paid)
 	}

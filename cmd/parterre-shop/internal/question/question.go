@@ -1,5 +1,5 @@
 // Package question has what an organiser asks buyers after they have paid: the names on tickets, texts, choices, and
-// yes or no. It reads and checks questions, answers and pasted lists of names, and stores nothing: questions are a
+// yes or no. It reads and checks questions and answers, and stores nothing: questions are a
 // column of package setting, and package sale keeps the answers.
 package question
 

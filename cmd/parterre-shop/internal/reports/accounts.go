@@ -7,70 +7,112 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/books"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
-// means are the ways of paying outside the provider, with the names of their columns.
+const giftCard words.Label = "Gift card"
+
+// means are the accounts into which buyers pay, with the names of their columns.
 var means = []struct {
-	key  string
-	name words.Label
+	account string
+	name    words.Label
 }{
-	{sale.Cash, "Cash"},
-	{sale.Terminal, "Card terminal"},
-	{sale.Bank, "Bank transfer"},
-	{sale.Gift, "Gift card"},
-	{sale.Credit, "Moved between orders"},
-	{sale.OldTill, "At the till"},
+	{books.Provider, "Payment provider"},
+	{books.Cash, "Cash"},
+	{books.Terminal, "Card terminal"},
+	{books.Bank, "Bank transfer"},
+	{books.GiftCards, giftCard},
+	{books.Moved, "Moved between orders"},
+	{books.OldTill, "At the till"},
 }
 
-func (b *Books) dayOf(milliseconds int64) Day {
-	at := time.UnixMilli(milliseconds).In(b.Zone)
-	_, ahead := at.Zone()
-	return Day((at.Unix() + int64(ahead)) / secondsOfDay)
-}
-
-// Payments returns the money that moved outside the payment provider, by day, means and till.
-func (b *Books) Payments(ctx context.Context, q *Query) (*Table, error) {
-	type key struct {
-		day                   Day
-		means, till, currency string
+// meansOf returns the place among the means of the account through which a line pays for a purchase, and the amount
+// that it pays; -1 = it is no such line.
+func meansOf(l *books.Line) (place int, amount int64) {
+	for i, m := range means {
+		if l.Kind != books.KindSale && l.Into(books.Buyers) != 0 && l.Into(m.account) != 0 {
+			return i, l.Into(m.account)
+		}
 	}
-	condition, args := q.Condition("p.event", []any{q.From.UnixMilli(), q.Until.UnixMilli()})
-	sums := map[key][2]int64{}
-	for scan := range b.Store.Rows(ctx, `select m.at, m.means, case m.means when 'gift' then '' else m.till end,
-		m.currency, m.amount, m.payment = m.corrects || '/wrong' from payments m join purchases p on p.purchase = m.purchase
-		where m.at >= $1 and m.at < $2 and (p.sold_at > 0 or m.means != 'gift') and `+condition, args...) {
-		var k key
-		var at, amount int64
-		var undoes bool
-		if err := scan(&at, &k.means, &k.till, &k.currency, &amount, &undoes); err != nil {
+	return -1, 0
+}
+
+// ofPurchases returns the condition for the journal's rows of the period. Unless the query is about the whole shop, it
+// takes only the rows of purchases that were for its events at the period's end.
+func (q *Query) ofPurchases() (which string, args []any) {
+	if q.Events == "" && len(q.Allowed) == 0 {
+		return books.InPeriod, q.period()
+	}
+	condition, args := q.Condition(`case when p.cart_event != '' and p.sold_at >= $2 then p.cart_event else p.event end`,
+		q.period())
+	allowed, args := q.whollyAllowed(`sold.at < $2`, args)
+	return books.InPeriod + ` and exists (select 1 from purchases p
+		where p.purchase = subject and ` + condition + allowed + `)`, args
+}
+
+// whollyAllowed returns a further condition that leaves out a purchase p if it has bought something at an event that is
+// not allowed. Only the rows sold of the journal that meet the condition when count. Payments cannot be split by events.
+func (q *Query) whollyAllowed(when string, args []any) (string, []any) {
+	if len(q.Allowed) == 0 {
+		return "", args
+	}
+	condition, args := (&Query{Allowed: q.Allowed}).Condition("sold.event", args)
+	return ` and not exists (select 1 from postings sold
+		where sold.subject = p.purchase and sold.event != '' and ` + when + ` and not (` + condition + `))`, args
+}
+
+// Payments returns the money that buyers have paid and got back, and the drawers' own money: by day, means and till.
+func (b *Books) Payments(ctx context.Context, q *Query) (*Table, error) {
+	q, err := b.inBooks(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	type key struct {
+		day            Day
+		name           words.Label
+		till, currency string
+	}
+	sums := map[key][2]Money{}
+	which, args := q.ofPurchases()
+	for l, err := range books.Sum(ctx, b.Store, which+` and kind != 'sale'`, args, books.ByQuarter, books.ByKind,
+		books.ByDebit, books.ByCredit, books.ByTill, books.ByUndoing, books.ByReversal) {
+		if err != nil {
 			return nil, err
 		}
-		k.day = b.dayOf(at)
+		k := key{q.dayOf(l.At), books.TitleOf(l.Credit).Name, l.Till, l.Currency}
+		place, amount := meansOf(&l)
+		switch {
+		case place >= 0:
+			k.name = means[place].name
+		case l.Debit == books.Cash:
+			amount = l.Amount
+		default:
+			continue
+		}
 		sum := sums[k]
-		if (amount > 0) != undoes {
-			sum[0] += amount
+		if (amount > 0) != l.Undoes && l.Credit != books.Provider { // a refund that has failed is no payment
+			sum[0] += Money(amount)
 		} else {
-			sum[1] -= amount
+			sum[1] -= Money(amount)
 		}
 		sums[k] = sum
 	}
 	t := &Table{Columns: labels("Day", "Means", "Till", "Paid", "Given back", "Takings")}
-	t.note("Money counts on the day on which it moved. The payment provider’s money is not in this report.")
-	for _, k := range slices.SortedFunc(maps.Keys(sums), func(a, b key) int {
-		return cmp.Or(cmp.Compare(a.day, b.day), cmp.Compare(a.means+" "+a.till+a.currency, b.means+" "+b.till+b.currency))
+	t.note("Money counts on the day on which it moved: that of a gift card when the card was bought. Floats and cash " +
+		"to the safe are not revenue. The provider’s fees and payouts are in the journal.")
+	for _, k := range slices.SortedFunc(maps.Keys(sums), func(x, y key) int {
+		return cmp.Or(cmp.Compare(x.day, y.day), cmp.Compare(x.name, y.name), cmp.Compare(x.till, y.till),
+			cmp.Compare(x.currency, y.currency))
 	}) {
-		name, sum := any(k.means), sums[k]
-		for _, m := range means {
-			if m.key == k.means {
-				name = m.name
-			}
+		sum := sums[k]
+		takings := sum[0] - sum[1]
+		if k.name == books.TitleOf(books.Safe).Name || k.name == giftCard {
+			takings = 0
 		}
-		cells := []any{k.day, name, k.till, Money(sum[0]), Money(sum[1]), Money(sum[0] - sum[1])}
-		t.Rows = append(t.Rows, Row{k.currency, cells})
+		t.Rows = append(t.Rows, Row{k.currency, []any{k.day, k.name, k.till, sum[0], sum[1], takings}})
 	}
 	return t, nil
 }
@@ -79,14 +121,18 @@ func (b *Books) Payments(ctx context.Context, q *Query) (*Table, error) {
 type taxed struct {
 	Row
 	bill  sale.Bill
-	after []any // the cells behind the VAT
+	vat   []sale.Tax // that an invoice states; nil = that of the bill
+	after []any      // the cells behind the VAT
 }
 
 // withVAT returns a table with a bill's total, and for each rate the sum that has it and the VAT in that sum.
 func withVAT(rows []taxed, before, after []any) *Table {
 	var rates []int
 	for i := range rows {
-		for _, tax := range rows[i].bill.Taxes() {
+		if rows[i].vat == nil {
+			rows[i].vat = rows[i].bill.Taxes()
+		}
+		for _, tax := range rows[i].vat {
 			rates = append(rates, tax.Rate)
 		}
 	}
@@ -105,7 +151,7 @@ func withVAT(rows []taxed, before, after []any) *Table {
 			}
 		}
 		taxes := slices.Repeat([]any{Money(0)}, 2*len(rates))
-		for _, tax := range r.bill.Taxes() {
+		for _, tax := range r.vat {
 			at := 2 * slices.Index(rates, tax.Rate)
 			taxes[at], taxes[at+1] = Money(tax.Gross-tax.Amount), Money(tax.Amount)
 		}
@@ -114,73 +160,37 @@ func withVAT(rows []taxed, before, after []any) *Table {
 	return t
 }
 
-// Orders returns each order that this shop sold in the period, as it is today: its VAT, and how it was paid.
-func (b *Books) Orders(ctx context.Context, q *Query) (*Table, error) {
-	after, sums := labels("Payment provider"), ""
-	for _, m := range means {
-		after = append(after, m.name)
-		sums += `, cast(coalesce((select sum(amount) from payments m where m.purchase = p.purchase and means = '` + m.key +
-			`'), 0) as bigint)`
-	}
-	condition, args := q.Condition("event", []any{q.From.UnixMilli(), q.Until.UnixMilli()})
-	var rows []taxed
-	for scan := range b.Store.Rows(ctx, `select sold_at, purchase, event, currency, bill,
-		captured - refunded - charged_back`+sums+` from purchases p
-		where sold_at >= $1 and sold_at < $2 and sold_at > 0 and payer = '' and `+condition+`
-		order by sold_at, purchase limit `+strconv.Itoa(maxLines+1), args...) {
-		var r taxed
-		var soldAt int64
-		var purchase, event, bill string
-		paid := make([]Money, len(after))
-		into := []any{&soldAt, &purchase, &event, &r.Currency, &bill}
-		for i := range paid {
-			into = append(into, &paid[i])
-		}
-		if err := scan(into...); err != nil {
-			return nil, err
-		}
-		if err := json.Unmarshal([]byte(cmp.Or(bill, "null")), &r.bill); err != nil {
-			return nil, err
-		}
-		open := Money(0)
-		for _, l := range r.bill {
-			open += Money(l.Quantity * l.Price)
-		}
-		for _, sum := range paid {
-			r.after, open = append(r.after, sum), open-sum
-		}
-		r.Cells, r.after = []any{b.dayOf(soldAt), purchase, event}, append(r.after, open)
-		rows = append(rows, r)
-	}
-	if len(rows) > maxLines {
-		return nil, ErrTooMuch
-	}
-	t := withVAT(rows, labels("Day", "Order", "Event"), append(after, words.Label("Not paid")))
-	t.note("Each order stands as it is today, less what was refunded. Below 0, “Not paid” is owed to the customer.")
-	return t, nil
-}
-
 // Invoices returns the invoices and credit notes that were written in the period.
 func (b *Books) Invoices(ctx context.Context, q *Query) (*Table, error) {
-	condition, args := q.Condition("p.event", []any{q.From.UnixMilli(), q.Until.UnixMilli()})
+	q, err := b.inBooks(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	condition, args := q.Condition("p.event", q.period())
+	allowed, args := q.whollyAllowed(`sold.at < $2`, args)
 	var rows []taxed
-	for scan := range b.Store.Rows(ctx, `select i.at, i.number, i.purchase, p.event, i.currency, i.bill
-		from invoices i join purchases p on p.purchase = i.purchase where i.at >= $1 and i.at < $2 and `+condition+`
-		order by i.number limit `+strconv.Itoa(maxLines+1), args...) {
+	for scan := range b.Store.Rows(ctx, `select i.at, i.printed, i.purchase, p.event, i.currency, i.bill, i.taxes
+		from invoices i join purchases p on p.purchase = i.purchase where i.at >= $1 and i.at < $2 and `+condition+allowed+`
+		order by i.number limit `+strconv.Itoa(MaxLines+1), args...) {
 		var r taxed
 		var at int64
-		var number, purchase, event, bill string
-		if err := scan(&at, &number, &purchase, &event, &r.Currency, &bill); err != nil {
+		var number, purchase, event, bill, vat string
+		if err := scan(&at, &number, &purchase, &event, &r.Currency, &bill, &vat); err != nil {
+			return nil, err
+		}
+		if err := json.Unmarshal([]byte(cmp.Or(vat, "null")), &r.vat); err != nil {
 			return nil, err
 		}
 		if err := json.Unmarshal([]byte(bill), &r.bill); err != nil {
 			return nil, err
 		}
-		r.Cells = []any{b.dayOf(at), number, purchase, event}
+		r.Cells = []any{q.dayOf(at), number, purchase, event}
 		rows = append(rows, r)
 	}
-	if len(rows) > maxLines {
-		return nil, ErrTooMuch
+	if len(rows) > MaxLines {
+		return nil, errTooManyLines
 	}
-	return withVAT(rows, labels("Day", "Invoice", "Order", "Event"), nil), nil
+	t := withVAT(rows, labels("Day", "Invoice", "Order", "Event"), nil)
+	t.eventKeys = 3
+	return t, nil
 }

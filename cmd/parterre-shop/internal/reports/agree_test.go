@@ -309,6 +309,15 @@ func TestTheMoneyAgrees(t *testing.T) {
 		}
 		w.wantDiffering("p0", "")
 	})
+	t.Run("and who changes the journal", func(t *testing.T) {
+		for subject, kind := range map[string]string{"p1": "refund", "p6": "sale"} {
+			_, err := w.sale.Store.Exec(`delete from postings where subject = $1 and kind = $2`, subject, kind)
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		w.wantDiffering("p0", "", "p1", "p6")
+	})
 	t.Run("other books have the same sums", w.testOtherBooks)
 }
 

@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -9,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/books"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
@@ -52,12 +54,21 @@ type account struct {
 	core, books, provider int64
 	// kept are fees that stay due though the cluster gave them back: a ticket that was passed on is still valid.
 	kept int64
-	// outside is the sum of the purchase's payments, and outstanding what the buyer or staff have yet to pay.
-	outside, outstanding int64
+	// outstanding is what the buyer or staff have yet to pay, and unfunded what the provider has yet to refund.
+	outstanding, unfunded int64
+	isSold                bool
+	journal               journalSums
 }
 
+// journalSums are what the journal has of a purchase: what was sold, and paid through the provider and outside it.
+type journalSums struct{ sold, provider, outside int64 }
+
+// differs reports whether the money is not what the orders cost, or the journal has other sums than cluster and
+// provider. What is due and what the provider holds never come from the journal, so a fault in it cannot hide.
 func (a *account) differs() bool {
-	return a.core != a.books || a.purchase != "" && a.provider+a.outside+a.outstanding != a.books+a.kept
+	cost := a.books + a.kept
+	return a.core != a.books || a.purchase != "" && (a.provider+a.journal.outside+a.outstanding != cost ||
+		a.journal.sold != cost || a.journal.provider != a.provider+a.unfunded)
 }
 
 func (a *account) addOrder(event, order, currency string) {
@@ -91,20 +102,37 @@ func (c *Comparison) Since(ctx context.Context, since time.Time) (*Table, error)
 	return t, c.noteOwed(ctx, &Query{}, t)
 }
 
-// awaited is the money of a purchase that is known to be on its way. A sum that is missing is a difference.
-const awaited = `case when outstanding < 0 or step = 'owed' then outstanding else 0 end`
-
-// readPurchases reads the purchases' accounts. A gift card's share counts once the places are sold.
 func (c *comparing) readPurchases(ctx context.Context) error {
-	for scan := range c.Store.Rows(ctx, `select purchase, fees_kept, `+awaited+`,
-		cast(coalesce((select sum(amount) from payments m where m.purchase = p.purchase
-			and (p.sold_at > 0 or m.means != 'gift')), 0) as bigint)
-		from purchases p where created >= $1`, c.since.UnixMilli()) {
-		a := &account{}
-		if err := scan(&a.purchase, &a.kept, &a.outstanding, &a.outside); err != nil {
+	return c.readAccounts(ctx, c.accounts, `created >= $1`, c.since.UnixMilli())
+}
+
+// readAccounts reads the accounts of some purchases. Only money that is known to be on its way is outstanding: a sum
+// that is missing is a difference. A gift card's share counts once the places are sold.
+func (b *Books) readAccounts(ctx context.Context, all map[string]*account, which string, args ...any) error {
+	var purchases []string
+	for scan := range b.Store.Rows(ctx, `select purchase, fees_kept, unfunded, sold_at > 0,
+		case when outstanding < 0 or step = 'owed' then outstanding else 0 end from purchases where `+which, args...) {
+		var now account
+		if err := scan(&now.purchase, &now.kept, &now.unfunded, &now.isSold, &now.outstanding); err != nil {
 			return err
 		}
-		c.accounts[a.purchase] = a
+		a := cmp.Or(all[now.purchase], &now)
+		now.currency, now.orders, now.payments = a.currency, a.orders, a.payments
+		*a, all[now.purchase], purchases = now, a, append(purchases, now.purchase)
+	}
+	for l, err := range books.SumOf(ctx, b.Store, purchases) {
+		if err != nil {
+			return err
+		}
+		place, amount := meansOf(&l)
+		switch a := all[l.Subject]; {
+		case l.Kind == books.KindSale:
+			a.journal.sold += l.Amount
+		case place >= 0 && means[place].account == books.Provider:
+			a.journal.provider += amount
+		case a.isSold || l.Debit != books.GiftCards:
+			a.journal.outside += amount
+		}
 	}
 	return nil
 }
@@ -290,22 +318,21 @@ func (c *comparing) addOwnOrders(ctx context.Context, a *account) error {
 	if err != nil {
 		return store.Optional(err)
 	}
-	a.outside = p.Payments.Sum()
 	for _, part := range p.Parts() {
 		if part.Hold != "" {
 			a.addOrder(part.Event, part.Hold, p.Currency)
 		}
 	}
-	return c.Store.QueryRowContext(ctx, `select fees_kept, `+awaited+` from purchases where purchase = $1`, a.purchase).
-		Scan(&a.kept, &a.outstanding)
+	return c.readAccounts(ctx, c.accounts, `purchase = $1`, a.purchase)
 }
 
 func (c *comparing) table(differing []*account) *Table {
-	t := &Table{Columns: labels("Purchase", "Orders", "Cluster", "Books", "Payment provider", "Other payments")}
+	t := &Table{AfterCurrency: 2, Columns: labels("Purchase", "Orders", "Cluster", "Books", "Payment provider",
+		"Other payments", "Sales in the journal", "Provider in the journal")}
 	sums, purchases, others := map[string]Money{}, 0, 0
 	for _, a := range c.accounts {
 		switch {
-		case len(a.orders) == 0 && a.provider == 0 && a.outside == 0: // it came to nothing
+		case len(a.orders) == 0 && a.provider == 0 && a.journal == journalSums{}: // it came to nothing
 		case a.purchase == "":
 			others++
 		default:
@@ -338,9 +365,12 @@ func (a *account) row() Row {
 		orders = append(orders, name.event+" "+name.order)
 	}
 	slices.Sort(orders)
-	var provider, outside any = Money(a.provider), Money(a.outside)
-	if a.purchase == "" {
-		provider, outside = "", ""
+	cells := []any{
+		a.purchase, strings.Join(orders, ", "), Money(a.core), Money(a.books),
+		Money(a.provider), Money(a.journal.outside), Money(a.journal.sold), Money(a.journal.provider),
 	}
-	return Row{a.currency, []any{a.purchase, strings.Join(orders, ", "), Money(a.core), Money(a.books), provider, outside}}
+	if a.purchase == "" {
+		cells = append(cells[:4], "", "", "", "")
+	}
+	return Row{a.currency, cells}
 }

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"iter"
 	"slices"
 	"strings"
 
@@ -16,25 +17,34 @@ import (
 	"golang.org/x/text/message"
 )
 
-// sheet returns the table for other programs, with the names of its columns on top. The currency has a column of its
-// own.
-func (t *Table) sheet() []Row {
-	hasMoney := slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Currency != "" })
-	names := Row{}
+// sheet returns the names of the table's columns and then some rows, for other programs. The currency has a column of
+// its own.
+func (t *Table) sheet(rows iter.Seq2[Row, error]) iter.Seq2[Row, error] {
+	hasMoney := t.AfterCurrency > 0 || slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Currency != "" })
+	with := func(row Row) Row {
+		if hasMoney {
+			row.Cells = slices.Insert(slices.Clip(row.Cells), len(row.Cells)-t.AfterCurrency, any(row.Currency))
+		}
+		return row
+	}
+	names := Row{Currency: "Currency"}
 	for _, name := range t.Columns {
 		names.Cells = append(names.Cells, fmt.Sprint(name))
 	}
-	if hasMoney {
-		names.Cells = append(names.Cells, "Currency")
-	}
-	rows := []Row{names}
-	for _, row := range t.Rows {
-		if hasMoney {
-			row.Cells = append(slices.Clip(row.Cells), row.Currency)
+	return func(yield func(Row, error) bool) {
+		if yield(with(names), nil) {
+			rows(func(row Row, err error) bool { return yield(with(row), err) })
 		}
-		rows = append(rows, row)
 	}
-	return rows
+}
+
+// ownRows yields the table's rows.
+func (t *Table) ownRows(yield func(Row, error) bool) {
+	for _, row := range t.Rows {
+		if !yield(row, nil) {
+			return
+		}
+	}
 }
 
 // Dialect is how the spreadsheets of a country read CSV. Its zero value has commas between cells, and money as 12.50.
@@ -55,7 +65,9 @@ func DialectOf(acceptLanguage string) Dialect {
 }
 
 // WriteCSV writes the table after a byte order mark, without which Excel does not read it as UTF-8.
-func (t *Table) WriteCSV(out io.Writer, d Dialect) error {
+func (t *Table) WriteCSV(out io.Writer, d Dialect) error { return t.writeCSV(out, d, t.ownRows) }
+
+func (t *Table) writeCSV(out io.Writer, d Dialect, rows iter.Seq2[Row, error]) error {
 	if _, err := io.WriteString(out, "\ufeff"); err != nil {
 		return err
 	}
@@ -63,11 +75,14 @@ func (t *Table) WriteCSV(out io.Writer, d Dialect) error {
 	if d.Semicolons {
 		w.Comma = ';'
 	}
-	for _, row := range t.sheet() {
+	for row, err := range t.sheet(rows) {
+		if err != nil {
+			return err
+		}
 		var texts []string
 		for _, cell := range row.Cells {
 			text := row.plain(cell)
-			if d.DecimalComma && row.IsNumber(cell) {
+			if _, isRate := cell.(Rate); d.DecimalComma && (isRate || row.IsNumber(cell)) {
 				text = strings.Replace(text, ".", ",", 1)
 			}
 			texts = append(texts, text)
@@ -126,10 +141,12 @@ func (t *Table) WriteXLSX(out io.Writer) error {
 func (t *Table) sheetXML() string {
 	b := &strings.Builder{}
 	b.WriteString(`<worksheet xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"><sheetData>`)
-	for i, row := range t.sheet() {
-		fmt.Fprintf(b, "\n"+`<row r="%d">`, i+1)
+	number := 0
+	for row := range t.sheet(t.ownRows) {
+		number++
+		fmt.Fprintf(b, "\n"+`<row r="%d">`, number)
 		for column, cell := range row.Cells {
-			writeCell(b, fmt.Sprint(columnName(column), i+1), cell, row.Currency)
+			writeCell(b, fmt.Sprint(columnName(column), number), cell, row.Currency)
 		}
 		b.WriteString("</row>")
 	}
@@ -152,8 +169,8 @@ const firstDay = 25_569
 
 func writeCell(b *strings.Builder, at string, cell any, currency string) {
 	switch v := cell.(type) {
-	case int64:
-		fmt.Fprintf(b, `<c r="%s"><v>%d</v></c>`, at, v)
+	case int64, Rate:
+		fmt.Fprintf(b, `<c r="%s"><v>%v</v></c>`, at, v)
 	case Day:
 		fmt.Fprintf(b, `<c r="%s" s="2"><v>%d</v></c>`, at, v+firstDay)
 	case Money:

@@ -3,6 +3,8 @@ package reports
 import (
 	"cmp"
 	"context"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
@@ -101,30 +103,21 @@ func (b *Books) PastEvents(ctx context.Context, q *Query, than *client.Event) (p
 	return past, nil
 }
 
-// LostMail is a sold purchase whose address the mail server has refused for good.
-type LostMail struct{ Purchase, Event string }
-
-// LostMails returns the newest lost mails of the query's coming events. The statement has no limit, since only the
-// caller knows which events are past.
-func (b *Books) LostMails(
-	ctx context.Context, q *Query, isComing func(event string) bool, most int,
-) (all []LostMail, err error) {
-	condition, args := q.Condition("p.event", nil)
-	for scan := range b.Store.Rows(ctx, `select p.purchase, p.event from refused_addresses r
-		cross join people cross join purchases p where people.mail_hash = r.mail_hash and p.purchase = people.purchase
-		and r.for_good = 1 and p.sold_at > 0 and `+condition+` order by r.at desc`, args...) {
-		var m LostMail
-		if err := scan(&m.Purchase, &m.Event); err != nil {
+// LostMails returns the sold purchases whose address the mail server has refused for good, the newest refusal first. It
+// leaves out those that certainly have no coming date. The caller reads the others, and checks all their events.
+func (b *Books) LostMails(ctx context.Context, isComing func(event string) bool) (purchases []string, err error) {
+	for scan := range b.Store.Rows(ctx, `select p.purchase, p.event || ' ' || p.dates || replace(p.season, '"', ' ')
+		from refused_addresses r cross join people cross join purchases p where people.mail_hash = r.mail_hash
+		and p.purchase = people.purchase and r.for_good = 1 and p.sold_at > 0 order by r.at desc`) {
+		var id, dates string
+		if err := scan(&id, &dates); err != nil {
 			return nil, err
 		}
-		if isComing(m.Event) {
-			all = append(all, m)
-		}
-		if len(all) == most {
-			break
+		if slices.ContainsFunc(strings.Fields(dates), isComing) {
+			purchases = append(purchases, id)
 		}
 	}
-	return all, nil
+	return purchases, nil
 }
 
 // Waiting returns how many people wait for places at an event.
@@ -136,17 +129,26 @@ func (b *Books) Waiting(ctx context.Context, event string) (people int64, err er
 
 // SeasonEvents returns the query's events that have valid season tickets, in order.
 func (b *Books) SeasonEvents(ctx context.Context, q *Query) ([]string, error) {
-	return b.ofSeasons(ctx, q, "event")
+	return b.ofSeasons(ctx, q, "event", func(string) bool { return true })
 }
 
-// SeasonSeats returns the seats of those tickets, in order.
-func (b *Books) SeasonSeats(ctx context.Context, q *Query) ([]string, error) {
-	return b.ofSeasons(ctx, q, "place")
+// SeasonSeats returns the seats of those tickets whose types count, in order.
+func (b *Books) SeasonSeats(ctx context.Context, q *Query, counts func(key string) bool) ([]string, error) {
+	return b.ofSeasons(ctx, q, "place", counts)
 }
 
-func (b *Books) ofSeasons(ctx context.Context, q *Query, column string) ([]string, error) {
+func (b *Books) ofSeasons(ctx context.Context, q *Query, column string, counts func(string) bool) (all []string, _ error) {
 	condition, args := q.Condition("event", nil)
-	return b.Store.Texts(ctx, `select distinct `+column+` from tickets
-		where ticket_type like 'season%' and kind = 'seat' and cancelled_at is null and `+condition+` order by 1`,
-		args...)
+	for scan := range b.Store.Rows(ctx, `select distinct `+column+`, ticket_type from tickets
+		where substr(ticket_type, 1, 6) = 'season' and kind = 'seat' and cancelled_at is null and `+condition+` order by 1`,
+		args...) {
+		var value, key string
+		if err := scan(&value, &key); err != nil {
+			return nil, err
+		}
+		if counts(key) {
+			all = append(all, value)
+		}
+	}
+	return slices.Compact(all), nil
 }

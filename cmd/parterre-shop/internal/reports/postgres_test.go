@@ -12,6 +12,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 var sold = flag.Int("sold", 20_000, "orders that reports are read over")
@@ -90,6 +91,44 @@ func TestReportsOverManyOrders(t *testing.T) {
 				t.Fatalf("%s: %v", r.name, err)
 			}
 			t.Logf("%v: %s, %d rows", time.Since(began).Round(time.Millisecond), r.name, len(table.Rows))
+		}
+	}
+}
+
+// journalOfYears has two years of purchases by card, with four rows each: tickets, fee, payment and the provider's fee.
+// Every tenth purchase has a payment at a till, too.
+var journalOfYears = []string{
+	`insert into postings (subject, entry, kind, debit, credit, event, rate, currency, amount, vat, at)
+		select beginning || upper(substr(md5(n::text), 1, 26)), 1, kind, debit, credit,
+			case kind when 'sale' then 'tour-' || n / 25000 || ':' || n / 2500 else '' end,
+			case kind when 'sale' then 260 + n % 2 * 550 else 0 end, 'CHF', amount, vat,
+			1700000000000 + 63072000000 * n / ORDERS
+		from generate_series(0, ORDERS - 1) n, (values
+			('', 'sale', 'buyers', 'tickets', 10000, 253), ('', 'sale', 'buyers', 'fees', 350, 9),
+			('', 'payment', 'provider', 'buyers', 10350, 0), ('provider/txn_', 'fee', 'provider_fees', 'provider', 330, 0)
+		) as four (beginning, kind, debit, credit, amount, vat) order by n`,
+	`insert into payments (payment, purchase, at, booked, means, amount, currency, till)
+		select 'p' || n || '/000', 'p' || n, at, at, 'cash', 5000, 'CHF', 'Till ' || n / 10 % 4
+		from generate_series(0, ORDERS - 1, 10) n, lateral (select 1700000000000 + 63072000000 * n / ORDERS) as t (at)`,
+	`vacuum analyze`,
+}
+
+// Run with -v -sold 1000000, this measures how long the balances over a million purchases take.
+func TestBalancesOverManyPurchases(t *testing.T) {
+	s := storetest.Open(t, storetest.Postgres(t))
+	for _, query := range journalOfYears {
+		if _, err := s.Exec(strings.ReplaceAll(query, "ORDERS", strconv.Itoa(*sold))); err != nil {
+			t.Fatal(err)
+		}
+	}
+	b := &reports.Books{Store: s, Zone: time.UTC}
+	for range 8 { // from the sixth time on, PostgreSQL may use another plan
+		began := time.Now()
+		table, err := b.Balances(t.Context(), &reports.Query{Until: time.Now()})
+		t.Logf("%v: balances over %d purchases", time.Since(began).Round(time.Millisecond), *sold)
+		want := "provider,Payment provider,,," + words.Decimal(int64(*sold)*(10350-330), "CHF") + ",0.00"
+		if got := csvOf(t, table, err); !strings.Contains(got, want) {
+			t.Fatalf("%s, want %s", got, want)
 		}
 	}
 }

@@ -10,6 +10,8 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/books"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
@@ -73,7 +75,8 @@ type Query struct {
 	Allowed     []string
 	From, Until time.Time // Until is the first moment that is not in it
 
-	withGiftCards bool // SalesCondition leaves nothing out
+	withGiftCards bool            // SalesCondition leaves nothing out
+	days          *books.Calendar // only in what [Books.inBooks] returns
 }
 
 // single reports whether it is about one event.
@@ -101,6 +104,16 @@ func (q *Query) Condition(column string, args []any) (string, []any) {
 		}
 	}
 	return strings.Join(all, " and "), args
+}
+
+// ofAnyDate works like Condition for a row p of purchases, of which any date may be the wanted event.
+func (q *Query) ofAnyDate(args []any) (string, []any) {
+	if q.Events == "" || !scope.Names(q.Allowed).Has(q.Events) {
+		return q.Condition("p.event", args)
+	}
+	allowed, args := (&Query{Allowed: q.Allowed}).Condition("p.event", args)
+	args = append(args, strings.TrimSuffix(" "+q.Events+" ", "* "))
+	return allowed + " and " + store.Contains(`' ' || p.event || ' ' || p.dates`, fmt.Sprint("$", len(args))), args
 }
 
 // isGiftCard is SQL that reports whether the column event names an event that sells gift cards.
@@ -186,11 +199,15 @@ type line struct {
 	sums     []int64
 }
 
-// maxLines bounds what a report reads.
-const maxLines = 100_000
+// MaxLines bounds what a report reads.
+const MaxLines = 100_000
 
 // ErrTooMuch says that a report would be too long.
 var ErrTooMuch = errors.New("reports: too many lines")
+
+// errTooManyLines is the ErrTooMuch of a report that has more than MaxLines.
+var errTooManyLines = errors.Join(ErrTooMuch,
+	words.NewText("That would be more than %s rows. Choose fewer events or days.", MaxLines))
 
 // sum sums up columns of the view sales by some dimensions, in their order.
 func (b *Books) sum(ctx context.Context, q *Query, columns []string, by ...*Dimension) (lines []line, err error) {
@@ -205,7 +222,7 @@ func (b *Books) sum(ctx context.Context, q *Query, columns []string, by ...*Dime
 	query := fmt.Sprintf(`select %[1]s currency%[2]s
 		from (select sales.*, %[3]s as clock from sales where quarter >= %[4]d and quarter < %[5]d) as told
 		where %[6]s group by %[1]s currency order by %[1]s currency limit %[7]d`,
-		keys, sums, b.clock(q), q.From.Unix(), q.Until.Unix(), condition, maxLines+1)
+		keys, sums, b.clock(q), q.From.Unix(), q.Until.Unix(), condition, MaxLines+1)
 	for scan := range b.Store.Rows(ctx, query, args...) {
 		l, texts := line{sums: make([]int64, len(columns))}, make([]string, len(by))
 		var into []any
@@ -224,8 +241,8 @@ func (b *Books) sum(ctx context.Context, q *Query, columns []string, by ...*Dime
 		}
 		lines = append(lines, l)
 	}
-	if len(lines) > maxLines {
-		return nil, ErrTooMuch
+	if len(lines) > MaxLines {
+		return nil, errTooManyLines
 	}
 	return lines, nil
 }
@@ -233,13 +250,8 @@ func (b *Books) sum(ctx context.Context, q *Query, columns []string, by ...*Dime
 // clock returns SQL for the local time of a quarter of an hour. Databases know no time zones, or not the same zones.
 func (b *Books) clock(q *Query) string {
 	sql := fmt.Sprintf("quarter + case when quarter < %d then 0", q.From.Unix())
-	for at := q.From; ; {
-		_, ahead := at.In(b.Zone).Zone()
-		_, end := at.In(b.Zone).ZoneBounds()
-		if end.IsZero() || !end.Before(q.Until) {
-			return fmt.Sprintf("%s else %d end", sql, ahead)
-		}
+	for end, ahead := range books.Offsets(q.From.In(b.Zone), q.Until) {
 		sql += fmt.Sprintf(" when quarter < %d then %d", end.Unix(), ahead)
-		at = end
 	}
+	return sql + " end"
 }

@@ -77,15 +77,39 @@ func (b *Books) Refunds(ctx context.Context, q *Query) (*Table, error) {
 	t.note("Tickets that were exchanged or transferred are not among those returned.")
 	all := *q
 	all.withGiftCards = true
-	lines, err := b.takings(ctx, &all, dimension("event"))
+	exchanged, err := b.exchanged(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	lines, err := b.takings(ctx, &all, &Dimension{column: "event", cell: func(key string) any { return key }})
 	for i := range lines {
-		if s := &lines[i]; s.returned > 0 {
+		s, event := &lines[i], fmt.Sprint(lines[i].cells[0])
+		x := exchanged[event]
+		s.returned, s.pricesReturned = s.returned-x.returned, s.pricesReturned-x.pricesReturned
+		if s.feesReturned -= x.feesReturned; s.returned > 0 {
 			t.Rows = append(t.Rows, Row{s.currency, []any{
-				s.cells[0], s.sold, s.returned, share(s.returned, s.sold), Money(s.pricesReturned), Money(s.feesReturned),
+				b.Names.Event(event), s.sold, s.returned, share(s.returned, s.sold), Money(s.pricesReturned),
+				Money(s.feesReturned),
 			}})
 		}
 	}
 	return t, errors.Join(err, b.noteOwed(ctx, q, t))
+}
+
+// exchanged returns what exchanges have cancelled in the period, by event. The cluster counts that as returned.
+func (b *Books) exchanged(ctx context.Context, q *Query) (map[string]takings, error) {
+	all := map[string]takings{}
+	for scan := range b.Store.Rows(ctx, `select event, cast(sum(tickets) as bigint), cast(sum(prices) as bigint),
+		cast(sum(fees) as bigint) from exchanges where at > 0 and at >= $1 and at < $2 group by event`,
+		q.From.UnixMilli(), q.Until.UnixMilli()) {
+		var event string
+		var t takings
+		if err := scan(&event, &t.returned, &t.pricesReturned, &t.feesReturned); err != nil {
+			return nil, err
+		}
+		all[event] = t
+	}
+	return all, nil
 }
 
 // NoShows returns the unused tickets of the events that began in the period.
@@ -125,12 +149,12 @@ var ends = []struct {
 // GivingUp returns how far buyers came who began a purchase in the time.
 func (b *Books) GivingUp(ctx context.Context, q *Query) (*Table, error) {
 	t := &Table{Columns: labels("Where they stopped", "Why", "Purchases", "Share")}
-	condition, args := q.Condition("event", []any{q.From.UnixMilli(), q.Until.UnixMilli()})
+	condition, args := q.ofAnyDate([]any{q.From.UnixMilli(), q.Until.UnixMilli()})
 	found, all := map[string][]Row{}, int64(0)
-	query := `select case when sold_at > 0 then 'bought' when due is not null then 'open' when places = '' then 'places'
-			when payment = '' then 'cart' else 'payment' end as ended,
+	query := `select case when sold_at > 0 then 'bought' when due is not null then 'open'
+			when places = '' and (lines = '' or currency = '') then 'places' when payment = '' then 'cart' else 'payment' end as ended,
 		case when sold_at > 0 then '' else reason end as why, count(*) as purchases
-		from purchases where created >= $1 and created < $2 and payer = '' and ` + condition + `
+		from purchases p where created >= $1 and created < $2 and payer = '' and joined = '' and ` + condition + `
 		group by ended, why order by purchases desc`
 	for scan := range b.Store.Rows(ctx, query, args...) {
 		var end, reason string

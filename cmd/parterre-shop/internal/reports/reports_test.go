@@ -182,12 +182,27 @@ func TestAbandonedPurchasesAndNoShowsAreReported(t *testing.T) {
 	table, err := b.GivingUp(t.Context(), day)
 	got := csvOf(t, table, err)
 	if want := `Where they stopped,Why,Purchases,Share
-Before they had places,"Sorry, someone else has just taken these places.",1,20.0 %
+Before they had places,"Sorry, someone else has just taken these tickets.",1,20.0 %
 With places in the cart,Your reservation expired before we received your payment.,1,20.0 %
 On the payment page,Your reservation expired before we received your payment.,1,20.0 %
 Bought,,2,40.0 %
 `; got != want {
 		t.Error(got)
+	}
+	err = s.ExecTx(`update purchases set dates = ' solo tour:bern ' where purchase = 'p0'`)
+	for _, c := range []struct {
+		events, allowed string
+		rows            int
+	}{{"tour:bern", "", 1}, {"tour:*", "", 1}, {"tour:ber", "", 0}, {"tour:bern", "solo", 0}, {"solo", "", 4}} {
+		q := &reports.Query{Events: c.events, Allowed: strings.Fields(c.allowed), From: day.From, Until: day.Until}
+		if table, failed := b.GivingUp(t.Context(), q); errors.Join(err, failed) != nil || len(table.Rows) != c.rows {
+			t.Errorf("want %+v: %+v, %v, %v", c, table, err, failed)
+		}
+	}
+	err = s.ExecTx(`update tickets set ticket_type = case ticket when '1' then 'season' else 'Seasonal' end`)
+	anyType := func(string) bool { return true }
+	if seats, failed := b.SeasonSeats(t.Context(), &reports.Query{}, anyType); errors.Join(err, failed) != nil || len(seats) != 1 {
+		t.Errorf("the seats of seasons are %q: %v, %v", seats, err, failed)
 	}
 	table, err = b.NoShows(t.Context(), day)
 	if got := csvOf(t, table, err); got != "Event,Tickets,Came,Did not come,Share\nsolo,2,1,1,50.0 %\n" {

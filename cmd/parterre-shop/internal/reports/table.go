@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
@@ -16,6 +17,10 @@ type Table struct {
 	Columns []any
 	Rows    []Row
 	Drawn   int // the column that charts show; 0 = there are none
+	// AfterCurrency is how many of the last columns come after the column of the currency in files.
+	AfterCurrency int
+	HasNoTotals   bool
+	eventKeys     int // the column that has the keys of events, in rows that begin with a Day; 0 = none
 }
 
 // labels returns the names of columns.
@@ -34,11 +39,16 @@ func (t *Table) note(key words.Label, values ...any) {
 // Row is a line of a table. Its money is in one currency.
 type Row struct {
 	Currency string
-	Cells    []any // words.Label, string, int64, Money or Day
+	Cells    []any // words.Label, string, int64, Money, Rate or Day
 }
 
 // Money is an amount in minor units.
 type Money int64
+
+// Rate is a rate of VAT in hundredths of a percent. Files have it as a number of percent.
+type Rate int
+
+func (r Rate) String() string { return setting.FormatRate(int(r)) }
 
 // Day counts from the first day of 1970.
 type Day int64
@@ -81,7 +91,7 @@ func (t *Table) IsNumber(column int) bool {
 
 // Totals returns the sums of the rows, for each currency.
 func (t *Table) Totals() (totals []Row) {
-	if len(t.Rows) < 2 {
+	if len(t.Rows) < 2 || t.HasNoTotals {
 		return nil
 	}
 	for _, row := range t.Rows {

@@ -247,7 +247,8 @@ func (s *Sale) settleAnswers(ctx context.Context, tx *sql.Tx, p *Purchase) error
 		return err
 	}
 	hasEnded := func(one seat) bool { return one.void != "" }
-	if err := s.handDown(tx, answers, slices.DeleteFunc(old, hasEnded), slices.DeleteFunc(heirs, hasEnded)); err != nil {
+	stays := func(one seat) bool { return !slices.Contains(p.Cancelling, one.Ticket) }
+	if err := s.handDown(tx, answers, slices.DeleteFunc(old, stays), slices.DeleteFunc(heirs, hasEnded)); err != nil {
 		return err
 	}
 	return s.followTickets(ctx, tx, p)

@@ -9,8 +9,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// Line is a part of what a purchase costs: places of one kind, or fees.
-type Line struct {
+// BillLine is a part of what a purchase costs: places of one kind, or fees.
+type BillLine struct {
 	Event    string `json:"event"`
 	Category string `json:"category,omitempty"` // "" = these are fees
 	Type     string `json:"type,omitempty"`
@@ -18,12 +18,14 @@ type Line struct {
 	Price    int64  `json:"price"`          // of one, in minor units
 	VAT      int    `json:"vat,omitempty"`  // that it contains, in hundredths of a percent
 	Kept     bool   `json:"kept,omitempty"` // these fees stay due, though the core has given them back
+	// IsFee tells a kept fee from what was spent of a cancelled gift card, which is kept, too. Invoices leave it out.
+	IsFee bool `json:"fee,omitempty"`
 }
 
 // Bill is what a purchase costs, line by line.
-type Bill []Line
+type Bill []BillLine
 
-func (b *Bill) add(l *Line) {
+func (b *Bill) add(l *BillLine) {
 	for i := range *b {
 		known := &(*b)[i]
 		same := *known
@@ -39,22 +41,23 @@ func (b *Bill) add(l *Line) {
 func (b *Bill) addPlaces(event string, places []client.Place) {
 	for i := range places {
 		p := &places[i]
-		b.add(&Line{Event: event, Category: p.Category, Type: p.Type, Quantity: int64(max(p.Quantity, 1)), Price: p.Price})
+		b.add(&BillLine{Event: event, Category: p.Category, Type: p.Type, Quantity: int64(max(p.Quantity, 1)), Price: p.Price})
 	}
 }
 
 func (b *Bill) addFees(event string, fees []client.Charge) {
 	for i := range fees {
 		if f := &fees[i]; f.Amount > 0 {
-			b.add(&Line{Event: event, Quantity: f.Amount / f.Each, Price: f.Each})
+			b.add(&BillLine{Event: event, Quantity: f.Amount / f.Each, Price: f.Each})
 		}
 	}
 }
 
 // Tax is the part of a bill that has one rate of VAT.
 type Tax struct {
-	Rate          int   // in hundredths of a percent
-	Gross, Amount int64 // the sum of its lines, and the VAT in it
+	Rate   int   `json:"rate"`  // in hundredths of a percent
+	Gross  int64 `json:"gross"` // the sum of its lines
+	Amount int64 `json:"vat"`   // that Gross contains
 }
 
 // Taxes returns the VAT of each rate above 0, the lowest first.
@@ -73,6 +76,30 @@ func (b Bill) Taxes() (taxes []Tax) {
 		}
 	}
 	return taxes
+}
+
+// Taxes returns the VAT that an invoice or a credit note states. Those of one purchase add up to the VAT of its bill.
+func (i *Invoice) Taxes() []Tax {
+	if i.VAT == nil {
+		return i.Bill().Taxes()
+	}
+	return i.VAT
+}
+
+// taxesLeft returns the VAT of a bill less the VAT that the invoices have stated, the lowest rate first. It is not nil.
+func (all Invoices) taxesLeft(bill Bill) []Tax {
+	left := append([]Tax{}, bill.Taxes()...)
+	for i := range all {
+		for _, stated := range all[i].Taxes() {
+			k, found := slices.BinarySearchFunc(left, stated.Rate, func(t Tax, rate int) int { return t.Rate - rate })
+			if !found {
+				left = slices.Insert(left, k, Tax{Rate: stated.Rate})
+			}
+			left[k].Gross -= stated.Gross
+			left[k].Amount -= stated.Amount
+		}
+	}
+	return slices.DeleteFunc(left, func(t Tax) bool { return t.Gross == 0 && t.Amount == 0 })
 }
 
 // kept returns the fees of each event that stay due, though the core has given them back, and their sum.
@@ -119,17 +146,17 @@ func (s *Sale) addVAT(ctx context.Context, bill, earlier Bill) error {
 }
 
 func (b Bill) hasEvent(event string) bool {
-	return slices.ContainsFunc(b, func(l Line) bool { return l.Event == event })
+	return slices.ContainsFunc(b, func(l BillLine) bool { return l.Event == event })
 }
 
 // charges reports whether a line has the category, the ticket type and the price of a place.
 func (b Bill) charges(event string, place *client.Place) bool {
-	return slices.ContainsFunc(b, func(l Line) bool {
+	return slices.ContainsFunc(b, func(l BillLine) bool {
 		return l.Event == event && l.Category == place.Category && l.Type == place.Type && l.Price == place.Price
 	})
 }
 
-func (b Bill) rateOf(l *Line) (rate int, found bool) {
+func (b Bill) rateOf(l *BillLine) (rate int, found bool) {
 	for i := range b {
 		if b[i].Event == l.Event && b[i].Category == l.Category {
 			return b[i].VAT, true

@@ -36,7 +36,11 @@ func (c *counter) settlesWithoutKeys(getStuck func()) (keysReturn func() *counte
 	first, _ := c.switches()
 	getStuck()
 	c.must(c.SettleCase(c.t.Context(), c.has("stuck 10000", 0).firstCase(), clerk))
-	c.has("", 0)
+	if c.now().SoldAt == 0 {
+		c.has("", 0)
+	} else {
+		c.has("refund_held 5000", 0)
+	}
 	return func() *counter {
 		c.Former = pay.Providers{first}
 		c.triesAgain()
@@ -81,7 +85,7 @@ func stuckRefundGrows(c *counter) {
 	_, err := c.Core.CancelOrder(c.t.Context(), shoptest.Event, c.now().Hold)
 	c.must(err)
 	c.triesAgain()
-	c.has("stuck 10000", 0)
+	c.has("refund_held 10000 stuck 10000", 0)
 	keysReturn().has("refund_held 10000", 0)
 }
 

@@ -55,7 +55,7 @@ func TestAPurchaseMakesOneCallOfEachKind(t *testing.T) {
 
 // The counts are those of the whole process, so this test does not run beside others.
 func TestAPurchaseHasFewStatementsAndTransactions(t *testing.T) {
-	const mostStatements, mostTransactions = 30, 9
+	const mostStatements, mostTransactions = 31, 9
 	w, ctx := newWorldAt(t, shoptest.StartSecondNode(t)), t.Context()
 	c := &counter{w, w.shop(t, http.DefaultTransport), t, "p1"}
 	statements, transactions := sqlcount.Statements.Load(), sqlcount.Transactions.Load()
@@ -125,7 +125,8 @@ func TestBuyersWaitInLineAndKeepTheirPlaces(t *testing.T) {
 		if p.Step != step || p.Busy || p.PayUntil < least.UnixMilli() {
 			t.Errorf("%s until %s, want %s until %s", p.Step, time.UnixMilli(p.PayUntil), step, least)
 		}
-		for event, hold := range holdsOf(p) {
+		for _, part := range p.Parts() {
+			event, hold := part.Event, part.Hold
 			h, err := shop.Core.GetHold(ctx, event, hold)
 			if c.must(err); h.ExpiresAt.Before(least) {
 				t.Errorf("%s is held until %s, want %s", event, h.ExpiresAt, least)
@@ -134,8 +135,8 @@ func TestBuyersWaitInLineAndKeepTheirPlaces(t *testing.T) {
 	}
 	// shorten leaves a cart half a minute.
 	shorten := func(c *counter) {
-		for event, hold := range holdsOf(c.now()) {
-			h, err := shop.Core.ExtendOverriding(ctx, event, hold, 30)
+		for _, part := range c.now().Parts() {
+			h, err := shop.Core.ExtendOverriding(ctx, part.Event, part.Hold, 30)
 			c.must(err)
 			c.exec(`pay_until = $2`, h.ExpiresAt.UnixMilli())
 		}

@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/books"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -36,59 +37,93 @@ func (s *Sale) CancelEvent(ctx context.Context, core *client.Client, event strin
 // back for the unpaid part of an invoice, or for money that a buyer's bank has taken back.
 type Affected struct {
 	Orders, Tickets int64
-	ByItself        int64 // through the provider, or to gift cards
-	AtTill, ByBank  int64 // by the hands of staff
-	Elsewhere       int64 // the prices of what other sellers have sold
+	Ways
+	Elsewhere int64 // the prices of what other sellers have sold
+}
+
+// stake is what the journal has of a purchase with tickets for an event.
+type stake struct {
+	funds
+	here, rest int64 // what it costs: that event, and all else
+	byBank     int64
+	isMoved    bool // money has moved between it and other purchases
+}
+
+// stakesIn returns the stakes of the purchases that have orders for an event.
+func (s *Sale) stakesIn(ctx context.Context, event string) (map[string]stake, error) {
+	purchases, err := s.Store.Texts(ctx, `select reference from orders where event = $1 and reference != ''`, event)
+	if err != nil {
+		return nil, err
+	}
+	all := map[string]stake{}
+	for l, err := range books.SumOf(ctx, s.Store, purchases) {
+		if err != nil {
+			return nil, err
+		}
+		k := all[l.Subject]
+		switch {
+		case l.Kind == books.KindSale && l.Event == event:
+			k.here += l.Amount
+		case l.Kind == books.KindSale:
+			k.rest += l.Amount
+		case l.Into(books.Provider) != 0:
+			k.provider += l.Into(books.Provider)
+		case l.Debit != books.ChargeBacks && l.Debit != books.WrittenOff: // payments, less a surplus that was waived
+			k.outside -= l.Into(books.Buyers)
+			k.gifts += l.Into(books.GiftCards)
+			k.isMoved = k.isMoved || l.Debit == books.Moved
+			k.byBank += l.Into(books.Bank)
+		}
+		all[l.Subject] = k
+	}
+	return all, nil
 }
 
 // Affected reads from the books what follows for buyers if an event is cancelled.
 func (s *Sale) Affected(ctx context.Context, event string) (*Affected, error) {
-	const paid = `(select cast(coalesce(sum(amount), 0) as bigint) from payments m where m.purchase = p.purchase`
-	const query = `select sold.orders, sold.tickets, sold.price, p.purchase is not null, coalesce(p.bill, ''),
-			coalesce(p.captured - p.refunded - p.charged_back, 0),
-			` + paid + `), ` + paid + ` and means = $2), ` + paid + ` and means = $3),
+	stakes, err := s.stakesIn(ctx, event)
+	if err != nil {
+		return nil, err
+	}
+	const query = `select sold.reference, sold.orders, sold.tickets, sold.price, p.purchase is not null,
 			exists (select 1 from payments m join codes c on c.code = m.till
-				where m.purchase = p.purchase and c.until > 0 and c.until <= $4)
+				where m.purchase = p.purchase and c.until > 0 and c.until <= $2)
 		from (select o.reference, count(*) as orders, cast(sum(t.tickets) as bigint) as tickets,
 				cast(sum(t.price + o.fees) as bigint) as price
 			from (select order_id, count(*) as tickets, sum(price + fees) as price from tickets
 				where event = $1 and cancelled_at is null group by order_id) t
 			join orders o on o.event = $1 and o.order_id = t.order_id group by o.reference) sold
 		left join purchases p on p.purchase = sold.reference`
-	all := &Affected{}
-	for scan := range s.Store.Rows(ctx, query, event, Gift, Bank, work.Now()) {
-		var orders, tickets, price, byBank int64
-		var isOurs bool
-		var bill Bill
-		var f funds
-		err := scan(&orders, &tickets, &price, &isOurs, asJSON{&bill}, &f.provider, &f.outside, &f.gifts, &byBank,
-			&f.hasEndedCard)
-		if err != nil {
+	all, moved := &Affected{}, map[string]int64{}
+	for scan := range s.Store.Rows(ctx, query, event, work.Now()) {
+		var purchase string
+		var orders, tickets, price int64
+		var isOurs, hasEndedCard bool
+		if err := scan(&purchase, &orders, &tickets, &price, &isOurs, &hasEndedCard); err != nil {
 			return nil, err
 		}
 		if all.Orders, all.Tickets = all.Orders+orders, all.Tickets+tickets; !isOurs {
 			all.Elsewhere += price
 			continue
 		}
-		here, rest := bill.split(event)
-		refund, giveBack, toGiftCard := f.beyond(rest)
-		// A surplus that waits already is no effect of the cancellation. The first versions wrote no bills.
-		oldRefund, oldGiveBack, oldToGiftCard := f.beyond(rest + cmp.Or(here, price))
-		all.ByItself += refund - oldRefund + toGiftCard - oldToGiftCard
-		byBank = min(giveBack-oldGiveBack, max(0, byBank))
-		all.ByBank, all.AtTill = all.ByBank+byBank, all.AtTill+giveBack-oldGiveBack-byBank
-	}
-	return all, nil
-}
-
-// split returns what a bill charges for an event, and for all else.
-func (b Bill) split(event string) (here, rest int64) {
-	for i := range b {
-		if l := &b[i]; l.Event == event {
-			here += l.Quantity * l.Price
+		k := stakes[purchase]
+		k.hasEndedCard = hasEndedCard
+		// A surplus that waits already is no effect of the cancellation. The journal lacks a sale that is under way.
+		before := k.rest + cmp.Or(k.here, price)
+		if k.isMoved { // the journal does not say whose money it is
+			moved[purchase] = max(0, min(before, k.provider+k.outside)-k.rest)
 		} else {
-			rest += l.Quantity * l.Price
+			all.add(k.beyond(before), k.beyond(k.rest), k.byBank)
 		}
 	}
-	return here, rest
+	for purchase, amount := range moved {
+		p, err := s.Find(ctx, purchase)
+		if err == nil {
+			err = s.addWaysBack(ctx, &all.Ways, p, amount)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
 }

@@ -37,19 +37,22 @@ func TestACancellationCountsPaymentsAndNotPrices(t *testing.T) {
 		t.Helper()
 		want = sale.Affected{
 			Orders: want.Orders + more.Orders, Tickets: want.Tickets + more.Tickets,
-			ByItself: want.ByItself + more.ByItself, AtTill: want.AtTill + more.AtTill, ByBank: want.ByBank + more.ByBank,
+			Ways: sale.Ways{
+				ByProvider: want.ByProvider + more.ByProvider, ToGiftCards: want.ToGiftCards + more.ToGiftCards,
+				AtTill: want.AtTill + more.AtTill, ByBank: want.ByBank + more.ByBank,
+			},
 		}
 		if got, err := shop.Affected(t.Context(), shoptest.Event); err != nil || *got != want {
 			t.Fatalf("with %s: %+v, want %+v: %v", what, got, want, err)
 		}
 	}
 	for story, more := range map[string]sale.Affected{
-		"comes-by-car":             {Orders: 1, Tickets: 2, ByItself: 10_000},
-		"pays-a-part-by-gift-card": {Orders: 1, Tickets: 1, ByItself: 5000},
-		"pays-at-the-till":         {Orders: 1, Tickets: 1, AtTill: 5000}, // as much waits for its buyer already
-		"pays-an-invoice":          {Orders: 1, Tickets: 2, ByBank: 10_000},
-		"pays-half-of-an-invoice":  {Orders: 1, Tickets: 2, ByBank: 5000},
-		"takes-a-friends-ticket":   {Orders: 2, Tickets: 2, ByItself: 10_000},
+		"comes-by-car":             {Orders: 1, Tickets: 2, Ways: sale.Ways{ByProvider: 10_000}},
+		"pays-a-part-by-gift-card": {Orders: 1, Tickets: 1, Ways: sale.Ways{ToGiftCards: 5000}},
+		"pays-at-the-till":         {Orders: 1, Tickets: 1, Ways: sale.Ways{AtTill: 5000}}, // as much waits for its buyer already
+		"pays-an-invoice":          {Orders: 1, Tickets: 2, Ways: sale.Ways{ByBank: 10_000}},
+		"pays-half-of-an-invoice":  {Orders: 1, Tickets: 2, Ways: sale.Ways{ByBank: 5000}},
+		"takes-a-friends-ticket":   {Orders: 2, Tickets: 2, Ways: sale.Ways{ByProvider: 10_000}},
 	} {
 		w.live(t, story, story)
 		adds(story, more)
@@ -63,6 +66,9 @@ func TestACancellationCountsPaymentsAndNotPrices(t *testing.T) {
 		t.Fatal(err)
 	}
 	adds("an open invoice", sale.Affected{Orders: 1, Tickets: 2})
+	part := sale.Payment{Purchase: "open", Means: sale.Bank, Amount: 3000, Currency: "CHF"}
+	must(t, shop.PayInvoice(t.Context(), part, 10_000, byOlga))
+	adds("a part of it", sale.Affected{Ways: sale.Ways{ByBank: 3000}})
 
 	ids, err := w.store.Texts(t.Context(), `select purchase from purchases`)
 	if err != nil {
@@ -85,7 +91,7 @@ func TestACancellationCountsPaymentsAndNotPrices(t *testing.T) {
 		w.settleAsFollowed(t, id)
 	}
 	byItself, byHand := sums()
-	if byItself-itselfBefore != want.ByItself || byHand-handBefore != want.AtTill+want.ByBank {
+	if byItself-itselfBefore != want.ByProvider+want.ToGiftCards || byHand-handBefore != want.AtTill+want.ByBank {
 		t.Errorf("%d went back by itself, and %d by hand, want %+v", byItself-itselfBefore, byHand-handBefore, want)
 	}
 }
@@ -102,7 +108,7 @@ func TestTicketsThatWerePassedOnAreWorthWhatTheirPayerGetsBack(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			worth, err := shop.WorthToPayer(t.Context(), p, []string{tickets[0].Name})
+			worth, err := shop.Worth(t.Context(), p, []string{tickets[0].Name})
 			if err == nil {
 				err = shop.Refund(t.Context(), p.ID, []string{tickets[0].Name}, byOlga)
 			}

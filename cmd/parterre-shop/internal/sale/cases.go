@@ -119,16 +119,21 @@ func (s *Sale) CasesOf(ctx context.Context, purchase string) ([]Case, error) {
 // CanPay reports whether staff can end the case by taking or giving its amount.
 func (c *Case) CanPay() bool { return c.IsOwed() || c.Kind == CaseGiveBack || c.Kind == CaseMissing }
 
+// Due returns what the buyer pays to end a case; below 0 = the buyer gets it.
+func (c *Case) Due() int64 {
+	if c.Kind == CaseMissing {
+		return c.Amount
+	}
+	return -c.Amount
+}
+
 // PayCase books the money that staff have taken or given back for a case, by a means and at a till. The provider is
 // never asked for that money again.
 func (s *Sale) PayCase(ctx context.Context, c *Case, means, till string, a *Action) error {
 	if !c.CanPay() {
 		return ErrCaseChanged
 	}
-	m := &Payment{Purchase: c.Purchase, Means: means, Amount: -c.Amount, Currency: c.Currency, Till: till, Who: a.Who}
-	if c.Kind == CaseMissing {
-		m.Amount = c.Amount
-	}
+	m := &Payment{Purchase: c.Purchase, Means: means, Amount: c.Due(), Currency: c.Currency, Till: till, Who: a.Who}
 	return s.decideCase(ctx, c, a, func(tx *sql.Tx, _ bool) (sql.Result, error) {
 		if _, err := book(tx, m); err != nil {
 			return nil, err

@@ -1,6 +1,7 @@
 package sale
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"slices"
@@ -18,7 +19,8 @@ const (
 
 // CartEdit is a change of the places in a cart.
 type CartEdit struct {
-	Key    string              `json:"key"` // for the core
+	Key    string              `json:"key"`            // for the core
+	Line   string              `json:"line,omitempty"` // its ID; "" = the first line
 	Remove client.Selection    `json:"remove"`
 	Types  []client.SeatTicket `json:"types,omitempty"` // seats of the cart that get another ticket type
 }
@@ -27,7 +29,7 @@ type CartEdit struct {
 // cart as it was. A season can only lose one place.
 func (s *Sale) EditCart(ctx context.Context, id string, edit CartEdit) error {
 	edit.Key = rand.Text()
-	return s.advance(ctx, id, Cart, Edit, (&Purchase{ID: id}).set(`edit = $2`, asJSON{&edit}))
+	return s.advance(ctx, id, Cart, Edit, (&Purchase{ID: id}).set(`edit = $2, refused = ''`, asJSON{&edit}))
 }
 
 // edit changes the hold. The step Hold then reads what it has become.
@@ -37,29 +39,37 @@ func (s *Sale) edit(ctx context.Context, p *Purchase) (work.Next, error) {
 	if err != nil {
 		return work.Next{}, err
 	}
-	change := client.ChangeRequest{Allotments: p.Request.Allotments}
+	switch l := p.Line(cmp.Or(edit.Line, p.Lines[0].ID)); {
+	case l == nil || l.IsExtra: // another tab has removed it
+	case l.IsSeason():
+		l.dropFromSeason(&edit.Remove)
+	default:
+		err = s.editHold(ctx, l, &edit)
+	}
+	return work.Next{Step: Hold, Write: p.set(`edit = '', lines = $2`, asJSON{p.Lines})}, err
+}
+
+func (s *Sale) editHold(ctx context.Context, l *Line, edit *CartEdit) error {
+	change := client.ChangeRequest{Allotments: l.Allotments, MaxPlacesPerHold: l.MaxPlacesPerHold}
 	if r := &edit.Remove; len(r.Seats)+len(r.Areas)+len(r.Tables) > 0 {
 		change.Remove = r
 	}
 	if len(edit.Types) > 0 {
 		change.Add = &client.Selection{Tickets: edit.Types}
 	}
-	if p.IsSeason() {
-		return p.dropFromSeason(&edit.Remove), nil
-	}
-	h, err := s.Core.Change(ctx, p.Event, p.Hold, change, append(p.showPass(), client.WithKey(edit.Key))...)
+	h, err := s.Core.Change(ctx, l.Event, l.Hold, change, append(l.showPass(), client.WithKey(edit.Key))...)
 	if isHopeless(err) {
-		h = &client.Hold{}
+		return nil
 	} else if err != nil {
-		return work.Next{}, err
+		return err
 	}
-	for _, place := range p.atListPrices(h.Places) { // the new types have the prices of the time when the hold was made
-		at := slices.IndexFunc(p.Places, func(o client.Place) bool { return o.Seat == place.Seat })
+	for _, place := range l.atListPrices(h.Places) { // the new types have the prices of the time when the hold was made
+		at := slices.IndexFunc(l.Places, func(o client.Place) bool { return o.Seat == place.Seat })
 		if at >= 0 && slices.Contains(edit.Types, client.SeatTicket{Seat: place.Seat, Type: place.Type}) {
-			p.Places[at] = place
+			l.Places[at] = place
 		}
 	}
-	return work.Next{Step: Hold, Write: p.set(`edit = '', places = $2`, asJSON{p.Places})}, nil
+	return nil
 }
 
 // BackToCart makes a purchase that waits for its payment a cart again. A purchase that was paid meanwhile goes on.
@@ -67,14 +77,19 @@ func (s *Sale) BackToCart(ctx context.Context, id string) error {
 	return s.advance(ctx, id, Pay, Back, nil)
 }
 
-// FollowMap brings a purchase up to date whose seat map may have changed the hold, as in a second tab. A payment page
+// FollowMap brings a purchase up to date whose seat map may have changed a hold, as in a second tab. A payment page
 // for other places is closed, since that sale would be undone.
-func (s *Sale) FollowMap(ctx context.Context, p *Purchase) error {
+func (s *Sale) FollowMap(ctx context.Context, p *Purchase, hold string) error {
 	if p.Step != Pay {
 		return s.ReadCartAgain(ctx, p.ID)
 	}
-	h, err := s.Core.GetHold(ctx, p.Event, p.Hold)
-	if refused(err) || err == nil && samePlaces(p.atListPrices(h.Places), p.Places) {
+	at := slices.IndexFunc(p.Lines, func(l *Line) bool { return l.Hold == hold })
+	if at < 0 {
+		return nil
+	}
+	l := p.Lines[at]
+	h, err := s.Core.GetHold(ctx, l.Event, l.Hold)
+	if refused(err) || err == nil && samePlaces(l.atListPrices(h.Places), l.Places) {
 		return nil
 	}
 	if err != nil {

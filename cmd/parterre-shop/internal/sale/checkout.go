@@ -17,6 +17,27 @@ const AtTill = "till"
 // ErrSumChanged says that a sum is not what staff saw.
 var ErrSumChanged = errors.New("sale: the sum has changed")
 
+// ErrTooSmall says that what is left to pay is less than the provider takes.
+var ErrTooSmall = errors.New("sale: the sum is too small to be paid online")
+
+// leftToPay is [Purchase.ToPay] in a statement about the purchase $1.
+const leftToPay = `amount - credit
+	- cast(coalesce((select sum(m.amount) from payments m where m.purchase = $1), 0) as bigint)`
+
+// checkLeast returns ErrTooSmall if the provider would refuse the rest of a cart. before is the rest before its gift
+// card was charged: the card never makes a rest too small, but may have paid all of it.
+func (s *Sale) checkLeast(tx *sql.Tx, id string, before int64, currency string) error {
+	if before <= 0 || before >= s.Pay.Least(currency) {
+		return nil
+	}
+	var left int64
+	err := tx.QueryRow(`select `+leftToPay+` from purchases where purchase = $1`, id).Scan(&left)
+	if err != nil || left <= 0 {
+		return err
+	}
+	return ErrTooSmall
+}
+
 // CheckoutFor checks a cart out for a buyer who pays at the till, or who calls: a caller has no payment, and is sent a
 // link for paying. The payment names its means and its till, and must be all that is left to pay.
 func (s *Sale) CheckoutFor(ctx context.Context, p *Purchase, who Person, paid *Payment, a *Action) error {
@@ -26,6 +47,9 @@ func (s *Sale) CheckoutFor(ctx context.Context, p *Purchase, who Person, paid *P
 	return s.checkOutFor(ctx, p, who, "", a, func(tx *sql.Tx) error {
 		if p.ToPay() <= 0 {
 			return nil
+		}
+		if err := s.checkLeast(tx, p.ID, p.ToPay(), p.Currency); err != nil {
+			return err
 		}
 		return AddMail(tx, p.ID+".pay"+p.Edition, p.ID, MailPay)
 	})
@@ -41,21 +65,31 @@ func (s *Sale) CheckoutByInvoice(
 	})
 }
 
-// ErrNoTransfer says that a cart has no code that allows bank transfers for all its places.
+// ErrNoTransfer says that a cart has no code that allows bank transfers for all its places, or that its event is
+// too near for one.
 var ErrNoTransfer = errors.New("sale: the cart cannot be paid by bank transfer")
 
 // CheckoutByBank works like [Sale.Checkout] for a buyer whose code allows bank transfers. The places are sold at once,
 // and their codes are withheld until the invoice is paid.
 func (s *Sale) CheckoutByBank(ctx context.Context, id string, who Person, to *bank.Address) error {
+	p, err := s.Find(ctx, id)
+	if err != nil {
+		return err
+	}
+	if can, err := s.canTransferArrive(ctx, p); !can && p.Step == Cart {
+		return cmp.Or(err, ErrNoTransfer)
+	}
 	return s.checkOut(ctx, id, who, to)
 }
 
 func (s *Sale) payByBank(tx *sql.Tx, id string, to *bank.Address) error {
-	p := &Purchase{}
-	err := tx.QueryRow(`update purchases set payment = $2 where purchase = $1
-		and exists (select 1 from codes c where c.code = purchases.code and c.bank = 1) returning places, code_uses`,
-		id, ByInvoice).Scan(asJSON{&p.Places}, &p.CodeUses)
-	if errors.Is(err, sql.ErrNoRows) || err == nil && p.CodeUses < int64(p.PlaceCount()) {
+	p, _, err := readRow(context.Background(), tx, id)
+	if err != nil {
+		return err
+	}
+	isAllowed, err := store.Changed(tx.Exec(`update purchases set payment = $2 where purchase = $1
+		and exists (select 1 from codes c where c.code = purchases.code and c.bank = 1)`, id, ByInvoice))
+	if err == nil && (!isAllowed || p.CodeUses < int64(p.PlaceCount())) {
 		err = ErrNoTransfer
 	}
 	if err != nil {
@@ -95,7 +129,8 @@ func (s *Sale) CheckoutWithCredit(ctx context.Context, p *Purchase, who Person, 
 }
 
 // checkOutFor checks a cart out for staff, with the purchase's language and time for paying. pay is called in the
-// transaction that does it, unless the cart is checked out already.
+// transaction that does it, unless the cart is checked out already. A cart that has changed since p was read gives
+// ErrSumChanged.
 func (s *Sale) checkOutFor(
 	ctx context.Context, p *Purchase, who Person, payment string, a *Action, pay func(*sql.Tx) error,
 ) error {
@@ -104,6 +139,10 @@ func (s *Sale) checkOutFor(
 		next = Open
 	}
 	return s.advance(ctx, p.ID, Cart, next, func(tx *sql.Tx) error {
+		now, _, err := readRow(context.Background(), tx, p.ID)
+		if err != nil || now.Version() != p.Version() {
+			return cmp.Or(err, ErrSumChanged)
+		}
 		if err := s.keep(tx, p.ID, a); err != nil {
 			return err
 		}
@@ -115,7 +154,7 @@ func (s *Sale) checkOutFor(
 		if s.WasMailedToOther(p, who.Mail) {
 			p.Edition = rand.Text()
 		}
-		err := errors.Join(s.writePerson(tx, p.ID, who), p.set(`payment = $2, language = $3, pay_until = $4,
+		err = errors.Join(s.writePerson(tx, p.ID, who), p.set(`payment = $2, language = $3, pay_until = $4,
 			edition = $5`, payment, p.Language, p.PayUntil, p.Edition)(tx))
 		if err != nil {
 			return err
@@ -127,8 +166,7 @@ func (s *Sale) checkOutFor(
 // payRest books what staff have taken for a cart, if it is all that is left to pay.
 func (p *Purchase) payRest(tx *sql.Tx, m Payment, who string) error {
 	var left int64
-	err := tx.QueryRow(`select amount - cast(coalesce((select sum(amount) from payments where purchase = $1), 0) as bigint)
-		from purchases where purchase = $1`, p.ID).Scan(&left)
+	err := tx.QueryRow(`select `+leftToPay+` from purchases where purchase = $1`, p.ID).Scan(&left)
 	switch {
 	case err != nil:
 	case left != m.Amount:

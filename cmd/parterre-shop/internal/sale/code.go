@@ -33,14 +33,14 @@ var ErrCodeNeeded = errors.New("sale: the cart needs its code")
 
 // UseCode gives a cart another code, and prices the cart anew. "" removes the code.
 func (s *Sale) UseCode(ctx context.Context, p *Purchase, code string) error {
-	if code != p.Code && slices.ContainsFunc(p.Places, p.needsCode) {
+	if code != p.Code && slices.ContainsFunc(p.Lines, p.needsCode) {
 		return ErrCodeNeeded
 	}
 	return s.advance(ctx, p.ID, Cart, Hold, func(tx *sql.Tx) error {
 		if err := p.keepUses(tx, 0); err != nil {
 			return err
 		}
-		return p.set(`code = $2, code_limit = $3`, code, noLimit)(tx)
+		return p.set(`code = $2, code_limit = $3, refused = ''`, code, noLimit)(tx)
 	})
 }
 
@@ -53,95 +53,144 @@ func (p *Purchase) inheritCode(tx *sql.Tx) error {
 		p.Request.Instead)(tx)
 }
 
-// needsCode reports whether the buyer may have a place only with a use of a code.
-func (p *Purchase) needsCode(place client.Place) bool {
-	return p.Request.InCodeAllotment || !p.Request.mayTake(place.Type)
+// needsCode reports whether the buyer may have a line only with uses of a code.
+func (p *Purchase) needsCode(l *Line) bool { return slices.ContainsFunc(l.Places, p.needsCodeIn(l)) }
+
+// needsCodeIn returns a function that reports whether the buyer may have a place of a line only with a use of a code.
+func (p *Purchase) needsCodeIn(l *Line) func(client.Place) bool {
+	return func(place client.Place) bool { return l.HasCodeRights || !p.mayTake(l, place.Type) }
 }
 
-// mayTake reports whether the buyer may have a ticket type without a code.
-func (r *Request) mayTake(ticketType string) bool {
-	return r.ByStaff || !catalog.IsHidden(ticketType) && (r.IsMember || !catalog.IsForMembers(ticketType))
+// mayTake reports whether the buyer may have a ticket type in a line without a code. No code opens an extra.
+func (p *Purchase) mayTake(l *Line, ticketType string) bool {
+	return p.Request.ByStaff || l.IsExtra || l.mayTake(ticketType)
+}
+
+// mayTake reports whether a ticket type needs neither staff nor a code.
+func (c *Choice) mayTake(ticketType string) bool {
+	return !catalog.IsHidden(ticketType) && (c.IsMember || !catalog.IsForMembers(ticketType))
 }
 
 // claim is what a cart wants of its code.
 type claim struct {
-	code *codes.Code // nil = it has no code that counts
+	code *codes.Code // nil = it has none
 	// places has an entry for each single place at its list price. The first places get the uses.
-	places         []client.Place
+	places         []claimed
 	needed, wanted int64
-	isBarred       bool // the code does not open all ticket types
+	barred         *Line  // the code does not open all its places; nil = there is no such line
+	why            string // it is barred
+}
+
+// claimed is a place of a line.
+type claimed struct {
+	client.Place
+	line *Line
+	rank int // 2 = it needs a use, 1 = it wants a use
 }
 
 // claimOf returns what the places of a cart want of its code.
-func (s *Sale) claimOf(ctx context.Context, p *Purchase, listed []client.Place, currency string) (*claim, error) {
-	code, err := s.codeOf(ctx, p, currency)
+func (s *Sale) claimOf(ctx context.Context, p *Purchase) (*claim, error) {
+	code, err := codes.Find(ctx, s.Store, p.Code)
 	if err != nil {
 		return nil, err
 	}
-	c := &claim{code: code, places: singles(listed)}
-	rank := func(place client.Place) int64 {
-		if p.needsCode(place) {
-			return 1<<62 + place.Price
-		}
-		return place.Price
-	}
-	slices.SortStableFunc(c.places, func(a, b client.Place) int { return cmp.Compare(rank(b), rank(a)) })
-	for _, place := range c.places {
-		switch {
-		case p.needsCode(place):
-			c.needed, c.wanted = c.needed+1, c.wanted+1
-			c.isBarred = c.isBarred || code == nil ||
-				!p.Request.mayTake(place.Type) && !catalog.Opens(code.Types, place.Type)
-		case code != nil && (code.Bank || code.Reduces() && place.Price > 0):
-			c.wanted++
-		}
-	}
-	return c, nil
+	return p.claim(code), nil
 }
 
-// codeOf returns a cart's code, or nil if it has no code for its event.
-func (s *Sale) codeOf(ctx context.Context, p *Purchase, currency string) (*codes.Code, error) {
+// claim returns what the places of a cart want of a code. The dearest places of all lines get its uses.
+func (p *Purchase) claim(code *codes.Code) *claim {
+	c := &claim{code: code}
+	for _, l := range p.Lines {
+		counts := code != nil && l.IsCoded
+		for _, place := range singles(l.Places) {
+			rank := 0
+			switch {
+			case !p.needsCodeIn(l)(place):
+				if counts && (code.Bank || code.Reduces() && place.Price > 0) {
+					c.wanted, rank = c.wanted+1, 1
+				}
+			case !counts || !p.mayTake(l, place.Type) && !catalog.Opens(code.Types, place.Type):
+				c.barred, c.why = l, ReasonCodeNeeded
+			default:
+				c.needed, c.wanted, rank = c.needed+1, c.wanted+1, 2
+			}
+			c.places = append(c.places, claimed{place, l, rank})
+		}
+	}
+	if c.sort(); code != nil && code.PerOrder > 0 {
+		c.keepToLimit(p)
+	}
+	return c
+}
+
+func (c *claim) sort() {
+	slices.SortStableFunc(c.places, func(a, b claimed) int { return cmp.Or(b.rank-a.rank, cmp.Compare(b.Price, a.Price)) })
+}
+
+// keepToLimit takes the code away from the places of a date beyond its limit, which were chosen without that limit. If
+// such a place needs the code, the newest line of the date that needs it is barred.
+func (c *claim) keepToLimit(p *Purchase) {
+	counts := map[string]int64{}
+	for i := range c.places {
+		place := &c.places[i]
+		event := place.line.Event
+		switch counts[event]++; {
+		case counts[event] <= c.code.PerOrder:
+		case place.rank == 1:
+			place.rank, c.wanted = 0, c.wanted-1
+		case place.rank == 2 && c.barred == nil:
+			c.barred, c.why = p.newest(func(l *Line) bool { return l.Event == event && p.needsCode(l) }), ReasonTooMany
+		}
+	}
+	c.sort()
+}
+
+// cover notes for which lines the cart's code counts, and returns the code. A line keeps a code that the cart uses.
+func (s *Sale) cover(ctx context.Context, p *Purchase) (*codes.Code, error) {
 	code, err := codes.Find(ctx, s.Store, p.Code)
-	if code == nil || code.Kind != codes.Plain || p.Request.Season != nil {
-		return nil, err
+	for _, l := range p.Lines {
+		if err != nil || l.IsCoded && p.CodeUses > 0 {
+			continue
+		}
+		l.IsCoded = code != nil && code.Kind == codes.Plain && !l.IsExtra && l.Choice.Season == nil &&
+			(!l.IsBeside || code.Scope == l.Event)
+		if l.IsCoded {
+			var show setting.Show
+			show, err = setting.Tables{Store: s.Store}.ShowOf(ctx, l.Event)
+			l.IsCoded = code.Covers(l.Event, &show, p.Currency)
+		}
 	}
-	if p.CodeUses > 0 {
-		return code, nil
-	}
-	show, err := setting.Tables{Store: s.Store}.ShowOf(ctx, p.Event)
-	if err != nil || !code.Covers(p.Event, &show, currency) {
-		return nil, err
-	}
-	return code, nil
+	return code, err
 }
 
-// isPlain reports whether the places of a hold have nothing to do with codes.
-func (p *Purchase) isPlain(h *client.Hold) bool {
-	return p.Code == "" && p.Discount == 0 && !slices.ContainsFunc(h.Places, p.needsCode)
-}
+// hasCodePrices reports whether the holds of a cart have the prices of a code, or are to get them.
+func (p *Purchase) hasCodePrices() bool { return p.Code != "" || p.Discount != 0 }
 
 // takeUses ends the step Hold of a cart that has a code, had one, or needs one.
-func (s *Sale) takeUses(ctx context.Context, p *Purchase, h *client.Hold, listed []client.Place) (work.Next, error) {
-	c, err := s.claimOf(ctx, p, listed, h.Currency)
+func (s *Sale) takeUses(ctx context.Context, p *Purchase) (work.Next, error) {
+	code, err := s.cover(ctx, p)
 	if err != nil {
 		return work.Next{}, err
 	}
+	c := p.claim(code)
+	if c.barred != nil {
+		return p.turnDown(c.barred, c.why), nil
+	}
 	wanted := c.wanted
 	switch {
-	case c.isBarred || c.code == nil:
-		wanted = 0
+	case wanted == 0:
 	case p.CodeLimit != noLimit:
 		wanted = min(wanted, p.CodeLimit)
 	case c.code.PerBuyer > 0:
 		wanted = min(wanted, c.code.PerBuyer)
 	}
-	lendable, err := s.lendable(ctx, p)
+	x, err := s.ExchangeOf(ctx, p)
 	if err != nil {
 		return work.Next{}, err
 	}
 	own := max(0, p.CodeUses-int64(len(p.borrowed))) // the cart keeps these uses, even if the code has ended
 	return work.Next{Step: Price, Write: func(tx *sql.Tx) error {
-		borrowed, err := p.borrow(tx, lendable, wanted)
+		borrowed, err := p.borrow(tx, x.lendable(p), wanted)
 		if err != nil {
 			return err
 		}
@@ -149,63 +198,96 @@ func (s *Sale) takeUses(ctx context.Context, p *Purchase, h *client.Hold, listed
 		if err != nil {
 			return err
 		}
-		return p.set(`hold = $2, places = $3, code_uses = $4`, h.Hold, asJSON{listed}, has)(tx)
+		return p.set(`hold = $2, lines = $3, code_uses = $4, currency = $5`,
+			p.Lines[0].Hold, asJSON{p.Lines}, has, p.Currency)(tx)
 	}}, nil
 }
 
 // price makes the core sell the places for what they cost with the uses that the cart has.
 func (s *Sale) price(ctx context.Context, p *Purchase) (work.Next, error) {
-	h, err := s.Core.GetHold(ctx, p.Event, p.Hold)
-	switch {
-	case refused(err) || err == nil && !isHeld(h, p.ID):
-		return p.undo(client.CodeHoldExpired), nil
-	case err != nil:
-		return work.Next{}, err
-	case !samePlaces(p.atListPrices(h.Places), p.Places): // the seat map has changed the hold meanwhile
-		return work.Next{Step: Hold}, nil
-	}
-	c, err := s.claimOf(ctx, p, p.Places, h.Currency)
+	c, err := s.claimOf(ctx, p)
 	if err != nil {
 		return work.Next{}, err
 	}
-	if priced := c.priced(p.CodeUses, h.Currency); !samePlaces(priced, h.Places) {
-		h, err = s.Core.Change(ctx, p.Event, p.Hold, repricing(priced))
-	}
-	if client.CodeOf(err) == client.CodeNotAllowed {
-		s.Log.Error("a code cannot set prices, since the shop's key lacks the role box_office: " + catalog.MakeKey)
-	} else if !refused(err) {
-		if err != nil {
+	held := holds{}
+	for _, l := range p.Lines {
+		if l.IsNew || l.IsLeaving { // an extra of release 0.3.0
+			return work.Next{Step: Hold}, nil
+		}
+		priced, uses := c.priced(p, l)
+		held[l], err = s.holdLine(ctx, p, l)
+		if err == nil && !l.IsExtra && !l.IsSeason() {
+			h := &held[l][0]
+			if !samePlaces(l.atListPrices(h.Places), l.Places) { // the seat map has changed the hold meanwhile
+				return work.Next{Step: Hold}, nil
+			}
+			if !samePlaces(priced, h.Places) {
+				if h, err = s.Core.Change(ctx, l.Event, l.Hold, repricing(priced)); err == nil {
+					held[l][0] = *h
+				}
+			}
+		}
+		switch {
+		case client.CodeOf(err) == client.CodeNotAllowed:
+			s.Log.Error("a code cannot set prices, since the shop's key lacks the role box_office: " + catalog.MakeKey)
+			fallthrough
+		case refused(err):
+			return p.turnDown(l, client.CodeOf(err)), nil
+		case err != nil:
 			return work.Next{}, err
 		}
-		return s.fillCart(ctx, p, []client.Hold{*h}, p.Places)
+		l.Uses = uses
 	}
-	return p.undo(client.CodeOf(err)), nil
+	return s.fillCart(ctx, p, held)
 }
 
-// lack returns why the buyer may not have the places, or "".
-func (c *claim) lack(p *Purchase) string {
-	switch {
-	case c.isBarred:
-		return ReasonCodeNeeded
-	case c.needed <= p.CodeUses:
-		return ""
-	case p.CodeUses == 0 && !c.code.IsValid():
-		return ReasonCodeNeeded
-	case p.CodeLimit != noLimit && c.needed > p.CodeLimit, c.code.PerBuyer > 0 && c.needed > c.code.PerBuyer:
-		return ReasonCodePerBuyer
-	}
-	return ReasonCodeUsedUp
-}
-
-// priced returns the places with their prices for a number of uses.
-func (c *claim) priced(uses int64, currency string) (places []client.Place) {
-	for i, place := range c.places {
-		if int64(i) < uses && c.code != nil {
-			place.Price = c.code.Reduce(place.Price, currency)
+// newest returns the line that has joined the cart last among some lines, or nil.
+func (p *Purchase) newest(counts func(*Line) bool) (newest *Line) {
+	for _, l := range p.Lines {
+		if counts(l) && (newest == nil || newest.Until > 0 || l.Until == 0) {
+			newest = l
 		}
-		places = addPlace(places, place)
 	}
-	return places
+	return newest
+}
+
+// lack returns a line that the buyer may not have for want of the code or its uses, and why; nil = there is none. Of
+// several lines, the newest goes.
+func (c *claim) lack(p *Purchase) (lacking *Line, why string) {
+	if c.barred != nil || c.needed <= p.CodeUses {
+		return c.barred, c.why
+	}
+	switch lacking = p.newest(p.needsCode); {
+	case p.CodeUses == 0 && !c.code.IsValid():
+		return lacking, ReasonCodeNeeded
+	case p.CodeLimit != noLimit && c.needed > p.CodeLimit, c.code.PerBuyer > 0 && c.needed > c.code.PerBuyer:
+		return lacking, ReasonCodePerBuyer
+	}
+	return lacking, ReasonCodeUsedUp
+}
+
+// priced returns the places of a line with their prices for the uses of the cart, and how many uses go to the line.
+func (c *claim) priced(p *Purchase, l *Line) (places []client.Place, uses int64) {
+	for i, place := range c.places {
+		if place.line != l {
+			continue
+		}
+		if int64(i) < p.CodeUses && place.rank > 0 {
+			place.Price, uses = c.code.Reduce(place.Price, p.Currency), uses+1
+		}
+		places = addPlace(places, place.Place)
+	}
+	return places, uses
+}
+
+// atPrice returns the change that gives all places of a hold one price.
+func atPrice(places []client.Place, price int64) client.ChangeRequest {
+	var priced []client.Place
+	for _, place := range places {
+		place.Price = price
+		priced = addPlace(priced, place)
+	}
+	return repricing(priced)
 }
 
 // repricing returns the change that gives all places of a hold their prices.
@@ -259,11 +341,15 @@ func limitBuyer(tx *sql.Tx, id string) (isLimited bool, err error) {
 	return true, p.set(`step = $2, code_limit = $3`, Hold, max(0, perBuyer-others))(tx)
 }
 
-// MayPayByBank reports whether the code of a cart lets its buyer pay by bank transfer. Each place needs a use.
+// MayPayByBank reports whether the code of a cart lets its buyer pay by bank transfer. Each place needs a use, and
+// the money needs time to arrive.
 func (s *Sale) MayPayByBank(ctx context.Context, p *Purchase) (bool, error) {
 	if p.CodeUses < int64(p.PlaceCount()) {
 		return false, nil
 	}
 	code, err := codes.Find(ctx, s.Store, p.Code)
-	return code != nil && code.Bank, err
+	if err != nil || code == nil || !code.Bank {
+		return false, err
+	}
+	return s.canTransferArrive(ctx, p)
 }

@@ -32,6 +32,7 @@ func init() {
 		"takes-an-offer":             {card: fake.Good, begin: asOffer},
 		"lets-an-offer-pass":         {leaves: true, begin: asOffer, fails: true},
 		"buys-gift-cards":            {card: fake.Good, begin: forGiftCards},
+		"chooses-its-amounts":        {card: fake.Good, begin: withOwnAmounts, keeps: 2*2000 + 700},
 		"returns-a-gift-card":        {card: fake.Good, begin: forGiftCards, after: returnFirst},
 	} {
 		stories[name] = s
@@ -100,6 +101,70 @@ func forGiftCards(ctx context.Context, s *sale.Sale, _ *sale.Purchase, id string
 	return s.Start(ctx, p)
 }
 
+// withOwnAmounts buys two gift cards and gives a donation, all for amounts that the buyer has chosen.
+func withOwnAmounts(ctx context.Context, s *sale.Sale, _ *sale.Purchase, id string) error {
+	p := withLines(id, cardsOf(sale.FirstLine, 2))
+	p.Lines[0].Amount = 2000
+	p.AddExtra("donation", donationOf(700))
+	return s.Start(ctx, p)
+}
+
+func cardsOf(line string, quantity int) *sale.Line {
+	l := &sale.Line{ID: line, Event: giftEvent}
+	l.Areas = []client.AreaQuantity{{Area: "Parking", Quantity: quantity}}
+	return l
+}
+
+func donationOf(amount int64) sale.Extra {
+	return sale.Extra{Event: shoptest.Parking, Area: "Parking", Quantity: 1, Price: amount}
+}
+
+func TestADonationGetsRoundNoRuleOfItsEvent(t *testing.T) {
+	w, ctx := newWorld(t), t.Context()
+	w.putDates(t)
+	c := w.cartOf(t, "new", nil, bestOf(seagull, 1))
+	for _, amount := range []int64{500, 700} {
+		if c.must(c.SetExtra(ctx, c.id, donationOf(amount))); c.now().Amount != 6350+amount {
+			t.Errorf("the cart costs %d with a donation of %d", c.now().Amount, amount)
+		}
+	}
+	_, err := c.Core.PutRoom(ctx, shoptest.Parking, client.RoomSettings{Mode: "fifo"})
+	must(t, err, c.SetExtra(ctx, c.id, donationOf(900)))
+	c.hasRefused(shoptest.Parking, client.CodePassRequired, 6350)
+
+	// Release 0.3.0 was killed after this request.
+	c = &counter{w, c.Sale, t, "old"}
+	c.must(c.Start(ctx, newPurchase(c.id)))
+	request := client.HoldRequest{Buyer: c.id, Override: true}
+	request.Areas = []client.AreaQuantity{{Area: "Parking", Quantity: 1, Price: new(int64(700))}}
+	h, err := c.Core.Hold(ctx, shoptest.Parking, request, client.WithKey("old-key"))
+	c.must(err)
+	c.exec(`step = 'hold', due = 1, lines = '', extras = $2`,
+		`[{"event":"`+shoptest.Parking+`","area":"Parking","quantity":1,"key":"old-key","hold":"","total":0,"price":700}]`)
+	c.Queue().Run(ctx, c.id)
+	c.must(c.SetExtra(ctx, c.id, donationOf(700))) // it is the same
+	if p := c.buys(); p.Captured != 10700 || p.Lines[1].Hold != h.Hold {
+		t.Errorf("%d are paid, for %+v without %+v", p.Captured, p.Parts(), p.Refused)
+	}
+}
+
+func TestAHoldWhoseAmountIsRefusedIsReleased(t *testing.T) {
+	w, ctx := newWorld(t), t.Context()
+	w.putDates(t)
+	w.sellGiftCards(t)
+	const tooMuch = 1 << 60
+	cards := cardsOf(sale.FirstLine, 1)
+	cards.Amount = tooMuch
+	alone, beside := w.cartOf(t, "alone", nil, cards), w.cartOf(t, "beside", nil, bestOf(seagull, 1))
+	beside.must(beside.SetExtra(ctx, beside.id, donationOf(tooMuch)))
+	for event, c := range map[string]*counter{giftEvent: alone, shoptest.Parking: beside} {
+		held, err := c.Core.Holds(ctx, event, client.ListQuery{Buyer: c.id}, client.Strong())
+		if c.must(err); len(c.now().Refused) != 1 || len(held.Holds) > 0 {
+			t.Errorf("%s: %+v is refused, and %+v are held", c.id, c.now().Refused, held.Holds)
+		}
+	}
+}
+
 // checkCodes compares a purchase's code and gift cards with its tickets and payments.
 func (l *life) checkCodes(p *sale.Purchase) {
 	l.t.Helper()
@@ -108,7 +173,10 @@ func (l *life) checkCodes(p *sale.Purchase) {
 	}
 	for what, query := range map[string]string{
 		"uses less reduced tickets": `select coalesce(sum(c.used - (select count(*) from tickets t where t.event = p.event
-			and t.order_id = p.hold and cancelled_at is null and price in (4000, 1200))), 0)
+			and t.order_id = p.hold and cancelled_at is null and price in (4000, 1200))
+			- (select count(*) from orders o join tickets t on t.event = o.event and t.order_id = o.order_id
+				where o.buyer = p.purchase and cancelled_at is null
+				and (t.event = 'seagull' and price = 4800 or t.event = 'tempest' and price = 6000))), 0)
 			from purchases p join codes c on c.code = p.code where p.purchase = $1`,
 		"sold without the code": `select count(*) from purchases where purchase = $1 and code != '' and sold_at > 0
 			and code_uses = 0`,

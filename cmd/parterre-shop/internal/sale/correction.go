@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -111,8 +112,8 @@ func (s *Sale) sendTo(ctx context.Context, id, address, next string, allow func(
 		return s.change(ctx, id, func(tx *sql.Tx) error {
 			var isFree bool
 			err := tx.QueryRow(`update purchases set stale = stale where purchase = $1
-				returning edition = $2 and (not $3 or busy = 0 and step != $4)`,
-				id, p.Edition, isNew, Cancel).Scan(&isFree)
+				returning edition = $2 and (not $3 or busy = 0 and step not in ($4, $5))`,
+				id, p.Edition, isNew, Cancel, Halted).Scan(&isFree)
 			if err == nil && !isFree {
 				err = ErrBusy
 			}
@@ -154,7 +155,7 @@ func (s *Sale) replaceCard(tx *sql.Tx, card *codes.Code, edition string) error {
 	}
 	id, err := card.Replace(tx, s.Store.Keys, edition)
 	if err == nil {
-		_, err = tx.Exec(`update payments set till = $2 where till = $1 and till != ''`, card.ID, id)
+		_, err = tx.Exec(`update payments set till = $2 where till = $1 and till != '' and means = 'gift'`, card.ID, id)
 	}
 	return err
 }
@@ -173,10 +174,10 @@ func (p *Purchase) mailAgain(tx *sql.Tx, name string) error {
 
 // reissue gives new codes to the tickets that have old codes, and sends them. It needs no payment provider.
 func (s *Sale) reissue(ctx context.Context, p *Purchase) (work.Next, error) {
-	gifts, err := giftEvents(ctx, s.Store) // a gift card's ticket has no code of its own
+	k, err := readKinds(ctx, s.Store) // a gift card's ticket has no code of its own
 	events, cancelled := strings.Fields(p.oldCodes), ""
 	for _, part := range p.Parts() {
-		if err == nil && slices.Contains(events, part.Event) && !slices.Contains(gifts, part.Event) {
+		if err == nil && slices.Contains(events, part.Event) && !k.isGiftCard(part.Event) {
 			err = s.reissuePart(ctx, part)
 		}
 		if client.CodeOf(err) == client.CodeEventCancelled {
@@ -189,7 +190,7 @@ func (s *Sale) reissue(ctx context.Context, p *Purchase) (work.Next, error) {
 	sold, err := s.sold(ctx, p) // finds the new orders, also those that were made before a crash
 	ctx = context.WithoutCancel(ctx)
 	return work.Next{Step: Settle, Write: func(tx *sql.Tx) error {
-		return errors.Join(writeOrders(ctx, tx, sold.orders),
+		return errors.Join(p.writeOrders(ctx, tx, sold.orders),
 			p.set(`reissued = $2, old_codes = $3`, asJSON{p.Reissued}, cancelled)(tx),
 			s.followTickets(ctx, tx, p), p.mailAgain(tx, fmt.Sprint("address.", p.Edition, ".", len(p.Reissued))))
 	}}, err
@@ -211,8 +212,8 @@ func (s *Sale) canReissue(ctx context.Context, p *Purchase) (bool, error) {
 func settleOldCodes(ctx context.Context, tx *sql.Tx, event string) error {
 	_, err := tx.ExecContext(ctx, `update purchases set stale = busy, version = version + 1 - busy,
 		step = case busy when 0 then $2 else step end, due = case busy when 0 then $3 else due end
-		where old_codes != '' and old_codes like $1 and (busy = 1 or step in ($4, $5))`,
-		"%"+event+"%", Settle, work.Now(), work.Done, Owed)
+		where old_codes != '' and `+store.Contains(`' ' || old_codes || ' '`, `$1`)+` and (busy = 1 or step in ($4, $5))`,
+		" "+event+" ", Settle, work.Now(), work.Done, Owed)
 	return err
 }
 

@@ -120,7 +120,11 @@ func TestACorrectedOrderGoesOnAsBefore(t *testing.T) {
 	returns := func(t *testing.T, id string, worth int64, tickets ...string) {
 		t.Helper()
 		p := w.finish(t, id)
-		said, err := shop.Worth(ctx, p, tickets)
+		named := tickets
+		if len(tickets) == 0 { // all go back
+			named = namesOf(w.ticketsOf(t, id))
+		}
+		said, err := shop.Worth(ctx, p, named)
 		must(t, err, shop.ReturnTickets(ctx, p, tickets))
 		if back := w.finish(t, id).Refunded - p.Refunded; said != worth || back != worth {
 			t.Errorf("%d were promised and %d came back, want %d", said, back, worth)
@@ -170,7 +174,7 @@ func TestACorrectedOrderGoesOnAsBefore(t *testing.T) {
 		must(t, shop.TakeOver(ctx, p, []string{one.Name}, "fay", "en", friend))
 		w.finish(t, "fay")
 		p = w.corrects(t, "emil", "e@buyer.test")
-		if places, err := shop.PassedOn(ctx, p); !slices.Equal(places, []string{one.Place}) {
+		if places, err := shop.PassedOn(ctx, p); !slices.Equal(places[sale.FirstLine], []string{one.Place}) {
 			t.Errorf("passed on: %v %v", places, err)
 		}
 		p = w.buy(t, newSeason("gil"))

@@ -21,11 +21,14 @@
 //	owed     the places are sold, and an invoice waits for a bank transfer; it stands in place of done
 //	undo     the core gives the places back, sold or not
 //	cancel   the core cancels tickets that the buyer returns
+//	claim    an exchange that is paid stops its old purchase, which waits in the step halted; it interrupts settle
+//	swap     the core cancels the old tickets, and their money moves to the exchange; then both are settled
 //	take     tickets that somebody passes on become this purchase's; then it is settled
 //	reissue  the tickets get new codes, since the mail address was corrected; then it is settled
 //
-// What was chosen is one hold of the core, or one for all events of a season. Extras, as a place in the car park, are
-// holds of their own.
+// A purchase is a list of at most [MostLines] lines. A [Line] is one hold of the core, or one for each event of a season.
+// The lines share a deadline, a fee per order, a code and a payment, and are sold all or not at all. A line that cannot
+// be held leaves the cart. Rows of release 0.3.0 are read as lines (oldrows.go).
 //
 // Two rules make it hold. The core decides about places, and every change of them is made there first. Then settle
 // reads the core and the provider, and captures, gives up or refunds the difference. So it can be done at any time and

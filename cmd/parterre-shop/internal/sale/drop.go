@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -12,16 +11,15 @@ import (
 // place that is dropped from a season's cart stays held. It is sold with the others, and cancelled before money is
 // taken.
 
-// dropFromSeason ends the step Edit of a season. The last place stays.
-func (p *Purchase) dropFromSeason(r *client.Selection) work.Next {
-	at := slices.IndexFunc(p.Places, func(o client.Place) bool {
+// dropFromSeason takes a place out of a season. The last place stays.
+func (l *Line) dropFromSeason(r *client.Selection) {
+	at := slices.IndexFunc(l.Places, func(o client.Place) bool {
 		return slices.Contains(r.Seats, o.Seat) || slices.Contains(r.Tables, client.Table{Table: o.Table}) ||
 			slices.Contains(r.Areas, client.AreaQuantity{Area: o.Area, Quantity: 1, Type: o.Type})
 	})
-	if at >= 0 && p.PlaceCount() > 1 {
-		p.Season.Dropped = append(p.Season.Dropped, singles(p.Places[at : at+1])[0])
+	if at >= 0 && l.Count() > 1 {
+		l.Season.Dropped = append(l.Season.Dropped, singles(l.Places[at : at+1])[0])
 	}
-	return work.Next{Step: Hold, Write: p.set(`edit = '', season = $2`, asJSON{&p.Season})}
 }
 
 // matchDropped returns a function that takes the single places of one event in turn, and reports which were dropped.
@@ -47,11 +45,11 @@ func (s *Season) leaveOutDropped(h *client.Hold) {
 }
 
 // cancelDropped cancels the tickets of the dropped places. Repeating it changes nothing.
-func (s *Sale) cancelDropped(ctx context.Context, p *Purchase) error {
-	if len(p.Season.Dropped) == 0 {
+func (s *Sale) cancelDropped(ctx context.Context, l *Line) error {
+	if len(l.Season.Dropped) == 0 {
 		return nil
 	}
-	for _, part := range p.reservations()[0].parts {
+	for _, part := range l.parts() {
 		o, err := s.Core.Order(ctx, part.Event, part.Hold)
 		if refused(err) { // the event was cancelled before the sale
 			continue
@@ -60,7 +58,7 @@ func (s *Sale) cancelDropped(ctx context.Context, p *Purchase) error {
 			return err
 		}
 		var tickets []string
-		isDropped := p.Season.matchDropped()
+		isDropped := l.Season.matchDropped()
 		for i := range o.Removed {
 			isDropped(o.Removed[i].Place)
 		}

@@ -1,10 +1,8 @@
 package sale
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
-	"database/sql"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/httpapi/client"
@@ -15,71 +13,77 @@ type Extra struct {
 	Event    string `json:"event"`
 	Area     string `json:"area"`
 	Quantity int    `json:"quantity"`
-	Key      string `json:"key"`   // idempotency key of its hold
-	Hold     string `json:"hold"`  // also the order's id
 	Total    int64  `json:"total"` // in minor units
-	// Price is what the buyer gives for one place of a donation; nil = the place costs what its event says.
-	Price *int64 `json:"price,omitempty"`
+	// Price is what the buyer gives for one place of a donation; 0 = the place costs what its event says.
+	Price int64  `json:"price,omitempty"`
+	With  string `json:"-"` // as in Line
 }
 
-// SetExtra sets how many places of an extra are in a cart; 0 removes it. If too few places are free, the cart gets no
-// place of it.
-func (s *Sale) SetExtra(ctx context.Context, id string, e Extra) error {
-	e.Key = rand.Text()
-	return s.advance(ctx, id, Cart, Hold, func(tx *sql.Tx) error {
-		var extras []Extra
-		if err := tx.QueryRow(`select extras from purchases where purchase = $1`, id).Scan(asJSON{&extras}); err != nil {
-			return err
-		}
-		return (&Purchase{ID: id}).set(`extras = $2`, asJSON{replaceExtra(extras, e)})(tx)
-	})
+// line returns a new line of a purchase that asks for the extra.
+func (e *Extra) line(p *Purchase) *Line {
+	l := &Line{ID: rand.Text(), Event: e.Event, IsExtra: true, With: e.With}
+	l.IsMember, l.Amount = p.Request.IsMember, e.Price
+	l.Areas = []client.AreaQuantity{{Area: e.Area, Quantity: e.Quantity}}
+	return l
 }
 
-// replaceExtra replaces the extra in the same area. The old extra stays with quantity 0 until its hold is released. A
-// form that is sent twice changes nothing.
-func replaceExtra(extras []Extra, e Extra) []Extra {
-	for i := range extras {
-		old := &extras[i]
-		if old.Event != e.Event || old.Area != e.Area {
-			continue
-		}
-		if old.Quantity == e.Quantity && *cmp.Or(old.Price, new(int64)) == *cmp.Or(e.Price, new(int64)) {
-			return extras
-		}
-		old.Quantity = 0
+// extra returns what the line of an extra asks for.
+func (l *Line) extra() Extra {
+	e := Extra{Event: l.Event, Total: l.Total, Price: l.Amount, With: l.With}
+	for _, at := range l.Areas {
+		e.Area, e.Quantity = at.Area, at.Quantity
 	}
-	if e.Quantity > 0 {
-		extras = append(extras, e)
+	return e
+}
+
+// Extras returns the extras among the lines.
+func (p *Purchase) Extras() (extras []Extra) {
+	for _, l := range p.Lines {
+		if l.IsExtra && !l.IsLeaving {
+			extras = append(extras, l.extra())
+		}
 	}
 	return extras
 }
 
-// mayAdd reports whether an extra may have a ticket type. Buyers add extras by themselves, also to a cart from staff.
-func (r *Request) mayAdd(ticketType string) bool {
-	return (&Request{IsMember: r.IsMember}).mayTake(ticketType) && !catalog.IsSeason(ticketType)
+// AddExtra adds an extra to a purchase that has not begun yet, as the line with an ID.
+func (p *Purchase) AddExtra(id string, e Extra) {
+	l := e.line(p)
+	l.ID, p.Lines = id, append(p.Lines, l)
 }
 
-// holdExtras holds the extras. Extras that are not available to the buyer are left out.
-func (s *Sale) holdExtras(ctx context.Context, p *Purchase) (extras []Extra, holds []client.Hold, err error) {
-	for _, e := range p.Extras {
-		h, err := &client.Hold{Hold: e.Hold}, error(nil)
-		if e.Quantity > 0 {
-			request := client.HoldRequest{Buyer: p.ID, Override: e.Price != nil}
-			request.Areas = []client.AreaQuantity{{Area: e.Area, Quantity: e.Quantity, Price: e.Price}}
-			h, err = s.Core.Hold(ctx, e.Event, request, client.WithKey(e.Key))
+// QuantityOf returns how many places of an area the purchase has as an extra.
+func (p *Purchase) QuantityOf(event, area string) (quantity int) {
+	for _, e := range p.Extras() {
+		if e.Event == event && e.Area == area {
+			quantity += e.Quantity
 		}
-		isWanted := err == nil && isHeld(h, p.ID) && p.Request.mayAdd(h.Places[0].Type)
-		if err == nil && !isWanted {
-			err = s.Core.Release(ctx, e.Event, h.Hold)
-		}
-		if err != nil && !isHopeless(err) {
-			return nil, nil, err
-		}
-		if !isWanted {
-			continue
-		}
-		e.Hold, e.Total = h.Hold, h.Total
-		extras, holds = append(extras, e), append(holds, *h)
 	}
-	return extras, holds, nil
+	return quantity
+}
+
+// SetExtra sets how many places of an extra are in a cart; 0 removes it. If too few places are free, the cart gets no
+// place of it. A form that is sent twice changes nothing, and neither does a form for a purchase that is no cart now.
+func (s *Sale) SetExtra(ctx context.Context, id string, e Extra) error {
+	return s.changeLines(ctx, id, func(p *Purchase) (c Change) {
+		for _, l := range p.Lines {
+			old := l.extra()
+			if !l.IsExtra || old.Event != e.Event || old.Area != e.Area {
+				continue
+			}
+			if old.Quantity == e.Quantity && old.Price == e.Price {
+				return Change{}
+			}
+			c.Remove = append(c.Remove, l.ID)
+		}
+		if e.Quantity > 0 {
+			c.Add = []*Line{e.line(p)}
+		}
+		return c
+	}, nil)
+}
+
+// mayAdd reports whether an extra may have a ticket type. Buyers add extras by themselves, also to a cart from staff.
+func (l *Line) mayAdd(ticketType string) bool {
+	return l.mayTake(ticketType) && !catalog.IsSeason(ticketType)
 }

@@ -10,13 +10,9 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
 )
-
-// leastPayment is the smallest amount that payment providers take in most currencies, in minor units.
-const leastPayment = 50
 
 // Errors about gift cards.
 var (
@@ -40,21 +36,22 @@ func (s *Sale) UseGiftCard(id, card string) error {
 	})
 }
 
-// GiftShare returns how much a gift card pays of an amount at a checkout. It leaves the provider either nothing, or an
-// amount that the provider takes.
-func GiftShare(balance, toPay int64) int64 {
+// GiftShare returns how much a gift card pays of an amount at a checkout. It leaves the provider either nothing, or at
+// least the smallest amount that the provider takes.
+func GiftShare(balance, toPay, least int64) int64 {
 	if balance < toPay {
-		toPay -= leastPayment
+		toPay -= least
 	}
 	return max(0, min(balance, toPay))
 }
 
 // chargeGiftCard books the share of a cart's gift card. The caller has moved the cart on in this transaction.
-func chargeGiftCard(tx *sql.Tx, id, card string) error {
+func chargeGiftCard(tx *sql.Tx, id, card string, least int64) error {
 	if card == "" {
 		return nil
 	}
-	if err := payWith(tx, id, card, "", GiftShare); !errors.Is(err, ErrCardEmpty) && !errors.Is(err, ErrCardForCard) {
+	share := func(balance, toPay int64) int64 { return GiftShare(balance, toPay, least) }
+	if err := payWith(tx, id, card, "", share); !errors.Is(err, ErrCardEmpty) && !errors.Is(err, ErrCardForCard) {
 		return err
 	}
 	return nil // the provider is asked for all
@@ -85,8 +82,8 @@ func payWith(tx *sql.Tx, id, card, who string, share func(balance, toPay int64) 
 	m := &Payment{Purchase: id, Means: Gift, Till: card, Who: who}
 	var toPay int64
 	var bill Bill
-	err := tx.QueryRow(`select currency, amount - cast(coalesce((select sum(amount) from payments where purchase = $1), 0)
-		as bigint), bill from purchases where purchase = $1`, id).Scan(&m.Currency, &toPay, asJSON{&bill})
+	err := tx.QueryRow(`select currency, `+leftToPay+`, bill from purchases where purchase = $1`, id).
+		Scan(&m.Currency, &toPay, asJSON{&bill})
 	if err != nil {
 		return err
 	}
@@ -108,8 +105,8 @@ func payWith(tx *sql.Tx, id, card, who string, share func(balance, toPay int64) 
 func (s *Sale) BuysGiftCard(p *Purchase) (bool, error) { return p.Bill.hasGiftCard(s.Store) }
 
 func (b Bill) hasGiftCard(db store.Querier) (has bool, err error) {
-	events, err := giftEvents(context.Background(), db)
-	return slices.ContainsFunc(events, b.hasEvent), err
+	k, err := readKinds(context.Background(), db)
+	return slices.ContainsFunc(b, func(l BillLine) bool { return k.isGiftCard(l.Event) }), err
 }
 
 // refuseCardForCard gives a gift card its share back if the buyer has come back to the cart, and added a gift card.
@@ -126,12 +123,6 @@ func (p *Purchase) refuseCardForCard(tx *sql.Tx) error {
 // PaidByCard returns the payments of a gift card, the oldest first.
 func (s *Sale) PaidByCard(ctx context.Context, card string) (Payments, error) {
 	return readPayments(ctx, s.Store, `till = $1 and till != '' and means = $2 order by at, payment`, card, Gift)
-}
-
-// giftEvents returns the keys of the events whose tickets are gift cards.
-func giftEvents(ctx context.Context, db store.Querier) ([]string, error) {
-	rows := store.RowsIn(ctx, db, `select scope from shows where kind = $1`, string(setting.GiftCard))
-	return store.All(rows, func(event *string) []any { return []any{event} })
 }
 
 // noteGiftCards adds an order's gift cards to what is sold, and ends the cards of cancelled tickets. The buyer still
@@ -151,21 +142,30 @@ func (s *Sale) noteGiftCards(p *Purchase, all *sold, family []*client.Order) err
 			}
 		}
 	}
-	for _, ticket := range ended {
+	spent, err := s.voidCards(p, family[0].Event, ended)
+	for i := range spent {
+		all.bill.add(&spent[i])
+		all.total += spent[i].Price
+	}
+	return err
+}
+
+// voidCards ends the gift cards of cancelled tickets, and returns a line for each card of which something was spent.
+func (s *Sale) voidCards(p *Purchase, event string, tickets []string) (lines Bill, err error) {
+	for _, ticket := range tickets {
 		var spent int64
 		err := s.Store.Tx(func(tx *sql.Tx) (err error) {
 			spent, err = codes.Void(tx, p.ID, ticket)
 			return err
 		})
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if spent > 0 {
-			all.bill.add(&Line{Event: family[0].Event, Quantity: 1, Price: spent, Kept: true})
-			all.total += spent
+			lines = append(lines, BillLine{Event: event, Quantity: 1, Price: spent, Kept: true})
 		}
 	}
-	return nil
+	return lines, nil
 }
 
 // issueGiftCards stores the gift cards that a purchase has bought.

@@ -4,48 +4,145 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"slices"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// hold holds the places of a purchase, or reads its holds again after a change.
-func (s *Sale) hold(ctx context.Context, p *Purchase) (work.Next, error) {
-	risk, err := s.assess(ctx, p)
-	if err != nil {
+// Refusal says why a line could not be had.
+type Refusal struct {
+	Line    string `json:"line"`
+	Event   string `json:"event"`
+	Reason  string `json:"reason"`
+	IsExtra bool   `json:"extra,omitempty"`
+	// Season is the line's request for a season, or nil.
+	Season *SeasonRequest `json:"season,omitempty"`
+}
+
+func (l *Line) refusal(why string) Refusal {
+	return Refusal{l.ID, l.Event, why, l.IsExtra, l.Choice.Season}
+}
+
+// holds has the holds of each line: one, or one for each event of a season.
+type holds map[*Line][]client.Hold
+
+// triesForAddition is how often the hold of a line that joins a cart may fail, since the whole cart waits meanwhile.
+const triesForAddition = 3
+
+// hold releases the lines that leave a purchase, holds its new lines, and reads the holds of all others again.
+func (s *Sale) hold(ctx context.Context, p *Purchase, t *work.Task) (work.Next, error) {
+	if err := s.releaseLeaving(ctx, p); err != nil {
 		return work.Next{}, err
 	}
-	if risk.Decision == Refuse {
-		next := p.refuse(risk)
-		next.Step = work.Failed // the owner of the form's hold is not known yet, so the hold must not be released
-		return next, nil
+	if next, err := s.assessLines(ctx, p); err != nil || next.Step != "" {
+		return next, err
 	}
-	if p.Request.Season != nil && p.Request.BestAvailable != nil && p.Season.Chosen == nil {
-		return s.chooseSeats(ctx, p)
+	held := holds{}
+	for _, l := range p.Lines {
+		if l.Choice.Season != nil && l.BestAvailable != nil && l.Season.Chosen == nil {
+			return s.chooseSeats(ctx, p, l)
+		}
+		wasNamed := l.Hold != ""
+		var err error
+		if held[l], err = s.holdLine(ctx, p, l); err == nil {
+			err = s.notePlaces(ctx, p, l, held[l], wasNamed)
+		}
+		switch why := cmp.Or(client.CodeOf(err), client.CodeInvalid); {
+		case lacksPass(err):
+			return p.turnDown(l, client.CodePassRequired), nil
+		case why == client.CodeSeatUnavailable && l.Season.Chosen != nil && l.Season.Tries < mostTries:
+			return s.chooseAgain(ctx, p, l)
+		case isHopeless(err), err != nil && l.Until == 0 && p.PayUntil > 0 && t.Tries >= triesForAddition:
+			return p.turnDown(l, why), nil
+		case err != nil:
+			return work.Next{}, err
+		}
 	}
-	holds, err := s.held(ctx, p)
-	if lacksPass(err) {
-		return p.cannotHold(client.CodePassRequired), nil
-	}
-	if err != nil {
-		return work.Next{}, err
-	}
-	h := &holds[0]
-	if p.Request.Season != nil || p.Request.ByStaff && p.isPlain(h) { // no browser can change these holds
-		return s.fillCart(ctx, p, holds, placesOf(holds))
-	}
-	listed, err := s.listPrices(ctx, p, h)
-	switch {
+	switch wrong, why, err := s.misfit(ctx, p, held); {
 	case err != nil:
 		return work.Next{}, err
-	case p.isPlain(h):
-		return s.fillCart(ctx, p, holds, listed)
+	case wrong != nil: // before it takes uses from other lines
+		return p.turnDown(wrong, why), nil
+	case p.hasCodePrices() || slices.ContainsFunc(p.Lines, p.needsCode):
+		return s.takeUses(ctx, p)
 	}
-	return s.takeUses(ctx, p, h, listed)
+	return s.fillCart(ctx, p, held)
+}
+
+// releaseLeaving gives back the lines that leave, with the extras that went with them.
+func (s *Sale) releaseLeaving(ctx context.Context, p *Purchase) error {
+	dates := p.Dates()
+	for _, l := range p.Lines {
+		if l.IsLeaving = l.IsLeaving || l.With != "" && !slices.Contains(dates, l.With); l.IsLeaving {
+			if _, err := l.giveBack(ctx, s.Core); err != nil {
+				return err
+			}
+		}
+	}
+	p.Lines = slices.DeleteFunc(p.Lines, func(l *Line) bool { return l.IsLeaving })
+	p.arrange()
+	return nil
+}
+
+// holdLine returns the holds of a line, and makes them if the line names none.
+func (s *Sale) holdLine(ctx context.Context, p *Purchase, l *Line) (held []client.Hold, err error) {
+	switch {
+	case l.Hold != "":
+		held, err = s.readHolds(ctx, l)
+	case l.Choice.Season != nil:
+		held, err = s.newSeason(ctx, p, l)
+	default:
+		held, err = s.newHold(ctx, p, l)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for i := range held {
+		if !isHeld(&held[i], l.buyerIn(p)) { // a key that comes again may find that it is over
+			return nil, &client.Problem{Status: http.StatusGone, Code: client.CodeHoldExpired}
+		}
+	}
+	if l.Hold, l.IsNew = held[0].Hold, false; l == p.Lines[0] {
+		p.Currency = cmp.Or(p.Currency, held[0].Currency)
+	}
+	return held, nil
+}
+
+func (s *Sale) readHolds(ctx context.Context, l *Line) (held []client.Hold, err error) {
+	for _, part := range l.parts() {
+		h, err := s.Core.GetHold(ctx, part.Event, part.Hold)
+		if err != nil {
+			return nil, err
+		}
+		l.Season.leaveOutDropped(h)
+		held = append(held, *h)
+	}
+	return held, nil
+}
+
+func (s *Sale) newHold(ctx context.Context, p *Purchase, l *Line) ([]client.Hold, error) {
+	request := l.HoldRequest
+	request.Buyer, request.Tickets = p.ID, l.TypedSeats
+	h, err := s.Core.Hold(ctx, l.Event, request, append(l.showPass(), client.WithKey(l.Key))...)
+	if err == nil {
+		h, err = s.keepLonger(ctx, p, h)
+	}
+	if err == nil && l.Amount > 0 && isHeld(h, p.ID) { // only now: a price overrides the waiting room and all limits
+		l.Hold, l.IsNew = h.Hold, false // so that it is released if the price is refused
+		h, err = s.Core.Change(ctx, l.Event, h.Hold, atPrice(h.Places, l.Amount))
+	}
+	if err != nil {
+		return nil, err
+	}
+	return []client.Hold{*h}, nil
+}
+
+func isHeld(h *client.Hold, buyer string) bool {
+	return h.Buyer == buyer && h.State == "held" && h.ExpiresAt != nil
 }
 
 // cartTime is how long places are usually held.
@@ -66,83 +163,22 @@ func isHopeless(err error) bool {
 		p.Code == client.CodeTooManyHolds || lacksPass(err))
 }
 
+// turnDown returns the step that takes a line out of a cart. The purchase ends with its last chosen line.
+func (p *Purchase) turnDown(l *Line, why string) work.Next {
+	p.Refused = append(p.Refused, l.refusal(why))
+	next := work.Next{Step: Hold}
+	if l.IsLeaving = l.IsExtra || len(p.Chosen()) > 1; !l.IsLeaving {
+		next = p.cannotHold(why)
+	}
+	next.Write = store.InOrder(next.Write, p.writeLines)
+	return next
+}
+
 // cannotHold ends a purchase whose places are not available.
 func (p *Purchase) cannotHold(why string) work.Next {
-	switch {
-	case len(p.Places) > 0: // else a hold that the form names may be another buyer's
-		return p.undo(why)
-	case why == client.CodeSeatUnavailable && p.Season.Chosen != nil && p.Season.Tries < mostTries:
-		return p.chooseAgain()
+	next := p.undo(why)
+	if !slices.ContainsFunc(p.Lines, func(l *Line) bool { return !l.IsNew }) {
+		next.Step = work.Failed
 	}
-	return work.Next{Step: work.Failed, Write: p.set(`reason = $2`, why)}
-}
-
-// fillCart holds the extras, and writes all places into the cart, which then waits for the buyer. listed are the chosen
-// places at their list prices. Places that the buyer may not have end the purchase.
-func (s *Sale) fillCart(
-	ctx context.Context, p *Purchase, chosen []client.Hold, listed []client.Place,
-) (work.Next, error) {
-	extras, more, err := s.holdExtras(ctx, p)
-	if err != nil {
-		return work.Next{}, err
-	}
-	p.Places, p.Extras, p.Discount = listed, extras, worth(listed)-worth(placesOf(chosen))
-	first, holds, got := &chosen[0], slices.Concat(chosen, more), map[Part][]client.Place{}
-	p.Bill, p.Amount, p.Currency = nil, 0, first.Currency
-	for i := range holds {
-		h := &holds[i]
-		p.Bill.addPlaces(h.Event, h.Places)
-		p.Bill.addFees(h.Event, h.Fees)
-		p.Amount, got[Part{h.Event, h.Hold}] = p.Amount+h.Total, h.Places
-	}
-	reason, err := s.judge(ctx, p, got)
-	if err = cmp.Or(err, s.addVAT(ctx, p.Bill, nil)); err != nil {
-		return work.Next{}, err
-	}
-	next := work.Next{Step: Cart, Wait: time.Until(*first.ExpiresAt), Write: p.refuseCardForCard}
-	if reason != "" {
-		next = p.undo(reason)
-	}
-	next.Update = withStep(`hold = $8, places = $9, season = $10, extras = $11, bill = $12, amount = $13, currency = $14,
-		pay_until = $15, discount = $16`,
-		first.Hold, asJSON{p.Places}, asJSON{&p.Season}, asJSON{p.Extras}, asJSON{p.Bill}, p.Amount, p.Currency,
-		first.ExpiresAt.UnixMilli(), p.Discount)
-	return next, nil
-}
-
-// held returns what a purchase holds: in one event, or in several of a season.
-func (s *Sale) held(ctx context.Context, p *Purchase) (holds []client.Hold, err error) {
-	if p.Request.Season != nil {
-		holds, err = s.holdSeason(ctx, p)
-	} else {
-		holds, err = s.holdOne(ctx, p)
-	}
-	for i := range holds {
-		if !isHeld(&holds[i], p.ID) { // a key that comes again may find that it is over
-			return nil, &client.Problem{Status: http.StatusGone, Code: client.CodeHoldExpired}
-		}
-	}
-	return holds, err
-}
-
-// holdOne finds the hold that the buyer's seat map has made, or makes one.
-func (s *Sale) holdOne(ctx context.Context, p *Purchase) (holds []client.Hold, err error) {
-	var h *client.Hold
-	if p.Hold != "" {
-		h, err = s.Core.GetHold(ctx, p.Event, p.Hold)
-	} else {
-		p.Request.Buyer, p.Request.Tickets = p.ID, p.Request.TypedSeats
-		options := append(p.showPass(), client.WithKey(fmt.Sprintf("%s/hold/%d", p.ID, p.round)))
-		if h, err = s.Core.Hold(ctx, p.Event, p.Request.HoldRequest, options...); err == nil {
-			h, err = s.keepLonger(ctx, p, h)
-		}
-	}
-	if err != nil {
-		return nil, err
-	}
-	return []client.Hold{*h}, nil
-}
-
-func isHeld(h *client.Hold, buyer string) bool {
-	return h.Buyer == buyer && h.State == "held" && h.ExpiresAt != nil
+	return next
 }

@@ -7,7 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
+	"hash/crc32"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
@@ -29,27 +29,34 @@ func (p *Purchase) HidesCodes() bool { return p.Billing == Withheld || p.Billing
 
 // Invoice is a row of invoices. It is a credit note if its total is below 0.
 type Invoice struct {
-	Number   int64
-	Purchase string
-	At       int64
-	Currency string
-	Lines    []InvoiceLine // that differ since the purchase's invoice before
-	ToPay    int64         // for the whole purchase, when the invoice was written; below 0 = to get back
-	PayUntil int64
-	Account  bank.Account
-	To       bank.Address
+	Number    int64  // its key, which people never see
+	Printed   string // its number on paper
+	Reference string // that pays it, as programs write it
+	Purchase  string
+	At        int64
+	Currency  string
+	Lines     []InvoiceLine // that differ since the purchase's invoice before
+	VAT       []Tax         // that it states; nil = that of its lines alone: see Taxes
+	ToPay     int64         // for the whole purchase, when the invoice was written; below 0 = to get back
+	PayUntil  int64
+	Account   bank.Account
+	To        bank.Address
+	Facts     *Facts // nil = an earlier version wrote it
 }
 
 // InvoiceLine is a line of a bill with its name, which outlives the event.
 type InvoiceLine struct {
-	Line
-	Name string `json:"name"`
+	BillLine
+	Name string `json:"name"`          // its event, and in a second line the kind of place
+	Day  string `json:"day,omitempty"` // of its event, as 2027-03-26; "" = it has none
+	// IsUntaxed marks gift cards and donations, to which VAT does not apply.
+	IsUntaxed bool `json:"untaxed,omitempty"`
 }
 
 // Bill returns the lines without their names.
 func (i *Invoice) Bill() (bill Bill) {
 	for k := range i.Lines {
-		bill = append(bill, i.Lines[k].Line)
+		bill = append(bill, i.Lines[k].BillLine)
 	}
 	return bill
 }
@@ -96,12 +103,13 @@ func (s *Sale) InvoicesBelow(ctx context.Context, number int64, most int) (Invoi
 
 // FindInvoices returns the invoices that meet a condition in SQL.
 func (s *Sale) FindInvoices(ctx context.Context, which string, args ...any) (all Invoices, err error) {
-	const columns = `select number, purchase, at, currency, bill, to_pay, pay_until, account, address from invoices where `
+	const columns = `select number, purchase, at, currency, bill, to_pay, pay_until, account, address,
+		taxes, printed, facts, reference from invoices where `
 	for scan := range s.Store.Rows(ctx, columns+which, args...) {
 		var i Invoice
 		var address []byte
 		err := scan(&i.Number, &i.Purchase, &i.At, &i.Currency, asJSON{&i.Lines}, &i.ToPay, &i.PayUntil,
-			asJSON{&i.Account}, &address)
+			asJSON{&i.Account}, &address, asJSON{&i.VAT}, &i.Printed, asJSON{&i.Facts}, &i.Reference)
 		if err == nil {
 			err = s.unsealJSON(address, "address", i.Purchase, &i.To)
 		}
@@ -125,20 +133,6 @@ func (s *Sale) unsealJSON(sealed []byte, column, row string, into any) error {
 	}
 	return json.Unmarshal([]byte(text), into)
 }
-
-// Account returns the seller's account; nil = there is none, and the shop writes no invoices.
-func (s *Sale) Account(ctx context.Context) (account *bank.Account, err error) {
-	err = s.Store.QueryRowContext(ctx, `select account from shop`).Scan(asJSON{&account})
-	return account, err
-}
-
-// SetAccount sets the account for the invoices from now on.
-func (s *Sale) SetAccount(account *bank.Account) error {
-	return s.Store.ExecTx(`update shop set account = $1`, asJSON{account})
-}
-
-// ErrNoAccount says that staff have not entered the seller's address and IBAN yet.
-var ErrNoAccount = errors.New("sale: the shop has no bank account")
 
 // beginBilling makes settle write invoices for a purchase whose buyer is written already.
 func (s *Sale) beginBilling(tx *sql.Tx, id, billing string, to *bank.Address) error {
@@ -185,27 +179,30 @@ func (s *Sale) AskForInvoice(ctx context.Context, p *Purchase, to *bank.Address)
 }
 
 // nextInvoice returns the invoice about all that differs since a purchase's last one; nil = nothing does.
-func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill) (*Invoice, error) {
+func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill, l *ledger) (*Invoice, error) {
 	earlier, err := s.InvoicesOf(ctx, p)
 	if err != nil || p.Billing == "" {
 		return nil, err
 	}
-	differs := slices.Clone(bill)
-	for _, l := range earlier.net() {
-		l.Quantity = -l.Quantity
-		differs.add(&l.Line)
+	var differs Bill
+	for _, l := range bill {
+		l.IsFee = false // earlier versions' invoices lack it
+		differs.add(&l)
 	}
-	next := &Invoice{Purchase: p.ID, Currency: p.Currency, Lines: earlier.linesOf(differs)}
+	for _, billed := range earlier.net() {
+		billed.Quantity = -billed.Quantity
+		differs.add(&billed.BillLine)
+	}
+	next := &Invoice{Purchase: p.ID, Currency: p.Currency, Lines: earlier.linesOf(differs), VAT: earlier.taxesLeft(bill)}
 	if len(next.Lines) == 0 {
 		return nil, nil
 	}
-	for i := range next.Lines {
-		if l := &next.Lines[i]; l.Name == "" && s.NameLine != nil {
-			if l.Name, err = s.NameLine(ctx, &l.Line, p.Language); err != nil {
-				return nil, err
-			}
-		}
+	if err := s.nameLines(ctx, next.Lines, p.Language); err != nil {
+		return nil, err
 	}
+	next.Facts = s.factsOf(next, earlier, p, l.money.Captured)
+	next.Facts.Refunded, next.Facts.ToGiftCard = max(0, l.money.Refunded-p.Refunded)+l.toCredit, l.toGiftCard
+	next.Facts.Owed = max(0, l.owed()-p.Owed)
 	if len(earlier) > 0 {
 		next.To = earlier.Last().To
 		return next, nil
@@ -218,44 +215,56 @@ func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill) (*Invoic
 	return next, s.unsealJSON(address, "address", p.ID, &next.To)
 }
 
-// linesOf returns the lines of a bill that have a quantity, with their names on the invoices.
+// linesOf returns the lines of a bill that have a quantity, as they last stood on the invoices.
 func (all Invoices) linesOf(bill Bill) (lines []InvoiceLine) {
+	known := map[BillLine]InvoiceLine{}
+	for i := range all {
+		for _, l := range all[i].Lines {
+			l.Quantity = 0
+			known[l.BillLine] = l
+		}
+	}
 	for _, l := range bill {
-		if l.Quantity != 0 {
-			lines = append(lines, InvoiceLine{l, all.nameOf(l)})
+		if quantity := l.Quantity; quantity != 0 {
+			l.Quantity = 0
+			line := known[l]
+			line.BillLine, line.Quantity = l, quantity
+			lines = append(lines, line)
 		}
 	}
 	return lines
 }
 
-// nameOf returns the name that a line had on an earlier invoice; "" = it is new.
-func (all Invoices) nameOf(l Line) string {
-	for i := range all {
-		for _, known := range all[i].Lines {
-			if known.Quantity = l.Quantity; known.Line == l {
-				return known.Name
-			}
-		}
+// nameLines names lines after their events as these are now.
+func (s *Sale) nameLines(ctx context.Context, lines []InvoiceLine, language string) (err error) {
+	for i := 0; i < len(lines) && s.NameLine != nil && err == nil; i++ {
+		err = s.NameLine(ctx, &lines[i], language)
 	}
-	return ""
+	return err
 }
 
 // writeInvoice gives an invoice the next number, writes it, and queues its mail. The number rises in the same
 // transaction, so none is skipped.
 func (s *Sale) writeInvoice(tx *sql.Tx, i *Invoice) error {
-	var number int64
-	var account string
-	err := tx.QueryRow(`update shop set invoices = invoices + 1 returning invoices, account`).Scan(&number, &account)
+	i.Account = bank.Account{} // the transaction may be repeated
+	err := tx.QueryRow(`update shop set invoices = invoices + 1 returning invoices, account`).
+		Scan(&i.Number, asJSON{&i.Account})
 	if err != nil {
 		return err
 	}
-	_, err = tx.Exec(`insert into invoices (number, purchase, at, currency, bill, to_pay, pay_until, account, address)
-		values ($1, $2, $3, $4, $5, $6, $7, $8, $9)`, number, i.Purchase, work.Now(), i.Currency, asJSON{i.Lines},
-		i.ToPay, i.PayUntil, account, s.sealJSON(&i.To, "address", i.Purchase))
+	i.At, i.Reference = work.Now(), bank.NewReference(crc32.ChecksumIEEE([]byte(s.Store.Shop())), i.Number)
+	if i.Printed, err = takeNumber(tx, &i.Account.Numbering, s.local(i.At)); err != nil {
+		return err
+	}
+	_, err = tx.Exec(`insert into invoices (number, purchase, at, currency, bill, to_pay, pay_until, account, address,
+		taxes, printed, facts, reference) values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)`,
+		i.Number, i.Purchase, i.At, i.Currency, asJSON{i.Lines}, i.ToPay, i.PayUntil, asJSON{&i.Account},
+		s.sealJSON(&i.To, "address", i.Purchase), asJSON{i.VAT}, i.Printed, asJSON{i.Facts}, i.Reference)
 	if err != nil {
 		return err
 	}
-	_, err = addNews(tx, fmt.Sprintf("%s.invoice.%d", i.Purchase, number), i.Purchase, MailInvoice, &News{Invoice: number})
+	mail := fmt.Sprintf("%s.invoice.%d", i.Purchase, i.Number)
+	_, err = addNews(tx, mail, i.Purchase, MailInvoice, &News{Invoice: i.Number})
 	return err
 }
 
@@ -266,13 +275,4 @@ func (s *Sale) FindByInvoice(ctx context.Context, number int64) (*Purchase, erro
 		return nil, cmp.Or(err, ErrNotFound)
 	}
 	return s.Find(ctx, ids[0])
-}
-
-// InvoiceCurrency returns the currency that all invoices have; "" = they have several, or there are none.
-func (s *Sale) InvoiceCurrency(ctx context.Context) (string, error) {
-	currencies, err := s.Store.Texts(ctx, `select distinct currency from invoices`)
-	if len(currencies) != 1 {
-		return "", err
-	}
-	return currencies[0], nil
 }

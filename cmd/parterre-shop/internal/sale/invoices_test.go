@@ -2,6 +2,7 @@ package sale_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"sync"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/banking"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
@@ -19,6 +21,10 @@ var (
 	byOlga  = &sale.Action{Who: "olga", What: "Sold by staff"}
 )
 
+func paying(i *sale.Invoice, amount int64) bank.Row {
+	return bank.Row{State: bank.Booked, Day: time.Unix(0, 0), Amount: amount, Currency: "CHF", Text: i.Reference}
+}
+
 // transfer lets a bank's file list a payment for a purchase. A file that comes again books nothing.
 func (l *life) transfer(p *sale.Purchase, amount int64) {
 	l.act(func(s *sale.Sale) error {
@@ -26,8 +32,8 @@ func (l *life) transfer(p *sale.Purchase, amount int64) {
 		if err != nil {
 			return err
 		}
-		paid := bank.Transfer{Amount: amount, Currency: "CHF", Text: bank.Reference(invoices[0].Number)}
-		_, err = s.ImportTransfers(l.t.Context(), &bank.File{Parts: [][]bank.Transfer{{paid}, {paid}}}, "olga")
+		paid := bank.Statement{Rows: []bank.Row{paying(&invoices[0], amount)}}
+		_, err = banking.Import{Sale: s}.Read(l.t.Context(), &bank.File{Statements: []bank.Statement{paid, paid}}, "olga")
 		return err
 	})
 }
@@ -151,25 +157,80 @@ func TestTheTillsMoneyGoesBackIfTheCoreRefusesThePlaces(t *testing.T) {
 	}
 }
 
-func TestEqualTransfersCountOnceInEachFormatAndTwiceIfTheBankSaysSo(t *testing.T) {
+func TestAnInvoiceDoesNotLapseWhileItsPaymentIsListed(t *testing.T) {
+	w := newWorld(t)
+	ctx, shop := t.Context(), w.shop(t, http.DefaultTransport)
+	p, invoice := w.withheld(t, shop)
+	tooMuch := bank.Statement{Rows: []bank.Row{paying(invoice, p.Outstanding+1)}}
+	_, err := banking.Import{Sale: shop}.Read(ctx, &bank.File{Statements: []bank.Statement{tooMuch}}, "olga")
+	if err := errors.Join(err, shop.Store.ExecTx(`update purchases set pay_until = 1, due = 1`)); err != nil {
+		t.Fatal(err)
+	}
+	if p = w.finish(t, p.ID); p.Billing != sale.Withheld || p.Outstanding != invoice.ToPay {
+		t.Errorf("the order is %s, and %d are open", p.Billing, p.Outstanding)
+	}
+}
+
+func TestAnInvoiceDoesNotLapseWhileAPaymentFromBeforeTwoExchangesIsListed(t *testing.T) {
 	w := newWorld(t)
 	shop := w.shop(t, http.DefaultTransport)
-	in := func(format, name, text string) bank.Transfer {
-		return bank.Transfer{Day: time.Unix(0, 0), Amount: 500, Currency: "CHF", Format: format, Name: name, Text: text}
-	}
-	for i, c := range []struct {
-		file []bank.Transfer
-		want int
-	}{
-		{[]bank.Transfer{in("camt.054", "a", "RF74 1")}, 1},
-		{[]bank.Transfer{in("camt.054", "b", "RF741")}, 1},
-		{[]bank.Transfer{in("camt.053", "x", "RF741"), in("camt.053", "x", "RF741")}, 0},
-		{[]bank.Transfer{in("csv", "", "Credit rf741"), in("csv", "", "rf741"), in("csv", "", "RF741")}, 1},
-		{[]bank.Transfer{in("camt.054", "b", "RF741"), in("camt.054", "a", "RF741")}, 0},
+	p, _ := w.withheld(t, shop)
+	for _, statement := range []string{
+		`insert into purchases (purchase, step, created, event, language, request)
+			values ('first', 'done', 1, 'gala', 'en', '{}'), ('second', 'done', 1, 'gala', 'en', '{"instead":"first"}')`,
+		`insert into transfers (transfer, at, amount, currency, format, name) values ('t', 1, 1, 'CHF', 'csv', '')`,
+		`insert into transfer_purchases (transfer, purchase) values ('t', 'first')`,
+		`update purchases set pay_until = 1, due = 1, request = '{"instead":"second",' || substr(request, 2)
+			where purchase = 'p1'`,
 	} {
-		done, err := shop.ImportTransfers(t.Context(), &bank.File{Parts: [][]bank.Transfer{c.file}}, "olga")
-		if err != nil || done.New != c.want {
-			t.Errorf("file %d has %d new transfers: %v", i, done.New, err)
+		if err := shop.Store.ExecTx(statement); err != nil {
+			t.Fatal(err)
 		}
+	}
+	if p = w.finish(t, p.ID); p.Billing != sale.Withheld {
+		t.Errorf("the order is %s", p.Billing)
+	}
+}
+
+// withheld sells the purchase p1 on an invoice, without its codes.
+func (w *world) withheld(t *testing.T, shop *sale.Sale) (*sale.Purchase, *sale.Invoice) {
+	t.Helper()
+	if err := shop.Start(t.Context(), newPurchase("p1")); err != nil {
+		t.Fatal(err)
+	}
+	err := shop.CheckoutByInvoice(t.Context(), w.find(t, "p1"), sale.Person{Name: "Anna"}, school, sale.Withheld, byOlga)
+	p := w.find(t, "p1")
+	invoices, notFound := shop.InvoicesOf(t.Context(), p)
+	if err := errors.Join(err, notFound); err != nil {
+		t.Fatal(err)
+	}
+	return p, &invoices[0]
+}
+
+// A debit with the reference may be the same money on its way back, whichever file is read first.
+func TestTicketsWaitUntilStaffHaveDecidedAboutADebit(t *testing.T) {
+	w := newWorld(t)
+	ctx, shop := t.Context(), w.shop(t, http.DefaultTransport)
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	p, invoice := w.withheld(t, shop)
+	credit := paying(invoice, p.Outstanding)
+	debit := credit
+	debit.IsDebit = true
+	files := banking.Import{Sale: shop}
+	_, err := files.Read(ctx, &bank.File{Statements: []bank.Statement{{Rows: []bank.Row{credit, debit}}}}, "olga")
+	must(err)
+	if p = w.finish(t, "p1"); p.Outstanding != 0 || !p.HidesCodes() {
+		t.Fatalf("%d are open, and the order is %s", p.Outstanding, p.Billing)
+	}
+	listed, err := files.Listed(ctx, 0, 10)
+	must(err)
+	must(files.SetAside(ctx, []string{listed[0].ID}))
+	if p = w.finish(t, "p1"); p.HidesCodes() {
+		t.Error("the tickets still wait")
 	}
 }

@@ -62,7 +62,8 @@ func (c *counter) isUndone(reason string) {
 	if p.Step != work.Failed || p.Reason != reason || p.CodeUses > 0 || money.Captured+money.Reserved > 0 {
 		c.t.Errorf("%s: %s %q with %d uses, and the bank has %+v", c.id, p.Step, p.Reason, p.CodeUses, money)
 	}
-	for event, hold := range holdsOf(p) {
+	for _, part := range p.Parts() {
+		event, hold := part.Event, part.Hold
 		if h, err := c.Core.GetHold(c.t.Context(), event, hold); err == nil && h.State != "cancelled" {
 			c.t.Errorf("%s: its places at %s are %s", c.id, event, h.State)
 		}
@@ -79,7 +80,7 @@ func TestASaleWhosePlacesAreNotTheCartsIsUndone(t *testing.T) {
 	w.putEvent(t, "gala", 5000)
 
 	c := w.mapCart(t, "invited", "free", func(p *sale.Purchase) {
-		p.Code, p.Request.InCodeAllotment = w.code(t, "GUEST", codes.Code{Uses: 1}), true
+		p.Code, p.Request.HasCodeRights = w.code(t, "GUEST", codes.Code{Uses: 1}), true
 	}, "A-1-1")
 	c.tamper(adding("A-1-2", "A-1-3"))
 	c.buys()
@@ -107,7 +108,7 @@ func TestASaleWhosePlacesAreNotTheCartsIsUndone(t *testing.T) {
 	c = w.mapCart(t, "extra", "gala", nil, "A-6-1")
 	c.must(c.SetExtra(ctx, c.id, sale.Extra{Event: shoptest.Parking, Area: "Parking", Quantity: 1}))
 	more := &client.Selection{Areas: []client.AreaQuantity{{Area: "Parking", Quantity: 3, Price: new(int64)}}}
-	_, err := c.Core.Change(ctx, shoptest.Parking, c.now().Extras[0].Hold, client.ChangeRequest{Add: more})
+	_, err := c.Core.Change(ctx, shoptest.Parking, c.now().Lines[1].Hold, client.ChangeRequest{Add: more})
 	c.must(err)
 	c.buys()
 	c.isUndone(sale.ReasonPriceChanged)
@@ -160,8 +161,8 @@ func TestAnExtraForMembersIsForMembers(t *testing.T) {
 			p.Request.IsMember, p.Request.ByStaff = isMember, true // as a link for paying
 		}, seat)
 		c.must(errors.Join(err, c.SetExtra(t.Context(), c.id, sale.Extra{Event: "lounge", Area: "Parking", Quantity: 1})))
-		if p := c.buys(); p.SoldAt == 0 || (len(p.Extras) > 0) != isMember {
-			t.Errorf("a member: %t; %s with %+v", isMember, p.Step, p.Extras)
+		if p := c.buys(); p.SoldAt == 0 || (len(p.Extras()) > 0) != isMember {
+			t.Errorf("a member: %t; %s with %+v", isMember, p.Step, p.Extras())
 		}
 	}
 }
@@ -193,4 +194,27 @@ func TestTicketsAreNotPassedOnBeforeTheyAreJudged(t *testing.T) {
 	if c.must(shop.LookAtPayment(t.Context(), c.id)); !errors.Is(passing, sale.ErrUnpaid) {
 		t.Error(passing)
 	}
+}
+
+func TestHiddenTicketTypesKeepToTheLimitOfTheirCode(t *testing.T) {
+	w := newWorld(t)
+	w.putDates(t)
+	for _, event := range []string{seagull, tempest} {
+		_, err := w.shop(t, http.DefaultTransport).Core.PatchEvent(t.Context(), event,
+			client.Settings{TicketTypes: []client.TicketType{{Key: "adult"}, {Key: "code-guest", Price: new(int64(1000))}}})
+		must(t, err)
+	}
+	code := w.code(t, "GUEST", codes.Code{Types: []string{"code-"}, PerOrder: 2})
+	withCode := func(p *sale.Purchase) { p.Code = code }
+	guests := func(event string, quantity int) *sale.Line {
+		l := bestOf(event, quantity)
+		l.BestAvailable = &client.BestAvailable{Types: map[string]int{"code-guest": quantity}}
+		return l
+	}
+	c := w.cartOf(t, "two", withCode, guests(seagull, 2), guests(tempest, 2), bestOf(seagull, 3))
+	c.adds(guests(seagull, 1))
+	if c.hasRefused(seagull, sale.ReasonTooMany, 4000+18000+350); c.now().CodeUses != 4 {
+		t.Errorf("%d uses", c.now().CodeUses)
+	}
+	w.cartOf(t, "three", withCode, guests(seagull, 3)).isUndone(sale.ReasonTooMany)
 }

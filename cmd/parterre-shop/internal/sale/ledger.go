@@ -15,15 +15,11 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
 
-const (
-	// undecidedFor is how long the provider may take to complete a refund that it answered with a failure.
-	undecidedFor = 24 * time.Hour
-	// stuckPause is how long a purchase that needs a person waits until it is tried again by itself.
-	stuckPause = 6 * time.Hour
-)
+// undecidedFor is how long the provider may take to complete a refund that it answered with a failure.
+const undecidedFor = 24 * time.Hour
 
 // ledger compares all that was paid with what the order costs. Money goes back to the provider first, then by the hands
-// of staff, and last to gift cards: each up to what came that way.
+// of staff, then to gift cards, and last to the purchase that has paid for an exchange: each up to what came that way.
 type ledger struct {
 	p     *Purchase
 	money *pay.Payment
@@ -32,35 +28,46 @@ type ledger struct {
 	// refund is what the provider is to be asked to give back. It leaves out what has failed or was refused before:
 	// staff may be paying that in another way.
 	refund int64
-	// toGiftCard goes back to gift cards when the ledger is written, and outstanding is the purchase's.
-	toGiftCard, outstanding int64
+	// toGiftCard and toCredit go back when the ledger is written, and outstanding is the purchase's.
+	toGiftCard, toCredit, outstanding int64
 }
 
 // funds are what the shop has of a purchase's money.
 type funds struct {
 	provider, outside int64
-	gifts             int64 // a part of outside
-	hasEndedCard      bool
+	// These are parts of outside. lent has moved to later exchanges, and is not above 0.
+	gifts, borrowed, lent int64
+	hasEndedCard          bool
 }
 
-// beyond returns how the money beyond a total goes back: by the provider, by the hands of staff, and to gift cards.
-func (f funds) beyond(total int64) (refund, giveBack, toGiftCard int64) {
-	byHand := f.outside - f.gifts // below 0 = staff have given back some of the provider's money
-	surplus := max(0, f.provider+f.outside-total)
-	refund = max(0, min(surplus, f.provider+min(0, byHand)))
-	giveBack = min(surplus-refund, max(0, byHand))
-	toGiftCard = min(surplus-refund-giveBack, f.gifts)
+// funds returns a purchase's funds if the provider has kept a sum.
+func (p *Purchase) funds(provider int64) funds {
+	paid := p.Payments
+	return funds{provider, paid.Sum(), paid.By(Gift), paid.borrowed(), -p.ToExchanges(), p.hasEndedCard}
+}
+
+// surplus says how money goes back: by the provider, by the hands of staff, to gift cards, and to an earlier purchase.
+type surplus struct{ refund, giveBack, toGiftCard, toCredit int64 }
+
+// beyond returns how the money beyond a total goes back.
+func (f funds) beyond(total int64) (s surplus) {
+	byHand := f.outside - f.gifts - f.borrowed - f.lent // below 0 = staff have given back some of the provider's money
+	left := max(0, f.provider+f.outside-total)
+	s.toCredit = min(f.borrowed, max(0, left-max(0, f.provider+byHand+f.gifts)))
+	left -= s.toCredit
+	s.refund = max(0, min(left, f.provider+min(0, byHand)))
+	s.giveBack = min(left-s.refund, max(0, byHand))
+	s.toGiftCard = min(left-s.refund-s.giveBack, f.gifts)
 	if f.hasEndedCard { // nobody could spend the money there
-		return refund, giveBack + toGiftCard, 0
+		s.giveBack, s.toGiftCard = s.giveBack+s.toGiftCard, 0
 	}
-	return refund, giveBack, toGiftCard
+	return s
 }
 
 func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledger {
 	l := &ledger{p: p, money: money, known: known}
-	outside, giveBack := p.Payments.Sum(), int64(0)
-	left := funds{money.Kept(), outside - l.waived(CaseGiveBack), p.Payments.By(Gift), p.hasEndedCard}
-	l.refund, giveBack, l.toGiftCard = left.beyond(total)
+	outside, back := p.Payments.Sum(), l.funds().beyond(total)
+	l.refund, l.toGiftCard, l.toCredit = back.refund, back.toGiftCard, back.toCredit
 	for _, r := range money.Refunds {
 		switch r.State {
 		case pay.RefundFailed:
@@ -85,14 +92,20 @@ func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledg
 		}
 	}
 	if p.isSettledByHand {
-		l.add(CaseHeld, l.serial(CaseHeld), l.refund+l.toGiftCard, "")
-		l.refund, l.toGiftCard = 0, 0
+		l.add(CaseHeld, l.serial(CaseHeld), l.refund+l.toGiftCard+l.toCredit, "")
+		l.refund, l.toGiftCard, l.toCredit = 0, 0, 0
 	}
 	missing := max(0, total-(money.Captured-money.Refunded+outside)-l.waived(CaseMissing))
 	l.add(CaseMissing, l.serial(CaseMissing), missing, "")
-	l.add(CaseGiveBack, l.serial(CaseGiveBack), giveBack, "")
-	l.outstanding = missing - giveBack
+	l.add(CaseGiveBack, l.serial(CaseGiveBack), back.giveBack, "")
+	l.outstanding = missing - back.giveBack
 	return l
+}
+
+func (l *ledger) funds() funds {
+	f := l.p.funds(l.money.Kept())
+	f.outside -= l.waived(CaseGiveBack)
+	return f
 }
 
 func (p *Purchase) caseID(kind, name string) string { return p.ID + "/" + kind + "/" + name }
@@ -169,7 +182,7 @@ func (l *ledger) await() {
 	l.found = slices.DeleteFunc(l.found, func(c Case) bool { return c.Kind == CaseMissing })
 }
 
-// write writes the cases, and books what goes back to gift cards.
+// write writes the cases, and books what goes back to gift cards and to an earlier purchase.
 func (l *ledger) write(tx *sql.Tx) (err error) {
 	for i := range l.known {
 		c := &l.known[i]
@@ -181,7 +194,7 @@ func (l *ledger) write(tx *sql.Tx) (err error) {
 	for i := range l.found {
 		err = errors.Join(err, l.found[i].open(tx), l.found[i].tell(tx))
 	}
-	return errors.Join(err, returnToGiftCards(tx, l.p.ID, l.toGiftCard))
+	return errors.Join(err, returnToGiftCards(tx, l.p.ID, l.toGiftCard), l.p.returnCredit(tx, l.toCredit))
 }
 
 // owed returns what the buyer has yet to get, and the provider is not sending. The buyer may have a held refund.
@@ -195,8 +208,8 @@ func (l *ledger) owed() (sum int64) {
 }
 
 // unfunded returns the sum of the refunds that wait for the seller's balance.
-func (l *ledger) unfunded() (sum int64) {
-	for _, r := range l.money.Refunds {
+func unfunded(money *pay.Payment) (sum int64) {
+	for _, r := range money.Refunds {
 		if r.State == pay.RefundUnfunded {
 			sum += r.Amount
 		}
@@ -258,9 +271,10 @@ func (s *Sale) settleMoney(
 	}
 	s.report(l)
 	next := s.finish(ctx, p, sold, l)
-	if next.Write = both(next.Write, l.write); p.Billing != "" {
+	if next.Write = store.InOrder(next.Write, l.write); p.Billing != "" {
 		next = s.bill(p, b, next)
 	}
+	next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error { return l.post(tx, b.invoice) })
 	return next, nil
 }
 
@@ -279,15 +293,5 @@ func (s *Sale) refundFailed(l *ledger, t *work.Task, err error) (work.Next, erro
 	t.Round++ // the answer is stuck to the key
 	c := l.newCase(kind, l.serial(kind), l.refund, pay.Reason(err))
 	s.logCase(c)
-	return work.Next{Step: Settle, Write: both(c.drop, c.open)}, nil // its time begins anew
-}
-
-// stuck opens a case for a purchase that cannot go on, and pauses the purchase. The case is named after the order's
-// cost, so that a settled case does not hide a later refund.
-func (s *Sale) stuck(p *Purchase, why string) work.Next {
-	c := p.newCase(CaseStuck, p.cost, p.Amount, why)
-	s.logCase(c)
-	dropOthers := store.Statement(`delete from money_cases
-		where purchase = $1 and kind = $2 and id != $3 and settled_at = 0`, p.ID, CaseStuck, c.ID)
-	return work.Next{Wait: stuckPause, Write: both(c.open, dropOthers)}
+	return work.Next{Step: Settle, Write: store.InOrder(c.drop, c.open)}, nil // its time begins anew
 }

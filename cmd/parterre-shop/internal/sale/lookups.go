@@ -15,8 +15,10 @@ func (s *Sale) FindCode(ctx context.Context, id string) (*codes.Code, error) {
 	return codes.Find(ctx, s.Store, id)
 }
 
-// CodeID returns the id that a typed code or gift card would have.
-func (s *Sale) CodeID(text string) string { return codes.IDOf(s.Store.Keys, text) }
+// LookUpCode returns the code or gift card that a typed text means, or nil. See [codes.LookUp].
+func (s *Sale) LookUpCode(ctx context.Context, typed string) (*codes.Code, error) {
+	return codes.LookUp(ctx, s.Store, typed)
+}
 
 // MailHash returns the hash by which the shop's tables know a mail address.
 func (s *Sale) MailHash(address string) []byte { return s.Store.HashMail(address) }

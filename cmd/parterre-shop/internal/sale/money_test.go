@@ -112,6 +112,9 @@ func (c *counter) has(cases string, refunded int64) *counter {
 		c.t.Fatalf("cases %q, want %q; refunded: %d by the shop, want %d; the bank has %+v", got, cases, p.Refunded,
 			refunded, money)
 	}
+	if step := c.now().Step; step == work.Done || step == work.Failed {
+		c.checkJournal(c.t, c.id)
+	}
 	return c
 }
 

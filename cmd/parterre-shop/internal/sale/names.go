@@ -12,27 +12,9 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
-
-// writtenFor maps letters to what people write for them on other keyboards: the short way and, after a slash, the long
-// way. All other letters only lose their accents.
-var writtenFor = func() map[rune][2]string {
-	const table = `äa/ae öo/oe üu/ue åa/aa øo/oe ßss æae œoe łl đd/dj ðd/dh þth ıi ħh ŋn/ng əe/a
-		аa бb вv гg ґg дd еe ёe/yo єie/ye жzh зz иi іi їi/yi йi/y кk лl мm нn оo пp рr сs тt уu фf хh/kh цc/ts чch шsh
-		щshch ъ ыy ь эe юiu/yu яia/ya
-		αa βv/b γg δd εe ζz ηi/e θth ιi κk λl μm νn ξx οo πp ρr σs ςs τt υy/u φf/ph χch/h ψps ωo`
-	all := map[rune][2]string{}
-	for _, entry := range strings.Fields(table) {
-		letters := []rune(entry)
-		short, long, differ := strings.Cut(string(letters[1:]), "/")
-		if !differ {
-			long = short
-		}
-		all[letters[0]] = [2]string{short, long}
-	}
-	return all
-}()
 
 // word is a word of a name in its short and its long spelling, as muller and mueller.
 type word [2]string
@@ -67,15 +49,19 @@ func wordsOf(name string) (words []word) {
 	return words
 }
 
-func spell(letter rune) word {
-	if written, found := writtenFor[letter]; found {
-		return written
+// Spellings returns the short and the long spelling of each word of a text that has no digit, as muller and mueller.
+func Spellings(text string) (all [][2]string) {
+	for part := range strings.FieldsSeq(text) {
+		for _, w := range wordsOf(part) {
+			if !strings.ContainsFunc(w[1], unicode.IsNumber) {
+				all = append(all, w)
+			}
+		}
 	}
-	if parts := []rune(norm.NFD.String(string(letter))); len(parts) > 1 && unicode.IsMark(parts[1]) {
-		return spell(parts[0])
-	}
-	return word{string(letter), string(letter)}
+	return all
 }
+
+func spell(letter rune) word { return words.Spell(letter) }
 
 // joinedAt returns word i alone and joined to each neighbour, since O’Brien and Mc Donald are also written as one word.
 func joinedAt(words []word, i int) []word {

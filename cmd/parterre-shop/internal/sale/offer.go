@@ -34,7 +34,7 @@ func (s *Sale) keepLonger(ctx context.Context, p *Purchase, h *client.Hold) (*cl
 	if !p.IsOffer() || seconds < 1 || !isHeld(h, p.ID) {
 		return h, nil
 	}
-	return s.Core.ExtendOverriding(ctx, p.Event, h.Hold, seconds)
+	return s.Core.ExtendOverriding(ctx, h.Event, h.Hold, seconds)
 }
 
 // EndOffer gives the places of an offer back, unless its buyer has begun to pay.

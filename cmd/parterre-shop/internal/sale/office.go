@@ -30,14 +30,14 @@ func (s *Sale) Refund(ctx context.Context, id string, tickets []string, a *Actio
 }
 
 // ReturnTickets calls GiveBack for a buyer. It waits while the order is busy, since the same form may have come twice.
-// The remaining tickets of a season's place that was partly passed on stay valid.
-func (s *Sale) ReturnTickets(ctx context.Context, p *Purchase, tickets []string) error {
+// The remaining tickets of a season's place that was partly passed on stay valid, but for those named in alone.
+func (s *Sale) ReturnTickets(ctx context.Context, p *Purchase, tickets []string, alone ...string) error {
 	return whenFree(ctx, func() error {
 		used, err := s.usedTickets(ctx, p)
 		if err != nil || slices.ContainsFunc(used, func(t Ticket) bool { return slices.Contains(tickets, t.Name) }) {
 			return cmp.Or(err, ErrTicketUsed)
 		}
-		if isLeft, err := s.isLeftOver(ctx, p, tickets); err != nil || isLeft {
+		if isLeft, err := s.isLeftOver(ctx, p, tickets, alone...); err != nil || isLeft {
 			return err
 		}
 		return s.GiveBack(ctx, p.ID, tickets)

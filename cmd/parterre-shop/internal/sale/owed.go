@@ -8,78 +8,44 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
-
-// The terms of an invoice, in days.
-const (
-	daysToPay       = 14
-	daysBeforeEvent = 3 // it is due so long before the event at the latest
-	daysToRemind    = 3 // before it is due
-	// workingDaysOfGrace pass until its places are cancelled, since banks and their files are slow.
-	workingDaysOfGrace = 3
-)
-
-func (s *Sale) local(milliseconds int64) time.Time {
-	return time.UnixMilli(milliseconds).In(cmp.Or(s.Zone, time.UTC))
-}
-
-// dueDay returns the last second of the day on which an invoice is due. begins is nil for an event without a date.
-func dueDay(now time.Time, begins *time.Time) time.Time {
-	due := now.AddDate(0, 0, daysToPay)
-	if begins != nil {
-		if latest := begins.In(now.Location()).AddDate(0, 0, -daysBeforeEvent); latest.Before(due) {
-			due = latest
-		}
-	}
-	if due.Before(now) {
-		due = now
-	}
-	year, month, day := due.Date()
-	return time.Date(year, month, day+1, 0, 0, -1, 0, now.Location())
-}
-
-// remindAt returns when a buyer is reminded: in the morning.
-func remindAt(due time.Time) time.Time {
-	const hour = 9
-	year, month, day := due.Date()
-	return time.Date(year, month, day-daysToRemind, hour, 0, 0, 0, due.Location())
-}
-
-// lapsesAt returns when the wait for a bank transfer ends.
-func lapsesAt(due time.Time) time.Time {
-	for left := workingDaysOfGrace; left > 0; {
-		if due = due.AddDate(0, 0, 1); due.Weekday() != time.Saturday && due.Weekday() != time.Sunday {
-			left--
-		}
-	}
-	return due
-}
 
 // billing is what settle changes for a purchase that gets invoices.
 type billing struct {
 	invoice  *Invoice // nil = nothing differs
 	payUntil int64    // 0 = no transfer is awaited
+	dueFor   int64    // the beginning of the event, for which payUntil holds
+	isMoved  bool     // payUntil has just followed the event
 	isPaid   bool     // just now: the codes are shown from here on
 }
 
 // planBilling works out a purchase's next invoice, and whether it waits for a transfer. The ledger then has no case for
 // the sum that is awaited.
 func (s *Sale) planBilling(ctx context.Context, p *Purchase, sold *sold, l *ledger) (b billing, err error) {
-	if b.invoice, err = s.nextInvoice(ctx, p, sold.bill); err != nil {
+	if b.invoice, err = s.nextInvoice(ctx, p, sold.bill, l); err != nil {
 		return b, err
 	}
-	b.isPaid = p.HidesCodes() && l.outstanding <= 0 && sold.places > 0
-	switch {
-	case p.Payment != ByInvoice || l.outstanding <= 0:
-	case b.invoice != nil && !b.invoice.IsCredit() && (p.SoldAt == 0 || p.PayUntil == 0):
+	if p.HidesCodes() && l.outstanding <= 0 && sold.places > 0 {
+		isInDoubt, err := s.mayBeTakenBack(ctx, p)
+		if err != nil {
+			return b, err
+		}
+		b.isPaid = !isInDoubt
+	}
+	isNew := b.invoice != nil && !b.invoice.IsCredit() && (p.SoldAt == 0 || p.PayUntil == 0)
+	if p.Payment == ByInvoice && l.outstanding > 0 && (isNew || p.PayUntil > 0) {
 		begins, err := s.begins(ctx, p)
 		if err != nil {
 			return b, err
 		}
-		b.payUntil = dueDay(s.local(work.Now()), begins).UnixMilli()
-	default:
-		b.payUntil = p.PayUntil
+		if b.dueFor = startOf(begins); isNew {
+			b.payUntil = dueDay(s.local(work.Now()), begins).UnixMilli()
+		} else if b.payUntil, err = s.followEvent(ctx, p, begins); err != nil {
+			return b, err
+		}
+		b.isMoved = !isNew && b.payUntil != p.PayUntil
 	}
 	if b.payUntil > 0 {
 		l.await()
@@ -90,25 +56,16 @@ func (s *Sale) planBilling(ctx context.Context, p *Purchase, sold *sold, l *ledg
 	return b, nil
 }
 
-// begins returns when a purchase's event begins; nil = it has no date, or is deleted.
-func (s *Sale) begins(ctx context.Context, p *Purchase) (*time.Time, error) {
-	event, err := s.Core.Event(ctx, p.Event)
-	if refused(err) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	return event.StartsAt, nil
-}
-
 // bill adds invoices and the wait for a transfer to the end of settling.
 func (s *Sale) bill(p *Purchase, b billing, next work.Next) work.Next {
 	if b.payUntil > 0 && next.Step == work.Done {
 		next.Step, next.Wait = Owed, s.untilNextLook(b.payUntil)
 	}
-	next.Write = both(next.Write, func(tx *sql.Tx) error {
-		err := p.set(`pay_until = $2`, b.payUntil)(tx)
+	next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error {
+		err := p.set(`pay_until = $2, due_for = $3`, b.payUntil, b.dueFor)(tx)
+		if b.isMoved && b.invoice == nil { // else the invoice tells of it
+			err = errors.Join(err, AddMail(tx, fmt.Sprintf("%s.due.%d", p.ID, work.Now()), p.ID, MailDueDay))
+		}
 		if b.isPaid {
 			err = errors.Join(err, p.showCodes(tx))
 		}
@@ -135,8 +92,15 @@ func (s *Sale) untilNextLook(payUntil int64) time.Duration {
 }
 
 // owed reminds a buyer of an invoice, and later ends the wait. The places are cancelled then, unless somebody has to
-// decide: a part was paid, the buyer has the codes, or the event has begun.
+// decide: a part was paid, a payment is on the bank's list, the buyer has the codes, or the event has begun.
 func (s *Sale) owed(ctx context.Context, p *Purchase) (work.Next, error) {
+	begins, err := s.begins(ctx, p)
+	if err != nil {
+		return work.Next{}, err
+	}
+	if startOf(begins) != p.dueFor { // the day follows the event first
+		return work.Next{Step: Settle}, nil
+	}
 	due, now := s.local(p.PayUntil), time.Now()
 	if now.Before(lapsesAt(due)) {
 		return work.Next{Wait: s.untilNextLook(p.PayUntil), Write: func(tx *sql.Tx) (err error) {
@@ -146,15 +110,15 @@ func (s *Sale) owed(ctx context.Context, p *Purchase) (work.Next, error) {
 			return errors.Join(err, p.repeatIfStale(tx))
 		}}, nil
 	}
-	begins, err := s.begins(ctx, p)
-	if err != nil {
-		return work.Next{}, err
-	}
 	tickets, err := s.Tickets(ctx, p)
 	if err != nil {
 		return work.Next{}, err
 	}
-	isPartlyPaid := p.Payments.Sum() > p.Payments.By(Gift)
+	isListed, err := s.mayBePaid(ctx, p)
+	if err != nil {
+		return work.Next{}, err
+	}
+	isPartlyPaid := p.Payments.Sum() > p.Payments.By(Gift) || isListed
 	if !p.HidesCodes() || isPartlyPaid || begins != nil && begins.Before(now) || len(tickets) == 0 {
 		return work.Next{Step: Settle, Write: p.set(`pay_until = 0`)}, nil
 	}
@@ -187,16 +151,6 @@ func (s *Sale) changeUnpaid(ctx context.Context, id string, sum int64, a *Action
 // ShowCodes gives a buyer the tickets before the invoice is paid. The places are then never cancelled by themselves.
 func (s *Sale) ShowCodes(ctx context.Context, p *Purchase, a *Action) error {
 	return s.changeUnpaid(ctx, p.ID, p.Outstanding, a, p.showCodes)
-}
-
-// WaitLonger sets the day on which an invoice is due to two weeks from now, or less if the event is near.
-func (s *Sale) WaitLonger(ctx context.Context, p *Purchase, a *Action) error {
-	begins, err := s.begins(ctx, p)
-	if err != nil {
-		return err
-	}
-	due := dueDay(s.local(work.Now()), begins).UnixMilli()
-	return s.changeUnpaid(ctx, p.ID, p.Outstanding, a, p.set(`pay_until = $2`, due))
 }
 
 // PayInvoice books a payment that staff have taken or seen for an invoice, if as much is outstanding as they saw.

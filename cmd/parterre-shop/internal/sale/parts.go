@@ -2,11 +2,11 @@ package sale
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -26,24 +26,53 @@ func (p *Part) own(tickets []string) (own []string) {
 	return own
 }
 
-// Parts returns all parts of a purchase.
-func (p *Purchase) Parts() (parts []Part) {
-	for _, r := range p.reservations() {
-		parts = append(parts, r.parts...)
-	}
-	return append(parts, p.Reissued...)
+// NewOrder is an order to which tickets of a line have moved for new codes.
+type NewOrder struct {
+	Part
+	Line string `json:"line,omitempty"` // "" = the first line of its event, as in release 0.3.0
 }
 
-// chosenParts returns the parts with the places that were chosen: all except extras.
-func (p *Purchase) chosenParts() []Part {
-	events := p.SeasonEvents()
-	isExtra := func(part Part) bool { return !slices.Contains(events, part.Event) }
-	return append(p.reservations()[0].parts, slices.DeleteFunc(slices.Clone(p.Reissued), isExtra)...)
+// parts returns the holds of a line.
+func (l *Line) parts() []Part { return append([]Part{{l.Event, l.Hold}}, l.Season.Others...) }
+
+// PartsOf returns the holds or orders of a line, and then the orders that have its tickets under new codes.
+func (p *Purchase) PartsOf(l *Line) []Part {
+	parts := l.parts()
+	for _, o := range p.Reissued {
+		hasEvent := func(l *Line) bool { return slices.Contains(l.Events(), o.Event) }
+		if o.Line == l.ID || o.Line == "" && slices.IndexFunc(p.Lines, hasEvent) == slices.Index(p.Lines, l) {
+			parts = append(parts, o.Part)
+		}
+	}
+	return parts
+}
+
+// Parts returns all parts of a purchase.
+func (p *Purchase) Parts() []Part { return p.partsIf(func(*Line) bool { return true }) }
+
+// partsIf returns the parts of some lines.
+func (p *Purchase) partsIf(counts func(*Line) bool) (parts []Part) {
+	for _, l := range p.Lines {
+		if counts(l) {
+			parts = append(parts, p.PartsOf(l)...)
+		}
+	}
+	return parts
+}
+
+// LineOf returns the line that has a ticket, or nil.
+func (p *Purchase) LineOf(ticket string) *Line {
+	for _, l := range p.Lines {
+		if slices.ContainsFunc(p.PartsOf(l), func(part Part) bool { return part.own([]string{ticket}) != nil }) {
+			return l
+		}
+	}
+	return nil
 }
 
 // IsReissued reports whether an order has tickets of the purchase under new codes. Such tickets were not passed on.
 func (p *Purchase) IsReissued(event, order string) bool {
-	return slices.Contains(p.Reissued, Part{event, order})
+	return slices.ContainsFunc(p.Reissued, func(o NewOrder) bool { return o.Part == Part{event, order} })
 }
 
 // numberOf returns the part of a ticket's name that stays the same when the ticket moves to another order.
@@ -61,31 +90,26 @@ func (p *Purchase) Events() (keys []string) {
 	return slices.Compact(keys)
 }
 
-// SeasonEvents returns the keys of the events of a season, or of the only one that was chosen.
-func (p *Purchase) SeasonEvents() (keys []string) {
-	for _, part := range p.reservations()[0].parts {
-		keys = append(keys, part.Event)
-	}
-	return keys
-}
-
-// reservation is what is extended, paid and given back in one step: a hold, or those of a season.
+// reservation is what is extended, paid and given back in one call: a hold, or the holds of a group.
 type reservation struct {
-	group, hold string // of a season; "" = it is a hold of its own
+	name        string // in idempotency keys
+	group, hold string // "" = it is a hold of its own
 	parts       []Part
 }
 
-// reservations returns a purchase's reservations: the chosen places first, then the extras.
-func (p *Purchase) reservations() []reservation {
-	chosen := reservation{parts: append([]Part{{p.Event, p.Hold}}, p.Season.Others...)}
-	if p.IsSeason() {
-		chosen.group, _, _ = strings.Cut(p.Event, ":")
-		chosen.hold = p.Season.Hold
+// reservations returns the calls that a line needs. A line whose hold the shop has not seen needs none.
+func (l *Line) reservations() (all []reservation) {
+	if l.IsNew {
+		return nil
 	}
-	all := []reservation{chosen}
-	for i := range p.Extras {
-		if e := &p.Extras[i]; e.Hold != "" {
-			all = append(all, reservation{parts: []Part{{e.Event, e.Hold}}})
+	if l.Season.Hold != "" {
+		group, _, _ := strings.Cut(l.Event, ":")
+		return []reservation{{l.ID, group, l.Season.Hold, l.parts()}}
+	}
+	for i, part := range l.parts() {
+		all = append(all, reservation{name: l.ID, parts: []Part{part}})
+		if i > 0 {
+			all[i].name += "/" + part.Hold
 		}
 	}
 	return all
@@ -114,17 +138,36 @@ func (r *reservation) extend(
 	return h.ExpiresAt, nil
 }
 
-func (r *reservation) confirm(
-	ctx context.Context, core *client.Client, reference string, key client.Option,
-) (err error) {
-	request := client.ConfirmRequest{Hold: r.hold, Reference: reference, IfExpired: "retake"}
-	if r.group != "" {
-		_, err = core.ConfirmGroup(ctx, r.group, request, key)
-		return err
+// confirm sells the places of a line of a purchase.
+func (l *Line) confirm(ctx context.Context, core *client.Client, p *Purchase) (err error) {
+	for _, r := range l.reservations() {
+		key := client.WithKey(fmt.Sprintf("%s/confirm/%d/%s", p.ID, p.round, r.name))
+		request := client.ConfirmRequest{Hold: r.hold, Reference: p.ID, IfExpired: "retake"}
+		if l.NoFee {
+			request.OrderFees = new(false)
+		}
+		if r.group != "" {
+			_, err = core.ConfirmGroup(ctx, r.group, request, key)
+		} else {
+			request.Hold = r.parts[0].Hold
+			_, err = core.Confirm(ctx, r.parts[0].Event, request, key)
+		}
+		if err != nil {
+			return err
+		}
 	}
-	request.Hold = r.parts[0].Hold
-	_, err = core.Confirm(ctx, r.parts[0].Event, request, key)
-	return err
+	return nil
+}
+
+// giveBack gives the places of a line back for good, and reports whether some had been sold.
+func (l *Line) giveBack(ctx context.Context, core *client.Client) (wasSold bool, _ error) {
+	for _, r := range l.reservations() {
+		was, err := r.giveBack(ctx, core)
+		if wasSold = wasSold || was; err != nil {
+			return false, err
+		}
+	}
+	return wasSold, nil
 }
 
 // giveBack gives the places back for good, and reports whether they had been sold.
@@ -152,44 +195,4 @@ func (r *reservation) giveBack(ctx context.Context, core *client.Client) (wasSol
 		}
 	}
 	return true, nil
-}
-
-// about returns what the provider keeps with the payment. Parts are written as "event hold", one after the other.
-func (p *Purchase) about(shop string) pay.About {
-	a := pay.About{Shop: shop, Purchase: p.ID, Event: p.Event, Hold: p.Hold, Gifts: p.writeGiftShares()}
-	if p.IsSeason() {
-		a.Season = p.Season.Hold + writeParts(p.Season.Others)
-	}
-	for _, r := range p.reservations()[1:] {
-		a.Extras += writeParts(r.parts)
-	}
-	a.Extras = strings.TrimSpace(a.Extras)
-	return a
-}
-
-func writeParts(parts []Part) (text string) {
-	for _, p := range parts {
-		text += " " + p.Event + " " + p.Hold
-	}
-	return text
-}
-
-func readParts(text string) (parts []Part) {
-	for part := range slices.Chunk(strings.Fields(text), 2) {
-		parts = append(parts, Part{part[0], part[len(part)-1]})
-	}
-	return parts
-}
-
-// extrasOf parses the extras that about wrote.
-func extrasOf(a *pay.About) (extras []Extra) {
-	for _, p := range readParts(a.Extras) {
-		extras = append(extras, Extra{Event: p.Event, Hold: p.Hold})
-	}
-	return extras
-}
-
-func seasonOf(a *pay.About) Season {
-	hold, others, _ := strings.Cut(a.Season, " ")
-	return Season{Hold: hold, Others: readParts(others)}
 }

@@ -54,7 +54,7 @@ func (s *Sale) pay(ctx context.Context, p *Purchase, t *work.Task) (work.Next, e
 		return s.lookAgain(p, Arriving), nil
 	case money.Bounced || money.State == pay.Cancelled && p.Step == Arriving:
 		next := p.undo(ReasonPaymentFailed)
-		next.Write = both(next.Write, func(tx *sql.Tx) error { return AddMail(tx, p.ID+".unpaid", p.ID, MailUnpaid) })
+		next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error { return AddMail(tx, p.ID+".unpaid", p.ID, MailUnpaid) })
 		return next, nil
 	case p.Reason != "": // the places were given back while the money was on its way
 		return work.Next{Step: Settle}, nil

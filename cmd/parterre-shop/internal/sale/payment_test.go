@@ -20,7 +20,7 @@ func TestMoneyThatCannotBeReserved(t *testing.T) {
 	loses := func(c *counter) {
 		p := c.now()
 		c.must(c.Core.Release(c.t.Context(), p.Event, p.Hold))
-		seat := client.Selection{Seats: []string{p.Places[0].Seat}}
+		seat := client.Selection{Seats: []string{p.Lines[0].Places[0].Seat}}
 		_, err := c.Core.Sell(c.t.Context(), p.Event, client.SaleRequest{Selection: seat})
 		c.must(err)
 	}

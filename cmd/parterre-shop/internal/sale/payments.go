@@ -20,7 +20,7 @@ const (
 	Terminal = "terminal" // for cards, at a till
 	Bank     = "bank"
 	Gift     = "gift"
-	Credit   = "credit"  // moves from a purchase that was cancelled to its successor
+	Credit   = "credit"  // moves from a purchase whose tickets were cancelled to its successor, or back
 	Closing  = "closing" // the difference between what a drawer has and what it should have
 	OldTill  = "till"    // cash or card: earlier versions did not ask
 )
@@ -31,10 +31,12 @@ type Payment struct {
 	At           int64
 	Means        string
 	Amount       int64 // below 0 = given back
+	Rounding     int64 // of cash; book sets it
 	Currency     string
 	Till         string // the drawer, or the gift card
 	Who          string
 	Corrects     string // the payment that was booked with the wrong means
+	Source       string // of an exchange's credit: the purchase whose money it is
 	Closing      string // that has counted it; "" = none yet
 	about        []byte // sealed
 }
@@ -60,17 +62,20 @@ func (all Payments) By(means string) int64 {
 	return all.sum(func(m *Payment) bool { return m.Means == means })
 }
 
-// ToPay returns what a cart costs beyond its payments: the sum that the provider or the till is asked for.
-func (p *Purchase) ToPay() int64 { return p.Amount - p.Payments.Sum() }
+// ToPay returns what a cart costs beyond its payments and its credit: the sum that the provider or the till is asked for.
+func (p *Purchase) ToPay() int64 { return p.leftOf(p.Amount) }
+
+func (p *Purchase) leftOf(total int64) int64 { return total - p.Payments.Sum() - p.Credit }
 
 // Taken returns all that was paid for a purchase, by any means.
 func (p *Purchase) Taken() int64 {
-	return p.Captured + p.Payments.sum(func(m *Payment) bool { return m.Amount > 0 && m.Corrects == "" })
+	return p.Captured + p.Payments.sum(func(m *Payment) bool { return m.Amount > 0 && m.Corrects == "" && !m.isLent() })
 }
 
 // ByHand returns what staff have given back: at a till, or by a bank transfer.
 func (p *Purchase) ByHand() int64 {
-	return -p.Payments.sum(func(m *Payment) bool { return m.Amount < 0 && m.Corrects == "" && m.Means != Gift })
+	isByHand := func(m *Payment) bool { return m.Amount < 0 && m.Corrects == "" && m.Means != Gift && m.Source == "" }
+	return -p.Payments.sum(isByHand)
 }
 
 // ToGiftCard returns what has gone back to gift cards.
@@ -78,19 +83,22 @@ func (p *Purchase) ToGiftCard() int64 {
 	return -p.Payments.sum(func(m *Payment) bool { return m.Amount < 0 && m.Means == Gift })
 }
 
-// GivenBack returns all that has gone back to the buyer, by any means.
-func (p *Purchase) GivenBack() int64 { return p.Refunded + p.ByHand() + p.ToGiftCard() }
+// GivenBack returns all that has gone back to the buyer, by any means, or has moved to another purchase.
+func (p *Purchase) GivenBack() int64 {
+	return p.Refunded + p.ByHand() + p.ToGiftCard() + p.ToExchanges() + p.ToEarlier()
+}
 
 // ToGiveBack returns what staff have yet to give back.
 func (p *Purchase) ToGiveBack() int64 { return max(0, -p.Outstanding) }
 
 // readPayments returns the payments that meet a condition.
 func readPayments(ctx context.Context, db store.Querier, which string, args ...any) (all Payments, err error) {
-	const columns = `select payment, purchase, at, means, amount, currency, till, who, corrects, closing, about
-		from payments where `
+	const columns = `select payment, purchase, at, means, amount, currency, till, who, corrects, closing, about,
+		rounding, source from payments where `
 	return store.All(store.RowsIn(ctx, db, columns+which, args...), func(m *Payment) []any {
 		return []any{
 			&m.ID, &m.Purchase, &m.At, &m.Means, &m.Amount, &m.Currency, &m.Till, &m.Who, &m.Corrects, &m.Closing, &m.about,
+			&m.Rounding, &m.Source,
 		}
 	})
 }
@@ -112,18 +120,27 @@ func book(tx *sql.Tx, m *Payment) (isNew bool, err error) {
 		}
 		id = fmt.Sprintf("%s/%03d", m.Purchase, before)
 	}
-	isNew, err = store.Insert(tx, `insert into payments
-		(payment, purchase, at, means, amount, currency, till, who, corrects, closing, about)
-		values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)`,
-		id, m.Purchase, at, m.Means, m.Amount, m.Currency, m.Till, m.Who, m.Corrects, m.Closing, m.about)
-	if isNew && m.Means == Gift {
-		err = codes.Charge(tx, m.Till, m.Amount)
+	if err := m.round(tx); err != nil {
+		return false, err
 	}
-	return isNew, err
+	isNew, err = store.Insert(tx, `insert into payments
+		(payment, purchase, at, means, amount, currency, till, who, corrects, closing, about, rounding, source, booked)
+		values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13,
+			(select case when closed_until > $3 then closed_until else $3 end from shop))`,
+		id, m.Purchase, at, m.Means, m.Amount, m.Currency, m.Till, m.Who, m.Corrects, m.Closing, m.about, m.Rounding,
+		m.Source)
+	if !isNew || m.Means != Gift {
+		return isNew, err
+	}
+	unsettled, err := codes.Charge(tx, m.Till, m.Amount)
+	if err == nil && unsettled != "" {
+		err = settleAgain(context.Background(), tx, unsettled, unsettled)
+	}
+	return true, err
 }
 
-// giftShares returns what each gift card has paid of a purchase and not got back.
-func (all Payments) giftShares() (shares Payments) {
+// GiftShares returns what each gift card has paid of a purchase and not got back.
+func (all Payments) GiftShares() (shares Payments) {
 	seen := map[string]bool{}
 	for i := range all {
 		card := all[i].Till
@@ -150,7 +167,7 @@ func returnToGiftCards(tx *sql.Tx, purchase string, amount int64) error {
 	if err != nil {
 		return err
 	}
-	for _, share := range all.giftShares() {
+	for _, share := range all.GiftShares() {
 		if share.Amount = -min(share.Amount, amount); share.Amount == 0 {
 			break
 		}
@@ -165,16 +182,22 @@ func returnToGiftCards(tx *sql.Tx, purchase string, amount int64) error {
 // giveUp gives back all that a purchase has taken from the shop's own tables. It runs in every transaction that writes
 // the step Failed, which can happen more than once for a purchase.
 func (p *Purchase) giveUp(tx *sql.Tx) error {
+	if p.Request.Instead != "" { // tickets that it has cancelled count as returned
+		if _, err := tx.Exec(`delete from exchanges where purchase = $1`, p.ID); err != nil {
+			return err
+		}
+	}
 	if p.isSettledByHand && p.HasProvider() { // the ledger holds the gift cards' shares
 		return p.keepUses(tx, 0)
 	}
-	return errors.Join(p.keepUses(tx, 0), returnToGiftCards(tx, p.ID, p.Payments.By(Gift)))
+	return errors.Join(p.keepUses(tx, 0), returnToGiftCards(tx, p.ID, p.Payments.By(Gift)),
+		p.returnCredit(tx, p.Payments.borrowed()))
 }
 
 // writeGiftShares returns the gift cards' shares as "card amount", one after the other.
 func (p *Purchase) writeGiftShares() string {
 	var words []string
-	for _, share := range p.Payments.giftShares() {
+	for _, share := range p.Payments.GiftShares() {
 		words = append(words, share.Till, strconv.FormatInt(share.Amount, 10))
 	}
 	return strings.Join(words, " ")

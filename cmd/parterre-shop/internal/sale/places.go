@@ -6,25 +6,22 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// PlaceCount returns how many places the cart has, without extras.
-func (p *Purchase) PlaceCount() int { return len(singles(p.Places)) }
-
-// findKind returns the index of a place in the cart, or else of a place with its category and ticket type, or -1.
-func (p *Purchase) findKind(place client.Place) int {
+// findKind returns the index of a place in the line, or else of a place with its category and ticket type, or -1.
+func (l *Line) findKind(place client.Place) int {
 	sameKind := func(o client.Place) bool { return o.Category == place.Category && o.Type == place.Type }
 	sameSeat := func(o client.Place) bool { return sameKind(o) && o.Seat == place.Seat && o.Table == place.Table }
-	if at := slices.IndexFunc(p.Places, sameSeat); at >= 0 {
+	if at := slices.IndexFunc(l.Places, sameSeat); at >= 0 {
 		return at
 	}
-	return slices.IndexFunc(p.Places, sameKind)
+	return slices.IndexFunc(l.Places, sameKind)
 }
 
-// atListPrices returns places of the purchase's hold or order with the prices that they had before any code. A place
-// of a kind that the purchase has not seen yet keeps its price.
-func (p *Purchase) atListPrices(places []client.Place) (listed []client.Place) {
+// atListPrices returns places of the line's hold or order with the prices that they had before any code. A place
+// of a kind that the line has not seen yet keeps its price.
+func (l *Line) atListPrices(places []client.Place) (listed []client.Place) {
 	for _, place := range places {
-		if at := p.findKind(place); at >= 0 {
-			place.Price = p.Places[at].Price
+		if at := l.findKind(place); at >= 0 {
+			place.Price = l.Places[at].Price
 		}
 		listed = addPlace(listed, place)
 	}
@@ -72,9 +69,6 @@ func addPlace(places []client.Place, place client.Place) []client.Place {
 	return append(places, place)
 }
 
-// PlacesPrice returns what the places cost, without extras and fees.
-func (p *Purchase) PlacesPrice() int64 { return worth(p.Places) }
-
 func worth(places []client.Place) (sum int64) {
 	for i := range places {
 		sum += places[i].Price * int64(max(1, places[i].Quantity))
@@ -84,4 +78,14 @@ func worth(places []client.Place) (sum int64) {
 
 func samePlaces(a, b []client.Place) bool {
 	return len(a) == len(b) && !slices.ContainsFunc(a, func(place client.Place) bool { return !slices.Contains(b, place) })
+}
+
+// isAmong reports whether each place is one of the known places. Ticket types and prices do not count.
+func isAmong(places, known []client.Place) bool {
+	known = labels(known)
+	return !slices.ContainsFunc(labels(places), func(place client.Place) bool {
+		return !slices.ContainsFunc(known, func(o client.Place) bool {
+			return o.Seat == place.Seat && o.Table == place.Table && o.Area == place.Area && o.Quantity >= place.Quantity
+		})
+	})
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
-	"github.com/parterre/parterre/httpapi/client"
 )
 
 // The steps of a purchase, besides work.Done and work.Failed.
@@ -43,60 +42,55 @@ const (
 
 // Request is what a buyer asks for.
 type Request struct {
-	client.HoldRequest
-	// TypedSeats stand for the Tickets of HoldRequest, which JSON leaves out.
-	TypedSeats []client.SeatTicket `json:"typed_seats,omitempty"`
-	// Pass is the buyer's pass, if the event has a waiting room.
-	Pass string `json:"pass,omitempty"`
-	// IsMember allows the ticket types that are for members.
-	IsMember bool `json:"member,omitempty"`
+	// Choice is the first line's. Start makes a line of it for a purchase without lines.
+	Choice
 	// ByStaff allows all ticket types.
 	ByStaff bool `json:"staff,omitempty"`
-	// InCodeAllotment says that the places may be from an allotment that the code opens: each place needs a use.
-	InCodeAllotment bool `json:"code_allotment,omitempty"`
+	// WaivesFee sells all lines without their fees per order, if the shop may do that.
+	WaivesFee bool `json:"waives_fee,omitempty"`
 	// KeepUntil is when an offer of the waiting list ends; 0 = it is no offer.
 	KeepUntil int64 `json:"keep_until,omitempty"`
-	// AtCounter is a hash of the places that staff have asked for at a till; "" = they were chosen elsewhere.
-	AtCounter string `json:"counter,omitempty"`
 	// Take are tickets of another order, which passes them on.
 	Take []string `json:"take,omitempty"`
-	// Instead is a purchase that is given back once this one is paid: the buyer exchanges places.
+	// Instead is a purchase whose tickets are given back once this one is paid: see [Purchase.Replace].
 	Instead string `json:"instead,omitempty"`
+	// Exchanged is the [Exchange.Key] of those tickets. Release 0.3.0 had none: it took all, and credited nothing.
+	Exchanged string `json:"exchanged,omitempty"`
 	// InsteadEdition is the edition of that purchase's links when the exchange began.
 	InsteadEdition string `json:"instead_edition,omitempty"`
-	// Season is for the places to be held at several events; nil = at the purchase's own.
-	Season *SeasonRequest `json:"season,omitempty"`
 }
 
 // Purchase is a row of purchases.
 type Purchase struct {
 	ID, Step, Event, Language string
 	Busy                      bool // the step is being made now
+	isRetried                 bool // the step has failed before
 	Request                   Request
-	Places                    []client.Place // that were held
-	Hold                      string         // also the order's id
-	Season                    Season         // what is held at other events with it
-	Extras                    []Extra
-	Bill                      Bill   // what it costs
-	Payer                     string // the purchase that paid for tickets which were passed on
-	Created, PayUntil         int64  // in milliseconds, as all times here
-	Payment, PaymentURL       string
-	Provider                  string // the name of the provider that has the payment, if HasProvider
-	Currency                  string
-	Amount                    int64
-	Captured, Refunded        int64
-	Unfunded                  int64 // of Refunded: it waits until the seller's balance covers it
-	Owed                      int64 // to the buyer: the provider did not send it
-	Outstanding               int64 // outside the provider: above 0 the buyer owes it, below 0 staff do
-	ChargedBack               int64 // by the buyer's bank
-	SoldAt                    int64 // 0 = it never came to tickets
-	Reason                    string
-	Cancelling                []string // tickets
-	Origin                    string   // a keyed hash of where the buyer's connection came from
+	Lines                     []*Line // extras come last. Event and Hold are the first line's
+	Hold                      string
+	// Refused has the lines that left the cart with its last change, or the line for which the sale was undone.
+	Refused             []Refusal
+	Joined              string // the cart that a choice of this name has joined; such a row is no purchase
+	Bill                Bill   // what it costs
+	Payer               string // the purchase that paid for tickets which were passed on
+	Created, PayUntil   int64  // in milliseconds, as all times here
+	Payment, PaymentURL string
+	Provider            string // the name of the provider that has the payment, if HasProvider
+	Currency            string
+	Amount              int64
+	Captured, Refunded  int64
+	Unfunded            int64 // of Refunded: it waits until the seller's balance covers it
+	Owed                int64 // to the buyer: the provider did not send it
+	Outstanding         int64 // outside the provider: above 0 the buyer owes it, below 0 staff do
+	ChargedBack         int64 // by the buyer's bank
+	SoldAt              int64 // 0 = it never came to tickets
+	Reason              string
+	Cancelling          []string // tickets
+	Origin              string   // a keyed hash of where the buyer's connection came from
 
-	Edition  string // for which its links are signed
-	Reissued []Part // the orders that its tickets have moved to for new codes, each after the order that had them
-	oldCodes string // the events whose tickets have yet to get new codes, with spaces between them
+	Edition  string     // for which its links are signed
+	Reissued []NewOrder // the orders that its tickets have moved to for new codes, each after the order that had them
+	oldCodes string     // the events whose tickets have yet to get new codes, with spaces between them
 
 	// Billing is Invoiced, Withheld or Lapsed; "" = it gets no invoices.
 	Billing string
@@ -106,18 +100,25 @@ type Purchase struct {
 	Code      string // the key of its row in codes; "" = none
 	CodeUses  int64  // how many places have the code
 	CodeLimit int64  // how many uses were left for its buyer at the checkout; below 0 = enough
-	Discount  int64  // the code takes it off Places, which keep their list prices
+	Discount  int64  // the code takes it off the places, which keep their list prices
 	GiftCard  string // that is to pay at the checkout
 
-	codeTickets []string // numbers of the tickets that have the uses; nil = they are not assigned yet
-	borrowed    []string // numbers of the tickets of Request.Instead whose uses the cart has, if it has any uses
+	// Worth is that of the tickets which an exchange gives back. Credit is the part of it that is to pay for the cart,
+	// until it is among the Payments.
+	Worth, Credit int64
+	isSwapped     bool // those tickets are cancelled
+
+	codeTickets []string // the tickets that have the uses, as useOf names them; nil = they are not assigned yet
+	borrowed    []string // such names of the tickets of Request.Instead whose uses the cart has, if it has any uses
 
 	hasEndedCard bool  // a gift card that has paid is blocked
+	dueFor       int64 // when its event began as PayUntil was set for an invoice; 0 = it had no date
 	askedAt      int64 // when the payment page was opened
 	round        int   // is part of the core's keys: it rises when the buyer chooses again
 
-	isSettledByHand bool   // staff have settled it while it was stuck
-	cost            string // of its orders, once the step Settle has read them
+	isSettledByHand bool  // staff have settled it while it was stuck
+	hasOtherNames   bool  // the core knows its buyer by another name in some of its orders
+	settling        *sold // its orders, once the step Settle has read them
 
 	IsNew bool // Start has begun it, and not found it under way
 
@@ -128,22 +129,7 @@ type Purchase struct {
 
 // Find reads a purchase; sql.ErrNoRows = there is none.
 func (s *Sale) Find(ctx context.Context, id string) (*Purchase, error) {
-	p, hasPayments := &Purchase{ID: id}, false
-	err := s.Store.QueryRowContext(ctx, `select step, busy = 1, event, language, request, places, hold, extras, payer,
-		pay_until, payment, payment_url, currency, amount, captured, refunded, sold_at, reason, cancelling, origin,
-		season, bill, asked_at, unfunded, owed, outstanding, charged_back, billing,
-		code, code_uses, code_limit, discount, gift_card, provider, created, marks != '', edition, reissued,
-		old_codes, code_tickets, borrowed, exists (select 1 from payments where purchase = $1), people.name, people.mail,
-		exists (select 1 from money_cases where purchase = $1 and kind = $2 and settled_at > 0)
-		from purchases left join people using (purchase) where purchases.purchase = $1`, id, CaseStuck).
-		Scan(&p.Step, &p.Busy, &p.Event, &p.Language, asJSON{&p.Request}, asJSON{&p.Places}, &p.Hold,
-			asJSON{&p.Extras}, &p.Payer,
-			&p.PayUntil, &p.Payment, &p.PaymentURL, &p.Currency, &p.Amount, &p.Captured, &p.Refunded, &p.SoldAt,
-			&p.Reason, asJSON{&p.Cancelling}, &p.Origin, asJSON{&p.Season}, asJSON{&p.Bill},
-			&p.askedAt, &p.Unfunded, &p.Owed, &p.Outstanding, &p.ChargedBack, &p.Billing,
-			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &p.Provider, &p.Created, &p.hasMarks,
-			&p.Edition, asJSON{&p.Reissued}, &p.oldCodes, asJSON{&p.codeTickets}, asJSON{&p.borrowed},
-			&hasPayments, &p.sealed.name, &p.sealed.mail, &p.isSettledByHand)
+	p, hasPayments, err := readRow(ctx, s.Store, id)
 	if err == nil && hasPayments {
 		p.Payments, err = paymentsOf(s.Store, id)
 	}
@@ -154,6 +140,41 @@ func (s *Sale) Find(ctx context.Context, id string) (*Purchase, error) {
 	return p, err
 }
 
+// readRow reads a purchase without its payments.
+func readRow(ctx context.Context, db rowReader, id string) (p *Purchase, hasPayments bool, err error) {
+	p = &Purchase{ID: id}
+	var old oldRow
+	err = db.QueryRowContext(ctx, `select step, busy = 1, tries > 0, event, language, request, places, hold, extras, payer,
+		pay_until, payment, payment_url, currency, amount, captured, refunded, sold_at, reason, cancelling, origin,
+		season, bill, asked_at, unfunded, owed, outstanding, charged_back, billing, due_for,
+		code, code_uses, code_limit, discount, gift_card, provider, created, marks != '', edition, reissued,
+		old_codes, code_tickets, borrowed, exists (select 1 from payments where purchase = $1), people.name, people.mail,
+		exists (select 1 from money_cases where purchase = $1 and kind = $2 and settled_at > 0),
+		lines, refused, joined, round, worth, credit, swapped = 1
+		from purchases left join people using (purchase) where purchases.purchase = $1`, id, CaseStuck).
+		Scan(&p.Step, &p.Busy, &p.isRetried, &p.Event, &p.Language, asJSON{&p.Request}, asJSON{&old.places}, &p.Hold,
+			asJSON{&old.extras}, &p.Payer,
+			&p.PayUntil, &p.Payment, &p.PaymentURL, &p.Currency, &p.Amount, &p.Captured, &p.Refunded, &p.SoldAt,
+			&p.Reason, asJSON{&p.Cancelling}, &p.Origin, asJSON{&old.season}, asJSON{&p.Bill},
+			&p.askedAt, &p.Unfunded, &p.Owed, &p.Outstanding, &p.ChargedBack, &p.Billing, &p.dueFor,
+			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &p.Provider, &p.Created, &p.hasMarks,
+			&p.Edition, asJSON{&p.Reissued}, &p.oldCodes, asJSON{&p.codeTickets}, asJSON{&p.borrowed},
+			&hasPayments, &p.sealed.name, &p.sealed.mail, &p.isSettledByHand,
+			asJSON{&p.Lines}, asJSON{&p.Refused}, &p.Joined, &p.round, &p.Worth, &p.Credit, &p.isSwapped)
+	if len(p.Lines) == 0 {
+		p.Lines = old.lines(p)
+	}
+	p.arrange()
+	return p, hasPayments, err
+}
+
+// writeLines writes the lines of a purchase that is not sold, and why others have left it.
+func (p *Purchase) writeLines(tx *sql.Tx) error {
+	p.arrange()
+	return p.set(`event = $2, hold = $3, lines = $4, refused = $5, currency = $6, dates = $7`,
+		p.Event, p.Hold, asJSON{p.Lines}, asJSON{p.Refused}, p.Currency, p.dates())(tx)
+}
+
 // HasProvider reports whether the provider was asked for a payment.
 func (p *Purchase) HasProvider() bool { return p.Payment != "" && !p.IsPaidToStaff() }
 
@@ -162,6 +183,11 @@ func (p *Purchase) IsPaidToStaff() bool { return p.Payment == AtTill || p.Paymen
 
 // IsHeld reports whether the time for paying still runs.
 func (p *Purchase) IsHeld() bool { return work.Now() < p.PayUntil }
+
+// IsHeldUp reports whether a change of an order may take long, while the codes of its other tickets stay valid.
+func (p *Purchase) IsHeldUp() bool {
+	return p.SoldAt > 0 && (p.Step == Halted || p.isRetried && (p.Step == Cancel || p.Step == Settle && p.Busy))
+}
 
 // Await returns a purchase once no worker has it, or as it is after a while. A webhook often comes just before the
 // buyer, who would otherwise see a waiting page.

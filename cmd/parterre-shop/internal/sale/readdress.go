@@ -37,17 +37,21 @@ func (s *Sale) Readdress(ctx context.Context, id string, to *bank.Address, a *Ac
 		case all.Last().To == *to: // the form was sent twice
 			return nil
 		}
+		lines := all.net()
+		if err := s.nameLines(ctx, lines, p.Language); err != nil {
+			return err
+		}
 		return s.change(ctx, id, func(tx *sql.Tx) error {
 			if err := s.resume(tx, id, a); err != nil {
 				return err
 			}
-			return s.replaceInvoices(tx, p, all, to)
+			return s.replaceInvoices(tx, p, all, lines, to)
 		})
 	})
 }
 
 // replaceInvoices writes the credit note and the new invoice. It returns ErrBusy if p or all is out of date.
-func (s *Sale) replaceInvoices(tx *sql.Tx, p *Purchase, all Invoices, to *bank.Address) error {
+func (s *Sale) replaceInvoices(tx *sql.Tx, p *Purchase, all Invoices, lines []InvoiceLine, to *bank.Address) error {
 	var isCurrent bool
 	err := tx.QueryRow(`select outstanding = $2 and pay_until = $3
 		and (select count(*) from invoices where purchase = $1) = $4 from purchases where purchase = $1`,
@@ -59,12 +63,15 @@ func (s *Sale) replaceInvoices(tx *sql.Tx, p *Purchase, all Invoices, to *bank.A
 		return err
 	}
 	next := &Invoice{
-		Purchase: p.ID, Currency: p.Currency, Lines: all.net(), ToPay: max(p.Outstanding, 0), PayUntil: p.PayUntil, To: *to,
+		Purchase: p.ID, Currency: p.Currency, Lines: lines, ToPay: max(p.Outstanding, 0), PayUntil: p.PayUntil, To: *to,
 	}
 	credit := &Invoice{Purchase: p.ID, Currency: p.Currency, Lines: slices.Clone(next.Lines), To: all.Last().To}
+	credit.VAT = all.taxesLeft(nil)
 	for i := range credit.Lines {
 		credit.Lines[i].Quantity *= -1
 	}
+	credit.Facts = s.factsOf(credit, all, p, p.Captured)
+	next.Facts = s.factsOf(next, nil, p, p.Captured) // the earlier ones add up to nothing now
 	if err := s.writeInvoice(tx, credit); err != nil {
 		return err
 	}

@@ -159,10 +159,10 @@ func (s *Sale) bringBack(provider string, money *pay.Payment) (isNew bool, err e
 			return err
 		}
 		isNew, err = store.Insert(tx, `insert into purchases
-			(purchase, step, due, created, event, request, hold, season, extras, payment, amount, currency, provider)
-			values ($1, $2, $3, $3, $4, '', $5, $6, $7, $8, $9, $10, $11)`,
+			(purchase, step, due, created, event, request, hold, lines, payment, amount, currency, provider)
+			values ($1, $2, $3, $3, $4, '', $5, $6, $7, $8, $9, $10)`,
 			money.Purchase, Pay, work.Now(), money.Event, money.Hold,
-			asJSON{seasonOf(&money.About)}, asJSON{extrasOf(&money.About)}, money.ID, money.Amount+gifts.Sum(),
+			asJSON{linesOf(&money.About)}, money.ID, money.Amount+gifts.Sum(),
 			money.Currency, provider)
 		for i := 0; i < len(gifts) && isNew && err == nil; i++ { // the backup has the cards as they were before
 			_, err = book(tx, &gifts[i])

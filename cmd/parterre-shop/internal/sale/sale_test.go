@@ -67,6 +67,7 @@ func (w *world) shop(t *testing.T, network http.RoundTripper) *sale.Sale {
 	return &sale.Sale{
 		Store: w.store, Core: core, Pay: &stripe.Client{URL: w.url, HTTP: h}, Log: slog.New(slog.DiscardHandler),
 		Return: func(id string) string { return "http://shop.test/o/" + id }, Look: time.Hour,
+		MayWaive: func(ctx context.Context) (bool, error) { return core.MayWaiveOrderFees(ctx) },
 	}
 }
 
@@ -127,6 +128,15 @@ type story struct {
 	begin func(context.Context, *sale.Sale, *sale.Purchase, string) error
 	had   string // "" = it needs none
 	fails bool   // though it has such a beginning
+	// meanwhile happens while the payment page is open, and outcome is what an exchange comes to.
+	meanwhile func(*life)
+	outcome   string
+	inSwap    func(*life) // happens once an exchange was judged for the last time
+	// taps fill its cart at the till.
+	taps []func(context.Context, *sale.Sale, string) error
+	// edits returns the next change of the cart, or nil. keeps is what the seller has at the end; 0 = it is not checked.
+	edits func(*life, *sale.Purchase) *sale.Change
+	keeps int64
 	// trouble happens at the bank just before after. Then days pass, and cases are what is left for staff.
 	trouble func(*fake.Provider)
 	days    int
@@ -150,6 +160,18 @@ var stories = map[string]story{
 	"pays-at-the-till":        {card: fake.Good, till: true, after: returnFirst, cases: "give_back 5000"},
 	"exchanges-places":        {card: fake.Good, begin: exchange, had: "pays"},
 	"takes-a-friends-ticket":  {begin: takeOver, had: "pays"},
+
+	"swaps-one-for-two": {card: fake.Good, begin: swaps(1, 2), had: "pays", outcome: "1 for 10000, 2 for 5000"},
+	"swaps-two-for-one": {begin: swaps(2, 1), had: "pays", outcome: "0 for 5000, 1 for 0"},
+	"swaps-at-the-till": {till: true, begin: swaps(1, 2), had: "pays", outcome: "1 for 10000, 2 for 0"},
+	"swaps-a-season":    {begin: swaps(1, 1), had: "buys-a-season"},
+	"swaps-and-returns": {card: fake.Good, begin: swaps(1, 2), had: "pays", after: returnEvery, outcome: "1 for 5000, 0 for 0"},
+	"swaps-a-ticket-that-is-passed-on": {
+		card: fake.Good, begin: swaps(1, 2), had: "pays", meanwhile: passOnOld, fails: true, outcome: "1 for 10000, 0 for 0",
+	},
+	"swaps-a-ticket-that-is-inside": {
+		card: fake.Good, begin: swaps(1, 2), had: "pays", meanwhile: letOldIn, fails: true, outcome: "2 for 10000, 0 for 0",
+	},
 
 	"pays-an-invoice":           {card: fake.Good, invoice: transferAll},
 	"pays-half-of-an-invoice":   {card: fake.Good, invoice: transferHalf, cases: "missing 5000"},
@@ -283,6 +305,7 @@ func follow(ctx context.Context, s *sale.Sale, purchase string) error {
 func TestKilledAtEveryCall(t *testing.T) {
 	w, lives := newWorld(t), 0
 	w.sellGiftCards(t)
+	w.putDates(t)
 	for name, s := range stories {
 		for _, answered := range []bool{false, true} {
 			for n, more := 1, true; more; n++ {
@@ -313,20 +336,24 @@ type life struct {
 	crash *crash
 	had   string // what was bought before; "" = nothing
 
+	friends []string // purchases that have got tickets of had
+
 	paid, done, parked, waited, wentBack bool // what the buyer did
+	tapped                               int
+	hasSwapBegun                         bool
 }
 
 // act runs a function on the shop that crashes, or later on the shop that replaces it.
 func (l *life) act(do func(*sale.Sale) error) {
 	l.t.Helper()
-	shop := l.shop(l.t, http.DefaultTransport)
+	network := http.DefaultTransport
 	if l.crash.long {
-		shop = l.shop(l.t, forgetful{})
+		network = forgetful{}
 	}
 	if l.crash.at == "" && (l.story.after == nil || l.done) { // another story has crashed on the way to the tickets
-		shop = l.shop(l.t, l.crash)
+		network = l.crash
 	}
-	ended := make(chan error, 1)
+	shop, ended := l.shop(l.t, swapWatch{l, network}), make(chan error, 1)
 	go func() {
 		defer close(ended)
 		ended <- do(shop)
@@ -362,10 +389,13 @@ func (l *life) live() {
 func (l *life) next() (over bool) {
 	p, err := l.shop(l.t, http.DefaultTransport).Find(l.t.Context(), l.id)
 	switch {
+	case l.tapped < len(l.story.taps) && (errors.Is(err, sql.ErrNoRows) || p.Step == sale.Cart):
+		l.tapNext()
 	case errors.Is(err, sql.ErrNoRows):
 		l.act(l.start)
 	case err != nil:
 		l.t.Fatal(err)
+	case l.edit(p):
 	case p.Step == sale.Cart && l.story.parks && !l.parked:
 		l.parked = true
 		l.act(func(s *sale.Sale) error {
@@ -374,8 +404,8 @@ func (l *life) next() (over bool) {
 	case p.Step == sale.Pay && l.story.changes && !l.wentBack:
 		l.wentBack = true
 		l.act(func(s *sale.Sale) error { return s.BackToCart(l.t.Context(), l.id) })
-	case p.Step == sale.Cart && l.wentBack && len(p.Places) > 1:
-		edit := sale.CartEdit{Remove: client.Selection{Seats: []string{p.Places[0].Seat}}}
+	case p.Step == sale.Cart && l.wentBack && len(p.Lines[0].Places) > 1:
+		edit := sale.CartEdit{Remove: client.Selection{Seats: []string{p.Lines[0].Places[0].Seat}}}
 		l.act(func(s *sale.Sale) error { return s.EditCart(l.t.Context(), l.id, edit) })
 	case p.Step == sale.Cart && !l.story.leaves:
 		l.act(func(s *sale.Sale) error {
@@ -454,7 +484,9 @@ func (l *life) start(s *sale.Sale) error {
 }
 
 func (l *life) pay(p *sale.Purchase) {
-	l.paid = true
+	if l.paid = true; l.story.meanwhile != nil {
+		l.story.meanwhile(l)
+	}
 	if l.story.tooLate {
 		l.set(l.id, `pay_until = 1`)
 	}
@@ -487,14 +519,25 @@ func (l *life) check() {
 	p, sum := l.sumUp(l.id)
 	if l.had != "" {
 		_, had := l.sumUp(l.had)
+		for _, id := range l.friends {
+			_, friend := l.sumUp(id)
+			had.core, had.tickets = had.core+friend.core, had.tickets+friend.tickets
+		}
 		sum = books{sum.bank + had.bank, sum.core + had.core, sum.tickets + had.tickets, sum.shop + had.shop}
 	}
 	if sum.bank != sum.core || sum.tickets != sum.core || sum.shop != sum.core {
 		l.t.Errorf("%s, killed at %s: %s %s: %+v", l.id, l.crash.at, p.Step, p.Reason, sum)
 	}
+	if want := l.story.keeps; sum.bank != want && (want > 0 || l.story.fails && l.had == "") {
+		l.t.Errorf("%s, killed at %s: the seller keeps %d, want %d", l.id, l.crash.at, sum.bank, want)
+	}
+	if want := l.story.outcome; want != "" && l.outcome() != want {
+		l.t.Errorf("%s, killed at %s: %s, want %s", l.id, l.crash.at, l.outcome(), want)
+	}
 	wantsTickets := (l.story.card != "" && l.story.card != fake.Stolen || l.story.begin != nil) && !l.story.lapse &&
 		l.story.card != fake.Bounced && !l.story.fails
 	l.checkCodes(p)
+	l.checkDates(p)
 	if _, cases := l.openCases(l.t, l.id); cases != l.story.cases {
 		l.t.Errorf("%s, killed at %s: staff see %q", l.id, l.crash.at, cases)
 	}
@@ -523,13 +566,17 @@ func (l *life) sumUp(id string) (p *sale.Purchase, sum books) {
 	if money.Reserved > 0 || money.Payments > 1 {
 		l.t.Errorf("%s, killed at %s: the bank has %+v", id, l.crash.at, money)
 	}
-	for event, hold := range holdsOf(p) {
-		if o, err := shop.Core.Order(ctx, event, hold); err == nil {
+	for _, part := range p.Parts() {
+		if o, err := shop.Core.Order(ctx, part.Event, part.Hold); err == nil {
 			sum.core += o.Total
-		} else if client.CodeOf(err) != client.CodeUnknownOrder {
+			for _, fee := range o.Fees {
+				sum.tickets += fee.Amount
+			}
+		} else if client.CodeOf(err) != client.CodeUnknownOrder && part.Hold != "" { // else nothing was held
 			l.t.Error(err)
 		}
 	}
+	l.checkJournal(l.t, id)
 	outside := p.Payments.Sum() + p.Outstanding - p.Owed
 	sum.bank, sum.shop = money.Captured-money.Refunded+outside, p.Captured-p.Refunded+outside
 	tickets, err := shop.Tickets(ctx, p)
@@ -540,17 +587,6 @@ func (l *life) sumUp(id string) (p *sale.Purchase, sum books) {
 		sum.tickets += tickets[i].Price
 	}
 	return p, sum
-}
-
-func holdsOf(p *sale.Purchase) map[string]string {
-	holds := map[string]string{p.Event: p.Hold}
-	for _, other := range p.Season.Others {
-		holds[other.Event] = other.Hold
-	}
-	for i := range p.Extras {
-		holds[p.Extras[i].Event] = p.Extras[i].Hold
-	}
-	return holds
 }
 
 func (l *life) read(into *int64, query, id string) {

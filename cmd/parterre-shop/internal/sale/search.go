@@ -20,7 +20,8 @@ const MostFound = 50
 
 // Query is what a staff member looks for, at the desk or at a gate.
 type Query struct {
-	// Text is a name, a mail address, a place, a ticket's code or name, the number on a receipt or the link to an order.
+	// Text is a name, a mail address, a place, a ticket's code or name, the number on a receipt or an invoice, or the
+	// link to an order.
 	Text string
 	// Event is the only one whose names and places count; nil = names of all events, and no places.
 	Event *catalog.Event
@@ -71,14 +72,17 @@ func (s *Sale) LookUp(ctx context.Context, q *Query) ([]Hit, error) {
 			return places[fitsWholly], err
 		}
 	}
+	var invoiced []Hit
 	if q.People {
-		hits, err = s.byName(ctx, q)
+		if invoiced, err = s.byInvoice(ctx, q); err == nil {
+			hits, err = s.byName(ctx, q)
+		}
 	}
 	var holders []Hit
 	if err == nil && (q.People || q.Holders) {
 		holders, err = s.byHolder(ctx, q)
 	}
-	return slices.Concat(hits, holders, places[fitsPartly]), err
+	return slices.Concat(invoiced, hits, holders, places[fitsPartly]), err
 }
 
 // byMail finds the purchases of a mail address, however it was pasted.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
@@ -135,7 +136,7 @@ func TestAPartlyPassedOnSeasonCannotBeReturned(t *testing.T) {
 		t.Error(left, err)
 	}
 	w.finish(t, anna.ID)
-	if other = w.buy(t, other); other.SoldAt == 0 {
+	if other = w.buy(t, other); other.Reason != sale.ReasonNotExchanged || other.Captured > 0 {
 		t.Fatalf("%+v", other)
 	}
 	w.finish(t, anna.ID)
@@ -205,6 +206,23 @@ func TestASeasonGoesOnWithoutACancelledEvent(t *testing.T) {
 	if p.Event != shoptest.Season[1] || p.Captured != 2*2*2500 || sumOf(p.Bill) != p.Captured {
 		t.Fatalf("%+v", p)
 	}
+
+	t.Run("and the reports from before its sale keep their event", func(t *testing.T) {
+		_, err := w.store.Exec(`insert into payments (payment, purchase, at, booked, means, amount, currency)
+			values ('in', 'p1', 1, 1, 'gift', 500, 'CHF'), ('out', 'p1', $1, $1, 'gift', -500, 'CHF')`, p.SoldAt)
+		if err != nil {
+			t.Fatal(err)
+		}
+		b := &reports.Books{Store: w.store, Zone: time.UTC}
+		for row, until := range []int64{2, p.SoldAt + 1} {
+			event := shoptest.Season[row]
+			table, err := b.Orders(t.Context(), &reports.Query{Events: event, Until: time.UnixMilli(until)})
+			if err != nil || len(table.Rows) != row+1 || table.Rows[0].Cells[2] != shoptest.Season[0] ||
+				table.Rows[row].Cells[2] != event {
+				t.Errorf("the orders of %s: %+v: %v", event, table, err)
+			}
+		}
+	})
 
 	t.Run("and when another one is long over", func(t *testing.T) {
 		network.event = shoptest.Season[1]
@@ -322,14 +340,14 @@ func TestDroppingAPlaceOfASeasonNeverFreesTheOthers(t *testing.T) {
 		c.must(err)
 	}
 	c.must(c.Start(ctx, p))
-	held := c.now().Season.Hold
+	held := c.now().Lines[0].Season.Hold
 	seat := client.Selection{Seats: []string{"A-1-2"}}
 	standing := client.Selection{Areas: []client.AreaQuantity{{Area: "Floor", Quantity: 1, Type: "season"}}}
 	for _, drop := range []client.Selection{seat, seat, standing} {
 		c.must(c.EditCart(ctx, c.id, sale.CartEdit{Remove: drop}))
 	}
 	const total = 2 * (3*2600 + 350)
-	if p := c.now(); p.Season.Hold != held || p.PlaceCount() != 3 || p.Amount != total {
+	if p := c.now(); p.Lines[0].Season.Hold != held || p.PlaceCount() != 3 || p.Amount != total {
 		t.Fatalf("%+v", p)
 	}
 	if p := c.buys(); p.Captured != total || p.Refunded != 0 || sumOf(p.Bill) != total {

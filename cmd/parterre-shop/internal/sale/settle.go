@@ -5,8 +5,6 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
@@ -25,19 +23,21 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *work.Task) (work.Next
 	if err != nil {
 		return work.Next{}, err
 	}
-	p.cost = strconv.FormatInt(sold.total, 10)
+	p.settling = sold
 	money := &pay.Payment{State: pay.Cancelled}
 	if p.Payer != "" { // the money is another purchase's matter
 		return s.finish(ctx, p, sold, &ledger{money: money, outstanding: p.Outstanding}), nil
 	}
 	if p.HasProvider() {
-		if money, err = s.paymentFor(ctx, p, sold.total-p.Payments.Sum()); err != nil {
+		if money, err = s.paymentFor(ctx, p, p.leftOf(sold.total)); err != nil {
 			return work.Next{}, err
 		}
+		sold.money = money
 	}
 	var reason string
-	if p.SoldAt == 0 && sold.places > 0 {
-		if reason, err = s.judge(ctx, p, sold.asSold(p)); err != nil {
+	var wrong *Line
+	if p.mayBeUndone() && sold.places > 0 {
+		if wrong, reason, err = s.judge(ctx, p, sold.asSold(p)); err != nil {
 			return work.Next{}, err
 		}
 	}
@@ -45,17 +45,24 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *work.Task) (work.Next
 	case money.State == pay.Arriving:
 		return s.lookAgain(p, Arriving), nil
 	case sold.isGone && p.Captured == 0 && money.Kept() > 0: // as after a restore from an old backup
-		return s.stuck(p, "It was paid, but its event was deleted, so it is unknown whether the buyer got tickets."), nil
+		return s.stuck(ctx, p, "It was paid, but its event was deleted, so it is unknown whether the buyer got tickets.")
+	case sold.hasCardInDoubt && !p.isSettledByHand:
+		return s.stuck(ctx, p, "A gift card was cancelled, but its event was deleted, so the sum to refund is unknown.")
 	case reason != "" && p.Reason != "":
-		return s.stuck(p, "The order is not paid in full and cannot be cancelled, as when somebody is inside."), nil
+		return s.stuck(ctx, p, "The order is not paid in full and cannot be cancelled, as when somebody is inside.")
+	case wrong != nil:
+		return p.undoFor(wrong, reason), nil
 	case reason != "":
 		return p.undo(reason), nil
 	}
-	if money, err = s.capture(ctx, p, t, money, sold.total-p.Payments.Sum()); err != nil {
+	if money, err = s.capture(ctx, p, t, money, p.leftOf(sold.total)); err != nil {
 		return work.Next{}, err
 	}
 	if money.State == pay.Arriving {
 		return s.lookAgain(p, Arriving), nil
+	}
+	if p.isSwapDue() && sold.places > 0 { // only now, so that nobody loses the old tickets with a payment that fails
+		return work.Next{Step: ClaimOld}, nil
 	}
 	return s.settleMoney(ctx, p, t, sold, money)
 }
@@ -63,45 +70,66 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *work.Task) (work.Next
 // sold is what the buyer has paid for, or is to pay.
 type sold struct {
 	orders []*client.Order
+	of     map[*Line][]*client.Order // the same by their lines
 	places int
 	total  int64
+	fees   int64 // the part of the total that is fees per order
 	bill   Bill
 	never  []Part       // what was never paid: events of a season that were cancelled before
 	isGone bool         // some of those parts were deleted with their event, so it is unknown whether they were sold
 	cards  []codes.Code // the valid gift cards among the places
 	over   int          // events that the core has forgotten, since they are long over
+	kinds  kinds
+	money  *pay.Payment // as it was read before anything was captured or refunded; nil = it was not
+
+	hasCardInDoubt bool // the bill may still charge a cancelled gift card whose event is deleted
 }
 
 // sold reads the purchase's orders, and the orders that were split off from them. This buyer pays for those too,
 // whoever owns them.
 func (s *Sale) sold(ctx context.Context, p *Purchase) (*sold, error) {
-	all := &sold{}
-	gifts, err := giftEvents(ctx, s.Store)
+	k, err := readKinds(ctx, s.Store)
 	if err != nil {
 		return nil, err
 	}
-	for _, part := range p.Parts() {
-		family, err := s.family(ctx, p, part)
-		switch {
-		case client.CodeOf(err) == client.CodeUnknownEvent && p.SoldAt == 0: // the bill is the cart's
-			all.never, all.isGone = append(all.never, part), true
-		case client.CodeOf(err) == client.CodeUnknownEvent: // the bill is empty if all was returned
-			all.remember(p.Bill, part.Event)
-		case err != nil:
-			return nil, err
-		case len(family) == 0:
-			all.never = append(all.never, part)
-		default:
-			all.add(family)
-			if p.Payer == "" && slices.Contains(gifts, part.Event) {
-				err = s.noteGiftCards(p, all, family)
-			}
-			if err != nil {
+	all := &sold{kinds: k, of: map[*Line][]*client.Order{}}
+	for _, l := range p.Lines {
+		for _, part := range l.parts() {
+			if err := s.addPart(ctx, p, l, part, all); err != nil {
 				return nil, err
 			}
 		}
 	}
 	return all, s.addVAT(ctx, all.bill, p.Bill)
+}
+
+// addPart adds a part of a line to what is sold.
+func (s *Sale) addPart(ctx context.Context, p *Purchase, l *Line, part Part, all *sold) error {
+	family, err := s.family(ctx, p, l, part)
+	paysForCards := p.Payer == "" && all.kinds.isGiftCard(part.Event)
+	switch {
+	case client.CodeOf(err) == client.CodeUnknownEvent && p.SoldAt == 0: // the bill is the cart's
+		all.never, all.isGone = append(all.never, part), true
+	case client.CodeOf(err) == client.CodeUnknownEvent: // the bill is empty if all was returned
+		bill, isInDoubt := p.Bill, false
+		if paysForCards {
+			if bill, isInDoubt, err = s.lessReturnedToCards(ctx, p, part.Event); err != nil {
+				return err
+			}
+		}
+		all.hasCardInDoubt = all.hasCardInDoubt || isInDoubt
+		all.remember(bill, part.Event)
+	case err != nil:
+		return err
+	case len(family) == 0:
+		all.never = append(all.never, part)
+	default:
+		all.add(family)
+		if all.of[l] = append(all.of[l], family...); paysForCards {
+			return s.noteGiftCards(p, all, family)
+		}
+	}
+	return nil
 }
 
 // remember keeps the last known cost of an event that the core has deleted: 0 if all tickets were returned. The other
@@ -120,10 +148,10 @@ func (s *sold) remember(bill Bill, event string) {
 	}
 }
 
-// family reads an order and those that were split off from it, and adds the purchase's own among them to Reissued. A
-// reissued order has no family: it belongs to the family of the order that was sold.
-func (s *Sale) family(ctx context.Context, p *Purchase, first Part) (orders []*client.Order, err error) {
-	seen := map[Part]bool{first: p.IsReissued(first.Event, first.Hold)}
+// family reads an order of a line and the orders that were split off from it, and adds the purchase's own among them to
+// Reissued. The core knows the owner by the name under which the first order was held, which family replaces.
+func (s *Sale) family(ctx context.Context, p *Purchase, l *Line, first Part) (orders []*client.Order, err error) {
+	seen, name := map[Part]bool{}, ""
 	for left := []Part{first}; len(left) > 0; {
 		next := left[0]
 		if left = left[1:]; seen[next] {
@@ -137,8 +165,14 @@ func (s *Sale) family(ctx context.Context, p *Purchase, first Part) (orders []*c
 		if err != nil {
 			return nil, err
 		}
+		if next == first && o.Reference == p.ID && o.Buyer != p.ID {
+			name = o.Buyer
+		}
+		if name != "" && o.Buyer == name {
+			o.Buyer, p.hasOtherNames = p.ID, true
+		}
 		if next != first && o.Buyer == p.ID && !p.IsReissued(next.Event, next.Hold) {
-			p.Reissued = append(p.Reissued, next)
+			p.Reissued = append(p.Reissued, NewOrder{next, l.ID})
 		}
 		orders = append(orders, o)
 		for i := range o.Removed {
@@ -161,9 +195,9 @@ func (s *sold) add(family []*client.Order) {
 		s.bill.addFees(o.Event, o.Fees)
 		for _, fee := range o.Fees {
 			if fee.Per == "order" && fee.Amount > 0 {
-				charged = true
+				charged, s.fees = true, s.fees+fee.Amount
 			} else if fee.Per == "order" && fee.Each > 0 && !wasPassedOn(o) {
-				givenBack = append(givenBack, Line{Event: o.Event, Quantity: 1, Price: fee.Each, Kept: true})
+				givenBack = append(givenBack, BillLine{Event: o.Event, Quantity: 1, Price: fee.Each, Kept: true, IsFee: true})
 			}
 		}
 	}
@@ -173,7 +207,7 @@ func (s *sold) add(family []*client.Order) {
 	}
 	for i := range givenBack {
 		s.bill.add(&givenBack[i])
-		s.total += givenBack[i].Price
+		s.total, s.fees = s.total+givenBack[i].Price, s.fees+givenBack[i].Price
 	}
 }
 
@@ -184,9 +218,9 @@ func wasPassedOn(o *client.Order) bool {
 
 // unpaid returns why an order that was never settled cannot be paid; "" = it can.
 func unpaid(p *Purchase, sold *sold, money *pay.Payment) string {
-	left := sold.total - p.Payments.Sum()
+	left := p.leftOf(sold.total)
 	switch {
-	case p.SoldAt > 0 || p.IsPaidToStaff() || left <= 0 || money.State == pay.Paid:
+	case !p.mayBeUndone() || p.IsPaidToStaff() || left <= 0 || money.State == pay.Paid:
 		return ""
 	case money.State != pay.Authorised || p.isSettledByHand:
 		return ReasonPaymentLost
@@ -226,13 +260,14 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *sold, l *ledger) w
 	ctx = context.WithoutCancel(ctx) // the step's time is over when this is written
 	_, feesKept := sold.bill.kept()
 	next.Update = withStep(`captured = $8, refunded = $9, sold_at = $10, bill = $11, fees_kept = $12, event = $13,
-		hold = $14, season = $15, owed = $16, unfunded = $17, outstanding = $18, charged_back = $19, marks = $20,
-		reissued = $21`,
-		money.Captured, money.Refunded, soldAt, asJSON{sold.bill}, feesKept, p.Event, p.Hold, asJSON{&p.Season},
-		l.owed(), l.unfunded(), l.outstanding, money.ChargedBack, strings.Join(money.Marks, " "), asJSON{p.Reissued})
+		hold = $14, lines = $15, owed = $16, unfunded = $17, outstanding = $18, charged_back = $19, marks = $20,
+		reissued = $21, dates = $22, cart_event = case event when $13 then cart_event else event end`,
+		money.Captured, money.Refunded, soldAt, asJSON{sold.bill}, feesKept, p.Event, p.Hold, asJSON{p.Lines},
+		l.owed(), unfunded(money), l.outstanding, money.ChargedBack, strings.Join(money.Marks, " "), asJSON{p.Reissued},
+		p.dates())
 	next.Write = func(tx *sql.Tx) error {
 		return errors.Join(
-			writeOrders(ctx, tx, sold.orders),
+			p.writeOrders(ctx, tx, sold.orders),
 			salesdb.CountKept(ctx, tx, sold.bill.keptSince(p.Bill)),
 			s.settleAnswers(ctx, tx, p),
 			p.settleCode(tx, sold),
@@ -245,9 +280,14 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *sold, l *ledger) w
 	return next
 }
 
-func writeOrders(ctx context.Context, tx *sql.Tx, orders []*client.Order) error {
+// writeOrders brings the shop's copy of orders up to date. Everything that reads the copy finds the owner by its buyer.
+func (p *Purchase) writeOrders(ctx context.Context, tx *sql.Tx, orders []*client.Order) error {
 	for _, o := range orders {
-		if err := salesdb.WriteOrder(ctx, tx, o); err != nil {
+		err := salesdb.WriteOrder(ctx, tx, o)
+		if err == nil && p.hasOtherNames { // the copier may have written the core's name
+			err = salesdb.WriteBuyer(ctx, tx, o)
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -265,22 +305,11 @@ func (p *Purchase) repeatIfStale(tx *sql.Tx) error {
 func (p *Purchase) affectOthers(ctx context.Context, tx *sql.Tx, isSold bool) error {
 	switch {
 	case isSold && p.Request.Instead != "":
-		var wasSold bool // else there is nothing to give back
-		err := tx.QueryRow(`select sold_at > 0 from purchases where purchase = $1`, p.Request.Instead).Scan(&wasSold)
-		if err != nil || !wasSold {
-			return err
-		}
-		return giveBack(tx, p.Request.Instead, nil) // while that one is busy, this fails and is tried again
+		_, err := tx.Exec(`update purchases set due = $3 where purchase = $1 and step = $2 and busy = 0`,
+			p.Request.Instead, Settle, work.Now())
+		return err
 	case isSold && p.Payer != "":
 		return settleAgain(ctx, tx, p.Payer, p.Payer) // its buyer is told that the tickets were taken
 	}
 	return nil
-}
-
-// both returns a function that writes two things. The first may be nil.
-func both(first, second func(*sql.Tx) error) func(*sql.Tx) error {
-	if first == nil {
-		return second
-	}
-	return func(tx *sql.Tx) error { return errors.Join(first(tx), second(tx)) }
 }

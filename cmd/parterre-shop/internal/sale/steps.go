@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -28,7 +29,7 @@ func (s *Sale) do(ctx context.Context, t *work.Task) (work.Next, error) {
 	isOutOfReach := errors.Is(err, pay.ErrUnknown) || errors.Is(err, pay.ErrNoKeys)
 	if isOutOfReach || errors.Is(err, pay.ErrRefused) && t.Tries >= mostRefusals {
 		t.Round++ // the refusal is stuck to the key
-		return s.stuck(p, pay.Reason(err)), nil
+		return s.stuck(ctx, p, pay.Reason(err))
 	}
 	if t.Step == Hold && isHopeless(err) {
 		next, err = p.cannotHold(cmp.Or(client.CodeOf(err), client.CodeInvalid)), nil
@@ -37,7 +38,7 @@ func (s *Sale) do(ctx context.Context, t *work.Task) (work.Next, error) {
 		next, err = p.cannotHold(client.CodeHoldExpired), nil
 	}
 	if next.Step == work.Failed {
-		next.Write = both(next.Write, p.giveUp)
+		next.Write = store.InOrder(next.Write, p.giveUp)
 	}
 	return next, err
 }
@@ -49,7 +50,7 @@ func (s *Sale) findFor(ctx context.Context, t *work.Task) (*Purchase, error) {
 		return before, nil
 	}
 	p, err := s.Find(ctx, t.ID)
-	if p.round = t.Round; before != nil {
+	if before != nil {
 		p.justPaid = before.justPaid
 	}
 	return p, err
@@ -62,7 +63,7 @@ const mostRefusals = 8
 func (s *Sale) step(ctx context.Context, p *Purchase, t *work.Task) (work.Next, error) {
 	switch t.Step {
 	case Hold:
-		return s.hold(ctx, p)
+		return s.hold(ctx, p, t)
 	case Price:
 		return s.price(ctx, p)
 	case Take:
@@ -83,6 +84,12 @@ func (s *Sale) step(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 		return s.undo(ctx, p)
 	case Cancel:
 		return s.cancel(ctx, p)
+	case ClaimOld:
+		return s.claimOld(ctx, p, t)
+	case Swap:
+		return s.swap(ctx, p)
+	case Halted: // its exchange lets it go on
+		return work.Next{Wait: stuckPause}, nil
 	case Reissue:
 		return s.reissue(ctx, p)
 	case Settle:
@@ -95,25 +102,22 @@ func (s *Sale) step(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 
 // takeOver makes tickets of another purchase orders of their own: one in each event.
 func (s *Sale) takeOver(ctx context.Context, p *Purchase) (work.Next, error) {
-	if err := s.awaitExchange(ctx, p.Payer); err != nil {
-		return work.Next{}, err
-	}
-	var taken []Extra
-	currency := ""
-	for i, from := range p.Parts() {
-		o, err := s.takePart(ctx, p, &from, client.WithKey(fmt.Sprintf("%s/take/%d", p.ID, i)))
+	var taken []*Line
+	for _, l := range p.Lines {
+		o, err := s.takePart(ctx, p, &Part{l.Event, l.Hold}, client.WithKey(p.ID+"/take/"+l.ID))
 		if err != nil {
 			return work.Next{}, err
 		}
 		if o != nil {
-			taken, currency = append(taken, Extra{Event: from.Event, Hold: o.Order}), o.Currency
+			l.Hold, l.IsExtra = o.Order, l.IsExtra && len(taken) > 0
+			taken, p.Currency = append(taken, l), o.Currency
 		}
 	}
 	if len(taken) == 0 {
 		return work.Next{Step: work.Failed, Write: p.set(`reason = $2`, ReasonGone)}, nil
 	}
-	return work.Next{Step: Settle, Write: p.set(`event = $2, hold = $3, extras = $4, currency = $5`,
-		taken[0].Event, taken[0].Hold, asJSON{taken[1:]}, currency)}, nil
+	p.Lines = taken
+	return work.Next{Step: Settle, Write: p.writeLines}, nil
 }
 
 // takePart takes the tickets of one event; nil = another person has them.
@@ -151,6 +155,9 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 	if p.ToPay() <= 0 {
 		return work.Next{Step: Confirm}, nil
 	}
+	if _, why, err := s.judgeExchange(ctx, p); err != nil || why != "" { // some ways of paying take the money at once
+		return p.undo(why), err
+	}
 	risk, err := s.assess(ctx, p)
 	if err != nil {
 		return work.Next{}, err
@@ -161,24 +168,29 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 	if p.Payment == ByInvoice {
 		return work.Next{Step: Confirm, Write: risk.write(p)}, nil
 	}
-	event, err := s.Core.Event(ctx, p.Event)
-	if err != nil {
-		return work.Next{}, err
+	events := map[*Line]*client.Event{}
+	for _, l := range p.Chosen() {
+		if events[l], err = s.Core.Event(ctx, l.Event); err != nil {
+			return work.Next{}, err
+		}
+		if isOff, err := s.isCalledOff(ctx, l, events[l]); err != nil {
+			return work.Next{}, err
+		} else if isOff { // perhaps while its buyer was in line
+			return p.undoFor(l, client.CodeNotOnSale), nil
+		}
 	}
-	if event.State == stateCancelled && !p.IsSeason() { // perhaps while its buyer was in line
-		return p.undo(client.CodeNotOnSale), nil
-	}
+	event := events[p.Lines[0]]
 	title := cmp.Or(event.Name, p.Event)
-	if others := len(p.Season.Others); others > 0 {
+	if others := len(p.Dates()) - 1; others > 0 {
 		title = fmt.Sprintf("%s + %d", title, others)
 	}
 	toPay := time.Duration(event.HoldTTLSeconds) * time.Second
 	if t.Tries == 0 { // else its turn has come
-		if wait := s.line.join(time.Now(), false); wait > 0 {
+		if wait := s.turns.join(time.Now(), false); wait > 0 {
 			return s.putOff(ctx, p, t, wait, toPay)
 		}
 	}
-	if p.PayUntil, err = s.extend(ctx, p, event.HoldTTLSeconds); err != nil {
+	if err := s.extendForPaying(ctx, p, events); err != nil {
 		return work.Next{}, err
 	}
 	made, err := s.Pay.Open(ctx, p.key(t, Open), &pay.Order{
@@ -187,7 +199,7 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 		SecondFactor: risk.Decision == AskBank,
 	})
 	if errors.Is(err, pay.ErrBusy) {
-		wait := s.line.join(time.Now(), true)
+		wait := s.turns.join(time.Now(), true)
 		if t.Tries > 0 { // it stays at the front, and those who come later wait one turn longer
 			wait = crowdedPause
 		}
@@ -201,7 +213,7 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 	if err != nil {
 		return work.Next{}, err
 	}
-	s.line.count(time.Now())
+	s.turns.count(time.Now())
 	return work.Next{
 		Step: Pay, Wait: s.nextLook(0, p.PayUntil), Write: risk.write(p),
 		Update: withStep(`payment = $8, payment_url = $9, pay_until = $10, asked_at = $11, provider = $12`,
@@ -209,29 +221,8 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 	}, nil
 }
 
-// extend gives the buyer the whole time again, to pay, where the events allow it.
-func (s *Sale) extend(ctx context.Context, p *Purchase, seconds int) (until int64, err error) {
-	until = p.PayUntil
-	if time.Until(time.UnixMilli(until)) > time.Duration(seconds)*time.Second { // staff keep places for longer
-		return until, nil
-	}
-	for i, r := range p.reservations() {
-		options := []client.Option{client.WithKey(fmt.Sprintf("%s/extend/%d", p.ID, i))}
-		if i == 0 {
-			options = append(options, p.showPass()...)
-		}
-		ends, err := r.extend(ctx, s.Core, seconds, false, options...)
-		if err != nil && !refused(err) && !lacksPass(err) { // it may have had its extensions, or be over
-			return 0, err
-		}
-		if i == 0 && ends != nil {
-			until = max(until, ends.UnixMilli()) // a repeated key gets the first answer, from before a wait in line
-		}
-	}
-	return until, nil
-}
-
-// confirm sells the places. Where a hold has expired meanwhile, they are taken again if they are still free.
+// confirm sells all lines or none, the line with the earliest deadline first. Where a hold has expired meanwhile, its
+// places are taken again if they are still free.
 func (s *Sale) confirm(ctx context.Context, p *Purchase) (work.Next, error) {
 	if isLost, err := s.HasLostExchange(ctx, p); err != nil || isLost {
 		return p.undo(client.CodeHoldExpired), err
@@ -243,16 +234,28 @@ func (s *Sale) confirm(ctx context.Context, p *Purchase) (work.Next, error) {
 			}
 		}
 	}
-	for i, r := range p.reservations() {
-		err := r.confirm(ctx, s.Core, p.ID, client.WithKey(fmt.Sprintf("%s/confirm/%d/%d", p.ID, p.round, i)))
+	lines := slices.Clone(p.Lines)
+	slices.SortStableFunc(lines, func(a, b *Line) int { return cmp.Compare(a.Until, b.Until) })
+	for _, l := range lines {
+		err := l.confirm(ctx, s.Core, p)
 		if client.Refused(err) || client.CodeOf(err) == client.CodeUnknownEvent { // it had the hold, so it was deleted
-			return p.undo(client.CodeOf(err)), nil
+			return p.undoFor(l, client.CodeOf(err)), nil
 		}
 		if err != nil {
 			return work.Next{}, err
 		}
 	}
-	return work.Next{Step: Settle}, s.cancelDropped(ctx, p)
+	for _, l := range lines {
+		if err := s.cancelDropped(ctx, l); err != nil {
+			return work.Next{}, err
+		}
+	}
+	return work.Next{Step: Settle}, nil
+}
+
+// undoFor returns the step that gives all places back because of one line.
+func (p *Purchase) undoFor(l *Line, why string) work.Next {
+	return work.Next{Step: Undo, Write: p.set(`reason = $2, refused = $3`, why, asJSON{[]Refusal{l.refusal(why)}})}
 }
 
 // undo gives the places back for good. A confirm that is still on its way finds a released hold, or gets the order's
@@ -262,8 +265,8 @@ func (s *Sale) undo(ctx context.Context, p *Purchase) (work.Next, error) {
 	if p.Payment == "" {
 		next.Step = work.Failed
 	}
-	for _, r := range p.reservations() {
-		wasSold, err := r.giveBack(ctx, s.Core)
+	for _, l := range p.Lines {
+		wasSold, err := l.giveBack(ctx, s.Core)
 		if err != nil {
 			return work.Next{}, err
 		}
@@ -278,7 +281,7 @@ func (s *Sale) undo(ctx context.Context, p *Purchase) (work.Next, error) {
 func (s *Sale) cancel(ctx context.Context, p *Purchase) (work.Next, error) {
 	parts, reason := p.Parts(), ""
 	if len(p.Cancelling) == 0 { // the buyer takes other places, and still comes by car
-		parts = p.chosenParts()
+		parts = p.partsIf(func(l *Line) bool { return !l.IsExtra })
 		isLeft, err := s.isLeftOver(ctx, p, nil)
 		if err != nil {
 			return work.Next{}, err
@@ -304,11 +307,11 @@ func (s *Sale) cancel(ctx context.Context, p *Purchase) (work.Next, error) {
 }
 
 // showPass returns the option that sends the buyer's pass for the waiting room, if there is a pass.
-func (p *Purchase) showPass() []client.Option {
-	if p.Request.Pass == "" {
+func (l *Line) showPass() []client.Option {
+	if l.Pass == "" {
 		return nil
 	}
-	return []client.Option{client.WithPass(p.Request.Pass)}
+	return []client.Option{client.WithPass(l.Pass)}
 }
 
 // lacksPass reports whether the core wants a pass, or a different pass. A retry with the same pass is useless.

@@ -26,6 +26,7 @@ const (
 	MailPay       = "pay"              // staff have chosen places for you
 	MailInvoice   = "invoice"          // here is an invoice, or a credit note
 	MailReminder  = "payment_reminder" // your invoice is nearly due
+	MailDueDay    = "due_day"          // your invoice is due on another day, since the event has moved
 
 	// Package notify sends these two, and they are noted here so that no second mail says the same.
 	mailCancellation           = "cancellation"
@@ -46,6 +47,8 @@ type News struct {
 	// ToGiftCard has gone back to a gift card, and ToGiveBack waits for staff to hand it out or transfer it.
 	ToGiftCard int64 `json:"gift,omitempty"`
 	ToGiveBack int64 `json:"give_back,omitempty"`
+	// ToEarlier has gone back to the purchase whose tickets were exchanged for these, which refunds it.
+	ToEarlier int64 `json:"earlier,omitempty"`
 	// Purchase is the purchase that had these tickets. After an exchange it is not the mail's own purchase.
 	Purchase string `json:"purchase,omitempty"`
 	Invoice  int64  `json:"invoice,omitempty"` // its number
@@ -95,7 +98,7 @@ func tell(tx *sql.Tx, p *Purchase, sold *sold, l *ledger) error {
 	if p.SoldAt == 0 {
 		return p.tellOfTickets(tx, p.mailName(sold))
 	}
-	news.Refunded = max(0, money.Refunded-p.Refunded)
+	news.Refunded, news.ToEarlier = max(0, money.Refunded-p.Refunded), l.toCredit
 	news.ToGiftCard, news.ToGiveBack = l.toGiftCard, max(0, -l.outstanding-p.ToGiveBack())
 	if joined, err := p.joinExchange(tx, news); joined || err != nil {
 		return err
@@ -189,7 +192,7 @@ func (p *Purchase) tellOfTickets(tx *sql.Tx, name string) error {
 	if p.Payer != "" {
 		return AddMail(tx, name, p.ID, MailReceived)
 	}
-	if err := AddMail(tx, name, p.ID, MailTickets); err != nil || p.Request.Instead == "" {
+	if err := AddMail(tx, name, p.ID, MailTickets); err != nil || len(p.Cancelling) == 0 {
 		return err
 	}
 	_, err := tx.Exec(`update mails set waits_for = $2, due = $3 where mail = $1 and due is not null and exists (

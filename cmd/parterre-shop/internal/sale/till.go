@@ -20,9 +20,9 @@ type Drawer struct {
 }
 
 func (d *Drawer) cash(ofBuyers bool, sign int64) int64 {
-	return sign * d.Payments.Valid().sum(func(m *Payment) bool {
-		return m.Means == Cash && (m.Purchase != "") == ofBuyers && m.Amount*sign > 0
-	})
+	return sign * slices.DeleteFunc(d.Payments.Valid(), func(m Payment) bool {
+		return (m.Purchase != "") != ofBuyers || m.Amount*sign < 0
+	}).Handed(Cash)
 }
 
 // Valid returns the payments without those that were booked with the wrong means, and the rows that undo them.
@@ -52,13 +52,17 @@ func (d *Drawer) TakenOut() int64 { return d.cash(false, -1) }
 func (d *Drawer) ByCard() int64 { return d.Payments.By(Terminal) }
 
 // Expected returns the cash that should be in the drawer.
-func (d *Drawer) Expected() int64 { return d.Start + d.Payments.By(Cash) }
+func (d *Drawer) Expected() int64 { return d.Start + d.Payments.Handed(Cash) }
 
 // Counted returns the cash that was in the drawer at its closing.
 func (d *Drawer) Counted() int64 { return d.Expected() + d.Closing.Amount }
 
 // ofTill is the condition for the rows of a till $1 in a currency $2.
 const ofTill = `till = $1 and till != '' and currency = $2 and means in ('cash', 'terminal', 'closing')`
+
+// sumOfCash is the beginning of a query for the cash in a till $1, in a currency $2.
+const sumOfCash = `select cast(coalesce(sum(amount + rounding), 0) as bigint) from payments where ` + ofTill + `
+	and means != 'terminal'`
 
 // OpenDrawer returns what a till has taken since its last closing.
 func (s *Sale) OpenDrawer(ctx context.Context, till, currency string) (*Drawer, error) {
@@ -76,9 +80,8 @@ func (s *Sale) ClosedDrawer(ctx context.Context, id string) (*Drawer, error) {
 }
 
 func (s *Sale) drawer(ctx context.Context, d *Drawer, closing *Payment) (_ *Drawer, err error) {
-	err = s.Store.QueryRowContext(ctx, `select cast(coalesce(sum(amount), 0) as bigint) from payments where `+ofTill+`
-		and means != 'terminal' and closing in (select payment from payments where `+ofTill+`
-			and means = 'closing' and at < $3)`, d.Till, d.Currency, closing.At).Scan(&d.Start)
+	err = s.Store.QueryRowContext(ctx, sumOfCash+` and closing in (select payment from payments where `+ofTill+`
+		and means = 'closing' and at < $3)`, d.Till, d.Currency, closing.At).Scan(&d.Start)
 	if err != nil {
 		return nil, err
 	}
@@ -100,13 +103,32 @@ func (s *Sale) Note(m *Payment) (string, error) {
 	return s.Store.Unseal(m.about, "payment", m.ID)
 }
 
+// ErrNotInDrawer says that more cash is to be taken out than a drawer has.
+var ErrNotInDrawer = errors.New("sale: the drawer has less cash")
+
 // MoveCash books change that is put into a drawer, or cash that is taken out. Its ID comes with the form.
 func (s *Sale) MoveCash(m Payment, note string) error {
 	m.Means, m.Purchase, m.about = Cash, "", s.Store.Seal(note, "payment", m.ID)
 	return s.Store.Tx(func(tx *sql.Tx) error {
-		_, err := book(tx, &m)
+		if err := takeTurn(tx); err != nil {
+			return err
+		}
+		if isNew, err := book(tx, &m); err != nil || !isNew || m.Amount > 0 {
+			return err
+		}
+		var left int64
+		err := tx.QueryRow(sumOfCash, m.Till, m.Currency).Scan(&left)
+		if err == nil && left < 0 {
+			err = ErrNotInDrawer
+		}
 		return err
 	})
+}
+
+// takeTurn waits for the other transactions that depend on the cash in a drawer.
+func takeTurn(tx *sql.Tx) error {
+	_, err := tx.Exec(`update shop set name = name`)
+	return err
 }
 
 // CloseTill books the difference between the cash that was counted and the cash that should be there, and closes all
@@ -115,7 +137,7 @@ func (s *Sale) MoveCash(m Payment, note string) error {
 func (s *Sale) CloseTill(closing Payment, counted, expected int64) error {
 	closing.Means, closing.Closing, closing.Amount = Closing, closing.ID, counted-expected
 	return s.Store.Tx(func(tx *sql.Tx) error {
-		if _, err := tx.Exec(`update shop set name = name`); err != nil { // closings take turns
+		if err := takeTurn(tx); err != nil {
 			return err
 		}
 		c, inDrawer := closing, int64(0)
@@ -132,11 +154,12 @@ func (s *Sale) CloseTill(closing Payment, counted, expected int64) error {
 		if err != nil {
 			return err
 		}
-		err = tx.QueryRow(`select cast(sum(amount) as bigint) from payments where `+ofTill+`
-			and means != 'terminal' and closing != ''`, c.Till, c.Currency).Scan(&inDrawer)
-		if err == nil && inDrawer != counted {
-			err = ErrSumChanged
+		err = tx.QueryRow(sumOfCash+` and closing != ''`, c.Till, c.Currency).Scan(&inDrawer)
+		if err != nil || inDrawer != counted {
+			return cmp.Or(err, ErrSumChanged)
 		}
+		_, err = tx.Exec(`insert into till_counts (till, currency, counted) values ($1, $2, $3)
+			on conflict (till, currency) do update set counted = excluded.counted`, c.Till, c.Currency, counted)
 		return err
 	})
 }
@@ -165,7 +188,7 @@ func (s *Sale) SwapMeans(id, who string) error {
 		wrong := found[0]
 		wrong.At, wrong.Who, wrong.Corrects, wrong.about = 0, who, id, nil
 		right := wrong
-		wrong.ID, wrong.Amount = id+undoing, -wrong.Amount
+		wrong.ID, wrong.Amount, wrong.Rounding, right.Rounding = id+undoing, -wrong.Amount, -wrong.Rounding, 0
 		right.ID, right.Means = id+redoing, map[string]string{Cash: Terminal, Terminal: Cash}[wrong.Means]
 		if _, err = book(tx, &wrong); err == nil {
 			_, err = book(tx, &right)

@@ -12,7 +12,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -145,7 +144,7 @@ func TestAnExchangeMovesOnlyTheUsesOfTicketsThatItCancels(t *testing.T) {
 		shoptest.Event, old.now().Hold, old.ticketAt(0).Name, time.Now())
 	old.must(err)
 	next.buys()
-	next.isUndone(sale.ReasonCodeKept)
+	next.isUndone(client.CodeAlreadyInside)
 	next.hasUsed(code, 1)
 
 	// A friend accepts the old ticket after the exchange was judged, and before it has cancelled that ticket.
@@ -157,8 +156,8 @@ func TestAnExchangeMovesOnlyTheUsesOfTicketsThatItCancels(t *testing.T) {
 		old.must(old.TakeOver(ctx, old.now(), []string{ticket}, "quick", "en", ann))
 	})).LookAtPayment(ctx, next.id))
 	w.finish(t, old.id)
-	if p := w.finish(t, "quick"); p.Step != work.Failed || next.now().SoldAt == 0 {
-		t.Errorf("the friend: %s; the exchange: %s", p.Step, next.now().Step)
+	if p, undone := w.finish(t, "quick"), w.finish(t, next.id); p.SoldAt == 0 || undone.Refunded != 5000 {
+		t.Errorf("the friend: %s; the exchange: %+v", p.Step, undone)
 	}
 	next.hasUsed(code, 1)
 

@@ -50,6 +50,14 @@ const (
 	unknown           = '?'     // stands for a character that a keyboard does not explain
 )
 
+// Meanings returns what a scanner may have meant by a text of any shape, for each of Keyboards.
+func Meanings(arrived string) (all []string) {
+	for _, keyboard := range Keyboards() {
+		all = append(all, meant([]rune(small(arrived)), []rune(keyboard)))
+	}
+	return slices.Compact(slices.Sorted(slices.Values(all)))
+}
+
 // Readings returns the codes that a scanner may have meant, the plain one first. Only the signature tells which is right.
 func Readings(arrived string) (all []Reading) {
 	letters := []rune(small(strings.TrimSpace(arrived)))

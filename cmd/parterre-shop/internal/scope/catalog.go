@@ -126,6 +126,15 @@ func (c *Catalog) Extras(ctx context.Context, with *catalog.Event) ([]*catalog.E
 	return c.cut(c.whole.Extras(ctx, with))
 }
 
+// IsExtra reports whether an event of the key only accompanies another event.
+func (c *Catalog) IsExtra(ctx context.Context, e *catalog.Event) (bool, error) {
+	e, err := c.WithChart(ctx, e)
+	if err != nil {
+		return false, err
+	}
+	return c.whole.IsExtra(ctx, e)
+}
+
 // Stocks returns the stocks of the events on sale by their keys.
 func (c *Catalog) Stocks(ctx context.Context, allotment string) (map[string]*catalog.Stock, error) {
 	all, err := c.whole.Stocks(ctx, allotment)

@@ -120,7 +120,7 @@ func choose(plan *seatmap.PlanSpec, states string, c Choice) (labels []string, e
 
 // seat is a seat, and whether it can be chosen.
 type seat struct {
-	*seatmap.SeatSpec
+	*catalog.Seat
 	isOpen bool
 	isLast bool // the next one is no neighbour
 }
@@ -128,23 +128,12 @@ type seat struct {
 // seatsOf returns all seats, and marks the seats that a request for any seat may get. Seats for wheelchair users and
 // their companions are excluded.
 func seatsOf(plan *seatmap.PlanSpec, states, category string) (seats []seat) {
-	rows := slices.Clone(plan.Rows)
-	for i := range plan.Tables {
-		if t := &plan.Tables[i]; !t.Whole {
-			rows = append(rows, seatmap.RowSpec{Seats: t.Seats})
-		}
-	}
-	for _, row := range rows {
-		for i := range row.Seats {
-			s, number := &row.Seats[i], len(seats)
-			if number < len(plan.Listed) {
-				number = int(plan.Listed[number])
-			}
-			isOpen := number < len(states) && states[number] == free &&
-				s.Flags&(seatmap.SeatAccessible|seatmap.SeatCompanion) == 0 &&
-				(category == "" || plan.Categories[s.Category].Key == category)
-			seats = append(seats, seat{s, isOpen, s.AisleAfter || i+1 == len(row.Seats)})
-		}
+	all := catalog.SeatsOf(plan)
+	for i := range all {
+		s := &all[i]
+		isOpen := s.Number < len(states) && states[s.Number] == free &&
+			!s.Traits.Has(catalog.Wheelchair|catalog.Companion) && (category == "" || s.Category == category)
+		seats = append(seats, seat{s, isOpen, i+1 == len(all) || all[i+1].Position != s.Position+1})
 	}
 	return seats
 }
@@ -172,7 +161,7 @@ func costOf(seats []seat, from, to int) (cost int, possible bool) {
 		if !seats[i].isOpen || i > from && seats[i-1].isLast {
 			return 0, false
 		}
-		cost += int(seats[i].Rank)
+		cost += seats[i].Rank
 	}
 	const last = 1 << 50
 	if isPair(seats, from-1) && !isPair(seats, from-2) {

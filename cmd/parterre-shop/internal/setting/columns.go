@@ -23,6 +23,8 @@ const (
 	AgeColumn          Column = "age"
 	QuestionsColumn    Column = "questions"
 	KeepColumn         Column = "keep"
+	ReasonColumn       Column = "reason"
+	ReturnsColumn      Column = "returns_until"
 )
 
 // traits say what happens to a column, beside being read and saved.
@@ -41,6 +43,8 @@ var columns = []column{
 	plain(DateOfColumn, ofDate, func(sh *Show) *string { return &sh.DateOf }),
 	plain(KindColumn, ofDate, func(sh *Show) *string { return (*string)(&sh.Kind) }),
 	plain(AllotmentLogColumn, 0, func(sh *Show) *string { return &sh.AllotmentLog }),
+	asJSON(ReasonColumn, 0, func(sh *Show) **Reason { return &sh.Reason }, orElse),
+	asJSON(ReturnsColumn, 0, func(sh *Show) *int64 { return &sh.ReturnsUntil }, orElse),
 	coded(ZoneColumn, inherited|ofDate, func(sh *Show) **time.Location { return &sh.Zone }, ParseZone,
 		func(zone *time.Location) any { return Times{Zone: zone}.ZoneName() }, orElse),
 	asJSON(TextsColumn, inherited, func(sh *Show) *Texts { return &sh.Texts }, Texts.or),

@@ -20,7 +20,8 @@ func wholeShow(t *testing.T) Show {
 	must(t, err)
 	sh := Show{
 		DateOf: "/cats", Kind: Extra, AllotmentLog: "[]", Times: Times{zone, time.Hour}, Texts: Texts{}, Age: 12,
-		Place: Place{Name: "Hall"}, Questions: "[]", Keep: time.Minute,
+		Place: Place{Name: "Hall"}, Questions: "[]", Keep: time.Minute, Reason: &Reason{IsCancelled: true},
+		ReturnsUntil: 1,
 	}
 	sh.Texts.Set("en", Title, "Cats")
 	return sh
@@ -28,7 +29,7 @@ func wholeShow(t *testing.T) Show {
 
 func TestTheListOfColumnsIsWhole(t *testing.T) {
 	s, sh := storetest.Open(t, storetest.Database(t)), wholeShow(t)
-	named := append(strings.Split(layoutColumns, ", "), "scope", "percent")
+	named := append(strings.Split(layoutColumns, ", "), "scope", "percent", "is_elapsed")
 	for _, c := range columns {
 		if named = append(named, string(c.name)); reflect.ValueOf(c.field(&sh)).Elem().IsZero() {
 			t.Errorf("wholeShow lacks %s", c.name)
@@ -59,7 +60,7 @@ func TestEachColumnIsSavedInheritedAndCopied(t *testing.T) {
 	is("tour", whole)
 
 	want := whole
-	want.DateOf, want.Kind, want.AllotmentLog = "", "", ""
+	want.DateOf, want.Kind, want.AllotmentLog, want.Reason, want.ReturnsUntil = "", "", "", nil, 0
 	if got, err := (Tables{s}).ShowOf(t.Context(), "tour:bern"); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("an event inherits %+v, %v", got, err)
 	}

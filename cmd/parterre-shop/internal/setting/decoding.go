@@ -2,45 +2,128 @@ package setting
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"image"
-	"iter"
+	"image/jpeg"
+	_ "image/png" // for pictures
+	"io"
+	"slices"
+	"strings"
+
+	_ "golang.org/x/image/webp" // for pictures from websites
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/internal/filekind"
 )
 
 const (
-	mostPixels = 40_000_000
+	mostPixels = 80_000_000
 	// mostDecoded bounds the bytes that a decoder takes for a picture, however small its file is. An ordinary JPEG fits
 	// with all pixels, a PNG with 32 million, and a progressive JPEG, a PNG of 16 bits or a lossless WebP with 16 million.
 	mostDecoded = 128 << 20
+	// A large file, such as a poster for the printer, may take decodedPerByte more for each of its bytes, up to
+	// mostDecodedOfLarge.
+	decodedPerByte     = 100
+	mostDecodedOfLarge = 384 << 20
 	// mostScans bounds how often a progressive JPEG makes the decoder go over its pixels. Encoders write about 10 scans.
 	mostScans = 24
 )
 
-// ErrPictureTooLarge says that a picture would take too much memory or time. It is written for the staff.
-var ErrPictureTooLarge = errors.New(
-	"the picture is too large in this format: save it as an ordinary JPEG of at most 40 million pixels")
+// The reasons for refusing a picture that need no values.
+var (
+	errNoPicture = words.NewText("the file is no JPEG, PNG or WebP picture")
+	errEmpty     = words.NewText("the file is empty: copy or download it again")
+	errCutOff    = words.NewText("the file is cut off: copy or download it again")
+	errDamaged   = words.NewText("the file is damaged: open the picture, and save it again as JPEG or PNG")
+	errAnimated  = words.NewText("the picture is animated: save one of its frames as JPEG or PNG")
+	errRareJPEG  = words.NewText("the file is a rare kind of JPEG: open the picture, and save it as an ordinary JPEG")
+)
 
-// isTooLarge reports whether a picture is beyond the limits, by its headers.
-func isTooLarge(file []byte, format string, size image.Config) bool {
+// checkPicture reads a file's headers. It returns the reason if the file is no picture, or beyond the limits.
+func checkPicture(file []byte) (size image.Config, format string, err error) {
+	size, format, err = image.DecodeConfig(bytes.NewReader(file))
+	switch kind := filekind.Of(file); {
+	case err == nil && size.Width > 0 && size.Height > 0:
+		err = checkCost(file, format, size)
+	case len(file) == 0:
+		err = errEmpty
+	case kind == "":
+		err = errNoPicture
+	case slices.Contains([]string{"jpeg", "png", "webp"}, strings.ToLower(kind)):
+		const shortestHeader = 30
+		err = reasonFor(err, errors.Is(err, io.ErrUnexpectedEOF) || len(file) < shortestHeader)
+	default:
+		err = words.NewText("the file is in the format %s: open it, and save or export it as JPEG or PNG", kind)
+	}
+	return size, format, err
+}
+
+// reasonFor returns a decoder's error in words for the staff.
+func reasonFor(err error, wantedMore bool) error {
+	if _, isRare := errors.AsType[jpeg.UnsupportedError](err); isRare {
+		return errRareJPEG
+	}
+	if wantedMore {
+		return errCutOff
+	}
+	return errDamaged
+}
+
+// checkCost returns the reason if a picture would take too much memory or time.
+func checkCost(file []byte, format string, size image.Config) error {
 	perPixel := 2.0 // a lossy WebP
 	switch {
 	case format == "jpeg":
 		var isSlow bool
 		if perPixel, isSlow = jpegCost(file); isSlow {
-			return true
+			return errRareJPEG
 		}
 	case format == "png":
-		const depth, interlaced = 24, 28 // places in the header
-		if perPixel = max(4, float64(file[depth])/2); file[interlaced] != 0 {
+		const depth, interlaced = 8, 12
+		header := first(pngChunks(file), "IHDR") // the decoder skips unknown chunks before it
+		if perPixel = max(4, float64(header[depth])/2); header[interlaced] != 0 {
 			perPixel *= 2 // each pass is a picture of its own
 		}
+	case format == "webp" && first(webpChunks(file), "ANIM") != nil:
+		return errAnimated
 	case bytes.Contains(file, []byte("VP8L")) || bytes.Contains(file, []byte("ALPH")):
 		perPixel = 8 // a palette needs a second picture
 	}
 	const margin = 32 // decoders fill whole blocks, and keep some rows beside the picture
 	width, height := float64(size.Width), float64(size.Height)
-	return width*height > mostPixels || (width+margin)*(height+margin)*perPixel > mostDecoded
+	allowed := min(mostDecoded+decodedPerByte*float64(len(file)), mostDecodedOfLarge)
+	if width*height <= mostPixels && (width+margin)*(height+margin)*perPixel <= allowed {
+		return nil
+	}
+	fitting := min(mostPixels, 0.95*mostDecoded/perPixel)
+	return words.NewText("the picture has too many pixels (%s × %s): make it smaller than %s million pixels",
+		size.Width, size.Height, max(1, int(fitting/1e6)))
+}
+
+// unpack decodes a checked file. It supplies the mark at the end, since a file that lacks only the mark is whole.
+func unpack(file []byte, format string) (image.Image, error) {
+	end := bytes.NewBufferString("\x00") // WebP's padding
+	switch format {
+	case "jpeg":
+		if end = bytes.NewBufferString("\xff\xd9"); bytes.HasSuffix(file, make([]byte, 64)) {
+			file = bytes.TrimRight(file, "\x00") // a download that broke off leaves zeros, which would count as pixels
+		}
+	case "png":
+		whole := pngHeaderBytes
+		for _, data := range pngChunks(file) {
+			whole += pngChunkBytes + len(data)
+		}
+		file, end = file[:whole], bytes.NewBufferString("\x00\x00\x00\x00IEND\xae\x42\x60\x82")
+	}
+	before := end.Len()
+	picture, _, err := image.Decode(io.MultiReader(bytes.NewReader(file), end))
+	if err != nil {
+		return nil, reasonFor(err, end.Len() < before)
+	}
+	if format == "webp" {
+		widenRange(picture)
+	}
+	return picture, nil
 }
 
 // jpegCost returns the bytes that the decoder takes for a pixel, and reports whether the file has too many scans.
@@ -68,24 +151,4 @@ func jpegCost(file []byte) (perPixel float64, isSlow bool) {
 		}
 	}
 	return perPixel + converted, scansLeft < 0
-}
-
-// jpegSegments returns the marker and the data of each segment of a JPEG file. It skips the pixels between them.
-func jpegSegments(file []byte) iter.Seq2[byte, []byte] {
-	const firstRestart, start, end = 0xd0, 0xd8, 0xd9
-	return func(yield func(byte, []byte) bool) {
-		for {
-			if _, file, _ = bytes.Cut(file, []byte{0xff}); len(file) < 3 || file[0] == end {
-				return
-			}
-			marker, length := file[0], int(binary.BigEndian.Uint16(file[1:]))
-			if marker == 0 || marker == 0xff || marker >= firstRestart && marker <= start { // these have no data
-				continue
-			}
-			if length < 2 || length >= len(file) || !yield(marker, file[3:1+length]) {
-				return
-			}
-			file = file[1+length:]
-		}
-	}
 }

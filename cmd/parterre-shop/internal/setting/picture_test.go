@@ -54,19 +54,16 @@ func TestPhotographsStandUprightInAllEightOrientations(t *testing.T) {
 	for i, stored := range []string{
 		"ab/cd/ef", "ba/dc/fe", "fe/dc/ba", "ef/cd/ab", "ace/bdf", "bdf/ace", "fdb/eca", "eca/fdb",
 	} {
-		var asJPEG, asPNG bytes.Buffer
-		if jpeg.Encode(&asJPEG, painted(stored), nil) != nil || png.Encode(&asPNG, painted(stored)) != nil {
-			t.Fatal("no picture")
-		}
-		segment := slices.Concat([]byte("Exif\x00\x00"), exifWith(binary.LittleEndian, "II", uint16(i+1)))
-		chunk := slices.Concat([]byte("eXIf"), exifWith(binary.BigEndian, "MM", uint16(i+1)))
-		const afterHeader = 33
+		picture, orientation := painted(stored), uint16(i+1)
+		little, big := exifWith(binary.LittleEndian, "II", orientation), exifWith(binary.BigEndian, "MM", orientation)
+		long := pack("MM\x00*", 8, "\x00\x01\x01\x12\x00\x04", 1, i+1)
 		for kind, file := range map[string][]byte{
-			"JPEG": slices.Concat([]byte{0xff, 0xd8, 0xff, 0xe0, 0, 4, 0, 0, 0xff, 0xe1, 0, byte(2 + len(segment))},
-				segment,
-				asJPEG.Bytes()[2:]),
-			"PNG": slices.Concat(asPNG.Bytes()[:afterHeader], []byte{0, 0, 0, byte(len(chunk) - 4)},
-				binary.BigEndian.AppendUint32(chunk, crc32.ChecksumIEEE(chunk)), asPNG.Bytes()[afterHeader:]),
+			"JPEG":                   jpegOf(picture, segment(0xe0, uint16(0)), segment(0xe1, exifMark, little)),
+			"JPEG with a long value": jpegOf(picture, segment(0xe1, "http://ns.adobe.com/"), segment(0xe1, exifMark, long)),
+			"PNG":                    pngOf(picture, pngChunk("eXIf", big)),
+			"PNG with JPEG's mark":   pngOf(picture, pngChunk("eXIf", exifMark, little)),
+			"WebP":                   losslessWebP(picture, riffChunk("odd ", []byte{1}), riffChunk("EXIF", little)),
+			"WebP with JPEG's mark":  losslessWebP(picture, nil, riffChunk("EXIF", pack(exifMark, big))),
 		} {
 			kept, err := ReadPicture(file)
 			if err != nil {
@@ -81,9 +78,9 @@ func TestPhotographsStandUprightInAllEightOrientations(t *testing.T) {
 }
 
 func TestExifDataThatIsCutShortTurnsNothing(t *testing.T) {
-	exif := exifWith(binary.BigEndian, "MM", 6)
-	for length := range len(exif) {
-		if got := orientationIn(exif[:length]); got != 0 {
+	whole := exif(exifWith(binary.BigEndian, "MM", 6))
+	for length := range len(whole) {
+		if got := whole[:length].orientation(); got != 0 {
 			t.Errorf("%d bytes: orientation %d", length, got)
 		}
 	}
@@ -91,13 +88,8 @@ func TestExifDataThatIsCutShortTurnsNothing(t *testing.T) {
 
 // webpOf returns a WebP file whose header claims a square of that side, and which has one chunk of pixels.
 func webpOf(side uint32, kind string, pixels []byte) []byte {
-	le := binary.LittleEndian
-	chunk := func(name string, data []byte) []byte {
-		return slices.Concat(le.AppendUint32([]byte(name), uint32(len(data))), data, make([]byte, len(data)%2))
-	}
-	length := le.AppendUint32(nil, side-1)[:3]
-	header := chunk("VP8X", slices.Concat(make([]byte, 4), length, length))
-	return chunk("RIFF", slices.Concat([]byte("WEBP"), header, chunk(kind, pixels)))
+	length := binary.LittleEndian.AppendUint32(nil, side-1)[:3]
+	return riffChunk("RIFF", pack("WEBP", riffChunk("VP8X", pack(0, length, length)), riffChunk(kind, pixels)))
 }
 
 // lossless returns a square of one colour as a chunk of WebP. Each of its five codes has one symbol, so that a pixel

@@ -24,6 +24,9 @@ const (
 // IsNoEvent reports whether something of this kind is offered in carts, and is not listed among the events.
 func (k Kind) IsNoEvent() bool { return k != "" && k != Event }
 
+// IsUntaxed reports whether VAT does not apply to the sale of something of this kind.
+func (k Kind) IsUntaxed() bool { return k == Donation || k == GiftCard }
+
 // Show is what an organiser says of an event beside the cluster. Its maps and slices are shared, and are read only.
 type Show struct {
 	// DateOf is the scope of the show that the event is a date of, as "/cats"; "" = the event is its own show.
@@ -35,6 +38,10 @@ type Show struct {
 	IsLaunching bool
 	// AllotmentLog has the changes that staff made to the event's allotments, as JSON.
 	AllotmentLog string
+	// Reason is what staff said when they last moved or cancelled the event; nil = nothing.
+	Reason *Reason
+	// ReturnsUntil is the event's own deadline for returns, in milliseconds; 0 = it has only the shop's.
+	ReturnsUntil int64
 
 	// An event inherits the remaining fields.
 	Times

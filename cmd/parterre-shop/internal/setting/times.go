@@ -12,7 +12,7 @@ import (
 // Times are the time zone of an event and its length. The cluster knows only the moment at which it begins.
 type Times struct {
 	Zone  *time.Location // nil = the shop's
-	Lasts time.Duration  // 0 = not known
+	Lasts time.Duration  // by the local clock: see AddByClock; 0 = not known
 }
 
 // LongestEvent is how long an event may last.

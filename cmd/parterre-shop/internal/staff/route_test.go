@@ -35,6 +35,7 @@ func TestPagesDoNotReadWithTheShopsKey(t *testing.T) {
 		"scope.Cut(v.R.Context(), v.Server.Catalog,",        // it makes the user's catalogue
 		"v.Server.Catalog.Event(v.R.Context(), code.Event)", // a steward's code names the event
 		"v.Cluster.Me(",                   // only the roles of the shop's key are used
+		"v.Cluster.MayWaiveOrderFees(",    // it asks for these roles, and for the feature level
 		"(ctx, v.Cluster, e.Event.Chart)", // of an event that the user has read
 	}
 	shopsKey := regexp.MustCompile(`\.(Cluster|(Server|Tickets|Sale|Notify|Planner)\.(Catalog|Core))\b|\bs\.Catalog\b`)
@@ -69,7 +70,8 @@ func TestEveryFormOfASettingHasAVersion(t *testing.T) {
 	}
 	const order = "orders/{purchase}"
 	for why, paths := range map[string][]string{
-		"it changes nothing": {"orders", "gift-cards"},
+		"it changes nothing":                  {"orders", "gift-cards", "events/{event}/line"},
+		"it names its person, and asks first": {"events/{event}/line/remove"},
 		makes: {
 			"events/{event}/sell", order + "/exchange/{event}", order + "/invoice", "till/cash", "gift-cards/new", "bank",
 		},
@@ -77,7 +79,10 @@ func TestEveryFormOfASettingHasAVersion(t *testing.T) {
 		"it names the sum or the payment that it is about": {
 			order + "/pay", order + "/money", "money", "till/swap", "till/close", "bank/book", "bank/aside",
 		},
+		"it names the version of its cart":             {"sell"},
+		"it names its day, and asks first":             {"reports/books/close"},
 		"it sends nothing that the page had filled in": {order + "/buyer", "till/name", "members", "gift-cards/{card}"},
+		"the button says all that it does":             {"bank/forget"},
 	} {
 		for _, path := range paths {
 			exempt["POST /staff/"+path] = why
@@ -103,8 +108,8 @@ func TestOnlyTheseRoutesAreForAnyKey(t *testing.T) {
 	want := []string{
 		"/staff/new-hall/{file...}", "GET /staff/codes", "GET /staff/gate/worker.js", "GET /staff/gate/{$}",
 		"GET /staff/halls", "GET /staff/letters", "GET /staff/new-event", "GET /staff/orders", "GET /staff/renewal",
-		"GET /staff/{$}", "POST /staff/codes", "POST /staff/letters", "POST /staff/new-event", "POST /staff/orders",
-		"POST /staff/renewal",
+		"GET /staff/sell", "GET /staff/subscriptions", "GET /staff/{$}", "POST /staff/codes", "POST /staff/letters",
+		"POST /staff/new-event", "POST /staff/orders", "POST /staff/renewal", "POST /staff/sell", "POST /staff/subscriptions",
 	}
 	var got []string
 	for _, route := range AllRoutes() {

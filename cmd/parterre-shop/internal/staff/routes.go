@@ -13,6 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/gate"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/orders"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/settings"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/till"
 )
 
 var (
@@ -39,7 +40,7 @@ var ownRoutes = desk.Area(files,
 
 // AllRoutes returns the lines of all routes below /staff/.
 func AllRoutes() []desk.Route {
-	return slices.Concat(ownRoutes, events.Routes, settings.Routes, orders.Routes, gate.Routes,
+	return slices.Concat(ownRoutes, events.Routes, settings.Routes, orders.Routes, till.Routes, gate.Routes,
 		audience.Routes, figures.Routes)
 }
 

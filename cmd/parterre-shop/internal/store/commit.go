@@ -31,10 +31,13 @@ func Statement(query string, args ...any) func(*sql.Tx) error {
 	}
 }
 
-// InOrder returns the function of a transaction that calls others, until one fails.
+// InOrder returns the function of a transaction that calls others, until one fails. It skips nil.
 func InOrder(writes ...func(*sql.Tx) error) func(*sql.Tx) error {
 	return func(tx *sql.Tx) error {
 		for _, write := range writes {
+			if write == nil {
+				continue
+			}
 			if err := write(tx); err != nil {
 				return err
 			}

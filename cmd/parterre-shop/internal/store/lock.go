@@ -2,8 +2,11 @@ package store
 
 import (
 	"context"
+	"database/sql"
+	"errors"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/internal/guard"
 )
 
@@ -30,6 +33,9 @@ func (s *Store) Lock(ctx context.Context, name string) (unlock func(), err error
 	keep := context.AfterFunc(ctx, ending.Func(end))
 	tx, err := s.BeginTx(held, nil)
 	if err == nil {
+		_, err = tx.ExecContext(held, `set local lock_timeout = 0`)
+	}
+	if err == nil {
 		_, err = tx.ExecContext(held, `select pg_advisory_xact_lock(hashtext($1))`, name)
 	}
 	unlock = func() {
@@ -48,7 +54,21 @@ func (s *Store) Lock(ctx context.Context, name string) (unlock func(), err error
 		unlock()
 		return nil, err
 	}
+	guard.Task(nil, "renewing a lock").Go(func() { renew(held, tx) })
 	return unlock, nil
+}
+
+// renew keeps a lock's transaction in use until it ends. PostgreSQL ends one that is idle for a few seconds, which
+// frees the locks of a program that has vanished.
+func renew(ctx context.Context, tx *sql.Tx) {
+	for err := error(nil); err == nil; {
+		select {
+		case <-time.After(time.Second):
+			_, err = tx.ExecContext(ctx, `select 1`)
+		case <-ctx.Done():
+			return
+		}
+	}
 }
 
 // take waits for room in a channel.
@@ -59,4 +79,25 @@ func take(ctx context.Context, room chan struct{}) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+}
+
+// ErrInUse says that other transactions kept using a table, such as those of a backup.
+var ErrInUse = errors.New("store: the table is in use")
+
+// TxAlone works like [Store.Tx] while no other transaction uses a table. Those that have read the table end first, and
+// later ones read what do has written. The later ones wait meanwhile, so TxAlone soon gives up, with ErrInUse.
+func (s *Store) TxAlone(table string, do func(*sql.Tx) error) error {
+	if s.commits != nil { // SQLite has one writer
+		return s.Tx(do)
+	}
+	return s.Tx(func(tx *sql.Tx) error {
+		_, err := tx.Exec(`set local lock_timeout = '500ms'; lock table ` + table + ` in access exclusive mode`)
+		if salesdb.IsTransient(err) {
+			return errors.Join(ErrInUse, err)
+		}
+		if err != nil {
+			return err
+		}
+		return do(tx)
+	})
 }

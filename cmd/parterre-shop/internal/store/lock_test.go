@@ -28,10 +28,17 @@ func TestALockKeepsOthersOutUntilItsEnd(t *testing.T) {
 		t.Fatal(err)
 	}
 	leave()
-	brief, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+	wait := 100 * time.Millisecond
+	if storetest.OnPostgres {
+		wait = 6 * time.Second // beyond the limits for an idle transaction, and for waiting
+	}
+	brief, cancel := context.WithTimeout(t.Context(), wait)
 	defer cancel()
-	if _, err := second.Lock(brief, "a"); err == nil {
+	if unlock, err := second.Lock(brief, "a"); err == nil {
+		unlock()
 		t.Fatal("two callers have the lock")
+	} else if brief.Err() == nil {
+		t.Fatalf("the second caller has given up early: %v", err)
 	}
 	take := func(name string) {
 		t.Helper()

@@ -76,12 +76,14 @@ func describeTables(t *testing.T, db *sql.DB, notes map[string]map[string]string
 	return sections
 }
 
-// columnNotes returns the comments behind columns in the schema files, by table and column.
+// columnNotes returns the comments behind columns in the schema files, by table and column. Since a released file
+// never changes, a line "-- table.column: note" in a later file replaces a note.
 func columnNotes(t *testing.T, dirs ...string) map[string]map[string]string {
 	t.Helper()
 	statement := regexp.MustCompile(`(?m)^(?:create|alter) table (\w+)(?: rename to (\w+)|` +
 		` add column (.*(?:\n +--.*)*)| \(.*((?:\n .*)*))`)
 	comment := regexp.MustCompile(`(?m)^ *(\w+) .*?-- (.*(?:\n {8,}--.*)*)`)
+	newer := regexp.MustCompile(`(?m)^-- (\w+)\.(\w+): (.*)`)
 	notes := map[string]map[string]string{}
 	for _, dir := range dirs {
 		files, _ := filepath.Glob(dir + "/*.sql")
@@ -102,6 +104,9 @@ func columnNotes(t *testing.T, dirs ...string) map[string]map[string]string {
 				for _, c := range comment.FindAllStringSubmatch(m[3]+m[4], -1) {
 					notes[table][c[1]] = strings.ReplaceAll(c[2], " -- ", " ")
 				}
+			}
+			for _, m := range newer.FindAllStringSubmatch(string(text), -1) {
+				notes[m[1]][m[2]] = m[3]
 			}
 		}
 	}

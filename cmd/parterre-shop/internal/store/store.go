@@ -258,6 +258,10 @@ func Changed(result sql.Result, err error) (bool, error) {
 	return rows > 0, err
 }
 
+// Contains returns SQL that reports whether a text has a part. Unlike like, it knows no wildcards, and tells capitals
+// from small letters in both databases.
+func Contains(text, part string) string { return `replace(` + text + `, ` + part + `, '') != ` + text }
+
 // Bit returns a truth value as the tables have it.
 func Bit(is bool) int {
 	if is {

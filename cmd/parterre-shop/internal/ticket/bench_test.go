@@ -46,7 +46,7 @@ func BenchmarkPDF(b *testing.B) {
 	codes, fonts := newCodes(3), &pdf.Fonts{}
 	b.ReportAllocs()
 	for b.Loop() {
-		s := newSheets(fonts)
+		s := newSheets(fonts, pdf.About{})
 		for k, code := range codes {
 			err := s.drawStub(&stub{
 				Facts: Facts{Title: "Così fan tutte", When: "Sun 14 March 2027, 19:30", Doors: "Doors open 18:45"},

@@ -18,9 +18,10 @@ var icalEscapes = strings.NewReplacer(`\`, `\\`, ";", `\;`, ",", `\,`, "\n", `\n
 // Calendar returns the events for the buyer's calendar (iCalendar, RFC 5545), or nil if they have no date.
 func (o *Order) Calendar() []byte {
 	var events []string
-	for _, key := range o.Purchase.SeasonEvents() {
+	for _, key := range o.Purchase.Dates() {
 		e := o.events[key]
-		if e.StartsAt == nil {
+		hasTicket := slices.ContainsFunc(o.Tickets, func(t Ticket) bool { return t.Event == key })
+		if e.StartsAt == nil || !hasTicket && o.HasSeveral() {
 			continue
 		}
 		id := o.ID // stays the same when the event is moved, and the version rises then

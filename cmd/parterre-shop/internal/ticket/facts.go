@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
@@ -44,19 +43,6 @@ func FactsOf(w *words.Words, e *catalog.Event) Facts {
 // Join joins the texts that are not empty.
 func Join(between string, texts ...string) string {
 	return strings.Join(slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return text == "" }), between)
-}
-
-// ReturnUntil returns the deadline for returning tickets, and whether it is still to come. Gifts cannot be returned,
-// since another person paid, and tickets from the till are returned there.
-func (m *Maker) ReturnUntil(o *Order) (until *time.Time, can bool) {
-	if o.Event.StartsAt == nil || m.Returns == 0 || o.Payer != "" || o.Payment == sale.AtTill {
-		return nil, false
-	}
-	last := o.Event.StartsAt.Add(-m.Returns)
-	if doors := o.Event.DoorsOpenAt; doors != nil && doors.Before(last) { // an offline gate may have let the guest in
-		last = *doors
-	}
-	return &last, time.Now().Before(last)
 }
 
 // Cut returns the middle of a show's picture as JPEG, in the shape of a frame; nil = there is no picture.

@@ -11,6 +11,12 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 )
 
+// HasOnlyGiftCards reports whether an order has gift cards, and no other tickets.
+func (o *Order) HasOnlyGiftCards() bool {
+	isOther := func(t Ticket) bool { return t.Of.Kind != setting.GiftCard }
+	return len(o.Tickets) > 0 && !slices.ContainsFunc(o.Tickets, isOther)
+}
+
 // addGiftCards attaches its card to each ticket that is a gift card. The ticket's QR code then holds the card's code,
 // for the till's scanner. A ticket whose code is withheld gets no card.
 func (m *Maker) addGiftCards(ctx context.Context, o *Order) error {

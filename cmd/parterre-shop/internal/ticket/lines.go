@@ -7,7 +7,7 @@ const (
 	margin = 20.0
 	width  = 170.0
 
-	large, medium, small = 24.0, 14.0, 9.0
+	large, medium, small = 18.0, 14.0, 9.0
 )
 
 // styleOf returns the style of a paragraph over the whole width. weight is "B" for bold letters, else "".
@@ -24,7 +24,7 @@ func write(doc *pdf.Document, weight string, size float64, text string) {
 }
 
 const (
-	rowHeight   = 7.0
+	rowHeight   = 5.5
 	amountWidth = 35.0
 	ruleWidth   = 0.2
 )

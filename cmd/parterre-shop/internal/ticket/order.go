@@ -22,6 +22,7 @@ type Maker struct {
 	URL     string // the shop's, as buyers reach it
 	Shop    string // its name
 	Colour  string // its accent, as #14532d; "" = the program's own
+	Logo    *Logo  // nil = paper has none
 	Zone    *time.Location
 	Texts   words.Texts
 	Fonts   *pdf.Fonts    // for paper; nil = the built-in one only
@@ -37,33 +38,40 @@ func (m *Maker) Words(lang string) *words.Words { return m.Texts.In(lang, m.Zone
 type Order struct {
 	*sale.Purchase
 	*words.Words
-	Event   *catalog.Event // what was bought; of a season, the first one
-	Tickets []Ticket
-	Link    string // its page, with the shop's address
-	Path    string // the same within the shop
-	events  map[string]*catalog.Event
+	Event     *catalog.Event // what was bought; of several dates, the earliest
+	Tickets   []Ticket
+	Link      string // its page, with the shop's address
+	Path      string // the same within the shop
+	events    map[string]*catalog.Event
+	greetings map[string]string // by their keys
 
 	// Donations were paid with the tickets. They let nobody in, and only staff can give them back.
 	Donations []Ticket
 
-	Forms   []*Form // with its events' questions
-	Pastes  []*Paste
-	IsAsked bool // its buyer can answer them
+	Forms  []*Form // with its events' questions
+	Pastes []*Paste
+	// Understood says, for each pasted list, that its names are in the fields and are not saved yet.
+	Understood []string
+	IsAsked    bool // its buyer can answer them
 }
 
 // Ticket is a ticket with its code.
 type Ticket struct {
 	sale.Ticket
-	Of    *catalog.Event
-	Code  string
-	Gift  *codes.Code // nil = it is no gift card
-	Named catalog.Place
+	Of   *catalog.Event
+	Code string
+	Gift *codes.Code // nil = it is no gift card
+	// Greeting is what the buyer of a gift card has written for its sheet.
+	Greeting string
+	Named    catalog.Place
 	// PlaceName is what the place is called, or the thing that is handed out. Title also says which event's it is, where
 	// there are several.
 	PlaceName, Title string
 	Holder           string // the name on the ticket; "" = it has none
 	IsUnanswered     bool   // a required answer is missing, so Code is ""
 	keptCode         string
+
+	ReturnUntil *time.Time // the deadline for its buyer; nil = only staff can take it back
 }
 
 // Only returns the tickets that have one of some names.
@@ -107,19 +115,20 @@ func (m *Maker) OrderOf(ctx context.Context, p *sale.Purchase, lang string) (*Or
 			continue
 		}
 		full := Ticket{Ticket: t, Of: o.events[t.Event], Code: Code(m.Sale.Store.TicketSigner, t.Event, t.Name)}
+		full.ReturnUntil = m.deadline(o, p.LineOf(t.Name), full.Of)
 		if o.name(&full); p.HidesCodes() {
 			full.Code = ""
 		}
-		if full.Of.Kind == setting.Donation && t.Event != p.Event {
+		if full.Of.Kind == setting.Donation && t.Event != o.Event.Key() {
 			o.Donations = append(o.Donations, full)
 		} else {
 			o.Tickets = append(o.Tickets, full)
 		}
 	}
-	if p.IsSeason() {
+	if o.HasDates() {
 		slices.SortStableFunc(o.Tickets, func(a, b Ticket) int { return comesAt(&a).Compare(comesAt(&b)) })
 	}
-	if err = cmp.Or(err, m.addGiftCards(ctx, o)); err != nil {
+	if err = cmp.Or(err, m.addGiftCards(ctx, o), m.addGreetings(ctx, o)); err != nil {
 		return nil, err
 	}
 	return o, m.ask(ctx, o)
@@ -130,7 +139,7 @@ func (m *Maker) readEvents(ctx context.Context, o *Order) error {
 	o.events = map[string]*catalog.Event{}
 	for _, key := range o.Purchase.Events() {
 		e, err := m.Catalog.Event(ctx, key)
-		if client.CodeOf(err) == client.CodeUnknownEvent && (o.IsSeason() || key != o.Purchase.Event) {
+		if client.CodeOf(err) == client.CodeUnknownEvent && (o.HasDates() || key != o.Purchase.Event) {
 			e, err = catalog.Forgotten(key), nil // it is long over, and others are not
 		}
 		if err != nil {
@@ -139,6 +148,11 @@ func (m *Maker) readEvents(ctx context.Context, o *Order) error {
 		e.Chart, o.events[key] = e.NamedIn(o.Lang), e
 	}
 	o.Event = o.events[o.Purchase.Event]
+	for _, l := range o.Chosen() {
+		if ByDate(o.events[l.Event], o.Event) < 0 {
+			o.Event = o.events[l.Event]
+		}
+	}
 	return nil
 }
 
@@ -166,8 +180,8 @@ func (o *Order) name(t *Ticket) {
 		t.Named.Parts[0].Label = o.T("what")
 	}
 	t.PlaceName, t.Title = t.Named.Name, t.Named.String()
-	if t.Event != o.Purchase.Event || o.IsSeason() {
-		t.Title = t.Of.TitleIn(o.Lang) + ": " + t.Title
+	if !o.IsAllAbout(t.Event) {
+		t.Title = o.EventName(t.Of) + ": " + t.Title
 	}
 }
 
@@ -179,18 +193,6 @@ func (o *Order) HasCodes() bool {
 // HasAllCodes reports whether an order has tickets, and none of their codes is kept back.
 func (o *Order) HasAllCodes() bool {
 	return len(o.Tickets) > 0 && !slices.ContainsFunc(o.Tickets, func(t Ticket) bool { return t.Code == "" })
-}
-
-// Title returns the name of the event or season that was bought.
-func (o *Order) Title() string {
-	if !o.IsSeason() {
-		return o.Event.TitleIn(o.Lang)
-	}
-	name := "season" // of one that was found again after a loss
-	if o.Request.Season != nil {
-		name = o.Request.Season.Type
-	}
-	return o.Type(name)
 }
 
 // Details returns a ticket's category, type and price in a line.
@@ -205,10 +207,13 @@ func (o *Order) Details(t *Ticket) string {
 	return text + " · " + o.Money(t.Price, o.Currency)
 }
 
-// Hint returns a text that says where a ticket is to be shown.
+// Hint returns a text that says where a ticket is to be shown; "" = its code is kept back.
 func (o *Order) Hint(t *Ticket) string {
 	if t.Gift != nil {
 		return o.T("gift_hint", t.Gift.Text)
+	}
+	if t.Code == "" {
+		return ""
 	}
 	if t.Of.IsGoods() {
 		return o.T("pick_up")

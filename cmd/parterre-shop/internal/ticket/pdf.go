@@ -5,7 +5,6 @@ import (
 	"context"
 	"image"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
@@ -18,8 +17,8 @@ import (
 func (m *Maker) Accent() string { return cmp.Or(m.Colour, "#14532d") }
 
 // PDF returns the tickets to print, three panels to a page: two tickets, the help for the visit, the other tickets, and
-// the receipt. It leaves out tickets without a code, and returns nil if no ticket has one. The same order gives the
-// same bytes.
+// the receipt. A page for each gift card follows; gift cards alone come without help and receipt. It leaves out tickets
+// without a code, and returns nil if no ticket has one. The same order gives the same bytes.
 func (m *Maker) PDF(ctx context.Context, o *Order) ([]byte, error) {
 	tickets := slices.DeleteFunc(slices.Clone(o.Tickets), func(t Ticket) bool { return t.Code == "" })
 	if len(tickets) == 0 {
@@ -35,7 +34,13 @@ func (m *Maker) PDF(ctx context.Context, o *Order) ([]byte, error) {
 			layouts[event], events = layout, append(events, layout)
 		}
 	}
-	s := newSheets(m.Fonts)
+	about := o.about(o.T("tickets"))
+	if o.Event.IsGoods() { // a gift card is no ticket
+		about = o.about("")
+	}
+	s := m.newSheets(about)
+	gifts := slices.DeleteFunc(slices.Clone(tickets), func(t Ticket) bool { return t.Gift == nil })
+	tickets = slices.DeleteFunc(tickets, func(t Ticket) bool { return t.Gift != nil })
 	for i := range tickets {
 		err := m.drawTicket(ctx, s, o, &tickets[i], layouts[tickets[i].Event])
 		if err == nil && i+1 == min(len(tickets), panels-1) {
@@ -45,8 +50,13 @@ func (m *Maker) PDF(ctx context.Context, o *Order) ([]byte, error) {
 			return nil, err
 		}
 	}
-	if o.HasReceipt() {
+	if o.HasReceipt() && len(tickets) > 0 {
 		if err := m.drawReceipt(ctx, s, o); err != nil {
+			return nil, err
+		}
+	}
+	for i := range gifts {
+		if err := m.drawGift(ctx, s, o, &gifts[i], layouts[gifts[i].Event]); err != nil {
 			return nil, err
 		}
 	}
@@ -77,23 +87,18 @@ func (m *Maker) drawHelp(s *sheets, o *Order, e *catalog.Event, layouts []*setti
 			bottom, left = max(bottom, c.y), left+columnWidth+gap
 		}
 	}
-	if !o.IsSeason() {
+	if !o.HasDates() {
 		tell(o.T("paper_visit"), Join("\n", f.When, f.Doors), Join(" · ", o.Length(e.Lasts), o.FromAge(e.Age)),
 			Join("\n", e.In(o.Lang).Note.Text, e.In(o.Lang).Spoken.Text))
 	}
 	if !e.IsGoods() {
 		tell(cmp.Or(f.Place.Name, m.Shop), f.Place.Address(), o.FirstParagraph("directions"))
 	}
-	_, host, _ := strings.Cut(m.URL, "://")
-	plans := o.T("paper_pass", host)
+	plans := o.T("paper_pass", m.host())
 	if until, can := m.ReturnUntil(o); can {
-		plans = o.T("paper_return", o.InSentence(until), host)
+		plans = o.T("paper_return", o.InSentence(until), m.host()) + o.OtherDeadlines(until)
 	}
-	if o.Event.Kind == setting.GiftCard { // it cannot be passed on
-		tell(m.Shop, o.T("contact"))
-	} else {
-		tell(o.T("paper_plans"), plans, o.T("contact"))
-	}
+	tell(o.T("paper_plans"), plans, o.T("contact"))
 	s.Y = bottom + gap/2
 	return s.drawOwn(layouts)
 }
@@ -148,7 +153,7 @@ func (m *Maker) Sample(ctx context.Context, w *words.Words, scope string, e *cat
 		t.Category, t.Price = e.Categories[0].Key, e.Prices[e.Categories[0].Key]
 	}
 	o := &Order{Purchase: &sale.Purchase{Currency: e.Currency}, Words: w, Event: e}
-	s := newSheets(m.Fonts)
+	s := m.newSheets(o.about(w.T("paper_not_valid")))
 	if err := m.drawTicket(ctx, s, o, t, layout); err != nil {
 		return nil, err
 	}

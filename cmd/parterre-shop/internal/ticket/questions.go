@@ -2,10 +2,13 @@ package ticket
 
 import (
 	"context"
+	"errors"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pasted"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/question"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 )
@@ -36,6 +39,7 @@ type Paste struct {
 	Name, Title    string
 	Typed, Problem string
 	Fields         []*Field // in the order of the seats
+	understood     string   // says what was read
 }
 
 // fewestPasted is the number of tickets from which a list of names is offered.
@@ -163,7 +167,8 @@ func (o *Order) Missing() (labels []string) {
 type Problem struct{ Field, Text string }
 
 // Answer stores the answers of a request, or none of them if there is a problem. The order's fields then have what was
-// typed, and their problems. a is what staff do, or nil.
+// typed, and their problems. If the request has the field preview, a pasted list only fills the fields, and nothing is
+// stored: see [Order.Understood]. a is what staff do, or nil.
 func (m *Maker) Answer(ctx context.Context, o *Order, request url.Values, a *sale.Action) (*Problem, error) {
 	for _, f := range o.Forms {
 		for _, field := range f.Fields {
@@ -178,17 +183,17 @@ func (m *Maker) Answer(ctx context.Context, o *Order, request url.Values, a *sal
 			first = &Problem{field, text}
 		}
 	}
-	pasted := map[*Field]string{}
+	listed := map[*Field]string{}
 	for _, p := range o.Pastes {
 		p.Typed = request.Get(p.Name)
-		o.readPaste(p, pasted)
+		o.readPaste(p, listed, request.Has("preview"))
 		refuse(p.Name, p.Problem)
 	}
 	changes := sale.Answered{}
 	for _, f := range o.Forms {
 		changes[f.About] = question.Answers{}
 		for _, field := range f.Fields {
-			answer, isPasted := pasted[field]
+			answer, isPasted := listed[field]
 			if !isPasted && field.Typed != field.Answer {
 				answer, field.Problem = field.Check(o.Words, field.Typed, field.Answer)
 				refuse(field.Name, field.Problem)
@@ -201,18 +206,45 @@ func (m *Maker) Answer(ctx context.Context, o *Order, request url.Values, a *sal
 	if first != nil {
 		return first, nil
 	}
+	if request.Has("preview") && len(listed) > 0 {
+		for field, name := range listed {
+			field.Typed = name
+		}
+		for _, p := range o.Pastes {
+			if p.Typed = ""; p.understood != "" {
+				o.Understood = append(o.Understood, p.understood)
+			}
+		}
+		return nil, nil
+	}
 	return nil, m.Sale.Answer(ctx, o.Purchase, changes, func(all sale.Answered) bool {
 		return !o.IsAsked || !slices.ContainsFunc(o.Forms, func(f *Form) bool { return !f.isMet(all) })
 	}, a)
 }
 
 // readPaste gives the names of a list to the tickets without a name. A list with a name for each ticket replaces all.
-func (o *Order) readPaste(p *Paste, pasted map[*Field]string) {
+func (o *Order) readPaste(p *Paste, listed map[*Field]string, isFromPage bool) {
 	fields := p.Fields
-	names, fits := question.ReadNames(p.Typed, len(fields))
-	if !fits {
+	list, err := pasted.Names(p.Typed, len(fields))
+	if err == nil && isFromPage {
+		err = list.Doubt
+	}
+	switch wrong, isWrong := errors.AsType[*pasted.Error](err); {
+	case errors.Is(err, pasted.ErrTitleOrName):
+		p.Problem = o.T("answers_title_or_name", wrong.Text)
+	case errors.Is(err, pasted.ErrOneOrMany):
+		p.Problem = o.T("answers_one_or_many", wrong.Text)
+	case isWrong:
+		p.Problem = o.T("answers_columns", wrong.Text)
+	case err != nil:
 		p.Problem = o.T("answers_long_list", len(fields))
+	}
+	if err != nil {
 		return
+	}
+	names := list.Values
+	if len(names) == 0 && len(list.LeftOut) > 0 && isFromPage { // else the page would say "Saved"
+		names = []string{""}
 	}
 	if gap := slices.Index(names, ""); gap >= 0 { // the later names would go to the wrong seats
 		p.Problem = o.T("answers_gap", gap+1)
@@ -226,9 +258,15 @@ func (o *Order) readPaste(p *Paste, pasted map[*Field]string) {
 		return
 	}
 	for i, name := range names {
-		if pasted[fields[i]], p.Problem = fields[i].Check(o.Words, name, ""); p.Problem != "" {
+		if listed[fields[i]], p.Problem = fields[i].Check(o.Words, name, ""); p.Problem != "" {
 			p.Problem = o.T("answers_line", i+1, p.Problem)
 			return
 		}
+	}
+	if len(names) > 0 {
+		p.understood = o.T("answers_understood", len(names))
+	}
+	if len(list.LeftOut) > 0 {
+		p.understood += " " + o.T("answers_left_out", strings.Join(list.LeftOut, " · "))
 	}
 }

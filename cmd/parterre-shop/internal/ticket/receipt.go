@@ -11,8 +11,9 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
-// HasReceipt reports whether an order was paid by its owner. Tickets that were passed on have no receipt.
-func (o *Order) HasReceipt() bool { return o.Taken() > 0 && len(o.Bill) > 0 }
+// HasReceipt reports whether an order was paid by its owner, even if all was refunded since. Tickets that were passed
+// on have no receipt.
+func (o *Order) HasReceipt() bool { return o.Taken() > 0 && (len(o.Bill) > 0 || o.SoldAt > 0) }
 
 // Total returns what an order costs now.
 func (o *Order) Total() (total int64) {
@@ -60,8 +61,12 @@ func (o *Order) Items(named []Ticket) (items []Item) {
 		}
 		items[at[p]] = Item{o.withType(name, t.Type), counts[p] * t.Price}
 	}
+	bill := slices.Clone(o.Bill)
+	if o.HasSeveral() {
+		slices.SortStableFunc(bill, func(a, b sale.BillLine) int { return ByDate(o.events[a.Event], o.events[b.Event]) })
+	}
 	for _, areFees := range []bool{false, true} {
-		for _, l := range o.Bill {
+		for _, l := range bill {
 			k := kind{l.Event, l.Category, l.Type, l.Price}
 			if l.Quantity = min(l.Quantity, left[k]); l.Quantity > 0 && areFees == (l.Category == "") {
 				left[k] -= l.Quantity
@@ -73,37 +78,34 @@ func (o *Order) Items(named []Ticket) (items []Item) {
 }
 
 // itemName works like lineName, and leaves out the event that the whole order is about.
-func (o *Order) itemName(l *sale.Line) []string {
+func (o *Order) itemName(l *sale.BillLine) []string {
 	name := o.lineName(l)
 	if o.events[l.Event].Kind == setting.Donation && l.Category != "" {
 		return name[1:2]
 	}
-	if l.Event == o.Purchase.Event && !o.IsSeason() {
+	if o.IsAllAbout(l.Event) || o.HasSeveral() && l.Category == "" && !l.Kept {
 		return slices.Delete(name, 1, 3)
 	}
 	return name
 }
 
-// Paid returns what was paid by each means.
+// Paid returns what was paid by each means, after the difference that rounded cash has made.
 func (o *Order) Paid() (items []Item) {
-	isIncoming, sums := map[string]bool{}, map[string]int64{"online": o.Captured}
-	for i := range o.Payments {
-		m := &o.Payments[i]
-		if isIncoming[m.ID] = m.Amount > 0 && m.Corrects == "" || isIncoming[m.Corrects]; isIncoming[m.ID] {
-			sums[m.Means] += m.Amount
-		}
+	if rounding := o.Payments.Rounding(); rounding != 0 {
+		items = append(items, Item{[]string{o.T("paid_rounding")}, rounding})
 	}
-	for _, means := range []string{sale.Gift, "online", sale.Cash, sale.Terminal, sale.OldTill, sale.Bank, sale.Credit} {
-		if sums[means] > 0 {
-			items = append(items, Item{[]string{o.T("paid_" + means)}, sums[means]})
+	for _, share := range o.Payments.PaidBy(o.Captured) {
+		if share.Means == sale.Cash {
+			share.Amount += o.Payments.RoundedIn()
 		}
+		items = append(items, Item{[]string{o.T("paid_" + share.Means)}, share.Amount})
 	}
 	return items
 }
 
 // Receipt returns a PDF file that says what was paid, how, and to whom.
 func (m *Maker) Receipt(ctx context.Context, o *Order) ([]byte, error) {
-	s := newSheets(m.Fonts)
+	s := m.newSheets(o.about(o.T("receipt")))
 	err := m.drawReceipt(ctx, s, o)
 	return s.Bytes(), err
 }
@@ -115,13 +117,14 @@ func (m *Maker) drawReceipt(ctx context.Context, s *sheets, o *Order) error {
 	}
 	const listWidth, gap = 124, 10
 	s.nextPanel()
+	head := &column{s, edge, listWidth, s.Y}
+	head.drawHouse(body)
+	s.Y = head.y + 2
 	var money []string
 	for _, paid := range o.Paid() {
 		money = append(money, paid.Name[0]+" "+o.Money(paid.Amount, o.Currency))
 	}
-	if back := o.GivenBack(); back > 0 {
-		money = append(money, o.T("receipt_back", o.Money(back, o.Currency)))
-	}
+	money = append(money, o.goneSince())
 	if o.Outstanding > 0 {
 		money = append(money, o.T("paid_not_yet")+" "+o.Money(o.Outstanding, o.Currency))
 	}
@@ -133,7 +136,7 @@ func (m *Maker) drawReceipt(ctx context.Context, s *sheets, o *Order) error {
 
 	c = &column{s, edge, listWidth, s.Y}
 	about := o.Title()
-	if !o.IsSeason() {
+	if !o.HasDates() {
 		about = Join(" · ", about, o.Date(o.Event.StartsAt))
 	}
 	c.paragraphs(o.T("receipt"), o.T("receipt_order", o.ID, o.InSentence(new(time.UnixMilli(o.SoldAt))))+"\n"+about)
@@ -146,7 +149,13 @@ func (m *Maker) drawReceipt(ctx context.Context, s *sheets, o *Order) error {
 	for _, item := range o.Items(o.Tickets) {
 		line(body-1, false, item.Amount, item.Name...)
 	}
+	if len(o.Bill) == 0 {
+		s.Write(o.T("all_returned"), c.style(body-1, false))
+	}
 	line(heading, true, o.Total(), o.T("total"))
+	if o.Discount > 0 {
+		line(body-1, false, o.Discount, o.T("receipt_discount"))
+	}
 	for _, tax := range o.Bill.Taxes() {
 		line(body-1, false, tax.Amount, o.T("vat", o.TaxRate(tax.Rate)))
 	}
@@ -154,12 +163,12 @@ func (m *Maker) drawReceipt(ctx context.Context, s *sheets, o *Order) error {
 }
 
 // lineName returns the description of a line of the bill, in parts that may differ in their direction.
-func (o *Order) lineName(l *sale.Line) []string {
+func (o *Order) lineName(l *sale.BillLine) []string {
 	name, event := o.T("fees"), o.events[l.Event]
 	if l.Category != "" {
 		name = event.CategoryName(l.Category)
 	}
-	return o.withType([]string{words.Count(l.Quantity), event.TitleIn(o.Lang), " · ", name}, l.Type)
+	return o.withType([]string{words.Count(l.Quantity), o.EventName(event), " · ", name}, l.Type)
 }
 
 func (o *Order) withType(name []string, ticketType string) []string {

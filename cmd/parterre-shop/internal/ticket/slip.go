@@ -3,7 +3,6 @@ package ticket
 import (
 	"fmt"
 	"image/color"
-	"strings"
 
 	qr "github.com/piglig/go-qr"
 
@@ -69,20 +68,18 @@ func (c *billColumn) line(text string, size float64, isBold bool) {
 	c.y += height
 }
 
-// field writes a heading with its values. A long value takes a second line, and is cut after that.
+// field writes a heading with its values. A long value takes a second line, and is cut after that, or where the
+// receipt's amount begins.
 func (c *billColumn) field(heading string, values ...string) {
-	const letterWidth = 0.56 // of a digit, as a share of its size; most letters are narrower
-	fit := int(c.width / (letterWidth * c.size * point))
+	const mostLines = 2
+	isAboveAmount := c.left < receiptWidth && c.y < amountTop
 	c.line(heading, c.size-2, true)
 	for _, value := range values {
-		text := []rune(bank.Latin(value))
-		for lines := 0; len(text) > 0 && lines < 2; lines++ {
-			end := min(fit, len(text))
-			if space := strings.LastIndexByte(string(text[:end]), ' '); end < len(text) && space > 0 {
-				end = len([]rune(string(text)[:space+1]))
+		lines := c.BreakForHelvetica(bank.Latin(value), pdf.Style{Size: c.size, Width: c.width})
+		for _, text := range lines[:min(len(lines), mostLines)] {
+			if !isAboveAmount || c.y < amountTop {
+				c.line(text, c.size, false)
 			}
-			c.line(string(text[:end]), c.size, false)
-			text = text[end:]
 		}
 	}
 	c.y += c.size * point
@@ -90,7 +87,7 @@ func (c *billColumn) field(heading string, values ...string) {
 
 func drawQRBill(doc *pdf.Document, w *words.Words, slip *bank.Slip) error {
 	const titleSize, receiptSize, paymentSize, hintSize = 11, 8, 10, 7
-	if doc.Y > billTop-2*billBorder {
+	if doc.Y > billTop-billBorder {
 		doc.AddPage()
 	}
 	doc.Box(0, billTop, pdf.PageWidth, ruleWidth, black)

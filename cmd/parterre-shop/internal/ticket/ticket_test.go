@@ -4,12 +4,14 @@ import (
 	"bytes"
 	"crypto/ed25519"
 	"errors"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
@@ -54,9 +56,9 @@ func TestACodeIsSmall(t *testing.T) {
 	}
 }
 
-func printed(t *testing.T, ticket *stub) []byte {
+func onPaper(t *testing.T, ticket *stub) []byte {
 	t.Helper()
-	s := newSheets(nil)
+	s := newSheets(nil, pdf.About{})
 	if err := s.drawStub(ticket); err != nil {
 		t.Fatal(err)
 	}
@@ -65,7 +67,7 @@ func printed(t *testing.T, ticket *stub) []byte {
 
 func TestTheSameTicketsGiveTheSamePDF(t *testing.T) {
 	ticket := &stub{Facts: Facts{Title: "Così fan tutte", When: "Łódź"}, Code: Code(newKey(t), "opening", name)}
-	if first := printed(t, ticket); !bytes.Equal(first, printed(t, ticket)) {
+	if first := onPaper(t, ticket); !bytes.Equal(first, onPaper(t, ticket)) {
 		t.Error("it differs")
 	}
 }
@@ -74,7 +76,7 @@ func TestTheSameTicketsGiveTheSamePDF(t *testing.T) {
 func TestAnyNameCanBePrinted(t *testing.T) {
 	for _, text := range []string{"🎄 Gala", "🎄", "\xf0", strings.Repeat("Donaudampfschifffahrt ", 40)} {
 		parts := slices.Repeat([]catalog.PlacePart{{Label: text, Value: text}}, 3)
-		file := printed(t, &stub{Facts: Facts{Title: text}, Seat: catalog.Place{Parts: parts}, Holder: text, Code: name})
+		file := onPaper(t, &stub{Facts: Facts{Title: text}, Seat: catalog.Place{Parts: parts}, Holder: text, Code: name})
 		if !bytes.Contains(file, []byte("/Count 1 ")) {
 			t.Errorf("%q takes several pages", text)
 		}
@@ -120,6 +122,17 @@ func TestAReceiptNamesSeatsAndMeansOfPayment(t *testing.T) {
 	}
 }
 
+func TestAReceiptHasTheCashThatChangedHands(t *testing.T) {
+	o := &Order{Words: words.In("en", time.UTC), Purchase: &sale.Purchase{Currency: "CHF", Payments: sale.Payments{
+		{ID: "a", Means: sale.Cash, Amount: 1233, Rounding: 2},
+		{ID: "b", Means: sale.Cash, Amount: -611, Rounding: -4},
+	}}}
+	want := []Item{{[]string{"Cash rounding"}, -2}, {[]string{"Paid in cash"}, 1235}}
+	if !reflect.DeepEqual(o.Paid(), want) || !strings.Contains(o.MoneyBack(), "6.15") {
+		t.Errorf("paid %v; %s", o.Paid(), o.MoneyBack())
+	}
+}
+
 func TestACalendarFileHasShortLines(t *testing.T) {
 	begins := time.Unix(0, 0)
 	gala := &catalog.Event{
@@ -133,5 +146,16 @@ func TestACalendarFileHasShortLines(t *testing.T) {
 		if len(line) > 75 {
 			t.Errorf("%d bytes: %s", len(line), line)
 		}
+	}
+}
+
+func TestAReceiptTellsARefundFromAnExchange(t *testing.T) {
+	o := &Order{Words: words.In("en", time.UTC), Purchase: &sale.Purchase{
+		Currency: "CHF", Captured: 300_00, Refunded: 116_00,
+		Payments: sale.Payments{{Purchase: "old", Source: "old", Means: sale.Credit, Amount: -100_00}},
+	}}
+	const want = "We have refunded CHF\u00a0116.00 of your payment. CHF\u00a0100.00 has gone towards your new tickets."
+	if got := o.goneSince(); got != want {
+		t.Errorf("the receipt says %q", got)
 	}
 }

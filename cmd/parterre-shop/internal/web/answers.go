@@ -16,6 +16,9 @@ func (v *visit) answer(page *orderPage) error {
 	if err != nil {
 		return err
 	}
+	if len(page.Understood) > 0 {
+		return v.send(http.StatusOK, "tickets", &view{Title: v.T("tickets"), Data: page})
+	}
 	if problem == nil {
 		return v.goTo(page.Path + "?note=answered")
 	}
@@ -28,11 +31,12 @@ type formsView struct {
 	Forms []*ticket.Form
 }
 
-// FormsThat returns the forms that are shown at once, or the others. A form with a mistake is shown at once.
+// FormsThat returns the forms that are shown at once, or the others. A form with a mistake or an unsaved change is
+// shown at once, and so are all forms after a list was pasted.
 func (p *orderPage) FormsThat(areOpen bool) formsView {
 	return formsView{p, slices.DeleteFunc(slices.Clone(p.Forms), func(f *ticket.Form) bool {
-		isWrong := slices.ContainsFunc(f.Fields, func(field *ticket.Field) bool { return field.Problem != "" })
-		return (f.IsOpen || isWrong) != areOpen
+		isChanged := slices.ContainsFunc(f.Fields, func(field *ticket.Field) bool { return field.Typed != field.Answer })
+		return (f.IsOpen || isChanged || len(p.Understood) > 0) != areOpen
 	})}
 }
 

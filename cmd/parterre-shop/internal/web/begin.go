@@ -1,10 +1,8 @@
 package web
 
 import (
-	"bytes"
 	"cmp"
 	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"maps"
 	"net/http"
@@ -44,7 +42,7 @@ func (v *visit) start(event *catalog.Event) error {
 	var p *sale.Purchase
 	for _, needed := range []rights{{}, {IsMember: r.IsMember}, {Code: r.Code}, r} {
 		if p, err = v.newPurchase(needed.purpose(), event.Key()); err == nil {
-			p.Request.InCodeAllotment = needed.Code != nil
+			p.Request.HasCodeRights = needed.Code != nil
 			break
 		}
 	}
@@ -55,98 +53,65 @@ func (v *visit) start(event *catalog.Event) error {
 	if r.Code != nil { // its last use may have gone since the page was shown: the step Hold finds that out
 		p.Code, r.Opens = r.Code.ID, true
 	}
+	if p.Request.HasCodeRights {
+		p.Request.MaxPlacesPerHold = r.ownLimit()
+	}
+	if p.Request.IsBeside, err = v.Catalog.IsExtra(v.r.Context(), event); err != nil {
+		return err
+	}
 	if r.GiftCard != nil {
 		p.GiftCard = r.GiftCard.ID
 	}
 	if p.Hold == "" {
 		choose(v.r, event.Types(r.IsMember, r.opened()...), &p.Request.HoldRequest)
-		r.Opens = p.Request.InCodeAllotment
+		r.Opens = p.Request.HasCodeRights
 		reach, _, err := v.reach(event, &r)
 		if err != nil {
 			return err
 		}
 		p.Request.Allotments = reach.Allotments
+		gift, err := v.readGift(event)
+		if gift.isWrong() {
+			return v.showEvent(event)
+		}
+		if err = cmp.Or(err, v.wrap(gift, &p.Request.Choice)); err != nil {
+			return err
+		}
 	}
 	return v.begin(p)
 }
 
-// begin begins a purchase, maybe in place of another one, and leads to it.
+// begin begins a purchase, maybe in place of another one, or adds its choice to the browser's cart. It leads there.
 func (v *visit) begin(p *sale.Purchase) (err error) {
-	if instead := v.r.FormValue("instead"); instead != "" {
-		old, err := v.exchanged(instead)
-		if err != nil {
+	x, note, err := v.replace(p)
+	if err != nil {
+		return err
+	} else if note != "" {
+		return v.goTo(note)
+	}
+	v.keepPage()
+	lines := linesOf(p)
+	cart, err := v.openCart(p)
+	if cart != nil {
+		if err = v.join(cart, p, lines); !errors.Is(err, sale.ErrNoCart) && !errors.Is(err, sale.ErrNameTaken) {
 			return err
 		}
-		if old.HasUsedPlace() {
-			return v.goTo(old.Path + "?note=already_inside")
-		}
-		p.Request.Instead, p.Request.InsteadEdition = old.ID, old.Edition
+	} else if err != nil {
+		return err
+	}
+	if len(p.Lines) > 0 {
+		p.Lines[0].ID = sale.FirstLine
 	}
 	if err := v.Sale.Start(v.r.Context(), p); err != nil {
 		return err
 	}
-	v.keepPage()
-	to := v.Tickets.Path(p.ID)
-	if p.IsNew {
-		return v.goTo(to)
+	if !p.IsNew {
+		return v.beginAgain(p, lines)
 	}
-	had, err := v.Sale.Find(v.r.Context(), p.ID)
-	if err != nil {
-		return err
+	if v.keepOpenCart(p); lines[0].Hold != "" && x != nil {
+		err = v.keepTypes(p.ID, x)
 	}
-	if isOther(had, p) {
-		if v.releaseSecond(had, p); had.Step != work.Failed {
-			to += "?note=other_tab"
-		}
-	} else if p.Hold != "" {
-		err = v.Sale.FollowMap(v.r.Context(), had)
-	}
-	if err != nil {
-		return err
-	}
-	return v.goTo(to)
-}
-
-// isOther reports whether a purchase has begun with other places: two tabs can have the same purchase.
-func isOther(had, p *sale.Purchase) bool {
-	if p.Hold != "" {
-		return had.Hold != p.Hold
-	}
-	before, failed := json.Marshal(&had.Request)
-	now, err := json.Marshal(&p.Request)
-	return errors.Join(failed, err) == nil && !bytes.Equal(before, now)
-}
-
-// releaseSecond gives back what a second tab holds for a purchase that has begun with other places: no page would
-// show it any more.
-func (v *visit) releaseSecond(had, p *sale.Purchase) {
-	if p.Hold == "" || had.Hold == "" {
-		return
-	}
-	hold, err := v.Sale.Core.GetHold(v.r.Context(), p.Event, p.Hold)
-	isInCart := slices.ContainsFunc(had.Parts(), func(part sale.Part) bool { return part.Hold == p.Hold })
-	if err == nil && hold.Buyer == p.ID && !isInCart {
-		err = v.Sale.Core.Release(v.r.Context(), p.Event, p.Hold)
-	}
-	if err != nil {
-		v.Log.Warn("places of a second tab stay held until their hold expires", "error", err)
-	}
-}
-
-// exchanged returns the order at a path, if its tickets can be returned now.
-func (v *visit) exchanged(path string) (*orderPage, error) {
-	o, err := v.orderAt(path)
-	if o == nil {
-		return nil, cmp.Or(err, errNotFound)
-	}
-	passedOn, err := v.Sale.PassedOn(v.r.Context(), o.Purchase)
-	if err != nil {
-		return nil, err
-	}
-	if _, can := v.Tickets.ReturnUntil(o.Order); !can || o.SoldAt == 0 || len(passedOn) > 0 {
-		return nil, errNotFound
-	}
-	return o, nil
+	return v.backTo(p, err)
 }
 
 // mostPlaces bounds the requested places of a kind. The core allows fewer, but the shop adds them up before it asks.

@@ -1,9 +1,11 @@
 package web
 
 import (
+	"math"
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
@@ -12,7 +14,7 @@ import (
 
 // showCart shows a cart, also while its payment page is open. Its fields have what was typed last.
 func (v *visit) showCart(page *orderPage) (err error) {
-	if page.Offers, err = v.extrasWith(page.Event); err != nil {
+	if page.Offers, err = v.extrasFor(page.Purchase); err != nil {
 		return err
 	}
 	if page.Donation, err = v.donationAmong(page.Offers, page.Purchase); err != nil {
@@ -24,6 +26,14 @@ func (v *visit) showCart(page *orderPage) (err error) {
 	if page.cartCodes, err = v.readCartCodes(page.Purchase); err != nil {
 		return err
 	}
+	if page.sharedFee, err = v.sharedFee(page, page.Offers...); err != nil {
+		return err
+	}
+	if page.IsOffer() {
+		if page.DeclineText, err = v.Notify.DeclineText(v.r.Context(), page.ID); err != nil {
+			return err
+		}
+	}
 	known := page.Buyer
 	if known.Mail == "" && page.Exchange != nil {
 		if known, err = v.Sale.Buyer(v.r.Context(), page.Request.Instead); err != nil {
@@ -33,9 +43,31 @@ func (v *visit) showCart(page *orderPage) (err error) {
 	if page.Typed = v.typed(); !page.Typed.Has("name") {
 		page.Typed = url.Values{"name": {known.Name}, "mail": {known.Mail}}
 	}
+	note, _, _ := strings.Cut(v.r.FormValue("note"), "_")
+	page.IsAboutCode = note == "code" || note == "gift"
+	page.isOpenCart = v.hasBegun(page.Purchase)
 	link := &cartLink{page.Path, page.PlaceCount(), page.PayUntil}
 	v.keepCart(link)
 	return v.send(http.StatusOK, "cart", &view{Title: v.T("cart"), Cart: link, Typed: page.Typed, Data: page})
+}
+
+// sharedFee returns the fee per order that a further line of a cart need not bear, at one of some events.
+func (v *visit) sharedFee(page *orderPage, at ...*catalog.Event) (fee int64, _ error) {
+	if !slices.ContainsFunc(at, func(e *catalog.Event) bool { return e.OrderFee() > 0 }) {
+		return 0, nil
+	}
+	if page.Exchange != nil && page.Exchange.WaivesFee && page.Request.Exchanged != "" {
+		return math.MaxInt64, nil
+	}
+	for _, l := range page.Chosen() {
+		if l.Price() > l.Discount {
+			fee = max(fee, page.EventOf(l.Event).OrderFee())
+		}
+	}
+	if may, err := v.Sale.MayWaive(v.r.Context()); !may {
+		return 0, err
+	}
+	return fee, nil
 }
 
 // typeChoice is an option of the list of a seat's ticket types.
@@ -44,16 +76,17 @@ type typeChoice struct {
 	IsChosen    bool
 }
 
-// TypesOf returns the ticket types that a place in the cart can have; nil = there is no choice.
-func (p *orderPage) TypesOf(place *client.Place) (all []typeChoice) {
-	types := typesFor(p.Purchase, p.Event)
+// typesOf returns the ticket types that a place of a line can have; nil = there is no choice.
+func (p *orderPage) typesOf(l *sale.Line, place *client.Place) (all []typeChoice) {
+	event := p.EventOf(l.Event)
+	types := typesFor(l, event)
 	if place.Seat == "" || len(types) < 2 || !slices.Contains(types, place.Type) {
 		return nil
 	}
 	for _, key := range types {
 		name := p.Type(key)
 		if key != place.Type {
-			name += " · " + p.Money(p.Event.Price(key, place.Category), p.Currency)
+			name += " · " + p.Money(event.Price(key, place.Category), p.Currency)
 		}
 		all = append(all, typeChoice{place.Type + ">" + key, name, key == place.Type})
 	}
@@ -62,24 +95,23 @@ func (p *orderPage) TypesOf(place *client.Place) (all []typeChoice) {
 
 // HasTypes reports whether a seat of the cart can have another ticket type.
 func (p *orderPage) HasTypes() bool {
-	return slices.ContainsFunc(p.Places, func(at client.Place) bool { return p.TypesOf(&at) != nil })
+	return slices.ContainsFunc(p.Chosen(), func(l *sale.Line) bool {
+		return slices.ContainsFunc(l.Places, func(at client.Place) bool { return p.typesOf(l, &at) != nil })
+	})
 }
 
-// PlaceOf returns what a place in the cart is called.
-func (p *orderPage) PlaceOf(place *client.Place) catalog.Place {
-	return p.Event.PlaceName(p.Words, place.Seat+place.Table+place.Area, place.Area != "")
-}
-
-// PriceOf returns the price of a place, or of all standing places in an area.
-func (p *orderPage) PriceOf(place *client.Place) int64 {
-	return place.Price * int64(max(place.Quantity, 1))
-}
+// TakesMore reports whether the browser's next choice joins the cart.
+func (p *orderPage) TakesMore() bool { return p.isOpenCart && takesMore(p.Purchase) }
 
 // Fees returns the part of the cart's total that is not for places.
 func (p *orderPage) Fees() int64 {
-	fees := p.Purchase.Amount + p.Discount - p.PlacesPrice()
-	for i := range p.Extras {
-		fees -= p.Extras[i].Total
+	fees := p.Purchase.Amount + p.Discount
+	for _, l := range p.Lines {
+		if l.IsExtra {
+			fees -= l.Total
+		} else {
+			fees -= l.Price()
+		}
 	}
 	return fees
 }
@@ -90,22 +122,35 @@ func (p *orderPage) NameOf(e *sale.Extra) string {
 		switch {
 		case offer.Key() != e.Event:
 		case offer.Kind.IsNoEvent() && len(offer.Areas) == 1:
-			return offer.TitleIn(p.Lang)
+			return p.offerTitle(offer)
 		case offer.IsGoods():
 			return offer.NamedIn(p.Lang).AreaName(e.Area)
 		default:
-			return offer.TitleIn(p.Lang) + ", " + offer.NamedIn(p.Lang).AreaName(e.Area)
+			return p.offerTitle(offer) + ", " + offer.NamedIn(p.Lang).AreaName(e.Area)
 		}
 	}
 	return e.Area
+}
+
+// offerTitle returns the title of an offer, and its day if the cart has several dates.
+func (p *orderPage) offerTitle(offer *catalog.Event) string {
+	if offer.StartsAt == nil || len(p.Dates()) < 2 {
+		return offer.TitleIn(p.Lang)
+	}
+	return offer.TitleIn(p.Lang) + " (" + p.ShortDay(offer.StartsAt) + ")"
 }
 
 // extraLine is an extra that the cart offers, and how many of it are in the cart.
 type extraLine struct {
 	sale.Extra
 	Name, Line string
-	Price, Fee int64 // of one, and per order
+	Price, Fee int64 // of one, and what its fee per order may add
 	Less, More int   // the quantities that its buttons ask for; More 0 = no more can be had
+}
+
+// HasExtras reports whether the cart has an extra that is no donation.
+func (p *orderPage) HasExtras() bool {
+	return slices.ContainsFunc(p.Extras(), func(e sale.Extra) bool { return !p.isDonation(e.Event) })
 }
 
 // ExtraLines returns the extras that are offered, and those in the cart that no longer are.
@@ -121,11 +166,11 @@ func (p *orderPage) ExtraLines() (lines []extraLine) {
 			lines = append(lines, extraLine{
 				Extra: sale.Extra{Event: offer.Key(), Area: area.Key}, More: offer.MaxPlacesPerHold,
 				Line:  line,
-				Price: offer.PriceWithFees("", area.Category), Fee: offer.OrderFee(),
+				Price: offer.PriceWithFees("", area.Category), Fee: max(0, offer.OrderFee()-p.sharedFee),
 			})
 		}
 	}
-	for _, e := range p.Extras {
+	for _, e := range p.Extras() {
 		if i, isOffered := at[[2]string{e.Event, e.Area}]; isOffered {
 			lines[i].Extra = e
 		} else if e.Quantity > 0 {

@@ -2,18 +2,22 @@ package web
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 )
 
 // cartCodes are the code and the gift card of a cart; nil = it has none.
 type cartCodes struct {
 	Coded, Card *codes.Code
-	BuysCard    bool // so Card pays nothing
+	BuysCard    bool  // so Card pays nothing
+	Least       int64 // the smallest sum that can be paid online
 }
 
 func (v *visit) readCartCodes(p *sale.Purchase) (c cartCodes, err error) {
+	c.Least = v.Sale.Pay.Least(p.Currency)
 	if c.Coded, err = v.Sale.FindCode(v.r.Context(), p.Code); err != nil {
 		return c, err
 	}
@@ -27,6 +31,8 @@ func (v *visit) readCartCodes(p *sale.Purchase) (c cartCodes, err error) {
 func (p *orderPage) CodeNote() string {
 	c, places := p.Coded, int64(p.PlaceCount())
 	switch {
+	case !slices.ContainsFunc(p.Lines, func(l *sale.Line) bool { return l.IsCoded }) && c.IsValid():
+		return p.Note("code_elsewhere")
 	case p.CodeUses >= places || !c.Reduces():
 		return ""
 	case p.CodeLimit >= 0 || c.PerBuyer > 0 && p.CodeUses == c.PerBuyer:
@@ -47,10 +53,26 @@ func (p *orderPage) IsPartlyCoded() bool { return p.CodeUses < int64(p.PlaceCoun
 // GiftShare returns how much the cart's gift card has paid, or would pay now.
 func (p *orderPage) GiftShare() int64 {
 	share := p.Payments.By(sale.Gift) // the buyer has come back from the payment page
-	if p.Step == sale.Cart && p.Card != nil && p.Card.IsValid() && !p.BuysCard {
-		share += sale.GiftShare(p.Card.Balance, p.ToPay())
+	return min(share+sale.GiftShare(p.cardBalance(), p.ToPay(), p.Least), p.Purchase.Amount-p.Credit)
+}
+
+// cardBalance returns the money that the cart's gift card has for the checkout.
+func (p *orderPage) cardBalance() int64 {
+	if p.Step != sale.Cart || p.Card == nil || !p.Card.IsValid() || p.BuysCard {
+		return 0
 	}
-	return min(share, p.Purchase.Amount)
+	return p.Card.Balance
+}
+
+// LeastNote says how the smallest sum that can be paid online affects the cart, or returns "".
+func (p *orderPage) LeastNote() string {
+	switch left, least := p.LeftToPay(), p.Money(p.Least, p.Currency); {
+	case left > 0 && left < p.Least:
+		return p.T("least_sum", least)
+	case left > 0 && p.ToPay()-p.cardBalance() < left:
+		return p.T("least_gift", least)
+	}
+	return ""
 }
 
 // CardName returns the name of the cart's gift card, or "" if staff have taken a card at the till.
@@ -61,8 +83,8 @@ func (p *orderPage) CardName() string {
 	return p.Card.Name
 }
 
-// LeftToPay returns what the buyer is to pay besides the gift card.
-func (p *orderPage) LeftToPay() int64 { return p.Purchase.Amount - p.GiftShare() }
+// LeftToPay returns what the buyer is to pay besides the gift card and the credit of an exchange.
+func (p *orderPage) LeftToPay() int64 { return p.Purchase.Amount - p.Credit - p.GiftShare() }
 
 // useCode gives a cart the code or gift card that the buyer has typed, or removes one of them.
 func (v *visit) useCode(p *sale.Purchase) error {
@@ -93,15 +115,28 @@ func (v *visit) useCode(p *sale.Purchase) error {
 // code already.
 func (v *visit) readCartCode(p *sale.Purchase) (c *codes.Code, wrong string, err error) {
 	text := v.r.FormValue("code")
-	if codes.Plainest(text) == "" || p.CodeUses > 0 && p.Code == v.Sale.CodeID(text) {
+	if codes.Plainest(text) == "" {
 		return nil, "", nil
 	}
-	event, err := v.Catalog.Event(v.r.Context(), p.Event)
-	if err != nil {
-		return nil, "", err
+	if p.CodeUses > 0 {
+		if c, err := v.Sale.LookUpCode(v.r.Context(), text); err != nil || c != nil && c.ID == p.Code {
+			return nil, "", err
+		}
 	}
-	if c, wrong, err = v.readCode(text, event, p); wrong == "" && err == nil && c.Kind == codes.Plain && p.IsSeason() {
-		wrong = "code_elsewhere"
+	if c, wrong, err = v.readCode(text, nil, p); wrong != "" || err != nil {
+		return c, wrong, err
 	}
-	return c, wrong, err
+	wrong = "code_elsewhere"
+	for _, l := range p.Chosen() {
+		event, err := v.Catalog.Event(v.r.Context(), l.Event)
+		switch {
+		case err != nil:
+			return nil, "", err
+		case c.Kind == codes.GiftCard && event.Show.Kind == setting.GiftCard:
+			return c, "gift_for_gift", nil
+		case v.covers(c, event) && (c.Kind == codes.GiftCard || !l.IsSeason()):
+			wrong = ""
+		}
+	}
+	return c, wrong, nil
 }

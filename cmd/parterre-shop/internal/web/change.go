@@ -1,11 +1,11 @@
 package web
 
 import (
-	"crypto/rand"
+	"cmp"
 	"crypto/sha256"
 	"encoding/base32"
 	"errors"
-	"net/url"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,7 +13,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/season"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -40,38 +39,46 @@ func (v *visit) cart() (*sale.Purchase, error) {
 	if err != nil || len(types) == 0 {
 		return p, err
 	}
-	if err := v.Sale.EditCart(v.r.Context(), p.ID, sale.CartEdit{Types: types}); err != nil {
-		return nil, err
+	for _, edit := range types {
+		if err := v.Sale.EditCart(v.r.Context(), p.ID, edit); err != nil {
+			return nil, err
+		}
 	}
 	return v.purchase()
 }
 
-// newTypes returns the seats for which the form chooses another ticket type. The form also names the type that its page
-// showed, so that a second tab undoes nothing.
-func (v *visit) newTypes(p *sale.Purchase) (types []client.SeatTicket, err error) {
-	for _, place := range p.Places {
-		shown, chosen, _ := strings.Cut(v.r.PostFormValue("type:"+place.Seat), ">")
-		if place.Seat != "" && chosen != shown && chosen != place.Type {
-			types = append(types, client.SeatTicket{Seat: place.Seat, Type: chosen})
+// newTypes returns an edit for each line with seats for which the form chooses another ticket type. The form also names
+// the type that its page showed, so that a second tab undoes nothing.
+func (v *visit) newTypes(p *sale.Purchase) (edits []sale.CartEdit, err error) {
+	for _, l := range p.Chosen() {
+		var types []client.SeatTicket
+		for _, place := range l.Places {
+			shown, chosen, _ := strings.Cut(v.r.PostFormValue(typeField(l, place.Seat)), ">")
+			if place.Seat != "" && chosen != shown && chosen != place.Type {
+				types = append(types, client.SeatTicket{Seat: place.Seat, Type: chosen})
+			}
+		}
+		if len(types) == 0 {
+			continue
+		}
+		event, err := v.Catalog.Event(v.r.Context(), l.Event)
+		if err != nil {
+			return nil, err
+		}
+		types = slices.DeleteFunc(types, func(t client.SeatTicket) bool { return !slices.Contains(typesFor(l, event), t.Type) })
+		if len(types) > 0 {
+			edits = append(edits, sale.CartEdit{Line: l.ID, Types: types})
 		}
 	}
-	if len(types) == 0 {
-		return nil, nil
-	}
-	event, err := v.Catalog.Event(v.r.Context(), p.Event)
-	if err != nil {
-		return nil, err
-	}
-	offered := typesFor(p, event)
-	return slices.DeleteFunc(types, func(t client.SeatTicket) bool { return !slices.Contains(offered, t.Type) }), nil
+	return edits, nil
 }
 
-// typesFor returns the ticket types among which the buyer of a cart can choose.
-func typesFor(p *sale.Purchase, event *catalog.Event) []string {
-	if p.IsSeason() {
+// typesFor returns the ticket types among which the buyer of a line can choose.
+func typesFor(l *sale.Line, event *catalog.Event) []string {
+	if l.IsSeason() {
 		return nil
 	}
-	return event.Types(p.Request.IsMember)
+	return event.Types(l.IsMember)
 }
 
 // updateCart leads back to a cart whose ticket types were changed.
@@ -97,12 +104,18 @@ func (v *visit) drop(p *sale.Purchase) error {
 	isIt := func(at client.Place) bool {
 		return at.Seat+at.Table+at.Area == label && (at.Area == "" || at.Type == ticketType && at.Quantity == had)
 	}
-	i := slices.IndexFunc(p.Places, isIt)
-	if i < 0 {
+	line := cmp.Or(v.r.FormValue("line"), sale.FirstLine)
+	hasIt := func(p *sale.Purchase) bool {
+		return p.Line(line) != nil && slices.ContainsFunc(p.Line(line).Places, isIt)
+	}
+	if !hasIt(p) {
 		return v.backTo(p, nil)
 	}
-	var edit sale.CartEdit
-	switch at := &p.Places[i]; {
+	l, edit := p.Line(line), sale.CartEdit{Line: line}
+	if l.Count() == 1 && p.PlaceCount() > 1 {
+		return v.removeLines(p, line)
+	}
+	switch at := &l.Places[slices.IndexFunc(l.Places, isIt)]; {
 	case at.Seat != "":
 		edit.Remove.Seats = []string{at.Seat}
 	case at.Table != "":
@@ -114,26 +127,19 @@ func (v *visit) drop(p *sale.Purchase) error {
 		return err
 	}
 	now, err := v.purchase()
-	return v.afterEdit(now, err == nil && slices.ContainsFunc(now.Places, isIt), err)
+	return v.afterEdit(now, err == nil && hasIt(now), err)
 }
 
-// leave gives the places of a cart back, and leads to where others can be chosen. That page offers the old ones again.
-func (v *visit) leave(p *sale.Purchase) error {
-	if err := v.Sale.LeaveCart(v.r.Context(), p.ID); err != nil {
-		return err
-	}
-	v.forgetCart(v.Tickets.PathOf(p))
-	query := url.Values{"left": {v.Tickets.PathOf(p)}, "instead": {v.insteadOf(p)}}
-	return v.goTo(withQuery((&orderPage{Order: &ticket.Order{Purchase: p}}).Choice(), query))
-}
-
-// CanBeHadAgain reports whether a cart has ended for no reason that would end it again.
+// CanBeHadAgain reports whether a cart has ended for no reason that would end it again. Of several lines, the
+// others can be had if one was lost.
 func (p *orderPage) CanBeHadAgain() bool {
 	harmless := []string{
 		"", sale.ReasonNotPaid, sale.ReasonPaymentLost, sale.ReasonPaymentFailed, sale.ReasonPriceChanged,
 		client.CodeHoldExpired,
 	}
-	return p.Step == work.Failed && len(p.Places) > 0 && p.Event.OnSale() && slices.Contains(harmless, p.Reason) &&
+	isOnSale := slices.ContainsFunc(p.Chosen(), func(l *sale.Line) bool { return p.EventOf(l.Event).OnSale() })
+	isHarmless := slices.Contains(harmless, p.Reason) || p.HasSeveral() && len(p.Refused) > 0
+	return p.Step == work.Failed && p.PlaceCount() > 0 && isOnSale && isHarmless &&
 		!p.IsOffer() && // those places are the next person's
 		(p.Request.Instead == "" || p.Instead != "") // else it would be no exchange any more
 }
@@ -146,7 +152,7 @@ func (v *visit) again(old *orderPage) error {
 		return v.backTo(old.Purchase, nil)
 	}
 	var events []*catalog.Event
-	for _, key := range old.SeasonEvents() {
+	for _, key := range old.Dates() {
 		e, err := v.Catalog.Event(v.r.Context(), key)
 		if err != nil {
 			return err
@@ -161,77 +167,82 @@ func (v *visit) again(old *orderPage) error {
 		ID: base32.StdEncoding.EncodeToString(id[:])[:len(old.ID)], Event: old.Purchase.Event, Language: v.Lang,
 		Origin: v.origin(),
 	}
-	p.Request.Pass, p.Request.IsMember = old.Request.Pass, v.isMember()
-	if err := v.askForSame(p, old); err != nil {
-		return err
+	p.Code, p.GiftCard = old.Code, old.GiftCard
+	for i, was := range old.Chosen() {
+		l := &sale.Line{ID: fmt.Sprintf("%.8s%d", p.ID, i), Event: was.Event}
+		if err := v.askForSame(l, was, old); err != nil {
+			return err
+		}
+		switch path, err := v.changedSubscription(l.Choice.Season); {
+		case err != nil:
+			return err
+		case path != "" && old.IsSeason():
+			return v.goTo(path)
+		case path != "": // the cart gets the other lines, and names this one
+			l.Choice.Season.HasEnded = true
+		}
+		p.Lines = append(p.Lines, l)
 	}
-	offers, err := v.extrasWith(old.Event)
-	if err != nil {
-		return err
-	}
-	for _, e := range old.Extras {
-		if slices.ContainsFunc(offers, func(offer *catalog.Event) bool { return offer.Key() == e.Event }) {
-			e.Key, e.Hold = rand.Text(), ""
-			p.Extras = append(p.Extras, e)
+	for i, e := range old.Extras() {
+		if err := v.checkOffer(old.Purchase, &e); err == nil {
+			p.Request.IsMember = v.isMember()
+			p.AddExtra(fmt.Sprintf("%.8sx%d", p.ID, i), e)
+		} else if !errors.Is(err, errNotFound) {
+			return err
 		}
 	}
+	v.isNameShared = !v.hasBegun(old.Purchase) // the sender of the old link can work out the new one
 	if err := v.keepBuyer(old.ID); err != nil {
 		return err
 	}
 	return v.begin(p)
 }
 
-// askForSame makes a purchase ask for the places of an earlier one, as far as its visitor may have their ticket types.
-func (v *visit) askForSame(p *sale.Purchase, old *orderPage) error {
+// askForSame makes a line ask for the places of an earlier one, as far as its visitor may have their ticket types.
+func (v *visit) askForSame(l, before *sale.Line, old *orderPage) error {
 	code, err := v.Sale.FindCode(v.r.Context(), old.Code)
 	if err != nil {
 		return err
 	}
-	r, had := &p.Request, rights{IsMember: p.Request.IsMember, Code: code, Opens: code != nil}
-	allowed := old.Event.Types(r.IsMember, had.opened()...)
-	p.Code, p.GiftCard, r.InCodeAllotment = old.Code, old.GiftCard, old.Request.InCodeAllotment
-	seats := &r.TypedSeats
-	if was := old.Request.Season; was != nil {
-		r.Season = &sale.SeasonRequest{Group: was.Group, Type: was.Type, Events: was.Events}
-		seats = &r.Season.Seats
-		if kept := old.Request.Allotments; len(kept) > 0 && strings.HasPrefix(kept[0], season.RenewalOf("")) {
+	r, had := &l.Choice, rights{IsMember: v.isMember(), Code: code, Opens: code != nil}
+	r.Pass, r.IsMember, r.HasCodeRights, r.IsBeside = before.Pass, had.IsMember, before.HasCodeRights, before.IsBeside
+	event := old.EventOf(before.Event)
+	allowed := event.Types(r.IsMember, had.opened()...)
+	if was := before.Choice.Season; was != nil {
+		r.Season = &sale.SeasonRequest{ID: was.ID, Group: was.Group, Type: was.Type, Events: was.Events}
+		if kept := before.Allotments; len(kept) > 0 && strings.HasPrefix(kept[0], season.Renewals) {
 			r.Allotments = kept
 		}
 	} else {
-		had.Opens = had.Opens && r.InCodeAllotment
-		reach, _, err := v.reach(old.Event, &had)
+		had.Opens = had.Opens && r.HasCodeRights
+		reach, _, err := v.reach(event, &had)
 		if err != nil {
 			return err
 		}
-		r.Allotments = reach.Allotments
+		r.Allotments, r.MaxPlacesPerHold = reach.Allotments, had.ownLimit()
 	}
-	for _, at := range old.Places {
+	for _, at := range before.Places {
 		if r.Season == nil && !slices.Contains(allowed, at.Type) {
-			at.Type = old.Event.UsualType(r.IsMember)
+			at.Type = event.UsualType(r.IsMember)
 		}
-		switch {
-		case at.Seat != "":
-			*seats = append(*seats, client.SeatTicket{Seat: at.Seat, Type: at.Type})
-		case at.Table != "":
-			r.Tables = append(r.Tables, client.Table{Table: at.Table, Type: at.Type})
-		default:
-			r.Areas = append(r.Areas, client.AreaQuantity{Area: at.Area, Quantity: at.Quantity, Type: at.Type})
-		}
+		r.AskFor(&at)
 	}
-	return nil
+	return v.wrapAgain(before, event, r)
 }
 
-// insteadOf returns the path with which a purchase began to exchange another one; "" = it is no exchange, or
-// staff began it, who may have mailed its link to a stranger.
+// insteadOf returns the value of the field instead with which a purchase began to exchange another one; "" = it
+// is no exchange, or staff began it, who may have mailed its link to a stranger.
 func (v *visit) insteadOf(p *sale.Purchase) string {
 	if p.Request.Instead == "" || p.Request.ByStaff {
 		return ""
 	}
-	return v.Tickets.PathOf(&sale.Purchase{ID: p.Request.Instead, Edition: p.Request.InsteadEdition})
+	path := v.Tickets.PathOf(&sale.Purchase{ID: p.Request.Instead, Edition: p.Request.InsteadEdition})
+	return strings.TrimSuffix(path+","+p.Request.Exchanged, ",")
 }
 
 // purchaseAt reads the purchase whose page has a path; nil = there is none.
 func (v *visit) purchaseAt(path string) (*sale.Purchase, error) {
+	path, _, _ = strings.Cut(path, ",") // the tickets of an exchange follow
 	p, err := v.Sale.FindByLink(v.r.Context(), strings.TrimPrefix(path, "/o/"), 0)
 	if errors.Is(err, sale.ErrNotFound) {
 		err = nil

@@ -41,7 +41,7 @@ func (v *visit) keptCode(kind string) (*codes.Code, error) {
 // readCode looks up a typed code. wrong is the note that says why it does not count at an event; a nil event means any.
 // in is the purchase into which it was typed, or nil.
 func (v *visit) readCode(text string, at *catalog.Event, in *sale.Purchase) (c *codes.Code, wrong string, err error) {
-	if c, err = v.Sale.FindCode(v.r.Context(), v.Sale.CodeID(text)); err != nil {
+	if c, err = v.Sale.LookUpCode(v.r.Context(), text); err != nil {
 		return nil, "", err
 	}
 	try := &codes.Try{Found: c, Address: v.r.Header.Get(v.AddressHeader)}
@@ -141,6 +141,14 @@ func (r *rights) opened() []string {
 	return r.Code.Types
 }
 
+// ownLimit returns the code's limit of places for one date, which replaces the event's; 0 = there is none.
+func (r *rights) ownLimit() int {
+	if !r.Opens {
+		return 0
+	}
+	return int(r.Code.PerOrder)
+}
+
 // rightsAt returns the visitor's rights at an event. An exchange has the code of its old tickets.
 func (v *visit) rightsAt(event *catalog.Event) (r rights, err error) {
 	r.IsMember = v.isMember()
@@ -175,14 +183,14 @@ func (v *visit) exchangedCode() (*codes.Code, error) {
 	return v.Sale.FindCode(v.r.Context(), p.Code)
 }
 
-// mapTypes returns the ticket types that the seat map may show. A code that is used up still shows its types, since an
-// exchange may use it.
-func (v *visit) mapTypes(event *catalog.Event) ([]string, error) {
+// mapTypes returns the ticket types that the seat map may show, and the code's own limit of places. A code that is used
+// up still counts, since an exchange may use it.
+func (v *visit) mapTypes(event *catalog.Event) (types []string, limit int, err error) {
 	c, err := v.keptCode(codes.Plain)
 	if c == nil || !v.covers(c, event) {
-		return event.Types(v.isMember()), err
+		return event.Types(v.isMember()), 0, err
 	}
-	return event.Types(v.isMember(), c.Types...), err
+	return event.Types(v.isMember(), c.Types...), int(c.PerOrder), err
 }
 
 // reach returns where a buyer may take places at an event, and the rights that open some of these places.
@@ -194,6 +202,9 @@ func (v *visit) reach(event *catalog.Event, r *rights) (reach catalog.Reach, nee
 	free := len(names) // the allotments that need no code
 	if r.Opens {
 		names = append(names, r.Code.Allotments...)
+	}
+	if r.ownLimit() > 0 {
+		needed.Code = r.Code
 	}
 	var own []*client.Allotment
 	for _, name := range names {

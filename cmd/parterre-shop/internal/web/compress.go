@@ -3,20 +3,11 @@ package web
 import (
 	"bytes"
 	"net/http"
-	"regexp"
-	"slices"
 	"strconv"
 	"sync"
 
 	"github.com/klauspost/compress/gzip"
 )
-
-// gzipCoding matches a value of Accept-Encoding that has gzip, unless its weight is 0.
-var gzipCoding = regexp.MustCompile(`(?i)(^|,)\s*gzip\s*(;\s*q=(1|0\.0*[1-9])[\d.]*\s*)?(,|$)`)
-
-func acceptsGzip(r *http.Request) bool {
-	return slices.ContainsFunc(r.Header.Values("Accept-Encoding"), gzipCoding.MatchString)
-}
 
 // mayLeakByLength reports whether another site could find a page's secrets by its compressed length (BREACH). Cookies
 // bring secrets into a page, and pages repeat their address. Without cookies a page has only new secrets, or its

@@ -32,16 +32,16 @@ func (v *visit) donationAmong(offers []*catalog.Event, p *sale.Purchase) (*donat
 		return nil, err
 	}
 	d := &donation{Event: offers[i], Suggested: offers[i].Price("", offers[i].Areas[0].Category)}
-	for _, e := range p.Extras {
-		if e.Event == d.Key() && e.Price != nil {
-			d.Given += int64(e.Quantity) * *e.Price
+	for _, e := range p.Extras() {
+		if e.Event == d.Key() {
+			d.Given += int64(e.Quantity) * e.Price
 		}
 	}
 	return d, nil
 }
 
 func (v *visit) donationOf(p *sale.Purchase) (*donation, error) {
-	offers, err := v.extrasAt(p.Event)
+	offers, err := v.extrasFor(p)
 	if err != nil {
 		return nil, err
 	}
@@ -91,7 +91,7 @@ func (v *visit) setDonation(p *sale.Purchase, d *donation, text, note string) er
 	}
 	v.r.PostForm.Del(donationField) // the field shows the cart's amount from now on
 	v.keepTyped()
-	extra := sale.Extra{Event: d.Key(), Area: d.Areas[0].Key, Quantity: int(min(amount, 1)), Price: &amount}
+	extra := sale.Extra{Event: d.Key(), Area: d.Areas[0].Key, Quantity: int(min(amount, 1)), Price: amount}
 	if err := v.Sale.SetExtra(v.r.Context(), p.ID, extra); err != nil {
 		return err
 	}

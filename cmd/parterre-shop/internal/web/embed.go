@@ -103,12 +103,17 @@ func (v *visit) sendEmbeddedShow() error {
 	for _, d := range v.dates(show, 0, offers) {
 		next := embeddedDate{Link: d.Path(), Day: d.Day, Details: d.Details, Price: d.Offer.Price, State: d.Offer.State}
 		if d.Offer.chance == isOnSale && slices.Contains(v.EmbedIn, v.r.Header.Get("Origin")) {
-			next.Event = d.Key()
+			e, err := v.Catalog.WithChart(v.r.Context(), d.Event)
+			if err == nil && e.HasSeats() { // else the shop's page has the form, or the error
+				next.Event = d.Key()
+			}
 		}
 		dates = append(dates, next)
 	}
 	texts := map[string]string{}
-	for _, key := range []string{"other_dates", "later_dates", "with_fees", "your_cart", "to_cart", "error_503"} {
+	for _, key := range []string{
+		"other_dates", "later_dates", "with_fees", "your_cart", "to_cart", "error_503", "embed_open",
+	} {
 		texts[key] = v.T(key)
 	}
 	return v.sendJSON(map[string]any{
@@ -128,7 +133,7 @@ func (v *visit) sendEmbeddedMap(event *catalog.Event) error {
 	if err != nil {
 		return err
 	}
-	token, err := v.mapToken(event, next.id)
+	token, err := v.mapToken(page, next.id)
 	if err != nil {
 		return err
 	}

@@ -1,15 +1,18 @@
 package web
 
 import (
+	"cmp"
 	"crypto/rand"
 	mathrand "math/rand/v2"
 	"net/http"
 	"slices"
 	"time"
 
+	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/listing"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/season"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
@@ -22,8 +25,10 @@ type eventPage struct {
 	Name  string   // of the purchase that begins here
 	Token string   // for the seat map
 	Carts []string // addresses of the buyer's carts
-	Types []string
-	Usual string // the ticket type whose prices are shown
+	// InCart names the places that the browser's open cart has here, and OpenCart is its path. Maps show them as taken.
+	InCart, OpenCart string
+	Types            []string
+	Usual            string // the ticket type whose prices are shown
 	// Instead is the path of an order whose places are exchanged.
 	Instead  string
 	Exchange *exchange
@@ -37,13 +42,24 @@ type eventPage struct {
 	Season               *season.Season   // nil = it is one event
 	About                *listing.Event   // for search engines; nil = it is nothing for them
 	Also                 []*catalog.Event // that its buyers went to
+	Gift                 *giftForm        // nil = it is no gift card
 	rights
 	List   *waitingList // nil = none is offered
 	needed rights       // for the places that Token reaches
+
+	isFeeShared bool // the open cart has a fee per order, and a choice here adds nothing to it
 }
 
 // Facts returns what the page says of the show.
 func (p *eventPage) Facts(w *words.Words) about { return aboutOf(w, p.Event) }
+
+// OnlyArea returns the area of an event that has no other places; nil = the buyer has a choice.
+func (p *eventPage) OnlyArea() *catalog.Part {
+	if p.HasSeats() || len(p.Areas) != 1 {
+		return nil
+	}
+	return &p.Areas[0]
+}
 
 // lastMinutes is how long before a sale its buttons work, so that a buyer who waits for it need not reload the page.
 const lastMinutes = 5 * time.Minute
@@ -82,6 +98,9 @@ func (v *visit) showEvent(event *catalog.Event) error {
 		return err
 	}
 	page.needed, page.OpensAt, page.RestOpensAt = needed, reach.OpensAt, reach.RestOpensAt
+	if page.Gift, err = v.readGift(event); err != nil {
+		return err
+	}
 	var places *client.Availability
 	if event.OnSale() {
 		if places, err = v.Catalog.Places(v.r.Context(), event, reach.OnSale...); err != nil {
@@ -89,9 +108,10 @@ func (v *visit) showEvent(event *catalog.Event) error {
 		}
 		page.Left, page.Device = catalog.StockOf(places), v.offerDevice(v.r, v.r.URL.Path+"/news", "seats_push")
 	}
-	if page.List, err = v.waitingListOf(page); err != nil {
+	if page.List, err = v.waitingListOf(page, reach.OnSale); err != nil {
 		return err
 	}
+	event.MaxPlacesPerHold = cmp.Or(r.ownLimit(), event.MaxPlacesPerHold) // in this copy
 	if page.About, err = v.describe(v.r.Context(), v.Words, event, places); err != nil {
 		return err
 	}
@@ -113,14 +133,17 @@ func (v *visit) showChoice(page *eventPage, title string, allotments ...string) 
 	v.setCookie(cookies.Purchase.At(v.r.URL.Path), next.names)
 	page.Name, page.Carts, page.Chart = next.name, next.carts, page.NamedIn(v.Lang)
 	page.Instead = v.r.FormValue("instead")
-	if page.Exchange, err = v.exchangeOf(page.Instead); err != nil {
+	if page.Exchange, _, err = v.readExchange(page.Instead); err != nil {
+		return err
+	}
+	if err := v.nameSeatsInCart(page, next.id); err != nil {
 		return err
 	}
 	if page.Former, err = v.orderAt(v.r.FormValue("left")); err != nil {
 		return err
 	}
 	if page.Closed() == "" {
-		if page.Token, err = v.mapToken(page.Event, next.id, allotments...); err != nil {
+		if page.Token, err = v.mapToken(page, next.id, allotments...); err != nil {
 			return err
 		}
 	}
@@ -129,14 +152,23 @@ func (v *visit) showChoice(page *eventPage, title string, allotments ...string) 
 	if page.IsEarly() && time.Until(*page.OpensAt) < cookies.Purchase.Lasts {
 		shown.Refresh = int((time.Until(*page.OpensAt) - lastMinutes + mathrand.N(2*time.Minute)).Seconds()) + soon
 	}
+	if page.Gift.isWrong() {
+		return v.send(http.StatusUnprocessableEntity, "event", shown)
+	}
 	return v.send(http.StatusOK, "event", shown)
 }
 
+// usualUnpaid is how many places nodes let a token hold by default, unless the token names its own number.
+const usualUnpaid = 2 * seatmap.DefaultPlacesInHold
+
 // mapToken returns the token with which a seat map holds places for a purchase.
-func (v *visit) mapToken(e *catalog.Event, buyer string, allotments ...string) (string, error) {
+func (v *visit) mapToken(page *eventPage, buyer string, allotments ...string) (string, error) {
 	const seconds = 3600
 	request := client.BuyerTokenRequest{Buyer: buyer, Seconds: seconds, Allotments: allotments}
-	token, err := v.Sale.Core.BuyerToken(v.r.Context(), e.Key(), request)
+	if request.MaxPlacesPerHold = page.ownLimit(); page.ownLimit() == 0 && page.MaxPlacesPerHold > usualUnpaid {
+		request.Places = page.MaxPlacesPerHold
+	}
+	token, err := v.Sale.Core.BuyerToken(v.r.Context(), page.Key(), request)
 	if err != nil {
 		return "", err
 	}
@@ -148,10 +180,11 @@ func (v *visit) sendEvent(event *catalog.Event) error {
 	if !event.IsAnnounced() { // it has no prices
 		return errNotFound
 	}
-	types, err := v.mapTypes(event)
+	types, limit, err := v.mapTypes(event)
 	if err != nil {
 		return err
 	}
+	event.MaxPlacesPerHold = max(limit, event.MaxPlacesPerHold) // the page gives the map the exact limit
 	event.TicketTypes = slices.DeleteFunc(slices.Clone(event.TicketTypes), func(t client.TicketType) bool {
 		return !slices.Contains(types, t.Key)
 	})
@@ -193,19 +226,47 @@ func (v *visit) isAdmitted(events ...*catalog.Event) bool {
 	return least == setting.Everybody || setting.Admits(v.visitor(), key, least)
 }
 
-// extrasWith returns what the visitor can buy together with an event.
-func (v *visit) extrasWith(e *catalog.Event) ([]*catalog.Event, error) {
-	offers, err := v.Catalog.Extras(v.r.Context(), e)
-	return slices.DeleteFunc(offers, func(offer *catalog.Event) bool { return !v.isAdmitted(offer) }), err
+// extrasFor returns what the visitor can buy together with the dates of a cart.
+func (v *visit) extrasFor(p *sale.Purchase) (all []*catalog.Event, _ error) {
+	for _, l := range p.Chosen() {
+		offers, err := v.extrasAt(l.Event)
+		if err != nil {
+			return nil, err
+		}
+		for _, offer := range offers {
+			if !slices.ContainsFunc(all, func(e *catalog.Event) bool { return e.Key() == offer.Key() }) {
+				all = append(all, offer)
+			}
+		}
+	}
+	return all, nil
 }
 
-// extrasAt works like extrasWith, for an event's key.
+// checkOffer refuses an extra that is not offered with a date of a cart: it may lack its prices, or have another
+// currency. An extra for one evening gets that evening's date as its With.
+func (v *visit) checkOffer(p *sale.Purchase, e *sale.Extra) error {
+	for _, l := range p.Chosen() {
+		offers, err := v.extrasAt(l.Event)
+		if at := slices.IndexFunc(offers, func(offer *catalog.Event) bool { return offer.Key() == e.Event }); at >= 0 {
+			if e.With = ""; offers[at].StartsAt != nil {
+				e.With = l.Event
+			}
+			return nil
+		} else if err != nil {
+			return err
+		}
+	}
+	return errNotFound
+}
+
+// extrasAt returns what the visitor can buy together with an event.
 func (v *visit) extrasAt(key string) ([]*catalog.Event, error) {
 	e, err := v.Catalog.Event(v.r.Context(), key)
 	if err != nil {
 		return nil, err
 	}
-	return v.extrasWith(e)
+	offers, err := v.Catalog.Extras(v.r.Context(), e)
+	return slices.DeleteFunc(offers, func(offer *catalog.Event) bool { return !v.isAdmitted(offer) }), err
 }
 
 const visitorPurpose = "visitor"

@@ -7,13 +7,11 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode"
-
-	"golang.org/x/text/unicode/norm"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/season"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 // homePage is the front page: one featured show, the other shows by month, and then seasons and goods.
@@ -27,6 +25,8 @@ type homePage struct {
 	// Earlier and Later are the addresses of the previous and the next page; "" = no such page.
 	Earlier, Later string
 	HasPictures    bool
+	Instead        string // an exchange that goes on
+	Exchange       *exchange
 }
 
 type chip struct {
@@ -57,6 +57,10 @@ func (v *visit) showHome(programme *catalog.Programme) error {
 		return err
 	}
 	page := &homePage{Query: strings.TrimSpace(v.r.FormValue("q")), Month: v.r.FormValue("month")}
+	page.Instead = v.r.FormValue("instead")
+	if page.Exchange, _, err = v.readExchange(page.Instead); err != nil {
+		return err
+	}
 	shows := slices.DeleteFunc(slices.Clone(programme.Shows), func(s *catalog.Production) bool {
 		return !v.matches(s.Event, page.Query)
 	})
@@ -65,7 +69,7 @@ func (v *visit) showHome(programme *catalog.Programme) error {
 	shows = page.turnTo(number, v.inMonth(shows, page.Month))
 	isFront := page.Query == "" && page.Month == "" && page.Earlier == ""
 	for _, show := range shows {
-		c := card{show.Event, show.TitleIn(v.Lang), linkOf(show.Event), v.when(show), offers.ofAll(show.Dates)}
+		c := card{show.Event, show.TitleIn(v.Lang), v.withInstead(linkOf(show.Event)), v.when(show), offers.ofAll(show.Dates)}
 		page.HasPictures = page.HasPictures || c.Poster() != nil
 		if isFront && page.Lead == nil && c.Banner() != nil && c.Offer.chance == isOnSale {
 			page.Lead = &c
@@ -99,7 +103,7 @@ func (v *visit) monthName(t *time.Time) string {
 
 // address returns the address of the front page with the same search, and with a month and a page's number.
 func (p *homePage) address(month string, number int) string {
-	query := url.Values{"q": {p.Query}, "month": {month}}
+	query := url.Values{"q": {p.Query}, "month": {month}, "instead": {p.Instead}}
 	if number > 0 {
 		query.Set("page", strconv.Itoa(number))
 	}
@@ -190,9 +194,9 @@ func (v *visit) more(offers *offers, goods []*catalog.Event, query string) (all 
 	for _, s := range season.Find(onSale) {
 		first, name := s.Events[0], v.Type(s.Types[0])
 		isFound := func(e *catalog.Event) bool { return v.matches(e, query) }
-		if hasWords(name, query) || slices.ContainsFunc(s.Events, isFound) {
+		if words.HasWords(name, query) || slices.ContainsFunc(s.Events, isFound) {
 			about := first.TitleIn(v.Lang) + " … " + v.T("season_events", len(s.Events))
-			all = append(all, card{first, name, s.Path(), about, offers.ofSeason(s)})
+			all = append(all, card{first, name, v.withInstead(s.Path()), about, offers.ofSeason(s)})
 		}
 	}
 	for _, e := range goods {
@@ -212,26 +216,5 @@ func (v *visit) matches(e *catalog.Event, query string) bool {
 	for _, fields := range e.Texts {
 		text = append(text, fields[setting.Title], fields[setting.Line], fields[setting.Cast])
 	}
-	return hasWords(strings.Join(text, " "), query)
-}
-
-// hasWords reports whether a text contains each word of a search. Capitals and accents do not matter.
-func hasWords(text, query string) bool {
-	text = plain(text)
-	isMissing := func(word string) bool { return !strings.Contains(text, word) }
-	return !slices.ContainsFunc(strings.Fields(plain(query)), isMissing)
-}
-
-var plainLetters = strings.NewReplacer("ß", "ss", "œ", "oe", "æ", "ae", "ø", "o", "ł", "l")
-
-func plain(text string) string {
-	return plainLetters.Replace(strings.Map(func(r rune) rune {
-		switch {
-		case unicode.IsMark(r):
-			return -1
-		case unicode.IsPunct(r):
-			return ' '
-		}
-		return unicode.ToLower(r)
-	}, norm.NFKD.String(text)))
+	return words.HasWords(strings.Join(text, " "), query)
 }

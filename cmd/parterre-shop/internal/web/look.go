@@ -2,15 +2,19 @@ package web
 
 import (
 	"bytes"
+	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math"
+	"net/http"
 	"os"
+	"strconv"
 	"strings"
 
-	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/httpapi/seatmap"
 )
 
@@ -18,6 +22,9 @@ import (
 type Look struct {
 	Colour string // as #14532d; "" = the program's own
 	Logo   []byte // SVG; nil = there is none
+	// Printed is the logo for paper. NotPrinted says why it is nil although there is a logo.
+	Printed    *ticket.Logo
+	NotPrinted error
 	// Typeface is a WOFF2 file; nil = the device's own letters are used.
 	Typeface []byte
 }
@@ -34,23 +41,42 @@ func ReadLook(colour, logo, typeface string) (l Look, err error) {
 		return l, fmt.Errorf("--colour: white letters cannot be read on %s; take a darker one", colour)
 	}
 	l.Colour = colour
-	if l.Logo, err = readMarked(logo, "<svg", "SVG"); err != nil {
+	if err = l.readLogo(logo); err != nil {
 		return l, fmt.Errorf("--logo: %w", err)
 	}
-	if l.Typeface, err = readMarked(typeface, "wOF2", "WOFF2"); err != nil {
+	if l.Typeface, err = readTypeface(typeface); err != nil {
 		return l, fmt.Errorf("--typeface: %w", err)
 	}
 	return l, nil
 }
 
-// readMarked reads a file that must have the mark of its format. The name "" stands for no file.
-func readMarked(name, mark, format string) ([]byte, error) {
+// readLogo reads the file of a logo. Pages get a PNG or JPEG file within an SVG file, so that the icon has one address.
+func (l *Look) readLogo(name string) (err error) {
+	if name == "" {
+		return nil
+	}
+	if l.Logo, err = os.ReadFile(name); err != nil {
+		return err
+	}
+	l.Printed, l.NotPrinted = ticket.ReadLogo(l.Logo)
+	if media := http.DetectContentType(l.Logo); strings.HasPrefix(media, "image/") {
+		l.Logo = fmt.Appendf(nil, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 64 64">`+
+			`<image width="64" height="64" href="data:%s;base64,%s"/></svg>`, media, base64.StdEncoding.EncodeToString(l.Logo))
+		return l.NotPrinted
+	}
+	if !ticket.IsSVG(l.Logo) {
+		return errors.New("it is no SVG, PNG or JPEG file")
+	}
+	return nil
+}
+
+func readTypeface(name string) ([]byte, error) {
 	if name == "" {
 		return nil, nil
 	}
 	file, err := os.ReadFile(name)
-	if err == nil && !bytes.HasPrefix(file, []byte(mark)) && !bytes.Contains(typed.Decode(file), []byte(mark)) {
-		err = fmt.Errorf("it is no %s file", format)
+	if err == nil && !bytes.HasPrefix(file, []byte("wOF2")) {
+		err = errors.New("it is no WOFF2 file")
 	}
 	return file, err
 }
@@ -86,6 +112,9 @@ func (s *Server) dress(name string, file []byte) []byte {
 		title, _ := json.Marshal(s.Name) // it is a text
 		text = strings.ReplaceAll(text, `"Tickets"`, string(title))
 	case strings.HasSuffix(name, ".js"):
+		if s.Tickets != nil {
+			text = strings.ReplaceAll(text, "'https://shop.invalid'", strconv.Quote(s.Tickets.URL))
+		}
 		text = strings.ReplaceAll(text, "/seatmap.js", "/seatmap.js?h="+seatmap.Script().Hash)
 	case name == "icon.svg" && s.Look.Logo != nil:
 		return s.Look.Logo

@@ -6,8 +6,6 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
@@ -30,8 +28,9 @@ func (v *visit) tellOfSeats(event *catalog.Event) error {
 		return v.goTo("/e/" + event.Key() + "?note=" + wrong)
 	}
 	who := &notify.Subscriber{Event: event.Key(), Mail: to}
-	if !v.readWish(event, who) {
-		return v.goTo("/e/" + event.Key() + "?note=wish")
+	if who.Wish, wrong = v.readWish(event); wrong != "" {
+		v.keepTyped()
+		return v.goTo("/e/" + event.Key() + "?note=" + wrong)
 	}
 	return v.subscribe(who)
 }
@@ -82,8 +81,9 @@ func (v *visit) subscribe(who *notify.Subscriber) error {
 // newsPage shows whether a subscriber gets notices of free places.
 type newsPage struct {
 	notify.Subscription
-	Title   string // of its event; "" = there is no subscription
-	HasList bool   // the event has a waiting list
+	Title    string // of its event; "" = there is no subscription
+	HasList  bool   // the event has a waiting list
+	Category string // the name of the one that is wanted
 }
 
 func (v *visit) showNews() error {
@@ -99,7 +99,8 @@ func (v *visit) showNews() error {
 	if err != nil {
 		return err
 	}
-	page, title := &newsPage{s, of.TitleIn(v.Lang), notify.HasList(of)}, "news_title"
+	page, title := &newsPage{s, of.TitleIn(v.Lang), notify.HasList(of), ""}, "news_title"
+	page.Category = of.NamedIn(v.Lang).CategoryName(s.Wish.Category)
 	if page.HasList {
 		title = "list_title"
 	}
@@ -189,38 +190,4 @@ func (s *Server) offerTurn(answer *http.Response) error {
 	h := answer.Header
 	h.Set("Content-Security-Policy", policy.Replace(h.Get("Content-Security-Policy")))
 	return nil
-}
-
-// waitingList is the form by which a visitor joins the line of an event without free places.
-type waitingList struct {
-	HasBegun bool // places in carts do not go back on sale
-	// AtOnce says that a kept place is free, and that nobody waits.
-	AtOnce bool
-}
-
-// waitingListOf returns the form for an event's page, or nil if the event has no waiting list.
-func (v *visit) waitingListOf(page *eventPage) (*waitingList, error) {
-	if !page.Left.IsEmpty() || !notify.HasList(page.Event) {
-		return nil, nil
-	}
-	kept, err := v.Catalog.Allotment(v.r.Context(), page.Event, catalog.Waiting)
-	if err != nil || kept == nil || kept.Free == 0 {
-		return &waitingList{HasBegun: kept != nil}, err
-	}
-	isAwaited, err := v.Notify.IsAwaited(v.r.Context(), page.Key())
-	return &waitingList{HasBegun: true, AtOnce: !isAwaited}, err
-}
-
-// readWish reads how many places a visitor waits for, and reports whether one cart of the event could have them.
-func (v *visit) readWish(e *catalog.Event, who *notify.Subscriber) bool {
-	who.Quantity, who.Category = 1, v.r.FormValue("category")
-	if text := v.r.FormValue("quantity"); text != "" {
-		who.Quantity, _ = strconv.Atoi(text) // 0 is refused
-	}
-	most := e.MaxPlacesPerHold
-	if e.MaxPlacesPerBuyer > 0 {
-		most = min(most, e.MaxPlacesPerBuyer)
-	}
-	isKnown := slices.ContainsFunc(e.Categories, func(c catalog.Part) bool { return c.Key == who.Category })
-	return who.Quantity >= 1 && who.Quantity <= most && (who.Category == "" || isKnown)
 }

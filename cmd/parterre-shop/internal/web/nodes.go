@@ -45,7 +45,7 @@ func (s *Server) nodeProxy() http.Handler {
 		}
 		if isRoom(r.In) {
 			r.Out.Header.Del("Accept-Encoding") // so that the answer can be changed
-			r.Out = r.Out.WithContext(context.WithValue(r.Out.Context(), gzipKey{}, acceptsGzip(r.In)))
+			r.Out = r.Out.WithContext(context.WithValue(r.Out.Context(), gzipKey{}, form.AcceptsGzip(r.In)))
 		}
 	}, func(answer *http.Response) error {
 		allowSites(answer)

@@ -120,6 +120,9 @@ func (o *offers) offer(e *catalog.Event, ticketType string, left *catalog.Stock,
 	if len(prices) == 0 {
 		return offer{State: o.T("none_on_sale"), chance: isEmpty}
 	}
+	if least, _, _ := o.giftRange(e); least > 0 { // the card's own page reports an error
+		prices = append(prices, e.PriceAlone(least))
+	}
 	found := offer{chance: isOnSale, lowest: slices.Min(prices), IsFew: left.IsFew()}
 	if found.Price = o.T("from", o.Money(found.lowest, e.Currency)); slices.Max(prices) == 0 {
 		found.Price = o.T("is_free")

@@ -26,31 +26,40 @@ import (
 type orderPage struct {
 	*ticket.Order
 	cartCodes
-	Bills     billing
-	Wallets   Wallets
-	CanReturn bool
-	Until     *time.Time       // tickets can be returned
-	Offers    []*catalog.Event // that can be added to the cart
-	Donation  *donation        // nil = none is offered
-	Typed     url.Values       // into the cart
-	Device    *deviceOffer
-	PassedOn  []string // places of a season that stay therefore
-	Renewal   *renewal // nil = there is none
-	Buyer     sale.Person
-	Instead   string    // the path of the order that is exchanged for this one
-	Exchange  *exchange // nil = nothing goes back
+	Bills       billing
+	Wallets     Wallets
+	CanReturn   bool
+	Until       *time.Time       // tickets can be returned
+	Offers      []*catalog.Event // that can be added to the cart
+	Donation    *donation        // nil = none is offered
+	Typed       url.Values       // into the cart
+	Device      *deviceOffer
+	PassedOn    map[string][]string // places of seasons that stay therefore, by their lines
+	Renewal     *renewal            // nil = there is none
+	Buyer       sale.Person
+	Instead     string    // the path of the order that is exchanged for this one
+	Exchange    *exchange // nil = nothing goes back
+	Losses      []loss
+	IsAboutCode bool   // the page has a note about a typed code
+	DeclineText string // of an offer of the waiting list; "" = it is none
+
+	maker      *ticket.Maker
+	isOpenCart bool  // its browser has begun it
+	sharedFee  int64 // per order, that extras need not bear again
+
+	IsReturning bool // the buyer came by a mail's link for returns
 }
 
 // Cause returns the key of the text that says why a purchase failed.
 func (p *orderPage) Cause() string {
 	switch {
-	case p.Event.IsCancelled():
+	case p.Event.IsCancelled() && !p.HasSeveral():
 		return client.CodeEventCancelled
 	case p.Reason == client.CodePassRequired && p.Request.Season != nil:
 		return "season_room"
 	case p.Reason == client.CodeNotEnoughSeats && p.Request.BestAvailable != nil && p.Request.BestAvailable.Accessible > 0:
 		return "no_wheelchair"
-	case p.Reason == "" && len(p.Places) > 0:
+	case p.Reason == "" && p.PlaceCount() > 0:
 		return "left"
 	}
 	return p.Reason
@@ -65,11 +74,21 @@ func (p *orderPage) Greeting() string {
 	if e.Kind == setting.GiftCard {
 		return p.Title()
 	}
-	isComing := e.StartsAt != nil && time.Until(*e.StartsAt) > 0 && !e.IsCancelled() && !p.IsSeason()
+	isComing := e.StartsAt != nil && time.Until(*e.StartsAt) > 0 && !e.IsCancelled() && !p.HasDates()
 	if !isComing || !slices.ContainsFunc(p.Tickets, func(t ticket.Ticket) bool { return t.Of == e }) {
 		return p.T("tickets")
 	}
 	return p.T("see_you", p.LongDay(e.StartsAt))
+}
+
+// CalledOff returns the names of the cancelled dates of an order that has several.
+func (p *orderPage) CalledOff() (names []string) {
+	for _, key := range p.Dates() {
+		if e := p.EventOf(key); e.IsCancelled() {
+			names = append(names, ticket.Join(", ", e.TitleIn(p.Lang), p.Date(e.StartsAt)))
+		}
+	}
+	return names
 }
 
 // ticketView is a ticket on its order's page.
@@ -101,7 +120,7 @@ func (v *visit) pageOf(p *sale.Purchase) (*orderPage, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &orderPage{Order: o, Wallets: v.Wallets, Instead: v.insteadOf(p)}, nil
+	return &orderPage{Order: o, Wallets: v.Wallets, Instead: v.insteadOf(p), maker: v.Tickets}, nil
 }
 
 // order reads all that its buyer sees of a purchase.
@@ -125,6 +144,7 @@ func (v *visit) order() (*orderPage, error) {
 		v.Log.Warn("the seats kept for the next season could not be read", "error", err)
 	}
 	page.Until, page.CanReturn = v.Tickets.ReturnUntil(page.Order)
+	page.IsReturning = v.r.URL.Query().Has("return")
 	return page, v.readBilling(page)
 }
 
@@ -144,8 +164,11 @@ const inLine = "line"
 func (v *visit) showOrder(page *orderPage) error {
 	name, shown := "wait", &view{Title: v.T("wait_title"), Refresh: soon, Data: page}
 	canPay, query := page.Step == sale.Pay && page.IsHeld(), v.r.URL.Query()
+	if page.SoldAt == 0 {
+		v.readLosses(page)
+	}
 	switch {
-	case page.Busy:
+	case page.Busy && !page.IsHeldUp():
 	case page.Step == sale.Open:
 		shown.Title, shown.Refresh = v.T("line_title"), later
 	case canPay && query.Has(inLine): // the page has a link, too, for browsers that do not go on by themselves
@@ -157,7 +180,7 @@ func (v *visit) showOrder(page *orderPage) error {
 		name, shown.Title, shown.Refresh = "pay", v.T("pay_title"), later
 	case page.Step == sale.Arriving:
 		name, shown.Title, shown.Refresh = "arriving", v.T("arriving_title"), later
-	case page.Step == work.Done, page.Step == sale.Owed, page.Step == sale.Settle && page.SoldAt > 0:
+	case page.Step == work.Done, page.Step == sale.Owed, page.Step == sale.Settle && page.SoldAt > 0, page.IsHeldUp():
 		name, shown.Title, shown.Refresh = "tickets", v.T("tickets"), 0
 	case page.Step == work.Failed:
 		name, shown.Title, shown.Refresh = "failed", v.T("failed_title"), 0
@@ -196,41 +219,23 @@ func (v *visit) setExtra(p *sale.Purchase) error {
 	}
 	extra := sale.Extra{Event: event, Area: area, Quantity: quantity}
 	if quantity > 0 {
-		if err := v.checkOffer(p.Event, extra.Event); err != nil {
+		if err := v.checkOffer(p, &extra); err != nil {
 			return err
 		}
 	}
 	if err := v.Sale.SetExtra(v.r.Context(), p.ID, extra); err != nil {
 		return err
 	}
-	if v.hasExtra(p.ID, &extra) {
-		return v.goTo(v.Tickets.PathOf(p) + "#extras")
+	now, err := v.Sale.Find(v.r.Context(), p.ID)
+	if err != nil || now.Step != sale.Cart || now.Busy || quantity == 0 || now.QuantityOf(event, area) == quantity {
+		return v.goTo(v.Tickets.PathOf(p) + "#extras") // a pending request counts as done
 	}
-	if i := slices.IndexFunc(p.Extras, func(e sale.Extra) bool { return e.Event == event && e.Area == area }); i >= 0 {
-		extra.Quantity = p.Extras[i].Quantity // the cart keeps what it had
+	if extra.Quantity = p.QuantityOf(event, area); extra.Quantity > 0 { // the cart keeps what it had
 		if err := v.Sale.SetExtra(v.r.Context(), p.ID, extra); err != nil {
 			return err
 		}
 	}
 	return v.goTo(v.Tickets.PathOf(p) + "?note=too_few")
-}
-
-// checkOffer refuses an event that is not offered with another one: it may lack its prices, or have another currency.
-func (v *visit) checkOffer(with, event string) error {
-	offers, err := v.extrasAt(with)
-	if err == nil && !slices.ContainsFunc(offers, func(e *catalog.Event) bool { return e.Key() == event }) {
-		err = errNotFound
-	}
-	return err
-}
-
-// hasExtra reports whether a cart has as many of an extra as were asked for. A pending request counts as yes.
-func (v *visit) hasExtra(id string, asked *sale.Extra) bool {
-	p, err := v.Sale.Find(v.r.Context(), id)
-	return err != nil || p.Step != sale.Cart || p.Busy || asked.Quantity == 0 ||
-		slices.ContainsFunc(p.Extras, func(e sale.Extra) bool {
-			return e.Event == asked.Event && e.Area == asked.Area && e.Quantity == asked.Quantity
-		})
 }
 
 // maxName is how many characters a name may have.
@@ -292,7 +297,9 @@ func (v *visit) checkOut(p *sale.Purchase) error {
 	if v.r.FormValue("by") == sale.Bank {
 		return v.checkOutByBank(p, who)
 	}
-	if err := v.Sale.Checkout(v.r.Context(), p.ID, who); err != nil {
+	if err := v.Sale.Checkout(v.r.Context(), p.ID, who); errors.Is(err, sale.ErrTooSmall) {
+		return v.goTo(v.Tickets.PathOf(p) + "?note=too_small")
+	} else if err != nil {
 		return err
 	}
 	v.keepOrder(p)
@@ -316,8 +323,8 @@ func (v *visit) hasNewTotal(p *sale.Purchase) (bool, error) {
 	if err == nil && len(types) > 0 {
 		_, err = v.cart()
 	}
-	read := v.r.PostFormValue("total")
-	return len(types) > 0 || read != "" && read != strconv.FormatInt(p.Amount, 10), err
+	differs := func(field, now string) bool { return cmp.Or(v.r.PostFormValue(field), now) != now }
+	return len(types) > 0 || differs("total", strconv.FormatInt(p.Amount, 10)) || differs("version", p.Version()), err
 }
 
 func (v *visit) returnFromPayment(p *sale.Purchase) error {

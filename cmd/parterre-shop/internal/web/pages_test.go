@@ -39,8 +39,8 @@ func TestALineOfTheCartIsForAllItsPlaces(t *testing.T) {
 	v, answer := newVisit(t)
 	floor := client.Place{Area: "Floor", Quantity: 3, Price: 5000}
 	page := &orderPage{Order: &ticket.Order{
-		Purchase: &sale.Purchase{Places: []client.Place{floor}, Amount: 15350, Currency: "CHF"}, Words: v.Words,
-		Event: catalog.Forgotten("gala"),
+		Purchase: &sale.Purchase{Lines: []*sale.Line{{Places: []client.Place{floor}}}, Amount: 15350, Currency: "CHF"},
+		Words:    v.Words, Event: catalog.Forgotten("gala"),
 	}}
 	if err := v.show("cart", "", page); err != nil {
 		t.Fatal(err)

@@ -3,19 +3,19 @@ package web
 import (
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 )
 
-// A return and an exchange say first what they do, and how much money goes back.
+// A return says first what it does, and how much money goes back.
 
 // returnPage asks before tickets are returned.
 type returnPage struct {
 	*orderPage
 	Chosen []ticket.Ticket
 	Back   int64
+	Ways   sale.Ways
 }
 
 // askAboutReturn shows what returning the ticked tickets would do.
@@ -37,6 +37,10 @@ func (v *visit) askAboutReturn(page *orderPage) (err error) {
 	if asked.Back, err = v.Sale.Worth(v.r.Context(), page.Purchase, names); err != nil {
 		return err
 	}
+	if asked.Ways, err = v.Sale.WaysBack(v.r.Context(), page.Purchase, asked.Back); err != nil {
+		return err
+	}
+	asked.Back = asked.Ways.Total() // a bank may have taken back what paid for an exchange
 	return v.show("return", title, asked)
 }
 
@@ -46,8 +50,12 @@ func (v *visit) giveBack(page *orderPage) (err error) {
 		return v.goTo(page.Path + noneTicked)
 	}
 	tickets := page.whole(v.r.Form["ticket"])
+	if v.r.FormValue("asked") != "" && len(tickets) > len(v.r.Form["ticket"]) { // its date's own returns have closed since
+		return v.askAboutReturn(page)
+	}
 	if page.CanReturn && len(tickets) > 0 {
-		err = v.Sale.ReturnTickets(v.r.Context(), page.Purchase, tickets)
+		alone := ticket.Names(slices.DeleteFunc(slices.Clone(page.Tickets), isBound))
+		err = v.Sale.ReturnTickets(v.r.Context(), page.Purchase, tickets, alone...)
 	}
 	if errors.Is(err, sale.ErrTicketUsed) {
 		return v.goTo(page.Path + "?note=already_inside")
@@ -61,51 +69,11 @@ func (v *visit) giveBack(page *orderPage) (err error) {
 // noneTicked is the note for a form that came without a ticket.
 const noneTicked = "?note=none_ticked"
 
-// exchange is what goes back when new places are paid.
-type exchange struct{ Places, Back string }
-
-// OwnPlaces returns the names of the places that an exchange takes back. Extras are not among them.
-func (p *orderPage) OwnPlaces() (names []string) {
-	for _, t := range p.Returnable() {
-		if slices.Contains(p.SeasonEvents(), t.Event) {
-			names = append(names, t.PlaceName)
-		}
-	}
-	return names
+// IsWholeReturnable reports whether no ticket of the chosen places is past its deadline.
+func (p *orderPage) IsWholeReturnable() bool {
+	isLate := func(t ticket.Ticket) bool { return !t.CanReturn() && slices.Contains(p.Dates(), t.Event) }
+	return !slices.ContainsFunc(p.Tickets, isLate)
 }
 
-// HasUsedPlace reports whether a ticket that an exchange would take back was scanned.
-func (p *orderPage) HasUsedPlace() bool {
-	isUsed := func(t ticket.Ticket) bool { return t.IsUsed && slices.Contains(p.SeasonEvents(), t.Event) }
-	return slices.ContainsFunc(p.Tickets, isUsed)
-}
-
-// exchangeIn describes the exchange that paying a cart would make; nil = none.
-func (v *visit) exchangeIn(p *sale.Purchase) (*exchange, error) {
-	if isLost, err := v.Sale.HasLostExchange(v.r.Context(), p); isLost || err != nil || p.Request.Instead == "" {
-		return nil, err
-	}
-	old, err := v.Sale.Find(v.r.Context(), p.Request.Instead)
-	if err != nil {
-		return nil, err
-	}
-	return v.exchangeOf(v.Tickets.PathOf(old))
-}
-
-// exchangeOf describes the exchange of the order at a path; nil = there is no such order, or nothing is left of it.
-func (v *visit) exchangeOf(path string) (*exchange, error) {
-	old, err := v.orderAt(path)
-	if old == nil || err != nil {
-		return nil, err
-	}
-	places := old.OwnPlaces()
-	if len(places) == 0 {
-		return nil, nil
-	}
-	back, err := v.Sale.Worth(v.r.Context(), old.Purchase, nil)
-	what := strings.Join(places, ", ")
-	if !old.IsSeason() && old.Event.StartsAt != nil {
-		what += " (" + v.ShortDay(old.Event.StartsAt) + ")"
-	}
-	return &exchange{what, v.Money(back, old.Currency)}, err
-}
+// HasOneDeadline reports whether the page's deadline is true for all its tickets.
+func (p *orderPage) HasOneDeadline() bool { return p.HasOnlyDeadline(p.Until) }

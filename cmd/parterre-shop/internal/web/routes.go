@@ -23,7 +23,7 @@ var (
 	mailForm = linked.With(form.Text(1000), "mail")
 	// choiceForm begins a purchase. Its fields are stored, and the pass is sent on in a header.
 	choiceForm = linked.With(form.Word(26, "0-9A-Za-z"), "hold").With(form.Word(tokenChars, printable), "pass").
-			With(form.Line(300), "where")
+			With(form.Line(300), "where").With(form.Text(2000), "greeting")
 	// seasonForm has the places that were chosen on the map. Its handler bounds them by the season's own limit.
 	seasonForm = form.Body{Bytes: listBytes, IsLinked: true}.
 			With(form.Line(300), "where").With(form.Line(listBytes), "choice")
@@ -70,13 +70,15 @@ var routes = []Route{
 
 	{Anybody, Announced, "GET /e/{event}/sale.ics", linked, with((*visit).event, (*visit).sendReminder)},
 	{ByLink, Own, "GET /o/{link}/return", ticketList, with((*visit).order, (*visit).askAboutReturn)},
+	{ByLink, Own, "GET /o/{link}/exchange", ticketList, with((*visit).order, (*visit).chooseInstead)},
 	{ByLink, Own, "GET /o/{link}/pass", ticketList, with((*visit).order, (*visit).passOn)},
 	{ByLink, Own, "POST /o/{link}/address", mailForm, (*visit).correctAddress},
 	{Anybody, NoEvents, "POST /orders/forget", form.Small, (*visit).forgetOrders},
 
 	{Anybody, Announced, "GET /embed/s/{show}", linked, (*visit).sendEmbeddedShow},
 	{Anybody, Announced, "POST /embed/e/{event}/map", embedForm, with((*visit).event, (*visit).sendEmbeddedMap)},
-	{Anybody, Announced, "POST /embed/e/{event}/cart", choiceForm, with((*visit).event, (*visit).start)},
+	{Anybody, Announced, "POST /embed/e/{event}/cart", choiceForm, with((*visit).event, (*visit).startEmbedded)},
+	{Anybody, Announced, "GET /e/{event}/cart", choiceForm, with((*visit).event, (*visit).comeFromEmbedded)},
 
 	{Anybody, Announced, "GET /c/{code}", linked, (*visit).followCode},
 	{Anybody, Announced, "POST /e/{event}/code", form.Small, with((*visit).event, (*visit).typeCode)},
@@ -90,7 +92,9 @@ var routes = []Route{
 	{ByLink, Own, "GET /o/{link}/apple/{ticket}", linked, with((*visit).pass, (*visit).sendApplePass)},
 	{ByLink, Own, "GET /o/{link}/google/{ticket}", linked, with((*visit).pass, (*visit).openGoogleWallet)},
 
-	{ByLink, Own, "GET /o/{link}/invoices/{number}", linked, with((*visit).purchase, (*visit).sendInvoice)},
+	{ByLink, Own, "GET /o/{link}/invoices/{number}", linked, with((*visit).invoice, (*visit).sendInvoice)},
+	{ByLink, Own, "GET /o/{link}/invoices/{number}/xml", linked, with((*visit).invoice, (*visit).sendEInvoice)},
+	{ByLink, Own, "GET /o/{link}/invoices/{number}/page", linked, with((*visit).invoice, (*visit).showInvoice)},
 	{ByLink, Own, "POST /o/{link}/invoice", form.Small, with((*visit).purchase, (*visit).askForInvoice)},
 
 	{ByLink, Own, "POST /o/{link}/return", ticketList, with((*visit).order, (*visit).giveBack)},

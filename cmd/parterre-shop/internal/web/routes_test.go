@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pasted"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/question"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/season"
@@ -55,9 +56,9 @@ func TestTheFormsOfTheLargestOrderFitTheirRoutes(t *testing.T) {
 	for i := range places {
 		cart.Set("type:"+longLabel(i), "teacher>student")
 	}
-	list := strings.Repeat("Anna Muster\t"+strings.Repeat("a remark ", 50)+"\r\n", places)
-	if names, fits := question.ReadNames(list, places); !fits || len(names) != places {
-		t.Fatalf("the list has %d names", len(names))
+	list := "Name\tRemark\n" + strings.Repeat("Anna Muster\t"+strings.Repeat("a remark ", 50)+"\r\n", places)
+	if names, err := pasted.Names(list, places); err != nil || len(names.Values) != places {
+		t.Fatalf("the list is not read: %v", err)
 	}
 	arrives(t, "POST /o/{link}/checkout", cart)
 	arrives(t, "POST /o/{link}/answers", answers)
@@ -94,7 +95,7 @@ func TestASeasonTakesAChoiceWithinItsLimitOfPlaces(t *testing.T) {
 			continue
 		}
 		event := &catalog.Event{Event: client.Event{Event: "cup:1", MaxPlacesPerHold: c.most}}
-		request := &sale.Request{Season: &sale.SeasonRequest{}}
+		request := &sale.Request{Choice: sale.Choice{Season: &sale.SeasonRequest{}}}
 		err := chooseSeason(r, &season.Season{Types: []string{"season"}, Events: []*catalog.Event{event}}, request)
 		if !errors.Is(err, c.want) || err == nil && len(request.Season.Seats) != c.most {
 			t.Errorf("%s: %d seats are asked for: %v", name, len(request.Season.Seats), err)

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -15,6 +16,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/season"
@@ -25,16 +27,15 @@ import (
 
 // season returns the season that a path names.
 func (v *visit) season() (*season.Season, error) {
+	return v.seasonAt(season.Path("", v.r.PathValue("group"), v.r.PathValue("type")))
+}
+
+func (v *visit) seasonAt(path string) (*season.Season, error) {
 	events, err := v.Catalog.OnSale(v.r.Context())
-	if err != nil {
-		return nil, err
+	if found := season.At(season.Find(events), path); found != nil {
+		return found, nil
 	}
-	for _, found := range season.Find(events) {
-		if found.Path() == season.Path(v.r.PathValue("group"), v.r.PathValue("type")) {
-			return found, nil
-		}
-	}
-	return nil, errNotFound
+	return nil, cmp.Or(err, errNotFound)
 }
 
 func (v *visit) showSeason(found *season.Season) error {
@@ -50,16 +51,28 @@ func (v *visit) showSeason(found *season.Season) error {
 	return v.showChoice(page, v.Type(found.Types[0]))
 }
 
+// changedSubscription returns where a buyer chooses anew if a request's stored subscription has ended, or has other
+// dates by now; "" = it has not. Its old dates keep its ticket type, so the core would go on selling it.
+func (v *visit) changedSubscription(was *sale.SeasonRequest) (path string, _ error) {
+	if was == nil || was.ID == "" {
+		return "", nil
+	}
+	switch now, err := v.seasonAt(was.Path()); {
+	case errors.Is(err, errNotFound):
+		return "/", nil
+	case err != nil || slices.Equal(sale.RequestFor(now).Events, was.Events):
+		return "", err
+	}
+	return was.Path(), nil
+}
+
 // newSeason returns the purchase of a season that a form begins.
 func (v *visit) newSeason(of *season.Season) (*sale.Purchase, error) {
 	p, err := v.newPurchase(beginPurpose, of.Events[0].Key())
 	if err != nil {
 		return nil, err
 	}
-	p.Request.Season = &sale.SeasonRequest{Group: of.Group, Type: of.Types[0]}
-	for _, key := range of.Keys() {
-		p.Request.Season.Events = append(p.Request.Season.Events, strings.TrimPrefix(key, of.Group+":"))
-	}
+	p.Request.Season = sale.RequestFor(of)
 	return p, nil
 }
 
@@ -202,24 +215,23 @@ func (v *visit) followSeason(found *season.Season) error {
 	return nil
 }
 
-// Choice returns where the places of an order were chosen.
-func (p *orderPage) Choice() string {
-	if r := p.Request.Season; r != nil {
-		return season.Path(r.Group, r.Type)
-	}
-	return "/e/" + p.Purchase.Event
-}
+// Choice returns where the places of an order were chosen; of several lines, the first.
+func (p *orderPage) Choice() string { return choicePath(p.Purchase.Event, p.Request.Season) }
 
 // places returns the tickets that can be returned, grouped by place. A season's place is the same at all events.
 func (p *orderPage) places() [][]ticket.Ticket {
 	var places [][]ticket.Ticket
-	number, count, ofSeason := map[string]int{}, map[string]int{}, p.SeasonEvents()
+	number, count := map[string]int{}, map[string]int{}
 	for _, t := range p.Tickets {
+		l := p.LineOf(t.Name)
+		if !t.CanReturn() || !t.IsOpened() && slices.Contains(p.PassedOn[l.ID], t.Place) {
+			continue
+		}
 		name := t.Name
-		if p.IsSeason() && slices.Contains(ofSeason, t.Event) {
-			at := t.Event + " " + t.Place
+		if l.IsSeason() {
+			at := l.ID + " " + t.Event + " " + t.Place
 			count[at]++ // standing places have one name
-			name = fmt.Sprint(t.Place, "/", count[at])
+			name = fmt.Sprint(l.ID, " ", t.Place, "/", count[at])
 		}
 		if _, known := number[name]; !known {
 			number[name] = len(places)
@@ -227,45 +239,64 @@ func (p *orderPage) places() [][]ticket.Ticket {
 		}
 		places[number[name]] = append(places[number[name]], t)
 	}
-	return slices.DeleteFunc(places, func(of []ticket.Ticket) bool { return slices.Contains(p.PassedOn, of[0].Place) })
+	return places
 }
 
-// Returnable returns a ticket for each place that can be returned.
+// Returnable returns a ticket for each place that can be returned, and each ticket that can be returned alone.
 func (p *orderPage) Returnable() (tickets []ticket.Ticket) {
 	for _, of := range p.places() {
-		tickets = append(tickets, of[0])
+		first := slices.IndexFunc(of, isBound)
+		for i := range of {
+			if i == first || of[i].IsOpened() {
+				tickets = append(tickets, of[i])
+			}
+		}
 	}
 	return tickets
 }
 
-// whole returns all returnable tickets for the places of the given tickets.
+// isBound reports whether a ticket can be returned only with the other tickets of its place.
+func isBound(t ticket.Ticket) bool { return !t.IsOpened() }
+
+// whole returns those of the given tickets that can be returned, and the tickets that must be returned with them.
 func (p *orderPage) whole(tickets []string) (all []string) {
 	for _, of := range p.places() {
-		if len(ticket.Only(of, tickets)) > 0 {
-			all = append(all, ticket.Names(of)...)
+		if ticked := ticket.Only(of, tickets); !slices.ContainsFunc(ticked, isBound) {
+			of = ticked
 		}
+		all = append(all, ticket.Names(of)...)
 	}
 	return all
 }
 
 // renewal offers a season ticket holder the same seats in the next season.
 type renewal struct {
+	From  *catalog.Event // the first date of the season that the buyer has
 	Next  *season.Season
 	Until *time.Time
 	Seats []client.SeatTicket
 	Name  string // of the purchase that begins with it
+	in    string // the allotment that has the seats
 }
 
 // renewalOf finds the season in which the seats of an order are kept for its buyer; nil = there is none.
 func (v *visit) renewalOf(o *ticket.Order) (*renewal, error) {
-	if !o.IsSeason() {
-		return nil, nil
+	for _, l := range o.Lines {
+		if l.IsSeason() {
+			if offer, err := v.renewalOfLine(o, l); offer != nil || err != nil {
+				return offer, err
+			}
+		}
 	}
-	offer := &renewal{Name: v.Keys.Link(beginPurpose, rand.Text())}
+	return nil, nil
+}
+
+func (v *visit) renewalOfLine(o *ticket.Order, l *sale.Line) (*renewal, error) {
+	offer := &renewal{From: o.EventOf(l.Event), Name: v.Keys.Link(beginPurpose, rand.Text())}
 	for i := range o.Tickets {
 		t := &o.Tickets[i]
 		isKnown := slices.ContainsFunc(offer.Seats, func(known client.SeatTicket) bool { return known.Seat == t.Place })
-		if t.Kind == "seat" && !isKnown && slices.Contains(o.SeasonEvents(), t.Event) {
+		if t.Kind == "seat" && !isKnown && o.LineOf(t.Name) == l {
 			offer.Seats = append(offer.Seats, client.SeatTicket{Seat: t.Place, Type: t.Type})
 		}
 	}
@@ -276,17 +307,49 @@ func (v *visit) renewalOf(o *ticket.Order) (*renewal, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, offer.Next = range season.Find(events) {
-		kept, err := v.Catalog.Allotment(v.r.Context(), offer.Next.Events[0], season.RenewalOf(o.Purchase.Event))
-		if err != nil {
-			return nil, err
-		}
-		if kept != nil && !kept.Released {
-			offer.Until = kept.ReleasesAt
-			return offer, nil
+	names := []string{l.Event}
+	if r := l.Choice.Season; r != nil && r.ID != "" {
+		names = append(names, r.ID)
+	}
+	seasons := season.Find(events) // they may share dates: the longest one that has the seats throughout is meant
+	slices.SortStableFunc(seasons, func(a, b *season.Season) int { return len(b.Events) - len(a.Events) })
+	for _, offer.Next = range seasons {
+		for _, name := range names {
+			offer.in = offer.Next.KeptFor(name)
+			kept, err := v.keptThroughout(offer.Next, offer.in)
+			if err != nil {
+				return nil, err
+			}
+			if kept != nil {
+				offer.Until = kept.ReleasesAt
+				offer.renameTypes(l.Choice.Season)
+				return offer, nil
+			}
 		}
 	}
 	return nil, nil
+}
+
+// keptThroughout returns an allotment that has seats at all dates of a season and is not released, or nil.
+func (v *visit) keptThroughout(s *season.Season, name string) (kept *client.Allotment, err error) {
+	for _, e := range s.Events {
+		kept, err = v.Catalog.Allotment(v.r.Context(), e, name)
+		if err != nil || kept == nil || kept.Released || kept.Free+kept.Held+kept.Sold == 0 {
+			return nil, err
+		}
+	}
+	return kept, nil
+}
+
+// renameTypes gives the seats the types of the next season: season-spring-child becomes season-autumn-child.
+func (r *renewal) renameTypes(was *sale.SeasonRequest) {
+	for i := range r.Seats {
+		seat := &r.Seats[i]
+		if was != nil && !slices.Contains(r.Next.Types, seat.Type) {
+			seat.Type = r.Next.Types[0] + strings.TrimPrefix(seat.Type, was.Type)
+		}
+		seat.Type = typeIn(r.Next, seat.Type)
+	}
 }
 
 // renew begins the purchase of the next season with the seats that an order has in this one.
@@ -294,15 +357,10 @@ func (v *visit) renew(page *orderPage) error {
 	if page.Renewal == nil {
 		return errNotFound
 	}
-	next := page.Renewal.Next
-	p, err := v.newSeason(next)
+	p, err := v.newSeason(page.Renewal.Next)
 	if err != nil {
 		return err
 	}
-	p.Request.Allotments = []string{season.RenewalOf(page.Purchase.Event), "open"}
-	for _, seat := range page.Renewal.Seats {
-		seat.Type = typeIn(next, seat.Type)
-		p.Request.Season.Seats = append(p.Request.Season.Seats, seat)
-	}
+	p.Request.Allotments, p.Request.Season.Seats = []string{page.Renewal.in, "open"}, page.Renewal.Seats
 	return v.begin(p)
 }

@@ -60,8 +60,8 @@ func TestASeasonRequestHasOnlySeasonTicketTypes(t *testing.T) {
 			t.Fatal(err)
 		}
 		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-		want := sale.Request{HoldRequest: c.want, Season: &sale.SeasonRequest{Seats: c.seats}}
-		got := sale.Request{Season: &sale.SeasonRequest{}}
+		want := sale.Request{Choice: sale.Choice{HoldRequest: c.want, Season: &sale.SeasonRequest{Seats: c.seats}}}
+		got := sale.Request{Choice: sale.Choice{Season: &sale.SeasonRequest{}}}
 		err = chooseSeason(r, found, &got)
 		if diff := cmp.Diff(want, got); diff != "" || err != nil {
 			t.Errorf("%s: %v %s", name, err, diff)

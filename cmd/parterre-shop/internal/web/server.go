@@ -101,6 +101,11 @@ type visit struct {
 	// Catalog has the events that this visitor may see.
 	Catalog catalog.Public
 	scope   Scope
+	// isLedHere says that anybody may have sent the browser to this address, which begins a cart.
+	isLedHere bool
+	// isNameShared says that another person may know the name of the purchase that begins. Its choice may join the
+	// browser's cart, but no later choice may join it.
+	isNameShared bool
 }
 
 func (s *Server) visit(w http.ResponseWriter, r *http.Request) *visit {
@@ -171,6 +176,8 @@ func (v *visit) send(status int, name string, shown *view) error {
 		if shown.Typed == nil {
 			shown.Typed = v.typed()
 		}
+	} else if name == "event" && (field == "wish" || field == "wheelchairs") {
+		shown.Typed = v.typed()
 	}
 	if shown.Cart == nil && !shown.hidesCart {
 		shown.Cart = v.lastCart()
@@ -181,7 +188,7 @@ func (v *visit) send(status int, name string, shown *view) error {
 	}
 	v.w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	v.sharePage(name)
-	body := encodePage(v.w.Header(), page.Bytes(), acceptsGzip(v.r) && !mayLeakByLength(v.r, shown))
+	body := encodePage(v.w.Header(), page.Bytes(), form.AcceptsGzip(v.r) && !mayLeakByLength(v.r, shown))
 	v.w.WriteHeader(status)
 	_, _ = v.w.Write(body) // the buyer has gone
 	return nil

@@ -100,7 +100,7 @@ func isOnTour(w *words.Words, show *catalog.Production) bool {
 func (v *visit) dates(show *catalog.Production, from int, offers *offers) (all []date) {
 	isOnTour := isOnTour(v.Words, show)
 	for _, e := range show.Dates[from:min(from+datesPerPage, len(show.Dates))] {
-		d := date{Event: e, Link: v.linkTo(e), Day: v.T("any_day"), Offer: offers.of(e)}
+		d := date{Event: e, Link: v.withInstead(e.Path()), Day: v.T("any_day"), Offer: offers.of(e)}
 		var clock, place string
 		if e.StartsAt != nil {
 			d.Day, clock = v.ShortDay(e.StartsAt), v.TimeOfDay(e.StartsAt)
@@ -115,11 +115,6 @@ func (v *visit) dates(show *catalog.Production, from int, offers *offers) (all [
 		all = append(all, d)
 	}
 	return all
-}
-
-// linkTo returns the address of an event's page. An exchange goes on there.
-func (v *visit) linkTo(e *catalog.Event) string {
-	return withQuery(e.Path(), url.Values{"instead": {v.r.FormValue("instead")}})
 }
 
 func (v *visit) datesFrom(first int) string {
@@ -158,7 +153,7 @@ func (v *visit) calendar(show *catalog.Production, offers *offers) (months []cal
 			months = append(months, calendarMonth{Name: v.MonthAndYear(e.StartsAt), key: v.monthOf(e), firstWeek: weekOf(at)})
 		}
 		day := months[len(months)-1].cell(at)
-		day.Link, day.Name, day.Offer = v.linkTo(e), v.NearDay(e.StartsAt), offers.ofAll(show.Dates[i:end])
+		day.Link, day.Name, day.Offer = v.withInstead(e.Path()), v.NearDay(e.StartsAt), offers.ofAll(show.Dates[i:end])
 		if end > i+1 {
 			day.Link = v.datesFrom(i)
 		}

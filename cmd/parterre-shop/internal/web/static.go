@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 )
 
@@ -43,7 +44,10 @@ func serveFile(name string, file []byte) func(*visit) error {
 		h.Set("Content-Type", media)
 		h.Set("ETag", tag)
 		h.Set("Vary", "Accept-Encoding")
-		if acceptsGzip(v.r) && len(packed) < len(file) {
+		if name == "embed.js" { // browsers ask for that before they run another site's module
+			h.Set(allowOrigin, "*")
+		}
+		if form.AcceptsGzip(v.r) && len(packed) < len(file) {
 			h.Set("Content-Encoding", "gzip")
 			sent = packed
 		}

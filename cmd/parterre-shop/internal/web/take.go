@@ -87,7 +87,7 @@ func (v *visit) showTake() error {
 	}
 	if events = slices.Compact(events); len(events) == 1 {
 		page.Event, page.Of = events[0].TitleIn(v.Lang), events[0]
-	} else if len(events) > 1 && !o.IsSeason() { // seats and their extras
+	} else if len(events) > 1 && !o.HasDates() { // seats and their extras
 		page.Of = o.Event
 	}
 	return v.show("take", v.T("take_title"), page)

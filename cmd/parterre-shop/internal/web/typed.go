@@ -13,7 +13,8 @@ const maxTypedBytes = 2048 // browsers keep cookies of 4 kB
 
 var typedFields = []string{
 	"name", "mail", "letters", "quantity", "category", donationField,
-	"to_name", "to_street", "to_postcode", "to_town", "to_country",
+	"wheelchairs", "apart", "restricted", "standing", "companion",
+	"to_name", "to_street", "to_postcode", "to_town", "to_country", "to_extra", "to_vat_number", "to_order_number",
 }
 
 // keepTyped keeps the fields that came with a request. A request without them changes nothing.

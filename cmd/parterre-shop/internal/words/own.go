@@ -46,6 +46,9 @@ func Load(dir string) (Texts, error) {
 // lineEnds matches the spaces at the ends of lines. They are invisible, and a line with nothing else ends a paragraph.
 var lineEnds = regexp.MustCompile(`(?m)[\t\p{Zs}]+$`)
 
+// retired are the keys of a release that no page shows any more. An organiser's directory may still have them.
+var retired = []string{"cart_leave", "gift_cart"}
+
 func load(texts map[string]string, file string) error {
 	content, err := typed.ReadFile(file)
 	if err != nil {
@@ -56,6 +59,8 @@ func load(texts map[string]string, file string) error {
 	was, known := texts[key]
 	isName := strings.HasPrefix(key, "type_") || strings.HasPrefix(key, hallPrefix)
 	switch {
+	case slices.Contains(retired, key):
+		return nil
 	case !known && !isName:
 		return fmt.Errorf("%s: there is no text %q", file, key)
 	case !isName && !isOwn(key) && !slices.Equal(values.FindAllString(text, -1), values.FindAllString(was, -1)):

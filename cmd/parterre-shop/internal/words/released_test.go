@@ -8,27 +8,29 @@ import (
 	"time"
 )
 
-// The file has a line for each text of that release: its key, and the values that are put into it.
+// Each file has a line for each text of a release: its key, and the values that are put into it.
 func TestOwnTextsOfAReleaseAreStillTaken(t *testing.T) {
-	keys, err := os.ReadFile("testdata/keys-49a68660.txt")
-	dir := t.TempDir()
-	if err == nil {
-		err = os.Mkdir(filepath.Join(dir, "de"), 0o700)
-	}
-	for line := range strings.Lines(string(keys)) {
+	for _, release := range []string{"49a68660", "85c52e85"} {
+		keys, err := os.ReadFile("testdata/keys-" + release + ".txt")
+		dir := t.TempDir()
 		if err == nil {
-			err = os.WriteFile(filepath.Join(dir, "de", strings.Fields(line)[0]+".txt"), []byte(line), 0o600)
+			err = os.Mkdir(filepath.Join(dir, "de"), 0o700)
 		}
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	texts, err := Load(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := texts.In("de", time.UTC).T("pay", "9"); got != "pay 9" {
-		t.Error(got)
+		for line := range strings.Lines(string(keys)) {
+			if err == nil {
+				err = os.WriteFile(filepath.Join(dir, "de", strings.Fields(line)[0]+".txt"), []byte(line), 0o600)
+			}
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		texts, err := Load(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := texts.In("de", time.UTC).T("pay", "9"); got != "pay 9" {
+			t.Error(got)
+		}
 	}
 }
 

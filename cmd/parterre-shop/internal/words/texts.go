@@ -13,18 +13,17 @@ var all = program()
 // frenchSpaces keep a line from breaking between a word and its punctuation.
 var frenchSpaces = strings.NewReplacer(" :", "\u00a0:", " ?", "\u00a0?", " !", "\u00a0!")
 
-// program returns the built-in texts. Related texts may have a file of their own.
+// tables have the built-in texts. Related texts may have a file of their own.
+var tables = []table{
+	pageTexts, newsTexts, houseTexts, seasonTexts, officeTexts, letterTexts, listingTexts, moneyTexts, choosingTexts,
+	showTexts, addressTexts, orderTexts, mailTexts, answerTexts, codeTexts, giftTexts, waitingTexts, invoiceTexts,
+	frameTexts, cartTexts, lineTexts, exchangeTexts, programmeTexts,
+}
+
+// program returns the built-in texts.
 func program() Texts {
 	texts := Texts{"en": {}, "de": {}, "fr": {}}
-	for _, part := range []table{
-		pageTexts, newsTexts, houseTexts, seasonTexts, officeTexts, letterTexts, listingTexts, moneyTexts, choosingTexts,
-		showTexts,
-		addressTexts, orderTexts,
-		mailTexts, answerTexts,
-		codeTexts, waitingTexts,
-		invoiceTexts,
-		frameTexts, cartTexts, programmeTexts,
-	} {
+	for _, part := range tables {
 		for key, t := range part {
 			texts["en"][key], texts["de"][key], texts["fr"][key] = t.en, t.de, frenchSpaces.Replace(t.fr)
 		}
@@ -77,13 +76,11 @@ var pageTexts = table{
 	},
 	"from": {"from %s", "ab %s", "dès %s"},
 	"your_cart": {
-		"You have places in your cart. Further places are a separate order.",
-		"Sie haben Plätze im Warenkorb. Weitere Plätze sind eine eigene Bestellung.",
-		"Vous avez des places dans votre panier. D’autres places feront une commande à part.",
+		"You have tickets in your cart.", "Sie haben Tickets im Warenkorb.", "Vous avez des billets dans votre panier.",
 	},
 	"to_cart": {"View cart", "Zum Warenkorb", "Voir le panier"},
 
-	"cart":  {"Your places", "Ihre Plätze", "Vos places"},
+	"cart":  {"Your cart", "Ihr Warenkorb", "Votre panier"},
 	"fees":  {"Fees", "Gebühren", "Frais"},
 	"total": {"Total", "Gesamtbetrag", "Total"},
 	"until": {"Reserved for you until %s", "Für Sie reserviert bis %s Uhr", "Places réservées jusqu’à %s"},
@@ -96,7 +93,7 @@ var pageTexts = table{
 	},
 	"pay":          {"Pay %s", "%s bezahlen", "Payer %s"},
 	"confirm_free": {"Get tickets", "Kostenlos bestellen", "Obtenir les billets"},
-	"leave":        {"Choose other places", "Andere Plätze wählen", "Choisir d’autres places"},
+	"leave":        {"Choose other seats", "Andere Plätze wählen", "Choisir d’autres places"},
 	"add":          {"Add", "Hinzufügen", "Ajouter"},
 	"remove":       {"Remove", "Entfernen", "Retirer"},
 	"wait_title":   {"One moment", "Einen Moment bitte", "Un instant"},
@@ -111,7 +108,7 @@ var pageTexts = table{
 	},
 	"pay_title": {"Waiting for your payment", "Wir warten auf Ihre Zahlung", "En attente de votre paiement"},
 	"pay_text": {
-		"Your places are reserved until %s.",
+		"Your reservation lasts until %s.",
 		"Ihre Plätze sind bis %s Uhr reserviert.",
 		"Vos places sont réservées jusqu’à %s.",
 	},
@@ -148,15 +145,16 @@ var pageTexts = table{
 		"Die Rückgabe ist bis %s möglich.",
 		"L’annulation est possible jusqu’au %s.",
 	},
+	"return_by":      {"until %s", "bis %s", "jusqu’au %s"},
 	"exchange_title": {"Exchange tickets", "Tickets umtauschen", "Échanger des billets"},
-	"exchange":       {"Choose other places", "Andere Plätze wählen", "Choisir d’autres places"},
+	"exchange":       {"Choose other seats", "Andere Plätze wählen", "Choisir d’autres places"},
 	"exchange_text": {
-		"First buy your new places. As soon as you have paid, we take back the places in this order and refund " +
-			"their price. You keep any extras, such as parking, and their date does not change.",
-		"Kaufen Sie zuerst Ihre neuen Plätze. Sobald diese bezahlt sind, nehmen wir die bisherigen zurück und " +
-			"erstatten Ihnen den Preis. Extras wie einen Parkplatz behalten Sie; deren Datum ändert sich nicht.",
-		"Achetez d’abord vos nouvelles places. Dès qu’elles sont payées, nous reprenons les anciennes et vous les " +
-			"remboursons. Vous conservez vos suppléments, comme le parking, dont la date ne change pas.",
+		"Choose new seats, and pay only the difference. If they cost less, you get the rest back. You keep any " +
+			"extras, such as parking, and their date does not change.",
+		"Wählen Sie neue Plätze und zahlen Sie nur die Differenz. Kosten sie weniger, erhalten Sie den Rest zurück. " +
+			"Extras wie einen Parkplatz behalten Sie; deren Datum ändert sich nicht.",
+		"Choisissez de nouvelles places et ne payez que la différence. Si elles coûtent moins, nous vous remboursons " +
+			"le reste. Vous gardez vos suppléments, comme le parking, dont la date ne change pas.",
 	},
 	"pass_title": {"Pass tickets on", "Tickets weitergeben", "Transmettre des billets"},
 	"pass":       {"Create a link", "Link erstellen", "Créer un lien"},
@@ -200,7 +198,7 @@ var pageTexts = table{
 	},
 	"again": {"Try again", "Noch einmal versuchen", "Réessayer"},
 	"why_seat_unavailable": {
-		"Sorry, someone else has just taken these places.",
+		"Sorry, someone else has just taken these tickets.",
 		"Diese Plätze wurden leider gerade vergeben.",
 		"Ces places viennent malheureusement d’être prises.",
 	},
@@ -251,9 +249,9 @@ var pageTexts = table{
 		"Ce choix laisserait une place isolée. Veuillez choisir d’autres places.",
 	},
 	"why_other":        {"Something went wrong.", "Das hat leider nicht geklappt.", "Une erreur s’est produite."},
-	"why_unknown_seat": {"These places do not exist.", "Diese Plätze gibt es nicht.", "Ces places n’existent pas."},
+	"why_unknown_seat": {"These seats do not exist.", "Diese Plätze gibt es nicht.", "Ces places n’existent pas."},
 	"why_invalid": {
-		"This selection is not possible. Please check the number of places.",
+		"This selection is not possible. Please check the number of tickets.",
 		"Diese Auswahl ist nicht möglich. Bitte prüfen Sie die Anzahl der Plätze.",
 		"Ce choix n’est pas possible. Veuillez vérifier le nombre de places.",
 	},
@@ -297,7 +295,7 @@ var pageTexts = table{
 		"La connexion a échoué, ou votre compte n’a pas d’adresse e-mail confirmée. Veuillez réessayer.",
 	},
 	"note_other_tab": {
-		"You had already chosen these places, perhaps in another tab. Your second selection was not added.",
+		"You had already chosen these tickets, perhaps in another tab. Your second selection was not added.",
 		"Diese Plätze hatten Sie bereits gewählt, vielleicht in einem anderen Tab. Ihre zweite Auswahl wurde nicht " +
 			"übernommen.",
 		"Vous aviez déjà choisi ces places, peut-être dans un autre onglet. Votre seconde sélection n’a pas été " +

@@ -4,7 +4,7 @@ package words
 var answerTexts = table{
 	"answers_title": {"A few more details", "Noch ein paar Angaben", "Encore quelques précisions"},
 	"answers_why": {
-		"Your places are yours. Each ticket’s code appears as soon as its details are complete. You can save some now " +
+		"Your booking is confirmed. Each ticket’s code appears as soon as its details are complete. You can save some now " +
 			"and the rest later.",
 		"Ihre Plätze sind Ihnen sicher. Der Code eines Tickets erscheint, sobald seine Angaben vollständig sind. Sie " +
 			"können einen Teil jetzt speichern und den Rest später.",
@@ -42,6 +42,27 @@ var answerTexts = table{
 		"Up to %d names, one on each line, in the order of the seats",
 		"Bis zu %d Namen, einer pro Zeile, in der Reihenfolge der Plätze",
 		"Jusqu’à %d noms, un par ligne, dans l’ordre des places",
+	},
+	"answers_understood": {
+		"Names read from the list: %d. They are not saved yet. Please check them below, and then save.",
+		"Aus der Liste gelesene Namen: %d. Sie sind noch nicht gespeichert. Bitte unten prüfen und dann speichern.",
+		"Noms lus dans la liste : %d. Ils ne sont pas encore enregistrés. Veuillez les vérifier, puis enregistrer.",
+	},
+	"answers_left_out": {"Left out: %s", "Nicht übernommen: %s", "Non repris : %s"},
+	"answers_title_or_name": {
+		"Is “%s” a name? If not, please delete that line. If it is, write “Name” in a line above it.",
+		"Ist „%s“ ein Name? Wenn nicht, löschen Sie bitte die Zeile. Wenn ja, schreiben Sie „Name“ in eine Zeile darüber.",
+		"« %s » est-il un nom ? Sinon, supprimez cette ligne. Si oui, écrivez « Nom » sur une ligne au-dessus.",
+	},
+	"answers_one_or_many": {
+		"“%s” could be one name or several. Please write each name on its own line, without commas.",
+		"„%s“ kann ein Name sein oder mehrere. Bitte schreiben Sie jeden Namen ohne Komma in eine eigene Zeile.",
+		"« %s » peut être un nom ou plusieurs. Veuillez écrire chaque nom sur sa propre ligne, sans virgule.",
+	},
+	"answers_columns": {
+		"We cannot tell which parts of “%s” belong to the name. Please paste only first names and surnames.",
+		"Es ist unklar, welche Teile von „%s“ zum Namen gehören. Bitte fügen Sie nur Vor- und Nachnamen ein.",
+		"Impossible de savoir quelles parties de « %s » forment le nom. Veuillez ne coller que les prénoms et les noms.",
 	},
 	"answers_gap": {
 		"Entry %d of the list is no name. Please write a name there, or use the fields below.",
@@ -81,7 +102,7 @@ var answerTexts = table{
 		"Encore une étape avant vos billets : %s",
 	},
 	"mail_answers_text": {
-		"Your places are yours. We will send the tickets as soon as we have these details:",
+		"Your booking is confirmed. We will send the tickets as soon as we have these details:",
 		"Ihre Plätze sind Ihnen sicher. Wir schicken die Tickets, sobald wir diese Angaben haben:",
 		"Vos places vous sont acquises. Nous enverrons les billets dès que nous aurons ces informations :",
 	},

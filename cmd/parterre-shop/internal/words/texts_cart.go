@@ -7,17 +7,14 @@ var cartTexts = table{
 		"Where shall we send your tickets?", "Wohin dürfen wir Ihre Tickets schicken?", "Où envoyer vos billets ?",
 	},
 	"cart_sum":    {"What you pay", "Das bezahlen Sie", "Montant à payer"},
-	"cart_place":  {"1 place", "1 Platz", "1 place"},
-	"cart_places": {"%d places", "%d Plätze", "%d places"},
+	"cart_place":  {"1 ticket", "1 Platz", "1 place"},
+	"cart_places": {"%d tickets", "%d Plätze", "%d places"},
 	"one_less":    {"One less: %s", "Eins weniger: %s", "Un de moins : %s"},
 	"remove_one":  {"Remove one", "Einen entfernen", "En retirer une"},
 	"one_more":    {"One more: %s", "Eins mehr: %s", "Un de plus : %s"},
 	"cart_title":  {"Cart", "Warenkorb", "Panier"},
 	"cart_type":   {"Ticket", "Ticket", "Tarif"},
 	"cart_update": {"Update prices", "Preise aktualisieren", "Actualiser les prix"},
-	"cart_leave": {
-		"These places go back on sale.", "Diese Plätze werden dann wieder frei.", "Ces places seront remises en vente.",
-	},
 	"cart_unpaid": {
 		"We have not received your payment yet. You can still change everything.",
 		"Ihre Zahlung ist noch nicht eingegangen. Sie können noch alles ändern.",
@@ -36,20 +33,20 @@ var cartTexts = table{
 		"Cette modification est impossible. Elle laisserait peut-être une place isolée, ou ce tarif n’est plus disponible.",
 	},
 	"had_places": {"You had chosen:", "Sie hatten gewählt:", "Vous aviez choisi :"},
-	"take_again": {"Reserve these places again", "Diese Plätze erneut reservieren", "Réserver à nouveau ces places"},
-	"why_left":   {"You gave these places back.", "Sie haben diese Plätze freigegeben.", "Vous avez libéré ces places."},
+	"take_again": {"Reserve these tickets again", "Diese Plätze erneut reservieren", "Réserver à nouveau ces places"},
+	"why_left":   {"You gave these tickets back.", "Sie haben diese Plätze freigegeben.", "Vous avez libéré ces places."},
 	"why_hold_expired": {
 		"Your reservation has expired.", "Ihre Reservierung ist abgelaufen.", "Votre réservation a expiré.",
 	},
 
 	"instead_of": {"Instead of %s.", "Anstelle von %s.", "En échange de : %s."},
 	"instead_back": {
-		"You keep your old tickets until you have paid for the new ones. Then you get %s back.",
-		"Ihre bisherigen Tickets gelten, bis die neuen bezahlt sind. Dann erhalten Sie %s zurück.",
-		"Vos anciens billets restent valables jusqu’au paiement des nouveaux. Nous vous remboursons alors %s.",
+		"Your old tickets are worth %s. You pay only the difference, or get it back.",
+		"Ihre bisherigen Tickets sind %s wert. Sie zahlen nur die Differenz oder erhalten sie zurück.",
+		"Vos anciens billets valent %s. Vous ne payez que la différence, ou nous vous la remboursons.",
 	},
 	"instead_sum": {
-		"You pay %s now, and get %s back for your old places.",
+		"You pay %s now, and get %s back for your old tickets.",
 		"Sie bezahlen jetzt %s und erhalten für Ihre bisherigen Plätze %s zurück.",
 		"Vous payez %s maintenant, et nous vous remboursons %s pour vos anciennes places.",
 	},
@@ -74,7 +71,7 @@ var cartTexts = table{
 	},
 	"return_no_money": {"No money goes back.", "Es wird kein Geld erstattet.", "Aucun montant ne sera remboursé."},
 	"return_final": {
-		"The codes stop working and the places go on sale at once, so this cannot be undone.",
+		"The codes stop working and the tickets go on sale at once, so this cannot be undone.",
 		"Die Codes werden ungültig und die Plätze sofort wieder verkauft. Das lässt sich nicht rückgängig machen.",
 		"Les codes ne seront plus valables et les places seront aussitôt remises en vente. Cette action est définitive.",
 	},
@@ -89,7 +86,7 @@ var cartTexts = table{
 	"to_order":     {"Back to the order", "Zurück zur Bestellung", "Retour à la commande"},
 
 	"see_you":        {"See you on %s", "Bis %s", "Rendez-vous le %s"},
-	"sent_to":        {"We write to you at %s.", "Wir schreiben Ihnen an %s.", "Nous vous écrivons à %s."},
+	"sent_to":        {"We send our emails to %s.", "Wir schreiben Ihnen an %s.", "Nous vous écrivons à %s."},
 	"address_change": {"Correct the address", "Adresse korrigieren", "Corriger l’adresse"},
 	"address_send": {
 		"Send the tickets to this address", "Tickets an diese Adresse schicken", "Envoyer les billets à cette adresse",

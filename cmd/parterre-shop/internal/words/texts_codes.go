@@ -5,20 +5,20 @@ var codeTexts = table{
 	"code_label":  {"Code or gift card", "Code oder Gutschein", "Code ou carte cadeau"},
 	"code_use":    {"Redeem", "Einlösen", "Utiliser"},
 	"code_line":   {"Code %s", "Code %s", "Code %s"},
-	"code_places": {"for %d of %d places", "für %d von %d Plätzen", "pour %d des %d places"},
+	"code_places": {"for %d of %d tickets", "für %d von %d Plätzen", "pour %d des %d places"},
 	"code_remove": {"Remove the code %s", "Code %s entfernen", "Retirer le code %s"},
 	"code_off": {
-		"%s off each place. The cart takes it off.",
+		"%s off each ticket. The cart takes it off.",
 		"%s Rabatt auf jeden Platz. Der Warenkorb zieht ihn ab.",
 		"%s de réduction par place, déduits dans le panier.",
 	},
 	"code_opens": {
-		"This page shows the prices and places for your code.",
+		"This page shows the prices and seats for your code.",
 		"Diese Seite zeigt die Preise und Plätze für Ihren Code.",
 		"Cette page affiche les tarifs et les places de votre code.",
 	},
 	"code_per_buyer": {
-		"Places with this code for each buyer: %d, earlier orders included. Further places cost the full price.",
+		"Tickets with this code for each buyer: %d, earlier orders included. Further tickets cost the full price.",
 		"Plätze mit diesem Code pro Person: %d, frühere Bestellungen eingerechnet. Weitere Plätze kosten den vollen Preis.",
 		"Places avec ce code par personne : %d, commandes précédentes comprises. Les autres sont au plein tarif.",
 	},
@@ -51,7 +51,7 @@ var codeTexts = table{
 		"Ce code n’est pas valable pour ces billets.",
 	},
 	"note_code_needed": {
-		"These places need their code, and an order can have one code only.",
+		"These tickets need their code, and an order can have one code only.",
 		"Diese Plätze brauchen ihren Code, und pro Bestellung gilt nur ein Code.",
 		"Ces places nécessitent leur code, et une commande ne peut en avoir qu’un.",
 	},
@@ -61,17 +61,17 @@ var codeTexts = table{
 		"Ces billets nécessitent un code valable ou une adhésion.",
 	},
 	"why_code_used_up": {
-		"Your code is used up, or is left for fewer places than you chose.",
+		"Your code is used up, or has uses left for fewer tickets than you chose.",
 		"Ihr Code ist aufgebraucht oder reicht nicht mehr für so viele Plätze.",
 		"Votre code est épuisé, ou ne suffit plus pour autant de places.",
 	},
 	"why_code_kept": {
-		"Your old tickets were used, returned or passed on meanwhile, so their code cannot move to new places.",
+		"Your old tickets were used, returned or passed on meanwhile, so their code cannot move to new ones.",
 		"Die alten Tickets wurden inzwischen benutzt, zurück- oder weitergegeben. Ihr Code gilt nicht für neue Plätze.",
 		"Vos anciens billets ont été utilisés, rendus ou transmis entre-temps : leur code ne passe pas à d’autres places.",
 	},
 	"why_code_per_buyer": {
-		"Your code is for fewer places for each buyer, earlier orders included.",
+		"Your code is for fewer tickets for each buyer, earlier orders included.",
 		"Ihr Code gilt pro Person für weniger Plätze, frühere Bestellungen eingerechnet.",
 		"Votre code vaut pour moins de places par personne, commandes précédentes comprises.",
 	},
@@ -83,12 +83,32 @@ var codeTexts = table{
 	"gift_balance": {"Balance: %s", "Guthaben: %s", "Solde : %s"},
 	"gift_mail":    {"Your gift card", "Ihr Gutschein", "Votre carte cadeau"},
 	"gift_code":    {"Code", "Code", "Code"},
-	"gift_cart":    {"Your choice", "Ihre Auswahl", "Votre sélection"},
 	"gift_leave":   {"Choose again", "Neu wählen", "Choisir à nouveau"},
 	"gift_hint": {
 		"Type the code %s into the cart, or show it at the box office.",
 		"Geben Sie den Code %s im Warenkorb ein, oder zeigen Sie ihn an der Kasse.",
 		"Saisissez le code %s dans le panier, ou présentez-le au guichet.",
+	},
+	"gift_redeem": {
+		"Choose your tickets at %s and enter this code in the cart, or show it at the box office. Any balance stays on " +
+			"the card.",
+		"Wählen Sie Ihre Tickets auf %s und geben Sie diesen Code im Warenkorb ein, oder zeigen Sie ihn an der Kasse. " +
+			"Ein Restbetrag bleibt auf dem Gutschein.",
+		"Choisissez vos billets sur %s et saisissez ce code dans le panier, ou présentez-le au guichet. Le solde reste " +
+			"sur la carte.",
+	},
+	"gift_attached": {
+		"The gift card is also attached, ready to print and give away.",
+		"Im Anhang finden Sie den Gutschein zum Ausdrucken und Verschenken.",
+		"La carte cadeau est en pièce jointe, prête à imprimer et à offrir.",
+	},
+	"gift_withheld": {
+		"We will send the gift card as soon as your payment has arrived. If it does not arrive in time, we cancel the " +
+			"order.",
+		"Den Gutschein senden wir, sobald Ihre Zahlung eingetroffen ist. Trifft sie nicht rechtzeitig ein, stornieren " +
+			"wir die Bestellung.",
+		"Nous vous enverrons la carte cadeau dès réception de votre paiement. S’il ne nous parvient pas à temps, nous " +
+			"annulerons la commande.",
 	},
 	"note_gift_for_gift": {
 		"A gift card cannot pay for an order with a gift card in it.",
@@ -99,6 +119,21 @@ var codeTexts = table{
 		"Your gift card is saved, and pays for your next order.",
 		"Ihr Gutschein ist gespeichert und wird bei Ihrer nächsten Bestellung verrechnet.",
 		"Votre carte cadeau est enregistrée et sera déduite de votre prochaine commande.",
+	},
+	"least_sum": {
+		"The smallest online payment is %s. Please add something to your order, or contact the box office.",
+		"Online sind Zahlungen erst ab %s möglich. Bitte ergänzen Sie Ihre Bestellung oder wenden Sie sich an die Kasse.",
+		"Le paiement en ligne est possible à partir de %s. Veuillez compléter votre commande ou contacter la billetterie.",
+	},
+	"least_gift": {
+		"The smallest online payment is %s, so a small balance stays on your gift card.",
+		"Online sind Zahlungen erst ab %s möglich. Deshalb bleibt ein kleines Guthaben auf Ihrem Gutschein.",
+		"Le paiement en ligne est possible à partir de %s. Un petit solde reste donc sur votre carte cadeau.",
+	},
+	"note_too_small": {
+		"This sum is too small to be paid online. Your seats are still reserved.",
+		"Dieser Betrag ist für eine Online-Zahlung zu klein. Ihre Plätze bleiben reserviert.",
+		"Ce montant est trop faible pour un paiement en ligne. Vos places restent réservées.",
 	},
 	"note_gift_empty": {
 		"This gift card has no balance left.",

@@ -22,10 +22,10 @@ var frameTexts = table{
 	"place_section":    {"Section", "Bereich", "Zone"},
 	"place_row":        {"Row", "Reihe", "Rang"},
 	"place_table":      {"Table", "Tisch", "Table"},
-	"place_wheelchair": {"Wheelchair place", "Rollstuhlplatz", "Place pour fauteuil roulant"},
+	"place_wheelchair": {"Wheelchair space", "Rollstuhlplatz", "Place pour fauteuil roulant"},
 	"place_restricted": {"Restricted view", "Eingeschränkte Sicht", "Visibilité réduite"},
 	"place_companion": {
-		"Companion seat, next to a wheelchair place",
+		"Companion seat, next to a wheelchair space",
 		"Begleitplatz neben einem Rollstuhlplatz",
 		"Place d’accompagnement, à côté d’un fauteuil roulant",
 	},

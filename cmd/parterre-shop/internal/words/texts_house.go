@@ -10,15 +10,16 @@ var houseTexts = table{
 	"privacy_title": {"Privacy", "Datenschutz", "Protection des données"},
 	"imprint_title": {"Legal notice", "Impressum", "Mentions légales"},
 	"accept": {
-		"By ordering, you accept our terms:",
-		"Mit Ihrer Bestellung akzeptieren Sie unsere Bedingungen:",
-		"En commandant, vous acceptez nos conditions :",
+		"By ordering, you accept our",
+		"Mit Ihrer Bestellung akzeptieren Sie unsere",
+		"En commandant, vous acceptez nos",
 	},
 	"vat": {"VAT %s included", "inkl. %s MwSt.", "dont TVA %s"},
 
-	"receipt":       {"Receipt", "Quittung", "Reçu"},
-	"receipt_order": {"Order %s, placed on %s", "Bestellung %s vom %s", "Commande %s du %s"},
-	"receipt_for":   {"Issued to %s", "Ausgestellt für %s", "Au nom de %s"},
+	"receipt":          {"Receipt", "Quittung", "Reçu"},
+	"receipt_order":    {"Order %s, placed on %s", "Bestellung %s vom %s", "Commande %s du %s"},
+	"receipt_for":      {"Issued to %s", "Ausgestellt für %s", "Au nom de %s"},
+	"receipt_discount": {"Discount already deducted", "Bereits abgezogener Rabatt", "Remise déjà déduite"},
 	"receipt_back": {
 		"We have refunded %s of your payment.",
 		"Von Ihrer Zahlung haben wir %s erstattet.",

@@ -8,9 +8,20 @@ import (
 
 // OnDay writes the day of a time in milliseconds, without the weekday.
 func (w *Words) OnDay(milliseconds int64) string {
-	at := time.UnixMilli(milliseconds).In(w.zone)
-	_, day, _ := strings.Cut(w.day(at, "days"), " ")
+	_, day, _ := strings.Cut(w.day(w.AtHome(milliseconds), "days"), " ")
 	return day
+}
+
+// AtHome returns a time in milliseconds in the shop's zone.
+func (w *Words) AtHome(milliseconds int64) time.Time { return time.UnixMilli(milliseconds).In(w.zone) }
+
+// CalendarDay works like OnDay for a day such as 2027-03-26, in any zone. It returns "" for anything else.
+func (w *Words) CalendarDay(day string) string {
+	at, err := time.ParseInLocation(time.DateTime, day+" 12:00:00", w.zone)
+	if err != nil {
+		return ""
+	}
+	return w.OnDay(at.UnixMilli())
 }
 
 // TaxRate writes a rate of VAT, which is counted in hundredths of a percent, as amounts are written.
@@ -28,6 +39,18 @@ var invoiceTexts = table{
 	"invoice_file_reminder":  {"reminder", "erinnerung", "rappel"},
 	"invoice_corrects":       {"It corrects invoice %d.", "Sie berichtigt die Rechnung %d.", "Il corrige la facture %d."},
 	"invoice_vat":            {"Includes %s VAT on %s", "Darin %s MwSt. auf %s", "Dont TVA de %s sur %s"},
+	"invoice_net":            {"Total without VAT", "Gesamtbetrag ohne MwSt.", "Total hors taxes"},
+	"invoice_net_price":      {"net %s", "netto %s", "%s HT"},
+	"invoice_vat_number":     {"VAT number: %s", "MwSt.-Nr. / USt-IdNr.: %s", "N° de TVA : %s"},
+	"invoice_tax_number":     {"Tax number: %s", "Steuernummer: %s", "N° fiscal : %s"},
+	"invoice_service":        {"Date of service: %s", "Leistungsdatum: %s", "Date de la prestation : %s"},
+	"invoice_your_order":     {"Your order number: %s", "Ihre Bestellnummer: %s", "Votre n° de commande : %s"},
+	"invoice_your_vat":       {"Your VAT number: %s", "Ihre MwSt.-Nr. / USt-IdNr.: %s", "Votre n° de TVA : %s"},
+	"invoice_given_back":     {"Given back", "Zurückerstattet", "Remboursé"},
+	"invoice_otherwise":      {"Settled in another way", "Anders ausgeglichen", "Réglé autrement"},
+	"invoice_earlier": {
+		"Earlier invoices and credit notes", "Frühere Rechnungen und Gutschriften", "Factures et avoirs précédents",
+	},
 	"invoice_pay": {
 		"Please transfer %s by %s.", "Bitte überweisen Sie %s bis zum %s.", "Merci de virer %s d’ici au %s.",
 	},
@@ -57,16 +80,38 @@ var invoiceTexts = table{
 		"Scannen Sie diesen Code mit Ihrer Banking-App, und die Überweisung ist ausgefüllt.",
 		"Scannez ce code avec votre application bancaire : le virement se remplit tout seul.",
 	},
+	"invoice_as_page":   {"As a page", "Als Seite", "En page web"},
+	"invoice_as_pdf":    {"PDF file", "PDF-Datei", "Fichier PDF"},
+	"invoice_as_xml":    {"E-invoice", "E-Rechnung", "Facture électronique"},
+	"invoice_from":      {"From", "Von", "Émetteur"},
+	"invoice_to":        {"To", "An", "Destinataire"},
+	"invoice_items":     {"Items", "Posten", "Articles"},
+	"invoice_item":      {"Description", "Bezeichnung", "Désignation"},
+	"invoice_amount":    {"Amount", "Betrag", "Montant"},
+	"einvoice_rounding": {"Rounding of VAT", "Rundung der MwSt.", "Arrondi de la TVA"},
+	"einvoice_no_vat":   {"No VAT is charged.", "Es wird keine MwSt. berechnet.", "Aucune TVA n’est facturée."},
+	"einvoice_outside_vat": {
+		"Gift cards and donations are not subject to VAT.",
+		"Gutscheine und Spenden unterliegen nicht der MwSt.",
+		"Les cartes cadeaux et les dons sont hors du champ de la TVA.",
+	},
 	"invoice_withheld": {
-		"The places are yours. We will send the tickets as soon as your payment has arrived. If it does not arrive in " +
-			"time, the places go back on sale.",
+		"Your booking is made. We will send the tickets as soon as your payment has arrived. If it does not arrive in " +
+			"time, they go back on sale.",
 		"Die Plätze gehören Ihnen. Die Tickets senden wir, sobald Ihre Zahlung eingetroffen ist. Trifft sie nicht " +
 			"rechtzeitig ein, gehen die Plätze zurück in den Verkauf.",
 		"Les places sont à vous. Nous vous enverrons les billets dès réception de votre paiement. S’il ne nous " +
 			"parvient pas à temps, les places seront remises en vente.",
 	},
+	"invoice_withheld_goods": {
+		"We will send your codes as soon as your payment has arrived. If it does not arrive in time, we cancel the order.",
+		"Ihre Codes senden wir, sobald Ihre Zahlung eingetroffen ist. Trifft sie nicht rechtzeitig ein, stornieren wir " +
+			"die Bestellung.",
+		"Nous vous enverrons vos codes dès réception de votre paiement. S’il ne nous parvient pas à temps, nous " +
+			"annulerons la commande.",
+	},
 	"invoice_lapsed": {
-		"Your payment did not arrive in time, so we have cancelled your places and the invoice. If you have just " +
+		"Your payment did not arrive in time, so we have cancelled your tickets and the invoice. If you have just " +
 			"paid, please contact the box office.",
 		"Ihre Zahlung ist nicht rechtzeitig eingetroffen, deshalb haben wir Ihre Plätze und die Rechnung storniert. " +
 			"Falls Sie soeben bezahlt haben, melden Sie sich bitte bei der Kasse.",
@@ -92,6 +137,21 @@ var invoiceTexts = table{
 	"invoice_postcode": {"Postcode", "Postleitzahl", "Code postal"},
 	"invoice_town":     {"Town", "Ort", "Localité"},
 	"invoice_country":  {"Country, as CH or DE", "Land, etwa CH oder DE", "Pays, comme CH ou FR"},
+	"invoice_extra":    {"Second line (optional)", "Adresszusatz (freiwillig)", "Complément d’adresse (facultatif)"},
+	"invoice_ask_vat": {
+		"Your VAT number (optional)", "Ihre MwSt.-Nr. / USt-IdNr. (freiwillig)", "Votre n° de TVA (facultatif)",
+	},
+	"invoice_ask_order": {
+		"Your order number (optional)", "Ihre Bestellnummer (freiwillig)", "Votre n° de commande (facultatif)",
+	},
+	"invoice_needs": {
+		"The invoice needs a valid entry at “%s”.",
+		"Die Rechnung braucht eine gültige Angabe bei „%s“.",
+		"La facture demande une indication valable sous « %s ».",
+	},
+	"invoice_too_long": {
+		"“%s” may have %d characters.", "„%s“ darf %d Zeichen haben.", "« %s » peut compter %d caractères.",
+	},
 	"note_address": {
 		"The invoice needs a name, a postcode, a town, and the two letters of a country.",
 		"Für die Rechnung braucht es Name, Postleitzahl, Ort und die zwei Buchstaben eines Landes.",
@@ -116,6 +176,11 @@ var invoiceTexts = table{
 			"soeben bezahlt haben: Danke, dann ist nichts mehr zu tun.",
 		"Votre facture arrive bientôt à échéance, et nous n’en avons pas encore reçu la totalité. Si vous venez de " +
 			"payer, merci : vous n’avez plus rien à faire.",
+	},
+	"mail_invoice_moved": {
+		"The date of the performance has changed, so your invoice is due on another day.",
+		"Das Datum der Vorstellung hat sich geändert, deshalb wird Ihre Rechnung an einem anderen Tag fällig.",
+		"La date de la représentation a changé : votre facture a donc une nouvelle échéance.",
 	},
 	"mail_invoice_button": {"See your order", "Bestellung ansehen", "Voir votre commande"},
 

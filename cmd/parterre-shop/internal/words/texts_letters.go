@@ -39,7 +39,7 @@ var letterTexts = table{
 		"Cet événement est réservé aux membres. Veuillez ouvrir le lien figurant dans votre e-mail d’adhésion.",
 	},
 	"note_member": {
-		"You can now see the prices and places for members.",
+		"You can now see the prices and seats for members.",
 		"Sie sehen jetzt die Preise und Plätze für Mitglieder.",
 		"Vous avez maintenant accès aux tarifs et aux places réservés aux membres.",
 	},
@@ -55,7 +55,7 @@ var letterTexts = table{
 		"Votre adhésion est valable du %s au %s.",
 	},
 	"member_mail_link": {
-		"To see the prices and places for members, open this link on each device you use to buy tickets:",
+		"To see the prices and seats for members, open this link on each device you use to buy tickets:",
 		"Öffnen Sie diesen Link auf jedem Gerät, mit dem Sie Tickets kaufen. So sehen Sie die Preise und Plätze " +
 			"für Mitglieder:",
 		"Pour accéder aux tarifs et aux places réservés aux membres, ouvrez ce lien sur chaque appareil que vous " +

@@ -45,6 +45,7 @@ var mailTexts = table{
 
 	"paid_online":   {"Paid online", "Online bezahlt", "Payé en ligne"},
 	"paid_cash":     {"Paid in cash", "Bar bezahlt", "Payé en espèces"},
+	"paid_rounding": {"Cash rounding", "Bargeldrundung", "Arrondi des espèces"},
 	"paid_terminal": {"Paid by card", "Mit Karte bezahlt", "Payé par carte"},
 	"paid_till":     {"Paid at the box office", "An der Kasse bezahlt", "Payé au guichet"},
 	"paid_bank":     {"Paid by bank transfer", "Per Überweisung bezahlt", "Payé par virement"},

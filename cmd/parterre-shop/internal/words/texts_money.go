@@ -12,7 +12,7 @@ var moneyTexts = table{
 			"cette page : nous vous écrirons dès que la banque aura répondu.",
 	},
 	"arriving_held": {
-		"Your places are reserved until %s. If your payment arrives later and they have been sold, we will refund " +
+		"Your reservation lasts until %s. If your payment arrives later and the tickets have been sold, we will refund " +
 			"you in full.",
 		"Ihre Plätze bleiben bis %s Uhr reserviert. Trifft das Geld später ein und sind die Plätze dann verkauft, " +
 			"erstatten wir Ihnen den ganzen Betrag.",
@@ -20,7 +20,7 @@ var moneyTexts = table{
 			"nous vous remboursons intégralement.",
 	},
 	"arriving_late": {
-		"Your places are no longer reserved. If they are still available when your payment arrives, they are " +
+		"Your reservation has ended. If the tickets are still available when your payment arrives, they are " +
 			"yours. Otherwise we will refund you in full.",
 		"Ihre Plätze sind nicht mehr reserviert. Sind sie noch zu haben, wenn das Geld eintrifft, gehören sie " +
 			"Ihnen. Andernfalls erstatten wir Ihnen den ganzen Betrag.",
@@ -28,7 +28,7 @@ var moneyTexts = table{
 			"vous. Sinon, nous vous remboursons intégralement.",
 	},
 	"arriving_gone": {
-		"We can no longer sell you these places. As soon as your payment arrives, we will refund you in full.",
+		"We can no longer sell you these tickets. As soon as your payment arrives, we will refund you in full.",
 		"Diese Plätze können wir Ihnen nicht mehr verkaufen. Sobald das Geld eintrifft, erstatten wir Ihnen den " +
 			"ganzen Betrag.",
 		"Nous ne pouvons plus vous vendre ces places. Dès l’arrivée du paiement, nous vous remboursons intégralement.",
@@ -60,6 +60,11 @@ var moneyTexts = table{
 		"The box office has refunded %s to you directly.",
 		"Die Kasse hat Ihnen %s direkt erstattet.",
 		"La billetterie vous a remboursé %s directement.",
+	},
+	"money_through_bank": {
+		"%s has gone back to your bank account.",
+		"%s sind auf Ihr Bankkonto zurückgegangen.",
+		"Un montant de %s est retourné sur votre compte bancaire.",
 	},
 	"money_gift_card": {
 		"%s is back on your gift card.",

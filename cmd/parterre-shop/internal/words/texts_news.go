@@ -8,6 +8,18 @@ var newsTexts = table{
 		"Der Termin hat sich geändert. Ihre Tickets bleiben gültig.",
 		"La date ou l’heure a changé. Vos billets restent valables.",
 	},
+	"news_was": {"Previous date: %s", "Bisheriger Termin: %s", "Ancienne date : %s"},
+	"news_is":  {"New date: %s", "Neuer Termin: %s", "Nouvelle date : %s"},
+	"news_return": {
+		"If you cannot come, you can return your tickets for a refund until %s:",
+		"Falls Sie nicht kommen können, erstatten wir Ihnen Ihre Tickets. Die Rückgabe ist bis %s möglich:",
+		"Si vous ne pouvez pas venir, vous pouvez vous faire rembourser vos billets jusqu’au %s :",
+	},
+	"news_return_till": {
+		"If you cannot come, you can return your tickets at the box office until %s.",
+		"Falls Sie nicht kommen können, nehmen wir Ihre Tickets bis %s an der Kasse zurück.",
+		"Si vous ne pouvez pas venir, vous pouvez rendre vos billets au guichet jusqu’au %s.",
+	},
 	"news_postponed": {"%s has been postponed", "%s wird verschoben", "Événement reporté : %s"},
 	"news_postponed_text": {
 		"The new date has not been set yet. Your tickets remain valid, and we will be in touch.",
@@ -16,7 +28,7 @@ var newsTexts = table{
 	},
 	"news_hall": {"New venue for %s", "Neuer Veranstaltungsort für %s", "Changement de salle pour %s"},
 	"news_hall_text": {
-		"The event has moved to a different venue. Please check your places:",
+		"The event has moved to a different venue. Please check your tickets:",
 		"Die Veranstaltung wurde an einen anderen Ort verlegt. Bitte prüfen Sie Ihre Plätze:",
 		"L’événement aura lieu dans une autre salle. Veuillez vérifier vos places :",
 	},
@@ -53,7 +65,7 @@ var newsTexts = table{
 		"Des places se sont libérées : %s",
 	},
 	"news_seats_text": {
-		"Be quick: these places are not reserved for you, and we have told others too.",
+		"Be quick: these tickets are not reserved for you, and we have told others too.",
 		"Greifen Sie schnell zu: Die Plätze sind nicht für Sie reserviert, und wir haben auch andere benachrichtigt.",
 		"Ne tardez pas : ces places ne vous sont pas réservées et d’autres personnes ont aussi été prévenues.",
 	},

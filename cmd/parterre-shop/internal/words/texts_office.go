@@ -2,9 +2,9 @@ package words
 
 // officeTexts are for buyers whom staff have helped.
 var officeTexts = table{
-	"mail_pay": {"Your places for %s", "Ihre Plätze für %s", "Vos places pour %s"},
+	"mail_pay": {"Your reservation for %s", "Ihre Plätze für %s", "Vos places pour %s"},
 	"mail_pay_text": {
-		"Your places are reserved until %s. Please pay on this page:",
+		"Your reservation lasts until %s. Please pay on this page:",
 		"Ihre Plätze sind bis %s reserviert. Bitte bezahlen Sie auf dieser Seite:",
 		"Vos places sont réservées jusqu’au %s. Veuillez régler sur cette page :",
 	},

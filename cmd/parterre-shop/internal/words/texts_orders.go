@@ -16,6 +16,10 @@ var orderTexts = table{
 	"town_Warsaw":     {"Warsaw", "Warschau", "Varsovie"},
 	"town_Zurich":     {"Zurich", "Zürich", "Zurich"},
 
+	"embed_open": {
+		"Please open this address in a new tab:", "Bitte öffnen Sie diese Adresse in einem neuen Tab:",
+		"Veuillez ouvrir cette adresse dans un nouvel onglet :",
+	},
 	"later_dates":   {"Later dates", "Spätere Termine", "Dates suivantes"},
 	"earlier_dates": {"Earlier dates", "Frühere Termine", "Dates précédentes"},
 

@@ -11,7 +11,7 @@ var programmeTexts = table{
 	"all_months": {"All", "Alle", "Tout"},
 	"month":      {"Month", "Monat", "Mois"},
 	"search":     {"Search", "Suchen", "Rechercher"},
-	"search_for": {"Title, artist or place", "Titel, Mitwirkende oder Ort", "Titre, artiste ou lieu"},
+	"search_for": {"Title, artist or venue", "Titel, Mitwirkende oder Ort", "Titre, artiste ou lieu"},
 	"not_found": {
 		"Nothing matches your search.", "Zu Ihrer Suche haben wir nichts gefunden.", "Aucun résultat pour votre recherche.",
 	},
@@ -47,7 +47,7 @@ var programmeTexts = table{
 		"Aucun billet n’est en vente pour les jours barrés.",
 	},
 	"other_dates":  {"Other dates", "Andere Termine", "Autres dates"},
-	"choose_seats": {"Choose your places", "Plätze wählen", "Choisir vos places"},
+	"choose_seats": {"Choose tickets", "Plätze wählen", "Choisir vos places"},
 	"to_the_cart":  {"Put in the cart", "In den Warenkorb", "Mettre au panier"},
 
 	"about_place":    {"Venue", "Ort", "Lieu"},

@@ -10,7 +10,7 @@ var seasonTexts = table{
 		"La même place pour chacun de ces événements :",
 	},
 	"season_map": {
-		"The map shows the places that are available for all of these events.",
+		"The map shows the seats that are available for all of these events.",
 		"Der Saalplan zeigt die Plätze, die bei allen Veranstaltungen frei sind.",
 		"Le plan indique les places disponibles pour tous ces événements.",
 	},
@@ -21,6 +21,12 @@ var seasonTexts = table{
 			"weitergegeben haben.",
 		"Un abonnement ne peut être annulé qu’en entier, et seulement si vous n’avez transmis aucun de ses billets.",
 	},
+	"season_alone": {
+		"can be returned on its own",
+		"kann einzeln zurückgegeben werden",
+		"peut être annulé séparément",
+	},
+	"season_whole": {"with all other dates", "mit allen anderen Terminen", "avec toutes les autres dates"},
 	"season_pass": {
 		"You will then no longer be able to return this season ticket.",
 		"Danach können Sie diese Saisonkarte nicht mehr zurückgeben.",

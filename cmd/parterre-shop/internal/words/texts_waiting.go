@@ -3,7 +3,7 @@ package words
 // waitingTexts are for the waiting list that keeps places.
 var waitingTexts = table{
 	"list_text": {
-		"Places that come back go to the waiting list, in order. When it is your turn, we keep them for you and email you.",
+		"Tickets that come back go to the waiting list, in order. When it is your turn, we keep them for you and email you.",
 		"Plätze, die frei werden, gehen der Reihe nach an die Warteliste. Sind Sie an der Reihe, reservieren wir sie für " +
 			"Sie und schreiben Ihnen.",
 		"Les places qui se libèrent vont à la liste d’attente, dans l’ordre. Quand vient votre tour, nous vous les " +
@@ -23,19 +23,62 @@ var waitingTexts = table{
 	},
 	"list_join": {"Join the waiting list", "Auf die Warteliste", "S’inscrire sur la liste d’attente"},
 	"list_at_once_text": {
-		"A place has come back, and nobody is waiting. Confirm your address, and we keep it for you.",
+		"A ticket has come back, and nobody is waiting. Confirm your address, and we keep it for you.",
 		"Ein Platz ist frei geworden, und niemand wartet. Bestätigen Sie Ihre Adresse, und wir reservieren ihn für Sie.",
 		"Une place s’est libérée et personne n’attend. Confirmez votre adresse, et nous vous la gardons.",
 	},
 	"list_at_once": {"Join, and have it at once", "Eintragen und sofort erhalten", "S’inscrire et l’obtenir aussitôt"},
 	"note_wish": {
-		"One order cannot have these places. Please choose fewer.",
+		"One order cannot have that many tickets. Please choose fewer.",
 		"So viele Plätze sind in einer Bestellung nicht möglich. Bitte wählen Sie weniger.",
 		"Une commande ne peut pas compter autant de places. Veuillez en choisir moins.",
 	},
-	"news_offer": {"We are keeping places for you: %s", "Wir haben Plätze für Sie: %s", "Des places vous attendent : %s"},
+	"note_wheelchairs": {
+		"These wheelchair spaces are not possible. Please check their number and the price category.",
+		"Diese Auswahl an Rollstuhlplätzen ist nicht möglich. Bitte prüfen Sie die Anzahl und die Preiskategorie.",
+		"Ce choix de places pour fauteuil roulant est impossible. Vérifiez leur nombre et la catégorie de prix.",
+	},
+	"list_special": {
+		"Only special seats are left", "Es sind nur noch besondere Plätze frei", "Il ne reste que des places particulières",
+	},
+	"list_special_text": {
+		"The map below shows them, such as wheelchair spaces or seats with a restricted view.",
+		"Der Plan unten zeigt sie, etwa Rollstuhlplätze oder Plätze mit eingeschränkter Sicht.",
+		"Le plan ci-dessous les montre, par exemple des places pour fauteuil roulant ou à visibilité réduite.",
+	},
+	"list_wheelchair": {
+		"No wheelchair space left?", "Kein Rollstuhlplatz mehr frei?", "Plus de place pour fauteuil roulant ?",
+	},
+	"list_wheelchair_text": {
+		"Join the waiting list, and we email you when one comes back.",
+		"Tragen Sie sich in die Warteliste ein. Wir schreiben Ihnen, wenn einer frei wird.",
+		"Inscrivez-vous sur la liste d’attente : nous vous écrivons dès qu’une place se libère.",
+	},
+	"wish_wheelchairs": {"Of these, wheelchair spaces", "Davon Rollstuhlplätze", "Dont places pour fauteuil roulant"},
+	"wish_options": {
+		"We offer you seats side by side. What else would you take?",
+		"Wir bieten Ihnen Plätze nebeneinander an. Was käme sonst infrage?",
+		"Nous vous proposons des places côte à côte. Qu’accepteriez-vous d’autre ?",
+	},
+	"wish_apart": {
+		"Seats that are not side by side", "Plätze, die nicht nebeneinander liegen", "Des places séparées",
+	},
+	"wish_restricted": {
+		"Seats with a restricted view", "Plätze mit eingeschränkter Sicht", "Des places à visibilité réduite",
+	},
+	"wish_standing": {"Standing tickets", "Stehplätze", "Des places debout"},
+	"wish_companion": {
+		"A companion seat: I accompany a wheelchair user",
+		"Ein Begleitplatz: Ich begleite eine Person im Rollstuhl",
+		"Une place d’accompagnement : j’accompagne une personne en fauteuil roulant",
+	},
+	"offer_apart": {
+		"These seats are not side by side.", "Diese Plätze liegen nicht nebeneinander.",
+		"Ces places ne sont pas côte à côte.",
+	},
+	"news_offer": {"We are keeping tickets for you: %s", "Wir haben Plätze für Sie: %s", "Des places vous attendent : %s"},
 	"news_offer_text": {
-		"It is your turn on the waiting list. Nobody else can take these places for now.",
+		"It is your turn on the waiting list. Nobody else can take these tickets for now.",
 		"Sie sind auf der Warteliste an der Reihe. Diese Plätze kann vorerst niemand sonst nehmen.",
 		"C’est votre tour sur la liste d’attente. Pour l’instant, personne d’autre ne peut prendre ces places.",
 	},
@@ -46,13 +89,18 @@ var waitingTexts = table{
 	},
 	"offer_button": {"Buy the tickets", "Tickets kaufen", "Acheter les billets"},
 	"offer_no_text": {
-		"If you do not want these places, the next person gets them at once, and you leave the list.",
+		"If you do not want these tickets, the next person gets them at once, and you leave the list.",
 		"Möchten Sie die Plätze nicht, erhält sie sofort die nächste Person, und Sie verlassen die Liste.",
 		"Si vous ne voulez pas ces places, la personne suivante les reçoit aussitôt et vous quittez la liste.",
 	},
+	"offer_no_stay": {
+		"If you do not want these tickets, you keep your place on the waiting list.",
+		"Möchten Sie die Plätze nicht, behalten Sie Ihren Platz auf der Warteliste.",
+		"Si vous ne voulez pas ces places, vous gardez votre rang sur la liste d’attente.",
+	},
 	"offer_no": {"No, thanks", "Nein, danke", "Non, merci"},
 	"why_offer_ended": {
-		"We had to take these places back. You keep your place on the waiting list.",
+		"We had to take these tickets back. You keep your place on the waiting list.",
 		"Wir mussten diese Plätze zurücknehmen. Ihren Platz auf der Warteliste behalten Sie.",
 		"Nous avons dû reprendre ces places. Vous gardez votre rang sur la liste d’attente.",
 	},

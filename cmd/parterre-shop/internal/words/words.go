@@ -88,6 +88,9 @@ func (w *Words) Type(key string) string {
 	if shown, isHidden := strings.CutPrefix(key, "code-"); isHidden {
 		return w.Type(shown)
 	}
+	if name, isSeason := strings.CutPrefix(key, "season-"); isSeason {
+		return w.Type("season") + " · " + w.Type(name)
+	}
 	return key
 }
 

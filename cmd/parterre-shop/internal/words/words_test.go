@@ -21,6 +21,18 @@ func TestTranslationsHaveTheSameValues(t *testing.T) {
 	}
 }
 
+func TestNoTextHidesAnother(t *testing.T) {
+	seen := map[string]bool{}
+	for _, part := range tables {
+		for key := range part {
+			if seen[key] {
+				t.Errorf("two tables have %s", key)
+			}
+			seen[key] = true
+		}
+	}
+}
+
 func TestMoneyAndDates(t *testing.T) {
 	for amount, want := range map[int64]string{-99_999: "CHF -999.99", -123_456_789: "CHF -1 234 567.89"} {
 		if got := strings.ReplaceAll(In("en", time.UTC).Money(amount, "CHF"), "\u00a0", " "); got != want {

@@ -1,6 +1,7 @@
 package fake
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -50,6 +51,12 @@ func metadataOf(form url.Values, name string) map[string]string {
 	return metadata
 }
 
+// minimums are the smallest charges that are not 50 of a currency's units (docs.stripe.com/currencies).
+var minimums = map[string]int64{
+	"gbp": 30, "aed": 2_00, "myr": 2_00, "pln": 2_00, "ron": 2_00, "dkk": 2_50, "nok": 3_00, "sek": 3_00, "hkd": 4_00,
+	"mxn": 10_00, "thb": 10_00, "czk": 15_00, "huf": 175_00,
+}
+
 func (p *Provider) open(r *http.Request) any {
 	amount, err := strconv.ParseInt(r.FormValue("line_items[0][price_data][unit_amount]"), 10, 64)
 	if err != nil || amount <= 0 || r.FormValue("mode") != "payment" || r.FormValue("success_url") == "" {
@@ -62,6 +69,9 @@ func (p *Provider) open(r *http.Request) any {
 	currency := r.FormValue("line_items[0][price_data][currency]")
 	if strings.Contains("bhd jod kwd omr tnd", currency) && amount%10 != 0 { // it takes no thousandths
 		return invalid("parameter_invalid_integer")
+	}
+	if amount < cmp.Or(minimums[currency], 50) {
+		return invalid("amount_too_small")
 	}
 	s := &session{object: newObject("cs", "open", amount, metadataOf(r.PostForm, "metadata")), asked: r.PostForm}
 	s.currency, s.url = currency, "http://"+r.Host+"/pay/"+s.id
@@ -109,6 +119,13 @@ func (p *Provider) capture(r *http.Request) any {
 	}
 	if err != nil || amount <= 0 || amount > i.amount {
 		return invalid("amount_too_large")
+	}
+	if versionOf(r) < basil && amount < i.amount { // docs.stripe.com/reports/reporting-categories
+		p.charge(i, i.amount)
+		fee := p.Fees.of(amount) - p.Fees.of(i.amount)
+		p.book(i, i.reversal(), "refund", "partial_capture_reversal", amount-i.amount, fee)
+	} else {
+		p.charge(i, amount)
 	}
 	p.take(i, amount)
 	p.release(i, versionOf(r))

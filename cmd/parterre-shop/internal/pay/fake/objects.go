@@ -73,6 +73,7 @@ func (s *session) show(e expansion) fields {
 // intent is a payment intent with its charge.
 type intent struct {
 	object
+	currency string
 	way      string // in which the buyer paid, as Good
 	received int64
 	refunds  []*refund

@@ -61,15 +61,17 @@ func (p *Provider) Pay(id, how string) bool {
 		return false
 	}
 	metadata := metadataOf(s.asked, "payment_intent_data[metadata]")
-	i := &intent{object: newObject("pi", reserved, s.amount, metadata), way: how}
+	i := &intent{object: newObject("pi", reserved, s.amount, metadata), currency: s.currency, way: how}
 	s.status, s.intent, p.intents[i.id] = "complete", i, i
 	switch {
 	case how == Slow || how == Bounced || how == Debit:
 		i.status = processing
+		p.charge(i, i.amount)
 		p.after(confirmDays, func() { p.confirm(s) })
 	case i.isByCard() && (s.reservesAll() || s.asked.Get("payment_method_options[card][capture_method]") == "manual"):
 		p.after(lapseDays, func() { p.giveUp(i, "") })
 	default:
+		p.charge(i, i.amount)
 		p.take(i, i.amount)
 	}
 	p.announce("checkout.session.completed", s.show(nil))
@@ -85,6 +87,7 @@ func (i *intent) isByCard() bool {
 func (p *Provider) confirm(s *session) {
 	if s.intent.way == Bounced {
 		s.intent.status = "requires_payment_method"
+		p.book(s.intent, s.intent.reversal(), "payment_failure_refund", "charge_failure", -s.amount, -p.Fees.of(s.amount))
 		p.announce("checkout.session.async_payment_failed", s.show(nil))
 		return
 	}
@@ -94,7 +97,7 @@ func (p *Provider) confirm(s *session) {
 
 func (p *Provider) take(i *intent, amount int64) {
 	i.status, i.received = succeeded, amount
-	p.credit(amount)
+	p.sendUnfunded()
 	p.announce("payment_intent.succeeded", i.show(nil))
 	if i.way == Disputed {
 		p.after(disputeDays, func() { p.chargeBack(i) })

@@ -28,14 +28,25 @@ type Provider struct {
 	Chaos, Forget float64
 	// Second is the time in which [RouteLimit] and [TotalLimit] hold; 0 = there are no limits.
 	Second time.Duration
+	// Fees are what the provider keeps. A refund then needs more than its own payment has left in the balance.
+	Fees Fees
+	// PaidOutIn is the account's only currency, as "chf", and Exchange the rate at which all others are converted to it;
+	// "" = the account has a balance in each currency.
+	PaidOutIn string
+	Exchange  float64
+	// Forbidden are the routes that a restricted key may not call.
+	Forbidden []string
+	// Ago dates new balance transactions back.
+	Ago time.Duration
 
 	mu       sync.Mutex
 	sessions map[string]*session
 	intents  map[string]*intent
-	newest   []*session // the newest is last, as in the next two fields
+	newest   []*session // the newest is last, as in the next three fields
 	refunds  []*refund
 	disputes []*dispute
-	balance  int64
+	history  []*transaction
+	balance  int64 // of all currencies together, pending or not: it decides which refunds wait
 	today    int
 	agenda   map[int][]func() // by day
 	answers  map[string]*answer
@@ -70,6 +81,8 @@ func New() *Provider {
 	p.route("POST /v1/refunds", p.refund)
 	p.route("GET /v1/refunds", p.listRefunds)
 	p.route("GET /v1/disputes", p.listDisputes)
+	p.route("GET /v1/balance", p.readBalance)
+	p.route("GET /v1/balance_transactions", p.listTransactions)
 	p.route("GET /v1/account", p.readAccount)
 	p.route("GET /v1/webhook_endpoints", p.listWebhooks)
 	p.route("GET /v1/payment_method_configurations", p.listMethods)

@@ -67,7 +67,7 @@ func (r *refund) isUnfunded() bool { return r.status == pending && r.why == noFu
 
 // send takes a refund from the balance. A refund to a closed card succeeds at first (docs.stripe.com/testing).
 func (p *Provider) send(r *refund) {
-	p.balance -= r.amount
+	p.book(r.intent, r.show(nil), r.intent.typeOf("refund", "payment_refund"), "refund", -r.amount, 0) // the fee is kept
 	r.status, r.why = succeeded, ""
 	switch {
 	case r.intent.way == Closed:
@@ -90,26 +90,19 @@ func (p *Provider) fail(r *refund, why string) {
 	p.counts["refund failed"]++
 	p.announce("refund.failed", r.show(nil))
 	if wasSent {
-		p.credit(r.amount)
+		p.book(r.intent, r.show(nil), "refund_failure", "refund_failure", r.amount, 0)
+		p.sendUnfunded()
 	}
 }
 
-// credit adds to the balance, and sends the refunds that have waited for it.
-func (p *Provider) credit(amount int64) {
-	p.balance += amount
+// sendUnfunded sends the refunds that have waited for the balance, if it covers them now.
+func (p *Provider) sendUnfunded() {
 	for _, r := range p.refunds {
 		if r.isUnfunded() && r.amount <= p.balance {
 			p.send(r)
 			p.announce("refund.updated", r.show(nil))
 		}
 	}
-}
-
-// SetBalance pays the seller's balance out, or tops it up, so that an amount is left.
-func (p *Provider) SetBalance(amount int64) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.credit(amount - p.balance)
 }
 
 // RefundByHand makes a refund of a session as staff do in the dashboard, and reports whether it was made.
@@ -130,7 +123,8 @@ func (p *Provider) chargeBack(i *intent) {
 	}
 	if amount := i.received - i.refunded(false); amount > 0 {
 		i.dispute = &dispute{object: newObject("du", "needs_response", amount, nil), intent: i}
-		p.disputes, p.balance = append(p.disputes, i.dispute), p.balance-amount
+		p.disputes = append(p.disputes, i.dispute)
+		p.book(i, i.dispute.show(nil), "adjustment", "dispute", -amount, p.Fees.Dispute)
 		p.counts["charge-back"]++
 		p.announce("charge.dispute.created", i.dispute.show(nil))
 	}
@@ -144,7 +138,8 @@ func (p *Provider) Decide(id string, sellerWins bool) {
 	d.status = "lost"
 	if sellerWins {
 		d.status = "won"
-		p.credit(d.amount)
+		p.book(d.intent, d.show(nil), "adjustment", "dispute_reversal", d.amount, -p.Fees.DisputeBack)
+		p.sendUnfunded()
 	}
 	p.announce("charge.dispute.closed", d.show(nil))
 }

@@ -104,7 +104,7 @@ func (s *Client) payment(ctx context.Context, from *session) (*pay.Payment, erro
 		Card: c.Method.Card.Fingerprint, Risky: c.Outcome.Risk == "highest", Reference: i.ID,
 		About: pay.About{
 			Shop: m["shop"], Purchase: m["purchase"], Event: m["event"], Hold: m["hold"],
-			Season: join(m, "season"), Extras: join(m, "extras"), Gifts: join(m, "gifts"),
+			Season: join(m, "season"), Extras: join(m, "extras"), Lines: join(m, "lines"), Gifts: join(m, "gifts"),
 		},
 	}
 	p.Bounced = from.Status == "complete" && i.Status == "requires_payment_method"

@@ -53,6 +53,11 @@ var Setup = pay.Setup{
 // Name returns "Stripe".
 func (*Client) Name() string { return providerName }
 
+// IsTest reports whether the key is for a sandbox or for test mode (docs.stripe.com/keys).
+func (s *Client) IsTest() bool {
+	return strings.HasPrefix(s.Secret, "sk_test_") || strings.HasPrefix(s.Secret, "rk_test_")
+}
+
 const (
 	stripeURL = "https://api.stripe.com"
 	// stripeVersion is the API version that this client was written for; accounts have other defaults. It is the first
@@ -73,6 +78,16 @@ var tooSlow = []string{
 	"nz_bank_account", "oxxo", "sepa_debit", "sofort", "us_bank_account",
 }
 
+// least has the smallest payments that are not 50 minor units (docs.stripe.com/currencies).
+var least = map[string]int64{
+	"AED": 200, "CZK": 1500, "DKK": 250, "GBP": 30, "HKD": 400, "HUF": 17500, "MXN": 1000, "MYR": 200, "NOK": 300,
+	"PLN": 200, "RON": 200, "SEK": 300, "THB": 1000,
+}
+
+// Least returns Stripe's minimum for an account that is paid out in the currency. A payment that Stripe converts must
+// reach the minimum of the account's own currency, which may be more.
+func (*Client) Least(currency string) int64 { return cmp.Or(least[currency], 50) }
+
 // Open makes a Checkout session.
 func (s *Client) Open(ctx context.Context, key string, o *pay.Order) (*pay.Payment, error) {
 	form := url.Values{
@@ -92,6 +107,7 @@ func (s *Client) Open(ctx context.Context, key string, o *pay.Order) (*pay.Payme
 	about := map[string]string{"shop": o.Shop, "purchase": o.Purchase, "event": o.Event, "hold": o.Hold}
 	spread(about, "season", o.Season)
 	spread(about, "extras", o.Extras)
+	spread(about, "lines", o.Lines)
 	spread(about, "gifts", o.Gifts)
 	for name, value := range about {
 		form.Set("metadata["+name+"]", value)
@@ -193,7 +209,7 @@ func (s *Client) List(ctx context.Context, since time.Time) iter.Seq2[*pay.Payme
 }
 
 func createdSince(since time.Time, expand string) string {
-	return fmt.Sprintf("&created[gte]=%d&expand[]=data.%s", since.Unix(), expand)
+	return fmt.Sprintf("&created[gte]=%d&expand[]=data.%s", max(0, since.Unix()), expand)
 }
 
 // Changes lists refunds, and then disputes.

@@ -96,6 +96,10 @@ func TestRequestsFollowStripesDocument(t *testing.T) {
 	for hint, err := range s.Changes(ctx, since) {
 		ok(hint, err)
 	}
+	for m, err := range s.Movements(ctx, since) {
+		ok(m, err)
+	}
+	ok(s.Balance(ctx))
 	bank.Webhook = "https://shop.test/webhooks/payment"
 	ok(s.Check(ctx, bank.Webhook))
 }
@@ -181,6 +185,10 @@ func TestCallsAreInStripesShape(t *testing.T) {
 	for hint, err := range s.Changes(ctx, time.Now()) {
 		ok(hint, err)
 	}
+	for m, err := range s.Movements(ctx, time.Time{}) {
+		ok(m, err)
+	}
+	ok(s.Balance(ctx))
 	// The mock's account is not set up for the shop, but all of it can be read.
 	_, err = s.Check(ctx, "https://shop.test/webhooks/payment")
 	if _, refused := errors.AsType[*stripe.Error](err); refused || err == nil ||

@@ -28,6 +28,7 @@ func ofBuyer(name, path string, lasts time.Duration) Kind {
 // The cookies of buyers. No browser keeps a cookie for more than 400 days.
 var (
 	Cart     = ofBuyer("cart", "/", day)
+	OpenCart = ofBuyer("open-cart", "/", day)        // the cart that the next choice joins
 	Order    = ofBuyer("order-", "/orders", 400*day) // the purchase follows in the name
 	Purchase = ofBuyer("purchase", "", day)          // has the path of each page on which places are chosen
 	Page     = ofBuyer("page-", "/orders", day)      // such a path follows in the name, if a purchase began there
@@ -44,14 +45,16 @@ var (
 
 // The cookies of staff.
 var (
-	Session = Kind{"staff", "/staff/", SessionTime}
-	Note    = Kind{"staff-note", "/staff/", time.Minute}
+	Session  = Kind{"staff", "/staff/", SessionTime}
+	Note     = Kind{"staff-note", "/staff/", time.Minute}
+	TillCart = Kind{"staff-cart", "/staff/", SessionTime} // names the cart that the till comes back to
 )
 
 // The cookies of a device, which tell of nobody.
 var (
-	Till      = Kind{"staff-till", "/staff/", 400 * day}
-	SignedOut = Kind{"signed-out", "/", 365 * day} // a person has signed out, and the next has not signed in yet
+	Till       = Kind{"staff-till", "/staff/", 400 * day}
+	TillWaives = Kind{"staff-till-waives", "/staff/", 400 * day}
+	SignedOut  = Kind{"signed-out", "/", 365 * day} // a person has signed out, and the next has not signed in yet
 )
 
 // New returns a cookie for the shop at a URL. An empty value deletes the cookie.

@@ -10,6 +10,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
@@ -149,10 +150,10 @@ func makeCodes(v *desk.Visit, e *catalog.Event) error {
 		return desk.ErrIncomplete
 	}
 	count, err := readName(v, c)
-	switch err = cmp.Or(err, readDiscount(v, c, p.Currency), readUses(v, c), readValidity(v, c)); {
+	switch err = cmp.Or(err, readDiscount(v, c, p.Currency), readUses(v, c), readLimit(v, c), readValidity(v, c)); {
 	case err != nil:
 		return err
-	case !c.Reduces() && len(c.Types)+len(c.Allotments) == 0 && !c.Bank:
+	case !c.Reduces() && len(c.Types)+len(c.Allotments) == 0 && !c.Bank && c.PerOrder == 0:
 		return desk.InvalidAt("percent", "The code would change nothing. Enter a discount, or tick what it opens.")
 	case count > 0:
 		if err := v.Codes.MakeMany(v.R.Context(), c, count); err != nil {
@@ -213,6 +214,24 @@ func readUses(v *desk.Visit, c *codes.Code) error {
 	perBuyer, perBuyerErr := v.WholeField("per_buyer", "“Tickets for each customer”")
 	c.Uses, c.PerBuyer = int64(uses), int64(perBuyer)
 	return cmp.Or(usesErr, perBuyerErr)
+}
+
+// readLimit reads how many tickets an order with the code may have.
+func readLimit(v *desk.Visit, c *codes.Code) error {
+	if v.Field("per_order") == "" {
+		return nil
+	}
+	limit, err := v.LimitField(seatmap.MaxPlacesPerHold)
+	if c.PerOrder = int64(limit); err != nil {
+		return err
+	}
+	// Both came with one feature level, and a code needs the role box_office anyway.
+	isKnown, err := v.Cluster.MayWaiveOrderFees(v.R.Context())
+	if err == nil && !isKnown {
+		err = desk.InvalidAt("per_order", "A code’s own limit needs the cluster’s upgrade to be finished. "+
+			"Ask whoever runs the shop.")
+	}
+	return err
 }
 
 // readPeriod reads the fields “From” and “Until”.

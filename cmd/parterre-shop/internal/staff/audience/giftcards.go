@@ -45,7 +45,7 @@ func showGiftCards(v *desk.Visit, currencies []string) (err error) {
 
 // findGiftCard leads to the card with a typed code. The code is in no address, since addresses are logged.
 func findGiftCard(v *desk.Visit) error {
-	c, err := v.Sale.FindCode(v.R.Context(), v.Sale.CodeID(v.R.FormValue("code")))
+	c, err := v.Sale.LookUpCode(v.R.Context(), v.R.FormValue("code"))
 	if err != nil {
 		return err
 	}

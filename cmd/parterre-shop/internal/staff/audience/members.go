@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pasted"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
@@ -29,12 +29,19 @@ func showMembers(v *desk.Visit) error {
 
 // setMembers makes people members, or ends that.
 func setMembers(v *desk.Visit) error {
-	addresses, err := readAddresses(v, "addresses")
+	list, err := readAddresses(v, "addresses")
 	if err != nil {
 		return err
 	}
+	addresses := list.Values
 	count := v.Count(len(addresses), "membership")
+	// Only the page's form has the field preview. One plain address needs no second look.
+	isToShow := v.Field("preview") != "" && !v.IsSure() && v.Field("addresses") != addresses[0]
+	understood := append([]string{strings.Join(addresses, ", ")}, v.LeftOut(list.LeftOut)...)
 	if v.R.FormValue("do") == "end" {
+		if isToShow {
+			return v.Ask(v.T("End these memberships?"), v.T("End %s", count), understood...)
+		}
 		if err := v.Members.End(addresses); err != nil {
 			return err
 		}
@@ -55,6 +62,9 @@ func setMembers(v *desk.Visit) error {
 	if !until.After(*since) || !until.After(time.Now()) {
 		return desk.InvalidAt("until", "“Until” must be in the future, and after “From”.")
 	}
+	if isToShow {
+		return v.Ask(v.T("Make these people members?"), v.T("Set %s", count), understood...)
+	}
 	if err := v.Members.Put(addresses, *since, *until, words.Of(v.R)); err != nil {
 		return err
 	}
@@ -64,18 +74,25 @@ func setMembers(v *desk.Visit) error {
 const mostAddresses = 10_000 // buyers wait while these are written
 
 // readAddresses reads a pasted list of mail addresses.
-func readAddresses(v *desk.Visit, field string) ([]string, error) {
-	if text := v.R.FormValue(field); strings.Count(text, "@") > mostAddresses || len(text) > 2*desk.LongFormBytes {
+func readAddresses(v *desk.Visit, field string) (*pasted.List[string], error) {
+	list, err := pasted.Addresses(v.R.FormValue(field), mostAddresses)
+	if err == nil && v.Field("preview") != "" {
+		err = list.Doubt
+	}
+	switch wrong, isWrong := errors.AsType[*pasted.Error](err); {
+	case errors.Is(err, pasted.ErrColumns), errors.Is(err, pasted.ErrShifted):
+		return nil, desk.InvalidAt(field, "“%s” %s.", wrong.Text, wrong.Err)
+	case isWrong && wrong.More != nil:
+		return nil, desk.InvalidAt(field, "Nothing can be sent to “%s”: %s. Correct this row or leave it out, and these too: %s",
+			wrong.Text, wrong.Err, strings.Join(wrong.More, " · "))
+	case isWrong:
+		return nil, desk.InvalidAt(field, unreachableInList, wrong.Text, wrong.Err)
+	case err != nil:
 		return nil, desk.InvalidAt(field, "This list is too long. Paste at most %s addresses at a time.", mostAddresses)
-	}
-	addresses, err := mailaddr.ReadList(v.R.FormValue(field))
-	if wrong, is := errors.AsType[*mailaddr.ListError](err); is {
-		return nil, desk.InvalidAt(field, unreachableInList, wrong.Entry, wrong.Err)
-	}
-	if len(addresses) == 0 {
+	case len(list.Values) == 0:
 		return nil, desk.InvalidAt(field, "Type the members’ email addresses.")
 	}
-	return addresses, nil
+	return list, nil
 }
 
 const unreachableInList = "Nothing can be sent to “%s”: %s. Correct this address, or leave it out."

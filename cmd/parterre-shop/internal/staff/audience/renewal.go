@@ -11,9 +11,10 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// renewalPage has the groups whose season tickets were sold, and the seasons on sale.
+// renewalPage has the groups whose season tickets were sold, the stored subscriptions, and the seasons on sale.
 type renewalPage struct {
 	Groups []string
+	Stored setting.Subscriptions
 	Next   []*season.Season
 }
 
@@ -24,16 +25,34 @@ func showRenewal(v *desk.Visit, next []*season.Season) error {
 	if err != nil {
 		return err
 	}
+	stored, err := ownSubscriptions(v)
+	if err != nil {
+		return err
+	}
+	groups = slices.DeleteFunc(groups, func(event string) bool { return setting.Group(event) == event })
 	for i, event := range groups {
 		groups[i] = setting.Group(event)
 	}
-	return v.Show("renewal", "Renew subscriptions", &renewalPage{slices.Compact(groups), next})
+	return v.Show("renewal", "Renew subscriptions", &renewalPage{slices.Compact(groups), stored, next})
+}
+
+// subscribedSeats returns the seats of the season tickets of a group, or of the stored subscription with that ID.
+func subscribedSeats(v *desk.Visit, of string) (seats []string, err error) {
+	all, err := ownSubscriptions(v)
+	if err != nil {
+		return nil, err
+	}
+	stored, q := all.WithID(of), &reports.Query{Allowed: v.Me.Events, Events: of + ":*"}
+	if stored != nil {
+		q = &reports.Query{Allowed: stored.Events}
+	}
+	return v.Books.SeasonSeats(v.R.Context(), q, func(key string) bool { return stored == nil || all.Owner(key) == stored })
 }
 
 // keepSeats puts the seats of a season's ticket holders into an allotment of each event of the next season.
 func keepSeats(v *desk.Visit, all []*season.Season) error {
 	group := v.R.FormValue("group")
-	seats, err := v.Books.SeasonSeats(v.R.Context(), &reports.Query{Allowed: v.Me.Events, Events: group + ":*"})
+	seats, err := subscribedSeats(v, group)
 	if err != nil {
 		return err
 	}
@@ -41,19 +60,19 @@ func keepSeats(v *desk.Visit, all []*season.Season) error {
 	if err != nil {
 		return err
 	}
-	next := slices.IndexFunc(all, func(s *season.Season) bool { return s.Path() == v.R.FormValue("next") })
+	next := season.At(all, v.R.FormValue("next"))
 	switch {
-	case len(seats) == 0 || next < 0 || all[next].Group == group:
+	case len(seats) == 0 || next == nil || next.Group == group || next.ID == group:
 		return desk.Invalid("Choose a season whose tickets were sold, and another one that is on sale.")
 	case !until.After(time.Now()):
 		return desk.InvalidAt("until", "“Kept until” must be in the future.")
 	}
-	for _, event := range all[next].Keys() {
+	for _, event := range next.Keys() {
 		kept := &client.AllotmentRequest{
 			Add:     &client.AllottedPlaces{Selection: client.Selection{Seats: seats}},
 			OpensAt: &client.Moment{Time: time.Now()}, ReleasesAt: &client.Moment{Time: *until},
 		}
-		if err := v.Planner.PutAllotment(v.R.Context(), event, season.RenewalOf(group), kept); err != nil {
+		if err := v.Planner.PutAllotment(v.R.Context(), event, next.KeptFor(group), kept); err != nil {
 			return err
 		}
 	}

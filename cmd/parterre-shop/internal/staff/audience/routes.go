@@ -32,12 +32,20 @@ var Routes = desk.Area(files,
 	desk.Submit(desk.Planner, desk.Filtered, "/staff/letters", letterForm, writeLetter),
 	desk.Get(desk.BoxOffice, desk.OfShop, "/staff/members", showMembers),
 	desk.Submit(desk.BoxOffice, desk.OfShop, "/staff/members", membersForm, setMembers),
+	desk.Get(desk.Planner, desk.Filtered, subscriptionsPath,
+		desk.With(readSubscriptions, showSubscriptions)).Of(subscriptionVersion),
+	desk.Submit(desk.Planner, desk.Filtered, subscriptionsPath, form.Fields(desk.LongFormBytes),
+		desk.With(readSubscriptions, saveSubscription)).Of(subscriptionVersion),
 	desk.Get(desk.Planner, desk.Filtered, "/staff/renewal", desk.With(seasonsOnSale, showRenewal)),
 	desk.Submit(desk.Planner, desk.Filtered, "/staff/renewal", form.Small, desk.With(seasonsOnSale, keepSeats)),
 	desk.Get(desk.Planner, desk.OfEvent, "/staff/events/{event}/waiting",
 		desk.WithEvent(showWaiting)).Of(waitingVersion),
 	desk.Submit(desk.Planner, desk.OfEvent, "/staff/events/{event}/waiting", form.Small,
 		desk.WithEvent(setWaiting)).Of(waitingVersion),
+	desk.Get(desk.BoxOffice, desk.OfEvent, lineRoute, desk.WithEvent(showLine)),
+	// A form keeps addresses out of logs.
+	desk.Submit(desk.BoxOffice, desk.OfEvent, lineRoute, form.Small, desk.WithEvent(showLine)),
+	desk.Submit(desk.BoxOffice, desk.OfEvent, lineRoute+"/remove", form.Small, desk.WithEvent(removeFromLine)),
 )
 
 // The bodies that the routes take.
@@ -51,6 +59,9 @@ var (
 	waitingVersion = desk.VersionWithEvent(func(v *desk.Visit, e *catalog.Event) (string, error) {
 		show, err := v.Settings.ReadShow(v.R.Context(), e.ShowScope())
 		return desk.Digest(e.Keep, show.Keep), err
+	})
+	subscriptionVersion = desk.VersionWith(readSubscriptions, func(_ *desk.Visit, p *subscriptionsPage) (string, error) {
+		return desk.Digest(p.Edited), nil
 	})
 	// The page lists many batches, and writes each one's version itself.
 	usesVersion = desk.VersionWith(desk.ReadBatch, func(_ *desk.Visit, c *codes.Code) (string, error) {

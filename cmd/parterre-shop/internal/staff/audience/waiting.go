@@ -13,6 +13,7 @@ import (
 type waitingPage struct {
 	*catalog.Event
 	*notify.Line
+	First   []notify.Waiter
 	MakeKey string // the command that the shop needs first; "" = none
 	Minutes int64  // for which places are kept; 0 = there is no list
 	IsOver  bool   // it is set, and cannot keep places any more
@@ -21,12 +22,18 @@ type waitingPage struct {
 // Begins returns when the list begins if the event stays sold out.
 func (p *waitingPage) Begins() int64 { return p.SoldOutAt + notify.CartTime(p.Event).Milliseconds() }
 
+// Also returns what a wish says besides its number and category.
+func (p *waitingPage) Also(v *desk.Visit, w notify.Wish) string { return wishText(v, w) }
+
 func showWaiting(v *desk.Visit, e *catalog.Event) (err error) {
 	p := &waitingPage{Event: e, Minutes: max(0, int64(e.Keep/time.Minute)), IsOver: e.Keep > 0 && !notify.HasList(e)}
 	if p.MakeKey, err = keyCommand(v); err != nil {
 		return err
 	}
 	if p.Line, err = v.Notify.ReadLine(v.R.Context(), e.Key()); err != nil {
+		return err
+	}
+	if p.First, _, err = v.Notify.ReadWaiters(v.R.Context(), e.Key(), notify.Filter{InLine: true}); err != nil {
 		return err
 	}
 	return v.Show("waiting", "Waiting list", p)

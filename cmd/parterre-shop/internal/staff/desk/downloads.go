@@ -22,9 +22,14 @@ func SendPDF(v *Visit, pdf []byte, err error) error {
 
 // SendCSV sends a table as a spreadsheet reads it in the country of the browser's language.
 func SendCSV(v *Visit, name string, table *reports.Table) error {
+	return StreamCSV(v, name, table.WriteCSV)
+}
+
+// StreamCSV works like SendCSV, for rows that are read while they are sent.
+func StreamCSV(v *Visit, name string, write func(io.Writer, reports.Dialect) error) error {
 	v.W.Header().Add("Vary", "Accept-Language")
 	return SendFile(v, name+".csv", "text/csv; charset=utf-8", func(out io.Writer) error {
-		return table.WriteCSV(out, reports.DialectOf(v.R.Header.Get("Accept-Language")))
+		return write(out, reports.DialectOf(v.R.Header.Get("Accept-Language")))
 	})
 }
 
@@ -33,12 +38,14 @@ func SendXLSX(v *Visit, name string, table *reports.Table) error {
 	return SendFile(v, name+".xlsx", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet", table.WriteXLSX)
 }
 
-// SendFile sends a file as a download.
+// SendFile sends a file as a download. If it cannot be written to its end, the connection is broken off, so that the
+// browser does not take a part for the whole.
 func SendFile(v *Visit, name, kind string, write func(io.Writer) error) error {
 	v.W.Header().Set("Content-Type", kind)
 	v.W.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
-	if err := write(v.W); err != nil { // the browser has gone
+	if err := write(v.W); err != nil {
 		v.Log.Info("a report was not sent", "report", name, "error", err)
+		panic(http.ErrAbortHandler)
 	}
 	return nil
 }

@@ -29,6 +29,15 @@ func (v *Visit) WholeField(field, name string) (int, error) {
 // CountField reads a number of places. An empty field is 0.
 func (v *Visit) CountField(field string) (int, error) { return v.WholeField(field, "“How many”") }
 
+// LimitField reads how many tickets one order may have.
+func (v *Visit) LimitField(most int) (int, error) {
+	limit, err := v.WholeField("per_order", "“Most tickets in one order”")
+	if err == nil && (limit < 1 || limit > most) {
+		err = InvalidAt("per_order", "“Most tickets in one order” must be 1 to %d.", most)
+	}
+	return limit, err
+}
+
 // AmountField reads an amount of money. name is what the form calls it.
 func (v *Visit) AmountField(field, name, currency string) (int64, error) {
 	amount, err := words.ReadAmount(v.Field(field), currency)
@@ -95,6 +104,14 @@ func PlainLines(text string) string {
 		}
 		return r
 	}, lineBreaks.Replace(norm.NFC.String(text)))
+}
+
+// LeftOut returns the sentence that names the unused parts of a pasted list, if it has any.
+func (v *Visit) LeftOut(parts []string) []string {
+	if len(parts) == 0 {
+		return nil
+	}
+	return []string{v.T("Left out of the list: %s", strings.Join(parts, " · "))}
 }
 
 // MailField reads the mail address in a field of the form.

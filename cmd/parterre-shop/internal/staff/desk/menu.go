@@ -35,7 +35,9 @@ var sections = []struct {
 		{Planner, OfShow, "/staff/paper?for={show}", "Ticket layout and VAT"},
 		{Planner, OfEvent, "/staff/events/{event}/room", "Waiting room"},
 		{Planner, OfEvent, "/staff/events/{event}/waiting", "Waiting list"},
+		{BoxOffice, OfEvent, "/staff/events/{event}/line", "People in line"},
 	}},
+	{entry{BoxOffice, Filtered, "/staff/sell", "Till"}, nil},
 	{entry{BoxOffice, Filtered, "/staff/orders", "Orders"}, nil},
 	{entry{Gate, Filtered, checkInPath, "Check-in"}, []entry{
 		{Gate, OfEvent, "/staff/gate/{event}", "Scan tickets"},
@@ -45,7 +47,8 @@ var sections = []struct {
 	{entry{name: "Marketing"}, []entry{
 		{Planner, Filtered, "/staff/codes", "Promo codes"},
 		{BoxOffice, OfShop, "/staff/gift-cards", "Gift cards"},
-		{Planner, Filtered, "/staff/renewal", "Subscriptions"},
+		{Planner, Filtered, "/staff/subscriptions", "Subscriptions"},
+		{Planner, Filtered, "/staff/renewal", "Renew subscriptions"},
 		{BoxOffice, OfShop, "/staff/members", "Members"},
 		{Planner, Filtered, "/staff/letters", "Newsletters"},
 	}},
@@ -60,6 +63,7 @@ var sections = []struct {
 		{Planner, OfShop, "/staff/paper", "Ticket layout and VAT"},
 		{Planner, Filtered, "/staff/halls", "Seating plans"},
 		{Planner, OfShop, "/staff/account", "Bank account"},
+		{Planner, OfShop, "/staff/rounding", "Cash rounding"},
 	}},
 }
 

@@ -136,7 +136,9 @@ func (v *Visit) returnForm(r *Returned) bool {
 	case r.method != http.MethodPost || v.R.Header.Get("Content-Type") == "application/json":
 		return false
 	}
-	if parts := v.R.MultipartForm; parts != nil && len(parts.File) > 0 {
+	// A form's only file is not asked for again if that file is what was refused.
+	if parts := v.R.MultipartForm; parts != nil && len(parts.File) > 0 &&
+		(len(parts.File) > 1 || len(parts.File[r.field]) != 1) {
 		r.lostFile = v.T("Choose the file again, too: browsers do not keep it.")
 	}
 	if v.Again != nil {

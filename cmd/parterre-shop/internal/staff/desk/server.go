@@ -4,9 +4,11 @@ import (
 	"log/slog"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/banking"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
@@ -17,6 +19,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/membership"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/nodes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/payouts"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
@@ -36,6 +39,7 @@ type Server struct {
 	// Nodes are asked by the seat map.
 	Nodes   *nodes.Nodes
 	Sale    *sale.Sale
+	Bank    banking.Import
 	Catalog *catalog.Catalog
 	Tickets *ticket.Maker
 	Log     *slog.Logger
@@ -47,6 +51,7 @@ type Server struct {
 	Gates       *gates.Gates
 	Planner     *hall.Planner
 	Books       reports.Books
+	Payouts     *payouts.Importer
 	Codes       codes.List
 	Settings    setting.Tables
 	Sessions    *session.Sessions
@@ -147,6 +152,13 @@ func (v *Visit) identify() error {
 
 // IsFramed reports whether a browser shows the page in a frame, which offers only the pages for helping buyers.
 func (v *Visit) IsFramed() bool { return v.R.Header.Get("Sec-Fetch-Dest") == "iframe" }
+
+// AllowOwnFrames lets the answer have frames of the shop's own pages, and stand in one.
+func (v *Visit) AllowOwnFrames() {
+	const header = "Content-Security-Policy"
+	own := strings.NewReplacer("frame-ancestors 'none'", "frame-ancestors 'self'", "frame-ancestors", "frame-ancestors 'self'")
+	v.W.Header().Set(header, own.Replace(v.W.Header().Get(header))+"; frame-src 'self'")
+}
 
 // SetCookie sets a cookie that browsers send in frames of help desks, too. They keep it apart from the cookie of other
 // windows. An empty value deletes the cookie.

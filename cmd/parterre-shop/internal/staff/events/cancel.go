@@ -27,8 +27,15 @@ func showCancel(v *desk.Visit, e *catalog.Event) (err error) {
 	return v.Show("cancel", "Cancel the event", p)
 }
 
-func cancelEvent(v *desk.Visit) error {
-	if err := v.Sale.CancelEvent(v.R.Context(), v.Core, v.R.PathValue("event"), v.RefundAfter); err != nil {
+func cancelEvent(v *desk.Visit, e *catalog.Event) error {
+	reason := e.Reason
+	if !e.IsCancelled() {
+		reason = readReason(v, nil)
+	}
+	err := announce(v, e, reason, e.ReturnsUntil, func() error {
+		return v.Sale.CancelEvent(v.R.Context(), v.Core, e.Key(), v.RefundAfter)
+	})
+	if err != nil {
 		return err
 	}
 	return v.Done(v.EventPath("/cancel"), "The event is cancelled.")

@@ -1,7 +1,7 @@
 package events
 
 import (
-	"regexp"
+	"errors"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,6 +10,7 @@ import (
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pasted"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 )
 
@@ -53,9 +54,9 @@ func makeDates(v *desk.Visit, model *catalog.Event) error {
 	if err != nil {
 		return err
 	}
-	dates := hall.Plan(model, days, all)
+	dates := hall.Plan(model, days.Values, all)
 	if !v.IsSure() {
-		return askAboutDates(v, model, dates)
+		return askAboutDates(v, model, dates, days.LeftOut)
 	}
 	isOnSale, err := v.Planner.MakeDates(v.R.Context(), model, dates)
 	if err != nil {
@@ -79,7 +80,7 @@ func makeDates(v *desk.Visit, model *catalog.Event) error {
 	return v.Done(v.EventPath("/dates"), note, len(made), fitSentences(v, remarks))
 }
 
-func askAboutDates(v *desk.Visit, model *catalog.Event, dates []*hall.NewDate) error {
+func askAboutDates(v *desk.Visit, model *catalog.Event, dates []*hall.NewDate, leftOut []string) error {
 	effects := []string{v.T("The new performances are drafts until you put them on sale.")}
 	if model.State == "on_sale" {
 		effects[0] = v.T("The new performances go on sale as soon as the last one is made.")
@@ -98,6 +99,7 @@ func askAboutDates(v *desk.Visit, model *catalog.Event, dates []*hall.NewDate) e
 		}
 		effects, count = append(effects, line), count+1
 	}
+	effects = append(effects, v.LeftOut(leftOut)...)
 	return v.Ask(v.T("Make these performances?"), v.T("Make %s", v.Count(count, "performance")), effects...)
 }
 
@@ -144,59 +146,26 @@ const maxDates = 200
 var errTooManyDates = desk.Invalid("These are more than %s performances. Make them in several steps.", maxDates)
 
 // readDays reads the beginnings that a form names, in order and each once. A day without a time takes that of first.
-func readDays(v *desk.Visit, first time.Time) ([]time.Time, error) {
-	listed, err := listedDays(v.R.FormValue("days"), first)
-	if err != nil {
-		return nil, err
+func readDays(v *desk.Visit, first time.Time) (*pasted.List[time.Time], error) {
+	listed, err := pasted.Dates(v.R.FormValue("days"), first, maxDates)
+	if wrong, is := errors.AsType[*pasted.Error](err); is {
+		return nil, desk.InvalidAt("days", "“%s” %s.", wrong.Text, wrong.Err)
+	} else if err != nil {
+		return nil, errTooManyDates
 	}
 	weekly, err := weeklyDays(v, first)
 	if err != nil {
 		return nil, err
 	}
-	all := slices.SortedFunc(slices.Values(append(listed, weekly...)), time.Time.Compare)
+	all := slices.SortedFunc(slices.Values(append(listed.Values, weekly...)), time.Time.Compare)
 	switch all = slices.CompactFunc(all, time.Time.Equal); {
 	case len(all) == 0:
 		return nil, desk.InvalidAt("days", "Name some days, or tick a day of the week and say until when.")
 	case len(all) > maxDates:
 		return nil, errTooManyDates
 	}
-	return all, nil
-}
-
-var (
-	// cellMarks part the cells of a table that was pasted.
-	cellMarks = strings.NewReplacer("\t", " ", ";", " ", "|", " ", `"`, "", ",", ", ")
-	// listMarks match a bullet, and a weekday before a date in figures.
-	listMarks = regexp.MustCompile(`^[-*•–,\s]*(?:\pL+[.,\s]+(\d+[-./]\d))?`)
-	// twoTimes matches "19:30-22:00", which would be read as a time with an offset from UTC.
-	twoTimes = regexp.MustCompile(`[\s,]\d\d?[:.h]\d\d ?[-–] ?\d\d?([:.h]?\d\d)?$`)
-)
-
-// listedDays reads a day or a time from each line of a text, in the zone of first.
-func listedDays(text string, first time.Time) (days []time.Time, err error) {
-	for line := range strings.Lines(desk.PlainLines(text)) {
-		line = typed.Trim(line)
-		bare := strings.Join(strings.Fields(cellMarks.Replace(typed.PlainSpaces(line))), " ")
-		if bare = strings.TrimRight(listMarks.ReplaceAllString(bare, "$1"), ", "); bare == "" {
-			continue
-		}
-		at, err := typed.Time(bare, first.Location())
-		if err == nil && at.IsDay {
-			at, err = onDay(at.Time, first.Format("15:04"))
-		}
-		switch {
-		case twoTimes.MatchString(bare):
-			return nil, desk.InvalidAt("days", "“%s” has two times. Write only when it begins.", line)
-		case err != nil:
-			return nil, desk.InvalidAt("days", "“%s” %s. Write one date in each line.", line, err)
-		case at.Before(time.Now()):
-			return nil, desk.InvalidAt("days", "“%s” is in the past.", line)
-		case len(days) == maxDates:
-			return nil, errTooManyDates
-		}
-		days = append(days, at.In(first.Location()))
-	}
-	return days, nil
+	listed.Values = all
+	return listed, nil
 }
 
 // onDay returns a time of day, as 19:30, on a day and in its zone.

@@ -15,10 +15,9 @@ import (
 
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/actors/chart/importer"
-	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/internal/filekind"
 )
 
 // maxUpload bounds a form with a drawing.
@@ -58,11 +57,11 @@ func readDrawing(v *desk.Visit) (u upload, err error) {
 		return u, err
 	}
 	file, err := v.FileField("drawing")
-	if err != nil || len(file) == 0 {
+	if err != nil || file == nil {
 		return u, err
 	}
-	if text := importer.Text(file); form.Items(text) > mostItems && importer.FormatOf(text) != importer.Chart {
-		return u, desk.InvalidAt("drawing", "The drawing has more than %s seats, rows and points.", mostItems)
+	if err := checkDrawing(file); err != nil {
+		return u, err
 	}
 	u.drawing, u.notes, err = importer.Read(file, "", nil)
 	if u.needsStage = errors.Is(err, importer.ErrNoStage); u.needsStage {
@@ -70,10 +69,30 @@ func readDrawing(v *desk.Visit) (u upload, err error) {
 			u.drawing.FocalPoint = nil
 		}
 	}
+	if broken, is := errors.AsType[*chart.Malformed](err); is {
+		return u, desk.InvalidAt("drawing", "The file is cut off or damaged in line %s, column %s. "+
+			"Export it again from the program that has drawn it.", broken.Line, broken.Column)
+	}
 	if err != nil {
 		return u, desk.InvalidAt("drawing", "The drawing cannot be used: %s", problemsOf(err))
 	}
 	return u, nil
+}
+
+// checkDrawing refuses a file that is no drawing at all, or too large to read.
+func checkDrawing(file []byte) error {
+	if kind := filekind.Of(file); kind != "" {
+		return desk.InvalidAt("drawing", "The file is a picture or a document (%s), from which the shop cannot read seats. "+
+			"Say how many rows there are, or draw the plan in the editor: there you can trace a picture of it.", kind)
+	}
+	switch text := importer.Text(file); {
+	case !bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")) || bytes.HasPrefix(text, []byte(`{\rtf`)):
+		return desk.InvalidAt("drawing", "The file is no seating plan from the editor, seats.io or pretix. "+
+			"Choose the JSON file that one of them has saved, or draw the plan in the editor.")
+	case form.Items(text) > mostItems && importer.FormatOf(text) != importer.Chart:
+		return desk.InvalidAt("drawing", "The drawing has more than %s seats, rows and points.", mostItems)
+	}
+	return nil
 }
 
 // problemsOf returns what is wrong with a drawing.
@@ -109,46 +128,6 @@ func inShort(remarks []string) string {
 			return strings.Replace(text+".", "?.", "?", 1)
 		}
 	}
-}
-
-// readRows makes a hall of rows that are all alike, and of standing places before them; nil = none were asked for.
-func readRows(v *desk.Visit) (*chart.Document, error) {
-	numbers := map[string]int64{}
-	for field, most := range map[string]int64{"rows": 500, "seats": 500, "standing": 1_000_000} {
-		n, err := typed.Whole(cmp.Or(v.Field(field), "0"))
-		if err != nil || n > most {
-			return nil, desk.InvalidAt(field, "The number of %s must be 0 to %s.", words.Label(field), most)
-		}
-		numbers[field] = n
-	}
-	if numbers["rows"]*numbers["seats"]+numbers["standing"] == 0 {
-		return nil, nil
-	}
-	return simpleHall(v, numbers["rows"], numbers["seats"], numbers["standing"]), nil
-}
-
-func simpleHall(v *desk.Visit, rows, seats, standing int64) *chart.Document {
-	const seated, floor = "seats", "standing"
-	d := &chart.Document{}
-	depth := 0.0
-	if standing > 0 {
-		const width, height = 20, 8
-		d.Categories = append(d.Categories, chart.Category{Key: floor, Name: v.T("Standing")})
-		d.Areas = []chart.Area{{
-			Key: "Floor", Category: floor, Capacity: standing, X: -width / 2, Y: 0, Width: width, Height: height,
-		}}
-		depth = height + 1
-	}
-	if rows*seats > 0 {
-		d.Categories = append(d.Categories, chart.Category{Key: seated, Name: v.T("Seats")})
-		d.Sections = []chart.Section{{Category: seated}}
-	}
-	for i := int64(0); i < rows && seats > 0; i++ {
-		run := &chart.Run{Count: seats, First: 1, X: -float64(seats-1) / 2, Y: depth + 1.2*float64(i), DX: 1}
-		d.Sections[0].Rows = append(d.Sections[0].Rows, chart.Row{Key: strconv.FormatInt(i+1, 10), Seats: chart.Seats{Run: run}})
-	}
-	d.FocalPoint = &chart.Point{Y: -3}
-	return d
 }
 
 // The fields in which the page that asks for the stage carries a drawing: browsers do not send a file twice.

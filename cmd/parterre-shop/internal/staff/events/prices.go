@@ -2,11 +2,14 @@ package events
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
@@ -88,13 +91,72 @@ func setPrices(v *desk.Visit, e *catalog.Event) error {
 	if settings.Fees, err = readFees(v, e); err != nil {
 		return err
 	}
+	if settings.MaxPlacesPerHold, err = readLimit(v, e); err != nil {
+		return err
+	}
+	advice, err := checkSeasons(v, e, settings.TicketTypes)
+	if err != nil {
+		return err
+	}
+	var later []*catalog.Event
+	if isForLater(v) {
+		if later, err = laterDates(v, e); err != nil {
+			return err
+		}
+	}
+	if slices.ContainsFunc(append(later, e), func(date *catalog.Event) bool {
+		return !maps.Equal(date.Prices, settings.Prices) && slices.ContainsFunc(date.TicketTypes, isPricedSeason)
+	}) {
+		advice += " " + v.T("Subscriptions keep their prices. Change them here, or under “Marketing”, “Subscriptions”.")
+	}
 	if _, err := v.Core.PatchEvent(v.R.Context(), e.Key(), settings); err != nil {
 		return err
 	}
-	note := v.T("The prices are set. Seats that are in a cart already cost what they did.")
+	note := v.T("The prices are set. Seats that are in a cart already cost what they did.") + advice
 	return doneWithLater(v, e, v.EventPath("/prices"), note, func(model, date *catalog.Event) error {
-		return v.Planner.CopyPrices(v.R.Context(), model, date)
+		return v.Planner.CopyPrices(v.R.Context(), model, date.Key(), settings.MaxPlacesPerHold)
 	})
+}
+
+// isPricedSeason reports whether a ticket type is of a season, and has prices that do not follow its event's.
+func isPricedSeason(t client.TicketType) bool {
+	return catalog.IsSeason(t.Key) && (t.Price != nil || len(t.Prices) > 0)
+}
+
+// readLimit reads how many tickets one order may have; nil = as many as before, so later dates keep their own limits.
+func readLimit(v *desk.Visit, e *catalog.Event) (*int, error) {
+	if !v.R.PostForm.Has("per_order") { // the form is of an older release
+		return nil, nil
+	}
+	most := max(cmp.Or(e.MaxPlacesPerBuyer, seatmap.MaxPlacesPerHold), e.MaxPlacesPerHold)
+	limit, err := v.LimitField(min(most, seatmap.MaxPlacesPerHold))
+	if limit == e.MaxPlacesPerHold {
+		return nil, nil
+	}
+	return &limit, err
+}
+
+// checkSeasons refuses a new ticket type of a season that could never be sold. For other new types of seasons, it
+// returns a sentence about the dates that need them, too.
+func checkSeasons(v *desk.Visit, e *catalog.Event, types []client.TicketType) (advice string, err error) {
+	for _, t := range types {
+		isKnown := slices.ContainsFunc(e.TicketTypes, func(had client.TicketType) bool { return had.Key == t.Key })
+		if isKnown || !catalog.IsSeason(t.Key) {
+			continue
+		}
+		all, err := v.Settings.ReadSubscriptions(v.R.Context())
+		if err != nil {
+			return "", err
+		}
+		stored := all.Owner(t.Key)
+		if stored == nil && setting.Group(e.Key()) == e.Key() || stored != nil && !slices.Contains(stored.Events, e.Key()) {
+			column := slices.IndexFunc(v.R.PostForm["type"], func(name string) bool { return strings.TrimSpace(name) == t.Key })
+			return "", desk.InvalidAt("type#"+strconv.Itoa(column),
+				"The name %s is for a subscription. Choose its performances under “Marketing”, “Subscriptions”.", t.Key)
+		}
+		advice = " " + v.T("The type %s is not copied. Add it to each other performance of its subscription.", t.Key)
+	}
+	return advice, nil
 }
 
 // readTypes reads the table: as many fields "type" as there are columns, and as many of each category. The first column

@@ -33,14 +33,14 @@ var Routes = desk.Area(files,
 	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/allotments/{allotment}/open", form.Small,
 		desk.WithEvent(openAllotment)).Of(placesVersion),
 	desk.Get(desk.Planner, desk.OfEvent, eventRoute+"/times", desk.WithEvent(showTimes)).Of(timesVersion),
-	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/times", form.Small, desk.WithEvent(setTimes)).Of(timesVersion),
+	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/times", reasonForm, desk.WithEvent(setTimes)).Of(timesVersion),
 	desk.Get(desk.Planner, desk.OfEvent, eventRoute+"/room", desk.WithEvent(showRoom)).Of(roomVersion),
 	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/room", form.Small, desk.WithEvent(setRoom)).Of(roomVersion),
 	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/room/pause", form.Small, pauseRoom),
 	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/room/resume", form.Small, resumeRoom),
 	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/share", form.Small, desk.WithEvent(setShare)).Of(roomVersion),
 	desk.Get(desk.Planner, desk.OfEvent, eventRoute+"/cancel", desk.WithEvent(showCancel)).Of(desk.EventVersion),
-	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/cancel", form.Small, cancelEvent).Of(desk.EventVersion),
+	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/cancel", reasonForm, desk.WithEvent(cancelEvent)).Of(desk.EventVersion),
 	desk.Get(desk.Planner, desk.OfEvent, eventRoute+"/dates", desk.WithEvent(showDates)).Of(draftsVersion),
 	desk.Submit(desk.Planner, desk.OfShow, eventRoute+"/dates", datesForm, desk.WithEvent(makeDates)),
 	desk.Submit(desk.Planner, desk.OfShow, eventRoute+"/dates/sell", form.Small,
@@ -69,7 +69,7 @@ var (
 // The versions of the settings that the forms change.
 var (
 	timesVersion = desk.VersionWithEvent(func(_ *desk.Visit, e *catalog.Event) (string, error) {
-		return fmt.Sprint(e.Version, ".", desk.Digest(e.ZoneName(), e.Lasts)), nil
+		return fmt.Sprint(e.Version, ".", desk.Digest(e.ZoneName(), e.Lasts), ".", e.ReturnsUntil), nil
 	})
 	roomVersion = desk.VersionWithEvent(func(v *desk.Visit, e *catalog.Event) (string, error) {
 		share, err := v.Settings.Share(v.R.Context(), e.Key())

@@ -12,8 +12,14 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// timesPage is the form for an event's times.
+type timesPage struct {
+	*catalog.Event
+	Deadline string // for returns
+}
+
 func showTimes(v *desk.Visit, e *catalog.Event) error {
-	return v.Show("times", "Times", e)
+	return v.Show("times", "Times", &timesPage{e, ownDeadline(v, e.ReturnsUntil)})
 }
 
 // postponedPage says what follows from another date before it is set.
@@ -22,6 +28,7 @@ type postponedPage struct {
 	Was           string // the old date, in its old zone
 	To            client.Settings
 	Ends, NewZone string // as the form had them
+	Deadline      string // for returns, as the form had it
 	Buyers        *sale.Affected
 	IsForLater    bool // dates, too
 }
@@ -44,6 +51,10 @@ func setTimes(v *desk.Visit, e *catalog.Event) error {
 	if err := readTimes(v, &settings, &e.Event); err != nil {
 		return err
 	}
+	returnsUntil, err := readDeadline(v, e)
+	if err != nil {
+		return err
+	}
 	isNewDate := settings.StartsAt != nil && v.R.FormValue("sure") == ""
 	if isNewDate {
 		if keepsDoors {
@@ -58,8 +69,9 @@ func setTimes(v *desk.Visit, e *catalog.Event) error {
 	}
 	if isNewDate {
 		page := &postponedPage{Event: e, Was: was, To: settings, NewZone: times.ZoneName(), IsForLater: isForLater(v)}
+		page.Deadline = ownDeadline(v, returnsUntil)
 		if times.Lasts > 0 && !settings.StartsAt.IsZero() {
-			page.Ends = v.Local(new(settings.StartsAt.Add(times.Lasts)))
+			page.Ends = v.Local(new(setting.AddByClock(settings.StartsAt.In(v.Zone()), times.Lasts)))
 		}
 		if isAsked, err := askAboutBuyers(v, page); err != nil || isAsked {
 			return err
@@ -68,7 +80,14 @@ func setTimes(v *desk.Visit, e *catalog.Event) error {
 	if times.ZoneName() != e.TimeZone {
 		settings.TimeZone = new(times.ZoneName())
 	}
-	if err := hall.SendSettings(v.R.Context(), v.Core.PatchEvent, e.Key(), settings); err != nil {
+	reason := e.Reason
+	if settings.StartsAt != nil {
+		reason = readReason(v, settings.StartsAt)
+	}
+	err = announce(v, e, reason, returnsUntil, func() error {
+		return hall.SendSettings(v.R.Context(), v.Core.PatchEvent, e.Key(), settings)
+	})
+	if err != nil {
 		return err
 	}
 	if err := saveTimes(v, e, times); err != nil {
@@ -140,16 +159,19 @@ func readZoneAndEnd(v *desk.Visit, e *catalog.Event) (times setting.Times, err e
 		return times, err
 	}
 	ends, err := v.TimeField("ends_at", "“Ends”")
-	switch {
-	case err != nil, begins.IsZero() && ends.IsZero():
+	if err != nil {
+		return times, err
+	}
+	switch lasts := setting.DistanceByClock(begins.In(v.Zone()), *ends); {
+	case begins.IsZero() && ends.IsZero():
 	case ends.IsZero():
 		times.Lasts = 0
-	case begins.IsZero() || !ends.After(*begins):
+	case begins.IsZero() || lasts <= 0:
 		err = desk.InvalidAt("ends_at", "“Ends” must be after “Begins”.")
-	case ends.Sub(*begins) > setting.LongestEvent:
+	case lasts > setting.LongestEvent:
 		err = desk.InvalidAt("ends_at", "“Ends” must be at most 60 days after “Begins”.")
 	default:
-		times.Lasts = ends.Sub(*begins)
+		times.Lasts = lasts
 	}
 	return times, err
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 )
 
@@ -17,9 +18,13 @@ type homePage struct {
 	Tasks       []task
 	Lists       []desk.Link
 	Shows       []*showRow
-	More        int // how many shows come before the next page; 0 = there is none
+	Extras      []*showRow // add-ons, donations and gift cards
+	More        int        // how many shows come before the next page; 0 = there is none
 	List        string
 }
+
+// Parts returns the lists of the page.
+func (p *homePage) Parts() [][]*showRow { return [][]*showRow{p.Shows, p.Extras} }
 
 // recentSales are the places and the money of some days, with an amount for each currency.
 type recentSales struct {
@@ -31,7 +36,7 @@ type recentSales struct {
 type showRow struct {
 	*catalog.Event // the first date
 	When           string
-	Sold, Places   int64 // Places is 0 unless a date is on sale
+	Sold, Places   int64 // Places is 0 unless a date is on sale, and for what never runs out
 	Free, Money    int64
 	Dates          int
 }
@@ -84,6 +89,9 @@ func showHome(v *desk.Visit) error {
 	shows := byShow(v, rows)
 	if p.Shows = shows[min(skip, len(shows)):]; len(p.Shows) > showsOfPage {
 		p.Shows, p.More = p.Shows[:showsOfPage], skip+showsOfPage
+	}
+	if first := slices.IndexFunc(p.Shows, func(r *showRow) bool { return r.Kind.IsNoEvent() }); first >= 0 {
+		p.Shows, p.Extras = p.Shows[:first], p.Shows[first:]
 	}
 	if p.Today, err = salesOfDays(v, 1); err != nil {
 		return err
@@ -141,7 +149,7 @@ func rowsOf(v *desk.Visit, events []*catalog.Event) ([]*showRow, error) {
 	for i, e := range events {
 		sold := sums[e.Key()]
 		rows[i] = &showRow{Event: e, When: v.Period(e.StartsAt, e.EndsAt()), Sold: sold.Places, Money: sold.Money, Dates: 1}
-		if s := stocks[e.Key()]; s != nil {
+		if s := stocks[e.Key()]; s != nil && e.Kind != setting.GiftCard && e.Kind != setting.Donation {
 			rows[i].Places, rows[i].Free = s.Free+s.Held+s.Sold+s.Blocked, s.Free+s.Held
 		}
 	}

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/parterre/parterre/actors/typed"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/books"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
@@ -16,11 +18,34 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
-// report is a report that staff can ask for. No report names a buyer; those for staff who sell name purchases.
+// report is a report that staff can ask for. No report names a buyer; some name purchases.
 type report struct {
 	Key, Name, About string
 	role             string
 	make             reportMaker
+}
+
+// scope returns the events that the key of a user with the report's role must be for.
+func (r *report) scope() desk.Scope {
+	if r.Key == "comparison" || r.IsOfBooks() {
+		return desk.OfShop
+	}
+	return desk.Filtered
+}
+
+// IsOfBooks reports whether it shows the journal's accounts. Their amounts stand far to the right, so a phone shows
+// each row as a block.
+func (r *report) IsOfBooks() bool {
+	return slices.Contains([]string{"journal", "journal-by-day", "balances"}, r.Key)
+}
+
+// check refuses a user with the report's role whose key is for too few events. Only the box office sees the orders
+// and invoices of some events.
+func (r *report) check(v *desk.Visit) error {
+	if r.scope() == desk.OfShop || (r.Key == "orders" || r.Key == "invoices") && !v.Has(desk.BoxOffice) {
+		return v.CheckShop()
+	}
+	return nil
 }
 
 // reportMaker makes a report from books that have the names of the user's events.
@@ -56,16 +81,25 @@ var allReports = []report{
 		fromBooks((*reports.Books).GivingUp),
 	},
 	{
-		"payments", "Cash, cards and transfers", "The money of tills, bank and gift cards, for each day.", desk.Reader,
-		fromBooks((*reports.Books).Payments),
+		"payments", "Cash, cards and transfers",
+		"The money of tills, bank, gift cards and payment provider, for each day.", desk.Reader, paymentsTable,
 	},
 	{
-		"orders", "Orders with VAT", "For the accountant: each order with its VAT, and how it was paid.", desk.BoxOffice,
+		"orders", "Orders with VAT", "For the accountant: each order with its VAT, and how it was paid.", desk.Reader,
 		fromBooks((*reports.Books).Orders),
 	},
 	{
-		"invoices", "Invoices with VAT", "For the accountant: each invoice and credit note with its VAT.", desk.BoxOffice,
+		"invoices", "Invoices with VAT", "For the accountant: each invoice and credit note with its VAT.", desk.Reader,
 		fromBooks((*reports.Books).Invoices),
+	},
+	{"journal", "Journal", "For the accountant: each entry, with its accounts and its VAT.", desk.Reader, journalTable},
+	{
+		"journal-by-day", "Journal by day", "For the accountant: the entries, summed up for each day and pair of accounts.",
+		desk.Reader, fromBooks((*reports.Books).JournalByDay),
+	},
+	{
+		"balances", "Balances", "For the accountant: each account on a chosen day, and VAT by rate.", desk.Reader,
+		balancesTable,
 	},
 	{
 		"pivot", "Custom report", "Tickets or revenue by any two things, such as categories and days.", desk.Reader,
@@ -81,9 +115,13 @@ var allReports = []report{
 func listReports(v *desk.Visit) error {
 	var allowed []report
 	for _, r := range allReports {
-		if v.Has(r.role) {
+		if v.Has(r.role) && r.check(v) == nil {
 			allowed = append(allowed, r)
 		}
+	}
+	if v.Has(desk.BoxOffice) && v.Covers(setting.All) {
+		allowed = append(allowed,
+			report{Key: "books", Name: "Books", About: "Close a period, and enter your account numbers."})
 	}
 	return v.Show("reports", "Reports", allowed)
 }
@@ -92,26 +130,33 @@ func listReports(v *desk.Visit) error {
 const defaultDays = 28
 
 // readQuery reads what a form asks for. Without dates it takes the most recent days. The last day counts in full.
-func readQuery(v *desk.Visit, days int) (*reports.Query, error) {
-	q := &reports.Query{Events: v.R.FormValue("events"), Allowed: v.Me.Events}
+// With 0 days it reads only the last day.
+func readQuery(v *desk.Visit, days int) (q *reports.Query, err error) {
+	q = &reports.Query{Events: v.R.FormValue("events"), Allowed: v.Me.Events}
 	q.From, q.Until = midnight(v, days-1), midnight(v, 0)
-	for _, f := range []struct {
-		field, name string
-		into        *time.Time
-	}{{"from", "“From”", &q.From}, {"until", "“Until”", &q.Until}} {
-		if text := v.R.FormValue(f.field); text != "" {
-			at, err := typed.Time(text, v.Tickets.Zone)
-			if err != nil || !at.IsDay || at.Year() < 2000 || at.Year() > 2200 {
-				return nil, desk.InvalidAt(f.field, "%s must be a day, such as 2027-03-01.", words.Label(f.name))
-			}
-			*f.into = at.Time
-		}
+	if v.R.FormValue("from") != "" {
+		q.From, err = readDay(v, "from", "“From”")
 	}
-	if q.Until.Before(q.From) {
-		return nil, desk.InvalidAt("until", "“Until” is before “From”.")
+	if v.R.FormValue("until") != "" && err == nil {
+		q.Until, err = readDay(v, "until", "“Until”")
 	}
-	q.Until = q.Until.AddDate(0, 0, 1)
-	return q, nil
+	if days == 0 {
+		q.From = q.Until
+	}
+	if err == nil && q.Until.Before(q.From) {
+		err = desk.InvalidAt("until", "“Until” is before “From”.")
+	}
+	q.Until = books.EndOf(q.Until, v.Tickets.Zone)
+	return q, err
+}
+
+// readDay returns the beginning of the day in a field.
+func readDay(v *desk.Visit, field string, name words.Label) (time.Time, error) {
+	at, err := typed.Time(v.R.FormValue(field), v.Tickets.Zone)
+	if err != nil || !at.IsDay || at.Year() < 2000 || at.Year() > 2200 {
+		return time.Time{}, desk.InvalidAt(field, "%s must be a day, such as 2027-03-01.", name)
+	}
+	return at.Time, nil
 }
 
 // reportPage is a report with the form that asks for it.
@@ -122,7 +167,12 @@ type reportPage struct {
 	Choice reports.Choice
 	Charts []figure
 	Known  []catalog.Part // events and groups that the form offers
+	// IsRefused says that it would be too long. The form is still shown, so that less can be chosen.
+	IsRefused bool
 }
+
+// HasEvents reports whether the report can be limited to some events.
+func (p *reportPage) HasEvents() bool { return p.scope() != desk.OfShop }
 
 func (*reportPage) Dimensions() []reports.Dimension { return reports.Dimensions }
 
@@ -131,6 +181,21 @@ func (*reportPage) Measures() []reports.Measure { return reports.Measures }
 // Cell returns a cell in the user's language.
 func (*reportPage) Cell(v *desk.Visit, row reports.Row, cell any) string {
 	return cellText(v, row, cell)
+}
+
+// Names returns the names of the columns in the user's language.
+func (p *reportPage) Names(v *desk.Visit) (names []string) {
+	for _, column := range p.Columns {
+		names = append(names, v.Translate(column))
+	}
+	return names
+}
+
+// IsLong reports whether a cell is a key that may be broken anywhere, as a voucher is.
+func (*reportPage) IsLong(cell any) bool {
+	const longestWhole = 16
+	key, _ := cell.(string)
+	return len(key) > longestWhole && !strings.Contains(key, " ")
 }
 
 // LastDay returns the last day that the report covers.
@@ -145,12 +210,19 @@ const (
 
 func showReport(v *desk.Visit, r *report) error {
 	days := defaultDays
-	if r.Key == "comparison" { // payment providers are slow to list what was long ago
+	switch r.Key {
+	case "comparison": // payment providers are slow to list what was long ago
 		days = 1
+	case "balances":
+		days = 0
 	}
 	q, err := readQuery(v, days)
-	if err != nil {
+	if err := cmp.Or(r.check(v), err); err != nil {
 		return err
+	}
+	as := v.R.FormValue("as")
+	if r.Key == "journal" && (as == "csv" || as == "ledger") {
+		return streamJournal(v, q, as == "ledger")
 	}
 	ctx, cancel := context.WithTimeout(v.R.Context(), maxReportTime)
 	defer cancel()
@@ -158,25 +230,29 @@ func showReport(v *desk.Visit, r *report) error {
 	if err != nil {
 		return err
 	}
-	books := v.Books
-	books.Names = names
-	table, err := r.make(ctx, v, &books, q)
+	named := v.Books
+	named.Names = names
+	table, err := r.make(ctx, v, &named, q)
+	p := &reportPage{report: r, Table: table, Query: q, Choice: readChoice(v), Known: eventChoices(names, q.Events)}
 	switch {
 	case errors.Is(err, reports.ErrTooMuch):
-		return desk.Invalid("That would be too long. Choose fewer events or days, or another sum.")
+		why, _ := errors.AsType[*words.Text](err)
+		why = cmp.Or(why, words.NewText("That would be too long. Choose fewer events or days, or another sum."))
+		p.Table, p.IsRefused = &reports.Table{Notes: []*words.Text{why}}, true
+		return v.ShowWithStatus(http.StatusUnprocessableEntity, "report", v.T(r.Name), p)
 	case errors.Is(err, reports.ErrNoChoice):
 		return desk.Invalid("There is no such sum.")
 	case err != nil:
 		return err
-	}
-	switch v.R.FormValue("as") {
-	case "csv":
+	case as == "csv":
 		return desk.SendCSV(v, r.Key, table)
-	case "xlsx":
+	case as == "xlsx":
 		return desk.SendXLSX(v, r.Key, table)
 	}
-	p := &reportPage{report: r, Table: table, Query: q, Choice: readChoice(v), Charts: drawReport(v, table)}
-	p.Known = eventChoices(names, q.Events)
+	if err := named.NameEvents(ctx, table); err != nil {
+		return err
+	}
+	p.Charts = drawReport(v, table)
 	return v.Show("report", r.Name, p)
 }
 
@@ -187,6 +263,13 @@ func readChoice(v *desk.Visit) reports.Choice {
 		c = reports.Choice{Rows: "category", Columns: "type", Measure: "takings"}
 	}
 	return c
+}
+
+func paymentsTable(ctx context.Context, v *desk.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {
+	if v.Covers(setting.All) { // the drawers' own money belongs to no event
+		q.Allowed = nil
+	}
+	return b.Payments(ctx, q)
 }
 
 func pivotTable(ctx context.Context, v *desk.Visit, b *reports.Books, q *reports.Query) (*reports.Table, error) {
@@ -227,6 +310,9 @@ func eventChoices(n *desk.EventNames, chosen string) (all []catalog.Part) {
 func cellText(v *desk.Visit, row reports.Row, cell any) string {
 	if amount, isMoney := cell.(reports.Money); isMoney {
 		return v.Money(int64(amount), row.Currency)
+	}
+	if rate, isRate := cell.(reports.Rate); isRate {
+		return v.Words.TaxRate(int(rate))
 	}
 	return v.Translate(cell)
 }

@@ -10,6 +10,9 @@ import (
 //go:embed pages
 var files embed.FS
 
+// numbersForm has the house's account numbers.
+var numbersForm = form.Fields(desk.LongFormBytes).With(form.Text(10_000), "numbers")
+
 // Routes are the lines of this area's routes.
 var Routes = desk.Area(files, append(reportRoutes(),
 	desk.Get(desk.AnyRole, desk.Filtered, "/staff/{$}", showHome),
@@ -17,15 +20,15 @@ var Routes = desk.Area(files, append(reportRoutes(),
 	desk.Submit(desk.Planner, desk.OfEvent, "/staff/events/{event}/state", form.Small,
 		desk.WithEvent(setState)).Of(stateVersion),
 	desk.Get(desk.Reader, desk.Filtered, "/staff/reports/{$}", listReports),
+	desk.Get(desk.BoxOffice, desk.OfShop, booksPath, showBooks).Of(numbersVersion),
+	desk.Submit(desk.BoxOffice, desk.OfShop, booksPath, numbersForm, saveNumbers).Of(numbersVersion),
+	desk.Submit(desk.BoxOffice, desk.OfShop, booksPath+"/close", form.Small, closeBooks),
 )...)
 
 func reportRoutes() (all []desk.Route) {
 	for _, r := range allReports {
-		scope, show := desk.Filtered, func(v *desk.Visit) error { return showReport(v, &r) }
-		if r.Key == "comparison" {
-			scope = desk.OfShop
-		}
-		all = append(all, desk.Get(r.role, scope, "/staff/reports/"+r.Key, show))
+		show := func(v *desk.Visit) error { return showReport(v, &r) }
+		all = append(all, desk.Get(r.role, r.scope(), "/staff/reports/"+r.Key, show))
 	}
 	return all
 }

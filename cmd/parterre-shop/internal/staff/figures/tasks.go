@@ -1,6 +1,8 @@
 package figures
 
 import (
+	"slices"
+
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
@@ -28,7 +30,8 @@ func shopTasks(v *desk.Visit, events []*catalog.Event) (tasks []task, err error)
 	return append(tasks, ofEvents...), err
 }
 
-// lostMails returns a task for each order of a coming event whose address the mail server has refused.
+// lostMails returns a task for each order of a coming event whose address the mail server has refused, if the
+// user may open that order.
 func lostMails(v *desk.Visit, events []*catalog.Event) (tasks []task, err error) {
 	coming := map[string]*catalog.Event{}
 	for _, e := range events {
@@ -37,12 +40,18 @@ func lostMails(v *desk.Visit, events []*catalog.Event) (tasks []task, err error)
 		}
 	}
 	isComing := func(event string) bool { return coming[event] != nil }
-	mails, err := v.Books.LostMails(v.R.Context(), ownEvents(v), isComing, mostTasks)
-	for _, m := range mails {
-		tasks = append(tasks, task{
-			v.EventName(coming[m.Event]), v.T("An email with tickets came back."), "/staff/orders/" + m.Purchase,
-			v.T("Correct the address"),
-		})
+	ids, err := v.Books.LostMails(v.R.Context(), isComing)
+	for i := 0; i < len(ids) && len(tasks) < mostTasks; i++ {
+		p, err := v.Sale.Find(v.R.Context(), ids[i])
+		if err != nil {
+			return nil, err
+		}
+		if at := slices.IndexFunc(p.Dates(), isComing); at >= 0 && v.Catalog.Events.Covers(p.Events()) {
+			tasks = append(tasks, task{
+				v.EventName(coming[p.Dates()[at]]), v.T("An email with tickets came back."), "/staff/orders/" + p.ID,
+				v.T("Correct the address"),
+			})
+		}
 	}
 	return tasks, err
 }

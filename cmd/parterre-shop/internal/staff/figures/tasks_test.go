@@ -10,6 +10,8 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
@@ -47,6 +49,14 @@ func TestLostMailsAreThoseOfSoldOrdersOfComingEvents(t *testing.T) {
 			p.id, p.event, p.soldAt)
 		exec(`insert into people (purchase, name, mail, mail_hash) values ($1, $2, $2, $2)`, p.id, db.HashMail(p.mail))
 	}
+	for id, dates := range map[string][]string{"mixed": {"tour:a", "gala"}, "later": {"past", "gala"}} {
+		exec(`insert into refused_addresses (address, mail_hash, at, for_good, of_text, answer)
+			values ($1, $2, $3, 1, 0, $2)`, id, db.HashMail(id), -int(id[0]))
+		exec(`insert into purchases (purchase, step, created, event, request, sold_at, dates, lines)
+			values ($1, '', 1, $2, '', 1, $3, $4)`, id, dates[0], " "+strings.Join(dates, " ")+" ",
+			`[{"id":"0","event":"`+dates[0]+`"},{"id":"1","event":"`+dates[1]+`"}]`)
+		exec(`insert into people (purchase, name, mail, mail_hash) values ($1, $2, $2, $2)`, id, db.HashMail(id))
+	}
 	// The address that was refused last has many orders, all of a past event.
 	exec(`with recursive numbers (n) as (select 1 union all select n + 1 from numbers where n < 150)
 		insert into purchases (purchase, step, created, event, request, sold_at)
@@ -59,12 +69,15 @@ func TestLostMailsAreThoseOfSoldOrdersOfComingEvents(t *testing.T) {
 	}
 	events[0].StartsAt = new(time.Now().AddDate(0, 0, -7))
 
-	for allowed, want := range map[string]string{"": "cat bob ann", "tour:*": "cat bob", "gala tour:b": "cat ann"} {
+	for allowed, want := range map[string]string{
+		"": "cat bob ann later mixed", "tour:*": "cat bob", "gala tour:b": "cat ann", "gala past": "ann later",
+	} {
 		v := &desk.Visit{
-			Server: &desk.Server{Books: reports.Books{Store: db}}, Words: words.In("en", time.UTC),
+			Server: &desk.Server{Books: reports.Books{Store: db}, Sale: &sale.Sale{Store: db}}, Words: words.In("en", time.UTC),
 			R: httptest.NewRequest(http.MethodGet, "/", nil),
 		}
 		v.Me = &client.Key{KeySettings: client.KeySettings{Events: strings.Fields(allowed)}}
+		v.Catalog = &scope.Catalog{Events: v.Me.Events}
 		tasks, err := lostMails(v, events)
 		var orders []string
 		for _, task := range tasks {

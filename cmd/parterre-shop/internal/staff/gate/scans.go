@@ -72,6 +72,8 @@ type scanAnswer struct {
 	Place string `json:"place"`
 	// Holder has the name on the ticket, and the other answers that are for the gate.
 	Holder string `json:"holder,omitempty"`
+	// Missing says which required answers a ticket that is let in lacks.
+	Missing string `json:"missing,omitempty"`
 	// Ticket is the name that the code has; "" = it has none.
 	Ticket string `json:"ticket,omitempty"`
 	// Open means that the outcome is unknown. The scan can be sent again.
@@ -81,11 +83,15 @@ type scanAnswer struct {
 // noGate is the key in gateWords of the words for a gate that has no name.
 const noGate = "no_gate"
 
+// unanswered is the key in gateWords of the words for a good ticket that lacks a required answer.
+const unanswered = "unanswered"
+
 // gateWords are what a steward reads first, and what helps. Phones have them, too.
 var gateWords = map[string][2]string{
 	gates.Good:       {"Come in", ""},
 	gates.CheckedOut: {"Checked out", "This ticket can come in again."},
 	"newer":          {"Come in", "Sold after this phone loaded its list."},
+	unanswered:       {"Details missing", "The ticket is valid, and now checked in. Send them to the box office."},
 	gates.OtherEvent: {"Other event", "This is for {event}."},
 	gates.Forged:     {"Not a real ticket", "This shop has not made the code. Send them to the box office."},
 	gates.Garbled:    {"The code is not readable", "Type what stands below it. Set scanner and device to the same keyboard."},
@@ -204,8 +210,15 @@ func answerScan(v *desk.Visit, e *catalog.Event, s *gates.Scan, others map[strin
 	}
 	fill := strings.NewReplacer("{since}", clock, "{gate}", gateName(v, t.Gate), "{event}", other)
 	text := gateWords[s.Result]
+	holder, missing := holderOf(v, e, s)
+	if s.Result != gates.Good {
+		missing = ""
+	} else if missing != "" {
+		text = gateWords[unanswered]
+	}
 	return scanAnswer{
 		ID: s.ID, Good: s.Result == gates.Good || s.Result == gates.CheckedOut, Open: s.Result == gates.Undecided,
-		Word: v.T(text[0]), More: fill.Replace(v.T(text[1])), Place: place, Holder: holderOf(v, e, s), Ticket: t.Ticket,
+		Word: v.T(text[0]), More: fill.Replace(v.T(text[1])), Place: place, Holder: holder, Missing: missing,
+		Ticket: t.Ticket,
 	}
 }

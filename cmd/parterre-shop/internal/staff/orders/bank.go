@@ -3,32 +3,32 @@ package orders
 import (
 	"errors"
 	"net/http"
-	"strconv"
+	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/banking"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
-// bankPage takes banks' files, and lists the transfers that matched no invoice.
+// bankPage takes banks' files, and lists the transfers that were not certain.
 type bankPage struct {
+	Read      *bankReport // of the last file; nil = none was read
 	Transfers []openTransfer
-	Strangers []string // the transfers of this page without a proposal
+	Strangers []string // the transfers of this page that nothing ties to an invoice
 	More      int      // how many come before the next page; 0 = there is none
+	Layouts   []banking.Layout
 }
 
-type openTransfer struct {
-	sale.Transfer
-	Proposed []sale.Unpaid
-}
+type openTransfer struct{ banking.Entry }
 
-// Numbers returns the numbers of the proposed invoices, as staff would type them.
+// Numbers returns the numbers of the proposed invoices, as staff would type them; "" = they have to.
 func (t *openTransfer) Numbers() string {
 	var numbers []string
-	for i := range t.Proposed {
-		numbers = append(numbers, strconv.FormatInt(t.Proposed[i].Number, 10))
+	for i := 0; i < len(t.Proposed) && !t.NeedsCare; i++ {
+		numbers = append(numbers, t.Proposed[i].Printed)
 	}
 	return strings.Join(numbers, ", ")
 }
@@ -39,27 +39,68 @@ func showBank(v *desk.Visit) error {
 	if err != nil {
 		return err
 	}
-	transfers, err := v.Sale.OpenTransfers(v.R.Context(), skip, ofPage+1)
+	ctx, p := v.R.Context(), &bankPage{}
+	listed, err := v.Bank.Listed(ctx, skip, ofPage+1)
 	if err != nil {
 		return err
 	}
-	unpaid, err := v.Sale.UnpaidInvoices(v.R.Context())
-	if err != nil {
-		return err
+	if len(listed) > ofPage {
+		listed, p.More = listed[:ofPage], skip+ofPage
 	}
-	p := &bankPage{}
-	if len(transfers) > ofPage {
-		transfers, p.More = transfers[:ofPage], skip+ofPage
-	}
-	for i := range transfers {
-		t := openTransfer{transfers[i], transfers[i].Propose(unpaid)}
-		if p.Transfers = append(p.Transfers, t); len(t.Proposed) == 0 {
-			p.Strangers = append(p.Strangers, t.ID)
+	for i := range listed {
+		if p.Transfers = append(p.Transfers, openTransfer{listed[i]}); listed[i].IsStranger {
+			p.Strangers = append(p.Strangers, listed[i].ID)
 		}
+	}
+	if p.Layouts, err = v.Bank.Layouts(ctx); err != nil {
+		return err
+	}
+	if p.Read, err = readBankReport(v); err != nil {
+		return err
 	}
 	return v.Show("bank", "Bank import", p)
 }
 
+// bankReport is a page of what became of a file's rows.
+type bankReport struct {
+	*banking.Report
+	Booked, Listed, Known, Ignored int
+	Shown                          []*banking.Line
+	More                           int // how many come before the next page; 0 = there is none
+}
+
+// readBankReport returns the report that the request names; nil = there is none.
+func readBankReport(v *desk.Visit) (*bankReport, error) {
+	r, err := v.Bank.Report(v.R.Context(), v.Field("read"))
+	if err != nil || r == nil {
+		return nil, err
+	}
+	return &bankReport{
+		Report: r, Booked: r.Count(banking.Booked), Listed: r.Count(banking.Listed), Known: r.Count(banking.Known),
+		Ignored: r.Count(banking.Ignored),
+	}, nil
+}
+
+func showBankRows(v *desk.Visit) error {
+	const ofPage = 500
+	skip, err := v.CountField("skip")
+	if err != nil {
+		return err
+	}
+	r, err := readBankReport(v)
+	if err != nil {
+		return err
+	}
+	if r == nil {
+		return desk.Refuse(http.StatusNotFound, "The rows of this file are not kept any more. Read the file again.")
+	}
+	if r.Shown = r.Lines[min(skip, len(r.Lines)):]; len(r.Shown) > ofPage {
+		r.Shown, r.More = r.Shown[:ofPage], skip+ofPage
+	}
+	return v.Show("bank-rows", "The rows of the bank’s file", r)
+}
+
+// readBankFile reads a file, or keeps it until its columns are named. The form may name a layout that is to be changed.
 func readBankFile(v *desk.Visit) error {
 	content, err := v.FileField("file")
 	if err != nil {
@@ -68,48 +109,96 @@ func readBankFile(v *desk.Visit) error {
 	if len(content) == 0 {
 		return desk.InvalidAt("file", "Choose the file that you have downloaded from your bank.")
 	}
-	ctx := v.R.Context()
-	currency, err := v.Sale.InvoiceCurrency(ctx)
+	layouts, err := v.Bank.Layouts(v.R.Context())
 	if err != nil {
 		return err
 	}
-	file, err := bank.Read(content, currency)
-	if inLine, is := errors.AsType[*bank.LineError](err); is {
-		return desk.InvalidAt("file", "Line %s %s. Nothing was read.", inLine.Line, inLine.Err)
+	if i := slices.IndexFunc(layouts, func(l banking.Layout) bool { return l.Layout == v.Field("change") }); i >= 0 {
+		if layouts[i].ColumnsIn(content, layouts) == nil {
+			return desk.InvalidAt("file", "This file does not have these columns. Nothing was read.")
+		}
+		return askForColumns(v, content, layouts[i])
+	}
+	file, err := banking.Parse(content, layouts)
+	if _, is := errors.AsType[*bank.Unsure](err); is {
+		return askForColumns(v, content)
 	}
 	if err != nil {
-		return desk.InvalidAt("file", "The file %s. Nothing was read.", err)
+		return desk.InvalidAt("file", "%s", faultOfFile(err))
 	}
-	done, err := v.Sale.ImportTransfers(ctx, file, v.Me.Key)
-	if err != nil {
-		return err
+	if unsure := banking.ToConfirm(file, layouts); len(unsure) > 0 {
+		return askForColumns(v, content, unsure...)
 	}
-	note := v.T("%s. Booked by their reference: %s.", v.Count(done.New, "new payment"), done.Booked)
-	if file.Sums > 0 {
-		note += " " + v.T("Entries that only add up several payments: %s. The bank’s camt.054 file has those payments.",
-			file.Sums)
-	}
-	return v.Done(bankPath, "%s", note)
+	return importFile(v, file)
 }
 
+// faultOfFile returns what staff read about an error of [bank.Read].
+func faultOfFile(err error) *words.Text {
+	inLine, is := errors.AsType[*bank.LineError](err)
+	if !is {
+		return words.NewText("The file %s. Nothing was read.", err)
+	}
+	text := words.NewText("Line %s %s. Nothing was read.", inLine.Line, inLine.Err)
+	if inLine.Name != "" {
+		text = words.NewText("In the file %s: %s", inLine.Name, text)
+	}
+	return text
+}
+
+func importFile(v *desk.Visit, file *bank.File) error {
+	r, err := v.Bank.Read(v.R.Context(), file, v.Me.Key)
+	if err != nil {
+		return err
+	}
+	booked := r.Count(banking.Booked)
+	return v.Done(bankPath+"?read="+r.ID, "%s. Booked by their reference: %s.",
+		v.Count(booked+r.Count(banking.Listed), "new payment"), booked)
+}
+
+// bookTransfer books a listed transfer, unless it has got a warning since the form was shown.
 func bookTransfer(v *desk.Visit) error {
-	var numbers []int64
-	for _, text := range strings.FieldsFunc(v.Field("invoices"), func(r rune) bool { return !unicode.IsDigit(r) }) {
-		number, _ := strconv.ParseInt(text, 10, 64) // no invoice has the number 0
-		numbers = append(numbers, number)
+	needsCare, err := v.Bank.NeedsCare(v.R.Context(), v.Field("transfer"))
+	if err != nil {
+		return err
 	}
-	if references := bank.References(v.Field("invoices")); len(references) > 0 {
-		numbers = references
+	if needsCare && v.Field("unwarned") != "" {
+		return desk.Refuse(http.StatusConflict, "A later file has cast doubt on this payment. Look at the list again.")
 	}
-	switch err := v.Sale.BookTransfer(v.R.Context(), v.Field("transfer"), numbers, v.Me.Key); {
-	case errors.Is(err, sale.ErrNoSuchInvoice):
+	switch err := v.Bank.Book(v.R.Context(), v.Field("transfer"), v.Field("invoices"), v.Me.Key); {
+	case errors.Is(err, banking.ErrNoInvoice):
 		return desk.InvalidAt("invoices", "Type the number of an invoice in this currency, or several numbers with commas.")
-	case errors.Is(err, sale.ErrTransferGone):
+	case errors.Is(err, banking.ErrGone):
 		return desk.Refuse(http.StatusConflict, "This payment is booked or ignored already.")
 	case err != nil:
 		return err
 	}
-	return v.Done(bankPath, "The payment is booked.")
+	purchases, err := v.Bank.TypedPurchases(v.R.Context(), v.Field("invoices"))
+	if err != nil {
+		return err
+	}
+	return v.Done(bankPath, "%s", bookingOutcome(v, purchases))
+}
+
+// bookingOutcome says what the booking of the form's transfer has done to some purchases. One may be named twice.
+func bookingOutcome(v *desk.Visit, purchases []*sale.Purchase) string {
+	var amount, open, tooMuch int64
+	for i, p := range purchases {
+		if !slices.ContainsFunc(purchases[:i], func(other *sale.Purchase) bool { return other.ID == p.ID }) {
+			amount += p.OfTransfer(v.Field("transfer"))
+			open, tooMuch = open+max(0, p.Outstanding), tooMuch+p.ToGiveBack()
+		}
+	}
+	currency, outcome := purchases[0].Currency, v.T("The payment is booked.")
+	if amount < 0 {
+		outcome = v.T("It is booked that %s have gone back through the bank.", v.Money(-amount, currency))
+	}
+	if open > 0 {
+		outcome += " " + v.T("%s are open now.", v.Money(open, currency))
+	}
+	if tooMuch > 0 {
+		outcome += " " + v.T("%s are too much: refund or keep them under Open items.", v.Money(tooMuch, currency))
+	}
+	return outcome
 }
 
 func setAside(v *desk.Visit) error {
@@ -118,7 +207,7 @@ func setAside(v *desk.Visit) error {
 		return v.Ask(v.T("Ignore %s?", v.Count(len(ids), "payment")), v.T("Yes, ignore"),
 			v.T("No invoice gets this money. It leaves the list, and does not come back with the next file."))
 	}
-	if err := v.Sale.SetAside(ids); err != nil {
+	if err := v.Bank.SetAside(v.R.Context(), ids); err != nil {
 		return err
 	}
 	return v.Done(bankPath, "Ignored: %s.", v.Count(len(ids), "payment"))

@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
 
 const moneyPath = "/staff/money"
@@ -75,7 +76,8 @@ var advices = map[string]advice{
 	sale.CaseMissing: {
 		"Sums that are missing",
 		"Less was paid than the order costs, as after a change to dearer seats or a refund in the provider’s dashboard. " +
-			"An invoice may also be overdue. Ask the customer for the rest, cancel tickets, or waive it.",
+			"An invoice may also be overdue, or the bank has taken its payment back. Ask the customer for the rest, " +
+			"cancel tickets, or waive it.",
 		"Waive it",
 	},
 	sale.CaseGiveBack: {
@@ -111,9 +113,10 @@ type caseGroup struct {
 
 type moneyCase struct {
 	sale.Case
-	Buyer sale.Person
-	Title string // of the event, with its date
-	Usual string // the means by which it is most likely paid; "" = no money moves
+	Buyer  sale.Person
+	Title  string // of the event, with its date
+	Usual  string // the means by which it is most likely paid; "" = no money moves
+	InCash inCash
 }
 
 // Reason returns the provider's reason in words.
@@ -166,6 +169,11 @@ func fillGroup(v *desk.Visit, g *caseGroup, skip int) error {
 				return err
 			}
 			c.Usual = usualMeans(p)
+		}
+		if c.CanPay() {
+			if c.InCash, err = readInCash(v, c.Purchase, c.Currency, c.Due()); err != nil {
+				return err
+			}
 		}
 		g.Cases = append(g.Cases, c)
 	}
@@ -226,6 +234,9 @@ type orderMoney struct {
 	Missing  *sale.Case // nil = nothing is missing, or an invoice asks for it
 	Invoices []*ticket.Invoice
 	NewID    string
+	InCash   inCash // of the sum that its form asks for
+
+	Successors []string // the exchanges whose tickets its money pays for
 }
 
 // readMoney reads an order's money, for its page.
@@ -235,22 +246,35 @@ func readMoney(v *desk.Visit, o *ticket.Order) (m *orderMoney, err error) {
 		return nil, err
 	}
 	slices.Reverse(m.Rows)
+	if m.Successors, err = v.Sale.Successors(v.R.Context(), o.Purchase); err != nil {
+		return nil, err
+	}
 	if m.Invoices, err = v.Tickets.Invoices(v.R.Context(), o); err != nil || o.Outstanding == 0 {
 		return m, err
 	}
 	cases, err := v.Sale.CasesOf(v.R.Context(), o.ID)
+	if err != nil {
+		return nil, err
+	}
+	due := o.Outstanding
 	for i := range cases {
 		if c := &cases[i]; c.Kind == sale.CaseGiveBack {
-			m.GiveBack = c
+			m.GiveBack, due = c, c.Due()
 		} else if c.Kind == sale.CaseMissing && !m.IsUnpaidInvoice() {
-			m.Missing = c
+			m.Missing, due = c, c.Due()
 		}
 	}
+	m.InCash, err = readInCash(v, o.ID, o.Currency, due)
 	return m, err
 }
 
 // IsUnpaidInvoice reports whether the buyer has yet to pay an invoice.
 func (m *orderMoney) IsUnpaidInvoice() bool { return m.Payment == sale.ByInvoice && m.Outstanding > 0 }
+
+// WaitsForDebit reports whether the order is paid and settled, and its codes are still withheld.
+func (m *orderMoney) WaitsForDebit() bool {
+	return m.HidesCodes() && m.Outstanding <= 0 && m.Step == work.Done && len(m.Tickets) > 0
+}
 
 // UsualMeans returns the way in which money most likely moves for the order: as it did last.
 func (m *orderMoney) UsualMeans() string { return usualMeans(m.Purchase) }
@@ -277,8 +301,7 @@ func moveMoney(v *desk.Visit, o *ticket.Order) error {
 	case "paid":
 		done, err = payInvoice(v, o)
 	case "longer":
-		a.What, done = "More time for paying", v.T("The customer has more time.")
-		err = v.Sale.WaitLonger(v.R.Context(), o.Purchase, a)
+		done, err = waitLonger(v, o)
 	case "codes":
 		if !v.IsSure() {
 			return v.Ask(v.T("Send the tickets before they are paid?"), v.T("Yes, send them"),
@@ -290,7 +313,7 @@ func moveMoney(v *desk.Visit, o *ticket.Order) error {
 		err = desk.ErrIncomplete
 	}
 	if errors.Is(err, sale.ErrCaseChanged) || errors.Is(err, sale.ErrNotOwed) {
-		return errSumChanged
+		return desk.ErrSumChanged
 	}
 	if err != nil {
 		return err
@@ -323,8 +346,11 @@ func payCase(v *desk.Visit, c *sale.Case, usual, note string) (done string, err 
 	if c.Kind == sale.CaseMissing {
 		what = "Paid: %s"
 	}
-	money := v.Money(c.Amount, c.Currency)
-	a := &sale.Action{Who: v.Me.Key, What: what, Values: []any{money}, Why: note}
+	handed, err := desk.HandedBy(v, means, c.Purchase, c.Currency, c.Due())
+	if err != nil {
+		return "", err
+	}
+	a := &sale.Action{Who: v.Me.Key, What: what, Values: []any{v.Money(handed, c.Currency)}, Why: note}
 	return v.Translate(a.Text()), v.Sale.PayCase(v.R.Context(), c, means, till, a)
 }
 
@@ -337,10 +363,11 @@ func payInvoice(v *desk.Visit, o *ticket.Order) (done string, err error) {
 	if m.Means, m.Till, err = readMeans(v, sale.Bank); err != nil {
 		return "", err
 	}
-	if m.Amount, err = readPaid(v, o.Currency); err != nil {
+	handed, err := readInvoicePayment(v, &m, outstanding)
+	if err != nil {
 		return "", err
 	}
-	money := v.Money(m.Amount, m.Currency)
+	money := v.Money(handed, m.Currency)
 	a := &sale.Action{Who: v.Me.Key, What: "Paid: %s", Values: []any{money}}
 	return v.T("Paid: %s", money), v.Sale.PayInvoice(v.R.Context(), m, outstanding, a)
 }

@@ -2,8 +2,7 @@ package orders
 
 import (
 	"crypto/rand"
-	"errors"
-	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -16,26 +15,11 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+func orderPath(id string) string { return "/staff/orders/" + id }
+
 // readOrder reads the order that the path names.
 func readOrder(v *desk.Visit) (*ticket.Order, error) {
-	return readOrderByID(v, v.R.PathValue("purchase"))
-}
-
-// readOrderByID reads an order, if the user may see all events that it is about.
-func readOrderByID(v *desk.Visit, id string) (*ticket.Order, error) {
-	o, err := v.Tickets.Order(v.R.Context(), id, v.Lang)
-	switch {
-	case errors.Is(err, sale.ErrNotFound):
-		return nil, desk.ErrNoOrder
-	case client.CodeOf(err) == client.CodeUnknownEvent:
-		return nil, desk.Refuse(http.StatusNotFound, "The event of this order was deleted.")
-	case err != nil:
-		return nil, err
-	case !v.Catalog.Events.Covers(o.Purchase.Events()):
-		return nil, desk.ErrNoOrder
-	}
-	o.Tickets = append(o.Tickets, o.Donations...) // staff can refund them
-	return o, nil
+	return desk.ReadOrder(v, v.R.PathValue("purchase"))
 }
 
 // progressOf returns an order's state in words.
@@ -93,15 +77,6 @@ func showOrder(v *desk.Visit, o *ticket.Order) (err error) {
 	return v.ShowTitled("order", o.Title(), p)
 }
 
-// readAction returns the record of what the user does for a buyer, with the form's reason.
-func readAction(v *desk.Visit, what words.Label, values ...any) (*sale.Action, error) {
-	why := v.Field("why")
-	if why == "" {
-		return nil, desk.InvalidAt("why", "“Why” is empty. The reason is kept with the order.")
-	}
-	return &sale.Action{Who: v.Me.Key, What: what, Values: values, Why: why}, nil
-}
-
 // readPerson reads the person that a form names. The mail address is optional.
 func readPerson(v *desk.Visit, name, mail string) (who sale.Person, err error) {
 	who = sale.Person{Name: v.Field(name), Mail: v.Field(mail)}
@@ -118,6 +93,8 @@ func helpBuyer(v *desk.Visit, o *ticket.Order) error {
 	switch v.R.FormValue("do") {
 	case "refund":
 		return refund(v, o)
+	case "exchange":
+		return exchange(v, o)
 	case "out":
 		return checkOut(v, o)
 	case "pass":
@@ -134,8 +111,18 @@ func chosenTickets(v *desk.Visit, o *ticket.Order, what words.Label) (tickets []
 	if len(tickets) == 0 {
 		return nil, nil, desk.InvalidAt("ticket", "Choose at least one ticket.")
 	}
-	a, err = readAction(v, what, titlesOf(o, tickets))
+	a, err = desk.ReadAction(v, what, titlesOf(o, tickets))
 	return tickets, a, err
+}
+
+// exchange leads to the till, which takes the ticked tickets for new ones.
+func exchange(v *desk.Visit, o *ticket.Order) error {
+	chosen := ticket.Only(o.Tickets, v.R.PostForm["ticket"])
+	if len(chosen) == 0 {
+		return desk.InvalidAt("ticket", "Choose at least one ticket.")
+	}
+	query := url.Values{"ticket": ticket.Names(chosen)}
+	return v.GoTo("/staff/orders/" + o.ID + "/exchange/" + chosen[0].Event + "?" + query.Encode())
 }
 
 // checkOut checks tickets out, so that they can be refunded.
@@ -194,7 +181,7 @@ func sendAgain(v *desk.Visit, o *ticket.Order) error {
 	if address != who.Mail {
 		what = "Tickets sent to another address"
 	}
-	action, err := readAction(v, what)
+	action, err := desk.ReadAction(v, what)
 	if err != nil {
 		return err
 	}
@@ -227,6 +214,7 @@ func printOrder(v *desk.Visit, o *ticket.Order) error {
 	}
 	o.ForStaff()
 	pdf, err := v.Tickets.PDF(v.R.Context(), o)
+	v.AllowOwnFrames() // the till prints from a frame
 	return desk.SendPDF(v, pdf, err)
 }
 
@@ -261,6 +249,9 @@ func saveAnswers(v *desk.Visit, o *ticket.Order) error {
 	if problem != nil {
 		return desk.InvalidAt(problem.Field, "%s", problem.Text)
 	}
+	if len(o.Understood) > 0 {
+		return showAnswers(v, o)
+	}
 	return v.Done(orderPath(o.ID), "Saved.")
 }
 
@@ -285,11 +276,15 @@ func refund(v *desk.Visit, o *ticket.Order) error {
 		return err
 	}
 	isHeld := slices.ContainsFunc(cases, func(c sale.Case) bool { return c.Kind == sale.CaseHeld })
-	return v.Done(orderPath(o.ID), refundOutcome(v, o.Purchase, after, isHeld))
+	byHand, err := desk.HandedBy(v, usualMeans(after), after.ID, after.Currency, -after.ToGiveBack())
+	if err != nil {
+		return err
+	}
+	return v.Done(orderPath(o.ID), refundOutcome(v, o.Purchase, after, v.Money(byHand, after.Currency), isHeld))
 }
 
 func askForRefund(v *desk.Visit, o *ticket.Order, tickets []string) error {
-	amount, err := v.Sale.WorthToPayer(v.R.Context(), o.Purchase, tickets)
+	amount, err := v.Sale.Worth(v.R.Context(), o.Purchase, tickets)
 	if err != nil {
 		return err
 	}
@@ -300,10 +295,19 @@ func askForRefund(v *desk.Visit, o *ticket.Order, tickets []string) error {
 		effect = v.T("No money goes back.")
 	case o.Payer != "":
 		effect = v.T("%s are refunded to the person who paid.", money)
-	case o.Captured == 0:
+	case o.Captured == 0 || o.Request.Exchanged != "":
 		effect = v.T("%s are to be refunded in the way in which they were paid.", money)
 	default:
 		effect = v.T("%s are refunded to the customer’s payment method.", money)
+	}
+	if o.Payer == "" && amount > 0 && usualMeans(o.Purchase) == sale.Cash {
+		cash, err := readInCash(v, o.ID, o.Currency, -o.ToGiveBackAfter(amount))
+		if err != nil {
+			return err
+		}
+		if cash.Cash != 0 && cash.Rounded != "" {
+			effect += " " + v.T("In cash, rounded: %s", cash.Rounded)
+		}
 	}
 	return v.Ask(v.T("Refund %s?", v.Count(len(tickets), "ticket")), v.T("Yes, refund"),
 		titlesOf(o, tickets), effect, v.T("The codes end, and others can buy the seats. This cannot be undone."))
@@ -318,9 +322,14 @@ func titlesOf(o *ticket.Order, tickets []string) string {
 	return strings.Join(titles, ", ")
 }
 
-// refundOutcome returns the outcome of a refund in words. isHeld means that it waits for a decision of staff.
-func refundOutcome(v *desk.Visit, before, after *sale.Purchase, isHeld bool) string {
+// refundOutcome returns the outcome of a refund in words. byHand is the sum that staff have to give back, and isHeld
+// means that the refund waits for their decision.
+func refundOutcome(v *desk.Visit, before, after *sale.Purchase, byHand string, isHeld bool) string {
 	money := v.Money(after.GivenBack()-before.GivenBack(), after.Currency)
+	toEarlier, further := after.ToEarlier()-before.ToEarlier(), ""
+	if toEarlier > 0 {
+		further = " " + v.T("A further %s go back to the earlier order, which refunds them.", v.Money(toEarlier, after.Currency))
+	}
 	switch {
 	case after.Reason == client.CodeAlreadyInside && !v.Has(desk.Gate):
 		return "Not refunded: a ticket holder is inside. Somebody with the role gate has to check them out first."
@@ -335,9 +344,12 @@ func refundOutcome(v *desk.Visit, before, after *sale.Purchase, isHeld bool) str
 	case after.ChargedBack > 0 && after.Refunded == before.Refunded:
 		return "The tickets are returned. The customer’s bank has taken the money back already."
 	case after.ToGiveBack() > 0 && usualMeans(after) == sale.Bank:
-		return v.T("Transfer %s back to the customer, and then book it here.", v.Money(after.ToGiveBack(), after.Currency))
+		return v.T("Transfer %s back to the customer, and then book it here.", byHand) + further
 	case after.ToGiveBack() > 0:
-		return v.T("Refund %s at the till.", v.Money(after.ToGiveBack(), after.Currency))
+		return v.T("Refund %s at the till.", byHand) + further
+	case toEarlier > 0:
+		return v.T("The tickets are returned. %s go back to the earlier order, which refunds them.",
+			v.Money(toEarlier, after.Currency))
 	case after.GivenBack() == before.GivenBack() && after.Outstanding < before.Outstanding:
 		return "The tickets are returned. No money goes back: the customer owes less now."
 	case after.GivenBack() == before.GivenBack():

@@ -69,7 +69,7 @@ func sumsOf(v *desk.Visit, orders []foundOrder) (sums []string) {
 	paid := map[string]int64{}
 	for _, o := range orders {
 		if o.Taken() > 0 {
-			paid[o.Currency] += o.Taken() - o.GivenBack() - o.ChargedBack
+			paid[o.Currency] += o.HandedIn() - o.HandedBack() - o.ChargedBack
 		}
 	}
 	for _, currency := range slices.Sorted(maps.Keys(paid)) {
@@ -158,7 +158,7 @@ func findPurchases(v *desk.Visit, text, event string) (ids []string, err error) 
 // visibleOrders reads the orders that the user may see. It counts the others only for a key with all events.
 func visibleOrders(v *desk.Visit, ids []string) (found []foundOrder, others int64, err error) {
 	for _, id := range ids {
-		o, err := readOrderByID(v, id)
+		o, err := desk.ReadOrder(v, id)
 		if _, isHidden := errors.AsType[*words.Refusal](err); isHidden {
 			others++
 			continue

@@ -17,33 +17,15 @@ import (
 
 const tillPath = "/staff/till"
 
-const (
-	firstTill   = "1"
-	maxTillName = 40
-)
-
-// tillOf returns the name of the till that this browser is.
-func tillOf(v *desk.Visit) string {
-	if cookie, err := v.R.Cookie(cookies.Till.Name); err == nil {
-		if name, err := url.QueryUnescape(cookie.Value); err == nil && isTillName(name) {
-			return name
-		}
-	}
-	return firstTill
-}
-
-func isTillName(name string) bool {
-	return name != "" && utf8.ValidString(name) && utf8.RuneCountInString(name) <= maxTillName && name == typed.Name(name)
-}
-
 func rememberTill(v *desk.Visit, name string) { v.SetCookie(cookies.Till, url.QueryEscape(name)) }
 
 func nameTill(v *desk.Visit) error {
 	name := typed.Name(v.Field("till"))
-	if !isTillName(name) {
-		return desk.InvalidAt("till", "A till needs a name of at most %s characters.", maxTillName)
+	if !desk.IsTillName(name) {
+		return desk.InvalidAt("till", "A till needs a name of at most %s characters.", desk.MaxTillName)
 	}
 	rememberTill(v, name)
+	v.SetCookie(cookies.TillWaives, url.QueryEscape(v.Field("waives")))
 	return v.Done(tillPath, "This browser is the till %s now.", name)
 }
 
@@ -82,7 +64,13 @@ func paymentRows(v *desk.Visit, all sale.Payments) (rows []paymentRow, err error
 			note = v.T("Correction")
 		}
 		canSwap := m.Purchase != "" && m.Closing == "" && isValid[m.ID]
-		rows = append(rows, paymentRow{*m, note, v.T(meansNames[m.Means]), canSwap})
+		name := v.T(meansNames[m.Means])
+		if isOwnCash := m.Purchase == "" && m.Means == sale.Cash; isOwnCash && m.Amount > 0 {
+			name = v.T("Paid in")
+		} else if isOwnCash {
+			name = v.T("Paid out")
+		}
+		rows = append(rows, paymentRow{*m, note, name, canSwap})
 	}
 	return rows, nil
 }
@@ -100,6 +88,7 @@ func differenceOf(v *desk.Visit, closing *sale.Payment) string {
 
 // tillPage is a till's evening, in each currency of the shop.
 type tillPage struct {
+	Waives   bool // each sale begins without the fee per order
 	Drawers  []drawerView
 	Tills    []string
 	Closings sale.Payments
@@ -113,7 +102,7 @@ func (*tillPage) Difference(v *desk.Visit, closing *sale.Payment) string {
 
 func showTill(v *desk.Visit) (err error) {
 	const closingsOfPage = 60
-	ctx, p := v.R.Context(), &tillPage{Till: tillOf(v)}
+	ctx, p := v.R.Context(), &tillPage{Till: desk.TillOf(v), Waives: desk.TillWaives(v)}
 	currencies, err := v.Sale.TillCurrencies(ctx, p.Till)
 	if err != nil {
 		return err
@@ -162,7 +151,7 @@ func drawerRow(v *desk.Visit, kind string) (m sale.Payment, err error) {
 	const longestID = 40
 	id := v.Field("id")
 	m = sale.Payment{ID: kind + "-" + id, Currency: v.Field("currency"), Till: v.Field("drawer"), Who: v.Me.Key}
-	if id == "" || len(id) > longestID || len(m.Currency) != len("CHF") || !isTillName(m.Till) {
+	if id == "" || len(id) > longestID || len(m.Currency) != len("CHF") || !desk.IsTillName(m.Till) {
 		err = desk.ErrIncomplete
 	}
 	return m, err
@@ -183,7 +172,10 @@ func moveCash(v *desk.Visit) error {
 	if v.Field("do") == "out" {
 		m.Amount, done = -m.Amount, "%s are paid out."
 	}
-	if err := v.Sale.MoveCash(m, note); err != nil {
+	if err := v.Sale.MoveCash(m, note); errors.Is(err, sale.ErrNotInDrawer) {
+		return desk.InvalidAt("amount", "The drawer has less than %s. Correct the amount, or first book the missing "+
+			"cash with “Paid in”.", money)
+	} else if err != nil {
 		return err
 	}
 	return v.Done(tillPath, done, money)
@@ -246,7 +238,7 @@ func showClosing(v *desk.Visit) (err error) {
 func readMeans(v *desk.Visit, usual string) (means, till string, err error) {
 	switch means = cmp.Or(v.Field("means"), usual); means {
 	case sale.Cash, sale.Terminal:
-		return means, tillOf(v), nil
+		return means, desk.TillOf(v), nil
 	case sale.Bank:
 		return means, "", nil
 	}

@@ -144,7 +144,7 @@ func takePicture(v *desk.Visit, layout *setting.Layout, scope string) error {
 		return err
 	}
 	if layout.Picture, err = setting.ReadPicture(content); err != nil {
-		return desk.InvalidAt("picture", "%s", err)
+		return desk.InvalidAt("picture", "The picture cannot be used: %s.", err)
 	}
 	return nil
 }

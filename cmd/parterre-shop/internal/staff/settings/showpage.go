@@ -187,11 +187,8 @@ func changePictures(v *desk.Visit, e *catalog.Event) error {
 			return err
 		}
 		picture, err := setting.ReadUpload(content)
-		if errors.Is(err, setting.ErrPictureTooLarge) {
-			return desk.InvalidAt("pictures", "%s cannot be used: %s.", file.Filename, err)
-		}
 		if err != nil {
-			return desk.InvalidAt("pictures", "%s is no JPEG, PNG or WebP picture of at most 40 million pixels.", file.Filename)
+			return desk.InvalidAt("pictures", "%s cannot be used: %s.", file.Filename, err)
 		}
 		added = append(added, picture)
 	}

@@ -25,10 +25,11 @@ const overEvents = `(where|and) true\b`
 
 var allowedScans = []allowedScan{
 	{`shop|\w*schema_version|sqlite_master|pg_\w+`, ``, "one row, or the database's own tables"},
+	{`coins`, ``, "a row for each currency"},
 	{`staff_sessions|stewards|hall_changes`, ``, "a few rows, which are deleted when they end"},
 	{
-		`\w+_due|people_not_indexed|purchases_unpaid|purchases_old_codes|money_cases_open|transfers_open`, ``,
-		"these indexes have only the rows that wait for work",
+		`\w+_due|people_not_indexed|purchases_unpaid|purchases_old_codes|money_cases_open|transfers_open|shows_elapsed`,
+		``, "these indexes have only the rows that wait for work",
 	},
 	{`codes_gift_cards|codes_members|payments_closings`, ``, "these indexes have only what staff list or count"},
 	{`events|tickets`, `having count\(a.ticket\)`, "the report of attendance, if it is about most events"},
@@ -36,11 +37,19 @@ var allowedScans = []allowedScan{
 	{`shows_minutes`, `order by minutes desc limit 1`, "the last row of the index"},
 	{`events`, `state !?= 'deleted'|counted = 0`, "staff's pages and background work that are about all events"},
 	{`purchases_created|payments_at|invoices_at`, `\b(created|at) >= \$1\b`, "a report reads only its period"},
+	{`exchanges_at`, `from exchanges where at > 0 and at >= \$1 and at < \$2`, "a report reads only its period"},
+	{`postings_at|payments_booked|j`, `from journal (j )?where at >= \$\d`, "a report reads only its period"},
+	{`postings|payments`, `from journal where at < \$1 group by`, "a balance is the sum of all earlier rows"},
+	{`postings_at`, `select distinct event from postings where at >= \$1`, "a closing reads its period"},
+	{`postings`, `where subject like \$1 group by subject`, "the first reading of a provider's account"},
+	{`closed_clocks`, ``, "a row for each closing, and two for each year"},
+	{`postings_gift_cards|payments`, `from journal where \(debit = 'gift_cards'`, "the page of gift cards sums them up"},
 	{
-		`purchases_sold`, `where sold_at >= \$1\b`,
-		"a report reads only its period, if that comes before sold_at > 0: SQLite starts at the first lower bound",
+		`postings|postings_gift_cards|payments|purchases|till_counts`, `\) as figures group by|where not p.step in`,
+		"a ledger file's assertions",
 	},
 	{`purchases`, `purchase between \$1 and \$2`, "a short link is the beginning of a key"},
+	{`purchases|codes`, `(purchase|code) > \$1( order by (purchase|code) limit|$)`, "the books are opened only once"},
 	{`invoices`, `order by number desc limit`, "one page, in the order of the key"},
 	{`refused_addresses_at`, `order by r.at desc`, "the newest rows, until the reader has enough"},
 	{`order_metadata|changes_metadata_of`, `^select exists \(select 1 from order_metadata\)`, "stops at the first row"},
@@ -51,12 +60,17 @@ var allowedScans = []allowedScan{
 		`notices|staff_actions|money_cases`, `^delete from notices where subscriber|'Passed on:|^select \w+, (why|note) `,
 		"an operator erases a person",
 	},
-	{`codes_batch|purchases_code`, `group by batch`, "the page of codes sums up all batches"},
+	{`greetings`, `^delete from greetings as own where exists`, "an operator erases a person; greetings are of 90 days"},
+	{`subscriptions`, `from subscriptions order by name$`, "the list of all; staff make a few each season"},
+	{`codes_batch|purchases_code`, `group by batch|and code_uses > 0`, "the page of codes sums up all batches"},
 	{`letters`, `from letters order by created desc`, "staff write few letters"},
 	{`money_cases`, `from money_cases where kind in`, "a note of a report; few purchases have a case"},
 	{`orders|tickets|people|consents`, `group by people.mail_hash`, "a letter goes to the buyers of many events"},
-	{`tickets`, `ticket_type like 'season%'`, "staff renew season tickets once a season"},
-	{`invoices`, `^select distinct currency from invoices$`, "once for each file from the bank"},
+	{`tickets`, `= 'season' and kind`, "staff renew season tickets once a season"},
+	{`invoices`, `^select distinct currency, account from invoices$`, "once for each file from the bank"},
+	{`sightings_at|transfers_former`, `\bat >= \$1\b`, "a bank's file is compared with the transfers of its days"},
+	{`bank_drafts|bank_layouts`, ``, "a few rows"},
+	{`bank_reports`, `^delete from bank_reports where exists`, "erasing a customer deletes all; they are of 30 days"},
 	{`payments_till`, `^select distinct till from payments`, "staff choose a till; no buyer waits for it"},
 }
 
@@ -71,9 +85,9 @@ func (a allowedScan) matcher() matcher {
 }
 
 var (
-	hasNoPlan    = regexp.MustCompile(`^($|create |savepoint |rollback |release )`)
+	hasNoPlan    = regexp.MustCompile(`^($|create |savepoint |rollback |release |set local )`)
 	onlySQLite   = regexp.MustCompile(`sqlite_master`)
-	onlyPostgres = regexp.MustCompile(`current_setting\(|to_regclass\(|pg_stat_activity|pg_advisory| skip locked$`)
+	onlyPostgres = regexp.MustCompile(`(current_setting|set_config|to_regclass)\(|pg_stat_activity|pg_advisory| skip locked$`)
 )
 
 // newPlanner returns the planner of a new database, and the statements that are never sent to it.

@@ -9,8 +9,8 @@
   /** @typedef {{title: string, lang: string, dates: ShowDate[], hasMore: boolean, texts: Texts}} Show */
   /** @typedef {{id: string, names: string, carts: string[] | null, map: Record<string, string>}} Choice */
 
-  const script = /** @type {HTMLScriptElement} */ (document.currentScript);
-  const shop = new URL(script.src).origin;
+  // The shop writes its address here, since a site may serve a copy of this file.
+  const home = new URL('https://shop.invalid').origin;
 
   const style = `
     :host {
@@ -26,6 +26,7 @@
     li a:hover strong { text-decoration: underline }
     li span + span { flex: 1 1 8em; text-align: right }
     small { display: block }
+    .address a { overflow-wrap: anywhere; user-select: all }
     p { padding: .6em 0 }
     .head { padding: 0 }
     button { min-height: 44px; padding: 0; border: 0; background: none; text-decoration: underline; cursor: pointer }
@@ -50,9 +51,9 @@
 
   /**
    * remember keeps the names of a date's purchases, so that a reload finds its places.
-   * @param {string} event @param {string} [names]
+   * @param {string} shop @param {string} event @param {string} [names]
    */
-  const remember = (event, names) => {
+  const remember = (shop, event, names) => {
     const key = `parterre.embed.1 ${shop} ${event}`;
     try {
       if (names) localStorage.setItem(key, names);
@@ -60,10 +61,22 @@
     } catch { return ''; } // a page may be forbidden to keep anything
   };
 
+  /** languageOf returns the language that a page names, as "de" for "de_CH". @param {Element | null} inside */
+  const languageOf = inside => {
+    const named = (inside?.closest('[lang]') ?? inside?.ownerDocument.documentElement)?.getAttribute('lang');
+    return /^\s*([a-z]{2,3})(?![a-z])/i.exec(named ?? '')?.[1];
+  };
+
   class ParterreShow extends HTMLElement {
+    static observedAttributes = ['show', 'lang'];
+
+    // The line of a second shop sets this. It is no attribute, since scripts are loaded from it.
+    shop = home;
     #root = this.attachShadow({ mode: 'open' });
     /** @type {Show | undefined} */
     #show;
+    #isLive = false;
+    #turn = 0; // counts what was asked for, so that a late answer replaces nothing
 
     // A page that the browser brings back may have a map whose places are in a cart by now.
     #restore = (/** @type {PageTransitionEvent} */ { persisted }) => { if (persisted) this.#load(); };
@@ -73,35 +86,86 @@
       sheet.replaceSync(style);
       this.#root.adoptedStyleSheets = [sheet];
       addEventListener('pageshow', this.#restore);
+      this.#isLive = true;
       this.#load();
     }
 
-    disconnectedCallback() { removeEventListener('pageshow', this.#restore); }
+    disconnectedCallback() {
+      this.#isLive = false;
+      removeEventListener('pageshow', this.#restore);
+    }
 
-    get #key() { return encodeURIComponent(this.getAttribute('show') ?? ''); }
+    /** @param {string} _ @param {string | null} was @param {string | null} is */
+    attributeChangedCallback(_, was, is) {
+      if (!this.#isLive || was === is) return;
+      this.#root.replaceChildren(); // nobody must choose a date of the old show
+      this.#load();
+    }
+
+    get #key() { return encodeURIComponent(this.getAttribute('show')?.trim() ?? ''); }
 
     /** ask sends a request to the shop, in the page's language. @param {string} path @param {Texts} [form] */
     async #ask(path, form) {
-      const lang = this.closest('[lang]')?.getAttribute('lang') || navigator.language;
-      const answer = await fetch(shop + path, {
+      const answer = await fetch(this.shop + path, {
         method: form ? 'POST' : 'GET', body: form && new URLSearchParams(form), credentials: 'omit',
-        headers: { 'Accept-Language': lang },
+        headers: { 'Accept-Language': languageOf(this) ?? languageOf(frameElement) ?? navigator.language },
       });
-      if (!answer.ok) throw new Error(`Parterre: ${shop}${path} answers ${answer.status}`);
+      if (!answer.ok) throw new Error(`Parterre: ${this.shop}${path} answers ${answer.status}`);
       return answer.json();
     }
 
     /** inShop returns the address of a shop's page, in the page's language. @param {string} path */
-    #inShop(path) { return `${shop}/language/${this.#show?.lang}?to=${encodeURIComponent(path)}`; }
+    #inShop(path) { return `${this.shop}/language/${this.#show?.lang}?to=${encodeURIComponent(path)}`; }
+
+    /**
+     * leave opens a page of the shop, which refuses to be shown in a frame: in the whole tab, or else in a new one. If a
+     * sandbox forbids both, it shows the address.
+     * @param {string} address
+     */
+    #leave(address) {
+      try {
+        (top ?? window).location.href = address;
+        return;
+      } catch { /* the frame may not lead the tab away */ }
+      const tab = open(address);
+      if (tab) {
+        tab.opener = null;
+        this.#load();
+        return;
+      }
+      this.#root.querySelector('[aria-busy]')?.removeAttribute('aria-busy');
+      this.#root.querySelector('.address')?.remove();
+      const note = element('p', { class: 'address', role: 'alert', tabindex: '-1' },
+        `${this.#show?.texts.embed_open ?? ''} `, element('a', { href: address, target: '_blank' }, address));
+      this.#root.prepend(note);
+      note.focus();
+    }
+
+    /**
+     * link creates a link to the shop. A plain click calls follow.
+     * @param {string} href @param {(Node | string)[]} children
+     */
+    #link(href, children, follow = () => this.#leave(href)) {
+      const link = element('a', { href, target: '_top' }, ...children);
+      link.addEventListener('click', click => {
+        if (click.ctrlKey || click.metaKey || click.shiftKey) return;
+        click.preventDefault();
+        follow();
+      });
+      return link;
+    }
 
     async #load() {
+      const turn = ++this.#turn;
+      if (!this.#key) return; // the page has yet to name the show
       try {
         const show = /** @type {Show} */ (await this.#ask(`/embed/s/${this.#key}`));
-        this.#show = show;
-        this.#list(show);
-        if (show.dates.length === 1 && show.dates[0].event) await this.#choose(show, show.dates[0]).catch(reportError);
+        if (turn !== this.#turn) return;
+        this.#show = { ...show, dates: show.dates ?? [] };
+        this.#list(this.#show);
+        if (show.dates?.length === 1 && show.dates[0].event) await this.#choose(show, show.dates[0]).catch(reportError);
       } catch (problem) { // the visitor still finds the shop
-        this.#root.replaceChildren(element('a', { href: shop }, new URL(shop).host));
+        if (turn === this.#turn) this.#root.replaceChildren(this.#link(this.shop, [new URL(this.shop).host]));
         reportError(problem);
       }
     }
@@ -109,31 +173,32 @@
     /** @param {Show} show */
     #list(show) {
       const lines = show.dates.map(date => {
-        const link = element('a', { href: this.#inShop(date.link) },
+        const address = this.#inShop(date.link);
+        const link = this.#link(address, [
           element('span', {}, element('strong', {}, date.day), ' ', element('small', {}, date.details)),
-          element('span', {}, date.price || date.state, ' ', element('small', {}, date.price && date.state)));
-        link.addEventListener('click', click => {
-          if (!date.event || click.ctrlKey || click.metaKey || click.shiftKey) return;
-          click.preventDefault();
+          element('span', {}, date.price || date.state, ' ', element('small', {}, date.price && date.state)),
+        ], () => {
+          if (!date.event) return this.#leave(address);
           link.setAttribute('aria-busy', 'true');
-          this.#choose(show, date).then(head => head.focus(), () => location.assign(this.#inShop(date.link)));
+          this.#choose(show, date).then(head => head?.focus(), () => this.#leave(address));
         });
         return element('li', {}, link);
       });
       const later = this.#inShop(`/s/${this.#key}?from=${lines.length}#dates`);
-      const more = element('a', { href: later }, show.texts.later_dates);
+      const more = this.#link(later, [show.texts.later_dates]);
       this.#root.replaceChildren(element('ul', { lang: show.lang, 'aria-label': show.title }, ...lines),
         element('p', { lang: show.lang }, show.hasMore ? more : '', element('small', {}, show.texts.with_fees)));
     }
 
     /** choose shows the seat map of a date, and returns its heading. @param {Show} show @param {ShowDate} date */
     async #choose(show, date) {
-      const event = date.event ?? '';
+      const { shop } = this, event = date.event ?? '', turn = ++this.#turn;
       const path = `/embed/e/${encodeURIComponent(event)}`;
       const [choice] = /** @type {[Choice, unknown]} */ (await Promise.all([
-        this.#ask(`${path}/map`, { names: remember(event) }), import(`${shop}/seatmap.js`),
+        this.#ask(`${path}/map`, { names: remember(shop, event) }), import(`${shop}/seatmap.js`),
       ]));
-      remember(event, choice.names);
+      remember(shop, event, choice.names);
+      if (turn !== this.#turn) return undefined;
       const head = element('p', { class: 'head', lang: show.lang, tabindex: '-1' },
         element('strong', {}, [date.day, date.details].filter(Boolean).join(', ')));
       if (show.dates.length > 1) {
@@ -141,18 +206,18 @@
         back.addEventListener('click', () => this.#load().then(() => this.#root.querySelector('a')?.focus()));
       }
       const carts = (choice.carts ?? []).map(cart => element('p', {}, `${show.texts.your_cart} `,
-        element('a', { href: this.#inShop(cart) }, show.texts.to_cart)));
+        this.#link(this.#inShop(cart), [show.texts.to_cart])));
       const alert = element('div', { role: 'alert' });
       const map = this.#map(choice);
       map.addEventListener('checkout', checkout => {
         this.#ask(`${path}/cart`, { id: choice.id, hold: /** @type {CustomEvent} */ (checkout).detail.hold }).then(
-          ({ to }) => location.assign(this.#inShop(to)),
+          ({ to }) => this.#leave(this.#inShop(to)),
           () => { alert.textContent = show.texts.error_503; },
         );
       });
       map.addEventListener('error', error => {
         const { detail } = /** @type {CustomEvent} */ (/** @type {Event} */ (error));
-        if (detail?.code === 'pass_required') location.assign(`${shop}/room/${encodeURIComponent(event)}`);
+        if (detail?.code === 'pass_required') this.#leave(`${shop}/room/${encodeURIComponent(event)}`);
       });
       this.#root.replaceChildren(head, ...carts, alert, map);
       return head;
@@ -166,7 +231,7 @@
       pen.fillRect(0, 0, 1, 1);
       const [red, green, blue] = pen.getImageData(0, 0, 1, 1).data;
       const map = element('parterre-seatmap', {
-        ...choice.map, api: `${shop}/v1`, hold: 'continue', remember: 'browser',
+        ...choice.map, api: `${this.shop}/v1`, hold: 'continue', remember: 'browser',
         theme: red + green + blue > 3 * 140 ? 'dark' : 'light',
       });
       map.style.setProperty('--pm-font', fontFamily);
@@ -175,5 +240,30 @@
   }
 
   if (!customElements.get('parterre-show')) customElements.define('parterre-show', ParterreShow);
-  if (script.dataset.show) script.after(element('parterre-show', { show: script.dataset.show }));
+
+  /** place shows the show that a line names: behind the line, or for a line in <head> at the end of the page's content. */
+  const place = (/** @type {HTMLScriptElement} */ line) => {
+    const { show, placed } = line.dataset;
+    if (!show || placed) return;
+    const isInHead = !document.body || document.head.contains(line);
+    if (isInHead && document.readyState === 'loading') {
+      document.addEventListener('DOMContentLoaded', () => place(line));
+      return;
+    }
+    line.dataset.placed = 'yes';
+    const shown = Object.assign(element('parterre-show', { show }), { shop: home });
+    const name = CSS.escape(show);
+    if (!isInHead) line.after(shown);
+    else if (!document.body.querySelector(`parterre-show[show="${name}"], script[data-show="${name}"]`)) {
+      (document.querySelector('main') ?? document.body).append(shown);
+    }
+  };
+
+  // A module has no current script, and runs once for all lines that load it. A stack names its address.
+  const stack = new Error().stack ?? '';
+  for (const line of document.currentScript ? [document.currentScript] : document.scripts) {
+    const isOurs = line === document.currentScript ||
+      line instanceof HTMLScriptElement && (line.src ? stack.includes(`${line.src}:`) : line.text.includes(home));
+    if (isOurs) place(/** @type {HTMLScriptElement} */ (line));
+  }
 })();

@@ -11,6 +11,10 @@ const open = (element, done) => {
   import('/seatmap.js').then(done, () => { element.hidden = true; });
 };
 
+// The waiting room hands its pass over behind the #, where no server logs it.
+const pass = new URLSearchParams(location.hash.slice(1)).get('parterre-pass');
+if (pass && form) form.elements.pass.value = pass;
+
 // The places of a season are held by the shop, at all its events.
 if (season) {
   map.addEventListener('select', ({ detail }) => {
@@ -20,12 +24,7 @@ if (season) {
   open(season, () => {});
 } else if (map) {
   // The map holds the places itself. Its checkout sends the form with the hold in place of a wish.
-  // The waiting room hands its pass over behind the #, where no server logs it.
-  const pass = new URLSearchParams(location.hash.slice(1)).get('parterre-pass');
-  if (pass) {
-    form.elements.pass.value = pass;
-    map.setAttribute('pass', pass);
-  }
+  if (pass) map.setAttribute('pass', pass);
   map.addEventListener('checkout', ({ detail }) => {
     form.elements.hold.value = detail.hold;
     form.submit();
@@ -48,6 +47,7 @@ try {
 // loaded anew when the browser brings it back, and when the purchase's cart opens in another tab.
 const buyer = document.getElementById('buyer');
 const carts = window.BroadcastChannel && new BroadcastChannel('carts');
+for (const name of buyer?.dataset.names.match(/\S+/g) ?? []) carts?.postMessage(`/o/${name}.`); // that joined it
 if (buyer) carts?.postMessage(location.pathname);
 if (map) {
   const cart = `/o/${form.elements.id.value.split('.')[0]}.`;

@@ -97,6 +97,7 @@ export const decide = async (list, tickets, inside, code, now) => {
   const entry = entryOf(tickets, inside, ticket);
   if (entry) return { result: 'already_inside', place, since: entry.since, gate: entry.gate };
   if (now < list.doors) return { result: 'doors_closed', place, since: list.doors };
+  if (known?.missing) return { result: 'unanswered', place, ticket, missing: known.missing };
   return { result: known ? 'good' : 'newer', place, ticket };
 };
 
@@ -113,9 +114,9 @@ export const clock = format('en-GB', { hour: '2-digit', minute: '2-digit' });
 const dayOf = format(undefined, { day: 'numeric', month: 'long' });
 
 // say puts a decision into the words that the shop uses, too.
-export const say = (list, { result, place = '', since = 0, gate = '', event = '', ticket }) => {
+export const say = (list, { result, place = '', since = 0, gate = '', event = '', ticket, missing }) => {
   const day = Math.abs(since - Date.now()) > 12 * 3600_000 ? ` (${dayOf(since, list.zone)})` : '';
   const values = { place, since: clock(since, list.zone) + day, gate: gate || (list.words.no_gate?.[0] ?? '?'), event };
   const [word, more] = list.words[result].map(text => text.replace(/\{(\w+)\}/g, (_, name) => values[name]));
-  return { good: result === 'good' || result === 'newer', word, more, place, ticket };
+  return { good: ['good', 'newer', 'unanswered'].includes(result), word, more, place, ticket, ...missing && { missing } };
 };

@@ -117,26 +117,27 @@ const beep = good => {
 
 const element = (name, className, textContent) => Object.assign(document.createElement(name), { className, textContent });
 
-const write = (kind, { word, more = '', place = '', holder = '' }) => {
+const write = (kind, { word, more = '', place = '', holder = '', missing = '' }) => {
   output.className = `answer ${kind}`;
   output.querySelector('strong').textContent = word;
   output.querySelector('.why').textContent = more;
   output.querySelector('.where').textContent = place;
   output.querySelector('.holder').textContent = holder;
+  output.querySelector('.missing').textContent = missing;
 };
 
 const recent = document.getElementById('recent');
 const mostRecent = 5;
 
 const show = answer => {
-  write(answer.good ? 'good' : 'bad', answer);
+  write(answer.missing ? 'warn' : answer.good ? 'good' : 'bad', answer);
   const line = document.createElement('li');
   const details = [answer.place, clock(Date.now(), list?.zone)].filter(Boolean).join(' · ');
   line.append(element('span', answer.good ? '' : 'bad', answer.word), element('span', 'soft', details));
   const lines = recent.querySelector('ul');
   lines.replaceChildren(line, ...[...lines.children].slice(0, mostRecent - 1));
   recent.hidden = false;
-  beep(answer.good);
+  beep(answer.good && !answer.missing);
 };
 
 // Scanners with a keyboard are faster than answers.

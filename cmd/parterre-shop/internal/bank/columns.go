@@ -1,0 +1,88 @@
+package bank
+
+import "github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+
+// Meaning is what a column of CSV holds. Meanings are stored, and must never change.
+type Meaning string
+
+// The meanings of columns. Several columns may be text, payer or nothing; each other meaning has one column at most.
+const (
+	OfText      Meaning = "text"
+	OfDay       Meaning = "day" // of the booking
+	OfValueDay  Meaning = "value-day"
+	OfAmount    Meaning = "amount" // has a sign, or a column with the direction beside it
+	OfCredit    Meaning = "credit" // money that arrives
+	OfDebit     Meaning = "debit"  // money that leaves
+	OfDetail    Meaning = "detail" // the amount of a part of the row above
+	OfDirection Meaning = "direction"
+	OfState     Meaning = "state"
+	OfCurrency  Meaning = "currency"
+	OfAccount   Meaning = "account" // the statement's own
+	OfPayer     Meaning = "payer"
+	OfReference Meaning = "reference"
+	OfName      Meaning = "name" // the bank's number for the row
+	OfBalance   Meaning = "balance"
+	OfNothing   Meaning = "nothing"
+)
+
+// Meanings are all meanings, in the order in which a form offers them.
+var Meanings = []Meaning{
+	OfText, OfDay, OfValueDay, OfAmount, OfCredit, OfDebit, OfDetail, OfDirection, OfState, OfCurrency, OfAccount,
+	OfPayer, OfReference, OfName, OfBalance, OfNothing,
+}
+
+// Sense is what a value in the column of directions or of states means. Senses are stored, and must never change.
+type Sense string
+
+// The first two senses are those of directions, and the others those of states.
+const (
+	MeansCredit  Sense = "credit"
+	MeansDebit   Sense = "debit"
+	MeansBooked  Sense = "booked"
+	MeansPending Sense = "pending"
+	MeansOther   Sense = "other" // such as declined
+)
+
+// The orders of a day's parts.
+const (
+	DayFirst   = "dmy"
+	MonthFirst = "mdy"
+	YearFirst  = "ymd"
+)
+
+// Columns say how to read the CSV files of one layout. They can be stored as JSON.
+type Columns struct {
+	Layout   string    `json:"layout"`   // the fingerprint of the heading, or of the rows' form if there is none
+	Meanings []Meaning `json:"meanings"` // of each column
+	// Directions and States have the sense of each value in those columns. The keys are those of [Column.Values].
+	Directions map[string]Sense `json:"directions,omitempty"`
+	States     map[string]Sense `json:"states,omitempty"`
+	// Order is DayFirst, MonthFirst or YearFirst, and Decimal is "." or ",". "" = each file has to show it.
+	Order   string `json:"order,omitempty"`
+	Decimal string `json:"decimal,omitempty"`
+	// HasOnlyCredits is the word of staff that a file without signs and directions has no debits. Columns that are on
+	// trial need it for such a file. Saved ones do not, since a day may bring only credits. It does not hold for the next
+	// file: see [Statement.Lookalike].
+	HasOnlyCredits bool `json:"only_credits,omitempty"`
+	IsOnTrial      bool `json:"-"`
+}
+
+// Unsure is the error for a CSV file that can only be read when somebody has named its columns. It also comes for
+// columns that were named, if they cannot be right or a file has a new direction or state.
+type Unsure struct {
+	Name    string // of the file in a ZIP file; "" = it came alone
+	Columns []Column
+	Samples [][]string // a few rows that differ, each with a cell for each column
+	// Guess has the layout, and all that is known or likely. A sense, order or decimal mark in doubt is left out.
+	Guess  Columns
+	Doubts []*words.Text // whole sentences that say what is not certain
+}
+
+// Column is a column of a file that is not understood.
+type Column struct {
+	Heading string   // "" = it has none
+	Values  []string // all its values in small letters, also "", if they are few and short; else nil
+	HasSign bool     // an amount in it has one
+}
+
+func (*Unsure) Error() string { return "has columns that are not certain" }

@@ -1,0 +1,316 @@
+package bank
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+)
+
+const (
+	mostValues  = 12 // of a column that may hold directions or states
+	longestWord = 40 // bytes of such a value
+	mostSamples = 8
+)
+
+// layout is how a table is read.
+type layout struct {
+	Columns
+	at   map[Meaning]int // the first column of each meaning
+	unit string          // the currency in the headings of amounts
+	// order and mark are those of this file's days and amounts. Another file may not show them.
+	order, mark string
+	doubts      []*words.Text
+	hasOpening  bool // the file names its first balance
+}
+
+// column returns the column of a meaning; -1 = there is none.
+func (l *layout) column(m Meaning) int {
+	if column, has := l.at[m]; has {
+		return column
+	}
+	return -1
+}
+
+func (l *layout) has(m Meaning) bool { return l.column(m) >= 0 }
+
+// dayColumn returns the column that dates the rows.
+func (l *layout) dayColumn() int {
+	if l.has(OfDay) {
+		return l.column(OfDay)
+	}
+	return l.column(OfValueDay)
+}
+
+func (m Meaning) isMoney() bool {
+	return m == OfAmount || m == OfCredit || m == OfDebit || m == OfDetail
+}
+
+// isWords reports whether several columns may have the meaning.
+func (m Meaning) isWords() bool { return m == OfText || m == OfPayer || m == OfNothing }
+
+// layout returns how to read the table, or an [Unsure].
+func (t *table) layout(named []Columns, notes *notes) (*layout, error) {
+	l := &layout{at: map[Meaning]int{}, hasOpening: notes.opening != "" || t.hasOpening()}
+	l.Layout = t.fingerprint()
+	for _, c := range named {
+		if c.Layout == l.Layout && len(c.Meanings) == t.width {
+			l.Columns = c
+		}
+	}
+	if l.Meanings == nil {
+		t.guess(l, notes.account != "")
+	}
+	t.checkMeanings(l)
+	l.Directions = t.senses(l, OfDirection, l.Directions, directionOf, MeansCredit, MeansDebit)
+	l.States = t.senses(l, OfState, l.States, stateOf, MeansBooked, MeansPending, MeansOther)
+	t.findOrder(l)
+	t.findDecimal(l)
+	if l.IsOnTrial && !l.HasOnlyCredits && l.has(OfAmount) && !l.has(OfDebit) && !t.showsDirections(l) {
+		l.doubts = append(l.doubts, words.NewText("No amount has a sign. Choose the column that tells credits from "+
+			"debits, or say under “Amounts without a sign” that the file has only money that arrives."))
+	}
+	if l.doubts == nil {
+		return l, nil
+	}
+	u := &Unsure{Guess: l.Columns, Doubts: l.doubts}
+	for column := range t.width {
+		u.Columns = append(u.Columns, Column{t.heading.cell(column), t.values(column), t.some(column, hasSign)})
+	}
+	u.Samples = t.samples(u.Columns)
+	return nil, u
+}
+
+// hasOpening reports whether one of the first or the last lines has the words for a first balance.
+func (t *table) hasOpening() bool {
+	const near = 5
+	ends := slices.Concat(t.records[:min(near, len(t.records))], t.records[max(0, len(t.records)-near):])
+	return slices.ContainsFunc(ends, func(r *record) bool {
+		return slices.ContainsFunc(r.filled(), func(value string) bool { return openingLabel.MatchString(plain(value)) })
+	})
+}
+
+// fingerprint names the layout by its heading, or else by what tells the columns of two banks apart.
+func (t *table) fingerprint() string {
+	parts := []string{fmt.Sprint(t.width)}
+	for column := range t.width {
+		if t.heading.line > 0 {
+			parts = append(parts, plain(t.heading.cell(column)))
+		} else {
+			parts = append(parts, string(t.separator)+t.form(column))
+		}
+	}
+	return fmt.Sprintf("%.12x", sha256.Sum256([]byte(strings.Join(parts, "\n"))))
+}
+
+// form returns the signs within a column's days, or the meaning that its words show. Amounts and texts have no form,
+// since some files of a bank leave them empty.
+func (t *table) form(column int) string {
+	switch first := t.dated[0].cell(column); {
+	case isDay(first):
+		return "day" + strings.Join(strings.FieldsFunc(first, func(c rune) bool { return !unicode.IsPunct(c) }), "")
+	case t.mostly(column, isDirection):
+		return string(OfDirection)
+	case t.mostly(column, isState):
+		return string(OfState)
+	case t.mostly(column, isCurrency):
+		return string(OfCurrency)
+	}
+	return ""
+}
+
+// title returns what messages call a column.
+func (t *table) title(column int) string {
+	return cmp.Or(short(t.heading.cell(column)), fmt.Sprint(column+1))
+}
+
+// valueOf returns a direction or state as [Column.Values] has it. Some banks write "Gutschrift per 27.06.2026".
+func valueOf(cell string) string {
+	value, _, _ := strings.Cut(strings.ToLower(cell), " per ")
+	return value
+}
+
+// values returns the values of a column if they are few and short.
+func (t *table) values(column int) (values []string) {
+	for _, r := range t.dated {
+		if value := valueOf(r.cell(column)); !slices.Contains(values, value) {
+			if values = append(values, value); len(values) > mostValues || len(value) > longestWord {
+				return nil
+			}
+		}
+	}
+	slices.Sort(values)
+	return values
+}
+
+// checkMeanings finds the column of each meaning, and notes a doubt if the meanings cannot be right.
+func (t *table) checkMeanings(l *layout) {
+	for column, m := range l.Meanings {
+		switch _, code := readHeading(t.heading.cell(column)); {
+		case !slices.Contains(Meanings, m), l.has(m) && !m.isWords():
+			l.doubts = append(l.doubts, words.NewText("The column “%s” needs a meaning of its own.", t.title(column)))
+		case !l.has(m):
+			if l.at[m] = column; m.isMoney() && code != "" {
+				l.unit = either(l.unit, code)
+			}
+		}
+	}
+	holds := func(column int, test func(string) bool) bool {
+		return column >= 0 && (t.isEmpty(column) || t.some(column, test))
+	}
+	if !holds(l.dayColumn(), func(value string) bool { return isDay(value) || stateOf(value) != "" }) {
+		l.doubts = append(l.doubts, words.NewText("No column is known to hold the day."))
+	}
+	hasDigit := func(value string) bool { return countDigits(value) > 0 }
+	if !holds(l.column(OfAmount), hasDigit) && !holds(l.column(OfCredit), hasDigit) && !l.has(OfDebit) ||
+		!l.has(OfAmount) && !l.has(OfCredit) {
+		l.doubts = append(l.doubts, words.NewText("No column is known to hold the amount."))
+	}
+}
+
+// either returns the currency of two mentions, of which one may be "".
+func either(one, other string) string {
+	if one != "" && other != "" && one != other {
+		return unclear
+	}
+	return cmp.Or(one, other)
+}
+
+// hasMoney reports whether a record has something in a column of amounts other than those of details.
+func (l *layout) hasMoney(r *record) bool {
+	return l.money(r, OfAmount)+l.money(r, OfCredit)+l.money(r, OfDebit) != ""
+}
+
+// money returns a cell of amounts; "" = it is empty, or a dash.
+func (l *layout) money(r *record, m Meaning) string {
+	if value := r.cell(l.column(m)); strings.Trim(value, "-–—") != "" {
+		return value
+	}
+	return ""
+}
+
+// senses returns the sense of each value in the column of a meaning, and notes a doubt for each that has none.
+func (t *table) senses(
+	l *layout, m Meaning, named map[string]Sense, usual func(string) Sense, allowed ...Sense,
+) map[string]Sense {
+	if !l.has(m) {
+		return nil
+	}
+	senses, asked := map[string]Sense{}, map[string]bool{}
+	maps.Copy(senses, named)
+	for _, r := range t.dated {
+		value := valueOf(r.cell(l.column(m)))
+		if slices.Contains(allowed, senses[value]) || asked[value] || !l.hasMoney(r) || !isDay(r.cell(l.dayColumn())) {
+			continue
+		}
+		if senses[value] = usual(value); senses[value] == "" && !l.isBalance(r) {
+			asked[value] = true
+			l.doubts = append(l.doubts,
+				words.NewText("It is not certain what “%s” means in the column “%s”.", short(value), t.title(l.column(m))))
+		}
+		if len(asked) > mostValues {
+			break
+		}
+	}
+	maps.DeleteFunc(senses, func(_ string, s Sense) bool { return !slices.Contains(allowed, s) })
+	return senses
+}
+
+// findOrder finds the order in which the table's days are written. Those with points have the day first.
+func (t *table) findOrder(l *layout) {
+	var days []string
+	for _, r := range t.dated {
+		days = append(days, r.cell(l.column(OfDay)), r.cell(l.column(OfValueDay)))
+	}
+	slices.Sort(days)
+	days = slices.DeleteFunc(slices.Compact(days), func(text string) bool { return !isDay(text) })
+	possible := slices.DeleteFunc(slices.Clone(orders), func(order string) bool {
+		return slices.ContainsFunc(days, func(text string) bool { _, ok := readDay(text, order); return !ok })
+	})
+	if l.order = l.Order; slices.Contains(possible, l.Order) {
+		return
+	}
+	for _, text := range days {
+		if m := dayInDigits.FindStringSubmatch(text); len(possible) == 0 || m == nil || m[2] == "." {
+			continue
+		}
+		first, _ := readDay(text, possible[0])
+		for _, order := range possible {
+			if other, _ := readDay(text, order); !other.Equal(first) {
+				l.Order, l.doubts = "", append(l.doubts, words.NewText("“%s” could mean two days.", text))
+				return
+			}
+		}
+	}
+	l.order = DayFirst
+	if len(possible) > 0 && !slices.ContainsFunc(days, func(text string) bool { return strings.Count(text, ".") > 1 }) {
+		l.order = possible[0]
+	}
+}
+
+// findDecimal finds the decimal mark for amounts such as 1.234. Other amounts can show that it parts thousands.
+func (t *table) findDecimal(l *layout) {
+	var doubtful, marks string
+	for column, m := range l.Meanings {
+		if !m.isMoney() && m != OfBalance {
+			continue
+		}
+		for _, r := range t.records {
+			switch f, ok := readFigure(r.cell(column)); {
+			case !ok || f.Fraction == "":
+			case f.Doubt != 0 && m != OfBalance:
+				doubtful = cmp.Or(doubtful, r.cell(column))
+			case f.Doubt == 0:
+				mark := "."
+				if strings.Contains(r.cell(column), ","+f.Fraction) && !strings.Contains(r.cell(column), "."+f.Fraction) {
+					mark = ","
+				}
+				marks = either(marks, mark)
+			}
+		}
+	}
+	isNamed := l.Decimal == "." || l.Decimal == ","
+	f, _ := readFigure(doubtful)
+	switch {
+	case marks == unclear: // no amount in doubt can be read
+		l.mark = ""
+	case isNamed && either(marks, l.Decimal) != unclear:
+		l.mark = l.Decimal
+	case doubtful == "" || marks != "" && marks != string(f.Doubt):
+		l.mark = marks
+	case isNamed:
+		l.mark = ""
+	default:
+		l.Decimal, l.doubts = "", append(l.doubts, words.NewText("“%s” could mean two amounts.", doubtful))
+	}
+}
+
+// samples returns the first rows, and those that show another value of a column with few values.
+func (t *table) samples(columns []Column) (samples [][]string) {
+	const always = 3
+	seen := map[string]bool{}
+	for i, r := range t.dated {
+		isNew := false
+		for column, c := range columns {
+			if c.Values != nil && len(c.Values) <= mostSamples/2 {
+				key := fmt.Sprint(column, " ", valueOf(r.cell(column)))
+				isNew, seen[key] = isNew || !seen[key], true
+			}
+		}
+		if isNew || i < always {
+			cells := make([]string, len(columns))
+			for column := range cells {
+				cells[column] = fmt.Sprintf("%.*s", maxName, joined(r.cell(column)))
+			}
+			if samples = append(samples, cells); len(samples) == mostSamples {
+				break
+			}
+		}
+	}
+	return samples
+}

@@ -1,0 +1,203 @@
+package bank
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+
+	"golang.org/x/text/currency"
+
+	"github.com/parterre/parterre/actors/typed"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+)
+
+// figure is an amount as a cell of CSV has it.
+type figure struct {
+	typed.Number
+	isNegative bool
+	unit       string // the currency's code or sign beside it
+}
+
+var (
+	figureParts = regexp.MustCompile(`^([-+(]?) *([A-Za-z]{3}|S?Fr\.?|kr\.?|\p{Sc})? *([-+]?) *(\d[\d.,'’‘´ ]*?|[.,]\d+)` +
+		`([.,]-+)? *([-+]?) *(CR|DR|DB|[CDHS])? *([A-Za-z]{3}|Euros?|S?Fr\.?|kr\.?|\p{Sc})? *(\)?)$`)
+	plainSigns = strings.NewReplacer("−", "-", "–", "-", "—", "-")
+)
+
+// readFigure reads an amount with its sign and currency: -1'200.50, 1.200,50-, (5.00), 5,00 S, CHF 80.- or 5,00 €.
+func readFigure(text string) (f figure, ok bool) {
+	const longest = 40
+	if text == "" || len(text) > longest {
+		return f, false
+	}
+	m := figureParts.FindStringSubmatch(plainSigns.Replace(typed.PlainSpaces(strings.TrimPrefix(text, "'"))))
+	if m == nil || (m[1] == "(") != (m[9] == ")") || m[2] != "" && m[8] != "" {
+		return f, false
+	}
+	signs, digits := m[1]+m[3]+m[6], m[4]
+	if digits[0] == '.' || digits[0] == ',' {
+		digits = "0" + digits
+	}
+	f.Number, ok = typed.ReadNumber(digits)
+	if m[5] != "" && f.Doubt != 0 {
+		f.Number = f.Thousands()
+	}
+	isDebit := m[7] != "" && strings.ContainsAny(m[7], "DS")
+	f.unit, f.isNegative = m[2]+m[8], signs == "-" || signs == "(" || isDebit
+	_, isUnit := currencyOf(f.unit)
+	isAtOdds := signs != "" && m[7] != "" && (signs == "+") == isDebit
+	return f, ok && len(signs) <= 1 && !isAtOdds && (f.unit == "" || isUnit) && (m[5] == "" || f.Fraction == "")
+}
+
+func isFigure(text string) bool { _, is := readFigure(text); return is }
+
+// hasCents reports whether a text is an amount with a fraction, as few other numbers are.
+func hasCents(text string) bool { f, is := readFigure(text); return is && f.Fraction != "" }
+
+// minor returns the figure with its sign in minor units. Decimal is the file's decimal mark; "" = it is not known.
+func (f figure) minor(code, decimal string) (int64, bool) {
+	if f.Doubt != 0 && string(f.Doubt) != decimal {
+		f.Number = f.Thousands()
+	}
+	minor, fits := f.Scaled(words.Decimals(code))
+	fits = fits && minor <= maxAmount && (f.Doubt == 0 || decimal != "")
+	if f.isNegative {
+		minor = -minor
+	}
+	return minor, fits
+}
+
+// fixedAmount reads an amount of a format that has one decimal mark, and no sign.
+func fixedAmount(text, mark, code string) (int64, error) {
+	text = strings.TrimSpace(text)
+	whole, fraction, _ := strings.Cut(strings.TrimPrefix(text, "+"), mark)
+	minor, fits := typed.Number{Whole: cmp.Or(whole, "0"), Fraction: fraction}.Scaled(words.Decimals(code))
+	if !fits || minor < 0 || minor > maxAmount || whole+fraction == "" || !isCode(code) {
+		return 0, wrongAmount(strings.TrimSpace(text + " " + code))
+	}
+	return minor, nil
+}
+
+func isCode(text string) bool {
+	return len(text) == len("CHF") && !strings.ContainsFunc(text, func(c rune) bool { return c < 'A' || c > 'Z' })
+}
+
+// unclear stands for the currency of a sign that several currencies have.
+const unclear = "?"
+
+var currencySigns = map[string]string{
+	"€": "EUR", "EURO": "EUR", "EUROS": "EUR", "£": "GBP", "FR": "CHF", "SFR": "CHF", "SCHWEIZER FRANKEN": "CHF",
+	"DOLLAR": unclear, "DOLLARS": unclear,
+}
+
+// currencyOf returns the code of a currency's code or sign, and reports whether the text is one.
+func currencyOf(text string) (code string, ok bool) {
+	text = strings.ToUpper(strings.TrimSuffix(text, "."))
+	if code, ok = currencySigns[text]; ok {
+		return code, true
+	}
+	if signs := []rune(text); text == "KR" || len(signs) == 1 && unicode.Is(unicode.Sc, signs[0]) {
+		return unclear, true
+	}
+	if !isCode(text) || text == "XXX" {
+		return "", false
+	}
+	_, err := currency.ParseISO(text)
+	return text, err == nil
+}
+
+var (
+	dayInDigits = regexp.MustCompile(`^(\d{1,4})([./-]) ?(\d\d?)[./-] ?(\d{4}|\d\d?)\.?` +
+		`(?:$|[+-]\d\d:\d\d$|[ T,-]+\(?\d\d?(?:[:h]\d\d|\.\d\d(?:\.\d\d| Uhr)))`)
+	dayRunOn   = regexp.MustCompile(`^(20\d\d)()(\d\d)(\d\d)$`)
+	dayInWords = regexp.MustCompile(`\pL{3}.*\b\d{4}\b`)
+)
+
+// readDay reads a day whose parts have an order, unless its form shows another. A time behind it does not count.
+func readDay(text, order string) (day time.Time, ok bool) {
+	const longest = 40
+	if text == "" || len(text) > longest {
+		return day, false
+	}
+	m := dayInDigits.FindStringSubmatch(text)
+	if m == nil {
+		m = dayRunOn.FindStringSubmatch(text)
+	}
+	if m == nil {
+		if !dayInWords.MatchString(text) {
+			return day, false
+		}
+		at, err := typed.Time(text, time.UTC)
+		return time.Date(at.Year(), at.Month(), at.Day(), 0, 0, 0, 0, time.UTC), err == nil
+	}
+	year, month, date := m[4], m[3], m[1]
+	switch {
+	case len(m[1]) > 2, order == YearFirst && len(m[4]) <= 2:
+		year, date = date, year
+	case order == MonthFirst:
+		month, date = date, month
+	}
+	if len(year) == 2 {
+		year = "20" + year
+	}
+	day, err := time.Parse("2006-1-2", year+"-"+month+"-"+date)
+	return day, err == nil
+}
+
+var orders = []string{DayFirst, MonthFirst, YearFirst}
+
+// isDay reports whether a text is a day in any order.
+func isDay(text string) bool {
+	for _, order := range orders {
+		if _, is := readDay(text, order); is {
+			return true
+		}
+	}
+	return false
+}
+
+// ibanInText matches an IBAN, with or without the spaces of paper.
+var ibanInText = regexp.MustCompile(`\b[A-Z]{2}\d\d(?:[A-Z\d]{11,30}|` +
+	`(?: [A-Z\d]{4}){2,7}(?: \d[A-Z\d]{0,2}| [A-Z])?)\b`)
+
+// findIBAN returns the first IBAN in a text; "" = it has none.
+func findIBAN(text string) string {
+	found := strings.ReplaceAll(ibanInText.FindString(strings.ToUpper(typed.PlainSpaces(text))), " ", "")
+	if !iban.MatchString(found) || strings.HasPrefix(found, "RF") { // that is a reference
+		return ""
+	}
+	for _, cut := range []int{0, len("GIRO"), len("CHF"), 1} { // a short word behind it looks like its end
+		if start := found[:len(found)-cut]; remainder(start[4:]+start[:4]) == 1 && iban.MatchString(start) {
+			return start
+		}
+	}
+	return found
+}
+
+// accountOf returns the account that a text names, in the form of [Row.Account].
+func accountOf(text string) string {
+	if text == "" {
+		return ""
+	}
+	number := strings.ToUpper(strings.Trim(strings.Join(strings.Fields(text), ""), "'"))
+	return cmp.Or(findIBAN(text), findIBAN(number), fmt.Sprintf("%.*s", maxName, number))
+}
+
+func countDigits(text string) (digits int) {
+	for _, c := range text {
+		if c >= '0' && c <= '9' {
+			digits++
+		}
+	}
+	return digits
+}
+
+// numberOf returns the number of digits that a pattern has matched.
+func numberOf(digits string) int {
+	number, _ := strconv.Atoi(digits)
+	return number
+}

@@ -1,0 +1,62 @@
+package sale
+
+import (
+	"context"
+	"crypto/sha256"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+)
+
+// ErrNoAccount says that staff have not entered the seller's address and IBAN yet.
+var ErrNoAccount = errors.New("sale: the shop has no bank account")
+
+// Account returns the seller's account; nil = there is none, and the shop writes no invoices.
+func (s *Sale) Account(ctx context.Context) (account *bank.Account, err error) {
+	err = s.Store.QueryRowContext(ctx, `select account from shop`).Scan(asJSON{&account})
+	return account, err
+}
+
+// SetAccount sets the account for the invoices from now on.
+func (s *Sale) SetAccount(account *bank.Account) error {
+	return s.Store.ExecTx(`update shop set account = $1`, asJSON{account})
+}
+
+// KeepLogo stores a JPEG picture for good, and returns the key by which an account names it.
+func (s *Sale) KeepLogo(picture []byte) (key string, err error) {
+	key = fmt.Sprintf("%x", sha256.Sum256(picture))
+	return key, s.Store.Tx(func(tx *sql.Tx) error {
+		_, err := store.Insert(tx, `insert into invoice_logos (logo, picture) values ($1, $2)`, key, picture)
+		return err
+	})
+}
+
+// Logo returns the picture of an account; nil = it has none.
+func (s *Sale) Logo(ctx context.Context, account *bank.Account) (picture []byte, err error) {
+	if account.Logo != "" {
+		err = s.Store.QueryRowContext(ctx, `select picture from invoice_logos where logo = $1`, account.Logo).Scan(&picture)
+	}
+	return picture, err
+}
+
+// IsExempt reports whether a chosen place of a purchase costs money and has no VAT, though it is no gift card and no
+// donation. Its invoice then needs a reason.
+func (s *Sale) IsExempt(ctx context.Context, p *Purchase) (bool, error) {
+	var bill Bill
+	for _, l := range p.Chosen() {
+		show, err := setting.Tables{Store: s.Store}.ShowOf(ctx, l.Event)
+		if err != nil {
+			return false, err
+		}
+		if !show.Kind.IsUntaxed() {
+			bill.addPlaces(l.Event, l.Places)
+		}
+	}
+	err := s.addVAT(ctx, bill, p.Bill)
+	return slices.ContainsFunc(bill, func(l BillLine) bool { return l.VAT == 0 && l.Price > 0 }), err
+}

@@ -1,0 +1,136 @@
+package sale
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// longestCart is how long after a cart's beginning a new line may still keep the other lines held.
+const longestCart = 30*time.Minute - 2*time.Second // an extension is in whole seconds, and takes a moment
+
+// shareDeadline gives a cart the deadline of its earliest hold. A new date first extends the other lines to its own
+// deadline, and a new extra is extended to the cart's.
+func (s *Sale) shareDeadline(ctx context.Context, p *Purchase, held holds) error {
+	var wanted int64
+	isNew := map[*Line]bool{}
+	for _, l := range p.Lines {
+		isNew[l], l.Until = l.Until == 0, math.MaxInt64
+		for i := range held[l] {
+			l.Until = min(l.Until, held[l][i].ExpiresAt.UnixMilli())
+		}
+		if isNew[l] && !l.IsExtra && p.PayUntil > 0 {
+			wanted = max(wanted, min(l.Until, p.Created+longestCart.Milliseconds()))
+		}
+	}
+	for _, l := range p.Lines {
+		until := wanted
+		if isNew[l] && l.IsExtra {
+			until = p.PayUntil
+		} else if isNew[l] {
+			continue
+		}
+		if err := s.keepUntil(ctx, l, until); err != nil {
+			return err
+		}
+	}
+	p.PayUntil = p.deadline()
+	return nil
+}
+
+// keepUntil extends a line without using up the extension that its checkout needs. A line from a waiting room is left
+// alone, so that no cart gets round a room. The room is asked for, since a form can leave out its pass.
+func (s *Sale) keepUntil(ctx context.Context, l *Line, until int64) error {
+	if until-l.Until < time.Second.Milliseconds() || l.Pass != "" {
+		return nil
+	}
+	for _, event := range l.Events() {
+		if _, err := s.Core.Room(ctx, event); !refused(err) {
+			return err
+		}
+	}
+	seconds := int(math.Ceil(time.Until(time.UnixMilli(until)).Seconds()))
+	if err := l.extend(ctx, s.Core, seconds, true, ""); client.CodeOf(err) != client.CodeNotAllowed {
+		return err
+	}
+	return nil // the shop's key lacks the role box_office
+}
+
+// deadline returns when the earliest hold ends. An extra does not shorten an offer or a link for paying: it is taken
+// again with the payment.
+func (p *Purchase) deadline() int64 {
+	until := p.Lines[0].Until
+	for _, l := range p.Lines {
+		if !l.IsExtra || !p.IsOffer() && !p.Request.ByStaff {
+			until = min(until, l.Until)
+		}
+	}
+	return until
+}
+
+// extendForPaying gives the buyer the whole time again, to pay, where the events allow it. events has the first event
+// of each chosen line.
+func (s *Sale) extendForPaying(ctx context.Context, p *Purchase, events map[*Line]*client.Event) error {
+	for _, l := range p.Lines {
+		event := events[l]
+		if l.IsExtra {
+			event = events[p.Lines[0]]
+		} else {
+			l.Until = max(l.Until, p.PayUntil) // staff keep places for longer, and so does a wait in line
+		}
+		if time.Until(time.UnixMilli(l.Until)) > time.Duration(event.HoldTTLSeconds)*time.Second {
+			continue
+		}
+		if err := l.extend(ctx, s.Core, event.HoldTTLSeconds, false, fmt.Sprintf("%s/extend/", p.ID)); err != nil {
+			return err
+		}
+	}
+	p.PayUntil = max(p.PayUntil, p.deadline())
+	return nil
+}
+
+// KeepFor keeps a purchase's places for a time from now, and notes that in PayUntil. A key without the role box_office
+// needs one of the extensions that the event allows.
+func (s *Sale) KeepFor(ctx context.Context, p *Purchase, long time.Duration) error {
+	const longestHold = 24 * time.Hour // that the core allows
+	seconds := int(math.Ceil(min(long, longestHold).Seconds()))
+	for _, l := range p.Lines {
+		err := l.extend(ctx, s.Core, seconds, true, "")
+		if client.CodeOf(err) == client.CodeNotAllowed {
+			err = l.extend(ctx, s.Core, seconds, false, "")
+		}
+		if err != nil {
+			return err
+		}
+	}
+	p.PayUntil = max(p.PayUntil, p.deadline())
+	return nil
+}
+
+// extend keeps the places of a line for a time from now, and notes that in Until. Unless it is overriding, it uses up
+// one of the extensions that the event allows. keys begins the idempotency keys; "" = the call needs none.
+func (l *Line) extend(ctx context.Context, core *client.Client, seconds int, isOverriding bool, keys string) error {
+	until := int64(math.MaxInt64)
+	for _, r := range l.reservations() {
+		options := l.showPass()
+		if keys != "" {
+			options = append(options, client.WithKey(keys+r.name))
+		}
+		ends, err := r.extend(ctx, core, seconds, isOverriding, options...)
+		switch {
+		case refused(err) || lacksPass(err) || err == nil && ends == nil: // it may have had its extensions, or be over
+			until = 0
+		case err != nil:
+			return err
+		default:
+			until = min(until, ends.UnixMilli())
+		}
+	}
+	if until > l.Until || until > 0 && keys == "" { // a repeated key gets the first answer
+		l.Until = until
+	}
+	return nil
+}

@@ -1,0 +1,101 @@
+package sale
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// Online is the means of the money that went through the provider.
+const Online = "online"
+
+// Share is the money of one means.
+type Share struct {
+	Means  string `json:"means"`
+	Amount int64  `json:"amount"`
+}
+
+// PaidBy returns what was paid by each means, if the provider has captured a sum. What went back is not taken off.
+func (all Payments) PaidBy(captured int64) (shares []Share) {
+	isIncoming, sums := map[string]bool{}, map[string]int64{Online: captured}
+	for i := range all {
+		m := &all[i]
+		isIncoming[m.ID] = m.Amount > 0 && m.Corrects == "" && !m.isLent() || isIncoming[m.Corrects]
+		if isIncoming[m.ID] {
+			sums[m.Means] += m.Amount
+		}
+	}
+	for _, means := range []string{Gift, Online, Cash, Terminal, OldTill, Bank, Credit} {
+		if sums[means] > 0 {
+			shares = append(shares, Share{means, sums[means]})
+		}
+	}
+	return shares
+}
+
+// Facts are what was true of a purchase when one of its invoices was written.
+type Facts struct {
+	Zone string `json:"zone"` // of the invoice's days
+	Sold string `json:"sold"` // the day of the sale, as 2027-03-26
+	// Corrects has the Number of each invoice of which a credit note takes something back, the oldest first.
+	Corrects []int64 `json:"corrects,omitempty"`
+
+	Earlier   int64   `json:"earlier,omitempty"` // the sum of the earlier invoices and credit notes
+	Paid      []Share `json:"paid,omitempty"`
+	GivenBack int64   `json:"given_back,omitempty"` // of that, before this invoice
+
+	// With this invoice, money goes back through the provider, goes to gift cards, or is owed since a refund failed.
+	// What staff give back is in the invoice's ToPay.
+	Refunded   int64 `json:"refunded,omitempty"`
+	ToGiftCard int64 `json:"to_gift_card,omitempty"`
+	Owed       int64 `json:"owed,omitempty"`
+}
+
+// factsOf returns the facts of an invoice that follows some others, if the provider has captured a sum.
+func (s *Sale) factsOf(i *Invoice, earlier Invoices, p *Purchase, captured int64) *Facts {
+	sold := s.local(cmp.Or(p.SoldAt, time.Now().UnixMilli()))
+	f := &Facts{
+		Zone: sold.Location().String(), Sold: sold.Format(time.DateOnly),
+		Paid: p.Payments.PaidBy(captured), GivenBack: p.GivenBack(),
+	}
+	for k := range earlier {
+		f.Earlier += earlier[k].Total()
+	}
+	if i.IsCredit() {
+		f.Corrects = earlier.correctedBy(i)
+	}
+	return f
+}
+
+// correctedBy returns the invoices that charge what a credit note takes back. Of equal lines, the newest go back first.
+func (all Invoices) correctedBy(credit *Invoice) (numbers []int64) {
+	standing := map[BillLine][]int64{} // for each unit that is charged, the invoice that charges it
+	for _, i := range append(slices.Clip(all), *credit) {
+		numbers = nil
+		for _, l := range i.Bill() {
+			quantity := int(l.Quantity)
+			if l.Quantity = 0; quantity > 0 {
+				standing[l] = append(standing[l], slices.Repeat([]int64{i.Number}, quantity)...)
+				continue
+			}
+			left := max(0, len(standing[l])+quantity)
+			numbers, standing[l] = append(numbers, standing[l][left:]...), standing[l][:left]
+		}
+	}
+	slices.Sort(numbers)
+	return slices.Compact(numbers)
+}
+
+// Service returns the first and the last day of the events that an invoice is for, as 2027-03-26. Without a date among
+// them, both are the day of the sale. They are "" on an invoice of an earlier version.
+func (i *Invoice) Service() (first, last string) {
+	for k := range i.Lines {
+		if day := i.Lines[k].Day; day != "" {
+			first, last = min(cmp.Or(first, day), day), max(last, day)
+		}
+	}
+	if first == "" && i.Facts != nil {
+		return i.Facts.Sold, i.Facts.Sold
+	}
+	return first, last
+}

@@ -1,0 +1,49 @@
+package sale
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// oldRow has the columns in which release 0.3.0 and earlier ones kept what is now in the column lines.
+type oldRow struct {
+	places []client.Place
+	season Season
+	extras []struct {
+		Extra
+		Key, Hold string
+	}
+}
+
+// lines returns the lines of such a row. Their IDs and keys repeat the calls that may be under way, and each line keeps
+// its fees.
+func (old *oldRow) lines(p *Purchase) []*Line {
+	first := &Line{
+		ID: FirstLine, Event: p.Event, Hold: p.Hold, Choice: p.Request.Choice, Key: fmt.Sprintf("%s/hold/%d", p.ID, p.round),
+		IsNew: p.Step == Hold && len(old.places) == 0, Season: old.season, Places: old.places, Total: p.Amount,
+		IsCoded: p.CodeUses > 0, Uses: p.CodeUses, Discount: p.Discount,
+	}
+	if !first.IsNew {
+		first.Until = p.PayUntil
+	}
+	lines := []*Line{first}
+	for i, e := range old.extras {
+		if e.Hold == "" && (e.Quantity == 0 || !slices.Contains([]string{Hold, Price}, p.Step)) {
+			continue
+		}
+		l := e.line(p)
+		l.ID, l.Key, l.Hold, l.Total, first.Total = strconv.Itoa(i+1), e.Key, e.Hold, e.Total, first.Total-e.Total
+		if e.Price > 0 { // its key may have been sent with this request
+			l.Override, l.Areas[0].Price = true, &e.Price
+		}
+		if l.IsNew = e.Hold == ""; !l.IsNew {
+			l.Places, l.Until = []client.Place{{Area: e.Area, Quantity: e.Quantity}}, p.PayUntil
+		}
+		l.IsLeaving = e.Quantity == 0 && e.Area != "" // tickets that were passed on or recovered have no area
+		lines = append(lines, l)
+	}
+	return lines
+}

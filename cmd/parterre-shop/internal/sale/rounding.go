@@ -1,0 +1,107 @@
+package sale
+
+import (
+	"context"
+	"database/sql"
+)
+
+// Cash is rounded in one place, when its payment is booked. The payment keeps its exact Amount, so what a purchase owes
+// does not depend on coins. Only drawers, receipts and the books add its Rounding.
+
+// Handed returns the money that has changed hands.
+func (m Payment) Handed() int64 { return m.Amount + m.Rounding }
+
+// Handed returns the money that has changed hands by a means: what was paid, less what was given back.
+func (all Payments) Handed(means string) (sum int64) {
+	for i := range all {
+		if all[i].Means == means {
+			sum += all[i].Handed()
+		}
+	}
+	return sum
+}
+
+// Rounding returns how much more cash the buyer has left at the till than the payments' amounts say.
+func (all Payments) Rounding() int64 { return all.Handed(Cash) - all.By(Cash) }
+
+// RoundedIn returns how much more cash the buyer has paid than the payments' amounts say.
+func (all Payments) RoundedIn() int64 { return all.Rounding() + all.roundedBack() }
+
+// HandedIn is [Purchase.Taken] for people to read: with cash as it was rounded.
+func (p *Purchase) HandedIn() int64 { return p.Taken() + p.Payments.RoundedIn() }
+
+// HandedBack is [Purchase.GivenBack] with cash as it was rounded.
+func (p *Purchase) HandedBack() int64 { return p.GivenBack() + p.Payments.roundedBack() }
+
+// HandedBackByStaff is [Purchase.ByHand] with cash as it was rounded, and without [Purchase.ThroughBank].
+func (p *Purchase) HandedBackByStaff() int64 {
+	return p.ByHand() - p.ThroughBank() + p.Payments.roundedBack()
+}
+
+// roundedBack returns how much more cash the buyer has got back than the payments' amounts say.
+func (all Payments) roundedBack() (sum int64) {
+	for _, m := range all.Valid() {
+		if m.Amount < 0 {
+			sum -= m.Rounding
+		}
+	}
+	return sum
+}
+
+// cashSoFar is a purchase's cash: the sum of the exact amounts, and the sum of their roundings.
+type cashSoFar struct{ amount, rounding int64 }
+
+// inCoins returns the cash that changes hands for a further amount. Half a coin counts as a whole one. It makes up for
+// earlier roundings, so that several returns add up to no more than a single one, and the last gives back all that is
+// left of what the buyer handed over, whatever the coin is by then.
+func (c cashSoFar) inCoins(amount, coin int64) int64 {
+	sign := int64(1)
+	if amount < 0 {
+		sign = -1
+	}
+	due := max(0, sign*(amount-c.rounding))
+	cash := sign * ((due + coin/2) / coin * coin)
+	switch {
+	case c.amount+amount == 0:
+		return sign * due
+	case amount%coin == 0:
+		cash = amount
+	}
+	if amount < 0 && c.amount+amount > 0 { // a part is never more than the whole, also if the coin has changed
+		cash = max(cash, min(0, -c.amount-c.rounding))
+	}
+	return cash
+}
+
+// rowReader is a database or a transaction.
+type rowReader interface {
+	QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row
+}
+
+func inCash(ctx context.Context, db rowReader, purchase, currency string, amount int64) (int64, error) {
+	var before cashSoFar
+	var coin int64
+	err := db.QueryRowContext(ctx, `select coalesce((select coin from coins where currency = $2), 1),
+		cast(coalesce(sum(amount), 0) as bigint), cast(coalesce(sum(rounding), 0) as bigint)
+		from payments where purchase = $1 and means = 'cash'`, purchase, currency).
+		Scan(&coin, &before.amount, &before.rounding)
+	if err != nil {
+		return 0, err
+	}
+	return before.inCoins(amount, coin), nil
+}
+
+// InCash returns the cash that would change hands now for an amount of a purchase; below 0 = it is given back.
+func (s *Sale) InCash(ctx context.Context, purchase, currency string, amount int64) (int64, error) {
+	return inCash(ctx, s.Store, purchase, currency, amount)
+}
+
+// round sets the rounding of a new payment. A row that undoes another keeps the rounding that it was given.
+func (m *Payment) round(tx *sql.Tx) error {
+	if m.Means != Cash || m.Purchase == "" || m.ID == m.Corrects+undoing {
+		return nil
+	}
+	cash, err := inCash(context.Background(), tx, m.Purchase, m.Currency, m.Amount)
+	m.Rounding = cash - m.Amount
+	return err
+}

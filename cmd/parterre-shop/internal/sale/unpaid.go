@@ -1,0 +1,40 @@
+package sale
+
+import "context"
+
+// Unpaid is an invoice of which something is outstanding.
+type Unpaid struct {
+	Invoice            // whose reference the buyer is to name
+	Outstanding int64  // of the whole purchase, now
+	Due         int64  // now; 0 = the wait has ended, and staff have to decide
+	Instead     string // the purchase that was exchanged for this one; "" = none
+	IsTakenBack bool   // it has a [Purchase.ThroughBank]
+}
+
+// UnpaidInvoices returns the invoices that wait for money, the most urgent first.
+func (s *Sale) UnpaidInvoices(ctx context.Context) (unpaid []Unpaid, err error) {
+	const waiting = `from purchases where billing != '' and outstanding > 0`
+	invoices, err := s.FindInvoices(ctx, `purchase in (select purchase `+waiting+`) order by number`)
+	if err != nil {
+		return nil, err
+	}
+	of := map[string]Invoices{}
+	for i := range invoices {
+		of[invoices[i].Purchase] = append(of[invoices[i].Purchase], invoices[i])
+	}
+	const columns = `select purchase, outstanding, pay_until, request, exists (select 1 from payments m
+		where m.purchase = purchases.purchase and m.amount < 0 and m.payment like '` + fromFile + `%') `
+	for scan := range s.Store.Rows(ctx, columns+waiting+` order by pay_until, created`) {
+		var id string
+		var request Request
+		var u Unpaid
+		if err := scan(&id, &u.Outstanding, &u.Due, asJSON{&request}, &u.IsTakenBack); err != nil {
+			return nil, err
+		}
+		if all := of[id]; all != nil {
+			u.Invoice, u.Instead = *all.Payable(all.Last().Number), request.Instead
+			unpaid = append(unpaid, u)
+		}
+	}
+	return unpaid, nil
+}

@@ -1,0 +1,158 @@
+package orders
+
+import (
+	"cmp"
+	"errors"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+)
+
+const maxLogoBytes = 5 << 20
+
+var accountForm = form.Upload(maxLogoBytes).With(desk.Paragraph, "footer", "exemption")
+
+// accountPage has what all invoices say of the house.
+type accountPage struct {
+	*bank.Account
+	Next  string // the number of the next invoice
+	Begin int64  // the first number, while no invoice has it; else 0
+}
+
+// readAccount returns the account, which is empty until staff have saved it.
+func readAccount(v *desk.Visit) (*bank.Account, error) {
+	account, err := v.Sale.Account(v.R.Context())
+	return cmp.Or(account, &bank.Account{}), err
+}
+
+func showAccount(v *desk.Visit) (err error) {
+	p := &accountPage{}
+	if p.Account, err = readAccount(v); err != nil {
+		return err
+	}
+	if p.Next, p.Begin, err = v.Sale.NextNumber(v.R.Context(), &p.Numbering); err != nil {
+		return err
+	}
+	if p.HasWrongVATNumber() {
+		v.Warning = v.T("The VAT number “%s” does not have the form that its country gives them. Check it, since "+
+			"invoices never change. Any other number belongs under “Tax number”.", p.VATNumber)
+	}
+	p.IBAN = bank.InFours(p.IBAN)
+	return v.Show("account", "Bank account", p)
+}
+
+// saveAccount saves the fields that the form has. The form of an earlier version lacks some, which keep their values.
+func saveAccount(v *desk.Visit) error {
+	account, err := readAccount(v)
+	if err != nil {
+		return err
+	}
+	for _, read := range []func(*desk.Visit, *bank.Account) error{readSeller, readIBAN, readNumbering, readLogo} {
+		if err := read(v, account); err != nil {
+			return err
+		}
+	}
+	if err := v.Sale.SetAccount(account); err != nil {
+		return err
+	}
+	v.Log.Info("the bank account for invoices was set", "by", v.Me.Key, "iban", account.IBAN)
+	return v.Done(accountPath, "The account is saved. It stands on all invoices from now on.")
+}
+
+// readSeller reads the house's address, its tax numbers and its notes.
+func readSeller(v *desk.Visit, a *bank.Account) error {
+	const footerLines = 8
+	address, err := desk.PostalAddress(v, &a.Address)
+	if err != nil {
+		return err
+	}
+	a.Address = *address
+	for _, f := range []struct {
+		field string
+		name  words.Label
+		text  *string
+		most  int
+	}{
+		{"vat_number", "“VAT number”", &a.VATNumber, 70},
+		{"tax_number", "“Tax number”", &a.TaxNumber, 70},
+		{"holder", "“Account holder”", &a.Holder, 70},
+		{"exemption", "“Reason for no VAT”", &a.Exemption, 300},
+		{"footer", "“Footer”", &a.Footer, 800},
+	} {
+		if v.R.Form.Has(f.field) {
+			*f.text = desk.PlainLines(v.Field(f.field))
+		}
+		if utf8.RuneCountInString(*f.text) > f.most {
+			return desk.InvalidAt(f.field, "%s may have %s characters.", f.name, f.most)
+		}
+	}
+	a.Exemption = strings.Join(strings.Fields(a.Exemption), " ")
+	switch {
+	case strings.Count(a.Footer, "\n") >= footerLines:
+		return desk.InvalidAt("footer", "“Footer” may have %s lines.", footerLines)
+	case !v.R.Form.Has("tax_number") || a.IsInSwitzerland():
+	case a.Street == "":
+		return desk.InvalidAt("to_street", "Outside Switzerland, invoices need “Street and number”.")
+	case a.VATNumber == "" && a.TaxNumber == "":
+		return desk.InvalidAt("tax_number", "Outside Switzerland, invoices need a “VAT number” or a “Tax number”.")
+	}
+	return nil
+}
+
+func readIBAN(v *desk.Visit, a *bank.Account) (err error) {
+	switch a.IBAN, err = bank.ReadIBAN(v.Field("iban")); {
+	case errors.Is(err, bank.ErrQRIBAN):
+		return desk.InvalidAt("iban", "This is a QR-IBAN. Enter the ordinary IBAN of the same account.")
+	case err != nil:
+		return desk.InvalidAt("iban", "This is no IBAN: a character is wrong or missing.")
+	}
+	return nil
+}
+
+func readNumbering(v *desk.Visit, a *bank.Account) error {
+	if !v.R.Form.Has("prefix") {
+		return nil
+	}
+	first, err := v.WholeField("first", "“First number”")
+	if err != nil {
+		return err
+	}
+	switch a.Numbering, err = v.Sale.ReadNumbering(v.R.Context(), v.Field("prefix"), int64(first), &a.Numbering); {
+	case errors.Is(err, sale.ErrPrefix):
+		return desk.InvalidAt("prefix", "“Prefix” may have %s characters: A to Z, digits, {year} and - / . It must not "+
+			"begin with a sign or RF, nor end with a digit or the year.", sale.MaxPrefix)
+	case errors.Is(err, sale.ErrFirstTooHigh):
+		return desk.InvalidAt("first", "“First number” may have nine digits.")
+	case errors.Is(err, sale.ErrSeriesBegun):
+		return desk.InvalidAt("first", "Invoices with this prefix exist, and their numbers go on without a gap. "+
+			"Leave “First number” empty, or choose another prefix.")
+	}
+	return err
+}
+
+func readLogo(v *desk.Visit, a *bank.Account) error {
+	if v.Field("no_logo") != "" {
+		a.Logo = ""
+	}
+	file, err := v.FileField("logo")
+	if err != nil || len(file) == 0 {
+		return err
+	}
+	picture, err := setting.ReadPicture(file)
+	if err != nil {
+		return desk.InvalidAt("logo", "The picture cannot be used: %s.", err)
+	}
+	a.Logo, err = v.Sale.KeepLogo(picture)
+	return err
+}
+
+func accountVersion(v *desk.Visit) (string, error) {
+	account, err := v.Sale.Account(v.R.Context())
+	return desk.Digest(account), err
+}

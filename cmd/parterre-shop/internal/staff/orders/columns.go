@@ -1,0 +1,238 @@
+package orders
+
+import (
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/banking"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+)
+
+const columnsPath = bankPath + "/columns"
+
+// choice is an option of a list in the form.
+type choice struct {
+	Value string
+	Name  words.Label
+}
+
+var meaningNames = map[bank.Meaning]words.Label{
+	bank.OfText: "Text", bank.OfDay: "Day of the booking", bank.OfValueDay: "Value day",
+	bank.OfAmount: "Amount, with a sign or a direction", bank.OfCredit: "Money that arrives",
+	bank.OfDebit: "Money that leaves", bank.OfDetail: "Amount of a part of the row above",
+	bank.OfDirection: "Direction: credit or debit", bank.OfState: "State: booked or not", bank.OfCurrency: "Currency",
+	bank.OfAccount: "Your own account", bank.OfPayer: "Payer", bank.OfReference: "Reference",
+	bank.OfName: "The bank’s number for the payment", bank.OfBalance: "Account balance", bank.OfNothing: "Leave it out",
+}
+
+var (
+	notChosen    = choice{"", "Not chosen"}
+	senseChoices = map[bank.Meaning][]choice{
+		bank.OfDirection: {
+			notChosen, {string(bank.MeansCredit), "Money that arrives"}, {string(bank.MeansDebit), "Money that leaves"},
+		},
+		bank.OfState: {
+			notChosen,
+			{string(bank.MeansBooked), "Booked by the bank"},
+			{string(bank.MeansPending), "Not booked yet"},
+			{string(bank.MeansOther), "Declined or cancelled"},
+		},
+	}
+	asShown      = choice{"", "As each file shows it"}
+	orderChoices = []choice{
+		asShown,
+		{bank.DayFirst, "Day, month, year"},
+		{bank.MonthFirst, "Month, day, year"},
+		{bank.YearFirst, "Year, month, day"},
+	}
+	decimalChoices = []choice{asShown, {".", "Point, as in 12.50"}, {",", "Comma, as in 12,50"}}
+)
+
+// list is a list of the form.
+type list struct {
+	Field   string
+	Name    *words.Text
+	Chosen  string
+	Choices []choice
+	set     func(string)
+}
+
+// columnsPage lets staff name the columns of a file, and shows how its rows are then read.
+type columnsPage struct {
+	*banking.Draft
+	*banking.Preview
+	Fault       *words.Text // nil = the file has none
+	Lists       []list
+	Rows        []*banking.Line
+	IsLookalike bool         // the file is shown each time
+	named       bank.Columns // which the lists set
+}
+
+func askForColumns(v *desk.Visit, content []byte, changed ...banking.Layout) error {
+	id, err := v.Bank.KeepDraft(content, changed...)
+	if err != nil {
+		return err
+	}
+	return v.GoTo(columnsPath + "?draft=" + id)
+}
+
+func readColumns(v *desk.Visit) (*columnsPage, error) {
+	d, err := v.Bank.Draft(v.R.Context(), v.Field("draft"))
+	if err != nil {
+		return nil, err
+	}
+	if d == nil {
+		return nil, desk.Refuse(http.StatusNotFound, "This file is not kept any more. Choose it again under Bank import.")
+	}
+	saved, err := v.Bank.Layouts(v.R.Context())
+	if err != nil {
+		return nil, err
+	}
+	p := &columnsPage{Draft: d, Preview: d.Preview(saved)}
+	if p.Wrong != nil {
+		p.Fault = faultOfFile(p.Wrong)
+	}
+	if p.Unsure != nil {
+		p.addLists()
+	}
+	return p, nil
+}
+
+// addLists adds a list for each column, for each value of a direction or a state, and for days and amounts.
+func (p *columnsPage) addLists() {
+	p.named = p.Unsure.Guess
+	named := &p.named
+	named.Meanings = slices.Clone(named.Meanings)
+	var meanings []choice
+	for _, m := range bank.Meanings {
+		meanings = append(meanings, choice{string(m), meaningNames[m]})
+	}
+	for i, c := range p.Unsure.Columns {
+		name := words.NewText("Column %s", i+1)
+		if c.Heading != "" {
+			name = words.NewText("Column %s: %s", i+1, c.Heading)
+		}
+		p.Lists = append(p.Lists, list{
+			fmt.Sprint("column", i), name, string(named.Meanings[i]), meanings,
+			func(chosen string) { named.Meanings[i] = bank.Meaning(chosen) },
+		})
+	}
+	named.Directions = p.addSenses(bank.OfDirection, named.Directions)
+	p.addOnlyCredits()
+	named.States = p.addSenses(bank.OfState, named.States)
+	p.Lists = append(p.Lists,
+		list{"order", words.NewText("Days are written"), named.Order, orderChoices, func(s string) { named.Order = s }},
+		list{"decimal", words.NewText("Decimal mark"), named.Decimal, decimalChoices, func(s string) { named.Decimal = s }})
+}
+
+// addOnlyCredits adds the list in which staff say that the file has no debits, if nothing in it would show one.
+func (p *columnsPage) addOnlyCredits() {
+	const yes = string(bank.MeansCredit)
+	showsDebits := func(m bank.Meaning) bool { return m == bank.OfDirection || m == bank.OfCredit || m == bank.OfDebit }
+	amounts, chosen := slices.Index(p.named.Meanings, bank.OfAmount), ""
+	if p.named.HasOnlyCredits {
+		chosen, p.named.HasOnlyCredits = yes, false
+	}
+	if amounts < 0 || p.Unsure.Columns[amounts].HasSign || slices.ContainsFunc(p.named.Meanings, showsDebits) {
+		return
+	}
+	p.Lists = append(p.Lists, list{
+		"unsigned", words.NewText("Amounts without a sign"), chosen,
+		[]choice{notChosen, {yes, "The file has only money that arrives"}},
+		func(chosen string) { p.named.HasOnlyCredits = chosen == yes },
+	})
+}
+
+// addSenses adds a list for each value in the column of a meaning, and returns the senses that these lists set.
+func (p *columnsPage) addSenses(of bank.Meaning, known map[string]bank.Sense) map[string]bank.Sense {
+	senses := map[string]bank.Sense{}
+	column := slices.Index(p.named.Meanings, of)
+	if maps.Copy(senses, known); column < 0 {
+		return senses
+	}
+	for i, value := range p.Unsure.Columns[column].Values {
+		p.Lists = append(p.Lists, list{
+			fmt.Sprint(of, i), words.NewText("“%s” in column %s means", value, column+1), string(senses[value]),
+			senseChoices[of],
+			func(chosen string) {
+				if senses[value] = bank.Sense(chosen); chosen == "" {
+					delete(senses, value)
+				}
+			},
+		})
+	}
+	return senses
+}
+
+// showColumns shows the first rows of each kind, so that a debit or a pending row is seen if the file has one.
+func showColumns(v *desk.Visit, p *columnsPage) error {
+	const ofKind, most = 8, 100
+	shown := map[string]int{}
+	for i := 0; p.File != nil && i < len(p.File.Statements); i++ {
+		s := &p.File.Statements[i]
+		p.IsLookalike = p.IsLookalike || s.Lookalike != ""
+		for k := range s.Rows {
+			r := &s.Rows[k]
+			kind := fmt.Sprint(i, r.IsDebit, r.State, r.Doubt)
+			if shown[kind]++; shown[kind] > ofKind || len(p.Rows) == most {
+				continue
+			}
+			row := banking.NewLine(s, r)
+			if row.Payer, row.Text = r.Payer, r.Text; r.State == bank.Booked {
+				row.Reason = r.Doubt
+			}
+			p.Rows = append(p.Rows, row)
+		}
+	}
+	return v.Show("bank-columns", "Name the file’s columns", p)
+}
+
+// nameColumns tries the form's meanings, or saves those whose rows staff have seen and reads the file.
+func nameColumns(v *desk.Visit, p *columnsPage) error {
+	switch do := v.Field("do"); {
+	case do == "save" && p.File != nil:
+		if err := v.Bank.SaveLayouts(p.Draft); err != nil {
+			return err
+		}
+		return importFile(v, p.File)
+	case do == "drop":
+		if err := v.Bank.DropDraft(p.ID); err != nil {
+			return err
+		}
+		return v.Done(bankPath, "The file is deleted. Nothing was read.")
+	case do != "try" || p.Unsure == nil:
+		return desk.ErrIncomplete
+	}
+	for _, l := range p.Lists {
+		chosen := v.Field(l.Field)
+		if !slices.ContainsFunc(l.Choices, func(c choice) bool { return c.Value == chosen }) {
+			return desk.InvalidAt(l.Field, "Choose from the list.")
+		}
+		l.set(chosen)
+	}
+	if err := v.Bank.Try(p.Draft, p.Unsure, &p.named); err != nil {
+		return err
+	}
+	return v.GoTo(columnsPath + "?draft=" + p.ID + "#rows")
+}
+
+// columnsVersion changes with the saved layouts and with those of the draft, so that staff save what they have seen.
+func columnsVersion(v *desk.Visit) (string, error) {
+	saved, err := v.Bank.Layouts(v.R.Context())
+	if err != nil {
+		return "", err
+	}
+	d, err := v.Bank.Draft(v.R.Context(), v.Field("draft"))
+	return desk.Digest(saved, d), err
+}
+
+func forgetColumns(v *desk.Visit) error {
+	if err := v.Bank.ForgetLayout(v.Field("layout")); err != nil {
+		return err
+	}
+	return v.Done(bankPath, "The columns are forgotten. What was booked stays.")
+}

@@ -1,0 +1,201 @@
+// @ts-check
+// The till is a form that the server draws. This script sends it without leaving the page, one request at a time, and
+// brings the page up to date. It adds the keys F2 and F4, and prints.
+
+import { listOfPlaces } from './list.js';
+
+const form = /** @type {HTMLFormElement} */ (document.getElementById('till'));
+const entry = /** @type {HTMLInputElement} */ (document.getElementById('text'));
+const dialog = /** @type {HTMLDialogElement} */ (form.querySelector('dialog'));
+const offline = /** @type {HTMLElement} */ (document.getElementById('offline'));
+/** @param {string} name */
+const field = name => /** @type {HTMLInputElement | null} */ (form.elements.namedItem(name));
+
+/**
+ * Gives an element the attributes and the content of another. Elements stay where they can: a finger may be on one,
+ * and fields keep what was typed.
+ * @param {Element} old
+ * @param {Element} fresh
+ */
+function update(old, fresh) {
+  if (old.localName === 'parterre-seatmap') return;
+  const isOwn = (/** @type {string} */ name) => old === dialog && name === 'open'; // drawn opens the dialog
+  for (const name of old.getAttributeNames()) if (!fresh.hasAttribute(name) && !isOwn(name)) old.removeAttribute(name);
+  for (const { name, value } of fresh.attributes) {
+    if (old.getAttribute(name) !== value && !isOwn(name)) old.setAttribute(name, value);
+  }
+  /** @param {Node} n */
+  const kind = n => (n instanceof Element ? [n.localName, n.id, n.getAttribute('name'), n.getAttribute('api')] : [n.nodeName]).join();
+  const left = [...old.childNodes];
+  const pairs = [...fresh.childNodes].map(child => {
+    const at = left.findIndex(n => kind(n) === kind(child));
+    return [at < 0 ? child : left.splice(at, 1)[0], child];
+  });
+  for (const n of left) n.remove();
+  /** @type {ChildNode | null} */
+  let next = null; // Only texts and new nodes move, so no element loses the focus.
+  for (const [kept, child] of pairs.reverse()) {
+    const isInPlace = kept instanceof Element && kept !== child && (!next || kept.compareDocumentPosition(next) & Node.DOCUMENT_POSITION_FOLLOWING);
+    if (!isInPlace) old.insertBefore(kept, next);
+    if (kept !== child && kept instanceof Element) update(kept, /** @type {Element} */ (child));
+    else kept.nodeValue = child.nodeValue;
+    next = kept;
+  }
+}
+
+/** @param {string} address of a PDF */
+function print(address) {
+  document.getElementById('paper')?.remove();
+  const frame = Object.assign(document.createElement('iframe'), { id: 'paper', src: address, tabIndex: -1, ariaHidden: 'true' });
+  frame.addEventListener('load', () => {
+    frame.contentWindow?.print();
+    window.focus();
+  });
+  document.body.append(frame);
+}
+
+let wantsPaper = false;
+let poll = 0;
+
+/** @param {boolean} asks whether the server has drawn the dialog open */
+function drawn(asks) {
+  if (asks !== dialog.matches(':modal')) {
+    dialog.removeAttribute('open');
+    if (asks) dialog.showModal();
+    else { dialog.setAttribute('open', ''); dialog.close(); }
+  }
+  const refusal = document.getElementById('refused');
+  if (asks && refusal && !dialog.contains(refusal)) dialog.prepend(refusal); // else the dialog would cover it
+  /** @type {HTMLElement | null} */ (dialog.querySelector('[aria-invalid]'))?.focus();
+  const map = form.querySelector('parterre-seatmap');
+  const script = '/seatmap.js';
+  if (map) import(script).then(() => map.removeAttribute('hidden'), () => {});
+  clearTimeout(poll);
+  if ('waits' in form.dataset) {
+    poll = window.setTimeout(() => ask(location.href), 1000);
+  } else if (wantsPaper) {
+    const link = /** @type {HTMLAnchorElement | null} */ (document.getElementById('print'));
+    if (link) print(link.href);
+    wantsPaper = false;
+  }
+}
+
+/**
+ * Sends a request until the shop answers. A form that comes twice counts once.
+ * @param {string} address
+ * @param {RequestInit} options
+ */
+async function send(address, options) {
+  for (;;) {
+    try {
+      const answer = await fetch(address, { ...options, signal: AbortSignal.timeout(30_000) });
+      const page = new DOMParser().parseFromString(await answer.text(), 'text/html');
+      if (answer.status < 500 || page.querySelector('.staff')) return { answer, page }; // else a proxy has answered
+    } catch { /* The request or its answer was lost. */ }
+    offline.hidden = false;
+    await new Promise(resolve => { setTimeout(resolve, 1000); });
+  }
+}
+
+/** @typedef {{ to: string | HTMLButtonElement, text: string }} Press A link's address, or a button with the typed text. */
+/** @type {Press[]} */
+const queue = [];
+let isLeaving = false;
+
+/**
+ * Carries a press out, and reports whether later presses still count. A button's value is read now, so that a second
+ * tap builds on the first.
+ * @param {Press} press
+ */
+async function carryOut({ to, text }) {
+  const isLink = typeof to === 'string';
+  if (!isLink && (to.disabled || !to.isConnected)) return true;
+  const cart = field('cart')?.value;
+  const data = new FormData(form, isLink ? null : to);
+  data.set('text', text);
+  const body = new URLSearchParams([...data].map(([name, value]) => [name, String(value)]));
+  const { answer, page } = await (isLink ? send(to, {}) : send(form.action, { method: 'POST', body }));
+  const fresh = page.getElementById('till');
+  if (!fresh) { // The answer is another page: an order, a question, or the page for signing in.
+    isLeaving = true;
+    entry.value = text;
+    if (isLink) location.assign(to);
+    else form.requestSubmit(to);
+    return false;
+  }
+  const asks = fresh.querySelector('dialog[open]') !== null;
+  wantsPaper ||= answer.ok && ['cash', 'terminal', 'credit'].includes(body.get('pay') ?? '');
+  update(form, fresh);
+  if (answer.ok) history.replaceState(null, '', answer.url);
+  if (answer.ok && body.has('pick')) /** @type {any} */ (form.querySelector('parterre-seatmap'))?.map?.clear();
+  if (answer.ok && body.has('pick')) /** @type {HTMLInputElement} */ (field('places')).value = '';
+  if (field('cart')?.value !== cart) { // The next customer has another name.
+    const typed = entry.value;
+    form.reset();
+    entry.value = typed;
+  }
+  drawn(asks);
+  return answer.ok;
+}
+
+/**
+ * @param {Press['to']} to
+ * @param {string} text
+ */
+async function ask(to, text = '') {
+  if (queue.push({ to, text }) > 1) return;
+  form.dataset.busy = '';
+  try {
+    while (queue.length > 0 && await carryOut(queue[0])) queue.shift();
+  } finally {
+    queue.length = 0;
+    delete form.dataset.busy;
+  }
+}
+
+form.addEventListener('submit', e => {
+  if (isLeaving) return;
+  e.preventDefault();
+  const button = /** @type {HTMLButtonElement} */ (e.submitter);
+  const text = button.id === 'enter' ? entry.value : '';
+  if (text) entry.value = '';
+  const link = /** @type {HTMLButtonElement | null} */ (dialog.querySelector('[value=link]')); // it takes no money
+  if (text || button.id !== 'enter') ask(button, text);
+  else if (link && document.activeElement === field('mail')) ask(link);
+});
+
+form.addEventListener('click', e => {
+  const link = /** @type {Element} */ (e.target).closest('a');
+  if (!link || e.ctrlKey || e.metaKey || (link.id !== 'print' && link.pathname !== location.pathname)) return;
+  e.preventDefault();
+  if (link.id === 'print') print(link.href);
+  else ask(link.href);
+});
+
+form.addEventListener('select', e => {
+  const places = field('places');
+  if (places && e instanceof CustomEvent) places.value = listOfPlaces(e.detail);
+}, true);
+
+dialog.addEventListener('cancel', e => {
+  e.preventDefault();
+  document.getElementById('back')?.click();
+});
+
+// A scanner is a keyboard: all letters go to one field, and no letter takes money.
+document.addEventListener('keydown', e => {
+  const button = /^F[24]$/.test(e.key) && form.querySelector(`[aria-keyshortcuts=${e.key}]`);
+  const isTyping = /** @type {Element} */ (e.target).matches('input, textarea, select');
+  if (button) e.preventDefault();
+  if (button && !e.repeat && !dialog.open) ask(/** @type {HTMLButtonElement} */ (button));
+  else if (/^\S$/.test(e.key) && !e.ctrlKey && !e.metaKey && !isTyping && !dialog.open) entry.focus();
+});
+
+// The browser has kept the page while an order was open.
+window.addEventListener('pageshow', e => {
+  if (!e.persisted) return;
+  [isLeaving, entry.value] = [false, ''];
+  ask(location.href);
+});
+
+drawn(dialog.open);

@@ -1,0 +1,89 @@
+package till
+
+import (
+	"errors"
+	"net/http"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
+)
+
+// exchange is the negative line of a cart: tickets of an earlier order.
+type exchange struct {
+	*sale.Exchange
+	Old *ticket.Order
+}
+
+// Given returns the tickets that the customer gives back.
+func (x *exchange) Given() []ticket.Ticket { return ticket.Only(x.Old.Tickets, x.Names()) }
+
+func readExchange(v *desk.Visit, order, key string) (*exchange, error) {
+	old, err := desk.ReadOrder(v, order)
+	if err != nil {
+		return nil, err
+	}
+	x, err := v.Sale.PlanExchangeAt(v.R.Context(), old.Purchase, key)
+	return &exchange{x, old}, exchangeError(old, err)
+}
+
+// planExchange returns the key of the tickets that an order's page has ticked, or else of those for an event.
+func planExchange(v *desk.Visit, order, event string) (key string, err error) {
+	old, err := desk.ReadOrder(v, order)
+	if err != nil {
+		return "", err
+	}
+	isFor := func(l *sale.Line) bool { return slices.Contains(l.Events(), event) }
+	if at := slices.IndexFunc(old.Lines, isFor); at >= 0 && !v.R.Form.Has("ticket") {
+		return old.Lines[at].ID, nil
+	}
+	x, err := v.Sale.PlanExchange(v.R.Context(), old.Purchase, v.R.Form["ticket"])
+	if err != nil {
+		return "", exchangeError(old, err)
+	}
+	return x.Key(), nil
+}
+
+func exchangeError(old *ticket.Order, err error) error {
+	switch {
+	case !errors.Is(err, sale.ErrNoExchange):
+		return err
+	case old.IsSeason():
+		return desk.Refuse(http.StatusConflict,
+			"A ticket of this subscription was transferred. Sell the new seats, then refund these.")
+	}
+	return desk.Refuse(http.StatusConflict, "Only valid tickets of one performance can be exchanged at once.")
+}
+
+// joinExchange brings the exchange that the form names into a cart that has begun without it.
+func (v *visit) joinExchange() error {
+	x, err := readExchange(v.Visit, v.Field("instead"), v.Field("exchanged"))
+	if err != nil {
+		return err
+	}
+	return v.Sale.ExchangeInCart(v.R.Context(), v.cart, x.Old.Purchase, x.Exchange)
+}
+
+// readExchange reads the cart's exchange, or else the one that the address brings along.
+func (s *screen) readExchange(v *desk.Visit) (err error) {
+	b := s.Cart
+	if r := &b.Request; r.Instead != "" {
+		s.State.Set("instead", r.Instead)
+		s.State.Set("exchanged", r.Exchanged)
+	}
+	if s.State.Get("instead") == "" {
+		return nil
+	}
+	b.IsJoining = b.Step != "" && b.Request.Instead == ""
+	if b.Instead, err = readExchange(v, s.State.Get("instead"), s.State.Get("exchanged")); b.Instead == nil {
+		return err
+	}
+	if err != nil { // the tickets have ended meanwhile, and the cart can still be cleared
+		b.Instead.Exchange, b.Trouble = &sale.Exchange{}, v.Describe(err).Text
+		return nil
+	}
+	ways, err := v.Sale.WaysBack(v.R.Context(), b.Instead.Old.Purchase, b.Surplus())
+	b.ByShop, b.ByHand = ways.ByProvider+ways.ToGiftCards, ways.AtTill+ways.ByBank
+	return err
+}

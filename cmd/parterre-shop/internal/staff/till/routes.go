@@ -1,0 +1,34 @@
+package till
+
+import (
+	"embed"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+)
+
+//go:embed pages
+var files embed.FS
+
+const (
+	tillPath   = "/staff/sell"
+	orderRoute = "/staff/orders/{purchase}"
+	eventRoute = "/staff/events/{event}/sell"
+)
+
+// Routes are the lines of this area's routes. All but the first two are those of releases.
+var Routes = desk.Area(files,
+	desk.Get(desk.BoxOffice, desk.Filtered, tillPath, showTill),
+	desk.Submit(desk.BoxOffice, desk.Filtered, tillPath, tillForm, withCart(answer)),
+	desk.Get(desk.BoxOffice, desk.OfEvent, eventRoute, retired(goToTill)),
+	desk.Submit(desk.BoxOffice, desk.OfEvent, eventRoute, desk.TicketsForm, retired(withCart(sellAtOnce))),
+	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/exchange/{event}", retired(goToTill)),
+	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/exchange/{event}", desk.TicketsForm,
+		retired(withCart(sellAtOnce))),
+	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/pay", retired(goToTill)),
+	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/pay", form.Small.With(desk.Paragraph, "why", "note"),
+		retired(withCart(pay))),
+	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/sold", retired(goToTill)),
+)
+
+var tillForm = form.Small.With(desk.Paragraph, "why").With(desk.LongText, "places")

@@ -1,0 +1,60 @@
+package main
+
+import (
+	"io"
+	"testing"
+
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/cmd/released"
+)
+
+// checkOpened compares the journal of a released shop's database with the tables that the release has written.
+func checkOpened(t *testing.T, db *store.Store) {
+	t.Helper()
+	balance := func(account string) string {
+		return `(select coalesce(sum(case debit when '` + account + `' then amount else -amount end), 0) from journal
+			where '` + account + `' in (debit, credit))`
+	}
+	for what, pair := range map[string][2]string{
+		"the provider's money": {balance("provider"), `(select sum(captured - refunded - charged_back) from purchases)`},
+		"open sums":            {balance("buyers"), `(select sum(outstanding - owed) from purchases)`},
+		"gift cards": {
+			balance("gift_cards"), `(select -coalesce(sum(balance), 0) from codes where kind = 'gift_card' and until = 0)`,
+		},
+		"tickets and gift cards sold": {
+			`(select sum(amount) from journal where kind = 'sale' and credit != 'fees')`,
+			`(select sum(price) from tickets t join orders o on o.event = t.event and o.order_id = t.order_id
+				where t.cancelled_at is null and o.reference in (select purchase from purchases))`,
+		},
+		"rows that are not on the day of their sale": {
+			`(select count(*) from postings join purchases on purchase = subject where at != sold_at)`, `0`,
+		},
+		"the books are open": {`(select count(*) from shop where books_opened > 1)`, `1`},
+	} {
+		if got, want := numberOf(t, db, `select `+pair[0]), numberOf(t, db, `select `+pair[1]); got != want {
+			t.Errorf("%s: the journal has %d, want %d", what, got, want)
+		}
+	}
+}
+
+func TestErasingFirstAfterAnUpgradeOpensTheBooks(t *testing.T) {
+	t.Parallel()
+	released.Each(t, (&storedShop{onPostgres: storetest.OnPostgres}).fixture(), func(t *testing.T, file string) {
+		dir := released.Unpack(t, file)
+		stored := newStoredShop(t, dir)
+		keys := stored.migrate(t, dir)
+		erase := newErase(cli.Streams{Out: io.Discard, Err: io.Discard})
+		erase.SetArgs([]string{"anna@buyer.test", "--keys", stored.keys, "--database", stored.database})
+		if err := erase.ExecuteContext(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		db, err := store.OpenAsIs(stored.database, keys, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer func() { _ = db.Close() }()
+		checkOpened(t, db)
+	})
+}

@@ -1,0 +1,55 @@
+//go:build browser
+
+package main
+
+import (
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
+	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/browsertest"
+)
+
+func TestBrowserAFormWithoutAMapTakesThePassOfTheWaitingRoom(t *testing.T) {
+	h := openHouse(t, func(*config) {})
+	h.putEvent(t, "festival", func(s *client.Settings) { s.Chart, s.Name = "club", new("Long Day Festival") })
+	page := h.shop + "/e/festival"
+	_, err := h.core.PutRoom(t.Context(), "festival", client.RoomSettings{Mode: "fifo", ShopURL: page})
+	succeeds(t, err)
+	p := newPhone(t)
+	p.do(chromedp.Navigate(page))
+	p.check("seatless")
+	p.click("#choice button.main")
+	p.until(`document.querySelector("a[href^='/room/']")`)
+	p.click("a[href^='/room/']")
+	p.until(`document.getElementById("card")?.dataset.state === "ready"`)
+	p.click("#go")
+	p.until(`document.getElementById("choice")?.elements.pass.value`)
+	p.click("#choice button.main")
+	p.until(`document.getElementById("buyer")`)
+}
+
+func TestBrowserAGiftCardsPageTakesAnAmountAndAGreeting(t *testing.T) {
+	look, err := web.ReadLook("", "internal/example/art/cosi.png", "")
+	succeeds(t, err)
+	h := openHouse(t, func(c *config) { c.look = look })
+	h.sellGiftCards(t)
+	_, err = h.core.PatchEvent(t.Context(), "gifts", client.Settings{Name: new("Gift card")})
+	succeeds(t, err)
+	p := newPhone(t)
+	p.do(chromedp.Navigate(h.shop + "/e/gifts"))
+	p.check("gift")
+	p.do(browsertest.Type("[name=greeting]", "Happy birthday, Zoë!"))
+	p.eval(`document.querySelector("[name=amount]").value = "5"`)
+	p.click("#choice button.main")
+	p.until(`document.activeElement.name === "amount" && document.querySelector(".error")`)
+	p.checkIn("dark", "gift-refused")
+	p.eval(`document.querySelector("[name=amount]").value = "75"`)
+	p.click("#choice button.main")
+	p.until(`document.getElementById("buyer")`)
+	p.pay()
+	p.until(`/Happy birthday, Zoë!.*75.00/s.test(document.querySelector(".ticket")?.innerText)`)
+	p.check("gift-order")
+}
