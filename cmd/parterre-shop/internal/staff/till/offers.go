@@ -80,6 +80,11 @@ func readOffer(v *desk.Visit, id string) (*offer, error) {
 	return o, err
 }
 
+// isPast reports whether a date has ended. A date without a known end lasts until midnight, and waits for late comers.
+func isPast(v *desk.Visit, e *catalog.Event) bool {
+	return e.HasEnded() || e.Lasts == 0 && daysUntil(v, e) < 0 && time.Since(*e.StartsAt) >= lateComers
+}
+
 // readDays returns today's and tomorrow's dates, and the key of the date that begins next; "" = there is none.
 func readDays(v *desk.Visit) (days []*offer, next string, err error) {
 	events, err := v.Catalog.Coming(v.R.Context())
@@ -88,7 +93,7 @@ func readDays(v *desk.Visit) (days []*offer, next string, err error) {
 		if next != "" && (!isNear || len(days) >= mostDays) {
 			break
 		}
-		if !e.IsAnnounced() || e.IsCancelled() || e.HasEnded() || daysUntil(v, e) < 0 && e.Lasts == 0 {
+		if !e.IsAnnounced() || e.IsCancelled() || isPast(v, e) {
 			continue
 		}
 		isExtra, err := v.Catalog.IsExtra(v.R.Context(), e)
