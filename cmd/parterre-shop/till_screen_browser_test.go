@@ -11,6 +11,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/browsertest"
 )
 
@@ -81,6 +82,10 @@ func (h *house) atTheTill(t *testing.T) *phoneBrowser {
 
 func TestBrowserTwentySalesByKeyboardAndByTaps(t *testing.T) {
 	h := openTill(t)
+	for _, name := range []string{"Hamlet", "Lear", "Macbeth"} { // five dates take two rows
+		h.putPlay(t, strings.ToLower(name), name, 4, time.Now().Add(2*time.Hour))
+	}
+	h.olga.sees("Macbeth")
 	b := h.atTheTill(t)
 	const sales = 20
 	for name, sell := range map[string]func(int){
@@ -227,5 +232,59 @@ func TestBrowserTheTillSurvivesLostAnswersAndASecondTab(t *testing.T) {
 	h.becomes(t, 24350, `select sum(amount) from payments`)
 	if sold := h.soldAt(t, seagull); sold != 4 {
 		t.Errorf("%d seats are sold", sold)
+	}
+}
+
+// tapsAtOnce clicks on elements before the shop can answer the first click.
+func (b *phoneBrowser) tapsAtOnce(selectors ...string) {
+	b.t.Helper()
+	b.eval(fmt.Sprintf(`%q.split("|").forEach(s => document.querySelector(s).click()), ""`, strings.Join(selectors, "|")))
+	b.until(`!document.querySelector("[data-busy]")`)
+}
+
+func TestBrowserAWaitingTapKeepsItsMeaning(t *testing.T) {
+	h := openTill(t)
+	b := h.atTheTill(t)
+	shows := func(after, text string) {
+		t.Helper()
+		if cart := b.eval(`document.querySelector(".basket").innerText.replace(/\s+/g, " ")`); !strings.Contains(cart, text) {
+			t.Errorf("after %s: %s", after, cart)
+		}
+	}
+	b.keys("4\r5\r6\r")
+	b.tillSays("3 tickets")
+	b.tapsAtOnce("[name=waive]", "[name=waive]")
+	shows("a double tap", "3 tickets CHF 124.00")
+	b.tapsAtOnce("li:nth-child(1) .drop", "li:nth-child(2) .drop")
+	shows("the seats above the child's were removed", "Child")
+	b.press("Clear cart")
+	b.tillSays("Tap a price once")
+
+	allButOne := &client.BestAvailable{Quantity: 39, Categories: []string{"1"}, Together: "prefer"}
+	_, err := h.core.Hold(t.Context(), seagull, client.HoldRequest{Buyer: "coach", BestAvailable: allButOne, Override: true})
+	succeeds(t, err)
+	b.keys("13\r")
+	b.tillSays("CHF 8.00")
+	b.tapsAtOnce(adultKey, adultKey, cashKey)
+	shows("two taps for the last seat, and Cash", "CHF 71.50")
+}
+
+// The till asks for the outcome of a slow sale while the next customer's first tap is under way.
+func TestBrowserASlowSaleLeavesTheNextCartAlone(t *testing.T) {
+	b := openTill(t).atTheTill(t)
+	b.eval(`((fetchNow, later) => {
+		globalThis.setTimeout = (call, millis) => (millis === 1000 ? void (globalThis.poll = call) : later(call, millis));
+		globalThis.fetch = async (address, options) => {
+			const answer = await fetchNow(address, options), page = await answer.text();
+			answer.text = () => (options.body?.has("pay") ? page.replace('id="till"', '$& data-waits') : page);
+			return answer;
+		};
+	})(fetch, setTimeout), ""`)
+	b.keys("4\r" + kb.F2)
+	b.tillSays("Paid CHF 63.50")
+	b.eval(`document.querySelector("` + adultKey + `").click(), poll(), ""`)
+	b.until(`!document.querySelector("[data-busy]")`)
+	if lines := b.eval(`document.getElementById("lines").innerText`); !strings.Contains(lines, "Adult") {
+		t.Errorf("the cart has %q", lines)
 	}
 }

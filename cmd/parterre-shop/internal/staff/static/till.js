@@ -19,7 +19,8 @@ const field = name => /** @type {HTMLInputElement | null} */ (form.elements.name
  */
 function update(old, fresh) {
   if (old.localName === 'parterre-seatmap') return;
-  const isOwn = (/** @type {string} */ name) => old === dialog && name === 'open'; // drawn opens the dialog
+  // This script sets these attributes by itself.
+  const isOwn = (/** @type {string} */ name) => name === 'data-busy' || (old === dialog && name === 'open');
   for (const name of old.getAttributeNames()) if (!fresh.hasAttribute(name) && !isOwn(name)) old.removeAttribute(name);
   for (const { name, value } of fresh.attributes) {
     if (old.getAttribute(name) !== value && !isOwn(name)) old.setAttribute(name, value);
@@ -72,7 +73,8 @@ function drawn(asks) {
   if (map) import(script).then(() => map.removeAttribute('hidden'), () => {});
   clearTimeout(poll);
   if ('waits' in form.dataset) {
-    poll = window.setTimeout(() => ask(location.href), 1000);
+    // A press that is under way draws the page anyway, and may lead to another cart than this address has.
+    poll = window.setTimeout(() => { if (queue.length === 0) ask(location.href); }, 1000);
   } else if (wantsPaper) {
     const link = /** @type {HTMLAnchorElement | null} */ (document.getElementById('print'));
     if (link) print(link.href);
@@ -97,19 +99,24 @@ async function send(address, options) {
   }
 }
 
-/** @typedef {{ to: string | HTMLButtonElement, text: string }} Press A link's address, or a button with the typed text. */
+/**
+ * A link's address, or a button with the value that it had and the typed text.
+ * @typedef {{ to: string | HTMLButtonElement, value: string, text: string }} Press
+ */
 /** @type {Press[]} */
 const queue = [];
 let isLeaving = false;
 
 /**
- * Carries a press out, and reports whether later presses still count. A button's value is read now, so that a second
- * tap builds on the first.
+ * Carries a press out, and reports whether later presses still count. A price's count is read now, so that a second
+ * tap builds on the first. Any other button with a new value now stands for another seat or sum, and does nothing.
  * @param {Press} press
  */
-async function carryOut({ to, text }) {
+async function carryOut({ to, value: pressed, text }) {
   const isLink = typeof to === 'string';
-  if (!isLink && (to.disabled || !to.isConnected)) return true;
+  if (!isLink && (to.disabled || !to.isConnected || (to.name !== 'press' && to.value !== pressed))) {
+    return to.name === 'pay'; // else the cart is not what a waiting payment was meant for
+  }
   const cart = field('cart')?.value;
   const data = new FormData(form, isLink ? null : to);
   data.set('text', text);
@@ -143,7 +150,7 @@ async function carryOut({ to, text }) {
  * @param {string} text
  */
 async function ask(to, text = '') {
-  if (queue.push({ to, text }) > 1) return;
+  if (queue.push({ to, value: typeof to === 'string' ? '' : to.value, text }) > 1) return;
   form.dataset.busy = '';
   try {
     while (queue.length > 0 && await carryOut(queue[0])) queue.shift();
