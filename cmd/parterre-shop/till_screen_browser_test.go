@@ -261,7 +261,8 @@ func TestBrowserAWaitingTapKeepsItsMeaning(t *testing.T) {
 	b.tillSays("Tap a price once")
 
 	allButOne := &client.BestAvailable{Quantity: 39, Categories: []string{"1"}, Together: "prefer"}
-	_, err := h.core.Hold(t.Context(), seagull, client.HoldRequest{Buyer: "coach", BestAvailable: allButOne, Override: true})
+	coach := client.HoldRequest{Buyer: "coach", BestAvailable: allButOne, Override: true}
+	_, err := h.core.Hold(t.Context(), seagull, coach)
 	succeeds(t, err)
 	b.keys("13\r")
 	b.tillSays("CHF 8.00")

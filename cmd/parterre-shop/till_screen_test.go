@@ -218,6 +218,16 @@ func TestOneFieldTakesAllTyping(t *testing.T) {
 		o.reads("2 tickets CHF 123.50")
 		h.becomes(t, 0, `select used from codes where kind = $1`, codes.Plain)
 	})
+	h.run(t, "a scan among the other dates is no search, and stays out of the address", func(t *testing.T) {
+		o.press("Other dates")
+		o.enters("LAZY-PRESENT")
+		o.reads("2 tickets CHF 73.50")
+		o.use(o.named("Remove the gift card"))
+		if o.enters(tickets[0] + "/ABCDEFGHJKMNPQRS"); o.at.Path != earlier {
+			t.Errorf("a ticket leads to %s", o.at)
+		}
+		o.press("Till")
+	})
 	h.run(t, "a code's link is pasted", func(t *testing.T) {
 		makeCode(t, h.db, &codes.Code{Kind: codes.Plain, Name: "FRÜHLING", Percent: 1000})
 		o.enters(h.shop + "/c/" + url.PathEscape("FRÜHLING"))
@@ -412,7 +422,7 @@ func TestTheTillSellsTheWholeProgramme(t *testing.T) {
 		o.press("Other dates")
 		o.enters("TEMPÉST")
 		o.says("The Tempest").lacks("Opening night")
-		o.enters("")
+		o.press("Other dates")
 		o.sees("%2Fseason%2F")
 		o.use(o.all(func(n *html.Node) bool { to, _ := attribute(n, "href"); return strings.Contains(to, "season") })[0])
 		o.enters("3*1")
@@ -653,6 +663,18 @@ func TestAnExchangeComesIntoTheTillsCart(t *testing.T) {
 		o.awaitsSale("Refunded: CHF 30.00")
 		h.booksAgree()
 	})
+	h.run(t, "the refund is proposed in the way in which the customer paid", func(*testing.T) {
+		for button, means := range map[string]string{"Cash": "cash", "Card": "terminal"} {
+			o.open("/staff/sell?date=" + seagull)
+			o.taps(adult)
+			o.press(button)
+			o.press("The order")
+			cheaper(student)
+			o.press("Cash")
+			o.awaitsSale("To refund: CHF 24.00")
+			o.says(`class="main" name="refund" value="` + means).says(`class="plainly" name="refund"`)
+		}
+	})
 	h.run(t, "staff hand nothing back of what was paid online", func(t *testing.T) {
 		berta := newBuyer(t).get(h.shop+"/e/"+seagull).send("type:adult", url.Values{"type:adult": {"1"}}).pay("berta")
 		o.open("/staff/orders/" + berta.cartID())
@@ -725,6 +747,47 @@ func TestTheTillOfAKeyShowsOnlyItsEvents(t *testing.T) {
 		}
 	}
 	if seats := h.heldSeats(t, seagull); len(seats) != 1 || h.soldAt(t, seagull) != 1 {
+		t.Errorf("%v are held", seats)
+	}
+}
+
+func TestARefusedCurrencyCostsTheTillNoSeat(t *testing.T) {
+	h := openTill(t)
+	o := h.olga
+	h.putEvent(t, "euro", func(s *client.Settings) { s.Currency = "EUR" })
+	o.taps(adult)
+	o.open("/staff/sell?date=euro")
+	o.fill("Scan or type", "1")
+	o.pressRefused("Enter", http.StatusConflict, "cart first")
+	o.reads("1 ticket CHF 63.50")
+	o.lacks("not held any more")
+	if held := h.holdsOf(t, "euro"); len(held) > 0 {
+		t.Errorf("%+v are held", held)
+	}
+
+	succeeds(t, h.core.Release(t.Context(), seagull, h.holdsOf(t, seagull)[0].Hold))
+	o.open("/staff/sell?date=" + tempest)
+	o.taps(student)
+	o.reads("not held any more", "1 ticket CHF 39.50")
+}
+
+func TestTheTillTakesThePaymentFormsOfAReleasedShop(t *testing.T) {
+	h := openTill(t)
+	o := h.olga
+	send := func(path, form string) {
+		values, err := url.ParseQuery(form)
+		succeeds(t, err)
+		o.take(o.http.PostForm(h.shop+"/staff/"+path, values))
+	}
+	for _, id := range []string{"left", "paid"} {
+		send("events/"+seagull+"/sell", "id="+id+"&places=&type:adult=1&type:student=1&type:child=&category=1&language=en")
+	}
+	send("orders/left/pay", "sum=9950&pay=leave")
+	send("orders/paid/pay", "sum=9950&pay=gift&card=lazy-present")
+	send("orders/paid/pay", "sum=4950&pay=cash&given=100")
+	o.reads("Change: CHF 50.50")
+	h.becomes(t, 4950, booked, "paid")
+	if seats := h.heldSeats(t, seagull); len(seats) > 0 {
 		t.Errorf("%v are held", seats)
 	}
 }

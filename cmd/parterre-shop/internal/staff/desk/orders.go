@@ -67,6 +67,19 @@ func IsTillName(name string) bool {
 	return name != "" && utf8.ValidString(name) && utf8.RuneCountInString(name) <= MaxTillName && name == typed.Name(name)
 }
 
+// UsualMeans returns the way in which staff most likely move money for a purchase: as they did last.
+func UsualMeans(p *sale.Purchase) string {
+	for _, m := range slices.Backward(p.Payments.Valid()) {
+		if m.Means == sale.Cash || m.Means == sale.Terminal || m.Means == sale.Bank {
+			return m.Means
+		}
+	}
+	if p.Billing != "" {
+		return sale.Bank
+	}
+	return sale.Cash
+}
+
 // HandedBy returns the sum that changes hands if a buyer pays an amount by a means, or gets it back. It has no sign.
 // Cash must be what staff saw, if the form says so.
 func HandedBy(v *Visit, means, purchase, currency string, amount int64) (_ int64, err error) {

@@ -168,7 +168,7 @@ func fillGroup(v *desk.Visit, g *caseGroup, skip int) error {
 			if err != nil {
 				return err
 			}
-			c.Usual = usualMeans(p)
+			c.Usual = desk.UsualMeans(p)
 		}
 		if c.CanPay() {
 			if c.InCash, err = readInCash(v, c.Purchase, c.Currency, c.Due()); err != nil {
@@ -277,19 +277,7 @@ func (m *orderMoney) WaitsForDebit() bool {
 }
 
 // UsualMeans returns the way in which money most likely moves for the order: as it did last.
-func (m *orderMoney) UsualMeans() string { return usualMeans(m.Purchase) }
-
-func usualMeans(p *sale.Purchase) string {
-	for _, m := range slices.Backward(p.Payments.Valid()) {
-		if m.Means == sale.Cash || m.Means == sale.Terminal || m.Means == sale.Bank {
-			return m.Means
-		}
-	}
-	if p.Billing != "" {
-		return sale.Bank
-	}
-	return sale.Cash
-}
+func (m *orderMoney) UsualMeans() string { return desk.UsualMeans(m.Purchase) }
 
 // moveMoney does what a form of an order's page asks about money.
 func moveMoney(v *desk.Visit, o *ticket.Order) error {
@@ -333,7 +321,7 @@ func payCaseOf(v *desk.Visit, o *ticket.Order) (done string, err error) {
 	if c.Purchase != o.ID || c.IsOwed() { // those need a note, on the page Money
 		return "", desk.ErrIncomplete
 	}
-	return payCase(v, c, usualMeans(o.Purchase), "")
+	return payCase(v, c, desk.UsualMeans(o.Purchase), "")
 }
 
 // payCase books the money of a case, by the means that the form names.

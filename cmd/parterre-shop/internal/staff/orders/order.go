@@ -276,7 +276,7 @@ func refund(v *desk.Visit, o *ticket.Order) error {
 		return err
 	}
 	isHeld := slices.ContainsFunc(cases, func(c sale.Case) bool { return c.Kind == sale.CaseHeld })
-	byHand, err := desk.HandedBy(v, usualMeans(after), after.ID, after.Currency, -after.ToGiveBack())
+	byHand, err := desk.HandedBy(v, desk.UsualMeans(after), after.ID, after.Currency, -after.ToGiveBack())
 	if err != nil {
 		return err
 	}
@@ -300,7 +300,7 @@ func askForRefund(v *desk.Visit, o *ticket.Order, tickets []string) error {
 	default:
 		effect = v.T("%s are refunded to the customer’s payment method.", money)
 	}
-	if o.Payer == "" && amount > 0 && usualMeans(o.Purchase) == sale.Cash {
+	if o.Payer == "" && amount > 0 && desk.UsualMeans(o.Purchase) == sale.Cash {
 		cash, err := readInCash(v, o.ID, o.Currency, -o.ToGiveBackAfter(amount))
 		if err != nil {
 			return err
@@ -343,7 +343,7 @@ func refundOutcome(v *desk.Visit, before, after *sale.Purchase, byHand string, i
 		return "The tickets are returned, but the money has not gone back. The page Open items says what to do."
 	case after.ChargedBack > 0 && after.Refunded == before.Refunded:
 		return "The tickets are returned. The customer’s bank has taken the money back already."
-	case after.ToGiveBack() > 0 && usualMeans(after) == sale.Bank:
+	case after.ToGiveBack() > 0 && desk.UsualMeans(after) == sale.Bank:
 		return v.T("Transfer %s back to the customer, and then book it here.", byHand) + further
 	case after.ToGiveBack() > 0:
 		return v.T("Refund %s at the till.", byHand) + further

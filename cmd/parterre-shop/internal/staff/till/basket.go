@@ -14,6 +14,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
+	"github.com/parterre/parterre/httpapi/client"
 )
 
 // findCart reads a purchase. A purchase that has not begun has no step.
@@ -52,6 +53,14 @@ type basket struct {
 	Trouble           string     // why it cannot be made
 	Refundable        *sale.Case // of the earlier order, if it can pay for the cart
 	ByShop, ByHand    int64      // who gives the surplus of the exchange back
+}
+
+// HasLostSeats reports whether a line has left the cart. A line that was never let in does not count.
+func (b *basket) HasLostSeats() bool {
+	ofNewLines := []string{
+		sale.ReasonCurrency, sale.ReasonTooMany, sale.ReasonCartFull, client.CodeNotEnoughSeats, client.CodeSeatUnavailable,
+	}
+	return slices.ContainsFunc(b.Refused, func(r sale.Refusal) bool { return !slices.Contains(ofNewLines, r.Reason) })
 }
 
 // group is a date or a season in the cart.

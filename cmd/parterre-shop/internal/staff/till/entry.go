@@ -25,12 +25,18 @@ var presses = regexp.MustCompile(`^(?:(\d+) *\* *)?(\d{1,2})$`)
 
 // enter carries out what was typed or scanned into the one field. No text takes money.
 func (v *visit) enter(text string) error {
-	found := presses.FindStringSubmatch(text)
-	switch {
-	case utf8.RuneCountInString(text) > mostTyped:
+	if utf8.RuneCountInString(text) > mostTyped {
 		return desk.Invalid("The field takes at most %s characters.", mostTyped)
-	case v.Field("view") == "dates":
-		return v.goOn("find", text)
+	}
+	found := presses.FindStringSubmatch(text)
+	if v.Field("view") == "dates" { // a text that finds no date may be a gift card or a name, which no address must have
+		if offers, err := findOffers(v.Visit, text); err != nil {
+			return err
+		} else if len(offers) > 0 || found != nil {
+			return v.goOn("find", text)
+		}
+	}
+	switch {
 	case text == "":
 		return v.goOn()
 	case found != nil:

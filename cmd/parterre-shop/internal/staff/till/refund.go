@@ -12,6 +12,7 @@ import (
 // refund is what staff hand back for the order that the last sale has exchanged.
 type refund struct {
 	Due          *sale.Case // nil = nothing is
+	Usual        string     // the means by which that order was paid
 	InCash, Made int64
 }
 
@@ -45,7 +46,7 @@ func (l *lastSale) readRefund(v *desk.Visit, order string) error {
 	}
 	if r.Due, err = refundOf(v, old.ID); r.Due != nil {
 		r.InCash, err = v.Sale.InCash(v.R.Context(), old.ID, old.Currency, r.Due.Due())
-		r.InCash = -r.InCash
+		r.InCash, r.Usual = -r.InCash, desk.UsualMeans(old)
 	} else if err == nil && old.ToEarlier() > 0 {
 		return l.readRefund(v, old.Request.Instead)
 	}
