@@ -18,7 +18,9 @@ var (
 	// mistyped matches an address that has lost its @.
 	mistyped = regexp.MustCompile(`(?i)^\S+\.[a-z]{2,}$|[(\[ ]at[)\] ].*\.`)
 	// handle matches a name in a social network.
-	handle = regexp.MustCompile(`^(?:\pL+:? )?@\w+$`)
+	handle = regexp.MustCompile(`^(?:@\w+(?:\.\w)?|\pL+:? @\w+|\pL+: @[\w.]+|https?://\S+)$`)
+	// beside matches the words and signs that part an address from a name or from the next address, as a comma does.
+	beside = regexp.MustCompile(`(?: [-–/&]| and| und| et|:) ([^\s<"]+@)|(>) (\pL)`)
 	// lacking matches what stands in the place of an address that is not known.
 	lacking = regexp.MustCompile(`(?i)^(?:\PL*|n/?a|no|none|unknown|kein|keine|fehlt|unbekannt|aucune?|inconnue?|pas)` +
 		`(?: |$)|\d`)
@@ -40,7 +42,7 @@ var ofAddresses = content{
 	isHeading: func(labels []string) bool {
 		return slices.ContainsFunc(labels, func(label string) bool {
 			return namesAddresses(label) && (len(labels) > 1 || strings.Count(label, " ") < 2) ||
-				partOf(label) > other && len(labels) > 1
+				partOf(label) > other && partOf(label) != person && len(labels) > 1
 		})
 	},
 }
@@ -183,7 +185,7 @@ func (t *table) addressesOf(r row, columns []int) ([]string, error) {
 // addressesIn returns the addresses of some cells. Texts without an @ are names, or whatever else a spreadsheet has.
 func addressesIn(cells []string, areColumns bool) (addresses []string, err error) {
 	for _, cell := range cells {
-		for _, text := range entry.FindAllString(withoutBullet(cell), -1) {
+		for _, text := range entry.FindAllString(beside.ReplaceAllString(withoutBullet(cell), "$2,$1$3"), -1) {
 			text = strings.TrimSpace(text)
 			signs := strings.Count(text, "@") + strings.Count(text, "＠")
 			if signs == 0 && (areColumns || !mistyped.MatchString(text)) || handle.MatchString(text) ||

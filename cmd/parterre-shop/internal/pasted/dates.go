@@ -45,7 +45,7 @@ var (
 // A row's day and time are replaced by these marks, so that the rest can be judged.
 const dayMark, timeMark = "\x01", "\x02"
 
-const notBeginning = `(?:doors?|einlass|türöffnung|portes|ends?|ende|fin|until|bis)`
+const notBeginning = `(?:doors?|einlass|türöffnung|portes|ends?|ende|fin|until|bis|\pL*dauer|duration|durée)`
 
 // These patterns read small letters.
 var (
@@ -54,7 +54,7 @@ var (
 	day = regexp.MustCompile(`\b(?:\d{4}(?:-\d\d?-|/\d\d?/|\.\d\d?\.)\d\d?(?:t|\b)|\d\d?\. ?\d\d?\. ?\d{4}\b|` +
 		`\d\d?(?:\.\d\d?\.|/\d\d?/|-\d\d?-)(?:\d{4}|\d\d)\b|` +
 		`(?:\d\d?(?:\.|st|nd|rd|th|er)?[\s-]*(?:of )?` + anyMonth + `|` + anyMonth + `\.?\s+\d\d?(?:st|nd|rd|th)?)` +
-		`[.,]*[\s-]+(?:\d{4}|2[5-9]|[3-9]\d)\b)`)
+		`[.,]*[\s-]+['’]?(?:\d{4}|2[5-9]|[3-9]\d)\b)`)
 	dayPart = regexp.MustCompile(`\d+|` + anyMonth + `(?:\PL|$)`)
 	// partOfDay matches what may be a day that lacks its year.
 	partOfDay = regexp.MustCompile(`\b\d\d?(?:[./-]\d|\pL*\.? ?` + anyMonth + `\b)|\b` + anyMonth + `\.? \d\d?\b`)
@@ -65,6 +65,8 @@ var (
 	// isoOffset matches a time of ISO 8601 without seconds, whose offset would look like a second time.
 	isoOffset = regexp.MustCompile(`(\dt\d\d:\d\d)(-\d\d)`)
 	yearAndT  = regexp.MustCompile(`(\d{4})t(\d)`)
+	shortPM   = regexp.MustCompile(`\d:\d\d[ap]\b`)
+	season    = regexp.MustCompile(`(?:season|saison|spiel\pL+|programme?) \d\d[/-]\d\d\s*$`)
 	money     = regexp.MustCompile(`(?:chf|eur|usd|gbp|[€$£]) ?\d[\d.,]*|\b\d+(?:[.,]\d\d)? ?(?:chf|eur|euros?|€)`)
 
 	numbering = regexp.MustCompile(`^\s*[(#]?\d{1,3}(?:[.):]\s|\t)`)
@@ -72,7 +74,7 @@ var (
 	numbered = regexp.MustCompile(`\t[\pL ]*\d+[\pL ]*\t|\pL{3}\.? ?\d{1,3}(?:\s|$)`)
 	// doubtful matches what makes several dates of a row, or none.
 	doubtful = regexp.MustCompile(`\b(?:and|und|et|or|oder|ou|to|until|bis|au) \d|\d\.? ?(?:[-–&+/,]|\pL{2,5}) ?` + dayMark +
-		`|daily|weekly|täglich|wöchentlich|every|jede[nr]|tous les (?:jours|soirs|\pL*di)`)
+		`|daily|weekly|täglich|wöchentlich|(?:every|jede[nr])\b|tous les (?:jours|soirs|\pL*di)`)
 	cancelled = regexp.MustCompile(`(?i)cancel|abgesagt|entfällt|fällt aus|annul|relâche|spielfrei|postponed|verschoben|` +
 		`reporté|no performance|keine vorstellung|(?:closed|geschlossen|fermé)(?:$|[\t)])`)
 	// otherClock matches a time whose own cell says that it is not the beginning.
@@ -88,9 +90,10 @@ var (
 	dayLabel = regexp.MustCompile(`^(?:(?:start|event|show) ?)?(?:\pL*datum|dates?|termine?|tag|day|jour|wann|when|` +
 		`quand|\pL*zeit|time|heure|horaire|beginn|begins?|starts?|anfang|début)(?: |$)`)
 	// otherTime matches the labels of columns whose figures say nothing about the beginning.
-	otherTime = regexp.MustCompile(`(?:^| )(?:end(?:e|s|zeit|datum)?|fin|bis|until|einlass|doors?|portes|ouverture|dauer|` +
+	otherTime = regexp.MustCompile(`(?:^| )(?:end(?:e|s|zeit|datum)?|fin|bis|until|einlass\pL*|doors?|portes|ouverture|` +
+		`\pL*dauer|länge|length|run(?:ning)? ?time|finish|schluss|\pL*kasse|eintritt|plätze|seats|places|capacity|` +
 		`duration|durée|sales?|\pL*verkauf\pL*|vente|preis|price|prix|tarif|nr|no|n|id|tite?le?|titre|stück|saal|hall|salle|` +
-		`türöffnung|einführung|introduction|bemerkung(?:en)?|notes?|remar(?:k|que)s?)(?: |$)`)
+		`türöffnung|einführung|introduction|bemerkung(?:en)?|notes?|remar(?:k|que)s?)(?: |$)|^to$`)
 	// bothTimes matches the label of a column that has the beginning and another time.
 	bothTimes = regexp.MustCompile(`^(?:(?:\pL*zeit|time|heures?|horaires?|de) )*(?:beginn?|start|anfang|début|von|from) ` +
 		`(?:\pL+ )?(?:ende?|fin|bis|until|einlass|doors?)$|^(?:einlass|doors?|portes) (?:\pL+ )?(?:beginn|start|début)$`)
@@ -125,7 +128,7 @@ func Dates(text string, usual time.Time, most int) (*List[time.Time], error) {
 	}
 	var dates []time.Time
 	for _, line := range lines {
-		hasFigures := partOfDay.MatchString(line.text) || clock.MatchString(line.text)
+		hasFigures := partOfDay.MatchString(season.ReplaceAllString(line.text, "")) || clock.MatchString(line.text)
 		if !hasFigures && !day.MatchString(line.text) && strings.ContainsFunc(line.text, unicode.IsLetter) &&
 			(len(dates) == 0 && t.heading.cells == nil || line.isTitle() || isMonth(line.text)) {
 			t.leaveOut(line.shown)
@@ -164,7 +167,8 @@ func (t *table) dateLines() (lines []dateLine) {
 		var cells []string
 		for column, cell := range r.cells {
 			if column >= mostColumns || !isOther[column] || cancelled.MatchString(cell) {
-				cells = append(cells, strings.ToLower(norm.NFKC.String(typed.Unquote(cell))))
+				plain := strings.ToLower(norm.NFKC.String(typed.Unquote(cell)))
+				cells = append(cells, strings.ReplaceAll(plain, "\u2010", "-")) // a word processor's hyphen
 			} else if strings.ContainsFunc(cell, unicode.IsLetter) || clock.MatchString(cell) {
 				t.leaveOut(cell)
 			}
@@ -250,7 +254,7 @@ func (r *dateReader) plainDay(text string) (string, error) {
 
 // read returns the one beginning in a line.
 func (r *dateReader) read(of dateLine) (time.Time, error) {
-	line := isoOffset.ReplaceAllString(of.text, "$1:00$2")
+	line := shortPM.ReplaceAllString(isoOffset.ReplaceAllString(of.text, "$1:00$2"), "${0}m")
 	days := day.FindAllString(line, 2)
 	if len(days) != 1 {
 		return time.Time{}, []error{errNoDay, nil, errTwoDays}[len(days)]

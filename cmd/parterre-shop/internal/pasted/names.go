@@ -31,15 +31,15 @@ const (
 
 // The words of labels.
 var (
-	firstWord  = regexp.MustCompile(`^(?:first|given|vor|(?:first|given|fore|vor|ruf)name[ns]?|pr[ée]noms?|voornaam)$`)
+	firstWord  = regexp.MustCompile(`^(?:first|given|vorn?|(?:first|given|fore|vor|ruf)name[ns]?|pr[ée]noms?|voornaam)$`)
 	middleWord = regexp.MustCompile(`^(?:middle(?:name)?|zweitname|zweiter|deuxième)$`)
 	lastWord   = regexp.MustCompile(`^(?:last|family|famille|(?:last|family|sur|nach|familien|zu)name[ns]?|cognome|achternaam)$`)
 	nameWord   = regexp.MustCompile(`^(?:(?:full|teilnehmer|schüler|gast)?name[ns]?|nom[es]?|naam)$`)
-	personWord = regexp.MustCompile(`^(?:teilnehme\pL+|(?:schüler|besucher)(?:in|innen)?|gast|gäste|kind(?:er)?|wer|who|` +
-		`person(?:en|s|nes?)?|people|mitglied(?:er)?|child(?:ren)?|(?:participante?|attendee|guest|pupil|student|visitor|` +
-		`member|membre|[ée]l[èe]ve|invitée?|enfant|spectateur|holder)s?)$`)
+	personWord = regexp.MustCompile(`^(?:teilnehme\pL+|(?:schüler|besucher)(?:s|in|innen)?|gast|gäste|wer|who|` +
+		`kind(?:e[rs])?|person(?:en|s|nes?)?|people|mitglied(?:er)?|child(?:ren)?|(?:participante?|attendee|guest|` +
+		`pupil|student|visitor|member|membre|[ée]l[èe]ve|invitée?|enfant|spectateur|holder)s?)$`)
 	fillWord = regexp.MustCompile(`^(?:of|the|and|full|ticket|list|der|des|und|in|innen|voller|vollständiger|` +
-		`de|du|la|et|complet|liste)$`)
+		`your|on|ihr|dein|votre|de|du|la|et|complet|usuel|liste)$`)
 	otherLabel = regexp.MustCompile(`^(?:n[or]?|id|pos|number|numm?[ée]ro?|klasse|classe?|groupe?|gruppe|alter|[aâ]ge|` +
 		`ort|town|city|ville|seat|sitz|platz|place|row|reihe|rang|anrede|tite?le?|civilité|notes?|bemerkung(?:en)?|` +
 		`remar(?:k|que)s?|comments?|courriel)$|mail|phone|telefon|add?ress|birth|geburt|naissance|allerg`)
@@ -168,18 +168,23 @@ func (t *table) namesByHeading() (names []string, err error) {
 	hasNames := func(column int) bool {
 		return slices.ContainsFunc(t.rows, func(r row) bool { return isWords(r.cell(column)) })
 	}
+	// lacksRest reports whether a column has only single words, and a column with an unknown label may have the rest.
+	lacksRest := func(column int) bool {
+		isWhole := func(r row) bool { return strings.Contains(r.cell(column), " ") }
+		return slices.ContainsFunc(of[unknown], hasNames) && !slices.ContainsFunc(t.rows, isWhole)
+	}
 	isHalf := len(of[first])+len(of[last]) == 1
 	switch {
 	case len(of[first])+len(of[last])+len(of[whole])+len(of[person]) == 0:
 		return nil, refuse(t.heading.text, ErrColumns)
 	case len(of[first])+len(of[last])+len(of[whole]) == 0:
-		of[first] = of[person][:1]
-		isWhole := func(r row) bool { return strings.Contains(r.cell(of[first][0]), " ") }
-		if slices.ContainsFunc(of[unknown], hasNames) && !slices.ContainsFunc(t.rows, isWhole) {
+		if of[first] = of[person][:1]; lacksRest(of[first][0]) {
 			return nil, refuse(t.heading.text, ErrColumns) // the heading may be Ms Gast's row
 		}
 	case len(of[first]) == 0 && len(of[whole]) > 0:
-		of[first] = of[whole]
+		if of[first] = of[whole]; !isHalf && lacksRest(of[first][0]) {
+			t.doubtAbout(t.heading, ErrColumns)
+		}
 	case len(of[last]) == 0 && len(of[whole]) > 0:
 		of[last] = of[whole]
 	case isHalf && slices.ContainsFunc(of[unknown], hasNames):
@@ -268,7 +273,7 @@ func (t *table) dropTitle() {
 		func(r row) bool { return len(r.filled()) > 1 },
 		func(r row) bool { return strings.ContainsAny(r.text, figures) },
 		func(r row) bool { return !strings.Contains(r.text, "*") },
-		func(r row) bool { return !plural.MatchString(r.text) },
+		func(r row) bool { return !titleWord.MatchString(r.text) },
 	} {
 		if nameOf(top) != "" && !isUsual(top) && all(below, isUsual) {
 			t.doubtAbout(top, ErrTitleOrName)
@@ -279,12 +284,18 @@ func (t *table) dropTitle() {
 var (
 	and         = regexp.MustCompile(`,? (?:and|und|et|&) `)
 	afterPerson = regexp.MustCompile(`>[\s,;]*`)
-	// plural matches a word that a title may have, and a name has not.
-	plural = regexp.MustCompile(`(?i)\b(?:name[ns]|noms|teilnehm\pL+|gäste|(?:guest|participant|attendee|invité)s)\b`)
+	// titleWord matches a word that a title may have, and a name has not.
+	titleWord = regexp.MustCompile(`(?i)\b(?:(?:vor|nach|sur)?name[ns]?|noms?|teilnehm\pL+|gäste|` +
+		`(?:guest|participant|attendee|invité)s)\b`)
 	// joined matches what stands between two names of a line, other than a comma.
 	joined = regexp.MustCompile(` (?:and|und|et|[&+/]|\d+[.)]) \pL`)
-	// failed matches what a spreadsheet shows for a formula without a result.
-	failed = regexp.MustCompile(`^#[A-Z/]+[!?]?$`)
+	// spaced matches whole names that only a wide gap parts.
+	spaced = regexp.MustCompile(`\pL \pL+ {3,}\pL+ \pL`)
+	// noName matches a formula without a result, a tick box, and a bullet in a cell of its own.
+	noName = regexp.MustCompile(`^(?:#[A-Z/]+[!?]?|TRUE|FALSE|WAHR|FALSCH|VRAI|[xo]|[a-z][.)])$`)
+	// around matches a ticket's number before a name, and a phone number or a birthday behind it.
+	around = regexp.MustCompile(`(?i)^(?:ticket|karte|billet|seat|platz|place|person|guest|gast|name) \d+(?::| [-–]) |` +
+		`(?: [-–])? [+(]*\d[\d ./()-]{7,}$`)
 )
 
 // namesInLine returns the names of a list that has only one line, or nil if that line is for one person.
@@ -325,7 +336,8 @@ func (t *table) doubtSeveral(names []string) {
 		return has && (!strings.Contains(before, " ") || !strings.Contains(after, " "))
 	})
 	for i, name := range names {
-		if strings.Count(name, ",") > 1 || !isUsual && strings.Contains(name, ", ") || joined.MatchString(name) {
+		if strings.Count(name, ",") > 1 || !isUsual && strings.Contains(name, ", ") || joined.MatchString(name) ||
+			len(t.rows[i].cells) == 1 && t.rows[i].matches(spaced) {
 			t.doubtAbout(t.rows[i], ErrOneOrMany)
 		}
 	}
@@ -341,12 +353,16 @@ var address = regexp.MustCompile(`(?: [-–])? ?[<(\[]?[^\s<(\[,]*@[^\s,]*`)
 
 // nameIn returns the name in a cell, without its bullet, its address, and figures behind a comma; "" = there is none.
 func nameIn(cell string) string {
-	if failed.MatchString(cell) {
+	if noName.MatchString(cell) {
 		return ""
 	}
-	if strings.Contains(cell, "@") {
-		cell = address.ReplaceAllString(cell, "")
+	if strings.Contains(cell, " ") {
+		cell = strings.TrimPrefix(cell, "@") // a chat mentions people like that
 	}
+	if strings.Contains(cell, "@") {
+		cell = address.ReplaceAllString(recipients.ReplaceAllString(cell, ""), "")
+	}
+	cell = around.ReplaceAllString(cell, "")
 	if label, rest, has := strings.Cut(cell, ": "); has && len(label) <= longestLabel &&
 		partOf(strings.ToLower(label)) > other {
 		cell = rest

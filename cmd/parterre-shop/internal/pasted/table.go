@@ -125,10 +125,18 @@ func (t *table) leaveOut(text string) {
 var (
 	lineBreaks = strings.NewReplacer("\v", "\n", "\f", "\n", "\u0085", "\n", "\u2028", "\n", "\u2029", "\n")
 	// note matches what programs put around a table: a sum, a page's number, a day of printing, a comment or a rule.
-	note = regexp.MustCompile(`(?i)^(?:(?:totale?|sum|summe|gesamt|anzahl|count|stand|as of|updated|printed|page|seite|` +
-		`export\pL*|erstellt|created|generated|mis à jour)(?: on| am| le)?[ :;,"]+\d[^@]*|sep=.?|# \pL[^@]*|\|[-|: ]+|` +
+	note = regexp.MustCompile(`(?i)^(?:(?:totale?|sum|summe|(?:ins)?gesamt|anzahl|count|stand|as of|updated|printed|` +
+		`export\pL*|erstellt|created|generated|mis à jour)(?: on| am| le)?[ :;,"]+(?:(?:chf|eur|[€$£]) ?)?\d[^@]*|` +
+		`(?:total|summe|gesamt)[ :;,]*|(?:page|seite) \d+\b[^@]*|sep=.?|# \pL[^@]*|\|[-|: ]+|` +
 		`\d+ (?:personen|personnes|people|teilnehme(?:r|nde)|participants|mitglieder|membres|members)[ ;,]*|` +
 		"```\\w*)$")
+	// underline matches the line below a heading in plain text.
+	underline = regexp.MustCompile(`^\s*[-=_─]{4}[-=_─+|;,\s]*$`)
+	// greeting and farewell match the lines between which an email has its list. A signature follows the farewell.
+	greeting = regexp.MustCompile(`(?i)^\s*(?:(?:h[ae]llo|guten tag|sehr geehrte\pL?|grüezi|bonjour)(?: [\pL .-]+)?[,!]?|` +
+		`(?:hi|dear|liebe\pL?)(?: [\pL .-]+)?[,!])\s*$`)
+	farewell = regexp.MustCompile(`(?i)^ *(?:(?:\pL+ ){0,3}(?:regards|thanks|grü(?:ss|ß)en?|cordialement|salutations)|` +
+		`thank you|vielen dank|merci beaucoup|(?:sent from my|von meinem|envoyé de mon) [\pL ]+)[,.!\s]*$`)
 	// title matches a line that announces a list, or a part of it.
 	title = regexp.MustCompile(`(?i):$|^(?:(?:teilnehmer|namens?|gäste|klassen|schüler|mitglieder|adress)liste|list of|` +
 		`liste d\pL+|(?:guest|name|members?|attendee|participant|mailing) list|classe?|klasse|groupe?|gruppe)(?: |$)`)
@@ -149,6 +157,7 @@ func readTable(text string, most int, of content) (*table, error) {
 	}
 	t, seen := &table{separator: separatorOf(text, of)}, 0
 	at, _ := findHeading(text, t.separator, of)
+	hasEnded := false
 	for r := range rowsOf(text, t.separator) {
 		switch seen++; {
 		case seen <= at:
@@ -157,6 +166,9 @@ func readTable(text string, most int, of content) (*table, error) {
 			if t.heading = r; len(r.filled()) > 1 {
 				t.labels = labelsOf(r)
 			}
+		case hasEnded, len(t.rows) > 0 && r.matches(farewell):
+			hasEnded = true
+		case seen == 1 && r.matches(greeting), at >= 0 && seen == at+2 && r.matches(underline):
 		case t.labels != nil && slices.Equal(r.cells, t.heading.cells), r.isNote():
 		case t.separator == ',' && t.isShifted(r) && !of.isInAnyCell:
 			return nil, refuse(r.text, ErrShifted)
@@ -167,6 +179,10 @@ func readTable(text string, most int, of content) (*table, error) {
 		t.leaveOut(r.text)
 	}
 	return t, nil
+}
+
+func (r row) matches(line *regexp.Regexp) bool {
+	return len(r.text) <= longestTitle && line.MatchString(r.text)
 }
 
 func (r row) isNote() bool {
@@ -278,4 +294,5 @@ func cut(text string, separator byte) (size int, cell string) {
 }
 
 // bullet matches what word processors put before the lines of a list.
-var bullet = regexp.MustCompile(`^(?:[(#]?\d{1,4}(?:[.):]? (?:[-–] )?|[.)])|[a-z]\) |[-–—•·*◦▪●○‣☐✓>\x{f0b7}] ?)`)
+var bullet = regexp.MustCompile(`^(?:[(#]?\d{1,4}(?:[.):]? (?:[-–] )?|[.)])|[a-z]\) |\[[ xX]?\] |` +
+	`[-–—•·*‣>→⇒\p{So}\p{Co}]\x{fe0f}? ?)`)
