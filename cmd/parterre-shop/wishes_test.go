@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/parterre/parterre/actors/chart/venue"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/example"
@@ -80,6 +81,7 @@ func TestAWaitingListOffersOnlyWhatWasAskedFor(t *testing.T) {
 		})
 	}
 	h.run(t, "the list is there while only special places are free", h.listBesideSpecialPlaces)
+	h.run(t, "special places that nobody waits for go on sale", h.unwantedPlacesGoOnSale)
 	h.run(t, "a wheelchair user waits while other seats are on sale", h.wheelchairUserWaitsEarly)
 	h.run(t, "an offer of 0.3.0 that nobody asked for", h.unaskedOfferCostsNoPlace)
 }
@@ -108,6 +110,34 @@ func (h *house) listBesideSpecialPlaces(t *testing.T) {
 	}
 	s.begin() // now these are kept, too
 	h.becomes(t, -1, `select sold_out_at from watched_events where event = 'special'`)
+}
+
+func (h *house) unwantedPlacesGoOnSale(t *testing.T) {
+	s := h.sellMixed(t, "unwanted")
+	sell := func(places client.Selection) error {
+		_, err := s.core.Sell(t.Context(), s.event, client.SaleRequest{Selection: places})
+		return err
+	}
+	const state = `select sold_out_at from watched_events where event = 'unwanted'`
+	s.begin()
+	s.wish("ben", "quantity=2&wheelchairs=1")
+	s.cancel(1, 7, 9)
+	h.becomes(t, -2, state)
+	for seat, isOpen := range map[string]bool{"A-1-1": false, "A-1-7": false, "A-1-9": true} {
+		if err := sell(client.Selection{Seats: []string{seat}}); (err == nil) != isOpen {
+			t.Errorf("the sale of %s: %v", seat, err)
+		}
+	}
+	h.becomes(t, -1, state) // the sold seat is kept again
+	s.cancel(8, theFloor)
+	s.offer("ben").sees("Companion seat").pay("ben")
+	// Nobody can join while the standing place is on sale, so the ordinary seat is not kept either.
+	rest := client.Selection{Seats: []string{"A-1-1"}, Areas: []client.AreaQuantity{{Area: "Floor", Quantity: 1}}}
+	for end := time.Now().Add(patience); sell(rest) != nil; time.Sleep(50 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatal("the last places stay off sale")
+		}
+	}
 }
 
 func (h *house) wheelchairUserWaitsEarly(t *testing.T) {

@@ -2,6 +2,7 @@ package notify
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -18,7 +19,7 @@ const (
 	listPause = 10 * time.Second
 	// allKept stands in place of the time since which an event is sold out, once the allotment has all places.
 	allKept = -1
-	// mostKept stands there while special places, which were free when the list began, are still on sale.
+	// mostKept stands there while some special places are on sale.
 	mostKept = -2
 )
 
@@ -27,6 +28,7 @@ type list struct {
 	keeps     bool // the event has a list, or will have one when it is sold out
 	soldOutAt int64
 	kept      string // what keptFor returned when the allotment got the places; "" = the list has not begun
+	hasPlain  bool   // plain places are on sale, so the event's page has no form for the list
 }
 
 // listEnds returns when an event's waiting list ends, or the zero time if the event has no date.
@@ -66,7 +68,7 @@ func (l *look) runList(ctx context.Context) error {
 		err = l.endList(ctx)
 	default:
 		if err = l.keepPlaces(ctx); err == nil && l.list.kept != "" {
-			err = l.serveLine(ctx)
+			err = errors.Join(l.serveLine(ctx), l.openUnwanted(ctx))
 		}
 	}
 	l.announceOffers()
@@ -89,11 +91,13 @@ func (l *look) keepPlaces(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	switch {
-	case open.Total.Free > 0 && special == nil || open.Total.Sold == 0:
+	switch l.list.hasPlain = open.Total.Free > 0 && special == nil; {
+	case l.list.hasPlain || open.Total.Sold == 0:
 		l.list.soldOutAt = 0
 	case l.list.soldOutAt == 0, l.list.soldOutAt == mostKept && special == nil:
 		l.list.soldOutAt = l.now.UnixMilli()
+	case l.list.soldOutAt == allKept && special != nil:
+		l.list.soldOutAt = mostKept
 	}
 	isDue := l.list.kept != "" && l.list.kept != keptFor(l.event)
 	if begins := time.UnixMilli(l.list.soldOutAt).Add(CartTime(l.event)); l.list.soldOutAt > 0 {
@@ -112,7 +116,7 @@ func (l *look) keepPlaces(ctx context.Context) error {
 	if err := l.allot(ctx, l.event, special); err != nil {
 		return err
 	}
-	if l.list.soldOutAt, l.list.kept = allKept, keptFor(l.event); special != nil {
+	if l.list = (list{keeps: true, soldOutAt: allKept, kept: keptFor(l.event)}); special != nil {
 		l.list.soldOutAt = mostKept
 	}
 	return nil
@@ -131,11 +135,7 @@ func (n *Notify) readOpen(
 	if err != nil || free.Traits().Has(catalog.Plain) || len(free.Seats)+len(free.Tables) == 0 {
 		return open, nil, err
 	}
-	special = &client.AllottedPlaces{Selection: client.Selection{Tables: free.Tables}}
-	for i := range free.Seats {
-		special.Seats = append(special.Seats, free.Seats[i].Label)
-	}
-	return open, special, nil
+	return open, placesOf(free), nil
 }
 
 // allot puts all open places of an event but the special ones into the allotment of its waiting list, whoever has them.

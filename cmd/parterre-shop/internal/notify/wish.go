@@ -61,16 +61,24 @@ func (w Wish) allows(t catalog.Traits) bool {
 	return t&^(w.Accepts|catalog.Ordinary) == 0
 }
 
+func (w Wish) takesSeat(s catalog.Seat) bool {
+	return (w.Category == "" || s.Category == w.Category) && w.allows(s.Traits)
+}
+
+func (w Wish) takesArea(e *catalog.Event, area string) bool {
+	isIt := func(p catalog.Part) bool { return p.Key == area && p.Category == w.Category }
+	return w.Wheelchairs == 0 && w.allows(catalog.Standing) && (w.Category == "" || slices.ContainsFunc(e.Areas, isIt))
+}
+
 // choose returns the free places that fulfil a wish, or an empty selection: seats side by side, or else standing
 // places, or else seats apart. The core's own choice would fall back on places that nobody has asked for.
 func (w Wish) choose(e *catalog.Event, free *catalog.Vacancies) (chosen client.Selection) {
 	w = w.at(e)
 	suitable, ticketType := w.suitable(free.Seats), e.UsualType(false)
 	seats := w.together(suitable)
-	if seats == nil && w.Wheelchairs == 0 && w.allows(catalog.Standing) {
+	if seats == nil {
 		for _, a := range free.Areas {
-			isIt := func(p catalog.Part) bool { return p.Key == a.Area && p.Category == w.Category }
-			if a.Free >= int64(w.Quantity) && (w.Category == "" || slices.ContainsFunc(e.Areas, isIt)) {
+			if a.Free >= int64(w.Quantity) && w.takesArea(e, a.Area) {
 				return client.Selection{Areas: []client.AreaQuantity{{Area: a.Area, Quantity: w.Quantity, Type: ticketType}}}
 			}
 		}
@@ -90,7 +98,7 @@ func (w Wish) suitable(free []catalog.Seat) (seats []catalog.Seat) {
 	for i, s := range free {
 		isNeeded := w.Wheelchairs == 0 && s.Traits.Has(catalog.Companion) &&
 			isBesideWheelchair(s, free[max(0, i-1):min(i+2, len(free))])
-		if (w.Category == "" || s.Category == w.Category) && w.allows(s.Traits) && !isNeeded {
+		if w.takesSeat(s) && !isNeeded {
 			seats = append(seats, s)
 		}
 	}
