@@ -1,9 +1,6 @@
 package bank_test
 
 import (
-	"archive/zip"
-	"bytes"
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -68,19 +65,9 @@ func TestASmallFileCostsLittle(t *testing.T) {
 }
 
 func zippedOften(t *testing.T, parts int, content string) string {
-	var file bytes.Buffer
-	z := zip.NewWriter(&file)
+	var files []string
 	for i := range parts {
-		part, err := z.Create(fmt.Sprint(i, ".csv"))
-		if err == nil {
-			_, err = part.Write([]byte(content))
-		}
-		if err != nil {
-			t.Fatal(errors.Join(err, z.Close()))
-		}
+		files = append(files, fmt.Sprint(i, ".csv"), content)
 	}
-	if err := z.Close(); err != nil {
-		t.Fatal(err)
-	}
-	return file.String()
+	return zipped(t, files...)
 }

@@ -14,6 +14,7 @@ const plainHeading = "Datum;Text;Betrag\n"
 // Each case is a list of CSV files.
 func TestFilesAsBanksWriteThem(t *testing.T) {
 	const twoDays = "Buchungsdatum;Valutadatum;Gutschrift;Beschreibung1\n"
+	s := openShop(t, 0)
 	for _, c := range []struct{ name, files, want string }{
 		{"a debit without a sign", "Buchungstag;Verwendungszweck;Währung;Umsatz;D/K\n" +
 			"26.12.2025;Erstattung RF741;CHF;100,00;D\n26.12.2025;RF472;CHF;9,00;K", "0 9 | -100 taken_back"},
@@ -36,7 +37,7 @@ func TestFilesAsBanksWriteThem(t *testing.T) {
 			";RF741;100.00;\n;RF472;100.00;", "100 100 |"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s := openShop(t, 2)
+			s := s.anew(t, 2)
 			for file := range strings.SplitSeq(c.files+"|"+c.files, "|") {
 				s.readText(file)
 			}

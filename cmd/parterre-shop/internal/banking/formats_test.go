@@ -37,11 +37,11 @@ func mt940(opening, closing int, sumsAndTexts ...string) string {
 }
 
 // inAnyOrder reads some files twice, in several orders.
-func inAnyOrder(t *testing.T, want string, files ...string) {
-	t.Helper()
+func (s *shop) inAnyOrder(want string, files ...string) {
+	s.Helper()
 	dice := rand.New(rand.NewPCG(1, 46))
 	for range 6 {
-		s := openShop(t, 2)
+		s := s.anew(s.T, 2)
 		dice.Shuffle(len(files), func(i, k int) { files[i], files[k] = files[k], files[i] })
 		for _, file := range slices.Repeat(files, 2) {
 			s.readText(file)
@@ -57,7 +57,7 @@ func TestADayInFourFormatsCountsOnce(t *testing.T) {
 			"40.00", camtDetails(prefix+"3", "Chor Rain", "RF472"), "40.00", camtDetails(prefix+"4", "Chor Rain", "RF472"),
 		}
 	}
-	inAnyOrder(t, "60 80 |", camt("053", entries("a")...), camt("054", entries("b")...),
+	openShop(t, 0).inAnyOrder("60 80 |", camt("053", entries("a")...), camt("054", entries("b")...),
 		mt940(0, 140, "30", "166?00GUTSCHR?20SVWZ+RF74 1?32HUBER, BEAT", "30", "166?20SVWZ+RF741?32ANNA MUELLER",
 			"40", "CHOR RAIN\nRF472", "40", "CHOR RAIN\nRF472"),
 		plainHeading+strings.Repeat("26.12.2025;Gutschrift Chor Rain, 3000 Bern RF47 2;40.00\n", 2)+
@@ -65,7 +65,7 @@ func TestADayInFourFormatsCountsOnce(t *testing.T) {
 }
 
 func TestASumInSeveralFormatsLeavesTheListWithItsPayments(t *testing.T) {
-	inAnyOrder(t, "30 40 |", camt("053", "70.00", "<NtryDtls><Btch><NbOfTxs>2</NbOfTxs></Btch></NtryDtls>"),
+	openShop(t, 0).inAnyOrder("30 40 |", camt("053", "70.00", "<NtryDtls><Btch><NbOfTxs>2</NbOfTxs></Btch></NtryDtls>"),
 		camt("054", "30.00", camtDetails("1", "Anna Müller", "RF741"), "40.00", camtDetails("2", "Chor Rain", "RF472")),
 		mt940(0, 70, "70", "SAMMELGUTSCHRIFT QR"), plainHeading+"26.12.2025;Sammelbuchung;70.00\n")
 }
@@ -80,16 +80,17 @@ func TestAnEqualPaymentInTheNextStatementIsNotLost(t *testing.T) {
 		return strings.Replace(camt("053", "50.00", camtDetails("", "", "RF741")), "<Ntry>",
 			balance("OPBD", opening)+balance("CLBD", closing)+"<Ntry>", 1)
 	}
-	inAnyOrder(t, "50 0 | 50 twice", withBalances("10", "60"), withBalances("60", "110"))
+	s := openShop(t, 0)
+	s.inAnyOrder("50 0 | 50 twice", withBalances("10", "60"), withBalances("60", "110"))
 	first, next := mt940(10, 60, "50", "RF741"), mt940(60, 110, "50", "RF741")
-	inAnyOrder(t, "50 0 | 50 twice", first, next)
-	inAnyOrder(t, "100 0 |", first, next, first+next)
+	s.inAnyOrder("50 0 | 50 twice", first, next)
+	s.inAnyOrder("100 0 |", first, next, first+next)
 	first, next = heading+row+"60.00\n", heading+row+"110.00\n"
-	inAnyOrder(t, "50 0 | 50 twice", first, next)
-	inAnyOrder(t, "100 0 |", first, next, next+row+"60.00\n")
+	s.inAnyOrder("50 0 | 50 twice", first, next)
+	s.inAnyOrder("100 0 |", first, next, next+row+"60.00\n")
 	// The bank has sorted the day anew, or gives each row the day's last balance.
-	inAnyOrder(t, "50 20 |", first, heading+"26.12.2025;RF472;20.00;30.00\n"+row+"80.00\n")
-	inAnyOrder(t, "100 0 |", first, next+row+"110.00\n")
+	s.inAnyOrder("50 20 |", first, heading+"26.12.2025;RF472;20.00;30.00\n"+row+"80.00\n")
+	s.inAnyOrder("100 0 |", first, next+row+"110.00\n")
 }
 
 func TestAFileThatMayBeAnotherBanksIsShownFirst(t *testing.T) {

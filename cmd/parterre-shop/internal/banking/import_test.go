@@ -12,6 +12,7 @@ import (
 )
 
 func TestOnlyWhatIsCertainIsBooked(t *testing.T) {
+	s := openShop(t, 0)
 	for name, c := range map[string]struct {
 		row  bank.Row
 		want string
@@ -42,7 +43,7 @@ func TestOnlyWhatIsCertainIsBooked(t *testing.T) {
 		"the rent":               {credit(100, "Miete RF18 5390 0754 7034", debit), "0 0 |"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := openShop(t, 2)
+			s := s.anew(t, 2)
 			s.read(fileOf([]bank.Row{c.row}))
 			s.has(c.want)
 			if again := s.read(fileOf([]bank.Row{c.row})); again.Count(Booked)+again.Count(Listed) > 0 {
@@ -85,6 +86,7 @@ func TestOnePaymentCountsOnceAndTwoCountTwice(t *testing.T) {
 	later := on(2, 0)
 	batch := func(r *bank.Row) { r.Batch = "E" }
 	type files = [][]bank.Row
+	s := openShop(t, 0)
 	for name, c := range map[string]struct {
 		files files
 		want  string
@@ -157,11 +159,12 @@ func TestOnePaymentCountsOnceAndTwoCountTwice(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			for range 2 {
-				apart, zipped := openShop(t, 2), openShop(t, 2)
+				apart := s.anew(t, 2)
 				for _, rows := range slices.Repeat(c.files, 2) {
 					apart.read(fileOf(rows))
 				}
 				apart.has(c.want)
+				zipped := s.anew(t, 2)
 				zipped.read(fileOf(c.files...))
 				zipped.has(c.want)
 				slices.Reverse(c.files)

@@ -85,9 +85,10 @@ func (a *account) files(dice *rand.Rand) (files []*bank.File) {
 
 // eachSeed runs a test with accounts and their files.
 func eachSeed(t *testing.T, seeds uint64, do func(*shop, *rand.Rand, []*bank.File)) {
+	s := openShop(t, 0)
 	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			dice, s := rand.New(rand.NewPCG(seed, 46)), openShop(t, len(references)-1)
+			dice, s := rand.New(rand.NewPCG(seed, 46)), s.anew(t, len(references)-1)
 			a := randomAccount(dice)
 			do(s, dice, a.files(dice))
 			s.has(a.want)
@@ -139,6 +140,7 @@ func TestAKillInTheMiddleChangesNothing(t *testing.T) {
 
 // Each of the two is certain while it is the only one, and a booking is never undone.
 func TestOfTwoPaymentsThatAreTooMuchTogetherOneIsListed(t *testing.T) {
+	s := openShop(t, 0)
 	small, large := credit(60, "RF741"), credit(70, "RF741")
 	for _, c := range []struct {
 		files []*bank.File
@@ -149,7 +151,7 @@ func TestOfTwoPaymentsThatAreTooMuchTogetherOneIsListed(t *testing.T) {
 		{[]*bank.File{fileOf([]bank.Row{large}), fileOf([]bank.Row{small})}, "70 | 60 too_much"},
 		{[]*bank.File{fileOf([]bank.Row{small}), fileOf([]bank.Row{large})}, "60 | 70 too_much"},
 	} {
-		s := openShop(t, 1)
+		s := s.anew(t, 1)
 		for _, file := range c.files {
 			s.read(file)
 		}

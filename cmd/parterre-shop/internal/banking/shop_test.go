@@ -43,6 +43,15 @@ func openShop(t *testing.T, invoices int) *shop {
 		Store: storetest.Open(t, storetest.Database(t)), Core: core, Log: slog.New(slog.DiscardHandler),
 		Pay: &stripe.Client{URL: down.URL, HTTP: down.Client()},
 	}
+	return s.anew(t, invoices)
+}
+
+// anew empties the shop for another case, and gives it new invoices. A database for each case is slow on PostgreSQL.
+func (s *shop) anew(t *testing.T, invoices int) *shop {
+	s = &shop{T: t, Import: s.Import}
+	for _, table := range []string{"sightings", "transfer_purchases", "transfers", "payments", "invoices", "purchases"} {
+		s.exec(`delete from ` + table)
+	}
 	for i := range invoices {
 		s.bill(references[i+1], "CHF", ownIBAN)
 	}
