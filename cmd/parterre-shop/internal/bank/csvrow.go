@@ -13,7 +13,7 @@ var lastAmount = regexp.MustCompile(`\d[\d'’.,]*[.,]\d\d$`)
 
 // readLine reads a payment, a detail of the one above, or more of its text.
 func (c *csvReader) readLine(r *record) error {
-	p := &posting{from: r, Row: Row{Line: r.line, Format: "csv"}}
+	p := &posting{from: r, Row: Row{Line: r.line, Format: "csv", Cells: [][]string{r.cells}}}
 	c.readWords(p)
 	var above *posting
 	if len(c.postings) > 0 {
@@ -39,7 +39,7 @@ func (c *csvReader) readLine(r *record) error {
 		if len(above.details) > 0 {
 			above = above.details[len(above.details)-1]
 		}
-		above.IsReversal = above.IsReversal || p.IsReversal
+		above.IsReversal, above.Cells = above.IsReversal || p.IsReversal, append(above.Cells, r.cells)
 		above.texts, above.Payer = append(above.texts, p.texts...), cmp.Or(above.Payer, p.Payer)
 		c.ignore(r.line, isMoreText)
 		return nil

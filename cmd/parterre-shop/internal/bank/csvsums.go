@@ -283,6 +283,7 @@ func (c *csvReader) addRows(p *posting) {
 			r.Line, r.Amount, r.IsDebit = d.Line, d.Amount, d.IsDebit != (sum != p.signed())
 			r.Payer, r.Text, r.Reference, r.IsSum = d.Payer, joined(d.texts...), d.Reference, false
 			r.Names, r.IsReversal = nil, p.IsReversal || d.IsReversal
+			r.Cells = slices.Concat(p.Cells[:1], d.Cells)
 			if len(p.Names) > 0 {
 				r.Batch = p.Names[0]
 			}
@@ -297,6 +298,7 @@ func (c *csvReader) addRows(p *posting) {
 	for _, d := range p.details {
 		p.texts, p.IsReversal = append(p.texts, d.texts...), p.IsReversal || d.IsReversal
 		p.Payer, p.Reference = cmp.Or(p.Payer, d.Payer), cmp.Or(p.Reference, d.Reference)
+		p.Cells = append(p.Cells, d.Cells...)
 		c.ignore(d.Line, isMoreText)
 	}
 	if p.details != nil {

@@ -64,6 +64,8 @@ type Row struct {
 	// some give many payments the same. Batch is the name of the entry that has this payment among others.
 	Names []string
 	Batch string
+	// Cells are those of the row's lines of CSV, whatever their columns mean. A detail's begin with those of its sum.
+	Cells [][]string
 	// Ends are the account's balances before and after the row's statement; both are 0 if they are not known.
 	Ends [2]int64
 	// Former is what version 0.3.0 made of the row; nil = nothing. The details of a sum that it took for one payment

@@ -34,8 +34,9 @@ type reading struct {
 	house   *house
 	known   *known
 	formers *formers
-	writes  [][]write   // for each row those that belong into one transaction
-	changed []*transfer // that the file as a whole has told more about
+	booked  map[string][]marks // of the credits that name a purchase, as far as they were needed
+	writes  [][]write          // for each row those that belong into one transaction
+	changed []*transfer        // that the file as a whole has told more about
 	report  *Report
 }
 
@@ -65,7 +66,7 @@ func (im Import) Read(ctx context.Context, file *bank.File, who string) (*Report
 
 // plan works out what a file changes, and writes nothing.
 func (im Import) plan(ctx context.Context, file *bank.File) (r *reading, err error) {
-	r = &reading{Import: im, report: &Report{}}
+	r = &reading{Import: im, report: &Report{}, booked: map[string][]marks{}}
 	first, last := daysOf(file)
 	from, until := (first-nearDays)*dayMillis, (last+nearDays)*dayMillis
 	if r.house, err = im.readHouse(ctx); err != nil {
@@ -124,7 +125,7 @@ func daysOf(file *bank.File) (first, last int64) {
 // add works out what becomes of each row of a statement.
 func (r *reading) add(ctx context.Context, s *bank.Statement) error {
 	var lines []*Line
-	var rows []*row
+	var rows, cancelled []*row
 	for _, ignored := range s.Ignored {
 		lines = append(lines, &Line{File: s.Name, Line: ignored.Line, Outcome: Ignored, Reason: ignored.Reason})
 	}
@@ -148,11 +149,21 @@ func (r *reading) add(ctx context.Context, s *bank.Statement) error {
 				line.name(t.about.Payer, t.about.Text)
 				rows = append(rows, &row{Row: read, transfer: t, line: line})
 			}
+		case read.State == bank.Unknown && read.Format == "csv" && !read.IsDebit:
+			cancelled = append(cancelled, &row{Row: read, line: line})
 		}
 	}
+	debits, err := r.takeBack(ctx, cancelled, rows)
+	if err != nil {
+		return err
+	}
+	rows = append(rows, debits...)
 	r.known.pair(rows)
 	copies := map[string]int{}
 	for _, one := range rows {
+		if err := r.doubtReread(ctx, one); err != nil {
+			return err
+		}
 		r.place(one, copies[one.sighting().Print])
 		copies[one.sighting().Print]++
 	}

@@ -92,7 +92,7 @@ func (im Import) judge(ctx context.Context, h *house, r *bank.Row) (*transfer, e
 	}
 	named, hasOthers, err := im.invoicesIn(ctx, t.about.Text)
 	isUndoing := r.IsDebit && (r.IsReversal || undoes.MatchString(r.Text))
-	if err != nil || r.IsDebit && len(named) == 0 && !isUndoing {
+	if err != nil || r.IsDebit && len(named) == 0 && !isUndoing && r.Doubt != wasCancelled {
 		return nil, err
 	}
 	switch {

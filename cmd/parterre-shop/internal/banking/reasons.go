@@ -52,8 +52,10 @@ var reasonTexts = map[reason]words.Label{
 
 // The doubts that the import adds to those of package bank.
 const (
-	liesAhead      words.Label = "Its day is in the future."
-	mayUndo        words.Label = "By its text, it may be a refund that has come back."
+	liesAhead    words.Label = "Its day is in the future."
+	mayUndo      words.Label = "By its text, it may be a refund that has come back."
+	wasCancelled words.Label = "An earlier file had this payment as booked, and this one as cancelled. " +
+		"Check your account."
 	wasReadWrongly words.Label = "An earlier version booked this debit as a payment. " +
 		"Book it for its invoice to undo that."
 )

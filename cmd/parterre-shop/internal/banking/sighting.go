@@ -34,7 +34,8 @@ type marks struct {
 	Names    []string  `json:"names,omitempty"`
 	Batch    string    `json:"batch,omitempty"`
 	IsSum    bool      `json:"sum,omitempty"`
-	Ends     [2]string `json:"ends,omitzero"` // the balances before and after its statement, if they differ
+	Ends     [2]string `json:"ends,omitzero"`   // the balances before and after its statement, if they differ
+	Cells    string    `json:"cells,omitempty"` // of a row of CSV that names a purchase
 }
 
 // said has the words of the payer, and those of payer and text, each as a short keyed hash.
@@ -72,6 +73,9 @@ func (im Import) sight(r *bank.Row, account string, purchases []string) *sightin
 	}
 	if r.Ends[0] != r.Ends[1] {
 		s.Ends = [2]string{im.hash(fmt.Sprint("balance ", r.Ends[0])), im.hash(fmt.Sprint("balance ", r.Ends[1]))}
+	}
+	if r.Cells != nil && len(purchases) > 0 {
+		s.Cells = im.hash(fmt.Sprintf("cells %q", r.Cells))
 	}
 	for _, name := range r.Names {
 		s.Names = append(s.Names, im.hash(name))
