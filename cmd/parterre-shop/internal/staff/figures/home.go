@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/books"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
@@ -184,7 +185,7 @@ func byShow(v *desk.Visit, dates []*showRow) (shows []*showRow) {
 // midnight returns the beginning of the day some days ago, in the shop's zone.
 func midnight(v *desk.Visit, daysAgo int) time.Time {
 	year, month, day := time.Now().In(v.Tickets.Zone).Date()
-	return time.Date(year, month, day-daysAgo, 0, 0, 0, 0, v.Tickets.Zone)
+	return books.EndOf(time.Date(year, month, day-daysAgo-1, 0, 0, 0, 0, time.UTC), v.Tickets.Zone)
 }
 
 // ownEvents returns the query for all events of the user's key.

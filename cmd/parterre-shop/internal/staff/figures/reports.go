@@ -199,7 +199,7 @@ func (*reportPage) IsLong(cell any) bool {
 }
 
 // LastDay returns the last day that the report covers.
-func (p *reportPage) LastDay() time.Time { return p.Until.AddDate(0, 0, -1) }
+func (p *reportPage) LastDay() time.Time { return p.Until.Add(-time.Millisecond) }
 
 const (
 	// maxReportTime bounds how long a report may take. The comparison asks others, page by page.
