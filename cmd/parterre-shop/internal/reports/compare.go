@@ -103,29 +103,29 @@ func (c *Comparison) Since(ctx context.Context, since time.Time) (*Table, error)
 }
 
 func (c *comparing) readPurchases(ctx context.Context) error {
-	return c.readAccounts(ctx, c.accounts, `created >= $1`, c.since.UnixMilli())
+	return c.readAccounts(ctx, `created >= $1`, c.since.UnixMilli())
 }
 
 // readAccounts reads the accounts of some purchases. Only money that is known to be on its way is outstanding: a sum
 // that is missing is a difference. A gift card's share counts once the places are sold.
-func (b *Books) readAccounts(ctx context.Context, all map[string]*account, which string, args ...any) error {
+func (c *comparing) readAccounts(ctx context.Context, which string, args ...any) error {
 	var purchases []string
-	for scan := range b.Store.Rows(ctx, `select purchase, fees_kept, unfunded, sold_at > 0,
+	for scan := range c.Store.Rows(ctx, `select purchase, fees_kept, unfunded, sold_at > 0,
 		case when outstanding < 0 or step = 'owed' then outstanding else 0 end from purchases where `+which, args...) {
 		var now account
 		if err := scan(&now.purchase, &now.kept, &now.unfunded, &now.isSold, &now.outstanding); err != nil {
 			return err
 		}
-		a := cmp.Or(all[now.purchase], &now)
+		a := cmp.Or(c.accounts[now.purchase], &now)
 		now.currency, now.orders, now.payments = a.currency, a.orders, a.payments
-		*a, all[now.purchase], purchases = now, a, append(purchases, now.purchase)
+		*a, c.accounts[now.purchase], purchases = now, a, append(purchases, now.purchase)
 	}
-	for l, err := range books.SumOf(ctx, b.Store, purchases) {
+	for l, err := range books.SumOf(ctx, c.Store, purchases) {
 		if err != nil {
 			return err
 		}
 		place, amount := meansOf(&l)
-		switch a := all[l.Subject]; {
+		switch a := c.accounts[l.Subject]; {
 		case l.Kind == books.KindSale:
 			a.journal.sold += l.Amount
 		case place >= 0 && means[place].account == books.Provider:
@@ -323,7 +323,7 @@ func (c *comparing) addOwnOrders(ctx context.Context, a *account) error {
 			a.addOrder(part.Event, part.Hold, p.Currency)
 		}
 	}
-	return c.readAccounts(ctx, c.accounts, `purchase = $1`, a.purchase)
+	return c.readAccounts(ctx, `purchase = $1`, a.purchase)
 }
 
 func (c *comparing) table(differing []*account) *Table {

@@ -137,7 +137,9 @@ func (b *Books) SeasonSeats(ctx context.Context, q *Query, counts func(key strin
 	return b.ofSeasons(ctx, q, "place", counts)
 }
 
-func (b *Books) ofSeasons(ctx context.Context, q *Query, column string, counts func(string) bool) (all []string, _ error) {
+func (b *Books) ofSeasons(
+	ctx context.Context, q *Query, column string, counts func(string) bool,
+) (all []string, _ error) {
 	condition, args := q.Condition("event", nil)
 	for scan := range b.Store.Rows(ctx, `select distinct `+column+`, ticket_type from tickets
 		where substr(ticket_type, 1, 6) = 'season' and kind = 'seat' and cancelled_at is null and `+condition+` order by 1`,

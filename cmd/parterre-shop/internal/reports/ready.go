@@ -152,7 +152,8 @@ func (b *Books) GivingUp(ctx context.Context, q *Query) (*Table, error) {
 	condition, args := q.ofAnyDate([]any{q.From.UnixMilli(), q.Until.UnixMilli()})
 	found, all := map[string][]Row{}, int64(0)
 	query := `select case when sold_at > 0 then 'bought' when due is not null then 'open'
-			when places = '' and (lines = '' or currency = '') then 'places' when payment = '' then 'cart' else 'payment' end as ended,
+			when places = '' and (lines = '' or currency = '') then 'places'
+			when payment = '' then 'cart' else 'payment' end as ended,
 		case when sold_at > 0 then '' else reason end as why, count(*) as purchases
 		from purchases p where created >= $1 and created < $2 and payer = '' and joined = '' and ` + condition + `
 		group by ended, why order by purchases desc`

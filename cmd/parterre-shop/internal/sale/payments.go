@@ -62,7 +62,7 @@ func (all Payments) By(means string) int64 {
 	return all.sum(func(m *Payment) bool { return m.Means == means })
 }
 
-// ToPay returns what a cart costs beyond its payments and its credit: the sum that the provider or the till is asked for.
+// ToPay returns what a cart costs beyond its payments and its credit. The provider or the till is asked for that.
 func (p *Purchase) ToPay() int64 { return p.leftOf(p.Amount) }
 
 func (p *Purchase) leftOf(total int64) int64 { return total - p.Payments.Sum() - p.Credit }
