@@ -58,7 +58,8 @@ func countryCode(letters string) string {
 
 var (
 	separators = strings.NewReplacer(" ", "", ".", "", "-", "")
-	vatNumber  = regexp.MustCompile(`^[A-Z]{2,4}\d[0-9A-Z]{4,}$`)
+	// Few countries have letters after their code. Other letters are a label, such as VAT.
+	vatNumber = regexp.MustCompile(`^([A-Z]{2}|ATU|CHE|ES[A-Z]|FR[A-Z]{1,2})\d[0-9A-Z]{4,}$`)
 )
 
 // asVATNumber returns a typed VAT number as programs write it; "" = it is another number, without a country in front.
@@ -67,8 +68,7 @@ func asVATNumber(typed string) string {
 	if !vatNumber.MatchString(number) {
 		return ""
 	}
-	if prefix := number[:2]; countryCode(prefix) != prefix && prefix != "EL" && prefix != "XI" ||
-		strings.HasPrefix(number, "STNR") { // the German tax number's label
+	if prefix := number[:2]; countryCode(prefix) != prefix && prefix != "EL" && prefix != "XI" {
 		return ""
 	}
 	return number

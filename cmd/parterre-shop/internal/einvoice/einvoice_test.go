@@ -122,3 +122,19 @@ func TestStaffAreToldWhyThereIsNone(t *testing.T) {
 		}
 	}
 }
+
+// Earlier versions printed the number without a label, so houses typed one. VA, TV, MW, US and ST are countries.
+func TestALabelBeforeANumberIsNoCountry(t *testing.T) {
+	for typed, hasCountry := range map[string]bool{
+		"VAT 123456789": false, "TVA 123456789": false, "MWST 123456": false, "USt 123456789": false,
+		"St.-Nr. 2712345678": false, "ATU12345678": true, "CHE-123.456.788 MWST": true, "ES B12345678": true,
+		"FR AB 123456789": true, "FR K7 123456789": true, "NL123456789B01": true,
+	} {
+		file := string(paper(func(i *ticket.Invoice) {
+			i.Account.VATNumber, i.To.VATNumber = typed, ""
+		}, seats(1, 2000, 700)).XML())
+		if strings.Contains(file, `"VA">`) != hasCountry || strings.Contains(file, `"FC">`+typed) == hasCountry {
+			t.Errorf("%s is taken for the wrong kind of number", typed)
+		}
+	}
+}
