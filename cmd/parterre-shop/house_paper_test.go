@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -84,11 +85,17 @@ func TestOtherProgramsReadWhoseHouseThePaperIsFrom(t *testing.T) {
 	prints("house-refunded", anna.download("/receipt.pdf"), 1, "Paid online CHF 75.50", "We have refunded CHF 75.50",
 		"no longer has any valid tickets", "!Discount")
 
-	const greeting = "Dear Zoë,\n\nhappy birthday! Choose an evening, and we will come with you.\nLove, Anna and Ben"
+	const greeting = "Dear Zoë,\n\nhappy birthday! Choose an evening, and we will come with you.\n\nLove,\nPeggy"
 	gina := h.wraps(t, present("75", greeting)).pay("gina")
 	code := cardCode.FindString(gina.page)
 	sheet := prints("house-gift", gina.download("/tickets.pdf"), 1, "Lake Theatre", "CHF 75.00", code, "Dear Zoë,",
 		strings.TrimPrefix(h.shop, "http://"), "!Receipt", "!Paid", "!gina", "!"+gina.cartID())[0]
+	const ruleTop = 200 * 72 / 25.4 // in points
+	boxes := output(t, string(gina.download("/tickets.pdf")), "pdftotext", "-bbox", "-", "-")
+	boxes, _, _ = strings.Cut(boxes, `">Peggy<`) // the last attribute is the word's lower edge
+	if bottom, err := strconv.ParseFloat(boxes[strings.LastIndexByte(boxes, '"')+1:], 64); err != nil || bottom > ruleTop {
+		t.Errorf("a greeting of six lines ends at %.1f, on the rule at %.1f: %v", bottom, ruleTop, err)
+	}
 	if got := strings.TrimSpace(output(t, "", "zbarimg", "--raw", "-q", sheet.picture)); got != code {
 		t.Errorf("the sheet's QR code is %q", got)
 	}

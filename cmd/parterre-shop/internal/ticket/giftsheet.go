@@ -32,7 +32,7 @@ func (m *Maker) drawGift(ctx context.Context, s *sheets, o *Order, t *Ticket, la
 	}
 	c.say(t.Of.TitleIn(o.Lang), titleSize, true, 1)
 	c.say(o.Money(t.Gift.Amount, t.Gift.Currency), amountSize, true, 1)
-	c.y += gap
+	c.y += gap / 2
 	c.say(t.Greeting, greetingSize, false, mostLines)
 
 	s.Box(margin, codeTop-gap, width, ruleWidth, black)
