@@ -116,8 +116,8 @@ func (l *Line) extend(ctx context.Context, core *client.Client, seconds int, isO
 	until := int64(math.MaxInt64)
 	for _, r := range l.reservations() {
 		options := l.showPass()
-		if keys != "" {
-			options = append(options, client.WithKey(keys+r.name))
+		if keys != "" { // the key names the hold, since a line that is chosen again has its old ID
+			options = append(options, client.WithKey(keys+r.parts[0].Hold))
 		}
 		ends, err := r.extend(ctx, core, seconds, isOverriding, options...)
 		switch {

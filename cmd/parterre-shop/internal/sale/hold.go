@@ -43,12 +43,13 @@ func (s *Sale) hold(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 	}
 	held := holds{}
 	for _, l := range p.Lines {
-		if l.Choice.Season != nil && l.BestAvailable != nil && l.Season.Chosen == nil {
-			return s.chooseSeats(ctx, p, l)
-		}
 		wasNamed := l.Hold != ""
 		var err error
-		if held[l], err = s.holdLine(ctx, p, l); err == nil {
+		if l.Choice.Season != nil && l.BestAvailable != nil && l.Season.Chosen == nil {
+			if err = s.chooseSeats(ctx, l); err == nil {
+				return work.Next{Step: Hold, Write: p.writeLines}, nil
+			}
+		} else if held[l], err = s.holdLine(ctx, p, l); err == nil {
 			err = s.notePlaces(ctx, p, l, held[l], wasNamed)
 		}
 		switch why := cmp.Or(client.CodeOf(err), client.CodeInvalid); {

@@ -195,6 +195,34 @@ func TestACartHasOneDeadline(t *testing.T) {
 	}
 }
 
+// The same form gives a line the same ID, also after the line has left the cart.
+func TestALineThatIsChosenAgainGetsItsTimeForPaying(t *testing.T) {
+	w, ctx := newWorld(t), t.Context()
+	w.putDates(t)
+	line := bestOf(tempest, 1)
+	c := w.cartOf(t, "again", nil, bestOf(seagull, 1))
+	for round := range 2 {
+		hold := c.adds(line).Line(line.ID).Hold
+		before, err := c.Core.GetHold(ctx, tempest, hold)
+		must(t, err, c.Checkout(ctx, c.id, ann))
+		after, err := c.Core.GetHold(ctx, tempest, hold)
+		if c.must(err); after.ExtensionsLeft == before.ExtensionsLeft {
+			t.Errorf("checkout %d has not extended the hold", round+1)
+		}
+		c.must(c.ChangeCart(ctx, c.id, sale.Change{Remove: []string{line.ID}}))
+	}
+}
+
+func TestACartStaysIfNoSeatsCanBeChosenForASeason(t *testing.T) {
+	w := newWorld(t)
+	w.putDates(t)
+	line := lineAt(tempest, "season")
+	line.Choice.Season = &sale.SeasonRequest{Type: "season", Events: []string{tempest, "deleted"}}
+	c := w.cartOf(t, "stays", nil, bestOf(seagull, 1))
+	c.adds(line)
+	c.hasRefused(tempest, client.CodeUnknownEvent, 6350)
+}
+
 func TestACartHasOneFee(t *testing.T) {
 	w, ctx := newWorld(t), t.Context()
 	w.putDates(t)

@@ -121,7 +121,7 @@ const mostTries = 8
 
 // chooseSeats chooses the best seats that are free at all events. They are written down before they are held. The more
 // often others were faster, the more seats it considers, since all buyers want the same seats.
-func (s *Sale) chooseSeats(ctx context.Context, p *Purchase, l *Line) (work.Next, error) {
+func (s *Sale) chooseSeats(ctx context.Context, l *Line) error {
 	r, best, quantity := l.Choice.Season, l.BestAvailable, 0
 	for _, n := range best.Types {
 		quantity += n
@@ -130,19 +130,18 @@ func (s *Sale) chooseSeats(ctx context.Context, p *Purchase, l *Line) (work.Next
 		Quantity: quantity, Category: strings.Join(best.Categories, ""), Among: 1 << l.Season.Tries,
 	})
 	if err != nil {
-		return work.Next{}, err
+		return err
 	}
 	if len(seats) == 0 {
-		return p.turnDown(l, client.CodeNotEnoughSeats), nil
+		return &client.Problem{Status: http.StatusConflict, Code: client.CodeNotEnoughSeats}
 	}
-	l.Season.Chosen = nil
 	for _, ticketType := range slices.Sorted(maps.Keys(best.Types)) {
 		for range best.Types[ticketType] {
 			l.Season.Chosen = append(l.Season.Chosen, client.SeatTicket{Seat: seats[0], Type: ticketType})
 			seats = seats[1:]
 		}
 	}
-	return work.Next{Step: Hold, Write: p.writeLines}, nil
+	return nil
 }
 
 // chooseAgain returns the step that chooses other seats, after another buyer was faster.
