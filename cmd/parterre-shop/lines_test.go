@@ -291,6 +291,18 @@ func TestOneCartForSeveralDates(t *testing.T) {
 			t.Errorf("%d tickets, and %d holds are left", len(got), len(h.holdsAt(t, b)))
 		}
 	})
+	t.Run("a full cart says that it takes no add-on", func(t *testing.T) {
+		_, b := h.putDates(t, "full")
+		_, err := h.core.PatchEvent(t.Context(), b, client.Settings{MaxPlacesPerHold: new(50)})
+		succeeds(t, err)
+		kai := newBuyer(t).choose(h.street, "1")
+		for range sale.MostLines - 1 {
+			h.cart(kai, b, "adult", "1")
+		}
+		extra := url.Values{"event": {shoptest.Parking}, "area": {"Parking"}, "quantity": {"1"}}
+		kai.take(kai.http.PostForm(kai.at.String()+"/add", extra))
+		kai.says("Your cart is full", "Cart <b>20</b>")
+	})
 	t.Run("another buyer's hold joins nothing", func(t *testing.T) {
 		a, b := h.putDates(t, "foreign")
 		foreign := h.holdByHand(newBuyer(t).get(h.shop+"/e/"+b), b, seatsNamed("A-1-1"))

@@ -93,7 +93,7 @@ func (v *visit) setDonation(p *sale.Purchase, d *donation, text, note string) er
 	v.keepTyped()
 	extra := sale.Extra{Event: d.Key(), Area: d.Areas[0].Key, Quantity: int(min(amount, 1)), Price: amount}
 	if err := v.Sale.SetExtra(v.r.Context(), p.ID, extra); err != nil {
-		return err
+		return v.backTo(p, err)
 	}
 	return v.goTo(v.Tickets.PathOf(p) + note)
 }

@@ -201,8 +201,11 @@ func (v *visit) showOrder(page *orderPage) error {
 // showOrderAgain redirects to the order's page. A change of language can lead to an address that takes only forms.
 func (v *visit) showOrderAgain(p *sale.Purchase) error { return v.backTo(p, nil) }
 
-// backTo leads to the page of a purchase after something was done with it.
+// backTo leads to the page of a purchase after something was done with it, or did not fit into its cart.
 func (v *visit) backTo(p *sale.Purchase, err error) error {
+	if errors.Is(err, sale.ErrCartFull) {
+		return v.goTo(v.Tickets.PathOf(p) + "?note=cart_full")
+	}
 	if err != nil {
 		return err
 	}
@@ -224,7 +227,7 @@ func (v *visit) setExtra(p *sale.Purchase) error {
 		}
 	}
 	if err := v.Sale.SetExtra(v.r.Context(), p.ID, extra); err != nil {
-		return err
+		return v.backTo(p, err)
 	}
 	now, err := v.Sale.Find(v.r.Context(), p.ID)
 	if err != nil || now.Step != sale.Cart || now.Busy || quantity == 0 || now.QuantityOf(event, area) == quantity {
