@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
@@ -99,6 +100,10 @@ func (s *storedShop) migrate(t *testing.T, dir string) (keys *store.Keys) {
 		t.Fatal(err)
 	}
 	checkRows()
+	// A fixture's unpaid invoice would lapse as soon as the shop starts, once its day has passed.
+	_, err = db.Exec(`update purchases set pay_until = $1 where billing != '' and outstanding > 0 and pay_until > 0`,
+		time.Now().AddDate(0, 0, 14).UnixMilli())
+	succeeds(t, err)
 	return keys
 }
 
