@@ -4,10 +4,12 @@ package main
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto/backgroundservice"
 	"github.com/chromedp/cdproto/browser"
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/serviceworker"
@@ -41,15 +43,23 @@ func (p *phone) subscribe(d *shoptest.Device) {
 	p.until(`document.querySelector("form.device output").textContent === "We’ll notify you on this device."`)
 }
 
-// deliver gives a message to the page's service worker, as the browser does when it comes from the push service.
-func (p *phone) deliver(origin, message string) {
+// deliver gives a message to the page's service worker, as the browser does when it comes from the push service, and
+// returns the title of the notification. It reads Chromium's record of what was displayed, because getNotifications
+// deletes a notification that is stored but not displayed yet.
+func (p *phone) deliver(origin, message string) (title string) {
 	p.t.Helper()
-	found := make(chan serviceworker.RegistrationID, 1)
+	workers, titles := make(chan serviceworker.RegistrationID, 1), make(chan string, 1)
 	err := chromedp.Listen(p.ctx, func(event any) {
-		if e, is := event.(*serviceworker.EventWorkerRegistrationUpdated); is && len(e.Registrations) > 0 {
-			select {
-			case found <- e.Registrations[0].RegistrationID:
-			default:
+		switch e := event.(type) {
+		case *serviceworker.EventWorkerRegistrationUpdated:
+			if len(e.Registrations) > 0 && len(workers) == 0 {
+				workers <- e.Registrations[0].RegistrationID
+			}
+		case *backgroundservice.EventBackgroundServiceEventReceived:
+			for _, field := range e.BackgroundServiceEvent.EventMetadata {
+				if field.Key == "Title" && len(titles) == 0 {
+					titles <- field.Value
+				}
 			}
 		}
 	})
@@ -57,18 +67,22 @@ func (p *phone) deliver(origin, message string) {
 		p.t.Fatal(err)
 	}
 	p.do(chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
-		if _, err := cdp.Call(ctx, t, serviceworker.Enable, cdp.Empty{}); err != nil {
-			return err
-		}
-		select {
-		case id := <-found:
-			params := serviceworker.DeliverPushMessageParams{Origin: origin, RegistrationID: id, Data: message}
-			_, err := cdp.Call(ctx, t, serviceworker.DeliverPushMessage, params)
-			return err
-		case <-time.After(patience):
-			return context.DeadlineExceeded
-		}
+		const service = backgroundservice.ServiceNameNotifications
+		_, recording := cdp.Call(ctx, t, backgroundservice.SetRecording,
+			backgroundservice.SetRecordingParams{Service: service, ShouldRecord: true})
+		_, observing := cdp.Call(ctx, t, backgroundservice.StartObserving,
+			backgroundservice.StartObservingParams{Service: service})
+		_, err := cdp.Call(ctx, t, serviceworker.Enable, cdp.Empty{})
+		return errors.Join(recording, observing, err)
 	}))
+	browsertest.Until(p.t, "the service worker", func() (bool, string) { return len(workers) > 0, "none is registered" })
+	p.do(chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
+		_, err := cdp.Call(ctx, t, serviceworker.DeliverPushMessage,
+			serviceworker.DeliverPushMessageParams{Origin: origin, RegistrationID: <-workers, Data: message})
+		return err
+	}))
+	browsertest.Until(p.t, "a notification", func() (bool, string) { return len(titles) > 0, "none was displayed" })
+	return <-titles
 }
 
 // A buyer gets the news of an order on the phone, and then the news of the waiting room.
@@ -83,9 +97,9 @@ func TestBrowserShowsNewsOnThePhone(t *testing.T) {
 	if _, err := s.core.PatchEvent(t.Context(), shoptest.Event, client.Settings{StartsAt: &later}); err != nil {
 		t.Fatal(err)
 	}
-	p.deliver(s.shop, s.push(t, 1))
-	p.until(`(navigator.serviceWorker.ready.then(r => r.getNotifications())
-		.then(all => { window.shown = all.map(n => n.title).join() }), window.shown) === "New date for Opening night"`)
+	if got := p.deliver(s.shop, s.push(t, 1)); got != "New date for Opening night" {
+		t.Errorf("the phone shows %q", got)
+	}
 
 	_, made := s.core.PutRoom(t.Context(), shoptest.Event, client.RoomSettings{Mode: "fifo"})
 	if _, err := s.core.PauseRoom(t.Context(), shoptest.Event); made != nil || err != nil {
