@@ -402,6 +402,7 @@ func (h *showHouse) refuses() {
 		{"/page", "Add pictures", seven, "at most 8 pictures"},
 		{"/dates", "Days and times", "05/03/2031", "could mean two days"},
 		{"/dates", "Days and times", "Sa 05.03.31", "names a day of the week"},
+		{"/dates", "Days and times", "5 March 2031, 7.30", "could mean morning or evening"},
 		{"/dates", "Days and times", "5.3. 19:30", "such as 5.3.2027 19:30"},
 		{"/dates", "Days and times", "2020-03-05", "is in the past"},
 		{"/dates", "Days and times", "2031-03-30 02:30", "when clocks are put forward"},

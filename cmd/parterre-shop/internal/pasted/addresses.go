@@ -27,6 +27,11 @@ var (
 	// bracketed matches a name with its address in brackets, as Outlook shows a contact.
 	bracketed  = regexp.MustCompile(`^[^@<]*[(\[]([^\s@]+@[^\s@]+)[)\]]$`)
 	recipients = regexp.MustCompile(`(?i)^(?:to|cc|bcc|an|à|cci) ?: `)
+	sender     = regexp.MustCompile(`(?i)^[> ]*(?:from|von|de) ?: `)
+	// commaForDot matches an address with a comma in the place of a dot. Its one half may be a stranger's address.
+	commaForDot = regexp.MustCompile(`(?:^|[\t;<]|[,;] )[a-z][-.\w]*,[-.\w]+@|@[-.\w]+,[a-z]{2,3}[>\s]*$`)
+	// glued matches an address that begins with a bullet, or with a number of a list.
+	glued = regexp.MustCompile(`^(?:[-*']|(\d{1,3}\.))`)
 )
 
 func isAddress(cell string) bool {
@@ -82,10 +87,11 @@ func Addresses(text string, most int) (*List[string], error) {
 	var first *Error
 	seen, count := map[string]bool{}, 0
 	for _, r := range t.rows {
-		if r.isTitle() && !strings.Contains(r.text, "@") {
+		if r.isTitle() && !strings.Contains(r.text, "@") || r.matches(sender) {
 			t.leaveOut(r.text)
 			continue
 		}
+		t.doubtParts(r)
 		found, err := t.addressesOf(r, columns)
 		if err == nil && len(found) == 0 {
 			err = refuse(r.text, mailaddr.ErrForm)
@@ -109,7 +115,27 @@ func Addresses(text string, most int) (*List[string], error) {
 	if first != nil {
 		return nil, first
 	}
+	isBare := func(address string) bool { return !glued.MatchString(address) }
+	areListed := len(addresses) > 1 && !slices.ContainsFunc(addresses, isBare) // else it may be "1.chair@…"
+	for _, address := range addresses {
+		if mark := glued.FindStringSubmatch(address); mark != nil && (mark[1] == "" || areListed) {
+			t.doubtAbout(row{text: address}, mailaddr.ErrForm)
+		}
+	}
 	return listOf(t, addresses), nil
+}
+
+// doubtParts doubts a row whose text without an @ may be half an address, or a recipient whose address is hidden.
+func (t *table) doubtParts(r row) {
+	if (t.separator != ',' || t.labels == nil) && r.matches(commaForDot) {
+		t.doubtAbout(r, mailaddr.ErrForm)
+	}
+	isName := func(cell string) bool { return isWords(cell) && !strings.Contains(cell, `"`) }
+	if t.separator == ';' && len(t.rows) == 1 && t.labels == nil && strings.Contains(r.text, "<") {
+		if at := slices.IndexFunc(r.cells, isName); at >= 0 {
+			t.doubtAbout(row{text: r.cells[at]}, mailaddr.ErrForm)
+		}
+	}
 }
 
 // dropAboveAddresses leaves out titles and a heading whose words are not known. A row that may be a person without an

@@ -32,6 +32,9 @@ func TestAddressesAreReadAsPeoplePasteThem(t *testing.T) {
 		"Anna <" + anna + "> Ben <" + ben + ">",
 		"Mitglieder\tStand 1.1.2027\nName\tE-Mail\n----\t----\nAnna\t" + anna + "\nBen\t" + ben,
 		"Anna;" + anna + ";Insta: @anna.muster\nBen;" + ben + ";https://social.example/@ben",
+		"From: Eva <eva@buyer.example>\nTo: " + anna + "; " + ben,
+		"Name\tE-Mail\tOrt\nAnna\t" + anna + "\t\"\nBen\t" + ben + "\t\"",
+		"Anna," + anna + "\nBen," + ben,
 		"Freundeskreis\n" + anna + "\n" + ben,
 		"Mitglieder 2027\n1. Anna <" + anna + ">\n2) " + ben,
 		"E-Mail\n- " + anna + "\n•" + ben,
@@ -53,6 +56,11 @@ func TestAddressesAreReadAsPeoplePasteThem(t *testing.T) {
 		"Anna Ismail\t\nBen\t" + ben:                 "Anna Ismail",
 		"Anna Ismail\nBen <" + ben + ">":             "Anna Ismail",
 		"anna muster@buyer.example":                  "anna muster@buyer.example",
+		"anna,muster@buyer.example\n" + ben:          "anna,muster@buyer.example",
+		"anna@buyer.co,uk\n" + ben:                   "anna@buyer.co,uk",
+		"<" + anna + ">; Cleo Roth; <" + ben + ">":   "Cleo Roth",
+		"-" + anna + "\n" + ben:                      "-" + anna,
+		"1." + anna + "\n2." + ben:                   "1." + anna,
 		"Mail\tMail (parents)\n" + anna + "\t" + ben: "Mail Mail (parents)",
 	} {
 		got, err := onPage(Addresses(text, 10))

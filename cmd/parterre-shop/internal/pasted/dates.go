@@ -23,6 +23,9 @@ var (
 	errWeekday   = words.NewText("names a day of the week that this date does not have")
 	errYearFirst = words.NewText("could mean two days: write the year with four digits")
 	errPast      = words.NewText("is in the past")
+	errHalfDay   = words.NewText("could mean morning or evening: write the time like 07:30 or 19:30")
+	errMidnight  = words.NewText("may be a day without a time: leave the time out, or write 0:00 for midnight")
+	errOwnTime   = words.NewText("does not say when it begins: write its time, or delete the line")
 )
 
 // The names of months and days in English, German and French. Weeks begin on Sunday, as in package time.
@@ -45,7 +48,8 @@ var (
 // A row's day and time are replaced by these marks, so that the rest can be judged.
 const dayMark, timeMark = "\x01", "\x02"
 
-const notBeginning = `(?:doors?|einlass|türöffnung|portes|ends?|ende|fin|until|bis|\pL*dauer|duration|durée)`
+const notBeginning = `(?:doors?|einlass|türöffnung|portes|ends?|ende|fin|until|bis|\pL*dauer|duration|durée|` +
+	`einführung|introduction|ap[ée]ro|treffpunkt|\pL*kasse|box office|\pL*verkauf\pL*|sales?|vente)`
 
 // These patterns read small letters.
 var (
@@ -74,15 +78,21 @@ var (
 	numbered = regexp.MustCompile(`\t[\pL ]*\d+[\pL ]*\t|\pL{3}\.? ?\d{1,3}(?:\s|$)`)
 	// doubtful matches what makes several dates of a row, or none.
 	doubtful = regexp.MustCompile(`\b(?:and|und|et|or|oder|ou|to|until|bis|au) \d|\d\.? ?(?:[-–&+/,]|\pL{2,5}) ?` + dayMark +
-		`|daily|weekly|täglich|wöchentlich|(?:every|jede[nr])\b|tous les (?:jours|soirs|\pL*di)`)
+		`|daily|weekly|täglich|wöchentlich|(?:every|jede[nr])\b|tous les (?:jours|soirs|\pL*di)|` +
+		`\b(?:ab|seit|from|dès(?: le)?|au(?:ss|ß)er|except|sauf(?: le)?|not(?: on)?|nicht(?: am)?) ` +
+		`(?:(?:\pL{2,3}|\pL+(?:day|tag|di))[.,]* )?` + dayMark + `|(?:verkauf|\bsales?|\bvente)[\pL :]*` + dayMark +
+		`|\pL\.?[-–](?:sa|so|sat|sun|sam|dim)[., ]*` + dayMark)
 	cancelled = regexp.MustCompile(`(?i)cancel|abgesagt|entfällt|fällt aus|annul|relâche|spielfrei|postponed|verschoben|` +
-		`reporté|no performance|keine vorstellung|(?:closed|geschlossen|fermé)(?:$|[\t)])`)
+		`reporté|gestrichen|storniert|ruhetag|~~|no performance|keine vorstellung|` +
+		`(?:closed|geschlossen|fermé|(?:^|\t)(?:dark|frei))(?:$|[\t)])`)
 	// otherClock matches a time whose own cell says that it is not the beginning.
-	otherClock = regexp.MustCompile(`\b` + notBeginning + `[ :]*(?:(?:open|at|ab|um|ca\.|dès|à) )*` + timeMark + `|` +
-		timeMark + `[ (]*` + notBeginning + `(?:$|[\t)])`)
+	otherClock = regexp.MustCompile(`\b` + notBeginning + `[ :]*(?:(?:opens?|at|ab|um|ca\.|dès|à) )*` +
+		timeMark + `|` + timeMark + `[ (]*` + notBeginning + `(?:$|[\t)])`)
 	// late matches words that a time before noon, or a missing time, would contradict.
 	late = regexp.MustCompile(`\b(?:abends|nachm\pL*|nachts|mittags?|mitternacht|evening|afternoon|noon|midnight|soir|` +
 		`midi|minuit|[ap]\.?m|halb|viertel|\pL+ (?:uhr|heures|o.clock))\b`)
+	// notUsual matches what speaks against the usual time: a time of day, a ditto, or a cell that is too narrow.
+	notUsual = regexp.MustCompile(`\b(?:matin|morning|vormittag|morgens|ditt?o\b|idem\b|tb[acd]\b)|##|["“”„〃]`)
 	zoneName = regexp.MustCompile(timeMark + `[\s(]*((?:[cewmp][esd]s?t|[abij][sd]t|ae[sd]t|[ecp]t|mes?z|hec))\b`)
 	between  = regexp.MustCompile(`[,;]\s*(?:\pL+\.?,?\s*)?$`)
 	filler   = regexp.MustCompile(`^(?:at|on|um|am|den|à|a|le|ab|uhr)$`)
@@ -93,7 +103,8 @@ var (
 	otherTime = regexp.MustCompile(`(?:^| )(?:end(?:e|s|zeit|datum)?|fin|bis|until|einlass\pL*|doors?|portes|ouverture|` +
 		`\pL*dauer|länge|length|run(?:ning)? ?time|finish|schluss|\pL*kasse|eintritt|plätze|seats|places|capacity|` +
 		`duration|durée|sales?|\pL*verkauf\pL*|vente|preis|price|prix|tarif|nr|no|n|id|tite?le?|titre|stück|saal|hall|salle|` +
-		`türöffnung|einführung|introduction|bemerkung(?:en)?|notes?|remar(?:k|que)s?)(?: |$)|^to$`)
+		`kosten|costs?|fee|treffpunkt|aufbau|get in|türöffnung|einführung|introduction|` +
+		`bemerkung(?:en)?|notes?|remar(?:k|que)s?)(?: |$)|^to$`)
 	// bothTimes matches the label of a column that has the beginning and another time.
 	bothTimes = regexp.MustCompile(`^(?:(?:\pL*zeit|time|heures?|horaires?|de) )*(?:beginn?|start|anfang|début|von|from) ` +
 		`(?:\pL+ )?(?:ende?|fin|bis|until|einlass|doors?)$|^(?:einlass|doors?|portes) (?:\pL+ )?(?:beginn|start|début)$`)
@@ -125,6 +136,11 @@ func Dates(text string, usual time.Time, most int) (*List[time.Time], error) {
 		for _, found := range day.FindAllString(line.text, -1) {
 			r.learnOrder(found)
 		}
+		r.hasTimes = r.hasTimes || clock.MatchString(day.ReplaceAllString(line.text, dayMark))
+	}
+	for _, above := range append(t.titles, t.heading) {
+		text := day.ReplaceAllString(strings.ToLower(above.text), dayMark)
+		r.hasTimeAbove = r.hasTimeAbove || !above.isNote() && clock.MatchString(text)
 	}
 	var dates []time.Time
 	for _, line := range lines {
@@ -208,6 +224,7 @@ type dateReader struct {
 	*table
 	usual                      time.Time
 	hasDayFirst, hasMonthFirst bool // some day with slashes or hyphens can be read only that way
+	hasTimes, hasTimeAbove     bool // in some row; in a title or the heading
 }
 
 func number(digits string) int {
@@ -293,8 +310,21 @@ func (r *dateReader) read(of dateLine) (time.Time, error) {
 		cancelled.MatchString(rest), otherClock.MatchString(rest),
 		late.MatchString(rest) && (len(times) == 0 || begins.Hour() < 12):
 		return time.Time{}, errUnclear
+	case len(times) == 0 && r.lacksTime(rest):
+		return time.Time{}, errOwnTime
+	case len(times) == 0 || times[0][4]+times[0][5] != "":
+	case len(times[0][1]) == 1 && times[0][1] != "0":
+		r.doubtAbout(row{text: of.shown}, errHalfDay)
+	case times[0][1]+times[0][2] == "0000": // spreadsheets add that to a day
+		r.doubtAbout(row{text: of.shown}, errMidnight)
 	}
 	return begins.Time, r.readRemarks(of.shown, rest, begins.Weekday())
+}
+
+// lacksTime reports whether a day without a time may mean another time than the usual one, or no performance at all.
+func (r *dateReader) lacksTime(rest string) bool {
+	isRemark := func(word string) bool { return weekdaysOf(word) == nil }
+	return r.hasTimeAbove || notUsual.MatchString(rest) || r.hasTimes && slices.ContainsFunc(wordsOf(rest), isRemark)
 }
 
 // readRemarks checks the days of the week beside a day and its time, and leaves other words out.

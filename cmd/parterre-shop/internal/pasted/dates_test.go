@@ -14,6 +14,9 @@ func readDates(t *testing.T, text string) (string, error) {
 		t.Fatal(err)
 	}
 	list, err := Dates(text, time.Date(2040, 3, 1, 19, 30, 0, 0, zurich), 200)
+	if err == nil {
+		err = list.Doubt
+	}
 	if err != nil {
 		return "", err
 	}
@@ -44,6 +47,7 @@ func TestDatesAreReadAsPeoplePasteThem(t *testing.T) {
 			"Tag der Musik\tPremiere 23.3.2040",
 			"Fecha\tHora\n23.3.2040\t19:30", "7\t23.3.2040\t19:30\t450\tSaal 2", "23.3.2040\tCHF 12.50", "19:30 23.3.2040",
 			"Date\tTitle\n23.3.2040\t4.48 Psychosis", "23\tMärz\t2040\t19:30", "23.3.2040\t19:30\tLa Mer",
+			"Tales from Hollywood 23.3.2040", "Vorstellung vom 23.3.2040",
 		},
 		"23.3.40 20:00": {
 			"23 March 2040 8 p.m.", "23 March 2040 8pm", "23 mars 2040 20 h", "23.3.2040, 20 Uhr", "23 mars 2040 à 20 heures",
@@ -53,8 +57,11 @@ func TestDatesAreReadAsPeoplePasteThem(t *testing.T) {
 		"23.3.40 19:30|5.4.40 19:30": {
 			"23.3.2040, 5.4.2040", "Fr, 23.3.40, 19:30, Do, 5.4.40, 19:30", "23.3.2040; 5.4.2040", "23/03/2040\n05/04/2040",
 			"3/23/40\n4/5/40", "März 2040\n23.3.2040\nApril 2040\n5.4.2040", "1. 23 March 2040\n2. 5 April 2040",
-			"March 23, 2040, April 5, 2040",
+			"March 23, 2040, April 5, 2040", "Fr 23.3.2040 ab 19:30\nDo 5.4.2040", "23.3.2040\tHamlet\n5.4.2040\tFaust",
+			"Datum\tKosten\n23.3.2040\t18.50\n5.4.2040\t18.50", "23.3.2040\t19:30\t\"\n5.4.2040\t19:30\t\"",
 		},
+		"23.3.40 07:30": {"23.3.2040 07:30", "23 March 2040, 7.30 am"},
+		"23.3.40 00:00": {"23.3.2040 0:00", "23 March 2040, 12 am"},
 		"6.3.40 19:30":  {"Di 6.3.2040", "mar. 6 mars 2040", "1\tmardi\t6 mars 2040", "Mar 6, 2040"},
 		"4.3.40 19:30":  {"di 4.3.2040"},
 		"5.12.40 19:30": {"1. 5.12.2040", "5 decembre 2040", "5 déc. 2040"},
@@ -85,6 +92,17 @@ func TestDatesWithTwoMeaningsAreRefused(t *testing.T) {
 			"23.3.2040 geschlossen", "23.3.2040 Einlass 19:00", "23.3.2040, doors open at 7 pm", "23.3.2040 bis 22:00",
 			"23.3.2040 22:00 (Ende)", "23.3.2040 19:30 weekly", "23.3.2040 Dauer 2h30",
 			"tous les jours dès le 23.3.2040", "23.3.2040 halb acht", "23.3.2040 à huit heures",
+			"Vorverkauf ab 23.3.2040 10:00", "Sale starts 23 March 2040", "ausser 23.3.2040",
+			"Fridays from 23 March 2040",
+			"Fr-So, 25.3.2040 19:30", "23.3.2040 Einführung 18:45", "23.3.2040 box office opens 6 pm",
+			"~~23.3.2040 19:30~~", "23.3.2040 19:30 gestrichen", "23.3.2040 Ruhetag", "23.3.2040\tdark",
+		},
+		"morning or evening": {"Friday 23 March 2040, 7.30", "Date\tTime (pm)\n23.3.2040\t7:30", "23.3.2040 (2h)"},
+		"without a time":     {"23.03.2040 00:00", "2040-03-23T00:00:00.000Z"},
+		"not say when": {
+			"23.3.2040 Matinée", "23.3.2040\t####", "23.3.2040\t15:00\n24.3.2040\t\"", "23.3.2040\ttbd",
+			"23.3.2040 20:00\n24.3.2040 Umbau", "Datum (jeweils 20:00)\n23.3.2040",
+			"Datum\t15:00\t20:00\n23.3.2040\tx\t",
 		},
 		"its year":    {"23.3. 19:30\n24.3.2040", "23 March 20 h 30", "23.3.2040\ntomorrow", "51218"},
 		"not a day":   {"31.4.2040", "23.3.2040 25:00", "23.3.2040 13 pm"},

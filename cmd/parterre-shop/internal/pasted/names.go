@@ -126,7 +126,9 @@ func Names(text string, tickets int) (*List[string], error) {
 	}
 	if len(names) == len(t.rows) {
 		t.doubtSeveral(names)
+		t.doubtStrays(names)
 	}
+	t.doubtRemarks(names)
 	for len(names) > 0 && names[len(names)-1] == "" {
 		names = names[:len(names)-1]
 	}
@@ -168,10 +170,13 @@ func (t *table) namesByHeading() (names []string, err error) {
 	hasNames := func(column int) bool {
 		return slices.ContainsFunc(t.rows, func(r row) bool { return isWords(r.cell(column)) })
 	}
+	hasWholeNames := func(column int) bool {
+		return slices.ContainsFunc(t.rows, func(r row) bool { return strings.Contains(r.cell(column), " ") })
+	}
 	// lacksRest reports whether a column has only single words, and a column with an unknown label may have the rest.
-	lacksRest := func(column int) bool {
-		isWhole := func(r row) bool { return strings.Contains(r.cell(column), " ") }
-		return slices.ContainsFunc(of[unknown], hasNames) && !slices.ContainsFunc(t.rows, isWhole)
+	lacksRest := func(column int) bool { return slices.ContainsFunc(of[unknown], hasNames) && !hasWholeNames(column) }
+	if len(of[whole]) > 0 && slices.ContainsFunc(of[person], hasWholeNames) { // a parent may stand beside "Child"
+		t.doubtAbout(t.heading, ErrColumns)
 	}
 	isHalf := len(of[first])+len(of[last]) == 1
 	switch {
@@ -221,7 +226,13 @@ func (t *table) namesByLook(tickets int) (names []string, err error) {
 	if t.heading.cells == nil {
 		t.dropTitle()
 	}
-	areWhole, split := true, row{} // each row has a whole name, and this one has another text
+	if len(t.titles) > 0 && t.heading.cells != nil { // a table in a document may arrive with a line for each cell
+		if above := partOf(labelsOf(t.titles[len(t.titles)-1])[0]); above == first || above == last ||
+			above == whole && partOf(labelsOf(t.heading)[0]) == first {
+			t.doubtAbout(t.heading, ErrColumns)
+		}
+	}
+	lead, split := 0, row{} // by how many the rows with a whole name lead, and a row that has another text
 	for _, r := range t.rows {
 		var parts []string
 		for _, cell := range r.cells {
@@ -234,13 +245,17 @@ func (t *table) namesByLook(tickets int) (names []string, err error) {
 		if len(parts) > 2 {
 			t.doubtAbout(r, ErrColumns)
 		}
-		areWhole = areWhole && (len(parts) == 0 || strings.Contains(parts[0], " "))
+		if len(parts) > 0 && strings.Contains(parts[0], " ") {
+			lead++
+		} else if len(parts) > 0 {
+			lead--
+		}
 		if len(parts) == 2 && split.cells == nil {
 			split = r
 		}
 		names = append(names, strings.Join(parts, " "))
 	}
-	if areWhole && split.cells != nil {
+	if lead > 0 && split.cells != nil {
 		t.doubtAbout(split, ErrColumns)
 	}
 	return names, nil
@@ -288,11 +303,20 @@ var (
 	titleWord = regexp.MustCompile(`(?i)\b(?:(?:vor|nach|sur)?name[ns]?|noms?|teilnehm\pL+|gäste|` +
 		`(?:guest|participant|attendee|invité)s)\b`)
 	// joined matches what stands between two names of a line, other than a comma.
-	joined = regexp.MustCompile(` (?:and|und|et|[&+/]|\d+[.)]) \pL`)
+	joined = regexp.MustCompile(` (?:and|und|et|[&+/•·]|\d+[.)]) \pL`)
 	// spaced matches whole names that only a wide gap parts.
-	spaced = regexp.MustCompile(`\pL \pL+ {3,}\pL+ \pL`)
+	spaced = regexp.MustCompile(`\pL \pL+(?: {3,}| *\n *)\pL+ \pL`)
+	// remarked matches what a name has not: a remark, a label, a class, a sentence, a symbol or a damaged letter.
+	remarked = regexp.MustCompile(`[:!?()\[\]<>~\p{So}\p{No}]| [-–—] |\pL{2} .*\pL{2}.*\d|\d.* .*\pL \pL|` +
+		`\pL{4}\.$|(?:\p{Lu}\S* .*){5}\p{Lu}|(?: \p{Ll}{3,}){3} `)
+	// chat matches the beginning of a line with which an email or a message begins or ends.
+	chat = regexp.MustCompile(`(?i)^(?:hi|hoi|hey|dear|liebe[rs]?|salut|[lv]g|mfg|gru(?:ss|ß)|danke|merci|` +
+		`get outlook) `)
+	// moreBullets matches the marks of nested, quoted and lettered lists.
+	moreBullets = regexp.MustCompile(`^(?:(?:\d{1,4}(?:\.\)|/)|(?:[a-z]|[ivx]{2,4})[.)]|[A-Z]\)|[o+§]) |` +
+		bullet.String()[1:] + `){0,4}`)
 	// noName matches a formula without a result, a tick box, and a bullet in a cell of its own.
-	noName = regexp.MustCompile(`^(?:#[A-Z/]+[!?]?|TRUE|FALSE|WAHR|FALSCH|VRAI|[xo]|[a-z][.)])$`)
+	noName = regexp.MustCompile(`^(?:#[A-Z/]+[!?]?|TRUE|FALSE|WAHR|FALSCH|VRAI|[xo]|[a-z][.)]|[IVX]{2,4}\.)$`)
 	// around matches a ticket's number before a name, and a phone number or a birthday behind it.
 	around = regexp.MustCompile(`(?i)^(?:ticket|karte|billet|seat|platz|place|person|guest|gast|name) \d+(?::| [-–]) |` +
 		`(?: [-–])? [+(]*\d[\d ./()-]{7,}$`)
@@ -337,8 +361,36 @@ func (t *table) doubtSeveral(names []string) {
 	})
 	for i, name := range names {
 		if strings.Count(name, ",") > 1 || !isUsual && strings.Contains(name, ", ") || joined.MatchString(name) ||
-			len(t.rows[i].cells) == 1 && t.rows[i].matches(spaced) {
+			strings.Count(name, " ") > 2 && t.rows[i].matches(spaced) {
 			t.doubtAbout(t.rows[i], ErrOneOrMany)
+		}
+	}
+}
+
+// doubtStrays doubts the lines of a list without a heading that may be subheadings or parts of a message: a single word
+// or small letters among whole names, and a greeting.
+func (t *table) doubtStrays(names []string) {
+	if t.heading.cells != nil {
+		return
+	}
+	isStray := func(name string) bool {
+		isSmall := name == strings.ToLower(name) && name != strings.ToUpper(name)
+		return isSmall || !strings.Contains(name, " ")
+	}
+	usual := len(slices.DeleteFunc(slices.Clone(names), isStray))
+	for i, name := range names {
+		isOdd := name != "" && isStray(name) && usual > 1 && 2*usual >= len(names)
+		if isOdd && partOf(strings.ToLower(name)) != person || chat.MatchString(name) {
+			t.doubtAbout(t.rows[i], ErrTitleOrName)
+		}
+	}
+}
+
+// doubtRemarks doubts a name that has more than a name. It would be printed on a ticket.
+func (t *table) doubtRemarks(names []string) {
+	for _, name := range names {
+		if t.doubt == nil && remarked.MatchString(shorten(name)) {
+			t.doubt = refuse(name, ErrColumns)
 		}
 	}
 }
@@ -364,10 +416,10 @@ func nameIn(cell string) string {
 	}
 	cell = around.ReplaceAllString(cell, "")
 	if label, rest, has := strings.Cut(cell, ": "); has && len(label) <= longestLabel &&
-		partOf(strings.ToLower(label)) > other {
+		partOf(strings.ToLower(label)) >= whole {
 		cell = rest
 	}
-	parts := strings.Split(typed.Unquote(cell[len(bullet.FindString(cell)):]), ",")
+	parts := strings.Split(typed.Unquote(cell[len(moreBullets.FindString(cell)):]), ",")
 	if slices.ContainsFunc(parts, isWords) {
 		parts = slices.DeleteFunc(parts, func(part string) bool { return !isWords(part) })
 	}

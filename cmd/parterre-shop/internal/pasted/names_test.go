@@ -16,6 +16,11 @@ func TestNamesAreReadAsPeoplePasteThem(t *testing.T) {
 			"1. Anna Muster\n2)Zoé O’Brien",
 			"• Anna Muster\v- Zoé O’Brien",
 			"a) Anna Muster,\nb) Zoé O’Brien",
+			">> Anna Muster\n> 2. Zoé O’Brien",
+			"- [ ] Anna Muster\no Zoé O’Brien",
+			"1.) Anna Muster\n2/ Zoé O’Brien",
+			"A) Anna Muster\nii. Zoé O’Brien",
+			"Anna Muster\t4b\t\"\nZoé O’Brien\t4b\t\"",
 			"\"Anna Muster\"\n“Zoé O’Brien”",
 			"1\tAnna\tMuster\t4b\tanna@school.example\n\t\t\n2\tZoé\tO’Brien\t4b\t",
 			"Anna;Muster\nZoé;O’Brien",
@@ -93,6 +98,44 @@ func TestNamesAreReadAsPeoplePasteThem(t *testing.T) {
 	for _, name := range []string{"Muster, Anna", "Guest 1", "Anna-Lena \"Leni\" Muster", "李雷", "Martin King, Jr."} {
 		if got, err := onPage(Names(name, 4)); err != nil || !slices.Equal(got.Values, []string{name}) {
 			t.Errorf("%q is read as %q: %v", name, got, err)
+		}
+	}
+}
+
+func TestUnusualNamesAreNoRemarks(t *testing.T) {
+	for _, names := range [][]string{
+		{"María de los Ángeles García de la Torre", "Ursula von der Leyen", "Prof. Dr. Hans-Peter Müller"},
+		{"J. R. Ewing", "Anna M.", "Ben Meier jun.", "Nguyễn Thị Minh Khai", "Ludwig van den Berg"},
+		{"anna muster", "ben meier", "cleo roth"},
+		{"李雷", "韩梅梅", "محمد علي"},
+	} {
+		if got, err := onPage(Names(strings.Join(names, "\n"), 4)); err != nil || !slices.Equal(got.Values, names) {
+			t.Errorf("%q is read as %q: %v", names, got, err)
+		}
+	}
+}
+
+func TestOtherTextsDoNotPassForNames(t *testing.T) {
+	for want, texts := range map[error][]string{
+		ErrTitleOrName: {
+			"Mädchen\nA One\nB Two\nKnaben\nC Three", "A One\nB Two\nGruss\nEva", "A One\ntbd\nB Two",
+			"A One\nnoch offen\nB Two", "Hi Eva\nA One\nB Two", "A One\nB Two\nLG Eva",
+			"A One\nB Two\nGet Outlook for iOS",
+		},
+		ErrColumns: {
+			"A One (vegan)\nB Two", "Name\nA One - fish\nB Two", "Ann One 4b\nBen Two 4b", "A12 Ann One\nA13 Ben Two",
+			"Vorname: Ann\nNachname: One", "Vorname\nNachname\nAnn\nOne", "Name: A One\nMenü: Fisch",
+			"~~A One~~\nB Two", "<b>A One</b>\nB Two",
+			"A One ✅\nB Two ❌", "ZoÃ© One\nB Two", "Zo\ufffd One\nB Two", "A One\nB Two\nDer Rest folgt morgen.",
+			"Es kommen: A One, B Two, C Three", "Ann One Ben Two Cid Three", "A One\tja\nB Two\tnein\nCleo\tja",
+			"Name\tKind\nEva One\tAnn One",
+		},
+		ErrOneOrMany: {"A One • B Two", "Name\tOrt\n\"A One\nB Two\"\tBern"},
+	} {
+		for _, text := range texts {
+			if got, err := onPage(Names(text, 4)); !errors.Is(err, want) {
+				t.Errorf("%q is read as %q: %v; want %v", text, got, err, want)
+			}
 		}
 	}
 }

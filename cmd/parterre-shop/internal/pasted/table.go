@@ -269,10 +269,11 @@ func rowsOf(text string, separator byte) iter.Seq[row] {
 }
 
 // cut returns the cell with which a text begins, and its size in the text. A loose quotation mark is text, and takes
-// no other line into its cell.
+// no other line into its cell. A mark that is alone in its cell stands for "ditto".
 func cut(text string, separator byte) (size int, cell string) {
 	ends := string(separator) + "\n"
-	if inner, isQuoted := strings.CutPrefix(strings.TrimLeft(text, " ="), `"`); isQuoted {
+	inner, isQuoted := strings.CutPrefix(strings.TrimLeft(text, " ="), `"`)
+	if isQuoted && inner != "" && !strings.Contains("\n\t;", inner[:1]) {
 		closes := 0
 		for closes < len(inner) && (inner[closes] != '"' || strings.HasPrefix(inner[closes:], `""`)) {
 			if closes++; inner[closes-1] == '"' {

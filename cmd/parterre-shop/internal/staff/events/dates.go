@@ -148,6 +148,9 @@ var errTooManyDates = desk.Invalid("These are more than %s performances. Make th
 // readDays reads the beginnings that a form names, in order and each once. A day without a time takes that of first.
 func readDays(v *desk.Visit, first time.Time) (*pasted.List[time.Time], error) {
 	listed, err := pasted.Dates(v.R.FormValue("days"), first, maxDates)
+	if err == nil && !v.IsSure() {
+		err = listed.Doubt
+	}
 	if wrong, is := errors.AsType[*pasted.Error](err); is {
 		return nil, desk.InvalidAt("days", "“%s” %s.", wrong.Text, wrong.Err)
 	} else if err != nil {
