@@ -113,6 +113,69 @@ func TestMoneyThatHasNotArrivedIsNoBookedCredit(t *testing.T) {
 	}.check(t)
 }
 
+func TestAPendingRowIsKnownWhereverTheFileSaysSo(t *testing.T) {
+	const doubted, pending = "10000 26-12-26 doubt RF741", "10000 26-12-26 pending RF741"
+	for _, title := range []string{
+		"Vorgemerkt", "Provisorische Buchungen", "Vorgemerkte Umsätze Girokonto", "Noch nicht verbuchte Umsätze",
+		"Scheduled payments", "Opérations non comptabilisées", "Movimenti non contabilizzati", "Reservierungen",
+		"Umsätze vorgemerkt;Zeitraum: 30 Tage",
+	} {
+		cases{
+			title:                      {title + "\n" + plain + payment, doubted},
+			title + ", among the rows": {plain + payment + "\n\n" + title + "\n" + payment, paid + "|" + doubted},
+		}.check(t)
+	}
+	for _, note := range []string{
+		"Keine vorgemerkten Umsätze", "Vorgemerkte Umsätze anzeigen;Nein", "Vorgemerkte Umsätze fehlen hier.", "Reservekonto",
+	} {
+		cases{note: {note + "\n" + plain + payment, paid}}.check(t)
+	}
+	for _, text := range []string{"Gutschrift (vorgemerkt)", "Transaction pending", "Noch nicht verbucht"} {
+		cases{text: {"Datum;Text;Betrag;Details\n" + payment + ";" + text, doubted + " · " + text}}.check(t)
+	}
+	cases{
+		"a payer's words":   {plain + "26.12.2026;Reservation RF741;1.00", "100 26-12-26 Reservation RF741"},
+		"for the balance":   {"Datum;Text;Betrag;Saldo\n" + payment + ";Pending", pending},
+		"for the value day": {"Datum;Text;Betrag;Valuta\n" + payment + ";offen", pending},
+		"behind the day":    {plain + "26.12.2026 10:00 vorgemerkt;RF741;100.00", pending},
+		"a day that is none": {
+			"Buchungstag;Valuta;Betrag\n01.01.0001;26.12.2026;1.00\n01.01.1970;26.12.2026;2.00", "100 pending|200 pending",
+		},
+	}.check(t)
+}
+
+func TestADebitWithoutASignIsNoCertainCredit(t *testing.T) {
+	const doubted = "10000 26-12-26 doubt RF741"
+	for _, marked := range []string{"+5.00", "5.00+", "5.00 H", "5.00 CR"} {
+		cases{marked: {plain + "26.12.2026;a;" + marked + "\n" + payment, "500 26-12-26 a|" + doubted}}.check(t)
+	}
+	for _, text := range []string{"E-Banking Belastung", "Outgoing transfer", "VIREMENT EMIS", "Withdrawal"} {
+		cases{text: {"Datum;Text;Betrag;Details\n" + payment + ";" + text, asksFor + "Details”"}}.check(t)
+	}
+	cases{
+		"debits have a sign, too": {
+			plain + "26.12.2026;a;+5.00\n26.12.2026;b;-5.00\n" + payment, "500 26-12-26 a|-500 26-12-26 b|" + paid,
+		},
+		"a filter": {"Filter:;Nur Belastungen\n" + plain + payment, doubted},
+	}.check(t)
+}
+
+func TestARowsCurrencyMayStandBesideItsAmount(t *testing.T) {
+	const inEuros, doubted = "10000 EUR 26-12-26 RF741", "500 EUR 26-12-26 a|10000 26-12-26 doubt RF741"
+	for _, title := range []string{"Konto;Kontokorrent Euro", "Kontoauszug (Euro)", "Konto_EUR_2026", "Valuta:;eur"} {
+		cases{title: {title + "\n" + plain + payment, inEuros}}.check(t)
+	}
+	cases{
+		"the balance":        {"Datum;Text;Betrag;Saldo\n" + payment + ";€ 500.00", inEuros},
+		"its heading":        {"Datum;Text;Betrag;Saldo (eur)\n" + payment + ";500.00", inEuros},
+		"the account":        {"Konto;" + plain + "12345 EUR;" + payment, "10000 EUR 26-12-26 @12345EUR RF741"},
+		"the account's name": {"Bezeichnung Auftragskonto;" + plain + "Kontokorrent EUR;" + payment, inEuros},
+		"Italian":            {"Data;Descrizione;Importo;Valuta\n" + payment + ";€", inEuros},
+		"another row's cell": {"Datum;Text;Betrag;Währung\n26.12.2026;a;5.00;EUR\n" + payment + ";", doubted},
+		"another amount":     {plain + "26.12.2026;a;5.00 EUR\n" + payment, doubted},
+	}.check(t)
+}
+
 func TestACurrencyOrAnAccountCountsWhereverItIsNamed(t *testing.T) {
 	const inEuros, other = "10000 EUR 26-12-26 RF741", "DE89 3704 0044 0532 0130 00"
 	const ofOther = "10000 26-12-26 @DE89370400440532013000 RF741"

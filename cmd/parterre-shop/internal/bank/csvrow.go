@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
@@ -83,8 +84,16 @@ func (c *csvReader) readWords(p *posting) {
 	p.Payer, p.Account = joined(payers...), cmp.Or(p.Account, c.notes.account)
 }
 
+// yearsOfNoDay are those of the days that programs write for a missing one.
+var yearsOfNoDay = []int{1, 1899, 1900, 1970}
+
 func (c *csvReader) readPayment(p *posting) (err error) {
 	r, isPending := p.from, p.from.section == ofPending
+	for _, m := range []Meaning{OfDay, OfValueDay, OfBalance} { // some banks write the state in place of these
+		if value := r.cell(c.column(m)); strings.ContainsFunc(value, unicode.IsLetter) {
+			isPending = isPending || stateOf(value) == MeansPending || pendingText.MatchString(value)
+		}
+	}
 	if err := c.readAmount(p); err != nil {
 		return err
 	}
@@ -98,9 +107,9 @@ func (c *csvReader) readPayment(p *posting) (err error) {
 	if r.section == perhapsPending {
 		p.doubt(saysPending)
 	}
-	if at, ok := readDay(day, c.order); ok {
+	if at, ok := readDay(day, c.order); ok && !slices.Contains(yearsOfNoDay, at.Year()) {
 		p.Day = at
-	} else if day == "" || stateOf(day) == MeansPending {
+	} else if ok || day == "" || stateOf(day) == MeansPending {
 		isPending = true
 	} else if p.isUndated && countDigits(day) == 0 && p.texts == nil && len(c.postings) > 1 && c.isTotal(r) {
 		c.ignore(r.line, isBalance)
@@ -226,7 +235,13 @@ func (c *csvReader) readMoney(p *posting, m Meaning, ofRow string) error {
 	if named = either(named, code); beside != unclear || named == "" {
 		named = either(named, beside)
 	}
-	if p.Currency = cmp.Or(named, c.notes.mentioned); p.Currency == unclear {
+	if named == "" {
+		named = c.notes.mentioned
+		for _, column := range c.ofAccount {
+			named = withMentions(named, p.from.cell(column))
+		}
+	}
+	if p.Currency = named; p.Currency == unclear {
 		p.Currency = ""
 		p.doubt(hasNoClearCurrency)
 	}

@@ -81,6 +81,7 @@ func (c *csvReader) joinUndated() {
 func (c *csvReader) checkSums() error {
 	booked := slices.DeleteFunc(slices.Clone(c.postings), func(p *posting) bool { return p.State != Booked })
 	c.checkDebits()
+	c.checkUnmarked()
 	c.checkBalances()
 	if c.notes.headings > 0 {
 		return nil
@@ -142,6 +143,23 @@ func (c *csvReader) checkDebits() {
 	}
 	for _, p := range signed {
 		p.doubt(contradictsItself)
+	}
+}
+
+// checkUnmarked doubts the rows that leave out what others have: a currency, or a plus in a file without any debit,
+// whose bank may mark credits and not debits.
+func (c *csvReader) checkUnmarked() {
+	hasPlus := func(p *posting) bool { f, _ := readFigure(c.money(p.from, OfAmount)); return f.isPositive }
+	marksCredits := !c.has(OfDirection) && !c.has(OfCredit) && slices.ContainsFunc(c.postings, hasPlus) &&
+		!slices.ContainsFunc(c.postings, func(p *posting) bool { return p.IsDebit })
+	hasCurrency := slices.ContainsFunc(c.postings, func(p *posting) bool { return p.Currency != "" })
+	for _, p := range c.postings {
+		if marksCredits && !hasPlus(p) {
+			p.doubt(contradictsItself)
+		}
+		if hasCurrency && p.Currency == "" {
+			p.doubt(hasNoClearCurrency)
+		}
 	}
 }
 

@@ -95,7 +95,7 @@ func (t *table) guess(l *layout, hasAccount bool) {
 func (t *table) refine(l *layout, column int, m Meaning, hasAccount bool) Meaning {
 	switch m {
 	case OfValueDay:
-		if t.mostly(column, isCode) { // Italian
+		if t.mostly(column, isCode) || t.mostly(column, isCurrency) { // Italian
 			return OfCurrency
 		}
 	case OfDetail:

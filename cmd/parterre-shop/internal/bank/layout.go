@@ -23,6 +23,8 @@ type layout struct {
 	Columns
 	at   map[Meaning]int // the first column of each meaning
 	unit string          // the currency in the headings of amounts
+	// ofAccount has the columns that may mention the account's currency: its number, its name and its balance.
+	ofAccount []int
 	// order and mark are those of this file's days and amounts. Another file may not show them.
 	order, mark string
 	doubts      []*words.Text
@@ -151,6 +153,9 @@ func (t *table) values(column int) (values []string) {
 // checkMeanings finds the column of each meaning, and notes a doubt if the meanings cannot be right.
 func (t *table) checkMeanings(l *layout) {
 	for column, m := range l.Meanings {
+		if m == OfAccount || m == OfBalance || m == OfNothing && aboutAccount.MatchString(plain(t.heading.cell(column))) {
+			l.ofAccount = append(l.ofAccount, column)
+		}
 		switch _, code := readHeading(t.heading.cell(column)); {
 		case !slices.Contains(Meanings, m), l.has(m) && !m.isWords():
 			l.doubts = append(l.doubts, words.NewText("The column “%s” needs a meaning of its own.", t.title(column)))

@@ -32,8 +32,8 @@ const (
 
 var (
 	// currencyInText matches what may be a currency.
-	currencyInText = regexp.MustCompile(`(?:\b|\d)([A-Z]{3})(?:\b|\d)|(\p{Sc})|\b(Dollars?|Schweizer Franken)\b|` +
-		`(?:\d ?|\b[ie]n )([Ee]uros?)\b|^([Ee]uros?)$|\b(Euro)-?[Kk]onto`)
+	currencyInText = regexp.MustCompile(`(?:\b|[\d_])([A-Z]{3}|eur|chf|usd|gbp)(?:\b|[\d_])|(\p{Sc})|` +
+		`\b(Dollars?|Schweizer Franken)\b|(?:\d ?|\b[ie]n )([Ee]uros?)\b|\b([Ee]uros?)\)?$|\b(Euro)-?[Kk]onto`)
 	// otherWord matches codes of currencies that are more often words, or begin a Swiss company's number.
 	otherWord = oneOf(`ALL|TOP|CUP|PEN|GEL|MAD|BOB|SOS|MOP|BAM|BEL|SIT|CHE`)
 	dayInText = regexp.MustCompile(`\b(\d\d?[./-]\d\d?[./-](\d{4}|\d\d)|\d{4}[./-]\d\d[./-]\d\d)\b` +
@@ -72,6 +72,13 @@ func (r *record) looksPaid() bool {
 		slices.ContainsFunc(values, isDay) && slices.ContainsFunc(values, hasCents) && !strings.Contains(values[0], ":")
 }
 
+// mayTitlePending reports whether plain words may be a title of pending rows. A sentence is no title.
+func mayTitlePending(label string) bool {
+	const longest = 50
+	return len(label) <= longest && !denial.MatchString(label) &&
+		(pendingText.MatchString(label) || laterTitle.MatchString(label))
+}
+
 // read takes what a line says.
 func (n *notes) read(r *record) error {
 	label, values := r.label()
@@ -102,7 +109,8 @@ func (n *notes) read(r *record) error {
 		n.namesDebits = true
 	case len(values) == 0 && pendingTitle.MatchString(label), len(values) == 1 && stateOf(value) == MeansPending:
 		n.section = ofPending
-	case n.isAmongRows && pendingTitle.MatchString(label): // it may only state their sum, as it does above the heading
+	case n.isAmongRows && pendingTitle.MatchString(label), // it may only state their sum, as it does above the heading
+		(value == "" || strings.Contains(value, ": ")) && mayTitlePending(label):
 		n.section = max(n.section, perhapsPending)
 	case bookedTitle.MatchString(label) && (len(values) == 0 || n.isAmongRows):
 		n.section = ofBooked
@@ -118,15 +126,21 @@ func (n *notes) read(r *record) error {
 	return n.readMentions(r)
 }
 
+// withMentions returns the currency of earlier mentions and those in a text.
+func withMentions(mentioned, text string) string {
+	for _, m := range currencyInText.FindAllStringSubmatch(text, -1) {
+		code, is := currencyOf(strings.Join(m[1:], ""))
+		if is && !otherWord.MatchString(code) && (code != unclear || mentioned == "") {
+			mentioned = either(mentioned, code)
+		}
+	}
+	return mentioned
+}
+
 // readMentions takes the currencies and the IBAN that stand anywhere in a line.
 func (n *notes) readMentions(r *record) error {
 	for _, cell := range r.filled() {
-		for _, m := range currencyInText.FindAllStringSubmatch(cell, -1) {
-			code, is := currencyOf(strings.Join(m[1:], ""))
-			if is && !otherWord.MatchString(code) && (code != unclear || n.mentioned == "") {
-				n.mentioned = either(n.mentioned, code)
-			}
-		}
+		n.mentioned = withMentions(n.mentioned, cell)
 		if found := findIBAN(cell); found != "" {
 			if n.isIBAN && found != n.account {
 				return errTwoAccounts

@@ -19,6 +19,7 @@ import (
 type figure struct {
 	typed.Number
 	isNegative bool
+	isPositive bool   // it has a plus, or the letters of a credit
 	unit       string // the currency's code or sign beside it
 }
 
@@ -48,6 +49,7 @@ func readFigure(text string) (f figure, ok bool) {
 	}
 	isDebit := m[7] != "" && strings.ContainsAny(m[7], "DS")
 	f.unit, f.isNegative = m[2]+m[8], signs == "-" || signs == "(" || isDebit
+	f.isPositive = !f.isNegative && signs+m[7] != ""
 	_, isUnit := currencyOf(f.unit)
 	isAtOdds := signs != "" && m[7] != "" && (signs == "+") == isDebit
 	return f, ok && len(signs) <= 1 && !isAtOdds && (f.unit == "" || isUnit) && (m[5] == "" || f.Fraction == "")

@@ -137,8 +137,14 @@ var (
 	sumText = regexp.MustCompile(`(?i)^(sepa[ -])?(sammel-?(gutschrift|buchung|eingang)|sammler\b|` +
 		`(gutschriften|credits|crédits|accrediti) \(\d+\)|(collective|batch) credit|cr[ée]dit (group|collectif)|` +
 		`accredito collettivo)`)
-	pendingText = regexp.MustCompile(`(?i)^[(\[]?(vorgemerkt\w*|vormerkung|pending|en attente|provisorisch\w*)\b`)
-	debitText   = regexp.MustCompile(`(?i)^(sepa[ -])?(belastung|(basis|folge)?lastschrift|(direct )?d[ée]bit|addebito)\b`)
+)
+
+// These match words anywhere in a text, as they are written.
+var (
+	pendingText = regexp.MustCompile(`(?i)\b(vorgemerkt|vormerk|pending\b|en attente|provisorisch|in sospeso|` +
+		`nicht (ge|ver)bucht|not (yet )?booked|non (comptabilis|contabilizzat))`)
+	debitText = regexp.MustCompile(`(?i)\b(belastung|(basis|folge)?lastschrift|d[ée]bit|addebito|zahlungsausgang|` +
+		`outgoing|withdrawal|vir(ement)? [ée]mis)\b`)
 )
 
 // titleEnd matches a count or a day behind a title.
@@ -158,10 +164,17 @@ var (
 	currencyLabel = oneOf(`(konto|account )?(wahrung|currency|curr\.|whg\.?)|(devise|monnaie)( du compte)?|moneta|divisa`)
 	accountLabel  = regexp.MustCompile(`^(iban|(giro|privat|geschafts|firmen)?konto(-?n(umme)?r\.?)?(/iban)?|` +
 		`account( number| no\.?)?|((numero|no) de )?compte|(numero di )?conto( no\.)?) ?$`)
+	aboutAccount   = oneOf(`konto|account|compte|conto|bezeichnung \w+konto`)
 	accountInTitle = regexp.MustCompile(`(konto|account|compte)(?: [a-z]+)?[ -](?:n[a-z]+\.? ?)?(\d{7,})\b`)
 	pendingTitle   = oneOf(`((vorgemerkte|ausstehende|pendente|(noch )?nicht gebuchte|offene) \w+|vormerkungen|` +
 		`(pending|reserved|upcoming)( \w+)?|\w+ (vorgemerkt|en attente|en cours|a venir|in sospeso))` + titleEnd)
-	debitTitle  = oneOf(`belastungen|lastschriften|(zahlungs)?ausgange|ausgaben|debits|outgoing( \w+)?|addebiti`)
+	// laterTitle has the words that mean pending in a title, but not in a payer's text.
+	laterTitle = regexp.MustCompile(`\b(ausstehend|reserv(ier|ation|ed)|geplant|zukunftig|avisiert|erwartet|` +
+		`nicht ausgefuhrt|scheduled|upcoming|a venir)`)
+	// denial matches a note that says what a file lacks.
+	denial     = regexp.MustCompile(`\b(keine|ohne|no|without|excl\w*|aucune?|sans|nessun\w?|senza)\b|\.$`)
+	debitTitle = oneOf(`((nur|only) )?(belastungen|lastschriften|(zahlungs)?ausgange|ausgaben|debits|outgoing( \w+)?|` +
+		`addebiti)`)
 	bookedTitle = oneOf(`(((ge|ver)buchte|booked|posted|completed) \w+|umsatze( gebucht)?|buchungen|` +
 		`\w+ comptabilisee?s)` + titleEnd)
 )
