@@ -33,14 +33,14 @@ var ErrCodeNeeded = errors.New("sale: the cart needs its code")
 
 // UseCode gives a cart another code, and prices the cart anew. "" removes the code.
 func (s *Sale) UseCode(ctx context.Context, p *Purchase, code string) error {
-	if code != p.Code && slices.ContainsFunc(p.Lines, p.needsCode) {
-		return ErrCodeNeeded
-	}
-	return s.advance(ctx, p.ID, Cart, Hold, func(tx *sql.Tx) error {
-		if err := p.keepUses(tx, 0); err != nil {
+	return s.changeRequest(ctx, p.ID, func(tx *sql.Tx, now *Purchase) error { // a line may have joined since p was read
+		if code != now.Code && slices.ContainsFunc(now.Lines, now.needsCode) {
+			return ErrCodeNeeded
+		}
+		if err := now.keepUses(tx, 0); err != nil {
 			return err
 		}
-		return p.set(`code = $2, code_limit = $3, refused = ''`, code, noLimit)(tx)
+		return now.set(`code = $2, code_limit = $3`, code, noLimit)(tx)
 	})
 }
 

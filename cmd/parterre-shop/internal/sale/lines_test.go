@@ -278,6 +278,15 @@ func TestTheCodeOfOneLineGivesAnotherNoRights(t *testing.T) {
 		t.Errorf("the uses of one code pay for the allotment of another: %v", err)
 	}
 
+	// One tab changes the code, and has read the cart before another tab added the guest's seat.
+	c = w.cartOf(t, "tabs", nil, bestOf(seagull, 1))
+	stale := c.now()
+	c.must(c.ChangeCart(ctx, c.id, guest))
+	err = c.UseCode(ctx, stale, w.code(t, "FIFTH", codes.Code{Percent: 20_00}))
+	if p := c.now(); !errors.Is(err, sale.ErrCodeNeeded) || p.Code != guest.Code {
+		t.Errorf("%d lines stay without the guest's code: %v", len(p.Lines), err)
+	}
+
 	for id, code := range map[string]struct {
 		codes.Code
 		why string
