@@ -174,6 +174,17 @@ func TestOneCartForSeveralDates(t *testing.T) {
 		}
 		h.cart(emil, b, "adult", "2").sees("Pay " + francs("249.50")).lacks("Choose other tickets").pay("emil")
 	})
+	t.Run("a cart that is taken again leaves out a date that has begun", func(t *testing.T) {
+		a, b := h.putDates(t, "begun")
+		tom := h.twoDates(t, a, b)
+		cart := tom.at.Path
+		tom.take(tom.http.PostForm(h.shop+cart+"/leave", nil))
+		_, err := h.core.PatchEvent(t.Context(), a, client.Settings{StartsAt: new(time.Now().AddDate(0, 0, -1))})
+		succeeds(t, err)
+		newBuyer(t).get(h.shop + "/e/" + a).sees("the event has started")
+		tom.get(h.shop+cart).sees("/again").send("/again", url.Values{}).sees("/checkout").
+			says("Pay "+francs("153.50"), "<strong>The Seagull, ", "not on sale")
+	})
 	t.Run("a cart that is taken again brings its add-ons into the open cart", func(t *testing.T) {
 		add := func(b *buyer, quantity string) *buyer {
 			extra := url.Values{"event": {shoptest.Parking}, "area": {"Parking"}, "quantity": {quantity}}

@@ -92,6 +92,8 @@ func (s *Sale) releaseLeaving(ctx context.Context, p *Purchase) error {
 // holdLine returns the holds of a line, and makes them if the line names none.
 func (s *Sale) holdLine(ctx context.Context, p *Purchase, l *Line) (held []client.Hold, err error) {
 	switch {
+	case l.HasEnded:
+		err = &client.Problem{Status: http.StatusConflict, Code: client.CodeNotOnSale}
 	case l.Hold != "":
 		held, err = s.readHolds(ctx, l)
 	case l.Choice.Season != nil:

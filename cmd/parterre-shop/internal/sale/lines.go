@@ -32,6 +32,8 @@ type Choice struct {
 	Amount int64 `json:"amount,omitempty"`
 	// Greeting is the key of the greeting for the line's gift cards; "" = they have none.
 	Greeting string `json:"greeting,omitempty"`
+	// HasEnded says that the shop no longer sells the date or season, though the core might. The line is then refused.
+	HasEnded bool `json:"ended,omitempty"`
 	// Season is for the places to be held at several events; nil = at the line's own.
 	Season *SeasonRequest `json:"season,omitempty"`
 }

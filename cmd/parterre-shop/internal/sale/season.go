@@ -20,8 +20,6 @@ type SeasonRequest struct {
 	Type   string              `json:"type"`         // by which the season is found
 	Events []string            `json:"events"`       // without the group, the first one first
 	Seats  []client.SeatTicket `json:"seats,omitempty"`
-	// HasEnded says that the season is no longer sold with these events. The line is then refused.
-	HasEnded bool `json:"ended,omitempty"`
 }
 
 // RequestFor returns the request for a season, without its places.
@@ -176,9 +174,6 @@ func (s *Sale) holdDates(ctx context.Context, p *Purchase, l *Line, part client.
 func (s *Sale) newSeason(ctx context.Context, p *Purchase, l *Line) ([]client.Hold, error) {
 	r, part := l.Choice.Season, client.GroupPart{Selection: l.Selection, Allotments: l.Allotments}
 	part.Tickets = append(r.Seats, l.Season.Chosen...)
-	if r.HasEnded {
-		return nil, &client.Problem{Status: http.StatusConflict, Code: client.CodeNotOnSale}
-	}
 	if r.Group == "" {
 		return s.holdDates(ctx, p, l, part)
 	}

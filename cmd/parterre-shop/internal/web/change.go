@@ -153,11 +153,7 @@ func (v *visit) again(old *orderPage) error {
 	}
 	var events []*catalog.Event
 	for _, key := range old.Dates() {
-		e, err := v.Catalog.Event(v.r.Context(), key)
-		if err != nil {
-			return err
-		}
-		events = append(events, e)
+		events = append(events, old.EventOf(key))
 	}
 	if !v.isAdmitted(events...) { // the page says so
 		return v.goTo(old.Choice())
@@ -178,8 +174,8 @@ func (v *visit) again(old *orderPage) error {
 			return err
 		case path != "" && old.IsSeason():
 			return v.goTo(path)
-		case path != "": // the cart gets the other lines, and names this one
-			l.Choice.Season.HasEnded = true
+		case path != "", !old.EventOf(l.Event).OnSale(): // the cart gets the other lines, and names this one
+			l.HasEnded = true
 		}
 		p.Lines = append(p.Lines, l)
 	}
