@@ -41,11 +41,18 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *work.Task) (work.Next
 			return work.Next{}, err
 		}
 	}
+	exchange, err := s.missingExchange(ctx, p, sold.orders)
+	if err != nil {
+		return work.Next{}, err
+	}
 	switch reason = cmp.Or(reason, unpaid(p, sold, money)); {
 	case money.State == pay.Arriving:
 		return s.lookAgain(p, Arriving), nil
 	case sold.isGone && p.Captured == 0 && money.Kept() > 0: // as after a restore from an old backup
 		return s.stuck(ctx, p, "It was paid, but its event was deleted, so it is unknown whether the buyer got tickets.")
+	case exchange != "":
+		return s.stuck(ctx, p, "Some of its tickets were exchanged, but the books lack that exchange, as after a restore "+
+			"from a backup. Their money has paid for the purchase "+exchange+", and is not to be refunded.")
 	case sold.hasCardInDoubt && !p.isSettledByHand:
 		return s.stuck(ctx, p, "A gift card was cancelled, but its event was deleted, so the sum to refund is unknown.")
 	case reason != "" && p.Reason != "":

@@ -85,8 +85,12 @@ func (s *Sale) swap(ctx context.Context, p *Purchase) (work.Next, error) {
 		return store.Statement(`update purchases set step = $3, due = $4, busy = 0, tries = 0, version = version + 1
 			where purchase = $1 and step = $2`, p.Request.Instead, Halted, Settle, work.Now()+wait)
 	}
+	if p.Credit > 0 {
+		s.markExchanged(ctx, orders[0].Part, p.ID)
+	}
 	at, err := s.cancelOld(ctx, &orders[0], orders[0].own(p.Cancelling))
 	if refused(err) {
+		s.markExchanged(ctx, orders[0].Part, "")
 		next := p.undo(ReasonNotExchanged)
 		if client.CodeOf(err) == client.CodeAlreadyInside {
 			next = p.undo(client.CodeAlreadyInside)
@@ -111,6 +115,36 @@ func (s *Sale) swap(ctx context.Context, p *Purchase) (work.Next, error) {
 				p.Request.Instead, p.ID)
 		},
 	)}, nil
+}
+
+// exchangedFor is the name in an order's metadata for the last exchange that its tickets have paid for. Without it, a
+// database from a backup would take those tickets for returned, and refund them.
+const exchangedFor = "shop.exchanged_for"
+
+// markExchanged writes that name, or erases it. Only a restore needs it, so a failure holds no exchange up.
+func (s *Sale) markExchanged(ctx context.Context, old Part, exchange string) {
+	if _, err := s.Core.SetOrderMetadata(ctx, old.Event, old.Hold, client.Metadata{exchangedFor: exchange}); err != nil {
+		s.Log.Warn("the note of an exchange cannot be changed", "event", old.Event, "order", old.Hold, "error", err)
+	}
+}
+
+// missingExchange returns an exchange that a purchase's orders name and the books lack, or "". Once staff have settled
+// the purchase by hand, it erases the name: its refunds then wait for their decision.
+func (s *Sale) missingExchange(ctx context.Context, p *Purchase, orders []*client.Order) (string, error) {
+	for _, o := range orders {
+		id, isKnown := o.Metadata[exchangedFor], false
+		if id == "" {
+			continue
+		}
+		const query = `select exists (select 1 from purchases where purchase = $1 and worth > 0)` // bringBack writes none
+		if err := s.Store.QueryRowContext(ctx, query, id).Scan(&isKnown); err != nil || !isKnown && !p.isSettledByHand {
+			return id, err
+		}
+		if !isKnown {
+			s.markExchanged(ctx, Part{o.Event, o.Order}, "")
+		}
+	}
+	return "", nil
 }
 
 // cancelOld cancels tickets of an order as it was claimed, and returns when they were cancelled. They may be cancelled

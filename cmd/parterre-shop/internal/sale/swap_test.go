@@ -230,3 +230,43 @@ func TestNoTicketIsPassedOnInTheMiddleOfItsExchange(t *testing.T) {
 	f.has(next, 6, 0, 0, "")
 	f.has(old, 0, 15000, 0, "")
 }
+
+// The database is put back to the time before an exchange. Nobody has paid for the new ticket but the old purchase.
+func TestARestoreRefundsNoTicketThatWasExchanged(t *testing.T) {
+	f, ctx := newFair(t), t.Context()
+	restoreWithout := func(next, old *counter) {
+		for _, table := range []string{"exchanges", "risk_checks", "mails", "people", "purchases"} {
+			must(t, f.store.ExecTx(`delete from `+table+` where purchase = $1`, next.id))
+		}
+		must(t, f.store.ExecTx(`delete from payments where source = $1`, old.id), follow(ctx, f.s, old.id))
+		f.s.Queue().Run(ctx, old.id)
+	}
+	old := f.cartOfExample1("old")
+	old.buys()
+	next := f.swap("next", old, lineAt("a", "adult"), 6000)
+	next.buys()
+	f.has(old, 3, 24950, 0, "")
+	restoreWithout(next, old)
+	cases, text := f.openCases(t, old.id)
+	if refunded := f.bank.Books()[old.id].Refunded; refunded > 0 || text != "stuck 24950" {
+		t.Fatalf("%d are refunded, and staff see %q", refunded, text)
+	}
+
+	// Staff have the last word.
+	must(t, f.s.SettleCase(ctx, &cases[0], clerk))
+	f.has(old, 3, 24950, 0, "refund_held 6000")
+	cases, _ = f.openCases(t, old.id)
+	must(t, f.s.RetryCase(ctx, &cases[0], clerk))
+	f.has(old, 3, 24950, 6000, "")
+
+	// An exchange that the core has refused leaves nothing behind.
+	old = f.cartOfExample1("kept")
+	old.buys()
+	next = f.swap("refused", old, lineAt("a", "adult"), 6000)
+	next.paysThrough(&before{"cancel", func() { f.move(t, old.ticketAt(3600)) }})
+	f.has(old, 4, 24950, 0, "")
+	restoreWithout(next, old)
+	if _, text := f.openCases(t, old.id); text != "" {
+		t.Errorf("staff see %q", text)
+	}
+}
