@@ -790,4 +790,26 @@ func TestTheTillTakesThePaymentFormsOfAReleasedShop(t *testing.T) {
 	if seats := h.heldSeats(t, seagull); len(seats) > 0 {
 		t.Errorf("%v are held", seats)
 	}
+	o.open("/staff/orders/paid/sold?given=5000")
+	o.reads("Change: CHF 0.50")
+
+	const buyer = "&given=&card=&name=Carl&mail=carl@buyer.test&language=de&minutes=120"
+	for _, id := range []string{"card", "comp", "link"} {
+		send("events/"+seagull+"/sell", "id="+id+"&places=&type:adult=1&category=&language=en")
+		o.open("/staff/orders/" + id + "/pay")
+		o.reads("1 ticket CHF 78.50")
+	}
+	send("orders/card/pay", "sum=7850&pay=terminal"+buyer)
+	o.reads("Card CHF 78.50")
+	send("orders/comp/pay", "sum=7850&pay=free"+buyer)
+	o.press("Yes, issue comps")
+	o.reads("Paid CHF 0.00")
+	send("orders/link/pay", "sum=7850&pay=link"+buyer)
+	o.reads("The customer pays here")
+
+	send("orders/card/exchange/"+seagull, "id=instead&places=A-2-19, A-2-20=child&type:adult=&category=&language=de")
+	o.reads("Exchange −78.50", "2 tickets CHF 35.00")
+	send("orders/instead/pay", "sum=3500&pay=cash&why=Nearer"+buyer)
+	o.awaitsSale("Paid CHF 35.00")
+	h.booksAgree()
 }
