@@ -157,6 +157,10 @@ func TestBrowserTheTillFitsAndIsAccessible(t *testing.T) {
 	b.eval(`seatMap().select(["A-1-1", "A-1-2"]), ""`)
 	b.until(`document.querySelector("[name=places]").value.includes("A-1-2")`)
 	looks("plan", "")
+	b.eval(`seatMap().root.querySelector("canvas[tabindex]").focus(), ""`)
+	if b.keys("+-0"); b.eval(`document.activeElement.localName`) != "parterre-seatmap" {
+		t.Errorf("the map's keys move the focus, and type %q", b.eval(`document.getElementById("text").value`))
+	}
 	b.press("Add to the cart")
 	b.tillSays("5 tickets")
 	b.until(`document.querySelector("[name=places]").value === ""`)

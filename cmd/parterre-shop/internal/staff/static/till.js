@@ -191,6 +191,7 @@ dialog.addEventListener('cancel', e => {
 
 // A scanner is a keyboard: all letters go to one field, and no letter takes money.
 document.addEventListener('keydown', e => {
+  if (e.defaultPrevented) return; // the seating plan zooms with + - 0
   const button = /^F[24]$/.test(e.key) && form.querySelector(`[aria-keyshortcuts=${e.key}]`);
   const isTyping = /** @type {Element} */ (e.target).matches('input, textarea, select');
   if (button) e.preventDefault();
