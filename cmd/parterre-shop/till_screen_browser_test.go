@@ -164,6 +164,8 @@ func TestBrowserTheTillFitsAndIsAccessible(t *testing.T) {
 	b.press("Add to the cart")
 	b.tillSays("5 tickets")
 	b.until(`document.querySelector("[name=places]").value === ""`)
+	h.olga.open("/staff/sell?view=dates")
+	h.olga.sees("Eight prices") // the list of events is cached
 	b.press("Other dates")
 	b.enters("eight")
 	b.tillSays("Eight prices")
@@ -211,13 +213,14 @@ func TestBrowserTheTillSurvivesLostAnswersAndASecondTab(t *testing.T) {
 	b.eval(`(real => {
 		let sent = 0;
 		globalThis.fetch = async (...request) => {
+			globalThis.saidOffline ||= !document.getElementById("offline").hidden; // the note stands for a second only
 			const answer = await real(...request);
 			if (++sent % 2 === 1) throw new TypeError("the answer is lost");
 			return answer;
 		};
 	})(fetch), ""`)
 	b.tap(adultKey, 2)
-	b.until(`!document.getElementById("offline").hidden`)
+	b.until(`globalThis.saidOffline`)
 	b.tillSays("2 tickets CHF 123.50")
 	b.keys("2*4\r")
 	b.tillSays("4 tickets CHF 243.50")
