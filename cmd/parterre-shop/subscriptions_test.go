@@ -175,6 +175,20 @@ func TestASubscriptionOfShowsThatExist(t *testing.T) {
 		h.moveTo(t, "june", time.Date(2040, 6, 1, 19, 30, 0, 0, time.UTC))
 		mailSays(t, h.mail(t, "finn@buyer.test", "New date for june"), "can only be returned as a whole")
 	})
+	h.run(t, "a show's first ticket types harm no cart", func(t *testing.T) {
+		h.putShows(t, "monday", "friday")
+		o := h.olga
+		gina := newBuyer(t).get(h.shop+"/e/monday").send(`name="where"`, url.Values{"quantity": {"2"}})
+		o.open("/staff/sell?date=monday")
+		o.enters("2*1")
+		o.subscription("", "Week", "20", "monday", "friday")
+		gina.pay("gina").sees(chf("93.50"))
+		o.open("/staff/sell?date=monday")
+		o.enters("1")
+		o.reads("3 tickets CHF 138.50")
+		o.press("Cash")
+		o.awaitsSale("Paid CHF 138.50")
+	})
 	h.run(t, "changing and ending it harms no cart and no ticket", func(t *testing.T) {
 		before := newBuyer(t).get(page).send("type:season", one)
 		h.olga.subscription(id, "", "50", "lear", "tempest", "tour:one")

@@ -163,7 +163,10 @@ func (v *visit) press(is func(*key) bool, count func(*key) int, isApart bool) er
 		return v.goOn()
 	}
 	old, counts := linesIn(v.cart, k.slot), countsIn(v.cart, k.slot)
-	counts[k.kind] = n
+	if counts[k.kind] = n; k.kind != "" && counts[""] > 0 { // the date has got its first ticket types meanwhile
+		counts[k.of.Types()[0]] += counts[""]
+		delete(counts, "")
+	}
 	l := k.of.newLine(k.slot, k.allotments)
 	isApart = isApart || len(old) > 0 && old[0].BestAvailable != nil && old[0].BestAvailable.Together == "prefer"
 	isTogether := k.area == "" && !isApart && (n > 1 || len(counts) > 1) && o.Season == nil
