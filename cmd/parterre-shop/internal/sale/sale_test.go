@@ -302,25 +302,31 @@ func follow(ctx context.Context, s *sale.Sale, purchase string) error {
 }
 
 // The shop is killed before and after each of its calls, in each story. At the end money, places and tickets agree.
+// Each story has a world of its own, because a life's checks take longer with every earlier life in it.
 func TestKilledAtEveryCall(t *testing.T) {
-	w, lives := newWorld(t), 0
+	for name, s := range stories {
+		t.Run(name, func(t *testing.T) { newWorld(t).killAtEveryCall(t, name, s) })
+	}
+}
+
+// killAtEveryCall plays a story twice for each of its calls.
+func (w *world) killAtEveryCall(t *testing.T, name string, s story) {
 	w.sellGiftCards(t)
 	w.putDates(t)
-	for name, s := range stories {
-		for _, answered := range []bool{false, true} {
-			for n, more := 1, true; more; n++ {
-				c := &crash{n: n, answered: answered, long: n%2 == 1}
-				if s.lapse {
-					c.then = w.bank.Lapse
-				} else if c.long {
-					c.then = func() { w.bank.Pass(1) }
-				}
-				l := &life{world: w, t: t, story: s, id: fmt.Sprintf("%s-%v-%d", name, answered, n), crash: c}
-				l.live()
-				l.check()
-				more = c.at != "" && !t.Failed()
-				lives++
+	lives := 0
+	for _, answered := range []bool{false, true} {
+		for n, more := 1, true; more; n++ {
+			c := &crash{n: n, answered: answered, long: n%2 == 1}
+			if s.lapse {
+				c.then = w.bank.Lapse
+			} else if c.long {
+				c.then = func() { w.bank.Pass(1) }
 			}
+			l := &life{world: w, t: t, story: s, id: fmt.Sprintf("%s-%v-%d", name, answered, n), crash: c}
+			l.live()
+			l.check()
+			more = c.at != "" && !t.Failed()
+			lives++
 		}
 	}
 	w.checkNumbers(t)
