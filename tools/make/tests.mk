@@ -1,7 +1,7 @@
 # Tests that `make test` leaves out. Most need more than Go. The Makefile includes this file.
 
 # The parts of `make test-all`, the longest first.
-PARTS := test-browser test-postgres test-shop-race test-deploy test-npm upgrade chaos-short test-ledger \
+PARTS := test-postgres test-shop-race test-browser test-npm upgrade test-deploy chaos-short test-ledger \
 	test-net-http test-proxies test-paper test-api docs test-other-peers test-fonts test-stripe
 
 ##@ The parts of test-all; .ci/install installs what they need
@@ -17,8 +17,9 @@ test-api: ## the exported Go names against those of every release, by apidiff; n
 STORETEST := github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest
 STORING    = $(shell $(GO) list -tags $(TAGS),peers -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' \
 	./cmd/parterre-shop/... | grep ' .*$(STORETEST)' | cut -d' ' -f1)
-# The package endurance tests built programs, which the race detector does not see.
-STORELESS  = $(filter-out $(STORING) %/endurance,$(shell $(GO) list -tags $(TAGS) ./cmd/parterre-shop/...))
+# The other packages that have locks or start goroutines. The rest have no race to find, and some take minutes.
+CONCURRENT = $(filter-out $(STORING),$(shell $(GO) list -tags $(TAGS) -f '{{.ImportPath}} {{.Imports}}' \
+	./cmd/parterre-shop/... | grep -E '[[ ]sync[]/ ]|/guard[] ]' | cut -d' ' -f1))
 
 # These end-to-end tests have buyers, gates or shops that act at once, or keep the background loops busy.
 RACING := TestABuyersEvening TestTheLineGetsAllPlacesInOrder TestTwoGatesOfWhichOneIsOffline TestACodeInARush \
@@ -30,13 +31,13 @@ shoptests = $(foreach name,$1,$(if $(shell grep -l '^func $(name)\b' cmd/parterr
 	$(error cmd/parterre-shop has no $(name); correct its name in tools/make/tests.mk))) \
 	./cmd/parterre-shop -run '^($(subst $() ,|,$(strip $1)))$$'
 
-# SQLite in Go is very slow under the race detector. The package example, the kills at every call and the storm
-# are slow, too, and do one thing at a time.
+# SQLite in Go is very slow under the race detector. The package example, the kills at every call, the storm and
+# the large pictures are slow, too, and do one thing at a time.
 test-shop-race: ## the shop's concurrent parts under the race detector; needs PostgreSQL
 	tools/with-postgres $(TEST) -race -tags $(TAGS),peers $(call shoptests,$(RACING)) -args -postgres
 	tools/with-postgres $(TEST) -race -tags $(TAGS),peers $(filter-out %/parterre-shop %/example,$(STORING)) \
-		-skip 'KilledAtEveryCall|BooksOfAStorm' -args -postgres
-	$(TEST) -race -tags $(TAGS),peers $(STORELESS) ./cmd/parterre-shop/internal/store ./cmd/parterre-shop/internal/work
+		-skip 'KilledAtEveryCall|BooksOfAStorm|PhotographOfAPhone|NoProfileCostsMuch' -args -postgres
+	$(TEST) -race -tags $(TAGS),peers $(CONCURRENT) ./cmd/parterre-shop/internal/store ./cmd/parterre-shop/internal/work
 
 test-net-http: ## the tests of the HTTP API once more, as with --fast-http=false: net/http serves all requests
 	$(TEST) ./httpapi -args -net-http
