@@ -82,6 +82,10 @@ shop-kills: ## 2,000 purchases while shop, nodes and database are killed, on SQL
 	for database in "" -postgres; do nice $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-shop \
 		-run TestMoney -v -args -purchases 2000 $$database || exit 1; done
 
+shop-books: ## the books of a storm of 2,000 purchases with kills, on SQLite and on PostgreSQL; needs hledger
+	for database in "" -postgres; do tools/with-postgres $(TEST) -timeout 1h -tags $(TAGS),ledger,peers -v \
+		./cmd/parterre-shop/internal/sale -run HledgerAccepts -args -storm-purchases 2000 $$database || exit 1; done
+
 shop-codes: ## 1,000 carts want a code of 100 uses at two shops, one of which is killed; both databases
 	for database in "" -postgres; do $(GO) test -pgo=off -tags $(TAGS),peers -count=1 ./cmd/parterre-shop \
 		-run TestACodeInARush -v -args -carts 1000 $$database || exit 1; done

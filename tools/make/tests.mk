@@ -72,9 +72,8 @@ test-paper: $(MAILCHECK) ## mails, PDF files and e-invoices, read by other progr
 test-fonts: ## tickets in many scripts; needs fonts-noto-core, fonts-noto-cjk and poppler-utils; SHOTS=dir keeps the PDF
 	SHOTS=$(SHOTS) $(call tagged,fonts)
 
-test-ledger: ## ledger files, also of a storm of 2,000 purchases on each database; needs hledger, PostgreSQL
+test-ledger: ## ledger files, also of a short storm, read by hledger
 	$(call tagged,ledger)
-	tools/with-postgres $(TEST) -tags $(TAGS),ledger,peers ./cmd/parterre-shop/internal/sale -run LongStorm -args -postgres
 
 # All tests of the package run, since each holds its requests against the document.
 STRIPE_MOCKS_COPY = $$($(GO) list -modfile=tools/go.mod -f '{{.Dir}}' github.com/stripe/stripe-mock)/embedded/openapi/spec3.json

@@ -28,8 +28,8 @@ func TestTheLedgerFilesAssertionsHoldAfterEveryStory(t *testing.T) {
 	}
 }
 
-func TestHledgerAcceptsTheBooksOfALongStorm(t *testing.T) {
-	newStorm(t, 2000).blow(func(file string) {
+func TestHledgerAcceptsTheBooksOfAStorm(t *testing.T) {
+	newStorm(t).blow(func(file string) {
 		t.Logf("hledger, after %d assertions:\n%s", strings.Count(file, " = "), hledger(t, file))
 	})
 }

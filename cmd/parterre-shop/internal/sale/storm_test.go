@@ -1,7 +1,6 @@
 package sale_test
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -25,12 +24,12 @@ import (
 
 var (
 	stormSeed = flag.Uint64("storm-seed", 1, "the seed of a storm")
-	stormSize = flag.Int("storm-purchases", 0, "how many purchases a storm sells at least; 0 = as its test says")
+	stormSize = flag.Int("storm-purchases", 120, "how many purchases a storm sells at least")
 )
 
 // Buyers and staff do all that moves money, while the shop is killed at random calls. The ledger file then says what
 // the bank, the cluster and the clerks say.
-func TestTheBooksOfAStorm(t *testing.T) { newStorm(t, 120).blow(nil) }
+func TestTheBooksOfAStorm(t *testing.T) { newStorm(t).blow(nil) }
 
 // storm is a house in which one thing happens after the other, as a seed decides.
 type storm struct {
@@ -68,12 +67,12 @@ var stormShows = map[string]int64{"gala": 4933, "opera": 12000, "play": 3501, "t
 // stormRates are the rates of VAT that are not 2.6 %.
 var stormRates = map[string]int{shoptest.Parking: 810, "play": 810, "talk": 0, giftEvent: 0, donationEvent: 0}
 
-func newStorm(t *testing.T, size int) *storm {
+func newStorm(t *testing.T) *storm {
 	w, ctx := newWorld(t), t.Context()
 	m := &storm{
 		world: w, Rand: rand.New(rand.NewPCG(*stormSeed, 0)), t: t, ctx: ctx, s: w.shop(t, http.DefaultTransport),
 		kills: rand.New(rand.NewPCG(*stormSeed, 1)), happened: map[string]int{}, noted: sheet{}, waived: sheet{},
-		size: cmp.Or(*stormSize, size),
+		size: *stormSize,
 	}
 	w.bank.Fees, w.bank.Ago = fake.Fees{Rate: 290, Fixed: 30, Dispute: 2000, DisputeBack: 1500}, stormAge
 	w.sellGiftCards(t)
