@@ -51,8 +51,8 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *work.Task) (work.Next
 	case sold.isGone && p.Captured == 0 && money.Kept() > 0: // as after a restore from an old backup
 		return s.stuck(ctx, p, "It was paid, but its event was deleted, so it is unknown whether the buyer got tickets.")
 	case exchange != "":
-		return s.stuck(ctx, p, "Some of its tickets were exchanged, but the books lack that exchange, as after a restore "+
-			"from a backup. Their money has paid for the purchase "+exchange+", and is not to be refunded.")
+		s.Log.Warn("the books lack an exchange", "purchase", p.ID, "exchange", exchange)
+		return s.stuck(ctx, p, "Its tickets paid for an exchange that the books lack, as after a restore. Do not refund them.")
 	case sold.hasCardInDoubt && !p.isSettledByHand:
 		return s.stuck(ctx, p, "A gift card was cancelled, but its event was deleted, so the sum to refund is unknown.")
 	case reason != "" && p.Reason != "":

@@ -85,18 +85,17 @@ func (s *Sale) swap(ctx context.Context, p *Purchase) (work.Next, error) {
 		return store.Statement(`update purchases set step = $3, due = $4, busy = 0, tries = 0, version = version + 1
 			where purchase = $1 and step = $2`, p.Request.Instead, Halted, Settle, work.Now()+wait)
 	}
-	if p.Credit > 0 {
-		s.markExchanged(ctx, orders[0].Part, p.ID)
-	}
 	at, err := s.cancelOld(ctx, &orders[0], orders[0].own(p.Cancelling))
 	if refused(err) {
-		s.markExchanged(ctx, orders[0].Part, "")
 		next := p.undo(ReasonNotExchanged)
 		if client.CodeOf(err) == client.CodeAlreadyInside {
 			next = p.undo(client.CodeAlreadyInside)
 		}
 		next.Write = store.InOrder(next.Write, release(0))
 		return next, nil
+	}
+	if err == nil && p.Credit > 0 {
+		s.markExchanged(ctx, orders[0].Part, p.ID)
 	}
 	for i := 1; i < len(orders) && err == nil; i++ {
 		if _, err = s.cancelOld(ctx, &orders[i], orders[i].own(p.Cancelling)); refused(err) {

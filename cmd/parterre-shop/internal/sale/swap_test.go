@@ -269,4 +269,18 @@ func TestARestoreRefundsNoTicketThatWasExchanged(t *testing.T) {
 	if _, text := f.openCases(t, old.id); text != "" {
 		t.Errorf("staff see %q", text)
 	}
+
+	// Nor does it hide an earlier exchange.
+	old = f.cartOfExample1("twice")
+	old.buys()
+	next = f.swap("first", old, lineAt("a", "adult"), 6000)
+	next.buys()
+	f.rest()
+	f.swap("second", old, lineAt("a", "adult"), 3600).
+		paysThrough(&before{"cancel", func() { f.move(t, old.ticketAt(3600)) }})
+	f.has(old, 3, 24950, 0, "")
+	restoreWithout(next, old)
+	if _, text := f.openCases(t, old.id); f.bank.Books()[old.id].Refunded > 0 || text != "stuck 24950" {
+		t.Errorf("%d are refunded, and staff see %q", f.bank.Books()[old.id].Refunded, text)
+	}
 }
