@@ -17,7 +17,7 @@ test-api: ## the exported Go names against those of every release, by apidiff; n
 STORETEST := github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest
 STORING    = $(shell $(GO) list -tags $(TAGS),peers -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' \
 	./cmd/parterre-shop/... | grep ' .*$(STORETEST)' | cut -d' ' -f1)
-# The other packages that have locks or start goroutines. The rest have no race to find, and some take minutes.
+# The other packages that import sync, or guard for their goroutines. Of the rest, some take minutes under the detector.
 CONCURRENT = $(filter-out $(STORING),$(shell $(GO) list -tags $(TAGS) -f '{{.ImportPath}} {{.Imports}}' \
 	./cmd/parterre-shop/... | grep -E '[[ ]sync[]/ ]|/guard[] ]' | cut -d' ' -f1))
 
