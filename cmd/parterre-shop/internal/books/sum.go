@@ -159,16 +159,22 @@ func (l *Line) Into(account string) int64 {
 // Balances has the balance of each account. Debits are above 0, and the balances of a currency add up to 0.
 type Balances map[Account]int64
 
-// BalancesBefore returns the balances of all rows before a time. Accounts whose balance is 0 are left out.
+// BalancesBefore returns the balances of all rows before a time. Accounts whose balance is 0 are left out. db must be
+// a snapshot.
 func BalancesBefore(ctx context.Context, db store.Querier, until int64) (Balances, error) {
 	all := Balances{}
-	for l, err := range Sum(ctx, db, `at < $1`, []any{until}, ByDebit, ByCredit, ByRate, ByTill) {
-		if err != nil {
-			return nil, err
+	for _, rows := range []iter.Seq2[Line, error]{ // most rows have no till, and are summed sooner without that column
+		Sum(ctx, db, `at < $1 and till = ''`, []any{until}, ByDebit, ByCredit, ByRate),
+		Sum(ctx, db, `at < $1 and till != ''`, []any{until}, ByDebit, ByCredit, ByRate, ByTill),
+	} {
+		for l, err := range rows {
+			if err != nil {
+				return nil, err
+			}
+			all[l.account(l.Debit)] += l.Amount
+			all[l.account(l.Credit)] -= l.Amount - l.VAT
+			all[l.account(VAT)] -= l.VAT
 		}
-		all[l.account(l.Debit)] += l.Amount
-		all[l.account(l.Credit)] -= l.Amount - l.VAT
-		all[l.account(VAT)] -= l.VAT
 	}
 	maps.DeleteFunc(all, func(_ Account, balance int64) bool { return balance == 0 })
 	return all, nil

@@ -167,7 +167,11 @@ func (b *Books) Balances(ctx context.Context, q *Query) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	balances, err := books.BalancesBefore(ctx, b.Store, q.Until.UnixMilli())
+	var balances books.Balances
+	err = b.Store.ReadMany(ctx, func(db store.Querier) (err error) {
+		balances, err = books.BalancesBefore(ctx, db, q.Until.UnixMilli())
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}

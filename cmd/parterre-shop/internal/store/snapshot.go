@@ -14,13 +14,20 @@ func (s *Store) Snapshot(ctx context.Context, read func(Querier) error) error {
 		return err
 	}
 	defer func() { <-turn }()
+	return s.ReadMany(ctx, read)
+}
+
+// ReadMany works like Snapshot for a function that never pauses, and so takes no turn. PostgreSQL's JIT is off, since it
+// takes longer to compile a query over the whole journal than it saves.
+func (s *Store) ReadMany(ctx context.Context, read func(Querier) error) error {
 	tx, err := s.BeginTx(ctx, &sql.TxOptions{Isolation: sql.LevelRepeatableRead, ReadOnly: true})
 	if err != nil {
 		return err
 	}
 	defer func() { _ = tx.Rollback() }() // it has written nothing
 	if s.commits == nil {                // it locks no row, so no writer waits for it
-		_, err = tx.ExecContext(ctx, `select set_config('idle_in_transaction_session_timeout', '0', true)`)
+		_, err = tx.ExecContext(ctx, `select set_config('idle_in_transaction_session_timeout', '0', true),
+			set_config('jit', 'off', true)`)
 	}
 	if err != nil {
 		return err

@@ -39,7 +39,7 @@ var allowedScans = []allowedScan{
 	{`purchases_created|payments_at|invoices_at`, `\b(created|at) >= \$1\b`, "a report reads only its period"},
 	{`exchanges_at`, `from exchanges where at > 0 and at >= \$1 and at < \$2`, "a report reads only its period"},
 	{`postings_at|payments_booked|j`, `from journal (j )?where at >= \$\d`, "a report reads only its period"},
-	{`postings|payments`, `from journal where at < \$1 group by`, "a balance is the sum of all earlier rows"},
+	{`postings|payments`, `from journal where at < \$1 and till !?= ''`, "a balance is the sum of all earlier rows"},
 	{`postings_at`, `select distinct event from postings where at >= \$1`, "a closing reads its period"},
 	{`postings`, `where subject like \$1 group by subject`, "the first reading of a provider's account"},
 	{`closed_clocks`, ``, "a row for each closing, and two for each year"},
