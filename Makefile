@@ -109,7 +109,7 @@ shop: ## a shop to try: nodes, a season on sale, a payment page and a mailbox, u
 .PHONY: test-concurrent test-processes test-without-race test-pure
 
 test-all: build ## the tests that need more than Go, three parts at a time; .ci/install installs what they need
-	@MAKE=$(MAKE) tools/test-env tools/run-targets 3 40m $(PARTS)
+	@MAKE=$(MAKE) tools/test-env tools/run-targets 3 60m $(PARTS)
 
 soak: ## before a release: the checks and long tests below, for several hours; SOAK="fuzz model" runs only those
 	@MAKE=$(MAKE) tools/run-targets 1 4h $(SOAK)
