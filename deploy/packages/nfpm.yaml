@@ -13,11 +13,7 @@ license: Apache-2.0
 depends:
   - systemd
 contents:
-  - {src: bin/static/parterre, dst: /usr/bin/parterre}
-  - {src: bin/static/parterre-bench, dst: /usr/bin/parterre-bench} # `parterre bench` and `parterre demo` run it
-  - {src: bin/static/parterre-compare, dst: /usr/bin/parterre-compare} # `parterre-bench compare` runs it
-  - {src: bin/static/parterre-faults, dst: /usr/bin/parterre-faults} # `parterre-bench chaos` breaks its disk and clock
-  - {src: bin/static/parterre-relay, dst: /usr/bin/parterre-relay}
+  - {src: "${BUILT}/parterre*", dst: /usr/bin/, expand: true, file_info: {mode: 0755}}
   - {src: deploy/systemd/parterre.service, dst: /usr/lib/systemd/system/parterre.service}
   - {src: deploy/systemd/sysusers.conf, dst: /usr/lib/sysusers.d/parterre.conf}
   - {src: deploy/systemd/parterre.yaml, dst: /etc/parterre/parterre.yaml, type: config|noreplace}

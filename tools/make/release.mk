@@ -8,10 +8,13 @@ STATIC := CGO_ENABLED=0 GOOS=linux GOARCH=$(ARCH) $(COMPILE) -o bin/static/
 # Package versions must increase, and commit hashes do not.
 PACKAGE_VERSION ?= $(shell (git describe --tags 2>/dev/null || git log -1 --format=0.0.$$(git rev-list --count HEAD)+%h) | tr - +)
 
-packages: ## .deb and .rpm in ./bin, with the systemd unit; ARCH=arm64 for another processor
-	$(STATIC) $(PROGRAMS)
+packages: ## .deb and .rpm in ./bin, with the systemd units; ARCH=arm64; BUILT=dir packs the programs there
+ifndef BUILT
+	$(STATIC) $(PROGRAMS) ./cmd/parterre-shop
 	$(STATIC)$(FAULTS)
-	@for format in deb rpm; do ARCH=$(ARCH) PACKAGE_VERSION=$(PACKAGE_VERSION) \
+endif
+	@mkdir -p bin
+	@for format in deb rpm; do BUILT=$(or $(BUILT),bin/static) ARCH=$(ARCH) PACKAGE_VERSION=$(PACKAGE_VERSION) \
 		$(GO) tool -modfile=tools/go.mod nfpm package -f deploy/packages/nfpm.yaml -p $$format -t bin/ || exit 1; done
 
 image: ## the container image parterre:VERSION; needs Docker or something like it (DOCKER=podman)
