@@ -15,6 +15,13 @@ depends:
 contents:
   - {src: "${BUILT}/parterre*", dst: /usr/bin/, expand: true, file_info: {mode: 0755}}
   - {src: deploy/systemd/parterre.service, dst: /usr/lib/systemd/system/parterre.service}
+  - {src: deploy/systemd/parterre-shop.service, dst: /usr/lib/systemd/system/}
+  - {src: deploy/systemd/parterre-relay.service, dst: /usr/lib/systemd/system/}
+  - {src: deploy/systemd/parterre-relay-webhooks.service, dst: /usr/lib/systemd/system/}
+  - {src: deploy/systemd/parterre-backup.service, dst: /usr/lib/systemd/system/}
+  - {src: deploy/systemd/parterre-shop-backup.service, dst: /usr/lib/systemd/system/}
+  - {src: deploy/systemd/parterre-backup.timer, dst: /usr/lib/systemd/system/}
+  - {src: deploy/systemd/nightly-backup, dst: /usr/lib/parterre/nightly-backup, file_info: {mode: 0755}}
   - {src: deploy/systemd/sysusers.conf, dst: /usr/lib/sysusers.d/parterre.conf}
   - {src: deploy/systemd/parterre.yaml, dst: /etc/parterre/parterre.yaml, type: config|noreplace}
   - {src: LICENSE, dst: /usr/share/doc/parterre/copyright}
