@@ -187,11 +187,11 @@ func beginWalk(t *testing.T) *walk {
 			buyer: s.signIn(t, "/staff/", key.Secret).buyer, name: name, roles: me.Roles, event: event, isFirst: name == "all",
 		})
 	}
-	for _, role := range []string{"reader", "seller", "box_office", "gate", "planner"} {
+	for _, role := range []string{"reader", "seller", "box_office", "gate", "planner", "operator"} {
 		hire(role, "", role)
 	}
 	for name, event := range map[string]string{"all": "", "this-event": shoptest.Event, "another-event": shoptest.Parking} {
-		hire(name, event, "box_office", "gate", "planner")
+		hire(name, event, "box_office", "gate", "planner", "operator")
 	}
 
 	w.shop, w.db, w.server = s.stillCopy(t)

@@ -32,6 +32,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/payouts"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
@@ -87,7 +88,8 @@ type config struct {
 	exporter          *exporter // nil = no metrics are exported
 	// metrics is where the parts register theirs, as parterre_shop_…. It is made anew for each run.
 	metrics prometheus.Registerer
-	watch   *watch.Watch // of this run
+	watch   *watch.Watch   // of this run
+	people  *people.People // of this run
 	// events are those that the shop's key is for, where the cluster has other organisers, too; none = all.
 	events []string
 	// serveAt serves the pages in place of a listener of their own, until the context ends; nil = there is one.
@@ -159,6 +161,7 @@ func (c *config) run(ctx context.Context) error {
 		"resuming purchases":      server.Sale.Queue().Sweep,
 		"refunding events":        server.Sale.CancelledEvents().Sweep,
 		"sending mails":           server.Post.Queue().Sweep,
+		"sending sign-in links":   c.people.Queue().Sweep,
 		"sending notices":         server.Notify.Run,
 		"sending analytics":       c.analytics.Run,
 		"writing to members":      func(ctx context.Context) { server.Post.SendSlowly(ctx, server.Memberships.Queue()) },
@@ -220,6 +223,8 @@ func (c *config) build(db *store.Store) (*web.Server, error) {
 		Store: db, Cluster: c.core, Events: c.events,
 		Provider: signIn(&c.staff, db.Keys, tickets.URL+"/staff/sign-in/back"),
 	}
+	c.people = &people.People{Store: db, Sessions: sessions, Post: mails, Log: c.log}
+	c.people.HasMail = func() bool { return c.mailServer != "" }
 	planner := &hall.Planner{
 		Store: db, Catalog: tickets.Catalog, Notify: &c.notify, Cluster: c.core, Zone: c.zone, Log: c.log,
 	}
@@ -230,7 +235,7 @@ func (c *config) build(db *store.Store) (*web.Server, error) {
 		Gates: &gate.Gates{Store: db, Sale: tickets.Sale, Log: c.log}, Bank: banking.Import{Sale: tickets.Sale},
 		Books: reports.Books{Store: db, Zone: c.zone}, Codes: codes.List{Store: db}, Settings: setting.Tables{Store: db},
 		Sessions: sessions, Planner: planner, HelpDesk: c.helpDesk, Frames: c.frames, Notify: &c.notify,
-		Payouts: c.payouts(db),
+		Payouts: c.payouts(db), People: c.people,
 	}
 	return &web.Server{
 		Sale: tickets.Sale, Catalog: tickets.Catalog.Public(), Tickets: tickets, Post: mails, Notify: &c.notify,

@@ -32,6 +32,7 @@ const (
 	never  = `false`
 	byMail = `mail_hash = $1`
 	bought = `purchase in (select purchase from people where mail_hash = $1)`
+	staff  = ` in (select person from staff_people where mail_hash = $1)`
 	unsold = `exists (select 1 from purchases p
 		where p.purchase = own.purchase and p.step = 'failed' and p.sold_at = 0 and p.created < $2)`
 )
@@ -127,12 +128,24 @@ var removable = []data{
 			where c.purchase = own.purchase and c.settled_at = 0)`,
 	},
 	{
-		table: "staff_sessions", key: "session", columns: "token", remove: `delete from staff_sessions`,
-		whose: never, expired: `until < $2`,
+		table: "staff_sessions", key: "session", columns: "token person", remove: `delete from staff_sessions`,
+		whose: `person` + staff, expired: `until < $2`,
 	},
 	{
 		table: "stewards", key: "secret", columns: "name manager lender", remove: `delete from stewards`,
-		whose: never, expired: `until < $2`,
+		whose: `manager` + staff, expired: `until < $2`,
+	},
+	{
+		table: "staff_links", key: "link", columns: "person sender content", remove: `delete from staff_links`,
+		whose: `person` + staff, expired: `until < $2 and created < $2`, lasts: day,
+	},
+	{
+		table: "staff_passkeys", key: "passkey", columns: "passkey person content", remove: `delete from staff_passkeys`,
+		whose: `person` + staff, expired: never,
+	},
+	{ // the books say who has acted, so a removed person's name lasts as long
+		table: "staff_people", key: "person", columns: "person name mail mail_hash secret seen seen_by",
+		remove: `delete from staff_people`, whose: byMail, expired: `removed > 0 and removed < $2`, lasts: books,
 	},
 }
 

@@ -71,7 +71,10 @@ var harmless = map[string]string{
 		"reason returns_until allotments keep is_elapsed",
 	"sightings":      "sighting transfer at marks",
 	"staff_actions":  "action purchase at what what_parts",
-	"staff_sessions": "session until",
+	"staff_links":    queue + "link kind guesses until",
+	"staff_passkeys": "created used",
+	"staff_people":   "key_id invited removed",
+	"staff_sessions": "session until is_first_run",
 	"stewards":       "secret is_code event since until",
 	"subscribers": "topic event purchase language created confirmed told lane place quantity category offer " +
 		"wheelchairs accepts",

@@ -26,6 +26,9 @@ const (
 	// Lifetime is as long as the browser keeps its cookie.
 	Lifetime    = cookies.SessionTime
 	renewBefore = time.Minute // a token ends
+
+	// Operator is the role that makes keys.
+	Operator = "operator"
 )
 
 // Sessions signs the staff in and out.
@@ -49,8 +52,16 @@ type User struct {
 	Core *client.Client
 	// Credential is the API key or the token that Core sends; "" = the user is a steward, who only borrows it.
 	Credential string
+	Origin
 
 	session string // the hash of the secret
+}
+
+// Origin says how a session began. It is empty for a steward.
+type Origin struct {
+	Since      time.Time
+	Person     string // who signed in by link, code or passkey; "" = it was by API key or provider
+	IsFirstRun bool   // it was by a first-run link
 }
 
 // Begin starts a session if the cluster accepts the token, and returns its secret.
@@ -68,7 +79,7 @@ func (s *Sessions) User(ctx context.Context, secret string) (*User, error) {
 	if strings.HasPrefix(secret, stewardMark) {
 		return s.steward(ctx, session)
 	}
-	token, err := s.token(ctx, session)
+	token, origin, err := s.token(ctx, session)
 	if err != nil {
 		return nil, err
 	}
@@ -77,7 +88,7 @@ func (s *Sessions) User(ctx context.Context, secret string) (*User, error) {
 	if me == nil {
 		return nil, err
 	}
-	return &User{Me: me, Core: core, Credential: token.ID, session: session}, err
+	return &User{Me: me, Core: core, Credential: token.ID, Origin: origin, session: session}, err
 }
 
 // End signs the owner of a secret out, and returns the session's token; nil = it had expired. A steward's token is
@@ -86,7 +97,7 @@ func (s *Sessions) End(ctx context.Context, secret string) (*signin.Token, error
 	if strings.HasPrefix(secret, stewardMark) {
 		return &signin.Token{}, s.Store.ExecTx(`delete from stewards where secret = $1`, hashOf(secret))
 	}
-	token, _ := s.readToken(ctx, hashOf(secret)) // it may have expired
+	token, _, _ := s.read(ctx, hashOf(secret)) // it may have expired
 	return token, s.Store.ExecTx(`delete from staff_sessions where session = $1`, hashOf(secret))
 }
 
@@ -99,6 +110,9 @@ func (s *Sessions) identify(ctx context.Context, core *client.Client) (*client.K
 	}
 	if err != nil {
 		return nil, err
+	}
+	if !s.Events.IsAll() { // an operator's bounds do not limit the keys that it makes
+		me.Roles = slices.DeleteFunc(me.Roles, func(role string) bool { return role == Operator })
 	}
 	return me, s.admit(me)
 }
@@ -120,36 +134,38 @@ func hashOf(secret string) string {
 
 // token returns a session's token, and renews it if it expires soon. Concurrent requests share one renewal, because
 // providers treat a second use of a refresh token as theft.
-func (s *Sessions) token(ctx context.Context, session string) (*signin.Token, error) {
-	token, err := s.readToken(ctx, session)
+func (s *Sessions) token(ctx context.Context, session string) (*signin.Token, Origin, error) {
+	token, origin, err := s.read(ctx, session)
 	if err != nil || !s.endsSoon(token) {
-		return token, err
+		return token, origin, err
 	}
 	renewed, err, _ := s.renewing.Do(session, func() (any, error) {
 		return s.renew(context.WithoutCancel(ctx), session) // the others need it though this browser leaves
 	})
 	if err != nil {
-		return nil, err
+		return nil, origin, err
 	}
-	return renewed.(*signin.Token), nil
+	return renewed.(*signin.Token), origin, nil
 }
 
-func (s *Sessions) readToken(ctx context.Context, session string) (*signin.Token, error) {
+func (s *Sessions) read(ctx context.Context, session string) (token *signin.Token, origin Origin, err error) {
 	var sealed []byte
-	err := s.Store.QueryRowContext(ctx, `select token from staff_sessions where session = $1 and until > $2`,
-		session, time.Now().UnixMilli()).Scan(&sealed)
+	var until int64
+	err = s.Store.QueryRowContext(ctx, `select token, until, person, is_first_run = 1 from staff_sessions
+		where session = $1 and until > $2`, session, time.Now().UnixMilli()).
+		Scan(&sealed, &until, &origin.Person, &origin.IsFirstRun)
 	if errors.Is(err, sql.ErrNoRows) {
-		return nil, ErrNobody
+		err = ErrNobody
 	}
 	if err != nil {
-		return nil, err
+		return nil, origin, err
 	}
 	text, err := s.Store.Unseal(sealed, "token", session)
 	if err != nil {
-		return nil, err
+		return nil, origin, err
 	}
-	token := &signin.Token{}
-	return token, json.Unmarshal([]byte(text), token)
+	token, origin.Since = &signin.Token{}, time.UnixMilli(until).Add(-Lifetime)
+	return token, origin, json.Unmarshal([]byte(text), token)
 }
 
 func (s *Sessions) endsSoon(token *signin.Token) bool {
@@ -158,7 +174,7 @@ func (s *Sessions) endsSoon(token *signin.Token) bool {
 
 // renew exchanges a session's token for a new one, unless another request has just done it.
 func (s *Sessions) renew(ctx context.Context, session string) (*signin.Token, error) {
-	token, err := s.readToken(ctx, session)
+	token, _, err := s.read(ctx, session)
 	if err != nil || !s.endsSoon(token) {
 		return token, err
 	}
@@ -182,8 +198,8 @@ func (s *Sessions) seal(session string, token *signin.Token) ([]byte, error) {
 	return s.Store.Seal(string(text), "token", session), err
 }
 
-// insert writes a new session.
-func (s *Sessions) insert(session string, token *signin.Token) error {
+// insert writes a new session, together with further writes.
+func (s *Sessions) insert(session string, token *signin.Token, also ...func(*sql.Tx) error) error {
 	sealed, err := s.seal(session, token)
 	if err != nil {
 		return err
@@ -192,5 +208,6 @@ func (s *Sessions) insert(session string, token *signin.Token) error {
 	return s.Store.Tx(store.InOrder(
 		store.Statement(`insert into staff_sessions (session, token, until) values ($1, $2, $3)`,
 			session, sealed, now.Add(Lifetime).UnixMilli()),
+		store.InOrder(also...),
 		store.Statement(`delete from staff_sessions where until < $1`, now.UnixMilli())))
 }

@@ -35,7 +35,7 @@ type Steward struct {
 // NewCode returns a code with which phones borrow a manager's right to scan at an event. isOnLoan means that they stop
 // when the manager signs out.
 func (s *Sessions) NewCode(ctx context.Context, manager *User, event string) (code string, isOnLoan bool, err error) {
-	token, err := s.readToken(ctx, manager.session)
+	token, _, err := s.read(ctx, manager.session)
 	if err != nil {
 		return "", false, err
 	}
@@ -97,7 +97,7 @@ func (s *Sessions) steward(ctx context.Context, id string) (*User, error) {
 	phone := phones[0]
 	key, isKey := strings.CutPrefix(phone.lender, lentKey)
 	if !isKey {
-		token, err := s.token(ctx, strings.TrimPrefix(phone.lender, lentSession))
+		token, _, err := s.token(ctx, strings.TrimPrefix(phone.lender, lentSession))
 		if err != nil {
 			return nil, err
 		}

@@ -86,7 +86,7 @@ func (v *view) Menu() (m menu) {
 	if v.IsFramed() {
 		return m
 	}
-	current, longest, isForShop := -1, 0, v.Has(Reader) && v.Covers(setting.All)
+	current, longest, isForShop := -1, 0, (v.Has(Reader) || v.Has(Operator)) && v.Covers(setting.All)
 	for _, s := range sections {
 		own, pages := v.links(isForShop, s.entry), v.links(isForShop, s.pages...)
 		all := append(own, pages...)

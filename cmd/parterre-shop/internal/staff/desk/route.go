@@ -124,6 +124,9 @@ func (v *Visit) open() (err error) {
 	if v.route.Role != AnyRole && !v.Has(v.route.Role) {
 		return v.NeedRole(v.route.Role)
 	}
+	if v.route.Role == Operator && !v.People.IsRecent(&v.User) {
+		return v.askToSignInAgain()
+	}
 	if err := v.checkScope(); err != nil {
 		if _, isRefused := errors.AsType[*words.Refusal](err); !isRefused {
 			v.keepForm()

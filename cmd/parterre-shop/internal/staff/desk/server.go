@@ -20,6 +20,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/nodes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/payouts"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
@@ -55,6 +56,7 @@ type Server struct {
 	Codes       codes.List
 	Settings    setting.Tables
 	Sessions    *session.Sessions
+	People      *people.People
 	// HelpDesk tells of new tickets, and gets notes; nil = there is none.
 	HelpDesk *helpdesk.Desk
 	// Frames are the origins of pages that may show the search for orders in a frame.
@@ -117,7 +119,8 @@ type Visit struct {
 	// Again shows the page of a refused form, if that page is the answer to another form; nil = it has an address.
 	Again    func() error
 	route    *Route
-	returned *Returned // the form that this page gives back; nil = none
+	names    map[string]string // of people, by their keys
+	returned *Returned         // the form that this page gives back; nil = none
 	// FormVersion is the version of the route's setting, for the page's forms.
 	FormVersion string
 	// Warning and Note stand on top of the page; "" = there is none. Note is the outcome of the last form.
@@ -133,7 +136,7 @@ func (v *Visit) NeedRole(role string) error {
 	if v.Has(role) {
 		return nil
 	}
-	return Refuse(http.StatusForbidden, "This needs the role %s, which %s does not have.", role, v.Me.Key)
+	return Refuse(http.StatusForbidden, "This needs the role %s, which %s does not have.", role, v.UserName())
 }
 
 // identify reads the request's user with the current rights.

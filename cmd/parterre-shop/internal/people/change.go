@@ -1,0 +1,219 @@
+package people
+
+import (
+	"context"
+	"crypto/rand"
+	"database/sql"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+const (
+	changeTime  = time.Minute // for one change, with its calls to the cluster
+	maxKeyTries = 3           // to get a key's secret
+)
+
+var (
+	errTaken    = words.NewText("Somebody has this address already.").At("mail")
+	errOwnAdmin = words.NewText("Only another admin can take this role from you.").At("role")
+)
+
+// Details are what an admin says of a person.
+type Details struct {
+	Name     string
+	Mail     string // as mailaddr.Read returns it
+	Roles    []string
+	Language string // of an invitation
+}
+
+func checkName(name string) error {
+	if name == "" || utf8.RuneCountInString(name) > maxName || strings.ContainsFunc(name, unicode.IsControl) {
+		return words.NewText("Type a name, in at most %d characters.", maxName).At("name")
+	}
+	return nil
+}
+
+func isOtherRole(role string) bool { return !slices.Contains(Roles, role) }
+
+func (d *Details) check() error {
+	if len(d.Roles) == 0 || len(d.Roles) > len(Roles) || slices.ContainsFunc(d.Roles, isOtherRole) {
+		return words.NewText("Choose at least one of these roles.").At("role")
+	}
+	return checkName(d.Name)
+}
+
+// alone runs one change at a time, in all processes. A browser that leaves does not stop it halfway.
+func (s *People) alone(ctx context.Context, change func(context.Context) error) error {
+	unlock, err := s.Store.Lock(ctx, "people")
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), changeTime)
+	defer cancel()
+	return change(ctx)
+}
+
+// Invite makes a person with a key, and queues the invitation. It finishes an interrupted invitation of that address.
+func (s *People) Invite(ctx context.Context, admin *session.User, d Details) (p *Person, err error) {
+	if err := d.check(); err != nil {
+		return nil, err
+	}
+	err = s.alone(ctx, func(ctx context.Context) error {
+		if p, err = s.findOrAdd(ctx, d); err != nil {
+			return err
+		}
+		if p.secret != "" {
+			return errTaken
+		}
+		return s.makeKey(ctx, admin, p, d, s.invite(newInvitation(p, admin.Me.Key, d.Language)))
+	})
+	return p, err
+}
+
+// findOrAdd returns the person with an address. A new person has no key yet.
+func (s *People) findOrAdd(ctx context.Context, d Details) (*Person, error) {
+	if p, err := s.byMail(ctx, d.Mail); p != nil || err != nil {
+		return p, err
+	}
+	// The cluster's logs cannot be erased, so the key's name tells of nobody.
+	p := &Person{ID: "staff-" + strings.ToLower(rand.Text()[:16]), Name: d.Name, Mail: d.Mail}
+	return p, s.Store.Tx(s.insert(p))
+}
+
+func (s *People) insert(p *Person) func(*sql.Tx) error {
+	return func(tx *sql.Tx) error {
+		var count int
+		if err := tx.QueryRow(`select count(*) from staff_people where removed = 0`).Scan(&count); err != nil {
+			return err
+		}
+		if count >= maxPeople {
+			return words.NewText("A shop can have %d people. Remove somebody first.", maxPeople).At("")
+		}
+		_, err := tx.Exec(`insert into staff_people (person, name, mail, mail_hash) values ($1, $2, $3, $4)`, p.ID,
+			s.Store.Seal(p.Name, "staff name", p.ID), s.Store.Seal(p.Mail, "staff mail", p.ID), s.hashMail(p.Mail))
+		return err
+	}
+}
+
+// makeKey gives a person a new key, and stores it together with further writes. The cluster answers a secret only
+// once, so a key whose answer was lost is deleted and made again.
+func (s *People) makeKey(
+	ctx context.Context, admin *session.User, p *Person, d Details, also ...func(*sql.Tx) error,
+) error {
+	for range maxKeyTries {
+		key, err := admin.Core.PutKey(ctx, p.ID, client.KeySettings{Roles: d.Roles})
+		if err != nil {
+			return err
+		}
+		if key.Secret != "" {
+			p.secret, p.keyID = key.Secret, key.ID
+			return s.Store.Tx(store.InOrder(s.keepKey(p), s.rename(p, d.Name), store.InOrder(also...)))
+		}
+		if _, err := admin.Core.DeleteKey(ctx, p.ID); err != nil {
+			return err
+		}
+	}
+	return errors.New("people: the answers with the new key were lost")
+}
+
+// keepKey stores a person's new key. The former key may have been revoked after a theft, so its ways in end.
+func (s *People) keepKey(p *Person) func(*sql.Tx) error {
+	return store.InOrder(shutOut(p), store.Statement(
+		`update staff_people set secret = $2, key_id = $3, seen = 0, seen_by = '' where person = $1`,
+		p.ID, s.Store.Seal(p.secret, "staff secret", p.ID), p.keyID))
+}
+
+func (s *People) rename(p *Person, name string) func(*sql.Tx) error {
+	return store.Statement(`update staff_people set name = $2 where person = $1`,
+		p.ID, s.Store.Seal(name, "staff name", p.ID))
+}
+
+// shutOut ends a person's links, passkeys and sessions.
+func shutOut(p *Person) func(*sql.Tx) error {
+	return store.InOrder(endLinks(p.ID), endLinksFrom(p.ID), session.EndPerson(p.ID),
+		store.Statement(`delete from staff_passkeys where person = $1`, p.ID))
+}
+
+// Edit changes a person's name and roles. The key keeps its other roles and its bounds. A person without a key gets a
+// new one, with an invitation.
+func (s *People) Edit(ctx context.Context, admin *session.User, id string, d Details) error {
+	isAdmin := slices.Contains(d.Roles, session.Operator)
+	if id == admin.Me.Key && !isAdmin {
+		return errOwnAdmin
+	}
+	if err := d.check(); err != nil {
+		return err
+	}
+	return s.change(ctx, admin, id, func(ctx context.Context, p *Person) error {
+		if p.Key == nil {
+			return s.makeKey(ctx, admin, p, d, s.invite(newInvitation(p, admin.Me.Key, d.Language)))
+		}
+		settings := p.Key.KeySettings
+		others := slices.DeleteFunc(settings.Roles, func(role string) bool { return !isOtherRole(role) })
+		settings.Roles = slices.Concat(d.Roles, others)
+		if _, err := admin.Core.PutKey(ctx, id, settings); err != nil {
+			return err
+		}
+		if isAdmin {
+			return s.Store.Tx(s.rename(p, d.Name))
+		}
+		return s.Store.Tx(store.InOrder(s.rename(p, d.Name), endLinksFrom(id)))
+	})
+}
+
+// MayInviteAgain reports whether a person can get a new invitation. Its link lets the admin act in the person's name,
+// so it is only for a person who cannot sign in by mail.
+func (s *People) MayInviteAgain(p *Person) bool { return p.Key != nil && (p.Seen == 0 || !s.HasMail()) }
+
+// InviteAgain replaces a person's invitation.
+func (s *People) InviteAgain(ctx context.Context, admin *session.User, id, language string) error {
+	return s.change(ctx, admin, id, func(_ context.Context, p *Person) error {
+		if !s.MayInviteAgain(p) {
+			return words.NewText("This person cannot get a new invitation.").At("")
+		}
+		return s.Store.Tx(s.invite(newInvitation(p, admin.Me.Key, language)))
+	})
+}
+
+// Remove revokes a person's key, and keeps only the name.
+func (s *People) Remove(ctx context.Context, admin *session.User, id string) error {
+	if id == admin.Me.Key {
+		return errOwnAdmin
+	}
+	return s.change(ctx, admin, id, func(ctx context.Context, p *Person) error {
+		if _, err := admin.Core.DeleteKey(ctx, id); err != nil {
+			return err
+		}
+		return s.Store.Tx(remove(p))
+	})
+}
+
+func remove(p *Person) func(*sql.Tx) error {
+	return store.InOrder(shutOut(p), store.Statement(`update staff_people
+		set removed = $2, mail = null, secret = null, seen = 0, seen_by = '' where person = $1`, p.ID, work.Now()))
+}
+
+// change reads a person with an admin's key, and changes that person alone. Of two admins who remove each other at
+// once, the cluster therefore refuses the second.
+func (s *People) change(
+	ctx context.Context, admin *session.User, id string, do func(context.Context, *Person) error,
+) error {
+	return s.alone(ctx, func(ctx context.Context) error {
+		p, err := s.Read(ctx, admin, id)
+		if err != nil {
+			return err
+		}
+		return do(ctx, p)
+	})
+}

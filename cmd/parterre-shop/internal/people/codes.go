@@ -1,0 +1,98 @@
+package people
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/subtle"
+	"database/sql"
+	"errors"
+	"fmt"
+	"math/big"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
+)
+
+// answerTime is the least time for an answer about an address. A known address needs a write, which would betray it.
+const answerTime = 150 * time.Millisecond
+
+var (
+	eightDigits  = regexp.MustCompile(`^\d{8}$`)
+	errWrongCode = words.NewText("This code is wrong or has expired. After five tries, ask for a new one.").At("code")
+)
+
+func answerLate(ctx context.Context, began time.Time) {
+	_ = work.Sleep(ctx, answerTime-time.Since(began)) // nobody waits for the answer any more
+}
+
+// AskForMail queues a mail with a link and a code, if the address is a person's and has not had too many. The result
+// does not say so. to is the page that the link leads to.
+func (s *People) AskForMail(ctx context.Context, address, to, language string) error {
+	defer answerLate(ctx, time.Now())
+	p, err := s.byMail(ctx, address)
+	if p == nil || p.HasExpired() || !s.HasMail() {
+		return err
+	}
+	const recent = `select count(*) from staff_links where person = $1 and kind = 'sign-in' and created > $2`
+	sent, since := 0, work.Now()-signInTime.Milliseconds()
+	if err := s.Store.QueryRowContext(ctx, recent, p.ID, since).Scan(&sent); err != nil || sent >= maxMails {
+		return err // a flood causes no writes
+	}
+	code, err := rand.Int(rand.Reader, big.NewInt(1e8))
+	if err != nil {
+		return err
+	}
+	l := newLink(SignIn, p.ID, linkContent{Code: fmt.Sprintf("%08d", code), To: to, Language: language})
+	return s.Store.Tx(func(tx *sql.Tx) error {
+		// The row's lock makes concurrent requests count one after the other.
+		if _, err := tx.Exec(`update staff_people set seen = seen where person = $1`, p.ID); err != nil {
+			return err
+		}
+		if err := tx.QueryRow(recent, p.ID, since).Scan(&sent); err != nil || sent >= maxMails {
+			return err
+		}
+		return l.insert(s.Store, true)(tx)
+	})
+}
+
+// UseCode signs a person in with the code of a mail, and returns the session's secret. Wrong codes do not end the
+// mail's link, so a stranger cannot lock the person out.
+func (s *People) UseCode(ctx context.Context, address, code string) (string, error) {
+	if code = strings.Join(strings.Fields(code), ""); !eightDigits.MatchString(code) {
+		return "", words.NewText("Type the 8 digits from the email.").At("code")
+	}
+	defer answerLate(ctx, time.Now())
+	p, err := s.byMail(ctx, address)
+	if p == nil {
+		return "", cmp.Or(err, errWrongCode)
+	}
+	l, err := s.guess(ctx, p, code)
+	if l == nil {
+		return "", cmp.Or(err, errWrongCode)
+	}
+	secret, err := s.begin(ctx, p, "code", false, l.spend())
+	if errors.Is(err, ErrGone) {
+		err = errWrongCode
+	}
+	return secret, err
+}
+
+// guess returns a person's link with a code; nil = there is none. Each comparison is counted before it is made.
+func (s *People) guess(ctx context.Context, p *Person, code string) (*Link, error) {
+	links, err := s.links(ctx, `kind = 'sign-in' and person = $2`, p.ID)
+	for _, l := range links {
+		isCounted, err := s.Store.ChangeTx(`update staff_links set guesses = guesses + 1 where link = $1 and guesses < $2`,
+			l.id(), maxGuesses)
+		if err != nil {
+			return nil, err
+		}
+		if isCounted && subtle.ConstantTimeCompare([]byte(l.Code), []byte(code)) == 1 {
+			return l, nil
+		}
+	}
+	return nil, err
+}

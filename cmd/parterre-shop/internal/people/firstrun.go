@@ -1,0 +1,64 @@
+package people
+
+import (
+	"context"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// FirstRunKey is the name for the key of a first-run link.
+const FirstRunKey = "first-run"
+
+// FirstRunLink returns a link that makes its user an admin, once and within [FirstRunTime]. It ends earlier such links.
+// secret is of an operator's key that was made for this link alone: using the link revokes the key.
+func FirstRunLink(db *store.Store, shopURL, secret string) (string, error) {
+	l := newLink(FirstRun, "", linkContent{Secret: secret})
+	return l.address(shopURL), db.Tx(store.InOrder(endLinks(""), l.insert(db, false)))
+}
+
+// UseFirstRun gives all roles to the person with an address, who may be new, and returns the secret of a session.
+func (s *People) UseFirstRun(ctx context.Context, l *Link, name, address string) (secret string, err error) {
+	if err := checkName(name); err != nil {
+		return "", err
+	}
+	err = s.alone(ctx, func(ctx context.Context) error {
+		if _, err := s.open(ctx, l.id()); err != nil { // another request may have had its turn
+			return err
+		}
+		maker, err := s.Sessions.UserOf(ctx, l.Secret)
+		if err != nil {
+			return err
+		}
+		if l.Person, err = s.makeAdmin(ctx, maker, Details{Name: name, Mail: address, Roles: Roles}); err != nil {
+			return err
+		}
+		if secret, err = s.Use(ctx, l); err != nil {
+			return err
+		}
+		if _, err := maker.Core.DeleteKey(ctx, maker.Me.Key); err != nil {
+			s.Log.Warn("the key of a used first-run link is left: revoke it", "key", maker.Me.Key, "error", err)
+		}
+		return nil
+	})
+	return secret, err
+}
+
+// makeAdmin returns the person with an address, whose key has the roles and no bounds.
+func (s *People) makeAdmin(ctx context.Context, maker *session.User, d Details) (*Person, error) {
+	p, err := s.findOrAdd(ctx, d)
+	if err == nil {
+		p, err = s.Read(ctx, maker, p.ID)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if p.Key == nil {
+		return p, s.makeKey(ctx, maker, p, d)
+	}
+	if _, err := maker.Core.PutKey(ctx, p.ID, client.KeySettings{Roles: d.Roles}); err != nil {
+		return nil, err
+	}
+	return p, s.Store.Tx(s.rename(p, d.Name))
+}

@@ -1,0 +1,49 @@
+package desk
+
+import (
+	"net/http"
+	"net/url"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
+)
+
+// Operator is the role of admins. Its routes also need a recent sign-in.
+const Operator = session.Operator
+
+// Recent wraps a handler that needs a recent sign-in, although its route is not for admins alone.
+func Recent(do Handler) Handler {
+	return func(v *Visit) error {
+		if !v.People.IsRecent(&v.User) {
+			return v.askToSignInAgain()
+		}
+		return do(v)
+	}
+}
+
+// askToSignInAgain leads to the sign-in. A form stays in its tab, from which the browser can send it again.
+func (v *Visit) askToSignInAgain() error {
+	const again = signInPath + "?again=yes"
+	if v.R.Method == http.MethodGet {
+		return v.GoTo(again + "&to=" + url.QueryEscape(v.R.URL.RequestURI()))
+	}
+	return v.ShowWithStatus(http.StatusUnauthorized, "sign-in-again", v.T("Sign in again"), again)
+}
+
+// NameOf returns the name of the person who has or had a key. It returns the key's name if there is none to read.
+func (v *Visit) NameOf(key string) string {
+	if v.names == nil {
+		v.names = map[string]string{}
+	}
+	if _, isRead := v.names[key]; !isRead {
+		v.names[key], _ = v.People.NameOf(v.R.Context(), key) // the page is of use without it
+	}
+	return v.names[key]
+}
+
+// UserName returns what pages call the user. Logs and rows have the name of the key.
+func (v *Visit) UserName() string {
+	if v.Person == "" {
+		return v.Me.Key
+	}
+	return v.NameOf(v.Person)
+}
