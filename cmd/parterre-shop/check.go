@@ -53,7 +53,7 @@ func newCheck(std cli.Streams, secret func(string) string) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var missing int
 			if directory == "" {
-				missing = c.print(cmd.Context(), c.probes(c.prepare(secret)))
+				missing = c.print(cmd.Context(), c.probes(c.prepare(c.fromConfig(cmd, secret))))
 			} else if err := refuseOthers(cmd.Flags()); err != nil {
 				return err
 			} else if missing, err = c.printAll(cmd.Context(), directory); err != nil {
@@ -67,6 +67,7 @@ func newCheck(std cli.Streams, secret func(string) string) *cobra.Command {
 	}
 	f := cmd.Flags()
 	c.define(f)
+	c.https.define(f)
 	f.StringVar(&directory, "shops", "", "directory with a file for each of several shops (default: one shop)")
 	f.StringVar(&c.sendTo, "send-to", "", "mail address to which a test mail is sent (default: none is sent)")
 	f.StringVar(&c.resolver, "resolver", "", "DNS server to ask, as 10.0.0.53 (default: that of this machine)")

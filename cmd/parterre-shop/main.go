@@ -20,9 +20,9 @@ func main() {
 func newRoot(std cli.Streams) *cobra.Command {
 	root := &cobra.Command{Use: "parterre-shop", Short: "A shop for tickets, in front of a Parterre cluster"}
 	cli.Group(root)
-	root.AddCommand(newServe(std), newDemo(std), newReplay(std), newRehearse(std), newRush(std), newErase(std),
-		newBackup(std), newKeys(std), newImport(std), newList(std), newCheck(std, os.Getenv),
-		newRecover(std, os.Getenv), cli.NewVersion(std),
-		newRetire(std, os.Getenv, time.Now))
+	root.AddCommand(withConfig(newServe(std), newCheck(std, os.Getenv), newBackup(std), newRecover(std, os.Getenv),
+		newErase(std), newKeys(std), newRetire(std, os.Getenv, time.Now))...)
+	root.AddCommand(newDemo(std), newReplay(std), newRehearse(std), newRush(std), newImport(std), newList(std),
+		cli.NewVersion(std))
 	return root
 }

@@ -39,7 +39,7 @@ func newRecover(std cli.Streams, secret func(string) string) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			switch {
 			case file == "":
-				err = c.prepare(secret)
+				err = c.prepare(c.fromConfig(cmd, secret))
 			case !strings.HasSuffix(file, ".yaml"):
 				err = errors.New("--shops: recover one shop after the other, and name its file, as shops/city.yaml")
 			default:
@@ -57,6 +57,7 @@ func newRecover(std cli.Streams, secret func(string) string) *cobra.Command {
 	}
 	f := cmd.Flags()
 	c.define(f)
+	c.https.define(f)
 	f.StringVar(&file, "shops", "", "file of one of several shops, as shops/city.yaml (default: one shop)")
 	f.BoolVar(&c.isConfirmed, "yes", false, "carry the plan out")
 	f.BoolVar(&c.isCurrent, "database-is-current", false, "only the cluster was restored: the database has lost nothing")

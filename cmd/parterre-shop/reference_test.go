@@ -1,7 +1,6 @@
 package main
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -16,7 +15,7 @@ func TestReferenceOfCommands(t *testing.T) {
 		return map[string]string{"database": reference.Code(databaseVariable)}[flag]
 	}
 	key := func(flag string) string {
-		if slices.Contains(commonFlags, flag) {
+		if flag == "shops" || flag == "config" {
 			return ""
 		}
 		return reference.Code(flag + ":")

@@ -36,7 +36,7 @@ func newRetire(std cli.Streams, secret func(string) string, now func() time.Time
 			if s.zone, err = time.LoadLocation(s.zoneName); err != nil {
 				return fmt.Errorf("--time-zone: %w: write a name such as Europe/Zurich", err)
 			}
-			if err := s.connect(secret(cli.KeyVariable)); err != nil {
+			if err := s.connect(s.fromConfig(cmd, secret)(cli.KeyVariable)); err != nil {
 				return err
 			}
 			defer s.core.Close()

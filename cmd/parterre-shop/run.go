@@ -57,6 +57,7 @@ import (
 type config struct {
 	listen, url, name string
 	listener          net.Listener // nil = one at listen
+	https             httpsFlags
 	files             openFiles
 	endpoints         []string
 	ca                string // file with the authority of the nodes' certificates; "" = those of this machine
@@ -311,7 +312,7 @@ func (c *config) serve(ctx context.Context, handler http.Handler) error {
 			return err
 		}
 	}
-	failed := make(chan error, 1)
+	failed := make(chan error, 2) // of both ports
 	options := httpserver.Options{
 		Name: "shop", Connections: c.files.clients, Paced: true, Log: c.log, Failed: func(err error) { failed <- err },
 	}
@@ -320,6 +321,13 @@ func (c *config) serve(ctx context.Context, handler http.Handler) error {
 	}
 	pages := httpserver.New(handler)
 	pages.MaxHeaderBytes = maxHeaderBytes
+	if c.https.keeper != nil {
+		plain, err := c.encrypt(ctx, pages, &options)
+		if err != nil {
+			return errors.Join(err, c.listener.Close())
+		}
+		defer plain.Close()
+	}
 	server := httpserver.Start(c.listener, pages, options)
 	if c.ready != nil {
 		c.ready()

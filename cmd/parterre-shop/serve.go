@@ -91,7 +91,7 @@ func newServe(std cli.Streams) *cobra.Command {
 				several := &shops{directory: directory, log: s.log, exporter: s.exporter, files: s.files}
 				return cli.Fail(cli.ExitFailure, several.run(cmd.Context(), &s.config))
 			}
-			if err := s.prepare(os.Getenv); err != nil {
+			if err := s.prepare(s.fromConfig(cmd, os.Getenv)); err != nil {
 				return err
 			}
 			defer s.core.Close()
@@ -104,6 +104,7 @@ func newServe(std cli.Streams) *cobra.Command {
 		"directory with a file for each of several shops, as city.yaml; host names tell them apart (default: one shop)")
 	f.StringVar(&metrics, "metrics", "", "address for Prometheus, as 127.0.0.1:9290 (default: none)")
 	s.define(f)
+	s.https.define(f)
 	return cmd
 }
 
@@ -189,6 +190,7 @@ func (s *settings) prepare(secret func(string) string) (err error) {
 	note(helpDeskVariable+": ", err)
 	s.analytics.Services, err = analytics.Parse(secret(analyticsVariable))
 	note(analyticsVariable+": ", err)
+	note("", s.prepareHTTPS())
 	if s.addressHeader == "" && s.perAddress > 0 {
 		s.log.Warn("one buyer can hold every place: without --address-header the shop does not know buyers' addresses")
 	}

@@ -63,7 +63,9 @@ var commonFlags = []string{
 // refuseOthers refuses flags that the files of --shops have to set.
 func refuseOthers(f *pflag.FlagSet) (err error) {
 	f.Visit(func(flag *pflag.Flag) {
-		if !slices.Contains(commonFlags, flag.Name) {
+		if strings.HasPrefix(flag.Name, "https") || strings.HasPrefix(flag.Name, "acme-") {
+			err = fmt.Errorf("--%s: with --shops, a proxy must have the certificates", flag.Name)
+		} else if !slices.Contains(commonFlags, flag.Name) {
 			err = fmt.Errorf("--%s: with --shops, set this in the file of each shop", flag.Name)
 		}
 	})

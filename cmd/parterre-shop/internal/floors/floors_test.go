@@ -31,7 +31,7 @@ var packagesOn = map[floor]string{
 	services: `banking books catalog codes gate hall letters membership notify payouts people personal post question
 		reports retire sale scope season session setting ticket`,
 	adapters: `analytics bank bank/terms einvoice helpdesk icc listing mailaddr nodes pasted pay pay/stripe pdf remote
-		scanner signin wallet`,
+		certificate install scanner signin wallet`,
 	ground: "form personal/cookies store watch words work",
 	tools: `benchmark costtest endurance example floors pay/fake post/mailbox replay shoptest store/plans
 		store/storetest`,

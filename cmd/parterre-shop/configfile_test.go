@@ -1,0 +1,78 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/install"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+)
+
+func writeConfig(t *testing.T, text string) string {
+	file := filepath.Join(t.TempDir(), "shop.yaml")
+	succeeds(t, os.WriteFile(file, []byte(text), 0o600))
+	return file
+}
+
+func TestCommandsTakeTheirSettingsFromAFile(t *testing.T) {
+	s := openAt(t, shoptest.StartSecondNode(t), func(c *config) { c.database = filepath.Join(t.TempDir(), "shop.db") })
+	newBuyer(t).choose(s, "1").pay("ann")
+	file := writeConfig(t, "name: Theatre\nhttp: 127.0.0.1:0\nendpoints: "+s.node+"\ndatabase: "+s.database+
+		"\nkeys: "+s.keys+"\nretire-after-days: 30\nPARTERRE_KEY: "+s.key(t, "file", "box_office", "planner"))
+	other := filepath.Join(t.TempDir(), "other")
+	commandSays(t, cli.ExitOK, "wrote and checked", "backup", other, "--config", file)
+	commandSays(t, cli.ExitOK, "erased from 1 purchases", "erase", "ann@buyer.test", "--config", file)
+	commandSays(t, cli.ExitOK, "", "retire", "--config", file)
+	commandSays(t, cli.ExitOK, "added key 2 to "+s.keys, "keys", "add", "--config", file)
+
+	// Flags and variables win.
+	commandSays(t, cli.ExitOK, "erased from 1 purchases", "erase", "ann@buyer.test", "--config", file, "--database", other)
+	t.Setenv(cli.KeyVariable, "ptk_wrong")
+	commandSays(t, cli.ExitFailure, "key", "retire", "--config", file)
+	t.Setenv(databaseVariable, other+"-missing")
+	commandSays(t, cli.ExitFailure, "no shop has used", "backup", other+"-2", "--config", file)
+}
+
+func TestAWrongFileOfSettingsIsNamed(t *testing.T) {
+	const auto = "https: auto\nacme-directory: https://127.0.0.1:1\n"
+	for text, want := range map[string]string{
+		"name: A\ntime_zone: UTC":            "line 2: time_zone: unknown field: write time-zone",
+		"returns: soon":                      "line 1: returns",
+		"shops: shops":                       "unknown field",
+		"config: other.yaml":                 "unknown field",
+		"yes: true":                          "unknown field",
+		"https: on":                          "neither auto nor off",
+		auto + "url: http://tickets.example": "--url",
+		auto + "url: https://127.0.0.1":      "can get no certificate",
+		auto + "address-header: X-Real-IP":   "--address-header: leave it out",
+
+		auto + "url: https://tickets.example\nacme-ca: missing.pem":                     "--acme-ca: open",
+		"https: auto\nurl: https://tickets.example\nacme-directory: http://127.0.0.1:1": "--acme-directory",
+	} {
+		file := writeConfig(t, text)
+		commandSays(t, cli.ExitUsage, want, "serve", "--config", file)
+		if files, _ := os.ReadDir(filepath.Dir(file)); len(files) != 1 {
+			t.Errorf("%q leaves %v", text, files)
+		}
+	}
+	commandSays(t, cli.ExitUsage, "--config: open", "backup", "copy", "--config", "")
+	commandSays(t, cli.ExitUsage, "leave it out with --shops", "serve", "--config", "a", "--shops", "b")
+	commandSays(t, cli.ExitUsage, "a proxy must have the certificates", "serve", "--https", "auto", "--shops", "b")
+}
+
+func TestEachCommandWithAKeyFileTakesTheFileOfSetup(t *testing.T) {
+	file := writeConfig(t, install.ShopFile("https://tickets.example", "http://127.0.0.1:8080", "ptk_secret"))
+	for left := []*cobra.Command{newRoot(cli.Streams{})}; len(left) > 0; left = append(left[1:], left[0].Commands()...) {
+		cmd := left[0]
+		if keys := cmd.Flag("keys"); keys != nil {
+			cmd.SetContext(t.Context())
+			if err := applyConfig(cmd, file); err != nil || cmd.Flag("config") == nil || keys.Value.String() != install.KeyFile {
+				t.Errorf("%s has the key file %s and the flag %v: %v", cmd.Name(), keys.Value, cmd.Flag("config"), err)
+			}
+		}
+	}
+}

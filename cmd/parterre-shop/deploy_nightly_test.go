@@ -1,0 +1,109 @@
+//go:build deploy
+
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/parterre/parterre/bench/process"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/internal/testlog"
+)
+
+// nightly runs the script of the units, which keeps three backups here.
+func (d *deployment) nightly(args ...string) error {
+	programs, err := filepath.Abs(d.program(""))
+	succeeds(d.t, err)
+	run := exec.CommandContext(d.t.Context(), "../../deploy/systemd/nightly-backup", args...)
+	run.Env = []string{"KEEP=3", "PATH=" + programs + ":" + os.Getenv("PATH")}
+	said, err := run.CombinedOutput()
+	d.note("nightly-backup", string(said))
+	return err
+}
+
+// restingShop returns the settings of a shop that does not run. Its files lie beside them.
+func restingShop(t *testing.T) string {
+	file, log := writeConfig(t, "name: Theatre"), testlog.New(t, "the shop")
+	name := strings.TrimSuffix(file, ".yaml")
+	keys, err := store.OpenKeys(t.Context(), name+".keys", name+".db", log)
+	succeeds(t, err)
+	db, err := openDatabase(t.Context(), name+".db", keys, log)
+	succeeds(t, err)
+	succeeds(t, db.Close())
+	return file
+}
+
+func TestOnlyAGoodBackupReplacesOlderBackups(t *testing.T) {
+	d, dir := newDeployment(t), t.TempDir()
+	has := func(want ...string) {
+		t.Helper()
+		files, err := os.ReadDir(dir)
+		if !slices.EqualFunc(files, want, func(file os.DirEntry, name string) bool { return file.Name() == name }) {
+			t.Fatalf("the directory has %v, want %v: %v", files, want, err)
+		}
+	}
+	old := []string{"2001-01-01T030000Z", "2001-01-02T030000Z", "2001-01-03T030000Z", "2999-01-01T030000Z", "by hand"}
+	for _, name := range append(old, ".partial") {
+		d.write(dir, name, "")
+	}
+	if d.nightly("shop", writeConfig(t, "name: Lost"), dir) == nil {
+		t.Error("a missing database was backed up")
+	}
+	has(old...)
+	succeeds(t, d.nightly("shop", restingShop(t), dir))
+	latest, _ := os.Readlink(filepath.Join(dir, "latest"))
+	has(old[2], latest, old[3], old[4], "latest")
+}
+
+func TestTheNightlyBackupOfAnEncryptedNodeIsEncrypted(t *testing.T) {
+	d, dir, backups := newDeployment(t), t.TempDir(), t.TempDir()
+	key, admin := filepath.Join(dir, "the key"), d.address()
+	succeeds(t, exec.Command("age-keygen", "-o", key).Run())
+	file := d.write(dir, "parterre.yaml", fmt.Sprintf("node: n1\ndata: %s/d\nencryption-key-file: %s\n"+
+		"http: %s\npeer: %s\nadmin: %s\n", dir, key, d.address(), d.address(), admin))
+	succeeds(t, d.nightly("node", file, backups))
+	d.logs("no node has run")
+	d.launch(process.Command{Name: "n1", Path: d.program("parterre"), Args: []string{"serve", "--config", file}},
+		"http://"+admin+"/readyz", http.StatusOK)
+	succeeds(t, d.nightly("node", file, backups))
+	verify := []string{"backup", "verify", "--archive", "file://" + backups + "/latest"}
+	if exec.Command(d.program("parterre"), verify...).Run() == nil {
+		t.Error("the backup can be read without the key")
+	}
+	if said, err := exec.Command(d.program("parterre"), append(verify, "--encryption-key-file", key)...).
+		CombinedOutput(); err != nil {
+		t.Errorf("%v: %s", err, said)
+	}
+}
+
+func TestRootLeavesOnlyFilesOfTheShopsUser(t *testing.T) {
+	const user = 54321
+	d, file := newDeployment(t), restingShop(t)
+	dir := filepath.Dir(file)
+	succeeds(t, exec.Command("chown", "-R", fmt.Sprintf("%d:%[1]d", user), filepath.Dir(dir)).Run())
+	run := func(args ...string) ([]byte, error) {
+		return exec.Command(d.program("parterre-shop"), append(args, "--config", file)...).CombinedOutput()
+	}
+	for _, args := range [][]string{{"backup", filepath.Join(dir, "copy")}, {"erase", "ann@buyer.test"}, {"keys", "add"}} {
+		if said, err := run(args...); err != nil {
+			t.Fatalf("%v: %v: %s", args, err, said)
+		}
+	}
+	files, _ := filepath.Glob(dir + "/*")
+	for _, name := range files {
+		if found, err := os.Stat(name); err != nil || found.Sys().(*syscall.Stat_t).Uid != user {
+			t.Errorf("%s does not belong to the shop's user: %v", name, err)
+		}
+	}
+	if said, _ := run("backup", filepath.Join(t.TempDir(), "copy")); !strings.Contains(string(said), "only the rights of") {
+		t.Errorf("a backup into root's directory says: %s", said)
+	}
+}
