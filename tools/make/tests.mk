@@ -108,8 +108,8 @@ deploy-programs:
 # Only the test programs get root, so that no file of root's lands in the user's build cache. sudo would replace PATH.
 AS_ROOT = $(if $(filter 0,$(shell id -u)),,sudo -n --preserve-env=TMPDIR,GOGC env "PATH=$(PATH)")
 test-deploy: deploy-programs ## the operators' guides, alerts, panels, traces and HAProxy with real programs; needs root or sudo
-	$(call need,prometheus promtool haproxy systemd-analyze age-keygen curl openssl ip unshare nsenter fallocate mount,\
-		prometheus haproxy systemd age curl openssl iproute2 util-linux mount)
+	$(call need,prometheus promtool haproxy systemd-analyze pebble age-keygen curl openssl ip unshare nsenter fallocate mount,\
+		prometheus haproxy systemd pebble age curl openssl iproute2 util-linux mount)
 	@$(AS_ROOT) true || { echo "make test-deploy: it needs root, or sudo without a password"; exit 1; }
 	deploy/check.sh
 	$(call tagged,deploy) -parallel 8 -exec '$(AS_ROOT)'
