@@ -21,6 +21,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
@@ -42,6 +43,8 @@ type demo struct {
 	open    func(context.Context) error // puts something on sale
 	// describe fills the shop's database and texts; nil = they stay empty.
 	describe func(ctx context.Context, dir string) error
+	firstRun string // the link that makes a visitor an admin
+	host     string // in the shop's URL; "" = its IP address
 	today    time.Time
 
 	node      string   // the binary of the nodes; "" = parterre, beside this program
@@ -61,6 +64,7 @@ const (
 func newDemo(std cli.Streams) *cobra.Command {
 	d := newDemoShop(std)
 	d.open, d.describe = d.openSale, d.describeSeason
+	d.host = "localhost" // passkeys need a host name
 	cmd := &cobra.Command{
 		Use:   "demo",
 		Short: "Three nodes, a season on sale, a payment provider, a mailbox and the shop, until Ctrl-C",
@@ -69,6 +73,7 @@ func newDemo(std cli.Streams) *cobra.Command {
 			d.ready = func() {
 				fmt.Fprintf(std.Out, "Open %s (Ctrl-C ends it)\nMails come to http://%s\n", d.url, d.at(mailboxPort))
 				fmt.Fprintf(std.Out, "Staff sign in at %s/staff/ with the key %s\n", d.url, d.manager)
+				fmt.Fprintf(std.Out, "Or become an admin, with any email address, at %s\n", d.firstRun)
 				fmt.Fprintf(std.Out, "The cluster answers at %s\nThe shop's data is in %s\n", d.endpoints[0], filepath.Dir(d.keys))
 			}
 			d.bank.Second = time.Second
@@ -184,6 +189,9 @@ func (d *demo) serveAll(ctx context.Context, dir string) error {
 	}
 	d.listen, d.url, d.name = d.at(0), "http://"+d.at(0), "Parterre"
 	d.bank.Webhook, d.bank.WebhookSecret = d.url+"/webhooks/payment", "whsec_demo"
+	if d.host != "" {
+		d.url = fmt.Sprintf("http://%s:%d", d.host, d.port)
+	}
 	d.provider = &stripe.Client{
 		URL: "http://" + d.at(paymentPort), WebhookSecret: d.bank.WebhookSecret, HTTP: http.DefaultClient,
 	}
@@ -230,5 +238,17 @@ func (d *demo) describeSeason(ctx context.Context, dir string) error {
 	if err = cmp.Or(err, d.season().Describe(db)); err == nil {
 		err = d.season().SellOut(ctx, d.tickets(db, texts).Sale)
 	}
-	return errors.Join(err, db.Close())
+	return errors.Join(err, d.makeFirstRun(ctx, db), db.Close())
+}
+
+// makeFirstRun makes a first-run link, as setup does.
+func (d *demo) makeFirstRun(ctx context.Context, db *store.Store) error {
+	if d.manager == "" { // the cluster has no keys
+		return nil
+	}
+	key, err := d.core.As(d.manager).PutKey(ctx, people.FirstRunKey, client.KeySettings{Roles: []string{"operator"}})
+	if err == nil {
+		d.firstRun, err = people.FirstRunLink(db, d.url, key.Secret)
+	}
+	return err
 }

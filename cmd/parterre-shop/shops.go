@@ -58,6 +58,7 @@ const readAgain = 10 * time.Second
 // commonFlags are the flags that do not stand in the file of a shop.
 var commonFlags = []string{
 	"shops", "http", "metrics", "send-to", "resolver", "dkim-selector", "yes", "database-is-current", "next-invoice",
+	"language",
 }
 
 // refuseOthers refuses flags that the files of --shops have to set.

@@ -27,7 +27,7 @@ const (
 var packagesOn = map[floor]string{
 	wiring: program,
 	pages: `web staff staff/desk staff/audience staff/events staff/figures staff/gate staff/orders staff/settings
-		staff/till`,
+		staff/team staff/till`,
 	services: `banking books catalog codes gate hall letters membership notify payouts people personal post question
 		reports retire sale scope season session setting ticket`,
 	adapters: `analytics bank bank/terms einvoice helpdesk icc listing mailaddr nodes pasted pay pay/stripe pdf remote

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"database/sql"
 	"errors"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -146,8 +147,8 @@ func shutOut(p *Person) func(*sql.Tx) error {
 }
 
 // Edit changes a person's name and roles. The key keeps its other roles and its bounds. A person without a key gets a
-// new one, with an invitation.
-func (s *People) Edit(ctx context.Context, admin *session.User, id string, d Details) error {
+// new one, with an invitation. seen is the [Person.Version] of the form, so a stale form undoes no revocation.
+func (s *People) Edit(ctx context.Context, admin *session.User, id, seen string, d Details) error {
 	isAdmin := slices.Contains(d.Roles, session.Operator)
 	if id == admin.Me.Key && !isAdmin {
 		return errOwnAdmin
@@ -156,6 +157,9 @@ func (s *People) Edit(ctx context.Context, admin *session.User, id string, d Det
 		return err
 	}
 	return s.change(ctx, admin, id, func(ctx context.Context, p *Person) error {
+		if now := p.Version(); now != seen && now != version(d.Name, d.Roles) { // a form may be sent twice
+			return &client.Problem{Status: http.StatusConflict, Code: client.CodeVersionChanged}
+		}
 		if p.Key == nil {
 			return s.makeKey(ctx, admin, p, d, s.invite(newInvitation(p, admin.Me.Key, d.Language)))
 		}

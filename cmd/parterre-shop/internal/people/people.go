@@ -60,6 +60,18 @@ type Person struct {
 // Has reports whether the person's key names a role.
 func (p *Person) Has(role string) bool { return p.Key != nil && slices.Contains(p.Key.Roles, role) }
 
+// Version returns a text that changes whenever the person's name or roles change.
+func (p *Person) Version() string {
+	if p.Key == nil {
+		return version(p.Name, nil)
+	}
+	return version(p.Name, p.Key.Roles)
+}
+
+func version(name string, roles []string) string {
+	return hashOf(strings.Join(append(slices.Sorted(slices.Values(roles)), name), "\n"))[:16]
+}
+
 // InvitedUntil returns the time at which the last invitation expires.
 func (p *Person) InvitedUntil() int64 { return p.Invited + invitationTime.Milliseconds() }
 

@@ -99,11 +99,16 @@ func (p *Provider) Finish(w http.ResponseWriter, r *http.Request) (token *Token,
 	return token, began.Back, err
 }
 
-// Leave makes the provider ask the next person at this browser for a password, although its own session may go on
-// (OpenID Connect Core, 3.1.2.1). It returns the provider's page that ends that session (RP-Initiated Logout, 2); "" =
+// AskAgain makes the provider ask the next person at this browser for a password, although its own session may go on
+// (OpenID Connect Core, 3.1.2.1).
+func (p *Provider) AskAgain(w http.ResponseWriter) {
+	http.SetCookie(w, cookies.SignedOut.New("1", p.Callback))
+}
+
+// Leave works like AskAgain, and returns the provider's page that ends its session (RP-Initiated Logout, 2); "" =
 // it has none, or does not answer.
 func (p *Provider) Leave(w http.ResponseWriter, r *http.Request, token *Token) (page string) {
-	http.SetCookie(w, cookies.SignedOut.New("1", p.Callback))
+	p.AskAgain(w)
 	var says struct {
 		Page string `json:"end_session_endpoint"`
 	}

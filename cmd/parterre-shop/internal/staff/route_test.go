@@ -111,6 +111,9 @@ func TestOnlyTheseRoutesAreForAnyKey(t *testing.T) {
 		"GET /staff/sell", "GET /staff/subscriptions", "GET /staff/{$}", "POST /staff/codes", "POST /staff/letters",
 		"POST /staff/new-event", "POST /staff/orders", "POST /staff/renewal", "POST /staff/sell", "POST /staff/subscriptions",
 	}
+	want = append(want, "GET /staff/passkeys", "GET /staff/passkeys/challenge", "POST /staff/passkeys",
+		"POST /staff/passkeys/remove") // they are about the user alone
+	slices.Sort(want)
 	var got []string
 	for _, route := range AllRoutes() {
 		isReport := strings.HasPrefix(route.Pattern, "GET /staff/reports/") && !strings.HasSuffix(route.Pattern, "comparison")

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/audience"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/events"
@@ -13,6 +14,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/gate"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/orders"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/settings"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/team"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/till"
 )
 
@@ -26,6 +28,13 @@ var (
 var ownRoutes = desk.Area(files,
 	desk.Public("GET /staff/sign-in", showSignIn),
 	desk.Public("POST /staff/sign-in", signInWithKey),
+	desk.Public("POST /staff/sign-in/mail", askForMail),
+	desk.Public("POST /staff/sign-in/code", signInWithCode),
+	desk.Public("GET /staff/sign-in/challenge", sendChallenge),
+	desk.Public("POST /staff/sign-in/passkey", signInWithPasskey),
+	desk.Public("GET /staff/sign-in/{way}", showSignIn), // a browser may come back to the address of a form
+	desk.Public("GET "+people.LinkPath+"{token}", desk.With(openLink, showLink)),
+	desk.Public("POST "+people.LinkPath+"{token}", desk.With(openLink, signInWithLink)),
 	desk.Public("GET /staff/sign-in/provider", goToProvider),
 	desk.Public("GET /staff/sign-in/back", comeFromProvider),
 	desk.Public("POST /staff/sign-out", signOut),
@@ -41,7 +50,7 @@ var ownRoutes = desk.Area(files,
 // AllRoutes returns the lines of all routes below /staff/.
 func AllRoutes() []desk.Route {
 	return slices.Concat(ownRoutes, events.Routes, settings.Routes, orders.Routes, till.Routes, gate.Routes,
-		audience.Routes, figures.Routes)
+		audience.Routes, figures.Routes, team.Routes)
 }
 
 // Handler returns the handler of all routes below /staff/.

@@ -23,6 +23,11 @@ func beginSession(v *desk.Visit, token *signin.Token, to string) error {
 	if err != nil {
 		return err
 	}
+	return enter(v, secret, to)
+}
+
+// enter gives the browser a session, and leads it to the page that the user wanted.
+func enter(v *desk.Visit, secret, to string) error {
 	v.SetCookie(cookies.Session, secret)
 	if !desk.OwnPath.MatchString(to) {
 		to = "/staff/"
@@ -31,12 +36,21 @@ func beginSession(v *desk.Visit, token *signin.Token, to string) error {
 }
 
 type signInPage struct {
-	To       string
-	Provider bool
+	To                                     string
+	IsAgain                                bool // the user's sign-in is too old for that page
+	Provider, HasPeople, ByMail, ByPasskey bool
 }
 
 func showSignIn(v *desk.Visit) error {
-	page := &signInPage{v.R.FormValue("to"), v.Sessions.Provider != nil}
+	count, err := v.People.Count(v.R.Context())
+	if err != nil {
+		return err
+	}
+	page := &signInPage{
+		To: v.R.FormValue("to"), IsAgain: v.Field("again") != "", Provider: v.Sessions.Provider != nil, HasPeople: count > 0,
+	}
+	page.ByMail = page.HasPeople && v.People.HasMail()
+	page.ByPasskey = page.HasPeople && v.People.HasPasskeys() && !v.IsFramed()
 	return v.ShowWithStatus(http.StatusOK, "sign-in", v.T("Sign in"), page)
 }
 

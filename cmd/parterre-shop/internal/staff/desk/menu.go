@@ -64,6 +64,7 @@ var sections = []struct {
 		{Planner, Filtered, "/staff/halls", "Seating plans"},
 		{Planner, OfShop, "/staff/account", "Bank account"},
 		{Planner, OfShop, "/staff/rounding", "Cash rounding"},
+		{Operator, OfShop, "/staff/people", "People"},
 	}},
 }
 

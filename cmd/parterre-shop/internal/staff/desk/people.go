@@ -1,9 +1,11 @@
 package desk
 
 import (
+	"encoding/json"
 	"net/http"
 	"net/url"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 )
 
@@ -23,6 +25,9 @@ func Recent(do Handler) Handler {
 // askToSignInAgain leads to the sign-in. A form stays in its tab, from which the browser can send it again.
 func (v *Visit) askToSignInAgain() error {
 	const again = signInPath + "?again=yes"
+	if v.Sessions.Provider != nil {
+		v.Sessions.Provider.AskAgain(v.W)
+	}
 	if v.R.Method == http.MethodGet {
 		return v.GoTo(again + "&to=" + url.QueryEscape(v.R.URL.RequestURI()))
 	}
@@ -46,4 +51,10 @@ func (v *Visit) UserName() string {
 		return v.Me.Key
 	}
 	return v.NameOf(v.Person)
+}
+
+// SendChallenge answers the script that asks a device for a passkey.
+func SendChallenge(v *Visit, challenge *people.Challenge) error {
+	v.W.Header().Set("Content-Type", "application/json")
+	return json.NewEncoder(v.W).Encode(challenge)
 }

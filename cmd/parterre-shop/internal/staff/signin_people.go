@@ -1,0 +1,104 @@
+package staff
+
+import (
+	"net/http"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+)
+
+// readAddress reads the form's address. It does not ask the mail server, which strangers must not keep busy.
+func readAddress(v *desk.Visit) (string, error) {
+	address, err := mailaddr.Read(v.Field("mail"))
+	if err != nil {
+		return "", desk.InvalidAt("mail", "Nothing can be sent to “%s”: %s.", v.Field("mail"), err)
+	}
+	return address, nil
+}
+
+type codePage struct{ Mail, To string }
+
+func showCodeForm(v *desk.Visit) error {
+	return v.ShowWithStatus(http.StatusOK, "code", v.T("Check your email"), &codePage{v.Field("mail"), v.Field("to")})
+}
+
+func askForMail(v *desk.Visit) error {
+	address, err := readAddress(v)
+	if err != nil {
+		return err
+	}
+	if err := v.People.AskForMail(v.R.Context(), address, v.Field("to"), v.Lang); err != nil {
+		return err
+	}
+	return showCodeForm(v)
+}
+
+func signInWithCode(v *desk.Visit) error {
+	v.Again = func() error { return showCodeForm(v) }
+	address, err := readAddress(v)
+	if err != nil {
+		return err
+	}
+	secret, err := v.People.UseCode(v.R.Context(), address, v.R.PostFormValue("code"))
+	if err != nil {
+		return err
+	}
+	return enter(v, secret, v.Field("to"))
+}
+
+func sendChallenge(v *desk.Visit) error {
+	challenge, err := v.People.ChallengeToSignIn()
+	if err != nil {
+		return err
+	}
+	return desk.SendChallenge(v, challenge)
+}
+
+func signInWithPasskey(v *desk.Visit) error {
+	secret, err := v.People.UsePasskey(v.R.Context(), v.Field("state"), v.Field("answer"))
+	if err != nil {
+		return err
+	}
+	return enter(v, secret, v.Field("to"))
+}
+
+// openLink reads the link in the path, and keeps that path out of the Referer of all further requests. With no-referrer,
+// browsers would hide the form's origin, too.
+func openLink(v *desk.Visit) (*people.Link, error) {
+	v.W.Header().Set("Referrer-Policy", "strict-origin")
+	return v.People.Open(v.R.Context(), v.R.PathValue("token"))
+}
+
+// showLink only shows a button, since mail filters follow links.
+func showLink(v *desk.Visit, l *people.Link) error {
+	title := v.T("Welcome")
+	if l.Kind == people.SignIn {
+		title = v.T("Sign in")
+	}
+	return v.ShowWithStatus(http.StatusOK, "link", title, l)
+}
+
+func signInWithLink(v *desk.Visit, l *people.Link) error {
+	secret, err := useLink(v, l)
+	if err != nil {
+		return err
+	}
+	if l.Kind != people.SignIn && v.People.HasPasskeys() {
+		v.SetCookie(cookies.Session, secret)
+		return v.Done("/staff/", "Welcome. To sign in without an email next time, add a passkey under your name.")
+	}
+	return enter(v, secret, l.To)
+}
+
+func useLink(v *desk.Visit, l *people.Link) (secret string, err error) {
+	if l.Kind != people.FirstRun {
+		return v.People.Use(v.R.Context(), l)
+	}
+	address, err := readAddress(v)
+	if err != nil {
+		return "", err
+	}
+	return v.People.UseFirstRun(v.R.Context(), l, v.Field("name"), address)
+}

@@ -1,0 +1,136 @@
+package team
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// role is a role of the cluster, as a box on a page.
+type role struct {
+	Key       string
+	Name, May words.Label
+}
+
+var roles = []role{
+	{desk.BoxOffice, "Box office", "Sell, refund, see customers and money"},
+	{desk.Gate, "Check-in", "Scan tickets"},
+	{desk.Planner, "Events", "Create events, set prices, write newsletters"},
+	{desk.Reader, "Reports", "See sales figures, without names"},
+	{desk.Operator, "Admin", "Set up payments and email, and give anybody any role"},
+}
+
+type peoplePage struct {
+	Roles  []role
+	People []*people.Person
+	Keys   []client.Key // that are nobody's
+}
+
+// Initials returns the first letters of the first two words of a name.
+func (*peoplePage) Initials(name string) (letters string) {
+	parts := strings.Fields(name)
+	for _, part := range parts[:min(len(parts), 2)] {
+		letters += string([]rune(part)[0])
+	}
+	return letters
+}
+
+func listPeople(v *desk.Visit) error {
+	all, keys, err := v.People.List(v.R.Context(), &v.User)
+	if err != nil {
+		return err
+	}
+	return v.Show("people", "People", &peoplePage{roles, all, keys})
+}
+
+type personPage struct {
+	*people.Person
+	Roles      []role
+	HasMail    bool
+	Invitation string        // its link; "" = this admin has none to copy
+	Refusal    *post.Refusal // of the last mail; nil = there is none
+}
+
+// IsTicked reports whether a role's box is ticked at first. Most people who are invited are cashiers.
+func (p *personPage) IsTicked(role string) bool {
+	return p.Has(role) || p.ID == "" && slices.Contains([]string{desk.BoxOffice, desk.Gate, desk.Reader}, role)
+}
+
+func showInvitation(v *desk.Visit) error {
+	page := &personPage{Person: &people.Person{}, Roles: roles, HasMail: v.People.HasMail()}
+	return v.Show("person", "Invite someone", page)
+}
+
+func readPerson(v *desk.Visit) (*people.Person, error) {
+	return v.People.Read(v.R.Context(), &v.User, v.R.PathValue("person"))
+}
+
+func showPerson(v *desk.Visit, p *people.Person) (err error) {
+	page := &personPage{Person: p, Roles: roles, HasMail: v.People.HasMail()}
+	if page.Invitation, err = v.People.InvitationOf(v.R.Context(), &v.User, p); err != nil {
+		return err
+	}
+	if page.Refusal, err = v.People.Post.Refusal(v.R.Context(), p.Mail); err != nil {
+		return err
+	}
+	v.FormVersion = p.Version()
+	return v.ShowTitled("person", p.Name, page)
+}
+
+func readDetails(v *desk.Visit) people.Details {
+	return people.Details{Name: v.Field("name"), Roles: v.R.PostForm["role"], Language: v.Lang}
+}
+
+func invite(v *desk.Visit) (err error) {
+	d := readDetails(v)
+	if d.Mail, err = v.MailField("mail"); err != nil {
+		return err
+	}
+	p, err := v.People.Invite(v.R.Context(), &v.User, d)
+	if err != nil {
+		return err
+	}
+	return showInvited(v, p.ID)
+}
+
+func inviteAgain(v *desk.Visit) error {
+	id := v.R.PathValue("person")
+	if err := v.People.InviteAgain(v.R.Context(), &v.User, id, v.Lang); err != nil {
+		return err
+	}
+	return showInvited(v, id)
+}
+
+func showInvited(v *desk.Visit, id string) error {
+	v.Log.Info("a person was invited", "key", id, "by", v.Me.Key)
+	if !v.People.HasMail() {
+		return v.Done(peoplePath+"/"+id, "The shop sends no email yet. Copy the link, and hand it over yourself.")
+	}
+	return v.Done(peoplePath+"/"+id, "The invitation is on its way.")
+}
+
+func edit(v *desk.Visit) error {
+	id, d := v.R.PathValue("person"), readDetails(v)
+	if err := v.People.Edit(v.R.Context(), &v.User, id, v.Field(desk.VersionField), d); err != nil {
+		return err
+	}
+	v.Log.Info("a person was changed", "key", id, "roles", d.Roles, "by", v.Me.Key)
+	return v.Done(peoplePath, "Saved.")
+}
+
+func remove(v *desk.Visit, p *people.Person) error {
+	if !v.IsSure() {
+		return v.Ask(v.T("Remove %s?", p.Name), v.T("Remove"),
+			v.T("This signs the person out everywhere. Earlier sales keep the name."))
+	}
+	if err := v.People.Remove(v.R.Context(), &v.User, p.ID); err != nil {
+		return err
+	}
+	v.Log.Info("a person was removed", "key", p.ID, "by", v.Me.Key)
+	return v.Done(peoplePath, "The person is removed.")
+}

@@ -1,0 +1,34 @@
+package team
+
+import (
+	"embed"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+)
+
+//go:embed pages
+var files embed.FS
+
+const (
+	peoplePath   = "/staff/people"
+	personRoute  = peoplePath + "/{person}"
+	passkeysPath = "/staff/passkeys"
+)
+
+var passkeyForm = form.Small.With(desk.Paragraph, "state", "answer")
+
+// Routes are the lines of this area's routes.
+var Routes = desk.Area(files,
+	desk.Get(desk.Operator, desk.OfShop, peoplePath, listPeople),
+	desk.Get(desk.Operator, desk.OfShop, peoplePath+"/new/{$}", showInvitation),
+	desk.Submit(desk.Operator, desk.OfShop, peoplePath+"/new/{$}", form.Small, invite),
+	desk.Get(desk.Operator, desk.OfShop, personRoute, desk.With(readPerson, showPerson)),
+	desk.Submit(desk.Operator, desk.OfShop, personRoute, form.Small, edit),
+	desk.Submit(desk.Operator, desk.OfShop, personRoute+"/invitation", form.Small, inviteAgain),
+	desk.Submit(desk.Operator, desk.OfShop, personRoute+"/remove", form.Small, desk.With(readPerson, remove)),
+	desk.Get(desk.AnyRole, desk.Filtered, passkeysPath, ofPerson(listPasskeys)),
+	desk.Get(desk.AnyRole, desk.Filtered, passkeysPath+"/challenge", ofPerson(sendChallenge)),
+	desk.Submit(desk.AnyRole, desk.Filtered, passkeysPath, passkeyForm, ofPerson(addPasskey)),
+	desk.Submit(desk.AnyRole, desk.Filtered, passkeysPath+"/remove", form.Small, ofPerson(removePasskey)),
+)
