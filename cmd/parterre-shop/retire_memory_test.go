@@ -7,7 +7,6 @@ import (
 	"crypto/sha256"
 	"flag"
 	"fmt"
-	"math"
 	"os"
 	"path/filepath"
 	"strings"
@@ -21,7 +20,7 @@ import (
 
 var oldEvents = flag.Int("old-events", 120, "events of which 95 % are retired")
 
-// nodeMemory is in MiB.
+// nodeMemory is in MiB. The resident set is without the free pages that Go has yet to return to the system.
 type nodeMemory struct{ heap, resident float64 }
 
 // memory returns the node's live heap and resident set, and leaves its heap profile among the test's artifacts.
@@ -32,8 +31,9 @@ func (n *agingNode) memory(t *testing.T, when string) nodeMemory {
 	succeeds(t, os.WriteFile(filepath.Join(t.ArtifactDir(), when+".pprof"), []byte(file), 0o600))
 	all, err := n.Metrics(t.Context())
 	succeeds(t, err)
-	m := nodeMemory{all["go_memstats_heap_alloc_bytes"] / (1 << 20), all["process_resident_memory_bytes"] / (1 << 20)}
-	t.Logf("%s: heap %.1f MiB, resident %.1f MiB", when, m.heap, m.resident)
+	free := (all["go_memstats_heap_idle_bytes"] - all["go_memstats_heap_released_bytes"]) / (1 << 20)
+	m := nodeMemory{all["go_memstats_heap_alloc_bytes"] / (1 << 20), all["process_resident_memory_bytes"]/(1<<20) - free}
+	t.Logf("%s: heap %.1f MiB, resident %.1f MiB and %.1f MiB of free pages", when, m.heap, m.resident, free)
 	return m
 }
 
@@ -54,7 +54,7 @@ func (h *oldHouse) sellEight(t *testing.T, till *sale.Sale, event string) string
 
 // sellAndRetire makes every step-th event, sells eight tickets of each, and retires all but every 20th. It compares
 // each receipt before and after, and returns the node's memory without and with a restart.
-func sellAndRetire(t *testing.T, step int, mostResident float64) (running, restarted nodeMemory) {
+func sellAndRetire(t *testing.T, step int) (running, restarted nodeMemory) {
 	const atOnce = 8
 	h, count := openOldHouse(t), *oldEvents/step
 	till := h.tickets(h.db, nil)
@@ -106,19 +106,15 @@ func sellAndRetire(t *testing.T, step int, mostResident float64) (running, resta
 	succeeds(t, h.Stop(t.Context()))
 	succeeds(t, h.Start())
 	succeeds(t, h.WaitReady(t.Context()))
-	waitUntil(t, "a small resident set", func() bool { // the garbage of the start goes back to the system slowly
-		restarted = h.memory(t, "restarted")
-		return restarted.resident <= mostResident
-	})
-	return running, restarted
+	return running, h.memory(t, "restarted")
 }
 
 func TestRetiredEventsLeaveTheNodesMemory(t *testing.T) {
 	t.Parallel()
 	const mostRatio = 1.2
 	var running, restarted [2]nodeMemory
-	t.Run("only the others", func(t *testing.T) { running[0], restarted[0] = sellAndRetire(t, 20, math.Inf(1)) })
-	t.Run("all", func(t *testing.T) { running[1], restarted[1] = sellAndRetire(t, 1, mostRatio*restarted[0].resident) })
+	t.Run("only the others", func(t *testing.T) { running[0], restarted[0] = sellAndRetire(t, 20) })
+	t.Run("all", func(t *testing.T) { running[1], restarted[1] = sellAndRetire(t, 1) })
 	for what, ratio := range map[string]float64{
 		"heap without a restart":       running[1].heap / running[0].heap,
 		"heap after a restart":         restarted[1].heap / restarted[0].heap,
