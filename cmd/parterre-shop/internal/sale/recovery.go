@@ -155,8 +155,8 @@ const (
 	whyNoAddress = string(words.Label(
 		"The tickets have new codes, and the customer has no email address. Print them when the customer comes."))
 	whySeats = string(words.Label(
-		"Tickets were lost and could not be sold again. The order’s history names them. What was paid for them " +
-			"goes back once this is settled, so charge the usual price for other seats."))
+		"Tickets were lost and could not be sold again. The order’s history names those that are known. " +
+			"Their price goes back once this is settled, so charge the usual price for other seats."))
 	whyDeleted = string(words.Label(
 		"Events of this order were deleted, so it is unknown which of their tickets were returned. They are charged " +
 			"as one sum. If it was refunded, waive what is listed as missing."))

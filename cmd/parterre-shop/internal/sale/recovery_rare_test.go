@@ -2,6 +2,7 @@ package sale_test
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -250,5 +251,34 @@ func TestATransferUnderWayFollowsItsTicket(t *testing.T) {
 	d.has(c, 1, 10000, 0, "")
 	if got := d.ticketsOf(t, "friend"); len(got) != 1 || !d.isValid(got[0]) {
 		t.Errorf("the friend has %+v", got)
+	}
+}
+
+// The cluster's backup has each cart before its buyer added to it. Only the provider knows the sale.
+func TestAPaidCartKeepsTheTicketsThatTheClusterStillHolds(t *testing.T) {
+	d := newDisaster(t)
+	known := d.start(withLines("known", lineAt("b", "adult")))
+	d.storm().copy()
+	d.backUpDatabase()
+	unknown, larger := d.start(withLines("unknown", lineAt("b", "adult"))), d.start(withLines("more", lineAt("b", "adult")))
+	d.backUpCluster()
+	first, paid := map[*counter]sale.Ticket{}, map[*counter]int64{}
+	for c, event := range map[*counter]string{known: "a", unknown: "a", larger: "b"} {
+		added := lineAt(event, "student")
+		added.ID = "added"
+		c.adds(added)
+		paid[c] = c.buys().Captured
+		first[c] = c.ticketAt(7500)
+	}
+	d.restoreDatabase()
+	d.restoreCluster()
+	d.recover(sale.ErrOlderCluster, "1")
+	for c, ticket := range first {
+		d.s.Queue().Run(t.Context(), c.id)
+		if !d.isValid(ticket) {
+			t.Fatalf("%s: the buyer's ticket %s is void", c.id, ticket.Name)
+		}
+		d.has(c, 1, paid[c], 0, fmt.Sprint("restored ", paid[c]))
+		d.has(c.settles(), 1, paid[c], paid[c]-7850, "")
 	}
 }

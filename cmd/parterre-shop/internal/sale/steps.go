@@ -243,6 +243,7 @@ func (s *Sale) confirm(ctx context.Context, p *Purchase) (work.Next, error) {
 	if err != nil {
 		return work.Next{}, err
 	}
+	next := work.Next{Step: Settle}
 	for _, l := range lines {
 		kept.Own = slices.Index(p.Lines, l)
 		isSent, err := s.sendRecord(kept, func(m client.Metadata) error { return l.confirm(ctx, s.Core, p, m) })
@@ -250,7 +251,11 @@ func (s *Sale) confirm(ctx context.Context, p *Purchase) (work.Next, error) {
 			err = l.confirm(ctx, s.Core, p, nil)
 		}
 		if client.Refused(err) || client.CodeOf(err) == client.CodeUnknownEvent { // it had the hold, so it was deleted
-			return p.undoFor(l, client.CodeOf(err)), nil
+			undo := p.undoFor(l, client.CodeOf(err))
+			if keeps, err := s.keepsWhatIsLeft(ctx, p); err != nil || !keeps {
+				return undo, err
+			}
+			next.Write, err = undo.Write, nil
 		}
 		if err != nil {
 			return work.Next{}, err
@@ -261,7 +266,7 @@ func (s *Sale) confirm(ctx context.Context, p *Purchase) (work.Next, error) {
 			return work.Next{}, err
 		}
 	}
-	return work.Next{Step: Settle}, nil
+	return next, nil
 }
 
 // undoFor returns the step that gives all places back because of one line.
@@ -275,6 +280,11 @@ func (s *Sale) undo(ctx context.Context, p *Purchase) (work.Next, error) {
 	next := work.Next{Step: Settle} // which finds out what the buyer has
 	if p.Payment == "" {
 		next.Step = work.Failed
+	}
+	if p.Reason == client.CodeHoldExpired {
+		if keeps, err := s.keepsWhatIsLeft(ctx, p); err != nil || keeps {
+			return next, err
+		}
 	}
 	for _, l := range p.Lines {
 		wasSold, err := l.giveBack(ctx, s.Core)
