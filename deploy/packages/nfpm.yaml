@@ -1,19 +1,20 @@
-# The contents of the .deb and .rpm that `make packages` builds.
+# The .deb and .rpm of `make packages` and `make release`. tools/release adds version, processor, programs and notices.
 name: parterre
-arch: ${ARCH}
 platform: linux
-version: ${PACKAGE_VERSION}
 version_schema: none
 section: net
 priority: optional
 maintainer: Parterre maintainers <maintainers@parterre.example>
-description: Seat-allocation core of ticketing, replicated with Raft
+description: Ticket shop and seat inventory, replicated with Raft
 homepage: https://github.com/parterre/parterre
 license: Apache-2.0
+rpm:
+  buildhost: localhost # the machine's name would change the bytes
+  compression: gzip:6
 depends:
   - systemd
+  - ca-certificates
 contents:
-  - {src: "${BUILT}/parterre*", dst: /usr/bin/, expand: true, file_info: {mode: 0755}}
   - {src: deploy/systemd/parterre.service, dst: /usr/lib/systemd/system/parterre.service}
   - {src: deploy/systemd/parterre-shop.service, dst: /usr/lib/systemd/system/}
   - {src: deploy/systemd/parterre-relay.service, dst: /usr/lib/systemd/system/}

@@ -1,26 +1,40 @@
 # Packages, and what a release needs. The Makefile includes this file.
 
 ##@ Packages and releases
-.PHONY: packages image npm test-en16931 release-fixtures pgo
+.PHONY: release check-release static packages image npm test-en16931 release-fixtures pgo
+
+# Another Go gives other bytes. Go fetches this version if it is not installed.
+RELEASE_GO := go1.26.8
+PLATFORMS  := linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
+RELEASEOUT := bin/release
+
+# The shell has VERSION only if the caller gave it.
+release: ## archives, packages, image, npm packages, SBOM and checksums of this commit in bin/release; VERSION=1.0.0
+	@GO=$(GO) GOTOOLCHAIN=$(RELEASE_GO) tools/release/build "$$VERSION" "$(RELEASEOUT)" $(PLATFORMS)
+
+RELEASETEST := $(GO) test -C tools -count=1 -timeout 1h ./release
+check-release: ## unpack all of bin/release, and sell a ticket with its programs; needs Linux, dpkg, rpm, skopeo, umoci
+	dir=$$(cd "$(RELEASEOUT)" && pwd) && $(RELEASETEST) -v -run TestARealRelease -args -release "$$dir"
 
 # Programs that are installed elsewhere must not need this machine's C library.
-STATIC := CGO_ENABLED=0 GOOS=linux GOARCH=$(ARCH) $(COMPILE) -o bin/static/
+SYSTEM := linux
+STATIC := bin/static/$(SYSTEM)_$(ARCH)
+static:
+	CGO_ENABLED=0 GOOS=$(SYSTEM) GOARCH=$(ARCH) $(COMPILE) -o $(STATIC)/ $(PROGRAMS) ./cmd/parterre-shop
+	CGO_ENABLED=0 GOOS=$(SYSTEM) GOARCH=$(ARCH) $(COMPILE) -o $(STATIC)/$(FAULTS)
+
 # Package versions must increase, and commit hashes do not.
-PACKAGE_VERSION ?= $(shell (git describe --tags 2>/dev/null || git log -1 --format=0.0.$$(git rev-list --count HEAD)+%h) | tr - +)
+PACKAGE_VERSION ?= $(shell (git describe --tags --match 'v[0-9]*' 2>/dev/null || \
+	git log -1 --format=0.0.$$(git rev-list --count HEAD)+%h) | sed -E 's/-([0-9]+)-g/+\1+g/')
+pack = $(GO) run -C tools ./release -version "$1" $@ "$(or $(BUILT),$(STATIC))"
 
-packages: ## .deb and .rpm in ./bin, with the systemd units; ARCH=arm64; BUILT=dir packs the programs there
-ifndef BUILT
-	$(STATIC) $(PROGRAMS) ./cmd/parterre-shop
-	$(STATIC)$(FAULTS)
-endif
-	@mkdir -p bin
-	@for format in deb rpm; do BUILT=$(or $(BUILT),bin/static) ARCH=$(ARCH) PACKAGE_VERSION=$(PACKAGE_VERSION) \
-		$(GO) tool -modfile=tools/go.mod nfpm package -f deploy/packages/nfpm.yaml -p $$format -t bin/ || exit 1; done
+packages: $(if $(BUILT),,static) ## .deb and .rpm in ./bin; ARCH=arm64; BUILT=dir packs the programs there
+	$(call pack,$(PACKAGE_VERSION))
 
-image: ## the container image parterre:VERSION; needs Docker or something like it (DOCKER=podman)
-	$(STATIC) ./cmd/parterre ./cmd/parterre-bench ./cmd/parterre-compare
-	$(STATIC)$(FAULTS)
-	$(DOCKER) build -f deploy/Dockerfile -t parterre:$(VERSION) .
+image: $(if $(BUILT),,static) ## the image parterre:VERSION in ./bin, and in Docker if it runs (or DOCKER=podman)
+	$(call pack,$(VERSION))
+	@if $(DOCKER) info >/dev/null 2>&1; then $(DOCKER) load -i bin/parterre_$(VERSION:v%=%)_image.tar; \
+		else echo "The image is in ./bin. It was not loaded, since $(DOCKER) does not answer."; fi
 
 npm: $(LINTERS) ## pack @parterre/seatmap and @parterre/client into ./bin
 	mkdir -p bin && rm -f bin/parterre-*.tgz
