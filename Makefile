@@ -80,7 +80,8 @@ ifneq ($(HAVE_CC),yes)
 endif
 	@tools/test-env $(MAKE) --no-print-directory -j 4 test-concurrent test-processes test-without-race test-pure
 	@echo "make test passed. Left to make test-all: PostgreSQL, browsers, npm, paper, fonts, proxies, deploy files," \
-		"Stripe, older releases' programs and Go names, races in the shop. Left to make soak: long runs."
+		"packages, Stripe, older releases' programs and Go names, races in the shop." \
+		"Left to make soak: long runs."
 
 # Every build tag that a file names, but those of systems. The tools are pinned in tools/go.mod.
 ALLTAGS = $(TAGS)$(shell git grep -h --untracked '^//go:build ' '*.go' | cut -d' ' -f2- | grep -oE '[a-z0-9_]+' | sort -u | \
@@ -93,6 +94,7 @@ lint: lint-js lint-shell ## formatting, the documents' width, vet and staticchec
 		{ echo "A test fails if it lacks a tool. It may skip if it names its make target, or needs root or a kernel."; exit 1; }
 	$(GO) vet -tags $(ALLTAGS) ./...
 	$(GO) tool -modfile=tools/go.mod staticcheck -tags $(ALLTAGS) ./...
+	cd tools && $(GO) vet ./release && $(GO) tool staticcheck ./release
 	$(GO) mod verify >/dev/null
 	@for patch in tools/planted/*.patch cmd/parterre/testdata/*.patch; do git apply --check $$patch || exit 1; done
 

@@ -9,6 +9,16 @@ SOAK := $(filter-out chaos chaos-mixed,$(shell sed -n 's/^\([a-z0-9-]*\):.*\#\# 
 vulncheck: ## known vulnerabilities in what the programs call; needs the internet, or VULNDB=file:///a/copy
 	GO=$(GO) VULNDB=$(VULNDB) tools/vulncheck $(TAGS)
 
+# A version that no tag will have.
+TRIAL := 0.0.1-alpha.1
+reproducible: ## make release and check-release, and a second build with the same bytes; SAMECACHE=yes saves compiling
+	rm -rf bin/reproducible
+	$(MAKE) --no-print-directory -j 1 release check-release VERSION=$(TRIAL) RELEASEOUT=bin/reproducible
+	tools/release/twice $(TRIAL) bin/reproducible
+
+go-install: ## the README's `go install` of this commit from a local git URL; its programs sell a ticket
+	$(RELEASETEST) -v -run TestGoInstall -args -go-install
+
 other-systems: ## all programs compile for macOS, and shop and relay for Windows
 	GOOS=darwin GOARCH=arm64 $(GO) build -pgo=off -tags $(TAGS) ./cmd/...
 	GOOS=windows $(GO) build -pgo=off -tags $(TAGS) ./cmd/parterre-shop ./cmd/parterre-relay

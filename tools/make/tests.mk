@@ -2,7 +2,7 @@
 
 # The parts of `make test-all`, the longest first.
 PARTS := test-postgres test-shop-race test-browser test-npm upgrade test-deploy chaos-short test-ledger \
-	test-net-http test-proxies test-paper test-api docs test-other-peers test-fonts test-stripe
+	test-net-http test-proxies test-paper test-api test-release docs test-other-peers test-fonts test-stripe
 
 ##@ The parts of test-all; .ci/install installs what they need
 .PHONY: $(PARTS) test-peers deploy-programs
@@ -12,6 +12,10 @@ tagged = $(TEST) -tags $(TAGS),$1 $$(tools/tagged-tests $1)
 
 test-api: ## the exported Go names against those of every release, by apidiff; needs the whole git history
 	GO=$(GO) tools/api/check $(RELEASES)
+
+test-release: ## the notices of all that is linked or embedded, and the packing; needs npm, jq, dpkg, rpm, skopeo, umoci
+	$(call need,npm jq dpkg-deb rpm skopeo umoci,npm jq dpkg rpm skopeo umoci)
+	$(RELEASETEST)
 
 # The shop's packages whose tests open a database.
 STORETEST := github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest

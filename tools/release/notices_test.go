@@ -54,7 +54,9 @@ func contains(t *testing.T, text string, parts ...string) {
 }
 
 func allPlatforms() []platform {
-	return []platform{{"linux", "amd64", nil}, {"linux", "arm64", nil}, {"darwin", "amd64", nil}, {"darwin", "arm64", nil}}
+	return []platform{
+		{"linux", "amd64", nil}, {"linux", "arm64", nil}, {"darwin", "amd64", nil}, {"darwin", "arm64", nil},
+	}
 }
 
 // ofTheSource returns the inventory of all programs on all platforms, without compiling them.
@@ -97,10 +99,10 @@ func TestWorkWithoutANoticeIsRefused(t *testing.T) {
 	licence := read(t, "LICENSE")
 	for name, c := range map[string]struct{ file, text, want string }{
 		"our own script":     {"static/more.js", "let a", ""},
-		"no licence":         {"lib/LICENSE", "", "library.test/lib has no licence file"},
+		"no licence":         {"lib/LICENSE", "", "lib.test has no licence file"},
 		"an unknown licence": {"lib/LICENSE", "All rights reserved.", "unknown licence"},
 		"the GPL":            {"lib/COPYING", gpl, "GPL-3.0"},
-		"a library's file":   {"lib/more.go", "package lib" + embeds, "lib embeds static/words.txt"},
+		"a library's file":   {"lib/more.go", "package lib" + embeds, "lib.test embeds static/words.txt"},
 		"a font":             {"static/a.woff2", "wOF2", "embeds static/a.woff2"},
 		"a colour profile":   {"static/a.icc", "acsp", "embeds static/a.icc"},
 		"a foreign script":   {"static/a.js", "/*! @license MIT */", "embeds static/a.js"},
@@ -110,10 +112,10 @@ func TestWorkWithoutANoticeIsRefused(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
 			files := map[string]string{
-				"go.mod":  "module own.test\ngo 1.26\nrequire library.test/lib v1.0.0\nreplace library.test/lib => ./lib\n",
-				"main.go": "package main\nimport _ \"library.test/lib\"" + embeds, "static/own.css": "p {}",
+				"go.mod":  "module own.test\ngo 1.26\nrequire lib.test v1.0.0\nreplace lib.test => ./lib\n",
+				"main.go": "package main\nimport _ \"lib.test\"" + embeds, "static/own.css": "p {}",
 
-				"lib/go.mod": "module library.test/lib\ngo 1.26\n", "lib/lib.go": "package lib", "lib/LICENSE": licence,
+				"lib/go.mod": "module lib.test\ngo 1.26\n", "lib/lib.go": "package lib", "lib/LICENSE": licence,
 				"lib/static/words.txt": "a",
 			}
 			files[c.file] = c.text

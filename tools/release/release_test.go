@@ -17,7 +17,7 @@ import (
 
 var realRelease = flag.String("release", "", "the directory of a release")
 
-// packSmall packs a release whose programs are short texts, from a copy of the source that has this umask.
+// packSmall packs a release with stand-ins for programs and scripts, from a copy of the source that has this umask.
 func packSmall(t *testing.T, source, umask string) (dir string) {
 	found, err := ofTheSource()
 	must(t, err)
@@ -33,7 +33,11 @@ func packSmall(t *testing.T, source, umask string) (dir string) {
 	r, err := newRelease("v1.2.3-rc.1", t.TempDir(), platforms, found)
 	must(t, err)
 	t.Chdir(t.TempDir())
-	sh(t, `umask $2; mkdir bin; cp -R "$1/deploy" "$1/LICENSE" .; cp "$1"/bin/parterre-*.tgz bin
+	sh(t, `umask $2; mkdir bin; cp -R "$1/deploy" "$1/LICENSE" .
+		mkdir -p package/{dist,web}; touch package/{dist/index,web/seatmap}.js; cp LICENSE package
+		for name in tsclient seatmap; do
+			cp "$1/httpapi/$name/package.json" package; tar -czf bin/parterre-${name#ts}-0.tgz $(find package -type f)
+		done
 		find . -exec touch -d "$2 days ago" {} +`, source, umask)
 	must(t, r.writeAll())
 	return r.out
