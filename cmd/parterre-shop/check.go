@@ -53,7 +53,7 @@ func newCheck(std cli.Streams, secret func(string) string) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var missing int
 			if directory == "" {
-				missing = c.print(cmd.Context(), c.probes(c.prepare(c.fromConfig(cmd, secret))))
+				missing = c.print(cmd.Context(), c.probes(cmd.Context(), c.prepare(c.fromConfig(cmd, secret))))
 			} else if err := refuseOthers(cmd.Flags()); err != nil {
 				return err
 			} else if missing, err = c.printAll(cmd.Context(), directory); err != nil {
@@ -94,7 +94,7 @@ func (c *checkup) printAll(ctx context.Context, directory string) (missing int, 
 			missing += c.print(ctx, []probe{{"settings", func(context.Context) (string, error) { return "", wrong }}})
 			continue
 		}
-		missing += c.print(ctx, append(c.probes(nil), probe{"own events", c.probeConfinement}))
+		missing += c.print(ctx, append(c.probes(ctx, nil), probe{"own events", c.probeConfinement}))
 	}
 	return missing, err
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"crypto/rand"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -18,8 +17,10 @@ import (
 // mailProbes returns the probes of the mail server and of the DNS records of the sender.
 func (c *checkup) mailProbes() []probe {
 	sender, err := mailaddr.ReadSender(c.from)
-	if err != nil || c.mailServer == "" {
-		return []probe{{"mail server", cannotTry("it needs " + mailVariable + " and --mail-from")}}
+	if c.mailServer == "" {
+		return []probe{{"mail server", lacking("emails wait: enter a server under Settings, Email, or set " + mailVariable)}}
+	} else if err != nil {
+		return []probe{{"mail server", cannotTry("it needs --mail-from")}}
 	}
 	_, name, _ := strings.Cut(sender.Address, "@")
 	domain := &post.Domain{Name: name, Resolver: c.nameServer()}
@@ -75,7 +76,8 @@ func (c *checkup) probeMailServer(ctx context.Context, sender string) (string, e
 	case errors.Is(err, mail.ErrNoSupportedAuthDiscovered):
 		return "", fmt.Errorf("%s offers no login that keeps the password secret: use the port 587, or smtps://", server)
 	case failed && failure.Kind == post.Unavailable:
-		return "", fmt.Errorf("%s: %w\ncheck host, port, user and password in %s", server, err, mailVariable)
+		return "", fmt.Errorf("%s: %w\ncheck host, port, user and password under Settings, Email, or in %s",
+			server, err, mailVariable)
 	case failed && failure.Kind == post.Blocked:
 		return "", fmt.Errorf("%s: %w\nask your mail provider to let this user send as %s", server, err, sender)
 	case failed:
@@ -102,12 +104,7 @@ func (c *checkup) sendTestMail(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("--send-to: %w", err)
 	}
-	m, err := mails.Begin(to)
-	if err != nil {
-		return "", err
-	}
-	m.Subject("Test mail of " + c.name)
-	m.SetBodyString(mail.TypeTextPlain, "This is a test of the shop at "+c.url+".\n\n"+
-		"Open this mail's original text. Its header Authentication-Results should say spf=pass, dkim=pass and dmarc=pass.\n")
-	return "it is on its way to " + to + ", and says what to look at", mails.Send(ctx, rand.Text(), m)
+	text := "This is a test of the shop at " + c.url + ".\n\n" +
+		"Open this mail's original text. Its header Authentication-Results should say spf=pass, dkim=pass and dmarc=pass.\n"
+	return "it is on its way to " + to + ", and says what to look at", mails.SendPlain(ctx, to, "Test mail of "+c.name, text)
 }

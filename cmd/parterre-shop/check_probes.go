@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,10 +23,12 @@ import (
 )
 
 // probes returns a probe for each service that the settings name. wrong is the error that the settings gave, if any.
-func (c *checkup) probes(wrong error) []probe {
+func (c *checkup) probes(ctx context.Context, wrong error) []probe {
+	ch, unread := c.readChoices(ctx)
+	c.name, c.from, c.mailServer = ch.name, ch.from, ch.mailServer
 	all := []probe{{"settings", func(context.Context) (string, error) {
 		_, err := words.Load(c.texts)
-		return "flags, variables and files can be read", errors.Join(wrong, c.check(), err)
+		return "flags, variables and files can be read", errors.Join(wrong, c.check(), err, unread)
 	}}}
 	if c.core != nil {
 		for i := range c.core.Endpoints() {
@@ -34,10 +37,11 @@ func (c *checkup) probes(wrong error) []probe {
 		all = append(all, probe{"key", c.probeKey}, probe{"access", c.probeAccess}, probe{"records", c.probeRecords})
 	}
 	all = append(all, probe{"database", c.probeDatabase}, probe{"address", c.probeAddress})
-	for _, p := range append(pay.Providers{c.provider}, c.former...) {
-		if p != nil { // else --payment-provider is wrong
-			all = append(all, probe{p.Name(), c.probeProvider(p)})
-		}
+	for _, p := range ch.providers() {
+		all = append(all, probe{p.Name(), c.probeProvider(p)})
+	}
+	if ch.provider == nil && !ch.isOffline {
+		all = append(all, probe{"payments", lacking("connect Stripe under Settings, Payments, or choose no online payment")})
 	}
 	all = append(all, c.mailProbes()...)
 	for _, optional := range []struct {
@@ -58,11 +62,24 @@ func (c *checkup) probes(wrong error) []probe {
 	return all
 }
 
+// readChoices reads the settings of the staff's pages. Without them it returns those of the flags.
+func (c *checkup) readChoices(ctx context.Context) (ch *choices, err error) {
+	ctx, cancel := context.WithTimeout(ctx, nodeLimit)
+	defer cancel()
+	// probeDatabase reports why keys or database cannot be read.
+	if keys, failed := store.ReadKeys(c.keys); failed == nil {
+		_ = store.Peek(ctx, c.database, keys, "settings.name", func(db store.Querier) { ch, err = c.choose(ctx, db, keys, nil) })
+	}
+	return cmp.Or(ch, c.usualChoices(nil)), err
+}
+
+func lacking(what string) func(context.Context) (string, error) {
+	return func(context.Context) (string, error) { return "", errors.New(what) }
+}
+
 func cannotTry(why string) func(context.Context) (string, error) {
 	return func(context.Context) (string, error) { return "", untried(why) }
 }
-
-func (c *checkup) at(path string) string { return strings.TrimRight(c.url, "/") + path }
 
 // nodeLimit ends the client's repeated tries sooner than other probes end.
 const nodeLimit = 8 * time.Second
@@ -148,7 +165,7 @@ func (c *checkup) probeDatabase(ctx context.Context) (string, error) {
 
 // probeAddress asks for a page as a buyer would, so through the proxy.
 func (c *checkup) probeAddress(ctx context.Context) (string, error) {
-	err := (&remote.Request{Method: http.MethodGet, URL: c.at("/shop.webmanifest")}).Do(ctx)
+	err := (&remote.Request{Method: http.MethodGet, URL: c.address("/shop.webmanifest")}).Do(ctx)
 	if refusal, is := errors.AsType[*remote.Refusal](err); is {
 		err = fmt.Errorf("it answered %d", refusal.Status)
 	}
@@ -164,7 +181,7 @@ func (c *checkup) probeAddress(ctx context.Context) (string, error) {
 
 func (c *checkup) probeProvider(p pay.Provider) func(context.Context) (string, error) {
 	return func(ctx context.Context) (string, error) {
-		found, err := p.Check(ctx, c.at("/webhooks/payment"))
+		found, err := p.Check(ctx, c.address("/webhooks/payment"))
 		if errors.Is(err, pay.ErrNoKeys) {
 			return found, untried(err.Error())
 		}
@@ -184,7 +201,7 @@ func (c *checkup) probeSignIn(p *signin.Provider, back string) func(context.Cont
 		if err := p.Check(ctx); err != nil {
 			return "", fmt.Errorf("%s is not a working provider (%.200w): give the issuer as its tokens name it", p.Issuer, err)
 		}
-		return p.Issuer + " answers; sign in once to see that it knows " + p.Client + " and " + c.at(back), nil
+		return p.Issuer + " answers; sign in once to see that it knows " + p.Client + " and " + c.address(back), nil
 	}
 }
 
@@ -200,5 +217,5 @@ func (c *checkup) probeHelpDesk(ctx context.Context) (string, error) {
 	if err := c.helpDesk.Check(ctx); err != nil {
 		return "", fmt.Errorf("%s: %w: correct %s", c.helpDesk.URL, err, helpDeskVariable)
 	}
-	return c.helpDesk.URL + " knows the shop; its webhook must go to " + c.at("/staff/help-desk"), nil
+	return c.helpDesk.URL + " knows the shop; its webhook must go to " + c.address("/staff/help-desk"), nil
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/watch"
 	"github.com/parterre/parterre/httpapi/client"
@@ -28,7 +27,7 @@ const (
 
 // newWatch creates the observer of this shop. Without provider or mail server a shop stays ready: tickets, till and
 // gates still work, and another shop would have the same trouble.
-func (c *config) newWatch(pulse *salesdb.Pulse, mails *post.Server, past *history) *watch.Watch {
+func (c *config) newWatch(pulse *salesdb.Pulse, all *editions, past *history) *watch.Watch {
 	tryDatabase := func(context.Context) error {
 		if c.freeBytes() < leastFreeBytes { // the pulse changes nothing, so it needs no room
 			return errors.New("the disk of the database is full")
@@ -39,11 +38,17 @@ func (c *config) newWatch(pulse *salesdb.Pulse, mails *post.Server, past *histor
 		return nil
 	}
 	tryCluster := func(ctx context.Context) error { return cmp.Or(c.tryCluster(ctx), past.await(ctx)) }
+	tryProvider := func(ctx context.Context) error {
+		if shop := all.now().Sale; shop.IsOnline() { // otherwise only a refund that fails needs a person
+			return shop.Pay.Ping(ctx)
+		}
+		return nil
+	}
 	return watch.New(c.metrics, cmp.Or(c.exporter, &exporter{}).tracer, c.log,
 		watch.Check{Part: watch.Cluster, IsVital: true, Valid: clusterValid, Try: tryCluster},
 		watch.Check{Part: watch.Database, IsVital: true, Try: tryDatabase},
-		watch.Check{Part: watch.Provider, Valid: providerValid, Try: c.provider.Ping},
-		watch.Check{Part: watch.Mail, Try: func(context.Context) error { return mails.Trouble() }})
+		watch.Check{Part: watch.Provider, Valid: providerValid, Try: tryProvider},
+		watch.Check{Part: watch.Mail, Try: func(context.Context) error { return all.now().Post.Server.Trouble() }})
 }
 
 // freeBytes returns the room on SQLite's disk; NaN = it is unknown.

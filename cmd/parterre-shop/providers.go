@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
@@ -41,8 +42,10 @@ func (p *paymentFlags) define(f *pflag.FlagSet) {
 }
 
 // read makes the chosen provider, and each other provider that has a secret set. The error names missing secrets.
+// Without any secret there is no provider, unless the flag names another than the default.
 func (p *paymentFlags) read(secret func(string) string) (chosen pay.Provider, former pay.Providers, err error) {
 	var known []string
+	hasSecrets := false
 	for _, setup := range providers {
 		known = append(known, setup.Name)
 		var names []string
@@ -56,23 +59,36 @@ func (p *paymentFlags) read(secret func(string) string) (chosen pay.Provider, fo
 		for _, flag := range setup.Flags {
 			values[flag.Name] = *p.values[flag.Name]
 		}
-		network := &http.Client{Timeout: providerTimeout, Transport: watch.Provider.Transport(http.DefaultTransport)}
+		hasSecrets = hasSecrets || missing < len(names)
 		switch {
 		case strings.EqualFold(setup.Name, p.chosen):
-			chosen = setup.New(values, network)
+			chosen = setup.New(values, providerNetwork())
 		case missing == len(names):
 			continue
 		default:
-			former = append(former, setup.New(values, network))
+			former = append(former, setup.New(values, providerNetwork()))
 		}
 		if missing > 0 {
 			err = errors.Join(err, errors.New(strings.Join(names, " and ")+" must be set"))
 		}
 	}
+	if !hasSecrets && strings.EqualFold(p.chosen, providers[0].Name) {
+		return nil, nil, nil
+	}
 	if chosen == nil {
 		err = errors.Join(err, fmt.Errorf("--payment-provider: %q is not %s", p.chosen, strings.Join(known, " or ")))
 	}
 	return chosen, former, err
+}
+
+func providerNetwork() *http.Client {
+	return &http.Client{Timeout: providerTimeout, Transport: watch.Provider.Transport(http.DefaultTransport)}
+}
+
+// stripe returns a client for the secrets of the page Payments.
+func (p *paymentFlags) stripe(key, webhookSecret string) *stripe.Client {
+	address := cmp.Or(p.values[stripe.URLFlag], new(""))
+	return &stripe.Client{URL: *address, Secret: key, WebhookSecret: webhookSecret, HTTP: providerNetwork()}
 }
 
 // isPaymentSecret reports whether a provider reads a variable.

@@ -144,7 +144,7 @@ func TestSettingsChooseAmongRegisteredProviders(t *testing.T) {
 	} {
 		s, err := prepareWith(t, c.flags, c.variables...)
 		var got []string
-		for _, p := range (&checkup{settings: s}).probes(err) {
+		for _, p := range (&checkup{settings: s}).probes(t.Context(), err) {
 			if p.name == "Stripe" || p.name == "Tab" {
 				got = append(got, p.name)
 			}

@@ -82,6 +82,7 @@ func (c *recovering) recover(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	c.zone = shop.Tickets.Zone
 	r, err := shop.Sale.PlanRecovery(ctx)
 	if err != nil {
 		return fmt.Errorf("comparing the database with the cluster: %w", err)

@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/retire"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 )
 
 const retireFlag = "retire-after-days"
@@ -48,7 +49,11 @@ func newRetire(std cli.Streams, secret func(string) string, now func() time.Time
 			if err != nil {
 				return cli.Fail(cli.ExitFailure, err)
 			}
-			err = retireOnce(cmd.Context(), std.Out, s.retirer(db, now), isSure)
+			s.giveFlags()
+			ch, err := s.choose(cmd.Context(), db, keys, nil)
+			if err == nil {
+				err = retireOnce(cmd.Context(), std.Out, s.retirer(s.ticketsOf(s.catalog(db, ch.zone), ch), now), isSure)
+			}
 			return cli.Fail(cli.ExitFailure, errors.Join(err, db.Close()))
 		},
 	}
@@ -63,8 +68,7 @@ func newRetire(std cli.Streams, secret func(string) string, now func() time.Time
 }
 
 // retirer creates the part that retires events.
-func (c *config) retirer(db *store.Store, now func() time.Time) *retire.Retirer {
-	parts := c.tickets(db, nil)
+func (c *config) retirer(parts *ticket.Maker, now func() time.Time) *retire.Retirer {
 	return &retire.Retirer{Catalog: parts.Catalog, Sale: parts.Sale, Days: c.retireDays, Now: now}
 }
 

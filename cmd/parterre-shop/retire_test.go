@@ -400,7 +400,7 @@ func TestAnEventWithOpenMoneyStays(t *testing.T) {
 	h.becomes(t, 4850, `select refunded from purchases where event = 'raced'`)
 
 	h.pass(t, 8*oneDay)
-	r := h.retirer(h.db, h.now)
+	r := h.retirer(h.tickets(h.db, nil), h.now)
 	r.Days = 30
 	stale, err := r.Plan(ctx)
 	succeeds(t, err)
@@ -422,7 +422,7 @@ func TestTheShopRetiresEventsOnlyWithItsSetting(t *testing.T) {
 	s := openAt(t, n.url, func(*config) {})
 	n.api = s.core
 	s.awaitCopy(t, "old")
-	s.retirer(s.openBooks(t), time.Now).Run(t.Context(), s.log)
+	s.retirer(s.parts(t).Tickets, time.Now).Run(t.Context(), s.log)
 	if !n.hasEvent(t, "old") {
 		t.Fatal("it was retired without the setting")
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
 	"log/slog"
 	"net"
 	"net/http"
@@ -25,9 +24,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/helpdesk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/letters"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/listing"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/membership"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/nodes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/payouts"
@@ -44,6 +41,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/watch"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
@@ -63,9 +61,10 @@ type config struct {
 	ca                string // file with the authority of the nodes' certificates; "" = those of this machine
 	core              *client.Client
 	database, keys    string
-	provider          pay.Provider  // takes new payments
+	provider          pay.Provider  // takes new payments; nil = the page Payments decides
 	former            pay.Providers // the others whose keys are set
-	noProviderFees    bool          // their fees and payouts are not booked
+	payments          paymentFlags
+	noProviderFees    bool // their fees and payouts are not booked
 	mailServer, from  string
 	mailWorkers       int    // 0 = the usual number
 	texts             string // directory of the organiser's own; "" = none
@@ -89,8 +88,12 @@ type config struct {
 	exporter          *exporter // nil = no metrics are exported
 	// metrics is where the parts register theirs, as parterre_shop_…. It is made anew for each run.
 	metrics prometheus.Registerer
-	watch   *watch.Watch   // of this run
-	people  *people.People // of this run
+	watch   *watch.Watch // of this run
+	// given names the source of the flags and variables that are set, which win over the staff's pages.
+	given venue.Sources
+	// secretsFile is the only source of secrets for one of several shops; "" = pages may have them.
+	secretsFile string
+	dns         *net.Resolver // for the page Email; nil = that of this machine
 	// events are those that the shop's key is for, where the cluster has other organisers, too; none = all.
 	events []string
 	// serveAt serves the pages in place of a listener of their own, until the context ends; nil = there is one.
@@ -125,58 +128,70 @@ func (c *config) run(ctx context.Context) error {
 		return err
 	}
 	defer func() { _ = db.Close() }()
-	server, err := c.build(db)
+	past := &history{log: c.log, checked: make(chan struct{})}
+	copier := &salesdb.Copier{
+		API: c.core, DB: db.DB, Log: c.log, Count: func(int, int, int) {}, Write: db.Background, Portion: store.Portion,
+		Gather: gather, Inspect: past.inspect,
+	}
+	all, err := c.newEditions(ctx, db, copier.Await)
 	if err != nil {
 		return err
 	}
-	c.metrics.MustRegister(server.Sale.Metrics(), c.diskMetric(db))
-	server.Post.Register(c.metrics)
-	defer server.Post.Server.CloseIdle()
-	past := &history{sale: server.Sale, log: c.log, checked: make(chan struct{})}
-	c.watch = c.newWatch(pulse, server.Post.Server, past)
+	first := all.now() // for the work that needs none of the choices
+	if err := venue.KeepFirstZone(ctx, db, first.Tickets.Zone); err != nil {
+		return err
+	}
+	if first.Sale.Pay == nil && !first.Sale.IsOffline || !first.Post.Server.IsSet() {
+		c.log.Warn("payments or emails are not set up: see the staff's first page", "page", c.address("/staff/"))
+	}
+	c.metrics.MustRegister(first.Sale.Metrics(), c.diskMetric(db))
+	first.Post.Register(c.metrics)
+	defer func() { all.now().Post.Server.CloseIdle() }()
+	past.sale, c.watch = first.Sale, c.newWatch(pulse, all, past)
 	ctx, stop := context.WithCancelCause(c.watch.In(ctx))
 	var working sync.WaitGroup
 	defer working.Wait() // before the database is closed
 	defer stop(nil)
 	past.stop = stop
 	c.analytics.Store, c.analytics.Log = db, c.log
-	copier := &salesdb.Copier{
-		API: c.core, DB: db.DB, Log: c.log, Count: func(int, int, int) {}, Write: db.Background, Portion: store.Portion,
-		Gather: gather, Inspect: past.inspect,
-	}
 	copier.Also = func(ctx context.Context, tx *sql.Tx, changes []client.Change) error {
-		return errors.Join(server.Sale.Follow(ctx, tx, changes), server.Notify.Follow(ctx, tx, changes),
+		e := all.now()
+		return errors.Join(e.Sale.Follow(ctx, tx, changes), e.Notify.Follow(ctx, tx, changes),
 			c.analytics.Follow(ctx, tx, changes))
 	}
-	server.Sale.AwaitCopy = copier.Await
-	newsletters := &letters.Letters{Post: server.Post, Log: c.log}
 	for name, loop := range map[string]func(context.Context){
 		"comparing with the cluster": past.check,
 		"watching the database":      func(ctx context.Context) { pulse.Run(ctx, db.Background) },
 		"checking health":            c.watch.Run,
+		"following the settings":     all.follow,
 	} {
 		working.Go(guard.Task(c.log, name).Restarting(ctx, func() { loop(ctx) }))
 	}
 	for name, loop := range map[string]func(context.Context){
 		"copying sales":           func(ctx context.Context) { past.stopFor(copier.Run(ctx)) },
-		"resuming purchases":      server.Sale.Queue().Sweep,
-		"refunding events":        server.Sale.CancelledEvents().Sweep,
-		"sending mails":           server.Post.Queue().Sweep,
-		"sending sign-in links":   c.people.Queue().Sweep,
-		"sending notices":         server.Notify.Run,
 		"sending analytics":       c.analytics.Run,
-		"writing to members":      func(ctx context.Context) { server.Post.SendSlowly(ctx, server.Memberships.Queue()) },
-		"sending newsletters":     func(ctx context.Context) { server.Post.SendSlowly(ctx, newsletters.Queue()) },
-		"reconciling payments":    server.Sale.ReconcileDaily,
-		"booking payouts":         c.payouts(db).ImportDaily,
-		"retiring events":         func(ctx context.Context) { c.retirer(db, time.Now).Run(ctx, c.log) },
-		"indexing names":          server.Sale.IndexNames,
-		"converting lengths":      func(ctx context.Context) { convertLengths(ctx, server.Tickets.Catalog, c.log) },
-		"forgetting expired data": func(ctx context.Context) { forgetDaily(ctx, db, server.Tickets.Catalog, c.log) },
+		"indexing names":          first.Sale.IndexNames,
+		"converting lengths":      func(ctx context.Context) { convertLengths(ctx, first.Tickets.Catalog, c.log) },
+		"forgetting expired data": func(ctx context.Context) { forgetDaily(ctx, db, first.Tickets.Catalog, c.log) },
 	} {
 		working.Go(guard.Task(c.log, name).Restarting(ctx, func() { past.then(ctx, loop) }))
 	}
-	err = c.serve(ctx, c.watch.Handler(past.before(ctx, server.Handler())))
+	for name, loop := range map[string]func(context.Context, *edition){
+		"resuming purchases":    func(ctx context.Context, e *edition) { e.Sale.Queue().Sweep(ctx) },
+		"refunding events":      func(ctx context.Context, e *edition) { e.Sale.CancelledEvents().Sweep(ctx) },
+		"sending mails":         func(ctx context.Context, e *edition) { e.Post.Queue().Sweep(ctx) },
+		"sending sign-in links": func(ctx context.Context, e *edition) { e.office.People.Queue().Sweep(ctx) },
+		"sending notices":       func(ctx context.Context, e *edition) { e.Notify.Run(ctx) },
+		"writing to members":    func(ctx context.Context, e *edition) { e.Post.SendSlowly(ctx, e.Memberships.Queue()) },
+		"sending newsletters":   func(ctx context.Context, e *edition) { e.Post.SendSlowly(ctx, e.office.Letters.Queue()) },
+		"reconciling payments":  func(ctx context.Context, e *edition) { e.Sale.ReconcileDaily(ctx) },
+		"booking payouts":       func(ctx context.Context, e *edition) { e.office.Payouts.ImportDaily(ctx) },
+		"retiring events":       func(ctx context.Context, e *edition) { c.retirer(e.Tickets, time.Now).Run(ctx, c.log) },
+	} {
+		withEach := func(ctx context.Context) { all.withEach(ctx, loop) }
+		working.Go(guard.Task(c.log, name).Restarting(ctx, func() { past.then(ctx, withEach) }))
+	}
+	err = c.serve(ctx, c.watch.Handler(past.before(ctx, all)))
 	stop(err)
 	if cause := context.Cause(ctx); !errors.Is(cause, context.Canceled) {
 		return cause
@@ -193,70 +208,63 @@ func convertLengths(ctx context.Context, events *catalog.Catalog, log *slog.Logg
 	}
 }
 
-// build puts the parts together.
-func (c *config) build(db *store.Store) (*web.Server, error) {
-	if err := c.check(); err != nil {
-		return nil, err
+// assemble puts the parts of an edition together.
+func (all *editions) assemble(db *store.Store, ch *choices, mails *post.Post) (*web.Server, *desk.Server) {
+	c, tickets := all.config, mails.Tickets
+	news := &notify.Notify{
+		Post: mails, Log: c.log, Push: c.notify.Push, Delay: c.notify.Delay, RefundAfter: c.notify.RefundAfter,
 	}
-	mailer, err := post.Dial(c.mailServer)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", mailVariable, err)
+	tickets.Sale.BeforeSale = news.Watch
+	settings := &venue.House{
+		Post: mails, Given: c.sources(all.ofFiles), Usual: c.usualValues(all.ofFiles), IsClosed: ch.isClosed,
+		Stripe: c.payments.stripe, Resolver: c.dns,
+		Apply: func(ctx context.Context) { _ = all.refresh(ctx) }, // follow tries again, and logs
 	}
-	texts, err := words.Load(c.texts)
-	if err != nil {
-		return nil, err
-	}
-	network, err := c.network()
-	if err != nil {
-		return nil, err
-	}
-	if why := c.look.NotPrinted; why != nil {
-		c.log.Warn("paper has no logo: give --logo as PNG, or as SVG with only shapes in plain colours", "why", why)
-	}
-	tickets := c.tickets(db, texts)
-	mails := &post.Post{Store: db, Tickets: tickets, From: c.from, Server: mailer, Workers: c.mailWorkers, Log: c.log}
-	c.notify.Post, c.notify.Log = mails, c.log
-	tickets.Sale.BeforeSale = c.notify.Watch
-	if c.helpDesk != nil {
-		c.helpDesk.Store = db
-	}
-	sessions := &session.Sessions{
-		Store: db, Cluster: c.core, Events: c.events,
-		Provider: signIn(&c.staff, db.Keys, tickets.URL+"/staff/sign-in/back"),
-	}
-	c.people = &people.People{Store: db, Sessions: sessions, Post: mails, Log: c.log}
-	c.people.HasMail = func() bool { return c.mailServer != "" }
+	sessions := &session.Sessions{Store: db, Cluster: c.core, Events: c.events, Provider: signIn(&c.staff)}
 	planner := &hall.Planner{
-		Store: db, Catalog: tickets.Catalog, Notify: &c.notify, Cluster: c.core, Zone: c.zone, Log: c.log,
+		Store: db, Catalog: tickets.Catalog, Notify: news, Cluster: c.core, Zone: ch.zone, Log: c.log,
 	}
 	office := &desk.Server{
-		Shop: c.name, Cluster: c.core, Nodes: &nodes.Nodes{Endpoints: c.endpoints, Network: network, Log: c.log},
+		Shop: ch.name, Cluster: c.core, Nodes: all.nodes, House: settings, LastSaves: &all.lastSaves,
 		Sale: tickets.Sale, Catalog: tickets.Catalog, Tickets: tickets, Log: c.log, RefundAfter: c.notify.Delay,
 		Letters: &letters.Letters{Post: mails, Log: c.log}, Members: &membership.List{Post: mails, Log: c.log},
 		Gates: &gate.Gates{Store: db, Sale: tickets.Sale, Log: c.log}, Bank: banking.Import{Sale: tickets.Sale},
-		Books: reports.Books{Store: db, Zone: c.zone}, Codes: codes.List{Store: db}, Settings: setting.Tables{Store: db},
-		Sessions: sessions, Planner: planner, HelpDesk: c.helpDesk, Frames: c.frames, Notify: &c.notify,
-		Payouts: c.payouts(db), People: c.people,
+		Books: reports.Books{Store: db, Zone: ch.zone}, Codes: codes.List{Store: db}, Settings: setting.Tables{Store: db},
+		Sessions: sessions, Planner: planner, HelpDesk: c.helpDesk, Frames: c.frames, Notify: news,
+		Payouts: c.payouts(tickets.Sale),
+		People:  &people.People{Store: db, Sessions: sessions, Post: mails, Log: c.log, HasMail: mails.Server.IsSet},
 	}
 	return &web.Server{
-		Sale: tickets.Sale, Catalog: tickets.Catalog.Public(), Tickets: tickets, Post: mails, Notify: &c.notify,
-		Keys: db.Keys, Also: &listing.Also{Store: db, Log: c.log}, Log: c.log,
-		Name: c.name, Nodes: office.Nodes, Look: c.look,
-		Wallets: c.wallets, Members: signIn(&c.members, db.Keys, tickets.URL+"/members/back"),
-		Memberships: office.Members, Staff: staff.Handler(office), AddressHeader: c.addressHeader, EmbedIn: c.embedIn,
-	}, nil
+		Sale: tickets.Sale, Catalog: tickets.Catalog.Public(), Tickets: tickets, Post: mails, Notify: news,
+		Keys: db.Keys, Also: all.also, House: settings, Guesses: &all.guesses, Log: c.log,
+		Name: ch.name, Nodes: office.Nodes, Look: ch.look,
+		Wallets: c.wallets, Members: signIn(&c.members),
+		Memberships: office.Members, Staff: staff.Handler(office), AddressHeader: c.addressHeader, EmbedIn: ch.embedIn,
+	}, office
 }
 
-// tickets creates the parts that sell and make tickets.
+// address returns a path as buyers reach it.
+func (c *config) address(path string) string { return strings.TrimRight(c.url, "/") + path }
+
+func (c *config) catalog(db *store.Store, zone *time.Location) *catalog.Catalog {
+	return &catalog.Catalog{Core: c.core, Store: db, Zone: zone, Owns: scope.Names(c.events).Has}
+}
+
+// tickets works like ticketsOf, without the settings of the staff's pages.
 func (c *config) tickets(db *store.Store, texts words.Texts) *ticket.Maker {
+	return c.ticketsOf(c.catalog(db, c.zone), c.usualChoices(texts))
+}
+
+// ticketsOf creates the parts that sell and make tickets.
+func (c *config) ticketsOf(events *catalog.Catalog, ch *choices) *ticket.Maker {
 	m := &ticket.Maker{
-		Catalog: &catalog.Catalog{Core: c.core, Store: db, Zone: c.zone}, URL: strings.TrimRight(c.url, "/"), Zone: c.zone,
-		Texts: texts, Fonts: c.fonts, Shop: c.name, Colour: c.look.Colour, Logo: c.look.Printed, Returns: c.returns,
+		Catalog: events, URL: c.address(""), Zone: ch.zone, InvoiceZone: ch.firstZone, InvoiceLogo: c.look.Printed,
+		Texts: ch.texts, Fonts: c.fonts, Shop: ch.name, Colour: ch.look.Colour, Logo: ch.look.Printed, Returns: ch.returns,
 	}
-	m.Catalog.Owns = scope.Names(c.events).Has
 	m.Sale = &sale.Sale{
-		Store: db, Core: c.core, Pay: c.provider, Former: c.former, Log: c.log, Grace: grace, Look: look,
-		Zone: c.zone, NameLine: m.NameLine, MayReturn: m.MayReturn, MayWaive: m.Catalog.MayWaiveFees,
+		Pay: ch.provider, Former: ch.former, IsOffline: ch.isOffline,
+		Store: events.Store, Core: c.core, Log: c.log, Grace: grace, Look: look,
+		Zone: ch.zone, NameLine: m.NameLine, MayReturn: m.MayReturn, MayWaive: m.Catalog.MayWaiveFees,
 		Rules:  sale.Rules{Window: 10 * time.Minute, AskBank: 3, Refuse: 20, RefuseAddress: c.perAddress},
 		Return: func(link string) string { return m.URL + "/o/" + link + "/paid" },
 	}
@@ -264,20 +272,19 @@ func (c *config) tickets(db *store.Store, texts words.Texts) *ticket.Maker {
 }
 
 // payouts creates the part that books the providers' fees and payouts.
-func (c *config) payouts(db *store.Store) *payouts.Importer {
-	i := &payouts.Importer{Store: db, Log: c.log}
+func (c *config) payouts(shop *sale.Sale) *payouts.Importer {
+	i := &payouts.Importer{Store: shop.Store, Log: c.log}
 	if !c.noProviderFees {
-		i.Providers = append(pay.Providers{c.provider}, c.former...)
+		i.Providers = shop.Providers()
 	}
 	return i
 }
 
-// signIn returns a provider with its callback address, or nil if no provider is configured.
-func signIn(with *signin.Provider, keys *store.Keys, callback string) *signin.Provider {
+// signIn returns a provider, or nil if it is not configured.
+func signIn(with *signin.Provider) *signin.Provider {
 	if with.Issuer == "" {
 		return nil
 	}
-	with.Keys, with.Callback = keys, callback
 	return with
 }
 

@@ -38,6 +38,9 @@ const (
 // newsDelay is how long notices about a changed event wait, so that a mistake can be corrected.
 const newsDelay = time.Minute
 
+// noSender is the sender of a shop that has not named one.
+const noSender = "Tickets <tickets@shop.example>"
+
 // settings are a shop's flags and secrets.
 type settings struct {
 	config
@@ -45,7 +48,7 @@ type settings struct {
 	typeface               string
 	fontFolder             string
 	passes                 walletFlags
-	payments               paymentFlags
+	flags                  *pflag.FlagSet
 }
 
 func newSettings(log *slog.Logger) *settings {
@@ -70,6 +73,8 @@ func newServe(std cli.Streams) *cobra.Command {
 			"                                freshdesk://KEY:X@NAME.freshdesk.com?webhook=SECRET\n" +
 			"  " + analyticsVariable + "       ga4://SECRET@G-ID, mixpanel://TOKEN@api.mixpanel.com, or both\n" +
 			"  " + databaseVariable + "  instead of --database\n\n" +
+			"Staff can set Stripe, mail, name, time zone, look, legal texts and returns under Settings. A flag, variable or\n" +
+			"file wins over the page.\n\n" +
 			"With --shops it serves several. Each file there has these flags and variables of a shop, as name: City Theatre.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -110,6 +115,7 @@ func newServe(std cli.Streams) *cobra.Command {
 
 // define makes the flags that each shop has of its own.
 func (s *settings) define(f *pflag.FlagSet) {
+	s.flags = f
 	f.StringVar(&s.url, "url", "http://127.0.0.1:8090", "address of the shop as buyers reach it")
 	f.StringVar(&s.name, "name", "Tickets", "name of the shop")
 	f.StringVar(&s.colour, "colour", "",
@@ -121,7 +127,7 @@ func (s *settings) define(f *pflag.FlagSet) {
 	f.StringSliceVar(&s.endpoints, "endpoints", []string{"http://127.0.0.1:8080"}, "HTTP addresses of the nodes")
 	f.StringVar(&s.ca, "ca", "", "authority that signed the nodes' certificates (PEM; default: those of this machine)")
 	databaseFlags(f, &s.database, &s.keys)
-	f.StringVar(&s.from, "mail-from", "Tickets <tickets@shop.example>", "sender of mails")
+	f.StringVar(&s.from, "mail-from", noSender, "sender of mails")
 	f.IntVar(&s.mailWorkers, "mail-workers", work.UsualWorkers,
 		"mails about orders that are sent at once, each on a connection of its own")
 	f.StringVar(&s.texts, "texts", "",
@@ -153,9 +159,19 @@ func (s *settings) define(f *pflag.FlagSet) {
 	s.payments.define(f)
 }
 
+// giveFlags notes the flags that are set.
+func (s *settings) giveFlags() {
+	s.flags.VisitAll(func(f *pflag.Flag) {
+		if f.Changed {
+			s.give(f.Name, "--"+f.Name)
+		}
+	})
+}
+
 // prepare makes what a shop needs of flags and secrets. Its error names all that is wrong with them.
 func (s *settings) prepare(secret func(string) string) (err error) {
 	s.staff.Secret, s.members.Secret = secret(staffVariable), secret(membersVariable)
+	s.giveFlags()
 	var wrong []error
 	note := func(setting string, err error) {
 		if err != nil {
@@ -164,9 +180,7 @@ func (s *settings) prepare(secret func(string) string) (err error) {
 	}
 	s.provider, s.former, err = s.payments.read(secret)
 	note("", err)
-	if s.mailServer = secret(mailVariable); s.mailServer == "" {
-		note("", errors.New(mailVariable+" must be set"))
-	}
+	s.mailServer = secret(mailVariable)
 	if s.mailWorkers < 1 || s.mailWorkers > work.MostWorkers {
 		note("--mail-workers: ", fmt.Errorf("%d is not a number from 1 to %d", s.mailWorkers, work.MostWorkers))
 	}

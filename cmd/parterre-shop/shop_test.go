@@ -28,6 +28,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/testlog"
 )
@@ -118,6 +119,15 @@ func (s *street) openBooks(t *testing.T) *store.Store {
 	}
 	t.Cleanup(func() { _ = db.Close() })
 	return db
+}
+
+// parts builds the shop's parts once more, as a command beside it does.
+func (s *street) parts(t *testing.T) *web.Server {
+	t.Helper()
+	c := &config{url: s.url, from: s.from, zone: s.zone, core: s.config.core, log: s.log, provider: s.provider}
+	server, err := c.build(s.openBooks(t))
+	succeeds(t, err)
+	return server
 }
 
 // awaitCopy waits until the shop has copied all changes of an event so far. Staff's pages read that copy.

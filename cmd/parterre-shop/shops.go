@@ -164,7 +164,7 @@ func readShop(file string, files openFiles, log *slog.Logger) (*settings, error)
 		return nil, err
 	}
 	s := newSettings(log)
-	s.files = files
+	s.files, s.secretsFile = files, file
 	flags := pflag.NewFlagSet(file, pflag.ContinueOnError)
 	s.define(flags)
 	name := strings.TrimSuffix(file, ".yaml")
@@ -176,6 +176,7 @@ func readShop(file string, files openFiles, log *slog.Logger) (*settings, error)
 			return nil, line.Wrong(errors.New("it is empty; a value that begins with # needs quotation marks"))
 		}
 		if slices.Contains(secrets, line.Name) || isPaymentSecret(line.Name) {
+			s.give(line.Name, file)
 			given[line.Name] = typed.Unquote(line.Value)
 			continue
 		}
@@ -183,6 +184,7 @@ func readShop(file string, files openFiles, log *slog.Logger) (*settings, error)
 		if err != nil {
 			return nil, err
 		}
+		s.give(flag.Name, file)
 		if err := flag.Value.Set(line.Value); err != nil {
 			return nil, line.Wrong(err)
 		}

@@ -308,12 +308,12 @@ func (h *house) moveKeepsTheLine(t *testing.T) {
 	s.giveBack(1)
 	first := s.offer("anna")
 	s.patch(client.Settings{State: "paused"})
-	err := h.notify.EndOffers(t.Context(), "moved")
+	err := h.parts(t).Notify.EndOffers(t.Context(), "moved")
 	if err == nil {
 		_, err = h.core.MoveEvent(t.Context(), "moved", client.MoveRequest{Chart: "club"})
 	}
 	if err == nil {
-		err = h.notify.KeepAgain(t.Context(), "moved")
+		err = h.parts(t).Notify.KeepAgain(t.Context(), "moved")
 	}
 	if err != nil || s.isOpen() {
 		t.Fatalf("the new places are open to everybody: %v", err)
@@ -365,7 +365,7 @@ func TestTheLineGetsAllPlacesInOrder(t *testing.T) {
 			}
 		}
 		if time.Since(progress) > *comeBack/time.Duration(places)+patience {
-			line, err := s.notify.ReadLine(t.Context(), s.event)
+			line, err := s.parts(t).Notify.ReadLine(t.Context(), s.event)
 			t.Fatalf("no offer came after the first %d; the line is %+v, %v", len(came), line, err)
 		}
 	}

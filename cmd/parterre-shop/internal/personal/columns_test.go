@@ -21,6 +21,7 @@ var harmless = map[string]string{
 	"bank_reports":     "report at",
 	"cancelled_events": queue + "event last_order",
 	"changes":          "event revision type at metadata_of",
+	"settings":         "name value secret version",
 	"closed_clocks":    "until ahead next_day",
 	"closed_events":    "event until day",
 	"codes": queue + "kind name batch typed scope types allotments percent amount balance currency uses per_buyer " +

@@ -2,9 +2,11 @@ package post
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	netmail "net/mail"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -57,6 +59,17 @@ func (p *Post) Begin(address string) (*mail.Msg, error) {
 func (p *Post) Send(ctx context.Context, id string, m *mail.Msg) error {
 	identify(m, id)
 	return p.Server.talk(ctx, func(c *session) error { return c.send(m) })
+}
+
+// SendPlain works like Send, for a mail that has only a text.
+func (p *Post) SendPlain(ctx context.Context, to, subject, text string) error {
+	m, err := p.Begin(to)
+	if err != nil {
+		return err
+	}
+	m.Subject(subject)
+	m.SetBodyString(mail.TypeTextPlain, text)
+	return p.Send(ctx, rand.Text(), m)
 }
 
 // identify sets a mail's Message-ID. Some mail programs show mails with the same id once.
@@ -136,9 +149,18 @@ func (p *Post) count(result Kind) {
 	}
 }
 
+// Replace makes p count in the metrics of a former Post.
+func (p *Post) Replace(former *Post) {
+	if p.sent, p.watched = former.sent, former.watched; p.watched != nil {
+		p.watched.Store(p.Server)
+	}
+}
+
 // Register makes the metrics of mails.
 func (p *Post) Register(registry prometheus.Registerer) {
 	metrics := promauto.With(registry)
+	p.watched = &atomic.Pointer[Server]{}
+	p.watched.Store(p.Server)
 	p.sent = metrics.NewCounterVec(prometheus.CounterOpts{
 		Name: "parterre_shop_mails_total", Help: "Tries to send a mail, by what the mail server answered.",
 	}, []string{"result"})
@@ -148,7 +170,7 @@ func (p *Post) Register(registry prometheus.Registerer) {
 	metrics.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "parterre_shop_mail_paused", Help: "1 while all mails wait, since the mail server is away or refuses the shop.",
 	}, func() float64 {
-		if p.Server.Trouble() != nil {
+		if p.watched.Load().Trouble() != nil {
 			return 1
 		}
 		return 0

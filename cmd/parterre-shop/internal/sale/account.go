@@ -17,14 +17,31 @@ import (
 var ErrNoAccount = errors.New("sale: the shop has no bank account")
 
 // Account returns the seller's account; nil = there is none, and the shop writes no invoices.
-func (s *Sale) Account(ctx context.Context) (account *bank.Account, err error) {
-	err = s.Store.QueryRowContext(ctx, `select account from shop`).Scan(asJSON{&account})
-	return account, err
+func (s *Sale) Account(ctx context.Context) (*bank.Account, error) {
+	seller, err := ReadSeller(ctx, s.Store)
+	if err != nil || seller.IBAN == "" {
+		return nil, err
+	}
+	return &seller, nil
+}
+
+// ReadSeller returns as much of the account as staff have entered. A seller may have an address and no IBAN.
+func ReadSeller(ctx context.Context, db store.Querier) (seller bank.Account, err error) {
+	for scan := range store.RowsIn(ctx, db, `select account from shop`) {
+		err = scan(asJSON{&seller})
+	}
+	return seller, err
 }
 
 // SetAccount sets the account for the invoices from now on.
 func (s *Sale) SetAccount(account *bank.Account) error {
-	return s.Store.ExecTx(`update shop set account = $1`, asJSON{account})
+	return s.Store.Tx(func(tx *sql.Tx) error { return WriteSeller(tx, account) })
+}
+
+// WriteSeller works like [Sale.SetAccount] in a transaction.
+func WriteSeller(tx *sql.Tx, seller *bank.Account) error {
+	_, err := tx.Exec(`update shop set account = $1`, asJSON{seller})
+	return err
 }
 
 // KeepLogo stores a JPEG picture for good, and returns the key by which an account names it.

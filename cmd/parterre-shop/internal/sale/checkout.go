@@ -24,16 +24,19 @@ var ErrTooSmall = errors.New("sale: the sum is too small to be paid online")
 const leftToPay = `amount - credit
 	- cast(coalesce((select sum(m.amount) from payments m where m.purchase = $1), 0) as bigint)`
 
-// checkLeast returns ErrTooSmall if the provider would refuse the rest of a cart. before is the rest before its gift
+// checkLeast returns ErrTooSmall or ErrOffline if the rest of a cart cannot be paid. before is the rest before its gift
 // card was charged: the card never makes a rest too small, but may have paid all of it.
 func (s *Sale) checkLeast(tx *sql.Tx, id string, before int64, currency string) error {
-	if before <= 0 || before >= s.Pay.Least(currency) {
+	if before <= 0 || s.IsOnline() && before >= s.Least(currency) {
 		return nil
 	}
 	var left int64
 	err := tx.QueryRow(`select `+leftToPay+` from purchases where purchase = $1`, id).Scan(&left)
 	if err != nil || left <= 0 {
 		return err
+	}
+	if !s.IsOnline() {
+		return ErrOffline
 	}
 	return ErrTooSmall
 }

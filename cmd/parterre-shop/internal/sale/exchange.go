@@ -152,7 +152,7 @@ func (s *Sale) noteCredit(ctx context.Context, p *Purchase) error {
 	if err != nil || slices.ContainsFunc(p.Events(), k.isGiftCard) {
 		return err
 	}
-	least := s.Pay.Least(p.Currency)
+	least := s.Least(p.Currency)
 	if p.Request.ByStaff {
 		least = 0
 	}

@@ -146,10 +146,11 @@ func (s *Sale) unsealJSON(sealed []byte, column, row string, into any) error {
 
 // beginBilling makes settle write invoices for a purchase whose buyer is written already.
 func (s *Sale) beginBilling(tx *sql.Tx, id, billing string, to *bank.Address) error {
-	hasAccount, err := store.Changed(tx.Exec(`update purchases set billing = $2
-		where purchase = $1 and exists (select 1 from shop where account != '')`, id, billing))
-	if err != nil || !hasAccount {
+	if seller, err := ReadSeller(context.Background(), tx); err != nil || seller.IBAN == "" {
 		return cmp.Or(err, ErrNoAccount)
+	}
+	if _, err := tx.Exec(`update purchases set billing = $2 where purchase = $1`, id, billing); err != nil {
+		return err
 	}
 	return s.writeAddress(tx, id, to)
 }

@@ -26,7 +26,12 @@ const (
 )
 
 // Providers returns all providers whose keys are set, first the provider that takes new payments.
-func (s *Sale) Providers() pay.Providers { return append(pay.Providers{s.Pay}, s.Former...) }
+func (s *Sale) Providers() pay.Providers {
+	if s.Pay == nil {
+		return s.Former
+	}
+	return append(pay.Providers{s.Pay}, s.Former...)
+}
 
 // providerOf returns the provider that has a purchase's payment. It is not nil once readPayment has succeeded.
 func (s *Sale) providerOf(p *Purchase) pay.Provider { return s.Providers().Named(p.Provider) }

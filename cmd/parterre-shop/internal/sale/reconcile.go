@@ -26,7 +26,7 @@ func (s *Sale) ReconcileDaily(ctx context.Context) {
 	for retry := reconcileRetry; ctx.Err() == nil; {
 		pause := reconcileEvery
 		found, err := s.Reconcile(ctx, time.Now().Add(-reconcileBack))
-		if err != nil {
+		if err != nil && ctx.Err() == nil {
 			s.Log.Warn("comparing with the payment provider failed; trying again", "error", err)
 			pause, retry = retry, min(2*retry, reconcileEvery)
 		} else if retry = reconcileRetry; found > 0 { // some may only have changed while the list was read

@@ -171,6 +171,11 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 	if p.Payment == ByInvoice {
 		return work.Next{Step: Confirm, Write: risk.write(p)}, nil
 	}
+	if s.Pay == nil && work.Now() < p.PayUntil { // another process may have the keys already
+		return work.Next{}, ErrOffline
+	} else if s.Pay == nil {
+		return p.undo(ReasonNotPayable), nil
+	}
 	events := map[*Line]*client.Event{}
 	for _, l := range p.Chosen() {
 		if events[l], err = s.Core.Event(ctx, l.Event); err != nil {

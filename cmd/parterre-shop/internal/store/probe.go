@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
@@ -71,4 +72,21 @@ func probeRights(ctx context.Context, db *sql.DB) error {
 		return errors.New("its user may not make tables: grant it CREATE on the schema")
 	}
 	return nil
+}
+
+// Peek calls read with a database of these keys, if it has a column such as shop.name. It changes nothing.
+func Peek(ctx context.Context, url string, keys *Keys, column string, read func(Querier)) error {
+	db, err := openExisting(url)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = db.Close() }()
+	o, err := readOwner(ctx, db, isPostgres(url))
+	if err != nil || o.name == "" || !slices.Contains(o.columns, column) {
+		return err
+	}
+	if err = o.check(ctx, keys); err == nil {
+		read(db)
+	}
+	return err
 }

@@ -25,6 +25,7 @@ var SealedColumns = []SealedColumn{
 	{"people", "mail", "purchase", "mail", "purchase"},
 	{"people", "name", "purchase", "name", "purchase"},
 	{"refused_addresses", "answer", "address", "answer", "address"},
+	{"settings", "secret", "name", "setting", "name"},
 	{"staff_actions", "why", "action", "why", "action"},
 	{"staff_links", "content", "link", "staff link", "link"},
 	{"staff_passkeys", "content", "passkey", "passkey", "passkey"},

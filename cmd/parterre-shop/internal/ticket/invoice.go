@@ -64,6 +64,9 @@ func (m *Maker) Invoices(ctx context.Context, o *Order) (all []*Invoice, err err
 	var credited int64
 	for k := range invoices {
 		i := &Invoice{Invoice: &invoices[k], Words: o.Words, Payable: invoices.Payable(invoices[k].Number)}
+		if i.Facts == nil && m.InvoiceZone != nil {
+			i.Words = m.Texts.In(o.Lang, m.InvoiceZone)
+		}
 		if i.Facts == nil && i.IsCredit() {
 			i.Corrected = []*sale.Invoice{i.Payable}
 		} else if i.Facts != nil {

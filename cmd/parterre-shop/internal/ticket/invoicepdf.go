@@ -31,8 +31,8 @@ func (m *Maker) InvoicePDF(ctx context.Context, i *Invoice) ([]byte, error) {
 	doc.AddPage()
 	if logo != nil {
 		err = doc.Picture(logo, addressLeft, margin, addressWidth, logoHeight)
-	} else if m.Logo != nil && i.Facts != nil {
-		m.Logo.draw(doc, addressLeft, margin, addressWidth, logoHeight*2/3)
+	} else if m.InvoiceLogo != nil && i.Facts != nil {
+		m.InvoiceLogo.draw(doc, addressLeft, margin, addressWidth, logoHeight*2/3)
 	}
 	i.drawHead(doc)
 	i.drawLines(doc)

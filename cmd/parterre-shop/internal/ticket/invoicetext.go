@@ -5,7 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 // The methods here word an invoice, for its PDF file and its page. An invoice without Facts is of an earlier version,
@@ -17,6 +19,12 @@ func (i *Invoice) Seller() []string {
 	if i.Facts == nil {
 		return filled(append(a.Lines(a.Country), a.VATNumber)...)
 	}
+	return SellerLines(a, i.Words)
+}
+
+// SellerLines returns a seller's address and tax numbers, as today's invoices have them.
+func SellerLines(a *bank.Account, w *words.Words) []string {
+	i := &Invoice{Words: w}
 	return append(a.Letter(a.Country),
 		filled(i.labelled("invoice_vat_number", a.VATNumber), i.labelled("invoice_tax_number", a.TaxNumber))...)
 }

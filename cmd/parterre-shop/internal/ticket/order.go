@@ -27,6 +27,9 @@ type Maker struct {
 	Texts   words.Texts
 	Fonts   *pdf.Fonts    // for paper; nil = the built-in one only
 	Returns time.Duration // until how long before an event buyers can return tickets; 0 = never
+	// Issued invoices must not follow the settings' pages. These are for invoices without a logo or a zone of their own.
+	InvoiceLogo *Logo
+	InvoiceZone *time.Location // nil = Zone
 
 	cuts catalog.Recent[[]byte]
 }

@@ -40,6 +40,9 @@ func (v *visit) start(event *catalog.Event) error {
 	if err != nil {
 		return err
 	}
+	if v.cannotPay(event, event.Types(r.IsMember), &r) {
+		return v.goTo(event.Path())
+	}
 	var p *sale.Purchase
 	for _, needed := range []rights{{}, {IsMember: r.IsMember}, {Code: r.Code}, r} {
 		if p, err = v.newPurchase(needed.purpose(), event.Key()); err == nil {

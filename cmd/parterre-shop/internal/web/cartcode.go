@@ -13,11 +13,12 @@ import (
 type cartCodes struct {
 	Coded, Card *codes.Code
 	BuysCard    bool  // so Card pays nothing
+	IsOffline   bool  // nothing can be paid online
 	Least       int64 // the smallest sum that can be paid online
 }
 
 func (v *visit) readCartCodes(p *sale.Purchase) (c cartCodes, err error) {
-	c.Least = v.Sale.Pay.Least(p.Currency)
+	c.Least, c.IsOffline = v.Sale.Least(p.Currency), !v.Sale.IsOnline() && p.Step == sale.Cart
 	if c.Coded, err = v.Sale.FindCode(v.r.Context(), p.Code); err != nil {
 		return c, err
 	}
@@ -67,6 +68,8 @@ func (p *orderPage) cardBalance() int64 {
 // LeastNote says how the smallest sum that can be paid online affects the cart, or returns "".
 func (p *orderPage) LeastNote() string {
 	switch left, least := p.LeftToPay(), p.Money(p.Least, p.Currency); {
+	case left > 0 && p.IsOffline:
+		return p.Note("offline")
 	case left > 0 && left < p.Least:
 		return p.T("least_sum", least)
 	case left > 0 && p.ToPay()-p.cardBalance() < left:

@@ -50,7 +50,7 @@ func (v *visit) readCode(text string, at *catalog.Event, in *sale.Purchase) (c *
 		try.Cart, try.CartBegan = in.ID, time.UnixMilli(in.Created)
 	}
 	switch {
-	case !v.guard.Allows(try, time.Now()):
+	case !v.Guesses.Allows(try, time.Now()):
 		wrong = "code_slow"
 	case c == nil:
 		wrong = "code_unknown"

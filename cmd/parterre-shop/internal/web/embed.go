@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,12 +19,11 @@ import (
 // ReadOrigins checks the sites that may embed the seat map, and returns them as browsers name them.
 func ReadOrigins(sites []string) (origins []string, err error) {
 	for _, site := range sites {
-		u, err := url.Parse(strings.ToLower(strings.TrimSpace(site)))
-		if err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Hostname() == "" || strings.Contains(u.Host, "*") {
+		origin := setting.Origin(site)
+		if origin == "" {
 			return nil, fmt.Errorf("--embed-in: %q is not the address of a site, such as https://www.theatre.example", site)
 		}
-		usualPort := map[string]string{"http": ":80", "https": ":443"}[u.Scheme]
-		origins = append(origins, u.Scheme+"://"+strings.TrimSuffix(u.Host, usualPort))
+		origins = append(origins, origin)
 	}
 	return origins, nil
 }
@@ -125,6 +123,7 @@ func (v *visit) sendEmbeddedShow() error {
 // sendEmbeddedMap sends the attributes of a seat map. The form's field names has what the last answer had in it.
 func (v *visit) sendEmbeddedMap(event *catalog.Event) error {
 	page := &eventPage{Event: event, Types: event.Types(false)}
+	page.isAtBoxOffice = v.isAtBoxOffice(event, page.Types)
 	percent, err := v.Catalog.Share(v.r.Context(), event)
 	if err != nil || page.Closed() != "" || percent < setting.Everybody { // a silent launch needs the shop's cookie
 		return cmp.Or(err, errNotFound) // the script leads to the shop's page

@@ -47,7 +47,8 @@ type eventPage struct {
 	List   *waitingList // nil = none is offered
 	needed rights       // for the places that Token reaches
 
-	isFeeShared bool // the open cart has a fee per order, and a choice here adds nothing to it
+	isAtBoxOffice bool // the visitor has no way to pay
+	isFeeShared   bool // the open cart has a fee per order, and a choice here adds nothing to it
 }
 
 // Facts returns what the page says of the show.
@@ -82,6 +83,8 @@ func (p *eventPage) Closed() string {
 		return "season_only"
 	case !p.OnSale(), p.HasClosed():
 		return "not_on_sale"
+	case p.isAtBoxOffice:
+		return "at_box_office"
 	}
 	return ""
 }
@@ -141,6 +144,9 @@ func (v *visit) showChoice(page *eventPage, title string, allotments ...string) 
 	}
 	if page.Former, err = v.orderAt(v.r.FormValue("left")); err != nil {
 		return err
+	}
+	if page.isAtBoxOffice = v.cannotPay(page.Event, page.Types, &page.rights); page.isAtBoxOffice {
+		page.List = nil // its offers are paid online
 	}
 	if page.Closed() == "" {
 		if page.Token, err = v.mapToken(page, next.id, allotments...); err != nil {

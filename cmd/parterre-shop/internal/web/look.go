@@ -3,11 +3,9 @@ package web
 import (
 	"bytes"
 	"encoding/base64"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math"
 	"net/http"
 	"os"
 	"strconv"
@@ -37,7 +35,7 @@ func ReadLook(colour, logo, typeface string) (l Look, err error) {
 	if colour != "" && !setting.IsColour(colour) {
 		return l, fmt.Errorf("--colour: %q is not a colour such as %s", colour, plainColour)
 	}
-	if colour != "" && contrast(colour) < minContrast {
+	if colour != "" && !setting.IsDark(colour) {
 		return l, fmt.Errorf("--colour: white letters cannot be read on %s; take a darker one", colour)
 	}
 	l.Colour = colour
@@ -50,14 +48,20 @@ func ReadLook(colour, logo, typeface string) (l Look, err error) {
 	return l, nil
 }
 
-// readLogo reads the file of a logo. Pages get a PNG or JPEG file within an SVG file, so that the icon has one address.
-func (l *Look) readLogo(name string) (err error) {
+func (l *Look) readLogo(name string) error {
 	if name == "" {
 		return nil
 	}
-	if l.Logo, err = os.ReadFile(name); err != nil {
+	file, err := os.ReadFile(name)
+	if err != nil {
 		return err
 	}
+	return l.SetLogo(file)
+}
+
+// SetLogo takes the file of a logo. Pages get a PNG or JPEG file within an SVG file, so that the icon has one address.
+func (l *Look) SetLogo(file []byte) error {
+	l.Logo = file
 	l.Printed, l.NotPrinted = ticket.ReadLogo(l.Logo)
 	if media := http.DetectContentType(l.Logo); strings.HasPrefix(media, "image/") {
 		l.Logo = fmt.Appendf(nil, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 64 64">`+
@@ -79,19 +83,6 @@ func readTypeface(name string) ([]byte, error) {
 		err = errors.New("it is no WOFF2 file")
 	}
 	return file, err
-}
-
-// minContrast to white leaves 4.5 to the pages' ground, as WCAG 2.2 wants it.
-const minContrast = 5
-
-// contrast returns a colour's contrast to white, as WCAG 2.2 defines it.
-func contrast(colour string) float64 {
-	channels, _ := hex.DecodeString(colour[1:]) // it was checked
-	luminance := 0.0
-	for i, weight := range []float64{0.2126, 0.7152, 0.0722} {
-		luminance += weight * math.Pow((float64(channels[i])/255+0.055)/1.055, 2.4)
-	}
-	return 1.05 / (luminance + 0.05)
 }
 
 const typefaceStyle = `@font-face {

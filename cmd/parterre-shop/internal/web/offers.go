@@ -89,7 +89,7 @@ func (o *offers) ofAll(dates []*catalog.Event) (best offer) {
 				best.Price, best.lowest = next.Price, next.lowest
 			}
 			if !next.IsFew {
-				best.State, best.IsFew = "", false
+				best.State, best.IsFew = next.State, false
 			}
 		}
 	}
@@ -127,7 +127,9 @@ func (o *offers) offer(e *catalog.Event, ticketType string, left *catalog.Stock,
 	if found.Price = o.T("from", o.Money(found.lowest, e.Currency)); slices.Max(prices) == 0 {
 		found.Price = o.T("is_free")
 	}
-	if found.IsFew {
+	if o.isAtBoxOffice(e, append(e.Types(o.isMember), ticketType)) {
+		found.State, found.IsFew = o.T("at_box_office"), false
+	} else if found.IsFew {
 		found.State = o.T("few_left")
 	}
 	return found

@@ -304,6 +304,8 @@ func (v *visit) checkOut(p *sale.Purchase) error {
 	}
 	if err := v.Sale.Checkout(v.r.Context(), p.ID, who); errors.Is(err, sale.ErrTooSmall) {
 		return v.goTo(v.Tickets.PathOf(p) + "?note=too_small")
+	} else if errors.Is(err, sale.ErrOffline) {
+		return v.goTo(v.Tickets.PathOf(p) + "?note=offline")
 	} else if err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
@@ -24,7 +25,7 @@ func newVisit(t *testing.T) (v *visit, answer *httptest.ResponseRecorder) {
 	}
 	t.Cleanup(core.Close)
 	tickets := &ticket.Maker{Catalog: &catalog.Catalog{Core: core}, Zone: time.UTC}
-	tickets.Sale = &sale.Sale{Store: storetest.Open(t, storetest.Database(t)), Core: core}
+	tickets.Sale = &sale.Sale{Store: storetest.Open(t, storetest.Database(t)), Core: core, Pay: &stripe.Client{}}
 	s := &Server{
 		Keys: tickets.Sale.Store.Keys,
 		Sale: tickets.Sale, Catalog: tickets.Catalog.Public(), Tickets: tickets,

@@ -89,6 +89,8 @@ func (r *Route) isLarge() bool { return r.Body.Bytes > maxNodeBytes }
 func (v *visit) open(route *Route) error {
 	v.scope = route.Scope
 	switch event := v.r.PathValue("event"); {
+	case v.isClosedFor(route):
+		return v.showSoon(route)
 	case event != "" && !v.Catalog.IsOwn(event):
 		return errNotFound
 	case event != "" && route.Who == ByNodes && route.Scope != Rooms: // nodes would show a draft

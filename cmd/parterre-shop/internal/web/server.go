@@ -30,6 +30,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/watch"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
@@ -70,12 +71,14 @@ type Server struct {
 	AddressHeader string
 	// EmbedIn are the origins of the sites in which buyers may choose places.
 	EmbedIn []string
+	House   *venue.House
+	// Guesses counts the wrong codes.
+	Guesses *codes.Guard
 
 	seasons   catalog.Recent[*client.SeatMap] // by path
 	feed      catalog.Recent[[]byte]
 	postponed catalog.Recent[*time.Time] // by event and start
 	proxy     http.Handler
-	guard     codes.Guard
 }
 
 // policy allows nothing from elsewhere: neither script nor style in the page, and no frames around it.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -43,6 +44,22 @@ func Load(dir string) (Texts, error) {
 	return own, nil
 }
 
+// Filled returns a copy in which other texts stand in place of the empty ones, as those of files do.
+func (t Texts) Filled(others Texts) Texts {
+	filled := Texts{}
+	for lang := range t {
+		filled[lang] = maps.Clone(t[lang])
+		for key, text := range others[lang] {
+			filled[lang][key] = cmp.Or(t[lang][key], Tidy(text))
+		}
+	}
+	spread(filled)
+	return filled
+}
+
+// Tidy returns a long text without the spaces around it and at the ends of its lines.
+func Tidy(text string) string { return strings.TrimSpace(lineEnds.ReplaceAllString(text, "")) }
+
 // lineEnds matches the spaces at the ends of lines. They are invisible, and a line with nothing else ends a paragraph.
 var lineEnds = regexp.MustCompile(`(?m)[\t\p{Zs}]+$`)
 
@@ -55,7 +72,7 @@ func load(texts map[string]string, file string) error {
 		return err
 	}
 	key := strings.TrimSuffix(filepath.Base(file), ".txt")
-	text := strings.TrimSpace(lineEnds.ReplaceAllString(string(content), ""))
+	text := Tidy(string(content))
 	was, known := texts[key]
 	isName := strings.HasPrefix(key, "type_") || strings.HasPrefix(key, hallPrefix)
 	switch {
@@ -63,7 +80,7 @@ func load(texts map[string]string, file string) error {
 		return nil
 	case !known && !isName:
 		return fmt.Errorf("%s: there is no text %q", file, key)
-	case !isName && !isOwn(key) && !slices.Equal(values.FindAllString(text, -1), values.FindAllString(was, -1)):
+	case !isName && !IsOwn(key) && !slices.Equal(values.FindAllString(text, -1), values.FindAllString(was, -1)):
 		return fmt.Errorf("%s: it must have the same %%s in the same order as %q", file, was)
 	}
 	texts[key] = text
@@ -95,7 +112,8 @@ func (w *Words) Own() []string { return w.written(legal) }
 // Advice returns the names of the other pages that the organiser has written.
 func (w *Words) Advice() []string { return w.written(advice) }
 
-func isOwn(key string) bool {
+// IsOwn reports whether only an organiser can write a text.
+func IsOwn(key string) bool {
 	return key == "contact" || slices.Contains(legal, key) || slices.Contains(advice, key)
 }
 

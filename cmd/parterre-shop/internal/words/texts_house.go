@@ -6,6 +6,19 @@ var houseTexts = table{
 	"privacy": {"", "", ""},
 	"imprint": {"", "", ""},
 
+	"soon_title": {"Tickets soon", "Tickets in Kürze", "Billets bientôt en vente"},
+	"soon_text": {
+		"The online sale has not begun yet. Please come back later.",
+		"Der Onlineverkauf hat noch nicht begonnen. Schauen Sie bald wieder vorbei.",
+		"La vente en ligne n’a pas encore commencé. Revenez bientôt.",
+	},
+	"at_box_office": {"Tickets at the box office", "Tickets an der Kasse", "Billets au guichet"},
+	"note_offline": {
+		"We take no payments online. Please ask the box office for anything that has to be paid.",
+		"Wir nehmen online keine Zahlungen an. Alles Kostenpflichtige erhalten Sie an der Kasse.",
+		"Nous n’acceptons pas de paiement en ligne. Pour tout ce qui est payant, adressez-vous au guichet.",
+	},
+
 	"terms_title":   {"Terms", "AGB", "Conditions générales"},
 	"privacy_title": {"Privacy", "Datenschutz", "Protection des données"},
 	"imprint_title": {"Legal notice", "Impressum", "Mentions légales"},

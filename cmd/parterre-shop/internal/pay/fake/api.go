@@ -73,7 +73,11 @@ func (p *Provider) open(r *http.Request) any {
 	if amount < cmp.Or(minimums[currency], 50) {
 		return invalid("amount_too_small")
 	}
-	s := &session{object: newObject("cs", "open", amount, metadataOf(r.PostForm, "metadata")), asked: r.PostForm}
+	kind := "cs_live"
+	if strings.Contains(r.Header.Get("Authorization"), "_test_") {
+		kind = "cs_test"
+	}
+	s := &session{object: newObject(kind, "open", amount, metadataOf(r.PostForm, "metadata")), asked: r.PostForm}
 	s.currency, s.url = currency, "http://"+r.Host+"/pay/"+s.id
 	p.sessions[s.id] = s
 	p.newest = append(p.newest, s)
@@ -165,14 +169,6 @@ func (p *Provider) release(i *intent, version string) {
 
 func (p *Provider) readAccount(*http.Request) any {
 	return fields{"id": "acct_1", "object": "account", "charges_enabled": true}
-}
-
-func (p *Provider) listWebhooks(*http.Request) any {
-	endpoints := []fields{}
-	if p.Webhook != "" {
-		endpoints = append(endpoints, fields{"id": "we_1", "url": p.Webhook, "status": "enabled", "enabled_events": p.Events})
-	}
-	return fields{"object": "list", "data": endpoints, "has_more": false}
 }
 
 func (p *Provider) listMethods(*http.Request) any {

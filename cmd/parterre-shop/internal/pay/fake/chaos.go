@@ -196,9 +196,14 @@ func send(w http.ResponseWriter, a *answer) {
 
 // announce sends a webhook: once, as a rule.
 func (p *Provider) announce(kind string, about fields) {
-	if p.Webhook == "" || !slices.Contains(p.Events, kind) {
-		return
+	for _, to := range p.allEndpoints() {
+		if slices.Contains(to.events, kind) {
+			p.announceTo(to, kind, about)
+		}
 	}
+}
+
+func (p *Provider) announceTo(to endpoint, kind string, about fields) {
 	times := 1
 	switch luck := rand.Float64(); {
 	case luck < p.Chaos:
@@ -213,18 +218,18 @@ func (p *Provider) announce(kind string, about fields) {
 	for range times {
 		guard.Task(nil, "sending a webhook").Go(func() {
 			time.Sleep(rand.N(delay + 1))
-			p.post(body)
+			to.post(body)
 		})
 	}
 }
 
-func (p *Provider) post(body []byte) {
-	request, err := http.NewRequest(http.MethodPost, p.Webhook, bytes.NewReader(body))
+func (e *endpoint) post(body []byte) {
+	request, err := http.NewRequest(http.MethodPost, e.url, bytes.NewReader(body))
 	if err != nil {
 		return
 	}
 	at := strconv.FormatInt(now(), 10)
-	request.Header.Set("Stripe-Signature", "t="+at+",v1="+stripe.SignWebhook(p.WebhookSecret, at, body))
+	request.Header.Set("Stripe-Signature", "t="+at+",v1="+stripe.SignWebhook(e.secret, at, body))
 	if answer, err := http.DefaultClient.Do(request); err == nil {
 		_ = answer.Body.Close()
 	}

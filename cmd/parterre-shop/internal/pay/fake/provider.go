@@ -39,22 +39,23 @@ type Provider struct {
 	// Ago dates new balance transactions back.
 	Ago time.Duration
 
-	mu       sync.Mutex
-	sessions map[string]*session
-	intents  map[string]*intent
-	newest   []*session // the newest is last, as in the next three fields
-	refunds  []*refund
-	disputes []*dispute
-	history  []*transaction
-	balance  int64 // of all currencies together, pending or not: it decides which refunds wait
-	today    int
-	agenda   map[int][]func() // by day
-	answers  map[string]*answer
-	planned  map[string]Trouble     // by route
-	admitted map[string][]time.Time // in the last second, by route; "" = all
-	counts   map[string]int
-	calls    []Call
-	mux      form.Mux
+	mu        sync.Mutex
+	sessions  map[string]*session
+	intents   map[string]*intent
+	newest    []*session // the newest is last, as in the next three fields
+	refunds   []*refund
+	disputes  []*dispute
+	history   []*transaction
+	balance   int64 // of all currencies together, pending or not: it decides which refunds wait
+	today     int
+	agenda    map[int][]func() // by day
+	answers   map[string]*answer
+	planned   map[string]Trouble     // by route
+	admitted  map[string][]time.Time // in the last second, by route; "" = all
+	counts    map[string]int
+	calls     []Call
+	endpoints []endpoint // that were made through the API
+	mux       form.Mux
 }
 
 // Call is a call of the API.
@@ -86,6 +87,8 @@ func New() *Provider {
 	p.route("GET /v1/reporting/report_runs", func(*http.Request) any { return fields{"object": "list", "data": []any{}} })
 	p.route("GET /v1/account", p.readAccount)
 	p.route("GET /v1/webhook_endpoints", p.listWebhooks)
+	p.route("POST /v1/webhook_endpoints", p.addWebhook)
+	p.route("DELETE /v1/webhook_endpoints/{id}", p.removeWebhook)
 	p.route("GET /v1/payment_method_configurations", p.listMethods)
 	p.mux.HandleUnread("GET /pay/{id}", p.showPage)
 	p.mux.Handle("POST /pay/{id}", anyForm, form.Send, p.takePage)

@@ -16,6 +16,18 @@ import (
 // Check tries the key, and looks at the webhook and the payment methods. It changes nothing. webhook is the address at
 // which the shop takes webhooks. The text says what was found, and the error what is missing, a line for each thing.
 func (s *Client) Check(ctx context.Context, webhook string) (found string, err error) {
+	if found, err = s.CheckAccount(ctx); found == "" { // Stripe cannot be asked
+		return "", err
+	}
+	err = errors.Join(s.checkWebhook(ctx, webhook), err)
+	if s.WebhookSecret != "" && !strings.HasPrefix(s.WebhookSecret, "whsec_") {
+		err = errors.Join(err, errors.New(WebhookVariable+" does not begin with whsec_: copy the webhook's signing secret"))
+	}
+	return found, err
+}
+
+// CheckAccount works like Check, without the webhook.
+func (s *Client) CheckAccount(ctx context.Context) (found string, err error) {
 	if s.Secret == "" {
 		return "", pay.ErrNoKeys
 	}
@@ -44,11 +56,7 @@ func (s *Client) Check(ctx context.Context, webhook string) (found string, err e
 	if isTest {
 		found += "; the key is for tests, so no money moves"
 	}
-	err = errors.Join(err, s.checkWebhook(ctx, webhook), lacking)
-	if s.WebhookSecret != "" && !strings.HasPrefix(s.WebhookSecret, "whsec_") {
-		err = errors.Join(err, errors.New(WebhookVariable+" does not begin with whsec_: copy the webhook's signing secret"))
-	}
-	return found, err
+	return found, errors.Join(err, lacking)
 }
 
 // Ping reads the list of reports. A small account may make only 10,000 reads a month, but reads of reports do not count
@@ -71,17 +79,10 @@ func unreadable(what string, err error) error {
 }
 
 func (s *Client) checkWebhook(ctx context.Context, address string) error {
-	type endpoint struct {
-		named
-		URL    string   `json:"url"`
-		Status string   `json:"status"`
-		Events []string `json:"enabled_events"`
-	}
-	endpoints, err := collect(list[endpoint](ctx, s, "webhook_endpoints", ""))
+	endpoints, err := s.endpointsAt(ctx, address)
 	if err != nil {
 		return unreadable("the list of webhooks", err)
 	}
-	endpoints = slices.DeleteFunc(endpoints, func(e endpoint) bool { return e.URL != address })
 	if len(endpoints) == 0 {
 		return fmt.Errorf("no webhook leads to %s: make one with the events %s", address, strings.Join(WebhookEvents, ", "))
 	}

@@ -33,7 +33,10 @@ const (
 	WebhookVariable = "STRIPE_WEBHOOK_SECRET"
 )
 
-const providerName, urlFlag = "Stripe", "stripe"
+const providerName = "Stripe"
+
+// URLFlag is the flag for [Client.URL].
+const URLFlag = "stripe"
 
 // Setup makes a client from a shop's settings.
 var Setup = pay.Setup{
@@ -42,10 +45,10 @@ var Setup = pay.Setup{
 		{Name: KeyVariable, Help: "Stripe's secret key"},
 		{Name: WebhookVariable, Help: "Stripe's secret for webhooks, which go to /webhooks/payment"},
 	},
-	Flags: []pay.Setting{{Name: urlFlag, Help: "address of another provider with Stripe's API"}},
+	Flags: []pay.Setting{{Name: URLFlag, Help: "address of another provider with Stripe's API"}},
 	New: func(values map[string]string, network *http.Client) pay.Provider {
 		return &Client{
-			URL: values[urlFlag], Secret: values[KeyVariable], WebhookSecret: values[WebhookVariable], HTTP: network,
+			URL: values[URLFlag], Secret: values[KeyVariable], WebhookSecret: values[WebhookVariable], HTTP: network,
 		}
 	},
 }

@@ -103,6 +103,9 @@ func TestRequestsFollowStripesDocument(t *testing.T) {
 	ok(nil, s.Ping(ctx))
 	bank.Webhook = "https://shop.test/webhooks/payment"
 	ok(s.Check(ctx, bank.Webhook))
+	made, _, err := s.AddWebhook(ctx, bank.Webhook)
+	ok(made, err)
+	ok(nil, s.RemoveWebhooks(ctx, bank.Webhook, made))
 }
 
 func TestStripesDocumentHasTheEventsOfWebhooks(t *testing.T) {
@@ -191,6 +194,13 @@ func TestCallsAreInStripesShape(t *testing.T) {
 	}
 	ok(s.Balance(ctx))
 	ok(nil, s.Ping(ctx))
+	if made, _, err := s.AddWebhook(ctx, "https://shop.test/webhooks/payment"); err != nil || made == "" {
+		t.Errorf("the webhook %q: %v", made, err)
+	}
+	ok(nil, s.RemoveWebhooks(ctx, "https://example.com/my/webhook/endpoint", "")) // the mock lists this one
+	if !strings.HasPrefix(p.ID, stripe.TestPayments) {
+		t.Errorf("a payment with a key for tests is named %s", p.ID)
+	}
 	// The mock's account is not set up for the shop, but all of it can be read.
 	_, err = s.Check(ctx, "https://shop.test/webhooks/payment")
 	if _, refused := errors.AsType[*stripe.Error](err); refused || err == nil ||

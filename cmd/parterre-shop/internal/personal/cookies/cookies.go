@@ -40,6 +40,7 @@ var (
 	Visitor  = ofBuyer("visitor", "/", 30*day)
 	_        = ofBuyer("visitor", "/e/", 30*day) // as releases have set it
 	Language = ofBuyer("lang", "/", 365*day)
+	Preview  = ofBuyer("preview", "/", 2*time.Hour)    // lets staff see a closed shop
 	SignIn   = ofBuyer("sign-in", "/", 10*time.Minute) // long enough to find the second factor; staff have it, too
 )
 

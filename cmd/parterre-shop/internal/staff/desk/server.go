@@ -28,6 +28,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -54,6 +55,7 @@ type Server struct {
 	Books       reports.Books
 	Payouts     *payouts.Importer
 	Codes       codes.List
+	House       *venue.House
 	Settings    setting.Tables
 	Sessions    *session.Sessions
 	People      *people.People
@@ -61,10 +63,11 @@ type Server struct {
 	HelpDesk *helpdesk.Desk
 	// Frames are the origins of pages that may show the search for orders in a frame.
 	Frames []string
+	// LastSaves has the last save of each route. It outlasts the server, which a save may replace.
+	LastSaves *sync.Map
 
-	routes    *form.Mux
-	lastSaves sync.Map                   // by route: the last save
-	halls     catalog.Recent[*HallNames] // by chart
+	routes *form.Mux
+	halls  catalog.Recent[*HallNames] // by chart
 }
 
 // The roles, as the cluster names them.

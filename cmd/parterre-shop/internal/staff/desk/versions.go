@@ -29,7 +29,7 @@ func (r Route) Of(version VersionReader) Route {
 
 // sameSetting gives the routes that change one setting the same name.
 var sameSetting = strings.NewReplacer(
-	"/cancel", "/state", "/{allotment}/open", "", "/share", "/room", "/times", "/page")
+	"/cancel", "/state", "/{allotment}/open", "", "/share", "/room", "/times", "/page", "/organisation", "/account")
 
 // saveSetting calls the route's handler unless the setting has changed since the form was shown. The forms of a setting
 // take turns, so of two at once the second is stale. A form that is sent twice is done once, and leads to the same
@@ -50,7 +50,7 @@ func (v *Visit) saveSetting() error {
 	seen, sent := v.R.FormValue(VersionField), Digest(v.R.URL.Path, v.R.Form, v.R.MultipartForm) // files by name and size
 	// A version may have parts, of which the forms of older releases have only the first.
 	if seen != "" && !strings.HasPrefix(v.FormVersion+".", seen+".") {
-		last, _ := v.lastSaves.Load(v.route.Pattern)
+		last, _ := v.LastSaves.Load(v.route.Pattern)
 		if last, _ := last.(save); last.form == sent && last.version == v.FormVersion {
 			return v.Done(last.ledTo, "Saved.")
 		}
@@ -60,7 +60,7 @@ func (v *Visit) saveSetting() error {
 		return err
 	}
 	if version, err := v.route.Version(v); err == nil && v.W.Header().Get("Location") != "" {
-		v.lastSaves.Store(v.route.Pattern, save{sent, version, v.W.Header().Get("Location")})
+		v.LastSaves.Store(v.route.Pattern, save{sent, version, v.W.Header().Get("Location")})
 	}
 	return nil
 }

@@ -180,9 +180,11 @@ func (v *visit) end(way, tendered string, failed error) error {
 	switch {
 	case errors.Is(failed, sale.ErrSumChanged):
 		return v.soldNothing(desk.ErrSumChanged)
+	case errors.Is(failed, sale.ErrOffline):
+		return desk.Invalid("The shop takes no online payments. Take this sum in another way.")
 	case errors.Is(failed, sale.ErrTooSmall):
 		return desk.Invalid("The smallest online payment is %s. Take this sum in another way.",
-			v.Money(v.Sale.Pay.Least(v.cart.Currency), v.cart.Currency))
+			v.Money(v.Sale.Least(v.cart.Currency), v.cart.Currency))
 	case failed != nil:
 		return failed
 	}

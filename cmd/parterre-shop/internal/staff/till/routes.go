@@ -18,10 +18,10 @@ const (
 
 // Routes are the lines of this area's routes. All but the first two are those of releases.
 var Routes = desk.Area(files,
-	desk.Get(desk.BoxOffice, desk.Filtered, tillPath, showTill),
-	desk.Submit(desk.BoxOffice, desk.Filtered, tillPath, tillForm, withCart(answer)),
+	desk.Get(desk.BoxOffice, desk.Filtered, tillPath, ifReady(showTill)),
+	desk.Submit(desk.BoxOffice, desk.Filtered, tillPath, tillForm, ifReady(withCart(answer))),
 	desk.Get(desk.BoxOffice, desk.OfEvent, eventRoute, retired(goToTill)),
-	desk.Submit(desk.BoxOffice, desk.OfEvent, eventRoute, desk.TicketsForm, retired(withCart(sellAtOnce))),
+	desk.Submit(desk.BoxOffice, desk.OfEvent, eventRoute, desk.TicketsForm, ifReady(retired(withCart(sellAtOnce)))),
 	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/exchange/{event}", retired(goToTill)),
 	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/exchange/{event}", desk.TicketsForm,
 		retired(withCart(sellAtOnce))),
@@ -32,3 +32,13 @@ var Routes = desk.Area(files,
 )
 
 var tillForm = form.Small.With(desk.Paragraph, "why").With(desk.LongText, "places")
+
+// ifReady keeps a new shop from beginning a sale whose receipt would lack the seller or the VAT.
+func ifReady(do desk.Handler) desk.Handler {
+	return func(v *desk.Visit) error {
+		if err := v.House.CheckTill(v.R.Context()); err != nil {
+			return err
+		}
+		return do(v)
+	}
+}

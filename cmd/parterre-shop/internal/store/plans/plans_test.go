@@ -29,6 +29,8 @@ var allowedScans = []allowedScan{
 	{`invoices|purchases_created`, `\(select invoices from shop\)|max\((number|created)\)`, "only the last rows"},
 	{`purchases_created`, `order by created desc limit 50`, "the newest orders"},
 	{`positions`, `^delete from positions`, "a row for each partition"},
+	{`settings`, ``, "a row for each field of the settings' pages"},
+	{`vat_rates`, `order by scope, category limit 1`, "the first row of the index"},
 	{`coins`, ``, "a row for each currency"},
 	{`staff_sessions|stewards|hall_changes`, ``, "a few rows, which are deleted when they end"},
 	{

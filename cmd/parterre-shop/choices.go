@@ -1,0 +1,157 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+)
+
+// choices are the settings that staff can change while a shop runs.
+type choices struct {
+	name, from string
+	mailServer string // "" = none
+	zone       *time.Location
+	firstZone  *time.Location // see venue.FirstZone; nil = zone
+	returns    time.Duration
+	look       web.Look
+	embedIn    []string
+	texts      words.Texts
+	provider   pay.Provider // nil = none
+	former     pay.Providers
+	isOffline  bool
+	isClosed   bool
+}
+
+// give notes the flag, variable or file that has set a flag or a variable. The first source counts.
+func (c *config) give(name, source string) {
+	if c.given == nil {
+		c.given = venue.Sources{}
+	}
+	c.given[name] = cmp.Or(c.given[name], source)
+}
+
+// sources returns the source of each setting that no page can change. texts are those of --texts.
+func (c *config) sources(texts words.Texts) venue.Sources {
+	all := venue.Sources{venue.MailHost: c.secretsFile, venue.Payments: c.secretsFile}
+	maps.Copy(all, c.given)
+	if c.mailServer != "" {
+		all[venue.MailHost] = cmp.Or(c.given[mailVariable], mailVariable)
+	}
+	for _, setup := range providers {
+		if c.provider != nil && c.provider.Name() == setup.Name {
+			all[venue.Payments] = cmp.Or(c.given[setup.Secrets[0].Name], setup.Secrets[0].Name)
+		}
+	}
+	for key, text := range texts[words.Languages[0]] {
+		if text != "" && words.IsOwn(key) {
+			all[key] = filepath.Join(c.texts, "*", key+".txt")
+		}
+	}
+	return all
+}
+
+// usualValues returns what the pages show of flags and files, or of their defaults.
+func (c *config) usualValues(texts words.Texts) venue.Values {
+	values := venue.Values{
+		venue.Name: c.name, venue.Sender: c.from, venue.Zone: c.zone.String(), venue.Returns: c.returns.String(),
+		venue.Colour: c.look.Colour, venue.EmbedIn: strings.Join(c.embedIn, "\n"),
+		venue.Contact: texts.In("", nil).T(venue.Contact), venue.Imprint: texts.In("", nil).T(venue.Imprint),
+	}
+	if c.zone == time.Local {
+		delete(values, venue.Zone)
+	}
+	if c.from == noSender {
+		delete(values, venue.Sender)
+	}
+	if server, err := post.Dial(c.mailServer); err == nil {
+		values[venue.MailHost] = server.String()
+	}
+	if c.provider != nil {
+		values[venue.Payments] = venue.Online
+	}
+	for lang := range texts {
+		for _, key := range venue.LegalTexts {
+			values[venue.TextName(key, lang)] = texts[lang][key]
+		}
+	}
+	return values
+}
+
+// usualChoices returns the choices of a shop whose staff have saved nothing.
+func (c *config) usualChoices(texts words.Texts) *choices {
+	return &choices{
+		name: c.name, from: c.from, mailServer: c.mailServer, zone: c.zone, returns: c.returns, look: c.look,
+		embedIn: c.embedIn, texts: texts, provider: c.provider, former: c.former,
+	}
+}
+
+// choose reads what staff have saved, and puts it in place of the defaults.
+func (c *config) choose(ctx context.Context, db store.Querier, keys *store.Keys, texts words.Texts) (*choices, error) {
+	saved, err := venue.Read(ctx, db, keys, c.sources(texts))
+	if err != nil {
+		return nil, err
+	}
+	ch := c.usualChoices(saved.Texts(texts))
+	for name, value := range saved.Values {
+		if err := ch.set(name, value); err != nil {
+			return nil, fmt.Errorf("the saved setting %s: %w", name, err)
+		}
+	}
+	ch.mailServer, ch.isClosed = cmp.Or(ch.mailServer, venue.MailServer(saved)), saved.IsClosed()
+	if key, webhookSecret := venue.StripeKeys(saved); key != "" && c.secretsFile == "" {
+		if account := c.payments.stripe(key, webhookSecret); ch.provider == nil {
+			ch.provider = account
+		} else if ch.providers().Named(account.Name()) == nil { // a flag has chosen another provider
+			ch.former = append(slices.Clip(ch.former), account)
+		}
+	}
+	ch.isOffline = ch.isOffline || ch.provider == nil && c.secretsFile != ""
+	return ch, nil
+}
+
+func (ch *choices) set(name, value string) (err error) {
+	if value == "" {
+		return nil
+	}
+	switch name {
+	case venue.Name:
+		ch.name = value
+	case venue.Sender:
+		ch.from = value
+	case venue.Zone:
+		ch.zone, err = time.LoadLocation(value)
+	case venue.FirstZone:
+		ch.firstZone, _ = time.LoadLocation(value) // nil = this machine does not know it
+	case venue.Returns:
+		ch.returns, err = time.ParseDuration(value)
+	case venue.Colour:
+		ch.look.Colour = value
+	case venue.Logo:
+		file, err := base64.StdEncoding.DecodeString(value)
+		return cmp.Or(err, ch.look.SetLogo(file))
+	case venue.EmbedIn:
+		ch.embedIn = strings.Fields(value)
+	case venue.Payments:
+		ch.isOffline = value == venue.Offline
+	}
+	return err
+}
+
+// providers returns all providers whose keys are set.
+func (ch *choices) providers() pay.Providers {
+	return (&sale.Sale{Pay: ch.provider, Former: ch.former}).Providers()
+}

@@ -1,0 +1,176 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/listing"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/nodes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
+	"github.com/parterre/parterre/internal/guard"
+)
+
+// edition has the parts of a shop for one version of its settings. They never change, so a request or a step that is
+// under way ends with the settings that it began with.
+type edition struct {
+	*web.Server
+	office  *desk.Server
+	pages   http.Handler
+	choices *choices
+	version string
+	// current ends when a newer edition is there.
+	current context.Context
+	replace context.CancelFunc
+}
+
+// editions builds a shop anew whenever its settings have changed. It has what outlasts an edition.
+type editions struct {
+	*config
+	db        *store.Store
+	ofFiles   words.Texts
+	nodes     *nodes.Nodes
+	also      *listing.Also
+	awaitCopy func(ctx context.Context, event string) error
+	guesses   codes.Guard
+	lastSaves sync.Map
+
+	building sync.Mutex
+	newest   atomic.Pointer[edition]
+}
+
+// settingsPause is how often a process asks whether the settings have changed.
+const settingsPause = time.Second
+
+// newEditions builds the first edition. awaitCopy is nil if nothing copies the sales.
+func (c *config) newEditions(
+	ctx context.Context, db *store.Store, awaitCopy func(context.Context, string) error,
+) (*editions, error) {
+	if err := c.check(); err != nil {
+		return nil, err
+	}
+	texts, err := words.Load(c.texts)
+	if err != nil {
+		return nil, err
+	}
+	network, err := c.network()
+	if err != nil {
+		return nil, err
+	}
+	if why := c.look.NotPrinted; why != nil {
+		c.log.Warn("paper has no logo: give --logo as PNG, or as SVG with only shapes in plain colours", "why", why)
+	}
+	if c.helpDesk != nil {
+		c.helpDesk.Store = db
+	}
+	c.staff.Keys, c.staff.Callback = db.Keys, c.address("/staff/sign-in/back")
+	c.members.Keys, c.members.Callback = db.Keys, c.address("/members/back")
+	all := &editions{
+		config: c, db: db, ofFiles: texts, awaitCopy: awaitCopy, also: &listing.Also{Store: db, Log: c.log},
+		nodes: &nodes.Nodes{Endpoints: c.endpoints, Network: network, Log: c.log},
+	}
+	return all, all.refresh(ctx)
+}
+
+// build returns the parts of a shop with today's settings, for a command that does not serve.
+func (c *config) build(db *store.Store) (*web.Server, error) {
+	all, err := c.newEditions(context.Background(), db, nil)
+	if err != nil {
+		return nil, err
+	}
+	return all.now().Server, nil
+}
+
+func (all *editions) now() *edition { return all.newest.Load() }
+
+func (all *editions) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	all.now().pages.ServeHTTP(w, r)
+}
+
+// refresh builds a new edition if the settings have changed.
+func (all *editions) refresh(ctx context.Context) error {
+	all.building.Lock()
+	defer all.building.Unlock()
+	last := all.now()
+	version, err := venue.Version(ctx, all.db) // first, so that an edition is never older than its version
+	if err != nil || last != nil && last.version == version {
+		return err
+	}
+	e := &edition{version: version}
+	if e.choices, err = all.choose(ctx, all.db, all.db.Keys, all.ofFiles); err != nil {
+		return err
+	}
+	mails, err := all.newPost(e.choices, last)
+	if err != nil {
+		return err
+	}
+	e.Server, e.office = all.assemble(all.db, e.choices, mails)
+	e.pages = e.Handler()
+	e.current, e.replace = context.WithCancel(context.Background())
+	if all.newest.Store(e); last != nil {
+		last.replace()
+	}
+	return nil
+}
+
+// newPost creates the parts that sell, and make and send tickets. It keeps the last edition's cached events and its
+// mail server, unless the choices for them differ.
+func (all *editions) newPost(ch *choices, last *edition) (_ *post.Post, err error) {
+	mails := &post.Post{Store: all.db, From: ch.from, Server: post.NoServer(), Workers: all.mailWorkers, Log: all.log}
+	if ch.mailServer != "" {
+		if mails.Server, err = post.Dial(ch.mailServer); err != nil {
+			return nil, fmt.Errorf("%s: %w", mailVariable, err)
+		}
+	}
+	events := all.catalog(all.db, ch.zone)
+	if last != nil {
+		if last.choices.mailServer == ch.mailServer {
+			mails.Server = last.Post.Server
+		}
+		if last.choices.zone.String() == ch.zone.String() {
+			events = last.Tickets.Catalog
+		}
+		mails.Replace(last.Post)
+	}
+	mails.Tickets = all.ticketsOf(events, ch)
+	mails.Tickets.Sale.AwaitCopy = all.awaitCopy
+	return mails, nil
+}
+
+// follow refreshes the edition until ctx ends.
+func (all *editions) follow(ctx context.Context) {
+	const limit = 10 * time.Second
+	for wasFailing := false; work.Sleep(ctx, settingsPause) == nil; {
+		limited, cancel := context.WithTimeout(ctx, limit)
+		err := all.refresh(limited)
+		if cancel(); err != nil && !wasFailing && ctx.Err() == nil {
+			all.log.Warn("the settings cannot be read; the shop keeps those that it has, and tries again", "error", err)
+		}
+		wasFailing = err != nil
+	}
+}
+
+// withEach runs a loop with one edition after the other, until ctx ends. A loop finishes the steps that it has begun.
+func (all *editions) withEach(ctx context.Context, loop func(context.Context, *edition)) {
+	for ctx.Err() == nil {
+		all.now().run(ctx, loop)
+	}
+}
+
+func (e *edition) run(ctx context.Context, loop func(context.Context, *edition)) {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	defer context.AfterFunc(e.current, guard.Task(nil, "ending a loop").Func(stop))()
+	loop(ctx, e)
+	<-ctx.Done()
+}

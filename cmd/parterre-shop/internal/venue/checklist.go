@@ -1,0 +1,186 @@
+package venue
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+)
+
+// Step is something that a shop needs before its first sale.
+type Step struct {
+	Name   words.Label
+	Path   string // of its page
+	Button words.Label
+	Text   *words.Text // what is set, or what is missing
+	IsDone bool
+	// IsForOperators says that a planner may not open its page.
+	IsForOperators bool
+}
+
+func (s Step) doneIf(isDone bool, text *words.Text) Step {
+	if isDone {
+		s.IsDone, s.Text = true, text
+	}
+	return s
+}
+
+const (
+	probeLimit = 8 * time.Second
+	probeValid = time.Minute // after a success
+)
+
+// Checklist computes the steps. While the shop is closed, it tries mail server and provider; later the checks of the
+// shop's health do that.
+func (h *House) Checklist(ctx context.Context) ([]Step, error) {
+	vat, err := h.vatStep(ctx)
+	if err != nil {
+		return nil, err
+	}
+	steps := []Step{h.organisationStep(), h.mailStep(ctx), vat, h.paymentsStep(ctx), h.legalStep()}
+	if !h.IsClosed {
+		return steps, nil
+	}
+	event, err := h.eventStep(ctx)
+	return append(steps, event), err
+}
+
+// Open opens a closed shop, if all steps are done.
+func (h *House) Open(ctx context.Context) error {
+	if !h.IsClosed {
+		return nil
+	}
+	steps, err := h.Checklist(ctx)
+	if err = cmp.Or(err, needAll(steps...)); err != nil {
+		return err
+	}
+	return h.Save(ctx, Values{state: opened})
+}
+
+// CheckTill returns why the till of a closed shop cannot sell yet; nil = it can.
+func (h *House) CheckTill(ctx context.Context) error {
+	if !h.IsClosed {
+		return nil
+	}
+	vat, err := h.vatStep(ctx)
+	return cmp.Or(err, needAll(h.organisationStep(), vat))
+}
+
+func needAll(steps ...Step) error {
+	for _, s := range steps {
+		if !s.IsDone {
+			return words.NewText("First finish the step “%s” under “Get ready to sell”.", s.Name).At("")
+		}
+	}
+	return nil
+}
+
+func (h *House) organisationStep() Step {
+	lines := strings.Split(h.Post.Tickets.Words("").Seller(), "\n")
+	return Step{
+		Name: "Organisation", Path: "/staff/organisation", Button: "Enter the address",
+		Text: words.NewText("Receipts and the legal notice need your name and address"),
+	}.doneIf(lines[0] != "", words.NewText("Sold by %s", strings.Join(lines[:min(2, len(lines))], ", ")))
+}
+
+func (h *House) mailStep(ctx context.Context) Step {
+	from, err := mailaddr.ReadSender(h.Post.From)
+	step := Step{
+		Name: "Email", Path: "/staff/email", Button: "Set up email", IsForOperators: true,
+		Text: words.NewText("Emails with tickets wait until there is a mail server"),
+	}
+	if err != nil || !h.Post.Server.IsSet() {
+		return step
+	}
+	return h.probe(ctx, step, words.NewText("Sent as %s", from.Address), func(ctx context.Context) error {
+		_, err := h.Post.Server.Probe(ctx, from.Address, from.Address)
+		if f, is := errors.AsType[*post.Failure](err); is && (f.Kind == post.Refused || f.Kind == post.Deferred) {
+			return nil // only the sender's own mailbox is missing
+		}
+		return err
+	})
+}
+
+func (h *House) paymentsStep(ctx context.Context) Step {
+	shop := h.Post.Tickets.Sale
+	step := Step{
+		Name: "Payments", Path: "/staff/payments", Button: "Set up payments", IsForOperators: true,
+		Text: words.NewText("Connect Stripe, or sell at the till and on invoice only"),
+	}
+	if !shop.IsOnline() {
+		return step.doneIf(shop.IsOffline, words.NewText("No online payment"))
+	}
+	text := words.NewText("Online, with %s", shop.Pay.Name())
+	if shop.Pay.IsTest() {
+		text = words.NewText("The key is for tests: tickets are valid, but no money moves.")
+	}
+	return h.probe(ctx, step, text, func(ctx context.Context) error {
+		_, err := shop.Pay.Check(ctx, h.webhook())
+		return err
+	})
+}
+
+// probe returns a step that is done, unless the shop is closed and a try fails.
+func (h *House) probe(ctx context.Context, step Step, done *words.Text, try func(context.Context) error) Step {
+	if !h.IsClosed {
+		return step.doneIf(true, done)
+	}
+	_, err := h.probed.Read(ctx, step.Path, probeValid, func(ctx context.Context) (struct{}, error) {
+		ctx, cancel := context.WithTimeout(ctx, probeLimit)
+		defer cancel()
+		return struct{}{}, try(ctx)
+	})
+	step.Text = words.NewText("The test failed: %s", err)
+	return step.doneIf(err == nil, done)
+}
+
+// vatStep asks a new shop for the rate of all events. An open shop may have set its rates event by event.
+func (h *House) vatStep(ctx context.Context) (Step, error) {
+	var scope, category string
+	var rate int
+	err := h.Post.Store.QueryRowContext(ctx, `select scope, category, rate from vat_rates order by scope, category limit 1`).
+		Scan(&scope, &category, &rate)
+	return Step{
+		Name: "VAT", Path: "/staff/paper", Button: "Set the VAT",
+		Text: words.NewText("Enter the rate in your prices, or 0 if you charge none"),
+	}.doneIf(err == nil && (scope+category == setting.All || !h.IsClosed),
+		words.NewText("%s in ticket prices and fees", setting.FormatRate(rate)+"\u00a0%")), store.Optional(err)
+}
+
+func (h *House) legalStep() Step {
+	written := h.Post.Tickets.Words("").Own()
+	hasBoth := slices.Contains(written, "terms") && slices.Contains(written, "privacy")
+	return Step{
+		Name: "Terms and privacy", Path: "/staff/legal", Button: "Add the texts",
+		Text: words.NewText("Customers accept your terms when they pay"),
+	}.doneIf(hasBoth, words.NewText("Both texts are published"))
+}
+
+func (h *House) eventStep(ctx context.Context) (Step, error) {
+	step := Step{
+		Name: "Your first event", Path: "/staff/new-event", Button: "Create an event",
+		Text: words.NewText("A title, a date and a price are enough"),
+	}
+	events, err := h.comingEvents(ctx)
+	for _, e := range slices.DeleteFunc(events, (*catalog.Event).IsCancelled) {
+		step.Path, step.Button = "/staff/events/"+e.Key(), "Open the event"
+		switch {
+		case e.OnSale():
+			return step.doneIf(true, words.NewText("%s goes on sale with the shop", e.Title())), nil
+		case len(e.Prices) == 0:
+			step.Text = words.NewText("%s has no prices yet", e.Title())
+		default:
+			step.Text = words.NewText("%s is not on sale yet", e.Title())
+		}
+	}
+	return step, err
+}

@@ -1,0 +1,134 @@
+package venue
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/textproto"
+	"net/url"
+	"regexp"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+)
+
+// MailServer returns the saved server as [post.Dial] takes it, with its password; "" = there is none.
+func MailServer(s *Saved) string {
+	return (&Mail{Host: s.Values[MailHost], User: s.Values[MailUser], Password: s.secrets[mailPassword]}).url()
+}
+
+// Mail is what staff have typed on the page Email.
+type Mail struct {
+	Host, User string
+	Password   string // "" = the saved one
+	Sender     string
+	To         string // gets the test mail
+}
+
+// The fields of that page that are not saved as they are typed.
+const (
+	PasswordField = mailPassword
+	ToField       = "to"
+)
+
+func (m *Mail) url() string {
+	if m.Host == "" {
+		return ""
+	}
+	u := url.URL{Scheme: "smtp", Host: m.Host}
+	if m.User != "" {
+		u.User = url.UserPassword(m.User, m.Password)
+	}
+	return u.String()
+}
+
+var hostAndPort = regexp.MustCompile(`^([\w.-]{1,253}|\[[0-9a-f:]+\])(?::(\d{1,5}))?$`)
+
+// server returns the typed server. The saved password goes only to the host and port that it was typed for.
+func (m *Mail) server(s *Saved) (*post.Server, error) {
+	parts := hostAndPort.FindStringSubmatch(strings.ToLower(m.Host))
+	if parts == nil {
+		return nil, words.NewText("Enter the server’s name and port, such as mail.example:587.").At(MailHost)
+	}
+	switch m.Host = parts[1] + ":" + cmp.Or(parts[2], "587"); {
+	case m.User == "" && m.Password != "":
+		return nil, words.NewText("A password needs a user name.").At(MailUser)
+	case m.User == "" || m.Password != "":
+	case m.Host == s.Values[MailHost] && m.User == s.Values[MailUser]:
+		m.Password = s.secrets[mailPassword]
+	default:
+		return nil, words.NewText("Enter the password for this server and user.").At(PasswordField)
+	}
+	server, err := post.Dial(m.url())
+	if err != nil {
+		return nil, words.NewText("Enter the server’s name and port, such as mail.example:587.").At(MailHost)
+	}
+	return server, nil
+}
+
+// SaveMail sends a test mail with the typed settings, and saves them if the server takes it.
+func (h *House) SaveMail(ctx context.Context, s *Saved, m Mail, subject, text string) (err error) {
+	test := &post.Post{From: m.Sender, Server: h.Post.Server}
+	if h.Given.Of(MailHost) == "" {
+		if test.Server, err = m.server(s); err != nil {
+			return err
+		}
+	}
+	if h.Given.Of(Sender) != "" {
+		test.From = h.Post.From
+	}
+	if _, err := mailaddr.ReadSender(test.From); err != nil {
+		return words.NewText("This is no sender: %s.", err).At(Sender)
+	}
+	to, err := mailaddr.Read(m.To)
+	if err != nil {
+		return words.NewText("Nothing can be sent to “%s”: %s.", m.To, err).At(ToField)
+	}
+	if err := test.SendPlain(ctx, to, subject, text); err != nil {
+		return words.NewText("The test failed, and nothing was saved: %s", without(m.Password, err.Error())).
+			At(fieldOf(err))
+	}
+	return h.Save(ctx, Values{MailHost: m.Host, MailUser: m.User, mailPassword: m.Password, Sender: m.Sender})
+}
+
+// fieldOf returns the field that has most likely caused a failure.
+func fieldOf(err error) string {
+	failure, _ := errors.AsType[*post.Failure](err)
+	reply, isReply := errors.AsType[*textproto.Error](err)
+	switch {
+	case failure != nil && failure.Kind == post.Refused:
+		return ToField
+	case isReply && reply.Code/10 == 53: // RFC 4954, 6
+		return PasswordField
+	case isReply && reply.Code/10 == 55:
+		return Sender
+	}
+	return MailHost
+}
+
+// Record is a kind of DNS record of the sender's domain.
+type Record struct {
+	Kind    string
+	Missing error // nil = it is there
+}
+
+// Records looks the sender's DNS records up, as the command check does.
+func (h *House) Records(ctx context.Context, sender string) (all []Record, _ error) {
+	from, err := mailaddr.ReadSender(sender)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, probeLimit)
+	defer cancel()
+	d := &post.Domain{Name: from.Address[strings.LastIndexByte(from.Address, '@')+1:], Resolver: h.Resolver}
+	_, spf := d.SPF(ctx)
+	_, dkim := d.DKIM(ctx, "")
+	if errors.Is(dkim, post.ErrNoSelector) {
+		dkim = words.NewText("No key is under the usual names. Ask your email provider for its record.")
+	}
+	_, dmarc := d.DMARC(ctx)
+	_, mx := d.MX(ctx)
+	return []Record{{"SPF", spf}, {"DKIM", dkim}, {"DMARC", dmarc}, {"MX", mx}}, nil
+}

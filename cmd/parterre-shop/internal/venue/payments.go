@@ -1,0 +1,83 @@
+package venue
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+)
+
+// KeyField is the field for Stripe's key.
+const KeyField = stripeKey
+
+// StripeKeys returns the saved secrets. They stay while payments are off, so that earlier ones can be refunded.
+func StripeKeys(s *Saved) (key, webhookSecret string) {
+	return s.secrets[stripeKey], s.secrets[stripeWebhook]
+}
+
+func (h *House) webhook() string { return h.Post.Tickets.URL + "/webhooks/payment" }
+
+// Connect tries a key of Stripe, makes the webhook, and switches online payments on. Without a key it takes the saved
+// one. If a step fails, nothing is saved, and the former webhook stays.
+func (h *House) Connect(ctx context.Context, s *Saved, key string) error {
+	if key = cmp.Or(key, s.secrets[stripeKey]); !stripe.IsKey(key) {
+		return words.NewText("Paste the secret key, which begins with sk_ or rk_.").At(KeyField)
+	}
+	failed := func(err error) error {
+		why := words.Label(without(key, err.Error()))
+		return words.NewText("The test failed, and nothing was saved: %s", why).At(KeyField)
+	}
+	account := h.Stripe(key, "")
+	if _, err := account.CheckAccount(ctx); err != nil {
+		return failed(err)
+	}
+	payment, err := h.livePayment(ctx, account)
+	if err != nil {
+		return err
+	}
+	if payment != "" {
+		if _, err := account.Read(ctx, payment); errors.Is(err, pay.ErrUnknown) {
+			return words.NewText("This key is for another account, or for tests. It could not refund the payments " +
+				"for coming events. Change the account once those are over or refunded.").At(KeyField)
+		} else if err != nil {
+			return failed(err)
+		}
+	}
+	id, secret, err := account.AddWebhook(ctx, h.webhook())
+	if err != nil {
+		return failed(err)
+	}
+	if err := h.Save(ctx, Values{Payments: Online, stripeKey: key, stripeWebhook: secret}); err != nil {
+		return err // the next try removes this webhook
+	}
+	for _, key := range slices.Compact([]string{key, cmp.Or(s.secrets[stripeKey], key)}) {
+		if err := h.Stripe(key, "").RemoveWebhooks(ctx, h.webhook(), id); err != nil { // a former key may have ended
+			h.Post.Log.Info("a former webhook may be left in Stripe's dashboard", "error", without(key, err.Error()))
+		}
+	}
+	return nil
+}
+
+// livePayment returns a payment of real money that the shop may have to refund soon; "" = there is none.
+func (h *House) livePayment(ctx context.Context, provider pay.Provider) (string, error) {
+	events, err := h.comingEvents(ctx)
+	if err != nil {
+		return "", err
+	}
+	var keys []string
+	for _, e := range events {
+		keys = append(keys, e.Key())
+	}
+	return h.Post.Tickets.Sale.LivePayment(ctx, provider.Name(), stripe.TestPayments, keys)
+}
+
+// comingEvents returns the events that are not past, without add-ons, donations and gift cards.
+func (h *House) comingEvents(ctx context.Context) ([]*catalog.Event, error) {
+	events, err := h.Post.Tickets.Catalog.NotPast(ctx, h.Post.Tickets.Sale.Core)
+	return slices.DeleteFunc(events, func(e *catalog.Event) bool { return e.Kind.IsNoEvent() }), err
+}

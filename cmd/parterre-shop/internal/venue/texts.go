@@ -1,0 +1,39 @@
+package venue
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+)
+
+// LegalTexts are the keys of the texts that staff write in each language.
+var LegalTexts = []string{"terms", "privacy", "access", "directions"}
+
+// MaxTextBytes bounds each of them.
+const MaxTextBytes = 100_000
+
+// TextName returns the name of the setting that has a text in a language.
+func TextName(key, lang string) string { return key + "_" + lang }
+
+// Texts returns the texts of program and files together with the saved ones.
+func (s *Saved) Texts(ofFiles words.Texts) words.Texts {
+	own := words.Texts{}
+	for _, lang := range words.Languages {
+		own[lang] = Values{Contact: s.Values[Contact], Imprint: s.imprint(ofFiles.In(lang, nil))}
+		for _, key := range LegalTexts {
+			own[lang][key] = s.Values[TextName(key, lang)]
+		}
+	}
+	return ofFiles.Filled(own)
+}
+
+// imprint returns the legal notice. Receipts and mails name the seller with its first paragraph.
+func (s *Saved) imprint(w *words.Words) string {
+	if s.Seller.Name == "" {
+		return ""
+	}
+	seller := strings.TrimLeft(strings.Join(ticket.SellerLines(&s.Seller, w), "\n"), "#") // or it would be a heading
+	return ticket.Join("\n\n", seller, cmp.Or(w.T(Contact), s.Values[Contact]), s.Values[Imprint])
+}
