@@ -58,6 +58,9 @@ func printErased(w io.Writer, erased *personal.Erased) {
 	if erased.Address != "" {
 		fmt.Fprintf(w, "other orders and subscriptions of its mail address stay, until you erase %q\n", erased.Address)
 	}
+	for _, key := range erased.Keys {
+		fmt.Fprintf(w, "this member of the staff can no longer sign in; also run: parterre key revoke %s\n", key)
+	}
 	if len(erased.Namesakes) > 0 {
 		fmt.Fprintln(w, "these texts have the name and stay; if one tells of this person, erase it by its ID:")
 	}

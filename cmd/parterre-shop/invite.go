@@ -46,7 +46,7 @@ func newInvite(std cli.Streams, secret func(string) string) *cobra.Command {
 			}
 			switch {
 			case c.file == "":
-				err = c.prepare(secret)
+				err = c.prepare(c.fromConfig(cmd, secret))
 			case !strings.HasSuffix(c.file, ".yaml"):
 				err = errors.New("--shops: name the file of the person's shop, as shops/city.yaml")
 			default:
@@ -102,10 +102,11 @@ func (c *inviting) invite(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	defer func() { _ = db.Close() }()
-	if _, err := c.build(db); err != nil {
+	shop, err := c.newEditions(ctx, db, nil)
+	if err != nil {
 		return err
 	}
-	link, err := c.people.Attach(ctx, c.key, c.person)
+	link, err := shop.now().office.People.Attach(ctx, c.key, c.person)
 	if err == nil {
 		fmt.Fprintln(out, link)
 	}

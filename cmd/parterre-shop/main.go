@@ -21,7 +21,7 @@ func newRoot(std cli.Streams) *cobra.Command {
 	root := &cobra.Command{Use: "parterre-shop", Short: "A shop for tickets, in front of a Parterre cluster"}
 	cli.Group(root)
 	root.AddCommand(withConfig(newServe(std), newCheck(std, os.Getenv), newBackup(std), newRecover(std, os.Getenv),
-		newErase(std), newKeys(std), newRetire(std, os.Getenv, time.Now))...)
+		newErase(std), newKeys(std), newRetire(std, os.Getenv, time.Now), newInvite(std, os.Getenv))...)
 	root.AddCommand(newDemo(std), newReplay(std), newRehearse(std), newRush(std), newImport(std), newList(std),
 		cli.NewVersion(std))
 	return root

@@ -94,7 +94,7 @@ func (c *recovering) recover(ctx context.Context) error {
 	}
 	if !r.IsNeeded() {
 		fmt.Fprintln(c.out, nothingToRecover)
-		return nil
+		return c.endSignIns(ctx, db)
 	}
 	c.printPlan(r)
 	if err := c.obstacle(ctx, r); !c.isConfirmed {
@@ -102,8 +102,11 @@ func (c *recovering) recover(ctx context.Context) error {
 		if err != nil {
 			fmt.Fprintf(c.out, "Also, %v.\n", err)
 		}
-		return nil
+		return c.endSignIns(ctx, db)
 	} else if err != nil {
+		return err
+	}
+	if err := c.endSignIns(ctx, db); err != nil {
 		return err
 	}
 	if err := r.CarryOut(ctx); err != nil {

@@ -64,7 +64,7 @@ func TestBrowserStaffsPagesFitAndAreAccessible(t *testing.T) {
 	b := &phoneBrowser{newPhone(t), s.shop}
 	b.open("/staff/")
 	b.looksAt("sign-in")
-	b.signIn("/staff/", s.key(t, "olga", "box_office", "planner", "gate"))
+	b.signIn("/staff/", s.key(t, "olga", "box_office", "planner", "gate", "operator"))
 	b.looksAt("home")
 	b.open("/language/de?to=/staff/")
 	paths := []string{"/staff/", "/staff/events/" + event, "/staff/events/" + event + "/cancel", "/staff/new-event", "/staff/reports/pivot", "/staff/nothing"}

@@ -192,12 +192,6 @@ func (s *People) links(ctx context.Context, condition, value string) (all []*Lin
 	return all, nil
 }
 
-// CountLinks returns the number of valid links.
-func CountLinks(ctx context.Context, db *store.Store) (count int, err error) {
-	err = db.QueryRowContext(ctx, `select count(*) from staff_links where until > $1`, work.Now()).Scan(&count)
-	return count, err
-}
-
 // EndAll ends all links and all people's sessions: a database from a backup has those that were used or ended since.
 func EndAll(db *store.Store) error {
 	return db.Tx(store.InOrder(store.Statement(`update staff_links set until = 0 where until > 0`), session.EndPeople()))

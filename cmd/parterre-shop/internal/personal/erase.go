@@ -19,8 +19,9 @@ var ErrUnknown = errors.New("nothing was erased: this --database does not know t
 // Erased says what was erased, and what stays.
 type Erased struct {
 	Purchases, Texts int64
-	Invoices         int64  // keep their address
-	Address          string // of an order that was erased alone; "" = it had none
+	Invoices         int64    // keep their address
+	Address          string   // of an order that was erased alone; "" = it had none
+	Keys             []string // of a member of the staff; they stay in the cluster
 	// Namesakes are the texts that stay although they have the person's name, since they may tell of somebody else.
 	Namesakes []Text
 }
@@ -118,6 +119,11 @@ func find(ctx context.Context, db *store.Store, who string, erased *Erased) (*pe
 		if err != nil {
 			return nil, err
 		}
+		keys, err := db.Texts(ctx, `select person from staff_people where removed = 0 and `+byMail, db.HashMail(address))
+		if err != nil {
+			return nil, err
+		}
+		erased.Keys = append(erased.Keys, keys...)
 		for _, buyer := range buyers {
 			p.names = append(p.names, buyer.Text)
 		}

@@ -71,6 +71,9 @@ func showHome(v *desk.Visit) error {
 	if !v.Has(desk.Reader) && v.Has(desk.Gate) {
 		return v.GoTo("/staff/gate/")
 	}
+	if !v.Has(desk.Reader) && v.Has(desk.Operator) {
+		return v.GoTo("/staff/people")
+	}
 	if err := v.NeedRole(desk.Reader); err != nil {
 		return err
 	}

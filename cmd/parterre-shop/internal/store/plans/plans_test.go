@@ -31,6 +31,7 @@ var allowedScans = []allowedScan{
 	{`positions`, `^delete from positions`, "a row for each partition"},
 	{`settings`, ``, "a row for each field of the settings' pages"},
 	{`vat_rates`, `order by scope, category limit 1`, "the first row of the index"},
+	{`staff_people\w*|staff_links`, ``, "at most 200 people, those who have left, and their recent links"},
 	{`coins`, ``, "a row for each currency"},
 	{`staff_sessions|stewards|hall_changes`, ``, "a few rows, which are deleted when they end"},
 	{
