@@ -153,11 +153,21 @@ func TestBrowserTeamSignsInWithAPasskey(t *testing.T) {
 	b.press("Remove: My phone")
 	other.isSignedOut()
 	isRefused(b.passkeyAnswer(""))
+	for _, id := range strings.Split("123456789", "") {
+		succeeds(t, m.db.ExecTx(`insert into staff_passkeys (passkey, person, content, created) values ($1, $2, $3, 1)`,
+			id, key, m.db.Seal(`{"credential": {"id": "AAAA"}}`, "passkey", id)))
+	}
 	b.addPasskey()
+	tenth := b.passkeyAnswer("")
+	b.eval(`(create => navigator.credentials.create = o => create({publicKey: {...o.publicKey, excludeCredentials: []}}))
+		(navigator.credentials.create.bind(navigator.credentials)), ""`)
+	b.fill("Name of the device", "One too many")
+	b.press("Add a passkey")
+	b.awaitText("can have 10 passkeys")
 	m.revoke(key)
-	isRefused(b.passkeyAnswer(""))
+	isRefused(tenth)
 	m.edit(key, "Carla", "box_office")
-	isRefused(b.passkeyAnswer(""))
+	isRefused(tenth)
 }
 
 // expired returns the state of a challenge whose time is up. Its passkey counts as unused, so nothing else refuses it.

@@ -130,9 +130,9 @@ func (s *People) makeKey(
 
 // keepKey stores a person's new key. The former key may have been revoked after a theft, so its ways in end.
 func (s *People) keepKey(p *Person) func(*sql.Tx) error {
-	return store.InOrder(shutOut(p), store.Statement(
+	return store.InOrder(store.Statement(
 		`update staff_people set secret = $2, key_id = $3, seen = 0, seen_by = '' where person = $1`,
-		p.ID, s.Store.Seal(p.secret, "staff secret", p.ID), p.keyID))
+		p.ID, s.Store.Seal(p.secret, "staff secret", p.ID), p.keyID), shutOut(p))
 }
 
 func (s *People) rename(p *Person, name string) func(*sql.Tx) error {
@@ -140,7 +140,8 @@ func (s *People) rename(p *Person, name string) func(*sql.Tx) error {
 		p.ID, s.Store.Seal(name, "staff name", p.ID))
 }
 
-// shutOut ends a person's links, passkeys and sessions.
+// shutOut ends a person's links, passkeys and sessions. It must follow a write of the person's row, whose lock waits
+// for a sign-in that is under way.
 func shutOut(p *Person) func(*sql.Tx) error {
 	return store.InOrder(endLinks(p.ID), endLinksFrom(p.ID), session.EndPerson(p.ID),
 		store.Statement(`delete from staff_passkeys where person = $1`, p.ID))
@@ -204,8 +205,9 @@ func (s *People) Remove(ctx context.Context, admin *session.User, id string) err
 }
 
 func remove(p *Person) func(*sql.Tx) error {
-	return store.InOrder(shutOut(p), store.Statement(`update staff_people
-		set removed = $2, mail = null, secret = null, seen = 0, seen_by = '' where person = $1`, p.ID, work.Now()))
+	return store.InOrder(store.Statement(`update staff_people
+		set removed = $2, mail = null, secret = null, seen = 0, seen_by = '' where person = $1`, p.ID, work.Now()),
+		shutOut(p))
 }
 
 // change reads a person with an admin's key, and changes that person alone. Of two admins who remove each other at

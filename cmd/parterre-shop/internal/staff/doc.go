@@ -4,6 +4,6 @@
 // help desk's webhook itself. Package desk has what the areas share, and says how to add a page.
 //
 // Staff sign in as people (package people), with an API key of the cluster, or with the provider that the nodes know,
-// too. The cluster decides what they may do (docs/how-to/cluster/keys.md), and
-// whatever they change there is changed in their name.
+// too. The cluster decides what they may do (docs/how-to/cluster/keys.md), and whatever they change there is
+// changed in their name.
 package staff

@@ -3,6 +3,7 @@ package team
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
@@ -39,6 +40,9 @@ func (*peoplePage) Initials(name string) (letters string) {
 	}
 	return letters
 }
+
+// Time returns a time that is stored in milliseconds.
+func (*peoplePage) Time(milliseconds int64) *time.Time { return new(time.UnixMilli(milliseconds)) }
 
 func listPeople(v *desk.Visit) error {
 	all, keys, err := v.People.List(v.R.Context(), &v.User)
