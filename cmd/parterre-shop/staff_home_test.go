@@ -39,7 +39,7 @@ func TestStaffReadNamesNumbersAndTasks(t *testing.T) {
 	t.Run("the first page", func(t *testing.T) {
 		o.t = t
 		o.sees("<dt>Sold today</dt><dd>3</dd>").sees("CHF\u00a0112.50").sees(`<strong>2</strong> <span class="soft">of 2000</span>`)
-		o.says("CHF\u00a0105.50", "One thing needs you", "It has no prices yet", "Drafts: 1")
+		o.says("CHF\u00a0105.50", "4 things need you", "It has no prices yet", "Drafts: 1")
 		o.press("Set the prices")
 		o.says("<h1>Peer Gynt</h1>")
 	})

@@ -23,8 +23,16 @@ type Step struct {
 	Button words.Label
 	Text   *words.Text // what is set, or what is missing
 	IsDone bool
-	// IsForOperators says that a planner may not open its page.
-	IsForOperators bool
+
+	isForOperators bool
+}
+
+// Role returns the role that the step's page needs.
+func (s Step) Role() string {
+	if s.isForOperators {
+		return "operator"
+	}
+	return "planner"
 }
 
 func (s Step) doneIf(isDone bool, text *words.Text) Step {
@@ -95,7 +103,7 @@ func (h *House) organisationStep() Step {
 func (h *House) mailStep(ctx context.Context) Step {
 	from, err := mailaddr.ReadSender(h.Post.From)
 	step := Step{
-		Name: "Email", Path: "/staff/email", Button: "Set up email", IsForOperators: true,
+		Name: "Email", Path: "/staff/email", Button: "Set up email", isForOperators: true,
 		Text: words.NewText("Emails with tickets wait until there is a mail server"),
 	}
 	if err != nil || !h.Post.Server.IsSet() {
@@ -113,7 +121,7 @@ func (h *House) mailStep(ctx context.Context) Step {
 func (h *House) paymentsStep(ctx context.Context) Step {
 	shop := h.Post.Tickets.Sale
 	step := Step{
-		Name: "Payments", Path: "/staff/payments", Button: "Set up payments", IsForOperators: true,
+		Name: "Payments", Path: "/staff/payments", Button: "Set up payments", isForOperators: true,
 		Text: words.NewText("Connect Stripe, or sell at the till and on invoice only"),
 	}
 	if !shop.IsOnline() {

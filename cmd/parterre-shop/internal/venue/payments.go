@@ -22,9 +22,9 @@ func StripeKeys(s *Saved) (key, webhookSecret string) {
 
 func (h *House) webhook() string { return h.Post.Tickets.URL + "/webhooks/payment" }
 
-// Connect tries a key of Stripe, makes the webhook, and switches online payments on. Without a key it takes the saved
-// one. If a step fails, nothing is saved, and the former webhook stays.
-func (h *House) Connect(ctx context.Context, s *Saved, key string) error {
+// Connect tries a key of Stripe, makes the webhook, and saves them with Online or Offline. Without a key it takes the
+// saved one. If a step fails, nothing is saved, and the former webhook stays.
+func (h *House) Connect(ctx context.Context, s *Saved, key, how string) error {
 	if key = cmp.Or(key, s.secrets[stripeKey]); !stripe.IsKey(key) {
 		return words.NewText("Paste the secret key, which begins with sk_ or rk_.").At(KeyField)
 	}
@@ -52,7 +52,7 @@ func (h *House) Connect(ctx context.Context, s *Saved, key string) error {
 	if err != nil {
 		return failed(err)
 	}
-	if err := h.Save(ctx, Values{Payments: Online, stripeKey: key, stripeWebhook: secret}); err != nil {
+	if err := h.Save(ctx, Values{Payments: how, stripeKey: key, stripeWebhook: secret}); err != nil {
 		return err // the next try removes this webhook
 	}
 	for _, key := range slices.Compact([]string{key, cmp.Or(s.secrets[stripeKey], key)}) {

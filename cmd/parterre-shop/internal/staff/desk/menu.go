@@ -60,6 +60,12 @@ var sections = []struct {
 	}},
 	{entry{Reader, Filtered, "/staff/reports/", "Reports"}, nil},
 	{entry{name: "Settings"}, []entry{
+		{Planner, OfShop, "/staff/organisation", "Organisation"},
+		{Planner, OfShop, "/staff/legal", "Legal texts"},
+		{Planner, OfShop, "/staff/branding", "Branding"},
+		{Operator, OfShop, "/staff/payments", "Payments"},
+		{Operator, OfShop, "/staff/email", "Email"},
+		{Planner, OfShop, "/staff/returns", "Returns"},
 		{Planner, OfShop, "/staff/paper", "Ticket layout and VAT"},
 		{Planner, Filtered, "/staff/halls", "Seating plans"},
 		{Planner, OfShop, "/staff/account", "Bank account"},

@@ -68,6 +68,9 @@ const (
 
 // showHome shows the events that the user may see. A key for the gate alone is led there.
 func showHome(v *desk.Visit) error {
+	if v.House.IsClosed && !v.R.Form.Has("list") && setsUp(v) {
+		return showReady(v)
+	}
 	if !v.Has(desk.Reader) && v.Has(desk.Gate) {
 		return v.GoTo("/staff/gate/")
 	}

@@ -16,6 +16,8 @@ var numbersForm = form.Fields(desk.LongFormBytes).With(form.Text(10_000), "numbe
 // Routes are the lines of this area's routes.
 var Routes = desk.Area(files, append(reportRoutes(),
 	desk.Get(desk.AnyRole, desk.Filtered, "/staff/{$}", showHome),
+	desk.Submit(desk.Planner, desk.OfShop, "/staff/open", form.Small, openShop),
+	desk.Get(desk.Planner, desk.OfShop, "/staff/preview", preview),
 	desk.Get(desk.Reader, desk.OfEvent, "/staff/events/{event}", desk.WithEvent(showSale)).Of(stateVersion),
 	desk.Submit(desk.Planner, desk.OfEvent, "/staff/events/{event}/state", form.Small,
 		desk.WithEvent(setState)).Of(stateVersion),

@@ -27,7 +27,11 @@ func shopTasks(v *desk.Visit, events []*catalog.Event) (tasks []task, err error)
 		tasks = append(tasks, mails...)
 	}
 	ofEvents, err := eventTasks(v, events)
-	return append(tasks, ofEvents...), err
+	if err != nil {
+		return nil, err
+	}
+	ofSetup, err := setupTasks(v)
+	return slices.Concat(tasks, ofEvents, ofSetup), err
 }
 
 // lostMails returns a task for each order of a coming event whose address the mail server has refused, if the

@@ -1,17 +1,13 @@
 package orders
 
 import (
-	"cmp"
 	"errors"
-	"strings"
-	"unicode/utf8"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 const maxLogoBytes = 5 << 20
@@ -27,8 +23,11 @@ type accountPage struct {
 
 // readAccount returns the account, which is empty until staff have saved it.
 func readAccount(v *desk.Visit) (*bank.Account, error) {
-	account, err := v.Sale.Account(v.R.Context())
-	return cmp.Or(account, &bank.Account{}), err
+	saved, err := v.House.Read(v.R.Context())
+	if err != nil {
+		return nil, err
+	}
+	return &saved.Seller, nil
 }
 
 func showAccount(v *desk.Visit) (err error) {
@@ -39,10 +38,7 @@ func showAccount(v *desk.Visit) (err error) {
 	if p.Next, p.Begin, err = v.Sale.NextNumber(v.R.Context(), &p.Numbering); err != nil {
 		return err
 	}
-	if p.HasWrongVATNumber() {
-		v.Warning = v.T("The VAT number “%s” does not have the form that its country gives them. Check it, since "+
-			"invoices never change. Any other number belongs under “Tax number”.", p.VATNumber)
-	}
+	desk.WarnOfVATNumber(v, p.Account)
 	p.IBAN = bank.InFours(p.IBAN)
 	return v.Show("account", "Bank account", p)
 }
@@ -58,51 +54,15 @@ func saveAccount(v *desk.Visit) error {
 			return err
 		}
 	}
-	if err := v.Sale.SetAccount(account); err != nil {
+	if err := v.House.SaveWith(v.R.Context(), nil, account); err != nil {
 		return err
 	}
 	v.Log.Info("the bank account for invoices was set", "by", v.Me.Key, "iban", account.IBAN)
 	return v.Done(accountPath, "The account is saved. It stands on all invoices from now on.")
 }
 
-// readSeller reads the house's address, its tax numbers and its notes.
 func readSeller(v *desk.Visit, a *bank.Account) error {
-	const footerLines = 8
-	address, err := desk.PostalAddress(v, &a.Address)
-	if err != nil {
-		return err
-	}
-	a.Address = *address
-	for _, f := range []struct {
-		field string
-		name  words.Label
-		text  *string
-		most  int
-	}{
-		{"vat_number", "“VAT number”", &a.VATNumber, 70},
-		{"tax_number", "“Tax number”", &a.TaxNumber, 70},
-		{"holder", "“Account holder”", &a.Holder, 70},
-		{"exemption", "“Reason for no VAT”", &a.Exemption, 300},
-		{"footer", "“Footer”", &a.Footer, 800},
-	} {
-		if v.R.Form.Has(f.field) {
-			*f.text = desk.PlainLines(v.Field(f.field))
-		}
-		if utf8.RuneCountInString(*f.text) > f.most {
-			return desk.InvalidAt(f.field, "%s may have %s characters.", f.name, f.most)
-		}
-	}
-	a.Exemption = strings.Join(strings.Fields(a.Exemption), " ")
-	switch {
-	case strings.Count(a.Footer, "\n") >= footerLines:
-		return desk.InvalidAt("footer", "“Footer” may have %s lines.", footerLines)
-	case !v.R.Form.Has("tax_number") || a.IsInSwitzerland():
-	case a.Street == "":
-		return desk.InvalidAt("to_street", "Outside Switzerland, invoices need “Street and number”.")
-	case a.VATNumber == "" && a.TaxNumber == "":
-		return desk.InvalidAt("tax_number", "Outside Switzerland, invoices need a “VAT number” or a “Tax number”.")
-	}
-	return nil
+	return desk.ReadSeller(v, a, v.R.Form.Has("tax_number"))
 }
 
 func readIBAN(v *desk.Visit, a *bank.Account) (err error) {
@@ -153,6 +113,6 @@ func readLogo(v *desk.Visit, a *bank.Account) error {
 }
 
 func accountVersion(v *desk.Visit) (string, error) {
-	account, err := v.Sale.Account(v.R.Context())
+	account, err := readAccount(v)
 	return desk.Digest(account), err
 }

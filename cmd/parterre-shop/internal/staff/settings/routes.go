@@ -2,17 +2,30 @@ package settings
 
 import (
 	"embed"
+	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
 )
 
 //go:embed pages
 var files embed.FS
 
 // Routes are the lines of this area's routes.
-var Routes = desk.Area(files,
+var Routes = desk.Area(files, slices.Concat(eventRoutes,
+	houseRoutes(desk.Planner, organisationPath, organisationForm, showOrganisation, saveOrganisation,
+		venue.Name, venue.Zone, venue.Contact, venue.Imprint),
+	houseRoutes(desk.Planner, "/staff/legal", legalForm, showLegal, saveLegal, legalFields()...),
+	houseRoutes(desk.Planner, "/staff/branding", brandingForm, showBranding, saveBranding,
+		venue.Logo, venue.Colour, venue.EmbedIn),
+	houseRoutes(desk.Operator, "/staff/payments", secretsForm, showPayments, savePayments, venue.Payments),
+	houseRoutes(desk.Operator, emailPath, secretsForm, showEmail, saveEmail, venue.MailHost, venue.Sender),
+	houseRoutes(desk.Planner, "/staff/returns", form.Small, showReturns, saveReturns, venue.Returns),
+)...)
+
+var eventRoutes = []desk.Route{
 	desk.Get(desk.Planner, desk.OfShow, "/staff/events/{event}/page", desk.WithEvent(showTexts)).Of(pageVersion),
 	desk.Submit(desk.Planner, desk.OfShow, "/staff/events/{event}/page", showForm,
 		desk.WithEvent(setTexts)).Of(pageVersion),
@@ -25,13 +38,18 @@ var Routes = desk.Area(files,
 		desk.With(readQuestions, showQuestions)).Of(questionsVersion),
 	desk.Submit(desk.Planner, desk.OfEvent, "/staff/events/{event}/questions", questionsForm,
 		desk.With(readQuestions, changeQuestions)).Of(questionsVersion),
-)
+}
 
 // The bodies that the routes take.
 var (
 	showForm      = form.Upload(maxPicturesBytes).With(desk.LongText, "*") // texts in each language
 	questionsForm = form.Fields(desk.LongFormBytes).With(desk.LongText, "label_*", "choices_*")
 	paperForm     = form.Upload(maxPictureBytes).With(desk.LongText, "terms", "sponsor")
+
+	organisationForm = form.Fields(desk.LongFormBytes).With(desk.LongText, venue.Contact, venue.Imprint)
+	legalForm        = form.Fields(desk.ListFormBytes).With(desk.LongText, legalFields()...)
+	brandingForm     = form.Upload(maxPictureBytes).With(desk.Paragraph, venue.EmbedIn)
+	secretsForm      = form.Small.With(form.Line(1000), venue.KeyField, venue.PasswordField)
 )
 
 // The versions of the settings that the forms change.

@@ -1,0 +1,36 @@
+package settings
+
+import (
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
+)
+
+const emailPath = "/staff/email"
+
+// emailPage has the mail server, and the sender's DNS records if the user has asked for them.
+type emailPage struct {
+	*housePage
+	Records []venue.Record
+}
+
+func showEmail(v *desk.Visit, p *housePage) (err error) {
+	page := &emailPage{housePage: p}
+	if sender := p.Value(venue.Sender); v.Field("dns") != "" && sender != "" {
+		if page.Records, err = v.House.Records(v.R.Context(), sender); err != nil {
+			return err
+		}
+	}
+	return v.Show("email", "Email", page)
+}
+
+func saveEmail(v *desk.Visit, p *housePage) error {
+	err := v.House.SaveMail(v.R.Context(), p.saved, venue.Mail{
+		Host: v.Field(venue.MailHost), User: v.Field(venue.MailUser), Password: v.R.PostFormValue(venue.PasswordField),
+		Sender: v.Field(venue.Sender), To: v.Field(venue.ToField),
+	}, v.T("Test email from %s", v.Shop), v.T("The shop at %s can send emails.", v.Tickets.URL))
+	if err != nil {
+		return err
+	}
+	v.Log.Info("settings were saved", "by", v.Me.Key, "page", emailPath)
+	return v.Done(emailPath+"?dns=1", "Saved. The test email is on its way.")
+}

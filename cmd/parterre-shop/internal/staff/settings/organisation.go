@@ -1,0 +1,49 @@
+package settings
+
+import (
+	"cmp"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/parterre/parterre/actors/typed"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
+)
+
+const (
+	organisationPath = "/staff/organisation"
+	maxName          = 70
+	maxContactBytes  = 1000
+)
+
+func showOrganisation(v *desk.Visit, p *housePage) error {
+	desk.WarnOfCharacters(v, v.Shop, v.Seller())
+	desk.WarnOfVATNumber(v, &p.Seller)
+	return v.Show("organisation", "Organisation", p)
+}
+
+func saveOrganisation(v *desk.Visit, p *housePage) error {
+	values := venue.Values{venue.Name: strings.Join(strings.Fields(typed.Name(v.Field(venue.Name))), " ")}
+	for _, field := range []string{venue.Name, "to_name"} {
+		if n := utf8.RuneCountInString(typed.Name(v.Field(field))); p.isFree(field) && (n == 0 || n > maxName) {
+			return desk.InvalidAt(field, "The name must have 1 to %s characters.", maxName)
+		}
+	}
+	if p.isFree(venue.Zone) {
+		zone, _ := setting.ParseZone(v.Field(venue.Zone))
+		if zone == nil {
+			return desk.InvalidAt(venue.Zone, "Enter a time zone such as Europe/Zurich.")
+		}
+		values[venue.Zone] = zone.String()
+	}
+	err := cmp.Or(desk.ReadSeller(v, &p.Seller, p.Seller.IBAN != ""),
+		p.readTexts(v, values, maxContactBytes, venue.Contact), p.readTexts(v, values, venue.MaxTextBytes, venue.Imprint))
+	if err != nil {
+		return err
+	}
+	if err = v.House.SaveWith(v.R.Context(), values, &p.Seller); p.Seller.HasWrongVATNumber() {
+		return doneAt(v, organisationPath, err) // which warns
+	}
+	return done(v, err)
+}
