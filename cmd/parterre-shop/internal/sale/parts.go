@@ -141,6 +141,7 @@ func (r *reservation) extend(
 
 // confirm sells the places of a line of a purchase, with its record unless that is nil.
 func (l *Line) confirm(ctx context.Context, core *client.Client, p *Purchase, record client.Metadata) (err error) {
+	var refusal error
 	for _, r := range l.reservations() {
 		name := fmt.Sprintf("%s/confirm/%d/%s", p.ID, p.round, r.name)
 		request := client.ConfirmRequest{Hold: r.hold, Reference: p.ID, IfExpired: "retake"}
@@ -157,11 +158,13 @@ func (l *Line) confirm(ctx context.Context, core *client.Client, p *Purchase, re
 			request.Hold = r.parts[0].Hold
 			_, err = core.Confirm(ctx, r.parts[0].Event, request, key)
 		}
-		if err != nil {
+		if refused(err) && p.mayHaveTickets() { // it may keep its other dates
+			refusal = err
+		} else if err != nil {
 			return err
 		}
 	}
-	return nil
+	return refusal
 }
 
 // giveBack gives the places of a line back for good, and reports whether some had been sold.

@@ -123,15 +123,17 @@ func (s *Sale) compare(ctx context.Context, provider string, money *pay.Payment)
 // isKnown reports whether the core knows what a payment was for. If it does not, this may be a copy of the shop, or
 // another cluster: a person has to find out, and nothing is refunded.
 func (s *Sale) isKnown(ctx context.Context, money *pay.Payment) (bool, error) {
-	_, err := s.Core.GetHold(ctx, money.Event, money.Hold)
-	switch client.CodeOf(err) {
-	case client.CodeUnknownHold, client.CodeUnknownEvent:
-		return false, nil
+	for _, part := range (&Purchase{Lines: linesOf(&money.About)}).Parts() {
+		_, err := s.Core.GetHold(ctx, part.Event, part.Hold)
+		switch code := client.CodeOf(err); {
+		case code == client.CodeUnknownHold, code == client.CodeUnknownEvent:
+		case err == nil, refused(err): // it may have ended
+			return true, nil
+		default:
+			return false, err
+		}
 	}
-	if refused(err) { // it has ended
-		err = nil
-	}
-	return err == nil, err
+	return false, nil
 }
 
 // unknown keeps a case open for as long as the seller has money of a payment that belongs to no purchase.

@@ -233,6 +233,9 @@ func (r *Recovery) repairCluster(ctx context.Context) error {
 // repairEvent repairs the orders of an event. An order may need a seat that another gives up, so those that are refused
 // are tried again for as long as others succeed.
 func (r *Recovery) repairEvent(ctx context.Context, c *comparison) error {
+	if err := r.voidGivenUp(ctx, c); err != nil {
+		return err
+	}
 	var left []*lostFamily
 	for _, reference := range slices.Sorted(maps.Keys(c.ahead)) {
 		p, err := r.sale.Find(ctx, reference)

@@ -33,8 +33,12 @@ func (r *Recovery) restoreSale(ctx context.Context, p *Purchase, kept *record) (
 	soldAt, step, reason, doubted := *cmp.Or(first.ConfirmedAt, &first.CreatedAt), Settle, "", int64(0)
 	isOld := time.UnixMilli(r.began).Sub(soldAt) > 24*time.Hour
 	deleted := r.lineOfDeleted(p, kept, isOld)
+	lacksLines := !canConfirm && found.places > 0 && slices.Contains(kept.Lines, nil) // the record was shortened
+	if deleted == nil && lacksLines && time.UnixMilli(r.began).Sub(soldAt) > 30*24*time.Hour {
+		deleted = p.Lines[0] // stands for the retired events, which nothing names
+	}
 	hasDeleted := !isComplete && kept.Doubted == 0 && deleted != nil
-	mayBeSold := isComplete || isOld && !canConfirm && found.places > 0 // a shortened record names no deleted event
+	mayBeSold := isComplete || isOld && lacksLines && !p.HasProvider() // else its payment tells: see keepsWhatIsLeft
 	switch {
 	case kept.IsSold, p.isSwapped, p.Payer != "", kept.Reason == "" && (hasDeleted || mayBeSold && kept.Exchange == nil):
 		p.SoldAt = soldAt.UnixMilli()

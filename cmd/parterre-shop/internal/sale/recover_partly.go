@@ -3,6 +3,7 @@ package sale
 import (
 	"context"
 	"database/sql"
+	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
@@ -25,13 +26,38 @@ func (s *Sale) keepsWhatIsLeft(ctx context.Context, p *Purchase) (bool, error) {
 
 // sellWhatIsLeft returns the step that marks such a purchase as sold, and leaves the rest of its money to staff.
 func (p *Purchase) sellWhatIsLeft(sold *sold) work.Next {
+	p.leaveOut(sold.never)
+	p.Refused = nil
 	return work.Next{Step: Settle, Write: store.InOrder(
-		p.set(`sold_at = $2, lost = $3, reason = '', refused = ''`, work.Now(), asJSON{append(p.lost, sold.never...)}),
-		p.doubt(0, whySeats), p.tellOfLoss,
-		func(tx *sql.Tx) error { return p.tellOfTickets(tx, p.mailName(sold)) },
+		p.set(`sold_at = $2, lost = $3, reason = ''`, work.Now(), asJSON{append(p.lost, sold.never...)}),
+		p.writeLines, p.doubt(0, whyPartly), p.tellOfLoss,
 	)}
 }
 
 func (p *Purchase) tellOfLoss(tx *sql.Tx) error {
 	return AddMail(tx, p.ID+"."+MailLost, p.ID, MailLost)
+}
+
+// voidGivenUp cancels the orders that a second restore has brought back after their purchases gave them up as lost.
+// Their money has gone back, or waits for that.
+func (r *Recovery) voidGivenUp(ctx context.Context, c *comparison) error {
+	for _, back := range c.behind {
+		p, err := r.sale.Find(ctx, back.Reference)
+		if store.Optional(err) != nil {
+			return err
+		}
+		first := Part{c.event, back.Order}
+		isCopied := slices.ContainsFunc(c.ahead[p.ID], func(t *copied) bool { return t.order == back.Order })
+		if !slices.Contains(p.lost, first) || isCopied { // repairEvent sees to those
+			continue
+		}
+		for _, o := range c.orders.family(first) {
+			for _, place := range o.Places {
+				if err := c.void(ctx, r.sale.Core, o.Order, place.Ticket); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
 }

@@ -157,6 +157,9 @@ const (
 	whySeats = string(words.Label(
 		"Tickets were lost and could not be sold again. The order’s history names those that are known. " +
 			"Their price goes back once this is settled, so charge the usual price for other seats."))
+	whyPartly = string(words.Label(
+		"Part of this order was lost. Its seats, add-ons and prices are those of the backup: compare them with the " +
+			"customer’s receipt, and refund what is wrong or of no use. The rest goes back once this is settled."))
 	whyDeleted = string(words.Label(
 		"Events of this order were deleted, so it is unknown which of their tickets were returned. They are charged " +
 			"as one sum. If it was refunded, waive what is listed as missing."))

@@ -222,6 +222,12 @@ func TestASeatThatAnotherSellerHasAgainCostsOnlyThatSeat(t *testing.T) {
 }
 
 func TestALargeCartWithADeletedEventKeepsItsOtherTickets(t *testing.T) {
+	t.Parallel()
+	t.Run("perhaps unfinished", func(t *testing.T) { restoreLargeCart(t, 2, 1000) })
+	t.Run("retired", func(t *testing.T) { restoreLargeCart(t, 40, 0) })
+}
+
+func restoreLargeCart(t *testing.T, days int, refunded int64) {
 	d := newDisaster(t)
 	d.backUpDatabase()
 	var lines []*sale.Line
@@ -235,9 +241,10 @@ func TestALargeCartWithADeletedEventKeepsItsOtherTickets(t *testing.T) {
 	d.restoreDatabase()
 	r, err := d.s.PlanRecovery(t.Context())
 	must(t, err)
-	sale.Postpone(r, 48*time.Hour)
+	sale.Postpone(r, time.Duration(days)*24*time.Hour)
 	must(t, r.CarryOut(t.Context()))
 	d.has(c, 19, 20000, 0, "restored 20000")
+	d.has(c.settles(), 19, 20000, refunded, "")
 }
 
 func TestATransferUnderWayFollowsItsTicket(t *testing.T) {
@@ -262,9 +269,13 @@ func TestAPaidCartKeepsTheTicketsThatTheClusterStillHolds(t *testing.T) {
 	d.backUpDatabase()
 	unknown, larger := d.start(withLines("unknown", lineAt("b", "adult"))), d.start(withLines("more", lineAt("b", "adult")))
 	d.backUpCluster()
+	d.putEvent(t, "later", 2000)
 	first, paid := map[*counter]sale.Ticket{}, map[*counter]int64{}
-	for c, event := range map[*counter]string{known: "a", unknown: "a", larger: "b"} {
+	for c, event := range map[*counter]string{known: "a", unknown: "later", larger: "b"} {
 		added := lineAt(event, "student")
+		if c == unknown {
+			added = bestOf(event, 1)
+		}
 		added.ID = "added"
 		c.adds(added)
 		paid[c] = c.buys().Captured
@@ -279,6 +290,29 @@ func TestAPaidCartKeepsTheTicketsThatTheClusterStillHolds(t *testing.T) {
 			t.Fatalf("%s: the buyer's ticket %s is void", c.id, ticket.Name)
 		}
 		d.has(c, 1, paid[c], 0, fmt.Sprint("restored ", paid[c]))
+		d.reads("changed, lost", `select template from mails where purchase = $1 order by template`, c.id)
 		d.has(c.settles(), 1, paid[c], paid[c]-7850, "")
+	}
+}
+
+func TestALostLineThatASecondRestoreBringsBackIsVoid(t *testing.T) {
+	d := newDisaster(t)
+	c := d.start(withLines("p", lineAt("b", "adult")))
+	d.backUpCluster()
+	d.backUpDatabase()
+	early := d.saved
+	c.adds(lineAt("a", "student"))
+	c.buys()
+	second := c.ticketAt(3600)
+	d.backUpCluster()
+	d.restoreDatabase()
+	for _, d.saved = range []string{early, d.saved} {
+		d.restoreCluster()
+		d.recover(sale.ErrOlderCluster)
+		d.s.Queue().Run(t.Context(), c.id)
+		d.storm().copy()
+	}
+	if d.has(c.settles(), 1, 11450, 3600, ""); d.isValid(second) {
+		t.Error("the refunded ticket is valid")
 	}
 }

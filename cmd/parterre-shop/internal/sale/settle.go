@@ -49,11 +49,11 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *work.Task) (work.Next
 	switch reason = cmp.Or(reason, unpaid(p, sold, money)); {
 	case money.State == pay.Arriving:
 		return s.lookAgain(p, Arriving), nil
-	case sold.isGone && p.Captured == 0 && money.Kept() > 0: // as after a restore from an old backup
-		return s.stuck(ctx, p, "It was paid, but its event was deleted, so it is unknown whether the buyer got tickets.")
 	case p.mayHaveTickets() && money.Kept() > 0 && sold.places > 0 &&
 		(len(sold.never) > 0 || money.Kept() > p.leftOf(sold.total)):
 		return p.sellWhatIsLeft(sold), nil
+	case sold.isGone && p.Captured == 0 && money.Kept() > 0: // as after a restore from an old backup
+		return s.stuck(ctx, p, "It was paid, but its event was deleted, so it is unknown whether the buyer got tickets.")
 	case p.doubted > 0 && p.SoldAt == 0 && (sold.places == 0 || len(sold.never) > 0) && (money.Kept() > 0 || p.isSwapped):
 		return work.Next{Wait: stuckPause, Write: store.InOrder(p.doubt(0, whySeats), p.postStuck, p.tellOfLoss)}, nil
 	case sold.hasCardInDoubt && !p.isSettledByHand:
