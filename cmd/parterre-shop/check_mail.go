@@ -62,7 +62,7 @@ func (c *checkup) nameServer() *net.Resolver {
 
 // probeMailServer logs in, and names the sender as the recipient of a mail that it does not send.
 func (c *checkup) probeMailServer(ctx context.Context, sender string) (string, error) {
-	server, err := post.Dial(c.mailServer)
+	server, err := c.dialMail(c.mailServer)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", mailVariable, err)
 	}
@@ -95,7 +95,7 @@ func (c *checkup) probeMailServer(ctx context.Context, sender string) (string, e
 }
 
 func (c *checkup) sendTestMail(ctx context.Context) (string, error) {
-	server, err := post.Dial(c.mailServer)
+	server, err := c.dialMail(c.mailServer)
 	if err != nil {
 		return "", untried("there is no mail server")
 	}

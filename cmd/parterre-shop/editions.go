@@ -128,7 +128,7 @@ func (all *editions) refresh(ctx context.Context) error {
 func (all *editions) newPost(ch *choices, last *edition) (_ *post.Post, err error) {
 	mails := &post.Post{Store: all.db, From: ch.from, Server: post.NoServer(), Workers: all.mailWorkers, Log: all.log}
 	if ch.mailServer != "" {
-		if mails.Server, err = post.Dial(ch.mailServer); err != nil {
+		if mails.Server, err = all.dialMail(ch.mailServer); err != nil {
 			return nil, fmt.Errorf("%s: %w", mailVariable, err)
 		}
 	}

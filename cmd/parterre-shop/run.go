@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"crypto/x509"
 	"database/sql"
 	"errors"
 	"log/slog"
@@ -93,7 +94,8 @@ type config struct {
 	given venue.Sources
 	// secretsFile is the only source of secrets for one of several shops; "" = pages may have them.
 	secretsFile string
-	dns         *net.Resolver // for the page Email; nil = that of this machine
+	mailRoots   *x509.CertPool // for the mail server's certificate; nil = those of this machine
+	dns         *net.Resolver  // for the page Email; nil = that of this machine
 	// events are those that the shop's key is for, where the cluster has other organisers, too; none = all.
 	events []string
 	// serveAt serves the pages in place of a listener of their own, until the context ends; nil = there is one.
@@ -217,7 +219,7 @@ func (all *editions) assemble(db *store.Store, ch *choices, mails *post.Post) (*
 	tickets.Sale.BeforeSale = news.Watch
 	settings := &venue.House{
 		Post: mails, Given: c.sources(all.ofFiles), Usual: c.usualValues(all.ofFiles), IsClosed: ch.isClosed,
-		Stripe: c.payments.stripe, Resolver: c.dns,
+		Stripe: c.payments.stripe, Dial: c.dialMail, Resolver: c.dns,
 		Apply: func(ctx context.Context) { _ = all.refresh(ctx) }, // follow tries again, and logs
 	}
 	sessions := &session.Sessions{Store: db, Cluster: c.core, Events: c.events, Provider: signIn(&c.staff)}
@@ -245,6 +247,14 @@ func (all *editions) assemble(db *store.Store, ch *choices, mails *post.Post) (*
 
 // address returns a path as buyers reach it.
 func (c *config) address(path string) string { return strings.TrimRight(c.url, "/") + path }
+
+func (c *config) dialMail(address string) (*post.Server, error) {
+	server, err := post.Dial(address)
+	if err == nil {
+		server.TLS.RootCAs = c.mailRoots
+	}
+	return server, err
+}
 
 func (c *config) catalog(db *store.Store, zone *time.Location) *catalog.Catalog {
 	return &catalog.Catalog{Core: c.core, Store: db, Zone: zone, Owns: scope.Names(c.events).Has}

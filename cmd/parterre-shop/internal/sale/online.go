@@ -26,7 +26,7 @@ func (s *Sale) LivePayment(ctx context.Context, provider, ofTests string, events
 	const live = `select payment from purchases where provider = $1 and payment not in ('', $2, $3)
 		and payment not like $4 and `
 	args := []any{provider, AtTill, ByInvoice, ofTests + "%"}
-	found, err := s.Store.Texts(ctx, live+`due is not null limit 1`, args...)
+	found, err := s.Store.Texts(ctx, live+`due is not null and (captured = 0 or captured > refunded) limit 1`, args...)
 	for i := 0; i < len(events) && len(found) == 0 && err == nil; i++ {
 		if s.AwaitCopy != nil {
 			err = s.AwaitCopy(ctx, events[i])

@@ -158,7 +158,7 @@ func (h *House) vatStep(ctx context.Context) (Step, error) {
 	err := h.Post.Store.QueryRowContext(ctx, `select scope, category, rate from vat_rates order by scope, category limit 1`).
 		Scan(&scope, &category, &rate)
 	return Step{
-		Name: "VAT", Path: "/staff/paper", Button: "Set the VAT",
+		Name: "VAT", Path: "/staff/paper?step=vat#vat", Button: "Set the VAT",
 		Text: words.NewText("Enter the rate in your prices, or 0 if you charge none"),
 	}.doneIf(err == nil && (scope+category == setting.All || !h.IsClosed),
 		words.NewText("%s in ticket prices and fees", setting.FormatRate(rate)+"\u00a0%")), store.Optional(err)

@@ -26,6 +26,7 @@ type House struct {
 	IsClosed bool
 	// Stripe returns a client for a key.
 	Stripe   func(key, webhookSecret string) *stripe.Client
+	Dial     func(address string) (*post.Server, error)
 	Resolver *net.Resolver // nil = that of this machine
 	// Apply makes this process follow a change at once.
 	Apply func(context.Context)

@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/wneessen/go-mail"
+
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
@@ -47,7 +49,7 @@ func (m *Mail) url() string {
 var hostAndPort = regexp.MustCompile(`^([\w.-]{1,253}|\[[0-9a-f:]+\])(?::(\d{1,5}))?$`)
 
 // server returns the typed server. The saved password goes only to the host and port that it was typed for.
-func (m *Mail) server(s *Saved) (*post.Server, error) {
+func (h *House) server(m *Mail, s *Saved) (*post.Server, error) {
 	parts := hostAndPort.FindStringSubmatch(strings.ToLower(m.Host))
 	if parts == nil {
 		return nil, words.NewText("Enter the server’s name and port, such as mail.example:587.").At(MailHost)
@@ -61,7 +63,7 @@ func (m *Mail) server(s *Saved) (*post.Server, error) {
 	default:
 		return nil, words.NewText("Enter the password for this server and user.").At(PasswordField)
 	}
-	server, err := post.Dial(m.url())
+	server, err := h.Dial(m.url())
 	if err != nil {
 		return nil, words.NewText("Enter the server’s name and port, such as mail.example:587.").At(MailHost)
 	}
@@ -72,7 +74,7 @@ func (m *Mail) server(s *Saved) (*post.Server, error) {
 func (h *House) SaveMail(ctx context.Context, s *Saved, m Mail, subject, text string) (err error) {
 	test := &post.Post{From: m.Sender, Server: h.Post.Server}
 	if h.Given.Of(MailHost) == "" {
-		if test.Server, err = m.server(s); err != nil {
+		if test.Server, err = h.server(&m, s); err != nil {
 			return err
 		}
 	}
@@ -86,7 +88,10 @@ func (h *House) SaveMail(ctx context.Context, s *Saved, m Mail, subject, text st
 	if err != nil {
 		return words.NewText("Nothing can be sent to “%s”: %s.", m.To, err).At(ToField)
 	}
-	if err := test.SendPlain(ctx, to, subject, text); err != nil {
+	if err := test.SendPlain(ctx, to, subject, text); errors.Is(err, mail.ErrNoSupportedAuthDiscovered) {
+		return words.NewText("This server offers no login that keeps the password secret. Try the port 587 or 465.").
+			At(MailHost)
+	} else if err != nil {
 		return words.NewText("The test failed, and nothing was saved: %s", without(m.Password, err.Error())).
 			At(fieldOf(err))
 	}

@@ -110,6 +110,9 @@ func savePaper(v *desk.Visit) error {
 	if err := v.Settings.SaveLayout(layout, scope, rates); err != nil {
 		return err
 	}
+	if v.House.IsClosed && v.Field("step") != "" { // of the checklist
+		return v.Done("/staff/", "Saved.")
+	}
 	return v.Done("/staff/paper?for="+url.QueryEscape(scope), "Saved.")
 }
 

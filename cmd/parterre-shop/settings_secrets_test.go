@@ -1,0 +1,161 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+)
+
+func TestNoSecretOfThePagesIsInAPageLogOrDump(t *testing.T) {
+	s := openBareWithEvent(t)
+	s.setPayments("online", " "+liveKey+"\u00a0")
+	s.setMail()
+	s.admin.says("<b>SPF:</b> In place", `<b>DMARC:</b> <span class="few">Needs attention`)
+	newBuyer(t).buy(s.street, "anna", "1")
+	s.mail(t, "anna@buyer.test", "Your tickets")
+
+	commandSays(t, cli.ExitOK, "added key 2", "keys", "add", "--database", s.database, "--keys", s.keys)
+	restarted := s.openBooks(t)
+	commandSays(t, cli.ExitOK, "with key 2", "keys", "reseal", "--database", s.database, "--keys", s.keys)
+	if sealedValues(t, restarted, 2)["settings.secret stripe-key"] != liveKey {
+		t.Error("the new key does not open Stripe's key")
+	}
+	var out strings.Builder
+	check := &checkup{settings: s.readFlags(t, nil), resolver: s.resolver, out: &out}
+	check.print(t.Context(), check.probes(t.Context(), nil))
+	checked := strings.Join(strings.Fields(out.String()), " ")
+	hasAll(t, "check", checked, "ok settings", "ok Stripe", "ok mail server "+s.mailHost+" takes mails from tickets@mail.")
+
+	log, err := os.ReadFile(s.logFile)
+	succeeds(t, err)
+	places := map[string]string{"check": checked, "the log": string(log)}
+	for _, page := range []string{"/staff/", "/staff/payments", "/staff/email", "/readyz"} {
+		places[page] = s.admin.get(s.shop + page).page
+	}
+	for scan := range s.db.Rows(t.Context(), `select value, secret from settings`) {
+		var value, secret []byte
+		succeeds(t, scan(&value, &secret))
+		places["the table"] += string(value) + string(secret)
+	}
+	if !storetest.OnPostgres {
+		file, _, _ := strings.Cut(s.database, "?")
+		for _, name := range []string{file, file + "-wal"} {
+			content, err := exec.CommandContext(t.Context(), "cat", name).Output() // closing it here would end SQLite's locks
+			succeeds(t, err)
+			places[name] = string(content)
+		}
+	}
+	hasAll(t, "the log", places["the log"], "settings were saved")
+	for place, text := range places {
+		for _, secret := range []string{liveKey, s.bank.WebhookSecrets()[0], "w:rd", "w%3Ard"} {
+			if strings.Contains(text, secret) {
+				t.Errorf("%s has %s", place, secret)
+			}
+		}
+	}
+}
+
+func TestTheSavedPasswordGoesToNoOtherMailServer(t *testing.T) {
+	s := openBareWithEvent(t)
+	s.setMail()
+	other, at := &mailbox.Mailbox{Password: mailPassword}, listen(t)
+	go func() { _ = other.Serve(at) }()
+	for _, change := range [][2]string{{"Mail server", at.Addr().String()}, {"User name", "other"}} {
+		s.fillMail(change[0], change[1], "Password", "")
+		s.admin.refusesAt("Test and save", "Password", "Enter the password")
+	}
+	if other.Greetings() > 0 {
+		t.Error("the other server was asked")
+	}
+	s.fillMail("Mail server", at.Addr().String())
+	s.admin.refusesAt("Test and save", "Mail server", "nothing was saved") // it has no TLS
+	s.fillMail("Password", "", "Send a test email to", "again@shop.test")
+	s.admin.press("Test and save")
+	s.mail(t, "again@shop.test", "Test email")
+}
+
+func TestEarlierPaymentsCanAlwaysBeRefunded(t *testing.T) {
+	s := openBareWithEvent(t)
+	s.allowReturns("1")
+	s.setPayments("online", "sk_test_1")
+	s.admin.says("no money moves")
+	newBuyer(t).buy(s.street, "tester", "1")
+	s.setPayments("online", liveKey) // payments for tests bind to no account
+	staysWithItsAccount := func() {
+		t.Helper()
+		for _, key := range []string{"sk_live_other", "sk_test_1"} {
+			s.admin.open("/staff/payments")
+			s.admin.fill(keyLabel, key)
+			s.admin.refusesAt("Save", keyLabel, "another account")
+		}
+	}
+	anna := newBuyer(t).choose(s.street, "1").send("checkout", who("anna"))
+	anna.goToPayment()
+	staysWithItsAccount()
+
+	former := s.bank.WebhookSecrets()
+	s.setPayments("online", "rk_live_rolled")
+	now := s.bank.WebhookSecrets()
+	if len(now) != 1 || now[0] == former[0] || len(s.otherBank.WebhookSecrets()) > 0 {
+		t.Fatalf("the webhooks are %q and %q", now, s.otherBank.WebhookSecrets())
+	}
+	for secret, isTaken := range map[string]bool{now[0]: true, former[0]: false} {
+		r, _ := http.NewRequest(http.MethodPost, s.shop+"/webhooks/payment", strings.NewReader("{}"))
+		at := fmt.Sprint(time.Now().Unix())
+		r.Header.Set("Stripe-Signature", "t="+at+",v1="+stripe.SignWebhook(secret, at, []byte("{}")))
+		if status := anna.status(http.DefaultClient.Do(r)); status < http.StatusBadRequest != isTaken {
+			t.Errorf("a webhook gets %d, and should be taken: %v", status, isTaken)
+		}
+	}
+
+	ben := newBuyer(t).choose(s.street, "1")
+	s.setPayments("offline", "")
+	ben.send("checkout", who("ben")).says("Your cart", "We take no payments online")
+	anna.send("card", url.Values{"card": {fake.Good}}).sees("Your tickets")
+	books, id := &house{db: s.db}, anna.cartID()
+	books.becomes(t, 5000, `select captured from purchases where purchase = $1 and due is null`, id)
+	staysWithItsAccount()
+	anna.giveBack(anna.tickets()...)
+	books.becomes(t, 5000, `select refunded from purchases where purchase = $1 and due is null`, id)
+	s.setPayments("online", "sk_live_other")
+}
+
+func TestAShopSellsWithoutStripeAndMail(t *testing.T) {
+	s := openBareWithEvent(t)
+	newBuyer(t).get(s.shop+"/readyz").says("provider: ok", "mail: ok")
+	s.admin.says("Set up payments", "Set up email")
+	s.setPayments("offline", "")
+	s.admin.get(s.shop + "/staff/").lacks("Set up payments")
+	b := newBuyer(t).get(s.shop).says("Tickets at the box office")
+	b.get(s.shop + "/e/" + shoptest.Event).says("Tickets at the box office").lacks("token=").lacks(`name="quantity"`)
+
+	s.admin.sets("/staff/organisation", playhouse...)
+	if account, err := s.parts(t).Sale.Account(t.Context()); account != nil || err != nil {
+		t.Errorf("an address without an IBAN is the account %v: %v", account, err)
+	}
+	s.admin.holds("1")
+	s.admin.press("Cash")
+	o := &office{s.street, s.admin, s.db}
+	o.setsAccount("IBAN", "CH93 0076 2011 6238 5295 7")
+	o.paperSays(o.invoices("Rain", "2").number, "Playhouse Association")
+
+	s.setPrice(t, 0)
+	b.sees(`name="quantity"`).send("quantity", url.Values{"quantity": {"1"}})
+	b.sees("Your cart").send("checkout", who("anna")).sees("Your tickets")
+	(&house{db: s.db}).becomes(t, 1, `select count(*) from mails
+		where purchase = $1 and version > 2 and tries = 0 and due is not null`, b.cartID())
+	s.setMail()
+	s.mail(t, "anna@buyer.test", "Your tickets")
+}
