@@ -53,7 +53,8 @@ func (b *phoneBrowser) addPasskey() {
 // passkeyAnswer returns the form that would sign in. change is script that alters the challenge's options.
 func (b *phoneBrowser) passkeyAnswer(change string) url.Values {
 	b.t.Helper()
-	b.eval(`globalThis.made = null, fetch("/staff/sign-in/challenge").then(r => r.json()).then(async ({options, state}) => {
+	b.eval(`globalThis.made = null, fetch("/staff/sign-in/challenge").then(r => r.json())
+	.then(async ({options, state}) => {
 		` + change + `;
 		const publicKey = PublicKeyCredential.parseRequestOptionsFromJSON(options);
 		made = {state, answer: JSON.stringify(await navigator.credentials.get({publicKey}))};
@@ -145,8 +146,8 @@ func TestBrowserTeamSignsInWithAPasskey(t *testing.T) {
 	isRefused(good)
 	isRefused(b.passkeyAnswer(fmt.Sprintf(`options.userVerification = "discouraged";
 		options.allowCredentials = [{type: "public-key", id: (%s).id}]`, good.Get("answer"))))
-	b.do(chromedp.Navigate(strings.Replace(proxy(t, m.shop, func(http.ResponseWriter, *http.Request) bool { return false }),
-		"127.0.0.1", "localhost", 1) + "/staff/sign-in")) // another origin
+	otherOrigin := proxy(t, m.shop, func(http.ResponseWriter, *http.Request) bool { return false })
+	b.do(chromedp.Navigate(strings.Replace(otherOrigin, "127.0.0.1", "localhost", 1) + "/staff/sign-in"))
 	isRefused(b.passkeyAnswer(""))
 
 	b.open("/staff/passkeys")

@@ -32,7 +32,9 @@ func (m *team) settings() (flags []string, variables map[string]string) {
 }
 
 // command runs a command with a text on its standard input, and checks that it prints another.
-func (m *team) command(create func(cli.Streams, func(string) string) *cobra.Command, in, want string, args ...string) string {
+func (m *team) command(
+	create func(cli.Streams, func(string) string) *cobra.Command, in, want string, args ...string,
+) string {
 	m.t.Helper()
 	var out strings.Builder
 	var flags []string

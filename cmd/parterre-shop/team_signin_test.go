@@ -20,6 +20,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+	"github.com/parterre/parterre/httpapi/signin"
+	"github.com/parterre/parterre/httpapi/signin/signintest"
 )
 
 func (b *plainBrowser) codeIsRefused(code string) {
@@ -146,6 +148,32 @@ func TestTeamAdminsPagesNeedARecentSignIn(t *testing.T) {
 	m.olga.fill("Code", code)
 	m.olga.press("Sign in")
 	m.olga.says("Invite someone", "Email code").lacks("Eve Muster")
+}
+
+func TestTeamAProvidersAdminInvitesAndIsAskedAgain(t *testing.T) {
+	provider := signintest.Start(t)
+	provider.Say(time.Hour, map[string]any{"roles": []string{"operator"}})
+	verifier := signin.New(signin.Settings{
+		Issuer: provider.URL, Audience: "parterre", Logger: slog.New(slog.DiscardHandler),
+	})
+	go verifier.Run(t.Context())
+	m := teamOf(t, openAt(t, shoptest.StartNode(t, verifier.Check), func(c *config) {
+		c.staff.Issuer, c.staff.Client = provider.URL, "parterre"
+	}))
+	quinn, prompts := m.newBrowser(t), ""
+	quinn.http.CheckRedirect = func(r *http.Request, _ []*http.Request) error {
+		prompts += r.URL.Query().Get("prompt")
+		return nil
+	}
+	for i, want := range []string{"", "login"} {
+		quinn.open(teamPath)
+		if quinn.press("Sign in with your account"); prompts != want {
+			t.Errorf("the provider got the prompt %q, want %q", prompts, want)
+		}
+		_, link := quinn.invite(fmt.Sprint("Carla", i), "gate")
+		m.use(link)
+		m.age(15 * time.Minute)
+	}
 }
 
 func TestTeamWithoutAMailServer(t *testing.T) {

@@ -306,7 +306,7 @@ func TestTeamBadInputChangesNothing(t *testing.T) {
 		m.olga.isRefused(m.shop+teamPath+path, personForm("Eve", "operator"), http.StatusNotFound, "no such person")
 	}
 	link := m.firstRun()
-	newBuyer(t).isRefused(link, url.Values{"name": {"Eve"}, "mail": {"eve"}}, http.StatusUnprocessableEntity, "Nothing can")
+	newBuyer(t).isRefused(link, personForm("two words"), http.StatusUnprocessableEntity, "Nothing can")
 	newBuyer(t).isRefused(link, url.Values{"mail": {"eve" + teamDomain}}, http.StatusUnprocessableEntity, "Type a name")
 	newBuyer(t).get(link)
 

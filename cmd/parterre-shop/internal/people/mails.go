@@ -14,7 +14,8 @@ import (
 // mailWorkers is small, since the connections come on top of those for tickets.
 const mailWorkers = 2
 
-// Queue returns the queue of invitations and sign-in mails, for the caller to sweep. A mail is tried until its link ends.
+// Queue returns the queue of invitations and sign-in mails, for the caller to sweep.
+// A mail is tried until its link ends.
 func (s *People) Queue() *work.Queue {
 	return &work.Queue{Store: s.Store, Table: "staff_links", Key: "link", Do: s.send, Workers: mailWorkers, Log: s.Log}
 }

@@ -24,7 +24,9 @@ func (s *Sessions) UserOf(ctx context.Context, key string) (*User, error) {
 
 // BeginFor starts a session with a person's key, and returns its secret. spend uses up the person's proof, in the same
 // transaction.
-func (s *Sessions) BeginFor(ctx context.Context, key string, isFirstRun bool, spend func(*sql.Tx) error) (string, error) {
+func (s *Sessions) BeginFor(
+	ctx context.Context, key string, isFirstRun bool, spend func(*sql.Tx) error,
+) (string, error) {
 	user, err := s.UserOf(ctx, key)
 	if err != nil {
 		return "", err

@@ -64,8 +64,8 @@ func signInWithPasskey(v *desk.Visit) error {
 	return enter(v, secret, v.Field("to"))
 }
 
-// openLink reads the link in the path, and keeps that path out of the Referer of all further requests. With no-referrer,
-// browsers would hide the form's origin, too.
+// openLink reads the link in the path, and keeps that path out of the Referer of all further requests.
+// With no-referrer, browsers would hide the form's origin, too.
 func openLink(v *desk.Visit) (*people.Link, error) {
 	v.W.Header().Set("Referrer-Policy", "strict-origin")
 	return v.People.Open(v.R.Context(), v.R.PathValue("token"))
