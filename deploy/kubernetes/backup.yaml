@@ -1,8 +1,6 @@
 # Verifies the archive every night, and fails if a part is damaged or missing. The nodes and this job read its address
-# from a secret. Create the secret, then restart the nodes:
+# from the secret parterre-archive, which README.md creates. Nodes that run already need a restart:
 #
-#   kubectl create secret generic parterre-archive --from-literal=PARTERRE_ARCHIVE='s3://backups/parterre?region=eu-central-1' \
-#     --from-literal=AWS_ACCESS_KEY_ID=… --from-literal=AWS_SECRET_ACCESS_KEY=…
 #   kubectl rollout restart statefulset parterre
 apiVersion: batch/v1
 kind: CronJob
@@ -27,7 +25,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           containers:
             - name: parterre
-              image: parterre:latest # the nodes' version
+              image: parterre:1.0.0 # the nodes' version
               args: [backup, verify]
               envFrom:
                 - secretRef: {name: parterre-archive}

@@ -9,6 +9,7 @@ spec: # gives each pod a name, by which nodes find each other before any of them
   publishNotReadyAddresses: true
   selector: {app: parterre, role: voter}
   ports:
+    - {name: http, port: 8080}
     - {name: peer, port: 7080}
     - {name: admin, port: 9080}
 ---
@@ -89,7 +90,7 @@ spec:
             matchLabels: {app: parterre, role: voter}
       containers:
         - name: parterre
-          image: parterre:latest # from `make image`
+          image: parterre:1.0.0 # from `make image`
           args:
             - serve
             - --config=/config/$(POD)
@@ -103,6 +104,9 @@ spec:
                 fieldRef: {fieldPath: metadata.name}
             - name: GOMEMLIMIT # Go does not know the limit below, and lets its heap double: keep it a tenth lower
               value: 3600MiB
+            - name: PARTERRE_TRUSTED_PROXIES # without it, all buyers of a shop share the limits of one address
+              valueFrom:
+                configMapKeyRef: {name: parterre-site, key: pods, optional: true}
           envFrom: # PARTERRE_ARCHIVE and its keys: see backup.yaml
             - secretRef: {name: parterre-archive, optional: true}
           ports:

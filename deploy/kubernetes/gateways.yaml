@@ -24,7 +24,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: parterre
-          image: parterre:latest # the voters' version
+          image: parterre:1.0.0 # the voters' version
           args:
             - serve
             - --role=gateway
@@ -41,6 +41,9 @@ spec:
                 fieldRef: {fieldPath: status.podIP}
             - name: GOMEMLIMIT # Go does not know the limit below, and lets its heap double: keep it a tenth lower
               value: 3600MiB
+            - name: PARTERRE_TRUSTED_PROXIES # without it, all buyers of a shop share the limits of one address
+              valueFrom:
+                configMapKeyRef: {name: parterre-site, key: pods, optional: true}
           ports:
             - {name: http, containerPort: 8080}
             - {name: peer, containerPort: 7080}

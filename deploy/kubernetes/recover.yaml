@@ -15,7 +15,7 @@ spec:
     seccompProfile: {type: RuntimeDefault}
   containers:
     - name: parterre
-      image: parterre:latest # the nodes' version
+      image: parterre:1.0.0 # the nodes' version
       args: [recover, --data=/data/parterre, --to=/data/recovered]
       stdin: true # it asks for confirmation
       stdinOnce: true

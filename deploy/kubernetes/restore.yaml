@@ -23,7 +23,7 @@ spec:
     seccompProfile: {type: RuntimeDefault}
   containers:
     - name: parterre
-      image: parterre:latest # the nodes' version
+      image: parterre:1.0.0 # the nodes' version
       args:
         - restore
         - --from=$(PARTERRE_ARCHIVE)

@@ -5,7 +5,7 @@ PARTS := test-postgres test-shop-race test-browser test-npm upgrade test-deploy 
 	test-net-http test-proxies test-paper test-api test-release docs test-other-peers test-fonts test-stripe
 
 ##@ The parts of test-all; .ci/install installs what they need
-.PHONY: $(PARTS) test-peers deploy-programs
+.PHONY: $(PARTS) test-peers deploy-programs deploy-image test-compose test-kubernetes test-grow
 
 # tagged runs the tests of the files with a build tag, and no others.
 tagged = $(TEST) -tags $(TAGS),$1 $$(tools/tagged-tests $1)
@@ -99,24 +99,38 @@ need = @for tool in $1; do command -v $$tool >/dev/null || \
 	{ echo "make $@: no $$tool in PATH (Debian: apt install $(strip $2))"; exit 1; }; done
 
 # Debian keeps nginx and HAProxy where only root's PATH looks.
-test-proxies test-deploy: export PATH := $(PATH):/usr/sbin:/sbin
+test-proxies test-deploy test-compose test-kubernetes test-grow: export PATH := $(PATH):/usr/sbin:/sbin
 
 test-proxies: ## the shell examples of the API's guides; streams through proxies; needs curl, jq, nginx, HAProxy
 	$(call need,bash curl jq nginx haproxy,curl jq nginx-light haproxy)
 	$(call tagged,proxies)
 
 deploy-programs:
-	$(COMPILE) -o bin/test-deploy/ ./cmd/parterre ./cmd/parterre-shop
+	$(COMPILE) -o bin/test-deploy/ ./cmd/parterre ./cmd/parterre-shop ./cmd/parterre-relay
 	$(GO) build -C tools/collector -o ../../bin/test-deploy/ .
+
+deploy-image: deploy-programs
+	$(GO) run -C tools ./release -version test image bin/test-deploy
+	mv bin/parterre_test_image.tar bin/test-deploy/image.tar
 
 # Only the test programs get root, so that no file of root's lands in the user's build cache. sudo would replace PATH.
 AS_ROOT = $(if $(filter 0,$(shell id -u)),,sudo -n --preserve-env=TMPDIR,GOGC env "PATH=$(PATH)")
-test-deploy: deploy-programs ## the operators' guides, alerts, panels, traces and HAProxy with real programs; needs root or sudo
+test-deploy: deploy-image ## the operators' guides, alerts, panels, traces and HAProxy with real programs; needs root or sudo
 	$(call need,prometheus promtool haproxy systemd-analyze pebble age-keygen curl openssl ip unshare nsenter fallocate mount,\
 		prometheus haproxy systemd pebble age curl openssl iproute2 util-linux mount)
 	@$(AS_ROOT) true || { echo "make test-deploy: it needs root, or sudo without a password"; exit 1; }
 	deploy/check.sh
 	$(call tagged,deploy) -parallel 8 -exec '$(AS_ROOT)'
+
+deployed = $(TEST) -tags $(TAGS),deploy -exec '$(AS_ROOT)' $(call shoptests,$1)
+test-compose: deploy-image ## of test-deploy: check the compose file, and run its services; needs docker-compose, PostgreSQL
+	$(call deployed,TestDeployWithCompose)
+
+test-kubernetes: deploy-image ## of test-deploy: validate the manifests, and run their pods; needs Kubernetes' programs, etcd, PostgreSQL
+	$(call deployed,TestDeployInKubernetes)
+
+test-grow: deploy-programs ## of test-deploy: one server grows to three nodes while it sells
+	$(call deployed,TestDeployGrowsFromOneServerToThreeNodes)
 
 upgrade: ## nodes of each release upgraded under load, and back; requests between two versions; needs the git history; RELEASES=0.1.0
 	for release in $(RELEASES); do tools/with-old $$release $(TEST) -parallel 5 ./cmd/parterre \

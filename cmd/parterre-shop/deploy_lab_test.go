@@ -1,0 +1,220 @@
+//go:build deploy
+
+package main
+
+import (
+	"context"
+	"crypto/tls"
+	"fmt"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/parterre/parterre/actors/feature"
+	"github.com/parterre/parterre/bench/process"
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// lab runs a test in namespaces of its own, with its own /mnt and /etc/hosts, and a copy of deploy/. No packet leaves
+// them, and their processes and mounts end with the test.
+type lab struct {
+	*street
+	t        *testing.T
+	dir      string   // the operator's home
+	built    string   // directory of the programs
+	count    int      // of the containers so far
+	bankURL  string   // for --stripe
+	accounts []string // the shop's variables for provider and mail server
+}
+
+const (
+	labVariable = "DEPLOY_TEST_LAB"
+	labAddress  = "192.0.2.1" // where containers reach the test
+)
+
+// inLab starts the calling test again in new namespaces, and runs test there.
+func inLab(t *testing.T, test func(*lab)) {
+	if dir := os.Getenv(labVariable); dir != "" {
+		test(newLab(t, dir))
+		return
+	}
+	t.Parallel()
+	self, err := os.Executable()
+	succeeds(t, err)
+	succeeds(t, process.Execute(t.Context(), process.Command{Name: t.Name(), Path: "env", Args: []string{
+		"-i", "PATH=" + os.Getenv("PATH"), "TMPDIR=" + t.TempDir(), labVariable + "=" + t.TempDir(),
+		"unshare", "--net", "--mount", "--ipc", "--pid", "--mount-proc", "--kill-child",
+		self, "-test.run=^" + t.Name() + "$", "-test.timeout=15m",
+	}}))
+}
+
+func newLab(t *testing.T, dir string) *lab {
+	root, err := filepath.Abs("../..")
+	succeeds(t, err)
+	l := &lab{t: t, dir: dir, built: root + "/bin/test-deploy"}
+	t.Cleanup(func() {
+		if t.Failed() {
+			logs, _ := exec.Command("sh", "-c", "cd && tail -n 5 *.log").CombinedOutput()
+			t.Logf("%s", logs)
+		}
+	})
+	t.Setenv("HOME", dir)
+	l.sh(`mount -t tmpfs tmpfs ~`) // an overlay cannot write to an overlay, as /tmp may be
+	l.sh(`tar -C "$1" --exclude={.env,secrets,shop.keys,compose.override.yaml} -c deploy | tar x
+		mkdir -p mnt/backup && mount --bind mnt /mnt
+		echo 127.0.0.1 localhost >hosts && mount --bind hosts /etc/hosts
+		ip link set lo up && ip address add $2 dev lo
+		openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=tickets.example \
+			-addext subjectAltName=DNS:tickets.example -keyout tickets.key -out tickets.crt
+		cat tickets.crt tickets.key >tickets.pem`, root, labAddress)
+	http.DefaultTransport.(*http.Transport).TLSClientConfig = l.trusting("tickets.crt")
+
+	l.street = &street{shop: "https://tickets.example", bank: fake.New(), box: &mailbox.Mailbox{}}
+	l.bank.Webhook, l.bank.WebhookSecret = l.shop+"/webhooks/payment", "whsec_test"
+	l.bankURL = "http://" + l.offer(l.bank)
+	mails := l.listener()
+	go func() { _ = l.box.Serve(mails) }()
+	l.accounts = []string{
+		mailVariable + "=smtp://" + mails.Addr().String(), stripe.KeyVariable + "=sk_test",
+		stripe.WebhookVariable + "=whsec_test",
+	}
+	return l
+}
+
+func (l *lab) trusting(file string) *tls.Config {
+	trusted, err := cli.Trusted(filepath.Join(l.dir, file))
+	succeeds(l.t, err)
+	return trusted
+}
+
+func (l *lab) listener() net.Listener {
+	listener, err := net.Listen("tcp", labAddress+":0")
+	succeeds(l.t, err)
+	return listener
+}
+
+// offer serves a handler to the containers.
+func (l *lab) offer(h http.Handler) (address string) {
+	server := httptest.NewUnstartedServer(h)
+	server.Listener = l.listener()
+	server.Start()
+	return server.Listener.Addr().String()
+}
+
+// try runs a script in the operator's home, until a command fails.
+func (l *lab) try(script string, args ...string) (out string, err error) {
+	ctx, cancel := context.WithTimeout(l.t.Context(), 2*patience)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "bash", append([]string{"-euo", "pipefail", "-c", script, "bash"}, args...)...)
+	var complaints strings.Builder
+	cmd.Dir, cmd.Stderr, cmd.WaitDelay = l.dir, &complaints, 10*time.Second
+	text, err := cmd.Output()
+	if err != nil {
+		err = fmt.Errorf("%s %q: %w\n%s%s", script, args, err, text, &complaints)
+	}
+	return strings.TrimSpace(string(text)), err
+}
+
+func (l *lab) sh(script string, args ...string) (out string) {
+	l.t.Helper()
+	out, err := l.try(script, args...)
+	succeeds(l.t, err)
+	return out
+}
+
+// launch starts a program that logs to ~/NAME.log. A pipe would stay open until its children have ended, too.
+func (l *lab) launch(name string, words ...string) *process.Process {
+	p, err := process.Launch(process.Command{
+		Name: name, Path: "sh", Dir: l.dir,
+		Args: append([]string{"-c", `exec "$@" >>"$0" 2>&1`, l.dir + "/" + name + ".log"}, words...),
+	})
+	succeeds(l.t, err)
+	return p
+}
+
+// resolve lets the test and all containers find an address by a name.
+func (l *lab) resolve(name, address string) { l.sh(`echo $1 $2 >>hosts`, address, name) }
+
+// blocksOf returns the blocks of shell commands of a page. The test must know how many it has to run.
+func (l *lab) blocksOf(page string, count int) (blocks []string) {
+	text, err := os.ReadFile("../../" + page)
+	succeeds(l.t, err)
+	for _, block := range regexp.MustCompile("(?ms)^```sh\n(.*?)\n```$").FindAllSubmatch(text, -1) {
+		blocks = append(blocks, string(block[1]))
+	}
+	if len(blocks) != count {
+		l.t.Fatalf("%s has %d blocks of commands, and the test runs %d", page, len(blocks), count)
+	}
+	return blocks
+}
+
+// statusAt returns the status of a GET, or 0 without an answer.
+func (*lab) statusAt(url string) int {
+	answer, err := (&http.Client{Timeout: 10 * time.Second}).Get(url)
+	if err != nil {
+		return 0
+	}
+	_ = answer.Body.Close()
+	return answer.StatusCode
+}
+
+func (l *lab) awaitPage(url string) {
+	l.t.Helper()
+	comesTrue(l.t, url+" answers", func() bool { return l.statusAt(url) == http.StatusOK })
+}
+
+// useKey connects the test to the nodes, with the key that a command has printed.
+func (l *lab) useKey(printed string, options client.Options) {
+	options.Key = regexp.MustCompile(`ptk_\S+`).FindString(printed)
+	var err error
+	l.core, err = client.New(options)
+	succeeds(l.t, err)
+}
+
+// openSale creates an event, and waits until the shop shows it.
+func (l *lab) openSale() {
+	comesTrue(l.t, "the newest feature level", func() bool {
+		status, err := l.core.Cluster(l.t.Context())
+		return err == nil && status.FeatureLevel == int(feature.Newest)
+	})
+	shoptest.OpenSale(l.t, l.core, 100, 900)
+	l.awaitPage(l.shop)
+	newBuyer(l.t).get(l.shop).sees("/e/" + shoptest.Event)
+}
+
+// sell sells one ticket, and waits for its PDF file.
+func (l *lab) sell(name string) *buyer {
+	l.t.Helper()
+	b := newBuyer(l.t).buy(l.street, name, "1")
+	m := l.mail(l.t, name+"@buyer.test", "Your tickets")
+	if len(m.Files) == 0 || !strings.HasPrefix(string(m.Files[0].Content), "%PDF") {
+		l.t.Fatalf("the mail to %s has no ticket", name)
+	}
+	return b
+}
+
+// keeps checks that each buyer still has the same ticket, that no other was sold, and that the money agrees.
+func (l *lab) keeps(buyers ...*buyer) {
+	l.t.Helper()
+	l.awaitPage(l.shop)
+	for _, b := range buyers {
+		newBuyer(l.t).get(b.at.String()).sees(b.tickets()[0])
+	}
+	totals, err := replay.Agree(l.t.Context(), l.core, l.bank, shoptest.Event)
+	if err != nil || totals.Places != int64(len(buyers)) || len(totals.Differences) > 0 {
+		l.t.Fatalf("%d buyers have a ticket: %+v, %v", len(buyers), totals, err)
+	}
+}
