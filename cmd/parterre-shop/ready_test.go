@@ -83,7 +83,7 @@ func TestSixStepsOpenANewShop(t *testing.T) {
 	ada.fill(keyLabel, liveKey)
 	ada.press("Save")
 	next("Terms and privacy", "Add the texts", true)
-	ada.fills("Terms (en)", "# Tickets\r\n\r\nAll <sales> are 100% final.", "Privacy (en)", "We keep your name.")
+	ada.fills("Terms (en)", "# Tickets\r\nAll <sales> are 100% final.", "Privacy (en)", "We keep your name.")
 	ada.press("Save")
 	next("Your first event", "Create an event", true)
 	ada.fills("Name", "The Seagull", "Begins", time.Now().AddDate(0, 1, 0).Format("2 January 2006")+", 19:30",
@@ -157,7 +157,9 @@ func TestAnUpgradedShopStaysOpenAndGetsTasks(t *testing.T) {
 	released.Each(t, (&storedShop{onPostgres: storetest.OnPostgres}).fixture(), func(t *testing.T, file string) {
 		dir, given := released.Unpack(t, file), &givenOut{}
 		released.ReadJSON(t, filepath.Join(dir, "given.json"), given)
-		s := newStoredShop(t, dir).open(t, dir, given)
+		stored := newStoredShop(t, dir)
+		stored.migrate(t, dir)
+		s := stored.open(t, dir, given)
 		succeeds(t, venue.BeginClosed(t.Context(), s.openBooks(t)))
 		if shop := s.parts(t); shop.House.IsClosed || given.Office != nil && shop.Tickets.InvoiceZone == nil {
 			t.Errorf("closed: %v; the zone of its invoices: %p", shop.House.IsClosed, shop.Tickets.InvoiceZone)

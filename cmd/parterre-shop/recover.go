@@ -13,6 +13,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
@@ -83,6 +84,13 @@ func (c *recovering) recover(ctx context.Context) error {
 		return err
 	}
 	c.zone = shop.Tickets.Zone
+	if err := shop.Sale.CheckKeys(ctx); err != nil {
+		return fmt.Errorf("%w: give this command the variables of serve", err)
+	}
+	if len(shop.Sale.Providers()) == 0 {
+		fmt.Fprintln(c.out, "No payment provider is asked. If Stripe was connected after the backup, first set\n"+
+			stripe.KeyVariable+" and "+stripe.WebhookVariable+".")
+	}
 	r, err := shop.Sale.PlanRecovery(ctx)
 	if err != nil {
 		return fmt.Errorf("comparing the database with the cluster: %w", err)

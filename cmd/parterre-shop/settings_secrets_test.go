@@ -1,7 +1,9 @@
 package main
 
 import (
+	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"os"
@@ -11,6 +13,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
@@ -90,7 +93,7 @@ func TestEarlierPaymentsCanAlwaysBeRefunded(t *testing.T) {
 	s := openBareWithEvent(t)
 	s.allowReturns("1")
 	s.setPayments("online", "sk_test_1")
-	s.admin.says("no money moves")
+	s.admin.says("no money moves").get(s.shop + "/staff/").says("no money moves")
 	newBuyer(t).buy(s.street, "tester", "1")
 	s.setPayments("online", liveKey) // payments for tests bind to no account
 	staysWithItsAccount := func() {
@@ -158,4 +161,18 @@ func TestAShopSellsWithoutStripeAndMail(t *testing.T) {
 		where purchase = $1 and version > 2 and tries = 0 and due is not null`, b.cartID())
 	s.setMail()
 	s.mail(t, "anna@buyer.test", "Your tickets")
+}
+
+func TestARecoveryNeedsTheKeysOfItsPayments(t *testing.T) {
+	s := openBareWithEvent(t)
+	s.setPayments("online", liveKey)
+	newBuyer(t).buy(s.street, "anna", "1")
+	c := &recovering{settings: s.readFlags(t, nil), out: io.Discard}
+	s.stop()
+	t.Cleanup(c.core.Close)
+	succeeds(t, c.recover(t.Context()))
+	succeeds(t, s.db.ExecTx(`delete from settings`)) // as if the keys had come from variables
+	if err := c.recover(t.Context()); !errors.Is(err, pay.ErrNoKeys) {
+		t.Errorf("without keys: %v", err)
+	}
 }

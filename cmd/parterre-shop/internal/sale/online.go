@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 )
 
 // ErrOffline says that something is left to pay, and that the shop takes no money online.
@@ -37,4 +40,17 @@ func (s *Sale) LivePayment(ctx context.Context, provider, ofTests string, events
 		}
 	}
 	return cmp.Or(found...), err
+}
+
+// CheckKeys returns pay.ErrNoKeys if the shop has online payments, and the keys of no provider.
+func (s *Sale) CheckKeys(ctx context.Context) error {
+	if len(s.Providers()) > 0 {
+		return nil
+	}
+	names, err := s.Store.Texts(ctx, `select provider from purchases where payment not in ('', $1, $2) limit 1`,
+		AtTill, ByInvoice)
+	if len(names) > 0 {
+		return fmt.Errorf("%s has payments of this shop, and %w", names[0], pay.ErrNoKeys)
+	}
+	return err
 }

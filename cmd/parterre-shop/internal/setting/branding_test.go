@@ -29,6 +29,10 @@ func TestALogoIsEncodedAnewWithinItsLimits(t *testing.T) {
 	if _, _, _, alpha := picture.At(9, 9).RGBA(); alpha != 0 || picture.Bounds().Size() != image.Pt(500, 125) {
 		t.Errorf("it has the size %v and the alpha %d", picture.Bounds(), alpha)
 	}
+	photo, _ := ReadPicture(logo)
+	if logo, err = ReadLogo(append(photo, "<script>"...)); err != nil || !bytes.HasSuffix(logo, []byte("\xff\xd9")) {
+		t.Errorf("a JPEG file becomes %.20q: %v", logo, err)
+	}
 	for why, file := range map[string][]byte{
 		"4 million pixels": transparent(4001, 1000),
 		"2 MB":             append(transparent(1, 1), make([]byte, MaxLogoBytes)...),

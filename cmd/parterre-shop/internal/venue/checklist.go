@@ -130,6 +130,9 @@ func (h *House) paymentsStep(ctx context.Context) Step {
 	text := words.NewText("Online, with %s", shop.Pay.Name())
 	if shop.Pay.IsTest() {
 		text = words.NewText("The key is for tests: tickets are valid, but no money moves.")
+		if step.Text = text; !h.IsClosed { // anybody can pay with a card for tests
+			return step
+		}
 	}
 	return h.probe(ctx, step, text, func(ctx context.Context) error {
 		_, err := shop.Pay.Check(ctx, h.webhook())

@@ -138,8 +138,12 @@ func (w *Words) Paragraphs(key string) []Paragraph { return Split(w.texts[key]) 
 // Split splits a text at its empty lines.
 func Split(long string) (all []Paragraph) {
 	for text := range strings.SplitSeq(strings.ReplaceAll(long, "\r\n", "\n"), "\n\n") {
-		if text = strings.TrimSpace(text); text != "" {
-			all = append(all, Paragraph{strings.TrimLeft(text, "# \u00a0"), strings.HasPrefix(text, "#")})
+		for text = strings.TrimSpace(text); strings.HasPrefix(text, "#"); { // a heading ends with its line
+			heading, rest, _ := strings.Cut(text, "\n")
+			all, text = append(all, Paragraph{strings.TrimLeft(heading, "# \u00a0"), true}), strings.TrimSpace(rest)
+		}
+		if text != "" {
+			all = append(all, Paragraph{text, false})
 		}
 	}
 	return all

@@ -29,6 +29,7 @@ var allowedScans = []allowedScan{
 	{`invoices|purchases_created`, `\(select invoices from shop\)|max\((number|created)\)`, "only the last rows"},
 	{`purchases_created`, `order by created desc limit 50`, "the newest orders"},
 	{`positions`, `^delete from positions`, "a row for each partition"},
+	{`purchases`, `^select provider from purchases`, "once, before a recovery without keys"},
 	{`settings`, ``, "a row for each field of the settings' pages"},
 	{`vat_rates`, `order by scope, category limit 1`, "the first row of the index"},
 	{`staff_people\w*|staff_links`, ``, "at most 200 people, those who have left, and their recent links"},
