@@ -67,7 +67,7 @@ func newLab(t *testing.T, dir string) *lab {
 	l := &lab{t: t, dir: dir, built: root + "/bin/test-deploy"}
 	t.Cleanup(func() {
 		if t.Failed() {
-			logs, _ := exec.Command("sh", "-c", "cd && tail -n 5 *.log").CombinedOutput()
+			logs, _ := exec.Command("sh", "-c", `cd "$0" && tail -n 5 *.log`, dir).CombinedOutput()
 			t.Logf("%s", logs)
 		}
 	})
