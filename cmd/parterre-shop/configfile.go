@@ -17,6 +17,7 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/cli/settingsfile"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/install"
+	"github.com/parterre/parterre/internal/osuser"
 )
 
 // configFile is a file with one shop's flags and variables.
@@ -38,7 +39,7 @@ func readConfig(path string, flags *pflag.FlagSet) (*configFile, error) {
 		if line.Value == "" {
 			return nil, line.Wrong(errors.New("it is empty; a value that begins with # needs quotation marks"))
 		}
-		if slices.Contains(secrets, line.Name) || isPaymentSecret(line.Name) {
+		if isSecret(line.Name) {
 			c.values[line.Name] = typed.Unquote(line.Value)
 			continue
 		}
@@ -53,6 +54,8 @@ func readConfig(path string, flags *pflag.FlagSet) (*configFile, error) {
 	}
 	return c, nil
 }
+
+func isSecret(name string) bool { return slices.Contains(secrets, name) || isPaymentSecret(name) }
 
 // flagsOfConfig returns new flags for all that the file of --config may set.
 func flagsOfConfig() *pflag.FlagSet {
@@ -113,6 +116,16 @@ func (s *settings) fromConfig(cmd *cobra.Command, secret func(string) string) fu
 	if !has {
 		return secret
 	}
+	return s.take(file, secret)
+}
+
+// take notes a file as the source of its values. It returns a function that reads a variable as fromConfig's does.
+func (s *settings) take(file *configFile, secret func(string) string) func(string) string {
+	for name := range file.values {
+		if !isSecret(name) || secret(name) == "" {
+			s.give(name, file.path)
+		}
+	}
 	return func(name string) string { return cmp.Or(secret(name), file.values[name]) }
 }
 
@@ -124,7 +137,7 @@ func asOwner(flags *pflag.FlagSet, run func() error) error {
 			files = append(files, flag.Value.String())
 		}
 	}
-	owner := install.OwnerOf(files...)
+	owner := osuser.OwnerOf(files...)
 	if os.Geteuid() != 0 || owner.ID == 0 {
 		return run()
 	}

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"errors"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"testing"
@@ -74,5 +76,34 @@ func TestEachCommandWithAKeyFileTakesTheFileOfSetup(t *testing.T) {
 				t.Errorf("%s has the key file %s and the flag %v: %v", cmd.Name(), keys.Value, cmd.Flag("config"), err)
 			}
 		}
+	}
+}
+
+func TestTheFileIsTheSourceOfItsValues(t *testing.T) {
+	file := writeConfig(t, "name: A\nreturns: 48h\n"+mailVariable+": smtp://127.0.0.1:1")
+	s, cmd := newSettings(slog.New(slog.DiscardHandler)), &cobra.Command{}
+	s.define(cmd.Flags())
+	cmd.SetContext(t.Context())
+	succeeds(t, errors.Join(cmd.Flags().Set("name", "B"), applyConfig(cmd, file)))
+	succeeds(t, s.prepare(s.fromConfig(cmd, func(string) string { return "" })))
+	defer s.core.Close()
+	if g := s.given; g["name"] != "--name" || g["returns"] != file || g[mailVariable] != file || g["time-zone"] != "" {
+		t.Error(g)
+	}
+}
+
+func TestSetupRefusesAWrongCommandLine(t *testing.T) {
+	s := &settingUp{authority: authorityFlags{directory: "https://127.0.0.1:1"}}
+	for _, address := range []string{
+		"tickets.example", "http://tickets.example", "https://tickets.example:8443", "https://tickets.example/shop",
+		"https://tickets.example?a", "https://me@tickets.example", "https://localhost", "https://[::1]", "https://",
+		"https://*.example", "https://tickets.example.", "https://a.example\nkeys: b",
+	} {
+		if s.read(address) == nil {
+			t.Errorf("%q is taken as %s", address, s.Host)
+		}
+	}
+	if err := s.read("https://Bühne.example/"); err != nil || s.Host != "xn--bhne-0ra.example" {
+		t.Error(s.Host, err)
 	}
 }

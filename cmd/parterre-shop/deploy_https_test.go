@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"strings"
 	"testing"
 
@@ -20,13 +21,11 @@ import (
 
 func portOf(address string) string { return address[strings.LastIndex(address, ":")+1:] }
 
-// startPebble starts an authority on loopback, for which all names point to 127.0.0.1. It returns a shop's settings
+// startPebble starts an authority on loopback, which finds tickets.example there, too. It returns a shop's settings
 // for it, and the root of its certificates.
 func (d *deployment) startPebble(tlsAddress, httpAddress string, validSeconds int) (string, *x509.CertPool) {
-	dir, dns, api, admin, dnsAdmin := d.t.TempDir(), d.address(), d.address(), d.address(), d.address()
-	d.launch(process.Command{Name: "dns", Path: "pebble-challtestsrv", Args: []string{
-		"-dns01", dns, "-management", dnsAdmin, "-defaultIPv6=", "-http01=", "-https01=", "-tlsalpn01=",
-	}}, "http://"+dnsAdmin, http.StatusNotFound)
+	dir, api, admin := d.t.TempDir(), d.address(), d.address()
+	dns := shoptest.StartNameServer(d.t, map[string][]string{"A tickets.example": {"127.0.0.1"}})
 	lender := httptest.NewTLSServer(nil) // has a certificate for 127.0.0.1
 	lender.Close()
 	key, err := x509.MarshalPKCS8PrivateKey(lender.TLS.Certificates[0].PrivateKey)
@@ -71,13 +70,10 @@ func startEncrypted(t *testing.T, open string, validSeconds int) *encryptedShop 
 	}
 	var authority string
 	authority, s.roots = d.startPebble(reached["443"], reached["80"], validSeconds)
-	d.startNodes(1, "--trusted-proxies", "127.0.0.1")
-	key := (&street{core: d.core}).key(t, "shop", "box_office", "planner")
-	succeeds(t, d.core.As(key).DeleteRoom(t.Context(), shoptest.Event))
 	s.file = writeConfig(t, authority+fmt.Sprintf("url: %s\nhttps: auto\nhttps-address: %s\nhttps-redirect: %s\n"+
-		"metrics: %s\nendpoints: %s\nPARTERRE_KEY: %s\npurchases-per-address: 1\n"+
+		"metrics: %s\nendpoints: %s\npurchases-per-address: 1\n"+
 		"stripe: %s\nSTRIPE_SECRET_KEY: sk_test\nSTRIPE_WEBHOOK_SECRET: whsec_test\n",
-		encryptedURL, s.tls, s.plain, s.metrics, d.nodes.Endpoints()[0], key, wall.URL))
+		encryptedURL, s.tls, s.plain, s.metrics, shoptest.StartSecondNode(t), wall.URL))
 	s.start()
 	return s
 }
@@ -117,6 +113,7 @@ func TestTheCertificateRenewsItself(t *testing.T) {
 
 func TestAShopWithoutACertificateSaysSo(t *testing.T) {
 	s := startEncrypted(t, "none", 3600)
+	s.logs("shop", "could not verify", "returned 404")
 	s.logs("shop", "the shop has no certificate", "port 443 or 80")
 	newBuyer(t).get("http://" + s.metrics).sees(`parterre_tls_not_after_seconds{port="shop"} 0`)
 }
@@ -153,11 +150,8 @@ func TestAShopWithoutAProxy(t *testing.T) {
 	shop := &street{shop: encryptedURL}
 	from("127.0.0.2", "192.0.2.1").choose(shop, "1")
 	from("127.0.0.3", "192.0.2.1").choose(shop, "1")
-	again := from("127.0.0.2", "192.0.2.2").get(encryptedURL + page)
-	status := again.status(again.http.PostForm(encryptedURL+"/e/"+shoptest.Event, map[string][]string{"quantity": {"1"}}))
-	if status != http.StatusTooManyRequests {
-		t.Errorf("a second cart of one address gets %d", status)
-	}
+	from("127.0.0.2", "192.0.2.2").get(encryptedURL+page).send("quantity", url.Values{"quantity": {"1"}}).
+		sees("Order not completed")
 
 	s.process.Kill()
 	s.start()

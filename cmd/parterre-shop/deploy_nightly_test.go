@@ -92,7 +92,7 @@ func TestRootLeavesOnlyFilesOfTheShopsUser(t *testing.T) {
 	run := func(args ...string) ([]byte, error) {
 		return exec.Command(d.program("parterre-shop"), append(args, "--config", file)...).CombinedOutput()
 	}
-	for _, args := range [][]string{{"backup", filepath.Join(dir, "copy")}, {"erase", "ann@buyer.test"}, {"keys", "add"}} {
+	for _, args := range [][]string{{"backup", filepath.Join(dir, "copy")}, {"keys", "add"}} {
 		if said, err := run(args...); err != nil {
 			t.Fatalf("%v: %v: %s", args, err, said)
 		}

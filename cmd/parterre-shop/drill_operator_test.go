@@ -87,7 +87,7 @@ func (d *drill) loseDatabase() (restore func()) {
 	const page = "shop/backup.md"
 	d.enter(d.manual(page, "parterre-shop backup", "/mnt/backup", d.dir))
 	return func() {
-		command := "install"
+		command := "install -m 600"
 		if storetest.OnPostgres {
 			command = "pg_restore"
 		}

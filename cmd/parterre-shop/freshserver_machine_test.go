@@ -51,15 +51,30 @@ type debian struct {
 	roots            *x509.CertPool
 }
 
-func bootDebian(t *testing.T) *debian {
+func bootDebian(t *testing.T, mailPassword string) *debian {
 	d := &debian{t: t, shell: filepath.Join(t.TempDir(), "ssh"), roots: x509.NewCertPool()}
-	d.street = street{shop: serverURL, bank: fake.New(), box: &mailbox.Mailbox{}}
+	d.street = street{shop: serverURL, bank: fake.New(), box: &mailbox.Mailbox{Password: mailPassword}}
 	mails, provider := listen(t), httptest.NewServer(d.bank)
 	t.Cleanup(provider.Close)
 	go func() { _ = d.box.Serve(mails) }()
 	d.smtp, d.provider = mails.Addr().String(), provider.Listener.Addr().String()
+	d.boot()
+	usual := http.DefaultClient // sends the simulator's webhooks, which must go to this server only
+	http.DefaultClient = d.browser().http
+	t.Cleanup(func() { http.DefaultClient = usual })
+	return d
+}
+
+// replace puts another fresh server in place of this one.
+func (d *debian) replace() {
+	d.stop()
+	d.boot()
+}
+
+func (d *debian) boot() {
+	t := d.t
 	network, ssh := "user,model=virtio-net-pci,restrict=on,ipv6=off", ""
-	for port, address := range map[string]*string{"22": &ssh, "443": &d.tls, "80": &d.plain} {
+	for port, address := range map[string]*string{"22": &ssh, "443": &d.tls, "80": &d.plain, "8080": &d.node} {
 		var err error
 		*address, err = process.FreeAddress()
 		succeeds(t, err)
@@ -68,9 +83,10 @@ func bootDebian(t *testing.T) *debian {
 	succeeds(t, os.WriteFile(d.shell, fmt.Appendf(nil, "#!/bin/sh\nexec ssh -F none -i '%s/key' -o IdentitiesOnly=yes "+
 		"-o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=error -o ConnectTimeout=60 "+
 		"-o KexAlgorithms=curve25519-sha256 ssh://admin@%s \"$@\"\n", *debianDisk, ssh), 0o700))
-	d.launch("qemu-system-x86_64", "-accel", "tcg", "-m", "2G", "-nodefaults", "-display", "none", "-serial", "stdio",
+	d.stop = d.launch("qemu-system-x86_64", "-accel", "tcg", "-m", "2G", "-nodefaults", "-display", "none", "-serial", "stdio",
 		"-kernel", *debianDisk+"/kernel", "-initrd", *debianDisk+"/initrd", "-device", "virtio-rng-pci", "-nic", network,
-		"-append", "root=/dev/vda rw console=ttyS0 quiet mitigations=off no_timer_check",
+		"-append", "root=/dev/vda rw console=ttyS0 quiet mitigations=off no_timer_check "+
+			"systemd.getty_auto=no systemd.default_timeout_start_sec=600",
 		"-drive", "if=virtio,format=raw,snapshot=on,file="+*debianDisk+"/disk")
 	d.awaitBoot("")
 	t.Cleanup(func() {
@@ -78,13 +94,13 @@ func bootDebian(t *testing.T) *debian {
 			t.Log(d.try("sudo journalctl -n 60 -u 'parterre*' | cut -c1-400"))
 		}
 	})
-	return d
 }
 
-func (d *debian) launch(program string, args ...string) {
+func (d *debian) launch(program string, args ...string) (kill func()) {
 	p, err := process.Launch(process.Command{Path: program, Args: args, Log: func(_, line string) { d.t.Logf("%q", line) }})
 	succeeds(d.t, err)
 	d.t.Cleanup(p.Kill)
+	return p.Kill
 }
 
 const bootID = "cat /proc/sys/kernel/random/boot_id"
@@ -100,6 +116,11 @@ func (d *debian) awaitBoot(earlier string) {
 		}
 	}
 	d.launch(d.shell, "-N", "-R", "2525:"+d.smtp, "-R", d.provider+":"+d.provider)
+	d.trustPebble()
+}
+
+// trustPebble fetches the root that Pebble makes at each start.
+func (d *debian) trustPebble() {
 	d.roots.AppendCertsFromPEM([]byte(d.await("curl -fs --cacert /etc/pebble/ca.pem https://localhost:15000/roots/0")))
 }
 
@@ -152,10 +173,10 @@ func (d *debian) upload(path, name string) {
 // browser returns a visitor who trusts only Pebble, and reaches only the server and the simulator.
 func (d *debian) browser() *buyer {
 	b := newBuyer(d.t)
-	ways := map[string]string{"tickets.example:443": d.tls, "tickets.example:80": d.plain, d.provider: d.provider}
 	b.http.Transport = &http.Transport{
 		TLSClientConfig: &tls.Config{RootCAs: d.roots}, DisableKeepAlives: true,
 		DialContext: func(ctx context.Context, network, to string) (net.Conn, error) {
+			ways := map[string]string{"tickets.example:443": d.tls, "tickets.example:80": d.plain, d.provider: d.provider}
 			return new(net.Dialer).DialContext(ctx, network, ways[to])
 		},
 	}
@@ -169,7 +190,7 @@ func (d *debian) useSimulator() string {
 }
 
 func TestADebianServerBoots(t *testing.T) {
-	d := bootDebian(t)
+	d := bootDebian(t, "")
 	d.prints("systemctl is-system-running --wait; ip route show default", "running")
 	if !*isByHand {
 		return

@@ -85,7 +85,7 @@ func (c *config) prepareHTTPS() error {
 	if err != nil {
 		return err
 	}
-	c.https.keeper = certificate.New(host, filepath.Join(filepath.Dir(c.keys), "certificates"), directory, trusted)
+	c.https.keeper = certificate.New(host, filepath.Join(filepath.Dir(c.keys), "certificates"), directory, trusted, c.log)
 	c.listen, c.addressHeader = c.https.address, ownAddressHeader
 	return nil
 }
@@ -108,7 +108,7 @@ func (c *config) encrypt(ctx context.Context, pages *http.Server, o *httpserver.
 	}
 	redirect := httpserver.New(keeper.Redirect(strings.TrimRight(c.url, "/")))
 	redirect.SetKeepAlivesEnabled(false)
-	guard.Task(c.log, "watching the certificate").Go(func() { keeper.Watch(ctx, c.log) })
+	guard.Task(c.log, "watching the certificate").Go(func() { keeper.Watch(ctx) })
 	return httpserver.Start(listener, redirect, plain), nil
 }
 

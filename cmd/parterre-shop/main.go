@@ -23,6 +23,6 @@ func newRoot(std cli.Streams) *cobra.Command {
 	root.AddCommand(withConfig(newServe(std), newCheck(std, os.Getenv), newBackup(std), newRecover(std, os.Getenv),
 		newErase(std), newKeys(std), newRetire(std, os.Getenv, time.Now), newInvite(std, os.Getenv))...)
 	root.AddCommand(newDemo(std), newReplay(std), newRehearse(std), newRush(std), newImport(std), newList(std),
-		cli.NewVersion(std))
+		newSetup(std), cli.NewVersion(std))
 	return root
 }

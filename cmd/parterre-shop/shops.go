@@ -17,9 +17,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/cli/settingsfile"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/watch"
@@ -159,40 +157,18 @@ var secrets = []string{
 
 // readShop reads a shop's file. Nothing comes from elsewhere, so that no shop gets another shop's settings.
 func readShop(file string, files openFiles, log *slog.Logger) (*settings, error) {
-	lines, err := settingsfile.Read(file)
-	if err != nil {
-		return nil, err
-	}
 	s := newSettings(log)
 	s.files, s.secretsFile = files, file
 	flags := pflag.NewFlagSet(file, pflag.ContinueOnError)
 	s.define(flags)
-	name := strings.TrimSuffix(file, ".yaml")
-	s.database, s.keys = name+".db", name+".keys"
-	cli.ReadAsTyped(flags)
-	given := map[string]string{}
-	for _, line := range lines {
-		if line.Value == "" {
-			return nil, line.Wrong(errors.New("it is empty; a value that begins with # needs quotation marks"))
-		}
-		if slices.Contains(secrets, line.Name) || isPaymentSecret(line.Name) {
-			s.give(line.Name, file)
-			given[line.Name] = typed.Unquote(line.Value)
-			continue
-		}
-		flag, err := line.Flag(flags)
-		if err != nil {
-			return nil, err
-		}
-		s.give(flag.Name, file)
-		if err := flag.Value.Set(line.Value); err != nil {
-			return nil, line.Wrong(err)
-		}
+	given, err := readConfig(file, flags)
+	if err != nil {
+		return nil, err
 	}
 	if s.staff.Issuer != "" {
 		return nil, errors.New("staff-issuer: its users would see all organisers in the cluster; make keys instead")
 	}
-	if err := s.prepare(func(name string) string { return given[name] }); err != nil {
+	if err := s.prepare(s.take(given, func(string) string { return "" })); err != nil {
 		return nil, err
 	}
 	return s, nil

@@ -134,3 +134,26 @@ relay-kills: ## the relay killed 400 times while it copies 200,000 orders, nodes
 browser-long: $(MODULES) ## test-browser at every size, light and dark, with animations and more clicks
 	$(call tagged,browser) -parallel 3 -timeout 1h -args -all-looks
 	$(TEST) -tags $(TAGS),browser ./cmd/parterre-shop -run TestBrowserTwoNeighbours -v -args -all-looks -pairs 42
+
+##@ A fresh server
+
+DEBIAN ?= bin/fresh-server/debian
+DEB    ?= bin/parterre_1.0.0_amd64.deb
+FRESH   = -timeout 3h -v -args -debian $(abspath $(DEBIAN)) -deb $(abspath $(DEB))
+.PHONY: fresh-server-files fresh-server-by-hand
+
+# With DEB=file, no package is built.
+fresh-server-files: export PATH := $(PATH):/usr/sbin:/sbin
+fresh-server-files:
+	$(call need,qemu-system-x86_64 debootstrap mke2fs ssh pdftotext,\
+		qemu-system-x86 debootstrap e2fsprogs openssh-client poppler-utils)
+	[ -e $(DEBIAN) ] || { mkdir -p $(dir $(DEBIAN)) && $(AS_ROOT) tools/debian-disk $(DEBIAN); }
+	$(if $(filter file,$(origin DEB)),$(MAKE) packages ARCH=amd64 PACKAGE_VERSION=1.0.0)
+
+fresh-server: fresh-server-files ## the .deb on Debian under qemu, by the manual: first ticket, restore, upgrade; needs amd64, and root or sudo
+	GO=$(GO) tools/old-package 0.3.0 bin/fresh-server/old
+	$(call tagged,freshserver) $(FRESH) -old-deb $(abspath bin/fresh-server/old/parterre.deb)
+
+# It has no line of help, since make soak would wait for it.
+fresh-server-by-hand: fresh-server-files
+	$(TEST) -tags $(TAGS),freshserver ./cmd/parterre-shop -run TestADebianServerBoots $(FRESH) -by-hand

@@ -28,18 +28,19 @@ const lookAgain = time.Hour
 // Keeper has the certificate of one host.
 type Keeper struct {
 	host     string
+	log      *slog.Logger
 	manager  *autocert.Manager
 	notAfter atomic.Int64 // in Unix seconds; 0 = there is no certificate yet
 }
 
 // New creates a keeper that accepts the authority's terms. It stores its keys below folder, apart for each authority.
 // trusted has the root of the directory's own certificate; nil = the roots of this machine.
-func New(host, folder string, directory *url.URL, trusted *tls.Config) *Keeper {
+func New(host, folder string, directory *url.URL, trusted *tls.Config, log *slog.Logger) *Keeper {
 	network := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: trusted, IdleConnTimeout: time.Minute}
-	return &Keeper{host: host, manager: &autocert.Manager{
+	return &Keeper{host: host, log: log, manager: &autocert.Manager{
 		Prompt: autocert.AcceptTOS, Cache: autocert.DirCache(filepath.Join(folder, directory.Hostname())),
 		Client: &acme.Client{
-			DirectoryURL: directory.String(), HTTPClient: &http.Client{Transport: network}, UserAgent: "parterre-shop",
+			DirectoryURL: directory.String(), HTTPClient: &http.Client{Transport: reasons{network, log}},
 		},
 	}}
 }
@@ -79,16 +80,16 @@ func (k *Keeper) Redirect(origin string) http.Handler {
 }
 
 // Watch gets the certificate, and logs its troubles until ctx ends.
-func (k *Keeper) Watch(ctx context.Context, log *slog.Logger) {
+func (k *Keeper) Watch(ctx context.Context) {
 	const advice = ": the authority must reach port 443 or 80 at all addresses of the host, and the shop must reach it"
 	for {
 		found, err := k.current()
 		switch {
 		case ctx.Err() != nil:
 		case err != nil:
-			log.Error("the shop has no certificate"+advice, "host", k.host, "error", err)
+			k.log.Error("the shop has no certificate"+advice, "host", k.host, "error", err)
 		case time.Until(found.Leaf.NotAfter) < min(found.Leaf.NotAfter.Sub(found.Leaf.NotBefore)/4, 25*24*time.Hour):
-			log.Error("the certificate was not renewed"+advice, "host", k.host, "expires", found.Leaf.NotAfter)
+			k.log.Error("the certificate was not renewed"+advice, "host", k.host, "expires", found.Leaf.NotAfter)
 		}
 		if work.Sleep(ctx, lookAgain) != nil {
 			return

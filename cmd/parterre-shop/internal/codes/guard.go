@@ -64,11 +64,11 @@ func (g *Guard) Allows(t *Try, now time.Time) bool {
 		g.tidied = now
 	}
 	isRight := t.Found != nil
-	if network := networkOf(t.Address); g.canCount(network) {
+	if network := NetworkOf(t.Address); g.canCount(network) {
 		return g.count(map[string]allowance{network: ofAddress}, isRight, now)
 	}
 	limits := map[string]allowance{"": ofUnknown}
-	if network := networkOf(t.Apparent); g.canCount(network) {
+	if network := NetworkOf(t.Apparent); g.canCount(network) {
 		limits["apparent "+network] = ofApparent
 		if t.IsOfConnection {
 			delete(limits, "")
@@ -101,8 +101,8 @@ func (g *Guard) canCount(network string) bool {
 	return network != "" && (hasCount || len(g.clear) < maxAddresses)
 }
 
-// networkOf returns the client of a proxy's header. The last address counts, since clients can send the others.
-func networkOf(header string) string {
+// NetworkOf returns the client of a proxy's header. The last address counts, since clients can send the others.
+func NetworkOf(header string) string {
 	address, err := netip.ParseAddr(strings.TrimSpace(header[strings.LastIndex(header, ",")+1:]))
 	if err != nil {
 		return ""

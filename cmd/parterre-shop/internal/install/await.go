@@ -28,8 +28,8 @@ func await(ctx context.Context, try func(context.Context) error) error {
 	}
 }
 
-// AwaitShop waits until the shop on this server shows a certificate, or has failed to get one.
-func AwaitShop(ctx context.Context, host string) error {
+// awaitShop waits until the shop on this server shows a certificate, or has failed to get one.
+func awaitShop(ctx context.Context, host string) error {
 	// Nothing is sent, and this server need not trust a private authority.
 	dialer := tls.Dialer{Config: &tls.Config{ServerName: host, InsecureSkipVerify: true}}
 	isRefused := false

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/internal/osuser"
 )
 
 // The files of a server.
@@ -42,14 +43,14 @@ keys: %s
 `, ShopSettings, address, endpoint, Database, KeyFile, cli.KeyVariable, key)
 }
 
-// Exists reports whether a file may exist: a file that cannot be looked at counts.
-func Exists(path string) bool {
+// exists reports whether a file may exist: a file that cannot be looked at counts.
+func exists(path string) bool {
 	_, err := os.Lstat(path)
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
-// Write replaces a file as a whole, and durably.
-func Write(path, text string, owner User, mode fs.FileMode) error {
+// write replaces a file as a whole, and durably.
+func write(path, text string, owner osuser.User, mode fs.FileMode) error {
 	file, err := os.OpenFile(path+".partial", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err

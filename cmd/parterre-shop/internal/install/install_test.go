@@ -33,13 +33,13 @@ func listen(t *testing.T, address string) net.Listener {
 }
 
 func TestAUsedServerIsRefused(t *testing.T) {
-	packaged, err := ReadNode("../../../../deploy/systemd/parterre.yaml")
+	packaged, err := readNode("../../../../deploy/systemd/parterre.yaml")
 	succeeds(t, errors.Join(err, packaged.checkAlone()))
 	maps.Copy(packaged, Node{"http": "127.0.0.1:0", "peer": "127.0.0.1:0", "admin": "127.0.0.1:0"})
 	with := func(file string) error {
 		root := t.TempDir()
 		succeeds(t, os.MkdirAll(filepath.Join(root, file), 0o700))
-		return CheckUnused(root, packaged)
+		return checkUnused(root, packaged)
 	}
 	succeeds(t, with(NodeData+"/lost+found"))
 	says(t, with(NodeData+"/node.json"), NodeData+" has data")
@@ -52,6 +52,6 @@ func TestAUsedServerIsRefused(t *testing.T) {
 	}) {
 		n := maps.Clone(packaged)
 		n[name] = value
-		says(t, CheckUnused(t.TempDir(), n), name)
+		says(t, checkUnused(t.TempDir(), n), name)
 	}
 }

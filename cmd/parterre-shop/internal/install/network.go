@@ -27,8 +27,8 @@ type Network struct {
 	Ports  []uint16     // the port for HTTPS comes first
 }
 
-// ThisNetwork returns the network of this server. A router passes the addresses in public on to it.
-func ThisNetwork(public []net.IP) (*Network, error) {
+// thisNetwork returns the network of this server. A router passes the addresses in public on to it.
+func thisNetwork(public []net.IP) (*Network, error) {
 	own, err := net.InterfaceAddrs()
 	if err != nil {
 		return nil, fmt.Errorf("reading this server's addresses: %w", err)

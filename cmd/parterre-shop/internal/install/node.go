@@ -15,13 +15,14 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/cli/settingsfile"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/osuser"
 )
 
 // Node has the settings of the server's node, by name.
 type Node map[string]string
 
-// ReadNode reads a node's settings.
-func ReadNode(path string) (Node, error) {
+// readNode reads a node's settings.
+func readNode(path string) (Node, error) {
 	lines, err := settingsfile.Read(path)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
@@ -52,8 +53,8 @@ func (n Node) checkAlone() (err error) {
 	return err
 }
 
-// TrustShop lets the node take customers' addresses from the shop. The file keeps its owner and its rights.
-func (n Node) TrustShop() error {
+// trustShop lets the node take customers' addresses from the shop. The file keeps its owner and its rights.
+func (n Node) trustShop() error {
 	if _, isSet := n["trusted-proxies"]; isSet {
 		return nil
 	}
@@ -65,7 +66,7 @@ func (n Node) TrustShop() error {
 	if err != nil {
 		return err
 	}
-	return Write(NodeSettings, string(text)+NodeAddition, ownerOf(file), file.Mode())
+	return write(NodeSettings, string(text)+NodeAddition, osuser.Of(file), file.Mode())
 }
 
 // connect returns a client for the socket in the node's data directory, where root needs no key.
@@ -79,9 +80,9 @@ func (n Node) connect() (*client.Client, error) {
 	})
 }
 
-// NewKey waits for the node, makes a key, and returns its secret. A secret is answered only once, so an earlier key of
+// newKey waits for the node, makes a key, and returns its secret. A secret is answered only once, so an earlier key of
 // that name is revoked.
-func (n Node) NewKey(ctx context.Context, name string, key client.KeySettings) (secret string, err error) {
+func (n Node) newKey(ctx context.Context, name string, key client.KeySettings) (secret string, err error) {
 	api, err := n.connect()
 	if err != nil {
 		return "", err

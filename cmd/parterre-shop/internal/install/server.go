@@ -23,21 +23,21 @@ const (
 
 const byHand = `follow the manual's page "Run the shop by hand"`
 
-// CheckSystem returns an error unless root runs this on a server with systemd and the package.
-func CheckSystem() error {
+// checkSystem returns an error unless root runs this on a server with systemd and the package.
+func checkSystem() error {
 	switch {
-	case !Exists("/run/systemd/system"):
+	case !exists("/run/systemd/system"):
 		return errors.New("systemd does not run on this machine: use the compose file, or " + byHand)
 	case os.Geteuid() != 0:
 		return errors.New("only root can set the server up: run this with sudo")
-	case !Exists("/usr/lib/systemd/system/" + ShopUnit):
+	case !exists("/usr/lib/systemd/system/" + ShopUnit):
 		return errors.New("the services are missing: install the .deb or .rpm of Parterre first")
 	}
 	return nil
 }
 
-// CheckUnused returns all signs that the server below root has a node or a shop already, or is prepared for others.
-func CheckUnused(root string, n Node) error {
+// checkUnused returns all signs that the server below root has a node or a shop already, or is prepared for others.
+func checkUnused(root string, n Node) error {
 	wrong := []error{n.checkAlone()}
 	hasData := false
 	for _, dir := range []string{n.Data(), ShopData} {
@@ -51,12 +51,12 @@ func CheckUnused(root string, n Node) error {
 			wrong = append(wrong, err)
 		}
 	}
-	if !hasData && Exists(filepath.Join(root, Backups, "shop/latest")) {
+	if !hasData && exists(filepath.Join(root, Backups, "shop/latest")) {
 		wrong = append(wrong, fmt.Errorf("%s has backups of a shop, which a new shop's backups would replace: "+
 			"restore them, or move them away", Backups))
 	}
 	for _, unit := range []string{NodeUnit, ShopUnit, BackupUnit} {
-		if own := "/etc/systemd/system/" + unit; Exists(filepath.Join(root, own)) {
+		if own := "/etc/systemd/system/" + unit; exists(filepath.Join(root, own)) {
 			wrong = append(wrong, fmt.Errorf("%s replaces the package's unit: remove it, or %s", own, byHand))
 		}
 	}
@@ -73,8 +73,8 @@ func CheckUnused(root string, n Node) error {
 	return errors.Join(wrong...)
 }
 
-// Start starts units, now and at each boot.
-func Start(ctx context.Context, units ...string) error {
+// startUnits starts units, now and at each boot.
+func startUnits(ctx context.Context, units ...string) error {
 	start := exec.CommandContext(ctx, "systemctl", append([]string{"enable", "--now"}, units...)...)
 	if said, err := start.CombinedOutput(); err != nil {
 		return fmt.Errorf("%s: %w: %s", strings.Join(start.Args, " "), err, bytes.TrimSpace(said))

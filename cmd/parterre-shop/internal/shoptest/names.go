@@ -46,9 +46,12 @@ func resolve(query *dnsmessage.Message, records map[string][]string) *dnsmessage
 	}
 	for _, value := range values {
 		r := dnsmessage.Resource{Header: dnsmessage.ResourceHeader{Name: q.Name, Class: q.Class}}
-		if q.Type == dnsmessage.TypeMX {
+		switch q.Type {
+		case dnsmessage.TypeA:
+			r.Body = &dnsmessage.AResource{A: [4]byte(net.ParseIP(value).To4())}
+		case dnsmessage.TypeMX:
 			r.Body = &dnsmessage.MXResource{MX: dnsmessage.MustNewName(value)}
-		} else {
+		default:
 			text := &dnsmessage.TXTResource{}
 			for part := range slices.Chunk([]byte(value), 255) { // RFC 1035, 3.3: a key of DKIM comes in parts
 				text.TXT = append(text.TXT, string(part))

@@ -247,13 +247,13 @@ func (v *visit) fail(err error) {
 	}
 }
 
-// origin returns a keyed hash of the client's address, by which the rules against fraud count.
+// origin returns a keyed hash of the client's address or IPv6 network, by which the rules against fraud count.
 func (v *visit) origin() string {
 	address := v.r.Header.Get(v.AddressHeader)
 	if address == "" {
 		return ""
 	}
-	return hex.EncodeToString(v.Keys.HashAddress(address))
+	return hex.EncodeToString(v.Keys.HashAddress(cmp.Or(codes.NetworkOf(address), address)))
 }
 
 // ownPath matches the paths of this shop. Browsers drop tabs and line breaks, and read \ as /, so paths with them may

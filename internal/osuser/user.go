@@ -1,4 +1,4 @@
-package install
+package osuser
 
 import (
 	"errors"
@@ -12,9 +12,9 @@ import (
 // User is an account of the server. The zero value is root.
 type User struct{ ID, Group int }
 
-// ShopUser returns the user of the shop's service.
-func ShopUser() (User, error) {
-	found, err := user.Lookup("parterre-shop")
+// Find returns the user of one of the package's services.
+func Find(name string) (User, error) {
+	found, err := user.Lookup(name)
 	if err != nil {
 		return User{}, fmt.Errorf("%w: run systemd-sysusers, or install the package again", err)
 	}
@@ -28,8 +28,8 @@ func ShopUser() (User, error) {
 func OwnerOf(files ...string) User {
 	for _, file := range files {
 		for _, path := range []string{filepath.Dir(file), file} {
-			if found, err := os.Stat(path); err == nil && ownerOf(found).ID != 0 {
-				return ownerOf(found)
+			if found, err := os.Stat(path); err == nil && Of(found).ID != 0 {
+				return Of(found)
 			}
 		}
 	}

@@ -1,18 +1,16 @@
 //go:build unix
 
-package install
+package osuser
 
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"io/fs"
-	"os"
-	"path/filepath"
 	"syscall"
 )
 
-func ownerOf(file fs.FileInfo) User {
+// Of returns the owner of a file.
+func Of(file fs.FileInfo) User {
 	stat := file.Sys().(*syscall.Stat_t)
 	return User{int(stat.Uid), int(stat.Gid)}
 }
@@ -29,16 +27,4 @@ func (u User) Do(work func() error) error {
 		err = work()
 	}
 	return errors.Join(err, syscall.Seteuid(0), syscall.Setegid(0))
-}
-
-// Lock keeps other setups out until unlock is called or the process ends. It creates no file.
-func Lock() (unlock func(), err error) {
-	dir, err := os.Open(filepath.Dir(ShopSettings))
-	if err != nil {
-		return nil, err
-	}
-	if err := syscall.Flock(int(dir.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
-		return nil, errors.Join(fmt.Errorf("another setup is running (%w): wait until it ends", err), dir.Close())
-	}
-	return func() { _ = dir.Close() }, nil
 }
