@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/pem"
 	"flag"
 	"fmt"
 	"net"
@@ -51,9 +52,14 @@ type debian struct {
 	roots            *x509.CertPool
 }
 
-func bootDebian(t *testing.T, mailPassword string) *debian {
+func bootDebian(t *testing.T, hasMailLogin bool) *debian {
 	d := &debian{t: t, shell: filepath.Join(t.TempDir(), "ssh"), roots: x509.NewCertPool()}
-	d.street = street{shop: serverURL, bank: fake.New(), box: &mailbox.Mailbox{Password: mailPassword}}
+	d.street = street{shop: serverURL, bank: fake.New(), box: &mailbox.Mailbox{}}
+	if hasMailLogin {
+		lender := httptest.NewTLSServer(nil) // has a certificate for 127.0.0.1
+		lender.Close()
+		d.box.Password, d.box.TLS = mailPassword, &tls.Config{Certificates: lender.TLS.Certificates}
+	}
 	mails, provider := listen(t), httptest.NewServer(d.bank)
 	t.Cleanup(provider.Close)
 	go func() { _ = d.box.Serve(mails) }()
@@ -89,9 +95,13 @@ func (d *debian) boot() {
 			"systemd.getty_auto=no systemd.default_timeout_start_sec=600",
 		"-drive", "if=virtio,format=raw,snapshot=on,file="+*debianDisk+"/disk")
 	d.awaitBoot("")
+	if d.box.TLS != nil {
+		root := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: d.box.TLS.Certificates[0].Certificate[0]})
+		d.run("echo '" + string(root) + "' | sudo tee /etc/ssl/certs/mail.pem")
+	}
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Log(d.try("sudo journalctl -n 60 -u 'parterre*' | cut -c1-400"))
+			t.Log(d.try("sudo journalctl -n 30 -u 'parterre*' | cut -c1-400"))
 		}
 	})
 }
@@ -190,7 +200,7 @@ func (d *debian) useSimulator() string {
 }
 
 func TestADebianServerBoots(t *testing.T) {
-	d := bootDebian(t, "")
+	d := bootDebian(t, false)
 	d.prints("systemctl is-system-running --wait; ip route show default", "running")
 	if !*isByHand {
 		return

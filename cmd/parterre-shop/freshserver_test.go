@@ -17,18 +17,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/install"
 )
 
-// manualSection returns the text below a heading of a page in docs/how-to.
-func manualSection(t *testing.T, page, heading string) string {
-	text, err := os.ReadFile("../../docs/how-to/" + page + ".md")
-	succeeds(t, err)
-	_, section, has := strings.Cut(string(text), "\n## "+heading+"\n")
-	if !has {
-		t.Fatalf("%s has no section %q", page, heading)
-	}
-	section, _, _ = strings.Cut(section, "\n## ")
-	return section
-}
-
 // manualCommands returns the first block of commands in a section. They answer apt's question, and use Pebble.
 func manualCommands(t *testing.T, page, heading string) string {
 	block := regexp.MustCompile("(?s)```sh\n(.*?)\n```").FindStringSubmatch(manualSection(t, page, heading))[1]
@@ -48,17 +36,6 @@ const (
 
 var printedLink = regexp.MustCompile(serverURL + `/staff/link/\S+`)
 
-// counting counts the fields that a reader fills, and puts the trial's services in place of the manual's examples.
-type counting struct {
-	*plainBrowser
-	fields int
-}
-
-func (c *counting) fill(name, value string) {
-	c.fields++
-	c.plainBrowser.fill(name, strings.NewReplacer("mail.example:587", "localhost:2525", "…", "trial").Replace(value))
-}
-
 func (d *debian) staff(link string) *plainBrowser {
 	return &plainBrowser{buyer: d.browser().get(link), shop: serverURL}
 }
@@ -74,7 +51,7 @@ func (d *debian) buys(name string) string {
 }
 
 func TestFromAFreshServerToTheFirstTicket(t *testing.T) {
-	d := bootDebian(t, "trial")
+	d := bootDebian(t, true)
 	d.upload(*newPackage, packageName)
 	commands := strings.Split(manualCommands(t, "shop/install", "Install"), "\n")
 	var said string
@@ -93,7 +70,7 @@ func TestFromAFreshServerToTheFirstTicket(t *testing.T) {
 	d.await(awaitShop)
 	d.browser().get(serverURL).sees("Tickets soon")
 	link, first, steps := printedLink.FindString(said), "", 0
-	admin := &counting{plainBrowser: d.staff(link)}
+	admin := &counting{plainBrowser: d.staff(link), mailHost: "127.0.0.1:2525"}
 	timed("the pages", func() { steps = follow(admin, manualSection(t, "shop/install", "Get ready to sell"), "") })
 	timed("a purchase and its mail", func() { first = d.buys("anna") })
 	t.Logf("%d commands, %d fields, %d clicks, %.0f s", len(commands), admin.fields, steps-admin.fields, total.Seconds())
@@ -188,7 +165,7 @@ func (d *debian) checkReplacement(order string) {
 }
 
 func TestSetupChangesNothingOrCanBeRepeated(t *testing.T) {
-	d := bootDebian(t, "")
+	d := bootDebian(t, false)
 	d.upload(*newPackage, packageName)
 	d.run(installNew)
 	d.prints("systemctl is-active parterre-backup.timer; sudo systemctl start parterre-backup", "active")
@@ -221,6 +198,17 @@ func TestSetupChangesNothingOrCanBeRepeated(t *testing.T) {
 	d.browser().get(serverURL).sees("Tickets soon")
 	d.prints("grep -c ^trusted-proxies "+install.NodeSettings+"; ls /etc/parterre", "1\nacme-ca.pem\nparterre.yaml\nshop.yaml")
 
+	d.checkRelay()
 	d.run("sudo apt remove -y parterre; sudo ls " + install.Database + " " + install.NodeData + "/node.json")
 	d.prints("systemctl list-units --state active --no-legend 'parterre*'; find /etc/systemd -name 'parterre*'", "")
+}
+
+// checkRelay starts both units of the relay, which then wait for a database.
+func (d *debian) checkRelay() {
+	d.run(`printf '%s\n' 'PARTERRE_DATABASE=postgres:///sales?host=/nowhere' 'POSTGRES_FLAGS=--metrics 127.0.0.1:9190' \
+			'WEBHOOKS_FLAGS=--metrics 127.0.0.1:9191' | sudo install -m 600 /dev/stdin /etc/parterre/relay.env
+		echo 'endpoints: [{name: a, url: "https://tickets.example", secrets: [whsec_` + strings.Repeat("A", 32) + `]}]' |
+			sudo install -m 640 -g parterre-relay /dev/stdin /etc/parterre/webhooks.yaml
+		sudo systemctl enable --now parterre-relay parterre-relay-webhooks`)
+	d.await("curl -fs 127.0.0.1:9190 && curl -fs 127.0.0.1:9191")
 }

@@ -27,7 +27,7 @@ WantedBy=multi-user.target
 `
 
 func TestThePackageUpgradesARunningInstallation(t *testing.T) {
-	d := bootDebian(t, "")
+	d := bootDebian(t, false)
 	d.upload(*oldPackage, "old.deb")
 	d.upload(filepath.Join(filepath.Dir(*oldPackage), "parterre-shop"), "parterre-shop")
 	d.upload(*newPackage, packageName)
