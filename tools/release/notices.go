@@ -95,6 +95,10 @@ image contain the works below. Not every program contains every work.
 
 Each entry says where its source is. Go modules are used unchanged, and
 "go mod download NAME@VERSION" fetches their exact source.
+
+An entry's line "Licence" follows its licence files. Notices in its source files
+are printed, too. For modernc.org/libc, most of them come from the C headers of
+glibc and macOS, whose constants and types that module has translated.
 `
 
 // notices returns the text that accompanies the programs. A text that several files share is printed once.
