@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/install"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 )
 
 // manualCommands returns the first block of commands in a section. They answer apt's question, and use Pebble.
@@ -43,7 +44,8 @@ func (d *debian) staff(link string) *plainBrowser {
 // buys buys a ticket, waits for its mail, and returns the address of the order.
 func (d *debian) buys(name string) string {
 	b := d.browser().get("http://tickets.example").sees("/e/")
-	b.get(b.link("/e/")).send("quantity", url.Values{"quantity": {"1"}}).pay(name)
+	b.get(b.link("/e/")).send("quantity", url.Values{"quantity": {"1"}}).sees("/checkout") // as 0.3.0 has it, too
+	b.send("checkout", who(name)).send("card", url.Values{"card": {fake.Good}}).sees("Your tickets")
 	if m := d.mail(d.t, name+"@buyer.test", "Your ticket"); len(m.Files) == 0 {
 		d.t.Errorf("the mail has no ticket: %s", m.Text)
 	}

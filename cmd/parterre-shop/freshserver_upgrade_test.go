@@ -52,7 +52,7 @@ func TestThePackageUpgradesARunningInstallation(t *testing.T) {
 	d.fails("sudo /usr/bin/"+setUp, "/var/lib/parterre has data already")
 	d.prints(list, before)
 	b := d.browser().get("http://tickets.example/e/" + shoptest.Event)
-	b.send("quantity", url.Values{"quantity": {"1"}}).sees("Your cart")
+	b.send("quantity", url.Values{"quantity": {"1"}}).sees("/checkout")
 
 	d.run("sudo ln -sf /usr/bin/parterre-shop /usr/local/bin\n" + restart)
 	d.await(awaitPages)
