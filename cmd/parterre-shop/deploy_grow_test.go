@@ -169,7 +169,7 @@ func (l *lab) keepSelling() (goesOn func(), finish func() []*buyer) {
 		l.t.Run("buyers meanwhile", func(t *testing.T) {
 			for ; !isOver.Load(); time.Sleep(300 * time.Millisecond) { // the seats must last
 				b := newBuyer(t)
-				b.http.Transport = reloading{}
+				b.http.Transport = reconnecting{}
 				buyers = append(buyers, b.buy(l.street, fmt.Sprint("buyer", len(buyers)), "1"))
 				sold.Add(1)
 			}
@@ -187,10 +187,10 @@ func (l *lab) keepSelling() (goesOn func(), finish func() []*buyer) {
 	}
 }
 
-// reloading repeats a request while the shop is unavailable, as a buyer does.
-type reloading struct{}
+// reconnecting repeats a request while the shop is down or unavailable, as a buyer does.
+type reconnecting struct{}
 
-func (reloading) RoundTrip(r *http.Request) (*http.Response, error) {
+func (reconnecting) RoundTrip(r *http.Request) (*http.Response, error) {
 	for end := time.Now().Add(patience); ; time.Sleep(200 * time.Millisecond) {
 		again := r.Clone(r.Context())
 		if r.Body != nil {
