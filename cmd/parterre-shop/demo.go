@@ -5,54 +5,31 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
-	"net"
 	"net/http"
-	"os"
 	"path/filepath"
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
-	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/example"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/stage"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/guard"
-	"github.com/parterre/parterre/internal/httpserver"
 )
 
-// demo is a shop with all that it needs on one machine.
+// demo is a shop with the example's season.
 type demo struct {
 	config
-	port  int
-	seats int
-	bank  *fake.Provider
-	box   *mailbox.Mailbox
-	// manager is the API key of the theatre's manager.
-	manager string
-	shopKey string                      // the shop's API key
-	open    func(context.Context) error // puts something on sale
-	// describe fills the shop's database and texts; nil = they stay empty.
-	describe func(ctx context.Context, dir string) error
-	firstRun string // the link that makes a visitor an admin
-	host     string // in the shop's URL; "" = its IP address
+	seats    int
 	today    time.Time
-
-	node      string   // the binary of the nodes; "" = parterre, beside this program
-	addresses []string // of the shop and what is around it; nil = from port on
-	smtp      string   // the address at which the mailbox takes mails; "" = any port
-	cluster   *nodes.Cluster
-	// serveShop serves the shop until the context ends; nil = it runs in this process.
-	serveShop func(ctx context.Context, dir string) error
+	manager  string // the API key of the theatre's manager
+	firstRun string // the link that makes a visitor an admin
 }
 
 const (
@@ -62,150 +39,63 @@ const (
 )
 
 func newDemo(std cli.Streams) *cobra.Command {
-	d := newDemoShop(std)
-	d.open, d.describe = d.openSale, d.describeSeason
-	d.host = "localhost" // passkeys need a host name
+	d := &demo{}
+	s := stage.New(std, d.serveSeason)
+	s.Open = func(ctx context.Context) error { return d.openSale(ctx, s.Core) }
 	cmd := &cobra.Command{
 		Use:   "demo",
 		Short: "Three nodes, a season on sale, a payment provider, a mailbox and the shop, until Ctrl-C",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			d.ready = func() {
-				fmt.Fprintf(std.Out, "Open %s (Ctrl-C ends it)\nMails come to http://%s\n", d.url, d.at(mailboxPort))
+			s.Ready = func() {
+				fmt.Fprintf(std.Out, "Open %s (Ctrl-C ends it)\nMails come to http://%s\n", d.url, s.At(stage.MailboxPort))
 				fmt.Fprintf(std.Out, "Staff sign in at %s/staff/ with the key %s\n", d.url, d.manager)
 				fmt.Fprintf(std.Out, "Or become an admin, with any email address, at %s\n", d.firstRun)
 				fmt.Fprintf(std.Out, "The cluster answers at %s\nThe shop's data is in %s\n", d.endpoints[0], filepath.Dir(d.keys))
 			}
-			d.bank.Second = time.Second
-			guard.Task(d.log, "playing the payment provider").Go(func() { d.bank.Run(cmd.Context(), demoDay) })
-			return cli.Fail(cli.ExitFailure, d.start(cmd.Context()))
+			s.Bank.Second = time.Second
+			guard.Task(s.Log, "playing the payment provider").Go(func() { s.Bank.Run(cmd.Context(), demoDay) })
+			return cli.Fail(cli.ExitFailure, s.Start(cmd.Context()))
 		},
 	}
-	d.flags(cmd.Flags())
+	s.Flags(cmd.Flags())
 	cmd.Flags().IntVar(&d.seats, "seats", demoSeats, "seats of the theatre")
 	return cmd
 }
 
-func newDemoShop(std cli.Streams) *demo {
-	d := &demo{bank: fake.New(), box: &mailbox.Mailbox{}}
-	d.log = slog.New(slog.NewTextHandler(std.Err, &slog.HandlerOptions{Level: slog.LevelWarn}))
-	return d
+// useStage gives the shop the settings of a stage.
+func (c *config) useStage(s *stage.Stage) (err error) {
+	c.listen, c.url, c.name, c.addressHeader = s.At(0), s.URL, "Parterre", s.AddressHeader
+	c.log, c.ready, c.core, c.endpoints = s.Log, s.Ready, s.Core, s.Endpoints
+	c.database, c.keys = s.Database, s.Keys
+	c.provider = &stripe.Client{
+		URL: "http://" + s.At(stage.PaymentPort), WebhookSecret: s.Bank.WebhookSecret, HTTP: http.DefaultClient,
+	}
+	c.mailServer, c.from = s.MailServer, "Parterre <tickets@shop.example>"
+	c.fonts = new(pdf.Fonts).AndSystem()
+	c.zone, c.returns, c.notify.Delay = time.Local, 24*time.Hour, 5*time.Second
+	c.files, err = divideFiles(1, 0, c.log)
+	c.files.clients /= 3 // for each of the stage's three ports
+	return err
 }
 
-func (d *demo) flags(f *pflag.FlagSet) {
-	f.IntVar(&d.port, "port", 8090, "port of the shop; payment page and mailbox have the next two")
-	f.Float64Var(&d.bank.Chaos, "chaos", 0, "share of the payment provider's calls that go wrong, as 0.1")
+// serveStage serves the shop of a stage in this process.
+func serveStage(ctx context.Context, s *stage.Stage) error {
+	var c config
+	if err := c.useStage(s); err != nil {
+		return err
+	}
+	return c.run(ctx)
 }
 
-// Ports of what is around the shop, counted from its own.
-const (
-	paymentPort = 1
-	mailboxPort = 2
-	metricsPort = 3 // only in a rush
-	smtpPort    = 3 // only for a shop that exists
-)
-
-func (d *demo) at(port int) string {
-	if d.addresses != nil {
-		return d.addresses[port]
-	}
-	return fmt.Sprintf("127.0.0.1:%d", d.port+port)
-}
-
-// start runs everything in a temporary directory, and leaves nothing behind.
-func (d *demo) start(ctx context.Context) (err error) {
-	dir, err := os.MkdirTemp("", "parterre-shop-")
-	if err != nil {
+// serveSeason is like serveStage, with the example's season.
+func (d *demo) serveSeason(ctx context.Context, s *stage.Stage) error {
+	if err := d.useStage(s); err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	self, err := os.Executable()
-	if err != nil {
+	d.manager, d.url = s.Manager, fmt.Sprint("http://localhost:", s.Port) // passkeys need a host name
+	if err := d.describeSeason(ctx, filepath.Dir(d.keys)); err != nil {
 		return err
-	}
-	binary := cmp.Or(d.node, filepath.Join(filepath.Dir(self), "parterre"))
-	cluster, err := nodes.Start(nodes.Options{
-		Binary: binary, Dir: filepath.Join(dir, "nodes"), Count: 3,
-		Args: []string{"--log-level", "error", "--trusted-proxies", "127.0.0.1"},
-	})
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, cluster.Close()) }()
-	if err := cluster.WaitReady(ctx); err != nil {
-		return err
-	}
-	d.cluster, d.endpoints = cluster, cluster.Endpoints()
-	if d.core, err = cli.Client("parterre-shop", d.endpoints, ""); err != nil {
-		return err
-	}
-	defer d.core.Close()
-	if err := d.open(ctx); err != nil {
-		return err
-	}
-	if err := d.makeKeys(ctx); err != nil {
-		return err
-	}
-	return d.serveAll(ctx, dir)
-}
-
-// makeKeys creates an API key for the theatre's manager, and another for the shop.
-func (d *demo) makeKeys(ctx context.Context) error {
-	all := client.KeySettings{Roles: []string{"box_office", "planner", "gate", "operator"}}
-	manager, err := d.core.PutKey(ctx, "manager", all)
-	if err != nil {
-		return err
-	}
-	d.manager = manager.Secret
-	seller := client.KeySettings{Roles: []string{"box_office", "planner"}}
-	shop, err := d.core.As(d.manager).PutKey(ctx, "shop", seller)
-	if err != nil {
-		return err
-	}
-	d.core, d.shopKey = d.core.As(shop.Secret), shop.Secret
-	return nil
-}
-
-// serveAll serves the payment page, the mailbox and the shop.
-func (d *demo) serveAll(ctx context.Context, dir string) error {
-	var err error
-	if d.files, err = divideFiles(1, 0, d.log); err != nil {
-		return err
-	}
-	d.files.clients /= 3 // for each of the three ports
-	mails, err := (&net.ListenConfig{}).Listen(ctx, "tcp", cmp.Or(d.smtp, "127.0.0.1:0"))
-	if err != nil {
-		return err
-	}
-	defer func() { _ = mails.Close() }()
-	guard.Task(d.log, "receiving mails").Go(func() { _ = d.box.Serve(mails) }) // until it is closed
-	for port, handler := range map[int]http.Handler{paymentPort: d.bank, mailboxPort: d.box} {
-		listener, err := net.Listen("tcp", d.at(port))
-		if err != nil {
-			return err
-		}
-		options := httpserver.Options{Name: "demo", Connections: d.files.clients, Paced: true, Log: d.log}
-		defer httpserver.Start(listener, httpserver.New(handler), options).Close()
-	}
-	d.listen, d.url, d.name = d.at(0), "http://"+d.at(0), "Parterre"
-	d.bank.Webhook, d.bank.WebhookSecret = d.url+"/webhooks/payment", "whsec_demo"
-	if d.host != "" {
-		d.url = fmt.Sprintf("http://%s:%d", d.host, d.port)
-	}
-	d.provider = &stripe.Client{
-		URL: "http://" + d.at(paymentPort), WebhookSecret: d.bank.WebhookSecret, HTTP: http.DefaultClient,
-	}
-	d.mailServer, d.from = "smtp://"+mails.Addr().String(), "Parterre <tickets@shop.example>"
-	d.database, d.keys = cmp.Or(d.database, filepath.Join(dir, "shop.db")), filepath.Join(dir, "shop.keys")
-	if d.serveShop != nil {
-		return d.serveShop(ctx, dir)
-	}
-	d.fonts = new(pdf.Fonts).AndSystem()
-	d.zone, d.returns, d.notify.Delay = time.Local, 24*time.Hour, 5*time.Second
-	if d.describe != nil {
-		if err := d.describe(ctx, dir); err != nil {
-			return err
-		}
 	}
 	return d.run(ctx)
 }
@@ -215,9 +105,9 @@ func (d *demo) season() *example.Season {
 }
 
 // openSale puts the example's season on sale.
-func (d *demo) openSale(ctx context.Context) error {
+func (d *demo) openSale(ctx context.Context, core *client.Client) error {
 	d.today = time.Now()
-	return d.season().Open(ctx, d.core)
+	return d.season().Open(ctx, core)
 }
 
 // describeSeason gives the shop the example's texts, pictures and orders, before it starts.

@@ -5,33 +5,32 @@ import (
 	"os"
 	"strings"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/stage"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 // rehearsalIn returns the rehearsal of a few visitors in a shop that exists. Its payment provider is at an address.
-func rehearsalIn(t *testing.T, s *street, provider string) (*rehearsed, *strings.Builder) {
+func rehearsalIn(t *testing.T, s *street, provider string) (*stage.Rehearsal, *strings.Builder) {
 	t.Helper()
-	r := &rehearsed{replayed: &replayed{demo: &demo{}, speed: 60}, existing: s.shop}
-	r.crowd = replay.Crowd{PerPlace: 0.03, Minutes: 5}
-	r.addresses = []string{"", strings.TrimPrefix(provider, "http://")}
+	r := &stage.Rehearsal{Replay: &stage.Replay{Stage: &stage.Stage{}, Speed: 60}, Existing: s.shop}
+	r.Crowd = replay.Crowd{PerPlace: 0.03, Minutes: 5}
+	r.Addresses = []string{"", strings.TrimPrefix(provider, "http://")}
 	said := &strings.Builder{}
-	r.bank, r.box, r.core, r.std.Out, r.limits = s.bank, s.box, s.core, said, replay.DefaultBudgets()
-	for step := range r.limits { // how busy this machine is, is not tested
-		r.limits[step] = patience
+	r.Bank, r.Box, r.Core, r.Std.Out, r.Limits = s.bank, s.box, s.core, said, replay.DefaultBudgets()
+	for step := range r.Limits { // how busy this machine is, is not tested
+		r.Limits[step] = patience
 	}
 	var err error
-	if r.copied, err = replay.ReadCopy(t.Context(), r.core, shoptest.Event); err != nil {
+	if r.Copied, err = replay.ReadCopy(t.Context(), r.Core, shoptest.Event); err != nil {
 		t.Fatal(err)
 	}
-	err = r.makeTrace(t.Context())
-	t.Cleanup(func() { _ = os.Remove(r.trace) })
+	err = r.MakeTrace(t.Context())
+	t.Cleanup(func() { _ = os.Remove(r.Trace) })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -41,7 +40,7 @@ func rehearsalIn(t *testing.T, s *street, provider string) (*rehearsed, *strings
 func TestARehearsalSellsAnUnsoldEventInAShopThatExists(t *testing.T) {
 	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.returns, c.addressHeader = 0, replay.AddressHeader })
 	r, said := rehearsalIn(t, s, s.provider.(*stripe.Client).URL)
-	err := r.playInExisting(t.Context(), "")
+	err := r.PlayInExisting(t.Context(), r.Stage)
 	if err != nil && !strings.HasPrefix(err.Error(), "this would have broken") { // as it may on a busy machine
 		t.Fatal(err)
 	}
@@ -54,7 +53,7 @@ func TestARehearsalSellsAnUnsoldEventInAShopThatExists(t *testing.T) {
 	if err == nil && !strings.HasSuffix(said.String(), "The gates were not rehearsed.\n") {
 		t.Error("the verdict does not name the gates")
 	}
-	if err := r.playInExisting(t.Context(), ""); err == nil || !strings.Contains(err.Error(), "it may be real") {
+	if err := r.PlayInExisting(t.Context(), r.Stage); err == nil || !strings.Contains(err.Error(), "it may be real") {
 		t.Errorf("an event with sales was not refused: %v", err)
 	}
 }
@@ -65,8 +64,8 @@ func TestARehearsalPaysWithNoOtherProvider(t *testing.T) {
 	server := httptest.NewServer(own)
 	defer server.Close()
 	r, said := rehearsalIn(t, s, server.URL)
-	r.bank = own
-	err := r.playInExisting(t.Context(), "")
+	r.Bank = own
+	err := r.PlayInExisting(t.Context(), r.Stage)
 	if err == nil || !strings.Contains(err.Error(), "the shop runs with --stripe "+server.URL) {
 		t.Errorf("the rehearsal did not end at its first buyer: %v", err)
 	}
@@ -93,42 +92,8 @@ func TestARehearsalEndsIfTheShopSellsInAnotherCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer other.Close()
-	r.core = other
-	if err := r.playInExisting(t.Context(), ""); err == nil || !strings.Contains(err.Error(), "another cluster") {
+	r.Core = other
+	if err := r.PlayInExisting(t.Context(), r.Stage); err == nil || !strings.Contains(err.Error(), "another cluster") {
 		t.Errorf("the rehearsal did not end at its first buyer: %v", err)
 	}
-}
-
-func TestAShopThatExistsSellsOnlyAnEventForTests(t *testing.T) {
-	const shop = "http://127.0.0.1:8090"
-	for want, r := range map[string]*rehearsed{
-		"such as load-test-1": {existing: shop, event: "gala"},
-		"may be a real event": {existing: shop, event: "opera:rehearsal"},
-		"needs an --event":    {existing: shop},
-		"the shop's --url":    {existing: "theatre.example", event: "load-test-1"},
-	} {
-		r.replayed = &replayed{speed: 1}
-		if err := r.checkExisting(); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%v, want %q", err, want)
-		}
-	}
-	r := &rehearsed{replayed: &replayed{speed: 1}, existing: shop, event: "opera:load-test-1"}
-	if err := r.checkExisting(); err != nil {
-		t.Error(err)
-	}
-}
-
-func TestARehearsalSoonSaysThatItsProviderHasNoCall(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		r := &rehearsed{replayed: &replayed{demo: &demo{bank: fake.New()}, paymentHost: "127.0.0.1:7001"}}
-		said := &strings.Builder{}
-		r.std.Out = said
-		r.warnIfNotCalled()() // a quick shop causes no warning
-		stop := r.warnIfNotCalled()
-		time.Sleep(2 * usualFirstCall)
-		stop()
-		if strings.Count(said.String(), "--stripe http://127.0.0.1:7001") != 1 {
-			t.Errorf("want one warning: %q", said)
-		}
-	})
 }

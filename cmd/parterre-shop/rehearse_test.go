@@ -9,6 +9,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/stage"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -54,29 +55,29 @@ func newRealEvent(t *testing.T, core *client.Client) {
 }
 
 // newRehearsal returns the rehearsal that parterre-shop rehearse makes of an event, without its nodes.
-func newRehearsal(t *testing.T) *rehearsed {
+func newRehearsal(t *testing.T) *stage.Rehearsal {
 	t.Helper()
-	r := &rehearsed{replayed: &replayed{demo: &demo{}, speed: 60}, phones: 3}
-	r.crowd = replay.Crowd{PerPlace: 0.25, Minutes: 5}
+	r := &stage.Rehearsal{Replay: &stage.Replay{Stage: &stage.Stage{}, Speed: 60}, Phones: 3}
+	r.Crowd = replay.Crowd{PerPlace: 0.25, Minutes: 5}
 	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.addressHeader = replay.AddressHeader })
-	r.url, r.keys = s.url, s.keys
-	r.bank, r.box, r.core, r.manager = s.bank, s.box, s.core, s.key(t, "manager", "operator", "planner", "gate")
-	r.limits = replay.DefaultBudgets()
-	for step := range r.limits { // how busy this machine is, is not tested
-		r.limits[step] = patience
+	r.URL, r.Keys = s.url, s.keys
+	r.Bank, r.Box, r.Core, r.Manager = s.bank, s.box, s.core, s.key(t, "manager", "operator", "planner", "gate")
+	r.Limits = replay.DefaultBudgets()
+	for step := range r.Limits { // how busy this machine is, is not tested
+		r.Limits[step] = patience
 	}
-	newRealEvent(t, r.core)
+	newRealEvent(t, r.Core)
 	var err error
-	if r.copied, err = replay.ReadCopy(t.Context(), r.core, realEvent); err != nil {
+	if r.Copied, err = replay.ReadCopy(t.Context(), r.Core, realEvent); err != nil {
 		t.Fatal(err)
 	}
-	r.copied.Event.Event = copiedEvent
-	err = r.makeTrace(t.Context())
-	t.Cleanup(func() { _ = os.Remove(r.trace) })
+	r.Copied.Event.Event = copiedEvent
+	err = r.MakeTrace(t.Context())
+	t.Cleanup(func() { _ = os.Remove(r.Trace) })
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := r.openEvents(t.Context()); err != nil {
+	if err := r.OpenEvents(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	return r
@@ -85,8 +86,8 @@ func newRehearsal(t *testing.T) *rehearsed {
 func TestAnEveningIsRehearsed(t *testing.T) {
 	r := newRehearsal(t)
 	var said bytes.Buffer
-	r.std.Out = &said
-	if err := r.play(t.Context()); err != nil {
+	r.Std.Out = &said
+	if err := r.Play(t.Context()); err != nil {
 		for _, problem := range strings.Split(err.Error(), "\n")[1:] {
 			if !strings.HasSuffix(problem, "asked again") { // a busy machine may make buyers do so
 				t.Error(problem)
@@ -103,7 +104,7 @@ func TestAnEveningIsRehearsed(t *testing.T) {
 		}
 	}
 	for event, isCopy := range map[string]bool{realEvent: false, copiedEvent: true} {
-		places, err := r.core.Availability(t.Context(), event, client.Strong())
+		places, err := r.Core.Availability(t.Context(), event, client.Strong())
 		if err != nil || places.Total.Blocked != 10 || places.Total.Sold > 0 != isCopy {
 			t.Errorf("%s: %+v %v", event, places, err)
 		}

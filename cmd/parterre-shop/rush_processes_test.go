@@ -27,7 +27,7 @@ func TestARushIsMeasured(t *testing.T) {
 	args := append(strings.Fields(`rush --purchases 3 --warm-up 1 --buyers 2 --seats 100 --earlier-purchases 30
 		--past-events 3 --waiting 7 --stay 0s --json`), file)
 	if storetest.OnPostgres {
-		args = append(args, "--postgres", storetest.Empty(t), "--streams", toShop)
+		args = append(args, "--postgres", storetest.Empty(t), "--streams", "shop")
 	}
 	command := exec.CommandContext(t.Context(), os.Args[0], args...)
 	command.Env = append(os.Environ(), asShop+"=1", "PARTERRE="+node)
@@ -70,19 +70,19 @@ func TestAnUpgradeCanBeMeasuredAgainstTheOldShop(t *testing.T) {
 
 func TestARushRefusesTheDatabaseOfARelay(t *testing.T) {
 	t.Parallel()
-	r := &rushed{demo: &demo{}}
-	r.database = pgtest.Database(t)
-	if err := r.checkPostgres(t.Context()); err != nil {
+	database := pgtest.Database(t)
+	if _, err := benchmark.InspectPostgres(t.Context(), database); err != nil {
 		t.Fatal("an empty database: ", err)
 	}
-	db, err := salesdb.OpenPostgres(r.database)
+	db, err := salesdb.OpenPostgres(database)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := errors.Join(salesdb.Migrate(t.Context(), db), db.Close()); err != nil {
 		t.Fatal(err)
 	}
-	if err := r.checkPostgres(t.Context()); err == nil || !strings.Contains(err.Error(), "has tables") {
+	_, err = benchmark.InspectPostgres(t.Context(), database)
+	if err == nil || !strings.Contains(err.Error(), "has tables") {
 		t.Errorf("it was not refused: %v", err)
 	}
 }

@@ -237,7 +237,7 @@ func TestTheExamplesWaitingListCanBeTriedToItsEnd(t *testing.T) {
 			database: c.database, keys: c.keys, log: c.log, zone: c.zone, provider: c.provider, url: c.url,
 			core: plainClient(t, node),
 		}, seats: venue.MinSeats}
-		succeeds(t, d.openSale(t.Context()))
+		succeeds(t, d.openSale(t.Context(), d.core))
 		succeeds(t, d.describeSeason(t.Context(), t.TempDir()))
 	})
 	h := &house{s, s.openBooks(t), s.signIn(t, "/staff/", s.key(t, "olga", "box_office"))}

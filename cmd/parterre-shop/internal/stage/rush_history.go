@@ -1,4 +1,4 @@
-package main
+package stage
 
 import (
 	"context"
@@ -29,7 +29,7 @@ func (r *rushed) makeHistory(ctx context.Context) error {
 	if r.history.Events == 0 {
 		return nil
 	}
-	fmt.Fprintf(r.std.Err, "The shop gets %d past events and %d earlier purchases.\n", r.history.Events,
+	fmt.Fprintf(r.Std.Err, "The shop gets %d past events and %d earlier purchases.\n", r.history.Events,
 		r.history.Purchases)
 	purchases := min(1, r.history.Purchases)
 	last := r.warmUp + r.purchases // no buyer of the run has this number
@@ -52,16 +52,16 @@ func (r *rushed) makeHistory(ctx context.Context) error {
 // openPastEvents creates an event for each hour before last week. Their hall is small, to spare the nodes' memory.
 func (r *rushed) openPastEvents(ctx context.Context, db *store.Store) error {
 	const hall = `{"categories": [{"key": "1"}], "areas": [{"key": "Hall", "category": "1", "capacity": 100}]}`
-	if _, err := r.core.PutChart(ctx, "past-hall", client.Drawing(hall)); err != nil {
+	if _, err := r.Core.PutChart(ctx, "past-hall", client.Drawing(hall)); err != nil {
 		return err
 	}
 	const atOnce = 64
 	all, ctx := errgroup.WithContext(ctx)
 	all.SetLimit(atOnce)
 	for i := range r.history.Events {
-		all.Go(guard.Task(r.log, "making a past event").Failing(func() error {
+		all.Go(guard.Task(r.Log, "making a past event").Failing(func() error {
 			key, begins := benchmark.PastEvent(i), r.today.AddDate(0, 0, -7).Add(-time.Duration(i)*time.Hour)
-			_, err := r.core.PutEvent(ctx, key, client.Settings{
+			_, err := r.Core.PutEvent(ctx, key, client.Settings{
 				Chart: "past-hall", State: "on_sale", StartsAt: &begins, Currency: "CHF",
 				Prices: map[string]int64{"1": 5000},
 			})
@@ -83,7 +83,7 @@ func (r *rushed) copyHistory(ctx context.Context, db *store.Store) error {
 		}
 	}
 	if r.history.Events > 0 && r.report.Database == benchmark.PostgreSQL {
-		return benchmark.Vacuum(ctx, r.database)
+		return benchmark.Vacuum(ctx, r.Database)
 	}
 	return nil
 }

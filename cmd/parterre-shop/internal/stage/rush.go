@@ -1,4 +1,4 @@
-package main
+package stage
 
 import (
 	"context"
@@ -22,8 +22,8 @@ import (
 // rushed is a benchmark of the whole system. Buyers, payment provider and mail server run in this process, so that they
 // do not count as the shop's time.
 type rushed struct {
-	*demo
-	std               cli.Streams
+	*Stage
+	seats             int
 	purchases, warmUp int
 	minutes           float64
 	buyers            int
@@ -35,6 +35,8 @@ type rushed struct {
 	streams           string        // where theirs go
 	stay              time.Duration // how long they wait
 
+	today  time.Time
+	texts  string // the directory
 	events []*replay.Event
 	bought []*replay.Result // also before the measurement
 	meter  benchmark.Meter
@@ -55,9 +57,10 @@ const (
 	raisedLimit = "raised"
 )
 
-func newRush(std cli.Streams) *cobra.Command {
-	r := &rushed{demo: newDemoShop(std), std: std}
-	r.demo.open, r.serveShop, r.box.TextOnly = r.openDates, r.measureShop, true
+// NewRush returns the command rush.
+func NewRush(std cli.Streams) *cobra.Command {
+	r := &rushed{Stage: New(std, nil)}
+	r.Open, r.Serve, r.Box.TextOnly = r.openDates, r.measureShop, true
 	cmd := &cobra.Command{
 		Use:   "rush",
 		Short: "Measure how many tickets an hour the whole system sells, and what a purchase costs",
@@ -84,7 +87,7 @@ func newRush(std cli.Streams) *cobra.Command {
 	f.IntVar(&r.seats, "seats", 20_000, "seats of the hall; there are as many dates as the run needs")
 	f.StringVar(&r.limit, "provider-limit", raisedLimit,
 		"the payment provider's limit of calls: usual (Stripe's default), or raised (none)")
-	f.StringVar(&r.database, "postgres", "", "URL of a new database, which the run fills (default: SQLite)")
+	f.StringVar(&r.Database, "postgres", "", "URL of a new database, which the run fills (default: SQLite)")
 	f.StringVar(&r.node, "binary", "",
 		"parterre of another build, with that build's parterre-shop beside it (default: this build)")
 	f.StringVar(&r.json, "json", "", "file to write the report to, as JSON (default: none)")
@@ -131,7 +134,7 @@ func (r *rushed) rush(ctx context.Context) error {
 		Buyers: r.buyers, EarlierPurchases: r.history.Purchases, PastEvents: r.history.Events,
 	}
 	if r.limit == usualLimit {
-		r.bank.Second = time.Second
+		r.Bank.Second = time.Second
 	}
 	if err := r.findPrograms(ctx); err != nil {
 		return err
@@ -139,10 +142,10 @@ func (r *rushed) rush(ctx context.Context) error {
 	if err := r.checkPostgres(ctx); err != nil {
 		return err
 	}
-	if err := r.start(ctx); err != nil {
+	if err := r.Start(ctx); err != nil {
 		return err
 	}
-	r.report.Print(r.std.Out)
+	r.report.Print(r.Std.Out)
 	if r.json != "" {
 		text, _ := json.MarshalIndent(r.report, "", "  ") // plain structs
 		if err := os.WriteFile(r.json, append(text, '\n'), 0o666); err != nil {
@@ -159,7 +162,7 @@ func (r *rushed) rush(ctx context.Context) error {
 func (r *rushed) measure(ctx context.Context) error {
 	buyers := replay.Buyers{Count: r.warmUp, AtOnce: r.buyers, PerEvent: r.buyersPerDate()}
 	if r.warmUp > 0 {
-		fmt.Fprintln(r.std.Err, replay.Plural(r.warmUp, "purchase warms", "purchases warm"), "the shop up.")
+		fmt.Fprintln(r.Std.Err, replay.Plural(r.warmUp, "purchase warms", "purchases warm"), "the shop up.")
 	}
 	if _, err := r.buy(ctx, buyers); err != nil {
 		return err
@@ -168,9 +171,9 @@ func (r *rushed) measure(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	calls, refusals := len(r.bank.Calls()), r.bank.Counts()[fake.OverTheLimit]
+	calls, refusals := len(r.Bank.Calls()), r.Bank.Counts()[fake.OverTheLimit]
 	buyers.First, buyers.Count, buyers.For = r.warmUp, r.purchases, time.Duration(r.minutes*float64(time.Minute))
-	fmt.Fprintln(r.std.Err, "The rush begins.")
+	fmt.Fprintln(r.Std.Err, "The rush begins.")
 	began := time.Now()
 	result, err := r.buy(ctx, buyers)
 	if err != nil {
@@ -187,8 +190,8 @@ func (r *rushed) measure(ctx context.Context) error {
 	}
 	p.SetCost(before, after)
 	p.TicketsPerHour = float64(p.Purchases*replay.Party) / p.Seconds * time.Hour.Seconds()
-	p.ProviderCalls = float64(len(r.bank.Calls())-calls) / float64(p.Purchases)
-	p.ProviderRefusals = r.bank.Counts()[fake.OverTheLimit] - refusals
+	p.ProviderCalls = float64(len(r.Bank.Calls())-calls) / float64(p.Purchases)
+	p.ProviderRefusals = r.Bank.Counts()[fake.OverTheLimit] - refusals
 	p.Waits, p.Errors = result.Waits(), result.Errors()
 	if err := r.compare(ctx); err != nil {
 		return err
@@ -197,7 +200,7 @@ func (r *rushed) measure(ctx context.Context) error {
 }
 
 func (r *rushed) options() *replay.Options {
-	return &replay.Options{Events: r.events, Speed: 1, Shop: r.url, Core: r.core, Progress: r.std.Err}
+	return &replay.Options{Events: r.events, Speed: 1, Shop: r.URL, Core: r.Core, Progress: r.Std.Err}
 }
 
 // buy lets buyers buy, and waits for their mails.
@@ -208,13 +211,13 @@ func (r *rushed) buy(ctx context.Context, buyers replay.Buyers) (*replay.Result,
 	}
 	r.bought = append(r.bought, result)
 	r.note(result.WithoutTickets(), "buyers got no tickets: "+result.People())
-	r.note(result.AwaitMails(ctx, r.box, replay.DefaultBudgets()), "buyers had no mail a minute after the end")
+	r.note(result.AwaitMails(ctx, r.Box, replay.DefaultBudgets()), "buyers had no mail a minute after the end")
 	return result, ctx.Err()
 }
 
 // compare notes where money, tickets and mails differ.
 func (r *rushed) compare(ctx context.Context) error {
-	totals, err := replay.Agree(ctx, r.core, r.bank, replay.Names(r.events)...)
+	totals, err := replay.Agree(ctx, r.Core, r.Bank, replay.Names(r.events)...)
 	if err != nil {
 		return err
 	}
@@ -222,7 +225,7 @@ func (r *rushed) compare(ctx context.Context) error {
 	shown, repeated := int64(0), 0
 	for _, result := range r.bought {
 		shown += int64(result.Sold()) * replay.Party
-		repeated += result.RepeatedMails(r.box)
+		repeated += result.RepeatedMails(r.Box)
 	}
 	if shown != totals.Places {
 		r.report.Problems = append(r.report.Problems,

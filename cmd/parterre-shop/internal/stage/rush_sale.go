@@ -1,4 +1,4 @@
-package main
+package stage
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/actors/chart/venue"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/example"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
@@ -33,22 +34,26 @@ func (r *rushed) checkSeats() error {
 	return nil
 }
 
+func (r *rushed) season() *example.Season {
+	return &example.Season{Today: r.today, Seats: r.seats, HasOrders: true}
+}
+
 // openDates puts the example's season on sale, and as many further dates of one show as the run needs. Nothing is sold
 // yet, so the shop has no sales to copy while it is measured.
 func (r *rushed) openDates(ctx context.Context) error {
 	r.today = time.Now()
 	season := r.season()
 	season.Unsold = true
-	if err := season.Open(ctx, r.core); err != nil {
+	if err := season.Open(ctx, r.Core); err != nil {
 		return err
 	}
-	date, err := replay.ReadCopy(ctx, r.core, rushedShow)
+	date, err := replay.ReadCopy(ctx, r.Core, rushedShow)
 	if err != nil {
 		return err
 	}
 	for i := range r.dates() {
 		date.Event.Event = fmt.Sprint(rushedShow, "-", i+1)
-		opened, err := replay.Open(ctx, r.core, date, 1)
+		opened, err := replay.Open(ctx, r.Core, date, 1)
 		if err != nil {
 			return err
 		}
@@ -59,11 +64,11 @@ func (r *rushed) openDates(ctx context.Context) error {
 
 // withStore calls do with the tables that the shop has made.
 func (r *rushed) withStore(do func(*store.Store) error) (err error) {
-	keys, err := store.ReadKeys(r.keys)
+	keys, err := store.ReadKeys(r.Keys)
 	if err != nil {
 		return err
 	}
-	db, err := store.OpenAsIs(r.database, keys, r.log)
+	db, err := store.OpenAsIs(r.Database, keys, r.Log)
 	if err != nil {
 		return err
 	}

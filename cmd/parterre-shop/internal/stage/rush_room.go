@@ -1,4 +1,4 @@
-package main
+package stage
 
 import (
 	"context"
@@ -66,18 +66,18 @@ func (r *rushed) measureRoom(ctx context.Context) error {
 		return nil
 	}
 	settings := client.RoomSettings{Mode: "fifo", AdmitPerMinute: 60}
-	if _, err := r.core.As(r.manager).PutRoom(ctx, r.events[0].Name, settings); err != nil {
+	if _, err := r.Core.As(r.Manager).PutRoom(ctx, r.events[0].Name, settings); err != nil {
 		return err
 	}
 	room := &benchmark.Room{StreamsTo: r.streams, BytesBefore: map[string]int64{}, Bytes: map[string]int64{}}
 	if err := r.meter.NoteMemory(room.BytesBefore); err != nil {
 		return err
 	}
-	servers := r.endpoints
+	servers := r.Endpoints
 	if r.streams == toShop {
-		servers = []string{r.url}
+		servers = []string{r.URL}
 	}
-	fmt.Fprintf(r.std.Err, "%d visitors join the waiting room.\n", r.waiting)
+	fmt.Fprintf(r.Std.Err, "%d visitors join the waiting room.\n", r.waiting)
 	result, err := replay.Stand(ctx, r.options(), r.waiting, servers, func(line *replay.Line) error {
 		for end := time.Now().Add(r.stay); ; {
 			room.Visitors, room.Streams = line.Count()

@@ -1,4 +1,4 @@
-package main
+package stage
 
 import (
 	"cmp"
@@ -44,9 +44,9 @@ func (r *rushed) findPrograms(ctx context.Context) (err error) {
 		return fmt.Errorf("the shop cannot be started: %w", err)
 	}
 	r.report.Build = strings.TrimSpace(string(version))
-	r.addresses = make([]string, metricsPort+1)
-	for i := range r.addresses {
-		if r.addresses[i], err = process.FreeAddress(); err != nil {
+	r.Addresses = make([]string, metricsPort+1)
+	for i := range r.Addresses {
+		if r.Addresses[i], err = process.FreeAddress(); err != nil {
 			return err
 		}
 	}
@@ -55,13 +55,13 @@ func (r *rushed) findPrograms(ctx context.Context) (err error) {
 
 // checkPostgres finds the server of --postgres, and refuses a database that is in use.
 func (r *rushed) checkPostgres(ctx context.Context) (err error) {
-	if r.database == "" {
+	if r.Database == "" {
 		return nil
 	}
-	if !strings.HasPrefix(r.database, "postgres") && !strings.HasPrefix(r.database, "host=") {
+	if !strings.HasPrefix(r.Database, "postgres") && !strings.HasPrefix(r.Database, "host=") {
 		return errors.New("--postgres: write a URL, as postgres://user@localhost/rush")
 	}
-	if r.meter.Postgres, err = benchmark.InspectPostgres(ctx, r.database); err != nil {
+	if r.meter.Postgres, err = benchmark.InspectPostgres(ctx, r.Database); err != nil {
 		return fmt.Errorf("--postgres: %w", err)
 	}
 	r.report.Database = benchmark.PostgreSQL
@@ -69,8 +69,8 @@ func (r *rushed) checkPostgres(ctx context.Context) (err error) {
 }
 
 // measureShop runs the shop twice. The first run makes the tables, so that an older build has its own indexes.
-func (r *rushed) measureShop(ctx context.Context, dir string) error {
-	r.texts = filepath.Join(dir, "texts")
+func (r *rushed) measureShop(ctx context.Context, _ *Stage) error {
+	r.texts = filepath.Join(filepath.Dir(r.Keys), "texts")
 	if err := example.WriteTexts(r.texts); err != nil {
 		return err
 	}
@@ -94,10 +94,10 @@ func (r *rushed) withShop(ctx context.Context, do func(context.Context) error) e
 	if err := process.Await(ctx, startLimit, r.askShop, shop); err != nil {
 		return err
 	}
-	r.meter.Shop, r.meter.Metrics, r.meter.Nodes = shop.PID(), r.at(metricsPort), r.cluster.Nodes
+	r.meter.Shop, r.meter.Metrics, r.meter.Nodes = shop.PID(), r.At(metricsPort), r.cluster.Nodes
 	running, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	guard.Task(r.log, "watching the shop").Go(func() { stop(errors.Join(errShopEnded, shop.Err())) })
+	guard.Task(r.Log, "watching the shop").Go(func() { stop(errors.Join(errShopEnded, shop.Err())) })
 	if err := do(running); err != nil {
 		return cmp.Or(context.Cause(running), err)
 	}
@@ -112,18 +112,18 @@ func (r *rushed) shopCommand() process.Command {
 	return process.Command{
 		Name: "the shop", Path: r.shop,
 		Args: []string{
-			"serve", "--http", r.listen, "--url", r.url, "--metrics", r.at(metricsPort), "--keys", r.keys,
-			"--endpoints", strings.Join(r.endpoints, ","), "--stripe", "http://" + r.at(paymentPort),
+			"serve", "--http", r.At(0), "--url", r.URL, "--metrics", r.At(metricsPort), "--keys", r.Keys,
+			"--endpoints", strings.Join(r.Endpoints, ","), "--stripe", "http://" + r.At(PaymentPort),
 			"--texts", r.texts, "--address-header", replay.AddressHeader, "--returns", "24h",
 		},
 		Env: []string{
-			cli.KeyVariable + "=" + r.shopKey, databaseVariable + "=" + r.database, mailVariable + "=" + r.mailServer,
-			stripe.KeyVariable + "=sk_test_rush", stripe.WebhookVariable + "=" + r.bank.WebhookSecret,
-			analyticsVariable + "=", helpDeskVariable + "=", // real services must not hear of these purchases
+			cli.KeyVariable + "=" + r.shopKey, "PARTERRE_SHOP_DATABASE=" + r.Database, mailVariable + "=" + r.MailServer,
+			stripe.KeyVariable + "=sk_test_rush", stripe.WebhookVariable + "=" + r.Bank.WebhookSecret,
+			"PARTERRE_SHOP_ANALYTICS=", "PARTERRE_SHOP_HELP_DESK=", // real services must not hear of these purchases
 		},
 		Log: func(_, line string) {
 			if !strings.Contains(line, `"level":"INFO"`) {
-				fmt.Fprintln(r.std.Err, line)
+				fmt.Fprintln(r.Std.Err, line)
 			}
 		},
 	}
@@ -131,5 +131,5 @@ func (r *rushed) shopCommand() process.Command {
 
 // askShop returns nil if the shop shows its front page.
 func (r *rushed) askShop(ctx context.Context) error {
-	return (&remote.Request{Method: http.MethodGet, URL: r.url}).Do(ctx)
+	return (&remote.Request{Method: http.MethodGet, URL: r.URL}).Do(ctx)
 }
