@@ -20,7 +20,7 @@ import (
 
 var oldEvents = flag.Int("old-events", 120, "events of which 95 % are retired")
 
-// nodeMemory is in MiB. The resident set is without the free pages that Go has yet to return to the system.
+// nodeMemory is in MiB.
 type nodeMemory struct{ heap, resident float64 }
 
 // memory returns the node's live heap and resident set, and leaves its heap profile among the test's artifacts.
@@ -31,9 +31,8 @@ func (n *agingNode) memory(t *testing.T, when string) nodeMemory {
 	succeeds(t, os.WriteFile(filepath.Join(t.ArtifactDir(), when+".pprof"), []byte(file), 0o600))
 	all, err := n.Metrics(t.Context())
 	succeeds(t, err)
-	free := (all["go_memstats_heap_idle_bytes"] - all["go_memstats_heap_released_bytes"]) / (1 << 20)
-	m := nodeMemory{all["go_memstats_heap_alloc_bytes"] / (1 << 20), all["process_resident_memory_bytes"]/(1<<20) - free}
-	t.Logf("%s: heap %.1f MiB, resident %.1f MiB and %.1f MiB of free pages", when, m.heap, m.resident, free)
+	m := nodeMemory{all["go_memstats_heap_alloc_bytes"] / (1 << 20), all["process_resident_memory_bytes"] / (1 << 20)}
+	t.Logf("%s: heap %.1f MiB, resident %.1f MiB", when, m.heap, m.resident)
 	return m
 }
 
