@@ -26,6 +26,7 @@ type component struct {
 	note          string            // who made it, or where it is used
 	licences      []string          // SPDX ids
 	texts         map[string]string // by the file that has them
+	comments      map[string]bool   // those in texts
 }
 
 // goPackage is what `go list` says about a package.
@@ -73,7 +74,7 @@ func (in *inventory) add(program, mainPackage string, settings map[string]string
 func (in *inventory) use(program string, c component) *component {
 	in.uses[program][c.name] = true
 	if in.components[c.name] == nil {
-		c.texts = map[string]string{}
+		c.texts, c.comments = map[string]string{}, map[string]bool{}
 		in.components[c.name] = &c
 	}
 	return in.components[c.name]

@@ -77,7 +77,8 @@ func (c *component) readComments(top, path string) error {
 	name := path[len(top)+1:]
 	for _, text := range comment.FindAll(source, -1) {
 		isNotice := hasGrant(text) || bytes.Contains(text, []byte("Copyright"))
-		if isNotice && !strings.Contains(c.texts[name], string(text)) {
+		if isNotice && !c.comments[string(text)] {
+			c.comments[string(text)] = true
 			c.texts[name] += string(text) + "\n"
 		}
 	}
@@ -97,8 +98,9 @@ Each entry says where its source is. Go modules are used unchanged, and
 "go mod download NAME@VERSION" fetches their exact source.
 
 An entry's line "Licence" follows its licence files. Notices in its source files
-are printed, too. For modernc.org/libc, most of them come from the C headers of
-glibc and macOS, whose constants and types that module has translated.
+are printed once, under the first file that has them. For modernc.org/libc, most
+of them come from the C headers of glibc and macOS, whose constants and types
+that module has translated.
 `
 
 // notices returns the text that accompanies the programs. A text that several files share is printed once.

@@ -83,6 +83,9 @@ func TestAllThatIsLinkedOrEmbeddedHasItsNotice(t *testing.T) {
 		"Copyright 2009 The Go Authors", "Sun Microsystems", "Bigelow & Holmes", "Paul Miller", "musl libc",
 		"Prometheus instrumentation library", // a NOTICE
 		"Licence: MPL-2.0\nSource: https://pkg.go.dev/github.com/hashicorp/raft@v")
+	if size := len(found.notices()); size > 1<<20 {
+		t.Errorf("the notices have %d bytes: look for repeated texts", size)
+	}
 	for _, b := range bundled {
 		if found.components[b.name] == nil {
 			t.Fatalf("no program has %s any more: remove it from bundled", b.name)
