@@ -27,14 +27,17 @@ static:
 # Package versions must increase, and commit hashes do not.
 PACKAGE_VERSION ?= $(shell (git describe --tags --match 'v[0-9]*' 2>/dev/null || \
 	git log -1 --format=0.0.$$(git rev-list --count HEAD)+%h) | sed -E 's/-([0-9]+)-g/+\1+g/')
-pack = $(GO) run -C tools ./release -version "$1" $@ "$(or $(BUILT),$(STATIC))"
+pack = GOOS= GOARCH= $(GO) run -C tools ./release -version "$1" $@ "$(or $(BUILT),$(STATIC))"
 
 packages: $(if $(BUILT),,static) ## .deb and .rpm in ./bin; ARCH=arm64; BUILT=dir packs the programs there
 	$(call pack,$(PACKAGE_VERSION))
 
+# The file's image has no "v" before its version. An engine that the caller names must answer.
 image: $(if $(BUILT),,static) ## the image parterre:VERSION in ./bin, and in Docker if it runs (or DOCKER=podman)
 	$(call pack,$(VERSION))
-	@if $(DOCKER) info >/dev/null 2>&1; then $(DOCKER) load -i bin/parterre_$(VERSION:v%=%)_image.tar; \
+	@if [ "$(origin DOCKER)" != file ] || $(DOCKER) info >/dev/null 2>&1; then \
+		$(DOCKER) load -i bin/parterre_$(VERSION:v%=%)_image.tar && \
+		$(DOCKER) tag parterre:$(VERSION:v%=%) parterre:$(VERSION); \
 		else echo "The image is in ./bin. It was not loaded, since $(DOCKER) does not answer."; fi
 
 npm: $(LINTERS) ## pack @parterre/seatmap and @parterre/client into ./bin

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"os"
 	"path"
+	"regexp"
 	"strings"
 	"time"
 
@@ -92,6 +93,9 @@ func (r *release) writeTarGz(name string, files tree) error {
 	return r.write(name, compress(data))
 }
 
+// ownImage matches the image in manifests and compose file. An archive's copies name the image of their release.
+var ownImage = regexp.MustCompile(`\bparterre:\d+\.\d+\.\d+`)
+
 // writeArchives writes an archive for each platform, with programs, notices and the directory deploy.
 func (r *release) writeArchives() error {
 	deploy := tree{}
@@ -104,6 +108,9 @@ func (r *release) writeArchives() error {
 			return err
 		}
 		data, err := os.ReadFile(name)
+		if path.Ext(name) == ".yaml" {
+			data = ownImage.ReplaceAllLiteral(data, []byte("parterre:"+r.version))
+		}
 		deploy[name] = file{data: data, mode: int64(fixedMode(info.Mode()))}
 		return err
 	})

@@ -75,21 +75,31 @@ func newRelease(version, out string, platforms []platform, found *inventory) (*r
 		version: strings.TrimPrefix(version, "v"), platforms: platforms, inventory: found,
 		out: out, sums: map[string][sha256.Size]byte{},
 	}
-	head, err := output(exec.Command("git", "log", "-1", "--no-show-signature", "--format=%H %ct"))
-	if err != nil {
+	if err := r.readCommit(); err != nil {
 		return nil, err
 	}
-	var seconds int64
-	if _, err := fmt.Sscan(head, &r.commit, &seconds); err != nil {
-		return nil, err
-	}
-	r.date = time.Unix(seconds, 0).UTC()
 	licence, err := os.ReadFile("LICENSE")
 	if err != nil {
 		return nil, err
 	}
 	r.legal = tree{"LICENSE": plain(licence), noticesFile: plain(found.notices())}
 	return r, os.MkdirAll(out, 0o755)
+}
+
+// readCommit sets commit and date. Packages and image can also be made from a copy of the source without git.
+func (r *release) readCommit() error {
+	if _, err := os.Stat(".git"); errors.Is(err, os.ErrNotExist) {
+		r.commit, r.date = "unknown", time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
+		return nil
+	}
+	head, err := output(exec.Command("git", "log", "-1", "--no-show-signature", "--format=%H %ct"))
+	if err != nil {
+		return err
+	}
+	var seconds int64
+	_, err = fmt.Sscan(head, &r.commit, &seconds)
+	r.date = time.Unix(seconds, 0).UTC()
+	return err
 }
 
 // writeAll writes a whole release. `make npm` must have run.

@@ -40,8 +40,7 @@ func (r *release) writePackage(p platform, format string) error {
 	if err != nil {
 		return err
 	}
-	// For dpkg and rpm, 1.0.0~rc.1 is older than 1.0.0.
-	info.Arch, info.Version, info.MTime = p.arch, strings.ReplaceAll(r.version, "-", "~"), r.date
+	info.Arch, info.Version, info.MTime = p.arch, versionIn(format, r.version), r.date
 
 	dir, err := os.MkdirTemp("", "package") // nfpm reads only files
 	if err != nil {
@@ -64,6 +63,15 @@ func (r *release) writePackage(p platform, format string) error {
 		return err
 	}
 	return r.write(r.name(p.arch+"."+format), out.Bytes())
+}
+
+// versionIn returns a version as dpkg or rpm needs it: 1.0.0-rc.1 must sort before 1.0.0, and 1.0.0-2 after it.
+func versionIn(format, version string) string {
+	version = strings.NewReplacer("-alpha", "~alpha", "-beta", "~beta", "-rc", "~rc").Replace(version)
+	if format == "rpm" { // its versions have no hyphen
+		return strings.ReplaceAll(version, "-", "+")
+	}
+	return version
 }
 
 // readPackage reads nfpm.yaml, and gives a fixed mode to each file that has none there.

@@ -58,6 +58,31 @@ func TestOtherProgramsReadWhatIsPacked(t *testing.T) {
 	sh(t, `diff "$1/SHA256SUMS" "$2/SHA256SUMS" >&2`, dir, packSmall(t, source, "002"))
 }
 
+func TestPackageVersionsRise(t *testing.T) {
+	rising := []string{"0.0.9+ab", "1.0.0-beta.2", "1.0.0-rc.1", "1.0.0-rc.1+3+gab", "1.0.0", "1.0.0-2", "1.0.0+3+gab"}
+	for i, next := range rising[1:] {
+		sh(t, `dpkg --compare-versions "$1" lt "$2"`, versionIn("deb", rising[i]), versionIn("deb", next))
+		sh(t, `[[ $2 != *-* && $(rpm --eval "%{lua:print(rpm.vercmp('$1', '$2'))}") = -1 ]]`,
+			versionIn("rpm", rising[i]), versionIn("rpm", next))
+	}
+}
+
+func TestPackingNeedsNoCheckout(t *testing.T) {
+	dir := t.TempDir()
+	sh(t, `cp -R deploy LICENSE "$1"`, dir)
+	t.Chdir(dir)
+	r, err := newRelease("1.2.3", "bin", allPlatforms()[:1], newInventory())
+	must(t, err)
+	must(t, r.writeImage())
+	must(t, r.writePackages())
+}
+
+func TestMakeImageGivesTheEngineTheCallersTag(t *testing.T) {
+	const image = "env -u MAKEFLAGS make image VERSION=v1.2.3 BUILT=none pack=true DOCKER="
+	contains(t, sh(t, image+"echo"), "load -i bin/parterre_1.2.3_image.tar\ntag parterre:1.2.3 parterre:v1.2.3")
+	sh(t, "! "+image+"false")
+}
+
 func TestARealRelease(t *testing.T) {
 	if *realRelease == "" {
 		t.Skip("make check-release runs it")
@@ -115,6 +140,10 @@ func unpack(t *testing.T, dir string) (all []unpacked) {
 			continue
 		}
 		sh(t, `tar -xpzf "$1" -C "$2" --strip-components 1; ls "$2"/deploy/systemd/parterre.service`, archive, root)
+		images := sh(t, `grep -h image: "$1"/deploy/*/*.yaml | grep -o 'parterre:[^ }]*' | sort -u`, root)
+		if images != "parterre:"+version {
+			t.Errorf("the manifests of %s name %q", archive, images)
+		}
 		all = append(all, unpacked{p, archive, root, root})
 		if p.system != "linux" {
 			continue
