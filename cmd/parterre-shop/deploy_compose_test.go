@@ -78,7 +78,9 @@ func (c *composed) follow(block string) (out string) {
 		case words[0] == "stop":
 			var stopping sync.WaitGroup
 			for _, name := range words[1:] {
-				stopping.Go(c.running[name].stop)
+				if service := c.running[name]; service != nil && service.process != nil {
+					stopping.Go(service.stop)
+				}
 				delete(c.running, name)
 			}
 			stopping.Wait()
@@ -166,7 +168,7 @@ func (c *composed) create(name string, args []string) (made *container, command 
 func TestDeployWithCompose(t *testing.T) {
 	inLab(t, func(l *lab) {
 		c := &composed{lab: l, running: map[string]*container{}}
-		page := l.blocksOf("deploy/compose/README.md", 5)
+		page := l.blocksOf("deploy/compose/README.md", 6)
 		start, addRelay, backUp, restoreShop, restoreNodes := page[0], page[1], page[2], page[3], page[4]
 		l.sh("chmod -R go= deploy") // as after a checkout with a strict umask
 		c.refuses("docker-compose config", "run prepare.sh first")
@@ -194,14 +196,24 @@ func TestDeployWithCompose(t *testing.T) {
 		l.keeps(anna, ben)
 		c.checkMonitoring()
 
-		c.follow("docker compose stop relay")
 		c.follow(strings.Replace(restoreNodes, "2027-03-01T20:04:00Z", time.Now().Format(time.RFC3339Nano), 1))
 		l.sh(`PARTERRE_KEY=$2 "$1/parterre" event state on_sale $3 --endpoints http://n2:8080`,
 			l.built, boss, shoptest.Event)
 		c.running["n1"].process.Kill()
 		l.awaitPage(l.shop)
 		newBuyer(t).get(l.shop).sees("/e/" + shoptest.Event).get("/e/" + shoptest.Event).sees(`name="quantity"`)
-		l.keeps(anna, ben, l.sell("cleo"))
+		cleo := l.sell("cleo")
+		l.keeps(anna, ben, cleo)
+
+		c.follow("docker compose stop " + strings.Join(slices.Collect(maps.Keys(c.running)), " "))
+		l.sh("rm -r volume-* && mv deploy/compose/.env .") // the machine is lost
+		c.refuses(start, "backups of another installation")
+		l.sh("mv .env deploy/compose")
+		c.follow(page[5])
+		newest := l.sh(`cd /mnt/backup/nodes && ls -td --time=birth */ | sed -n 1p`) // the restore began a second cluster
+		c.follow(strings.NewReplacer("/backup", "/backup/"+newest, " --at 2027-03-01T20:04:00Z", "",
+			"--database-is-current", "--next-invoice 1").Replace(restoreNodes) + "\ndocker compose up --wait")
+		l.keeps(anna, ben, cleo)
 		c.refuses(`grep -Ff <(grep -E '_(PASSWORD|KEY)=' .env | cut -d= -f2; cat secrets/shop.keys) ~/*.log`,
 			"exit status 1")
 	})

@@ -17,6 +17,9 @@ backups=$(realpath "$2") certificate=$(realpath "$3")
 case $backups in *[\':]*) fail "the directory for backups must have no colon or apostrophe in its path" ;; esac
 cd "$(dirname "$0")"
 [ ! -e .env ] || fail ".env exists, so this was done before: nothing was changed"
+# A new shop's first backup would count as the newest, and its nightly runs would delete the others.
+[ -z "$(find "$backups/nodes" "$backups/shop" -type f 2>/dev/null | head -n 1)" ] ||
+	fail "$2 has the backups of another installation. To restore them, see README.md; otherwise name another directory"
 
 # Containers read these files as other users, whatever the umask of the checkout was.
 chmod -R a+rX ./*.sql ./*.yml grafana-*.yaml ../grafana ../haproxy/shop.cfg ../postgres/backup.sh ../prometheus
@@ -30,4 +33,4 @@ chown 65532:65532 secrets/shop.keys secrets/tickets.pem
 	printf "SHOP_URL=%s\nBACKUPS='%s'\n" "${1%/}" "$backups"
 	for name in POSTGRES SHOP RELAY GRAFANA; do echo "${name}_PASSWORD=$(openssl rand -hex 24)"; done
 } >.env
-echo "Wrote .env and secrets/. Copy secrets/shop.keys to a safe place, apart from the backups: restoring needs it."
+echo "Wrote .env and secrets/. After the start, copy them to a safe place, apart from the backups."
