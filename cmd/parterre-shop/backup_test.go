@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,8 +13,10 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
 )
 
 // backUpAndOpen makes a backup, and returns a database with its content.
@@ -21,7 +24,7 @@ func backUpAndOpen(t *testing.T, database string) *sql.DB {
 	t.Helper()
 	dir := t.TempDir()
 	file := filepath.Join(dir, "Monday's #1 100%")
-	commandSays(t, cli.ExitOK, "wrote and checked", "backup", file, "--database", database)
+	commandSays(t, cli.ExitOK, "wrote and checked", "backup", file, "--database", database, "--nightly")
 	files, _ := os.ReadDir(dir)
 	if info, err := os.Stat(file); err != nil || info.Mode().Perm() != 0o600 || len(files) != 1 {
 		t.Fatal(info, err, files)
@@ -111,4 +114,34 @@ func TestAFailedBackupChangesNoFile(t *testing.T) {
 func TestHelpKeepsTheDatabasesPasswordSecret(t *testing.T) {
 	t.Setenv(databaseVariable, "postgres://shop:secret@db.example/shop")
 	commandSays(t, cli.ExitOK, `(default "shop.db")`, "backup", "--help")
+}
+
+func TestStaffAndMetricsShowThatTheNightlyBackupHasStopped(t *testing.T) {
+	const warning, age = "The nightly backup has failed", `parterre_shop_backup_age_seconds{shop="127.0.0.1"} `
+	e := &exporter{}
+	s := openBare(t, shoptest.StartNode(t), func(c *config) { c.exporter = e })
+	metrics := httptest.NewServer(e.handler())
+	defer metrics.Close()
+	backUp := func(flags ...string) {
+		args := []string{"backup", filepath.Join(t.TempDir(), "copy"), "--database", s.database}
+		commandSays(t, cli.ExitOK, "wrote and checked", append(args, flags...)...)
+	}
+	passDay := func() {
+		succeeds(t, s.db.ExecTx(`update shop set backed_up = backed_up - 86400000 where backed_up > 0`))
+	}
+	home := func() *buyer { return s.admin.get(s.shop + "/staff/") }
+
+	backUp() // a single copy promises no other
+	newBuyer(t).get(metrics.URL).sees(age + "0\n")
+	backUp("--nightly")
+	passDay()
+	home().lacks(warning)
+	passDay()
+	commandSays(t, cli.ExitFailure, "replaces no file", "backup", t.TempDir(), "--database", s.database, "--nightly")
+	home().says(warning)
+	newBuyer(t).get(metrics.URL).sees(age + "172")
+	succeeds(t, venue.BeginClosed(t.Context(), s.db))
+	home().sees("Get ready to sell").says(warning)
+	backUp("--nightly")
+	home().lacks(warning)
 }

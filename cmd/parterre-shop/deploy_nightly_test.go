@@ -3,6 +3,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -57,10 +58,41 @@ func TestOnlyAGoodBackupReplacesOlderBackups(t *testing.T) {
 	if d.nightly("shop", writeConfig(t, "name: Lost"), dir) == nil {
 		t.Error("a missing database was backed up")
 	}
-	has(old...)
+	has(append([]string{".unfinished"}, old...)...)
+	succeeds(t, os.Mkdir(filepath.Join(dir, "latest"), 0o700)) // as scp -r restores the link
 	succeeds(t, d.nightly("shop", restingShop(t), dir))
 	latest, _ := os.Readlink(filepath.Join(dir, "latest"))
-	has(old[2], latest, old[3], old[4], "latest")
+	has(old[2], latest, old[3], "before-"+latest, old[4], "latest")
+
+	var disk syscall.Statfs_t
+	succeeds(t, syscall.Statfs(dir, &disk))
+	succeeds(t, os.Truncate(filepath.Join(dir, latest), int64(disk.Bavail)*int64(disk.Bsize))) // it takes no room
+	if d.nightly("shop", restingShop(t), dir) == nil {
+		t.Fatal("a backup may fill the disk")
+	}
+	d.logs("enlarge the disk")
+	has(".unfinished", old[2], latest, old[3], "before-"+latest, old[4], "latest")
+}
+
+func TestTheShopsBackupCountsOnlyWithTheNodes(t *testing.T) {
+	d, dir, data, shop := newDeployment(t), t.TempDir(), t.TempDir(), restingShop(t)
+	succeeds(t, errors.Join(os.Mkdir(dir+"/node", 0o700), os.Mkdir(dir+"/shop", 0o700)))
+	db, err := store.OpenAsIs(strings.TrimSuffix(shop, "yaml")+"db", nil, nil)
+	succeeds(t, err)
+	defer func() { _ = db.Close() }()
+	counts := func() bool {
+		succeeds(t, d.nightly("shop", shop, dir+"/shop"))
+		age, err := db.BackupAge(t.Context())
+		succeeds(t, err)
+		return age != 0
+	}
+	if d.nightly("node", writeConfig(t, "dta: "+data), dir+"/node") == nil || counts() {
+		t.Error("the node's failure is hidden")
+	}
+	succeeds(t, d.nightly("node", writeConfig(t, "data: "+data+"/none"), dir+"/node"))
+	if !counts() {
+		t.Error("a good backup is not recorded")
+	}
 }
 
 func TestTheNightlyBackupOfAnEncryptedNodeIsEncrypted(t *testing.T) {
@@ -74,6 +106,9 @@ func TestTheNightlyBackupOfAnEncryptedNodeIsEncrypted(t *testing.T) {
 	d.launch(process.Command{Name: "n1", Path: d.program("parterre"), Args: []string{"serve", "--config", file}},
 		"http://"+admin+"/readyz", http.StatusOK)
 	succeeds(t, d.nightly("node", file, backups))
+	if copied, err := os.Stat(backups + "/latest"); err != nil || copied.Mode().Perm() != 0o700 {
+		t.Errorf("other users can read the backup: %v", err)
+	}
 	verify := []string{"backup", "verify", "--archive", "file://" + backups + "/latest"}
 	if exec.Command(d.program("parterre"), verify...).Run() == nil {
 		t.Error("the backup can be read without the key")

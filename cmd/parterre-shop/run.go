@@ -146,7 +146,7 @@ func (c *config) run(ctx context.Context) error {
 	if first.Sale.Pay == nil && !first.Sale.IsOffline || !first.Post.Server.IsSet() {
 		c.log.Warn("payments or emails are not set up: see the staff's first page", "page", c.address("/staff/"))
 	}
-	c.metrics.MustRegister(first.Sale.Metrics(), c.diskMetric(db))
+	c.metrics.MustRegister(first.Sale.Metrics(), c.diskMetric(db), backupMetric(db))
 	first.Post.Register(c.metrics)
 	defer func() { all.now().Post.Server.CloseIdle() }()
 	past.sale, c.watch = first.Sale, c.newWatch(pulse, all, past)

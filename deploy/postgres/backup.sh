@@ -28,6 +28,8 @@ now)
 	sync .
 	echo "wrote and checked $file; restoring it needs shop.keys"
 	find . -maxdepth 1 \( -name 'shop-*.backup' -mtime +30 -o -name '.shop-*.partial' -mtime +0 \) -delete
+	psql --no-password -Xqc "update shop set backed_up = $(date +%s)000" ||
+		echo "backup.sh: the backup's time was not recorded, so staff may get a warning" >&2
 	;;
 nightly)
 	until has_shop; do sleep 3; done

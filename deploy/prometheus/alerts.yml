@@ -181,6 +181,12 @@ groups:
         annotations:
           summary: "the certificate of the {{ $labels.port }} port of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrecertificateexpires
+      - alert: ParterreShopBackupStopped
+        expr: max by (job, shop) (parterre_shop_backup_age_seconds) > 36 * 3600
+        labels: {severity: ticket}
+        annotations:
+          summary: "the nightly backup of {{ $labels.shop }} has failed or stopped"
+          runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterreshopbackupstopped
       - alert: ParterreShopMoneyWaits
         expr: max by (job, shop, kind) (parterre_shop_money_cases{kind!~"refund_pending|refund_unclear"}) > 0
         for: 1h

@@ -271,6 +271,23 @@ tests:
               summary: "the disk of city has 1MiB left"
               runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterreshopdiskfull
 
+  - name: a shop misses a nightly backup, and another shop expects none
+    interval: 1m
+    input_series:
+      - series: 'parterre_shop_backup_age_seconds{shop="city"}'
+        values: 129500+60x3
+      - series: 'parterre_shop_backup_age_seconds{shop="club"}'
+        values: 0x3
+    alert_rule_test:
+      - {alertname: ParterreShopBackupStopped, eval_time: 1m}
+      - alertname: ParterreShopBackupStopped
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: ticket, shop: city}
+            exp_annotations:
+              summary: "the nightly backup of city has failed or stopped"
+              runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterreshopbackupstopped
+
   - name: purchases fail in two small shops, and a few fail in a rush
     interval: 15s
     input_series:

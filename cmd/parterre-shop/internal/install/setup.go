@@ -147,7 +147,7 @@ func createClosed(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(venue.BeginClosed(ctx, db), db.Close(), os.Chmod(Database, 0o600))
+	return errors.Join(venue.BeginClosed(ctx, db), db.Close(), store.ExpectBackup(ctx, Database))
 }
 
 // writeSettings writes the shop's file. It copies the root of --acme-ca, since the service sees no home directory.

@@ -66,7 +66,7 @@ var harmless = map[string]string{
 		"prices_returned fees_returned",
 	"schema_version":      "one version",
 	"subscriptions":       "subscription name events percent on_sale",
-	"shop":                "one name invoices account closed_until books_opened opening fingerprints recovering",
+	"shop":                "one name invoices account closed_until books_opened opening fingerprints recovering backed_up",
 	"shop_schema_version": "one version",
 	"shows": "scope colour picture terms sponsor zone minutes percent date_of kind texts place age questions " +
 		"reason returns_until allotments keep is_elapsed",

@@ -30,13 +30,13 @@ func Backup(ctx context.Context, database, path string) error {
 		return err
 	}
 	defer func() { _ = db.Close() }()
-	if o, err := readOwner(ctx, db, isPostgres(database)); err != nil {
+	if o, err := readOwner(ctx, db, IsPostgres(database)); err != nil {
 		return fmt.Errorf("--database: %w", err)
 	} else if o.name == "" {
 		return ErrUnused
 	}
 	err = createFile(path, func(file *os.File) error {
-		if isPostgres(database) {
+		if IsPostgres(database) {
 			return dumpPostgres(ctx, db, database, file)
 		}
 		return copySQLite(ctx, db, file.Name())

@@ -30,12 +30,12 @@ func Probe(ctx context.Context, url string, keys *Keys) (isUsed bool, err error)
 		return false, err
 	}
 	defer func() { _ = db.Close() }()
-	if isPostgres(url) {
+	if IsPostgres(url) {
 		if err := probeRights(ctx, db); err != nil {
 			return false, err
 		}
 	}
-	o, err := readOwner(ctx, db, isPostgres(url))
+	o, err := readOwner(ctx, db, IsPostgres(url))
 	if err != nil {
 		return false, err
 	}
@@ -44,7 +44,7 @@ func Probe(ctx context.Context, url string, keys *Keys) (isUsed bool, err error)
 
 // openExisting opens a database without creating or changing it. It returns [ErrUnused] for a missing file.
 func openExisting(url string) (*sql.DB, error) {
-	if isPostgres(url) {
+	if IsPostgres(url) {
 		return salesdb.OpenPostgres(url)
 	}
 	if _, err := os.Stat(pathOf(url)); errors.Is(err, fs.ErrNotExist) {
@@ -81,7 +81,7 @@ func Peek(ctx context.Context, url string, keys *Keys, column string, read func(
 		return err
 	}
 	defer func() { _ = db.Close() }()
-	o, err := readOwner(ctx, db, isPostgres(url))
+	o, err := readOwner(ctx, db, IsPostgres(url))
 	if err != nil || o.name == "" || !slices.Contains(o.columns, column) {
 		return err
 	}

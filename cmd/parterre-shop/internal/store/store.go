@@ -63,7 +63,7 @@ func Open(ctx context.Context, url string, keys *Keys, log *slog.Logger) (*Store
 
 // OpenAsIs works like Open, but leaves the tables as they are: another version of the shop may have made them.
 func OpenAsIs(url string, keys *Keys, log *slog.Logger) (*Store, error) {
-	isSQLite := !isPostgres(url)
+	isSQLite := !IsPostgres(url)
 	open := salesdb.OpenPostgres
 	if isSQLite {
 		open = openSQLite
@@ -82,8 +82,8 @@ func OpenAsIs(url string, keys *Keys, log *slog.Logger) (*Store, error) {
 	return s, nil
 }
 
-// isPostgres reports whether a database is named in one of the two ways of libpq.
-func isPostgres(url string) bool {
+// IsPostgres reports whether a database is named in one of the two ways of libpq.
+func IsPostgres(url string) bool {
 	return strings.HasPrefix(url, "postgres") || strings.HasPrefix(url, "host=")
 }
 

@@ -15,6 +15,7 @@ type readyPage struct {
 	Done   int
 	Next   int // the first step that is not done; -1 = there is none
 	People int
+	Tasks  []task
 }
 
 // Left returns how many steps are not done.
@@ -37,6 +38,9 @@ func showReady(v *desk.Visit) (err error) {
 		}
 	}
 	if p.People, err = v.People.Count(v.R.Context()); err != nil {
+		return err
+	}
+	if p.Tasks, err = backupTasks(v); err != nil {
 		return err
 	}
 	return v.Show("ready", "Get ready to sell", p)

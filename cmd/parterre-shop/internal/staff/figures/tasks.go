@@ -30,8 +30,24 @@ func shopTasks(v *desk.Visit, events []*catalog.Event) (tasks []task, err error)
 	if err != nil {
 		return nil, err
 	}
+	ofBackup, err := backupTasks(v)
+	if err != nil {
+		return nil, err
+	}
 	ofSetup, err := setupTasks(v)
-	return slices.Concat(tasks, ofEvents, ofSetup), err
+	return slices.Concat(ofBackup, tasks, ofEvents, ofSetup), err
+}
+
+// backupTasks returns a task if the nightly backup has stopped. It has no link, since no page can mend that.
+func backupTasks(v *desk.Visit) ([]task, error) {
+	if !setsUp(v) {
+		return nil, nil
+	}
+	warning, err := v.House.BackupWarning(v.R.Context())
+	if warning == nil {
+		return nil, err
+	}
+	return []task{{Text: v.Translate(warning)}}, nil
 }
 
 // lostMails returns a task for each order of a coming event whose address the mail server has refused, if the

@@ -1,0 +1,39 @@
+package store
+
+import (
+	"context"
+	"slices"
+	"time"
+)
+
+// nightlyPatience is a day, and room for a late start and a slow copy. The alert ParterreShopBackupStopped has it, too.
+const nightlyPatience = 36 * time.Hour
+
+// ExpectBackup records that the next nightly backup is due within a day. It leaves an older version's database alone.
+func ExpectBackup(ctx context.Context, database string) error {
+	db, err := openExisting(database)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = db.Close() }()
+	o, err := readOwner(ctx, db, IsPostgres(database))
+	if err == nil && slices.Contains(o.columns, "shop.backed_up") {
+		_, err = db.ExecContext(ctx, `update shop set backed_up = $1`, time.Now().UnixMilli())
+	}
+	return err
+}
+
+// BackupAge returns the time since [ExpectBackup]; 0 = no backup is expected.
+func (s *Store) BackupAge(ctx context.Context) (time.Duration, error) {
+	var at int64
+	if err := s.QueryRowContext(ctx, `select backed_up from shop`).Scan(&at); err != nil || at == 0 {
+		return 0, err
+	}
+	return time.Since(time.UnixMilli(at)), nil
+}
+
+// IsBackupOverdue reports whether a nightly backup is missing.
+func (s *Store) IsBackupOverdue(ctx context.Context) (bool, error) {
+	age, err := s.BackupAge(ctx)
+	return age > nightlyPatience, err
+}
