@@ -17,7 +17,6 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/cli/settingsfile"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/install"
-	"github.com/parterre/parterre/internal/osuser"
 )
 
 // configFile is a file with one shop's flags and variables.
@@ -38,6 +37,9 @@ func readConfig(path string, flags *pflag.FlagSet) (*configFile, error) {
 	for _, line := range append(defaults, lines...) {
 		if line.Value == "" {
 			return nil, line.Wrong(errors.New("it is empty; a value that begins with # needs quotation marks"))
+		}
+		if line.Name == databaseVariable {
+			return nil, line.Wrong(errors.New("in a file, write database"))
 		}
 		if isSecret(line.Name) {
 			c.values[line.Name] = typed.Unquote(line.Value)
@@ -82,7 +84,7 @@ func withConfig(commands ...*cobra.Command) []*cobra.Command {
 			if err := applyConfig(cmd, *path); err != nil {
 				return fmt.Errorf("--config: %w", err)
 			}
-			return asOwner(cmd.Flags(), func() error { return run(cmd, args) })
+			return asOwner(cmd, func() error { return run(cmd, args) })
 		}
 	}
 	return commands
@@ -130,14 +132,14 @@ func (s *settings) take(file *configFile, secret func(string) string) func(strin
 }
 
 // asOwner calls run. Root first becomes the owner of the shop's files, so that the service can open all new files.
-func asOwner(flags *pflag.FlagSet, run func() error) error {
-	var files []string
-	for _, name := range []string{"database", "keys"} {
-		if flag := flags.Lookup(name); flag != nil {
-			files = append(files, flag.Value.String())
+func asOwner(cmd *cobra.Command, run func() error) error {
+	value := func(name string) string {
+		if flag := cmd.Flag(name); flag != nil {
+			return flag.Value.String()
 		}
+		return cmd.Context().Value(configKey{}).(*configFile).values[name]
 	}
-	owner := osuser.OwnerOf(files...)
+	owner := install.Owner(value("database"), value("keys"))
 	if os.Geteuid() != 0 || owner.ID == 0 {
 		return run()
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/install"
@@ -42,15 +43,17 @@ func TestCommandsTakeTheirSettingsFromAFile(t *testing.T) {
 func TestAWrongFileOfSettingsIsNamed(t *testing.T) {
 	const auto = "https: auto\nacme-directory: https://127.0.0.1:1\n"
 	for text, want := range map[string]string{
-		"name: A\ntime_zone: UTC":            "line 2: time_zone: unknown field: write time-zone",
-		"returns: soon":                      "line 1: returns",
-		"shops: shops":                       "unknown field",
-		"config: other.yaml":                 "unknown field",
-		"yes: true":                          "unknown field",
-		"https: on":                          "neither auto nor off",
-		auto + "url: http://tickets.example": "--url",
-		auto + "url: https://127.0.0.1":      "can get no certificate",
-		auto + "address-header: X-Real-IP":   "--address-header: leave it out",
+		"name: A\ntime_zone: UTC":                  "line 2: time_zone: unknown field: write time-zone",
+		"name: A\nPARTERRE_KEY=ptk_1":              "line 2: write a setting as name: value",
+		"database: a\n" + databaseVariable + ": b": "line 2: " + databaseVariable + ": in a file, write database",
+		"returns: soon":                            "line 1: returns",
+		"shops: shops":                             "unknown field",
+		"config: other.yaml":                       "unknown field",
+		"yes: true":                                "unknown field",
+		"https: on":                                "neither auto nor off",
+		auto + "url: http://tickets.example":       "--url",
+		auto + "url: https://127.0.0.1":            "can get no certificate",
+		auto + "address-header: X-Real-IP":         "--address-header: leave it out",
 
 		auto + "url: https://tickets.example\nacme-ca: missing.pem":                     "--acme-ca: open",
 		"https: auto\nurl: https://tickets.example\nacme-directory: http://127.0.0.1:1": "--acme-directory",
@@ -77,6 +80,15 @@ func TestEachCommandWithAKeyFileTakesTheFileOfSetup(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestInviteTakesTheFlagsOfServe(t *testing.T) {
+	invite := newInvite(cli.Streams{}, os.Getenv)
+	newServe(cli.Streams{}).Flags().VisitAll(func(f *pflag.Flag) {
+		if invite.Flag(f.Name) == nil {
+			t.Errorf("it lacks --%s", f.Name)
+		}
+	})
 }
 
 func TestTheFileIsTheSourceOfItsValues(t *testing.T) {

@@ -7,13 +7,17 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
+	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
@@ -157,5 +161,27 @@ func TestAShopWithoutAProxy(t *testing.T) {
 	s.start()
 	if s.awaitCertificate("") != serial {
 		t.Error("a restart orders another certificate")
+	}
+}
+
+func TestBothPortsCutStalledClients(t *testing.T) {
+	s := startEncrypted(t, "443", 3600)
+	s.awaitCertificate("")
+	var stalled []net.Conn
+	stall := func(c net.Conn, err error) net.Conn {
+		succeeds(t, err)
+		t.Cleanup(func() { _ = c.Close() })
+		succeeds(t, c.SetDeadline(time.Now().Add(patience)))
+		stalled = append(stalled, c)
+		return c
+	}
+	const halfHeader, halfHandshake = "GET / HTTP/1.1\r\n", "\x16\x03\x01"
+	fmt.Fprint(stall(net.Dial("tcp", s.plain)), halfHeader)
+	fmt.Fprint(stall(net.Dial("tcp", s.tls)), halfHandshake)
+	fmt.Fprint(stall(tls.Dial("tcp", s.tls, &tls.Config{ServerName: "tickets.example", RootCAs: s.roots})), halfHeader)
+	for i, c := range stalled {
+		if _, err := io.ReadAll(c); errors.Is(err, os.ErrDeadlineExceeded) {
+			t.Errorf("client %d keeps its connection", i)
+		}
 	}
 }

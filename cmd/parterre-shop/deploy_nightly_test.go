@@ -141,4 +141,15 @@ func TestRootLeavesOnlyFilesOfTheShopsUser(t *testing.T) {
 	if said, _ := run("backup", filepath.Join(t.TempDir(), "copy")); !strings.Contains(string(said), "only the rights of") {
 		t.Errorf("a backup into root's directory says: %s", said)
 	}
+
+	// With PostgreSQL only the key file has an owner. The working directory has another.
+	program, err := filepath.Abs(d.program("parterre-shop"))
+	succeeds(t, err)
+	home := t.TempDir()
+	succeeds(t, errors.Join(os.Chown(home, user+1, user+1), os.Chmod(home, 0o700)))
+	backup := exec.Command(program, "backup", "copy", "--config", file, "--database", "host=127.0.0.1 port="+portOf(d.address())+" sslmode=verify-full sslrootcert=root.pem")
+	backup.Dir = home
+	if said, _ := backup.CombinedOutput(); !strings.Contains(string(said), fmt.Sprint("only the rights of ", user)) {
+		t.Errorf("a backup with another user's file says: %s", said)
+	}
 }

@@ -63,6 +63,7 @@ func newInvite(std cli.Streams, secret func(string) string) *cobra.Command {
 	}
 	f := cmd.Flags()
 	c.define(f)
+	c.https.define(f)
 	f.StringVar(&c.file, "shops", "", "file of one of several shops, as shops/city.yaml (default: one shop)")
 	f.StringVar(&c.person.Language, "language", "en", "language of the invitation: en, de or fr")
 	ignoreAddresses(f)

@@ -38,6 +38,7 @@ func newSetup(std cli.Streams) *cobra.Command {
 			if err := s.read(args[0]); err != nil {
 				return err
 			}
+			s.IsDirectoryGiven = cmd.Flags().Changed("acme-directory")
 			return cli.Fail(cli.ExitFailure, s.Run(cmd.Context()))
 		},
 	}

@@ -189,7 +189,7 @@ func explain(err error) error {
 	}
 	message := located.GetMessage()
 	switch {
-	case strings.HasSuffix(message, "where mapping is expected"):
+	case strings.HasSuffix(message, "where mapping is expected"), message == "non-map value is specified":
 		message = "write a setting as name: value, with a space after the colon"
 	case strings.Contains(message, "tab character"), strings.Contains(message, `'\t'`),
 		strings.Contains(message, "'\t'"):

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/internal/osuser"
 )
 
@@ -41,6 +42,14 @@ database: %s
 keys: %s
 %s: %s
 `, ShopSettings, address, endpoint, Database, KeyFile, cli.KeyVariable, key)
+}
+
+// Owner returns the user who owns a shop's files.
+func Owner(database, keyFile string) osuser.User {
+	if store.IsPostgres(database) { // it names no file
+		return osuser.OwnerOf(keyFile)
+	}
+	return osuser.OwnerOf(database, keyFile)
 }
 
 // exists reports whether a file may exist: a file that cannot be looked at counts.

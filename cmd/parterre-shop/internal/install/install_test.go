@@ -55,3 +55,18 @@ func TestAUsedServerIsRefused(t *testing.T) {
 		says(t, checkUnused(t.TempDir(), n), name)
 	}
 }
+
+func TestASecondSetupIgnoresNoFlag(t *testing.T) {
+	const host, directory = "tickets.example", "https://authority.example"
+	root := filepath.Join(t.TempDir(), "root.pem")
+	succeeds(t, os.WriteFile(root, []byte("root"), 0o600))
+	file := map[string]string{"url": "https://" + host}
+	s := &Setup{Host: host, Directory: directory, IsDirectoryGiven: true}
+	says(t, s.checkSame(file), "another authority")
+	file["acme-directory"], s.CA = directory, root
+	says(t, s.checkSame(file), "another authority")
+	file["acme-ca"] = root
+	succeeds(t, s.checkSame(file))
+	succeeds(t, (&Setup{Host: host}).checkSame(file))
+	says(t, (&Setup{Host: "other.example"}).checkSame(file), "is set up for")
+}

@@ -39,7 +39,7 @@ func (n Node) Data() string { return cmp.Or(n["data"], NodeData) }
 
 // checkAlone returns an error unless the settings are for a single node that only its own machine reaches.
 func (n Node) checkAlone() (err error) {
-	for _, name := range []string{"cluster", "join", "gateway", "auth", "http-cert"} {
+	for _, name := range []string{"cluster", "join", "auth", "http-cert"} {
 		if n[name] != "" {
 			err = errors.Join(err, fmt.Errorf("%s sets %s: remove that line, or %s", NodeSettings, name, byHand))
 		}

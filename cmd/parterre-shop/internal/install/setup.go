@@ -1,6 +1,8 @@
 package install
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,6 +30,8 @@ type Setup struct {
 	Host          string
 	Directory, CA string   // the authority, and the file with its root; "" = the roots of this machine
 	Public        []net.IP // the addresses that a router passes on to this server
+	// IsDirectoryGiven is false if Directory is only the default.
+	IsDirectoryGiven bool
 	// ReadShop returns the values of a shop's file, with the defaults for database and keys.
 	ReadShop func(path string) (map[string]string, error)
 	Out      io.Writer
@@ -60,10 +64,10 @@ func (s *Setup) Run(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", ShopSettings, err)
 	}
-	if host, _ := certificate.HostOf(file["url"]); host != s.Host {
-		return unchanged(fmt.Errorf("this server is set up for %q. To move the shop, change url in %s, and restart it",
-			file["url"], ShopSettings))
+	if err := s.checkSame(file); err != nil {
+		return unchanged(err)
 	}
+	s.Directory = cmp.Or(file["acme-directory"], certificate.LetsEncrypt)
 	if exists(Unfinished) {
 		if err := s.start(ctx); err != nil {
 			return unfinished(err)
@@ -75,6 +79,22 @@ func (s *Setup) Run(ctx context.Context) error {
 		}
 	}
 	return s.printLink(ctx, file)
+}
+
+// checkSame returns an error if the command line asks for other settings than the shop's file has.
+func (s *Setup) checkSame(file map[string]string) error {
+	if host, _ := certificate.HostOf(file["url"]); host != s.Host {
+		return fmt.Errorf("this server is set up for %q. To move the shop, change url in %s, and restart it",
+			file["url"], ShopSettings)
+	}
+	given, _ := os.ReadFile(s.CA)
+	kept, _ := os.ReadFile(file["acme-ca"]) // a missing file differs
+	if s.IsDirectoryGiven && s.Directory != cmp.Or(file["acme-directory"], certificate.LetsEncrypt) ||
+		s.CA != "" && !bytes.Equal(given, kept) {
+		return fmt.Errorf("this server is set up with another authority: change acme-directory and acme-ca in %s, "+
+			"and restart the shop", ShopSettings)
+	}
+	return nil
 }
 
 func unchanged(err error) error { return fmt.Errorf("nothing was changed:\n%w", err) }
@@ -190,7 +210,7 @@ func (s *Setup) printLink(ctx context.Context, file map[string]string) error {
 		return err
 	}
 	database, keyFile := file["database"], file["keys"]
-	return osuser.OwnerOf(database, keyFile).Do(func() error {
+	return Owner(database, keyFile).Do(func() error {
 		keys, err := store.ReadKeysOf(ctx, keyFile, database)
 		if err != nil {
 			return err
