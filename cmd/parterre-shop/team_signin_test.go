@@ -152,7 +152,6 @@ func TestTeamAdminsPagesNeedARecentSignIn(t *testing.T) {
 
 func TestTeamAProvidersAdminInvitesAndIsAskedAgain(t *testing.T) {
 	provider := signintest.Start(t)
-	provider.Say(time.Hour, map[string]any{"roles": []string{"operator"}})
 	verifier := signin.New(signin.Settings{
 		Issuer: provider.URL, Audience: "parterre", Logger: slog.New(slog.DiscardHandler),
 	})
@@ -160,20 +159,28 @@ func TestTeamAProvidersAdminInvitesAndIsAskedAgain(t *testing.T) {
 	m := teamOf(t, openAt(t, shoptest.StartNode(t, verifier.Check), func(c *config) {
 		c.staff.Issuer, c.staff.Client = provider.URL, "parterre"
 	}))
-	quinn, prompts := m.newBrowser(t), ""
-	quinn.http.CheckRedirect = func(r *http.Request, _ []*http.Request) error {
-		prompts += r.URL.Query().Get("prompt")
-		return nil
-	}
-	for i, want := range []string{"", "login"} {
-		quinn.open(teamPath)
-		if quinn.press("Sign in with your account"); prompts != want {
-			t.Errorf("the provider got the prompt %q, want %q", prompts, want)
+	quinn, now := m.newBrowser(t), time.Now().Unix()
+	for i, c := range []struct {
+		prompt   string // follows from the case before
+		authTime any
+		isRecent bool
+	}{{"", nil, false}, {"login", now - 900, false}, {"login", nil, true}, {"", now - 60, true}} {
+		provider.Say(time.Minute, map[string]any{"roles": []string{"operator"}, "auth_time": c.authTime}) // is renewed
+		quinn.get(m.shop + "/staff/sign-in/provider").get(m.shop + teamPath)
+		if asked, _ := provider.Asked(); asked.Get("prompt") != c.prompt || c.isRecent != (quinn.at.Path == teamPath) {
+			t.Errorf("case %d: the prompt %q leads to %s", i, asked.Get("prompt"), quinn.at)
 		}
-		_, link := quinn.invite(fmt.Sprint("Carla", i), "gate")
-		m.use(link)
-		m.age(15 * time.Minute)
 	}
+	_, link := quinn.invite("Carla", "gate")
+	m.use(link)
+	m.age(15 * time.Minute)
+	quinn.get(m.shop + teamPath).says("last 15 minutes")
+
+	stored, err := m.db.UnsealAll(t.Context(), "token", `select session, token from staff_sessions where person = ''`)
+	succeeds(t, err)
+	var token struct{ ID string }
+	succeeds(t, json.Unmarshal([]byte(stored[0].Text), &token))
+	newBuyer(t).isRefused(m.shop+"/staff/sign-in", url.Values{"key": {token.ID}}, http.StatusUnauthorized, "not know")
 }
 
 func TestTeamWithoutAMailServer(t *testing.T) {

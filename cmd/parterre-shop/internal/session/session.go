@@ -29,6 +29,8 @@ const (
 
 	// Operator is the role that makes keys.
 	Operator = "operator"
+	// KeyPrefix begins an API key. The key's ID follows.
+	KeyPrefix = "ptk_"
 )
 
 // Sessions signs the staff in and out.
@@ -59,9 +61,9 @@ type User struct {
 
 // Origin says how a session began. It is empty for a steward.
 type Origin struct {
-	Since      time.Time
-	Person     string // who signed in by link, code or passkey; "" = it was by API key or provider
-	IsFirstRun bool   // it was by a first-run link
+	Since      time.Time // of the user's last proof; zero = it is unknown
+	Person     string    // who signed in by link, code or passkey; "" = it was by API key or provider
+	IsFirstRun bool      // it was by a first-run link
 }
 
 // Begin starts a session if the cluster accepts the token, and returns its secret.
@@ -165,7 +167,11 @@ func (s *Sessions) read(ctx context.Context, session string) (token *signin.Toke
 		return nil, origin, err
 	}
 	token, origin.Since = &signin.Token{}, time.UnixMilli(until).Add(-Lifetime)
-	return token, origin, json.Unmarshal([]byte(text), token)
+	err = json.Unmarshal([]byte(text), token)
+	if !token.ExpiresAt.IsZero() && token.ProvedAt.Before(origin.Since) { // a provider may sign in without asking
+		origin.Since = token.ProvedAt
+	}
+	return token, origin, err
 }
 
 func (s *Sessions) endsSoon(token *signin.Token) bool {
@@ -182,6 +188,7 @@ func (s *Sessions) renew(ctx context.Context, session string) (*signin.Token, er
 	if err != nil { // another shop program may have done it, or the provider is away
 		return token, nil //nolint:nilerr // the cluster says whether it is still good
 	}
+	renewed.ProvedAt = token.ProvedAt
 	sealed, err := s.seal(session, renewed)
 	if err != nil {
 		return nil, err

@@ -36,6 +36,8 @@ type Token struct {
 	ID        string    `json:"id"` // as the provider signed it
 	Refresh   string    `json:"refresh,omitempty"`
 	ExpiresAt time.Time `json:"expires_at,omitzero"`
+	// ProvedAt is when the provider last asked the person for a password or another proof; zero = that is unknown.
+	ProvedAt time.Time `json:"proved_at,omitzero"`
 	// Claims are the token's claims. They are set only right after a sign-in.
 	Claims json.RawMessage `json:"-"`
 }
@@ -46,7 +48,10 @@ const (
 )
 
 // pending is the sealed state that a browser keeps during a sign-in.
-type pending struct{ State, Verifier, Nonce, Back string }
+type pending struct {
+	State, Verifier, Nonce, Back string
+	AsksForProof                 bool
+}
 
 // ErrOther says that an answer of the provider does not belong to this browser, or came too late.
 var ErrOther = errors.New("signin: this is not the answer to a sign-in that began here")
@@ -57,7 +62,8 @@ func (p *Provider) Begin(w http.ResponseWriter, r *http.Request, back string) er
 	if err != nil {
 		return err
 	}
-	began := pending{rand.Text(), oauth2.GenerateVerifier(), rand.Text(), back}
+	asksForProof := len(r.CookiesNamed(cookies.SignedOut.Name)) > 0
+	began := pending{rand.Text(), oauth2.GenerateVerifier(), rand.Text(), back, asksForProof}
 	text, err := json.Marshal(began)
 	if err != nil {
 		return err
@@ -65,7 +71,7 @@ func (p *Provider) Begin(w http.ResponseWriter, r *http.Request, back string) er
 	sealed := base64.RawURLEncoding.EncodeToString(p.Keys.Seal(string(text), cookies.SignIn.Name, p.Client))
 	http.SetCookie(w, cookies.SignIn.New(sealed, p.Callback))
 	options := []oauth2.AuthCodeOption{oauth2.S256ChallengeOption(began.Verifier), oidc.Nonce(began.Nonce)}
-	if _, err := r.Cookie(cookies.SignedOut.Name); err == nil {
+	if asksForProof {
 		options = append(options, oauth2.SetAuthURLParam("prompt", "login"))
 	}
 	http.Redirect(w, r, config.AuthCodeURL(began.State, options...), http.StatusSeeOther)
@@ -95,8 +101,23 @@ func (p *Provider) Finish(w http.ResponseWriter, r *http.Request) (token *Token,
 	token, err = p.read(ctx, provider, answer, began.Nonce)
 	if err == nil {
 		http.SetCookie(w, cookies.SignedOut.New("", p.Callback))
+		token.ProvedAt = began.provedAt(token)
 	}
 	return token, began.Back, err
+}
+
+// provedAt returns a token's auth_time. A provider that sends none is trusted to have obeyed the prompt.
+func (began *pending) provedAt(token *Token) time.Time {
+	var says struct {
+		Seconds float64 `json:"auth_time"`
+	}
+	switch err := json.Unmarshal(token.Claims, &says); {
+	case err == nil && says.Seconds > 0:
+		return time.Unix(int64(says.Seconds), 0)
+	case began.AsksForProof:
+		return time.Now()
+	}
+	return time.Time{}
 }
 
 // AskAgain makes the provider ask the next person at this browser for a password, although its own session may go on

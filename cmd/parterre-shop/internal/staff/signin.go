@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"net/http"
+	"strings"
 
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
@@ -13,12 +14,15 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
+var errUnknownKey = &words.Refusal{
+	Text: words.NewText("The cluster does not know this key."), Status: http.StatusUnauthorized, Field: "key",
+}
+
 // beginSession starts a session if the cluster accepts the token.
 func beginSession(v *desk.Visit, token *signin.Token, to string) error {
 	secret, err := v.Sessions.Begin(v.R.Context(), token)
 	if errors.Is(err, session.ErrNobody) {
-		text := words.NewText("The cluster does not know this key.")
-		return &words.Refusal{Text: text, Status: http.StatusUnauthorized, Field: "key"}
+		return errUnknownKey
 	}
 	if err != nil {
 		return err
@@ -54,8 +58,13 @@ func showSignIn(v *desk.Visit) error {
 	return v.ShowWithStatus(http.StatusOK, "sign-in", v.T("Sign in"), page)
 }
 
+// signInWithKey refuses a provider's token, which signing out leaves in the browser's history.
 func signInWithKey(v *desk.Visit) error {
-	return beginSession(v, &signin.Token{ID: typed.Key(v.R.FormValue("key"))}, v.R.FormValue("to"))
+	key := typed.Key(v.R.FormValue("key"))
+	if !strings.HasPrefix(key, session.KeyPrefix) {
+		return errUnknownKey
+	}
+	return beginSession(v, &signin.Token{ID: key}, v.R.FormValue("to"))
 }
 
 func goToProvider(v *desk.Visit) error {
