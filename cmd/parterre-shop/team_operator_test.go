@@ -13,6 +13,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
@@ -171,4 +172,25 @@ func TestTeamOfOneOrganiserHasNoAdmin(t *testing.T) {
 	m.mail(t, "anna"+teamDomain, "Ihre Einladung: The city")
 	m.isGone(strings.Replace(link, m.shop, o.gala.shop, 1))
 	m.use(link).says(shoptest.Event).lacks(ball).send("Sign out", url.Values{}).says("Email me a link")
+}
+
+func TestTeamTheWayBackInMakesNobodyElseAnAdmin(t *testing.T) {
+	m := openTeam(t)
+	shared := m.key(t, "till-1", "box_office")
+	byLink, byKey := m.use(m.command(newInvite, shared, m.shop, "anna"+teamDomain)), m.signIn(t, "/staff/", shared)
+	m.useFirstRun(m.firstRun(), "Anna").open(teamPath)
+	byLink.isSignedOut()
+	byKey.isSignedOut()
+}
+
+func TestTeamAnAttachedKeyThatWasMadeAgainGivesNoAccess(t *testing.T) {
+	m := openTeam(t)
+	m.command(newInvite, m.key(t, "ada", "operator"), m.shop, "ada"+teamDomain)
+	m.revoke("ada")
+	ada := m.signIn(t, teamPath, m.key(t, "ada", "operator"))
+	ada.says("No access")
+	page, form := m.shop+teamPath+"/ada", personForm("Ada", "operator")
+	form.Set("version", (&people.Person{Name: "ada"}).Version())
+	ada.isRefused(page, form, http.StatusUnprocessableEntity, "cannot get a new invitation") // she would lose her key
+	ada.get(page).says("Sign out")
 }

@@ -25,8 +25,9 @@ const (
 )
 
 var (
-	errTaken    = words.NewText("Somebody has this address already.").At("mail")
-	errOwnAdmin = words.NewText("Only another admin can take this role from you.").At("role")
+	errTaken        = words.NewText("Somebody has this address already.").At("mail")
+	errNoInvitation = words.NewText("This person cannot get a new invitation.").At("")
+	errOwnAdmin     = words.NewText("Only another admin can take this role from you.").At("role")
 )
 
 // Details are what an admin says of a person.
@@ -108,21 +109,24 @@ func (s *People) insert(p *Person) func(*sql.Tx) error {
 }
 
 // makeKey gives a person a new key, and stores it together with further writes. The cluster answers a secret only
-// once, so a key whose answer was lost is deleted and made again.
+// once, so a key whose answer was lost is made again. Deleting comes first, so no former secret gains a role.
 func (s *People) makeKey(
 	ctx context.Context, admin *session.User, p *Person, d Details, also ...func(*sql.Tx) error,
 ) error {
+	if p.ID == admin.Me.Key { // nobody could make the deleted key again
+		return errNoInvitation
+	}
 	for range maxKeyTries {
+		if _, err := admin.Core.DeleteKey(ctx, p.ID); err != nil {
+			return err
+		}
 		key, err := admin.Core.PutKey(ctx, p.ID, client.KeySettings{Roles: d.Roles})
 		if err != nil {
 			return err
 		}
 		if key.Secret != "" {
-			p.secret, p.keyID = key.Secret, key.ID
+			p.secret = key.Secret
 			return s.Store.Tx(store.InOrder(s.keepKey(p), s.rename(p, d.Name), store.InOrder(also...)))
-		}
-		if _, err := admin.Core.DeleteKey(ctx, p.ID); err != nil {
-			return err
 		}
 	}
 	return errors.New("people: the answers with the new key were lost")
@@ -131,8 +135,8 @@ func (s *People) makeKey(
 // keepKey stores a person's new key. The former key may have been revoked after a theft, so its ways in end.
 func (s *People) keepKey(p *Person) func(*sql.Tx) error {
 	return store.InOrder(store.Statement(
-		`update staff_people set secret = $2, key_id = $3, seen = 0, seen_by = '' where person = $1`,
-		p.ID, s.Store.Seal(p.secret, "staff secret", p.ID), p.keyID), shutOut(p))
+		`update staff_people set secret = $2, seen = 0, seen_by = '' where person = $1`,
+		p.ID, s.Store.Seal(p.secret, "staff secret", p.ID)), shutOut(p))
 }
 
 func (s *People) rename(p *Person, name string) func(*sql.Tx) error {
@@ -185,7 +189,7 @@ func (s *People) MayInviteAgain(p *Person) bool { return p.Key != nil && (p.Seen
 func (s *People) InviteAgain(ctx context.Context, admin *session.User, id, language string) error {
 	return s.change(ctx, admin, id, func(_ context.Context, p *Person) error {
 		if !s.MayInviteAgain(p) {
-			return words.NewText("This person cannot get a new invitation.").At("")
+			return errNoInvitation
 		}
 		return s.Store.Tx(s.invite(newInvitation(p, admin.Me.Key, language)))
 	})

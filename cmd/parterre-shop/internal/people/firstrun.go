@@ -3,9 +3,7 @@ package people
 import (
 	"context"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/httpapi/client"
 )
 
 // FirstRunKey is the name for the key of a first-run link.
@@ -19,6 +17,7 @@ func FirstRunLink(db *store.Store, shopURL, secret string) (string, error) {
 }
 
 // UseFirstRun gives all roles to the person with an address, who may be new, and returns the secret of a session.
+// A known person gets a new key, since an intruder may have the former key, a session or a passkey.
 func (s *People) UseFirstRun(ctx context.Context, l *Link, name, address string) (secret string, err error) {
 	if err := checkName(name); err != nil {
 		return "", err
@@ -31,7 +30,11 @@ func (s *People) UseFirstRun(ctx context.Context, l *Link, name, address string)
 		if err != nil {
 			return err
 		}
-		if l.Person, err = s.makeAdmin(ctx, maker, Details{Name: name, Mail: address, Roles: Roles}); err != nil {
+		d := Details{Name: name, Mail: address, Roles: Roles}
+		if l.Person, err = s.findOrAdd(ctx, d); err != nil {
+			return err
+		}
+		if err := s.makeKey(ctx, maker, l.Person, d); err != nil {
 			return err
 		}
 		if secret, err = s.Use(ctx, l); err != nil {
@@ -43,22 +46,4 @@ func (s *People) UseFirstRun(ctx context.Context, l *Link, name, address string)
 		return nil
 	})
 	return secret, err
-}
-
-// makeAdmin returns the person with an address, whose key has the roles and no bounds.
-func (s *People) makeAdmin(ctx context.Context, maker *session.User, d Details) (*Person, error) {
-	p, err := s.findOrAdd(ctx, d)
-	if err == nil {
-		p, err = s.Read(ctx, maker, p.ID)
-	}
-	if err != nil {
-		return nil, err
-	}
-	if p.Key == nil {
-		return p, s.makeKey(ctx, maker, p, d)
-	}
-	if _, err := maker.Core.PutKey(ctx, p.ID, client.KeySettings{Roles: d.Roles}); err != nil {
-		return nil, err
-	}
-	return p, s.Store.Tx(s.rename(p, d.Name))
 }

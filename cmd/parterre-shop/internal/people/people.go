@@ -54,7 +54,7 @@ type Person struct {
 	// Key is set by [People.List] and [People.Read]; nil = the cluster lacks the key whose secret the shop has.
 	Key *client.Key
 
-	secret, keyID string
+	secret string
 }
 
 // Has reports whether the person's key names a role.
@@ -80,7 +80,7 @@ func (p *Person) HasExpired() bool { return p.Seen == 0 && p.InvitedUntil() <= t
 
 // take sets the person's key, unless the shop has the secret of another key with that name.
 func (p *Person) take(key *client.Key) {
-	if p.secret != "" && (p.keyID == "" || p.keyID == key.ID) {
+	if strings.HasPrefix(p.secret, session.KeyPrefix+key.ID+"_") {
 		p.Key = key
 	}
 }
@@ -170,11 +170,11 @@ func first[T any](all []*T, err error) (*T, error) {
 
 // read returns the people who meet a condition, and are not removed.
 func (s *People) read(ctx context.Context, condition string, values ...any) (all []*Person, err error) {
-	for scan := range s.Store.Rows(ctx, `select person, name, mail, secret, key_id, invited, seen, seen_by
+	for scan := range s.Store.Rows(ctx, `select person, name, mail, secret, invited, seen, seen_by
 		from staff_people where removed = 0 and `+condition, values...) {
 		p := &Person{}
 		var name, mail, secret []byte
-		err = scan(&p.ID, &name, &mail, &secret, &p.keyID, &p.Invited, &p.Seen, &p.SeenBy)
+		err = scan(&p.ID, &name, &mail, &secret, &p.Invited, &p.Seen, &p.SeenBy)
 		unseal := func(sealed []byte, as string) (text string) {
 			if err == nil && len(sealed) > 0 {
 				text, err = s.Store.Unseal(sealed, as, p.ID)

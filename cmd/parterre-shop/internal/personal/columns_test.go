@@ -74,7 +74,7 @@ var harmless = map[string]string{
 	"staff_actions":  "action purchase at what what_parts",
 	"staff_links":    queue + "link kind guesses until",
 	"staff_passkeys": "created used",
-	"staff_people":   "key_id invited removed",
+	"staff_people":   "invited removed",
 	"staff_sessions": "session until is_first_run",
 	"stewards":       "secret is_code event since until",
 	"subscribers": "topic event purchase language created confirmed told lane place quantity category offer " +

@@ -5,7 +5,6 @@ create table staff_people (
   mail      bytea,                        -- sealed; null = removed
   mail_hash bytea  not null,
   secret    bytea,                        -- of the key, sealed; null = the key is not made yet, or was removed
-  key_id    text   not null default '',   -- of the key with that secret; '' = not known
   invited   bigint not null default 0,    -- the time of the last invitation
   seen      bigint not null default 0,    -- the time of the last sign-in
   seen_by   text   not null default '',   -- link, code or passkey
