@@ -194,3 +194,19 @@ func TestTeamAnAttachedKeyThatWasMadeAgainGivesNoAccess(t *testing.T) {
 	ada.isRefused(page, form, http.StatusUnprocessableEntity, "cannot get a new invitation") // she would lose her key
 	ada.get(page).says("Sign out")
 }
+
+func TestTeamAnInvitationEndsWithItsSendersRole(t *testing.T) {
+	m := openTeam(t)
+	for name, dismiss := range map[string]func(key string){
+		"Revoked": m.revoke, "Removed": m.remove, "Demoted": func(key string) { m.key(t, key, "reader") },
+		"Erased": func(string) {
+			commandSays(t, cli.ExitOK, "revoke", "erase", "erased"+teamDomain, "--keys", m.keys, "--database", m.database)
+		},
+	} {
+		key, admin := m.hire(name, "operator")
+		_, copied := admin.invite(name+"Guest", "operator")
+		newBuyer(t).get(copied)
+		dismiss(key)
+		m.isGone(copied)
+	}
+}

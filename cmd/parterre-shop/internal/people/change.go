@@ -154,8 +154,7 @@ func shutOut(p *Person) func(*sql.Tx) error {
 // Edit changes a person's name and roles. The key keeps its other roles and its bounds. A person without a key gets a
 // new one, with an invitation. seen is the [Person.Version] of the form, so a stale form undoes no revocation.
 func (s *People) Edit(ctx context.Context, admin *session.User, id, seen string, d Details) error {
-	isAdmin := slices.Contains(d.Roles, session.Operator)
-	if id == admin.Me.Key && !isAdmin {
+	if id == admin.Me.Key && !slices.Contains(d.Roles, session.Operator) {
 		return errOwnAdmin
 	}
 	if err := d.check(); err != nil {
@@ -174,10 +173,7 @@ func (s *People) Edit(ctx context.Context, admin *session.User, id, seen string,
 		if _, err := admin.Core.PutKey(ctx, id, settings); err != nil {
 			return err
 		}
-		if isAdmin {
-			return s.Store.Tx(s.rename(p, d.Name))
-		}
-		return s.Store.Tx(store.InOrder(s.rename(p, d.Name), endLinksFrom(id)))
+		return s.Store.Tx(s.rename(p, d.Name))
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -134,10 +135,27 @@ func (s *People) open(ctx context.Context, id string) (*Link, error) {
 		}
 		secret = l.Person.secret
 	}
-	if _, err = s.Sessions.UserOf(ctx, secret); errors.Is(err, session.ErrNobody) {
+	if _, err = s.Sessions.UserOf(ctx, secret); err == nil {
+		err = s.checkSender(ctx, l)
+	}
+	if errors.Is(err, session.ErrNobody) {
 		err = ErrGone
 	}
 	return l, err
+}
+
+// checkSender refuses the invitation of a person who is no admin any more, and who may have copied it. Only the cluster
+// knows that, and the shop cannot ask it about a sender who is no person.
+func (s *People) checkSender(ctx context.Context, l *Link) error {
+	p, err := s.byID(ctx, l.sender)
+	if p == nil {
+		return err
+	}
+	sender, err := s.Sessions.UserOf(ctx, p.secret)
+	if err == nil && !slices.Contains(sender.Me.Roles, session.Operator) {
+		return ErrGone
+	}
+	return err
 }
 
 // Use signs the person of an opened link in, and returns the session's secret.

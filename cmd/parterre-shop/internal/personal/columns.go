@@ -137,7 +137,7 @@ var removable = []data{
 	},
 	{
 		table: "staff_links", key: "link", columns: "person sender content", remove: `delete from staff_links`,
-		whose: `person` + staff, expired: `until < $2 and created < $2`, lasts: day,
+		whose: `person` + staff + ` or sender` + staff, expired: `until < $2 and created < $2`, lasts: day,
 	},
 	{
 		table: "staff_passkeys", key: "passkey", columns: "passkey person content", remove: `delete from staff_passkeys`,
