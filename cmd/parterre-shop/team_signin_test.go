@@ -248,3 +248,30 @@ func TestTeamTheMapPassesNoOtherPathOn(t *testing.T) {
 		}
 	}
 }
+
+func TestTeamGuessingCodesEndsForTheDay(t *testing.T) {
+	m := openTeam(t)
+	pass := func(by time.Duration) {
+		m.age(by)
+		succeeds(t, m.db.ExecTx(`update staff_people set seen = seen - $1`, by.Milliseconds()))
+	}
+	form := func(int) url.Values { return url.Values{"mail": {"olga" + teamDomain}, "code": {"00000000"}} }
+	for _, reset := range []func(string){func(link string) { m.use(link) }, func(string) { pass(24 * time.Hour) }} {
+		for range 2 {
+			pass(time.Hour)
+			m.postAtOnce(3, m.shop+"/staff/sign-in/mail", form)
+			m.postAtOnce(5, m.shop+"/staff/sign-in/code", form)
+		}
+		pass(time.Hour)
+		m.signInMails()
+		till := m.ask("Olga")
+		link, code := m.lastMail()
+		till.codeIsRefused(code)
+		reset(link)
+		till = m.ask("Olga")
+		_, code = m.lastMail()
+		till.fill("Code", code)
+		till.press("Sign in")
+		till.says("Sign out")
+	}
+}

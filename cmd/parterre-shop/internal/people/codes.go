@@ -22,7 +22,7 @@ const answerTime = 150 * time.Millisecond
 
 var (
 	eightDigits  = regexp.MustCompile(`^\d{8}$`)
-	errWrongCode = words.NewText("This code is wrong or has expired. After five tries, ask for a new one.").At("code")
+	errWrongCode = words.NewText("This code is wrong or has expired. After five tries, use the email’s link.").At("code")
 )
 
 func answerLate(ctx context.Context, began time.Time) {
@@ -82,7 +82,14 @@ func (s *People) UseCode(ctx context.Context, address, code string) (string, err
 }
 
 // guess returns a person's link with a code; nil = there is none. Each comparison is counted before it is made.
+// Concurrent tries can exceed the daily limit only by those that the open mails have left.
 func (s *People) guess(ctx context.Context, p *Person, code string) (*Link, error) {
+	var wrong int
+	err := s.Store.QueryRowContext(ctx, `select coalesce(sum(guesses), 0) from staff_links
+		where person = $1 and created > $2`, p.ID, max(p.Seen, work.Now()-guessTime.Milliseconds())).Scan(&wrong)
+	if err != nil || wrong >= maxDailyGuesses {
+		return nil, err
+	}
 	links, err := s.links(ctx, `kind = 'sign-in' and person = $2`, p.ID)
 	for _, l := range links {
 		isCounted, err := s.Store.ChangeTx(`update staff_links set guesses = guesses + 1 where link = $1 and guesses < $2`,

@@ -25,6 +25,9 @@ const (
 	maxMails    = 3   // to one person within signInTime
 	maxGuesses  = 5   // of one code
 
+	maxDailyGuesses = 30             // of all codes that a person got within guessTime, and since the last sign-in
+	guessTime       = 24 * time.Hour // package personal keeps the links as long
+
 	FirstRunTime   = 24 * time.Hour
 	invitationTime = 7 * 24 * time.Hour
 	signInTime     = 15 * time.Minute // of a mail's link and code
