@@ -16,15 +16,13 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
 
-// openTeamInBrowser opens a shop at localhost, where passkeys need no certificate, and a phone that can keep one.
+// openTeamInBrowser opens a shop, and a phone that can keep a passkey.
 func openTeamInBrowser(t *testing.T) (*team, *phoneBrowser) {
-	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.url = strings.Replace(c.url, "127.0.0.1", "localhost", 1) })
-	s.shop = s.url
-	b := &phoneBrowser{newPhone(t), s.shop}
+	m := openTeamWithPasskeys(t)
+	b := &phoneBrowser{newPhone(t), m.shop}
 	_, err := chromedp.Call(b.ctx, webauthn.Enable, webauthn.EnableParams{})
 	succeeds(t, err)
 	_, err = chromedp.Call(b.ctx, webauthn.AddVirtualAuthenticator, webauthn.AddVirtualAuthenticatorParams{
@@ -34,7 +32,7 @@ func openTeamInBrowser(t *testing.T) (*team, *phoneBrowser) {
 		},
 	})
 	succeeds(t, err)
-	return teamOf(t, s), b
+	return m, b
 }
 
 func (b *phoneBrowser) awaitText(text string) {

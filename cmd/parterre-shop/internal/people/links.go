@@ -210,9 +210,10 @@ func (s *People) links(ctx context.Context, condition, value string) (all []*Lin
 	return all, nil
 }
 
-// EndAll ends all links and all people's sessions: a database from a backup has those that were used or ended since.
+// EndAll ends all people's links, passkeys and sessions: a backup has those that were used or ended since.
 func EndAll(db *store.Store) error {
-	return db.Tx(store.InOrder(store.Statement(`update staff_links set until = 0 where until > 0`), session.EndPeople()))
+	return db.Tx(store.InOrder(store.Statement(`update staff_links set until = 0 where until > 0`),
+		store.Statement(`delete from staff_passkeys`), session.EndPeople()))
 }
 
 func seal(db *store.Store, value any, as, row string) ([]byte, error) {

@@ -136,8 +136,10 @@ func (s *People) ChallengeToAdd(ctx context.Context, person string) (*Challenge,
 	return s.challenge(person, options.Response, state)
 }
 
-// AddPasskey stores the passkey in a browser's answer to [People.ChallengeToAdd].
-func (s *People) AddPasskey(ctx context.Context, person, name, sealed, answer string) error {
+// AddPasskey stores the passkey in a browser's answer to [People.ChallengeToAdd]. It checks the session again:
+// an intruder could hold the form back until the session has been ended.
+func (s *People) AddPasskey(ctx context.Context, user *session.User, name, sealed, answer string) error {
+	person := user.Person
 	party, state, err := s.resume(person, sealed)
 	if err = cmp.Or(checkName(name), err); err != nil {
 		return err
@@ -147,6 +149,9 @@ func (s *People) AddPasskey(ctx context.Context, person, name, sealed, answer st
 		return errPasskey
 	}
 	return s.alone(ctx, func(ctx context.Context) error {
+		if err := s.Sessions.Check(ctx, user); err != nil {
+			return err
+		}
 		o, err := s.owner(ctx, person)
 		if err != nil {
 			return err
@@ -173,10 +178,15 @@ func (s *People) AddPasskey(ctx context.Context, person, name, sealed, answer st
 }
 
 // RemovePasskey deletes a passkey of the user. Its device may be lost, so the user's other sessions end.
-func (s *People) RemovePasskey(user *session.User, id string) error {
-	return s.Store.Tx(store.InOrder(
-		store.Statement(`delete from staff_passkeys where passkey = $1 and person = $2`, id, user.Person),
-		session.EndOthers(user)))
+func (s *People) RemovePasskey(ctx context.Context, user *session.User, id string) error {
+	return s.alone(ctx, func(ctx context.Context) error {
+		if err := s.Sessions.Check(ctx, user); err != nil {
+			return err
+		}
+		return s.Store.Tx(store.InOrder(
+			store.Statement(`delete from staff_passkeys where passkey = $1 and person = $2`, id, user.Person),
+			session.EndOthers(user)))
+	})
 }
 
 // ChallengeToSignIn returns the challenge for anybody's passkey.

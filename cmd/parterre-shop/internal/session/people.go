@@ -37,6 +37,12 @@ func (s *Sessions) BeginFor(
 		hashOf(secret), user.Me.Key, store.Bit(isFirstRun)))
 }
 
+// Check returns ErrNobody if a user's session has ended meanwhile.
+func (s *Sessions) Check(ctx context.Context, user *User) error {
+	_, _, err := s.read(ctx, user.session)
+	return err
+}
+
 // EndPerson returns the write that ends a person's sessions, and signs out the phones that borrow the person's key.
 func EndPerson(person string) func(*sql.Tx) error {
 	return store.InOrder(store.Statement(`delete from staff_sessions where person = $1`, person),

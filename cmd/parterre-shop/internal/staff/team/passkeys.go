@@ -37,7 +37,7 @@ func sendChallenge(v *desk.Visit) error {
 }
 
 func addPasskey(v *desk.Visit) error {
-	err := v.People.AddPasskey(v.R.Context(), v.Person, v.Field("name"), v.Field("state"), v.Field("answer"))
+	err := v.People.AddPasskey(v.R.Context(), &v.User, v.Field("name"), v.Field("state"), v.Field("answer"))
 	if err != nil {
 		return err
 	}
@@ -46,7 +46,7 @@ func addPasskey(v *desk.Visit) error {
 }
 
 func removePasskey(v *desk.Visit) error {
-	if err := v.People.RemovePasskey(&v.User, v.Field("passkey")); err != nil {
+	if err := v.People.RemovePasskey(v.R.Context(), &v.User, v.Field("passkey")); err != nil {
 		return err
 	}
 	return v.Done(passkeysPath, "The passkey is removed, and you are signed out on your other devices.")
