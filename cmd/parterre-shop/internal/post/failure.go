@@ -60,6 +60,9 @@ var (
 // maxReply is how much of a reply is kept.
 const maxReply = 300
 
+// secretInLink matches the long parts of a path. A spam filter may quote a link that signs in or opens an order.
+var secretInLink = regexp.MustCompile(`/[\w.-]{20,}`)
+
 // classify returns the Failure for the server's reply to a recipient or to a mail's text; nil for nil. Not every 5yz
 // is about the recipient: if all of them ended their mails, a quota that is used up would cost every buyer the tickets.
 func classify(err error, to string) error {
@@ -71,6 +74,7 @@ func classify(err error, to string) error {
 		return &Failure{Kind: Deferred, Err: err}
 	}
 	text := regexp.MustCompile(`(?i)`+regexp.QuoteMeta(strings.ToValidUTF8(to, ""))).ReplaceAllString(reply.Msg, "…")
+	text = secretInLink.ReplaceAllString(text, "/…")
 	text = strings.ToValidUTF8(text[:min(len(text), maxReply)], "")
 	f := &Failure{Kind: Refused, Err: &textproto.Error{Code: reply.Code, Msg: text}}
 	const closing, loginNeeded = 421, 530
