@@ -57,7 +57,7 @@ func (o *organisers) doTheDaysWork(t *testing.T) {
 	}
 	cora.isRefused(s.shop+"/staff/new-event", url.Values{
 		"name": {"Ball"}, "group": {"gala"}, "chart": {"city-studio"}, "currency": {"CHF"}, "price": {"1"},
-	}, http.StatusUnprocessableEntity, "is not for the event gala:ball")
+	}, http.StatusUnprocessableEntity, "Your key is not for the event gala:ball")
 
 	cashier := s.signIn(t, "/staff/", s.keyFor(t, "cashier", []string{"tour:*"}, "box_office"))
 	for _, path := range []string{"charts", "charts/garage", "charts/garage/layout"} {

@@ -210,3 +210,18 @@ func TestTeamAnInvitationEndsWithItsSendersRole(t *testing.T) {
 		m.isGone(copied)
 	}
 }
+
+func TestTeamInviteTakesTheFileAndTheFlagsOfServe(t *testing.T) {
+	m := openTeam(t)
+	file := writeConfig(t, fmt.Sprintf("https: auto\nurl: %s\nendpoints: %s\ndatabase: %s\nkeys: %s\n%s: %s",
+		m.shop, m.node, m.database, m.keys, cli.KeyVariable, m.key(t, "file", "box_office", "planner")))
+	var out strings.Builder
+	std := cli.Streams{Out: &out, Err: &out}
+	root := newRoot(std)
+	root.SetIn(strings.NewReader(m.key(t, "till-1", "gate")))
+	args := []string{"invite", "anna" + teamDomain, "--config", file, "--https", "off"}
+	if cli.Run(t.Context(), root, args, std) != cli.ExitOK {
+		t.Fatal(&out)
+	}
+	m.use(strings.TrimSpace(out.String()))
+}

@@ -275,3 +275,18 @@ func TestTeamGuessingCodesEndsForTheDay(t *testing.T) {
 		till.says("Sign out")
 	}
 }
+
+func TestTeamAnotherSiteOrHostGetsNoLink(t *testing.T) {
+	m := openTeam(t)
+	for site, want := range map[string]int{"cross-site": 403, "same-site": 403, "same-origin": 200} {
+		r, err := http.NewRequest(http.MethodPost, m.shop+"/staff/sign-in/mail?mail=olga"+teamDomain, nil)
+		succeeds(t, err)
+		r.Host, r.Header = "other.test", http.Header{"Sec-Fetch-Site": {site}, "X-Forwarded-Host": {"other.test"}}
+		if got := m.olga.status(m.olga.http.Do(r)); got != want {
+			t.Errorf("%s: status %d", site, got)
+		}
+	}
+	if link, _ := m.lastMail(); len(m.signInMails()) != 1 || !strings.HasPrefix(link, m.shop+"/") {
+		t.Errorf("%d mails, the last with %s", len(m.signInMails()), link)
+	}
+}

@@ -31,21 +31,20 @@ type Planner struct {
 	Log     *slog.Logger
 
 	core           *client.Client
-	key            string      // the name of the user's key
 	events, charts scope.Names // that the key is for
 }
 
 // As returns a planner that asks the cluster with a user's client, and refuses what the user's key is not for.
 func (p *Planner) As(core *client.Client, key *client.Key) *Planner {
 	user := *p
-	user.core, user.key, user.events, user.charts = core, key.Key, key.Events, key.Charts
+	user.core, user.events, user.charts = core, key.Events, key.Charts
 	return &user
 }
 
 // CheckChart refuses a chart that the user's key is not for.
 func (p *Planner) CheckChart(name string) error {
 	if !p.charts.Has(name) {
-		return words.NewText("The key %s is not for the seating plan %s.", p.key, name).Forbidden()
+		return words.NewText("Your key is not for the seating plan %s.", name).Forbidden()
 	}
 	return nil
 }
@@ -90,7 +89,7 @@ func (p *Planner) PutEvent(
 			return "", err
 		}
 		if !p.events.Has(key) {
-			return "", words.NewText("The key %s is not for the event %s.", p.key, key).At("")
+			return "", words.NewText("Your key is not for the event %s.", key).At("")
 		}
 		err = SendSettings(ctx, p.core.PutEvent, key, *settings)
 		if client.CodeOf(err) == client.CodeEventExists {

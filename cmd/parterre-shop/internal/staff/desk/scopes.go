@@ -45,7 +45,7 @@ var (
 // checkScope refuses a user whose key is not for what the request's path names.
 func (v *Visit) checkScope() error {
 	if event := v.R.PathValue("event"); event != "" && !v.IsFor(event) {
-		return Refuse(http.StatusForbidden, "The key %s is not for this event.", v.UserName())
+		return Refuse(http.StatusForbidden, "Your key is not for this event.")
 	}
 	switch v.route.Scope {
 	case OfShow:
@@ -70,7 +70,7 @@ func (v *Visit) checkScope() error {
 // CheckShow refuses a user whose key is not for all dates of an event's show.
 func CheckShow(v *Visit, e *catalog.Event) error {
 	return v.CheckCovers(e.ShowScope(),
-		Refuse(http.StatusForbidden, "The key %s is not for all performances of this event.", v.UserName()))
+		Refuse(http.StatusForbidden, "Your key is not for all performances of this event."))
 }
 
 // checkPurchase returns the same refusal for a purchase that is missing and for a purchase of other events.
