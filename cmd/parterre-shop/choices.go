@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
@@ -32,6 +33,7 @@ type choices struct {
 	texts      words.Texts
 	provider   pay.Provider // nil = none
 	former     pay.Providers
+	account    *stripe.Client // of the page Payments: provider, or the last of former; nil = none
 	isOffline  bool
 	isClosed   bool
 }
@@ -114,13 +116,24 @@ func (c *config) choose(ctx context.Context, db store.Querier, keys *store.Keys,
 	ch.mailServer, ch.isClosed = cmp.Or(ch.mailServer, venue.MailServer(saved)), saved.IsClosed()
 	if key, webhookSecret := venue.StripeKeys(saved); key != "" && c.secretsFile == "" {
 		if account := c.payments.stripe(key, webhookSecret); ch.provider == nil {
-			ch.provider = account
+			ch.provider, ch.account = account, account
 		} else if ch.providers().Named(account.Name()) == nil { // a flag has chosen another provider
-			ch.former = append(slices.Clip(ch.former), account)
+			ch.former, ch.account = append(slices.Clip(ch.former), account), account
 		}
 	}
 	ch.isOffline = ch.isOffline || ch.provider == nil && c.secretsFile != ""
 	return ch, nil
+}
+
+// keepAccount goes on with an earlier client that has the same keys, since it knows the pace that Stripe allows.
+func (ch *choices) keepAccount(known *stripe.Client) {
+	switch a := ch.account; {
+	case a == nil || known == nil || a.Secret != known.Secret || a.WebhookSecret != known.WebhookSecret:
+	case ch.provider == a:
+		ch.provider, ch.account = known, known
+	default:
+		ch.former[len(ch.former)-1], ch.account = known, known
+	}
 }
 
 func (ch *choices) set(name, value string) (err error) {

@@ -29,9 +29,8 @@ type edition struct {
 	pages   http.Handler
 	choices *choices
 	version string
-	// current ends when a newer edition is there.
-	current context.Context
-	replace context.CancelFunc
+	// replaced is closed when a newer edition is there.
+	replaced chan struct{}
 }
 
 // editions builds a shop anew whenever its settings have changed. It has what outlasts an edition.
@@ -106,7 +105,7 @@ func (all *editions) refresh(ctx context.Context) error {
 	if err != nil || last != nil && last.version == version {
 		return err
 	}
-	e := &edition{version: version}
+	e := &edition{version: version, replaced: make(chan struct{})}
 	if e.choices, err = all.choose(ctx, all.db, all.db.Keys, all.ofFiles); err != nil {
 		return err
 	}
@@ -116,15 +115,14 @@ func (all *editions) refresh(ctx context.Context) error {
 	}
 	e.Server, e.office = all.assemble(all.db, e.choices, mails)
 	e.pages = e.Handler()
-	e.current, e.replace = context.WithCancel(context.Background())
 	if all.newest.Store(e); last != nil {
-		last.replace()
+		close(last.replaced)
 	}
 	return nil
 }
 
-// newPost creates the parts that sell, and make and send tickets. It keeps the last edition's cached events and its
-// mail server, unless the choices for them differ.
+// newPost creates the parts that sell, and make and send tickets. It keeps the last edition's cached events, its mail
+// server and its client for Stripe, unless the choices for them differ.
 func (all *editions) newPost(ch *choices, last *edition) (_ *post.Post, err error) {
 	mails := &post.Post{Store: all.db, From: ch.from, Server: post.NoServer(), Workers: all.mailWorkers, Log: all.log}
 	if ch.mailServer != "" {
@@ -140,9 +138,12 @@ func (all *editions) newPost(ch *choices, last *edition) (_ *post.Post, err erro
 		if last.choices.zone.String() == ch.zone.String() {
 			events = last.Tickets.Catalog
 		}
+		ch.keepAccount(last.choices.account)
 		mails.Replace(last.Post)
 	}
-	mails.Tickets = all.ticketsOf(events, ch)
+	if mails.Tickets = all.ticketsOf(events, ch); last != nil {
+		mails.Tickets.Sale.Replace(last.Sale)
+	}
 	mails.Tickets.Sale.AwaitCopy = all.awaitCopy
 	return mails, nil
 }
@@ -160,17 +161,27 @@ func (all *editions) follow(ctx context.Context) {
 	}
 }
 
-// withEach runs a loop with one edition after the other, until ctx ends. A loop finishes the steps that it has begun.
-func (all *editions) withEach(ctx context.Context, loop func(context.Context, *edition)) {
+// withEach runs a loop until ctx ends, and starts it anew with each edition that differs. The former loop finishes its
+// steps meanwhile.
+func (all *editions) withEach(
+	ctx context.Context, name string, differs func(a, b *edition) bool, loop func(context.Context, *edition),
+) {
+	var running sync.WaitGroup
+	defer running.Wait()
 	for ctx.Err() == nil {
-		all.now().run(ctx, loop)
+		e := all.now()
+		shift, end := work.Shift(ctx)
+		running.Go(guard.Task(all.log, name).Restarting(shift, func() { loop(shift, e) }))
+		for newest := e; ctx.Err() == nil && !differs(e, newest); newest = all.now() {
+			select {
+			case <-newest.replaced:
+			case <-ctx.Done():
+			}
+		}
+		end()
 	}
 }
 
-func (e *edition) run(ctx context.Context, loop func(context.Context, *edition)) {
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
-	defer context.AfterFunc(e.current, guard.Task(nil, "ending a loop").Func(stop))()
-	loop(ctx, e)
-	<-ctx.Done()
-}
+func isNewer(a, b *edition) bool { return a != b }
+
+func hasOtherKeys(a, b *edition) bool { return a.choices.account != b.choices.account }

@@ -178,7 +178,13 @@ func (c *config) run(ctx context.Context) error {
 	} {
 		working.Go(guard.Task(c.log, name).Restarting(ctx, func() { past.then(ctx, loop) }))
 	}
-	for name, loop := range map[string]func(context.Context, *edition){
+	withEach := func(differs func(a, b *edition) bool, loops map[string]func(context.Context, *edition)) {
+		for name, loop := range loops {
+			run := func(ctx context.Context) { all.withEach(ctx, name, differs, loop) }
+			guard.Task(c.log, name).GoIn(&working, func() { past.then(ctx, run) })
+		}
+	}
+	withEach(isNewer, map[string]func(context.Context, *edition){
 		"resuming purchases":    func(ctx context.Context, e *edition) { e.Sale.Queue().Sweep(ctx) },
 		"refunding events":      func(ctx context.Context, e *edition) { e.Sale.CancelledEvents().Sweep(ctx) },
 		"sending mails":         func(ctx context.Context, e *edition) { e.Post.Queue().Sweep(ctx) },
@@ -186,13 +192,12 @@ func (c *config) run(ctx context.Context) error {
 		"sending notices":       func(ctx context.Context, e *edition) { e.Notify.Run(ctx) },
 		"writing to members":    func(ctx context.Context, e *edition) { e.Post.SendSlowly(ctx, e.Memberships.Queue()) },
 		"sending newsletters":   func(ctx context.Context, e *edition) { e.Post.SendSlowly(ctx, e.office.Letters.Queue()) },
-		"reconciling payments":  func(ctx context.Context, e *edition) { e.Sale.ReconcileDaily(ctx) },
-		"booking payouts":       func(ctx context.Context, e *edition) { e.office.Payouts.ImportDaily(ctx) },
 		"retiring events":       func(ctx context.Context, e *edition) { c.retirer(e.Tickets, time.Now).Run(ctx, c.log) },
-	} {
-		withEach := func(ctx context.Context) { all.withEach(ctx, loop) }
-		working.Go(guard.Task(c.log, name).Restarting(ctx, func() { past.then(ctx, withEach) }))
-	}
+	})
+	withEach(hasOtherKeys, map[string]func(context.Context, *edition){ // each start costs many of the provider's reads
+		"reconciling payments": func(ctx context.Context, e *edition) { e.Sale.ReconcileDaily(ctx) },
+		"booking payouts":      func(ctx context.Context, e *edition) { e.office.Payouts.ImportDaily(ctx) },
+	})
 	err = c.serve(ctx, c.watch.Handler(past.before(ctx, all)))
 	stop(err)
 	if cause := context.Cause(ctx); !errors.Is(cause, context.Canceled) {

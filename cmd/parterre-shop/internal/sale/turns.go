@@ -28,6 +28,14 @@ type turns struct {
 	rate pay.Rate
 }
 
+// Replace makes a new Sale go on with the line of a former one, and with its knowledge that webhooks come.
+func (s *Sale) Replace(former *Sale) {
+	s.hinted.Store(former.hinted.Load())
+	former.turns.mu.Lock()
+	defer former.turns.mu.Unlock()
+	s.turns.last, s.turns.rate = former.turns.last, former.turns.rate
+}
+
 // count notes that the provider has opened a page.
 func (l *turns) count(now time.Time) {
 	l.mu.Lock()

@@ -31,3 +31,13 @@ func TestTurnsFollowThePaceOfTheProvider(t *testing.T) {
 	joins(true, time.Second)
 	joins(false, 1020200*time.Microsecond)
 }
+
+func TestNobodyJumpsTheLineWhenSettingsAreSaved(t *testing.T) {
+	var former, s Sale
+	now := time.Unix(1000, 0)
+	first := former.turns.join(now, true)
+	s.Replace(&former)
+	if wait := s.turns.join(now, false); wait <= first {
+		t.Errorf("the first buyer waits %s, and the second %s", first, wait)
+	}
+}

@@ -29,8 +29,20 @@ type claim struct {
 }
 
 // Detach returns the context for a step that may finish after ctx has ended.
-func Detach(ctx context.Context) context.Context {
-	return context.WithValue(context.WithoutCancel(ctx), stopKey{}, ctx.Done())
+func Detach(ctx context.Context) context.Context { return context.WithoutCancel(withStop(ctx)) }
+
+// Shift returns the context for a loop that may end while the program goes on. Its steps are cut only after ctx has
+// ended.
+func Shift(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithCancel(withStop(ctx))
+}
+
+// withStop marks the end of ctx as the program's stop, unless an outer context has that mark.
+func withStop(ctx context.Context) context.Context {
+	if ctx.Value(stopKey{}) != nil {
+		return ctx
+	}
+	return context.WithValue(ctx, stopKey{}, ctx.Done())
 }
 
 // Hold calls wait without the time limit of the step that ctx belongs to, and renews the row's claim until wait
