@@ -400,3 +400,17 @@ func TestIssuedInvoicesAndClosedMonthsIgnoreTheSettings(t *testing.T) {
 	m.invoices("Hail", "1")
 	m.paperSays(3, "Playhouse Association 4 Canal Street", "CHE-123.456.788", "CH93 0076")
 }
+
+func TestTheSellerOfInvoicesIsPublishedOnlyByThePageOrganisation(t *testing.T) {
+	s := openBareWithEvent(t)
+	o := &office{s.street, s.admin, s.db}
+	o.setsAccount(slices.Concat(playhouse[6:],
+		[]string{"Name on the invoice", "Ada Keller", "IBAN", "CH93 0076 2011 6238 5295 7"})...)
+	b := newBuyer(t)
+	if status := b.status(b.http.Get(s.shop + "/imprint")); status != http.StatusNotFound {
+		t.Errorf("the legal notice answers %d", status)
+	}
+	s.admin.get(s.shop + "/staff/").says("Enter the address")
+	s.admin.sets("/staff/organisation", playhouse[:4]...)
+	b.get(s.shop+"/imprint").says("Ada Keller", "4 Canal Street")
+}

@@ -29,9 +29,10 @@ func (s *Saved) Texts(ofFiles words.Texts) words.Texts {
 	return ofFiles.Filled(own)
 }
 
-// imprint returns the legal notice. Receipts and mails name the seller with its first paragraph.
+// imprint returns the legal notice. Receipts and mails name the seller with its first paragraph. It is empty until
+// staff have saved the page Organisation, since they may have entered address and tax number for invoices only.
 func (s *Saved) imprint(w *words.Words) string {
-	if s.Seller.Name == "" {
+	if s.Seller.Name == "" || s.VersionOf(Imprint) == 0 {
 		return ""
 	}
 	seller := strings.TrimLeft(strings.Join(ticket.SellerLines(&s.Seller, w), "\n"), "#") // or it would be a heading

@@ -37,6 +37,7 @@ func saveOrganisation(v *desk.Visit, p *housePage) error {
 		}
 		values[venue.Zone] = zone.String()
 	}
+	values[venue.Imprint] = p.Value(venue.Imprint) // its row publishes the seller
 	err := cmp.Or(desk.ReadSeller(v, &p.Seller, p.Seller.IBAN != ""),
 		p.readTexts(v, values, maxContactBytes, venue.Contact), p.readTexts(v, values, venue.MaxTextBytes, venue.Imprint))
 	if err != nil {
