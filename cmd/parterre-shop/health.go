@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/watch"
 	"github.com/parterre/parterre/httpapi/client"
@@ -38,17 +39,23 @@ func (c *config) newWatch(pulse *salesdb.Pulse, all *editions, past *history) *w
 		return nil
 	}
 	tryCluster := func(ctx context.Context) error { return cmp.Or(c.tryCluster(ctx), past.await(ctx)) }
-	tryProvider := func(ctx context.Context) error {
-		if shop := all.now().Sale; shop.IsOnline() { // otherwise only a refund that fails needs a person
-			return shop.Pay.Ping(ctx)
-		}
-		return nil
-	}
+	tryPayments := func(ctx context.Context) error { return tryProvider(ctx, all.now().Sale) }
 	return watch.New(c.metrics, cmp.Or(c.exporter, &exporter{}).tracer, c.log,
 		watch.Check{Part: watch.Cluster, IsVital: true, Valid: clusterValid, Try: tryCluster},
 		watch.Check{Part: watch.Database, IsVital: true, Try: tryDatabase},
-		watch.Check{Part: watch.Provider, Valid: providerValid, Try: tryProvider},
+		watch.Check{Part: watch.Provider, Valid: providerValid, Try: tryPayments},
 		watch.Check{Part: watch.Mail, Try: func(context.Context) error { return all.now().Post.Server.Trouble() }})
+}
+
+// tryProvider asks the provider. It also fails for a shop that has taken payments, and now runs without their keys.
+func tryProvider(ctx context.Context, shop *sale.Sale) error {
+	switch {
+	case shop.IsOffline: // only a refund that fails needs a person
+		return nil
+	case shop.Pay == nil:
+		return shop.CheckKeys(ctx)
+	}
+	return shop.Pay.Ping(ctx)
 }
 
 // freeBytes returns the room on SQLite's disk; NaN = it is unknown.

@@ -23,7 +23,11 @@ import (
 
 func TestNoSecretOfThePagesIsInAPageLogOrDump(t *testing.T) {
 	s := openBareWithEvent(t)
+	stale := s.admin.tab(s.street, "/staff/payments")
 	s.setPayments("online", " "+liveKey+"\u00a0")
+	stale.fill(keyLabel, liveKey+"2")
+	stale.pressRefused("Save", http.StatusConflict, "changed by others")
+	stale.lacks(liveKey)
 	s.setMail()
 	s.admin.says("<b>SPF:</b> In place", `<b>DMARC:</b> <span class="few">Needs attention`)
 	newBuyer(t).buy(s.street, "anna", "1")
@@ -47,12 +51,16 @@ func TestNoSecretOfThePagesIsInAPageLogOrDump(t *testing.T) {
 	for _, page := range []string{"/staff/", "/staff/payments", "/staff/email", "/readyz"} {
 		places[page] = s.admin.get(s.shop + page).page
 	}
-	for scan := range s.db.Rows(t.Context(), `select value, secret from settings`) {
-		var value, secret []byte
-		succeeds(t, scan(&value, &secret))
-		places["the table"] += string(value) + string(secret)
-	}
-	if !storetest.OnPostgres {
+	if storetest.OnPostgres {
+		tables, err := s.db.Texts(t.Context(), `select tablename from pg_tables where schemaname = current_schema()`)
+		succeeds(t, err)
+		for _, table := range tables {
+			rows, err := s.db.Texts(t.Context(), `select cast(whole as text) from `+table+` whole`)
+			succeeds(t, err)
+			places[table] = strings.Join(rows, "\n")
+		}
+		hasAll(t, "the dump", places["settings"], "stripe-key")
+	} else {
 		file, _, _ := strings.Cut(s.database, "?")
 		for _, name := range []string{file, file + "-wal"} {
 			content, err := exec.CommandContext(t.Context(), "cat", name).Output() // closing it here would end SQLite's locks
@@ -63,7 +71,7 @@ func TestNoSecretOfThePagesIsInAPageLogOrDump(t *testing.T) {
 	hasAll(t, "the log", places["the log"], "settings were saved")
 	for place, text := range places {
 		for _, secret := range []string{liveKey, s.bank.WebhookSecrets()[0], "w:rd", "w%3Ard"} {
-			if strings.Contains(text, secret) {
+			if strings.Contains(text, secret) || strings.Contains(text, fmt.Sprintf("%x", secret)) {
 				t.Errorf("%s has %s", place, secret)
 			}
 		}
@@ -175,4 +183,28 @@ func TestARecoveryNeedsTheKeysOfItsPayments(t *testing.T) {
 	if err := c.recover(t.Context()); !errors.Is(err, pay.ErrNoKeys) {
 		t.Errorf("without keys: %v", err)
 	}
+}
+
+func TestAStuckPaymentOfAFormerAccountLetsStaffChangeTheKey(t *testing.T) {
+	s := openBareWithEvent(t)
+	s.setPayments("online", liveKey)
+	anna := newBuyer(t).choose(s.street, "1").send("checkout", who("anna"))
+	anna.goToPayment()
+	succeeds(t, s.db.ExecTx(`update purchases set payment = 'cs_live_former', due = 1`))
+	(&house{db: s.db}).becomes(t, 1, `select count(*) from money_cases`)
+	s.setPayments("online", "rk_live_rolled")
+}
+
+// Releases did not start without their variables.
+func TestAShopThatHasLostItsKeysFailsItsCheck(t *testing.T) {
+	s := openBareWithEvent(t)
+	s.setPayments("online", liveKey)
+	newBuyer(t).buy(s.street, "anna", "1")
+	succeeds(t, s.db.ExecTx(`delete from settings`)) // as if the keys had come from variables
+	shop := s.parts(t).Sale
+	if err := tryProvider(t.Context(), shop); !errors.Is(err, pay.ErrNoKeys) {
+		t.Errorf("without keys: %v", err)
+	}
+	shop.IsOffline = true
+	succeeds(t, tryProvider(t.Context(), shop))
 }

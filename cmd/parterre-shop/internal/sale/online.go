@@ -24,12 +24,15 @@ func (s *Sale) Least(currency string) int64 {
 }
 
 // LivePayment returns a provider's payment that is under way, or has money for one of some events; "" = there is none.
-// The payments whose names begin with ofTests do not count.
+// The payments whose names begin with ofTests do not count. A stuck payment is not under way: it may be of a former
+// account.
 func (s *Sale) LivePayment(ctx context.Context, provider, ofTests string, events []string) (string, error) {
 	const live = `select payment from purchases where provider = $1 and payment not in ('', $2, $3)
 		and payment not like $4 and `
 	args := []any{provider, AtTill, ByInvoice, ofTests + "%"}
-	found, err := s.Store.Texts(ctx, live+`due is not null and (captured = 0 or captured > refunded) limit 1`, args...)
+	found, err := s.Store.Texts(ctx, live+`due is not null and (captured = 0 or captured > refunded)
+		and not exists (select 1 from money_cases c where c.purchase = purchases.purchase and c.kind = $5) limit 1`,
+		append(args, CaseStuck)...)
 	for i := 0; i < len(events) && len(found) == 0 && err == nil; i++ {
 		if s.AwaitCopy != nil {
 			err = s.AwaitCopy(ctx, events[i])
