@@ -135,7 +135,7 @@ func TestTeamAdminsPagesNeedARecentSignIn(t *testing.T) {
 	for _, route := range staff.AllRoutes() {
 		method, pattern := split(route.Pattern)
 		switch to := m.shop + fillWildcards(pattern, map[string][]string{"{$}": {""}})[0]; {
-		case route.Role != desk.Operator && !strings.HasPrefix(pattern, "/staff/passkeys"):
+		case route.Role != desk.Operator && !strings.HasPrefix(pattern, "/staff/passkeys") && pattern != "/staff/account":
 		case method == http.MethodGet:
 			m.olga.get(to).says("last 15 minutes")
 		default:

@@ -55,8 +55,8 @@ var Routes = desk.Area(files,
 	desk.Submit(desk.BoxOffice, desk.OfShop, bankPath+"/forget", form.Small, forgetColumns),
 	desk.Submit(desk.BoxOffice, desk.OfShop, bankPath+"/book", form.Small, bookTransfer),
 	desk.Submit(desk.BoxOffice, desk.OfShop, bankPath+"/aside", form.Small, setAside),
-	desk.Get(desk.Planner, desk.OfShop, accountPath, showAccount).Of(accountVersion),
-	desk.Submit(desk.Planner, desk.OfShop, accountPath, accountForm, saveAccount).Of(accountVersion),
+	desk.Get(desk.Planner, desk.OfShop, accountPath, desk.Recent(showAccount)).Of(accountVersion),
+	desk.Submit(desk.Planner, desk.OfShop, accountPath, accountForm, desk.Recent(saveAccount)).Of(accountVersion),
 )
 
 // The bodies that the routes take.
