@@ -28,7 +28,8 @@ CONCURRENT = $(filter-out $(STORING),$(shell $(GO) list -tags $(TAGS) -f '{{.Imp
 # These end-to-end tests have buyers, gates or shops that act at once, or keep the background loops busy.
 RACING := TestABuyersEvening TestTheLineGetsAllPlacesInOrder TestTwoGatesOfWhichOneIsOffline TestACodeInARush \
 	TestBuyersBuyWhileTheShopCopiesWhatOthersSold TestLettersAndTheirReaders TestOrganisersSeeNothingOfEachOther \
-	TestAnEventIsCancelledTwice TestMembersHavePricesAndPlaces TestOtherSitesCanReadTheEvents
+	TestAnEventIsCancelledTwice TestMembersHavePricesAndPlaces TestOtherSitesCanReadTheEvents \
+	TestAnotherProcessFollowsWhileBothSell TestOnlyANewKeyRepeatsTheDailyReadsOfStripe TestTeamACodeHasFiveTries
 
 # shoptests gives the arguments that run some tests of the shop's main package. It stops make if one has been renamed.
 shoptests = $(foreach name,$1,$(if $(shell grep -l '^func $(name)\b' cmd/parterre-shop/*_test.go),, \
