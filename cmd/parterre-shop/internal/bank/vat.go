@@ -31,7 +31,21 @@ func (a *Address) HasWrongVATNumber() bool {
 	if !vatPrefix.MatchString(number) && vatForms[number[:min(2, len(number))]] == "" {
 		number = a.Country + number
 	}
+	return vatForms[number[:min(2, len(number))]] != "" && !hasVATForm(number)
+}
+
+// TidyVATNumber returns a VAT number in capitals and without separators, if it then has the form of the country that it
+// begins with. Other texts stay as typed, and so do Swiss numbers, which are written with separators.
+func TidyVATNumber(typed string) string {
+	number := strings.ToUpper(vatSeparators.ReplaceAllString(typed, ""))
+	if !hasVATForm(number) || strings.HasPrefix(number, "CH") {
+		return typed
+	}
+	return number
+}
+
+func hasVATForm(number string) bool {
 	country := number[:min(2, len(number))]
 	form, isKnown := vatForms[country]
-	return isKnown && !regexp.MustCompile(`^`+country+`(`+form+`)$`).MatchString(number)
+	return isKnown && regexp.MustCompile(`^`+country+`(`+form+`)$`).MatchString(number)
 }

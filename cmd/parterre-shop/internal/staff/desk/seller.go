@@ -35,6 +35,7 @@ func ReadSeller(v *Visit, a *bank.Account, isForInvoices bool) error {
 			return InvalidAt(f.field, "%s may have %s characters.", f.name, f.most)
 		}
 	}
+	a.VATNumber = bank.TidyVATNumber(a.VATNumber)
 	a.Exemption = strings.Join(strings.Fields(a.Exemption), " ")
 	switch {
 	case strings.Count(a.Footer, "\n") >= footerLines:
