@@ -12,6 +12,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 // mailProbes returns the probes of the mail server and of the DNS records of the sender.
@@ -26,16 +27,16 @@ func (c *checkup) mailProbes() []probe {
 	domain := &post.Domain{Name: name, Resolver: c.nameServer()}
 	probes := []probe{
 		{"mail server", func(ctx context.Context) (string, error) { return c.probeMailServer(ctx, sender.Address) }},
-		{"SPF", domain.SPF},
-		{"DKIM", func(ctx context.Context) (string, error) {
+		{"SPF", inDNS(domain.SPF)},
+		{"DKIM", inDNS(func(ctx context.Context) (string, error) {
 			found, err := domain.DKIM(ctx, c.selector)
 			if errors.Is(err, post.ErrNoSelector) {
 				err = untried(err.Error())
 			}
 			return found, err
-		}},
-		{"DMARC", domain.DMARC},
-		{"MX", domain.MX},
+		})},
+		{"DMARC", inDNS(domain.DMARC)},
+		{"MX", inDNS(domain.MX)},
 	}
 	if strings.Contains(strings.ToLower(c.mailServer), "@smtp.office365.com") {
 		probes = append(probes, probe{"mail login", cannotTry("Microsoft 365 is ending passwords for SMTP, and the shop " +
@@ -45,6 +46,17 @@ func (c *checkup) mailProbes() []probe {
 		probes = append(probes, probe{"test mail", c.sendTestMail})
 	}
 	return probes
+}
+
+// inDNS returns a lookup that names the flag for another name server if it gets no answer.
+func inDNS(lookUp func(context.Context) (string, error)) func(context.Context) (string, error) {
+	return func(ctx context.Context) (string, error) {
+		found, err := lookUp(ctx)
+		if text, is := errors.AsType[*words.Text](err); is && text.Key == post.NoAnswer {
+			err = fmt.Errorf("%w, or name another server with --resolver", err)
+		}
+		return found, err
+	}
 }
 
 func (c *checkup) nameServer() *net.Resolver {

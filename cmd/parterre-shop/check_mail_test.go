@@ -1,12 +1,15 @@
 package main
 
 import (
+	"context"
 	"crypto/tls"
+	"net"
 	"net/http/httptest"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 )
 
@@ -35,5 +38,15 @@ func TestCheckWarnsOfAPasswordForMicrosoft(t *testing.T) {
 		if slices.ContainsFunc(c.mailProbes(), func(p probe) bool { return p.name == "mail login" }) != want {
 			t.Errorf("%s: want a warning: %t", host, want)
 		}
+	}
+}
+
+func TestOnlyCheckNamesTheFlagForANameServer(t *testing.T) {
+	away := func(context.Context, string, string) (net.Conn, error) { return nil, net.ErrClosed }
+	domain := &post.Domain{Name: "shop.test", Resolver: &net.Resolver{PreferGo: true, Dial: away}}
+	_, onPage := domain.SPF(t.Context())
+	_, inCheck := inDNS(domain.SPF)(t.Context())
+	if onPage == nil || strings.Contains(onPage.Error(), "--") || !strings.Contains(inCheck.Error(), "--resolver") {
+		t.Errorf("the page says %q, and check %q", onPage, inCheck)
 	}
 }

@@ -214,7 +214,7 @@ setup:    add%s
 browser:  chromium --ignore-certificate-errors --host-resolver-rules='MAP tickets.example:443 %s'
 curl:     curl -k --connect-to tickets.example:443:%[3]s %s
 mail:     the server is localhost:2525, without a login; read the mails at %s
-Stripe:   any key that begins with sk_test_, after: %s
+Stripe:   any key that begins with sk_live_ or sk_test_, after: %s
 end:      Ctrl-C, or kill %d
 `, d.shell, withPebble, d.tls, serverURL, mails.URL, d.useSimulator(), os.Getpid())
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)

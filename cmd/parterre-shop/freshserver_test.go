@@ -122,7 +122,7 @@ func (d *debian) checkWalls() {
 	d.prints("stat -c %U /proc/$(systemctl show -P MainPID parterre-shop)", "parterre-shop")
 	d.fails("sudo -u parterre-shop ls "+install.NodeData+"/admin.sock", "Permission denied")
 	d.fails("sudo -u parterre cat "+install.ShopSettings, "Permission denied")
-	d.prints("sudo journalctl -u 'parterre*' | sed -nE '/ptk_|sk_test_|whsec_|staff.link.[^{]/p'", "")
+	d.prints("sudo journalctl -u 'parterre*' | sed -nE '/ptk_|sk_live_|whsec_|staff.link.[^{]/p'", "")
 }
 
 // checkSecondSetup checks that setup now only prints a new link.

@@ -31,6 +31,12 @@ func TestBrowserANewShopsPagesFitAndAreAccessible(t *testing.T) {
 	b.press("Save")
 	b.until(`document.activeElement.name === "stripe-key"`)
 	b.looksAt("payments")
+	s.setPayments("online", "sk_test_1")
+	s.admin.press("Preview it as a customer")
+	s.admin.buy(s.street, "ada", "1")
+	b.open("/staff/payments")
+	b.until(`document.body.innerText.includes("valid tickets: 1")`)
+	b.looksAt("test-orders")
 	b.open("/language/de?to=/staff/")
 	b.looksAt("de-ready")
 }

@@ -83,7 +83,11 @@ func TestSixStepsOpenANewShop(t *testing.T) {
 	ada.fill(keyLabel, liveKey)
 	ada.press("Save")
 	next("Terms and privacy", "Add the texts", true)
-	ada.fills("Terms (en)", "# Tickets\r\nAll <sales> are 100% final.", "Privacy (en)", "We keep your name.")
+	ada.fills("Terms (en)", "# Tickets\r\nAll <sales> are 100% final.")
+	ada.press("Save")
+	ada.says("The privacy notice is still missing", "a number of places", "shop/backup.md")
+	ada.press("Add the texts")
+	ada.fill("Privacy (en)", "We keep your name.")
 	ada.press("Save")
 	next("Your first event", "Create an event", true)
 	ada.fills("Name", "The Seagull", "Begins", time.Now().AddDate(0, 1, 0).Format("2 January 2006")+", 19:30",
@@ -118,6 +122,40 @@ func TestSixStepsOpenANewShop(t *testing.T) {
 	if s.parts(t).House.IsClosed {
 		t.Error("the shop is closed again")
 	}
+}
+
+func TestATestKeySellsOnlyThroughThePreview(t *testing.T) {
+	s := openClosed(t, shoptest.StartNode(t))
+	ada, books := s.admin, &house{db: s.db}
+	ada.sets("/staff/organisation", playhouse...)
+	s.setMail()
+	ada.sets("/staff/paper", "VAT in prices and fees", "0")
+	ada.sets("/staff/legal", "Privacy (en)", "Yours")
+	ada.says("The terms are still missing")
+	ada.sets("/staff/legal", "Terms (en)", "Ours")
+	s.setPayments("online", "sk_test_1")
+	ada.says("One step is left", "Try a purchase through the preview")
+	ada.press("Preview it as a customer")
+	first, second := ada.buy(s.street, "ada", "1").cartID(), ada.buy(s.street, "ben", "1").cartID()
+	s.mail(t, "ada@buyer.test", "Your tickets")
+	ada.isRefused(s.shop+"/staff/open", url.Values{}, http.StatusUnprocessableEntity, "“Payments”")
+	ada.get(s.shop+"/staff/payments").says("valid tickets: 2", "before you paste the live key")
+	ada.refundsOne(first)
+	books.becomes(t, 5000, `select refunded from purchases where purchase = $1 and due is null`, first)
+
+	s.setPayments("offline", "") // which keeps the key
+	ada.press("Open the shop")
+	for _, key := range []string{"", "rk_test_2"} {
+		ada.open("/staff/payments")
+		ada.ticksRadio("online")
+		ada.fill(keyLabel, key)
+		ada.refusesAt("Save", keyLabel, "Paste the live key")
+	}
+	s.setPayments("online", liveKey)
+	ada.says("Saved.", "valid tickets: 1", "becomes an open item", "/staff/orders/"+second).lacks(first)
+	ada.refundsOne(second)
+	books.becomes(t, 1, `select count(*) from money_cases where purchase = $1`, second)
+	ada.get(s.shop + "/staff/payments?tests=1").lacks("valid tickets")
 }
 
 func TestAClosedShopShowsNoEventOnAnyRoute(t *testing.T) {

@@ -30,6 +30,8 @@ func TestNoSecretOfThePagesIsInAPageLogOrDump(t *testing.T) {
 	stale.lacks(liveKey)
 	s.setMail()
 	s.admin.says("<b>SPF:</b> In place", `<b>DMARC:</b> <span class="few">Needs attention`)
+	s.admin.get(s.shop + "/language/de?to=/staff/email%3Fdns=1").says("hat keinen Eintrag")
+	s.admin.open("/language/en?to=/staff/")
 	newBuyer(t).buy(s.street, "anna", "1")
 	s.mail(t, "anna@buyer.test", "Your tickets")
 
@@ -91,7 +93,7 @@ func TestTheSavedPasswordGoesToNoOtherMailServer(t *testing.T) {
 		t.Error("the other server was asked")
 	}
 	s.fillMail("Mail server", at.Addr().String())
-	s.admin.refusesAt("Test and save", "Mail server", "nothing was saved") // it has no TLS
+	s.admin.refusesAt("Test and save", "User name", "Leave user name and password empty") // it has no TLS
 	s.fillMail("Password", "", "Send a test email to", "again@shop.test")
 	s.admin.press("Test and save")
 	s.mail(t, "again@shop.test", "Test email")

@@ -62,7 +62,7 @@ func openBare(t *testing.T, node string, change func(*config)) *bareShop {
 			w.WriteHeader(http.StatusUnauthorized)
 		case strings.Contains(key, "readonly") && r.Method == http.MethodPost:
 			http.Error(w, `{"error": {"message": "no right to write with `+key+`"}}`, http.StatusForbidden)
-		case strings.Contains(key, "other") || strings.Contains(key+r.URL.Path, "_test_"):
+		case strings.Contains(key, "other") || strings.Contains(cmp.Or(key, r.URL.Path), "_test_"):
 			s.otherBank.ServeHTTP(w, r)
 		default:
 			bank.ServeHTTP(w, r)
@@ -301,6 +301,7 @@ func TestWrongSettingsAreRefusedAtTheirField(t *testing.T) {
 		{"organisation", "Legal name", strings.Repeat("n", 71), "1 to 70"},
 		{"organisation", "Time zone", "Mars/Olympus", "such as Europe/Zurich"},
 		{"organisation", "Country", "XX", "two letters"},
+		{"organisation", "Country", "Germany", "two letters"},
 		{"organisation", "Contact", strings.Repeat("c", 1001), "1 kB"},
 		{"legal", "Privacy (fr)", longest + ".", "100 kB"},
 		{"branding", "Colour", "#ffee00", "darker"},
@@ -322,16 +323,18 @@ func TestWrongSettingsAreRefusedAtTheirField(t *testing.T) {
 	away := listen(t)
 	succeeds(t, away.Close())
 	for _, c := range [][3]string{
-		{"Mail server", away.Addr().String(), "nothing was saved"},
+		{"Mail server", away.Addr().String(), "Check its name and port. (Details: dial tcp"},
 		{"Mail server", "smtp://" + s.mailHost, "name and port"},
-		{"Password", "wrong", "535"},
+		{"Password", "wrong", "Check user name and password. (Details: 535"},
 		{"User name", "", "needs a user name"},
 		{"Sender", "Playhouse", "no sender"},
 		{"Send a test email to", "ada", "Nothing can be sent"},
 	} {
 		s.fillMail(c[0], c[1])
 		s.admin.refusesAt("Test and save", c[0], c[2])
-		s.admin.lacks("w:rd")
+		if s.admin.lacks("w:rd"); c[0] != "User name" {
+			s.admin.says("Type the password again")
+		}
 	}
 	if s.version(t) != before || len(s.bank.WebhookSecrets()) > 0 {
 		t.Error("a refused form has changed something")
@@ -413,4 +416,16 @@ func TestTheSellerOfInvoicesIsPublishedOnlyByThePageOrganisation(t *testing.T) {
 	s.admin.get(s.shop + "/staff/").says("Enter the address")
 	s.admin.sets("/staff/organisation", playhouse[:4]...)
 	b.get(s.shop+"/imprint").says("Ada Keller", "4 Canal Street")
+}
+
+func TestTheSellersVATNumberIsTidiedWhereThatIsCertain(t *testing.T) {
+	s := openBareWithEvent(t)
+	s.admin.sets("/staff/organisation", playhouse...)
+	for typed, want := range map[string]string{
+		"de 123 456 789": "DE123456789", "atu 1234-5678": "ATU12345678", "de 12": "", "123 456 789": "",
+		"CHE-123.456.788 TVA": "",
+	} {
+		s.admin.sets("/staff/organisation", "VAT number", typed)
+		s.admin.get(s.shop + "/imprint").says(cmp.Or(want, typed))
+	}
 }

@@ -7,6 +7,8 @@ import (
 	"net"
 	"slices"
 	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 // Domain is the domain of the shop's sender. Receivers look at its DNS records before they believe a mail: Gmail wants
@@ -40,12 +42,15 @@ func (d *Domain) texts(ctx context.Context, name, version string) ([]string, err
 	}), nil
 }
 
+// NoAnswer is the key of the error for a lookup that failed.
+const NoAnswer = words.Label("DNS gave no answer for %s (%s): try again")
+
 // unanswered leaves the name server out of an error: Go names the machine's name server, even if it asked another.
 func unanswered(name string, err error) error {
 	if failed, is := errors.AsType[*net.DNSError](err); is {
 		err = errors.New(failed.Err)
 	}
-	return fmt.Errorf("DNS gave no answer for %s (%w): try again, or name another server with --resolver", name, err)
+	return words.NewText(NoAnswer, name, err)
 }
 
 // tag returns the value of a tag in a record of DKIM or DMARC (RFC 6376, 3.2).
@@ -65,17 +70,17 @@ func (d *Domain) SPF(ctx context.Context) (string, error) {
 	case err != nil:
 		return "", err
 	case len(records) == 0:
-		return "", fmt.Errorf("%s has no record: add the TXT record \"v=spf1 include:… ~all\" that your mail provider names",
-			d.Name)
+		return "", words.NewText("%s has no record: add the TXT record \"v=spf1 include:… ~all\" "+
+			"that your mail provider names", d.Name)
 	case len(records) > 1: // RFC 7208, 4.5
-		return "", fmt.Errorf("%s has %d records, so receivers use none: merge them into one", d.Name, len(records))
+		return "", words.NewText("%s has %s records, so receivers use none: merge them into one", d.Name, len(records))
 	}
 	terms := strings.Fields(strings.ToLower(records[0]))
 	switch {
 	case slices.Contains(terms, "+all") || slices.Contains(terms, "all"):
-		return "", fmt.Errorf("%q lets everybody send: end it with ~all", records[0])
+		return "", words.NewText("\"%s\" lets everybody send: end it with ~all", records[0])
 	case len(terms) == 2 && strings.HasSuffix(terms[1], "all"):
-		return "", fmt.Errorf("%q lets nobody send: add the include:… that your mail provider names", records[0])
+		return "", words.NewText("\"%s\" lets nobody send: add the include:… that your mail provider names", records[0])
 	}
 	return fmt.Sprintf("%q; your mail provider must be in it", records[0]), nil
 }
@@ -111,12 +116,13 @@ func (d *Domain) DMARC(ctx context.Context) (string, error) {
 		case err != nil:
 			return "", err
 		case len(records) > 1 || len(records) == 1 && tag(records[0], "p") == "":
-			return "", fmt.Errorf("_dmarc.%s must have exactly one record with a policy, such as \"v=DMARC1; p=none\"", name)
+			return "", words.NewText("_dmarc.%s must have exactly one record with a policy, such as \"v=DMARC1; p=none\"",
+				name)
 		case len(records) == 1:
 			return fmt.Sprintf("%q at _dmarc.%s", records[0], name), nil
 		}
 	}
-	return "", fmt.Errorf("_dmarc.%s has no record: add the TXT record \"v=DMARC1; p=none\"", d.Name)
+	return "", words.NewText("_dmarc.%s has no record: add the TXT record \"v=DMARC1; p=none\"", d.Name)
 }
 
 // MX looks for the server that takes replies, and mails that come back.
@@ -126,7 +132,7 @@ func (d *Domain) MX(ctx context.Context) (string, error) {
 	case err != nil && !isAbsent(err):
 		return "", unanswered(d.Name, err)
 	case len(servers) == 0 || servers[0].Host == ".": // RFC 7505
-		return "", fmt.Errorf("%s names no mail server, so replies and mails that come back are lost: add an MX record, "+
+		return "", words.NewText("%s names no mail server, so replies and mails that come back are lost: add an MX record, "+
 			"or send from an address that has a mailbox", d.Name)
 	}
 	return "replies go to " + strings.TrimSuffix(servers[0].Host, "."), nil

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 )
@@ -43,6 +44,30 @@ func (s *Sale) LivePayment(ctx context.Context, provider, ofTests string, events
 		}
 	}
 	return cmp.Or(found...), err
+}
+
+// PaidInTests returns the purchases that have valid tickets for some events, from a payment whose name begins with
+// ofTests.
+func (s *Sale) PaidInTests(ctx context.Context, ofTests string, events []string) (all []string, _ error) {
+	for _, event := range events {
+		if s.AwaitCopy != nil {
+			if err := s.AwaitCopy(ctx, event); err != nil {
+				return nil, err
+			}
+		}
+		found, err := s.Store.Texts(ctx, `select p.purchase from orders o cross join purchases p
+			where o.event = $1 and p.purchase = o.buyer
+			and exists (select 1 from purchases paid
+				where paid.purchase in (p.purchase, p.payer) and paid.payment like $2)
+			and exists (select 1 from tickets t
+				where t.event = o.event and t.order_id = o.order_id and t.cancelled_at is null)`, event, ofTests+"%")
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, found...)
+	}
+	slices.Sort(all)
+	return slices.Compact(all), nil
 }
 
 // CheckKeys returns pay.ErrNoKeys if the shop has online payments, and the keys of no provider.

@@ -113,8 +113,11 @@ func (h *House) mailStep(ctx context.Context) Step {
 		_, err := h.Post.Server.Probe(ctx, from.Address, from.Address)
 		if f, is := errors.AsType[*post.Failure](err); is && (f.Kind == post.Refused || f.Kind == post.Deferred) {
 			return nil // only the sender's own mailbox is missing
+		} else if err != nil {
+			text, _ := explainMail(err, "")
+			return text
 		}
-		return err
+		return nil
 	})
 }
 
@@ -127,14 +130,15 @@ func (h *House) paymentsStep(ctx context.Context) Step {
 	if !shop.IsOnline() {
 		return step.doneIf(shop.IsOffline, words.NewText("No online payment"))
 	}
-	text := words.NewText("Online, with %s", shop.Pay.Name())
-	if shop.Pay.IsTest() {
-		text = words.NewText("The key is for tests: tickets are valid, but no money moves.")
-		if step.Text = text; !h.IsClosed { // anybody can pay with a card for tests
-			return step
+	if shop.Pay.IsTest() { // anybody could pay with a card for tests
+		step.Text = words.NewText("The key is for tests: tickets are valid, but no money moves.")
+		if h.IsClosed {
+			step.Text = words.NewText("The key is for tests. Try a purchase through the preview, refund it, " +
+				"and then paste the live key")
 		}
+		return step
 	}
-	return h.probe(ctx, step, text, func(ctx context.Context) error {
+	return h.probe(ctx, step, words.NewText("Online, with %s", shop.Pay.Name()), func(ctx context.Context) error {
 		_, err := shop.Pay.Check(ctx, h.webhook())
 		return err
 	})
@@ -169,17 +173,22 @@ func (h *House) vatStep(ctx context.Context) (Step, error) {
 
 func (h *House) legalStep() Step {
 	written := h.Post.Tickets.Words("").Own()
-	hasBoth := slices.Contains(written, "terms") && slices.Contains(written, "privacy")
+	hasTerms, hasPrivacy := slices.Contains(written, "terms"), slices.Contains(written, "privacy")
+	missing := words.NewText("Customers accept your terms when they pay")
+	if hasTerms {
+		missing = words.NewText("The privacy notice is still missing")
+	} else if hasPrivacy {
+		missing = words.NewText("The terms are still missing")
+	}
 	return Step{
-		Name: "Terms and privacy", Path: "/staff/legal", Button: "Add the texts",
-		Text: words.NewText("Customers accept your terms when they pay"),
-	}.doneIf(hasBoth, words.NewText("Both texts are published"))
+		Name: "Terms and privacy", Path: "/staff/legal", Button: "Add the texts", Text: missing,
+	}.doneIf(hasTerms && hasPrivacy, words.NewText("Both texts are published"))
 }
 
 func (h *House) eventStep(ctx context.Context) (Step, error) {
 	step := Step{
 		Name: "Your first event", Path: "/staff/new-event", Button: "Create an event",
-		Text: words.NewText("A title, a date and a price are enough"),
+		Text: words.NewText("It needs a name, a date, a number of places and a price"),
 	}
 	events, err := h.comingEvents(ctx)
 	for _, e := range slices.DeleteFunc(events, (*catalog.Event).IsCancelled) {

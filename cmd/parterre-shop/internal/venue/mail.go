@@ -3,7 +3,9 @@ package venue
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
+	"net"
 	"net/textproto"
 	"net/url"
 	"regexp"
@@ -88,29 +90,41 @@ func (h *House) SaveMail(ctx context.Context, s *Saved, m Mail, subject, text st
 	if err != nil {
 		return words.NewText("Nothing can be sent to “%s”: %s.", m.To, err).At(ToField)
 	}
-	if err := test.SendPlain(ctx, to, subject, text); errors.Is(err, mail.ErrNoSupportedAuthDiscovered) {
-		return words.NewText("This server offers no login that keeps the password secret. Try the port 587 or 465.").
-			At(MailHost)
-	} else if err != nil {
-		return words.NewText("The test failed, and nothing was saved: %s", without(m.Password, err.Error())).
-			At(fieldOf(err))
+	if err := test.SendPlain(ctx, to, subject, text); err != nil {
+		why, field := explainMail(err, m.Password)
+		return words.NewText("The test failed, and nothing was saved: %s", why).At(field)
 	}
 	return h.Save(ctx, Values{MailHost: m.Host, MailUser: m.User, mailPassword: m.Password, Sender: m.Sender})
 }
 
-// fieldOf returns the field that has most likely caused a failure.
-func fieldOf(err error) string {
+// explainMail returns what to do about a failure, with the server's own words, and the field that most likely caused it.
+func explainMail(err error, password string) (_ *words.Text, field string) {
 	failure, _ := errors.AsType[*post.Failure](err)
 	reply, isReply := errors.AsType[*textproto.Error](err)
-	switch {
+	_, isUnknown := errors.AsType[*net.DNSError](err)
+	_, isUntrusted := errors.AsType[*tls.CertificateVerificationError](err)
+	var advice words.Label
+	switch field = MailHost; {
+	case isUnknown:
+		advice = "No server with this name was found. Check its spelling."
+	case isUntrusted:
+		advice = "The server’s certificate cannot be trusted. Use exactly the name that your email provider gives."
+	case errors.Is(err, mail.ErrNoSupportedAuthDiscovered):
+		advice = "This server offers no login that keeps the password secret. Try the port 587 or 465."
+	case strings.Contains(err.Error(), "does not support SMTP AUTH"): // the library has no value for it
+		advice, field = "This server takes no login on this port. Leave user name and password empty.", MailUser
 	case failure != nil && failure.Kind == post.Refused:
-		return ToField
+		advice, field = "The server refuses this recipient. Try another address.", ToField
 	case isReply && reply.Code/10 == 53: // RFC 4954, 6
-		return PasswordField
+		advice, field = "The server refuses the login. Check user name and password.", PasswordField
 	case isReply && reply.Code/10 == 55:
-		return Sender
+		advice, field = "Ask your email provider whether this user may send from this address.", Sender
+	case isReply:
+		advice = "The server takes no email now. Try again later, or ask your email provider."
+	default:
+		advice = "No mail server answers there. Check its name and port."
 	}
-	return MailHost
+	return words.NewText("%s (Details: %s)", advice, without(password, err.Error())), field
 }
 
 // Record is a kind of DNS record of the sender's domain.

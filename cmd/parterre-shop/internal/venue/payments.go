@@ -33,6 +33,10 @@ func (h *House) Connect(ctx context.Context, s *Saved, key, how string) error {
 		return words.NewText("The test failed, and nothing was saved: %s", why).At(KeyField)
 	}
 	account := h.Stripe(key, "")
+	if account.IsTest() && s.Values[state] == opened {
+		return words.NewText("The shop is open: with a test key, anybody would get valid tickets for a test card. " +
+			"Paste the live key.").At(KeyField)
+	}
 	if _, err := account.CheckAccount(ctx); err != nil {
 		return failed(err)
 	}
@@ -69,11 +73,23 @@ func (h *House) livePayment(ctx context.Context, provider pay.Provider) (string,
 	if err != nil {
 		return "", err
 	}
-	var keys []string
+	return h.Post.Tickets.Sale.LivePayment(ctx, provider.Name(), stripe.TestPayments, keysOf(events))
+}
+
+// TestOrders returns the purchases that were paid with a test key, and still have valid tickets.
+func (h *House) TestOrders(ctx context.Context) ([]string, error) {
+	events, err := h.Post.Tickets.Catalog.NotPast(ctx, h.Post.Tickets.Sale.Core)
+	if err != nil {
+		return nil, err
+	}
+	return h.Post.Tickets.Sale.PaidInTests(ctx, stripe.TestPayments, keysOf(events))
+}
+
+func keysOf(events []*catalog.Event) (keys []string) {
 	for _, e := range events {
 		keys = append(keys, e.Key())
 	}
-	return h.Post.Tickets.Sale.LivePayment(ctx, provider.Name(), stripe.TestPayments, keys)
+	return keys
 }
 
 // comingEvents returns the events that are not past, without add-ons, donations and gift cards.

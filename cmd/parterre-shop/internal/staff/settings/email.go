@@ -1,8 +1,11 @@
 package settings
 
 import (
+	"errors"
+
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 const emailPath = "/staff/email"
@@ -11,6 +14,7 @@ const emailPath = "/staff/email"
 type emailPage struct {
 	*housePage
 	Records []venue.Record
+	To      string // the user's address; "" = the user is no person
 }
 
 func showEmail(v *desk.Visit, p *housePage) (err error) {
@@ -20,14 +24,26 @@ func showEmail(v *desk.Visit, p *housePage) (err error) {
 			return err
 		}
 	}
+	if v.Person != "" {
+		me, err := v.People.Read(v.R.Context(), &v.User, v.Person)
+		if err != nil {
+			return err
+		}
+		page.To = me.Mail
+	}
 	return v.Show("email", "Email", page)
 }
 
 func saveEmail(v *desk.Visit, p *housePage) error {
+	password := v.R.PostFormValue(venue.PasswordField)
 	err := v.House.SaveMail(v.R.Context(), p.saved, venue.Mail{
-		Host: v.Field(venue.MailHost), User: v.Field(venue.MailUser), Password: v.R.PostFormValue(venue.PasswordField),
+		Host: v.Field(venue.MailHost), User: v.Field(venue.MailUser), Password: password,
 		Sender: v.Field(venue.Sender), To: v.Field(venue.ToField),
 	}, v.T("Test email from %s", v.Shop), v.T("The shop at %s can send emails.", v.Tickets.URL))
+	// A refusal at the user name may ask to leave the password out.
+	if why, is := errors.AsType[*words.Refusal](err); is && password != "" && why.Field != venue.MailUser {
+		return desk.InvalidAt(why.Field, "%s Type the password again, since the page does not keep it.", why.Text)
+	}
 	if err != nil {
 		return err
 	}

@@ -7,12 +7,30 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
 )
 
-func showPayments(v *desk.Visit, p *housePage) error {
+// mostTestOrders is how many test orders the page links to.
+const mostTestOrders = 20
+
+// paymentsPage also has the test orders whose tickets are valid.
+type paymentsPage struct {
+	*housePage
+	Tests      int
+	FirstTests []string
+}
+
+func hasTestKey(v *desk.Visit) bool { return v.Sale.Pay != nil && v.Sale.Pay.IsTest() }
+
+func showPayments(v *desk.Visit, p *housePage) (err error) {
+	var tests []string
+	if hasTestKey(v) || v.House.IsClosed || v.Field("tests") != "" { // it reads all orders of coming events
+		if tests, err = v.House.TestOrders(v.R.Context()); err != nil {
+			return err
+		}
+	}
 	if v.Sale.IsOnline() && v.Sale.Pay.IsTest() {
 		v.Warning = v.T("The key is for tests: tickets are valid, but no money moves.")
 	}
 	p.Seller.IBAN = bank.InFours(p.Seller.IBAN)
-	return v.Show("payments", "Payments", p)
+	return v.Show("payments", "Payments", &paymentsPage{p, len(tests), tests[:min(len(tests), mostTestOrders)]})
 }
 
 func savePayments(v *desk.Visit, p *housePage) error {
@@ -22,6 +40,12 @@ func savePayments(v *desk.Visit, p *housePage) error {
 	case how == venue.Offline && key == "":
 		return done(v, v.House.Save(v.R.Context(), venue.Values{venue.Payments: how}))
 	default: // refunds may need a new key while payments are off
-		return done(v, v.House.Connect(v.R.Context(), p.saved, key, how))
+		err := v.House.Connect(v.R.Context(), p.saved, key, how)
+		if err == nil && hasTestKey(v) { // the visit still has the former key
+			if tests, err := v.House.TestOrders(v.R.Context()); err != nil || len(tests) > 0 {
+				return doneAt(v, "/staff/payments?tests=1", nil) // which tells of either
+			}
+		}
+		return done(v, err)
 	}
 }
