@@ -1,6 +1,7 @@
 package main
 
 import (
+	"net/url"
 	"os"
 	"strings"
 	"testing"
@@ -42,6 +43,13 @@ func TestTheManualsStepsOpenTheShop(t *testing.T) {
 	succeeds(t, err)
 	admin := &counting{plainBrowser: s.newBrowser(t), mailHost: s.mailHost}
 	admin.get(link)
+	planner := s.signIn(t, "/staff/new-event", s.key(t, "paula", "planner"))
+	planner.lacks("Another seating plan")
+	planner.fills("Name", "Gala", "Ticket price", "1", "Currency", "EUR")
+	planner.refusesAt("Put on sale", "Rows", "give rows and seats, or standing places")
 	follow(admin, manualSection(t, "shop/install", "Get ready to sell"), "")
-	newBuyer(t).get(s.shop).sees("Opening night")
+	const keyAsText = ">opening-night"
+	b := newBuyer(t).get(s.shop).sees("Opening night").lacks(keyAsText)
+	b.get(b.link("/e/")).lacks(keyAsText).lacks(`"name":"opening-night`)
+	b.send("quantity", url.Values{"quantity": {"1"}}).sees("/checkout").lacks(keyAsText)
 }

@@ -43,14 +43,15 @@ func (e *Event) In(lang string) Wording {
 type Addresses interface{ Address(hall string) string }
 
 // Venue returns where the event takes place. Without a place of its own it is the hall, with the hall's address.
+// The name may be empty: a chart's key tells nobody where to go.
 func (e *Event) Venue(known Addresses) setting.Place {
-	hall := e.Event.Chart
+	var hall string
 	if e.Chart != nil {
-		hall = cmp.Or(e.Hall, hall)
+		hall = e.Hall
 	}
 	place := e.Place
 	if place == (setting.Place{}) {
-		place.Street = strings.ReplaceAll(known.Address(hall), "\n", ", ")
+		place.Street = strings.ReplaceAll(known.Address(cmp.Or(hall, e.Event.Chart)), "\n", ", ")
 	}
 	place.Name = cmp.Or(place.Name, hall)
 	return place

@@ -34,7 +34,7 @@ type Event struct {
 // Thing is a place or an organisation.
 type Thing struct {
 	Type    string  `json:"@type"`
-	Name    string  `json:"name"`
+	Name    string  `json:"name,omitempty"`
 	Address Address `json:"address,omitzero"`
 	URL     string  `json:"url,omitempty"`
 }

@@ -33,9 +33,8 @@ func FactsOf(w *words.Words, e *catalog.Event) Facts {
 		}
 		f.Doors = w.T("news_doors", f.Doors)
 	}
-	// The key of a chart without a name tells nobody where to go.
-	if place := e.Venue(w); !e.IsGoods() && place != (setting.Place{Name: e.Event.Chart}) {
-		f.Place = place
+	if !e.IsGoods() {
+		f.Place = e.Venue(w)
 	}
 	return f
 }

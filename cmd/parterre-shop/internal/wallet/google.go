@@ -69,8 +69,8 @@ func (g *Google) Link(p *Pass, now time.Time) (string, error) {
 		}
 		event["dateTime"] = times
 	}
-	if p.Venue != "" && p.Address != "" { // Google wants both
-		event["venue"] = object{"name": text(p.Venue), "address": text(p.Address)}
+	if p.Address != "" { // Google wants both name and address
+		event["venue"] = object{"name": text(cmp.Or(p.Venue, p.Address)), "address": text(p.Address)}
 	}
 	event["id"] = g.id(p.Event, event)
 	ticket := object{

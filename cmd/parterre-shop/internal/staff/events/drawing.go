@@ -33,8 +33,8 @@ func chooseHall(v *desk.Visit, event string, drawing *chart.Document) (name stri
 		}
 	}
 	if drawing == nil {
-		if name = v.R.FormValue("chart"); name == "" {
-			return "", desk.InvalidAt("chart", "The event needs a seating plan: choose one, or say how many rows it has.")
+		if name = v.R.FormValue("chart"); name == "" { // the form had no plan to choose
+			return "", desk.InvalidAt("rows", "The event needs a seating plan: give rows and seats, or standing places.")
 		}
 		return name, v.Planner.CheckChart(name)
 	}
