@@ -117,6 +117,7 @@ func TestBrowserTeamSignsInWithAPasskey(t *testing.T) {
 	b.fill("Name of the device", "The same phone")
 	b.click("[data-challenge] button")
 	b.awaitText("may have one already")
+	b.until(`!document.body.innerText.includes("The passkey is added")`)
 	succeeds(t, store.AddKey(m.keys))
 	_, err := personal.Reseal(t.Context(), m.openBooks(t))
 	succeeds(t, err)

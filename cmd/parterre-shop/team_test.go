@@ -157,7 +157,7 @@ func (m *team) isGone(link string) {
 	if got := b.status(b.http.Get(link)); got != http.StatusGone {
 		m.t.Errorf("the link is answered with %d", got)
 	}
-	b.isRefused(link, personForm("Eve"), http.StatusGone, "was used already, or has expired")
+	b.isRefused(link, personForm("Eve"), http.StatusGone, "a new one. If no admin can sign in, run “sudo parterre-shop")
 }
 
 func (b *plainBrowser) isSignedOut() {
@@ -199,11 +199,11 @@ func TestTeamACashierSellsUntilSheIsRemoved(t *testing.T) {
 	purchase := carla.holds("1")
 	carla.press("Cash")
 	carla.isRefused(prices, nil, http.StatusForbidden, "Carla Muster does not have")
-	carla.isRefused(m.shop+invitePath, personForm("Eve", "gate"), http.StatusForbidden, "needs the role operator")
+	carla.isRefused(m.shop+invitePath, personForm("Eve", "gate"), http.StatusForbidden, "needs the role Admin")
 	m.edit(key, "Carla", "box_office", "planner")
 	carla.get(prices).says("Set the prices")
 	m.edit(key, "Carla", "box_office")
-	carla.isRefused(prices, nil, http.StatusForbidden, "needs the role planner")
+	carla.isRefused(prices, nil, http.StatusForbidden, "needs the role Events")
 
 	m.remove(key)
 	carla.isSignedOut()
@@ -240,16 +240,30 @@ func TestTeamARevokedKeyStaysRevokedUntilAnAdminDecides(t *testing.T) {
 	m.use(signInLink.FindString(m.olga.get(m.shop + teamPath + "/" + key).page))
 }
 
+func TestTeamIsToldToRemoveALostAddress(t *testing.T) {
+	const notice = "If a mailbox is lost"
+	m := openTeam(t)
+	lost := m.staffKeys()[0].Key
+	m.olga.invite("Carla", "box_office")
+	m.useFirstRun(m.firstRun(), "Olga").lacks(notice)
+	b := m.useFirstRun(m.firstRun(), "Olga2")
+	b.says(notice, "Olga"+teamDomain)
+	b.open(teamPath + "/" + lost)
+	b.press("Remove")
+	b.says("Remove Olga Muster?", "Olga"+teamDomain)
+}
+
 func TestTeamNobodyDropsTheirOwnAdmin(t *testing.T) {
 	m := openTeam(t)
 	own := m.staffKeys()[0].Key
 	page, why := m.shop+teamPath+"/"+own, "Only another admin"
 	m.olga.isRefused(page, personForm("Olga", "planner"), http.StatusUnprocessableEntity, why)
+	m.olga.isRefused(page, personForm("Olga", "gate"), http.StatusUnprocessableEntity, `value="operator" aria-invalid`)
 	m.olga.isRefused(page+"/remove", url.Values{"sure": {"yes"}, "asked_on": {page}}, http.StatusUnprocessableEntity, why)
 	_, copied := m.olga.invite("Carla", "box_office")
 	_, adam := m.hire("Adam", "operator")
 	adam.get(page).send("Roles", personForm("Olga", "planner"))
-	m.olga.isRefused(m.shop+invitePath, personForm("Eve", "gate"), http.StatusForbidden, "needs the role operator")
+	m.olga.isRefused(m.shop+invitePath, personForm("Eve", "gate"), http.StatusForbidden, "needs the role Admin")
 	m.isGone(copied)
 
 	m.useFirstRun(m.firstRun(), "OLGA").open(teamPath) // the way back in

@@ -27,7 +27,7 @@ const (
 var (
 	errTaken        = words.NewText("Somebody has this address already.").At("mail")
 	errNoInvitation = words.NewText("This person cannot get a new invitation.").At("")
-	errOwnAdmin     = words.NewText("Only another admin can take this role from you.").At("role")
+	errOwnAdmin     = words.NewText("Only another admin can take this role from you.").At("role#4") // Admin's box
 )
 
 // Details are what an admin says of a person.

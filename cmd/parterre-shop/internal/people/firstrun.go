@@ -2,7 +2,9 @@ package people
 
 import (
 	"context"
+	"slices"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
 
@@ -34,6 +36,12 @@ func (s *People) UseFirstRun(ctx context.Context, l *Link, name, address string)
 		if l.Person, err = s.findOrAdd(ctx, d); err != nil {
 			return err
 		}
+		all, _, err := s.List(ctx, maker)
+		if err != nil {
+			return err
+		}
+		isOtherAdmin := func(p *Person) bool { return p.ID != l.Person.ID && p.Has(session.Operator) }
+		l.HasOtherAdmins = slices.ContainsFunc(all, isOtherAdmin)
 		if err := s.makeKey(ctx, maker, l.Person, d); err != nil {
 			return err
 		}

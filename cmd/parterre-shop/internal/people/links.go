@@ -34,13 +34,17 @@ var lifetimes = map[string]time.Duration{FirstRun: FirstRunTime, Invitation: inv
 
 // ErrGone means that a link is unknown, used or expired, or that its key was revoked.
 var ErrGone error = &words.Refusal{
-	Text: words.NewText("This link was used already, or has expired. Ask for a new one."), Status: http.StatusGone,
+	Text: words.NewText("This link was used already, or has expired. Ask for a new one. " +
+		"If no admin can sign in, run “sudo parterre-shop setup” on the server again."),
+	Status: http.StatusGone,
 }
 
 // Link signs somebody in once.
 type Link struct {
 	Kind   string
 	Person *Person // is set by [People.Open]; nil for FirstRun
+	// HasOtherAdmins is set by [People.UseFirstRun]. Such an admin may be the same person with a lost address.
+	HasOtherAdmins bool
 	linkContent
 
 	person, sender string

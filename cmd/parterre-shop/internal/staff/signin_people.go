@@ -85,6 +85,11 @@ func signInWithLink(v *desk.Visit, l *people.Link) error {
 	if err != nil {
 		return err
 	}
+	if l.HasOtherAdmins {
+		v.SetCookie(cookies.Session, secret)
+		return v.Done("/staff/people", "You are an admin, and the other admins keep their access. "+
+			"If a mailbox is lost, remove its address here: anybody who reads its email can sign in.")
+	}
 	if l.Kind != people.SignIn && v.People.HasPasskeys() {
 		v.SetCookie(cookies.Session, secret)
 		return v.Done("/staff/", "Welcome. To sign in without an email next time, add a passkey under your name.")

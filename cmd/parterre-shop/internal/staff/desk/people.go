@@ -7,10 +7,36 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 // Operator is the role of admins. Its routes also need a recent sign-in.
 const Operator = session.Operator
+
+// RoleBox is a role of the cluster, as a box on a page.
+type RoleBox struct {
+	Key       string
+	Name, May words.Label
+}
+
+// RoleBoxes are the roles that an admin can give, in the order of [people.Roles].
+var RoleBoxes = []RoleBox{
+	{BoxOffice, "Box office", "Sell, refund, see customers and money"},
+	{Gate, "Check-in", "Scan tickets"},
+	{Planner, "Events", "Create events, set prices, write newsletters"},
+	{Reader, "Reports", "See sales figures, without names"},
+	{Operator, "Admin", "Set up payments and email, and give anybody any role"},
+}
+
+// RoleName returns what the user calls a role: a person knows its box, and the user of a key its name in the API.
+func (v *Visit) RoleName(role string) string {
+	for _, box := range RoleBoxes {
+		if v.Person != "" && (box.Key == role || box.Key == BoxOffice && role == Seller) {
+			return v.Translate(box.Name)
+		}
+	}
+	return role
+}
 
 // Recent wraps a handler that needs a recent sign-in, although its route is not for admins alone.
 func Recent(do Handler) Handler {

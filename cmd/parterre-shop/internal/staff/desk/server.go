@@ -139,7 +139,7 @@ func (v *Visit) NeedRole(role string) error {
 	if v.Has(role) {
 		return nil
 	}
-	return Refuse(http.StatusForbidden, "This needs the role %s, which %s does not have.", role, v.UserName())
+	return Refuse(http.StatusForbidden, "This needs the role %s, which %s does not have.", v.RoleName(role), v.UserName())
 }
 
 // identify reads the request's user with the current rights.

@@ -332,7 +332,8 @@ func refundOutcome(v *desk.Visit, before, after *sale.Purchase, byHand string, i
 	}
 	switch {
 	case after.Reason == client.CodeAlreadyInside && !v.Has(desk.Gate):
-		return "Not refunded: a ticket holder is inside. Somebody with the role gate has to check them out first."
+		return v.T("Not refunded: a ticket holder is inside. Somebody with the role %s has to check them out first.",
+			v.RoleName(desk.Gate))
 	case after.Reason == client.CodeAlreadyInside:
 		return "Not refunded: a ticket holder is inside. Check them out first."
 	case after.Payer != "":

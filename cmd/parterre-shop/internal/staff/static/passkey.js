@@ -20,6 +20,7 @@ if (form instanceof HTMLFormElement && failed && 'parseRequestOptionsFromJSON' i
   form.addEventListener('submit', event => {
     event.preventDefault();
     failed.hidden = true;
+    document.querySelector('.note[role=status]')?.remove(); // the outcome of the last form
     answer(form).catch(() => { failed.hidden = false; });
   });
 }

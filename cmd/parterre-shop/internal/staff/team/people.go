@@ -8,26 +8,11 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// role is a role of the cluster, as a box on a page.
-type role struct {
-	Key       string
-	Name, May words.Label
-}
-
-var roles = []role{
-	{desk.BoxOffice, "Box office", "Sell, refund, see customers and money"},
-	{desk.Gate, "Check-in", "Scan tickets"},
-	{desk.Planner, "Events", "Create events, set prices, write newsletters"},
-	{desk.Reader, "Reports", "See sales figures, without names"},
-	{desk.Operator, "Admin", "Set up payments and email, and give anybody any role"},
-}
-
 type peoplePage struct {
-	Roles  []role
+	Roles  []desk.RoleBox
 	People []*people.Person
 	Keys   []client.Key // that are nobody's
 }
@@ -49,12 +34,12 @@ func listPeople(v *desk.Visit) error {
 	if err != nil {
 		return err
 	}
-	return v.Show("people", "People", &peoplePage{roles, all, keys})
+	return v.Show("people", "People", &peoplePage{desk.RoleBoxes, all, keys})
 }
 
 type personPage struct {
 	*people.Person
-	Roles      []role
+	Roles      []desk.RoleBox
 	HasMail    bool
 	Invitation string        // its link; "" = this admin has none to copy
 	Refusal    *post.Refusal // of the last mail; nil = there is none
@@ -66,7 +51,7 @@ func (p *personPage) IsTicked(role string) bool {
 }
 
 func showInvitation(v *desk.Visit) error {
-	page := &personPage{Person: &people.Person{}, Roles: roles, HasMail: v.People.HasMail()}
+	page := &personPage{Person: &people.Person{}, Roles: desk.RoleBoxes, HasMail: v.People.HasMail()}
 	return v.Show("person", "Invite someone", page)
 }
 
@@ -75,7 +60,7 @@ func readPerson(v *desk.Visit) (*people.Person, error) {
 }
 
 func showPerson(v *desk.Visit, p *people.Person) (err error) {
-	page := &personPage{Person: p, Roles: roles, HasMail: v.People.HasMail()}
+	page := &personPage{Person: p, Roles: desk.RoleBoxes, HasMail: v.People.HasMail()}
 	if page.Invitation, err = v.People.InvitationOf(v.R.Context(), &v.User, p); err != nil {
 		return err
 	}
@@ -129,7 +114,7 @@ func edit(v *desk.Visit) error {
 
 func remove(v *desk.Visit, p *people.Person) error {
 	if !v.IsSure() {
-		return v.Ask(v.T("Remove %s?", p.Name), v.T("Remove"),
+		return v.Ask(v.T("Remove %s?", p.Name), v.T("Remove"), p.Mail,
 			v.T("This signs the person out everywhere. Earlier sales keep the name."))
 	}
 	if err := v.People.Remove(v.R.Context(), &v.User, p.ID); err != nil {
