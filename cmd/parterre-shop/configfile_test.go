@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -107,7 +108,8 @@ func TestTheFileIsTheSourceOfItsValues(t *testing.T) {
 func TestSetupRefusesAWrongCommandLine(t *testing.T) {
 	s := &settingUp{authority: authorityFlags{directory: "https://127.0.0.1:1"}}
 	for _, address := range []string{
-		"tickets.example", "http://tickets.example", "https://tickets.example:8443", "https://tickets.example/shop",
+		"tickets.example:8443", "tickets.example/shop", "localhost", "", "https:/tickets.example",
+		"http://tickets.example", "https://tickets.example:8443", "https://tickets.example/shop",
 		"https://tickets.example?a", "https://me@tickets.example", "https://localhost", "https://[::1]", "https://",
 		"https://*.example", "https://tickets.example.", "https://a.example\nkeys: b",
 	} {
@@ -115,7 +117,12 @@ func TestSetupRefusesAWrongCommandLine(t *testing.T) {
 			t.Errorf("%q is taken as %s", address, s.Host)
 		}
 	}
-	if err := s.read("https://Bühne.example/"); err != nil || s.Host != "xn--bhne-0ra.example" {
-		t.Error(s.Host, err)
+	for _, address := range []string{"https://Bühne.example/", "bühne.example"} {
+		if err := s.read(address); err != nil || s.Host != "xn--bhne-0ra.example" {
+			t.Error(s.Host, err)
+		}
+	}
+	if err := newSetup(cli.Streams{}).ValidateArgs(nil); err == nil || !strings.Contains(err.Error(), "setup https://") {
+		t.Errorf("the error has no example: %v", err)
 	}
 }

@@ -66,6 +66,9 @@ func TestFromAFreshServerToTheFirstTicket(t *testing.T) {
 	}
 	for _, command := range commands {
 		timed(command, func() { said = d.run(command) })
+		if strings.Contains(command, "apt install") {
+			hasAll(t, "the installation", said, "sudo parterre-shop setup")
+		}
 	}
 	t.Log(said)
 	d.run(d.useSimulator())

@@ -33,7 +33,12 @@ func newSetup(std cli.Streams) *cobra.Command {
 			"It needs root, systemd and the package, and changes nothing if a check fails. If it is interrupted, run it\n" +
 			"again. Once the server is set up, it only prints a new link.",
 		Example: "  sudo parterre-shop setup https://tickets.example",
-		Args:    cobra.ExactArgs(1),
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) != 1 {
+				return fmt.Errorf("give the shop's address, as in: %s", strings.TrimSpace(cmd.Example))
+			}
+			return nil
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := s.read(args[0]); err != nil {
 				return err
@@ -51,6 +56,9 @@ func newSetup(std cli.Streams) *cobra.Command {
 
 // read checks the command line.
 func (s *settingUp) read(address string) (err error) {
+	if address != "" && !strings.Contains(address, ":/") {
+		address = "https://" + address
+	}
 	if s.Host, err = certificate.HostOf(address); err != nil {
 		return err
 	}

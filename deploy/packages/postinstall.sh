@@ -13,5 +13,6 @@ case "$1 ${2:-}" in
     if systemctl ${DPKG_ROOT:+--root="$DPKG_ROOT"} enable parterre-backup.timer && [ -d /run/systemd/system ]; then
       systemctl start parterre-backup.timer
     fi
+    echo "To sell tickets from this server, run with your own address: sudo parterre-shop setup https://tickets.example"
     ;;
 esac
