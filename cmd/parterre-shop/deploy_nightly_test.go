@@ -109,6 +109,9 @@ func TestTheNightlyBackupOfAnEncryptedNodeIsEncrypted(t *testing.T) {
 	if copied, err := os.Stat(backups + "/latest"); err != nil || copied.Mode().Perm() != 0o700 {
 		t.Errorf("other users can read the backup: %v", err)
 	}
+	if _, err := os.Stat(backups + "/latest/.unfinished"); err == nil {
+		t.Error("the backup looks unfinished")
+	}
 	verify := []string{"backup", "verify", "--archive", "file://" + backups + "/latest"}
 	if exec.Command(d.program("parterre"), verify...).Run() == nil {
 		t.Error("the backup can be read without the key")

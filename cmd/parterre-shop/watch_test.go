@@ -112,6 +112,16 @@ func TestEachStepOfAPurchaseIsLoggedWithoutSecrets(t *testing.T) {
 	hasNoSecret(t, "a metric", page.Body.String(), append(secrets, id, shoptest.Event))
 }
 
+func TestASaleWithoutAnAddressHasNoFailedMail(t *testing.T) {
+	log := newLogFile(t)
+	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.log = slog.New(slog.NewJSONHandler(log, nil)) })
+	o := s.signIn(t, "/staff/", s.key(t, "olga", "box_office"))
+	o.holdsAt(shoptest.Event, "1")
+	o.press("Cash")
+	comesTrue(t, "the mail has ended", func() bool { return strings.Contains(log.String(), `"step":"mail"`) })
+	hasAll(t, "the log", log.String(), `"step":"mail","result":"skipped"`)
+}
+
 func TestProbesTellSeveralShopsApart(t *testing.T) {
 	o := openOrganisers(t)
 	answers := func(at, host, path string, want int) {
