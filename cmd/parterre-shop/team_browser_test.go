@@ -93,7 +93,7 @@ func TestBrowserTeamsPagesFitAndAreAccessible(t *testing.T) {
 	b.do(chromedp.Navigate(link))
 	b.check("invitation")
 	m.age(15 * time.Minute)
-	b.open(teamPath)
+	b.open(teamPath + "#carl") // as a help desk names a buyer
 	b.looksAt("sign-in-again")
 	b.fill("Email", "marc"+teamDomain)
 	b.press("Email me a link and a code")
@@ -104,6 +104,9 @@ func TestBrowserTeamsPagesFitAndAreAccessible(t *testing.T) {
 	b.fill("Code", code)
 	b.press("Sign in")
 	b.awaitText("Invite someone")
+	if got := b.eval(`location.hash`); got != "#carl" {
+		t.Errorf("after signing in, the address ends with %q", got)
+	}
 }
 
 func TestBrowserTeamSignsInWithAPasskey(t *testing.T) {

@@ -1,0 +1,7 @@
+// @ts-check
+// Takes a help desk's search, which stands behind the #, through each step of signing in.
+
+for (const form of document.forms) form.action = form.action.split('#')[0] + location.hash;
+for (const link of document.links) {
+  if (link.pathname === '/staff/sign-in') link.hash ||= location.hash;
+}
