@@ -28,12 +28,11 @@ var allowedScans = []allowedScan{
 	{`\w+`, ` rotated where |pragma_table_info`, "the keys are checked: sealed values only until there are fingerprints"},
 	{`invoices|purchases_created`, `\(select invoices from shop\)|max\((number|created)\)`, "only the last rows"},
 	{`purchases_created`, `order by created desc limit 50`, "the newest orders"},
-	{`positions`, `^delete from positions`, "a row for each partition"},
+	{`positions|staff_passkeys`, `^delete from (positions|staff_passkeys$)`, "a few rows, which a recovery deletes"},
 	{`purchases`, `^select provider from purchases`, "once, before a recovery without keys"},
 	{`settings`, ``, "a row for each field of the settings' pages"},
 	{`vat_rates`, `order by scope, category limit 1`, "the first row of the index"},
 	{`staff_people\w*|staff_links`, ``, "at most 200 people, those who have left, and their recent links"},
-	{`staff_passkeys`, `^delete from staff_passkeys$`, "a recovery ends them all"},
 	{`coins`, ``, "a row for each currency"},
 	{`staff_sessions|stewards|hall_changes`, ``, "a few rows, which are deleted when they end"},
 	{
