@@ -1,0 +1,22 @@
+package mailaddr
+
+import "testing"
+
+func TestAddressesOfOneMailboxCountAsOne(t *testing.T) {
+	for want, addresses := range map[string][]string{
+		"one@buyer.example":              {"One+2@buyer.example", " one+a+b@BUYER.example", "One <one+@buyer.example>"},
+		"ab@gmail.com":                   {"a.b@gmail.com", "ab+x@googlemail.com", "A.B+c.d@GMail.com"},
+		"a.b@buyer.example":              {"A.B@buyer.example"},
+		"a.b@notgmail.com":               nil,
+		"+4179@buyer.example":            nil,
+		"dora@xn--kfz-mller-u9a.example": {"Dora+1@kfz-müller.example"},
+		"anna@buyer":                     {"Anna+1@buyer"}, // earlier versions stored such addresses
+		"":                               {" "},
+	} {
+		for _, address := range append(addresses, want) {
+			if got := Mailbox(address); got != want {
+				t.Errorf("%q: %q, want %q", address, got, want)
+			}
+		}
+	}
+}
