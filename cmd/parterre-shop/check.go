@@ -26,6 +26,10 @@ func (c *config) check() (err error) {
 	if failed != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || strings.Trim(u.Path, "/") != "" {
 		err = fmt.Errorf("--url: %q is no address such as https://tickets.example", c.url)
 	}
+	u, failed = url.Parse(c.beacon.URL)
+	if c.beacon.URL != "" && (failed != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "") {
+		err = errors.Join(err, fmt.Errorf("--beacon: %q is no address such as https://api.drand.sh", c.beacon.URL))
+	}
 	if _, failed := mailaddr.ReadSender(c.from); failed != nil {
 		err = errors.Join(err,
 			fmt.Errorf("--mail-from: %q is no sender such as Theatre <tickets@theatre.example>: %w", c.from, failed))

@@ -52,6 +52,7 @@ func (c *checkup) probes(ctx context.Context, wrong error) []probe {
 		{c.members.Issuer != "", probe{"members' sign-in", c.probeSignIn(&c.members, "/members/back")}},
 		{c.wallets.Apple != nil, probe{"Apple Wallet", c.probeApple}},
 		{c.wallets.Google != nil, probe{"Google Wallet", cannotTry("the key can be read; add a pass on a phone")}},
+		{c.beacon.URL != "", probe{"beacon", c.beacon.Probe}},
 		{c.helpDesk != nil, probe{"help desk", c.probeHelpDesk}},
 		{len(c.analytics.Services) > 0, probe{"analytics", cannotTry("buy a ticket, and look for it in the live report")}},
 	} {

@@ -18,6 +18,7 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/analytics"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/banking"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
@@ -83,6 +84,7 @@ type config struct {
 	embedIn           []string        // origins of the organiser's own sites
 	perAddress        int             // purchases that one address may begin in 10 minutes; 0 = any number
 	notify            notify.Notify   // its settings
+	beacon            ballot.Source
 	analytics         analytics.Analytics
 	log               *slog.Logger
 	ready             func()    // is called when it serves; nil = nothing
@@ -190,6 +192,7 @@ func (c *config) run(ctx context.Context) error {
 		"sending mails":         func(ctx context.Context, e *edition) { e.Post.Queue().Sweep(ctx) },
 		"sending sign-in links": func(ctx context.Context, e *edition) { e.office.People.Queue().Sweep(ctx) },
 		"sending notices":       func(ctx context.Context, e *edition) { e.Notify.Run(ctx) },
+		"running ballots":       func(ctx context.Context, e *edition) { e.Ballots.Run(ctx) },
 		"writing to members":    func(ctx context.Context, e *edition) { e.Post.SendSlowly(ctx, e.Memberships.Queue()) },
 		"sending newsletters":   func(ctx context.Context, e *edition) { e.Post.SendSlowly(ctx, e.office.Letters.Queue()) },
 		"retiring events":       func(ctx context.Context, e *edition) { c.retirer(e.Tickets, time.Now).Run(ctx, c.log) },
@@ -221,6 +224,7 @@ func (all *editions) assemble(db *store.Store, ch *choices, mails *post.Post) (*
 	news := &notify.Notify{
 		Post: mails, Log: c.log, Push: c.notify.Push, Delay: c.notify.Delay, RefundAfter: c.notify.RefundAfter,
 	}
+	ballots := &ballot.Ballots{Post: mails, Log: c.log, Source: c.beacon, Delay: c.notify.Delay}
 	tickets.Sale.BeforeSale = news.Watch
 	settings := &venue.House{
 		Post: mails, Given: c.sources(all.ofFiles), Usual: c.usualValues(all.ofFiles), IsClosed: ch.isClosed,
@@ -238,13 +242,13 @@ func (all *editions) assemble(db *store.Store, ch *choices, mails *post.Post) (*
 		Gates: &gate.Gates{Store: db, Sale: tickets.Sale, Log: c.log}, Bank: banking.Import{Sale: tickets.Sale},
 		Books: reports.Books{Store: db, Zone: ch.zone}, Codes: codes.List{Store: db}, Settings: setting.Tables{Store: db},
 		Sessions: sessions, Planner: planner, HelpDesk: c.helpDesk, Frames: c.frames, Notify: news,
-		Payouts: c.payouts(tickets.Sale),
-		People:  &people.People{Store: db, Sessions: sessions, Post: mails, Log: c.log, HasMail: mails.Server.IsSet},
+		Payouts: c.payouts(tickets.Sale), Ballots: ballots,
+		People: &people.People{Store: db, Sessions: sessions, Post: mails, Log: c.log, HasMail: mails.Server.IsSet},
 	}
 	return &web.Server{
 		Sale: tickets.Sale, Catalog: tickets.Catalog.Public(), Tickets: tickets, Post: mails, Notify: news,
 		Keys: db.Keys, Also: all.also, House: settings, Guesses: &all.guesses, Log: c.log,
-		Name: ch.name, Nodes: office.Nodes, Look: ch.look,
+		Name: ch.name, Nodes: office.Nodes, Look: ch.look, Ballots: ballots,
 		Wallets: c.wallets, Members: signIn(&c.members),
 		Memberships: office.Members, Staff: staff.Handler(office), AddressHeader: c.addressHeader, EmbedIn: ch.embedIn,
 	}, office

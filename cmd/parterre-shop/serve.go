@@ -142,6 +142,8 @@ func (s *settings) define(f *pflag.FlagSet) {
 		"header in which your proxy writes the buyer's address, as X-Real-IP, for the rules against fraud (default: none)")
 	f.IntVar(&s.perAddress, "purchases-per-address", 20,
 		"choices of seats from one address in 10 minutes, paid or not; companies and mobile networks share one (0 = any)")
+	f.StringVar(&s.beacon.URL, "beacon", "",
+		"drand server from which ballots are drawn, as https://api.drand.sh (default: staff paste the signature)")
 	f.StringVar(&s.staff.Issuer, "staff-issuer", "",
 		"the provider that staff sign in with, as the nodes' --oidc-issuer (default: API keys of the cluster)")
 	f.StringVar(&s.staff.Client, "staff-client", "parterre",

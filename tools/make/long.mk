@@ -135,6 +135,10 @@ browser-long: $(MODULES) ## test-browser at every size, light and dark, with ani
 	$(call tagged,browser) -parallel 3 -timeout 1h -args -all-looks
 	$(TEST) -tags $(TAGS),browser ./cmd/parterre-shop -run TestBrowserTwoNeighbours -v -args -all-looks -pairs 42
 
+ballot-million: ## time and memory of closing, reviewing and drawing a million entries, on both databases; needs PostgreSQL
+	for postgres in false true; do tools/with-postgres $(TEST) -tags $(TAGS),peers -v ./cmd/parterre-shop/internal/ballot \
+		-run 'TestALargeBallot$$' -args -drawn-entries 1000000 -postgres=$$postgres || exit 1; done
+
 ##@ A fresh server
 
 DEBIAN ?= bin/fresh-server/debian

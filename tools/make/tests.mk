@@ -52,6 +52,7 @@ test-postgres: ## all tests of shop and relay on PostgreSQL, and the shop's kill
 	tools/with-postgres $(TEST) -tags $(TAGS),peers -parallel 6 $(STORING) -args -postgres
 	$(TEST) -tags $(TAGS),peers $(call shoptests,TestMoneyAndTicketsAgreeWhateverIsKilled TestACodeInARush \
 		TestARushIsMeasured TestOrdersOutliveTheirEvents TestAnEventWithOpenMoneyStays TestDrill)
+	$(TEST) -tags $(TAGS),peers ./cmd/parterre-shop/internal/ballot
 
 test-other-peers: ## a short run of each system in the comparison; needs PostgreSQL, Redis and etcd
 	$(TEST) -tags $(TAGS),peers ./bench/peers/... ./bench/compare/...

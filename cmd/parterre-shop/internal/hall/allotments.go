@@ -102,6 +102,9 @@ func (p *Planner) KeepLike(
 
 // OpenPlaces ends an allotment, and forgets its changes. mayLack accepts an event without that allotment.
 func (p *Planner) OpenPlaces(ctx context.Context, e *catalog.Event, name string, mayLack bool) error {
+	if catalog.IsMark(name) {
+		return words.NewText("This allotment protects a ballot's draw, and cannot be removed.").At("")
+	}
 	err := p.core.DeleteAllotment(ctx, e.Key(), name)
 	if err != nil && (!mayLack || client.CodeOf(err) != client.CodeUnknownAllotment) {
 		return err

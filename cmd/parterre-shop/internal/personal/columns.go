@@ -52,6 +52,14 @@ var removable = []data{
 		expired: `(confirmed = 0 or topic = 'turn') and created < $2`, lasts: Briefly,
 	},
 	{
+		table: "entry_mails", key: "mail", columns: "entry", remove: `delete from entry_mails`,
+		whose: never, expired: `due is null and created < $2`, lasts: day,
+	},
+	{ // package ballot deletes the confirmed ones briefly after its last date
+		table: "entries", key: "entry", columns: "entry name address mail_hash mailbox domain name_hash origin aside_by",
+		remove: `delete from entries`, whose: byMail, expired: `number = 0 and mailed < $2`, lasts: Briefly,
+	},
+	{
 		table: "consents", key: "mail_hash", columns: "mail_hash asked given ended", remove: `delete from consents`,
 		whose: byMail, expired: `given = 0 and ended = 0 and asked < $2`, lasts: Briefly,
 	},

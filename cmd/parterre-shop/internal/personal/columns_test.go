@@ -78,7 +78,13 @@ var harmless = map[string]string{
 	"staff_sessions": "session until is_first_run",
 	"stewards":       "secret is_code event since until",
 	"subscribers": "topic event purchase language created confirmed told lane place quantity category offer " +
-		"wheelchairs accepts",
+		"wheelchairs accepts rank entry",
+	"ballots": queue + "ballot opens closes draws offer_hours members_only count closed_at beacon_round " +
+		"earlier_rounds signature",
+	"ballot_dates": "event ballot begins cancelled told",
+	"entries":      "ballot number state dates quantity category language created mailed offer aside_for aside_at",
+	"entry_mails":  queue + "mail template event",
+	"set_aside":    "ballot number",
 	"tickets": "event order_id ticket kind place category price sold_at cancelled_at ticket_type fees cancelled_why " +
 		"counted allotment",
 	"till_counts":        "till currency counted",

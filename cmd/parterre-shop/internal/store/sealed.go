@@ -17,6 +17,8 @@ var SealedColumns = []SealedColumn{
 	{"bank_reports", "lines", "report", "report", "report"},
 	{"codes", "mail", "code", "member", "code"},
 	{"codes", "typed", "code", "code", "code"},
+	{"entries", "address", "entry", "address", "entry"},
+	{"entries", "name", "entry", "name", "entry"},
 	{"greetings", "words", "greeting", "greeting", "greeting"},
 	{"invoices", "address", "purchase", "address", "purchase"},
 	{"money_cases", "note", "id", "why", "id"},

@@ -18,6 +18,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
@@ -55,6 +56,7 @@ type Server struct {
 	Tickets *ticket.Maker
 	Post    *post.Post
 	Notify  *notify.Notify
+	Ballots *ballot.Ballots
 	Also    *listing.Also
 	Log     *slog.Logger
 	Name    string // of the shop

@@ -92,7 +92,7 @@ func readCodesPage(v *desk.Visit, e *catalog.Event) (p *codesPage, err error) {
 		return nil, err
 	}
 	for i := range kept.Allotments {
-		if name := kept.Allotments[i].Allotment; name != hall.Blocked && name != catalog.Waiting {
+		if name := kept.Allotments[i].Allotment; name != hall.Blocked && name != catalog.Waiting && !catalog.IsMark(name) {
 			p.Allotments = append(p.Allotments, name)
 		}
 	}

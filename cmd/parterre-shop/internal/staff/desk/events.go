@@ -65,7 +65,7 @@ func ReadMap(v *Visit, e *catalog.Event) (*EventMap, error) {
 	}
 	m := &EventMap{Event: e.Key(), Shown: OpenAllotment, Blocked: v.T("Blocked"), Money: v.MoneySample(e.Currency)}
 	for _, a := range all.Allotments {
-		if a.Allotment == hall.Blocked && a.Free+a.Held+a.Sold == 0 { // it always exists
+		if (a.Allotment == hall.Blocked || catalog.IsMark(a.Allotment)) && a.Free+a.Held+a.Sold == 0 { // staff made neither
 			continue
 		}
 		if m.Allotments = append(m.Allotments, a); a.Allotment == v.R.FormValue("show") {

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/banking"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
@@ -50,6 +51,7 @@ type Server struct {
 	Letters     *letters.Letters
 	Members     *membership.List
 	Notify      *notify.Notify
+	Ballots     *ballot.Ballots
 	Gates       *gates.Gates
 	Planner     *hall.Planner
 	Books       reports.Books

@@ -33,6 +33,7 @@ var allowedScans = []allowedScan{
 	{`settings`, ``, "a row for each field of the settings' pages"},
 	{`vat_rates`, `order by scope, category limit 1`, "the first row of the index"},
 	{`staff_people\w*|staff_links`, ``, "at most 200 people, those who have left, and their recent links"},
+	{`ballots|ballot_dates\w*`, ``, "a row for each ballot, and for each of its dates until they are past"},
 	{`coins`, ``, "a row for each currency"},
 	{`staff_sessions|stewards|hall_changes`, ``, "a few rows, which are deleted when they end"},
 	{
