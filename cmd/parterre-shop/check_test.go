@@ -189,6 +189,8 @@ func TestCheckSaysWhatIsMissing(t *testing.T) {
 		{"MISSING DMARC _dmarc.mail.shop.test has no record", "", dmarc, "other"},
 		{"MISSING DMARC .*with a policy", "", dmarc, "v=DMARC1"},
 		{"MISSING MX", "", "MX mail.shop.test", "."},
+		{"MISSING settings --beacon", "--beacon=drand", "", ""},
+		{"MISSING beacon .*check --beacon", "--beacon=" + nothing.URL, "", ""},
 		{"MISSING staff's sign-in", "--staff-issuer=" + nothing.URL, "", ""},
 	} {
 		code, text := s.runCheck(t, key, map[string]string{c.variable: c.value}, strings.Fields(c.flag)...)

@@ -46,7 +46,8 @@ func (s *Ballots) followDates(ctx context.Context, b *Ballot) (isOver, hasMore b
 			err = s.Post.Store.ExecTx(`update ballot_dates set begins = $2, cancelled = $3, told = told * $3
 				where event = $1`, d.event, d.begins, store.Bit(d.isCancelled))
 		}
-		for err == nil && d.isCancelled && !isDeleted && d.told < b.Count && !hasMore {
+		isRetired := isDeleted && d.begins < s.now().UnixMilli()
+		for err == nil && d.isCancelled && !isRetired && d.told < b.Count && !hasMore {
 			upTo := min(d.told+store.Portion, b.Count)
 			err = s.Post.Store.Background(ctx, func(tx *sql.Tx) error { return s.tellCancelled(ctx, tx, b, d, upTo) })
 			d.told, hasMore = upTo, time.Since(began) > lookTime

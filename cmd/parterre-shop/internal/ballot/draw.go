@@ -54,7 +54,7 @@ func (s *Source) Probe(ctx context.Context) (found string, err error) {
 		return "", errors.New("set this machine's clock: it is more than a minute behind the beacon")
 	}
 	if _, err := s.fetch(ctx, s.chain().RoundAt(s.now().Add(-patience))); err != nil {
-		return "", fmt.Errorf("%w: check --beacon, and this machine's clock", err)
+		return "", fmt.Errorf("check --beacon, and this machine's clock: %w", err)
 	}
 	return "a recent round has a valid signature", nil
 }

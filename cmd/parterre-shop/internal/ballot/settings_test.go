@@ -3,6 +3,8 @@ package ballot
 import (
 	"errors"
 	"fmt"
+	"net/http"
+	"strings"
 	"testing"
 	"time"
 
@@ -89,4 +91,28 @@ func TestShowsThatCannotHaveABallot(t *testing.T) {
 	w.Post.Server = post.NoServer()
 	w.refused(w.save("room", usual), "", "email")
 	w.is("ballots", w.count("ballots"), 1)
+}
+
+// lacking is a network on which an event looks deleted. A node deletes no event on the day when it was made.
+type lacking string
+
+func (event lacking) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(r.Context())
+	r.URL.Path = strings.Replace(r.URL.Path, string(event), "unknown", 1)
+	return http.DefaultTransport.RoundTrip(r)
+}
+
+func TestDeletingADateGivesNoSecondDraw(t *testing.T) {
+	w := newWorld(t)
+	w.enter(2, "buyer.example")
+	w.at(usual.Closes, draws)
+	record := w.record()
+	w.Ballots = w.shop(&http.Client{Transport: lacking(friday)})
+	w.at(draws)
+	w.is("mails and wish", []any{w.count("entry_mails"), w.entry(1).Dates}, "[2 [blue-hour-sat]]")
+	w.Ballots = w.shop(nil) // it is made again, as a show of its own
+	w.ok(setting.Show{}.Save(w.db, friday, setting.DateOfColumn))
+	w.refused(w.save(friday, Settings{draws, draws.Add(day), draws.Add(2 * day), 1, false}), "", "sealed")
+	w.at(draws)
+	w.is("record", w.record(), record)
 }
