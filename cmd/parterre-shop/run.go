@@ -225,6 +225,7 @@ func (all *editions) assemble(db *store.Store, ch *choices, mails *post.Post) (*
 		Post: mails, Log: c.log, Push: c.notify.Push, Delay: c.notify.Delay, RefundAfter: c.notify.RefundAfter,
 	}
 	ballots := &ballot.Ballots{Post: mails, Log: c.log, Source: c.beacon, Delay: c.notify.Delay}
+	news.Serve(ballots)
 	tickets.Sale.BeforeSale = news.Watch
 	settings := &venue.House{
 		Post: mails, Given: c.sources(all.ofFiles), Usual: c.usualValues(all.ofFiles), IsClosed: ch.isClosed,

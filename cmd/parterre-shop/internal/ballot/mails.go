@@ -20,6 +20,7 @@ const (
 	mailLink      = "entry_mail_link"
 	mailAside     = "entry_mail_aside"
 	mailRestored  = "entry_mail_restored"
+	mailRank      = "entry_mail_rank"
 	mailCancelled = "entry_mail_cancelled"
 )
 
@@ -84,6 +85,8 @@ func (s *Ballots) say(template string, e *Entry, date *catalog.Event) *post.Mail
 		m.Say(w.T("entry_mail_aside_text", number, w.InSentence(&b.Seals)), cmp.Or(w.T("contact"), s.Post.From))
 	case template == mailRestored && e.State == In:
 		m.Say(w.T("entry_mail_restored_text", number))
+	case template == mailRank && e.State == In && len(e.Dates) > 0:
+		m.Say(w.T("entry_mail_rank_text", fmt.Sprint(e.Rank), fmt.Sprint(b.Count)), w.T("entry_mail_rank_next"))
 	case template == mailCancelled && slices.Contains(b.Cancelled, date.Key()):
 		rest := w.T("entry_mail_other_dates")
 		if len(e.Dates) == 0 {

@@ -3,6 +3,9 @@ package catalog
 import (
 	"slices"
 	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/httpapi/client"
 )
 
 // UsualType returns the ticket type that a buyer gets without asking for another: a hidden type that the buyer's code
@@ -62,4 +65,25 @@ func (e *Event) feesPer(what string, isPaid bool) (sum int64) {
 		}
 	}
 	return sum
+}
+
+// CheckPrices refuses prices, ticket types and fees with which the buyers of a ballot would pay more.
+func (e *Event) CheckPrices(to *client.Settings) error {
+	if !e.HasBallot || !e.IsAnnounced() {
+		return nil
+	}
+	next := &Event{Event: client.Event{Prices: to.Prices, TicketTypes: to.TicketTypes, Fees: to.Fees}}
+	rises := len(to.TicketTypes) > 0 && len(next.Types(false)) == 0
+	for category := range e.Prices {
+		isDearer := func(was, is string) bool {
+			return next.PriceWithFees(is, category) > e.PriceWithFees(was, category) ||
+				next.PriceAlone(next.Price(is, category)) > e.PriceAlone(e.Price(was, category))
+		}
+		rises = rises || isDearer(e.UsualType(false), next.UsualType(false)) ||
+			slices.ContainsFunc(e.Types(false), func(key string) bool { return isDearer(key, key) })
+	}
+	if rises {
+		return words.NewText("This show has a ballot, so its prices and fees cannot rise.").At("")
+	}
+	return nil
 }

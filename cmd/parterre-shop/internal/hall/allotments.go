@@ -105,7 +105,15 @@ func (p *Planner) OpenPlaces(ctx context.Context, e *catalog.Event, name string,
 	if catalog.IsMark(name) {
 		return words.NewText("This allotment protects a ballot's draw, and cannot be removed.").At("")
 	}
+	if name == catalog.Waiting {
+		if err := p.Notify.CheckOpening(ctx, e.Key()); err != nil {
+			return err
+		}
+	}
 	err := p.core.DeleteAllotment(ctx, e.Key(), name)
+	if err == nil && e.HasBallot && name != catalog.Waiting {
+		err = p.Notify.KeepAgain(ctx, e.Key())
+	}
 	if err != nil && (!mayLack || client.CodeOf(err) != client.CodeUnknownAllotment) {
 		return err
 	}

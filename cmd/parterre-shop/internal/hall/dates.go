@@ -221,6 +221,9 @@ func (p *Planner) CopyPrices(ctx context.Context, model *catalog.Event, event st
 		}
 		types = append(types, seasons...)
 	}
+	if err := date.CheckPrices(&client.Settings{Prices: model.Prices, TicketTypes: types, Fees: model.Fees}); err != nil {
+		return err
+	}
 	_, err = p.core.PatchEvent(ctx, event, client.Settings{
 		Prices: model.Prices, TicketTypes: types, Fees: append([]client.Fee{}, model.Fees...),
 		MaxPlacesPerHold: limit, IfVersion: date.Version, // a subscription may be adding its type

@@ -10,7 +10,7 @@
 // ([Notify.Watch]). If a cancelled event is sold again, its next cancellation is news even if no look came between.
 //
 // If an event has a waiting list, the look also keeps the places that come back, and offers them to the next people
-// in line: see keep.go, offers.go and wish.go.
+// in line: see keep.go, offers.go and wish.go. The entries of a ballot come first: see ballot.go and entries.go.
 //
 // A notice goes out by mail or web push, at least once, always under the same name. Its content is read when it is
 // sent.

@@ -58,16 +58,27 @@ func CartTime(e *catalog.Event) time.Duration {
 // runList begins, serves and ends an event's waiting list. A key or a cluster that cannot do this must not keep other
 // notices from being sent.
 func (l *look) runList(ctx context.Context) error {
-	if l.list.keeps = HasList(l.event); !l.list.keeps && l.list.kept == "" && l.list.soldOutAt == 0 {
+	if l.event.HasBallot { // it may have been saved since the stage was read
+		l.stage = max(l.stage, ballotKeeps)
+	}
+	l.list.keeps = HasList(l.event)
+	if !l.list.keeps && l.list.kept == "" && l.list.soldOutAt == 0 && l.stage == noBallot {
 		return nil
 	}
 	err := l.tidyLine(ctx)
 	switch {
 	case err != nil:
+	case l.stage != noBallot && !l.event.HasBallot: // it was removed
+		l.setStage(noBallot)
+		l.list, l.next, err = list{}, shortestPause, l.openAllotment(ctx, l.event, catalog.Waiting)
 	case !l.list.keeps:
 		err = l.endList(ctx)
 	default:
-		if err = l.keepPlaces(ctx); err == nil && l.list.kept != "" {
+		keep := l.keepPlaces
+		if l.stage != noBallot {
+			keep = l.keepForBallot
+		}
+		if err = keep(ctx); err == nil && l.list.kept != "" {
 			err = errors.Join(l.serveLine(ctx), l.openUnwanted(ctx))
 		}
 	}
@@ -191,7 +202,9 @@ func (l *look) endList(ctx context.Context) error {
 			return err
 		}
 	}
-	l.list = list{}
+	if l.list = (list{}); l.stage == ballotServed { // the entries come first again if the event takes place after all
+		l.setStage(ballotKeeps)
+	}
 	return nil
 }
 
@@ -199,14 +212,18 @@ func (l *look) endList(ctx context.Context) error {
 // after the move and before the sale goes on. It does nothing for other events.
 func (n *Notify) KeepAgain(ctx context.Context, event string) error {
 	var hasBegun bool
-	err := n.Post.Store.QueryRowContext(ctx, `select exists (select 1 from watched_events
-		where event = $1 and kept != '')`, event).Scan(&hasBegun)
+	err := n.Post.Store.QueryRowContext(ctx, `select exists (select 1 from watched_events where event = $1
+		and case ballot when $2 then exists (select 1 from ballot_dates where event = $1) else kept != '' end)`,
+		event, ballotKeeps).Scan(&hasBegun)
 	if err != nil || !hasBegun {
 		return err
 	}
 	e, err := n.Post.Tickets.Catalog.Event(ctx, event, client.Strong())
 	if err != nil || !HasList(e) {
 		return err
+	}
+	if e.HasBallot {
+		return n.allot(ctx, e, nil)
 	}
 	_, special, err := n.readOpen(ctx, e)
 	if err != nil {

@@ -50,6 +50,8 @@ type look struct {
 	reminded  int64
 	dates     dates
 	list      list
+	stage     int           // of its ballot
+	reached   int64         // the highest rank that has had an offer
 	next      time.Duration // until it has to be looked at again
 	writes    []func(*sql.Tx) error
 }
@@ -58,9 +60,9 @@ type look struct {
 func (n *Notify) look(ctx context.Context, t *work.Task) (work.Next, error) {
 	l := &look{Notify: n, now: time.Now(), next: longestPause, isResold: t.Step == stepResold}
 	err := n.Post.Store.QueryRowContext(ctx, `select cancelled = 1, starts_at, hall, differs_at, reminded,
-		public_start, previous_start, sold_out_at, kept from watched_events where event = $1`, t.ID).
+		public_start, previous_start, sold_out_at, kept, ballot, reached from watched_events where event = $1`, t.ID).
 		Scan(&l.known.isCancelled, &l.known.startsAt, &l.known.hall, &l.differsAt, &l.reminded,
-			&l.dates.public, &l.dates.previous, &l.list.soldOutAt, &l.list.kept)
+			&l.dates.public, &l.dates.previous, &l.list.soldOutAt, &l.list.kept, &l.stage, &l.reached)
 	if err != nil {
 		return work.Next{}, err
 	}
@@ -68,11 +70,11 @@ func (n *Notify) look(ctx context.Context, t *work.Task) (work.Next, error) {
 	l.event, err = n.Post.Tickets.Catalog.Event(ctx, t.ID, client.Strong())
 	switch {
 	case client.CodeOf(err) == client.CodeUnknownEvent:
-		return work.Next{Step: work.Done, Write: forgetDeleted(t.ID)}, nil
+		return l.finish(ctx, t.ID, forgetDeleted(t.ID))
 	case err != nil:
 		return work.Next{}, err
 	case l.event.IsPast():
-		return work.Next{Step: work.Done, Write: forget(t.ID)}, nil
+		return l.finish(ctx, t.ID, forget(t.ID))
 	}
 	if l.is = knownOf(l.event); t.Step == stepLearn {
 		l.known = l.is
@@ -235,8 +237,8 @@ func suffix(template string, at time.Time) string {
 // write writes the notices, and what people know from now on.
 func (l *look) write(tx *sql.Tx) error {
 	known := store.Statement(`update watched_events set cancelled = $2, starts_at = $3, hall = $4, differs_at = $5,
-		reminded = $6, public_start = $7, previous_start = $8, keeps = $9, sold_out_at = $10, kept = $11
+		reminded = $6, public_start = $7, previous_start = $8, keeps = $9, sold_out_at = $10, kept = $11, reached = $12
 		where event = $1`, l.event.Key(), store.Bit(l.known.isCancelled), l.known.startsAt, l.known.hall, l.differsAt,
-		l.reminded, l.dates.public, l.dates.previous, store.Bit(l.list.keeps), l.list.soldOutAt, l.list.kept)
+		l.reminded, l.dates.public, l.dates.previous, store.Bit(l.list.keeps), l.list.soldOutAt, l.list.kept, l.reached)
 	return store.InOrder(known, store.InOrder(l.writes...), lookOnceMore(l.event.Key()))(tx)
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
@@ -27,6 +28,8 @@ type Notify struct {
 	// RefundAfter is how long after an event was cancelled elsewhere than on the staff's pages its buyers get their money
 	// back by themselves, besides Delay; 0 = when the box office cancels their orders.
 	RefundAfter time.Duration
+	// Ballots is set by Serve.
+	Ballots ballot.Line
 
 	watched catalog.Recent[struct{}] // events for which Watch has just succeeded
 }

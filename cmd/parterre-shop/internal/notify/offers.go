@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"database/sql"
@@ -41,7 +42,13 @@ const withOffer = ` from subscribers s join purchases p on p.purchase = s.offer 
 // tidyLine removes the people whose offers were paid or have passed. A person stays in line if the offer got no places,
 // if staff ended it, if the mail server took no mails meanwhile, or if the person had not asked for its places.
 func (l *look) tidyLine(ctx context.Context) error {
-	const over = `select s.offer` + withOffer + ` and (p.sold_at > 0 or p.step = 'failed')`
+	if l.stage != noBallot {
+		l.until(l.now.Add(listPause))
+		if err := l.tidyEntries(ctx, l.event.Key()); err != nil {
+			return err
+		}
+	}
+	const over = `select s.offer` + withOffer + ` and s.entry = '' and (p.sold_at > 0 or p.step = 'failed')`
 	ended, err := l.Post.Store.Texts(ctx, over, l.event.Key())
 	if err != nil || len(ended) == 0 {
 		return err
@@ -99,7 +106,7 @@ func (l *look) serveLine(ctx context.Context) error {
 	if isUnderWay || isEnding {
 		l.next = shortestPause
 	}
-	if err != nil || !waits || isUnderWay {
+	if err != nil || !waits && l.stage == noBallot || isUnderWay {
 		return err
 	}
 	if l.until(l.now.Add(listPause)); !l.event.OnSale() || l.event.OpensAt() != nil {
@@ -113,27 +120,42 @@ func (l *look) serveLine(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return l.offerInOrder(ctx, free)
+	r := &round{free, map[Wish]int{}, time.Now()}
+	if l.stage != noBallot {
+		if isDone, err := l.offerByRank(ctx, r); !isDone {
+			return err
+		}
+	}
+	return l.offerInOrder(ctx, r)
 }
+
+// round is one pass through a line.
+type round struct {
+	free     *catalog.Vacancies
+	failures map[Wish]int
+	began    time.Time
+}
+
+// mostTries is how many offers for one wish may fail in a round.
+const mostTries = 3
 
 // offeredFrom are the allotments whose places the line gets.
 var offeredFrom = []string{catalog.Waiting, "open"}
 
 // waiter is a person in line.
 type waiter struct {
-	id, language string
-	created      int64
+	id, language, entry string
+	created, rank       int64
 	Wish
 }
 
 // offerInOrder goes through the line, and offers each person the places that fit, until no places are left.
-func (l *look) offerInOrder(ctx context.Context, free *catalog.Vacancies) error {
-	const atOnce, mostTries = 500, 3
+func (l *look) offerInOrder(ctx context.Context, r *round) error {
+	const atOnce = 500
 	next := `select s.subscriber, s.language, s.created, ` + wishColumns + inLine + ` and s.quantity <= $2
 		and (s.created, s.subscriber) > ($3, $4) order by s.created, s.subscriber limit $5`
-	failures, began := map[Wish]int{}, time.Now()
-	for last := (waiter{}); free.Count() > 0; {
-		rows := l.Post.Store.Rows(ctx, next, l.event.Key(), free.Count(), last.created, last.id, atOnce)
+	for last := (waiter{}); r.free.Count() > 0; {
+		rows := l.Post.Store.Rows(ctx, next, l.event.Key(), r.free.Count(), last.created, last.id, atOnce)
 		people, err := store.All(rows, func(w *waiter) []any {
 			return append([]any{&w.id, &w.language, &w.created}, w.fields()...)
 		})
@@ -141,44 +163,62 @@ func (l *look) offerInOrder(ctx context.Context, free *catalog.Vacancies) error 
 			return err
 		}
 		for _, last = range people {
-			for ; failures[last.Wish] < mostTries; failures[last.Wish]++ {
-				places := last.choose(l.event, free)
-				if len(places.Tickets)+len(places.Areas) == 0 {
-					failures[last.Wish] = mostTries
-					break
-				}
-				p, err := l.offer(ctx, &last, places)
-				if errors.Is(err, sql.ErrNoRows) { // the person has just left the line
-					break
-				}
-				if err != nil || p.Step != work.Failed && p.Hold == "" || time.Since(began) > offerTime {
-					l.next = shortestPause // if the core has not answered, the places may be anybody's
-					return err
-				}
-				if take(free, places); p.Step != work.Failed {
-					break
-				}
-				if err := l.tidyLine(ctx); err != nil { // a buyer was faster, or the places are not to be had like that
-					return err
-				}
+			if goesOn, err := l.serve(ctx, r, &last); !goesOn {
+				return err
 			}
 		}
 	}
 	return nil
 }
 
+// serve offers a person the places that fit, if there are any. It reports whether the round goes on.
+func (l *look) serve(ctx context.Context, r *round, to *waiter) (goesOn bool, _ error) {
+	for ; r.failures[to.Wish] < mostTries; r.failures[to.Wish]++ {
+		places := to.choose(l.event, r.free)
+		if len(places.Tickets)+len(places.Areas) == 0 {
+			r.failures[to.Wish] = mostTries
+			break
+		}
+		p, err := l.offer(ctx, to, places)
+		if errors.Is(err, sql.ErrNoRows) { // the person has just left the line, or has another purchase
+			break
+		}
+		if err != nil || p.Step != work.Failed && p.Hold == "" || time.Since(r.began) > offerTime {
+			l.next = shortestPause // if the core has not answered, the places may be anybody's
+			return false, err
+		}
+		if take(r.free, places); p.Step != work.Failed {
+			break
+		}
+		if err := l.tidyLine(ctx); err != nil { // a buyer was faster, or the places are not to be had like that
+			return false, err
+		}
+	}
+	return true, nil
+}
+
 // offer begins the purchase that keeps some places for a person.
-func (l *look) offer(ctx context.Context, to *waiter, places client.Selection) (*sale.Purchase, error) {
+func (l *look) offer(ctx context.Context, to *waiter, places client.Selection) (_ *sale.Purchase, err error) {
 	shop, p := l.Post.Tickets.Sale, &sale.Purchase{ID: rand.Text(), Event: l.event.Key(), Language: to.language}
 	p.Request.TypedSeats, p.Request.Areas = places.Tickets, places.Areas
 	p.Request.Allotments, p.Request.Override = offeredFrom, true // nobody in line has a pass for a waiting room
 	p.Request.KeepUntil = offerEnds(time.Now().In(l.Post.Tickets.Words("").At(l.event.Zone).Zone()), l.event).UnixMilli()
-	err := shop.Offer(ctx, p, func(tx *sql.Tx) (bool, error) {
+	claimEntry := func(*sql.Tx) (bool, error) { return true, nil }
+	if p.Request.Entry = to.entry; to.entry != "" {
+		if p.ID, claimEntry, err = l.Ballots.NextOffer(ctx, to.entry); err != nil {
+			return nil, err
+		}
+	}
+	err = shop.Offer(ctx, p, func(tx *sql.Tx) (bool, error) {
+		if waits, err := claimEntry(tx); !waits {
+			return false, err
+		}
 		return store.Changed(tx.Exec(`update subscribers set offer = $2 where subscriber = $1 and offer = ''`, to.id, p.ID))
 	})
-	if err != nil {
-		return nil, err
+	if err != nil || !p.IsNew {
+		return nil, cmp.Or(err, sql.ErrNoRows)
 	}
+	l.reached = max(l.reached, to.rank)
 	return shop.Find(ctx, p.ID)
 }
 
@@ -225,7 +265,11 @@ func (n *Notify) prepareOffer(ctx context.Context, x *notice) (err error) {
 func (n *Notify) mailOffer(x *notice) (*mail.Msg, error) {
 	o, w := x.order, x.words.At(x.of.Zone)
 	m := post.NewMail(w, w.T("news_offer", x.of.TitleIn(w.Lang)))
-	m.Say(w.T("news_offer_text"), w.T("offer_until", w.InSentence(new(time.UnixMilli(o.PayUntil)))))
+	turn := w.T("news_offer_text")
+	if o.Request.Entry != "" {
+		turn = w.T("offer_of_ballot")
+	}
+	m.Say(turn, w.T("offer_until", w.InSentence(new(time.UnixMilli(o.PayUntil)))))
 	if x.of.TraitsOf(o.Lines[0].Places).Has(catalog.Apart) {
 		m.Say(w.T("offer_apart"))
 	}

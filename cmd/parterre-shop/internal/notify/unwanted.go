@@ -13,7 +13,7 @@ import (
 // unsold: places that need a special wish, and all places while the event is not sold out. keepPlaces takes them again
 // once they are sold.
 func (l *look) openUnwanted(ctx context.Context) error {
-	if !l.event.OnSale() {
+	if !l.event.OnSale() || l.stage == ballotKeeps {
 		return nil
 	}
 	free, err := l.Post.Tickets.Catalog.Vacancies(ctx, l.event, client.Strong(), client.TakingFrom(catalog.Waiting))
@@ -28,7 +28,11 @@ func (l *look) openUnwanted(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, w := range wishes {
+	ofEntries, err := l.enteredWishes(ctx)
+	if err != nil {
+		return err
+	}
+	for _, w := range append(wishes, ofEntries...) {
 		if !w.leavesAny(l.event, free) {
 			return nil
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -14,6 +15,7 @@ type Wish struct {
 	Category    string // "" = any
 	Wheelchairs int    // how many of the places are wheelchair places
 	Accepts     catalog.Traits
+	isRanked    bool // it is of a ballot's entry
 }
 
 // wishColumns are the columns of the subscriber s that Wish.fields reads.
@@ -121,7 +123,7 @@ func count(seats []catalog.Seat, t catalog.Traits) (n int) {
 }
 
 // together returns the best neighbours among some seats, or nil. They come from an end of the shortest run of free
-// seats, so that the next parties can sit together, too.
+// seats, so that the next parties can sit together, too. An entry gets the best end that leaves no single seat.
 func (w Wish) together(seats []catalog.Seat) (best []catalog.Seat) {
 	var least []int
 	for len(seats) > 0 {
@@ -141,6 +143,9 @@ func (w Wish) together(seats []catalog.Seat) (best []catalog.Seat) {
 			}
 			cost := []int{
 				count(block, catalog.Restricted), companions, min(at, length-at-w.Quantity), length, block[w.Quantity/2].Rank,
+			}
+			if w.isRanked {
+				cost[3] = store.Bit(length == w.Quantity+1)
 			}
 			if best == nil || slices.Compare(cost, least) < 0 {
 				best, least = block, cost

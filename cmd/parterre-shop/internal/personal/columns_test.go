@@ -80,11 +80,12 @@ var harmless = map[string]string{
 	"subscribers": "topic event purchase language created confirmed told lane place quantity category offer " +
 		"wheelchairs accepts rank entry",
 	"ballots": queue + "ballot opens closes draws offer_hours members_only count closed_at beacon_round " +
-		"earlier_rounds signature",
+		"earlier_rounds signature lined ranks_told",
 	"ballot_dates": "event ballot begins cancelled told",
-	"entries":      "ballot number state dates quantity category language created mailed offer aside_for aside_at",
-	"entry_mails":  queue + "mail template event",
-	"set_aside":    "ballot number",
+	"entries": "ballot number state dates quantity category language created mailed offer aside_for aside_at " +
+		"offers refusals",
+	"entry_mails": queue + "mail template event",
+	"set_aside":   "ballot number",
 	"tickets": "event order_id ticket kind place category price sold_at cancelled_at ticket_type fees cancelled_why " +
 		"counted allotment",
 	"till_counts":        "till currency counted",
@@ -92,7 +93,7 @@ var harmless = map[string]string{
 	"transfer_purchases": "transfer purchase",
 	"vat_rates":          "scope category rate",
 	"watched_events": queue + "event stale cancelled starts_at hall differs_at reminded public_start previous_start " +
-		"keeps sold_out_at kept",
+		"keeps sold_out_at kept ballot reached",
 	"webhook_endpoints": "endpoint failing_since off_at off_reason",
 	"webhook_positions": "endpoint event revision failures next_attempt",
 }

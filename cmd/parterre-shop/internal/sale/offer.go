@@ -17,12 +17,12 @@ const ReasonOfferEnded = "offer_ended"
 func (p *Purchase) IsOffer() bool { return p.Request.KeepUntil != 0 }
 
 // Offer begins a purchase for a person on a waiting list, whose places stay held until Request.KeepUntil. claim runs in
-// the transaction that begins it, and reports whether the person still waits.
+// the transaction that begins it, and reports whether the person still waits. It sets IsNew.
 func (s *Sale) Offer(ctx context.Context, p *Purchase, claim func(*sql.Tx) (bool, error)) error {
 	return s.change(ctx, p.ID, func(tx *sql.Tx) error {
 		waits, err := claim(tx)
-		if err == nil && waits {
-			_, err = insert(tx, p, Hold)
+		if p.IsNew = false; err == nil && waits {
+			p.IsNew, err = insert(tx, p, Hold)
 		}
 		return err
 	})

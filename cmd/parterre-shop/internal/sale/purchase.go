@@ -50,6 +50,8 @@ type Request struct {
 	WaivesFee bool `json:"waives_fee,omitempty"`
 	// KeepUntil is when an offer of the waiting list ends; 0 = it is no offer.
 	KeepUntil int64 `json:"keep_until,omitempty"`
+	// Entry is the entry of a ballot whose offer this is.
+	Entry string `json:"entry,omitempty"`
 	// Take are tickets of another order, which passes them on.
 	Take []string `json:"take,omitempty"`
 	// Instead is a purchase whose tickets are given back once this one is paid: see [Purchase.Replace].

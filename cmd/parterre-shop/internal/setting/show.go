@@ -34,6 +34,8 @@ type Show struct {
 	Kind   Kind
 	// HadDate reports whether the public has ever seen a date of the event.
 	HadDate bool
+	// HasBallot reports whether a ballot sells the event. Then Keep is the time of its offers.
+	HasBallot bool
 	// IsLaunching reports whether the sale is open for a share of the visitors only: see Share.
 	IsLaunching bool
 	// AllotmentLog has the changes that staff made to the event's allotments, as JSON.
@@ -180,16 +182,22 @@ func readShows(ctx context.Context, s *store.Store, which string, values ...any)
 	return all, all.addPictures(ctx, s, which, values...)
 }
 
-// noteDates marks the events that package notify has seen with a date.
+// noteDates marks the events that package notify has seen with a date, and the dates of ballots.
 func (all Shows) noteDates(ctx context.Context, s *store.Store, which string, values ...any) error {
-	events, err := s.Texts(ctx,
-		`select event from watched_events where (public_start != 0 or previous_start != 0) and `+which, values...)
-	for _, event := range events {
+	for scan := range s.Rows(ctx, `select event, public_start != 0 or previous_start != 0, coalesce((select b.offer_hours
+		from ballot_dates d join ballots b on b.ballot = d.ballot where w.ballot != 0 and d.event = w.event), 0)
+		from watched_events w where `+which, values...) {
+		event, hadDate, hours := "", false, 0
+		if err := scan(&event, &hadDate, &hours); err != nil {
+			return err
+		}
 		sh := all[event]
-		sh.HadDate = true
+		if sh.HadDate, sh.HasBallot = hadDate, hours > 0; sh.HasBallot {
+			sh.Keep = time.Duration(hours) * time.Hour
+		}
 		all[event] = sh
 	}
-	return err
+	return nil
 }
 
 // Save writes some columns of a scope, and leaves its other columns as they are.

@@ -34,6 +34,11 @@ func (v *visit) showCart(page *orderPage) (err error) {
 			return err
 		}
 	}
+	if page.Request.Entry != "" {
+		if page.Buyer, err = v.Notify.Entrant(v.r.Context(), page.Purchase); err != nil {
+			return err
+		}
+	}
 	known := page.Buyer
 	if known.Mail == "" && page.Exchange != nil {
 		if known, err = v.Sale.Buyer(v.r.Context(), page.Request.Instead); err != nil {

@@ -280,6 +280,13 @@ func (v *visit) checkOut(p *sale.Purchase) error {
 	}
 	v.keepTyped()
 	who, wrong := readPerson(v.r, v.Post)
+	if p.Request.Entry != "" {
+		entrant, err := v.Notify.Entrant(v.r.Context(), p)
+		if entrant.Mail == "" {
+			return cmp.Or[error](err, errNotFound)
+		}
+		who, wrong = entrant, ""
+	}
 	if isNew, err := v.hasNewTotal(p); err != nil {
 		return err
 	} else if isNew {

@@ -88,6 +88,27 @@ var waitingTexts = table{
 		"Elles sont réservées jusqu’au %s. Ensuite, elles vont à la personne suivante et vous quittez la liste.",
 	},
 	"offer_button": {"Buy the tickets", "Tickets kaufen", "Acheter les billets"},
+	"offer_of_ballot": {
+		"It is your turn in the ballot. Only you can buy these tickets. If you let them pass, your entry ends.",
+		"Sie sind in der Verlosung an der Reihe. Nur Sie können diese Plätze kaufen. Tun Sie es nicht, endet Ihre Anmeldung.",
+		"C’est votre tour au tirage au sort. Ces places sont pour vous. Sans achat, votre inscription prend fin.",
+	},
+	"offer_fixed": {
+		"Name and address are those of your entry in the ballot, and cannot be changed here.",
+		"Name und Adresse stammen aus Ihrer Anmeldung zur Verlosung und lassen sich hier nicht ändern.",
+		"Le nom et l’adresse sont ceux de votre inscription au tirage au sort et ne peuvent pas être modifiés ici.",
+	},
+	"entry_mail_rank": {"Your rank in the ballot: %s", "Ihr Rang in der Verlosung: %s", "Votre rang au tirage : %s"},
+	"entry_mail_rank_text": {
+		"The ballot is drawn, and you have rank %s of %s. We cannot offer you tickets yet.",
+		"Die Verlosung ist gezogen, und Sie haben Rang %s von %s. Wir können Ihnen noch keine Plätze anbieten.",
+		"Le tirage a eu lieu et vous avez le rang %s sur %s. Nous ne pouvons pas encore vous proposer de places.",
+	},
+	"entry_mail_rank_next": {
+		"You stay in line. Tickets that become free are offered by rank, and we email you when it is your turn.",
+		"Sie bleiben auf der Liste. Freie Plätze werden nach Rang angeboten. Wir schreiben Ihnen, wenn Sie dran sind.",
+		"Vous restez sur la liste. Les places libérées sont proposées par rang. Nous vous écrirons à votre tour.",
+	},
 	"offer_no_text": {
 		"If you do not want these tickets, the next person gets them at once, and you leave the list.",
 		"Möchten Sie die Plätze nicht, erhält sie sofort die nächste Person, und Sie verlassen die Liste.",

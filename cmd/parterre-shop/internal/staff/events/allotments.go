@@ -125,6 +125,9 @@ func openAllotment(v *desk.Visit, e *catalog.Event) error {
 			v.T("Anybody can buy these at once: %s.", v.Count(free, "seat")),
 			v.T("The shop forgets which seats were in the allotment."),
 		}
+		if e.HasBallot && name != catalog.Waiting {
+			effects[0] = v.T("While the ballot keeps seats, these go to its line first.")
+		}
 		if isForLater(v) {
 			effects = append(effects, v.T("The same is done for all later performances."))
 		}
@@ -134,6 +137,9 @@ func openAllotment(v *desk.Visit, e *catalog.Event) error {
 		return err
 	}
 	note := v.T("The seats of “%s” are open to everybody.", name)
+	if e.HasBallot && name != catalog.Waiting {
+		note = v.T("While the ballot keeps seats, these go to its line first.")
+	}
 	return doneWithLater(v, e, v.EventPath("/allotments"), note, func(_, date *catalog.Event) error {
 		return v.Planner.OpenPlaces(v.R.Context(), date, name, true)
 	})

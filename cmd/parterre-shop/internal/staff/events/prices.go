@@ -94,6 +94,9 @@ func setPrices(v *desk.Visit, e *catalog.Event) error {
 	if settings.MaxPlacesPerHold, err = readLimit(v, e); err != nil {
 		return err
 	}
+	if err := e.CheckPrices(&settings); err != nil {
+		return err
+	}
 	advice, err := checkSeasons(v, e, settings.TicketTypes)
 	if err != nil {
 		return err
