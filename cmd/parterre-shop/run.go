@@ -175,6 +175,7 @@ func (c *config) run(ctx context.Context) error {
 		"copying sales":           func(ctx context.Context) { past.stopFor(copier.Run(ctx)) },
 		"sending analytics":       c.analytics.Run,
 		"indexing names":          first.Sale.IndexNames,
+		"indexing mailboxes":      first.Sale.IndexMailboxes,
 		"converting lengths":      func(ctx context.Context) { convertLengths(ctx, first.Tickets.Catalog, c.log) },
 		"forgetting expired data": func(ctx context.Context) { forgetDaily(ctx, db, first.Tickets.Catalog, c.log) },
 	} {
@@ -226,7 +227,7 @@ func (all *editions) assemble(db *store.Store, ch *choices, mails *post.Post) (*
 	}
 	ballots := &ballot.Ballots{Post: mails, Log: c.log, Source: c.beacon, Delay: c.notify.Delay}
 	news.Serve(ballots)
-	tickets.Sale.BeforeSale = news.Watch
+	tickets.Sale.BeforeSale, tickets.LineTakes = news.Watch, news.LineTakes
 	settings := &venue.House{
 		Post: mails, Given: c.sources(all.ofFiles), Usual: c.usualValues(all.ofFiles), IsClosed: ch.isClosed,
 		Stripe: c.payments.stripe, Dial: c.dialMail, Resolver: c.dns,
@@ -283,7 +284,7 @@ func (c *config) ticketsOf(events *catalog.Catalog, ch *choices) *ticket.Maker {
 	}
 	m.Sale = &sale.Sale{
 		Pay: ch.provider, Former: ch.former, IsOffline: ch.isOffline,
-		Store: events.Store, Core: c.core, Log: c.log, Grace: grace, Look: look,
+		Store: events.Store, Core: c.core, Log: c.log, Grace: grace, Look: look, LimitOf: events.LimitOf,
 		Zone: ch.zone, NameLine: m.NameLine, MayReturn: m.MayReturn, MayWaive: m.Catalog.MayWaiveFees,
 		Rules:  sale.Rules{Window: 10 * time.Minute, AskBank: 3, Refuse: 20, RefuseAddress: c.perAddress},
 		Return: func(link string) string { return m.URL + "/o/" + link + "/paid" },

@@ -35,6 +35,7 @@ type Catalog struct {
 	vacancies  Recent[Traits]
 	allotments Recent[*client.Allotments]
 	stocks     Recent[map[string]*Stock]
+	limits     Recent[int]
 	mayPrice   Recent[bool]
 	mayWaive   Recent[bool]
 	charts     Recent[*Chart] // by name and hash of the layout
@@ -308,6 +309,17 @@ func (c *Catalog) WithChart(ctx context.Context, listed *Event) (_ *Event, err e
 		e.Chart, err = c.chart(ctx, &e.Event)
 	}
 	return &e, err
+}
+
+// LimitOf returns the cached limit for each person at an event; 0 = it has none. It does not use the database.
+func (c *Catalog) LimitOf(ctx context.Context, event string) (int, error) {
+	return c.limits.Read(ctx, event, recent, func(ctx context.Context) (int, error) {
+		e, err := c.Core.Event(ctx, event)
+		if err != nil {
+			return 0, err
+		}
+		return e.MaxPlacesPerBuyer, nil
+	})
 }
 
 // Allotments returns the cached allotments of an event.

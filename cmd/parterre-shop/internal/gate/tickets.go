@@ -80,13 +80,24 @@ func (g *Gates) found(ctx context.Context, q *sale.Query, all []Entry) ([]Entry,
 	}), err
 }
 
-func (g *Gates) addBuyers(ctx context.Context, event string, tickets []Entry) error {
-	const query = `select purchase, name from people where purchase in (select buyer from orders where event = $1)`
-	buyers, err := g.Store.UnsealAll(ctx, "name", query, event)
-	names := map[string]string{}
+// Buyers returns the names of an event's buyers by their purchases: only the name for an order, unless order is "".
+func (g *Gates) Buyers(ctx context.Context, event, order string) (names map[string]string, err error) {
+	const query = `select purchase, name from people where purchase in (select buyer from orders where event = $1`
+	var buyers []store.Unsealed
+	if order == "" {
+		buyers, err = g.Store.UnsealAll(ctx, "name", query+`)`, event)
+	} else {
+		buyers, err = g.Store.UnsealAll(ctx, "name", query+` and order_id = $2)`, event, order)
+	}
+	names = map[string]string{}
 	for _, buyer := range buyers {
 		names[buyer.Row] = buyer.Text
 	}
+	return names, err
+}
+
+func (g *Gates) addBuyers(ctx context.Context, event string, tickets []Entry) error {
+	names, err := g.Buyers(ctx, event, "")
 	for i := range tickets {
 		tickets[i].Buyer = names[tickets[i].Owner]
 	}

@@ -203,8 +203,8 @@ func (p *Planner) copyTexts(model *catalog.Event, to string) error {
 		setting.TextsColumn, setting.KindColumn, setting.ZoneColumn, setting.LastsColumn, setting.PlaceColumn)
 }
 
-// CopyPrices gives a date the prices, ticket types and fees of a model, and a limit for one order unless that is nil.
-func (p *Planner) CopyPrices(ctx context.Context, model *catalog.Event, event string, limit *int) error {
+// CopyPrices gives a date the prices, ticket types and fees of a model, and the limits that some settings have.
+func (p *Planner) CopyPrices(ctx context.Context, model *catalog.Event, event string, limits *client.Settings) error {
 	date, err := p.Catalog.Event(ctx, event, client.Strong())
 	switch {
 	case err != nil:
@@ -226,7 +226,8 @@ func (p *Planner) CopyPrices(ctx context.Context, model *catalog.Event, event st
 	}
 	_, err = p.core.PatchEvent(ctx, event, client.Settings{
 		Prices: model.Prices, TicketTypes: types, Fees: append([]client.Fee{}, model.Fees...),
-		MaxPlacesPerHold: limit, IfVersion: date.Version, // a subscription may be adding its type
+		MaxPlacesPerHold: limits.MaxPlacesPerHold, MaxPlacesPerBuyer: limits.MaxPlacesPerBuyer,
+		IfVersion: date.Version, // a subscription may be adding its type
 	})
 	return err
 }

@@ -11,13 +11,14 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 const (
-	// remindBefore is how long before an event its buyers are reminded.
-	remindBefore = 24 * time.Hour
+	// remindBefore is how long before an event its buyers are reminded. That mail brings bound tickets' codes.
+	remindBefore = ticket.CodesBefore
 	// An event is checked after each change that the cluster reports. The pauses catch changes that it did not report.
 	longestPause  = 6 * time.Hour
 	shortestPause = time.Second
@@ -225,8 +226,8 @@ func (l *look) tellBuyers(template string, since time.Time) {
 		)
 		select name || cast($4 as text), 'send', cast($5 as bigint), cast($5 as bigint), cast($1 as text),
 			cast($6 as text), purchase, subscriber from receivers where true on conflict do nothing`
-	l.later(write, l.event.Key(), since.UTC(), store.Bit(template == newsReminder), suffix(template, l.now),
-		l.now.UnixMilli(), template)
+	l.later(write, l.event.Key(), since.UTC(), store.Bit(template == newsReminder && !l.event.IsBound),
+		suffix(template, l.now), l.now.UnixMilli(), template)
 }
 
 // suffix returns the suffix that turns a recipient's name into a notice's name.

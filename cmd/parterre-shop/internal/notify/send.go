@@ -151,6 +151,9 @@ func (n *Notify) prepareOrder(ctx context.Context, x *notice, lang string) (err 
 		}
 		return err
 	}
+	if x.template == newsReminder && x.tickets[0].IsEarly && time.Since(time.UnixMilli(x.created)) < time.Minute {
+		return errStale // or this shop's clock is behind: the mail must bring the codes
+	}
 	// An event that was deleted may be made again under its name. The old event's tickets are still in our tables.
 	order, _, _ := strings.Cut(x.tickets[0].Name, "-")
 	if _, err = n.Post.Tickets.Sale.Core.Order(ctx, x.event, order); client.CodeOf(err) == client.CodeUnknownOrder {

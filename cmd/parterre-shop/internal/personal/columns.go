@@ -12,6 +12,7 @@ const (
 	BankDraft    = time.Hour
 	greeting     = 90 * day // the buyer's mail has the sheet for good
 	openTransfer = 365 * day
+	longSale     = 365 * day
 	note         = 2 * 365 * day
 	books        = 11 * 366 * day // they must be kept for ten years after the end of their year
 )
@@ -129,9 +130,13 @@ var removable = []data{
 		remove: `update purchases set origin = '', card = ''`, whose: bought,
 		expired: `(origin != '' or card != '') and created < $2`, lasts: Briefly,
 	},
+	{ // a limit for each person needs them while its event is on sale
+		table: "counted_as", key: "purchase", columns: "mailbox card", remove: `delete from counted_as`,
+		whose: `(mailbox = $1 or ` + bought + `)`, expired: `at < $2`, lasts: longSale,
+	},
 	{
-		table: "people", key: "purchase", columns: "name mail mail_hash address", remove: `delete from people as own`,
-		whose: byMail, lasts: Briefly,
+		table: "people", key: "purchase", columns: "name mail mail_hash mailbox address",
+		remove: `delete from people as own`, whose: byMail, lasts: Briefly,
 		expired: unsold + ` and not exists (select 1 from money_cases c
 			where c.purchase = own.purchase and c.settled_at = 0)`,
 	},

@@ -47,6 +47,7 @@ var harmless = map[string]string{
 	"orders":         "event order_id state confirmed_at fees counted",
 	"exchanges":      "purchase place event order_id version tickets prices fees at",
 	"payments":       "payment purchase at means amount currency till corrects closing booked rounding source",
+	"counted_as":     "purchase at",
 	"people":         "purchase indexed",
 	"pictures":       "picture scope place width height small medium jpeg",
 	"positions":      "partition_number position complete_until",
@@ -69,7 +70,7 @@ var harmless = map[string]string{
 	"shop":                "one name invoices account closed_until books_opened opening fingerprints recovering backed_up",
 	"shop_schema_version": "one version",
 	"shows": "scope colour picture terms sponsor zone minutes percent date_of kind texts place age questions " +
-		"reason returns_until allotments keep is_elapsed",
+		"reason returns_until allotments keep is_elapsed bound",
 	"sightings":      "sighting transfer at marks",
 	"staff_actions":  "action purchase at what what_parts",
 	"staff_links":    queue + "link kind guesses until",

@@ -68,15 +68,21 @@ func (p *Post) handOver(ctx context.Context, m *Mail, r *report) error {
 	default:
 		m.Say(r.T("mail_changed_text"))
 	}
+	if r.HasBound() {
+		m.Say(r.BoundRules()...)
+	}
 	if err := m.Tickets(r.Order, r.Tickets); err != nil {
 		return err
 	}
 	if r.template == sale.MailTickets || r.template == sale.MailExchanged {
 		m.Sum(sumOf(r.Order)...)
 	}
-	err := p.Attach(ctx, m, r.Order)
+	err, plans := p.Attach(ctx, m, r.Order), "mail_plans"
+	if r.HasBound() {
+		plans = "return_until"
+	}
 	if until, can := p.Tickets.ReturnUntil(r.Order); can {
-		m.Note(r.T("mail_plans", r.InSentence(until))+r.OtherDeadlines(until), "", "")
+		m.Note(r.T(plans, r.InSentence(until))+r.OtherDeadlines(until), "", "")
 	}
 	return err
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
@@ -58,13 +59,17 @@ func TestAPurchaseHasFewStatementsAndTransactions(t *testing.T) {
 	const mostStatements, mostTransactions = 31, 9
 	w, ctx := newWorldAt(t, shoptest.StartSecondNode(t)), t.Context()
 	c := &counter{w, w.shop(t, http.DefaultTransport), t, "p1"}
+	c.LimitOf = (&catalog.Catalog{Core: c.Core, Store: c.Store}).LimitOf // the event has none
 	statements, transactions := sqlcount.Statements.Load(), sqlcount.Transactions.Load()
-	c.must(c.Start(ctx, newPurchase(c.id)))
+	p := newPurchase(c.id)
+	c.must(c.Start(ctx, p))
+	c.must(c.CheckLimit(ctx, p, "ann@buyer.test"))
 	c.must(c.Checkout(ctx, c.id, sale.Person{Name: "Ann", Mail: "ann@buyer.test"}))
 	c.bank.Pay(c.now().Payment, fake.Good)
 	c.must(c.TakeHint(ctx, pay.Hint{Purchase: c.id}))
 	c.must(c.LookAtPayment(ctx, c.id))
 	statements, transactions = sqlcount.Statements.Load()-statements, sqlcount.Transactions.Load()-transactions
+	t.Log(statements, "statements in", transactions, "transactions")
 	if step := c.now().Step; step != work.Done || statements > mostStatements || transactions > mostTransactions {
 		t.Errorf("%s after %d statements in %d transactions", step, statements, transactions)
 	}

@@ -1,6 +1,7 @@
 package sale
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"database/sql"
@@ -37,7 +38,15 @@ func (s *Sale) CorrectAddress(ctx context.Context, p *Purchase, address, next st
 	if err != nil || who.Mail == address {
 		return err
 	}
-	edition, err := s.sendTo(ctx, p.ID, address, next, p.countCorrection)
+	tickets, err := s.Tickets(ctx, p)
+	if err = cmp.Or(err, s.checkUnbound(ctx, p, namesOf(tickets))); err != nil {
+		return err
+	}
+	keepLimit, err := s.limitCorrection(ctx, p, who.Mail, address)
+	if err != nil {
+		return err
+	}
+	edition, err := s.sendTo(ctx, p.ID, address, next, store.InOrder(p.countCorrection, keepLimit))
 	if err == nil {
 		p.Edition = edition
 	}

@@ -39,6 +39,8 @@
 // and with the cart: when the cart is filled, and again on the orders before money is taken. A use of a code belongs to
 // a ticket, and an exchange borrows it only from a ticket that it cancels.
 //
+// A limit for each person is counted in the transaction that writes confirm (limit.go).
+//
 // Money outside the provider is a list of [Payment] rows: cash, card terminal, bank and gift cards. The provider is
 // asked for the total less that list, and what a purchase owes follows from it. All that lies in the shop's own tables
 // is taken in the transaction that writes a step, and given back in the transaction that writes failed.

@@ -95,9 +95,11 @@ func (l *Line) GoesWith(other *Line) bool {
 }
 
 // Names returns the names of the tickets.
-func (x *Exchange) Names() (names []string) {
-	for i := range x.Tickets {
-		names = append(names, x.Tickets[i].Name)
+func (x *Exchange) Names() []string { return namesOf(x.Tickets) }
+
+func namesOf(tickets []Ticket) (names []string) {
+	for i := range tickets {
+		names = append(names, tickets[i].Name)
 	}
 	return names
 }

@@ -3,7 +3,6 @@ package sale
 import (
 	"context"
 	"database/sql"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
@@ -175,18 +175,32 @@ func (s *Sale) addNameWords(tx *sql.Tx, purchase, name string) error {
 // IndexNames rewrites name_words for the names that earlier versions stored, a few at a time, until all are done or ctx
 // ends. Meanwhile a search reads every name that is not indexed: its results are the same, but it is slower.
 func (s *Sale) IndexNames(ctx context.Context) {
+	s.index(ctx, "names", s.indexName, func(most int) ([]string, error) {
+		return s.Store.Texts(ctx, `select purchase from people where indexed = 0 limit $1`, most)
+	})
+}
+
+// index calls write for the purchases that find returns, a few at a time, until none is left or ctx ends.
+func (s *Sale) index(
+	ctx context.Context, what string, write func(*sql.Tx, string) error, find func(most int) ([]string, error),
+) {
 	const atOnce, pause, afterError = 100, 20 * time.Millisecond, time.Minute
 	for {
-		ids, err := s.Store.Texts(ctx, `select purchase from people where indexed = 0 limit $1`, atOnce)
+		ids, err := find(atOnce)
 		if err == nil && len(ids) == 0 {
 			return
 		}
-		if err == nil {
-			err = s.Store.Tx(func(tx *sql.Tx) error { return s.indexNames(tx, ids) })
+		if slices.Sort(ids); err == nil { // sorted, so that two shops lock the rows in the same order
+			err = s.Store.Tx(func(tx *sql.Tx) (err error) {
+				for i := 0; i < len(ids) && err == nil; i++ {
+					err = write(tx, ids[i])
+				}
+				return err
+			})
 		}
 		wait := pause
 		if err != nil && ctx.Err() == nil {
-			s.Log.Warn("names were not indexed; trying again in a minute", "error", err)
+			s.Log.Warn(what+" were not indexed; trying again in a minute", "error", err)
 			wait = afterError
 		}
 		if work.Sleep(ctx, wait) != nil {
@@ -195,23 +209,15 @@ func (s *Sale) IndexNames(ctx context.Context) {
 	}
 }
 
-func (s *Sale) indexNames(tx *sql.Tx, ids []string) error {
-	for _, id := range slices.Sorted(slices.Values(ids)) { // sorted, so that two shops lock the rows in the same order
-		var sealed []byte
-		err := tx.QueryRow(`update people set indexed = 1 where purchase = $1 returning name`, id).Scan(&sealed)
-		if errors.Is(err, sql.ErrNoRows) { // erased meanwhile
-			continue
-		}
-		if err != nil {
-			return err
-		}
-		name, err := s.Store.Unseal(sealed, "name", id)
-		if err == nil {
-			err = s.writeNameWords(tx, id, name)
-		}
-		if err != nil {
-			return err
-		}
+func (s *Sale) indexName(tx *sql.Tx, id string) error {
+	var sealed []byte
+	err := tx.QueryRow(`update people set indexed = 1 where purchase = $1 returning name`, id).Scan(&sealed)
+	if err != nil {
+		return store.Optional(err) // erased meanwhile
 	}
-	return nil
+	name, err := s.Store.Unseal(sealed, "name", id)
+	if err != nil {
+		return err
+	}
+	return s.writeNameWords(tx, id, name)
 }

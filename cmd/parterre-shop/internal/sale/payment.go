@@ -97,7 +97,7 @@ func (s *Sale) lookAgain(p *Purchase, step string) work.Next {
 	return work.Next{Step: step, Wait: wait, Write: hurryIfStale}
 }
 
-// paid goes on to the core, unless the card looks stolen: then the money is not taken.
+// paid goes on to the core, unless the card looks stolen or a limit is exceeded: then the money is not taken.
 func (s *Sale) paid(ctx context.Context, p *Purchase, money *pay.Payment) (work.Next, error) {
 	risk, err := s.assessCard(ctx, money)
 	if err != nil {
@@ -107,7 +107,7 @@ func (s *Sale) paid(ctx context.Context, p *Purchase, money *pay.Payment) (work.
 		return p.refuse(risk), nil
 	}
 	p.justPaid = money
-	return work.Next{Step: Confirm, Update: withStep(`card = $8, stale = 0`, money.Card)}, nil
+	return s.admit(ctx, p, money.Card, work.Next{Step: Confirm, Update: withStep(`card = $8, stale = 0`, money.Card)})
 }
 
 // paymentFor returns the payment of a purchase for which the provider should have an amount. The provider limits

@@ -35,6 +35,8 @@ type world struct {
 	store *store.Store
 	bank  *fake.Provider
 	url   string // the bank's
+
+	hasLimits bool // its shops read the limits for each person
 }
 
 func newWorld(t *testing.T) *world {
@@ -64,11 +66,15 @@ func (w *world) shop(t *testing.T, network http.RoundTripper) *sale.Sale {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &sale.Sale{
+	s := &sale.Sale{
 		Store: w.store, Core: core, Pay: &stripe.Client{URL: w.url, HTTP: h}, Log: slog.New(slog.DiscardHandler),
 		Return: func(id string) string { return "http://shop.test/o/" + id }, Look: time.Hour,
 		MayWaive: func(ctx context.Context) (bool, error) { return core.MayWaiveOrderFees(ctx) },
 	}
+	if w.hasLimits {
+		s.LimitOf = limitsIn(core)
+	}
+	return s
 }
 
 // crash ends the shop at its n-th call: before it is made, or after it was answered but before the answer arrives.

@@ -156,7 +156,7 @@ func (s *Sale) takenBefore(ctx context.Context, p *Purchase, part *Part) (*clien
 // open asks the provider for what gift cards have not paid. A purchase may need no payment.
 func (s *Sale) open(ctx context.Context, p *Purchase, t *work.Task) (work.Next, error) {
 	if p.ToPay() <= 0 {
-		return work.Next{Step: Confirm}, nil
+		return s.admit(ctx, p, "", work.Next{Step: Confirm})
 	}
 	if _, why, err := s.judgeExchange(ctx, p); err != nil || why != "" { // some ways of paying take the money at once
 		return p.undo(why), err
@@ -169,7 +169,7 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 		return p.refuse(risk), nil
 	}
 	if p.Payment == ByInvoice {
-		return work.Next{Step: Confirm, Write: risk.write(p)}, nil
+		return s.admit(ctx, p, "", work.Next{Step: Confirm, Write: risk.write(p)})
 	}
 	if s.Pay == nil && work.Now() < p.PayUntil { // another process may have the keys already
 		return work.Next{}, ErrOffline

@@ -45,10 +45,11 @@ func (s *Sale) claimOld(ctx context.Context, p *Purchase, t *work.Task) (work.Ne
 	if err != nil || why != "" {
 		return p.undo(why), err
 	}
+	// The limit is checked again, since old tickets may have been passed on, and then still count.
 	if len(x.Tickets) == 0 {
-		return work.Next{Step: Settle, Write: p.set(`swapped = 1`)}, nil
+		return s.admit(ctx, p, "", work.Next{Step: Settle, Write: p.set(`swapped = 1`)})
 	}
-	return work.Next{Step: Swap, Write: func(tx *sql.Tx) error {
+	return s.admit(ctx, p, "", work.Next{Step: Swap, Write: func(tx *sql.Tx) error {
 		isSame, err := store.Changed(tx.Exec(`update purchases set step = $3, due = $4, version = version + 1
 			where purchase = $1 and version = $2`, old, version, Halted, work.Now()+stuckPause.Milliseconds()))
 		var isTaken bool // give writes the step Take under the lock of the same row
@@ -60,7 +61,7 @@ func (s *Sale) claimOld(ctx context.Context, p *Purchase, t *work.Task) (work.Ne
 			return cmp.Or(err, ErrBusy)
 		}
 		return p.noteExchanged(x)(tx)
-	}}, nil
+	}})
 }
 
 // noteExchanged writes which tickets and orders an exchange gives back.

@@ -25,6 +25,7 @@ const (
 	KeepColumn         Column = "keep"
 	ReasonColumn       Column = "reason"
 	ReturnsColumn      Column = "returns_until"
+	BoundColumn        Column = "bound"
 )
 
 // traits say what happens to a column, beside being read and saved.
@@ -53,6 +54,7 @@ var columns = []column{
 	minutes(LastsColumn, inherited|shared|onPage, func(sh *Show) *time.Duration { return &sh.Lasts }),
 	plain(QuestionsColumn, inherited|shared, func(sh *Show) *string { return &sh.Questions }),
 	minutes(KeepColumn, inherited|shared, func(sh *Show) *time.Duration { return &sh.Keep }),
+	asJSON(BoundColumn, inherited|shared, func(sh *Show) *bool { return &sh.IsBound }, orElse),
 }
 
 // column ties a column of the table shows to its field.

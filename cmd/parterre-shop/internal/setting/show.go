@@ -53,6 +53,7 @@ type Show struct {
 	Pictures  []Picture
 	Questions string        // to buyers, as JSON
 	Keep      time.Duration // for which the waiting list keeps places; 0 or less = there is no list
+	IsBound   bool          // its tickets stay with their buyer
 }
 
 // ShowScope returns the scope of the show with a key.

@@ -101,3 +101,11 @@ func (s *Store) TxAlone(table string, do func(*sql.Tx) error) error {
 		return do(tx)
 	})
 }
+
+// LockIn keeps other transactions that ask for a name waiting until a transaction ends. SQLite has one writer anyway.
+func (s *Store) LockIn(tx *sql.Tx, name string) (err error) {
+	if s.commits == nil {
+		_, err = tx.Exec(`select pg_advisory_xact_lock(hashtext($1))`, name)
+	}
+	return err
+}

@@ -74,3 +74,14 @@ func middleOf(file []byte, frame image.Point) ([]byte, error) {
 	err = jpeg.Encode(&out, whole.(cutter).SubImage(image.Rectangle{Max: part}.Add(size.Sub(part).Div(2))), nil)
 	return out.Bytes(), err
 }
+
+// Limits returns a sentence for each limit for a person that holds in a cart.
+func (o *Order) Limits() (rules []string) {
+	for _, key := range o.Purchase.Events() {
+		if e := o.EventOf(key); e.MaxPlacesPerBuyer > 0 && !o.Request.ByStaff {
+			title := Join(", ", e.TitleIn(o.Lang), o.Date(e.StartsAt))
+			rules = append(rules, o.T("limit_rule", title, e.MaxPlacesPerBuyer))
+		}
+	}
+	return rules
+}

@@ -30,8 +30,11 @@ type Maker struct {
 	// Issued invoices must not follow the settings' pages. These are for invoices without a logo or a zone of their own.
 	InvoiceLogo *Logo
 	InvoiceZone *time.Location // nil = Zone
+	// LineTakes returns how many returned places of a category a waiting list takes, up to a number; nil = none.
+	LineTakes func(ctx context.Context, e *catalog.Event, category string, most int) (int, error)
 
-	cuts catalog.Recent[[]byte]
+	cuts  catalog.Recent[[]byte]
+	lines catalog.Recent[int]
 }
 
 // Words returns the shop's words in a language.
@@ -74,9 +77,11 @@ type Ticket struct {
 	PlaceName, Title string
 	Holder           string // the name on the ticket; "" = it has none
 	IsUnanswered     bool   // a required answer is missing, so Code is ""
+	IsEarly          bool   // it is bound and its event is far, so Code is ""
 	keptCode         string
 
 	ReturnUntil *time.Time // the deadline for its buyer; nil = only staff can take it back
+	isForLine   bool       // that deadline holds only while people wait
 }
 
 // Only returns the tickets that have one of some names.
@@ -135,7 +140,7 @@ func (m *Maker) OrderOf(ctx context.Context, p *sale.Purchase, lang string) (*Or
 	if err = cmp.Or(err, m.addGiftCards(ctx, o), m.addGreetings(ctx, o)); err != nil {
 		return nil, err
 	}
-	return o, m.ask(ctx, o)
+	return o, cmp.Or(m.ask(ctx, o), m.bind(o))
 }
 
 // WithPast returns the tickets of an order, also those of deleted events.

@@ -95,7 +95,9 @@ func (m *Maker) drawHelp(s *sheets, o *Order, e *catalog.Event, layouts []*setti
 		tell(cmp.Or(f.Place.Name, m.Shop), f.Place.Address(), o.FirstParagraph("directions"))
 	}
 	plans := o.T("paper_pass", m.host())
-	if until, can := m.ReturnUntil(o); can {
+	if until, can := m.ReturnUntil(o); o.HasBound() {
+		plans = o.T("bound_paper", m.host())
+	} else if can {
 		plans = o.T("paper_return", o.InSentence(until), m.host()) + o.OtherDeadlines(until)
 	}
 	tell(o.T("paper_plans"), plans, o.T("contact"))

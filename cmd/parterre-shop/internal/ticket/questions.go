@@ -133,10 +133,10 @@ func (o *Order) offerPastes() {
 	}
 }
 
-// ForStaff releases the codes that wait for answers, and lets all answers be changed.
+// ForStaff releases the codes that wait for answers or for their day, and lets all answers be changed.
 func (o *Order) ForStaff() {
 	for i := range o.Tickets {
-		if t := &o.Tickets[i]; t.IsUnanswered {
+		if t := &o.Tickets[i]; t.IsUnanswered || t.IsEarly {
 			t.Code = t.keptCode
 		}
 	}

@@ -10,16 +10,21 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 )
 
-// CanReturn reports whether its buyer can still return or exchange a ticket.
+// CanReturn reports whether its buyer can still return a ticket.
 func (t *Ticket) CanReturn() bool { return isAhead(t.ReturnUntil) }
+
+// CanExchange reports whether its buyer can still exchange a ticket.
+func (t *Ticket) CanExchange() bool { return t.CanReturn() && !t.Of.IsBound }
 
 // IsOpened reports whether the own deadline of a ticket's date still runs. A season's ticket can then be returned alone.
 func (t *Ticket) IsOpened() bool { return isAhead(OwnDeadline(t.Of)) }
 
-// MayReturn reports whether a buyer can still return all of some tickets. It is a hook for [sale.Sale].
+// MayReturn reports whether a buyer can still exchange all of some tickets. It is a hook for [sale.Sale].
 func (m *Maker) MayReturn(ctx context.Context, p *sale.Purchase, tickets []sale.Ticket) (bool, error) {
 	o := &Order{Purchase: p, Words: m.Words(p.Language)}
-	isLate := func(t sale.Ticket) bool { return !isAhead(m.deadline(o, p.LineOf(t.Name), o.events[t.Event])) }
+	isLate := func(t sale.Ticket) bool {
+		return o.events[t.Event].IsBound || !isAhead(m.deadline(o, p.LineOf(t.Name), o.events[t.Event]))
+	}
 	err := m.readEvents(ctx, o)
 	return err == nil && !slices.ContainsFunc(tickets, isLate), err
 }

@@ -89,6 +89,9 @@ func (v *visit) correctAddress() error {
 	if errors.Is(err, sale.ErrCorrectedOften) {
 		return v.goTo(v.Tickets.PathOf(p) + "?note=corrected_often")
 	}
+	if errors.Is(err, sale.ErrBound) || errors.Is(err, sale.ErrOverLimit) {
+		return v.goTo(v.Tickets.PathOf(p) + "?note=ask_office")
+	}
 	if err != nil {
 		return err
 	}

@@ -31,7 +31,7 @@ func (p *orderPage) Exchangeable() (forms []exchangeForm) {
 	for i, l := range p.Chosen() {
 		isOther := func(t ticket.Ticket) bool { return !l.GoesWith(p.LineOf(t.Name)) }
 		isBarred := func(t ticket.Ticket) bool {
-			return !t.CanReturn() || t.IsUsed || t.Of.Kind.IsUntaxed() || len(p.PassedOn[l.ID]) > 0
+			return !t.CanExchange() || t.IsUsed || t.Of.Kind.IsUntaxed() || len(p.PassedOn[l.ID]) > 0
 		}
 		all := slices.DeleteFunc(slices.Clone(p.Tickets), isOther)
 		open := slices.DeleteFunc(slices.Clone(all), isBarred)
@@ -49,7 +49,7 @@ func (v *visit) chooseInstead(page *orderPage) error {
 		return v.goTo(page.Path + noneTicked)
 	}
 	x, err := v.Sale.PlanExchange(v.r.Context(), page.Purchase, ticket.Names(chosen))
-	if errors.Is(err, sale.ErrNoExchange) {
+	if errors.Is(err, sale.ErrNoExchange) || chosen[0].Of.IsBound {
 		return v.goTo(page.Path + notExchanged)
 	} else if err != nil {
 		return err
@@ -181,7 +181,7 @@ func (v *visit) replace(p *sale.Purchase) (x *exchange, note string, err error) 
 		return nil, "", cmp.Or(err, errNotFound)
 	case x == nil:
 		return nil, old.Path + notExchanged, nil
-	case slices.ContainsFunc(x.Shown, func(t ticket.Ticket) bool { return !t.CanReturn() }):
+	case slices.ContainsFunc(x.Shown, func(t ticket.Ticket) bool { return !t.CanExchange() }):
 		return nil, "", errNotFound
 	case slices.ContainsFunc(x.Shown, func(t ticket.Ticket) bool { return t.IsUsed }):
 		return nil, x.Old.Path + "?note=already_inside", nil

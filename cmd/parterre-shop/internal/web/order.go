@@ -145,6 +145,9 @@ func (v *visit) order() (*orderPage, error) {
 	if page.Renewal, err = v.renewalOf(page.Order); err != nil { // the tickets are more important
 		v.Log.Warn("the seats kept for the next season could not be read", "error", err)
 	}
+	if err := v.Tickets.OfferLine(v.r.Context(), page.Order); err != nil {
+		v.Log.Warn("the waiting list of a ticket could not be read", "error", err)
+	}
 	page.Until, page.CanReturn = v.Tickets.ReturnUntil(page.Order)
 	page.IsReturning = v.r.URL.Query().Has("return")
 	return page, v.readBilling(page)
@@ -203,10 +206,17 @@ func (v *visit) showOrder(page *orderPage) error {
 // showOrderAgain redirects to the order's page. A change of language can lead to an address that takes only forms.
 func (v *visit) showOrderAgain(p *sale.Purchase) error { return v.backTo(p, nil) }
 
-// backTo leads to the page of a purchase after something was done with it, or did not fit into its cart.
+// refusalNotes are the notes for the errors that an order's page explains.
+var refusalNotes = map[error]string{
+	sale.ErrCartFull: "cart_full", sale.ErrOverLimit: "over_limit", ticket.ErrShortLine: "short_line",
+}
+
+// backTo leads to the page of a purchase after something was done with it, or was refused.
 func (v *visit) backTo(p *sale.Purchase, err error) error {
-	if errors.Is(err, sale.ErrCartFull) {
-		return v.goTo(v.Tickets.PathOf(p) + "?note=cart_full")
+	for refusal, note := range refusalNotes {
+		if errors.Is(err, refusal) {
+			return v.goTo(v.Tickets.PathOf(p) + "?note=" + note)
+		}
 	}
 	if err != nil {
 		return err
@@ -299,6 +309,9 @@ func (v *visit) checkOut(p *sale.Purchase) error {
 		return v.correctCart(p, who)
 	}
 	if !p.Request.ByStaff && slices.Contains([]string{sale.Cart, sale.Open, sale.Pay}, p.Step) {
+		if err := v.Sale.CheckLimit(v.r.Context(), p, who.Mail); err != nil {
+			return v.backTo(p, err)
+		}
 		v.keepBought(p)
 	}
 	if v.r.FormValue("letters") != "" { // before the mail goes out that asks about it

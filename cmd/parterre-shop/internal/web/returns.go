@@ -24,8 +24,9 @@ func (v *visit) askAboutReturn(page *orderPage) (err error) {
 		return v.goTo(page.Path + noneTicked)
 	}
 	names := page.whole(v.r.Form["ticket"])
-	if !page.CanReturn || len(names) == 0 {
-		return v.backTo(page.Purchase, nil)
+	err = v.Tickets.CheckLine(v.r.Context(), page.Order, v.r.Form["ticket"])
+	if err != nil || !page.CanReturn || len(names) == 0 {
+		return v.backTo(page.Purchase, err)
 	}
 	asked, title := &returnPage{orderPage: page, Chosen: ticket.Only(page.Tickets, names)}, v.T("return_ask")
 	if slices.ContainsFunc(asked.Chosen, func(t ticket.Ticket) bool { return t.IsUsed }) {
@@ -54,8 +55,10 @@ func (v *visit) giveBack(page *orderPage) (err error) {
 		return v.askAboutReturn(page)
 	}
 	if page.CanReturn && len(tickets) > 0 {
-		alone := ticket.Names(slices.DeleteFunc(slices.Clone(page.Tickets), isBound))
-		err = v.Sale.ReturnTickets(v.r.Context(), page.Purchase, tickets, alone...)
+		alone := ticket.Names(slices.DeleteFunc(slices.Clone(page.Tickets), needsWholePlace))
+		err = v.Tickets.Return(v.r.Context(), page.Order, tickets, alone...)
+	} else {
+		err = v.Tickets.CheckLine(v.r.Context(), page.Order, v.r.Form["ticket"]) // it may have shrunk since the question
 	}
 	if errors.Is(err, sale.ErrTicketUsed) {
 		return v.goTo(page.Path + "?note=already_inside")

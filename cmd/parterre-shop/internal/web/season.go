@@ -245,7 +245,7 @@ func (p *orderPage) places() [][]ticket.Ticket {
 // Returnable returns a ticket for each place that can be returned, and each ticket that can be returned alone.
 func (p *orderPage) Returnable() (tickets []ticket.Ticket) {
 	for _, of := range p.places() {
-		first := slices.IndexFunc(of, isBound)
+		first := slices.IndexFunc(of, needsWholePlace)
 		for i := range of {
 			if i == first || of[i].IsOpened() {
 				tickets = append(tickets, of[i])
@@ -255,13 +255,13 @@ func (p *orderPage) Returnable() (tickets []ticket.Ticket) {
 	return tickets
 }
 
-// isBound reports whether a ticket can be returned only with the other tickets of its place.
-func isBound(t ticket.Ticket) bool { return !t.IsOpened() }
+// needsWholePlace reports whether a ticket can be returned only with the other tickets of its place.
+func needsWholePlace(t ticket.Ticket) bool { return !t.IsOpened() }
 
 // whole returns those of the given tickets that can be returned, and the tickets that must be returned with them.
 func (p *orderPage) whole(tickets []string) (all []string) {
 	for _, of := range p.places() {
-		if ticked := ticket.Only(of, tickets); !slices.ContainsFunc(ticked, isBound) {
+		if ticked := ticket.Only(of, tickets); !slices.ContainsFunc(ticked, needsWholePlace) {
 			of = ticked
 		}
 		all = append(all, ticket.Names(of)...)

@@ -16,10 +16,12 @@ import (
 
 const takePurpose = "take"
 
-// Passable returns the tickets that can be passed on. A ticket that is checked in cannot, and a gift card is
+// Passable returns the tickets that can be passed on. A bound or checked-in ticket cannot, and a gift card is
 // passed on by its code.
 func (p *orderPage) Passable() []ticket.Ticket {
-	return slices.DeleteFunc(slices.Clone(p.Tickets), func(t ticket.Ticket) bool { return t.IsUsed || t.Gift != nil })
+	return slices.DeleteFunc(slices.Clone(p.Tickets), func(t ticket.Ticket) bool {
+		return t.IsUsed || t.Gift != nil || t.Of.IsBound
+	})
 }
 
 // passPage has the link that passes tickets on.
@@ -108,6 +110,8 @@ func (v *visit) take() error {
 	}
 	if errors.Is(err, sale.ErrPassedOn) {
 		wrong = "passed_on"
+	} else if errors.Is(err, sale.ErrBound) {
+		wrong = "ask_office"
 	}
 	if wrong != "" {
 		v.keepTyped()

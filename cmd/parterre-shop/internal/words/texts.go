@@ -18,7 +18,7 @@ var tables = []table{
 	pageTexts, newsTexts, houseTexts, seasonTexts, officeTexts, letterTexts, listingTexts, moneyTexts, choosingTexts,
 	peopleTexts, entryTexts,
 	showTexts, addressTexts, orderTexts, mailTexts, answerTexts, codeTexts, giftTexts, waitingTexts, invoiceTexts,
-	frameTexts, cartTexts, lineTexts, exchangeTexts, programmeTexts,
+	frameTexts, cartTexts, lineTexts, exchangeTexts, programmeTexts, toutTexts,
 }
 
 // program returns the built-in texts.

@@ -74,7 +74,8 @@ func (s *session) show(e expansion) fields {
 type intent struct {
 	object
 	currency string
-	way      string // in which the buyer paid, as Good
+	way      string   // in which the buyer paid, as Good
+	card     [32]byte // a hash of its number
 	received int64
 	refunds  []*refund
 	dispute  *dispute
@@ -106,6 +107,7 @@ func (i *intent) show(e expansion) fields {
 	charge := fields{
 		"id": f["latest_charge"], "object": "charge", "amount": i.amount, "amount_captured": i.received,
 		"amount_refunded": i.refunded(true), "disputed": i.dispute != nil, "outcome": fields{"risk_level": risk},
+		"payment_method_details": i.methodDetails(),
 	}
 	if _, expanded := within.of("refunds"); expanded { // the last ten (stripe-go, refund.go)
 		charge["refunds"] = listOf(&http.Request{Form: url.Values{}}, i.refunds)

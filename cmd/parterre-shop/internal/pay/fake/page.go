@@ -23,7 +23,8 @@ button:first-of-type { background: #14532d; color: #fff }
 {{if .Open}}<form method="post">
 {{if .Declined}}<p role="alert">The card was declined. Try another one.</p>{{end}}
 {{range .Ways}}<button name="card" value="{{.Name}}">{{.Label}}</button>
-{{end}}</form>{{else}}<p>This payment is over.</p>{{end}}
+{{end}}<p><label>Made-up card number, to use one card twice <input name="number" autocomplete="off"></label></p>
+</form>{{else}}<p>This payment is over.</p>{{end}}
 <p><a href="{{.Back}}">Back to the shop</a></p>
 </html>
 `))
@@ -48,7 +49,7 @@ func (p *Provider) showPage(w http.ResponseWriter, r *http.Request) {
 
 func (p *Provider) takePage(w http.ResponseWriter, r *http.Request) {
 	id := r.PathValue("id")
-	if !p.Pay(id, r.FormValue("card")) {
+	if !p.PayWith(id, r.FormValue("card"), r.FormValue("number")) {
 		http.Redirect(w, r, "/pay/"+id+"?declined", http.StatusSeeOther)
 		return
 	}

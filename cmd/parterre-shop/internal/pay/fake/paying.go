@@ -1,6 +1,13 @@
 package fake
 
-import "slices"
+import (
+	"cmp"
+	"crypto/rand"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+)
 
 // Ways in which buyers pay. Stripe's cards for tests do the like (docs.stripe.com/testing).
 const (
@@ -50,8 +57,11 @@ func (p *Provider) offered(s *session) []way {
 	})
 }
 
-// Pay pays as a buyer does on the payment page. It reports whether the payment was accepted.
-func (p *Provider) Pay(id, how string) bool {
+// Pay pays as a buyer does on the payment page, each time with a new card. It reports whether that was accepted.
+func (p *Provider) Pay(id, how string) bool { return p.PayWith(id, how, "") }
+
+// PayWith works like Pay, with the card that has a number; "" = a new card.
+func (p *Provider) PayWith(id, how, number string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	s := p.sessions[id]
@@ -62,6 +72,7 @@ func (p *Provider) Pay(id, how string) bool {
 	}
 	metadata := metadataOf(s.asked, "payment_intent_data[metadata]")
 	i := &intent{object: newObject("pi", reserved, s.amount, metadata), currency: s.currency, way: how}
+	i.card = sha256.Sum256([]byte(cmp.Or(strings.ReplaceAll(number, " ", ""), rand.Text())))
 	s.status, s.intent, p.intents[i.id] = "complete", i, i
 	switch {
 	case how == Slow || how == Bounced || how == Debit:
@@ -78,8 +89,20 @@ func (p *Provider) Pay(id, how string) bool {
 	return true
 }
 
-func (i *intent) isByCard() bool {
-	return slices.ContainsFunc(ways, func(w way) bool { return w.Name == i.way && w.method == "card" })
+func (i *intent) method() string {
+	return ways[slices.IndexFunc(ways, func(w way) bool { return w.Name == i.way })].method
+}
+
+func (i *intent) isByCard() bool { return i.method() == "card" }
+
+// methodDetails returns a charge's payment_method_details. A fingerprint identifies a card's number, and a wallet may
+// pay with a number of its own (Card.fingerprint in Stripe's reference).
+func (i *intent) methodDetails() fields {
+	own := fields{}
+	if i.isByCard() {
+		own["fingerprint"] = fmt.Sprintf("%.8x", i.card)
+	}
+	return fields{"type": i.method(), i.method(): own}
 }
 
 // confirm ends a payment that was on its way. The session stays complete either way

@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
@@ -91,7 +90,11 @@ func setPrices(v *desk.Visit, e *catalog.Event) error {
 	if settings.Fees, err = readFees(v, e); err != nil {
 		return err
 	}
-	if settings.MaxPlacesPerHold, err = readLimit(v, e); err != nil {
+	if err = readLimits(v, e, &settings); err != nil {
+		return err
+	}
+	isBound, err := readBound(v, e)
+	if err != nil {
 		return err
 	}
 	if err := e.CheckPrices(&settings); err != nil {
@@ -115,28 +118,20 @@ func setPrices(v *desk.Visit, e *catalog.Event) error {
 	if _, err := v.Core.PatchEvent(v.R.Context(), e.Key(), settings); err != nil {
 		return err
 	}
+	if isBound != e.IsBound {
+		if err := v.Settings.SaveShow(setting.Show{IsBound: isBound}, e.ShowScope(), setting.BoundColumn); err != nil {
+			return err
+		}
+	}
 	note := v.T("The prices are set. Seats that are in a cart already cost what they did.") + advice
 	return doneWithLater(v, e, v.EventPath("/prices"), note, func(model, date *catalog.Event) error {
-		return v.Planner.CopyPrices(v.R.Context(), model, date.Key(), settings.MaxPlacesPerHold)
+		return v.Planner.CopyPrices(v.R.Context(), model, date.Key(), &settings)
 	})
 }
 
 // isPricedSeason reports whether a ticket type is of a season, and has prices that do not follow its event's.
 func isPricedSeason(t client.TicketType) bool {
 	return catalog.IsSeason(t.Key) && (t.Price != nil || len(t.Prices) > 0)
-}
-
-// readLimit reads how many tickets one order may have; nil = as many as before, so later dates keep their own limits.
-func readLimit(v *desk.Visit, e *catalog.Event) (*int, error) {
-	if !v.R.PostForm.Has("per_order") { // the form is of an older release
-		return nil, nil
-	}
-	most := max(cmp.Or(e.MaxPlacesPerBuyer, seatmap.MaxPlacesPerHold), e.MaxPlacesPerHold)
-	limit, err := v.LimitField(min(most, seatmap.MaxPlacesPerHold))
-	if limit == e.MaxPlacesPerHold {
-		return nil, nil
-	}
-	return &limit, err
 }
 
 // checkSeasons refuses a new ticket type of a season that could never be sold. For other new types of seasons, it

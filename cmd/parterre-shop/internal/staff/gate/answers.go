@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -19,7 +20,8 @@ type answerBook struct {
 	questions asked.List
 	required  asked.List // also those that the user may not see
 	answered  sale.Answered
-	isAsked   map[string]bool // by purchase
+	isAsked   map[string]bool   // by purchase
+	buyers    map[string]string // their names, if tickets are bound
 }
 
 // answersAt reads the answers of an order's owner, or of all if order is "". It leaves out the questions that are not
@@ -29,7 +31,11 @@ func answersAt(v *desk.Visit, e *catalog.Event, order string, all bool) (b *answ
 	list, err := asked.Read(e.Questions)
 	b.required = slices.DeleteFunc(slices.Clone(list), func(q asked.Question) bool { return !q.Required })
 	b.questions = slices.DeleteFunc(list, func(q asked.Question) bool { return !all && !q.Gate })
-	if len(b.questions)+len(b.required) == 0 {
+	if e.IsBound && err == nil { // the buyer's name takes the place of a name that the buyer can change
+		b.questions = slices.DeleteFunc(b.questions, func(q asked.Question) bool { return q.Kind == asked.Name })
+		b.buyers, err = v.Gates.Buyers(v.R.Context(), e.Key(), order)
+	}
+	if err != nil || len(b.questions)+len(b.required)+len(b.buyers) == 0 {
 		return b, err
 	}
 	if b.answered, err = v.Sale.AnswersAt(v.R.Context(), e.Key(), order); err != nil {
@@ -50,6 +56,7 @@ func addAnswers(v *desk.Visit, e *catalog.Event, tickets []gateTicket, all bool)
 	}
 	for i := range tickets {
 		t := &tickets[i]
+		t.Buyer = cmp.Or(t.Buyer, b.buyers[t.Owner])
 		if t.Answers = make([]string, len(labels)); t.Void == "" {
 			t.Answers, t.Holder, t.Missing = b.of(t.Owner, t.Ticket), b.line(t.Owner, t.Ticket), b.missing(t.Owner, t.Ticket)
 		}
@@ -105,7 +112,7 @@ func (b *answerBook) line(purchase, name string) string {
 			answers[i] = q.Label(b.v.Words) + ": " + answer
 		}
 	}
-	return asked.Clean(ticket.Join(" · ", answers...))
+	return asked.Clean(ticket.Join(" · ", append([]string{b.buyers[purchase]}, answers...)...))
 }
 
 // holderOf returns that line for a scanned ticket, and what it lacks. People come in even if answers cannot be read.
