@@ -46,8 +46,7 @@ func TestALimitForEachPerson(t *testing.T) {
 	checksOut("one@buyer.example", "4").goToPayment() // a stranger, who never pays
 	one := checksOut("one@buyer.example", "4").send("card", card).sees("Your tickets")
 	for _, address := range []string{"one@buyer.example", "One+2@buyer.example"} {
-		checksOut(address, "1").says("Your cart", "more than the limit per person", "at most 4.").lacks("/pay/").
-			keepPage("limit-cart")
+		checksOut(address, "1").says("Your cart", "more than the limit per person", "at most 4.").lacks("/pay/")
 	}
 	checksOut("two@buyer.example", "1").send("card", card).sees("Order not completed").
 		says("more than the limit per person", "at most 4.", "You have not been charged")
@@ -75,7 +74,7 @@ func TestBoundTicketsGetTheirCodesLate(t *testing.T) {
 	anna.send(`name="where"`, held).sees("cannot be passed on or exchanged").pay("anna")
 	order, id, name := anna.at.String(), anna.cartID(), anna.tickets()[0]
 	anna.says("<strong>anna</strong>", "The code appears here", "/return").shows(0, 0)
-	anna.lacks(`/pass"`).lacks(`/exchange"`).lacks(`/address"`).lacks("tickets.pdf").lacks("/google/").keepPage("bound")
+	anna.lacks(`/pass"`).lacks(`/exchange"`).lacks(`/address"`).lacks("tickets.pdf").lacks("/google/")
 	for _, path := range []string{"/tickets.pdf", "/apple/" + name, "/google/" + name} {
 		if got := anna.status(stayHere.Get(order + path)); got != http.StatusNotFound {
 			t.Errorf("%s: %d", path, got)
@@ -195,7 +194,7 @@ func TestBoundTicketsGoBackToTheLine(t *testing.T) {
 	s.begin()
 	s.join("first", "2")
 	s.join("second", "3")
-	anna.get(anna.at.Path).sees(`/return"`).keepPage("bound-return")
+	anna.get(anna.at.Path).sees(`/return"`)
 	anna.giveBack(anna.tickets()...).says("cannot take these tickets") // five places are wanted
 	s.join("third", "1")
 

@@ -30,7 +30,7 @@ func (n *Notify) LineTakes(ctx context.Context, e *catalog.Event, category strin
 	}
 	err = n.Post.Store.QueryRowContext(ctx, `select cast(coalesce(sum(quantity), 0) as bigint) from (
 		select s.quantity`+inLine+` and s.category in ('', $2)
-		union all select quantity from subscribers where event = $1 and topic = 'ballot' and offer = ''
-			and category in ('', $2) limit $3) waiting`, e.Key(), category, wantedForEach*(free+most)).Scan(&wanted)
+		union all select s.quantity`+entered+` and s.category = $2 and `+stateOf+` = 'in'
+		limit $3) waiting`, e.Key(), category, wantedForEach*(free+most)).Scan(&wanted)
 	return max(0, min(most, wanted/wantedForEach-free)), err
 }
