@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/example"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
@@ -20,6 +21,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/fakebeacon"
 	"github.com/parterre/parterre/internal/guard"
 )
 
@@ -36,6 +38,8 @@ const (
 	demoSeats = 900
 	// demoDay is how long a day takes at the bank, so that late payments and refunds that fail can be watched.
 	demoDay = 10 * time.Second
+	// demoBallotPause passes from a visitor's entry to the closing, and again to the draw.
+	demoBallotPause = 30 * time.Second
 )
 
 func newDemo(std cli.Streams) *cobra.Command {
@@ -51,6 +55,8 @@ func newDemo(std cli.Streams) *cobra.Command {
 				fmt.Fprintf(std.Out, "Open %s (Ctrl-C ends it)\nMails come to http://%s\n", d.url, s.At(stage.MailboxPort))
 				fmt.Fprintf(std.Out, "Staff sign in at %s/staff/ with the key %s\n", d.url, d.manager)
 				fmt.Fprintf(std.Out, "Or become an admin, with any email address, at %s\n", d.firstRun)
+				fmt.Fprintf(std.Out, "Enter a ballot at %s/s/%s (with the demo's own clock and random numbers)\n",
+					d.url, example.BallotShow)
 				fmt.Fprintf(std.Out, "The cluster answers at %s\nThe shop's data is in %s\n", d.endpoints[0], filepath.Dir(d.keys))
 			}
 			s.Bank.Second = time.Second
@@ -97,7 +103,17 @@ func (d *demo) serveSeason(ctx context.Context, s *stage.Stage) error {
 	if err := d.describeSeason(ctx, filepath.Dir(d.keys)); err != nil {
 		return err
 	}
+	d.playBallots(d.seats, demoBallotPause)
 	return d.run(ctx)
+}
+
+// playBallots gives the shop's ballots a chain and a clock of their own, and keeps the example's ballot going.
+func (c *config) playBallots(seats int, pause time.Duration) {
+	play := &example.Ballots{Beacon: fakebeacon.New(), Seats: seats, Pause: pause}
+	c.beacon = ballot.Source{Chain: play.Beacon.Chain, Now: play.Now}
+	c.beside = func(ctx context.Context, all *editions) {
+		play.Run(ctx, func() *ballot.Ballots { return all.now().Ballots })
+	}
 }
 
 func (d *demo) season() *example.Season {

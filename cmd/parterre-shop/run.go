@@ -100,6 +100,8 @@ type config struct {
 	dns         *net.Resolver  // for the page Email; nil = that of this machine
 	// events are those that the shop's key is for, where the cluster has other organisers, too; none = all.
 	events []string
+	// beside runs while the shop works; nil = nothing does.
+	beside func(context.Context, *editions)
 	// serveAt serves the pages in place of a listener of their own, until the context ends; nil = there is one.
 	serveAt func(context.Context, http.Handler) error
 }
@@ -202,6 +204,10 @@ func (c *config) run(ctx context.Context) error {
 		"reconciling payments": func(ctx context.Context, e *edition) { e.Sale.ReconcileDaily(ctx) },
 		"booking payouts":      func(ctx context.Context, e *edition) { e.office.Payouts.ImportDaily(ctx) },
 	})
+	if c.beside != nil {
+		run := func(ctx context.Context) { c.beside(ctx, all) }
+		guard.Task(c.log, "playing the demo").GoIn(&working, func() { past.then(ctx, run) })
+	}
 	err = c.serve(ctx, c.watch.Handler(past.before(ctx, all)))
 	stop(err)
 	if cause := context.Cause(ctx); !errors.Is(cause, context.Canceled) {

@@ -194,6 +194,7 @@ func (sh *show) describe(db *store.Store, scope string) (err error) {
 	if err != nil {
 		return err
 	}
+	name = cmp.Or(sh.art, name)
 	for _, path := range []string{"art/" + name + "-wide.png", "art/" + name + ".png"} {
 		file, err := files.ReadFile(path)
 		if errors.Is(err, fs.ErrNotExist) { // an extra

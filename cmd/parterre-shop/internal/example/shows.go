@@ -11,6 +11,7 @@ import (
 // show is a show of the season, or something that is sold with it.
 type show struct {
 	key, name string
+	art       string // the name of its pictures; "" = its own
 	setting.Show
 	sale     client.Settings
 	dates    []date

@@ -152,7 +152,9 @@ func (s *Shop) offers(e *catalog.Event, places *client.Availability) (offers []O
 			Price: words.Decimal(e.PriceAlone(price), e.Currency), Currency: e.Currency,
 			Availability: schema + "/InStock", Begins: s.moment(e, e.SaleOpensAt),
 		}
-		if c.Free == 0 {
+		if c.Free == 0 && e.HasBallot {
+			o.Availability = schema + "/LimitedAvailability"
+		} else if c.Free == 0 {
 			o.Availability = schema + "/SoldOut"
 		}
 		offers = append(offers, o)

@@ -79,6 +79,10 @@ func TestEveryFormOfASettingHasAVersion(t *testing.T) {
 		"it names the sum or the payment that it is about": {
 			order + "/pay", order + "/money", "money", "till/swap", "till/close", "bank/book", "bank/aside",
 		},
+		"it names its entries or its round, and the ballot checks its own state": {
+			"events/{event}/ballot/aside", "events/{event}/ballot/restore", "events/{event}/ballot/signature",
+			"events/{event}/ballot/remove",
+		},
 		"it names the version of its cart":             {"sell"},
 		"it names its day, and asks first":             {"reports/books/close"},
 		"it sends nothing that the page had filled in": {order + "/buyer", "till/name", "members", "gift-cards/{card}"},

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/listing"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
@@ -44,8 +45,9 @@ type eventPage struct {
 	Also                 []*catalog.Event // that its buyers went to
 	Gift                 *giftForm        // nil = it is no gift card
 	rights
-	List   *waitingList // nil = none is offered
-	needed rights       // for the places that Token reaches
+	List   *waitingList   // nil = none is offered
+	Ballot *ballot.Ballot // nil = it has none
+	needed rights         // for the places that Token reaches
 
 	isAtBoxOffice bool // the visitor has no way to pay
 	isFeeShared   bool // the open cart has a fee per order, and a choice here adds nothing to it
@@ -99,6 +101,13 @@ func (v *visit) showEvent(event *catalog.Event) error {
 	reach, needed, err := v.reach(event, &r)
 	if err != nil {
 		return err
+	}
+	if page.Ballot, err = v.ballotOf(event); err != nil {
+		return err
+	}
+	// Other allotments stay on sale for those who may take from them.
+	if b := page.Ballot; b != nil && b.Phase != ballot.Drawn && !needed.IsMember && needed.Code == nil {
+		return v.showBallot(b)
 	}
 	page.needed, page.OpensAt, page.RestOpensAt = needed, reach.OpensAt, reach.RestOpensAt
 	if page.Gift, err = v.readGift(event); err != nil {

@@ -154,6 +154,6 @@ func (v *visit) sendSitemap(programme *catalog.Programme) error {
 // sendRobots points search engines to the sitemap, and keeps them from private pages.
 func (v *visit) sendRobots() error {
 	const rules = "User-agent: *\nDisallow: /o/\nDisallow: /orders/\nDisallow: /take/\nDisallow: /news/\n" +
-		"Disallow: /letters/\nDisallow: /members\nDisallow: /staff/\nSitemap: %s/sitemap.xml\n"
+		"Disallow: /entry/\nDisallow: /letters/\nDisallow: /members\nDisallow: /staff/\nSitemap: %s/sitemap.xml\n"
 	return v.sendFile("text/plain; charset=utf-8", fmt.Appendf(nil, rules, v.Tickets.URL), nil)
 }

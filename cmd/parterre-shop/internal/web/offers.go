@@ -51,6 +51,9 @@ func (v *visit) offers() (o *offers, err error) {
 
 // of returns what the visitor can have at an event.
 func (o *offers) of(e *catalog.Event) offer {
+	if b, _ := o.pendingBallot(e); b != nil { // the event's own page reports an error
+		return o.ballotOffer(b)
+	}
 	opens, left := e.OpensAt(), o.stocks[e.Key()]
 	if opens != nil { // the visitor may have a presale
 		r, _ := o.rightsAt(e) // the event's own page reports an error
@@ -106,6 +109,8 @@ func (o *offers) offer(e *catalog.Event, ticketType string, left *catalog.Stock,
 		return offer{State: o.T("is_not_sold"), chance: isClosed}
 	case opens != nil:
 		return offer{State: o.T("on_sale_from", o.ShortDay(opens)+", "+o.TimeOfDay(opens)), chance: comesLater, opens: *opens}
+	case left.IsEmpty() && notify.HasList(e) && e.HasBallot:
+		return offer{State: o.T("lot_state_drawn") + " · " + o.T("list_title"), chance: isEmpty}
 	case left.IsEmpty() && notify.HasList(e):
 		return offer{State: o.T(lack(left)) + " · " + o.T("list_title"), chance: isEmpty}
 	case left.IsEmpty():

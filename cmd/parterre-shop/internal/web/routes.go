@@ -21,6 +21,7 @@ var (
 		With(form.Line(form.LineChars), "q", "month", "page", "from", "instead", "left")
 	// mailForm leaves it to package mailaddr to say what is wrong with an address.
 	mailForm = linked.With(form.Text(1000), "mail")
+	wishForm = mailForm.With(form.Text(1000), "name") // a ballot has a lower limit, and gives the form back
 	// choiceForm begins a purchase. Its fields are stored, and the pass is sent on in a header.
 	choiceForm = linked.With(form.Word(26, "0-9A-Za-z"), "hold").With(form.Word(tokenChars, printable), "pass").
 			With(form.Line(300), "where").With(form.Text(2000), "greeting")
@@ -128,6 +129,12 @@ var routes = []Route{
 	{ByLink, Own, "POST /news/{link}", oneClick, (*visit).decideNews},
 	{ByLink, NoEvents, "GET /letters/{link}", linked, (*visit).showLetters},
 	{ByLink, NoEvents, "POST /letters/{link}", oneClick, (*visit).decideLetters},
+
+	{Anybody, Announced, "GET /b/{ballot}", linked, with((*visit).namedBallot, (*visit).showBallot)},
+	{Anybody, Announced, "POST /b/{ballot}", wishForm, with((*visit).namedBallot, (*visit).enter)},
+	{Anybody, Announced, "GET /b/{ballot}/record.json", linked, with((*visit).namedBallot, (*visit).sendRecord)},
+	{ByLink, Own, "GET /entry/{link}", linked, with((*visit).entry, (*visit).showEntry)},
+	{ByLink, Own, "POST /entry/{link}", wishForm, with((*visit).entry, (*visit).decideEntry)},
 
 	{Anybody, NoEvents, "GET /terms", linked, (*visit).showLegal},
 	{Anybody, NoEvents, "GET /privacy", linked, (*visit).showLegal},

@@ -79,7 +79,9 @@ type Server struct {
 
 	seasons   catalog.Recent[*client.SeatMap] // by path
 	feed      catalog.Recent[[]byte]
-	postponed catalog.Recent[*time.Time] // by event and start
+	postponed catalog.Recent[*time.Time]     // by event and start
+	ballots   catalog.Recent[*ballot.Ballot] // by event
+	records   catalog.Recent[[]byte]         // by ballot and phase
 	proxy     http.Handler
 }
 

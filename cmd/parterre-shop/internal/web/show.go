@@ -73,6 +73,11 @@ func (v *visit) production() (*catalog.Production, error) {
 }
 
 func (v *visit) showShow(show *catalog.Production) error {
+	if b, err := v.pendingBallot(show.Dates...); err != nil {
+		return err
+	} else if b != nil {
+		return v.showBallot(b)
+	}
 	offers, err := v.offers()
 	if err != nil {
 		return err

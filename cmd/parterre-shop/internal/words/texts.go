@@ -16,7 +16,7 @@ var frenchSpaces = strings.NewReplacer(" :", "\u00a0:", " ?", "\u00a0?", " !", "
 // tables have the built-in texts. Related texts may have a file of their own.
 var tables = []table{
 	pageTexts, newsTexts, houseTexts, seasonTexts, officeTexts, letterTexts, listingTexts, moneyTexts, choosingTexts,
-	peopleTexts, entryTexts,
+	peopleTexts, lotTexts, entryTexts,
 	showTexts, addressTexts, orderTexts, mailTexts, answerTexts, codeTexts, giftTexts, waitingTexts, invoiceTexts,
 	frameTexts, cartTexts, lineTexts, exchangeTexts, programmeTexts, toutTexts,
 }

@@ -33,6 +33,7 @@ var sections = []struct {
 		{Planner, OfEvent, "/staff/events/{event}/hall", "Seating plan"},
 		{Planner, OfEvent, "/staff/events/{event}/questions", "Questions"},
 		{Planner, OfShow, "/staff/paper?for={show}", "Ticket layout and VAT"},
+		{Planner, OfShow, "/staff/events/{event}/ballot", "Ballot"},
 		{Planner, OfEvent, "/staff/events/{event}/room", "Waiting room"},
 		{Planner, OfEvent, "/staff/events/{event}/waiting", "Waiting list"},
 		{BoxOffice, OfEvent, "/staff/events/{event}/line", "People in line"},

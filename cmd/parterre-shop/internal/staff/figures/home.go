@@ -46,7 +46,7 @@ type showRow struct {
 func (r *showRow) Initial() string { return string([]rune(r.Title())[:1]) }
 
 // IsSoldOut reports whether everybody who may buy has bought.
-func (r *showRow) IsSoldOut() bool { return r.Places > 0 && r.Sold > 0 && r.Free == 0 }
+func (r *showRow) IsSoldOut() bool { return r.Places > 0 && r.Sold > 0 && r.Free == 0 && !r.HasBallot }
 
 // HasFew reports whether at most a tenth is left.
 func (r *showRow) HasFew() bool { return r.Free > 0 && 10*(r.Places-r.Sold) <= r.Places }

@@ -85,8 +85,11 @@ func eventTasks(v *desk.Visit, events []*catalog.Event) (tasks []task, err error
 	if err != nil {
 		return nil, err
 	}
+	if tasks, err = ballotTasks(v, events); err != nil {
+		return nil, err
+	}
 	for _, e := range events {
-		if len(tasks) == mostTasks {
+		if len(tasks) >= mostTasks {
 			break
 		}
 		if e.IsPast() || e.IsOver() || e.IsCancelled() {
@@ -102,6 +105,18 @@ func eventTasks(v *desk.Visit, events []*catalog.Event) (tasks []task, err error
 		}
 	}
 	return tasks, nil
+}
+
+// ballotTasks returns a task for each ballot of some events that should have been drawn.
+func ballotTasks(v *desk.Visit, events []*catalog.Event) (tasks []task, _ error) {
+	overdue, err := v.Ballots.Overdue(v.R.Context())
+	for _, e := range events {
+		if slices.Contains(overdue, e.Key()) {
+			text := v.T("The ballot is not drawn, because the random number has not come.")
+			tasks = append(tasks, task{e.Title(), text, "/staff/events/" + e.Key() + "/ballot", v.T("Draw by hand")})
+		}
+	}
+	return tasks, err
 }
 
 // taskOf returns an event's most urgent task, whose path is below the event's. A task without a text is none.
@@ -120,7 +135,7 @@ func taskOf(v *desk.Visit, e *catalog.Event, stock *catalog.Stock) (task, error)
 			return task{Text: text, Path: "/hall", Button: v.T("Finish it")}, err
 		}
 		return task{Text: v.T("The sale is paused."), Button: v.T("Open the event")}, nil
-	case stock.IsSoldOut():
+	case stock.IsSoldOut() && !e.HasBallot:
 		return soldOutTask(v, e)
 	}
 	return task{}, nil

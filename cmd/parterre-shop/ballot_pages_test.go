@@ -1,0 +1,214 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"html"
+	"io"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/parterre/parterre/actors/waitroom/beacon"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/internal/fakebeacon"
+)
+
+// lottery is a shop whose ballots have a chain and a clock of the test's own. Its beacon is silent.
+type lottery struct {
+	*street
+	t             *testing.T
+	chain         *fakebeacon.Beacon
+	ahead         atomic.Int64
+	closes, draws time.Time
+	name          string // of the ballot
+	olga          *plainBrowser
+}
+
+func openLottery(t *testing.T, node, name string, sites ...string) *lottery {
+	l := &lottery{t: t, name: name, chain: fakebeacon.New(), closes: time.Now().UTC().AddDate(0, 0, 7).Truncate(time.Hour)}
+	l.draws = l.closes.AddDate(0, 0, 3)
+	l.street = openAt(t, node, func(c *config) {
+		c.embedIn, c.beacon = sites, ballot.Source{Chain: l.chain.Chain}
+		c.beacon.Now = func() time.Time { return time.Now().Add(time.Duration(l.ahead.Load())) }
+	})
+	l.olga = l.signIn(t, "/staff/", l.key(t, "olga", "planner", "box_office"))
+	return l
+}
+
+func (l *lottery) fillTimes(draws time.Time) {
+	for label, at := range map[string]time.Time{"Entries open": time.Now(), "Entries close": l.closes, "The draw": draws} {
+		set(l.olga.field(label), "value", at.UTC().Format("2006-01-02T15:04"))
+	}
+}
+
+// passTo moves the clock, and lets the shop look at its ballots.
+func (l *lottery) passTo(at time.Time) {
+	l.ahead.Store(int64(time.Until(at)))
+	_, err := l.openBooks(l.t).Exec(`update ballots set due = 0 where busy = 0`)
+	succeeds(l.t, err)
+}
+
+func (l *lottery) signature() string { return l.chain.Sign(l.chain.Chain.RoundAt(l.draws)) }
+
+func wishOf(name, mail string, dates ...string) url.Values {
+	return url.Values{"name": {name}, "mail": {mail}, "date": dates, "places": {"2"}, "category": {"1"}}
+}
+
+// entryOf opens the link that an address got for its entry.
+func (s *street) entryOf(t *testing.T, mail string) *buyer {
+	t.Helper()
+	return newBuyer(t).get(regexp.MustCompile(`http\S+/entry/\S+`).FindString(s.mail(t, mail, "Confirm your entry").Text))
+}
+
+// enterFarm enters and confirms ten addresses of one domain.
+func (l *lottery) enterFarm(dates ...string) (entries []*buyer) {
+	for i := range 10 {
+		wish := wishOf(fmt.Sprintf("Tom %c", 'A'+i), fmt.Sprint("t", i, "@mailfarm.example"), dates...)
+		newBuyer(l.t).get(l.shop+"/b/"+l.name).send("Enter the ballot", wish)
+	}
+	for i := range 10 {
+		entries = append(entries, l.entryOf(l.t, fmt.Sprint("t", i, "@mailfarm.example")).send("Confirm my", url.Values{}))
+	}
+	return entries
+}
+
+func TestABallotLeadsFromTheStaffsFormToATicket(t *testing.T) {
+	const page = "/staff/events/cats-1/ballot"
+	l := openLottery(t, shoptest.StartNode(t), "cats")
+	l.openCats(t, l.openBooks(t), 3)
+	olga := l.olga
+	olga.open(page)
+	l.fillTimes(l.closes.Add(time.Hour))
+	olga.refusesAt("Save the ballot", "The draw", "at least 2 hours")
+	l.fillTimes(l.draws)
+	olga.press("Save the ballot")
+	olga.press("Remove the ballot, and sell its seats as usual")
+	l.fillTimes(l.draws)
+	olga.press("Save the ballot")
+	l.isNotSoldOut("Ballot until")
+	newBuyer(t).get(l.shop + "/e/cats-2").sees("Enter the ballot").lacks("parterre-seatmap")
+
+	anna, farm := l.enterAnna(), l.enterFarm("cats-2")
+	newBuyer(t).get(l.shop+"/s/cats").send("Enter the ballot", wishOf("Lea", "lea@buyer.test", "cats-1"))
+	lea := l.entryOf(t, "lea@buyer.test")
+	l.passTo(l.closes)
+	lea.isRefused(lea.at.String(), url.Values{"do": {"confirm"}}, http.StatusConflict, "not confirmed in time")
+	lea.get(lea.at.String()).send("Yes, end", url.Values{}).sees("Your entry is deleted")
+
+	olga.open(page)
+	olga.press("Count as one")
+	olga.reads("10 entries at mailfarm.example", "Entries that count 2", "Entries set aside 9")
+	group := url.Values{"group": {regexp.MustCompile(`"(domain\.[^"]+)"`).FindStringSubmatch(olga.page)[1]}}
+	l.guardsGroups(page, group)
+	olga.send("Restore all", group).sees("Restored.")
+	olga.press("Count as one")
+	olga.fill("Entry number", "1")
+	olga.refusesAt("Restore this entry", "Entry number", "No entry with the number 1")
+	olga.fill("Entry number", "3")
+	olga.press("Restore this entry")
+	farm[2].sees("Your entry was set aside")
+
+	l.passTo(l.draws.Add(time.Hour))
+	olga.isRefused(l.shop+page+"/restore", group, http.StatusUnprocessableEntity, "sealed")
+	olga.open("/staff/")
+	olga.press("Draw by hand")
+	field := fmt.Sprint("Signature of round ", l.chain.Chain.RoundAt(l.draws))
+	olga.fill(field, l.chain.Sign(1))
+	olga.refusesAt("Verify and draw", field, "not the signature")
+	olga.fill(field, l.signature())
+	olga.press("Verify and draw")
+
+	var record beacon.Record
+	succeeds(t, json.Unmarshal([]byte(newBuyer(t).get(l.shop+"/b/cats/record.json").page), &record))
+	ranks, err := l.chain.Chain.Draw(&record)
+	if err != nil || !slices.Equal(record.SetAside, []uint64{4, 5, 6, 7, 8, 9, 10, 11}) {
+		t.Fatalf("%+v: %v", record, err)
+	}
+	entry := anna.sees("These seats are kept").sees(fmt.Sprintf("number %d of 11", ranks.Of(1))).at.String()
+	if got := anna.get(anna.link("/o/")).pay("anna").tickets(); len(got) != 3 {
+		t.Errorf("she has %v", got)
+	}
+	anna.get(entry).sees("You have bought").lacks(`"/o/`)
+	farm[1].sees("These seats are kept").send("Yes, end", url.Values{}).sees("Your entry has ended")
+}
+
+func (l *lottery) isNotSoldOut(state string) {
+	for _, path := range []string{"/", "/embed/s/cats"} {
+		newBuyer(l.t).get(l.shop + path).sees(state).lacks("Sold out")
+	}
+	newBuyer(l.t).get(l.shop + "/events.json").sees("LimitedAvailability").lacks("SoldOut")
+}
+
+// enterAnna makes the first entry, for three tickets, after each possible mistake.
+func (l *lottery) enterAnna() *buyer {
+	t, b := l.t, l.newBrowser(l.t)
+	for _, wrong := range [][2]string{
+		{"date", ""}, {"date", shoptest.Event}, {"places", "0"}, {"places", "99"}, {"category", "gold"},
+		{"name", strings.Repeat("n", 201)}, {"mail", "anna@"},
+	} {
+		wish := wishOf(`Anna "<b>`, "anna@buyer.test", "cats-1")
+		wish.Set(wrong[0], wrong[1])
+		page := l.refusedPage(l.shop+"/b/cats", wish)
+		marked := regexp.MustCompile(`name="(\w+)"[^>]*aria-invalid`).FindStringSubmatch(page)
+		if marked == nil || marked[1] != wrong[0] || strings.Count(page, `class="error"`) != 1 ||
+			!strings.Contains(page, `"`+html.EscapeString(wish.Get("name"))+`"`) ||
+			!strings.Contains(page, `"`+wish.Get("mail")+`"`) || strings.Contains(page, `"cats-2" checked`) {
+			t.Errorf("%v comes back as %s", wrong, page)
+		}
+	}
+	wish := wishOf("anna", "anna@buyer.test", "cats-1")
+	first := b.get(l.shop+"/s/cats").send("Enter the ballot", wish).sees("Check your email").page
+	anna := l.entryOf(t, "anna@buyer.test")
+	answer, err := anna.http.Get(anna.at.String())
+	anna.take(answer, err)
+	if h := answer.Header; h.Get("Cache-Control") != "no-store" || h.Get("Referrer-Policy") != "same-origin" {
+		t.Errorf("an entry's page has the headers %v", h)
+	}
+	if id, _, _ := strings.Cut(anna.at.Path, "."); anna.status(anna.http.Get(l.shop+id)) != http.StatusNotFound {
+		t.Error("a link without its signature opens an entry")
+	}
+	anna.lacks("has the number")
+	anna.send("Confirm my", url.Values{}).sees("Your entry has the number 1.")
+	if again := b.get(l.shop+"/s/cats").send("Enter the ballot", wish).page; again != first {
+		t.Errorf("a known address gets another answer: %s", again)
+	}
+	if page := l.refusedPage(anna.at.String(), url.Values{"do": {"change"}, "name": {"Annie"}}); !strings.Contains(page,
+		`value="Annie"`) {
+		t.Errorf("a refused change comes back as %s", page)
+	}
+	wish.Set("places", "3")
+	return anna.send("Save the change", wish).sees("up to CHF\u00a0183.50")
+}
+
+func (l *lottery) refusedPage(address string, fields url.Values) string {
+	answer, err := http.PostForm(address, fields)
+	succeeds(l.t, err)
+	defer func() { _ = answer.Body.Close() }()
+	page, err := io.ReadAll(answer.Body)
+	if err != nil || answer.StatusCode != http.StatusUnprocessableEntity {
+		l.t.Errorf("%v: %s, %v", fields, answer.Status, err)
+	}
+	return string(page)
+}
+
+// guardsGroups checks that groups need both roles, and a key for all dates.
+func (l *lottery) guardsGroups(page string, group url.Values) {
+	t := l.t
+	paul := l.signIn(t, page, l.key(t, "paul", "planner"))
+	paul.sees("Entries that count").lacks("mailfarm")
+	for _, b := range []*plainBrowser{
+		paul, l.signIn(t, "/staff/", l.key(t, "bea", "box_office")),
+		l.signIn(t, "/staff/", l.keyFor(t, "otto", []string{"cats-1"}, "planner", "box_office")),
+	} {
+		for _, path := range []string{"/aside", "/restore"} {
+			b.isRefused(l.shop+page+path, group, http.StatusForbidden, "")
+		}
+	}
+}

@@ -1,0 +1,243 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+)
+
+// freshBallot is how long pages cache a ballot and its record.
+const freshBallot = time.Second
+
+// ballotPage has a ballot's form and steps.
+type ballotPage struct {
+	*ballot.Ballot
+	Choices *ballot.Choices
+	About   about
+	Refusal string // why the last form changed nothing
+	IsSent  bool
+	IsDemo  bool // the chain is not drand's
+}
+
+// ballotOf returns the cached ballot of an event, or nil.
+func (v *visit) ballotOf(e *catalog.Event) (*ballot.Ballot, error) {
+	if !e.HasBallot || e.IsCancelled() || !e.IsAnnounced() {
+		return nil, nil
+	}
+	return v.ballots.Read(v.r.Context(), e.Key(), freshBallot, func(ctx context.Context) (*ballot.Ballot, error) {
+		return v.Ballots.Of(ctx, e.Key())
+	})
+}
+
+// pendingBallot returns the ballot that covers all of some dates and is not drawn yet, or nil.
+func (v *visit) pendingBallot(dates ...*catalog.Event) (found *ballot.Ballot, _ error) {
+	for _, e := range dates {
+		if e.IsCancelled() || e.IsOver() {
+			continue
+		}
+		b, err := v.ballotOf(e)
+		if b == nil || b.Phase == ballot.Drawn || found != nil && found.Name != b.Name {
+			return nil, err
+		}
+		found = b
+	}
+	return found, nil
+}
+
+// ballotOffer returns what a list says of a date before its draw.
+func (v *visit) ballotOffer(b *ballot.Ballot) offer {
+	switch b.Phase {
+	case ballot.Planned:
+		return offer{State: v.T("lot_state_coming", v.ShortDay(&b.Opens)), chance: comesLater, opens: b.Opens}
+	case ballot.Open:
+		return offer{State: v.T("lot_state_open", v.ShortDay(&b.Closes)), chance: comesLater}
+	}
+	return offer{State: v.T("lot_state_closed", v.ShortDay(&b.Draws)), chance: comesLater, opens: b.Draws}
+}
+
+// namedBallot reads the ballot that a path names.
+func (v *visit) namedBallot() (*ballot.Ballot, error) {
+	b, err := v.Ballots.Named(v.r.Context(), v.r.PathValue("ballot"))
+	if b == nil {
+		return nil, cmp.Or(err, errNotFound)
+	}
+	return b, err
+}
+
+// ballotPage reads a ballot's page. A ballot of drafts is not found. One whose dates are all cancelled has no choices.
+func (v *visit) ballotPage(b *ballot.Ballot) (*ballotPage, error) {
+	choices, err := v.Ballots.Choices(v.r.Context(), b)
+	if err != nil {
+		return nil, err
+	}
+	var first *catalog.Event
+	if len(choices.Dates) > 0 {
+		first = choices.Dates[0]
+	} else if all := slices.Concat(b.Cancelled, b.Dates); b.Count == 0 || len(all) == 0 {
+		return nil, errNotFound
+	} else if first, err = v.Catalog.Event(v.r.Context(), all[0]); err != nil {
+		return nil, err
+	}
+	return &ballotPage{Ballot: b, Choices: choices, About: aboutOf(v.Words, first), IsDemo: v.Ballots.Chain.Key != ""}, nil
+}
+
+// IsOpen reports whether wishes can be made and changed.
+func (p *ballotPage) IsOpen() bool { return p.Phase == ballot.Open && len(p.Choices.Dates) > 0 }
+
+// Where returns the venue of a date, if the ballot's dates have several.
+func (p *ballotPage) Where(e *catalog.Event) string {
+	place := e.Venue(p.About.Words)
+	if slices.ContainsFunc(p.Choices.Dates, func(d *catalog.Event) bool { return d.Venue(p.About.Words) != place }) {
+		return cmp.Or(place.Town, place.Name)
+	}
+	return ""
+}
+
+// Category returns the name of a category, with the price of a ticket.
+func (p *ballotPage) Category(key string) string {
+	name := key
+	for _, e := range p.Choices.Dates {
+		if _, isSold := e.Prices[key]; isSold {
+			name = e.NamedIn(p.About.Lang).CategoryName(key)
+		}
+	}
+	return name + ", " + p.Price(key, 1, false)
+}
+
+// Price returns what some tickets cost with their fees, at the dearest date. isOrder adds the fees per order.
+func (p *ballotPage) Price(category string, quantity int, isOrder bool) string {
+	var sums []int64
+	for _, e := range p.Choices.Dates {
+		usual := e.UsualType(false)
+		each := e.PriceWithFees(usual, category)
+		if _, isSold := e.Prices[category]; isSold && isOrder {
+			sums = append(sums, int64(quantity-1)*each+e.PriceAlone(e.Price(usual, category)))
+		} else if isSold {
+			sums = append(sums, int64(quantity)*each)
+		}
+	}
+	if len(sums) == 0 {
+		return "–"
+	}
+	most := p.About.Money(slices.Max(sums), p.About.Currency)
+	if slices.Min(sums) < slices.Max(sums) {
+		return p.About.T("lot_up_to", most)
+	}
+	return most
+}
+
+// newWish returns a ballot's page with a form that has all dates ticked.
+func (v *visit) newWish(p *ballotPage) *view {
+	return &view{Words: v.Words, Title: p.About.Title(), Data: p, Typed: url.Values{"date": p.Dates, "places": {"2"}}}
+}
+
+func (v *visit) showBallot(b *ballot.Ballot) error {
+	p, err := v.ballotPage(b)
+	if err != nil {
+		return err
+	}
+	p.IsSent = v.r.URL.Query().Has("sent")
+	return v.send(http.StatusOK, "ballot", v.newWish(p))
+}
+
+// wish reads the wish of a form. The service checks it.
+func (v *visit) wish() ballot.Wish {
+	f := v.r.PostForm
+	quantity, _ := strconv.Atoi(f.Get("places")) // 0 is refused
+	return ballot.Wish{Dates: f["date"], Quantity: quantity, Category: f.Get("category"), Name: f.Get("name")}
+}
+
+// enter takes a ballot's form. It answers the same for new and known addresses.
+func (v *visit) enter(b *ballot.Ballot) error {
+	p, err := v.ballotPage(b)
+	if err != nil {
+		return err
+	}
+	shown := &view{Words: v.Words, Title: p.About.Title(), Data: p, Typed: v.r.PostForm}
+	request := &ballot.Request{Wish: v.wish(), Address: v.r.PostFormValue("mail"), Language: v.Lang, Origin: v.origin()}
+	status, err := v.explain(v.Ballots.Enter(v.r.Context(), b, request), p, shown)
+	switch p.IsSent = status == http.StatusOK; {
+	case err != nil:
+		return err
+	case v.r.URL.Query().Has("embedded"):
+		card, err := ballotCard(shown)
+		if err != nil {
+			return err
+		}
+		return v.sendJSON(card)
+	case p.IsSent:
+		return v.goTo("/b/" + b.Name + "?sent#dates")
+	}
+	return v.send(status, "ballot", shown)
+}
+
+// explain puts the service's refusal on a page, and returns the page's status. Other errors stay errors.
+func (v *visit) explain(err error, p *ballotPage, shown *view) (status int, _ error) {
+	if faults, is := errors.AsType[ballot.Faults](err); is {
+		shown.Wrong = map[string]string{}
+		for field, key := range faults {
+			shown.Wrong[field] = v.T(key)
+		}
+		return http.StatusUnprocessableEntity, nil
+	}
+	refusal, is := errors.AsType[ballot.Refusal](err)
+	if !is {
+		return http.StatusOK, err
+	}
+	if p.Refusal = v.T(string(refusal)); refusal == ballot.ErrTooMany {
+		return http.StatusTooManyRequests, nil
+	}
+	return http.StatusConflict, nil
+}
+
+// ballotCard returns the HTML of a ballot's form, or of its outcome, for embed.js.
+func ballotCard(shown *view) (string, error) {
+	var card strings.Builder
+	err := pages["ballot"].ExecuteTemplate(&card, "ballot_embedded", shown)
+	return card.String(), err
+}
+
+// embeddedBallot returns the form of a show's ballot for the organiser's own site; "" = the script lists the dates.
+func (v *visit) embeddedBallot(show *catalog.Production) (string, error) {
+	b, err := v.pendingBallot(show.Dates...)
+	if b == nil || b.Phase != ballot.Open || !slices.Contains(v.EmbedIn, v.r.Header.Get("Origin")) {
+		return "", err
+	}
+	p, err := v.ballotPage(b)
+	if err != nil {
+		return "", err
+	}
+	return ballotCard(v.newWish(p))
+}
+
+// sendRecord sends a ballot's public record, which outlasts its dates.
+func (v *visit) sendRecord(b *ballot.Ballot) error {
+	if b.Count == 0 { // its dates may be drafts
+		if _, err := v.ballotPage(b); err != nil {
+			return err
+		}
+	}
+	name := b.Name + " " + string(b.Phase) // a draw counts at once
+	text, err := v.records.Read(v.r.Context(), name, freshBallot, func(ctx context.Context) ([]byte, error) {
+		record, err := v.Ballots.Record(ctx, b)
+		if err != nil {
+			return nil, err
+		}
+		return json.Marshal(record)
+	})
+	if err == nil {
+		v.w.Header().Set("Cache-Control", "public, max-age=60")
+		v.w.Header().Set(allowOrigin, "*")
+	}
+	return v.sendFile("application/json", text, err)
+}
