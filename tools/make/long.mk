@@ -116,6 +116,10 @@ COMEBACK ?= 10m
 shop-waiting: ## 5,000 people join a waiting list at once, and 200 places come back within COMEBACK while programs hunt
 	$(GO) test -pgo=off -tags $(TAGS) -count=1 -timeout 3h ./cmd/parterre-shop -run TestTheLineGets -v -args -come-back $(COMEBACK)
 
+shop-ballot: ## 100,000 entries of a ballot for 2,200 places, 5,000 of them a tout's, while others buy; both databases
+	for database in "" -postgres; do tools/with-postgres $(TEST) -timeout 2h -tags $(TAGS),peers -v ./cmd/parterre-shop \
+		-run TestABallotSellsEachPlaceOnce -args -ballot-entries 100000 -ballot-places 2200 $$database || exit 1; done
+
 shop-gates: ## two gates scan the same 20,000 tickets through the shop, one of them offline, while nodes are killed
 	$(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 1h ./cmd/parterre-shop -run TestTwoGatesWhile -v -args -gate-tickets 20000
 
