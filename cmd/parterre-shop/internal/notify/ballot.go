@@ -98,7 +98,7 @@ func (n *Notify) afterDraw(ctx context.Context, b *ballot.Ballot) (wait time.Dur
 	}
 	for i := 0; i < len(b.Dates) && p.Told == 0 && !p.IsLate; i++ {
 		var isEarly bool
-		err := n.Post.Store.QueryRowContext(ctx, `select exists (select 1`+entered+`)
+		err := n.Post.Store.QueryRowContext(ctx, `select `+anEntryWaits+`
 			and exists (select 1 from watched_events where event = $1 and ballot = $2)
 			or exists (select 1`+withOffer+` and p.step = 'cart' and not `+isMailed+`)`, b.Dates[i], ballotKeeps).Scan(&isEarly)
 		if err != nil || isEarly {

@@ -2,7 +2,7 @@ package notify
 
 import (
 	"fmt"
-	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -10,22 +10,37 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 )
 
-// Package plans takes any search by an event for cheap, but a ballot has a million rows for one event. SQLite has no
-// statistics, so its plans are the same for any number of rows.
+// Package plans takes any search by an event for cheap, but a ballot has a million rows for one event.
 func TestALookFindsEntriesWithoutReadingTheirLine(t *testing.T) {
-	db := storetest.Open(t, filepath.Join(t.TempDir(), "shop.db"))
-	for query, want := range map[string]string{
-		nextWish:               "subscribers_wish (event=? AND topic=? AND category=? AND quantity>?)",
-		nextCategory:           "subscribers_wish (event=? AND topic=? AND category>?)",
-		nextEntry:              "category=? AND quantity=? AND rank>? AND rank<?)",
-		dropEntry:              "subscribers_entry (entry=?)",
-		`select 1` + withOffer: "subscribers_offer (event=?)",
-		`select 1` + inLine:    "(event=? AND topic=?)",
+	w := &world{t: t, store: storetest.Open(t, storetest.Database(t))}
+	isPostgres := w.store.SkipLocked() != ""
+	if isPostgres { // SQLite has no statistics, so its plans are the same for any number of rows
+		w.must(w.store.ExecTx(`insert into subscribers (subscriber, topic, event, language, created, address, address_hash,
+			confirmed, quantity, category, rank, entry) select i, 'ballot', 'gala', 'en', i, '', '', 1, 1 + i % 3, '1', i, i
+			from generate_series(1, 20000) i`), w.store.ExecTx(`analyze subscribers`))
+	}
+	values := strings.NewReplacer("$1", "'gala'", "$2", "'1'", "$3", "3", "$4", "19990", "$5", "20000")
+	manyPages := regexp.MustCompile(`(hit|read)=([3-9]\d|\d{3})`)
+	for query, search := range map[string]string{
+		nextWish:                 "subscribers_wish (event=? AND category=? AND quantity>?)",
+		nextCategory:             "subscribers_wish (event=? AND category>?)",
+		nextEntry:                "category=? AND quantity=? AND rank>? AND rank<?)",
+		`select ` + anEntryWaits: "subscribers_line (event=? AND topic=?)",
+		dropEntry:                "subscribers_entry (entry=?)",
+		`select 1` + withOffer:   "subscribers_offer (event=?)",
+		`select 1` + inLine:      "(event=? AND topic=?)",
 	} {
-		rows := db.Rows(t.Context(), `explain query plan `+query, make([]any, strings.Count(query, "$"))...)
+		if query = values.Replace(query); isPostgres {
+			plan, _, _ := strings.Cut(strings.Join(w.list(`explain (analyze, buffers) `+query), "\n"), "Planning")
+			if manyPages.MatchString(plan) {
+				t.Errorf("%s\nreads 30 pages or more:\n%s", query, plan)
+			}
+			continue
+		}
+		rows := w.store.Rows(t.Context(), `explain query plan `+query)
 		steps, err := store.All(rows, func(step *string) []any { return []any{new(int), new(int), new(int), step} })
-		if plan := fmt.Sprint(steps); err != nil || !strings.Contains(plan, want) || strings.Contains(plan, "TEMP B-TREE") {
-			t.Errorf("%s\nhas the plan %s, want %s: %v", query, plan, want, err)
+		if plan := fmt.Sprint(steps); err != nil || !strings.Contains(plan, search) || strings.Contains(plan, "TEMP B-TREE") {
+			t.Errorf("%s\nhas the plan %s, want %s: %v", query, plan, search, err)
 		}
 	}
 }

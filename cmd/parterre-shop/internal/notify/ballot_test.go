@@ -357,3 +357,15 @@ func (w *world) recoveredEntryBuysOnce() {
 	l.becomes("bought offered")
 	l.expect("places", l.places(), client.Counts{Held: 1, Sold: 1})
 }
+
+func TestAnEntryGetsTheBestSeatsThatLeaveNoSingleSeat(t *testing.T) {
+	var free []catalog.Seat
+	for rank, position := range []int{0, 1, 2, 10, 11, 12, 13, 20, 21} {
+		free = append(free, catalog.Seat{Rank: rank, Position: position})
+	}
+	for wish, want := range map[Wish]int{{Quantity: 2, isRanked: true}: 10, {Quantity: 2}: 20} {
+		if got := wish.together(free)[0].Position; got != want {
+			t.Errorf("%+v begins at %d, want %d", wish, got, want)
+		}
+	}
+}

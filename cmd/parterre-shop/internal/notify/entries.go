@@ -25,6 +25,9 @@ const (
 		or ` + isRefused + ` and exists (select 1 from entries e where e.entry = s.entry and e.refusals = 0)
 		or (p.step = 'cart' or p.reason = 'not_paid') and p.payment = '' and not ` + isMailed + `))`
 
+	// anEntryWaits has an order, so that PostgreSQL stops at the first row even without statistics.
+	anEntryWaits = `(select 1` + entered + ` and s.offer = '' order by s.created limit 1) is not null`
+
 	nextWish = `select ` + wishColumns + entered + ` and s.category = $2 and s.quantity > $3
 		order by s.quantity limit 1`
 	nextCategory = `select ` + wishColumns + entered + ` and s.category > $2 order by s.category, s.quantity limit 1`
@@ -136,7 +139,7 @@ func (l *look) finish(ctx context.Context, event string, forget func(*sql.Tx) er
 		}
 		err = l.Post.Store.Background(ctx, func(tx *sql.Tx) (err error) {
 			hasMore, err = store.Changed(tx.Exec(`delete from subscribers
-				where subscriber in (select s.subscriber`+entered+` limit $2)`, event, store.Portion))
+				where subscriber in (select s.subscriber`+entered+` order by s.created limit $2)`, event, store.Portion))
 			return err
 		})
 	}

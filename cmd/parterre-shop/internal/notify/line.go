@@ -45,7 +45,6 @@ func (n *Notify) ReadLine(ctx context.Context, event string) (*Line, error) {
 
 // IsAwaited reports whether any person waits for places at an event.
 func (n *Notify) IsAwaited(ctx context.Context, event string) (is bool, err error) {
-	err = n.Post.Store.QueryRowContext(ctx, `select exists (select 1`+inLine+`)
-		or exists (select 1`+entered+` and s.offer = '')`, event).Scan(&is)
+	err = n.Post.Store.QueryRowContext(ctx, `select exists (select 1`+inLine+`) or `+anEntryWaits, event).Scan(&is)
 	return is, err
 }

@@ -1,5 +1,5 @@
 -- The entries of a drawn ballot wait as subscribers of the topic ballot: package notify.
-create index subscribers_wish on subscribers (event, topic, category, quantity, rank) where topic = 'ballot';
+create index subscribers_wish on subscribers (event, category, quantity, rank) where topic = 'ballot';
 create index subscribers_entry on subscribers (entry) where entry != '';
 
 alter table watched_events add column ballot  bigint not null default 0; -- 1 = a ballot keeps all places; 2 = it has made its first offers
