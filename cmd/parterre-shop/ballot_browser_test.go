@@ -61,7 +61,7 @@ func TestBrowserABallotOnAPhone(t *testing.T) {
 	l.olga.open(page)
 	l.fillTimes(l.draws)
 	l.olga.press("Save the ballot")
-	newBuyer(t).get(l.shop + "/s/tempest").sees("Enter the ballot")
+	newBuyer(t).get(l.shop).sees("Ballot until").get("/s/tempest").sees("Enter the ballot")
 
 	p := newPhone(t)
 	l.entersEmbedded(p, theatre)

@@ -17,6 +17,7 @@ import (
 	"github.com/parterre/parterre/actors/waitroom/beacon"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/fakebeacon"
 )
 
@@ -84,6 +85,7 @@ func TestABallotLeadsFromTheStaffsFormToATicket(t *testing.T) {
 	l := openLottery(t, shoptest.StartNode(t), "cats")
 	l.openCats(t, l.openBooks(t), 3)
 	olga := l.olga
+	l.hidesDrafts()
 	olga.open(page)
 	l.fillTimes(l.closes.Add(time.Hour))
 	olga.refusesAt("Save the ballot", "The draw", "at least 2 hours")
@@ -137,6 +139,23 @@ func TestABallotLeadsFromTheStaffsFormToATicket(t *testing.T) {
 	}
 	anna.get(entry).sees("You have bought").lacks(`"/o/`)
 	farm[1].sees("These seats are kept").send("Yes, end", url.Values{}).sees("Your entry has ended")
+}
+
+// hidesDrafts checks that a ballot does not give a draft away.
+func (l *lottery) hidesDrafts() {
+	_, err := l.core.PutEvent(l.t.Context(), "secret", client.Settings{
+		Chart: "hall", StartsAt: new(l.draws.AddDate(0, 1, 0)), Currency: "CHF", Prices: map[string]int64{"1": 5000},
+	})
+	succeeds(l.t, err)
+	l.olga.open("/staff/events/secret/ballot")
+	l.fillTimes(l.draws.AddDate(0, 0, 1))
+	l.olga.press("Save the ballot")
+	l.olga.reads("Nobody can enter until")
+	for _, path := range []string{"/b/secret", "/b/secret/record.json"} {
+		if got := l.olga.status(http.Get(l.shop + path)); got != http.StatusNotFound {
+			l.t.Errorf("%s answers %d", path, got)
+		}
+	}
 }
 
 func (l *lottery) isNotSoldOut(state string) {

@@ -55,14 +55,15 @@ func (v *visit) pendingBallot(dates ...*catalog.Event) (found *ballot.Ballot, _ 
 }
 
 // ballotOffer returns what a list says of a date before its draw.
-func (v *visit) ballotOffer(b *ballot.Ballot) offer {
+func (v *visit) ballotOffer(b *ballot.Ballot, e *catalog.Event) offer {
+	day := v.At(e.Zone).ShortDay
 	switch b.Phase {
 	case ballot.Planned:
-		return offer{State: v.T("lot_state_coming", v.ShortDay(&b.Opens)), chance: comesLater, opens: b.Opens}
+		return offer{State: v.T("lot_state_coming", day(&b.Opens)), chance: comesLater, opens: b.Opens}
 	case ballot.Open:
-		return offer{State: v.T("lot_state_open", v.ShortDay(&b.Closes)), chance: comesLater}
+		return offer{State: v.T("lot_state_open", day(&b.Closes)), chance: comesLater}
 	}
-	return offer{State: v.T("lot_state_closed", v.ShortDay(&b.Draws)), chance: comesLater, opens: b.Draws}
+	return offer{State: v.T("lot_state_closed", day(&b.Draws)), chance: comesLater, opens: b.Draws}
 }
 
 // namedBallot reads the ballot that a path names.
@@ -88,11 +89,15 @@ func (v *visit) ballotPage(b *ballot.Ballot) (*ballotPage, error) {
 	} else if first, err = v.Catalog.Event(v.r.Context(), all[0]); err != nil {
 		return nil, err
 	}
+	v.Words = v.At(first.Zone)
 	return &ballotPage{Ballot: b, Choices: choices, About: aboutOf(v.Words, first), IsDemo: v.Ballots.Chain.Key != ""}, nil
 }
 
 // IsOpen reports whether wishes can be made and changed.
 func (p *ballotPage) IsOpen() bool { return p.Phase == ballot.Open && len(p.Choices.Dates) > 0 }
+
+// IsPastEntry reports whether the first of the steps is behind the visitor.
+func (p *ballotPage) IsPastEntry() bool { return p.IsClosed() }
 
 // Where returns the venue of a date, if the ballot's dates have several.
 func (p *ballotPage) Where(e *catalog.Event) string {

@@ -72,6 +72,9 @@ func (v *visit) readOffer(page *entryPage) error {
 	return nil
 }
 
+// IsPastEntry reports whether the entry is confirmed.
+func (p *entryPage) IsPastEntry() bool { return p.Entry.Number > 0 }
+
 // KnowsAhead reports whether all people before the entry were counted.
 func (p *entryPage) KnowsAhead() bool { return p.Ahead >= 0 && p.Ahead < notify.MostAhead }
 

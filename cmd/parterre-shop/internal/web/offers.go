@@ -52,7 +52,7 @@ func (v *visit) offers() (o *offers, err error) {
 // of returns what the visitor can have at an event.
 func (o *offers) of(e *catalog.Event) offer {
 	if b, _ := o.pendingBallot(e); b != nil { // the event's own page reports an error
-		return o.ballotOffer(b)
+		return o.ballotOffer(b, e)
 	}
 	opens, left := e.OpensAt(), o.stocks[e.Key()]
 	if opens != nil { // the visitor may have a presale

@@ -31,7 +31,7 @@ var lotTexts = table{
 		"Wie im Ausweis. Am Einlass kann danach gefragt werden.",
 		"Comme sur votre pièce d’identité, qui peut être demandée à l’entrée.",
 	},
-	"lot_total": {"If you are drawn", "Bei Losglück", "Si le sort vous désigne"},
+	"lot_total": {"If you are drawn", "Bei Losglück", "En cas de gain"},
 	"lot_free":  {"You pay nothing now.", "Sie zahlen jetzt nichts.", "Vous ne payez rien maintenant."},
 	"lot_wheelchair": {
 		"For wheelchair spaces, please contact the box office.",
@@ -141,9 +141,9 @@ var lotTexts = table{
 		"These seats are kept for you", "Diese Plätze sind für Sie reserviert", "Ces places vous sont réservées",
 	},
 	"lot_offered_text": {
-		"They are yours once you have paid.",
-		"Nach der Zahlung gehören sie Ihnen.",
-		"Elles seront à vous après le paiement.",
+		"The seats are yours once you have paid.",
+		"Nach der Zahlung gehören die Plätze Ihnen.",
+		"Les places seront à vous après le paiement.",
 	},
 	"lot_bought": {
 		"You have bought your tickets", "Sie haben Ihre Tickets gekauft", "Vous avez acheté vos billets",
