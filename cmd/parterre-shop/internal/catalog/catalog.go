@@ -312,8 +312,9 @@ func (c *Catalog) WithChart(ctx context.Context, listed *Event) (_ *Event, err e
 }
 
 // LimitOf returns the cached limit for each person at an event; 0 = it has none. It does not use the database.
+// While the cluster is away the last limit holds, so that paid purchases do not read their payments again and again.
 func (c *Catalog) LimitOf(ctx context.Context, event string) (int, error) {
-	return c.limits.Read(ctx, event, recent, func(ctx context.Context) (int, error) {
+	return c.limits.ReadOrLast(ctx, event, recent, recent, func(ctx context.Context) (int, error) {
 		e, err := c.Core.Event(ctx, event)
 		if err != nil {
 			return 0, err

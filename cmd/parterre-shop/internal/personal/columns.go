@@ -130,9 +130,9 @@ var removable = []data{
 		remove: `update purchases set origin = '', card = ''`, whose: bought,
 		expired: `(origin != '' or card != '') and created < $2`, lasts: Briefly,
 	},
-	{ // a limit for each person needs them while its event is on sale
+	{ // a limit for each person needs them while its event is on sale. They also go with their row of people
 		table: "counted_as", key: "purchase", columns: "mailbox card", remove: `delete from counted_as`,
-		whose: `(mailbox = $1 or ` + bought + `)`, expired: `at < $2`, lasts: longSale,
+		whose: `mailbox = $1`, expired: `at < $2`, lasts: longSale,
 	},
 	{
 		table: "people", key: "purchase", columns: "name mail mail_hash mailbox address",

@@ -309,8 +309,8 @@ func (v *visit) checkOut(p *sale.Purchase) error {
 		return v.correctCart(p, who)
 	}
 	if !p.Request.ByStaff && slices.Contains([]string{sale.Cart, sale.Open, sale.Pay}, p.Step) {
-		if err := v.Sale.CheckLimit(v.r.Context(), p, who.Mail); err != nil {
-			return v.backTo(p, err)
+		if err := v.Sale.CheckLimit(v.r.Context(), p, who.Mail); errors.Is(err, sale.ErrOverLimit) {
+			return v.backTo(p, err) // after any other error, the sale checks
 		}
 		v.keepBought(p)
 	}
