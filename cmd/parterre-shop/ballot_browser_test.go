@@ -104,7 +104,8 @@ func TestBrowserABallotOnAPhone(t *testing.T) {
 		const signature = "b44679b9a59af2ec876b1a6b1ad52ea9b1615fc3982b19576350f93447cb1125" +
 			"e342b73a8dd2bacbe47e4b6b63ed5e39";
 		const rank = (count, entry) => rankOf({ballot: "blue-hour", count, signature}, entry);
-		window.ranks = await Promise.all([...Array(10).keys()].map(i => rank(10, i + 1)).concat(rank(9408, 3284), rank(1, 1)));
+		const ofTen = [...Array(10).keys()].map(i => rank(10, i + 1));
+		window.ranks = await Promise.all([...ofTen, rank(9408, 3284), rank(1, 1)]);
 	}), ""`)
 	p.until(`ranks.join() === "9,7,2,6,5,3,1,10,4,8,212,1"`)
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/parterre/parterre/actors/waitroom/beacon"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/fakebeacon"
@@ -86,6 +87,7 @@ func TestABallotLeadsFromTheStaffsFormToATicket(t *testing.T) {
 	l.openCats(t, l.openBooks(t), 3)
 	olga := l.olga
 	l.hidesDrafts()
+	l.keepForPress()
 	olga.open(page)
 	l.fillTimes(l.closes.Add(time.Hour))
 	olga.refusesAt("Save the ballot", "The draw", "at least 2 hours")
@@ -96,6 +98,9 @@ func TestABallotLeadsFromTheStaffsFormToATicket(t *testing.T) {
 	olga.press("Save the ballot")
 	l.isNotSoldOut("Ballot until")
 	newBuyer(t).get(l.shop + "/e/cats-2").sees("Enter the ballot").lacks("parterre-seatmap")
+	critic := newBuyer(t).get(l.shop + "/c/PRESS").get("/s/cats")
+	critic.get(critic.link("/e/cats-2")).sees("About the ballot").send("quantity", url.Values{"quantity": {"1"}})
+	critic.sees("Your cart")
 
 	anna, farm := l.enterAnna(), l.enterFarm("cats-2")
 	newBuyer(t).get(l.shop+"/s/cats").send("Enter the ballot", wishOf("Lea", "lea@buyer.test", "cats-1"))
@@ -141,6 +146,16 @@ func TestABallotLeadsFromTheStaffsFormToATicket(t *testing.T) {
 	farm[1].sees("These seats are kept").send("Yes, end", url.Values{}).sees("Your entry has ended")
 }
 
+// keepForPress puts a row into an allotment that the code PRESS opens.
+func (l *lottery) keepForPress() {
+	_, err := l.core.PutAllotment(l.t.Context(), "cats-2", "press", client.AllotmentRequest{
+		Add: &client.AllottedPlaces{Where: &client.Where{Rows: []string{"A-7"}}},
+	})
+	succeeds(l.t, err)
+	code := &codes.Code{Kind: codes.Plain, Name: "PRESS", Batch: "PRESS", Allotments: []string{"press"}}
+	succeeds(l.t, codes.List{Store: l.openBooks(l.t)}.Make(code))
+}
+
 // hidesDrafts checks that a ballot does not give a draft away.
 func (l *lottery) hidesDrafts() {
 	_, err := l.core.PutEvent(l.t.Context(), "secret", client.Settings{
@@ -169,8 +184,13 @@ func (l *lottery) isNotSoldOut(state string) {
 func (l *lottery) enterAnna() *buyer {
 	t, b := l.t, l.newBrowser(l.t)
 	for _, wrong := range [][2]string{
-		{"date", ""}, {"date", shoptest.Event}, {"places", "0"}, {"places", "99"}, {"category", "gold"},
-		{"name", strings.Repeat("n", 201)}, {"mail", "anna@"},
+		{"date", ""},
+		{"date", shoptest.Event},
+		{"places", "0"},
+		{"places", "99"},
+		{"category", "gold"},
+		{"name", strings.Repeat("n", 201)},
+		{"mail", "anna@"},
 	} {
 		wish := wishOf(`Anna "<b>`, "anna@buyer.test", "cats-1")
 		wish.Set(wrong[0], wrong[1])

@@ -54,6 +54,13 @@ func (v *visit) pendingBallot(dates ...*catalog.Event) (found *ballot.Ballot, _ 
 	return found, nil
 }
 
+// hasAllotment reports whether the visitor's code or membership opens places, which stay on sale during a ballot.
+func (v *visit) hasAllotment(e *catalog.Event) bool {
+	r, _ := v.rightsAt(e) // the event's own page reports an error
+	_, needed, _ := v.reach(e, &r)
+	return needed.IsMember || needed.Code != nil
+}
+
 // ballotOffer returns what a list says of a date before its draw.
 func (v *visit) ballotOffer(b *ballot.Ballot, e *catalog.Event) offer {
 	day := v.At(e.Zone).ShortDay

@@ -105,8 +105,7 @@ func (v *visit) showEvent(event *catalog.Event) error {
 	if page.Ballot, err = v.ballotOf(event); err != nil {
 		return err
 	}
-	// Other allotments stay on sale for those who may take from them.
-	if b := page.Ballot; b != nil && b.Phase != ballot.Drawn && !needed.IsMember && needed.Code == nil {
+	if b := page.Ballot; b != nil && b.Phase != ballot.Drawn && !v.hasAllotment(event) {
 		return v.showBallot(b)
 	}
 	page.needed, page.OpensAt, page.RestOpensAt = needed, reach.OpensAt, reach.RestOpensAt

@@ -75,7 +75,7 @@ func (v *visit) production() (*catalog.Production, error) {
 func (v *visit) showShow(show *catalog.Production) error {
 	if b, err := v.pendingBallot(show.Dates...); err != nil {
 		return err
-	} else if b != nil {
+	} else if b != nil && !slices.ContainsFunc(show.Dates, v.hasAllotment) {
 		return v.showBallot(b)
 	}
 	offers, err := v.offers()

@@ -6,7 +6,9 @@
 (() => {
   /** @typedef {{event?: string, link: string, day: string, details: string, price: string, state: string}} ShowDate */
   /** @typedef {Record<string, string>} Texts */
-  /** @typedef {{title: string, lang: string, dates: ShowDate[], hasMore: boolean, texts: Texts, ballot?: string}} Show */
+  /**
+   * @typedef {{title: string, lang: string, dates: ShowDate[], hasMore: boolean, texts: Texts, ballot?: string}} Show
+   */
   /** @typedef {{id: string, names: string, carts: string[] | null, map: Record<string, string>}} Choice */
 
   // The shop writes its address here, since a site may serve a copy of this file.
