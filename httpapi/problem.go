@@ -195,6 +195,8 @@ func problemOfRoom(ans *waitroom.Answer) problem {
 	}
 	p := problem{code: roomCodes[ans.Code]}
 	switch {
+	case ans.Code == waitroom.CodeFull && ans.Field == "origins":
+		p.code = codeAddressLimit
 	case ans.Code == waitroom.CodeUnknownLane:
 		p.errors = []fieldError{{Field: "lane", Reason: "is not a lane of this room"}}
 	case ans.Field != "":

@@ -131,6 +131,8 @@ func (d *decoder) roomSettingsField(name string, v *waitroom.Config) bool {
 		v.Lanes = list(d, 7, (*decoder).readRoomLaneConfig)
 	case "max_inside":
 		v.MaxInside = uint32(d.Number(1, 1000000))
+	case "max_per_address":
+		v.MaxPerAddress = uint32(d.Number(0, 1000000))
 	case "mode":
 		v.Mode = waitroom.Mode(1 + d.Choice(modeWords...))
 	case "opens_at":
@@ -150,7 +152,7 @@ func (d *decoder) roomSettingsField(name string, v *waitroom.Config) bool {
 	case "token_life_seconds":
 		v.TokenLifeSeconds = uint32(d.Number(60, 2592000))
 	default:
-		return d.Unknown("admit_per_minute allotments enter_within_seconds idle_seconds join lanes max_inside mode opens_at party_thousandths prequeue_opens_at public_share shop_url stay_seconds target_commit_ms token_life_seconds")
+		return d.Unknown("admit_per_minute allotments enter_within_seconds idle_seconds join lanes max_inside max_per_address mode opens_at party_thousandths prequeue_opens_at public_share shop_url stay_seconds target_commit_ms token_life_seconds")
 	}
 	return true
 }

@@ -225,3 +225,21 @@ func TestBrowserPageOfAnotherOriginCanOnlyJoinARoom(t *testing.T) {
 		t.Errorf("the page changed the seats to %s", seats.States)
 	}
 }
+
+func TestBrowserTellsOfACrowdedNetwork(t *testing.T) {
+	h := newHarness(t, 1)
+	h.withLimitedRoom(1)
+	h.joins("opening", "")
+	b := newBrowser(h)
+	b.do(chromedp.EmulateViewport(390, 844), chromedp.Navigate(h.urls[0]+"/room/opening"))
+	b.shows("crowded")
+	for lang, want := range map[string]string{"en": "mobile data", "de": "Mobilfunk", "fr": "données mobiles"} {
+		b.click("button[lang=" + lang + "]")
+		b.until("the advice in "+lang, func() bool { return strings.Contains(b.text("say"), want) })
+		b.keep("crowded-" + lang)
+	}
+	_, err := h.PatchRoom(h.ctx(), "opening", map[string]any{"max_per_address": 2})
+	h.ok(err)
+	b.eval(`{ const now = Date.now; Date.now = () => now() + 60000; dispatchEvent(new Event("online")); "" }`)
+	b.shows("pre_queue")
+}

@@ -38,16 +38,30 @@ type lineKey struct {
 
 // join is one visitor who asks for a number.
 type join struct {
-	line  lineKey
-	buyer uint64
-	done  chan struct{}
+	line   lineKey
+	buyer  uint64
+	origin waitroom.Origin
+	done   chan struct{}
 
 	number uint64
 	millis int64 // log time
 	wrong  *problem
 }
 
-func (j *join) hasBuyer() bool { return j.buyer != 0 }
+func (j *join) hasOrigin() bool { return j.origin.Request != 0 }
+
+// isNamed reports whether the room must decide the join by itself, and not as a part of a count.
+func (j *join) isNamed() bool { return j.buyer != 0 || j.hasOrigin() }
+
+// hasFailed reports whether the join has ended without a number. Its key may then be used again.
+func (j *join) hasFailed() bool {
+	select {
+	case <-j.done:
+		return j.wrong != nil
+	default:
+		return false
+	}
+}
 
 // queueJoin adds a join to the next block. For a reused key it returns the earlier join, if both are the same.
 func (a *api) queueJoin(j *join, key seatmap.Key, keyed bool) (*join, *problem) {
@@ -55,13 +69,16 @@ func (a *api) queueJoin(j *join, key seatmap.Key, keyed bool) (*join, *problem) 
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if keyed {
-		if known := l.recent[key]; known != nil {
-			if known.line != j.line || known.buyer != j.buyer {
-				return nil, &problem{code: seatmap.CodeIdempotencyMismatch.String()}
-			}
+		switch known := l.recent[key]; {
+		case known == nil:
+			l.remember(key, j)
+		case known.hasFailed():
+			l.recent[key] = j
+		case known.line != j.line || known.buyer != j.buyer:
+			return nil, &problem{code: seatmap.CodeIdempotencyMismatch.String()}
+		default:
 			return known, nil
 		}
-		l.remember(key, j)
 	}
 	waiting, underWay := l.lines[j.line]
 	l.lines[j.line] = append(waiting, j) // at most Limits.RoomJoins: each is a request in that class
@@ -83,21 +100,6 @@ func (l *joiners) remember(key seatmap.Key, j *join) {
 	l.recent[key] = j
 }
 
-// forget lets a join that got no number be tried again under its key.
-func (l *joiners) forget(joins []*join) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	failed := make(map[*join]bool, len(joins))
-	for _, j := range joins {
-		failed[j] = true
-	}
-	for key, j := range l.recent {
-		if failed[j] {
-			delete(l.recent, key)
-		}
-	}
-}
-
 // giveNumbers reserves blocks until no join is waiting.
 func (a *api) giveNumbers(key lineKey) {
 	l := &a.joiners
@@ -105,7 +107,7 @@ func (a *api) giveNumbers(key lineKey) {
 		l.mu.Lock()
 		waiting := l.lines[key]
 		n := min(len(waiting), waitroom.MaxJoin)
-		if slices.ContainsFunc(waiting[:n], (*join).hasBuyer) {
+		if slices.ContainsFunc(waiting[:n], (*join).isNamed) {
 			n = min(n, waitroom.MaxVisitors)
 		}
 		if n == 0 {
@@ -124,11 +126,10 @@ func (a *api) giveNumbers(key lineKey) {
 func (a *api) giveBlock(key lineKey, block []*join) {
 	wrong := &problem{code: codeInternal} // stays after a panic
 	_ = guard.Task(a.logger, "numbering visitors").Call(func() { wrong = a.numberBlock(key, block) })
-	if wrong != nil {
-		a.joiners.forget(block)
-	}
 	for _, j := range block {
-		j.wrong = wrong
+		if j.wrong = wrong; j.number == waitroom.NoNumber {
+			j.wrong = &problem{code: codeAddressLimit}
+		}
 		close(j.done)
 	}
 }
@@ -139,12 +140,17 @@ func (a *api) numberBlock(key lineKey, block []*join) *problem {
 	ctx, cancel := context.WithTimeout(context.Background(), a.limits.RequestTimeout)
 	defer cancel()
 	req := &waitroom.Request{Op: waitroom.OpJoin, Lane: key.lane, Count: uint32(len(block))}
-	if slices.ContainsFunc(block, (*join).hasBuyer) {
+	if slices.ContainsFunc(block, (*join).isNamed) {
 		for _, j := range block {
 			req.Visitors = append(req.Visitors, waitroom.Visitor{Buyer: j.buyer})
 		}
 		if a.node.Permits(&command.Command{Kind: command.KindRoom, Event: key.event, Room: req}) != nil {
 			req.Visitors = nil // during an upgrade each join gets a number of its own
+		}
+	}
+	if slices.ContainsFunc(block, (*join).hasOrigin) {
+		for _, j := range block {
+			req.Origins = append(req.Origins, j.origin)
 		}
 	}
 	result, wrong := a.orderOfRoom(ctx, key.event, req)

@@ -1495,6 +1495,9 @@ func appendRoomRequest(b []byte, v *waitroom.Request) []byte {
 	if len(v.Visitors) != 0 {
 		length = 14
 	}
+	if len(v.Origins) != 0 {
+		length = 15
+	}
 	b = pack.AppendArray(b, length)
 	b = pack.AppendUint(b, uint64(v.Op))
 	b = pack.AppendUint(b, uint64(v.Lane))
@@ -1518,11 +1521,14 @@ func appendRoomRequest(b []byte, v *waitroom.Request) []byte {
 	if length > 13 {
 		b = appendRoomVisitorList(b, v.Visitors)
 	}
+	if length > 14 {
+		b = appendRoomOriginList(b, v.Origins)
+	}
 	return b
 }
 
 func readRoomRequest(r *pack.Reader, v *waitroom.Request) {
-	length := readLengthBetween(r, 12, 14)
+	length := readLengthBetween(r, 12, 15)
 	v.Op = waitroom.Op(readNumbered(r, 1, waitroom.Ops))
 	v.Lane = uint8(r.Uint(waitroom.MaxLanes - 1))
 	v.Count = uint32(r.Uint(math.MaxUint32))
@@ -1539,12 +1545,18 @@ func readRoomRequest(r *pack.Reader, v *waitroom.Request) {
 		readRoomConfig(r, v.Config)
 	}
 	if length > 12 {
-		v.Set = waitroom.Setting(readNumbered(r, 0, int(waitroom.AllSettings)+1))
+		v.Set = waitroom.Setting(readNumbered(r, 0, int(waitroom.SetMaxPerAddress)<<1))
 	}
 	if length > 13 {
 		v.Visitors = resize(v.Visitors, r.Array(waitroom.MaxVisitors))
 		for i := range v.Visitors {
 			readRoomVisitor(r, &v.Visitors[i])
+		}
+	}
+	if length > 14 {
+		v.Origins = resize(v.Origins, r.Array(waitroom.MaxVisitors))
+		for i := range v.Origins {
+			readRoomOrigin(r, &v.Origins[i])
 		}
 	}
 }
@@ -1561,7 +1573,7 @@ func checkRoomRequest(v *waitroom.Request) *LimitError {
 			return err
 		}
 	}
-	if int(v.Set) >= int(waitroom.AllSettings)+1 {
+	if int(v.Set) >= int(waitroom.SetMaxPerAddress)<<1 {
 		return unknown("set")
 	}
 	if len(v.Visitors) > waitroom.MaxVisitors {
@@ -1570,6 +1582,14 @@ func checkRoomRequest(v *waitroom.Request) *LimitError {
 	for i := range v.Visitors {
 		if err := checkRoomVisitor(&v.Visitors[i]); err != nil {
 			return err.in(fmt.Sprintf("visitors[%d]", i))
+		}
+	}
+	if len(v.Origins) > waitroom.MaxVisitors {
+		return tooMany("origins", waitroom.MaxVisitors)
+	}
+	for i := range v.Origins {
+		if err := checkRoomOrigin(&v.Origins[i]); err != nil {
+			return err.in(fmt.Sprintf("origins[%d]", i))
 		}
 	}
 	return nil
@@ -1957,6 +1977,9 @@ func appendRoomConfig(b []byte, v *waitroom.Config) []byte {
 	if len(v.Allotments) != 0 {
 		length = 16
 	}
+	if v.MaxPerAddress != 0 {
+		length = 17
+	}
 	b = pack.AppendArray(b, length)
 	b = pack.AppendUint(b, uint64(v.Mode))
 	b = pack.AppendInt(b, int64(v.PreQueueOpensMillis))
@@ -1978,6 +2001,9 @@ func appendRoomConfig(b []byte, v *waitroom.Config) []byte {
 	if length > 15 {
 		b = appendTexts(b, v.Allotments)
 	}
+	if length > 16 {
+		b = pack.AppendUint(b, uint64(v.MaxPerAddress))
+	}
 	return b
 }
 
@@ -1993,8 +2019,19 @@ func appendRoomVisitorList(b []byte, list []waitroom.Visitor) []byte {
 	return b
 }
 
+func appendRoomOriginList(b []byte, list []waitroom.Origin) []byte {
+	b = pack.AppendArray(b, len(list))
+	for i := range list {
+		v := &list[i]
+		b = pack.AppendArray(b, 2)
+		b = pack.AppendUint(b, uint64(v.Address))
+		b = pack.AppendUint(b, uint64(v.Request))
+	}
+	return b
+}
+
 func readRoomConfig(r *pack.Reader, v *waitroom.Config) {
-	length := readLengthBetween(r, 14, 16)
+	length := readLengthBetween(r, 14, 17)
 	v.Mode = waitroom.Mode(r.Uint(math.MaxUint8))
 	v.PreQueueOpensMillis = int64(r.Int(math.MinInt64, math.MaxInt64))
 	v.OpensMillis = int64(r.Int(math.MinInt64, math.MaxInt64))
@@ -2019,6 +2056,9 @@ func readRoomConfig(r *pack.Reader, v *waitroom.Config) {
 	if length > 15 {
 		v.Allotments = readTexts(r, v.Allotments, waitroom.MaxAllotments)
 	}
+	if length > 16 {
+		v.MaxPerAddress = uint32(r.Uint(math.MaxUint32))
+	}
 }
 
 func readRoomVisitor(r *pack.Reader, v *waitroom.Visitor) {
@@ -2026,6 +2066,12 @@ func readRoomVisitor(r *pack.Reader, v *waitroom.Visitor) {
 	v.Lane = uint8(r.Uint(waitroom.MaxLanes - 1))
 	v.Number = uint64(r.Uint(math.MaxUint64))
 	v.Buyer = uint64(r.Uint(math.MaxUint64))
+}
+
+func readRoomOrigin(r *pack.Reader, v *waitroom.Origin) {
+	readLength(r, 2)
+	v.Address = uint64(r.Uint(math.MaxUint64))
+	v.Request = uint64(r.Uint(math.MaxUint64))
 }
 
 func checkRoomConfig(v *waitroom.Config) *LimitError {
@@ -2050,6 +2096,10 @@ func checkRoomVisitor(v *waitroom.Visitor) *LimitError {
 	if v.Lane > waitroom.MaxLanes-1 {
 		return unknown("lane")
 	}
+	return nil
+}
+
+func checkRoomOrigin(v *waitroom.Origin) *LimitError {
 	return nil
 }
 

@@ -104,6 +104,8 @@ func (c *Command) Level() uint8 {
 	switch {
 	case c.Kind == KindEvent:
 		return max(feature.First, ops.Operations[c.Request.Op].Since, levelOfRequest(&c.Request))
+	case c.Kind == KindRoom && c.Room != nil && limitsAddresses(c.Room):
+		return feature.AddressLimit
 	case c.Kind == KindRoom && c.Room != nil && c.Room.Op == waitroom.OpJoin && len(c.Room.Visitors) > 0:
 		return feature.OneNumberEach
 	case c.Kind == KindGroup:
@@ -247,6 +249,11 @@ func longLabels(labels []string) bool {
 // namesAllotments reports whether a request about a room names allotments.
 func namesAllotments(q *waitroom.Request) bool {
 	return q.Set&waitroom.SetAllotments != 0 || q.Config != nil && len(q.Config.Allotments) > 0
+}
+
+// limitsAddresses reports whether a request uses a field of feature.AddressLimit.
+func limitsAddresses(q *waitroom.Request) bool {
+	return q.Set&waitroom.SetMaxPerAddress != 0 || len(q.Origins) > 0 || q.Config != nil && q.Config.MaxPerAddress > 0
 }
 
 // needsPresenceChecks reports whether a request uses a field or operation of feature.PresenceChecks.

@@ -35,6 +35,9 @@ func (r *Room) Advance(nowMillis int64, stock Stock) {
 	r.pace.fill(r.nowMillis, r.speed())
 	r.askLanes()
 	r.callNext()
+	if r.lots != nil {
+		r.dropReachedLots()
+	}
 	if phase := r.phaseNow(); phase != r.phase {
 		r.phase = phase
 		r.revision++

@@ -62,16 +62,23 @@ func (b *buyers) isEmpty() bool { return len(b.numbers.entries)+len(b.repeated.e
 // numberFor returns the number for a visitor who joins; buyer 0 = unknown.
 func (r *Room) numberFor(lane uint8, buyer uint64) uint64 {
 	l := &r.lanes[lane]
-	if number, ok := r.buyers.numbers.get(lane, buyer); ok && l.place(number) >= l.asked {
-		if r.wasRepeated(lane, number) || r.buyers.repeated.put(lane, number, 0) {
-			return number
-		}
+	if number, ok := r.repeatNumber(lane, buyer); ok {
+		return number
 	}
 	if buyer != 0 {
 		r.buyers.numbers.put(lane, buyer, l.given)
 	}
 	l.given++
 	return l.given - 1
+}
+
+// repeatNumber gives a buyer's number again, unless a presence check has reached it.
+func (r *Room) repeatNumber(lane uint8, buyer uint64) (number uint64, ok bool) {
+	l := &r.lanes[lane]
+	if number, ok = r.buyers.numbers.get(lane, buyer); !ok || l.place(number) < l.asked {
+		return 0, false
+	}
+	return number, r.wasRepeated(lane, number) || r.buyers.repeated.put(lane, number, 0)
 }
 
 func (r *Room) wasRepeated(lane uint8, number uint64) bool {

@@ -15,6 +15,7 @@
 //   - Only the log gives out numbers, in blocks. No number is given to two buyers. A visitor who was answered before
 //     another visitor asked has the lower number. A block whose outcome is unknown is skipped. A buyer who joins again
 //     gets the same number until a presence check reaches it (buyers.go).
+//   - With MaxPerAddress, an address gets no number while that many of its numbers count (lots.go).
 //   - Within a lane, present visitors are called in the order of their places. A visitor who was passed over for being
 //     away is next on coming back. A visitor whom no presence check has reached yet takes no state, or one entry if the
 //     visitor names a buyer.
@@ -54,6 +55,7 @@
 //	places    two bits for each place that was asked: absent, known, left, expired. The newest 2^20 of a lane are told apart;
 //	          of earlier places the room knows only that they have ended
 //	buyers    some 70 bytes for each, 2^20 at most, until all numbers were asked; as many numbers that were given again
+//	lots      only with MaxPerAddress: one for each number in line, the newest 2^20 of a lane
 //	calls     one record for each stretch that was asked together, until it is passed
 //	sessions  80 bytes each, heaps of deadlines and of places, indexes by number, buyer, and newest hold: MaxInside at most,
 //	          and the present visitors, some thousands of each lane

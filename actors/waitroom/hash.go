@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 )
 
-// The state hash is a sum of element hashes, one for each session, each word of states that is not zero, and each call;
+// The state hash is a sum of element hashes, one for each session, lot, call, and word of states that is not zero;
 // a change subtracts the old element and adds the new element. Hash folds the sum with the scalars. Derived data
 // (counts, indexes, the heap, the draw's order, the revision of views) is left out: Verify compares it.
 
@@ -15,6 +15,7 @@ const (
 	seedCall
 	seedSettings
 	seedRoom
+	seedLot
 )
 
 func placeElement(lane uint8, at, word uint64) uint64 {
@@ -58,6 +59,9 @@ func (c *Config) sum() uint64 {
 
 func (r *Room) sumSettings() uint64 {
 	x := foldBytes(r.config.sum(), r.seed[:])
+	if r.lots != nil {
+		x = foldBytes(fold(x, uint64(r.config.MaxPerAddress)), r.lots.secret[:])
+	}
 	for i := range r.ring {
 		k := &r.ring[i]
 		x = fold(fold(fold(x, uint64(k.Number)), uint64(k.MadeMillis)), uint64(k.RetiredMillis))
@@ -92,7 +96,7 @@ func (r *Room) sumElements() (sum uint64) {
 			sum += callElement(uint8(i), l.calls.At(n))
 		}
 	}
-	return sum
+	return sum + r.lots.sum()
 }
 
 func (r *Room) hash(sum, settings uint64) uint64 {

@@ -76,6 +76,7 @@ func (c *Config) take(set Setting, from *Config) {
 	takeIf(set&SetShopURL != 0, &c.ShopURL, from.ShopURL)
 	takeIf(set&SetJoin != 0, &c.Join, from.Join)
 	takeIf(set&SetAllotments != 0, &c.Allotments, from.Allotments)
+	takeIf(set&SetMaxPerAddress != 0, &c.MaxPerAddress, from.MaxPerAddress)
 }
 
 func takeIf[T any](wanted bool, to *T, from T) {
@@ -130,6 +131,7 @@ func (r *Room) settings(c *Config) {
 		r.turn = turn{}
 	}
 	r.lifeMillis = max(r.lifeMillis, millis(c.TokenLifeSeconds), millis(c.StaySeconds))
+	r.followLimit()
 	r.changed()
 }
 
@@ -170,6 +172,7 @@ func (c *Config) fault() (field, reason string) {
 		{"lanes", len(c.Lanes) < MaxLanes, "want at most 7"},
 		{"join", int(c.Join) < Joins, "want anyone, buyer or invitation"},
 		{"allotments", len(c.Allotments) <= MaxAllotments, "want at most 16"},
+		{"max_per_address", c.MaxPerAddress <= MaxPerAddress, "want at most 1000000"},
 	} {
 		if !rule.ok {
 			return rule.field, rule.reason

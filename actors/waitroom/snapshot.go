@@ -24,6 +24,7 @@ func (r *Room) Freeze() *Frozen {
 	s := &f.state
 	s.freeSlots, s.heap, s.sessionTable = nil, nil, sessionTable{sessions: r.sessions.Share()}
 	s.buyers.numbers.values, s.buyers.repeated.values = nil, nil
+	s.lots = r.lots.share()
 	for i := range s.lanes {
 		s.lanes[i].present = nil
 		s.lanes[i].places.words = r.lanes[i].places.words.Share()
@@ -46,6 +47,7 @@ const (
 	presenceVersion = 2
 	allotVersion    = 3 // for a room with allotments
 	buyersVersion   = 4 // for a room that knows buyers
+	lotsVersion     = 5 // for a room with a limit for each address
 	snapshotEnd     = "END"
 
 	maxSessions = pages.Capacity
@@ -103,7 +105,10 @@ func (c snapshot) room(r *Room, hash *uint64) error {
 	if !r.buyers.isEmpty() {
 		version = buyersVersion
 	}
-	coder.Number(c.Coder, "version", &version, buyersVersion)
+	if r.lots != nil {
+		version = lotsVersion
+	}
+	coder.Number(c.Coder, "version", &version, lotsVersion)
 	if r.presenceChecks = version >= presenceVersion; version < snapshotVersion {
 		c.Fail("version")
 	}
@@ -124,6 +129,9 @@ func (c snapshot) room(r *Room, hash *uint64) error {
 	if version >= buyersVersion {
 		c.register(r, &r.buyers.numbers)
 		c.register(r, &r.buyers.repeated)
+	}
+	if version >= lotsVersion {
+		c.lots(r)
 	}
 	if c.Reads {
 		c.readSessions(r)

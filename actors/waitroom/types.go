@@ -92,6 +92,7 @@ type Config struct {
 	ShopURL             string // where the page sends visitors who are inside
 	Join                Join
 	Allotments          []string // the event's allotments whose places count as stock; empty = open places
+	MaxPerAddress       uint32   // numbers that one address may have in line (lots.go); 0 = no limit
 }
 
 // words returns the settings that are small numbers, in the order of snapshots and hashes: only append with a new
@@ -124,7 +125,9 @@ const (
 	SetPlacesPerVisitor
 	SetPublicShare
 	SetAllotments
+	SetMaxPerAddress
 
+	// AllSettings has the settings up to feature level 5. Its value is released, and stays.
 	AllSettings = SetAllotments<<1 - 1
 )
 
@@ -144,6 +147,7 @@ type Request struct {
 	Config    *Config   // OpPut
 	Set       Setting   // OpPut: the fields of Config to change; 0 = all fields
 	Visitors  []Visitor // OpPresent: at most MaxVisitors. OpJoin: empty, or Count entries that name Buyer
+	Origins   []Origin  // OpJoin: empty, or one for each of Visitors. A room with MaxPerAddress needs them
 }
 
 // Visitor is a visitor by number and buyer; buyer 0 = unknown.
@@ -225,7 +229,7 @@ type Answer struct {
 	IdleAtMillis  int64 // OpEnter: when the session expires without a command
 	EndsAtMillis  int64 // OpEnter: when it expires at the latest
 	Field, Reason string
-	Numbers       []uint64 // OpJoin: one for each of Visitors
+	Numbers       []uint64 // OpJoin: one for each of Visitors; it may be NoNumber
 }
 
 // Limits. Limits that affect decisions are the same on every replica.

@@ -68,6 +68,7 @@ type View struct {
 	freed   uint32 // places that came free, per minute
 	counted uint64 // samples behind the rate: calls or, if narrow, freed places
 	lines   [MaxLanes]lineView
+	lots    *lots
 
 	// With presence checks.
 	presenceChecks bool
@@ -83,7 +84,7 @@ type lineView struct {
 
 // View makes a view. The pages that it shows are copied when the room changes them next.
 func (r *Room) View() *View {
-	p := &View{opened: r.opened, narrow: r.freePlaces() == 0}
+	p := &View{opened: r.opened, narrow: r.freePlaces() == 0, lots: r.lots.share()}
 	rate, counted := r.pace.calls.perMinute(r.nowMillis, r.pace.openedMillis)
 	p.freed, p.counted = r.pace.freed.perMinute(r.nowMillis, r.pace.openedMillis)
 	if !p.narrow {

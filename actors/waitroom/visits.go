@@ -18,11 +18,17 @@ func (r *Room) join(q *Request, a *Answer) {
 		a.Code = CodeNotOpen
 	case r.lanes[q.Lane].given+uint64(q.Count) > maxNumbers:
 		a.Code = CodeFull
+	case r.lots != nil && (len(q.Visitors) == 0 || len(q.Origins) != len(q.Visitors)):
+		a.Code, a.Field, a.Reason = CodeFull, "origins", "want one for each visitor"
 	default:
 		l := &r.lanes[q.Lane]
 		a.First = l.given
 		for i := range q.Visitors {
-			a.Numbers = append(a.Numbers, r.numberFor(q.Lane, q.Visitors[i].Buyer))
+			if r.lots == nil {
+				a.Numbers = append(a.Numbers, r.numberFor(q.Lane, q.Visitors[i].Buyer))
+			} else {
+				a.Numbers = append(a.Numbers, r.takeLot(q.Lane, q.Visitors[i].Buyer, q.Origins[i]))
+			}
 		}
 		l.given += uint64(q.Count) - uint64(len(q.Visitors))
 		r.revision++

@@ -101,6 +101,7 @@ const (
 	CodeUnknownRoom        = "unknown_room"
 	CodeRoomNotOpen        = "room_not_open"
 	CodeRoomClosed         = "room_closed"
+	CodeAddressLimit       = "address_limit"
 	CodeRoomFixed          = "room_fixed"
 	CodeNotCalled          = "not_called"
 	CodeCallLapsed         = "call_lapsed"

@@ -38,6 +38,8 @@ type RoomSettings struct {
 	ShopURL            string     `json:"shop_url,omitempty"`
 	Join               string     `json:"join,omitempty"`       // anyone, buyer or invitation
 	Allotments         []string   `json:"allotments,omitempty"` // counted as stock; empty = the open places
+	// MaxPerAddress limits the numbers that one network address has in line; 0 = no limit.
+	MaxPerAddress int `json:"max_per_address,omitempty"`
 }
 
 // RoomLane is a lane beside the public one.
@@ -79,6 +81,22 @@ type Room struct {
 	SeedHash           string       `json:"seed_hash"` // hexadecimal; "" without a draw
 	Seed               string       `json:"seed"`      // "" before the draw
 	Lanes              []LaneFigure `json:"lanes"`
+	MaxPerAddress      int          `json:"max_per_address,omitempty"` // 0 = no limit
+}
+
+// RoomAddresses says which network addresses have the most numbers in line. Only a room with a limit counts them.
+type RoomAddresses struct {
+	Event          string        `json:"event"`
+	MaxPerAddress  int           `json:"max_per_address"`
+	Numbers        int           `json:"numbers"`
+	WithoutAddress int           `json:"without_address"` // of Numbers; these are not limited
+	Addresses      []RoomAddress `json:"addresses"`       // at most 20 with several numbers, the largest first
+}
+
+// RoomAddress is an address, or an IPv6 /64.
+type RoomAddress struct {
+	Hash    string `json:"hash"` // differs from room to room
+	Numbers int    `json:"numbers"`
 }
 
 // LaneFigure holds one lane's figures.
@@ -139,6 +157,7 @@ type InviteRequest struct {
 	Lane        string `json:"lane"`
 	Buyer       string `json:"buyer,omitempty"`
 	LifeSeconds int    `json:"life_seconds,omitempty"`
+	AnyBuyer    bool   `json:"any_buyer,omitempty"` // Buyer counts only in the room: holds may name any buyer
 }
 
 // Invitation lets a visitor join a lane. If it names a buyer, only that buyer can use it.
@@ -166,6 +185,11 @@ func (c *Client) PatchRoom(
 // Room reads a waiting room's public figures.
 func (c *Client) Room(ctx context.Context, event string, options ...Option) (*Room, error) {
 	return into[Room](ctx, c, http.MethodGet, roomPath(event, ""), nil, options)
+}
+
+// RoomAddresses reads which network addresses have the most numbers in line.
+func (c *Client) RoomAddresses(ctx context.Context, event string, options ...Option) (*RoomAddresses, error) {
+	return into[RoomAddresses](ctx, c, http.MethodGet, roomPath(event, "/addresses"), nil, options)
 }
 
 // JoinRoom joins the line. The answer's token proves the visitor's place.

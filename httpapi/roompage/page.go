@@ -38,7 +38,7 @@ var (
 )
 
 var (
-	module   = regexp.MustCompile(`(?m)^\s*(//.*\n)?`).ReplaceAllString(words+script, "") // without comments and indents
+	module   = regexp.MustCompile(`(?m)^\s*(//.*\n)?| // .*`).ReplaceAllString(words+script, "") // without comments and indents
 	policy   = "default-src 'none'; script-src " + hash(module) + "; style-src " + hash(style) + "; img-src data:; base-uri 'none'; form-action 'none'; connect-src 'self'"
 	standing = strings.NewReplacer("{{style}}", style, "{{script}}", module).Replace(frame)
 )

@@ -90,8 +90,12 @@ async function refusal(problem) {
   const code = problem.code, s = { state: "refused", said: problem.detail, poll_after_seconds: 30 };
   if (code === "room_closed") return Object.assign(s, { state: "closed", said: "" });
   if (/^token_/.test(code)) return Object.assign(s, { state: "lost", said: "" });
-  const misses = code === "invitation_required" || (problem.errors || []).some((e) => e.field === "buyer");
+  const misses = /^invitation_(required|expired)/.test(code) || (problem.errors || []).some((e) => e.field === "buyer");
   if (misses) return Object.assign(s, { state: "invited", said: "", room: await call("GET", "") });
+  if (code === "address_limit") {
+    const room = await call("GET", "");
+    return Object.assign(s, { state: room.phase === "open" ? "open" : "crowded", said: "", room });
+  }
   if (code !== "room_not_open") return s;
   // Nodes of the last release let nobody join before the line opens: come back until then, and not after it.
   const room = await call("GET", ""), left = (Date.parse(room.prequeue_opens_at) - Date.now()) / 1000;

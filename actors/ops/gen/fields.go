@@ -252,8 +252,9 @@ var structs = map[reflect.Type][]field{
 		{path: "Op", least: 1, below: "waitroom.Ops"},
 		{path: "Lane", max: lanes},
 		{path: "Config", name: "-"},
-		{path: "Set", later: true, below: "int(waitroom.AllSettings) + 1"},
+		{path: "Set", later: true, below: "int(waitroom.SetMaxPerAddress) << 1"},
 		{path: "Visitors", later: true, max: "waitroom.MaxVisitors"},
+		{path: "Origins", later: true, max: "waitroom.MaxVisitors"},
 	},
 	reflect.TypeFor[waitroom.Visitor](): {{path: "Lane", max: lanes}},
 	reflect.TypeFor[waitroom.Config](): {
@@ -266,6 +267,7 @@ var structs = map[reflect.Type][]field{
 		{path: "ShopURL", name: "shop_url", max: "waitroom.MaxShopURL", read: "shopURL"},
 		{path: "Join", later: true},
 		{path: "Allotments", later: true, max: "waitroom.MaxAllotments", read: "allotments"},
+		{path: "MaxPerAddress", later: true},
 	},
 	reflect.TypeFor[waitroom.LaneConfig](): {{path: "Key", name: "lane", max: "waitroom.MaxLaneKey", read: "laneName"}},
 	reflect.TypeFor[waitroom.Answer](): {

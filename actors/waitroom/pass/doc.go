@@ -9,7 +9,7 @@
 // all big-endian. event and buyer are the first 64 bits of SHA-256 of their texts; a buyer counts within its event. The
 // signature is the first 16 bytes of HMAC-SHA256 over the 50 bytes, with the key of that number from the room's ring.
 // The kind is signed with the other fields, so that no token can be used as another kind. 88 characters leave no bits
-// over: one token has one text.
+// over: one token has one text. The bit between version and kind is [Token.AnyBuyer].
 //
 // Keys rotate by number. [Ring.Signer] takes a new key only [ActivationMillis] after it was made, when every node knows
 // it; a key verifies tokens as long as it is in the ring, which keeps it until all its tokens have expired.

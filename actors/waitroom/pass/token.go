@@ -39,7 +39,12 @@ type Token struct {
 	LifeSeconds  uint32
 	Buyer        uint64 // BuyerHash; 0 = any bearer
 	Session      uint64 // set only in a pass
+	// AnyBuyer says that Buyer counts only in the room, and not for holds. Older nodes find such a token malformed.
+	AnyBuyer bool
 }
+
+// anyBuyerBit stands between the version and the kind.
+const anyBuyerBit = 8
 
 // EventHash returns the hash by which signed tokens name an event.
 func EventHash(event string) uint64 {
@@ -73,6 +78,9 @@ func (p *Token) CheckBuyer(buyer uint64) error {
 
 func (p *Token) put(b *[bodyBytes]byte) {
 	b[0] = version<<4 | byte(p.Kind)
+	if p.AnyBuyer {
+		b[0] |= anyBuyerBit
+	}
 	binary.BigEndian.PutUint32(b[1:], p.Key)
 	binary.BigEndian.PutUint64(b[5:], p.Event)
 	b[13] = p.Lane
@@ -84,7 +92,7 @@ func (p *Token) put(b *[bodyBytes]byte) {
 }
 
 func (p *Token) read(b *[bodyBytes]byte) {
-	p.Kind = Kind(b[0] & 0xf)
+	p.Kind, p.AnyBuyer = Kind(b[0]&(anyBuyerBit-1)), b[0]&anyBuyerBit != 0
 	p.Key = binary.BigEndian.Uint32(b[1:])
 	p.Event = binary.BigEndian.Uint64(b[5:])
 	p.Lane = b[13]

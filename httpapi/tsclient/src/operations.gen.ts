@@ -405,7 +405,7 @@ export class Operations extends Transport {
     return this.call({ method: "PATCH", route: "/v1/events/{event}/room", names: { event }, body, ...options });
   }
 
-  /** Join the line. Keep the token: it proves the visitor's place. A retry with the same Idempotency-Key gets the same number from the same node, while that node remembers the key. Another node gives a new number, and the first number goes unused. A buyer who joins again gets the same number until the room has reached that number, so always before the draw. */
+  /** Join the line. Keep the token: it proves the visitor's place. A retry with the same Idempotency-Key gets the same number from the same node, while that node remembers the key. Another node gives a new number, and the first number goes unused. But in a room with max_per_address, every node gives the same number while that number counts. A buyer who joins again gets the same number until the room has reached that number, so always before the draw. */
   joinRoom(event: string, body?: S.RoomJoin, options?: CallOptions): Promise<S.RoomVisitorWithToken> {
     return this.call({ method: "POST", route: "/v1/events/{event}/room/visitors", names: { event }, body, ...options });
   }
@@ -458,6 +458,11 @@ export class Operations extends Transport {
   /** Rotate the room's signing key. Tokens, passes and invitations that older keys signed stay valid until they expire. */
   rotateRoomKeys(event: string, body?: S.Nothing, options?: CallOptions): Promise<S.RoomReceipt> {
     return this.call({ method: "POST", route: "/v1/events/{event}/room/keys", names: { event }, body, ...options });
+  }
+
+  /** Read which network addresses have the most numbers in line. Read from this node's view. Only a room with max_per_address counts numbers, from the moment when it is set. */
+  getRoomAddresses(event: string, options?: CallOptions): Promise<S.RoomAddresses> {
+    return this.call({ method: "GET", route: "/v1/events/{event}/room/addresses", names: { event }, ...options });
   }
 
   /** Sign an invitation to a lane. This changes no state. An invitation that names a buyer is valid for that buyer only. */

@@ -44,6 +44,7 @@ export type ProblemCode =
   | "would_leave_orphan"
   | "room_not_open"
   | "room_closed"
+  | "address_limit"
   | "room_fixed"
   | "not_called"
   | "unknown_number"
@@ -1292,6 +1293,8 @@ export type RoomSettings = {
   opens_at?: string | null;
   /** The maximum of visitors inside, including called visitors who have not entered yet. Default: 500. */
   max_inside?: number | null;
+  /** How many numbers one network address, or one IPv6 /64, may have in line; 0 = no limit. Further joins get address_limit. A number counts until the line has reached it, and the numbers of a draw count until it has reached them all. Needs feature level 6. Default: 0. */
+  max_per_address?: number | null;
   /** Calls per minute; 0 = as many as there are places. Default: 0. */
   admit_per_minute?: number | null;
   /** Default: 120. */
@@ -1356,6 +1359,8 @@ export type Room = {
   idle_seconds: number;
   stay_seconds: number;
   token_life_seconds: number;
+  /** Left out if there is no limit. */
+  max_per_address?: number;
   shop_url: string | null;
   /** SHA-256 of the seed; null without a draw. */
   seed_hash: string | null;
@@ -1372,6 +1377,22 @@ export type Room = {
     called_up_to: number;
     waiting: number;
     present: number;
+  }>;
+};
+
+export type RoomAddresses = {
+  event: string;
+  /** 0 = no limit, and nothing is counted. */
+  max_per_address: number;
+  /** All numbers that count. */
+  numbers: number;
+  /** How many of them came through a proxy that named no public address, or is not trusted. These are not limited. */
+  without_address: number;
+  /** The addresses with several numbers, the largest first. */
+  addresses: Array<{
+    /** A keyed hash of the address, which differs from room to room. */
+    hash: string;
+    numbers: number;
   }>;
 };
 
@@ -1475,6 +1496,8 @@ export type RoomInvite = {
   buyer?: string;
   /** At most token_life_seconds. Default: 604800. */
   life_seconds?: number;
+  /** The buyer still has one place in the room, but the pass is valid for holds and sales that name any buyer. It is for shops that name each cart as a buyer. Needs feature level 6. Default: false. */
+  any_buyer?: boolean;
 };
 
 export type RoomInvitation = {

@@ -1,0 +1,69 @@
+package httpapi
+
+import (
+	"fmt"
+	"net/http"
+	"net/netip"
+
+	"github.com/parterre/parterre/actors"
+	"github.com/parterre/parterre/actors/waitroom"
+	"github.com/parterre/parterre/actors/waitroom/pass"
+)
+
+// sharedSpace is not routed on the internet (RFC 6598). Clouds and VPNs use it like a private network.
+var sharedSpace = netip.MustParsePrefix("100.64.0.0/10")
+
+// visitorsAddress returns the address by which a room counts a join, or "" if it is unknown. Behind a proxy, an address
+// that is not public belongs to another proxy, which all visitors share.
+func (a *api) visitorsAddress(r *request) string {
+	address := addressOf(r.Context)
+	isPublic := address.IsGlobalUnicast() && !address.IsPrivate() && !sharedSpace.Contains(address)
+	if a.behindUnnamedProxy(r.Context) || !isPublic && cameThroughProxy(r.Request) { // the first call warns in the log
+		return ""
+	}
+	return textOf(Network(address))
+}
+
+// originOfJoin returns a join's origin, or the zero value if the room has no limit. An invitation for one buyer counts
+// as an address of its own, so that strangers in the same network cannot keep that buyer out.
+func (a *api) originOfJoin(r *request, view *actors.RoomView, j *join, key string, by *pass.Token) waitroom.Origin {
+	if view.Config().MaxPerAddress == 0 {
+		return waitroom.Origin{}
+	}
+	address := a.visitorsAddress(r)
+	if by.Buyer != 0 {
+		address = fmt.Sprint("buyer ", by.Buyer)
+	}
+	request := fmt.Sprintf("request %d %s", j.buyer, key)
+	return waitroom.Origin{Address: view.HashOrigin(address), Request: view.HashOrigin(request)}
+}
+
+// maxRoomAddresses is how many addresses getRoomAddresses lists.
+const maxRoomAddresses = 20
+
+// getRoomAddresses handles GET /v1/events/{event}/room/addresses.
+func (a *api) getRoomAddresses(r *request) {
+	r.query()
+	event := r.event()
+	view := a.roomOf(r, event)
+	if view == nil {
+		return
+	}
+	holders, all, unknown := view.Holders()
+	r.answer(http.StatusOK, func(w *writer) {
+		w.BeginObject()
+		w.Text("event", event)
+		w.Integer("max_per_address", int64(view.Config().MaxPerAddress))
+		w.Integer("numbers", int64(all))
+		w.Integer("without_address", int64(unknown))
+		w.BeginArray("addresses")
+		for _, h := range holders[:min(len(holders), maxRoomAddresses)] {
+			w.BeginObject()
+			w.Text("hash", fmt.Sprintf("%016x", h.Address))
+			w.Integer("numbers", int64(h.Lots))
+			w.EndObject()
+		}
+		w.EndArray()
+		w.EndObject()
+	})
+}
