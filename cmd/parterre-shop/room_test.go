@@ -51,6 +51,12 @@ func (s *street) enter(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return s.enterWith(t, place)
+}
+
+// enterWith waits for a visitor's turn, and returns the pass.
+func (s *street) enterWith(t *testing.T, place *client.Visitor) string {
+	t.Helper()
 	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
 		now, err := s.core.Visitor(t.Context(), shoptest.Event, place.Token)
 		if err != nil || now.State != client.VisitorReady {

@@ -198,7 +198,10 @@ func (c *config) run(ctx context.Context) error {
 		"running ballots":       func(ctx context.Context, e *edition) { e.Ballots.Run(ctx) },
 		"writing to members":    func(ctx context.Context, e *edition) { e.Post.SendSlowly(ctx, e.Memberships.Queue()) },
 		"sending newsletters":   func(ctx context.Context, e *edition) { e.Post.SendSlowly(ctx, e.office.Letters.Queue()) },
-		"retiring events":       func(ctx context.Context, e *edition) { c.retirer(e.Tickets, time.Now).Run(ctx, c.log) },
+		"inviting to rooms": func(ctx context.Context, e *edition) {
+			e.Post.SendSlowly(ctx, e.office.Letters.Invitations())
+		},
+		"retiring events": func(ctx context.Context, e *edition) { c.retirer(e.Tickets, time.Now).Run(ctx, c.log) },
 	})
 	withEach(hasOtherKeys, map[string]func(context.Context, *edition){ // each start costs many of the provider's reads
 		"reconciling payments": func(ctx context.Context, e *edition) { e.Sale.ReconcileDaily(ctx) },
@@ -250,7 +253,7 @@ func (all *editions) assemble(db *store.Store, ch *choices, mails *post.Post) (*
 		Gates: &gate.Gates{Store: db, Sale: tickets.Sale, Log: c.log}, Bank: banking.Import{Sale: tickets.Sale},
 		Books: reports.Books{Store: db, Zone: ch.zone}, Codes: codes.List{Store: db}, Settings: setting.Tables{Store: db},
 		Sessions: sessions, Planner: planner, HelpDesk: c.helpDesk, Frames: c.frames, Notify: news,
-		Payouts: c.payouts(tickets.Sale), Ballots: ballots,
+		Payouts: c.payouts(tickets.Sale), Ballots: ballots, KnowsAddresses: c.addressHeader != "",
 		People: &people.People{Store: db, Sessions: sessions, Post: mails, Log: c.log, HasMail: mails.Server.IsSet},
 	}
 	return &web.Server{

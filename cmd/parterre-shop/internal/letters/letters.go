@@ -1,5 +1,5 @@
 // Package letters writes to many people at once: to people who have consented, to an event's visitors, or to all
-// members.
+// members. It also invites people to a waiting room (invitations.go).
 //
 // A letter becomes a row for each reader, in the transaction that stores it. They go out one after the other, and only
 // while no other mail of the shop waits: tickets come first. A reader who opts out meanwhile gets no mail.
@@ -109,6 +109,9 @@ const (
 	mostTries    = 24
 )
 
+// whilePaused is how long a mail waits while letters are paused after a recovery.
+const whilePaused = 10 * time.Minute
+
 // Queue returns the queue of the letters' mails, which are sent slowly.
 func (l *Letters) Queue() *work.Queue {
 	return &work.Queue{
@@ -120,7 +123,7 @@ func (l *Letters) Queue() *work.Queue {
 // send sends a letter's mail. It is the queue's only step.
 func (l *Letters) send(ctx context.Context, t *work.Task) (work.Next, error) {
 	if isPaused, err := sale.AreLettersPaused(ctx, l.Post.Store); isPaused || err != nil {
-		return work.Next{Wait: 10 * time.Minute}, err
+		return work.Next{Wait: whilePaused}, err
 	}
 	letter, address, language, err := l.read(ctx, t.ID)
 	if errors.Is(err, sql.ErrNoRows) { // they said no, were erased, or never gave an address

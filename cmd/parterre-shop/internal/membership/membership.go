@@ -133,6 +133,11 @@ func (l *List) Count(ctx context.Context) (members int64, err error) {
 	return members, err
 }
 
+// Addresses returns the addresses of all who are members now.
+func (l *List) Addresses(ctx context.Context) ([]string, error) {
+	return l.unseal(ctx, `select member, mail from members where since <= $1 and until > $1`, work.Now())
+}
+
 // mostRefused is how many addresses Refused returns.
 const mostRefused = 200
 
@@ -140,7 +145,12 @@ const mostRefused = 200
 func (l *List) Refused(ctx context.Context) (addresses []string, err error) {
 	const query = `select m.member, m.mail from refused_addresses r join members m on m.mail_hash = r.mail_hash
 		where m.until > $1 order by r.at desc limit $2`
-	members, err := l.Post.Store.UnsealAll(ctx, addressColumn, query, work.Now(), mostRefused)
+	return l.unseal(ctx, query, work.Now(), mostRefused)
+}
+
+// unseal returns the addresses that a query for members and their mail finds.
+func (l *List) unseal(ctx context.Context, query string, args ...any) (addresses []string, err error) {
+	members, err := l.Post.Store.UnsealAll(ctx, addressColumn, query, args...)
 	for _, m := range members {
 		addresses = append(addresses, m.Text)
 	}

@@ -68,6 +68,10 @@ var removable = []data{
 		table: "letter_mails", key: "mail", columns: "mail mail_hash", remove: `delete from letter_mails`,
 		whose: byMail, expired: never,
 	},
+	{
+		table: "room_invitations", key: "guest", columns: "guest mail mail_hash", remove: `delete from room_invitations`,
+		whose: byMail, expired: `created < $2`, lasts: Briefly,
+	},
 	{ // members
 		table: "codes", key: "code", columns: "code mail mail_hash", remove: `delete from codes`,
 		whose: byMail, expired: never,

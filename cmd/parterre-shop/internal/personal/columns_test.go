@@ -19,6 +19,7 @@ var harmless = map[string]string{
 	"bank_drafts":      "draft at",
 	"bank_layouts":     "layout at columns",
 	"bank_reports":     "report at",
+	"room_invitations": queue + "event language",
 	"cancelled_events": queue + "event last_order",
 	"changes":          "event revision type at metadata_of",
 	"settings":         "name value secret version",

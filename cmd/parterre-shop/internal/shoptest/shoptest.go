@@ -74,7 +74,7 @@ func StartEmptyNode(t *testing.T, signIn ...func(context.Context, string) (*acce
 		return level.Level == feature.Newest, level.Waits
 	})
 	server := httptest.NewUnstartedServer(nil)
-	options := httpapi.Options{Node: node}
+	options := httpapi.Options{Node: node, TrustedProxies: []string{"127.0.0.1"}}
 	if len(signIn) > 0 {
 		options.SignIn = signIn[0]
 	}

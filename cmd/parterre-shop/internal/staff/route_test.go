@@ -65,6 +65,7 @@ func TestEveryFormOfASettingHasAVersion(t *testing.T) {
 		"POST /staff/codes": makes, "POST /staff/letters": makes, "POST /staff/renewal": "it only adds seats",
 		event + "/room/pause":               "the button says all that it does",
 		event + "/room/resume":              "the button says all that it does",
+		event + "/room/invitations":         makes,
 		event + "/hall/step":                "it has digests of what it listed",
 		"POST /staff/gate/{event}/stewards": "it makes or ends single codes and phones",
 	}

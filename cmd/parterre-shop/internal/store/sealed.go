@@ -27,6 +27,7 @@ var SealedColumns = []SealedColumn{
 	{"people", "mail", "purchase", "mail", "purchase"},
 	{"people", "name", "purchase", "name", "purchase"},
 	{"refused_addresses", "answer", "address", "answer", "address"},
+	{"room_invitations", "mail", "guest", "guest", "guest"},
 	{"settings", "secret", "name", "setting", "name"},
 	{"staff_actions", "why", "action", "why", "action"},
 	{"staff_links", "content", "link", "staff link", "link"},

@@ -56,6 +56,8 @@ func (s *Server) nodeProxy() http.Handler {
 		r.Out.Header.Add("Via", "1.1 parterre-shop")
 		if address := r.In.Header.Get(s.AddressHeader); address != "" {
 			r.Out.Header.Set("X-Forwarded-For", address) // nodes limit what one address may hold
+		} else if strings.HasSuffix(r.In.URL.Path, "/room/visitors") {
+			r.Out.Header.Set("X-Forwarded-For", "0.0.0.0") // unknown: a room must not count the shop's address
 		}
 		if isRoom(r.In) {
 			r.Out.Header.Del("Accept-Encoding") // so that the answer can be changed

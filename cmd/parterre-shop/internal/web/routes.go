@@ -125,6 +125,7 @@ var routes = []Route{
 	{Anybody, Announced, "POST /e/{event}/news", newsForm, with((*visit).namedEvent, (*visit).tellOfSeats)},
 	{ByLink, Own, "POST /o/{link}/news", newsForm, with((*visit).order, (*visit).tellOfOrder)},
 	{Anybody, Rooms, "POST /room/{event}/news", newsForm, (*visit).tellOfTurn},
+	{ByLink, Rooms, "GET /room/{event}/guests/{link}", linked, (*visit).openInvitation},
 	{ByLink, Own, "GET /news/{link}", linked, (*visit).showNews},
 	{ByLink, Own, "POST /news/{link}", oneClick, (*visit).decideNews},
 	{ByLink, NoEvents, "GET /letters/{link}", linked, (*visit).showLetters},

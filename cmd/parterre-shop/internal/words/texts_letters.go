@@ -31,6 +31,23 @@ var letterTexts = table{
 	},
 	"letters_no": {"No, thanks", "Nein, danke", "Non, merci"},
 
+	"guest_mail": {"Your invitation: %s", "Ihre Einladung: %s", "Votre invitation : %s"},
+	"guest_mail_text": {
+		"You are invited to the ticket sale for %s. An invitation does not guarantee tickets.",
+		"Sie sind zum Ticketverkauf für %s eingeladen. Die Einladung garantiert keine Tickets.",
+		"Nous vous invitons à la vente des billets pour %s. L’invitation ne garantit pas de billets.",
+	},
+	"guest_mail_opens": {
+		"Please be in the waiting room by %s.",
+		"Bitte kommen Sie bis %s in den Warteraum.",
+		"Veuillez rejoindre la salle d’attente avant le %s.",
+	},
+	"guest_mail_link": {
+		"This link gives you one place in line. Keep it to yourself:",
+		"Mit diesem Link erhalten Sie einen Platz in der Schlange. Geben Sie ihn nicht weiter:",
+		"Ce lien vous donne une place dans la file. Ne le partagez pas :",
+	},
+
 	"type_member": {"Member", "Mitglied", "Membre"},
 	"members_only": {
 		"This event is for members only. Please open the link in your membership email.",

@@ -47,10 +47,8 @@ func setMembers(v *desk.Visit) error {
 		}
 		return v.Done("/staff/members", "%s ended.", count)
 	}
-	for _, address := range addresses {
-		if err := v.Letters.Post.Server.Reaches(v.R.Context(), address); err != nil {
-			return desk.InvalidAt("addresses", unreachableInList, address, err)
-		}
+	if err := checkReach(v, addresses); err != nil {
+		return err
 	}
 	since, until, err := readPeriod(v)
 	if err != nil {
@@ -69,6 +67,16 @@ func setMembers(v *desk.Visit) error {
 		return err
 	}
 	return v.Done("/staff/members", "%s set. Each new one gets an email with its link.", count)
+}
+
+// checkReach refuses a list with an address to which the mail server cannot send.
+func checkReach(v *desk.Visit, addresses []string) error {
+	for _, address := range addresses {
+		if err := v.Letters.Post.Server.Reaches(v.R.Context(), address); err != nil {
+			return desk.InvalidAt("addresses", unreachableInList, address, err)
+		}
+	}
+	return nil
 }
 
 const mostAddresses = 10_000 // buyers wait while these are written
@@ -90,7 +98,7 @@ func readAddresses(v *desk.Visit, field string) (*pasted.List[string], error) {
 	case err != nil:
 		return nil, desk.InvalidAt(field, "This list is too long. Paste at most %s addresses at a time.", mostAddresses)
 	case len(list.Values) == 0:
-		return nil, desk.InvalidAt(field, "Type the members’ email addresses.")
+		return nil, desk.InvalidAt(field, "Type at least one email address.")
 	}
 	return list, nil
 }

@@ -65,6 +65,8 @@ type Server struct {
 	HelpDesk *helpdesk.Desk
 	// Frames are the origins of pages that may show the search for orders in a frame.
 	Frames []string
+	// KnowsAddresses says whether the shop learns its visitors' network addresses.
+	KnowsAddresses bool
 	// LastSaves has the last save of each route. It outlasts the server, which a save may replace.
 	LastSaves *sync.Map
 

@@ -1,11 +1,13 @@
 package events
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/parterre/parterre/actors/typed"
+	"github.com/parterre/parterre/actors/waitroom"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
@@ -20,10 +22,17 @@ type roomPage struct {
 	Link    string       // for buyers
 	Waiting uint64
 	Share   int // of the visitors, for whom the sale is open, in percent
+
+	KnowsAddresses bool
+	PerAddress     int                   // for the form
+	Holders        *client.RoomAddresses // nil = the room has no limit
 }
 
+// usualPerAddress has room for the customers of a mobile network or a company, who share one address.
+const usualPerAddress = 200
+
 func showRoom(v *desk.Visit, e *catalog.Event) (err error) {
-	p := &roomPage{Event: e, Link: v.Tickets.URL + "/room/" + e.Key()}
+	p := &roomPage{Event: e, Link: v.Tickets.URL + "/room/" + e.Key(), KnowsAddresses: v.KnowsAddresses}
 	if p.Room, err = readRoom(v, e); err != nil {
 		return err
 	}
@@ -34,6 +43,13 @@ func showRoom(v *desk.Visit, e *catalog.Event) (err error) {
 		for i := range p.Room.Lanes {
 			p.Waiting += p.Room.Lanes[i].Waiting
 		}
+		if p.PerAddress = p.Room.MaxPerAddress; p.PerAddress > 0 {
+			if p.Holders, err = v.Core.RoomAddresses(v.R.Context(), e.Key()); err != nil {
+				return err
+			}
+		}
+	} else if p.KnowsAddresses {
+		p.PerAddress = usualPerAddress
 	}
 	return v.Show("room", "Waiting room", p)
 }
@@ -53,7 +69,7 @@ func setRoom(v *desk.Visit, e *catalog.Event) error {
 	if err != nil {
 		return err
 	}
-	wanted, err := roomSettings(v)
+	wanted, err := roomSettings(v, cmp.Or(room, &client.Room{}))
 	if err != nil {
 		return err
 	}
@@ -72,8 +88,13 @@ func setRoom(v *desk.Visit, e *catalog.Event) error {
 	return v.Done(v.EventPath("/room"), "The waiting room is set.")
 }
 
-func roomSettings(v *desk.Visit) (*client.RoomSettings, error) {
-	s := &client.RoomSettings{Mode: v.R.FormValue("mode")}
+// roomSettings reads the form. The fields that the form of an earlier release lacks stay as they are.
+func roomSettings(v *desk.Visit, is *client.Room) (*client.RoomSettings, error) {
+	s := &client.RoomSettings{Mode: v.R.FormValue("mode"), Join: cmp.Or(v.Field("join"), is.Join)}
+	perAddress, err := typed.Whole(cmp.Or(v.Field("max_per_address"), strconv.Itoa(is.MaxPerAddress)))
+	if s.MaxPerAddress = int(perAddress); err != nil || perAddress < 0 || perAddress > waitroom.MaxPerAddress {
+		return nil, desk.InvalidAt("max_per_address", "“Places in line for one network” must be from 0 to 1,000,000.")
+	}
 	opens, err := v.TimeField("opens_at", "“Opens”")
 	if err != nil {
 		return nil, err
@@ -106,6 +127,12 @@ func roomChanges(is *client.Room, wanted *client.RoomSettings) map[string]any {
 	}
 	if wanted.AdmitPerMinute != is.AdmitPerMinute {
 		changed["admit_per_minute"] = wanted.AdmitPerMinute
+	}
+	if wanted.Join != is.Join {
+		changed["join"] = wanted.Join
+	}
+	if wanted.MaxPerAddress != is.MaxPerAddress {
+		changed["max_per_address"] = wanted.MaxPerAddress
 	}
 	return changed
 }

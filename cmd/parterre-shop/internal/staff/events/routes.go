@@ -78,7 +78,8 @@ var (
 		}
 		room, err := readRoom(v, e)
 		room = cmp.Or(room, &client.Room{})
-		return desk.Digest(share, room.Mode, room.OpensAt, room.MaxInside, room.AdmitPerMinute), err
+		return desk.Digest(share, room.Mode, room.OpensAt, room.MaxInside, room.AdmitPerMinute, room.Join,
+			room.MaxPerAddress), err
 	})
 	placesVersion = desk.VersionWithEvent(func(v *desk.Visit, e *catalog.Event) (string, error) {
 		kept, err := v.Core.Allotments(v.R.Context(), e.Key(), client.Strong())

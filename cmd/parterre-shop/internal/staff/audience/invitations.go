@@ -1,0 +1,79 @@
+package audience
+
+import (
+	"net/http"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/letters"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+const invitationsRoute = "/staff/events/{event}/room/invitations"
+
+// invitationsPage invites people to an event's waiting room.
+type invitationsPage struct {
+	Sent                     letters.Sent
+	IsForGuests, SeesMembers bool
+}
+
+// isForGuests reports whether an event has a waiting room that only invited people may join.
+func isForGuests(v *desk.Visit, e *catalog.Event) (bool, error) {
+	room, err := v.Core.Room(v.R.Context(), e.Key())
+	if client.CodeOf(err) == client.CodeUnknownRoom {
+		return false, nil
+	}
+	return err == nil && room.Join == "invitation", err
+}
+
+func showInvitations(v *desk.Visit, e *catalog.Event) (err error) {
+	p := &invitationsPage{SeesMembers: v.Covers(setting.All)}
+	if p.IsForGuests, err = isForGuests(v, e); err != nil {
+		return err
+	}
+	if p.Sent, err = v.Letters.Invited(v.R.Context(), e.Key()); err != nil {
+		return err
+	}
+	return v.Show("invitations", "Invitations to the waiting room", p)
+}
+
+// invite shows who will be invited, and then queues their mails.
+func invite(v *desk.Visit, e *catalog.Event) error {
+	if is, err := isForGuests(v, e); err != nil {
+		return err
+	} else if !is {
+		return desk.Refuse(http.StatusConflict, "Under “Waiting room”, first let only invited people join.")
+	}
+	addresses, understood, err := readGuests(v)
+	if err != nil {
+		return err
+	}
+	if !v.IsSure() {
+		return v.Ask(v.T("Invite these people?"), v.T("Send the invitations"), understood...)
+	}
+	count, err := v.Letters.Invite(v.R.Context(), e.Key(), addresses, v.Lang)
+	if client.CodeOf(err) == client.CodeNotAllowed {
+		return desk.Refuse(http.StatusConflict, "For invitations, the shop’s own key needs the role planner.")
+	} else if err != nil {
+		return err
+	}
+	return v.Done(v.EventPath("/room/invitations"), "New invitations: %s. Invited already: %s.", count, len(addresses)-count)
+}
+
+// readGuests returns the addresses that a form names, and words that describe them.
+func readGuests(v *desk.Visit) (addresses, understood []string, err error) {
+	if v.Field("to") == letters.Members {
+		if err = v.CheckShop(); err == nil {
+			addresses, err = v.Members.Addresses(v.R.Context())
+		}
+		return addresses, []string{v.Count(len(addresses), "member")}, err
+	}
+	list, err := readAddresses(v, "addresses")
+	if err != nil {
+		return nil, nil, err
+	}
+	understood = append([]string{strings.Join(list.Values, ", ")}, v.LeftOut(list.LeftOut)...)
+	return list.Values, understood, checkReach(v, list.Values)
+}

@@ -1,0 +1,127 @@
+package main
+
+import (
+	"net/http"
+	"net/url"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+const (
+	roomSettingsPage = "/staff/events/" + shoptest.Event + "/room"
+	perNetwork       = "Places in line for one network"
+)
+
+var guestLink = regexp.MustCompile(`http\S+/guests/\S+`)
+
+// joinFrom joins the room through the shop three times, and returns how many places that gave.
+func (s *street) joinFrom(t *testing.T, address string) (places int) {
+	t.Helper()
+	for range 3 {
+		r, err := http.NewRequest(http.MethodPost, s.shop+"/v1/events/"+shoptest.Event+"/room/visitors", nil)
+		succeeds(t, err)
+		r.Header.Set("X-Real-IP", address)
+		r.Header.Set("X-Forwarded-For", "203.0.113.9") // counts for nothing
+		if newBuyer(t).status(http.DefaultClient.Do(r)) == http.StatusCreated {
+			places++
+		}
+	}
+	return places
+}
+
+// reloadsUntil opens a page until it has a text.
+func (b *plainBrowser) reloadsUntil(path, text string) {
+	b.t.Helper()
+	comesTrue(b.t, text, func() bool { b.open(path); return strings.Contains(b.page, text) })
+}
+
+func TestTheShopLimitsThePlacesOfANetwork(t *testing.T) {
+	t.Parallel()
+	for header, want := range map[string]struct {
+		usual, shown string
+		places       int
+	}{"X-Real-IP": {"200", "2<small>At the limit", 2}, "": {"0", "and so without limit: 6", 3}} {
+		t.Run("header "+header, func(t *testing.T) {
+			s := openAt(t, shoptest.StartNode(t), func(c *config) { c.addressHeader = header })
+			o := s.signIn(t, roomSettingsPage, s.key(t, "olga", "planner"))
+			o.has(perNetwork, want.usual, false)
+			o.fills("Opens", "31 December 2099, 23:59", perNetwork, "1000001")
+			o.pressRefused("Open a waiting room", http.StatusUnprocessableEntity, "from 0 to 1,000,000")
+			o.fill(perNetwork, "2")
+			o.press("Open a waiting room")
+			for _, address := range []string{"192.0.2.1", "2001:db8::1"} {
+				if got := s.joinFrom(t, address); got != want.places {
+					t.Errorf("%s has %d places, want %d", address, got, want.places)
+				}
+			}
+			o.reloadsUntil(roomSettingsPage, want.shown)
+		})
+	}
+}
+
+// joinAsGuest opens an invitation's link, and joins as the room's page does.
+func (s *street) joinAsGuest(t *testing.T, link string) *client.Visitor {
+	t.Helper()
+	given, err := url.ParseQuery(newBuyer(t).get(link).at.Fragment)
+	succeeds(t, err)
+	request := client.JoinRequest{Buyer: given.Get("buyer"), Invitation: given.Get("invitation")}
+	place, err := s.core.JoinRoom(t.Context(), shoptest.Event, request)
+	succeeds(t, err)
+	return place
+}
+
+func TestInvitedPeopleHaveOnePlaceEachAndCanPay(t *testing.T) {
+	const page = roomSettingsPage + "/invitations"
+	s := open(t)
+	o := s.signIn(t, "/staff/members", s.key(t, "olga", "box_office", "planner"))
+	o.fills("Email addresses", "mia@buyer.test", "Until", "31 December 2099, 23:59")
+	o.press("Make them members")
+	members := url.Values{"to": {"members"}}
+	o.isRefused(s.shop+page, members, http.StatusConflict, "first let only invited people join")
+	o.open(roomSettingsPage)
+	o.fill("Who may join", "Only invited people")
+	o.press("Open a waiting room")
+	o.press("Let nobody in for now")
+	o.press("Invite people")
+	o.press("Invite all members")
+	o.sees("1 member")
+	o.press("Send the invitations")
+	s.signIn(t, page, s.keyFor(t, "paul", []string{shoptest.Event}, "planner")).lacks("Invite all members").
+		isRefused(s.shop+page, members, http.StatusForbidden, "a key for all events")
+
+	db := s.openBooks(t)
+	succeeds(t, db.ExecTx(`insert into consents (mail_hash, ended) values ($1, 1)`, db.HashMail("no@buyer.test")))
+	o.fill("Email addresses", "ben@buyer.test\nben@@buyer.test")
+	o.pressRefused("Invite this list", http.StatusUnprocessableEntity, "Nothing can be sent")
+	o.fill("Email addresses", "Name;Email\nBen;ben@buyer.test\nMia;Mia+2@buyer.test\nNora;no@buyer.test")
+	o.press("Invite this list")
+	o.press("Send the invitations")
+	o.sees("New invitations: 2. Invited already: 1.")
+	o.reloadsUntil(page, "<dd>2</dd></div><div><dt>Unsubscribed or not reached</dt><dd>1</dd>")
+
+	mias := guestLink.FindString(s.mail(t, "mia@buyer.test", "Your invitation").Text)
+	bens := guestLink.FindString(s.mail(t, "ben@buyer.test", "Your invitation").Text)
+	mia, again, ben := s.joinAsGuest(t, mias), s.joinAsGuest(t, mias), s.joinAsGuest(t, bens)
+	if others := s.joinFrom(t, "192.0.2.1"); mia.Number != again.Number || mia.Number == ben.Number || others > 0 {
+		t.Errorf("Mia has %d and %d, Ben %d; others have %d places", mia.Number, again.Number, ben.Number, others)
+	}
+	_, err := s.core.PutRoom(t.Context(), shoptest.Parking, client.RoomSettings{Mode: "fifo", Join: "invitation"})
+	succeeds(t, err)
+	for _, wrong := range []string{mias + "x", strings.Replace(mias, shoptest.Event, shoptest.Parking, 1)} {
+		if got := o.status(http.Get(wrong)); got != http.StatusNotFound {
+			t.Errorf("%s: %d", wrong, got)
+		}
+	}
+	o.open(roomSettingsPage)
+	o.press("Let visitors in again")
+	choice := url.Values{"quantity": {"1"}, "pass": {s.enterWith(t, mia)}}
+	newBuyer(t).get(s.shop+"/e/"+shoptest.Event).send("quantity", choice).pay("mia")
+
+	o.fill("Who may join", "Everybody")
+	o.press("Change the waiting room")
+	comesTrue(t, "the link leads to the public line", func() bool { return newBuyer(t).get(bens).at.Fragment == "" })
+}
