@@ -94,6 +94,13 @@ func TestABallotLeadsFromTheStaffsFormToATicket(t *testing.T) {
 	l.fillTimes(l.draws)
 	olga.press("Save the ballot")
 	olga.press("Remove the ballot, and sell its seats as usual")
+	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
+		if open, err := l.core.Availability(t.Context(), "cats-1", client.Strong()); err == nil && open.Total.Free > 0 {
+			break
+		} else if time.Now().After(end) {
+			t.Fatal("a removed ballot keeps its seats", err)
+		}
+	}
 	l.fillTimes(l.draws)
 	olga.press("Save the ballot")
 	l.isNotSoldOut("Ballot until")
