@@ -65,6 +65,9 @@ endurance: ## unreliable clients against node, shop and relay, with the real tim
 drill: ## lose two disks and recover, lose all and restore the archive, restore a large cluster: 20,000 orders, 1,000 events
 	$(TEST) -run TestDrill -v ./cmd/parterre -args -orders 20000 -large 1000
 
+full-room: ## a waiting room that counts a million addresses, and its memory
+	$(TEST) -run TestAFullLane -v ./actors/waitroom -args -full-lots
+
 box-office: ## a large day at the box office, leaders killed meanwhile: 20,000 tickets at two gates, 1,000 carts, 5,000 moves
 	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./cmd/parterre -run 'TestTwoGates|TestCarts|TestAMovedEvent' -v -args -box-office
 
