@@ -11,7 +11,7 @@ import (
 
 const (
 	wordsOfAPage     = 1500
-	wordsOfTheManual = 59_000
+	wordsOfTheManual = 62_000
 )
 
 // references list what the code has, so their words do not count. Neither does the table of ERRORS.md.

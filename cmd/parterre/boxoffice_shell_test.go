@@ -3,6 +3,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -10,12 +11,36 @@ import (
 	"testing"
 )
 
-// The commands of the API's guides, pasted one after the other into one shell. It needs bash, curl and jq.
 func TestTheShellExamplesOfTheBoxOfficeWork(t *testing.T) {
+	dir := pasteGuides(t, "scan-81", "api-prices.md", "api-orders.md", "api-move.md", "api-check-in.md", "api-events.md")
+	refunds, err := os.ReadFile(filepath.Join(dir, "refunds.csv"))
+	if err != nil || !strings.Contains(string(refunds), "psp-1") {
+		t.Errorf("%v\n%s", err, refunds)
+	}
+}
+
+func TestTheShellExamplesOfABallotOfferByRank(t *testing.T) {
+	dir := pasteGuides(t, "pass-1", "ballot.md")
+	for entry := 1; entry <= 10; entry++ {
+		answer, err := os.ReadFile(filepath.Join(dir, fmt.Sprintf("offer-%d.json", entry)))
+		want := "not_enough_seats"
+		if entry == 3 || entry == 6 || entry == 9 {
+			want = `"A-1-`
+		}
+		if isAside := entry == 7; isAside != (err != nil) || !isAside && !strings.Contains(string(answer), want) {
+			t.Errorf("entry %d got %s, %v", entry, answer, err)
+		}
+	}
+}
+
+// pasteGuides runs the commands of the API's guides in one shell, and returns its directory. Only requests with the
+// text refused may be refused. It needs bash, curl and jq.
+func pasteGuides(t *testing.T, refused string, names ...string) (dir string) {
+	t.Helper()
 	p := startNodes(t, 1)
 	p.atNewestLevel(t)
 	var pages []byte
-	for _, name := range []string{"api-prices.md", "api-orders.md", "api-move.md", "api-check-in.md", "api-events.md"} {
+	for _, name := range names {
 		page, err := os.ReadFile("../../docs/how-to/develop/" + name)
 		if err != nil {
 			t.Fatal(err)
@@ -27,8 +52,9 @@ func TestTheShellExamplesOfTheBoxOfficeWork(t *testing.T) {
 		t.Fatal(err)
 	}
 	node := p.Endpoints()[0]
-	script := "set -euo pipefail\ncurl() { command curl --fail-with-body \"$@\" || { [[ \"$*\" == *scan-81* ]] && return; echo \"refused: $*\"; exit 1; }; }\n" +
-		"parterre() { " + binary + " \"$@\" --endpoints " + node + "; }\n"
+	script := "set -euo pipefail\ncurl() { command curl --fail-with-body \"$@\" || { [[ \"$*\" == *" + refused +
+		"* ]] && return; echo \"refused: $*\"; exit 1; }; }\n" +
+		"parterre() { [ $1 = ballot ] || set -- \"$@\" --endpoints " + node + "; " + binary + " \"$@\"; }\n"
 	for _, block := range strings.Split(string(pages), "\n```sh\n")[1:] {
 		block, _, _ = strings.Cut(block, "\n```\n")
 		script += strings.ReplaceAll(block, "http://127.0.0.1:8081", node) + "\necho\n"
@@ -39,9 +65,6 @@ func TestTheShellExamplesOfTheBoxOfficeWork(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	refunds, err := os.ReadFile(filepath.Join(shell.Dir, "refunds.csv"))
-	if err != nil || !strings.Contains(string(refunds), "psp-1") {
-		t.Errorf("%v\n%s", err, refunds)
-	}
 	t.Logf("%s", out)
+	return shell.Dir
 }
