@@ -122,13 +122,14 @@ func (s *Ballots) checkOrigin(tx *sql.Tx, origin string) error {
 	return err
 }
 
-// insert writes an entry and its mail. After a day, another address of the mailbox replaces an unconfirmed one: that
-// address may reach nobody, since not every provider knows suffixes.
+// insert writes an entry and its mail. An unconfirmed address with a suffix may reach nobody, and a stranger may have
+// typed it. So the mailbox's plain address replaces it at once, and any other after a day.
 func (s *Ballots) insert(tx *sql.Tx, b *Ballot, r *Request, dates string) error {
 	db, id, now := s.Post.Store, rand.Text(), s.now().UnixMilli()
 	mailbox, hash, dayAgo := mailaddr.Mailbox(r.Address), db.HashMail(r.Address), now-linkPause.Milliseconds()
-	_, err := tx.Exec(`delete from entries where ballot = $1 and mailbox = $2 and state = 'asked' and mailed <= $3
-		and mail_hash != $4`, b.Name, s.hash(mailbox), dayAgo, hash)
+	_, err := tx.Exec(`delete from entries where ballot = $1 and mailbox = $2 and state = 'asked'
+		and mail_hash != $4 and mail_hash != $5 and (mailed <= $3 or $4 = $5)`,
+		b.Name, s.hash(mailbox), dayAgo, hash, db.HashMail(mailbox))
 	if err != nil {
 		return err
 	}

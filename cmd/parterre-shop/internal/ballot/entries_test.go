@@ -29,9 +29,24 @@ func TestAMailboxHasOneEntryAndOneMailADay(t *testing.T) {
 	w.at(usual.Opens.Add(day))
 	w.is("the form of the next day", w.ask(second).Wish, first.Wish)
 	w.says(w.mails(1)[0], "a.b@gmail.com", "number 1", w.Link(first.ID))
-	w.ask(w.request("ab@buyer.example")) // an address that was never confirmed blocks no mailbox
-	w.says(w.mails(1)[0], "ab@buyer.example", "Confirm your entry")
+	w.ask(w.request("ab+2@buyer.example")) // an address that was never confirmed blocks no mailbox
+	w.says(w.mails(1)[0], "ab+2@buyer.example", "Confirm your entry")
+	w.ask(w.request("ab@buyer.example"))
 	w.is("entries", w.count("entries"), 3)
+}
+
+func TestAStrangersSuffixKeepsNobodyOut(t *testing.T) {
+	w := newWorld(t)
+	stranger, owner := w.request("anna+nowhere@buyer.example"), w.request("Anna@buyer.example")
+	w.ask(stranger)
+	w.mails(1)
+	own := w.ask(owner)
+	w.says(w.mails(1)[0], "Anna@buyer.example", w.Link(own.ID))
+	w.ask(stranger)
+	w.ask(owner)
+	w.mails(0)
+	w.at(usual.Opens.Add(day))
+	w.is("the entry of the next day", w.ask(stranger).ID, own.ID)
 }
 
 func TestOnlyAConfirmationBeforeTheClosingGivesANumber(t *testing.T) {
