@@ -83,3 +83,15 @@ func TestALargeBallot(t *testing.T) {
 		w.is("set aside", len(w.record().SetAside), count/20-1)
 	})
 }
+
+func TestAGroupThatCountsAsOneStaysListedAmongMany(t *testing.T) {
+	w := newWorld(t)
+	w.fill((mostGroups + 2) * leastGroup)
+	w.ok(w.db.ExecTx(`update entries set domain = cast(number % $1 as text)`, mostGroups+2))
+	w.at(usual.Closes)
+	first := got(w.Groups(w.ctx, w.ballot()))[0].ID
+	w.ok(w.CountAsOne(w.ctx, w.ballot(), first, "planner"))
+	groups := got(w.Groups(w.ctx, w.ballot()))
+	w.is("groups", len(groups), mostGroups+1)
+	w.is("it can be restored", slices.ContainsFunc(groups, func(g Group) bool { return g.ID == first }), true)
+}

@@ -48,3 +48,14 @@ func TestGroupsCountAsOneAndAreRestored(t *testing.T) {
 		w.RestoreGroup(w.ctx, b, farm.ID), w.RestoreGroup(w.ctx, b, anna.ID)))
 	w.is("set aside with the connection", w.record().SetAside, "[23]")
 }
+
+func TestSubdomainsFormOneGroup(t *testing.T) {
+	w := newWorld(t)
+	for i := range leastGroup {
+		w.enter(1, fmt.Sprintf("box%c.farm.example", 'a'+i))
+	}
+	if groups := got(w.Groups(w.ctx, w.ballot())); len(groups) != 1 || groups[0].Label != "farm.example" {
+		t.Errorf("groups: %+v", groups)
+	}
+	w.is("under a public suffix", rareDomain("a@mail.example.co.uk"), "example.co.uk")
+}
