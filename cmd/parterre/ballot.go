@@ -74,11 +74,15 @@ func verifyBallot(data []byte) (b *drawnBallot, err error) {
 		}
 		return nil, fmt.Errorf("this is no ballot's record: %w", err)
 	}
+	switch {
+	case b.Count == 0:
+		return nil, errors.New("count is 0 or missing, so there are no ranks")
+	case b.SetAside == nil: // a misspelt list would give its entries offers
+		return nil, errors.New("set_aside is missing: write [] if no entry is set aside")
+	}
 	slices.Sort(b.SetAside)
 	b.SetAside = slices.Compact(b.SetAside)
-	if b.ranks, err = beacon.Quicknet().Draw(&b.Record); err == nil && b.Count == 0 {
-		err = errors.New("count is 0 or missing, so there are no ranks")
-	}
+	b.ranks, err = beacon.Quicknet().Draw(&b.Record)
 	return b, err
 }
 
