@@ -113,8 +113,10 @@ func (s *Ballots) checkDate(ctx context.Context, listed *catalog.Event) error {
 	case len(e.TicketTypes) > 0 && len(e.Types(false)) == 0:
 		return words.NewText("%s needs a ticket type that everybody can buy.", e.Key()).At("")
 	}
-	if _, err := events.Core.Room(ctx, e.Key()); client.CodeOf(err) != client.CodeUnknownRoom {
-		return cmp.Or(err, words.NewText("%s has a waiting room. Remove it first: a ballot needs none.", e.Key()).At(""))
+	if room, err := events.Core.Room(ctx, e.Key()); err == nil && room.Mode != "open" {
+		return words.NewText("%s has a waiting room. Set it to “Nobody has to queue” first.", e.Key()).At("")
+	} else if err != nil && client.CodeOf(err) != client.CodeUnknownRoom {
+		return err
 	}
 	if key, err := events.Core.Me(ctx); err == nil && !catalog.MayOverride(key) { // a cluster may need no key
 		return words.NewText("For a ballot, the shop needs the key of this command: %s", catalog.MakeKey).At("")

@@ -78,7 +78,7 @@ func TestShowsThatCannotHaveABallot(t *testing.T) {
 	w.date("types", "", func(s *client.Settings) { s.TicketTypes = []client.TicketType{{Key: "member"}} })
 	w.date("undated", "", func(s *client.Settings) { s.StartsAt = nil })
 	w.date("room", "", nil)
-	got(w.core.PutRoom(w.ctx, "room", client.RoomSettings{Mode: "fifo", OpensAt: new(time.Now())}))
+	room := got(w.core.PutRoom(w.ctx, "room", client.RoomSettings{Mode: "fifo", OpensAt: new(time.Now())}))
 	for i := range MostDates + 1 {
 		w.date(fmt.Sprint("run-", i), "/run", nil)
 	}
@@ -88,9 +88,11 @@ func TestShowsThatCannotHaveABallot(t *testing.T) {
 	} {
 		w.refused(w.save(event, usual), "", why)
 	}
+	got(w.core.PutRoom(w.ctx, "room", client.RoomSettings{Mode: "open", OpensAt: room.OpensAt})) // no room can be deleted
+	w.ok(w.save("room", usual))
 	w.Post.Server = post.NoServer()
-	w.refused(w.save("room", usual), "", "email")
-	w.is("ballots", w.count("ballots"), 1)
+	w.refused(w.save("types", usual), "", "email")
+	w.is("ballots", w.count("ballots"), 2)
 }
 
 // lacking is a network on which an event looks deleted. A node deletes no event on the day when it was made.
