@@ -21,9 +21,6 @@ const (
 	MostDates   = 20
 )
 
-// NoRank is the rank of a subscriber who has no entry.
-const NoRank = 2_000_000_000
-
 // Ballots runs all ballots of a shop.
 type Ballots struct {
 	Post *post.Post
@@ -39,8 +36,7 @@ type Ballots struct {
 	// Offer is the step after the draw. It is repeated after wait at the latest.
 	Offer func(context.Context, *Ballot) (wait time.Duration, err error)
 
-	covered catalog.Recent[[]string]
-	ranks   catalog.Recent[*beacon.Ranks]
+	ranks catalog.Recent[*beacon.Ranks]
 }
 
 // Phase says how far a ballot is.
@@ -66,7 +62,6 @@ type Ballot struct {
 	Count, Round     uint64
 	EarlierRounds    []uint64
 	Signature        string
-	IsOverdue        bool // it should have been drawn
 }
 
 // IsFull reports whether the ballot takes no further entry.
@@ -91,7 +86,7 @@ func (s *Ballots) scan(row *sql.Row) (*Ballot, error) {
 		return nil, err
 	}
 	b.Opens, b.Closes, b.Draws = time.UnixMilli(opens), time.UnixMilli(closes), time.UnixMilli(draws)
-	b.Seals = b.Draws.Add(-s.hour())
+	b.Seals = b.Draws.Add(-sealTime)
 	now := s.now()
 	switch {
 	case b.Signature != "":
@@ -107,7 +102,6 @@ func (s *Ballots) scan(row *sql.Row) (*Ballot, error) {
 	default:
 		b.Phase = Sealed
 	}
-	b.IsOverdue = b.Phase != Drawn && now.Sub(b.Draws) > patience
 	return b, json.Unmarshal([]byte(earlier), &b.EarlierRounds)
 }
 
@@ -142,28 +136,24 @@ func (s *Ballots) Of(ctx context.Context, event string) (*Ballot, error) {
 	return s.Named(ctx, names[0])
 }
 
-// Covers reports whether an event has a ballot. The answer may be a second old.
-func (s *Ballots) Covers(ctx context.Context, event string) (bool, error) {
-	events, err := s.covered.Read(ctx, "", time.Second, func(ctx context.Context) ([]string, error) {
-		return s.Post.Store.Texts(ctx, `select event from ballot_dates`)
-	})
-	return slices.Contains(events, event), err
-}
-
-// touch tells the waiting list that the ballot of some dates has changed.
-func (s *Ballots) touch(tx *sql.Tx, events []string) (err error) {
-	for _, event := range slices.Sorted(slices.Values(events)) { // so that no two transactions wait for each other
-		if s.Touch != nil && err == nil {
-			err = s.Touch(tx, event)
+// touch writes a change of the ballot of some dates, and tells their waiting lists in the same transaction.
+func (s *Ballots) touch(events []string, write func(*sql.Tx) error) error {
+	return s.Post.Store.Tx(func(tx *sql.Tx) error {
+		err := write(tx)
+		for _, event := range slices.Sorted(slices.Values(events)) { // so that no two transactions wait for each other
+			if s.Touch != nil && err == nil {
+				err = s.Touch(tx, event)
+			}
 		}
-	}
-	return err
+		return err
+	})
 }
 
-// keep lets the waiting list take or open the places of some dates at once.
-func (s *Ballots) keep(ctx context.Context, events []string) (err error) {
-	for _, event := range events {
-		if s.Keep != nil {
+// change works like touch, and then lets the waiting lists take the places at once.
+func (s *Ballots) change(ctx context.Context, events []string, write func(*sql.Tx) error) error {
+	err := s.touch(events, write)
+	if err == nil && s.Keep != nil {
+		for _, event := range events {
 			err = errors.Join(err, s.Keep(ctx, event))
 		}
 	}

@@ -67,7 +67,7 @@ func (s *Ballots) tellCancelled(ctx context.Context, tx *sql.Tx, b *Ballot, d da
 		return err
 	}
 	ids, err := store.All(store.RowsIn(ctx, tx, `select entry from entries where ballot = $1 and number > 0
-		and number between $2 and $3 and state in ('in', 'aside', 'offered') and replace(dates, $4, '') != dates`,
+		and number between $2 and $3 and state in ('in', 'aside', 'offered') and `+store.Contains("dates", "$4"),
 		b.Name, d.told+1, upTo, " "+d.event+" "), func(id *string) []any { return []any{id} })
 	if err != nil {
 		return err

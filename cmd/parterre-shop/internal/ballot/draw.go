@@ -3,7 +3,6 @@ package ballot
 import (
 	"cmp"
 	"context"
-	"database/sql"
 	"errors"
 	"fmt"
 	"strings"
@@ -16,20 +15,19 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
-// patience is how long a draw may be late before staff get a task.
-const patience = time.Minute
+const (
+	sealTime = time.Hour   // for which a record is final before its round appears
+	patience = time.Minute // for a late draw, before staff get a task
+)
 
 // Source is where chance and time come from. Only the demo and tests set more than the URL.
 type Source struct {
 	URL   string           // of drand's HTTP API; "" = staff paste the signature
 	Chain beacon.Chain     // zero = quicknet
 	Now   func() time.Time // nil = the real clock
-	Hour  time.Duration    // the unit of the least distances between a ballot's times; 0 = an hour
 }
 
 func (s *Source) chain() beacon.Chain { return cmp.Or(s.Chain, beacon.Quicknet()) }
-
-func (s *Source) hour() time.Duration { return cmp.Or(s.Hour, time.Hour) }
 
 func (s *Source) now() time.Time {
 	if s.Now == nil {
@@ -76,14 +74,8 @@ func (s *Ballots) Paste(ctx context.Context, b *Ballot, signature string) error 
 
 // draw stores the verified signature of a closed ballot's round, unless the ballot has one.
 func (s *Ballots) draw(b *Ballot, signature string) error {
-	return s.Post.Store.Tx(func(tx *sql.Tx) error {
-		_, err := tx.Exec(`update ballots set signature = $2 where ballot = $1 and signature = '' and beacon_round = $3`,
-			b.Name, strings.ToLower(signature), b.Round)
-		if err != nil {
-			return err
-		}
-		return s.touch(tx, b.Dates)
-	})
+	return s.touch(b.Dates, store.Statement(`update ballots set signature = $2
+		where ballot = $1 and signature = '' and beacon_round = $3`, b.Name, strings.ToLower(signature), b.Round))
 }
 
 // Overdue returns a date of each ballot that should have been drawn.

@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"database/sql"
 	"encoding/base64"
-	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -64,7 +63,6 @@ type Entry struct {
 	State        State
 	Wish
 	Address, Language, Offer string
-	Created                  time.Time
 }
 
 // Enter stores an unconfirmed entry, and queues a mail with its link. A mailbox that has an entry only gets the link.
@@ -78,20 +76,15 @@ func (s *Ballots) Enter(ctx context.Context, b *Ballot, r *Request) error {
 	}
 	own := *r
 	faults, dates := choices.check(&own.Wish)
-	switch own.Address, err = s.Post.Read(ctx, r.Address); {
-	case errors.Is(err, post.ErrNoUTF8):
-		faults["mail"] = "note_mail_letters"
-	case errors.Is(err, mailaddr.ErrDomain):
-		faults["mail"] = "note_mail_domain"
-	case err != nil:
-		faults["mail"] = "note_mail"
+	if own.Address, err = s.Post.Read(ctx, r.Address); err != nil {
+		faults["mail"] = "note_" + post.NoteFor(err)
 	}
 	if len(faults) > 0 {
 		return faults
 	}
 	return s.Post.Store.Tx(func(tx *sql.Tx) error {
-		if err := s.checkOrigin(tx, r.Origin); err != nil {
-			return err
+		if may, err := s.Post.Tickets.Sale.Rules.Admits(tx, "entries", r.Origin, s.now()); !may {
+			return cmp.Or[error](err, ErrTooMany)
 		}
 		return s.insert(tx, b, &own, dates)
 	})
@@ -105,21 +98,6 @@ func (b *Ballot) takesEntries() error {
 		return ErrFull
 	}
 	return nil
-}
-
-// checkOrigin applies the rule for purchases to entries.
-func (s *Ballots) checkOrigin(tx *sql.Tx, origin string) error {
-	rules := &s.Post.Tickets.Sale.Rules
-	if origin == "" || rules.RefuseAddress == 0 {
-		return nil
-	}
-	var count int
-	err := tx.QueryRow(`select count(*) from entries where origin = $1 and origin != '' and created >= $2`,
-		origin, s.now().Add(-rules.Window).UnixMilli()).Scan(&count)
-	if err == nil && count >= rules.RefuseAddress {
-		return ErrTooMany
-	}
-	return err
 }
 
 // insert writes an entry and its mail. An unconfirmed address with a suffix may reach nobody, and a stranger may have
@@ -181,17 +159,15 @@ func (s *Ballots) ByID(ctx context.Context, id string) (*Entry, error) {
 	db, e := s.Post.Store, &Entry{ID: id}
 	var ballot, dates string
 	var name, address []byte
-	var created int64
-	err := db.QueryRowContext(ctx, `select ballot, number, state, dates, quantity, category, language, offer, created,
+	err := db.QueryRowContext(ctx, `select ballot, number, state, dates, quantity, category, language, offer,
 		name, address from entries where entry = $1`, id).Scan(&ballot, &e.Number, &e.State, &dates, &e.Quantity,
-		&e.Category, &e.Language, &e.Offer, &created, &name, &address)
+		&e.Category, &e.Language, &e.Offer, &name, &address)
 	if err == nil {
 		e.Ballot, err = s.Named(ctx, ballot)
 	}
 	if err != nil || e.Ballot == nil {
 		return nil, store.Optional(err)
 	}
-	e.Created = time.UnixMilli(created)
 	e.Dates = slices.DeleteFunc(strings.Fields(dates), func(d string) bool { return !slices.Contains(e.Ballot.Dates, d) })
 	if e.Ballot.Phase == Drawn && e.Number > 0 && e.Number <= e.Ballot.Count {
 		ranks, err := s.Ranks(e.Ballot)

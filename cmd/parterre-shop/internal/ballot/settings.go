@@ -24,9 +24,9 @@ type Settings struct {
 }
 
 const (
-	leastReviewHours = 2      // from the closing to the draw
-	leastSaleHours   = 3 * 24 // from the draw to the first date
-	mostOfferHours   = 24
+	leastReview    = 2 * time.Hour      // from the closing to the draw
+	leastSale      = 3 * 24 * time.Hour // from the draw to the first date
+	mostOfferHours = 24
 )
 
 var errChanged = words.NewText("The ballot has just changed. Load the page again.").At("")
@@ -47,7 +47,7 @@ func (s *Ballots) Save(ctx context.Context, e *catalog.Event, to Settings, may f
 	if may != nil && slices.ContainsFunc(keys, func(key string) bool { return !may(key) }) {
 		return words.NewText("A ballot covers all dates of its show, and you may not change all of them.").Forbidden()
 	}
-	if err := cmp.Or(err, s.checkChange(b, &to), s.checkTimes(&to, dates)); err != nil {
+	if err := cmp.Or(err, s.checkChange(b, &to), to.check(dates)); err != nil {
 		return err
 	}
 	round := s.chain().RoundAt(to.Draws)
@@ -61,13 +61,7 @@ func (s *Ballots) Save(ctx context.Context, e *catalog.Event, to Settings, may f
 			return err
 		}
 	}
-	err = s.Post.Store.Tx(store.InOrder(
-		func(tx *sql.Tx) error { return s.write(tx, b, &to, dates) },
-		func(tx *sql.Tx) error { return s.touch(tx, keys) }))
-	if err != nil {
-		return err
-	}
-	return s.keep(ctx, keys)
+	return s.change(ctx, keys, func(tx *sql.Tx) error { return s.write(tx, b, &to, dates) })
 }
 
 // plan returns the ballot that an event has or would join, and its dates to come. A new ballot has no phase.
@@ -124,16 +118,16 @@ func (s *Ballots) checkDate(ctx context.Context, listed *catalog.Event) error {
 	return nil
 }
 
-// checkTimes refuses settings that contradict each other, or the dates.
-func (s *Ballots) checkTimes(to *Settings, dates []*catalog.Event) error {
+// check refuses settings that contradict each other, or the dates.
+func (to *Settings) check(dates []*catalog.Event) error {
 	switch {
 	case len(dates) == 0 || len(dates) > MostDates:
 		return words.NewText("A ballot needs 1 to %s coming dates. This show has %s.", MostDates, len(dates)).At("")
 	case !to.Closes.After(to.Opens):
 		return words.NewText("The ballot must close after it opens.").At("closes")
-	case to.Draws.Sub(to.Closes) < leastReviewHours*s.hour():
+	case to.Draws.Sub(to.Closes) < leastReview:
 		return words.NewText("The draw must be at least 2 hours after the closing.").At("draws")
-	case dates[0].StartsAt == nil || dates[0].StartsAt.Sub(to.Draws) < leastSaleHours*s.hour():
+	case dates[0].StartsAt == nil || dates[0].StartsAt.Sub(to.Draws) < leastSale:
 		return words.NewText("The draw must be at least 3 days before the first date.").At("draws")
 	case to.OfferHours < 1 || to.OfferHours > mostOfferHours:
 		return words.NewText("An offer must last 1 to 24 hours.").At("offer_hours")
@@ -206,18 +200,12 @@ func (s *Ballots) write(tx *sql.Tx, planned *Ballot, to *Settings, dates []*cata
 
 // Remove deletes a ballot that has no confirmed entry.
 func (s *Ballots) Remove(ctx context.Context, b *Ballot) error {
-	err := s.Post.Store.Tx(store.InOrder(
-		func(tx *sql.Tx) error {
-			isEmpty, err := store.Changed(tx.Exec(`delete from ballots where ballot = $1 and count = 0`, b.Name))
-			if !isEmpty {
-				return cmp.Or(err, words.NewText("People have entered, so the ballot cannot be removed.").At(""))
-			}
-			return s.touch(tx, b.allDates())
-		},
-		store.Statement(`delete from entries where ballot = $1`, b.Name),
-		store.Statement(`delete from ballot_dates where ballot = $1`, b.Name)))
-	if err != nil {
-		return err
-	}
-	return s.keep(ctx, b.Dates)
+	return s.change(ctx, b.allDates(), func(tx *sql.Tx) error {
+		isEmpty, err := store.Changed(tx.Exec(`delete from ballots where ballot = $1 and count = 0`, b.Name))
+		if !isEmpty {
+			return cmp.Or(err, words.NewText("People have entered, so the ballot cannot be removed.").At(""))
+		}
+		return store.InOrder(store.Statement(`delete from entries where ballot = $1`, b.Name),
+			store.Statement(`delete from ballot_dates where ballot = $1`, b.Name))(tx)
+	})
 }

@@ -57,7 +57,7 @@ func TestABallotKeepsItsNameAndItsDates(t *testing.T) {
 	got(w.core.PatchEvent(w.ctx, "solo", client.Settings{Name: new("Red Hour")}))
 	w.ok(w.save("second", usual))
 	b := got(w.Of(w.ctx, "second"))
-	w.is("ballot", []any{b.Name, len(b.Dates), got(w.Covers(w.ctx, "solo"))}, "[solo 2 true]")
+	w.is("ballot", []any{b.Name, len(b.Dates)}, "[solo 2]")
 
 	w.enter(1, "buyer.example")
 	w.at(usual.Closes, draws)

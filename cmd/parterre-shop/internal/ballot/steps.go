@@ -79,7 +79,7 @@ func (s *Ballots) advance(ctx context.Context, step string, b *Ballot) (work.Nex
 	case step == stepOpen: // writing the step waits for the last confirmation
 		return work.Next{Step: stepClose}, nil
 	case step == stepClose:
-		own.round = max(own.round, s.chain().RoundAt(now.Add(s.hour())))
+		own.round = max(own.round, s.chain().RoundAt(now.Add(sealTime)))
 		return s.publish(b, own), s.writeMark(ctx, own, at)
 	}
 	switch err := s.writeMark(ctx, own, at); {
@@ -122,16 +122,13 @@ func (b *Ballot) roundsBefore(m mark) string {
 }
 
 // forget deletes the entries of a ballot that is over, and frees the keys of its dates.
-func (s *Ballots) forget(ctx context.Context, b *Ballot) (_ work.Next, err error) {
-	for began, hasMore := time.Now(), true; hasMore && err == nil; {
-		if time.Since(began) > lookTime {
-			return work.Next{Wait: time.Millisecond}, nil
-		}
-		err = s.Post.Store.Background(ctx, func(tx *sql.Tx) (err error) {
-			hasMore, err = store.Changed(tx.Exec(`delete from entries
-				where entry in (select entry from entries where ballot = $1 limit $2)`, b.Name, store.Portion))
-			return err
-		})
+func (s *Ballots) forget(ctx context.Context, b *Ballot) (work.Next, error) {
+	hasMore, err := s.Post.Store.InPortions(ctx, lookTime, func(tx *sql.Tx) (bool, error) {
+		return store.Changed(tx.Exec(`delete from entries
+			where entry in (select entry from entries where ballot = $1 limit $2)`, b.Name, store.Portion))
+	})
+	if hasMore {
+		return work.Next{Wait: time.Millisecond}, err
 	}
 	return work.Next{Step: work.Done, Write: store.Statement(`delete from ballot_dates where ballot = $1`, b.Name)}, err
 }

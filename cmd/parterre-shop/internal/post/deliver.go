@@ -42,6 +42,17 @@ func (p *Post) Read(ctx context.Context, text string) (string, error) {
 	return address, p.Server.Reaches(ctx, address)
 }
 
+// NoteFor returns the name of the note that explains an error of Read to a buyer.
+func NoteFor(err error) string {
+	switch {
+	case errors.Is(err, ErrNoUTF8):
+		return "mail_letters"
+	case errors.Is(err, mailaddr.ErrDomain):
+		return "mail_domain"
+	}
+	return "mail"
+}
+
 // Begin begins a mail to an address.
 func (p *Post) Begin(address string) (*mail.Msg, error) {
 	from, err := mailaddr.ReadSender(p.From)

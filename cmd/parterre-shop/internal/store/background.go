@@ -49,6 +49,18 @@ func (s *Store) Background(ctx context.Context, do func(*sql.Tx) error) error {
 	})
 }
 
+// InPortions repeats a write with Background while it reports more work, but begins none after a time limit.
+func (s *Store) InPortions(
+	ctx context.Context, limit time.Duration, do func(*sql.Tx) (bool, error),
+) (hasMore bool, err error) {
+	for began := time.Now(); ; {
+		err = s.Background(ctx, func(tx *sql.Tx) (err error) { hasMore, err = do(tx); return err })
+		if err != nil || !hasMore || time.Since(began) > limit {
+			return hasMore, err
+		}
+	}
+}
+
 // Beside works like Background for a command that runs beside a shop. It cannot see whether the shop is busy, so it
 // always rests: SQLite's lock has no queue.
 func (s *Store) Beside(ctx context.Context, do func(*sql.Tx) error) error {

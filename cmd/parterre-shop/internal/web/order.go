@@ -13,7 +13,6 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
@@ -269,13 +268,8 @@ func readPerson(r *http.Request, by *post.Post) (who sale.Person, wrong string) 
 // readMail reads the mail address of a form. wrong is a note about what has to be corrected; "" = nothing.
 func readMail(r *http.Request, by *post.Post) (address, wrong string) {
 	address, err := by.Read(r.Context(), r.FormValue("mail"))
-	switch {
-	case errors.Is(err, post.ErrNoUTF8):
-		return "", "mail_letters"
-	case errors.Is(err, mailaddr.ErrDomain):
-		return "", "mail_domain"
-	case err != nil:
-		return "", "mail"
+	if err != nil {
+		return "", post.NoteFor(err)
 	}
 	return address, ""
 }
