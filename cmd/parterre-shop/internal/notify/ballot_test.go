@@ -238,6 +238,8 @@ func TestABallotSellsByRank(t *testing.T) {
 		"how offers end":                             w.offersEnd,
 		"latecomers wait for all ranks":              w.latecomersWait,
 		"a cancelled date costs no rank":             w.cancelledDateCostsNoRank,
+		"nor does it during a payment":               w.cancelledWhilePaying,
+		"a lost hold costs no rank":                  w.lostHoldCostsNoRank,
 		"places that open later are kept":            w.laterPlacesAreKept,
 		"a recovered shop sells to an entry once":    w.recoveredEntryBuysOnce,
 	} {
@@ -312,13 +314,32 @@ func (w *world) latecomersWait() {
 func (w *world) cancelledDateCostsNoRank() {
 	l := w.show("off", 1, 1).enter(1, 1, 1).draw().becomes("offered offered in")
 	l.setState(0, cancelled).becomes("in offered in").letPass(2).becomes("offered left in")
-	l.setState(0, "paused").becomes("offered left in").setState(0, "on_sale")
+	l.setState(0, "paused").setState(0, "on_sale") // with no look in between
 	l.expect("places once it is sold again", l.places(), client.Counts{Held: 1})
 	l.becomes("offered left offered")
 	_, err := w.core.PatchEvent(w.t.Context(), l.dates[0], client.Settings{StartsAt: new(time.Now().AddDate(0, -1, 0))})
 	w.must(err)
 	l.becomes("offered left in")
 	l.expect("the line of a past date", w.list(`select entry from subscribers where event = 'off-0'`), "[]")
+}
+
+func (w *world) cancelledWhilePaying() {
+	l := w.show("paying", 2, 2).enter(1, 1).draw().becomes("offered offered").pay(1, fake.Good)
+	unpaid := l.offer(2).ID
+	w.must(l.Post.Tickets.Sale.Checkout(w.t.Context(), unpaid, sale.Person{Name: "Fan", Mail: "2@paying.test"}))
+	w.must(w.store.ExecTx(`update purchases set pay_until = 1 where purchase = $1`, unpaid))
+	l.setState(0, cancelled).becomes("offered offered")
+	l.expect("the dates of the offers", []string{l.offer(1).Event, l.offer(2).Event}, "[paying-1 paying-1]")
+	l.pay(1, fake.Stolen).becomes("offered offered") // this is its first refusal
+}
+
+// The person has paid in time, but the hold is gone.
+func (w *world) lostHoldCostsNoRank() {
+	l := w.show("lost", 1).enter(1, 1).draw().becomes("offered in").pay(1, fake.Good)
+	first := l.offer(1)
+	w.must(w.core.Release(w.t.Context(), first.Event, first.Hold))
+	l.run(l.Post.Tickets.Sale.Queue(), `purchase = $1`, first.ID)
+	l.becomes("offered in").pay(1, fake.Good).becomes("bought in")
 }
 
 func (w *world) laterPlacesAreKept() {

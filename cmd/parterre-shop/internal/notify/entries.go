@@ -16,12 +16,14 @@ import (
 
 // Conditions on the subscriber s of an entry, and on its offer p.
 const (
-	entered   = ` from subscribers s where s.event = $1 and s.topic = 'ballot'`
-	stateOf   = `(select state from entries e where e.entry = s.entry)`
-	isMailed  = `exists (select 1 from notices where notice = s.offer || '.offer' and (step != 'send' or tries > 0))`
-	isRefused = `p.reason in ('refused_by_rule', 'payment_failed', 'payment_lost', 'buyer_limit')`
-	// staysFirst holds after the first refused payment, and if the person had no chance to pay.
-	staysFirst = `(p.sold_at = 0 and (p.hold = '' or p.reason in ('offer_ended', 'not_payable', 'not_on_sale')
+	entered  = ` from subscribers s where s.event = $1 and s.topic = 'ballot'`
+	stateOf  = `(select state from entries e where e.entry = s.entry)`
+	isMailed = `exists (select 1 from notices where notice = s.offer || '.offer' and (step != 'send' or tries > 0))`
+	// isBlameless holds if the person had no chance to pay, and isRefused if anything else has ended an attempt to pay.
+	isBlameless = `(p.hold = '' or p.reason in ('offer_ended', 'not_payable', 'not_on_sale', 'event_cancelled'))`
+	isRefused   = `(p.reason not in ('', 'not_paid') and not ` + isBlameless + `)`
+	// staysFirst also holds after the first refusal, and for an offer that has passed without its mail.
+	staysFirst = `(p.sold_at = 0 and (` + isBlameless + `
 		or ` + isRefused + ` and exists (select 1 from entries e where e.entry = s.entry and e.refusals = 0)
 		or (p.step = 'cart' or p.reason = 'not_paid') and p.payment = '' and not ` + isMailed + `))`
 
@@ -96,8 +98,9 @@ func (l *look) tidyEntries(ctx context.Context, event string) error {
 		isOver, isRefused bool
 	}
 	rows := l.Post.Store.Rows(ctx, `select s.subscriber, s.entry, s.offer, `+isOver+` or $2 = 1, `+isRefused+`,
-		case when p.sold_at > 0 then 'bought' when $2 = 1 or `+staysFirst+` then 'in' else 'left' end`+withOffer+`
-		and s.entry != '' and ($2 = 1 or `+isOver+` or `+stateOf+` = 'left')`, event, store.Bit(l.event == nil))
+		case when p.sold_at > 0 then 'bought' when $3 = 1 or `+staysFirst+` then 'in' else 'left' end`+withOffer+`
+		and s.entry != '' and ($2 = 1 or `+isOver+` or `+stateOf+` = 'left')`,
+		event, store.Bit(l.event == nil), store.Bit(l.event == nil || l.event.IsCancelled()))
 	all, err := store.All(rows, func(e *ended) []any {
 		return []any{&e.id, &e.entry, &e.offer, &e.isOver, &e.isRefused, &e.to}
 	})

@@ -190,10 +190,11 @@ func (n *Notify) openAllotment(ctx context.Context, e *catalog.Event, name strin
 	return err
 }
 
-// endList opens the kept places to everybody. Open offers go on, unless the event is cancelled.
+// endList opens the kept places to everybody. Open offers go on, unless the event is cancelled. Then a ballot keeps its
+// places, since the event may be sold again before the next look.
 func (l *look) endList(ctx context.Context) error {
 	if l.event.IsCancelled() {
-		if err := l.EndOffers(ctx, l.event.Key()); err != nil {
+		if err := l.EndOffers(ctx, l.event.Key()); err != nil || l.stage != noBallot {
 			return err
 		}
 	}
@@ -202,7 +203,7 @@ func (l *look) endList(ctx context.Context) error {
 			return err
 		}
 	}
-	if l.list = (list{}); l.stage == ballotServed { // the entries come first again if the event takes place after all
+	if l.list = (list{}); l.stage == ballotServed { // the entries come first again if the list begins again
 		l.setStage(ballotKeeps)
 	}
 	return nil
