@@ -56,7 +56,7 @@ func TestAPurchaseMakesOneCallOfEachKind(t *testing.T) {
 
 // The counts are those of the whole process, so this test does not run beside others.
 func TestAPurchaseHasFewStatementsAndTransactions(t *testing.T) {
-	const mostStatements, mostTransactions = 31, 9
+	const mostStatements, mostTransactions = 30, 9
 	w, ctx := newWorldAt(t, shoptest.StartSecondNode(t)), t.Context()
 	c := &counter{w, w.shop(t, http.DefaultTransport), t, "p1"}
 	c.LimitOf = (&catalog.Catalog{Core: c.Core, Store: c.Store}).LimitOf // the event has none

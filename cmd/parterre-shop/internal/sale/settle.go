@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"database/sql/driver"
 	"errors"
 	"slices"
 	"strings"
@@ -272,15 +273,23 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *sold, l *ledger) w
 	}
 	ctx = context.WithoutCancel(ctx) // the step's time is over when this is written
 	_, feesKept := sold.bill.kept()
-	next.Update = withStep(`captured = $8, refunded = $9, sold_at = $10, bill = $11, fees_kept = $12, event = $13,
-		hold = $14, lines = $15, owed = $16, unfunded = $17, outstanding = $18, charged_back = $19, marks = $20,
-		reissued = $21, dates = $22, cart_event = case event when $13 then cart_event else event end,
-		doubted = case sold_at when 0 then 0 else doubted end`,
+	sums := []any{
 		money.Captured, money.Refunded, soldAt, asJSON{sold.bill}, feesKept, p.Event, p.Hold, asJSON{p.Lines},
 		l.owed(), unfunded(money), l.outstanding, money.ChargedBack, strings.Join(money.Marks, " "), asJSON{p.Reissued},
-		p.dates())
+		p.dates(),
+	}
+	var isStale bool // the update locks the row, so this holds until the transaction ends
+	next.Update = func(tx *sql.Tx, step ...any) (sql.Result, error) {
+		err := tx.QueryRow(`update purchases set `+work.StepColumns+`, captured = $8, refunded = $9, sold_at = $10,
+			bill = $11, fees_kept = $12, event = $13, hold = $14, lines = $15, owed = $16, unfunded = $17,
+			outstanding = $18, charged_back = $19, marks = $20, reissued = $21, dates = $22,
+			cart_event = case event when $13 then cart_event else event end,
+			doubted = case sold_at when 0 then 0 else doubted end
+			where purchase = $1 and `+work.IfClaimed+` returning stale = 1`, append(step, sums...)...).Scan(&isStale)
+		return driver.RowsAffected(store.Bit(err == nil)), store.Optional(err)
+	}
 	next.Write = func(tx *sql.Tx) error {
-		return errors.Join(
+		err := errors.Join(
 			p.writeOrders(ctx, tx, sold.orders),
 			salesdb.CountKept(ctx, tx, sold.bill.keptSince(p.Bill)),
 			s.settleAnswers(ctx, tx, p),
@@ -288,8 +297,11 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *sold, l *ledger) w
 			s.issueGiftCards(tx, p, sold),
 			tell(tx, p, sold, l),
 			p.affectOthers(ctx, tx, p.SoldAt == 0 && soldAt > 0),
-			p.repeatIfStale(tx),
 		)
+		if err != nil || !isStale {
+			return err
+		}
+		return p.repeatIfStale(tx)
 	}
 	return next
 }
