@@ -222,7 +222,8 @@ func TestABallotSellsEachPlaceOnce(t *testing.T) {
 	note("all ranks were in line")
 	h.shrinks(fmt.Sprintf(`select %d - coalesce(sum(quantity), 0) from subscribers s where event = 'blue-hour'
 		and offer != '' and (select step from notices where notice = s.offer || '.offer') = 'done'`, *ballotPlaces))
-	note("the first offers for all places were mailed")
+	note("the first offers for all places were mailed, too,")
+	h.checkFirstOffers()
 	h.answerOffers()
 	note("all places were sold")
 	h.shrinks(`select count - ranks_told from ballots`)
@@ -323,6 +324,35 @@ func (h *ballotHouse) answerOffers() {
 			h.db.QueryRow(`select count(*) from tickets where event = $1`, h.event).Scan(&sold)))
 		if time.Now().After(end) {
 			h.t.Fatalf("no offer came after %d places were sold", sold)
+		}
+	}
+}
+
+// checkFirstOffers goes through the ranks before anybody has answered. An entry must have an offer if, and only if, the
+// earlier ranks have left enough seats side by side.
+func (h *ballotHouse) checkFirstOffers() {
+	t, ctx, b := h.t, h.t.Context(), h.read()
+	record, err := h.service.Record(ctx, b)
+	succeeds(t, err)
+	ranks, err := h.chain.Draw(record)
+	succeeds(t, err)
+	hall := []byte(strings.Repeat("|"+strings.Repeat(".", 20), *ballotPlaces/20)) // a dot is a free seat
+	for rank := uint64(1); slices.Contains(hall, '.'); rank++ {
+		e, err := h.service.Numbered(ctx, b, ranks.At(rank))
+		succeeds(t, err)
+		isDue := e.State != ballot.Aside && strings.Contains(string(hall), strings.Repeat(".", e.Quantity))
+		if isDue != (e.Offer != "") {
+			t.Fatalf("rank %d wants %d seats of %s, and is %s", rank, e.Quantity, hall, e.State)
+		} else if !isDue {
+			continue
+		}
+		p, err := h.service.Post.Tickets.Sale.Find(ctx, e.Offer)
+		succeeds(t, err)
+		for _, place := range p.Lines[0].Places {
+			var row, seat int
+			_, err := fmt.Sscanf(place.Seat, "A-%d-%d", &row, &seat)
+			succeeds(t, err)
+			hall[(row-1)*21+seat] = 'x'
 		}
 	}
 }
