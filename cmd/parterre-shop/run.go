@@ -177,7 +177,6 @@ func (c *config) run(ctx context.Context) error {
 		"copying sales":           func(ctx context.Context) { past.stopFor(copier.Run(ctx)) },
 		"sending analytics":       c.analytics.Run,
 		"indexing names":          first.Sale.IndexNames,
-		"indexing mailboxes":      first.Sale.IndexMailboxes,
 		"converting lengths":      func(ctx context.Context) { convertLengths(ctx, first.Tickets.Catalog, c.log) },
 		"forgetting expired data": func(ctx context.Context) { forgetDaily(ctx, db, first.Tickets.Catalog, c.log) },
 	} {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
@@ -31,6 +32,9 @@ type identity struct {
 	mailbox []byte
 	card    string
 }
+
+// mailboxOf returns the keyed hash that all addresses of a mailbox share.
+func (s *Sale) mailboxOf(address string) []byte { return s.Store.HashMail(mailaddr.Mailbox(address)) }
 
 func (i identity) lockName() string { return fmt.Sprintf("person %x%s", i.mailbox, i.card) }
 

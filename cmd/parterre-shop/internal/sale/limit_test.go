@@ -204,7 +204,7 @@ var waysToPlaces = map[string]func(*gig){
 		g.limit(g.t, g.event, 4)
 		paying.with("").ends(byMailbox)
 		g.cart(1).as(two).with("4242").ends(byCard)
-		g.s.IndexMailboxes(g.t.Context())
+		g.s.IndexNames(g.t.Context())
 		g.cart(1).as("ab@googlemail.com").with("").ends(byMailbox)
 	},
 }

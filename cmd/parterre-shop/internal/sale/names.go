@@ -1,8 +1,10 @@
 package sale
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,7 +13,6 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
@@ -172,35 +173,22 @@ func (s *Sale) addNameWords(tx *sql.Tx, purchase, name string) error {
 	return err
 }
 
-// IndexNames rewrites name_words for the names that earlier versions stored, a few at a time, until all are done or ctx
-// ends. Meanwhile a search reads every name that is not indexed: its results are the same, but it is slower.
+// IndexNames writes name_words and mailboxes for the buyers that earlier versions stored, a few at a time, until all
+// are done or ctx ends. Meanwhile a search reads every name that is not indexed: it finds the same, but is slower.
 func (s *Sale) IndexNames(ctx context.Context) {
-	s.index(ctx, "names", s.indexName, func(most int) ([]string, error) {
-		return s.Store.Texts(ctx, `select purchase from people where indexed = 0 limit $1`, most)
-	})
-}
-
-// index calls write for the purchases that find returns, a few at a time, until none is left or ctx ends.
-func (s *Sale) index(
-	ctx context.Context, what string, write func(*sql.Tx, string) error, find func(most int) ([]string, error),
-) {
 	const atOnce, pause, afterError = 100, 20 * time.Millisecond, time.Minute
 	for {
-		ids, err := find(atOnce)
+		ids, err := s.Store.Texts(ctx, `select purchase from people where indexed = 0
+			union all select purchase from people where mailbox is null limit $1`, atOnce)
 		if err == nil && len(ids) == 0 {
 			return
 		}
-		if slices.Sort(ids); err == nil { // sorted, so that two shops lock the rows in the same order
-			err = s.Store.Tx(func(tx *sql.Tx) (err error) {
-				for i := 0; i < len(ids) && err == nil; i++ {
-					err = write(tx, ids[i])
-				}
-				return err
-			})
+		if err == nil {
+			err = s.Store.Tx(func(tx *sql.Tx) error { return s.indexNames(tx, ids) })
 		}
 		wait := pause
 		if err != nil && ctx.Err() == nil {
-			s.Log.Warn(what+" were not indexed; trying again in a minute", "error", err)
+			s.Log.Warn("names were not indexed; trying again in a minute", "error", err)
 			wait = afterError
 		}
 		if work.Sleep(ctx, wait) != nil {
@@ -209,15 +197,28 @@ func (s *Sale) index(
 	}
 }
 
-func (s *Sale) indexName(tx *sql.Tx, id string) error {
-	var sealed []byte
-	err := tx.QueryRow(`update people set indexed = 1 where purchase = $1 returning name`, id).Scan(&sealed)
-	if err != nil {
-		return store.Optional(err) // erased meanwhile
+func (s *Sale) indexNames(tx *sql.Tx, ids []string) error {
+	for _, id := range slices.Sorted(slices.Values(ids)) { // sorted, so that two shops lock the rows in the same order
+		var sealed, mail []byte
+		var isIndexed bool
+		err := tx.QueryRow(`update people set indexed = indexed where purchase = $1 returning name, mail, indexed = 1`, id).
+			Scan(&sealed, &mail, &isIndexed)
+		if errors.Is(err, sql.ErrNoRows) { // erased meanwhile
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		name, _ := s.Store.Unseal(sealed, "name", id) // a damaged row counts as empty, and must not stop all others
+		address, _ := s.Store.Unseal(mail, "mail", id)
+		_, err = tx.Exec(`update people set indexed = 1, mailbox = $2 where purchase = $1`,
+			id, s.mailboxOf(cmp.Or(address, id)))
+		if err == nil && !isIndexed {
+			err = s.writeNameWords(tx, id, name)
+		}
+		if err != nil {
+			return err
+		}
 	}
-	name, err := s.Store.Unseal(sealed, "name", id)
-	if err != nil {
-		return err
-	}
-	return s.writeNameWords(tx, id, name)
+	return nil
 }
