@@ -20,6 +20,11 @@ func TestALookFindsEntriesWithoutReadingTheirLine(t *testing.T) {
 			from generate_series(1, 20000) i`), w.store.ExecTx(`analyze subscribers`))
 	}
 	values := strings.NewReplacer("$1", "'gala'", "$2", "'1'", "$3", "3", "$4", "19990", "$5", "20000")
+	if query := values.Replace(entriesWant); isPostgres {
+		if plan := fmt.Sprint(w.list(`explain ` + query)); !strings.Contains(plan, "Index Scan using subscribers_wish") {
+			t.Errorf("%s\nhas the plan %s", query, plan)
+		}
+	}
 	manyPages := regexp.MustCompile(`(hit|read)=([3-9]\d|\d{3})`)
 	for query, search := range map[string]string{
 		nextWish:                 "subscribers_wish (event=? AND category=? AND quantity>?)",

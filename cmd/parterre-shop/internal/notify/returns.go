@@ -10,6 +10,10 @@ import (
 // wantedForEach is how many places the line must want for each returned or free place: many offers are not taken.
 const wantedForEach = 3
 
+// entriesWant has the order of its index, so that PostgreSQL does not search the lines of other events.
+const entriesWant = `select s.quantity` + entered + ` and s.category = $2 and ` + stateOf + ` = 'in'
+	order by s.quantity, s.rank limit $3`
+
 // LineTakes returns how many returned places of a category an event's line takes now, up to a number. It is a hook for
 // ticket.Maker.
 func (n *Notify) LineTakes(ctx context.Context, e *catalog.Event, category string, most int) (int, error) {
@@ -30,7 +34,7 @@ func (n *Notify) LineTakes(ctx context.Context, e *catalog.Event, category strin
 	}
 	err = n.Post.Store.QueryRowContext(ctx, `select cast(coalesce(sum(quantity), 0) as bigint) from (
 		select s.quantity`+inLine+` and s.category in ('', $2)
-		union all select s.quantity`+entered+` and s.category = $2 and `+stateOf+` = 'in'
+		union all select quantity from (`+entriesWant+`) ranked
 		limit $3) waiting`, e.Key(), category, wantedForEach*(free+most)).Scan(&wanted)
 	return max(0, min(most, wanted/wantedForEach-free)), err
 }
