@@ -78,7 +78,7 @@ func TestShowsThatCannotHaveABallot(t *testing.T) {
 	w.date("types", "", func(s *client.Settings) { s.TicketTypes = []client.TicketType{{Key: "member"}} })
 	w.date("undated", "", func(s *client.Settings) { s.StartsAt = nil })
 	w.date("room", "", nil)
-	room := got(w.core.PutRoom(w.ctx, "room", client.RoomSettings{Mode: "fifo", OpensAt: new(time.Now())}))
+	got(w.core.PutRoom(w.ctx, "room", client.RoomSettings{Mode: "fifo", OpensAt: &draws}))
 	for i := range MostDates + 1 {
 		w.date(fmt.Sprint("run-", i), "/run", nil)
 	}
@@ -88,7 +88,7 @@ func TestShowsThatCannotHaveABallot(t *testing.T) {
 	} {
 		w.refused(w.save(event, usual), "", why)
 	}
-	got(w.core.PutRoom(w.ctx, "room", client.RoomSettings{Mode: "open", OpensAt: room.OpensAt})) // no room can be deleted
+	got(w.core.PutRoom(w.ctx, "room", client.RoomSettings{Mode: "open", OpensAt: &draws})) // no room can be deleted
 	w.ok(w.save("room", usual))
 	w.Post.Server = post.NoServer()
 	w.refused(w.save("types", usual), "", "email")
