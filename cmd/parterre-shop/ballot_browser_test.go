@@ -4,14 +4,9 @@ package main
 
 import (
 	"fmt"
-	"net/http"
-	"net/http/httptest"
 	"net/url"
-	"strings"
 	"testing"
 	"time"
-
-	"github.com/chromedp/chromedp"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/example"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
@@ -39,15 +34,7 @@ func (l *lottery) inAllLanguages(p *phone, name, path string) {
 func TestBrowserABallotOnAPhone(t *testing.T) {
 	const page = "/staff/events/tempest/ballot"
 	t.Parallel()
-	var l *lottery
-	site := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		_, _ = fmt.Fprintf(w, `<!doctype html><html lang="en"><meta charset="utf-8"><title>Theatre</title>
-			<meta name="viewport" content="width=device-width"><main><h1>The Tempest</h1>
-			<script src="%s/embed.js" data-show="tempest"></script></main>`, l.shop)
-	}))
-	t.Cleanup(site.Close)
-	theatre := strings.Replace(site.URL, "127.0.0.1", "localhost", 1)
-	l = openLottery(t, shoptest.StartEmptyNode(t), "tempest", theatre)
+	l := openLottery(t, shoptest.StartEmptyNode(t), "tempest")
 	season := &example.Season{Today: time.Now(), Seats: demoSeats, Unsold: true}
 	succeeds(t, season.Describe(l.openBooks(t)))
 	succeeds(t, season.Open(t.Context(), l.core))
@@ -64,7 +51,6 @@ func TestBrowserABallotOnAPhone(t *testing.T) {
 	newBuyer(t).get(l.shop).sees("Ballot until").get("/s/tempest").sees("Enter the ballot")
 
 	p := newPhone(t)
-	l.entersEmbedded(p, theatre)
 	l.inAllLanguages(p, "enter", "/s/tempest")
 	p.until(`/153.50/.test(total.value)`)
 	p.do(browsertest.Type(`[name=places]`, "3"), browsertest.Type(`[name=name]`, "Zoë Muster"),
@@ -108,18 +94,4 @@ func TestBrowserABallotOnAPhone(t *testing.T) {
 		window.ranks = await Promise.all([...ofTen, rank(9408, 3284), rank(1, 1)]);
 	}), ""`)
 	p.until(`ranks.join() === "9,7,2,6,5,3,1,10,4,8,212,1"`)
-}
-
-// entersEmbedded enters in the theatre's own site, at first with a wrong address.
-func (l *lottery) entersEmbedded(p *phone, site string) {
-	const inside = `document.querySelector("parterre-show").shadowRoot`
-	const form = inside + `.querySelector("form")`
-	p.do(chromedp.Navigate(site))
-	p.until(form)
-	p.eval(`(f => { f.name.value = "Emma"; f.mail.value = "e..@buyer.test"; f.requestSubmit() })(` + form + `), ""`)
-	p.until(inside + `.activeElement.matches("[name=mail][aria-invalid]")`)
-	p.check("ballot-embedded")
-	p.eval(`(f => { f.mail.value = "emma@buyer.test"; f.requestSubmit() })(` + form + `), ""`)
-	p.until(inside + `.activeElement.innerText.includes("Check your email")`)
-	l.entryOf(l.t, "emma@buyer.test").sees("Emma")
 }

@@ -33,11 +33,11 @@ type lottery struct {
 	olga          *plainBrowser
 }
 
-func openLottery(t *testing.T, node, name string, sites ...string) *lottery {
+func openLottery(t *testing.T, node, name string) *lottery {
 	l := &lottery{t: t, name: name, chain: fakebeacon.New(), closes: time.Now().UTC().AddDate(0, 0, 7).Truncate(time.Hour)}
 	l.draws = l.closes.AddDate(0, 0, 3)
 	l.street = openAt(t, node, func(c *config) {
-		c.embedIn, c.beacon = sites, ballot.Source{Chain: l.chain.Chain}
+		c.beacon = ballot.Source{Chain: l.chain.Chain}
 		c.beacon.Now = func() time.Time { return time.Now().Add(time.Duration(l.ahead.Load())) }
 	})
 	l.olga = l.signIn(t, "/staff/", l.key(t, "olga", "planner", "box_office"))

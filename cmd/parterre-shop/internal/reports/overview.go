@@ -123,8 +123,7 @@ func (b *Books) LostMails(ctx context.Context, isComing func(event string) bool)
 // Waiting returns how many people wait for places at an event.
 func (b *Books) Waiting(ctx context.Context, event string) (people int64, err error) {
 	err = b.Store.QueryRowContext(ctx,
-		`select count(*) from subscribers where event = $1 and topic in ('seats', 'ballot') and confirmed != 0`,
-		event).Scan(&people)
+		`select count(*) from subscribers where event = $1 and topic = 'seats' and confirmed != 0`, event).Scan(&people)
 	return people, err
 }
 

@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
@@ -24,7 +23,6 @@ type ballotPage struct {
 	*ballot.Ballot
 	Choices *ballot.Choices
 	About   about
-	Refusal string // why the last form changed nothing
 	IsSent  bool
 	IsDemo  bool // the chain is not drand's
 }
@@ -148,18 +146,15 @@ func (p *ballotPage) Price(category string, quantity int, isOrder bool) string {
 	return most
 }
 
-// newWish returns a ballot's page with a form that has all dates ticked.
-func (v *visit) newWish(p *ballotPage) *view {
-	return &view{Words: v.Words, Title: p.About.Title(), Data: p, Typed: url.Values{"date": p.Dates, "places": {"2"}}}
-}
-
+// showBallot shows a ballot's page. Its form has all dates ticked.
 func (v *visit) showBallot(b *ballot.Ballot) error {
 	p, err := v.ballotPage(b)
 	if err != nil {
 		return err
 	}
 	p.IsSent = v.r.URL.Query().Has("sent")
-	return v.send(http.StatusOK, "ballot", v.newWish(p))
+	usual := url.Values{"date": p.Dates, "places": {"2"}}
+	return v.send(http.StatusOK, "ballot", &view{Title: p.About.Title(), Data: p, Typed: usual})
 }
 
 // wish reads the wish of a form. The service checks it.
@@ -175,61 +170,31 @@ func (v *visit) enter(b *ballot.Ballot) error {
 	if err != nil {
 		return err
 	}
-	shown := &view{Words: v.Words, Title: p.About.Title(), Data: p, Typed: v.r.PostForm}
 	request := &ballot.Request{Wish: v.wish(), Address: v.r.PostFormValue("mail"), Language: v.Lang, Origin: v.origin()}
-	status, err := v.explain(v.Ballots.Enter(v.r.Context(), b, request), p, shown)
-	switch p.IsSent = status == http.StatusOK; {
-	case err != nil:
+	if err := v.Ballots.Enter(v.r.Context(), b, request); err != nil {
+		return v.showRefused(err, "ballot", &view{Title: p.About.Title(), Data: p, Typed: v.r.PostForm})
+	}
+	return v.goTo("/b/" + b.Name + "?sent#dates")
+}
+
+// showRefused shows a page again, with the reason why the ballot has refused its form. It returns all other errors.
+func (v *visit) showRefused(err error, page string, shown *view) error {
+	faults, hasFaults := errors.AsType[ballot.Faults](err)
+	refusal, isRefused := errors.AsType[ballot.Refusal](err)
+	status := http.StatusConflict
+	switch {
+	case hasFaults:
+		status = http.StatusUnprocessableEntity
+	case refusal == ballot.ErrTooMany:
+		status = http.StatusTooManyRequests
+	case !isRefused:
 		return err
-	case v.r.URL.Query().Has("embedded"):
-		card, err := ballotCard(shown)
-		if err != nil {
-			return err
-		}
-		return v.sendJSON(card)
-	case p.IsSent:
-		return v.goTo("/b/" + b.Name + "?sent#dates")
 	}
-	return v.send(status, "ballot", shown)
-}
-
-// explain puts the service's refusal on a page, and returns the page's status. Other errors stay errors.
-func (v *visit) explain(err error, p *ballotPage, shown *view) (status int, _ error) {
-	if faults, is := errors.AsType[ballot.Faults](err); is {
-		shown.Wrong = map[string]string{}
-		for field, key := range faults {
-			shown.Wrong[field] = v.T(key)
-		}
-		return http.StatusUnprocessableEntity, nil
+	shown.Wrong = map[string]string{"form": v.T(string(refusal))}
+	for field, key := range faults {
+		shown.Wrong[field] = v.T(key)
 	}
-	refusal, is := errors.AsType[ballot.Refusal](err)
-	if !is {
-		return http.StatusOK, err
-	}
-	if p.Refusal = v.T(string(refusal)); refusal == ballot.ErrTooMany {
-		return http.StatusTooManyRequests, nil
-	}
-	return http.StatusConflict, nil
-}
-
-// ballotCard returns the HTML of a ballot's form, or of its outcome, for embed.js.
-func ballotCard(shown *view) (string, error) {
-	var card strings.Builder
-	err := pages["ballot"].ExecuteTemplate(&card, "ballot_embedded", shown)
-	return card.String(), err
-}
-
-// embeddedBallot returns the form of a show's ballot for the organiser's own site; "" = the script lists the dates.
-func (v *visit) embeddedBallot(show *catalog.Production) (string, error) {
-	b, err := v.pendingBallot(show.Dates...)
-	if b == nil || b.Phase != ballot.Open || !slices.Contains(v.EmbedIn, v.r.Header.Get("Origin")) {
-		return "", err
-	}
-	p, err := v.ballotPage(b)
-	if err != nil {
-		return "", err
-	}
-	return ballotCard(v.newWish(p))
+	return v.send(status, page, shown)
 }
 
 // sendRecord sends a ballot's public record, which outlasts its dates.

@@ -116,12 +116,8 @@ func (v *visit) decideEntry(p *entryPage) (err error) {
 			next = "/b/" + p.Name + "?note=lot_deleted"
 		}
 	}
-	status, err := v.explain(err, p.ballotPage, shown)
 	if err != nil {
-		return err
-	}
-	if status != http.StatusOK {
-		return v.send(status, "entry", shown)
+		return v.showRefused(err, "entry", shown)
 	}
 	return v.goTo(next)
 }

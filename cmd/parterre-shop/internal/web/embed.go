@@ -28,9 +28,9 @@ func ReadOrigins(sites []string) (origins []string, err error) {
 	return origins, nil
 }
 
-// embeddedPaths are the paths that an embedded map or ballot asks for, and publicPaths those that any site may read.
+// embeddedPaths are the paths that an embedded seat map asks for, and publicPaths those that any site may read.
 var (
-	embeddedPaths = regexp.MustCompile(`^/b/[^/]+$|^/embed/e/[^/]+/\w+$|^/v1/events/[^/]+(/seats|/live|/holds(/[^/]+)?)?$`)
+	embeddedPaths = regexp.MustCompile(`^/embed/e/[^/]+/\w+$|^/v1/events/[^/]+(/seats|/live|/holds(/[^/]+)?)?$`)
 	publicPaths   = regexp.MustCompile(`^/seatmap\.js$|^/v1/charts/[^/]+/layout$`)
 )
 
@@ -108,19 +108,15 @@ func (v *visit) sendEmbeddedShow() error {
 		}
 		dates = append(dates, next)
 	}
-	card, err := v.embeddedBallot(show)
-	if err != nil {
-		return err
-	}
 	texts := map[string]string{}
 	for _, key := range []string{
-		"other_dates", "later_dates", "with_fees", "your_cart", "to_cart", "error_503", "embed_open", "lot_about",
+		"other_dates", "later_dates", "with_fees", "your_cart", "to_cart", "error_503", "embed_open",
 	} {
 		texts[key] = v.T(key)
 	}
 	return v.sendJSON(map[string]any{
 		"title": show.TitleIn(v.Lang), "lang": v.Lang, "dates": dates, "hasMore": len(show.Dates) > len(dates),
-		"texts": texts, "ballot": card,
+		"texts": texts,
 	})
 }
 

@@ -6,9 +6,7 @@
 (() => {
   /** @typedef {{event?: string, link: string, day: string, details: string, price: string, state: string}} ShowDate */
   /** @typedef {Record<string, string>} Texts */
-  /**
-   * @typedef {{title: string, lang: string, dates: ShowDate[], hasMore: boolean, texts: Texts, ballot?: string}} Show
-   */
+  /** @typedef {{title: string, lang: string, dates: ShowDate[], hasMore: boolean, texts: Texts}} Show */
   /** @typedef {{id: string, names: string, carts: string[] | null, map: Record<string, string>}} Choice */
 
   // The shop writes its address here, since a site may serve a copy of this file.
@@ -32,14 +30,6 @@
     p { padding: .6em 0 }
     .head { padding: 0 }
     button { min-height: 44px; padding: 0; border: 0; background: none; text-decoration: underline; cursor: pointer }
-    form { display: grid; gap: .8em; max-width: 30em }
-    h2, fieldset, legend, form p { margin: 0; padding: 0; border: 0 }
-    label, .error { display: block }
-    .check { padding: .5em 0 }
-    .wish { display: grid; grid-template-columns: 1fr 3fr; gap: 1em }
-    .error { font-weight: 700 }
-    select, input:not([type]) { box-sizing: border-box; width: 100%; min-height: 44px; font: inherit }
-    form button { border: 2px solid var(--accent); border-radius: 2em; font-weight: 700; text-decoration: none }
     [aria-busy] { opacity: .6; cursor: progress }
     parterre-seatmap {
       --pm-accent: var(--accent);
@@ -114,7 +104,7 @@
 
     get #key() { return encodeURIComponent(this.getAttribute('show')?.trim() ?? ''); }
 
-    /** ask asks the shop, in the page's language. @param {string} path @param {Texts | string[][]} [form] */
+    /** ask sends a request to the shop, in the page's language. @param {string} path @param {Texts} [form] */
     async #ask(path, form) {
       const answer = await fetch(this.shop + path, {
         method: form ? 'POST' : 'GET', body: form && new URLSearchParams(form), credentials: 'omit',
@@ -173,7 +163,6 @@
         if (turn !== this.#turn) return;
         this.#show = { ...show, dates: show.dates ?? [] };
         this.#list(this.#show);
-        if (show.ballot) await this.#ballot(show, show.ballot).catch(reportError); // a policy may forbid its HTML
         if (show.dates?.length === 1 && show.dates[0].event) await this.#choose(show, show.dates[0]).catch(reportError);
       } catch (problem) { // the visitor still finds the shop
         if (turn === this.#turn) this.#root.replaceChildren(this.#link(this.shop, [new URL(this.shop).host]));
@@ -199,23 +188,6 @@
       const more = this.#link(later, [show.texts.later_dates]);
       this.#root.replaceChildren(element('ul', { lang: show.lang, 'aria-label': show.title }, ...lines),
         element('p', { lang: show.lang }, show.hasMore ? more : '', element('small', {}, show.texts.with_fees)));
-    }
-
-    /** ballot shows a ballot's form, or its outcome, as the shop wrote it. @param {Show} show @param {string} html */
-    async #ballot(show, html) {
-      const card = Object.assign(element('div', { lang: show.lang }), { innerHTML: html });
-      const form = card.querySelector('form'), path = form?.getAttribute('action') ?? '';
-      form?.addEventListener('submit', async submit => {
-        submit.preventDefault();
-        form.setAttribute('aria-busy', 'true');
-        const fields = /** @type {string[][]} */ ([...new FormData(form)]);
-        const next = await this.#ask(`${path}?embedded`, fields).catch(() => this.#leave(this.#inShop(path)));
-        if (!next || !card.isConnected) return; // a proxy may want a CAPTCHA, which the shop's own page can show
-        await this.#ballot(show, next);
-        /** @type {HTMLElement | null} */ (this.#root.querySelector('[autofocus], [role=status]'))?.focus();
-      });
-      this.#root.replaceChildren(card, element('p', { lang: show.lang },
-        this.#link(this.#inShop(`/s/${this.#key}`), [show.texts.lot_about])));
     }
 
     /** choose shows the seat map of a date, and returns its heading. @param {Show} show @param {ShowDate} date */
