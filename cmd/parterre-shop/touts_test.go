@@ -148,7 +148,8 @@ func TestBoundTicketsGetTheirCodesLate(t *testing.T) {
 	steward.press("Check the ticket")
 	steward.says("Come in", `class="holder">anna<`)
 	steward.get("/staff/gate/gig/tickets.json").says(`"holder":"anna"`)
-	steward.get("/staff/gate/gig/tickets").says("<td>anna</td>")
+	steward.get("/staff/gate/gig/tickets").says("<td>anna</td>").lacks("Stranger")
+	h.signIn(t, "/staff/gate/gig/tickets", h.key(t, "bea", "gate", "box_office")).says("<td>Stranger</td>")
 	steward.get("/staff/gate/play/tickets").lacks("<td>ben</td>")
 }
 

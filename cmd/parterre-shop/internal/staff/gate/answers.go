@@ -31,8 +31,8 @@ func answersAt(v *desk.Visit, e *catalog.Event, order string, all bool) (b *answ
 	list, err := asked.Read(e.Questions)
 	b.required = slices.DeleteFunc(slices.Clone(list), func(q asked.Question) bool { return !q.Required })
 	b.questions = slices.DeleteFunc(list, func(q asked.Question) bool { return !all && !q.Gate })
-	if e.IsBound && err == nil { // the buyer's name takes the place of a name that the buyer can change
-		b.questions = slices.DeleteFunc(b.questions, func(q asked.Question) bool { return q.Kind == asked.Name })
+	if e.IsBound && err == nil { // at the gate, the buyer's name takes the place of a name that the buyer can change
+		b.questions = slices.DeleteFunc(b.questions, func(q asked.Question) bool { return !all && q.Kind == asked.Name })
 		b.buyers, err = v.Gates.Buyers(v.R.Context(), e.Key(), order)
 	}
 	if err != nil || len(b.questions)+len(b.required)+len(b.buyers) == 0 {
