@@ -1,3 +1,5 @@
+//go:build peers
+
 package main
 
 import (
@@ -10,76 +12,14 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/parterre/parterre/actors/waitroom/beacon"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/fakebeacon"
 )
-
-// lottery is a shop whose ballots have a chain and a clock of the test's own. Its beacon is silent.
-type lottery struct {
-	*street
-	t             *testing.T
-	chain         *fakebeacon.Beacon
-	ahead         atomic.Int64
-	closes, draws time.Time
-	name          string // of the ballot
-	olga          *plainBrowser
-}
-
-func openLottery(t *testing.T, node, name string) *lottery {
-	l := &lottery{t: t, name: name, chain: fakebeacon.New(), closes: time.Now().UTC().AddDate(0, 0, 7).Truncate(time.Hour)}
-	l.draws = l.closes.AddDate(0, 0, 3)
-	l.street = openAt(t, node, func(c *config) {
-		c.beacon = ballot.Source{Chain: l.chain.Chain}
-		c.beacon.Now = func() time.Time { return time.Now().Add(time.Duration(l.ahead.Load())) }
-	})
-	l.olga = l.signIn(t, "/staff/", l.key(t, "olga", "planner", "box_office"))
-	return l
-}
-
-func (l *lottery) fillTimes(draws time.Time) {
-	for label, at := range map[string]time.Time{"Entries open": time.Now(), "Entries close": l.closes, "The draw": draws} {
-		set(l.olga.field(label), "value", at.UTC().Format("2006-01-02T15:04"))
-	}
-}
-
-// passTo moves the clock, and lets the shop look at its ballots.
-func (l *lottery) passTo(at time.Time) {
-	l.ahead.Store(int64(time.Until(at)))
-	_, err := l.openBooks(l.t).Exec(`update ballots set due = 0 where busy = 0`)
-	succeeds(l.t, err)
-}
-
-func (l *lottery) signature() string { return l.chain.Sign(l.chain.Chain.RoundAt(l.draws)) }
-
-func wishOf(name, mail string, dates ...string) url.Values {
-	return url.Values{"name": {name}, "mail": {mail}, "date": dates, "places": {"2"}, "category": {"1"}}
-}
-
-// entryOf opens the link that an address got for its entry.
-func (s *street) entryOf(t *testing.T, mail string) *buyer {
-	t.Helper()
-	return newBuyer(t).get(regexp.MustCompile(`http\S+/entry/\S+`).FindString(s.mail(t, mail, "Confirm your entry").Text))
-}
-
-// enterFarm enters and confirms ten addresses of one domain.
-func (l *lottery) enterFarm(dates ...string) (entries []*buyer) {
-	for i := range 10 {
-		wish := wishOf(fmt.Sprintf("Tom %c", 'A'+i), fmt.Sprint("t", i, "@mailfarm.example"), dates...)
-		newBuyer(l.t).get(l.shop+"/b/"+l.name).send("Enter the ballot", wish)
-	}
-	for i := range 10 {
-		entries = append(entries, l.entryOf(l.t, fmt.Sprint("t", i, "@mailfarm.example")).send("Confirm my", url.Values{}))
-	}
-	return entries
-}
 
 func TestABallotLeadsFromTheStaffsFormToATicket(t *testing.T) {
 	const page = "/staff/events/cats-1/ballot"
@@ -108,6 +48,9 @@ func TestABallotLeadsFromTheStaffsFormToATicket(t *testing.T) {
 	critic := newBuyer(t).get(l.shop + "/c/PRESS").get("/s/cats")
 	critic.get(critic.link("/e/cats-2")).sees("About the ballot").send("quantity", url.Values{"quantity": {"1"}})
 	critic.sees("Your cart")
+	class := &codes.Code{Kind: codes.Plain, Name: "CLASS", Batch: "CLASS", PerOrder: 30}
+	succeeds(t, codes.List{Store: l.openBooks(t)}.Make(class))
+	newBuyer(t).get(l.shop + "/c/CLASS").get("/e/cats-2").says("Enter the ballot") // the code opens no seat
 
 	anna, farm := l.enterAnna(), l.enterFarm("cats-2")
 	newBuyer(t).get(l.shop+"/s/cats").send("Enter the ballot", wishOf("Lea", "lea@buyer.test", "cats-1"))
@@ -230,7 +173,7 @@ func (l *lottery) enterAnna() *buyer {
 		t.Errorf("a refused change comes back as %s", page)
 	}
 	wish.Set("places", "3")
-	return anna.send("Save the change", wish).sees("up to CHF\u00a0183.50")
+	return anna.send("Save the change", wish).says("<dd>CHF\u00a0180.50") // at her date, not at the dearest
 }
 
 func (l *lottery) refusedPage(address string, fields url.Values) string {
@@ -257,4 +200,51 @@ func (l *lottery) guardsGroups(page string, group url.Values) {
 			b.isRefused(l.shop+page+path, group, http.StatusForbidden, "")
 		}
 	}
+}
+
+func TestABallotForMembersOpensFillsAndLosesItsDates(t *testing.T) {
+	l := openLottery(t, shoptest.StartNode(t), "cats")
+	books, olga, form := l.openBooks(t), l.olga, l.shop+"/b/cats"
+	l.openCats(t, books, 2)
+	l.memberLink(t)
+	opens := l.closes.AddDate(0, 0, -1)
+	olga.open("/staff/events/cats-0/ballot")
+	l.fillTimes(l.draws)
+	set(olga.field("Entries open"), "value", opens.Format("2006-01-02T15:04"))
+	olga.fill("Only members can enter", "yes")
+	olga.press("Save the ballot")
+	b := newBuyer(t).get(l.shop).sees("Ballot from").get("/s/cats").sees("Entries open on").lacks("Enter the ballot")
+	b.isRefused(form, wishOf("Mia", "mia@buyer.test", "cats-0"), http.StatusConflict, "not open")
+
+	// The page of a new date has the settings of the ballot that it joins.
+	l.passTo(opens)
+	l.openCats(t, books, 3)
+	olga.open("/staff/events/cats-2/ballot")
+	olga.says("Entries that count")
+	olga.press("Save the ballot")
+	for _, name := range []string{"mia", "ben"} {
+		b.get(form).says("is for members").send("Enter the ballot", wishOf(name, name+"@buyer.test", "cats-2"))
+	}
+	mia, ben := l.entryOf(t, "mia@buyer.test"), l.entryOf(t, "ben@buyer.test")
+	confirm := url.Values{"do": {"confirm"}}
+	ben.isRefused(ben.at.String(), confirm, http.StatusConflict, "is for members")
+	mia.send("Confirm my", url.Values{}).says("You are in the draw")
+
+	succeeds(t, books.ExecTx(`update ballots set count = 1000000`))
+	b.get(form).says("is full").lacks("Enter the ballot")
+	b.isRefused(form, wishOf("Lea", "lea@buyer.test", "cats-0"), http.StatusConflict, "is full")
+	ben.isRefused(ben.at.String(), confirm, http.StatusConflict, "is full")
+	succeeds(t, books.ExecTx(`update ballots set count = 1`))
+
+	cancel := func(event string) {
+		_, err := l.core.PatchEvent(t.Context(), event, client.Settings{State: "cancelled"})
+		succeeds(t, err)
+	}
+	cancel("cats-2")
+	mia.sees("cancelled").says("Choose another date", `class="row" open`).lacks("nothing more to do").lacks(`"cats-2"`)
+	mia.send("Save the change", wishOf("mia", "", "cats-1")).says("You are in the draw")
+	cancel("cats-1")
+	cancel("cats-0")
+	mia.sees("Your entry has ended").sees("cancelled")
+	b.get(form).says("cancelled").lacks("Enter the ballot")
 }

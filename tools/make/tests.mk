@@ -51,7 +51,8 @@ test-postgres: ## all tests of shop and relay on PostgreSQL, and the shop's kill
 	tools/with-postgres $(TEST) $(RACE) -tags $(TAGS),peers -parallel 6 ./cmd/parterre-relay/...
 	tools/with-postgres $(TEST) -tags $(TAGS),peers -parallel 6 $(STORING) -args -postgres
 	$(TEST) -tags $(TAGS),peers $(call shoptests,TestMoneyAndTicketsAgreeWhateverIsKilled TestACodeInARush \
-		TestARushIsMeasured TestOrdersOutliveTheirEvents TestAnEventWithOpenMoneyStays TestDrill)
+		TestARushIsMeasured TestOrdersOutliveTheirEvents TestAnEventWithOpenMoneyStays TestDrill \
+		TestABallotLeadsFromTheStaffsFormToATicket TestABallotForMembersOpensFillsAndLosesItsDates)
 	$(TEST) -tags $(TAGS),peers ./cmd/parterre-shop/internal/ballot
 
 test-other-peers: ## a short run of each system in the comparison; needs PostgreSQL, Redis and etcd

@@ -5,14 +5,17 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 )
 
 // freshBallot is how long pages cache a ballot and its record.
@@ -52,11 +55,15 @@ func (v *visit) pendingBallot(dates ...*catalog.Event) (found *ballot.Ballot, _ 
 	return found, nil
 }
 
-// hasAllotment reports whether the visitor's code or membership opens places, which stay on sale during a ballot.
+// hasAllotment reports whether the visitor's code or membership opens unsold places. A ballot leaves them on sale.
 func (v *visit) hasAllotment(e *catalog.Event) bool {
 	r, _ := v.rightsAt(e) // the event's own page reports an error
-	_, needed, _ := v.reach(e, &r)
-	return needed.IsMember || needed.Code != nil
+	reach, _, _ := v.reach(e, &r)
+	if len(reach.Allotments) == 0 {
+		return false
+	}
+	places, err := v.Catalog.Places(v.r.Context(), e, reach.Allotments...)
+	return err != nil || places.Total.Free+places.Total.Held > 0
 }
 
 // ballotOffer returns what a list says of a date before its draw.
@@ -94,8 +101,14 @@ func (v *visit) ballotPage(b *ballot.Ballot) (*ballotPage, error) {
 	} else if first, err = v.Catalog.Event(v.r.Context(), all[0]); err != nil {
 		return nil, err
 	}
-	v.Words = v.At(first.Zone)
-	return &ballotPage{Ballot: b, Choices: choices, About: aboutOf(v.Words, first), IsDemo: v.Ballots.Chain.Key != ""}, nil
+	p := &ballotPage{Ballot: new(*b), Choices: choices, About: aboutOf(v.Words, first), IsDemo: v.Ballots.Chain.Key != ""}
+	for _, at := range []*time.Time{&p.Opens, &p.Closes, &p.Draws} {
+		*at = first.InZone(at.UnixMilli())
+	}
+	if isOnTour(v.Words, &catalog.Production{Event: first, Dates: choices.Dates}) {
+		p.About.Where = setting.Place{}
+	}
+	return p, nil
 }
 
 // IsOpen reports whether wishes can be made and changed.
@@ -106,44 +119,56 @@ func (p *ballotPage) IsPastEntry() bool { return p.IsClosed() }
 
 // Where returns the venue of a date, if the ballot's dates have several.
 func (p *ballotPage) Where(e *catalog.Event) string {
-	place := e.Venue(p.About.Words)
-	if slices.ContainsFunc(p.Choices.Dates, func(d *catalog.Event) bool { return d.Venue(p.About.Words) != place }) {
+	if place := e.Venue(p.About.Words); place != p.About.Where {
 		return cmp.Or(place.Town, place.Name)
 	}
 	return ""
 }
 
-// Category returns the name of a category, with the price of a ticket.
-func (p *ballotPage) Category(key string) string {
+// Category returns the name of a category, with the price of a ticket at some dates.
+func (p *ballotPage) Category(dates []*catalog.Event, key string) string {
 	name := key
-	for _, e := range p.Choices.Dates {
-		if _, isSold := e.Prices[key]; isSold {
-			name = e.NamedIn(p.About.Lang).CategoryName(key)
-		}
-	}
-	return name + ", " + p.Price(key, 1, false)
+	price := p.dearest(dates, key, func(e *catalog.Event) int64 {
+		name = e.NamedIn(p.About.Lang).CategoryName(key)
+		return e.PriceWithFees(e.UsualType(false), key)
+	})
+	return name + ", " + price
 }
 
-// Price returns what some tickets cost with their fees, at the dearest date. isOrder adds the fees per order.
-func (p *ballotPage) Price(category string, quantity int, isOrder bool) string {
-	var sums []int64
-	for _, e := range p.Choices.Dates {
+// Total returns what an order costs at some dates, with all fees.
+func (p *ballotPage) Total(dates []*catalog.Event, category string, quantity int) string {
+	return p.dearest(dates, category, func(e *catalog.Event) int64 {
 		usual := e.UsualType(false)
-		each := e.PriceWithFees(usual, category)
-		if _, isSold := e.Prices[category]; isSold && isOrder {
-			sums = append(sums, int64(quantity-1)*each+e.PriceAlone(e.Price(usual, category)))
-		} else if isSold {
-			sums = append(sums, int64(quantity)*each)
+		return int64(quantity-1)*e.PriceWithFees(usual, category) + e.PriceAlone(e.Price(usual, category))
+	})
+}
+
+// Fee returns the fees per order at some dates; "" = they have none.
+func (p *ballotPage) Fee(dates []*catalog.Event) string {
+	if !slices.ContainsFunc(dates, func(e *catalog.Event) bool { return e.OrderFee() > 0 }) {
+		return ""
+	}
+	return p.dearest(dates, "", (*catalog.Event).OrderFee)
+}
+
+// dearest returns the highest amount in each currency, of the dates that sell a category; "" = of all dates.
+func (p *ballotPage) dearest(dates []*catalog.Event, category string, amount func(*catalog.Event) int64) string {
+	sums := map[string][]int64{}
+	for _, e := range dates {
+		if _, isSold := e.Prices[category]; isSold || category == "" {
+			sums[e.Currency] = append(sums[e.Currency], amount(e))
 		}
 	}
-	if len(sums) == 0 {
-		return "–"
+	var texts []string
+	for _, currency := range slices.Sorted(maps.Keys(sums)) {
+		most := slices.Max(sums[currency])
+		text := p.About.Money(most, currency)
+		if slices.Min(sums[currency]) < most {
+			text = p.About.T("lot_up_to", text)
+		}
+		texts = append(texts, text)
 	}
-	most := p.About.Money(slices.Max(sums), p.About.Currency)
-	if slices.Min(sums) < slices.Max(sums) {
-		return p.About.T("lot_up_to", most)
-	}
-	return most
+	return cmp.Or(strings.Join(texts, " / "), "–")
 }
 
 // showBallot shows a ballot's page. Its form has all dates ticked.

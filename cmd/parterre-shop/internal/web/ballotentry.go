@@ -20,7 +20,7 @@ import (
 type entryPage struct {
 	*ballotPage
 	Entry     *ballot.Entry
-	Stage     ballot.State // the entry's state, or else "late", "waiting" or "pending"
+	Stage     ballot.State // the entry's state, or else "late", "dateless", "waiting" or "pending"
 	Wished    []*catalog.Event
 	Offer     *orderPage // nil = no seats are kept
 	KeptUntil *time.Time
@@ -45,6 +45,8 @@ func (v *visit) entry() (*entryPage, error) {
 		p.Stage = "late"
 	case e.State == ballot.In && hasClosed && len(p.Wished) == 0:
 		p.Stage = ballot.Left
+	case e.State == ballot.In && len(p.Wished) == 0:
+		p.Stage = "dateless"
 	case e.State == ballot.In && e.Rank > 0:
 		p.Stage = "waiting"
 		p.Standing, err = v.Notify.StandingOf(v.r.Context(), e)
@@ -65,8 +67,9 @@ func (v *visit) readOffer(page *entryPage) error {
 	case err != nil, p.PlaceCount() == 0, p.Step == sale.Undo, p.Step == work.Failed: // the entry will follow
 		page.Stage = "pending"
 	default:
-		page.KeptUntil = new(time.UnixMilli(p.PayUntil))
-		page.Offer, err = v.pageOf(p)
+		if page.Offer, err = v.pageOf(p); err == nil {
+			page.KeptUntil = new(page.Offer.Event.InZone(p.PayUntil))
+		}
 		return err
 	}
 	return nil

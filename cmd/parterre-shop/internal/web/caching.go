@@ -7,14 +7,14 @@ import (
 )
 
 // sharedPages are the templates that differ between visitors only by address, language and cookies.
-var sharedPages = []string{"home", "show", "legal"}
+var sharedPages = []string{"home", "show", "ballot", "legal"}
 
 // sharePage lets proxies cache a page for some seconds if all visitors without cookies get the same page. Browsers
 // ask each time. The field instead has the link to an order, whose code changes what a page offers.
 func (v *visit) sharePage(name string) {
 	h := v.w.Header()
 	isPersonal := hasCookies(v.r) || h.Get("Set-Cookie") != "" || v.r.FormValue("instead") != ""
-	if slices.Contains(sharedPages, name) && !isPersonal {
+	if slices.Contains(sharedPages, name) && !isPersonal && v.r.Method != http.MethodPost {
 		h.Set("Cache-Control", "public, max-age=0, s-maxage=5")
 		h.Add("Vary", "Accept-Language, Cookie")
 	}

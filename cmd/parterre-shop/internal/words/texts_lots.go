@@ -110,6 +110,12 @@ var lotTexts = table{
 		"Mehr ist nicht zu tun: Wir schreiben Ihnen.",
 		"Vous n’avez plus rien à faire : nous vous écrirons.",
 	},
+	"lot_dateless": {"Choose another date", "Wählen Sie einen anderen Termin", "Choisissez une autre date"},
+	"lot_dateless_text": {
+		"Your dates are cancelled. Without a new one, you will get no offer.",
+		"Ihre Termine sind abgesagt. Ohne einen neuen erhalten Sie kein Angebot.",
+		"Vos dates sont annulées. Sans nouvelle date, vous ne recevrez pas d’offre.",
+	},
 	"lot_aside": {
 		"Your entry was set aside", "Ihre Anmeldung wurde zurückgestellt", "Votre inscription a été écartée",
 	},

@@ -44,14 +44,28 @@ func (*ballotPage) Bars(g *ballot.Group) (heights []int64) {
 	return heights
 }
 
-// readBallot reads the ballot of the path's event, or the usual settings. A date may have left the show since the
-// ballot was saved, so the user's key is checked against the ballot's own dates.
+// readBallot reads the ballot that the path's event has or would join, or the usual settings. A date may have left the
+// show since the ballot was saved, so the user's key is checked against the ballot's own dates.
 func readBallot(v *desk.Visit) (*ballot.Ballot, error) {
-	b, err := v.Ballots.Of(v.R.Context(), v.R.PathValue("event"))
+	b, err := v.Ballots.Of(v.R.Context(), v.About.Key())
+	if b == nil && err == nil {
+		b, err = openBallotOfShow(v)
+	}
 	if b != nil && !v.Catalog.Events.Covers(slices.Concat(b.Dates, b.Cancelled)) {
 		return nil, desk.ErrOtherEvents
 	}
 	return cmp.Or(b, &ballot.Ballot{Settings: ballot.Settings{OfferHours: 24}}), err
+}
+
+// openBallotOfShow returns a ballot that another date of the show has and that has not closed, or nil.
+func openBallotOfShow(v *desk.Visit) (*ballot.Ballot, error) {
+	all, err := v.ComingEvents(false)
+	for _, e := range catalog.DatesOf(v.About, all) {
+		if b, err := v.Ballots.Of(v.R.Context(), e.Key()); err != nil || b != nil && !b.IsClosed() {
+			return b, err
+		}
+	}
+	return nil, err
 }
 
 var ballotVersion = desk.VersionWith(readBallot, func(_ *desk.Visit, b *ballot.Ballot) (string, error) {
