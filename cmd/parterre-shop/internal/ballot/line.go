@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"strings"
-	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
@@ -69,17 +68,15 @@ func (s Line) TellRanks(ctx context.Context, b *Ballot) error {
 
 // inPortions counts on towards a ballot's count for the time of a look. The statement next moves the stored counter by
 // $2 and returns its former value, in the transaction of that portion.
-func (s Line) inPortions(ctx context.Context, b *Ballot, next string, do func(*sql.Tx, uint64) error) (err error) {
+func (s Line) inPortions(ctx context.Context, b *Ballot, next string, do func(*sql.Tx, uint64) error) error {
 	size := uint64(max(1, store.Portion/len(b.allDates())))
-	for began := time.Now(); err == nil && time.Since(began) < lookTime; {
-		err = s.Post.Store.Background(ctx, func(tx *sql.Tx) error {
-			var done uint64
-			err := tx.QueryRow(next, b.Name, size).Scan(&done)
-			for n := done + 1; err == nil && n <= min(done+size, b.Count); n++ {
-				err = do(tx, n)
-			}
-			return err
-		})
-	}
+	_, err := s.Post.Store.InPortions(ctx, lookTime, func(tx *sql.Tx) (bool, error) {
+		var done uint64
+		err := tx.QueryRow(next, b.Name, size).Scan(&done)
+		for n := done + 1; err == nil && n <= min(done+size, b.Count); n++ {
+			err = do(tx, n)
+		}
+		return true, err
+	})
 	return store.Optional(err)
 }

@@ -129,7 +129,7 @@ const MostAhead = 10_000
 
 // Standing says where an entry is in line.
 type Standing struct {
-	// Ahead counts the earlier entries that may take its category, at its best date. It is MostAhead if so many of any
+	// Ahead counts the earlier entries that want its category, at its best date. It is MostAhead if so many of any
 	// category are earlier, and -1 if the entry is not in line.
 	Ahead   int64
 	Reached int64 // the highest rank that has had an offer at its dates
@@ -141,7 +141,7 @@ func (n *Notify) StandingOf(ctx context.Context, e *ballot.Entry) (Standing, err
 	for _, event := range e.Dates {
 		var ahead, reached int64
 		err := n.Post.Store.QueryRowContext(ctx, `select reached, (select case when count(*) = $4 then count(*)
-			else count(*) filter (where offer = '' and ($3 = '' or category in ('', $3))) end
+			else count(*) filter (where offer = '' and category = $3) end
 			from (select s.offer, s.category`+entered+` and s.created < $2 order by s.created limit $4) first)
 			from watched_events where event = $1 and exists (select 1 from subscribers where entry != '' and entry = $5)`,
 			event, joined(e), e.Category, MostAhead, e.ID).Scan(&reached, &ahead)

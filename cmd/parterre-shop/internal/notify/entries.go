@@ -136,15 +136,14 @@ func (l *look) finish(ctx context.Context, event string, forget func(*sql.Tx) er
 	if l.event = nil; hasMore { // without an event all offers are over, and their entries wait at their other dates
 		err = l.tidyEntries(ctx, event)
 	}
-	for hasMore && err == nil {
-		if time.Since(l.now) > offerTime {
-			return work.Next{Wait: time.Millisecond}, nil
-		}
-		err = l.Post.Store.Background(ctx, func(tx *sql.Tx) (err error) {
-			hasMore, err = store.Changed(tx.Exec(`delete from subscribers
+	if hasMore && err == nil {
+		hasMore, err = l.Post.Store.InPortions(ctx, offerTime, func(tx *sql.Tx) (bool, error) {
+			return store.Changed(tx.Exec(`delete from subscribers
 				where subscriber in (select s.subscriber`+entered+` order by s.created limit $2)`, event, store.Portion))
-			return err
 		})
+	}
+	if hasMore {
+		return work.Next{Wait: time.Millisecond}, err
 	}
 	return work.Next{Step: work.Done, Write: forget}, err
 }
