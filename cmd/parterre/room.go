@@ -24,7 +24,7 @@ type roomConfig struct {
 	lane   string // lane of the visitor to recall
 }
 
-// newRoom creates `parterre room show|addresses|set|verify|pause|resume|close|rate|admit|recall|keys|invite`.
+// newRoom creates `parterre room show|set|verify|pause|resume|close|rate|admit|recall|keys|invite`.
 func newRoom(std cli.Streams) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "room",
@@ -44,7 +44,6 @@ func newRoom(std cli.Streams) *cobra.Command {
 	recall.Flags().StringVar(&c.lane, "lane", "", "the visitor's lane (default: the public lane)")
 	invite := c.command(std, "invite EVENT LANE", "Sign an invitation to a lane", two, c.signInvitation)
 	invite.Flags().StringVar(&c.invite.Buyer, "buyer", "", "the only buyer who may use it (default: any)")
-	invite.Flags().BoolVar(&c.invite.AnyBuyer, "any-buyer", false, "let holds with its pass name another buyer than --buyer")
 	invite.Flags().IntVar(&c.invite.LifeSeconds, "life", 0,
 		"its lifetime in seconds; 0 = seven days, or a token's life if that is shorter")
 	root.AddCommand(
@@ -57,7 +56,6 @@ func newRoom(std cli.Streams) *cobra.Command {
 			two, c.numbered((*client.Client).SetRoomRate)),
 		c.command(std, "admit EVENT N", "Call N visitors now, regardless of the rate",
 			two, c.numbered((*client.Client).AdmitToRoom)),
-		c.command(std, "addresses EVENT", "List the network addresses with the most numbers in line", one, c.addresses),
 		recall, invite,
 	)
 	return root
@@ -140,25 +138,6 @@ func (c *roomConfig) show(ctx context.Context, api *client.Client, args []string
 		return err
 	}
 	return c.print(out, r, func(out io.Writer) error { return printRoom(out, r) })
-}
-
-func (c *roomConfig) addresses(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
-	r, err := api.RoomAddresses(ctx, args[0])
-	if err != nil {
-		return err
-	}
-	return c.print(out, r, func(out io.Writer) error {
-		text := "This room counts no addresses: set max_per_address.\n"
-		if r.MaxPerAddress > 0 {
-			text = fmt.Sprintf("%d numbers, %d of them without a known address. An address may have %d.\n\n%-16s  NUMBERS\n",
-				r.Numbers, r.WithoutAddress, r.MaxPerAddress, "HASH OF ADDRESS")
-		}
-		for _, a := range r.Addresses {
-			text += fmt.Sprintf("%s  %d\n", a.Hash, a.Numbers)
-		}
-		_, err := io.WriteString(out, text)
-		return err
-	})
 }
 
 func printRoom(w io.Writer, r *client.Room) error {

@@ -115,21 +115,3 @@ func TestRoomVerifyRejectsANumberThatWasNotIssued(t *testing.T) {
 		t.Errorf("exit code %d: %s%s", code, out, errs)
 	}
 }
-
-func TestRoomAddressesListsTheLargest(t *testing.T) {
-	for answer, want := range map[string]string{
-		`{}`: "set max_per_address",
-		`{"max_per_address":9,"addresses":[{"hash":"9f2c41d07be3a658","numbers":7}]}`: "NUMBERS\n9f2c41d07be3a658  7\n",
-	} {
-		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			w.Header().Set("Content-Type", "application/json")
-			fmt.Fprint(w, answer)
-		}))
-		t.Cleanup(node.Close)
-		var out bytes.Buffer
-		args := []string{"room", "addresses", "--endpoints", node.URL, "opening"}
-		if run(t.Context(), args, cli.Streams{Out: &out, Err: &out}) != cli.ExitOK || !strings.Contains(out.String(), want) {
-			t.Errorf("%s: %s", answer, &out)
-		}
-	}
-}

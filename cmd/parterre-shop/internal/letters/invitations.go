@@ -30,10 +30,7 @@ const (
 func GuestPurpose(event string) string { return "guest " + event }
 
 // Invite queues an invitation for each mailbox that has none yet, or whose mail has failed. It returns their count.
-func (l *Letters) Invite(ctx context.Context, event string, addresses []string, language string) (count int, _ error) {
-	if _, err := l.RoomPath(ctx, event, "trial"); err != nil { // no link would work
-		return 0, err
-	}
+func (l *Letters) Invite(event string, addresses []string, language string) (count int, _ error) {
 	db := l.Post.Store
 	for some := range slices.Chunk(addresses, guestsAtOnce) {
 		before := count
@@ -61,18 +58,19 @@ func (l *Letters) Invite(ctx context.Context, event string, addresses []string, 
 	return count, nil
 }
 
-// RoomPath returns the path at which a guest joins an event's waiting room.
-func (l *Letters) RoomPath(ctx context.Context, event, guest string) (string, error) {
+// GuestFragment returns the end of the address at which a guest joins an event's waiting room, from its # on. It
+// returns "" unless the event has a room that only invited people may join.
+func (l *Letters) GuestFragment(ctx context.Context, event, guest string) (string, error) {
 	// Holds name a purchase as their buyer, and not the guest.
 	request := client.InviteRequest{Lane: "public", Buyer: guest, AnyBuyer: true}
-	switch i, err := l.Post.Tickets.Catalog.Core.Invite(ctx, event, request); {
-	case client.CodeOf(err) == client.CodeInvalid: // everybody may join by now
-		return "/room/" + event, nil
+	i, err := l.Post.Tickets.Catalog.Core.Invite(ctx, event, request)
+	switch code := client.CodeOf(err); {
+	case code == client.CodeInvalid, code == client.CodeUnknownRoom, code == client.CodeUnknownEvent:
+		return "", nil
 	case err != nil:
 		return "", err
-	default:
-		return "/room/" + event + "#" + url.Values{"buyer": {guest}, "invitation": {i.Invitation}}.Encode(), nil
 	}
+	return "#" + url.Values{"buyer": {guest}, "invitation": {i.Invitation}}.Encode(), nil
 }
 
 // Invited returns the progress of an event's invitations.

@@ -1,9 +1,6 @@
 package web
 
-import (
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/letters"
-	"github.com/parterre/parterre/httpapi/client"
-)
+import "github.com/parterre/parterre/cmd/parterre-shop/internal/letters"
 
 // openInvitation leads from an invitation's mail into the waiting room.
 func (v *visit) openInvitation() error {
@@ -12,12 +9,9 @@ func (v *visit) openInvitation() error {
 	if !valid {
 		return errNotFound
 	}
-	path, err := (&letters.Letters{Post: v.Post}).RoomPath(v.r.Context(), event, guest)
-	if code := client.CodeOf(err); code == client.CodeUnknownEvent || code == client.CodeUnknownRoom {
-		return errNotFound
-	}
+	fragment, err := (&letters.Letters{Post: v.Post}).GuestFragment(v.r.Context(), event, guest)
 	if err != nil {
 		return err
 	}
-	return v.goTo(path)
+	return v.goTo("/room/" + event + fragment)
 }

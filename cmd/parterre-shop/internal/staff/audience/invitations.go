@@ -15,24 +15,12 @@ const invitationsRoute = "/staff/events/{event}/room/invitations"
 
 // invitationsPage invites people to an event's waiting room.
 type invitationsPage struct {
-	Sent                     letters.Sent
-	IsForGuests, SeesMembers bool
-}
-
-// isForGuests reports whether an event has a waiting room that only invited people may join.
-func isForGuests(v *desk.Visit, e *catalog.Event) (bool, error) {
-	room, err := v.Core.Room(v.R.Context(), e.Key())
-	if client.CodeOf(err) == client.CodeUnknownRoom {
-		return false, nil
-	}
-	return err == nil && room.Join == "invitation", err
+	Sent        letters.Sent
+	SeesMembers bool
 }
 
 func showInvitations(v *desk.Visit, e *catalog.Event) (err error) {
 	p := &invitationsPage{SeesMembers: v.Covers(setting.All)}
-	if p.IsForGuests, err = isForGuests(v, e); err != nil {
-		return err
-	}
 	if p.Sent, err = v.Letters.Invited(v.R.Context(), e.Key()); err != nil {
 		return err
 	}
@@ -41,9 +29,12 @@ func showInvitations(v *desk.Visit, e *catalog.Event) (err error) {
 
 // invite shows who will be invited, and then queues their mails.
 func invite(v *desk.Visit, e *catalog.Event) error {
-	if is, err := isForGuests(v, e); err != nil {
+	switch trial, err := v.Letters.GuestFragment(v.R.Context(), e.Key(), "trial"); {
+	case client.CodeOf(err) == client.CodeNotAllowed:
+		return desk.Refuse(http.StatusConflict, "For invitations, the shop’s own key needs the role planner.")
+	case err != nil:
 		return err
-	} else if !is {
+	case trial == "":
 		return desk.Refuse(http.StatusConflict, "Under “Waiting room”, first let only invited people join.")
 	}
 	addresses, understood, err := readGuests(v)
@@ -53,10 +44,8 @@ func invite(v *desk.Visit, e *catalog.Event) error {
 	if !v.IsSure() {
 		return v.Ask(v.T("Invite these people?"), v.T("Send the invitations"), understood...)
 	}
-	count, err := v.Letters.Invite(v.R.Context(), e.Key(), addresses, v.Lang)
-	if client.CodeOf(err) == client.CodeNotAllowed {
-		return desk.Refuse(http.StatusConflict, "For invitations, the shop’s own key needs the role planner.")
-	} else if err != nil {
+	count, err := v.Letters.Invite(e.Key(), addresses, v.Lang)
+	if err != nil {
 		return err
 	}
 	return v.Done(v.EventPath("/room/invitations"), "New invitations: %s. Invited already: %s.", count, len(addresses)-count)
