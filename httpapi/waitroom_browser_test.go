@@ -243,3 +243,32 @@ func TestBrowserTellsOfACrowdedNetwork(t *testing.T) {
 	b.eval(`{ const now = Date.now; Date.now = () => now() + 60000; dispatchEvent(new Event("online")); "" }`)
 	b.shows("pre_queue")
 }
+
+// A shop signs a new invitation whenever a guest opens the link of a mail.
+func TestBrowserKeepsAGuestsPlaceWithANewInvitation(t *testing.T) {
+	h := newHarness(t, 1)
+	h.withRoom("opening", func(s *client.RoomSettings) {
+		s.MaxInside, s.Lanes = 1, []client.RoomLane{{Lane: "members"}, {Lane: "press"}}
+	})
+	h.entersWhenCalled("opening", h.joins("opening", "").Token)
+	b := newBrowser(h)
+	const lastToken = `JSON.parse(localStorage.getItem("parterre.room.opening" + location.hash)).token`
+	comes := func(lane, buyer string) (token string) {
+		i, err := h.Invite(h.ctx(), "opening", client.InviteRequest{Lane: lane, Buyer: buyer})
+		h.ok(err)
+		b.do(chromedp.Navigate("about:blank"),
+			chromedp.Navigate(h.urls[0]+"/room/opening#buyer="+buyer+"&invitation="+i.Invitation))
+		b.shows("waiting")
+		return b.eval(lastToken)
+	}
+	first := comes("members", "ann")
+	if comes("members", "bob") == first {
+		t.Error("another guest got the place")
+	}
+	if comes("members", "ann") != first {
+		t.Error("the guest has a new place")
+	}
+	if comes("press", "ann") == first {
+		t.Error("the guest has stayed in the other lane")
+	}
+}

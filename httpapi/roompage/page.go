@@ -38,7 +38,8 @@ var (
 )
 
 var (
-	module   = regexp.MustCompile(`(?m)^\s*(//.*\n)?| // .*`).ReplaceAllString(words+script, "") // without comments and indents
+	unneeded = regexp.MustCompile(`(?m)^\s*(//.*\n)?| // .*| /\* .*? \*/ `) // indents and comments
+	module   = unneeded.ReplaceAllString(words+script, "")
 	policy   = "default-src 'none'; script-src " + hash(module) + "; style-src " + hash(style) + "; img-src data:; base-uri 'none'; form-action 'none'; connect-src 'self'"
 	standing = strings.NewReplacer("{{style}}", style, "{{script}}", module).Replace(frame)
 )

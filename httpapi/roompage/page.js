@@ -107,10 +107,21 @@ async function join() {
   const old = load(PLACE), wish = {};
   if (!old.join) save(PLACE, Object.assign(old, { join: crypto.getRandomValues(new Uint32Array(4)).join("-") }));
   for (const name of ["buyer", "lane", "invitation"]) if (given.get(name)) wish[name] = given.get(name);
-  const s = await call("POST", "/visitors", "", wish, old.join);
+  let s = await call("POST", "/visitors", "", wish, old.join);
+  if (wish.buyer && wish.invitation) s = await orEarlier(s, ROOM + ".guest." + wish.buyer);
   if (load(PLACE).token !== old.token) return;
   save(PLACE, s.token ? { token: s.token } : {});
   tell(s, s.token);
+}
+
+// orEarlier returns the place that a guest still has by an earlier invitation, or else the new one. Near the front, the
+// room gives a buyer who joins again a number at the end. For the same number, the new token lives longer.
+async function orEarlier(s, name) {
+  const { token } = load(name), was = token ? await call("GET", "/visitors/me", token) : {};
+  const isBetter = HELD.includes(was.state) && (!s.token || was.lane === s.lane && was.number < s.number);
+  if (isBetter) return Object.assign(was, { token });
+  if (s.token) save(name, { token: s.token });
+  return s;
 }
 
 // tell shows a node's answer, and caches it for all tabs for the given seconds.
