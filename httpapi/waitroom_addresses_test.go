@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -165,4 +166,20 @@ func TestAnInvitationMayLeaveTheBuyerOfHoldsOpen(t *testing.T) {
 			h.refused(err, "pass_borrowed")
 		}
 	}
+}
+
+// atLevel5 is a node of a cluster in which a member has the last release.
+type atLevel5 struct{ Cluster }
+
+func (atLevel5) FeatureLevel() cluster.FeatureLevel { return cluster.FeatureLevel{Level: 5} }
+
+func TestNoInvitationIsSignedThatAnOlderNodeCannotRead(t *testing.T) {
+	h := newHarness(t, 1, func(o *Options) { o.Node = atLevel5{o.Node} })
+	h.withRoom("opening", func(s *client.RoomSettings) { s.Join = "invitation" })
+	r := h.raw("POST", "/v1/events/opening/room/invitations", `{"lane":"public","buyer":"ann","any_buyer":true}`, asJSON)
+	if p := r.problem(t); p.Code != codeUpgradePending {
+		t.Errorf("%+v", p)
+	}
+	_, err := h.Invite(h.ctx(), "opening", client.InviteRequest{Lane: "public", Buyer: "ann"})
+	h.ok(err)
 }
