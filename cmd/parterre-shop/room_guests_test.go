@@ -59,7 +59,39 @@ func TestTheShopLimitsThePlacesOfANetwork(t *testing.T) {
 				}
 			}
 			o.reloadsUntil(roomSettingsPage, want.shown)
+			comesTrue(t, "no word of a proxy", func() bool {
+				o.open(roomSettingsPage)
+				return !strings.Contains(o.page, "your own proxy")
+			})
 		})
+	}
+}
+
+func TestStaffLearnThatARoomMayCountTheirProxy(t *testing.T) {
+	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.addressHeader = "X-Real-IP" })
+	o := s.signIn(t, roomSettingsPage, s.key(t, "olga", "planner"))
+	o.fills("Opens", "31 December 2099, 23:59")
+	o.press("Open a waiting room")
+	s.joinFrom(t, "192.0.2.1")
+	o.reloadsUntil(roomSettingsPage, "your own proxy")
+}
+
+func TestAnInvitationHasTheTimeOfItsEventsTown(t *testing.T) {
+	s := open(t)
+	_, err := s.core.PutEvent(t.Context(), "away", client.Settings{
+		Chart: "hall", State: "on_sale", TimeZone: new("Asia/Tokyo"), Currency: "CHF", Prices: map[string]int64{"1": 5000},
+	})
+	succeeds(t, err)
+	o := s.signIn(t, "/staff/events/away/room", s.key(t, "olga", "planner"))
+	o.fills("Opens", "31 December 2099, 10:17", "Who may join", "Only invited people")
+	o.press("Open a waiting room")
+	o.press("Invite people")
+	o.fill("Email addresses", "mia@buyer.test")
+	o.press("Invite this list")
+	o.press("Send the invitations")
+	if text := s.mail(t, "mia@buyer.test", "Your invitation").Text; !strings.Contains(text, "10:17") ||
+		!strings.Contains(text, "Tokyo") {
+		t.Error(text)
 	}
 }
 

@@ -124,7 +124,7 @@ func (l *Letters) writeInvitation(ctx context.Context, event, guest, address, la
 	if err != nil {
 		return nil, err
 	}
-	w := tickets.Words(language)
+	w := tickets.Words(language).At(e.Zone)
 	m := post.NewMail(w, w.T("guest_mail", e.TitleIn(language)))
 	m.Say(w.T("guest_mail_text", e.TitleIn(language)))
 	if room.OpensAt != nil && room.OpensAt.UnixMilli() > work.Now() {
