@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -156,4 +157,19 @@ func TestInvitedPeopleHaveOnePlaceEachAndCanPay(t *testing.T) {
 	o.fill("Who may join", "Everybody")
 	o.press("Change the waiting room")
 	comesTrue(t, "the link leads to the public line", func() bool { return newBuyer(t).get(bens).at.Fragment == "" })
+}
+
+func TestAnEventWithABallotGetsNoWaitingRoom(t *testing.T) {
+	s, now := open(t), time.Now()
+	_, err := s.core.PutEvent(t.Context(), "drawn", client.Settings{
+		Chart: "hall", StartsAt: new(now.AddDate(0, 1, 0)), Currency: "CHF", Prices: map[string]int64{"1": 5000},
+	})
+	succeeds(t, err)
+	o := s.signIn(t, "/staff/events/drawn/ballot", s.key(t, "olga", "planner"))
+	for days, label := range []string{"Entries open", "Entries close", "The draw"} {
+		set(o.field(label), "value", now.AddDate(0, 0, days+1).Format(time.DateOnly)+"T12:00")
+	}
+	o.press("Save the ballot")
+	o.open("/staff/events/drawn/room")
+	o.pressRefused("Open a waiting room", http.StatusUnprocessableEntity, "needs no waiting room")
 }

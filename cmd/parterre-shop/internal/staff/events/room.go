@@ -69,6 +69,9 @@ func setRoom(v *desk.Visit, e *catalog.Event) error {
 	if err != nil {
 		return err
 	}
+	if room == nil && e.HasBallot {
+		return desk.InvalidAt("mode", "A ballot sells this event, so it needs no waiting room.")
+	}
 	wanted, err := roomSettings(v, cmp.Or(room, &client.Room{}))
 	if err != nil {
 		return err
