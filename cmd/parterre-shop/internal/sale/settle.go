@@ -274,8 +274,12 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *sold, l *ledger) w
 	ctx = context.WithoutCancel(ctx) // the step's time is over when this is written
 	_, feesKept := sold.bill.kept()
 	sums := []any{
-		money.Captured, money.Refunded, soldAt, asJSON{sold.bill}, feesKept, p.Event, p.Hold, asJSON{p.Lines},
-		l.owed(), unfunded(money), l.outstanding, money.ChargedBack, strings.Join(money.Marks, " "), asJSON{p.Reissued},
+		money.Captured, money.Refunded, soldAt,
+		asJSON{sold.bill},
+		feesKept, p.Event, p.Hold,
+		asJSON{p.Lines},
+		l.owed(), unfunded(money), l.outstanding, money.ChargedBack, strings.Join(money.Marks, " "),
+		asJSON{p.Reissued},
 		p.dates(),
 	}
 	var isStale bool // the update locks the row, so this holds until the transaction ends
