@@ -36,6 +36,8 @@ const (
 	staff  = ` in (select person from staff_people where mail_hash = $1)`
 	unsold = `exists (select 1 from purchases p
 		where p.purchase = own.purchase and p.step = 'failed' and p.sold_at = 0 and p.created < $2)`
+
+	byMailbox = `mailbox = $1` // here $1 is the hash of the address's mailbox
 )
 
 // removable lists the data that is erased or expires. An entry comes before those through which its rows are found.
@@ -136,7 +138,7 @@ var removable = []data{
 	},
 	{ // a limit for each person needs them while its event is on sale. They also go with their row of people
 		table: "counted_as", key: "purchase", columns: "mailbox card", remove: `delete from counted_as`,
-		whose: `mailbox = $1`, expired: `at < $2`, lasts: longSale,
+		whose: byMailbox, expired: `at < $2`, lasts: longSale,
 	},
 	{
 		table: "people", key: "purchase", columns: "name mail mail_hash mailbox address",

@@ -85,7 +85,9 @@ func (p *person) erase(tx *sql.Tx, keys *store.Keys, texts []Text, erased *Erase
 			from people where `+byMail, hash).Scan(&purchases, &invoices))
 		erased.Purchases, erased.Invoices = erased.Purchases+purchases, erased.Invoices+invoices
 		for _, d := range removable {
-			if d.whose != never {
+			if d.whose == byMailbox {
+				change(d.remove+` where `+d.whose, keys.HashMail(mailaddr.Mailbox(address)))
+			} else if d.whose != never {
 				change(d.remove+` where `+d.whose, hash)
 			}
 		}

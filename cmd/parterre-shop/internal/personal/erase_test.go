@@ -139,6 +139,14 @@ func TestErasingLeavesNothingOfAPerson(t *testing.T) {
 	}
 }
 
+func TestErasingFindsTheMailboxOfAnAddressThatWasCorrected(t *testing.T) {
+	b := fill(t, storetest.Database(t))
+	b.exec(`insert into counted_as (purchase, mailbox, card, at) values ('OWN', $1, '', 1), ('GIVER', $2, '', 1)`,
+		b.HashMail("ab@gmail.com"), b.HashMail("other@gmail.com"))
+	b.erase("a.b+shop@gmail.com")
+	b.has(`select purchase from counted_as`, "GIVER")
+}
+
 // A box office may type its own address for many buyers.
 func TestAnOrderIsErasedWithoutTheOthersOfItsAddress(t *testing.T) {
 	b := fill(t, storetest.Database(t))
