@@ -21,7 +21,10 @@ func (a *api) visitorsAddress(r *request) string {
 	if a.behindUnnamedProxy(r.Context) || !isPublic && cameThroughProxy(r.Request) { // the first call warns in the log
 		return ""
 	}
-	return textOf(Network(address))
+	if address.Is6() { // providers often give a home a /56, which has 256 networks
+		address = netip.PrefixFrom(address, 56).Masked().Addr()
+	}
+	return textOf(address)
 }
 
 // originOfJoin returns a join's origin, or the zero value if the room has no limit. An invitation for one buyer counts

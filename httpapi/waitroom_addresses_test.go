@@ -99,8 +99,8 @@ func TestWhichJoinsCountAsOneAddress(t *testing.T) {
 	for _, same := range [][2]string{
 		{"192.0.2.1", "::ffff:192.0.2.1"},
 		{"192.0.2.2:1", "203.0.113.9, 192.0.2.2:2"},
-		{"2001:db8:0:1::1", "2001:db8:0:1:ffff::2"},
-		{"2001:db8:0:2::1", "[2001:db8:0:2::2]:443"},
+		{"2001:db8:0:1::1", "2001:db8:0:ff:ffff::2"},
+		{"2001:db8:0:100::1", "[2001:db8:0:100::2]:443"},
 	} {
 		join(h, taken, `{}`, from+same[0])
 		join(h, refused, `{}`, from+same[1])

@@ -93,7 +93,7 @@ type RoomAddresses struct {
 	Addresses      []RoomAddress `json:"addresses"`       // at most 20 with several numbers, the largest first
 }
 
-// RoomAddress is an address, or an IPv6 /64.
+// RoomAddress is an address, or an IPv6 /56.
 type RoomAddress struct {
 	Hash    string `json:"hash"` // differs from room to room
 	Numbers int    `json:"numbers"`

@@ -1293,7 +1293,7 @@ export type RoomSettings = {
   opens_at?: string | null;
   /** The maximum of visitors inside, including called visitors who have not entered yet. Default: 500. */
   max_inside?: number | null;
-  /** How many numbers one network address, or one IPv6 /64, may have in line; 0 = no limit. Further joins get address_limit. A number counts until the line has reached it, and the numbers of a draw count until it has reached them all. Needs feature level 6. Default: 0. */
+  /** How many numbers one network address, or one IPv6 /56, may have in line; 0 = no limit. Further joins get address_limit. A number counts until the line has reached it, and the numbers of a draw count until it has reached them all. Needs feature level 6. Default: 0. */
   max_per_address?: number | null;
   /** Calls per minute; 0 = as many as there are places. Default: 0. */
   admit_per_minute?: number | null;
