@@ -216,7 +216,7 @@ func (r *Recovery) restorePurchase(ctx context.Context, kept *record) error {
 	))...))
 }
 
-// findOwners opens a case if tickets of a purchase were passed on in the moment before their owner's record.
+// findOwners restores those to whom tickets of a purchase were passed on in the moment before their record.
 func (r *Recovery) findOwners(ctx context.Context, p *Purchase) error {
 	for _, part := range p.Parts() {
 		family := r.ordersOf[p.ID].family(part)
@@ -228,7 +228,7 @@ func (r *Recovery) findOwners(ctx context.Context, p *Purchase) error {
 			err := r.sale.Store.QueryRowContext(ctx, `select exists (select 1 from purchases where purchase = $1)
 				or exists (select 1 from orders where event = $2 and order_id = $3)`, o.Buyer, o.Event, o.Order).Scan(&isKnown)
 			if err == nil && !isKnown {
-				err = r.sale.Store.Tx(r.tell(p, "owner", whyOwner))
+				err = r.restoreOwner(ctx, p, o, family)
 			}
 			if err != nil {
 				return err
@@ -236,4 +236,23 @@ func (r *Recovery) findOwners(ctx context.Context, p *Purchase) error {
 		}
 	}
 	return nil
+}
+
+// restoreOwner opens a case about an order whose owner has neither record nor address. It also restores the owner's
+// purchase, so that its link works, unless the box office has split the order in the API.
+func (r *Recovery) restoreOwner(ctx context.Context, payer *Purchase, o *client.Order, family []*client.Order) error {
+	if err := r.sale.Store.Tx(r.tell(payer, "owner", whyOwner)); err != nil || !randomID.MatchString(o.Buyer) {
+		return err
+	}
+	giver := family[slices.IndexFunc(family, func(from *client.Order) bool {
+		return slices.ContainsFunc(from.Removed, func(gone client.RemovedPlace) bool { return gone.Order == o.Order })
+	})].Buyer
+	if giver == family[0].Buyer || !randomID.MatchString(giver) { // the core may know a line's buyer by another name
+		giver = payer.ID
+	}
+	own := maps.Clone(r.ordersOf[payer.ID])
+	maps.DeleteFunc(own, func(_ Part, other *client.Order) bool { return other.Buyer != o.Buyer })
+	r.ordersOf[o.Buyer] = own
+	r.records[o.Buyer] = &record{Purchase: o.Buyer, Payer: giver, Language: payer.Language, Currency: o.Currency}
+	return r.restorePurchase(ctx, r.records[o.Buyer])
 }

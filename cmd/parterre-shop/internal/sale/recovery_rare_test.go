@@ -261,6 +261,31 @@ func TestATransferUnderWayFollowsItsTicket(t *testing.T) {
 	}
 }
 
+// The cluster's backup falls between the split of the order and the new owner's record. The database's is older.
+func TestANewOwnerWithoutARecordKeepsTheTicket(t *testing.T) {
+	const friend, third = "FRIENDFRIENDFRIENDFRIENDAA", "THIRDTHIRDTHIRDTHIRDTHIRDA"
+	d := newDisaster(t)
+	d.storm().copy()
+	d.backUpDatabase()
+	c := d.buys("p", bestOf(shoptest.Event, 2))
+	must(t, d.s.TakeOver(t.Context(), c.now(), []string{c.ticketAt(5000).Name}, friend, "en", ann))
+	giver, err := d.s.Find(t.Context(), friend)
+	must(t, err)
+	given := []string{d.ticketsOf(t, friend)[0].Name}
+	d.killed(1, func(s *sale.Sale) error { return s.TakeOver(t.Context(), giver, given, third, "en", ann) })
+	d.backUpCluster()
+	d.buys("later", bestOf(shoptest.Event, 1))
+	d.restoreDatabase()
+	d.restoreCluster()
+	d.recover(sale.ErrOlderCluster, "1")
+	d.has(c, 1, 10000, 0, "restored 10000")
+	d.rest()
+	d.reads(friend+" done", `select payer || ' ' || step from purchases where purchase = $1`, third)
+	if got := d.ticketsOf(t, third); len(got) != 1 || !d.isValid(got[0]) {
+		t.Errorf("the new owner has %+v", got)
+	}
+}
+
 // The cluster's backup has each cart before its buyer added to it. Only the provider knows the sale.
 func TestAPaidCartKeepsTheTicketsThatTheClusterStillHolds(t *testing.T) {
 	d := newDisaster(t)
