@@ -104,6 +104,9 @@ func TestBadFormsAndLimits(t *testing.T) {
 	a.Origin, b.Origin, a.Name = "home", "home", strings.Repeat("ü", 200)
 	last := w.ask(a)
 	w.is("from the same connection", w.Enter(w.ctx, w.ballot(), b), ErrTooMany)
+	a.Origin, b.Origin = "curious", "curious"
+	w.ok(w.Enter(w.ctx, w.ballot(), a))
+	w.is("after an address that had entered", w.Enter(w.ctx, w.ballot(), b), ErrTooMany)
 	w.at(usual.Opens.Add(-time.Second))
 	w.is("too early", w.Enter(w.ctx, w.ballot(), b), ErrNotOpen)
 	w.at(usual.Opens.Add(time.Hour))

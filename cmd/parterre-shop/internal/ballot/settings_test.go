@@ -89,6 +89,10 @@ func TestShowsThatCannotHaveABallot(t *testing.T) {
 		w.refused(w.save(event, usual), "", why)
 	}
 	got(w.core.PutRoom(w.ctx, "room", client.RoomSettings{Mode: "open", OpensAt: &draws})) // no room can be deleted
+
+	for got(w.core.Room(w.ctx, "room")).Mode != "open" { // a room's view follows its changes
+		time.Sleep(time.Millisecond)
+	}
 	w.ok(w.save("room", usual))
 	w.Post.Server = post.NoServer()
 	w.refused(w.save("types", usual), "", "email")

@@ -121,7 +121,8 @@ func (w *world) shop(network *http.Client) *Ballots {
 	server := got(post.Dial("smtp://" + w.smtp))
 	w.t.Cleanup(func() { core.Close(); server.CloseIdle() })
 	tickets := &ticket.Maker{
-		Catalog: &catalog.Catalog{Core: core, Store: w.db}, URL: "https://shop.test", Zone: time.UTC, Sale: &sale.Sale{},
+		Catalog: &catalog.Catalog{Core: core, Store: w.db}, URL: "https://shop.test", Zone: time.UTC,
+		Sale: &sale.Sale{Store: w.db},
 	}
 	return &Ballots{
 		Post:   &post.Post{Store: w.db, Tickets: tickets, From: "office@shop.test", Server: server, Log: quiet},

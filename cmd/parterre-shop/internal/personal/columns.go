@@ -55,6 +55,10 @@ var removable = []data{
 		expired: `(confirmed = 0 or topic = 'turn') and created < $2`, lasts: Briefly,
 	},
 	{
+		table: "sent_forms", key: "form", columns: "form origin", remove: `delete from sent_forms`,
+		whose: never, expired: `created < $2`, lasts: time.Hour,
+	},
+	{
 		table: "entry_mails", key: "mail", columns: "entry", remove: `delete from entry_mails`,
 		whose: never, expired: `due is null and created < $2`, lasts: day,
 	},

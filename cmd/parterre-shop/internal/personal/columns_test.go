@@ -48,6 +48,7 @@ var harmless = map[string]string{
 	"orders":         "event order_id state confirmed_at fees counted",
 	"exchanges":      "purchase place event order_id version tickets prices fees at",
 	"payments":       "payment purchase at means amount currency till corrects closing booked rounding source",
+	"sent_forms":     "created",
 	"counted_as":     "purchase at",
 	"people":         "purchase indexed",
 	"pictures":       "picture scope place width height small medium jpeg",

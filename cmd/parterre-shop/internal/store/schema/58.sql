@@ -58,7 +58,6 @@ create table entries (
 create unique index entries_mailbox on entries (ballot, mailbox);
 create unique index entries_number on entries (ballot, number) where number > 0;
 create index entries_mail on entries (mail_hash);
-create index entries_origin on entries (origin, created) where origin != '';
 create index entries_asked on entries (entry) where number = 0;
 
 -- The numbers that a ballot's record lists as set aside. They outlast their entries.
