@@ -80,7 +80,7 @@ ifneq ($(HAVE_CC),yes)
 endif
 	@tools/test-env $(MAKE) --no-print-directory -j 4 test-concurrent test-processes test-without-race test-pure
 	@echo "make test passed. Left to make test-all: PostgreSQL, browsers, npm, paper, fonts, proxies, deploy files," \
-		"packages, Stripe, older releases' programs and Go names, races in the shop." \
+		"packages, Stripe, older releases' programs and Go names, races, storms and kills in the shop." \
 		"Left to make soak: long runs."
 
 # Every build tag that a file names, but those of systems. The tools are pinned in tools/go.mod.
@@ -167,9 +167,12 @@ test-concurrent:
 	$(TEST) $(RACE) -p 3 -parallel 4 -skip '$(TABLES)' ./actors \
 		$$($(GO) list -tags $(TAGS) ./... | grep -vxF "$$($(GO) list -tags $(TAGS) $(PURE) $(PROCESSES))" | sort -r)
 
+# The slowest tests of the shop's packages sale and notify. test-postgres runs them on both databases.
+STORMS := ^Test(KilledAtEveryCall|TheBooksOfAStorm|The(Database|Cluster)OfLastNight)$$
+
 # The three slowest packages begin at once.
 test-processes:
-	$(TEST) -p 3 ./cmd/parterre-shop ./cmd/parterre ./cmd/parterre-bench $(PROCESSES)
+	$(TEST) -p 3 -skip '$(STORMS)' ./cmd/parterre-shop ./cmd/parterre ./cmd/parterre-bench $(PROCESSES)
 
 # The other tests here fail under the race detector: Raft reads a member's address while it changes, and a sync.Pool
 # drops items at random.

@@ -53,8 +53,7 @@ test-postgres: ## all tests of shop and relay on PostgreSQL, and the shop's kill
 	$(TEST) -tags $(TAGS),peers $(call shoptests,TestMoneyAndTicketsAgreeWhateverIsKilled TestACodeInARush \
 		TestARushIsMeasured TestOrdersOutliveTheirEvents TestAnEventWithOpenMoneyStays TestDrill \
 		TestABallotLeadsFromTheStaffsFormToATicket TestABallotForMembersOpensFillsAndLosesItsDates)
-	$(TEST) -tags $(TAGS),peers ./cmd/parterre-shop/internal/ballot
-	$(TEST) -tags $(TAGS),peers ./cmd/parterre-shop/internal/notify -run 'KilledWhileA(Ballot|nEntry)|TwoShopsOffer'
+	$(TEST) -tags $(TAGS),peers $(addprefix ./cmd/parterre-shop/internal/,sale notify ballot)
 
 test-other-peers: ## a short run of each system in the comparison; needs PostgreSQL, Redis and etcd
 	$(TEST) -tags $(TAGS),peers ./bench/peers/... ./bench/compare/...
