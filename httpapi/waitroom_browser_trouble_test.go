@@ -472,6 +472,12 @@ func TestBrowserGivesEachBuyerAPlaceAndSendsStrangersToTheShop(t *testing.T) {
 		s.Mode, s.Join, s.ShopURL = "fifo", "buyer", "https://shop.example/seats"
 	})
 	b := newBrowser(h)
+	h.withRoom("gala", func(s *client.RoomSettings) { s.Mode, s.Join = "fifo", "invitation" })
+	b.do(chromedp.Navigate(h.urls[0] + "/room/gala"))
+	b.shows("uninvited")
+	if got := b.text("head") + ". " + b.text("say"); got != "You need a valid invitation. If you have one, open its link." {
+		t.Errorf("a stranger reads %q", got)
+	}
 	b.do(chromedp.Navigate(h.urls[0] + "/room/opening"))
 	b.shows("invited")
 	if b.text("go") != "To the shop" {

@@ -62,7 +62,10 @@ func TestBrowserABallotOnAPhone(t *testing.T) {
 	p.eval(`document.activeElement.value = "zoe@buyer.test"`)
 	p.click(`button.full`)
 	p.until(`document.body.innerText.includes("Check your email")`)
+	p.until(`document.activeElement.matches("[role=status]")`)
 	p.check("ballot-sent")
+	p.click(`[role=status] a`)
+	p.until(`document.querySelector("[name=mail]")`)
 	zoe, farm := l.entryOf(t, "zoe@buyer.test"), l.enterFarm("tempest")
 	l.inAllLanguages(p, "confirm", zoe.at.Path)
 	p.click(`button.full`)
@@ -83,7 +86,7 @@ func TestBrowserABallotOnAPhone(t *testing.T) {
 	l.inAllLanguages(p, "offer", zoe.sees("These seats are kept").at.Path)
 	l.inAllLanguages(p, "waiting", farm[0].sees("People before you").at.Path)
 	p.click(`#proof button`)
-	p.until(`proof.innerText.includes("also finds number " + proof.dataset.rank + ".")`)
+	p.until(`proof.innerText.includes("also finds rank " + proof.dataset.rank + ".")`)
 	p.fits("ballot-proof")
 	// This is drand's round 1000, with the ranks that package beacon finds.
 	p.eval(`import("/ballot.js").then(async ({rankOf}) => {

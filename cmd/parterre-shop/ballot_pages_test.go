@@ -61,11 +61,16 @@ func TestABallotLeadsFromTheStaffsFormToATicket(t *testing.T) {
 
 	olga.open(page)
 	olga.press("Count as one")
+	olga.press("No, go back")
+	olga.reads("Entries set aside 0", "Tickets per entry: 2", "Enough for all", "It now shows "+l.closes.Format("Mon"))
+	olga.press("Count as one")
+	olga.press("Yes, count as one")
 	olga.reads("10 entries at mailfarm.example", "Entries that count 2", "Entries set aside 9")
 	group := url.Values{"group": {regexp.MustCompile(`"(domain\.[^"]+)"`).FindStringSubmatch(olga.page)[1]}}
 	l.guardsGroups(page, group)
 	olga.send("Restore all", group).sees("Restored.")
 	olga.press("Count as one")
+	olga.press("Yes, count as one")
 	olga.fill("Entry number", "1")
 	olga.refusesAt("Restore this entry", "Entry number", "No entry with the number 1")
 	olga.fill("Entry number", "3")
@@ -88,8 +93,11 @@ func TestABallotLeadsFromTheStaffsFormToATicket(t *testing.T) {
 	if err != nil || !slices.Equal(record.SetAside, []uint64{4, 5, 6, 7, 8, 9, 10, 11}) {
 		t.Fatalf("%+v: %v", record, err)
 	}
-	entry := anna.sees("These seats are kept").sees(fmt.Sprintf("number %d of 11", ranks.Of(1))).at.String()
-	if got := anna.get(anna.link("/o/")).pay("anna").tickets(); len(got) != 3 {
+	entry := anna.sees("These seats are kept").sees(fmt.Sprintf("rank %d of 11", ranks.Of(1))).at.String()
+	if !regexp.MustCompile(`Reserved for you until \d\d:\d\d on `).MatchString(anna.get(anna.link("/o/")).page) {
+		t.Error("the cart does not name the day on which the offer ends")
+	}
+	if got := anna.pay("anna").tickets(); len(got) != 3 {
 		t.Errorf("she has %v", got)
 	}
 	anna.get(entry).sees("You have bought").lacks(`"/o/`)
@@ -153,7 +161,8 @@ func (l *lottery) enterAnna() *buyer {
 		}
 	}
 	wish := wishOf("anna", "anna@buyer.test", "cats-1")
-	first := b.get(l.shop+"/s/cats").send("Enter the ballot", wish).sees("Check your email").page
+	first := b.get(l.shop+"/s/cats").send("Enter the ballot", wish).says("Check your email", "anna@buyer.test").page
+	b.says(`href="/b/cats">Wrong address?`)
 	anna := l.entryOf(t, "anna@buyer.test")
 	answer, err := anna.http.Get(anna.at.String())
 	anna.take(answer, err)

@@ -103,7 +103,8 @@ func TestABallotOnTourGivesEachDateItsTownTimeAndMoney(t *testing.T) {
 		b.status(answer, err)
 		return strings.Contains(answer.Header.Get("Cache-Control"), "public")
 	}
-	if !isShared(http.Get(l.shop+"/b/cats")) || isShared(http.PostForm(l.shop+"/b/cats", wishOf("", "a@buyer.test"))) {
+	if !isShared(http.Get(l.shop+"/b/cats")) || isShared(http.PostForm(l.shop+"/b/cats", wishOf("", "a@buyer.test"))) ||
+		isShared(http.PostForm(l.shop+"/b/cats", wishOf("a", "a@buyer.test", "cats-0"))) {
 		t.Error("proxies share the wrong pages")
 	}
 }

@@ -81,6 +81,7 @@ func TestAnInvitationHasTheTimeOfItsEventsTown(t *testing.T) {
 	s := open(t)
 	_, err := s.core.PutEvent(t.Context(), "away", client.Settings{
 		Chart: "hall", State: "on_sale", TimeZone: new("Asia/Tokyo"), Currency: "CHF", Prices: map[string]int64{"1": 5000},
+		StartsAt: new(time.Date(2100, 2, 3, 10, 0, 0, 0, time.UTC)),
 	})
 	succeeds(t, err)
 	o := s.signIn(t, "/staff/events/away/room", s.key(t, "olga", "planner"))
@@ -91,7 +92,7 @@ func TestAnInvitationHasTheTimeOfItsEventsTown(t *testing.T) {
 	o.press("Invite this list")
 	o.press("Send the invitations")
 	if text := s.mail(t, "mia@buyer.test", "Your invitation").Text; !strings.Contains(text, "10:17") ||
-		!strings.Contains(text, "Tokyo") {
+		!strings.Contains(text, "Tokyo") || !strings.Contains(text, "3 February 2100") {
 		t.Error(text)
 	}
 }

@@ -38,7 +38,7 @@ func TestALimitForEachPerson(t *testing.T) {
 		h.olga.pressRefused("Set the prices", http.StatusUnprocessableEntity, personField)
 	}
 	h.setsPrices("gig", personField, "4")
-	newBuyer(t).get(h.shop + "/e/gig").sees(`max="4"`)
+	newBuyer(t).get(h.shop + "/e/gig").sees(`max="4"`).says("at most 4.")
 	checksOut := func(address, quantity string) *buyer {
 		return h.cart(newBuyer(t), "gig", "adult", quantity).send("checkout", url.Values{"name": {"One"}, "mail": {address}})
 	}
@@ -49,10 +49,10 @@ func TestALimitForEachPerson(t *testing.T) {
 		checksOut(address, "1").says("Your cart", "more than the limit per person", "at most 4.").lacks("/pay/")
 	}
 	checksOut("two@buyer.example", "1").send("card", card).sees("Order not completed").
-		says("more than the limit per person", "at most 4.", "You have not been charged")
+		says("more than the limit per person", "at most 4.", "You have not been charged", "same card").lacks("Try again")
 
 	one.giveBack(one.tickets()[:2]...).sees("Your tickets")
-	checksOut("one@buyer.example", "3").says("more than the limit per person")
+	checksOut("one@buyer.example", "3").says("more than the limit per person", `class="alert bad"`)
 	checksOut("one@buyer.example", "2").send("card", card).sees("Your tickets")
 
 	h.setsPrices("gig", personField, "")
@@ -68,7 +68,7 @@ func TestBoundTicketsGetTheirCodesLate(t *testing.T) {
 	h.putEvent(t, "gig", func(s *client.Settings) { s.StartsAt = new(time.Now().Add(25 * time.Hour)) })
 	h.putEvent(t, "play", nil)
 	h.setsPrices("gig", boundField, "yes")
-	anna := newBuyer(t).get(h.shop + "/e/gig")
+	anna := newBuyer(t).get(h.shop + "/e/gig").sees("Bring an ID")
 	token := regexp.MustCompile(` token="([^"]+)"`).FindStringSubmatch(anna.page)[1]
 	held := h.holdByHand(anna, "gig", bestOf(2))
 	anna.send(`name="where"`, held).sees("cannot be passed on or exchanged").pay("anna")
@@ -85,7 +85,7 @@ func TestBoundTicketsGetTheirCodesLate(t *testing.T) {
 			lacks(name + "/").lacks(`class="code"`).lacks("/take/").lacks(`name="instead"`)
 	}
 	if m := h.mail(t, "anna@buyer.test", "Your tickets"); len(m.Pictures)+len(m.Files) > 0 || !strings.Contains(m.Text, "Bring an ID") ||
-		strings.Contains(m.Text, "pass them on") {
+		strings.Contains(m.Text, "pass them on") || strings.Contains(m.Text, "on your phone") {
 		t.Errorf("the first mail: %s", m.Text)
 	}
 	hold, _, _ := strings.Cut(name, "-")

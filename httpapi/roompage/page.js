@@ -91,7 +91,8 @@ async function refusal(problem) {
   if (code === "room_closed") return Object.assign(s, { state: "closed", said: "" });
   if (/^token_/.test(code)) return Object.assign(s, { state: "lost", said: "" });
   const misses = /^invitation_(required|expired)/.test(code) || (problem.errors || []).some((e) => e.field === "buyer");
-  if (misses) return Object.assign(s, { state: "invited", said: "", room: await call("GET", "") });
+  const state = /^invitation_/.test(code) ? "uninvited" : "invited";
+  if (misses) return Object.assign(s, { state, said: "", room: await call("GET", "") });
   if (code === "address_limit") {
     const room = await call("GET", "");
     return Object.assign(s, { state: room.phase === "open" ? "open" : "crowded", said: "", room });
@@ -230,7 +231,7 @@ function paint() {
   text("sale", sale(s, room));
   text("only", has && own[PLACE] ? w("only") : "");
   paintLeft();
-  const acts = { ready: "enter", open: shop, inside: shop, invited: shop, broken: "reload" };
+  const acts = { ready: "enter", open: shop, inside: shop, invited: shop, uninvited: shop, broken: "reload" };
   const act = ENDS.includes(s.state) ? "again" : acts[s.state];
   $("go").hidden = !act;
   text("go", w(act));
@@ -332,7 +333,7 @@ async function hasEnded(token) {
 async function go() {
   const { state, room } = last, { token } = load(PLACE);
   if (state === "broken") return location.reload();
-  if (state === "open" || state === "invited") return location.assign(room.shop_url);
+  if (/^open$|invited/.test(state)) return location.assign(room.shop_url);
   $("go").disabled = true;
   if (token !== last.token) {
     told = {}; // another tab has joined since: this one goes on with that place

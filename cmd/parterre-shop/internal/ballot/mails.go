@@ -82,7 +82,10 @@ func (s *Ballots) say(template string, e *Entry, date *catalog.Event) *post.Mail
 	case template == mailLink:
 		m.Say(w.T("entry_mail_link_text", number))
 	case template == mailAside && e.State == Aside:
-		m.Say(w.T("entry_mail_aside_text", number, w.InSentence(&b.Seals)), cmp.Or(w.T("contact"), s.Post.From))
+		m.Say(w.T("entry_mail_aside_text", number, w.InSentence(&b.Seals)))
+		if w.T("contact") == "" { // else it is at the foot
+			m.Say(s.Post.From)
+		}
 	case template == mailRestored && e.State == In:
 		m.Say(w.T("entry_mail_restored_text", number))
 	case template == mailRank && e.State == In && len(e.Dates) > 0:

@@ -127,6 +127,7 @@ func (l *Letters) writeInvitation(ctx context.Context, event, guest, address, la
 	w := tickets.Words(language).At(e.Zone)
 	m := post.NewMail(w, w.T("guest_mail", e.TitleIn(language)))
 	m.Say(w.T("guest_mail_text", e.TitleIn(language)))
+	m.Event(e)
 	if room.OpensAt != nil && room.OpensAt.UnixMilli() > work.Now() {
 		m.Say(w.T("guest_mail_opens", w.InSentence(room.OpensAt)))
 	}

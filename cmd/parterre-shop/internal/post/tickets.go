@@ -94,7 +94,11 @@ func (m *Mail) LeadTo(o *ticket.Order, link string) {
 		m.Button("", o.T("mail_answers_button"), link)
 		return
 	}
-	m.Button(o.T("mail_link"), o.T("mail_tickets_button"), link)
+	lead := "mail_link"
+	if !o.HasCodes() {
+		lead = "mail_order_link"
+	}
+	m.Button(o.T(lead), o.T("mail_tickets_button"), link)
 }
 
 // mostCards is how many tickets a mail shows with their codes. More would make it so long that Gmail cuts it off.

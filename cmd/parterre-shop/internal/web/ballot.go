@@ -177,7 +177,6 @@ func (v *visit) showBallot(b *ballot.Ballot) error {
 	if err != nil {
 		return err
 	}
-	p.IsSent = v.r.URL.Query().Has("sent")
 	usual := url.Values{"date": p.Dates, "places": {"2"}}
 	return v.send(http.StatusOK, "ballot", &view{Title: p.About.Title(), Data: p, Typed: usual})
 }
@@ -199,7 +198,8 @@ func (v *visit) enter(b *ballot.Ballot) error {
 	if err := v.Ballots.Enter(v.r.Context(), b, request); err != nil {
 		return v.showRefused(err, "ballot", &view{Title: p.About.Title(), Data: p, Typed: v.r.PostForm})
 	}
-	return v.goTo("/b/" + b.Name + "?sent#dates")
+	p.IsSent = true // without a redirect, so that the address is in no URL
+	return v.send(http.StatusOK, "ballot", &view{Title: p.About.Title(), Data: p, Typed: v.r.PostForm})
 }
 
 // showRefused shows a page again, with the reason why the ballot has refused its form. It returns all other errors.

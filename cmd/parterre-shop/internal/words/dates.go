@@ -111,6 +111,15 @@ func (w *Words) Month(t *time.Time) string {
 	return strings.Fields(w.texts["months"])[w.Local(t).Month()-1]
 }
 
+// Deadline works like Clock, and adds the day unless it is today.
+func (w *Words) Deadline(milliseconds int64) string {
+	at := time.UnixMilli(milliseconds).In(w.Zone())
+	if at.Format(time.DateOnly) == time.Now().In(w.Zone()).Format(time.DateOnly) {
+		return w.spoken(at)
+	}
+	return w.T("time_on_day", w.spoken(at), w.LongDay(&at))
+}
+
 // Clock writes a time of today, for a sentence.
 func (w *Words) Clock(milliseconds int64) string {
 	return w.spoken(time.UnixMilli(milliseconds).In(w.Zone()))

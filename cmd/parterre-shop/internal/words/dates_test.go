@@ -47,4 +47,16 @@ func TestDatesWithinSentencesAreWrittenAsTheyAreSaid(t *testing.T) {
 			t.Errorf("%q, want %q", got, c.want)
 		}
 	}
+	noon := time.FixedZone("", (12-time.Now().UTC().Hour())*3600) // so that the day does not end in the test
+	for lang, want := range map[string]string{
+		"en": "Reserved for you until 00:27 on Friday, 2 January 2099",
+		"de": "Für Sie reserviert bis Freitag, 2. Januar 2099, 00:27 Uhr",
+		"fr": "Places réservées jusqu’à 0\u00a0h\u00a027 le vendredi 2 janvier 2099",
+	} {
+		w, now := In(lang, noon), time.Now().UnixMilli()
+		got := w.T("until", w.Deadline(time.Date(2099, 1, 2, 0, 27, 0, 0, noon).UnixMilli()))
+		if got != want || w.Deadline(now) != w.Clock(now) {
+			t.Errorf("%q, want %q; today is %q", got, want, w.Deadline(now))
+		}
+	}
 }

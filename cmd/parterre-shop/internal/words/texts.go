@@ -34,11 +34,12 @@ func program() Texts {
 
 // pageTexts are for the path from the events to the tickets, and for the mails with them.
 var pageTexts = table{
-	"days":  {"Sun Mon Tue Wed Thu Fri Sat", "So Mo Di Mi Do Fr Sa", "dim. lun. mar. mer. jeu. ven. sam."},
-	"date":  {"%s %d %s %d", "%s, %d. %s %d", "%s %d %s %d"},
-	"point": {".", ".", ","},
-	"first": {"1", "1", "1er"}, // of a month
-	"at":    {"%s at %s", "%s, %s Uhr", "%s à %s"},
+	"days":        {"Sun Mon Tue Wed Thu Fri Sat", "So Mo Di Mi Do Fr Sa", "dim. lun. mar. mer. jeu. ven. sam."},
+	"date":        {"%s %d %s %d", "%s, %d. %s %d", "%s %d %s %d"},
+	"point":       {".", ".", ","},
+	"first":       {"1", "1", "1er"}, // of a month
+	"at":          {"%s at %s", "%s, %s Uhr", "%s à %s"},
+	"time_on_day": {"%[1]s on %[2]s", "%[2]s, %[1]s", "%[1]s le %[2]s"},
 	"weekdays": {
 		"Sunday Monday Tuesday Wednesday Thursday Friday Saturday",
 		"Sonntag Montag Dienstag Mittwoch Donnerstag Freitag Samstag",

@@ -39,6 +39,7 @@ var lotTexts = table{
 		"Pour les places en fauteuil roulant, veuillez contacter la billetterie.",
 	},
 	"lot_sent_title": {"Check your email", "Sehen Sie in Ihr Postfach", "Consultez vos e-mails"},
+	"lot_sent_again": {"Wrong address? Enter again", "Falsche Adresse? Neu anmelden", "Corriger l’adresse"},
 	"lot_sent": {
 		"Your entry counts once you confirm it with the link in our email. We send that email at most once a " +
 			"day. If you have entered before, the link leads to that entry.",
@@ -75,7 +76,7 @@ var lotTexts = table{
 		"What if I am not drawn?", "Und wenn ich kein Losglück habe?", "Et si le sort ne me désigne pas ?",
 	},
 	"lot_unlucky_text": {
-		"You keep your place in the line. Seats that are not paid, or are given back, go to the next person.",
+		"You keep your rank in the line. Seats that are not paid, or are given back, go to the next person.",
 		"Sie behalten Ihren Rang auf der Warteliste. Plätze, die nicht bezahlt oder zurückgegeben werden, gehen " +
 			"an die nächste Person.",
 		"Vous gardez votre rang dans la file. Les places non payées ou rendues vont à la personne suivante.",
@@ -163,7 +164,7 @@ var lotTexts = table{
 		"Your entry has the number %d.", "Ihre Anmeldung hat die Nummer %d.", "Votre inscription porte le numéro %d.",
 	},
 	"lot_rank": {
-		"You were drawn as number %d of %d.",
+		"The draw gave you rank %d of %d.",
 		"Sie wurden auf Rang %d von %d gelost.",
 		"Le tirage vous place au rang %d sur %d.",
 	},
@@ -219,12 +220,12 @@ var lotTexts = table{
 			"le tirage et comparez-le ensuite. Cette commande vérifie aussi la signature :",
 	},
 	"lot_same": {
-		"This device also finds number %s.",
+		"This device also finds rank %s.",
 		"Auch dieses Gerät kommt auf Rang %s.",
 		"Cet appareil trouve aussi le rang %s.",
 	},
 	"lot_other": {
-		"This device finds another number: %s. Please save the record, and tell the box office.",
+		"This device finds another rank: %s. Please save the record, and tell the box office.",
 		"Dieses Gerät kommt auf einen anderen Rang: %s. Bitte speichern Sie das Protokoll und informieren Sie " +
 			"die Kasse.",
 		"Cet appareil trouve un autre rang : %s. Veuillez enregistrer le procès-verbal et prévenir la " +

@@ -8,9 +8,14 @@ var toutTexts = table{
 		"%s – Billets par personne, toutes commandes confondues : %d au maximum.",
 	},
 	"note_over_limit": {
-		"That is more than the limit per person. Choose fewer tickets, or ask the box office.",
-		"Damit wäre die Höchstzahl pro Person überschritten. Wählen Sie weniger Tickets oder fragen Sie an der Kasse.",
-		"Cela dépasse la limite par personne. Choisissez moins de billets ou contactez la billetterie.",
+		"That is more than the limit per person. Any earlier orders count, too. The box office can help.",
+		"Damit wäre die Höchstzahl pro Person überschritten. Auch frühere Bestellungen zählen. Die Kasse hilft.",
+		"Cela dépasse la limite par personne. Toute commande antérieure compte. La billetterie peut vous aider.",
+	},
+	"limit_counts": {
+		"All orders with the same email address or the same card count together.",
+		"Alle Bestellungen mit derselben E-Mail-Adresse oder derselben Zahlungskarte zählen zusammen.",
+		"Les commandes passées avec la même adresse e-mail ou la même carte s’additionnent.",
 	},
 	"note_ask_office": {
 		"Only the box office can make this change.",

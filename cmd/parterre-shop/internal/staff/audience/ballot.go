@@ -25,6 +25,7 @@ type ballotPage struct {
 	Demand         []demand
 	Groups         []ballot.Group
 	Chain          string // its hash
+	DemoNow        int64  // in Unix milliseconds; 0 = ballots follow the real clock
 }
 
 // demand compares the places of a category with the wishes, over all dates.
@@ -88,6 +89,9 @@ func showBallot(v *desk.Visit, b *ballot.Ballot) error {
 		p.Entries[string(state)] = count
 	}
 	p.Counting = figures.Entries[ballot.In] + figures.Entries[ballot.Offered] + figures.Entries[ballot.Bought]
+	if v.Ballots.Now != nil {
+		p.DemoNow = v.Ballots.Now().UnixMilli()
+	}
 	return v.Show("ballot", "Ballot", p)
 }
 
@@ -165,8 +169,17 @@ func inBallot(role, done string, do func(*desk.Visit, *ballot.Ballot) error) des
 	})
 }
 
+// countAsOne asks, and then sets all entries of a group aside but one.
+func countAsOne(v *desk.Visit, b *ballot.Ballot) error {
+	if v.Has(desk.BoxOffice) && b.Phase == ballot.Review && !v.IsSure() {
+		return v.Ask(v.T("Count this group as one entry?"), v.T("Yes, count as one"),
+			v.T("The lowest entry number stays. All others are set aside, and get an email that says so."))
+	}
+	return setAside(v)
+}
+
 var (
-	countAsOne = inBallot(desk.BoxOffice, "The group counts as one entry.", func(v *desk.Visit, b *ballot.Ballot) error {
+	setAside = inBallot(desk.BoxOffice, "The group counts as one entry.", func(v *desk.Visit, b *ballot.Ballot) error {
 		return v.Ballots.CountAsOne(v.R.Context(), b, v.Field("group"), v.Me.Key)
 	})
 	restoreEntries = inBallot(desk.BoxOffice, "Restored.", func(v *desk.Visit, b *ballot.Ballot) error {
