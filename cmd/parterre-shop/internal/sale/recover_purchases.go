@@ -247,8 +247,10 @@ func (r *Recovery) restoreOwner(ctx context.Context, payer *Purchase, o *client.
 	giver := family[slices.IndexFunc(family, func(from *client.Order) bool {
 		return slices.ContainsFunc(from.Removed, func(gone client.RemovedPlace) bool { return gone.Order == o.Order })
 	})].Buyer
-	if giver == family[0].Buyer || !randomID.MatchString(giver) { // the core may know a line's buyer by another name
+	if _, err := r.sale.Find(ctx, giver); errors.Is(err, ErrNotFound) { // the core may know a buyer by another name
 		giver = payer.ID
+	} else if err != nil {
+		return err
 	}
 	own := maps.Clone(r.ordersOf[payer.ID])
 	maps.DeleteFunc(own, func(_ Part, other *client.Order) bool { return other.Buyer != o.Buyer })
