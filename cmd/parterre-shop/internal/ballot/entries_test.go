@@ -105,7 +105,8 @@ func TestBadFormsAndLimits(t *testing.T) {
 	last := w.ask(a)
 	w.is("from the same connection", w.Enter(w.ctx, w.ballot(), b), ErrTooMany)
 	a.Origin, b.Origin = "curious", "curious"
-	w.ok(w.Enter(w.ctx, w.ballot(), a))
+	w.Post.Tickets.Sale.Rules.RefuseAddress = 2
+	w.ok(errors.Join(w.Enter(w.ctx, w.ballot(), a), w.Enter(w.ctx, w.ballot(), a)))
 	w.is("after an address that had entered", w.Enter(w.ctx, w.ballot(), b), ErrTooMany)
 	w.at(usual.Opens.Add(-time.Second))
 	w.is("too early", w.Enter(w.ctx, w.ballot(), b), ErrNotOpen)

@@ -1,6 +1,6 @@
 -- The sign-ups and entries that count against --purchases-per-address.
 create table sent_forms (
-  form    text   not null primary key,   -- a keyed hash of origin and subject
+  form    text   not null primary key,   -- random, or a keyed hash of origin and device
   origin  text   not null,               -- the kind of form, and a keyed hash of the client's address
   created bigint not null
 );
