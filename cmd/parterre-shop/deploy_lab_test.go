@@ -86,7 +86,7 @@ func newLab(t *testing.T, dir string) *lab {
 	l.bank.Webhook, l.bank.WebhookSecret = l.shop+"/webhooks/payment", "whsec_test"
 	l.bankURL = "http://" + l.offer(l.bank)
 	mails := l.listener()
-	go func() { _ = l.box.Serve(mails) }()
+	go l.box.Serve(mails)
 	l.accounts = []string{
 		mailVariable + "=smtp://" + mails.Addr().String(), stripe.KeyVariable + "=sk_test",
 		stripe.WebhookVariable + "=whsec_test",

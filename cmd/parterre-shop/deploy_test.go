@@ -134,7 +134,7 @@ func (d *deployment) startShop(name, dir, node string) *deployedShop {
 	}))
 	d.t.Cleanup(provider.Close)
 	mails := listen(d.t)
-	go func() { _ = s.box.Serve(mails) }()
+	go s.box.Serve(mails)
 	d.launch(process.Command{
 		Name: name, Path: d.program("parterre-shop"),
 		Args: []string{

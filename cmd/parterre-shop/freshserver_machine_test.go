@@ -62,7 +62,7 @@ func bootDebian(t *testing.T, hasMailLogin bool) *debian {
 	}
 	mails, provider := listen(t), httptest.NewServer(d.bank)
 	t.Cleanup(provider.Close)
-	go func() { _ = d.box.Serve(mails) }()
+	go d.box.Serve(mails)
 	d.smtp, d.provider = mails.Addr().String(), provider.Listener.Addr().String()
 	d.boot()
 	usual := http.DefaultClient // sends the simulator's webhooks, which must go to this server only

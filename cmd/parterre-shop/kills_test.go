@@ -119,7 +119,7 @@ func planStorm(t *testing.T, buyers int) *storm {
 	provider := httptest.NewServer(s.bank)
 	t.Cleanup(provider.Close)
 	mails := listen(t)
-	go func() { _ = s.box.Serve(mails) }()
+	go s.box.Serve(mails)
 	for i := range s.shops {
 		var err error
 		if s.shops[i].address, err = process.FreeAddress(); err != nil {

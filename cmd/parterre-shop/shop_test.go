@@ -69,7 +69,7 @@ func openAt(t *testing.T, node string, change func(*config)) *street {
 	provider := httptest.NewServer(s.bank)
 	t.Cleanup(provider.Close)
 	mails, shop := listen(t), listen(t)
-	go func() { _ = s.box.Serve(mails) }()
+	go s.box.Serve(mails)
 	s.shop = "http://" + shop.Addr().String()
 	c := &config{
 		listener: shop, url: s.shop, name: "Theatre", endpoints: []string{s.node}, log: testlog.New(t, "the shop"),

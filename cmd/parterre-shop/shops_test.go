@@ -95,7 +95,7 @@ func (o *organisers) add(t *testing.T, node string, boss *client.Client, name, a
 	provider := httptest.NewServer(s.bank)
 	t.Cleanup(provider.Close)
 	mails := listen(t)
-	go func() { _ = s.box.Serve(mails) }()
+	go s.box.Serve(mails)
 	s.bank.Webhook, s.bank.WebhookSecret = address+"/webhooks/payment", "whsec_"+name
 	settings := map[string]any{
 		"url": address, "name": "The " + name, "endpoints": node, "time-zone": "UTC", "stripe": provider.URL,

@@ -103,7 +103,7 @@ func newWorld(t *testing.T) *world {
 	w.database, w.secret = storetest.Database(t), store.NewSecret()
 	w.db = openStore(t, w.database, w.secret)
 	mails := got((&net.ListenConfig{}).Listen(w.ctx, "tcp", "127.0.0.1:0"))
-	go func() { _ = w.box.Serve(mails) }()
+	go w.box.Serve(mails)
 	w.fake.Now = func() time.Time { return time.UnixMilli(w.clock.Load()) }
 	drand := httptest.NewServer(w.fake)
 	t.Cleanup(func() { _ = mails.Close(); drand.Close() })

@@ -53,7 +53,7 @@ func newWorld(t *testing.T) *world {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = mails.Close() })
-	go func() { _ = w.box.Serve(mails) }()
+	go w.box.Serve(mails)
 	w.mails = mails.Addr().String()
 	if w.core, err = client.New(client.Options{Endpoints: []string{w.node}}); err != nil {
 		t.Fatal(err)
