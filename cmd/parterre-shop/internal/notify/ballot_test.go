@@ -368,15 +368,17 @@ func (w *world) laterPlacesAreKept() {
 
 // The entries fall back to the time before the offers. A recovery brings only the purchases back.
 func (w *world) recoveredEntryBuysOnce() {
-	l := w.show("again", 2).enter(1, 1).draw().becomes("offered offered").pay(1, fake.Good).becomes("bought offered")
-	lost := l.entry(2).Offer
-	l.letPass(2)
+	l := w.show("again", 3).enter(1, 1, 1).draw()
+	w.must(w.store.ExecTx(`update entries set offers = 9 where entry = $1`, l.ids[2])) // so many offers have failed
+	l.becomes("offered offered offered").pay(1, fake.Good).pay(2, fake.Good).becomes("bought bought offered")
+	lost := l.entry(3).Offer
+	l.letPass(3)
 	w.must(w.store.ExecTx(`delete from subscribers where event = 'again-0'`),
 		w.store.ExecTx(`delete from purchases where purchase = $1`, lost),
 		w.store.ExecTx(`update entries set state = 'in', offer = '', offers = 0 where ballot = 'again'`),
 		w.store.ExecTx(`update ballots set lined = 0, ranks_told = 0 where ballot = 'again'`))
-	l.becomes("bought offered")
-	l.expect("places", l.places(), client.Counts{Held: 1, Sold: 1})
+	l.becomes("bought bought offered")
+	l.expect("places", l.places(), client.Counts{Held: 1, Sold: 2})
 }
 
 func TestAnEntryGetsTheBestSeatsThatLeaveNoSingleSeat(t *testing.T) {
