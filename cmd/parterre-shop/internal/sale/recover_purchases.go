@@ -247,8 +247,8 @@ func (r *Recovery) restoreOwner(ctx context.Context, payer *Purchase, o *client.
 	giver := family[slices.IndexFunc(family, func(from *client.Order) bool {
 		return slices.ContainsFunc(from.Removed, func(gone client.RemovedPlace) bool { return gone.Order == o.Order })
 	})].Buyer
-	if _, err := r.sale.Find(ctx, giver); errors.Is(err, ErrNotFound) { // the core may know a buyer by another name
-		giver = payer.ID
+	if _, err := r.sale.Find(ctx, giver); errors.Is(err, ErrNotFound) || giver == family[0].Buyer {
+		giver = payer.ID // the core may know a line's buyer by another name
 	} else if err != nil {
 		return err
 	}

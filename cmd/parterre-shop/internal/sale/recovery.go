@@ -151,7 +151,7 @@ const (
 	whyAddress = string(words.Label(
 		"The email address may have been corrected, so the old one was removed. Enter it when the customer asks."))
 	whyOwner = string(words.Label(
-		"Transferred tickets are valid, but their owner’s address was lost. Ask the customer who has them."))
+		"Transferred tickets are valid, but their owner’s address was lost. Ask the customer for it."))
 	whyNoAddress = string(words.Label(
 		"The tickets have new codes, and the customer has no email address. Print them when the customer comes."))
 	whySeats = string(words.Label(

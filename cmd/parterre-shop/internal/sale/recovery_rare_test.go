@@ -286,6 +286,26 @@ func TestANewOwnerWithoutARecordKeepsTheTicket(t *testing.T) {
 	}
 }
 
+// The core knows the giver by the name of a seat map, whose row in the database is no purchase.
+func TestANewOwnerOfAddedSeatsHasTheCartAsPayer(t *testing.T) {
+	const friend = "FRIENDFRIENDFRIENDFRIENDAA"
+	d := newDisaster(t)
+	d.storm().copy()
+	d.putEvent(t, "added", 700)
+	c := d.start(withLines("p", bestOf(shoptest.Event, 1)))
+	must(t, c.ChangeCart(t.Context(), c.id, *d.fromMap(t, "map", "added", 2)))
+	giver, given := c.buys(), []string{c.ticketAt(700).Name}
+	d.backUpDatabase()
+	d.killed(1, func(s *sale.Sale) error { return s.TakeOver(t.Context(), giver, given, friend, "en", ann) })
+	d.backUpCluster()
+	d.buys("later", bestOf(shoptest.Event, 1))
+	d.restoreDatabase()
+	d.restoreCluster()
+	d.recover(sale.ErrOlderCluster, "1")
+	d.rest()
+	d.reads("p done", `select payer || ' ' || step from purchases where purchase = $1`, friend)
+}
+
 // The cluster's backup has each cart before its buyer added to it. Only the provider knows the sale.
 func TestAPaidCartKeepsTheTicketsThatTheClusterStillHolds(t *testing.T) {
 	d := newDisaster(t)
