@@ -1,32 +1,31 @@
 package ballot
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
 	"database/sql"
-	"encoding/base32"
-	"fmt"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
 
 // NextOffer returns the purchase of an entry's next offer, and the write that reports whether the entry takes it.
-// The purchase follows from the entry, so a database that was recovered from a backup finds what the entry has bought.
-// That may be a later offer than the next, since a recovery does not bring back the offers that have failed.
+// The purchase is a new one, unless Restore has left one with the entry.
 func (s Line) NextOffer(ctx context.Context, entry string) (id string, claim func(*sql.Tx) (bool, error), _ error) {
-	var offers int
-	err := s.Post.Store.QueryRowContext(ctx, `select offers from entries where entry = $1`, entry).Scan(&offers)
-	next := make([]any, 10)
-	for i := range next {
-		next[i] = base32.StdEncoding.EncodeToString(s.Post.Store.HashMail(fmt.Sprintln("offer", entry, offers+i)))[:26]
-	}
-	if err == nil {
-		err = s.Post.Store.QueryRowContext(ctx, `select coalesce(max(case when sold_at > 0 then purchase end), $1)
-			from purchases where purchase in ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)`, next...).Scan(&id)
-	}
+	var restored string
+	err := s.Post.Store.QueryRowContext(ctx, `select offer from entries where entry = $1`, entry).Scan(&restored)
+	id = cmp.Or(restored, rand.Text())
 	return id, func(tx *sql.Tx) (bool, error) {
-		return store.Changed(tx.Exec(`update entries set state = 'offered', offer = $2, offers = offers + 1
-			where entry = $1 and state = 'in' and offers = $3`, entry, id, offers))
+		return store.Changed(tx.Exec(`update entries set state = 'offered', offer = $2
+			where entry = $1 and state = 'in' and offer = $3`, entry, id, restored))
 	}, err
+}
+
+// Restore gives an entry from a backup the offer that it has paid since. If that sale can still fail, the entry waits,
+// and gets the same purchase at its turn.
+func Restore(entry, offer string, isSold bool) func(*sql.Tx) error {
+	return store.Statement(`update entries set offer = $2, state = case when $3 = 1 then 'bought' else 'in' end
+		where entry = $1 and state in ('in', 'offered') and offer != $2`, entry, offer, store.Bit(isSold))
 }
 
 // EndOffer gives an entry its state after an offer: Bought, Left, or In. A withdrawn entry does not come back.

@@ -130,6 +130,13 @@ func leaveLines(tx *sql.Tx, entry string) error {
 		(select event from subscribers where entry != '' and entry = $1) and `+ifLater, entry, work.Now()))(tx)
 }
 
+// restoreEntry replaces the offer that an entry has in a backup with the one that it has paid since.
+func restoreEntry(entry, offer string, isSold bool) func(*sql.Tx) error {
+	return store.InOrder(ballot.Restore(entry, offer, isSold),
+		store.Statement(`update subscribers set offer = '' where entry != '' and entry = $1 and offer != $2`, entry, offer),
+		store.Statement(dropEntry, entry))
+}
+
 // finish returns the last step for an event that is past or deleted. First it deletes a ballot's line, in portions.
 func (l *look) finish(ctx context.Context, event string, forget func(*sql.Tx) error) (_ work.Next, err error) {
 	hasMore := l.stage != noBallot

@@ -32,6 +32,7 @@ type record struct {
 	Billing  string `msgpack:"b,omitempty"`
 	PayUntil int64  `msgpack:"u,omitempty"` // of an invoice
 	DueFor   int64  `msgpack:"f,omitempty"`
+	Entry    string `msgpack:"g,omitempty"` // of a ballot
 
 	Edition         string `msgpack:"e,omitempty"`
 	HasNewCards     bool   `msgpack:"c,omitempty"` // its gift cards got other codes with that edition

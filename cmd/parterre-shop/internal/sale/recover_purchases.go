@@ -180,7 +180,7 @@ func (r *Recovery) restorePurchase(ctx context.Context, kept *record) error {
 			func(tx *sql.Tx) error { return s.writePerson(tx, p.ID, Person{Name: who.Name}) })
 	}
 	p.Language, p.Payer, p.Payment, p.Amount = kept.Language, kept.Payer, kept.Payment, kept.Amount
-	p.Request.ByStaff, p.Billing, p.Currency = kept.ByStaff, kept.Billing, kept.Currency
+	p.Request.ByStaff, p.Request.Entry, p.Billing, p.Currency = kept.ByStaff, kept.Entry, kept.Billing, kept.Currency
 	if x := kept.Exchange; x != nil {
 		p.Request.Instead, p.Request.InsteadEdition, p.Request.Exchanged = x.Instead, x.Edition, x.Key
 		p.Worth, p.Credit, p.isSwapped = x.Worth, x.Credit, x.IsSwapped
