@@ -241,7 +241,6 @@ func TestABallotSellsByRank(t *testing.T) {
 		"nor does it during a payment":               w.cancelledWhilePaying,
 		"a lost hold costs no rank":                  w.lostHoldCostsNoRank,
 		"places that open later are kept":            w.laterPlacesAreKept,
-		"a restored offer is an entry's next":        w.restoredOfferIsTheNext,
 	} {
 		t.Run(name, func(t *testing.T) {
 			w.t = t
@@ -364,42 +363,6 @@ func (w *world) laterPlacesAreKept() {
 	press(client.AllotmentRequest{ReleasesAt: &client.Moment{Time: time.Now()}})
 	isOpen("after a release", 0)
 	l.enter(3).draw().becomes("offered")
-}
-
-// forgetOffers lets the entries fall back to the time before the draw.
-func (l *lottery) forgetOffers() {
-	l.must(l.store.ExecTx(`delete from subscribers where event = $1`, l.dates[0]),
-		l.store.ExecTx(`update entries set state = 'in', offer = '' where ballot = $1`, l.name),
-		l.store.ExecTx(`update ballots set lined = 0, ranks_told = 0 where ballot = $1`, l.name))
-}
-
-func TestARecoveredEntryBuysOnce(t *testing.T) {
-	l, ctx := newWorld(t).show("again", 2).enter(1, 1).draw(), t.Context()
-	for range 11 {
-		l.must(l.becomes("offered offered").Post.Tickets.Sale.EndOffer(ctx, l.entry(1).Offer))
-	}
-	l.becomes("offered offered").pay(1, fake.Good).becomes("bought offered").letPass(2).forgetOffers()
-	for _, table := range []string{"mails", "people", "risk_checks", "purchases"} {
-		l.must(l.store.ExecTx(`delete from ` + table))
-	}
-	r, err := l.Post.Tickets.Sale.PlanRecovery(ctx)
-	l.must(err)
-	l.must(r.CarryOut(ctx))
-	l.becomes("bought offered").expect("places", l.places(), client.Counts{Held: 1, Sold: 1})
-	l.expect("the entry of the next record", l.offer(1).Request.Entry, l.ids[1])
-}
-
-// The first offer is restored before it is sold. The second is restored beside an earlier one, and then fails.
-func (w *world) restoredOfferIsTheNext() {
-	l := w.show("unsold", 3).enter(1, 1).draw().becomes("offered offered")
-	first, second := l.entry(1).Offer, l.entry(2).Offer
-	l.forgetOffers()
-	w.must(w.store.Tx(restoreEntry(l.ids[1], first, false)))
-	l.becomes("offered offered").expect("the first offer", l.entry(1).Offer, first)
-	w.must(l.letPass(2).store.Tx(restoreEntry(l.ids[2], second, false)))
-	l.becomes("offered offered").expect("the second offer", l.entry(2).Offer, second)
-	w.must(l.Post.Tickets.Sale.EndOffer(w.t.Context(), second))
-	l.pay(1, fake.Good).becomes("bought offered").expect("places", l.places(), client.Counts{Held: 1, Sold: 1})
 }
 
 func TestAnEntryGetsTheBestSeatsThatLeaveNoSingleSeat(t *testing.T) {

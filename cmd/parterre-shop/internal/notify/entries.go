@@ -88,8 +88,8 @@ func (l *look) offerByRank(ctx context.Context, r *round) (isDone bool, err erro
 	return isDone, err
 }
 
-// tidyEntries ends the offers of withdrawn entries, and tells entries how their offers have ended. An entry that stays
-// first does not wait until the provider has given its money back, since the whole line waits for that entry.
+// tidyEntries ends the offers of entries that have left or bought, and tells entries how their offers have ended. An
+// entry that stays first does not wait until the provider has given its money back, since the whole line waits for it.
 func (l *look) tidyEntries(ctx context.Context, event string) error {
 	const isOver = `(p.sold_at > 0 or p.step = 'failed' or p.step = 'settle' and ` + staysFirst + `)`
 	type ended struct {
@@ -99,7 +99,7 @@ func (l *look) tidyEntries(ctx context.Context, event string) error {
 	}
 	rows := l.Post.Store.Rows(ctx, `select s.subscriber, s.entry, s.offer, `+isOver+` or $2 = 1, `+isRefused+`,
 		case when p.sold_at > 0 then 'bought' when $3 = 1 or `+staysFirst+` then 'in' else 'left' end`+withOffer+`
-		and s.entry != '' and ($2 = 1 or `+isOver+` or `+stateOf+` = 'left')`,
+		and s.entry != '' and ($2 = 1 or `+isOver+` or `+stateOf+` in ('left', 'bought'))`,
 		event, store.Bit(l.event == nil), store.Bit(l.event == nil || l.event.IsCancelled()))
 	all, err := store.All(rows, func(e *ended) []any {
 		return []any{&e.id, &e.entry, &e.offer, &e.isOver, &e.isRefused, &e.to}
@@ -128,13 +128,6 @@ const dropEntry = `delete from subscribers as s where entry != '' and entry = $1
 func leaveLines(tx *sql.Tx, entry string) error {
 	return store.InOrder(store.Statement(dropEntry, entry), store.Statement(lookAgainAt+` where event in
 		(select event from subscribers where entry != '' and entry = $1) and `+ifLater, entry, work.Now()))(tx)
-}
-
-// restoreEntry replaces the offer that an entry has in a backup with the one that it has paid since.
-func restoreEntry(entry, offer string, isSold bool) func(*sql.Tx) error {
-	return store.InOrder(ballot.Restore(entry, offer, isSold),
-		store.Statement(`update subscribers set offer = '' where entry != '' and entry = $1 and offer != $2`, entry, offer),
-		store.Statement(dropEntry, entry))
 }
 
 // finish returns the last step for an event that is past or deleted. First it deletes a ballot's line, in portions.

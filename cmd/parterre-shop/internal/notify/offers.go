@@ -10,6 +10,7 @@ import (
 
 	"github.com/wneessen/go-mail"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
@@ -203,15 +204,12 @@ func (l *look) offer(ctx context.Context, to *waiter, places client.Selection) (
 	p.Request.TypedSeats, p.Request.Areas = places.Tickets, places.Areas
 	p.Request.Allotments, p.Request.Override = offeredFrom, true // nobody in line has a pass for a waiting room
 	p.Request.KeepUntil = offerEnds(time.Now().In(l.Post.Tickets.Words("").At(l.event.Zone).Zone()), l.event).UnixMilli()
-	claimEntry := func(*sql.Tx) (bool, error) { return true, nil }
-	if p.Request.Entry = to.entry; to.entry != "" {
-		if p.ID, claimEntry, err = l.Ballots.NextOffer(ctx, to.entry); err != nil {
-			return nil, err
-		}
-	}
+	p.Request.Entry = to.entry
 	err = shop.Offer(ctx, p, func(tx *sql.Tx) (bool, error) {
-		if waits, err := claimEntry(tx); !waits {
-			return false, err
+		if to.entry != "" {
+			if waits, err := ballot.BeginOffer(tx, to.entry, p.ID); !waits {
+				return false, err
+			}
 		}
 		return store.Changed(tx.Exec(`update subscribers set offer = $2 where subscriber = $1 and offer = ''`, to.id, p.ID))
 	})

@@ -94,6 +94,7 @@ type About struct {
 	Extras                string // all further holds
 	Lines                 string // how the holds make the lines of the purchase
 	Gifts                 string // what gift cards have paid besides
+	Entry                 string // of a ballot, whose offer the purchase is
 }
 
 // Order is what is to be paid.

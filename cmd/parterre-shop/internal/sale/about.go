@@ -34,7 +34,7 @@ func (p *Purchase) about(shop string) pay.About {
 	}
 	return pay.About{
 		Shop: shop, Purchase: p.ID, Event: parts[0], Hold: parts[1], Extras: strings.Join(parts[2:], " "),
-		Lines: strings.Join(lines, " "), Gifts: p.writeGiftShares(),
+		Lines: strings.Join(lines, " "), Gifts: p.writeGiftShares(), Entry: p.Request.Entry,
 	}
 }
 

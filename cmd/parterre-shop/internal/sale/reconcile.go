@@ -170,10 +170,10 @@ func (s *Sale) bringBack(provider string, money *pay.Payment) (isNew bool, err e
 		}
 		isNew, err = store.Insert(tx, `insert into purchases
 			(purchase, step, due, created, event, request, hold, lines, payment, amount, currency, provider)
-			values ($1, $2, $3, $3, $4, '', $5, $6, $7, $8, $9, $10)`,
+			values ($1, $2, $3, $3, $4, $11, $5, $6, $7, $8, $9, $10)`,
 			money.Purchase, Pay, work.Now(), money.Event, money.Hold,
 			asJSON{linesOf(&money.About)}, money.ID, money.Amount+gifts.Sum(),
-			money.Currency, provider)
+			money.Currency, provider, asJSON{&Request{Entry: money.Entry}})
 		for i := 0; i < len(gifts) && isNew && err == nil; i++ { // the backup has the cards as they were before
 			_, err = book(tx, &gifts[i])
 		}

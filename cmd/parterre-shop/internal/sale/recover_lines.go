@@ -57,14 +57,11 @@ func (r *Recovery) restoreSale(ctx context.Context, p *Purchase, kept *record) (
 	} else if p.SoldAt > 0 && p.sealed.mail != nil && !p.HidesCodes() { // its mail may never have left
 		tell = func(tx *sql.Tx) error { return AddMail(tx, p.mailName(&found), p.ID, MailTickets) }
 	}
-	if kept.Entry != "" && step != Undo {
-		tell = store.InOrder(tell, r.sale.RestoreEntry(kept.Entry, p.ID, p.SoldAt > 0))
-	}
 	return store.InOrder(func(tx *sql.Tx) error { _, err := insert(tx, p, step); return err },
 		p.writeLines, p.restart(step),
 		p.set(`created = $2, sold_at = $3, reason = $4, doubted = $5, lost = $6, bill = $7, joined = '', refused = ''`,
 			cmp.Or(p.Created, first.CreatedAt.UnixMilli()), p.SoldAt, reason, doubted, asJSON{p.lost}, asJSON{p.Bill}),
-		tell), nil
+		func(tx *sql.Tx) error { return p.endEntry(tx, p.SoldAt) }, tell), nil
 }
 
 // lineOfDeleted returns a line that lacks orders because they went with their events, or nil. A group is sold in one

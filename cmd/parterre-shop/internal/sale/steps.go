@@ -235,6 +235,9 @@ func (s *Sale) confirm(ctx context.Context, p *Purchase) (work.Next, error) {
 	if isLost, err := s.HasLostExchange(ctx, p); err != nil || isLost {
 		return p.undo(client.CodeHoldExpired), err
 	}
+	if isOnly, err := s.claimEntry(p); err != nil || !isOnly {
+		return p.undo(client.CodeBuyerLimit), err
+	}
 	if s.BeforeSale != nil {
 		for _, part := range p.Parts() {
 			if err := s.BeforeSale(ctx, part.Event); err != nil {

@@ -103,7 +103,7 @@ func (s *Client) payment(ctx context.Context, from *session) (*pay.Payment, erro
 		Amount: from.Amount / units, Captured: i.Received / units,
 		Card: c.Method.Card.Fingerprint, Risky: c.Outcome.Risk == "highest", Reference: i.ID,
 		About: pay.About{
-			Shop: m["shop"], Purchase: m["purchase"], Event: m["event"], Hold: m["hold"],
+			Shop: m["shop"], Purchase: m["purchase"], Event: m["event"], Hold: m["hold"], Entry: m["entry"],
 			Season: join(m, "season"), Extras: join(m, "extras"), Lines: join(m, "lines"), Gifts: join(m, "gifts"),
 		},
 	}

@@ -112,6 +112,7 @@ func (s *Client) Open(ctx context.Context, key string, o *pay.Order) (*pay.Payme
 	spread(about, "extras", o.Extras)
 	spread(about, "lines", o.Lines)
 	spread(about, "gifts", o.Gifts)
+	spread(about, "entry", o.Entry)
 	for name, value := range about {
 		form.Set("metadata["+name+"]", value)
 		form.Set("payment_intent_data[metadata]["+name+"]", value) // for webhooks about the intent

@@ -8,4 +8,5 @@ alter table watched_events add column reached bigint not null default 0; -- the 
 alter table ballots add column lined      bigint not null default 0; -- the ranks up to this one are in line
 alter table ballots add column ranks_told bigint not null default 0; -- the numbers up to this one were mailed their ranks
 
+alter table entries add column paid     text   not null default ''; -- the one purchase that may be sold to it
 alter table entries add column refusals bigint not null default 0; -- how many offers ended with a refused payment

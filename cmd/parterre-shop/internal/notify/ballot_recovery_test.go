@@ -1,0 +1,60 @@
+package notify
+
+import (
+	"testing"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// loseOffers lets the database fall back to the time before the offers.
+func (l *lottery) loseOffers() *lottery {
+	l.t.Helper()
+	for _, table := range []string{"subscribers", "mails", "people", "risk_checks", "purchases"} {
+		l.must(l.store.ExecTx(`delete from ` + table))
+	}
+	l.must(l.store.ExecTx(`update entries set state = 'in', offer = '', paid = ''`),
+		l.store.ExecTx(`update ballots set lined = 0, ranks_told = 0`))
+	return l
+}
+
+func (l *lottery) recover() *lottery {
+	l.t.Helper()
+	r, err := l.Post.Tickets.Sale.PlanRecovery(l.t.Context())
+	l.must(err)
+	l.must(r.CarryOut(l.t.Context()))
+	return l
+}
+
+func TestARecoveredEntryBuysOnce(t *testing.T) {
+	for name, story := range map[string]func(*lottery){
+		"it has bought after many failed offers": func(l *lottery) {
+			for range 11 {
+				l.must(l.Post.Tickets.Sale.EndOffer(l.t.Context(), l.entry(1).Offer))
+				l.becomes("offered")
+			}
+			l.pay(1, fake.Good).becomes("bought").loseOffers().recover().expect("before the shop runs", l.states(), "bought")
+		},
+		"only the provider knows of its payment": func(l *lottery) {
+			l.pay(1, fake.Good).loseOffers().recover()
+		},
+		"it pays another offer before that is found": func(l *lottery) {
+			l.pay(1, fake.Good).loseOffers().becomes("offered").pay(1, fake.Good).recover().becomes("bought")
+			l.expect("failures", l.list(`select reason from purchases where step = 'failed' and captured = 0`),
+				[]string{client.CodeBuyerLimit})
+		},
+		"its restored purchase fails": func(l *lottery) {
+			first := l.pay(1, fake.Good).offer(1)
+			l.must(l.core.Release(l.t.Context(), first.Event, first.Hold))
+			l.loseOffers().recover().becomes("offered").pay(1, fake.Good)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newWorld(t).show("again", 2).enter(1).draw().becomes("offered")
+			story(l)
+			places := l.becomes("bought").places()
+			l.expect("held and sold", []int64{places.Held, places.Sold}, []int64{0, 1})
+			l.expect("the entry of the next record", l.offer(1).Request.Entry, l.ids[1])
+		})
+	}
+}
