@@ -15,6 +15,6 @@ func BeginOffer(tx *sql.Tx, entry, offer string) (bool, error) {
 // EndOffer gives an entry its state after an offer: Bought, Left, or In. A withdrawn entry does not come back.
 func EndOffer(entry, offer string, to State, wasRefused bool) func(*sql.Tx) error {
 	return store.Statement(`update entries set state = $3, offer = case when $3 = 'in' then '' else offer end,
-		refusals = refusals + $4 where entry = $1 and offer = $2 and (state = 'offered' or $3 = 'bought')`,
+		refusals = refusals + $4 where entry = $1 and offer = $2 and state = 'offered'`,
 		entry, offer, string(to), store.Bit(wasRefused))
 }

@@ -43,6 +43,18 @@ func TestARecoveredEntryBuysOnce(t *testing.T) {
 			l.expect("failures", l.list(`select reason from purchases where step = 'failed' and captured = 0`),
 				[]string{client.CodeBuyerLimit})
 		},
+		"the backup's offer has ended": func(l *lottery) {
+			first := l.offer(1)
+			l.expect("an offer that still stands", l.recover().becomes("offered").entry(1).Offer, first.ID)
+			l.must(l.core.Release(l.t.Context(), first.Event, first.Hold))
+			l.recover().letPass(1).becomes("offered").pay(1, fake.Good)
+		},
+		"the backup has it set aside": func(l *lottery) {
+			first := l.pay(1, fake.Good).becomes("bought").entry(1).Offer
+			l.must(l.loseOffers().store.ExecTx(`update entries set state = 'aside'`))
+			l.expect("its only purchase", l.recover().list(`select paid from entries`), []string{first})
+			l.must(l.store.ExecTx(`update entries set state = 'in'`))
+		},
 		"its restored purchase fails": func(l *lottery) {
 			first := l.pay(1, fake.Good).offer(1)
 			l.must(l.core.Release(l.t.Context(), first.Event, first.Hold))

@@ -29,8 +29,9 @@ func (p *Purchase) endEntry(tx *sql.Tx, soldAt int64) error {
 		return nil
 	}
 	return store.InOrder(
-		store.Statement(`update entries set state = 'bought', offer = $2, paid = $2
-			where entry = $1 and state in ('in', 'offered', 'left')`, p.Request.Entry, p.ID),
+		store.Statement(`update entries set offer = $2, paid = $2,
+			state = case when state in ('asked', 'aside') then state else 'bought' end
+			where entry = $1 and state != 'bought'`, p.Request.Entry, p.ID),
 		store.Statement(`delete from subscribers where entry != '' and entry = $1 and offer = ''`, p.Request.Entry),
 	)(tx)
 }

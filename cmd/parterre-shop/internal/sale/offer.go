@@ -42,6 +42,24 @@ func (s *Sale) EndOffer(ctx context.Context, id string) error {
 	return s.advance(ctx, id, Cart, Undo, (&Purchase{ID: id}).set(`reason = $2`, ReasonOfferEnded))
 }
 
+// endStaleOffers ends the offers of a backup whose holds are gone. Nothing says why, so their people stay in line.
+func (r *Recovery) endStaleOffers(ctx context.Context) error {
+	for event := range r.events {
+		open, err := store.All(r.sale.Store.Rows(ctx, `select p.purchase, p.hold from subscribers s
+			join purchases p on p.purchase = s.offer where s.event = $1 and s.offer != '' and p.step = $2`, event, Cart),
+			func(p *Purchase) []any { return []any{&p.ID, &p.Hold} })
+		for i := 0; i < len(open) && err == nil; i++ {
+			if _, err = r.sale.Core.GetHold(ctx, event, open[i].Hold); refused(err) {
+				err = r.sale.Store.Tx(store.InOrder(open[i].restart(Undo), open[i].set(`reason = $2`, ReasonOfferEnded)))
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // DeleteUnmadeOffer deletes the purchase of an offer that has failed before it had places. No person has seen it.
 func DeleteUnmadeOffer(id string) func(*sql.Tx) error {
 	return store.Statement(`delete from purchases where purchase = $1 and hold = '' and step = 'failed'`, id)

@@ -121,7 +121,8 @@ func (r *Recovery) CarryOut(ctx context.Context) error {
 	if err := r.sale.Store.Tx(r.begin); err != nil {
 		return err
 	}
-	err := inTurn(ctx, r.restorePurchases, r.restoreMoney, r.countInvoices, r.readPayments, r.repairCluster)
+	err := inTurn(ctx, r.restorePurchases, r.restoreMoney, r.countInvoices, r.readPayments, r.repairCluster,
+		r.endStaleOffers)
 	if err != nil {
 		return err
 	}
