@@ -53,7 +53,8 @@ func TestARecoveredEntryBuysOnce(t *testing.T) {
 			first := l.pay(1, fake.Good).becomes("bought").entry(1).Offer
 			l.must(l.loseOffers().store.ExecTx(`update entries set state = 'aside'`))
 			l.expect("its only purchase", l.recover().list(`select paid from entries`), []string{first})
-			l.must(l.store.ExecTx(`update entries set state = 'in'`))
+			l.must(l.store.ExecTx(`update entries set state = 'in'`), l.Ballots.Look(l.t.Context(), l.name))
+			l.expect("in line", len(l.list(`select entry from subscribers`)), 0)
 		},
 		"its restored purchase fails": func(l *lottery) {
 			first := l.pay(1, fake.Good).offer(1)

@@ -10,7 +10,7 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// ReasonOfferEnded says that staff have ended an offer of the waiting list. Its buyer keeps the place in line.
+// ReasonOfferEnded says that staff or a recovery have ended an offer. Its buyer keeps the place in line.
 const ReasonOfferEnded = "offer_ended"
 
 // IsOffer reports whether the shop has begun the purchase for a person on a waiting list.
@@ -42,7 +42,8 @@ func (s *Sale) EndOffer(ctx context.Context, id string) error {
 	return s.advance(ctx, id, Cart, Undo, (&Purchase{ID: id}).set(`reason = $2`, ReasonOfferEnded))
 }
 
-// endStaleOffers ends the offers of a backup whose holds are gone. Nothing says why, so their people stay in line.
+// endStaleOffers ends the unpaid offers whose holds are gone. Their people stay in line, even those who have declined.
+// It runs after readPayments has found the paid ones, and before repairCluster restarts all carts.
 func (r *Recovery) endStaleOffers(ctx context.Context) error {
 	for event := range r.events {
 		open, err := store.All(r.sale.Store.Rows(ctx, `select p.purchase, p.hold from subscribers s

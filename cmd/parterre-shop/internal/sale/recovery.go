@@ -121,8 +121,8 @@ func (r *Recovery) CarryOut(ctx context.Context) error {
 	if err := r.sale.Store.Tx(r.begin); err != nil {
 		return err
 	}
-	err := inTurn(ctx, r.restorePurchases, r.restoreMoney, r.countInvoices, r.readPayments, r.repairCluster,
-		r.endStaleOffers)
+	err := inTurn(ctx, r.restorePurchases, r.restoreMoney, r.countInvoices, r.readPayments, r.endStaleOffers,
+		r.repairCluster)
 	if err != nil {
 		return err
 	}
