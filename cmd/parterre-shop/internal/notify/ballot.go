@@ -30,6 +30,7 @@ const (
 // Serve lets the waiting lists sell the places of ballots.
 func (n *Notify) Serve(s *ballot.Ballots) {
 	n.Ballots.Ballots, s.Keep, s.Touch, s.Left, s.Offer = s, n.KeepAgain, noteBallot, leaveLines, n.afterDraw
+	n.Post.Tickets.Sale.ClaimEntry, n.Post.Tickets.Sale.EndEntry = n.Ballots.Claim, endEntry
 }
 
 // noteBallot schedules a look at an event whose ballot has changed.

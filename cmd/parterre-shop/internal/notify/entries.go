@@ -130,6 +130,11 @@ func leaveLines(tx *sql.Tx, entry string) error {
 		(select event from subscribers where entry != '' and entry = $1) and `+ifLater, entry, work.Now()))(tx)
 }
 
+// endEntry takes an entry that has bought off its lines. The next look ends any other offer that it has.
+func endEntry(tx *sql.Tx, entry, purchase string) error {
+	return store.InOrder(ballot.NoteSale(entry, purchase), store.Statement(dropEntry, entry))(tx)
+}
+
 // finish returns the last step for an event that is past or deleted. First it deletes a ballot's line, in portions.
 func (l *look) finish(ctx context.Context, event string, forget func(*sql.Tx) error) (_ work.Next, err error) {
 	hasMore := l.stage != noBallot

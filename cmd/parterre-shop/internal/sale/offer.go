@@ -42,6 +42,14 @@ func (s *Sale) EndOffer(ctx context.Context, id string) error {
 	return s.advance(ctx, id, Cart, Undo, (&Purchase{ID: id}).set(`reason = $2`, ReasonOfferEnded))
 }
 
+// endEntry ends the ballot's entry of a sold purchase, if it has one.
+func (s *Sale) endEntry(tx *sql.Tx, p *Purchase, soldAt int64) error {
+	if p.Request.Entry == "" || soldAt == 0 {
+		return nil
+	}
+	return s.EndEntry(tx, p.Request.Entry, p.ID)
+}
+
 // endStaleOffers ends the unpaid offers whose holds are gone. Their people stay in line, even those who have declined.
 // It runs after readPayments has found the paid ones, and before repairCluster restarts all carts.
 func (r *Recovery) endStaleOffers(ctx context.Context) error {

@@ -61,7 +61,7 @@ func (r *Recovery) restoreSale(ctx context.Context, p *Purchase, kept *record) (
 		p.writeLines, p.restart(step),
 		p.set(`created = $2, sold_at = $3, reason = $4, doubted = $5, lost = $6, bill = $7, joined = '', refused = ''`,
 			cmp.Or(p.Created, first.CreatedAt.UnixMilli()), p.SoldAt, reason, doubted, asJSON{p.lost}, asJSON{p.Bill}),
-		func(tx *sql.Tx) error { return p.endEntry(tx, p.SoldAt) }, tell), nil
+		func(tx *sql.Tx) error { return r.sale.endEntry(tx, p, p.SoldAt) }, tell), nil
 }
 
 // lineOfDeleted returns a line that lacks orders because they went with their events, or nil. A group is sold in one

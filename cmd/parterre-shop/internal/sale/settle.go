@@ -298,7 +298,7 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *sold, l *ledger) w
 			salesdb.CountKept(ctx, tx, sold.bill.keptSince(p.Bill)),
 			s.settleAnswers(ctx, tx, p),
 			p.settleCode(tx, sold),
-			p.endEntry(tx, soldAt),
+			s.endEntry(tx, p, soldAt),
 			s.issueGiftCards(tx, p, sold),
 			tell(tx, p, sold, l),
 			p.affectOthers(ctx, tx, p.SoldAt == 0 && soldAt > 0),

@@ -235,8 +235,10 @@ func (s *Sale) confirm(ctx context.Context, p *Purchase) (work.Next, error) {
 	if isLost, err := s.HasLostExchange(ctx, p); err != nil || isLost {
 		return p.undo(client.CodeHoldExpired), err
 	}
-	if isOnly, err := s.claimEntry(p); err != nil || !isOnly {
-		return p.undo(client.CodeBuyerLimit), err
+	if p.Request.Entry != "" {
+		if isOnly, err := s.ClaimEntry(p.Request.Entry, p.ID); err != nil || !isOnly {
+			return p.undo(client.CodeBuyerLimit), err
+		}
 	}
 	if s.BeforeSale != nil {
 		for _, part := range p.Parts() {
