@@ -139,6 +139,8 @@ func TestABallotKeepsPlacesAndPrices(t *testing.T) {
 	h.becomes(t, 3, `select count(*) from purchases where step = 'failed'`)
 	h.hasPlaces(0, 1)
 
+	// The shop's first look allots the places again, which would make an open page stale.
+	h.becomes(t, 1, `select count(*) from watched_events where event = $1 and kept != ''`, h.event)
 	h.olga.open("/staff/events/" + h.event + "/allotments")
 	h.olga.press("Open “Waiting list” to everybody")
 	h.olga.pressRefused("Yes, open them", http.StatusUnprocessableEntity, "The ballot keeps")
