@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
@@ -240,6 +241,7 @@ func TestABallotSellsByRank(t *testing.T) {
 		"a cancelled date costs no rank":             w.cancelledDateCostsNoRank,
 		"nor does it during a payment":               w.cancelledWhilePaying,
 		"a lost hold costs no rank":                  w.lostHoldCostsNoRank,
+		"nor does a busy mail server":                w.busyMailServerCostsNoRank,
 		"places that open later are kept":            w.laterPlacesAreKept,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -339,6 +341,16 @@ func (w *world) lostHoldCostsNoRank() {
 	w.must(w.core.Release(w.t.Context(), first.Event, first.Hold))
 	l.run(l.Post.Tickets.Sale.Queue(), `purchase = $1`, first.ID)
 	l.becomes("offered in").pay(1, fake.Good).becomes("bought in")
+}
+
+func (w *world) busyMailServerCostsNoRank() {
+	w.box.Set(mailbox.Throttling)
+	l := w.show("busy", 1).enter(1, 1).draw().becomes("offered in")
+	for range 3 {
+		l.letPass(1).becomes("offered in")
+	}
+	w.box.Set(mailbox.None)
+	l.becomes("offered in").letPass(1).becomes("left offered")
 }
 
 func (w *world) laterPlacesAreKept() {

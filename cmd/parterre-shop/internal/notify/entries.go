@@ -18,7 +18,7 @@ import (
 const (
 	entered  = ` from subscribers s where s.event = $1 and s.topic = 'ballot'`
 	stateOf  = `(select state from entries e where e.entry = s.entry)`
-	isMailed = `exists (select 1 from notices where notice = s.offer || '.offer' and (step != 'send' or tries > 0))`
+	isMailed = `exists (select 1 from notices where notice = s.offer || '.offer' and step != 'send')`
 	// isBlameless holds if the person had no chance to pay, and isRefused if anything else has ended an attempt to pay.
 	isBlameless = `(p.hold = '' or p.reason in ('offer_ended', 'not_payable', 'not_on_sale', 'event_cancelled'))`
 	isRefused   = `(p.reason not in ('', 'not_paid') and not ` + isBlameless + `)`

@@ -40,6 +40,9 @@ const (
 	stepWatch = "watch"
 	// stepResold marks an event that was sold again while its row said that it is cancelled.
 	stepResold = "resold"
+	// stepResend marks an offer that the person's own mailbox has put off. It counts as mailed, or a full mailbox would
+	// keep seats for good.
+	stepResend = "resend"
 )
 
 func (n *Notify) events() *work.Queue {

@@ -41,7 +41,7 @@ var inLine = ` from subscribers s where s.event = $1 and s.topic = 'seats' and s
 const withOffer = ` from subscribers s join purchases p on p.purchase = s.offer where s.event = $1 and s.offer != ''`
 
 // tidyLine removes the people whose offers were paid or have passed. A person stays in line if the offer got no places,
-// if staff ended it, if the mail server took no mails meanwhile, or if the person had not asked for its places.
+// if staff ended it, if the shop could not send its mail, or if the person had not asked for its places.
 func (l *look) tidyLine(ctx context.Context) error {
 	if l.stage != noBallot {
 		l.until(l.now.Add(listPause))
@@ -62,7 +62,7 @@ func (l *look) tidyLine(ctx context.Context) error {
 		}
 		stay := store.Statement(`update subscribers set offer = '' where event = $1 and offer != ''
 			and offer = (select purchase from purchases where purchase = $2 and (hold = '' or reason = $3 or sold_at = 0
-				and ($5 = 1 or not exists (select 1 from notices where notice = $4 and (step != 'send' or tries > 0)))))`,
+				and ($5 = 1 or not exists (select 1 from notices where notice = $4 and step != 'send'))))`,
 			l.event.Key(), id, sale.ReasonOfferEnded, id+".offer", store.Bit(isUnasked))
 		leave := store.Statement(`delete from subscribers where event = $1 and offer != '' and offer = $2`, l.event.Key(), id)
 		writes = append(writes, stay, leave, sale.DeleteUnmadeOffer(id))

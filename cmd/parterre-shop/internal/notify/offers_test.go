@@ -2,6 +2,7 @@ package notify
 
 import (
 	"context"
+	"encoding/json"
 	"database/sql"
 	"fmt"
 	"maps"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
@@ -247,23 +249,43 @@ func TestAnOfferThatIsEndingIsLookedAtAgain(t *testing.T) {
 	}
 }
 
-// An offer that ends while the mail server is away was never seen, so its person stays first in line.
+// A person stays first in line if the shop's mail server has kept the offer from them, but not with a full mailbox.
 func TestAnOfferWithoutItsMailCostsNoPlaceInLine(t *testing.T) {
-	w := newWorld(t)
-	n := w.shop(&crash{})
-	n.Post.Tickets.Catalog.Store = w.store
-	w.openList(n, "gala")
-	n.Post.Server.CloseIdle()
-	n.Post.Server.Connect = func(context.Context, string, string) (net.Conn, error) { return nil, net.ErrClosed }
-	w.serve(n, "gala")
-	first, err := w.store.Texts(t.Context(), `update purchases set due = 1 where step = 'cart' returning purchase`)
-	if w.must(err); len(first) != 1 {
-		t.Fatalf("there are %d offers", len(first))
-	}
-	n.Post.Tickets.Sale.Queue().Run(t.Context(), first[0])
-	w.serve(n, "gala")
-	line, err := w.store.Texts(t.Context(), `select offer from subscribers order by created`)
-	if w.must(err); len(line) != 2 || line[0] == first[0] || line[1] != "" {
-		t.Errorf("the line has the offers %q after %s", line, first[0])
+	for name, c := range map[string]struct {
+		fail   func(*world, *Notify)
+		inLine int
+	}{
+		"away": {func(_ *world, n *Notify) {
+			n.Post.Server.Connect = func(context.Context, string, string) (net.Conn, error) { return nil, net.ErrClosed }
+		}, 2},
+		"over its quota": {func(w *world, _ *Notify) { w.box.Set(mailbox.OverQuota) }, 2},
+		"busy":           {func(w *world, _ *Notify) { w.box.Set(mailbox.Throttling) }, 2},
+		"a full mailbox": {func(w *world, _ *Notify) {
+			id := w.list(`select subscriber from subscribers order by created`)[0]
+			to, err := json.Marshal(address{Mail: "full@gala.test"})
+			w.must(err, w.store.ExecTx(`update subscribers set address = $2 where subscriber = $1`,
+				id, w.store.Seal(string(to), "address", id)))
+		}, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			n := w.shop(&crash{})
+			n.Post.Tickets.Catalog.Store = w.store
+			w.openList(n, "gala")
+			n.Post.Server.CloseIdle()
+			c.fail(w, n)
+			w.serve(n, "gala")
+			first := w.list(`update purchases set due = 1 where step = 'cart' returning purchase`)
+			if len(first) != 1 {
+				t.Fatalf("there are %d offers", len(first))
+			}
+			n.Post.Tickets.Sale.Queue().Run(t.Context(), first[0])
+			n.notices().Run(t.Context(), w.list(`update notices set due = 1 returning notice`)[0])
+			w.serve(n, "gala")
+			line := w.list(`select offer from subscribers order by created`)
+			if len(line) != c.inLine || line[0] == first[0] || line[0] == "" {
+				t.Errorf("the line has the offers %q after %s", line, first[0])
+			}
+		})
 	}
 }

@@ -48,7 +48,7 @@ func (x *notice) life() time.Duration {
 	return cmp.Or(lives[x.template], longestLife)
 }
 
-// send sends a notice. It is the queue's only step.
+// send sends a notice, whatever its step.
 func (n *Notify) send(ctx context.Context, t *work.Task) (work.Next, error) {
 	x := &notice{id: t.ID}
 	err := n.Post.Store.QueryRowContext(ctx, `select event, template, purchase, subscriber, created from notices
@@ -62,7 +62,7 @@ func (n *Notify) send(ctx context.Context, t *work.Task) (work.Next, error) {
 	switch {
 	case errors.Is(err, errStale), errors.Is(err, post.ErrTooEarly):
 		return work.Next{Wait: shortestPause}, nil
-	case errors.Is(err, errNeedless) && x.template == newsOffer && t.Tries == 0: // its person stays in line: see tidyLine
+	case errors.Is(err, errNeedless) && x.template == newsOffer && t.Step != stepResend: // its person stays in line
 		return work.Next{Step: work.Failed, Write: store.Statement(`delete from notices where notice = $1`, x.id)}, nil
 	case errors.Is(err, errNeedless), errors.Is(err, post.ErrTold), errors.Is(err, sql.ErrNoRows): // as after an erasure
 		return work.Next{Step: work.Failed}, nil
@@ -76,6 +76,10 @@ func (n *Notify) send(ctx context.Context, t *work.Task) (work.Next, error) {
 	})
 	if errors.Is(err, errNeedless) {
 		return work.Next{Step: work.Failed}, nil
+	}
+	f, failed := t.Found.(*post.Failure)
+	if failed && f.IsAboutMailbox() && x.template == newsOffer && next.Step == "" && t.Step != stepResend {
+		next.Step = stepResend
 	}
 	return next, err
 }

@@ -91,6 +91,7 @@ func identify(m *mail.Msg, id string) {
 
 // Deliver sends a mail to an address, as the step of a task. It calls write unless the server takes no mails at
 // present, and returns what follows from the server's answer. The task stays claimed while write or the server is slow.
+// It leaves a *Failure in t.Found.
 func (p *Post) Deliver(
 	ctx context.Context, t *work.Task, id, address string, write func(context.Context) (*mail.Msg, error),
 ) (work.Next, error) {
@@ -121,6 +122,7 @@ func (p *Post) Deliver(
 		p.count(taken)
 		return work.Next{Step: work.Done, Write: p.forgetRefusal(address)}, nil
 	}
+	t.Found = f
 	p.count(f.Kind)
 	p.Log.Warn("the mail server did not take a mail", "mail", id, "kind", f.Kind, "tries", t.Tries, "error", f)
 	if f.Kind == Unavailable { // the mail waits for as long as that lasts

@@ -39,6 +39,12 @@ func (f *Failure) Error() string {
 
 func (f *Failure) Unwrap() error { return f.Err }
 
+// IsAboutMailbox reports whether the server finds fault with the recipient's mailbox, such as a full one.
+func (f *Failure) IsAboutMailbox() bool {
+	reply, is := errors.AsType[*textproto.Error](f.Err)
+	return is && aboutMailbox.MatchString(reply.Msg)
+}
+
 // code returns the three digits of the server's reply; 0 = there was none.
 func (f *Failure) code() int {
 	if reply, is := errors.AsType[*textproto.Error](f.Err); is {

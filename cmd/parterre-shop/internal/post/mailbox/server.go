@@ -30,6 +30,8 @@ const (
 	OverQuota
 	// Suspicious refuses each text as spam, with 554 5.7.1 (RFC 3463, 3.8).
 	Suspicious
+	// Throttling puts each recipient off with 451 4.7.0, as a relay does that limits its rate (RFC 3463, 3.8).
+	Throttling
 )
 
 // Set begins a trouble, or ends it.
@@ -135,6 +137,8 @@ func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
 	switch {
 	case s.box.has(NoRelay):
 		return reply(554, 7, 1, "<"+to+">: Relay access denied")
+	case s.box.has(Throttling):
+		return reply(451, 7, 0, "Try again later")
 	case !s.hasUTF8 && utf8.RuneCountInString(to) != len(to): // RFC 6531, 3.5
 		return reply(553, 6, 7, "Non-ASCII addresses are not permitted")
 	case !strings.Contains(domain, "."): // RFC 5321, 2.3.5
