@@ -165,6 +165,29 @@ func TestABallotKeepsPlacesAndPrices(t *testing.T) {
 	}
 }
 
+// The database is from a backup, and nothing was sold since. But staff have ended an offer.
+func TestRecoverEndsAStaleOfferWithNothingToRepair(t *testing.T) {
+	h, ctx := openBallotHouse(t, "blue-hour"), t.Context()
+	h.putHalls()
+	b := h.open()
+	succeeds(t, h.enter(b, "Dora Fan", "dora@buyer.test", 2))
+	h.reach(b.Closes, ballot.Review)
+	h.reach(b.Draws, ballot.Drawn)
+	h.mail(t, "dora@buyer.test", offerSubject)
+	var offer, hold string
+	succeeds(t, h.db.QueryRow(`select purchase, hold from purchases`).Scan(&offer, &hold))
+	succeeds(t, h.core.Release(ctx, h.event, hold))
+
+	var out strings.Builder
+	c := &recovering{settings: newSettings(h.log), isConfirmed: true, out: &out}
+	c.database, c.keys, c.core, c.provider = h.database, h.keys, h.config.core, h.provider
+	c.url, c.from, c.zone = h.url, h.from, h.zone
+	if succeeds(t, c.recover(ctx)); !strings.Contains(out.String(), nothingToRecover) {
+		t.Fatal(&out)
+	}
+	h.becomes(t, 1, `select count(*) from purchases where purchase = $1 and reason = $2`, offer, sale.ReasonOfferEnded)
+}
+
 // tokensBeside returns the tokens of a page's seat map, of an embedded one, and of another shop, by their buyers.
 func (h *ballotHouse) tokensBeside(page *buyer) map[string]string {
 	var embedded struct {

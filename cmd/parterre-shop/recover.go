@@ -102,7 +102,13 @@ func (c *recovering) recover(ctx context.Context) error {
 	}
 	if !r.IsNeeded() {
 		fmt.Fprintln(c.out, nothingToRecover)
-		return c.endSignIns(ctx, db)
+		if err := c.endSignIns(ctx, db); err != nil || !c.isConfirmed || c.isCurrent {
+			return err
+		}
+		if err := r.CheckCarts(ctx); err != nil {
+			return fmt.Errorf("%w. The open carts are not checked: run the same command again", err)
+		}
+		return nil
 	}
 	c.printPlan(r)
 	if err := c.obstacle(ctx, r); !c.isConfirmed {

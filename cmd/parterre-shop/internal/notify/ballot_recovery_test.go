@@ -2,8 +2,10 @@ package notify
 
 import (
 	"testing"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -59,7 +61,8 @@ func TestARecoveredEntryBuysOnce(t *testing.T) {
 		"its restored purchase fails": func(l *lottery) {
 			first := l.pay(1, fake.Good).offer(1)
 			l.must(l.core.Release(l.t.Context(), first.Event, first.Hold))
-			l.loseOffers().recover().becomes("offered").pay(1, fake.Good)
+			l.loseOffers().recover().run(l.Post.Tickets.Sale.Queue(), "true") // before the line is made again
+			l.becomes("offered").pay(1, fake.Good)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -70,4 +73,43 @@ func TestARecoveredEntryBuysOnce(t *testing.T) {
 			l.expect("the entry of the next record", l.offer(1).Request.Entry, l.ids[1])
 		})
 	}
+}
+
+// A hold that a recovery finds gone, or takes away, must not count as a refused payment. Only the second refusal costs the
+// turn, so the entry has had one.
+func TestAnOlderClusterCostsNoTurn(t *testing.T) {
+	for name, lose := range map[string]func(*lottery, *sale.Purchase){
+		"it lacks the hold": func(l *lottery, p *sale.Purchase) {
+			l.must(l.core.Release(l.t.Context(), p.Event, p.Hold))
+		},
+		"it lacks a hold that is being paid": func(l *lottery, p *sale.Purchase) {
+			l.pay(1, fake.Good).must(l.core.Release(l.t.Context(), p.Event, p.Hold))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newWorld(t).show("older", 1).enter(1, 1).draw().becomes("offered in")
+			lost := l.pay(1, fake.Stolen).becomes("offered in").offer(1)
+			lose(l, lost)
+			l.must(l.store.ExecTx(`insert into positions (partition_number, position) values (0, '999999')`))
+			l.expect("the shop's check", l.Post.Tickets.Sale.CheckHistory(t.Context()), sale.ErrOlderCluster)
+
+			l.recover().becomes("offered in")
+			l.expect("its end", l.list(`select step || ' ' || reason || ' ' || captured from purchases where purchase = $1`,
+				lost.ID), []string{"failed " + sale.ReasonOfferEnded + " 0"})
+			l.pay(1, fake.Good).becomes("bought in")
+		})
+	}
+}
+
+// The person has paid in time, so the purchase takes the seats of its expired hold again.
+func TestARecoveryLetsAPaidOfferOutliveItsHold(t *testing.T) {
+	l := newWorld(t).show("late", 1).enter(1, 1).draw().becomes("offered in").pay(1, fake.Good)
+	paid := l.offer(1)
+	_, err := l.core.ExtendOverriding(t.Context(), paid.Event, paid.Hold, 1)
+	for ; err == nil; time.Sleep(50 * time.Millisecond) {
+		_, err = l.core.GetHold(t.Context(), paid.Event, paid.Hold)
+	}
+	l.expect("the hold", client.CodeOf(err), client.CodeHoldExpired)
+	l.recover().run(l.Post.Tickets.Sale.Queue(), "true")
+	l.expect("what it has bought", l.becomes("bought in").entry(1).Offer, paid.ID)
 }

@@ -50,23 +50,35 @@ func (s *Sale) endEntry(tx *sql.Tx, p *Purchase, soldAt int64) error {
 	return s.EndEntry(tx, p.Request.Entry, p.ID)
 }
 
-// endStaleOffers ends the unpaid offers whose holds are gone. Their people stay in line, even those who have declined.
-// It runs after readPayments has found the paid ones, and before repairCluster restarts all carts.
+// endStaleOffers ends the unsold offers whose holds are gone. Their people stay in line, even those who have declined.
+// It runs after readPayments has found the paid ones and repairCluster has released holds, and before rejoinCluster.
 func (r *Recovery) endStaleOffers(ctx context.Context) error {
 	for event := range r.events {
-		open, err := store.All(r.sale.Store.Rows(ctx, `select p.purchase, p.hold from subscribers s
-			join purchases p on p.purchase = s.offer where s.event = $1 and s.offer != '' and p.step = $2`, event, Cart),
-			func(p *Purchase) []any { return []any{&p.ID, &p.Hold} })
+		open, err := store.All(r.sale.Store.Rows(ctx, `select p.purchase, p.hold, p.step from subscribers s
+			join purchases p on p.purchase = s.offer where s.event = $1 and s.offer != '' and p.hold != ''`, event),
+			func(p *Purchase) []any { return []any{&p.ID, &p.Hold, &p.Step} })
 		for i := 0; i < len(open) && err == nil; i++ {
-			if _, err = r.sale.Core.GetHold(ctx, event, open[i].Hold); refused(err) {
-				err = r.sale.Store.Tx(store.InOrder(open[i].restart(Undo), open[i].set(`reason = $2`, ReasonOfferEnded)))
-			}
+			err = r.endIfStale(ctx, event, &open[i])
 		}
 		if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (r *Recovery) endIfStale(ctx context.Context, event string, p *Purchase) error {
+	if !p.isBeforeConfirm() {
+		return nil
+	}
+	_, err := r.sale.Core.GetHold(ctx, event, p.Hold)
+	switch {
+	case !refused(err):
+		return err
+	case p.Step == Pay && client.CodeOf(err) == client.CodeHoldExpired: // a payment in time takes the places again
+		return nil
+	}
+	return r.sale.Store.Tx(store.InOrder(p.restart(Undo), p.set(`reason = $2`, ReasonOfferEnded)))
 }
 
 // DeleteUnmadeOffer deletes the purchase of an offer that has failed before it had places. No person has seen it.

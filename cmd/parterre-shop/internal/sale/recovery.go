@@ -121,12 +121,17 @@ func (r *Recovery) CarryOut(ctx context.Context) error {
 	if err := r.sale.Store.Tx(r.begin); err != nil {
 		return err
 	}
-	err := inTurn(ctx, r.restorePurchases, r.restoreMoney, r.countInvoices, r.readPayments, r.endStaleOffers,
-		r.repairCluster)
+	err := inTurn(ctx, r.restorePurchases, r.restoreMoney, r.countInvoices, r.readPayments, r.repairCluster,
+		r.endStaleOffers, r.rejoinCluster)
 	if err != nil {
 		return err
 	}
 	return r.sale.Store.ExecTx(`update shop set recovering = 0`)
+}
+
+// CheckCarts is for a recovery that is not needed. A backup's carts may still have been paid since, or its offers ended.
+func (r *Recovery) CheckCarts(ctx context.Context) error {
+	return inTurn(ctx, r.readPayments, r.endStaleOffers)
 }
 
 func inTurn(ctx context.Context, steps ...func(context.Context) error) error {

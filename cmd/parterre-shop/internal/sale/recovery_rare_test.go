@@ -1,6 +1,7 @@
 package sale_test
 
 import (
+	"database/sql"
 	"errors"
 	"fmt"
 	"net/http"
@@ -14,6 +15,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -360,4 +362,33 @@ func TestALostLineThatASecondRestoreBringsBackIsVoid(t *testing.T) {
 	if d.has(c.settles(), 1, 11450, 3600, ""); d.isValid(second) {
 		t.Error("the refunded ticket is valid")
 	}
+}
+
+// The restored area is full, so the repair releases all holds there to sell a lost ticket again.
+func TestAnOfferWhoseHoldTheRepairTakesCostsNoTurn(t *testing.T) {
+	d, ctx := newDisaster(t), t.Context()
+	offer, lost := withLines("offer", cardsOf("0", 1)), cardsOf("0", 1)
+	offer.Request.KeepUntil, offer.Lines[0].Event, lost.Event = time.Now().Add(time.Hour).UnixMilli(), "club", "club"
+	_, err := d.s.Core.PutChart(ctx, "club",
+		client.Drawing(`{"categories": [{"key": "1"}], "areas": [{"key": "Parking", "category": "1", "capacity": 2}]}`))
+	_, failed := d.s.Core.PutEvent(ctx, "club",
+		client.Settings{Chart: "club", Currency: "CHF", Prices: map[string]int64{"1": 5000}, State: "on_sale"})
+	must(t, err, failed, d.s.Offer(ctx, offer, func(tx *sql.Tx) (bool, error) {
+		return store.Insert(tx, `insert into subscribers (subscriber, topic, event, language, created, address, address_hash,
+			confirmed, offer) values ('first', 'seats', 'club', 'en', 1, $1, $1, 1, 'offer')`, []byte("first"))
+	}))
+	other, err := d.s.Core.Hold(ctx, "club", client.HoldRequest{Buyer: "other", Selection: client.Selection{Areas: lost.Areas}})
+	must(t, err)
+	d.backUpCluster()
+	must(t, d.s.Core.Release(ctx, "club", other.Hold))
+	c := d.buys("lost", lost)
+	d.storm().copy()
+	d.reads(sale.Cart, `select step from purchases where purchase = 'offer'`)
+	d.restoreCluster()
+	r, err := d.s.PlanRecovery(ctx) // d.recover would hide the fault, since it repeats the recovery
+	must(t, err)
+	if must(t, r.CarryOut(ctx)); r.LostTickets != 1 || !d.isValid(d.ticketsOf(t, d.finish(t, c.id).ID)[0]) {
+		t.Errorf("the lost ticket is not sold again: %+v", r)
+	}
+	d.reads(sale.ReasonOfferEnded, `select reason from purchases where purchase = 'offer'`)
 }
