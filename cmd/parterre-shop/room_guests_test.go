@@ -160,7 +160,7 @@ func TestInvitedPeopleHaveOnePlaceEachAndCanPay(t *testing.T) {
 	comesTrue(t, "the link leads to the public line", func() bool { return newBuyer(t).get(bens).at.Fragment == "" })
 }
 
-func TestAnEventWithABallotGetsNoWaitingRoom(t *testing.T) {
+func TestAnEventWithABallotGetsNoWaitingRoomOrEarlyDate(t *testing.T) {
 	s, now := open(t), time.Now()
 	_, err := s.core.PutEvent(t.Context(), "drawn", client.Settings{
 		Chart: "hall", StartsAt: new(now.AddDate(0, 1, 0)), Currency: "CHF", Prices: map[string]int64{"1": 5000},
@@ -173,4 +173,20 @@ func TestAnEventWithABallotGetsNoWaitingRoom(t *testing.T) {
 	o.press("Save the ballot")
 	o.open("/staff/events/drawn/room")
 	o.pressRefused("Open a waiting room", http.StatusUnprocessableEntity, "needs no waiting room")
+
+	_, err = s.core.PutRoom(t.Context(), "drawn", client.RoomSettings{Mode: "open", MaxInside: 500})
+	succeeds(t, err)
+	o.open("/staff/events/drawn/room")
+	o.fill("Who comes in first", "In the order of arrival")
+	o.pressRefused("Change the waiting room", http.StatusUnprocessableEntity, "needs no waiting room")
+
+	begins := func(days int) {
+		o.open("/staff/events/drawn/times")
+		set(o.field("Begins"), "value", now.AddDate(0, 0, days).Format(time.DateOnly)+"T12:00")
+	}
+	begins(5)
+	o.pressRefused("Save the times", http.StatusUnprocessableEntity, "at least 3 days before the first date")
+	begins(6)
+	o.press("Save the times")
+	o.says("are saved")
 }

@@ -29,7 +29,10 @@ const (
 	mostOfferHours = 24
 )
 
-var errChanged = words.NewText("The ballot has just changed. Load the page again.").At("")
+var (
+	errChanged = words.NewText("The ballot has just changed. Load the page again.").At("")
+	tooLate    = words.NewText("The draw must be at least 3 days before the first date.")
+)
 
 // Save creates or changes the ballot of an event's show. Until the closing it adds the show's coming dates that have no
 // ballot. may reports whether the caller may change an event; nil = all.
@@ -128,11 +131,23 @@ func (to *Settings) check(dates []*catalog.Event) error {
 	case to.Draws.Sub(to.Closes) < leastReview:
 		return words.NewText("The draw must be at least 2 hours after the closing.").At("draws")
 	case dates[0].StartsAt == nil || dates[0].StartsAt.Sub(to.Draws) < leastSale:
-		return words.NewText("The draw must be at least 3 days before the first date.").At("draws")
+		return tooLate.At("draws")
 	case to.OfferHours < 1 || to.OfferHours > mostOfferHours:
 		return words.NewText("An offer must last 1 to 24 hours.").At("offer_hours")
 	}
 	return nil
+}
+
+// CheckStart refuses to move an event so close to its ballot's draw that the seats would open to everybody first.
+func (s *Ballots) CheckStart(ctx context.Context, event string, to *time.Time) error {
+	if to == nil || to.IsZero() {
+		return nil
+	}
+	b, err := s.Of(ctx, event)
+	if err == nil && b != nil && b.Phase != Drawn && to.Sub(b.Draws) < leastSale {
+		return tooLate.At("starts_at")
+	}
+	return err
 }
 
 // checkChange refuses settings that a ballot cannot take any more.

@@ -69,7 +69,7 @@ func setRoom(v *desk.Visit, e *catalog.Event) error {
 	if err != nil {
 		return err
 	}
-	if room == nil && e.HasBallot {
+	if e.HasBallot && (room == nil || v.R.FormValue("mode") != "open") {
 		return desk.InvalidAt("mode", "A ballot sells this event, so it needs no waiting room.")
 	}
 	wanted, err := roomSettings(v, cmp.Or(room, &client.Room{}))

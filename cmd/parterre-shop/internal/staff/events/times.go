@@ -67,6 +67,9 @@ func setTimes(v *desk.Visit, e *catalog.Event) error {
 	if err := checkOpenings(&settings, &e.Event); err != nil {
 		return err
 	}
+	if err := v.Ballots.CheckStart(v.R.Context(), e.Key(), settings.StartsAt); err != nil {
+		return err
+	}
 	if isNewDate {
 		page := &postponedPage{Event: e, Was: was, To: settings, NewZone: times.ZoneName(), IsForLater: isForLater(v)}
 		page.Deadline = ownDeadline(v, returnsUntil)
