@@ -232,11 +232,11 @@ func TestABallotForMembersOpensFillsAndLosesItsDates(t *testing.T) {
 	olga.says("Entries that count")
 	olga.press("Save the ballot")
 	for _, name := range []string{"mia", "ben"} {
-		b.get(form).says("is for members").send("Enter the ballot", wishOf(name, name+"@buyer.test", "cats-2"))
+		b.get(form).says("is for members. Please enter").send("Enter the ballot", wishOf(name, name+"@buyer.test", "cats-2"))
 	}
 	mia, ben := l.entryOf(t, "mia@buyer.test"), l.entryOf(t, "ben@buyer.test")
 	confirm := url.Values{"do": {"confirm"}}
-	ben.isRefused(ben.at.String(), confirm, http.StatusConflict, "is for members")
+	ben.isRefused(ben.at.String(), confirm, http.StatusConflict, "is for members. Withdraw this entry")
 	mia.send("Confirm my", url.Values{}).says("You are in the draw")
 
 	succeeds(t, books.ExecTx(`update ballots set count = 1000000`))

@@ -32,6 +32,11 @@ var entryTexts = table{
 		"Von Ihrem Anschluss kamen zu viele Anmeldungen. Bitte versuchen Sie es in zehn Minuten noch einmal.",
 		"Trop d’inscriptions proviennent de votre connexion. Veuillez réessayer dans dix minutes.",
 	},
+	"entry_for_members": {
+		"This ballot is for members. Please enter with the email address of your membership.",
+		"Diese Verlosung ist für Mitglieder. Bitte melden Sie sich mit der E-Mail-Adresse Ihrer Mitgliedschaft an.",
+		"Ce tirage au sort est réservé aux membres. Veuillez vous inscrire avec l’adresse e-mail de votre adhésion.",
+	},
 	"entry_no_member": {
 		"This ballot is for members. Withdraw this entry, and enter with the email address of your membership.",
 		"Diese Verlosung ist für Mitglieder. Ziehen Sie diese Anmeldung zurück, und melden Sie sich mit der " +
