@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -102,13 +103,7 @@ func (c *recovering) recover(ctx context.Context) error {
 	}
 	if !r.IsNeeded() {
 		fmt.Fprintln(c.out, nothingToRecover)
-		if err := c.endSignIns(ctx, db); err != nil || !c.isConfirmed || c.isCurrent {
-			return err
-		}
-		if err := r.CheckCarts(ctx); err != nil {
-			return fmt.Errorf("%w. The open carts are not checked: run the same command again", err)
-		}
-		return nil
+		return cmp.Or(c.endSignIns(ctx, db), c.checkCarts(ctx, r))
 	}
 	c.printPlan(r)
 	if err := c.obstacle(ctx, r); !c.isConfirmed {
@@ -130,6 +125,21 @@ func (c *recovering) recover(ctx context.Context) error {
 	fmt.Fprintf(c.out, "Done. Back the database up, and start the shops. Items for staff under Finance, Open items: %d.\n",
 		open[sale.CaseRestored]+open[sale.CaseUnknown])
 	return err
+}
+
+// checkCarts brings the open carts of a backup up to date, if the operator has said --yes.
+func (c *recovering) checkCarts(ctx context.Context, r *sale.Recovery) error {
+	switch {
+	case c.isCurrent:
+	case !c.isConfirmed:
+		fmt.Fprintln(c.out, "After a restore, add --yes all the same: it checks open carts, offers and payments.")
+	default:
+		if err := r.CheckCarts(ctx); err != nil {
+			return fmt.Errorf("%w. Open carts are not checked yet: run the same command again", err)
+		}
+		fmt.Fprintln(c.out, "Open carts, offers and payments are checked. See Finance, Open items.")
+	}
+	return nil
 }
 
 // obstacle returns what the operator has yet to say or to change.

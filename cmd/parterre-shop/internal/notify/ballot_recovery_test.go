@@ -85,6 +85,10 @@ func TestAnOlderClusterCostsNoTurn(t *testing.T) {
 		"it lacks a hold that is being paid": func(l *lottery, p *sale.Purchase) {
 			l.pay(1, fake.Good).must(l.core.Release(l.t.Context(), p.Event, p.Hold))
 		},
+		"it lacks an order that is being settled": func(l *lottery, p *sale.Purchase) {
+			l.pay(1, fake.Good).must(l.core.Release(l.t.Context(), p.Event, p.Hold),
+				l.store.ExecTx(`update purchases set step = $2 where purchase = $1`, p.ID, sale.Settle))
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newWorld(t).show("older", 1).enter(1, 1).draw().becomes("offered in")

@@ -51,11 +51,12 @@ func (s *Sale) endEntry(tx *sql.Tx, p *Purchase, soldAt int64) error {
 }
 
 // endStaleOffers ends the unsold offers whose holds are gone. Their people stay in line, even those who have declined.
-// It runs after readPayments has found the paid ones and repairCluster has released holds, and before rejoinCluster.
+// It runs after readPayments has found the paid ones, and after repairCluster, which may release holds.
 func (r *Recovery) endStaleOffers(ctx context.Context) error {
 	for event := range r.events {
 		open, err := store.All(r.sale.Store.Rows(ctx, `select p.purchase, p.hold, p.step from subscribers s
-			join purchases p on p.purchase = s.offer where s.event = $1 and s.offer != '' and p.hold != ''`, event),
+			join purchases p on p.purchase = s.offer where s.event = $1 and s.offer != '' and p.hold != ''
+			and p.reason = '' and p.sold_at = 0`, event),
 			func(p *Purchase) []any { return []any{&p.ID, &p.Hold, &p.Step} })
 		for i := 0; i < len(open) && err == nil; i++ {
 			err = r.endIfStale(ctx, event, &open[i])
@@ -68,14 +69,15 @@ func (r *Recovery) endStaleOffers(ctx context.Context) error {
 }
 
 func (r *Recovery) endIfStale(ctx context.Context, event string, p *Purchase) error {
-	if !p.isBeforeConfirm() {
+	mayBePaid := p.Step == Pay || p.Step == Arriving || p.Step == Confirm
+	if !mayBePaid && !p.isBeforeConfirm() {
 		return nil
 	}
 	_, err := r.sale.Core.GetHold(ctx, event, p.Hold)
 	switch {
 	case !refused(err):
 		return err
-	case p.Step == Pay && client.CodeOf(err) == client.CodeHoldExpired: // a payment in time takes the places again
+	case mayBePaid && client.CodeOf(err) == client.CodeHoldExpired: // a payment in time takes the places again
 		return nil
 	}
 	return r.sale.Store.Tx(store.InOrder(p.restart(Undo), p.set(`reason = $2`, ReasonOfferEnded)))

@@ -216,7 +216,13 @@ func (r *Recovery) repairCluster(ctx context.Context) error {
 	for i := 0; i < len(r.deleted) && err == nil; i++ {
 		err = s.Store.Tx(func(tx *sql.Tx) error { return salesdb.ForgetEvent(ctx, tx, r.deleted[i]) })
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	// A purchase under way may have lost its holds or orders. A cart is read again, and a sale is confirmed again.
+	return s.Store.ExecTx(`update purchases set doubted = case doubted when 0 then $1 else doubted end, due = $2, busy = 0,
+		version = version + 1, step = case when step = $3 then $4 when step in ($5, $6) and reason = '' then $7 else step end
+		where due is not null and sold_at = 0 and payer = ''`, r.began, work.Now(), Cart, Hold, Settle, ClaimOld, Confirm)
 }
 
 // rejoinCluster lets the database follow the repaired cluster. It comes last, so that an interrupted recovery finds the
@@ -225,15 +231,7 @@ func (r *Recovery) rejoinCluster(ctx context.Context) error {
 	if !r.IsClusterOlder {
 		return nil
 	}
-	s := r.sale
-	// A purchase under way may have lost its holds or orders. A cart is read again, and a sale is confirmed again.
-	err := s.Store.ExecTx(`update purchases set doubted = case doubted when 0 then $1 else doubted end, due = $2, busy = 0,
-		version = version + 1, step = case when step = $3 then $4 when step in ($5, $6) and reason = '' then $7 else step end
-		where due is not null and sold_at = 0 and payer = ''`, r.began, work.Now(), Cart, Hold, Settle, ClaimOld, Confirm)
-	if err != nil {
-		return err
-	}
-	return s.copier(s.Inspect).Rejoin(ctx)
+	return r.sale.copier(r.sale.Inspect).Rejoin(ctx)
 }
 
 // repairEvent repairs the orders of an event. An order may need a seat that another gives up, so those that are refused
