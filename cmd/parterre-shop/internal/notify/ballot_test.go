@@ -345,12 +345,12 @@ func (w *world) lostHoldCostsNoRank() {
 
 func (w *world) busyMailServerCostsNoRank() {
 	w.box.Set(mailbox.Throttling)
+	defer w.box.Set(mailbox.None)
 	l := w.show("busy", 1).enter(1, 1).draw().becomes("offered in")
-	for range 3 {
+	for range mostUnsent {
 		l.letPass(1).becomes("offered in")
 	}
-	w.box.Set(mailbox.None)
-	l.becomes("offered in").letPass(1).becomes("left offered")
+	l.letPass(1).becomes("left offered") // or one address could keep the seat for good
 }
 
 func (w *world) laterPlacesAreKept() {

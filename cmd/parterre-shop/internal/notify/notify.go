@@ -40,8 +40,7 @@ const (
 	stepWatch = "watch"
 	// stepResold marks an event that was sold again while its row said that it is cancelled.
 	stepResold = "resold"
-	// stepResend marks an offer that the person's own mailbox has put off. It counts as mailed, or a full mailbox would
-	// keep seats for good.
+	// stepResend marks an offer whose mail is put off, but counts as sent: see notice.countsAsSent.
 	stepResend = "resend"
 )
 

@@ -2,8 +2,8 @@ package notify
 
 import (
 	"context"
-	"encoding/json"
 	"database/sql"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"net"

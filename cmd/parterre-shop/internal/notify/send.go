@@ -33,6 +33,16 @@ type notice struct {
 	tickets []ticket.Ticket
 
 	declineText string // of an offer
+	unsent      int    // of the subscriber
+}
+
+// mostUnsent is how many offers of a person may end with their mail put off, and cost no turn.
+const mostUnsent = 3
+
+// countsAsSent reports whether an offer costs the turn, although its mail has failed. Otherwise an address that never
+// takes mail would keep seats for good.
+func (x *notice) countsAsSent(f *post.Failure) bool {
+	return f.IsAboutMailbox() || x.unsent >= mostUnsent && f.Kind != post.Unavailable
 }
 
 // lives are the times after which notices expire. Other notices are sent however late they are. A request to confirm
@@ -63,7 +73,10 @@ func (n *Notify) send(ctx context.Context, t *work.Task) (work.Next, error) {
 	case errors.Is(err, errStale), errors.Is(err, post.ErrTooEarly):
 		return work.Next{Wait: shortestPause}, nil
 	case errors.Is(err, errNeedless) && x.template == newsOffer && t.Step != stepResend: // its person stays in line
-		return work.Next{Step: work.Failed, Write: store.Statement(`delete from notices where notice = $1`, x.id)}, nil
+		return work.Next{Step: work.Failed, Write: store.InOrder(
+			store.Statement(`delete from notices where notice = $1`, x.id),
+			store.Statement(`update subscribers set unsent = unsent + $2 where subscriber = $1`, x.subscriber, min(t.Tries, 1)),
+		)}, nil
 	case errors.Is(err, errNeedless), errors.Is(err, post.ErrTold), errors.Is(err, sql.ErrNoRows): // as after an erasure
 		return work.Next{Step: work.Failed}, nil
 	case err != nil:
@@ -78,7 +91,7 @@ func (n *Notify) send(ctx context.Context, t *work.Task) (work.Next, error) {
 		return work.Next{Step: work.Failed}, nil
 	}
 	f, failed := t.Found.(*post.Failure)
-	if failed && f.IsAboutMailbox() && x.template == newsOffer && next.Step == "" && t.Step != stepResend {
+	if failed && x.countsAsSent(f) && x.template == newsOffer && next.Step == "" && t.Step != stepResend {
 		next.Step = stepResend
 	}
 	return next, err
@@ -98,7 +111,7 @@ func (n *Notify) prepare(ctx context.Context, x *notice) (err error) {
 		if err != nil {
 			return err
 		}
-		x.to, lang = s.to, s.Language
+		x.to, x.unsent, lang = s.to, s.unsent, s.Language
 	}
 	if x.of, err = n.Post.Tickets.Catalog.Event(ctx, x.event); client.CodeOf(err) == client.CodeUnknownEvent {
 		return errNeedless

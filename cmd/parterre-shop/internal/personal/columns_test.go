@@ -81,7 +81,7 @@ var harmless = map[string]string{
 	"staff_sessions": "session until is_first_run",
 	"stewards":       "secret is_code event since until",
 	"subscribers": "topic event purchase language created confirmed told lane place quantity category offer " +
-		"wheelchairs accepts rank entry",
+		"wheelchairs accepts rank entry unsent",
 	"ballots": queue + "ballot opens closes draws offer_hours members_only count closed_at beacon_round " +
 		"earlier_rounds signature lined ranks_told",
 	"ballot_dates": "event ballot begins cancelled told",
