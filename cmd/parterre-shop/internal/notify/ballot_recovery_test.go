@@ -117,3 +117,28 @@ func TestARecoveryLetsAPaidOfferOutliveItsHold(t *testing.T) {
 	l.recover().run(l.Post.Tickets.Sale.Queue(), "true")
 	l.expect("what it has bought", l.becomes("bought in").entry(1).Offer, paid.ID)
 }
+
+// The money of a lost offer waits for staff. The line does not, and its person is still the first.
+func TestALostOfferWhoseMoneyWasTakenHoldsUpNoLine(t *testing.T) {
+	l, ctx := newWorld(t).show("taken", 2).enter(1).draw(), t.Context()
+	shop := l.Post.Tickets.Sale
+	l.must(l.Subscribe(ctx, &Subscriber{Event: l.dates[0], Language: "en", Mail: "x@taken.test"}),
+		l.store.ExecTx(`update subscribers set confirmed = 1`))
+	l.becomes("offered").becomes("offered")
+	for _, id := range l.list(`select offer from subscribers`) {
+		l.must(shop.Checkout(ctx, id, sale.Person{Name: "Fan", Mail: "1@taken.test"}))
+		p, err := shop.Find(ctx, id)
+		l.must(err)
+		l.expect("it is paid", l.bank.Pay(p.Payment, fake.Good), true)
+		money, err := shop.Pay.Read(ctx, p.Payment)
+		l.must(err)
+		_, err = shop.Pay.Capture(ctx, id, money, money.Amount)
+		l.must(err, l.core.Release(ctx, p.Event, p.Hold),
+			l.store.ExecTx(`update purchases set step = $2 where purchase = $1`, id, sale.Settle))
+	}
+	l.must(l.store.ExecTx(`insert into positions (partition_number, position) values (0, '999999')`))
+	l.expect("the shop's check", shop.CheckHistory(ctx), sale.ErrOlderCluster)
+
+	l.recover().becomes("offered").becomes("offered")
+	l.expect("offers", l.list(`select step from purchases order by step`), "[cart cart settle settle]")
+}

@@ -242,6 +242,9 @@ func TestABallotSellsByRank(t *testing.T) {
 		"nor does it during a payment":               w.cancelledWhilePaying,
 		"a lost hold costs no rank":                  w.lostHoldCostsNoRank,
 		"nor does a busy mail server":                w.busyMailServerCostsNoRank,
+		"nor does a late mail":                       w.lateMailCostsNoRank,
+		"nor does an outage of the shop":             w.outageCostsNoRank,
+		"a sale that ends too early opens no places": w.closedSaleKeepsPlaces,
 		"places that open later are kept":            w.laterPlacesAreKept,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -347,10 +350,49 @@ func (w *world) busyMailServerCostsNoRank() {
 	w.box.Set(mailbox.Throttling)
 	defer w.box.Set(mailbox.None)
 	l := w.show("busy", 1).enter(1, 1).draw().becomes("offered in")
-	for range mostUnsent {
+	for _, hours := range []int{1, 1, 1, 1, 23, 21} {
+		w.must(w.store.ExecTx(`update notices set created = created - $1 where event = 'busy-0'`, hours*3600_000))
 		l.letPass(1).becomes("offered in")
 	}
 	l.letPass(1).becomes("left offered") // or one address could keep the seat for good
+}
+
+func (w *world) lateMailCostsNoRank() {
+	w.box.Set(mailbox.Throttling)
+	l := w.show("slow", 1).enter(1, 1).draw().becomes("offered in")
+	first := l.offer(1).ID
+	w.must(w.store.ExecTx(`update purchases set created = 2 * created - pay_until where purchase = $1`, first))
+	w.box.Set(mailbox.None)
+	l.expect("it has a new offer", l.becomes("offered in").offer(1).ID != first, true)
+	l.expect("mails", slices.Sorted(slices.Values(l.becomes("offered in").mailed())), "[1:offer 2:rank]")
+	l.letPass(1).becomes("left offered")
+}
+
+func (w *world) outageCostsNoRank() {
+	l := w.show("down", 1).enter(1, 1).draw().becomes("offered in")
+	expire := func(ago time.Duration) {
+		p := l.offer(1)
+		w.must(w.core.Release(w.t.Context(), p.Event, p.Hold),
+			w.store.ExecTx(`update purchases set pay_until = $2 where purchase = $1`, p.ID, work.Now()-ago.Milliseconds()))
+		l.lookAtDates(l.Notify) // the line may see the free seat first
+		l.letPass(1)
+	}
+	expire(time.Hour)
+	l.becomes("offered in")
+	expire(time.Second)
+	l.becomes("left offered")
+}
+
+func (w *world) closedSaleKeepsPlaces() {
+	l := w.show("closed", 2).enter(1).becomes("in")
+	for _, days := range []int{-1, 7} {
+		closes := time.Now().AddDate(0, 0, days)
+		_, err := w.core.PatchEvent(w.t.Context(), l.dates[0], client.Settings{SaleClosesAt: &closes})
+		w.must(err)
+		l.expect("open places before the next look", l.places().Free, 0)
+		l.becomes("in")
+	}
+	l.draw().becomes("offered")
 }
 
 func (w *world) laterPlacesAreKept() {

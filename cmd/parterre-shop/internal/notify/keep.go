@@ -71,6 +71,8 @@ func (l *look) runList(ctx context.Context) error {
 	case l.stage != noBallot && !l.event.HasBallot: // it was removed
 		l.setStage(noBallot)
 		l.list, l.next, err = list{}, shortestPause, l.openAllotment(ctx, l.event, catalog.Waiting)
+	case l.stage == ballotKeeps && l.event.HasClosed() && !l.event.IsCancelled() && l.now.Before(listEnds(l.event)):
+		l.until(listEnds(l.event)) // the places stay kept, or they would be on open sale once staff correct the sale's end
 	case !l.list.keeps:
 		err = l.endList(ctx)
 	default:

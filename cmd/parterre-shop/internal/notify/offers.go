@@ -41,7 +41,7 @@ var inLine = ` from subscribers s where s.event = $1 and s.topic = 'seats' and s
 const withOffer = ` from subscribers s join purchases p on p.purchase = s.offer where s.event = $1 and s.offer != ''`
 
 // tidyLine removes the people whose offers were paid or have passed. A person stays in line if the offer got no places,
-// if staff ended it, if the shop could not send its mail, or if the person had not asked for its places.
+// if staff or the shop ended it, if the shop could not send its mail, or if the person had not asked for its places.
 func (l *look) tidyLine(ctx context.Context) error {
 	if l.stage != noBallot {
 		l.until(l.now.Add(listPause))
@@ -49,8 +49,9 @@ func (l *look) tidyLine(ctx context.Context) error {
 			return err
 		}
 	}
-	const over = `select s.offer` + withOffer + ` and s.entry = '' and (p.sold_at > 0 or p.step = 'failed')`
-	ended, err := l.Post.Store.Texts(ctx, over, l.event.Key())
+	const over = `select s.offer` + withOffer + ` and s.entry = ''
+		and (p.sold_at > 0 or p.step = 'failed' or p.step = 'settle' and p.reason = $2)` // its money may wait for staff
+	ended, err := l.Post.Store.Texts(ctx, over, l.event.Key(), sale.ReasonOfferEnded)
 	if err != nil || len(ended) == 0 {
 		return err
 	}
@@ -101,9 +102,10 @@ func (l *look) serveLine(ctx context.Context) error {
 	var isUnderWay bool // an offer is about to take or to return places that are for an earlier person
 	var isEnding bool   // the cluster reports an offer's end before the purchase's last step is written
 	err := l.Post.Store.QueryRowContext(ctx, `select exists (select 1`+inLine+`),
-		exists (select 1`+withOffer+` and (p.hold = '' or p.reason = $2)),
+		exists (select 1`+withOffer+` and (p.hold = '' or p.reason = $2 or p.step = 'cart' and p.pay_until < $3)),
 		exists (select 1`+withOffer+` and p.step in ('confirm', 'settle', 'undo', 'done', 'failed'))`,
-		l.event.Key(), sale.ReasonOfferEnded).Scan(&waits, &isUnderWay, &isEnding)
+		l.event.Key(), sale.ReasonOfferEnded, work.Now()-sale.OutageAfter.Milliseconds()).
+		Scan(&waits, &isUnderWay, &isEnding)
 	if isUnderWay || isEnding {
 		l.next = shortestPause
 	}

@@ -32,17 +32,18 @@ type notice struct {
 	order   *ticket.Order // of the purchase; nil = there is none
 	tickets []ticket.Ticket
 
-	declineText string // of an offer
-	unsent      int    // of the subscriber
+	declineText  string // of an offer
+	unsentMillis int64  // of the subscriber
 }
 
-// mostUnsent is how many offers of a person may end with their mail put off, and cost no turn.
-const mostUnsent = 3
+// longestUnsent is how long the mails of a person's offers may be put off in all, and cost no turn. It outlasts a daily
+// quota, however short the offers are.
+const longestUnsent = 48 * time.Hour
 
 // countsAsSent reports whether an offer costs the turn, although its mail has failed. Otherwise an address that never
 // takes mail would keep seats for good.
 func (x *notice) countsAsSent(f *post.Failure) bool {
-	return f.IsAboutMailbox() || x.unsent >= mostUnsent && f.Kind != post.Unavailable
+	return f.IsAboutMailbox() || x.unsentMillis >= longestUnsent.Milliseconds() && f.Kind != post.Unavailable
 }
 
 // lives are the times after which notices expire. Other notices are sent however late they are. A request to confirm
@@ -69,13 +70,21 @@ func (n *Notify) send(ctx context.Context, t *work.Task) (work.Next, error) {
 	if err == nil && x.template == newsHall && x.order != nil && x.to.Device == nil {
 		err = n.Post.CheckMove(ctx, x.created, x.purchase, x.of)
 	}
+	isUnseenOffer := x.template == newsOffer && t.Step != stepResend
+	if err == nil && isUnseenOffer && x.order.IsHalfOver() { // the next offer has the full time
+		err = cmp.Or(n.Post.Tickets.Sale.EndOffer(ctx, x.purchase), errNeedless)
+	}
 	switch {
 	case errors.Is(err, errStale), errors.Is(err, post.ErrTooEarly):
 		return work.Next{Wait: shortestPause}, nil
-	case errors.Is(err, errNeedless) && x.template == newsOffer && t.Step != stepResend: // its person stays in line
+	case errors.Is(err, errNeedless) && isUnseenOffer: // its person stays in line
+		var putOffMillis int64
+		if t.Tries > 0 {
+			putOffMillis = min(work.Now()-x.created, x.life().Milliseconds())
+		}
 		return work.Next{Step: work.Failed, Write: store.InOrder(
 			store.Statement(`delete from notices where notice = $1`, x.id),
-			store.Statement(`update subscribers set unsent = unsent + $2 where subscriber = $1`, x.subscriber, min(t.Tries, 1)),
+			store.Statement(`update subscribers set unsent = unsent + $2 where subscriber = $1`, x.subscriber, putOffMillis),
 		)}, nil
 	case errors.Is(err, errNeedless), errors.Is(err, post.ErrTold), errors.Is(err, sql.ErrNoRows): // as after an erasure
 		return work.Next{Step: work.Failed}, nil
@@ -91,7 +100,7 @@ func (n *Notify) send(ctx context.Context, t *work.Task) (work.Next, error) {
 		return work.Next{Step: work.Failed}, nil
 	}
 	f, failed := t.Found.(*post.Failure)
-	if failed && x.countsAsSent(f) && x.template == newsOffer && next.Step == "" && t.Step != stepResend {
+	if failed && x.countsAsSent(f) && isUnseenOffer && next.Step == "" {
 		next.Step = stepResend
 	}
 	return next, err
@@ -111,7 +120,7 @@ func (n *Notify) prepare(ctx context.Context, x *notice) (err error) {
 		if err != nil {
 			return err
 		}
-		x.to, x.unsent, lang = s.to, s.unsent, s.Language
+		x.to, x.unsentMillis, lang = s.to, s.unsentMillis, s.Language
 	}
 	if x.of, err = n.Post.Tickets.Catalog.Event(ctx, x.event); client.CodeOf(err) == client.CodeUnknownEvent {
 		return errNeedless

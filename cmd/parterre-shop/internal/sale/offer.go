@@ -10,11 +10,19 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// ReasonOfferEnded says that staff or a recovery have ended an offer. Its buyer keeps the place in line.
+// ReasonOfferEnded says that staff or the shop have ended an offer. Its buyer keeps the place in line.
 const ReasonOfferEnded = "offer_ended"
+
+// OutageAfter is how late the shop may come to the end of an offer. If it is later, it was down, and nobody could pay.
+const OutageAfter = 2 * time.Minute
 
 // IsOffer reports whether the shop has begun the purchase for a person on a waiting list.
 func (p *Purchase) IsOffer() bool { return p.Request.KeepUntil != 0 }
+
+// IsHalfOver reports whether an offer is still a cart after half of its time.
+func (p *Purchase) IsHalfOver() bool {
+	return p.Step == Cart && time.Now().UnixMilli() > (p.Created+p.Request.KeepUntil)/2
+}
 
 // Offer begins a purchase for a person on a waiting list, whose places stay held until Request.KeepUntil. claim runs in
 // the transaction that begins it, and reports whether the person still waits. It sets IsNew.

@@ -69,6 +69,9 @@ func (s *Sale) step(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 	case Take:
 		return s.takeOver(ctx, p)
 	case Cart: // the buyer has not checked out in time
+		if p.IsOffer() && time.Since(time.UnixMilli(p.PayUntil)) > OutageAfter {
+			return p.undo(ReasonOfferEnded), nil
+		}
 		return p.undo(ReasonNotPaid), nil
 	case Edit:
 		return s.edit(ctx, p)

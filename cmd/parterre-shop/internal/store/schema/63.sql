@@ -1,1 +1,1 @@
-alter table subscribers add column unsent bigint not null default 0; -- offers that ended while the mail server put their mail off
+alter table subscribers add column unsent bigint not null default 0; -- milliseconds for which the mails of ended offers were put off
