@@ -75,10 +75,13 @@ func (l *look) keepForBallot(ctx context.Context) error {
 func (n *Notify) CheckOpening(ctx context.Context, event string) error {
 	kept, err := n.Post.Store.Texts(ctx, `select event from watched_events where event = $1 and ballot = $2`,
 		event, ballotKeeps)
-	if len(kept) > 0 {
-		return words.NewText("The ballot keeps these seats until its first offers are out.").At("")
+	if len(kept) == 0 {
+		return err
 	}
-	return err
+	if e, err := n.Post.Tickets.Catalog.Event(ctx, event, client.Strong()); err != nil || e.HasClosed() {
+		return err
+	}
+	return words.NewText("The ballot keeps these seats until its first offers are out.").At("")
 }
 
 // afterDraw puts a ballot's entries in line. Once the first offers are mailed, it tells the others their ranks.

@@ -142,3 +142,15 @@ func TestALostOfferWhoseMoneyWasTakenHoldsUpNoLine(t *testing.T) {
 	l.recover().becomes("offered").becomes("offered")
 	l.expect("offers", l.list(`select step from purchases order by step`), "[cart cart settle settle]")
 }
+
+func TestAnEndedOfferWhoseMoneyIsOnItsWayHoldsUpNoLine(t *testing.T) {
+	l := newWorld(t).show("way", 2).enter(1).draw()
+	l.must(l.Subscribe(t.Context(), &Subscriber{Event: l.dates[0], Language: "en", Mail: "x@way.test"}),
+		l.store.ExecTx(`update subscribers set confirmed = 1`))
+	l.becomes("offered").becomes("offered")
+	l.must(l.EndOffers(t.Context(), l.dates[0]), l.store.ExecTx(`update purchases set step = $1`, sale.Arriving))
+	for range 2 {
+		l.lookAtDates(l.Notify)
+	}
+	l.expect("offers", l.list(`select step from purchases order by step`), "[arriving arriving cart cart]")
+}

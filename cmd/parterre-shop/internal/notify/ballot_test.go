@@ -390,7 +390,7 @@ func (w *world) closedSaleKeepsPlaces() {
 		_, err := w.core.PatchEvent(w.t.Context(), l.dates[0], client.Settings{SaleClosesAt: &closes})
 		w.must(err)
 		l.expect("open places before the next look", l.places().Free, 0)
-		l.becomes("in")
+		l.expect("staff may open them", l.becomes("in").CheckOpening(w.t.Context(), l.dates[0]) == nil, days < 0)
 	}
 	l.draw().becomes("offered")
 }

@@ -91,7 +91,7 @@ func (l *look) offerByRank(ctx context.Context, r *round) (isDone bool, err erro
 // tidyEntries ends the offers of entries that have left or bought, and tells entries how their offers have ended. An
 // entry that stays first does not wait until the provider has given its money back, since the whole line waits for it.
 func (l *look) tidyEntries(ctx context.Context, event string) error {
-	const isOver = `(p.sold_at > 0 or p.step = 'failed' or p.step = 'settle' and ` + staysFirst + `)`
+	const isOver = `(p.sold_at > 0 or p.step = 'failed' or p.step in ('settle', 'arriving') and ` + staysFirst + `)`
 	type ended struct {
 		id, entry, offer  string
 		to                ballot.State

@@ -39,9 +39,11 @@ func listEnds(e *catalog.Event) time.Time {
 	return e.StartsAt.Add(-OpenBefore)
 }
 
+func isListOver(e *catalog.Event) bool { return e.StartsAt != nil && !time.Now().Before(listEnds(e)) }
+
 // HasList reports whether a waiting list keeps the places of an event once it is sold out.
 func HasList(e *catalog.Event) bool {
-	return e.Keep > 0 && !e.IsCancelled() && !e.HasClosed() && (e.StartsAt == nil || time.Now().Before(listEnds(e))) &&
+	return e.Keep > 0 && !e.IsCancelled() && !e.HasClosed() && !isListOver(e) &&
 		(len(e.TicketTypes) == 0 || len(e.Types(false)) > 0)
 }
 
@@ -71,8 +73,8 @@ func (l *look) runList(ctx context.Context) error {
 	case l.stage != noBallot && !l.event.HasBallot: // it was removed
 		l.setStage(noBallot)
 		l.list, l.next, err = list{}, shortestPause, l.openAllotment(ctx, l.event, catalog.Waiting)
-	case l.stage == ballotKeeps && l.event.HasClosed() && !l.event.IsCancelled() && l.now.Before(listEnds(l.event)):
-		l.until(listEnds(l.event)) // the places stay kept, or they would be on open sale once staff correct the sale's end
+	case l.stage == ballotKeeps && l.event.HasClosed() && !l.event.IsCancelled() && !isListOver(l.event):
+		// The places stay kept, or they would be on open sale once staff correct the sale's end.
 	case !l.list.keeps:
 		err = l.endList(ctx)
 	default:

@@ -42,6 +42,7 @@ const withOffer = ` from subscribers s join purchases p on p.purchase = s.offer 
 
 // tidyLine removes the people whose offers were paid or have passed. A person stays in line if the offer got no places,
 // if staff or the shop ended it, if the shop could not send its mail, or if the person had not asked for its places.
+// The money of an ended offer may wait for staff or a bank, so the line does not wait for it.
 func (l *look) tidyLine(ctx context.Context) error {
 	if l.stage != noBallot {
 		l.until(l.now.Add(listPause))
@@ -50,7 +51,7 @@ func (l *look) tidyLine(ctx context.Context) error {
 		}
 	}
 	const over = `select s.offer` + withOffer + ` and s.entry = ''
-		and (p.sold_at > 0 or p.step = 'failed' or p.step = 'settle' and p.reason = $2)` // its money may wait for staff
+		and (p.sold_at > 0 or p.step = 'failed' or p.step in ('settle', 'arriving') and p.reason = $2)`
 	ended, err := l.Post.Store.Texts(ctx, over, l.event.Key(), sale.ReasonOfferEnded)
 	if err != nil || len(ended) == 0 {
 		return err
@@ -96,16 +97,18 @@ func (n *Notify) DeclineText(ctx context.Context, offer string) (string, error) 
 	return "offer_no_text", nil
 }
 
+// underWay holds if an offer at the event $1 is about to take or to return places that are for an earlier person. $2 is
+// the time, and $3 is sale.OutageAfter.
+const underWay = `exists (select 1` + withOffer + ` and (p.hold = '' or p.reason = 'offer_ended'
+	or p.step in ('cart', 'undo', 'failed') and p.pay_until <= $2 and (p.pay_until + $3 < $2 or not ` + isMailed + `)))`
+
 // serveLine offers the free places to the first people whose wishes fit.
 func (l *look) serveLine(ctx context.Context) error {
-	var waits bool
-	var isUnderWay bool // an offer is about to take or to return places that are for an earlier person
-	var isEnding bool   // the cluster reports an offer's end before the purchase's last step is written
-	err := l.Post.Store.QueryRowContext(ctx, `select exists (select 1`+inLine+`),
-		exists (select 1`+withOffer+` and (p.hold = '' or p.reason = $2 or p.step = 'cart' and p.pay_until < $3)),
+	var waits, isUnderWay bool
+	var isEnding bool // the cluster reports an offer's end before the purchase's last step is written
+	err := l.Post.Store.QueryRowContext(ctx, `select exists (select 1`+inLine+`), `+underWay+`,
 		exists (select 1`+withOffer+` and p.step in ('confirm', 'settle', 'undo', 'done', 'failed'))`,
-		l.event.Key(), sale.ReasonOfferEnded, work.Now()-sale.OutageAfter.Milliseconds()).
-		Scan(&waits, &isUnderWay, &isEnding)
+		l.event.Key(), work.Now(), sale.OutageAfter.Milliseconds()).Scan(&waits, &isUnderWay, &isEnding)
 	if isUnderWay || isEnding {
 		l.next = shortestPause
 	}
@@ -120,7 +123,12 @@ func (l *look) serveLine(ctx context.Context) error {
 		l.list, l.next = list{keeps: true}, shortestPause
 		return nil
 	}
-	if err != nil {
+	if err == nil { // an offer may have ended since, and its places are among the free ones
+		err = l.Post.Store.QueryRowContext(ctx, `select `+underWay, l.event.Key(), work.Now(),
+			sale.OutageAfter.Milliseconds()).Scan(&isUnderWay)
+	}
+	if err != nil || isUnderWay {
+		l.next = shortestPause
 		return err
 	}
 	r := &round{free, map[Wish]int{}, time.Now()}

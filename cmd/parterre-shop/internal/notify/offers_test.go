@@ -289,3 +289,19 @@ func TestAnOfferWithoutItsMailCostsNoPlaceInLine(t *testing.T) {
 		})
 	}
 }
+
+// The cluster frees the seat of an offer before the shop has written its end.
+func TestTheSeatOfAnUnmailedOfferWaitsForItsPerson(t *testing.T) {
+	w := newWorld(t)
+	n := w.shop(&crash{})
+	n.Post.Tickets.Catalog.Store = w.store
+	w.openList(n, "gala")
+	w.box.Set(mailbox.Throttling)
+	w.serve(n, "gala")
+	hold := w.list(`update purchases set pay_until = $1 where step = 'cart' returning hold`, work.Now())[0]
+	w.must(w.core.Release(t.Context(), "gala", hold))
+	w.serve(n, "gala")
+	if line := w.list(`select offer from subscribers order by created`); line[1] != "" {
+		t.Errorf("the line has the offers %q", line)
+	}
+}

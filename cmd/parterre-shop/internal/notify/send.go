@@ -71,7 +71,7 @@ func (n *Notify) send(ctx context.Context, t *work.Task) (work.Next, error) {
 		err = n.Post.CheckMove(ctx, x.created, x.purchase, x.of)
 	}
 	isUnseenOffer := x.template == newsOffer && t.Step != stepResend
-	if err == nil && isUnseenOffer && x.order.IsHalfOver() { // the next offer has the full time
+	if err == nil && isUnseenOffer && x.order.IsHalfOver() && HasList(x.of) { // the next offer has the full time
 		err = cmp.Or(n.Post.Tickets.Sale.EndOffer(ctx, x.purchase), errNeedless)
 	}
 	switch {
