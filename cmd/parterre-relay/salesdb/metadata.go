@@ -52,12 +52,14 @@ func (r *rows) metadataOf(c *client.Change, isNew bool) *string {
 	return &id
 }
 
-// writeMetadata writes the metadata that was noted. A database without any metadata pays one query.
+// writeMetadata writes the metadata that was noted. A database without any metadata pays one query. Its order
+// makes PostgreSQL use the index even without statistics.
 func (r *rows) writeMetadata() error {
 	noted := r.metadata
 	if r.metadata = nil; len(noted) > 0 && !r.anyMetadata {
 		err := r.tx.QueryRowContext(r.ctx, `select exists (select 1 from order_metadata)
-			or exists (select 1 from changes where metadata_of is not null)`).Scan(&r.anyMetadata)
+			or (select 1 from changes where metadata_of is not null order by event, metadata_of limit 1) is not null`).
+			Scan(&r.anyMetadata)
 		if err != nil || !r.anyMetadata {
 			return err
 		}

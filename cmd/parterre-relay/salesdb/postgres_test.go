@@ -5,6 +5,7 @@ package salesdb
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"sync"
 	"testing"
@@ -168,5 +169,26 @@ func TestStatementsArePreparedOnlyIfTheURLAsks(t *testing.T) {
 		if err != nil || prepared != want {
 			t.Errorf("with %q, the session has %d prepared statements: %v", option, prepared, err)
 		}
+	}
+}
+
+// A new table has no statistics, and neither has a column that an upgrade has added.
+func TestCopyingReadsNoEarlierChangesWithoutStatistics(t *testing.T) {
+	ctx, db := t.Context(), open(t, pgtest.Database(t))
+	if err := Migrate(ctx, db); err != nil {
+		t.Fatal(err)
+	}
+	mustRun(t, db, `alter table changes set (autovacuum_enabled = off)`)
+	mustRun(t, db, `insert into changes (event, revision, type, at, body)
+		select 'gala', generate_series(1, 5000), 'hold.created', now(), '{}'`)
+	var read int
+	err := inTransaction(ctx, db, func(tx *sql.Tx) error {
+		r := newRows(ctx, tx)
+		r.noteMetadata("gala", "O", metadata{})
+		return errors.Join(r.exec(`set local track_counts = on`), r.flush(), tx.QueryRowContext(ctx,
+			`select seq_tup_read from pg_stat_xact_user_tables where relname = 'changes'`).Scan(&read))
+	})
+	if err != nil || read > 0 {
+		t.Errorf("%d changes were read: %v", read, err)
 	}
 }
