@@ -50,7 +50,7 @@ model: ## the protocol's state-space model, checked exhaustively, and its mutant
 	docs/model/run.sh
 
 fuzz: ## every decoder that faces a network or a disk, FUZZTIME each
-	@for package in $$($(GO) list -tags $(TAGS) ./...); do \
+	@for package in $$(git grep -l --untracked '^func Fuzz' '*_test.go' | sed 's|^|./|; s|/[^/]*$$||' | sort -u); do \
 		targets=$$($(GO) test -tags $(TAGS) -list '^Fuzz' $$package) || exit 1; \
 		for target in $$(echo "$$targets" | grep '^Fuzz'); do \
 			echo "== $$package $$target"; \
@@ -134,7 +134,7 @@ reports-agree: ## 10,000 purchases, returned, exchanged and passed on while pric
 	nice $(GO) test -pgo=off -tags $(TAGS) -count=1 -timeout 3h ./cmd/parterre-shop/internal/reports \
 		-run TestTheMoneyAgrees -v -args -purchases 10000
 
-relay-kills: ## the relay killed 400 times while it copies 200,000 orders, nodes and PostgreSQL killed, too; about half an hour
+relay-kills: ## the relay killed 400 times while it copies 200,000 orders, nodes and PostgreSQL killed, too; about 15 minutes
 	nice $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-relay \
 		-run TestARelayThatIsKilled -v -args -orders 200000 -kills 400
 
