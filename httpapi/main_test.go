@@ -21,7 +21,8 @@ var seenCodes = struct {
 // TestMain also checks that a full run of the suite has seen every problem code.
 func TestMain(m *testing.M) {
 	status := m.Run()
-	if status == 0 && flag.Lookup("test.run").Value.String() == "" && flag.Lookup("test.fuzz").Value.String() == "" {
+	isSet := func(name string) bool { return flag.Lookup(name).Value.String() != "" }
+	if status == 0 && !isSet("test.run") && !isSet("test.fuzz") && !isSet("test.list") {
 		status = missingCodes()
 	}
 	for range len(workers) {

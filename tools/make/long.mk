@@ -50,8 +50,9 @@ model: ## the protocol's state-space model, checked exhaustively, and its mutant
 	docs/model/run.sh
 
 fuzz: ## every decoder that faces a network or a disk, FUZZTIME each
-	@for package in $$(git grep -l --untracked '^func Fuzz' '*_test.go' | sed 's|^|./|; s|/[^/]*$$||' | sort -u); do \
-		targets=$$($(GO) test -tags $(TAGS) -list '^Fuzz' $$package) || exit 1; \
+	@files=$$(git grep -l --untracked '^func Fuzz' '*_test.go') || exit 1; \
+	for package in $$(echo "$$files" | sed 's|^|./|; s|/[^/]*$$||' | sort -u); do \
+		targets=$$($(GO) test -tags $(TAGS) -list '^Fuzz' $$package) || { echo "$$targets"; exit 1; }; \
 		for target in $$(echo "$$targets" | grep '^Fuzz'); do \
 			echo "== $$package $$target"; \
 			$(GO) test -tags $(TAGS) -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) $$package || exit 1; \
