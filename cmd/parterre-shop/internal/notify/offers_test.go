@@ -301,7 +301,11 @@ func TestTheSeatOfAnUnmailedOfferWaitsForItsPerson(t *testing.T) {
 	hold := w.list(`update purchases set pay_until = $1 where step = 'cart' returning hold`, work.Now())[0]
 	w.must(w.core.Release(t.Context(), "gala", hold))
 	w.serve(n, "gala")
-	if line := w.list(`select offer from subscribers order by created`); line[1] != "" {
+	first := w.list(`update purchases set due = 1 where hold = $1 returning purchase`, hold)[0]
+	n.Post.Tickets.Sale.Queue().Run(t.Context(), first)
+	w.serve(n, "gala")
+	line := w.list(`select offer from subscribers order by created`)
+	if line[0] == "" || line[0] == first || line[1] != "" {
 		t.Errorf("the line has the offers %q", line)
 	}
 }
