@@ -118,7 +118,7 @@ func sellOut(ctx context.Context, c demoConfig, std cli.Streams, cluster *nodes.
 	case <-ctx.Done():
 		return fmt.Errorf("the killed node did not come back: %w", ctx.Err())
 	}
-	result, err := check.Run(ctx, check.Input{History: outcome.Run, Endpoints: cluster.Endpoints()}, measured)
+	result, err := check.Run(ctx, check.Input{History: outcome.Run, Endpoints: cluster.Endpoints()}, check.Options{})
 	if err != nil {
 		return err
 	}
