@@ -71,6 +71,18 @@ func (l *look) keepForBallot(ctx context.Context) error {
 	return errors.Join(err, failed)
 }
 
+// keepUntilReopening keeps the places of a date whose sale has ended before its draw, and reports whether it did.
+// Otherwise they would be on open sale once staff correct the sale's end.
+func (n *Notify) keepUntilReopening(ctx context.Context, e *catalog.Event) (bool, error) {
+	undrawn, err := n.Post.Store.Texts(ctx, `select b.ballot from ballot_dates d join ballots b on b.ballot = d.ballot
+		where d.event = $1 and b.signature = ''`, e.Key())
+	if len(undrawn) == 0 {
+		return false, err
+	}
+	err = n.allot(ctx, e, nil)
+	return err == nil, err
+}
+
 // CheckOpening refuses to open the places of a waiting list while a ballot needs them.
 func (n *Notify) CheckOpening(ctx context.Context, event string) error {
 	kept, err := n.Post.Store.Texts(ctx, `select event from watched_events where event = $1 and ballot = $2`,

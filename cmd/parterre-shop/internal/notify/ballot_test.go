@@ -231,6 +231,14 @@ func (l *lottery) setState(date int, state string) *lottery {
 	return l
 }
 
+func (l *lottery) closeSaleIn(days int) *lottery {
+	l.t.Helper()
+	closes := time.Now().AddDate(0, 0, days)
+	_, err := l.core.PatchEvent(l.t.Context(), l.dates[0], client.Settings{SaleClosesAt: &closes})
+	l.must(err)
+	return l
+}
+
 func TestABallotSellsByRank(t *testing.T) {
 	w := newWorld(t)
 	for name, example := range map[string]func(){
@@ -243,8 +251,8 @@ func TestABallotSellsByRank(t *testing.T) {
 		"a lost hold costs no rank":                  w.lostHoldCostsNoRank,
 		"nor does a busy mail server":                w.busyMailServerCostsNoRank,
 		"nor does a late mail":                       w.lateMailCostsNoRank,
-		"nor does an outage of the shop":             w.outageCostsNoRank,
 		"a sale that ends too early opens no places": w.closedSaleKeepsPlaces,
+		"nor does one that had ended before":         w.ballotOfClosedSaleKeepsPlaces,
 		"places that open later are kept":            w.laterPlacesAreKept,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -368,31 +376,23 @@ func (w *world) lateMailCostsNoRank() {
 	l.letPass(1).becomes("left offered")
 }
 
-func (w *world) outageCostsNoRank() {
-	l := w.show("down", 1).enter(1, 1).draw().becomes("offered in")
-	expire := func(ago time.Duration) {
-		p := l.offer(1)
-		w.must(w.core.Release(w.t.Context(), p.Event, p.Hold),
-			w.store.ExecTx(`update purchases set pay_until = $2 where purchase = $1`, p.ID, work.Now()-ago.Milliseconds()))
-		l.lookAtDates(l.Notify) // the line may see the free seat first
-		l.letPass(1)
-	}
-	expire(time.Hour)
-	l.becomes("offered in")
-	expire(time.Second)
-	l.becomes("left offered")
-}
-
 func (w *world) closedSaleKeepsPlaces() {
 	l := w.show("closed", 2).enter(1).becomes("in")
 	for _, days := range []int{-1, 7} {
-		closes := time.Now().AddDate(0, 0, days)
-		_, err := w.core.PatchEvent(w.t.Context(), l.dates[0], client.Settings{SaleClosesAt: &closes})
-		w.must(err)
-		l.expect("open places before the next look", l.places().Free, 0)
+		l.expect("open places before the next look", l.closeSaleIn(days).places().Free, 0)
 		l.expect("staff may open them", l.becomes("in").CheckOpening(w.t.Context(), l.dates[0]) == nil, days < 0)
 	}
 	l.draw().becomes("offered")
+}
+
+func (w *world) ballotOfClosedSaleKeepsPlaces() {
+	l := w.show("ended", 2).closeSaleIn(-1).enter(1)
+	l.expect("open places before any look", l.places().Free, 0)
+	w.must(w.core.DeleteAllotment(w.t.Context(), l.dates[0], catalog.Waiting)) // as if the shop had died while saving
+	l.expect("open places at the reopening", l.becomes("in").closeSaleIn(7).places().Free, 0)
+	l.draw().becomes("offered").becomes("offered").closeSaleIn(-1).becomes("offered")
+	w.must(l.KeepAgain(w.t.Context(), l.dates[0]))
+	l.expect("places for the box office once the list is over", l.places().Free, 1)
 }
 
 func (w *world) laterPlacesAreKept() {

@@ -47,6 +47,9 @@ func HasList(e *catalog.Event) bool {
 		(len(e.TicketTypes) == 0 || len(e.Types(false)) > 0)
 }
 
+// mayReopen reports whether an event's sale has ended while there is still time for a list.
+func mayReopen(e *catalog.Event) bool { return e.HasClosed() && !e.IsCancelled() && !isListOver(e) }
+
 // keptFor returns a text that changes when the allotment has to be made again.
 func keptFor(e *catalog.Event) string {
 	return fmt.Sprint(e.Event.Chart, " ", listEnds(e).Unix())
@@ -73,8 +76,13 @@ func (l *look) runList(ctx context.Context) error {
 	case l.stage != noBallot && !l.event.HasBallot: // it was removed
 		l.setStage(noBallot)
 		l.list, l.next, err = list{}, shortestPause, l.openAllotment(ctx, l.event, catalog.Waiting)
-	case l.stage == ballotKeeps && l.event.HasClosed() && !l.event.IsCancelled() && !isListOver(l.event):
-		// The places stay kept, or they would be on open sale once staff correct the sale's end.
+	case l.stage == ballotKeeps && mayReopen(l.event):
+		if kept := keptFor(l.event); l.list.kept != kept { // once, so that staff can open the places
+			var isKept bool
+			if isKept, err = l.keepUntilReopening(ctx, l.event); isKept {
+				l.list.kept = kept
+			}
+		}
 	case !l.list.keeps:
 		err = l.endList(ctx)
 	default:
@@ -224,6 +232,9 @@ func (n *Notify) KeepAgain(ctx context.Context, event string) error {
 		return err
 	}
 	e, err := n.Post.Tickets.Catalog.Event(ctx, event, client.Strong())
+	if err == nil && mayReopen(e) {
+		_, err = n.keepUntilReopening(ctx, e)
+	}
 	if err != nil || !HasList(e) {
 		return err
 	}
