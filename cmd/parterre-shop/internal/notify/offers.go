@@ -98,10 +98,10 @@ func (n *Notify) DeclineText(ctx context.Context, offer string) (string, error) 
 }
 
 // underWay holds if an offer at the event $1 is about to take or to return places that are for an earlier person. $2 is
-// the time, and $3 is sale.OutageAfter.
+// the time, and $3 is sale.OutageAfter. No line waits for a purchase that is due later than that: it needs a person.
 const underWay = `exists (select 1` + withOffer + ` and (p.hold = '' or p.reason = 'offer_ended'
-	or p.step in ('cart', 'undo', 'failed') and p.pay_until <= $2
-	and (p.step = 'cart' and p.pay_until + $3 < $2 or not ` + isMailed + `)))`
+	or p.pay_until <= $2 and (p.step in ('cart', 'undo', 'failed') and not ` + isMailed + `
+		or p.step in ('hold', 'price', 'cart', 'edit', 'open', 'pay', 'back', 'confirm') and p.due - $3 < $2)))`
 
 // serveLine offers the free places to the first people whose wishes fit.
 func (l *look) serveLine(ctx context.Context) error {

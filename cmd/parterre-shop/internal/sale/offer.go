@@ -4,9 +4,11 @@ import (
 	"context"
 	"database/sql"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -16,12 +18,36 @@ const ReasonOfferEnded = "offer_ended"
 // OutageAfter is how late the shop may come to the end of an offer. If it is later, it was down, and nobody could pay.
 const OutageAfter = 2 * time.Minute
 
+// A line waits while the payment of an ended offer cannot be read, until both of these limits are passed.
+const (
+	longestUnread   = 10 * time.Minute
+	mostFailedReads = 60
+)
+
 // IsOffer reports whether the shop has begun the purchase for a person on a waiting list.
 func (p *Purchase) IsOffer() bool { return p.Request.KeepUntil != 0 }
 
 // IsHalfOver reports whether an offer is still a cart after half of its time.
 func (p *Purchase) IsHalfOver() bool {
 	return p.Step == Cart && time.Now().UnixMilli() > (p.Created+p.Request.KeepUntil)/2
+}
+
+// hasEndedInOutage reports whether the time of an unsold offer has run out while its step failed or no shop ran.
+func (p *Purchase) hasEndedInOutage(t *work.Task) bool {
+	late := time.Since(time.UnixMilli(p.PayUntil))
+	return p.IsOffer() && slices.Contains(beforeConfirm, t.Step) && p.PayUntil > 0 &&
+		(late >= 0 && t.Tries > 0 || late > OutageAfter)
+}
+
+// checkCluster returns an error if a purchase is an offer, and the cluster does not answer for it.
+func (s *Sale) checkCluster(ctx context.Context, p *Purchase) error {
+	if !p.IsOffer() {
+		return nil
+	}
+	if _, err := s.Core.GetHold(ctx, p.Event, p.Hold); !refused(err) {
+		return err
+	}
+	return nil
 }
 
 // Offer begins a purchase for a person on a waiting list, whose places stay held until Request.KeepUntil. claim runs in

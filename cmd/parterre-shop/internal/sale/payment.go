@@ -48,6 +48,10 @@ func (s *Sale) readPayment(ctx context.Context, p *Purchase) (*pay.Payment, erro
 // pay looks at the payment, in the steps Pay and Arriving.
 func (s *Sale) pay(ctx context.Context, p *Purchase, t *work.Task) (work.Next, error) {
 	money, err := s.readPayment(ctx, p)
+	if err != nil && t.Tries >= mostFailedReads && p.hasEndedInOutage(t) &&
+		time.Since(time.UnixMilli(p.PayUntil)) > longestUnread {
+		return p.undo(ReasonOfferEnded), nil // settle gives back what was paid
+	}
 	if errors.Is(err, pay.ErrBusy) && p.Step == Pay { // the buyer may have paid in time
 		return s.putOff(ctx, p, t, crowdedPause, keptForRead)
 	}
@@ -63,12 +67,14 @@ func (s *Sale) pay(ctx context.Context, p *Purchase, t *work.Task) (work.Next, e
 		return next, nil
 	case p.Reason != "": // the places were given back while the money was on its way
 		return work.Next{Step: Settle}, nil
+	case money.State != pay.Authorised && money.State != pay.Paid && p.hasEndedInOutage(t):
+		return p.undo(ReasonOfferEnded), nil
 	case money.State == pay.Cancelled || p.isSettledByHand: // the buyer may have the money, or other tickets
 		return p.undo(ReasonPaymentLost), nil
 	case money.State == pay.Authorised || money.State == pay.Paid:
 		return s.paid(ctx, p, money)
 	case time.Since(time.UnixMilli(p.PayUntil)) >= s.Grace:
-		return p.undo(ReasonNotPaid), nil
+		return p.undo(ReasonNotPaid), s.checkCluster(ctx, p)
 	}
 	return s.lookAgain(p, Pay), nil
 }

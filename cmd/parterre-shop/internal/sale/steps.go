@@ -61,6 +61,12 @@ func (s *Sale) findFor(ctx context.Context, t *work.Task) (*Purchase, error) {
 const mostRefusals = 8
 
 func (s *Sale) step(ctx context.Context, p *Purchase, t *work.Task) (work.Next, error) {
+	if p.hasEndedInOutage(t) {
+		if t.Step == Pay || t.Step == Back { // the buyer may have paid in time
+			return s.pay(ctx, p, t)
+		}
+		return p.undo(ReasonOfferEnded), nil
+	}
 	switch t.Step {
 	case Hold:
 		return s.hold(ctx, p, t)
@@ -69,10 +75,7 @@ func (s *Sale) step(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 	case Take:
 		return s.takeOver(ctx, p)
 	case Cart: // the buyer has not checked out in time
-		if p.IsOffer() && time.Since(time.UnixMilli(p.PayUntil)) > OutageAfter {
-			return p.undo(ReasonOfferEnded), nil
-		}
-		return p.undo(ReasonNotPaid), nil
+		return p.undo(ReasonNotPaid), s.checkCluster(ctx, p)
 	case Edit:
 		return s.edit(ctx, p)
 	case Back:

@@ -134,6 +134,9 @@ func (v *visit) leave(p *sale.Purchase) error {
 	if len(lines) < len(p.Chosen()) {
 		return v.removeLines(p, lines...)
 	}
+	if p.IsOffer() && p.Step == sale.Back { // the provider has not closed its page, so the offer would go on
+		return sale.ErrBusy
+	}
 	if err := v.Sale.LeaveCart(v.r.Context(), p.ID); err != nil {
 		return err
 	}
