@@ -233,10 +233,12 @@ func (h *house) offersCartWarns(t *testing.T) {
 	s.giveBack(1)
 	anna := s.offer("anna").sees("you leave the list").lacks("Choose other seats")
 	const setStep = `update purchases set step = $2 where purchase = $1 returning 1`
-	h.becomes(t, 1, setStep, anna.cartID(), "back") // as while the provider is down
-	answer, err := anna.http.PostForm(anna.at.String()+"/leave", nil)
-	if err != nil || answer.Body.Close() != nil || answer.StatusCode != http.StatusConflict {
-		t.Fatalf("a no that cannot be taken yet gets %+v, %v", answer, err)
+	for _, step := range []string{"open", "back", "hold"} { // as while provider or cluster are down
+		h.becomes(t, 1, setStep, anna.cartID(), step)
+		answer, err := anna.http.PostForm(anna.at.String()+"/leave", nil)
+		if err != nil || answer.Body.Close() != nil || answer.StatusCode != http.StatusConflict {
+			t.Fatalf("a no in the step %s gets %+v, %v", step, answer, err)
+		}
 	}
 	h.becomes(t, 1, setStep, anna.cartID(), "cart")
 	anna.take(anna.http.PostForm(anna.at.String()+"/leave", nil))

@@ -56,8 +56,7 @@ func (l *look) enteredWishes(ctx context.Context) (all []Wish, err error) {
 func (l *look) offerByRank(ctx context.Context, r *round) (isDone bool, err error) {
 	var isComingBack bool // asked after the places were read, since some of them may be that entry's
 	err = l.Post.Store.QueryRowContext(ctx, `select exists (select 1`+withOffer+` and s.entry != ''
-		and (p.step in ('undo', 'settle', 'failed') or p.step = 'cart' and p.pay_until <= $2) and `+staysFirst+`)`,
-		l.event.Key(), work.Now()).Scan(&isComingBack)
+		and p.step in ('undo', 'settle', 'failed') and `+staysFirst+`)`, l.event.Key()).Scan(&isComingBack)
 	if err != nil || isComingBack {
 		l.next = shortestPause
 		return false, err

@@ -98,10 +98,12 @@ func (n *Notify) DeclineText(ctx context.Context, offer string) (string, error) 
 }
 
 // underWay holds if an offer at the event $1 is about to take or to return places that are for an earlier person. $2 is
-// the time, and $3 is sale.OutageAfter. No line waits for a purchase that is due later than that: it needs a person.
+// the time, and $3 is sale.OutageAfter. A purchase that is due later than that, or has failed every ten seconds for a
+// day, needs a person, and no line waits for it.
 const underWay = `exists (select 1` + withOffer + ` and (p.hold = '' or p.reason = 'offer_ended'
 	or p.pay_until <= $2 and (p.step in ('cart', 'undo', 'failed') and not ` + isMailed + `
-		or p.step in ('hold', 'price', 'cart', 'edit', 'open', 'pay', 'back', 'confirm') and p.due - $3 < $2)))`
+		or p.step in ('hold', 'price', 'cart', 'edit', 'open', 'pay', 'back', 'confirm')
+		and p.due - $3 < $2 and p.tries < 8640)))`
 
 // serveLine offers the free places to the first people whose wishes fit.
 func (l *look) serveLine(ctx context.Context) error {

@@ -1,12 +1,14 @@
 package notify
 
 import (
+	"context"
 	"errors"
 	"net/http"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
@@ -26,6 +28,10 @@ func (g gate) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	return g.network.RoundTrip(r)
 }
+
+type rateLimited struct{ pay.Provider }
+
+func (rateLimited) Read(context.Context, string) (*pay.Payment, error) { return nil, pay.ErrBusy }
 
 func (l *lottery) shopBehind(before func(*http.Request) error) *Notify {
 	c := &crash{}
@@ -98,14 +104,20 @@ func TestAnOutageCostsNoRank(t *testing.T) {
 			l.checkOut(l.Post.Tickets.Sale).try(l.saleWithout(l.payAt), 1).expire(0)
 		}},
 		"provider-after-paying": {"bought in", func(l *lottery) {
-			l.pay(1, fake.Good).expire(0).try(l.saleWithout(l.payAt), 61)
+			l.pay(1, fake.Good).expire(time.Hour).try(l.saleWithout(l.payAt), 20)
 		}},
 		"provider-on-the-way-back": {"bought in", func(l *lottery) {
 			l.must(l.pay(1, fake.Good).saleWithout(l.payAt).BackToCart(t.Context(), l.entry(1).Offer))
 			l.expire(0)
 		}},
-		"provider-for-long": {again, func(l *lottery) {
-			l.pay(1, fake.Good).expire(time.Hour).try(l.saleWithout(l.payAt), 61)
+		"provider-for-days": {"in offered", func(l *lottery) {
+			l.checkOut(l.Post.Tickets.Sale).expire(48 * time.Hour)
+			l.must(w.store.ExecTx(`update purchases set tries = 17280 where purchase = $1`, l.entry(1).Offer))
+		}},
+		"none-but-a-rate-limit": {passed, func(l *lottery) {
+			busy := l.shopThat(&crash{}).Post.Tickets.Sale
+			busy.Pay = rateLimited{busy.Pay}
+			l.checkOut(l.Post.Tickets.Sale).expire(0).try(busy, 1)
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -18,12 +18,6 @@ const ReasonOfferEnded = "offer_ended"
 // OutageAfter is how late the shop may come to the end of an offer. If it is later, it was down, and nobody could pay.
 const OutageAfter = 2 * time.Minute
 
-// A line waits while the payment of an ended offer cannot be read, until both of these limits are passed.
-const (
-	longestUnread   = 10 * time.Minute
-	mostFailedReads = 60
-)
-
 // IsOffer reports whether the shop has begun the purchase for a person on a waiting list.
 func (p *Purchase) IsOffer() bool { return p.Request.KeepUntil != 0 }
 

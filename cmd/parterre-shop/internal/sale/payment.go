@@ -45,14 +45,10 @@ func (s *Sale) readPayment(ctx context.Context, p *Purchase) (*pay.Payment, erro
 	return provider.Read(ctx, p.Payment)
 }
 
-// pay looks at the payment, in the steps Pay and Arriving.
+// pay looks at the payment, in the steps Pay and Arriving, and in Back after an outage.
 func (s *Sale) pay(ctx context.Context, p *Purchase, t *work.Task) (work.Next, error) {
 	money, err := s.readPayment(ctx, p)
-	if err != nil && t.Tries >= mostFailedReads && p.hasEndedInOutage(t) &&
-		time.Since(time.UnixMilli(p.PayUntil)) > longestUnread {
-		return p.undo(ReasonOfferEnded), nil // settle gives back what was paid
-	}
-	if errors.Is(err, pay.ErrBusy) && p.Step == Pay { // the buyer may have paid in time
+	if errors.Is(err, pay.ErrBusy) && p.Step == Pay && (!p.IsOffer() || p.IsHeld()) { // the buyer may have paid in time
 		return s.putOff(ctx, p, t, crowdedPause, keptForRead)
 	}
 	if err != nil {

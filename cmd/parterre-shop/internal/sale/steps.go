@@ -31,6 +31,9 @@ func (s *Sale) do(ctx context.Context, t *work.Task) (work.Next, error) {
 		t.Round++ // the refusal is stuck to the key
 		return s.stuck(ctx, p, pay.Reason(err))
 	}
+	if errors.Is(err, pay.ErrBusy) && p.IsOffer() && (t.Step == Pay || t.Step == Back) {
+		return work.Next{Wait: crowdedPause}, nil // a failed try would count as an outage
+	}
 	if t.Step == Hold && isHopeless(err) {
 		next, err = p.cannotHold(cmp.Or(client.CodeOf(err), client.CodeInvalid)), nil
 	} else if err != nil && isOverdue {

@@ -134,7 +134,7 @@ func (v *visit) leave(p *sale.Purchase) error {
 	if len(lines) < len(p.Chosen()) {
 		return v.removeLines(p, lines...)
 	}
-	if p.IsOffer() && p.Step == sale.Back { // the provider has not closed its page, so the offer would go on
+	if p.IsOffer() && p.Step != sale.Cart && (p.IsCart() || p.Step == sale.Open) { // the offer would go on
 		return sale.ErrBusy
 	}
 	if err := v.Sale.LeaveCart(v.r.Context(), p.ID); err != nil {
