@@ -81,8 +81,9 @@ clocks: ## one clock steps, drifts or boots in another year, 50 times each on th
 gateways: ## five gateways join and leave by themselves while seats are sold
 	$(GO) test -pgo=off -tags $(TAGS) -count=1 ./cmd/parterre -run TestGatewaysCome -v -args -gateways 5
 
+# One package at a time: under the detector, its nodes need two cores to keep their leaders.
 test-race: ## the tests that start real nodes, with nodes that run under the race detector
-	$(TEST) -race -parallel 3 $(PROCESSES)
+	tools/test-env $(TEST) -race -p 1 -parallel 2 -timeout 2h $(PROCESSES)
 
 load-check: build ## the scripts of examples/load against three nodes; needs wrk, locust, jmeter and k6, or SKIP="k6 …"
 	SKIP="$(SKIP)" examples/load/check.sh
