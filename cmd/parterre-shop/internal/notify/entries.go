@@ -25,7 +25,7 @@ const (
 	// staysFirst also holds after the first refusal, and for an offer that has passed without its mail.
 	staysFirst = `(p.sold_at = 0 and (` + isBlameless + `
 		or ` + isRefused + ` and exists (select 1 from entries e where e.entry = s.entry and e.refusals = 0)
-		or (p.step = 'cart' or p.reason = 'not_paid') and p.payment = '' and not ` + isMailed + `))`
+		or p.reason = 'not_paid' and p.payment = '' and not ` + isMailed + `))`
 
 	// anEntryWaits has an order, so that PostgreSQL stops at the first row even without statistics.
 	anEntryWaits = `(select 1` + entered + ` and s.offer = '' order by s.created limit 1) is not null`

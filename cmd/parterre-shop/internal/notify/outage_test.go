@@ -33,6 +33,12 @@ type rateLimited struct{ pay.Provider }
 
 func (rateLimited) Read(context.Context, string) (*pay.Payment, error) { return nil, pay.ErrBusy }
 
+func (l *lottery) busySale() *sale.Sale {
+	s := l.shopThat(&crash{}).Post.Tickets.Sale
+	s.Pay = rateLimited{s.Pay}
+	return s
+}
+
 func (l *lottery) shopBehind(before func(*http.Request) error) *Notify {
 	c := &crash{}
 	n := l.shopThat(c)
@@ -114,10 +120,21 @@ func TestAnOutageCostsNoRank(t *testing.T) {
 			l.checkOut(l.Post.Tickets.Sale).expire(48 * time.Hour)
 			l.must(w.store.ExecTx(`update purchases set tries = 17280 where purchase = $1`, l.entry(1).Offer))
 		}},
+		"provider-for-days-after-paying": {"in offered", func(l *lottery) {
+			l.pay(1, fake.Stolen).becomes(again).becomes(again).pay(1, fake.Good).expire(48 * time.Hour)
+			l.must(w.store.ExecTx(`update purchases set tries = 17280 where purchase = $1`, l.entry(1).Offer))
+		}},
+		"rate-limit-for-days": {"in offered", func(l *lottery) {
+			l.checkOut(l.Post.Tickets.Sale).expire(48 * time.Hour)
+			l.must(w.store.ExecTx(`update purchases set tries = 8639 where purchase = $1`, l.entry(1).Offer))
+			l.try(l.busySale(), 1)
+		}},
+		"rate-limit-on-the-way-back": {again, func(l *lottery) {
+			l.must(l.checkOut(l.Post.Tickets.Sale).busySale().BackToCart(t.Context(), l.entry(1).Offer))
+			l.expect("the reason", l.expire(0).letPass(1).offer(1).Reason, sale.ReasonOfferEnded)
+		}},
 		"none-but-a-rate-limit": {passed, func(l *lottery) {
-			busy := l.shopThat(&crash{}).Post.Tickets.Sale
-			busy.Pay = rateLimited{busy.Pay}
-			l.checkOut(l.Post.Tickets.Sale).expire(0).try(busy, 1)
+			l.checkOut(l.Post.Tickets.Sale).expire(0).try(l.busySale(), 1)
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -31,7 +31,7 @@ func (s *Sale) do(ctx context.Context, t *work.Task) (work.Next, error) {
 		t.Round++ // the refusal is stuck to the key
 		return s.stuck(ctx, p, pay.Reason(err))
 	}
-	if errors.Is(err, pay.ErrBusy) && p.IsOffer() && (t.Step == Pay || t.Step == Back) {
+	if errors.Is(err, pay.ErrBusy) && p.IsOffer() && t.Step == Pay && !p.hasEndedInOutage(t) {
 		return work.Next{Wait: crowdedPause}, nil // a failed try would count as an outage
 	}
 	if t.Step == Hold && isHopeless(err) {
@@ -271,6 +271,9 @@ func (s *Sale) confirm(ctx context.Context, p *Purchase) (work.Next, error) {
 		}
 		if client.Refused(err) || client.CodeOf(err) == client.CodeUnknownEvent { // it had the hold, so it was deleted
 			undo := p.undoFor(l, client.CodeOf(err))
+			if p.IsOffer() && time.Since(time.UnixMilli(p.PayUntil)) > OutageAfter { // its line has stopped waiting
+				undo = p.undo(ReasonOfferEnded)
+			}
 			if keeps, err := s.keepsWhatIsLeft(ctx, p); err != nil || !keeps {
 				return undo, err
 			}
