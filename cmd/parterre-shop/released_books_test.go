@@ -28,10 +28,11 @@ func checkOpened(t *testing.T, db *store.Store) {
 			`(select sum(price) from tickets t join orders o on o.event = t.event and o.order_id = t.order_id
 				where t.cancelled_at is null and o.reference in (select purchase from purchases))`,
 		},
-		"rows that are not on the day of their sale": {
-			`(select count(*) from postings join purchases on purchase = subject where at != sold_at)`, `0`,
+		"opening entries that are not on the day of their sale": { // books_opened is 1 if the release had a journal
+			`(select count(*) from shop, postings join purchases on purchase = subject
+				where books_opened > 1 and at != sold_at)`, `0`,
 		},
-		"the books are open": {`(select count(*) from shop where books_opened > 1)`, `1`},
+		"the books are open": {`(select count(*) from shop where books_opened > 0)`, `1`},
 	} {
 		if got, want := numberOf(t, db, `select `+pair[0]), numberOf(t, db, `select `+pair[1]); got != want {
 			t.Errorf("%s: the journal has %d, want %d", what, got, want)

@@ -2,24 +2,49 @@ package main
 
 import (
 	"net/url"
+	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/cmd/released"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// TestRecordReleaseTextKeys lists the texts that --texts can replace, each with the values that are put into it.
+func TestRecordReleaseTextKeys(t *testing.T) {
+	file := "internal/words/testdata/keys-" + released.Recording(t) + ".txt"
+	texts, err := words.Load("")
+	succeeds(t, err)
+	value := regexp.MustCompile(`%.?`)
+	var lines []string
+	for key, text := range texts["de"] {
+		lines = append(lines, strings.TrimSpace(key+" "+strings.Join(value.FindAllString(text, -1), "")))
+	}
+	slices.Sort(lines)
+	succeeds(t, os.WriteFile(file, []byte(strings.Join(lines, "\n")+"\n"), 0o600))
+}
+
 // TestRecordReleaseShop runs a shop through an evening, and keeps its database, its keys and its node's data directory.
 func TestRecordReleaseShop(t *testing.T) {
+	recordShop(t, "", func(t *testing.T, node string, stored *storedShop) *givenOut {
+		return recordEvening(t, openAt(t, node, stored.use))
+	})
+}
+
+// recordShop starts a node, lets use run a shop in front of it, and saves both as a fixture whose name has a prefix.
+func recordShop(t *testing.T, prefix string, use func(t *testing.T, node string, stored *storedShop) *givenOut) {
 	released.Recording(t)
 	dir := t.TempDir()
 	stored := newStoredShop(t, dir)
-	t.Run("evening", func(t *testing.T) {
+	t.Run("node", func(t *testing.T) {
 		node := released.StartNode(t, filepath.Join(dir, "node"))
 		api := plainClient(t, node)
 		shoptest.OpenSale(t, api, 10, 300)
@@ -32,7 +57,7 @@ func TestRecordReleaseShop(t *testing.T) {
 			}
 		}
 		var given *givenOut
-		if !t.Run("shop", func(t *testing.T) { given = recordEvening(t, openAt(t, node, stored.use)) }) {
+		if !t.Run("shop", func(t *testing.T) { given = use(t, node, stored) }) {
 			return
 		}
 		released.WriteJSON(t, filepath.Join(dir, "given.json"), given)
@@ -45,7 +70,7 @@ func TestRecordReleaseShop(t *testing.T) {
 	if stored.onPostgres {
 		released.DumpPostgres(t, stored.database, filepath.Join(dir, "shop.sql"))
 	}
-	released.Save(t, stored.fixture(), released.Pack(t, dir))
+	released.Save(t, prefix+stored.fixture(), released.Pack(t, dir))
 }
 
 // recordEvening uses the shop as buyers and staff do, and returns the links and tickets that they got.

@@ -33,6 +33,7 @@ type givenOut struct {
 	PushKey                    string         // browsers' subscriptions are bound to it
 	OperatorKey                string         // an API key of the fixture's node
 	Office                     *givenByOffice // nil for 49a68660
+	Venue                      *givenByVenue  // only in the fixtures of a venue
 }
 
 type givenOrder struct {
@@ -108,7 +109,7 @@ func (s *storedShop) migrate(t *testing.T, dir string) (keys *store.Keys) {
 }
 
 // open starts today's shop in front of the fixture's node.
-func (s *storedShop) open(t *testing.T, dir string, given *givenOut) *street {
+func (s *storedShop) open(t *testing.T, dir string, given *givenOut, changes ...func(*config)) *street {
 	t.Helper()
 	node := proxy(t, released.StartNode(t, filepath.Join(dir, "node")), func(_ http.ResponseWriter, r *http.Request) bool {
 		if r.URL.Path == "/v1/keys/boss" { // openAt expects a cluster without keys
@@ -116,7 +117,12 @@ func (s *storedShop) open(t *testing.T, dir string, given *givenOut) *street {
 		}
 		return false
 	})
-	return openAt(t, node, s.use)
+	return openAt(t, node, func(c *config) {
+		s.use(c)
+		for _, change := range changes {
+			change(c)
+		}
+	})
 }
 
 // Today's shop starts on the database and keys of each release: every row is kept, and every link and ticket that was

@@ -30,6 +30,13 @@ func openTeamWithPasskeys(t *testing.T) *team {
 
 // newPasskey returns the form with which a device adds a passkey (Web Authentication, 6.5).
 func (m *team) newPasskey(b *plainBrowser) url.Values {
+	public, _, err := ed25519.GenerateKey(nil)
+	succeeds(m.t, err)
+	return m.passkeyWith(b, public)
+}
+
+// passkeyWith works like newPasskey for a given key, which is also the credential's id.
+func (m *team) passkeyWith(b *plainBrowser, public ed25519.PublicKey) url.Values {
 	var asked struct {
 		State   string
 		Options struct{ Challenge string }
@@ -38,8 +45,6 @@ func (m *team) newPasskey(b *plainBrowser) url.Values {
 	succeeds(m.t, err)
 	defer answer.Body.Close()
 	succeeds(m.t, json.NewDecoder(answer.Body).Decode(&asked))
-	public, _, err := ed25519.GenerateKey(nil)
-	succeeds(m.t, err)
 	key, err := webauthncbor.Marshal(map[int]any{1: 1, 3: -8, -1: 6, -2: public}) // Ed25519 in COSE
 	succeeds(m.t, err)
 	host, flags, counterAndModel, id := sha256.Sum256([]byte("localhost")), []byte{0x45}, make([]byte, 20), []byte(public)

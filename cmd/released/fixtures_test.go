@@ -19,7 +19,7 @@ const (
 
 // frozen matches the files that a release freezes: fixtures and schema migrations.
 var frozen = regexp.MustCompile(`/testdata/(released|golden|v\d+)/|/testdata/[^/]+\.(hex|history|trace)$|` +
-	`/testdata/token-v\d+\.txt$|/schema/\d+\.sql$`)
+	`/testdata/(token-v\d+\.txt|keys-\w+\.txt|record-\d+\.json)$|/schema/\d+\.sql$`)
 
 func sumLine(t *testing.T, path string) string {
 	return fmt.Sprintf("%x  %s\n", sha256.Sum256(Read(t, filepath.Join(repository, path))), path)

@@ -15,6 +15,13 @@ const releases = [...readFileSync(join(root, 'tools/releases.txt'), 'utf8').matc
 /** @param {string} release @param {string} path */
 const released = (release, path) => run(`git show ${release}:${path}`, { cwd: root });
 
+/**
+ * Returns the blocks of code in a page of a release's manual. Before 0.4.0 they were in the file formerPath.
+ * @param {string} release @param {string} path @param {string} formerPath
+ */
+const releasedBlocks = async (release, path, formerPath) =>
+  blocksOf(await released(release, ['49a68660', '85c52e85'].includes(release) ? formerPath : path));
+
 const types = `
 import { Parterre, verifyWebhook, type Hold as Answer, type ParterreError } from '@parterre/client';
 import { SeatMap, type Hold } from '@parterre/seatmap/react';
@@ -101,7 +108,8 @@ for (const release of releases) test(`the page of ${release} holds a seat, with 
   const { url, key } = await startSale(t, `http://127.0.0.1:${port}`);
   const { Parterre } = await clientIn(await installed());
   const { token } = await new Parterre({ url, key }).createBuyerToken('opening', { buyer: 'b-81' });
-  const html = blocksOf(await released(release, 'docs/SEATMAP.md'))[0].code.replace('…', token);
+  const blocks = await releasedBlocks(release, 'docs/how-to/develop/seat-map.md', 'docs/SEATMAP.md');
+  const html = blocks[0].code.replace('…', token);
   const shop = await serve(t, async ({ url: path = '' }, answer) => {
     if (path.endsWith('.js')) {
       const script = await released(release, `httpapi/seatmap/web${path}`);
@@ -121,9 +129,9 @@ for (const release of releases) test(`the page of ${release} holds a seat, with 
   }
 });
 
-for (const release of releases) test(`the curl lines in the README of ${release} sell two seats`, async t => {
+for (const release of releases) test(`the curl lines in the manual of ${release} sell two seats`, async t => {
   const { cwd, port } = await startNode(t);
-  const blocks = blocksOf(await released(release, 'README.md'));
+  const blocks = await releasedBlocks(release, 'docs/tutorials/first-cluster.md', 'README.md');
   const lines = blocks.find(({ code }) => code.includes('alias ask'))?.code ?? '';
   const script = lines.replaceAll('bin/parterre', 'parterre').replace(/808[123]/g, String(port));
   const [hold, confirm] = script.split(/(?=^ask .*\/orders)/m);

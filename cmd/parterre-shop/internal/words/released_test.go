@@ -10,8 +10,12 @@ import (
 
 // Each file has a line for each text of a release: its key, and the values that are put into it.
 func TestOwnTextsOfAReleaseAreStillTaken(t *testing.T) {
-	for _, release := range []string{"49a68660", "85c52e85"} {
-		keys, err := os.ReadFile("testdata/keys-" + release + ".txt")
+	files, err := filepath.Glob("testdata/keys-*.txt")
+	if err != nil || len(files) == 0 {
+		t.Fatal("no release has recorded its texts", err)
+	}
+	for _, file := range files {
+		keys, err := os.ReadFile(file)
 		dir := t.TempDir()
 		if err == nil {
 			err = os.Mkdir(filepath.Join(dir, "de"), 0o700)
