@@ -52,7 +52,8 @@ func newCheck(std cli.Streams, secret func(string) string) *cobra.Command {
 		Use:   "check",
 		Short: "Try each connection of the shop, and say what is missing",
 		Long: "Try each connection of the shop, and say what is missing. It takes the flags and variables of serve.\n" +
-			"It changes nothing, and sends no mail unless --send-to asks for one. It ends with 1 if something is missing.",
+			"It opens a payment page at the provider, and expires it. It changes nothing else, and sends no mail unless\n" +
+			"--send-to asks for one. It ends with 1 if something is missing.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var missing int

@@ -180,9 +180,25 @@ func (c *checkup) probeAddress(ctx context.Context) (string, error) {
 	return "the shop answers at " + c.url, nil
 }
 
+// currencies returns the currency of each coming event. probeNode and probeKey report why events cannot be read.
+func (c *checkup) currencies(ctx context.Context) (currencies []string) {
+	if c.core == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, nodeLimit)
+	defer cancel()
+	events, _ := (&catalog.Catalog{}).NotPast(ctx, c.core)
+	for _, e := range events {
+		if e.Currency != "" && !e.IsCancelled() {
+			currencies = append(currencies, e.Currency)
+		}
+	}
+	return currencies
+}
+
 func (c *checkup) probeProvider(p pay.Provider) func(context.Context) (string, error) {
 	return func(ctx context.Context) (string, error) {
-		found, err := p.Check(ctx, c.address("/webhooks/payment"))
+		found, err := p.Check(ctx, pay.Shop{URL: c.address(""), Currencies: c.currencies(ctx)})
 		if errors.Is(err, pay.ErrNoKeys) {
 			return found, untried(err.Error())
 		}

@@ -95,12 +95,7 @@ func runCheck(t *testing.T, variables map[string]string, args []string) (int, st
 func TestAKeyThatMayNotReadTheBalanceStillSells(t *testing.T) {
 	bank := fake.New()
 	bank.Forbidden = []string{"GET /v1/balance", "GET /v1/balance_transactions"}
-	provider := httptest.NewServer(bank)
-	t.Cleanup(provider.Close)
-	s := openAt(t, shoptest.StartNode(t), func(c *config) {
-		bank.Webhook, bank.WebhookSecret = c.url+"/webhooks/payment", "whsec_test"
-		c.provider.(*stripe.Client).URL = provider.URL
-	})
+	s := openWithAccount(t, bank, bank)
 	h := &house{street: s, db: s.openBooks(t)}
 	h.putEvent(t, "show", nil)
 	h.cart(newBuyer(t), "show", "adult", "1").pay("ann").sees("Your tickets")

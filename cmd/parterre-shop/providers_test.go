@@ -104,7 +104,7 @@ func (*tab) Name() string                                       { return "Tab" }
 func (*tab) Cancel(context.Context, string, *pay.Payment) error { return pay.ErrRefused }
 func (*tab) Ping(context.Context) error                         { return nil }
 func (*tab) Stuck(error) bool                                   { return false }
-func (*tab) Check(context.Context, string) (string, error)      { return "it is open", nil }
+func (*tab) Check(context.Context, pay.Shop) (string, error)    { return "it is open", nil }
 
 // prepareWith reads a shop's settings from flags, and from variables that are written as NAME=value.
 func prepareWith(t *testing.T, flags string, variables ...string) (*settings, error) {

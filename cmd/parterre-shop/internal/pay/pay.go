@@ -166,7 +166,17 @@ type Provider interface {
 	// Ping returns an error if the provider is silent or refuses the key. An idle shop calls it every few minutes, so it
 	// should use up no allowance.
 	Ping(ctx context.Context) error
-	// Check tries the keys and the account's settings, and changes nothing. webhook is the address at which the shop
-	// takes webhooks. The text says what was found, and the error what is missing.
-	Check(ctx context.Context, webhook string) (found string, err error)
+	// Check tries the account's settings, and the calls of a purchase. It moves no money, and leaves no payment open.
+	// The text says what was found, and the error what is missing.
+	Check(ctx context.Context, shop Shop) (found string, err error)
 }
+
+// Shop describes the shop for which a provider is checked.
+type Shop struct {
+	URL string // as buyers reach it, without a slash at its end
+	// Currencies are the currencies of its events, and may repeat. Without any, the account's own currency is tried.
+	Currencies []string
+}
+
+// Webhook returns the address at which the shop takes webhooks.
+func (s Shop) Webhook() string { return s.URL + "/webhooks/payment" }

@@ -139,7 +139,11 @@ func (h *House) paymentsStep(ctx context.Context) Step {
 		return step
 	}
 	return h.probe(ctx, step, words.NewText("Online, with %s", shop.Pay.Name()), func(ctx context.Context) error {
-		_, err := shop.Pay.Check(ctx, h.webhook())
+		checked, err := h.shopToCheck(ctx)
+		if err != nil {
+			return err
+		}
+		_, err = shop.Pay.Check(ctx, checked)
 		return err
 	})
 }

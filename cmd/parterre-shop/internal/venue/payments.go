@@ -20,7 +20,7 @@ func StripeKeys(s *Saved) (key, webhookSecret string) {
 	return s.secrets[stripeKey], s.secrets[stripeWebhook]
 }
 
-func (h *House) webhook() string { return h.Post.Tickets.URL + "/webhooks/payment" }
+func (h *House) webhook() string { return pay.Shop{URL: h.Post.Tickets.URL}.Webhook() }
 
 // Connect tries a key of Stripe, makes the webhook, and saves them with Online or Offline. Without a key it takes the
 // saved one. If a step fails, nothing is saved, and the former webhook stays.
@@ -37,7 +37,11 @@ func (h *House) Connect(ctx context.Context, s *Saved, key, how string) error {
 		return words.NewText("The shop is open: with a test key, anybody would get valid tickets for a test card. " +
 			"Paste the live key.").At(KeyField)
 	}
-	if _, err := account.CheckAccount(ctx); err != nil {
+	shop, err := h.shopToCheck(ctx)
+	if err != nil {
+		return err
+	}
+	if err := account.CheckNewKey(ctx, shop); err != nil {
 		return failed(err)
 	}
 	payment, err := h.livePayment(ctx, account)
@@ -65,6 +69,20 @@ func (h *House) Connect(ctx context.Context, s *Saved, key, how string) error {
 		}
 	}
 	return nil
+}
+
+// shopToCheck describes the shop to a provider, with the currency of its next event. It leaves further currencies to the
+// command check, so that an event in a currency which the provider lacks does not hold up a change of keys for months.
+func (h *House) shopToCheck(ctx context.Context) (pay.Shop, error) {
+	shop := pay.Shop{URL: h.Post.Tickets.URL}
+	events, err := h.comingEvents(ctx)
+	for _, e := range catalog.SortByDate(events) {
+		if e.Currency != "" && !e.IsCancelled() {
+			shop.Currencies = []string{e.Currency}
+			break
+		}
+	}
+	return shop, err
 }
 
 // livePayment returns a payment of real money that the shop may have to refund soon; "" = there is none.

@@ -66,6 +66,9 @@ func (p *Provider) open(r *http.Request) any {
 	if r.PostForm.Has("payment_method_options[card][capture_method]") && versionOf(r) < clover {
 		return invalid("parameter_unknown")
 	}
+	if refusal := p.refuseManaged(r); refusal != nil {
+		return refusal
+	}
 	currency := r.FormValue("line_items[0][price_data][currency]")
 	if strings.Contains("bhd jod kwd omr tnd", currency) && amount%10 != 0 { // it takes no thousandths
 		return invalid("parameter_invalid_integer")
@@ -102,6 +105,7 @@ func (p *Provider) expire(r *http.Request) any {
 		return invalid("session_not_open")
 	}
 	s.status = "expired"
+	p.announce("checkout.session.expired", s.show(nil))
 	return s.show(r.Form["expand[]"])
 }
 
@@ -168,7 +172,9 @@ func (p *Provider) release(i *intent, version string) {
 }
 
 func (p *Provider) readAccount(*http.Request) any {
-	return fields{"id": "acct_1", "object": "account", "charges_enabled": true}
+	return fields{
+		"id": "acct_1", "object": "account", "charges_enabled": true, "default_currency": cmp.Or(p.PaidOutIn, "chf"),
+	}
 }
 
 func (p *Provider) listMethods(*http.Request) any {

@@ -34,7 +34,11 @@ type Provider struct {
 	// "" = the account has a balance in each currency.
 	PaidOutIn string
 	Exchange  float64
-	// Forbidden are the routes that a restricted key may not call.
+	// HasManagedPayments turns Managed Payments on for each session that does not opt out.
+	HasManagedPayments bool
+	// Rights are all rights of a restricted key, as "write Checkout Sessions"; nil = the key is not restricted.
+	Rights []string
+	// Forbidden are single routes that the key may not call, whatever its rights are.
 	Forbidden []string
 	// Ago dates new balance transactions back.
 	Ago time.Duration
@@ -139,6 +143,9 @@ func (p *Provider) Books() map[string]Money {
 	defer p.mu.Unlock()
 	books := map[string]Money{}
 	for _, s := range p.sessions {
+		if s.metadata["purchase"] == "" && s.intent == nil { // as the session of a check
+			continue
+		}
 		m := books[s.metadata["purchase"]]
 		if s.intent != nil {
 			m.add(s.intent)

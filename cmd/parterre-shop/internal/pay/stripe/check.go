@@ -1,6 +1,7 @@
 package stripe
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -13,26 +14,34 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 )
 
-// Check tries the key, and looks at the webhook and the payment methods. It changes nothing. webhook is the address at
-// which the shop takes webhooks. The text says what was found, and the error what is missing, a line for each thing.
-func (s *Client) Check(ctx context.Context, webhook string) (found string, err error) {
-	if found, err = s.CheckAccount(ctx); found == "" { // Stripe cannot be asked
+// Check tries the key with the calls of a purchase, and looks at the webhook and the payment methods. The text says
+// what was found, and the error what is missing, a line for each thing.
+func (s *Client) Check(ctx context.Context, shop pay.Shop) (found string, err error) {
+	found, err = s.checkAccount(ctx, shop)
+	if found == "" { // Stripe cannot be asked
 		return "", err
 	}
-	err = errors.Join(s.checkWebhook(ctx, webhook), err)
+	err = errors.Join(s.checkWebhook(ctx, shop.Webhook()), err)
 	if s.WebhookSecret != "" && !strings.HasPrefix(s.WebhookSecret, "whsec_") {
 		err = errors.Join(err, errors.New(WebhookVariable+" does not begin with whsec_: copy the webhook's signing secret"))
 	}
 	return found, err
 }
 
-// CheckAccount works like Check, without the webhook.
-func (s *Client) CheckAccount(ctx context.Context) (found string, err error) {
+// CheckNewKey works like Check, for a key with which the shop has yet to make its webhook.
+func (s *Client) CheckNewKey(ctx context.Context, shop pay.Shop) error {
+	_, err := s.checkAccount(ctx, shop, s.webhookTrial())
+	return err
+}
+
+// checkAccount tries what a purchase needs, and further calls. Its text is empty if Stripe cannot be asked.
+func (s *Client) checkAccount(ctx context.Context, shop pay.Shop, further ...trial) (found string, err error) {
 	if s.Secret == "" {
 		return "", pay.ErrNoKeys
 	}
 	var account struct {
-		Charges bool `json:"charges_enabled"`
+		Charges  bool   `json:"charges_enabled"`
+		Currency string `json:"default_currency"`
 	}
 	err = s.call(ctx, http.MethodGet, "/v1/account", "", nil, &account)
 	isTest := strings.Contains(s.Secret, "_test_")
@@ -42,15 +51,14 @@ func (s *Client) CheckAccount(ctx context.Context) (found string, err error) {
 	case err != nil && statusOf(err) != http.StatusForbidden:
 		return "", err
 	case err != nil:
-		err = unreadable("the account", err)
+		err = cannot("check the account", "read Accounts", err)
 	case !account.Charges && !isTest:
 		err = errors.New("the account cannot take payments yet: complete it in Stripe's dashboard")
 	}
-	for _, kind := range []string{"checkout/sessions", "refunds", "disputes"} {
-		if failed := s.call(ctx, http.MethodGet, "/v1/"+kind+"?limit=1", "", nil, new(json.RawMessage)); failed != nil {
-			err = errors.Join(err, fmt.Errorf("the shop cannot read %s: %w", kind, failed))
-		}
+	if len(shop.Currencies) == 0 {
+		shop.Currencies = []string{strings.ToUpper(cmp.Or(account.Currency, "usd"))}
 	}
+	err = errors.Join(err, runTrials(ctx, slices.Concat(s.pageTrials(shop), s.paymentTrials(), further)))
 	methods, lacking := s.checkMethods(ctx)
 	found = "buyers can pay by " + strings.Join(methods, ", ")
 	if isTest {
@@ -71,17 +79,10 @@ func (s *Client) Ping(ctx context.Context) (err error) {
 	return err
 }
 
-func unreadable(what string, err error) error {
-	if statusOf(err) == http.StatusForbidden {
-		return fmt.Errorf("%s could not be checked: allow this restricted key to read it", what)
-	}
-	return fmt.Errorf("%s could not be checked: %w", what, err)
-}
-
 func (s *Client) checkWebhook(ctx context.Context, address string) error {
 	endpoints, err := s.endpointsAt(ctx, address)
 	if err != nil {
-		return unreadable("the list of webhooks", err)
+		return cannot("check its webhook", "read Webhook Endpoints", err)
 	}
 	if len(endpoints) == 0 {
 		return fmt.Errorf("no webhook leads to %s: make one with the events %s", address, strings.Join(WebhookEvents, ", "))
@@ -110,7 +111,7 @@ func (m methodSettings) name() string { return strings.Trim(string(m["id"]), `"`
 func (s *Client) checkMethods(ctx context.Context) (methods []string, err error) {
 	for settings, err := range list[methodSettings](ctx, s, "payment_method_configurations", "") {
 		if err != nil {
-			return nil, unreadable("the list of payment methods", err)
+			return nil, cannot("check the payment methods", "read Payment Method Configurations", err)
 		}
 		if string(settings["is_default"]) != "true" || strings.HasPrefix(string(settings["application"]), `"`) {
 			continue // Checkout uses the account's own default, and not that of a platform

@@ -21,7 +21,7 @@ func TestCheckSaysWhatIsMissingAtStripe(t *testing.T) {
 		bank, s := newBank(t)
 		bank.Webhook = webhook
 		change(bank)
-		found, err := s.Check(t.Context(), webhook)
+		found, err := s.Check(t.Context(), shop)
 		switch {
 		case want == "" && (err != nil || found != "buyers can pay by bancontact, card, ideal, pay_by_bank, twint"):
 			t.Errorf("nothing is missing: %q, %v", found, err)

@@ -46,8 +46,12 @@ func (s *Client) RemoveWebhooks(ctx context.Context, address, keep string) error
 	all, err := s.endpointsAt(ctx, address)
 	for _, e := range all {
 		if e.ID != keep {
-			err = errors.Join(err, s.call(ctx, http.MethodDelete, "/v1/webhook_endpoints/"+e.ID, "", nil, new(named)))
+			err = errors.Join(err, s.removeWebhook(ctx, e.ID))
 		}
 	}
 	return err
+}
+
+func (s *Client) removeWebhook(ctx context.Context, id string) error {
+	return s.call(ctx, http.MethodDelete, "/v1/webhook_endpoints/"+id, "", nil, new(named))
 }

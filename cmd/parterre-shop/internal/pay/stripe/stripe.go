@@ -104,6 +104,8 @@ func (s *Client) Open(ctx context.Context, key string, o *pay.Order) (*pay.Payme
 		"line_items[0][price_data][product_data][name]": {o.Title},
 		"locale": {cmp.Or(o.Language, "auto")},
 	}
+	// Some accounts have Managed Payments by default. Stripe would then be the seller, and refuses these parameters.
+	form.Set("managed_payments[enabled]", "false")
 	for _, method := range reservable {
 		form.Set("payment_method_options["+method+"][capture_method]", "manual")
 	}
@@ -114,6 +116,9 @@ func (s *Client) Open(ctx context.Context, key string, o *pay.Order) (*pay.Payme
 	spread(about, "gifts", o.Gifts)
 	spread(about, "entry", o.Entry)
 	for name, value := range about {
+		if value == "" {
+			continue
+		}
 		form.Set("metadata["+name+"]", value)
 		form.Set("payment_intent_data[metadata]["+name+"]", value) // for webhooks about the intent
 	}

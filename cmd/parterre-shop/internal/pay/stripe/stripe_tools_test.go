@@ -102,7 +102,8 @@ func TestRequestsFollowStripesDocument(t *testing.T) {
 	ok(s.Balance(ctx))
 	ok(nil, s.Ping(ctx))
 	bank.Webhook = "https://shop.test/webhooks/payment"
-	ok(s.Check(ctx, bank.Webhook))
+	ok(s.Check(ctx, shop))
+	ok(nil, s.CheckNewKey(ctx, shop))
 	made, _, err := s.AddWebhook(ctx, bank.Webhook)
 	ok(made, err)
 	ok(nil, s.RemoveWebhooks(ctx, bank.Webhook, made))
@@ -202,9 +203,9 @@ func TestCallsAreInStripesShape(t *testing.T) {
 		t.Errorf("a payment with a key for tests is named %s", p.ID)
 	}
 	// The mock's account is not set up for the shop, but all of it can be read.
-	_, err = s.Check(ctx, "https://shop.test/webhooks/payment")
+	_, err = s.Check(ctx, shop)
 	if _, refused := errors.AsType[*stripe.Error](err); refused || err == nil ||
-		!strings.HasPrefix(err.Error(), "no webhook leads to") || strings.Contains(err.Error(), "could not be checked") {
+		!strings.HasPrefix(err.Error(), "no webhook leads to") || strings.Contains(err.Error(), "the shop cannot") {
 		t.Errorf("the check: %v", err)
 	}
 }
