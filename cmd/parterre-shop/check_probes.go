@@ -36,7 +36,11 @@ func (c *checkup) probes(ctx context.Context, wrong error) []probe {
 		}
 		all = append(all, probe{"key", c.probeKey}, probe{"access", c.probeAccess}, probe{"records", c.probeRecords})
 	}
-	all = append(all, probe{"database", c.probeDatabase}, probe{"address", c.probeAddress})
+	all = append(all, probe{"database", c.probeDatabase})
+	if store.IsPostgres(c.database) || c.backupDatabase != "" {
+		all = append(all, probe{"backup", c.probeBackup})
+	}
+	all = append(all, probe{"address", c.probeAddress})
 	for _, p := range ch.providers() {
 		all = append(all, probe{p.Name(), c.probeProvider(p)})
 	}

@@ -25,6 +25,9 @@ type configFile struct {
 	values map[string]string // by the name of the flag or variable
 }
 
+// variableOfFlag names the variables that can stand for flags, since their values may have a password.
+var variableOfFlag = map[string]string{"database": databaseVariable, "backup-database": backupDatabaseVariable}
+
 // readConfig reads a shop's file, and sets the flags that it names. Database and key file lie beside it by default.
 func readConfig(path string, flags *pflag.FlagSet) (*configFile, error) {
 	lines, err := settingsfile.Read(path)
@@ -38,8 +41,10 @@ func readConfig(path string, flags *pflag.FlagSet) (*configFile, error) {
 		if line.Value == "" {
 			return nil, line.Wrong(errors.New("it is empty; a value that begins with # needs quotation marks"))
 		}
-		if line.Name == databaseVariable {
-			return nil, line.Wrong(errors.New("in a file, write database"))
+		for flag, variable := range variableOfFlag {
+			if line.Name == variable {
+				return nil, line.Wrong(errors.New("in a file, write " + flag))
+			}
 		}
 		if isSecret(line.Name) {
 			c.values[line.Name] = typed.Unquote(line.Value)
@@ -102,7 +107,7 @@ func applyConfig(cmd *cobra.Command, path string) error {
 	for name, value := range file.values {
 		switch flag := cmd.Flags().Lookup(name); {
 		case flag == nil:
-		case flag.Changed || name == "database" && os.Getenv(databaseVariable) != "":
+		case flag.Changed || os.Getenv(variableOfFlag[name]) != "":
 			delete(file.values, name)
 		default:
 			err = errors.Join(err, flag.Value.Set(value))

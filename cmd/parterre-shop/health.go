@@ -21,6 +21,8 @@ const (
 	clusterValid = 5 * time.Second
 	// providerValid is as long as an alert within five minutes allows, since providers limit how often one may ask.
 	providerValid = 3 * time.Minute
+	// missedTableCounts is for how long a table that was not found counts as a failure of the database.
+	missedTableCounts = 30 * time.Second
 
 	mostSilentSeconds = 10      // of a database that works
 	leastFreeBytes    = 1 << 20 // of a disk that is not full
@@ -28,10 +30,14 @@ const (
 
 // newWatch creates the observer of this shop. Without provider or mail server a shop stays ready: tickets, till and
 // gates still work, and another shop would have the same trouble.
-func (c *config) newWatch(pulse *salesdb.Pulse, all *editions, past *history) *watch.Watch {
+func (c *config) newWatch(db *store.Store, pulse *salesdb.Pulse, all *editions, past *history) *watch.Watch {
 	tryDatabase := func(context.Context) error {
 		if c.freeBytes() < leastFreeBytes { // the pulse changes nothing, so it needs no room
 			return errors.New("the disk of the database is full")
+		}
+		if db.MissedTableWithin(missedTableCounts) {
+			return errors.New("the database does not find a table (SQLSTATE 42P01): " +
+				"if pg_dump or pg_restore ran through a pooler, restart the pooler")
 		}
 		if pulse.SilentSeconds() > mostSilentSeconds {
 			return errors.New("the database takes no write")

@@ -12,7 +12,10 @@ import (
 
 func TestReferenceOfCommands(t *testing.T) {
 	variable := func(flag string) string {
-		return map[string]string{"database": reference.Code(databaseVariable)}[flag]
+		if variableOfFlag[flag] == "" {
+			return ""
+		}
+		return reference.Code(variableOfFlag[flag])
 	}
 	key := func(flag string) string {
 		if flag == "shops" || flag == "config" {

@@ -63,6 +63,7 @@ type config struct {
 	ca                string // file with the authority of the nodes' certificates; "" = those of this machine
 	core              *client.Client
 	database, keys    string
+	backupDatabase    string
 	provider          pay.Provider  // takes new payments; nil = the page Payments decides
 	former            pay.Providers // the others whose keys are set
 	payments          paymentFlags
@@ -153,7 +154,7 @@ func (c *config) run(ctx context.Context) error {
 	c.metrics.MustRegister(first.Sale.Metrics(), c.diskMetric(db), backupMetric(db))
 	first.Post.Register(c.metrics)
 	defer func() { all.now().Post.Server.CloseIdle() }()
-	past.sale, c.watch = first.Sale, c.newWatch(pulse, all, past)
+	past.sale, c.watch = first.Sale, c.newWatch(db, pulse, all, past)
 	ctx, stop := context.WithCancelCause(c.watch.In(ctx))
 	var working sync.WaitGroup
 	defer working.Wait() // before the database is closed
@@ -238,7 +239,7 @@ func (all *editions) assemble(db *store.Store, ch *choices, mails *post.Post) (*
 	tickets.Sale.BeforeSale, tickets.LineTakes = news.Watch, news.LineTakes
 	settings := &venue.House{
 		Post: mails, Given: c.sources(all.ofFiles), Usual: c.usualValues(all.ofFiles), IsClosed: ch.isClosed,
-		Stripe: c.payments.stripe, Dial: c.dialMail, Resolver: c.dns,
+		Stripe: c.payments.stripe, Dial: c.dialMail, Resolver: c.dns, Backups: c.backupSource(),
 		Apply: func(ctx context.Context) { _ = all.refresh(ctx) }, // follow tries again, and logs
 	}
 	sessions := &session.Sessions{Store: db, Cluster: c.core, Events: c.events, Provider: signIn(&c.staff)}

@@ -32,7 +32,8 @@ const (
 	helpDeskVariable = "PARTERRE_SHOP_HELP_DESK"
 	membersVariable  = "PARTERRE_SHOP_MEMBERS_SECRET"
 
-	analyticsVariable = "PARTERRE_SHOP_ANALYTICS"
+	analyticsVariable      = "PARTERRE_SHOP_ANALYTICS"
+	backupDatabaseVariable = "PARTERRE_SHOP_BACKUP_DATABASE"
 )
 
 // newsDelay is how long notices about a changed event wait, so that a mistake can be corrected.
@@ -72,7 +73,8 @@ func newServe(std cli.Streams) *cobra.Command {
 			"  " + helpDeskVariable + "       zendesk://MAIL%2Ftoken:TOKEN@NAME.zendesk.com?webhook=SECRET, or\n" +
 			"                                freshdesk://KEY:X@NAME.freshdesk.com?webhook=SECRET\n" +
 			"  " + analyticsVariable + "       ga4://SECRET@G-ID, mixpanel://TOKEN@api.mixpanel.com, or both\n" +
-			"  " + databaseVariable + "  instead of --database\n\n" +
+			"  " + databaseVariable + "  instead of --database\n" +
+			"  " + backupDatabaseVariable + "  instead of --backup-database\n\n" +
 			"Staff can set Stripe, mail, name, time zone, look, legal texts and returns under Settings. A flag, variable or\n" +
 			"file wins over the page.\n\n" +
 			"With --shops it serves several. Each file there has these flags and variables of a shop, as name: City Theatre.",
@@ -127,6 +129,7 @@ func (s *settings) define(f *pflag.FlagSet) {
 	f.StringSliceVar(&s.endpoints, "endpoints", []string{"http://127.0.0.1:8080"}, "HTTP addresses of the nodes")
 	f.StringVar(&s.ca, "ca", "", "authority that signed the nodes' certificates (PEM; default: those of this machine)")
 	databaseFlags(f, &s.database, &s.keys)
+	backupDatabaseFlag(f, &s.backupDatabase)
 	f.StringVar(&s.from, "mail-from", noSender, "sender of mails")
 	f.IntVar(&s.mailWorkers, "mail-workers", work.UsualWorkers,
 		"mails about orders that are sent at once, each on a connection of its own")

@@ -161,6 +161,7 @@ func readShop(file string, files openFiles, log *slog.Logger) (*settings, error)
 	s.files, s.secretsFile = files, file
 	flags := pflag.NewFlagSet(file, pflag.ContinueOnError)
 	s.define(flags)
+	s.backupDatabase = "" // the variable cannot name the databases of several shops
 	given, err := readConfig(file, flags)
 	if err != nil {
 		return nil, err

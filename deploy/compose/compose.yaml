@@ -38,7 +38,7 @@ x-archive: &archive
   bind: {create_host_path: false} # a missing directory means that its disk is not mounted
 
 x-shop-database: &shop-database
-  PGHOST: postgres
+  PGHOST: postgres # with a pooler here, add PARTERRE_SHOP_BACKUP_DATABASE: postgres://postgres:5432/shop
   PGDATABASE: shop
   PGUSER: shop
   PGPASSWORD: ${SHOP_PASSWORD:?run prepare.sh first}

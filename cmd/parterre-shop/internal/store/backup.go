@@ -17,7 +17,7 @@ var besideSQLite = regexp.MustCompile(`(?i)-(wal|shm|journal)$`)
 
 // Backup copies a database of any version, as it is at one moment, into a new file, and reads the copy back. Shops can
 // write meanwhile. It never replaces a file.
-func Backup(ctx context.Context, database, path string) error {
+func Backup(ctx context.Context, from Source, path string) error {
 	if besideSQLite.MatchString(path) {
 		return fmt.Errorf("SQLite would take %s for a file of its own: choose another name", path)
 	}
@@ -25,19 +25,14 @@ func Backup(ctx context.Context, database, path string) error {
 	if err != nil {
 		return err
 	}
-	db, err := openExisting(database)
+	db, err := from.open(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = db.Close() }()
-	if o, err := readOwner(ctx, db, IsPostgres(database)); err != nil {
-		return fmt.Errorf("--database: %w", err)
-	} else if o.name == "" {
-		return ErrUnused
-	}
 	err = createFile(path, func(file *os.File) error {
-		if IsPostgres(database) {
-			return dumpPostgres(ctx, db, database, file)
+		if IsPostgres(from.URL()) {
+			return dumpPostgres(ctx, db, from.URL(), file)
 		}
 		return copySQLite(ctx, db, file.Name())
 	})

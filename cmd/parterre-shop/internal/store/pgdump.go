@@ -1,10 +1,12 @@
 package store
 
 import (
+	"bytes"
 	"context"
 	"database/sql"
 	"errors"
 	"fmt"
+	"io"
 	"net/url"
 	"os"
 	"os/exec"
@@ -17,6 +19,30 @@ import (
 
 // dumpPostgres fills a file with pg_dump, and lets pg_restore read all of it.
 func dumpPostgres(ctx context.Context, db *sql.DB, database string, file *os.File) error {
+	if err := runDump(ctx, db, database, file); err != nil {
+		return err
+	}
+	return runTool(exec.CommandContext(ctx, "pg_restore", "--file=-", file.Name()))
+}
+
+// ProbeDump takes the steps of a backup of PostgreSQL, without the rows and without a file.
+func ProbeDump(ctx context.Context, from Source) error {
+	db, err := from.open(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = db.Close() }()
+	var tables bytes.Buffer
+	if err := runDump(ctx, db, from.URL(), &tables, "--schema-only"); err != nil {
+		return err
+	}
+	read := exec.CommandContext(ctx, "pg_restore", "--file=-")
+	read.Stdin = &tables
+	return runTool(read)
+}
+
+// runDump runs pg_dump with further flags. db must come from [Source.open], which refuses a pooler.
+func runDump(ctx context.Context, db *sql.DB, database string, out io.Writer, flags ...string) error {
 	variables, err := libpqVariables(database)
 	if err != nil {
 		return err
@@ -31,19 +57,30 @@ func dumpPostgres(ctx context.Context, db *sql.DB, database string, file *os.Fil
 	if schema != "public" { // the other schemas may belong to other users
 		dump.Args = append(dump.Args, "--schema="+schema)
 	}
-	dump.Env, dump.Stdout = append(os.Environ(), variables...), file
-	if err := runTool(dump); err != nil {
-		return err
+	// A service file, which may name the pooler, wins over variables, but not over arguments.
+	for _, variable := range variables {
+		switch name, value, _ := strings.Cut(variable, "="); name {
+		case "PGHOST":
+			dump.Args = append(dump.Args, "--host="+value)
+		case "PGPORT":
+			dump.Args = append(dump.Args, "--port="+value)
+		}
 	}
-	return runTool(exec.CommandContext(ctx, "pg_restore", "--file=-", file.Name()))
+	dump.Args = append(dump.Args, flags...)
+	dump.Env = append(os.Environ(), variables...)
+	dump.Stdout = out
+	return runTool(dump)
 }
+
+// ErrNoTool says that pg_dump or pg_restore is not installed. It follows the program's name.
+var ErrNoTool = errors.New("is missing: install PostgreSQL's client programs, as new as the server")
 
 func runTool(tool *exec.Cmd) error {
 	var said strings.Builder
 	tool.Stderr = &said
 	err := tool.Run()
 	if errors.Is(err, exec.ErrNotFound) {
-		return fmt.Errorf("%s is missing: install PostgreSQL's client programs, as new as the server", tool.Args[0])
+		return fmt.Errorf("%s %w", tool.Args[0], ErrNoTool)
 	} else if err != nil {
 		return fmt.Errorf("%s: %w: %s", tool.Args[0], err, strings.TrimSpace(said.String()))
 	}

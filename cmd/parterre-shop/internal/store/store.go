@@ -36,7 +36,8 @@ type Store struct {
 	lockers chan struct{} // limits the connections of locks, whose holders need others
 	log     *slog.Logger
 
-	fullAt atomic.Pointer[time.Time] // when PostgreSQL last had no room for a write; nil = never
+	fullAt        atomic.Pointer[time.Time] // when PostgreSQL last had no room for a write; nil = never
+	tableMissedAt atomic.Pointer[time.Time] // when PostgreSQL last did not find a table; nil = never
 }
 
 // SQLite waits for the lock of another process, writes every commit to the disk before it is done, and overwrites what
@@ -58,13 +59,15 @@ func Open(ctx context.Context, url string, keys *Keys, log *slog.Logger) (*Store
 		_ = s.Close()
 		return nil, fmt.Errorf("store: %w", err)
 	}
+	s.tableMissedAt.Store(nil) // tables may have been missing until now
 	return s, nil
 }
 
 // OpenAsIs works like Open, but leaves the tables as they are: another version of the shop may have made them.
 func OpenAsIs(url string, keys *Keys, log *slog.Logger) (*Store, error) {
 	isSQLite := !IsPostgres(url)
-	open := salesdb.OpenPostgres
+	s := &Store{Keys: keys, lockers: make(chan struct{}, connections/4), log: log}
+	open := s.openPostgres
 	if isSQLite {
 		open = openSQLite
 	}
@@ -74,7 +77,7 @@ func OpenAsIs(url string, keys *Keys, log *slog.Logger) (*Store, error) {
 	}
 	db.SetMaxOpenConns(connections)
 	db.SetMaxIdleConns(connections)
-	s := &Store{DB: db, Keys: keys, lockers: make(chan struct{}, connections/4), log: log}
+	s.DB = db
 	if isSQLite {
 		s.commits = make(chan commit)
 		guard.Process("all writers would wait for ever; their functions have guards of their own").Go(s.commitTogether)
@@ -85,6 +88,22 @@ func OpenAsIs(url string, keys *Keys, log *slog.Logger) (*Store, error) {
 // IsPostgres reports whether a database is named in one of the two ways of libpq.
 func IsPostgres(url string) bool {
 	return strings.HasPrefix(url, "postgres") || strings.HasPrefix(url, "host=")
+}
+
+func (s *Store) openPostgres(url string) (*sql.DB, error) {
+	const codeUndefinedTable = "42P01"
+	return salesdb.OpenObservedPostgres(url, func(code string) {
+		if code == codeUndefinedTable {
+			s.tableMissedAt.Store(new(time.Now()))
+		}
+	})
+}
+
+// MissedTableWithin reports whether PostgreSQL has lately not found a table. A later success proves nothing, since
+// behind a pooler only some sessions may have lost their search_path.
+func (s *Store) MissedTableWithin(period time.Duration) bool {
+	at := s.tableMissedAt.Load()
+	return at != nil && time.Since(*at) < period
 }
 
 func openSQLite(file string) (*sql.DB, error) {

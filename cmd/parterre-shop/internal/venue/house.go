@@ -14,6 +14,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
 
 // House reads and saves the settings for the staff's pages.
@@ -28,10 +29,12 @@ type House struct {
 	Stripe   func(key, webhookSecret string) *stripe.Client
 	Dial     func(address string) (*post.Server, error)
 	Resolver *net.Resolver // nil = that of this machine
+	Backups  store.Source
 	// Apply makes this process follow a change at once.
 	Apply func(context.Context)
 
 	probed catalog.Recent[struct{}]
+	pooled catalog.Recent[bool]
 }
 
 // Read returns the values that count now, whatever their source is.

@@ -38,16 +38,16 @@ func shopTasks(v *desk.Visit, events []*catalog.Event) (tasks []task, err error)
 	return slices.Concat(ofBackup, tasks, ofEvents, ofSetup), err
 }
 
-// backupTasks returns a task if the nightly backup has stopped. It has no link, since no page can mend that.
-func backupTasks(v *desk.Visit) ([]task, error) {
+// backupTasks returns a task for each warning about backups. The tasks have no link, since no page can mend that.
+func backupTasks(v *desk.Visit) (tasks []task, _ error) {
 	if !setsUp(v) {
 		return nil, nil
 	}
-	warning, err := v.House.BackupWarning(v.R.Context())
-	if warning == nil {
-		return nil, err
+	warnings, err := v.House.BackupWarnings(v.R.Context())
+	for _, warning := range warnings {
+		tasks = append(tasks, task{Text: v.Translate(warning)})
 	}
-	return []task{{Text: v.Translate(warning)}}, nil
+	return tasks, err
 }
 
 // lostMails returns a task for each order of a coming event whose address the mail server has refused, if the
