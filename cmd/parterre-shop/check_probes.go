@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -165,12 +166,20 @@ func (c *checkup) probeDatabase(ctx context.Context) (string, error) {
 	if isUsed {
 		return "it answers, and belongs to " + c.keys, err
 	}
+	if err == nil && keys == nil {
+		err = store.ProbeNewFile(c.keys)
+	}
 	return "it is new: serve makes its tables", err
 }
 
 // probeAddress asks for a page as a buyer would, so through the proxy.
 func (c *checkup) probeAddress(ctx context.Context) (string, error) {
-	err := (&remote.Request{Method: http.MethodGet, URL: c.address("/shop.webmanifest")}).Do(ctx)
+	var manifest struct{ Name *string }
+	err := (&remote.Request{Method: http.MethodGet, URL: c.address("/shop.webmanifest"), Answer: &manifest}).Do(ctx)
+	_, isNoJSON := errors.AsType[*json.SyntaxError](err)
+	if isNoJSON || err == nil && manifest.Name == nil {
+		err = errors.New("another site answers")
+	}
 	if refusal, is := errors.AsType[*remote.Refusal](err); is {
 		err = fmt.Errorf("it answered %d", refusal.Status)
 	}
@@ -219,7 +228,11 @@ func (c *checkup) probeProvider(p pay.Provider) func(context.Context) (string, e
 
 func (c *checkup) probeSignIn(p *signin.Provider, back string) func(context.Context) (string, error) {
 	return func(ctx context.Context) (string, error) {
-		if err := p.Check(ctx); err != nil {
+		err := p.Check(ctx, c.address(back))
+		if errors.Is(err, signin.ErrClient) {
+			return "", fmt.Errorf("%s does not know the client %s with this secret: copy both again", p.Issuer, p.Client)
+		}
+		if err != nil {
 			return "", fmt.Errorf("%s is not a working provider (%.200w): give the issuer as its tokens name it", p.Issuer, err)
 		}
 		return p.Issuer + " answers; sign in once to see that it knows " + p.Client + " and " + c.address(back), nil

@@ -207,10 +207,29 @@ func (p *Provider) read(ctx context.Context, by *oidc.Provider, answer *oauth2.T
 	return t, id.Claims(&t.Claims)
 }
 
-// Check asks the provider where people sign in. It signs nobody in.
-func (p *Provider) Check(ctx context.Context) error {
-	_, _, err := p.config(ctx)
-	return err
+// ErrClient says that the provider refuses the client's ID or secret.
+var ErrClient = errors.New("the provider does not know this client and secret")
+
+// Check asks the provider where people sign in, and redeems a code that does not exist. It returns [ErrClient] if the
+// provider refuses the client, and not the code (RFC 6749, 5.2). It signs nobody in.
+func (p *Provider) Check(ctx context.Context, callback string) error {
+	config, _, err := p.config(ctx)
+	if err != nil {
+		return err
+	}
+	config.RedirectURL = callback
+	for _, style := range []oauth2.AuthStyle{oauth2.AuthStyleInHeader, oauth2.AuthStyleInParams} { // as a sign-in does
+		config.Endpoint.AuthStyle = style
+		_, err := config.Exchange(ctx, rand.Text(), oauth2.VerifierOption(oauth2.GenerateVerifier()))
+		refusal, isRefusal := errors.AsType[*oauth2.RetrieveError](err)
+		if !isRefusal {
+			return err
+		}
+		if refusal.ErrorCode != "invalid_client" {
+			return nil
+		}
+	}
+	return ErrClient
 }
 
 // config asks the provider where people sign in, until it has answered once. No request waits for another one's try.

@@ -22,10 +22,7 @@ var ErrUnused = errors.New("no shop has used this database: check --database")
 func Probe(ctx context.Context, url string, keys *Keys) (isUsed bool, err error) {
 	db, err := openExisting(url)
 	if errors.Is(err, ErrUnused) {
-		if _, err := os.Stat(filepath.Dir(pathOf(url))); err != nil {
-			return false, fmt.Errorf("%w: make this directory", err)
-		}
-		return false, nil
+		return false, ProbeNewFile(pathOf(url))
 	} else if err != nil {
 		return false, err
 	}
@@ -39,7 +36,28 @@ func Probe(ctx context.Context, url string, keys *Keys) (isUsed bool, err error)
 	if err != nil {
 		return false, err
 	}
-	return o.name != "", o.check(ctx, keys)
+	if o.name == "" {
+		return false, nil
+	}
+	return true, errors.Join(o.check(ctx, keys), probeWrite(ctx, db))
+}
+
+// ProbeNewFile returns an error if a file could not be created. It creates and deletes another file in that directory.
+func ProbeNewFile(path string) error {
+	file, err := os.CreateTemp(filepath.Dir(path), ".check-*")
+	if err != nil {
+		return fmt.Errorf("%s cannot be created (%w): make this directory, and let the shop's user write to it",
+			path, errors.Unwrap(err))
+	}
+	return errors.Join(file.Close(), os.Remove(file.Name()))
+}
+
+// probeWrite runs a write that matches no row.
+func probeWrite(ctx context.Context, db *sql.DB) error {
+	if _, err := db.ExecContext(ctx, `update shop set name = name where name is null`); err != nil {
+		return fmt.Errorf("it takes no writes (%w): the shop's user must own its files or tables", err)
+	}
+	return nil
 }
 
 // openExisting opens a database without creating or changing it. It returns [ErrUnused] for a missing file.
@@ -61,13 +79,16 @@ func pathOf(file string) string {
 
 func probeRights(ctx context.Context, db *sql.DB) error {
 	var isReadOnly, mayCreate bool
-	err := db.QueryRowContext(ctx, `select current_setting('transaction_read_only') = 'on',
-		coalesce(has_schema_privilege(current_schema(), 'create'), false)`).Scan(&isReadOnly, &mayCreate)
+	var searchPath string
+	err := db.QueryRowContext(ctx, `select current_setting('transaction_read_only') = 'on', current_setting('search_path'),
+		coalesce(has_schema_privilege(current_schema(), 'create'), false)`).Scan(&isReadOnly, &searchPath, &mayCreate)
 	switch {
 	case err != nil:
 		return fmt.Errorf("%w\ncheck host, port, user and password in its URL", err)
 	case isReadOnly:
 		return errors.New("it takes no writes: name the primary, not a standby")
+	case searchPath == "" || searchPath == `""`:
+		return errors.New("its search_path is empty: if pg_dump or pg_restore ran through a pooler, restart the pooler")
 	case !mayCreate:
 		return errors.New("its user may not make tables: grant it CREATE on the schema")
 	}
