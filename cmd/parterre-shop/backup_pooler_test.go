@@ -134,7 +134,7 @@ func TestCheckAndFirstPageAskForTheDirectURL(t *testing.T) {
 	const warning = "Backups need a direct URL"
 	for _, isGiven := range []bool{false, true} {
 		direct := storetest.Postgres(t)
-		s := openAt(t, shoptest.StartNode(t), func(c *config) {
+		s := openAt(t, shoptest.StartSecondNode(t), func(c *config) {
 			c.database = pgtest.Pooler(t, direct)
 			if isGiven {
 				c.backupDatabase = direct

@@ -20,7 +20,7 @@ func openWithAccount(t *testing.T, account *fake.Provider, handler http.Handler)
 	t.Helper()
 	provider := httptest.NewServer(handler)
 	t.Cleanup(provider.Close)
-	s := openAt(t, shoptest.StartNode(t), func(c *config) {
+	s := openAt(t, shoptest.StartSecondNode(t), func(c *config) {
 		account.Webhook = c.url + "/webhooks/payment"
 		account.WebhookSecret = "whsec_test"
 		c.provider.(*stripe.Client).URL = provider.URL
@@ -30,6 +30,7 @@ func openWithAccount(t *testing.T, account *fake.Provider, handler http.Handler)
 }
 
 func TestCheckNamesAllRightsThatAKeyLacks(t *testing.T) {
+	t.Parallel()
 	account := fake.New()
 	account.Rights = []string{"read Checkout Sessions", "read Charges and Refunds", "read Disputes"}
 	account.PaidOutIn = "nok"
@@ -46,6 +47,7 @@ func TestCheckNamesAllRightsThatAKeyLacks(t *testing.T) {
 
 // A recovery reads payments as the reconciliation does.
 func TestASessionThatACheckLeftOpenIsNoPurchase(t *testing.T) {
+	t.Parallel()
 	account := fake.New()
 	account.HasManagedPayments = true
 	account.Events = append([]string{"checkout.session.expired"}, stripe.WebhookEvents...)
@@ -69,6 +71,7 @@ func TestASessionThatACheckLeftOpenIsNoPurchase(t *testing.T) {
 
 // Release 0.4.0 sent no opt-out, and Stripe refuses an idempotency key that comes again with other parameters.
 func TestAPurchaseGoesOnWhoseSessionAnOlderReleaseBegan(t *testing.T) {
+	t.Parallel()
 	for _, isManaged := range []bool{false, true} {
 		account := fake.New()
 		account.HasManagedPayments = isManaged

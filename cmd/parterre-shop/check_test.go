@@ -93,6 +93,7 @@ func runCheck(t *testing.T, variables map[string]string, args []string) (int, st
 }
 
 func TestAKeyThatMayNotReadTheBalanceStillSells(t *testing.T) {
+	t.Parallel()
 	bank := fake.New()
 	bank.Forbidden = []string{"GET /v1/balance", "GET /v1/balance_transactions"}
 	s := openWithAccount(t, bank, bank)
