@@ -29,8 +29,8 @@ func TestCheckTriesToWrite(t *testing.T) {
 		create trigger refuse before update on shop begin delete from frozen; end`))
 	dir := t.TempDir()
 	for database, want := range map[string]string{
-		unwritable:                                 "it takes no writes",
-		filepath.Join(dir, "shop.db"):              "shop.keys cannot be created",
+		unwritable:                    "it takes no writes",
+		filepath.Join(dir, "shop.db"): "shop.keys cannot be created",
 		filepath.Join(dir, "unmounted", "shop.db"): "shop.db cannot be created",
 	} {
 		c := &checkup{settings: &settings{}}
