@@ -21,25 +21,22 @@ var resources = map[string]string{
 	"webhook_endpoints":             "Webhook Endpoints",
 }
 
-// permits reports whether the key may call a route. GET needs the right to read, other methods need the right to write,
+// permits reports whether a key may call a route. GET needs the right to read, other methods need the right to write,
 // and writing includes reading (docs.stripe.com/keys). It is an assumption that Stripe asks this before it looks for
 // the object of a call.
-func (p *Provider) permits(route string) bool {
-	if slices.Contains(p.Forbidden, route) {
-		return false
-	}
+func permits(rights []string, route string) bool {
 	method, path, _ := strings.Cut(route, " /v1/")
 	kind, _, _ := strings.Cut(path, "/")
-	if p.Rights == nil || slices.Contains(p.Rights, "write "+resources[kind]) {
+	if rights == nil || slices.Contains(rights, "write "+resources[kind]) {
 		return true
 	}
-	return method == http.MethodGet && slices.Contains(p.Rights, "read "+resources[kind])
+	return method == http.MethodGet && slices.Contains(rights, "read "+resources[kind])
 }
 
 // refuseManaged returns why Managed Payments refuses a new session; nil = it does not
 // (docs.stripe.com/payments/managed-payments/update-checkout, and github.com/TryGhost/Ghost/pull/29715 for the default).
-func (p *Provider) refuseManaged(r *http.Request) *problem {
-	if !p.HasManagedPayments || r.FormValue("managed_payments[enabled]") == "false" {
+func refuseManaged(r *http.Request) *problem {
+	if r.FormValue("managed_payments[enabled]") == "false" {
 		return nil
 	}
 	refusal := invalid("")

@@ -66,7 +66,7 @@ func (p *Provider) open(r *http.Request) any {
 	if r.PostForm.Has("payment_method_options[card][capture_method]") && versionOf(r) < clover {
 		return invalid("parameter_unknown")
 	}
-	if refusal := p.refuseManaged(r); refusal != nil {
+	if refusal := refuseManaged(r); refusal != nil && p.HasManagedPayments {
 		return refusal
 	}
 	currency := r.FormValue("line_items[0][price_data][currency]")

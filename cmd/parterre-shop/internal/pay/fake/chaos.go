@@ -94,7 +94,7 @@ func (p *Provider) serve(r *http.Request, route string, do func(*http.Request) a
 	if p.Secret != "" && r.Header.Get("Authorization") != "Bearer "+p.Secret {
 		return encode(refuse(http.StatusUnauthorized, "invalid_request_error", ""))
 	}
-	if !p.permits(route) {
+	if !permits(p.Rights, route) || slices.Contains(p.Forbidden, route) {
 		forbidden := refuse(http.StatusForbidden, "invalid_request_error", "")
 		forbidden.Error.Message = "the key lacks a permission for " + route
 		return encode(forbidden)
