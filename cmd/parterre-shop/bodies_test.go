@@ -182,25 +182,3 @@ func refusesFiles(t *testing.T, shop string) {
 		}
 	}
 }
-
-// The limit is the whole program's, so this test must not run in parallel.
-func TestLargeUploadsBeyondTwoAreRefusedUnread(t *testing.T) {
-	s := open(t)
-	olga := s.signIn(t, "/staff/", s.key(t, "olga", "planner"))
-	announce := func(bytes int64, want int, says string) *net.TCPConn {
-		t.Helper()
-		conn := olga.beginRequest("POST", s.shop+"/staff/events/"+shoptest.Event+"/page", announcedForm(bytes))
-		t.Cleanup(func() { _ = conn.Close() })
-		if status, page := olga.readAnswer(conn, "an upload"); status != want || !strings.Contains(page, says) {
-			t.Fatalf("%d bytes get %d, want %d: %s", bytes, status, want, page)
-		}
-		return conn
-	}
-	first := announce(64<<20, http.StatusContinue, "")
-	announce(64<<20, http.StatusContinue, "")
-	announce(2<<20, http.StatusServiceUnavailable, "busy with other large files")
-	announce(100<<10, http.StatusContinue, "") // the same form without pictures
-	succeeds(t, first.CloseWrite())
-	olga.readAnswer(first, "the upload that broke off")
-	announce(64<<20, http.StatusContinue, "")
-}

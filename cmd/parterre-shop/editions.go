@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/listing"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/nodes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
@@ -44,6 +46,8 @@ type editions struct {
 	guesses   codes.Guard
 	lastSaves sync.Map
 
+	staffBodies, customerBodies *form.Share
+
 	building sync.Mutex
 	newest   atomic.Pointer[edition]
 }
@@ -74,9 +78,11 @@ func (c *config) newEditions(
 	}
 	c.staff.Keys, c.staff.Callback = db.Keys, c.address("/staff/sign-in/back")
 	c.members.Keys, c.members.Callback = db.Keys, c.address("/members/back")
+	bodies := cmp.Or(c.bodies, newBodyBudgets(1))
 	all := &editions{
 		config: c, db: db, ofFiles: texts, awaitCopy: awaitCopy, also: &listing.Also{Store: db, Log: c.log},
-		nodes: &nodes.Nodes{Endpoints: c.endpoints, Network: network, Log: c.log},
+		nodes:       &nodes.Nodes{Endpoints: c.endpoints, Network: network, Log: c.log},
+		staffBodies: bodies.staff.NewShare(), customerBodies: bodies.customers.NewShare(),
 	}
 	return all, all.refresh(ctx)
 }

@@ -59,6 +59,7 @@ type config struct {
 	listener          net.Listener // nil = one at listen
 	https             httpsFlags
 	files             openFiles
+	bodies            *bodyBudgets // nil = the shop is alone in its process
 	endpoints         []string
 	ca                string // file with the authority of the nodes' certificates; "" = those of this machine
 	core              *client.Client
@@ -247,7 +248,7 @@ func (all *editions) assemble(db *store.Store, ch *choices, mails *post.Post) (*
 		Store: db, Catalog: tickets.Catalog, Notify: news, Cluster: c.core, Zone: ch.zone, Log: c.log,
 	}
 	office := &desk.Server{
-		Shop: ch.name, Cluster: c.core, Nodes: all.nodes, House: settings, LastSaves: &all.lastSaves,
+		Shop: ch.name, Cluster: c.core, Nodes: all.nodes, House: settings, LastSaves: &all.lastSaves, Bodies: all.staffBodies,
 		Sale: tickets.Sale, Catalog: tickets.Catalog, Tickets: tickets, Log: c.log, RefundAfter: c.notify.Delay,
 		Letters: &letters.Letters{Post: mails, Log: c.log}, Members: &membership.List{Post: mails, Log: c.log},
 		Gates: &gate.Gates{Store: db, Sale: tickets.Sale, Log: c.log}, Bank: banking.Import{Sale: tickets.Sale},
@@ -260,7 +261,7 @@ func (all *editions) assemble(db *store.Store, ch *choices, mails *post.Post) (*
 		Sale: tickets.Sale, Catalog: tickets.Catalog.Public(), Tickets: tickets, Post: mails, Notify: news,
 		Keys: db.Keys, Also: all.also, House: settings, Guesses: &all.guesses, Log: c.log,
 		Name: ch.name, Nodes: office.Nodes, Look: ch.look, Ballots: ballots,
-		Wallets: c.wallets, Members: signIn(&c.members),
+		Wallets: c.wallets, Members: signIn(&c.members), Bodies: all.customerBodies,
 		Memberships: office.Members, Staff: staff.Handler(office), AddressHeader: c.addressHeader, EmbedIn: ch.embedIn,
 	}, office
 }

@@ -33,6 +33,7 @@ type shops struct {
 	log       *slog.Logger
 	exporter  *exporter
 	files     openFiles
+	bodies    *bodyBudgets
 
 	mu    sync.RWMutex
 	open  map[string]*openShop // by host name
@@ -102,6 +103,7 @@ func (s *shops) run(ctx context.Context, front *config) error {
 		return err
 	}
 	s.open = map[string]*openShop{}
+	s.bodies = newBodyBudgets(len(files))
 	var all sync.WaitGroup
 	defer all.Wait()
 	working, stop := context.WithCancel(context.WithoutCancel(ctx)) // until the last request is answered
@@ -140,6 +142,7 @@ func (s *shops) runOne(ctx context.Context, file string, log *slog.Logger) error
 	}
 	defer s.remove(shop)
 	c.exporter = s.exporter
+	c.bodies = s.bodies
 	c.serveAt = func(ctx context.Context, pages http.Handler) error {
 		shop.watch.Store(c.watch)
 		defer shop.watch.Store(nil)

@@ -7,7 +7,7 @@ import (
 
 // Error refuses a request. No handler has acted on it.
 type Error struct {
-	Status int    // 400, 413, 422 for a field, or 503 from Reserve
+	Status int    // 400, 413, 422 for a field, or 503 from a Share
 	Bytes  int64  // the route's limit
 	Field  string // that is outside its limit; "" = the body as a whole is refused
 	Chars  int    // the field's limit

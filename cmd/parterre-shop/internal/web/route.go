@@ -101,7 +101,9 @@ func (v *visit) open(route *Route) error {
 		if _, err := v.purchase(); err != nil {
 			return err
 		}
-		if refused := form.Read(v.w, v.r, route.Body); refused != nil {
+		release, refused := v.Bodies.Read(v.w, v.r, route.Body)
+		defer release()
+		if refused != nil {
 			return refused
 		}
 	}

@@ -76,6 +76,8 @@ type Server struct {
 	House   *venue.House
 	// Guesses counts the wrong codes.
 	Guesses *codes.Guard
+	// Bodies is the shop's share of the memory for large bodies.
+	Bodies *form.Share
 
 	seasons   catalog.Recent[*client.SeatMap] // by path
 	feed      catalog.Recent[[]byte]
@@ -232,6 +234,7 @@ func (v *visit) fail(err error) {
 		}
 	case isRefused && refused.IsTooLarge():
 		status, text = refused.Status, v.T("error_413")
+	case isRefused && refused.Status == http.StatusServiceUnavailable: // other large bodies have the memory
 	case isRefused:
 		status, text = refused.Status, v.T("error_400")
 	case errors.Is(err, sale.ErrNotFound), errors.Is(err, errNotFound), code == client.CodeUnknownEvent:

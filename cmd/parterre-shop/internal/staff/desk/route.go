@@ -133,12 +133,9 @@ func (v *Visit) open() (err error) {
 		}
 		return err
 	}
-	release, refused := form.Reserve(v.R, v.route.Body)
-	if refused != nil {
-		return refused
-	}
+	release, refused := v.Bodies.Read(v.W, v.R, v.route.Body)
 	defer release()
-	if refused := form.Read(v.W, v.R, v.route.Body); refused != nil {
+	if refused != nil {
 		return refused
 	}
 	if v.route.Scope == OfChoice {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -22,6 +23,7 @@ func TestAFailureIsNoRefusalOfTheKey(t *testing.T) {
 	key := &client.Key{}
 	key.Events = []string{"a"}
 	v.Catalog = scope.Cut(ended, &catalog.Catalog{Core: core}, key, core)
+	v.Server = &Server{Bodies: form.NewBudget(form.Small.Bytes, 1).NewShare()}
 	if err := v.open(); !errors.Is(err, context.Canceled) {
 		t.Error(err)
 	}

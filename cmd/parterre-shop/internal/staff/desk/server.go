@@ -69,6 +69,8 @@ type Server struct {
 	KnowsAddresses bool
 	// LastSaves has the last save of each route. It outlasts the server, which a save may replace.
 	LastSaves *sync.Map
+	// Bodies is the shop's share of the memory for large bodies.
+	Bodies *form.Share
 
 	routes *form.Mux
 	halls  catalog.Recent[*HallNames] // by chart
