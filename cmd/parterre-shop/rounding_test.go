@@ -145,7 +145,7 @@ func TestCreditFromRoundedCashKeepsItsExactAmount(t *testing.T) {
 	o := openOffice(t)
 	o.setPrice(t, 1233)
 	old := o.holds("1")
-	o.open("/staff/rounding")
+	o.reloadsUntil("/staff/rounding", "Smallest coin in CHF")
 	o.fill("Smallest coin in CHF", "CHF 0.05")
 	o.press("Save")
 	o.open("/staff/orders/" + old + "/pay")
