@@ -516,12 +516,12 @@ func TestForgedRequestsGetNothing(t *testing.T) {
 	s := open(t)
 	b := newBuyer(t).buy(s, "anna", "1")
 	id, _, _ := strings.Cut(strings.TrimPrefix(b.at.Path, "/o/"), ".")
+	newBuyer(t).isRefused(s.shop+"/e/"+shoptest.Event, url.Values{"id": {id}}, http.StatusNotFound, "") // begins it again
 	for name, c := range map[string]struct {
 		method, path, origin string
 		want                 int
 	}{
 		"the id alone opens nothing":         {"GET", "/o/" + id, "", http.StatusNotFound},
-		"nor does beginning it again":        {"POST", "/e/" + shoptest.Event + "?id=" + id, "", http.StatusNotFound},
 		"nor does another signature":         {"GET", "/o/" + id + ".AAAAAAAAAAAAAAAAAAAAAA", "", http.StatusNotFound},
 		"a page of another site is refused":  {"POST", b.at.Path + "/return", "https://evil.example", http.StatusForbidden},
 		"a webhook needs its signature":      {"POST", "/webhooks/payment", "", http.StatusBadRequest},

@@ -9,8 +9,11 @@
 //
 //	form.Small.With(form.Text(2000), "note").With(form.Word(26, "0-9A-Z"), "hold")
 //
-// A Mux bounds the URL, and calls Read for its routes. A route that takes large bodies checks its sender first, and
-// calls Read itself. Package httpserver sets the deadline for reading.
+// Offers names the fields that each route's page offers. Read drops all others, so a function that several handlers
+// share cannot act on a field of another page.
 //
-// Bodies stay in memory, files too, so no temporary file is ever left. Reserve bounds the large bodies together.
+// A Mux bounds the URL, and calls Read for its routes. A route that takes large bodies checks its sender first, and
+// calls Share.Read. Package httpserver sets the deadline for reading.
+//
+// Bodies stay in memory, files too, so no temporary file is ever left. A Budget bounds the large bodies together.
 package form

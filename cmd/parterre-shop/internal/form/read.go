@@ -30,7 +30,9 @@ type Body struct {
 	// HasLongURL means that the URL lists tickets, and may have LongURLBytes in place of URLBytes.
 	HasLongURL bool
 
-	limits map[string]Limit
+	limits       map[string]Limit
+	isRestricted bool // to the offered fields
+	offered      []string
 }
 
 const smallBytes = 64 << 10
@@ -48,8 +50,9 @@ func Upload(bytes int64) Body { return Body{Bytes: bytes, HasFiles: true} }
 func Raw(bytes int64) Body { return Body{Bytes: bytes, IsRaw: true} }
 
 // Read reads a request's whole body, and returns nil or the refusal. It ignores the bodies of GET and HEAD. Even a
-// refused request keeps no field that is outside its limit.
+// refused request keeps no field that is outside its limit, or that its page does not offer.
 func Read(w http.ResponseWriter, r *http.Request, b Body) *Error {
+	defer b.dropOthers(r)
 	refused := b.admitAddress(r)
 	setFields(r, url.Values{})
 	if refused != nil || r.Method == http.MethodGet || r.Method == http.MethodHead || r.ContentLength == 0 {

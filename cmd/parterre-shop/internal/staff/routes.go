@@ -49,8 +49,12 @@ var ownRoutes = desk.Area(files,
 
 // AllRoutes returns the lines of all routes below /staff/.
 func AllRoutes() []desk.Route {
-	return slices.Concat(ownRoutes, events.Routes, settings.Routes, orders.Routes, till.Routes, gate.Routes,
+	all := slices.Concat(ownRoutes, events.Routes, settings.Routes, orders.Routes, till.Routes, gate.Routes,
 		audience.Routes, figures.Routes, team.Routes)
+	for i, route := range all {
+		all[i].Body = offers.Restrict(route.Pattern, route.Body, desk.QuestionFields...)
+	}
+	return all
 }
 
 // Handler returns the handler of all routes below /staff/.

@@ -148,7 +148,7 @@ func (v *visit) order() (*orderPage, error) {
 		v.Log.Warn("the waiting list of a ticket could not be read", "error", err)
 	}
 	page.Until, page.CanReturn = v.Tickets.ReturnUntil(page.Order)
-	page.IsReturning = v.r.URL.Query().Has("return")
+	page.IsReturning = v.r.Form.Has("return")
 	return page, v.readBilling(page)
 }
 
@@ -167,7 +167,7 @@ const inLine = "line"
 // showOrder shows a purchase as it is now. A purchase that is under way gets a page that reloads itself.
 func (v *visit) showOrder(page *orderPage) error {
 	name, shown := "wait", &view{Title: v.T("wait_title"), Refresh: soon, Data: page}
-	canPay, query := page.Step == sale.Pay && page.IsHeld(), v.r.URL.Query()
+	canPay, query := page.Step == sale.Pay && page.IsHeld(), v.r.Form
 	if page.SoldAt == 0 {
 		v.readLosses(page)
 	}

@@ -51,7 +51,13 @@ var (
 const seasonAsEvent = "/season/{group}/{type}/v1/events/{season}"
 
 // AllRoutes returns the lines of all routes but the staff's.
-func (s *Server) AllRoutes() []Route { return slices.Concat(routes, s.staticRoutes()) }
+func (s *Server) AllRoutes() []Route {
+	all := slices.Concat(routes, s.staticRoutes())
+	for i, route := range all {
+		all[i].Body = formFields.Restrict(route.Pattern, route.Body)
+	}
+	return all
+}
 
 // routes are the pages, and what their forms ask for. First comes the path of a purchase.
 var routes = []Route{

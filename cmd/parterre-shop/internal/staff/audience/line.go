@@ -36,7 +36,7 @@ func showLine(v *desk.Visit, e *catalog.Event) (err error) {
 			return err
 		}
 	}
-	number, _ := strconv.Atoi(v.R.URL.Query().Get("part")) // anything else is the first page
+	number, _ := strconv.Atoi(v.Field("part")) // anything else is the first page
 	p.Previous = min(max(number, 1), lastPage) - 1
 	filter := notify.Filter{Mail: p.Wanted, Page: p.Previous, Addresses: true}
 	people, hasMore, err := v.Notify.ReadWaiters(v.R.Context(), e.Key(), filter)

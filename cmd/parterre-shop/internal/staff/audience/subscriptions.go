@@ -65,7 +65,7 @@ func readSubscriptions(v *desk.Visit) (p *subscriptionsPage, err error) {
 	if p.All, err = ownSubscriptions(v); err != nil {
 		return nil, err
 	}
-	id := v.R.URL.Query().Get("edit")
+	id := v.Field("edit")
 	if p.Edited = p.All.WithID(id); id != "" && p.Edited == nil {
 		return nil, desk.Refuse(http.StatusNotFound, "There is no such subscription.")
 	}

@@ -41,6 +41,9 @@ func showWaiting(v *desk.Visit, e *catalog.Event) (err error) {
 
 func setWaiting(v *desk.Visit, e *catalog.Event) error {
 	const least, most = 5, 24 * 60
+	if e.HasBallot {
+		return desk.Invalid("The ballot sets this list. Its entries come before the people who are counted here.")
+	}
 	minutes, err := v.WholeField("keep", "“Minutes”")
 	if err != nil {
 		return err

@@ -162,6 +162,9 @@ const (
 	sureField = "sure"
 )
 
+// QuestionFields are the fields that a question adds to any form.
+var QuestionFields = []string{pageField, sureField}
+
 // FormPage returns the address of the page on which the request's form stood.
 func (v *Visit) FormPage() *url.URL {
 	from, err := url.Parse(cmp.Or(v.R.PostForm.Get(pageField), v.R.Referer()))

@@ -57,7 +57,7 @@ func Submit(role string, scope Scope, path string, body form.Body, do Handler) R
 // Public declares a route that needs no session.
 func Public(pattern string, do Handler) Route {
 	return Handle(Everybody, NoEvents, pattern, signInForm, func(v *Visit) error {
-		if refused := form.Read(v.W, v.R, signInForm); refused != nil {
+		if refused := form.Read(v.W, v.R, v.route.Body); refused != nil {
 			return refused
 		}
 		return do(v)

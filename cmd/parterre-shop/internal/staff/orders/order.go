@@ -127,6 +127,9 @@ func exchange(v *desk.Visit, o *ticket.Order) error {
 
 // checkOut checks tickets out, so that they can be refunded.
 func checkOut(v *desk.Visit, o *ticket.Order) error {
+	if err := v.NeedRole(desk.Gate); err != nil {
+		return err
+	}
 	tickets, action, err := chosenTickets(v, o, "Checked out: %s")
 	if err != nil {
 		return err

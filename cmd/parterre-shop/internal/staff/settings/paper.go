@@ -2,6 +2,7 @@ package settings
 
 import (
 	"cmp"
+	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -78,6 +79,11 @@ func vatFields(v *desk.Visit, scope string, categories []catalog.Part) ([]vatFie
 		return nil, err
 	}
 	categories = slices.Concat([]catalog.Part{{Name: v.T("VAT in prices and fees")}}, categories)
+	for _, key := range slices.Sorted(maps.Keys(rates)) { // saving would delete a rate that has no field
+		if !slices.ContainsFunc(categories, func(c catalog.Part) bool { return c.Key == key }) {
+			categories = append(categories, catalog.Part{Key: key})
+		}
+	}
 	var fields []vatField
 	for _, c := range categories {
 		f := vatField{Field: "vat:" + c.Key, Name: cmp.Or(c.Name, c.Key)}
@@ -94,7 +100,7 @@ const maxPictureBytes = 10 << 20
 
 func savePaper(v *desk.Visit) error {
 	scope := v.R.FormValue(desk.ChoiceField)
-	rates, err := formRates(v)
+	rates, err := formRates(v, scope)
 	if err != nil {
 		return err
 	}
@@ -116,19 +122,27 @@ func savePaper(v *desk.Visit) error {
 	return v.Done("/staff/paper?for="+url.QueryEscape(scope), "Saved.")
 }
 
-// formRates reads the rates of a form.
-func formRates(v *desk.Visit) (setting.Rates, error) {
+// formRates reads the rates for which the page of a scope has fields.
+func formRates(v *desk.Visit, scope string) (setting.Rates, error) {
+	categories, err := findScopes(v, &paperPage{Scope: scope})
+	if err != nil {
+		return nil, err
+	}
+	fields, err := vatFields(v, scope, categories)
+	if err != nil {
+		return nil, err
+	}
 	rates := setting.Rates{}
-	for field, text := range v.R.PostForm {
-		category, isRate := strings.CutPrefix(field, "vat:")
-		if !isRate || strings.TrimSpace(text[0]) == "" {
+	for _, f := range fields {
+		text := v.Field(f.Field)
+		if text == "" {
 			continue
 		}
-		rate, err := setting.ParseRate(text[0])
+		rate, err := setting.ParseRate(text)
 		if err != nil {
-			return nil, desk.InvalidAt(field, "“%s” is not a percentage with at most two decimals, such as 8.1.", text[0])
+			return nil, desk.InvalidAt(f.Field, "“%s” is not a percentage with at most two decimals, such as 8.1.", text)
 		}
-		rates[category] = rate
+		rates[strings.TrimPrefix(f.Field, "vat:")] = rate
 	}
 	return rates, nil
 }

@@ -62,6 +62,8 @@ func changeQuestions(v *desk.Visit, p *questionsPage) (err error) {
 	switch do := v.R.FormValue("do"); {
 	case do == "own":
 		scope = p.Key()
+	case do == "shared" && p.DateOf == "": // a single event has no other questions to go back to
+		return desk.ErrIncomplete
 	case do == "shared":
 		if !v.IsSure() {
 			return v.Ask(v.T("Ask the event’s questions again?"), v.T("Ask the event’s questions"),
