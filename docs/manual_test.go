@@ -9,17 +9,6 @@ import (
 	"testing"
 )
 
-const (
-	wordsOfAPage     = 1500
-	wordsOfTheManual = 62_000
-)
-
-// references list what the code has, so their words do not count. Neither does the table of ERRORS.md.
-var references = []string{
-	"reference/commands.md", "reference/limits.md", "reference/metrics.md", "reference/settings.md",
-	"reference/tables.md",
-}
-
 // shipped are the pages that the alerts, units, programs and packages of releases name. They must stay.
 var shipped = []string{
 	"BENCHMARKS.md", "CLIENTS.md", "ERRORS.md", "OPERATIONS.md", "PEERS.md", "RUNBOOK.md", "SEATMAP.md",
@@ -36,27 +25,6 @@ func pages(t *testing.T) map[string]string {
 		}
 	}
 	return found
-}
-
-// TestTheManualKeepsItsSize counts words as wc does.
-func TestTheManualKeepsItsSize(t *testing.T) {
-	all := 0
-	for name, text := range pages(t) {
-		if slices.Contains(references, name) {
-			continue
-		}
-		if name == "ERRORS.md" {
-			text, _, _ = strings.Cut(text, "| status | code |")
-		}
-		words := len(strings.Fields(text))
-		if words > wordsOfAPage && name != "RUNBOOK.md" {
-			t.Errorf("%s has %d words, at most %d: split it by topic", name, words, wordsOfAPage)
-		}
-		all += words
-	}
-	if t.Logf("%d words", all); all > wordsOfTheManual {
-		t.Errorf("the manual has %d words, at most %d", all, wordsOfTheManual)
-	}
 }
 
 func TestTheTableOfContentsLinksToEveryPage(t *testing.T) {

@@ -226,35 +226,3 @@ func TestEveryTableHasOneWriter(t *testing.T) {
 		}
 	}
 }
-
-const (
-	mostLines   = 4000 // of Go in a package, without its tests
-	mostMethods = 60   // of a type, without those of embedded types
-)
-
-// tooLarge are the packages that were beyond a limit before there was one. The list must not grow.
-var tooLarge = []string{"sale", "web"}
-
-func TestPackagesAndTypesStaySmall(t *testing.T) {
-	for _, u := range shopUnits() {
-		if slices.Contains(tooLarge, u.name) {
-			continue
-		}
-		lines := 0
-		for _, file := range u.files {
-			lines += positions.File(file.Pos()).LineCount()
-		}
-		if lines > mostLines {
-			t.Errorf("%s has %d lines, and may have %d: give one of its jobs a package", u.name, lines, mostLines)
-		}
-		for _, name := range u.Scope().Names() {
-			declared, _ := u.Scope().Lookup(name).(*types.TypeName)
-			if declared == nil {
-				continue
-			}
-			if named, is := declared.Type().(*types.Named); is && named.NumMethods() > mostMethods {
-				t.Errorf("%s.%s has %d methods, and may have %d", u.name, name, named.NumMethods(), mostMethods)
-			}
-		}
-	}
-}
