@@ -132,6 +132,7 @@ func planStorm(t *testing.T, buyers int) *storm {
 	s.args = []string{
 		"serve", "--url", url, "--endpoints", strings.Join(s.nodes.Endpoints(), ","),
 		"--database", database, "--keys", filepath.Join(dir, "shop.keys"), "--stripe", provider.URL, "--returns", "1h",
+		"--google-wallet", newAccount(t), "--google-wallet-issuer", "3388",
 	}
 	for name, value := range map[string]string{
 		asShop: "1", stripe.KeyVariable: "sk_test", stripe.WebhookVariable: "whsec_test",
@@ -408,6 +409,8 @@ func (b *someone) comeBack() {
 		b.passOn(tickets[0])
 	case chosen == 4:
 		b.buy(b.order)
+	default:
+		b.isImitated(tickets[0])
 	}
 }
 
@@ -417,16 +420,30 @@ func (b *someone) passOn(ticket string) {
 	if path == "" { // the ticket has just been cancelled
 		return
 	}
-	page, _ = b.ask(path, nil)
-	if id := hidden.FindStringSubmatch(page); id != nil {
-		form := who(b.name + "-friend")
-		form["id"] = id[2:]
+	var forms []url.Values
+	for _, friend := range []string{"-friend", "-late-friend"} { // both open the link before the first accepts
+		page, _ = b.ask(path, nil)
+		if id := hidden.FindStringSubmatch(page); id != nil {
+			form := who(b.name + friend)
+			form["id"] = id[2:]
+			forms = append(forms, form)
+		}
+	}
+	for _, form := range forms {
 		b.ask(path, form)
 	}
 }
 
+// isImitated lets a stranger who has seen a ticket's number send its order as a choice of seats.
+func (b *someone) isImitated(ticket string) {
+	page, _ := b.ask("/e/"+shoptest.Event, nil)
+	if id := hidden.FindStringSubmatch(page); id != nil {
+		b.ask("/e/"+shoptest.Event, url.Values{"id": id[2:], "hold": {orderOfTicket(ticket)}})
+	}
+}
+
 // Shops, nodes and the database are killed while people buy. At the end the bank, the core and the shop agree about
-// each buyer, and the staff's page lists each failed refund.
+// each buyer, and the staff's page lists each failed refund. No link shows another purchase's ticket.
 func TestMoneyAndTicketsAgreeWhateverIsKilled(t *testing.T) {
 	s := newStorm(t)
 	s.makeCodes()
@@ -448,6 +465,9 @@ func TestMoneyAndTicketsAgreeWhateverIsKilled(t *testing.T) {
 	s.settle()
 	s.endInvoices()
 	s.compare()
+	if (&linkAudit{t, "http://" + s.shops[0].address, s.books, s.core}).run() == 0 {
+		t.Error("no purchase has named another purchase's order")
+	}
 }
 
 // settle waits until no purchase or mail has pending work. On a slow machine mails time out, and the shop puts them

@@ -39,6 +39,8 @@
 // and with the cart: when the cart is filled, and again on the orders before money is taken. A use of a code belongs to
 // a ticket, and an exchange borrows it only from a ticket that it cancels.
 //
+// A line may name an order that is not its purchase's. [Purchase.Owns] decides whose a ticket is.
+//
 // A limit for each person is counted in the transaction that writes confirm (limit.go).
 //
 // Money outside the provider is a list of [Payment] rows: cash, card terminal, bank and gift cards. The provider is

@@ -277,7 +277,10 @@ func (m *storm) returnTicket(p *sale.Purchase) bool {
 
 func (m *storm) passOn(p *sale.Purchase) bool {
 	one, friend := m.oneTicket(p), m.newID()
-	return one != nil && m.act(func(s *sale.Sale) error { return s.TakeOver(m.ctx, p, one, friend, "en", ann) })
+	accepts := func(id string) bool {
+		return m.act(func(s *sale.Sale) error { return s.TakeOver(m.ctx, p, one, id, "en", ann) })
+	}
+	return one != nil && accepts(friend) && accepts(friend+"-late")
 }
 
 // cancelOrder cancels an order behind the shop's back. The copier tells of it at night.

@@ -97,7 +97,9 @@ func (m *storm) judge(cancelled ...string) string {
 	if moved := got.total("assets:moved"); moved != 0 {
 		m.t.Errorf("the money that has moved between orders adds up to %d", moved)
 	}
-	if m.checkEarlierRows(); m.t.Failed() {
+	m.checkOwners()
+	m.checkEarlierRows()
+	if m.t.Failed() {
 		m.t.FailNow()
 	}
 	m.happened["refund waits"] += len(m.purchases(`unfunded > 0`))
@@ -288,5 +290,22 @@ func (m *storm) checkPapers(p *sale.Purchase, vat int64) {
 	}
 	if len(invoices) > 0 && stated != vat {
 		m.t.Errorf("the invoices of %s state %d of VAT, want %d", p.ID, stated, vat)
+	}
+}
+
+// checkOwners checks that no ticket has two owners, and that a purchase which was not sold has none.
+func (m *storm) checkOwners() {
+	owners := map[[2]string]string{}
+	for _, id := range m.purchases(`true`) {
+		p := m.find(m.t, id)
+		tickets, err := m.s.Tickets(m.ctx, p)
+		must(m.t, err)
+		for _, t := range tickets {
+			key := [2]string{t.Event, t.Name}
+			if owners[key] != "" || p.SoldAt == 0 {
+				m.t.Errorf("%s in the step %s has the ticket %s; its other owner is %q", id, p.Step, t.Name, owners[key])
+			}
+			owners[key] = id
+		}
 	}
 }

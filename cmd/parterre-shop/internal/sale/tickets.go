@@ -24,37 +24,57 @@ type Ticket struct {
 	IsUsed   bool // at the entrance, or where things are handed out
 }
 
-// Tickets returns the valid tickets of a purchase.
+// Tickets returns the valid tickets that a purchase owns.
 func (s *Sale) Tickets(ctx context.Context, p *Purchase) (tickets []Ticket, err error) {
-	if p.Step == Cart || p.Step == Open { // nothing is sold yet
+	if p.SoldAt == 0 { // it owns nothing, so a cart's page needs no query
 		return nil, nil
 	}
-	const query = `select ticket, place, kind, category, ticket_type, price, cancelled_at is null,
+	const query = `select o.buyer, o.reference, t.ticket, t.place, t.kind, t.category, t.ticket_type, t.price,
+		t.cancelled_at is null,
 		exists (select 1 from admissions a where a.event = t.event and a.order_id = t.order_id and a.ticket = t.ticket)
-		from tickets t
-		where event = $1 and order_id = $2 order by length(ticket), ticket`
+		from orders o join tickets t on t.event = o.event and t.order_id = o.order_id
+		where o.event = $1 and o.order_id = $2 order by length(t.ticket), t.ticket`
 	used := map[[2]string]bool{} // by event and number: a reissued ticket was scanned under its old name
 	for _, part := range p.Parts() {
 		first := len(tickets)
+		order := &client.Order{Event: part.Event, Order: part.Hold}
 		for scan := range s.Store.Rows(ctx, query, part.Event, part.Hold) {
 			t, isValid := Ticket{Event: part.Event}, false
-			if err := scan(&t.Name, &t.Place, &t.Kind, &t.Category, &t.Type, &t.Price, &isValid, &t.IsUsed); err != nil {
+			err := scan(&order.Buyer, &order.Reference,
+				&t.Name, &t.Place, &t.Kind, &t.Category, &t.Type, &t.Price, &isValid, &t.IsUsed)
+			if err != nil {
 				return nil, err
 			}
 			key := [2]string{t.Event, numberOf(t.Name)}
 			t.IsUsed = t.IsUsed || used[key]
-			if used[key] = t.IsUsed; isValid {
+			used[key] = t.IsUsed
+			if isValid {
 				tickets = append(tickets, t)
 			}
+		}
+		if !p.Owns(order) {
+			tickets = tickets[:first]
 		}
 		slices.SortStableFunc(tickets[first:], func(a, b Ticket) int { return comparePlaces(a.Place, b.Place) })
 	}
 	return tickets, nil
 }
 
-// RemovedFrom returns the places that an order of a purchase has lost, from the shop's copy. It leaves out the tickets
-// that only got new codes.
-func (s *Sale) RemovedFrom(ctx context.Context, p *Purchase, part Part) (removed []client.RemovedPlace, _ error) {
+// CopyOf returns an order of a deleted event from the shop's copy, with its buyer and the places that it has lost.
+func (s *Sale) CopyOf(ctx context.Context, p *Purchase, part Part) (*client.Order, error) {
+	o := &client.Order{Event: part.Event, Order: part.Hold}
+	err := s.Store.QueryRowContext(ctx, `select buyer, reference from orders where event = $1 and order_id = $2`,
+		part.Event, part.Hold).Scan(&o.Buyer, &o.Reference)
+	if err != nil {
+		return o, store.Optional(err)
+	}
+	o.Removed, err = s.removedFrom(ctx, p, part)
+	return o, err
+}
+
+// removedFrom returns the places that an order of a purchase has lost. It leaves out the tickets that only got new
+// codes.
+func (s *Sale) removedFrom(ctx context.Context, p *Purchase, part Part) (removed []client.RemovedPlace, _ error) {
 	parts, isReissued := p.PartsOf(p.LineOf(part.Hold+"-")), map[string]bool{}
 	for _, later := range parts[slices.Index(parts, part)+1:] {
 		if later.Event != part.Event {

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/season"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
@@ -227,12 +228,16 @@ func (v *visit) askForSame(l, before *sale.Line, old *orderPage) error {
 }
 
 // insteadOf returns the value of the field instead with which a purchase began to exchange another one; "" = it
-// is no exchange, or staff began it, who may have mailed its link to a stranger.
+// is no exchange, or this browser did not begin it. The value has the old order's link, and the exchange's own link may
+// have been mailed or passed to a stranger.
 func (v *visit) insteadOf(p *sale.Purchase) string {
 	if p.Request.Instead == "" || p.Request.ByStaff {
 		return ""
 	}
 	path := v.Tickets.PathOf(&sale.Purchase{ID: p.Request.Instead, Edition: p.Request.InsteadEdition})
+	if v.cookie(cookies.Exchange.Name) != path {
+		return ""
+	}
 	return strings.TrimSuffix(path+","+p.Request.Exchanged, ",")
 }
 

@@ -148,14 +148,16 @@ func (v *visit) beginAgain(p *sale.Purchase, lines []*sale.Line) error {
 	if err != nil {
 		return err
 	}
-	if had.Joined != "" { // the name alone must not lead to the cart that it has joined
+	hasJoined := had.Joined != ""
+	if hasJoined {
 		if had, err = v.Sale.Find(v.r.Context(), had.Joined); err != nil {
 			return err
 		}
-		if !v.hasBegun(had) {
-			v.release(p.ID, lines[0])
-			return v.goTo(choicePath(lines[0].Event, lines[0].Choice.Season) + "?note=stale_page")
-		}
+	}
+	// The name alone must not lead to the cart that it has joined, or to the new link after a corrected address.
+	if hasJoined && !v.hasBegun(had) || had.Edition != "" {
+		v.release(p.ID, lines[0])
+		return v.goTo(choicePath(lines[0].Event, lines[0].Choice.Season) + "?note=stale_page")
 	}
 	if hasChoice(had, p.ID, lines[0]) && had.Request.Instead == p.Request.Instead {
 		return v.followMap(had, lines[0])

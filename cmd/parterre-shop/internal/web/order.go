@@ -379,6 +379,9 @@ func (v *visit) sendReceipt(page *orderPage) error {
 }
 
 func (v *visit) sendCalendar(page *orderPage) error {
+	if page.SoldAt == 0 {
+		return errNotFound
+	}
 	return v.sendFile("text/calendar; charset=utf-8", page.Calendar(), nil)
 }
 

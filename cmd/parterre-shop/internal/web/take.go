@@ -2,6 +2,7 @@ package web
 
 import (
 	"crypto/rand"
+	"encoding/base64"
 	"errors"
 	"slices"
 	"strings"
@@ -12,7 +13,8 @@ import (
 )
 
 // Tickets are passed on by a link that names them. Nothing is stored for it: the first person who opens it and accepts
-// gets them, and the core refuses all others.
+// gets them, and the core refuses all others. The names are encrypted: a gate admits by a ticket's number, and the
+// giver's other tickets differ only in their last digits.
 
 const takePurpose = "take"
 
@@ -43,7 +45,8 @@ func (v *visit) passOn(page *orderPage) error {
 	if len(chosen) == 0 {
 		return v.backTo(page.Purchase, nil)
 	}
-	link := v.Keys.Link(takePurpose+page.Edition, page.ID+"~"+strings.Join(ticket.Names(chosen), "~"))
+	sealed := v.Keys.Seal(page.ID+"~"+strings.Join(ticket.Names(chosen), "~"), takePurpose, "")
+	link := v.Keys.Link(takePurpose+page.Edition, base64.RawURLEncoding.EncodeToString(sealed))
 	return v.show("pass", v.T("pass_title"), &passPage{page, chosen, v.Tickets.URL + "/take/" + link})
 }
 
@@ -58,8 +61,14 @@ type takePage struct {
 
 // offered returns the purchase and the tickets that a link names.
 func (v *visit) offered() (p *sale.Purchase, tickets []string, err error) {
-	id, _, _ := strings.Cut(v.r.PathValue("link"), ".")
-	parts := strings.Split(id, "~")
+	names, _, _ := strings.Cut(v.r.PathValue("link"), ".")
+	if !strings.Contains(names, "~") { // links of 0.4.0 and earlier have the names in plain text
+		sealed, _ := base64.RawURLEncoding.DecodeString(names) // Unseal refuses what is left of a wrong text
+		if names, err = v.Keys.Unseal(sealed, takePurpose, ""); err != nil {
+			return nil, nil, errNotFound
+		}
+	}
+	parts := strings.Split(names, "~")
 	if p, err = v.Sale.FindNamed(v.r.Context(), parts[0], 0); err != nil {
 		return nil, nil, err
 	}
@@ -108,10 +117,13 @@ func (v *visit) take() error {
 	if wrong == "" {
 		err = v.Sale.TakeOver(v.r.Context(), from, names, taken.ID, v.Lang, who)
 	}
-	if errors.Is(err, sale.ErrPassedOn) {
+	switch {
+	case errors.Is(err, sale.ErrPassedOn):
 		wrong = "passed_on"
-	} else if errors.Is(err, sale.ErrBound) {
+	case errors.Is(err, sale.ErrBound):
 		wrong = "ask_office"
+	case errors.Is(err, sale.ErrGone), errors.Is(err, sale.ErrNameTaken): // the page shows what is still to be had
+		return v.goTo(v.r.URL.Path)
 	}
 	if wrong != "" {
 		v.keepTyped()

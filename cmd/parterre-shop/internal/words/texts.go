@@ -215,6 +215,11 @@ var pageTexts = table{
 		"Zurzeit sind keine Tickets im Verkauf.",
 		"La vente n’est pas ouverte pour le moment.",
 	},
+	"why_gone": {
+		"Somebody else was faster and has accepted these tickets, or their owner has returned them.",
+		"Jemand anderes war schneller und hat diese Tickets angenommen, oder sie wurden zurückgegeben.",
+		"Quelqu’un d’autre a été plus rapide et a accepté ces billets, ou ils ont été rendus.",
+	},
 	"why_not_paid": {
 		"Your reservation expired before we received your payment.",
 		"Ihre Reservierung ist abgelaufen, bevor die Zahlung eingegangen ist.",

@@ -44,11 +44,13 @@ func endedTickets(v *desk.Visit, of *ticket.Order) (all []sale.Action, err error
 		case client.CodeUnknownOrder: // it was not sold
 			continue
 		case client.CodeUnknownEvent:
-			o = &client.Order{}
-			o.Removed, err = v.Sale.RemovedFrom(v.R.Context(), of.Purchase, part)
+			o, err = v.Sale.CopyOf(v.R.Context(), of.Purchase, part)
 		}
 		if err != nil {
 			return nil, err
+		}
+		if !of.Owns(o) {
+			continue
 		}
 		e := of.EventOf(part.Event)
 		for i := range o.Removed {

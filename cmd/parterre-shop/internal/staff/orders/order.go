@@ -2,6 +2,8 @@ package orders
 
 import (
 	"crypto/rand"
+	"errors"
+	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -165,13 +167,22 @@ func passOn(v *desk.Visit, o *ticket.Order) error {
 		return v.Ask(v.T("Transfer %s to %s?", v.Count(len(tickets), "ticket"), who.Name), v.T("Yes, transfer them"),
 			titlesOf(o, tickets), v.T("The customer’s codes end, and the new owner gets others. No money moves."))
 	}
-	if err := v.Sale.PassOn(v.R.Context(), o.Purchase, tickets, id, who, action); err != nil {
+	err = v.Sale.PassOn(v.R.Context(), o.Purchase, tickets, id, who, action)
+	if errors.Is(err, sale.ErrNameTaken) {
+		return desk.ErrIncomplete
+	}
+	if err != nil {
 		return err
 	}
 	return v.Done(orderPath(id), "This is the new owner’s order. The old codes end.")
 }
 
+var errNotSold = desk.Refuse(http.StatusNotFound, "This order was not completed, so it has no tickets.")
+
 func sendAgain(v *desk.Visit, o *ticket.Order) error {
+	if o.SoldAt == 0 {
+		return errNotSold
+	}
 	who, err := v.Sale.Buyer(v.R.Context(), o.ID)
 	if err != nil {
 		return err
@@ -211,6 +222,9 @@ func warnOfOrder(v *desk.Visit, o *ticket.Order, buyer string) {
 
 // printOrder sends an order's tickets in its buyer's language, also while answers to questions are missing.
 func printOrder(v *desk.Visit, o *ticket.Order) error {
+	if o.SoldAt == 0 {
+		return errNotSold
+	}
 	o, err := v.Tickets.OrderOf(v.R.Context(), o.Purchase, o.Language)
 	if err != nil {
 		return err
