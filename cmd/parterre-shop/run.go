@@ -293,7 +293,7 @@ func (c *config) ticketsOf(events *catalog.Catalog, ch *choices) *ticket.Maker {
 		Texts: ch.texts, Fonts: c.fonts, Shop: ch.name, Colour: ch.look.Colour, Logo: ch.look.Printed, Returns: ch.returns,
 	}
 	m.Sale = &sale.Sale{
-		Pay: ch.provider, Former: ch.former, IsOffline: ch.isOffline,
+		Pay: ch.provider, Former: ch.former, IsOffline: ch.isOffline, ReadEvent: events.Event,
 		Store: events.Store, Core: c.core, Log: c.log, Grace: grace, Look: look, LimitOf: events.LimitOf,
 		Zone: ch.zone, NameLine: m.NameLine, MayReturn: m.MayReturn, MayWaive: m.Catalog.MayWaiveFees,
 		Rules:  sale.Rules{Window: 10 * time.Minute, AskBank: 3, Refuse: 20, RefuseAddress: c.perAddress},

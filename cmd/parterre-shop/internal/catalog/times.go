@@ -60,6 +60,21 @@ func (c *Catalog) ConvertLengths(ctx context.Context) error {
 // HasEnded reports whether the event's end is known, and has come.
 func (e *Event) HasEnded() bool { return hasCome(e.EndsAt()) }
 
+// lateAdmission is how long an event without a known end waits for late comers.
+const lateAdmission = 30 * time.Minute
+
+// LastAdmission returns when a new ticket is of no more use: at the event's end, or without a known end soon after it
+// has begun and its sale has closed. The event must have a date.
+func (e *Event) LastAdmission() time.Time {
+	if end := e.EndsAt(); end != nil {
+		return *end
+	}
+	if e.SaleClosesAt != nil && e.SaleClosesAt.After(*e.StartsAt) {
+		return e.SaleClosesAt.Add(lateAdmission)
+	}
+	return e.StartsAt.Add(lateAdmission)
+}
+
 // overrun is how long gates and news go on after the end of an event.
 const overrun = 6 * time.Hour
 

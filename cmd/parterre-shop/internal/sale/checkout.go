@@ -47,6 +47,14 @@ func (s *Sale) CheckoutFor(ctx context.Context, p *Purchase, who Person, paid *P
 	if paid != nil {
 		return s.checkOutFor(ctx, p, who, AtTill, a, func(tx *sql.Tx) error { return p.payRest(tx, *paid, a.Who) })
 	}
+	last, err := s.cutoffOf(ctx, p)
+	if err != nil {
+		return err
+	}
+	if last.hasPassed() {
+		return ErrEventOver
+	}
+	p.PayUntil = min(p.PayUntil, last.atMillis)
 	return s.checkOutFor(ctx, p, who, "", a, func(tx *sql.Tx) error {
 		if p.ToPay() <= 0 {
 			return nil

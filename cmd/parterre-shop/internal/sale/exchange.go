@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -18,6 +19,13 @@ import (
 // ErrNoExchange says that tickets cannot be exchanged, or not any more.
 var ErrNoExchange = errors.New("sale: these tickets cannot be exchanged")
 
+// The cases of ErrNoExchange that another choice of tickets can mend.
+var (
+	ErrPartOfSeason   = fmt.Errorf("%w: they are only a part of a season", ErrNoExchange)
+	ErrOverNotTicked  = fmt.Errorf("%w: a performance is over, and its tickets were not ticked", ErrNoExchange)
+	ErrTicketsChanged = fmt.Errorf("%w: the order does not have them", ErrNoExchange)
+)
+
 // Reasons why an exchange came to nothing.
 const (
 	ReasonNotExchanged = "not_exchanged"     // its old tickets have ended or lost worth
@@ -30,34 +38,85 @@ type Exchange struct {
 	// WaivesFee says that the new tickets bear no fee per order, since Worth includes none. A season keeps its fees.
 	WaivesFee bool
 
-	old     *Purchase
-	line    *Line
-	numbers []string // of the tickets, which are unique in their event; nil = all that go with the line
+	old      *Purchase
+	line     *Line
+	numbers  []string // of the tickets, which are unique in their event; nil = all that go with the line
+	isTicked bool     // a person has chosen each ticket
 }
 
-// Key returns the text by which [Sale.PlanExchangeAt] finds the same tickets, also after they have got new codes.
-func (x *Exchange) Key() string { return strings.Join(append([]string{x.line.ID}, x.numbers...), ",") }
+// allTicked stands in a key in the place of the numbers of a season's tickets, for which a record has no room.
+const allTicked = "all"
 
-// PlanExchange returns the exchange of some tickets of one date, or without names of the first date. A season is
-// exchanged whole. It changes nothing.
+// Key returns the text by which [Sale.PlanExchangeAt] finds the same tickets, also after they have got new codes.
+func (x *Exchange) Key() string {
+	if x.isTicked && len(x.numbers) == 0 {
+		return x.line.ID + "," + allTicked
+	}
+	return strings.Join(append([]string{x.line.ID}, x.numbers...), ",")
+}
+
+// numbersIn returns the numbers of the tickets that a key names; nil = all that go with its line.
+func numbersIn(key string) []string {
+	_, numbers, isTicked := strings.Cut(key, ",")
+	if !isTicked || numbers == allTicked {
+		return nil
+	}
+	return strings.Split(numbers, ",")
+}
+
+// exchangeAt returns the exchange that a key names, without its tickets. Its line is nil if the key is wrong.
+func exchangeAt(old *Purchase, key string) *Exchange {
+	line, _, isTicked := strings.Cut(cmp.Or(key, old.Lines[0].ID), ",")
+	return &Exchange{old: old, line: old.Line(line), numbers: numbersIn(key), isTicked: isTicked}
+}
+
+// PlanExchange returns the exchange of exactly some tickets of one date, or of all tickets of a season. Without names
+// it takes the first date. It changes nothing.
 func (s *Sale) PlanExchange(ctx context.Context, old *Purchase, tickets []string) (*Exchange, error) {
-	x := &Exchange{line: old.Lines[0]}
+	wanted := &Exchange{line: old.Lines[0], isTicked: len(tickets) > 0}
 	for i, name := range tickets {
 		l := old.LineOf(name)
-		if l == nil || i > 0 && !l.GoesWith(x.line) {
+		if l == nil || i > 0 && !l.GoesWith(wanted.line) {
 			return nil, ErrNoExchange
 		}
-		if x.line = l; !l.IsSeason() && !slices.Contains(x.numbers, numberOf(name)) {
-			x.numbers = append(x.numbers, numberOf(name))
+		wanted.line = l
+		if !l.IsSeason() && !slices.Contains(wanted.numbers, numberOf(name)) {
+			wanted.numbers = append(wanted.numbers, numberOf(name))
 		}
 	}
-	return s.PlanExchangeAt(ctx, old, x.Key())
+	x, err := s.PlanExchangeAt(ctx, old, wanted.Key())
+	if err != nil || !wanted.isTicked {
+		return x, err
+	}
+	found := x.Names()
+	if slices.ContainsFunc(tickets, func(name string) bool { return !slices.Contains(found, name) }) {
+		return nil, ErrTicketsChanged
+	}
+	if slices.ContainsFunc(found, func(name string) bool { return !slices.Contains(tickets, name) }) {
+		return nil, ErrPartOfSeason
+	}
+	return x, nil
+}
+
+// PlanExchangeOfDate works like [Sale.PlanExchange], for the tickets that a purchase has for an event.
+func (s *Sale) PlanExchangeOfDate(ctx context.Context, old *Purchase, event string) (*Exchange, error) {
+	at := slices.IndexFunc(old.Lines, func(l *Line) bool { return slices.Contains(l.Events(), event) })
+	if at < 0 {
+		return nil, ErrTicketsChanged
+	}
+	x, err := s.PlanExchangeAt(ctx, old, old.Lines[at].ID)
+	if err != nil {
+		return nil, err
+	}
+	if slices.ContainsFunc(x.Tickets, func(t Ticket) bool { return t.Event != event }) {
+		return nil, ErrPartOfSeason
+	}
+	return x, nil
 }
 
 // PlanExchangeAt works like [Sale.PlanExchange], for the tickets of a key. An empty key names the first date.
 func (s *Sale) PlanExchangeAt(ctx context.Context, old *Purchase, key string) (*Exchange, error) {
-	names := strings.Split(cmp.Or(key, old.Lines[0].ID), ",")
-	x := &Exchange{old: old, line: old.Line(names[0]), numbers: names[1:]}
+	x := exchangeAt(old, key)
 	if x.line == nil || x.line.IsExtra || x.line.IsSeason() && len(x.numbers) > 0 || old.isSettledByHand {
 		return nil, ErrNoExchange
 	}
@@ -77,6 +136,11 @@ func (s *Sale) PlanExchangeAt(ctx context.Context, old *Purchase, key string) (*
 	})
 	if err != nil || len(x.Tickets) < len(x.numbers) {
 		return nil, cmp.Or(err, ErrNoExchange)
+	}
+	if !x.isTicked {
+		if isOver, err := s.isAnyOver(ctx, x.Tickets); isOver || err != nil {
+			return nil, cmp.Or(err, ErrOverNotTicked)
+		}
 	}
 	if x.line.IsSeason() && len(x.Tickets) > 0 {
 		if isLeft, err := s.isLeftOver(ctx, old, x.Names()); isLeft || err != nil {

@@ -27,7 +27,10 @@ func swaps(tickets, seats int) func(context.Context, *sale.Sale, *sale.Purchase,
 		if err != nil {
 			return err
 		}
-		x, err := s.PlanExchange(ctx, had, namesOf(all[:tickets]))
+		if !had.IsSeason() { // which is exchanged whole
+			all = all[:tickets]
+		}
+		x, err := s.PlanExchange(ctx, had, namesOf(all))
 		if err != nil {
 			return err
 		}

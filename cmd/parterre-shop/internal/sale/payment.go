@@ -71,6 +71,8 @@ func (s *Sale) pay(ctx context.Context, p *Purchase, t *work.Task) (work.Next, e
 		return s.paid(ctx, p, money)
 	case time.Since(time.UnixMilli(p.PayUntil)) >= s.Grace:
 		return p.undo(ReasonNotPaid), s.checkCluster(ctx, p)
+	case p.Request.ByStaff:
+		return s.awaitLink(ctx, p)
 	}
 	return s.lookAgain(p, Pay), nil
 }
@@ -99,8 +101,18 @@ func (s *Sale) lookAgain(p *Purchase, step string) work.Next {
 	return work.Next{Step: step, Wait: wait, Write: hurryIfStale}
 }
 
-// paid goes on to the core, unless the card looks stolen or a limit is exceeded: then the money is not taken.
+// paid goes on to the core, unless a performance is over, the card looks stolen or a limit is exceeded: then the money
+// is not taken.
 func (s *Sale) paid(ctx context.Context, p *Purchase, money *pay.Payment) (work.Next, error) {
+	last, err := s.cutoffOf(ctx, p)
+	if err != nil && (p.Request.ByStaff || !p.IsHeld()) { // else the step Open has checked the dates minutes ago
+		return work.Next{}, err
+	}
+	if last.hasPassed() {
+		if isSold, err := s.mayBeSoldAlready(ctx, p, money); err != nil || !isSold {
+			return p.undoFor(last.line, last.reason), err
+		}
+	}
 	risk, err := s.assessCard(ctx, money)
 	if err != nil {
 		return work.Next{}, err

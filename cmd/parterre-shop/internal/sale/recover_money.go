@@ -7,7 +7,6 @@ import (
 	"errors"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
@@ -189,8 +188,7 @@ func (r *Recovery) restoreExchange(ctx context.Context, p *Purchase, x *recorded
 
 // exchanged returns the tickets that an exchange has claimed, and when the last of them was cancelled; 0 = none was.
 func (r *Recovery) exchanged(p, old *Purchase, x *recordedExchange) (v *Exchange, at int64) {
-	names := strings.Split(cmp.Or(x.Key, old.Lines[0].ID), ",")
-	v = &Exchange{line: old.Line(names[0]), numbers: names[1:]}
+	v = exchangeAt(old, x.Key)
 	isClaimed := func(place client.Place) bool {
 		return len(v.numbers) == 0 || slices.Contains(v.numbers, numberOf(place.Ticket))
 	}

@@ -164,6 +164,13 @@ func (s *Sale) takenBefore(ctx context.Context, p *Purchase, part *Part) (*clien
 
 // open asks the provider for what gift cards have not paid. A purchase may need no payment.
 func (s *Sale) open(ctx context.Context, p *Purchase, t *work.Task) (work.Next, error) {
+	last, err := s.cutoffOf(ctx, p)
+	if err != nil {
+		return work.Next{}, err
+	}
+	if last.hasPassed() {
+		return p.undoFor(last.line, last.reason), nil
+	}
 	if p.ToPay() <= 0 {
 		return s.admit(ctx, p, "", work.Next{Step: Confirm})
 	}
@@ -210,6 +217,7 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *work.Task) (work.Next, 
 	if err := s.extendForPaying(ctx, p, events); err != nil {
 		return work.Next{}, err
 	}
+	p.PayUntil = min(p.PayUntil, last.atMillis)
 	made, err := s.Pay.Open(ctx, p.key(t, Open), &pay.Order{
 		About: p.about(s.Store.Shop()), Title: title,
 		Currency: p.Currency, Amount: p.ToPay(), Return: s.Return(s.Link(p.ID, p.Edition)), Language: p.Language,

@@ -6,7 +6,6 @@ import (
 	"database/sql"
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
@@ -155,7 +154,7 @@ func (s *Sale) cancelOld(ctx context.Context, e *ending, tickets []string) (at i
 // cancelEach cancels what the core allows of an order that has changed since it was claimed. A ticket that stays valid,
 // as when its holder is inside, is still charged to the old purchase: that refunds less, or shows staff a missing sum.
 func (s *Sale) cancelEach(ctx context.Context, p *Purchase, part Part) error {
-	isWhole := !strings.Contains(p.Request.Exchanged, ",") // so a seat that the box office has changed goes, too
+	isWhole := numbersIn(p.Request.Exchanged) == nil // so a seat that the box office has changed goes, too
 	o, err := s.Core.Order(ctx, part.Event, part.Hold, client.Strong())
 	for i := 0; o != nil && i < len(o.Places) && (err == nil || refused(err)); i++ {
 		if name := o.Places[i].Ticket; isWhole || slices.Contains(p.Cancelling, name) {

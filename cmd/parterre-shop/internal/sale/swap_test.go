@@ -180,7 +180,7 @@ func TestStaffExchangeAfterTheDeadlineForReturns(t *testing.T) {
 	f.s.MayReturn = func(context.Context, *sale.Purchase, []sale.Ticket) (bool, error) { return false, nil }
 	old := f.start(newSubscription("old"))
 	old.buys()
-	x, err := f.s.PlanExchange(ctx, old.now(), []string{old.ticketAt(2500).Name})
+	x, err := f.s.PlanExchange(ctx, old.now(), namesOf(f.ticketsOf(t, old.id)))
 	must(t, err)
 	p := newSubscription("next")
 	p.Request.ByStaff, p.Request.BestAvailable.Types["season"] = true, 3

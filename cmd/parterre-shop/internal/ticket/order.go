@@ -89,6 +89,12 @@ func Only(tickets []Ticket, names []string) []Ticket {
 	return slices.DeleteFunc(slices.Clone(tickets), func(t Ticket) bool { return !slices.Contains(names, t.Name) })
 }
 
+// HasAll reports whether each name belongs to one of the tickets.
+func HasAll(tickets []Ticket, names []string) bool {
+	valid := Names(tickets)
+	return !slices.ContainsFunc(names, func(name string) bool { return !slices.Contains(valid, name) })
+}
+
 // Names returns the names of tickets.
 func Names(tickets []Ticket) (names []string) {
 	for i := range tickets {

@@ -49,7 +49,10 @@ func (v *visit) chooseInstead(page *orderPage) error {
 	if len(chosen) == 0 {
 		return v.goTo(page.Path + noneTicked)
 	}
-	x, err := v.Sale.PlanExchange(v.r.Context(), page.Purchase, ticket.Names(chosen))
+	x, err := v.Sale.PlanExchange(v.r.Context(), page.Purchase, v.r.Form["ticket"])
+	if errors.Is(err, sale.ErrPartOfSeason) {
+		return v.goTo(page.Path + "?note=exchange_whole")
+	}
 	if errors.Is(err, sale.ErrNoExchange) || chosen[0].Of.IsBound {
 		return v.goTo(page.Path + notExchanged)
 	} else if err != nil {

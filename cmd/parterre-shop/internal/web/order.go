@@ -130,6 +130,9 @@ func (v *visit) order() (*orderPage, error) {
 	if err != nil {
 		return nil, err
 	}
+	if p, err = v.Sale.RefreshLink(v.r.Context(), p); err != nil {
+		return nil, err
+	}
 	page, err := v.pageOf(p)
 	if err != nil {
 		return nil, err

@@ -51,7 +51,8 @@ func (v *visit) giveBack(page *orderPage) (err error) {
 		return v.goTo(page.Path + noneTicked)
 	}
 	tickets := page.whole(v.r.Form["ticket"])
-	if v.r.FormValue("asked") != "" && len(tickets) > len(v.r.Form["ticket"]) { // its date's own returns have closed since
+	hasGrown := slices.ContainsFunc(tickets, func(name string) bool { return !slices.Contains(v.r.Form["ticket"], name) })
+	if v.r.FormValue("asked") != "" && hasGrown { // its date's own returns have closed since
 		return v.askAboutReturn(page)
 	}
 	if page.CanReturn && len(tickets) > 0 {

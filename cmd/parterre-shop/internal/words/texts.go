@@ -210,6 +210,11 @@ var pageTexts = table{
 		"So viele Plätze sind leider nicht mehr frei.",
 		"Il ne reste malheureusement plus assez de places.",
 	},
+	"why_event_over": {
+		"It is too late to pay for this performance.",
+		"Für diese Vorstellung ist keine Zahlung mehr möglich.",
+		"Il est trop tard pour payer cette représentation.",
+	},
 	"why_not_on_sale": {
 		"Tickets are not on sale at the moment.",
 		"Zurzeit sind keine Tickets im Verkauf.",

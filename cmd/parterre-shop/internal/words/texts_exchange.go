@@ -18,6 +18,11 @@ var exchangeTexts = table{
 		"Was Sie noch nicht bezahlt haben, ziehen wir von Ihrer früheren Bestellung ab.",
 		"Ce que vous n’avez pas encore payé est déduit de votre commande précédente.",
 	},
+	"note_exchange_whole": {
+		"A season ticket can only be exchanged whole, with all its seats and dates.",
+		"Ein Abo lässt sich nur ganz umtauschen, mit allen Plätzen und Terminen.",
+		"Un abonnement ne s’échange qu’en entier, avec toutes ses places et toutes ses dates.",
+	},
 	"note_not_exchanged": {
 		"These tickets can no longer be exchanged.",
 		"Diese Tickets können nicht mehr umgetauscht werden.",

@@ -107,24 +107,42 @@ func helpBuyer(v *desk.Visit, o *ticket.Order) error {
 	return desk.ErrIncomplete
 }
 
+// tickedTickets returns the tickets that a form names. It refuses a form that names none, or any that is not valid.
+func tickedTickets(v *desk.Visit, o *ticket.Order) ([]ticket.Ticket, error) {
+	names := v.R.PostForm["ticket"]
+	ticked := ticket.Only(o.Tickets, names)
+	if len(ticked) == 0 {
+		return nil, desk.InvalidAt("ticket", "Choose at least one ticket.")
+	}
+	if !ticket.HasAll(ticked, names) {
+		return nil, desk.InvalidAt("ticket", "This order does not have all these tickets. Open it, and tick them again.")
+	}
+	return ticked, nil
+}
+
 // chosenTickets returns the tickets that a form names, and the action on them. what has a %s for their places.
 func chosenTickets(v *desk.Visit, o *ticket.Order, what words.Label) (tickets []string, a *sale.Action, err error) {
-	tickets = ticket.Names(ticket.Only(o.Tickets, v.R.PostForm["ticket"]))
-	if len(tickets) == 0 {
-		return nil, nil, desk.InvalidAt("ticket", "Choose at least one ticket.")
+	ticked, err := tickedTickets(v, o)
+	if err != nil {
+		return nil, nil, err
 	}
+	tickets = ticket.Names(ticked)
 	a, err = desk.ReadAction(v, what, titlesOf(o, tickets))
 	return tickets, a, err
 }
 
 // exchange leads to the till, which takes the ticked tickets for new ones.
 func exchange(v *desk.Visit, o *ticket.Order) error {
-	chosen := ticket.Only(o.Tickets, v.R.PostForm["ticket"])
-	if len(chosen) == 0 {
-		return desk.InvalidAt("ticket", "Choose at least one ticket.")
+	chosen, err := tickedTickets(v, o)
+	if err != nil {
+		return err
 	}
-	query := url.Values{"ticket": ticket.Names(chosen)}
-	return v.GoTo("/staff/orders/" + o.ID + "/exchange/" + chosen[0].Event + "?" + query.Encode())
+	x, err := v.Sale.PlanExchange(v.R.Context(), o.Purchase, ticket.Names(chosen))
+	if err != nil {
+		return desk.ExchangeError(o, err)
+	}
+	query := url.Values{"date": {chosen[0].Event}, "instead": {o.ID}, "exchanged": {x.Key()}}
+	return v.GoTo("/staff/sell?" + query.Encode())
 }
 
 // checkOut checks tickets out, so that they can be refunded.

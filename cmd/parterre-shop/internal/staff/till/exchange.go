@@ -1,10 +1,6 @@
 package till
 
 import (
-	"errors"
-	"net/http"
-	"slices"
-
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
@@ -25,7 +21,7 @@ func readExchange(v *desk.Visit, order, key string) (*exchange, error) {
 		return nil, err
 	}
 	x, err := v.Sale.PlanExchangeAt(v.R.Context(), old.Purchase, key)
-	return &exchange{x, old}, exchangeError(old, err)
+	return &exchange{x, old}, desk.ExchangeError(old, err)
 }
 
 // planExchange returns the key of the tickets that an order's page has ticked, or else of those for an event.
@@ -34,26 +30,16 @@ func planExchange(v *desk.Visit, order, event string) (key string, err error) {
 	if err != nil {
 		return "", err
 	}
-	isFor := func(l *sale.Line) bool { return slices.Contains(l.Events(), event) }
-	if at := slices.IndexFunc(old.Lines, isFor); at >= 0 && !v.R.Form.Has("ticket") {
-		return old.Lines[at].ID, nil
+	var x *sale.Exchange
+	if v.R.Form.Has("ticket") {
+		x, err = v.Sale.PlanExchange(v.R.Context(), old.Purchase, v.R.Form["ticket"])
+	} else {
+		x, err = v.Sale.PlanExchangeOfDate(v.R.Context(), old.Purchase, event)
 	}
-	x, err := v.Sale.PlanExchange(v.R.Context(), old.Purchase, v.R.Form["ticket"])
 	if err != nil {
-		return "", exchangeError(old, err)
+		return "", desk.ExchangeError(old, err)
 	}
 	return x.Key(), nil
-}
-
-func exchangeError(old *ticket.Order, err error) error {
-	switch {
-	case !errors.Is(err, sale.ErrNoExchange):
-		return err
-	case old.IsSeason():
-		return desk.Refuse(http.StatusConflict,
-			"A ticket of this subscription was transferred. Sell the new seats, then refund these.")
-	}
-	return desk.Refuse(http.StatusConflict, "Only valid tickets of one performance can be exchanged at once.")
 }
 
 // joinExchange brings the exchange that the form names into a cart that has begun without it.

@@ -180,6 +180,8 @@ func (v *visit) end(way, tendered string, failed error) error {
 	switch {
 	case errors.Is(failed, sale.ErrSumChanged):
 		return v.soldNothing(desk.ErrSumChanged)
+	case errors.Is(failed, sale.ErrEventOver):
+		return desk.Invalid("A performance in this cart is over or cancelled. Remove it, or take this sum in another way.")
 	case errors.Is(failed, sale.ErrOffline):
 		return desk.Invalid("The shop takes no online payments. Take this sum in another way.")
 	case errors.Is(failed, sale.ErrTooSmall):
