@@ -22,9 +22,10 @@ import (
 // recovering is the command recover.
 type recovering struct {
 	*settings
-	isConfirmed, isCurrent bool
-	nextInvoices           []string
-	out                    io.Writer
+	isConfirmed, isCurrent      bool
+	hasNoBackup, hasNewAccount  bool
+	nextInvoices, givenUpEvents []string
+	out                         io.Writer
 }
 
 // newRecover returns the command recover, which reads its variables with secret.
@@ -65,6 +66,11 @@ func newRecover(std cli.Streams, secret func(string) string) *cobra.Command {
 	f.BoolVar(&c.isCurrent, "database-is-current", false, "only the cluster was restored: the database has lost nothing")
 	f.StringSliceVar(&c.nextInvoices, "next-invoice", nil,
 		"the database comes from a backup: go on with this invoice number, above all that were sent (one for each prefix)")
+	f.StringSliceVar(&c.givenUpEvents, "give-up-events", nil,
+		"go on although customers lose tickets of these events, as when the cluster lacks them (keys, with commas)")
+	f.BoolVar(&c.hasNoBackup, "without-backup", false, "go on although the database is empty")
+	f.BoolVar(&c.hasNewAccount, "new-payment-account", false,
+		"go on although the payment provider's account lacks the shop's latest payments")
 	cmd.MarkFlagsMutuallyExclusive("database-is-current", "next-invoice")
 	ignoreAddresses(f)
 	return cmd
@@ -101,11 +107,19 @@ func (c *recovering) recover(ctx context.Context) error {
 			return fmt.Errorf("--next-invoice: %w", err)
 		}
 	}
+	for _, event := range c.givenUpEvents {
+		if err := r.GiveUp(ctx, event); err != nil {
+			return fmt.Errorf("--give-up-events: %w", err)
+		}
+	}
+	c.printPlan(r)
+	if err := c.refusal(ctx, r); err != nil {
+		return err
+	}
 	if !r.IsNeeded() {
 		fmt.Fprintln(c.out, nothingToRecover)
 		return cmp.Or(c.endSignIns(ctx, db), c.checkCarts(ctx, r))
 	}
-	c.printPlan(r)
 	if err := c.obstacle(ctx, r); !c.isConfirmed {
 		fmt.Fprintln(c.out, "Nothing was changed. To carry this out, stop all shops, and add --yes.")
 		if err != nil {
@@ -120,6 +134,9 @@ func (c *recovering) recover(ctx context.Context) error {
 	}
 	if err := r.CarryOut(ctx); err != nil {
 		return fmt.Errorf("%w. The recovery is unfinished: run the same command again", err)
+	}
+	if r.IsClusterOlder {
+		fmt.Fprintf(c.out, "Tickets issued again: %d. Tickets that customers have lost: %d.\n", r.Issued, r.NotIssued)
 	}
 	open, err := shop.Sale.CountCases(ctx)
 	fmt.Fprintf(c.out, "Done. Back the database up, and start the shops. Items for staff under Finance, Open items: %d.\n",
@@ -206,5 +223,8 @@ func (c *recovering) printPlan(r *sale.Recovery) {
 		list("Lost events (create them again first, or their customers lose their seats)", r.LostEvents)
 		list("Events that lost a change of date, seating plan or cancellation (see the manual)", r.OlderEvents)
 		fmt.Fprintln(c.out, "  Lost since then: check-ins, and changes of prices and allotments.")
+	}
+	for _, loss := range r.Losses {
+		fmt.Fprintf(c.out, "The event %s %s. Tickets at stake: %d\n", loss.Event, loss.Why, loss.Tickets)
 	}
 }

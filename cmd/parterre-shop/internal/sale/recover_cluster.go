@@ -1,7 +1,6 @@
 package sale
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -9,47 +8,12 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
-
-// compareEvents finds the events of the copy that an older cluster lacks, or has in an older state. A past event that
-// it lacks was retired.
-func (r *Recovery) compareEvents(ctx context.Context) error {
-	if !r.IsClusterOlder {
-		return nil
-	}
-	for scan := range r.sale.Store.Rows(ctx, `select event, chart, state, starts_at from events
-		where state != 'deleted' order by event`) {
-		var key, chart, state string
-		var begins sql.Null[salesdb.Time]
-		if err := scan(&key, &chart, &state, &begins); err != nil {
-			return err
-		}
-		switch e := r.events[key]; {
-		case e == nil:
-			if _, err := r.sale.Core.Event(ctx, key, client.Strong()); client.CodeOf(err) != client.CodeUnknownEvent {
-				return cmp.Or(err, errors.New("a node does not list all events yet: wait until all nodes are ready"))
-			}
-			show, err := setting.Tables{Store: r.sale.Store}.ShowOf(ctx, key)
-			if err != nil {
-				return err
-			}
-			if r.deleted = append(r.deleted, key); !begins.Valid || time.Since(begins.V.Time) < show.Lasts+24*time.Hour {
-				r.LostEvents = append(r.LostEvents, key)
-			}
-		case e.Chart != chart, (e.State == stateCancelled) != (state == stateCancelled),
-			begins.Valid && startOf(e.StartsAt) != begins.V.UnixMilli():
-			r.OlderEvents = append(r.OlderEvents, key)
-		}
-	}
-	return nil
-}
 
 // copied is a ticket of the shop's copy.
 type copied struct {
@@ -79,6 +43,8 @@ type comparison struct {
 	resold map[string]string    // the orders that a recovery has sold, by the lost orders
 	ahead  map[string][]*copied // all tickets of the references for which the copy knows more
 	behind []*client.Order      // of which the cluster knows more
+
+	sharesTickets bool // the cluster has a ticket of the copy, so it is the same event
 }
 
 // note keeps an order as the cluster has answered it.
@@ -142,6 +108,7 @@ func (r *Recovery) compare(ctx context.Context, event string) (c *comparison, er
 		for i, place := range everSold(o) {
 			t := byName[place.Ticket]
 			if t != nil {
+				c.sharesTickets = true
 				t.inCluster += 1 + store.Bit(i >= len(o.Places))
 			}
 			isBehind = isBehind || t == nil || t.inCluster > t.steps
@@ -182,12 +149,13 @@ func (r *Recovery) readCopy(
 	return all, nil
 }
 
-// countTickets counts what repairCluster would do.
+// countTickets counts what repairCluster would do, and notes the losses in events that the cluster has.
 func (r *Recovery) countTickets(ctx context.Context) error {
 	if !r.IsClusterOlder {
 		return nil
 	}
 	return r.eachComparison(ctx, func(c *comparison) error {
+		var lost []*copied
 		for reference, tickets := range c.ahead {
 			for _, t := range tickets {
 				switch {
@@ -198,11 +166,19 @@ func (r *Recovery) countTickets(ctx context.Context) error {
 				case t.isLost() && c.isTaken(t, reference):
 					r.TakenSeats = append(r.TakenSeats, c.event+" "+t.Seat+t.Table)
 				case t.isLost():
-					r.LostTickets++
+					lost = append(lost, t)
 				}
 			}
 		}
-		return nil
+		if len(lost) == 0 || r.events[c.event] == nil {
+			return nil
+		}
+		loss, err := r.lossIn(ctx, c, lost)
+		r.LostTickets += len(lost) - loss.Tickets
+		if loss.Tickets > 0 {
+			r.Losses = append(r.Losses, loss)
+		}
+		return err
 	})
 }
 

@@ -145,7 +145,7 @@ func (f *lostFamily) repair(ctx context.Context, resort int) error {
 	}
 	_, missing, _ := f.match()
 	missing = slices.DeleteFunc(missing, func(t *copied) bool { return f.isTaken(t, f.payer.ID) })
-	if len(missing) > 0 && f.events[f.event] != nil {
+	if len(missing) > 0 && f.maySellIn(f.event) {
 		err := f.sell(ctx, missing, false)
 		if code := client.CodeOf(err); resort >= releaseHolds &&
 			(code == client.CodeSeatUnavailable || code == client.CodeNotEnoughSeats) {

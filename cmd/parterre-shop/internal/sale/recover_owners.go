@@ -18,6 +18,8 @@ import (
 // write gives the copy and the owners' purchases the new orders and tickets of a repaired family, in one transaction.
 func (f *lostFamily) write(ctx context.Context) error {
 	pairs, missing, _ := f.match()
+	f.Issued += len(pairs)
+	f.NotIssued += len(missing)
 	names := map[string]string{} // the new ones by the lost ones
 	for t, s := range pairs {
 		names[t.Ticket] = s.Ticket

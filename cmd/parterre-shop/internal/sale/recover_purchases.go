@@ -67,6 +67,7 @@ func (r *Recovery) findRecords(ctx context.Context) error {
 		var all []client.Metadata
 		for _, o := range orders {
 			all = append(all, o.Metadata)
+			r.hasRecords = r.hasRecords || recordText(o.Metadata) != ""
 		}
 		if err := r.noteRecords(ctx, all); err != nil {
 			return err

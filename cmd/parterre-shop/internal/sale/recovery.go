@@ -10,6 +10,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
@@ -32,7 +33,7 @@ func (s *Sale) CheckHistory(ctx context.Context) error {
 	if since > 0 {
 		return ErrRecovering
 	}
-	err := s.copier(s.Inspect).Preview(ctx)
+	err := s.preview(ctx, s.Inspect)
 	if errors.Is(err, salesdb.ErrOtherHistory) {
 		return ErrOlderCluster
 	}
@@ -55,11 +56,15 @@ type Recovery struct {
 	// The database lacks Purchases, or has them in an older state, and it lacks the invoices with these numbers.
 	Purchases int
 	Invoices  []string
-	// The cluster lacks tickets, and has tickets that have ended. Others counts both kinds for other sellers.
+	// The cluster lacks tickets that can be issued again, and has tickets that have ended. Others counts both kinds for
+	// other sellers.
 	LostTickets, EndedTickets, Others int
 	// It lacks events that are still to come, and has others with an older date, chart or cancellation.
 	LostEvents, OlderEvents []string
 	TakenSeats              []string // of lost tickets, which others have bought since
+	Losses                  []Loss
+	// CarryOut counts the lost tickets that it has issued again, and the rest.
+	Issued, NotIssued int
 
 	sale    *Sale
 	began   int64
@@ -73,6 +78,12 @@ type Recovery struct {
 	ordersOf    map[string]orderSet
 	skips       []string        // the invoice numbers with which the operator goes on
 	lastInvoice recordedInvoice // see noteLastInvoice
+
+	copied     []*copiedEvent
+	visible    scope.Names // the events that the shop's key sees
+	hasRecords bool        // an order has a record, whichever shop has signed it
+	revived    orderSet    // see findRevived
+	givenUp    []string    // the events to whose losses the operator has agreed
 }
 
 // paymentPageTime is how long a payment page is open at most.
@@ -82,9 +93,9 @@ const paymentPageTime = 24 * time.Hour
 func (s *Sale) PlanRecovery(ctx context.Context) (*Recovery, error) {
 	r := &Recovery{
 		sale: s, began: work.Now(), events: map[string]*client.Event{}, records: map[string]*record{},
-		ordersOf: map[string]orderSet{},
+		ordersOf: map[string]orderSet{}, revived: orderSet{},
 	}
-	err := s.copier(r.noteRecords).Preview(ctx) // the feed also has the records of events that were deleted since
+	err := s.preview(ctx, r.noteRecords) // the feed also has the records of events that were deleted since
 	if r.IsClusterOlder = errors.Is(err, salesdb.ErrOtherHistory); err != nil && !r.IsClusterOlder {
 		return nil, err
 	}
@@ -99,30 +110,43 @@ func (s *Sale) PlanRecovery(ctx context.Context) (*Recovery, error) {
 	if r.kinds, err = readKinds(ctx, s.Store); err != nil {
 		return nil, err
 	}
+	if r.copied, err = s.copiedEvents(ctx); err != nil {
+		return nil, err
+	}
 	for e, err := range s.Core.AllEvents(ctx) {
 		if err != nil {
 			return nil, err
 		}
 		r.events[e.Event] = e
 	}
-	return r, inTurn(ctx, r.findRecords, r.findOrders, r.findInvoices, r.compareEvents, r.countTickets)
+	return r, inTurn(ctx, r.findRecords, r.checkKey, r.findOrders, r.findInvoices, r.compareEvents, r.countTickets,
+		r.findRevived)
 }
 
 // IsNeeded reports whether there is anything to repair.
-func (r *Recovery) IsNeeded() bool { return r.IsClusterOlder || r.IsUnfinished || r.IsDatabaseOlder() }
+func (r *Recovery) IsNeeded() bool {
+	return r.IsClusterOlder || r.IsUnfinished || r.IsDatabaseOlder() || len(r.Losses) > 0
+}
+
+// IsDatabaseUnused reports whether a shop has sold on the cluster, but not with this database. A backup from before the
+// first sale has events, and its keys read the records.
+func (r *Recovery) IsDatabaseUnused() bool {
+	return r.LastPurchase == 0 && r.hasRecords && (len(r.copied) == 0 || r.Purchases == 0)
+}
 
 // IsDatabaseOlder reports whether records or the operator say that the database comes from a backup.
 func (r *Recovery) IsDatabaseOlder() bool {
 	return r.Purchases > 0 || len(r.skips) > 0 || r.lastInvoice.Number > 0
 }
 
-// CarryOut repairs what was found. The shop settles the repaired purchases when it starts.
+// CarryOut repairs what was found. The shop settles the repaired purchases when it starts. The caller first
+// makes sure that there are no [Recovery.UnconfirmedLosses].
 func (r *Recovery) CarryOut(ctx context.Context) error {
 	if err := r.sale.Store.Tx(r.begin); err != nil {
 		return err
 	}
-	err := inTurn(ctx, r.restorePurchases, r.restoreMoney, r.countInvoices, r.readPayments, r.repairCluster,
-		r.endStaleOffers, r.rejoinCluster)
+	err := inTurn(ctx, r.restorePurchases, r.restoreMoney, r.countInvoices, r.readPayments, r.voidRevived,
+		r.repairCluster, r.endStaleOffers, r.rejoinCluster)
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,162 @@
+package sale
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// Loss is an event whose valid tickets a recovery cannot keep. The operator must agree to each with [Recovery.GiveUp].
+type Loss struct {
+	Event   string
+	Tickets int
+	Why     string // continues a sentence that begins with the event
+}
+
+// The values of Loss.Why.
+const (
+	lossMissing   = "is missing in the cluster"
+	lossCancelled = "is cancelled in the cluster"
+	lossCurrency  = "has another currency in the cluster"
+	lossDate      = "has another date in the cluster, and none of its orders"
+	lossPlaces    = "lacks sold places in the cluster's seating plan"
+	lossRevived   = "has valid tickets in the cluster that the shop lists as lost"
+)
+
+// IsRevived reports whether an earlier recovery has given the tickets up, and the cluster has them again.
+func (l Loss) IsRevived() bool { return l.Why == lossRevived }
+
+// GiveUp notes that the operator agrees to the losses of an event. The event may have none, as in a repeated command.
+func (r *Recovery) GiveUp(ctx context.Context, event string) error {
+	var isKnown bool
+	err := r.sale.Store.QueryRowContext(ctx, `select exists (select 1 from events where event = $1)
+		or exists (select 1 from orders where event = $1)`, event).Scan(&isKnown)
+	if err != nil {
+		return err
+	}
+	if !isKnown && r.events[event] == nil {
+		return fmt.Errorf("the shop has no event %q", event)
+	}
+	r.givenUp = append(r.givenUp, event)
+	return nil
+}
+
+// UnconfirmedLosses returns the losses to which the operator has not agreed.
+func (r *Recovery) UnconfirmedLosses() []Loss {
+	return slices.DeleteFunc(slices.Clone(r.Losses), func(l Loss) bool { return slices.Contains(r.givenUp, l.Event) })
+}
+
+// maySellIn reports whether lost tickets are sold again in the cluster's event of a key. It may be another performance.
+func (r *Recovery) maySellIn(event string) bool {
+	isAnother := slices.ContainsFunc(r.Losses, func(l Loss) bool {
+		return l.Event == event && (l.Why == lossCurrency || l.Why == lossDate)
+	})
+	return r.events[event] != nil && (!isAnother || !slices.Contains(r.givenUp, event))
+}
+
+// lossIn returns how many of an event's lost tickets do not fit the event that the cluster has under its key.
+func (r *Recovery) lossIn(ctx context.Context, c *comparison, lost []*copied) (loss Loss, err error) {
+	loss = Loss{Event: c.event, Tickets: len(lost)}
+	now, was := r.events[c.event], &copiedEvent{}
+	if at := slices.IndexFunc(r.copied, func(e *copiedEvent) bool { return e.key == c.event }); at >= 0 {
+		was = r.copied[at]
+	}
+	switch {
+	case now.State == stateCancelled:
+		loss.Why = lossCancelled
+	case was.currency != "" && was.currency != now.Currency:
+		loss.Why = lossCurrency
+	case was.hasOtherDate(now) && !c.sharesTickets:
+		loss.Why = lossDate
+	default:
+		loss.Why = lossPlaces
+		loss.Tickets, err = r.countPlaceless(ctx, c.event, lost)
+	}
+	return loss, err
+}
+
+// countPlaceless counts the tickets for which an event's chart has no seat or table, or too small an area.
+func (r *Recovery) countPlaceless(ctx context.Context, event string, lost []*copied) (count int, _ error) {
+	hall, err := r.sale.Core.SeatMap(ctx, event, client.Strong())
+	if err != nil {
+		return 0, err
+	}
+	room := map[string]int64{}
+	for _, table := range hall.Tables {
+		room[table.Table] = 1
+	}
+	for _, area := range hall.Areas {
+		room[area.Area] = area.Capacity
+	}
+	for _, t := range lost {
+		if t.Seat == "" {
+			room[t.Table+t.Area]--
+			if room[t.Table+t.Area] < 0 {
+				count++
+			}
+			continue
+		}
+		_, err := r.sale.Core.Seat(ctx, event, t.Seat)
+		if client.CodeOf(err) == client.CodeUnknownSeat {
+			count++
+		} else if err != nil {
+			return 0, err
+		}
+	}
+	return count, nil
+}
+
+// findRevived finds the valid orders of the cluster that their purchases list as lost. A second restore may bring
+// single orders back that were sold again since, and repairCluster voids those. In any other case an earlier recovery
+// ran against the wrong cluster.
+func (r *Recovery) findRevived(ctx context.Context) error {
+	lostIn := map[string][]Part{}
+	for scan := range r.sale.Store.Rows(ctx, `select lost from purchases where lost != ''`) {
+		var lost []Part
+		if err := scan(asJSON{&lost}); err != nil {
+			return err
+		}
+		for _, part := range lost {
+			lostIn[part.Event] = append(lostIn[part.Event], part)
+		}
+	}
+	for _, event := range slices.Sorted(maps.Keys(lostIn)) {
+		hasTickets := slices.ContainsFunc(r.copied, func(e *copiedEvent) bool { return e.key == event && e.tickets > 0 })
+		if r.IsClusterOlder && hasTickets {
+			continue
+		}
+		orders, err := r.list(ctx, event)
+		if err != nil {
+			return err
+		}
+		loss := Loss{Event: event, Why: lossRevived}
+		for _, part := range lostIn[event] {
+			for _, o := range orders.family(part) {
+				if len(o.Places) > 0 && r.revived[Part{event, o.Order}] == nil {
+					r.revived[Part{event, o.Order}] = o
+					loss.Tickets += len(o.Places)
+				}
+			}
+		}
+		if loss.Tickets > 0 {
+			r.Losses = append(r.Losses, loss)
+		}
+	}
+	return nil
+}
+
+// voidRevived cancels the orders that findRevived has found in the events that were given up.
+func (r *Recovery) voidRevived(ctx context.Context) error {
+	for part := range r.revived {
+		if !slices.Contains(r.givenUp, part.Event) {
+			continue
+		}
+		if _, err := r.sale.Core.Cancel(ctx, part.Event, part.Hold, client.CancelRequest{Override: true}); err != nil {
+			return fmt.Errorf("event %s: %w", part.Event, err)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,250 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http/httptest"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// stoppedShop is a shop that has sold two tickets, and is then given other clusters, databases and keys.
+type stoppedShop struct {
+	*street
+	t                *testing.T
+	db               *store.Store
+	endpoint, secret string // of the cluster that commands get
+}
+
+func stopAfterASale(t *testing.T) *stoppedShop {
+	s := &stoppedShop{street: open(t), t: t}
+	s.db = s.openBooks(t)
+	newBuyer(t).buy(s.street, "anna", "2")
+	s.awaitCopy(t, shoptest.Event)
+	s.awaitCopy(t, shoptest.Parking)
+	s.endpoint, s.secret = s.node, s.key(t, "recovery", "box_office", "planner")
+	s.stop()
+	return s
+}
+
+// useEmptyNode gives the commands a new cluster, and returns its client.
+func (s *stoppedShop) useEmptyNode() *client.Client {
+	s.endpoint, s.secret = shoptest.StartEmptyNode(s.t), ""
+	core, err := client.New(client.Options{Endpoints: []string{s.endpoint}})
+	succeeds(s.t, err)
+	s.t.Cleanup(core.Close)
+	return core
+}
+
+// createAnew creates an event with a row of seats. Its settings are those of the lost event, unless they are changed.
+func (s *stoppedShop) createAnew(core *client.Client, event, section string, change func(*client.Settings)) {
+	lost, err := s.core.Event(s.t.Context(), event)
+	succeeds(s.t, err)
+	_, err = core.PutChart(s.t.Context(), "hall", client.Drawing(`{"categories": [{"key": "1"}], "sections": [{"key": "`+
+		section+`", "category": "1", "rows": [{"key": "1", "seats": {"count": 50, "dx": 1}}]}]}`))
+	succeeds(s.t, err)
+	settings := client.Settings{
+		Chart: "hall", StartsAt: lost.StartsAt, Currency: "CHF", Prices: map[string]int64{"1": 5000}, State: "on_sale",
+	}
+	change(&settings)
+	_, err = core.PutEvent(s.t.Context(), event, settings)
+	succeeds(s.t, err)
+}
+
+func (s *stoppedShop) runRecover(flags string) (said string, hasSucceeded bool) {
+	var out strings.Builder
+	std := cli.Streams{Out: &out, Err: &out}
+	variables := map[string]string{
+		stripe.KeyVariable: "sk_test", stripe.WebhookVariable: "whsec_test", mailVariable: s.mailServer,
+		cli.KeyVariable: s.secret,
+	}
+	args := append([]string{
+		"--url", s.shop, "--endpoints", s.endpoint, "--database", s.database, "--keys", s.keys,
+		"--stripe", s.provider.(*stripe.Client).URL,
+	}, strings.Fields(flags)...)
+	status := cli.Run(s.t.Context(), newRecover(std, func(name string) string { return variables[name] }), args, std)
+	return out.String(), status == cli.ExitOK
+}
+
+func (s *stoppedShop) recovers(flags string, texts ...string) {
+	s.t.Helper()
+	said, hasSucceeded := s.runRecover(flags)
+	if !hasSucceeded {
+		s.t.Fatalf("recover %s fails: %s", flags, said)
+	}
+	hasAll(s.t, "recover "+flags, said, texts...)
+}
+
+// refuses checks that the command fails with some texts, and changes neither database nor cluster.
+func (s *stoppedShop) refuses(flags string, texts ...string) {
+	s.t.Helper()
+	before := s.state()
+	said, hasSucceeded := s.runRecover(flags)
+	if hasSucceeded || strings.Contains(said, "cluster agree") {
+		s.t.Fatalf("recover %s does not refuse: %s", flags, said)
+	}
+	hasAll(s.t, "recover "+flags, said, texts...)
+	if after := s.state(); !slices.Equal(before, after) {
+		s.t.Errorf("recover %s has changed something:\n%q\n%q", flags, before, after)
+	}
+}
+
+// state returns all rows of the database, and the revisions of the cluster's events.
+func (s *stoppedShop) state() (all []string) {
+	ctx, query := s.t.Context(), `select name from sqlite_master where type = 'table'`
+	if storetest.OnPostgres {
+		query = `select tablename from pg_tables where schemaname = 'public'`
+	}
+	tables, err := s.db.Texts(ctx, query)
+	succeeds(s.t, err)
+	for _, table := range tables {
+		rows, err := s.db.DB.QueryContext(ctx, `select * from `+table)
+		succeeds(s.t, err)
+		columns, err := rows.Columns()
+		succeeds(s.t, err)
+		values, targets := make([]any, len(columns)), make([]any, len(columns))
+		for i := range values {
+			targets[i] = &values[i]
+		}
+		for rows.Next() {
+			succeeds(s.t, rows.Scan(targets...))
+			all = append(all, fmt.Sprint(table, values))
+		}
+		succeeds(s.t, errors.Join(rows.Err(), rows.Close()))
+	}
+	core, err := client.New(client.Options{Endpoints: []string{s.endpoint}, Key: s.secret})
+	succeeds(s.t, err)
+	defer core.Close()
+	for e, err := range core.AllEvents(ctx) {
+		succeeds(s.t, err)
+		all = append(all, fmt.Sprint(e.Event, e.Revision))
+	}
+	slices.Sort(all)
+	return all
+}
+
+const (
+	confirmRecovery = "--yes --database-is-current"
+	giveUpOpening   = " --give-up-events " + shoptest.Event
+)
+
+func TestRecoverAndServeChangeNothingOnAnEmptyNode(t *testing.T) {
+	s := stopAfterASale(t)
+	core := s.useEmptyNode()
+	for range 2 {
+		for _, flags := range []string{"", "--yes", "--yes --next-invoice 120", confirmRecovery} {
+			s.refuses(flags, shoptest.Event+" is missing in the cluster. Tickets at stake: 2",
+				shoptest.Parking+" is missing", "Tickets to issue again, and to email: 0", "Nothing was changed")
+		}
+		c := &config{
+			listener: listen(t), url: s.shop, endpoints: []string{s.endpoint}, log: s.log, database: s.database,
+			keys: s.keys, provider: s.provider, mailServer: s.mailServer, from: s.from, zone: s.zone, core: core,
+		}
+		ctx, stop := context.WithTimeout(t.Context(), patience)
+		if err := c.run(ctx); !errors.Is(err, sale.ErrOlderCluster) {
+			t.Errorf("serve ends with %v", err)
+		}
+		stop()
+		succeeds(t, s.db.ExecTx(`delete from positions where partition_number >= 0`)) // now the feed cannot tell
+	}
+	s.refuses(confirmRecovery+" --give-up-events "+shoptest.Parking, "add"+giveUpOpening)
+	s.refuses(confirmRecovery+" --give-up-events *", `--give-up-events: the shop has no event "*"`)
+}
+
+func TestRecoverNeverAgreesWhileTheClusterHasLostTickets(t *testing.T) {
+	t.Parallel()
+	t.Run("after an empty node", func(t *testing.T) { giveUpAndRestore(t) })
+	t.Run("after a node whose feed the shop has followed", func(t *testing.T) { giveUpAndRestore(t, shoptest.Parking) })
+}
+
+// giveUpAndRestore recovers against a node that has only some events, and then against the right one.
+func giveUpAndRestore(t *testing.T, events ...string) {
+	s := stopAfterASale(t)
+	secret := s.secret
+	wrong := s.useEmptyNode()
+	for _, event := range events {
+		s.createAnew(wrong, event, "A", func(*client.Settings) {})
+	}
+	giveUpAll := confirmRecovery + giveUpOpening + "," + shoptest.Parking
+	s.recovers(giveUpAll, "issued again: 0", "customers have lost: 2")
+	s.recovers(giveUpAll, nothingToRecover)
+
+	s.endpoint, s.secret = s.node, secret
+	for _, flags := range []string{"", confirmRecovery} {
+		s.refuses(flags, "lists as lost. Tickets at stake: 2", "backup from before that recovery")
+	}
+	s.recovers(confirmRecovery+giveUpOpening, "Done")
+	s.recovers("", nothingToRecover)
+	places, err := s.core.Availability(t.Context(), shoptest.Event, client.Strong())
+	if err != nil || places.Total.Sold != 0 {
+		t.Errorf("the cluster has %+v: %v", places, err)
+	}
+}
+
+func TestRecoverSellsOnlyInAnEventThatFitsTheLostOne(t *testing.T) {
+	s := stopAfterASale(t)
+	for why, change := range map[string]func(*client.Settings){
+		"has another currency": func(e *client.Settings) { e.Currency = "EUR" },
+		"has another date":     func(e *client.Settings) { e.StartsAt = new(e.StartsAt.AddDate(1, 0, 0)) },
+		"is cancelled":         func(e *client.Settings) { e.State = "cancelled" },
+		"lacks sold places":    func(*client.Settings) {},
+	} {
+		s.createAnew(s.useEmptyNode(), shoptest.Event, "B", change)
+		s.refuses(confirmRecovery, shoptest.Event+" "+why, "at stake: 2", "and to email: 0")
+	}
+	s.createAnew(s.useEmptyNode(), shoptest.Event, "A", func(e *client.Settings) { e.State = "draft" })
+	s.recovers(confirmRecovery, "and to email: 2", "issued again: 2", "customers have lost: 0")
+}
+
+func TestRecoverNeedsNoConsentForRetiredEvents(t *testing.T) {
+	s := stopAfterASale(t)
+	s.createAnew(s.useEmptyNode(), shoptest.Parking, "A", func(*client.Settings) {})
+	setEvent := func(state string, daysAgo int) {
+		succeeds(t, s.db.ExecTx(`update events set state = $2, starts_at = $3 where event = $1`,
+			shoptest.Event, state, time.Now().AddDate(0, 0, -daysAgo).UTC()))
+	}
+	setEvent("closed", 3)
+	s.refuses(confirmRecovery, "add"+giveUpOpening)
+	setEvent("deleted", 3)
+	s.recovers("", "add --yes")
+	setEvent("closed", 40) // it was retired after the database's backup
+	s.recovers(confirmRecovery, "customers have lost: 0")
+}
+
+func TestRecoverRefusesAWrongKeyAccountOrDatabase(t *testing.T) {
+	s := stopAfterASale(t)
+	secret := s.secret
+	s.secret = s.keyFor(t, "narrow", []string{shoptest.Parking}, "box_office", "planner")
+	s.refuses("--yes", "the key narrow cannot see", shoptest.Event)
+	s.secret = secret
+
+	other := httptest.NewServer(fake.New())
+	defer other.Close()
+	s.refuses("--yes --stripe "+other.URL, "lacks the shop's latest payments")
+	s.recovers("--new-payment-account --stripe "+other.URL, nothingToRecover)
+
+	for _, s.keys = range []string{filepath.Join(t.TempDir(), "other.keys"), s.keys} {
+		s.database = storetest.Database(t)
+		keys, err := store.OpenKeys(t.Context(), s.keys, s.database, s.log)
+		succeeds(t, err)
+		db, err := openDatabase(t.Context(), s.database, keys, s.log)
+		succeeds(t, err)
+		t.Cleanup(func() { succeeds(t, db.Close()) })
+		s.db = db
+		s.refuses("--yes", "the database has no purchases", "--without-backup")
+	}
+	s.recovers("--yes --without-backup", "Purchases to restore from the cluster: 1", "Done")
+}
