@@ -148,12 +148,15 @@ func (l *lab) launch(name string, words ...string) *process.Process {
 // resolve lets the test and all containers find an address by a name.
 func (l *lab) resolve(name, address string) { l.sh(`echo $1 $2 >>hosts`, address, name) }
 
+// unchained removes the && at the ends of lines. The lab runs some lines by itself, and stops at any failure.
+func unchained(block string) string { return strings.ReplaceAll(block, " &&\n", "\n") }
+
 // blocksOf returns the blocks of shell commands of a page. The test must know how many it has to run.
 func (l *lab) blocksOf(page string, count int) (blocks []string) {
 	text, err := os.ReadFile("../../" + page)
 	succeeds(l.t, err)
 	for _, block := range regexp.MustCompile("(?ms)^```sh\n(.*?)\n```$").FindAllSubmatch(text, -1) {
-		blocks = append(blocks, string(block[1]))
+		blocks = append(blocks, unchained(string(block[1])))
 	}
 	if len(blocks) != count {
 		l.t.Fatalf("%s has %d blocks of commands, and the test runs %d", page, len(blocks), count)

@@ -18,9 +18,16 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 )
 
-// manualCommands returns the first block of commands in a section. They answer apt's question, and use Pebble.
+// manualCommands returns a section's blocks of commands as one chain. They answer apt's question, and use Pebble.
 func manualCommands(t *testing.T, page, heading string) string {
-	block := regexp.MustCompile("(?s)```sh\n(.*?)\n```").FindStringSubmatch(manualSection(t, page, heading))[1]
+	var blocks []string
+	for _, m := range regexp.MustCompile("(?s)```sh\n(.*?)\n```").FindAllStringSubmatch(manualSection(t, page, heading), -1) {
+		blocks = append(blocks, m[1])
+	}
+	if len(blocks) == 0 {
+		t.Fatalf("%s has no commands under %q", page, heading)
+	}
+	block := strings.Join(blocks, " &&\n")
 	return strings.NewReplacer("apt install", "apt install -y", "shop setup", "shop setup"+withPebble).Replace(block)
 }
 
@@ -55,7 +62,7 @@ func (d *debian) buys(name string) string {
 func TestFromAFreshServerToTheFirstTicket(t *testing.T) {
 	d := bootDebian(t, true)
 	d.upload(*newPackage, packageName)
-	commands := strings.Split(manualCommands(t, "shop/install", "Install"), "\n")
+	commands := strings.Split(manualCommands(t, "shop/install", "Install"), " &&\n")
 	var said string
 	var total time.Duration
 	timed := func(what string, do func()) {

@@ -47,7 +47,7 @@ func TestThePackageUpgradesARunningInstallation(t *testing.T) {
 	const list = listServices + "; cat /etc/parterre/*; find /etc/systemd/system; stat -c %U /var/lib/parterre-shop;" +
 		"systemctl list-units --state active --no-legend 'parterre*'"
 	before := d.run(list)
-	install, restart, _ := strings.Cut(manualCommands(t, "shop/install", "Update"), "\n")
+	install, restart, _ := strings.Cut(manualCommands(t, "shop/install", "Update"), " &&\n")
 	d.run(install)
 	d.fails("sudo /usr/bin/"+setUp, "/var/lib/parterre has data already")
 	d.prints(list, before)

@@ -57,7 +57,7 @@ func pasteGuides(t *testing.T, refused string, names ...string) (dir string) {
 		"parterre() { [ $1 = ballot ] || set -- \"$@\" --endpoints " + node + "; " + binary + " \"$@\"; }\n"
 	for _, block := range strings.Split(string(pages), "\n```sh\n")[1:] {
 		block, _, _ = strings.Cut(block, "\n```\n")
-		script += strings.ReplaceAll(block, "http://127.0.0.1:8081", node) + "\necho\n"
+		script += strings.ReplaceAll(block, "http://127.0.0.1:8081", node) + "\n[ $? = 0 ]\necho\n" // -e ignores a chain
 	}
 	shell := exec.CommandContext(t.Context(), "bash", "-c", script)
 	shell.Dir = t.TempDir()

@@ -240,6 +240,7 @@ func (h *haltedCluster) run(n *nodes.Node, block string) (out string, err error)
 	defer cancel()
 	here := strings.NewReplacer("/var/lib/parterre", n.Dir, "localhost:9080", n.Admin, "finale", h.healthy)
 	for line := range strings.SplitSeq(strings.ReplaceAll(block, "\\\n", ""), "\n") {
+		line = strings.TrimSuffix(line, " &&") // this loop stops at a failure, too
 		switch line {
 		case "apt install ./parterre_*.deb":
 			var mended string

@@ -60,7 +60,7 @@ test('own-shop.md leads from an empty folder to a paid ticket and its webhook', 
     }
     const typed = code.replace('parterre dev', `parterre dev ${devFlags(node)}`)
       .replace('.tgz srvx', `.tgz --install-links "${others}/srvx"`); // the pinned version
-    terminal.input.write(`{\n${typed}} </dev/null\necho step ${step}.\n`);
+    terminal.input.write(`{\n${typed}} </dev/null || exit\necho step ${step}.\n`);
     await until(logs, () => terminal.ended || terminal.output.includes(`step ${step}.`), 180);
     assert.ok(!terminal.ended, logs());
   }
