@@ -15,7 +15,7 @@ func TestBallotVerifyComputesTheRanksOfTheManualsRecord(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, record, _ := strings.Cut(string(page), "<<END\n")
+	_, record, _ := strings.Cut(string(page), "<<END &&\n")
 	record, _, _ = strings.Cut(record, "END")
 	for _, c := range []struct {
 		old, changed, flags, want string

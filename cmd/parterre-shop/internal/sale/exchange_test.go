@@ -27,7 +27,9 @@ func swaps(tickets, seats int) func(context.Context, *sale.Sale, *sale.Purchase,
 		if err != nil {
 			return err
 		}
-		if !had.IsSeason() { // which is exchanged whole
+		if had.IsSeason() { // it is exchanged whole, without its add-ons
+			all = slices.DeleteFunc(all, func(t sale.Ticket) bool { return had.LineOf(t.Name).IsExtra })
+		} else {
 			all = all[:tickets]
 		}
 		x, err := s.PlanExchange(ctx, had, namesOf(all))
