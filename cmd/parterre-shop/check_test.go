@@ -109,7 +109,7 @@ func TestAKeyThatMayNotReadTheBalanceStillSells(t *testing.T) {
 		t.Errorf("%d: %s", code, text)
 	}
 
-	olga := s.signIn(t, "/staff/reports/books", s.key(t, "olga", "box_office"))
+	olga := s.signIn(t, "/staff/reports/books", s.key(t, "olga", "box_office", "operator"))
 	olga.press("Close the books")
 	olga.pressRefused("Yes, close them", http.StatusServiceUnavailable,
 		"with --no-provider-fees. The reason: allow this restricted key to read Balance")

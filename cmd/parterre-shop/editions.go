@@ -44,6 +44,7 @@ type editions struct {
 	also      *listing.Also
 	awaitCopy func(ctx context.Context, event string) error
 	guesses   codes.Guard
+	signIns   codes.Guard
 	lastSaves sync.Map
 
 	staffBodies, customerBodies *form.Share

@@ -133,8 +133,9 @@ func TestAnInvoiceKeepsWhatTheLawAsksFor(t *testing.T) {
 
 func TestAnInvoiceAddsUpWithAGiftCardAndSaysWhyItHasNoVAT(t *testing.T) {
 	h := openHouse(t, func(*config) {})
-	o := &office{h.street, h.olga, h.db}
-	o.banksWith("CH93 0076 2011 6238 5295 7", "CH")
+	admin := h.signIn(t, "/staff/", h.key(t, "ada", "box_office", "operator"))
+	o := &office{h.street, admin, h.db}
+	o.savesAccount("CH93 0076 2011 6238 5295 7", "CH")
 	h.sellGiftCards(t)
 	h.putEvent(t, "eighty", func(s *client.Settings) { s.Prices["1"], s.Fees, s.TicketTypes = 8000, nil, nil })
 	_, code := h.buyGiftCard(t, "gina")

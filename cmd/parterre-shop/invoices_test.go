@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"maps"
@@ -38,8 +39,8 @@ func openOfficeIn(t *testing.T, zone *time.Location) *office {
 	if err := (setting.Tables{Store: o.db}).SaveLayout(&setting.Layout{}, setting.All, vat); err != nil {
 		t.Fatal(err)
 	}
-	o.plainBrowser = s.signIn(t, "/staff/account", s.key(t, "olga", "box_office", "planner", "gate"))
-	o.banksWith("CH93 0076 2011 6238 5295 7", "CH")
+	o.plainBrowser = s.signIn(t, "/staff/account", s.key(t, "olga", "box_office", "planner", "gate", "operator"))
+	o.savesAccount("CH93 0076 2011 6238 5295 7", "CH")
 	return o
 }
 
@@ -52,13 +53,20 @@ func (b *plainBrowser) fillAddress(name, street, postcode, town, country string)
 	}
 }
 
+// banksWith lets an admin save the bank account. Earlier releases ask for a planner.
 func (o *office) banksWith(iban, country string) {
 	o.t.Helper()
-	o.open("/staff/account")
-	o.fillAddress("Theater am See", "Seeweg 12", "8001", "Zürich", country)
-	o.fill("VAT number", "CHE-123.456.788 MWST")
-	o.fill("IBAN", iban)
-	o.press("Save the account")
+	key := o.key(o.t, "admin-"+strings.ToLower(rand.Text()), "operator", "planner")
+	o.signIn(o.t, "/staff/account", key).savesAccount(iban, country)
+}
+
+func (b *plainBrowser) savesAccount(iban, country string) {
+	b.t.Helper()
+	b.open("/staff/account")
+	b.fillAddress("Theater am See", "Seeweg 12", "8001", "Zürich", country)
+	b.fill("VAT number", "CHE-123.456.788 MWST")
+	b.fill("IBAN", iban)
+	b.press("Save the account")
 }
 
 // class is a group that has an invoice.

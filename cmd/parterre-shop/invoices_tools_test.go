@@ -45,7 +45,7 @@ func TestOtherProgramsReadInvoices(t *testing.T) {
 	o.refundsOne(rain.purchase)
 	scan(2, fmt.Sprintf(swiss, "300.00", o.reference(1)), "Credit note 2", "CHF -12.50", "It corrects invoice 1")
 
-	o.banksWith("DE89 3704 0044 0532 0130 00", "DE")
+	o.savesAccount("DE89 3704 0044 0532 0130 00", "DE")
 	_, err = o.core.PutEvent(t.Context(), "berlin", client.Settings{
 		Chart: "hall", Currency: "EUR", Prices: map[string]int64{"1": 99_950}, State: "on_sale",
 	})

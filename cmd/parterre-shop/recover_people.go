@@ -20,7 +20,7 @@ func (c *recovering) endSignIns(ctx context.Context, db *store.Store) error {
 	case c.isCurrent:
 	case c.isConfirmed:
 		fmt.Fprintln(c.out, "People must sign in by email again, and add their passkeys again.")
-		return people.EndAll(db)
+		return people.EndAll(ctx, db)
 	default:
 		fmt.Fprintln(c.out, "A backup has used links and removed passkeys. --yes ends all links, passkeys and sessions.")
 	}

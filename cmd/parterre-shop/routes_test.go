@@ -325,6 +325,9 @@ func (w *walk) tryBuyers(route web.Route) {
 
 // refusals returns the statuses with which a staff's route may refuse a user; nil = the user may use it.
 func (w *walk) refusals(u *walker, route desk.Route) []int {
+	if route.Role == desk.Manager { // this shop has one organiser
+		route.Role = desk.Operator
+	}
 	switch {
 	case route.Role == desk.Everybody, route.Role == "help_desk" && u.header != "":
 		return nil
@@ -333,6 +336,8 @@ func (w *walk) refusals(u *walker, route desk.Route) []int {
 	case u.roles == nil, route.Role == "help_desk":
 		return []int{http.StatusUnauthorized}
 	case route.Role != "any" && !slices.Contains(u.roles, route.Role):
+		return []int{http.StatusForbidden}
+	case route.Role == desk.AnyRole && route.Guard != "": // only a person has passkeys
 		return []int{http.StatusForbidden}
 	}
 	isFor := u.event == ""

@@ -18,6 +18,7 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/analytics"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/banking"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
@@ -195,6 +196,7 @@ func (c *config) run(ctx context.Context) error {
 		"refunding events":      func(ctx context.Context, e *edition) { e.Sale.CancelledEvents().Sweep(ctx) },
 		"sending mails":         func(ctx context.Context, e *edition) { e.Post.Queue().Sweep(ctx) },
 		"sending sign-in links": func(ctx context.Context, e *edition) { e.office.People.Queue().Sweep(ctx) },
+		"reporting changes":     func(ctx context.Context, e *edition) { e.office.People.Audit.Queue().Sweep(ctx) },
 		"sending notices":       func(ctx context.Context, e *edition) { e.Notify.Run(ctx) },
 		"running ballots":       func(ctx context.Context, e *edition) { e.Ballots.Run(ctx) },
 		"writing to members":    func(ctx context.Context, e *edition) { e.Post.SendSlowly(ctx, e.Memberships.Queue()) },
@@ -254,12 +256,15 @@ func (all *editions) assemble(db *store.Store, ch *choices, mails *post.Post) (*
 		Gates: &gate.Gates{Store: db, Sale: tickets.Sale, Log: c.log}, Bank: banking.Import{Sale: tickets.Sale},
 		Books: reports.Books{Store: db, Zone: ch.zone}, Codes: codes.List{Store: db}, Settings: setting.Tables{Store: db},
 		Sessions: sessions, Planner: planner, HelpDesk: c.helpDesk, Frames: c.frames, Notify: news,
-		Payouts: c.payouts(tickets.Sale), Ballots: ballots, KnowsAddresses: c.addressHeader != "",
-		People: &people.People{Store: db, Sessions: sessions, Post: mails, Log: c.log, HasMail: mails.Server.IsSet},
+		Payouts: c.payouts(tickets.Sale), Ballots: ballots, AddressHeader: c.addressHeader,
+		People: &people.People{
+			Store: db, Sessions: sessions, Post: mails, Log: c.log, HasMail: mails.Server.IsSet,
+			Audit: &audit.Log{Post: mails, Translate: desk.Translate}, Requests: &all.signIns,
+		},
 	}
 	return &web.Server{
 		Sale: tickets.Sale, Catalog: tickets.Catalog.Public(), Tickets: tickets, Post: mails, Notify: news,
-		Keys: db.Keys, Also: all.also, House: settings, Guesses: &all.guesses, Log: c.log,
+		Keys: db.Keys, Also: all.also, House: settings, Sessions: sessions, Guesses: &all.guesses, Log: c.log,
 		Name: ch.name, Nodes: office.Nodes, Look: ch.look, Ballots: ballots,
 		Wallets: c.wallets, Members: signIn(&c.members), Bodies: all.customerBodies,
 		Memberships: office.Members, Staff: staff.Handler(office), AddressHeader: c.addressHeader, EmbedIn: ch.embedIn,

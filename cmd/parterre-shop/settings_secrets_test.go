@@ -19,6 +19,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
 )
 
 func TestNoSecretOfThePagesIsInAPageLogOrDump(t *testing.T) {
@@ -102,16 +103,20 @@ func TestTheSavedPasswordGoesToNoOtherMailServer(t *testing.T) {
 func TestEarlierPaymentsCanAlwaysBeRefunded(t *testing.T) {
 	s := openBareWithEvent(t)
 	s.allowReturns("1")
+	succeeds(t, venue.BeginClosed(t.Context(), s.db))
 	s.setPayments("online", "sk_test_1")
+	// Release 0.4.0 let a shop that was never closed save a test key.
+	succeeds(t, s.db.ExecTx(`update settings set value = '', version = version + 1 where name = 'state'`))
+	s.admin.get(s.shop + "/").sees("/e/" + shoptest.Event).get(s.shop + "/staff/payments")
 	s.admin.says("no money moves").get(s.shop + "/staff/").says("no money moves")
 	newBuyer(t).buy(s.street, "tester", "1")
 	s.setPayments("online", liveKey) // payments for tests bind to no account
 	staysWithItsAccount := func() {
 		t.Helper()
-		for _, key := range []string{"sk_live_other", "sk_test_1"} {
+		for key, why := range map[string]string{"sk_live_other": "another account", "sk_test_1": "Paste the live key"} {
 			s.admin.open("/staff/payments")
 			s.admin.fill(keyLabel, key)
-			s.admin.refusesAt("Save", keyLabel, "another account")
+			s.admin.refusesAt("Save", keyLabel, why)
 		}
 	}
 	anna := newBuyer(t).choose(s.street, "1").send("checkout", who("anna"))

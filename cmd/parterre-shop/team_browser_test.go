@@ -15,7 +15,9 @@ import (
 	"github.com/chromedp/cdproto/webauthn"
 	"github.com/chromedp/chromedp"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
 
@@ -63,7 +65,8 @@ func (b *phoneBrowser) passkeyAnswer(change string) url.Values {
 
 func TestBrowserTeamsPagesFitAndAreAccessible(t *testing.T) {
 	m, b := openTeamInBrowser(t)
-	m.hire("Paula", "planner", "reader")
+	paulasKey, paula := m.hire("Paula", "planner", "reader")
+	m.givePasskey(paula)
 	key, _ := m.hire("Sam", "gate")
 	m.revoke(key)
 	b.do(chromedp.Navigate(m.firstRun()))
@@ -93,7 +96,7 @@ func TestBrowserTeamsPagesFitAndAreAccessible(t *testing.T) {
 	b.do(chromedp.Navigate(link))
 	b.check("invitation")
 	m.age(15 * time.Minute)
-	b.open(teamPath + "#carl") // as a help desk names a buyer
+	b.open("/staff/sign-in?again=yes&to=" + teamPath + "#carl") // as a help desk names a buyer
 	b.looksAt("sign-in-again")
 	b.fill("Email", "marc"+teamDomain)
 	b.press("Email me a link and a code")
@@ -103,10 +106,20 @@ func TestBrowserTeamsPagesFitAndAreAccessible(t *testing.T) {
 	b.looksAt("sign-in-code")
 	b.fill("Code", code)
 	b.press("Sign in")
+	b.awaitText("with your passkey")
+	b.looksAt("sign-in-passkey")
+	b.press("Sign in with a passkey")
 	b.awaitText("Invite someone")
 	if got := b.eval(`location.hash`); got != "#carl" {
 		t.Errorf("after signing in, the address ends with %q", got)
 	}
+	m.byMail("Olga").savesAccount(houseIBAN, "CH")
+	b.open(audit.Path)
+	b.looksAt("security-log")
+	m.box.Set(mailbox.Closing)
+	comesTrue(t, "the shop knows of the outage", func() bool { return strings.Contains(m.ask("Paula").page, mailIsDown) })
+	b.open(teamPath + "/" + paulasKey)
+	b.looksAt("person-passkeys")
 }
 
 func TestBrowserTeamSignsInWithAPasskey(t *testing.T) {

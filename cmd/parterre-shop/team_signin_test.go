@@ -19,7 +19,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 	"github.com/parterre/parterre/httpapi/signin"
 	"github.com/parterre/parterre/httpapi/signin/signintest"
 )
@@ -135,7 +134,7 @@ func TestTeamAdminsPagesNeedARecentSignIn(t *testing.T) {
 	for _, route := range staff.AllRoutes() {
 		method, pattern := split(route.Pattern)
 		switch to := m.shop + fillWildcards(pattern, map[string][]string{"{$}": {""}})[0]; {
-		case route.Role != desk.Operator && !strings.HasPrefix(pattern, "/staff/passkeys") && pattern != "/staff/account":
+		case route.Guard == "":
 		case method == http.MethodGet:
 			m.olga.get(to).says("last 15 minutes")
 		default:
@@ -257,9 +256,9 @@ func TestTeamGuessingCodesEndsForTheDay(t *testing.T) {
 	}
 	form := func(int) url.Values { return url.Values{"mail": {"olga" + teamDomain}, "code": {"00000000"}} }
 	for _, reset := range []func(string){func(link string) { m.use(link) }, func(string) { pass(24 * time.Hour) }} {
-		for range 2 {
+		for range 6 {
 			pass(time.Hour)
-			m.postAtOnce(3, m.shop+"/staff/sign-in/mail", form)
+			m.postAtOnce(1, m.shop+"/staff/sign-in/mail", form)
 			m.postAtOnce(5, m.shop+"/staff/sign-in/code", form)
 		}
 		pass(time.Hour)

@@ -54,7 +54,7 @@ func TestAnOldTabDoesNotTakeACancellationBack(t *testing.T) {
 
 func TestAStaleFormUndoesNoSetting(t *testing.T) {
 	s := open(t)
-	olga := s.signIn(t, "/staff/codes", s.key(t, "olga", "planner"))
+	olga := s.signIn(t, "/staff/codes", s.key(t, "olga", "planner", "operator"))
 	olga.fill("Code", "FRIENDS")
 	olga.fill("Percent off", "10")
 	olga.press("Make the code")

@@ -56,13 +56,7 @@ type Try struct {
 func (g *Guard) Allows(t *Try, now time.Time) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.clear == nil {
-		g.clear = map[string]time.Time{}
-	}
-	if now.Sub(g.tidied) > ofAddress.pause {
-		maps.DeleteFunc(g.clear, func(_ string, at time.Time) bool { return at.Before(now) })
-		g.tidied = now
-	}
+	g.tidy(now)
 	isRight := t.Found != nil
 	if network := NetworkOf(t.Address); g.canCount(network) {
 		return g.count(map[string]allowance{network: ofAddress}, isRight, now)
@@ -77,6 +71,26 @@ func (g *Guard) Allows(t *Try, now time.Time) bool {
 	isGenerated := isRight && t.Found.Text != t.Found.Name
 	return isGenerated || g.count(limits, isRight, now) || t.Cart != "" && now.Sub(t.CartBegan) >= ofCart.pause &&
 		g.count(map[string]allowance{"cart " + t.Cart: ofCart, "carts": ofAllCarts}, isRight, now)
+}
+
+// Admits counts any request of a client, and reports whether it is within a limit: so many at once, and then one after
+// each pause. A client for which the guard has no room is admitted.
+func (g *Guard) Admits(client string, burst int, pause time.Duration, now time.Time) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.tidy(now)
+	return !g.canCount(client) || g.count(map[string]allowance{client: {burst, pause}}, false, now)
+}
+
+// tidy forgets the clients that have their whole allowance again.
+func (g *Guard) tidy(now time.Time) {
+	if g.clear == nil {
+		g.clear = map[string]time.Time{}
+	}
+	if now.Sub(g.tidied) > ofAddress.pause {
+		maps.DeleteFunc(g.clear, func(_ string, at time.Time) bool { return at.Before(now) })
+		g.tidied = now
+	}
 }
 
 // count reports whether a try is within all limits, and then counts it against them if it is wrong.

@@ -28,8 +28,8 @@ var packagesOn = map[floor]string{
 	wiring: program,
 	pages: `web staff staff/desk staff/audience staff/events staff/figures staff/gate staff/orders staff/settings
 		staff/team staff/till`,
-	services: `ballot banking books catalog codes gate hall letters membership notify payouts people personal post question
-		reports retire sale scope season session setting ticket venue`,
+	services: `audit ballot banking books catalog codes gate hall letters membership notify payouts people personal post
+		question reports retire sale scope season session setting ticket venue`,
 	adapters: `analytics bank bank/terms einvoice helpdesk icc listing mailaddr nodes pasted pay pay/stripe pdf remote
 		certificate install scanner signin wallet`,
 	ground: "form personal/cookies store watch words work",

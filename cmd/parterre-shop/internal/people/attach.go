@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/httpapi/client"
 )
 
 // Attach gives an existing key to a person, queues an invitation, and returns its link. The key has the roles, so those
@@ -18,37 +20,44 @@ func (s *People) Attach(ctx context.Context, secret string, d Details) (link str
 		return "", err
 	}
 	p := &Person{Name: d.Name, Mail: d.Mail, secret: secret}
-	if p.ID, err = s.checkKey(ctx, secret); err != nil {
+	key, err := s.checkKey(ctx, secret)
+	if err != nil {
 		return "", err
 	}
-	invitation := newInvitation(p, "", d.Language)
+	p.ID = key.Key
+	c, err := s.BeginChange(ctx, nil, audit.People, d.Language)
+	if err != nil {
+		return "", err
+	}
+	invitation := newInvitation(c, p)
 	return invitation.address(s.Post.Tickets.URL), s.alone(ctx, func(ctx context.Context) error {
 		attach, err := s.attach(ctx, p)
 		if err != nil {
 			return err
 		}
-		return s.Store.Tx(store.InOrder(attach, s.rename(p, p.Name), s.invite(invitation)))
+		return s.Store.Tx(store.InOrder(attach, s.rename(p, p.Name), s.invite(invitation),
+			record(c, p, describeInvitation(p, key.Roles)...)))
 	})
 }
 
-// checkKey returns the name of a key that a person may have.
-func (s *People) checkKey(ctx context.Context, secret string) (string, error) {
+// checkKey returns name and roles of a key that a person may have.
+func (s *People) checkKey(ctx context.Context, secret string) (*client.Key, error) {
 	key, err := s.Sessions.Cluster.As(secret).Me(ctx)
 	if err != nil {
-		return "", fmt.Errorf("the person's key: %w", err)
+		return nil, fmt.Errorf("the person's key: %w", err)
 	}
 	shop, err := s.Sessions.Cluster.Me(ctx)
 	switch {
 	case err != nil:
-		return "", fmt.Errorf("the shop's key: %w", err)
+		return nil, fmt.Errorf("the shop's key: %w", err)
 	case key.Key == shop.Key:
-		return "", errors.New("this is the shop's own key: make a key for the person")
+		return nil, errors.New("this is the shop's own key: make a key for the person")
 	case !s.Sessions.Events.IsAll() && (slices.Contains(key.Roles, session.Operator) ||
 		slices.Contains(key.Roles, "gateway")):
-		return "", errors.New("the roles operator and gateway reach all organisers: make a key without them")
+		return nil, errors.New("the roles operator and gateway reach all organisers: make a key without them")
 	}
 	_, err = s.Sessions.UserOf(ctx, secret)
-	return key.Key, err
+	return key, err
 }
 
 // attach returns the write that stores a person with a key.

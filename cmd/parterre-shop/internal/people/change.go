@@ -12,6 +12,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
@@ -35,7 +36,7 @@ type Details struct {
 	Name     string
 	Mail     string // as mailaddr.Read returns it
 	Roles    []string
-	Language string // of an invitation
+	Language string // of the mails, where no page has begun the change
 }
 
 func checkName(name string) error {
@@ -67,7 +68,7 @@ func (s *People) alone(ctx context.Context, change func(context.Context) error) 
 }
 
 // Invite makes a person with a key, and queues the invitation. It finishes an interrupted invitation of that address.
-func (s *People) Invite(ctx context.Context, admin *session.User, d Details) (p *Person, err error) {
+func (s *People) Invite(ctx context.Context, c *audit.Change, d Details) (p *Person, err error) {
 	if err := d.check(); err != nil {
 		return nil, err
 	}
@@ -78,9 +79,14 @@ func (s *People) Invite(ctx context.Context, admin *session.User, d Details) (p 
 		if p.secret != "" {
 			return errTaken
 		}
-		return s.makeKey(ctx, admin, p, d, s.invite(newInvitation(p, admin.Me.Key, d.Language)))
+		return s.inviteWithNewKey(ctx, c, p, d)
 	})
 	return p, err
+}
+
+func (s *People) inviteWithNewKey(ctx context.Context, c *audit.Change, p *Person, d Details) error {
+	p.Name = d.Name
+	return s.makeKey(ctx, c.User, p, d, s.invite(newInvitation(c, p)), record(c, p, describeInvitation(p, d.Roles)...))
 }
 
 // findOrAdd returns the person with an address. A new person has no key yet.
@@ -144,6 +150,11 @@ func (s *People) rename(p *Person, name string) func(*sql.Tx) error {
 		p.ID, s.Store.Seal(name, "staff name", p.ID))
 }
 
+// lockRow returns a write that makes the other transactions about a person wait.
+func lockRow(p *Person) func(*sql.Tx) error {
+	return store.Statement(`update staff_people set seen = seen where person = $1`, p.ID)
+}
+
 // shutOut ends a person's links, passkeys and sessions. It must follow a write of the person's row, whose lock waits
 // for a sign-in that is under way.
 func shutOut(p *Person) func(*sql.Tx) error {
@@ -153,52 +164,58 @@ func shutOut(p *Person) func(*sql.Tx) error {
 
 // Edit changes a person's name and roles. The key keeps its other roles and its bounds. A person without a key gets a
 // new one, with an invitation. seen is the [Person.Version] of the form, so a stale form undoes no revocation.
-func (s *People) Edit(ctx context.Context, admin *session.User, id, seen string, d Details) error {
-	if id == admin.Me.Key && !slices.Contains(d.Roles, session.Operator) {
+func (s *People) Edit(ctx context.Context, c *audit.Change, id, seen string, d Details) error {
+	if id == c.User.Me.Key && !slices.Contains(d.Roles, session.Operator) {
 		return errOwnAdmin
 	}
 	if err := d.check(); err != nil {
 		return err
 	}
-	return s.change(ctx, admin, id, func(ctx context.Context, p *Person) error {
+	return s.change(ctx, c.User, id, func(ctx context.Context, p *Person) error {
 		if now := p.Version(); now != seen && now != version(d.Name, d.Roles) { // a form may be sent twice
 			return &client.Problem{Status: http.StatusConflict, Code: client.CodeVersionChanged}
 		}
 		if p.Key == nil {
-			return s.makeKey(ctx, admin, p, d, s.invite(newInvitation(p, admin.Me.Key, d.Language)))
+			return s.inviteWithNewKey(ctx, c, p, d)
 		}
-		settings := p.Key.KeySettings
-		others := slices.DeleteFunc(settings.Roles, func(role string) bool { return !isOtherRole(role) })
-		settings.Roles = slices.Concat(d.Roles, others)
-		if _, err := admin.Core.PutKey(ctx, id, settings); err != nil {
-			return err
-		}
+		return s.edit(ctx, c, p, d)
+	})
+}
+
+// edit changes a person who has a key. The cluster is part of no transaction, so the change is recorded first:
+// neither a crash nor a lost answer gives a role unnoticed.
+func (s *People) edit(ctx context.Context, c *audit.Change, p *Person, d Details) error {
+	if err := s.Store.Tx(record(c, p, describeEdit(p, d)...)); err != nil {
+		return err
+	}
+	settings := p.Key.KeySettings
+	others := slices.DeleteFunc(settings.Roles, func(role string) bool { return !isOtherRole(role) })
+	settings.Roles = slices.Concat(d.Roles, others)
+	if _, err := c.User.Core.PutKey(ctx, p.ID, settings); err != nil {
+		return errors.Join(err, recordFailure(c, p))
+	}
+	if slices.Contains(d.Roles, session.Operator) {
 		return s.Store.Tx(s.rename(p, d.Name))
-	})
+	}
+	return s.Store.Tx(store.InOrder(s.rename(p, d.Name), endLinksFrom(p.ID)))
 }
 
-// MayInviteAgain reports whether a person can get a new invitation. Its link lets the admin act in the person's name,
-// so it is only for a person who cannot sign in by mail.
-func (s *People) MayInviteAgain(p *Person) bool { return p.Key != nil && (p.Seen == 0 || !s.HasMail()) }
-
-// InviteAgain replaces a person's invitation.
-func (s *People) InviteAgain(ctx context.Context, admin *session.User, id, language string) error {
-	return s.change(ctx, admin, id, func(_ context.Context, p *Person) error {
-		if !s.MayInviteAgain(p) {
-			return errNoInvitation
-		}
-		return s.Store.Tx(s.invite(newInvitation(p, admin.Me.Key, language)))
-	})
+// recordFailure records that the cluster has not confirmed a change that was recorded beforehand.
+func recordFailure(c *audit.Change, p *Person) error {
+	return c.Save(words.NewText("The last change of %s may have failed. Check it under People.", p.label()))
 }
 
-// Remove revokes a person's key, and keeps only the name.
-func (s *People) Remove(ctx context.Context, admin *session.User, id string) error {
-	if id == admin.Me.Key {
+// Remove revokes a person's key, and keeps only the name. Like an edit, it is recorded first.
+func (s *People) Remove(ctx context.Context, c *audit.Change, id string) error {
+	if id == c.User.Me.Key {
 		return errOwnAdmin
 	}
-	return s.change(ctx, admin, id, func(ctx context.Context, p *Person) error {
-		if _, err := admin.Core.DeleteKey(ctx, id); err != nil {
+	return s.change(ctx, c.User, id, func(ctx context.Context, p *Person) error {
+		if err := s.Store.Tx(record(c, p, words.NewText("%s was removed.", p.label()))); err != nil {
 			return err
+		}
+		if _, err := c.User.Core.DeleteKey(ctx, id); err != nil {
+			return errors.Join(err, recordFailure(c, p))
 		}
 		return s.Store.Tx(remove(p))
 	})

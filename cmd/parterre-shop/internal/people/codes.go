@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
@@ -31,10 +32,13 @@ func answerLate(ctx context.Context, began time.Time) {
 
 // AskForMail queues a mail with a link and a code, if the address is a person's and has not had too many. The result
 // does not say so. to is the page that the link leads to.
-func (s *People) AskForMail(ctx context.Context, address, to, language string) error {
+func (s *People) AskForMail(ctx context.Context, address, to, language string, from Network) error {
+	if err := s.admitRequest(from); err != nil {
+		return err
+	}
 	defer answerLate(ctx, time.Now())
 	p, err := s.byMail(ctx, address)
-	if p == nil || p.HasExpired() || !s.HasMail() {
+	if p == nil || !s.HasMail() {
 		return err
 	}
 	const recent = `select count(*) from staff_links where person = $1 and kind = 'sign-in' and created > $2`
@@ -49,11 +53,14 @@ func (s *People) AskForMail(ctx context.Context, address, to, language string) e
 	l := newLink(SignIn, p.ID, linkContent{Code: fmt.Sprintf("%08d", code), To: to, Language: language})
 	return s.Store.Tx(func(tx *sql.Tx) error {
 		// The row's lock makes concurrent requests count one after the other.
-		if _, err := tx.Exec(`update staff_people set seen = seen where person = $1`, p.ID); err != nil {
+		if err := lockRow(p)(tx); err != nil {
 			return err
 		}
 		if err := tx.QueryRow(recent, p.ID, since).Scan(&sent); err != nil || sent >= maxMails {
 			return err
+		}
+		if !s.admitsMail(from, p) {
+			return nil
 		}
 		return l.insert(s.Store, true)(tx)
 	})
@@ -74,7 +81,11 @@ func (s *People) UseCode(ctx context.Context, address, code string) (string, err
 	if l == nil {
 		return "", cmp.Or(err, errWrongCode)
 	}
-	secret, err := s.begin(ctx, p, "code", false, l.spend())
+	hasExpired, err := s.hasExpired(ctx, p)
+	if err != nil || hasExpired {
+		return "", cmp.Or(err, errWrongCode)
+	}
+	secret, err := s.begin(ctx, p, session.ByCode, l.spend())
 	if errors.Is(err, ErrGone) {
 		err = errWrongCode
 	}
@@ -85,19 +96,24 @@ func (s *People) UseCode(ctx context.Context, address, code string) (string, err
 // Concurrent tries can exceed the daily limit only by those that the open mails have left.
 func (s *People) guess(ctx context.Context, p *Person, code string) (*Link, error) {
 	var wrong int
-	err := s.Store.QueryRowContext(ctx, `select coalesce(sum(guesses), 0) from staff_links
+	err := s.Store.QueryRowContext(ctx, `select coalesce(sum(daily_guesses), 0) from staff_links
 		where person = $1 and created > $2`, p.ID, max(p.Seen, work.Now()-guessTime.Milliseconds())).Scan(&wrong)
 	if err != nil || wrong >= maxDailyGuesses {
 		return nil, err
 	}
 	links, err := s.links(ctx, `kind = 'sign-in' and person = $2`, p.ID)
+	daily := 1 // the try counts once towards the daily limit, however many mails are open
 	for _, l := range links {
-		isCounted, err := s.Store.ChangeTx(`update staff_links set guesses = guesses + 1 where link = $1 and guesses < $2`,
-			l.id(), maxGuesses)
+		isCounted, err := s.Store.ChangeTx(`update staff_links set guesses = guesses + 1, daily_guesses = daily_guesses + $3
+			where link = $1 and guesses < $2`, l.id(), maxGuesses, daily)
 		if err != nil {
 			return nil, err
 		}
-		if isCounted && subtle.ConstantTimeCompare([]byte(l.Code), []byte(code)) == 1 {
+		if !isCounted {
+			continue
+		}
+		daily = 0
+		if subtle.ConstantTimeCompare([]byte(l.Code), []byte(code)) == 1 {
 			return l, nil
 		}
 	}

@@ -11,6 +11,8 @@
 //     either the database or the cluster lets no removed person back in.
 //   - A link, a code or a passkey's challenge is spent in the transaction that begins the session.
 //   - A new key ends all links, passkeys and sessions of its person.
+//   - A person who has not joined yet gets in, by any link or code, only while the invitation's sender is an admin.
+//   - Each change of people or passkeys is recorded in package audit.
 //
 // The limits are the constants in people.go.
 package people

@@ -4,8 +4,10 @@ import (
 	"context"
 	"slices"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
 // FirstRunKey is the name for the key of a first-run link.
@@ -20,8 +22,8 @@ func FirstRunLink(db *store.Store, shopURL, secret string) (string, error) {
 
 // UseFirstRun gives all roles to the person with an address, who may be new, and returns the secret of a session.
 // A known person gets a new key, since an intruder may have the former key, a session or a passkey.
-func (s *People) UseFirstRun(ctx context.Context, l *Link, name, address string) (secret string, err error) {
-	if err := checkName(name); err != nil {
+func (s *People) UseFirstRun(ctx context.Context, l *Link, d Details) (secret string, err error) {
+	if err := checkName(d.Name); err != nil {
 		return "", err
 	}
 	err = s.alone(ctx, func(ctx context.Context) error {
@@ -32,7 +34,7 @@ func (s *People) UseFirstRun(ctx context.Context, l *Link, name, address string)
 		if err != nil {
 			return err
 		}
-		d := Details{Name: name, Mail: address, Roles: Roles}
+		d.Roles = Roles
 		if l.Person, err = s.findOrAdd(ctx, d); err != nil {
 			return err
 		}
@@ -42,7 +44,13 @@ func (s *People) UseFirstRun(ctx context.Context, l *Link, name, address string)
 		}
 		isOtherAdmin := func(p *Person) bool { return p.ID != l.Person.ID && p.Has(session.Operator) }
 		l.HasOtherAdmins = slices.ContainsFunc(all, isOtherAdmin)
-		if err := s.makeKey(ctx, maker, l.Person, d); err != nil {
+		c, err := s.BeginChange(ctx, nil, audit.People, d.Language)
+		if err != nil {
+			return err
+		}
+		line := words.NewText("%s became an admin through a link from setup. Any earlier passkeys of this person have ended.",
+			l.Person.label())
+		if err := s.makeKey(ctx, maker, l.Person, d, record(c, l.Person, line)); err != nil {
 			return err
 		}
 		if secret, err = s.Use(ctx, l); err != nil {

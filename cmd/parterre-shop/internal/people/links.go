@@ -7,10 +7,8 @@ import (
 	"crypto/sha256"
 	"database/sql"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
 
@@ -57,17 +55,15 @@ type linkContent struct {
 	To       string `json:"to,omitempty"`       // the page that the person wanted
 	Secret   string `json:"secret,omitempty"`   // of FirstRun's key
 	Language string `json:"language,omitempty"` // of the mail
+	// Loan is the [session.User.Loan] of an invitation's sender; "" = a command or release 0.4.0 made the invitation.
+	Loan string `json:"loan,omitempty"`
+	// EndsWithSession means that the sender has signed in through a provider.
+	EndsWithSession bool `json:"ends_with_session,omitempty"`
 }
 
 func newLink(kind, person string, content linkContent) *Link {
 	content.Token = rand.Text()
 	return &Link{Kind: kind, person: person, linkContent: content}
-}
-
-func newInvitation(p *Person, sender, language string) *Link {
-	l := newLink(Invitation, p.ID, linkContent{Language: language})
-	l.sender = sender
-	return l
 }
 
 func (l *Link) id() string { return hashOf(l.Token) }
@@ -82,7 +78,7 @@ func hashOf(secret string) string {
 // insert stores a link, and queues its mail if isMailed.
 func (l *Link) insert(db *store.Store, isMailed bool) func(*sql.Tx) error {
 	return func(tx *sql.Tx) error {
-		content, err := seal(db, l.linkContent, "staff link", l.id())
+		content, err := db.SealJSON(l.linkContent, "staff link", l.id())
 		if err != nil {
 			return err
 		}
@@ -97,29 +93,9 @@ func (l *Link) insert(db *store.Store, isMailed bool) func(*sql.Tx) error {
 	}
 }
 
-// invite stores an invitation in place of its person's other links.
-func (s *People) invite(l *Link) func(*sql.Tx) error {
-	return store.InOrder(store.Statement(`update staff_people set invited = $2 where person = $1`, l.person, work.Now()),
-		endLinks(l.person), l.insert(s.Store, s.HasMail()))
-}
-
 // endLinks ends a person's links. The rows stay, since they count the mails.
 func endLinks(person string) func(*sql.Tx) error {
 	return store.Statement(`update staff_links set until = 0 where person = $1 and until > 0`, person)
-}
-
-// endLinksFrom ends the invitations that a former admin may have copied. Their people can still ask for a mail.
-func endLinksFrom(sender string) func(*sql.Tx) error {
-	return store.Statement(`update staff_links set until = 0 where sender = $1 and until > 0`, sender)
-}
-
-// InvitationOf returns the link of a person's open invitation, if this admin has made it; "" = there is none.
-func (s *People) InvitationOf(ctx context.Context, admin *session.User, p *Person) (string, error) {
-	l, err := first(s.links(ctx, `kind = 'invitation' and person = $2`, p.ID))
-	if l == nil || l.sender != admin.Me.Key || p.Key == nil {
-		return "", err
-	}
-	return l.address(s.Post.Tickets.URL), nil
 }
 
 // Open returns the link with a token, and does not use it.
@@ -140,7 +116,7 @@ func (s *People) open(ctx context.Context, id string) (*Link, error) {
 		secret = l.Person.secret
 	}
 	if _, err = s.Sessions.UserOf(ctx, secret); err == nil {
-		err = s.checkSender(ctx, l)
+		err = s.checkInvitation(ctx, l)
 	}
 	if errors.Is(err, session.ErrNobody) {
 		err = ErrGone
@@ -148,23 +124,22 @@ func (s *People) open(ctx context.Context, id string) (*Link, error) {
 	return l, err
 }
 
-// checkSender refuses the invitation of a person who is no admin any more, and who may have copied it. Only the cluster
-// knows that, and the shop cannot ask it about a sender who is no person.
-func (s *People) checkSender(ctx context.Context, l *Link) error {
-	p, err := s.byID(ctx, l.sender)
-	if p == nil {
-		return err
-	}
-	sender, err := s.Sessions.UserOf(ctx, p.secret)
-	if err == nil && !slices.Contains(sender.Me.Roles, session.Operator) {
-		return ErrGone
-	}
-	return err
-}
-
 // Use signs the person of an opened link in, and returns the session's secret.
 func (s *People) Use(ctx context.Context, l *Link) (string, error) {
-	return s.begin(ctx, l.Person, "link", l.Kind == FirstRun, l.spend())
+	return s.begin(ctx, l.Person, l.Proof(), l.spend())
+}
+
+// Proof returns what the use of an opened link proves.
+func (l *Link) Proof() session.Proof {
+	switch {
+	case l.Kind == FirstRun:
+		return session.BySetup
+	case l.Kind == SignIn:
+		return session.ByLink
+	case l.Person.Seen != 0 && l.sender != "":
+		return session.ByHandover
+	}
+	return session.ByInvitation
 }
 
 func (l *Link) spend() func(*sql.Tx) error {
@@ -183,12 +158,14 @@ func changeOrGone(statement string, values ...any) func(*sql.Tx) error {
 }
 
 // begin begins a person's session if spend succeeds, and ends the person's links.
-func (s *People) begin(
-	ctx context.Context, p *Person, by string, isFirstRun bool, spend func(*sql.Tx) error,
-) (string, error) {
+func (s *People) begin(ctx context.Context, p *Person, proof session.Proof, spend func(*sql.Tx) error) (string, error) {
+	by := "link"
+	if proof == session.ByCode || proof == session.ByPasskey {
+		by = string(proof)
+	}
 	seen := changeOrGone(`update staff_people set seen = $2, seen_by = $3 where person = $1 and removed = 0`,
 		p.ID, work.Now(), by)
-	secret, err := s.Sessions.BeginFor(ctx, p.secret, isFirstRun, store.InOrder(seen, spend, endLinks(p.ID)))
+	secret, err := s.Sessions.BeginFor(ctx, p.secret, proof, store.InOrder(seen, spend, endLinks(p.ID)))
 	if errors.Is(err, session.ErrNobody) {
 		return "", ErrGone
 	}
@@ -206,7 +183,7 @@ func (s *People) links(ctx context.Context, condition, value string) (all []*Lin
 		if err := scan(&id, &l.Kind, &l.person, &l.sender, &content); err != nil {
 			return nil, err
 		}
-		if err := unseal(s.Store, content, "staff link", id, &l.linkContent); err != nil {
+		if err := s.Store.UnsealJSON(content, "staff link", id, &l.linkContent); err != nil {
 			return nil, err
 		}
 		all = append(all, l)
@@ -214,21 +191,27 @@ func (s *People) links(ctx context.Context, condition, value string) (all []*Lin
 	return all, nil
 }
 
-// EndAll ends all people's links, passkeys and sessions: a backup has those that were used or ended since.
-func EndAll(db *store.Store) error {
-	return db.Tx(store.InOrder(store.Statement(`update staff_links set until = 0 where until > 0`),
-		store.Statement(`delete from staff_passkeys`), session.EndPeople()))
-}
-
-func seal(db *store.Store, value any, as, row string) ([]byte, error) {
-	text, err := json.Marshal(value)
-	return db.Seal(string(text), as, row), err
-}
-
-func unseal(db *store.Store, sealed []byte, as, row string, into any) error {
-	text, err := db.Unseal(sealed, as, row)
+// EndAll ends all people's links, passkeys and sessions: a backup has those that were used or ended since. An open
+// invitation gets a token that nobody knows, so that its person can still ask for a sign-in mail.
+func EndAll(ctx context.Context, db *store.Store) error {
+	invitations, err := (&People{Store: db}).links(ctx, `kind = $2`, Invitation)
 	if err != nil {
 		return err
 	}
-	return json.Unmarshal([]byte(text), into)
+	writes := []func(*sql.Tx) error{
+		store.Statement(`update staff_links set until = 0 where until > 0 and kind != 'invitation'`),
+		store.Statement(`delete from staff_passkeys`),
+		session.EndPeople(),
+	}
+	for _, l := range invitations {
+		former := l.id()
+		l.Token = rand.Text()
+		content, err := db.SealJSON(l.linkContent, "staff link", l.id())
+		if err != nil {
+			return err
+		}
+		writes = append(writes,
+			store.Statement(`update staff_links set link = $2, content = $3 where link = $1`, former, l.id(), content))
+	}
+	return db.Tx(store.InOrder(writes...))
 }

@@ -3,9 +3,11 @@ package people
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/wneessen/go-mail"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
@@ -13,6 +15,28 @@ import (
 
 // mailWorkers is small, since the connections come on top of those for tickets.
 const mailWorkers = 2
+
+// Strangers can cause a probe of the mail server, so its result counts for a while.
+const (
+	probeLimit = 5 * time.Second
+	probeValid = time.Minute
+)
+
+// IsMailDown reports whether the shop cannot send mail at present. It asks the server, since this process may have
+// sent nothing since the outage began.
+func (s *People) IsMailDown(ctx context.Context) bool {
+	from, err := mailaddr.ReadSender(s.Post.From)
+	if err != nil || !s.HasMail() || s.Post.Server.Trouble() != nil {
+		return true
+	}
+	isDown, err := s.mailProbe.Read(ctx, "", probeValid, func(ctx context.Context) (bool, error) {
+		ctx, cancel := context.WithTimeout(ctx, probeLimit)
+		defer cancel()
+		_, err := s.Post.Server.Probe(ctx, from.Address, from.Address)
+		return post.IsOutage(err), nil
+	})
+	return err == nil && isDown
+}
 
 // Queue returns the queue of invitations and sign-in mails, for the caller to sweep.
 // A mail is tried until its link ends.
@@ -41,7 +65,11 @@ func (s *People) write(l *Link) *post.Mail {
 		m := post.NewMail(w, w.T("staff_invitation_subject", shop))
 		m.Say(w.T("staff_invitation", shop))
 		m.Button("", w.T("staff_sign_in_button"), l.address(url))
-		m.Note(w.T("staff_invitation_note"), url+"/staff/", url+"/staff/")
+		note := "staff_invitation_note"
+		if l.EndsWithSession {
+			note = "staff_invitation_today"
+		}
+		m.Note(w.T(note), url+"/staff/", url+"/staff/")
 		return m
 	}
 	m := post.NewMail(w, w.T("staff_sign_in_subject", shop))

@@ -14,6 +14,7 @@ import (
 	"github.com/go-webauthn/webauthn/webauthn"
 	"golang.org/x/net/idna"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
@@ -104,14 +105,14 @@ func (s *People) party() (*webauthn.WebAuthn, error) {
 
 // challenge seals the state of a challenge for a person; "" = it is for signing in.
 func (s *People) challenge(person string, options any, state *webauthn.SessionData) (*Challenge, error) {
-	sealed, err := seal(s.Store, state, "challenge", person)
+	sealed, err := s.Store.SealJSON(state, "challenge", person)
 	return &Challenge{options, base64.RawURLEncoding.EncodeToString(sealed)}, err
 }
 
 // resume reads the state that challenge has sealed.
 func (s *People) resume(person, text string) (party *webauthn.WebAuthn, state webauthn.SessionData, err error) {
 	sealed, err := base64.RawURLEncoding.DecodeString(text)
-	if err != nil || unseal(s.Store, sealed, "challenge", person, &state) != nil {
+	if err != nil || s.Store.UnsealJSON(sealed, "challenge", person, &state) != nil {
 		return nil, state, errPasskey
 	}
 	party, err = s.party()
@@ -136,10 +137,10 @@ func (s *People) ChallengeToAdd(ctx context.Context, person string) (*Challenge,
 	return s.challenge(person, options.Response, state)
 }
 
-// AddPasskey stores the passkey in a browser's answer to [People.ChallengeToAdd]. It checks the session again:
-// an intruder could hold the form back until the session has been ended.
-func (s *People) AddPasskey(ctx context.Context, user *session.User, name, sealed, answer string) error {
-	person := user.Person
+// AddPasskey stores the passkey in a browser's answer to [People.ChallengeToAdd]. The device has just verified its
+// user, so the session counts as begun with a passkey.
+func (s *People) AddPasskey(ctx context.Context, c *audit.Change, name, sealed, answer string) error {
+	person := c.User.Person
 	party, state, err := s.resume(person, sealed)
 	if err = cmp.Or(checkName(name), err); err != nil {
 		return err
@@ -148,14 +149,7 @@ func (s *People) AddPasskey(ctx context.Context, user *session.User, name, seale
 	if err != nil {
 		return errPasskey
 	}
-	return s.alone(ctx, func(ctx context.Context) error {
-		if err := s.Sessions.Check(ctx, user); err != nil {
-			return err
-		}
-		o, err := s.owner(ctx, person)
-		if err != nil {
-			return err
-		}
+	return s.changeOwnPasskeys(ctx, c.User, func(o *owner) error {
 		if len(o.passkeys) >= maxPasskeys {
 			return words.NewText("A person can have %d passkeys. Remove one first.", maxPasskeys).At("")
 		}
@@ -164,13 +158,15 @@ func (s *People) AddPasskey(ctx context.Context, user *session.User, name, seale
 			return errPasskey
 		}
 		id := hashOf(string(credential.ID))
-		content, err := seal(s.Store, &passkeyContent{name, *credential}, "passkey", id)
+		content, err := s.Store.SealJSON(&passkeyContent{name, *credential}, "passkey", id)
 		if err != nil {
 			return err
 		}
-		isNew, err := s.Store.ChangeTx(`insert into staff_passkeys (passkey, person, content, created)
+		insert := changeOrGone(`insert into staff_passkeys (passkey, person, content, created)
 			values ($1, $2, $3, $4) on conflict do nothing`, id, person, content, work.Now())
-		if err == nil && !isNew {
+		line := words.NewText("%s added the passkey “%s”.", o.label(), name)
+		err = s.Store.Tx(store.InOrder(insert, session.ProvePasskey(c.User), recordAndNotify(c, o.Person, line)))
+		if errors.Is(err, ErrGone) {
 			return errPasskey
 		}
 		return err
@@ -178,14 +174,47 @@ func (s *People) AddPasskey(ctx context.Context, user *session.User, name, seale
 }
 
 // RemovePasskey deletes a passkey of the user. Its device may be lost, so the user's other sessions end.
-func (s *People) RemovePasskey(ctx context.Context, user *session.User, id string) error {
-	return s.alone(ctx, func(ctx context.Context) error {
-		if err := s.Sessions.Check(ctx, user); err != nil {
-			return err
+func (s *People) RemovePasskey(ctx context.Context, c *audit.Change, id string) error {
+	return s.changeOwnPasskeys(ctx, c.User, func(o *owner) error {
+		var lines []*words.Text
+		for i := range o.passkeys {
+			if o.passkeys[i].ID == id {
+				lines = append(lines, words.NewText("%s removed the passkey “%s”.", o.label(), o.passkeys[i].Name))
+			}
 		}
 		return s.Store.Tx(store.InOrder(
-			store.Statement(`delete from staff_passkeys where passkey = $1 and person = $2`, id, user.Person),
-			session.EndOthers(user)))
+			store.Statement(`delete from staff_passkeys where passkey = $1 and person = $2`, id, o.ID),
+			session.EndOthers(c.User), recordAndNotify(c, o.Person, lines...)))
+	})
+}
+
+// changeOwnPasskeys runs a change alone. It checks session and proof once more, since the change before it may have
+// ended the session, or added a first passkey.
+func (s *People) changeOwnPasskeys(ctx context.Context, user *session.User, do func(*owner) error) error {
+	return s.alone(ctx, func(ctx context.Context) error {
+		user, err := s.Sessions.Reread(ctx, user)
+		if err != nil {
+			return err
+		}
+		if err := s.CheckProof(ctx, user); err != nil {
+			return err
+		}
+		o, err := s.owner(ctx, user.Person)
+		if err != nil {
+			return err
+		}
+		return do(o)
+	})
+}
+
+// ResetPasskeys lets an admin end all passkeys, sessions and unused links of another person.
+func (s *People) ResetPasskeys(ctx context.Context, c *audit.Change, id string) error {
+	if id == c.User.Me.Key {
+		return words.NewText("Remove your own passkeys under “Your passkeys”.").At("")
+	}
+	return s.change(ctx, c.User, id, func(_ context.Context, p *Person) error {
+		line := words.NewText("The passkeys of %s were reset.", p.label())
+		return s.Store.Tx(store.InOrder(lockRow(p), shutOut(p), recordAndNotify(c, p, line)))
 	})
 }
 
@@ -222,13 +251,13 @@ func (s *People) UsePasskey(ctx context.Context, sealed, answer string) (string,
 	if err != nil || credential.Authenticator.CloneWarning {
 		return "", errPasskey
 	}
-	content, err := seal(s.Store, &passkeyContent{passkey.Name, *credential}, "passkey", passkey.ID)
+	content, err := s.Store.SealJSON(&passkeyContent{passkey.Name, *credential}, "passkey", passkey.ID)
 	if err != nil {
 		return "", err
 	}
 	spend := changeOrGone(`update staff_passkeys set content = $2, used = $3 where passkey = $1 and used < $3`,
 		passkey.ID, content, state.Expires.Add(-challengeTime).UnixMilli())
-	secret, err := s.begin(ctx, o.Person, "passkey", false, spend)
+	secret, err := s.begin(ctx, o.Person, session.ByPasskey, spend)
 	if errors.Is(err, ErrGone) {
 		err = errPasskey
 	}
@@ -264,7 +293,7 @@ func (s *People) Passkeys(ctx context.Context, person string) (all []Passkey, er
 		if err := scan(&p.ID, &content, &p.Created, &p.Used); err != nil {
 			return nil, err
 		}
-		if err := unseal(s.Store, content, "passkey", p.ID, &p.passkeyContent); err != nil {
+		if err := s.Store.UnsealJSON(content, "passkey", p.ID, &p.passkeyContent); err != nil {
 			return nil, err
 		}
 		all = append(all, p)

@@ -9,6 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
@@ -28,6 +31,11 @@ const (
 	maxDailyGuesses = 30             // of all codes that a person got within guessTime, and since the last sign-in
 	guessTime       = 24 * time.Hour // package personal keeps the links as long
 
+	maxRequests     = 60            // for sign-in mails, that one network may make at once
+	requestPause    = time.Minute   // until it may make one more
+	maxUnusedMails  = 10            // that one network may cause for one person at once
+	unusedMailPause = 2 * time.Hour // until it may cause one more
+
 	FirstRunTime   = 24 * time.Hour
 	invitationTime = 7 * 24 * time.Hour
 	signInTime     = 15 * time.Minute // of a mail's link and code
@@ -38,6 +46,11 @@ const (
 // Roles are the roles of the cluster that pages give and take.
 var Roles = []string{"box_office", "gate", "planner", "reader", session.Operator}
 
+// RoleNames are what pages and mails call those roles.
+var RoleNames = map[string]words.Label{
+	"box_office": "Box office", "gate": "Check-in", "planner": "Events", "reader": "Reports", session.Operator: "Admin",
+}
+
 // People invites the staff, and signs them in.
 type People struct {
 	Store    *store.Store
@@ -45,7 +58,12 @@ type People struct {
 	Post     *post.Post
 	// HasMail reports whether the shop has a mail server at present.
 	HasMail func() bool
-	Log     *slog.Logger
+	Audit   *audit.Log
+	// Requests counts the requests for sign-in mails.
+	Requests *codes.Guard
+	Log      *slog.Logger
+
+	mailProbe catalog.Recent[bool]
 }
 
 // Person is a member of the staff.
@@ -56,6 +74,8 @@ type Person struct {
 	SeenBy        string // link, code or passkey
 	// Key is set by [People.List] and [People.Read]; nil = the cluster lacks the key whose secret the shop has.
 	Key *client.Key
+	// HasExpired is set by [People.List]. It means that the person never signed in, and needs a new invitation.
+	HasExpired bool
 
 	secret string
 }
@@ -78,9 +98,6 @@ func version(name string, roles []string) string {
 // InvitedUntil returns the time at which the last invitation expires.
 func (p *Person) InvitedUntil() int64 { return p.Invited + invitationTime.Milliseconds() }
 
-// HasExpired reports whether the person never signed in, and needs a new invitation.
-func (p *Person) HasExpired() bool { return p.Seen == 0 && p.InvitedUntil() <= time.Now().UnixMilli() }
-
 // take sets the person's key, unless the shop has the secret of another key with that name.
 func (p *Person) take(key *client.Key) {
 	if strings.HasPrefix(p.secret, session.KeyPrefix+key.ID+"_") {
@@ -94,12 +111,6 @@ var errNoPerson = &words.Refusal{Text: words.NewText("There is no such person.")
 func (s *People) Count(ctx context.Context) (count int, err error) {
 	err = s.Store.QueryRowContext(ctx, `select count(*) from staff_people where removed = 0`).Scan(&count)
 	return count, err
-}
-
-// IsRecent reports whether a user signed in lately enough to change who gets in, or where mail and money go. Without a
-// mail server, the first admin could not sign in again, so that session counts until there is one.
-func (s *People) IsRecent(user *session.User) bool {
-	return time.Since(user.Since) < recentTime || user.IsFirstRun && !s.HasMail()
 }
 
 // NameOf returns the name of a key's person, also of a removed one. It returns the key's name if it has no person.
@@ -116,11 +127,14 @@ func (s *People) List(ctx context.Context, admin *session.User) (all []*Person, 
 	if all, err = s.read(ctx, `true`); err != nil {
 		return nil, nil, err
 	}
-	keys, err := admin.Core.Keys(ctx)
 	byKey := map[string]*Person{}
 	for _, p := range all {
 		byKey[p.ID] = p
+		if p.HasExpired, err = s.hasExpired(ctx, p); err != nil {
+			return nil, nil, err
+		}
 	}
+	keys, err := admin.Core.Keys(ctx)
 	for i := range keys {
 		if p := byKey[keys[i].Key]; p != nil {
 			p.take(&keys[i])

@@ -166,6 +166,15 @@ var removable = []data{
 		table: "staff_passkeys", key: "passkey", columns: "passkey person content", remove: `delete from staff_passkeys`,
 		whose: `person` + staff, expired: never,
 	},
+	{
+		table: "audit_mails", key: "mail", columns: "recipient content", remove: `delete from audit_mails`,
+		whose:   `recipient` + staff + ` or entry in (select entry from audit_entries where person` + staff + `)`,
+		expired: `created < $2`, lasts: Briefly,
+	},
+	{
+		table: "audit_entries", key: "entry", columns: "who person lines", remove: `delete from audit_entries`,
+		whose: `person` + staff, expired: `created < $2`, lasts: note,
+	},
 	{ // the books say who has acted, so a removed person's name lasts as long
 		table: "staff_people", key: "person", columns: "person name mail mail_hash secret seen seen_by",
 		remove: `delete from staff_people`, whose: byMail, expired: `removed > 0 and removed < $2`, lasts: books,

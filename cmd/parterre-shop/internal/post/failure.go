@@ -39,6 +39,12 @@ func (f *Failure) Error() string {
 
 func (f *Failure) Unwrap() error { return f.Err }
 
+// IsOutage reports whether an error means that the server takes no mail from the shop, whoever the recipient is.
+func IsOutage(err error) bool {
+	f, is := errors.AsType[*Failure](err)
+	return is && (f.Kind == Unavailable || f.Kind == Blocked)
+}
+
 // IsAboutMailbox reports whether the server finds fault with the recipient's mailbox, such as a full one.
 func (f *Failure) IsAboutMailbox() bool {
 	reply, is := errors.AsType[*textproto.Error](f.Err)

@@ -25,7 +25,7 @@ func (s *Sessions) UserOf(ctx context.Context, key string) (*User, error) {
 // BeginFor starts a session with a person's key, and returns its secret. spend uses up the person's proof, in the same
 // transaction.
 func (s *Sessions) BeginFor(
-	ctx context.Context, key string, isFirstRun bool, spend func(*sql.Tx) error,
+	ctx context.Context, key string, proof Proof, spend func(*sql.Tx) error,
 ) (string, error) {
 	user, err := s.UserOf(ctx, key)
 	if err != nil {
@@ -33,14 +33,13 @@ func (s *Sessions) BeginFor(
 	}
 	secret := rand.Text()
 	return secret, s.insert(hashOf(secret), &signin.Token{ID: key}, spend, store.Statement(
-		`update staff_sessions set person = $2, is_first_run = $3 where session = $1`,
-		hashOf(secret), user.Me.Key, store.Bit(isFirstRun)))
+		`update staff_sessions set person = $2, is_first_run = $3, proof = $4 where session = $1`,
+		hashOf(secret), user.Me.Key, store.Bit(proof == BySetup), string(proof)))
 }
 
-// Check returns ErrNobody if a user's session has ended meanwhile.
-func (s *Sessions) Check(ctx context.Context, user *User) error {
-	_, _, err := s.read(ctx, user.session)
-	return err
+// ProvePasskey returns the write that lets a user's session count as begun with a passkey.
+func ProvePasskey(user *User) func(*sql.Tx) error {
+	return store.Statement(`update staff_sessions set proof = $2 where session = $1`, user.session, string(ByPasskey))
 }
 
 // EndPerson returns the write that ends a person's sessions, and signs out the phones that borrow the person's key.

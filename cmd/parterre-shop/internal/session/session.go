@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -61,9 +62,36 @@ type User struct {
 
 // Origin says how a session began. It is empty for a steward.
 type Origin struct {
-	Since      time.Time // of the user's last proof; zero = it is unknown
-	Person     string    // who signed in by link, code or passkey; "" = it was by API key or provider
-	IsFirstRun bool      // it was by a first-run link
+	Since  time.Time // of the user's last proof; zero = it is unknown
+	Person string    // who signed in by link, code or passkey; "" = it was by API key or provider
+	Proof  Proof     // "" = an earlier version began the person's session
+}
+
+// Proof is a way of signing in.
+type Proof string
+
+// The proofs. They are stored.
+const (
+	ByKey        Proof = "key"
+	ByProvider   Proof = "provider"
+	ByLink       Proof = "link" // of a sign-in mail
+	ByCode       Proof = "code"
+	ByPasskey    Proof = "passkey"
+	ByInvitation Proof = "invitation"
+	ByHandover   Proof = "handover" // a link that an admin made for a person who had joined before
+	BySetup      Proof = "setup"    // a first-run link
+)
+
+// Has reports whether the user has a role.
+func (u *User) Has(role string) bool { return slices.Contains(u.Me.Roles, role) }
+
+// IsManager reports whether a user answers for the shop's money. That is an admin. With several organisers nobody is
+// an admin, so it is a user with the roles box_office and planner for all of the shop's events.
+func (s *Sessions) IsManager(u *User) bool {
+	if s.Events.IsAll() {
+		return u.Has(Operator)
+	}
+	return u.Has("box_office") && u.Has("planner") && scope.Names(u.Me.Events).Covers(s.Events)
 }
 
 // Begin starts a session if the cluster accepts the token, and returns its secret.
@@ -81,6 +109,15 @@ func (s *Sessions) User(ctx context.Context, secret string) (*User, error) {
 	if strings.HasPrefix(secret, stewardMark) {
 		return s.steward(ctx, session)
 	}
+	return s.user(ctx, session)
+}
+
+// Reread returns a user with the rights and the proof of this moment, or ErrNobody if the session has ended.
+func (s *Sessions) Reread(ctx context.Context, user *User) (*User, error) {
+	return s.user(ctx, user.session)
+}
+
+func (s *Sessions) user(ctx context.Context, session string) (*User, error) {
 	token, origin, err := s.token(ctx, session)
 	if err != nil {
 		return nil, err
@@ -153,9 +190,10 @@ func (s *Sessions) token(ctx context.Context, session string) (*signin.Token, Or
 func (s *Sessions) read(ctx context.Context, session string) (token *signin.Token, origin Origin, err error) {
 	var sealed []byte
 	var until int64
-	err = s.Store.QueryRowContext(ctx, `select token, until, person, is_first_run = 1 from staff_sessions
+	var isFirstRun bool
+	err = s.Store.QueryRowContext(ctx, `select token, until, person, proof, is_first_run = 1 from staff_sessions
 		where session = $1 and until > $2`, session, time.Now().UnixMilli()).
-		Scan(&sealed, &until, &origin.Person, &origin.IsFirstRun)
+		Scan(&sealed, &until, &origin.Person, &origin.Proof, &isFirstRun)
 	if errors.Is(err, sql.ErrNoRows) {
 		err = ErrNobody
 	}
@@ -170,6 +208,14 @@ func (s *Sessions) read(ctx context.Context, session string) (token *signin.Toke
 	err = json.Unmarshal([]byte(text), token)
 	if !token.ExpiresAt.IsZero() && token.ProvedAt.Before(origin.Since) { // a provider may sign in without asking
 		origin.Since = token.ProvedAt
+	}
+	switch {
+	case !token.ExpiresAt.IsZero():
+		origin.Proof = ByProvider
+	case origin.Person == "":
+		origin.Proof = ByKey
+	case isFirstRun:
+		origin.Proof = cmp.Or(origin.Proof, BySetup)
 	}
 	return token, origin, err
 }

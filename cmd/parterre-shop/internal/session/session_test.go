@@ -154,7 +154,7 @@ func TestAStewardBorrowsOneGate(t *testing.T) {
 
 func TestPhonesOfAProvidersTokenEndWithItsSession(t *testing.T) {
 	o := newOffice(t)
-	manager := o.begin(signin.Token{ID: o.putKey("olga", nil, "gate"), ExpiresAt: time.Now().Add(time.Hour)})
+	manager := o.begin(signin.Token{ID: o.putKey("olga", nil, "gate", "planner"), ExpiresAt: time.Now().Add(time.Hour)})
 	sam := o.phone(manager, "Sam")
 	o.user(sam)
 	_, err := o.End(t.Context(), manager)
@@ -164,7 +164,7 @@ func TestPhonesOfAProvidersTokenEndWithItsSession(t *testing.T) {
 
 func TestACodeNeedsANameAndEnds(t *testing.T) {
 	o := newOffice(t)
-	manager := o.begin(signin.Token{ID: o.putKey("olga", nil, "gate")})
+	manager := o.begin(signin.Token{ID: o.putKey("olga", nil, "gate", "planner")})
 	sam := o.phone(manager, "Sam")
 	code, _, err := o.NewCode(t.Context(), o.user(manager), "gala")
 	o.must(err)

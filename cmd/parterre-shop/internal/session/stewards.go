@@ -4,8 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"slices"
-	"strings"
+	"errors"
 	"time"
 	"unicode/utf8"
 
@@ -19,9 +18,7 @@ const (
 	codeLifetime = 10 * time.Minute
 	// stewardMark begins the secret of a steward's phone.
 	stewardMark = "steward."
-	// These marks begin what a steward borrows. A provider's token ends within minutes, so its session is borrowed.
-	lentKey, lentSession = "key ", "session "
-	maxName              = 60 // characters
+	maxName     = 60 // characters
 )
 
 // Steward is a row of the table stewards: a phone, or a code that signs phones in.
@@ -35,24 +32,34 @@ type Steward struct {
 // NewCode returns a code with which phones borrow a manager's right to scan at an event. isOnLoan means that they stop
 // when the manager signs out.
 func (s *Sessions) NewCode(ctx context.Context, manager *User, event string) (code string, isOnLoan bool, err error) {
-	token, _, err := s.read(ctx, manager.session)
-	if err != nil {
+	if _, _, err := s.read(ctx, manager.session); err != nil {
 		return "", false, err
 	}
-	code, row := rand.Text(), Steward{Event: event, Manager: manager.Me.Key, lender: lentKey + token.ID}
-	if isOnLoan = !token.ExpiresAt.IsZero(); isOnLoan {
-		row.lender = lentSession + manager.session
-	}
-	return code, isOnLoan, s.addSteward(code, 1, row, codeLifetime)
+	code = rand.Text()
+	row := Steward{Event: event, Manager: manager.Me.Key, lender: manager.Loan()}
+	return code, manager.Proof == ByProvider, s.addSteward(code, 1, row, codeLifetime)
 }
 
-// Code returns the row of a valid code.
+// Code returns the row of a valid code. A code ends when its manager may no longer make one.
 func (s *Sessions) Code(ctx context.Context, code string) (*Steward, error) {
 	codes, err := s.stewards(ctx, `is_code = 1 and secret = $2`, hashOf(code))
 	if len(codes) == 0 {
 		return nil, cmp.Or(err, ErrNoCode)
 	}
-	return &codes[0], nil
+	_, err = s.managerOf(ctx, &codes[0], "gate", "planner")
+	if errors.Is(err, ErrNobody) {
+		return nil, ErrNoCode
+	}
+	return &codes[0], err
+}
+
+// managerOf returns the manager of a code or a phone, or ErrNobody if that manager lacks a role at its event.
+func (s *Sessions) managerOf(ctx context.Context, row *Steward, roles ...string) (*User, error) {
+	manager, err := s.Lender(ctx, row.lender, roles...)
+	if err == nil && !scope.Names(manager.Me.Events).Has(row.Event) {
+		return nil, ErrNobody
+	}
+	return manager, err
 }
 
 // Join signs a phone in with a row that Code has returned, and returns the phone's secret.
@@ -95,24 +102,12 @@ func (s *Sessions) steward(ctx context.Context, id string) (*User, error) {
 		return nil, cmp.Or(err, ErrNobody)
 	}
 	phone := phones[0]
-	key, isKey := strings.CutPrefix(phone.lender, lentKey)
-	if !isKey {
-		token, _, err := s.token(ctx, strings.TrimPrefix(phone.lender, lentSession))
-		if err != nil {
-			return nil, err
-		}
-		key = token.ID
-	}
-	core := s.Cluster.As(key)
-	manager, err := s.identify(ctx, core)
+	manager, err := s.managerOf(ctx, &phone, gate)
 	if err != nil {
 		return nil, err
 	}
-	if !slices.Contains(manager.Roles, gate) || !scope.Names(manager.Events).Has(phone.Event) {
-		return nil, ErrNobody
-	}
 	rights := client.KeySettings{Roles: []string{gate}, Events: []string{phone.Event}}
-	return &User{Me: &client.Key{Key: phone.Name, KeySettings: rights}, Core: core, session: id}, nil
+	return &User{Me: &client.Key{Key: phone.Name, KeySettings: rights}, Core: manager.Core, session: id}, nil
 }
 
 // stewards reads the rows that have not ended. The condition's parameter is $2.

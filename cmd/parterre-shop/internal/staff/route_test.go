@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 )
 
@@ -21,6 +22,9 @@ func TestEveryRouteDeclaresRoleScopeAndBody(t *testing.T) {
 		"an unchecked chart":    desk.Get(desk.Reader, desk.Filtered, "/staff/x/{chart}", nil),
 		"a role and no session": desk.Get(desk.Reader, desk.NoEvents, "/staff/x", nil),
 		"events for everybody":  desk.Get(desk.Everybody, desk.Filtered, "/staff/x", nil),
+		"an admin and no guard": desk.Get(desk.Operator, desk.OfShop, "/staff/x", nil),
+		"an unguarded manager":  desk.Get(desk.Manager, desk.OfShop, "/staff/x", nil),
+		"a guard and no admin":  desk.Get(desk.Planner, desk.OfShop, "/staff/x", nil).Guarded(audit.Account),
 		"a show without event":  desk.Get(desk.Reader, desk.OfShow, "/staff/x", nil),
 	} {
 		if route.Validate() == nil {
@@ -94,7 +98,7 @@ func TestEveryFormOfASettingHasAVersion(t *testing.T) {
 		}
 	}
 	for _, route := range AllRoutes() {
-		isSetting := (route.Role == desk.Planner || route.Role == desk.BoxOffice) &&
+		isSetting := (route.Role == desk.Planner || route.Role == desk.BoxOffice || route.Role == desk.Manager) &&
 			strings.HasPrefix(route.Pattern, "POST ") && exempt[route.Pattern] == ""
 		if isSetting && route.Version == nil {
 			t.Errorf("%s has no version", route.Pattern)

@@ -42,6 +42,7 @@ func enter(v *desk.Visit, secret, to string) error {
 type signInPage struct {
 	To                                     string
 	IsAgain                                bool // the user's sign-in is too old for that page
+	NeedsPasskey                           bool // that page accepts no other proof from the user
 	Provider, HasPeople, ByMail, ByPasskey bool
 }
 
@@ -53,6 +54,7 @@ func showSignIn(v *desk.Visit) error {
 	page := &signInPage{
 		To: v.R.FormValue("to"), IsAgain: v.Field("again") != "", Provider: v.Sessions.Provider != nil, HasPeople: count > 0,
 	}
+	page.NeedsPasskey = v.Field("again") == "passkey"
 	page.ByMail = page.HasPeople && v.People.HasMail()
 	page.ByPasskey = page.HasPeople && v.People.HasPasskeys() && !v.IsFramed()
 	return v.ShowWithStatus(http.StatusOK, "sign-in", v.T("Sign in"), page)

@@ -2,10 +2,13 @@ package staff
 
 import (
 	"net/http"
+	"strings"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 )
 
@@ -18,10 +21,27 @@ func readAddress(v *desk.Visit) (string, error) {
 	return address, nil
 }
 
-type codePage struct{ Mail, To string }
+type codePage struct {
+	Mail, To   string
+	IsMailDown bool
+}
 
 func showCodeForm(v *desk.Visit) error {
-	return v.ShowWithStatus(http.StatusOK, "code", v.T("Check your email"), &codePage{v.Field("mail"), v.Field("to")})
+	page := &codePage{v.Field("mail"), v.Field("to"), v.People.IsMailDown(v.R.Context())}
+	title := v.T("Check your email")
+	if page.IsMailDown {
+		title = v.T("Email is not going out")
+	}
+	return v.ShowWithStatus(http.StatusOK, "code", title, page)
+}
+
+// networkOf returns where a request comes from.
+func networkOf(v *desk.Visit) people.Network {
+	if address := strings.Join(v.R.Header.Values(v.AddressHeader), ","); address != "" {
+		return people.Network{Address: address, IsSure: true}
+	}
+	address, isOfConnection := form.ApparentAddress(v.R)
+	return people.Network{Address: address, IsSure: isOfConnection}
 }
 
 func askForMail(v *desk.Visit) error {
@@ -29,7 +49,7 @@ func askForMail(v *desk.Visit) error {
 	if err != nil {
 		return err
 	}
-	if err := v.People.AskForMail(v.R.Context(), address, v.Field("to"), v.Lang); err != nil {
+	if err := v.People.AskForMail(v.R.Context(), address, v.Field("to"), v.Lang, networkOf(v)); err != nil {
 		return err
 	}
 	return showCodeForm(v)
@@ -90,7 +110,7 @@ func signInWithLink(v *desk.Visit, l *people.Link) error {
 		return v.Done("/staff/people", "You are an admin, and the other admins keep their access. "+
 			"If a mailbox is lost, remove its address here: anybody who reads its email can sign in.")
 	}
-	if l.Kind != people.SignIn && v.People.HasPasskeys() {
+	if l.Kind != people.SignIn && l.Proof() != session.ByHandover && v.People.HasPasskeys() {
 		v.SetCookie(cookies.Session, secret)
 		return v.Done("/staff/", "Welcome. To sign in without an email next time, add a passkey under your name.")
 	}
@@ -105,5 +125,5 @@ func useLink(v *desk.Visit, l *people.Link) (secret string, err error) {
 	if err != nil {
 		return "", err
 	}
-	return v.People.UseFirstRun(v.R.Context(), l, v.Field("name"), address)
+	return v.People.UseFirstRun(v.R.Context(), l, people.Details{Name: v.Field("name"), Mail: address, Language: v.Lang})
 }

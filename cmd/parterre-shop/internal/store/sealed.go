@@ -1,6 +1,9 @@
 package store
 
-import "slices"
+import (
+	"encoding/json"
+	"slices"
+)
 
 // SealedColumn is a column whose values [Keys.Seal] has made. An erased value is empty or null.
 type SealedColumn struct {
@@ -12,6 +15,8 @@ type SealedColumn struct {
 // SealedColumns lists all sealed columns. A test fails for a column of bytes that it does not know.
 var SealedColumns = []SealedColumn{
 	{"answers", "answers", "purchase", "answers", "purchase || ' ' || event || ' ' || ticket"},
+	{"audit_entries", "lines", "entry", "audit entry", "entry"},
+	{"audit_mails", "content", "mail", "audit mail", "mail"},
 	{"bank_drafts", "content", "draft", "draft", "draft"},
 	{"bank_drafts", "tried", "draft", "tried", "draft"},
 	{"bank_reports", "lines", "report", "report", "report"},
@@ -49,4 +54,19 @@ func SealedAs(table, column string) string {
 		return ""
 	}
 	return SealedColumns[i].As
+}
+
+// SealJSON works like [Keys.Seal] for a value that JSON can hold.
+func (k *Keys) SealJSON(value any, as, row string) ([]byte, error) {
+	text, err := json.Marshal(value)
+	return k.Seal(string(text), as, row), err
+}
+
+// UnsealJSON reads a value that [Keys.SealJSON] has sealed.
+func (k *Keys) UnsealJSON(sealed []byte, as, row string, into any) error {
+	text, err := k.Unseal(sealed, as, row)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal([]byte(text), into)
 }

@@ -4,16 +4,16 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"errors"
+	"fmt"
 	"maps"
 	"net"
 	"slices"
 	"strings"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
 
@@ -49,15 +49,30 @@ func (h *House) Read(ctx context.Context) (*Saved, error) {
 	return s, nil
 }
 
-// Save saves checked values, all or none. It leaves out the settings that have another source.
-func (h *House) Save(ctx context.Context, values Values) error { return h.SaveWith(ctx, values, nil) }
+// Save saves checked values, all or none. It leaves out the settings that have another source. It refuses the settings
+// of payments and email, whose own methods record the change.
+func (h *House) Save(ctx context.Context, values Values) error {
+	return h.save(ctx, values, refuseGuarded(values))
+}
 
-// SaveWith works like Save, and saves the seller, too, unless that is nil.
-func (h *House) SaveWith(ctx context.Context, values Values, seller *bank.Account) error {
-	err := h.Post.Store.Tx(func(tx *sql.Tx) (err error) {
-		if seller != nil {
-			err = sale.WriteSeller(tx, seller)
+var errGuarded = errors.New("venue: this setting can be changed only behind the guard")
+
+// refuseGuarded returns a write that fails if a value can redirect money or mail.
+func refuseGuarded(values Values) func(*sql.Tx) error {
+	return func(*sql.Tx) error {
+		for name := range values {
+			if isSecret(name) || slices.Contains([]string{Payments, MailHost, MailUser, Sender}, name) {
+				return fmt.Errorf("%w: %s", errGuarded, name)
+			}
 		}
+		return nil
+	}
+}
+
+// save saves values in one transaction with other writes.
+func (h *House) save(ctx context.Context, values Values, also ...func(*sql.Tx) error) error {
+	err := h.Post.Store.Tx(func(tx *sql.Tx) error {
+		err := store.InOrder(also...)(tx)
 		for _, name := range slices.Sorted(maps.Keys(values)) {
 			if err == nil && h.Given.Of(name) == "" {
 				err = write(tx, h.Post.Store.Keys, name, values[name])

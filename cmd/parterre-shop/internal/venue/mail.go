@@ -13,6 +13,7 @@ import (
 
 	"github.com/wneessen/go-mail"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
@@ -73,7 +74,7 @@ func (h *House) server(m *Mail, s *Saved) (*post.Server, error) {
 }
 
 // SaveMail sends a test mail with the typed settings, and saves them if the server takes it.
-func (h *House) SaveMail(ctx context.Context, s *Saved, m Mail, subject, text string) (err error) {
+func (h *House) SaveMail(ctx context.Context, c *audit.Change, s *Saved, m Mail, subject, text string) (err error) {
 	test := &post.Post{From: m.Sender, Server: h.Post.Server}
 	if h.Given.Of(MailHost) == "" {
 		if test.Server, err = h.server(&m, s); err != nil {
@@ -94,7 +95,22 @@ func (h *House) SaveMail(ctx context.Context, s *Saved, m Mail, subject, text st
 		why, field := explainMail(err, m.Password)
 		return words.NewText("The test failed, and nothing was saved: %s", why).At(field)
 	}
-	return h.Save(ctx, Values{MailHost: m.Host, MailUser: m.User, mailPassword: m.Password, Sender: m.Sender})
+	values := Values{MailHost: m.Host, MailUser: m.User, mailPassword: m.Password, Sender: m.Sender}
+	return c.ReplaceMailServer(ctx, func() error { return h.save(ctx, values, c.Write(h.describeMail(s, &m)...)) })
+}
+
+// describeMail returns the lines that record new settings. They lack the user name, which some providers use as a key.
+func (h *House) describeMail(s *Saved, m *Mail) (lines []*words.Text) {
+	if h.Given.Of(MailHost) == "" {
+		lines = audit.Differences(audit.Field{Name: "Mail server", Before: s.Values[MailHost], After: m.Host})
+		if m.User != s.Values[MailUser] || m.Password != s.secrets[mailPassword] {
+			lines = append(lines, words.NewText("The login for the mail server was changed."))
+		}
+	}
+	if h.Given.Of(Sender) == "" {
+		lines = append(lines, audit.Differences(audit.Field{Name: "Sender", Before: s.Values[Sender], After: m.Sender})...)
+	}
+	return lines
 }
 
 // explainMail returns what to do about a failure, with the server's own words, and the field that most likely caused it.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
@@ -24,7 +25,7 @@ func (h *House) webhook() string { return pay.Shop{URL: h.Post.Tickets.URL}.Webh
 
 // Connect tries a key of Stripe, makes the webhook, and saves them with Online or Offline. Without a key it takes the
 // saved one. If a step fails, nothing is saved, and the former webhook stays.
-func (h *House) Connect(ctx context.Context, s *Saved, key, how string) error {
+func (h *House) Connect(ctx context.Context, c *audit.Change, s *Saved, key, how string) error {
 	if key = cmp.Or(key, s.secrets[stripeKey]); !stripe.IsKey(key) {
 		return words.NewText("Paste the secret key, which begins with sk_ or rk_.").At(KeyField)
 	}
@@ -33,7 +34,7 @@ func (h *House) Connect(ctx context.Context, s *Saved, key, how string) error {
 		return words.NewText("The test failed, and nothing was saved: %s", why).At(KeyField)
 	}
 	account := h.Stripe(key, "")
-	if account.IsTest() && s.Values[state] == opened {
+	if account.IsTest() && !s.IsClosed() {
 		return words.NewText("The shop is open: with a test key, anybody would get valid tickets for a test card. " +
 			"Paste the live key.").At(KeyField)
 	}
@@ -60,7 +61,8 @@ func (h *House) Connect(ctx context.Context, s *Saved, key, how string) error {
 	if err != nil {
 		return failed(err)
 	}
-	if err := h.Save(ctx, Values{Payments: how, stripeKey: key, stripeWebhook: secret}); err != nil {
+	values := Values{Payments: how, stripeKey: key, stripeWebhook: secret}
+	if err := h.save(ctx, values, c.Write(describePayments(s, key, how)...)); err != nil {
 		return err // the next try removes this webhook
 	}
 	for _, key := range slices.Compact([]string{key, cmp.Or(s.secrets[stripeKey], key)}) {
@@ -83,6 +85,26 @@ func (h *House) shopToCheck(ctx context.Context) (pay.Shop, error) {
 		}
 	}
 	return shop, err
+}
+
+// TurnPaymentsOff saves that the shop takes no money online. Stripe's key stays.
+func (h *House) TurnPaymentsOff(ctx context.Context, c *audit.Change, s *Saved) error {
+	return h.save(ctx, Values{Payments: Offline}, c.Write(describePayments(s, s.secrets[stripeKey], Offline)...))
+}
+
+// describePayments returns the lines that record new settings, without any part of the key.
+func describePayments(s *Saved, key, how string) (lines []*words.Text) {
+	if key != s.secrets[stripeKey] {
+		lines = append(lines, words.NewText("A new key for Stripe was saved. Online payments go to its account."))
+	}
+	switch how {
+	case s.Values[Payments]:
+	case Online:
+		lines = append(lines, words.NewText("Online payment was turned on."))
+	case Offline:
+		lines = append(lines, words.NewText("Online payment was turned off."))
+	}
+	return lines
 }
 
 // livePayment returns a payment of real money that the shop may have to refund soon; "" = there is none.

@@ -12,7 +12,7 @@ import (
 // isClosedFor reports whether a route has to wait until staff open the shop. Orders from the till can be read
 // meanwhile, but lead to no other purchase.
 func (v *visit) isClosedFor(route *Route) bool {
-	if v.House == nil || !v.House.IsClosed || v.House.IsPreview(v.cookie(cookies.Preview.Name)) {
+	if v.House == nil || !v.House.IsClosed || v.Sessions.IsPreview(v.r.Context(), v.cookie(cookies.Preview.Name)) {
 		return false
 	}
 	return route.Scope == Announced || route.Scope == Rooms ||

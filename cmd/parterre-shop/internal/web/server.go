@@ -29,6 +29,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
@@ -74,6 +75,8 @@ type Server struct {
 	// EmbedIn are the origins of the sites in which buyers may choose places.
 	EmbedIn []string
 	House   *venue.House
+	// Sessions knows whether staff may preview a closed shop.
+	Sessions *session.Sessions
 	// Guesses counts the wrong codes.
 	Guesses *codes.Guard
 	// Bodies is the shop's share of the memory for large bodies.

@@ -13,6 +13,13 @@ var peopleTexts = table{
 		"Der Link gilt einmal, innerhalb von 7 Tagen. Später melden Sie sich hier mit Ihrer E-Mail-Adresse an:",
 		"Le lien ne sert qu’une fois, dans les 7 jours. Ensuite, connectez-vous ici avec votre adresse e-mail :",
 	},
+	"staff_invitation_today": {
+		"Open the link now: it works once, while its sender is signed in. Later, sign in with your email address here:",
+		"Öffnen Sie den Link gleich: Er gilt einmal, solange die einladende Person angemeldet ist. Später melden Sie " +
+			"sich hier mit Ihrer E-Mail-Adresse an:",
+		"Ouvrez le lien maintenant : il ne sert qu’une fois, tant que la personne qui vous invite est connectée. " +
+			"Ensuite, connectez-vous ici avec votre adresse e-mail :",
+	},
 	"staff_sign_in_subject": {"Sign in: %s", "Anmelden: %s", "Connexion : %s"},
 	"staff_sign_in": {
 		"Open this link, or type the code on the page where you asked for it. Either works once, within 15 minutes.",

@@ -91,9 +91,12 @@ func (v *Visit) T(english string, values ...any) string {
 }
 
 // Translate returns a label, a text or an error in the user's language. Any other value stays as it is.
-func (v *Visit) Translate(value any) string {
+func (v *Visit) Translate(value any) string { return Translate(v.Lang, value) }
+
+// Translate works like [Visit.Translate] for one of [words.Languages].
+func Translate(language string, value any) string {
 	return words.Translate(value, func(english string) string {
-		return cmp.Or(dictionaries[v.Lang]().all[english], english)
+		return cmp.Or(dictionaries[language]().all[english], english)
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 )
@@ -69,9 +70,10 @@ var sections = []struct {
 		{Planner, OfShop, "/staff/returns", "Returns"},
 		{Planner, OfShop, "/staff/paper", "Ticket layout and VAT"},
 		{Planner, Filtered, "/staff/halls", "Seating plans"},
-		{Planner, OfShop, "/staff/account", "Bank account"},
+		{Manager, OfShop, "/staff/account", "Bank account"},
 		{Planner, OfShop, "/staff/rounding", "Cash rounding"},
 		{Operator, OfShop, "/staff/people", "People"},
+		{Manager, OfShop, audit.Path, "Security log"},
 	}},
 }
 

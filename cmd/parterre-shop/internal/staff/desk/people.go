@@ -2,62 +2,47 @@ package desk
 
 import (
 	"encoding/json"
-	"net/http"
-	"net/url"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 )
 
-// Operator is the role of admins. Its routes also need a recent sign-in.
-const Operator = session.Operator
+// The routes of these roles must be guarded: see [Route.Guarded].
+const (
+	// Operator is the role of admins.
+	Operator = session.Operator
+	// Manager stands in place of Operator on the routes that a shop among several organisers needs, too. See
+	// [session.Sessions.IsManager].
+	Manager = "manager"
+)
 
 // RoleBox is a role of the cluster, as a box on a page.
 type RoleBox struct {
-	Key       string
-	Name, May words.Label
+	Key string
+	May words.Label
 }
+
+// Name returns what pages call the role.
+func (b RoleBox) Name() words.Label { return people.RoleNames[b.Key] }
 
 // RoleBoxes are the roles that an admin can give, in the order of [people.Roles].
 var RoleBoxes = []RoleBox{
-	{BoxOffice, "Box office", "Sell, refund, see customers and money"},
-	{Gate, "Check-in", "Scan tickets"},
-	{Planner, "Events", "Create events, set prices, write newsletters"},
-	{Reader, "Reports", "See sales figures, without names"},
-	{Operator, "Admin", "Set up payments and email, and give anybody any role"},
+	{BoxOffice, "Sell, refund, issue gift cards, book payments, see customers and money"},
+	{Gate, "Scan tickets, see the door list"},
+	{Planner, "Create and cancel events, set prices and VAT, write newsletters, edit the shop’s texts and look"},
+	{Reader, "See sales figures, without names"},
+	{Operator, "Set bank account, payments and email, give anybody any role, and with Box office close the books"},
 }
 
 // RoleName returns what the user calls a role: a person knows its box, and the user of a key its name in the API.
 func (v *Visit) RoleName(role string) string {
 	for _, box := range RoleBoxes {
 		if v.Person != "" && (box.Key == role || box.Key == BoxOffice && role == Seller) {
-			return v.Translate(box.Name)
+			return v.Translate(box.Name())
 		}
 	}
 	return role
-}
-
-// Recent wraps a handler that needs a recent sign-in, although its route is not for admins alone.
-func Recent(do Handler) Handler {
-	return func(v *Visit) error {
-		if !v.People.IsRecent(&v.User) {
-			return v.askToSignInAgain()
-		}
-		return do(v)
-	}
-}
-
-// askToSignInAgain leads to the sign-in. A form stays in its tab, from which the browser can send it again.
-func (v *Visit) askToSignInAgain() error {
-	const again = signInPath + "?again=yes"
-	if v.Sessions.Provider != nil {
-		v.Sessions.Provider.AskAgain(v.W)
-	}
-	if v.R.Method == http.MethodGet {
-		return v.GoTo(again + "&to=" + url.QueryEscape(v.R.URL.RequestURI()))
-	}
-	return v.ShowWithStatus(http.StatusUnauthorized, "sign-in-again", v.T("Sign in again"), again)
 }
 
 // NameOf returns the name of the person who has or had a key. It returns the key's name if there is none to read.

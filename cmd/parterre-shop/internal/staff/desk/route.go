@@ -8,8 +8,10 @@ import (
 	"net/url"
 
 	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
@@ -25,6 +27,7 @@ type Route struct {
 	Scope   Scope
 	Body    form.Body
 	Version VersionReader // nil = the route is about no setting
+	Guard   audit.Subject // "" = the route is not guarded
 
 	do        Handler
 	templates templates
@@ -92,7 +95,7 @@ func (r *Route) Validate() error {
 	if wildcards[r.Scope] != named || r.needsSession() == (r.Scope == NoEvents) {
 		return fmt.Errorf("staff: the scope %q does not fit the role or the path of %s", r.Scope, r.Pattern)
 	}
-	return nil
+	return r.validateGuard()
 }
 
 // serve answers a request of a route.
@@ -114,6 +117,10 @@ func (s *Server) serve(route *Route, w http.ResponseWriter, r *http.Request) {
 	case !errors.Is(err, session.ErrNobody):
 		v.keepForm()
 	}
+	needsPasskey := errors.Is(err, people.ErrUsePasskey)
+	if needsPasskey || errors.Is(err, people.ErrSignInAgain) {
+		err = v.askToSignInAgain(needsPasskey)
+	}
 	if err != nil {
 		v.fail(err)
 	}
@@ -124,8 +131,10 @@ func (v *Visit) open() (err error) {
 	if v.route.Role != AnyRole && !v.Has(v.route.Role) {
 		return v.NeedRole(v.route.Role)
 	}
-	if v.route.Role == Operator && !v.People.IsRecent(&v.User) {
-		return v.askToSignInAgain()
+	if v.route.Guard != "" {
+		if err := v.checkGuard(v.route.Role); err != nil {
+			return err
+		}
 	}
 	if err := v.checkScope(); err != nil {
 		if _, isRefused := errors.AsType[*words.Refusal](err); !isRefused {
@@ -147,7 +156,7 @@ func (v *Visit) open() (err error) {
 	case v.R.PostFormValue(sureField) == "back": // the user has answered a question with no
 		return errBack
 	case v.route.Version == nil:
-		return v.route.do(v)
+		return v.handle()
 	case v.R.Method == http.MethodPost:
 		return v.saveSetting()
 	}
@@ -155,7 +164,7 @@ func (v *Visit) open() (err error) {
 	if v.FormVersion, err = v.route.Version(v); err != nil {
 		return err
 	}
-	return v.route.do(v)
+	return v.handle()
 }
 
 // The sizes of forms without files that are larger than form.Small.

@@ -3,11 +3,11 @@ package desk
 import (
 	"log/slog"
 	"net/http"
-	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/banking"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
@@ -65,8 +65,8 @@ type Server struct {
 	HelpDesk *helpdesk.Desk
 	// Frames are the origins of pages that may show the search for orders in a frame.
 	Frames []string
-	// KnowsAddresses says whether the shop learns its visitors' network addresses.
-	KnowsAddresses bool
+	// AddressHeader is the header that has a visitor's network address; "" = there is none.
+	AddressHeader string
 	// LastSaves has the last save of each route. It outlasts the server, which a save may replace.
 	LastSaves *sync.Map
 	// Bodies is the shop's share of the memory for large bodies.
@@ -123,6 +123,8 @@ type Visit struct {
 	// Catalog and Planner work in the user's name, and hide those of the Server; nil = nobody has signed in.
 	Catalog *scope.Catalog
 	Planner *hall.Planner
+	// Change records what a guarded form does; nil = the request has not passed [Visit.Guard].
+	Change *audit.Change
 	// About is the event that the page is about; nil = none.
 	About *catalog.Event
 	// Again shows the page of a refused form, if that page is the answer to another form; nil = it has an address.
@@ -138,12 +140,24 @@ type Visit struct {
 }
 
 // Has reports whether the user has a role.
-func (v *Visit) Has(role string) bool { return slices.Contains(v.Me.Roles, role) }
+func (v *Visit) Has(role string) bool {
+	if role == Manager {
+		return v.Sessions.IsManager(&v.User)
+	}
+	return v.User.Has(role)
+}
 
 // NeedRole refuses a user who lacks a role.
 func (v *Visit) NeedRole(role string) error {
 	if v.Has(role) {
 		return nil
+	}
+	if role == Manager && !v.Sessions.Events.IsAll() {
+		return Refuse(http.StatusForbidden, "This needs both roles %s and %s, for all events of the shop.",
+			v.RoleName(BoxOffice), v.RoleName(Planner))
+	}
+	if role == Manager {
+		role = Operator
 	}
 	return Refuse(http.StatusForbidden, "This needs the role %s, which %s does not have.", v.RoleName(role), v.UserName())
 }

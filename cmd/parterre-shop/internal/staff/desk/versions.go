@@ -56,7 +56,7 @@ func (v *Visit) saveSetting() error {
 		}
 		return ErrChanged
 	}
-	if err := v.route.do(v); err != nil {
+	if err := v.handle(); err != nil {
 		return err
 	}
 	if version, err := v.route.Version(v); err == nil && v.W.Header().Get("Location") != "" {

@@ -32,7 +32,7 @@ type roomPage struct {
 const usualPerAddress = 200
 
 func showRoom(v *desk.Visit, e *catalog.Event) (err error) {
-	p := &roomPage{Event: e, Link: v.Tickets.URL + "/room/" + e.Key(), KnowsAddresses: v.KnowsAddresses}
+	p := &roomPage{Event: e, Link: v.Tickets.URL + "/room/" + e.Key(), KnowsAddresses: v.AddressHeader != ""}
 	if p.Room, err = readRoom(v, e); err != nil {
 		return err
 	}

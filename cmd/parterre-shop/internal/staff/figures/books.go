@@ -63,6 +63,9 @@ func closeBooks(v *desk.Visit) error {
 	if err := v.Sale.CloseBooks(day); err != nil {
 		return closingError(err)
 	}
+	if err := v.Change.Save(words.NewText("The books are closed up to %s.", named)); err != nil {
+		return err
+	}
 	return v.Done(booksPath, "The books are closed up to %s.", named)
 }
 

@@ -55,7 +55,7 @@ func openShop(v *desk.Visit) error {
 }
 
 func preview(v *desk.Visit) error {
-	v.SetCookie(cookies.Preview, v.House.Preview())
+	v.SetCookie(cookies.Preview, v.Sessions.Preview(&v.User))
 	return v.GoTo("/")
 }
 

@@ -3,6 +3,7 @@ package figures
 import (
 	"embed"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 )
@@ -24,7 +25,7 @@ var Routes = desk.Area(files, append(reportRoutes(),
 	desk.Get(desk.Reader, desk.Filtered, "/staff/reports/{$}", listReports),
 	desk.Get(desk.BoxOffice, desk.OfShop, booksPath, showBooks).Of(numbersVersion),
 	desk.Submit(desk.BoxOffice, desk.OfShop, booksPath, numbersForm, saveNumbers).Of(numbersVersion),
-	desk.Submit(desk.BoxOffice, desk.OfShop, booksPath+"/close", form.Small, closeBooks),
+	desk.Submit(desk.Manager, desk.OfShop, booksPath+"/close", form.Small, closeBooks).Guarded(audit.Books),
 )...)
 
 func reportRoutes() (all []desk.Route) {

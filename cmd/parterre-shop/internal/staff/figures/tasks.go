@@ -2,7 +2,9 @@ package figures
 
 import (
 	"slices"
+	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
@@ -34,8 +36,12 @@ func shopTasks(v *desk.Visit, events []*catalog.Event) (tasks []task, err error)
 	if err != nil {
 		return nil, err
 	}
+	ofChanges, err := changeTasks(v)
+	if err != nil {
+		return nil, err
+	}
 	ofSetup, err := setupTasks(v)
-	return slices.Concat(ofBackup, tasks, ofEvents, ofSetup), err
+	return slices.Concat(ofChanges, ofBackup, tasks, ofEvents, ofSetup), err
 }
 
 // backupTasks returns a task for each warning about backups. The tasks have no link, since no page can mend that.
@@ -48,6 +54,19 @@ func backupTasks(v *desk.Visit) (tasks []task, _ error) {
 		tasks = append(tasks, task{Text: v.Translate(warning)})
 	}
 	return tasks, err
+}
+
+// changeTasks points a manager to the recent changes of others. A user of an API key or a provider gets no mail.
+func changeTasks(v *desk.Visit) ([]task, error) {
+	if !v.Has(desk.Manager) {
+		return nil, nil
+	}
+	hasNews, err := v.People.Audit.HasNewsFor(v.R.Context(), v.Me.Key, time.Now().AddDate(0, 0, -7))
+	if !hasNews {
+		return nil, err
+	}
+	text := v.T("Somebody else has changed bank account, payments or email in the last 7 days.")
+	return []task{{Text: text, Path: audit.Path, Button: v.T("See the security log")}}, nil
 }
 
 // lostMails returns a task for each order of a coming event whose address the mail server has refused, if the

@@ -54,7 +54,7 @@ func saveAccount(v *desk.Visit) error {
 			return err
 		}
 	}
-	if err := v.House.SaveWith(v.R.Context(), nil, account); err != nil {
+	if err := v.House.SaveWith(v.R.Context(), v.Change, nil, account); err != nil {
 		return err
 	}
 	v.Log.Info("the bank account for invoices was set", "by", v.Me.Key, "iban", account.IBAN)

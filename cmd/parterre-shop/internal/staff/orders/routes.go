@@ -3,6 +3,7 @@ package orders
 import (
 	"embed"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
@@ -55,8 +56,8 @@ var Routes = desk.Area(files,
 	desk.Submit(desk.BoxOffice, desk.OfShop, bankPath+"/forget", form.Small, forgetColumns),
 	desk.Submit(desk.BoxOffice, desk.OfShop, bankPath+"/book", form.Small, bookTransfer),
 	desk.Submit(desk.BoxOffice, desk.OfShop, bankPath+"/aside", form.Small, setAside),
-	desk.Get(desk.Planner, desk.OfShop, accountPath, desk.Recent(showAccount)).Of(accountVersion),
-	desk.Submit(desk.Planner, desk.OfShop, accountPath, accountForm, desk.Recent(saveAccount)).Of(accountVersion),
+	desk.Get(desk.Manager, desk.OfShop, accountPath, showAccount).Of(accountVersion).Guarded(audit.Account),
+	desk.Submit(desk.Manager, desk.OfShop, accountPath, accountForm, saveAccount).Of(accountVersion).Guarded(audit.Account),
 )
 
 // The bodies that the routes take.

@@ -36,7 +36,7 @@ func showEmail(v *desk.Visit, p *housePage) (err error) {
 
 func saveEmail(v *desk.Visit, p *housePage) error {
 	password := v.R.PostFormValue(venue.PasswordField)
-	err := v.House.SaveMail(v.R.Context(), p.saved, venue.Mail{
+	err := v.House.SaveMail(v.R.Context(), v.Change, p.saved, venue.Mail{
 		Host: v.Field(venue.MailHost), User: v.Field(venue.MailUser), Password: password,
 		Sender: v.Field(venue.Sender), To: v.Field(venue.ToField),
 	}, v.T("Test email from %s", v.Shop), v.T("The shop at %s can send emails.", v.Tickets.URL))

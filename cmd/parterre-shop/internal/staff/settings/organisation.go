@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/parterre/parterre/actors/typed"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
@@ -17,6 +18,9 @@ const (
 	maxContactBytes  = 1000
 )
 
+// SellerLines returns the seller's address.
+func (p *housePage) SellerLines() []string { return p.Seller.Letter(p.Seller.Country) }
+
 func showOrganisation(v *desk.Visit, p *housePage) error {
 	desk.WarnOfCharacters(v, v.Shop, v.Seller())
 	desk.WarnOfVATNumber(v, &p.Seller)
@@ -25,7 +29,13 @@ func showOrganisation(v *desk.Visit, p *housePage) error {
 
 func saveOrganisation(v *desk.Visit, p *housePage) error {
 	values := venue.Values{venue.Name: strings.Join(strings.Fields(typed.Name(v.Field(venue.Name))), " ")}
-	for _, field := range []string{venue.Name, "to_name"} {
+	// Once there is an IBAN, only a manager's page has the seller's fields.
+	hasSeller := p.Seller.IBAN == "" || v.R.Form.Has("to_name")
+	names := []string{venue.Name}
+	if hasSeller {
+		names = append(names, "to_name")
+	}
+	for _, field := range names {
 		if n := utf8.RuneCountInString(typed.Name(v.Field(field))); p.isFree(field) && (n == 0 || n > maxName) {
 			return desk.InvalidAt(field, "The name must have 1 to %s characters.", maxName)
 		}
@@ -38,12 +48,23 @@ func saveOrganisation(v *desk.Visit, p *housePage) error {
 		values[venue.Zone] = zone.String()
 	}
 	values[venue.Imprint] = p.Value(venue.Imprint) // its row publishes the seller
-	err := cmp.Or(desk.ReadSeller(v, &p.Seller, p.Seller.IBAN != ""),
+	if hasSeller {
+		if err := desk.ReadSeller(v, &p.Seller, p.Seller.IBAN != ""); err != nil {
+			return err
+		}
+	}
+	err := cmp.Or(
 		p.readTexts(v, values, maxContactBytes, venue.Contact), p.readTexts(v, values, venue.MaxTextBytes, venue.Imprint))
 	if err != nil {
 		return err
 	}
-	if err = v.House.SaveWith(v.R.Context(), values, &p.Seller); p.Seller.HasWrongVATNumber() {
+	save := func(v *desk.Visit) error { return v.House.SaveWith(v.R.Context(), v.Change, values, &p.Seller) }
+	if venue.ChangesPayee(&p.saved.Seller, &p.Seller) {
+		err = v.Guard(desk.Manager, audit.Account, save)
+	} else {
+		err = save(v)
+	}
+	if p.Seller.HasWrongVATNumber() {
 		return doneAt(v, organisationPath, err) // which warns
 	}
 	return done(v, err)

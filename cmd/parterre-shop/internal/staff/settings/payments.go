@@ -38,9 +38,9 @@ func savePayments(v *desk.Visit, p *housePage) error {
 	case !p.isFree(venue.Payments), how != venue.Online && how != venue.Offline:
 		return desk.ErrIncomplete
 	case how == venue.Offline && key == "":
-		return done(v, v.House.Save(v.R.Context(), venue.Values{venue.Payments: how}))
+		return done(v, v.House.TurnPaymentsOff(v.R.Context(), v.Change, p.saved))
 	default: // refunds may need a new key while payments are off
-		err := v.House.Connect(v.R.Context(), p.saved, key, how)
+		err := v.House.Connect(v.R.Context(), v.Change, p.saved, key, how)
 		if err == nil && hasTestKey(v) { // the visit still has the former key
 			if tests, err := v.House.TestOrders(v.R.Context()); err != nil || len(tests) > 0 {
 				return doneAt(v, "/staff/payments?tests=1", nil) // which tells of either

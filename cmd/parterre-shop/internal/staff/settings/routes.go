@@ -4,6 +4,7 @@ import (
 	"embed"
 	"slices"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
@@ -20,8 +21,10 @@ var Routes = desk.Area(files, slices.Concat(eventRoutes,
 	houseRoutes(desk.Planner, "/staff/legal", legalForm, showLegal, saveLegal, legalFields()...),
 	houseRoutes(desk.Planner, "/staff/branding", brandingForm, showBranding, saveBranding,
 		venue.Logo, venue.Colour, venue.EmbedIn),
-	houseRoutes(desk.Operator, "/staff/payments", secretsForm, showPayments, savePayments, venue.Payments),
-	houseRoutes(desk.Operator, emailPath, secretsForm, showEmail, saveEmail, venue.MailHost, venue.Sender),
+	desk.Guarded(audit.Payments,
+		houseRoutes(desk.Operator, "/staff/payments", secretsForm, showPayments, savePayments, venue.Payments)...),
+	desk.Guarded(audit.Email,
+		houseRoutes(desk.Operator, emailPath, secretsForm, showEmail, saveEmail, venue.MailHost, venue.Sender)...),
 	houseRoutes(desk.Planner, "/staff/returns", form.Small, showReturns, saveReturns, venue.Returns),
 )...)
 

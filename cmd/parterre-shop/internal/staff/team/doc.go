@@ -1,3 +1,3 @@
 // Package team has the page People, on which admins invite, edit and remove the staff, and the page on which each
-// person keeps passkeys. Package people has the rules.
+// person keeps passkeys. It also shows the security log. Packages people and audit have the rules.
 package team

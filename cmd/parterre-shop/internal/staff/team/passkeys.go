@@ -1,22 +1,9 @@
 package team
 
 import (
-	"net/http"
-
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 )
-
-// ofPerson wraps a handler that is about the user's own passkeys. It needs a recent sign-in, since a new passkey would
-// otherwise turn an unattended browser into a lasting way in.
-func ofPerson(do desk.Handler) desk.Handler {
-	return func(v *desk.Visit) error {
-		if v.Person == "" {
-			return desk.Refuse(http.StatusForbidden, "Passkeys are for people who were invited. Sign in by email first.")
-		}
-		return desk.Recent(do)(v)
-	}
-}
 
 type passkeysPage struct{ Passkeys []people.Passkey }
 
@@ -37,7 +24,7 @@ func sendChallenge(v *desk.Visit) error {
 }
 
 func addPasskey(v *desk.Visit) error {
-	err := v.People.AddPasskey(v.R.Context(), &v.User, v.Field("name"), v.Field("state"), v.Field("answer"))
+	err := v.People.AddPasskey(v.R.Context(), v.Change, v.Field("name"), v.Field("state"), v.Field("answer"))
 	if err != nil {
 		return err
 	}
@@ -46,8 +33,20 @@ func addPasskey(v *desk.Visit) error {
 }
 
 func removePasskey(v *desk.Visit) error {
-	if err := v.People.RemovePasskey(v.R.Context(), &v.User, v.Field("passkey")); err != nil {
+	if err := v.People.RemovePasskey(v.R.Context(), v.Change, v.Field("passkey")); err != nil {
 		return err
 	}
 	return v.Done(passkeysPath, "The passkey is removed, and you are signed out on your other devices.")
+}
+
+func resetPasskeys(v *desk.Visit, p *people.Person) error {
+	if !v.IsSure() {
+		return v.Ask(v.T("Reset the passkeys of %s?", p.Name), v.T("Reset the passkeys"), p.Mail,
+			v.T("This signs the person out everywhere. The mailbox alone then gives all of the person’s rights."),
+			v.T("If the request came by email, confirm it in person or by phone."))
+	}
+	if err := v.People.ResetPasskeys(v.R.Context(), v.Change, p.ID); err != nil {
+		return err
+	}
+	return v.Done(peoplePath+"/"+p.ID, "The passkeys are reset.")
 }

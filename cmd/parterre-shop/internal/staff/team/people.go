@@ -39,10 +39,12 @@ func listPeople(v *desk.Visit) error {
 
 type personPage struct {
 	*people.Person
-	Roles      []desk.RoleBox
-	HasMail    bool
-	Invitation string        // its link; "" = this admin has none to copy
-	Refusal    *post.Refusal // of the last mail; nil = there is none
+	Roles          []desk.RoleBox
+	HasMail        bool
+	MayInviteAgain bool
+	Passkeys       []people.Passkey
+	Invitation     string        // its link; "" = this admin has none to copy
+	Refusal        *post.Refusal // of the last mail; nil = there is none
 }
 
 // IsTicked reports whether a role's box is ticked at first. Most people who are invited are cashiers.
@@ -67,12 +69,18 @@ func showPerson(v *desk.Visit, p *people.Person) (err error) {
 	if page.Refusal, err = v.People.Post.Refusal(v.R.Context(), p.Mail); err != nil {
 		return err
 	}
+	if page.MayInviteAgain, err = v.People.MayInviteAgain(v.R.Context(), p); err != nil {
+		return err
+	}
+	if page.Passkeys, err = v.People.Passkeys(v.R.Context(), p.ID); err != nil {
+		return err
+	}
 	v.FormVersion = p.Version()
 	return v.ShowTitled("person", p.Name, page)
 }
 
 func readDetails(v *desk.Visit) people.Details {
-	return people.Details{Name: v.Field("name"), Roles: v.R.PostForm["role"], Language: v.Lang}
+	return people.Details{Name: v.Field("name"), Roles: v.R.PostForm["role"]}
 }
 
 func invite(v *desk.Visit) (err error) {
@@ -80,7 +88,7 @@ func invite(v *desk.Visit) (err error) {
 	if d.Mail, err = v.MailField("mail"); err != nil {
 		return err
 	}
-	p, err := v.People.Invite(v.R.Context(), &v.User, d)
+	p, err := v.People.Invite(v.R.Context(), v.Change, d)
 	if err != nil {
 		return err
 	}
@@ -89,7 +97,7 @@ func invite(v *desk.Visit) (err error) {
 
 func inviteAgain(v *desk.Visit) error {
 	id := v.R.PathValue("person")
-	if err := v.People.InviteAgain(v.R.Context(), &v.User, id, v.Lang); err != nil {
+	if err := v.People.InviteAgain(v.R.Context(), v.Change, id); err != nil {
 		return err
 	}
 	return showInvited(v, id)
@@ -100,12 +108,15 @@ func showInvited(v *desk.Visit, id string) error {
 	if !v.People.HasMail() {
 		return v.Done(peoplePath+"/"+id, "The shop sends no email yet. Copy the link, and hand it over yourself.")
 	}
+	if v.People.IsMailDown(v.R.Context()) {
+		return v.Done(peoplePath+"/"+id, "Email is not going out. Copy the link, and hand it over yourself.")
+	}
 	return v.Done(peoplePath+"/"+id, "The invitation is on its way.")
 }
 
 func edit(v *desk.Visit) error {
 	id, d := v.R.PathValue("person"), readDetails(v)
-	if err := v.People.Edit(v.R.Context(), &v.User, id, v.Field(desk.VersionField), d); err != nil {
+	if err := v.People.Edit(v.R.Context(), v.Change, id, v.Field(desk.VersionField), d); err != nil {
 		return err
 	}
 	v.Log.Info("a person was changed", "key", id, "roles", d.Roles, "by", v.Me.Key)
@@ -117,7 +128,7 @@ func remove(v *desk.Visit, p *people.Person) error {
 		return v.Ask(v.T("Remove %s?", p.Name), v.T("Remove"), p.Mail,
 			v.T("This signs the person out everywhere. Earlier sales keep the name."))
 	}
-	if err := v.People.Remove(v.R.Context(), &v.User, p.ID); err != nil {
+	if err := v.People.Remove(v.R.Context(), v.Change, p.ID); err != nil {
 		return err
 	}
 	v.Log.Info("a person was removed", "key", p.ID, "by", v.Me.Key)

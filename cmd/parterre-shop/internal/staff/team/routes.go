@@ -2,7 +2,9 @@ package team
 
 import (
 	"embed"
+	"slices"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 )
@@ -19,7 +21,9 @@ const (
 var passkeyForm = form.Small.With(desk.Paragraph, "state", "answer")
 
 // Routes are the lines of this area's routes.
-var Routes = desk.Area(files,
+var Routes = desk.Area(files, slices.Concat(peopleRoutes, passkeyRoutes)...)
+
+var peopleRoutes = desk.Guarded(audit.People,
 	desk.Get(desk.Operator, desk.OfShop, peoplePath, listPeople),
 	desk.Get(desk.Operator, desk.OfShop, peoplePath+"/new/{$}", showInvitation),
 	desk.Submit(desk.Operator, desk.OfShop, peoplePath+"/new/{$}", form.Small, invite),
@@ -27,8 +31,13 @@ var Routes = desk.Area(files,
 	desk.Submit(desk.Operator, desk.OfShop, personRoute, form.Small, edit),
 	desk.Submit(desk.Operator, desk.OfShop, personRoute+"/invitation", form.Small, inviteAgain),
 	desk.Submit(desk.Operator, desk.OfShop, personRoute+"/remove", form.Small, desk.With(readPerson, remove)),
-	desk.Get(desk.AnyRole, desk.Filtered, passkeysPath, ofPerson(listPasskeys)),
-	desk.Get(desk.AnyRole, desk.Filtered, passkeysPath+"/challenge", ofPerson(sendChallenge)),
-	desk.Submit(desk.AnyRole, desk.Filtered, passkeysPath, passkeyForm, ofPerson(addPasskey)),
-	desk.Submit(desk.AnyRole, desk.Filtered, passkeysPath+"/remove", form.Small, ofPerson(removePasskey)),
+	desk.Get(desk.Manager, desk.OfShop, audit.Path, showLog),
+)
+
+var passkeyRoutes = desk.Guarded(audit.Passkeys,
+	desk.Submit(desk.Operator, desk.OfShop, personRoute+"/passkeys", form.Small, desk.With(readPerson, resetPasskeys)),
+	desk.Get(desk.AnyRole, desk.Filtered, passkeysPath, listPasskeys),
+	desk.Get(desk.AnyRole, desk.Filtered, passkeysPath+"/challenge", sendChallenge),
+	desk.Submit(desk.AnyRole, desk.Filtered, passkeysPath, passkeyForm, addPasskey),
+	desk.Submit(desk.AnyRole, desk.Filtered, passkeysPath+"/remove", form.Small, removePasskey),
 )

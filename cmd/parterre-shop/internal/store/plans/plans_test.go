@@ -35,6 +35,7 @@ var allowedScans = []allowedScan{
 	{`staff_people\w*|staff_links`, ``, "at most 200 people, those who have left, and their recent links"},
 	{`ballots|ballot_dates\w*`, ``, "a row for each ballot, and for each of its dates until they are past"},
 	{`coins`, ``, "a row for each currency"},
+	{`audit_entries\w*|audit_mails`, ``, "a row for each change of people or of a guarded setting, which expires"},
 	{`staff_sessions|stewards|hall_changes`, ``, "a few rows, which are deleted when they end"},
 	{
 		`\w+_due|people_not_indexed|purchases_unpaid|purchases_old_codes|money_cases_open|transfers_open|shows_elapsed`,
