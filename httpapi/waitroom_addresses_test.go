@@ -168,7 +168,7 @@ func TestAnInvitationMayLeaveTheBuyerOfHoldsOpen(t *testing.T) {
 	}
 }
 
-// atLevel5 is a node of a cluster in which a member has the last release.
+// atLevel5 is a node of a cluster in which a member has an older release.
 type atLevel5 struct{ Cluster }
 
 func (atLevel5) FeatureLevel() cluster.FeatureLevel { return cluster.FeatureLevel{Level: 5} }

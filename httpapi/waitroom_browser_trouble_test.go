@@ -416,7 +416,7 @@ func TestBrowserSaysWhatIsTrueBeforeTheSale(t *testing.T) {
 			"Your number is kept.",
 			[]string{"do not have a place"},
 		},
-		"before it, at a node of the last release": {
+		"before it, at a node of an older release": {
 			`{"event": "opening", "prequeue_opens_at": "` + later + `"}`, "before",
 			"You do not have a place yet.",
 			[]string{"is kept"},

@@ -170,7 +170,7 @@ func TestRandomLinesArePutInOrder(t *testing.T) {
 	}
 }
 
-// Plans keep the format of the last release until all members support the new format.
+// Plans keep the format of an older release until all members support the new format.
 func TestBelowStandingOrderAPlanKeepsTheListOrder(t *testing.T) {
 	doc := line(t, strings.Fields("1 10 2 3 4 5 6 7 8 9"), func(n float64) (x, y float64) { return n, 0 })
 	for level, first := range map[uint8]string{feature.First: "P-A-10", feature.StandingOrder: "P-A-2"} {

@@ -25,7 +25,7 @@ func TestKindsAndOperationsHaveDistinctWords(t *testing.T) {
 	}
 }
 
-// A member of the last release can read and decide every command up to its level.
+// A member of an older release can read and decide every command up to its level.
 func TestNewRoomFeaturesNeedTheirLevel(t *testing.T) {
 	for name, c := range sampleCommands() {
 		if c.Kind != command.KindRoom {
@@ -49,8 +49,8 @@ func TestAJoinThatNamesBuyersNeedsItsLevel(t *testing.T) {
 	}
 }
 
-// A command that a member of the last release cannot read must not reach its log, since the member would halt.
-func TestCommandsUnknownToTheLastReleaseNeedAHigherLevel(t *testing.T) {
+// A command that a member of an older release cannot read must not reach its log, since the member would halt.
+func TestCommandsUnknownToAnOlderReleaseNeedAHigherLevel(t *testing.T) {
 	thai := func(length int) string { return strings.Repeat("ท", length) }
 	hold := func(change func(r *seatmap.Request)) *command.Command {
 		c := sampleHold()

@@ -131,6 +131,11 @@ func TestKeysThatWereAddedBeforeThereWereFingerprints(t *testing.T) {
 	t.Parallel()
 	eachReleasedDatabase(t, func(t *testing.T, s *storedShop, old *sql.DB) {
 		file, version := keyFileLike(t, s.keys, 1), schemaVersion(t, old)
+		const firstWithFingerprints = 52
+		if version >= firstWithFingerprints { // as if the release had been killed between migrating and recording them
+			_, err := old.Exec(`update shop set fingerprints = ''`)
+			succeeds(t, err)
+		}
 		keys, err := store.ReadKeys(file)
 		succeeds(t, err)
 		var id string

@@ -54,7 +54,7 @@ func TestADirectoryOfVersion1IsReadForEver(t *testing.T) {
 
 // An earlier release wrote its bolt log itself. The file is raft-boltdb's, but each large entry is followed by four
 // empty keys that begin with the entry's key.
-func TestABoltLogOfTheLastReleaseGoesOn(t *testing.T) {
+func TestABoltLogOfAnOlderReleaseGoesOn(t *testing.T) {
 	o := disk.Options{Dir: unpackFolder(t, filepath.Join("testdata", "v1", "bolt-large.tar.gz")), Kind: disk.KindBolt}
 	s := open(t, o)
 	wantLarge := func(first, last uint64) {
