@@ -108,6 +108,7 @@ func TestGuardOnlyAnAdminChangesThePayeeOrClosesTheBooks(t *testing.T) {
 	for _, path := range []string{"/staff/account", "/staff/reports/books/close"} {
 		paula.isRefused(m.shop+path, nil, http.StatusForbidden, "needs the role Admin")
 	}
+	adam.isRefused(m.shop+"/staff/reports/books/close", nil, http.StatusForbidden, "needs the role Box office")
 	paula.get(m.shop + "/staff/reports/books").says("Only an admin can close")
 	paula.sets("/staff/organisation", "Contact", "Call us")
 	paula.says("Saved.", "Theater am See", "only an admin can change it").lacks(audit.Path)

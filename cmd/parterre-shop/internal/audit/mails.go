@@ -70,7 +70,8 @@ func (l *Log) write(n *notice) (*mail.Msg, error) {
 	for _, line := range n.Entry.Lines {
 		m.Say(say(line))
 	}
-	advice := words.Label("If you did not expect this change, speak to the shop’s admins at once. They see all changes here:")
+	advice := words.Label("If you did not expect this change, speak to the shop’s admins at once. " +
+		"They see all changes here:")
 	m.Note(say(advice), shop.URL+Path, shop.URL+Path)
 	return l.Post.Write(n.To, m)
 }

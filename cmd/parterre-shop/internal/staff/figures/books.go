@@ -43,6 +43,9 @@ func showBooks(v *desk.Visit) error {
 
 // closeBooks asks first. Then it reads the provider's movements, so that they count on their own days.
 func closeBooks(v *desk.Visit) error {
+	if err := v.NeedRole(desk.BoxOffice); err != nil { // an admin without it cannot see the books
+		return err
+	}
 	day, err := readDay(v, "until", "“Close the books up to”")
 	if err != nil {
 		return err
