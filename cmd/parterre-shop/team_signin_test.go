@@ -278,10 +278,9 @@ func TestTeamGuessingCodesEndsForTheDay(t *testing.T) {
 func TestTeamAnotherSiteOrHostGetsNoLink(t *testing.T) {
 	m := openTeam(t)
 	for site, want := range map[string]int{"cross-site": 403, "same-site": 403, "same-origin": 200} {
-		r, err := http.NewRequest(http.MethodPost, m.shop+"/staff/sign-in/mail", strings.NewReader("mail=olga"+teamDomain))
+		r, err := http.NewRequest(http.MethodPost, m.shop+"/staff/sign-in/mail?mail=olga"+teamDomain, nil)
 		succeeds(t, err)
 		r.Host, r.Header = "other.test", http.Header{"Sec-Fetch-Site": {site}, "X-Forwarded-Host": {"other.test"}}
-		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 		if got := m.olga.status(m.olga.http.Do(r)); got != want {
 			t.Errorf("%s: status %d", site, got)
 		}

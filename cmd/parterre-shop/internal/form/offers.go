@@ -15,7 +15,7 @@ import (
 //	price:*   all fields that begin with "price:"
 //
 // A form without an action sends its page's query along, which the author of a link chooses. So the query counts only
-// where it is named.
+// where it is named, or in a program's request that has no form: a browser names a form's type even if it is empty.
 type Offers map[string]string
 
 // Restrict returns a route's Body, which then takes only the offered fields and the common ones. A form without a line
@@ -58,8 +58,9 @@ func (b Body) dropOthers(r *http.Request) {
 		maps.DeleteFunc(parts.File, func(field string, _ []*multipart.FileHeader) bool { return !b.takes(field, false) })
 	}
 	r.Form = maps.Clone(r.PostForm)
+	isQueryTheForm := r.Method == http.MethodPost && r.Header.Get("Content-Type") == ""
 	for field, values := range r.URL.Query() {
-		if b.takes(field, true) {
+		if b.takes(field, !isQueryTheForm) {
 			r.Form[field] = slices.Concat(r.Form[field], values)
 		}
 	}
