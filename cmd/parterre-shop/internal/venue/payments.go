@@ -38,11 +38,8 @@ func (h *House) Connect(ctx context.Context, c *audit.Change, s *Saved, key, how
 		return words.NewText("The shop is open: with a test key, anybody would get valid tickets for a test card. " +
 			"Paste the live key.").At(KeyField)
 	}
-	shop, err := h.shopToCheck(ctx)
-	if err != nil {
-		return err
-	}
-	if err := account.CheckNewKey(ctx, shop); err != nil {
+	// The account's own currency is tried: an event in a currency that it lacks must not keep a leaked key in use.
+	if err := account.CheckNewKey(ctx, pay.Shop{URL: h.Post.Tickets.URL}); err != nil {
 		return failed(err)
 	}
 	payment, err := h.livePayment(ctx, account)
@@ -73,8 +70,7 @@ func (h *House) Connect(ctx context.Context, c *audit.Change, s *Saved, key, how
 	return nil
 }
 
-// shopToCheck describes the shop to a provider, with the currency of its next event. It leaves further currencies to the
-// command check, so that an event in a currency which the provider lacks does not hold up a change of keys for months.
+// shopToCheck describes the shop to a provider, with the currency of its next event. The command check tries more.
 func (h *House) shopToCheck(ctx context.Context) (pay.Shop, error) {
 	shop := pay.Shop{URL: h.Post.Tickets.URL}
 	events, err := h.comingEvents(ctx)
