@@ -171,12 +171,13 @@ func TestNamingAnOrderIsNotOwningIt(t *testing.T) {
 	chooser := newBuyer(t).get(h.shop + "/e/" + shoptest.Event)
 	chooser.send("quantity", url.Values{"hold": {annasOrder}}).sees("Order not completed")
 
-	// A mistyped address brings the link of a failed exchange to a stranger.
-	anna.get(annasPage + "/exchange?ticket=" + tickets[1])
-	anna.get(h.shop + "/e/" + shoptest.Event + "?" + anna.at.RawQuery)
-	exchange := anna.send("quantity", url.Values{"quantity": {"1"}}).sees("/checkout").at.String()
-	anna.take(anna.http.PostForm(exchange+"/leave", nil))
-	anna.get(exchange).sees("Order not completed").says(annasID)
+	// A link that names a ticket of another order, as after a recovery, begins no purchase.
+	stale := h.shop + "/take/" + h.db.Link("take", annasID+"~"+first.tickets()[0])
+	form := who("eve")
+	form.Set("id", h.db.Link("begin", "STALE"))
+	if _, text := newBuyer(t).readWhole(http.MethodPost, stale, form); !strings.Contains(text, "no longer available") {
+		t.Errorf("a link with another order's ticket leads to %.300s", text)
+	}
 
 	audit := &linkAudit{t, h.shop, h.db, h.core}
 	if naming := audit.run(); naming != 2 {
@@ -224,5 +225,36 @@ func TestTheFormThatBeganAPurchaseDoesNotLeadToItsCorrectedLink(t *testing.T) {
 	_, text := newBuyer(t).readWhole(http.MethodPost, s.shop+"/e/"+shoptest.Event, form)
 	if anyOrderLink.MatchString(text) || !strings.Contains(text, "out of date") {
 		t.Errorf("the old form leads to %.300s", text)
+	}
+}
+
+// The link of a cart that was left stands in the address of the event's page, which people send to their friends.
+func TestTheLinkOfAnEndedCartDoesNotLeadToThePurchaseThatFollowed(t *testing.T) {
+	s := open(t)
+	anna := newBuyer(t).choose(s, "1")
+	ended := anna.at.String()
+	anna.send("/leave", url.Values{}).sees("/again").send("/again", url.Values{}).pay("anna")
+
+	newBuyer(t).get(ended).send("/again", url.Values{}).sees("<h1").lacks(anna.cartID())
+	if _, text := newBuyer(t).readWhole(http.MethodPost, ended+"/again", nil); strings.Contains(text, anna.cartID()) {
+		t.Errorf("a form without its secret leads to %.300s", text)
+	}
+}
+
+// A mistyped address brings the link of an exchange to a stranger.
+func TestOnlyTheBrowserThatBeganAnExchangeGetsTheOldOrdersLink(t *testing.T) {
+	s := open(t)
+	anna := newBuyer(t)
+	oldOrders := map[string]string{} // by the pages of their exchanges
+	for range 2 {
+		old := anna.buy(s, "anna", "2").cartID()
+		anna.get(anna.at.Path + "/exchange?ticket=" + anna.tickets()[0])
+		anna.get("/e/" + shoptest.Event + "?" + anna.at.RawQuery)
+		oldOrders[anna.send("quantity", url.Values{"quantity": {"1"}}).sees("/checkout").at.String()] = old
+	}
+	for exchange, old := range oldOrders {
+		stranger := newBuyer(t).get(exchange).lacks(old)
+		stranger.send("/leave", url.Values{}).sees("open their order and begin again").lacks(old)
+		anna.get(exchange).says(old, "/again")
 	}
 }

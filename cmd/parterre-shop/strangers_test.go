@@ -17,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
@@ -28,7 +29,8 @@ import (
 // among those for which it has a stranger's id.
 var ownerless = []string{
 	"{$}", "{event}", "{show}", "{group}", "{type}", "{season}", "{chart}", "{form}", "{lang}", "{ballot}", "{picture}",
-	"{file}", "{file...}", "{way}", "{token}", "{batch}", "{closing}", "{person}", "{allotment}", "{path...}",
+	"{way}", "{batch}", "{closing}", "{person}", "{allotment}",
+	"{picture}/{file}", "/editor/{file...}", "/new-hall/{file...}", "/v1/{path...}", people.LinkPath + "{token}",
 }
 
 // trespass is a shop in which intruders know all ids of one customer, but none of her links or codes.
@@ -151,7 +153,8 @@ type intruder struct {
 func (w *trespass) try(i intruder, route string) {
 	method, pattern := split(route)
 	for _, name := range wildcard.FindAllString(pattern, -1) {
-		if w.inPaths[name] == nil && !slices.Contains(ownerless, name) {
+		isListed := func(end string) bool { return strings.HasSuffix(end, name) && strings.Contains(pattern, end) }
+		if w.inPaths[name] == nil && !slices.ContainsFunc(ownerless, isListed) {
 			w.Errorf("%s: give %s a stranger's id, or list it as ownerless", route, name)
 		}
 		for _, id := range w.inPaths[name] {
@@ -177,6 +180,9 @@ func (w *trespass) request(i intruder, method, pattern string, more url.Values) 
 	}
 	path := fillWildcards(pattern, wildcards)[0]
 	status, text := i.readWhole(method, w.shop+path, fields)
+	if status >= http.StatusInternalServerError {
+		w.Errorf("%s %s with %.200s: %d", method, path, more.Encode(), status)
+	}
 	for _, secret := range w.secrets {
 		if strings.Contains(text, secret) {
 			w.Errorf("%s %s with %.200s shows %q", method, path, more.Encode(), secret)

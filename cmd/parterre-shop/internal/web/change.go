@@ -2,6 +2,7 @@ package web
 
 import (
 	"cmp"
+	"crypto/rand"
 	"crypto/sha256"
 	"encoding/base32"
 	"errors"
@@ -11,7 +12,6 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/season"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
@@ -145,9 +145,8 @@ func (p *orderPage) CanBeHadAgain() bool {
 		(p.Request.Instead == "" || p.Instead != "") // else it would be no exchange any more
 }
 
-// again begins a purchase with the places and extras of a cart that has ended. Its id follows from the old one's, so
-// that the button begins one purchase, however often it is pressed. The form has a secret if the old
-// link may be in a stranger's mail.
+// again begins a purchase with the places and extras of a cart that has ended. Its id follows from the form's secret.
+// So the button begins one purchase, however often it is pressed, and the old link alone does not lead to that purchase.
 func (v *visit) again(old *orderPage) error {
 	if !old.CanBeHadAgain() {
 		return v.backTo(old.Purchase, nil)
@@ -159,7 +158,7 @@ func (v *visit) again(old *orderPage) error {
 	if !v.isAdmitted(events...) { // the page says so
 		return v.goTo(old.Choice())
 	}
-	id := sha256.Sum256([]byte(v.Keys.Link("again", old.ID) + v.r.PostFormValue("once")))
+	id := sha256.Sum256([]byte(v.Keys.Link("again", old.ID) + cmp.Or(v.r.PostFormValue("once"), rand.Text())))
 	p := &sale.Purchase{
 		ID: base32.StdEncoding.EncodeToString(id[:])[:len(old.ID)], Event: old.Purchase.Event, Language: v.Lang,
 		Origin: v.origin(),
@@ -188,7 +187,7 @@ func (v *visit) again(old *orderPage) error {
 			return err
 		}
 	}
-	v.isNameShared = !v.hasBegun(old.Purchase) // the sender of the old link can work out the new one
+	v.isNameShared = !v.hasBegun(old.Purchase) // the sender of the old link may have passed the form on, too
 	if err := v.keepBuyer(old.ID); err != nil {
 		return err
 	}
@@ -235,7 +234,7 @@ func (v *visit) insteadOf(p *sale.Purchase) string {
 		return ""
 	}
 	path := v.Tickets.PathOf(&sale.Purchase{ID: p.Request.Instead, Edition: p.Request.InsteadEdition})
-	if v.cookie(cookies.Exchange.Name) != path {
+	if !slices.Contains(v.exchangedOrders(), path) {
 		return ""
 	}
 	return strings.TrimSuffix(path+","+p.Request.Exchanged, ",")

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/httpapi/client"
@@ -191,7 +190,7 @@ func (v *visit) replace(p *sale.Purchase) (x *exchange, note string, err error) 
 		return nil, x.Old.Path + "?note=already_inside", nil
 	}
 	p.Replace(x.Old.Purchase, x.Exchange)
-	v.setCookie(cookies.Exchange, x.Old.Path)
+	v.keepExchanged(x.Old.Path)
 	return x, "", nil
 }
 

@@ -67,6 +67,21 @@ func (v *visit) keepOrder(p *sale.Purchase) {
 	}
 }
 
+// maxExchanged is how many orders a browser remembers as being exchanged.
+const maxExchanged = 5
+
+// keepExchanged notes in the browser that it has begun to exchange tickets of the order at a path.
+func (v *visit) keepExchanged(path string) {
+	others := slices.DeleteFunc(v.exchangedOrders(), func(other string) bool { return other == path || other == "" })
+	paths := append([]string{path}, others[:min(len(others), maxExchanged-1)]...)
+	v.setCookie(cookies.Exchange, strings.Join(paths, nameSeparator))
+}
+
+// exchangedOrders returns the paths that keepExchanged has noted, the newest first.
+func (v *visit) exchangedOrders() []string {
+	return strings.Split(v.cookie(cookies.Exchange.Name), nameSeparator)
+}
+
 // keepPage notes the page whose cookie leads to a cart that begins now. forgetOrders does not get that cookie itself.
 func (v *visit) keepPage() {
 	if _, err := v.r.Cookie(cookies.Purchase.Name); err == nil {

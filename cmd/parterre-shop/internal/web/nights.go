@@ -141,6 +141,9 @@ func (v *visit) leave(p *sale.Purchase) error {
 		return err
 	}
 	v.forgetCart(v.Tickets.PathOf(p))
+	if p.Request.Instead != "" && !p.Request.ByStaff && v.insteadOf(p) == "" { // a new choice would be no exchange
+		return v.backTo(p, nil)
+	}
 	query := url.Values{"left": {v.Tickets.PathOf(p)}, "instead": {v.insteadOf(p)}}
 	return v.goTo(withQuery(choicePath(p.Event, p.Request.Season), query))
 }

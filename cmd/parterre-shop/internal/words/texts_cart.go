@@ -103,6 +103,11 @@ var cartTexts = table{
 		"Wir haben die Tickets an Ihre neue Adresse geschickt.",
 		"Nous avons envoyé les billets à votre nouvelle adresse.",
 	},
+	"exchange_from_order": {
+		"To exchange your tickets, open their order and begin again there.",
+		"Um Ihre Tickets umzutauschen, öffnen Sie deren Bestellung und beginnen Sie dort noch einmal.",
+		"Pour échanger vos billets, ouvrez leur commande et recommencez à partir de celle-ci.",
+	},
 	"note_link_mailed": {
 		"We have sent a new link to your new address. Please continue from that email.",
 		"Wir haben einen neuen Link an Ihre neue Adresse geschickt. Bitte fahren Sie mit dieser E-Mail fort.",

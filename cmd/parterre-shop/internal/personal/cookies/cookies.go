@@ -33,7 +33,7 @@ var (
 	Purchase = ofBuyer("purchase", "", day)          // has the path of each page on which places are chosen
 	Page     = ofBuyer("page-", "/orders", day)      // such a path follows in the name, if a purchase began there
 	Bought   = ofBuyer("bought", "/o/", day)         // proves the last checkout
-	Exchange = ofBuyer("exchange", "/", day)         // the order whose tickets the browser has begun to exchange
+	Exchange = ofBuyer("exchange", "/", day)         // the orders whose tickets the browser has begun to exchange
 	Typed    = ofBuyer("typed", "/", 2*time.Hour)
 	Code     = ofBuyer("code", "/", day)
 	GiftCard = ofBuyer("gift_card", "/", day)
