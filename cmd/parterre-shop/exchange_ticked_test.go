@@ -84,7 +84,8 @@ func TestAnExchangeTakesNoTicketThatWasNotChosen(t *testing.T) {
 	s := open(t)
 	anna := newBuyer(t).buy(s, "anna", "2")
 	order, tickets := "/staff/orders/"+anna.cartID(), anna.tickets()
-	anna.exchanges("", tickets[0], tickets[1]+"9").sees("can no longer be exchanged")
+	places := anna.placeNames()
+	anna.exchanges("", tickets[0], tickets[1]+"9").says(places[0]).lacks(places[1])
 
 	o := s.signIn(t, order, s.key(t, "olga", "box_office"))
 	hold, _, _ := strings.Cut(tickets[0], "-")

@@ -48,7 +48,7 @@ func (v *visit) chooseInstead(page *orderPage) error {
 	if len(chosen) == 0 {
 		return v.goTo(page.Path + noneTicked)
 	}
-	x, err := v.Sale.PlanExchange(v.r.Context(), page.Purchase, v.r.Form["ticket"])
+	x, err := v.Sale.PlanExchange(v.r.Context(), page.Purchase, ticket.Names(chosen))
 	if errors.Is(err, sale.ErrPartOfSeason) {
 		return v.goTo(page.Path + "?note=exchange_whole")
 	}
