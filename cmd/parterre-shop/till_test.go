@@ -94,6 +94,7 @@ func (b *plainBrowser) refundsOne(purchase string) {
 
 func (b *plainBrowser) asksToRefundOne(purchase string) {
 	b.t.Helper()
+	b.get("/staff/orders/" + purchase).sees(`name="ticket"`) // the sale may still be under way
 	b.open("/staff/orders/" + purchase)
 	b.fill(seat.FindString(b.page[strings.Index(b.page, `name="ticket"`):]), "")
 	b.fill("Why", "Ill")
