@@ -17,6 +17,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
@@ -278,4 +279,51 @@ func TestGuardAnOrganiserNeedsBothRoles(t *testing.T) {
 	cora.savesAccount(houseIBAN, "CH")
 	m.mail(t, "anna"+teamDomain, "Security notice: Bank account")
 	cora.get(m.shop+audit.Path).says(houseIBAN, "emailed to: anna</p>", "cora (signed in with: API key)")
+}
+
+func TestGuardAnOrganisersPagesNameNoAdmin(t *testing.T) {
+	s := openOrganisers(t).city
+	signInAs := func(role string) *plainBrowser {
+		key, err := s.core.PutKey(t.Context(), "only-"+role, client.KeySettings{
+			Roles: []string{role}, Events: []string{"tour:*"}, Charts: []string{"city-*"},
+		})
+		succeeds(t, err)
+		return s.signIn(t, "/staff/", key.Secret)
+	}
+	s.signIn(t, "/staff/", s.hallKey(t, "cora", "tour:*", "city-*")).savesAccount(houseIBAN, "CH")
+	const needed = "both roles box_office and planner"
+	signInAs("box_office").get(s.shop + "/staff/reports/books").says(needed).lacks("an admin")
+	signInAs("planner").get(s.shop + "/staff/organisation").says(needed).lacks("an admin")
+}
+
+func TestGuardAPlannerCannotPostAnotherPayee(t *testing.T) {
+	m := openTeam(t)
+	_, paula := m.hire("Paula", "planner")
+	m.olga.savesAccount(houseIBAN, "CH")
+	page := m.shop + "/staff/organisation"
+	paula.get(page).lacks(`name="to_name"`)
+	paula.isRefused(page, url.Values{
+		"version": {paula.fieldOf("version")}, "name": {"Theatre"}, "time-zone": {"UTC"},
+		"to_name": {"Eve"}, "to_postcode": {"8000"}, "to_town": {"Zürich"}, "to_country": {"CH"},
+	}, http.StatusForbidden, "needs the role Admin")
+	seller, err := sale.ReadSeller(t.Context(), m.db)
+	succeeds(t, err)
+	if seller.Holder != "" || seller.Payee().Name != "Theater am See" {
+		t.Errorf("the seller is %+v, want the former name and no holder", seller)
+	}
+}
+
+func TestGuardTheBooksCloseOnlyWithTheirEntry(t *testing.T) {
+	m := openTeam(t)
+	m.olga.open("/staff/reports/books")
+	m.olga.fill("Close the books up to", "31 January 2020")
+	m.olga.press("Close the books")
+	m.olga.press("Yes, close them")
+	m.isReportedTo("closed up to 2020-01-31", "Olga")
+
+	succeeds(t, m.db.ExecTx(`drop table audit_entries`))
+	m.olga.fill("Close the books up to", "29 February 2020")
+	m.olga.press("Close the books")
+	m.olga.pressDenied("Yes, close them", http.StatusServiceUnavailable, "Try again")
+	m.olga.get(m.shop + "/staff/reports/books").says("closed up to 2020-01-31")
 }

@@ -31,6 +31,13 @@ var (
 	errOwnAdmin     = words.NewText("Only another admin can take this role from you.").At("role#4") // Admin's box
 )
 
+// errOwnSender keeps the last admin of a shop without a mail server from being locked out.
+var errOwnSender error = &words.Refusal{
+	Text: words.NewText("This would sign you out, since your session goes back to a link from this admin. " +
+		"Sign in with a passkey first, or run “sudo parterre-shop setup” on the server again."),
+	Status: http.StatusConflict,
+}
+
 // Details are what an admin says of a person.
 type Details struct {
 	Name     string
@@ -168,6 +175,9 @@ func (s *People) Edit(ctx context.Context, c *audit.Change, id, seen string, d D
 	if id == c.User.Me.Key && !slices.Contains(d.Roles, session.Operator) {
 		return errOwnAdmin
 	}
+	if c.User.DependsOn(id) && !slices.Contains(d.Roles, session.Operator) {
+		return errOwnSender
+	}
 	if err := d.check(); err != nil {
 		return err
 	}
@@ -209,6 +219,9 @@ func recordFailure(c *audit.Change, p *Person) error {
 func (s *People) Remove(ctx context.Context, c *audit.Change, id string) error {
 	if id == c.User.Me.Key {
 		return errOwnAdmin
+	}
+	if c.User.DependsOn(id) {
+		return errOwnSender
 	}
 	return s.change(ctx, c.User, id, func(ctx context.Context, p *Person) error {
 		if err := s.Store.Tx(record(c, p, words.NewText("%s was removed.", p.label()))); err != nil {

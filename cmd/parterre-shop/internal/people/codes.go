@@ -85,7 +85,7 @@ func (s *People) UseCode(ctx context.Context, address, code string) (string, err
 	if err != nil || hasExpired {
 		return "", cmp.Or(err, errWrongCode)
 	}
-	secret, err := s.begin(ctx, p, session.ByCode, l.spend())
+	secret, err := s.begin(ctx, p, session.ByCode, "", l.spend())
 	if errors.Is(err, ErrGone) {
 		err = errWrongCode
 	}

@@ -126,7 +126,11 @@ func (s *People) open(ctx context.Context, id string) (*Link, error) {
 
 // Use signs the person of an opened link in, and returns the session's secret.
 func (s *People) Use(ctx context.Context, l *Link) (string, error) {
-	return s.begin(ctx, l.Person, l.Proof(), l.spend())
+	var loan string
+	if l.Proof() == session.ByHandover { // the sender may be the link's real user
+		loan = l.Loan
+	}
+	return s.begin(ctx, l.Person, l.Proof(), loan, l.spend())
 }
 
 // Proof returns what the use of an opened link proves.
@@ -157,15 +161,17 @@ func changeOrGone(statement string, values ...any) func(*sql.Tx) error {
 	}
 }
 
-// begin begins a person's session if spend succeeds, and ends the person's links.
-func (s *People) begin(ctx context.Context, p *Person, proof session.Proof, spend func(*sql.Tx) error) (string, error) {
+// begin begins a person's session if spend succeeds, and ends the person's links. See [session.Sessions.BeginFor].
+func (s *People) begin(
+	ctx context.Context, p *Person, proof session.Proof, loan string, spend func(*sql.Tx) error,
+) (string, error) {
 	by := "link"
 	if proof == session.ByCode || proof == session.ByPasskey {
 		by = string(proof)
 	}
 	seen := changeOrGone(`update staff_people set seen = $2, seen_by = $3 where person = $1 and removed = 0`,
 		p.ID, work.Now(), by)
-	secret, err := s.Sessions.BeginFor(ctx, p.secret, proof, store.InOrder(seen, spend, endLinks(p.ID)))
+	secret, err := s.Sessions.BeginFor(ctx, p.secret, proof, loan, store.InOrder(seen, spend, endLinks(p.ID)))
 	if errors.Is(err, session.ErrNobody) {
 		return "", ErrGone
 	}

@@ -257,7 +257,7 @@ func (s *People) UsePasskey(ctx context.Context, sealed, answer string) (string,
 	}
 	spend := changeOrGone(`update staff_passkeys set content = $2, used = $3 where passkey = $1 and used < $3`,
 		passkey.ID, content, state.Expires.Add(-challengeTime).UnixMilli())
-	secret, err := s.begin(ctx, o.Person, session.ByPasskey, spend)
+	secret, err := s.begin(ctx, o.Person, session.ByPasskey, "", spend)
 	if errors.Is(err, ErrGone) {
 		err = errPasskey
 	}

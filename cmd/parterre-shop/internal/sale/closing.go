@@ -47,8 +47,9 @@ func (s *Sale) endOfPeriod(ctx context.Context, day time.Time) (days *books.Cale
 }
 
 // CloseBooks closes the books up to the end of a day in the shop's zone, for good. Only the date of day counts. What is
-// booked later for a closed day counts at the first open moment. Closing the same day again changes nothing.
-func (s *Sale) CloseBooks(day time.Time) error {
+// booked later for a closed day counts at the first open moment. Closing the same day again changes nothing. Further
+// writes are part of the same transaction.
+func (s *Sale) CloseBooks(day time.Time, also ...func(*sql.Tx) error) error {
 	ctx := context.Background()
 	days, until, err := s.endOfPeriod(ctx, day)
 	if err != nil {
@@ -68,6 +69,6 @@ func (s *Sale) CloseBooks(day time.Time) error {
 		if err != nil {
 			return err
 		}
-		return keep(tx)
+		return store.InOrder(keep, store.InOrder(also...))(tx)
 	})
 }

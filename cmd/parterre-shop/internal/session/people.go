@@ -23,16 +23,17 @@ func (s *Sessions) UserOf(ctx context.Context, key string) (*User, error) {
 }
 
 // BeginFor starts a session with a person's key, and returns its secret. spend uses up the person's proof, in the same
-// transaction.
+// transaction. With an admin's [User.Loan], the session ends with that admin's role; "" = it depends on nobody.
 func (s *Sessions) BeginFor(
-	ctx context.Context, key string, proof Proof, spend func(*sql.Tx) error,
+	ctx context.Context, key string, proof Proof, loan string, spend func(*sql.Tx) error,
 ) (string, error) {
 	user, err := s.UserOf(ctx, key)
 	if err != nil {
 		return "", err
 	}
 	secret := rand.Text()
-	return secret, s.insert(hashOf(secret), &signin.Token{ID: key}, spend, store.Statement(
+	c := &content{Token: signin.Token{ID: key}, Loans: splitLoan(loan)}
+	return secret, s.insert(hashOf(secret), c, spend, store.Statement(
 		`update staff_sessions set person = $2, is_first_run = $3, proof = $4 where session = $1`,
 		hashOf(secret), user.Me.Key, store.Bit(proof == BySetup), string(proof)))
 }

@@ -57,7 +57,8 @@ type User struct {
 	Credential string
 	Origin
 
-	session string // the hash of the secret
+	session string   // the hash of the secret
+	senders []string // the names of the keys behind Origin.loans
 }
 
 // Origin says how a session began. It is empty for a steward.
@@ -65,6 +66,14 @@ type Origin struct {
 	Since  time.Time // of the user's last proof; zero = it is unknown
 	Person string    // who signed in by link, code or passkey; "" = it was by API key or provider
 	Proof  Proof     // "" = an earlier version began the person's session
+
+	loans []string // of the admins through whose links the session was handed over
+}
+
+// content is the sealed part of a session.
+type content struct {
+	signin.Token
+	Loans []string `json:"loans,omitempty"`
 }
 
 // Proof is a way of signing in.
@@ -100,7 +109,7 @@ func (s *Sessions) Begin(ctx context.Context, token *signin.Token) (secret strin
 		return "", err
 	}
 	secret = rand.Text()
-	return secret, s.insert(hashOf(secret), token)
+	return secret, s.insert(hashOf(secret), &content{Token: *token})
 }
 
 // User returns the owner of a secret, with the current rights. It returns the user of a refused key, too.
@@ -122,12 +131,16 @@ func (s *Sessions) user(ctx context.Context, session string) (*User, error) {
 	if err != nil {
 		return nil, err
 	}
+	senders, err := s.senders(ctx, origin.loans)
+	if err != nil {
+		return nil, err
+	}
 	core := s.Cluster.As(token.ID)
 	me, err := s.identify(ctx, core)
 	if me == nil {
 		return nil, err
 	}
-	return &User{Me: me, Core: core, Credential: token.ID, Origin: origin, session: session}, err
+	return &User{Me: me, Core: core, Credential: token.ID, Origin: origin, session: session, senders: senders}, err
 }
 
 // End signs the owner of a secret out, and returns the session's token; nil = it had expired. A steward's token is
@@ -204,8 +217,11 @@ func (s *Sessions) read(ctx context.Context, session string) (token *signin.Toke
 	if err != nil {
 		return nil, origin, err
 	}
-	token, origin.Since = &signin.Token{}, time.UnixMilli(until).Add(-Lifetime)
-	err = json.Unmarshal([]byte(text), token)
+	var stored content
+	err = json.Unmarshal([]byte(text), &stored)
+	token = &stored.Token
+	origin.loans = stored.Loans
+	origin.Since = time.UnixMilli(until).Add(-Lifetime)
 	if !token.ExpiresAt.IsZero() && token.ProvedAt.Before(origin.Since) { // a provider may sign in without asking
 		origin.Since = token.ProvedAt
 	}
@@ -235,7 +251,7 @@ func (s *Sessions) renew(ctx context.Context, session string) (*signin.Token, er
 		return token, nil //nolint:nilerr // the cluster says whether it is still good
 	}
 	renewed.ProvedAt = token.ProvedAt
-	sealed, err := s.seal(session, renewed)
+	sealed, err := s.seal(session, &content{Token: *renewed})
 	if err != nil {
 		return nil, err
 	}
@@ -246,14 +262,14 @@ func (s *Sessions) renew(ctx context.Context, session string) (*signin.Token, er
 	return renewed, err
 }
 
-func (s *Sessions) seal(session string, token *signin.Token) ([]byte, error) {
-	text, err := json.Marshal(token)
+func (s *Sessions) seal(session string, c *content) ([]byte, error) {
+	text, err := json.Marshal(c)
 	return s.Store.Seal(string(text), "token", session), err
 }
 
 // insert writes a new session, together with further writes.
-func (s *Sessions) insert(session string, token *signin.Token, also ...func(*sql.Tx) error) error {
-	sealed, err := s.seal(session, token)
+func (s *Sessions) insert(session string, c *content, also ...func(*sql.Tx) error) error {
+	sealed, err := s.seal(session, c)
 	if err != nil {
 		return err
 	}

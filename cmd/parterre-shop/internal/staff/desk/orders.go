@@ -128,7 +128,7 @@ func PostalAddress(v *Visit, old *bank.Address) (*bank.Address, error) {
 func InvoiceError(err error) error {
 	switch {
 	case errors.Is(err, sale.ErrNoAccount):
-		return Invalid("Invoices need the house’s address and IBAN. An admin enters them under Settings, Bank account.")
+		return Invalid("Invoices need the house’s address and IBAN. They are entered under Settings, Bank account.")
 	case errors.Is(err, sale.ErrNoInvoice):
 		return Invalid("This order cannot get an invoice: its customer was erased, or it has no tickets left.")
 	}

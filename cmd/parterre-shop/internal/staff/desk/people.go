@@ -45,6 +45,9 @@ func (v *Visit) RoleName(role string) string {
 	return role
 }
 
+// HasAdmins reports whether anybody can be an admin here. With several organisers, nobody can.
+func (v *Visit) HasAdmins() bool { return v.Sessions.Events.IsAll() }
+
 // NameOf returns the name of the person who has or had a key. It returns the key's name if there is none to read.
 func (v *Visit) NameOf(key string) string {
 	if v.names == nil {

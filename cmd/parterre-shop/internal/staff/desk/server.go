@@ -152,7 +152,7 @@ func (v *Visit) NeedRole(role string) error {
 	if v.Has(role) {
 		return nil
 	}
-	if role == Manager && !v.Sessions.Events.IsAll() {
+	if role == Manager && !v.HasAdmins() {
 		return Refuse(http.StatusForbidden, "This needs both roles %s and %s, for all events of the shop.",
 			v.RoleName(BoxOffice), v.RoleName(Planner))
 	}

@@ -63,11 +63,9 @@ func closeBooks(v *desk.Visit) error {
 	if err := v.Payouts.Import(v.R.Context()); err != nil {
 		return providerFailed(v, err)
 	}
-	if err := v.Sale.CloseBooks(day); err != nil {
+	record := v.Change.Write(words.NewText("The books are closed up to %s.", named))
+	if err := v.Sale.CloseBooks(day, record); err != nil {
 		return closingError(err)
-	}
-	if err := v.Change.Save(words.NewText("The books are closed up to %s.", named)); err != nil {
-		return err
 	}
 	return v.Done(booksPath, "The books are closed up to %s.", named)
 }
