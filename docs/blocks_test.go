@@ -40,9 +40,10 @@ var (
 	// joint matches the line breaks and semicolons that begin no further command, and a group on one line.
 	joint = regexp.MustCompile(`(&&|\||\\) *\n\s*|; do\s+|[;\n]\s*done\b|\{ [^;\n]*[;&] \}`)
 	// breakInChain matches what lets a command run after a failure. In "a && b || c && d", c and d follow a failed a.
-	breakInChain  = regexp.MustCompile(`[\n;]|\|\|| &( |$)`)
-	closesShell   = regexp.MustCompile(`\bexit\b|\bset -\w*e|errexit`)
-	confirmedPlan = regexp.MustCompile(`\b(recover|retire)\b.* --yes\b`)
+	breakInChain       = regexp.MustCompile(`[\n;]|\|\|| &( |$)`)
+	closesShell        = regexp.MustCompile(`\bexit\b|\bset -\w*e|errexit`)
+	confirmedPlan      = regexp.MustCompile(`\b(recover|retire)\b.* --yes\b`)
+	longWaitForSuccess = regexp.MustCompile(`--for=condition=complete --timeout=\d+[mh]`)
 )
 
 // faultOfBlock returns why a block of commands is unsafe to paste into an interactive shell, or "".
@@ -60,6 +61,8 @@ func faultOfBlock(block string) string {
 		return "it can close the reader's shell"
 	case breakInChain.MatchString(joint.ReplaceAllString(code, " ")):
 		return "it goes on after a failure: join its commands with &&, and put a || or & into { }"
+	case longWaitForSuccess.MatchString(code):
+		return "it hangs if the job fails: first wait until the job has any condition"
 	case isChain && confirmedPlan.MatchString(later):
 		return "--yes must begin a block of its own, after the block that prints the plan"
 	}
@@ -100,7 +103,7 @@ func TestUnsafeBlocksAreNoticed(t *testing.T) {
 	for _, block := range []string{
 		"a\nb", "a; b", "a &&\nb\nc", "a # &&\nb", "a 'x &&'\nb", "a &&\nb || c &&\nd", "a &\nb", "set -e &&\na",
 		"{ a || exit 1; } &&\nb", "cat <<END\nx &&\nEND\nb", "for i in 1; do\na\nb\ndone", "{ a; b; }",
-		"restore &&\nshop recover \\\n --yes",
+		"restore &&\nshop recover \\\n --yes", "kubectl wait --for=condition=complete --timeout=1h job/a",
 	} {
 		if faultOfBlock(block) == "" {
 			t.Errorf("%q counts as safe", block)
