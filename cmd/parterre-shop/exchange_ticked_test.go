@@ -109,3 +109,48 @@ func TestAnExchangeTakesNoTicketThatWasNotChosen(t *testing.T) {
 	o.press("Exchange these tickets")
 	o.says("The earlier order")
 }
+
+func TestAnExchangeThatBeganInTimeIsPaidAfterTheOldPerformance(t *testing.T) {
+	s := open(t)
+	shoptest.OpenSeason(t, s.core)
+	h := &house{db: s.openBooks(t)}
+	anna := newBuyer(t).buy(s, "anna", "1")
+	link, order := anna.at.Path, "/staff/orders/"+anna.cartID()
+	o := s.signIn(t, order, s.key(t, "olga", "box_office"))
+	o.open(order + "/exchange/" + shoptest.Event)
+	query := o.at.Query()
+	query.Set("date", shoptest.Season[0])
+	o.open(o.at.Path + "?" + query.Encode())
+	o.enters("3")
+	cart := o.tillState("cart")
+	o.sendsLink("Why", "Wish", "Name", "Anna", "Email", "anna@buyer.test", "Keep the seats for", "a day")
+	h.becomes(t, 1, `select count(*) from purchases where purchase = $1 and step = 'pay' and busy = 0`, cart)
+
+	began := time.Now().Add(-15 * time.Hour)
+	succeeds(t, h.db.ExecTx(`update purchases set created = $2 where purchase = $1`, cart, began.UnixMilli()))
+	s.endPerformance(t)
+	o.open(order)
+	o.lacks("/exchange/")
+	o.open("/staff/orders/" + cart)
+	anna.get(o.resolve(o.link("/o/"))).pay("anna").sees(`class="ticket"`)
+	anna.get(link).sees("no longer has any valid tickets")
+}
+
+func TestAnEveningOfASubscriptionHasNoExchangeButton(t *testing.T) {
+	s := open(t)
+	shoptest.OpenSeason(t, s.core)
+	anna := newBuyer(t).get(s.shop + "/season/league/season")
+	anna.send("type:season", url.Values{"type:season": {"2"}}).pay("anna")
+	season := "/staff/orders/" + anna.cartID()
+	single := "/staff/orders/" + newBuyer(t).buy(s, "ben", "1").cartID()
+	o := s.signIn(t, season, s.key(t, "olga", "box_office"))
+	for page, want := range map[string]bool{
+		season: false, season + "/seats/" + shoptest.Season[1]: false,
+		single: true, single + "/seats/" + shoptest.Event: true,
+	} {
+		o.open(page)
+		if got := strings.Contains(o.page, "/exchange/"); got != want {
+			t.Errorf("%s links to the exchange: %v", page, got)
+		}
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -98,13 +99,23 @@ func (s *Sale) PlanExchange(ctx context.Context, old *Purchase, tickets []string
 	return x, nil
 }
 
+// FirstLineFor returns the first line with places for an event, or nil.
+func (p *Purchase) FirstLineFor(event string) *Line {
+	for _, l := range p.Lines {
+		if slices.Contains(l.Events(), event) {
+			return l
+		}
+	}
+	return nil
+}
+
 // PlanExchangeOfDate works like [Sale.PlanExchange], for the tickets that a purchase has for an event.
 func (s *Sale) PlanExchangeOfDate(ctx context.Context, old *Purchase, event string) (*Exchange, error) {
-	at := slices.IndexFunc(old.Lines, func(l *Line) bool { return slices.Contains(l.Events(), event) })
-	if at < 0 {
+	line := old.FirstLineFor(event)
+	if line == nil {
 		return nil, ErrTicketsChanged
 	}
-	x, err := s.PlanExchangeAt(ctx, old, old.Lines[at].ID)
+	x, err := s.PlanExchangeAt(ctx, old, line.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -116,6 +127,12 @@ func (s *Sale) PlanExchangeOfDate(ctx context.Context, old *Purchase, event stri
 
 // PlanExchangeAt works like [Sale.PlanExchange], for the tickets of a key. An empty key names the first date.
 func (s *Sale) PlanExchangeAt(ctx context.Context, old *Purchase, key string) (*Exchange, error) {
+	return s.PlanExchangeSince(ctx, old, key, 0)
+}
+
+// PlanExchangeSince works like [Sale.PlanExchangeAt], for an exchange that began at some moment; 0 = now. A performance
+// that has ended since then needs no ticks.
+func (s *Sale) PlanExchangeSince(ctx context.Context, old *Purchase, key string, beganMillis int64) (*Exchange, error) {
 	x := exchangeAt(old, key)
 	if x.line == nil || x.line.IsExtra || x.line.IsSeason() && len(x.numbers) > 0 || old.isSettledByHand {
 		return nil, ErrNoExchange
@@ -138,7 +155,7 @@ func (s *Sale) PlanExchangeAt(ctx context.Context, old *Purchase, key string) (*
 		return nil, cmp.Or(err, ErrNoExchange)
 	}
 	if !x.isTicked {
-		if isOver, err := s.isAnyOver(ctx, x.Tickets); isOver || err != nil {
+		if isOver, err := s.isAnyOver(ctx, x.Tickets, cmp.Or(beganMillis, work.Now())); isOver || err != nil {
 			return nil, cmp.Or(err, ErrOverNotTicked)
 		}
 	}
@@ -180,7 +197,7 @@ func (s *Sale) ExchangeOf(ctx context.Context, p *Purchase) (x *Exchange, _ erro
 	}
 	old, err := s.Find(ctx, p.Request.Instead)
 	if err == nil {
-		x, err = s.PlanExchangeAt(ctx, old, p.Request.Exchanged)
+		x, err = s.PlanExchangeSince(ctx, old, p.Request.Exchanged, p.Created)
 	}
 	if errors.Is(err, ErrNoExchange) {
 		err = nil

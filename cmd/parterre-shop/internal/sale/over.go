@@ -105,8 +105,8 @@ func (s *Sale) RefreshLink(ctx context.Context, p *Purchase) (*Purchase, error) 
 	return s.Find(ctx, p.ID)
 }
 
-// isAnyOver reports whether the performance of any of some tickets is over.
-func (s *Sale) isAnyOver(ctx context.Context, tickets []Ticket) (bool, error) {
+// isAnyOver reports whether the performance of any of some tickets was over at a moment.
+func (s *Sale) isAnyOver(ctx context.Context, tickets []Ticket, atMillis int64) (bool, error) {
 	if s.ReadEvent == nil {
 		return false, nil
 	}
@@ -121,7 +121,7 @@ func (s *Sale) isAnyOver(ctx context.Context, tickets []Ticket) (bool, error) {
 		if err != nil {
 			return false, err
 		}
-		if event.StartsAt != nil && event.LastAdmission().UnixMilli() <= work.Now() {
+		if event.StartsAt != nil && event.LastAdmission().UnixMilli() <= atMillis {
 			return true, nil
 		}
 	}

@@ -144,7 +144,7 @@ func (v *visit) showChoice(page *eventPage, title string, allotments ...string) 
 	v.setCookie(cookies.Purchase.At(v.r.URL.Path), next.names)
 	page.Name, page.Carts, page.Chart = next.name, next.carts, page.NamedIn(v.Lang)
 	page.Instead = v.r.FormValue("instead")
-	if page.Exchange, _, err = v.readExchange(page.Instead); err != nil {
+	if page.Exchange, _, err = v.readExchange(page.Instead, 0); err != nil {
 		return err
 	}
 	if err := v.nameSeatsInCart(page, next.id); err != nil {

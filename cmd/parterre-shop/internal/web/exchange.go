@@ -86,13 +86,13 @@ type exchange struct {
 }
 
 // readExchange reads the exchange that a value of the field instead names; nil = nothing goes back. old is nil if there
-// is no such order.
-func (v *visit) readExchange(instead string) (x *exchange, old *orderPage, err error) {
+// is no such order. beganMillis is 0 for an exchange that has no cart yet.
+func (v *visit) readExchange(instead string, beganMillis int64) (x *exchange, old *orderPage, err error) {
 	if old, err = v.orderAt(instead); old == nil {
 		return nil, nil, err
 	}
 	_, key, _ := strings.Cut(instead, ",")
-	plan, err := v.Sale.PlanExchangeAt(v.r.Context(), old.Purchase, key)
+	plan, err := v.Sale.PlanExchangeSince(v.r.Context(), old.Purchase, key, beganMillis)
 	if errors.Is(err, sale.ErrNoExchange) {
 		return nil, old, nil
 	} else if err != nil {
@@ -114,7 +114,7 @@ func (v *visit) exchangeIn(p *sale.Purchase) (*exchange, error) {
 	if err != nil {
 		return nil, err
 	}
-	x, _, err := v.readExchange(v.Tickets.PathOf(old) + "," + p.Request.Exchanged)
+	x, _, err := v.readExchange(v.Tickets.PathOf(old)+","+p.Request.Exchanged, p.Created)
 	if x == nil {
 		return nil, err
 	}
@@ -178,7 +178,7 @@ func (v *visit) replace(p *sale.Purchase) (x *exchange, note string, err error) 
 	if instead == "" {
 		return nil, "", nil
 	}
-	x, old, err := v.readExchange(instead)
+	x, old, err := v.readExchange(instead, 0)
 	switch {
 	case old == nil || old.SoldAt == 0:
 		return nil, "", cmp.Or(err, errNotFound)

@@ -58,7 +58,7 @@ func (v *visit) showHome(programme *catalog.Programme) error {
 	}
 	page := &homePage{Query: strings.TrimSpace(v.r.FormValue("q")), Month: v.r.FormValue("month")}
 	page.Instead = v.r.FormValue("instead")
-	if page.Exchange, _, err = v.readExchange(page.Instead); err != nil {
+	if page.Exchange, _, err = v.readExchange(page.Instead, 0); err != nil {
 		return err
 	}
 	shows := slices.DeleteFunc(slices.Clone(programme.Shows), func(s *catalog.Production) bool {

@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
@@ -49,13 +50,14 @@ type orderPage struct {
 	Buyer                 sale.Person
 	NewID                 string           // of the new owner's purchase, if tickets are passed on
 	Halls                 []*catalog.Event // in which the buyer has seats
+	MayExchange           map[string]bool  // by the keys of Halls
 	History               []sale.Action
 	Progress, MailTrouble string
 	Account               *orderMoney
 }
 
 func showOrder(v *desk.Visit, o *ticket.Order) (err error) {
-	p := &orderPage{Order: o, NewID: rand.Text(), Progress: progressOf(v, o)}
+	p := &orderPage{Order: o, NewID: rand.Text(), Progress: progressOf(v, o), MayExchange: map[string]bool{}}
 	if p.Buyer, err = v.Sale.Buyer(v.R.Context(), o.ID); err != nil {
 		return err
 	}
@@ -63,6 +65,7 @@ func showOrder(v *desk.Visit, o *ticket.Order) (err error) {
 		t := &o.Tickets[i]
 		if t.Kind == "seat" && !slices.ContainsFunc(p.Halls, func(e *catalog.Event) bool { return e.Key() == t.Event }) {
 			p.Halls = append(p.Halls, t.Of)
+			p.MayExchange[t.Event] = mayExchangeDate(o, t.Of)
 		}
 	}
 	if p.History, err = historyOf(v, o); err != nil {
@@ -77,6 +80,16 @@ func showOrder(v *desk.Visit, o *ticket.Order) (err error) {
 	v.FormVersion = desk.Digest(p.Buyer.Mail) // for sendAgain
 	warnOfOrder(v, o, p.Buyer.Name)
 	return v.ShowTitled("order", o.Title(), p)
+}
+
+// mayExchangeDate reports whether to offer the exchange of an order's tickets for an event without ticks. It is refused
+// for a performance that is over, and for a part of a subscription.
+func mayExchangeDate(o *ticket.Order, e *catalog.Event) bool {
+	if e.StartsAt != nil && !time.Now().Before(e.LastAdmission()) {
+		return false
+	}
+	line := o.FirstLineFor(e.Key())
+	return line != nil && !line.IsSeason()
 }
 
 // readPerson reads the person that a form names. The mail address is optional.

@@ -21,6 +21,9 @@ type seatsPage struct {
 	Seats []numberedTicket
 }
 
+// MayExchange reports whether the page links to the exchange.
+func (p *seatsPage) MayExchange() bool { return mayExchangeDate(p.Order, p.Event) }
+
 type numberedTicket struct {
 	ticket.Ticket
 	Number int

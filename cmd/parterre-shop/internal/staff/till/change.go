@@ -216,7 +216,7 @@ func (v *visit) rechoose(old []*sale.Line, l *sale.Line) error {
 	l.ID = desk.Digest(v.Field("id"), versionOf(v.cart), l)
 	isNew := v.cart.Step == ""
 	if isNew && v.Field("instead") != "" {
-		x, err := readExchange(v.Visit, v.Field("instead"), v.Field("exchanged"))
+		x, err := readExchange(v.Visit, v.Field("instead"), v.Field("exchanged"), 0)
 		if err != nil {
 			return err
 		}

@@ -15,12 +15,12 @@ type exchange struct {
 // Given returns the tickets that the customer gives back.
 func (x *exchange) Given() []ticket.Ticket { return ticket.Only(x.Old.Tickets, x.Names()) }
 
-func readExchange(v *desk.Visit, order, key string) (*exchange, error) {
+func readExchange(v *desk.Visit, order, key string, beganMillis int64) (*exchange, error) {
 	old, err := desk.ReadOrder(v, order)
 	if err != nil {
 		return nil, err
 	}
-	x, err := v.Sale.PlanExchangeAt(v.R.Context(), old.Purchase, key)
+	x, err := v.Sale.PlanExchangeSince(v.R.Context(), old.Purchase, key, beganMillis)
 	return &exchange{x, old}, desk.ExchangeError(old, err)
 }
 
@@ -44,7 +44,7 @@ func planExchange(v *desk.Visit, order, event string) (key string, err error) {
 
 // joinExchange brings the exchange that the form names into a cart that has begun without it.
 func (v *visit) joinExchange() error {
-	x, err := readExchange(v.Visit, v.Field("instead"), v.Field("exchanged"))
+	x, err := readExchange(v.Visit, v.Field("instead"), v.Field("exchanged"), 0)
 	if err != nil {
 		return err
 	}
@@ -54,7 +54,9 @@ func (v *visit) joinExchange() error {
 // readExchange reads the cart's exchange, or else the one that the address brings along.
 func (s *screen) readExchange(v *desk.Visit) (err error) {
 	b := s.Cart
+	var beganMillis int64
 	if r := &b.Request; r.Instead != "" {
+		beganMillis = b.Created
 		s.State.Set("instead", r.Instead)
 		s.State.Set("exchanged", r.Exchanged)
 	}
@@ -62,7 +64,8 @@ func (s *screen) readExchange(v *desk.Visit) (err error) {
 		return nil
 	}
 	b.IsJoining = b.Step != "" && b.Request.Instead == ""
-	if b.Instead, err = readExchange(v, s.State.Get("instead"), s.State.Get("exchanged")); b.Instead == nil {
+	b.Instead, err = readExchange(v, s.State.Get("instead"), s.State.Get("exchanged"), beganMillis)
+	if b.Instead == nil {
 		return err
 	}
 	if err != nil { // the tickets have ended meanwhile, and the cart can still be cleared
