@@ -40,7 +40,8 @@ func lossRefusal(losses []sale.Loss) error {
 	}
 	slices.Sort(events)
 	advice := "Check --endpoints and --database, and that the cluster's restore has succeeded.\n" +
-		"If these events were made or changed after the cluster's backup, repeat that first."
+		"If these events were made or changed after the cluster's backup, repeat that first.\n" +
+		"If others have bought the places, move or cancel their orders first."
 	if slices.ContainsFunc(losses, sale.Loss.IsRevived) {
 		advice = "An earlier recovery gave tickets up that the cluster has again. Start no shop.\n" +
 			"Restore the database's backup from before that recovery, and run this command again."

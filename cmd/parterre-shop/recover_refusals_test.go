@@ -248,3 +248,31 @@ func TestRecoverRefusesAWrongKeyAccountOrDatabase(t *testing.T) {
 	}
 	s.recovers("--yes --without-backup", "Purchases to restore from the cluster: 1", "Done")
 }
+
+func TestRecoverNoticesAMissingEventWithoutTheFeedsPositions(t *testing.T) {
+	s := stopAfterASale(t)
+	s.createAnew(s.useEmptyNode(), shoptest.Parking, "A", func(*client.Settings) {})
+	succeeds(t, s.db.ExecTx(`delete from positions where partition_number >= 0`))
+	for _, flags := range []string{"", confirmRecovery} {
+		s.refuses(flags, shoptest.Event+" is missing in the cluster. Tickets at stake: 2")
+	}
+	s.recovers(confirmRecovery+giveUpOpening, "customers have lost: 2")
+	s.recovers("", nothingToRecover)
+}
+
+func TestRecoverRefusesToVoidTicketsThatAWrongNodeHadNoRoomFor(t *testing.T) {
+	s := stopAfterASale(t)
+	secret := s.secret
+	seats, err := s.db.Texts(t.Context(), `select place from tickets where event = $1`, shoptest.Event)
+	succeeds(t, err)
+	wrong := s.useEmptyNode()
+	s.createAnew(wrong, shoptest.Event, "A", func(*client.Settings) {})
+	_, err = wrong.Sell(t.Context(), shoptest.Event, client.SaleRequest{Selection: client.Selection{Seats: seats[:1]}})
+	succeeds(t, err)
+	s.recovers(confirmRecovery+giveUpOpening, "issued again: 1", "customers have lost: 1")
+
+	s.endpoint, s.secret = s.node, secret
+	s.refuses(confirmRecovery, "lists as lost. Tickets at stake: 1")
+	s.recovers(confirmRecovery+giveUpOpening, "issued again: 1")
+	s.recovers("", nothingToRecover)
+}

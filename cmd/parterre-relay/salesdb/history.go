@@ -71,6 +71,42 @@ func (c *Copier) previewPartition(ctx context.Context, partition int, end int64)
 	}
 }
 
+// EventsInFeed reads all changes that the cluster keeps, and returns the keys of their events. If the feed is complete,
+// the cluster has never had another event.
+func (c *Copier) EventsInFeed(ctx context.Context) (events map[string]bool, isComplete bool, _ error) {
+	partitions, err := c.countPartitions(ctx)
+	if client.CodeOf(err) == client.CodeChangesGone { // no node keeps changes
+		return nil, false, nil
+	}
+	if err != nil {
+		return nil, false, err
+	}
+	ends, err := c.ends(ctx, partitions)
+	if err != nil {
+		return nil, false, err
+	}
+	events, isComplete = map[string]bool{}, true
+	for partition := range partitions {
+		end, hasEnd := ends[partition]
+		for position := "0"; !hasEnd || logIndex(position) < logIndex(end); {
+			page, first, err := c.page(ctx, partition, client.After{Position: position})
+			if client.CodeOf(err) == client.CodeChangesGone {
+				page, isComplete = &client.ChangePage{Next: cmp.Or(first, position)}, false
+			} else if err != nil {
+				return nil, false, err
+			}
+			for i := range page.Changes {
+				events[page.Changes[i].Event] = true
+			}
+			if page.Next == position {
+				break
+			}
+			position = page.Next
+		}
+	}
+	return events, isComplete, nil
+}
+
 func (c *Copier) previewLists(ctx context.Context, partition int) error {
 	events, err := c.events(ctx, partition)
 	for i := 0; i < len(events) && err == nil; i++ {

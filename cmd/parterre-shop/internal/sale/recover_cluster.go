@@ -27,8 +27,11 @@ type copied struct {
 	steps, inCluster int
 }
 
+// isValid reports whether the ticket is valid in the copy.
+func (t *copied) isValid() bool { return t.steps%2 == 1 }
+
 // isLost reports whether only the copy knows that the ticket is valid.
-func (t *copied) isLost() bool { return t.steps > t.inCluster && t.steps%2 == 1 }
+func (t *copied) isLost() bool { return t.steps > t.inCluster && t.isValid() }
 
 // hasEnded reports whether only the copy knows that the ticket has ended.
 func (t *copied) hasEnded() bool {
@@ -37,12 +40,13 @@ func (t *copied) hasEnded() bool {
 
 // comparison has an event as the cluster and the copy know it.
 type comparison struct {
-	event  string
-	orders orderSet
-	taken  map[string]string    // the references that keep seats and tables
-	resold map[string]string    // the orders that a recovery has sold, by the lost orders
-	ahead  map[string][]*copied // all tickets of the references for which the copy knows more
-	behind []*client.Order      // of which the cluster knows more
+	event    string
+	orders   orderSet
+	taken    map[string]string    // the references that keep seats and tables
+	standing map[string]int64     // the places that stay sold in each area
+	resold   map[string]string    // the orders that a recovery has sold, by the lost orders
+	ahead    map[string][]*copied // all tickets of the references for which the copy knows more
+	behind   []*client.Order      // of which the cluster knows more
 
 	sharesTickets bool // the cluster has a ticket of the copy, so it is the same event
 }
@@ -65,13 +69,21 @@ func (c *comparison) isTaken(t *copied, reference string) bool {
 	return isSold && by != reference
 }
 
-// findTaken notes who has bought each seat and table, without the tickets that the repair will void.
+// findTaken notes who has bought each seat and table, and how full each area is. It leaves out the tickets that the
+// repair will void.
 func (c *comparison) findTaken(byName map[string]*copied) {
-	c.taken = map[string]string{}
+	c.taken, c.standing = map[string]string{}, map[string]int64{}
 	for _, o := range c.orders {
 		for _, place := range o.Places {
-			if t := byName[place.Ticket]; place.Area == "" && (t == nil || !t.hasEnded() || t.isOthers) {
+			t := byName[place.Ticket]
+			isLostHere := func(own *copied) bool { return own.isLost() && !own.isOthers && own.Area == place.Area }
+			switch {
+			case t != nil && t.hasEnded() && !t.isOthers:
+			case place.Area == "":
 				c.taken[place.Seat+place.Table] = o.Reference
+			case t == nil && slices.ContainsFunc(c.ahead[o.Reference], isLostHere): // an interrupted repair has sold it
+			default:
+				c.standing[place.Area]++
 			}
 		}
 	}
@@ -156,6 +168,7 @@ func (r *Recovery) countTickets(ctx context.Context) error {
 	}
 	return r.eachComparison(ctx, func(c *comparison) error {
 		var lost []*copied
+		taken := Loss{Event: c.event, Why: lossTaken}
 		for reference, tickets := range c.ahead {
 			for _, t := range tickets {
 				switch {
@@ -165,10 +178,14 @@ func (r *Recovery) countTickets(ctx context.Context) error {
 					r.EndedTickets++
 				case t.isLost() && c.isTaken(t, reference):
 					r.TakenSeats = append(r.TakenSeats, c.event+" "+t.Seat+t.Table)
+					taken.Tickets++
 				case t.isLost():
 					lost = append(lost, t)
 				}
 			}
+		}
+		if taken.Tickets > 0 {
+			r.Losses = append(r.Losses, taken)
 		}
 		if len(lost) == 0 || r.events[c.event] == nil {
 			return nil

@@ -68,34 +68,85 @@ func (s *Sale) checkMissing(ctx context.Context, event string) error {
 	return cmp.Or(err, errors.New("a node does not list all events yet: wait until all nodes are ready"))
 }
 
-// preview shows inspect all that is not copied yet. It returns salesdb.ErrOtherHistory also for a cluster without any
-// event while the shop has tickets for a coming one: the change feed cannot tell that if it is off, or was never copied.
-func (s *Sale) preview(ctx context.Context, inspect func(context.Context, []client.Metadata) error) error {
-	if err := s.copier(inspect).Preview(ctx); err != nil {
-		return err
+// preview shows inspect all that is not copied yet. The feed's positions do not reveal every other cluster, so it also
+// looks for missing events that the feed does not know as deleted. It returns salesdb.ErrOtherHistory if the cluster
+// never had such an event, or is empty while the event is to come. Otherwise it returns their keys: the feed may have
+// dropped their deletion.
+func (s *Sale) preview(
+	ctx context.Context, inspect func(context.Context, []client.Metadata) error,
+) (unexplained []string, _ error) {
+	copier := s.copier(inspect)
+	if err := copier.Preview(ctx); err != nil {
+		return nil, err
 	}
-	for _, err := range s.Core.AllEvents(ctx) {
-		return err // the cluster has an event, or cannot tell
+	missing, isClusterEmpty, err := s.missingEvents(ctx)
+	if err != nil || len(missing) == 0 {
+		return nil, err
 	}
+	inFeed, isFeedComplete, err := copier.EventsInFeed(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range missing {
+		if inFeed[e.key] { // this cluster had the event, so it has deleted it
+			continue
+		}
+		if err := s.checkMissing(ctx, e.key); err != nil {
+			return nil, err
+		}
+		if isFeedComplete || isClusterEmpty && !e.isOverFor(0) {
+			return nil, salesdb.ErrOtherHistory
+		}
+		unexplained = append(unexplained, e.key)
+	}
+	return unexplained, nil
+}
+
+// missingEvents returns the events with valid tickets that the cluster does not list, although the shop's key may see
+// them and they cannot have been retired.
+func (s *Sale) missingEvents(ctx context.Context) (missing []*copiedEvent, isClusterEmpty bool, _ error) {
 	copied, err := s.copiedEvents(ctx)
+	if err != nil {
+		return nil, false, err
+	}
+	isListed := map[string]bool{}
+	for e, err := range s.Core.AllEvents(ctx) {
+		if err != nil {
+			return nil, false, err
+		}
+		isListed[e.Event] = true
+	}
+	_, visible, err := s.ownKey(ctx)
+	if err != nil {
+		return nil, false, err
+	}
 	for _, e := range copied {
-		if e.tickets > 0 && !e.isOverFor(0) {
-			return cmp.Or(s.checkMissing(ctx, e.key), salesdb.ErrOtherHistory)
+		if !isListed[e.key] && visible.Has(e.key) && e.tickets > 0 && !e.isOverFor(retirableAfter) {
+			missing = append(missing, e)
 		}
 	}
-	return err
+	return missing, len(isListed) == 0, nil
+}
+
+// ownKey returns the name of the shop's key, and the events that it sees.
+func (s *Sale) ownKey(ctx context.Context) (name string, visible scope.Names, _ error) {
+	me, err := s.Core.Me(ctx)
+	if client.CodeOf(err) == client.CodeKeyRequired { // the cluster needs no key
+		return "", nil, nil
+	}
+	if err != nil {
+		return "", nil, err
+	}
+	return me.Key, scope.Names(me.Events), nil
 }
 
 // checkKey returns an error if the shop's key cannot see events with valid tickets, which would look lost.
 func (r *Recovery) checkKey(ctx context.Context) error {
-	me, err := r.sale.Core.Me(ctx)
-	if client.CodeOf(err) == client.CodeKeyRequired { // the cluster needs no key
-		return nil
-	}
+	name, visible, err := r.sale.ownKey(ctx)
 	if err != nil {
 		return err
 	}
-	r.visible = scope.Names(me.Events)
+	r.visible = visible
 	var hidden []string
 	for _, e := range r.copied {
 		if !r.visible.Has(e.key) && e.tickets > 0 && !e.isOverFor(retirableAfter) {
@@ -111,7 +162,7 @@ func (r *Recovery) checkKey(ctx context.Context) error {
 	}
 	if len(hidden) > 0 {
 		return fmt.Errorf("the key %s cannot see the events %q, which have tickets. Nothing was changed: "+
-			"use a key that sees all events of this shop", me.Key, hidden)
+			"use a key that sees all events of this shop", name, hidden)
 	}
 	return nil
 }

@@ -22,7 +22,8 @@ const (
 	lossCancelled = "is cancelled in the cluster"
 	lossCurrency  = "has another currency in the cluster"
 	lossDate      = "has another date in the cluster, and none of its orders"
-	lossPlaces    = "lacks sold places in the cluster's seating plan"
+	lossPlaces    = "lacks sold places in the cluster's seating plan, or others have bought them"
+	lossTaken     = "has seats of lost tickets that others have bought since"
 	lossRevived   = "has valid tickets in the cluster that the shop lists as lost"
 )
 
@@ -73,14 +74,14 @@ func (r *Recovery) lossIn(ctx context.Context, c *comparison, lost []*copied) (l
 		loss.Why = lossDate
 	default:
 		loss.Why = lossPlaces
-		loss.Tickets, err = r.countPlaceless(ctx, c.event, lost)
+		loss.Tickets, err = r.countPlaceless(ctx, c, lost)
 	}
 	return loss, err
 }
 
-// countPlaceless counts the tickets for which an event's chart has no seat or table, or too small an area.
-func (r *Recovery) countPlaceless(ctx context.Context, event string, lost []*copied) (count int, _ error) {
-	hall, err := r.sale.Core.SeatMap(ctx, event, client.Strong())
+// countPlaceless counts the tickets for which an event's chart has no seat or table, or no room in their area.
+func (r *Recovery) countPlaceless(ctx context.Context, c *comparison, lost []*copied) (count int, _ error) {
+	hall, err := r.sale.Core.SeatMap(ctx, c.event, client.Strong())
 	if err != nil {
 		return 0, err
 	}
@@ -89,7 +90,7 @@ func (r *Recovery) countPlaceless(ctx context.Context, event string, lost []*cop
 		room[table.Table] = 1
 	}
 	for _, area := range hall.Areas {
-		room[area.Area] = area.Capacity
+		room[area.Area] = area.Capacity - c.standing[area.Area]
 	}
 	for _, t := range lost {
 		if t.Seat == "" {
@@ -99,7 +100,7 @@ func (r *Recovery) countPlaceless(ctx context.Context, event string, lost []*cop
 			}
 			continue
 		}
-		_, err := r.sale.Core.Seat(ctx, event, t.Seat)
+		_, err := r.sale.Core.Seat(ctx, c.event, t.Seat)
 		if client.CodeOf(err) == client.CodeUnknownSeat {
 			count++
 		} else if err != nil {
@@ -110,8 +111,8 @@ func (r *Recovery) countPlaceless(ctx context.Context, event string, lost []*cop
 }
 
 // findRevived finds the valid orders of the cluster that their purchases list as lost. A second restore may bring
-// single orders back that were sold again since, and repairCluster voids those. In any other case an earlier recovery
-// ran against the wrong cluster.
+// orders back that were sold again since, and repairCluster voids those. But if a purchase would end with fewer tickets,
+// an earlier recovery may have run against the wrong cluster.
 func (r *Recovery) findRevived(ctx context.Context) error {
 	lostIn := map[string][]Part{}
 	for scan := range r.sale.Store.Rows(ctx, `select lost from purchases where lost != ''`) {
@@ -124,28 +125,53 @@ func (r *Recovery) findRevived(ctx context.Context) error {
 		}
 	}
 	for _, event := range slices.Sorted(maps.Keys(lostIn)) {
-		hasTickets := slices.ContainsFunc(r.copied, func(e *copiedEvent) bool { return e.key == event && e.tickets > 0 })
-		if r.IsClusterOlder && hasTickets {
-			continue
-		}
 		orders, err := r.list(ctx, event)
 		if err != nil {
 			return err
 		}
-		loss := Loss{Event: event, Why: lossRevived}
+		surplus, err := r.countSurplus(ctx, event, orders)
+		if err != nil {
+			return err
+		}
+		revived := map[string]int{} // tickets, by purchase
 		for _, part := range lostIn[event] {
 			for _, o := range orders.family(part) {
-				if len(o.Places) > 0 && r.revived[Part{event, o.Order}] == nil {
+				if len(o.Places) > 0 && surplus[o.Reference] > 0 && r.revived[Part{event, o.Order}] == nil {
 					r.revived[Part{event, o.Order}] = o
-					loss.Tickets += len(o.Places)
+					revived[o.Reference] += len(o.Places)
 				}
 			}
+		}
+		loss := Loss{Event: event, Why: lossRevived}
+		for purchase, tickets := range revived {
+			loss.Tickets += min(tickets, surplus[purchase])
 		}
 		if loss.Tickets > 0 {
 			r.Losses = append(r.Losses, loss)
 		}
 	}
 	return nil
+}
+
+// countSurplus counts the valid tickets of each purchase in an event's orders, less the tickets that repairCluster
+// keeps or issues for that purchase.
+func (r *Recovery) countSurplus(ctx context.Context, event string, orders orderSet) (map[string]int, error) {
+	surplus := map[string]int{}
+	for _, o := range orders {
+		surplus[o.Reference] += len(o.Places)
+	}
+	if !r.IsClusterOlder {
+		return surplus, nil
+	}
+	inCopy, err := r.readCopy(ctx, event, map[string]*copied{})
+	for purchase, tickets := range inCopy {
+		for _, t := range tickets {
+			if t.isValid() {
+				surplus[purchase]--
+			}
+		}
+	}
+	return surplus, err
 }
 
 // voidRevived cancels the orders that findRevived has found in the events that were given up.

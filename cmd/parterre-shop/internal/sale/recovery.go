@@ -33,7 +33,11 @@ func (s *Sale) CheckHistory(ctx context.Context) error {
 	if since > 0 {
 		return ErrRecovering
 	}
-	err := s.preview(ctx, s.Inspect)
+	missing, err := s.preview(ctx, s.Inspect)
+	if len(missing) > 0 {
+		s.Log.Warn("the cluster lacks events with valid tickets; unless they were deleted, run `parterre-shop recover`",
+			"events", missing)
+	}
 	if errors.Is(err, salesdb.ErrOtherHistory) {
 		return ErrOlderCluster
 	}
@@ -95,8 +99,9 @@ func (s *Sale) PlanRecovery(ctx context.Context) (*Recovery, error) {
 		sale: s, began: work.Now(), events: map[string]*client.Event{}, records: map[string]*record{},
 		ordersOf: map[string]orderSet{}, revived: orderSet{},
 	}
-	err := s.preview(ctx, r.noteRecords) // the feed also has the records of events that were deleted since
-	if r.IsClusterOlder = errors.Is(err, salesdb.ErrOtherHistory); err != nil && !r.IsClusterOlder {
+	missing, err := s.preview(ctx, r.noteRecords) // the feed also has the records of events that were deleted since
+	r.IsClusterOlder = errors.Is(err, salesdb.ErrOtherHistory) || len(missing) > 0
+	if err != nil && !r.IsClusterOlder {
 		return nil, err
 	}
 	err = s.Store.QueryRowContext(ctx, `select recovering, (select coalesce(max(created), 0) from purchases) from shop`).

@@ -61,6 +61,7 @@ func TestASecondRestoreIsNoticedAndLeavesOneTicket(t *testing.T) {
 	}
 	d.saved = late
 	d.restoreCluster()
+	d.plans(1, 0)
 	d.recover(sale.ErrOlderCluster)
 	if d.has(c, 1, 5000, 0, ""); d.isValid(first) || !d.isValid(c.ticketAt(5000)) {
 		t.Error("the wrong ticket is valid")
@@ -219,6 +220,7 @@ func TestASeatThatAnotherSellerHasAgainCostsOnlyThatSeat(t *testing.T) {
 	if plan, err := d.s.PlanRecovery(ctx); err != nil || len(plan.TakenSeats) != 1 || plan.Others != 1 {
 		t.Fatalf("%+v, %v", plan, err)
 	}
+	d.plans(2, 1)
 	d.recover(sale.ErrOlderCluster)
 	d.has(c, 2, 15000, 0, "restored 15000")
 }
