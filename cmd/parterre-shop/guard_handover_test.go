@@ -12,7 +12,7 @@ import (
 )
 
 func openTeamWithoutMail(t *testing.T) *team {
-	s := openBare(t, shoptest.StartNode(t), func(c *config) { c.url = strings.Replace(c.url, "127.0.0.1", "localhost", 1) })
+	s := openBare(t, shoptest.StartNode(t), allowPasskeys)
 	s.shop = s.url
 	return teamOf(t, s.street)
 }

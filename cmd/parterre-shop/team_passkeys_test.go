@@ -4,7 +4,6 @@ import (
 	"crypto/ed25519"
 	"crypto/sha256"
 	"encoding/base64"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptrace"
@@ -37,14 +36,7 @@ func (m *team) newPasskey(b *plainBrowser) url.Values {
 
 // passkeyWith works like newPasskey for a given key, which is also the credential's id.
 func (m *team) passkeyWith(b *plainBrowser, public ed25519.PublicKey) url.Values {
-	var asked struct {
-		State   string
-		Options struct{ Challenge string }
-	}
-	answer, err := b.http.Get(m.shop + passkeysPath + "/challenge")
-	succeeds(m.t, err)
-	defer answer.Body.Close()
-	succeeds(m.t, json.NewDecoder(answer.Body).Decode(&asked))
+	asked := readChallenge(b, passkeysPath+"/challenge")
 	key, err := webauthncbor.Marshal(map[int]any{1: 1, 3: -8, -1: 6, -2: public}) // Ed25519 in COSE
 	succeeds(m.t, err)
 	host, flags, counterAndModel, id := sha256.Sum256([]byte("localhost")), []byte{0x45}, make([]byte, 20), []byte(public)
