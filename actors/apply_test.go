@@ -9,6 +9,7 @@ import (
 
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 func TestCommandsOfOneEventAreDecidedInTheirOrder(t *testing.T) {
@@ -203,7 +204,7 @@ func TestAnEntryMayTouchManyEvents(t *testing.T) {
 			t.Fatalf("event %s has %d holds, want 5", e, c.Holds)
 		}
 	}
-	eventually(t, "stats show every hold", func() bool { return r.Stats().Counts.Holds == 1000 })
+	poll.For(t, "stats show every hold", func() bool { return r.Stats().Counts.Holds == 1000 })
 }
 
 // The mailbox delivers a message that has a GetMessages method, and also each message inside it. So none of the actors'

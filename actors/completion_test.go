@@ -1,6 +1,10 @@
 package actors
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/parterre/parterre/internal/poll"
+)
 
 // One actor fails while another is still working. When the second is done, Apply must not wait for the failed actor.
 func TestAnActorMayFinishLongAfterAnotherFailed(t *testing.T) {
@@ -16,7 +20,7 @@ func TestAnActorMayFinishLongAfterAnotherFailed(t *testing.T) {
 		await(g, []*pendingMessage{failed, slow})
 		close(returned)
 	}()
-	eventually(t, "the failure is noted", func() bool { return len(g.failed) == 0 && failed.completed.Load() })
+	poll.For(t, "the failure is noted", func() bool { return len(g.failed) == 0 && failed.completed.Load() })
 	select {
 	case <-returned:
 		t.Fatal("an actor is still at work")

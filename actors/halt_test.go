@@ -10,6 +10,7 @@ import (
 
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 var errInjected = errors.New("injected")
@@ -149,7 +150,7 @@ func TestAPanicWhilePublishingHaltsThePartitionAndLeavesNobodyWaiting(t *testing
 	r.open(20, "a", "b")
 	r.injectIn("publish", "a")
 	var n uint64
-	eventually(t, "Apply returns ErrHalted", func() bool {
+	poll.For(t, "Apply returns ErrHalted", func() bool {
 		n++
 		return errors.Is(r.try([]command.Command{
 			hold("a", n, "A-1"), hold("b", n, "A-1"),

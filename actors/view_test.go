@@ -15,6 +15,7 @@ import (
 
 	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 func TestTheLastChangeIsPublishedThoughNothingFollows(t *testing.T) {
@@ -24,7 +25,7 @@ func TestTheLastChangeIsPublishedThoughNothingFollows(t *testing.T) {
 		r.do(hold("a", n+1, fmt.Sprintf("A-%d", n+1)), seatmap.CodeOK)
 	}
 	e := r.event("a")
-	eventually(t, "five holds are shown", func() bool { return e.View().Counts().Holds == 5 })
+	poll.For(t, "five holds are shown", func() bool { return e.View().Counts().Holds == 5 })
 	if v := e.View(); v.AppliedIndex != r.index || v.NowMillis != r.nowMillis {
 		t.Errorf("view of index %d, %d ms, want %d, %d", v.AppliedIndex, v.NowMillis, r.index, r.nowMillis)
 	}
@@ -137,7 +138,7 @@ func TestARevisionThatAReaderWaitsForIsPublishedAtOnce(t *testing.T) {
 		_, err := e.ViewAt(soon(t), want)
 		shown <- err
 	}()
-	eventually(t, "the reader waits", func() bool { return e.wanted.Load() == want })
+	poll.For(t, "the reader waits", func() bool { return e.wanted.Load() == want })
 	r.do(hold("a", 2, "A-2"), seatmap.CodeOK)
 	if err := <-shown; err != nil {
 		t.Error(err)

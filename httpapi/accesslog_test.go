@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cluster/access"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // logLines keeps what is logged.
@@ -51,7 +52,7 @@ func TestEachRequestHasAnIDThatIsLoggedAndSentBack(t *testing.T) {
 	if r.header.Get("X-Request-Id") != "shop-7" || r.header.Get("traceparent") != parent {
 		t.Errorf("%v", r.header)
 	}
-	eventually(t, "the change to be logged", func() bool { return len(log.with("request_id", "shop-7")) > 0 })
+	poll.For(t, "the change to be logged", func() bool { return len(log.with("request_id", "shop-7")) > 0 })
 	line := log.with("audit", true)
 	if last := line[len(line)-1]; last["key"] != "plan" || last["event"] != "opening" || last["status"] != 200.0 ||
 		last["address"] != "127.0.0.1" || last["route"] != "/v1/events/:event/block" {
@@ -63,7 +64,7 @@ func TestEachRequestHasAnIDThatIsLoggedAndSentBack(t *testing.T) {
 	if len(id) != 32 || !strings.Contains(r.header.Get("traceparent"), id) {
 		t.Errorf("%v", r.header)
 	}
-	eventually(t, "the request to be logged", func() bool { return len(requests.with("request_id", id)) == 1 })
+	poll.For(t, "the request to be logged", func() bool { return len(requests.with("request_id", id)) == 1 })
 	if len(log.with("request_id", id)) > 0 {
 		t.Error("a read is no change")
 	}

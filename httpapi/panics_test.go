@@ -6,12 +6,12 @@ import (
 	"log/slog"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/actors/waitroom"
 	"github.com/parterre/parterre/cluster"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // panicsOnce returns the API of a node whose first command panics, and the number of its commands.
@@ -43,11 +43,10 @@ func TestAJoinThatPanicsIsAnsweredAndCanBeSentAgain(t *testing.T) {
 
 func TestVisitorsAreStillReportedAfterAPanic(t *testing.T) {
 	a, commands := panicsOnce()
-	for end := time.Now().Add(time.Minute); commands.Load() < 2; time.Sleep(time.Millisecond) {
-		if a.notePresent("e", waitroom.Visitor{}); time.Now().After(end) {
-			t.Fatal("nobody is reported")
-		}
-	}
+	poll.For(t, "a visitor to be reported", func() bool {
+		a.notePresent("e", waitroom.Visitor{})
+		return commands.Load() >= 2
+	})
 }
 
 // halfBroken is a node that keeps the batches of one partition, and panics for the other.

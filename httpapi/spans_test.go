@@ -7,6 +7,8 @@ import (
 
 	sdk "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
+
+	"github.com/parterre/parterre/internal/poll"
 )
 
 func TestASpanIsInTheTraceThatTheAnswerNames(t *testing.T) {
@@ -19,7 +21,7 @@ func TestASpanIsInTheTraceThatTheAnswerNames(t *testing.T) {
 		"wrong": {"POST /v1/events/:event/holds", "decide"},
 	} {
 		r := h.raw(http.MethodPost, "/v1/events/opening/holds", `{"seats":["A-1-1"]}`, asJSON, "traceparent: "+parent)
-		eventually(t, "all spans to end", func() bool { return len(spans.Started()) == len(spans.Ended()) })
+		poll.For(t, "all spans to end", func() bool { return len(spans.Started()) == len(spans.Ended()) })
 		var got []string
 		for _, s := range spans.Started() {
 			if s.SpanContext().TraceID().String() == r.header.Get("X-Request-Id") {

@@ -21,6 +21,7 @@ import (
 	"github.com/parterre/parterre/actors/waitroom"
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cluster/access"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // keeper is a fake node that keeps all commands pending until the test calls decide or release.
@@ -89,15 +90,6 @@ func (k *keeper) underWay() int {
 	return k.now
 }
 
-func eventually(t *testing.T, what string, done func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !done(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("waited in vain for %s", what)
-		}
-	}
-}
-
 // kept starts an API server in front of a keeper.
 func kept(t *testing.T, limits Limits, change ...func(*Options)) (*keeper, *harness, *prometheus.Registry) {
 	t.Helper()
@@ -129,7 +121,7 @@ func TestAStreamIsReadNoFurtherThanItsLimit(t *testing.T) {
 			_ = k.send.Close()
 		}()
 		for answered := 0; answered < sent; {
-			eventually(t, "the limit", func() bool { return node.underWay() == limit })
+			poll.For(t, "the limit", func() bool { return node.underWay() == limit })
 			n := node.decide(nil)
 			for range n {
 				if o, ok := k.hear(); !ok || o.Status != 201 {
@@ -187,13 +179,13 @@ func TestAClientThatDoesNotReadIsMadeToWaitAndThenCut(t *testing.T) {
 	case <-time.After(time.Minute):
 		t.Fatal("the client was not cut")
 	}
-	eventually(t, "everything to be decided", func() bool { return node.underWay() == 0 })
+	poll.For(t, "everything to be decided", func() bool { return node.underWay() == 0 })
 	close(stop)
 	<-deciding
 	if node.most > limit {
 		t.Fatalf("%d operations were under way", node.most)
 	}
-	eventually(t, "the stream to end", func() bool { return gauge(t, registry, "stream") == 0 })
+	poll.For(t, "the stream to end", func() bool { return gauge(t, registry, "stream") == 0 })
 }
 
 // gauge returns the number of requests in flight in a lane.
@@ -219,14 +211,14 @@ func TestPendingOperationsAreDecidedAfterADisconnect(t *testing.T) {
 		node, h, registry := kept(t, Limits{})
 		k := h.stream(0, http2)
 		k.say(streamOp(1, "hold", "e", oneSeat), streamOp(2, "hold", "e", oneSeat))
-		eventually(t, "two operations", func() bool { return node.underWay() == 2 })
+		poll.For(t, "two operations", func() bool { return node.underWay() == 2 })
 		_ = k.send.CloseWithError(io.ErrClosedPipe)
 		_ = k.answer.Body.Close()
 		if gauge(t, registry, "stream") != 1 {
 			t.Fatal("the stream ended before what is under way")
 		}
 		node.decide(nil)
-		eventually(t, "the stream to end", func() bool { return gauge(t, registry, "stream") == 0 })
+		poll.For(t, "the stream to end", func() bool { return gauge(t, registry, "stream") == 0 })
 	}
 }
 
@@ -235,7 +227,7 @@ func TestADrainingNodeAnswersWhatIsUnderWayAndReadsNoMore(t *testing.T) {
 	node, h, _ := kept(t, Limits{StreamOperations: 2}, func(o *Options) { o.Draining = draining })
 	k := h.stream(0, false)
 	k.say(streamOp(1, "hold", "e", oneSeat), streamOp(2, "hold", "e", oneSeat), streamOp(3, "hold", "e", oneSeat))
-	eventually(t, "two operations", func() bool { return node.underWay() == 2 })
+	poll.For(t, "two operations", func() bool { return node.underWay() == 2 })
 	close(draining)
 	node.decide(nil)
 	for id := range 2 {
@@ -258,7 +250,7 @@ func TestAnOutcomeThatIsUnknownTellsTheKeyThatTheNodeMade(t *testing.T) {
 	k := h.stream(0, false)
 	k.say(streamOp(1, "hold", "e", oneSeat), streamOp(2, "hold", "e", oneSeat, `"key":"mine"`),
 		streamOp(3, "get_hold", "e", `{"hold":"01JD3T5Z8Q6W4X2Y0V9K7M5N3P"}`))
-	eventually(t, "three operations", func() bool { return node.underWay() == 3 })
+	poll.For(t, "three operations", func() bool { return node.underWay() == 3 })
 	made := node.kept[0].Commands[0].Request.Key
 	node.decide(fmt.Errorf("%w: somewhere", cluster.ErrOutcomeUnknown))
 	first, _ := k.hear()
@@ -298,7 +290,7 @@ func TestStreamsAreBoundedInNumberAndTogether(t *testing.T) {
 	for i := range 6 { // new holds may use only six of the eight slots
 		k.say(streamOp(i, "hold", "e", oneSeat))
 	}
-	eventually(t, "six holds", func() bool { return node.underWay() == 6 })
+	poll.For(t, "six holds", func() bool { return node.underWay() == 6 })
 	other.say(streamOp("new", "hold", "e", oneSeat))
 	o, _ := other.hear()
 	if p := o.problem(t, codeOverloaded); o.ID != "new" || p.RetryAfterSeconds != 1 {
@@ -306,7 +298,7 @@ func TestStreamsAreBoundedInNumberAndTogether(t *testing.T) {
 	}
 	confirm := `{"hold":"01JD3T5Z8Q6W4X2Y0V9K7M5N3P"}`
 	other.say(streamOp(1, "confirm", "e", confirm), streamOp(2, "confirm", "e", confirm))
-	eventually(t, "eight operations", func() bool { return node.underWay() == 8 })
+	poll.For(t, "eight operations", func() bool { return node.underWay() == 8 })
 	other.say(streamOp("more", "confirm", "e", confirm))
 	if o, _ := other.hear(); o.ID != "more" || o.Status != http.StatusTooManyRequests {
 		t.Fatalf("%+v", o)
@@ -371,7 +363,7 @@ func TestABatchIsRefusedWholeWhenItsLaneIsFull(t *testing.T) {
 	hold := op("hold", "e", oneSeat)
 	answered := make(chan int)
 	go func() { answered <- len(h.batch(slicesOf(hold, 20)...)) }() // larger than the lane, but the lane was empty
-	eventually(t, "the first batch", func() bool { return node.underWay() == 20 })
+	poll.For(t, "the first batch", func() bool { return node.underWay() == 20 })
 	p := h.raw("POST", batchRoute, `{"operations":[`+hold+`]}`, asJSON).problem(t)
 	if p.Code != codeOverloaded || node.underWay() != 20 {
 		t.Fatalf("%+v", p)
@@ -383,7 +375,7 @@ func TestABatchIsRefusedWholeWhenItsLaneIsFull(t *testing.T) {
 	if n := <-answered; n != 20 {
 		t.Fatal(n)
 	}
-	eventually(t, "the lane to be empty", func() bool { return gauge(t, registry, "new") == 0 })
+	poll.For(t, "the lane to be empty", func() bool { return gauge(t, registry, "new") == 0 })
 }
 
 func TestOperationsAreCountedByRouteOpAndStatus(t *testing.T) {
@@ -412,7 +404,7 @@ func TestOperationsAreCountedByRouteOpAndStatus(t *testing.T) {
 		"/v1/stream 200": 1, "/v1/stream hold 201": 2, "/v1/stream hold 422": 1,
 	}
 	got := map[string]float64{}
-	eventually(t, "the stream to be counted", func() bool {
+	poll.For(t, "the stream to be counted", func() bool {
 		got = requests(t, registry)
 		return got["/v1/stream 200"] == 1
 	})

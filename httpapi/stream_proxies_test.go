@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/bench/process"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // behind runs a proxy with a configuration in front of the harness, whose first address is then the proxy's.
@@ -34,7 +35,7 @@ func (h *harness) behind(configuration string, command ...string) {
 		_ = c.Process.Signal(os.Interrupt)
 		_ = c.Wait()
 	})
-	eventually(h.t, command[0]+" listens", func() bool {
+	poll.For(h.t, command[0]+" listens", func() bool {
 		conn, err := net.Dial("tcp", address)
 		if err == nil {
 			_ = conn.Close()

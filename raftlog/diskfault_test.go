@@ -9,6 +9,7 @@ import (
 
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/raftlog/disk"
 	"github.com/parterre/parterre/raftlog/disk/diskfault"
 )
@@ -37,7 +38,7 @@ func TestALeaderWithABadDiskStopsAndTheOthersGoOn(t *testing.T) {
 			if err := s.nodes[bad].group.Submit(b); err != nil {
 				t.Fatal(err)
 			}
-			until(t, "the node says that it must stop", func() bool { return fatal[bad].Load() == 1 })
+			poll.For(t, "the node says that it must stop", func() bool { return fatal[bad].Load() == 1 })
 			// A real node then closes its network and exits.
 			s.network.isolate(byte(bad))
 			if b, err := s.try(s.leader(bad), hold("opening", 1, 1)); err != nil || b.Results[0].Answer.Code != seatmap.CodeOK {
@@ -57,7 +58,7 @@ func TestALeaderWithABadDiskStopsAndTheOthersGoOn(t *testing.T) {
 			if b := <-answered; !errors.Is(b.Err, ErrOutcomeUnknown) || b.Decided != 0 {
 				t.Errorf("the entry on the bad disk: %v", b.Err)
 			}
-			until(t, "the loop ends", func() bool {
+			poll.For(t, "the loop ends", func() bool {
 				select {
 				case <-n.group.proposer.done:
 					return true
@@ -93,7 +94,7 @@ func TestPromise2_NobodyIsAnsweredBeforeTheLeadersDiskHasTheEntry(t *testing.T) 
 		t.Fatal(err)
 	}
 	for _, i := range s.followers() {
-		until(t, "the followers have the entry", func() bool {
+		poll.For(t, "the followers have the entry", func() bool {
 			return s.nodes[i].group.Status().Last > before || n.group.Leadership().Term != term
 		})
 	}

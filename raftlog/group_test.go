@@ -14,6 +14,7 @@ import (
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 func TestALaggingFollowerIsCaughtUpBySnapshot(t *testing.T) {
@@ -52,7 +53,9 @@ func TestSnapshotsAreTakenByBytesAndByEntries(t *testing.T) {
 				s.ask(hold("opening", n, int(n)))
 			}
 			for _, n := range s.nodes {
-				until(t, "a snapshot on "+n.name, func() bool { return metric(t, n, "parterre_raftlog_snapshots_total") > 0 })
+				poll.For(t, "a snapshot on "+n.name, func() bool {
+					return metric(t, n, "parterre_raftlog_snapshots_total") > 0
+				})
 			}
 			for node := range s.nodes {
 				s.stop(node)
@@ -147,7 +150,7 @@ func TestACheckpointMismatchHaltsThatNodesPartition(t *testing.T) {
 	})
 	s.openEvent("opening", 100, 480)
 	bad := s.nodes[2]
-	until(t, "the node with another hash halts", func() bool { return bad.group.Status().Halted != "" })
+	poll.For(t, "the node with another hash halts", func() bool { return bad.group.Status().Halted != "" })
 	reason := bad.group.Status().Halted
 	if !errors.Is(bad.machine.Halted(), ErrHashMismatch) || !strings.Contains(reason, "index") {
 		t.Errorf("reason: %s", reason)
@@ -205,7 +208,7 @@ func TestAnEntryOfAnUnknownKindHaltsAndIsNeverSkipped(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, n := range s.nodes {
-			until(t, n.name+" halts", func() bool { return n.group.Status().Halted != "" })
+			poll.For(t, n.name+" halts", func() bool { return n.group.Status().Halted != "" })
 			if !errors.Is(n.machine.Halted(), ErrUnknownEntry) {
 				t.Errorf("%s: %v", n.name, n.machine.Halted())
 			}
@@ -244,7 +247,7 @@ func TestAFollowerWhoseLogContradictsTheSnapshotIsOpenedAnew(t *testing.T) {
 			}
 		}
 		for node := range s.nodes {
-			until(t, "the others have applied the holds", func() bool {
+			poll.For(t, "the others have applied the holds", func() bool {
 				return node == old || s.nodes[node].machine.AppliedIndex() == s.nodes[next].machine.AppliedIndex()
 			})
 		}
@@ -274,7 +277,7 @@ func TestHoldsLapseThoughNobodyAsks(t *testing.T) {
 	}
 	s.clock.Add(61_000)
 	for _, n := range s.nodes {
-		until(t, "the seats are free on "+n.name, func() bool { return n.machine.Stats().Counts.Free == 100 })
+		poll.For(t, "the seats are free on "+n.name, func() bool { return n.machine.Stats().Counts.Free == 100 })
 	}
 	s.agree()
 }
@@ -283,7 +286,7 @@ func TestEveryReplicaAppliesWhatANewLeaderCommits(t *testing.T) {
 	s := newStage(t, DefaultLogStore, nil)
 	leader := s.nodes[s.leader()].group
 	for _, n := range s.nodes {
-		until(t, n.name+" has applied everything, though nobody asked anything", func() bool {
+		poll.For(t, n.name+" has applied everything, though nobody asked anything", func() bool {
 			st := leader.Status()
 			return st.Committed > 1 && n.machine.AppliedIndex() == st.Committed && st.Committed == st.Last
 		})
@@ -309,9 +312,11 @@ func TestTransferOfLeadershipRefusesNobody(t *testing.T) {
 	if err := s.nodes[from].group.TransferLeadership(ctx, s.nodes[to].name); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "the new leader is ready", func() bool { return s.nodes[to].group.Leadership().Ready })
+	poll.For(t, "the new leader is ready", func() bool { return s.nodes[to].group.Leadership().Ready })
 	<-changed
-	until(t, "the old leader knows it", func() bool { return s.nodes[from].group.Leadership().Node == s.nodes[to].name })
+	poll.For(t, "the old leader knows it", func() bool {
+		return s.nodes[from].group.Leadership().Node == s.nodes[to].name
+	})
 	if a := s.ask(hold("opening", 1, 1)); a.Code != seatmap.CodeOK {
 		t.Errorf("%v", a.Code)
 	}
@@ -335,7 +340,7 @@ func TestTheLeaderOfAnIdleNodeBeatsSlowerAndAFollowersPatienceStays(t *testing.T
 	slow := idleBeat(want)
 	look := func(leader int) {
 		t.Helper()
-		until(t, "every node to have its interval", func() bool {
+		poll.For(t, "every node to have its interval", func() bool {
 			for i := range s.nodes {
 				if expected := map[bool]time.Duration{true: slow, false: want}[i == leader]; patienceOf(i) != expected {
 					return false
@@ -345,7 +350,7 @@ func TestTheLeaderOfAnIdleNodeBeatsSlowerAndAFollowersPatienceStays(t *testing.T
 		})
 	}
 	look(first)
-	until(t, "another leader", func() bool { // on a busy machine a transfer may take too long
+	poll.For(t, "another leader", func() bool { // on a busy machine a transfer may take too long
 		_ = s.nodes[first].group.TransferLeadership(t.Context(), s.nodes[to].name)
 		to = s.leader()
 		return to != first
@@ -387,7 +392,7 @@ func TestWaitAppliedEndsWithItsIndexItsContextOrTheGroup(t *testing.T) {
 	}
 	ended := make(chan error)
 	go func() { ended <- follower.group.WaitApplied(t.Context(), 1<<40) }()
-	until(t, "somebody waits", func() bool { return follower.group.waiters.count.Load() == 1 })
+	poll.For(t, "somebody waits", func() bool { return follower.group.waiters.count.Load() == 1 })
 	for i, n := range s.nodes {
 		if n == follower {
 			s.stop(i)
@@ -429,7 +434,7 @@ func TestStatusAndMetricsTellTheGroup(t *testing.T) {
 	s.ask(hold("opening", 2, 1))
 	s.agree()
 	leader := s.nodes[s.leader()]
-	until(t, "everything committed is applied", func() bool {
+	poll.For(t, "everything committed is applied", func() bool {
 		st := leader.group.Status()
 		return st.Applied == st.Committed && st.Committed == st.Last
 	})

@@ -9,6 +9,7 @@ import (
 
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // sellOut lets shoppers compete for the seats of an event, and returns the acknowledged orders by number.
@@ -165,7 +166,7 @@ func TestLeadershipLostInTheMiddleOfABatch(t *testing.T) {
 			if err := g.Submit(&Batch{Commands: []command.Command{commands}, Done: func(b *Batch) { inFlight <- b }}); err != nil {
 				t.Fatal(err)
 			}
-			until(t, "the entry is in flight", func() bool { return g.proposer.depth() == 0 })
+			poll.For(t, "the entry is in flight", func() bool { return g.proposer.depth() == 0 })
 			behind := &Batch{Commands: []command.Command{hold("opening", 2, 6)}, Done: func(b *Batch) { queued <- b }}
 			if err := g.Submit(behind); err != nil { // on an overloaded machine the leadership may be lost already
 				behind.Err = err

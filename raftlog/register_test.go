@@ -13,6 +13,7 @@ import (
 
 	"github.com/parterre/parterre/actors"
 	"github.com/parterre/parterre/actors/feature"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 func setRegister(t *testing.T, g *Group, version uint64, value string) error {
@@ -24,7 +25,7 @@ func setRegister(t *testing.T, g *Group, version uint64, value string) error {
 
 func wantRegister(t *testing.T, g *Group, version uint64, value string) {
 	t.Helper()
-	until(t, "the register to be "+value, func() bool {
+	poll.For(t, "the register to be "+value, func() bool {
 		r := g.Register(MembersRegister)
 		return r.Version == version && string(r.Value) == value
 	})
@@ -58,7 +59,9 @@ func TestOfTwoWritersOfTheSameVersionOneWins(t *testing.T) {
 
 func wantAccess(t *testing.T, g *Group, value string) {
 	t.Helper()
-	until(t, "the access register to be "+value, func() bool { return string(g.Register(AccessRegister).Value) == value })
+	poll.For(t, "the access register to be "+value, func() bool {
+		return string(g.Register(AccessRegister).Value) == value
+	})
 }
 
 // A member of an older version would halt at the entry.

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
@@ -55,7 +56,7 @@ func TestAReplicaNeverDropsWhatWasDecided(t *testing.T) {
 				s.nodes[forgetful].dir = older
 				s.mustRestart(forgetful)
 				s.mustRestart(absent)
-				until(t, "the seat is sold again", func() bool {
+				poll.For(t, "the seat is sold again", func() bool {
 					b, err := s.try(s.leader(witness), hold("opening", n+1, int(n)))
 					return err == nil && b.Results[0].Answer.Code == seatmap.CodeOK
 				})
@@ -65,13 +66,13 @@ func TestAReplicaNeverDropsWhatWasDecided(t *testing.T) {
 					s.mustRestart(witness)
 				}
 				w := s.nodes[witness]
-				until(t, "the witness halts", func() bool { return w.group.Status().Halted != "" })
+				poll.For(t, "the witness halts", func() bool { return w.group.Status().Halted != "" })
 				if err := w.machine.Halted(); !errors.Is(err, ErrDecidedDropped) {
 					t.Errorf("halted by %v", err)
 				}
 				// The others have lost a majority, and must notice: a leader could commit nothing.
 				s.stop(absent)
-				until(t, "nobody leads", func() bool { return !s.nodes[forgetful].group.Leadership().Self })
+				poll.For(t, "nobody leads", func() bool { return !s.nodes[forgetful].group.Leadership().Self })
 				s.stop(witness)
 				files, err := disk.Open(disk.Options{Dir: w.dir, Kind: store})
 				if err != nil {

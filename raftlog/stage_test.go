@@ -19,6 +19,7 @@ import (
 	"github.com/parterre/parterre/actors"
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // patience is how long a test waits for something that must happen.
@@ -149,21 +150,11 @@ func quiet(t testing.TB) *slog.Logger {
 	return slog.New(slog.DiscardHandler)
 }
 
-// until polls for what must come true.
-func until(t testing.TB, what string, f func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(patience); !f(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("in vain: %s", what)
-		}
-	}
-}
-
 // leader waits for a node, other than the given ones, that leads and is ready.
 func (s *stage) leader(except ...int) int {
 	s.t.Helper()
 	found := -1
-	until(s.t, "a ready leader", func() bool {
+	poll.For(s.t, "a ready leader", func() bool {
 		for i, n := range s.nodes {
 			if n.running && n.group.Leadership().Ready && !has(except, i) {
 				found = i
@@ -187,7 +178,7 @@ func has(list []int, i int) bool {
 // checkpoint.
 func (s *stage) rest(leader int) {
 	s.t.Helper()
-	until(s.t, "the log to come to rest", func() bool {
+	poll.For(s.t, "the log to come to rest", func() bool {
 		st := s.nodes[leader].group.Status()
 		return st.Applied > max(s.decided.Load(), st.HashIndex+1) && st.Applied == st.Last
 	})
@@ -218,16 +209,18 @@ func (s *stage) try(node int, commands ...command.Command) (*Batch, error) {
 // do submits commands to the leader, and retries with the same keys until the outcome is known.
 func (s *stage) do(commands ...command.Command) []command.Result {
 	s.t.Helper()
-	for deadline := time.Now().Add(patience); ; {
+	var results []command.Result
+	poll.Until(s.t, func() error {
 		b, err := s.try(s.leader(), commands...)
 		if err == nil {
 			s.decided.Store(b.Results[len(b.Results)-1].Index)
-			return b.Results
-		}
-		if !errors.Is(err, ErrNotLeader) && !errors.Is(err, ErrOutcomeUnknown) || time.Now().After(deadline) {
+			results = b.Results
+		} else if !errors.Is(err, ErrNotLeader) && !errors.Is(err, ErrOutcomeUnknown) {
 			s.t.Fatal(err)
 		}
-	}
+		return err
+	})
+	return results
 }
 
 // ask calls do for one command.
@@ -316,7 +309,7 @@ func (s *stage) agree() {
 	before := leader.Status().HashIndex
 	leader.proposer.change(func() { leader.proposer.opening = true })
 	var want Status
-	until(s.t, "a checkpoint at the leader", func() bool {
+	poll.For(s.t, "a checkpoint at the leader", func() bool {
 		want = leader.Status()
 		return want.HashIndex > before
 	})
@@ -324,7 +317,7 @@ func (s *stage) agree() {
 		if !n.running {
 			continue
 		}
-		until(s.t, "the checkpoint at "+n.name, func() bool {
+		poll.For(s.t, "the checkpoint at "+n.name, func() bool {
 			got := n.group.Status()
 			if got.Halted != "" {
 				s.t.Fatalf("%s: %s", n.name, got.Halted)

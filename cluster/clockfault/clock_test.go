@@ -9,6 +9,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/raftlog/faultfile"
 )
 
@@ -45,15 +46,6 @@ func off(c *Clock) time.Duration {
 
 func near(got, want time.Duration) bool { return (got - want).Abs() < 2*time.Second }
 
-func until(t *testing.T, what string, done func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !done(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("not in time: " + what)
-		}
-	}
-}
-
 func TestWithoutAFileItIsTheMachinesClock(t *testing.T) {
 	c, _ := follow(t, "")
 	if !near(off(c), 0) {
@@ -67,16 +59,16 @@ func TestAClockStepsBothWaysAndBack(t *testing.T) {
 		t.Errorf("%s off", off(c))
 	}
 	write(`{"offset_ms": -60000}`)
-	until(t, "it steps back", func() bool { return near(off(c), -time.Minute) })
+	poll.For(t, "it steps back", func() bool { return near(off(c), -time.Minute) })
 	write("")
-	until(t, "it is right again", func() bool { return near(off(c), 0) })
+	poll.For(t, "it is right again", func() bool { return near(off(c), 0) })
 }
 
 func TestAClockDrifts(t *testing.T) {
 	c, write := follow(t, `{"rate_ppm": 1000000000}`) // a thousand seconds more each second
-	until(t, "it is ten minutes ahead", func() bool { return off(c) > 10*time.Minute })
+	poll.For(t, "it is ten minutes ahead", func() bool { return off(c) > 10*time.Minute })
 	write(`{"rate_ppm": -1000000000}`)
-	until(t, "it is ten minutes behind", func() bool { return off(c) < -10*time.Minute })
+	poll.For(t, "it is ten minutes behind", func() bool { return off(c) < -10*time.Minute })
 }
 
 func TestADocumentThatCannotBeUnderstoodIsRefused(t *testing.T) {

@@ -18,12 +18,9 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
-const (
-	// patience is the timeout for anything that a healthy cluster does in a second or two. It is generous because tests
-	// share their cores.
-	patience     = 3 * time.Minute
-	pollInterval = 10 * time.Millisecond
-)
+// patience is the timeout for anything that a healthy cluster does in a second or two. It is generous because tests
+// share their cores.
+const patience = 3 * time.Minute
 
 func init() { segmentsize.Bytes = segmentsize.Small }
 

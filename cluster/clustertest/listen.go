@@ -5,7 +5,8 @@ import (
 	"net"
 	"strconv"
 	"testing"
-	"time"
+
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // Ports for nodes: above the well-known ones, below 32,768, where Linux begins to take ports for outgoing connections.
@@ -39,15 +40,11 @@ func listenAnywhere(t testing.TB, host string) net.Listener {
 // listenAgain listens on a node's previous address. The old listener may take a moment to close.
 func listenAgain(t testing.TB, addr string) net.Listener {
 	t.Helper()
-	deadline := time.Now().Add(patience)
-	for {
-		l, err := net.Listen("tcp", addr)
-		if err == nil {
-			return l
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("clustertest: %s is taken: %v", addr, err)
-		}
-		time.Sleep(pollInterval)
-	}
+	var l net.Listener
+	poll.Until(t, func() error {
+		var err error
+		l, err = net.Listen("tcp", addr)
+		return poll.Expect(err == nil, "clustertest: %s is taken: %v", addr, err)
+	})
+	return l
 }

@@ -2,25 +2,18 @@ package clustertest
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/parterre/parterre/cluster"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // Wait polls until done returns true. After a timeout it fails the test with the last state that done returned.
 func (c *Cluster) Wait(what string, done func() (ok bool, state string)) {
 	c.t.Helper()
-	deadline := time.Now().Add(patience)
-	for pause := pollInterval; ; pause = min(2*pause, 5*pollInterval) { // a node's checks are costly
+	poll.Until(c.t, func() error {
 		ok, state := done()
-		if ok {
-			return
-		}
-		if time.Now().After(deadline) {
-			c.t.Fatalf("clustertest: timed out waiting for %s: %s", what, state)
-		}
-		time.Sleep(pause)
-	}
+		return poll.Expect(ok, "clustertest: waiting for %s: %s", what, state)
+	})
 }
 
 // WaitReady waits until every node that runs is ready.

@@ -18,6 +18,7 @@ import (
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/cluster/link"
 	"github.com/parterre/parterre/cluster/peerport"
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/raftlog"
 )
 
@@ -107,11 +108,7 @@ func TestSeveredPortEndsItsLinks(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = from.Sever() // our own port: outgoing links go with it
-	for end := time.Now().Add(patience); c.Connected(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("still connected")
-		}
-	}
+	poll.For(t, "the link to close", func() bool { return !c.Connected() })
 }
 
 // certified returns a node's TLS configuration from a new authority.

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/raftlog"
 )
 
@@ -72,7 +73,7 @@ func TestExchangesUnderWayAreBounded(t *testing.T) {
 			}
 		})
 	}
-	eventually(t, "all exchanges under way", func() bool {
+	poll.For(t, "all exchanges under way", func() bool {
 		c.ordinary.mu.Lock()
 		defer c.ordinary.mu.Unlock()
 		return len(c.ordinary.sentAsks)+len(c.ordinary.queuedAsks) == maxExchanges

@@ -14,6 +14,7 @@ import (
 
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/raftlog"
 )
 
@@ -230,15 +231,6 @@ func (tr *trip) wantError(t *testing.T, want error) {
 	}
 }
 
-func eventually(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	for end := time.Now().Add(patience); !holds(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("waited in vain: %s", what)
-		}
-	}
-}
-
 // gate is a connection whose writes wait until it is opened.
 type gate struct {
 	net.Conn
@@ -287,6 +279,6 @@ func gated(t *testing.T, s *server, o ClientOptions) (*Client, *gate, *trip) {
 	c := client(t, o)
 	first := holds("first", 1).send(t, c, 0)
 	g := <-gates
-	eventually(t, "the first write", g.begun.Load)
+	poll.For(t, "the first write", g.begun.Load)
 	return c, g, first
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/raftlog"
 )
 
@@ -105,7 +106,7 @@ func TestWhileThePeerIsDownEverythingIsRefusedAtOnce(t *testing.T) {
 		t.Fatalf("Exchange: %v, want ErrUnreachable at once", err)
 	}
 	up.Store(true)
-	eventually(t, "the redial", c.Connected)
+	poll.For(t, "the redial", c.Connected)
 	holds("b", 1).send(t, c, 0).wantDecided(t)
 }
 
@@ -113,7 +114,7 @@ func TestLostConnectionIsDialledAgain(t *testing.T) {
 	s := serve(t, &decider{}, ServeOptions{})
 	c := client(t, ClientOptions{Dial: s.dial})
 	for range 3 {
-		eventually(t, "a batch that gets through", func() bool {
+		poll.For(t, "a batch that gets through", func() bool {
 			trip := holds("b", 1)
 			return c.Forward(0, time.Now().Add(patience), &trip.batch) == nil && trip.wait(t).Err == nil
 		})

@@ -12,6 +12,8 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/prometheus/client_golang/prometheus"
 	"go.uber.org/goleak"
+
+	"github.com/parterre/parterre/internal/poll"
 )
 
 const (
@@ -94,13 +96,10 @@ func isTimeout(err error) bool {
 // wantRefusals waits until the counter of a reason shows n.
 func wantRefusals(t *testing.T, r *prometheus.Registry, reason string, n float64) {
 	t.Helper()
-	got := 0.0
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(time.Millisecond) {
-		if got = sample(t, r, "parterre_peer_refused_total", "reason", reason); got == n {
-			return
-		}
-	}
-	t.Fatalf("%v refusals for %q counted, want %v", got, reason, n)
+	poll.Until(t, func() error {
+		got := sample(t, r, "parterre_peer_refused_total", "reason", reason)
+		return poll.Expect(got == n, "%v refusals for %q counted, want %v", got, reason, n)
+	})
 }
 
 // sample returns the sum of a metric's samples that carry a label.
@@ -137,11 +136,9 @@ func TestLinkReachesItsHandler(t *testing.T) {
 	if err := c.Close(); err != nil {
 		t.Fatal(err)
 	}
-	for end := time.Now().Add(patience); sample(t, metrics, "parterre_peer_open_connections", "kind", "link") != 0; time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("the closed connection is still counted as open")
-		}
-	}
+	poll.For(t, "the closed connection to count as closed", func() bool {
+		return sample(t, metrics, "parterre_peer_open_connections", "kind", "link") == 0
+	})
 }
 
 func TestRaftTransportsExchangeRPCsOverTwoPorts(t *testing.T) {

@@ -9,6 +9,8 @@ import (
 	"net"
 	"testing"
 	"time"
+
+	"github.com/parterre/parterre/internal/poll"
 )
 
 func TestDialerLearnsWhyItWasRefused(t *testing.T) {
@@ -168,14 +170,13 @@ func TestTooManyConnectionsAreCut(t *testing.T) {
 	}
 	wantRefusals(t, metrics, "too_many", 1)
 	_ = first.Close()
-	for end := time.Now().Add(patience); ; time.Sleep(time.Millisecond) { // its place is free again
-		if c, err := a.Dial(testContext(t), b.Addr().String(), KindLink, 0); err == nil {
+	poll.Until(t, func() error { // its place is free again
+		c, err := a.Dial(testContext(t), b.Addr().String(), KindLink, 0)
+		if err == nil {
 			wantEcho(t, c)
-			return
-		} else if time.Now().After(end) {
-			t.Fatal(err)
 		}
-	}
+		return err
+	})
 }
 
 func TestGarbageNeverStopsThePort(t *testing.T) {

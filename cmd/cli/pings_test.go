@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // vanishing is a connection whose writes are lost once the network's age has changed.
@@ -39,13 +41,12 @@ func TestASilentHTTP2ConnectionIsReplaced(t *testing.T) {
 	}
 	dropSilentConnections(transport, 200*time.Millisecond)
 	for range 2 {
-		end := time.Now().Add(30 * time.Second)
-		answer, err := browser.Get(server.URL)
-		for ; err != nil; answer, err = browser.Get(server.URL) {
-			if time.Now().After(end) {
-				t.Fatal(err)
-			}
-		}
+		var answer *http.Response
+		poll.Until(t, func() error {
+			var err error
+			answer, err = browser.Get(server.URL)
+			return err
+		}, poll.Limit(30*time.Second))
 		if err := answer.Body.Close(); err != nil || answer.ProtoMajor != 2 {
 			t.Fatal(answer.Proto, err)
 		}

@@ -5,10 +5,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // recorded returns the output of `parterre-bench trace show` for a node's only recording.
@@ -62,12 +62,10 @@ func TestServeRecordsWhatShoppersDo(t *testing.T) {
 	if text := recorded(t, dir, "n1"); !wants(text, "by n1", "2 records of 1 shoppers", "0 dropped, whole") {
 		t.Errorf("after SIGTERM:\n%s", text)
 	}
-	for !wants(recorded(t, dir, "n2"), "2 records") { // a block is written every second
-		if ctx.Err() != nil {
-			t.Fatalf("nothing was written:\n%s", recorded(t, dir, "n2"))
-		}
-		time.Sleep(50 * time.Millisecond)
-	}
+	poll.Until(t, func() error { // a block is written every second
+		text := recorded(t, dir, "n2")
+		return poll.Expect(wants(text, "2 records"), "nothing was written:\n%s", text)
+	})
 	if err := cluster.Nodes[1].Kill(); err != nil {
 		t.Fatal(err)
 	}

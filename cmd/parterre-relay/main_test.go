@@ -29,6 +29,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb/pgtest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 var (
@@ -250,11 +251,7 @@ func wantSame(t *testing.T, api *client.Client, db *sql.DB, event string) totals
 
 func await(t *testing.T, what string, done func() bool) {
 	t.Helper()
-	for end := time.Now().Add(patience); !done(); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("%s: not in time", what)
-		}
-	}
+	poll.For(t, what, done, poll.Limit(patience))
 }
 
 func wantCount(t *testing.T, db *sql.DB, want int, query string) {

@@ -4,12 +4,12 @@ import (
 	"net/url"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // payAs goes from the cart to the tickets with a mail address as it was pasted.
@@ -76,12 +76,11 @@ func TestStaffSeeWhyAMailDoesNotArrive(t *testing.T) {
 	before := s.box.Greetings()
 	o.write("everybody with tickets, about their visit", "Parking").press("Send it to 1 reader")
 	db := s.openBooks(t)
-	for end, left := time.Now().Add(patience), 0; left == 0; time.Sleep(50 * time.Millisecond) {
-		err := db.QueryRow(`select count(*) from letter_mails where step = 'failed'`).Scan(&left)
-		if err != nil || time.Now().After(end) {
-			t.Fatal("the letter is not given up: ", err)
-		}
-	}
+	poll.For(t, "the letter to be given up", func() bool {
+		var failed int
+		succeeds(t, db.QueryRow(`select count(*) from letter_mails where step = 'failed'`).Scan(&failed))
+		return failed > 0
+	})
 	if s.box.Greetings() != before {
 		t.Error("a letter was sent to an address that does not exist")
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb/pgtest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // statusAndText returns the answer to a GET, or the status 0 and the error.
@@ -160,15 +161,11 @@ func TestAShopThatMissesATableIsUnready(t *testing.T) {
 	t.Parallel()
 	s := openOn(t, storetest.Postgres(t))
 	await := func(wantStatus int, wantText string) {
-		for end := time.Now().Add(patience); ; time.Sleep(pause) {
+		poll.Until(t, func() error {
 			status, text := statusAndText(s.shop + "/readyz")
-			if status == wantStatus && strings.Contains(text, wantText) {
-				return
-			}
-			if time.Now().After(end) {
-				t.Fatalf("want %q: %d %s", wantText, status, text)
-			}
-		}
+			return poll.Expect(status == wantStatus && strings.Contains(text, wantText),
+				"want %q: %d %s", wantText, status, text)
+		})
 	}
 	await(http.StatusOK, "database: ok")
 	succeeds(t, s.openBooks(t).ExecTx(`alter table purchases rename to hidden`))

@@ -33,6 +33,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/fakebeacon"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 var (
@@ -96,11 +97,14 @@ func (h *ballotHouse) enter(b *ballot.Ballot, name, address string, quantity int
 func (h *ballotHouse) reach(at time.Time, phase ballot.Phase) {
 	h.t.Helper()
 	h.ahead.Store(int64(time.Until(at) + 5*time.Second))
-	for end := time.Now().Add(patience); h.read().Phase != phase; time.Sleep(50 * time.Millisecond) {
-		if succeeds(h.t, h.db.ExecTx(`update ballots set due = 0 where busy = 0`)); time.Now().After(end) {
-			h.t.Fatalf("the ballot is not %s: %+v", phase, h.read())
+	poll.Until(h.t, func() error {
+		now := h.read()
+		if now.Phase == phase {
+			return nil
 		}
-	}
+		succeeds(h.t, h.db.ExecTx(`update ballots set due = 0 where busy = 0`))
+		return fmt.Errorf("the ballot is not %s: %+v", phase, now)
+	})
 }
 
 // Example 13. All pages and tokens are from before the ballot, so that no page can stand in for the cluster's refusal.

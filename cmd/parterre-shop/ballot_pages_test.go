@@ -19,6 +19,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 func TestABallotLeadsFromTheStaffsFormToATicket(t *testing.T) {
@@ -34,13 +35,10 @@ func TestABallotLeadsFromTheStaffsFormToATicket(t *testing.T) {
 	l.fillTimes(l.draws)
 	olga.press("Save the ballot")
 	olga.press("Remove the ballot, and sell its seats as usual")
-	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
-		if open, err := l.core.Availability(t.Context(), "cats-1", client.Strong()); err == nil && open.Total.Free > 0 {
-			break
-		} else if time.Now().After(end) {
-			t.Fatal("a removed ballot keeps its seats", err)
-		}
-	}
+	poll.Until(t, func() error {
+		open, err := l.core.Availability(t.Context(), "cats-1", client.Strong())
+		return poll.Expect(err == nil && open.Total.Free > 0, "a removed ballot keeps its seats: %v", err)
+	})
 	l.fillTimes(l.draws)
 	olga.press("Save the ballot")
 	l.isNotSoldOut("Ballot until")

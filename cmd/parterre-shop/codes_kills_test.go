@@ -17,6 +17,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 var carts = flag.Int("carts", 100, "carts that want a code at once; a tenth of them can have it")
@@ -32,11 +33,9 @@ func TestACodeInARush(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := &plainBrowser{buyer: newBuyer(t), shop: "http://" + s.shops[0].address}
-	for end := time.Now().Add(5 * patience); !answerHas(http.Get(o.shop + "/staff/"))("API key"); time.Sleep(pause) {
-		if time.Now().After(end) {
-			t.Fatal("the first shop does not start")
-		}
-	}
+	poll.For(t, "the first shop to start", func() bool {
+		return answerHas(http.Get(o.shop + "/staff/"))("API key")
+	}, poll.Limit(5*patience))
 	o.open("/staff/codes")
 	o.fill("API key", s.makeKey("olga", "planner"))
 	o.press("Sign in")
@@ -63,11 +62,11 @@ func TestACodeInARush(t *testing.T) {
 	reduced := make([]bool, len(orders))
 	eachOrder(orders, len(orders), func(i int) {
 		_, to := s.ask(orders[i]+"/code", url.Values{"code": {"rush"}})
-		page, _ := s.ask(to, nil)
-		for end := time.Now().Add(patience); !strings.Contains(page, "Your cart") && time.Now().Before(end); {
-			time.Sleep(time.Second) // the killed shop's claim has to end
+		var page string
+		poll.ComesTrue(func() bool { // the killed shop's claim has to end
 			page, _ = s.ask(to, nil)
-		}
+			return strings.Contains(page, "Your cart")
+		}, poll.Every(time.Second))
 		if reduced[i] = strings.Contains(page, "Pay "+chf("40.00")); reduced[i] {
 			lucky.Add(1)
 		} else if strings.Contains(page, "This code is used up") {

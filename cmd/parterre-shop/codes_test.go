@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // house is a shop with a signed-in manager, whose tests make an event each.
@@ -101,16 +102,11 @@ func (b *buyer) giveBack(tickets ...string) *buyer {
 // becomes waits until a query's only value is as wanted.
 func (h *house) becomes(t *testing.T, want int64, query string, args ...any) {
 	t.Helper()
-	var got int64
-	for end := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
+	poll.Until(t, func() error {
+		var got int64
 		err := h.db.QueryRow(query, args...).Scan(&got)
-		if err == nil && got == want {
-			return
-		}
-		if time.Now().After(end) {
-			t.Fatalf("%s %v: %d, not %d: %v", query, args, got, want, err)
-		}
-	}
+		return poll.Expect(err == nil && got == want, "%s %v: %d, not %d: %v", query, args, got, want, err)
+	})
 }
 
 const usedOf = `select used from codes where name = $1`
@@ -397,10 +393,8 @@ func TestAGuesserDoesNotBlockTheCodesOfCarts(t *testing.T) {
 	b, guesser := h.cart(newBuyer(t), "guess", "adult", "1"), newBuyer(t)
 	_, err := h.db.Exec(`update purchases set created = created - 60000`)
 	succeeds(t, err)
-	for end := time.Now().Add(patience); !strings.Contains(guesser.page, "Too many wrong codes"); {
-		if guesser.get(h.shop + "/c/wrong"); time.Now().After(end) {
-			t.Fatal("guessing is not slowed down")
-		}
-	}
+	poll.For(t, "guessing to be slowed down", func() bool {
+		return strings.Contains(guesser.get(h.shop+"/c/wrong").page, "Too many wrong codes")
+	}, poll.Every(0))
 	b.redeem("SECRET").says("Pay " + chf("44.00"))
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -12,6 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // A stranger gets the mails of a wrong address. All that they lead to ends with the correction.
@@ -97,13 +99,8 @@ func TestACorrectedAddressEndsTheOldLinksAndCodes(t *testing.T) {
 // push waits for the n-th message to the phone.
 func (s *street) push(t *testing.T, n int) string {
 	t.Helper()
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
-		if got := s.device.Got(); len(got) >= n {
-			return got[n-1]
-		}
-	}
-	t.Fatalf("message %d did not come", n)
-	return ""
+	poll.For(t, fmt.Sprint("message ", n), func() bool { return len(s.device.Got()) >= n })
+	return s.device.Got()[n-1]
 }
 
 // The stranger has the first mail, and guesses the buyer's address.

@@ -16,6 +16,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/httpapi/signin/signintest"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // buyWithLetters buys a ticket, and ticks that letters are wanted.
@@ -305,8 +306,9 @@ func TestAPresaleNamesThePriceOfItsOwnPlaces(t *testing.T) {
 	o.fill("Until", "31 December 2099, 23:59")
 	o.press("Make them members")
 	mia := newBuyer(t).get(linkIn(s.mail(t, "mia@buyer.test", "Your membership"), "members"))
-	for end := time.Now().Add(patience); !strings.Contains(mia.page, "91.00") && time.Now().Before(end); mia.get(s.shop) {
-		time.Sleep(50 * time.Millisecond)
-	}
+	poll.Until(t, func() error {
+		mia.get(s.shop)
+		return poll.Expect(strings.Contains(mia.page, "91.00"), "the members' price is missing: %s", mia.page)
+	})
 	mia.sees("from " + chf("91.00")).lacks("61.00")
 }

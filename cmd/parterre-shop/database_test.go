@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb/pgtest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 var (
@@ -89,15 +90,15 @@ func (r *rush) count() {
 // purchases since the last call.
 func (r *rush) await(more int) (longest time.Duration) {
 	r.t.Helper()
+	served := func() int {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		return r.served
+	}
+	want := served() + more
+	poll.For(r.t, "buyers to be served", func() bool { return served() >= want })
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for want, end := r.served+more, time.Now().Add(patience); r.served < want; r.mu.Lock() {
-		if time.Now().After(end) {
-			r.t.Fatal("nobody can buy")
-		}
-		r.mu.Unlock()
-		time.Sleep(50 * time.Millisecond)
-	}
 	longest, r.longest = r.longest, 0
 	return longest.Round(100 * time.Millisecond)
 }
@@ -161,11 +162,7 @@ func TestOtherShopsGoOnWhenOneVanishesWhileItWrites(t *testing.T) {
 	t.Logf("before, the longest time between two purchases was %s", others.await(*afterwards/2))
 	for range *outages {
 		network.VanishBefore("commit")
-		for end := time.Now().Add(patience); !network.IsGone(); time.Sleep(pause) {
-			if time.Now().After(end) {
-				t.Fatal("the shop has committed nothing")
-			}
-		}
+		poll.For(t, "the shop to commit", network.IsGone)
 		t.Logf("with the shop gone it was %s", others.await(*afterwards))
 		network.LeadTo(dsn)
 		own.await(5)

@@ -21,6 +21,7 @@ import (
 
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 var realAlerts = flag.Bool("real-alerts", false, "use the shipped rules and intervals unchanged")
@@ -75,10 +76,7 @@ func TestDeployAShopThatCannotSellFiresAnAlert(t *testing.T) {
 	if *realAlerts { // no rule can shorten the shop's own pause between checks
 		awaited = append(awaited, `alertname="ParterreShopCannotSell", job=~".*silent", part="provider"`)
 	}
-	for ; len(awaited) > 0; time.Sleep(time.Second) {
-		if time.Since(began) > alertLimit {
-			t.Fatalf("not within %s: %q", alertLimit, awaited)
-		}
+	poll.Until(t, func() error {
 		awaited = slices.DeleteFunc(awaited, func(labels string) bool {
 			fires := has(`ALERTS{alertstate="firing", ` + labels + `}`)
 			if fires {
@@ -86,8 +84,9 @@ func TestDeployAShopThatCannotSellFiresAnAlert(t *testing.T) {
 			}
 			return fires
 		})
-	}
-	comesTrue(t, "failing pages fire an alert", func() bool {
+		return poll.Expect(len(awaited) == 0, "not within %s: %q", alertLimit, awaited)
+	}, poll.Limit(alertLimit-time.Since(began)), poll.Every(time.Second))
+	poll.For(t, "failing pages fire an alert", func() bool {
 		visitor.status(http.Get(all["revoked"].shop))
 		return has(`ALERTS{alertstate="firing", alertname="ParterreShopErrors", job=~".*revoked"}`)
 	})
@@ -100,7 +99,7 @@ func TestDeployAShopThatCannotSellFiresAnAlert(t *testing.T) {
 
 	succeeds(t, os.Remove(filler))
 	all["visited"].isProviderSilent.Store(false)
-	comesTrue(t, "the alerts end", func() bool {
+	poll.For(t, "the alerts end", func() bool {
 		return !has(`ALERTS{alertname=~".*(DiskFull|CannotSell)", job=~".*(full|visited)"}`)
 	})
 	all["full"].buysFromTheRoom(t, "A-31-1")
@@ -164,7 +163,7 @@ func (d *deployment) checkDashboard(has func(string) bool) {
 	for _, panel := range board.Panels {
 		for _, target := range panel.Targets {
 			query := strings.NewReplacer("$job", ".*", "$shop", ".*", "$__rate_interval", "1m").Replace(target.Expr)
-			comesTrue(d.t, panel.Title+" has data: "+query, func() bool { return has(query) })
+			poll.For(d.t, panel.Title+" has data: "+query, func() bool { return has(query) })
 		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // composed runs the services of deploy/compose, as `docker-compose config` resolves them, without Docker.
@@ -113,7 +114,7 @@ func (c *composed) start(names []string) {
 func (c *composed) up(names []string) {
 	c.start(names)
 	for _, name := range names {
-		comesTrue(c.t, name+" is healthy", func() bool { return c.isHealthy(name) })
+		poll.For(c.t, name+" is healthy", func() bool { return c.isHealthy(name) })
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"syscall"
 
 	"github.com/parterre/parterre/bench/process"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // container has a root directory and a network of its own. Parterre's image is the real one; any other image is
@@ -154,7 +155,7 @@ const postgresEntrypoint = `export PGDATA=/var/lib/postgresql/data
 
 // awaitOrders waits until the relay has copied orders into this container's PostgreSQL.
 func (c *container) awaitOrders(count string) {
-	comesTrue(c.lab.t, "the relay copies "+count+" orders", func() bool {
+	poll.For(c.lab.t, "the relay copies "+count+" orders", func() bool {
 		out, _ := c.try("psql", "-Atc", "select count(*) from orders", "relay")
 		return out == count
 	})

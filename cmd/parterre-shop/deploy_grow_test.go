@@ -17,6 +17,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/install"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // packagedServer has the package's files and users, but no systemd: the test runs each unit's command as its user.
@@ -178,7 +179,7 @@ func (l *lab) keepSelling() (goesOn func(), finish func() []*buyer) {
 	goesOn = func() {
 		l.t.Helper()
 		want := sold.Load() + 2
-		comesTrue(l.t, "the sale goes on", func() bool { return sold.Load() >= want || l.t.Failed() })
+		poll.For(l.t, "the sale goes on", func() bool { return sold.Load() >= want || l.t.Failed() })
 	}
 	return goesOn, func() []*buyer {
 		isOver.Store(true)

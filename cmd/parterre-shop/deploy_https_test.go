@@ -21,6 +21,7 @@ import (
 
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 func portOf(address string) string { return address[strings.LastIndex(address, ":")+1:] }
@@ -93,7 +94,7 @@ func (s *encryptedShop) start() {
 
 // awaitCertificate returns the serial number of a valid certificate other than old.
 func (s *encryptedShop) awaitCertificate(old string) (serial string) {
-	comesTrue(s.t, "the shop has a new certificate", func() bool {
+	poll.For(s.t, "the shop has a new certificate", func() bool {
 		c, err := tls.Dial("tcp", s.tls, &tls.Config{ServerName: "tickets.example", RootCAs: s.roots})
 		if err != nil {
 			return false

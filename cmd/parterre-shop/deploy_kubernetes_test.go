@@ -14,6 +14,7 @@ import (
 	"github.com/johannesboyne/gofakes3/backend/s3mem"
 
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 func TestDeployInKubernetes(t *testing.T) {
@@ -56,7 +57,7 @@ func TestDeployInKubernetes(t *testing.T) {
 		l.keeps(anna, ben, l.sell("cleo"))
 		database.awaitOrders("3")
 		l.sh(`bash in-parterre-webhooks-* parterre-relay webhooks resume crm --since 2020-01-01T00:00:00Z`)
-		comesTrue(t, "a webhook arrives", hasWebhook.Load)
+		poll.For(t, "a webhook arrives", hasWebhook.Load)
 	})
 }
 

@@ -26,6 +26,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // lab runs a test in namespaces of its own, with its own /mnt and /etc/hosts, and a copy of deploy/. No packet leaves
@@ -176,7 +177,7 @@ func (*lab) statusAt(url string) int {
 
 func (l *lab) awaitPage(url string) {
 	l.t.Helper()
-	comesTrue(l.t, url+" answers", func() bool { return l.statusAt(url) == http.StatusOK })
+	poll.For(l.t, url+" answers", func() bool { return l.statusAt(url) == http.StatusOK })
 }
 
 // useKey connects the test to the nodes, with the key that a command has printed.
@@ -189,7 +190,7 @@ func (l *lab) useKey(printed string, options client.Options) {
 
 // openSale creates an event, and waits until the shop shows it.
 func (l *lab) openSale() {
-	comesTrue(l.t, "the newest feature level", func() bool {
+	poll.For(l.t, "the newest feature level", func() bool {
 		status, err := l.core.Cluster(l.t.Context())
 		return err == nil && status.FeatureLevel == int(feature.Newest)
 	})

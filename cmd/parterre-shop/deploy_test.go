@@ -23,6 +23,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // deployment runs the real programs, with a waiting room before the event.
@@ -86,7 +87,7 @@ func (d *deployment) launch(c process.Command, url string, status int) {
 
 func (d *deployment) answers(url string, status int) {
 	d.t.Helper()
-	comesTrue(d.t, fmt.Sprint(url, " gives ", status), func() bool {
+	poll.For(d.t, fmt.Sprint(url, " gives ", status), func() bool {
 		answer, err := http.Get(url)
 		return err == nil && answer.Body.Close() == nil && answer.StatusCode == status
 	})
@@ -106,7 +107,7 @@ func (d *deployment) startNodes(count int, args ...string) {
 	d.core, err = client.New(client.Options{Endpoints: d.nodes.Endpoints()})
 	succeeds(t, err)
 	t.Cleanup(d.core.Close)
-	comesTrue(t, "the newest feature level", func() bool {
+	poll.For(t, "the newest feature level", func() bool {
 		status, err := d.core.Cluster(ctx)
 		return err == nil && status.FeatureLevel == int(feature.Newest)
 	})
@@ -152,7 +153,7 @@ func (d *deployment) startShop(name, dir, node string) *deployedShop {
 // logs waits for a line with all of some texts.
 func (d *deployment) logs(texts ...string) {
 	d.t.Helper()
-	comesTrue(d.t, fmt.Sprint("a line has ", texts), func() bool {
+	poll.For(d.t, fmt.Sprint("a line has ", texts), func() bool {
 		for line := range strings.Lines(d.log.String()) {
 			if !slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(line, text) }) {
 				return true

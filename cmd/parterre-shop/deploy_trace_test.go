@@ -13,6 +13,7 @@ import (
 
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/bench/process"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 const collectorSettings = `
@@ -38,7 +39,7 @@ func TestDeployOneTraceShowsAPurchase(t *testing.T) {
 				"step confirm > cluster POST > node: POST /v1/events/:event/orders > node: decide", "node: decide, forwarded",
 				"step settle > provider POST", "step mail > mail send",
 			} {
-				comesTrue(t, "the trace has "+path, func() bool {
+				poll.For(t, "the trace has "+path, func() bool {
 					return strings.Contains(pathsOfTrace(collected.String(), trace), path)
 				})
 			}

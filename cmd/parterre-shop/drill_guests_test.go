@@ -15,6 +15,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 const seatPrice = 50_00 // of a gift card, too
@@ -83,14 +84,12 @@ func (g *guest) live()  { g.begin(); g.end() }
 
 // until waits for a condition. The disaster ends the guest's story here.
 func (g *guest) until(what string, is func() bool) {
-	for end := time.Now().Add(patience); !g.d.isDown.Load(); time.Sleep(50 * time.Millisecond) {
-		if is() {
-			return
-		} else if time.Now().After(end) {
-			g.t.Fatalf("%s waits in vain for %s", g.name, what)
+	poll.Until(g.t, func() error {
+		if g.d.isDown.Load() {
+			runtime.Goexit()
 		}
-	}
-	runtime.Goexit()
+		return poll.Expect(is(), "%s waits in vain for %s", g.name, what)
+	}, poll.Every(50*time.Millisecond))
 }
 
 // RoundTrip repeats a request until the shop has time for it, and notes what the answer shows.

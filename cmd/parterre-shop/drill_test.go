@@ -18,6 +18,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 var drillRounds = flag.Int("drill-rounds", 1, "how often the drill tells each story in each act")
@@ -204,20 +205,18 @@ func (d *drill) reopen() {
 // awaitRest lets all carts expire, and waits until the remaining work waits for a transfer or for staff.
 func (d *drill) awaitRest() {
 	const waiting = `step in ('cart', 'pay') and busy = 0`
-	for end := time.Now().Add(patience); ; time.Sleep(500 * time.Millisecond) {
+	var left string
+	rests := poll.ComesTrue(func() bool {
 		_, err := d.db.Exec(`update purchases set pay_until = 1, due = 1 where pay_until != 1 and ` + waiting)
 		succeeds(d.t, err)
-		var left string
 		succeeds(d.t, d.db.QueryRow(`select coalesce(string_agg(purchase || ' ' || step, ', '), '') from (
 			select purchase, step from purchases p where due is not null and step != 'owed' and not (due > $1
 				and exists (select 1 from money_cases c where c.purchase = p.purchase and settled_at = 0))
 			union all select purchase, template from mails where due is not null) pending`,
 			time.Now().Add(time.Hour).UnixMilli()).Scan(&left))
-		if left == "" {
-			return
-		} else if time.Now().After(end) {
-			d.t.Errorf("this work does not end: %s", left)
-			return
-		}
+		return left == ""
+	}, poll.Every(500*time.Millisecond))
+	if !rests {
+		d.t.Errorf("this work does not end: %s", left)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 var (
@@ -115,11 +116,9 @@ func TestAnExchangeEndsWithItsTicketsDeadline(t *testing.T) {
 	succeeds(t, err)
 	_, err = s.core.PatchEvent(t.Context(), shoptest.Event, client.Settings{DoorsOpenAt: new(e.StartsAt.AddDate(-1, 0, 0))})
 	succeeds(t, err)
-	for end := time.Now().Add(patience); strings.Contains(anna.get(order).page, "/exchange"); {
-		if time.Sleep(50 * time.Millisecond); time.Now().After(end) {
-			t.Fatal("the exchange is still offered")
-		}
-	}
+	poll.For(t, "the exchange to be no longer offered", func() bool {
+		return !strings.Contains(anna.get(order).page, "/exchange")
+	})
 	form := url.Values{"quantity": {"1"}}
 	for _, field := range hidden.FindAllStringSubmatch(anna.get(page).page, -1) {
 		form.Set(field[1], field[2])

@@ -24,6 +24,7 @@ import (
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 var (
@@ -117,14 +118,10 @@ const bootID = "cat /proc/sys/kernel/random/boot_id"
 
 // awaitBoot waits for another boot than the earlier one.
 func (d *debian) awaitBoot(earlier string) {
-	for end := time.Now().Add(bootLimit); ; time.Sleep(time.Second) {
+	poll.Until(d.t, func() error {
 		id, err := d.try(bootID)
-		if err == nil && id != earlier {
-			break
-		} else if time.Now().After(end) {
-			d.t.Fatalf("the server does not boot: %v: %s", err, id)
-		}
-	}
+		return poll.Expect(err == nil && id != earlier, "the server does not boot: %v: %s", err, id)
+	}, poll.Limit(bootLimit), poll.Every(time.Second))
 	d.launch(d.shell, "-N", "-R", "2525:"+d.smtp, "-R", d.provider+":"+d.provider)
 	d.trustPebble()
 }

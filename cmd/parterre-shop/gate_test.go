@@ -16,6 +16,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 const gatePath = "/staff/gate/" + shoptest.Event
@@ -177,11 +178,7 @@ func (b *plainBrowser) scan(t *testing.T, gate string, offline bool, tickets []s
 		Gate    string `json:"gate"`
 		Offline bool   `json:"offline"`
 	}
-	for end := time.Now().Add(patience); len(tickets) > 0; time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Errorf("gate %s: %d scans are not decided", gate, len(tickets))
-			return good
-		}
+	areDecided := len(tickets) == 0 || poll.ComesTrue(func() bool {
 		scans := make([]scan, len(tickets))
 		for i, name := range tickets {
 			scans[i] = scan{gate + "-" + name, name, gate, offline}
@@ -189,7 +186,7 @@ func (b *plainBrowser) scan(t *testing.T, gate string, offline bool, tickets []s
 		var answers []struct{ Good, Open bool }
 		if err := b.exchange(scans, &answers); err != nil || len(answers) != len(tickets) {
 			t.Log(gate, err)
-			continue
+			return false
 		}
 		var open []string
 		for i, a := range answers {
@@ -200,6 +197,10 @@ func (b *plainBrowser) scan(t *testing.T, gate string, offline bool, tickets []s
 			}
 		}
 		tickets = open
+		return len(tickets) == 0
+	})
+	if !areDecided {
+		t.Errorf("gate %s: %d scans are not decided", gate, len(tickets))
 	}
 	return good
 }
@@ -300,11 +301,10 @@ func TestTheGateNamesADistantDayAndTheOrderShowsTheScan(t *testing.T) {
 	}
 	later := time.Now().UTC().AddDate(0, 0, 7).Truncate(24 * time.Hour).Add(12 * time.Hour)
 	day := later.Format("(2 January")
-	for end := time.Now().Add(patience); !strings.Contains(scanWithDoorsAt(later).page, day); { // the shop reads it soon
-		if time.Sleep(50 * time.Millisecond); time.Now().After(end) {
-			t.Fatalf("the gate does not say %s: %s", day, o.page)
-		}
-	}
+	poll.Until(t, func() error { // the shop reads it soon
+		page := scanWithDoorsAt(later).page
+		return poll.Expect(strings.Contains(page, day), "the gate does not say %s: %s", day, page)
+	})
 	o.find("anna").lacks("Was scanned")
 	scanWithDoorsAt(time.Now()).sees("<strong>Come in")
 	scanWithDoorsAt(time.Now()).sees("at gate without a name")

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 var cardCode = regexp.MustCompile(`\b[2-9A-Z]{4}(-[2-9A-Z]{4}){3}\b`)
@@ -117,14 +117,15 @@ func (h *house) moneyGoesBackToTheBankFirst(t *testing.T) {
 	b.sees(`name="ticket"`) // an order that is being settled shows no tickets
 	b.giveBack(b.tickets()[0])
 	var second string
-	for end := time.Now().Add(patience); second == "" && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+	poll.For(t, "the second mail", func() bool {
 		for _, m := range h.box.Mails() {
 			if m.To == "rolf@buyer.test" && strings.HasPrefix(m.Subject, "Tickets returned") &&
 				!strings.Contains(m.Text, "current tickets") {
 				second = m.Text
 			}
 		}
-	}
+		return second != ""
+	})
 	if !strings.Contains(second, chf("48.50")+" is back on your gift card") || strings.Contains(second, chf("43.50")) {
 		t.Errorf("the second mail says: %s", second)
 	}

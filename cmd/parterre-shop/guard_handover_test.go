@@ -9,6 +9,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 func openTeamWithoutMail(t *testing.T) *team {
@@ -56,7 +57,7 @@ func TestGuardASessionFromAnOutageEndsWithItsSender(t *testing.T) {
 	adamsKey, adam := m.hire("Adam", "operator")
 	carlasKey, _ := m.hire("Carla", "box_office")
 	m.box.Set(mailbox.Closing)
-	comesTrue(t, "the shop knows of the outage", func() bool { return strings.Contains(m.ask("Carla").page, mailIsDown) })
+	poll.For(t, "the shop knows of the outage", func() bool { return strings.Contains(m.ask("Carla").page, mailIsDown) })
 	asCarla := m.use(adam.handOver(carlasKey))
 	m.revoke(adamsKey)
 	asCarla.isSignedOut()

@@ -14,6 +14,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/signin"
 	"github.com/parterre/parterre/httpapi/signin/signintest"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 const mailIsDown = "cannot send email at the moment"
@@ -108,7 +109,7 @@ func TestGuardAnAdminHandsOverALinkWhileMailIsDown(t *testing.T) {
 	m := openTeamWithPasskeys(t)
 	key, _ := m.hire("Carla", "box_office", "operator")
 	m.box.Set(mailbox.Closing)
-	comesTrue(t, "the shop knows of the outage", func() bool { return strings.Contains(m.ask("Carla").page, mailIsDown) })
+	poll.For(t, "the shop knows of the outage", func() bool { return strings.Contains(m.ask("Carla").page, mailIsDown) })
 	m.olga.open(teamPath + "/" + key)
 	m.olga.press("Invite again")
 	m.olga.says("hand it over yourself")
@@ -167,7 +168,9 @@ func TestGuardANetworkCausesFewSignInMails(t *testing.T) {
 		m.age(15 * time.Minute)
 	}
 	hasQueued(10)
-	comesTrue(t, "the network is refused", func() bool { return ask("2001:db8::1", "nobody") == http.StatusTooManyRequests })
+	poll.For(t, "the network is refused", func() bool {
+		return ask("2001:db8::1", "nobody") == http.StatusTooManyRequests
+	})
 	ask("192.0.2.1", "olga")
 	hasQueued(11)
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 const (
@@ -63,7 +64,7 @@ func (m *team) byMail(name string) *plainBrowser {
 // isReportedTo checks that exactly these people, in the order of the alphabet, have got a security notice with a text.
 func (m *team) isReportedTo(text string, names ...string) {
 	m.t.Helper()
-	comesTrue(m.t, "the notices are sent", func() bool { return m.count(`audit_mails where due is not null`) == 0 })
+	poll.For(m.t, "the notices are sent", func() bool { return m.count(`audit_mails where due is not null`) == 0 })
 	var got []string
 	for _, mail := range m.box.Mails() {
 		if strings.HasPrefix(mail.Subject, "Security notice") && strings.Contains(mail.Text, text) {

@@ -13,6 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // clubHall has two rows of eight seats, and a floor of 200.
@@ -230,11 +231,13 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 		m.press(goOn)
 		m.says("An offer of the waiting list is open until")
 		m.press("End it")
-		for end := time.Now().Add(patience); !strings.Contains(m.page, "The seating plan is changed"); m.press("Look again") {
-			if time.Sleep(pause); time.Now().After(end) {
-				t.Fatal(m.page)
+		const changed = "The seating plan is changed"
+		poll.Until(t, func() error {
+			if !strings.Contains(m.page, changed) {
+				m.press("Look again")
 			}
-		}
+			return poll.Expect(strings.Contains(m.page, changed), "the plan is not changed: %s", m.page)
+		})
 		if list.isOpen() {
 			t.Error("the new places are open to everybody")
 		}

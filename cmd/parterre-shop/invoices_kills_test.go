@@ -18,6 +18,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // buyersPerCard is how many buyers a storm has for each of its gift cards. Several of them use each card.
@@ -62,12 +63,15 @@ func (b *someone) useCodes() (isOver bool) {
 
 // orderOnInvoice returns the invoice's number and the order's page, or "" if the order fails or takes too long.
 func (b *someone) orderOnInvoice() (number, page string) {
-	for end := time.Now().Add(patience); !strings.Contains(page, "/invoices/"); time.Sleep(time.Second) {
+	var hasFailed bool
+	hasEnded := poll.ComesTrue(func() bool {
 		_, to := b.ask(b.order+"/checkout?by=bank", bankBuyer(b.name))
 		page, _ = b.ask(b.order, nil)
-		if strings.Contains(to, "no_transfer") || strings.Contains(page, "Order not completed") || time.Now().After(end) {
-			return "", ""
-		}
+		hasFailed = strings.Contains(to, "no_transfer") || strings.Contains(page, "Order not completed")
+		return hasFailed || strings.Contains(page, "/invoices/")
+	}, poll.Limit(patience), poll.Every(time.Second))
+	if !hasEnded || hasFailed {
+		return "", ""
 	}
 	number, _, _ = strings.Cut(page[strings.Index(page, "/invoices/")+len("/invoices/"):], `"`)
 	return number, page
@@ -91,37 +95,40 @@ func (b *someone) buyOnInvoice() {
 // transfer pays what an invoice asks for. Staff send the bank's file until the payment is booked.
 func (s *storm) transfer(number string) {
 	kind, body, form := "", []byte(nil), url.Values{"key": {s.clerk}}
-	for end := time.Now().Add(5 * patience); time.Now().Before(end); time.Sleep(500 * time.Millisecond) {
+	isPaid := poll.ComesTrue(func() bool {
 		var reference string
 		var toPay int64
 		if body == nil {
 			if s.db.QueryRow(`select reference, to_pay from invoices where cast(number as text) = $1`, number).
 				Scan(&reference, &toPay) != nil {
-				continue
+				return false
 			}
 			if toPay == 0 { // a gift card has paid it all
-				return
+				return true
 			}
 			kind, body = bankForm(s.t, statement(fmt.Sprintf("%d.%02d", toPay/100, toPay%100), reference))
 		}
 		clerk, shop := newBuyer(s.t).http, "http://"+s.shops[rand.IntN(2)].address
 		if !answerHas(clerk.PostForm(shop+"/staff/sign-in", form))("Sign out") {
-			continue
+			return false
 		}
 		if !answerHas(clerk.Post(shop+"/staff/bank", kind, bytes.NewReader(body)))("Booked by their reference") {
-			continue
+			return false
 		}
 		var id, state, reason string
 		err := s.db.QueryRow(`select transfer, state, reason from transfers join transfer_purchases using (transfer)
 			join invoices using (purchase) where cast(number as text) = $1`, number).Scan(&id, &state, &reason)
 		if err == nil && state == "booked" {
-			return
+			return true
 		}
 		if reason == "too_much" { // a ticket was returned first
 			answerHas(clerk.PostForm(shop+"/staff/bank/book", url.Values{"transfer": {id}, "invoices": {number}}))
 		}
+		return false
+	}, poll.Limit(5*patience), poll.Every(500*time.Millisecond))
+	if !isPaid {
+		s.t.Errorf("the payment of invoice %s was not read in time", number)
 	}
-	s.t.Errorf("the payment of invoice %s was not read in time", number)
 }
 
 // answerHas returns a function that reports whether an answer has come, and has a text.

@@ -20,6 +20,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // office is a shop that writes invoices, with places at 12.50 and VAT of 8.1 %.
@@ -139,12 +140,10 @@ func (o *office) uploads(file string) {
 func (o *office) ages(c *class, days int) {
 	o.t.Helper()
 	const update = `update purchases set pay_until = $2, due = 1 where purchase = $1 and step = 'owed' and busy = 0`
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
-		if aged, _ := store.Changed(o.db.Exec(update, c.purchase, time.Now().AddDate(0, 0, -days).UnixMilli())); aged {
-			return
-		}
-	}
-	o.t.Fatal("the invoice is not open")
+	poll.For(o.t, "the invoice to be open", func() bool {
+		aged, _ := store.Changed(o.db.Exec(update, c.purchase, time.Now().AddDate(0, 0, -days).UnixMilli()))
+		return aged
+	})
 }
 
 func (o *office) mailSays(c *class, subject string, texts ...string) {

@@ -35,6 +35,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 var purchases = flag.Int("purchases", 200, "purchases while everything is killed")
@@ -167,15 +168,10 @@ func (s *storm) startNodes(buyers int) {
 		s.t.Fatal(err)
 	}
 	s.t.Cleanup(s.core.Close)
-	for end := time.Now().Add(patience); ; time.Sleep(100 * time.Millisecond) {
+	poll.For(s.t, "the feature level to be raised", func() bool {
 		status, err := s.core.Cluster(s.t.Context())
-		if err == nil && status.FeatureLevel == int(feature.Newest) {
-			break
-		}
-		if time.Now().After(end) {
-			s.t.Fatal("the feature level is not raised")
-		}
-	}
+		return err == nil && status.FeatureLevel == int(feature.Newest)
+	})
 	const rows = 10
 	shoptest.OpenSale(s.t, s.core, rows+buyers/10, holdSeconds)
 }
@@ -353,19 +349,19 @@ func (b *someone) buy(instead string) {
 
 // checkOut returns the id of the payment session, or "" if the places were lost or the checkout timed out.
 func (b *someone) checkOut() (payment string) {
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(500 * time.Millisecond) {
+	poll.ComesTrue(func() bool {
 		page, location := b.ask(b.order+"/checkout", who(b.name))
 		if location == b.order {
 			page, _ = b.ask(b.order, nil)
 		}
 		if found := sessionID.FindStringSubmatch(page + location); found != nil {
-			return found[1]
+			payment = found[1]
+			return true
 		}
-		if strings.Contains(page, "Order not completed") || len((&buyer{page: page}).tickets()) > 0 { // a gift card has paid
-			return ""
-		}
-	}
-	return ""
+		isPaidByGiftCard := len((&buyer{page: page}).tickets()) > 0
+		return isPaidByGiftCard || strings.Contains(page, "Order not completed")
+	}, poll.Limit(patience), poll.Every(500*time.Millisecond))
+	return payment
 }
 
 func (b *someone) pay(payment string) {
@@ -389,14 +385,13 @@ func (b *someone) pay(payment string) {
 // awaitTickets returns the order's tickets, or none if the order fails or takes too long.
 func (b *someone) awaitTickets() []string {
 	b.ask(b.order+"/paid", nil)
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(time.Second) {
+	var tickets []string
+	poll.ComesTrue(func() bool {
 		page, _ := b.ask(b.order, nil)
-		tickets := (&buyer{page: page}).tickets()
-		if len(tickets) > 0 || strings.Contains(page, "Order not completed") {
-			return tickets
-		}
-	}
-	return nil
+		tickets = (&buyer{page: page}).tickets()
+		return len(tickets) > 0 || strings.Contains(page, "Order not completed")
+	}, poll.Limit(patience), poll.Every(time.Second))
+	return tickets
 }
 
 // comeBack waits for the tickets. Then it may return some tickets, pass one on, or exchange them.
@@ -476,12 +471,11 @@ func (s *storm) settle() {
 	const open = `select (select count(*) from purchases where due is not null and (step != 'owed' or pay_until = 1))
 		+ (select count(*) from mails where due is not null)`
 	left := -1
-	for end := time.Now().Add(5 * patience); left != 0; time.Sleep(time.Second) {
+	poll.Until(s.t, func() error {
 		_, _ = s.db.Exec(`update mails set due = 1 where due > 1 and busy = 0 and tries > 0`) // or in the next round
-		if err := s.db.QueryRow(open).Scan(&left); time.Now().After(end) {
-			s.t.Fatalf("%d rows are still open: %v", left, err)
-		}
-	}
+		err := s.db.QueryRow(open).Scan(&left)
+		return poll.Expect(left == 0, "%d rows are still open: %v", left, err)
+	}, poll.Limit(5*patience), poll.Every(time.Second))
 }
 
 func (s *storm) compare() {

@@ -19,6 +19,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 const ownSite = "https://theatre.test"
@@ -68,9 +69,7 @@ func (h *house) loseSeat(t *testing.T, b string) {
 	held := h.holdsAt(t, b)[0]
 	_, err := h.core.ExtendOverriding(t.Context(), b, held.Hold, 1)
 	succeeds(t, err)
-	for end := time.Now().Add(patience); len(h.holdsAt(t, b)) > 0 && time.Now().Before(end); {
-		time.Sleep(50 * time.Millisecond)
-	}
+	poll.For(t, "the hold to end", func() bool { return len(h.holdsAt(t, b)) == 0 })
 	_, err = h.core.Sell(t.Context(), b, client.SaleRequest{Selection: seatsNamed(held.Places[0].Seat).Selection})
 	succeeds(t, err)
 }
@@ -274,10 +273,9 @@ func TestOneCartForSeveralDates(t *testing.T) {
 		_, err := h.core.PatchEvent(t.Context(), a, client.Settings{StartsAt: new(time.Now().Add(30 * time.Minute))})
 		succeeds(t, err)
 		before := strings.Count(jan.page, tickets[0])
-		for end := time.Now().Add(patience); strings.Count(jan.page, tickets[0]) == before && time.Now().Before(end); {
-			time.Sleep(50 * time.Millisecond)
-			jan.get(order)
-		}
+		poll.For(t, "the order's page to change", func() bool {
+			return strings.Count(jan.get(order).page, tickets[0]) != before
+		})
 		jan.giveBack(tickets[0])
 		jan.get(order + "/return?ticket=" + tickets[2] + "&ticket=" + tickets[3]).says("You get " + francs("150.00"))
 		jan.get(order).giveBack(tickets[2:]...)

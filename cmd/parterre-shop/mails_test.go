@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // inbox reads the mails of a shop, each of them once.
@@ -29,7 +30,7 @@ func (in *inbox) fresh(t *testing.T, name string, least int) (mails []string) {
 	t.Helper()
 	const query = `select (select count(*) from purchases where due is not null)
 		+ (select count(*) from mails where due is not null) + (select count(*) from notices where due is not null)`
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+	poll.Until(t, func() error {
 		var due int
 		if err := in.books.QueryRow(query).Scan(&due); err != nil {
 			t.Fatal(err)
@@ -42,10 +43,9 @@ func (in *inbox) fresh(t *testing.T, name string, least int) (mails []string) {
 				mails = append(mails, m.Subject+"\n"+strings.ReplaceAll(m.Text, "\u00a0", " "))
 			}
 		}
-		if due == 0 && len(mails) >= in.read[name]+least {
-			break
-		}
-	}
+		return poll.Expect(due == 0 && len(mails) >= in.read[name]+least,
+			"%d rows are due, and %s has %q", due, name, mails)
+	})
 	mails, in.read[name] = mails[in.read[name]:], len(mails)
 	return mails
 }
@@ -164,12 +164,12 @@ func TestACancellationIsOneMailForBuyerFriendAndGuest(t *testing.T) {
 	o.open("/staff/events/" + shoptest.Event + "/cancel")
 	o.press("Cancel the event for good")
 	o.sees("No orders are left")
-	for end, isKnown := time.Now().Add(patience), false; !isKnown; time.Sleep(50 * time.Millisecond) {
+	poll.For(t, "the cancellation to be noticed", func() bool {
 		const query = `select exists (select 1 from watched_events where cancelled = 1)` // then all notices are written
-		if err := in.books.QueryRow(query).Scan(&isKnown); err != nil || time.Now().After(end) {
-			t.Fatalf("the cancellation is never noticed: %v", err)
-		}
-	}
+		var isKnown bool
+		succeeds(t, in.books.QueryRow(query).Scan(&isKnown))
+		return isKnown
+	})
 	const subject = "Opening night has been cancelled"
 	in.gets(t, "anna", subject, "CHF 50.00")
 	in.gets(t, "ben", subject, "goes to the person who paid")

@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 var (
@@ -91,16 +92,14 @@ func (s *storm) agree(clerk *buyer) *replay.Totals {
 	s.bank.Pass(60)
 	s.shops[1].Kill()
 	s.startShop(1)
-	for end := time.Now().Add(5 * patience); ; time.Sleep(5 * time.Second) {
+	var totals *replay.Totals
+	poll.Until(s.t, func() error {
 		s.settle()
-		totals, err := s.compareMoney(clerk)
-		if err == nil {
-			return totals
-		}
-		if time.Now().After(end) {
-			s.t.Fatal(err)
-		}
-	}
+		var err error
+		totals, err = s.compareMoney(clerk)
+		return err
+	}, poll.Limit(5*patience), poll.Every(5*time.Second))
+	return totals
 }
 
 // payByHand settles all that is owed, as staff do. The provider must not pay any of it, too.

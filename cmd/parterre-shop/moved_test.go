@@ -10,6 +10,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 func mailSays(t *testing.T, m *mailbox.Mail, texts ...string) {
@@ -50,16 +51,14 @@ func TestTheMailOfANewDateHasBothDatesAReasonAndReturns(t *testing.T) {
 	o.press("Set the new date")
 
 	var news *mailbox.Mail
-	for end := time.Now().Add(patience); news == nil && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+	poll.For(t, "a mail that names the new date", func() bool {
 		for _, m := range s.box.Mails() {
 			if strings.Contains(m.Text, "New date: Tue 1 May 2040, 19:30") {
 				news = m
 			}
 		}
-	}
-	if news == nil {
-		t.Fatal("no mail names the new date")
-	}
+		return news != nil
+	})
 	link := s.shop + anna.at.Path + "?return#return"
 	mailSays(t, news, "Previous date: Sun 1 April 2040, 19:30", "Our <b>Prospero</b> is ill.", "15 April", link)
 	if strings.Contains(news.HTML, "<b>Prospero") {
@@ -79,11 +78,7 @@ func TestTheMailOfANewDateHasBothDatesAReasonAndReturns(t *testing.T) {
 	o.open(times)
 	o.fill("Returns until", "")
 	o.press("Save the times")
-	for end := time.Now().Add(patience); strings.Contains(anna.get(link).page, "/return"); {
-		if time.Sleep(50 * time.Millisecond); time.Now().After(end) {
-			t.Fatal("returns stay open")
-		}
-	}
+	poll.For(t, "returns to close", func() bool { return !strings.Contains(anna.get(link).page, "/return") })
 }
 
 func TestTheMailOfACancellationHasTheReason(t *testing.T) {

@@ -16,6 +16,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 const organisersPage = "../../docs/tutorials/box-office.md"
@@ -161,11 +162,10 @@ func TestAnOrganiserSteersASale(t *testing.T) {
 		s.mail(t, "anna@buyer.test", "Opening night has been cancelled")
 		newBuyer(t).get(s.shop + "/e/" + shoptest.Event).sees("This event has been cancelled")
 		for purchase := range s.bank.Books() { // the notice about the event does not wait for the refund
-			for end := time.Now().Add(patience); s.bank.Books()[purchase].Refunded != 15000; time.Sleep(50 * time.Millisecond) {
-				if time.Now().After(end) {
-					t.Fatalf("%s: the bank has %+v", purchase, s.bank.Books()[purchase])
-				}
-			}
+			poll.Until(t, func() error {
+				return poll.Expect(s.bank.Books()[purchase].Refunded == 15000,
+					"%s: the bank has %+v", purchase, s.bank.Books()[purchase])
+			})
 		}
 	})
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 func TestALinkForPayingEndsWithItsPerformance(t *testing.T) {
@@ -105,7 +106,7 @@ func TestARestoredSaleIsNotRefundedAfterItsPerformance(t *testing.T) {
 // endPerformance moves the usual event into the past, and waits until the shop has noticed.
 func (s *street) endPerformance(t *testing.T) {
 	s.moveStart(t, shoptest.Event, -14*time.Hour)
-	comesTrue(t, "the shop knows the new date", func() bool {
+	poll.For(t, "the shop knows the new date", func() bool {
 		return !strings.Contains(newBuyer(t).get(s.shop+"/e/"+shoptest.Event).page, `name="quantity"`)
 	})
 }

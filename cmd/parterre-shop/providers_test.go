@@ -21,6 +21,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // tab is a second payment provider. It has one payment, which a webhook with its key pays.
@@ -183,10 +184,8 @@ func TestAfterASwitchEachProviderRefundsItsOwnPayments(t *testing.T) {
 	ben := newBuyer(t).choose(s, "2").send("checkout", who("ben"))
 	await := func(what string, holds func() bool) {
 		t.Helper()
-		for end := time.Now().Add(patience); !holds(); time.Sleep(pause) {
-			if time.Now().After(end) {
-				t.Fatalf("%s is missing: Tab has %+v, and Stripe %+v", what, money(), before.bank.Books())
-			}
+		if !poll.ComesTrue(holds) {
+			t.Fatalf("%s is missing: Tab has %+v, and Stripe %+v", what, money(), before.bank.Books())
 		}
 	}
 	await("Ben's payment", func() bool { return money().State == pay.Open })

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/chromedp/chromedp"
 
@@ -18,6 +17,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/cmd/released"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // A fixture is what a page of a release left in a browser, as JSON. Tokens, ids and addresses belong to one run, so
@@ -144,15 +144,11 @@ func TestBrowserOfAReleaseSendsItsScans(t *testing.T) {
 		b.loadKept(s.shop+"/", file, map[string]string{"CODE": code, "TICKET": tickets[0]})
 		b.signIn(gatePath, s.key(t, "gustav", "gate"))
 		b.until(`document.forms.scan.elements.gate.value === "N2"`)
-		for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
+		poll.Until(t, func() error {
 			let, err := s.core.Ticket(t.Context(), shoptest.Event, tickets[0])
-			if err == nil && let.State == "inside" && let.Gate == "N2" {
-				return
-			}
-			if time.Now().After(end) {
-				t.Fatalf("the scan never reaches the cluster: %+v, %v", let, err)
-			}
-		}
+			return poll.Expect(err == nil && let.State == "inside" && let.Gate == "N2",
+				"the scan never reaches the cluster: %+v, %v", let, err)
+		})
 	})
 }
 

@@ -25,6 +25,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // buildClockedNode builds parterre-faults once, and returns its path.
@@ -48,15 +49,6 @@ type agingNode struct {
 
 const oneDay = 24 * time.Hour
 
-func waitUntil(t *testing.T, what string, is func() bool) {
-	t.Helper()
-	for end := time.Now().Add(patience); !is(); time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("waited in vain for", what)
-		}
-	}
-}
-
 func startAgingNode(t *testing.T, ahead time.Duration) *agingNode {
 	binary, err := buildClockedNode()
 	succeeds(t, err)
@@ -73,7 +65,7 @@ func startAgingNode(t *testing.T, ahead time.Duration) *agingNode {
 	n.api, err = client.New(client.Options{Endpoints: all.Endpoints()})
 	succeeds(t, err)
 	t.Cleanup(n.api.Close)
-	waitUntil(t, "the newest feature level", func() bool {
+	poll.For(t, "the newest feature level", func() bool {
 		status, err := n.api.Cluster(t.Context())
 		return err == nil && status.FeatureLevel == int(feature.Newest)
 	})
@@ -94,7 +86,7 @@ func (n *agingNode) setClock(t *testing.T, ahead time.Duration) {
 // pass sets the clock forward, and waits until a hold shows the new time.
 func (n *agingNode) pass(t *testing.T, d time.Duration) {
 	n.setClock(t, n.ahead+d)
-	waitUntil(t, "the node's clock", func() bool {
+	poll.For(t, "the node's clock", func() bool {
 		var one client.HoldRequest
 		one.Areas = []client.AreaQuantity{{Area: "Parking", Quantity: 1}}
 		h, err := n.api.Hold(t.Context(), "clock", one)
@@ -433,7 +425,7 @@ func TestTheShopRetiresEventsOnlyWithItsSetting(t *testing.T) {
 	ended := make(chan error, 1)
 	go func() { ended <- second.run(t.Context()) }()
 	t.Cleanup(func() { succeeds(t, <-ended) })
-	waitUntil(t, "the retirement", func() bool { return !n.hasEvent(t, "old") })
+	poll.For(t, "the retirement", func() bool { return !n.hasEvent(t, "old") })
 }
 
 func TestNothingIsRetiredBeforeARecovery(t *testing.T) {

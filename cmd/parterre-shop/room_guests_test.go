@@ -10,6 +10,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 const (
@@ -37,7 +38,7 @@ func (s *street) joinFrom(t *testing.T, address string) (places int) {
 // reloadsUntil opens a page until it has a text.
 func (b *plainBrowser) reloadsUntil(path, text string) {
 	b.t.Helper()
-	comesTrue(b.t, text, func() bool { b.open(path); return strings.Contains(b.page, text) })
+	poll.For(b.t, text, func() bool { b.open(path); return strings.Contains(b.page, text) })
 }
 
 func TestTheShopLimitsThePlacesOfANetwork(t *testing.T) {
@@ -60,7 +61,7 @@ func TestTheShopLimitsThePlacesOfANetwork(t *testing.T) {
 				}
 			}
 			o.reloadsUntil(roomSettingsPage, want.shown)
-			comesTrue(t, "no word of a proxy", func() bool {
+			poll.For(t, "no word of a proxy", func() bool {
 				o.open(roomSettingsPage)
 				return !strings.Contains(o.page, "your own proxy")
 			})
@@ -157,7 +158,7 @@ func TestInvitedPeopleHaveOnePlaceEachAndCanPay(t *testing.T) {
 
 	o.fill("Who may join", "Everybody")
 	o.press("Change the waiting room")
-	comesTrue(t, "the link leads to the public line", func() bool { return newBuyer(t).get(bens).at.Fragment == "" })
+	poll.For(t, "the link leads to the public line", func() bool { return newBuyer(t).get(bens).at.Fragment == "" })
 }
 
 func TestAnEventWithABallotGetsNoWaitingRoomOrEarlyDate(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // A visitor who comes from the waiting room can pay. Other visitors must queue, also with an invalid pass.
@@ -57,15 +58,17 @@ func (s *street) enter(t *testing.T) string {
 // enterWith waits for a visitor's turn, and returns the pass.
 func (s *street) enterWith(t *testing.T, place *client.Visitor) string {
 	t.Helper()
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
+	var pass string
+	poll.For(t, "the visitor to be let in", func() bool {
 		now, err := s.core.Visitor(t.Context(), shoptest.Event, place.Token)
 		if err != nil || now.State != client.VisitorReady {
-			continue
+			return false
 		}
-		if inside, err := s.core.EnterRoom(t.Context(), shoptest.Event, place.Token); err == nil {
-			return inside.Pass
+		inside, err := s.core.EnterRoom(t.Context(), shoptest.Event, place.Token)
+		if err == nil {
+			pass = inside.Pass
 		}
-	}
-	t.Fatal("nobody is let in")
-	return ""
+		return err == nil
+	}, poll.Every(100*time.Millisecond))
+	return pass
 }

@@ -28,6 +28,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/browsertest"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 const figaro = "tour:figaro"
@@ -163,7 +164,8 @@ func (b *phoneBrowser) helpBesideATicket(desk, key string) {
 // frame returns the page that is shown in a frame of another site.
 func (b *phoneBrowser) frame() *phoneBrowser {
 	b.t.Helper()
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(pause) {
+	var frame *phoneBrowser
+	poll.For(b.t, "a frame", func() bool {
 		targets, err := chromedp.Targets(b.ctx)
 		if err != nil {
 			b.t.Fatal(err)
@@ -171,12 +173,13 @@ func (b *phoneBrowser) frame() *phoneBrowser {
 		for _, target := range targets {
 			if target.Type == "iframe" {
 				ctx := browsertest.Tab(b.t, b.ctx, chromedp.WithTargetID(target.TargetID), chromedp.WithDetachOnCancel())
-				return &phoneBrowser{&phone{b.t, ctx}, b.shop}
+				frame = &phoneBrowser{&phone{b.t, ctx}, b.shop}
+				return true
 			}
 		}
-	}
-	b.t.Fatal("there is no frame")
-	return nil
+		return false
+	})
+	return frame
 }
 
 // keepReports downloads a report's files, and compares them with the page.
@@ -215,13 +218,13 @@ func (b *phoneBrowser) download(dir, button, file string) []byte {
 	b.t.Helper()
 	b.until(fmt.Sprintf("%s thing(%q)", reading, button))
 	b.eval(fmt.Sprintf(`thing(%q).click(), ""`, button))
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(pause) {
-		if text, err := os.ReadFile(filepath.Join(dir, file)); err == nil && len(text) > 0 {
-			return text
-		}
-	}
-	b.t.Fatalf("%s does not come", file)
-	return nil
+	var text []byte
+	poll.For(b.t, "the download of "+file, func() bool {
+		var err error
+		text, err = os.ReadFile(filepath.Join(dir, file))
+		return err == nil && len(text) > 0
+	})
+	return text
 }
 
 // openForSome opens the sale for half of the visitors, and comes as an admitted visitor and as another visitor.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"fmt"
 	"html"
 	"io"
 	"net"
@@ -30,6 +31,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/internal/testlog"
 )
 
@@ -136,16 +138,12 @@ func (s *street) awaitCopy(t *testing.T, event string) {
 	e, err := s.core.Event(t.Context(), event, client.Strong())
 	succeeds(t, err)
 	books := s.openBooks(t)
-	for end := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
+	poll.Until(t, func() error {
 		var revision uint64
 		err := books.QueryRow(`select revision from events where event = $1`, event).Scan(&revision)
-		if err == nil && revision >= e.Revision {
-			return
-		}
-		if time.Now().After(end) {
-			t.Fatalf("the shop has copied revision %d of %d: %v", revision, e.Revision, err)
-		}
-	}
+		return poll.Expect(err == nil && revision >= e.Revision,
+			"the shop has copied revision %d of %d: %v", revision, e.Revision, err)
+	})
 }
 
 // proxy puts a proxy before a server. look sees each request first, and reports whether it has answered.
@@ -254,16 +252,17 @@ func (b *buyer) send(text string, fields url.Values) *buyer {
 func (b *buyer) goToPayment() {
 	b.t.Helper()
 	const path = "/pay/"
-	for end := time.Now().Add(patience); !strings.HasPrefix(b.at.Path, path); time.Sleep(50 * time.Millisecond) {
+	poll.Until(b.t, func() error {
 		switch {
-		case time.Now().After(end):
-			b.t.Fatalf("%s does not lead to the payment: %s", b.at, b.page)
+		case strings.HasPrefix(b.at.Path, path):
+			return nil
 		case strings.Contains(b.page, path):
 			b.get(b.link(path))
 		default:
 			b.get(b.at.String())
 		}
-	}
+		return poll.Expect(strings.HasPrefix(b.at.Path, path), "%s does not lead to the payment: %s", b.at, b.page)
+	})
 }
 
 // status returns the status of a response whose body does not matter.
@@ -294,12 +293,12 @@ func (b *buyer) link(text string) string {
 // sees waits until the page has a text, asking for it again as browsers do.
 func (b *buyer) sees(text string) *buyer {
 	b.t.Helper()
-	for end := time.Now().Add(patience); !strings.Contains(b.page, text); b.get(b.at.String()) {
-		if time.Now().After(end) {
-			b.t.Fatalf("%s does not say %q: %s", b.at, text, b.page)
+	poll.Until(b.t, func() error {
+		if !strings.Contains(b.page, text) {
+			b.get(b.at.String())
 		}
-		time.Sleep(50 * time.Millisecond)
-	}
+		return poll.Expect(strings.Contains(b.page, text), "%s does not say %q: %s", b.at, text, b.page)
+	})
 	return b
 }
 
@@ -316,15 +315,17 @@ func (b *buyer) tickets() (names []string) {
 
 func (s *street) mail(t *testing.T, to, subject string) *mailbox.Mail {
 	t.Helper()
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+	var found *mailbox.Mail
+	poll.Until(t, func() error {
 		for _, m := range s.box.Mails() {
 			if m.To == to && strings.HasPrefix(m.Subject, subject) {
-				return m
+				found = m
+				return nil
 			}
 		}
-	}
-	t.Fatalf("no mail to %s about %q came", to, subject)
-	return nil
+		return fmt.Errorf("no mail to %s about %q came", to, subject)
+	})
+	return found
 }
 
 func who(name string) url.Values { return url.Values{"name": {name}, "mail": {name + "@buyer.test"}} }

@@ -24,6 +24,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 const (
@@ -81,11 +82,9 @@ func openOrganisers(t *testing.T) *organisers {
 
 func (s *street) opens(t *testing.T) {
 	t.Helper()
-	for end := time.Now().Add(patience); newBuyer(t).status(http.Get(s.shop)) != http.StatusOK; time.Sleep(pause) {
-		if time.Now().After(end) {
-			t.Fatalf("%s does not open", s.shop)
-		}
-	}
+	poll.Until(t, func() error {
+		return poll.Expect(newBuyer(t).status(http.Get(s.shop)) == http.StatusOK, "%s does not open", s.shop)
+	})
 }
 
 // add writes the settings of a shop, with a payment provider and a mail server of its own.

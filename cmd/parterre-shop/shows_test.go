@@ -21,6 +21,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // encode returns the body of a form and its type. The value of a field for files names files below the example's art.
@@ -461,19 +462,13 @@ func (h *showHouse) losesDate() {
 	h.putDate(h.t, key, "garage", 100, nil) // through the API, so it has no kind
 	order := h.visit("/e/"+key).send("quantity", url.Values{"quantity": {"1"}, "where": {"area:Parking"}})
 	order.sees("Your cart").send("checkout", who("rita")).sees("event.ics") // it is free
-	for end := time.Now().Add(patience); !h.show(key).HadDate; time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(end) {
-			h.t.Fatal("the shop does not learn of the date")
-		}
-	}
+	poll.For(h.t, "the shop to learn of the date", func() bool { return h.show(key).HadDate })
 	if _, err := h.street.core.PatchEvent(h.t.Context(), key, client.Settings{StartsAt: &time.Time{}}); err != nil {
 		h.t.Fatal(err)
 	}
-	for end := time.Now().Add(patience); strings.Contains(order.page, "event.ics"); order.get(order.at.String()) {
-		if time.Sleep(50 * time.Millisecond); time.Now().After(end) {
-			h.t.Fatal("the event keeps its date")
-		}
-	}
+	poll.For(h.t, "the event to lose its date", func() bool {
+		return !strings.Contains(order.get(order.at.String()).page, "event.ics")
+	})
 	if order.says("at the entrance"); strings.Contains(order.page, words.In("en", time.UTC).T("pick_up")) {
 		h.t.Error(order.page)
 	}
@@ -515,12 +510,10 @@ func (h *showHouse) takesDonation() {
 	dora.take(dora.http.PostForm(h.street.shop+dora.at.Path+"/return", url.Values{"ticket": tickets, "sure": {"yes"}}))
 	dora.sees("no longer has any valid tickets").says("donation of CHF\u00a025.00")
 	var bill string
-	for end := time.Now().Add(patience); strings.Count(bill, "event") != 1; time.Sleep(50 * time.Millisecond) {
-		err := h.books.QueryRow(`select bill from purchases where purchase = $1`, id).Scan(&bill)
-		if err != nil || time.Now().After(end) {
-			h.t.Fatal(bill, err)
-		}
-	}
+	poll.Until(h.t, func() error {
+		succeeds(h.t, h.books.QueryRow(`select bill from purchases where purchase = $1`, id).Scan(&bill))
+		return poll.Expect(strings.Count(bill, "event") == 1, "the bill stays %s", bill)
+	})
 	if books := h.bank.Books()[id]; books.Captured-books.Refunded != 2500 || strings.Contains(bill, "vat") {
 		h.t.Errorf("the bank has %+v, and the bill is %s", books, bill)
 	}

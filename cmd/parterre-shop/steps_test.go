@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -10,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/net/html"
+
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // navigator uses a page as a reader does: it finds links, buttons and fields by their texts.
@@ -151,17 +154,16 @@ func typedTime(t *testing.T, text string) string {
 // press follows a link or presses a button, once it is there.
 func (b *plainBrowser) press(name string) {
 	b.t.Helper()
-	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
-		found := b.all(func(n *html.Node) bool { return isA("a", "button", "summary")(n) && textOf(n) == name })
+	var found []*html.Node
+	poll.Until(b.t, func() error {
+		found = b.all(func(n *html.Node) bool { return isA("a", "button", "summary")(n) && textOf(n) == name })
 		if len(found) > 0 {
-			b.use(found[0])
-			return
-		}
-		if time.Now().After(end) {
-			b.t.Fatalf("%s has nothing that says %q: %s", b.at, name, b.page)
+			return nil
 		}
 		b.get(b.at.String())
-	}
+		return fmt.Errorf("%s has nothing that says %q: %s", b.at, name, b.page)
+	})
+	b.use(found[0])
 }
 
 func (b *plainBrowser) use(n *html.Node) {

@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/season"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 const subscriptionsPage = "/staff/subscriptions"
@@ -36,13 +37,11 @@ func (b *plainBrowser) subscription(id, name, percent string, dates ...string) i
 func (h *house) awaitSubscription(t *testing.T, name string, dates int) (address string) {
 	t.Helper()
 	path := season.Path(subscriptionID(name), "", "")
-	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
-		if _, page := h.fetch(t, path); strings.Count(page, "<li><strong>") == dates {
-			return h.shop + path
-		} else if time.Now().After(end) {
-			t.Fatalf("%s has not %d dates: %s", name, dates, page)
-		}
-	}
+	poll.Until(t, func() error {
+		_, page := h.fetch(t, path)
+		return poll.Expect(strings.Count(page, "<li><strong>") == dates, "%s has not %d dates: %s", name, dates, page)
+	})
+	return h.shop + path
 }
 
 func TestASubscriptionOfShowsThatExist(t *testing.T) {
@@ -166,11 +165,9 @@ func TestASubscriptionOfShowsThatExist(t *testing.T) {
 		h.olga.open("/staff/events/july/times")
 		h.olga.fill("Returns until", "")
 		h.olga.press("Save the times")
-		for end := time.Now().Add(patience); strings.Contains(order.get(order.at.String()).page, "15 April"); {
-			if time.Sleep(50 * time.Millisecond); time.Now().After(end) {
-				t.Fatal("returns stay open")
-			}
-		}
+		poll.For(t, "returns to close", func() bool {
+			return !strings.Contains(order.get(order.at.String()).page, "15 April")
+		})
 		confirm(finn, finns[2]).says(chf("118.50"), "Keep") // the page asks again, now about all dates
 		h.moveTo(t, "june", time.Date(2040, 6, 1, 19, 30, 0, 0, time.UTC))
 		mailSays(t, h.mail(t, "finn@buyer.test", "New date for june"), "can only be returned as a whole")

@@ -19,6 +19,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // openTeamInBrowser opens a shop, and a phone that can keep a passkey.
@@ -117,7 +118,7 @@ func TestBrowserTeamsPagesFitAndAreAccessible(t *testing.T) {
 	b.open(audit.Path)
 	b.looksAt("security-log")
 	m.box.Set(mailbox.Closing)
-	comesTrue(t, "the shop knows of the outage", func() bool { return strings.Contains(m.ask("Paula").page, mailIsDown) })
+	poll.For(t, "the shop knows of the outage", func() bool { return strings.Contains(m.ask("Paula").page, mailIsDown) })
 	b.open(teamPath + "/" + paulasKey)
 	b.looksAt("person-passkeys")
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/bench/process"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 func TestTeamAShopThatIsKilledWhileItInvitesLeavesOnePersonAndOneKey(t *testing.T) {
@@ -38,7 +39,7 @@ func TestTeamAShopThatIsKilledWhileItInvitesLeavesOnePersonAndOneKey(t *testing.
 	s.openLog(filepath.Join(t.ArtifactDir(), "shop.log"))
 	start := func() {
 		s.startShop(0)
-		comesTrue(t, "the shop serves", func() bool { return answerHas(http.Get(m.shop + "/staff/"))("API key") })
+		poll.For(t, "the shop serves", func() bool { return answerHas(http.Get(m.shop + "/staff/"))("API key") })
 	}
 	start()
 	t.Cleanup(func() { s.shops[0].Kill() })

@@ -17,6 +17,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 const (
@@ -132,7 +133,7 @@ func (m *team) age(by time.Duration) {
 
 // signInMails waits until no mail is queued, and returns those for signing in.
 func (m *team) signInMails() []*mailbox.Mail {
-	comesTrue(m.t, "the mails are sent", func() bool { return m.count(`staff_links where due is not null`) == 0 })
+	poll.For(m.t, "the mails are sent", func() bool { return m.count(`staff_links where due is not null`) == 0 })
 	isOther := func(mail *mailbox.Mail) bool { return !strings.HasPrefix(mail.Subject, "Sign in") }
 	return slices.DeleteFunc(slices.Clone(m.box.Mails()), isOther)
 }

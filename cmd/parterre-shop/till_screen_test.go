@@ -17,6 +17,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/scanner"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // The Seagull begins next. Its button 4 is an adult in category 1, for 60.00, and an order has a fee of 3.50.
@@ -501,10 +502,13 @@ func TestTheTillSellsTheWholeProgramme(t *testing.T) {
 // awaitsSale opens the till again while its last sale is under way, as its script does, and then reads a text.
 func (b *plainBrowser) awaitsSale(text string) {
 	b.t.Helper()
-	for end := time.Now().Add(patience); strings.Contains(b.page, "data-waits") && time.Now().Before(end); {
-		time.Sleep(50 * time.Millisecond)
-		b.get(b.at.String())
-	}
+	waits := func() bool { return strings.Contains(b.page, "data-waits") }
+	poll.Until(b.t, func() error {
+		if waits() {
+			b.get(b.at.String())
+		}
+		return poll.Expect(!waits(), "the sale still waits: %s", b.page)
+	})
 	b.reads(text)
 }
 

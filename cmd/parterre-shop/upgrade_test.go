@@ -8,13 +8,13 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 var oldNode = flag.String("old", "", "the parterre of release 0.3.0, beside which its parterre-shop lies")
@@ -96,15 +96,12 @@ func startOldShop(t *testing.T, c *config) (_ oldShop, stop func()) {
 	})
 	succeeds(t, err)
 	t.Cleanup(shop.Kill)
-	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
+	poll.Until(t, func() error {
 		answer, err := http.Get("http://" + address)
 		if err == nil {
 			succeeds(t, answer.Body.Close())
-			break
 		}
-		if time.Now().After(end) {
-			t.Fatal(err)
-		}
-	}
+		return err
+	})
 	return oldShop(front), func() { shop.Kill(); isStopped.Store(true) }
 }

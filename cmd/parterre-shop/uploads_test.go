@@ -5,12 +5,12 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // stalls announces a form, and sends only a part of it.
@@ -30,15 +30,13 @@ func (b *buyer) stalls(address string, announced, sent int64) *net.TCPConn {
 // announcesUntil announces a form until it gets a status, and returns that answer.
 func (b *buyer) announcesUntil(address string, bytes int64, want int) string {
 	b.t.Helper()
-	for end := time.Now().Add(patience); ; time.Sleep(pause) {
-		status, page := b.sendAsItIs("POST", address, announcedForm(bytes), false)
-		if status == want {
-			return page
-		}
-		if time.Now().After(end) {
-			b.t.Fatalf("%d bytes get %d, want %d", bytes, status, want)
-		}
-	}
+	var page string
+	poll.Until(b.t, func() error {
+		var status int
+		status, page = b.sendAsItIs("POST", address, announcedForm(bytes), false)
+		return poll.Expect(status == want, "%d bytes get %d, want %d", bytes, status, want)
+	}, poll.Every(pause))
+	return page
 }
 
 func TestSlowUploadsCountWhatHasArrivedAndOnlyInTheirShop(t *testing.T) {

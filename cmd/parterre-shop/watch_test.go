@@ -11,7 +11,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	sdk "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
@@ -19,17 +18,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/watch"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
-
-// comesTrue waits for a condition.
-func comesTrue(t *testing.T, what string, is func() bool) {
-	t.Helper()
-	for end := time.Now().Add(patience); !is(); time.Sleep(2 * pause) {
-		if time.Now().After(end) {
-			t.Fatalf("not within %s: %s", patience, what)
-		}
-	}
-}
 
 // logFile is a log that a test reads while it grows.
 type logFile struct{ *os.File }
@@ -97,7 +87,7 @@ func TestEachStepOfAPurchaseIsLoggedWithoutSecrets(t *testing.T) {
 		"hold": "cart", "open": "pay", "pay": "confirm", "confirm": "settle", "settle": "done", "mail": "done",
 	} {
 		line := fmt.Sprintf(`"purchase":%q,"step":%q,"result":%q`, id, step, result)
-		comesTrue(t, "the log has "+line, func() bool { return strings.Contains(log.String(), line) })
+		poll.For(t, "the log has "+line, func() bool { return strings.Contains(log.String(), line) })
 		metrics.ServeHTTP(page, httptest.NewRequest(http.MethodGet, "/metrics", nil))
 		if !strings.Contains(page.Body.String(), fmt.Sprintf(`{result=%q,shop="127.0.0.1",step=%q} `, result, step)) {
 			t.Errorf("the step %s is not counted", step)
@@ -118,7 +108,7 @@ func TestASaleWithoutAnAddressHasNoFailedMail(t *testing.T) {
 	o := s.signIn(t, "/staff/", s.key(t, "olga", "box_office"))
 	o.holdsAt(shoptest.Event, "1")
 	o.press("Cash")
-	comesTrue(t, "the mail has ended", func() bool { return strings.Contains(log.String(), `"step":"mail"`) })
+	poll.For(t, "the mail has ended", func() bool { return strings.Contains(log.String(), `"step":"mail"`) })
 	hasAll(t, "the log", log.String(), `"step":"mail","result":"skipped"`)
 }
 
@@ -129,7 +119,7 @@ func TestProbesTellSeveralShopsApart(t *testing.T) {
 		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, at+path, nil)
 		succeeds(t, err)
 		r.Host = host
-		comesTrue(t, fmt.Sprint(host, path, " gives ", want), func() bool {
+		poll.For(t, fmt.Sprint(host, path, " gives ", want), func() bool {
 			return newBuyer(t).status(http.DefaultClient.Do(r)) == want
 		})
 	}

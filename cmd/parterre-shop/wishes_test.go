@@ -8,12 +8,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/parterre/parterre/actors/chart/venue"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/example"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // mixedHall has a wheelchair place at seat 7, its companion seat at 8, a restricted view at 9, and a standing place.
@@ -133,11 +133,7 @@ func (h *house) unwantedPlacesGoOnSale(t *testing.T) {
 	s.offer("ben").sees("Companion seat").pay("ben")
 	// Nobody can join while the standing place is on sale, so the ordinary seat is not kept either.
 	rest := client.Selection{Seats: []string{"A-1-1"}, Areas: []client.AreaQuantity{{Area: "Floor", Quantity: 1}}}
-	for end := time.Now().Add(patience); sell(rest) != nil; time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("the last places stay off sale")
-		}
-	}
+	poll.Until(t, func() error { return sell(rest) })
 }
 
 func (h *house) wheelchairUserWaitsEarly(t *testing.T) {

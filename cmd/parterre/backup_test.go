@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 func backup(t *testing.T, args ...string) (code int, text string) {
@@ -42,12 +43,9 @@ func TestBackupsOfARunningClusterProveThemselves(t *testing.T) {
 	p.waitReady(t)
 	seen := p.waitArchived(t, place)
 	for _, n := range p.Nodes { // followers also keep their logs until they are archived
-		deadline := time.Now().Add(patience)
-		for ; archiveMetric(t, n, "behind_seconds") != "0"; time.Sleep(100 * time.Millisecond) {
-			if time.Now().After(deadline) {
-				t.Fatalf("%s does not know what is archived", n.Name)
-			}
-		}
+		poll.Until(t, func() error {
+			return poll.Expect(archiveMetric(t, n, "behind_seconds") == "0", "%s does not know what is archived", n.Name)
+		})
 	}
 	for _, args := range [][]string{{"list"}, {"verify"}, {"verify", "--all"}} {
 		if code, text := backup(t, append(args, "--archive", place)...); code != cli.ExitOK {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // boxOffice runs the tests below at full size: `make box-office`.
@@ -34,14 +35,10 @@ func (p *processes) atNewestLevel(t *testing.T) {
 // waitLevel waits until the node that answers has a feature level in force.
 func waitLevel(t *testing.T, api *client.Client, level int) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
-		if status, err := api.Cluster(t.Context()); err == nil && status.FeatureLevel == level {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatal("the feature level is not raised")
-		}
-	}
+	poll.For(t, "the feature level to be raised", func() bool {
+		status, err := api.Cluster(t.Context())
+		return err == nil && status.FeatureLevel == level
+	})
 }
 
 // killLeaderAt kills and restarts an event's leader once the given progress is reached.
@@ -49,17 +46,16 @@ func (p *processes) killLeaderAt(t *testing.T, event string, done *atomic.Int64,
 	t.Helper()
 	killed := &sync.WaitGroup{}
 	killed.Go(func() {
-		for deadline := time.Now().Add(patience); done.Load() < int64(enough); time.Sleep(time.Millisecond) {
-			if time.Now().After(deadline) {
-				t.Errorf("only %d of %d were done", done.Load(), enough)
-				return
-			}
+		if !poll.ComesTrue(func() bool { return done.Load() >= int64(enough) }, poll.Every(time.Millisecond)) {
+			t.Errorf("only %d of %d were done", done.Load(), enough)
+			return
 		}
-		e, err := p.api.Event(t.Context(), event)
-		for end := time.Now().Add(patience); err == nil && e.Leader == "" && time.Now().Before(end); {
-			time.Sleep(10 * time.Millisecond) // an election is under way
+		var e *client.Event
+		var err error
+		poll.ComesTrue(func() bool { // an election may be under way
 			e, err = p.api.Event(t.Context(), event)
-		}
+			return err != nil || e.Leader != ""
+		})
 		if err != nil || e.Leader == "" {
 			t.Errorf("nobody leads %s: %v", event, err)
 			return

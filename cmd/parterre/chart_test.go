@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
@@ -18,6 +17,7 @@ import (
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // call runs a command and returns its exit code and output.
@@ -317,16 +317,14 @@ func TestChartDrawShowsALiveEvent(t *testing.T) {
 	endpoints := strings.Join(p.Endpoints(), ",")
 	// The answering node's view may be slightly stale.
 	var out string
-	for deadline := time.Now().Add(patience); !strings.Contains(out, "Blocked (1)"); {
-		if time.Now().After(deadline) {
-			t.Fatal("the seat is not shown as blocked")
-		}
+	poll.For(t, "the seat to be shown as blocked", func() bool {
 		var code int
 		var errs string
 		if code, out, errs = call(t, "chart", "draw", "--event", "opening", "--endpoints", endpoints); code != cli.ExitOK {
 			t.Fatalf("exit code %d: %s", code, errs)
 		}
-	}
+		return strings.Contains(out, "Blocked (1)")
+	})
 	for _, want := range []string{"Event opening at revision", "Free (27)", "Held (0)", "Sold (2)"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("no %q", want)

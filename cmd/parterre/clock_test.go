@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 var clockTries = flag.Int("clock-tries", 0, "tries of each wrong clock on each node; 0 = one try of two of them")
@@ -107,16 +108,12 @@ func (c *clocked) wantTonightClosed(t *testing.T) {
 
 // waitStatus waits until `parterre status` exits with a code and prints the given words.
 func (c *clocked) waitStatus(t *testing.T, code int, words string) {
-	for deadline := time.Now().Add(patience); ; time.Sleep(100 * time.Millisecond) {
+	poll.Until(t, func() error {
 		var out strings.Builder
 		got := run(t.Context(), []string{"status", "--endpoints", c.Endpoints()[0]}, cli.Streams{Out: &out, Err: &out})
-		if got == code && strings.Contains(out.String(), words) {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("want exit code %d and %q, got %d:\n%s", code, words, got, &out)
-		}
-	}
+		return poll.Expect(got == code && strings.Contains(out.String(), words),
+			"want exit code %d and %q, got %d:\n%s", code, words, got, &out)
+	})
 }
 
 // try breaks the clock of a node that is the leader, or is elected afterwards.
@@ -173,28 +170,22 @@ func TestALogTimeThatIsAheadIsShownAndSetBack(t *testing.T) {
 		c.set(t, node, `{"offset_ms": 3600000}`)
 	}
 	var order *client.Order
-	for deadline := time.Now().Add(patience); order == nil; time.Sleep(100 * time.Millisecond) {
+	poll.Until(t, func() error {
 		var err error
 		order, err = c.api.Sell(t.Context(), "tonight", client.SaleRequest{BestAvailable: anySeat.BestAvailable})
-		if err != nil && time.Now().After(deadline) {
-			t.Fatalf("the time does not follow three clocks: %v", err)
-		}
-	}
+		return poll.Expect(err == nil, "the time does not follow three clocks: %v", err)
+	}, poll.Every(100*time.Millisecond))
 	for _, node := range c.Nodes {
 		c.set(t, node, "")
 	}
 	c.waitStatus(t, cli.ExitFailure, "parterre member set-time-back")
 	waitVerify := func(code int, words string) {
-		for deadline := time.Now().Add(patience); ; time.Sleep(200 * time.Millisecond) {
+		poll.Until(t, func() error {
 			var out strings.Builder
 			got := run(t.Context(), []string{"backup", "verify", "--archive", archive}, cli.Streams{Out: &out, Err: &out})
-			if got == code && strings.Contains(out.String(), words) {
-				return
-			}
-			if time.Now().After(deadline) {
-				t.Fatalf("backup verify: want exit code %d and %q, got %d:\n%s", code, words, got, &out)
-			}
-		}
+			return poll.Expect(got == code && strings.Contains(out.String(), words),
+				"backup verify: want exit code %d and %q, got %d:\n%s", code, words, got, &out)
+		}, poll.Every(200*time.Millisecond))
 	}
 	waitVerify(cli.ExitFailure, "ahead of this machine's clock")
 

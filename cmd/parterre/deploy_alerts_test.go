@@ -26,6 +26,7 @@ import (
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 const deployed = "../../deploy/"
@@ -335,10 +336,8 @@ func (m *monitored) firing() (alerts []string) {
 
 func (m *monitored) eventually(what string, is func() bool) {
 	m.t.Helper()
-	for deadline := time.Now().Add(patience); !is(); time.Sleep(200 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			m.t.Fatalf("not within %s: %s; firing: %v", patience, what, m.firing())
-		}
+	if !poll.ComesTrue(is, poll.Every(200*time.Millisecond)) {
+		m.t.Fatalf("timed out waiting for: %s; firing: %v", what, m.firing())
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // startHAProxy runs HAProxy with the deployed configuration in front of the nodes.
@@ -46,14 +47,14 @@ func startHAProxy(t *testing.T, p *processes) (url string) {
 		t.Fatal(err)
 	}
 	t.Cleanup(proxy.Kill)
-	for end := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
-		if c, err := net.Dial("tcp", address); err == nil {
+	poll.Until(t, func() error {
+		c, err := net.Dial("tcp", address)
+		if err == nil {
 			_ = c.Close()
-			return "http://" + address
-		} else if time.Now().After(end) {
-			t.Fatal(err)
 		}
-	}
+		return err
+	})
+	return "http://" + address
 }
 
 // TestDeployHAProxy stops a node and kills another behind the balancer. Its clients never repeat a request themselves.
@@ -88,7 +89,8 @@ func TestDeployHAProxy(t *testing.T) {
 	}()
 	more := func() {
 		t.Helper()
-		for before := sold.Load(); sold.Load() < before+20; time.Sleep(10 * time.Millisecond) {
+		before := sold.Load()
+		poll.For(t, "20 more sales", func() bool {
 			select {
 			case <-done:
 				t.Fatal("nobody sells any more")
@@ -96,7 +98,8 @@ func TestDeployHAProxy(t *testing.T) {
 				t.Fatal("the sale stands still")
 			default:
 			}
-		}
+			return sold.Load() >= before+20
+		})
 	}
 	more()
 	for _, end := range []func() error{func() error { return p.Nodes[0].Stop(ctx) }, p.Nodes[1].Kill} {

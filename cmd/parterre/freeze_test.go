@@ -13,6 +13,7 @@ import (
 
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 var freezes = flag.Int("freezes", 0, "freeze a node so many times for 20 s, and bound the waits: see `make freeze`")
@@ -97,17 +98,16 @@ func (p *processes) makeField(t *testing.T) {
 // leaderIndex returns the node that leads the first partition.
 func (p *processes) leaderIndex(t *testing.T) int {
 	t.Helper()
-	for deadline := time.Now().Add(patience); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
+	var at int
+	poll.For(t, "a leader", func() bool {
 		seen, err := p.api.Cluster(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
-		if at := slices.Index(p.Nodes, p.Node(seen.Partitions[0].Leader)); at >= 0 {
-			return at
-		}
-	}
-	t.Fatal("there is no leader")
-	return 0
+		at = slices.Index(p.Nodes, p.Node(seen.Partitions[0].Leader))
+		return at >= 0
+	})
+	return at
 }
 
 // freeze stops nodes for a duration, and until meanwhile has returned. No node may exit because of it.
@@ -255,17 +255,14 @@ func (s *shops) call(kind string, do func() error) {
 // getOn waits until each caller has made three more calls.
 func (s *shops) getOn() {
 	s.t.Helper()
-	deadline := time.Now().Add(patience)
 	want := make([]int64, len(s.calls))
 	for i, calls := range s.calls {
 		want[i] = calls.Load() + 3
 	}
 	for i, calls := range s.calls {
-		for ; calls.Load() < want[i]; time.Sleep(10 * time.Millisecond) {
-			if time.Now().After(deadline) {
-				s.t.Fatalf("caller %d does not get on", i)
-			}
-		}
+		poll.Until(s.t, func() error {
+			return poll.Expect(calls.Load() >= want[i], "caller %d does not get on", i)
+		})
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 var gateways = flag.Int("gateways", 2, "gateways that come and go")
@@ -61,10 +62,8 @@ func TestGatewaysComeAndGoDuringAnOnSale(t *testing.T) {
 	}
 	stop()
 	t.Logf("%d sales", b.tried.Load())
-	deadline := time.Now().Add(patience)
-	for text := "gateway"; strings.Contains(text, "gateway"); time.Sleep(50 * time.Millisecond) {
-		if text = member(t, cli.ExitOK, p.Endpoints(), "list"); time.Now().After(deadline) {
-			t.Fatalf("members that are gone, or names that are kept:\n%s", text)
-		}
-	}
+	poll.Until(t, func() error {
+		text := member(t, cli.ExitOK, p.Endpoints(), "list")
+		return poll.Expect(!strings.Contains(text, "gateway"), "members that are gone, or names that are kept:\n%s", text)
+	})
 }

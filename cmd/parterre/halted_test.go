@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // The runbook's commands are carried out on nodes that panic for one buyer (testdata/panic.patch).
@@ -279,15 +280,10 @@ func (h *haltedCluster) must(n *nodes.Node, block string) {
 
 func (h *haltedCluster) until(what string, check func() error) {
 	h.t.Helper()
-	for deadline := time.Now().Add(patience); ; time.Sleep(100 * time.Millisecond) {
+	poll.Until(h.t, func() error {
 		err := check()
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			h.t.Fatalf("timed out waiting until %s: %v", what, err)
-		}
-	}
+		return poll.Expect(err == nil, "waiting until %s: %v", what, err)
+	}, poll.Every(100*time.Millisecond))
 }
 
 func (h *haltedCluster) ok(err error) {

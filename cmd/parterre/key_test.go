@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 func TestTheOwnerMakesTheFirstKeyWhichMakesTheOthers(t *testing.T) {
@@ -29,15 +30,13 @@ func TestTheOwnerMakesTheFirstKeyWhichMakesTheOthers(t *testing.T) {
 	// wantStatus checks that every request for the status is allowed, and waits until it shows a healthy cluster.
 	wantStatus := func(flags ...string) {
 		t.Helper()
-		for deadline := time.Now().Add(patience); ; time.Sleep(100 * time.Millisecond) {
+		poll.Until(t, func() error {
 			code, out, errs := call(t, append([]string{"status"}, flags...)...)
-			if code == cli.ExitOK {
-				return
+			if code != cli.ExitOK && out == "" {
+				t.Fatalf("status: exit code %d: %s", code, errs)
 			}
-			if out == "" || time.Now().After(deadline) {
-				t.Fatalf("status: exit code %d: %s%s", code, out, errs)
-			}
-		}
+			return poll.Expect(code == cli.ExitOK, "status: exit code %d: %s%s", code, out, errs)
+		})
 	}
 	wantStatus("--endpoints", nodes)
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // Enough callers sell at once to share a stream, whose answers name no leader.
@@ -49,14 +50,14 @@ func TestAClientFollowsTheLeaderAndLosesNoSale(t *testing.T) {
 	}
 	// leader waits until the calls go to the node that leads.
 	leader := func() (n *nodes.Node) {
-		for n == nil || last.Load() == nil || *last.Load() != "http://"+n.HTTP {
-			time.Sleep(10 * time.Millisecond)
+		poll.For(t, "the calls to go to the leader", func() bool {
 			event, err := p.api.Event(ctx, "e")
 			if err != nil {
 				t.Fatal("the calls did not go to the leader:", err)
 			}
 			n = p.Node(event.Leader)
-		}
+			return n != nil && last.Load() != nil && *last.Load() == "http://"+n.HTTP
+		})
 		return n
 	}
 	first := leader()
@@ -96,10 +97,10 @@ func TestOnlyServersLearnTheLeadersAddress(t *testing.T) {
 		_ = answer.Body.Close()
 		return answer.Header.Get("Parterre-Leader")
 	}
-	for end := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
+	poll.For(t, "a node to name the leader", func() bool {
 		event, err := p.api.Event(t.Context(), "e")
-		if err != nil || time.Now().After(end) {
-			t.Fatal("no node named the leader:", err)
+		if err != nil {
+			t.Fatal(err)
 		}
 		for _, n := range p.Nodes {
 			if named(n, "User-Agent", "shop") != event.Leader+".example:443" {
@@ -108,7 +109,8 @@ func TestOnlyServersLearnTheLeadersAddress(t *testing.T) {
 			if got := named(n, "Authorization", "Bearer "+made.Token) + named(n, "Origin", "http://"+n.HTTP); got != "" {
 				t.Errorf("a browser learns %q", got)
 			}
-			return
+			return true
 		}
-	}
+		return false
+	})
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/cluster/faults"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/internal/segmentsize"
 )
 
@@ -138,12 +139,10 @@ func (p *processes) waitReady(t *testing.T) {
 func (p *processes) lead(t *testing.T, node *nodes.Node) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	for err := p.api.Transfer(ctx, 0, node.Name); err != nil; err = p.api.Transfer(ctx, 0, node.Name) {
-		if ctx.Err() != nil {
-			t.Fatalf("%s does not lead: %v", node.Name, err)
-		}
-		time.Sleep(50 * time.Millisecond)
-	}
+	poll.Until(t, func() error {
+		err := p.api.Transfer(ctx, 0, node.Name)
+		return poll.Expect(err == nil, "%s does not lead: %v", node.Name, err)
+	})
 }
 
 // logged reports whether a node logged a line with that text.
@@ -168,11 +167,9 @@ func (p *processes) waitLogged(t *testing.T, text string) {
 
 func (p *processes) waitLoggedTimes(t *testing.T, text string, times int) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); p.timesLogged(text) < times; time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("%q was not logged %d times", text, times)
-		}
-	}
+	poll.Until(t, func() error {
+		return poll.Expect(p.timesLogged(text) >= times, "%q was not logged %d times", text, times)
+	})
 }
 
 // makeEvent makes an event with one row of seats, on sale.

@@ -18,6 +18,7 @@ import (
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // joiner is a process that this package's tests start themselves.
@@ -110,18 +111,14 @@ func (j *joiner) waitExit(t *testing.T) {
 // waitReady waits until the node serves.
 func (j *joiner) waitReady(t *testing.T) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
+	poll.Until(t, func() error {
 		answer, err := http.Get("http://" + j.http + "/readyz")
-		if err == nil {
-			_ = answer.Body.Close()
-			if answer.StatusCode == http.StatusOK {
-				return
-			}
+		if err != nil {
+			return fmt.Errorf("%s is not ready: %w", j.name, err)
 		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%s is not ready: %v", j.name, err)
-		}
-	}
+		_ = answer.Body.Close()
+		return poll.Expect(answer.StatusCode == http.StatusOK, "%s is not ready: %s", j.name, answer.Status)
+	})
 }
 
 func freeAddress(t *testing.T) string {
@@ -217,9 +214,7 @@ func sell(t *testing.T, endpoints []string) (stop func()) {
 		})
 	}
 	return func() {
-		for end := time.Now().Add(patience); sold.Load() < 20 && !t.Failed() && time.Now().Before(end); {
-			time.Sleep(10 * time.Millisecond)
-		}
+		poll.ComesTrue(func() bool { return sold.Load() >= 20 || t.Failed() })
 		cancel()
 		all.Wait()
 		if sold.Load() < 20 {
@@ -248,8 +243,7 @@ func TestAGatewayProcessSellsForTheVoters(t *testing.T) {
 		t.Error(text)
 	}
 	member(t, cli.ExitOK, p.Endpoints(), "remove", "g1")
-	deadline := time.Now().Add(patience)
-	for {
+	poll.Until(t, func() error {
 		answer, err := http.Get("http://" + g.http + "/readyz?verbose")
 		if err != nil {
 			t.Fatal(err)
@@ -257,12 +251,8 @@ func TestAGatewayProcessSellsForTheVoters(t *testing.T) {
 		var body bytes.Buffer
 		_, _ = body.ReadFrom(answer.Body)
 		_ = answer.Body.Close()
-		if answer.StatusCode == http.StatusServiceUnavailable && strings.Contains(body.String(), "removed from the cluster") {
-			break
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("the removed gateway says %s", body.String())
-		}
-		time.Sleep(50 * time.Millisecond)
-	}
+		saysRemoved := strings.Contains(body.String(), "removed from the cluster")
+		return poll.Expect(answer.StatusCode == http.StatusServiceUnavailable && saysRemoved,
+			"the removed gateway says %s", body.String())
+	})
 }

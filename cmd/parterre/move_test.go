@@ -5,10 +5,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // Over TLS, one node moves to a host name while the others run, then all three move to IPv6 at once. Their --cluster
@@ -77,13 +77,8 @@ func TestNodesMoveOneByOneAndAllAtOnce(t *testing.T) {
 	}
 	defer api.Close()
 	(&processes{api: api}).makeEvent(t, "opening", 10) // a majority decides
-	for deadline := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
+	poll.Until(t, func() error {
 		text := member(t, cli.ExitOK, endpoints, "list")
-		if strings.Count(text, "[::1]:") == 3 {
-			break
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("the members are not where they are:\n%s", text)
-		}
-	}
+		return poll.Expect(strings.Count(text, "[::1]:") == 3, "the members are not where they are:\n%s", text)
+	})
 }

@@ -27,6 +27,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // balancer sends each request to a node that was ready at its last check, twice a second. It never retries.
@@ -83,22 +84,16 @@ func (b *balancer) node() *client.Client {
 // waitReady waits until the balancer sees a node as ready.
 func (b *balancer) waitReady(t *testing.T, node int) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); !b.ready[node].Load(); time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("node %d is not ready", node)
-		}
-	}
+	poll.Until(t, func() error {
+		return poll.Expect(b.ready[node].Load(), "node %d is not ready", node)
+	})
 }
 
 // waitSales waits until so many more sales have begun.
 func (b *balancer) waitSales(t *testing.T, more int64) {
 	t.Helper()
-	enough, deadline := b.tried.Load()+more, time.Now().Add(patience)
-	for ; b.tried.Load() < enough; time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("fewer than %d sales", more)
-		}
-	}
+	enough := b.tried.Load() + more
+	poll.For(t, fmt.Sprint(more, " more sales"), func() bool { return b.tried.Load() >= enough })
 }
 
 // sell sells seats of the event "opening" until stop is called. No sale may fail.

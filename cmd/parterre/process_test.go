@@ -18,6 +18,7 @@ import (
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 func TestPromise2_AllThreeKilledAtOnceLoseNothing(t *testing.T) {
@@ -173,40 +174,28 @@ func TestMetricsOfEveryLayerAreScraped(t *testing.T) {
 
 func TestStatusShowsNodesPartitionsAndLostNodes(t *testing.T) {
 	p := startProcesses(t)
-	deadline := time.Now().Add(patience)
-	for {
+	poll.Until(t, func() error { // the nodes have to exchange their statuses
 		var out, errs strings.Builder
 		code := run(t.Context(), []string{"status", "--endpoints", strings.Join(p.Endpoints(), ",")}, cli.Streams{Out: &out, Err: &errs})
 		text := out.String()
-		if code == cli.ExitOK && strings.Count(text, "yes") == 3 && strings.Contains(text, "STATE HASH") {
-			break
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("exit code %d\n%s\n%s", code, text, errs.String())
-		}
-		time.Sleep(100 * time.Millisecond) // the nodes have not yet exchanged their statuses
-	}
+		return poll.Expect(code == cli.ExitOK && strings.Count(text, "yes") == 3 && strings.Contains(text, "STATE HASH"),
+			"exit code %d\n%s\n%s", code, text, errs.String())
+	})
 	if err := p.Nodes[1].Kill(); err != nil {
 		t.Fatal(err)
 	}
-	for {
+	poll.Until(t, func() error {
 		var out, errs strings.Builder
-		if run(t.Context(), []string{"status", "-o", "json", "--endpoints", p.Endpoints()[0]}, cli.Streams{Out: &out, Err: &errs}) == cli.ExitFailure &&
-			strings.Contains(errs.String(), "n2 is unreachable") {
-			break
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("a dead node is not told: %s %s", out.String(), errs.String())
-		}
-		time.Sleep(100 * time.Millisecond)
-	}
+		args := []string{"status", "-o", "json", "--endpoints", p.Endpoints()[0]}
+		code := run(t.Context(), args, cli.Streams{Out: &out, Err: &errs})
+		return poll.Expect(code == cli.ExitFailure && strings.Contains(errs.String(), "n2 is unreachable"),
+			"a dead node is not told: %s %s", out.String(), errs.String())
+	})
 	p.waitLogged(t, `msg="a peer is still unreachable" node=n1 peer=n2`)
 	p.waitLogged(t, `msg="a peer is still unreachable" node=n3 peer=n2`)
 	for _, want := range []string{`parterre_cluster_voter_reachable{voter="n2"} 0`, `voter_reachable{voter="n3"} 1`} {
-		for ; !strings.Contains(scrape(t, p.Nodes[0]), want); time.Sleep(100 * time.Millisecond) {
-			if time.Now().After(deadline) {
-				t.Fatalf("the metrics do not say %s", want)
-			}
-		}
+		poll.Until(t, func() error {
+			return poll.Expect(strings.Contains(scrape(t, p.Nodes[0]), want), "the metrics do not say %s", want)
+		})
 	}
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // drillOrders is how many orders the drills sell. See `make drill`.
@@ -313,12 +314,7 @@ func (p *processes) killDuringSnapshot(t *testing.T, n *nodes.Node) bool {
 		found, err := filepath.Glob(filepath.Join(n.Dir, "partitions/0/snapshots/*.tmp"))
 		return err == nil && len(found) > 0
 	}
-	for !unfinished() {
-		if ctx.Err() != nil {
-			t.Fatal("no snapshot is begun")
-		}
-		time.Sleep(time.Millisecond)
-	}
+	poll.For(t, "a snapshot to begin", unfinished, poll.Every(time.Millisecond))
 	if err := n.Kill(); err != nil {
 		t.Fatal(err)
 	}
@@ -391,11 +387,9 @@ func (p *processes) waitArchived(t *testing.T, place string) (seen *client.Clust
 	if err != nil {
 		t.Fatal(err)
 	}
-	for deadline := time.Now().Add(patience); !archivedUpTo(t, place, seen); time.Sleep(100 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("the archive does not get the log")
-		}
-	}
+	poll.For(t, "the archive to get the log", func() bool {
+		return archivedUpTo(t, place, seen)
+	}, poll.Every(100*time.Millisecond))
 	return seen
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/internal/reference"
 )
 
@@ -44,14 +45,14 @@ func TestReferenceOfMetrics(t *testing.T) {
 	defer stop()
 	ended := make(chan error, 1)
 	go func() { ended <- serve(ctx, settings, r, registry) }()
-	for isServing := false; !isServing; time.Sleep(10 * time.Millisecond) {
+	poll.For(t, "the node to serve", func() bool {
 		if len(ended) > 0 {
 			t.Fatalf("the node has ended: %v", <-ended)
 		}
 		r.mu.Lock()
-		isServing = r.setLimits != nil
-		r.mu.Unlock()
-	}
+		defer r.mu.Unlock()
+		return r.setLimits != nil
+	})
 	defer func() {
 		stop()
 		if err := <-ended; err != nil {

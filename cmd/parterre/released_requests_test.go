@@ -7,10 +7,10 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cmd/released"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // changedOnPurpose has today's answers, by the label of the request, where they differ from those of 6faf4ee. Each has
@@ -50,20 +50,20 @@ func TestReleasedRequestsGetTheSameAnswers(t *testing.T) {
 func askUntil(t *testing.T, session *released.Session, request string, want map[string]any) map[string]any {
 	t.Helper()
 	want = maps.Clone(want)
-	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
-		got := session.Ask(t, request)
+	var got map[string]any
+	var differences []string
+	poll.ComesTrue(func() bool {
+		got = session.Ask(t, request)
 		if left, _ := got[countdown].(float64); left > 0 && want[countdown] != nil && isVisitor(request) {
 			want[countdown] = left
 		}
-		differences := released.Differences(want, got)
-		if len(differences) == 0 {
-			return got
-		}
-		if !isRead(request) || time.Now().After(end) || t.Failed() {
-			t.Errorf("%s\n%s\n%v", request, strings.Join(differences, "\n"), got["body.detail"])
-			return got
-		}
+		differences = released.Differences(want, got)
+		return len(differences) == 0 || !isRead(request) || t.Failed()
+	})
+	if len(differences) > 0 {
+		t.Errorf("%s\n%s\n%v", request, strings.Join(differences, "\n"), got["body.detail"])
 	}
+	return got
 }
 
 // countdown is the time that a called visitor has left. Its recorded value depends on how fast the recording was.
@@ -85,15 +85,11 @@ func sessionOf(t *testing.T, node *nodes.Node) *released.Session {
 	s := &released.Session{
 		HTTP: "http://" + node.HTTP, Admin: "http://" + node.Admin, Binary: node.Binary(), Seen: map[string]string{},
 	}
-	for end := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
+	poll.Until(t, func() error {
 		waits, _ := s.Ask(t, "GET /v1/cluster")["body.feature_level_waits"].(string)
-		if waits == "" {
-			return s
-		}
-		if time.Now().After(end) {
-			t.Fatal(waits)
-		}
-	}
+		return poll.Expect(waits == "", "the feature level waits: %s", waits)
+	})
+	return s
 }
 
 // notPromised matches the fields whose values may change: texts for people, estimates, and a node's momentary state.
@@ -108,12 +104,13 @@ var until = regexp.MustCompile(`\| Until: (\S+) (\S+)`)
 func askAsRecorded(t *testing.T, session *released.Session, e released.Exchange) (answer map[string]any, keep bool) {
 	answer = session.Ask(t, e.Request)
 	if wanted := until.FindStringSubmatch(e.Request); wanted != nil {
-		for end := time.Now().Add(patience); fmt.Sprint(answer[wanted[1]]) != wanted[2]; time.Sleep(50 * time.Millisecond) {
-			if time.Now().After(end) {
-				t.Fatalf("%s: the field stays %v", e.Request, answer[wanted[1]])
+		poll.Until(t, func() error {
+			if fmt.Sprint(answer[wanted[1]]) != wanted[2] {
+				answer = session.Ask(t, e.Request)
 			}
-			answer = session.Ask(t, e.Request)
-		}
+			return poll.Expect(fmt.Sprint(answer[wanted[1]]) == wanted[2],
+				"%s: the field stays %v", e.Request, answer[wanted[1]])
+		})
 	}
 	status, _ := answer["status"].(float64)
 	if exit, _ := answer["exit"].(float64); (status >= 300 || exit != 0) != (e.Label == "refused") {

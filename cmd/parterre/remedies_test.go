@@ -13,6 +13,7 @@ import (
 
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // The test runs the commands that the error message suggests, so the message cannot name a command that fails.
@@ -44,14 +45,14 @@ func TestTheRemedyForADamagedSnapshotWorksAsItIsWritten(t *testing.T) {
 	}
 	say := func(command string) {
 		args := strings.Fields(strings.NewReplacer("NEW", fresh.Name, "HOST:PORT", fresh.Peer).Replace(command))
-		var out strings.Builder
-		for run(ctx, append(args, "--data", p.Nodes[0].Dir), cli.Streams{Out: &out, Err: &out}) != cli.ExitOK {
-			if ctx.Err() != nil || !strings.Contains(out.String(), "ready") { // the others may still be electing
+		poll.Until(t, func() error {
+			var out strings.Builder
+			code := run(ctx, append(args, "--data", p.Nodes[0].Dir), cli.Streams{Out: &out, Err: &out})
+			if code != cli.ExitOK && !strings.Contains(out.String(), "ready") { // the others may still be electing
 				t.Fatalf("%s: %s", command, &out)
 			}
-			out.Reset()
-			time.Sleep(100 * time.Millisecond)
-		}
+			return poll.Expect(code == cli.ExitOK, "%s: %s", command, &out)
+		}, poll.Every(100*time.Millisecond))
 	}
 	say(commands[0][1])
 	say(commands[1][1])

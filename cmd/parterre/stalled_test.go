@@ -11,6 +11,7 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/httpserver"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // stallInABody begins a hold, waits until the node asks for its body, and sends none.
@@ -52,12 +53,10 @@ func TestAStalledClientFailsNoDrain(t *testing.T) {
 			t.Errorf("the log does not count the client, or the node did not leave:\n%s", j.logged())
 		}
 	}
-	deadline := time.Now().Add(patience)
-	for text := "gateway"; strings.Contains(text, "gateway"); time.Sleep(50 * time.Millisecond) {
-		if text = member(t, cli.ExitOK, p.Endpoints(), "list"); time.Now().After(deadline) {
-			t.Fatalf("the gateway is still a member:\n%s", text)
-		}
-	}
+	poll.Until(t, func() error {
+		text := member(t, cli.ExitOK, p.Endpoints(), "list")
+		return poll.Expect(!strings.Contains(text, "gateway"), "the gateway is still a member:\n%s", text)
+	})
 }
 
 func TestAllPortsTogetherLeaveFilesForDiskAndPeers(t *testing.T) {

@@ -2,6 +2,7 @@ package released
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"net"
 	"net/http/httptest"
@@ -13,6 +14,7 @@ import (
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/httpapi"
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/raftlog"
 )
 
@@ -47,15 +49,15 @@ func StartNodeAt(t *testing.T, dir string, level uint8, changes ...func(*cluster
 	node, err := cluster.Start(t.Context(), config)
 	must(t, err)
 	t.Cleanup(func() { must(t, node.Close()) })
-	for end := time.Now().Add(patience); !node.Ready() || node.FeatureLevel().Level != level; {
-		if time.Now().After(end) {
-			t.Fatalf("the node is not ready: %+v, %+v", node.Checks(), node.FeatureLevel())
+	poll.Until(t, func() error {
+		if node.Ready() && node.FeatureLevel().Level == level {
+			return nil
 		}
 		if level == feature.Newest {
 			_ = node.RaiseLevel(t.Context()) // it is refused until the node is ready
 		}
-		time.Sleep(10 * time.Millisecond)
-	}
+		return fmt.Errorf("the node is not ready: %+v, %+v", node.Checks(), node.FeatureLevel())
+	})
 	options.Node = node
 	server := httptest.NewUnstartedServer(nil)
 	server.Config = httpapi.NewServer(httpapi.New(options))

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // busyClient returns a client that acts as if many calls were in flight, with a working stream to the first node.
@@ -22,15 +24,14 @@ func busyClient(t *testing.T, o Options, talkers ...*talker) *Client {
 	c := newClient(t, o)
 	c.sharing.underWay.Add(sharedFrom + 1)
 	t.Cleanup(func() { c.sharing.underWay.Add(-sharedFrom - 1) }) // before the client is closed
-	for end := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
-		if s, opened := c.share(c.endpoints[0]); opened != nil {
+	poll.For(t, "a stream to open", func() bool {
+		s, opened := c.share(c.endpoints[0])
+		if opened != nil {
 			s.heard.Store(true)
-			return c
 		}
-		if time.Now().After(end) {
-			t.Fatal("no stream is open")
-		}
-	}
+		return opened != nil
+	})
+	return c
 }
 
 func TestCallsThatAreMadeAtTheSameTimeShareAStream(t *testing.T) {

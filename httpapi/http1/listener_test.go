@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"github.com/parterre/parterre/internal/poll"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -108,9 +110,7 @@ func TestASlowSenderIsLeftToNetHTTP(t *testing.T) {
 	s := start(t, func(w http.ResponseWriter, r *http.Request) { _, _ = io.Copy(w, r.Body) })
 	c, r := s.dial()
 	s.send(c, "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nhe")
-	for s.left.Load() == 0 {
-		time.Sleep(time.Millisecond)
-	}
+	poll.For(t, "the connection to be handed over", func() bool { return s.left.Load() != 0 })
 	s.send(c, "llo")
 	if _, body := s.receive(r); body != "hello" {
 		t.Errorf("%q", body)
@@ -208,9 +208,7 @@ func gathered(t *testing.T, handler http.HandlerFunc, paths ...string) (s *start
 		c, _ := s.dial()
 		conns = append(conns, c)
 	}
-	for s.connections() < len(conns) {
-		time.Sleep(time.Millisecond)
-	}
+	poll.For(t, "all connections to be accepted", func() bool { return s.connections() >= len(conns) })
 	s.send(conns[0], "GET /first HTTP/1.1\r\nHost: a\r\n\r\n")
 	<-first
 	for i, path := range paths {
@@ -325,9 +323,7 @@ func TestAWriteThatNobodyReadsEnds(t *testing.T) {
 		func(server *http.Server) { server.WriteTimeout = 10 * time.Millisecond })
 	c, _ := s.dial()
 	s.send(c, get)
-	for s.connections() > 0 {
-		time.Sleep(time.Millisecond)
-	}
+	poll.For(t, "the connection to close", func() bool { return s.connections() == 0 })
 }
 
 func (s *started) connections() int {
@@ -369,9 +365,7 @@ func TestShutdownFinishesWhatIsUnderWay(t *testing.T) {
 	go func() {
 		ended <- errors.Join(s.server.Shutdown(context.Background()), s.front.Shutdown(context.Background()))
 	}()
-	for s.connections() > 1 {
-		time.Sleep(time.Millisecond)
-	}
+	poll.For(t, "all connections but one to close", func() bool { return s.connections() <= 1 })
 	close(finish)
 	if answer, body := s.receive(r); body != "hello" || !answer.Close {
 		t.Errorf("%q %+v", body, answer)

@@ -10,7 +10,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
+
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // logLines passes each entry of a log on.
@@ -68,11 +69,10 @@ func TestAPanicOfAHookEndsItsConnectionAlone(t *testing.T) {
 			if line := <-logged; !strings.Contains(line, "panic_test.go") {
 				t.Errorf("the log has no stack: %s", line)
 			}
-			for end := time.Now().Add(time.Minute); open.Load() != 0 || s.connections() > 0; time.Sleep(time.Millisecond) {
-				if time.Now().After(end) {
-					t.Fatalf("the hook counts %d connections, the listener %d", open.Load(), s.connections())
-				}
-			}
+			poll.Until(t, func() error {
+				return poll.Expect(open.Load() == 0 && s.connections() == 0,
+					"the hook counts %d connections, the listener %d", open.Load(), s.connections())
+			})
 			conn, answers = s.dial()
 			s.send(conn, get)
 			s.receive(answers)

@@ -22,6 +22,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/parterre/parterre/cluster/access"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // provider signs tokens, and can be away.
@@ -104,11 +105,7 @@ func start(t testing.TB, p *provider, s Settings) *Verifier {
 
 func (v *Verifier) waitReady(t testing.TB) {
 	t.Helper()
-	for deadline := time.Now().Add(time.Minute); v.tokens.Load() == nil; time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("the provider was not found")
-		}
-	}
+	poll.For(t, "the provider to be found", func() bool { return v.tokens.Load() != nil })
 }
 
 func TestASignedInUserHasTheRolesOfTheToken(t *testing.T) {
@@ -251,15 +248,10 @@ func TestATokenIsRememberedUntilItExpires(t *testing.T) {
 func (v *Verifier) mustTake(t *testing.T, token string) {
 	t.Helper()
 	v.asking.SetLimit(rate.Inf)
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
+	poll.Until(t, func() error {
 		_, err := v.Check(t.Context(), token)
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatal(err)
-		}
-	}
+		return err
+	})
 }
 
 func TestANewSigningKeyIsFound(t *testing.T) {

@@ -3,6 +3,8 @@ package browsertest
 import (
 	"testing"
 	"time"
+
+	"github.com/parterre/parterre/internal/poll"
 )
 
 const (
@@ -15,15 +17,8 @@ const (
 // time in three processes, so the pauses grow.
 func Until(t testing.TB, what string, done func() (ok bool, state string)) {
 	t.Helper()
-	end := time.Now().Add(patience)
-	for pause := firstPause; ; pause = min(2*pause, longestPause) {
+	poll.Until(t, func() error {
 		ok, state := done()
-		if ok {
-			return
-		}
-		if time.Now().After(end) {
-			t.Fatalf("timed out waiting for %s: %s", what, state)
-		}
-		time.Sleep(pause)
-	}
+		return poll.Expect(ok, "waiting for %s: %s", what, state)
+	}, poll.Pauses(firstPause, longestPause))
 }

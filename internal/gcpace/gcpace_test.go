@@ -4,7 +4,8 @@ import (
 	"runtime"
 	"runtime/debug"
 	"testing"
-	"time"
+
+	"github.com/parterre/parterre/internal/poll"
 )
 
 func TestTheGarbageCollectorsPaceLeavesHeadroom(t *testing.T) {
@@ -38,12 +39,10 @@ func TestThePaceFollowsTheLiveHeap(t *testing.T) {
 		t.Errorf("%d %% with a small heap", got)
 	}
 	ballast := make([]byte, 48<<20)
-	for deadline := time.Now().Add(time.Minute); pace() > 140; time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("%d %% with %d MiB live", pace(), len(ballast)>>20)
-		}
+	poll.Until(t, func() error {
 		runtime.GC()
-	}
+		return poll.Expect(pace() <= 140, "%d %% with %d MiB live", pace(), len(ballast)>>20)
+	})
 	runtime.KeepAlive(ballast)
 }
 

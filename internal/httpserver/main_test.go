@@ -3,6 +3,7 @@ package httpserver_test
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"net"
@@ -18,6 +19,7 @@ import (
 
 	"github.com/parterre/parterre/httpapi/http1"
 	"github.com/parterre/parterre/internal/httpserver"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 const patience = time.Minute // for what must happen
@@ -157,15 +159,15 @@ func closed(c net.Conn) bool {
 // waitOpen waits until the port counts so many connections.
 func (s *site) waitOpen(want float64) {
 	s.t.Helper()
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
+	poll.For(s.t, fmt.Sprint(want, " open connections"), func() bool {
 		families, _ := s.registry.Gather()
 		for _, f := range families {
 			if f.GetName() == "parterre_http_open_connections" && f.Metric[0].GetGauge().GetValue() == want {
-				return
+				return true
 			}
 		}
-	}
-	s.t.Fatalf("the port never had %v connections", want)
+		return false
+	})
 }
 
 // result returns the error with which the next /read or /long ends.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/raftlog/disk"
 	"github.com/parterre/parterre/raftlog/disk/diskfault"
 )
@@ -244,11 +245,9 @@ func TestTwoFaultsAtOnceAreReportedOnce(t *testing.T) {
 		defer releases[len(releases)-1]()
 		before := faults.Reached(op)
 		go func() { results <- writes[op](s) }()
-		for deadline := time.Now().Add(time.Minute); faults.Reached(op) == before; time.Sleep(time.Millisecond) {
-			if time.Now().After(deadline) {
-				t.Fatalf("write %d did not reach the disk", op)
-			}
-		}
+		poll.Until(t, func() error {
+			return poll.Expect(faults.Reached(op) != before, "write %d did not reach the disk", op)
+		})
 	}
 	for _, release := range releases {
 		release()

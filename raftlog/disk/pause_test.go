@@ -9,6 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/raftlog/disk"
 	"github.com/parterre/parterre/raftlog/disk/diskfault"
 )
@@ -21,9 +22,7 @@ func TestAPausedProcessBlamesNoDisk(t *testing.T) {
 	defer release()
 	stored := make(chan error, 1)
 	go func() { stored <- stores.Log.StoreLog(&raft.Log{Index: 1, Term: 1}) }()
-	for faults.Reached(diskfault.Append) == 0 {
-		time.Sleep(time.Millisecond)
-	}
+	poll.For(t, "the write to reach the disk", func() bool { return faults.Reached(diskfault.Append) != 0 })
 	pause := fmt.Sprintf("kill -STOP %[1]d; sleep 2.5; kill -CONT %[1]d", os.Getpid())
 	if err := exec.Command("sh", "-c", pause).Run(); err != nil {
 		t.Fatal(err)

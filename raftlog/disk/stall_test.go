@@ -1,12 +1,12 @@
 package disk_test
 
 import (
-	"fmt"
 	"testing"
 	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/raftlog/disk"
 	"github.com/parterre/parterre/raftlog/disk/diskfault"
 	"github.com/parterre/parterre/raftlog/disk/hclogslog"
@@ -64,20 +64,24 @@ func (c *trio) cutOff(server raft.Server) {
 
 // leader waits until two nodes other than except agree on a leader other than except.
 func (c *trio) leader(within time.Duration, except raft.ServerID) (raft.ServerID, error) {
-	for deadline := time.Now().Add(within); time.Now().Before(deadline); time.Sleep(5 * time.Millisecond) {
+	var agreed raft.ServerID
+	agree := poll.ComesTrue(func() bool {
 		votes := map[raft.ServerID]int{}
 		for id, node := range c.nodes {
 			if id == except {
 				continue
 			}
 			if _, leader := node.LeaderWithID(); leader != "" && leader != except && c.nodes[leader].State() == raft.Leader {
-				if votes[leader]++; votes[leader] == 2 {
-					return leader, nil
+				votes[leader]++
+				if votes[leader] == 2 {
+					agreed = leader
+					return true
 				}
 			}
 		}
-	}
-	return "", fmt.Errorf("no leader within %s", within)
+		return false
+	}, poll.Limit(within))
+	return agreed, poll.Expect(agree, "no leader within %s", within)
 }
 
 // hangLeader makes the leader's disk hang in the middle of a write.
@@ -123,17 +127,12 @@ func TestUpstream503_ALeaderWhoseDiskHangsLosesItsLeadership(t *testing.T) {
 		})
 		hung := c.hangLeader(t)
 		// On a starved machine the next leader may lose its leadership as well. Then the one after it decides.
-		for end := time.Now().Add(time.Minute); ; {
+		poll.Until(t, func() error {
 			leader, err := c.leader(time.Minute, hung)
 			if err == nil {
 				err = c.nodes[leader].Apply([]byte("seat"), time.Minute).Error()
 			}
-			if err == nil {
-				return
-			}
-			if time.Now().After(end) {
-				t.Fatalf("%s does not decide: %v", leader, err)
-			}
-		}
+			return poll.Expect(err == nil, "%s does not decide: %v", leader, err)
+		})
 	})
 }

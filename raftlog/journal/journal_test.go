@@ -16,6 +16,7 @@ import (
 
 	"filippo.io/age"
 
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/raftlog/disk"
 )
 
@@ -265,9 +266,7 @@ func TestOldFilesAreRemovedByLogTime(t *testing.T) {
 		t.Fatal("a file was removed too early")
 	}
 	j.Append(201, 2_010, changesOf(201))
-	for !j.wasTrimmed() {
-		time.Sleep(time.Millisecond)
-	}
+	poll.For(t, "the journal to be trimmed", j.wasTrimmed)
 	if got := read(t, j, 199); !slices.Equal(got, []uint64{201}) {
 		t.Error(got)
 	}

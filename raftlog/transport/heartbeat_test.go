@@ -6,6 +6,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/raftlog/transport"
 )
 
@@ -284,7 +285,7 @@ func TestADeadMainLoopIsNotVouchedForLongerThanTheLimit(t *testing.T) {
 	f.follow()
 	busy, sent := f.occupy()
 	var silent <-chan beatResult
-	eventually(t, "a heartbeat without an answer", func() bool {
+	poll.For(t, "a heartbeat without an answer", func() bool {
 		silent = f.beat(f.leader, leaderTerm)
 		select {
 		case <-silent:

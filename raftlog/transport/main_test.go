@@ -192,12 +192,3 @@ func config(id raft.ServerID, heartbeat time.Duration) *raft.Config {
 	c.CommitTimeout = 5 * time.Millisecond
 	return c
 }
-
-func eventually(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !ok(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("in vain: %s", what)
-		}
-	}
-}

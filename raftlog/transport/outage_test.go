@@ -7,6 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/raftlog/transport"
 )
 
@@ -37,7 +38,7 @@ func TestEntriesForAPeerThatWasAwayAreSentOnceAHeartbeatReachesIt(t *testing.T) 
 		return
 	}
 	newPeerAt(t, "n2", tcp{back}).serve(t)
-	eventually(t, "the entries to be sent", func() bool {
+	poll.For(t, "the entries to be sent", func() bool {
 		if err := beat(); err != nil {
 			t.Error(err)
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/raftlog/disk/diskfault"
 	"github.com/parterre/parterre/raftlog/transport"
 )
@@ -166,7 +167,7 @@ func couple(t *testing.T, o transport.Options) (leader *raft.Raft, followersDisk
 		nodes[i] = startNode(t, trans[i], config(servers[i].ID, 800*time.Millisecond), disks[i].Log(raft.NewInmemStore()), servers[1-i])
 	}
 	lead := -1
-	eventually(t, "a leader", func() bool {
+	poll.For(t, "a leader", func() bool {
 		for i, node := range nodes {
 			if node.State() == raft.Leader {
 				lead = i
@@ -199,5 +200,5 @@ func TestALeaderNoticesAFollowerWhoseDiskHangs(t *testing.T) {
 	leader, disk := couple(t, transport.Options{FastPathLimit: 300 * time.Millisecond})
 	t.Cleanup(disk.Stall(diskfault.Append))
 	leader.Apply([]byte("seat"), time.Second)
-	eventually(t, "the leader steps down", func() bool { return leader.State() != raft.Leader })
+	poll.For(t, "the leader steps down", func() bool { return leader.State() != raft.Leader })
 }

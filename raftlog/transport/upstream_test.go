@@ -8,6 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/raftlog/transport"
 )
 
@@ -31,7 +32,7 @@ func TestUpstream695_AHeartbeatNeverRaisesTheTermUnderTheMainLoop(t *testing.T) 
 		log := raft.NewInmemStore()
 		node := startNode(t, trans, c, log, raft.Server{ID: "n2", Address: n2.LocalAddr()}, raft.Server{ID: "n3", Address: n3.LocalAddr()})
 
-		eventually(t, "n1 wins", func() bool { return node.State() == raft.Leader })
+		poll.For(t, "n1 wins", func() bool { return node.State() == raft.Leader })
 		term := node.CurrentTerm()
 		beaten := make(chan error, 1)
 		go func() {
@@ -62,7 +63,7 @@ func TestUpstream695_AHeartbeatNeverRaisesTheTermUnderTheMainLoop(t *testing.T) 
 		}()
 		const first = 2 // entry 1 is the configuration
 		var entry raft.Log
-		eventually(t, "an entry", func() bool { return log.GetLog(first, &entry) == nil })
+		poll.For(t, "an entry", func() bool { return log.GetLog(first, &entry) == nil })
 		if guarded {
 			if entry.Term != term {
 				t.Fatalf("n1 leads term %d and wrote an entry of term %d", term, entry.Term)
@@ -70,7 +71,7 @@ func TestUpstream695_AHeartbeatNeverRaisesTheTermUnderTheMainLoop(t *testing.T) 
 			if err := <-beaten; err != nil {
 				t.Fatal(err)
 			}
-			eventually(t, "n1 follows the newer term", func() bool { return node.CurrentTerm() > term })
+			poll.For(t, "n1 follows the newer term", func() bool { return node.CurrentTerm() > term })
 		} else if entry.Term == term {
 			t.Fatal("the upstream fault is gone: is the guard still needed?")
 		}
@@ -107,10 +108,10 @@ func TestUpstream612_ARefusalNeverEndsReplication(t *testing.T) {
 		n3.serve(t)
 		node := startNode(t, trans, config("n1", time.Second), raft.NewInmemStore(),
 			raft.Server{ID: "n2", Address: n2.LocalAddr()}, raft.Server{ID: "n3", Address: n3.LocalAddr()})
-		eventually(t, "n1 leads", func() bool { return node.State() == raft.Leader })
+		poll.For(t, "n1 leads", func() bool { return node.State() == raft.Leader })
 
 		lastNanos.Store(time.Now().UnixNano())
-		eventually(t, "refusals, or a wedge", func() bool {
+		poll.For(t, "refusals, or a wedge", func() bool {
 			for range 20 {
 				if err := node.Apply([]byte("seat"), time.Minute).Error(); err != nil {
 					t.Fatal(err)
@@ -124,7 +125,7 @@ func TestUpstream612_ARefusalNeverEndsReplication(t *testing.T) {
 		if !guarded {
 			return // eventually has seen the wedge
 		}
-		eventually(t, "n2 has everything", func() bool { return uint64(last.Load()) >= node.LastIndex() })
+		poll.For(t, "n2 has everything", func() bool { return uint64(last.Load()) >= node.LastIndex() })
 	})
 }
 

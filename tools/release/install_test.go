@@ -20,6 +20,8 @@ import (
 	"time"
 
 	"golang.org/x/mod/zip"
+
+	"github.com/parterre/parterre/internal/poll"
 )
 
 var goInstall = flag.Bool("go-install", false, "install the current commit as the README says")
@@ -79,10 +81,11 @@ func sellTicket(t *testing.T, bin string) {
 	b.send(url.Values{"type:adult": {"1"}}, "type:adult")
 	b.send(url.Values{"name": {"Ada"}, "mail": {"ada@buyer.test"}, "terms": {"on"}}, "mail")
 	b.send(url.Values{"card": {"good"}}, "card")
-	for b.open(mailbox); !strings.Contains(b.page, "ada@buyer.test"); b.open(mailbox) {
+	poll.For(t, "the buyer's mail", func() bool {
 		must(t, ctx.Err())
-		time.Sleep(200 * time.Millisecond)
-	}
+		b.open(mailbox)
+		return strings.Contains(b.page, "ada@buyer.test")
+	})
 	b.open(find(t, b.page, `href="([^"]+)">Your ticket[^<]*</a><br>To: ada@buyer.test`))
 	b.open(find(t, b.page, `href="([^"]+)">[^<]*\.pdf<`))
 	contains(t, b.page, "%PDF-")

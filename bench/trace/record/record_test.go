@@ -20,6 +20,7 @@ import (
 
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/bench/trace"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -389,7 +390,7 @@ func TestFilesRotateAndTheirNamesSort(t *testing.T) {
 		q, a := held(n+1, "alice", "A-1-1")
 		r.Decided("opening", q, a, 201)
 		want := int(n) + 2 // every action fills a file
-		waitFor(t, func() bool { return len(files(t, o.Dir)) >= want })
+		poll.For(t, "the files", func() bool { return len(files(t, o.Dir)) >= want })
 	}
 	if err := r.Close(); err != nil {
 		t.Fatal(err)
@@ -416,21 +417,11 @@ func TestFilesRotateAndTheirNamesSort(t *testing.T) {
 	}
 }
 
-func waitFor(t *testing.T, done func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !done(); {
-		if time.Now().After(deadline) {
-			t.Fatal("it did not happen in time")
-		}
-		time.Sleep(5 * time.Millisecond)
-	}
-}
-
 func TestWhatWasRecordedIsReadableBeforeTheEnd(t *testing.T) {
 	r, o := start(t, nil)
 	q, a := held(1, "alice", "A-1-1")
 	r.Decided("opening", q, a, 201)
-	waitFor(t, func() bool { // a kill would leave what is read here
+	poll.For(t, "the records to be written", func() bool { // a kill would leave what is read here
 		file, err := os.ReadFile(files(t, o.Dir)[0])
 		if err != nil {
 			t.Fatal(err)
@@ -456,7 +447,7 @@ func TestAFaultEndsTheRecordingAndNotTheNode(t *testing.T) {
 	r, o := start(t, nil)
 	q, a := held(1, "alice", "A-1-1")
 	r.Decided("opening", q, a, 201)
-	waitFor(t, func() bool { return counter(t, o, "parterre_record_actions_total") == 1 })
+	poll.For(t, "the action to be counted", func() bool { return counter(t, o, "parterre_record_actions_total") == 1 })
 	_ = r.scribe.file.disk.Close() // as a disk that is gone
 	for n := range byte(200) {
 		q, a := held(n+2, "", "A-1-1")

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb/pgtest"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // patience is far less than the quarter of an hour after which TCP gives up.
@@ -98,15 +99,13 @@ func TestTheLocksOfAVanishedProgramEnd(t *testing.T) {
 		}
 		defer func() { network.Reset(); _ = tx.Rollback() }()
 		network.Vanish()
-		for end := time.Now().Add(patience); ; {
+		poll.Until(t, func() error {
 			err := run(t, other, `update counter set n = n + 1`)
-			if err == nil {
-				break
-			}
-			if !IsTransient(err) || time.Now().After(end) {
+			if err != nil && !IsTransient(err) {
 				t.Fatal(err)
 			}
-		}
+			return err
+		}, poll.Limit(patience))
 		var n int
 		var limit string
 		err = other.QueryRow(`select n, current_setting('lock_timeout') from counter`).Scan(&n, &limit)

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 	"go.uber.org/goleak"
 
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/raftlog/faultfile"
 )
 
@@ -68,15 +69,6 @@ func (b *bench) last() uint64 {
 	return last
 }
 
-func (b *bench) until(what string, done func() bool) {
-	b.t.Helper()
-	for deadline := time.Now().Add(time.Minute); !done(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			b.t.Fatal("not in time: " + what)
-		}
-	}
-}
-
 func TestWithoutAFileTheDiskIsSound(t *testing.T) {
 	b := newBench(t, "")
 	if err := errors.Join(b.store(1), b.stable.SetUint64([]byte("term"), 3)); err != nil || b.last() != 1 {
@@ -106,7 +98,7 @@ func TestASlowWriteIsInMemoryOnlyUntilItIsDone(t *testing.T) {
 	stored := make(chan error, 1)
 	start := time.Now()
 	go func() { stored <- b.store(1) }()
-	b.until("it is under way", func() bool { return b.Reached(Append) == 1 })
+	poll.For(b.t, "it is under way", func() bool { return b.Reached(Append) == 1 })
 	if time.Since(start) < 150*time.Millisecond && b.last() != 0 {
 		t.Fatal("a write that was not answered has reached the store")
 	}
@@ -119,13 +111,13 @@ func TestTheFileIsFollowed(t *testing.T) {
 	b := newBench(t, `{"append": {"hang": true}}`)
 	stored := make(chan error, 1)
 	go func() { stored <- b.store(1) }()
-	b.until("it hangs", func() bool { return b.Reached(Append) == 1 })
+	poll.For(b.t, "it hangs", func() bool { return b.Reached(Append) == 1 })
 	b.write("")
 	if err := <-stored; err != nil || b.last() != 1 {
 		t.Fatal(err)
 	}
 	b.write(`{"append": {"error": "eio"}}`)
-	b.until("it fails", func() bool { return b.store(2) != nil })
+	poll.For(b.t, "it fails", func() bool { return b.store(2) != nil })
 }
 
 func TestCloseReleasesHangingAccesses(t *testing.T) {

@@ -19,6 +19,7 @@ import (
 	"github.com/parterre/parterre/bench/peers"
 	"github.com/parterre/parterre/bench/peers/postgres"
 	"github.com/parterre/parterre/bench/process"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // Server is a PostgreSQL server that may crash.
@@ -68,9 +69,11 @@ func Promote(t *testing.T, primary, standby string) {
 	t.Helper()
 	var written string
 	query(t, primary, `select pg_current_wal_lsn()::text`, &written)
-	for has := false; !has; time.Sleep(10 * time.Millisecond) {
+	poll.For(t, "the standby to receive the log", func() bool {
+		var has bool
 		query(t, standby, `select pg_last_wal_receive_lsn() >= '`+written+`'`, &has)
-	}
+		return has
+	})
 	query(t, standby, `select pg_promote()`, new(bool))
 }
 

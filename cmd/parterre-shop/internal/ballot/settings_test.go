@@ -11,6 +11,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 func TestSettingsNarrowAsABallotGoesOn(t *testing.T) {
@@ -90,9 +91,9 @@ func TestShowsThatCannotHaveABallot(t *testing.T) {
 	}
 	got(w.core.PutRoom(w.ctx, "room", client.RoomSettings{Mode: "open", OpensAt: &draws})) // no room can be deleted
 
-	for got(w.core.Room(w.ctx, "room")).Mode != "open" { // a room's view follows its changes
-		time.Sleep(time.Millisecond)
-	}
+	poll.For(t, "the room's view to follow its change", func() bool {
+		return got(w.core.Room(w.ctx, "room")).Mode == "open"
+	})
 	w.ok(w.save("room", usual))
 	w.Post.Server = post.NoServer()
 	w.refused(w.save("types", usual), "", "email")

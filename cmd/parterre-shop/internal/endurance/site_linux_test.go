@@ -1,6 +1,7 @@
 package endurance
 
 import (
+	"cmp"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -24,6 +25,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // setup describes a site.
@@ -82,16 +84,13 @@ func (s *site) ended() (err error) {
 
 // retry calls try until it succeeds. It gives up after limit, or when a process has ended.
 func (s *site) retry(limit time.Duration, try func() error) error {
-	for end, pause := time.Now().Add(limit), 20*time.Millisecond; ; pause = min(2*pause, time.Second) {
-		err := try()
-		if ended := s.ended(); ended != nil {
-			return ended
-		}
-		if err == nil || time.Now().After(end) {
-			return err
-		}
-		time.Sleep(pause)
-	}
+	var err, ended error
+	poll.ComesTrue(func() bool {
+		err = try()
+		ended = s.ended()
+		return err == nil || ended != nil
+	}, poll.Limit(limit), poll.Pauses(20*time.Millisecond, time.Second))
+	return cmp.Or(ended, err)
 }
 
 func (s *site) freeAddress() string {

@@ -21,6 +21,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // crash ends a shop at its n-th call to cluster or mail server: before the call, or before its answer arrives.
@@ -84,13 +85,12 @@ func newWorld(t *testing.T) *world {
 	core := w.shop(&crash{}).Post.Tickets.Catalog.Core
 	_, err = core.PutRoom(t.Context(), shoptest.Event, client.RoomSettings{Mode: "fifo"})
 	w.must(err)
-	for { // a node may show a new room a moment later
-		if _, err = core.Room(t.Context(), shoptest.Event); client.CodeOf(err) != client.CodeUnknownRoom {
-			w.must(err)
-			return w
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
+	poll.For(t, "the node to show the new room", func() bool {
+		_, err = core.Room(t.Context(), shoptest.Event)
+		return client.CodeOf(err) != client.CodeUnknownRoom
+	})
+	w.must(err)
+	return w
 }
 
 func (w *world) must(err error) {

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/bench/process"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 const root = "../../../../"
@@ -66,14 +67,14 @@ func startHAProxy(t *testing.T) (url string) {
 		t.Fatal(err)
 	}
 	t.Cleanup(proxy.Kill)
-	for end := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
-		if c, err := net.Dial("tcp", address); err == nil {
+	poll.Until(t, func() error {
+		c, err := net.Dial("tcp", address)
+		if err == nil {
 			_ = c.Close()
-			return "http://" + address
-		} else if time.Now().After(end) {
-			t.Fatal(err)
 		}
-	}
+		return err
+	})
+	return "http://" + address
 }
 
 // pathsOfNodes returns the paths of the nodes' API.

@@ -2,11 +2,11 @@ package notify
 
 import (
 	"testing"
-	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // loseOffers lets the database fall back to the time before the offers.
@@ -110,9 +110,11 @@ func TestARecoveryLetsAPaidOfferOutliveItsHold(t *testing.T) {
 	l := newWorld(t).show("late", 1).enter(1, 1).draw().becomes("offered in").pay(1, fake.Good)
 	paid := l.offer(1)
 	_, err := l.core.ExtendOverriding(t.Context(), paid.Event, paid.Hold, 1)
-	for ; err == nil; time.Sleep(50 * time.Millisecond) {
+	l.must(err)
+	poll.For(t, "the hold to end", func() bool {
 		_, err = l.core.GetHold(t.Context(), paid.Event, paid.Hold)
-	}
+		return err != nil
+	})
 	l.expect("the hold", client.CodeOf(err), client.CodeHoldExpired)
 	l.recover().run(l.Post.Tickets.Sale.Queue(), "true")
 	l.expect("what it has bought", l.becomes("bought in").entry(1).Offer, paid.ID)

@@ -14,6 +14,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // gate is a network that asks a function before each request.
@@ -61,9 +62,7 @@ func (l *lottery) expire(ago time.Duration) *lottery {
 	p := l.offer(1)
 	_, err := l.core.ExtendOverriding(l.t.Context(), p.Event, p.Hold, 1)
 	l.must(err)
-	for began := time.Now(); l.places().Held > 0; time.Sleep(50 * time.Millisecond) {
-		l.expect("the hold outlasts its end by a minute", time.Since(began) > time.Minute, false)
-	}
+	poll.For(l.t, "the hold to end", func() bool { return l.places().Held == 0 }, poll.Limit(time.Minute))
 	l.must(l.store.ExecTx(`update purchases set pay_until = $2, due = $2 where purchase = $1`,
 		p.ID, work.Now()-ago.Milliseconds()))
 	return l

@@ -24,6 +24,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 var purchases = flag.Int("purchases", 24, "purchases whose money is compared")
@@ -144,15 +145,17 @@ func (w *theatre) buy(n int) error {
 
 // comesTo waits until a purchase waits at a step: the shop may be at it already when a buyer asks for it.
 func (w *theatre) comesTo(id, step string) (*sale.Purchase, error) {
-	for end := time.Now().Add(patience); ; time.Sleep(5 * time.Millisecond) {
-		p, err := w.sale.Find(w.t.Context(), id)
-		if err != nil || p.Step == step && !p.Busy {
-			return p, err
-		}
-		if p.Step == work.Failed || time.Now().After(end) {
-			return nil, fmt.Errorf("%s is at %s, not at %s: %s", id, p.Step, step, p.Reason)
-		}
+	var p *sale.Purchase
+	var err error
+	isThere := func() bool { return p.Step == step && !p.Busy }
+	poll.ComesTrue(func() bool {
+		p, err = w.sale.Find(w.t.Context(), id)
+		return err != nil || isThere() || p.Step == work.Failed
+	}, poll.Limit(patience))
+	if err != nil || isThere() {
+		return p, err
 	}
+	return nil, fmt.Errorf("%s is at %s, not at %s: %s", id, p.Step, step, p.Reason)
 }
 
 // goOn changes what was bought, or the prices for those who come next.
@@ -240,18 +243,13 @@ func (w *theatre) copied(s *store.Store) {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	for end := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
+	poll.Until(w.t, func() error {
 		var missing int
 		err := s.QueryRow(`select (select count(*) from purchases where due is not null) +
 			(select count(*) from events where counted = 0) +
 			1 - (select count(*) from events where event = $1 and revision >= $2)`, show, int64(now.Revision)).Scan(&missing)
-		if err == nil && missing == 0 {
-			return
-		}
-		if time.Now().After(end) {
-			w.t.Fatalf("%d are not settled: %v", missing, err)
-		}
-	}
+		return poll.Expect(err == nil && missing == 0, "%d are not settled: %v", missing, err)
+	}, poll.Limit(patience))
 }
 
 func (w *theatre) compare(patience time.Duration) *reports.Table {

@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/internal/sqlcount"
 )
 
@@ -189,13 +190,11 @@ func TestALateBuyerJoinsTheLineAndPaysForNoCancelledEvent(t *testing.T) {
 		t.Errorf("%s for %s after %d pages", p.Step, c.wait(), c.calls(openRoute))
 	}
 	w.setState(t, "cancelled")
-	limited, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
-	for isSeen := false; !isSeen; time.Sleep(time.Millisecond) { // a node repeats its answer to a read for a moment
-		event, err := shop.Core.Event(limited, shoptest.Event)
+	poll.For(t, "the event to be cancelled", func() bool { // a node repeats its answer to a read for a moment
+		event, err := shop.Core.Event(ctx, shoptest.Event)
 		c.must(err)
-		isSeen = event.State == "cancelled"
-	}
+		return event.State == "cancelled"
+	})
 	c.exec(`due = 1`)
 	shop.Queue().Run(ctx, c.id)
 	if p := c.now(); p.Step != work.Failed || p.Reason != client.CodeNotOnSale || c.calls(openRoute) > 0 {

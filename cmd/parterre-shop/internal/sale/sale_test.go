@@ -27,6 +27,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // world is a shop's surroundings, which go on while it crashes.
@@ -699,9 +700,7 @@ func TestABuyerWaitsForAStepThatIsUnderWay(t *testing.T) {
 			t.Errorf("%+v, %v", p, err)
 		}
 	})
-	for !t.Failed() && !isAwaiting() { // Await either pauses, or returns too early
-		time.Sleep(10 * time.Millisecond)
-	}
+	poll.For(t, "Await to pause, or to return too early", func() bool { return t.Failed() || isAwaiting() })
 	close(network.answer)
 	buying.Wait()
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // buy completes a purchase, however slow the machine is.
@@ -289,14 +290,16 @@ func TestNobodyPaysForADeletedEvent(t *testing.T) {
 // end waits until a shop has brought a purchase to one of some steps.
 func (w *world) end(t *testing.T, shop *sale.Sale, id string, steps ...string) *sale.Purchase {
 	t.Helper()
-	const patience = time.Minute
-	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
-		p := w.find(t, id)
-		if slices.Contains(steps, p.Step) || time.Now().After(end) {
-			return p
+	var p *sale.Purchase
+	poll.ComesTrue(func() bool {
+		p = w.find(t, id)
+		if slices.Contains(steps, p.Step) {
+			return true
 		}
 		shop.Queue().Run(t.Context(), id)
-	}
+		return false
+	}, poll.Every(50*time.Millisecond))
+	return p
 }
 
 // forgetfulCore is a network beyond which an event was deleted.
