@@ -15,7 +15,7 @@ func TestChaosOfAFixedSeedBreaksNoPromise(t *testing.T) {
 	t.Parallel() // it mostly waits
 	keep := filepath.Join(t.TempDir(), "kept")
 	var out, errs strings.Builder
-	code := run(t.Context(), []string{
+	code := run(t.Context(), t, []string{
 		"chaos", "--seed", "61", "--minutes", "0.2", "--round", "6s", "--faults", "all,-disk-hang", "--think", "50ms",
 		"--keep", keep,
 	}, cli.Streams{Out: &out, Err: &errs})
@@ -48,7 +48,7 @@ func TestAClusterOfTwoVersionsIsBroughtToTheNewer(t *testing.T) {
 		t.Fatal(err)
 	}
 	var out, errs strings.Builder
-	code := run(t.Context(), []string{
+	code := run(t.Context(), t, []string{
 		"chaos", "--seed", "12", "--minutes", "0.01", "--round", "2s", "--faults", "operator,client", "--think", "100ms",
 		"--old-binary", old, "--record", records, "--keep", filepath.Join(dir, "kept"),
 	}, cli.Streams{Out: &out, Err: &errs})
@@ -65,7 +65,7 @@ func TestAClusterOfTwoVersionsIsBroughtToTheNewer(t *testing.T) {
 		t.Errorf("the first unreliable clients did not go to the new node:\n%s", out.String())
 	}
 	out.Reset()
-	if code := run(t.Context(), []string{"chaos-sum", records}, cli.Streams{Out: &out, Err: &errs}); code != cli.ExitOK {
+	if code := run(t.Context(), t, []string{"chaos-sum", records}, cli.Streams{Out: &out, Err: &errs}); code != cli.ExitOK {
 		t.Fatalf("exit code %d: %s", code, errs.String())
 	}
 	for _, want := range []string{"| 12 | 3 | wal | proxy, two versions |", "| upgrade | 1 |"} {
@@ -82,7 +82,7 @@ func TestChaosValidatesItsFlags(t *testing.T) {
 	} {
 		var out, errs strings.Builder
 		args := append([]string{"chaos"}, strings.Fields(words)...)
-		if code := run(t.Context(), args, cli.Streams{Out: &out, Err: &errs}); code == cli.ExitOK ||
+		if code := run(t.Context(), t, args, cli.Streams{Out: &out, Err: &errs}); code == cli.ExitOK ||
 			!strings.Contains(errs.String(), want) {
 			t.Errorf("%s: exit code %d: %s", words, code, errs.String())
 		}

@@ -14,7 +14,7 @@ func TestTheDemoHoldsEveryPromiseWithALeaderKilledHalfWay(t *testing.T) {
 	t.Parallel() // it mostly waits
 	var out, errs strings.Builder
 	code := run(
-		t.Context(),
+		t.Context(), t,
 		[]string{"demo", "--seats", "1200", "--buyers", "24", "--log-store", "bolt"},
 		cli.Streams{Out: &out, Err: &errs},
 	)
@@ -35,7 +35,7 @@ func TestNodesThatAreNotReadyInTimeComeWithAdvice(t *testing.T) {
 	}
 	t.Setenv("PARTERRE", node)
 	var errs strings.Builder
-	code := run(t.Context(), []string{"demo", "--timeout", "100ms"}, cli.Streams{Out: t.Output(), Err: &errs})
+	code := run(t.Context(), t, []string{"demo", "--timeout", "100ms"}, cli.Streams{Out: t.Output(), Err: &errs})
 	if code != cli.ExitFailure || !strings.Contains(errs.String(), "--raft-heartbeat") {
 		t.Errorf("exit code %d: %s", code, errs.String())
 	}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,40 +12,37 @@ import (
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/testbuild"
 )
 
 // patience bounds every wait in the tests.
 const patience = 3 * time.Minute
 
-// TestMain builds the nodes' program, as a user has it.
-func TestMain(m *testing.M) {
-	os.Exit(func() int {
-		dir, err := os.MkdirTemp("", "parterre-")
-		if err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			return 1
-		}
-		defer os.RemoveAll(dir)
-		binary := filepath.Join(dir, "parterre")
-		build := exec.Command("go", "build", "-pgo=off", "-ldflags=-s -w", "-tags", "hashicorpmetrics,nomsgpack,faults",
-			"-o", binary, "../parterre")
-		if out, err := build.CombinedOutput(); err != nil {
-			fmt.Fprintf(os.Stderr, "%v\n%s", err, out)
-			return 1
-		}
-		os.Setenv("PARTERRE", binary)
-		return m.Run()
-	}())
+// nodeProgram returns the nodes' program.
+func nodeProgram(t *testing.T) string {
+	t.Helper()
+	return testbuild.Program(t, "parterre", testbuild.Faults)
 }
 
-func run(ctx context.Context, args []string, std cli.Streams) int {
+// run runs a command, which finds the nodes' program by a variable, as for a user.
+func run(ctx context.Context, t *testing.T, args []string, std cli.Streams) int {
+	t.Helper()
+	if os.Getenv("PARTERRE") == "" {
+		os.Setenv("PARTERRE", nodeProgram(t))
+	}
 	return cli.Run(ctx, newRoot(std), args, std)
+}
+
+// TestMain keeps the tests from a program that the caller's environment names.
+func TestMain(m *testing.M) {
+	os.Unsetenv("PARTERRE")
+	m.Run()
 }
 
 func call(t *testing.T, args ...string) (code int, out, errs string) {
 	t.Helper()
 	var o, e strings.Builder
-	code = run(t.Context(), args, cli.Streams{Out: &o, Err: &e})
+	code = run(t.Context(), t, args, cli.Streams{Out: &o, Err: &e})
 	return code, o.String(), e.String()
 }
 
@@ -64,7 +60,7 @@ func file(t *testing.T, text string) string {
 func made(t *testing.T, kind, seats string) string {
 	t.Helper()
 	name := filepath.Join(t.TempDir(), kind+".json")
-	if out, err := exec.Command(os.Getenv("PARTERRE"), "chart", "make", "--kind", kind, "--seats", seats, "--seed", "3", "--out", name).CombinedOutput(); err != nil {
+	if out, err := exec.Command(nodeProgram(t), "chart", "make", "--kind", kind, "--seats", seats, "--seed", "3", "--out", name).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	return name
@@ -82,7 +78,7 @@ func startNodesAlone(t *testing.T, args ...string) (*nodes.Cluster, *client.Clie
 	t.Helper()
 	cluster, err := nodes.Start(
 		nodes.Options{
-			Binary: os.Getenv("PARTERRE"),
+			Binary: nodeProgram(t),
 			Dir:    filepath.Join(t.TempDir(), "nodes"),
 			Count:  3,
 			Args:   args,

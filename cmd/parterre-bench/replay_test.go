@@ -28,7 +28,7 @@ func smallTrace(t *testing.T, args ...string) string {
 		"--pay-median", "10s", "--pay-p95", "40s", "--out", file,
 	}, args...)
 	var out, errs strings.Builder
-	if code := run(t.Context(), call, cli.Streams{Out: &out, Err: &errs}); code != cli.ExitOK {
+	if code := run(t.Context(), t, call, cli.Streams{Out: &out, Err: &errs}); code != cli.ExitOK {
 		t.Fatalf("parterre-bench trace: exit code %d\n%s\n%s", code, out.String(), errs.String())
 	}
 	return file
@@ -39,7 +39,7 @@ func TestAReplayHoldsEveryPromiseWithTheLeaderKilledOnTheWay(t *testing.T) {
 	dir := t.TempDir()
 	page, saw := filepath.Join(dir, "page"), filepath.Join(dir, "history")
 	var out, errs strings.Builder
-	code := run(t.Context(), []string{
+	code := run(t.Context(), t, []string{
 		"replay", "--trace", smallTrace(t), "--speed", "60", "--kill-leader-at", "30s", "--connections", "64",
 		"--report", page, "--history", saw,
 	}, cli.Streams{Out: &out, Err: &errs})
@@ -113,7 +113,7 @@ func TestAReplayTakesAClusterThatIsThereAndAFreshEvent(t *testing.T) {
 	file := smallTrace(t, "--minutes", "0.2")
 	replay := func(args ...string) (code int, text string) {
 		var out, errs strings.Builder
-		code = run(t.Context(), append([]string{
+		code = run(t.Context(), t, append([]string{
 			"replay", "--endpoints", strings.Join(cluster.Endpoints(), ","), "--trace", file, "--speed", "max", "--connections",
 			"16",
 		}, args...), cli.Streams{Out: &out, Err: &errs})
@@ -210,13 +210,13 @@ func TestAReplayRefusesInvalidArguments(t *testing.T) {
 		"no certificate":   {"--trace", "x", "--endpoints", "127.0.0.1:1", "--ca", file(t, "text")},
 	} {
 		var out, errs strings.Builder
-		if code := run(t.Context(), append([]string{"replay"}, args...), cli.Streams{Out: &out, Err: &errs}); code != cli.ExitUsage ||
+		if code := run(t.Context(), t, append([]string{"replay"}, args...), cli.Streams{Out: &out, Err: &errs}); code != cli.ExitUsage ||
 			!strings.Contains(errs.String(), want) {
 			t.Errorf("%v: exit code %d, %s", args, code, errs.String())
 		}
 	}
 	var out, errs strings.Builder
-	if code := run(t.Context(), []string{"replay", "--trace", "/nowhere"}, cli.Streams{Out: &out, Err: &errs}); code != cli.ExitFailure {
+	if code := run(t.Context(), t, []string{"replay", "--trace", "/nowhere"}, cli.Streams{Out: &out, Err: &errs}); code != cli.ExitFailure {
 		t.Errorf("a trace that is not there: exit code %d, %s", code, errs.String())
 	}
 }

@@ -20,7 +20,7 @@ func TestPartsShareAnEventAndAreCheckedTogether(t *testing.T) {
 	defer cancel()
 	replay := func(part int, args ...string) (code int, text string) {
 		var out, errs strings.Builder
-		code = run(ctx, append([]string{
+		code = run(ctx, t, append([]string{
 			"replay", "--endpoints", endpoints, "--trace", trace, "--speed", "60", "--connections", "8", "--limit", "600",
 			"--part", fmt.Sprint(part, "/2"), "--history", saw(part),
 		}, args...), cli.Streams{Out: &out, Err: &errs})

@@ -55,7 +55,7 @@ func TestRetiredPackagesSellAndCheck(t *testing.T) {
 	t.Parallel()
 	ctx, folder := t.Context(), filepath.Join(t.TempDir(), "node")
 	cluster, err := nodes.Start(nodes.Options{
-		Binary: os.Getenv("PARTERRE"), Dir: t.TempDir(), Count: 1,
+		Binary: nodeProgram(t), Dir: t.TempDir(), Count: 1,
 		FolderOf: func(string) (string, error) { return folder, nil },
 	})
 	noError(t, err)
@@ -181,7 +181,7 @@ func TestRetiredCheckersFindASeatWithTwoOwners(t *testing.T) {
 func TestRetiredOptionsOfChaos(t *testing.T) {
 	t.Parallel()
 	o := chaos.Options{
-		Binary: os.Getenv("PARTERRE"), Dir: t.TempDir(), Nodes: 3, LogStore: "wal", Seed: 1,
+		Binary: nodeProgram(t), Dir: t.TempDir(), Nodes: 3, LogStore: "wal", Seed: 1,
 		Kinds: []chaos.Kind{chaos.Snapshot}, Duration: time.Second, Think: chaos.DefaultThink,
 		Singles: 1, Patient: true, Args: []string{"--log-format", "json"},
 		Judge: func(_ context.Context, run *history.Run, _ time.Duration) (chaos.Judgement, error) {
@@ -211,7 +211,7 @@ func TestRetiredOptionsOfChaos(t *testing.T) {
 
 func TestRetiredNamesOfAComparison(t *testing.T) {
 	t.Parallel()
-	peer := parterre.Peer{Binary: os.Getenv("PARTERRE"), LogStore: parterre.WAL}
+	peer := parterre.Peer{Binary: nodeProgram(t), LogStore: parterre.WAL}
 	facts := peer.Facts()
 	for i, m := range facts.Modes {
 		if m.Road != peers.Road(m.Transport) || m.Name == parterre.HTTP && m.Road != peers.Single {

@@ -16,7 +16,7 @@ func TestTheRecordDaySellsOnlyToPeopleWithACode(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	var out, errs strings.Builder
-	code := run(t.Context(), []string{
+	code := run(t.Context(), t, []string{
 		"tour", recordDay, "--report", dir, "--page", "127.0.0.1:0", "--title", "<i>Day</i>",
 		"--shows", "2", "--scale", "5000", "--with-code", "200,000", "--visitors", "1,000,000", "--speed", "240",
 		"--duration", "20m", "--admit-within", "1m", "--kill-leader-at", "16m", "--order-reads", "0", "--day", "4h",
@@ -57,7 +57,7 @@ func TestAMistakeInATourIsNamed(t *testing.T) {
 			t.Fatal(err)
 		}
 		var said strings.Builder
-		code := run(t.Context(), []string{"tour", file}, cli.Streams{Out: &said, Err: &said})
+		code := run(t.Context(), t, []string{"tour", file}, cli.Streams{Out: &said, Err: &said})
 		if code != cli.ExitUsage || !strings.Contains(said.String(), c[2]) {
 			t.Errorf("%s: exit code %d: %s", c[1], code, said.String())
 		}

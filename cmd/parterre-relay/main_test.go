@@ -15,7 +15,6 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -30,6 +29,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb/pgtest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testbuild"
 )
 
 var (
@@ -45,27 +45,8 @@ func TestMain(m *testing.M) {
 		main()
 		return
 	}
-	var err error
-	if programs, err = os.MkdirTemp("", "programs"); err != nil {
-		panic(err)
-	}
-	defer func() { _ = os.RemoveAll(programs) }()
 	m.Run()
 }
-
-// programs is a directory that lasts as long as the tests.
-var programs string
-
-// buildNode builds parterre once, and returns its path.
-var buildNode = sync.OnceValues(func() (string, error) {
-	binary := filepath.Join(programs, "parterre")
-	output, err := exec.Command("go", "build", "-pgo=off", "-buildvcs=false", "-ldflags=-s -w",
-		"-tags", "hashicorpmetrics,nomsgpack", "-o", binary, "../parterre").CombinedOutput()
-	if err != nil {
-		return "", fmt.Errorf("%w: %s", err, output)
-	}
-	return binary, nil
-})
 
 // patience bounds whatever a test waits for.
 const patience = 5 * time.Minute
@@ -91,10 +72,7 @@ func openDatabase(t *testing.T, dsn string) *sql.DB {
 // startNodes starts three nodes.
 func startNodes(t *testing.T, args ...string) (*nodes.Cluster, *client.Client) {
 	t.Helper()
-	binary, err := buildNode()
-	if err != nil {
-		t.Fatal(err)
-	}
+	binary := testbuild.Program(t, "parterre")
 	cluster, err := nodes.Start(nodes.Options{Binary: binary, Dir: filepath.Join(t.TempDir(), "nodes"), Count: 3, Args: args})
 	if err != nil {
 		t.Fatal(err)

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -26,18 +25,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testbuild"
 )
-
-// buildClockedNode builds parterre-faults once, and returns its path.
-var buildClockedNode = sync.OnceValues(func() (string, error) {
-	binary := filepath.Join(programs, "parterre-faults")
-	output, err := exec.Command("go", "build", "-pgo=off", "-buildvcs=false", "-ldflags=-s -w",
-		"-tags", "hashicorpmetrics,nomsgpack,faults", "-o", binary, "../parterre").CombinedOutput()
-	if err != nil {
-		return "", fmt.Errorf("%w: %s", err, output)
-	}
-	return binary, nil
-})
 
 // agingNode is a node's process whose clock a test sets.
 type agingNode struct {
@@ -50,8 +39,7 @@ type agingNode struct {
 const oneDay = 24 * time.Hour
 
 func startAgingNode(t *testing.T, ahead time.Duration) *agingNode {
-	binary, err := buildClockedNode()
-	succeeds(t, err)
+	binary := testbuild.Program(t, "parterre", testbuild.Faults)
 	n := &agingNode{clockFile: filepath.Join(t.TempDir(), "clock")}
 	n.setClock(t, ahead)
 	all, err := nodes.Start(nodes.Options{

@@ -2,9 +2,10 @@ package main
 
 import (
 	"os"
-	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/parterre/parterre/internal/testbuild"
 )
 
 // If a program can look up a method by a name that is not constant, as text/template and html/template do, the linker
@@ -25,8 +26,7 @@ func TestTheLinkerDropsUnusedMethods(t *testing.T) {
 // methodLookups links a program, and returns the linker's lines about functions that look up methods by reflection.
 func methodLookups(t *testing.T, program string) string {
 	t.Helper()
-	output, err := exec.CommandContext(t.Context(), "go", "build", "-pgo=off", "-buildvcs=false",
-		"-ldflags=-s -w -dumpdep", "-tags", "hashicorpmetrics,nomsgpack", "-o", os.DevNull, program).CombinedOutput()
+	output, err := testbuild.Build(t, program, "-ldflags=-s -w -dumpdep", "-o", os.DevNull).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%s: %v: %s", program, err, output[max(0, len(output)-2000):])
 	}

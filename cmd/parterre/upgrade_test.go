@@ -14,6 +14,7 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/testbuild"
 )
 
 // nextVersion builds a parterre that knows one more feature level, and an operation of that level: this source tree with
@@ -65,22 +66,13 @@ func buildPatched(t *testing.T, patch string) (binary string) {
 	if err := os.WriteFile(filepath.Join(dir, "overlay.json"), overlay, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	binary = filepath.Join(dir, "parterre")
-	for _, c := range []*exec.Cmd{
-		{Dir: dir, Args: []string{"git", "apply", patch}, Env: append(os.Environ(), "GIT_CEILING_DIRECTORIES="+filepath.Dir(dir))},
-		{Dir: root, Args: []string{
-			"go", "build", "-pgo=off", "-ldflags=-s -w", "-tags", "hashicorpmetrics,nomsgpack",
-			"-overlay", filepath.Join(dir, "overlay.json"), "-o", binary, "./cmd/parterre",
-		}},
-	} {
-		if c.Path, err = exec.LookPath(c.Args[0]); err != nil {
-			t.Fatal(err)
-		}
-		if out, err := c.CombinedOutput(); err != nil {
-			t.Fatalf("%s: %v\n%s", strings.Join(c.Args, " "), err, out)
-		}
+	apply := exec.CommandContext(t.Context(), "git", "apply", patch)
+	apply.Dir = dir
+	apply.Env = append(os.Environ(), "GIT_CEILING_DIRECTORIES="+filepath.Dir(dir))
+	if out, err := apply.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", apply, err, out)
 	}
-	return binary
+	return testbuild.Program(t, "parterre", "-overlay="+filepath.Join(dir, "overlay.json"))
 }
 
 // Three nodes are upgraded in turn to a version with a new operation, while seats are sold. Until the level is raised,

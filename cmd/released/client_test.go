@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/parterre/parterre/internal/testbuild"
 )
 
 const clientDir = "httpapi/client"
@@ -53,6 +55,7 @@ func runProgram(t *testing.T, dir, module, node string) string {
 // A program prints the same output against the current node, with the release's client and with the current client.
 func TestAReleasedGoProgramPrintsTheSame(t *testing.T) {
 	t.Parallel()
+	testbuild.DependOn(t, filepath.Join(repository, clientDir))
 	Each(t, "program.tar.gz", func(t *testing.T, file string) {
 		dir := Unpack(t, file)
 		want := string(Read(t, filepath.Join(dir, "output.txt")))

@@ -1,14 +1,12 @@
 package endurance
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -21,6 +19,7 @@ import (
 	"github.com/prometheus/procfs"
 
 	"github.com/parterre/parterre/bench/process"
+	"github.com/parterre/parterre/internal/testbuild"
 	"github.com/parterre/parterre/internal/unreliable"
 )
 
@@ -31,17 +30,12 @@ const shortTimeouts = "-X github.com/parterre/parterre/internal/httpserver.longe
 
 // build builds programs, and returns their paths by name.
 func build(t *testing.T, linkerFlags string, names ...string) map[string]string {
-	dir, paths := cmp.Or(*programs, t.TempDir()), map[string]string{}
-	args := []string{
-		"build", "-pgo=off", "-buildvcs=false", "-ldflags=-s -w " + linkerFlags, "-tags", "hashicorpmetrics,nomsgpack",
-		"-o", dir,
-	}
+	paths := map[string]string{}
 	for _, name := range names {
-		paths[name], args = filepath.Join(dir, name), append(args, "github.com/parterre/parterre/cmd/"+name)
-	}
-	if *programs == "" {
-		if output, err := exec.CommandContext(t.Context(), "go", args...).CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, output)
+		if *programs == "" {
+			paths[name] = testbuild.Program(t, name, "-ldflags="+linkerFlags)
+		} else {
+			paths[name] = filepath.Join(*programs, name)
 		}
 	}
 	return paths
