@@ -46,6 +46,14 @@ func Calm() Option {
 	})
 }
 
+// Alone shortens the first election of a cluster that keeps its single voter. Such a voter never loses its leadership.
+func Alone() Option {
+	return Configure(func(_ int, c *cluster.Config) {
+		const interval = raftlog.DefaultHeartbeat / 5
+		c.Timing = raftlog.Timing{Heartbeat: interval, Election: interval}
+	})
+}
+
 // Cluster is a cluster of nodes named n1, n2, …; nodes are counted from 0.
 type Cluster struct {
 	Net     *Network

@@ -58,7 +58,10 @@ func openBallotHouse(t *testing.T, event string) *ballotHouse {
 	server := httptest.NewServer(drand)
 	t.Cleanup(server.Close)
 	source := ballot.Source{URL: server.URL, Chain: drand.Chain, Now: drand.Now}
-	h.house = openHouse(t, func(c *config) { c.beacon = source })
+	h.house = openHouse(t, func(c *config) {
+		withUsualPauses(c)
+		c.beacon = source
+	})
 	h.service = h.parts(t).Ballots
 	mails, err := post.Dial(h.mailServer)
 	succeeds(t, err)

@@ -145,6 +145,7 @@ func TestBuyersBuyWhileTheShopCopiesWhatOthersSold(t *testing.T) {
 		node = withoutChanges(t, node, connectTo(t, node))
 	}
 	durable := func(c *config) {
+		withUsualPauses(c)
 		if strings.Contains(c.database, "_pragma") { // as for real, each commit waits for the disk
 			c.database, _, _ = strings.Cut(c.database, "?")
 		}

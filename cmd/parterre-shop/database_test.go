@@ -111,7 +111,10 @@ func (r *rush) end() {
 
 func openOn(t *testing.T, dsn string) *street {
 	t.Helper()
-	return openAt(t, shoptest.StartSecondNode(t), func(c *config) { c.database = dsn })
+	return openAt(t, shoptest.StartSecondNode(t), func(c *config) {
+		withUsualPauses(c)
+		c.database = dsn
+	})
 }
 
 func TestBuyersBuyAgainWhenTheDatabaseFallsSilent(t *testing.T) {

@@ -53,9 +53,6 @@ type editions struct {
 	newest   atomic.Pointer[edition]
 }
 
-// settingsPause is how often a process asks whether the settings have changed.
-const settingsPause = time.Second
-
 // newEditions builds the first edition. awaitCopy is nil if nothing copies the sales.
 func (c *config) newEditions(
 	ctx context.Context, db *store.Store, awaitCopy func(context.Context, string) error,
@@ -158,7 +155,7 @@ func (all *editions) newPost(ch *choices, last *edition) (_ *post.Post, err erro
 // follow refreshes the edition until ctx ends.
 func (all *editions) follow(ctx context.Context) {
 	const limit = 10 * time.Second
-	for wasFailing := false; work.Sleep(ctx, settingsPause) == nil; {
+	for wasFailing := false; work.Sleep(ctx, all.db.Pauses.Settings) == nil; {
 		limited, cancel := context.WithTimeout(ctx, limit)
 		err := all.refresh(limited)
 		if cancel(); err != nil && !wasFailing && ctx.Err() == nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pauses"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
@@ -33,7 +34,10 @@ type office struct {
 func openOffice(t *testing.T) *office { return openOfficeIn(t, time.UTC) }
 
 func openOfficeIn(t *testing.T, zone *time.Location) *office {
-	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.zone = zone })
+	s := openAt(t, shoptest.StartNode(t), func(c *config) {
+		c.zone = zone
+		c.pauses.EventCache = pauses.Usual().EventCache // an invoice must not have a cached date
+	})
 	s.setPrice(t, 1250)
 	o := &office{street: s, db: s.openBooks(t)}
 	vat := setting.Rates{"": 810}

@@ -29,6 +29,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/letters"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/membership"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pauses"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/payouts"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
@@ -87,6 +88,7 @@ type config struct {
 	embedIn           []string        // origins of the organiser's own sites
 	perAddress        int             // purchases that one address may begin in 10 minutes; 0 = any number
 	notify            notify.Notify   // its settings
+	pauses            pauses.Pauses   // zero = the usual ones
 	beacon            ballot.Source
 	analytics         analytics.Analytics
 	log               *slog.Logger
@@ -114,8 +116,6 @@ const (
 	grace = 30 * time.Second
 	// look is when a payment is first looked at if no webhook tells of it: providers limit how often one may ask.
 	look = 15 * time.Second
-	// gather is how long sales gather in a rush before they are copied together.
-	gather = 250 * time.Millisecond
 
 	drainTimeout = 20 * time.Second
 	// maxHeaderBytes has room for the longest URL, the same URL as the referrer, and the cookies.
@@ -137,10 +137,11 @@ func (c *config) run(ctx context.Context) error {
 		return err
 	}
 	defer func() { _ = db.Close() }()
+	db.Pauses = cmp.Or(c.pauses, db.Pauses)
 	past := &history{log: c.log, checked: make(chan struct{})}
 	copier := &salesdb.Copier{
 		API: c.core, DB: db.DB, Log: c.log, Count: func(int, int, int) {}, Write: db.Background, Portion: store.Portion,
-		Gather: gather, Inspect: past.inspect,
+		Gather: db.Pauses.Gather, Inspect: past.inspect,
 	}
 	all, err := c.newEditions(ctx, db, copier.Await)
 	if err != nil {

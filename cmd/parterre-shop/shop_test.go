@@ -23,6 +23,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pauses"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
@@ -64,6 +65,9 @@ func open(t *testing.T) *street {
 	return openAt(t, shoptest.StartNode(t), func(*config) {})
 }
 
+// withUsualPauses is for tests about stale data or load.
+func withUsualPauses(c *config) { c.pauses = pauses.Usual() }
+
 // openAt opens a shop in front of a node. change may set it up differently.
 func openAt(t *testing.T, node string, change func(*config)) *street {
 	t.Helper()
@@ -78,6 +82,7 @@ func openAt(t *testing.T, node string, change func(*config)) *street {
 		database: storetest.Database(t), keys: filepath.Join(t.TempDir(), "shop.keys"),
 		provider:   &stripe.Client{URL: provider.URL, WebhookSecret: "whsec_test", HTTP: http.DefaultClient},
 		mailServer: "smtp://" + mails.Addr().String(), from: "tickets@shop.test", zone: time.UTC, returns: time.Hour,
+		pauses: pauses.Short(),
 	}
 	c.notify.Push = notify.Push{HTTP: s.device.HTTP, Services: []string{shoptest.DeviceHost}}
 	change(c)

@@ -357,7 +357,7 @@ func TestTheLineGetsAllPlacesInOrder(t *testing.T) {
 	if *comeBack > 0 {
 		people, places = 5000, 200
 	}
-	s := openHouse(t, func(*config) {}).sellOut(t, "rush", places, false)
+	s := openHouse(t, withUsualPauses).sellOut(t, "rush", places, false)
 	line := s.joinAtOnce(people)
 	hunt, stop := context.WithCancel(t.Context())
 	tries := s.hunt(hunt)

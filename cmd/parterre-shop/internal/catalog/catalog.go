@@ -9,14 +9,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pauses"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 const (
-	fresh  = 5 * time.Second
-	recent = time.Second // for a single event: a rush opens its page thousands of times meanwhile
 	onSale = "on_sale"
 	draft  = "draft"
 )
@@ -43,6 +42,14 @@ type Catalog struct {
 
 	isPublic   Recent[bool]
 	thumbnails Recent[[]byte] // by picture
+}
+
+// Pauses returns the shop's pauses, which say how long caches last.
+func (c *Catalog) Pauses() pauses.Pauses {
+	if c.Store == nil {
+		return pauses.Usual()
+	}
+	return c.Store.Pauses
 }
 
 // Event is an event with the settings of its show, and with what its chart says.
@@ -163,7 +170,7 @@ type listed struct {
 }
 
 func (c *Catalog) listed(ctx context.Context) (listed, error) {
-	return c.events.Read(ctx, "", fresh, c.list)
+	return c.events.Read(ctx, "", c.Pauses().ListCache, c.list)
 }
 
 func (c *Catalog) list(ctx context.Context) (listed, error) {
@@ -282,7 +289,7 @@ func (c *Catalog) Event(ctx context.Context, key string, options ...client.Optio
 	if len(options) > 0 { // a request in flight may return older data than the options ask for
 		return read(ctx)
 	}
-	e, err := c.single.Read(ctx, key, recent, read)
+	e, err := c.single.Read(ctx, key, c.Pauses().EventCache, read)
 	if err != nil {
 		return nil, err
 	}
@@ -314,7 +321,8 @@ func (c *Catalog) WithChart(ctx context.Context, listed *Event) (_ *Event, err e
 // LimitOf returns the cached limit for each person at an event; 0 = it has none. It does not use the database.
 // While the cluster is away the last limit holds, so that paid purchases do not read their payments again and again.
 func (c *Catalog) LimitOf(ctx context.Context, event string) (int, error) {
-	return c.limits.ReadOrLast(ctx, event, recent, recent, func(ctx context.Context) (int, error) {
+	const patience = time.Second
+	return c.limits.ReadOrLast(ctx, event, c.Pauses().EventCache, patience, func(ctx context.Context) (int, error) {
 		e, err := c.Core.Event(ctx, event)
 		if err != nil {
 			return 0, err
@@ -325,7 +333,7 @@ func (c *Catalog) LimitOf(ctx context.Context, event string) (int, error) {
 
 // Allotments returns the cached allotments of an event.
 func (c *Catalog) Allotments(ctx context.Context, event string) ([]client.Allotment, error) {
-	all, err := c.allotments.Read(ctx, event, recent, func(ctx context.Context) (*client.Allotments, error) {
+	all, err := c.allotments.Read(ctx, event, c.Pauses().EventCache, func(ctx context.Context) (*client.Allotments, error) {
 		return c.Core.Allotments(ctx, event)
 	})
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pauses"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -28,6 +29,7 @@ type announcedOnly interface {
 	WithChart(ctx context.Context, listed *Event) (*Event, error)
 	MaySetPrices(ctx context.Context) (bool, error)
 	IsOwn(event string) bool
+	Pauses() pauses.Pauses
 }
 
 // Public returns the catalogue for buyers.
@@ -91,7 +93,7 @@ func (p Public) Places(ctx context.Context, e *Event, allotments ...string) (*cl
 		name += " " + strings.Join(allotments, " ")
 		options = append(options, client.TakingFrom(allotments...))
 	}
-	return p.whole.places.Read(ctx, name, recent, func(ctx context.Context) (*client.Availability, error) {
+	return p.whole.places.Read(ctx, name, p.Pauses().EventCache, func(ctx context.Context) (*client.Availability, error) {
 		return p.whole.Core.Availability(ctx, e.Key(), options...)
 	})
 }
@@ -99,7 +101,7 @@ func (p Public) Places(ctx context.Context, e *Event, allotments ...string) (*cl
 // FreeTraits returns the cached traits of an event's free places, in some allotments or else among the open places.
 func (p Public) FreeTraits(ctx context.Context, e *Event, allotments ...string) (Traits, error) {
 	name := strings.Join(append([]string{e.Key()}, allotments...), " ")
-	return p.whole.vacancies.Read(ctx, name, recent, func(ctx context.Context) (Traits, error) {
+	return p.whole.vacancies.Read(ctx, name, p.Pauses().EventCache, func(ctx context.Context) (Traits, error) {
 		var options []client.Option
 		if len(allotments) > 0 {
 			options = append(options, client.TakingFrom(allotments...))

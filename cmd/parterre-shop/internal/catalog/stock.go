@@ -72,7 +72,7 @@ const (
 // Stocks returns the stocks of the events on sale by their keys, for buyers who take open places and those of an
 // allotment ("" = none). Only events that have changed are read again.
 func (c *Catalog) Stocks(ctx context.Context, allotment string) (map[string]*Stock, error) {
-	return c.stocks.Read(ctx, allotment, fresh, func(ctx context.Context) (map[string]*Stock, error) {
+	return c.stocks.Read(ctx, allotment, c.Pauses().ListCache, func(ctx context.Context) (map[string]*Stock, error) {
 		events, err := c.OnSale(ctx)
 		if err != nil {
 			return nil, err

@@ -32,7 +32,7 @@ var packagesOn = map[floor]string{
 		question reports retire sale scope season session setting ticket venue`,
 	adapters: `analytics bank bank/terms einvoice helpdesk icc listing mailaddr nodes pasted pay pay/stripe pdf remote
 		certificate install scanner signin wallet`,
-	ground: "form personal/cookies store watch words work",
+	ground: "form pauses personal/cookies store watch words work",
 	tools: `benchmark costtest endurance example floors pay/fake post/mailbox replay shoptest stage store/plans
 		store/storetest`,
 }

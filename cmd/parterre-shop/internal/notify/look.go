@@ -20,9 +20,11 @@ const (
 	// remindBefore is how long before an event its buyers are reminded. That mail brings bound tickets' codes.
 	remindBefore = ticket.CodesBefore
 	// An event is checked after each change that the cluster reports. The pauses catch changes that it did not report.
-	longestPause  = 6 * time.Hour
-	shortestPause = time.Second
+	longestPause = 6 * time.Hour
 )
+
+// shortestPause returns how soon an event may be looked at again.
+func (n *Notify) shortestPause() time.Duration { return n.Post.Store.Pauses.Notices }
 
 // known is what buyers know of their event.
 type known struct {
@@ -88,7 +90,7 @@ func (n *Notify) look(ctx context.Context, t *work.Task) (work.Next, error) {
 	if err := errors.Join(l.runList(ctx), l.offerSeats(ctx), l.announceTurns(ctx)); err != nil {
 		return work.Next{}, err
 	}
-	next := work.Next{Step: stepWatch, Wait: max(l.next, shortestPause), Write: l.write}
+	next := work.Next{Step: stepWatch, Wait: max(l.next, l.shortestPause()), Write: l.write}
 	if l.isResold {
 		next.Step = stepResold
 	}

@@ -113,7 +113,7 @@ func (l *look) serveLine(ctx context.Context) error {
 		exists (select 1`+withOffer+` and p.step in ('confirm', 'settle', 'undo', 'done', 'failed'))`,
 		l.event.Key(), work.Now(), sale.OutageAfter.Milliseconds()).Scan(&waits, &isUnderWay, &isEnding)
 	if isUnderWay || isEnding {
-		l.next = shortestPause
+		l.next = l.shortestPause()
 	}
 	if err != nil || !waits && l.stage == noBallot || isUnderWay {
 		return err
@@ -123,7 +123,7 @@ func (l *look) serveLine(ctx context.Context) error {
 	}
 	free, err := l.Post.Tickets.Catalog.Vacancies(ctx, l.event, client.Strong(), client.TakingFrom(offeredFrom...))
 	if client.CodeOf(err) == client.CodeUnknownAllotment { // staff have opened its places
-		l.list, l.next = list{keeps: true}, shortestPause
+		l.list, l.next = list{keeps: true}, l.shortestPause()
 		return nil
 	}
 	if err == nil { // an offer may have ended since, and its places are among the free ones
@@ -131,7 +131,7 @@ func (l *look) serveLine(ctx context.Context) error {
 			sale.OutageAfter.Milliseconds()).Scan(&isUnderWay)
 	}
 	if err != nil || isUnderWay {
-		l.next = shortestPause
+		l.next = l.shortestPause()
 		return err
 	}
 	r := &round{free, map[Wish]int{}, time.Now()}
@@ -198,7 +198,7 @@ func (l *look) serve(ctx context.Context, r *round, to *waiter) (goesOn bool, _ 
 			break
 		}
 		if err != nil || p.Step != work.Failed && p.Hold == "" || time.Since(r.began) > offerTime {
-			l.next = shortestPause // if the core has not answered, the places may be anybody's
+			l.next = l.shortestPause() // if the core has not answered, the places may be anybody's
 			return false, err
 		}
 		if take(r.free, places); p.Step != work.Failed {

@@ -76,7 +76,7 @@ func (n *Notify) send(ctx context.Context, t *work.Task) (work.Next, error) {
 	}
 	switch {
 	case errors.Is(err, errStale), errors.Is(err, post.ErrTooEarly):
-		return work.Next{Wait: shortestPause}, nil
+		return work.Next{Wait: n.shortestPause()}, nil
 	case errors.Is(err, errNeedless) && isUnseenOffer: // its person stays in line
 		var putOffMillis int64
 		if t.Tries > 0 {

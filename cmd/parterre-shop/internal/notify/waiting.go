@@ -135,7 +135,7 @@ func (l *look) findPlaces(ctx context.Context) error {
 		return err
 	}
 	if len(ids) == maxPlaces {
-		l.next = shortestPause
+		l.next = l.shortestPause()
 	}
 	for _, id := range ids {
 		s, err := l.subscriber(ctx, id)

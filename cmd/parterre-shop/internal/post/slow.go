@@ -9,13 +9,10 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
 )
 
-// pace is how soon one slow mail follows another at the earliest: mail servers bound how many they take.
-const pace = 500 * time.Millisecond
-
 // SendSlowly sends the mails of a low-priority queue one by one, until ctx ends. Tickets and all other mails of the
 // shop come first.
 func (p *Post) SendSlowly(ctx context.Context, q *work.Queue) {
-	tick := time.NewTicker(pace)
+	tick := time.NewTicker(p.Store.Pauses.BulkMail)
 	defer tick.Stop()
 	for {
 		select {

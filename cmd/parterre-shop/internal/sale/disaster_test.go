@@ -37,7 +37,8 @@ type disaster struct {
 
 func newDisaster(t *testing.T, options ...clustertest.Option) *disaster {
 	t.Parallel()
-	d := &disaster{cluster: clustertest.Start(struct{ testing.TB }{t}, 1, append(options, clustertest.Partitions(1))...)}
+	options = append(options, clustertest.Partitions(1), clustertest.Alone())
+	d := &disaster{cluster: clustertest.Start(struct{ testing.TB }{t}, 1, options...)}
 	d.serve()
 	server := httptest.NewUnstartedServer(nil)
 	server.Config = httpapi.NewServer(d)
@@ -111,7 +112,7 @@ func (d *disaster) backUpDatabase() {
 		must(d.t, d.store.ExecTx(`drop table backup_`+table))
 	}
 	query := `select name from sqlite_master where type = 'table'`
-	if storetest.OnPostgres {
+	if storetest.OnPostgres() {
 		query = `select tablename from pg_tables where schemaname = 'public'`
 	}
 	d.tables = d.storm().texts(query)

@@ -66,8 +66,7 @@ func StartSecondNode(t *testing.T, signIn ...func(context.Context, string) (*acc
 // StartEmptyNode works like StartSecondNode, and puts nothing on sale.
 func StartEmptyNode(t *testing.T, signIn ...func(context.Context, string) (*access.Grant, error)) string {
 	t.Helper()
-	// A single voter never loses its leadership, so longer timeouts would only delay its election.
-	cluster := clustertest.Start(struct{ testing.TB }{t}, 1, clustertest.Partitions(1))
+	cluster := clustertest.Start(struct{ testing.TB }{t}, 1, clustertest.Partitions(1), clustertest.Alone())
 	node := cluster.Node(0)
 	cluster.Wait("the newest feature level", func() (bool, string) {
 		level := node.FeatureLevel()

@@ -19,6 +19,7 @@ import (
 	"modernc.org/sqlite" // without a C compiler
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pauses"
 	"github.com/parterre/parterre/internal/guard"
 	"github.com/parterre/parterre/internal/sqlcount"
 )
@@ -30,6 +31,9 @@ var migrations embed.FS
 type Store struct {
 	*sql.DB
 	*Keys
+	// Pauses are those of all services that use this store. Only tests change them, before anything runs.
+	Pauses pauses.Pauses
+
 	commits chan commit // nil on PostgreSQL, which has many writers
 	turns   turns
 	locks   sync.Map      // of channels, by name
@@ -66,7 +70,7 @@ func Open(ctx context.Context, url string, keys *Keys, log *slog.Logger) (*Store
 // OpenAsIs works like Open, but leaves the tables as they are: another version of the shop may have made them.
 func OpenAsIs(url string, keys *Keys, log *slog.Logger) (*Store, error) {
 	isSQLite := !IsPostgres(url)
-	s := &Store{Keys: keys, lockers: make(chan struct{}, connections/4), log: log}
+	s := &Store{Keys: keys, Pauses: pauses.Usual(), lockers: make(chan struct{}, connections/4), log: log}
 	open := s.openPostgres
 	if isSQLite {
 		open = openSQLite

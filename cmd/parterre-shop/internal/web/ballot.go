@@ -18,9 +18,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
 )
 
-// freshBallot is how long pages cache a ballot and its record.
-const freshBallot = time.Second
-
 // ballotPage has a ballot's form and steps.
 type ballotPage struct {
 	*ballot.Ballot
@@ -35,7 +32,7 @@ func (v *visit) ballotOf(e *catalog.Event) (*ballot.Ballot, error) {
 	if !e.HasBallot || e.IsCancelled() || !e.IsAnnounced() {
 		return nil, nil
 	}
-	return v.ballots.Read(v.r.Context(), e.Key(), freshBallot, func(ctx context.Context) (*ballot.Ballot, error) {
+	return v.ballots.Read(v.r.Context(), e.Key(), v.Catalog.Pauses().EventCache, func(ctx context.Context) (*ballot.Ballot, error) {
 		return v.Ballots.Of(ctx, e.Key())
 	})
 }
@@ -230,7 +227,7 @@ func (v *visit) sendRecord(b *ballot.Ballot) error {
 		}
 	}
 	name := b.Name + " " + string(b.Phase) // a draw counts at once
-	text, err := v.records.Read(v.r.Context(), name, freshBallot, func(ctx context.Context) ([]byte, error) {
+	text, err := v.records.Read(v.r.Context(), name, v.Catalog.Pauses().EventCache, func(ctx context.Context) ([]byte, error) {
 		record, err := v.Ballots.Record(ctx, b)
 		if err != nil {
 			return nil, err

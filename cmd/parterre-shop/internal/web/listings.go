@@ -21,9 +21,6 @@ import (
 // MinBuyers returns how many buyers the other events on an event's page have in common with it.
 func (*eventPage) MinBuyers() int { return listing.MinBuyers }
 
-// freshPostponement is how long an event's previous start is cached.
-const freshPostponement = time.Second
-
 // describe describes an event for search engines; nil = it is not for them: it has no prices, or is an extra.
 func (s *Server) describe(
 	ctx context.Context, in *words.Words, e *catalog.Event, places *client.Availability,
@@ -33,7 +30,7 @@ func (s *Server) describe(
 		return nil, err
 	}
 	name := fmt.Sprint(e.Key(), " ", e.StartsAt) // a new date counts at once
-	from, err := s.postponed.Read(ctx, name, freshPostponement, func(ctx context.Context) (*time.Time, error) {
+	from, err := s.postponed.Read(ctx, name, s.Catalog.Pauses().EventCache, func(ctx context.Context) (*time.Time, error) {
 		return s.Notify.PostponedFrom(ctx, e)
 	})
 	if err != nil {

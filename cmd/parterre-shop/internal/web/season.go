@@ -175,11 +175,8 @@ func (v *visit) findLayout() error {
 	return v.goTo("/v1/charts/" + url.PathEscape(v.r.PathValue("chart")) + "/layout?" + v.r.URL.RawQuery)
 }
 
-// freshSeason is how old a season's seat map may be. There are many events to ask for it.
-const freshSeason = 2 * time.Second
-
 func (v *visit) seasonMap(found *season.Season) (*client.SeatMap, error) {
-	return v.seasons.Read(v.r.Context(), found.Path(), freshSeason, func(ctx context.Context) (*client.SeatMap, error) {
+	return v.seasons.Read(v.r.Context(), found.Path(), v.Catalog.Pauses().SeasonCache, func(ctx context.Context) (*client.SeatMap, error) {
 		return season.Map(ctx, v.Sale.Core, found.Keys())
 	})
 }
@@ -208,7 +205,7 @@ func (v *visit) followSeason(found *season.Season) error {
 			_, _ = fmt.Fprint(v.w, "\n")
 			return nil
 		}
-		if work.Sleep(v.r.Context(), freshSeason) != nil {
+		if work.Sleep(v.r.Context(), v.Catalog.Pauses().SeasonCache) != nil {
 			return nil
 		}
 	}

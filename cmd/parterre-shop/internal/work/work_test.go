@@ -70,7 +70,7 @@ func TestAStepThatLosesADeadlockIsWrittenAtOnce(t *testing.T) {
 			return errors.Join(&pgconn.PgError{Code: "40P01"}, &pgconn.PgError{Code: "25P02"})
 		}}, nil
 	})
-	q.Store = &store.Store{DB: q.Store.DB} // it commits as it does on PostgreSQL
+	q.Store = &store.Store{DB: q.Store.DB, Pauses: q.Store.Pauses} // it commits as it does on PostgreSQL
 	q.Run(t.Context(), "show")
 	var step string
 	err := q.Store.QueryRow(`select step from cancelled_events`).Scan(&step)
@@ -137,7 +137,7 @@ func TestAnEagerQueuePausesWhileClaimsFail(t *testing.T) {
 	}
 	var log bytes.Buffer
 	q.IsEager, q.Log = true, slog.New(slog.NewTextHandler(&log, nil))
-	ctx, cancel := context.WithTimeout(t.Context(), sweepInterval-time.Millisecond)
+	ctx, cancel := context.WithTimeout(t.Context(), q.Store.Pauses.Sweep-time.Millisecond)
 	defer cancel()
 	q.Sweep(ctx)
 	if claims := strings.Count(log.String(), "could not be claimed"); claims > 2*sweepRows {
