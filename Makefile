@@ -7,14 +7,19 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 # hashicorpmetrics: without it Raft's own metrics are silently dropped.
 # nomsgpack: leaves gin's own msgpack codec out; ours is vmihailenco's.
 TAGS    := hashicorpmetrics,nomsgpack
-# Without -trimpath, each checkout and each older release would compile all packages again, also those that tests build.
-override export GOFLAGS := $(filter-out -trimpath,$(shell $(GO) env GOFLAGS)) -trimpath
+# Go compiles a package once for each set of flags, so all builds share these, also those that tests start. Without
+# -trimpath, each checkout and each older release would compile all packages again.
+SHARED  := -trimpath -gcflags=all=-dwarf=false
+override export GOFLAGS := $(filter-out $(SHARED),$(shell $(GO) env GOFLAGS)) $(SHARED)
 # -w omits debug information, a fifth of the binary. Stack traces and profiles do not need it.
 LDFLAGS := -w -X github.com/parterre/parterre/cmd/cli.version=$(VERSION)
 # One profile for all programs: Go compiles a package once for each profile that it is built with.
-BUILD   := -tags $(TAGS) -pgo=cmd/parterre/default.pgo -gcflags=all=-dwarf=false -ldflags "$(LDFLAGS)"
+PROFILE := cmd/parterre/default.pgo
+BUILD    = -tags $(TAGS) -pgo=$(PROFILE) -ldflags "$(LDFLAGS)"
 # Otherwise the compiler spends a fifth of its time collecting garbage. This setting takes about a gigabyte.
-COMPILE := GOGC=400 $(GO) build $(BUILD)
+COMPILE  = GOGC=400 $(GO) build $(BUILD)
+# Programs that are neither measured nor shipped need no profile, and so share their packages with the tests.
+demo shop run npm-tests deploy-programs: PROFILE := off
 # The node that chaos breaks: parterre with a disk and a clock that misbehave on purpose.
 FAULTS   := parterre-faults -tags $(TAGS),faults ./cmd/parterre
 PROGRAMS := ./cmd/parterre ./cmd/parterre-bench ./cmd/parterre-compare ./cmd/parterre-relay
@@ -55,8 +60,10 @@ PURE := ./actors/seatmap/... ./actors/waitroom/... ./actors/command/... ./actors
 
 # Less garbage collection costs memory, of which tests need little. By default the race detector waits a second at the end
 # of each package, for races of remaining goroutines; few packages leave any. Compiler and linker give way to running tests.
-TEST := env GOGC=400 GORACE=atexit_sleep_ms=100 $(GO) test -toolexec nice -pgo=off -vet=off -tags $(TAGS) -count=1 \
-	-timeout 20m
+GOTEST := env GOGC=400 GORACE=atexit_sleep_ms=100 $(GO) test -toolexec nice -pgo=off -vet=off -tags $(TAGS) -timeout 20m
+# TEST always runs its tests. CACHED repeats a package's last result if its inputs are the same, unless AFRESH=yes.
+TEST   := $(GOTEST) -count=1
+CACHED := $(if $(AFRESH),$(TEST),$(GOTEST))
 
 all: build
 .PHONY: all
@@ -74,7 +81,7 @@ define compile
 	@tools/with-progress env $(COMPILE) -o bin/ $1
 endef
 
-test: ## the tests that need only Go; concurrent packages run under the race detector
+test: ## the tests that need only Go; concurrent packages run under the race detector; AFRESH=yes reuses no result
 ifneq ($(HAVE_CC),yes)
 	@echo "make test: no C compiler, so the race detector is OFF in this run"
 endif
@@ -110,11 +117,11 @@ shop: ## a shop to try: nodes, a season on sale, a payment page and a mailbox, u
 .PHONY: test-all soak reference docs run clean help lint-js lint-shell
 .PHONY: test-concurrent test-processes test-without-race test-pure
 
-test-all: build ## the tests that need more than Go, three parts at a time; .ci/install installs what they need
+test-all: ## the tests that need more than Go, three parts at a time; .ci/install installs what they need
 	@MAKE=$(MAKE) tools/test-env tools/run-targets 3 60m $(PARTS)
 
 soak: ## before a release: the checks and long tests below, for several hours; SOAK="fuzz model" runs only those
-	@MAKE=$(MAKE) tools/run-targets 1 4h $(SOAK)
+	@MAKE=$(MAKE) AFRESH=yes tools/run-targets 1 4h $(SOAK)
 
 # One package at a time, since several write into one page.
 reference: ## rewrite the manual's commands, settings, metrics, limits, tables and errors from the code
@@ -164,7 +171,7 @@ lint-shell: ## ShellCheck for shell scripts, and actionlint for GitHub's workflo
 TABLES := ContractIsValid|ExamplesOfTheContract|EveryRouteNeedsIts|UnpaidPlacesTakeABounded|TheOrderOfFieldsNever|ChartOf17MiB
 
 test-concurrent:
-	$(TEST) $(RACE) -p 3 -parallel 4 -skip '$(TABLES)' ./actors \
+	$(CACHED) $(RACE) -p 3 -parallel 4 -skip '$(TABLES)' ./actors \
 		$$($(GO) list -tags $(TAGS) ./... | grep -vxF "$$($(GO) list -tags $(TAGS) $(PURE) $(PROCESSES))" | sort -r)
 
 # The slowest tests of the shop's packages sale and notify. test-postgres runs them on both databases.
@@ -172,17 +179,17 @@ STORMS := ^Test(KilledAtEveryCall|TheBooksOfAStorm|The(Database|Cluster)OfLastNi
 
 # The three slowest packages begin at once.
 test-processes:
-	$(TEST) -p 3 -skip '$(STORMS)' ./cmd/parterre-shop ./cmd/parterre ./cmd/parterre-bench $(PROCESSES)
+	$(CACHED) -p 3 -parallel 4 -skip '$(STORMS)' ./cmd/parterre-shop ./cmd/parterre ./cmd/parterre-bench $(PROCESSES)
 
 # The other tests here fail under the race detector: Raft reads a member's address while it changes, and a sync.Pool
 # drops items at random.
 test-without-race:
-	$(TEST) -run 'MemberMoves|MembersMove|AllocatesNothing|AllocateNothing|$(TABLES)' \
+	$(CACHED) -run 'MemberMoves|MembersMove|AllocatesNothing|AllocateNothing|$(TABLES)' \
 		./httpapi ./cluster ./cluster/access ./bench/history
 
 # CPU-bound tests run at low priority, so that they do not starve tests that wait for heartbeats. At the lowest, they
 # would time out on a busy machine.
 test-pure:
-	$(TEST) -exec nice $(PURE)
+	$(CACHED) -exec nice $(PURE)
 
 include $(addprefix tools/make/,release.mk tests.mk long.mk measure.mk)

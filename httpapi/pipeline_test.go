@@ -121,7 +121,7 @@ func TestRequestsThatComeTogetherAreSubmittedTogether(t *testing.T) {
 		return &command.Result{Answer: seatmap.Answer{ID: c.Request.ID, State: seatmap.HoldHeld, Created: true}}, nil
 	}}}
 	h := newFaultyNode(t, Options{}, node)
-	if *byNetHTTP {
+	if byNetHTTP() {
 		t.Skip("net/http serves one request after the other: make test runs this test")
 	}
 	var requests []string

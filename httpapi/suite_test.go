@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"flag"
 	"io"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -43,7 +43,11 @@ type harness struct {
 
 func newHarness(t *testing.T, nodes int, change ...func(*Options)) *harness {
 	t.Helper()
-	c := clustertest.Start(t, nodes)
+	var options []clustertest.Option
+	if nodes == 1 {
+		options = append(options, clustertest.Alone())
+	}
+	c := clustertest.Start(t, nodes, options...)
 	c.Wait("the newest feature level", func() (bool, string) { // which takes longer if a node was out of reach meanwhile
 		l := c.Node(0).FeatureLevel()
 		return l.Level == l.Newest, l.Waits
@@ -64,7 +68,7 @@ func harnessOf(t *testing.T, c *clustertest.Cluster, nodes int, change ...func(*
 			c(&o)
 		}
 		h.handler = New(o)
-		server := serveBy(t, h.handler, *byNetHTTP || i%2 == 1)
+		server := serveBy(t, h.handler, byNetHTTP() || i%2 == 1)
 		h.urls = append(h.urls, server.URL)
 	}
 	h.http, h.Client = newTestClient(t, h.urls)
@@ -80,12 +84,12 @@ type pausing struct {
 
 func (p pausing) JustResumed() bool { return p.justResumed }
 
-// byNetHTTP disables package http1 in all tests. Otherwise every second node of a cluster runs without it.
-var byNetHTTP = flag.Bool("net-http", false, "have net/http serve all requests")
+// byNetHTTP reports whether all tests run without package http1. Otherwise every second node of a cluster does.
+func byNetHTTP() bool { return os.Getenv("PARTERRE_TEST_NET_HTTP") != "" }
 
 // serve starts the server that a node would use.
 func serve(t *testing.T, handler http.Handler) *httptest.Server {
-	return serveBy(t, handler, *byNetHTTP)
+	return serveBy(t, handler, byNetHTTP())
 }
 
 func serveBy(t *testing.T, handler http.Handler, netHTTP bool) *httptest.Server {

@@ -30,7 +30,7 @@ func backUpAndOpen(t *testing.T, database string) *sql.DB {
 		t.Fatal(info, err, files)
 	}
 	restored := filepath.Join(dir, "shop.db")
-	if storetest.OnPostgres {
+	if storetest.OnPostgres() {
 		restored = storetest.Empty(t)
 		load := exec.CommandContext(t.Context(), "pg_restore", "-1", "-d", forLibpq(restored), file)
 		if said, err := load.CombinedOutput(); err != nil {

@@ -88,7 +88,7 @@ func (d *drill) loseDatabase() (restore func()) {
 	d.enter(d.manual(page, "parterre-shop backup", "/mnt/backup", d.dir))
 	return func() {
 		command := "install -m 600"
-		if storetest.OnPostgres {
+		if storetest.OnPostgres() {
 			command = "pg_restore"
 		}
 		d.enter(d.manual(page, command, "/mnt/backup/shop-2027-03-01", d.dir+"/shop-*"))

@@ -78,7 +78,7 @@ var drillEvents = []string{shoptest.Event, shoptest.Parking, giftEvent}
 func newDrill(t *testing.T, what disaster) *drill {
 	d := &drill{storm: planStorm(t, 10*len(stories)**drillRounds), disaster: what, dir: t.TempDir()}
 	database := &d.args[slices.Index(d.args, "--database")+1]
-	if storetest.OnPostgres { // with the manual's names
+	if storetest.OnPostgres() { // with the manual's names
 		for _, statement := range []string{`create user shop`, `create database shop owner shop`} {
 			_, err := d.db.Exec(statement)
 			succeeds(t, err)
@@ -185,7 +185,7 @@ func (d *drill) reopen() {
 	d.startShops()
 	d.ask("/", nil)
 	driver, database := "sqlite", d.database+"?_pragma=busy_timeout(60000)"
-	if storetest.OnPostgres {
+	if storetest.OnPostgres() {
 		driver, database = "pgx", d.database
 	}
 	var err error

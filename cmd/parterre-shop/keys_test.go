@@ -109,7 +109,7 @@ func TestAKeyIsAddedWhileTheShopSells(t *testing.T) {
 
 // eachReleasedDatabase calls a function with the database of each release, which is not migrated.
 func eachReleasedDatabase(t *testing.T, test func(*testing.T, *storedShop, *sql.DB)) {
-	released.Each(t, (&storedShop{onPostgres: storetest.OnPostgres}).fixture(), func(t *testing.T, file string) {
+	released.Each(t, (&storedShop{onPostgres: storetest.OnPostgres()}).fixture(), func(t *testing.T, file string) {
 		dir := released.Unpack(t, file)
 		stored := newStoredShop(t, dir)
 		db, err := store.OpenAsIs(stored.database, nil, nil)

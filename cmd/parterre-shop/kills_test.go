@@ -13,7 +13,6 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -36,6 +35,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testbuild"
 )
 
 var purchases = flag.Int("purchases", 200, "purchases while everything is killed")
@@ -48,27 +48,8 @@ func TestMain(m *testing.M) {
 		main()
 		return
 	}
-	var err error
-	if programs, err = os.MkdirTemp("", "programs"); err != nil {
-		panic(err)
-	}
-	defer func() { _ = os.RemoveAll(programs) }()
 	m.Run()
 }
-
-// programs is a directory that lasts as long as the tests.
-var programs string
-
-// buildNode builds parterre once, and returns its path.
-var buildNode = sync.OnceValues(func() (string, error) {
-	binary := filepath.Join(programs, "parterre")
-	output, err := exec.Command("go", "build", "-pgo=off", "-buildvcs=false", "-ldflags=-s -w",
-		"-tags", "hashicorpmetrics,nomsgpack", "-o", binary, "../parterre").CombinedOutput()
-	if err != nil {
-		return "", fmt.Errorf("%w: %s", err, output)
-	}
-	return binary, nil
-})
 
 // bankDay is how long a day takes at the bank.
 const bankDay = 3 * time.Second
@@ -154,8 +135,8 @@ func (s *storm) startShops() {
 
 // startNodes starts three nodes, which sell five seats for each buyer.
 func (s *storm) startNodes(buyers int) {
-	binary, err := buildNode()
-	succeeds(s.t, err)
+	binary := testbuild.Program(s.t, "parterre")
+	var err error
 	s.nodes, err = nodes.Start(nodes.Options{Binary: binary, Dir: filepath.Join(s.t.TempDir(), "nodes"), Count: 3})
 	if err != nil {
 		s.t.Fatal(err)
@@ -195,7 +176,7 @@ func (s *storm) openLog(path string) {
 func (s *storm) openDatabase(dir string) (database string) {
 	driver := "sqlite"
 	database = filepath.Join(dir, "shop.db")
-	if storetest.OnPostgres {
+	if storetest.OnPostgres() {
 		driver, database = "pgx", s.startPostgres()
 	}
 	var err error

@@ -192,7 +192,7 @@ func TestAClosedShopShowsNoEventOnAnyRoute(t *testing.T) {
 
 func TestAnUpgradedShopStaysOpenAndGetsTasks(t *testing.T) {
 	t.Parallel()
-	released.Each(t, (&storedShop{onPostgres: storetest.OnPostgres}).fixture(), func(t *testing.T, file string) {
+	released.Each(t, (&storedShop{onPostgres: storetest.OnPostgres()}).fixture(), func(t *testing.T, file string) {
 		dir, given := released.Unpack(t, file), &givenOut{}
 		released.ReadJSON(t, filepath.Join(dir, "given.json"), given)
 		stored := newStoredShop(t, dir)

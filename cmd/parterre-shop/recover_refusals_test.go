@@ -105,7 +105,7 @@ func (s *stoppedShop) refuses(flags string, texts ...string) {
 // state returns all rows of the database, and the revisions of the cluster's events.
 func (s *stoppedShop) state() (all []string) {
 	ctx, query := s.t.Context(), `select name from sqlite_master where type = 'table'`
-	if storetest.OnPostgres {
+	if storetest.OnPostgres() {
 		query = `select tablename from pg_tables where schemaname = 'public'`
 	}
 	tables, err := s.db.Texts(ctx, query)

@@ -42,7 +42,7 @@ func checkOpened(t *testing.T, db *store.Store) {
 
 func TestErasingFirstAfterAnUpgradeOpensTheBooks(t *testing.T) {
 	t.Parallel()
-	released.Each(t, (&storedShop{onPostgres: storetest.OnPostgres}).fixture(), func(t *testing.T, file string) {
+	released.Each(t, (&storedShop{onPostgres: storetest.OnPostgres()}).fixture(), func(t *testing.T, file string) {
 		dir := released.Unpack(t, file)
 		stored := newStoredShop(t, dir)
 		keys := stored.migrate(t, dir)

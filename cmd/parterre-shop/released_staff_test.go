@@ -14,7 +14,7 @@ import (
 // park for 25 % of the visitors, and made mia a member. One seat was sold online. A seat costs 50.00, a car 15.00.
 func TestStaffFindTheirWorkAfterAnUpgrade(t *testing.T) {
 	t.Parallel()
-	fixture := "staff-" + (&storedShop{onPostgres: storetest.OnPostgres}).fixture()
+	fixture := "staff-" + (&storedShop{onPostgres: storetest.OnPostgres()}).fixture()
 	released.Each(t, fixture, func(t *testing.T, file string) {
 		dir := released.Unpack(t, file)
 		var given givenOut

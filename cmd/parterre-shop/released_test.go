@@ -49,7 +49,7 @@ type storedShop struct {
 
 func newStoredShop(t *testing.T, dir string) *storedShop {
 	s := &storedShop{database: filepath.Join(dir, "shop.db"), keys: filepath.Join(dir, "shop.keys")}
-	if storetest.OnPostgres {
+	if storetest.OnPostgres() {
 		s.database, s.onPostgres = storetest.Empty(t), true
 	}
 	return s
@@ -129,7 +129,7 @@ func (s *storedShop) open(t *testing.T, dir string, given *givenOut, changes ...
 // given out still works.
 func TestAReleasedShopGoesOn(t *testing.T) {
 	t.Parallel()
-	fixture := (&storedShop{onPostgres: storetest.OnPostgres}).fixture()
+	fixture := (&storedShop{onPostgres: storetest.OnPostgres()}).fixture()
 	released.Each(t, fixture, func(t *testing.T, file string) {
 		dir := released.Unpack(t, file)
 		var given givenOut

@@ -53,7 +53,7 @@ type givenByVenue struct {
 // Today's shop goes on with a release's settings, people, closed books, orders and ballots.
 func TestAReleasedVenueGoesOn(t *testing.T) {
 	t.Parallel()
-	fixture := venueFixture + (&storedShop{onPostgres: storetest.OnPostgres}).fixture()
+	fixture := venueFixture + (&storedShop{onPostgres: storetest.OnPostgres()}).fixture()
 	released.Each(t, fixture, func(t *testing.T, file string) {
 		dir, out := released.Unpack(t, file), &givenOut{}
 		released.ReadJSON(t, filepath.Join(dir, "given.json"), out)

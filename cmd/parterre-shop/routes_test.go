@@ -72,7 +72,7 @@ func allRows(t *testing.T, db *store.Store) map[string][]string {
 		return found
 	}
 	rows := map[string][]string{}
-	if storetest.OnPostgres {
+	if storetest.OnPostgres() {
 		for _, table := range texts(`select tablename from pg_tables where schemaname = 'public'`) {
 			rows[table] = texts(`select whole::text from ` + table + ` whole order by 1`)
 		}

@@ -15,18 +15,16 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb/pgtest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/benchmark"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/internal/testbuild"
 )
 
 func TestARushIsMeasured(t *testing.T) {
 	t.Parallel()
-	node, err := buildNode()
-	if err != nil {
-		t.Fatal(err)
-	}
+	node := testbuild.Program(t, "parterre")
 	file := filepath.Join(t.TempDir(), "rush.json")
 	args := append(strings.Fields(`rush --purchases 3 --warm-up 1 --buyers 2 --seats 100 --earlier-purchases 30
 		--past-events 3 --waiting 7 --stay 0s --json`), file)
-	if storetest.OnPostgres {
+	if storetest.OnPostgres() {
 		args = append(args, "--postgres", storetest.Empty(t), "--streams", "shop")
 	}
 	command := exec.CommandContext(t.Context(), os.Args[0], args...)

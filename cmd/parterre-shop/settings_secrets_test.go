@@ -54,7 +54,7 @@ func TestNoSecretOfThePagesIsInAPageLogOrDump(t *testing.T) {
 	for _, page := range []string{"/staff/", "/staff/payments", "/staff/email", "/readyz"} {
 		places[page] = s.admin.get(s.shop + page).page
 	}
-	if storetest.OnPostgres {
+	if storetest.OnPostgres() {
 		tables, err := s.db.Texts(t.Context(), `select tablename from pg_tables where schemaname = current_schema()`)
 		succeeds(t, err)
 		for _, table := range tables {

@@ -103,7 +103,7 @@ func (o *organisers) add(t *testing.T, node string, boss *client.Client, name, a
 		cli.KeyVariable: s.keyFor(t, name, []string{events}, "seller"), stripe.KeyVariable: "sk_" + name,
 		stripe.WebhookVariable: s.bank.WebhookSecret, mailVariable: "smtp://" + mails.Addr().String(),
 	}
-	if storetest.OnPostgres { // otherwise the shop names its own file
+	if storetest.OnPostgres() { // otherwise the shop names its own file
 		settings["database"] = storetest.Database(t)
 	}
 	o.write(t, name, settings)

@@ -4,7 +4,13 @@
 SOAK := $(filter-out chaos chaos-mixed,$(shell sed -n 's/^\([a-z0-9-]*\):.*\#\# .*/\1/p' tools/make/long.mk))
 .PHONY: $(SOAK) chaos chaos-mixed
 
+# FOR_EACH_DATABASE begins a loop of the shell.
+FOR_EACH_DATABASE := for database in sqlite postgres; do export PARTERRE_TEST_DATABASE=$$database;
+
 ##@ Checks before a release
+
+test-afresh: ## make test and test-all, without any result of an earlier run
+	$(MAKE) --no-print-directory -j 1 test test-all AFRESH=yes
 
 vulncheck: ## known vulnerabilities in what the programs call; needs the internet, or VULNDB=file:///a/copy
 	GO=$(GO) VULNDB=$(VULNDB) tools/vulncheck $(TAGS)
@@ -94,20 +100,20 @@ many-maps: npm $(OTHERS) ## 1,000 seat maps in Chromium recover from a minute wi
 ##@ Long tests of shop and relay
 
 shop-kills: ## 2,000 purchases while shop, nodes and database are killed, on SQLite and on PostgreSQL; about ten minutes
-	for database in "" -postgres; do nice $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-shop \
-		-run TestMoney -v -args -purchases 2000 $$database || exit 1; done
+	$(FOR_EACH_DATABASE) nice $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-shop \
+		-run TestMoney -v -args -purchases 2000 || exit 1; done
 
 drill-shop: ## cluster, database or both fall back in a storm, and the shop recovers by the manual; both databases
-	for database in "" -postgres; do $(TEST) -tags $(TAGS),peers -timeout 1h -parallel 2 ./cmd/parterre-shop \
-		-run TestDrill -v -args -drill-rounds 6 $$database || exit 1; done
+	$(FOR_EACH_DATABASE) $(TEST) -tags $(TAGS),peers -timeout 1h -parallel 2 ./cmd/parterre-shop \
+		-run TestDrill -v -args -drill-rounds 6 || exit 1; done
 
 shop-books: ## the books of a storm of 2,000 purchases with kills, on SQLite and on PostgreSQL; needs hledger
-	for database in "" -postgres; do tools/with-postgres $(TEST) -timeout 1h -tags $(TAGS),ledger,peers -v \
-		./cmd/parterre-shop/internal/sale -run HledgerAccepts -args -storm-purchases 2000 $$database || exit 1; done
+	$(FOR_EACH_DATABASE) tools/with-postgres $(TEST) -timeout 1h -tags $(TAGS),ledger,peers -v \
+		./cmd/parterre-shop/internal/sale -run HledgerAccepts -args -storm-purchases 2000 || exit 1; done
 
 shop-codes: ## 1,000 carts want a code of 100 uses at two shops, one of which is killed; both databases
-	for database in "" -postgres; do $(GO) test -pgo=off -tags $(TAGS),peers -count=1 ./cmd/parterre-shop \
-		-run TestACodeInARush -v -args -carts 1000 $$database || exit 1; done
+	$(FOR_EACH_DATABASE) $(GO) test -pgo=off -tags $(TAGS),peers -count=1 ./cmd/parterre-shop \
+		-run TestACodeInARush -v -args -carts 1000 || exit 1; done
 
 shop-database: ## how long purchases stop when PostgreSQL falls silent or fails over, or another shop vanishes
 	$(GO) test -pgo=off -tags $(TAGS),peers -count=1 ./cmd/parterre-shop -run 'BuyersBuyAgain|OtherShopsGoOn' -v \
@@ -122,8 +128,8 @@ shop-waiting: ## 5,000 people join a waiting list at once, and 200 places come b
 	$(GO) test -pgo=off -tags $(TAGS) -count=1 -timeout 3h ./cmd/parterre-shop -run TestTheLineGets -v -args -come-back $(COMEBACK)
 
 shop-ballot: ## 100,000 entries of a ballot for 2,200 places, 5,000 of them a tout's, while others buy; both databases
-	for database in "" -postgres; do tools/with-postgres $(TEST) -timeout 2h -tags $(TAGS),peers -v ./cmd/parterre-shop \
-		-run TestABallotSellsEachPlaceOnce -args -ballot-entries 100000 -ballot-places 2200 $$database || exit 1; done
+	$(FOR_EACH_DATABASE) tools/with-postgres $(TEST) -timeout 2h -tags $(TAGS),peers -v ./cmd/parterre-shop \
+		-run TestABallotSellsEachPlaceOnce -args -ballot-entries 100000 -ballot-places 2200 || exit 1; done
 
 shop-gates: ## two gates scan the same 20,000 tickets through the shop, one of them offline, while nodes are killed
 	$(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 1h ./cmd/parterre-shop -run TestTwoGatesWhile -v -args -gate-tickets 20000
@@ -145,8 +151,8 @@ browser-long: $(MODULES) ## test-browser at every size, light and dark, with ani
 	$(TEST) -tags $(TAGS),browser ./cmd/parterre-shop -run TestBrowserTwoNeighbours -v -args -all-looks -pairs 42
 
 ballot-million: ## time and memory of closing, reviewing and drawing a million entries, on both databases; needs PostgreSQL
-	for postgres in false true; do tools/with-postgres $(TEST) -tags $(TAGS),peers -v ./cmd/parterre-shop/internal/ballot \
-		-run 'TestALargeBallot$$' -args -drawn-entries 1000000 -postgres=$$postgres || exit 1; done
+	$(FOR_EACH_DATABASE) tools/with-postgres $(TEST) -tags $(TAGS),peers -v ./cmd/parterre-shop/internal/ballot \
+		-run 'TestALargeBallot$$' -args -drawn-entries 1000000 || exit 1; done
 
 ##@ A fresh server
 

@@ -57,8 +57,8 @@ rejoin: build ## replace a lost node under load: p99 before and meanwhile, time 
 
 COPYING := $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-shop -run WhileTheShopCopies -v -args
 shop-copying: ## how long purchases take while 100,000 places are sold elsewhere, and in a new shop on a million; both databases
-	for database in "" -postgres; do $(COPYING) -sold-elsewhere 100000 $$database && \
-		$(COPYING) -sold-elsewhere 1000000 -sold-before $$database || exit 1; done
+	$(FOR_EACH_DATABASE) $(COPYING) -sold-elsewhere 100000 && \
+		$(COPYING) -sold-elsewhere 1000000 -sold-before || exit 1; done
 
 reports-speed: ## how long reports over 5 million orders take on PostgreSQL; needs a quiet machine
 	$(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-shop/internal/reports \

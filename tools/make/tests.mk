@@ -2,16 +2,26 @@
 
 # The parts of `make test-all`, the longest first.
 PARTS := test-postgres test-shop-race test-browser test-npm upgrade test-deploy chaos-short test-ledger \
-	test-net-http test-proxies test-paper test-api test-release docs test-other-peers test-fonts test-stripe
+	test-net-http test-proxies test-paper test-api test-release test-site test-other-peers test-fonts test-stripe
 
 ##@ The parts of test-all; .ci/install installs what they need
-.PHONY: $(PARTS) test-peers deploy-programs deploy-image test-compose test-kubernetes test-grow
+.PHONY: $(PARTS) npm-tests test-peers deploy-programs deploy-image test-compose test-kubernetes test-grow
 
-# tagged runs the tests of the files with a build tag, and no others.
-tagged = $(TEST) -tags $(TAGS),$1 $$(tools/tagged-tests $1)
+SHOP := cmd/parterre-shop
+
+# tagged runs the tests of the files with a build tag, and no others. A second argument limits it to some folders.
+tagged        = $(TEST) -tags $(TAGS),$1 $$(tools/tagged-tests $1 $2)
+tagged_cached = $(CACHED) -tags $(TAGS),$1 $$(tools/tagged-tests $1 $2)
+
+# unless_unchanged stands before a check of the core. Its argument names further packages that the check reads.
+unless_unchanged = $(if $(SHOTS),,GO=$(GO) TAGS=$(ALLTAGS) tools/unless-unchanged \
+	$$($(GO) list -tags $(ALLTAGS) ./... | grep -vE '/$(SHOP)|/docs$$') $1 --)
+
+test-site: ## make docs, unless it has passed with the same files
+	$(call unless_unchanged,./docs) $(MAKE) --no-print-directory docs
 
 test-api: ## the exported Go names against those of every release, by apidiff; needs the whole git history
-	GO=$(GO) tools/api/check $(RELEASES)
+	$(call unless_unchanged) env GO=$(GO) tools/api/check $(RELEASES)
 
 test-release: ## the notices of all that is linked or embedded, and the packing; needs npm, jq, dpkg, rpm, skopeo, umoci
 	$(call need,npm jq dpkg-deb rpm skopeo umoci,npm jq dpkg rpm skopeo umoci)
@@ -36,29 +46,39 @@ shoptests = $(foreach name,$1,$(if $(shell grep -l '^func $(name)\b' cmd/parterr
 	$(error cmd/parterre-shop has no $(name); correct its name in tools/make/tests.mk))) \
 	./cmd/parterre-shop -run '^($(subst $() ,|,$(strip $1)))$$'
 
-# SQLite in Go is very slow under the race detector. The package example, the kills at every call, the storms and
-# the large pictures are slow, too, and do one thing at a time.
-test-shop-race: ## the shop's concurrent parts under the race detector; needs PostgreSQL
-	tools/with-postgres $(TEST) -race -tags $(TAGS),peers $(call shoptests,$(RACING)) -args -postgres
-	tools/with-postgres $(TEST) -race -tags $(TAGS),peers $(filter-out %/parterre-shop %/example,$(STORING)) \
-		-skip 'KilledAtEveryCall|BooksOfAStorm|OfLastNight|PhotographOfAPhone|NoProfileCostsMuch' -args -postgres
-	$(TEST) -race -tags $(TAGS),peers $(CONCURRENT) ./cmd/parterre-shop/internal/store ./cmd/parterre-shop/internal/work
+ON_POSTGRES := PARTERRE_TEST_DATABASE=postgres tools/with-postgres $(CACHED) -tags $(TAGS),peers -parallel 6
+
+# On PostgreSQL, the services' tests run under the race detector; SQLite in Go is too slow for it. These packages and
+# tests run without the detector: they are slow, too, and most do one thing at a time.
+UNRACED_PACKAGES = $(filter %/parterre-shop %/example %/plans,$(STORING))
+UNRACED_TESTS   := KilledAtEveryCall|BooksOfAStorm|OfLastNight|PhotographOfAPhone|NoProfileCostsMuch
+SERVICES         = $(filter-out $(UNRACED_PACKAGES),$(STORING))
+
+# having returns the folders of those services that have tests with some names.
+having = $(filter $(patsubst %/,\%/%,$(dir $(shell git grep -lE --untracked '^func Test\w*($1)' $(SHOP)))),$(SERVICES))
+
+test-shop-race: ## the shop's services on PostgreSQL, and its other concurrent parts, under the race detector
+	$(ON_POSTGRES) -race -parallel 3 $(call shoptests,$(RACING))
+	$(ON_POSTGRES) -race -parallel 3 -skip '$(UNRACED_TESTS)' $(SERVICES)
+	$(CACHED) -race -tags $(TAGS),peers $(CONCURRENT) ./cmd/parterre-shop/internal/store ./cmd/parterre-shop/internal/work
 
 test-net-http: ## the tests of the HTTP API once more, as with --fast-http=false: net/http serves all requests
-	$(TEST) ./httpapi -args -net-http
+	PARTERRE_TEST_NET_HTTP=yes $(call unless_unchanged,./docs) $(CACHED) -parallel 4 ./httpapi
 
-test-postgres: ## all tests of shop and relay on PostgreSQL, and the shop's kills and rush on SQLite; needs PgBouncer, too
-	tools/with-postgres $(TEST) $(RACE) -tags $(TAGS),peers -parallel 6 ./cmd/parterre-relay/...
-	tools/with-postgres $(TEST) -tags $(TAGS),peers -parallel 6 $(STORING) -args -postgres
-	$(TEST) -tags $(TAGS),peers $(call shoptests,TestMoneyAndTicketsAgreeWhateverIsKilled TestACodeInARush \
+test-postgres: ## relay and shop on PostgreSQL, but for what test-shop-race runs; the shop's kills and storms on SQLite; needs PgBouncer, too
+	tools/with-postgres $(call tagged_cached,peers,cmd/parterre-relay) $(RACE) -parallel 6
+	$(ON_POSTGRES) $(UNRACED_PACKAGES)
+	$(ON_POSTGRES) -run '$(UNRACED_TESTS)' $(call having,$(UNRACED_TESTS))
+	$(CACHED) -tags $(TAGS),peers -parallel 4 $(call shoptests,TestMoneyAndTicketsAgreeWhateverIsKilled TestACodeInARush \
 		TestARushIsMeasured TestOrdersOutliveTheirEvents TestAnEventWithOpenMoneyStays TestDrill \
 		TestABallotLeadsFromTheStaffsFormToATicket TestABallotForMembersOpensFillsAndLosesItsDates)
-	$(TEST) -tags $(TAGS),peers $(addprefix ./cmd/parterre-shop/internal/,sale notify ballot)
+	$(CACHED) -parallel 4 -run '$(STORMS)' $(call having,$(UNRACED_TESTS))
+	$(call tagged_cached,peers,$(SHOP)/internal ':!*postgres_test.go') -parallel 4
 
 test-other-peers: ## a short run of each system in the comparison; needs PostgreSQL, Redis and etcd
-	$(TEST) -tags $(TAGS),peers ./bench/peers/... ./bench/compare/...
+	$(call unless_unchanged) $(call tagged,peers,bench)
 
-test-peers: test-other-peers test-postgres ## test-postgres and test-other-peers
+test-peers: test-other-peers test-postgres test-shop-race ## test-postgres, test-shop-race and test-other-peers
 
 # Only the tests in browsers need axe-core.
 MODULES := httpapi/seatmap/node_modules/.package-lock.json
@@ -67,7 +87,8 @@ $(MODULES): httpapi/seatmap/package-lock.json
 
 test-browser: $(MODULES) ## all pages in Chromium; needs npm, fonts-dejavu-core, poppler-utils, zbar-tools; SHOTS=dir
 	node --test cmd/parterre-shop/internal/staff/decide_test.mjs
-	SHOTS=$(SHOTS) $(call tagged,browser) -parallel 3 -timeout 35m
+	SHOTS=$(SHOTS) $(call tagged,browser,$(SHOP)) -parallel 3 -timeout 35m
+	SHOTS=$(SHOTS) $(call unless_unchanged) $(call tagged,browser,':!$(SHOP)') -parallel 3 -timeout 35m
 
 MAILCHECK := tools/mail/node_modules/.package-lock.json
 $(MAILCHECK): tools/mail/package-lock.json
@@ -93,8 +114,11 @@ $(OTHERS): %/node_modules/.package-lock.json: %/package-lock.json
 	cd $* && npm ci --no-audit --no-fund
 
 # The programs have a folder of their own, since other parts may be running those in ./bin.
-NPMTEST := $(COMPILE) -o bin/test-npm/ ./cmd/parterre ./cmd/parterre-relay && node --test --test-reporter=spec
-test-npm: npm $(OTHERS) ## both packages in Next.js, Deno, Bun and more; the manual's own shop and clients; needs Node.js 20.19, Chromium, PostgreSQL, PHP, Python, Java, .NET
+NPMTEST = $(COMPILE) -o bin/test-npm/ ./cmd/parterre ./cmd/parterre-relay && node --test --test-reporter=spec
+test-npm: ## both packages in Next.js, Deno, Bun and more; the manual's own shop and clients; needs Node.js 20.19, Chromium, PostgreSQL, PHP, Python, Java, .NET
+	$(call unless_unchanged,./docs) $(MAKE) --no-print-directory npm-tests
+
+npm-tests: npm $(OTHERS)
 	$(NPMTEST) --test-concurrency=2 tools/js/tests/*.test.mjs
 
 # need fails unless the programs are in PATH, and names their Debian packages.
@@ -106,7 +130,7 @@ test-proxies test-deploy test-compose test-kubernetes test-grow: export PATH := 
 
 test-proxies: ## the shell examples of the API's guides; streams through proxies; needs curl, jq, nginx, HAProxy
 	$(call need,bash curl jq nginx haproxy,curl jq nginx-light haproxy)
-	$(call tagged,proxies)
+	$(call unless_unchanged,./docs $$(tools/tagged-tests proxies | tail -n +2)) $(call tagged,proxies)
 
 deploy-programs:
 	$(COMPILE) -o bin/test-deploy/ ./cmd/parterre ./cmd/parterre-shop ./cmd/parterre-relay
@@ -123,7 +147,8 @@ test-deploy: deploy-image ## the operators' guides, alerts, panels, traces and H
 		prometheus haproxy systemd pebble age curl openssl iproute2 util-linux mount)
 	@$(AS_ROOT) true || { echo "make test-deploy: it needs root, or sudo without a password"; exit 1; }
 	deploy/check.sh
-	$(call tagged,deploy) -parallel 8 -exec '$(AS_ROOT)'
+	$(call tagged,deploy,$(SHOP)) -parallel 8 -exec '$(AS_ROOT)'
+	$(call unless_unchanged,./docs) $(call tagged,deploy,':!$(SHOP)') -parallel 8 -exec '$(AS_ROOT)'
 
 deployed = $(TEST) -tags $(TAGS),deploy -exec '$(AS_ROOT)' $(call shoptests,$1)
 test-compose: deploy-image ## of test-deploy: check the compose file, and run its services; needs docker-compose, PostgreSQL
@@ -136,8 +161,8 @@ test-grow: deploy-programs ## of test-deploy: one server grows to three nodes wh
 	$(call deployed,TestDeployGrowsFromOneServerToThreeNodes)
 
 upgrade: ## nodes of each release upgraded under load, and back; requests between two versions; needs the git history; RELEASES=0.1.0
-	for release in $(RELEASES); do tools/with-old $$release $(TEST) -parallel 5 ./cmd/parterre \
-		-run 'TestAnUpgrade|TestPromise2_' -args -old || exit 1; done
+	for release in $(RELEASES); do $(call unless_unchanged) tools/with-old $$release \
+		$(TEST) -parallel 5 ./cmd/parterre -run 'TestAnUpgrade|TestPromise2_' -args -old || exit 1; done
 ifneq ($(filter 0.3.0,$(RELEASES)),)
 	WITH_SHOP=yes tools/with-old 0.3.0 $(TEST) -tags $(TAGS),peers ./cmd/parterre-shop -run TestAnUpgrade -args -old
 endif
@@ -145,5 +170,5 @@ endif
 # It builds programs of its own, because other parts run those in ./bin meanwhile. `make chaos-mixed` tries other seeds.
 chaos-short: ## a minute of chaos-mixed with the newest release; needs the git history
 	$(GO) build -pgo=off -tags $(TAGS),faults -ldflags '-s -w' -o bin/chaos-short/ ./cmd/parterre ./cmd/parterre-bench
-	tools/with-old $(lastword $(RELEASES)) bin/chaos-short/parterre-bench chaos --seed 7 --minutes 1 --round 6s \
-		--think 60ms $(CHAOSFLAGS) --old-binary
+	$(call unless_unchanged) tools/with-old $(lastword $(RELEASES)) bin/chaos-short/parterre-bench chaos --seed 7 \
+		--minutes 1 --round 6s --think 60ms $(CHAOSFLAGS) --old-binary

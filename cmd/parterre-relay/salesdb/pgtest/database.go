@@ -13,8 +13,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// sharedServer names the environment variable in which tools/with-postgres gives the DSN of its server.
-const sharedServer = "PARTERRE_TEST_POSTGRES"
+// sharedServer is the DSN of the server of tools/with-postgres, which differs in each run. It is read before the tests
+// begin, so that Go's test cache does not take it for one of their inputs.
+var sharedServer = os.Getenv("PARTERRE_TEST_POSTGRES")
 
 // Database returns the DSN of an empty database, until the test ends. Under tools/with-postgres all tests share one
 // server. Otherwise each test gets its own.
@@ -27,7 +28,7 @@ func Database(t *testing.T) string {
 // empty database, which becomes the template. fill must close its connections.
 func Copy(t *testing.T, template string, fill func(dsn string)) string {
 	t.Helper()
-	server := os.Getenv(sharedServer)
+	server := sharedServer
 	if server == "" {
 		server = Start(t).DSN()
 	}

@@ -73,7 +73,7 @@ func TestTwoShopsBookEachMovementOnce(t *testing.T) {
 	var shops sync.WaitGroup
 	for range 2 {
 		other := &Importer{Store: w.Store, Providers: w.Providers}
-		if storetest.OnPostgres { // a store of its own does not take turns with the other one
+		if storetest.OnPostgres() { // a store of its own does not take turns with the other one
 			other.Store = &store.Store{DB: w.Store.DB}
 		}
 		shops.Go(func() {

@@ -14,7 +14,7 @@ func TestALockKeepsOthersOutUntilItsEnd(t *testing.T) {
 	database := storetest.Database(t)
 	first := storetest.Open(t, database)
 	second := first
-	if storetest.OnPostgres { // as another program
+	if storetest.OnPostgres() { // as another program
 		other, err := store.OpenAsIs(database, first.Keys, nil)
 		if err != nil {
 			t.Fatal(err)
@@ -29,7 +29,7 @@ func TestALockKeepsOthersOutUntilItsEnd(t *testing.T) {
 	}
 	leave()
 	wait := 100 * time.Millisecond
-	if storetest.OnPostgres {
+	if storetest.OnPostgres() {
 		wait = 6 * time.Second // beyond the limits for an idle transaction, and for waiting
 	}
 	brief, cancel := context.WithTimeout(t.Context(), wait)
@@ -79,7 +79,7 @@ func TestALockWaitsForAConnectionNoLongerThanItsCaller(t *testing.T) {
 	}
 	brief, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
-	if _, err := s.Lock(brief, "a"); (err != nil) != storetest.OnPostgres { // on SQLite a lock needs no connection
+	if _, err := s.Lock(brief, "a"); (err != nil) != storetest.OnPostgres() { // on SQLite a lock needs no connection
 		t.Errorf("without a free connection: %v", err)
 	}
 }

@@ -104,7 +104,7 @@ var (
 // newPlanner returns the planner of a new database, and the statements that are never sent to it.
 func newPlanner(t *testing.T) (plan planner, foreign *regexp.Regexp) {
 	s := storetest.Open(t, storetest.Database(t))
-	if storetest.OnPostgres {
+	if storetest.OnPostgres() {
 		return postgresPlanner(t, s), onlySQLite
 	}
 	return sqlitePlanner(t, s), onlyPostgres
@@ -140,7 +140,7 @@ func TestEveryStatementUsesAnIndex(t *testing.T) {
 			}
 		}
 		for i, a := range allowedScans {
-			if !isUsed[i] && !storetest.OnPostgres { // PostgreSQL's plans differ between versions
+			if !isUsed[i] && !storetest.OnPostgres() { // PostgreSQL's plans differ between versions
 				t.Errorf("no statement needs the allowed scan of %s (%s): delete it", a.reads, a.why)
 			}
 		}

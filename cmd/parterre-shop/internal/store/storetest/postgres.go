@@ -3,14 +3,12 @@
 package storetest
 
 import (
-	"flag"
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb/pgtest"
 )
 
 func init() {
-	flag.BoolVar(&OnPostgres, "postgres", false, "databases on PostgreSQL")
 	// One process accepts the connections of all tests, which on a busy machine takes longer than a shop waits.
 	const patient = " connect_timeout=120"
 	emptyPostgres = func(t *testing.T) string { return pgtest.Database(t) + patient }

@@ -12,8 +12,17 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
 )
 
-// OnPostgres puts the databases of all tests on PostgreSQL. The flag -postgres sets it, which needs the tag peers.
-var OnPostgres bool
+// OnPostgres reports whether the databases of all tests are on PostgreSQL. A variable says so and not a flag, because Go
+// caches no result of a run with a test's own flags.
+func OnPostgres() bool {
+	switch database := os.Getenv("PARTERRE_TEST_DATABASE"); {
+	case database == "" || database == "sqlite":
+		return false
+	case database == "postgres" && emptyPostgres != nil:
+		return true
+	}
+	panic("PARTERRE_TEST_DATABASE must be sqlite, or postgres together with the build tag peers")
+}
 
 // The tag peers sets these.
 var emptyPostgres, migratedPostgres func(*testing.T) string
@@ -21,7 +30,7 @@ var emptyPostgres, migratedPostgres func(*testing.T) string
 // Empty names a new database without tables.
 func Empty(t *testing.T) string {
 	t.Helper()
-	if OnPostgres {
+	if OnPostgres() {
 		return emptyPostgres(t)
 	}
 	return filepath.Join(t.TempDir(), "shop.db") + unsynced
@@ -30,7 +39,7 @@ func Empty(t *testing.T) string {
 // Database names a new database with the shop's tables, which belongs to no key file yet.
 func Database(t *testing.T) string {
 	t.Helper()
-	if OnPostgres {
+	if OnPostgres() {
 		return migratedPostgres(t)
 	}
 	return File(t)
