@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/internal/poll"
 )
 
@@ -16,7 +16,7 @@ import (
 func (b *buyer) payAs(address string) *buyer {
 	b.t.Helper()
 	b.send("checkout", url.Values{"name": {"Dora"}, "mail": {address}})
-	return b.send("card", url.Values{"card": {fake.Good}}).sees("Your tickets")
+	return b.send("card", url.Values{"card": {fakestripe.Good}}).sees("Your tickets")
 }
 
 func TestMailAddressesAreTakenAsPeoplePasteThem(t *testing.T) {
@@ -61,7 +61,7 @@ func TestMailAddressesAreTakenAsPeoplePasteThem(t *testing.T) {
 	many := url.Values{"addresses": {strings.Repeat("mia@buyer.test\n", 10_001)}}
 	o.isRefused(s.shop+"/staff/members", many, 422, "This list is too long")
 	o.find("mailto:" + ascii).sees("dora@kfz-müller.example")
-	if erased, err := personal.Erase(t.Context(), s.openBooks(t), "<"+ascii+">", sale.HasName); erased.Purchases != 1 || err != nil {
+	if erased, err := personaldata.Erase(t.Context(), s.openBooks(t), "<"+ascii+">", sale.HasName); erased.Purchases != 1 || err != nil {
 		t.Error(erased, err)
 	}
 }
@@ -85,12 +85,12 @@ func TestStaffSeeWhyAMailDoesNotArrive(t *testing.T) {
 		t.Error("a letter was sent to an address that does not exist")
 	}
 
-	s.box.Set(mailbox.Closing)
+	s.box.Set(fakesmtp.Closing)
 	o.get(order)
 	o.fill("To", "dora@buyer.test")
 	o.fill("Why", "She had mistyped it")
 	o.press("Send all tickets")
 	o.sees("No emails go out at the moment (421")
-	s.box.Set(mailbox.None)
+	s.box.Set(fakesmtp.None)
 	s.mail(t, "dora@buyer.test", "Your tickets")
 }

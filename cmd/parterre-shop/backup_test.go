@@ -13,10 +13,10 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 )
 
 // backUpAndOpen makes a backup, and returns a database with its content.
@@ -140,7 +140,7 @@ func TestStaffAndMetricsShowThatTheNightlyBackupHasStopped(t *testing.T) {
 	commandSays(t, cli.ExitFailure, "replaces no file", "backup", t.TempDir(), "--database", s.database, "--nightly")
 	home().says(warning)
 	newBuyer(t).get(metrics.URL).sees(age + "172")
-	succeeds(t, venue.BeginClosed(t.Context(), s.db))
+	succeeds(t, shopsettings.BeginClosed(t.Context(), s.db))
 	home().sees("Get ready to sell").says(warning)
 	backUp("--nightly")
 	home().lacks(warning)

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/example"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/demodata"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/browsertest"
 )
@@ -35,7 +35,7 @@ func TestBrowserABallotOnAPhone(t *testing.T) {
 	const page = "/staff/events/tempest/ballot"
 	t.Parallel()
 	l := openLottery(t, shoptest.StartEmptyNode(t), "tempest")
-	season := &example.Season{Today: time.Now(), Seats: demoSeats, Unsold: true}
+	season := &demodata.Season{Today: time.Now(), Seats: demoSeats, Unsold: true}
 	succeeds(t, season.Describe(l.openBooks(t)))
 	succeeds(t, season.Open(t.Context(), l.core))
 	places, err := l.core.Availability(t.Context(), "tempest", client.Strong())

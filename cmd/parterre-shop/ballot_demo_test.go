@@ -8,20 +8,20 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/example"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/demodata"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
 
 func TestEachVisitorOfTheDemoSeesABallotDrawn(t *testing.T) {
 	t.Parallel()
 	node := shoptest.StartEmptyNode(t)
 	s := openAt(t, node, func(c *config) {
-		season := &example.Season{Today: time.Now(), Seats: demoSeats, Unsold: true}
+		season := &demodata.Season{Today: time.Now(), Seats: demoSeats, Unsold: true}
 		succeeds(t, season.Open(t.Context(), plainClient(t, node)))
 		c.playBallots(season.Seats, 50*time.Millisecond)
 	})
 	for _, name := range []string{"anna", "ben"} {
-		b := newBuyer(t).get(s.shop).sees("Ballot until").get("/s/" + example.BallotShow)
+		b := newBuyer(t).get(s.shop).sees("Ballot until").get("/s/" + demodata.BallotShow)
 		if name == "ben" { // the dates of the first ballot are listed, too
 			b.sees("Ballot until").get(regexp.MustCompile(`(?s).*"(/e/[^"]+)"`).FindStringSubmatch(b.page)[1])
 		}

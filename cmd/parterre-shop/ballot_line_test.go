@@ -22,15 +22,15 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/parterre/parterre/actors/waitroom/beacon"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/books"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/ballot"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/replay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/journal"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/fakebeacon"
 	"github.com/parterre/parterre/internal/poll"
@@ -63,7 +63,7 @@ func openBallotHouse(t *testing.T, event string) *ballotHouse {
 		c.beacon = source
 	})
 	h.service = h.parts(t).Ballots
-	mails, err := post.Dial(h.mailServer)
+	mails, err := mailer.Dial(h.mailServer)
 	succeeds(t, err)
 	h.service.Source, h.service.Post.Server = source, mails
 	return h
@@ -308,7 +308,7 @@ func (h *ballotHouse) keepBuying() (stop func()) {
 	var buying sync.WaitGroup
 	buying.Go(func() {
 		var took []time.Duration
-		for goesOn := true; goesOn; goesOn = work.Sleep(ctx, time.Second) == nil {
+		for goesOn := true; goesOn; goesOn = jobs.Sleep(ctx, time.Second) == nil {
 			began := time.Now()
 			newBuyer(h.t).get(h.shop+"/e/fair").send("type:adult", url.Values{"type:adult": {"1"}, "where": {"area:Floor"}}).
 				pay(fmt.Sprint("other", len(took)))
@@ -345,7 +345,7 @@ func (h *ballotHouse) answerOffers() {
 				case 1:
 					b.send("/leave", url.Values{})
 				case 2:
-					b.send("checkout", url.Values{}).send("card", url.Values{"card": {fake.Stolen}})
+					b.send("checkout", url.Values{}).send("card", url.Values{"card": {fakestripe.Stolen}})
 				default:
 					b.pay("")
 				}
@@ -447,8 +447,8 @@ func (h *ballotHouse) checkBooks() {
 	h.becomes(h.t, int64(*ballotPlaces), `select count(distinct place) from tickets where event = $1`, h.event)
 	h.becomes(h.t, totals.Places, `select count(*) from tickets`)
 	h.becomes(h.t, totals.Captured, `select sum(captured) from purchases`)
-	h.becomes(h.t, totals.Captured, `select sum(amount) from postings where credit in ($1, $2)`, books.Tickets, books.Fees)
+	h.becomes(h.t, totals.Captured, `select sum(amount) from postings where credit in ($1, $2)`, journal.Tickets, journal.Fees)
 	h.becomes(h.t, totals.Captured, `select sum(amount) from postings where debit = $1 and credit = $2`,
-		books.Provider, books.Buyers)
+		journal.Provider, journal.Buyers)
 	h.t.Logf("%d tickets and %s agree", totals.Places, totals.Money(totals.Captured))
 }

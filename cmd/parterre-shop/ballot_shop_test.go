@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/ballot"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/fakebeacon"
 )
@@ -80,8 +80,8 @@ func TestABallotOnTourGivesEachDateItsTownTimeAndMoney(t *testing.T) {
 	l := openLottery(t, shoptest.StartNode(t), "cats")
 	books := l.openBooks(t)
 	inZurich := l.openCats(t, books, 1)
-	away := setting.Show{DateOf: "/cats", Place: setting.Place{Name: "Budokan", Town: "Chiyoda"}}
-	succeeds(t, away.Save(books, "away", setting.DateOfColumn, setting.PlaceColumn))
+	away := shows.Show{DateOf: "/cats", Place: shows.Place{Name: "Budokan", Town: "Chiyoda"}}
+	succeeds(t, away.Save(books, "away", shows.DateOfColumn, shows.PlaceColumn))
 	_, err := l.core.PutEvent(t.Context(), "away", client.Settings{
 		Chart: "hall", StartsAt: new(inZurich.AddDate(0, 0, -2)), State: "on_sale",
 		TimeZone: new("Asia/Tokyo"), Currency: "JPY", Prices: map[string]int64{"1": 900},

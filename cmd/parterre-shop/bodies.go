@@ -1,6 +1,6 @@
 package main
 
-import "github.com/parterre/parterre/cmd/parterre-shop/internal/form"
+import "github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
 
 // The largest bodies that routes take: an event's pictures, and a customer's answers.
 const (

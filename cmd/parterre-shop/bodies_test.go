@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
 
 const asForm = "Content-Type: application/x-www-form-urlencoded\r\n"
@@ -115,7 +115,7 @@ func TestARemovalThatBreaksOffDoesNotRaiseTheDonation(t *testing.T) {
 func TestAMailProgramUnsubscribesWithAnyWholeBody(t *testing.T) {
 	s := open(t)
 	_, question := s.subscribe(t)
-	letters := (&post.Post{Store: s.openBooks(t), Tickets: &ticket.Maker{URL: s.shop}}).LettersLink("ben@buyer.test")
+	letters := (&mailer.Post{Store: s.openBooks(t), Tickets: &ticket.Maker{URL: s.shop}}).LettersLink("ben@buyer.test")
 	ben := newBuyer(t)
 	ben.get(question).send("Yes", url.Values{}).says("email you when tickets")
 	for header, body := range map[string]string{

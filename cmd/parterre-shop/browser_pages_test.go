@@ -18,8 +18,8 @@ import (
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/chromedp"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
 
 // show opens an address that another browser has come to.
@@ -39,7 +39,7 @@ func TestBrowserAxeFindsNothingOnTheOtherPages(t *testing.T) {
 	order := ben.at.String()
 	ben.send("checkout", who("ben"))
 	p.show("pay", order)
-	ben.send("card", url.Values{"card": {fake.Good}}).sees("Your tickets")
+	ben.send("card", url.Values{"card": {fakestripe.Good}}).sees("Your tickets")
 
 	carl := newBuyer(t).choose(s, "2")
 	cart := carl.at.String()

@@ -6,8 +6,8 @@ import (
 	"net/url"
 	"sync"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -33,7 +33,7 @@ func (s *storm) buyEachCase() {
 			b.orderOnInvoice()
 		},
 		"exchange": func(b *someone) { // whose difference is not paid in time
-			b.bank.Pay(b.checkOut(), fake.Good)
+			b.bank.Pay(b.checkOut(), fakestripe.Good)
 			if b.awaitTickets(); b.choose(3, b.order) {
 				b.use("schools")
 				b.orderOnInvoice()
@@ -46,7 +46,7 @@ func (s *storm) buyEachCase() {
 			b.returnOne()
 		},
 		"owed": func(b *someone) {
-			b.bank.Pay(b.checkOut(), fake.Closed)
+			b.bank.Pay(b.checkOut(), fakestripe.Closed)
 			b.returnOne()
 		},
 	} {

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -110,7 +110,7 @@ func TestBuyersChangeTheirMindsAndLoseNothing(t *testing.T) {
 		dora = newBuyer(t).get(s.shop + cart) // without cookies, too
 		dora.says("Your cart", `value="dora"`, `value="dora@buyer.test"`)
 		dora.send("drop?place="+seats[0]+"&", who("dora")).sees("Pay " + francs("55.50"))
-		if s.bank.Pay(first, fake.Good) {
+		if s.bank.Pay(first, fakestripe.Good) {
 			t.Error("the old amount can still be paid")
 		}
 		if got := dora.pay("dora").says(francs("55.50")).places(); len(got) != 1 || got[0] != seats[1] {
@@ -149,7 +149,7 @@ func TestBuyersChangeTheirMindsAndLoseNothing(t *testing.T) {
 		_, err := s.core.Change(t.Context(), matinee, form.Get("hold"), other)
 		succeeds(t, err)
 		third.send("type:adult", form).says("Row 38").pay("pia")
-		if s.bank.Pay(path.Base(tab.at.Path), fake.Good) {
+		if s.bank.Pay(path.Base(tab.at.Path), fakestripe.Good) {
 			t.Error("the old places can still be paid")
 		}
 	})

@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/mailaddr"
 	"github.com/parterre/parterre/internal/guard"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"github.com/wneessen/go-mail"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/mailaddr"
 )
 
 // mailProbes returns the probes of the mail server and of the DNS records of the sender.
@@ -24,13 +24,13 @@ func (c *checkup) mailProbes() []probe {
 		return []probe{{"mail server", cannotTry("it needs --mail-from")}}
 	}
 	_, name, _ := strings.Cut(sender.Address, "@")
-	domain := &post.Domain{Name: name, Resolver: c.nameServer()}
+	domain := &mailer.Domain{Name: name, Resolver: c.nameServer()}
 	probes := []probe{
 		{"mail server", func(ctx context.Context) (string, error) { return c.probeMailServer(ctx, sender.Address) }},
 		{"SPF", inDNS(domain.SPF)},
 		{"DKIM", inDNS(func(ctx context.Context) (string, error) {
 			found, err := domain.DKIM(ctx, c.selector)
-			if errors.Is(err, post.ErrNoSelector) {
+			if errors.Is(err, mailer.ErrNoSelector) {
 				err = untried(err.Error())
 			}
 			return found, err
@@ -52,7 +52,7 @@ func (c *checkup) mailProbes() []probe {
 func inDNS(lookUp func(context.Context) (string, error)) func(context.Context) (string, error) {
 	return func(ctx context.Context) (string, error) {
 		found, err := lookUp(ctx)
-		if text, is := errors.AsType[*words.Text](err); is && text.Key == post.NoAnswer {
+		if text, is := errors.AsType[*i18n.Text](err); is && text.Key == mailer.NoAnswer {
 			err = fmt.Errorf("%w, or name another server with --resolver", err)
 		}
 		return found, err
@@ -79,7 +79,7 @@ func (c *checkup) probeMailServer(ctx context.Context, sender string) (string, e
 		return "", fmt.Errorf("%s: %w", mailVariable, err)
 	}
 	features, err := server.Probe(ctx, sender, sender)
-	failure, failed := errors.AsType[*post.Failure](err)
+	failure, failed := errors.AsType[*mailer.Failure](err)
 	_, isUntrusted := errors.AsType[*tls.CertificateVerificationError](err)
 	switch {
 	case isUntrusted:
@@ -87,10 +87,10 @@ func (c *checkup) probeMailServer(ctx context.Context, sender string) (string, e
 			"SSL_CERT_FILE", server, err)
 	case errors.Is(err, mail.ErrNoSupportedAuthDiscovered):
 		return "", fmt.Errorf("%s offers no login that keeps the password secret: use the port 587, or smtps://", server)
-	case failed && failure.Kind == post.Unavailable:
+	case failed && failure.Kind == mailer.Unavailable:
 		return "", fmt.Errorf("%s: %w\ncheck host, port, user and password under Settings, Email, or in %s",
 			server, err, mailVariable)
-	case failed && failure.Kind == post.Blocked:
+	case failed && failure.Kind == mailer.Blocked:
 		return "", fmt.Errorf("%s: %w\nask your mail provider to let this user send as %s", server, err, sender)
 	case failed:
 		return "", fmt.Errorf("%s: %w\nmake a mailbox for %s, or empty it: replies and mails that come back go there",
@@ -111,7 +111,7 @@ func (c *checkup) sendTestMail(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", untried("there is no mail server")
 	}
-	mails := &post.Post{From: c.from, Server: server}
+	mails := &mailer.Post{From: c.from, Server: server}
 	to, err := mails.Read(ctx, c.sendTo)
 	if err != nil {
 		return "", fmt.Errorf("--send-to: %w", err)

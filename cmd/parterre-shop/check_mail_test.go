@@ -9,14 +9,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
 )
 
 func TestCheckExplainsAnUntrustedCertificate(t *testing.T) {
 	certified := httptest.NewTLSServer(nil)
 	defer certified.Close()
-	box := &mailbox.Mailbox{TLS: &tls.Config{Certificates: certified.TLS.Certificates}}
+	box := &fakesmtp.Mailbox{TLS: &tls.Config{Certificates: certified.TLS.Certificates}}
 	for _, scheme := range []string{"smtp://", "smtps://"} {
 		l := listen(t)
 		if scheme == "smtps://" {
@@ -43,7 +43,7 @@ func TestCheckWarnsOfAPasswordForMicrosoft(t *testing.T) {
 
 func TestOnlyCheckNamesTheFlagForANameServer(t *testing.T) {
 	away := func(context.Context, string, string) (net.Conn, error) { return nil, net.ErrClosed }
-	domain := &post.Domain{Name: "shop.test", Resolver: &net.Resolver{PreferGo: true, Dial: away}}
+	domain := &mailer.Domain{Name: "shop.test", Resolver: &net.Resolver{PreferGo: true, Dial: away}}
 	_, onPage := domain.SPF(t.Context())
 	_, inCheck := inDNS(domain.SPF)(t.Context())
 	if onPage == nil || strings.Contains(onPage.Error(), "--") || !strings.Contains(inCheck.Error(), "--resolver") {

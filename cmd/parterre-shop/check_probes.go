@@ -13,13 +13,13 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/payouts"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/remote"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jsonapi"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/oidc"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/payouts"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -28,7 +28,7 @@ func (c *checkup) probes(ctx context.Context, wrong error) []probe {
 	ch, unread := c.readChoices(ctx)
 	c.name, c.from, c.mailServer = ch.name, ch.from, ch.mailServer
 	all := []probe{{"settings", func(context.Context) (string, error) {
-		_, err := words.Load(c.texts)
+		_, err := i18n.Load(c.texts)
 		return "flags, variables and files can be read", errors.Join(wrong, c.check(), err, unread)
 	}}}
 	if c.core != nil {
@@ -175,12 +175,12 @@ func (c *checkup) probeDatabase(ctx context.Context) (string, error) {
 // probeAddress asks for a page as a buyer would, so through the proxy.
 func (c *checkup) probeAddress(ctx context.Context) (string, error) {
 	var manifest struct{ Name *string }
-	err := (&remote.Request{Method: http.MethodGet, URL: c.address("/shop.webmanifest"), Answer: &manifest}).Do(ctx)
+	err := (&jsonapi.Request{Method: http.MethodGet, URL: c.address("/shop.webmanifest"), Answer: &manifest}).Do(ctx)
 	_, isNoJSON := errors.AsType[*json.SyntaxError](err)
 	if isNoJSON || err == nil && manifest.Name == nil {
 		err = errors.New("another site answers")
 	}
-	if refusal, is := errors.AsType[*remote.Refusal](err); is {
+	if refusal, is := errors.AsType[*jsonapi.Refusal](err); is {
 		err = fmt.Errorf("it answered %d", refusal.Status)
 	}
 	switch {
@@ -226,10 +226,10 @@ func (c *checkup) probeProvider(p pay.Provider) func(context.Context) (string, e
 	}
 }
 
-func (c *checkup) probeSignIn(p *signin.Provider, back string) func(context.Context) (string, error) {
+func (c *checkup) probeSignIn(p *oidc.Provider, back string) func(context.Context) (string, error) {
 	return func(ctx context.Context) (string, error) {
 		err := p.Check(ctx, c.address(back))
-		if errors.Is(err, signin.ErrClient) {
+		if errors.Is(err, oidc.ErrClient) {
 			return "", fmt.Errorf("%s does not know the client %s with this secret: copy both again", p.Issuer, p.Client)
 		}
 		if err != nil {

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/oidc"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 )
 
 func TestCheckTakesNoOtherSiteForTheShop(t *testing.T) {
@@ -60,7 +60,7 @@ func TestCheckTriesTheSecretForSigningIn(t *testing.T) {
 	defer provider.Close()
 	c := &checkup{settings: &settings{}}
 	for secret, isRight := range map[string]bool{"for-header": true, "for-form": true, "mistyped": false} {
-		try := c.probeSignIn(&signin.Provider{Issuer: provider.URL, Client: "shop", Secret: secret}, "/back")
+		try := c.probeSignIn(&oidc.Provider{Issuer: provider.URL, Client: "shop", Secret: secret}, "/back")
 		if _, err := try(t.Context()); (err == nil) != isRight {
 			t.Errorf("%s: %v", secret, err)
 		}

@@ -10,13 +10,13 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
 
 // openWithAccount opens a shop that reaches an account of Stripe through a handler.
-func openWithAccount(t *testing.T, account *fake.Provider, handler http.Handler) *street {
+func openWithAccount(t *testing.T, account *fakestripe.Provider, handler http.Handler) *street {
 	t.Helper()
 	provider := httptest.NewServer(handler)
 	t.Cleanup(provider.Close)
@@ -31,7 +31,7 @@ func openWithAccount(t *testing.T, account *fake.Provider, handler http.Handler)
 
 func TestCheckNamesAllRightsThatAKeyLacks(t *testing.T) {
 	t.Parallel()
-	account := fake.New()
+	account := fakestripe.New()
 	account.Rights = []string{"read Checkout Sessions", "read Charges and Refunds", "read Disputes"}
 	account.PaidOutIn = "nok"
 	s := openWithAccount(t, account, account)
@@ -48,10 +48,10 @@ func TestCheckNamesAllRightsThatAKeyLacks(t *testing.T) {
 // A recovery reads payments as the reconciliation does.
 func TestASessionThatACheckLeftOpenIsNoPurchase(t *testing.T) {
 	t.Parallel()
-	account := fake.New()
+	account := fakestripe.New()
 	account.HasManagedPayments = true
 	account.Events = append([]string{"checkout.session.expired"}, stripe.WebhookEvents...)
-	account.Plan("POST /v1/checkout/sessions/{id}/expire", fake.Only500)
+	account.Plan("POST /v1/checkout/sessions/{id}/expire", fakestripe.Only500)
 	s := openWithAccount(t, account, account)
 	key := s.key(t, "sam", "seller")
 	for _, want := range []int{cli.ExitFailure, cli.ExitOK} {
@@ -73,7 +73,7 @@ func TestASessionThatACheckLeftOpenIsNoPurchase(t *testing.T) {
 func TestAPurchaseGoesOnWhoseSessionAnOlderReleaseBegan(t *testing.T) {
 	t.Parallel()
 	for _, isManaged := range []bool{false, true} {
-		account := fake.New()
+		account := fakestripe.New()
 		account.HasManagedPayments = isManaged
 		var isUpgraded atomic.Bool
 		s := openWithAccount(t, account, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -12,10 +12,10 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/signin/signintest"
 )
 
@@ -94,7 +94,7 @@ func runCheck(t *testing.T, variables map[string]string, args []string) (int, st
 
 func TestAKeyThatMayNotReadTheBalanceStillSells(t *testing.T) {
 	t.Parallel()
-	bank := fake.New()
+	bank := fakestripe.New()
 	bank.Forbidden = []string{"GET /v1/balance", "GET /v1/balance_transactions"}
 	s := openWithAccount(t, bank, bank)
 	h := &house{street: s, db: s.openBooks(t)}

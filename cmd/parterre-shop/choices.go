@@ -11,14 +11,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
 // choices are the settings that staff can change while a shop runs.
@@ -26,11 +26,11 @@ type choices struct {
 	name, from string
 	mailServer string // "" = none
 	zone       *time.Location
-	firstZone  *time.Location // see venue.FirstZone; nil = zone
+	firstZone  *time.Location // see shopsettings.FirstZone; nil = zone
 	returns    time.Duration
-	look       web.Look
+	look       storefront.Look
 	embedIn    []string
-	texts      words.Texts
+	texts      i18n.Texts
 	provider   pay.Provider // nil = none
 	former     pay.Providers
 	account    *stripe.Client // of the page Payments: provider, or the last of former; nil = none
@@ -41,25 +41,25 @@ type choices struct {
 // give notes the flag, variable or file that has set a flag or a variable. The first source counts.
 func (c *config) give(name, source string) {
 	if c.given == nil {
-		c.given = venue.Sources{}
+		c.given = shopsettings.Sources{}
 	}
 	c.given[name] = cmp.Or(c.given[name], source)
 }
 
 // sources returns the source of each setting that no page can change. texts are those of --texts.
-func (c *config) sources(texts words.Texts) venue.Sources {
-	all := venue.Sources{venue.MailHost: c.secretsFile, venue.Payments: c.secretsFile}
+func (c *config) sources(texts i18n.Texts) shopsettings.Sources {
+	all := shopsettings.Sources{shopsettings.MailHost: c.secretsFile, shopsettings.Payments: c.secretsFile}
 	maps.Copy(all, c.given)
 	if c.mailServer != "" {
-		all[venue.MailHost] = cmp.Or(c.given[mailVariable], mailVariable)
+		all[shopsettings.MailHost] = cmp.Or(c.given[mailVariable], mailVariable)
 	}
 	for _, setup := range providers {
 		if c.provider != nil && c.provider.Name() == setup.Name {
-			all[venue.Payments] = cmp.Or(c.given[setup.Secrets[0].Name], setup.Secrets[0].Name)
+			all[shopsettings.Payments] = cmp.Or(c.given[setup.Secrets[0].Name], setup.Secrets[0].Name)
 		}
 	}
-	for key, text := range texts[words.Languages[0]] {
-		if text != "" && words.IsOwn(key) {
+	for key, text := range texts[i18n.Languages[0]] {
+		if text != "" && i18n.IsOwn(key) {
 			all[key] = filepath.Join(c.texts, "*", key+".txt")
 		}
 	}
@@ -67,34 +67,34 @@ func (c *config) sources(texts words.Texts) venue.Sources {
 }
 
 // usualValues returns what the pages show of flags and files, or of their defaults.
-func (c *config) usualValues(texts words.Texts) venue.Values {
-	values := venue.Values{
-		venue.Name: c.name, venue.Sender: c.from, venue.Zone: c.zone.String(), venue.Returns: c.returns.String(),
-		venue.Colour: c.look.Colour, venue.EmbedIn: strings.Join(c.embedIn, "\n"),
-		venue.Contact: texts.In("", nil).T(venue.Contact), venue.Imprint: texts.In("", nil).T(venue.Imprint),
+func (c *config) usualValues(texts i18n.Texts) shopsettings.Values {
+	values := shopsettings.Values{
+		shopsettings.Name: c.name, shopsettings.Sender: c.from, shopsettings.Zone: c.zone.String(), shopsettings.Returns: c.returns.String(),
+		shopsettings.Colour: c.look.Colour, shopsettings.EmbedIn: strings.Join(c.embedIn, "\n"),
+		shopsettings.Contact: texts.In("", nil).T(shopsettings.Contact), shopsettings.Imprint: texts.In("", nil).T(shopsettings.Imprint),
 	}
 	if c.zone == time.Local {
-		delete(values, venue.Zone)
+		delete(values, shopsettings.Zone)
 	}
 	if c.from == noSender {
-		delete(values, venue.Sender)
+		delete(values, shopsettings.Sender)
 	}
-	if server, err := post.Dial(c.mailServer); err == nil {
-		values[venue.MailHost] = server.String()
+	if server, err := mailer.Dial(c.mailServer); err == nil {
+		values[shopsettings.MailHost] = server.String()
 	}
 	if c.provider != nil {
-		values[venue.Payments] = venue.Online
+		values[shopsettings.Payments] = shopsettings.Online
 	}
 	for lang := range texts {
-		for _, key := range venue.LegalTexts {
-			values[venue.TextName(key, lang)] = texts[lang][key]
+		for _, key := range shopsettings.LegalTexts {
+			values[shopsettings.TextName(key, lang)] = texts[lang][key]
 		}
 	}
 	return values
 }
 
 // usualChoices returns the choices of a shop whose staff have saved nothing.
-func (c *config) usualChoices(texts words.Texts) *choices {
+func (c *config) usualChoices(texts i18n.Texts) *choices {
 	return &choices{
 		name: c.name, from: c.from, mailServer: c.mailServer, zone: c.zone, returns: c.returns, look: c.look,
 		embedIn: c.embedIn, texts: texts, provider: c.provider, former: c.former,
@@ -102,8 +102,8 @@ func (c *config) usualChoices(texts words.Texts) *choices {
 }
 
 // choose reads what staff have saved, and puts it in place of the defaults.
-func (c *config) choose(ctx context.Context, db store.Querier, keys *store.Keys, texts words.Texts) (*choices, error) {
-	saved, err := venue.Read(ctx, db, keys, c.sources(texts))
+func (c *config) choose(ctx context.Context, db store.Querier, keys *store.Keys, texts i18n.Texts) (*choices, error) {
+	saved, err := shopsettings.Read(ctx, db, keys, c.sources(texts))
 	if err != nil {
 		return nil, err
 	}
@@ -113,8 +113,8 @@ func (c *config) choose(ctx context.Context, db store.Querier, keys *store.Keys,
 			return nil, fmt.Errorf("the saved setting %s: %w", name, err)
 		}
 	}
-	ch.mailServer, ch.isClosed = cmp.Or(ch.mailServer, venue.MailServer(saved)), saved.IsClosed()
-	if key, webhookSecret := venue.StripeKeys(saved); key != "" && c.secretsFile == "" {
+	ch.mailServer, ch.isClosed = cmp.Or(ch.mailServer, shopsettings.MailServer(saved)), saved.IsClosed()
+	if key, webhookSecret := shopsettings.StripeKeys(saved); key != "" && c.secretsFile == "" {
 		if account := c.payments.stripe(key, webhookSecret); ch.provider == nil {
 			ch.provider, ch.account = account, account
 		} else if ch.providers().Named(account.Name()) == nil { // a flag has chosen another provider
@@ -141,25 +141,25 @@ func (ch *choices) set(name, value string) (err error) {
 		return nil
 	}
 	switch name {
-	case venue.Name:
+	case shopsettings.Name:
 		ch.name = value
-	case venue.Sender:
+	case shopsettings.Sender:
 		ch.from = value
-	case venue.Zone:
+	case shopsettings.Zone:
 		ch.zone, err = time.LoadLocation(value)
-	case venue.FirstZone:
+	case shopsettings.FirstZone:
 		ch.firstZone, _ = time.LoadLocation(value) // nil = this machine does not know it
-	case venue.Returns:
+	case shopsettings.Returns:
 		ch.returns, err = time.ParseDuration(value)
-	case venue.Colour:
+	case shopsettings.Colour:
 		ch.look.Colour = value
-	case venue.Logo:
+	case shopsettings.Logo:
 		file, err := base64.StdEncoding.DecodeString(value)
 		return cmp.Or(err, ch.look.SetLogo(file))
-	case venue.EmbedIn:
+	case shopsettings.EmbedIn:
 		ch.embedIn = strings.Fields(value)
-	case venue.Payments:
-		ch.isOffline = value == venue.Offline
+	case shopsettings.Payments:
+		ch.isOffline = value == shopsettings.Offline
 	}
 	return err
 }

@@ -8,13 +8,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 )
 
 func TestHledgerAcceptsTheFileForToday(t *testing.T) {
 	m := sellInPastMonth(t)
 	m.goOn(t)
-	carl := newBuyer(t).choose(m.street, "2").payBy("carl", fake.Closed).sees("Your tickets")
+	carl := newBuyer(t).choose(m.street, "2").payBy("carl", fakestripe.Closed).sees("Your tickets")
 	m.refundsOne(carl.cartID())
 	m.bank.Pass(3)
 	(&house{db: m.db}).becomes(t, 1, `select count(*) from money_cases where kind = 'refund_failed'`)

@@ -10,11 +10,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -40,7 +40,7 @@ func (o *office) awaitSettled() {
 func sellInPastMonth(t *testing.T) *month {
 	o := openOffice(t)
 	m := &month{office: o, anna: newBuyer(t).buy(o.street, "anna", "2"), rain: o.invoices("Rain", "4")}
-	m.ben = newBuyer(t).choose(o.street, "1").payBy("ben", fake.Disputed).sees("Your tickets")
+	m.ben = newBuyer(t).choose(o.street, "1").payBy("ben", fakestripe.Disputed).sees("Your tickets")
 	o.isTill("Foyer")
 	makeCode(t, o.db, &codes.Code{Kind: codes.GiftCard, Name: "PRESENT", Amount: 500, Currency: "CHF"})
 	o.holds("2")
@@ -48,7 +48,7 @@ func sellInPastMonth(t *testing.T) *month {
 	o.press("Cash")
 	o.awaitSettled()
 	o.awaitCopy(t, shoptest.Event)
-	o.bank.Add(fake.Transaction{Type: "stripe_fee", Category: "fee", Currency: "chf", Amount: -320})
+	o.bank.Add(fakestripe.Transaction{Type: "stripe_fee", Category: "fee", Currency: "chf", Amount: -320})
 	then := time.Now().AddDate(0, 0, -40).UTC()
 	for _, move := range []string{`postings set at = $1`, `payments set at = $1, booked = $1`, `invoices set at = $1`} {
 		succeeds(t, o.db.ExecTx(`update `+move, then.UnixMilli()))
@@ -84,7 +84,7 @@ func (m *month) goOn(t *testing.T) {
 		client.Settings{Name: new("Renamed"), StartsAt: new(time.Now().AddDate(2, 0, 0))})
 	succeeds(t, err)
 	h.becomes(t, 1, `select count(*) from events where name = 'Renamed'`)
-	erased, err := personal.Erase(t.Context(), m.db, "anna@buyer.test", sale.HasName)
+	erased, err := personaldata.Erase(t.Context(), m.db, "anna@buyer.test", sale.HasName)
 	if erased.Purchases != 1 || err != nil {
 		t.Fatalf("%+v: %v", erased, err)
 	}

@@ -6,7 +6,7 @@ import (
 	"net/url"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 )
 
 // Codes, gift cards and the waiting list, as buyers and staff see them on a phone.
@@ -34,7 +34,7 @@ func TestBrowserCodesAndTheWaitingList(t *testing.T) {
 	look("gift-card", giver.at.Path, "Balance")
 	look("gift-card-saved", "/c/"+card, "gift card is saved")
 	look("waiting-list", "/e/gala", "Join the waiting list")
-	cart.send("checkout", who("rolf")).send("card", url.Values{"card": {fake.Good}}).sees("Your tickets")
+	cart.send("checkout", who("rolf")).send("card", url.Values{"card": {fakestripe.Good}}).sees("Your tickets")
 	b.signIn("/staff/", h.key(t, "mona", "box_office", "planner"))
 	look("office-codes", "/staff/events/show/codes", "SUMMER27")
 	look("office-for-whom", "/staff/events/show/prices", "For whom")

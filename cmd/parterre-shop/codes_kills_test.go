@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -79,7 +79,7 @@ func TestACodeInARush(t *testing.T) {
 	}
 	eachOrder(orders, 16, func(i int) {
 		if b := (&someone{storm: s, name: fmt.Sprint("buyer", i), order: orders[i]}); reduced[i] && lucky.Add(-1) >= unpaid {
-			s.bank.Pay(b.checkOut(), fake.Good)
+			s.bank.Pay(b.checkOut(), fakestripe.Good)
 			s.ask(orders[i]+"/paid", nil)
 		} else {
 			s.ask(orders[i]+"/leave", url.Values{})

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -255,7 +255,7 @@ func (h *house) hiddenTypeNeedsItsCode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b.send("checkout", who("tim")).send("card", url.Values{"card": {fake.Good}}).sees("The price has changed")
+	b.send("checkout", who("tim")).send("card", url.Values{"card": {fakestripe.Good}}).sees("The price has changed")
 	h.becomes(t, 0, usedOf, "PATRON")
 	h.cart(b, "seven", "code-patron", "2").sees("Pay " + chf("13.50")).pay("pat")
 }

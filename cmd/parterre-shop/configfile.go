@@ -16,7 +16,7 @@ import (
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/cli/settingsfile"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/install"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/install"
 )
 
 // configFile is a file with one shop's flags and variables.

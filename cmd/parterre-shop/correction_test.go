@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -206,7 +206,7 @@ func TestACorrectionEndsAnExchangeByStaffForTheWrongAddress(t *testing.T) {
 	mailed, right := exchange("wrong"), exchange("anna")
 	anna.send("/address", url.Values{"mail": {"anna@buyer.test"}})
 	newBuyer(t).get(mailed).lacks("You give back").send("checkout", who("wrong")).
-		send("card", url.Values{"card": {fake.Good}}).sees("Order not completed")
+		send("card", url.Values{"card": {fakestripe.Good}}).sees("Order not completed")
 	newBuyer(t).get(exchange("ann")).says("You give back")
 	if got := newBuyer(t).get(right).says("You give back").pay("anna").tickets(); len(got) != 3 {
 		t.Errorf("she has %v", got)

@@ -6,7 +6,7 @@ import (
 	"net/url"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
 
 // Letters and members, as staff and readers see them on a phone.

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/httpapi/signin/signintest"
 	"github.com/parterre/parterre/internal/poll"
@@ -24,7 +24,7 @@ func (s *street) buyWithLetters(t *testing.T, name string) {
 	t.Helper()
 	fields := who(name)
 	fields.Set("letters", "1")
-	newBuyer(t).choose(s, "1").send("checkout", fields).send("card", url.Values{"card": {fake.Good}}).sees("Your tickets")
+	newBuyer(t).choose(s, "1").send("checkout", fields).send("card", url.Values{"card": {fakestripe.Good}}).sees("Your tickets")
 }
 
 var lettersPage = regexp.MustCompile(`http\S+/letters/\S+`)
@@ -96,7 +96,7 @@ func TestLettersAndTheirReaders(t *testing.T) {
 }
 
 // unsubscribe presses the button of a mail program that ends such mails.
-func (b *buyer) unsubscribe(m *mailbox.Mail) {
+func (b *buyer) unsubscribe(m *fakesmtp.Mail) {
 	b.t.Helper()
 	program := &http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	if got := b.status(program.PostForm(m.Stop, url.Values{"List-Unsubscribe": {"One-Click"}})); got != http.StatusOK {

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb/pgtest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/internal/poll"
 )
 
@@ -39,8 +39,8 @@ func (reloading) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 }
 
-// rush is a stream of buyers who arrive whether or not earlier buyers are served.
-type rush struct {
+// arrivals are a stream of buyers who arrive whether or not earlier buyers are served.
+type arrivals struct {
 	t      *testing.T
 	over   atomic.Bool
 	buying sync.WaitGroup
@@ -53,8 +53,8 @@ type rush struct {
 
 var rushBuyers atomic.Int64
 
-func startRush(t *testing.T, s *street) *rush {
-	r := &rush{t: t}
+func startRush(t *testing.T, s *street) *arrivals {
+	r := &arrivals{t: t}
 	const pause = 300 * time.Millisecond
 	r.buying.Go(func() {
 		var waiting atomic.Int64
@@ -77,7 +77,7 @@ func startRush(t *testing.T, s *street) *rush {
 	return r
 }
 
-func (r *rush) count() {
+func (r *arrivals) count() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.served++; r.served > 1 {
@@ -88,7 +88,7 @@ func (r *rush) count() {
 
 // await waits until the given number of further buyers have their tickets. It returns the longest time between two
 // purchases since the last call.
-func (r *rush) await(more int) (longest time.Duration) {
+func (r *arrivals) await(more int) (longest time.Duration) {
 	r.t.Helper()
 	served := func() int {
 		r.mu.Lock()
@@ -104,7 +104,7 @@ func (r *rush) await(more int) (longest time.Duration) {
 }
 
 // end waits until every buyer who came has tickets.
-func (r *rush) end() {
+func (r *arrivals) end() {
 	r.over.Store(true)
 	r.buying.Wait()
 }

@@ -12,14 +12,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/example"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/stage"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/ballot"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/demodata"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/sandbox"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/pdf"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/staffaccounts"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/fakebeacon"
 	"github.com/parterre/parterre/internal/guard"
@@ -44,7 +44,7 @@ const (
 
 func newDemo(std cli.Streams) *cobra.Command {
 	d := &demo{}
-	s := stage.New(std, d.serveSeason)
+	s := sandbox.New(std, d.serveSeason)
 	s.Open = func(ctx context.Context) error { return d.openSale(ctx, s.Core) }
 	cmd := &cobra.Command{
 		Use:   "demo",
@@ -52,11 +52,11 @@ func newDemo(std cli.Streams) *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			s.Ready = func() {
-				fmt.Fprintf(std.Out, "Open %s (Ctrl-C ends it)\nMails come to http://%s\n", d.url, s.At(stage.MailboxPort))
+				fmt.Fprintf(std.Out, "Open %s (Ctrl-C ends it)\nMails come to http://%s\n", d.url, s.At(sandbox.MailboxPort))
 				fmt.Fprintf(std.Out, "Staff sign in at %s/staff/ with the key %s\n", d.url, d.manager)
 				fmt.Fprintf(std.Out, "Or become an admin, with any email address, at %s\n", d.firstRun)
 				fmt.Fprintf(std.Out, "Enter a ballot at %s/s/%s (with the demo's own clock and random numbers)\n",
-					d.url, example.BallotShow)
+					d.url, demodata.BallotShow)
 				fmt.Fprintf(std.Out, "The cluster answers at %s\nThe shop's data is in %s\n", d.endpoints[0], filepath.Dir(d.keys))
 			}
 			s.Bank.Second = time.Second
@@ -70,12 +70,12 @@ func newDemo(std cli.Streams) *cobra.Command {
 }
 
 // useStage gives the shop the settings of a stage.
-func (c *config) useStage(s *stage.Stage) (err error) {
+func (c *config) useStage(s *sandbox.Stage) (err error) {
 	c.listen, c.url, c.name, c.addressHeader = s.At(0), s.URL, "Parterre", s.AddressHeader
 	c.log, c.ready, c.core, c.endpoints = s.Log, s.Ready, s.Core, s.Endpoints
 	c.database, c.keys = s.Database, s.Keys
 	c.provider = &stripe.Client{
-		URL: "http://" + s.At(stage.PaymentPort), WebhookSecret: s.Bank.WebhookSecret, HTTP: http.DefaultClient,
+		URL: "http://" + s.At(sandbox.PaymentPort), WebhookSecret: s.Bank.WebhookSecret, HTTP: http.DefaultClient,
 	}
 	c.mailServer, c.from = s.MailServer, "Parterre <tickets@shop.example>"
 	c.fonts = new(pdf.Fonts).AndSystem()
@@ -86,7 +86,7 @@ func (c *config) useStage(s *stage.Stage) (err error) {
 }
 
 // serveStage serves the shop of a stage in this process.
-func serveStage(ctx context.Context, s *stage.Stage) error {
+func serveStage(ctx context.Context, s *sandbox.Stage) error {
 	var c config
 	if err := c.useStage(s); err != nil {
 		return err
@@ -95,7 +95,7 @@ func serveStage(ctx context.Context, s *stage.Stage) error {
 }
 
 // serveSeason is like serveStage, with the example's season.
-func (d *demo) serveSeason(ctx context.Context, s *stage.Stage) error {
+func (d *demo) serveSeason(ctx context.Context, s *sandbox.Stage) error {
 	if err := d.useStage(s); err != nil {
 		return err
 	}
@@ -109,15 +109,15 @@ func (d *demo) serveSeason(ctx context.Context, s *stage.Stage) error {
 
 // playBallots gives the shop's ballots a chain and a clock of their own, and keeps the example's ballot going.
 func (c *config) playBallots(seats int, pause time.Duration) {
-	play := &example.Ballots{Beacon: fakebeacon.New(), Seats: seats, Pause: pause}
+	play := &demodata.Ballots{Beacon: fakebeacon.New(), Seats: seats, Pause: pause}
 	c.beacon = ballot.Source{Chain: play.Beacon.Chain, Now: play.Now}
 	c.beside = func(ctx context.Context, all *editions) {
 		play.Run(ctx, func() *ballot.Ballots { return all.now().Ballots })
 	}
 }
 
-func (d *demo) season() *example.Season {
-	return &example.Season{Today: d.today, Seats: d.seats, HasOrders: true}
+func (d *demo) season() *demodata.Season {
+	return &demodata.Season{Today: d.today, Seats: d.seats, HasOrders: true}
 }
 
 // openSale puts the example's season on sale.
@@ -129,7 +129,7 @@ func (d *demo) openSale(ctx context.Context, core *client.Client) error {
 // describeSeason gives the shop the example's texts, pictures and orders, before it starts.
 func (d *demo) describeSeason(ctx context.Context, dir string) error {
 	d.texts = filepath.Join(dir, "texts")
-	if err := example.WriteTexts(d.texts); err != nil {
+	if err := demodata.WriteTexts(d.texts); err != nil {
 		return err
 	}
 	keys, err := store.OpenKeys(ctx, d.keys, d.database, d.log)
@@ -140,7 +140,7 @@ func (d *demo) describeSeason(ctx context.Context, dir string) error {
 	if err != nil {
 		return err
 	}
-	texts, err := words.Load(d.texts)
+	texts, err := i18n.Load(d.texts)
 	if err = cmp.Or(err, d.season().Describe(db)); err == nil {
 		err = d.season().SellOut(ctx, d.tickets(db, texts).Sale)
 	}
@@ -152,9 +152,9 @@ func (d *demo) makeFirstRun(ctx context.Context, db *store.Store) error {
 	if d.manager == "" { // the cluster has no keys
 		return nil
 	}
-	key, err := d.core.As(d.manager).PutKey(ctx, people.FirstRunKey, client.KeySettings{Roles: []string{"operator"}})
+	key, err := d.core.As(d.manager).PutKey(ctx, staffaccounts.FirstRunKey, client.KeySettings{Roles: []string{"operator"}})
 	if err == nil {
-		d.firstRun, err = people.FirstRunLink(db, d.url, key.Secret)
+		d.firstRun, err = staffaccounts.FirstRunLink(db, d.url, key.Secret)
 	}
 	return err
 }

@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/install"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/install"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -132,7 +132,7 @@ func TestDeployGrowsFromOneServerToThreeNodes(t *testing.T) {
 		goesOn()
 
 		choosing.pay("choosing")
-		paying.send("card", url.Values{"card": {fake.Good}}).sees("Your tickets")
+		paying.send("card", url.Values{"card": {fakestripe.Good}}).sees("Your tickets")
 		l.useKey(boss, client.Options{Endpoints: []string{"https://10.0.0.2:8080"}, TLS: l.trusting("ca.crt")})
 		buyers := append(finish(), before, choosing, paying)
 		l.keeps(buyers...)

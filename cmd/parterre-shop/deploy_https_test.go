@@ -20,7 +20,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/bench/process"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/internal/poll"
 )
 

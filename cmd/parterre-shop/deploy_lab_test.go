@@ -20,11 +20,11 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/replay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -83,7 +83,7 @@ func newLab(t *testing.T, dir string) *lab {
 		cat tickets.crt tickets.key >tickets.pem`, root, labAddress)
 	http.DefaultTransport.(*http.Transport).TLSClientConfig = l.trusting("tickets.crt")
 
-	l.street = &street{shop: "https://tickets.example", bank: fake.New(), box: &mailbox.Mailbox{}}
+	l.street = &street{shop: "https://tickets.example", bank: fakestripe.New(), box: &fakesmtp.Mailbox{}}
 	l.bank.Webhook, l.bank.WebhookSecret = l.shop+"/webhooks/payment", "whsec_test"
 	l.bankURL = "http://" + l.offer(l.bank)
 	mails := l.listener()

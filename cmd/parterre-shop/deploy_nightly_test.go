@@ -15,7 +15,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/bench/process"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/internal/testlog"
 )
 

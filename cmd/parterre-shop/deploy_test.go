@@ -18,10 +18,10 @@ import (
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -123,7 +123,7 @@ func (d *deployment) startNodes(count int, args ...string) {
 func (d *deployment) startShop(name, dir, node string) *deployedShop {
 	address := d.address()
 	s := &deployedShop{metrics: d.address()}
-	s.street = &street{shop: "http://" + address, bank: fake.New(), box: &mailbox.Mailbox{}, core: d.core}
+	s.street = &street{shop: "http://" + address, bank: fakestripe.New(), box: &fakesmtp.Mailbox{}, core: d.core}
 	s.bank.Webhook, s.bank.WebhookSecret = s.shop+"/webhooks/payment", "whsec_test"
 	provider := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !s.isProviderSilent.Load() {

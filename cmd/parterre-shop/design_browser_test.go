@@ -18,8 +18,8 @@ import (
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/chromedp"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/example"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/demodata"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/browsertest"
 )
@@ -27,8 +27,8 @@ import (
 // openExample opens a shop with the season of the demonstration, and nothing else.
 func openExample(t *testing.T) *street {
 	t.Helper()
-	texts, season := t.TempDir(), &example.Season{Today: time.Now(), Seats: demoSeats}
-	if err := example.WriteTexts(texts); err != nil {
+	texts, season := t.TempDir(), &demodata.Season{Today: time.Now(), Seats: demoSeats}
+	if err := demodata.WriteTexts(texts); err != nil {
 		t.Fatal(err)
 	}
 	t.Parallel()

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/internal/poll"
 )
 
@@ -147,7 +147,7 @@ func (g *guest) chooseAt(event string) {
 func (g *guest) checkOut() { g.sees("checkout").send("checkout", who(g.name)).goToPayment() }
 
 func (g *guest) enterCard() {
-	g.send("card", url.Values{"card": {fake.Good}}).sees(`class="ticket"`)
+	g.send("card", url.Values{"card": {fakestripe.Good}}).sees(`class="ticket"`)
 	g.until("the capture", func() bool { return g.d.bank.Books()[g.cartID()].Captured > 0 })
 }
 

@@ -12,12 +12,12 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -71,9 +71,9 @@ func (d *drill) invoices() map[int][]string {
 type hearing struct {
 	*guest
 	now   stock // the guest's
-	bank  map[string]fake.Money
+	bank  map[string]fakestripe.Money
 	items []string // the kinds of the guest's open items
-	mails []*mailbox.Mail
+	mails []*fakesmtp.Mail
 	keys  *store.Keys
 	// heir spends the guest's gift cards.
 	heir *guest
@@ -105,7 +105,7 @@ func (d *drill) judge() {
 				counts["items "+item.Kind]++
 			}
 		}
-		h.mails = slices.DeleteFunc(slices.Clone(d.box.Mails()), func(m *mailbox.Mail) bool {
+		h.mails = slices.DeleteFunc(slices.Clone(d.box.Mails()), func(m *fakesmtp.Mail) bool {
 			return m.To != g.name+"@buyer.test"
 		})
 		g.isHeard = true
@@ -155,7 +155,7 @@ func (h *hearing) checkTickets() {
 	if h.isCertain() && len(h.now) != kept {
 		h.fault("it had %d tickets, and has %v", kept, h.now)
 	}
-	isTold := slices.ContainsFunc(h.mails, func(m *mailbox.Mail) bool {
+	isTold := slices.ContainsFunc(h.mails, func(m *fakesmtp.Mail) bool {
 		return m.At.After(h.d.recovered) && len(m.Files) > 0
 	})
 	for name, p := range h.now {

@@ -18,7 +18,7 @@ import (
 
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 )
 
 // installPrograms gives the operator's shell both programs, and the shop's database.

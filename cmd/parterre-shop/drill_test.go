@@ -13,10 +13,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -44,8 +44,8 @@ type drill struct {
 	// isForgetting is set once neither the cluster nor the database may keep what happens.
 	isForgetting atomic.Bool
 
-	lost      stock                 // the cluster at the disaster
-	money     map[string]fake.Money // the bank at the disaster
+	lost      stock                       // the cluster at the disaster
+	money     map[string]fakestripe.Money // the bank at the disaster
 	recovered time.Time
 }
 
@@ -100,7 +100,7 @@ func newDrill(t *testing.T, what disaster) *drill {
 	}
 	d.startShops()
 	d.makeCodes()
-	succeeds(t, setting.Show{Kind: setting.GiftCard}.Save(d.books, giftEvent, setting.KindColumn))
+	succeeds(t, shows.Show{Kind: shows.GiftCard}.Save(d.books, giftEvent, shows.KindColumn))
 	succeeds(t, d.books.DB.Close())
 	d.killShops() // they have cached the event without its kind
 	d.startShops()

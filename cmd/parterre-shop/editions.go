@@ -9,24 +9,24 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/listing"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/nodes"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/nodeproxy"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/listing"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/internal/guard"
 )
 
 // edition has the parts of a shop for one version of its settings. They never change, so a request or a step that is
 // under way ends with the settings that it began with.
 type edition struct {
-	*web.Server
+	*storefront.Server
 	office  *desk.Server
 	pages   http.Handler
 	choices *choices
@@ -39,8 +39,8 @@ type edition struct {
 type editions struct {
 	*config
 	db        *store.Store
-	ofFiles   words.Texts
-	nodes     *nodes.Nodes
+	ofFiles   i18n.Texts
+	nodes     *nodeproxy.Nodes
 	also      *listing.Also
 	awaitCopy func(ctx context.Context, event string) error
 	guesses   codes.Guard
@@ -60,7 +60,7 @@ func (c *config) newEditions(
 	if err := c.check(); err != nil {
 		return nil, err
 	}
-	texts, err := words.Load(c.texts)
+	texts, err := i18n.Load(c.texts)
 	if err != nil {
 		return nil, err
 	}
@@ -79,14 +79,14 @@ func (c *config) newEditions(
 	bodies := cmp.Or(c.bodies, newBodyBudgets(1))
 	all := &editions{
 		config: c, db: db, ofFiles: texts, awaitCopy: awaitCopy, also: &listing.Also{Store: db, Log: c.log},
-		nodes:       &nodes.Nodes{Endpoints: c.endpoints, Network: network, Log: c.log},
+		nodes:       &nodeproxy.Nodes{Endpoints: c.endpoints, Network: network, Log: c.log},
 		staffBodies: bodies.staff.NewShare(), customerBodies: bodies.customers.NewShare(),
 	}
 	return all, all.refresh(ctx)
 }
 
 // build returns the parts of a shop with today's settings, for a command that does not serve.
-func (c *config) build(db *store.Store) (*web.Server, error) {
+func (c *config) build(db *store.Store) (*storefront.Server, error) {
 	all, err := c.newEditions(context.Background(), db, nil)
 	if err != nil {
 		return nil, err
@@ -105,7 +105,7 @@ func (all *editions) refresh(ctx context.Context) error {
 	all.building.Lock()
 	defer all.building.Unlock()
 	last := all.now()
-	version, err := venue.Version(ctx, all.db) // first, so that an edition is never older than its version
+	version, err := shopsettings.Version(ctx, all.db) // first, so that an edition is never older than its version
 	if err != nil || last != nil && last.version == version {
 		return err
 	}
@@ -127,8 +127,8 @@ func (all *editions) refresh(ctx context.Context) error {
 
 // newPost creates the parts that sell, and make and send tickets. It keeps the last edition's cached events, its mail
 // server and its client for Stripe, unless the choices for them differ.
-func (all *editions) newPost(ch *choices, last *edition) (_ *post.Post, err error) {
-	mails := &post.Post{Store: all.db, From: ch.from, Server: post.NoServer(), Workers: all.mailWorkers, Log: all.log}
+func (all *editions) newPost(ch *choices, last *edition) (_ *mailer.Post, err error) {
+	mails := &mailer.Post{Store: all.db, From: ch.from, Server: mailer.NoServer(), Workers: all.mailWorkers, Log: all.log}
 	if ch.mailServer != "" {
 		if mails.Server, err = all.dialMail(ch.mailServer); err != nil {
 			return nil, fmt.Errorf("%s: %w", mailVariable, err)
@@ -155,7 +155,7 @@ func (all *editions) newPost(ch *choices, last *edition) (_ *post.Post, err erro
 // follow refreshes the edition until ctx ends.
 func (all *editions) follow(ctx context.Context) {
 	const limit = 10 * time.Second
-	for wasFailing := false; work.Sleep(ctx, all.db.Pauses.Settings) == nil; {
+	for wasFailing := false; jobs.Sleep(ctx, all.db.Pauses.Settings) == nil; {
 		limited, cancel := context.WithTimeout(ctx, limit)
 		err := all.refresh(limited)
 		if cancel(); err != nil && !wasFailing && ctx.Err() == nil {
@@ -174,7 +174,7 @@ func (all *editions) withEach(
 	defer running.Wait()
 	for ctx.Err() == nil {
 		e := all.now()
-		shift, end := work.Shift(ctx)
+		shift, end := jobs.Shift(ctx)
 		running.Go(guard.Task(all.log, name).Restarting(shift, func() { loop(shift, e) }))
 		for newest := e; ctx.Err() == nil && !differs(e, newest); newest = all.now() {
 			select {

@@ -8,9 +8,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 )
 
 // A mail that is cut off after its text would be sent twice.
@@ -22,11 +22,11 @@ func TestSavingASettingNeitherCutsNorAwaitsASlowStep(t *testing.T) {
 		all, err := c.newEditions(t.Context(), db, nil)
 		succeeds(t, err)
 		var begun, cut atomic.Int32
-		q := &work.Queue{Store: db, Table: "cancelled_events", Key: "event", Log: c.log}
-		q.Do = func(ctx context.Context, _ *work.Task) (work.Next, error) {
+		q := &jobs.Queue{Store: db, Table: "cancelled_events", Key: "event", Log: c.log}
+		q.Do = func(ctx context.Context, _ *jobs.Task) (jobs.Next, error) {
 			begun.Add(1)
 			defer cut.Add(1)
-			return work.Next{}, work.Hold(ctx, func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() })
+			return jobs.Next{}, jobs.Hold(ctx, func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() })
 		}
 		ctx, stop := context.WithCancel(t.Context())
 		ended := make(chan struct{})
@@ -35,7 +35,7 @@ func TestSavingASettingNeitherCutsNorAwaitsASlowStep(t *testing.T) {
 			all.withEach(ctx, "sweeping", isNewer, func(ctx context.Context, _ *edition) { q.Sweep(ctx) })
 		}()
 		for _, name := range []string{"first", "second"} {
-			succeeds(t, all.now().House.Save(ctx, venue.Values{venue.Name: name}))
+			succeeds(t, all.now().House.Save(ctx, shopsettings.Values{shopsettings.Name: name}))
 			succeeds(t, db.ExecTx(`insert into cancelled_events (event, step, due, created) values ($1, 'x', 1, 1)`, name))
 			time.Sleep(time.Minute + time.Second/4) // between two sweeps
 		}

@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
 func newErase(std cli.Streams) *cobra.Command {
@@ -35,7 +35,7 @@ func newErase(std cli.Streams) *cobra.Command {
 				return cli.Fail(cli.ExitFailure, err)
 			}
 			defer func() { _ = db.Close() }()
-			erased, err := personal.Erase(cmd.Context(), db, args[0], sale.HasName)
+			erased, err := personaldata.Erase(cmd.Context(), db, args[0], sale.HasName)
 			if err != nil {
 				return cli.Fail(cli.ExitFailure, err)
 			}
@@ -47,7 +47,7 @@ func newErase(std cli.Streams) *cobra.Command {
 	return cmd
 }
 
-func printErased(w io.Writer, erased *personal.Erased) {
+func printErased(w io.Writer, erased *personaldata.Erased) {
 	fmt.Fprintf(w, "erased from %d purchases\n", erased.Purchases)
 	if erased.Texts > 0 {
 		fmt.Fprintf(w, "erased notes and texts of open bank transfers: %d\n", erased.Texts)

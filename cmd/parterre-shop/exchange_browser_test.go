@@ -9,7 +9,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
 
 func TestBrowserAnExchangeKeepsTheTypesOnTheMap(t *testing.T) {

@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -126,7 +126,7 @@ func TestAnExchangeEndsWithItsTicketsDeadline(t *testing.T) {
 	if status := anna.status(anna.http.PostForm(page, form)); status != http.StatusNotFound {
 		t.Errorf("an exchange after the deadline gets %d", status)
 	}
-	slow.send("card", url.Values{"card": {fake.Good}}).sees("The time for exchanging your old tickets has passed")
+	slow.send("card", url.Values{"card": {fakestripe.Good}}).sees("The time for exchanging your old tickets has passed")
 	if money := s.bank.Books()[slow.cartID()]; money.Captured > 0 || len(anna.get(order).tickets()) != 1 {
 		t.Errorf("a payment after the deadline leaves %+v, and the old tickets %v", money, anna.tickets())
 	}

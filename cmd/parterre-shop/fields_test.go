@@ -7,8 +7,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
 
 func TestOrganisationLeavesTheFieldsOfBankAccount(t *testing.T) {
@@ -66,8 +66,8 @@ func TestABallotsWaitingListTakesNoSetting(t *testing.T) {
 
 func TestTicketLayoutSavesTheRatesThatItShows(t *testing.T) {
 	o := openOffice(t)
-	tables := setting.Tables{Store: o.db}
-	hasRates := func(scope string, want setting.Rates) {
+	tables := shows.Tables{Store: o.db}
+	hasRates := func(scope string, want shows.Rates) {
 		t.Helper()
 		got, err := tables.ReadRates(t.Context(), scope)
 		succeeds(t, err)
@@ -76,10 +76,10 @@ func TestTicketLayoutSavesTheRatesThatItShows(t *testing.T) {
 		}
 	}
 	o.take(o.http.PostForm(o.street.shop+"/staff/paper", url.Values{"vat:": {"2.6"}, "vat:1": {"0"}}))
-	hasRates(setting.All, setting.Rates{"": 260}) // only an event's page has categories
+	hasRates(shows.All, shows.Rates{"": 260}) // only an event's page has categories
 
-	ofFormerPlan := setting.Rates{"1": 260, "dinner": 810}
-	succeeds(t, tables.SaveLayout(&setting.Layout{}, shoptest.Event, ofFormerPlan))
+	ofFormerPlan := shows.Rates{"1": 260, "dinner": 810}
+	succeeds(t, tables.SaveLayout(&shows.Layout{}, shoptest.Event, ofFormerPlan))
 	o.sets("/staff/paper?for=" + shoptest.Event)
 	hasRates(shoptest.Event, ofFormerPlan)
 }

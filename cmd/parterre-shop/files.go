@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/internal/httpserver"
 )
 
@@ -29,7 +29,7 @@ type openFiles struct {
 
 // moreMail returns how many mail connections a shop may have beyond those in filesPerShop.
 func (c *config) moreMail() int {
-	return max(0, min(c.mailWorkers, work.MostWorkers)-work.UsualWorkers)
+	return max(0, min(c.mailWorkers, jobs.MostWorkers)-jobs.UsualWorkers)
 }
 
 // divideFiles returns the shares of this process with so many shops and further mail connections, or an error if it may

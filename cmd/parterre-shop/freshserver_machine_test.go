@@ -22,8 +22,8 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/bench/process"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/internal/poll"
 )
 
@@ -55,7 +55,7 @@ type debian struct {
 
 func bootDebian(t *testing.T, hasMailLogin bool) *debian {
 	d := &debian{t: t, shell: filepath.Join(t.TempDir(), "ssh"), roots: x509.NewCertPool()}
-	d.street = street{shop: serverURL, bank: fake.New(), box: &mailbox.Mailbox{}}
+	d.street = street{shop: serverURL, bank: fakestripe.New(), box: &fakesmtp.Mailbox{}}
 	if hasMailLogin {
 		lender := httptest.NewTLSServer(nil) // has a certificate for 127.0.0.1
 		lender.Close()

@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/install"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/install"
 )
 
 // manualCommands returns a section's blocks of commands as one chain. They answer apt's question, and use Pebble.
@@ -52,7 +52,7 @@ func (d *debian) staff(link string) *plainBrowser {
 func (d *debian) buys(name string) string {
 	b := d.browser().get("http://tickets.example").sees("/e/")
 	b.get(b.link("/e/")).send("quantity", url.Values{"quantity": {"1"}}).sees("/checkout") // as 0.3.0 has it, too
-	b.send("checkout", who(name)).send("card", url.Values{"card": {fake.Good}}).sees("Your tickets")
+	b.send("checkout", who(name)).send("card", url.Values{"card": {fakestripe.Good}}).sees("Your tickets")
 	if m := d.mail(d.t, name+"@buyer.test", "Your ticket"); len(m.Files) == 0 {
 		d.t.Errorf("the mail has no ticket: %s", m.Text)
 	}

@@ -8,8 +8,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -21,7 +21,7 @@ const balanceOf = `select balance from codes where name = '…' || substr($1, 16
 // sellGiftCards puts gift cards of 50.00 on sale.
 func (h *house) sellGiftCards(t *testing.T) {
 	t.Helper()
-	if err := (setting.Show{Kind: setting.GiftCard}).Save(h.db, "gifts", setting.KindColumn); err != nil {
+	if err := (shows.Show{Kind: shows.GiftCard}).Save(h.db, "gifts", shows.KindColumn); err != nil {
 		t.Fatal(err)
 	}
 	h.putEvent(t, "gifts", func(s *client.Settings) {
@@ -35,7 +35,7 @@ func (h *house) buyGiftCard(t *testing.T, name string) (b *buyer, code string) {
 	b = newBuyer(t).get(h.shop + "/e/gifts")
 	b.send(`name="where"`, url.Values{"where": {"area:Floor"}, "quantity": {"1"}}).sees("Your cart").
 		lacks("1 ticket").lacks("other seats").send("checkout", who(name))
-	b.send("card", url.Values{"card": {fake.Good}}).sees("Your tickets")
+	b.send("card", url.Values{"card": {fakestripe.Good}}).sees("Your tickets")
 	if code = cardCode.FindString(b.page); code == "" {
 		t.Fatalf("the page does not show a gift card: %s", b.page)
 	}
@@ -185,7 +185,7 @@ func (h *house) staffGiveACardAway(t *testing.T) {
 	o.press("Make the gift card")
 	code := cardCode.FindString(o.sees("The gift card is made").page)
 	b := h.cart(newBuyer(t), "show", "adult", "1").redeem(code).sees("Pay " + chf("0.50")) // the provider takes no 0.30
-	b.send("checkout", who("lia")).send("card", url.Values{"card": {fake.Good}}).sees("Your tickets")
+	b.send("checkout", who("lia")).send("card", url.Values{"card": {fakestripe.Good}}).sees("Your tickets")
 
 	o.open("/staff/gift-cards")
 	o.fill("Code", "nonsense")

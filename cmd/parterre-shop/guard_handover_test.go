@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/securitylog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/internal/poll"
 )
 
@@ -47,7 +47,7 @@ func TestGuardAHandedOverSessionEndsWithItsSender(t *testing.T) {
 		asBeaAgain.isSignedOut()
 		m.isGone(unused)
 		bea.get(m.shop + "/staff/").says("Sign out")
-		m.olga.get(m.shop+audit.Path).says("added the passkey", name+"Bea Muster (signed in with: Link from an admin)")
+		m.olga.get(m.shop+securitylog.Path).says("added the passkey", name+"Bea Muster (signed in with: Link from an admin)")
 		m.use(m.olga.handOver(beasKey))
 	}
 }
@@ -56,7 +56,7 @@ func TestGuardASessionFromAnOutageEndsWithItsSender(t *testing.T) {
 	m := openTeam(t)
 	adamsKey, adam := m.hire("Adam", "operator")
 	carlasKey, _ := m.hire("Carla", "box_office")
-	m.box.Set(mailbox.Closing)
+	m.box.Set(fakesmtp.Closing)
 	poll.For(t, "the shop knows of the outage", func() bool { return strings.Contains(m.ask("Carla").page, mailIsDown) })
 	asCarla := m.use(adam.handOver(carlasKey))
 	m.revoke(adamsKey)

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/signin"
 	"github.com/parterre/parterre/httpapi/signin/signintest"
 	"github.com/parterre/parterre/internal/poll"
@@ -108,7 +108,7 @@ func TestGuardPreviewsAndStewardsCodesEndWithTheirMaker(t *testing.T) {
 func TestGuardAnAdminHandsOverALinkWhileMailIsDown(t *testing.T) {
 	m := openTeamWithPasskeys(t)
 	key, _ := m.hire("Carla", "box_office", "operator")
-	m.box.Set(mailbox.Closing)
+	m.box.Set(fakesmtp.Closing)
 	poll.For(t, "the shop knows of the outage", func() bool { return strings.Contains(m.ask("Carla").page, mailIsDown) })
 	m.olga.open(teamPath + "/" + key)
 	m.olga.press("Invite again")
@@ -122,7 +122,7 @@ func TestGuardAnAdminHandsOverALinkWhileMailIsDown(t *testing.T) {
 
 func TestGuardAnOutageShowsBeforeAnyMailHasFailed(t *testing.T) {
 	m := openTeam(t)
-	m.box.Set(mailbox.Closing)
+	m.box.Set(fakesmtp.Closing)
 	m.ask("Nobody").says(mailIsDown).lacks("on its way")
 }
 

@@ -13,15 +13,15 @@ import (
 	"testing/fstest"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/securitylog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/staffaccounts"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -113,7 +113,7 @@ func TestGuardOnlyAnAdminChangesThePayeeOrClosesTheBooks(t *testing.T) {
 	adam.isRefused(m.shop+"/staff/reports/books/close", nil, http.StatusForbidden, "needs the role Box office")
 	paula.get(m.shop + "/staff/reports/books").says("Only an admin can close")
 	paula.sets("/staff/organisation", "Contact", "Call us")
-	paula.says("Saved.", "Theater am See", "only an admin can change it").lacks(audit.Path)
+	paula.says("Saved.", "Theater am See", "only an admin can change it").lacks(securitylog.Path)
 	if got := m.count(`audit_entries where subject = 'account'`); got != 2 {
 		t.Errorf("two changes have made %d entries", got)
 	}
@@ -128,7 +128,7 @@ func TestGuardOnlyAnAdminChangesThePayeeOrClosesTheBooks(t *testing.T) {
 	}
 	otto.sets("/staff/organisation", "Legal name", "<b>New</b>")
 	m.isReportedTo("Account holder: changed from “Theater am See” to “<b>New</b>”", "Adam", "Olga", "Otto")
-	otto.get(m.shop + audit.Path).lacks("<b>New</b>")
+	otto.get(m.shop + securitylog.Path).lacks("<b>New</b>")
 	m.age(time.Hour)
 	otto.open("/staff/organisation")
 	otto.fill("Legal name", "Pay Eve")
@@ -149,13 +149,13 @@ func TestGuardRecordsARouteWhoseHandlerDoesNot(t *testing.T) {
 	m := openTeam(t)
 	all, err := m.newEditions(t.Context(), m.db, nil)
 	succeeds(t, err)
-	save := func(v *desk.Visit) error { return v.GoTo(m.shop + audit.Path) }
-	route := desk.Submit(desk.Operator, desk.OfShop, "/staff/new", form.Small, save).Guarded(audit.Payments)
+	save := func(v *desk.Visit) error { return v.GoTo(m.shop + securitylog.Path) }
+	route := desk.Submit(desk.Operator, desk.OfShop, "/staff/new", form.Small, save).Guarded(securitylog.Payments)
 	front := httptest.NewServer(all.now().office.Serve(desk.Area(fstest.MapFS{}, route)))
 	defer front.Close()
 	m.olga.take(m.olga.http.PostForm(front.URL+"/staff/new", nil))
 	m.isReportedTo("The form at /staff/new was saved.", "Olga")
-	if all.now().House.Save(t.Context(), venue.Values{venue.MailHost: "mail.test:25"}) == nil {
+	if all.now().House.Save(t.Context(), shopsettings.Values{shopsettings.MailHost: "mail.test:25"}) == nil {
 		t.Error("a mail server was saved without the guard")
 	}
 }
@@ -216,13 +216,13 @@ func TestGuardReportsChangesOfPeople(t *testing.T) {
 	m.isReportedTo("added the passkey “Phone”", "Carla", "Olga")
 	carla.press("Remove: Phone")
 	m.isReportedTo("removed the passkey “Phone”", "Carla", "Olga")
-	m.olga.get(m.shop + "/language/de?to=" + audit.Path).says("Rolle entzogen: Admin").lacks(people.LinkPath)
+	m.olga.get(m.shop + "/language/de?to=" + securitylog.Path).says("Rolle entzogen: Admin").lacks(staffaccounts.LinkPath)
 }
 
 func TestGuardANewMailServerCannotSwallowItsNotice(t *testing.T) {
 	s := openBareWithEvent(t)
 	m := teamOf(t, s.street)
-	s.admin.get(s.shop + audit.Path).says("has no mail server")
+	s.admin.get(s.shop + securitylog.Path).says("has no mail server")
 	s.setMail()
 	s.setPayments("online", liveKey)
 	m.isReportedTo("A new key for Stripe", "Olga")
@@ -231,7 +231,7 @@ func TestGuardANewMailServerCannotSwallowItsNotice(t *testing.T) {
 	succeeds(t, m.db.ExecTx(`update audit_mails set step = 'send', due = $1
 		where created = (select max(created) from audit_mails)`, time.Now().Add(time.Hour).UnixMilli())) // it is pending
 
-	other, port := &mailbox.Mailbox{Password: mailPassword, TLS: s.box.TLS}, listen(t)
+	other, port := &fakesmtp.Mailbox{Password: mailPassword, TLS: s.box.TLS}, listen(t)
 	go func() { _ = other.Serve(port) }()
 	former := s.mailHost
 	s.mailHost = port.Addr().String()
@@ -244,9 +244,9 @@ func TestGuardANewMailServerCannotSwallowItsNotice(t *testing.T) {
 	if !strings.Contains(texts, "to “"+s.mailHost) || strings.Count(texts, "turned off") != 2 {
 		t.Errorf("the former server has got: %s", texts)
 	}
-	hasNoSecret(t, "a notice", texts+s.admin.get(s.shop+audit.Path).page, []string{liveKey, mailPassword, "whsec_"})
+	hasNoSecret(t, "a notice", texts+s.admin.get(s.shop+securitylog.Path).page, []string{liveKey, mailPassword, "whsec_"})
 
-	other.Set(mailbox.Closing) // a broken server does not prevent its replacement
+	other.Set(fakesmtp.Closing) // a broken server does not prevent its replacement
 	s.mailHost = former
 	s.setMail()
 	s.admin.says("Saved.")
@@ -279,7 +279,7 @@ func TestGuardAnOrganiserNeedsBothRoles(t *testing.T) {
 	cora := m.signIn(t, "/staff/", m.hallKey(t, "cora", "tour:*", "city-*"))
 	cora.savesAccount(houseIBAN, "CH")
 	m.mail(t, "anna"+teamDomain, "Security notice: Bank account")
-	cora.get(m.shop+audit.Path).says(houseIBAN, "emailed to: anna</p>", "cora (signed in with: API key)")
+	cora.get(m.shop+securitylog.Path).says(houseIBAN, "emailed to: anna</p>", "cora (signed in with: API key)")
 }
 
 func TestGuardAnOrganisersPagesNameNoAdmin(t *testing.T) {

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -292,7 +292,7 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 	t.Run("one of ten dates is refused", func(t *testing.T) {
 		for day := 10; day > 0; day-- {
 			event := fmt.Sprint("date-", day)
-			if err := (setting.Show{DateOf: "/club"}).Save(db, event, setting.DateOfColumn); err != nil {
+			if err := (shows.Show{DateOf: "/club"}).Save(db, event, shows.DateOfColumn); err != nil {
 				t.Fatal(err)
 			}
 			m.opensClub(t, event, day, map[int]int{4: 180}[day])
@@ -310,7 +310,7 @@ func TestTheHallChangesDuringTheSale(t *testing.T) {
 	})
 	t.Run("a key for one date learns nothing of the others", func(t *testing.T) {
 		for _, event := range []string{"foreign", "own"} {
-			succeeds(t, setting.Show{DateOf: "/pair"}.Save(db, event, setting.DateOfColumn))
+			succeeds(t, shows.Show{DateOf: "/pair"}.Save(db, event, shows.DateOfColumn))
 		}
 		m.opensClub(t, "foreign", 21, 180)
 		m.opensClub(t, "own", 20, 0)

@@ -10,9 +10,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/watch"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/telemetry"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/diskfree"
 )
@@ -30,7 +30,7 @@ const (
 
 // newWatch creates the observer of this shop. Without provider or mail server a shop stays ready: tickets, till and
 // gates still work, and another shop would have the same trouble.
-func (c *config) newWatch(db *store.Store, pulse *salesdb.Pulse, all *editions, past *history) *watch.Watch {
+func (c *config) newWatch(db *store.Store, pulse *salesdb.Pulse, all *editions, past *history) *telemetry.Watch {
 	tryDatabase := func(context.Context) error {
 		if c.freeBytes() < leastFreeBytes { // the pulse changes nothing, so it needs no room
 			return errors.New("the disk of the database is full")
@@ -46,11 +46,11 @@ func (c *config) newWatch(db *store.Store, pulse *salesdb.Pulse, all *editions, 
 	}
 	tryCluster := func(ctx context.Context) error { return cmp.Or(c.tryCluster(ctx), past.await(ctx)) }
 	tryPayments := func(ctx context.Context) error { return tryProvider(ctx, all.now().Sale) }
-	return watch.New(c.metrics, cmp.Or(c.exporter, &exporter{}).tracer, c.log,
-		watch.Check{Part: watch.Cluster, IsVital: true, Valid: clusterValid, Try: tryCluster},
-		watch.Check{Part: watch.Database, IsVital: true, Try: tryDatabase},
-		watch.Check{Part: watch.Provider, Valid: providerValid, Try: tryPayments},
-		watch.Check{Part: watch.Mail, Try: func(context.Context) error { return all.now().Post.Server.Trouble() }})
+	return telemetry.New(c.metrics, cmp.Or(c.exporter, &exporter{}).tracer, c.log,
+		telemetry.Check{Part: telemetry.Cluster, IsVital: true, Valid: clusterValid, Try: tryCluster},
+		telemetry.Check{Part: telemetry.Database, IsVital: true, Try: tryDatabase},
+		telemetry.Check{Part: telemetry.Provider, Valid: providerValid, Try: tryPayments},
+		telemetry.Check{Part: telemetry.Mail, Try: func(context.Context) error { return all.now().Post.Server.Trouble() }})
 }
 
 // tryProvider asks the provider. It also fails for a shop that has taken payments, and now runs without their keys.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -55,7 +55,7 @@ func (h *history) check(ctx context.Context) {
 			return
 		}
 		h.log.Warn("the shop cannot open before it has compared its database with the cluster; trying again", "error", err)
-		_ = work.Sleep(ctx, checkPause)
+		_ = jobs.Sleep(ctx, checkPause)
 	}
 }
 

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -59,7 +59,7 @@ func (b *buyer) download(name string) []byte {
 }
 
 func TestOtherProgramsReadWhoseHouseThePaperIsFrom(t *testing.T) {
-	look, err := web.ReadLook("", "testdata/logo.svg", "")
+	look, err := storefront.ReadLook("", "testdata/logo.svg", "")
 	succeeds(t, cmp.Or(err, look.NotPrinted))
 	h := openHouse(t, func(c *config) { c.name, c.look = "Lake Theatre", look })
 	h.putEvent(t, "show", func(s *client.Settings) { s.Name = new("Hamlet") })
@@ -100,7 +100,7 @@ func TestOtherProgramsReadWhoseHouseThePaperIsFrom(t *testing.T) {
 		t.Errorf("the sheet's QR code is %q", got)
 	}
 
-	succeeds(t, setting.Tables{Store: h.db}.ChangePictures("gifts", nil, "", moons(t)))
+	succeeds(t, shows.Tables{Store: h.db}.ChangePictures("gifts", nil, "", moons(t)))
 	ben := h.cart(newBuyer(t), "show", "adult", "1").sees("event=gifts")
 	ben.send("event=gifts", url.Values{}).sees(chf("98.50")).pay("ben")
 	both := prints("house-both", ben.download("/tickets.pdf"), 2, "Hamlet", "Receipt", "!Choose your tickets")
@@ -108,7 +108,7 @@ func TestOtherProgramsReadWhoseHouseThePaperIsFrom(t *testing.T) {
 
 	o := &office{h.street, h.olga, h.db}
 	o.banksWith("CH93 0076 2011 6238 5295 7", "CH")
-	succeeds(t, setting.Tables{Store: h.db}.SaveLayout(&setting.Layout{}, setting.All, setting.Rates{"": 810}))
+	succeeds(t, shows.Tables{Store: h.db}.SaveLayout(&shows.Layout{}, shows.All, shows.Rates{"": 810}))
 	h.makeCode("show", "SCHOOL", "Percent off", "10", "Its customers may pay by bank transfer", "")
 	form := bankBuyer("rain")
 	form.Set("to_order_number", "PO-4711")

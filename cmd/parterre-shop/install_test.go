@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/staffaccounts"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
 
 // manualSection returns the text below a heading of a page in docs/how-to.
@@ -39,7 +39,7 @@ func (c *counting) fill(name, value string) {
 func TestTheManualsStepsOpenTheShop(t *testing.T) {
 	t.Parallel()
 	s := openClosed(t, shoptest.StartEmptyNode(t))
-	link, err := people.FirstRunLink(s.db, s.shop, s.key(t, people.FirstRunKey, "operator"))
+	link, err := staffaccounts.FirstRunLink(s.db, s.shop, s.key(t, staffaccounts.FirstRunKey, "operator"))
 	succeeds(t, err)
 	admin := &counting{plainBrowser: s.newBrowser(t), mailHost: s.mailHost}
 	admin.get(link)

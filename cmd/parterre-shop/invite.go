@@ -15,17 +15,17 @@ import (
 
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/mailaddr"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/mailaddr"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/staffaccounts"
 )
 
 // inviting is the command invite.
 type inviting struct {
 	*settings
 	file   string // of --shops
-	person people.Details
+	person staffaccounts.Details
 	key    string // the person's
 }
 
@@ -77,8 +77,8 @@ func (c *inviting) readPerson(args []string, in io.Reader) (err error) {
 	if c.person.Name, _, _ = strings.Cut(c.person.Mail, "@"); len(args) > 1 {
 		c.person.Name = typed.Trim(args[1])
 	}
-	if !slices.Contains(words.Languages, c.person.Language) {
-		return fmt.Errorf("--language: choose one of %s", strings.Join(words.Languages, ", "))
+	if !slices.Contains(i18n.Languages, c.person.Language) {
+		return fmt.Errorf("--language: choose one of %s", strings.Join(i18n.Languages, ", "))
 	}
 	lines := bufio.NewScanner(in)
 	lines.Scan()

@@ -14,10 +14,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/internal/poll"
 )
 
@@ -33,8 +33,8 @@ func (s *storm) makeCodes() {
 	s.books, err = store.Open(s.t.Context(), argument("--database"), keys, slog.New(slog.DiscardHandler))
 	succeeds(s.t, err)
 	s.t.Cleanup(func() { _ = s.books.Close() })
-	account := &bank.Account{IBAN: "CH9300762011623852957"}
-	account.Address = bank.Address{Name: "Theatre", Postcode: "8001", Town: "Zürich", Country: "CH"}
+	account := &bankfile.Account{IBAN: "CH9300762011623852957"}
+	account.Address = bankfile.Address{Name: "Theatre", Postcode: "8001", Town: "Zürich", Country: "CH"}
 	succeeds(s.t, (&sale.Sale{Store: s.books}).SetAccount(account))
 	makeCode(s.t, s.books, &codes.Code{Kind: codes.Plain, Name: "FIFTH", Percent: 20_00, Uses: int64(*purchases / 5)})
 	makeCode(s.t, s.books, &codes.Code{Kind: codes.Plain, Name: "SCHOOLS", Bank: true})

@@ -14,13 +14,13 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pauses"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/pauses"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/internal/poll"
 )
 
@@ -40,8 +40,8 @@ func openOfficeIn(t *testing.T, zone *time.Location) *office {
 	})
 	s.setPrice(t, 1250)
 	o := &office{street: s, db: s.openBooks(t)}
-	vat := setting.Rates{"": 810}
-	if err := (setting.Tables{Store: o.db}).SaveLayout(&setting.Layout{}, setting.All, vat); err != nil {
+	vat := shows.Rates{"": 810}
+	if err := (shows.Tables{Store: o.db}).SaveLayout(&shows.Layout{}, shows.All, vat); err != nil {
 		t.Fatal(err)
 	}
 	o.plainBrowser = s.signIn(t, "/staff/account", s.key(t, "olga", "box_office", "planner", "gate", "operator"))
@@ -99,7 +99,7 @@ func (o *office) invoicesFor(event, name, quantity string) *class {
 	(&house{db: o.db}).becomes(o.t, 1, `select count(*) from invoices where purchase = $1`, c.purchase)
 	o.press("The order")
 	c.number = numberOf(o.t, o.db, `select number from invoices where purchase = $1`, c.purchase)
-	c.page, c.reference = newBuyer(o.t).get(o.street.shop+o.link("/o/")), bank.InFours(o.reference(c.number))
+	c.page, c.reference = newBuyer(o.t).get(o.street.shop+o.link("/o/")), bankfile.InFours(o.reference(c.number))
 	return c
 }
 

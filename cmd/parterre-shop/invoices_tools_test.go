@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -93,7 +93,7 @@ func TestInvoicesOfThreeCountriesArePrintedWhole(t *testing.T) {
 			StartsAt: new(time.Now().AddDate(0, 2, 0)), Fees: []client.Fee{{Key: "booking", Per: "order", Amount: 350}},
 		})
 		succeeds(t, err)
-		succeeds(t, setting.Tables{Store: o.db}.SaveLayout(&setting.Layout{}, event, setting.Rates{"": rate}))
+		succeeds(t, shows.Tables{Store: o.db}.SaveLayout(&shows.Layout{}, event, shows.Rates{"": rate}))
 		purchase = o.holdsAt(event, "3")
 		o.press("Invoice")
 		o.fillAddress("Muster AG", "Seeweg 3", "8001", "Zürich", "CH")

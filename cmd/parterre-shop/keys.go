@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
 // rotation changes the key with which a database is sealed.
@@ -65,12 +65,12 @@ func (r *rotation) reseal(ctx context.Context, keys *store.Keys) error {
 		return fmt.Errorf("no shop of this version has started with key %d: copy %s to all shops, and restart them first",
 			keys.Count(), r.file)
 	}
-	count, err := personal.Reseal(ctx, db)
+	count, err := personaldata.Reseal(ctx, db)
 	fmt.Fprintf(r.out, "values resealed with key %d: %d\n", keys.Count(), count)
 	if err != nil {
 		return err
 	}
-	if late, err := personal.Reseal(ctx, db); err != nil || late == 0 {
+	if late, err := personaldata.Reseal(ctx, db); err != nil || late == 0 {
 		return err
 	}
 	return errors.New("a shop still seals with an older key: restart it with the new file, and run this again")

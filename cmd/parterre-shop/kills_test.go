@@ -27,12 +27,12 @@ import (
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb/pgtest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/internal/testbuild"
@@ -60,8 +60,8 @@ const holdSeconds = 10
 // storm runs two shops, three nodes and a database, kills them repeatedly, and uses an unreliable payment provider.
 type storm struct {
 	t     *testing.T
-	bank  *fake.Provider
-	box   *mailbox.Mailbox
+	bank  *fakestripe.Provider
+	box   *fakesmtp.Mailbox
 	nodes *nodes.Cluster
 	core  *client.Client
 	db    *sql.DB
@@ -94,7 +94,7 @@ func newStorm(t *testing.T) *storm {
 // planStorm starts all but the shops.
 func planStorm(t *testing.T, buyers int) *storm {
 	t.Parallel()
-	s := &storm{t: t, bank: fake.New(), box: &mailbox.Mailbox{}}
+	s := &storm{t: t, bank: fakestripe.New(), box: &fakesmtp.Mailbox{}}
 	s.startNodes(buyers)
 	s.clerk = s.makeKey("clerk", "box_office", "operator")
 	s.core = s.core.As(s.clerk)
@@ -347,16 +347,16 @@ func (b *someone) checkOut() (payment string) {
 
 func (b *someone) pay(payment string) {
 	ways := []string{
-		fake.Good, fake.Good, fake.Good, fake.Good, fake.AtOnce, fake.AtOnce, fake.Closed, fake.Closed,
-		fake.Declined, fake.Slow, fake.Bounced, fake.Disputed,
+		fakestripe.Good, fakestripe.Good, fakestripe.Good, fakestripe.Good, fakestripe.AtOnce, fakestripe.AtOnce, fakestripe.Closed, fakestripe.Closed,
+		fakestripe.Declined, fakestripe.Slow, fakestripe.Bounced, fakestripe.Disputed,
 	}
 	card := ways[rand.IntN(len(ways))]
 	if rand.IntN(8) == 0 { // wait until the hold has expired, or nearly
 		time.Sleep(8*time.Second + rand.N(10*time.Second))
 	}
 	b.bank.Pay(payment, card)
-	if card == fake.Declined && rand.IntN(2) == 0 {
-		b.bank.Pay(payment, fake.Good)
+	if card == fakestripe.Declined && rand.IntN(2) == 0 {
+		b.bank.Pay(payment, fakestripe.Good)
 	}
 	if rand.IntN(4) > 0 { // the others close the browser
 		b.comeBack()

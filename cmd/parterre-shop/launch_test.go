@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -67,7 +67,7 @@ func TestNoWayLeadsAroundASilentLaunchOrAWaitingRoom(t *testing.T) {
 	queues.send("/again", url.Values{}).sees("Please join the waiting room first.")
 
 	for _, event := range []string{shoptest.Event, shoptest.Parking, shoptest.Season[1]} {
-		succeeds(t, setting.Tables{Store: db}.SetShare(event, 0))
+		succeeds(t, shows.Tables{Store: db}.SetShare(event, 0))
 	}
 	newBuyer(t).get(s.shop + season).sees(closed)
 	newBuyer(t).get(s.shop + "/e/" + shoptest.Season[1]).sees(closed)

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/httpapi/client"
 )
 

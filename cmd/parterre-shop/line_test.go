@@ -7,9 +7,9 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
 
 // crowdedProvider opens no payment page until it has room.
@@ -36,5 +36,5 @@ func TestABuyerInLineIsLedToThePaymentPage(t *testing.T) {
 	if !found {
 		t.Fatalf("the browser stays on %s", anna.at)
 	}
-	anna.get(next).send("card", url.Values{"card": {fake.Good}}).sees("Your tickets")
+	anna.get(next).send("card", url.Values{"card": {fakestripe.Good}}).sees("Your tickets")
 }

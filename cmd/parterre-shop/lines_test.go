@@ -13,11 +13,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -130,7 +130,7 @@ func TestOneCartForSeveralDates(t *testing.T) {
 		tab.send("type:adult", form).sees("Pay " + francs("309.50"))
 		ben.get(ben.at.String()).send("checkout", who("ben")).goToPayment()
 		second.send("type:adult", form).sees("Pay " + francs("309.50"))
-		ben.send("card", url.Values{"card": {fake.Good}}).sees("Your tickets") // the payment page has stayed open
+		ben.send("card", url.Values{"card": {fakestripe.Good}}).sees("Your tickets") // the payment page has stayed open
 		if got := third.send("type:adult", form).sees("Your tickets").tickets(); len(got) != 5 {
 			t.Errorf("he has %v", got)
 		}
@@ -161,7 +161,7 @@ func TestOneCartForSeveralDates(t *testing.T) {
 		id := emil.cartID()
 		emil.send("checkout", who("emil")).goToPayment()
 		h.loseSeat(t, b)
-		emil.send("card", url.Values{"card": {fake.Good}}).sees("You have not been charged").says("<strong>The Tempest, ")
+		emil.send("card", url.Values{"card": {fakestripe.Good}}).sees("You have not been charged").says("<strong>The Tempest, ")
 		if money := h.bank.Books()[id]; money.Captured+money.Reserved > 0 || h.soldFor(t, a) > 0 ||
 			len(h.holdsAt(t, a)) > 0 {
 			t.Errorf("the other date is not free, or the bank has %+v", money)
@@ -216,7 +216,7 @@ func TestOneCartForSeveralDates(t *testing.T) {
 			}
 			vera.says("not finished yet")
 		}
-		h.becomes(t, 1, stop, vera.cartID(), work.Done, 0, 0)
+		h.becomes(t, 1, stop, vera.cartID(), jobs.Done, 0, 0)
 		vera.get(vera.at.String()).lacks("not finished yet")
 	})
 	t.Run("a choice closes the payment page, and begins a new cart after the payment", func(t *testing.T) {
@@ -224,7 +224,7 @@ func TestOneCartForSeveralDates(t *testing.T) {
 		fay := h.cart(newBuyer(t), a, "adult", "1")
 		fay.send("checkout", who("fay")).goToPayment()
 		first := path.Base(fay.at.Path)
-		if h.cart(fay, b, "adult", "1").sees("Pay " + francs("138.50")); h.bank.Pay(first, fake.Good) {
+		if h.cart(fay, b, "adult", "1").sees("Pay " + francs("138.50")); h.bank.Pay(first, fakestripe.Good) {
 			t.Error("the old amount can still be paid")
 		}
 		paid := fay.pay("fay").cartID()

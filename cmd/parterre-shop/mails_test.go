@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -37,7 +37,7 @@ func (in *inbox) fresh(t *testing.T, name string, least int) (mails []string) {
 		}
 		mails = nil
 		all := in.box.Mails()
-		slices.SortStableFunc(all, func(a, b *mailbox.Mail) int { return a.At.Compare(b.At) })
+		slices.SortStableFunc(all, func(a, b *fakesmtp.Mail) int { return a.At.Compare(b.At) })
 		for _, m := range all {
 			if m.To == name+"@buyer.test" {
 				mails = append(mails, m.Subject+"\n"+strings.ReplaceAll(m.Text, "\u00a0", " "))

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/stage"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/sandbox"
 	"github.com/parterre/parterre/internal/gcpace"
 )
 
@@ -23,7 +23,7 @@ func newRoot(std cli.Streams) *cobra.Command {
 	cli.Group(root)
 	root.AddCommand(withConfig(newServe(std), newCheck(std, os.Getenv), newBackup(std), newRecover(std, os.Getenv),
 		newErase(std), newKeys(std), newRetire(std, os.Getenv, time.Now), newInvite(std, os.Getenv))...)
-	root.AddCommand(newDemo(std), stage.NewReplay(std, serveStage), stage.NewRehearse(std, serveStage),
-		stage.NewRush(std), newImport(std), newList(std), newSetup(std), cli.NewVersion(std))
+	root.AddCommand(newDemo(std), sandbox.NewReplay(std, serveStage), sandbox.NewRehearse(std, serveStage),
+		sandbox.NewRush(std), newImport(std), newList(std), newSetup(std), cli.NewVersion(std))
 	return root
 }

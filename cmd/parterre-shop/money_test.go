@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
 
 // payBy checks out, pays with the given test card, and follows the payment page's redirect.
@@ -21,7 +21,7 @@ func (b *buyer) payBy(name, how string) *buyer {
 func TestAFailedRefundReachesStaffAndBuyer(t *testing.T) {
 	metrics := &exporter{}
 	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.exporter = metrics })
-	anna := newBuyer(t).choose(s, "2").payBy("anna", fake.Closed).sees("Your tickets")
+	anna := newBuyer(t).choose(s, "2").payBy("anna", fakestripe.Closed).sees("Your tickets")
 	anna.send("Return for a refund", url.Values{"ticket": anna.tickets()[:1]}).sees("50.00 to your original")
 	s.bank.Pass(3)
 	const owed = "We still owe you CHF\u00a050.00"
@@ -71,7 +71,7 @@ func TestARefundWaitsForStaffWhoHaveSettledThePurchaseByHand(t *testing.T) {
 
 func TestAChargeBackComesByWebhook(t *testing.T) {
 	s := open(t)
-	newBuyer(t).choose(s, "1").payBy("ben", fake.Disputed).sees("Your tickets")
+	newBuyer(t).choose(s, "1").payBy("ben", fakestripe.Disputed).sees("Your tickets")
 	s.bank.Pass(5)
 	olga := s.signIn(t, moneyPage, s.key(t, "olga", "box_office"))
 	olga.sees("Disputed payments (1)")
@@ -97,8 +97,8 @@ const moneyPage = "/staff/money"
 
 func TestABuyerReadsThatTheMoneyIsOnItsWay(t *testing.T) {
 	s := open(t)
-	carl := newBuyer(t).choose(s, "1").payBy("carl", fake.Slow).sees("Please do not pay again").sees("reservation lasts until")
-	dora := newBuyer(t).choose(s, "1").payBy("dora", fake.Bounced).sees("Please do not pay again")
+	carl := newBuyer(t).choose(s, "1").payBy("carl", fakestripe.Slow).sees("Please do not pay again").sees("reservation lasts until")
+	dora := newBuyer(t).choose(s, "1").payBy("dora", fakestripe.Bounced).sees("Please do not pay again")
 	s.bank.Pass(1)
 	carl.sees("Your tickets")
 	dora.sees("Your bank did not complete the payment").sees("You have not been charged")

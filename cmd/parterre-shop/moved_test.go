@@ -7,13 +7,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
 
-func mailSays(t *testing.T, m *mailbox.Mail, texts ...string) {
+func mailSays(t *testing.T, m *fakesmtp.Mail, texts ...string) {
 	t.Helper()
 	for _, text := range texts {
 		if !strings.Contains(m.Text, text) {
@@ -50,7 +50,7 @@ func TestTheMailOfANewDateHasBothDatesAReasonAndReturns(t *testing.T) {
 	o.fill("Returns until", "15 April 2040, 12:00")
 	o.press("Set the new date")
 
-	var news *mailbox.Mail
+	var news *fakesmtp.Mail
 	poll.For(t, "a mail that names the new date", func() bool {
 		for _, m := range s.box.Mails() {
 			if strings.Contains(m.Text, "New date: Tue 1 May 2040, 19:30") {

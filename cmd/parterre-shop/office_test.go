@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/helpdesk"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/helpdesk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -195,7 +195,7 @@ func TestStaffSell(t *testing.T) {
 		m := s.mail(t, "carl@buyer.test", "Ihre Plätze für Opening night")
 		link := regexp.MustCompile(`http\S+/o/\S+`).FindString(m.Text)
 		carl := newBuyer(t).get(link).sees("/pay/")
-		carl.get(carl.link("/pay/")).send("card", url.Values{"card": {fake.Good}})
+		carl.get(carl.link("/pay/")).send("card", url.Values{"card": {fakestripe.Good}})
 		if got := carl.get(link).sees("Your tickets").tickets(); len(got) != 2 {
 			t.Errorf("%v", got)
 		}

@@ -10,12 +10,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/wallet"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/wallet"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -77,7 +77,7 @@ func (a *linkAudit) run() (namingOthers int) {
 			namingOthers++
 		}
 		values := map[string][]string{"{link}": {sales.Link(id, p.Edition)}, "{ticket}": foreign, "{number}": {"1"}}
-		for _, route := range (&web.Server{}).AllRoutes() {
+		for _, route := range (&storefront.Server{}).AllRoutes() {
 			if !strings.HasPrefix(route.Pattern, "GET /o/{link}") {
 				continue
 			}
@@ -151,7 +151,7 @@ func orderOfTicket(number string) string {
 func openHouseWithWallets(t *testing.T) *house {
 	google, err := wallet.ReadGoogle(newAccount(t), "3388")
 	succeeds(t, err)
-	return openHouse(t, func(c *config) { c.wallets = web.Wallets{Google: google, Apple: &wallet.Apple{}} })
+	return openHouse(t, func(c *config) { c.wallets = storefront.Wallets{Google: google, Apple: &wallet.Apple{}} })
 }
 
 func TestNamingAnOrderIsNotOwningIt(t *testing.T) {
@@ -219,7 +219,7 @@ func TestTheFormThatBeganAPurchaseDoesNotLeadToItsCorrectedLink(t *testing.T) {
 	s := open(t)
 	form := url.Values{"quantity": {"1"}} // send adds the hidden fields
 	anna := newBuyer(t).get(s.shop+"/e/"+shoptest.Event).send("quantity", form).sees("Your cart")
-	anna.send("checkout", who("ana")).send("card", url.Values{"card": {fake.Good}}).sees("Your tickets")
+	anna.send("checkout", who("ana")).send("card", url.Values{"card": {fakestripe.Good}}).sees("Your tickets")
 	anna.send("/address", url.Values{"mail": {"anna@buyer.test"}}).sees("Your tickets")
 
 	_, text := newBuyer(t).readWhole(http.MethodPost, s.shop+"/e/"+shoptest.Event, form)

@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -51,12 +51,12 @@ func openPlayhouse(t *testing.T) *inbox {
 		TicketTypes: []client.TicketType{{Key: "adult"}}, Fees: []client.Fee{{Key: "booking", Per: "order", Amount: 350}},
 	})
 	succeeds(t, err)
-	show := setting.Show{Place: setting.Place{Name: "New Playhouse", Street: "Playhouse Quay 4", Town: "Lindenport"}}
+	show := shows.Show{Place: shows.Place{Name: "New Playhouse", Street: "Playhouse Quay 4", Town: "Lindenport"}}
 	show.Age, show.Lasts = 10, 190*time.Minute
-	succeeds(t, show.Save(in.books, cosi, setting.PlaceColumn, setting.AgeColumn, setting.LastsColumn))
-	layout := &setting.Layout{Terms: "Late guests are let in at the interval."}
-	succeeds(t, setting.Tables{Store: in.books}.SaveLayout(layout, setting.All, setting.Rates{"": 260}))
-	succeeds(t, setting.Tables{Store: in.books}.ChangePictures(cosi, nil, "", moons(t)))
+	succeeds(t, show.Save(in.books, cosi, shows.PlaceColumn, shows.AgeColumn, shows.LastsColumn))
+	layout := &shows.Layout{Terms: "Late guests are let in at the interval."}
+	succeeds(t, shows.Tables{Store: in.books}.SaveLayout(layout, shows.All, shows.Rates{"": 260}))
+	succeeds(t, shows.Tables{Store: in.books}.ChangePictures(cosi, nil, "", moons(t)))
 	return in
 }
 
@@ -68,7 +68,7 @@ func succeeds(t *testing.T, err error) {
 }
 
 // moons returns a picture of four half moons.
-func moons(t *testing.T) *setting.Upload {
+func moons(t *testing.T) *shows.Upload {
 	t.Helper()
 	picture := image.NewPaletted(image.Rect(0, 0, 780, 520), color.Palette{
 		color.RGBA{0xe5, 0x43, 0x2d, 0xff},
@@ -86,7 +86,7 @@ func moons(t *testing.T) *setting.Upload {
 	}
 	var file bytes.Buffer
 	succeeds(t, png.Encode(&file, picture))
-	upload, err := setting.ReadUpload(file.Bytes())
+	upload, err := shows.ReadUpload(file.Bytes())
 	succeeds(t, err)
 	return upload
 }
@@ -97,7 +97,7 @@ func (in *inbox) buysCosi(t *testing.T, lang, name, mail string, seats ...string
 	b := newBuyer(t).get(in.shop + "/language/" + lang).get("/e/" + cosi)
 	b.send(`name="hold"`, url.Values{"hold": {in.holdsCosi(t, b, seats...)}}).sees("checkout")
 	b.send("checkout", url.Values{"name": {name}, "mail": {mail + "@buyer.test"}})
-	return b.send("card", url.Values{"card": {fake.Good}}).sees(`class="ticket"`)
+	return b.send("card", url.Values{"card": {fakestripe.Good}}).sees(`class="ticket"`)
 }
 
 // holdsCosi holds seats as the map on a buyer's page does.
@@ -160,7 +160,7 @@ func TestTheMailWithTheTickets(t *testing.T) {
 
 func TestOneMailSaysWhatIsStillOwed(t *testing.T) {
 	in := open(t).newInbox(t)
-	anna := newBuyer(t).choose(in.street, "2").payBy("anna", fake.Closed).sees("Your tickets")
+	anna := newBuyer(t).choose(in.street, "2").payBy("anna", fakestripe.Closed).sees("Your tickets")
 	in.gets(t, "anna", "Your tickets")
 	in.cancelTicket(t, anna.tickets()[0])
 	in.gets(t, "anna", "Tickets returned", "We are refunding")

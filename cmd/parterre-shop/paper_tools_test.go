@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
 
 // output runs a program in tools/mail, and returns what it prints.
@@ -126,7 +126,7 @@ func TestOtherProgramsReadMailsAndPaper(t *testing.T) {
 			}
 
 			pdf := save(t, "tickets-"+c.lang+".pdf", m.Files[0].Content)
-			w := words.In(c.lang, time.UTC)
+			w := i18n.In(c.lang, time.UTC)
 			isCalled(t, pdf, c.lang, w.T("tickets")+" · Così fan tutte")
 			isCalled(t, save(t, "receipt-"+c.lang+".pdf", m.Files[1].Content), c.lang, w.T("receipt")+" · Così fan tutte")
 			text := strings.Join(strings.Fields(output(t, "", "pdftotext", "-raw", pdf, "-")), " ")

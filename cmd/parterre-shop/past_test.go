@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -43,8 +43,8 @@ func TestPagesReadNoPastEvents(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	week := setting.Show{Times: setting.Times{Lasts: 7 * 24 * time.Hour}}
-	if err := week.Save(books, "festival", setting.LastsColumn); err != nil {
+	week := shows.Show{Times: shows.Times{Lasts: 7 * 24 * time.Hour}}
+	if err := week.Save(books, "festival", shows.LastsColumn); err != nil {
 		t.Fatal(err)
 	}
 	expect := func(what string, want []string, events []*catalog.Event, err error) {

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -54,7 +54,7 @@ func TestALinkForPayingEndsWithItsPerformance(t *testing.T) {
 	carl.get(carl.at.Path).sees(tooLate)
 	hasFailed(cart)
 
-	for _, card := range []string{fake.Good, fake.AtOnce} { // the provider's page is open already
+	for _, card := range []string{fakestripe.Good, fakestripe.AtOnce} { // the provider's page is open already
 		cart, _ = fillCart()
 		carl = openLink(cart).send("checkout", who("carl"))
 		s.moveStart(t, event, -14*time.Hour)
@@ -68,7 +68,7 @@ func TestALinkForPayingEndsWithItsPerformance(t *testing.T) {
 	o.fill("Name", "Carl")
 	o.pressRefused("Send the link", http.StatusUnprocessableEntity, "is over or cancelled")
 
-	succeeds(t, setting.Show{Times: setting.Times{Lasts: lasts}}.Save(h.db, event, setting.LastsColumn))
+	succeeds(t, shows.Show{Times: shows.Times{Lasts: lasts}}.Save(h.db, event, shows.LastsColumn))
 	cart, begins = fillCart()
 	carl = openLink(cart)
 	endsAt(cart, begins.Add(lasts))
@@ -79,7 +79,7 @@ func TestALinkForPayingEndsWithItsPerformance(t *testing.T) {
 	carl = openLink(cart).send("checkout", who("carl"))
 	_, err := s.core.PatchEvent(t.Context(), event, client.Settings{State: "cancelled"})
 	succeeds(t, err)
-	carl.send("card", url.Values{"card": {fake.Good}}).sees("cancelled")
+	carl.send("card", url.Values{"card": {fakestripe.Good}}).sees("cancelled")
 	hasFailed(cart)
 }
 
@@ -89,7 +89,7 @@ func TestACartIsNotSoldAfterItsPerformance(t *testing.T) {
 	paying := newBuyer(t).choose(s, "1").send("checkout", who("ben"))
 	s.endPerformance(t)
 	choosing.send("checkout", who("anna")).sees("too late to pay")
-	paying.send("card", url.Values{"card": {fake.Good}}).sees("too late to pay")
+	paying.send("card", url.Values{"card": {fakestripe.Good}}).sees("too late to pay")
 }
 
 func TestARestoredSaleIsNotRefundedAfterItsPerformance(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -68,12 +68,12 @@ func TestAGiftCardHasTheBuyersAmountAndGreeting(t *testing.T) {
 		h.becomes(t, 2500, `select captured from purchases where purchase = $1`, b.cartID())
 
 		other := h.wraps(t, present("50", "For Ben")).sees("Pay " + chf("50.00")).pay("olaf").says("For Ben").lacks(shown)
-		_, err := personal.Erase(t.Context(), h.db, "gina@buyer.test", func(string, string) bool { return false })
+		_, err := personaldata.Erase(t.Context(), h.db, "gina@buyer.test", func(string, string) bool { return false })
 		succeeds(t, err)
 		b.get(b.at.String()).lacks(shown).says(chf("12.50"))
-		succeeds(t, personal.Expire(t.Context(), h.db, time.Now().AddDate(0, 0, 89)))
+		succeeds(t, personaldata.Expire(t.Context(), h.db, time.Now().AddDate(0, 0, 89)))
 		h.becomes(t, 1, greetings)
-		succeeds(t, personal.Expire(t.Context(), h.db, time.Now().AddDate(0, 0, 91)))
+		succeeds(t, personaldata.Expire(t.Context(), h.db, time.Now().AddDate(0, 0, 91)))
 		other.get(other.at.String()).lacks("For Ben")
 	})
 	t.Run("two cards in a cart keep their amounts and greetings, beside tickets with a code", func(t *testing.T) {

@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -22,11 +22,11 @@ func (s *street) openCats(t *testing.T, books *store.Store, dates int) (first ti
 	t.Helper()
 	now := time.Now().UTC()
 	first = time.Date(now.Year(), now.Month()+2, 20, 12, 0, 0, 0, time.UTC)
-	place := setting.Place{Name: "Zürcher Bühne", Street: "Quai 4", Town: "Zürich"}
-	show := setting.Show{Place: place, Texts: setting.Texts{
-		"de": {setting.Title: "Katzen <live>", setting.Text: "Sie singen.", setting.Cast: "Grizabella: Zoë Groß"},
+	place := shows.Place{Name: "Zürcher Bühne", Street: "Quai 4", Town: "Zürich"}
+	show := shows.Show{Place: place, Texts: shows.Texts{
+		"de": {shows.Title: "Katzen <live>", shows.Text: "Sie singen.", shows.Cast: "Grizabella: Zoë Groß"},
 	}}
-	if err := show.Save(books, "/cats", setting.TextsColumn, setting.PlaceColumn); err != nil {
+	if err := show.Save(books, "/cats", shows.TextsColumn, shows.PlaceColumn); err != nil {
 		t.Fatal(err)
 	}
 	for i := range dates {
@@ -38,7 +38,7 @@ func (s *street) openCats(t *testing.T, books *store.Store, dates int) (first ti
 		if i == 0 {
 			settings.SaleOpensAt = new(first.AddDate(0, 0, -10))
 		}
-		err := setting.Show{DateOf: "/cats"}.Save(books, key, setting.DateOfColumn)
+		err := shows.Show{DateOf: "/cats"}.Save(books, key, shows.DateOfColumn)
 		if err == nil {
 			_, err = s.core.PutEvent(t.Context(), key, settings)
 		}
@@ -53,7 +53,7 @@ func TestBuyersFindAShowAndItsDates(t *testing.T) {
 	const theatre = "https://www.theatre.example"
 	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.embedIn = []string{theatre} })
 	books := s.openBooks(t)
-	if err := (setting.Show{Kind: setting.Extra}).Save(books, "garage", setting.KindColumn); err != nil {
+	if err := (shows.Show{Kind: shows.Extra}).Save(books, "garage", shows.KindColumn); err != nil {
 		t.Fatal(err)
 	}
 	s.putDate(t, "garage", "garage", 24, nil)

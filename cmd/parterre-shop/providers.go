@@ -11,9 +11,9 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/watch"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/telemetry"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 )
 
 // providers are the payment providers that a shop can use. The first is the default.
@@ -82,7 +82,7 @@ func (p *paymentFlags) read(secret func(string) string) (chosen pay.Provider, fo
 }
 
 func providerNetwork() *http.Client {
-	return &http.Client{Timeout: providerTimeout, Transport: watch.Provider.Transport(http.DefaultTransport)}
+	return &http.Client{Timeout: providerTimeout, Transport: telemetry.Provider.Transport(http.DefaultTransport)}
 }
 
 // stripe returns a client for the secrets of the page Payments.

@@ -17,10 +17,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/internal/poll"
 )
 
@@ -114,7 +114,7 @@ func prepareWith(t *testing.T, flags string, variables ...string) (*settings, er
 	s.define(f)
 	succeeds(t, f.Parse(strings.Fields(flags)))
 	mails := listen(t)
-	go func() { _ = new(mailbox.Mailbox).Serve(mails) }()
+	go func() { _ = new(fakesmtp.Mailbox).Serve(mails) }()
 	values := map[string]string{mailVariable: "smtp://" + mails.Addr().String()}
 	for _, v := range variables {
 		name, value, _ := strings.Cut(v, "=")

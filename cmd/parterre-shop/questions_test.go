@@ -14,11 +14,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/question"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/question"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -71,7 +71,7 @@ func (a *asking) adds(fields ...string) {
 // field returns the name of a ticket's field, by the position of its question.
 func (a *asking) field(t *testing.T, ticket string, position int) string {
 	t.Helper()
-	show, err := setting.Tables{Store: a.books}.ShowOf(t.Context(), cosi)
+	show, err := shows.Tables{Store: a.books}.ShowOf(t.Context(), cosi)
 	succeeds(t, err)
 	list, err := question.Read(show.Questions)
 	succeeds(t, err)
@@ -329,7 +329,7 @@ func TestNamesAndQuestions(t *testing.T) {
 	})
 	example("the answers of an erased person are gone, and the tickets let people in", func(t *testing.T) {
 		teacher := newBuyer(t).get(regexp.MustCompile(`http\S+/o/\S+`).FindString(a.mail(t, "teacher@buyer.test", "").Text))
-		_, err := personal.Erase(t.Context(), a.books, "teacher@buyer.test", sale.HasName)
+		_, err := personaldata.Erase(t.Context(), a.books, "teacher@buyer.test", sale.HasName)
 		succeeds(t, err)
 		a.export(t, "!Pupil", "!Pollen", "Ben Graf")
 		teacher.get(teacher.at.String()).shows(25, 0)
@@ -344,7 +344,7 @@ func TestNamesAndQuestions(t *testing.T) {
 			})
 			succeeds(t, err)
 			events := &catalog.Catalog{Core: a.core, Store: a.books}
-			succeeds(t, forgetAnswers(t.Context(), a.books, events, time.Now().Add(-personal.Briefly)))
+			succeeds(t, forgetAnswers(t.Context(), a.books, events, time.Now().Add(-personaldata.Briefly)))
 		}
 		ended(0)
 		anna.get(order).sees("Name on the ticket<br><strong>Anna Muster").answers(a.field(t, tickets[0], name), "Late")

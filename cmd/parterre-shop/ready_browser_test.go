@@ -5,7 +5,7 @@ package main
 import (
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
 
 // TestBrowserStaffsPagesFitAndAreAccessible sees the settings with locked fields. This test sees those of a new shop.

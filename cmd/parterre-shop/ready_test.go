@@ -16,10 +16,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/cmd/released"
 )
 
@@ -27,7 +27,7 @@ import (
 func openClosed(t *testing.T, node string) *bareShop {
 	t.Helper()
 	s := openBare(t, node, func(*config) {})
-	succeeds(t, venue.BeginClosed(t.Context(), s.db))
+	succeeds(t, shopsettings.BeginClosed(t.Context(), s.db))
 	s.admin.sees("Get ready to sell")
 	return s
 }
@@ -118,7 +118,7 @@ func TestSixStepsOpenANewShop(t *testing.T) {
 	anna.get(s.shop + "/imprint").says(seller...)
 	anna.get(s.shop+"/language/de?to=/terms").says("Tickets</h2>", "All &lt;sales&gt; are 100% final.")
 
-	succeeds(t, venue.BeginClosed(t.Context(), s.db)) // as a second setup might
+	succeeds(t, shopsettings.BeginClosed(t.Context(), s.db)) // as a second setup might
 	if s.parts(t).House.IsClosed {
 		t.Error("the shop is closed again")
 	}
@@ -174,7 +174,7 @@ func TestAClosedShopShowsNoEventOnAnyRoute(t *testing.T) {
 		body, err := io.ReadAll(answer.Body)
 		succeeds(t, err)
 		page, isFeed := string(body), path == "/events.json" || path == "/sitemap.xml"
-		showsEvents := route.Scope == web.Announced || route.Scope == web.Rooms
+		showsEvents := route.Scope == storefront.Announced || route.Scope == storefront.Rooms
 		if b.status(answer, nil) >= http.StatusInternalServerError || strings.Contains(page, "Opening night") ||
 			isFeed && strings.Contains(page, "/e/") || showsEvents && !isFeed && !strings.Contains(page, "Tickets soon") {
 			t.Errorf("%s: %s: %.300s", route.Pattern, answer.Status, page)
@@ -198,7 +198,7 @@ func TestAnUpgradedShopStaysOpenAndGetsTasks(t *testing.T) {
 		stored := newStoredShop(t, dir)
 		stored.migrate(t, dir)
 		s := stored.open(t, dir, given)
-		succeeds(t, venue.BeginClosed(t.Context(), s.openBooks(t)))
+		succeeds(t, shopsettings.BeginClosed(t.Context(), s.openBooks(t)))
 		if shop := s.parts(t); shop.House.IsClosed || given.Office != nil && shop.Tickets.InvoiceZone == nil {
 			t.Errorf("closed: %v; the zone of its invoices: %p", shop.House.IsClosed, shop.Tickets.InvoiceZone)
 		}

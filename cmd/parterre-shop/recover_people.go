@@ -4,14 +4,14 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/staffaccounts"
 )
 
 // endSignIns ends the links, passkeys and sessions that a backup may have brought back. The cluster knows nothing of
 // them, so this is needed even if it agrees with the database.
 func (c *recovering) endSignIns(ctx context.Context, db *store.Store) error {
-	count, err := (&people.People{Store: db}).Count(ctx)
+	count, err := (&staffaccounts.People{Store: db}).Count(ctx)
 	if err != nil || count == 0 {
 		return err
 	}
@@ -20,7 +20,7 @@ func (c *recovering) endSignIns(ctx context.Context, db *store.Store) error {
 	case c.isCurrent:
 	case c.isConfirmed:
 		fmt.Fprintln(c.out, "People must sign in by email again, and add their passkeys again.")
-		return people.EndAll(ctx, db)
+		return staffaccounts.EndAll(ctx, db)
 	default:
 		fmt.Fprintln(c.out, "A backup has used links and removed passkeys. --yes ends all links, passkeys and sessions.")
 	}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
 // refusal returns an error if database, cluster or payment account look like the wrong ones. --yes confirms only a

@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -231,7 +231,7 @@ func TestRecoverRefusesAWrongKeyAccountOrDatabase(t *testing.T) {
 	s.refuses("--yes", "the key narrow cannot see", shoptest.Event)
 	s.secret = secret
 
-	other := httptest.NewServer(fake.New())
+	other := httptest.NewServer(fakestripe.New())
 	defer other.Close()
 	s.refuses("--yes --stripe "+other.URL, "lacks the shop's latest payments")
 	s.recovers("--new-payment-account --stripe "+other.URL, nothingToRecover)

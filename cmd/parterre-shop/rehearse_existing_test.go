@@ -6,18 +6,18 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/stage"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/replay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/sandbox"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 // rehearsalIn returns the rehearsal of a few visitors in a shop that exists. Its payment provider is at an address.
-func rehearsalIn(t *testing.T, s *street, provider string) (*stage.Rehearsal, *strings.Builder) {
+func rehearsalIn(t *testing.T, s *street, provider string) (*sandbox.Rehearsal, *strings.Builder) {
 	t.Helper()
-	r := &stage.Rehearsal{Replay: &stage.Replay{Stage: &stage.Stage{}, Speed: 60}, Existing: s.shop}
+	r := &sandbox.Rehearsal{Replay: &sandbox.Replay{Stage: &sandbox.Stage{}, Speed: 60}, Existing: s.shop}
 	r.Crowd = replay.Crowd{PerPlace: 0.03, Minutes: 5}
 	r.Addresses = []string{"", strings.TrimPrefix(provider, "http://")}
 	said := &strings.Builder{}
@@ -60,7 +60,7 @@ func TestARehearsalSellsAnUnsoldEventInAShopThatExists(t *testing.T) {
 
 func TestARehearsalPaysWithNoOtherProvider(t *testing.T) {
 	s := open(t)
-	own := fake.New()
+	own := fakestripe.New()
 	server := httptest.NewServer(own)
 	defer server.Close()
 	r, said := rehearsalIn(t, s, server.URL)
@@ -74,7 +74,7 @@ func TestARehearsalPaysWithNoOtherProvider(t *testing.T) {
 	}
 	books := s.bank.Books()
 	for purchase, money := range books {
-		if money != (fake.Money{}) {
+		if money != (fakestripe.Money{}) {
 			t.Errorf("%s: the shop's provider has %+v", purchase, money)
 		}
 	}

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/stage"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/replay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/sandbox"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -55,9 +55,9 @@ func newRealEvent(t *testing.T, core *client.Client) {
 }
 
 // newRehearsal returns the rehearsal that parterre-shop rehearse makes of an event, without its nodes.
-func newRehearsal(t *testing.T) *stage.Rehearsal {
+func newRehearsal(t *testing.T) *sandbox.Rehearsal {
 	t.Helper()
-	r := &stage.Rehearsal{Replay: &stage.Replay{Stage: &stage.Stage{}, Speed: 60}, Phones: 3}
+	r := &sandbox.Rehearsal{Replay: &sandbox.Replay{Stage: &sandbox.Stage{}, Speed: 60}, Phones: 3}
 	r.Crowd = replay.Crowd{PerPlace: 0.25, Minutes: 5}
 	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.addressHeader = replay.AddressHeader })
 	r.URL, r.Keys = s.url, s.keys

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/question"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/question"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -45,7 +45,7 @@ func recordOffice(t *testing.T, h *house) *givenByOffice {
 
 	olga.open("/staff/events/dinner/questions")
 	(&asking{olga: olga}).adds("Question in English", "Allergies")
-	show, err := setting.Tables{Store: h.db}.ShowOf(t.Context(), "dinner")
+	show, err := shows.Tables{Store: h.db}.ShowOf(t.Context(), "dinner")
 	succeeds(t, err)
 	questions, err := question.Read(show.Questions)
 	succeeds(t, err)
@@ -78,7 +78,7 @@ func (given *givenByOffice) stillHolds(t *testing.T, s *street) {
 	}
 	o := &office{s, h.olga, h.db}
 	o.saysWhatItSaid(t)
-	if first := o.reference(1); !bank.HasShopDigits(first) { // the release had the bare number, and has read this file
+	if first := o.reference(1); !bankfile.HasShopDigits(first) { // the release had the bare number, and has read this file
 		day := time.UnixMilli(numberOf(t, h.db, `select min(at) from transfers`)).UTC().Format(time.DateOnly)
 		file := statement("100.00", "Klasse 4b RF74 1", "7.00", "Thank you")
 		o.uploads(strings.ReplaceAll(file, time.Now().UTC().Format(time.DateOnly), day))

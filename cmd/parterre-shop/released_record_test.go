@@ -10,18 +10,18 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/cmd/released"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 // TestRecordReleaseTextKeys lists the texts that --texts can replace, each with the values that are put into it.
 func TestRecordReleaseTextKeys(t *testing.T) {
-	file := "internal/words/testdata/keys-" + released.Recording(t) + ".txt"
-	texts, err := words.Load("")
+	file := "internal/base/i18n/testdata/keys-" + released.Recording(t) + ".txt"
+	texts, err := i18n.Load("")
 	succeeds(t, err)
 	value := regexp.MustCompile(`%.?`)
 	var lines []string
@@ -99,7 +99,7 @@ func recordEvening(t *testing.T, s *street) *givenOut {
 
 	fields := url.Values{"name": {"Zoë Müller"}, "mail": {"zoe@buyer.test"}, "letters": {"1"}}
 	buyers["zoe"] = newBuyer(t).choose(s, "1").send("checkout", fields).
-		send("card", url.Values{"card": {fake.Good}}).sees("Your tickets")
+		send("card", url.Values{"card": {fakestripe.Good}}).sees("Your tickets")
 	consent := lettersPage.FindString(s.mail(t, "zoe@buyer.test", "Your tickets").Text)
 	given.Letters = newBuyer(t).get(consent).send("Yes, email me", url.Values{}).sees("You are subscribed").at.Path
 	olga.write("newsletter subscribers", "Spring").press("Send it to 1 reader")

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/retire"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/ballot"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/retire"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/fakebeacon"
 )
@@ -102,8 +102,8 @@ func (given *givenByVenue) recordClosedMonth(t *testing.T, o *office) {
 	o.uploads(day + ";Spende;25.00;\n" + day + ";Miete;;900.00\n")
 	o.reads("Nothing of this file is booked yet")
 
-	o.bank.Add(fake.Transaction{Type: "stripe_fee", Category: "fee", Currency: "chf", Amount: -320})
-	o.bank.Add(fake.Transaction{Type: "payout", Category: "payout", Currency: "chf", Amount: -5000})
+	o.bank.Add(fakestripe.Transaction{Type: "stripe_fee", Category: "fee", Currency: "chf", Amount: -320})
+	o.bank.Add(fakestripe.Transaction{Type: "payout", Category: "payout", Currency: "chf", Amount: -5000})
 	o.open("/staff/reports/books")
 	o.fill("Your numbers", "tickets 2.6 = 3200")
 	o.press("Save the numbers")

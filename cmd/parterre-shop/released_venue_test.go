@@ -16,9 +16,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/cmd/released"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/fakebeacon"
@@ -99,12 +99,12 @@ func (given *givenByVenue) checkSecrets(t *testing.T, db *store.Store) {
 			t.Errorf("the sealed value in %s is lost or changed", place)
 		}
 	}
-	saved, err := venue.Read(t.Context(), db, db.Keys, nil)
+	saved, err := shopsettings.Read(t.Context(), db, db.Keys, nil)
 	succeeds(t, err)
-	if key, webhookSecret := venue.StripeKeys(saved); key != liveKey || webhookSecret == "" {
+	if key, webhookSecret := shopsettings.StripeKeys(saved); key != liveKey || webhookSecret == "" {
 		t.Errorf("Stripe's key is %q, and its webhook's secret %q", key, webhookSecret)
 	}
-	server, err := url.Parse(venue.MailServer(saved))
+	server, err := url.Parse(shopsettings.MailServer(saved))
 	succeeds(t, err)
 	if password, _ := server.User.Password(); password != mailPassword {
 		t.Errorf("the mail server is %s", server)

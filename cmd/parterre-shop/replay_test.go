@@ -8,7 +8,7 @@ import (
 	"github.com/parterre/parterre/actors/chart/venue"
 	"github.com/parterre/parterre/bench/trace"
 	crowd "github.com/parterre/parterre/bench/venue"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/replay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/replay"
 )
 
 // A small on-sale goes through the shop, and at the end money and tickets agree.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
 
 // Readers see numbers, and only for their events. Comparing the money needs the role seller.

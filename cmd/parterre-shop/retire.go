@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/retire"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/retire"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
 
 const retireFlag = "retire-after-days"

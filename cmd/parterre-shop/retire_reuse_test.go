@@ -6,7 +6,7 @@ import (
 	"net/url"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 )
 
 func TestAReusedKeyMovesNoMoney(t *testing.T) {
@@ -17,7 +17,7 @@ func TestAReusedKeyMovesNoMoney(t *testing.T) {
 	tickets := anna.tickets()
 	h.cart(newBuyer(t), "gig", "adult", "3").pay("ben")
 	h.cart(newBuyer(t), "gig", "adult", "1").send("checkout", who("fay")).
-		send("card", url.Values{"card": {fake.Disputed}}).sees("Your tickets")
+		send("card", url.Values{"card": {fakestripe.Disputed}}).sees("Your tickets")
 	h.rests(t)
 	h.pass(t, 70*oneDay)
 	hasAll(t, "the output", h.retireAll(t), "retired gig")

@@ -18,11 +18,11 @@ import (
 	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/retire"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/retire"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/internal/testbuild"
@@ -183,7 +183,7 @@ func TestOrdersOutliveTheirEvents(t *testing.T) {
 		"carl": h.twoDates(t, a, b).pay("carl"),
 		"emil": h.cart(newBuyer(t), "by-hand", "adult", "1").pay("emil"),
 		"fay": h.cart(newBuyer(t), a, "adult", "1").send("checkout", who("fay")).
-			send("card", url.Values{"card": {fake.Disputed}}).sees("Your tickets"),
+			send("card", url.Values{"card": {fakestripe.Disputed}}).sees("Your tickets"),
 		"dora": newBuyer(t).get(h.shop).sees("/season/").get("/season/league/season").
 			send("type:season", url.Values{"type:season": {"1"}}).pay("dora"),
 	}
@@ -302,7 +302,7 @@ func TestAnEventWithOpenMoneyStays(t *testing.T) {
 	}
 	h.cart(h.cart(newBuyer(t), "cart", "adult", "1"), "second-line", "adult", "1")
 	h.cart(newBuyer(t), "disputed", "adult", "1").send("checkout", who("fay")).
-		send("card", url.Values{"card": {fake.Disputed}}).sees("Your tickets")
+		send("card", url.Values{"card": {fakestripe.Disputed}}).sees("Your tickets")
 	h.bank.Pass(60)
 	h.becomes(t, 1, `select count(*) from money_cases`)
 	o := &office{h.street, h.olga, h.db}
@@ -319,9 +319,9 @@ func TestAnEventWithOpenMoneyStays(t *testing.T) {
 		_, err = h.core.PatchEvent(ctx, key, change)
 		succeeds(t, err)
 	}
-	show := setting.Show{Kind: setting.GiftCard, Times: setting.Times{Lasts: 25 * oneDay}}
-	succeeds(t, show.Save(h.db, "cards", setting.KindColumn))
-	succeeds(t, show.Save(h.db, "festival", setting.LastsColumn))
+	show := shows.Show{Kind: shows.GiftCard, Times: shows.Times{Lasts: 25 * oneDay}}
+	succeeds(t, show.Save(h.db, "cards", shows.KindColumn))
+	succeeds(t, show.Save(h.db, "festival", shows.LastsColumn))
 	h.pass(t, 70*oneDay)
 	_, err = h.core.CancelOrder(ctx, "changed", orders["changed"])
 	succeeds(t, err)
@@ -384,7 +384,7 @@ func TestAnEventWithOpenMoneyStays(t *testing.T) {
 	r.Days = 30
 	stale, err := r.Plan(ctx)
 	succeeds(t, err)
-	succeeds(t, show.Save(h.db, "changed", setting.LastsColumn))
+	succeeds(t, show.Save(h.db, "changed", shows.LastsColumn))
 	outcomes := map[string]string{}
 	succeeds(t, r.CarryOut(ctx, stale, func(v retire.Verdict) { outcomes[v.Key()] = v.Stays }))
 	if outcomes["changed"] != "its date was changed" || h.hasEvent(t, "raced") {

@@ -15,22 +15,22 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/form"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/helpdesk"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/helpdesk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 // stillCopy ends a shop, and serves its database with a copy that does nothing in the background, so only requests
 // change it. The test fails if the copy asks the cluster for a change, or the payment provider for anything.
-func (s *street) stillCopy(t *testing.T) (address string, db *store.Store, server *web.Server) {
+func (s *street) stillCopy(t *testing.T) (address string, db *store.Store, server *storefront.Server) {
 	t.Helper()
 	db = s.openBooks(t)
 	s.stop()
@@ -139,7 +139,7 @@ type walk struct {
 	*testing.T
 	shop    string
 	db      *store.Store
-	server  *web.Server
+	server  *storefront.Server
 	valid   map[string][]string // by a wildcard with the path before it, or by the wildcard alone
 	walkers []*walker
 }
@@ -267,7 +267,7 @@ var endedLinks = map[string]int{
 	"GET /members/{link}": http.StatusSeeOther,
 }
 
-func (w *walk) tryBuyers(route web.Route) {
+func (w *walk) tryBuyers(route storefront.Route) {
 	method, pattern := split(route.Pattern)
 	paths, whole := fillWildcards(pattern, w.valid), wholeForm("sure=yes&mail=eve%40buyer.test")
 	for _, u := range w.walkers {
@@ -278,7 +278,7 @@ func (w *walk) tryBuyers(route web.Route) {
 	}
 	nobody := w.walkers[0]
 	switch route.Who {
-	case web.ByLink:
+	case storefront.ByLink:
 		valid := w.valid[pattern[:strings.Index(pattern, "{link}")]+"{link}"]
 		forged, _, _ := strings.Cut(strings.Join(valid, "."), ".")
 		path := fillWildcards(strings.Replace(pattern, "{link}", forged+".forged", 1), w.valid)[0]
@@ -290,13 +290,13 @@ func (w *walk) tryBuyers(route web.Route) {
 		if route.Body.Bytes > 1<<20 { // a stranger's long body is not read
 			w.send(nobody, method, path, announcedForm(route.Body.Bytes), want)
 		}
-	case web.Provider:
+	case storefront.Provider:
 		w.send(nobody, method, paths[0], whole, http.StatusBadRequest)
-	case web.ByNodes:
-		if method == "GET" && route.Scope == web.Announced {
+	case storefront.ByNodes:
+		if method == "GET" && route.Scope == storefront.Announced {
 			w.send(nobody, method, paths[0], "\r\n", http.StatusUnauthorized)
 		}
-	case web.Anybody:
+	case storefront.Anybody:
 		if method == "GET" {
 			answer, err := nobody.http.Get(w.shop + paths[0]) // and the page to which it leads
 			succeeds(w.T, err)
@@ -312,9 +312,9 @@ func (w *walk) tryBuyers(route web.Route) {
 	}
 	if hidden := strings.NewReplacer("{event}", secretEvent, "{show}", secretEvent).Replace(pattern); hidden != pattern {
 		switch path := fillWildcards(hidden, w.valid)[0]; {
-		case route.Scope == web.NoEvents: // it leads on without a look at the event
+		case route.Scope == storefront.NoEvents: // it leads on without a look at the event
 			w.send(nobody, method, path, whole, http.StatusSeeOther)
-		case route.Scope != web.Rooms:
+		case route.Scope != storefront.Rooms:
 			w.send(nobody, method, strings.Replace(path, secretEvent, "no%20key", 1), whole, http.StatusNotFound)
 			fallthrough
 		case method == "GET": // the draft has no room

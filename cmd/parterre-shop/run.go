@@ -17,39 +17,39 @@ import (
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/analytics"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/ballot"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/banking"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/catalog"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/gate"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/hall"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/helpdesk"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/letters"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/membership"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pauses"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/payouts"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/reports"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/session"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/signin"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff/desk"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/ticket"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/watch"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/ballot"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/helpdesk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/membership"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/newsletter"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/notices"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/oidc"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/pauses"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/telemetry"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/bankimport"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/payouts"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/pdf"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/planner"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/securitylog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/session"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/staffaccounts"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/scope"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/analytics"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/checkin"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/guard"
 	"github.com/parterre/parterre/internal/httpserver"
@@ -74,21 +74,21 @@ type config struct {
 	mailServer, from  string
 	mailWorkers       int    // 0 = the usual number
 	texts             string // directory of the organiser's own; "" = none
-	look              web.Look
+	look              storefront.Look
 	fonts             *pdf.Fonts
-	wallets           web.Wallets
+	wallets           storefront.Wallets
 	zone              *time.Location
 	returns           time.Duration
 	retireDays        int // after an event's end; 0 = never
 	addressHeader     string
-	staff             signin.Provider // without an issuer, staff sign in by key
-	members           signin.Provider // without an issuer there are none
-	helpDesk          *helpdesk.Desk  // nil = none
-	frames            []string        // origins of help desks
-	embedIn           []string        // origins of the organiser's own sites
-	perAddress        int             // purchases that one address may begin in 10 minutes; 0 = any number
-	notify            notify.Notify   // its settings
-	pauses            pauses.Pauses   // zero = the usual ones
+	staff             oidc.Provider  // without an issuer, staff sign in by key
+	members           oidc.Provider  // without an issuer there are none
+	helpDesk          *helpdesk.Desk // nil = none
+	frames            []string       // origins of help desks
+	embedIn           []string       // origins of the organiser's own sites
+	perAddress        int            // purchases that one address may begin in 10 minutes; 0 = any number
+	notify            notices.Notify // its settings
+	pauses            pauses.Pauses  // zero = the usual ones
 	beacon            ballot.Source
 	analytics         analytics.Analytics
 	log               *slog.Logger
@@ -96,9 +96,9 @@ type config struct {
 	exporter          *exporter // nil = no metrics are exported
 	// metrics is where the parts register theirs, as parterre_shop_…. It is made anew for each run.
 	metrics prometheus.Registerer
-	watch   *watch.Watch // of this run
+	watch   *telemetry.Watch // of this run
 	// given names the source of the flags and variables that are set, which win over the staff's pages.
-	given venue.Sources
+	given shopsettings.Sources
 	// secretsFile is the only source of secrets for one of several shops; "" = pages may have them.
 	secretsFile string
 	mailRoots   *x509.CertPool // for the mail server's certificate; nil = those of this machine
@@ -148,7 +148,7 @@ func (c *config) run(ctx context.Context) error {
 		return err
 	}
 	first := all.now() // for the work that needs none of the choices
-	if err := venue.KeepFirstZone(ctx, db, first.Tickets.Zone); err != nil {
+	if err := shopsettings.KeepFirstZone(ctx, db, first.Tickets.Zone); err != nil {
 		return err
 	}
 	if first.Sale.Pay == nil && !first.Sale.IsOffline || !first.Post.Server.IsSet() {
@@ -228,42 +228,42 @@ func convertLengths(ctx context.Context, events *catalog.Catalog, log *slog.Logg
 	const pause = 10 * time.Second
 	for err := events.ConvertLengths(ctx); err != nil && ctx.Err() == nil; err = events.ConvertLengths(ctx) {
 		log.Warn("the lengths of events were not converted; trying again", "error", err)
-		_ = work.Sleep(ctx, pause)
+		_ = jobs.Sleep(ctx, pause)
 	}
 }
 
 // assemble puts the parts of an edition together.
-func (all *editions) assemble(db *store.Store, ch *choices, mails *post.Post) (*web.Server, *desk.Server) {
+func (all *editions) assemble(db *store.Store, ch *choices, mails *mailer.Post) (*storefront.Server, *desk.Server) {
 	c, tickets := all.config, mails.Tickets
-	news := &notify.Notify{
+	news := &notices.Notify{
 		Post: mails, Log: c.log, Push: c.notify.Push, Delay: c.notify.Delay, RefundAfter: c.notify.RefundAfter,
 	}
 	ballots := &ballot.Ballots{Post: mails, Log: c.log, Source: c.beacon, Delay: c.notify.Delay}
 	news.Serve(ballots)
 	tickets.Sale.BeforeSale, tickets.LineTakes = news.Watch, news.LineTakes
-	settings := &venue.House{
+	settings := &shopsettings.House{
 		Post: mails, Given: c.sources(all.ofFiles), Usual: c.usualValues(all.ofFiles), IsClosed: ch.isClosed,
 		Stripe: c.payments.stripe, Dial: c.dialMail, Resolver: c.dns, Backups: c.backupSource(),
 		Apply: func(ctx context.Context) { _ = all.refresh(ctx) }, // follow tries again, and logs
 	}
 	sessions := &session.Sessions{Store: db, Cluster: c.core, Events: c.events, Provider: signIn(&c.staff)}
-	planner := &hall.Planner{
+	planner := &planner.Planner{
 		Store: db, Catalog: tickets.Catalog, Notify: news, Cluster: c.core, Zone: ch.zone, Log: c.log,
 	}
 	office := &desk.Server{
 		Shop: ch.name, Cluster: c.core, Nodes: all.nodes, House: settings, LastSaves: &all.lastSaves, Bodies: all.staffBodies,
 		Sale: tickets.Sale, Catalog: tickets.Catalog, Tickets: tickets, Log: c.log, RefundAfter: c.notify.Delay,
-		Letters: &letters.Letters{Post: mails, Log: c.log}, Members: &membership.List{Post: mails, Log: c.log},
-		Gates: &gate.Gates{Store: db, Sale: tickets.Sale, Log: c.log}, Bank: banking.Import{Sale: tickets.Sale},
-		Books: reports.Books{Store: db, Zone: ch.zone}, Codes: codes.List{Store: db}, Settings: setting.Tables{Store: db},
+		Letters: &newsletter.Letters{Post: mails, Log: c.log}, Members: &membership.List{Post: mails, Log: c.log},
+		Gates: &checkin.Gates{Store: db, Sale: tickets.Sale, Log: c.log}, Bank: bankimport.Import{Sale: tickets.Sale},
+		Books: reports.Books{Store: db, Zone: ch.zone}, Codes: codes.List{Store: db}, Settings: shows.Tables{Store: db},
 		Sessions: sessions, Planner: planner, HelpDesk: c.helpDesk, Frames: c.frames, Notify: news,
 		Payouts: c.payouts(tickets.Sale), Ballots: ballots, AddressHeader: c.addressHeader,
-		People: &people.People{
+		People: &staffaccounts.People{
 			Store: db, Sessions: sessions, Post: mails, Log: c.log, HasMail: mails.Server.IsSet,
-			Audit: &audit.Log{Post: mails, Translate: desk.Translate}, Requests: &all.signIns,
+			Audit: &securitylog.Log{Post: mails, Translate: desk.Translate}, Requests: &all.signIns,
 		},
 	}
-	return &web.Server{
+	return &storefront.Server{
 		Sale: tickets.Sale, Catalog: tickets.Catalog.Public(), Tickets: tickets, Post: mails, Notify: news,
 		Keys: db.Keys, Also: all.also, House: settings, Sessions: sessions, Guesses: &all.guesses, Log: c.log,
 		Name: ch.name, Nodes: office.Nodes, Look: ch.look, Ballots: ballots,
@@ -275,8 +275,8 @@ func (all *editions) assemble(db *store.Store, ch *choices, mails *post.Post) (*
 // address returns a path as buyers reach it.
 func (c *config) address(path string) string { return strings.TrimRight(c.url, "/") + path }
 
-func (c *config) dialMail(address string) (*post.Server, error) {
-	server, err := post.Dial(address)
+func (c *config) dialMail(address string) (*mailer.Server, error) {
+	server, err := mailer.Dial(address)
 	if err == nil {
 		server.TLS.RootCAs = c.mailRoots
 	}
@@ -288,7 +288,7 @@ func (c *config) catalog(db *store.Store, zone *time.Location) *catalog.Catalog 
 }
 
 // tickets works like ticketsOf, without the settings of the staff's pages.
-func (c *config) tickets(db *store.Store, texts words.Texts) *ticket.Maker {
+func (c *config) tickets(db *store.Store, texts i18n.Texts) *ticket.Maker {
 	return c.ticketsOf(c.catalog(db, c.zone), c.usualChoices(texts))
 }
 
@@ -318,7 +318,7 @@ func (c *config) payouts(shop *sale.Sale) *payouts.Importer {
 }
 
 // signIn returns a provider, or nil if it is not configured.
-func signIn(with *signin.Provider) *signin.Provider {
+func signIn(with *oidc.Provider) *oidc.Provider {
 	if with.Issuer == "" {
 		return nil
 	}

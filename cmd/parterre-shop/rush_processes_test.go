@@ -13,8 +13,8 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb/pgtest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/benchmark"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/rush"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/internal/testbuild"
 )
 
@@ -38,7 +38,7 @@ func TestARushIsMeasured(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var r benchmark.Report
+	var r rush.Report
 	if err := json.Unmarshal(text, &r); err != nil {
 		t.Fatal(err)
 	}
@@ -69,7 +69,7 @@ func TestAnUpgradeCanBeMeasuredAgainstTheOldShop(t *testing.T) {
 func TestARushRefusesTheDatabaseOfARelay(t *testing.T) {
 	t.Parallel()
 	database := pgtest.Database(t)
-	if _, err := benchmark.InspectPostgres(t.Context(), database); err != nil {
+	if _, err := rush.InspectPostgres(t.Context(), database); err != nil {
 		t.Fatal("an empty database: ", err)
 	}
 	db, err := salesdb.OpenPostgres(database)
@@ -79,7 +79,7 @@ func TestARushRefusesTheDatabaseOfARelay(t *testing.T) {
 	if err := errors.Join(salesdb.Migrate(t.Context(), db), db.Close()); err != nil {
 		t.Fatal(err)
 	}
-	_, err = benchmark.InspectPostgres(t.Context(), database)
+	_, err = rush.InspectPostgres(t.Context(), database)
 	if err == nil || !strings.Contains(err.Error(), "has tables") {
 		t.Errorf("it was not refused: %v", err)
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/browsertest"
 )
@@ -32,7 +32,7 @@ func TestBrowserAFormWithoutAMapTakesThePassOfTheWaitingRoom(t *testing.T) {
 }
 
 func TestBrowserAGiftCardsPageTakesAnAmountAndAGreeting(t *testing.T) {
-	look, err := web.ReadLook("", "internal/example/art/cosi.png", "")
+	look, err := storefront.ReadLook("", "internal/demo/demodata/art/cosi.png", "")
 	succeeds(t, err)
 	h := openHouse(t, func(c *config) { c.look = look })
 	h.sellGiftCards(t)

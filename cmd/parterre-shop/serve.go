@@ -12,14 +12,14 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/analytics"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/helpdesk"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pdf"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/retire"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/wallet"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/watch"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/helpdesk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/telemetry"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/pdf"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/wallet"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/analytics"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/retire"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/tracing"
 )
@@ -131,7 +131,7 @@ func (s *settings) define(f *pflag.FlagSet) {
 	databaseFlags(f, &s.database, &s.keys)
 	backupDatabaseFlag(f, &s.backupDatabase)
 	f.StringVar(&s.from, "mail-from", noSender, "sender of mails")
-	f.IntVar(&s.mailWorkers, "mail-workers", work.UsualWorkers,
+	f.IntVar(&s.mailWorkers, "mail-workers", jobs.UsualWorkers,
 		"mails about orders that are sent at once, each on a connection of its own")
 	f.StringVar(&s.texts, "texts", "",
 		"directory with texts of your own by language, as de/terms.txt and de/pay.txt (default: none)")
@@ -186,8 +186,8 @@ func (s *settings) prepare(secret func(string) string) (err error) {
 	s.provider, s.former, err = s.payments.read(secret)
 	note("", err)
 	s.mailServer = secret(mailVariable)
-	if s.mailWorkers < 1 || s.mailWorkers > work.MostWorkers {
-		note("--mail-workers: ", fmt.Errorf("%d is not a number from 1 to %d", s.mailWorkers, work.MostWorkers))
+	if s.mailWorkers < 1 || s.mailWorkers > jobs.MostWorkers {
+		note("--mail-workers: ", fmt.Errorf("%d is not a number from 1 to %d", s.mailWorkers, jobs.MostWorkers))
 	}
 	if s.zone, err = time.LoadLocation(s.zoneName); err != nil {
 		note("--time-zone: ", fmt.Errorf("%w: write a name such as Europe/Zurich", err))
@@ -195,9 +195,9 @@ func (s *settings) prepare(secret func(string) string) (err error) {
 	if s.retireDays != 0 {
 		note("--"+retireFlag+": ", retire.CheckDays(s.retireDays))
 	}
-	s.look, err = web.ReadLook(s.colour, s.logo, s.typeface)
+	s.look, err = storefront.ReadLook(s.colour, s.logo, s.typeface)
 	note("", err)
-	s.embedIn, err = web.ReadOrigins(s.embedIn)
+	s.embedIn, err = storefront.ReadOrigins(s.embedIn)
 	note("", err)
 	if s.fonts, err = pdf.FontsIn(s.fontFolder); err == nil {
 		s.fonts = s.fonts.AndSystem()
@@ -232,7 +232,7 @@ func (s *settings) connect(key string) error {
 	if err != nil {
 		return fmt.Errorf("--endpoints: %w", err)
 	}
-	s.core = core.As(key).Through(watch.Cluster.Transport)
+	s.core = core.As(key).Through(telemetry.Cluster.Transport)
 	return nil
 }
 
@@ -247,7 +247,7 @@ func (w *walletFlags) define(f *pflag.FlagSet) {
 	f.StringVar(&w.issuer, "google-wallet-issuer", "", "the issuer ID that Google has given you")
 }
 
-func (w *walletFlags) read() (wallets web.Wallets, err error) {
+func (w *walletFlags) read() (wallets storefront.Wallets, err error) {
 	if w.apple != "" {
 		if wallets.Apple, err = wallet.ReadApple(w.apple); err != nil {
 			return wallets, err

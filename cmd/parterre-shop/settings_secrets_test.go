@@ -13,13 +13,13 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 )
 
 func TestNoSecretOfThePagesIsInAPageLogOrDump(t *testing.T) {
@@ -84,7 +84,7 @@ func TestNoSecretOfThePagesIsInAPageLogOrDump(t *testing.T) {
 func TestTheSavedPasswordGoesToNoOtherMailServer(t *testing.T) {
 	s := openBareWithEvent(t)
 	s.setMail()
-	other, at := &mailbox.Mailbox{Password: mailPassword}, listen(t)
+	other, at := &fakesmtp.Mailbox{Password: mailPassword}, listen(t)
 	go func() { _ = other.Serve(at) }()
 	for _, change := range [][2]string{{"Mail server", at.Addr().String()}, {"User name", "other"}} {
 		s.fillMail(change[0], change[1], "Password", "")
@@ -103,7 +103,7 @@ func TestTheSavedPasswordGoesToNoOtherMailServer(t *testing.T) {
 func TestEarlierPaymentsCanAlwaysBeRefunded(t *testing.T) {
 	s := openBareWithEvent(t)
 	s.allowReturns("1")
-	succeeds(t, venue.BeginClosed(t.Context(), s.db))
+	succeeds(t, shopsettings.BeginClosed(t.Context(), s.db))
 	s.setPayments("online", "sk_test_1")
 	// Release 0.4.0 let a shop that was never closed save a test key.
 	succeeds(t, s.db.ExecTx(`update settings set value = '', version = version + 1 where name = 'state'`))
@@ -141,7 +141,7 @@ func TestEarlierPaymentsCanAlwaysBeRefunded(t *testing.T) {
 	ben := newBuyer(t).choose(s.street, "1")
 	s.setPayments("offline", "")
 	ben.send("checkout", who("ben")).says("Your cart", "We take no payments online")
-	anna.send("card", url.Values{"card": {fake.Good}}).sees("Your tickets")
+	anna.send("card", url.Values{"card": {fakestripe.Good}}).sees("Your tickets")
 	books, id := &house{db: s.db}, anna.cartID()
 	books.becomes(t, 5000, `select captured from purchases where purchase = $1 and due is null`, id)
 	staysWithItsAccount()

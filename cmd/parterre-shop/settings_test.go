@@ -24,12 +24,12 @@ import (
 	"golang.org/x/net/html"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/venue"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
 
 const (
@@ -42,7 +42,7 @@ type bareShop struct {
 	*street
 	admin     *plainBrowser
 	db        *store.Store
-	otherBank *fake.Provider // has the keys with "other", and those for tests
+	otherBank *fakestripe.Provider // has the keys with "other", and those for tests
 	stripeURL string
 	mailHost  string
 	resolver  string
@@ -51,11 +51,11 @@ type bareShop struct {
 
 func openBare(t *testing.T, node string, change func(*config)) *bareShop {
 	t.Helper()
-	s := &bareShop{otherBank: fake.New(), logFile: filepath.Join(t.TempDir(), "shop.log")}
+	s := &bareShop{otherBank: fakestripe.New(), logFile: filepath.Join(t.TempDir(), "shop.log")}
 	log, err := os.Create(s.logFile)
 	succeeds(t, err)
 	t.Cleanup(func() { _ = log.Close() })
-	bank, box, mails := fake.New(), &mailbox.Mailbox{Password: mailPassword}, listen(t)
+	bank, box, mails := fakestripe.New(), &fakesmtp.Mailbox{Password: mailPassword}, listen(t)
 	accounts := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch key := r.Header.Get("Authorization"); {
 		case strings.Contains(key, "revoked"):
@@ -123,7 +123,7 @@ func (s *bareShop) readFlags(t *testing.T, variables map[string]string, flags ..
 // version returns a text that changes with each saved setting.
 func (s *bareShop) version(t *testing.T) string {
 	t.Helper()
-	version, err := venue.Version(t.Context(), s.db)
+	version, err := shopsettings.Version(t.Context(), s.db)
 	succeeds(t, err)
 	return version
 }
@@ -210,7 +210,7 @@ func TestFlagsVariablesAndFilesWinFieldByField(t *testing.T) {
 		map[string]string{stripe.KeyVariable: liveKey, stripe.WebhookVariable: "whsec_1", mailVariable: mailURL.String()},
 		"--returns", "48h", "--name", "Tickets", "--texts", texts, "--colour", "#1e3a8a")
 	ada := &plainBrowser{buyer: s.admin.buyer, shop: twin}
-	before, err := venue.Read(t.Context(), s.db, s.db.Keys, nil)
+	before, err := shopsettings.Read(t.Context(), s.db, s.db.Keys, nil)
 	succeeds(t, err)
 	for _, c := range []struct{ page, field, source, forged string }{
 		{"returns", "Hours before the performance", "--returns", "returns=never"},
@@ -232,11 +232,11 @@ func TestFlagsVariablesAndFilesWinFieldByField(t *testing.T) {
 		maps.Copy(fields, forged)
 		ada.status(ada.http.PostForm(ada.at.String(), fields))
 	}
-	after, err := venue.Read(t.Context(), s.db, s.db.Keys, nil)
+	after, err := shopsettings.Read(t.Context(), s.db, s.db.Keys, nil)
 	succeeds(t, err)
-	before.Values[venue.Contact] = "Free"
-	if key, _ := venue.StripeKeys(after); !maps.Equal(before.Values, after.Values) || key != liveKey ||
-		venue.MailServer(before) != venue.MailServer(after) {
+	before.Values[shopsettings.Contact] = "Free"
+	if key, _ := shopsettings.StripeKeys(after); !maps.Equal(before.Values, after.Values) || key != liveKey ||
+		shopsettings.MailServer(before) != shopsettings.MailServer(after) {
 		t.Errorf("the settings were\n%v, and are\n%v", before.Values, after.Values)
 	}
 	anna.get(twin+anna.at.Path).says("Return for a refund", "– Tickets</title>", "#1e3a8a")
@@ -258,7 +258,7 @@ func TestOneOfSeveralShopsKeepsItsSecretsInItsFile(t *testing.T) {
 	t.Cleanup(c.core.Close)
 	shop, err := c.build(s.db)
 	succeeds(t, err)
-	if shop.Sale.Pay != nil || shop.Post.Server.IsSet() || shop.Name != "City" || shop.House.Given.Of(venue.Name) != file ||
+	if shop.Sale.Pay != nil || shop.Post.Server.IsSet() || shop.Name != "City" || shop.House.Given.Of(shopsettings.Name) != file ||
 		shop.Tickets.Zone.String() != "Europe/Zurich" {
 		t.Errorf("%s in %s sends by %q, with the sources %v", shop.Name, shop.Tickets.Zone, shop.Post.Server, shop.House.Given)
 	}
@@ -293,7 +293,7 @@ func TestWrongSettingsAreRefusedAtTheirField(t *testing.T) {
 	s := openBareWithEvent(t)
 	s.admin.sets("/staff/organisation", playhouse...)
 	s.allowReturns("1")
-	longest := strings.Repeat("é", venue.MaxTextBytes/2)
+	longest := strings.Repeat("é", shopsettings.MaxTextBytes/2)
 	s.admin.sets("/staff/legal", "Terms (en)", longest, "Terms (de)", longest, "Terms (fr)", longest, "Privacy (en)", longest)
 	before := s.version(t)
 	for _, c := range [][4]string{
@@ -384,7 +384,7 @@ func TestIssuedInvoicesAndClosedMonthsIgnoreTheSettings(t *testing.T) {
 	succeeds(t, m.db.ExecTx(`update invoices set at = $1`, late))
 	succeeds(t, m.db.ExecTx(`update postings set at = $1`, late))
 	succeeds(t, m.db.ExecTx(`update invoices set facts = '' where number = 2`))
-	succeeds(t, venue.KeepFirstZone(t.Context(), m.db, time.UTC)) // as the start after an upgrade does
+	succeeds(t, shopsettings.KeepFirstZone(t.Context(), m.db, time.UTC)) // as the start after an upgrade does
 	succeeds(t, m.parts(t).Sale.CloseBooks(m.then))
 	files := func() (all []string) {
 		for _, path := range []string{"/staff/invoices/1", "/staff/invoices/2"} {

@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/certificate"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/install"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/certificate"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/install"
 )
 
 // settingUp is the command setup.

@@ -22,15 +22,15 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/notify"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pauses"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/notices"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/pauses"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/internal/testlog"
@@ -39,8 +39,8 @@ import (
 // street is a shop and what is around it.
 type street struct {
 	shop string // address
-	bank *fake.Provider
-	box  *mailbox.Mailbox
+	bank *fakestripe.Provider
+	box  *fakesmtp.Mailbox
 	node string
 	core *client.Client // with all rights
 	// device is told of what the phone subscribes to.
@@ -71,7 +71,7 @@ func withUsualPauses(c *config) { c.pauses = pauses.Usual() }
 // openAt opens a shop in front of a node. change may set it up differently.
 func openAt(t *testing.T, node string, change func(*config)) *street {
 	t.Helper()
-	s := &street{bank: fake.New(), box: &mailbox.Mailbox{}, node: node, device: shoptest.NewDevice(t)}
+	s := &street{bank: fakestripe.New(), box: &fakesmtp.Mailbox{}, node: node, device: shoptest.NewDevice(t)}
 	provider := httptest.NewServer(s.bank)
 	t.Cleanup(provider.Close)
 	mails, shop := listen(t), listen(t)
@@ -84,7 +84,7 @@ func openAt(t *testing.T, node string, change func(*config)) *street {
 		mailServer: "smtp://" + mails.Addr().String(), from: "tickets@shop.test", zone: time.UTC, returns: time.Hour,
 		pauses: pauses.Short(),
 	}
-	c.notify.Push = notify.Push{HTTP: s.device.HTTP, Services: []string{shoptest.DeviceHost}}
+	c.notify.Push = notices.Push{HTTP: s.device.HTTP, Services: []string{shoptest.DeviceHost}}
 	change(c)
 	s.config = c
 	s.bank.Webhook, s.bank.WebhookSecret = s.shop+"/webhooks/payment", "whsec_test"
@@ -129,7 +129,7 @@ func (s *street) openBooks(t *testing.T) *store.Store {
 }
 
 // parts builds the shop's parts once more, as a command beside it does.
-func (s *street) parts(t *testing.T) *web.Server {
+func (s *street) parts(t *testing.T) *storefront.Server {
 	t.Helper()
 	c := &config{url: s.url, from: s.from, zone: s.zone, core: s.config.core, log: s.log, provider: s.provider}
 	server, err := c.build(s.openBooks(t))
@@ -318,9 +318,9 @@ func (b *buyer) tickets() (names []string) {
 	return names
 }
 
-func (s *street) mail(t *testing.T, to, subject string) *mailbox.Mail {
+func (s *street) mail(t *testing.T, to, subject string) *fakesmtp.Mail {
 	t.Helper()
-	var found *mailbox.Mail
+	var found *fakesmtp.Mail
 	poll.Until(t, func() error {
 		for _, m := range s.box.Mails() {
 			if m.To == to && strings.HasPrefix(m.Subject, subject) {
@@ -346,7 +346,7 @@ func (b *buyer) choose(s *street, quantity string) *buyer {
 func (b *buyer) pay(name string) *buyer {
 	b.t.Helper()
 	b.sees("Your cart").send("checkout", who(name))
-	return b.send("card", url.Values{"card": {fake.Good}}).sees("Your tickets")
+	return b.send("card", url.Values{"card": {fakestripe.Good}}).sees("Your tickets")
 }
 
 func (b *buyer) buy(s *street, name, quantity string) *buyer {

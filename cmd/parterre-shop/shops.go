@@ -18,10 +18,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/scope"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/watch"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/work"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/telemetry"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/scope"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/guard"
 )
@@ -44,7 +44,7 @@ type shops struct {
 type openShop struct {
 	host, keys string // keys is the name of its key file's first key
 	events     scope.Names
-	watch      atomic.Pointer[watch.Watch] // nil = it does not serve
+	watch      atomic.Pointer[telemetry.Watch] // nil = it does not serve
 
 	answering sync.RWMutex // is read-locked by each request
 	pages     http.Handler // nil = it does not serve
@@ -121,7 +121,7 @@ func (s *shops) keepOpen(ctx context.Context, file string) {
 		if err := s.runOne(ctx, file, log); err != nil {
 			log.Error("this shop is closed; its settings are read again soon", "error", err, "pause", readAgain)
 		}
-		_ = work.Sleep(ctx, readAgain)
+		_ = jobs.Sleep(ctx, readAgain)
 	}
 }
 
@@ -244,7 +244,7 @@ func hostName(host string) string {
 
 // ServeHTTP passes a request to the shop of its host.
 func (s *shops) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if watch.AnswerProbe(w, r, func() (bool, string) { return s.ready(hostName(r.Host)) }) {
+	if telemetry.AnswerProbe(w, r, func() (bool, string) { return s.ready(hostName(r.Host)) }) {
 		return
 	}
 	s.mu.RLock()

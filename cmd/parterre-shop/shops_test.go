@@ -18,11 +18,11 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -90,7 +90,7 @@ func (s *street) opens(t *testing.T) {
 // add writes the settings of a shop, with a payment provider and a mail server of its own.
 func (o *organisers) add(t *testing.T, node string, boss *client.Client, name, address, events string) *street {
 	t.Helper()
-	s := &street{shop: address, bank: fake.New(), box: &mailbox.Mailbox{}, node: node, core: boss}
+	s := &street{shop: address, bank: fakestripe.New(), box: &fakesmtp.Mailbox{}, node: node, core: boss}
 	provider := httptest.NewServer(s.bank)
 	t.Cleanup(provider.Close)
 	mails := listen(t)

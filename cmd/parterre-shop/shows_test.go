@@ -16,10 +16,10 @@ import (
 
 	"golang.org/x/net/html"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/words"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -36,7 +36,7 @@ func (b *plainBrowser) encode(form *html.Node, values url.Values) (io.Reader, st
 			continue
 		}
 		for file := range strings.SplitSeq(files, ", ") {
-			content, err := os.ReadFile(filepath.Join("internal/example/art", file))
+			content, err := os.ReadFile(filepath.Join("internal/demo/demodata/art", file))
 			part, _ := parts.CreateFormFile(name, file) // a buffer takes everything
 			_, _ = part.Write(content)
 			failed = errors.Join(failed, err)
@@ -73,9 +73,9 @@ func (h *showHouse) event(key string) *client.Event {
 	return e
 }
 
-func (h *showHouse) show(key string) setting.Show {
+func (h *showHouse) show(key string) shows.Show {
 	h.t.Helper()
-	sh, err := setting.Tables{Store: h.books}.ShowOf(h.t.Context(), key)
+	sh, err := shows.Tables{Store: h.books}.ShowOf(h.t.Context(), key)
 	if err != nil {
 		h.t.Fatal(err)
 	}
@@ -176,7 +176,7 @@ func (h *showHouse) followsTheSteps(key string) {
 			h.t.Errorf("%s keeps %d places for members, and the first date %d", day, kept.Free, first.Free)
 		}
 	}
-	picture := h.show("the-storm-2030-07-05").Banner().Path(setting.Large)
+	picture := h.show("the-storm-2030-07-05").Banner().Path(shows.Large)
 	h.visit("/e/the-storm-2030-07-05").says(`"description":"A shipwreck and an island."`, picture,
 		`"streetAddress":"Quay 4"`, `"endDate":"2030-07-05T21:50:00`)
 	h.visit(picture).says("\xff\xd8\xff")
@@ -218,7 +218,7 @@ func (h *showHouse) overwritesNothing() {
 	if h.says("The name and the times are saved"); h.event("owls-2030-08-05-2000").DoorsOpenAt == nil {
 		h.t.Error("a later date has lost its doors")
 	}
-	if scope, err := setting.MakeShow(h.books, "owls", "owls"); err != nil || scope != "/owls-2" {
+	if scope, err := shows.MakeShow(h.books, "owls", "owls"); err != nil || scope != "/owls-2" {
 		h.t.Errorf("a second show of the name has the scope %s: %v", scope, err)
 	}
 }
@@ -239,16 +239,16 @@ func (h *showHouse) keepsWhom() {
 }
 
 func (h *showHouse) takesOver() {
-	old := &setting.Layout{Colour: "#123456", Terms: "No dogs"}
-	if err := (setting.Tables{Store: h.books}).SaveLayout(old, shoptest.Event, setting.Rates{"1": 260}); err != nil {
+	old := &shows.Layout{Colour: "#123456", Terms: "No dogs"}
+	if err := (shows.Tables{Store: h.books}).SaveLayout(old, shoptest.Event, shows.Rates{"1": 260}); err != nil {
 		h.t.Fatal(err)
 	}
 	h.visit("/").sees("/e/" + shoptest.Event)
 	h.copyTo(shoptest.Event, "1.6.2030", "Make 1 performance")
 	for _, key := range []string{shoptest.Event, shoptest.Event + "-2030-06-01"} {
 		h.visit("/e/" + key).says("Opening night")
-		layout, err := setting.Tables{Store: h.books}.LayoutOf(h.t.Context(), key)
-		rates, ratesErr := setting.RatesOf(h.t.Context(), h.books, key)
+		layout, err := shows.Tables{Store: h.books}.LayoutOf(h.t.Context(), key)
+		rates, ratesErr := shows.RatesOf(h.t.Context(), h.books, key)
 		if err != nil || ratesErr != nil || layout.Terms != old.Terms || rates.Of("1") != 260 {
 			h.t.Errorf("%s: %+v %v %v %v", key, layout, rates, err, ratesErr)
 		}
@@ -268,7 +268,7 @@ func (h *showHouse) copiesOnce() {
 	shop := &house{db: h.books}
 	shop.becomes(h.t, 1, `select count(*) from watched_events where event = 'cats-2030-08-05' and busy = 0 and due > $1`,
 		time.Now().Add(time.Hour).UnixMilli())
-	if err := (setting.Show{Keep: time.Hour}).Save(h.books, "cats-2030-08-01", setting.KeepColumn); err != nil {
+	if err := (shows.Show{Keep: time.Hour}).Save(h.books, "cats-2030-08-01", shows.KeepColumn); err != nil {
 		h.t.Fatal(err)
 	}
 	h.copyTo("cats-2030-08-01", days, "Make 9 performances")
@@ -325,7 +325,7 @@ func (h *showHouse) changesLaterDates() {
 	moved := client.Settings{Chart: "garage", StartsAt: new(time.Date(2030, 8, 20, 18, 0, 0, 0, time.UTC)), Currency: "CHF"}
 	moved.Prices = map[string]int64{"P": 100}
 	_, err := h.street.core.PutEvent(h.t.Context(), "cats-away", moved)
-	if err = errors.Join(err, setting.Show{DateOf: "/cats"}.Save(h.books, "cats-away", setting.DateOfColumn)); err != nil {
+	if err = errors.Join(err, shows.Show{DateOf: "/cats"}.Save(h.books, "cats-away", shows.DateOfColumn)); err != nil {
 		h.t.Fatal(err)
 	}
 	season := client.Settings{TicketTypes: []client.TicketType{{Key: "adult"}, {Key: "season", Price: new(int64(1))}}}
@@ -387,7 +387,7 @@ func (h *showHouse) copiesShow() {
 	h.press("Save the page")
 	calm, storm := h.show(copied), h.show("the-storm-2030-05-10")
 	if calm.DateOf != "" || len(calm.Pictures) != 1 || calm.Place != storm.Place || len(storm.Pictures) != 2 ||
-		storm.Texts["en"][setting.Line] != "A shipwreck and an island." || h.event(copied).State != "draft" ||
+		storm.Texts["en"][shows.Line] != "A shipwreck and an island." || h.event(copied).State != "draft" ||
 		h.kept(copied, "members").Free == 0 {
 		h.t.Errorf("%+v %+v", calm, storm)
 	}
@@ -424,7 +424,7 @@ func (h *showHouse) refuses() {
 	stale.pressRefused("Save the page", http.StatusConflict, "changed by others")
 	here, next := h.show("the-storm-2030-05-03"), h.show("the-storm-2030-05-10")
 	if here.Place.Town != "Eastmoor" || next.Place.Town != "Lindenport" || len(next.Pictures) != 2 ||
-		here.Texts["en"][setting.Note] != "Away" || next.Texts["en"][setting.Note] != "" {
+		here.Texts["en"][shows.Note] != "Away" || next.Texts["en"][shows.Note] != "" {
 		h.t.Errorf("%+v %+v", here, next)
 	}
 }
@@ -469,7 +469,7 @@ func (h *showHouse) losesDate() {
 	poll.For(h.t, "the event to lose its date", func() bool {
 		return !strings.Contains(order.get(order.at.String()).page, "event.ics")
 	})
-	if order.says("at the entrance"); strings.Contains(order.page, words.In("en", time.UTC).T("pick_up")) {
+	if order.says("at the entrance"); strings.Contains(order.page, i18n.In("en", time.UTC).T("pick_up")) {
 		h.t.Error(order.page)
 	}
 }
@@ -490,8 +490,8 @@ func (h *showHouse) hidesExtras() {
 }
 
 func (h *showHouse) takesDonation() {
-	vat := setting.Rates{"": 810}
-	if err := (setting.Tables{Store: h.books}).SaveLayout(&setting.Layout{}, setting.All, vat); err != nil {
+	vat := shows.Rates{"": 810}
+	if err := (shows.Tables{Store: h.books}).SaveLayout(&shows.Layout{}, shows.All, vat); err != nil {
 		h.t.Fatal(err)
 	}
 	h.sell("Friends", "Kind of offer", "A donation", "Ticket price", "10")

@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
 
 // The cluster takes these slips, since programs of the first release may mean them. The staff's forms do not.

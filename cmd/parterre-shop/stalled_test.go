@@ -16,9 +16,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/nodes"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/nodeproxy"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/internal/httpserver"
 )
 
@@ -65,7 +65,7 @@ func TestAShopThatStopsEndsItsLiveMaps(t *testing.T) {
 	defer node.Close()
 	var log bytes.Buffer
 	c := &config{listener: listen(t), log: slog.New(slog.NewTextHandler(&log, nil))}
-	cluster := &nodes.Nodes{Endpoints: []string{node.URL}, Log: c.log}
+	cluster := &nodeproxy.Nodes{Endpoints: []string{node.URL}, Log: c.log}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	ended := make(chan error, 1)

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
 
 var stewardsLink = regexp.MustCompile(`/staff/steward/\w+`)

@@ -16,12 +16,12 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/bank"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/staffaccounts"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -30,7 +30,7 @@ import (
 var ownerless = []string{
 	"{$}", "{event}", "{show}", "{group}", "{type}", "{season}", "{chart}", "{form}", "{lang}", "{ballot}", "{picture}",
 	"{way}", "{batch}", "{closing}", "{person}", "{allotment}",
-	"{picture}/{file}", "/editor/{file...}", "/new-hall/{file...}", "/v1/{path...}", people.LinkPath + "{token}",
+	"{picture}/{file}", "/editor/{file...}", "/new-hall/{file...}", "/v1/{path...}", staffaccounts.LinkPath + "{token}",
 }
 
 // trespass is a shop in which intruders know all ids of one customer, but none of her links or codes.
@@ -47,8 +47,8 @@ func beginTrespass(t *testing.T) *trespass {
 	w := &trespass{T: t, house: openHouseWithWallets(t)}
 	w.sellGiftCards(t)
 	sales := w.parts(t).Sale
-	address := bank.Address{Name: "Theatre", Postcode: "8001", Town: "Zürich", Country: "CH"}
-	succeeds(t, sales.SetAccount(&bank.Account{IBAN: "CH9300762011623852957", Address: address}))
+	address := bankfile.Address{Name: "Theatre", Postcode: "8001", Town: "Zürich", Country: "CH"}
+	succeeds(t, sales.SetAccount(&bankfile.Account{IBAN: "CH9300762011623852957", Address: address}))
 
 	order := newBuyer(t).buy(w.street, "rosamund", "2")
 	purchase, tickets := order.cartID(), order.tickets()
@@ -105,8 +105,8 @@ func fieldsThatPagesRead(t *testing.T) (fields []string) {
 		}
 		return err
 	}
-	succeeds(t, filepath.WalkDir("internal/web", read))
-	succeeds(t, filepath.WalkDir("internal/staff", read))
+	succeeds(t, filepath.WalkDir("internal/pages/storefront", read))
+	succeeds(t, filepath.WalkDir("internal/pages/staff", read))
 	if !slices.Contains(fields, "hold") || !slices.Contains(fields, "cart") {
 		t.Fatalf("the handlers read their fields in a way that this test does not know; it found %v", fields)
 	}
@@ -235,12 +235,12 @@ func TestNoRouteTakesAStrangersID(t *testing.T) {
 	withCart := w.asCustomer(newBuyer(t).choose(w.street, "1"))
 	withMap := intruder{newBuyer(t).get(w.shop + "/e/" + shoptest.Event), withOrder.own}
 	withMap.http.Transport = bearer(regexp.MustCompile(` token="([^"]+)"`).FindStringSubmatch(withMap.page)[1])
-	for _, route := range (&web.Server{}).AllRoutes() {
+	for _, route := range (&storefront.Server{}).AllRoutes() {
 		w.try(withOrder, route.Pattern)
 		switch {
 		case strings.Contains(route.Pattern, "/holds"):
 			w.try(withMap, route.Pattern)
-		case route.Who != web.ByNodes && route.Scope != web.NoEvents:
+		case route.Who != storefront.ByNodes && route.Scope != storefront.NoEvents:
 			w.try(withCart, route.Pattern)
 		}
 	}

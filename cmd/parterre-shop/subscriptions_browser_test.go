@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 )
 
 func TestBrowserStaffMakeASubscriptionAndASchoolBooks(t *testing.T) {
@@ -44,7 +44,7 @@ func TestBrowserStaffMakeASubscriptionAndASchoolBooks(t *testing.T) {
 	p.pay()
 	p.until(`document.querySelectorAll(".ticket").length === 4`)
 	order := p.eval(`location.href`)
-	succeeds(t, setting.Show{ReturnsUntil: time.Now().AddDate(1, 0, 0).UnixMilli()}.Save(h.db, "lear", setting.ReturnsColumn))
+	succeeds(t, shows.Show{ReturnsUntil: time.Now().AddDate(1, 0, 0).UnixMilli()}.Save(h.db, "lear", shows.ReturnsColumn))
 	newBuyer(t).get(order).sees("on its own")
 	p.visit(order + "?return#return")
 	p.check("subscription-return")

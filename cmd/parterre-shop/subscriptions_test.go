@@ -9,15 +9,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/season"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/season"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
 
 const subscriptionsPage = "/staff/subscriptions"
 
-func subscriptionID(name string) string { return (&setting.Subscription{Name: name}).ID() }
+func subscriptionID(name string) string { return (&shows.Subscription{Name: name}).ID() }
 
 // putShows puts events on sale, one day after the other. Each costs 45.00 and a fee, and has no ticket types.
 func (h *house) putShows(t *testing.T, keys ...string) {

@@ -15,10 +15,10 @@ import (
 	"github.com/chromedp/cdproto/webauthn"
 	"github.com/chromedp/chromedp"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/audit"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/securitylog"
 	"github.com/parterre/parterre/internal/poll"
 )
 
@@ -115,9 +115,9 @@ func TestBrowserTeamsPagesFitAndAreAccessible(t *testing.T) {
 		t.Errorf("after signing in, the address ends with %q", got)
 	}
 	m.byMail("Olga").savesAccount(houseIBAN, "CH")
-	b.open(audit.Path)
+	b.open(securitylog.Path)
 	b.looksAt("security-log")
-	m.box.Set(mailbox.Closing)
+	m.box.Set(fakesmtp.Closing)
 	poll.For(t, "the shop knows of the outage", func() bool { return strings.Contains(m.ask("Paula").page, mailIsDown) })
 	b.open(teamPath + "/" + paulasKey)
 	b.looksAt("person-passkeys")
@@ -136,7 +136,7 @@ func TestBrowserTeamSignsInWithAPasskey(t *testing.T) {
 	b.awaitText("may have one already")
 	b.until(`!document.body.innerText.includes("The passkey is added")`)
 	succeeds(t, store.AddKey(m.keys))
-	_, err := personal.Reseal(t.Context(), m.openBooks(t))
+	_, err := personaldata.Reseal(t.Context(), m.openBooks(t))
 	succeeds(t, err)
 	b.press("Carla Muster")
 	b.press("Sign out")

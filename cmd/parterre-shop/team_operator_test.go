@@ -12,11 +12,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/personal"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/staffaccounts"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
 
 // settings returns the flags and variables with which a command works on the shop.
@@ -120,7 +120,7 @@ func TestTeamIsResealedErasedAndForgotten(t *testing.T) {
 	left, _ := m.hire("Lea", "gate")
 	m.remove(left)
 	succeeds(t, store.AddKey(m.keys))
-	_, err := personal.Reseal(t.Context(), m.openBooks(t))
+	_, err := personaldata.Reseal(t.Context(), m.openBooks(t))
 	succeeds(t, err)
 	carla := m.use(link)
 
@@ -133,7 +133,7 @@ func TestTeamIsResealedErasedAndForgotten(t *testing.T) {
 	carla.isSignedOut()
 	hasNoSecret(t, "the database", fmt.Sprint(allRows(t, m.db)), []string{key})
 	for _, c := range []struct{ years, people int }{{10, 2}, {12, 1}} {
-		succeeds(t, personal.Expire(t.Context(), m.db, time.Now().AddDate(c.years, 0, 0)))
+		succeeds(t, personaldata.Expire(t.Context(), m.db, time.Now().AddDate(c.years, 0, 0)))
 		if people, links := m.count(`staff_people`), m.count(`staff_links`); people != c.people || links != 0 {
 			t.Errorf("after %d years there are %d people and %d links", c.years, people, links)
 		}
@@ -190,7 +190,7 @@ func TestTeamAnAttachedKeyThatWasMadeAgainGivesNoAccess(t *testing.T) {
 	ada := m.signIn(t, teamPath, m.key(t, "ada", "operator"))
 	ada.says("No access")
 	page, form := m.shop+teamPath+"/ada", personForm("Ada", "operator")
-	form.Set("version", (&people.Person{Name: "ada"}).Version())
+	form.Set("version", (&staffaccounts.Person{Name: "ada"}).Version())
 	ada.isRefused(page, form, http.StatusUnprocessableEntity, "cannot get a new invitation") // she would lose her key
 	ada.get(page).says("Sign out")
 }

@@ -15,10 +15,10 @@ import (
 	sdk "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/staffaccounts"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/signin"
 	"github.com/parterre/parterre/httpapi/signin/signintest"
 )
@@ -61,7 +61,7 @@ func TestTeamALinkWorksOnceAndExpires(t *testing.T) {
 	older := m.firstRun()
 	m.firstRun()
 	m.isGone(older)
-	m.isGone(m.shop + people.LinkPath + "unknown")
+	m.isGone(m.shop + staffaccounts.LinkPath + "unknown")
 }
 
 func TestTeamACodeHasFiveTries(t *testing.T) {
@@ -204,7 +204,7 @@ func TestTeamNoSecretIsInALogATraceAPageOrTheDatabase(t *testing.T) {
 	m.olga.sees("did not take the last email")
 	till := m.ask("Olga")
 	link, code := m.lastMail()
-	m.box.Set(mailbox.Closing)
+	m.box.Set(fakesmtp.Closing)
 	_, queued := m.olga.invite("Carla", "gate")
 	secrets := []string{"ptk_", code, strings.ReplaceAll(code, " ", "")}
 	for _, link := range []string{refused, link, queued, m.firstRun()} {

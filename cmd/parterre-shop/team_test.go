@@ -12,10 +12,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/people"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/staffaccounts"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -50,8 +50,8 @@ func teamOf(t *testing.T, s *street) *team {
 
 // firstRun makes a first-run link, as setup does.
 func (m *team) firstRun() string {
-	m.revoke(people.FirstRunKey)
-	link, err := people.FirstRunLink(m.db, m.shop, m.key(m.t, people.FirstRunKey, "operator"))
+	m.revoke(staffaccounts.FirstRunKey)
+	link, err := staffaccounts.FirstRunLink(m.db, m.shop, m.key(m.t, staffaccounts.FirstRunKey, "operator"))
 	succeeds(m.t, err)
 	return link
 }
@@ -132,9 +132,9 @@ func (m *team) age(by time.Duration) {
 }
 
 // signInMails waits until no mail is queued, and returns those for signing in.
-func (m *team) signInMails() []*mailbox.Mail {
+func (m *team) signInMails() []*fakesmtp.Mail {
 	poll.For(m.t, "the mails are sent", func() bool { return m.count(`staff_links where due is not null`) == 0 })
-	isOther := func(mail *mailbox.Mail) bool { return !strings.HasPrefix(mail.Subject, "Sign in") }
+	isOther := func(mail *fakesmtp.Mail) bool { return !strings.HasPrefix(mail.Subject, "Sign in") }
 	return slices.DeleteFunc(slices.Clone(m.box.Mails()), isOther)
 }
 
@@ -279,13 +279,13 @@ func TestTeamAnAdminCannotActInAColleaguesName(t *testing.T) {
 	m := openTeam(t)
 	_, adam := m.hire("Adam", "operator", "reader")
 	key, first := m.olga.invite("Carla", "box_office")
-	adam.get(m.shop + teamPath + "/" + key).lacks(people.LinkPath)
+	adam.get(m.shop + teamPath + "/" + key).lacks(staffaccounts.LinkPath)
 	adam.press("Invite again")
 	m.isGone(first)
 	m.use(signInLink.FindString(adam.page))
 	adam.pressRefused("Invite again", http.StatusUnprocessableEntity, "cannot get a new invitation")
 	m.ask("Carla")
-	adam.get(m.shop + teamPath + "/" + key).lacks(people.LinkPath)
+	adam.get(m.shop + teamPath + "/" + key).lacks(staffaccounts.LinkPath)
 	adam.send("Roles", personForm("Eve", "box_office")).says("Carla" + teamDomain)
 }
 

@@ -13,9 +13,9 @@ import (
 
 	"golang.org/x/net/html"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/codes"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/scanner"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/scancode"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -237,8 +237,8 @@ func TestOneFieldTakesAllTyping(t *testing.T) {
 	})
 	h.run(t, "a scanner of another country reads a gift card", func(t *testing.T) {
 		swapsYAndZ := func(k string) bool { return strings.Contains(k, "xzy") }
-		keyboard := []rune(scanner.Keyboards()[slices.IndexFunc(scanner.Keyboards(), swapsYAndZ)])
-		o.enters(strings.Map(func(r rune) rune { return keyboard[strings.IndexRune(scanner.Alphabet, r)] }, "LAZY-PRESENT"))
+		keyboard := []rune(scancode.Keyboards()[slices.IndexFunc(scancode.Keyboards(), swapsYAndZ)])
+		o.enters(strings.Map(func(r rune) rune { return keyboard[strings.IndexRune(scancode.Alphabet, r)] }, "LAZY-PRESENT"))
 		o.reads("2 tickets CHF 73.50")
 	})
 	h.run(t, "the history says who waived the fee", func(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/setting"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -125,7 +125,7 @@ func TestAFestivalIsListedUntilItsEnd(t *testing.T) {
 	s := open(t)
 	books := s.openBooks(t)
 	for key, lasts := range map[string]time.Duration{"festival": 96 * time.Hour, "recital": 2 * time.Hour} {
-		if err := (setting.Show{Times: setting.Times{Lasts: lasts}}).Save(books, key, setting.LastsColumn); err != nil {
+		if err := (shows.Show{Times: shows.Times{Lasts: lasts}}).Save(books, key, shows.LastsColumn); err != nil {
 			t.Fatal(err)
 		}
 	}

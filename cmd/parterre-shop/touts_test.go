@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/wallet"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/wallet"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -42,7 +42,7 @@ func TestALimitForEachPerson(t *testing.T) {
 	checksOut := func(address, quantity string) *buyer {
 		return h.cart(newBuyer(t), "gig", "adult", quantity).send("checkout", url.Values{"name": {"One"}, "mail": {address}})
 	}
-	card := url.Values{"card": {fake.Good}, "number": {"4242"}}
+	card := url.Values{"card": {fakestripe.Good}, "number": {"4242"}}
 	checksOut("one@buyer.example", "4").goToPayment() // a stranger, who never pays
 	one := checksOut("one@buyer.example", "4").send("card", card).sees("Your tickets")
 	for _, address := range []string{"one@buyer.example", "One+2@buyer.example"} {

@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/bench/process"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/stripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -40,7 +40,9 @@ func TestAnUpgradeEndsWhatWasUnderWay(t *testing.T) {
 			return old.chooses(newBuyer(t), "/e/"+shoptest.Event).send(">Add<", url.Values{"quantity": {"1"}}).
 				sees(francs("119.50"))
 		}
-		pay := func(b *buyer) *buyer { return b.send("card", url.Values{"card": {fake.Good}}).sees("Your tickets") }
+		pay := func(b *buyer) *buyer {
+			return b.send("card", url.Values{"card": {fakestripe.Good}}).sees("Your tickets")
+		}
 		cart, paying = parks(), parks().send("checkout", who("paul"))
 		order, swapped = pay(parks().send("checkout", who("olga"))), pay(parks().send("checkout", who("sam")))
 		swapping = old.chooses(newBuyer(t), "/e/"+shoptest.Event+"?instead="+swapped.at.Path).send("checkout", who("sam"))
@@ -57,7 +59,7 @@ func TestAnUpgradeEndsWhatWasUnderWay(t *testing.T) {
 	}
 	has(cart.get(s.shop+cart.at.Path).says("Pay "+francs("119.50")).pay("carl").cartID(), 11950, 0)
 	for b, total := range map[*buyer]int64{paying: 11950, swapping: 10350} {
-		has(b.send("card", url.Values{"card": {fake.Good}}).sees("Your tickets").cartID(), total, 0)
+		has(b.send("card", url.Values{"card": {fakestripe.Good}}).sees("Your tickets").cartID(), total, 0)
 	}
 	has(swapped.cartID(), 11950, 10350) // the car park stays
 	tickets := order.get(s.shop + order.at.Path).tickets()

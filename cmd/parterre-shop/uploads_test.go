@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/staff"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/web"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -79,7 +79,7 @@ func TestEveryBodyFitsIntoAShopsShare(t *testing.T) {
 			t.Errorf("%s takes more than largestStaffBytes", route.Pattern)
 		}
 	}
-	for _, route := range (&web.Server{}).AllRoutes() {
+	for _, route := range (&storefront.Server{}).AllRoutes() {
 		if route.Body.Bytes > largestCustomerBytes {
 			t.Errorf("%s takes more than largestCustomerBytes", route.Pattern)
 		}

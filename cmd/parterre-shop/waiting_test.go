@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pay/fake"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/post/mailbox"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -111,7 +111,7 @@ func (s *soldOut) wish(name, fields string) *buyer {
 	return b.get(linkIn(m, "news")).send("Yes", url.Values{})
 }
 
-func linkIn(m *mailbox.Mail, kind string) string {
+func linkIn(m *fakesmtp.Mail, kind string) string {
 	return regexp.MustCompile(`http\S+/` + kind + `/\S+`).FindString(m.Text)
 }
 
@@ -153,7 +153,7 @@ func (s *soldOut) patch(settings client.Settings) {
 	}
 }
 
-// Example 5, the killed shop, is TestKilledWhileMakingAnOffer in package notify.
+// Example 5, the killed shop, is TestKilledWhileMakingAnOffer in package notices.
 func TestAWaitingListKeepsPlaces(t *testing.T) {
 	h := openHouse(t, func(*config) {})
 	for name, example := range map[string]func(*testing.T){
@@ -250,7 +250,7 @@ func (h *house) buyerJoinsAgain(t *testing.T) {
 	s.join("anna", "1")
 	h.putEvent(t, "elsewhere", nil)
 	id := h.cart(newBuyer(t), "elsewhere", "adult", "1").send("checkout", url.Values{"name": {"Anna"}, "mail": {s.address("anna")}}).
-		send("card", url.Values{"card": {fake.Good}}).sees("Your tickets").cartID()
+		send("card", url.Values{"card": {fakestripe.Good}}).sees("Your tickets").cartID()
 	h.becomes(t, 1, `update purchases set event = 'again' where purchase = $1 and due is null returning 1`, id)
 	for _, quantity := range []string{"3", "2"} {
 		newBuyer(t).get(h.shop+"/e/again").send("/news", url.Values{"mail": {s.address("anna")}, "quantity": {quantity}})
@@ -283,7 +283,7 @@ func (h *house) latePaymentGoesBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	newBuyer(t).get(h.shop + "/e/nine").sees("Join, and have it at once") // the hold has expired
-	b.send("card", url.Values{"card": {fake.AtOnce}}).sees("Order not completed")
+	b.send("card", url.Values{"card": {fakestripe.AtOnce}}).sees("Order not completed")
 	if money := h.bank.Books()[id]; money.Captured == 0 || money.Refunded != money.Captured {
 		t.Errorf("the provider has %+v", money)
 	}

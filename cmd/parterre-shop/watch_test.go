@@ -15,8 +15,8 @@ import (
 	sdk "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/watch"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/telemetry"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -130,10 +130,10 @@ func TestProbesTellSeveralShopsApart(t *testing.T) {
 	several := &shops{open: map[string]*openShop{"ill.test": {}, "well.test": {}}}
 	front := httptest.NewServer(several)
 	defer front.Close()
-	several.open["ill.test"].watch.Store(watch.New(nil, nil, nil, watch.Check{IsVital: true}))
+	several.open["ill.test"].watch.Store(telemetry.New(nil, nil, nil, telemetry.Check{IsVital: true}))
 	several.hosts.Store("closed.yaml", "closed.test")
 	answers(front.URL, "balancer.test", "/readyz", http.StatusServiceUnavailable)
-	several.open["well.test"].watch.Store(watch.New(nil, nil, nil))
+	several.open["well.test"].watch.Store(telemetry.New(nil, nil, nil))
 	for host, want := range map[string]int{"balancer.test": 200, "well.test": 200, "ill.test": 503, "closed.test": 503} {
 		answers(front.URL, host, "/readyz", want)
 		answers(front.URL, host, "/healthz", http.StatusOK)

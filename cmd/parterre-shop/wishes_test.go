@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/actors/chart/venue"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/example"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/demodata"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -240,9 +240,9 @@ func TestTheExamplesWaitingListCanBeTriedToItsEnd(t *testing.T) {
 	hansel := &soldOut{house: h, t: t, event: "hansel"}
 	hansel.join("anna", "2").sees("You are on the waiting list")
 	h.becomes(t, 1, `select count(*) from watched_events where event = 'hansel' and kept != ''`)
-	h.becomes(t, int64(len(example.Buyers)), `select count(*) from purchases where step = 'done'`)
+	h.becomes(t, int64(len(demodata.Buyers)), `select count(*) from purchases where step = 'done'`)
 	h.olga.find("Lindner")
-	h.olga.press(example.Buyers[0])
+	h.olga.press(demodata.Buyers[0])
 	for _, box := range regexp.MustCompile(`name="ticket" value="[^"]+" aria-label="([^"]+)"`).
 		FindAllStringSubmatch(h.olga.page, -1) {
 		h.olga.fill(box[1], "")

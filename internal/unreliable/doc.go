@@ -1,5 +1,5 @@
 // Package unreliable plays clients that stop in the middle of an exchange, as phones do when they lose their signal.
-// The test of the built programs (cmd/parterre-shop/internal/endurance) and chaos (bench/chaos) use it on the processes
+// The test of the built programs (cmd/parterre-shop/internal/tests/endurance) and chaos (bench/chaos) use it on the processes
 // that they start.
 //
 // A Client talks to a Port, carries an Exchange up to a Stage, and then stops in one Way. Clients lists all

@@ -67,7 +67,7 @@ fuzz: ## every decoder that faces a network or a disk, FUZZTIME each
 
 endurance: ## unreliable clients against node, shop and relay, with the real timeouts; up to 25 minutes
 	@[ "$$(uname)" = Linux ] || { echo "make endurance: it needs Linux"; exit 1; }
-	$(TEST) -timeout 1h -v ./cmd/parterre-shop/internal/endurance -args -real-timeouts
+	$(TEST) -timeout 1h -v ./cmd/parterre-shop/internal/tests/endurance -args -real-timeouts
 
 drill: ## lose two disks and recover, lose all and restore the archive, restore a large cluster: 20,000 orders, 1,000 events
 	$(TEST) -run TestDrill -v ./cmd/parterre -args -orders 20000 -large 1000
@@ -109,7 +109,7 @@ drill-shop: ## cluster, database or both fall back in a storm, and the shop reco
 
 shop-books: ## the books of a storm of 2,000 purchases with kills, on SQLite and on PostgreSQL; needs hledger
 	$(FOR_EACH_DATABASE) tools/with-postgres $(TEST) -timeout 1h -tags $(TAGS),ledger,peers -v \
-		./cmd/parterre-shop/internal/sale -run HledgerAccepts -args -storm-purchases 2000 || exit 1; done
+		./cmd/parterre-shop/internal/selling/sale -run HledgerAccepts -args -storm-purchases 2000 || exit 1; done
 
 shop-codes: ## 1,000 carts want a code of 100 uses at two shops, one of which is killed; both databases
 	$(FOR_EACH_DATABASE) $(GO) test -pgo=off -tags $(TAGS),peers -count=1 ./cmd/parterre-shop \
@@ -139,7 +139,7 @@ shop-retire: ## 20,000 events of which 95 % are retired: a node's memory, and ev
 		-run TestRetiredEventsLeave -v -args -old-events 20000
 
 reports-agree: ## 10,000 purchases, returned, exchanged and passed on while prices change: the money agrees to the cent
-	nice $(GO) test -pgo=off -tags $(TAGS) -count=1 -timeout 3h ./cmd/parterre-shop/internal/reports \
+	nice $(GO) test -pgo=off -tags $(TAGS) -count=1 -timeout 3h ./cmd/parterre-shop/internal/finance/reports \
 		-run TestTheMoneyAgrees -v -args -purchases 10000
 
 relay-kills: ## the relay killed 400 times while it copies 200,000 orders, nodes and PostgreSQL killed, too; about 15 minutes
@@ -151,7 +151,7 @@ browser-long: $(MODULES) ## test-browser at every size, light and dark, with ani
 	$(TEST) -tags $(TAGS),browser ./cmd/parterre-shop -run TestBrowserTwoNeighbours -v -args -all-looks -pairs 42
 
 ballot-million: ## time and memory of closing, reviewing and drawing a million entries, on both databases; needs PostgreSQL
-	$(FOR_EACH_DATABASE) tools/with-postgres $(TEST) -tags $(TAGS),peers -v ./cmd/parterre-shop/internal/ballot \
+	$(FOR_EACH_DATABASE) tools/with-postgres $(TEST) -tags $(TAGS),peers -v ./cmd/parterre-shop/internal/audience/ballot \
 		-run 'TestALargeBallot$$' -args -drawn-entries 1000000 || exit 1; done
 
 ##@ A fresh server

@@ -61,5 +61,5 @@ shop-copying: ## how long purchases take while 100,000 places are sold elsewhere
 		$(COPYING) -sold-elsewhere 1000000 -sold-before || exit 1; done
 
 reports-speed: ## how long reports over 5 million orders take on PostgreSQL; needs a quiet machine
-	$(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-shop/internal/reports \
+	$(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-shop/internal/finance/reports \
 		-run TestReportsOverManyOrders -v -args -sold 5000000

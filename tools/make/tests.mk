@@ -28,7 +28,7 @@ test-release: ## the notices of all that is linked or embedded, and the packing;
 	$(RELEASETEST)
 
 # The shop's packages whose tests open a database.
-STORETEST := github.com/parterre/parterre/cmd/parterre-shop/internal/store/storetest
+STORETEST := github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest
 STORING    = $(shell $(GO) list -tags $(TAGS),peers -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' \
 	./cmd/parterre-shop/... | grep ' .*$(STORETEST)' | cut -d' ' -f1)
 # The other packages that import sync, or guard for their goroutines. Of the rest, some take minutes under the detector.
@@ -50,7 +50,7 @@ ON_POSTGRES := PARTERRE_TEST_DATABASE=postgres tools/with-postgres $(CACHED) -ta
 
 # On PostgreSQL, the services' tests run under the race detector; SQLite in Go is too slow for it. These packages and
 # tests run without the detector: they are slow, too, and most do one thing at a time.
-UNRACED_PACKAGES = $(filter %/parterre-shop %/example %/plans,$(STORING))
+UNRACED_PACKAGES = $(filter %/parterre-shop %/demodata %/queryplans,$(STORING))
 UNRACED_TESTS   := KilledAtEveryCall|BooksOfAStorm|OfLastNight|PhotographOfAPhone|NoProfileCostsMuch
 SERVICES         = $(filter-out $(UNRACED_PACKAGES),$(STORING))
 
@@ -60,7 +60,8 @@ having = $(filter $(patsubst %/,\%/%,$(dir $(shell git grep -lE --untracked '^fu
 test-shop-race: ## the shop's services on PostgreSQL, and its other concurrent parts, under the race detector
 	$(ON_POSTGRES) -race -parallel 3 $(call shoptests,$(RACING))
 	$(ON_POSTGRES) -race -parallel 3 -skip '$(UNRACED_TESTS)' $(SERVICES)
-	$(CACHED) -race -tags $(TAGS),peers $(CONCURRENT) ./cmd/parterre-shop/internal/store ./cmd/parterre-shop/internal/work
+	$(CACHED) -race -tags $(TAGS),peers $(CONCURRENT) ./cmd/parterre-shop/internal/base/store \
+		./cmd/parterre-shop/internal/base/jobs
 
 test-net-http: ## the tests of the HTTP API once more, as with --fast-http=false: net/http serves all requests
 	PARTERRE_TEST_NET_HTTP=yes $(call unless_unchanged,./docs) $(CACHED) -parallel 4 ./httpapi
@@ -86,7 +87,7 @@ $(MODULES): httpapi/seatmap/package-lock.json
 	cd httpapi/seatmap && npm ci --no-audit --no-fund
 
 test-browser: $(MODULES) ## all pages in Chromium; needs npm, fonts-dejavu-core, poppler-utils, zbar-tools; SHOTS=dir
-	node --test cmd/parterre-shop/internal/staff/decide_test.mjs
+	node --test cmd/parterre-shop/internal/pages/staff/decide_test.mjs
 	SHOTS=$(SHOTS) $(call tagged,browser,$(SHOP)) -parallel 3 -timeout 35m
 	SHOTS=$(SHOTS) $(call unless_unchanged) $(call tagged,browser,':!$(SHOP)') -parallel 3 -timeout 35m
 
@@ -107,7 +108,7 @@ test-ledger: ## ledger files, also of a short storm, read by hledger
 STRIPE_MOCKS_COPY = $$($(GO) list -modfile=tools/go.mod -f '{{.Dir}}' github.com/stripe/stripe-mock)/embedded/openapi/spec3.json
 test-stripe: ## the shop's calls against stripe-mock and its OpenAPI document; STRIPE_OPENAPI=spec3.json takes a newer one
 	STRIPE_OPENAPI="$(or $(abspath $(STRIPE_OPENAPI)),$(STRIPE_MOCKS_COPY))" \
-		$(TEST) -tags $(TAGS),stripe ./cmd/parterre-shop/internal/pay/stripe
+		$(TEST) -tags $(TAGS),stripe ./cmd/parterre-shop/internal/selling/pay/stripe
 
 OTHERS := $(foreach folder,others next,tools/js/tests/$(folder)/node_modules/.package-lock.json)
 $(OTHERS): %/node_modules/.package-lock.json: %/package-lock.json

@@ -21,7 +21,7 @@ var bundled = []struct {
 	files       []string // the embedded files that the entry covers
 	licenceFile string   // from the package's directory
 }{{
-	inPackage: shop + "staff", licenceFile: "static/gate/LICENSE-qr",
+	inPackage: shop + "pages/staff", licenceFile: "static/gate/LICENSE-qr",
 	files: []string{"static/gate/qr.js", "static/gate/LICENSE-qr"},
 	component: component{
 		name: "qr", version: "0.7.2", purl: "pkg:npm/qr@0.7.2", licences: []string{"MIT"},
@@ -56,7 +56,7 @@ var bundled = []struct {
 
 // original has patterns for embedded files that their module's authors made, so that its licence covers them.
 var original = []string{
-	shop + "example/art/*.png",
+	shop + "demo/demodata/art/*.png",
 	module + "/httpapi/openapi.json", // it names Parterre's licence
 	"github.com/anishathalye/porcupine/visualization/*",
 	"google.golang.org/protobuf/internal/editiondefaults/editions_defaults.binpb",

@@ -91,7 +91,7 @@ func TestAllThatIsLinkedOrEmbeddedHasItsNotice(t *testing.T) {
 			t.Fatalf("no program has %s any more: remove it from bundled", b.name)
 		}
 	}
-	contains(t, read(t, "cmd/parterre-shop/internal/staff/static/gate/qr.js"), "qr@"+found.components["qr"].version+" ")
+	contains(t, read(t, "cmd/parterre-shop/internal/pages/staff/static/gate/qr.js"), "qr@"+found.components["qr"].version+" ")
 }
 
 func TestWorkWithoutANoticeIsRefused(t *testing.T) {

@@ -1,0 +1,76 @@
+package mailer
+
+import (
+	"context"
+	"encoding/base64"
+	"fmt"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+)
+
+// Consent says whether letters may go to an address. Its times are in milliseconds; 0 = never.
+type Consent struct {
+	Asked int64 // a buyer last ticked the box
+	Given int64 // the address's owner last opted in
+	Ended int64 // the address's owner last opted out
+}
+
+// IsGiven reports whether letters may go there.
+func (c *Consent) IsGiven() bool { return c.Given > c.Ended }
+
+// IsEnded reports whether the address's owner has opted out of all letters.
+func (c *Consent) IsEnded() bool { return c.Ended > c.Given }
+
+// IsOpen reports whether the address's owner has not answered yet.
+func (c *Consent) IsOpen() bool { return c.Asked > max(c.Given, c.Ended) }
+
+// Consent returns the consent that is stored for an address.
+func (p *Post) Consent(ctx context.Context, mailHash []byte) (*Consent, error) {
+	c := &Consent{}
+	err := p.Store.QueryRowContext(ctx, `select asked, given, ended from consents where mail_hash = $1`, mailHash).
+		Scan(&c.Asked, &c.Given, &c.Ended)
+	return c, store.Optional(err)
+}
+
+// AskForLetters records that a buyer wants letters. Anybody can type any address, so the mail with the tickets asks for
+// a confirmation.
+func (p *Post) AskForLetters(address string) error {
+	return p.Store.ExecTx(`insert into consents (mail_hash, asked) values ($1, $2) on conflict (mail_hash) do update
+		set asked = excluded.asked where consents.given <= consents.ended`, p.Store.HashMail(address), jobs.Now())
+}
+
+// AllowLetters records the answer of an address's owner.
+func (p *Post) AllowLetters(mailHash []byte, yes bool) error {
+	column := "ended"
+	if yes {
+		column = "given"
+	}
+	return p.Store.ExecTx(fmt.Sprintf(`insert into consents (mail_hash, %[1]s) values ($1, $2)
+		on conflict (mail_hash) do update set %[1]s = excluded.%[1]s`, column), mailHash, jobs.Now())
+}
+
+const lettersPurpose = "letters"
+
+// LettersLink returns the link to the page on which an address's owner opts in or out. The link does not reveal the
+// address.
+func (p *Post) LettersLink(address string) string {
+	id := base64.RawURLEncoding.EncodeToString(p.Store.HashMail(address))
+	return p.Tickets.URL + "/letters/" + p.Store.Link(lettersPurpose, id)
+}
+
+// ReadLettersLink returns the hash of the address in such a link.
+func (p *Post) ReadLettersLink(link string) (mailHash []byte, valid bool) {
+	id, valid := p.Store.ReadLink(lettersPurpose, link)
+	mailHash, err := base64.RawURLEncoding.DecodeString(id)
+	return mailHash, valid && err == nil
+}
+
+// askAboutLetters asks a buyer to confirm the wish for letters, if that question is open.
+func (p *Post) askAboutLetters(ctx context.Context, m *Mail, address string) error {
+	c, err := p.Consent(ctx, p.Store.HashMail(address))
+	if err == nil && c.IsOpen() {
+		m.Note(m.Words.T("letters_question"), m.Words.T("mail_confirm_button"), p.LettersLink(address))
+	}
+	return err
+}

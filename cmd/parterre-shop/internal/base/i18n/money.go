@@ -1,0 +1,93 @@
+package i18n
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+)
+
+// decimals are how many digits stand behind the point, in currencies that do not have two, as the payment provider
+// charges them. Tables of how people write money (CLDR) have others, as none for IDR and RSD: buyers would pay a
+// hundredth of what they read.
+var decimals = map[string]int{
+	"BIF": 0, "CLP": 0, "DJF": 0, "GNF": 0, "ISK": 0, "JPY": 0, "KMF": 0, "KRW": 0, "MGA": 0, "PYG": 0, "RWF": 0, "UGX": 0,
+	"VND": 0, "VUV": 0, "XAF": 0, "XOF": 0, "XPF": 0,
+	"BHD": 3, "JOD": 3, "KWD": 3, "OMR": 3, "TND": 3,
+}
+
+// Decimals returns how many digits stand behind the point in a currency.
+func Decimals(code string) int {
+	if digits, found := decimals[code]; found {
+		return digits
+	}
+	return 2
+}
+
+// SmallestCoin returns the step of prices in a currency, in minor units.
+func SmallestCoin(code string) int64 {
+	switch {
+	case code == "CHF":
+		return 5
+	case Decimals(code) > 2: // cards cannot be charged thousandths
+		return 10
+	}
+	return 1
+}
+
+// Percent writes hundredths of a percent, such as 12.5 %.
+func (w *Words) Percent(hundredths int64) string {
+	number := strconv.FormatFloat(float64(hundredths)/100, 'f', -1, 64)
+	if w.Lang != "en" {
+		number = strings.Replace(number, ".", ",", 1)
+	}
+	return number + "\u00a0%"
+}
+
+// Off writes what a code takes off each place: hundredths of a percent, or else an amount.
+func (w *Words) Off(hundredths, amount int64, code string) string {
+	if hundredths > 0 {
+		return w.Percent(hundredths)
+	}
+	return w.Money(amount, code)
+}
+
+// Money writes an amount in minor units. French has the currency last. So has German, with a comma, except for Swiss
+// francs.
+func (w *Words) Money(amount int64, code string) string {
+	number := w.Amount(amount, code)
+	sign := len(number) - len(strings.TrimPrefix(number, "-"))
+	whole := len(number) - len(strings.TrimLeft(number[sign:], "0123456789"))
+	for at := whole - 3; at > sign; at -= 3 { // no language takes a space for the decimal point
+		number = number[:at] + "\u00a0" + number[at:]
+	}
+	if w.Lang == "fr" {
+		return number + "\u00a0" + code
+	}
+	if w.Lang == "de" && code != "CHF" {
+		return strings.Replace(number, ".", ",", 1) + "\u00a0" + code
+	}
+	return code + "\u00a0" + number
+}
+
+// Amount writes the same without the currency and the spaces, as people type it.
+func (w *Words) Amount(amount int64, code string) string {
+	return strings.Replace(Decimal(amount, code), ".", w.texts["point"], 1)
+}
+
+// Decimal writes an amount in minor units for programs: with a point, in every language.
+func Decimal(amount int64, code string) string {
+	sign := ""
+	if amount < 0 {
+		sign, amount = "-", -amount
+	}
+	decimals := Decimals(code)
+	if decimals == 0 {
+		return sign + strconv.FormatInt(amount, 10)
+	}
+	digits := fmt.Sprintf("%0*d", decimals+1, amount)
+	whole := len(digits) - decimals
+	return sign + digits[:whole] + "." + digits[whole:]
+}
+
+// MoneySample returns an amount from which the seat map learns how the pages write money.
+func (w *Words) MoneySample(code string) string { return w.Money(1_234_567_890, code) }

@@ -1,0 +1,143 @@
+package personaldata
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
+)
+
+// queue has the columns of package jobs.
+const queue = "step due busy version tries round created "
+
+// harmless are the columns that tell of nobody once the listed data is gone.
+var harmless = map[string]string{
+	"account_numbers":  "one numbers",
+	"admissions":       "event order_id ticket gate at left_at",
+	"analytics":        queue + "message service event sale",
+	"answers":          "purchase event ticket",
+	"bank_drafts":      "draft at",
+	"bank_layouts":     "layout at columns",
+	"bank_reports":     "report at",
+	"room_invitations": queue + "event language",
+	"cancelled_events": queue + "event last_order",
+	"changes":          "event revision type at metadata_of",
+	"settings":         "name value secret version",
+	"closed_clocks":    "until ahead next_day",
+	"closed_events":    "event until day",
+	"codes": queue + "kind name batch typed scope types allotments percent amount balance currency uses per_buyer " +
+		"alike per_order used bank purchase ticket language since until",
+	"events": "event revision chart name starts_at currency state partition_number " +
+		"changes_revision listed_at counted",
+	"coins":          "currency coin",
+	"hall_changes":   "event plan",
+	"holder_words":   "purchase event ticket",
+	"greetings":      "greeting created",
+	"invoice_logos":  "logo picture",
+	"invoice_series": "series issued",
+	"invoices": "number reference purchase at currency bill to_pay pay_until account printed facts taxes " +
+		"unrecorded restored",
+	"letter_mails":   queue + "letter",
+	"letters":        "letter created readers event subject body",
+	"mails":          queue + "mail purchase template news waits_for",
+	"money_cases":    "id kind purchase event payment amount currency detail since settled_at",
+	"name_words":     "purchase",
+	"noted_tickets":  "ticket at",
+	"notices":        queue + "event template purchase",
+	"order_metadata": "event order_id ticket name",
+	"orders":         "event order_id state confirmed_at fees counted",
+	"exchanges":      "purchase place event order_id version tickets prices fees at",
+	"payments":       "payment purchase at means amount currency till corrects closing booked rounding source",
+	"sent_forms":     "created",
+	"counted_as":     "purchase at",
+	"people":         "purchase indexed",
+	"pictures":       "picture scope place width height small medium jpeg",
+	"positions":      "partition_number position complete_until",
+	"postings":       "subject entry kind debit credit event rate currency amount vat at",
+	"purchases": queue + "worth credit swapped recorded doubted lost " +
+		"purchase stale event request language places hold extras payer pay_until payment " +
+		"payment_url currency amount captured refunded sold_at reason cancelling bill fees_kept season asked_at " +
+		"unfunded owed charged_back marks told outstanding code code_uses code_limit discount gift_card billing edit " +
+		"corrections edition reissued old_codes provider code_tickets borrowed lender due_for cart_event " +
+		"lines dates refused joined choices",
+	"provider_readings": "provider newest at",
+	"refused_addresses": "at for_good of_text",
+	"retired_charts":    "drawing document",
+	"retired_events":    "event time_zone chart drawing",
+	"risk_checks":       "purchase at decision rule facts",
+	"sales_totals": "event quarter category ticket_type allotment begins tickets_sold prices fees tickets_returned " +
+		"prices_returned fees_returned",
+	"schema_version":      "one version",
+	"subscriptions":       "subscription name events percent on_sale",
+	"shop":                "one name invoices account closed_until books_opened opening fingerprints recovering backed_up",
+	"shop_schema_version": "one version",
+	"shows": "scope colour picture terms sponsor zone minutes percent date_of kind texts place age questions " +
+		"reason returns_until allotments keep is_elapsed bound",
+	"sightings":      "sighting transfer at marks",
+	"staff_actions":  "action purchase at what what_parts",
+	"staff_links":    queue + "link kind guesses daily_guesses until",
+	"audit_entries":  "entry created subject proof",
+	"audit_mails":    queue + "mail entry",
+	"staff_passkeys": "created used",
+	"staff_people":   "invited removed",
+	"staff_sessions": "session until is_first_run proof",
+	"stewards":       "secret is_code event since until",
+	"subscribers": "topic event purchase language created confirmed told lane place quantity category offer " +
+		"wheelchairs accepts rank entry unsent",
+	"ballots": queue + "ballot opens closes draws offer_hours members_only count closed_at beacon_round " +
+		"earlier_rounds signature lined ranks_told",
+	"ballot_dates": "event ballot begins cancelled told",
+	"entries": "ballot number state dates quantity category language created mailed offer aside_for aside_at " +
+		"paid refusals",
+	"entry_mails": queue + "mail template event",
+	"set_aside":   "ballot number",
+	"tickets": "event order_id ticket kind place category price sold_at cancelled_at ticket_type fees cancelled_why " +
+		"counted allotment",
+	"till_counts":        "till currency counted",
+	"transfers":          "transfer at amount currency format name state reason otherwise",
+	"transfer_purchases": "transfer purchase",
+	"vat_rates":          "scope category rate",
+	"watched_events": queue + "event stale cancelled starts_at hall differs_at reminded public_start previous_start " +
+		"keeps sold_out_at kept ballot reached",
+	"webhook_endpoints": "endpoint failing_since off_at off_reason",
+	"webhook_positions": "endpoint event revision failures next_attempt",
+}
+
+func TestEveryColumnIsPersonalOrHarmless(t *testing.T) {
+	isPersonal := map[string]bool{}
+	for _, d := range removable {
+		for column := range strings.FieldsSeq(d.columns) {
+			isPersonal[d.table+"."+column] = true
+		}
+		if d.whose == never && d.expired == never {
+			t.Errorf("%s of %s is never removed", d.columns, d.table)
+		}
+	}
+	for _, columns := range Elsewhere {
+		for column := range strings.FieldsSeq(columns) {
+			isPersonal[column] = true
+		}
+	}
+	for table, columns := range harmless {
+		for column := range strings.FieldsSeq(columns) {
+			if isPersonal[table+"."+column] {
+				t.Errorf("%s.%s is on both lists", table, column)
+			}
+			isPersonal[table+"."+column] = false
+		}
+	}
+	columns, err := storetest.Open(t, storetest.File(t)).Texts(t.Context(),
+		`select m.name || '.' || c.name from sqlite_master m, pragma_table_info(m.name) c where m.type = 'table'`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, column := range columns {
+		if _, isListed := isPersonal[column]; !isListed {
+			t.Errorf("%s is new: add it to removable if it may tell of a person, and else to harmless", column)
+		}
+		delete(isPersonal, column)
+	}
+	for column := range isPersonal {
+		t.Errorf("%s is listed, and does not exist", column)
+	}
+}

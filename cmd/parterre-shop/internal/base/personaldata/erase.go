@@ -1,0 +1,163 @@
+package personaldata
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/mailaddr"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+)
+
+// ErrUnknown says that the database has nothing of a person.
+var ErrUnknown = errors.New("nothing was erased: this --database does not know this address, order or text")
+
+// Erased says what was erased, and what stays.
+type Erased struct {
+	Purchases, Texts int64
+	Invoices         int64    // keep their address
+	Address          string   // of an order that was erased alone; "" = it had none
+	Keys             []string // of a member of the staff; they stay in the cluster
+	// Namesakes are the texts that stay although they have the person's name, since they may tell of somebody else.
+	Namesakes []Text
+}
+
+// Text is a note of the staff, or what a bank says of an open transfer.
+type Text struct {
+	ID, Text string
+	of       *data
+	key      string
+}
+
+// person is what the shop knows a person by.
+type person struct {
+	order            string // if only this purchase is meant
+	addresses, names []string
+}
+
+// Erase removes what who names: all data of a mail address with the texts that have it, the buyer of one order, or the
+// text with that ID. A name alone removes no text: a namesake's money must stay attributable, and buyers choose their
+// names. hasName finds these texts for the operator.
+func Erase(ctx context.Context, db *store.Store, who string, hasName func(text, name string) bool) (Erased, error) {
+	var erased Erased
+	p, err := find(ctx, db, who, &erased)
+	if err != nil {
+		return erased, err
+	}
+	texts, err := findTexts(ctx, db, func(t *Text) bool {
+		return t.ID == who || slices.ContainsFunc(p.addresses, func(a string) bool { return hasAddress(t.Text, a) })
+	})
+	if err != nil {
+		return erased, err
+	}
+	erased.Texts = int64(len(texts))
+	if err := db.Tx(func(tx *sql.Tx) error { return p.erase(tx, db.Keys, texts, &erased) }); err != nil {
+		return erased, err
+	}
+	erased.Namesakes, err = findTexts(ctx, db, func(t *Text) bool {
+		return slices.ContainsFunc(p.names, func(name string) bool { return hasName(t.Text, name) })
+	})
+	return erased, err
+}
+
+// erase removes a person's rows and some texts, and counts the purchases and invoices.
+func (p *person) erase(tx *sql.Tx, keys *store.Keys, texts []Text, erased *Erased) (err error) {
+	isKnown := false
+	change := func(statement string, values ...any) {
+		if err == nil {
+			var changed bool
+			changed, err = store.Changed(tx.Exec(statement, values...))
+			isKnown = isKnown || changed
+		}
+	}
+	if p.order != "" { // the order leaves its address, and gets the hash of a buyer without one
+		change(`update people set mail_hash = $2 where purchase = $1`, p.order, keys.HashMail(p.order))
+	}
+	erased.Purchases, erased.Invoices = 0, 0 // the transaction may be repeated
+	for _, address := range p.addresses {
+		var purchases, invoices int64
+		hash := keys.HashMail(address)
+		err = errors.Join(err, tx.QueryRow(`select count(*), (select count(*) from invoices where `+bought+`)
+			from people where `+byMail, hash).Scan(&purchases, &invoices))
+		erased.Purchases, erased.Invoices = erased.Purchases+purchases, erased.Invoices+invoices
+		for _, d := range removable {
+			if d.whose == byMailbox {
+				change(d.remove+` where `+d.whose, keys.HashMail(mailaddr.Mailbox(address)))
+			} else if d.whose != never {
+				change(d.remove+` where `+d.whose, hash)
+			}
+		}
+	}
+	for _, t := range texts {
+		change(t.of.remove+` where `+t.of.key+` = $1`, t.key)
+	}
+	if err == nil && !isKnown {
+		return ErrUnknown
+	}
+	return err
+}
+
+// find reads the addresses and names of a person.
+func find(ctx context.Context, db *store.Store, who string, erased *Erased) (*person, error) {
+	p := &person{addresses: mailaddr.Spellings(who)}
+	var id string
+	var name, mail []byte
+	err := db.QueryRowContext(ctx, `select purchase, name, mail from people where purchase in ($1, $2)`,
+		who, strings.ToUpper(strings.Join(strings.Fields(who), ""))).Scan(&id, &name, &mail)
+	if err == nil {
+		buyer, nameErr := db.Unseal(name, "name", id)
+		erased.Address, err = db.Unseal(mail, "mail", id)
+		return &person{order: id, addresses: []string{id}, names: []string{buyer}}, cmp.Or(nameErr, err)
+	}
+	if !errors.Is(err, sql.ErrNoRows) {
+		return nil, err
+	}
+	for _, address := range p.addresses {
+		buyers, err := db.UnsealAll(ctx, "name", `select purchase, name from people where `+byMail, db.HashMail(address))
+		if err != nil {
+			return nil, err
+		}
+		keys, err := db.Texts(ctx, `select person from staff_people where removed = 0 and `+byMail, db.HashMail(address))
+		if err != nil {
+			return nil, err
+		}
+		erased.Keys = append(erased.Keys, keys...)
+		for _, buyer := range buyers {
+			p.names = append(p.names, buyer.Text)
+		}
+	}
+	return p, nil
+}
+
+// findTexts returns the texts for which is reports true.
+func findTexts(ctx context.Context, db *store.Store, is func(*Text) bool) (found []Text, err error) {
+	for i := range removable {
+		d := &removable[i]
+		if d.texts == "" {
+			continue
+		}
+		texts, err := db.UnsealAll(ctx, store.SealedAs(d.table, d.columns), d.texts)
+		if err != nil {
+			return nil, err
+		}
+		for _, text := range texts {
+			if t := (Text{d.table + "/" + text.Row, text.Text, d, text.Row}); is(&t) {
+				found = append(found, t)
+			}
+		}
+	}
+	return found, nil
+}
+
+// anyAddress matches the mail addresses in a text, and JSON's escapes, which are no part of them.
+var anyAddress = regexp.MustCompile(`\\u....|\\.|[\pL\pN._+'-]+@[\pL\pN.-]*[\pL\pN]`)
+
+// hasAddress reports whether a text has a whole mail address: joanna@ is not anna@.
+func hasAddress(text, address string) bool {
+	isIt := func(found string) bool { return strings.EqualFold(found, address) }
+	return slices.ContainsFunc(anyAddress.FindAllString(text, -1), isIt)
+}

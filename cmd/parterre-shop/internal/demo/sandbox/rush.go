@@ -1,0 +1,243 @@
+package sandbox
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/replay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/rush"
+)
+
+// rushed is a benchmark of the whole system. Buyers, payment provider and mail server run in this process, so that they
+// do not count as the shop's time.
+type rushed struct {
+	*Stage
+	seats             int
+	purchases, warmUp int
+	minutes           float64
+	buyers            int
+	limit             string // of the provider
+	json              string // file for the report; "" = none
+	shop              string // its binary
+	history           rush.History
+	waiting           int           // visitors in the waiting room
+	streams           string        // where theirs go
+	stay              time.Duration // how long they wait
+
+	today  time.Time
+	texts  string // the directory
+	events []*replay.Event
+	bought []*replay.Result // also before the measurement
+	meter  rush.Meter
+	report rush.Report
+}
+
+// Limits of a run.
+const (
+	mostPurchases = 1_000_000
+	mostMinutes   = 60
+	// mostPerMinute is how many purchases the seats of a run by minutes suffice for.
+	mostPerMinute = 15_000
+)
+
+// Values of --provider-limit.
+const (
+	usualLimit  = "usual"
+	raisedLimit = "raised"
+)
+
+// NewRush returns the command rush.
+func NewRush(std cli.Streams) *cobra.Command {
+	r := &rushed{Stage: New(std, nil)}
+	r.Open, r.Serve, r.Box.TextOnly = r.openDates, r.measureShop, true
+	cmd := &cobra.Command{
+		Use:   "rush",
+		Short: "Measure how many tickets an hour the whole system sells, and what a purchase costs",
+		Long: "Start three nodes and a shop as processes of their own, and let browsers buy three tickets each,\n" +
+			"without a pause. Payment provider and mail server are simulated. It prints tickets an hour, the\n" +
+			"processor time, SQL statements and transactions of a purchase, and how long buyers waited. It needs\n" +
+			"Linux. Exit code 1: a buyer got no tickets, or money, tickets and mails do not agree.",
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if cmd.Flags().Changed("purchases") && cmd.Flags().Changed("minutes") {
+				return errors.New("give --purchases or --minutes, not both")
+			}
+			if err := r.checkFlags(); err != nil {
+				return err
+			}
+			return cli.Fail(cli.ExitFailure, r.rush(cmd.Context()))
+		},
+	}
+	f := cmd.Flags()
+	f.IntVar(&r.purchases, "purchases", 2000, "purchases to measure")
+	f.Float64Var(&r.minutes, "minutes", 0, "how long to measure, instead of --purchases")
+	f.IntVar(&r.warmUp, "warm-up", 100, "purchases before the measurement")
+	f.IntVar(&r.buyers, "buyers", 16, "buyers at once")
+	f.IntVar(&r.seats, "seats", 20_000, "seats of the hall; there are as many dates as the run needs")
+	f.StringVar(&r.limit, "provider-limit", raisedLimit,
+		"the payment provider's limit of calls: usual (Stripe's default), or raised (none)")
+	f.StringVar(&r.Database, "postgres", "", "URL of a new database, which the run fills (default: SQLite)")
+	f.StringVar(&r.node, "binary", "",
+		"parterre of another build, with that build's parterre-shop beside it (default: this build)")
+	f.StringVar(&r.json, "json", "", "file to write the report to, as JSON (default: none)")
+	f.IntVar(&r.history.Purchases, "earlier-purchases", 0, "purchases that the shop's database has before the run")
+	f.IntVar(&r.history.Events, "past-events", 0, "past events that cluster and shop have before the run")
+	f.IntVar(&r.waiting, "waiting", 0, "visitors who join a waiting room after the purchases, to measure the memory")
+	f.StringVar(&r.streams, "streams", toNodes, "where their streams go: nodes (past the shop), or shop")
+	f.DurationVar(&r.stay, "stay", 30*time.Second, "how long the memory is watched once they have all come")
+	return cmd
+}
+
+func (r *rushed) checkFlags() error {
+	switch {
+	case r.purchases < 1 || r.purchases > mostPurchases:
+		return fmt.Errorf("--purchases must be 1 to %d", mostPurchases)
+	case r.warmUp < 0 || r.warmUp > mostPurchases:
+		return fmt.Errorf("--warm-up must be 0 to %d", mostPurchases)
+	case r.history.Purchases < 0 || r.history.Purchases > mostPurchases:
+		return fmt.Errorf("--earlier-purchases must be 0 to %d", mostPurchases)
+	case r.history.Events < 0 || r.history.Events > mostPastEvents:
+		return fmt.Errorf("--past-events must be 0 to %d", mostPastEvents)
+	case !(r.minutes >= 0 && r.minutes <= mostMinutes):
+		return fmt.Errorf("--minutes must be 0 to %d", mostMinutes)
+	case r.buyers < 1 || r.buyers > replay.MostAtOnce:
+		return fmt.Errorf("--buyers must be 1 to %d", replay.MostAtOnce)
+	case r.limit != usualLimit && r.limit != raisedLimit:
+		return fmt.Errorf("--provider-limit must be %s or %s", usualLimit, raisedLimit)
+	}
+	if _, err := os.Stat(filepath.Dir(r.json)); err != nil {
+		return fmt.Errorf("--json: %w", err)
+	}
+	if r.minutes > 0 {
+		r.purchases = 1 + int(r.minutes*mostPerMinute)
+	}
+	if r.history.Purchases > 0 { // they belong to past events
+		r.history.Events = max(1, r.history.Events)
+	}
+	return errors.Join(r.checkSeats(), r.checkRoom())
+}
+
+func (r *rushed) rush(ctx context.Context) error {
+	r.report = rush.Report{
+		Format: rush.Format, Database: rush.SQLite, ProviderLimit: r.limit, Cores: runtime.NumCPU(),
+		Buyers: r.buyers, EarlierPurchases: r.history.Purchases, PastEvents: r.history.Events,
+	}
+	if r.limit == usualLimit {
+		r.Bank.Second = time.Second
+	}
+	if err := r.findPrograms(ctx); err != nil {
+		return err
+	}
+	if err := r.checkPostgres(ctx); err != nil {
+		return err
+	}
+	if err := r.Start(ctx); err != nil {
+		return err
+	}
+	r.report.Print(r.Std.Out)
+	if r.json != "" {
+		text, _ := json.MarshalIndent(r.report, "", "  ") // plain structs
+		if err := os.WriteFile(r.json, append(text, '\n'), 0o666); err != nil {
+			return fmt.Errorf("--json: %w", err)
+		}
+	}
+	if len(r.report.Problems) > 0 {
+		return fmt.Errorf("the run has failed:\n- %s", strings.Join(r.report.Problems, "\n- "))
+	}
+	return nil
+}
+
+// measure warms the shop up, and fills the report with the purchases after that, and with the waiting room.
+func (r *rushed) measure(ctx context.Context) error {
+	buyers := replay.Buyers{Count: r.warmUp, AtOnce: r.buyers, PerEvent: r.buyersPerDate()}
+	if r.warmUp > 0 {
+		fmt.Fprintln(r.Std.Err, replay.Plural(r.warmUp, "purchase warms", "purchases warm"), "the shop up.")
+	}
+	if _, err := r.buy(ctx, buyers); err != nil {
+		return err
+	}
+	before, err := r.meter.Read(ctx)
+	if err != nil {
+		return err
+	}
+	calls, refusals := len(r.Bank.Calls()), r.Bank.Counts()[fakestripe.OverTheLimit]
+	buyers.First, buyers.Count, buyers.For = r.warmUp, r.purchases, time.Duration(r.minutes*float64(time.Minute))
+	fmt.Fprintln(r.Std.Err, "The rush begins.")
+	began := time.Now()
+	result, err := r.buy(ctx, buyers)
+	if err != nil {
+		return err
+	}
+	if result.Sold() == 0 {
+		return fmt.Errorf("there is nothing to measure: %s", result.People())
+	}
+	p := &r.report
+	p.Purchases, p.Seconds, p.MailSeconds = result.Sold(), result.Seconds, time.Since(began).Seconds()-result.Seconds
+	after, err := r.meter.Read(ctx)
+	if err != nil {
+		return err
+	}
+	p.SetCost(before, after)
+	p.TicketsPerHour = float64(p.Purchases*replay.Party) / p.Seconds * time.Hour.Seconds()
+	p.ProviderCalls = float64(len(r.Bank.Calls())-calls) / float64(p.Purchases)
+	p.ProviderRefusals = r.Bank.Counts()[fakestripe.OverTheLimit] - refusals
+	p.Waits, p.Errors = result.Waits(), result.Errors()
+	if err := r.compare(ctx); err != nil {
+		return err
+	}
+	return r.measureRoom(ctx)
+}
+
+func (r *rushed) options() *replay.Options {
+	return &replay.Options{Events: r.events, Speed: 1, Shop: r.URL, Core: r.Core, Progress: r.Std.Err}
+}
+
+// buy lets buyers buy, and waits for their mails.
+func (r *rushed) buy(ctx context.Context, buyers replay.Buyers) (*replay.Result, error) {
+	result, err := replay.Rush(ctx, r.options(), buyers)
+	if err != nil {
+		return nil, err
+	}
+	r.bought = append(r.bought, result)
+	r.note(result.WithoutTickets(), "buyers got no tickets: "+result.People())
+	r.note(result.AwaitMails(ctx, r.Box, replay.DefaultBudgets()), "buyers had no mail a minute after the end")
+	return result, ctx.Err()
+}
+
+// compare notes where money, tickets and mails differ.
+func (r *rushed) compare(ctx context.Context) error {
+	totals, err := replay.Agree(ctx, r.Core, r.Bank, replay.Names(r.events)...)
+	if err != nil {
+		return err
+	}
+	r.report.Problems = append(r.report.Problems, totals.Differences...)
+	shown, repeated := int64(0), 0
+	for _, result := range r.bought {
+		shown += int64(result.Sold()) * replay.Party
+		repeated += result.RepeatedMails(r.Box)
+	}
+	if shown != totals.Places {
+		r.report.Problems = append(r.report.Problems,
+			fmt.Sprintf("%d places were sold, but buyers saw %d tickets", totals.Places, shown))
+	}
+	r.note(repeated, "mails came more than once")
+	return nil
+}
+
+// note adds a problem to the report, if there are cases of it.
+func (r *rushed) note(cases int, what string) {
+	if cases > 0 {
+		r.report.Problems = append(r.report.Problems, fmt.Sprint(cases, " ", what))
+	}
+}

@@ -1,4 +1,0 @@
-// Package floors has only tests. They read the shop's source, and hold each package to the rules of its floor: pages,
-// services, adapters or ground. They also check the staff's templates against the types of their data, and
-// the fields that each route takes against the forms of all templates.
-package floors

@@ -1,0 +1,44 @@
+package bankfile_test
+
+import (
+	"errors"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+)
+
+var firm = bankfile.Address{Name: "Firm", Postcode: "1", Town: "Bath", Country: "GB", OrderNumber: "PO-7"}
+
+func TestACountryIsOneOfISO3166(t *testing.T) {
+	for typed, want := range map[string]string{
+		"uk": "GB", "ch": "CH", "XK": "XK", "EU": "", "ZZ": "", "XX": "", "EN": "", "SU": "", "YU": "", "EA": "",
+		"UN": "", "EZ": "", "DEU": "", "276": "", "": "",
+	} {
+		got := firm.With(url.Values{"to_country": {typed}})
+		if err := got.Check(); (err == nil) != (want != "") || err == nil && got.Country != want {
+			t.Errorf("%q is read as %q: %v", typed, got.Country, err)
+		}
+	}
+}
+
+func TestAFormChangesOnlyThePartsThatItHas(t *testing.T) {
+	if got := firm.With(url.Values{"to_name": {" New  firm "}}); got.Name != "New firm" || got.OrderNumber != "PO-7" {
+		t.Errorf("%+v", got)
+	}
+	for _, field := range []string{"extra", "vat_number", "order_number"} {
+		err := firm.With(url.Values{"to_" + field: {strings.Repeat("é", 71)}}).Check()
+		wrong, _ := errors.AsType[*bankfile.FieldError](err)
+		if wrong == nil || *wrong != (bankfile.FieldError{Field: field, Most: 70}) {
+			t.Errorf("%s: %v", field, err)
+		}
+	}
+}
+
+func TestAStoredUKIsGBInASwissCode(t *testing.T) {
+	slip := &bankfile.Slip{From: bankfile.Address{Town: "Bath", Country: "UK"}}
+	if code := slip.SwissCode(); !strings.Contains(code, "Bath\nGB\n") {
+		t.Error(code)
+	}
+}

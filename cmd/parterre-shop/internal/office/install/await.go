@@ -1,0 +1,55 @@
+package install
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+)
+
+const (
+	// startLimit is how long a service may take until it answers.
+	startLimit = 90 * time.Second
+	startPoll  = 250 * time.Millisecond
+)
+
+// await calls try until it succeeds or startLimit has passed, and returns its last error.
+func await(ctx context.Context, try func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, startLimit)
+	defer cancel()
+	for {
+		if err := try(ctx); err == nil || jobs.Sleep(ctx, startPoll) != nil {
+			return err
+		}
+	}
+}
+
+// awaitShop waits until the shop on this server shows a certificate, or has failed to get one.
+func awaitShop(ctx context.Context, host string) error {
+	// Nothing is sent, and this server need not trust a private authority.
+	dialer := tls.Dialer{Config: &tls.Config{ServerName: host, InsecureSkipVerify: true}}
+	isRefused := false
+	err := await(ctx, func(ctx context.Context) error {
+		connection, err := dialer.DialContext(ctx, "tcp", "127.0.0.1:443")
+		if err == nil {
+			return connection.Close()
+		}
+		if failed, is := errors.AsType[*net.OpError](err); is && failed.Op == "remote error" {
+			isRefused = true // asking on would use up the few failures that an authority allows
+			return nil
+		}
+		return err
+	})
+	const log = "`journalctl -u parterre-shop` says more"
+	if isRefused {
+		return fmt.Errorf("the shop got no certificate: %s. Check the public DNS records of %s, and open ports 80 and 443 "+
+			"in all firewalls. Then wait a minute, and run this again", log, host)
+	} else if err != nil {
+		return fmt.Errorf("the shop does not answer (%w): %s. Run this again when it runs", err, log)
+	}
+	return nil
+}

@@ -1,0 +1,110 @@
+package audience
+
+import (
+	"crypto/rand"
+	"net/http"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+)
+
+const giftPath = "/staff/gift-cards"
+
+// giftCardsPage sums up the gift cards, finds one, and gives one away.
+type giftCardsPage struct {
+	ID         string // of the form
+	Sums       []codes.Cards
+	Newest     []*codes.Code
+	Currencies []string
+}
+
+// comingCurrencies returns the currencies of the coming events.
+func comingCurrencies(v *desk.Visit) (all []string, err error) {
+	events, err := v.Catalog.Coming(v.R.Context())
+	for _, e := range events {
+		if !slices.Contains(all, e.Currency) {
+			all = append(all, e.Currency)
+		}
+	}
+	return all, err
+}
+
+func showGiftCards(v *desk.Visit, currencies []string) (err error) {
+	const shown = 50
+	p := &giftCardsPage{ID: rand.Text(), Currencies: currencies}
+	if p.Sums, err = v.Codes.SumCards(v.R.Context()); err != nil {
+		return err
+	}
+	if p.Newest, err = v.Codes.NewestCards(v.R.Context(), shown); err != nil {
+		return err
+	}
+	return v.Show("gift-cards", "Gift cards", p)
+}
+
+// findGiftCard leads to the card with a typed code. The code is in no address, since addresses are logged.
+func findGiftCard(v *desk.Visit) error {
+	c, err := v.Sale.LookUpCode(v.R.Context(), v.R.FormValue("code"))
+	if err != nil {
+		return err
+	}
+	if c == nil || c.Kind != codes.GiftCard {
+		return desk.InvalidAt("code", "No gift card has this code.")
+	}
+	return v.GoTo(giftPath + "/" + c.ID)
+}
+
+// giveGiftCard makes a gift card that nobody pays for, such as a prize.
+func giveGiftCard(v *desk.Visit, currencies []string) (err error) {
+	c := &codes.Code{Kind: codes.GiftCard, Batch: v.R.FormValue("id"), Who: v.Me.Key, Currency: v.R.FormValue("currency")}
+	if !isFormID(c.Batch) || !slices.Contains(currencies, c.Currency) {
+		return desk.ErrIncomplete
+	}
+	if c.Amount, err = v.AmountField("amount", "The amount", c.Currency); err != nil {
+		return err
+	}
+	if c.Amount <= 0 {
+		return desk.InvalidAt("amount", "A gift card must be worth something.")
+	}
+	if err := v.Codes.MakeMany(v.R.Context(), c, 1); err != nil {
+		return err
+	}
+	if c, err = v.Codes.FirstOf(v.R.Context(), c.Batch); err != nil {
+		return err
+	}
+	return v.Done(giftPath+"/"+c.ID, "The gift card is made.")
+}
+
+func readGiftCard(v *desk.Visit) (*codes.Code, error) {
+	c, err := v.Sale.FindCode(v.R.Context(), v.R.PathValue("card"))
+	if err == nil && (c == nil || c.Kind != codes.GiftCard) {
+		err = desk.Refuse(http.StatusNotFound, "No gift card has this code.")
+	}
+	return c, err
+}
+
+// giftCardPage is a gift card, and what it has paid.
+type giftCardPage struct {
+	*codes.Code
+	Payments sale.Payments
+}
+
+func showGiftCard(v *desk.Visit, c *codes.Code) error {
+	payments, err := v.Sale.PaidByCard(v.R.Context(), c.ID)
+	if err != nil {
+		return err
+	}
+	return v.ShowTitled("gift-card", v.T("Gift card %s", c.Name), &giftCardPage{c, payments})
+}
+
+func blockGiftCard(v *desk.Visit, c *codes.Code) error {
+	if !v.IsSure() {
+		return v.Ask(v.T("Block the gift card %s?", c.Name), v.T("Block it"),
+			v.T("Nobody can spend its %s any more. This cannot be undone.", v.Money(c.Balance, c.Currency)))
+	}
+	if err := v.Codes.End(c.ID); err != nil {
+		return err
+	}
+	return v.Done(giftPath+"/"+c.ID, "The gift card is blocked.")
+}

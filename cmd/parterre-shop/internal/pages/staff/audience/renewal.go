@@ -1,0 +1,81 @@
+package audience
+
+import (
+	"slices"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/season"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// renewalPage has the groups whose season tickets were sold, the stored subscriptions, and the seasons on sale.
+type renewalPage struct {
+	Groups []string
+	Stored shows.Subscriptions
+	Next   []*season.Season
+}
+
+func seasonsOnSale(v *desk.Visit) ([]*season.Season, error) { return v.Catalog.Seasons(v.R.Context()) }
+
+func showRenewal(v *desk.Visit, next []*season.Season) error {
+	groups, err := v.Books.SeasonEvents(v.R.Context(), &reports.Query{Allowed: v.Me.Events})
+	if err != nil {
+		return err
+	}
+	stored, err := ownSubscriptions(v)
+	if err != nil {
+		return err
+	}
+	groups = slices.DeleteFunc(groups, func(event string) bool { return shows.Group(event) == event })
+	for i, event := range groups {
+		groups[i] = shows.Group(event)
+	}
+	return v.Show("renewal", "Renew subscriptions", &renewalPage{slices.Compact(groups), stored, next})
+}
+
+// subscribedSeats returns the seats of the season tickets of a group, or of the stored subscription with that ID.
+func subscribedSeats(v *desk.Visit, of string) (seats []string, err error) {
+	all, err := ownSubscriptions(v)
+	if err != nil {
+		return nil, err
+	}
+	stored, q := all.WithID(of), &reports.Query{Allowed: v.Me.Events, Events: of + ":*"}
+	if stored != nil {
+		q = &reports.Query{Allowed: stored.Events}
+	}
+	return v.Books.SeasonSeats(v.R.Context(), q, func(key string) bool { return stored == nil || all.Owner(key) == stored })
+}
+
+// keepSeats puts the seats of a season's ticket holders into an allotment of each event of the next season.
+func keepSeats(v *desk.Visit, all []*season.Season) error {
+	group := v.R.FormValue("group")
+	seats, err := subscribedSeats(v, group)
+	if err != nil {
+		return err
+	}
+	until, err := v.TimeField("until", "“Kept until”")
+	if err != nil {
+		return err
+	}
+	next := season.At(all, v.R.FormValue("next"))
+	switch {
+	case len(seats) == 0 || next == nil || next.Group == group || next.ID == group:
+		return desk.Invalid("Choose a season whose tickets were sold, and another one that is on sale.")
+	case !until.After(time.Now()):
+		return desk.InvalidAt("until", "“Kept until” must be in the future.")
+	}
+	for _, event := range next.Keys() {
+		kept := &client.AllotmentRequest{
+			Add:     &client.AllottedPlaces{Selection: client.Selection{Seats: seats}},
+			OpensAt: &client.Moment{Time: time.Now()}, ReleasesAt: &client.Moment{Time: *until},
+		}
+		if err := v.Planner.PutAllotment(v.R.Context(), event, next.KeptFor(group), kept); err != nil {
+			return err
+		}
+	}
+	return v.Done("/staff/renewal", "%s kept. Write to the subscribers now: their orders’ pages offer them the seats.",
+		v.Count(len(seats), "seat"))
+}

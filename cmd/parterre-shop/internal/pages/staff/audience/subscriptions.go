@@ -1,0 +1,156 @@
+package audience
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/planner"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/season"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+)
+
+const (
+	subscriptionsPath   = "/staff/subscriptions"
+	maxSubscriptionName = 40 // characters; its ticket types have at most 64
+)
+
+// subscriptionsPage lists the stored subscriptions, and has the form of a new one or of the one in the address.
+type subscriptionsPage struct {
+	All    shows.Subscriptions
+	Edited *shows.Subscription // nil = the form makes a new one
+	Halls  [][]*catalog.Event  // the dates that can be ticked, by hall and currency
+	onSale []*season.Season
+}
+
+// Offered returns a subscription as customers see it, or nil if they do not.
+func (p *subscriptionsPage) Offered(s *shows.Subscription) *season.Season {
+	return season.At(p.onSale, season.Path(s.ID(), "", ""))
+}
+
+// Differing returns the coming dates at which a subscription's prices are not those of its percentage.
+func (p *subscriptionsPage) Differing(s *shows.Subscription) []*catalog.Event {
+	return slices.DeleteFunc(slices.Concat(p.Halls...), func(e *catalog.Event) bool { return !planner.HasOtherPrices(s, e) })
+}
+
+// IsTicked reports whether the edited subscription has a date.
+func (p *subscriptionsPage) IsTicked(e *catalog.Event) bool {
+	return p.Edited != nil && slices.Contains(p.Edited.Events, e.Key())
+}
+
+// Percent returns the discount of the edited subscription for its field.
+func (p *subscriptionsPage) Percent() string {
+	if p.Edited == nil || p.Edited.Percent == shows.UnknownPercent {
+		return ""
+	}
+	return shows.FormatRate(int(p.Edited.Percent))
+}
+
+// ownSubscriptions returns the stored subscriptions of which the user's key has all events.
+func ownSubscriptions(v *desk.Visit) (shows.Subscriptions, error) {
+	all, err := v.Settings.ReadSubscriptions(v.R.Context())
+	return slices.DeleteFunc(all, func(s *shows.Subscription) bool { return !v.Catalog.Events.Covers(s.Events) }), err
+}
+
+func readSubscriptions(v *desk.Visit) (p *subscriptionsPage, err error) {
+	p = &subscriptionsPage{}
+	if p.All, err = ownSubscriptions(v); err != nil {
+		return nil, err
+	}
+	id := v.Field("edit")
+	if p.Edited = p.All.WithID(id); id != "" && p.Edited == nil {
+		return nil, desk.Refuse(http.StatusNotFound, "There is no such subscription.")
+	}
+	return p, nil
+}
+
+// subscriptionDates returns the dates that a subscription can have, the next one first.
+func subscriptionDates(v *desk.Visit) ([]*catalog.Event, error) {
+	dates, err := v.Catalog.NotPast(v.R.Context())
+	return catalog.SortByDate(slices.DeleteFunc(dates, func(e *catalog.Event) bool { return !planner.MayJoinSubscription(e) })), err
+}
+
+func showSubscriptions(v *desk.Visit, p *subscriptionsPage) error {
+	dates, err := subscriptionDates(v)
+	if err != nil {
+		return err
+	}
+	var onSale []*catalog.Event // not the cached ones, so that the page shows a change at once
+	for _, e := range dates {
+		if e, err = v.Catalog.WithChart(v.R.Context(), e); err != nil {
+			return err
+		}
+		at := slices.IndexFunc(p.Halls, func(in []*catalog.Event) bool { return season.Fits(in[0], e) })
+		if at < 0 {
+			at, p.Halls = len(p.Halls), append(p.Halls, nil)
+		}
+		if p.Halls[at], e.Subscriptions = append(p.Halls[at], e), p.All; e.OnSale() {
+			onSale = append(onSale, e)
+		}
+	}
+	p.Halls = slices.DeleteFunc(p.Halls, func(in []*catalog.Event) bool { return len(in) < 2 })
+	p.onSale = season.Find(onSale)
+	return v.Show("subscriptions", "Subscriptions", p)
+}
+
+func saveSubscription(v *desk.Visit, p *subscriptionsPage) error {
+	if p.Edited != nil && v.R.FormValue("do") == "end" {
+		p.Edited.OnSale = false
+		if err := v.Settings.SaveSubscription(*p.Edited); err != nil {
+			return err
+		}
+		return v.Done(subscriptionsPath, "%s is no longer on sale. Its tickets and open carts stay valid.", p.Edited.Name)
+	}
+	possible, err := subscriptionDates(v)
+	if err != nil {
+		return err
+	}
+	s, dates, err := readSubscription(v, p.Edited, possible)
+	if err == nil && p.Edited == nil {
+		err = v.Planner.CheckNewSubscription(v.R.Context(), &s)
+	}
+	if err != nil {
+		return err
+	}
+	if err := v.Planner.SaveSubscription(v.R.Context(), s, dates, v.R.FormValue("anew") != ""); err != nil {
+		return err
+	}
+	return v.Done(subscriptionsPath, "%s is saved.", s.Name)
+}
+
+// readSubscription reads the form, and returns the ticked dates, too. An edited subscription keeps its name, and the
+// dates that cannot be ticked any more.
+func readSubscription(
+	v *desk.Visit, edited *shows.Subscription, possible []*catalog.Event,
+) (s shows.Subscription, dates []*catalog.Event, err error) {
+	s = shows.Subscription{Name: norm.NFC.String(strings.Join(strings.Fields(v.Field("name")), " ")), OnSale: true}
+	if edited != nil {
+		s.Name, s.Events = edited.Name, slices.Clone(edited.Events)
+	}
+	for _, e := range possible {
+		s.Events = slices.DeleteFunc(s.Events, func(key string) bool { return key == e.Key() })
+		if slices.Contains(v.R.PostForm["date"], e.Key()) {
+			s.Events, dates = append(s.Events, e.Key()), append(dates, e)
+		}
+	}
+	discount := &codes.Code{}
+	switch isHidden := func(r rune) bool { return !unicode.IsGraphic(r) }; {
+	case s.Name == "" || utf8.RuneCountInString(s.Name) > maxSubscriptionName || strings.ContainsFunc(s.Name, isHidden):
+		err = desk.InvalidAt("name", "Enter a name of up to %d characters.", maxSubscriptionName)
+	case !allIn(v.R.PostForm["date"], s.Events):
+		err = desk.InvalidAt("date", "A ticked performance is over or cancelled. Check the list.")
+	case v.Field("percent") == "":
+		err = desk.InvalidAt("percent", "Enter a percentage up to 100, such as 20 or 12.5.")
+	}
+	err = cmp.Or(err, readDiscount(v, discount, ""))
+	s.Percent = discount.Percent
+	return s, dates, err
+}

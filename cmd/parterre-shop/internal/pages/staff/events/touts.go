@@ -1,0 +1,59 @@
+package events
+
+import (
+	"cmp"
+
+	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// readLimits reads how many places a person and an order may have. It sets only what has changed, so later dates keep
+// their own limits. The form of an older release lacks the fields.
+func readLimits(v *desk.Visit, e *catalog.Event, to *client.Settings) (err error) {
+	perPerson, perOrder := e.MaxPlacesPerBuyer, e.MaxPlacesPerHold
+	if v.R.PostForm.Has("per_person") {
+		if perPerson, err = v.WholeField("per_person", "“Places for each person”"); err != nil {
+			return err
+		}
+	}
+	if perPerson < 0 || perPerson > seatmap.MaxPlacesPerBuyer {
+		return desk.InvalidAt("per_person", "“Places for each person” must be empty, or 1 to %d.", seatmap.MaxPlacesPerBuyer)
+	}
+	most := min(cmp.Or(perPerson, seatmap.MaxPlacesPerHold), seatmap.MaxPlacesPerHold)
+	if v.R.PostForm.Has("per_order") {
+		perOrder, err = v.LimitField(max(most, perOrder))
+	}
+	if perPerson != e.MaxPlacesPerBuyer {
+		to.MaxPlacesPerBuyer, perOrder = &perPerson, min(perOrder, most)
+	}
+	if perOrder != e.MaxPlacesPerHold {
+		to.MaxPlacesPerHold = &perOrder
+	}
+	return err
+}
+
+// CanBind reports whether the page has the box for bound tickets. Without a date, their codes would never come.
+func (p *pricesPage) CanBind() bool { return p.IsBound || p.StartsAt != nil && !p.Kind.IsNoEvent() }
+
+// readBound reads whether the tickets of a show stay with their buyer. A box that the user has not touched changes
+// nothing, since a colleague may have changed it at another date. People who have bought or entered keep their terms.
+func readBound(v *desk.Visit, e *catalog.Event) (isBound bool, _ error) {
+	isBound = v.Field("bound") != ""
+	if isBound == (v.Field("was_bound") != "") || isBound == e.IsBound || !(&pricesPage{Event: e}).CanBind() {
+		return e.IsBound, nil
+	}
+	if err := desk.CheckShow(v, e); err != nil || !isBound {
+		return false, err
+	}
+	all, err := v.AllEvents()
+	for _, date := range catalog.DatesOf(e, all) {
+		sold, err := v.Gates.Attendance(v.R.Context(), date.Key())
+		b, unread := v.Ballots.Of(v.R.Context(), date.Key())
+		if err = cmp.Or(err, unread); err != nil || sold.Tickets > 0 || b != nil && b.Count > 0 {
+			return false, cmp.Or(err, desk.InvalidAt("bound", "Tickets can be bound only until the first sale or entry."))
+		}
+	}
+	return true, err
+}

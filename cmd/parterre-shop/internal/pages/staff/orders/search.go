@@ -1,0 +1,179 @@
+package orders
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"net/http"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/membership"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
+)
+
+// customerPage is what the shop knows about the owner of a mail address.
+type customerPage struct {
+	Buyer       sale.Person
+	Paid        []string // less what was given back, by currency
+	Orders      []foundOrder
+	Others      int64 // that cannot be shown
+	Letters     *mailer.Consent
+	Member      *membership.Member // nil = never a member
+	MailTrouble string
+}
+
+// readBuyer reads who bought the order that the path names.
+func readBuyer(v *desk.Visit) (who sale.Person, err error) {
+	o, err := readOrder(v)
+	if err != nil {
+		return who, err
+	}
+	who, err = v.Sale.Buyer(v.R.Context(), o.ID)
+	if err == nil && who.Mail == "" {
+		err = desk.Refuse(http.StatusNotFound,
+			"Other orders are found by the email address, and this customer has none here.")
+	}
+	return who, err
+}
+
+func showCustomer(v *desk.Visit, who sale.Person) error {
+	p, hash := &customerPage{Buyer: who}, v.Sale.MailHash(who.Mail)
+	ids, err := v.Sale.Search(v.R.Context(), who.Mail, v.Catalog.Events...)
+	if err != nil {
+		return err
+	}
+	if p.Orders, p.Others, err = visibleOrders(v, ids); err != nil {
+		return err
+	}
+	p.Paid = sumsOf(v, p.Orders)
+	if p.Letters, err = v.Letters.Post.Consent(v.R.Context(), hash); err != nil {
+		return err
+	}
+	if p.Member, err = v.Members.Find(v.R.Context(), hash); err != nil {
+		return err
+	}
+	if p.MailTrouble, err = mailTrouble(v, who.Mail); err != nil {
+		return err
+	}
+	return v.ShowTitled("customer", cmp.Or(who.Name, v.T("A customer")), p)
+}
+
+// sumsOf returns the amounts paid for orders, less refunds, in each currency.
+func sumsOf(v *desk.Visit, orders []foundOrder) (sums []string) {
+	paid := map[string]int64{}
+	for _, o := range orders {
+		if o.Taken() > 0 {
+			paid[o.Currency] += o.HandedIn() - o.HandedBack() - o.ChargedBack
+		}
+	}
+	for _, currency := range slices.Sorted(maps.Keys(paid)) {
+		sums = append(sums, v.Money(paid[currency], currency))
+	}
+	return sums
+}
+
+// endLetters opts a buyer out of letters, at the buyer's request to staff.
+func endLetters(v *desk.Visit, who sale.Person) error {
+	if !v.IsSure() {
+		return v.Ask(v.T("Unsubscribe %s?", who.Mail), v.T("Yes, unsubscribe"),
+			v.T("Only the customer can subscribe again. Emails with tickets are still sent."))
+	}
+	if err := v.Letters.Post.AllowLetters(v.Sale.MailHash(who.Mail), false); err != nil {
+		return err
+	}
+	return v.Done(v.R.URL.Path, "This address gets no more newsletters.")
+}
+
+// searchPage looks for orders.
+type searchPage struct {
+	Text, Event string
+	Events      []*catalog.Event
+	HasPast     bool // Events has the past events, too
+	Found       []foundOrder
+	Others      int64 // that were found, and cannot be shown
+	IsCut       bool  // the search has stopped at its limit
+}
+
+type foundOrder struct {
+	*ticket.Order
+	Buyer    sale.Person
+	Progress string
+}
+
+func showSearch(v *desk.Visit) error { return showFound(v, &searchPage{}) }
+
+func showFound(v *desk.Visit, p *searchPage) (err error) {
+	p.HasPast = v.R.FormValue("list") == "past"
+	list := v.Catalog.NotPast
+	if p.HasPast {
+		list = v.Catalog.AllAndDeleted
+	}
+	if p.Events, err = list(v.R.Context()); err != nil {
+		return err
+	}
+	return v.Show("orders", "Orders", p)
+}
+
+func search(v *desk.Visit) error {
+	p := &searchPage{Text: v.Field("text"), Event: v.R.FormValue("event")}
+	if p.Text == "" {
+		return desk.InvalidAt("text", "Type what the customer tells you, such as the name.")
+	}
+	ids, err := findPurchases(v, p.Text, p.Event)
+	if err != nil {
+		return err
+	}
+	if p.Found, p.Others, err = visibleOrders(v, ids); err != nil {
+		return err
+	}
+	p.IsCut = len(ids) >= sale.MostFound
+	for i, o := range p.Found {
+		if p.Found[i].Buyer, err = v.Sale.Buyer(v.R.Context(), o.ID); err != nil {
+			return err
+		}
+	}
+	if len(p.Found) == 1 && p.Others == 0 && !p.IsCut {
+		return v.GoTo(orderPath(p.Found[0].ID))
+	}
+	return showFound(v, p)
+}
+
+// findPurchases finds purchases at an event, where one is chosen and has matches, and else in all events.
+func findPurchases(v *desk.Visit, text, event string) (ids []string, err error) {
+	if event != "" && v.IsFor(event) {
+		e, err := v.Catalog.EventOrDeleted(v.R.Context(), event)
+		if err != nil {
+			return nil, err
+		}
+		hits, err := v.Sale.LookUp(v.R.Context(), &sale.Query{Text: text, Event: e, People: true})
+		if ids = sale.OwnersOf(hits); err != nil || len(ids) > 0 {
+			return ids[:min(len(ids), sale.MostFound)], err
+		}
+	}
+	return v.Sale.Search(v.R.Context(), text, v.Catalog.Events...)
+}
+
+// visibleOrders reads the orders that the user may see. It counts the others only for a key with all events.
+func visibleOrders(v *desk.Visit, ids []string) (found []foundOrder, others int64, err error) {
+	for _, id := range ids {
+		o, err := desk.ReadOrder(v, id)
+		if _, isHidden := errors.AsType[*i18n.Refusal](err); isHidden {
+			others++
+			continue
+		}
+		if err != nil {
+			return nil, 0, err
+		}
+		found = append(found, foundOrder{Order: o, Progress: progressOf(v, o)})
+	}
+	if !v.Covers(shows.All) {
+		others = 0
+	}
+	return found, others, nil
+}

@@ -1,0 +1,82 @@
+package settings
+
+import (
+	"net/http"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+)
+
+// housePage is a page with settings of the whole shop.
+type housePage struct {
+	saved  *shopsettings.Saved
+	given  shopsettings.Sources
+	Seller bankfile.Account
+}
+
+// Value returns the value of a setting that is no secret.
+func (p *housePage) Value(name string) string { return p.saved.Values[name] }
+
+// Source returns the flag, variable or file that locks a field; "" = there is none.
+func (p *housePage) Source(name string) string { return p.given.Of(name) }
+
+func (p *housePage) isFree(name string) bool { return p.Source(name) == "" }
+
+func readHouse(v *desk.Visit) (*housePage, error) {
+	if v.R.Method == http.MethodPost && v.Field(desk.VersionField) == "" {
+		return nil, desk.ErrIncomplete
+	}
+	saved, err := v.House.Read(v.R.Context())
+	if err != nil {
+		return nil, err
+	}
+	return &housePage{saved, v.House.Given, saved.Seller}, nil
+}
+
+type houseHandler = func(*desk.Visit, *housePage) error
+
+// houseRoutes returns the routes of a page and its form, whose version is that of some settings.
+func houseRoutes(role, path string, body form.Body, show, save houseHandler, names ...string) []desk.Route {
+	version := desk.VersionWith(readHouse, func(_ *desk.Visit, p *housePage) (string, error) {
+		if path == organisationPath {
+			return desk.Digest(p.saved.VersionOf(names...), p.Seller), nil
+		}
+		return desk.Digest(p.saved.VersionOf(names...)), nil
+	})
+	return []desk.Route{
+		desk.Get(role, desk.OfShop, path, desk.With(readHouse, show)).Of(version),
+		desk.Submit(role, desk.OfShop, path, body, desk.With(readHouse, save)).Of(version),
+	}
+}
+
+// done ends a form unless saving has failed. A closed shop goes back to its checklist.
+func done(v *desk.Visit, err error) error {
+	if v.House.IsClosed {
+		return doneAt(v, "/staff/", err)
+	}
+	return doneAt(v, v.R.URL.Path, err)
+}
+
+func doneAt(v *desk.Visit, path string, err error) error {
+	if err != nil {
+		return err
+	}
+	v.Log.Info("settings were saved", "by", v.Me.Key, "page", v.R.URL.Path)
+	return v.Done(path, "Saved.")
+}
+
+// readTexts reads pasted texts of at most so many bytes into values.
+func (p *housePage) readTexts(v *desk.Visit, values shopsettings.Values, most int, names ...string) error {
+	for _, name := range names {
+		if !p.isFree(name) || !v.R.Form.Has(name) {
+			continue
+		}
+		if values[name] = i18n.Tidy(desk.PlainLines(v.Field(name))); len(values[name]) > most {
+			return desk.InvalidAt(name, "The text may have at most %s kB.", most/1000)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,224 @@
+package till
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/cookies"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+)
+
+// customer is the dialog that asks who buys.
+type customer struct {
+	For string // "customer", "link" or "invoice"; "" = it is closed
+	sale.Person
+	Language string
+	desk.InvoiceForm
+}
+
+// readCustomer fills the dialog in with the buyer of the order that is exchanged.
+func readCustomer(v *desk.Visit, b *basket) (c *customer, err error) {
+	c = &customer{Language: b.Language}
+	if b.Step == sale.Cart {
+		c.For = v.Field("ask")
+	}
+	if b.Instead != nil {
+		c.Language = b.Instead.Old.Language
+		c.Person, err = v.Sale.Buyer(v.R.Context(), b.Instead.Old.ID)
+	}
+	if c.For == "invoice" && err == nil {
+		c.InvoiceForm, err = desk.ReadInvoiceForm(v, b.Purchase)
+	}
+	return c, err
+}
+
+// pay ends a cart in the way that the form names. The sum and the version must be those that staff saw.
+func pay(v *visit) error {
+	way, seen := v.Field("pay"), v.Field("sum")
+	switch {
+	case isCheckedOut(v.cart): // the form has come twice
+		return v.end(way, "", nil)
+	case way == "leave" && (v.cart.Step == "" || !isOpen(v.cart)):
+		return v.goOn("instead", "")
+	case v.cart.Step == "":
+		return v.goOn()
+	case !isOpen(v.cart):
+		return v.soldNothing(errEnded)
+	case way == "leave":
+		v.next.Del("instead")
+		return v.change(func() error { return v.Sale.LeaveCart(v.R.Context(), v.cart.ID) })
+	case way == sale.Gift:
+		return v.change(func() error { return v.useGiftCard(v.Field("card")) })
+	case v.isStale(), seen != strconv.FormatInt(v.cart.ToPay(), 10) && (seen != "" || way != "invoice"):
+		return v.soldNothing(desk.ErrSumChanged)
+	case v.Field("instead") != v.cart.Request.Instead && v.Field("instead") != "":
+		return desk.Invalid("The exchange is not in the cart yet.")
+	case v.Field("places") != "":
+		return desk.InvalidAt("places", "These seats are not in the cart yet. Add them, or take them off the seating plan.")
+	}
+	if _, _, err := v.buyer(); err != nil {
+		return err
+	}
+	if areHeld, err := v.Sale.CheckHolds(v.R.Context(), v.cart); err != nil || !areHeld {
+		err = cmp.Or(err, v.Sale.FitGiftCards(v.cart.ID, "", v.Me.Key))
+		return cmp.Or(err, v.soldNothing(desk.Invalid("Some seats are not held any more.")))
+	}
+	if way == "free" {
+		return v.giveAway()
+	}
+	return v.checkOut(way)
+}
+
+// taken returns the sum that staff have taken before they pressed Cash or Card.
+func (v *visit) taken() int64 {
+	field := map[string]string{sale.Cash: "cash", sale.Terminal: "sum"}[v.Field("pay")]
+	sum, _ := strconv.ParseInt(v.Field(field), 10, 64) // else nothing was taken
+	return sum
+}
+
+// soldNothing refuses a payment, and names the sum that staff may have taken for it.
+func (v *visit) soldNothing(why error) error {
+	if v.taken() <= 0 {
+		return why
+	}
+	return desk.Refuse(http.StatusConflict, "%s Nothing is booked. If you have taken %s, hand it back.",
+		v.Describe(why).Text, v.Money(v.taken(), v.cart.Currency))
+}
+
+// buyer reads who buys the cart, and why if it is an exchange. A sale over the counter needs no name.
+func (v *visit) buyer() (who sale.Person, a *sale.Action, err error) {
+	if lang := v.Field("language"); slices.Contains(i18n.Languages, lang) {
+		v.cart.Language = lang
+	}
+	if who.Name = v.Field("name"); v.Field("mail") != "" {
+		if who.Mail, err = v.MailField("mail"); err != nil {
+			v.R.Form.Set("ask", cmp.Or(v.Field("ask"), "customer"))
+			return who, nil, err
+		}
+	}
+	a, err = v.action()
+	return who, a, err
+}
+
+// action returns the line for the order's history. An exchange needs a reason.
+func (v *visit) action() (a *sale.Action, err error) {
+	if cmp.Or(v.cart.Request.Instead, v.Field("instead")) == "" {
+		return &sale.Action{Who: v.Me.Key, What: "Chosen by staff"}, nil
+	}
+	return desk.ReadAction(v.Visit, "Exchange")
+}
+
+// checkOut sells the cart, or makes a link for paying.
+func (v *visit) checkOut(way string) error {
+	ctx, p := v.R.Context(), v.cart
+	who, action, err := v.buyer()
+	if err != nil {
+		return err
+	}
+	paid, given := &sale.Payment{Means: way, Till: desk.TillOf(v.Visit), Amount: p.ToPay()}, ""
+	switch way {
+	case "invoice":
+		return v.invoice(who, action)
+	case sale.Credit:
+		c, err := creditFor(v.Visit, p)
+		if err != nil || c == nil {
+			return cmp.Or(err, desk.ErrSumChanged)
+		}
+		return v.end(way, "", v.Sale.CheckoutWithCredit(ctx, p, who, c, action))
+	case "link":
+		if who.Name == "" {
+			return desk.InvalidAt("name", "The customer’s name is missing.")
+		}
+		paid = nil
+		if minutes, _ := strconv.Atoi(v.Field("minutes")); minutes > 0 { // empty = the event's default
+			err = v.Sale.KeepFor(ctx, p, time.Duration(min(minutes, 24*60))*time.Minute)
+		}
+	case sale.Cash:
+		var due int64
+		if due, err = desk.HandedBy(v.Visit, way, p.ID, p.Currency, p.ToPay()); err == nil && v.Field("given") != "" {
+			given, err = v.readTendered(v.Field("given"), due, p.Currency) // from a release's form
+		}
+	case sale.Terminal:
+	default:
+		err = desk.ErrIncomplete
+	}
+	if err != nil {
+		return err
+	}
+	return v.end(way, given, v.Sale.CheckoutFor(ctx, p, who, paid, action))
+}
+
+func (v *visit) invoice(who sale.Person, a *sale.Action) error {
+	to, err := desk.PostalAddress(v.Visit, &bankfile.Address{})
+	if err != nil {
+		return err
+	}
+	if who.Mail == "" && !v.IsSure() {
+		return v.Ask(v.T("Make an invoice that is sent to nobody?"), v.T("Yes, I will hand it over"),
+			v.T("Without an email address, the customer gets neither invoice nor reminder nor tickets. Print them from the "+
+				"order. The seats are cancelled if the invoice is not paid."))
+	}
+	billing := sale.Withheld
+	if who.Name = cmp.Or(who.Name, to.Name); v.Field("codes") != "" {
+		billing = sale.Invoiced
+	}
+	return v.end("invoice", "", desk.InvoiceError(v.Sale.CheckoutByInvoice(v.R.Context(), v.cart, who, to, billing, a)))
+}
+
+// end leads to the outcome of a checkout: an empty cart for the date that begins next, or the order with its link.
+func (v *visit) end(way, tendered string, failed error) error {
+	switch {
+	case errors.Is(failed, sale.ErrSumChanged):
+		return v.soldNothing(desk.ErrSumChanged)
+	case errors.Is(failed, sale.ErrEventOver):
+		return desk.Invalid("A performance in this cart is over or cancelled. Remove it, or take this sum in another way.")
+	case errors.Is(failed, sale.ErrOffline):
+		return desk.Invalid("The shop takes no online payments. Take this sum in another way.")
+	case errors.Is(failed, sale.ErrTooSmall):
+		return desk.Invalid("The smallest online payment is %s. Take this sum in another way.",
+			v.Money(v.Sale.Least(v.cart.Currency), v.cart.Currency))
+	case failed != nil:
+		return failed
+	}
+	p, err := v.Sale.Find(v.R.Context(), v.cart.ID)
+	isBooked := func(m sale.Payment) bool { return m.Means == way && strconv.FormatInt(m.Amount, 10) == v.Field("sum") }
+	switch {
+	case err != nil:
+		return err
+	case isOpen(p) || !isCheckedOut(p) && way != "link": // another request had the cart at that moment
+		return v.soldNothing(errChanged)
+	case v.taken() > 0 && !slices.ContainsFunc(p.Payments, isBooked): // another tab has sold it in another way
+		return v.soldNothing(errEnded)
+	case way == "link":
+		v.SetCookie(cookies.TillCart, "") // the caller can make it a cart again
+		return v.GoTo("/staff/orders/" + p.ID)
+	}
+	if p.SoldAt > 0 && p.Request.Instead != "" { // the strip names what the earlier order refunds
+		v.Sale.Queue().Run(context.WithoutCancel(v.R.Context()), p.Request.Instead)
+	}
+	v.next = url.Values{}
+	return v.goOn("cart", p.ID, "tendered", tendered)
+}
+
+// notesFor returns the three smallest round sums with which a customer may pay more than a sum.
+func notesFor(sum int64, currency string) (notes []note) {
+	unit := int64(math.Pow10(i18n.Decimals(currency)))
+	for _, value := range []int64{10, 50, 100, 200, 1000, 5000, 10_000} {
+		round := (sum/(value*unit) + 1) * value
+		n := note{strconv.FormatInt(round*unit, 10), strconv.FormatInt(round, 10)}
+		if len(notes) < 3 && !slices.Contains(notes, n) {
+			notes = append(notes, n)
+		}
+	}
+	return notes
+}

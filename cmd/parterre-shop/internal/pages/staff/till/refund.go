@@ -1,0 +1,76 @@
+package till
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+)
+
+// refund is what staff hand back for the order that the last sale has exchanged.
+type refund struct {
+	Due          *sale.Case // nil = nothing is
+	Usual        string     // the means by which that order was paid
+	InCash, Made int64
+}
+
+// refundOf returns the money that staff have to give back for an order; nil = there is none.
+func refundOf(v *desk.Visit, order string) (*sale.Case, error) {
+	cases, err := v.Sale.CasesOf(v.R.Context(), order)
+	for i := range cases {
+		if cases[i].Kind == sale.CaseGiveBack {
+			return &cases[i], nil
+		}
+	}
+	return nil, err
+}
+
+// readRefund reads the refund of the order that was exchanged. If an earlier exchange paid for that order, the refund
+// may be due on the order before it.
+func (l *lastSale) readRefund(v *desk.Visit, order string) error {
+	old, err := findCart(v, order)
+	if errors.Is(err, desk.ErrNoOrder) { // it has other events than the user's
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	r := &l.Refund
+	l.IsWaiting = l.IsWaiting || old.Step == sale.Settle
+	for _, m := range old.Payments.Valid() {
+		if m.Amount < 0 && m.At >= l.SoldAt && (m.Means == sale.Cash || m.Means == sale.Terminal) {
+			r.Made -= m.Handed()
+		}
+	}
+	if r.Due, err = refundOf(v, old.ID); r.Due != nil {
+		r.InCash, err = v.Sale.InCash(v.R.Context(), old.ID, old.Currency, r.Due.Due())
+		r.InCash, r.Usual = -r.InCash, desk.UsualMeans(old)
+	} else if err == nil && old.ToEarlier() > 0 {
+		return l.readRefund(v, old.Request.Instead)
+	}
+	return err
+}
+
+// refund books the last sale's refund. The button names the means, the sum that staff saw, and its order.
+func (v *visit) refund() error {
+	last, err := readLast(v.Visit, v.Field("last"))
+	if err != nil || last == nil || last.Refund.Due == nil {
+		return cmp.Or(err, desk.ErrSumChanged)
+	}
+	c := last.Refund.Due
+	for means, sum := range map[string]int64{sale.Cash: last.Refund.InCash, sale.Terminal: c.Amount} {
+		if v.Field("refund") != fmt.Sprint(means, " ", sum, " ", c.Purchase) {
+			continue
+		}
+		a := &sale.Action{Who: v.Me.Key, What: "Given back: %s", Values: []any{v.Money(sum, c.Currency)}}
+		if err = v.Sale.PayCase(v.R.Context(), c, means, desk.TillOf(v.Visit), a); err == nil {
+			return v.goOn()
+		}
+	}
+	if err == nil || errors.Is(err, sale.ErrCaseChanged) {
+		return desk.ErrSumChanged
+	}
+	return err
+}

@@ -1,0 +1,118 @@
+package storefront
+
+import (
+	"errors"
+	"net/url"
+	"strconv"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
+)
+
+// billing is what a buyer sees of invoices.
+type billing struct {
+	Invoices []*ticket.Invoice
+	Unpaid   *ticket.Invoice // asks for what is outstanding; nil = nothing is
+	Country  string          // the seller's; "" = the buyer cannot ask for an invoice here
+	Typed    url.Values
+	Wrong    map[string]string // what is wrong with a typed field, by its name without "to_"
+}
+
+// readBilling adds a purchase's invoices to its page, or the offer of an invoice.
+func (v *visit) readBilling(page *orderPage) (err error) {
+	b, p := &page.Bills, page.Purchase
+	if b.Invoices, err = v.Tickets.Invoices(v.r.Context(), page.Order); err != nil {
+		return err
+	}
+	if len(b.Invoices) > 0 && p.Outstanding > 0 {
+		b.Unpaid = b.Invoices[len(b.Invoices)-1].Reminder(p)
+	}
+	mayAsk := p.CanGetInvoice()
+	if (p.Step == sale.Cart || p.Step == sale.Pay) && p.CodeUses > 0 {
+		mayAsk, err = v.Sale.MayPayByBank(v.r.Context(), p)
+	}
+	if err != nil || !mayAsk {
+		return err
+	}
+	account, err := v.Sale.Account(v.r.Context())
+	if account != nil {
+		b.Country, b.Typed = account.Country, v.typed()
+		b.Wrong = v.wrongPart()
+	}
+	return err
+}
+
+// wrongPart returns the message about the part of an address that invoiceAddress has refused, by the part's name.
+func (v *visit) wrongPart() map[string]string {
+	part := v.r.FormValue("wrong")
+	label, isPart := addressLabels[part]
+	if !isPart {
+		return nil
+	}
+	if most, _ := strconv.Atoi(v.r.FormValue("most")); most > 0 {
+		return map[string]string{part: v.T("invoice_too_long", v.T(label), most)}
+	}
+	return map[string]string{part: v.T("invoice_needs", v.T(label))}
+}
+
+// addressLabels are the keys of what the form calls the parts of an address.
+var addressLabels = map[string]string{
+	"name": "invoice_name", "extra": "invoice_extra", "street": "invoice_street", "postcode": "invoice_postcode",
+	"town": "invoice_town", "country": "invoice_country", "vat_number": "invoice_ask_vat",
+	"order_number": "invoice_ask_order",
+}
+
+// invoiceAddress reads the address of a form; nil = it is wrong, and the buyer is led back to the form.
+func (v *visit) invoiceAddress(p *sale.Purchase) (*bankfile.Address, error) {
+	account, err := v.Sale.Account(v.r.Context())
+	if err != nil {
+		return nil, err
+	}
+	to := bankfile.Address{}.With(v.r.Form)
+	wrong, _ := errors.AsType[*bankfile.FieldError](to.Check())
+	isAsked := account != nil && !account.IsInSwitzerland() && v.r.Form.Has("to_extra") // not by an earlier version
+	if wrong == nil && to.Street == "" && isAsked {
+		wrong = &bankfile.FieldError{Field: "street"}
+	}
+	if wrong == nil {
+		return to, nil
+	}
+	v.keepTyped()
+	query := url.Values{"wrong": {wrong.Field}, "most": {strconv.Itoa(wrong.Most)}}
+	if wrong.Most == 0 && wrong.Field != "street" {
+		query.Set("note", "address")
+	}
+	return nil, v.goTo(withQuery(v.Tickets.PathOf(p), query))
+}
+
+// checkOutByBank sells a cart on an invoice.
+func (v *visit) checkOutByBank(p *sale.Purchase, who sale.Person) error {
+	to, err := v.invoiceAddress(p)
+	if to == nil {
+		return err
+	}
+	if err := v.Sale.BackToCart(v.r.Context(), p.ID); err != nil { // a payment page may be open
+		return err
+	}
+	err = v.Sale.CheckoutByBank(v.r.Context(), p.ID, who, to)
+	if errors.Is(err, sale.ErrNoTransfer) || errors.Is(err, sale.ErrNoAccount) {
+		return v.goTo(v.Tickets.PathOf(p) + "?note=no_transfer")
+	}
+	v.keepOrder(p)
+	return v.backTo(p, err)
+}
+
+// askForInvoice writes an invoice for an order that is paid.
+func (v *visit) askForInvoice(p *sale.Purchase) error {
+	to, err := v.invoiceAddress(p)
+	if to == nil {
+		return err
+	}
+	err = v.Sale.AskForInvoice(v.r.Context(), p, to)
+	if errors.Is(err, sale.ErrNoInvoice) || errors.Is(err, sale.ErrNoAccount) {
+		return errNotFound
+	}
+	v.forgetTyped()
+	return v.backTo(p, err)
+}

@@ -1,6 +1,0 @@
-// Package personal lists every column with data about people: whose they are, and how long they last. [Erase] and
-// [Expire] follow from that list. A test fails for a column that is neither on it nor known to be harmless. Package
-// cookies is the same list for browsers.
-//
-// It is the only package that writes to the tables of others. It removes data, and never changes an amount.
-package personal

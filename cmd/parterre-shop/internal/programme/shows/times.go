@@ -1,0 +1,64 @@
+package shows
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"sync"
+	"time"
+	_ "time/tzdata" // small containers and Windows have no zones of their own
+)
+
+// Times are the time zone of an event and its length. The cluster knows only the moment at which it begins.
+type Times struct {
+	Zone  *time.Location // nil = the shop's
+	Lasts time.Duration  // by the local clock: see AddByClock; 0 = not known
+}
+
+// LongestEvent is how long an event may last.
+const LongestEvent = 60 * 24 * time.Hour
+
+// NoEnd is the length of a date whose end is not known, although its show has a length.
+const NoEnd = -time.Minute
+
+// ZoneName returns a name such as Europe/London, or nothing for the shop's zone.
+func (t Times) ZoneName() string {
+	if t.Zone == nil {
+		return ""
+	}
+	return t.Zone.String()
+}
+
+// zones keeps each zone by its name, since loading one reads a file.
+var zones sync.Map
+
+// regions stand before the town in the name of a zone.
+var regions = []string{
+	"", "Europe/", "America/", "Asia/", "Africa/", "Australia/", "Pacific/", "Atlantic/", "Indian/", "Etc/",
+}
+
+// ParseZone reads a time zone by its name or by its town, as "Europe/London" or "new york". An empty text is nil.
+// Abbreviations such as EST are refused, since they know no summer time.
+func ParseZone(text string) (*time.Location, error) {
+	typed := strings.Join(strings.Fields(text), "_")
+	if typed == "" {
+		return nil, nil
+	}
+	if zone, found := zones.Load(typed); found {
+		return zone.(*time.Location), nil
+	}
+	capitalised := initial.ReplaceAllStringFunc(strings.ToLower(typed), strings.ToUpper)
+	for _, town := range []string{capitalised, typed} {
+		for _, region := range regions {
+			name := region + town
+			if zone, err := time.LoadLocation(name); err == nil && strings.Contains(name, "/") {
+				known, _ := zones.LoadOrStore(name, zone)
+				return known.(*time.Location), nil
+			}
+		}
+	}
+	return nil, fmt.Errorf("%q is no time zone such as Europe/London or New York", text)
+}
+
+// initial matches the first letter of each word in a zone's name.
+var initial = regexp.MustCompile(`(^|[/_])[a-z]`)

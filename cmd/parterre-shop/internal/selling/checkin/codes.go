@@ -1,0 +1,103 @@
+package checkin
+
+import (
+	"context"
+	"crypto/ed25519"
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/scancode"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// scannedLength is a length that only a scanner types.
+const scannedLength = 120
+
+// PublicKey returns the key that checks the signatures of codes.
+func (g *Gates) PublicKey() ed25519.PublicKey {
+	return g.Store.TicketSigner.Public().(ed25519.PublicKey)
+}
+
+// readCode finds the ticket in what was scanned or typed, or says what is wrong with it.
+func (g *Gates) readCode(ctx context.Context, event string, s *Scan) error {
+	if _, s.Ticket.Ticket = scancode.Typed(s.Code); s.Ticket.Ticket != "" {
+		return nil
+	}
+	readings := scancode.Readings(s.Code)
+	var ours []string
+	for _, r := range readings {
+		if _, err := ticket.Read(g.PublicKey(), event, r.Code); err == nil {
+			s.Ticket.Ticket, s.isSigned = r.Ticket, true
+			return nil
+		}
+		if s.Marks = append(s.Marks, r.Mark); r.Mark == ticket.Mark(event) {
+			ours = append(ours, r.Ticket)
+		}
+	}
+	switch {
+	case len(ours) > 0 && readings[0].IsPlain:
+		s.Result = Forged
+	case len(ours) > 0:
+		return g.readGarbled(ctx, event, s, ours)
+	case len(readings) > 0:
+		s.Result = OtherEvent
+	case len(s.Code) > scannedLength && !strings.Contains(s.Code, "://"):
+		s.Result = Garbled
+	case strings.Contains(s.Code, "/"):
+		s.Result = Forged
+	default:
+		s.Result = client.CodeUnknownTicket
+	}
+	return nil
+}
+
+// readGarbled treats a code as a typed name if a keyboard has spoilt its signature, as keys for accents do. The code
+// counts if the event has exactly one of the tickets that it may name.
+func (g *Gates) readGarbled(ctx context.Context, event string, s *Scan, names []string) error {
+	var known []string
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+		order, _, _ := strings.Cut(name, "-")
+		found, err := g.Store.Texts(ctx,
+			`select ticket from tickets where event = $1 and order_id = $2 and ticket = $3`, event, order, name)
+		if err != nil {
+			return err
+		}
+		known = append(known, found...)
+	}
+	if len(known) == 1 {
+		s.Ticket.Ticket = known[0]
+	} else {
+		s.Result = Garbled
+	}
+	return nil
+}
+
+// refuseUnpaid refuses a ticket whose code is withheld until its invoice is paid. Its name can be typed all the same.
+func (g *Gates) refuseUnpaid(ctx context.Context, event string, s *Scan) {
+	if s.Result != "" || s.Offline || s.Out {
+		return
+	}
+	order, _, _ := strings.Cut(s.Ticket.Ticket, "-")
+	unpaid, err := g.Store.Texts(ctx, `select p.purchase from orders o join purchases p on p.purchase = o.buyer
+		where o.event = $1 and o.order_id = $2 and p.billing = $3`, event, order, sale.Withheld)
+	if err != nil { // the gate goes on without the database
+		g.Log.Warn("the gate cannot tell whether a ticket is paid", "error", err)
+	}
+	if len(unpaid) > 0 {
+		s.Result = Unpaid
+	}
+}
+
+// findElsewhere looks in the books for the event of a typed name that this event lacks.
+func (g *Gates) findElsewhere(ctx context.Context, event string, s *Scan) error {
+	order, _, _ := strings.Cut(s.Ticket.Ticket, "-")
+	events, err := g.Store.Texts(ctx, `select o.event from orders o
+		join tickets t on t.event = o.event and t.order_id = o.order_id
+		where o.order_id = $1 and t.ticket = $2 and o.event != $3`, order, s.Ticket.Ticket, event)
+	if len(events) > 0 {
+		s.Result, s.Marks = OtherEvent, []string{ticket.Mark(events[0])}
+	}
+	return err
+}

@@ -1,0 +1,164 @@
+package checkin
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"log/slog"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/guard"
+)
+
+// Gates serves the entrances of all events.
+type Gates struct {
+	Store *store.Store
+	Sale  *sale.Sale
+	Log   *slog.Logger
+}
+
+// Scan is a code that a visitor has shown at a gate.
+type Scan struct {
+	ID   string     `json:"id"` // chosen at the gate: a scan counts once, however often it is sent
+	Code string     `json:"code"`
+	Gate string     `json:"gate"`
+	At   *time.Time `json:"at"` // by the phone's clock
+	// Offline means that the phone let the visitor in without a connection.
+	Offline bool `json:"offline"`
+	// Out means that the visitor leaves, and may come in again.
+	Out bool `json:"out"`
+
+	Result string        `json:"-"`
+	Ticket client.Ticket `json:"-"` // as far as it is known
+	Marks  []string      `json:"-"` // of the events that the code may be for
+
+	isSigned bool // by this shop, for this event
+}
+
+// The results of a scan, besides the cluster's codes and its reasons for voiding a ticket.
+const (
+	Good       = "good"
+	CheckedOut = "out"
+	Forged     = "forged"
+	Garbled    = "garbled" // by a keyboard
+	OtherEvent = "other_event"
+	Undecided  = "unknown" // the scan can be sent again
+	Unpaid     = "unpaid"
+	Lost       = "lost" // the shop has signed it, and the cluster does not know it
+)
+
+// refusals are final: a retry gets the same answer.
+var refusals = []string{
+	client.CodeAlreadyInside, client.CodeTicketVoid, client.CodeEventCancelled, client.CodeDoorsClosed,
+	client.CodeUnknownTicket,
+}
+
+// Decide asks the cluster in a user's name, and sets the results of scans. Offline scans are asked about like any
+// other, since the phone may have asked before and missed the answer. If the cluster refuses a visitor whom a phone has
+// let in, it records that.
+func (g *Gates) Decide(ctx context.Context, core *client.Client, event string, scans []Scan) error {
+	var readable []*Scan
+	for i := range scans {
+		if err := g.readCode(ctx, event, &scans[i]); err != nil {
+			return err
+		}
+		if g.refuseUnpaid(ctx, event, &scans[i]); scans[i].Result == "" {
+			readable = append(readable, &scans[i])
+		}
+	}
+	if err := g.checkIn(ctx, core, event, readable, false); err != nil {
+		return err
+	}
+	refused := slices.DeleteFunc(readable, func(s *Scan) bool { return !slices.Contains(refusals, s.Result) })
+	if err := g.describeRefused(ctx, core, event, refused); err != nil {
+		return err
+	}
+	happened := slices.DeleteFunc(refused, func(s *Scan) bool { return !s.Offline })
+	if err := g.checkIn(ctx, core, event, happened, true); err != nil {
+		return err
+	}
+	for i := range scans {
+		switch s := &scans[i]; {
+		case s.Result != client.CodeUnknownTicket:
+		case s.isSigned:
+			s.Result = Lost
+		case s.Ticket.Ticket != "":
+			if err := g.findElsewhere(ctx, event, s); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// checkIn checks tickets in, or out. happened says that they were let in whatever the cluster says.
+func (g *Gates) checkIn(ctx context.Context, core *client.Client, event string, scans []*Scan, happened bool) error {
+	if len(scans) == 0 {
+		return nil
+	}
+	operations := make([]client.Operation, len(scans))
+	for i, s := range scans {
+		body := client.Scan{Ticket: s.Ticket.Ticket, Gate: s.Gate, At: s.At, Offline: happened}
+		operations[i] = client.Operation{Op: client.OpCheckIn, Event: event, Key: s.ID, Body: body}
+		switch { // another request needs another key
+		case happened:
+			operations[i].Key += "-happened"
+		case s.Out:
+			operations[i].Op = client.OpCheckOut
+			operations[i].Key += "-out"
+		}
+	}
+	outcomes, err := core.Batch(ctx, operations)
+	if err != nil {
+		return err
+	}
+	for i, s := range scans {
+		err := outcomes[i].Err()
+		switch code := client.CodeOf(err); {
+		case err == nil && happened: // it stays refused
+		case err == nil:
+			if s.Result = Good; s.Out {
+				s.Result = CheckedOut
+			}
+			if err := json.Unmarshal(outcomes[i].Body, &s.Ticket); err != nil {
+				return err
+			}
+		case slices.Contains(refusals, code):
+			s.Result = code
+		default:
+			g.Log.Warn("a scan is not decided", "event", event, "error", err)
+			s.Result = Undecided
+		}
+	}
+	return nil
+}
+
+// describeRefused reads what the cluster knows of refused tickets: since when their holders are inside, or why they are
+// void.
+func (g *Gates) describeRefused(ctx context.Context, core *client.Client, event string, scans []*Scan) error {
+	const atOnce = 16
+	all, ctx := errgroup.WithContext(ctx)
+	all.SetLimit(atOnce)
+	for _, s := range scans {
+		if s.Result == client.CodeUnknownTicket {
+			continue
+		}
+		all.Go(guard.Task(g.Log, "reading a refused ticket").Failing(func() error {
+			read, err := core.Ticket(ctx, event, s.Ticket.Ticket)
+			if err == nil {
+				s.Ticket = *read
+			}
+			if s.Result == client.CodeTicketVoid {
+				s.Result = cmp.Or(s.Ticket.Why, "cancelled")
+			}
+			return err
+		}))
+	}
+	return all.Wait()
+}

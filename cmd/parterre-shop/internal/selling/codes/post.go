@@ -1,0 +1,69 @@
+package codes
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/journal"
+)
+
+// posted are the columns that [Code.post] needs, and postedFields their places in a code.
+const posted = `code, kind, purchase, ticket, currency, amount, balance, created, until`
+
+func postedFields(c *Code) []any {
+	return []any{&c.ID, &c.Kind, &c.Purchase, &c.Ticket, &c.Currency, &c.Amount, &c.Balance, &c.Created, &c.Until}
+}
+
+// post brings the postings of a gift card up to date: its worth if it was given away, and its balance if it is blocked.
+// A card that was bought is sold by its purchase. It is named after its ticket, since its code can be replaced.
+func (c *Code) post(tx *sql.Tx, at int64, isBlocked bool) error {
+	if c.Kind != GiftCard {
+		return nil
+	}
+	given := journal.Row{Kind: journal.KindGiven, Debit: journal.GiftsGiven, Credit: journal.GiftCards, Currency: c.Currency}
+	blocked := journal.Row{Kind: journal.KindBlocked, Debit: journal.GiftCards, Credit: journal.Unclaimed, Currency: c.Currency}
+	if c.Purchase == "" {
+		given.Amount = c.Amount
+	}
+	if isBlocked {
+		blocked.Amount = c.Balance
+	}
+	return journal.Post(tx, journal.OfCard+cmp.Or(c.Ticket, c.ID), at, given, blocked)
+}
+
+// isVoid is SQL that reports whether the ticket of the bought gift card c is cancelled. A ticket's name is its order, a
+// hyphen and a number.
+const isVoid = `exists (select 1 from orders o cross join tickets t
+	where o.order_id = substr(c.ticket, 1, length(rtrim(c.ticket, '0123456789')) - 1) and o.reference = c.purchase
+	and t.event = o.event and t.order_id = o.order_id and t.ticket = c.ticket and t.cancelled_at is not null
+	and t.cancelled_why != 'split')`
+
+// OpenBooks posts the gift cards among the next codes of an earlier version, on the days on which they were given away
+// and blocked. It returns the last code; "" = none was left. The purchases must have been posted. It returns those
+// among them that have to be settled again, as when money has come back to a card after its ticket was cancelled.
+func OpenBooks(ctx context.Context, tx *sql.Tx, after string, most int) (last string, unsettled []string, err error) {
+	some, err := store.All(store.RowsIn(ctx, tx, `select `+posted+` from codes where code > $1 order by code limit $2`,
+		after, most), postedFields)
+	for i := 0; i < len(some) && err == nil; i++ {
+		c, hasNoTicket, differs := &some[i], false, false
+		switch last = c.ID; {
+		case c.Purchase == "":
+			err = c.post(tx, c.Created, false)
+		case c.Until > 0:
+			err = tx.QueryRow(`select (select `+isVoid+` from codes c where code = $1),
+				(select sum(case when `+isVoid+` then amount - balance else amount end) from codes c
+					where purchase = $2 and purchase != '') !=
+				(select coalesce(sum(amount), 0) from postings where subject = $2 and credit = $3)`,
+				c.ID, c.Purchase, journal.GiftCards).Scan(&hasNoTicket, &differs)
+		}
+		if differs {
+			unsettled = append(unsettled, c.Purchase)
+		}
+		if err == nil && c.Until > 0 && !hasNoTicket {
+			err = c.post(tx, c.Until, true)
+		}
+	}
+	return last, unsettled, err
+}

@@ -1,0 +1,50 @@
+package retire
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+)
+
+// quietDays is for how long an event's orders must be unchanged. A restored database is repaired from the cluster's
+// orders, so a backup of that age lacks nothing about a retired event.
+const quietDays = 7
+
+func (r *Retirer) latestEnd() time.Time { return r.Now().AddDate(0, 0, -r.Days) }
+
+// isOld reports whether an event has ended long enough ago. An event of unknown length lasts as long as its sale.
+func (r *Retirer) isOld(e *catalog.Event) bool {
+	return e.StartsAt != nil && e.StartsAt.Before(r.latestEnd()) &&
+		cmp.Or(e.EndsAt(), e.SaleClosesAt, e.StartsAt).Before(r.latestEnd())
+}
+
+// judge returns why an event must stay; "" = it may go. open is the result of Sale.OpenEvents.
+func (r *Retirer) judge(ctx context.Context, e *catalog.Event, open map[string]string) (string, error) {
+	var isCopied, hasOrders, hasChanged bool
+	err := r.Sale.Store.QueryRowContext(ctx, `select
+		exists (select 1 from events where event = $1 and revision = $2 and changes_revision = $2),
+		exists (select 1 from orders where event = $1 and state = 'confirmed'),
+		exists (select 1 from changes where event = $1 and at > $3 and (type like 'order.%' or type = 'changes.missing'))`,
+		e.Key(), int64(e.Revision), r.Now().AddDate(0, 0, -quietDays).UTC()).Scan(&isCopied, &hasOrders, &hasChanged)
+	switch {
+	case err != nil:
+		return "", err
+	case !r.isOld(e):
+		return "its date was changed", nil
+	case e.Kind == shows.GiftCard:
+		return "it sells gift cards", nil
+	case !isCopied:
+		return "the shop's copy of it is not up to date; the running shop makes that copy", nil
+	case e.IsCancelled() && hasOrders:
+		return "it is cancelled, and not all orders are refunded", nil
+	case open[e.Key()] != "":
+		return open[e.Key()], nil
+	case hasChanged:
+		return fmt.Sprintf("its orders have changed in the last %d days", quietDays), nil
+	}
+	return r.Sale.WhyUnsettled(ctx, e.Key())
+}

@@ -1,0 +1,68 @@
+package sale
+
+import (
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+)
+
+// The provider keeps a purchase's holds with its payment, so that a row that a backup lacks can be written again.
+
+// mostAboutBytes bounds those texts. Stripe has 50 values of 500 characters, and no word is cut.
+const mostAboutBytes = 15_000
+
+// aboutLine is what the provider keeps of a line besides its parts.
+type aboutLine struct {
+	Others  int    `json:"n,omitempty"` // parts after the first
+	Group   string `json:"g,omitempty"` // the hold of a group
+	IsExtra bool   `json:"x,omitempty"`
+	NoFee   bool   `json:"f,omitempty"`
+}
+
+// about returns what the provider keeps with the payment. Parts are written as "event hold", one after the other.
+func (p *Purchase) about(shop string) pay.About {
+	var parts, lines []string
+	for _, l := range p.Lines {
+		for _, part := range l.parts() {
+			parts = append(parts, part.Event, part.Hold)
+		}
+		word, _ := json.Marshal(aboutLine{len(l.Season.Others), l.Season.Hold, l.IsExtra, l.NoFee}) // it has no spaces
+		lines = append(lines, string(word))
+	}
+	return pay.About{
+		Shop: shop, Purchase: p.ID, Event: parts[0], Hold: parts[1], Extras: strings.Join(parts[2:], " "),
+		Lines: strings.Join(lines, " "), Gifts: p.writeGiftShares(), Entry: p.Request.Entry,
+	}
+}
+
+func readParts(text string) (parts []Part) {
+	for part := range slices.Chunk(strings.Fields(text), 2) {
+		parts = append(parts, Part{part[0], part[len(part)-1]})
+	}
+	return parts
+}
+
+// linesOf returns the lines that about wrote. Release 0.3.0 described one line, and all further parts were extras.
+func linesOf(a *pay.About) (lines []*Line) {
+	group, others, _ := strings.Cut(a.Season, " ")
+	parts := slices.Concat([]Part{{a.Event, a.Hold}}, readParts(others), readParts(a.Extras))
+	for words := strings.Fields(a.Lines); len(parts) > 0; {
+		about := aboutLine{IsExtra: true}
+		if i := len(lines); i < len(words) {
+			about = aboutLine{}
+			_ = json.Unmarshal([]byte(words[i]), &about) // a word that staff have spoilt leaves a line of one part
+		} else if i == 0 {
+			about = aboutLine{Others: len(readParts(others)), Group: group}
+		}
+		end := min(1+max(about.Others, 0), len(parts))
+		lines = append(lines, &Line{
+			ID: strconv.Itoa(len(lines)), Event: parts[0].Event, Hold: parts[0].Hold, IsExtra: about.IsExtra,
+			NoFee: about.NoFee, Season: Season{Hold: about.Group, Others: parts[1:end]},
+		})
+		parts = parts[end:]
+	}
+	return lines
+}

@@ -1,0 +1,279 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/question"
+)
+
+// About names what answers are given for: a ticket, or all of a purchase's tickets at an event if Ticket is "".
+type About struct{ Purchase, Event, Ticket string }
+
+// row returns the name for which the answers are sealed.
+func (a About) row() string { return a.Purchase + " " + a.Event + " " + a.Ticket }
+
+// Answered are rows of the table answers.
+type Answered map[About]question.Answers
+
+// Answers returns the answers of a purchase.
+func (s *Sale) Answers(ctx context.Context, purchase string) (Answered, error) {
+	return s.readAnswers(ctx, s.Store, `purchase = $1`, purchase)
+}
+
+// AnswersAt returns the answers of an order's owner at an event, or all answers there if order is "".
+func (s *Sale) AnswersAt(ctx context.Context, event, order string) (Answered, error) {
+	if order == "" {
+		return s.readAnswers(ctx, s.Store, `event = $1`, event)
+	}
+	return s.readAnswers(ctx, s.Store,
+		`purchase = (select buyer from orders where event = $1 and order_id = $2) and event = $1`, event, order)
+}
+
+func (s *Sale) readAnswers(ctx context.Context, db store.Querier, which string, values ...any) (Answered, error) {
+	const columns = `select purchase, event, ticket, answers from answers where `
+	all := Answered{}
+	for scan := range store.RowsIn(ctx, db, columns+which, values...) {
+		var about About
+		var sealed []byte
+		if err := scan(&about.Purchase, &about.Event, &about.Ticket, &sealed); err != nil {
+			return nil, err
+		}
+		answers := question.Answers{}
+		if err := s.unsealJSON(sealed, "answers", about.row(), &answers); err != nil {
+			return nil, err
+		}
+		all[about] = answers
+	}
+	return all, nil
+}
+
+func deleteAnswers(tx *sql.Tx, a About) error {
+	_, err := tx.Exec(`delete from answers where purchase = $1 and event = $2 and ticket = $3`,
+		a.Purchase, a.Event, a.Ticket)
+	return err
+}
+
+func (s *Sale) writeAnswers(tx *sql.Tx, a About, answers question.Answers) error {
+	err := deleteAnswers(tx, a)
+	if err == nil {
+		_, err = tx.Exec(`insert into answers (purchase, event, ticket, answers) values ($1, $2, $3, $4)`,
+			a.Purchase, a.Event, a.Ticket, s.sealJSON(answers, "answers", a.row()))
+	}
+	for _, key := range s.indexKeys(formsOf(answers[question.Name])) {
+		if err == nil {
+			_, err = tx.Exec(`insert into holder_words (word, purchase, event, ticket) values ($1, $2, $3, $4)`,
+				key, a.Purchase, a.Event, a.Ticket)
+		}
+	}
+	return err
+}
+
+// Answer stores changed answers; "" deletes one. It queues the mail with the tickets when isComplete becomes true. a is
+// what staff do, or nil.
+func (s *Sale) Answer(
+	ctx context.Context, p *Purchase, changes Answered, isComplete func(Answered) bool, a *Action,
+) error {
+	ctx = context.WithoutCancel(ctx) // on SQLite other requests share the transaction
+	return s.Store.Tx(func(tx *sql.Tx) error {
+		var isReissuing bool // then it is unknown which tickets the purchase has
+		err := tx.QueryRow(`update purchases set stale = stale where purchase = $1 returning step = $2, reissued`,
+			p.ID, Reissue).Scan(&isReissuing, asJSON{&p.Reissued}) // locks the row, as settling does
+		if err != nil || isReissuing {
+			return cmp.Or(err, ErrBusy)
+		}
+		all, err := s.readAnswers(ctx, tx, `purchase = $1`, p.ID)
+		if err != nil {
+			return err
+		}
+		wasComplete := isComplete(all)
+		for about, changed := range changes {
+			now := question.Answers{}
+			maps.Copy(now, all[about])
+			maps.Copy(now, changed)
+			maps.DeleteFunc(now, func(_, answer string) bool { return answer == "" })
+			if earlier, has := all[about]; !has || !maps.Equal(now, earlier) {
+				if err := s.writeAnswers(tx, about, now); err != nil {
+					return err
+				}
+			}
+			all[about] = now
+		}
+		if err := s.keep(tx, p.ID, a); err != nil {
+			return err
+		}
+		if err := s.followTickets(ctx, tx, p); err != nil || wasComplete || !isComplete(all) || p.HidesCodes() {
+			return err // a ticket may have ended since the form was read
+		}
+		return p.mailTicketsAgain(tx)
+	})
+}
+
+// mailTicketsAgain queues the mail with the tickets, unless such a mail has yet to be written.
+func (p *Purchase) mailTicketsAgain(tx *sql.Tx) error {
+	var waits bool
+	err := tx.QueryRow(`select exists (select 1 from mails
+		where purchase = $1 and template in ($2, $3, $4) and due is not null and busy = 0)`,
+		p.ID, MailTickets, MailReceived, MailExchanged).Scan(&waits)
+	if err != nil || waits {
+		return err
+	}
+	return AddMail(tx, fmt.Sprintf("%s.answered.%d", p.ID, jobs.Now()), p.ID, MailTickets)
+}
+
+// seat is a ticket that has answers, or could take some over.
+type seat struct {
+	About
+	place, ticketType string
+	void              string // why it has ended; "" = it is valid
+}
+
+// seatsOf returns all tickets that some orders of a purchase ever had, in the order of their places.
+func seatsOf(ctx context.Context, tx *sql.Tx, purchase string, orders []Part) (seats []seat, err error) {
+	const query = `select ticket, place, ticket_type, case when cancelled_at is null then '' when cancelled_why = ''
+		then 'cancelled' else cancelled_why end from tickets where event = $1 and order_id = $2 order by ticket`
+	for _, order := range orders {
+		for scan := range store.RowsIn(ctx, tx, query, order.Event, order.Hold) {
+			one := seat{About: About{Purchase: purchase, Event: order.Event}}
+			if err := scan(&one.Ticket, &one.place, &one.ticketType, &one.void); err != nil {
+				return nil, err
+			}
+			seats = append(seats, one)
+		}
+	}
+	slices.SortStableFunc(seats, func(a, b seat) int { return comparePlaces(a.place, b.place) })
+	return seats, nil
+}
+
+// handDown gives the answers of old tickets to new tickets of the same event: first to those of the same type, and in
+// the order of their places.
+func (s *Sale) handDown(tx *sql.Tx, answers Answered, old, heirs []seat) error {
+	done := map[About]bool{}
+	for _, anyType := range []bool{false, true} {
+		for _, from := range old {
+			i := slices.IndexFunc(heirs, func(to seat) bool {
+				return to.Event == from.Event && (anyType || to.ticketType == from.ticketType)
+			})
+			if i < 0 || done[from.About] {
+				continue
+			}
+			if err := s.writeAnswers(tx, heirs[i].About, answers[from.About]); err != nil {
+				return err
+			}
+			done[from.About], heirs = true, slices.Delete(heirs, i, i+1)
+		}
+	}
+	return nil
+}
+
+// followTickets moves a purchase's answers from changed or reissued tickets to the new ones, and deletes the answers of
+// all tickets that have ended.
+func (s *Sale) followTickets(ctx context.Context, tx *sql.Tx, p *Purchase) error {
+	answers, err := s.readAnswers(ctx, tx, `purchase = $1`, p.ID)
+	if err != nil || len(answers) == 0 {
+		return err
+	}
+	seats, err := seatsOf(ctx, tx, p.ID, p.Parts())
+	if err != nil {
+		return err
+	}
+	var old, heirs []seat
+	stays, moved := map[About]bool{}, map[[2]string]question.Answers{}
+	for _, one := range seats {
+		if given, has := answers[one.About]; has && one.void == WhyPassedOn {
+			moved[[2]string{one.Event, numberOf(one.Ticket)}] = given
+		}
+	}
+	for _, one := range seats {
+		_, has := answers[one.About]
+		if given, is := moved[[2]string{one.Event, numberOf(one.Ticket)}]; is && !has && one.void == "" {
+			if has, err = true, s.writeAnswers(tx, one.About, given); err != nil {
+				return err
+			}
+		}
+		switch {
+		case one.void == "":
+			stays[one.About], stays[About{p.ID, one.Event, ""}] = true, true
+			if !has {
+				heirs = append(heirs, one)
+			}
+		case has && one.void == WhyChanged:
+			old = append(old, one)
+		}
+	}
+	err = s.handDown(tx, answers, old, heirs)
+	for about := range answers {
+		if err == nil && !stays[about] {
+			err = deleteAnswers(tx, about)
+		}
+	}
+	return err
+}
+
+// settleAnswers runs in the transaction that writes a purchase's tickets. A new purchase takes over the answers of the
+// purchase that the same buyer exchanges for it.
+func (s *Sale) settleAnswers(ctx context.Context, tx *sql.Tx, p *Purchase) error {
+	if p.SoldAt > 0 {
+		return s.followTickets(ctx, tx, p)
+	}
+	if p.Request.Instead == "" {
+		return nil
+	}
+	answers, err := s.readAnswers(ctx, tx, `purchase = $1 and (select mail_hash from people where purchase = $1)
+		= (select mail_hash from people where purchase = $2)`, p.Request.Instead, p.ID)
+	if err != nil || len(answers) == 0 {
+		return err
+	}
+	var orders []Part
+	for about := range answers {
+		order, _, _ := strings.Cut(about.Ticket, "-")
+		if order == "" {
+			err = errors.Join(err, s.writeAnswers(tx, About{p.ID, about.Event, ""}, answers[about]))
+		} else if !slices.Contains(orders, Part{about.Event, order}) {
+			orders = append(orders, Part{about.Event, order})
+		}
+	}
+	old, oldErr := seatsOf(ctx, tx, p.Request.Instead, orders)
+	heirs, heirsErr := seatsOf(ctx, tx, p.ID, p.Parts())
+	if err := errors.Join(err, oldErr, heirsErr); err != nil {
+		return err
+	}
+	hasEnded := func(one seat) bool { return one.void != "" }
+	stays := func(one seat) bool { return !slices.Contains(p.Cancelling, one.Ticket) }
+	if err := s.handDown(tx, answers, slices.DeleteFunc(old, stays), slices.DeleteFunc(heirs, hasEnded)); err != nil {
+		return err
+	}
+	return s.followTickets(ctx, tx, p)
+}
+
+// byHolder finds the tickets whose names have all words of a query.
+func (s *Sale) byHolder(ctx context.Context, q *Query) (hits []Hit, err error) {
+	wanted := wordsOf(q.Text)
+	if len(wanted) == 0 {
+		return nil, nil
+	}
+	having, values := s.having("holder_words", wanted)
+	which := `purchase in (` + having + `)`
+	if q.Event != nil {
+		which, values = `event = $1`, []any{q.Event.Key()}
+	}
+	all, err := s.readAnswers(ctx, s.Store, which, values...)
+	for about, answers := range all {
+		if fitOfName(answers[question.Name], wanted) != fitsNot && q.Events.Has(about.Event) {
+			hits = append(hits, Hit{Owner: about.Purchase, Ticket: about.Ticket})
+		}
+	}
+	slices.SortFunc(hits, func(a, b Hit) int { return strings.Compare(b.Ticket, a.Ticket) }) // the newest first
+	if q.Event == nil {
+		hits = hits[:min(len(hits), MostFound)]
+	}
+	return hits, err
+}

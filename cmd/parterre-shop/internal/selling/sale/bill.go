@@ -1,0 +1,166 @@
+package sale
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// BillLine is a part of what a purchase costs: places of one kind, or fees.
+type BillLine struct {
+	Event    string `json:"event"`
+	Category string `json:"category,omitempty"` // "" = these are fees
+	Type     string `json:"type,omitempty"`
+	Quantity int64  `json:"quantity"`
+	Price    int64  `json:"price"`          // of one, in minor units
+	VAT      int    `json:"vat,omitempty"`  // that it contains, in hundredths of a percent
+	Kept     bool   `json:"kept,omitempty"` // these fees stay due, though the core has given them back
+	// IsFee tells a kept fee from what was spent of a cancelled gift card, which is kept, too. Invoices leave it out.
+	IsFee bool `json:"fee,omitempty"`
+}
+
+// Bill is what a purchase costs, line by line.
+type Bill []BillLine
+
+func (b *Bill) add(l *BillLine) {
+	for i := range *b {
+		known := &(*b)[i]
+		same := *known
+		same.Quantity = l.Quantity
+		if same == *l {
+			known.Quantity += l.Quantity
+			return
+		}
+	}
+	*b = append(*b, *l)
+}
+
+func (b *Bill) addPlaces(event string, places []client.Place) {
+	for i := range places {
+		p := &places[i]
+		b.add(&BillLine{Event: event, Category: p.Category, Type: p.Type, Quantity: int64(max(p.Quantity, 1)), Price: p.Price})
+	}
+}
+
+func (b *Bill) addFees(event string, fees []client.Charge) {
+	for i := range fees {
+		if f := &fees[i]; f.Amount > 0 {
+			b.add(&BillLine{Event: event, Quantity: f.Amount / f.Each, Price: f.Each})
+		}
+	}
+}
+
+// Tax is the part of a bill that has one rate of VAT.
+type Tax struct {
+	Rate   int   `json:"rate"`  // in hundredths of a percent
+	Gross  int64 `json:"gross"` // the sum of its lines
+	Amount int64 `json:"vat"`   // that Gross contains
+}
+
+// Taxes returns the VAT of each rate above 0, the lowest first.
+func (b Bill) Taxes() (taxes []Tax) {
+	sums := map[int]int64{}
+	for i := range b {
+		sums[b[i].VAT] += b[i].Quantity * b[i].Price
+	}
+	for _, rate := range slices.Sorted(maps.Keys(sums)) {
+		tax := Tax{rate, sums[rate], shows.VATIn(max(sums[rate], -sums[rate]), rate)}
+		if tax.Gross < 0 { // a credit note rounds as its invoice did
+			tax.Amount = -tax.Amount
+		}
+		if rate > 0 {
+			taxes = append(taxes, tax)
+		}
+	}
+	return taxes
+}
+
+// Taxes returns the VAT that an invoice or a credit note states. Those of one purchase add up to the VAT of its bill.
+func (i *Invoice) Taxes() []Tax {
+	if i.VAT == nil {
+		return i.Bill().Taxes()
+	}
+	return i.VAT
+}
+
+// taxesLeft returns the VAT of a bill less the VAT that the invoices have stated, the lowest rate first. It is not nil.
+func (all Invoices) taxesLeft(bill Bill) []Tax {
+	left := append([]Tax{}, bill.Taxes()...)
+	for i := range all {
+		for _, stated := range all[i].Taxes() {
+			k, found := slices.BinarySearchFunc(left, stated.Rate, func(t Tax, rate int) int { return t.Rate - rate })
+			if !found {
+				left = slices.Insert(left, k, Tax{Rate: stated.Rate})
+			}
+			left[k].Gross -= stated.Gross
+			left[k].Amount -= stated.Amount
+		}
+	}
+	return slices.DeleteFunc(left, func(t Tax) bool { return t.Gross == 0 && t.Amount == 0 })
+}
+
+// kept returns the fees of each event that stay due, though the core has given them back, and their sum.
+func (b Bill) kept() (fees map[string]int64, sum int64) {
+	fees = map[string]int64{}
+	for i := range b {
+		if l := &b[i]; l.Kept {
+			fees[l.Event] += l.Quantity * l.Price
+			sum += l.Quantity * l.Price
+		}
+	}
+	return fees, sum
+}
+
+// keptSince returns how much the kept fees differ from the kept fees of an earlier bill.
+func (b Bill) keptSince(earlier Bill) map[string]int64 {
+	more, _ := b.kept()
+	before, _ := earlier.kept()
+	for event, amount := range before {
+		more[event] -= amount
+	}
+	maps.DeleteFunc(more, func(_ string, amount int64) bool { return amount == 0 })
+	return more
+}
+
+// addVAT sets the VAT of the lines. A line that was on an earlier bill keeps its rate.
+func (s *Sale) addVAT(ctx context.Context, bill, earlier Bill) error {
+	rates := map[string]shows.Rates{}
+	for i := range bill {
+		l := &bill[i]
+		if rate, found := earlier.rateOf(l); found {
+			l.VAT = rate
+			continue
+		}
+		if rates[l.Event] == nil {
+			var err error
+			if rates[l.Event], err = shows.RatesOf(ctx, s.Store, l.Event); err != nil {
+				return err
+			}
+		}
+		l.VAT = rates[l.Event].Of(l.Category)
+	}
+	return nil
+}
+
+func (b Bill) hasEvent(event string) bool {
+	return slices.ContainsFunc(b, func(l BillLine) bool { return l.Event == event })
+}
+
+// charges reports whether a line has the category, the ticket type and the price of a place.
+func (b Bill) charges(event string, place *client.Place) bool {
+	return slices.ContainsFunc(b, func(l BillLine) bool {
+		return l.Event == event && l.Category == place.Category && l.Type == place.Type && l.Price == place.Price
+	})
+}
+
+func (b Bill) rateOf(l *BillLine) (rate int, found bool) {
+	for i := range b {
+		if b[i].Event == l.Event && b[i].Category == l.Category {
+			return b[i].VAT, true
+		}
+	}
+	return 0, false
+}

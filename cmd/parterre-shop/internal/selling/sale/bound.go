@@ -1,0 +1,25 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+)
+
+// ErrBound says that tickets stay with their buyer, so that only staff can give them to another person or address.
+var ErrBound = errors.New("sale: the tickets stay with their buyer")
+
+// checkUnbound returns ErrBound if one of the named tickets of a purchase stays with its buyer.
+func (s *Sale) checkUnbound(ctx context.Context, p *Purchase, tickets []string) error {
+	for _, part := range p.Parts() {
+		if len(part.own(tickets)) == 0 {
+			continue
+		}
+		if show, err := (shows.Tables{Store: s.Store}).ShowOf(ctx, part.Event); err != nil || show.IsBound {
+			return cmp.Or(err, ErrBound)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,147 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// Reasons why a line does not fit into its cart.
+const (
+	ReasonCurrency = "other_currency"
+	ReasonTooMany  = "too_many_places" // for one date, over all lines
+	ReasonCartFull = "cart_full"
+)
+
+// mostStaffPlaces is how many places of one date a cart from staff may have.
+const mostStaffPlaces = 1000
+
+// fillCart writes the prices, the fee and the deadline of all lines into the cart, which then waits for the buyer. A
+// line that the buyer may not have is turned down.
+func (s *Sale) fillCart(ctx context.Context, p *Purchase, held holds) (jobs.Next, error) {
+	if err := s.shareFee(ctx, p, held); err != nil {
+		return jobs.Next{}, err
+	}
+	wrong, why, err := s.judge(ctx, p, p.addUp(held))
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	if wrong != nil {
+		return p.turnDown(wrong, why), nil
+	}
+	choices := p.newChoices()
+	if err = cmp.Or(s.addVAT(ctx, p.Bill, nil), s.noteCredit(ctx, p), s.shareDeadline(ctx, p, held)); err != nil {
+		return jobs.Next{}, err
+	}
+	return jobs.Next{
+		Step: Cart, Wait: time.Until(time.UnixMilli(p.PayUntil)), Write: p.refuseCardForCard,
+		Update: withStep(`event = $8, hold = $9, lines = $10, bill = $11, amount = $12, currency = $13, pay_until = $14,
+			discount = $15, choices = choices + $16, dates = $17, worth = $18, credit = $19`,
+			p.Event, p.Lines[0].Hold, asJSON{p.Lines}, asJSON{p.Bill}, p.Amount, p.Currency, p.PayUntil, p.Discount, choices,
+			p.dates(), p.Worth, p.Credit),
+	}, nil
+}
+
+// addUp works out the bill and the sums of a cart, and returns the places of each hold.
+func (p *Purchase) addUp(held holds) map[Part][]client.Place {
+	got := map[Part][]client.Place{}
+	p.Bill, p.Amount, p.Discount = nil, 0, 0
+	for _, l := range p.Lines {
+		l.Total, l.Discount = 0, l.Price()-worth(placesOf(held[l]))
+		for i := range held[l] {
+			h := &held[l][i]
+			fees := h.Fees
+			if l.Total += h.Total; l.NoFee {
+				fees, l.Total = slices.DeleteFunc(slices.Clone(fees), isPerOrder), l.Total-orderFees(h)
+			}
+			p.Bill.addPlaces(h.Event, h.Places)
+			p.Bill.addFees(h.Event, fees)
+			got[Part{h.Event, h.Hold}] = h.Places
+		}
+		p.Amount, p.Discount = p.Amount+l.Total, p.Discount+l.Discount
+	}
+	return got
+}
+
+// misfit returns a line that goes beyond the limits of a cart, and why. Of several such lines, the newest goes.
+func (s *Sale) misfit(ctx context.Context, p *Purchase, held holds) (wrong *Line, why string, err error) {
+	lines, counts := slices.Clone(p.Lines), map[string]int{}
+	slices.SortStableFunc(lines, func(a, b *Line) int { return cmp.Compare(min(b.Until, 1), min(a.Until, 1)) })
+	for _, l := range lines {
+		for i := range held[l] {
+			event := held[l][i].Event
+			if held[l][i].Currency != p.Currency {
+				return l, ReasonCurrency, nil
+			}
+			if l.IsExtra {
+				continue
+			}
+			if counts[event] += l.Count(); counts[event] == l.Count() { // the core has checked a single hold
+				continue
+			}
+			if most, err := s.mostPlaces(ctx, p, l, event); err != nil || counts[event] > most {
+				return l, ReasonTooMany, err
+			}
+		}
+	}
+	if about := p.about(""); len(lines) > 1 && len(about.Extras)+len(about.Lines) > mostAboutBytes {
+		return lines[len(lines)-1], ReasonCartFull, nil
+	}
+	return nil, "", nil
+}
+
+// mostPlaces returns how many places of an event a cart may have with a line, which may have the limit of a code.
+func (s *Sale) mostPlaces(ctx context.Context, p *Purchase, l *Line, event string) (int, error) {
+	if p.Request.ByStaff {
+		return mostStaffPlaces, nil
+	}
+	e, err := s.Core.Event(ctx, event)
+	if err != nil {
+		return 0, err
+	}
+	most := cmp.Or(l.MaxPlacesPerHold, e.MaxPlacesPerHold)
+	return min(most, cmp.Or(e.MaxPlacesPerBuyer, most)), nil
+}
+
+func isPerOrder(fee client.Charge) bool { return fee.Per == "order" }
+
+// orderFees returns the sum of a hold's fees per order.
+func orderFees(h *client.Hold) (sum int64) {
+	for _, fee := range h.Fees {
+		if isPerOrder(fee) {
+			sum += fee.Amount
+		}
+	}
+	return sum
+}
+
+// shareFee decides which lines are sold without their fees per order. Seasons keep theirs. Otherwise the line with the
+// highest fee bears it, and of equal lines the first.
+func (s *Sale) shareFee(ctx context.Context, p *Purchase, held holds) error {
+	hasFee, err := s.noteWorth(ctx, p)
+	if err != nil {
+		return err
+	}
+	fees := map[*Line]int64{}
+	var bearer *Line
+	for _, l := range p.Lines {
+		for i := range held[l] {
+			fees[l] += orderFees(&held[l][i])
+		}
+		if hasFee && fees[l] > 0 && (bearer == nil || !bearer.IsSeason() && (l.IsSeason() || fees[l] > fees[bearer])) {
+			bearer = l
+		}
+	}
+	for _, l := range p.Lines {
+		if l.NoFee = fees[l] > 0 && (p.Request.WaivesFee || l != bearer && !l.IsSeason()) && s.MayWaive != nil; l.NoFee {
+			if l.NoFee, err = s.MayWaive(ctx); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,117 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// The steps by which buyers change their minds before they have paid. Both lead to Hold.
+const (
+	Back = "back" // from Pay
+	Edit = "edit" // from Cart
+)
+
+// CartEdit is a change of the places in a cart.
+type CartEdit struct {
+	Key    string              `json:"key"`            // for the core
+	Line   string              `json:"line,omitempty"` // its ID; "" = the first line
+	Remove client.Selection    `json:"remove"`
+	Types  []client.SeatTicket `json:"types,omitempty"` // seats of the cart that get another ticket type
+}
+
+// EditCart removes places from a cart, or gives its seats other ticket types. A change that the core refuses leaves the
+// cart as it was. A season can only lose one place.
+func (s *Sale) EditCart(ctx context.Context, id string, edit CartEdit) error {
+	edit.Key = rand.Text()
+	return s.advance(ctx, id, Cart, Edit, (&Purchase{ID: id}).set(`edit = $2, refused = ''`, asJSON{&edit}))
+}
+
+// edit changes the hold. The step Hold then reads what it has become.
+func (s *Sale) edit(ctx context.Context, p *Purchase) (jobs.Next, error) {
+	var edit CartEdit
+	err := s.Store.QueryRowContext(ctx, `select edit from purchases where purchase = $1`, p.ID).Scan(asJSON{&edit})
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	switch l := p.Line(cmp.Or(edit.Line, p.Lines[0].ID)); {
+	case l == nil || l.IsExtra: // another tab has removed it
+	case l.IsSeason():
+		l.dropFromSeason(&edit.Remove)
+	default:
+		err = s.editHold(ctx, l, &edit)
+	}
+	return jobs.Next{Step: Hold, Write: p.set(`edit = '', lines = $2`, asJSON{p.Lines})}, err
+}
+
+func (s *Sale) editHold(ctx context.Context, l *Line, edit *CartEdit) error {
+	change := client.ChangeRequest{Allotments: l.Allotments, MaxPlacesPerHold: l.MaxPlacesPerHold}
+	if r := &edit.Remove; len(r.Seats)+len(r.Areas)+len(r.Tables) > 0 {
+		change.Remove = r
+	}
+	if len(edit.Types) > 0 {
+		change.Add = &client.Selection{Tickets: edit.Types}
+	}
+	h, err := s.Core.Change(ctx, l.Event, l.Hold, change, append(l.showPass(), client.WithKey(edit.Key))...)
+	if isHopeless(err) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	for _, place := range l.atListPrices(h.Places) { // the new types have the prices of the time when the hold was made
+		at := slices.IndexFunc(l.Places, func(o client.Place) bool { return o.Seat == place.Seat })
+		if at >= 0 && slices.Contains(edit.Types, client.SeatTicket{Seat: place.Seat, Type: place.Type}) {
+			l.Places[at] = place
+		}
+	}
+	return nil
+}
+
+// BackToCart makes a purchase that waits for its payment a cart again. A purchase that was paid meanwhile goes on.
+func (s *Sale) BackToCart(ctx context.Context, id string) error {
+	return s.advance(ctx, id, Pay, Back, nil)
+}
+
+// FollowMap brings a purchase up to date whose seat map may have changed a hold, as in a second tab. A payment page
+// for other places is closed, since that sale would be undone.
+func (s *Sale) FollowMap(ctx context.Context, p *Purchase, hold string) error {
+	if p.Step != Pay {
+		return s.ReadCartAgain(ctx, p.ID)
+	}
+	at := slices.IndexFunc(p.Lines, func(l *Line) bool { return l.Hold == hold })
+	if at < 0 {
+		return nil
+	}
+	l := p.Lines[at]
+	h, err := s.Core.GetHold(ctx, l.Event, l.Hold)
+	if refused(err) || err == nil && samePlaces(l.atListPrices(h.Places), l.Places) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return s.BackToCart(ctx, p.ID)
+}
+
+// back closes the payment page, so that nobody can pay the old amount for a cart that changes.
+func (s *Sale) back(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, error) {
+	money, err := s.readPayment(ctx, p)
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	if money.State != pay.Open && money.State != pay.Cancelled {
+		return jobs.Next{Step: Pay}, nil
+	}
+	if money.State == pay.Open {
+		if err := s.providerOf(p).Cancel(ctx, p.key(t, Back), money); err != nil { // the next try sees if it was paid
+			return jobs.Next{}, err
+		}
+	}
+	t.Round++ // the next payment needs another key
+	return jobs.Next{Step: Hold, Write: p.set(`payment = '', payment_url = '', stale = 0`)}, nil
+}

@@ -1,0 +1,195 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"database/sql"
+	"errors"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+)
+
+// AtTill stands in place of a payment's name where staff take the money, and give it back.
+const AtTill = "till"
+
+// ErrSumChanged says that a sum is not what staff saw.
+var ErrSumChanged = errors.New("sale: the sum has changed")
+
+// ErrTooSmall says that what is left to pay is less than the provider takes.
+var ErrTooSmall = errors.New("sale: the sum is too small to be paid online")
+
+// leftToPay is [Purchase.ToPay] in a statement about the purchase $1.
+const leftToPay = `amount - credit
+	- cast(coalesce((select sum(m.amount) from payments m where m.purchase = $1), 0) as bigint)`
+
+// checkLeast returns ErrTooSmall or ErrOffline if the rest of a cart cannot be paid. before is the rest before its gift
+// card was charged: the card never makes a rest too small, but may have paid all of it.
+func (s *Sale) checkLeast(tx *sql.Tx, id string, before int64, currency string) error {
+	if before <= 0 || s.IsOnline() && before >= s.Least(currency) {
+		return nil
+	}
+	var left int64
+	err := tx.QueryRow(`select `+leftToPay+` from purchases where purchase = $1`, id).Scan(&left)
+	if err != nil || left <= 0 {
+		return err
+	}
+	if !s.IsOnline() {
+		return ErrOffline
+	}
+	return ErrTooSmall
+}
+
+// CheckoutFor checks a cart out for a buyer who pays at the till, or who calls: a caller has no payment, and is sent a
+// link for paying. The payment names its means and its till, and must be all that is left to pay.
+func (s *Sale) CheckoutFor(ctx context.Context, p *Purchase, who Person, paid *Payment, a *Action) error {
+	if paid != nil {
+		return s.checkOutFor(ctx, p, who, AtTill, a, func(tx *sql.Tx) error { return p.payRest(tx, *paid, a.Who) })
+	}
+	last, err := s.cutoffOf(ctx, p)
+	if err != nil {
+		return err
+	}
+	if last.hasPassed() {
+		return ErrEventOver
+	}
+	p.PayUntil = min(p.PayUntil, last.atMillis)
+	return s.checkOutFor(ctx, p, who, "", a, func(tx *sql.Tx) error {
+		if p.ToPay() <= 0 {
+			return nil
+		}
+		if err := s.checkLeast(tx, p.ID, p.ToPay(), p.Currency); err != nil {
+			return err
+		}
+		return AddMail(tx, p.ID+".pay"+p.Edition, p.ID, MailPay)
+	})
+}
+
+// CheckoutByInvoice sells a cart at once to a buyer who pays by bank transfer later. billing is Withheld, or Invoiced if
+// the buyer gets the tickets before paying.
+func (s *Sale) CheckoutByInvoice(
+	ctx context.Context, p *Purchase, who Person, to *bankfile.Address, billing string, a *Action,
+) error {
+	return s.checkOutFor(ctx, p, who, ByInvoice, a, func(tx *sql.Tx) error {
+		return s.beginBilling(tx, p.ID, billing, to)
+	})
+}
+
+// ErrNoTransfer says that a cart has no code that allows bank transfers for all its places, or that its event is
+// too near for one.
+var ErrNoTransfer = errors.New("sale: the cart cannot be paid by bank transfer")
+
+// CheckoutByBank works like [Sale.Checkout] for a buyer whose code allows bank transfers. The places are sold at once,
+// and their codes are withheld until the invoice is paid.
+func (s *Sale) CheckoutByBank(ctx context.Context, id string, who Person, to *bankfile.Address) error {
+	p, err := s.Find(ctx, id)
+	if err != nil {
+		return err
+	}
+	if can, err := s.canTransferArrive(ctx, p); !can && p.Step == Cart {
+		return cmp.Or(err, ErrNoTransfer)
+	}
+	return s.checkOut(ctx, id, who, to)
+}
+
+func (s *Sale) payByBank(tx *sql.Tx, id string, to *bankfile.Address) error {
+	p, _, err := readRow(context.Background(), tx, id)
+	if err != nil {
+		return err
+	}
+	isAllowed, err := store.Changed(tx.Exec(`update purchases set payment = $2 where purchase = $1
+		and exists (select 1 from codes c where c.code = purchases.code and c.bank = 1)`, id, ByInvoice))
+	if err == nil && (!isAllowed || p.CodeUses < int64(p.PlaceCount())) {
+		err = ErrNoTransfer
+	}
+	if err != nil {
+		return err
+	}
+	return s.beginBilling(tx, id, Withheld, to)
+}
+
+// CheckoutWithCredit pays a cart with money that staff would have to give back for an earlier purchase, as after a bank
+// transfer that came too late. The new purchase gets invoices if the earlier purchase did.
+func (s *Sale) CheckoutWithCredit(ctx context.Context, p *Purchase, who Person, c *Case, a *Action) error {
+	earlier, err := s.FindInvoices(ctx, `purchase = $1 order by number`, c.Purchase)
+	if err != nil {
+		return err
+	}
+	if c.Kind != CaseGiveBack || c.Currency != p.Currency || c.Amount < p.ToPay() {
+		return ErrSumChanged
+	}
+	return whenFree(ctx, func() error {
+		return s.checkOutFor(ctx, p, who, AtTill, a, func(tx *sql.Tx) error {
+			if err := s.resume(tx, c.Purchase, nil); err != nil {
+				return err
+			}
+			if isOpen, err := store.Changed(c.remove(tx)); err != nil || !isOpen {
+				return cmp.Or(err, ErrSumChanged)
+			}
+			moved := Payment{Purchase: c.Purchase, Means: Credit, Amount: -p.ToPay(), Currency: p.Currency, Who: a.Who}
+			if _, err := book(tx, &moved); err != nil {
+				return err
+			}
+			if err := p.payRest(tx, Payment{Means: Credit, Amount: p.ToPay()}, a.Who); err != nil || len(earlier) == 0 {
+				return err
+			}
+			return s.beginBilling(tx, p.ID, Invoiced, &earlier.Last().To)
+		})
+	})
+}
+
+// checkOutFor checks a cart out for staff, with the purchase's language and time for paying. pay is called in the
+// transaction that does it, unless the cart is checked out already. A cart that has changed since p was read gives
+// ErrSumChanged.
+func (s *Sale) checkOutFor(
+	ctx context.Context, p *Purchase, who Person, payment string, a *Action, pay func(*sql.Tx) error,
+) error {
+	next := Confirm
+	if payment == "" {
+		next = Open
+	}
+	return s.advance(ctx, p.ID, Cart, next, func(tx *sql.Tx) error {
+		now, _, err := readRow(context.Background(), tx, p.ID)
+		if err != nil || now.Version() != p.Version() {
+			return cmp.Or(err, ErrSumChanged)
+		}
+		if err := s.keep(tx, p.ID, a); err != nil {
+			return err
+		}
+		if p.Request.Instead != "" {
+			if err := s.keep(tx, p.Request.Instead, a); err != nil {
+				return err
+			}
+		}
+		if s.WasMailedToOther(p, who.Mail) {
+			p.Edition = rand.Text()
+		}
+		err = errors.Join(s.writePerson(tx, p.ID, who), p.set(`payment = $2, language = $3, pay_until = $4,
+			edition = $5`, payment, p.Language, p.PayUntil, p.Edition)(tx))
+		if err != nil {
+			return err
+		}
+		return pay(tx)
+	})
+}
+
+// payRest books what staff have taken for a cart, if it is all that is left to pay.
+func (p *Purchase) payRest(tx *sql.Tx, m Payment, who string) error {
+	var left int64
+	err := tx.QueryRow(`select `+leftToPay+` from purchases where purchase = $1`, p.ID).Scan(&left)
+	switch {
+	case err != nil:
+	case left != m.Amount:
+		err = ErrSumChanged
+	case left > 0:
+		m.Purchase, m.Currency, m.Who = p.ID, p.Currency, who
+		_, err = book(tx, &m)
+	}
+	return err
+}
+
+// ReadCartAgain brings a cart up to date after its hold was changed.
+func (s *Sale) ReadCartAgain(ctx context.Context, id string) error {
+	return s.advance(ctx, id, Cart, Hold, nil)
+}

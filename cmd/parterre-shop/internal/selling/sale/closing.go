@@ -1,0 +1,74 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/journal"
+)
+
+// closeAfter is how long after its end a day can be closed. What was under way at midnight then counts on its own day.
+const closeAfter = time.Hour
+
+// Reasons why the books were not closed.
+var (
+	ErrTooEarly    = errors.New("sale: the day has not been over for an hour")
+	ErrClosedLater = errors.New("sale: the books are closed up to a later day")
+	ErrBooksInUse  = store.ErrInUse // as during a backup: try again later
+)
+
+// CheckClosing returns why the books cannot be closed up to a day, if that is known beforehand.
+func (s *Sale) CheckClosing(ctx context.Context, day time.Time) error {
+	_, _, err := s.endOfPeriod(ctx, day)
+	return err
+}
+
+// endOfPeriod returns the first moment that stays open if the books are closed up to a day.
+func (s *Sale) endOfPeriod(ctx context.Context, day time.Time) (days *journal.Calendar, until time.Time, err error) {
+	zone := cmp.Or(s.Zone, time.UTC)
+	if days, err = journal.ReadCalendar(ctx, s.Store, zone); err != nil {
+		return nil, until, err
+	}
+	until = days.Bound(journal.EndOf(day, zone))
+	if until.UnixMilli() > jobs.Now()-closeAfter.Milliseconds() {
+		return nil, until, ErrTooEarly
+	}
+	var closedUntil int64
+	err = s.Store.QueryRowContext(ctx, `select closed_until from shop`).Scan(&closedUntil)
+	if closedUntil > until.UnixMilli() {
+		err = ErrClosedLater
+	}
+	return days, until, err
+}
+
+// CloseBooks closes the books up to the end of a day in the shop's zone, for good. Only the date of day counts. What is
+// booked later for a closed day counts at the first open moment. Closing the same day again changes nothing. Further
+// writes are part of the same transaction.
+func (s *Sale) CloseBooks(day time.Time, also ...func(*sql.Tx) error) error {
+	ctx := context.Background()
+	days, until, err := s.endOfPeriod(ctx, day)
+	if err != nil {
+		return err
+	}
+	keep, err := days.Keep(ctx, s.Store, until)
+	if err != nil {
+		return err
+	}
+	// Each statement that adds to the journal reads closed_until, so none is under way with the old value.
+	return s.Store.TxAlone("shop", func(tx *sql.Tx) error {
+		isClosed, err := store.Changed(tx.Exec(`update shop set closed_until = $1 where closed_until <= $1`,
+			until.UnixMilli()))
+		if err == nil && !isClosed {
+			err = ErrClosedLater
+		}
+		if err != nil {
+			return err
+		}
+		return store.InOrder(keep, store.InOrder(also...))(tx)
+	})
+}

@@ -1,0 +1,355 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// A cart with a code takes two steps. Hold writes the list prices and takes the uses, in one transaction. Price then
+// sets the prices of all places in the core, which it can repeat.
+
+// Reasons why a cart with a code, or without the code that it needs, came to nothing.
+const (
+	ReasonCodeNeeded   = "code_needed"
+	ReasonCodeUsedUp   = "code_used_up"
+	ReasonCodePerBuyer = "code_per_buyer"
+	ReasonCodeKept     = "code_kept" // by the tickets that were to be exchanged
+)
+
+// noLimit is the CodeLimit of a cart whose buyer is not known yet.
+const noLimit = -1
+
+// ErrCodeNeeded says that a cart has places that only its present code opens.
+var ErrCodeNeeded = errors.New("sale: the cart needs its code")
+
+// UseCode gives a cart another code, and prices the cart anew. "" removes the code.
+func (s *Sale) UseCode(ctx context.Context, p *Purchase, code string) error {
+	return s.changeRequest(ctx, p.ID, func(tx *sql.Tx, now *Purchase) error { // a line may have joined since p was read
+		if code != now.Code && slices.ContainsFunc(now.Lines, now.needsCode) {
+			return ErrCodeNeeded
+		}
+		if err := now.keepUses(tx, 0); err != nil {
+			return err
+		}
+		return now.set(`code = $2, code_limit = $3`, code, noLimit)(tx)
+	})
+}
+
+// inheritCode gives an exchange without a code the code of the purchase that it replaces.
+func (p *Purchase) inheritCode(tx *sql.Tx) error {
+	if p.Code != "" || p.Request.Instead == "" {
+		return nil
+	}
+	return p.set(`code = coalesce((select code from purchases where purchase = $2 and code_uses > 0), '')`,
+		p.Request.Instead)(tx)
+}
+
+// needsCode reports whether the buyer may have a line only with uses of a code.
+func (p *Purchase) needsCode(l *Line) bool { return slices.ContainsFunc(l.Places, p.needsCodeIn(l)) }
+
+// needsCodeIn returns a function that reports whether the buyer may have a place of a line only with a use of a code.
+func (p *Purchase) needsCodeIn(l *Line) func(client.Place) bool {
+	return func(place client.Place) bool { return l.HasCodeRights || !p.mayTake(l, place.Type) }
+}
+
+// mayTake reports whether the buyer may have a ticket type in a line without a code. No code opens an extra.
+func (p *Purchase) mayTake(l *Line, ticketType string) bool {
+	return p.Request.ByStaff || l.IsExtra || l.mayTake(ticketType)
+}
+
+// mayTake reports whether a ticket type needs neither staff nor a code.
+func (c *Choice) mayTake(ticketType string) bool {
+	return !catalog.IsHidden(ticketType) && (c.IsMember || !catalog.IsForMembers(ticketType))
+}
+
+// claim is what a cart wants of its code.
+type claim struct {
+	code *codes.Code // nil = it has none
+	// places has an entry for each single place at its list price. The first places get the uses.
+	places         []claimed
+	needed, wanted int64
+	barred         *Line  // the code does not open all its places; nil = there is no such line
+	why            string // it is barred
+}
+
+// claimed is a place of a line.
+type claimed struct {
+	client.Place
+	line *Line
+	rank int // 2 = it needs a use, 1 = it wants a use
+}
+
+// claimOf returns what the places of a cart want of its code.
+func (s *Sale) claimOf(ctx context.Context, p *Purchase) (*claim, error) {
+	code, err := codes.Find(ctx, s.Store, p.Code)
+	if err != nil {
+		return nil, err
+	}
+	return p.claim(code), nil
+}
+
+// claim returns what the places of a cart want of a code. The dearest places of all lines get its uses.
+func (p *Purchase) claim(code *codes.Code) *claim {
+	c := &claim{code: code}
+	for _, l := range p.Lines {
+		counts := code != nil && l.IsCoded
+		for _, place := range singles(l.Places) {
+			rank := 0
+			switch {
+			case !p.needsCodeIn(l)(place):
+				if counts && (code.Bank || code.Reduces() && place.Price > 0) {
+					c.wanted, rank = c.wanted+1, 1
+				}
+			case !counts || !p.mayTake(l, place.Type) && !catalog.Opens(code.Types, place.Type):
+				c.barred, c.why = l, ReasonCodeNeeded
+			default:
+				c.needed, c.wanted, rank = c.needed+1, c.wanted+1, 2
+			}
+			c.places = append(c.places, claimed{place, l, rank})
+		}
+	}
+	if c.sort(); code != nil && code.PerOrder > 0 {
+		c.keepToLimit(p)
+	}
+	return c
+}
+
+func (c *claim) sort() {
+	slices.SortStableFunc(c.places, func(a, b claimed) int { return cmp.Or(b.rank-a.rank, cmp.Compare(b.Price, a.Price)) })
+}
+
+// keepToLimit takes the code away from the places of a date beyond its limit, which were chosen without that limit. If
+// such a place needs the code, the newest line of the date that needs it is barred.
+func (c *claim) keepToLimit(p *Purchase) {
+	counts := map[string]int64{}
+	for i := range c.places {
+		place := &c.places[i]
+		event := place.line.Event
+		switch counts[event]++; {
+		case counts[event] <= c.code.PerOrder:
+		case place.rank == 1:
+			place.rank, c.wanted = 0, c.wanted-1
+		case place.rank == 2 && c.barred == nil:
+			c.barred, c.why = p.newest(func(l *Line) bool { return l.Event == event && p.needsCode(l) }), ReasonTooMany
+		}
+	}
+	c.sort()
+}
+
+// cover notes for which lines the cart's code counts, and returns the code. A line keeps a code that the cart uses.
+func (s *Sale) cover(ctx context.Context, p *Purchase) (*codes.Code, error) {
+	code, err := codes.Find(ctx, s.Store, p.Code)
+	for _, l := range p.Lines {
+		if err != nil || l.IsCoded && p.CodeUses > 0 {
+			continue
+		}
+		l.IsCoded = code != nil && code.Kind == codes.Plain && !l.IsExtra && l.Choice.Season == nil &&
+			(!l.IsBeside || code.Scope == l.Event)
+		if l.IsCoded {
+			var show shows.Show
+			show, err = shows.Tables{Store: s.Store}.ShowOf(ctx, l.Event)
+			l.IsCoded = code.Covers(l.Event, &show, p.Currency)
+		}
+	}
+	return code, err
+}
+
+// hasCodePrices reports whether the holds of a cart have the prices of a code, or are to get them.
+func (p *Purchase) hasCodePrices() bool { return p.Code != "" || p.Discount != 0 }
+
+// takeUses ends the step Hold of a cart that has a code, had one, or needs one.
+func (s *Sale) takeUses(ctx context.Context, p *Purchase) (jobs.Next, error) {
+	code, err := s.cover(ctx, p)
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	c := p.claim(code)
+	if c.barred != nil {
+		return p.turnDown(c.barred, c.why), nil
+	}
+	wanted := c.wanted
+	switch {
+	case wanted == 0:
+	case p.CodeLimit != noLimit:
+		wanted = min(wanted, p.CodeLimit)
+	case c.code.PerBuyer > 0:
+		wanted = min(wanted, c.code.PerBuyer)
+	}
+	x, err := s.ExchangeOf(ctx, p)
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	own := max(0, p.CodeUses-int64(len(p.borrowed))) // the cart keeps these uses, even if the code has ended
+	return jobs.Next{Step: Price, Write: func(tx *sql.Tx) error {
+		borrowed, err := p.borrow(tx, x.lendable(p), wanted)
+		if err != nil {
+			return err
+		}
+		has, err := codes.Take(tx, p.Code, p.CodeUses, wanted, own+borrowed)
+		if err != nil {
+			return err
+		}
+		return p.set(`hold = $2, lines = $3, code_uses = $4, currency = $5`,
+			p.Lines[0].Hold, asJSON{p.Lines}, has, p.Currency)(tx)
+	}}, nil
+}
+
+// price makes the core sell the places for what they cost with the uses that the cart has.
+func (s *Sale) price(ctx context.Context, p *Purchase) (jobs.Next, error) {
+	c, err := s.claimOf(ctx, p)
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	held := holds{}
+	for _, l := range p.Lines {
+		if l.IsNew || l.IsLeaving { // an extra of release 0.3.0
+			return jobs.Next{Step: Hold}, nil
+		}
+		priced, uses := c.priced(p, l)
+		held[l], err = s.holdLine(ctx, p, l)
+		if err == nil && !l.IsExtra && !l.IsSeason() {
+			h := &held[l][0]
+			if !samePlaces(l.atListPrices(h.Places), l.Places) { // the seat map has changed the hold meanwhile
+				return jobs.Next{Step: Hold}, nil
+			}
+			if !samePlaces(priced, h.Places) {
+				if h, err = s.Core.Change(ctx, l.Event, l.Hold, repricing(priced)); err == nil {
+					held[l][0] = *h
+				}
+			}
+		}
+		switch {
+		case client.CodeOf(err) == client.CodeNotAllowed:
+			s.Log.Error("a code cannot set prices, since the shop's key lacks the role box_office: " + catalog.MakeKey)
+			fallthrough
+		case refused(err):
+			return p.turnDown(l, client.CodeOf(err)), nil
+		case err != nil:
+			return jobs.Next{}, err
+		}
+		l.Uses = uses
+	}
+	return s.fillCart(ctx, p, held)
+}
+
+// newest returns the line that has joined the cart last among some lines, or nil.
+func (p *Purchase) newest(counts func(*Line) bool) (newest *Line) {
+	for _, l := range p.Lines {
+		if counts(l) && (newest == nil || newest.Until > 0 || l.Until == 0) {
+			newest = l
+		}
+	}
+	return newest
+}
+
+// lack returns a line that the buyer may not have for want of the code or its uses, and why; nil = there is none. Of
+// several lines, the newest goes.
+func (c *claim) lack(p *Purchase) (lacking *Line, why string) {
+	if c.barred != nil || c.needed <= p.CodeUses {
+		return c.barred, c.why
+	}
+	switch lacking = p.newest(p.needsCode); {
+	case p.CodeUses == 0 && !c.code.IsValid():
+		return lacking, ReasonCodeNeeded
+	case p.CodeLimit != noLimit && c.needed > p.CodeLimit, c.code.PerBuyer > 0 && c.needed > c.code.PerBuyer:
+		return lacking, ReasonCodePerBuyer
+	}
+	return lacking, ReasonCodeUsedUp
+}
+
+// priced returns the places of a line with their prices for the uses of the cart, and how many uses go to the line.
+func (c *claim) priced(p *Purchase, l *Line) (places []client.Place, uses int64) {
+	for i, place := range c.places {
+		if place.line != l {
+			continue
+		}
+		if int64(i) < p.CodeUses && place.rank > 0 {
+			place.Price, uses = c.code.Reduce(place.Price, p.Currency), uses+1
+		}
+		places = addPlace(places, place.Place)
+	}
+	return places, uses
+}
+
+// atPrice returns the change that gives all places of a hold one price.
+func atPrice(places []client.Place, price int64) client.ChangeRequest {
+	var priced []client.Place
+	for _, place := range places {
+		place.Price = price
+		priced = addPlace(priced, place)
+	}
+	return repricing(priced)
+}
+
+// repricing returns the change that gives all places of a hold their prices.
+func repricing(places []client.Place) client.ChangeRequest {
+	r := client.ChangeRequest{Add: &client.Selection{}, Override: true}
+	var standing []client.Place
+	for _, place := range places {
+		price := new(place.Price)
+		switch {
+		case place.Seat != "":
+			r.Add.Tickets = append(r.Add.Tickets, client.SeatTicket{Seat: place.Seat, Type: place.Type, Price: price})
+		case place.Table != "":
+			r.Add.Tables = append(r.Add.Tables, client.Table{Table: place.Table, Type: place.Type, Price: price})
+		default:
+			r.Add.Areas = append(r.Add.Areas,
+				client.AreaQuantity{Area: place.Area, Quantity: place.Quantity, Type: place.Type, Price: price})
+			place.Price = 0 // so that an area's places of one type are removed together
+			standing = addPlace(standing, place)
+		}
+	}
+	for _, place := range standing {
+		r.Remove = cmp.Or(r.Remove, &client.Selection{})
+		r.Remove.Areas = append(r.Remove.Areas,
+			client.AreaQuantity{Area: place.Area, Quantity: place.Quantity, Type: place.Type})
+	}
+	return r
+}
+
+// limitBuyer sends a cart that is being checked out back to the step Hold if its buyer has used the code too often, and
+// reports whether it did.
+func limitBuyer(tx *sql.Tx, id string) (isLimited bool, err error) {
+	p := &Purchase{ID: id}
+	var perBuyer, others int64
+	err = tx.QueryRow(`select p.code, p.code_uses, p.lender, p.borrowed, c.per_buyer
+		from purchases p join codes c on c.code = p.code where p.purchase = $1 and p.code_uses > 0 and c.per_buyer > 0`, id).
+		Scan(&p.Code, &p.CodeUses, &p.Request.Instead, asJSON{&p.borrowed}, &perBuyer)
+	if errors.Is(err, sql.ErrNoRows) {
+		return false, nil
+	}
+	if err = cmp.Or(err, codes.Lock(tx, p.Code)); err != nil {
+		return false, err
+	}
+	err = tx.QueryRow(`select cast(coalesce(sum(case when p.purchase != $3 then p.code_uses
+			when p.code_uses > $4 then p.code_uses - $4 else 0 end), 0) as bigint) from people one
+		join people other on other.mail_hash = one.mail_hash join purchases p on p.purchase = other.purchase
+		where one.purchase = $1 and p.code = $2 and p.purchase != $1`, id, p.Code, p.Request.Instead, len(p.borrowed)).
+		Scan(&others)
+	if err != nil || p.CodeUses+others <= perBuyer {
+		return false, err
+	}
+	return true, p.set(`step = $2, code_limit = $3`, Hold, max(0, perBuyer-others))(tx)
+}
+
+// MayPayByBank reports whether the code of a cart lets its buyer pay by bank transfer. Each place needs a use, and
+// the money needs time to arrive.
+func (s *Sale) MayPayByBank(ctx context.Context, p *Purchase) (bool, error) {
+	if p.CodeUses < int64(p.PlaceCount()) {
+		return false, nil
+	}
+	code, err := codes.Find(ctx, s.Store, p.Code)
+	if err != nil || code == nil || !code.Bank {
+		return false, err
+	}
+	return s.canTransferArrive(ctx, p)
+}

@@ -1,0 +1,284 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// A stranger may have got the mails of a wrong address. So one transaction writes the right address, and ends the
+// purchase's links and the codes of its gift cards. The step Reissue then ends the codes of its tickets as passing on
+// does: the core moves the tickets to new orders, which have the same buyer. The core moves no ticket of a cancelled
+// event, so the step is repeated if that event takes place after all.
+
+// Reissue is the step that gives a purchase's tickets new codes. It leads to Settle.
+const Reissue = "reissue"
+
+// maxCorrections is how often a buyer may correct the address: each time a mail goes to an address that anybody
+// may type.
+const maxCorrections = 3
+
+// ErrCorrectedOften says that a buyer may not correct the address again.
+var ErrCorrectedOften = errors.New("sale: the address was corrected too often")
+
+// CorrectAddress gives a sold purchase the mail address that its buyer has typed, and updates p.Edition. next is the
+// edition that begins if the old address loses the purchase. It returns sql.ErrNoRows if p's edition has ended.
+func (s *Sale) CorrectAddress(ctx context.Context, p *Purchase, address, next string) error {
+	who, err := s.BuyerOf(p)
+	if err != nil || who.Mail == address {
+		return err
+	}
+	tickets, err := s.Tickets(ctx, p)
+	if err = cmp.Or(err, s.checkUnbound(ctx, p, namesOf(tickets))); err != nil {
+		return err
+	}
+	keepLimit, err := s.limitCorrection(ctx, p, who.Mail, address)
+	if err != nil {
+		return err
+	}
+	edition, err := s.sendTo(ctx, p.ID, address, next, store.InOrder(p.countCorrection, keepLimit))
+	if err == nil {
+		p.Edition = edition
+	}
+	return err
+}
+
+// countCorrection counts a buyer's correction, unless it is one too many or p's edition has ended.
+func (p *Purchase) countCorrection(tx *sql.Tx) error {
+	var corrections int
+	err := tx.QueryRow(`update purchases set corrections = corrections + 1 where purchase = $1 and edition = $2
+		returning corrections`, p.ID, p.Edition).Scan(&corrections)
+	if err == nil && corrections > maxCorrections {
+		err = ErrCorrectedOften
+	}
+	return err
+}
+
+// WasMailedToOther reports whether staff have mailed the link of a cart to another mailbox than the given one.
+func (s *Sale) WasMailedToOther(p *Purchase, address string) bool {
+	old, err := s.BuyerOf(p)
+	return p.Request.ByStaff && (err != nil || old.Mail != "" && !strings.EqualFold(old.Mail, address))
+}
+
+// CorrectCart gives a cart another buyer, ends its link and mails a new link. It closes a payment page first, which
+// would lead back to the old link. next is the new link's edition. It returns sql.ErrNoRows if the purchase is no cart
+// now, or p's edition has ended.
+func (s *Sale) CorrectCart(ctx context.Context, p *Purchase, who Person, next string) error {
+	if err := s.BackToCart(ctx, p.ID); err != nil {
+		return err
+	}
+	if _, err := s.Await(ctx, p.ID, busyLimit); err != nil { // the first of two clicks may be closing the page
+		return err
+	}
+	return s.change(ctx, p.ID, func(tx *sql.Tx) error {
+		if err := p.countCorrection(tx); err != nil {
+			return err
+		}
+		var edition string
+		err := tx.QueryRow(`update purchases set edition = $2 where purchase = $1 and step = $3 and busy = 0
+			returning edition`, p.ID, next, Cart).Scan(&edition)
+		if err != nil {
+			return err
+		}
+		return errors.Join(s.writePerson(tx, p.ID, who), AddMail(tx, p.ID+".pay"+edition, p.ID, MailPay))
+	})
+}
+
+// SendAgain sends a purchase's tickets again for staff, who may correct the address any number of times.
+func (s *Sale) SendAgain(ctx context.Context, id, address string, a *Action) error {
+	_, err := s.sendTo(ctx, id, address, rand.Text(), func(tx *sql.Tx) error { return s.keep(tx, id, a) })
+	return err
+}
+
+// sendTo sends a purchase's tickets to an address, and returns the edition of its links. The edition next begins if
+// another mailbox had the tickets. allow is called in the transaction, and may refuse.
+func (s *Sale) sendTo(ctx context.Context, id, address, next string, allow func(*sql.Tx) error) (string, error) {
+	var edition string
+	err := whenFree(ctx, func() error {
+		p, err := s.Find(ctx, id)
+		if err != nil {
+			return err
+		}
+		old, err := s.BuyerOf(p)
+		cards, cardsErr := codes.BoughtBy(ctx, s.Store, id)
+		if err := errors.Join(err, cardsErr); err != nil {
+			return err
+		}
+		isNew := p.SoldAt > 0 && old.Mail != "" && !strings.EqualFold(old.Mail, address)
+		if edition = p.Edition; isNew {
+			edition = next
+		}
+		return s.change(ctx, id, func(tx *sql.Tx) error {
+			var isFree bool
+			err := tx.QueryRow(`update purchases set stale = stale where purchase = $1
+				returning edition = $2 and (not $3 or busy = 0 and step not in ($4, $5))`,
+				id, p.Edition, isNew, Cancel, Halted).Scan(&isFree)
+			if err == nil && !isFree {
+				err = ErrBusy
+			}
+			if err == nil {
+				err = allow(tx)
+			}
+			if err == nil {
+				err = s.writePerson(tx, id, Person{old.Name, address})
+			}
+			switch {
+			case err != nil:
+				return err
+			case isNew:
+				return s.beginEdition(tx, p, next, cards)
+			}
+			return p.mailAgain(tx, fmt.Sprint("again.", jobs.Now()))
+		})
+	})
+	return edition, err
+}
+
+// beginEdition ends all that the old address got from the shop's own tables, and schedules the step Reissue.
+func (s *Sale) beginEdition(tx *sql.Tx, p *Purchase, edition string, cards []*codes.Code) error {
+	for _, card := range cards {
+		if err := s.replaceCard(tx, card, edition); err != nil {
+			return err
+		}
+	}
+	return p.set(`edition = $2, old_codes = $3, step = $4, due = $5, tries = 0, version = version + 1`,
+		edition, strings.Join(p.Events(), " "), Reissue, jobs.Now())(tx)
+}
+
+// replaceCard gives a gift card another code. Its payments follow it, so that their refunds go to the new code.
+func (s *Sale) replaceCard(tx *sql.Tx, card *codes.Code, edition string) error {
+	_, err := tx.Exec(`update purchases set stale = stale
+		where purchase in (select purchase from payments where till = $1 and till != '')`, card.ID) // waits for refunds
+	if err != nil {
+		return err
+	}
+	id, err := card.Replace(tx, s.Store.Keys, edition)
+	if err == nil {
+		_, err = tx.Exec(`update payments set till = $2 where till = $1 and till != '' and means = 'gift'`, card.ID, id)
+	}
+	return err
+}
+
+// mailAgain queues a mail with the tickets, or with the invoice that withholds them.
+func (p *Purchase) mailAgain(tx *sql.Tx, name string) error {
+	var unpaid News
+	err := tx.QueryRow(`select coalesce(max(i.number), 0) from invoices i join purchases p on p.purchase = i.purchase
+		where p.purchase = $1 and p.billing = $2 and i.unrecorded = 0`, p.ID, Withheld).Scan(&unpaid.Invoice)
+	if err != nil || unpaid.Invoice == 0 {
+		return errors.Join(err, AddMail(tx, p.ID+"."+name, p.ID, MailTickets))
+	}
+	_, err = addNews(tx, p.ID+"."+name, p.ID, MailInvoice, &unpaid)
+	return err
+}
+
+// reissue gives new codes to the tickets that have old codes, and sends them. It needs no payment provider.
+func (s *Sale) reissue(ctx context.Context, p *Purchase) (jobs.Next, error) {
+	k, err := readKinds(ctx, s.Store) // a gift card's ticket has no code of its own
+	events, cancelled := strings.Fields(p.oldCodes), ""
+	for _, part := range p.Parts() {
+		if err == nil && slices.Contains(events, part.Event) && !k.isGiftCard(part.Event) {
+			err = s.reissuePart(ctx, part)
+		}
+		if client.CodeOf(err) == client.CodeEventCancelled {
+			cancelled, err = cancelled+" "+part.Event, nil
+		}
+	}
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	sold, err := s.sold(ctx, p) // finds the new orders, also those that were made before a crash
+	ctx = context.WithoutCancel(ctx)
+	return jobs.Next{Step: Settle, Write: func(tx *sql.Tx) error {
+		return errors.Join(p.writeOrders(ctx, tx, sold.orders),
+			p.set(`reissued = $2, old_codes = $3`, asJSON{p.Reissued}, cancelled)(tx),
+			s.followTickets(ctx, tx, p), p.mailAgain(tx, fmt.Sprint("address.", p.Edition, ".", len(p.Reissued))))
+	}}, err
+}
+
+// canReissue reports whether an event whose tickets have kept their old codes is not cancelled any more.
+func (s *Sale) canReissue(ctx context.Context, p *Purchase) (bool, error) {
+	for key := range strings.FieldsSeq(p.oldCodes) {
+		event, err := s.Core.Event(ctx, key, client.Strong())
+		if !refused(err) && (err != nil || event.State != stateCancelled) { // a refusal means that it was deleted
+			return err == nil, err
+		}
+	}
+	return false, nil
+}
+
+// settleOldCodes schedules the purchases for settling whose tickets for an event have kept their old codes. It
+// treats a busy purchase as settleAgain does.
+func settleOldCodes(ctx context.Context, tx *sql.Tx, event string) error {
+	_, err := tx.ExecContext(ctx, `update purchases set stale = busy, version = version + 1 - busy,
+		step = case busy when 0 then $2 else step end, due = case busy when 0 then $3 else due end
+		where old_codes != '' and `+store.Contains(`' ' || old_codes || ' '`, `$1`)+` and (busy = 1 or step in ($4, $5))`,
+		" "+event+" ", Settle, jobs.Now(), jobs.Done, Owed)
+	return err
+}
+
+// reissuePart moves the tickets of an order to a new order. A ticket stays if its holder is inside, since a new code
+// would let a second person in.
+func (s *Sale) reissuePart(ctx context.Context, part Part) error {
+	o, err := s.Core.Order(ctx, part.Event, part.Hold, client.Strong())
+	if refused(err) { // the event is long over, and was deleted
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	err = s.splitOff(ctx, o, false)
+	if client.CodeOf(err) == client.CodeAlreadyInside {
+		err = s.splitOff(ctx, o, true)
+	}
+	temporary := []string{client.CodeAlreadyInside, client.CodeVersionChanged, client.CodeEventCancelled}
+	if refused(err) && !slices.Contains(temporary, client.CodeOf(err)) {
+		s.Log.Error("tickets keep their old codes", "event", part.Event, "order", part.Hold, "error", err)
+		return nil
+	}
+	return err
+}
+
+// splitOff moves the tickets of an order whose holders are outside to a new order.
+func (s *Sale) splitOff(ctx context.Context, o *client.Order, isAnybodyInside bool) (err error) {
+	request := client.OrderSplitRequest{IfVersion: o.Version}
+	for _, place := range o.Places {
+		t := &client.Ticket{}
+		if isAnybodyInside {
+			if t, err = s.Core.Ticket(ctx, o.Event, place.Ticket); err != nil {
+				return err
+			}
+		}
+		if t.State != "inside" {
+			request.Tickets = append(request.Tickets, place.Ticket)
+		}
+	}
+	if len(request.Tickets) > 0 {
+		_, err = s.Core.SplitOrder(ctx, o.Event, o.Order, request)
+	}
+	return err
+}
+
+// HasLostExchange reports whether the address of the exchanged purchase was corrected since the exchange began. An
+// exchange by staff goes on if it has the right address, too: its link has then ended or never reached the stranger.
+func (s *Sale) HasLostExchange(ctx context.Context, p *Purchase) (isLost bool, err error) {
+	r := &p.Request
+	if r.Instead == "" {
+		return false, nil
+	}
+	var hasSameAddress bool
+	err = s.Store.QueryRowContext(ctx, `select exists (select 1 from purchases where purchase = $1 and edition != $2),
+		exists (select 1 from people where purchase = $1
+			and mail_hash = (select mail_hash from people where purchase = $3))`,
+		r.Instead, r.InsteadEdition, p.ID).Scan(&isLost, &hasSameAddress)
+	return isLost && (!r.ByStaff || !hasSameAddress), err
+}

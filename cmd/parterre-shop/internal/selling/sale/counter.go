@@ -1,0 +1,226 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// A till fills the same cart as a buyer does. Staff hold places with their own key, so the rules for the shop's key do
+// not apply. These calls are no steps: after a crash the cart may name a released hold, which CheckHolds finds,
+// and lack a new hold, which the next tap for that date releases.
+
+// tillPatience is how long a till waits for a cart that another request changes.
+const tillPatience = 5 * time.Second
+
+// Rechoose puts a line into a cart in place of others, and begins the cart if it has no step yet. The old places are
+// released first, so that the best seats can be these and their neighbours. If the line is refused, the old places are
+// held again. The line's ID comes with the form, and makes the calls idempotent.
+func (s *Sale) Rechoose(ctx context.Context, staff *client.Client, p *Purchase, old []*Line, l *Line) error {
+	ctx = context.WithoutCancel(ctx)
+	err := s.rechoose(ctx, staff, p, old, l)
+	if err == nil || isHopeless(err) || errors.Is(err, ErrNoCart) || errors.Is(err, ErrCartFull) {
+		s.releaseStrays(ctx, staff, p.ID, l.Event) // after another error the form comes again, and needs its hold
+	}
+	return err
+}
+
+func (s *Sale) rechoose(ctx context.Context, staff *client.Client, p *Purchase, old []*Line, l *Line) error {
+	var gone []string
+	var had []client.Place
+	for _, o := range old {
+		if gone, had = append(gone, o.ID), append(had, o.Places...); o.IsSeason() {
+			continue
+		}
+		if err := staff.Release(ctx, o.Event, o.Hold); err != nil && !refused(err) {
+			return err
+		}
+	}
+	refusal := s.holdAtTill(ctx, staff, p, gone, l)
+	if len(old) == 0 || !isHopeless(refusal) {
+		return refusal
+	}
+	err := s.holdAtTill(ctx, staff, p, gone, old[0].Naming(l.ID+"B", had))
+	if isHopeless(err) { // another buyer was faster
+		return cmp.Or(s.ChangeCart(ctx, p.ID, Change{Remove: gone}), err)
+	}
+	return cmp.Or(err, refusal)
+}
+
+// releaseStrays releases the holds of an event that were made for a cart and have not reached it. After an error they
+// expire by themselves.
+func (s *Sale) releaseStrays(ctx context.Context, staff *client.Client, id, event string) {
+	held, err := staff.Holds(ctx, event, client.ListQuery{Buyer: id}, client.Strong())
+	p, unread := s.Find(ctx, id)
+	if err != nil || unread != nil || p.Busy { // a worker may be holding a season
+		return
+	}
+	for i := range held.Holds {
+		if hold := held.Holds[i].Hold; !slices.Contains(p.Parts(), Part{event, hold}) {
+			_ = staff.Release(ctx, event, hold)
+		}
+	}
+}
+
+// Naming returns a new line like this one, which asks for the given places.
+func (l *Line) Naming(id string, places []client.Place) *Line {
+	n := &Line{ID: id, Event: l.Event, Choice: l.Choice}
+	n.Selection, n.BestAvailable, n.TypedSeats = client.Selection{}, nil, nil
+	if r := l.Choice.Season; r != nil {
+		n.Choice.Season = new(*r)
+		n.Choice.Season.Seats = nil
+	}
+	for _, p := range merged(places) {
+		n.AskFor(&p)
+	}
+	return n
+}
+
+// holdAtTill holds a line, puts it into the cart, and reads the cart into p. The shop holds a season by itself.
+func (s *Sale) holdAtTill(ctx context.Context, staff *client.Client, p *Purchase, gone []string, l *Line) (err error) {
+	if l.Choice.Season == nil {
+		r := l.HoldRequest
+		r.Buyer, r.Tickets, r.Override = p.ID, l.TypedSeats, true
+		h, err := staff.Hold(ctx, l.Event, r, client.WithKey(p.ID+"/"+l.ID))
+		if err != nil {
+			return err
+		}
+		l.Hold = h.Hold
+	}
+	if p.Step == Cart {
+		err = s.ChangeCart(ctx, p.ID, Change{Remove: gone, Add: []*Line{l}})
+	} else {
+		p.Event, p.Lines, p.Request.ByStaff = l.Event, []*Line{l}, true
+		err = s.Start(ctx, p)
+	}
+	if err != nil {
+		return err
+	}
+	if err := s.awaitCart(ctx, p); err != nil || p.Line(l.ID) != nil {
+		return err
+	}
+	if at := slices.IndexFunc(p.Refused, func(r Refusal) bool { return r.Line == l.ID }); at >= 0 {
+		return &client.Problem{Status: http.StatusConflict, Code: p.Refused[at].Reason}
+	}
+	return ErrBusy // another tab has begun the cart
+}
+
+// awaitCart reads a cart into p once no worker has it, and returns an error if it is no cart then. If it cannot be
+// read, p stays as it is.
+func (s *Sale) awaitCart(ctx context.Context, p *Purchase) error {
+	now, err := s.Await(ctx, p.ID, tillPatience)
+	if err != nil {
+		return err
+	}
+	switch *p = *now; {
+	case p.Reason != "":
+		return &client.Problem{Status: http.StatusConflict, Code: p.Reason}
+	case p.Step != Cart: // no node has answered
+		return ErrBusy
+	}
+	return nil
+}
+
+// changeRequest lets change work on a cart as it is stored, and then fills the cart anew.
+func (s *Sale) changeRequest(ctx context.Context, id string, change func(*sql.Tx, *Purchase) error) error {
+	return s.advance(ctx, id, Cart, Hold, func(tx *sql.Tx) error {
+		p, _, err := readRow(context.Background(), tx, id)
+		if err != nil {
+			return err
+		}
+		return errors.Join(change(tx, p), p.set(`request = $2, refused = ''`, asJSON{&p.Request})(tx))
+	})
+}
+
+// ExchangeInCart makes a cart that has begun an exchange, and reads it into p. A cart that is one already stays as it is.
+func (s *Sale) ExchangeInCart(ctx context.Context, p, old *Purchase, x *Exchange) error {
+	err := s.changeRequest(ctx, p.ID, func(tx *sql.Tx, now *Purchase) error {
+		if now.Request.Instead != "" {
+			return nil
+		}
+		now.Replace(old, x)
+		return now.inheritCode(tx)
+	})
+	return cmp.Or(err, s.awaitCart(ctx, p))
+}
+
+// GiveAway sets all prices of a cart without a code to 0, and reads it into p. If a line fails, the cart shows which
+// lines are free by then.
+func (s *Sale) GiveAway(ctx context.Context, staff *client.Client, p *Purchase) (err error) {
+	for _, l := range p.Lines {
+		change := atPrice(l.Places, 0)
+		change.Allotments = l.Allotments
+		if _, err = staff.Change(ctx, l.Event, l.Hold, change); err != nil {
+			break
+		}
+	}
+	return cmp.Or(err, s.ReadCartAgain(ctx, p.ID), s.awaitCart(ctx, p))
+}
+
+// CheckHolds reports whether all places of a cart are still held. If not, the cart loses those lines. Places that
+// are sold count as held: the same form may have come twice.
+func (s *Sale) CheckHolds(ctx context.Context, p *Purchase) (areHeld bool, err error) {
+	for _, part := range p.Parts() {
+		h, err := s.Core.GetHold(ctx, part.Event, part.Hold)
+		if refused(err) || err == nil && h.State != "held" && h.State != "confirmed" {
+			return false, s.ReadCartAgain(ctx, p.ID)
+		}
+		if err != nil {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+// FitGiftCards makes the gift cards that have paid for a cart follow its total. The card without gets all its money
+// back; "" = there is none such.
+func (s *Sale) FitGiftCards(id, without, who string) error {
+	return s.Store.Tx(func(tx *sql.Tx) error {
+		isCart, err := store.Changed(tx.Exec(`update purchases set version = version + 1
+			where purchase = $1 and step = $2 and busy = 0`, id, Cart))
+		if err != nil || !isCart {
+			return err
+		}
+		all, err := paymentsOf(tx, id)
+		for _, share := range all.GiftShares() {
+			if share.Amount, share.Who = -share.Amount, who; err == nil && share.Till == without {
+				_, err = book(tx, &share)
+			}
+		}
+		for _, share := range all.GiftShares() {
+			if err == nil && share.Till != without {
+				err = payWith(tx, id, share.Till, who, func(balance, toPay int64) int64 { return min(balance, toPay) })
+			}
+			if errors.Is(err, ErrCardEmpty) {
+				err = nil
+			}
+		}
+		var left int64
+		if err == nil {
+			err = tx.QueryRow(`select `+leftToPay+` from purchases where purchase = $1`, id).Scan(&left)
+		}
+		return cmp.Or(err, returnToGiftCards(tx, id, -left))
+	})
+}
+
+// WaiveFee takes the fee per order off a cart, or charges it again. The history says who did it.
+func (s *Sale) WaiveFee(ctx context.Context, id string, waives bool, who string) error {
+	a := &Action{Who: who, What: "Booking fee waived"}
+	if !waives {
+		a.What = "Booking fee charged"
+	}
+	return s.changeRequest(ctx, id, func(tx *sql.Tx, p *Purchase) error {
+		if p.Request.WaivesFee == waives {
+			return nil
+		}
+		p.Request.WaivesFee = waives
+		return s.keep(tx, id, a)
+	})
+}

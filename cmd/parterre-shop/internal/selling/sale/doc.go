@@ -1,0 +1,56 @@
+// Package sale sells places for money, and gives money back, so that at the end both agree, whatever crashes
+// meanwhile.
+//
+// A purchase is a row of the table purchases, which package jobs takes from step to step:
+//
+//	hold ──► cart ──► open ──► pay ──► confirm ──► settle ──► done ◄──► cancel
+//	 │        │                 │         │          │ ▲
+//	 ▼        └─────────────────┴─────────┴──► undo ─┼─┘
+//	failed ◄───────────────────────────────────────────
+//
+//	hold     the core holds places for the buyer
+//	price    the core gives the places the prices of a code; it comes between hold and cart
+//	cart     the buyer looks at them, and says who they are
+//	edit     the core removes a place from the cart, or changes its ticket type; then comes hold
+//	open     the provider is asked for a payment; while it refuses calls as too many, the purchase waits in line
+//	pay      the buyer pays on the provider's page
+//	back     the buyer changes the cart after all: the provider's page is closed; then comes hold
+//	arriving the buyer has paid, and the bank has not answered yet; it comes between pay and confirm
+//	confirm  the core sells the places
+//	settle   the money is made to agree with what the core has sold
+//	owed     the places are sold, and an invoice waits for a bank transfer; it stands in place of done
+//	undo     the core gives the places back, sold or not
+//	cancel   the core cancels tickets that the buyer returns
+//	claim    an exchange that is paid stops its old purchase, which waits in the step halted; it interrupts settle
+//	swap     the core cancels the old tickets, and their money moves to the exchange; then both are settled
+//	take     tickets that somebody passes on become this purchase's; then it is settled
+//	reissue  the tickets get new codes, since the mail address was corrected; then it is settled
+//
+// A purchase is a list of at most [MostLines] lines. A [Line] is one hold of the core, or one for each event of a season.
+// The lines share a deadline, a fee per order, a code and a payment, and are sold all or not at all. A line that cannot
+// be held leaves the cart. Rows of release 0.3.0 are read as lines (oldrows.go).
+//
+// Two rules make it hold. The core decides about places, and every change of them is made there first. Then settle
+// reads the core and the provider, and captures, gives up or refunds the difference. So it can be done at any time and
+// any number of times: after a crash, after the box office has changed an order, or because a row was lost and found
+// again. Only the first settling of a purchase that went well uses the read of the step pay, which saves a call.
+//
+// A browser can change a hold until it is sold. So one function, judge, compares every place with the buyer's rights
+// and with the cart: when the cart is filled, and again on the orders before money is taken. A use of a code belongs to
+// a ticket, and an exchange borrows it only from a ticket that it cancels.
+//
+// A line may name an order that is not its purchase's. [Purchase.Owns] decides whose a ticket is.
+//
+// A limit for each person is counted in the transaction that writes confirm (limit.go).
+//
+// Money outside the provider is a list of [Payment] rows: cash, card terminal, bank and gift cards. The provider is
+// asked for the total less that list, and what a purchase owes follows from it. All that lies in the shop's own tables
+// is taken in the transaction that writes a step, and given back in the transaction that writes failed.
+//
+// Money that the shop cannot move by itself is a [Case] for staff: a refund that waits, fails or is refused, a
+// charge-back, a sum that is missing. settle works a purchase's cases out anew each time, so a case ends with its cause.
+// The shop never moves money that staff have settled by hand. Where it cannot tell what they did, it asks them again.
+//
+// Each order has a signed record of its purchase (record.go). From these a [Recovery] repairs a database that comes
+// from a backup, and from the shop's copy of the orders it repairs a cluster that was restored.
+package sale

@@ -1,0 +1,220 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// The terms of an invoice, in days.
+const (
+	daysToPay       = 14
+	daysBeforeEvent = 3 // it is due so long before the event at the latest
+	daysToRemind    = 3 // before it is due
+	daysMore        = 7 // that staff add at least, unless the event is nearer
+	// workingDaysOfGrace pass until its places are cancelled, since banks and their files are slow.
+	workingDaysOfGrace = 3
+	// workingDaysToArrive pass until a transfer is on the account, and staff have read the bank's file.
+	workingDaysToArrive = 2
+)
+
+func (s *Sale) local(milliseconds int64) time.Time {
+	return time.UnixMilli(milliseconds).In(cmp.Or(s.Zone, time.UTC))
+}
+
+// lastSecond returns the last second of a time's day.
+func lastSecond(at time.Time) time.Time {
+	year, month, day := at.Date()
+	return time.Date(year, month, day+1, 0, 0, -1, 0, at.Location())
+}
+
+// beforeEvent returns a day, or the day some days before an event if that is earlier. begins is nil for an event
+// without a date.
+func beforeEvent(day time.Time, begins *time.Time, days int) time.Time {
+	if begins != nil {
+		if latest := begins.In(day.Location()).AddDate(0, 0, -days); latest.Before(day) {
+			return latest
+		}
+	}
+	return day
+}
+
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}
+
+// dueDay returns the last second of the day on which an invoice is due.
+func dueDay(now time.Time, begins *time.Time) time.Time {
+	return lastSecond(later(now, beforeEvent(now.AddDate(0, 0, daysToPay), begins, daysBeforeEvent)))
+}
+
+// followedDay returns when an invoice is due after its event has moved. If the event is put off, the buyer gets what
+// its date had cut from the time to pay. If it comes earlier, so may the day, but never by more than the event: time
+// that staff have given stays. The day never moves into the past.
+func followedDay(now, written, due time.Time, was, begins *time.Time) time.Time {
+	if begins == nil || was != nil && begins.After(*was) {
+		if uncut := dueDay(written, begins); uncut.After(due) {
+			return later(uncut, lastSecond(now))
+		}
+		return due
+	}
+	days := daysBeforeEvent
+	if was != nil {
+		const day = 24 * time.Hour
+		days = min(days, int(lastSecond(was.In(due.Location())).Sub(due).Round(day)/day))
+	}
+	if earlier := lastSecond(later(now, beforeEvent(due, begins, days))); earlier.Before(due) {
+		return earlier
+	}
+	return due
+}
+
+// longerDay returns when an invoice is due after staff have given more time: in two weeks, or a week later than it was.
+// Tickets that wait for the money must be paid on the day before an event that is yet to begin.
+func longerDay(now, due time.Time, begins *time.Time, isWithheld bool) time.Time {
+	longer := later(now.AddDate(0, 0, daysToPay), due.AddDate(0, 0, daysMore))
+	if isWithheld && begins != nil && begins.After(now) {
+		longer = beforeEvent(longer, begins, 1)
+	}
+	return lastSecond(longer)
+}
+
+// remindAt returns when a buyer is reminded: in the morning.
+func remindAt(due time.Time) time.Time {
+	const hour = 9
+	year, month, day := due.Date()
+	return time.Date(year, month, day-daysToRemind, hour, 0, 0, 0, due.Location())
+}
+
+// lapsesAt returns when the wait for a bank transfer ends.
+func lapsesAt(due time.Time) time.Time { return afterWorkingDays(due, workingDaysOfGrace) }
+
+func afterWorkingDays(at time.Time, days int) time.Time {
+	for days > 0 {
+		if at = at.AddDate(0, 0, 1); at.Weekday() != time.Saturday && at.Weekday() != time.Sunday {
+			days--
+		}
+	}
+	return at
+}
+
+// canArrive reports whether a transfer that is made now is known by the day of an event.
+func canArrive(now time.Time, begins *time.Time) bool {
+	return begins == nil || !afterWorkingDays(now, workingDaysToArrive).After(lastSecond(begins.In(now.Location())))
+}
+
+// canTransferArrive reports whether there is time for a bank transfer before each date of a purchase, or before its end
+// if it is under way, as an exhibition may be for months.
+func (s *Sale) canTransferArrive(ctx context.Context, p *Purchase) (bool, error) {
+	now := s.local(jobs.Now())
+	for _, key := range p.Dates() {
+		latest, err := s.earliest(ctx, key)
+		if latest != nil && latest.Before(now) {
+			var show shows.Show
+			show, err = shows.Tables{Store: s.Store}.ShowOf(ctx, key)
+			latest = new(shows.AddByClock(latest.In(cmp.Or(show.Zone, now.Location())), show.Lasts))
+		}
+		if err != nil || !canArrive(now, latest) {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+// begins returns when the earliest date of a purchase begins; nil = there is no date, or the events are deleted. A date
+// of which a sold purchase has nothing left does not count, unless that is true of all its dates.
+func (s *Sale) begins(ctx context.Context, p *Purchase) (*time.Time, error) {
+	bill := p.Bill
+	if p.settling != nil {
+		bill = p.settling.bill
+	}
+	dates := p.Dates()
+	if slices.ContainsFunc(dates, bill.hasEvent) {
+		dates = slices.DeleteFunc(dates, func(key string) bool { return !bill.hasEvent(key) })
+	}
+	return s.earliest(ctx, dates...)
+}
+
+// earliest returns when the first of some events begins, or nil.
+func (s *Sale) earliest(ctx context.Context, keys ...string) (earliest *time.Time, _ error) {
+	for _, key := range keys {
+		event, err := s.Core.Event(ctx, key, client.Strong())
+		switch {
+		case refused(err):
+		case err != nil:
+			return nil, err
+		case event.StartsAt != nil && (earliest == nil || event.StartsAt.Before(*earliest)):
+			earliest = event.StartsAt
+		}
+	}
+	return earliest, nil
+}
+
+// startOf returns an event's beginning as the column due_for has it.
+func startOf(begins *time.Time) int64 {
+	if begins == nil {
+		return 0
+	}
+	return begins.UnixMilli()
+}
+
+// followEvent returns when a purchase that waits for a transfer is due, now that its event begins at a time.
+func (s *Sale) followEvent(ctx context.Context, p *Purchase, begins *time.Time) (payUntil int64, err error) {
+	if startOf(begins) == p.dueFor {
+		return p.PayUntil, nil
+	}
+	all, err := s.InvoicesOf(ctx, p)
+	if err != nil || len(all) == 0 {
+		return p.PayUntil, err
+	}
+	var was *time.Time
+	if p.dueFor != 0 {
+		was = new(time.UnixMilli(p.dueFor))
+	}
+	written := s.local(all.Payable(all.Last().Number).At)
+	return followedDay(s.local(jobs.Now()), written, s.local(p.PayUntil), was, begins).UnixMilli(), nil
+}
+
+// FollowEvent schedules the unpaid invoices of an event for settling, since its date has changed. It treats a busy
+// purchase as settleAgain does.
+func FollowEvent(event string) func(*sql.Tx) error {
+	return store.Statement(`update purchases as p set stale = busy, version = version + 1 - busy,
+		step = case busy when 0 then $2 else step end, due = case busy when 0 then $3 else due end
+		where billing != '' and outstanding > 0 and pay_until > 0 and (busy = 1 or step = $4)
+		and `+HasDate("$1"), event, Settle, jobs.Now(), Owed)
+}
+
+// ErrNoMoreTime says that an invoice cannot be due any later, since its tickets are needed for the event.
+var ErrNoMoreTime = errors.New("sale: the event is too near for more time")
+
+// WaitLonger makes an invoice due later, and returns when. It returns ErrNotOwed if p is out of date.
+func (s *Sale) WaitLonger(ctx context.Context, p *Purchase, a *Action) (payUntil int64, err error) {
+	begins, err := s.begins(ctx, p)
+	if err != nil {
+		return 0, err
+	}
+	now := jobs.Now()
+	payUntil = longerDay(s.local(now), s.local(p.PayUntil), begins, p.HidesCodes()).UnixMilli()
+	if payUntil <= max(now, p.PayUntil) {
+		return 0, ErrNoMoreTime
+	}
+	return payUntil, s.changeUnpaid(ctx, p.ID, p.Outstanding, a, func(tx *sql.Tx) error {
+		isCurrent, err := store.Changed(tx.Exec(`update purchases set pay_until = $2, due_for = $3
+			where purchase = $1 and pay_until = $4`, p.ID, payUntil, startOf(begins), p.PayUntil))
+		if err == nil && !isCurrent {
+			err = ErrNotOwed
+		}
+		return err
+	})
+}

@@ -1,0 +1,106 @@
+package sale
+
+import (
+	"context"
+	"database/sql"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+const (
+	cancelOrders    = "cancel_orders" // the step of a cancelled event
+	giveUp          = "give_up"       // checks once more that the event is not cancelled
+	stateCancelled  = "cancelled"
+	stateConfirmed  = "confirmed"
+	ordersPerStep   = 100
+	lookAgain       = 2 * time.Second
+	cancelledWithin = time.Minute // after the request; a later cancellation is a separate one
+)
+
+// RefundEvent schedules the cancellation of all orders of an event. It happens only if the event itself is cancelled by
+// that time. The money goes back as for any order that the box office cancels. Of several requests the earliest time
+// counts, until KeepOrders. Each request begins with the first order again, since more may have been sold.
+func RefundEvent(event string, at time.Time) func(*sql.Tx) error {
+	return store.Statement(`insert into cancelled_events as c (event, step, due, created) values ($1, $2, $3, $4)
+		on conflict (event) do update set step = excluded.step, last_order = '', version = c.version + 1,
+		due = case when c.due <= excluded.due then c.due else excluded.due end,
+		created = case when c.due <= excluded.due then c.created else excluded.created end`,
+		event, cancelOrders, at.UnixMilli(), jobs.Now())
+}
+
+// RefundAgain renews a request of RefundEvent that is given up, because the event was not cancelled when it was due.
+// Call it after seeing the event cancelled: a request that it leaves alone will read the event again before it fails.
+func RefundAgain(event string, at time.Time) func(*sql.Tx) error {
+	return store.Statement(`update cancelled_events set step = $2, due = $3, created = $4, last_order = '', busy = 0,
+		version = version + 1 where event = $1 and step in ($5, $6)`,
+		event, cancelOrders, at.UnixMilli(), jobs.Now(), giveUp, jobs.Failed)
+}
+
+// KeepOrders deletes the requests of RefundEvent up to a moment at which the event was not cancelled. If the event is
+// cancelled again, the full delay applies again.
+func KeepOrders(event string, until time.Time) func(*sql.Tx) error {
+	return store.Statement(`update cancelled_events set step = $3, due = null, busy = 0, version = version + 1
+		where event = $1 and created <= $2`, event, until.UnixMilli(), jobs.Done)
+}
+
+// CancelledEvents returns the queue of events whose orders are to be cancelled, for the caller to sweep.
+func (s *Sale) CancelledEvents() *jobs.Queue {
+	return &jobs.Queue{Store: s.Store, Table: "cancelled_events", Key: "event", Do: s.cancelOrders, Log: s.Log}
+}
+
+// cancelOrders cancels the next orders of an event.
+func (s *Sale) cancelOrders(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
+	var last string
+	var created int64 // or when it was asked for again
+	err := s.Store.QueryRowContext(ctx, `select last_order, created from cancelled_events where event = $1`, t.ID).
+		Scan(&last, &created)
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	event, err := s.Core.Event(ctx, t.ID, client.Strong())
+	switch {
+	case client.CodeOf(err) == client.CodeUnknownEvent:
+		return jobs.Next{Step: jobs.Done}, nil
+	case err != nil:
+		return jobs.Next{}, err
+	case event.State != stateCancelled && t.Step == giveUp:
+		return jobs.Next{Step: jobs.Failed}, nil
+	case event.State != stateCancelled && time.Since(time.UnixMilli(created)) > cancelledWithin:
+		return jobs.Next{Step: giveUp}, nil
+	case event.State != stateCancelled: // it is about to be cancelled, or the cancellation was undone
+		return jobs.Next{Wait: lookAgain}, nil
+	case t.Step == giveUp:
+		return jobs.Next{Step: cancelOrders}, nil
+	}
+	query := client.ListQuery{State: stateConfirmed, After: last, Limit: ordersPerStep}
+	page, err := s.Core.Orders(ctx, t.ID, query)
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	if page.Revision < event.Revision { // a node that does not know the last orders yet
+		return jobs.Next{Wait: time.Second}, nil
+	}
+	return s.cancelPage(ctx, t.ID, page)
+}
+
+// cancelPage cancels the orders of a page. The core refuses an order with a ticket that is checked in; the box office
+// decides about that order.
+func (s *Sale) cancelPage(ctx context.Context, event string, page *client.OrderPage) (jobs.Next, error) {
+	for i := range page.Orders {
+		order := page.Orders[i].Order
+		_, err := s.Core.CancelOrder(ctx, event, order)
+		if refused(err) {
+			s.Log.Warn("an order of a cancelled event could not be cancelled", "event", event, "order", order, "error", err)
+		} else if err != nil {
+			return jobs.Next{}, err
+		}
+	}
+	if page.Next == "" {
+		return jobs.Next{Step: jobs.Done}, nil
+	}
+	keepLast := store.Statement(`update cancelled_events set last_order = $2 where event = $1`, event, page.Next)
+	return jobs.Next{Step: cancelOrders, Write: keepLast}, nil
+}

@@ -1,0 +1,95 @@
+package sale
+
+import (
+	"context"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+)
+
+// forgottenCards are a purchase's gift cards of an event that the core has deleted, as the shop's own tables have them.
+type forgottenCards struct {
+	valid        int64    // how many the buyer has to pay for in full
+	ended        []string // the tickets of those that were ended and cancelled
+	hasUnsettled bool     // a valid one was cancelled too late to be settled
+	// fee is the fee per order that the core has given back. It stays due while a card is valid.
+	fee int64
+}
+
+// readForgottenCards reads the cards of a purchase's holds in an event.
+func (s *Sale) readForgottenCards(ctx context.Context, p *Purchase, holds []Part) (f forgottenCards, _ error) {
+	cancelled, err := s.Store.Texts(ctx, `select t.ticket from orders o cross join tickets t
+		where o.event = $1 and o.reference = $2 and t.event = o.event and t.order_id = o.order_id
+		and t.cancelled_at is not null and t.cancelled_why != $3`, holds[0].Event, p.ID, WhyPassedOn)
+	if err != nil {
+		return f, err
+	}
+	isHeld := func(ticket string) bool {
+		return slices.ContainsFunc(holds, func(part Part) bool { return part.own([]string{ticket}) != nil })
+	}
+	cards, err := codes.BoughtBy(ctx, s.Store, p.ID)
+	if err != nil {
+		return f, err
+	}
+	for _, c := range cards {
+		// A card keeps the first name of a ticket that was split off. The line of another buyer's order is unknown, so its
+		// ticket counts for each line. If that ends a valid card, the bill does not add up and is in doubt.
+		isCancelled := isHeld(c.Ticket) && slices.ContainsFunc(cancelled, func(ticket string) bool {
+			l := p.LineOf(ticket)
+			return numberOf(ticket) == numberOf(c.Ticket) && (l == nil || l == p.LineOf(c.Ticket))
+		})
+		switch {
+		case isCancelled && c.Until > 0:
+			f.ended = append(f.ended, c.Ticket)
+		case isHeld(c.Ticket):
+			f.valid, f.hasUnsettled = f.valid+1, f.hasUnsettled || isCancelled
+		}
+	}
+	slices.Sort(f.ended)
+	err = s.Store.QueryRowContext(ctx, `select cast(coalesce(sum(o.fees), 0) as bigint) from orders o
+		where o.event = $1 and o.reference = $2 and o.state = 'cancelled' and $3 != (select t.cancelled_why from tickets t
+			where t.event = o.event and t.order_id = o.order_id order by t.cancelled_at desc limit 1)`,
+		holds[0].Event, p.ID, WhyPassedOn).Scan(&f.fee)
+	return f, err
+}
+
+// lessReturnedToCards returns the purchase's last bill, less the money that has come back to its cancelled gift cards
+// since. The core has deleted their event. If the shop's own tables do not explain the bill, it stays as it is, and is
+// in doubt.
+func (s *Sale) lessReturnedToCards(ctx context.Context, p *Purchase, event string) (_ Bill, isInDoubt bool, _ error) {
+	var rest Bill
+	var billed, spentBefore int64
+	var hasFee bool
+	for _, l := range p.Bill {
+		switch {
+		case l.Event != event:
+		case l.IsFee:
+			hasFee = true
+		case l.Kept:
+			spentBefore += l.Quantity * l.Price
+			continue
+		case l.Category != "":
+			billed += l.Quantity
+		}
+		rest = append(rest, l)
+	}
+	holds := slices.DeleteFunc(p.Parts(), func(o Part) bool { return o.Event != event || p.IsReissued(event, o.Hold) })
+	f, err := s.readForgottenCards(ctx, p, holds)
+	if err != nil || len(f.ended) == 0 && spentBefore == 0 {
+		return p.Bill, false, err
+	}
+	hasHiddenFee := f.fee > 0 && billed > 0 && !hasFee // earlier versions wrote it down like money that was spent
+	if billed != f.valid || hasHiddenFee && (f.hasUnsettled || len(holds) > 1) {
+		return p.Bill, true, nil
+	}
+	if hasHiddenFee {
+		rest = append(rest, BillLine{Event: event, Quantity: 1, Price: f.fee, Kept: true, IsFee: true})
+	}
+	spent, err := s.voidCards(p, event, f.ended)
+	bill := append(rest, spent...)
+	_, before := p.Bill.kept()
+	if _, now := bill.kept(); now > before {
+		return p.Bill, true, err
+	}
+	return bill, false, err
+}

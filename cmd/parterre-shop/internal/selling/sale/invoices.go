@@ -1,0 +1,299 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"encoding/json"
+	"errors"
+	"hash/crc32"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+)
+
+// ByInvoice stands in place of a payment's name where the buyer pays by bank transfer.
+const ByInvoice = "invoice"
+
+// The values of a purchase's Billing, if it gets invoices.
+const (
+	Invoiced = "invoiced"
+	Withheld = "withheld" // the codes of its tickets are shown once it is paid
+	Lapsed   = "lapsed"   // it was withheld, and nobody paid in time
+)
+
+// HidesCodes reports whether the codes of a purchase's tickets must not be shown yet.
+func (p *Purchase) HidesCodes() bool { return p.Billing == Withheld || p.Billing == Lapsed }
+
+// Invoice is a row of invoices. It is a credit note if its total is below 0.
+type Invoice struct {
+	Number    int64  // its key, which people never see
+	Printed   string // its number on paper
+	Reference string // that pays it, as programs write it
+	Purchase  string
+	At        int64
+	Currency  string
+	Lines     []InvoiceLine // that differ since the purchase's invoice before
+	VAT       []Tax         // that it states; nil = that of its lines alone: see Taxes
+	ToPay     int64         // for the whole purchase, when the invoice was written; below 0 = to get back
+	PayUntil  int64
+	Account   bankfile.Account
+	To        bankfile.Address
+	Facts     *Facts // nil = an earlier version wrote it
+	// IsRestored says that a recovery has written it. Its number and sums are those that were sent, but nothing else.
+	IsRestored   bool
+	isUnrecorded bool
+}
+
+// InvoiceLine is a line of a bill with its name, which outlives the event.
+type InvoiceLine struct {
+	BillLine
+	Name string `json:"name"`          // its event, and in a second line the kind of place
+	Day  string `json:"day,omitempty"` // of its event, as 2027-03-26; "" = it has none
+	// IsUntaxed marks gift cards and donations, to which VAT does not apply.
+	IsUntaxed bool `json:"untaxed,omitempty"`
+}
+
+// Bill returns the lines without their names.
+func (i *Invoice) Bill() (bill Bill) {
+	for k := range i.Lines {
+		bill = append(bill, i.Lines[k].BillLine)
+	}
+	return bill
+}
+
+// Total returns the sum of the lines.
+func (i *Invoice) Total() (total int64) {
+	for k := range i.Lines {
+		total += i.Lines[k].Quantity * i.Lines[k].Price
+	}
+	return total
+}
+
+// IsCredit reports whether it is a credit note.
+func (i *Invoice) IsCredit() bool { return i.Total() < 0 }
+
+// Invoices are those of one purchase, the oldest first.
+type Invoices []Invoice
+
+// Payable returns the invoice whose reference a buyer is to name: the last one up to a number that is no credit note.
+func (all Invoices) Payable(upTo int64) *Invoice {
+	for i := len(all) - 1; i > 0; i-- {
+		if all[i].Number <= upTo && !all[i].IsCredit() {
+			return &all[i]
+		}
+	}
+	return &all[0]
+}
+
+// Last returns the newest invoice.
+func (all Invoices) Last() *Invoice { return &all[len(all)-1] }
+
+// InvoicesOf returns the invoices of a purchase.
+func (s *Sale) InvoicesOf(ctx context.Context, p *Purchase) (Invoices, error) {
+	if p.Billing == "" {
+		return nil, nil
+	}
+	return s.FindInvoices(ctx, `purchase = $1 order by number`, p.ID)
+}
+
+// InvoicesBelow returns the newest invoices whose numbers are below a number; 0 = of all invoices.
+func (s *Sale) InvoicesBelow(ctx context.Context, number int64, most int) (Invoices, error) {
+	return s.FindInvoices(ctx, `number < $1 or $1 = 0 order by number desc limit $2`, number, most)
+}
+
+// FindInvoices returns the invoices that meet a condition in SQL. It leaves out an invoice until the cluster has its
+// number, so that no number which anybody has seen comes again after a restore.
+func (s *Sale) FindInvoices(ctx context.Context, which string, args ...any) (Invoices, error) {
+	all, err := s.readInvoices(ctx, which, args...)
+	return slices.DeleteFunc(all, func(i Invoice) bool { return i.isUnrecorded }), err
+}
+
+func (s *Sale) readInvoices(ctx context.Context, which string, args ...any) (all Invoices, err error) {
+	const columns = `select number, purchase, at, currency, bill, to_pay, pay_until, account, address,
+		taxes, printed, facts, reference, restored = 1, unrecorded = 1 from invoices where `
+	for scan := range s.Store.Rows(ctx, columns+which, args...) {
+		var i Invoice
+		var address []byte
+		err := scan(&i.Number, &i.Purchase, &i.At, &i.Currency, asJSON{&i.Lines}, &i.ToPay, &i.PayUntil,
+			asJSON{&i.Account}, &address, asJSON{&i.VAT}, &i.Printed, asJSON{&i.Facts}, &i.Reference,
+			&i.IsRestored, &i.isUnrecorded)
+		if err == nil {
+			err = s.unsealJSON(address, "address", i.Purchase, &i.To)
+		}
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, i)
+	}
+	return all, nil
+}
+
+func (s *Sale) sealJSON(value any, column, row string) []byte {
+	text, _ := json.Marshal(value) // of texts only
+	return s.Store.Seal(string(text), column, row)
+}
+
+func (s *Sale) unsealJSON(sealed []byte, column, row string, into any) error {
+	text, err := s.Store.Unseal(sealed, column, row)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal([]byte(text), into)
+}
+
+// beginBilling makes settle write invoices for a purchase whose buyer is written already.
+func (s *Sale) beginBilling(tx *sql.Tx, id, billing string, to *bankfile.Address) error {
+	if seller, err := ReadSeller(context.Background(), tx); err != nil || seller.IBAN == "" {
+		return cmp.Or(err, ErrNoAccount)
+	}
+	if _, err := tx.Exec(`update purchases set billing = $2 where purchase = $1`, id, billing); err != nil {
+		return err
+	}
+	return s.writeAddress(tx, id, to)
+}
+
+// writeAddress writes the address for a purchase's next invoices. It returns ErrNoInvoice if the buyer was erased.
+func (s *Sale) writeAddress(tx *sql.Tx, id string, to *bankfile.Address) error {
+	hasBuyer, err := store.Changed(tx.Exec(`update people set address = $2 where purchase = $1`,
+		id, s.sealJSON(to, "address", id)))
+	if err == nil && !hasBuyer {
+		err = ErrNoInvoice
+	}
+	return err
+}
+
+// ErrNoInvoice says that a purchase cannot get an invoice.
+var ErrNoInvoice = errors.New("sale: nothing was sold to this buyer")
+
+// CanGetInvoice reports whether [Sale.AskForInvoice] would write an invoice.
+func (p *Purchase) CanGetInvoice() bool {
+	return p.Billing == "" && p.SoldAt > 0 && p.Payer == "" && p.Taken() > 0 && len(p.Bill) > 0
+}
+
+// AskForInvoice writes an invoice for a purchase that was paid in another way. Later changes get credit notes.
+func (s *Sale) AskForInvoice(ctx context.Context, p *Purchase, to *bankfile.Address) error {
+	if p.Billing != "" { // the form was sent twice
+		return nil
+	}
+	if !p.CanGetInvoice() {
+		return ErrNoInvoice
+	}
+	return s.changeWhenFree(ctx, p.ID, func(tx *sql.Tx) error {
+		if err := s.resume(tx, p.ID, nil); err != nil {
+			return err
+		}
+		return s.beginBilling(tx, p.ID, Invoiced, to)
+	})
+}
+
+// nextInvoice returns the invoice about all that differs since a purchase's last one; nil = nothing does.
+func (s *Sale) nextInvoice(ctx context.Context, p *Purchase, bill Bill, l *ledger) (*Invoice, error) {
+	earlier, err := s.InvoicesOf(ctx, p)
+	if err != nil || p.Billing == "" {
+		return nil, err
+	}
+	var differs Bill
+	for _, l := range bill {
+		l.IsFee = false // earlier versions' invoices lack it
+		differs.add(&l)
+	}
+	for _, billed := range earlier.net() {
+		billed.Quantity = -billed.Quantity
+		differs.add(&billed.BillLine)
+	}
+	next := &Invoice{Purchase: p.ID, Currency: p.Currency, Lines: earlier.linesOf(differs), VAT: earlier.taxesLeft(bill)}
+	isFee := func(l InvoiceLine) bool { return l.Category == "" }
+	if next.Total() == 0 && len(slices.DeleteFunc(slices.Clone(next.Lines), isFee)) == 0 { // at most a fee has moved
+		return nil, nil
+	}
+	if err := s.nameLines(ctx, next.Lines, p.Language); err != nil {
+		return nil, err
+	}
+	// The sum for deleted events has only one of their rates, and must not correct what was stated.
+	isVATRight := len(next.VAT) == 0 ||
+		slices.ContainsFunc(bill, func(l BillLine) bool { return l.Category == restoredSum })
+	if len(earlier) > 0 && earlier.Last().IsRestored && next.Total() == 0 && isVATRight { // these are its lines
+		last := earlier.Last()
+		return nil, s.Store.ExecTx(`update invoices set bill = $2 where number = $1`, last.Number,
+			asJSON{Invoices{*last, *next}.net()})
+	}
+	next.Facts = s.factsOf(next, earlier, p, l.money.Captured)
+	next.Facts.Refunded, next.Facts.ToGiftCard = max(0, l.money.Refunded-p.Refunded)+l.toCredit, l.toGiftCard
+	next.Facts.Owed = max(0, l.owed()-p.Owed)
+	if len(earlier) > 0 {
+		next.To = earlier.Last().To
+		return next, nil
+	}
+	var address []byte
+	err = s.Store.QueryRowContext(ctx, `select address from people where purchase = $1`, p.ID).Scan(&address)
+	if err != nil || address == nil { // the buyer may have been erased meanwhile
+		return next, store.Optional(err)
+	}
+	return next, s.unsealJSON(address, "address", p.ID, &next.To)
+}
+
+// linesOf returns the lines of a bill that have a quantity, as they last stood on the invoices.
+func (all Invoices) linesOf(bill Bill) (lines []InvoiceLine) {
+	known := map[BillLine]InvoiceLine{}
+	for i := range all {
+		for _, l := range all[i].Lines {
+			l.Quantity = 0
+			known[l.BillLine] = l
+		}
+	}
+	for _, l := range bill {
+		if quantity := l.Quantity; quantity != 0 {
+			l.Quantity = 0
+			line := known[l]
+			line.BillLine, line.Quantity = l, quantity
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
+
+// nameLines names lines after their events as these are now.
+func (s *Sale) nameLines(ctx context.Context, lines []InvoiceLine, language string) (err error) {
+	for i := 0; i < len(lines) && s.NameLine != nil && err == nil; i++ {
+		err = s.NameLine(ctx, &lines[i], language)
+	}
+	return err
+}
+
+// writeInvoice gives an invoice the next number, and writes it. The number rises in the same transaction, so none is
+// skipped. The purchase's next settling publishes it.
+func (s *Sale) writeInvoice(tx *sql.Tx, i *Invoice) error {
+	i.Account = bankfile.Account{} // the transaction may be repeated
+	err := tx.QueryRow(`update shop set invoices = invoices + 1 returning invoices, account`).
+		Scan(&i.Number, asJSON{&i.Account})
+	if err != nil {
+		return err
+	}
+	i.At, i.Reference = jobs.Now(), bankfile.NewReference(crc32.ChecksumIEEE([]byte(s.Store.Shop())), i.Number)
+	if i.Printed, err = takeNumber(tx, &i.Account.Numbering, s.local(i.At)); err != nil {
+		return err
+	}
+	return s.insertInvoice(tx, i)
+}
+
+func (s *Sale) insertInvoice(tx *sql.Tx, i *Invoice) error {
+	_, err := tx.Exec(`insert into invoices (number, purchase, at, currency, bill, to_pay, pay_until, account, address,
+		taxes, printed, facts, reference, restored, unrecorded)
+		values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)`,
+		i.Number, i.Purchase, i.At, i.Currency, asJSON{i.Lines}, i.ToPay, i.PayUntil, asJSON{&i.Account},
+		s.sealJSON(&i.To, "address", i.Purchase), asJSON{i.VAT}, i.Printed, asJSON{i.Facts}, i.Reference,
+		store.Bit(i.IsRestored), store.Bit(!i.IsRestored))
+	return err
+}
+
+// FindByInvoice returns the purchase of an invoice.
+func (s *Sale) FindByInvoice(ctx context.Context, number int64) (*Purchase, error) {
+	ids, err := s.Store.Texts(ctx, `select purchase from invoices where number = $1`, number)
+	if len(ids) == 0 {
+		return nil, cmp.Or(err, ErrNotFound)
+	}
+	return s.Find(ctx, ids[0])
+}

@@ -1,0 +1,170 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"database/sql"
+	"errors"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+)
+
+// MostLines is how many lines a cart may have.
+const MostLines = 20
+
+// Errors of a change that leaves a cart as it was.
+var (
+	ErrNoCart    = errors.New("sale: the purchase is no cart any more")
+	ErrCartFull  = errors.New("sale: the cart has too many lines")
+	ErrOtherCode = errors.New("sale: the places need another code than the cart has")
+	ErrNameTaken = errors.New("sale: the name of the choice belongs to another purchase")
+)
+
+// Change adds lines to a cart, and removes others.
+type Change struct {
+	// Remove has IDs. These lines are released first.
+	Remove []string
+	// Add takes the place of the first line that is removed. A line whose ID or hold the cart has is left out, since a
+	// form may be sent twice.
+	Add []*Line
+
+	// Name is the purchase that the buyer's page would have begun. Its seat map holds places under that name.
+	Name string
+	// Code and GiftCard came with the choice. They count unless the cart has its own, or another currency.
+	Code, GiftCard string
+}
+
+// ChangeCart changes the lines of a cart, and closes its payment page first. A line that cannot be had is in Refused
+// afterwards, and the other lines stay. A cart ends with its last chosen line.
+func (s *Sale) ChangeCart(ctx context.Context, id string, c Change) error {
+	return whenFree(ctx, func() error {
+		p, err := s.Find(ctx, id)
+		if err != nil {
+			return err
+		}
+		if p.Step == Pay && !p.isDoneBy(&c) {
+			if err := s.BackToCart(ctx, id); err != nil {
+				return err
+			}
+		} else if p.Step == Pay {
+			return nil
+		}
+		return s.changeLines(ctx, id, func(*Purchase) Change { return c }, ErrNoCart)
+	})
+}
+
+// isDoneBy reports whether a change would leave the cart as it is.
+func (p *Purchase) isDoneBy(c *Change) bool {
+	return !slices.ContainsFunc(c.Add, func(l *Line) bool { return !p.Has(l) }) &&
+		!slices.ContainsFunc(c.Remove, func(id string) bool { return p.Line(id) != nil })
+}
+
+// Has reports whether the purchase has a line with the ID or the hold of a new line.
+func (p *Purchase) Has(l *Line) bool {
+	return p.Line(l.ID) != nil || l.Hold != "" && slices.Contains(p.Parts(), Part{l.Event, l.Hold})
+}
+
+// IsCart reports whether a purchase is a cart, or can become one again.
+func (p *Purchase) IsCart() bool {
+	return slices.Contains([]string{Hold, Price, Cart, Edit, Back, Pay}, p.Step) && p.Reason == ""
+}
+
+// changeLines makes the change that plan returns for a cart. If the purchase does not wait in the step Cart, it returns
+// notNow, or ErrBusy in its place if the purchase may soon do so.
+func (s *Sale) changeLines(ctx context.Context, id string, plan func(*Purchase) Change, notNow error) error {
+	return s.change(ctx, id, func(tx *sql.Tx) error {
+		if err := lockRow(tx, id); err != nil {
+			return err
+		}
+		p, _, err := readRow(context.Background(), tx, id)
+		switch {
+		case err != nil:
+			return err
+		case p.Step == Cart && !p.Busy:
+		case notNow != nil && (p.IsCart() || p.Step == Open && p.Busy):
+			return ErrBusy
+		default:
+			return notNow
+		}
+		c := plan(p)
+		if p.isDoneBy(&c) {
+			return nil
+		}
+		next, err := p.apply(tx, &c)
+		if err == nil {
+			_, err = moveOn(tx, id, Cart, next)
+		}
+		return err
+	})
+}
+
+// apply writes a change into a cart, and returns the step that carries it out.
+func (p *Purchase) apply(tx *sql.Tx, c *Change) (next string, err error) {
+	at, staying := len(p.Lines), 0
+	for i, l := range p.Lines {
+		if l.IsLeaving = slices.Contains(c.Remove, l.ID); l.IsLeaving {
+			at = min(at, i)
+		} else {
+			staying++
+		}
+	}
+	if c.Code != "" && p.CodeUses == 0 {
+		p.Code, p.CodeLimit = c.Code, noLimit
+	}
+	for _, asked := range c.Add {
+		l := asked.begin()
+		switch {
+		case p.Has(l):
+			continue
+		case staying == MostLines:
+			return "", ErrCartFull
+		case l.HasCodeRights && c.Code != p.Code: // the uses of the cart's code must not pay for another code's places
+			return "", ErrOtherCode
+		case l.Hold != "" && c.Name != p.ID:
+			l.Buyer = c.Name
+		}
+		p.Lines, at, staying = slices.Insert(p.Lines, at, l), at+1, staying+1
+	}
+	if len(p.Chosen()) == 0 {
+		return Undo, nil
+	}
+	if err := p.takeName(tx, c.Name); err != nil {
+		return "", err
+	}
+	p.arrange()
+	return Hold, p.set(`lines = $2, refused = '', request = $3, code = $4, code_limit = $5,
+		gift_card = coalesce((select c.code from codes c where c.code = $6 and c.currency = $7), gift_card)`,
+		asJSON{p.Lines}, asJSON{&p.Request}, p.Code, p.CodeLimit, cmp.Or(p.GiftCard, c.GiftCard), p.Currency)(tx)
+}
+
+// begin returns a copy of a line that is asked for, as the step Hold takes it.
+func (l *Line) begin() *Line {
+	return &Line{
+		ID: l.ID, Event: l.Event, Hold: l.Hold, Choice: l.Choice, IsExtra: l.IsExtra, With: l.With, Key: rand.Text(),
+		IsNew: true,
+	}
+}
+
+// isNameFree is SQL that reports whether a row may begin again, or join a cart. A purchase with a payment may not, since
+// the state of its money may be unknown. Nor may an exchange that has moved the money of its old tickets.
+const isNameFree = `purchases.step = 'failed' and purchases.payment = '' and purchases.payer = ''
+	and purchases.swapped = 0 and (purchases.joined = '' or exists (select 1 from purchases cart
+		where cart.purchase = purchases.joined and cart.step = 'failed'))`
+
+// takeName writes a row for the name of a choice that joins the cart. No other purchase can then get the holds that
+// were made under this name.
+func (p *Purchase) takeName(tx *sql.Tx, name string) error {
+	if name == "" || name == p.ID {
+		return nil
+	}
+	isTaken, err := store.Changed(tx.Exec(`insert into purchases (purchase, step, created, event, request, joined)
+		values ($1, $2, $3, $4, '', $5) on conflict (purchase) do update set joined = $5
+		where purchases.joined = $5 or `+isNameFree, name, jobs.Failed, jobs.Now(), p.Event, p.ID))
+	if err == nil && !isTaken {
+		err = ErrNameTaken
+	}
+	return err
+}

@@ -1,0 +1,102 @@
+package sale
+
+import (
+	"context"
+	"net/http"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// judge returns a line whose places the buyer may not have, and why; nil = there is none. got has the places that the
+// core has for the parts of the purchase. The seat map's token can change a hold until it is sold. So judge runs
+// whenever the cart is filled, and again on the orders before money is taken.
+//
+// The core does not tell the allotment of a place. A line whose token or request reaches an allotment says so in its
+// Choice, and the right to it is then needed for every place of that line.
+func (s *Sale) judge(ctx context.Context, p *Purchase, got map[Part][]client.Place) (_ *Line, why string, _ error) {
+	if !slices.ContainsFunc(p.Bill, func(l BillLine) bool { return l.Quantity > 0 }) {
+		return nil, "", nil // the row was lost and found, so only its payment says what was bought
+	}
+	c, err := s.claimOf(ctx, p)
+	if err != nil {
+		return nil, "", err
+	}
+	if l, why := c.lack(p); l != nil {
+		return l, why, nil
+	}
+	for _, l := range p.Lines {
+		cart, _ := c.priced(p, l)
+		for _, part := range l.parts() {
+			if places, has := got[part]; has && !l.fits(p.Bill, part.Event, places, cart) {
+				return l, ReasonPriceChanged, nil
+			}
+		}
+	}
+	_, why, err = s.judgeExchange(ctx, p)
+	if why == "" {
+		return nil, "", err
+	}
+	return p.Lines[0], why, err
+}
+
+// fits reports whether the places of a hold or order of a line are those of the cart, at the prices of its bill.
+func (l *Line) fits(bill Bill, event string, places, cart []client.Place) bool {
+	isWrong := func(place client.Place) bool {
+		return !bill.charges(event, &place) || catalog.IsSeason(place.Type) && !l.IsSeason() ||
+			l.IsExtra && !l.mayAdd(place.Type)
+	}
+	hasOwnPrices := !l.IsExtra && !l.IsSeason() // the cart has only the sums of the other prices
+	return !slices.ContainsFunc(places, isWrong) && samePlaces(labels(places), labels(cart)) &&
+		(!hasOwnPrices || samePlaces(merged(places), cart))
+}
+
+// asSold returns the places that each part had when it was sold. It leaves out an order to which the box office has
+// given other places since: buyers cannot do that.
+func (s *sold) asSold(p *Purchase) map[Part][]client.Place {
+	got := map[Part][]client.Place{}
+	for _, o := range s.orders {
+		isChanged := slices.ContainsFunc(o.Removed, func(r client.RemovedPlace) bool { return r.Why == WhyChanged })
+		part := Part{o.Event, o.Order}
+		if !isChanged && slices.Contains(p.Parts(), part) && !p.IsReissued(o.Event, o.Order) { // it was not sold itself
+			got[part] = everSold(o)
+			for _, l := range p.Lines {
+				if slices.Contains(l.parts(), part) {
+					got[part] = slices.DeleteFunc(got[part], l.Season.matchDropped())
+				}
+			}
+		}
+	}
+	return got
+}
+
+// notePlaces gives a line the places of its holds, with the prices that the buyer owes without a code. wasNamed says that
+// the shop has not just made the hold, so that a browser could reach it. Such a hold is not trusted: a place costs what
+// the cart says of its kind, or else at least what the event says.
+//
+// Only the seat map that a line came from may add places to it. The purchase's name may have tokens for other events,
+// which open places that a line there has no right to.
+func (s *Sale) notePlaces(ctx context.Context, p *Purchase, l *Line, held []client.Hold, wasNamed bool) error {
+	places := placesOf(held)
+	isOnMap := l.ID == FirstLine || l.ID == l.Hold // as the page of an event names it
+	if !isOnMap && !p.Request.ByStaff && len(l.Places) > 0 && !isAmong(places, l.Places) {
+		return &client.Problem{Status: http.StatusConflict, Code: ReasonPriceChanged}
+	}
+	if l.IsSeason() || p.Request.ByStaff && !l.IsExtra && !p.hasCodePrices() { // no browser can change these holds
+		l.Places = places
+		return nil
+	}
+	isNew := func(place client.Place) bool { return l.findKind(place) < 0 }
+	if wasNamed && !p.Request.ByStaff && !l.IsExtra && slices.ContainsFunc(places, isNew) {
+		read, err := s.Core.Event(ctx, l.Event, client.Strong())
+		if err != nil {
+			return err
+		}
+		for i, place := range places {
+			places[i].Price = max(place.Price, (&catalog.Event{Event: *read}).Price(place.Type, place.Category))
+		}
+	}
+	l.Places = l.atListPrices(places)
+	return nil
+}

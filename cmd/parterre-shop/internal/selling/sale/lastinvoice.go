@@ -1,0 +1,62 @@
+package sale
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// A purchase whose orders were all deleted or lost has no place for a record. So that its invoices' numbers never come
+// again, the order of another purchase notes the shop's last invoice, as a signed key and printed number.
+const lastInvoiceName = "shop.last_invoice"
+
+// noteLastInvoice writes that note on a recent order. A shop that has none cannot.
+func (s *Sale) noteLastInvoice(ctx context.Context) error {
+	var last recordedInvoice
+	err := s.Store.QueryRowContext(ctx, `select number, printed from invoices
+		where number = (select max(number) from invoices)`).Scan(&last.Number, &last.Printed)
+	if err != nil {
+		return err
+	}
+	recent, err := store.All(s.Store.Rows(ctx, `select event, hold from purchases p where sold_at > 0
+		and not exists (select 1 from events e where e.event = p.event and e.state = 'deleted')
+		order by created desc limit 50`), func(p *Part) []any { return []any{&p.Event, &p.Hold} })
+	text := fmt.Sprintf("%d-%x", last.Number, last.Printed)
+	note := client.Metadata{lastInvoiceName: s.Store.Link(lastInvoiceName, text)}
+	for _, order := range recent {
+		_, err := s.Core.SetOrderMetadata(ctx, order.Event, order.Hold, note)
+		if client.CodeOf(err) == client.CodeUpgradePending {
+			return nil
+		}
+		if !refused(err) {
+			return err
+		}
+	}
+	s.Log.Warn("no order is left to note an invoice's number: back the database up now", "invoice", last.Printed)
+	return err
+}
+
+// invoiceAhead returns the highest invoice in such notes if the database has not counted that far, or else nil.
+func (s *Sale) invoiceAhead(ctx context.Context, all []client.Metadata) (last *recordedInvoice, err error) {
+	for _, m := range all {
+		if m[lastInvoiceName] == "" {
+			continue
+		}
+		i := &recordedInvoice{}
+		text, isSigned := s.Store.ReadLink(lastInvoiceName, m[lastInvoiceName])
+		_, err := fmt.Sscanf(text, "%d-%x", &i.Number, &i.Printed)
+		if isSigned && err == nil && (last == nil || i.Number > last.Number) {
+			last = i
+		}
+	}
+	if last == nil {
+		return nil, nil
+	}
+	var count int64
+	if err := s.Store.QueryRowContext(ctx, `select invoices from shop`).Scan(&count); err != nil || count >= last.Number {
+		return nil, err
+	}
+	return last, nil
+}

@@ -1,0 +1,308 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+)
+
+// undecidedFor is how long the provider may take to complete a refund that it answered with a failure.
+const undecidedFor = 24 * time.Hour
+
+// ledger compares all that was paid with what the order costs. Money goes back to the provider first, then by the hands
+// of staff, then to gift cards, and last to the purchase that has paid for an exchange: each up to what came that way.
+type ledger struct {
+	p     *Purchase
+	money *pay.Payment
+	known []Case // open and settled ones, as the table has them
+	found []Case // the cases that apply now
+	// refund is what the provider is to be asked to give back. It leaves out what has failed or was refused before:
+	// staff may be paying that in another way.
+	refund int64
+	// toGiftCard and toCredit go back when the ledger is written, and outstanding is the purchase's.
+	toGiftCard, toCredit, outstanding int64
+	doubted                           int64 // would go back, and waits for staff after a recovery
+}
+
+// funds are what the shop has of a purchase's money.
+type funds struct {
+	provider, outside int64
+	// These are parts of outside. lent has moved to later exchanges, and is not above 0.
+	gifts, borrowed, lent int64
+	hasEndedCard          bool
+}
+
+// funds returns a purchase's funds if the provider has kept a sum.
+func (p *Purchase) funds(provider int64) funds {
+	paid := p.Payments
+	return funds{provider, paid.Sum(), paid.By(Gift), paid.borrowed(), -p.ToExchanges(), p.hasEndedCard}
+}
+
+// surplus says how money goes back: by the provider, by the hands of staff, to gift cards, and to an earlier purchase.
+type surplus struct{ refund, giveBack, toGiftCard, toCredit int64 }
+
+// beyond returns how the money beyond a total goes back.
+func (f funds) beyond(total int64) (s surplus) {
+	byHand := f.outside - f.gifts - f.borrowed - f.lent // below 0 = staff have given back some of the provider's money
+	left := max(0, f.provider+f.outside-total)
+	s.toCredit = min(f.borrowed, max(0, left-max(0, f.provider+byHand+f.gifts)))
+	left -= s.toCredit
+	s.refund = max(0, min(left, f.provider+min(0, byHand)))
+	s.giveBack = min(left-s.refund, max(0, byHand))
+	s.toGiftCard = min(left-s.refund-s.giveBack, f.gifts)
+	if f.hasEndedCard { // nobody could spend the money there
+		s.giveBack, s.toGiftCard = s.giveBack+s.toGiftCard, 0
+	}
+	return s
+}
+
+func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledger {
+	l := &ledger{p: p, money: money, known: known}
+	outside, back := p.Payments.Sum(), l.funds().beyond(total)
+	l.refund, l.toGiftCard, l.toCredit = back.refund, back.toGiftCard, back.toCredit
+	for _, r := range money.Refunds {
+		switch r.State {
+		case pay.RefundFailed:
+			l.owe(CaseFailed, r.ID, min(r.Amount, l.refund), r.Why)
+		case pay.RefundUnfunded:
+			l.add(CaseUnfunded, r.ID, r.Amount, "")
+		case pay.RefundPending:
+			l.add(CasePending, r.ID, r.Amount, "")
+		}
+	}
+	for _, d := range money.Disputes {
+		kind := CaseDispute
+		if d.IsLost {
+			kind = CaseLost
+		}
+		l.add(kind, d.ID, d.Amount, d.Why)
+	}
+	for _, kind := range []string{CaseRefused, CaseUnclear} {
+		c := l.find(p.caseID(kind, l.serial(kind)))
+		if c != nil && (kind == CaseRefused || time.Since(time.UnixMilli(c.Since)) < undecidedFor) {
+			l.owe(kind, l.serial(kind), l.refund, c.Detail)
+		}
+	}
+	if p.isSettledByHand {
+		l.add(CaseHeld, l.serial(CaseHeld), l.refund+l.toGiftCard+l.toCredit, "")
+		l.refund, l.toGiftCard, l.toCredit = 0, 0, 0
+	}
+	if p.doubted > 0 && p.SoldAt > 0 { // settling that case lets the money go
+		l.doubted, l.refund, l.toGiftCard, l.toCredit = l.refund+l.toGiftCard+l.toCredit, 0, 0, 0
+	}
+	missing := max(0, total-(money.Captured-money.Refunded+outside)-l.waived(CaseMissing))
+	l.add(CaseMissing, l.serial(CaseMissing), missing, "")
+	l.add(CaseGiveBack, l.serial(CaseGiveBack), back.giveBack, "")
+	l.outstanding = missing - back.giveBack
+	return l
+}
+
+func (l *ledger) funds() funds {
+	f := l.p.funds(l.money.Kept())
+	f.outside -= l.waived(CaseGiveBack)
+	return f
+}
+
+func (p *Purchase) caseID(kind, name string) string { return p.ID + "/" + kind + "/" + name }
+
+func (p *Purchase) newCase(kind, name string, amount int64, detail string) *Case {
+	c := &Case{
+		ID: p.caseID(kind, name), Kind: kind, Purchase: p.ID, Event: p.Event,
+		Amount: amount, Currency: p.Currency, Detail: detail,
+	}
+	if p.HasProvider() {
+		c.Payment = p.Payment
+	}
+	return c
+}
+
+func (l *ledger) newCase(kind, name string, amount int64, detail string) *Case {
+	c := l.p.newCase(kind, name, amount, detail)
+	c.Payment = cmp.Or(l.money.Reference, c.Payment)
+	return c
+}
+
+// serial returns the name for a case that has no name at the provider. The name changes once staff have settled such a
+// case. The name of an unclear refund also changes when a refund appears, since the provider has then made it after
+// all.
+func (l *ledger) serial(kind string) string {
+	settled := 0
+	for i := range l.known {
+		if c := &l.known[i]; c.Kind == kind && c.SettledAt > 0 {
+			settled++
+		}
+	}
+	if kind == CaseUnclear {
+		return fmt.Sprintf("%d.%d", settled, len(l.money.Refunds))
+	}
+	return fmt.Sprint(settled)
+}
+
+func (l *ledger) find(id string) *Case {
+	if i := slices.IndexFunc(l.known, func(c Case) bool { return c.ID == id }); i >= 0 {
+		return &l.known[i]
+	}
+	return nil
+}
+
+// waived sums up the cases of a kind that staff have settled without moving money.
+func (l *ledger) waived(kind string) (sum int64) {
+	for i := range l.known {
+		if c := &l.known[i]; c.SettledAt > 0 && c.Kind == kind {
+			sum += c.Amount
+		}
+	}
+	return sum
+}
+
+// add adds a case, and reports whether it has an amount and is not settled.
+func (l *ledger) add(kind, name string, amount int64, detail string) bool {
+	c := l.newCase(kind, name, amount, detail)
+	if known := l.find(c.ID); amount <= 0 || known != nil && known.SettledAt > 0 {
+		return false
+	}
+	l.found = append(l.found, *c)
+	return true
+}
+
+// owe adds a case for money that the provider is not to be asked for.
+func (l *ledger) owe(kind, name string, amount int64, detail string) {
+	if l.add(kind, name, amount, detail) {
+		l.refund -= amount
+	}
+}
+
+// await leaves out the case of a sum that is missing, since a bank transfer is not due yet.
+func (l *ledger) await() {
+	l.found = slices.DeleteFunc(l.found, func(c Case) bool { return c.Kind == CaseMissing })
+}
+
+// write writes the cases, and books what goes back to gift cards and to an earlier purchase.
+func (l *ledger) write(tx *sql.Tx) (err error) {
+	for i := range l.known {
+		c := &l.known[i]
+		holds := c.Kind == CaseUnknown || c.Kind == CaseRestored ||
+			slices.ContainsFunc(l.found, func(f Case) bool { return f.ID == c.ID })
+		if !holds && err == nil {
+			err = c.drop(tx)
+		}
+	}
+	for i := range l.found {
+		err = errors.Join(err, l.found[i].open(tx), l.found[i].tell(tx))
+	}
+	return errors.Join(err, returnToGiftCards(tx, l.p.ID, l.toGiftCard), l.p.returnCredit(tx, l.toCredit))
+}
+
+// owed returns what the buyer has yet to get, and the provider is not sending. The buyer may have a held refund.
+func (l *ledger) owed() (sum int64) {
+	for i := range l.found {
+		if c := &l.found[i]; c.IsOwed() && c.Kind != CaseHeld {
+			sum += c.Amount
+		}
+	}
+	return sum + l.doubted
+}
+
+// unfunded returns the sum of the refunds that wait for the seller's balance.
+func unfunded(money *pay.Payment) (sum int64) {
+	for _, r := range money.Refunds {
+		if r.State == pay.RefundUnfunded {
+			sum += r.Amount
+		}
+	}
+	return sum
+}
+
+// tell queues a mail for a case that breaks a promise to the buyer: a refund has failed, or is refused after the news
+// of a cancelled event announced it. Other refusals stand in the mail about the returned tickets.
+func (c *Case) tell(tx *sql.Tx) (err error) {
+	wasPromised := c.Kind == CaseFailed
+	if c.Kind == CaseRefused {
+		err = tx.QueryRow(`select exists (select 1 from mails where purchase = $1 and template = $2)`,
+			c.Purchase, mailCancellationWithRefund).Scan(&wasPromised)
+	}
+	if err != nil || !wasPromised {
+		return err
+	}
+	return AddMail(tx, strings.ReplaceAll(c.ID, "/", "."), c.Purchase, MailOwed)
+}
+
+// report logs the cases that are new.
+func (s *Sale) report(l *ledger) {
+	for i := range l.found {
+		if c := &l.found[i]; c.Kind != CasePending && c.Kind != CaseGiveBack && l.find(c.ID) == nil {
+			s.logCase(c)
+		}
+	}
+}
+
+func (s *Sale) logCase(c *Case) {
+	s.Log.Warn("money needs a person: see the staff's page Open items", "kind", c.Kind, "purchase", c.Purchase,
+		"payment", c.Payment, "amount", c.Amount, "currency", c.Currency, "detail", c.Detail)
+}
+
+// settleMoney gives back what was taken beyond the order's cost, and finishes the purchase. The payment's state decides
+// what is to be done, since keys are forgotten after a day. A refund's key says how many there were before it: no
+// second refund is made until the first is seen.
+func (s *Sale) settleMoney(
+	ctx context.Context, p *Purchase, t *jobs.Task, sold *sold, money *pay.Payment,
+) (jobs.Next, error) {
+	var known []Case
+	var err error
+	if p.hasCases {
+		if known, err = s.cases(ctx, `purchase = $1`, p.ID); err != nil {
+			return jobs.Next{}, err
+		}
+	}
+	l := newLedger(p, money, known, sold.total)
+	if l.refund > 0 {
+		key := p.key(t, fmt.Sprint("refund", len(money.Refunds)))
+		if money, err = s.providerOf(p).Refund(ctx, key, money, l.refund); err != nil {
+			return s.refundFailed(l, t, err)
+		}
+		l = newLedger(p, money, known, sold.total)
+	}
+	var b billing
+	if p.Billing != "" {
+		if b, err = s.planBilling(ctx, p, sold, l); err != nil {
+			return jobs.Next{}, err
+		}
+	}
+	s.report(l)
+	next := s.finish(ctx, p, sold, l)
+	if next.Write = store.InOrder(next.Write, l.write); p.Billing != "" {
+		next = s.bill(p, b, next)
+	}
+	next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error { return l.post(tx, b.invoice) })
+	if l.toGiftCard+l.toCredit > 0 || b.invoice != nil || b.isPaid { // the record is written after its rows
+		next.Step, next.Wait = Settle, 0
+	}
+	return next, nil
+}
+
+// refundFailed opens a case for a refund that must not simply be repeated, and schedules another read of the payment.
+// After a failure of the provider a new key could repeat a partial refund. A refund of the whole rest is safe, since
+// the provider refuses a second such refund.
+func (s *Sale) refundFailed(l *ledger, t *jobs.Task, err error) (jobs.Next, error) {
+	kind := CaseRefused
+	switch {
+	case errors.Is(err, pay.ErrRefused):
+	case errors.Is(err, pay.ErrUndecided) && l.refund < l.money.Captured-l.money.Refunded:
+		kind = CaseUnclear
+	default:
+		return jobs.Next{}, err
+	}
+	t.Round++ // the answer is stuck to the key
+	c := l.newCase(kind, l.serial(kind), l.refund, pay.Reason(err))
+	s.logCase(c)
+	return jobs.Next{Step: Settle, Write: store.InOrder(c.drop, c.open)}, nil // its time begins anew
+}

@@ -1,0 +1,200 @@
+package sale
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/mailaddr"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// The core takes each purchase for a new buyer, so the shop holds an event's limit for each person. It counts bills:
+// a bill has the places that a purchase pays for, with those that were passed on, and without returned ones. A bill
+// counts from the step Confirm on, since anybody can type an address into a cart.
+
+// ErrOverLimit says that a person would have more places than an event allows.
+var ErrOverLimit = errors.New("sale: the buyer would exceed the limit for each person")
+
+// limit is how many places of an event a person may have.
+type limit struct {
+	line       *Line // the first that has the event
+	event      string
+	most, back int64 // back are the places that an exchange gives back
+}
+
+// identity is a mailbox or a card.
+type identity struct {
+	mailbox []byte
+	card    string
+}
+
+// mailboxOf returns the keyed hash that all addresses of a mailbox share.
+func (s *Sale) mailboxOf(address string) []byte { return s.Store.HashMail(mailaddr.Mailbox(address)) }
+
+func (i identity) lockName() string { return fmt.Sprintf("person %x%s", i.mailbox, i.card) }
+
+// limitsOf returns the limits that hold for a purchase. Places that staff have chosen have none. Without a limit it
+// does not use the database.
+func (s *Sale) limitsOf(ctx context.Context, p *Purchase) (limits []limit, _ error) {
+	for _, l := range p.Lines {
+		for _, event := range l.Events() {
+			isKnown := slices.ContainsFunc(limits, func(known limit) bool { return known.event == event })
+			if isKnown || s.LimitOf == nil || p.Payer != "" || p.Request.ByStaff && !l.IsExtra {
+				continue
+			}
+			if most, err := s.LimitOf(ctx, event); err != nil && !refused(err) { // the sale finds a deleted event, too
+				return nil, err
+			} else if most > 0 {
+				limits = append(limits, limit{line: l, event: event, most: int64(most)})
+			}
+		}
+	}
+	if len(limits) == 0 || !p.isSwapDue() {
+		return limits, nil
+	}
+	x, err := s.ExchangeOf(ctx, p)
+	for i := 0; x != nil && i < len(x.Tickets); i++ {
+		if at := slices.IndexFunc(limits, func(l limit) bool { return l.event == x.Tickets[i].Event }); at >= 0 {
+			limits[at].back++
+		}
+	}
+	return limits, err
+}
+
+// CheckLimit returns ErrOverLimit if a purchase would take a mailbox beyond a limit. It saves the buyer a payment in
+// vain; the step that follows the payment decides.
+func (s *Sale) CheckLimit(ctx context.Context, p *Purchase, address string) error {
+	limits, err := s.limitsOf(ctx, p)
+	if err != nil {
+		return err
+	}
+	return p.checkLimits(ctx, s.Store, limits, []identity{{mailbox: s.mailboxOf(address)}})
+}
+
+// admit returns the step that sells a purchase, or refuses it if it exceeds a limit. The step's transaction counts
+// again, under a lock for each mailbox and card. If another purchase was faster, the step fails, and its next try
+// refuses.
+func (s *Sale) admit(ctx context.Context, p *Purchase, card string, next jobs.Next) (jobs.Next, error) {
+	limits, err := s.limitsOf(ctx, p)
+	if err != nil || len(limits) == 0 {
+		return next, err
+	}
+	known, err := p.identities(ctx, s.Store, card)
+	if err == nil {
+		err = p.checkLimits(ctx, s.Store, limits, known)
+	}
+	if over, is := errors.AsType[*excess](err); is {
+		next = p.undoFor(over.line, client.CodeBuyerLimit)
+		next.Write = store.InOrder(next.Write, over.write(p))
+		return next, nil
+	}
+	ctx = context.WithoutCancel(ctx) // the step's time is over when this is written
+	next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error {
+		all, err := p.identities(ctx, tx, card) // the buyer may have corrected the address meanwhile
+		for i := 0; i < len(all) && err == nil; i++ {
+			if err = s.Store.LockIn(tx, all[i].lockName()); err == nil {
+				err = p.countAs(tx, all[i])
+			}
+		}
+		if err != nil {
+			return err
+		}
+		return p.checkLimits(ctx, tx, limits, all)
+	})
+	return next, err
+}
+
+// identities returns the mailboxes and cards of a purchase, sorted for locking. An exchange also has those of its old
+// purchase, whose money pays for it.
+func (p *Purchase) identities(ctx context.Context, db store.Querier, card string) ([]identity, error) {
+	return store.All(store.RowsIn(ctx, db, `select mailbox, card from counted_as where purchase in ($1, $2)
+		union select coalesce(mailbox, mail_hash), '' from people where purchase in ($1, $2)
+		union select null, card from purchases where purchase = $2 and card != ''
+		union select null, cast($3 as text) from purchases where purchase = $1 and $3 != '' order by 2, 1`,
+		p.ID, p.Request.Instead, card), func(i *identity) []any { return []any{&i.mailbox, &i.card} })
+}
+
+// countAs makes a purchase count against an identity, unless its buyer was erased.
+func (p *Purchase) countAs(tx *sql.Tx, who identity) error {
+	_, err := tx.Exec(`insert into counted_as (purchase, mailbox, card, at)
+		select purchase, $2, $3, $4 from people where purchase = $1`, p.ID, who.mailbox, who.card, jobs.Now())
+	return err
+}
+
+// excess is an ErrOverLimit with its line, and with what staff read about it.
+type excess struct {
+	risk
+	line *Line
+}
+
+func (e *excess) Error() string { return e.rule + ": " + e.facts }
+func (e *excess) Unwrap() error { return ErrOverLimit }
+
+// checkLimits returns an excess if a purchase would take an identity beyond a limit. An order that is larger than the
+// limit, as from before it was set, can still be exchanged place for place.
+func (p *Purchase) checkLimits(ctx context.Context, db store.Querier, limits []limit, all []identity) error {
+	// mail_hash finds the plain addresses among the rows that have no mailbox yet.
+	query := `select purchase, bill from purchases where purchase in (
+			select purchase from people where mailbox = $2 union select purchase from people where mail_hash = $2
+			union select purchase from counted_as where mailbox = $2
+			union select purchase from counted_as where card = $3 and card != ''
+			union select purchase from purchases where card = $3 and card != '')
+		and purchase != $1 and payer = '' and ` + store.Contains(`bill`, `$4`) + `
+		and (sold_at > 0 or reason = '' and step in ('confirm', 'settle', 'claim', 'swap'))`
+	for _, l := range limits {
+		for _, who := range all {
+			had, gain, rule := int64(0), p.Bill.placesAt(l.event), "limit_mailbox"
+			for scan := range store.RowsIn(ctx, db, query, p.ID, who.mailbox, who.card, l.event) {
+				var other Purchase
+				if err := scan(&other.ID, asJSON{&other.Bill}); err != nil {
+					return err
+				}
+				has := other.Bill.placesAt(l.event)
+				if had += has; other.ID == p.Request.Instead {
+					gain -= min(has, l.back)
+				}
+			}
+			if who.card != "" {
+				rule = "limit_card"
+			}
+			if gain > 0 && had+gain > l.most {
+				facts := fmt.Sprintf("%d places at %s, limit %d", had+gain, l.event, l.most)
+				return &excess{risk{Refuse, rule, facts}, l.line}
+			}
+		}
+	}
+	return nil
+}
+
+// placesAt returns how many places of an event a bill has.
+func (b Bill) placesAt(event string) (places int64) {
+	for i := range b {
+		if b[i].Event == event && b[i].Category != "" && !b[i].Kept {
+			places += b[i].Quantity
+		}
+	}
+	return places
+}
+
+// limitCorrection returns the function that keeps a sold purchase counting against its old mailbox, and refuses a new
+// mailbox that would have too many places. It is nil if there is nothing to do.
+func (s *Sale) limitCorrection(ctx context.Context, p *Purchase, from, to string) (func(*sql.Tx) error, error) {
+	limits, err := s.limitsOf(ctx, p)
+	old, now := identity{mailbox: s.mailboxOf(from)}, identity{mailbox: s.mailboxOf(to)}
+	if err != nil || len(limits) == 0 || slices.Equal(old.mailbox, now.mailbox) {
+		return nil, err
+	}
+	for i := range limits {
+		limits[i].most = max(limits[i].most, p.Bill.placesAt(limits[i].event))
+	}
+	return store.InOrder(
+		func(tx *sql.Tx) error { return s.Store.LockIn(tx, now.lockName()) },
+		func(tx *sql.Tx) error { return p.checkLimits(context.WithoutCancel(ctx), tx, limits, []identity{now}) },
+		func(tx *sql.Tx) error { return p.countAs(tx, old) },
+	), nil
+}

@@ -1,0 +1,163 @@
+package sale
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// Choice is what one line of a purchase asks for.
+type Choice struct {
+	client.HoldRequest
+	// TypedSeats stand for the Tickets of HoldRequest, which JSON leaves out.
+	TypedSeats []client.SeatTicket `json:"typed_seats,omitempty"`
+	// Pass is the buyer's pass, if the event has a waiting room.
+	Pass string `json:"pass,omitempty"`
+	// IsMember allows the ticket types that are for members.
+	IsMember bool `json:"member,omitempty"`
+	// HasCodeRights says that the places were chosen with rights that only the code gives: its allotments, or its limit
+	// in MaxPlacesPerHold. Each place then needs a use. The stored name is from release 0.3.0.
+	HasCodeRights bool `json:"code_allotment,omitempty"`
+	// IsBeside says that the event only accompanies others, as a car park does. Only a code for this event counts there.
+	IsBeside bool `json:"beside,omitempty"`
+	// AtCounter is a hash of the places that staff have asked for at a till; "" = they were chosen elsewhere.
+	AtCounter string `json:"counter,omitempty"`
+	// Amount is what the buyer has chosen to pay for each gift card of the line, or to donate; 0 = its event's price.
+	Amount int64 `json:"amount,omitempty"`
+	// Greeting is the key of the greeting for the line's gift cards; "" = they have none.
+	Greeting string `json:"greeting,omitempty"`
+	// HasEnded says that the shop no longer sells the date or season, though the core might. The line is then refused.
+	HasEnded bool `json:"ended,omitempty"`
+	// Season is for the places to be held at several events; nil = at the line's own.
+	Season *SeasonRequest `json:"season,omitempty"`
+}
+
+// AskFor adds a place to what is asked for.
+func (c *Choice) AskFor(p *client.Place) {
+	switch seat := (client.SeatTicket{Seat: p.Seat, Type: p.Type}); {
+	case p.Table != "":
+		c.Tables = append(c.Tables, client.Table{Table: p.Table, Type: p.Type})
+	case p.Area != "":
+		c.Areas = append(c.Areas, client.AreaQuantity{Area: p.Area, Quantity: p.Quantity, Type: p.Type})
+	case c.Season != nil:
+		c.Season.Seats = append(c.Season.Seats, seat)
+	default:
+		c.TypedSeats = append(c.TypedSeats, seat)
+	}
+}
+
+// Line is one choice in a purchase: places of a date, a season, or an extra.
+type Line struct {
+	// ID is unique in the purchase, and part of the core's idempotency keys.
+	ID    string `json:"id"`
+	Event string `json:"event"` // of a season, the first one
+	// Hold is also the order's id. A new line names a hold that exists; "" = the shop is to hold its places.
+	Hold   string `json:"hold,omitempty"`
+	Choice `json:"choice"`
+	// IsExtra marks what a buyer has added in the cart. It has no code, and keeps no cart alive.
+	IsExtra bool `json:"extra,omitempty"`
+	// With is the event without which an extra leaves the cart; "" = it goes with any.
+	With string `json:"with,omitempty"`
+
+	Key string `json:"key,omitempty"` // idempotency key of its hold
+	// Buyer is the name under which a seat map has held the places; "" = the purchase's own.
+	Buyer string `json:"buyer,omitempty"`
+	// IsNew says that the shop has not seen the hold yet. It may be another buyer's, so it must not be released.
+	IsNew     bool `json:"new,omitempty"`
+	IsLeaving bool `json:"leaving,omitempty"` // the step Hold is to release it
+
+	Season   Season         `json:"season,omitzero"`    // what is held at other events with it
+	Places   []client.Place `json:"places,omitempty"`   // at their list prices
+	Until    int64          `json:"until,omitempty"`    // when its hold ends; 0 = it has not been in the cart yet
+	Total    int64          `json:"total,omitempty"`    // in the cart, with its fees
+	NoFee    bool           `json:"no_fee,omitempty"`   // it is sold without fees per order
+	IsCoded  bool           `json:"coded,omitempty"`    // the purchase's code counts for it
+	Uses     int64          `json:"uses,omitempty"`     // of that code, in the cart
+	Discount int64          `json:"discount,omitempty"` // that the code takes off Places
+}
+
+// FirstLine is the ID of the line with which a purchase of a single choice begins.
+const FirstLine = "0"
+
+// Count returns how many places the line has. A season's place counts once.
+func (l *Line) Count() int { return len(singles(l.Places)) }
+
+// Price returns what the places cost before any code, and without fees.
+func (l *Line) Price() int64 { return worth(l.Places) }
+
+// Events returns the keys of the events of a season, or else of the line's only event.
+func (l *Line) Events() (keys []string) {
+	for _, part := range l.parts() {
+		keys = append(keys, part.Event)
+	}
+	return keys
+}
+
+// buyerIn returns the name by which the core knows the buyer of a line of a purchase.
+func (l *Line) buyerIn(p *Purchase) string { return cmp.Or(l.Buyer, p.ID) }
+
+// Line returns the line with an ID, or nil.
+func (p *Purchase) Line(id string) *Line {
+	if at := slices.IndexFunc(p.Lines, func(l *Line) bool { return l.ID == id }); at >= 0 {
+		return p.Lines[at]
+	}
+	return nil
+}
+
+// Chosen returns all lines but the extras.
+func (p *Purchase) Chosen() []*Line {
+	return slices.DeleteFunc(slices.Clone(p.Lines), func(l *Line) bool { return l.IsExtra || l.IsLeaving })
+}
+
+// Dates returns the keys of the events of the chosen lines, each once.
+func (p *Purchase) Dates() (keys []string) {
+	for _, l := range p.Chosen() {
+		for _, key := range l.Events() {
+			if !slices.Contains(keys, key) {
+				keys = append(keys, key)
+			}
+		}
+	}
+	return keys
+}
+
+// HasDate returns SQL that reports whether an event is among the [Purchase.Dates] of a row p of purchases.
+func HasDate(event string) string {
+	return `(p.event = ` + event + ` or ` + store.Contains(`p.dates`, `' ' || `+event+` || ' '`) +
+		` or ` + store.Contains(`p.season`, `'"event":"' || `+event+` || '"'`) + `)`
+}
+
+// dates returns the column dates: the keys of Dates with a space on both sides of each.
+func (p *Purchase) dates() string { return " " + strings.Join(p.Dates(), " ") + " " }
+
+// PlaceCount returns how many places the cart has, without extras.
+func (p *Purchase) PlaceCount() (count int) {
+	for _, l := range p.Chosen() {
+		count += l.Count()
+	}
+	return count
+}
+
+// Version returns a text that changes with the places, the prices and the code of a cart.
+func (p *Purchase) Version() string {
+	seen := []any{p.Amount, p.Code, p.Worth}
+	for _, l := range p.Lines {
+		seen = append(seen, l.ID, l.Event, l.Places, l.Total)
+	}
+	text, _ := json.Marshal(seen) // of texts and numbers only
+	return fmt.Sprintf("%.6x", sha256.Sum256(text))
+}
+
+// arrange puts the extras last, and copies the fields that stand for the first line.
+func (p *Purchase) arrange() {
+	rank := map[bool]int{true: 1}
+	slices.SortStableFunc(p.Lines, func(a, b *Line) int { return rank[a.IsExtra] - rank[b.IsExtra] })
+	first := p.Lines[0]
+	p.Event, p.Hold, p.Request.Choice = first.Event, first.Hold, first.Choice
+}

@@ -1,0 +1,139 @@
+package sale
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+)
+
+// A printed number is a series and a count. No series ends with a digit, so two series never share a number. Each
+// series counts on where it stopped, so no change of the prefix leaves a gap or brings a number back.
+
+const (
+	yearMark = "{year}" // in a prefix
+	// MaxPrefix is how many characters the prefix of invoices' numbers may have.
+	MaxPrefix = 20
+	maxFirst  = 999_999_999
+)
+
+// A series begins with no sign, which spreadsheets would take for a formula, and has no word that begins as a payment's
+// reference does.
+var (
+	goodSeries    = regexp.MustCompile(`^([A-Z]|[A-Z0-9][A-Z0-9/.-]*[A-Z/.-])?$`)
+	likeReference = regexp.MustCompile(`(^|[^A-Z])RF`)
+)
+
+// The reasons for which [Sale.ReadNumbering] refuses what staff have typed.
+var (
+	ErrPrefix       = errors.New("sale: this is no prefix for invoices' numbers")
+	ErrFirstTooHigh = errors.New("sale: the first number is too high")
+	ErrSeriesBegun  = errors.New("sale: another first number would leave a gap, or bring a number back")
+)
+
+// ReadNumbering returns the numbering with a typed prefix and a first number, which may be 0, in place of an old one.
+func (s *Sale) ReadNumbering(
+	ctx context.Context, prefix string, first int64, old *bankfile.Numbering,
+) (n bankfile.Numbering, err error) {
+	n.Prefix = strings.ReplaceAll(strings.ToUpper(prefix), strings.ToUpper(yearMark), yearMark)
+	series, _ := seriesOf(&n, s.local(jobs.Now()))
+	switch {
+	case len(n.Prefix) > MaxPrefix || !goodSeries.MatchString(series) || likeReference.MatchString(series):
+		return n, ErrPrefix
+	case first > maxFirst:
+		return n, ErrFirstTooHigh
+	case first <= 0:
+		return n, nil
+	}
+	n.First, n.FirstIn = first, series
+	issued, err := s.issuedIn(ctx, series)
+	if err == nil && issued > 0 && n != *old { // the old one may have had its first invoice while the form was open
+		err = ErrSeriesBegun
+	}
+	return n, err
+}
+
+// issuedIn returns the count of the last invoice of a series; 0 = it has none.
+func (s *Sale) issuedIn(ctx context.Context, series string) (issued int64, err error) {
+	err = s.Store.QueryRowContext(ctx, `select issued from invoice_series where series = $1`, series).Scan(&issued)
+	return issued, store.Optional(err)
+}
+
+// NextNumber returns the printed number that an invoice would get now, and the first number if it would get that.
+func (s *Sale) NextNumber(ctx context.Context, n *bankfile.Numbering) (printed string, first int64, err error) {
+	series, count := seriesOf(n, s.local(jobs.Now()))
+	issued, err := s.issuedIn(ctx, series)
+	if issued > 0 {
+		count = issued + 1
+	} else if count == n.First {
+		first = count
+	}
+	return printedNumber(series, count), first, err
+}
+
+// seriesOf returns the series of an invoice that is written at a time, and the count with which it would begin.
+func seriesOf(n *bankfile.Numbering, at time.Time) (series string, first int64) {
+	series = strings.ReplaceAll(n.Prefix, yearMark, strconv.Itoa(at.Year()))
+	if series != n.FirstIn {
+		return series, 1
+	}
+	return series, max(1, n.First)
+}
+
+// printedNumber returns the number of an invoice. After a prefix, the count has four digits at least.
+func printedNumber(series string, count int64) string {
+	if series == "" {
+		return strconv.FormatInt(count, 10)
+	}
+	return fmt.Sprintf("%s%04d", series, count)
+}
+
+// readNumber returns the parts of a printed number.
+func readNumber(typed string) (series string, count int64, isNumber bool) {
+	typed = strings.ToUpper(strings.TrimSpace(typed))
+	series = strings.TrimRight(typed, "0123456789")
+	count, err := strconv.ParseInt(typed[len(series):], 10, 64)
+	return series, count, err == nil
+}
+
+// takeNumber returns the next printed number. The transaction has locked the row of shop.
+func takeNumber(tx *sql.Tx, n *bankfile.Numbering, at time.Time) (string, error) {
+	series, count := seriesOf(n, at)
+	err := tx.QueryRow(`insert into invoice_series as known (series, issued) values ($1, $2)
+		on conflict (series) do update set issued = known.issued + 1 returning issued`, series, count).Scan(&count)
+	return printedNumber(series, count), err
+}
+
+// InvoiceKey returns the Number of the invoice whose printed number somebody has typed; 0 = there is none. Capitals and
+// zeros before the count do not matter.
+func (s *Sale) InvoiceKey(ctx context.Context, typed string) (number int64, err error) {
+	series, count, isNumber := readNumber(typed)
+	if !isNumber {
+		return 0, nil
+	}
+	err = s.Store.QueryRowContext(ctx, `select number from invoices where printed = $1`, printedNumber(series, count)).
+		Scan(&number)
+	return number, store.Optional(err)
+}
+
+// byInvoice finds the purchase of an invoice by its printed number, for those who may search for people.
+func (s *Sale) byInvoice(ctx context.Context, q *Query) ([]Hit, error) {
+	number, err := s.InvoiceKey(ctx, q.Text)
+	if err != nil || number == 0 {
+		return nil, err
+	}
+	p, err := s.FindByInvoice(ctx, number)
+	if err != nil || !q.Events.Has(p.Event) || q.Event != nil && !slices.Contains(p.Events(), q.Event.Key()) {
+		return nil, err
+	}
+	return []Hit{{Owner: p.ID}}, nil
+}

@@ -1,0 +1,117 @@
+package sale
+
+import (
+	"context"
+	"database/sql"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// ReasonOfferEnded says that staff or the shop have ended an offer. Its buyer keeps the place in line.
+const ReasonOfferEnded = "offer_ended"
+
+// OutageAfter is how late the shop may come to the end of an offer. If it is later, it was down, and nobody could pay.
+const OutageAfter = 2 * time.Minute
+
+// IsOffer reports whether the shop has begun the purchase for a person on a waiting list.
+func (p *Purchase) IsOffer() bool { return p.Request.KeepUntil != 0 }
+
+// IsHalfOver reports whether an offer is still a cart after half of its time.
+func (p *Purchase) IsHalfOver() bool {
+	return p.Step == Cart && time.Now().UnixMilli() > (p.Created+p.Request.KeepUntil)/2
+}
+
+// hasEndedInOutage reports whether the time of an unsold offer has run out while its step failed or no shop ran.
+func (p *Purchase) hasEndedInOutage(t *jobs.Task) bool {
+	late := time.Since(time.UnixMilli(p.PayUntil))
+	return p.IsOffer() && slices.Contains(beforeConfirm, t.Step) && p.PayUntil > 0 &&
+		(late >= 0 && t.Tries > 0 || late > OutageAfter)
+}
+
+// checkCluster returns an error if a purchase is an offer, and the cluster does not answer for it.
+func (s *Sale) checkCluster(ctx context.Context, p *Purchase) error {
+	if !p.IsOffer() {
+		return nil
+	}
+	if _, err := s.Core.GetHold(ctx, p.Event, p.Hold); !refused(err) {
+		return err
+	}
+	return nil
+}
+
+// Offer begins a purchase for a person on a waiting list, whose places stay held until Request.KeepUntil. claim runs in
+// the transaction that begins it, and reports whether the person still waits. It sets IsNew.
+func (s *Sale) Offer(ctx context.Context, p *Purchase, claim func(*sql.Tx) (bool, error)) error {
+	return s.change(ctx, p.ID, func(tx *sql.Tx) error {
+		waits, err := claim(tx)
+		if p.IsNew = false; err == nil && waits {
+			p.IsNew, err = insert(tx, p, Hold)
+		}
+		return err
+	})
+}
+
+// keepLonger extends the new hold of an offer. Other holds are returned as they are.
+func (s *Sale) keepLonger(ctx context.Context, p *Purchase, h *client.Hold) (*client.Hold, error) {
+	seconds := int(math.Ceil(time.Until(time.UnixMilli(p.Request.KeepUntil)).Seconds())) // 9:00 must not read 8:59
+	if !p.IsOffer() || seconds < 1 || !isHeld(h, p.ID) {
+		return h, nil
+	}
+	return s.Core.ExtendOverriding(ctx, h.Event, h.Hold, seconds)
+}
+
+// EndOffer gives the places of an offer back, unless its buyer has begun to pay.
+func (s *Sale) EndOffer(ctx context.Context, id string) error {
+	return s.advance(ctx, id, Cart, Undo, (&Purchase{ID: id}).set(`reason = $2`, ReasonOfferEnded))
+}
+
+// endEntry ends the ballot's entry of a sold purchase, if it has one.
+func (s *Sale) endEntry(tx *sql.Tx, p *Purchase, soldAt int64) error {
+	if p.Request.Entry == "" || soldAt == 0 {
+		return nil
+	}
+	return s.EndEntry(tx, p.Request.Entry, p.ID)
+}
+
+// endStaleOffers ends the unsold offers whose holds are gone. Their people stay in line, even those who have declined.
+// It runs after readPayments has found the paid ones, and after repairCluster, which may release holds.
+func (r *Recovery) endStaleOffers(ctx context.Context) error {
+	for event := range r.events {
+		open, err := store.All(r.sale.Store.Rows(ctx, `select p.purchase, p.hold, p.step from subscribers s
+			join purchases p on p.purchase = s.offer where s.event = $1 and s.offer != '' and p.hold != ''
+			and p.reason = '' and p.sold_at = 0`, event),
+			func(p *Purchase) []any { return []any{&p.ID, &p.Hold, &p.Step} })
+		for i := 0; i < len(open) && err == nil; i++ {
+			err = r.endIfStale(ctx, event, &open[i])
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *Recovery) endIfStale(ctx context.Context, event string, p *Purchase) error {
+	mayBePaid := p.Step == Pay || p.Step == Arriving || p.Step == Confirm
+	if !mayBePaid && !p.isBeforeConfirm() {
+		return nil
+	}
+	_, err := r.sale.Core.GetHold(ctx, event, p.Hold)
+	switch {
+	case !refused(err):
+		return err
+	case mayBePaid && client.CodeOf(err) == client.CodeHoldExpired: // a payment in time takes the places again
+		return nil
+	}
+	return r.sale.Store.Tx(store.InOrder(p.restart(Undo), p.set(`reason = $2`, ReasonOfferEnded)))
+}
+
+// DeleteUnmadeOffer deletes the purchase of an offer that has failed before it had places. No person has seen it.
+func DeleteUnmadeOffer(id string) func(*sql.Tx) error {
+	return store.Statement(`delete from purchases where purchase = $1 and hold = '' and step = 'failed'`, id)
+}

@@ -1,0 +1,84 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+)
+
+// ErrOffline says that something is left to pay, and that the shop takes no money online.
+var ErrOffline = errors.New("sale: the shop takes no online payments")
+
+// IsOnline reports whether buyers can begin an online payment.
+func (s *Sale) IsOnline() bool { return s.Pay != nil && !s.IsOffline }
+
+// Least returns the smallest online payment in a currency; 0 = there are no online payments.
+func (s *Sale) Least(currency string) int64 {
+	if !s.IsOnline() {
+		return 0
+	}
+	return s.Pay.Least(currency)
+}
+
+// LivePayment returns a provider's payment that is under way, or has money for one of some events; "" = there is none.
+// The payments whose names begin with ofTests do not count. A stuck payment is not under way: it may be of a former
+// account.
+func (s *Sale) LivePayment(ctx context.Context, provider, ofTests string, events []string) (string, error) {
+	const live = `select payment from purchases where provider = $1 and payment not in ('', $2, $3)
+		and payment not like $4 and `
+	args := []any{provider, AtTill, ByInvoice, ofTests + "%"}
+	found, err := s.Store.Texts(ctx, live+`due is not null and (captured = 0 or captured > refunded)
+		and not exists (select 1 from money_cases c where c.purchase = purchases.purchase and c.kind = $5) limit 1`,
+		append(args, CaseStuck)...)
+	for i := 0; i < len(events) && len(found) == 0 && err == nil; i++ {
+		if s.AwaitCopy != nil {
+			err = s.AwaitCopy(ctx, events[i])
+		}
+		if err == nil {
+			found, err = s.Store.Texts(ctx, live+`captured > refunded
+				and purchase in (select buyer from orders where event = $5) limit 1`, append(args, events[i])...)
+		}
+	}
+	return cmp.Or(found...), err
+}
+
+// PaidInTests returns the purchases that have valid tickets for some events, from a payment whose name begins with
+// ofTests.
+func (s *Sale) PaidInTests(ctx context.Context, ofTests string, events []string) (all []string, _ error) {
+	for _, event := range events {
+		if s.AwaitCopy != nil {
+			if err := s.AwaitCopy(ctx, event); err != nil {
+				return nil, err
+			}
+		}
+		found, err := s.Store.Texts(ctx, `select p.purchase from orders o cross join purchases p
+			where o.event = $1 and p.purchase = o.buyer
+			and exists (select 1 from purchases paid
+				where paid.purchase in (p.purchase, p.payer) and paid.payment like $2)
+			and exists (select 1 from tickets t
+				where t.event = o.event and t.order_id = o.order_id and t.cancelled_at is null)`, event, ofTests+"%")
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, found...)
+	}
+	slices.Sort(all)
+	return slices.Compact(all), nil
+}
+
+// CheckKeys returns pay.ErrNoKeys if the shop has online payments, and the keys of no provider.
+func (s *Sale) CheckKeys(ctx context.Context) error {
+	if len(s.Providers()) > 0 {
+		return nil
+	}
+	names, err := s.Store.Texts(ctx, `select provider from purchases where payment not in ('', $1, $2) limit 1`,
+		AtTill, ByInvoice)
+	if len(names) > 0 {
+		return fmt.Errorf("%s has payments of this shop, and %w", names[0], pay.ErrNoKeys)
+	}
+	return err
+}

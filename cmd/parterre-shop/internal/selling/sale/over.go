@@ -1,0 +1,129 @@
+package sale
+
+import (
+	"context"
+	"errors"
+	"math"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// The core keeps and sells a hold whatever the date of its event. So the shop ends the time for paying online with the
+// first performance of a purchase: before it opens a payment, and again before it takes the money.
+
+// ReasonEventOver says that a performance was over before the purchase was paid.
+const ReasonEventOver = "event_over"
+
+// ErrEventOver says that a cart gets no link for paying, since one of its performances is over or cancelled.
+var ErrEventOver = errors.New("sale: the performance is over or cancelled")
+
+// cutoff is the moment after which a purchase cannot be paid, because of one of its lines.
+type cutoff struct {
+	atMillis int64
+	line     *Line
+	reason   string
+}
+
+func (c cutoff) hasPassed() bool { return c.atMillis <= jobs.Now() }
+
+// cutoffOf returns when the first performance of a purchase is over, as the events are now. Add-ons do not count,
+// since a car park may open hours before its performance.
+func (s *Sale) cutoffOf(ctx context.Context, p *Purchase) (cutoff, error) {
+	first := cutoff{atMillis: math.MaxInt64}
+	if s.ReadEvent == nil {
+		return first, nil
+	}
+	var options []client.Option
+	if p.Request.ByStaff { // the carts of a rush share a cached event
+		options = append(options, client.Strong())
+	}
+	for _, l := range p.Chosen() {
+		for _, key := range l.Events() {
+			event, err := s.ReadEvent(ctx, key, options...)
+			switch {
+			case client.CodeOf(err) == client.CodeUnknownEvent: // the core refuses the sale
+			case err != nil:
+				return first, err
+			case event.IsCancelled():
+				if p.Request.ByStaff && l.Season.Hold == "" { // a group's hold leaves that event out
+					return cutoff{line: l, reason: client.CodeEventCancelled}, nil
+				}
+			case event.StartsAt != nil && event.LastAdmission().UnixMilli() < first.atMillis:
+				first = cutoff{event.LastAdmission().UnixMilli(), l, ReasonEventOver}
+			}
+		}
+	}
+	return first, nil
+}
+
+// mayBeSoldAlready reports whether a purchase that looks unpaid may have had its tickets before a restore. The end of
+// its performance is then no reason for a refund.
+func (s *Sale) mayBeSoldAlready(ctx context.Context, p *Purchase, money *pay.Payment) (bool, error) {
+	if money.State != pay.Paid {
+		return false, nil
+	}
+	if p.doubted > 0 {
+		return true, nil
+	}
+	_, err := s.Core.Order(ctx, p.Lines[0].Event, p.Lines[0].Hold, client.Strong())
+	if refused(err) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// awaitLink schedules the next look at an unpaid link. The link ends sooner if a performance was moved or cancelled.
+func (s *Sale) awaitLink(ctx context.Context, p *Purchase) (jobs.Next, error) {
+	last, err := s.cutoffOf(ctx, p)
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	if last.hasPassed() {
+		return p.undoFor(last.line, last.reason), nil
+	}
+	p.PayUntil = min(p.PayUntil, last.atMillis)
+	next := s.lookAgain(p, Pay)
+	next.Update = withStep(`pay_until = $8`, p.PayUntil)
+	return next, nil
+}
+
+// RefreshLink returns a purchase after its link for paying has followed a performance that was moved or cancelled. It
+// returns any other purchase as it is.
+func (s *Sale) RefreshLink(ctx context.Context, p *Purchase) (*Purchase, error) {
+	if p.Step != Pay || !p.Request.ByStaff {
+		return p, nil
+	}
+	last, err := s.cutoffOf(ctx, p)
+	if err != nil || last.atMillis >= p.PayUntil && !last.hasPassed() {
+		return p, err
+	}
+	if err := s.LookAtPayment(ctx, p.ID); err != nil {
+		return nil, err
+	}
+	return s.Find(ctx, p.ID)
+}
+
+// isAnyOver reports whether the performance of any of some tickets was over at a moment.
+func (s *Sale) isAnyOver(ctx context.Context, tickets []Ticket, atMillis int64) (bool, error) {
+	if s.ReadEvent == nil {
+		return false, nil
+	}
+	isRead := map[string]bool{}
+	for i := range tickets {
+		key := tickets[i].Event
+		if isRead[key] {
+			continue
+		}
+		isRead[key] = true
+		event, err := s.ReadEvent(ctx, key, client.Strong())
+		if err != nil {
+			return false, err
+		}
+		if event.StartsAt != nil && event.LastAdmission().UnixMilli() <= atMillis {
+			return true, nil
+		}
+	}
+	return false, nil
+}

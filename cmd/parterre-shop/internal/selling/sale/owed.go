@@ -1,0 +1,176 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+)
+
+// billing is what settle changes for a purchase that gets invoices.
+type billing struct {
+	invoice  *Invoice // nil = nothing differs
+	payUntil int64    // 0 = no transfer is awaited
+	dueFor   int64    // the beginning of the event, for which payUntil holds
+	isMoved  bool     // payUntil has just followed the event
+	isPaid   bool     // just now: the codes are shown from here on
+}
+
+// planBilling works out a purchase's next invoice, and whether it waits for a transfer. The ledger then has no case for
+// the sum that is awaited.
+func (s *Sale) planBilling(ctx context.Context, p *Purchase, sold *sold, l *ledger) (b billing, err error) {
+	if b.invoice, err = s.nextInvoice(ctx, p, sold.bill, l); err != nil {
+		return b, err
+	}
+	if p.HidesCodes() && l.outstanding <= 0 && sold.places > 0 {
+		isInDoubt, err := s.mayBeTakenBack(ctx, p)
+		if err != nil {
+			return b, err
+		}
+		b.isPaid = !isInDoubt
+	}
+	isNew := b.invoice != nil && !b.invoice.IsCredit() && (p.SoldAt == 0 || p.PayUntil == 0)
+	if p.Payment == ByInvoice && l.outstanding > 0 && (isNew || p.PayUntil > 0) {
+		begins, err := s.begins(ctx, p)
+		if err != nil {
+			return b, err
+		}
+		if b.dueFor = startOf(begins); isNew {
+			b.payUntil = dueDay(s.local(jobs.Now()), begins).UnixMilli()
+		} else if b.payUntil, err = s.followEvent(ctx, p, begins); err != nil {
+			return b, err
+		}
+		b.isMoved = !isNew && b.payUntil != p.PayUntil
+	}
+	if b.payUntil > 0 {
+		l.await()
+	}
+	if b.invoice != nil {
+		b.invoice.ToPay, b.invoice.PayUntil = l.outstanding, b.payUntil
+	}
+	return b, nil
+}
+
+// bill adds invoices and the wait for a transfer to the end of settling.
+func (s *Sale) bill(p *Purchase, b billing, next jobs.Next) jobs.Next {
+	if b.payUntil > 0 && next.Step == jobs.Done {
+		next.Step, next.Wait = Owed, s.untilNextLook(b.payUntil)
+	}
+	next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error {
+		err := p.set(`pay_until = $2, due_for = $3`, b.payUntil, b.dueFor)(tx)
+		if b.isMoved && b.invoice == nil { // else the invoice tells of it
+			err = errors.Join(err, AddMail(tx, fmt.Sprintf("%s.due.%d", p.ID, jobs.Now()), p.ID, MailDueDay))
+		}
+		if b.isPaid {
+			err = errors.Join(err, p.showCodes(tx))
+		}
+		if err != nil || b.invoice == nil {
+			return err
+		}
+		return s.writeInvoice(tx, b.invoice)
+	})
+	return next
+}
+
+// showCodes ends the withholding of a purchase's tickets, and sends them.
+func (p *Purchase) showCodes(tx *sql.Tx) error {
+	return errors.Join(p.set(`billing = $2`, Invoiced)(tx), AddMail(tx, p.ID+".paid", p.ID, MailTickets))
+}
+
+// untilNextLook returns the time until the reminder, or after that until the wait ends.
+func (s *Sale) untilNextLook(payUntil int64) time.Duration {
+	due := s.local(payUntil)
+	if wait := time.Until(remindAt(due)); wait > 0 {
+		return wait
+	}
+	return max(time.Second, time.Until(lapsesAt(due)))
+}
+
+// owed reminds a buyer of an invoice, and later ends the wait. The places are cancelled then, unless somebody has to
+// decide: a part was paid, a payment is on the bank's list, the buyer has the codes, the event has begun, or a
+// recovery has restored the invoice.
+func (s *Sale) owed(ctx context.Context, p *Purchase) (jobs.Next, error) {
+	begins, err := s.begins(ctx, p)
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	if startOf(begins) != p.dueFor { // the day follows the event first
+		return jobs.Next{Step: Settle}, nil
+	}
+	due, now := s.local(p.PayUntil), time.Now()
+	if now.Before(lapsesAt(due)) {
+		return jobs.Next{Wait: s.untilNextLook(p.PayUntil), Write: func(tx *sql.Tx) (err error) {
+			if !now.Before(remindAt(due)) {
+				err = AddMail(tx, fmt.Sprintf("%s.reminder.%d", p.ID, p.PayUntil), p.ID, MailReminder)
+			}
+			return errors.Join(err, p.repeatIfStale(tx))
+		}}, nil
+	}
+	tickets, err := s.Tickets(ctx, p)
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	isListed, err := s.mayBePaid(ctx, p)
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	isPartlyPaid := p.Payments.Sum() > p.Payments.By(Gift) || isListed
+	invoices, err := s.InvoicesOf(ctx, p)
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	isRestored := slices.ContainsFunc(invoices, func(i Invoice) bool { return i.IsRestored })
+	if !p.HidesCodes() || isPartlyPaid || isRestored || begins != nil && begins.Before(now) || len(tickets) == 0 {
+		return jobs.Next{Step: Settle, Write: p.set(`pay_until = 0`)}, nil
+	}
+	names := make([]string, len(tickets))
+	for i := range tickets {
+		names[i] = tickets[i].Name
+	}
+	return jobs.Next{Step: Cancel, Write: p.set(`pay_until = 0, billing = $2, cancelling = $3`, Lapsed, asJSON{names})}, nil
+}
+
+// ErrNotOwed says that a purchase does not wait for a bank transfer, or not for that sum.
+var ErrNotOwed = errors.New("sale: the purchase does not wait for this")
+
+// changeUnpaid changes a purchase of which a sum is outstanding, and settles it.
+func (s *Sale) changeUnpaid(ctx context.Context, id string, sum int64, a *Action, write func(*sql.Tx) error) error {
+	return s.changeWhenFree(ctx, id, func(tx *sql.Tx) error {
+		if err := s.resume(tx, id, a); err != nil {
+			return err
+		}
+		var isOwed bool
+		err := tx.QueryRow(`select payment = $2 and outstanding > 0 and outstanding = $3 from purchases
+			where purchase = $1`, id, ByInvoice, sum).Scan(&isOwed)
+		if err != nil || !isOwed {
+			return cmp.Or(err, ErrNotOwed)
+		}
+		return write(tx)
+	})
+}
+
+// ShowCodes gives a buyer the tickets before the invoice is paid. The places are then never cancelled by themselves.
+func (s *Sale) ShowCodes(ctx context.Context, p *Purchase, a *Action) error {
+	return s.changeUnpaid(ctx, p.ID, p.Outstanding, a, p.showCodes)
+}
+
+// PayInvoice books a payment that staff have taken or seen for an invoice, if as much is outstanding as they saw.
+func (s *Sale) PayInvoice(ctx context.Context, m Payment, outstanding int64, a *Action) error {
+	m.Who = a.Who
+	return s.changeUnpaid(ctx, m.Purchase, outstanding, a, func(tx *sql.Tx) error { return bookForInvoice(tx, &m) })
+}
+
+// bookForInvoice books a payment, and lowers what is outstanding at once: settling may have to wait for the core.
+func bookForInvoice(tx *sql.Tx, m *Payment) error {
+	isNew, err := book(tx, m)
+	if err == nil && isNew {
+		_, err = tx.Exec(`update purchases set outstanding = outstanding - $2 where purchase = $1`, m.Purchase, m.Amount)
+	}
+	return err
+}

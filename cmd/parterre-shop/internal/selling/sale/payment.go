@@ -1,0 +1,190 @@
+package sale
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+)
+
+const (
+	// longestLook is the longest pause between two looks at a payment.
+	longestLook = time.Hour
+	// hintedLook is the shortest one while webhooks come.
+	hintedLook = 2 * time.Minute
+	// lastLook is how long before a hold's end its payment is looked at, so that a lost webhook costs nobody the places.
+	lastLook = 10 * time.Second
+	// atOnce is a time for due that comes before all others, such as the refunds of a cancelled event.
+	atOnce = 1
+)
+
+// Providers returns all providers whose keys are set, first the provider that takes new payments.
+func (s *Sale) Providers() pay.Providers {
+	if s.Pay == nil {
+		return s.Former
+	}
+	return append(pay.Providers{s.Pay}, s.Former...)
+}
+
+// providerOf returns the provider that has a purchase's payment. It is not nil once readPayment has succeeded.
+func (s *Sale) providerOf(p *Purchase) pay.Provider { return s.Providers().Named(p.Provider) }
+
+// readPayment reads a purchase's payment at its own provider. No other provider is asked in its place.
+func (s *Sale) readPayment(ctx context.Context, p *Purchase) (*pay.Payment, error) {
+	provider := s.providerOf(p)
+	if provider == nil {
+		return nil, fmt.Errorf("%s has this payment, and %w", p.Provider, pay.ErrNoKeys)
+	}
+	return provider.Read(ctx, p.Payment)
+}
+
+// pay looks at the payment, in the steps Pay and Arriving, and in Back after an outage.
+func (s *Sale) pay(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, error) {
+	money, err := s.readPayment(ctx, p)
+	if errors.Is(err, pay.ErrBusy) && p.Step == Pay && (!p.IsOffer() || p.IsHeld()) { // the buyer may have paid in time
+		return s.putOff(ctx, p, t, crowdedPause, keptForRead)
+	}
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	switch {
+	case money.State == pay.Arriving: // the hold may end meanwhile, and is not released: confirm can take it again
+		return s.lookAgain(p, Arriving), nil
+	case money.Bounced || money.State == pay.Cancelled && p.Step == Arriving:
+		next := p.undo(ReasonPaymentFailed)
+		next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error { return AddMail(tx, p.ID+".unpaid", p.ID, MailUnpaid) })
+		return next, nil
+	case p.Reason != "": // the places were given back while the money was on its way
+		return jobs.Next{Step: Settle}, nil
+	case money.State != pay.Authorised && money.State != pay.Paid && p.hasEndedInOutage(t):
+		return p.undo(ReasonOfferEnded), nil
+	case money.State == pay.Cancelled || p.isSettledByHand: // the buyer may have the money, or other tickets
+		return p.undo(ReasonPaymentLost), nil
+	case money.State == pay.Authorised || money.State == pay.Paid:
+		return s.paid(ctx, p, money)
+	case time.Since(time.UnixMilli(p.PayUntil)) >= s.Grace:
+		return p.undo(ReasonNotPaid), s.checkCluster(ctx, p)
+	case p.Request.ByStaff:
+		return s.awaitLink(ctx, p)
+	}
+	return s.lookAgain(p, Pay), nil
+}
+
+// nextLook returns when a payment of some age is looked at: when it is twice as old, and just before its hold ends.
+// While webhooks come, the first look is later: in a rush the provider's reads are needed for those who have paid.
+func (s *Sale) nextLook(age time.Duration, holdEnds int64) time.Duration {
+	least := s.Look
+	if time.Since(time.UnixMilli(s.hinted.Load())) < hintedLook {
+		least = max(least, hintedLook)
+	}
+	wait, left := min(max(least, age), longestLook), time.Until(time.UnixMilli(holdEnds))
+	for _, moment := range []time.Duration{left - lastLook, left + s.Grace} {
+		if moment > 0 {
+			return min(wait, moment)
+		}
+	}
+	return wait
+}
+
+// lookAgain schedules the next look at a payment: later, or at once if a hint came while the payment was read.
+func (s *Sale) lookAgain(p *Purchase, step string) jobs.Next {
+	wait := s.nextLook(time.Since(time.UnixMilli(p.askedAt)), p.PayUntil)
+	hurryIfStale := store.Statement(`update purchases set stale = 0, due = $2 where purchase = $1 and stale = 1`,
+		p.ID, atOnce)
+	return jobs.Next{Step: step, Wait: wait, Write: hurryIfStale}
+}
+
+// paid goes on to the core, unless a performance is over, the card looks stolen or a limit is exceeded: then the money
+// is not taken.
+func (s *Sale) paid(ctx context.Context, p *Purchase, money *pay.Payment) (jobs.Next, error) {
+	last, err := s.cutoffOf(ctx, p)
+	if err != nil && (p.Request.ByStaff || !p.IsHeld()) { // else the step Open has checked the dates minutes ago
+		return jobs.Next{}, err
+	}
+	if last.hasPassed() {
+		if isSold, err := s.mayBeSoldAlready(ctx, p, money); err != nil || !isSold {
+			return p.undoFor(last.line, last.reason), err
+		}
+	}
+	risk, err := s.assessCard(ctx, money)
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	if risk.Decision == Refuse {
+		return p.refuse(risk), nil
+	}
+	p.justPaid = money
+	return s.admit(ctx, p, money.Card, jobs.Next{Step: Confirm, Update: withStep(`card = $8, stale = 0`, money.Card)})
+}
+
+// paymentFor returns the payment of a purchase for which the provider should have an amount. The provider limits
+// reads, so the read that led to the sale is used again if the amounts agree and no refund or dispute was reported
+// since. Then a capture is the only call left, and the provider refuses it if the payment has changed.
+func (s *Sale) paymentFor(ctx context.Context, p *Purchase, amount int64) (*pay.Payment, error) {
+	if p.justPaid != nil && p.justPaid.Amount == amount && !p.hasMarks {
+		return p.justPaid, nil
+	}
+	return s.readPayment(ctx, p)
+}
+
+// LookAtPayment checks whether a purchase was paid, and continues it. It is called when the buyer returns from paying.
+func (s *Sale) LookAtPayment(ctx context.Context, id string) error {
+	return s.change(ctx, id, hurry(id))
+}
+
+// hurry makes a payment the next to be checked. A check that is running is repeated.
+func hurry(id string) func(*sql.Tx) error {
+	return store.Statement(`update purchases set stale = busy, due = case when busy = 0 then $2 else due end
+		where purchase = $1 and step in ($3, $4)`, id, atOnce, Pay, Arriving)
+}
+
+// TakeHint writes down that a payment is to be looked at, and leaves the work to the sweep: the provider's page keeps
+// the buyer waiting until its webhook is answered.
+func (s *Sale) TakeHint(ctx context.Context, h pay.Hint) (err error) {
+	s.hinted.Store(jobs.Now())
+	if from := s.Providers().Named(h.Provider); from != nil && h.Purchase == "" && h.Reference != "" {
+		if h.Purchase, err = from.PurchaseOf(ctx, h.Reference); errors.Is(err, pay.ErrUnknown) {
+			return nil
+		}
+	}
+	switch {
+	case err != nil || h.Purchase == "":
+	case h.Mark == "":
+		err = s.Store.Tx(hurry(h.Purchase))
+	default:
+		_, err = s.notice(ctx, h)
+	}
+	return err
+}
+
+// notice schedules a purchase for settling if the hint names a state of a refund or dispute that the purchase lacks,
+// and reports whether it did.
+func (s *Sale) notice(ctx context.Context, h pay.Hint) (isNews bool, err error) {
+	var marks string
+	err = s.Store.QueryRowContext(ctx, `select marks from purchases where purchase = $1`, h.Purchase).Scan(&marks)
+	if err != nil || slices.Contains(strings.Fields(marks), h.Mark) {
+		return false, store.Optional(err) // others may use the same account
+	}
+	return true, s.reopen(h.Purchase)
+}
+
+// unreadMark stands in the column marks for a refund or dispute that was reported before the first settling.
+const unreadMark = "unread"
+
+// reopen schedules a finished purchase for settling. A running step is followed by another settling. A purchase that is
+// not settled yet gets a mark, so that its payment is read again.
+func (s *Sale) reopen(id string) error {
+	mark := store.Statement(`update purchases set marks = $2 where purchase = $1 and step in ($3, $4, $5)`,
+		id, unreadMark, Pay, Arriving, Confirm)
+	schedule := store.Statement(`update purchases set stale = busy, version = version + 1 - busy,
+		step = case when due is null then $2 else step end, due = case when busy = 0 then $3 else due end
+		where purchase = $1 and step in ($2, $4, $5)`, id, Settle, jobs.Now(), jobs.Done, jobs.Failed)
+	return s.Store.Tx(store.InOrder(mark, schedule))
+}

@@ -1,0 +1,216 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+)
+
+// The means by which money moves outside the provider.
+const (
+	Cash     = "cash"
+	Terminal = "terminal" // for cards, at a till
+	Bank     = "bank"
+	Gift     = "gift"
+	Credit   = "credit"  // moves from a purchase whose tickets were cancelled to its successor, or back
+	Closing  = "closing" // the difference between what a drawer has and what it should have
+	OldTill  = "till"    // cash or card: earlier versions did not ask
+)
+
+// Payment is a row of payments: money that did not go through the provider.
+type Payment struct {
+	ID, Purchase string
+	At           int64
+	Means        string
+	Amount       int64 // below 0 = given back
+	Rounding     int64 // of cash; book sets it
+	Currency     string
+	Till         string // the drawer, or the gift card
+	Who          string
+	Corrects     string // the payment that was booked with the wrong means
+	Source       string // of an exchange's credit: the purchase whose money it is
+	Closing      string // that has counted it; "" = none yet
+	about        []byte // sealed
+}
+
+// Payments are rows of payments, the oldest first.
+type Payments []Payment
+
+// sum adds up some of the payments.
+func (all Payments) sum(counts func(*Payment) bool) (sum int64) {
+	for i := range all {
+		if counts(&all[i]) {
+			sum += all[i].Amount
+		}
+	}
+	return sum
+}
+
+// Sum returns what was paid, less what was given back.
+func (all Payments) Sum() int64 { return all.sum(func(*Payment) bool { return true }) }
+
+// By returns the same for one means.
+func (all Payments) By(means string) int64 {
+	return all.sum(func(m *Payment) bool { return m.Means == means })
+}
+
+// ToPay returns what a cart costs beyond its payments and its credit. The provider or the till is asked for that.
+func (p *Purchase) ToPay() int64 { return p.leftOf(p.Amount) }
+
+func (p *Purchase) leftOf(total int64) int64 { return total - p.Payments.Sum() - p.Credit }
+
+// Taken returns all that was paid for a purchase, by any means.
+func (p *Purchase) Taken() int64 {
+	return p.Captured + p.Payments.sum(func(m *Payment) bool { return m.Amount > 0 && m.Corrects == "" && !m.isLent() })
+}
+
+// ByHand returns what staff have given back: at a till, or by a bank transfer.
+func (p *Purchase) ByHand() int64 {
+	isByHand := func(m *Payment) bool { return m.Amount < 0 && m.Corrects == "" && m.Means != Gift && m.Source == "" }
+	return -p.Payments.sum(isByHand)
+}
+
+// ToGiftCard returns what has gone back to gift cards.
+func (p *Purchase) ToGiftCard() int64 {
+	return -p.Payments.sum(func(m *Payment) bool { return m.Amount < 0 && m.Means == Gift })
+}
+
+// GivenBack returns all that has gone back to the buyer, by any means, or has moved to another purchase.
+func (p *Purchase) GivenBack() int64 {
+	return p.Refunded + p.ByHand() + p.ToGiftCard() + p.ToExchanges() + p.ToEarlier()
+}
+
+// ToGiveBack returns what staff have yet to give back.
+func (p *Purchase) ToGiveBack() int64 { return max(0, -p.Outstanding) }
+
+// readPayments returns the payments that meet a condition.
+func readPayments(ctx context.Context, db store.Querier, which string, args ...any) (all Payments, err error) {
+	const columns = `select payment, purchase, at, means, amount, currency, till, who, corrects, closing, about,
+		rounding, source from payments where `
+	return store.All(store.RowsIn(ctx, db, columns+which, args...), func(m *Payment) []any {
+		return []any{
+			&m.ID, &m.Purchase, &m.At, &m.Means, &m.Amount, &m.Currency, &m.Till, &m.Who, &m.Corrects, &m.Closing, &m.about,
+			&m.Rounding, &m.Source,
+		}
+	})
+}
+
+// paymentsOf returns the payments of a purchase. A transaction passes no context of its own, as in [store.Store.Tx].
+func paymentsOf(db store.Querier, purchase string) (Payments, error) {
+	return readPayments(context.Background(), db, `purchase = $1 order by at, payment`, purchase)
+}
+
+// book writes a payment, and reports whether it is new. Every row of payments is written here. The caller has changed
+// the purchase's row in the same transaction, so that no worker goes on with an older list. A payment without an ID is
+// named after its purchase and its position there.
+func book(tx *sql.Tx, m *Payment) (isNew bool, err error) {
+	id, at := m.ID, cmp.Or(m.At, jobs.Now())
+	if id == "" {
+		var before int
+		if err := tx.QueryRow(`select count(*) from payments where purchase = $1`, m.Purchase).Scan(&before); err != nil {
+			return false, err
+		}
+		id = fmt.Sprintf("%s/%03d", m.Purchase, before)
+	}
+	if err := m.round(tx); err != nil {
+		return false, err
+	}
+	isNew, err = store.Insert(tx, `insert into payments
+		(payment, purchase, at, means, amount, currency, till, who, corrects, closing, about, rounding, source, booked)
+		values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13,
+			(select case when closed_until > $3 then closed_until else $3 end from shop))`,
+		id, m.Purchase, at, m.Means, m.Amount, m.Currency, m.Till, m.Who, m.Corrects, m.Closing, m.about, m.Rounding,
+		m.Source)
+	if !isNew || m.Means != Gift {
+		return isNew, err
+	}
+	unsettled, err := codes.Charge(tx, m.Till, m.Amount)
+	if err == nil && unsettled != "" {
+		err = settleAgain(context.Background(), tx, unsettled, unsettled)
+	}
+	return true, err
+}
+
+// GiftShares returns what each gift card has paid of a purchase and not got back.
+func (all Payments) GiftShares() (shares Payments) {
+	seen := map[string]bool{}
+	for i := range all {
+		card := all[i].Till
+		if all[i].Means != Gift || seen[card] {
+			continue
+		}
+		seen[card] = true
+		if left := all.sum(func(m *Payment) bool { return m.Means == Gift && m.Till == card }); left > 0 {
+			shares = append(shares, Payment{
+				Purchase: all[i].Purchase, Means: Gift, Amount: left, Currency: all[i].Currency, Till: card,
+			})
+		}
+	}
+	return shares
+}
+
+// returnToGiftCards books money back to the gift cards that paid for a purchase: an amount, or all that they paid if
+// that is less.
+func returnToGiftCards(tx *sql.Tx, purchase string, amount int64) error {
+	if amount <= 0 {
+		return nil
+	}
+	all, err := paymentsOf(tx, purchase)
+	if err != nil {
+		return err
+	}
+	for _, share := range all.GiftShares() {
+		if share.Amount = -min(share.Amount, amount); share.Amount == 0 {
+			break
+		}
+		if _, err := book(tx, &share); err != nil {
+			return err
+		}
+		amount += share.Amount
+	}
+	return nil
+}
+
+// giveUp gives back all that a purchase has taken from the shop's own tables. It runs in every transaction that writes
+// the step Failed, which can happen more than once for a purchase.
+func (p *Purchase) giveUp(tx *sql.Tx) error {
+	if p.Request.Instead != "" { // tickets that it has cancelled count as returned
+		if _, err := tx.Exec(`delete from exchanges where purchase = $1`, p.ID); err != nil {
+			return err
+		}
+	}
+	if p.isSettledByHand && p.HasProvider() { // the ledger holds the gift cards' shares
+		return p.keepUses(tx, 0)
+	}
+	return errors.Join(p.keepUses(tx, 0), returnToGiftCards(tx, p.ID, p.Payments.By(Gift)),
+		p.returnCredit(tx, p.Payments.borrowed()))
+}
+
+// writeGiftShares returns the gift cards' shares as "card amount", one after the other.
+func (p *Purchase) writeGiftShares() string {
+	var words []string
+	for _, share := range p.Payments.GiftShares() {
+		words = append(words, share.Till, strconv.FormatInt(share.Amount, 10))
+	}
+	return strings.Join(words, " ")
+}
+
+// readGiftShares parses what writeGiftShares wrote.
+func readGiftShares(text, purchase, currency string) (shares Payments) {
+	for _, pair := range readParts(text) {
+		if amount, err := strconv.ParseInt(pair.Hold, 10, 64); err == nil && amount > 0 {
+			shares = append(shares, Payment{
+				Purchase: purchase, Means: Gift, Amount: amount, Currency: currency, Till: pair.Event,
+			})
+		}
+	}
+	return shares
+}

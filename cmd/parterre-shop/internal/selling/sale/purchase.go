@@ -1,0 +1,257 @@
+package sale
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+)
+
+// The steps of a purchase, besides jobs.Done and jobs.Failed.
+const (
+	Hold     = "hold"
+	Price    = "price"
+	Take     = "take"
+	Cart     = "cart"
+	Open     = "open"
+	Pay      = "pay"
+	Arriving = "arriving"
+	Confirm  = "confirm"
+	Settle   = "settle"
+	Undo     = "undo"
+	Cancel   = "cancel"
+	Owed     = "owed"
+)
+
+// Reasons why a purchase did not come to tickets, besides the codes of the core.
+const (
+	ReasonGone          = "gone"            // another person has taken the tickets that were passed on
+	ReasonNotPaid       = "not_paid"        // in time
+	ReasonPaymentLost   = "payment_lost"    // the bank withdrew its authorisation
+	ReasonPaymentFailed = "payment_failed"  // the money was on its way, and never came
+	ReasonPriceChanged  = "price_changed"   // its places or prices are not the cart's
+	ReasonNotPayable    = "not_payable"     // the provider does not take such an amount
+	ReasonRefusedByRule = "refused_by_rule" // see the table risk_checks
+)
+
+// Request is what a buyer asks for.
+type Request struct {
+	// Choice is the first line's. Start makes a line of it for a purchase without lines.
+	Choice
+	// ByStaff allows all ticket types.
+	ByStaff bool `json:"staff,omitempty"`
+	// WaivesFee sells all lines without their fees per order, if the shop may do that.
+	WaivesFee bool `json:"waives_fee,omitempty"`
+	// KeepUntil is when an offer of the waiting list ends; 0 = it is no offer.
+	KeepUntil int64 `json:"keep_until,omitempty"`
+	// Entry is the entry of a ballot whose offer this is.
+	Entry string `json:"entry,omitempty"`
+	// Take are tickets of another order, which passes them on.
+	Take []string `json:"take,omitempty"`
+	// Instead is a purchase whose tickets are given back once this one is paid: see [Purchase.Replace].
+	Instead string `json:"instead,omitempty"`
+	// Exchanged is the [Exchange.Key] of those tickets. Release 0.3.0 had none: it took all, and credited nothing.
+	Exchanged string `json:"exchanged,omitempty"`
+	// InsteadEdition is the edition of that purchase's links when the exchange began.
+	InsteadEdition string `json:"instead_edition,omitempty"`
+}
+
+// Purchase is a row of purchases.
+type Purchase struct {
+	ID, Step, Event, Language string
+	Busy                      bool // the step is being made now
+	isRetried                 bool // the step has failed before
+	Request                   Request
+	Lines                     []*Line // extras come last. Event and Hold are the first line's
+	Hold                      string
+	// Refused has the lines that left the cart with its last change, or the line for which the sale was undone.
+	Refused             []Refusal
+	Joined              string // the cart that a choice of this name has joined; such a row is no purchase
+	Bill                Bill   // what it costs
+	Payer               string // the purchase that paid for tickets which were passed on
+	Created, PayUntil   int64  // in milliseconds, as all times here
+	Payment, PaymentURL string
+	Provider            string // the name of the provider that has the payment, if HasProvider
+	Currency            string
+	Amount              int64
+	Captured, Refunded  int64
+	Unfunded            int64 // of Refunded: it waits until the seller's balance covers it
+	Owed                int64 // to the buyer: the provider did not send it
+	Outstanding         int64 // outside the provider: above 0 the buyer owes it, below 0 staff do
+	ChargedBack         int64 // by the buyer's bank
+	SoldAt              int64 // 0 = it never came to tickets
+	Reason              string
+	Cancelling          []string // tickets
+	Origin              string   // a keyed hash of where the buyer's connection came from
+
+	Edition  string     // for which its links are signed
+	Reissued []NewOrder // the orders that its tickets have moved to for new codes, each after the order that had them
+	oldCodes string     // the events whose tickets have yet to get new codes, with spaces between them
+
+	// Billing is Invoiced, Withheld or Lapsed; "" = it gets no invoices.
+	Billing string
+	// Payments did not go through the provider. Captured and Refunded do not count them.
+	Payments Payments
+
+	Code      string // the key of its row in codes; "" = none
+	CodeUses  int64  // how many places have the code
+	CodeLimit int64  // how many uses were left for its buyer at the checkout; below 0 = enough
+	Discount  int64  // the code takes it off the places, which keep their list prices
+	GiftCard  string // that is to pay at the checkout
+
+	// Worth is that of the tickets which an exchange gives back. Credit is the part of it that is to pay for the cart,
+	// until it is among the Payments.
+	Worth, Credit int64
+	isSwapped     bool // those tickets are cancelled
+
+	codeTickets []string // the tickets that have the uses, as useOf names them; nil = they are not assigned yet
+	borrowed    []string // such names of the tickets of Request.Instead whose uses the cart has, if it has any uses
+
+	hasEndedCard bool  // a gift card that has paid is blocked, or was lost with a backup
+	dueFor       int64 // when its event began as PayUntil was set for an invoice; 0 = it had no date
+	askedAt      int64 // when the payment page was opened
+	round        int   // is part of the core's keys: it rises when the buyer chooses again
+
+	isSettledByHand bool  // staff have settled it while it was stuck
+	hasOtherNames   bool  // the core knows its buyer by another name in some of its orders
+	settling        *sold // its orders, once the step Settle has read them
+
+	recorded int64  // how often its record was rewritten
+	doubted  int64  // when a recovery found that staff must decide before money goes back; 0 = they need not
+	lost     []Part // its orders that a restored cluster lacks
+	hasCases bool
+
+	IsNew bool // Start has begun it, and not found it under way
+
+	sealed   sealedPerson // its buyer
+	hasMarks bool         // the provider has reported a refund or a dispute
+	justPaid *pay.Payment // as this worker read it before the step Confirm; nil = it has to be read
+}
+
+// Find reads a purchase; sql.ErrNoRows = there is none.
+func (s *Sale) Find(ctx context.Context, id string) (*Purchase, error) {
+	p, hasPayments, err := readRow(ctx, s.Store, id)
+	if err == nil && hasPayments {
+		p.Payments, err = paymentsOf(s.Store, id)
+	}
+	if err == nil && p.SoldAt > 0 && p.Payments.By(Gift) > 0 {
+		err = s.Store.QueryRowContext(ctx, `select exists (select 1 from payments m left join codes c on c.code = m.till
+			where m.purchase = $1 and m.means = $3 and (c.code is null or c.until > 0 and c.until <= $2))`,
+			id, jobs.Now(), Gift).Scan(&p.hasEndedCard)
+	}
+	return p, err
+}
+
+// readRow reads a purchase without its payments.
+func readRow(ctx context.Context, db rowReader, id string) (p *Purchase, hasPayments bool, err error) {
+	p = &Purchase{ID: id}
+	var old oldRow
+	err = db.QueryRowContext(ctx, `select step, busy = 1, tries > 0, event, language, request, places, hold, extras, payer,
+		pay_until, payment, payment_url, currency, amount, captured, refunded, sold_at, reason, cancelling, origin,
+		season, bill, asked_at, unfunded, owed, outstanding, charged_back, billing, due_for,
+		code, code_uses, code_limit, discount, gift_card, provider, created, marks != '', edition, reissued,
+		old_codes, code_tickets, borrowed, exists (select 1 from payments where purchase = $1), people.name, people.mail,
+		exists (select 1 from money_cases where purchase = $1 and kind = $2 and settled_at > 0),
+		lines, refused, joined, round, worth, credit, swapped = 1, recorded, doubted, lost,
+		exists (select 1 from money_cases where purchase = $1)
+		from purchases left join people using (purchase) where purchases.purchase = $1`, id, CaseStuck).
+		Scan(&p.Step, &p.Busy, &p.isRetried, &p.Event, &p.Language, asJSON{&p.Request}, asJSON{&old.places}, &p.Hold,
+			asJSON{&old.extras}, &p.Payer,
+			&p.PayUntil, &p.Payment, &p.PaymentURL, &p.Currency, &p.Amount, &p.Captured, &p.Refunded, &p.SoldAt,
+			&p.Reason, asJSON{&p.Cancelling}, &p.Origin, asJSON{&old.season}, asJSON{&p.Bill},
+			&p.askedAt, &p.Unfunded, &p.Owed, &p.Outstanding, &p.ChargedBack, &p.Billing, &p.dueFor,
+			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &p.Provider, &p.Created, &p.hasMarks,
+			&p.Edition, asJSON{&p.Reissued}, &p.oldCodes, asJSON{&p.codeTickets}, asJSON{&p.borrowed},
+			&hasPayments, &p.sealed.name, &p.sealed.mail, &p.isSettledByHand,
+			asJSON{&p.Lines}, asJSON{&p.Refused}, &p.Joined, &p.round, &p.Worth, &p.Credit, &p.isSwapped,
+			&p.recorded, &p.doubted, asJSON{&p.lost}, &p.hasCases)
+	if len(p.Lines) == 0 {
+		p.Lines = old.lines(p)
+	}
+	p.arrange()
+	return p, hasPayments, err
+}
+
+// writeLines writes the lines of a purchase that is not sold, and why others have left it.
+func (p *Purchase) writeLines(tx *sql.Tx) error {
+	p.arrange()
+	return p.set(`event = $2, hold = $3, lines = $4, refused = $5, currency = $6, dates = $7`,
+		p.Event, p.Hold, asJSON{p.Lines}, asJSON{p.Refused}, p.Currency, p.dates())(tx)
+}
+
+// HasProvider reports whether the provider was asked for a payment.
+func (p *Purchase) HasProvider() bool { return p.Payment != "" && !p.IsPaidToStaff() }
+
+// IsPaidToStaff reports whether it is paid at a till or by bank transfer, so that staff give its money back.
+func (p *Purchase) IsPaidToStaff() bool { return p.Payment == AtTill || p.Payment == ByInvoice }
+
+// IsHeld reports whether the time for paying still runs.
+func (p *Purchase) IsHeld() bool { return jobs.Now() < p.PayUntil }
+
+// IsHeldUp reports whether a change of an order may take long, while the codes of its other tickets stay valid.
+func (p *Purchase) IsHeldUp() bool {
+	return p.SoldAt > 0 && (p.Step == Halted || p.isRetried && (p.Step == Cancel || p.Step == Settle && p.Busy))
+}
+
+// Await returns a purchase once no worker has it, or as it is after a while. A webhook often comes just before the
+// buyer, who would otherwise see a waiting page.
+func (s *Sale) Await(ctx context.Context, id string, most time.Duration) (*Purchase, error) {
+	const first, last = 20 * time.Millisecond, 200 * time.Millisecond
+	end := time.Now().Add(most)
+	for pause := first; ; pause = min(2*pause, last) {
+		p, err := s.Find(ctx, id)
+		if err != nil || !p.Busy || time.Now().After(end) {
+			return p, err
+		}
+		if err := jobs.Sleep(ctx, pause); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// asJSON is a column whose text is JSON, or empty.
+type asJSON struct{ of any }
+
+// Scan implements sql.Scanner.
+func (j asJSON) Scan(column any) error {
+	text := fmt.Sprintf("%s", column) // drivers give a string or bytes
+	if text == "" {
+		return nil
+	}
+	return json.Unmarshal([]byte(text), j.of)
+}
+
+// Value implements driver.Valuer.
+func (j asJSON) Value() (driver.Value, error) {
+	text, err := json.Marshal(j.of)
+	return string(text), err
+}
+
+// set writes columns of a purchase in the transaction that writes its next step.
+func (p *Purchase) set(columns string, values ...any) func(*sql.Tx) error {
+	return store.Statement(`update purchases set `+columns+` where purchase = $1`, append([]any{p.ID}, values...)...)
+}
+
+// withStep writes columns of a purchase in the statement that writes its next step. Their values begin at $8.
+func withStep(columns string, values ...any) func(*sql.Tx, ...any) (sql.Result, error) {
+	return func(tx *sql.Tx, step ...any) (sql.Result, error) {
+		return tx.Exec(`update purchases set `+jobs.StepColumns+`, `+columns+` where purchase = $1 and `+jobs.IfClaimed,
+			append(step, values...)...)
+	}
+}
+
+// undo returns the step that gives the places back, with a reason.
+func (p *Purchase) undo(reason string) jobs.Next {
+	return jobs.Next{Step: Undo, Write: p.set(`reason = $2`, reason)}
+}
+
+// key returns an idempotency key for the provider.
+func (p *Purchase) key(t *jobs.Task, call any) string {
+	return fmt.Sprintf("%s/%v/%d", p.ID, call, t.Round)
+}

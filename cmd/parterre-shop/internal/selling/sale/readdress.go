@@ -1,0 +1,79 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+)
+
+// net returns the lines of all invoices, less those of the credit notes.
+func (all Invoices) net() []InvoiceLine {
+	var sum Bill
+	for i := range all {
+		for _, l := range all[i].Bill() {
+			sum.add(&l)
+		}
+	}
+	return all.linesOf(sum)
+}
+
+// Readdress gives a purchase's invoices another recipient. An invoice never changes, so the old recipient gets a credit
+// note for everything, and the new one gets an invoice for the same. The old references still pay for the purchase.
+func (s *Sale) Readdress(ctx context.Context, id string, to *bankfile.Address, a *Action) error {
+	return whenFree(ctx, func() error {
+		p, err := s.Find(ctx, id)
+		if err != nil {
+			return err
+		}
+		all, err := s.InvoicesOf(ctx, p)
+		switch {
+		case err != nil:
+			return err
+		case len(all.net()) == 0:
+			return ErrNoInvoice
+		case all.Last().To == *to: // the form was sent twice
+			return nil
+		}
+		lines := all.net()
+		if err := s.nameLines(ctx, lines, p.Language); err != nil {
+			return err
+		}
+		return s.change(ctx, id, func(tx *sql.Tx) error {
+			if err := s.resume(tx, id, a); err != nil {
+				return err
+			}
+			return s.replaceInvoices(tx, p, all, lines, to)
+		})
+	})
+}
+
+// replaceInvoices writes the credit note and the new invoice. It returns ErrBusy if p or all is out of date.
+func (s *Sale) replaceInvoices(tx *sql.Tx, p *Purchase, all Invoices, lines []InvoiceLine, to *bankfile.Address) error {
+	var isCurrent bool
+	err := tx.QueryRow(`select outstanding = $2 and pay_until = $3
+		and (select count(*) from invoices where purchase = $1) = $4 from purchases where purchase = $1`,
+		p.ID, p.Outstanding, p.PayUntil, len(all)).Scan(&isCurrent)
+	if err != nil || !isCurrent {
+		return cmp.Or(err, ErrBusy)
+	}
+	if err := s.writeAddress(tx, p.ID, to); err != nil {
+		return err
+	}
+	next := &Invoice{
+		Purchase: p.ID, Currency: p.Currency, Lines: lines, ToPay: max(p.Outstanding, 0), PayUntil: p.PayUntil, To: *to,
+	}
+	credit := &Invoice{Purchase: p.ID, Currency: p.Currency, Lines: slices.Clone(next.Lines), To: all.Last().To}
+	credit.VAT = all.taxesLeft(nil)
+	for i := range credit.Lines {
+		credit.Lines[i].Quantity *= -1
+	}
+	credit.Facts = s.factsOf(credit, all, p, p.Captured)
+	next.Facts = s.factsOf(next, nil, p, p.Captured) // the earlier ones add up to nothing now
+	if err := s.writeInvoice(tx, credit); err != nil {
+		return err
+	}
+	return s.writeInvoice(tx, next)
+}

@@ -1,0 +1,183 @@
+package sale
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+const (
+	reconcileEvery = 24 * time.Hour
+	reconcileBack  = 7 * 24 * time.Hour
+	// changesBack is how long after its beginning a refund or a dispute is expected to change.
+	changesBack    = 180 * 24 * time.Hour
+	reconcileRetry = time.Minute // at first: a comparison costs many calls
+)
+
+// ReconcileDaily compares the books with the provider's now and every day, until ctx ends.
+func (s *Sale) ReconcileDaily(ctx context.Context) {
+	for retry := reconcileRetry; ctx.Err() == nil; {
+		pause := reconcileEvery
+		found, err := s.Reconcile(ctx, time.Now().Add(-reconcileBack))
+		if err != nil && ctx.Err() == nil {
+			s.Log.Warn("comparing with the payment provider failed; trying again", "error", err)
+			pause, retry = retry, min(2*retry, reconcileEvery)
+		} else if retry = reconcileRetry; found > 0 { // some may only have changed while the list was read
+			s.Log.Warn("payments differ from the books, and are settled again", "payments", found)
+		}
+		_ = jobs.Sleep(ctx, pause)
+	}
+}
+
+// Reconcile goes through each provider's payments since then. A purchase that the books lack, as after a restore from a
+// backup, goes on where its payment is looked at; a purchase whose sums differ is settled again. Refunds and disputes
+// are compared however old their payments are.
+func (s *Sale) Reconcile(ctx context.Context, since time.Time) (found int, err error) {
+	for _, provider := range s.Providers() { // a provider that fails does not hold up the others
+		differing, failed := s.comparePayments(ctx, provider, since, s.compare)
+		found, err = found+differing, errors.Join(err, failed)
+	}
+	unclear, failed := s.cases(ctx, `settled_at = 0 and kind = $1`, CaseUnclear) // the provider never answered a refund
+	for i := range unclear {
+		err = errors.Join(err, s.reopen(unclear[i].Purchase))
+	}
+	return found, errors.Join(err, failed)
+}
+
+func (s *Sale) comparePayments(
+	ctx context.Context, provider pay.Provider, since time.Time,
+	compare func(ctx context.Context, provider string, money *pay.Payment) (differed bool, err error),
+) (found int, err error) {
+	for money, err := range provider.List(ctx, since) {
+		if err != nil {
+			return found, err
+		}
+		if money.Purchase == "" || money.Shop != s.Store.Shop() || money.State == pay.Cancelled {
+			continue
+		}
+		differed, err := compare(ctx, provider.Name(), money)
+		if err != nil {
+			return found, err
+		}
+		if differed {
+			found++
+		}
+	}
+	changed, err := s.compareChanges(ctx, provider)
+	return found + changed, err
+}
+
+// compareChanges schedules purchases for settling if their refunds or disputes have changed without a webhook.
+func (s *Sale) compareChanges(ctx context.Context, provider pay.Provider) (found int, err error) {
+	for hint, err := range provider.Changes(ctx, time.Now().Add(-changesBack)) {
+		isNews := false
+		if err == nil {
+			isNews, err = s.notice(ctx, hint)
+		}
+		if err != nil {
+			return found, err
+		}
+		if isNews {
+			found++
+		}
+	}
+	return found, nil
+}
+
+func (s *Sale) compare(ctx context.Context, provider string, money *pay.Payment) (differed bool, err error) {
+	var step, booked, payment string
+	var captured, refunded int64
+	const query = `select step, provider, payment, captured, refunded from purchases where purchase = $1`
+	err = s.Store.QueryRowContext(ctx, query, money.Purchase).Scan(&step, &booked, &payment, &captured, &refunded)
+	switch {
+	case errors.Is(err, sql.ErrNoRows):
+		known, err := s.isKnown(ctx, money)
+		if err != nil {
+			return false, err
+		}
+		if !known {
+			return false, s.unknown(money)
+		}
+		return s.bringBack(provider, money)
+	case err != nil || step != jobs.Done && step != jobs.Failed: // it is under way
+		return false, err
+	case booked != provider || payment != money.ID: // Open was done despite an error, or the row comes from a backup
+		return false, s.unknown(money)
+	case captured == money.Captured && refunded == money.Refunded && money.State == pay.Paid:
+		return false, nil
+	}
+	err = s.Store.Tx(func(tx *sql.Tx) (err error) {
+		differed, err = moveOn(tx, money.Purchase, step, Settle)
+		return err
+	})
+	return differed, err
+}
+
+// isKnown reports whether the core knows what a payment was for. If it does not, this may be a copy of the shop, or
+// another cluster: a person has to find out, and nothing is refunded.
+func (s *Sale) isKnown(ctx context.Context, money *pay.Payment) (bool, error) {
+	for _, part := range (&Purchase{Lines: linesOf(&money.About)}).Parts() {
+		_, err := s.Core.GetHold(ctx, part.Event, part.Hold)
+		switch code := client.CodeOf(err); {
+		case code == client.CodeUnknownHold, code == client.CodeUnknownEvent:
+		case err == nil, refused(err): // it may have ended
+			return true, nil
+		default:
+			return false, err
+		}
+	}
+	return false, nil
+}
+
+// unknown keeps a case open for as long as the seller has money of a payment that belongs to no purchase.
+func (s *Sale) unknown(money *pay.Payment) error {
+	if money.State != pay.Paid && money.State != pay.Authorised {
+		return nil
+	}
+	c := &Case{
+		ID: money.ID, Kind: CaseUnknown, Purchase: money.Purchase, Event: money.Event, Payment: money.Reference,
+		Amount: money.Kept(), Currency: money.Currency,
+	}
+	if money.State == pay.Authorised {
+		c.Amount, c.Detail = money.Amount, string(i18n.Label(
+			"The amount is only reserved. Cancel it at the provider, and settle this item."))
+	}
+	if c.Amount <= 0 {
+		return s.Store.Tx(c.drop)
+	}
+	s.logCase(c)
+	return s.Store.Tx(c.open)
+}
+
+// bringBack writes the purchase of a payment that the books lack, unless staff have settled the payment as unknown.
+func (s *Sale) bringBack(provider string, money *pay.Payment) (isNew bool, err error) {
+	gifts := readGiftShares(money.Gifts, money.Purchase, money.Currency)
+	err = s.Store.Tx(func(tx *sql.Tx) (err error) {
+		if err := (&Case{ID: money.ID}).drop(tx); err != nil {
+			return err
+		}
+		var isSettled bool
+		err = tx.QueryRow(`select exists (select 1 from money_cases where id = $1)`, money.ID).Scan(&isSettled)
+		if err != nil || isSettled {
+			return err
+		}
+		isNew, err = store.Insert(tx, `insert into purchases
+			(purchase, step, due, created, event, request, hold, lines, payment, amount, currency, provider)
+			values ($1, $2, $3, $3, $4, $11, $5, $6, $7, $8, $9, $10)`,
+			money.Purchase, Pay, jobs.Now(), money.Event, money.Hold,
+			asJSON{linesOf(&money.About)}, money.ID, money.Amount+gifts.Sum(),
+			money.Currency, provider, asJSON{&Request{Entry: money.Entry}})
+		for i := 0; i < len(gifts) && isNew && err == nil; i++ { // the backup has the cards as they were before
+			_, err = book(tx, &gifts[i])
+		}
+		return err
+	})
+	return isNew, err
+}

@@ -1,0 +1,293 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// The step Confirm sends a record with each order. Settling rewrites the record of the first order if it differs. A
+// record is written after the rows that it describes, so a database that lacks them is older than the cluster.
+
+// ErrOlderDatabase says that the cluster has the record of something that the database lacks.
+var ErrOlderDatabase = errors.New("the database is older than the cluster, or is the wrong one")
+
+// recordOf returns the record of a purchase with its invoices.
+func (s *Sale) recordOf(ctx context.Context, p *Purchase, invoices Invoices) (*record, error) {
+	r := &record{
+		stamp:    stamp{Serial: p.recorded, Round: p.round, IsSold: p.SoldAt > 0, Reason: p.Reason},
+		Purchase: p.ID, Language: p.Language, Payer: p.Payer, Payment: p.Payment, Amount: p.Amount,
+		ByStaff: p.Request.ByStaff, Billing: p.Billing, Edition: p.Edition, OldCodes: p.oldCodes,
+		IsSettledByHand: p.isSettledByHand, Sums: p.Payments.sums(), Currency: p.Currency, Entry: p.Request.Entry,
+	}
+	if p.SoldAt > 0 {
+		r.Doubted = p.doubted
+	}
+	if p.HasProvider() {
+		r.Provider = p.Provider
+	}
+	if q := &p.Request; q.Instead != "" {
+		r.Exchange = &recordedExchange{
+			q.Instead, q.InsteadEdition, q.Exchanged, p.Worth, p.Credit, p.Step == Swap, p.isSwapped,
+		}
+	}
+	for _, l := range p.Lines {
+		r.Lines = append(r.Lines, l.recorded(p.Bill))
+	}
+	for _, i := range invoices {
+		kept := recordedInvoice{i.Number, i.Printed, i.Reference, i.At, i.Total(), i.ToPay, nil}
+		for _, t := range i.Taxes() {
+			kept.Taxes = append(kept.Taxes, [3]int64{int64(t.Rate), t.Gross, t.Amount})
+		}
+		r.Invoices, r.PayUntil, r.DueFor = append(r.Invoices, kept), p.PayUntil, p.dueFor
+	}
+	return r, s.recordCards(ctx, r)
+}
+
+func (l *Line) recorded(bill Bill) *recordedLine {
+	r := &recordedLine{l.ID, l.Event, l.Hold, l.IsExtra, l.NoFee, len(l.Season.Others), l.Season.Hold, nil, nil}
+	events := l.Events()
+	for _, billed := range bill {
+		rate := recordedRate{billed.Event, billed.Category, billed.VAT}
+		if first, has := bill.rateOf(&BillLine{Event: l.Event, Category: rate.Category}); has && first == rate.VAT {
+			rate.Event = ""
+		}
+		if slices.Contains(events, billed.Event) {
+			r.Rates = append(r.Rates, rate)
+		}
+	}
+	slices.SortFunc(r.Rates, func(a, b recordedRate) int {
+		return cmp.Or(cmp.Compare(a.Category, b.Category), cmp.Compare(b.Event, a.Event))
+	})
+	r.Rates = slices.Compact(r.Rates)
+	if l.ID == l.Hold {
+		r.ID = ""
+	}
+	if season := l.Choice.Season; season != nil {
+		r.Season = []string{season.ID, season.Group, season.Type}
+	}
+	return r
+}
+
+// sums adds payments up by means and gift card. It leaves out credit for later exchanges, whose own records have it.
+func (all Payments) sums() (sums []recordedSum) {
+	for i := range all {
+		m := &all[i]
+		way := recordedSum{Means: m.Means, Source: m.Source, Amount: m.Amount, IsOut: m.Means == Bank && m.Amount < 0}
+		if m.Means == Gift {
+			way.Card = m.Till
+		}
+		if !m.isLent() {
+			sums = append(sums, way)
+		}
+	}
+	return addUp(sums)
+}
+
+func addUp(parts []recordedSum) (sums []recordedSum) {
+	for _, part := range parts {
+		at := slices.IndexFunc(sums, func(o recordedSum) bool {
+			return o.Means == part.Means && o.Source == part.Source && o.Card == part.Card && o.IsOut == part.IsOut
+		})
+		if at >= 0 {
+			sums[at].Amount += part.Amount
+		} else {
+			sums = append(sums, part)
+		}
+	}
+	return slices.DeleteFunc(sums, func(o recordedSum) bool { return o.Amount == 0 })
+}
+
+// recordCards adds what a record says of the gift cards that have paid, and of those that were bought.
+func (s *Sale) recordCards(ctx context.Context, r *record) error {
+	for i := range r.Sums {
+		card, err := codes.Find(ctx, s.Store, r.Sums[i].Card)
+		if err != nil {
+			return err
+		}
+		if card != nil && card.Ticket != "" {
+			r.Sums[i].Ticket, r.Sums[i].Card = card.Ticket, ""
+		}
+	}
+	if r.Edition == "" {
+		return nil
+	}
+	bought, err := codes.BoughtBy(ctx, s.Store, r.Purchase)
+	r.HasNewCards = len(bought) > 0 && bought[0].ID == codes.IDOfTicket(s.Store.Keys, bought[0].Ticket, r.Edition)
+	return err
+}
+
+// recordPause is how long the shop sends no record after a cluster has shown that it is below feature level 5.
+const recordPause = time.Minute
+
+// sendRecord calls send with a record, and reports false if the cluster cannot keep it. That must stop no sale.
+func (s *Sale) sendRecord(r *record, send func(client.Metadata) error) (isSent bool, err error) {
+	if jobs.Now() < s.noRecordsUntil.Load() {
+		return false, nil
+	}
+	m, err := r.metadata(s.Store.Keys)
+	if err == nil {
+		err = send(m)
+	}
+	problem, _ := errors.AsType[*client.Problem](err)
+	switch {
+	case client.CodeOf(err) == client.CodeUpgradePending:
+		s.noRecordsUntil.Store(jobs.Now() + recordPause.Milliseconds())
+	case errors.Is(err, errRecordTooLarge), problem != nil && problem.Status == http.StatusUnprocessableEntity:
+	default:
+		return true, err
+	}
+	s.Log.Warn("the cluster keeps no record of a purchase: run parterre-shop check", "purchase", r.Purchase, "error", err)
+	return false, nil
+}
+
+// keepRecord brings a purchase's record up to date, and then lets its new invoices out.
+func (s *Sale) keepRecord(ctx context.Context, p *Purchase, sold *sold) (err error) {
+	var invoices Invoices
+	if p.Billing != "" {
+		if invoices, err = s.readInvoices(ctx, `purchase = $1 order by number`, p.ID); err != nil {
+			return err
+		}
+	}
+	r, err := s.recordOf(ctx, p, invoices)
+	if err == nil {
+		err = s.rewriteRecord(ctx, p, sold, r)
+	}
+	if err == nil && len(sold.orders) == 0 && len(invoices) > 0 && (invoices.Last().isUnrecorded || len(p.lost) > 0) {
+		err = s.noteLastInvoice(ctx)
+	}
+	for i := 0; i < len(invoices) && err == nil; i++ {
+		if invoices[i].isUnrecorded {
+			err = s.Store.Tx(invoices[i].publish)
+		}
+	}
+	return err
+}
+
+// rewriteRecord gives the first order of a purchase a record, unless the newest record of its orders says the same.
+func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *sold, r *record) error {
+	if r.Own = slices.IndexFunc(p.Lines, func(l *Line) bool { return len(sold.of[l]) > 0 }); r.Own < 0 {
+		return nil
+	}
+	r.Kinds = map[string]string{} // the step Confirm does not know them
+	for _, l := range p.Lines {
+		if kind := sold.kinds[l.Event]; kind != "" {
+			r.Kinds[l.Event] = string(kind)
+		}
+	}
+	if isKept, err := s.isKept(*r, sold.orders); isKept || err != nil {
+		return err
+	}
+	r.Serial++
+	_, err := s.sendRecord(r, func(m client.Metadata) error {
+		isMine, err := s.Store.ChangeTx(`update purchases set recorded = recorded + 1
+			where purchase = $1 and recorded = $2`, p.ID, p.recorded)
+		if err != nil || !isMine {
+			return cmp.Or(err, ErrBusy)
+		}
+		for i := len(m); i < recordNames; i++ { // the old record may be longer
+			m[recordName(i)] = ""
+		}
+		first := sold.of[p.Lines[r.Own]][0]
+		_, err = s.Core.SetOrderMetadata(ctx, first.Event, first.Order, m)
+		return err
+	})
+	return err
+}
+
+// isKept reports whether the newest record of some orders says the same as r. It returns an error if that is newer.
+func (s *Sale) isKept(r record, orders []*client.Order) (bool, error) {
+	var newest *record
+	var text string
+	for _, o := range orders {
+		kept, err := readRecord(s.Store.Keys, o.Metadata)
+		if err != nil {
+			return false, err
+		}
+		if kept != nil && kept.Purchase == r.Purchase && kept.isNewer(newest) {
+			newest, text = kept, recordText(o.Metadata)
+		}
+	}
+	switch {
+	case newest != nil && newest.Serial > r.Serial:
+		return false, ErrOlderDatabase
+	case newest == nil || len(newest.Lines) != len(r.Lines):
+		return false, nil
+	}
+	r.stamp = newest.stamp
+	m, _ := r.metadata(s.Store.Keys) // sendRecord reports the error
+	return recordText(m) == text, nil
+}
+
+// publish shows an invoice, and queues its mail.
+func (i *Invoice) publish(tx *sql.Tx) error {
+	_, err := tx.Exec(`update invoices set unrecorded = 0 where number = $1`, i.Number)
+	if err == nil {
+		mail := fmt.Sprintf("%s.invoice.%d", i.Purchase, i.Number)
+		_, err = addNews(tx, mail, i.Purchase, MailInvoice, &News{Invoice: i.Number})
+	}
+	return err
+}
+
+// Inspect returns ErrOlderDatabase if the database lacks what a record says. It is a hook for salesdb.Copier, and
+// takes the records out of the metadata, since the copy has no use for them.
+func (s *Sale) Inspect(ctx context.Context, all []client.Metadata) error {
+	if last, err := s.invoiceAhead(ctx, all); err != nil {
+		return err
+	} else if last != nil {
+		return fmt.Errorf("%w (see the invoice %s)", ErrOlderDatabase, last.Printed)
+	}
+	ahead, err := s.recordsAhead(ctx, all)
+	for id := range ahead {
+		return fmt.Errorf("%w (see the purchase %s)", ErrOlderDatabase, id)
+	}
+	for _, m := range all {
+		delete(m, lastInvoiceName)
+		for i := 0; i < recordNames && len(m) > 0; i++ {
+			delete(m, recordName(i))
+		}
+	}
+	return err
+}
+
+// beforeConfirm are the steps that a purchase has left for good, in that round, once it has an order.
+var beforeConfirm = []string{Hold, Price, Cart, Edit, Open, Pay, Back}
+
+// recordsAhead returns the newest record of each purchase whose row is older than that record, or missing.
+func (s *Sale) recordsAhead(ctx context.Context, all []client.Metadata) (map[string]*record, error) {
+	var ids []string
+	ahead := map[string]*record{}
+	for _, m := range all {
+		r, err := readRecord(s.Store.Keys, m)
+		if err != nil {
+			return nil, err
+		}
+		if r != nil && r.isNewer(ahead[r.Purchase]) {
+			ahead[r.Purchase], ids = r, append(ids, r.Purchase)
+		}
+	}
+	for batch := range store.Batches(ids) {
+		for scan := range s.Store.Rows(ctx, `select purchase, recorded, round, step from purchases
+			where purchase`+store.InBatch, batch...) {
+			var row record
+			var step string
+			if err := scan(&row.Purchase, &row.Serial, &row.Round, &step); err != nil {
+				return nil, err
+			}
+			if r := ahead[row.Purchase]; row.isNewer(r) || !r.isNewer(&row) && !slices.Contains(beforeConfirm, step) {
+				delete(ahead, row.Purchase)
+			}
+		}
+	}
+	return ahead, nil
+}

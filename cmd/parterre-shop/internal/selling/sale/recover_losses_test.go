@@ -1,0 +1,72 @@
+package sale_test
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/parterre/parterre/cluster"
+	"github.com/parterre/parterre/cluster/clustertest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// plans checks how many tickets a recovery would issue again, and for how many it needs consent.
+func (d *disaster) plans(issued, atStake int) {
+	d.t.Helper()
+	r, err := d.s.PlanRecovery(d.t.Context())
+	must(d.t, err)
+	sum := 0
+	for _, loss := range r.UnconfirmedLosses() {
+		sum += loss.Tickets
+	}
+	if r.LostTickets != issued || sum != atStake {
+		d.t.Errorf("the plan issues %d tickets and loses %+v, want %d and %d", r.LostTickets, r.Losses, issued, atStake)
+	}
+}
+
+func TestAPlanPromisesNoStandingPlaceThatIsSold(t *testing.T) {
+	d, ctx := newDisaster(t), t.Context()
+	_, err := d.s.Core.PutChart(ctx, "club",
+		client.Drawing(`{"categories": [{"key": "1"}], "areas": [{"key": "Floor", "category": "1", "capacity": 3}]}`))
+	must(t, err)
+	_, err = d.s.Core.PutEvent(ctx, "club",
+		client.Settings{Chart: "club", Currency: "CHF", Prices: map[string]int64{"1": 5000}, State: "on_sale"})
+	must(t, err)
+	d.backUpCluster()
+	line := &sale.Line{ID: "0", Event: "club"}
+	two := []client.AreaQuantity{{Area: "Floor", Quantity: 2}}
+	line.Areas = two
+	c := d.buys("p", line)
+	d.restoreCluster()
+	d.plans(2, 0)
+	_, err = d.s.Core.Sell(ctx, "club", client.SaleRequest{Selection: client.Selection{Areas: two}})
+	must(t, err)
+	d.plans(1, 1)
+	d.recover(sale.ErrOlderCluster)
+	d.has(c, 1, 10000, 0, "restored 10000")
+}
+
+func TestAMissingEventStopsTheShopOnlyIfItWasNotDeleted(t *testing.T) {
+	d := newDisaster(t)
+	d.buys("deleted", lineAt("a", "adult"))
+	d.backUpCluster()
+	d.deleted.Store(&[]string{"a"})
+	must(t, d.s.CheckHistory(t.Context()))
+	d.plans(0, 0)
+
+	d.putEvent(t, "later", 2000)
+	d.buys("lost", bestOf("later", 1))
+	d.restoreCluster()
+	must(t, d.store.ExecTx(`delete from positions where partition_number >= 0`))
+	if err := d.s.CheckHistory(t.Context()); !errors.Is(err, sale.ErrOlderCluster) {
+		t.Errorf("the shop's check says %v", err)
+	}
+}
+
+func TestWithoutAChangeFeedAMissingEventStopsOnlyARecovery(t *testing.T) {
+	d := newDisaster(t, clustertest.Configure(func(_ int, c *cluster.Config) { c.Limits.ChangesBytes = -1 }))
+	d.buys("p", lineAt("a", "adult"))
+	d.deleted.Store(&[]string{"a"})
+	must(t, d.s.CheckHistory(t.Context()))
+	d.plans(0, 1)
+}

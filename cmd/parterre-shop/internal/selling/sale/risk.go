@@ -1,0 +1,157 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"database/sql"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+)
+
+// Rules say when a purchase looks like fraud. A rule without a bound is off.
+type Rules struct {
+	// Window is how far back purchases count.
+	Window time.Duration
+	// AskBank and Refuse are how many purchases of the same buyer, or with the same card, are too many.
+	AskBank, Refuse int
+	// RefuseAddress is how many choices from one client address are too many, paid or not: each holds places.
+	RefuseAddress int
+}
+
+// Admits reports whether RefuseAddress lets a client send a form, and counts it. A form with a known mail address
+// counts, too: otherwise the first refusal would tell who has signed up. Forms with the same device count once.
+func (s *Sale) Admits(tx *sql.Tx, form, origin, device string, now time.Time) (bool, error) {
+	if origin == "" || s.Rules.RefuseAddress == 0 {
+		return true, nil
+	}
+	origin = form + " " + origin
+	id := fmt.Sprintf("%x", s.Store.HashMail(origin+" "+cmp.Or(device, rand.Text())))
+	return store.Changed(tx.Exec(`insert into sent_forms (form, origin, created) select $1, $2, $3
+		where (select count(*) from sent_forms where origin = $2 and created >= $4) < $5
+		on conflict (form) do update set created = excluded.created`,
+		id, origin, now.UnixMilli(), now.Add(-s.Rules.Window).UnixMilli(), s.Rules.RefuseAddress))
+}
+
+// Decision is what follows from the rules.
+type Decision string
+
+// The decisions.
+const (
+	GoOn    Decision = "go_on"
+	AskBank Decision = "ask_bank" // it asks the buyer for a second factor
+	Refuse  Decision = "refuse"
+)
+
+// risk is a decision and what led to it.
+type risk struct {
+	Decision Decision
+	rule     string
+	facts    string
+}
+
+// newChoices returns how many chosen lines the column choices does not count yet. It counts a purchase's first line
+// from the start.
+func (p *Purchase) newChoices() (count int) {
+	for _, l := range p.Chosen() {
+		if l.Until == 0 {
+			count++
+		}
+	}
+	if p.PayUntil == 0 {
+		count--
+	}
+	return max(0, count)
+}
+
+// assessLines applies the rules to the new lines of a purchase. It returns the next step if they refuse them: a cart
+// loses a new line, and any other purchase ends.
+func (s *Sale) assessLines(ctx context.Context, p *Purchase) (next jobs.Next, err error) {
+	at := slices.IndexFunc(p.Lines, func(l *Line) bool { return l.Until == 0 && !l.IsExtra })
+	if at < 0 {
+		return next, nil
+	}
+	r, err := s.assess(ctx, p)
+	if err != nil || r.Decision != Refuse {
+		return next, err
+	}
+	if next = p.cannotHold(ReasonRefusedByRule); p.PayUntil > 0 {
+		next = p.turnDown(p.Lines[at], ReasonRefusedByRule)
+	}
+	next.Write = store.InOrder(next.Write, r.write(p))
+	return next, nil
+}
+
+// assess applies the rules before places are held, and before the provider is asked for anything. Unpaid purchases do
+// not count against a mail address, which anybody can type, and later purchases do not count against earlier purchases.
+// Each line counts when it is held, and a cart that has got its lines is not refused for them later.
+func (s *Sale) assess(ctx context.Context, p *Purchase) (*risk, error) {
+	since := time.Now().Add(-s.Rules.Window).UnixMilli()
+	var ofBuyer, ofConnection, choices int
+	until := p.Created
+	if p.Step == Hold && p.PayUntil > 0 { // a line joins the cart now
+		since, until = min(since, p.Created), math.MaxInt64
+	}
+	// The partial index purchases_origin is used only if the query states its condition for same.
+	err := s.Store.QueryRowContext(ctx, `select
+		(select count(*) from people one join people other on other.mail_hash = one.mail_hash
+			join purchases p on p.purchase = other.purchase where one.purchase = $1 and p.created >= $2
+			and (p.sold_at > 0 or p.purchase = one.purchase)),
+		count(*), cast(coalesce(sum(same.choices), 0) as bigint)
+		from purchases own join purchases same on same.origin = own.origin
+		where own.purchase = $1 and same.origin != '' and same.created >= $2 and same.created <= $3`,
+		p.ID, since, until).Scan(&ofBuyer, &ofConnection, &choices)
+	if p.Step == Hold && p.Origin != "" {
+		ofConnection = choices + p.newChoices()
+	}
+	r := &risk{Decision: GoOn}
+	r.apply(&s.Rules, "same_buyer", ofBuyer, s.Rules.Refuse)
+	r.apply(&s.Rules, "same_connection", ofConnection, s.Rules.RefuseAddress)
+	return r, err
+}
+
+// assessCard applies the rules to the card, once the buyer has paid with it.
+func (s *Sale) assessCard(ctx context.Context, money *pay.Payment) (*risk, error) {
+	if money.Risky {
+		return &risk{Refuse, "provider", "it advises against the payment"}, nil
+	}
+	r := &risk{Decision: GoOn}
+	if money.Card == "" {
+		return r, nil
+	}
+	since, count := time.Now().Add(-s.Rules.Window).UnixMilli(), 0
+	err := s.Store.QueryRowContext(ctx, `select count(*) from purchases where card = $1 and card != '' and created >= $2`,
+		money.Card, since).Scan(&count)
+	r.apply(&s.Rules, "same_card", count+1, s.Rules.Refuse)
+	return r, err
+}
+
+// refuse gives the places back, and records the reason.
+func (p *Purchase) refuse(r *risk) jobs.Next {
+	next := p.undo(ReasonRefusedByRule)
+	next.Write = store.InOrder(next.Write, r.write(p))
+	return next
+}
+
+// apply makes the decision stricter if a rule's count of purchases calls for that.
+func (r *risk) apply(rules *Rules, rule string, purchases, refuse int) {
+	facts := fmt.Sprintf("%d purchases in %s", purchases, rules.Window)
+	switch {
+	case refuse > 0 && purchases > refuse:
+		*r = risk{Refuse, rule, facts}
+	case rules.AskBank > 0 && purchases > rules.AskBank && r.Decision == GoOn:
+		*r = risk{AskBank, rule, facts}
+	}
+}
+
+// write records the decision and its reason.
+func (r *risk) write(p *Purchase) func(*sql.Tx) error {
+	return store.Statement(`insert into risk_checks (purchase, at, decision, rule, facts) values ($1, $2, $3, $4, $5)`,
+		p.ID, jobs.Now(), string(r.Decision), r.rule, r.facts)
+}

@@ -1,0 +1,370 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"log/slog"
+	"net/http"
+	"slices"
+	"strconv"
+	"sync/atomic"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/season"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// Sale sells places.
+type Sale struct {
+	Store *store.Store
+	Core  *client.Client
+	Log   *slog.Logger
+	// Pay takes new payments; nil = no keys are set. The providers in Former only finish and refund their payments.
+	Pay    pay.Provider
+	Former pay.Providers
+	// IsOffline says that staff want no online payments. Pay then only serves the carts that were checked out before.
+	IsOffline bool
+	// Return returns the address to which the buyer with a link comes back after paying.
+	Return func(link string) string
+	// Grace is how long after a hold's end a payment may still come: its places are taken again if they are free.
+	Grace time.Duration
+	// Look is after how long a payment is first looked at if no webhook tells of it. The pauses double from there.
+	Look  time.Duration
+	Rules Rules
+	// Zone is where the days of invoices end; nil = UTC.
+	Zone *time.Location
+	// NameLine fills in what a line of an invoice says of its event, in a language; nil = lines have no names.
+	NameLine func(ctx context.Context, l *InvoiceLine, language string) error
+	// BeforeSale is called for each event of a purchase before its places are sold; nil = nothing is. After an error the
+	// sale is tried again.
+	BeforeSale func(ctx context.Context, event string) error
+	// ClaimEntry reports whether a ballot's entry may buy a purchase, and EndEntry notes that it has. Both may be called
+	// again, and only for a purchase with a [Request.Entry].
+	ClaimEntry func(entry, purchase string) (bool, error)
+	EndEntry   func(tx *sql.Tx, entry, purchase string) error
+	// MayWaive reports whether the shop's key and the cluster allow a sale without fees per order; nil = they do not.
+	MayWaive func(context.Context) (bool, error)
+	// ReadEvent returns an event with its length, from a cache unless there are options; nil = no performance ever ends.
+	ReadEvent func(ctx context.Context, key string, options ...client.Option) (*catalog.Event, error)
+	// MayReturn reports whether a buyer can still give tickets back in an exchange; nil = there is no deadline.
+	MayReturn func(context.Context, *Purchase, []Ticket) (bool, error)
+	// LimitOf returns how many places of an event a person may have; 0 or nil = any number.
+	LimitOf func(ctx context.Context, event string) (int, error)
+	// AwaitCopy waits until the shop's copy of an event is up to date; nil = nothing copies.
+	AwaitCopy func(ctx context.Context, event string) error
+
+	halls  season.Halls
+	turns  turns
+	hinted atomic.Int64 // when the last webhook came
+
+	noRecordsUntil atomic.Int64
+}
+
+// workers are enough for 25 purchases a second, if each waits almost two seconds for the provider's three answers.
+const workers = 48
+
+// Queue returns the queue of purchases, for the caller to sweep.
+func (s *Sale) Queue() *jobs.Queue {
+	return &jobs.Queue{
+		Store: s.Store, Table: "purchases", Key: "purchase", Do: s.do, Workers: workers, Log: s.Log,
+		Stuck: func(err error) bool { return s.Providers().Stuck(err) },
+	}
+}
+
+// change writes something about a purchase, and then works on it. A buyer who leaves does not end that.
+func (s *Sale) change(ctx context.Context, id string, write func(*sql.Tx) error) error {
+	return s.Queue().After(context.WithoutCancel(ctx), id, write)
+}
+
+// Start begins a purchase and holds its places. Its id comes with the buyer's form, so that sending it again does
+// nothing. Without Lines, its Event, Hold and Request.Choice make its only line. It sets IsNew.
+func (s *Sale) Start(ctx context.Context, p *Purchase) error {
+	return s.change(ctx, p.ID, func(tx *sql.Tx) error {
+		isNew, err := insert(tx, p, Hold)
+		if err == nil && !isNew {
+			isNew, err = p.startAgain(tx)
+		}
+		if p.IsNew = isNew; err != nil || !isNew {
+			return err
+		}
+		return p.inheritCode(tx)
+	})
+}
+
+// startAgain restarts a failed purchase for a buyer who goes back and chooses again.
+func (p *Purchase) startAgain(tx *sql.Tx) (restarted bool, err error) {
+	return store.Changed(tx.Exec(`update purchases set step = $2, due = $3, created = $3, tries = 0, round = round + 1,
+		version = version + 1, event = $4, request = $5, hold = $6, lines = $7, refused = '', joined = '', billing = '',
+		season = '', dates = '', places = '', extras = '', reason = '', currency = '', pay_until = 0,
+		worth = 0, credit = 0, cancelling = '',
+		language = $10, origin = $11, code = $8, code_limit = -1, discount = 0, borrowed = '', lender = '', gift_card = $9
+		where purchase = $1 and `+isNameFree,
+		p.ID, Hold, jobs.Now(), p.Event, asJSON{&p.Request}, p.Hold, asJSON{p.Lines}, p.Code, p.GiftCard, p.Language,
+		p.Origin))
+}
+
+func insert(tx *sql.Tx, p *Purchase, step string) (isNew bool, err error) {
+	if len(p.Lines) == 0 {
+		p.Lines = []*Line{{ID: FirstLine, Event: p.Event, Hold: p.Hold, Choice: p.Request.Choice}}
+	}
+	for i := 0; i < len(p.Lines) && step == Hold; i++ {
+		p.Lines[i] = p.Lines[i].begin()
+	}
+	p.arrange()
+	return store.Insert(tx, `insert into purchases
+		(purchase, step, due, created, event, language, request, hold, lines, payer, origin, code, gift_card)
+		values ($1, $2, $3, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12)`,
+		p.ID, step, jobs.Now(), p.Event, p.Language, asJSON{&p.Request}, p.Hold, asJSON{p.Lines}, p.Payer, p.Origin,
+		p.Code, p.GiftCard)
+}
+
+// TakeOver gives tickets of another purchase to a new owner. Their old codes end with it.
+func (s *Sale) TakeOver(ctx context.Context, from *Purchase, tickets []string, id, language string, who Person) error {
+	if err := s.checkUnbound(ctx, from, tickets); err != nil {
+		return err
+	}
+	return s.give(ctx, from, tickets, id, language, who, func(tx *sql.Tx) error { return checkOwners(tx, id) })
+}
+
+// give gives tickets to a new owner. begun is called in the transaction that begins it.
+func (s *Sale) give(
+	ctx context.Context, from *Purchase, tickets []string, id, language string, who Person, begun func(*sql.Tx) error,
+) error {
+	if from.HidesCodes() || from.SoldAt == 0 { // an order that is not settled may still be undone
+		return ErrUnpaid
+	}
+	if err := s.checkGiftCards(ctx, from.ID, tickets, true); err != nil {
+		return err
+	}
+	p := &Purchase{ID: id, Language: language, Payer: from.ID}
+	p.Request.Take = tickets
+	for _, l := range from.Lines {
+		for _, part := range from.PartsOf(l) {
+			if len(part.own(tickets)) > 0 {
+				p.Lines = append(p.Lines, &Line{
+					ID: strconv.Itoa(len(p.Lines)), Event: part.Event, Hold: part.Hold, IsExtra: l.IsExtra && len(p.Lines) > 0,
+				})
+			}
+		}
+	}
+	if len(p.Lines) == 0 {
+		return ErrGone
+	}
+	return s.changeWhenFree(ctx, id, func(tx *sql.Tx) error {
+		isFree, err := store.Changed(tx.Exec(`update purchases set stale = stale where purchase = $1 and step != $2`,
+			from.ID, Halted))
+		if err != nil || !isFree { // an exchange is cancelling its tickets: see claimOld
+			return cmp.Or(err, ErrBusy)
+		}
+		isNew, err := insert(tx, p, Take)
+		if err != nil {
+			return err
+		}
+		if !isNew {
+			return checkSameGiver(tx, p)
+		}
+		return errors.Join(begun(tx), s.writePerson(tx, id, who))
+	})
+}
+
+// checkSameGiver returns ErrNameTaken unless the stored purchase with a transfer's id is a transfer from the same
+// giver, as when a form comes twice.
+func checkSameGiver(tx *sql.Tx, p *Purchase) error {
+	var giver string
+	err := tx.QueryRow(`select payer from purchases where purchase = $1`, p.ID).Scan(&giver)
+	if err == nil && giver != p.Payer {
+		return ErrNameTaken
+	}
+	return err
+}
+
+// ErrGone says that a purchase has none of the tickets that it was to pass on.
+var ErrGone = errors.New("sale: the tickets are not the giver's")
+
+// ErrPassedOn says that tickets were passed on too often: each time a mail goes to an address that anybody may type.
+var ErrPassedOn = errors.New("sale: the tickets were passed on too often")
+
+// ErrUnpaid says that tickets cannot be passed on yet: their new owner would get codes that wait for an invoice.
+var ErrUnpaid = errors.New("sale: the tickets are not paid")
+
+// maxOwners is how many people may have a ticket one after the other.
+const maxOwners = 5
+
+func checkOwners(tx *sql.Tx, id string) error {
+	var owners int
+	err := tx.QueryRow(`with recursive owners (payer) as (
+		select payer from purchases where purchase = $1
+		union all select p.payer from purchases p join owners on p.purchase = owners.payer
+		) select count(*) from owners`, id).Scan(&owners)
+	if err == nil && owners > maxOwners {
+		err = ErrPassedOn
+	}
+	return err
+}
+
+// Person is a buyer's name and mail address.
+type Person struct{ Name, Mail string }
+
+// Checkout records the buyer of a cart, and asks for the payment. The buyer's details can be corrected until the cart
+// is paid. A cart comes back with other prices if its buyer has used its code too often. It stays a cart, with
+// ErrTooSmall, if the provider would refuse its sum.
+func (s *Sale) Checkout(ctx context.Context, id string, who Person) error {
+	return s.checkOut(ctx, id, who, nil)
+}
+
+// checkOut checks a buyer's cart out. With an address it is paid by bank transfer.
+func (s *Sale) checkOut(ctx context.Context, id string, who Person, invoice *bankfile.Address) error {
+	return s.change(ctx, id, func(tx *sql.Tx) error {
+		var hasCode bool
+		var giftCard, currency string
+		var left int64
+		err := tx.QueryRow(moveOnSQL+` returning code_uses > 0, gift_card, currency, `+leftToPay,
+			id, Cart, Open, jobs.Now()).Scan(&hasCode, &giftCard, &currency, &left)
+		if errors.Is(err, sql.ErrNoRows) {
+			return s.correctPerson(tx, id, who)
+		}
+		if err == nil {
+			err = s.writePerson(tx, id, who)
+		}
+		if err != nil {
+			return err
+		}
+		if hasCode {
+			if isLimited, err := limitBuyer(tx, id); err != nil || isLimited {
+				return err
+			}
+		}
+		if err := chargeGiftCard(tx, id, giftCard, s.Least(currency)); err != nil {
+			return err
+		}
+		if invoice != nil {
+			return s.payByBank(tx, id, invoice)
+		}
+		return s.checkLeast(tx, id, left, currency)
+	})
+}
+
+// correctPerson replaces the buyer of a purchase that is checked out, unless it is paid. Its record will show that a
+// backup from before has the wrong address.
+func (s *Sale) correctPerson(tx *sql.Tx, id string, who Person) error {
+	isUnpaid, err := store.Changed(tx.Exec(`update purchases set recorded = recorded + 1
+		where purchase = $1 and step in ($2, $3)`, id, Open, Pay))
+	if err != nil || !isUnpaid {
+		return err
+	}
+	return s.writePerson(tx, id, who)
+}
+
+func (s *Sale) writePerson(tx *sql.Tx, id string, who Person) error {
+	address := cmp.Or(who.Mail, id) // buyers without an address must not share a hash
+	row := []any{
+		id, s.Store.Seal(who.Name, "name", id), s.Store.Seal(who.Mail, "mail", id), s.Store.HashMail(address),
+		s.mailboxOf(address),
+	}
+	isNew, err := store.Insert(tx,
+		`insert into people (purchase, name, mail, mail_hash, mailbox, indexed) values ($1, $2, $3, $4, $5, 1)`, row...)
+	if err != nil {
+		return err
+	}
+	if isNew {
+		return s.addNameWords(tx, id, who.Name)
+	}
+	_, err = tx.Exec(`update people set name = $2, mail = $3, mail_hash = $4, mailbox = $5, indexed = 1
+		where purchase = $1`, row...)
+	if err != nil {
+		return err
+	}
+	return s.writeNameWords(tx, id, who.Name)
+}
+
+const moveOnSQL = `update purchases set step = $3, due = $4, tries = 0, version = version + 1
+	where purchase = $1 and step = $2 and busy = 0`
+
+// moveOn moves a purchase that waits in one step to another one.
+func moveOn(tx *sql.Tx, id, from, to string) (moved bool, err error) {
+	return store.Changed(tx.Exec(moveOnSQL, id, from, to, jobs.Now()))
+}
+
+// advance moves a purchase that waits in one step to another one, and then works on it. write is called in the same
+// transaction, unless the purchase is in another step or busy; nil = there is nothing more to write.
+func (s *Sale) advance(ctx context.Context, id, from, to string, write func(*sql.Tx) error) error {
+	return s.change(ctx, id, func(tx *sql.Tx) error {
+		moved, err := moveOn(tx, id, from, to)
+		if err != nil || !moved || write == nil {
+			return err
+		}
+		return write(tx)
+	})
+}
+
+// LeaveCart gives the places of a cart back.
+func (s *Sale) LeaveCart(ctx context.Context, id string) error {
+	return s.advance(ctx, id, Cart, Undo, nil)
+}
+
+// ErrBusy says that something else is being done with a purchase.
+var ErrBusy = errors.New("sale: the purchase is being worked on")
+
+// GiveBack cancels tickets and refunds them. An empty list means all tickets except extras.
+func (s *Sale) GiveBack(ctx context.Context, id string, tickets []string) error {
+	if err := s.checkGiftCards(ctx, id, tickets, false); err != nil {
+		return err
+	}
+	return s.change(ctx, id, func(tx *sql.Tx) error { return giveBack(tx, id, tickets) })
+}
+
+func giveBack(tx *sql.Tx, id string, tickets []string) error {
+	moved, err := moveOn(tx, id, jobs.Done, Cancel)
+	if err == nil && !moved {
+		moved, err = moveOn(tx, id, Owed, Cancel)
+	}
+	if err != nil || !moved {
+		return cmp.Or(err, ErrBusy)
+	}
+	_, err = tx.Exec(`update purchases set cancelling = $2 where purchase = $1`, id, asJSON{tickets})
+	return err
+}
+
+// Follow schedules purchases for settling whose orders were changed, for example by the box office. It is a hook for
+// salesdb.Copier.
+func (s *Sale) Follow(ctx context.Context, tx *sql.Tx, changes []client.Change) error {
+	for i := range changes {
+		var err error
+		switch c := &changes[i]; c.Type {
+		case client.ChangeOrderCancelled, client.ChangeOrderChanged, client.ChangeOrderMoved:
+			err = settleAgain(ctx, tx, c.Reference, c.Buyer) // the payer and the owner of the tickets
+		case client.ChangeEventChanged:
+			err = settleOldCodes(ctx, tx, c.Event)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// settleAgain schedules purchases for settling. A purchase that a worker has is settled once more, since the worker may
+// have read the order before the change.
+func settleAgain(ctx context.Context, tx *sql.Tx, payer, owner string) error {
+	_, err := tx.ExecContext(ctx, `update purchases set stale = 1 where purchase in ($1, $2) and busy = 1`, payer, owner)
+	if err != nil {
+		return err
+	}
+	_, err = tx.ExecContext(ctx, `update purchases set step = $3, due = $4, version = version + 1
+		where purchase in ($1, $2) and busy = 0 and step in ($5, $6)`, payer, owner, Settle, jobs.Now(), jobs.Done, Owed)
+	return err
+}
+
+// refused reports whether the core has decided against a request. A key that was revoked, say, is no decision.
+func refused(err error) bool {
+	p, found := errors.AsType[*client.Problem](err)
+	decisions := []int{http.StatusNotFound, http.StatusConflict, http.StatusGone, http.StatusUnprocessableEntity}
+	return found && p.From == "" && slices.Contains(decisions, p.Status)
+}

@@ -1,0 +1,239 @@
+package sale
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/season"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// SeasonRequest asks for the same places at each event of a season: Seats, or whatever else the request names.
+type SeasonRequest struct {
+	ID     string              `json:"id,omitempty"` // of a stored subscription
+	Group  string              `json:"group"`        // "" = the events are in no single group
+	Type   string              `json:"type"`         // by which the season is found
+	Events []string            `json:"events"`       // without the group, the first one first
+	Seats  []client.SeatTicket `json:"seats,omitempty"`
+}
+
+// RequestFor returns the request for a season, without its places.
+func RequestFor(of *season.Season) *SeasonRequest {
+	r := &SeasonRequest{ID: of.ID, Group: of.Group, Type: of.Types[0]}
+	for _, key := range of.Keys() {
+		r.Events = append(r.Events, strings.TrimPrefix(key, of.Group+":"))
+	}
+	return r
+}
+
+// Path returns the path of the season's page.
+func (r *SeasonRequest) Path() string { return season.Path(r.ID, r.Group, r.Type) }
+
+// keys returns the keys of the events.
+func (r *SeasonRequest) keys() (keys []string) {
+	for _, name := range r.Events {
+		keys = append(keys, strings.TrimPrefix(r.Group+":"+name, ":"))
+	}
+	return keys
+}
+
+// Season is what is held at all events of a season.
+type Season struct {
+	Hold    string              `json:"hold,omitempty"`    // of the group; "" = each event has a hold of its own
+	Others  []Part              `json:"others,omitempty"`  // beside the hold in the line's own event
+	Chosen  []client.SeatTicket `json:"chosen,omitempty"`  // for a buyer who wants the best seats: they are held next
+	Tries   int                 `json:"tries,omitempty"`   // attempts in which another buyer was faster
+	Dropped []client.Place      `json:"dropped,omitempty"` // from the cart: single places that are still held
+}
+
+// IsSeason reports whether the line has the same places at several events.
+func (l *Line) IsSeason() bool { return l.Season.Hold != "" || len(l.Season.Others) > 0 }
+
+// IsSeason reports whether a season is all that was chosen.
+func (p *Purchase) IsSeason() bool {
+	chosen := p.Chosen()
+	return len(chosen) == 1 && chosen[0].IsSeason()
+}
+
+// PassedOn returns the places of each season for which a ticket was passed on, by the IDs of the lines. Their other
+// tickets cannot be returned, since the remainder would cost less than a ticket for one event.
+func (s *Sale) PassedOn(ctx context.Context, p *Purchase) (map[string][]string, error) {
+	gone := map[About][2]string{} // lines and places, by the tickets' lines and numbers
+	for _, part := range p.partsIf((*Line).IsSeason) {
+		for scan := range s.Store.Rows(ctx, `select ticket, place, cancelled_why from tickets
+			where event = $1 and order_id = $2`, part.Event, part.Hold) {
+			var ticket, place, why string
+			if err := scan(&ticket, &place, &why); err != nil {
+				return nil, err
+			}
+			l := p.LineOf(ticket)
+			if about := (About{Event: part.Event, Ticket: l.useOf(ticket)}); why == WhyPassedOn {
+				gone[about] = [2]string{l.ID, place}
+			} else { // it may be the same ticket with a new code
+				delete(gone, about)
+			}
+		}
+	}
+	places := map[string][]string{}
+	for _, at := range gone {
+		places[at[0]] = append(places[at[0]], at[1])
+	}
+	return places, nil
+}
+
+// isLeftOver reports whether tickets of a season, or any if none are named, are for a place of which another ticket was
+// passed on. The core knows it before PassedOn does. The tickets in except do not count.
+func (s *Sale) isLeftOver(ctx context.Context, p *Purchase, tickets []string, except ...string) (bool, error) {
+	var had, passedOn []string
+	name := func(at *client.Place) string { return p.LineOf(at.Ticket).ID + " " + at.Seat + at.Table + at.Area }
+	for _, part := range p.partsIf((*Line).IsSeason) {
+		o, err := s.Core.Order(ctx, part.Event, part.Hold, client.Strong())
+		if refused(err) { // the event is long over, and was deleted
+			continue
+		}
+		if err != nil {
+			return false, err
+		}
+		for i := range o.Places {
+			at := &o.Places[i]
+			if (len(tickets) == 0 || slices.Contains(tickets, at.Ticket)) && !slices.Contains(except, at.Ticket) {
+				had = append(had, name(at))
+			}
+		}
+		for i := range o.Removed {
+			if at := &o.Removed[i]; at.Order != "" && !p.IsReissued(o.Event, at.Order) {
+				passedOn = append(passedOn, name(&at.Place))
+			}
+		}
+	}
+	return slices.ContainsFunc(had, func(place string) bool { return slices.Contains(passedOn, place) }), nil
+}
+
+// mostTries bounds how often seats are chosen again because other buyers were faster.
+const mostTries = 8
+
+// chooseSeats chooses the best seats that are free at all events. They are written down before they are held. The more
+// often others were faster, the more seats it considers, since all buyers want the same seats.
+func (s *Sale) chooseSeats(ctx context.Context, l *Line) error {
+	r, best, quantity := l.Choice.Season, l.BestAvailable, 0
+	for _, n := range best.Types {
+		quantity += n
+	}
+	seats, err := s.halls.Best(ctx, s.Core, r.keys(), season.Choice{
+		Quantity: quantity, Category: strings.Join(best.Categories, ""), Among: 1 << l.Season.Tries,
+	})
+	if err != nil {
+		return err
+	}
+	if len(seats) == 0 {
+		return &client.Problem{Status: http.StatusConflict, Code: client.CodeNotEnoughSeats}
+	}
+	for _, ticketType := range slices.Sorted(maps.Keys(best.Types)) {
+		for range best.Types[ticketType] {
+			l.Season.Chosen = append(l.Season.Chosen, client.SeatTicket{Seat: seats[0], Type: ticketType})
+			seats = seats[1:]
+		}
+	}
+	return nil
+}
+
+// chooseAgain returns the step that chooses other seats, after another buyer was faster.
+func (s *Sale) chooseAgain(ctx context.Context, p *Purchase, l *Line) (jobs.Next, error) {
+	if _, err := l.giveBack(ctx, s.Core); err != nil { // the dates before the refusal
+		return jobs.Next{}, err
+	}
+	l.Hold, l.IsNew, l.Season = "", true, Season{Tries: l.Season.Tries + 1}
+	return jobs.Next{Step: Hold, Write: p.writeLines}, nil
+}
+
+// holdDates holds a season that is in no group, date after date. After an error the line has the holds that were made,
+// and must give them back. A repeated call gets the same holds from their keys.
+func (s *Sale) holdDates(ctx context.Context, p *Purchase, l *Line, part client.GroupPart) (held []client.Hold, _ error) {
+	l.Buyer = p.ID + "/season" // no seat map has a token for this name, so no browser can change a single date
+	request := client.HoldRequest{Buyer: l.Buyer, Selection: part.Selection, Allotments: part.Allotments}
+	for i, event := range l.Choice.Season.Events {
+		h, err := s.Core.Hold(ctx, event, request, client.WithKey(fmt.Sprintf("%s/%d/%d", l.Key, l.Season.Tries, i)))
+		if err != nil {
+			return nil, err
+		}
+		if held = append(held, *h); i == 0 {
+			l.Hold, l.IsNew = h.Hold, false
+		} else {
+			l.Season.Others = append(l.Season.Others, Part{event, h.Hold})
+		}
+	}
+	return held, nil
+}
+
+// newSeason holds the same places at all events, or at none. The line's own event comes first.
+func (s *Sale) newSeason(ctx context.Context, p *Purchase, l *Line) ([]client.Hold, error) {
+	r, part := l.Choice.Season, client.GroupPart{Selection: l.Selection, Allotments: l.Allotments}
+	part.Tickets = append(r.Seats, l.Season.Chosen...)
+	if r.Group == "" {
+		return s.holdDates(ctx, p, l, part)
+	}
+	request := client.GroupHoldRequest{Buyer: p.ID, Events: map[string]client.GroupPart{}}
+	for _, name := range r.Events {
+		request.Events[name] = part
+	}
+	key := fmt.Sprintf("%s/%d", l.Key, l.Season.Tries)
+	held, err := s.Core.HoldGroup(ctx, r.Group, request, client.WithKey(key))
+	if err != nil {
+		return nil, err
+	}
+	l.Season.Hold, l.Season.Others = held.Hold, nil
+	place := func(h *client.Hold) int { return slices.Index(r.Events, h.Event[len(r.Group)+1:]) }
+	slices.SortFunc(held.Holds, func(a, b client.Hold) int { return place(&a) - place(&b) })
+	for i := range held.Holds[1:] {
+		h := &held.Holds[i+1]
+		l.Season.Others = append(l.Season.Others, Part{h.Event, h.Hold})
+	}
+	return held.Holds, nil
+}
+
+// isCalledOff reports whether a cancelled event keeps a line from being sold. A group's hold just leaves that event out.
+func (s *Sale) isCalledOff(ctx context.Context, l *Line, first *client.Event) (_ bool, err error) {
+	if l.Season.Hold != "" {
+		return false, nil
+	}
+	e := first
+	for i := 0; e.State != stateCancelled && i < len(l.Season.Others); i++ {
+		if e, err = s.Core.Event(ctx, l.Season.Others[i].Event); err != nil {
+			return false, err
+		}
+	}
+	return e.State == stateCancelled, nil
+}
+
+// leaveOut forgets events of seasons that were cancelled before anybody paid.
+func (p *Purchase) leaveOut(never []Part) {
+	for _, l := range p.Lines {
+		left := slices.DeleteFunc(l.parts(), func(part Part) bool { return slices.Contains(never, part) })
+		if len(left) > 0 {
+			l.Event, l.Hold, l.Season.Others = left[0].Event, left[0].Hold, left[1:]
+		}
+	}
+	p.arrange()
+}
+
+// placesOf returns the places of holds. With several holds, a place's price is the sum of its prices in all of them.
+func placesOf(holds []client.Hold) []client.Place {
+	places := slices.Clone(holds[0].Places)
+	for i := range holds[1:] {
+		for k := range holds[i+1].Places {
+			other := &holds[i+1].Places[k]
+			same := func(p client.Place) bool {
+				return p.Seat == other.Seat && p.Table == other.Table && p.Area == other.Area && p.Type == other.Type
+			}
+			if at := slices.IndexFunc(places, same); at >= 0 {
+				places[at].Price += other.Price
+			}
+		}
+	}
+	return places
+}

@@ -1,0 +1,349 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// settle makes the money agree with what the core has sold.
+func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, error) {
+	if can, err := s.canReissue(ctx, p); can || err != nil {
+		return jobs.Next{Step: Reissue}, err
+	}
+	sold, err := s.sold(ctx, p)
+	if err == nil {
+		err = s.keepRecord(ctx, p, sold)
+	}
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	p.settling = sold
+	money := &pay.Payment{State: pay.Cancelled}
+	if p.Payer != "" { // the money is another purchase's matter
+		return s.finish(ctx, p, sold, &ledger{money: money, outstanding: p.Outstanding}), nil
+	}
+	if p.HasProvider() {
+		if money, err = s.paymentFor(ctx, p, p.leftOf(sold.total)); err != nil {
+			return jobs.Next{}, err
+		}
+		sold.money = money
+	}
+	var reason string
+	var wrong *Line
+	if p.mayBeUndone() && sold.places > 0 {
+		if wrong, reason, err = s.judge(ctx, p, sold.asSold(p)); err != nil {
+			return jobs.Next{}, err
+		}
+	}
+	switch reason = cmp.Or(reason, unpaid(p, sold, money)); {
+	case money.State == pay.Arriving:
+		return s.lookAgain(p, Arriving), nil
+	case p.mayHaveTickets() && money.Kept() > 0 && sold.places > 0 &&
+		(len(sold.never) > 0 || money.Kept() > p.leftOf(sold.total)):
+		return p.sellWhatIsLeft(sold), nil
+	case sold.isGone && p.Captured == 0 && money.Kept() > 0: // as after a restore from an old backup
+		return s.stuck(ctx, p, "It was paid, but its event was deleted, so it is unknown whether the buyer got tickets.")
+	case p.doubted > 0 && p.SoldAt == 0 && (sold.places == 0 || len(sold.never) > 0) && (money.Kept() > 0 || p.isSwapped):
+		return jobs.Next{Wait: stuckPause, Write: store.InOrder(p.doubt(0, whySeats), p.postStuck, p.tellOfLoss)}, nil
+	case sold.hasCardInDoubt && !p.isSettledByHand:
+		return s.stuck(ctx, p, "A gift card was cancelled, but its event was deleted, so the sum to refund is unknown.")
+	case reason != "" && p.Reason != "":
+		return s.stuck(ctx, p, "The order is not paid in full and cannot be cancelled, as when somebody is inside.")
+	case wrong != nil:
+		return p.undoFor(wrong, reason), nil
+	case reason != "":
+		return p.undo(reason), nil
+	}
+	if money, err = s.capture(ctx, p, t, money, p.leftOf(sold.total)); err != nil {
+		return jobs.Next{}, err
+	}
+	if money.State == pay.Arriving {
+		return s.lookAgain(p, Arriving), nil
+	}
+	if p.isSwapDue() && sold.places > 0 { // only now, so that nobody loses the old tickets with a payment that fails
+		return jobs.Next{Step: ClaimOld}, nil
+	}
+	return s.settleMoney(ctx, p, t, sold, money)
+}
+
+// sold is what the buyer has paid for, or is to pay.
+type sold struct {
+	orders []*client.Order
+	of     map[*Line][]*client.Order // the same by their lines
+	places int
+	total  int64
+	fees   int64 // the part of the total that is fees per order
+	bill   Bill
+	never  []Part       // what was never paid: events of a season that were cancelled before
+	isGone bool         // some of those parts were deleted with their event, so it is unknown whether they were sold
+	cards  []codes.Code // the valid gift cards among the places
+	over   []string     // events that the core has forgotten, since they are long over
+	kinds  kinds
+	money  *pay.Payment // as it was read before anything was captured or refunded; nil = it was not
+
+	hasCardInDoubt bool // the bill may still charge a cancelled gift card whose event is deleted
+}
+
+// sold reads the purchase's orders, and the orders that were split off from them. This buyer pays for those too,
+// whoever owns them.
+func (s *Sale) sold(ctx context.Context, p *Purchase) (*sold, error) {
+	k, err := readKinds(ctx, s.Store)
+	if err != nil {
+		return nil, err
+	}
+	all := &sold{kinds: k, of: map[*Line][]*client.Order{}}
+	for _, l := range p.Lines {
+		for _, part := range l.parts() {
+			if err := s.addPart(ctx, p, l, part, all); err != nil {
+				return nil, err
+			}
+		}
+	}
+	if err := s.addLost(ctx, p, all); err != nil {
+		return nil, err
+	}
+	return all, s.addVAT(ctx, all.bill, p.Bill)
+}
+
+// addPart adds a part of a line to what is sold.
+func (s *Sale) addPart(ctx context.Context, p *Purchase, l *Line, part Part, all *sold) error {
+	family, err := s.family(ctx, p, l, part)
+	paysForCards := p.Payer == "" && all.kinds.isGiftCard(part.Event)
+	switch {
+	case client.CodeOf(err) == client.CodeUnknownEvent && p.SoldAt == 0: // the bill is the cart's
+		all.never, all.isGone = append(all.never, part), true
+	case client.CodeOf(err) == client.CodeUnknownEvent: // the bill is empty if all was returned
+		bill, isInDoubt := p.Bill, false
+		if paysForCards {
+			if bill, isInDoubt, err = s.lessReturnedToCards(ctx, p, part.Event); err != nil {
+				return err
+			}
+		}
+		all.hasCardInDoubt = all.hasCardInDoubt || isInDoubt
+		all.remember(bill, part.Event)
+	case err != nil:
+		return err
+	case len(family) == 0:
+		all.never = append(all.never, part)
+	default:
+		all.add(family)
+		if all.of[l] = append(all.of[l], family...); paysForCards {
+			return s.noteGiftCards(p, all, family)
+		}
+	}
+	return nil
+}
+
+// remember keeps the last known cost of an event that the core has deleted: 0 if all tickets were returned. The other
+// events of a season are not affected.
+func (s *sold) remember(bill Bill, event string) {
+	if s.bill.hasEvent(event) { // several parts are of one event
+		return
+	}
+	s.over = append(s.over, event)
+	for i := range bill {
+		if l := &bill[i]; l.Event == event {
+			s.bill.add(l)
+			s.total += l.Quantity * l.Price
+			s.places++
+		}
+	}
+}
+
+// family reads an order of a line and the orders that were split off from it, and adds the purchase's own among them to
+// Reissued. The core knows the owner by the name under which the first order was held, which family replaces.
+func (s *Sale) family(ctx context.Context, p *Purchase, l *Line, first Part) (orders []*client.Order, err error) {
+	seen, name := map[Part]bool{}, ""
+	for left := []Part{first}; len(left) > 0; {
+		next := left[0]
+		if left = left[1:]; seen[next] || slices.Contains(p.lost, next) {
+			continue
+		}
+		seen[next] = true
+		o, err := s.readOrder(ctx, p, next)
+		if client.CodeOf(err) == client.CodeUnknownOrder && p.SoldAt == 0 {
+			continue // a sold order that is missing is an error, and must not cause a refund
+		}
+		if err != nil {
+			return nil, err
+		}
+		if next == first && p.SoldAt == 0 && !p.hasOrdered(o) {
+			return nil, nil
+		}
+		if next == first && o.Reference == p.ID && o.Buyer != p.ID {
+			name = o.Buyer
+		}
+		if name != "" && o.Buyer == name {
+			o.Buyer, p.hasOtherNames = p.ID, true
+		}
+		if next != first && o.Buyer == p.ID && !p.IsReissued(next.Event, next.Hold) {
+			p.Reissued = append(p.Reissued, NewOrder{next, l.ID})
+		}
+		orders = append(orders, o)
+		for i := range o.Removed {
+			if other := o.Removed[i].Order; other != "" {
+				left = append(left, Part{next.Event, other})
+			}
+		}
+	}
+	return orders, nil
+}
+
+// add adds an order and those that were split off from it. They have paid fees per order once, which stay due for as
+// long as any ticket is valid. The core gives them back with the last ticket of the order that has them.
+func (s *sold) add(family []*client.Order) {
+	places, charged, givenBack := 0, false, Bill(nil)
+	for _, o := range family {
+		places += len(o.Places)
+		s.total += o.Total
+		s.bill.addPlaces(o.Event, o.Places)
+		s.bill.addFees(o.Event, o.Fees)
+		for _, fee := range o.Fees {
+			if fee.Per == "order" && fee.Amount > 0 {
+				charged, s.fees = true, s.fees+fee.Amount
+			} else if fee.Per == "order" && fee.Each > 0 && !wasPassedOn(o) {
+				givenBack = append(givenBack, BillLine{Event: o.Event, Quantity: 1, Price: fee.Each, Kept: true, IsFee: true})
+			}
+		}
+	}
+	s.orders, s.places = append(s.orders, family...), s.places+places
+	if places == 0 || charged {
+		return
+	}
+	for i := range givenBack {
+		s.bill.add(&givenBack[i])
+		s.total, s.fees = s.total+givenBack[i].Price, s.fees+givenBack[i].Price
+	}
+}
+
+// wasPassedOn reports whether another order got the last ticket of this one, and with it the fee.
+func wasPassedOn(o *client.Order) bool {
+	return len(o.Removed) > 0 && o.Removed[len(o.Removed)-1].Order != ""
+}
+
+// unpaid returns why an order that was never settled cannot be paid; "" = it can.
+func unpaid(p *Purchase, sold *sold, money *pay.Payment) string {
+	left := p.leftOf(sold.total)
+	switch {
+	case !p.mayBeUndone() || p.IsPaidToStaff() || left <= 0 || money.State == pay.Paid:
+		return ""
+	case money.State != pay.Authorised || p.isSettledByHand:
+		return ReasonPaymentLost
+	case left > money.Amount:
+		return ReasonPriceChanged
+	}
+	return ""
+}
+
+// capture takes what the order costs of a reserved payment, or gives the payment up if it costs nothing.
+func (s *Sale) capture(
+	ctx context.Context, p *Purchase, t *jobs.Task, money *pay.Payment, total int64,
+) (*pay.Payment, error) {
+	switch {
+	case money.State == pay.Authorised && total > 0:
+		return s.providerOf(p).Capture(ctx, p.key(t, "capture"), money, total)
+	case money.State == pay.Authorised || money.State == pay.Open:
+		now := *money
+		now.State = pay.Cancelled
+		return &now, s.providerOf(p).Cancel(ctx, p.key(t, "cancel"), money)
+	}
+	return money, nil
+}
+
+// finish writes the tickets and the sums, and queues a mail if they have changed.
+func (s *Sale) finish(ctx context.Context, p *Purchase, sold *sold, l *ledger) jobs.Next {
+	next, money := jobs.Next{Step: jobs.Done}, l.money
+	soldAt := p.SoldAt
+	switch {
+	case soldAt > 0:
+	case sold.places > 0:
+		soldAt = jobs.Now()
+		p.leaveOut(sold.never)
+	default:
+		next.Step = jobs.Failed
+	}
+	ctx = context.WithoutCancel(ctx) // the step's time is over when this is written
+	_, feesKept := sold.bill.kept()
+	sums := []any{
+		money.Captured, money.Refunded, soldAt,
+		asJSON{sold.bill},
+		feesKept, p.Event, p.Hold,
+		asJSON{p.Lines},
+		l.owed(), unfunded(money), l.outstanding, money.ChargedBack, strings.Join(money.Marks, " "),
+		asJSON{p.Reissued},
+		p.dates(),
+	}
+	var isStale bool // the update locks the row, so this holds until the transaction ends
+	next.Update = func(tx *sql.Tx, step ...any) (sql.Result, error) {
+		err := tx.QueryRow(`update purchases set `+jobs.StepColumns+`, captured = $8, refunded = $9, sold_at = $10,
+			bill = $11, fees_kept = $12, event = $13, hold = $14, lines = $15, owed = $16, unfunded = $17,
+			outstanding = $18, charged_back = $19, marks = $20, reissued = $21, dates = $22,
+			cart_event = case event when $13 then cart_event else event end,
+			doubted = case sold_at when 0 then 0 else doubted end
+			where purchase = $1 and `+jobs.IfClaimed+` returning stale = 1`, append(step, sums...)...).Scan(&isStale)
+		return driver.RowsAffected(store.Bit(err == nil)), store.Optional(err)
+	}
+	next.Write = func(tx *sql.Tx) error {
+		err := errors.Join(
+			p.writeOrders(ctx, tx, sold.orders),
+			salesdb.CountKept(ctx, tx, sold.bill.keptSince(p.Bill)),
+			s.settleAnswers(ctx, tx, p),
+			p.settleCode(tx, sold),
+			s.endEntry(tx, p, soldAt),
+			s.issueGiftCards(tx, p, sold),
+			tell(tx, p, sold, l),
+			p.affectOthers(ctx, tx, p.SoldAt == 0 && soldAt > 0),
+		)
+		if err != nil || !isStale {
+			return err
+		}
+		return p.repeatIfStale(tx)
+	}
+	return next
+}
+
+// writeOrders brings the shop's copy of orders up to date. Everything that reads the copy finds the owner by its buyer.
+func (p *Purchase) writeOrders(ctx context.Context, tx *sql.Tx, orders []*client.Order) error {
+	for _, o := range orders {
+		err := salesdb.WriteOrder(ctx, tx, o)
+		if err == nil && p.hasOtherNames { // the copier may have written the core's name
+			err = salesdb.WriteBuyer(ctx, tx, o)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// repeatIfStale schedules another settling if the purchase's order was changed meanwhile.
+func (p *Purchase) repeatIfStale(tx *sql.Tx) error {
+	_, err := tx.Exec(`update purchases set stale = 0, step = $2, due = case busy when 0 then $3 else due end
+		where purchase = $1 and stale = 1`, p.ID, Settle, jobs.Now())
+	return err
+}
+
+// affectOthers updates the related purchase once this purchase has tickets: the exchanged purchase, or the payer's.
+func (p *Purchase) affectOthers(ctx context.Context, tx *sql.Tx, isSold bool) error {
+	switch {
+	case isSold && p.Request.Instead != "":
+		_, err := tx.Exec(`update purchases set due = $3 where purchase = $1 and step = $2 and busy = 0`,
+			p.Request.Instead, Settle, jobs.Now())
+		return err
+	case isSold && p.Payer != "":
+		return settleAgain(ctx, tx, p.Payer, p.Payer) // its buyer is told that the tickets were taken
+	}
+	return nil
+}

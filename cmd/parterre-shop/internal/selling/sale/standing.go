@@ -1,0 +1,150 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/journal"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+)
+
+// kinds has the events that sell gift cards or take donations, by their keys.
+type kinds map[string]shows.Kind
+
+func readKinds(ctx context.Context, db store.Querier) (kinds, error) {
+	all := kinds{}
+	for scan := range store.RowsIn(ctx, db, `select scope, kind from shows where kind in ($1, $2)`,
+		string(shows.GiftCard), string(shows.Donation)) {
+		var event, kind string
+		if err := scan(&event, &kind); err != nil {
+			return nil, err
+		}
+		all[event] = shows.Kind(kind)
+	}
+	return all, nil
+}
+
+func (k kinds) isGiftCard(event string) bool { return k[event] == shows.GiftCard }
+
+// account returns the account that a line of a bill is credited to.
+func (k kinds) account(l *BillLine) string {
+	switch {
+	case k.isGiftCard(l.Event) && (l.Category != "" || l.Kept && !l.IsFee):
+		return journal.GiftCards
+	case l.Category == "":
+		return journal.Fees
+	case k[l.Event] == shows.Donation:
+		return journal.Donations
+	}
+	return journal.Tickets
+}
+
+// standing is all that the books need to know of a purchase. Its payments are in the journal by themselves.
+type standing struct {
+	purchase, currency                        string
+	at                                        int64 // when a change counts
+	bill                                      Bill  // empty = nothing is sold
+	captured, refunded, unfunded, chargedBack int64
+	outside                                   int64 // the sum of its payments
+	waived, unclaimed                         int64 // the settled cases of a missing sum, and of money to give back
+	outstanding                               int64 // as last settled; it has no row
+}
+
+// due returns what the buyer has yet to pay, with what was waived; below 0 = to get back.
+func (s *standing) due() int64 {
+	due := s.refunded - s.captured - s.outside
+	for i := range s.bill {
+		due += s.bill[i].Quantity * s.bill[i].Price
+	}
+	return due
+}
+
+// post brings the purchase's postings up to date when the ledger is written. If an invoice or a credit note was
+// written with it, the entry gets that paper's time, by which [journal.Lines] finds the paper.
+func (l *ledger) post(tx *sql.Tx, paper *Invoice) error {
+	sold := l.p.settling
+	now := standing{
+		purchase: l.p.ID, currency: l.p.Currency, at: jobs.Now(), bill: sold.bill,
+		outside: l.p.Payments.Sum() - l.toGiftCard - l.toCredit,
+		waived:  l.waived(CaseMissing), unclaimed: l.waived(CaseGiveBack),
+	}
+	if now.see(l.money); paper != nil {
+		now.at = paper.At
+	}
+	return journal.Post(tx, now.purchase, now.at, now.rows(sold.kinds)...)
+}
+
+// see takes the provider's sums from a payment.
+func (s *standing) see(money *pay.Payment) {
+	s.captured, s.refunded, s.unfunded, s.chargedBack = money.Captured, money.Refunded, unfunded(money), money.ChargedBack
+}
+
+// readStandings returns purchases as they were last settled, with the time of their sale. Tickets that were passed on
+// are on the payer's bill only.
+func readStandings(tx *sql.Tx, which string, args ...any) ([]standing, error) {
+	const (
+		sum     = `(select cast(coalesce(sum(amount), 0) as bigint) from `
+		settled = sum + `money_cases c where c.purchase = p.purchase and settled_at > 0 and kind = `
+		columns = `select purchase, currency, case sold_at when 0 then created else sold_at end,
+			case when sold_at > 0 and payer = '' then bill else '' end, captured, refunded, unfunded, charged_back,
+			` + sum + `payments m where m.purchase = p.purchase), ` + settled + `'` + CaseMissing + `'),
+			` + settled + `'` + CaseGiveBack + `'), outstanding from purchases p where `
+	)
+	return store.All(store.RowsIn(context.Background(), tx, columns+which, args...), func(s *standing) []any {
+		return []any{
+			&s.purchase, &s.currency, &s.at,
+			asJSON{&s.bill},
+			&s.captured, &s.refunded, &s.unfunded, &s.chargedBack,
+			&s.outside, &s.waived, &s.unclaimed, &s.outstanding,
+		}
+	})
+}
+
+// rows returns what the purchase's postings must add up to.
+func (s *standing) rows(k kinds) []journal.Row {
+	rows, due := s.sales(k), s.due()
+	move := func(kind, debit, credit string, amount int64) {
+		if amount > 0 {
+			rows = append(rows, journal.Row{Kind: kind, Debit: debit, Credit: credit, Currency: s.currency, Amount: amount})
+		}
+	}
+	move(journal.KindPayment, journal.Provider, journal.Buyers, s.captured)
+	move(journal.KindRefund, journal.Buyers, journal.Provider, s.refunded-s.unfunded)
+	move(journal.KindChargeBack, journal.Buyers, journal.Provider, s.chargedBack)
+	move(journal.KindLoss, journal.ChargeBacks, journal.Buyers, min(s.chargedBack, due+s.chargedBack))
+	move(journal.KindWaiver, journal.WrittenOff, journal.Buyers, min(s.waived, due))
+	move(journal.KindWaiver, journal.Buyers, journal.Unclaimed, min(s.unclaimed, -due-s.chargedBack))
+	return rows
+}
+
+// sales returns a row for each account, event and rate. The VAT of a rate is rounded once, as on the receipt, and is
+// spread over the rows by running totals.
+func (s *standing) sales(k kinds) (rows []journal.Row) {
+	order := func(a, b journal.Row) int {
+		return cmp.Or(cmp.Compare(a.Credit, b.Credit), cmp.Compare(a.Event, b.Event), a.Rate-b.Rate)
+	}
+	for i := range s.bill {
+		l := &s.bill[i]
+		row := journal.Row{
+			Kind: journal.KindSale, Debit: journal.Buyers, Credit: k.account(l), Event: l.Event, Rate: l.VAT,
+			Currency: s.currency,
+		}
+		at, found := slices.BinarySearchFunc(rows, row, order)
+		if !found {
+			rows = slices.Insert(rows, at, row)
+		}
+		rows[at].Amount += l.Quantity * l.Price
+	}
+	sums := map[int]int64{} // by rate
+	for i := range rows {
+		r := &rows[i]
+		r.VAT = shows.VATIn(sums[r.Rate]+r.Amount, r.Rate) - shows.VATIn(sums[r.Rate], r.Rate)
+		sums[r.Rate] += r.Amount
+	}
+	return rows
+}

@@ -1,0 +1,63 @@
+package sale
+
+import (
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+)
+
+// Sums are the figures of an invoice, for every form in which it is shown. Those of a credit note are below 0, except
+// the prices.
+type Sums struct {
+	Lines []PricedLine
+	Taxes []Tax // of each rate above 0
+	// Net is the sum of the lines' Net, and VAT that of the taxes. Together they are the Total.
+	Net, VAT, Total int64
+	// Due is the part of the total that was still to pay, or to be given back by staff. The rest was settled.
+	Due int64
+}
+
+// PricedLine is a line with its amounts before VAT.
+type PricedLine struct {
+	InvoiceLine
+	NetPrice int64 // of one, rounded
+	// Net and Gross are of the whole quantity. The Net of a rate's lines adds up to that rate's Gross less its VAT.
+	Net, Gross int64
+}
+
+// Sums returns the figures of an invoice.
+func (i *Invoice) Sums() *Sums {
+	s := &Sums{Taxes: i.Taxes(), Total: i.Total()}
+	s.Due = min(max(i.ToPay, min(s.Total, 0)), max(s.Total, 0))
+	gross, vat := map[int]int64{}, map[int]int64{} // of the lines so far, so that their roundings do not add up
+	for _, l := range i.Lines {
+		amount, before := l.Quantity*l.Price, vat[l.VAT]
+		gross[l.VAT] += amount
+		vat[l.VAT] = signedVAT(gross[l.VAT], l.VAT)
+		s.Lines = append(s.Lines, PricedLine{l, l.Price - signedVAT(l.Price, l.VAT), amount - vat[l.VAT] + before, amount})
+	}
+	for _, tax := range s.Taxes { // a credit note may make up for the rounding of earlier ones
+		s.VAT += tax.Amount
+		if k := slices.IndexFunc(s.Lines, func(l PricedLine) bool { return l.VAT == tax.Rate }); k >= 0 {
+			s.Lines[k].Net -= tax.Amount - vat[tax.Rate]
+		}
+	}
+	s.Net = s.Total - s.VAT
+	return s
+}
+
+// signedVAT returns the VAT in an amount that may be below 0.
+func signedVAT(amount int64, rate int) int64 {
+	if amount < 0 {
+		return -shows.VATIn(-amount, rate)
+	}
+	return shows.VATIn(amount, rate)
+}
+
+// IsExempt reports whether a line is a sale without VAT, for which the seller's note of an exemption gives the reason.
+func (l *InvoiceLine) IsExempt() bool { return l.VAT == 0 && l.Price != 0 && !l.IsUntaxed }
+
+// HasExempt reports whether a line of the invoice is exempt.
+func (i *Invoice) HasExempt() bool {
+	return slices.ContainsFunc(i.Lines, func(l InvoiceLine) bool { return l.IsExempt() })
+}

@@ -1,0 +1,300 @@
+package sale
+
+import (
+	"crypto/sha256"
+	"database/sql"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// The mails that a purchase leads to.
+const (
+	MailTickets   = "tickets"          // here they are
+	MailReceived  = "received"         // tickets were passed on to you
+	MailExchanged = "exchanged"        // here they are, and those of your earlier purchase have ended
+	MailChanged   = "changed"          // tickets have ended, or money goes back
+	MailCalledOff = "called_off"       // the event is cancelled, and with it your tickets
+	MailRefund    = "refund"           // the money of a cancelled event goes back now
+	MailRefunded  = "refunded"         // there are no tickets, and your money comes back
+	MailUnpaid    = "unpaid"           // your money was on its way, and never came
+	MailOwed      = "owed"             // your refund has failed
+	MailPay       = "pay"              // staff have chosen places for you
+	MailInvoice   = "invoice"          // here is an invoice, or a credit note
+	MailReminder  = "payment_reminder" // your invoice is nearly due
+	MailDueDay    = "due_day"          // your invoice is due on another day, since the event has moved
+	MailReplaced  = "replaced"         // a recovery has given your tickets new codes
+	MailLost      = "lost"             // a recovery could not give you your seats again
+
+	// Package notices sends these two, and they are noted here so that no second mail says the same.
+	mailCancellation           = "cancellation"
+	mailCancellationWithRefund = "cancellation_with_refund"
+)
+
+// The core's reasons why a ticket has ended.
+const (
+	WhyCancelled = "cancelled"
+	WhyChanged   = "changed"
+	WhyPassedOn  = "split"
+)
+
+// News is what has happened to a purchase since its buyer was last told. It is kept with the mail.
+type News struct {
+	Ended    []Ended `json:"ended,omitempty"`
+	Refunded int64   `json:"refunded,omitempty"`
+	// ToGiftCard has gone back to a gift card, and ToGiveBack waits for staff to hand it out or transfer it.
+	ToGiftCard int64 `json:"gift,omitempty"`
+	ToGiveBack int64 `json:"give_back,omitempty"`
+	// ToEarlier has gone back to the purchase whose tickets were exchanged for these, which refunds it.
+	ToEarlier int64 `json:"earlier,omitempty"`
+	// Purchase is the purchase that had these tickets. After an exchange it is not the mail's own purchase.
+	Purchase string `json:"purchase,omitempty"`
+	Invoice  int64  `json:"invoice,omitempty"` // its number
+}
+
+// Ended is a ticket that is not valid any more.
+type Ended struct {
+	Event    string `json:"event"`
+	Place    string `json:"place"`
+	IsArea   bool   `json:"area,omitempty"`
+	Why      string `json:"why"`
+	WasGiven bool   `json:"given,omitempty"` // the buyer had passed it on before
+}
+
+// ReadNews reads the column news of a mail. Mails of earlier versions have none.
+func ReadNews(column string) (*News, error) {
+	n := &News{}
+	return n, asJSON{n}.Scan(column)
+}
+
+// told is what a buyer knows of a purchase.
+type told struct {
+	Changes uint32   `json:"changes"`         // of the buyer's own orders
+	Ended   []string `json:"ended,omitempty"` // names of tickets
+	IsAll   bool     `json:"all,omitempty"`   // a recovery has only repeated changes, which are no news
+}
+
+// tell queues one mail about all that has happened since the last mail, unless nothing concerns this buyer.
+func tell(tx *sql.Tx, p *Purchase, sold *sold, l *ledger) error {
+	money := l.money
+	if len(sold.orders) == 0 && len(sold.over) > 0 { // the events are long over, and only the bank had news
+		return nil
+	}
+	if p.SoldAt == 0 && sold.places == 0 {
+		if money.Captured == 0 {
+			return nil
+		}
+		return AddMail(tx, p.ID+".refunded", p.ID, MailRefunded)
+	}
+	before, err := p.readTold(tx, sold)
+	if err != nil {
+		return err
+	}
+	if before.IsAll {
+		_, before = p.newsSince(before, sold)
+	}
+	news, now := p.newsSince(before, sold)
+	if err := p.set(`told = $2`, asJSON{now})(tx); err != nil || p.HidesCodes() { // its invoices tell of it
+		return err
+	}
+	if p.SoldAt == 0 {
+		return p.tellOfTickets(tx, p.mailName(sold))
+	}
+	news.Refunded, news.ToEarlier = max(0, money.Refunded-p.Refunded), l.toCredit
+	news.ToGiftCard, news.ToGiveBack = l.toGiftCard, max(0, -l.outstanding-p.ToGiveBack())
+	if joined, err := p.joinExchange(tx, news); joined || err != nil {
+		return err
+	}
+	name := p.mailName(sold)
+	switch {
+	case len(news.Ended) > 0 || now.Changes != before.Changes:
+	case news.Refunded > 0:
+		name += fmt.Sprintf(".refund.%d", money.Refunded)
+	default:
+		return nil
+	}
+	return p.tellOfChange(tx, name, news)
+}
+
+// mailName returns the name of the mail about a state of the orders. Orders count their changes, so each is told once.
+func (p *Purchase) mailName(sold *sold) string {
+	changes := uint32(0)
+	for _, o := range sold.orders {
+		changes += o.Version
+	}
+	name := fmt.Sprintf("%s.%d", p.ID, changes)
+	if len(sold.over) > 0 { // their changes are missing from the count
+		name += fmt.Sprintf("-%d", len(sold.over))
+	}
+	if len(p.lost) > 0 { // the count has begun again
+		name += fmt.Sprintf("+%d", len(p.lost))
+	}
+	return name
+}
+
+// readTold reads what the buyer knows. Earlier versions did not write that down: their buyers know of all that happened
+// before their last mail.
+func (p *Purchase) readTold(tx *sql.Tx, sold *sold) (known *told, err error) {
+	if p.SoldAt == 0 {
+		return &told{}, nil
+	}
+	err = tx.QueryRow(`select told from purchases where purchase = $1`, p.ID).Scan(asJSON{&known})
+	if err != nil || known != nil {
+		return known, err
+	}
+	var last int64
+	err = tx.QueryRow(`select coalesce(max(created), 0) from mails where purchase = $1 and template in ($2, $3)`,
+		p.ID, MailTickets, MailChanged).Scan(&last)
+	known = &told{}
+	for _, o := range sold.orders {
+		for i := range o.Removed {
+			if r := &o.Removed[i]; r.At.UnixMilli() <= last {
+				known.Ended = append(known.Ended, r.Ticket)
+			}
+		}
+	}
+	return known, err
+}
+
+// newsSince returns what the buyer does not know yet, and all that the buyer knows afterwards. Tickets that were passed on
+// concern the buyer only when they are cancelled, since their money goes back then.
+func (p *Purchase) newsSince(before *told, sold *sold) (*News, *told) {
+	news, now := &News{Purchase: p.ID}, &told{}
+	parts := p.Parts()
+	for _, o := range sold.orders {
+		isOwn := slices.Contains(parts, Part{o.Event, o.Order})
+		if isOwn {
+			now.Changes += o.Version
+		}
+		if p.IsReissued(o.Event, o.Order) { // a version of this order and one of the old order are no news
+			now.Changes -= 2
+		}
+		for i := range o.Removed {
+			r := &o.Removed[i]
+			if !isOwn && (r.Why != WhyCancelled || p.Payer != "") || p.IsReissued(o.Event, r.Order) {
+				continue
+			}
+			if now.Ended = append(now.Ended, r.Ticket); !slices.Contains(before.Ended, r.Ticket) {
+				news.Ended = append(news.Ended, endedOf(o.Event, r, !isOwn))
+			}
+		}
+	}
+	if len(sold.over) > 0 { // the changes of a forgotten event are missing from the count
+		now.Changes = before.Changes
+	}
+	return news, now
+}
+
+func endedOf(event string, r *client.RemovedPlace, wasGiven bool) Ended {
+	return Ended{Event: event, Place: r.Seat + r.Table + r.Area, IsArea: r.Area != "", Why: r.Why, WasGiven: wasGiven}
+}
+
+// exchangePatience is how long new tickets wait for the old ones to be given back, so that one mail can tell of both.
+const exchangePatience = 30 * time.Second
+
+// tellOfTickets queues the first mail of a purchase.
+func (p *Purchase) tellOfTickets(tx *sql.Tx, name string) error {
+	if p.Payer != "" {
+		return AddMail(tx, name, p.ID, MailReceived)
+	}
+	if err := AddMail(tx, name, p.ID, MailTickets); err != nil || len(p.Cancelling) == 0 {
+		return err
+	}
+	_, err := tx.Exec(`update mails set waits_for = $2, due = $3 where mail = $1 and due is not null and exists (
+		select 1 from purchases old join people was on was.purchase = old.purchase
+		join people buys on buys.mail_hash = was.mail_hash
+		where old.purchase = $2 and old.sold_at > 0 and buys.purchase = $4)`,
+		name, p.Request.Instead, jobs.Now()+exchangePatience.Milliseconds(), p.ID)
+	return err
+}
+
+// joinExchange puts the news of an exchanged purchase into the mail with the new tickets, if that still waits.
+func (p *Purchase) joinExchange(tx *sql.Tx, news *News) (joined bool, err error) {
+	return store.Changed(tx.Exec(`update mails set template = $2, news = $3, waits_for = '', due = $4
+		where waits_for = $1 and waits_for != '' and due is not null and busy = 0`,
+		p.ID, MailExchanged, asJSON{news}, jobs.Now()))
+}
+
+// tellOfChange queues a mail about a change. If the change is an event's cancellation, the buyer may know of it
+// already.
+func (p *Purchase) tellOfChange(tx *sql.Tx, name string, news *News) error {
+	event, err := news.cancelledEvent(tx)
+	if err != nil {
+		return err
+	}
+	if event == "" {
+		_, err := addNews(tx, name, p.ID, MailChanged, news)
+		return err
+	}
+	first := cancellationMail(p.ID, event)
+	if isFirst, err := addNews(tx, first, p.ID, MailCalledOff, news); isFirst || err != nil {
+		return err
+	}
+	var said string
+	err = tx.QueryRow(`select template from mails where mail = $1`, first).Scan(&said)
+	if err == nil && news.Refunded > 0 && said != mailCancellationWithRefund {
+		_, err = addNews(tx, name, p.ID, MailRefund, news)
+	}
+	return err
+}
+
+// cancelledEvent returns the cancelled event with which all these tickets have ended; "" = they had another reason.
+func (n *News) cancelledEvent(tx *sql.Tx) (event string, err error) {
+	isOther := func(e Ended) bool { return e.Why != WhyCancelled || e.Event != n.Ended[0].Event }
+	if len(n.Ended) == 0 || slices.ContainsFunc(n.Ended, isOther) {
+		return "", nil
+	}
+	err = tx.QueryRow(`select event from events where event = $1 and state = $2
+		union select event from cancelled_events where event = $1 and step = $3 and due is not null`,
+		n.Ended[0].Event, stateCancelled, cancelOrders).Scan(&event)
+	return event, store.Optional(err)
+}
+
+// cancellationMail returns the name of the mail that tells a buyer that an event is cancelled.
+func cancellationMail(purchase, event string) string {
+	hash := sha256.Sum256([]byte(event)) // a key has characters that a Message-ID must not have
+	return fmt.Sprintf("%s.off.%x", purchase, hash[:6])
+}
+
+// AnnounceCancellation notes that another mail tells a buyer of a cancelled event, and whether it says that the money is on
+// its way. It reports false if a mail about the purchase has told that since a time in milliseconds.
+func (s *Sale) AnnounceCancellation(purchase, event string, withRefund bool, since int64) (isFirst bool, err error) {
+	template := mailCancellation
+	if withRefund {
+		template = mailCancellationWithRefund
+	}
+	return s.Store.ChangeTx(`insert into mails (mail, step, created, purchase, template)
+		values ($1, $2, $3, $4, $5) on conflict (mail) do update set template = excluded.template
+		where mails.due is null and (mails.template != $6 or mails.created < $7)`,
+		cancellationMail(purchase, event), jobs.Done, jobs.Now(), purchase, template, MailCalledOff, since)
+}
+
+// AddMail queues a mail. Its name is the Message-ID, and a name is queued only once.
+func AddMail(tx *sql.Tx, mail, purchase, template string) error {
+	_, err := addNews(tx, mail, purchase, template, &News{})
+	return err
+}
+
+func addNews(tx *sql.Tx, mail, purchase, template string, news *News) (isNew bool, err error) {
+	return store.Insert(tx, `insert into mails (mail, step, due, created, purchase, template, news)
+		values ($1, 'send', $2, $2, $3, $4, $5)`, mail, jobs.Now(), purchase, template, asJSON{news})
+}
+
+// MailQueue returns the queue of the table mails, for the sender to complete.
+func MailQueue(s *store.Store) *jobs.Queue { return &jobs.Queue{Store: s, Table: "mails", Key: "mail"} }
+
+// Claimed is the template of the rows in mails that are no mails. Each says which of several mails tells a fact.
+const Claimed = "claimed"
+
+// Claim stores a value for a fact, such as the mail that tells it. It reports false if the fact has got another value
+// since a time.
+func Claim(s *store.Store, fact, value, purchase string, since int64) (isFirst bool, err error) {
+	return s.ChangeTx(`insert into mails (mail, step, created, purchase, template, news) values ($1, $2, $3, $4, $5, $6)
+		on conflict (mail) do update set news = excluded.news, created = excluded.created
+		where mails.news = excluded.news or mails.created < $7`,
+		fact, jobs.Done, jobs.Now(), purchase, Claimed, value, since)
+}

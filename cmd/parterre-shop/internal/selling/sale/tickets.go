@@ -1,0 +1,178 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// Ticket is a place that a buyer has.
+type Ticket struct {
+	Event    string
+	Name     string // the core's
+	Place    string
+	Kind     string // seat, table or area
+	Category string
+	Type     string
+	Price    int64
+	IsUsed   bool // at the entrance, or where things are handed out
+}
+
+// Tickets returns the valid tickets that a purchase owns.
+func (s *Sale) Tickets(ctx context.Context, p *Purchase) (tickets []Ticket, err error) {
+	if p.SoldAt == 0 { // it owns nothing, so a cart's page needs no query
+		return nil, nil
+	}
+	const query = `select o.buyer, o.reference, t.ticket, t.place, t.kind, t.category, t.ticket_type, t.price,
+		t.cancelled_at is null,
+		exists (select 1 from admissions a where a.event = t.event and a.order_id = t.order_id and a.ticket = t.ticket)
+		from orders o join tickets t on t.event = o.event and t.order_id = o.order_id
+		where o.event = $1 and o.order_id = $2 order by length(t.ticket), t.ticket`
+	used := map[[2]string]bool{} // by event and number: a reissued ticket was scanned under its old name
+	for _, part := range p.Parts() {
+		first := len(tickets)
+		order := &client.Order{Event: part.Event, Order: part.Hold}
+		for scan := range s.Store.Rows(ctx, query, part.Event, part.Hold) {
+			t, isValid := Ticket{Event: part.Event}, false
+			err := scan(&order.Buyer, &order.Reference,
+				&t.Name, &t.Place, &t.Kind, &t.Category, &t.Type, &t.Price, &isValid, &t.IsUsed)
+			if err != nil {
+				return nil, err
+			}
+			key := [2]string{t.Event, numberOf(t.Name)}
+			t.IsUsed = t.IsUsed || used[key]
+			used[key] = t.IsUsed
+			if isValid {
+				tickets = append(tickets, t)
+			}
+		}
+		if !p.Owns(order) {
+			tickets = tickets[:first]
+		}
+		slices.SortStableFunc(tickets[first:], func(a, b Ticket) int { return comparePlaces(a.Place, b.Place) })
+	}
+	return tickets, nil
+}
+
+// CopyOf returns an order of a deleted event from the shop's copy, with its buyer and the places that it has lost.
+func (s *Sale) CopyOf(ctx context.Context, p *Purchase, part Part) (*client.Order, error) {
+	o := &client.Order{Event: part.Event, Order: part.Hold}
+	err := s.Store.QueryRowContext(ctx, `select buyer, reference from orders where event = $1 and order_id = $2`,
+		part.Event, part.Hold).Scan(&o.Buyer, &o.Reference)
+	if err != nil {
+		return o, store.Optional(err)
+	}
+	o.Removed, err = s.removedFrom(ctx, p, part)
+	return o, err
+}
+
+// removedFrom returns the places that an order of a purchase has lost. It leaves out the tickets that only got new
+// codes.
+func (s *Sale) removedFrom(ctx context.Context, p *Purchase, part Part) (removed []client.RemovedPlace, _ error) {
+	parts, isReissued := p.PartsOf(p.LineOf(part.Hold+"-")), map[string]bool{}
+	for _, later := range parts[slices.Index(parts, part)+1:] {
+		if later.Event != part.Event {
+			continue
+		}
+		names, err := s.Store.Texts(ctx, `select ticket from tickets where event = $1 and order_id = $2`,
+			part.Event, later.Hold)
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range names {
+			isReissued[numberOf(name)] = true
+		}
+	}
+	for scan := range s.Store.Rows(ctx, `select ticket, case kind when 'area' then '' else place end,
+		case kind when 'area' then place else '' end, cancelled_why, substr(cast(cancelled_at as text), 1, 19)
+		from tickets where event = $1 and order_id = $2 and cancelled_at is not null`, part.Event, part.Hold) {
+		var r client.RemovedPlace
+		var at string
+		err := scan(&r.Ticket, &r.Seat, &r.Area, &r.Why, &at)
+		if err == nil {
+			r.At, err = time.Parse(time.DateTime, at)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if r.Why = cmp.Or(r.Why, WhyCancelled); r.Why != WhyPassedOn || !isReissued[numberOf(r.Ticket)] {
+			removed = append(removed, r)
+		}
+	}
+	return removed, nil
+}
+
+// ErrTicketUsed says that a buyer cannot return a ticket, since it was scanned.
+var ErrTicketUsed = errors.New("sale: the ticket was used")
+
+// usedTickets returns the valid tickets of a purchase that were ever scanned. The core forgets a ticket that was checked
+// out, and would cancel it. Only the copy of its changes knows, so usedTickets waits for the copy.
+func (s *Sale) usedTickets(ctx context.Context, p *Purchase) ([]Ticket, error) {
+	ctx, cancel := context.WithTimeout(ctx, busyLimit)
+	defer cancel()
+	for _, event := range p.Events() {
+		if s.AwaitCopy != nil {
+			if err := s.AwaitCopy(ctx, event); err != nil {
+				return nil, err
+			}
+		}
+	}
+	tickets, err := s.Tickets(ctx, p)
+	return slices.DeleteFunc(tickets, func(t Ticket) bool { return !t.IsUsed }), err
+}
+
+// comparePlaces orders labels as people count: A-1-9, A-1-10, A-2-1, and row Z before row AA.
+func comparePlaces(a, b string) int {
+	return slices.CompareFunc(strings.Split(a, "-"), strings.Split(b, "-"), func(a, b string) int {
+		return cmp.Or(cmp.Compare(len(a), len(b)), strings.Compare(a, b))
+	})
+}
+
+// OfMail returns the purchases of a mail address that led to tickets, the newest first.
+func (s *Sale) OfMail(ctx context.Context, hash []byte) (purchases []*Purchase, err error) {
+	const most = 100
+	ids, err := s.Store.Texts(ctx, `select p.purchase from people join purchases p on p.purchase = people.purchase
+		where mail_hash = $1 and sold_at > 0 order by created desc limit $2`, hash, most)
+	if err != nil {
+		return nil, err
+	}
+	for _, id := range ids {
+		p, err := s.Find(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+		purchases = append(purchases, p)
+	}
+	return purchases, nil
+}
+
+// sealedPerson is a row of the table people. Its fields are nil if there is none.
+type sealedPerson struct{ name, mail []byte }
+
+// Buyer returns the buyer of a purchase, or an empty Person if the buyer was erased.
+func (s *Sale) Buyer(ctx context.Context, purchase string) (Person, error) {
+	p := &Purchase{ID: purchase}
+	err := s.Store.QueryRowContext(ctx, `select name, mail from people where purchase = $1`, purchase).
+		Scan(&p.sealed.name, &p.sealed.mail)
+	if store.Optional(err) != nil {
+		return Person{}, err
+	}
+	return s.BuyerOf(p)
+}
+
+// BuyerOf works like Buyer, for a purchase that Find has read.
+func (s *Sale) BuyerOf(p *Purchase) (who Person, err error) {
+	if p.sealed.name == nil {
+		return who, nil
+	}
+	if who.Name, err = s.Store.Unseal(p.sealed.name, "name", p.ID); err == nil {
+		who.Mail, err = s.Store.Unseal(p.sealed.mail, "mail", p.ID)
+	}
+	return who, err
+}

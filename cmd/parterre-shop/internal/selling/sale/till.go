@@ -1,0 +1,210 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+)
+
+// Drawer is what a till has taken in one currency between two closings.
+type Drawer struct {
+	Till, Currency string
+	Start          int64 // the cash that the closing before has counted
+	Payments       Payments
+	Closing        *Payment // nil = it is still open
+}
+
+func (d *Drawer) cash(ofBuyers bool, sign int64) int64 {
+	return sign * slices.DeleteFunc(d.Payments.Valid(), func(m Payment) bool {
+		return (m.Purchase != "") != ofBuyers || m.Amount*sign < 0
+	}).Handed(Cash)
+}
+
+// Valid returns the payments without those that were booked with the wrong means, and the rows that undo them.
+func (all Payments) Valid() Payments {
+	wrong := map[string]bool{}
+	for i := range all {
+		if id := all[i].Corrects; id != "" {
+			wrong[id], wrong[id+undoing] = true, true
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(m Payment) bool { return wrong[m.ID] })
+}
+
+// Taken returns the cash that buyers have paid.
+func (d *Drawer) Taken() int64 { return d.cash(true, 1) }
+
+// GivenBack returns the cash that buyers have got back.
+func (d *Drawer) GivenBack() int64 { return d.cash(true, -1) }
+
+// PutIn returns the change that was put into the drawer.
+func (d *Drawer) PutIn() int64 { return d.cash(false, 1) }
+
+// TakenOut returns the cash that went to the safe.
+func (d *Drawer) TakenOut() int64 { return d.cash(false, -1) }
+
+// ByCard returns what the card terminal has taken, less what it has given back.
+func (d *Drawer) ByCard() int64 { return d.Payments.By(Terminal) }
+
+// Expected returns the cash that should be in the drawer.
+func (d *Drawer) Expected() int64 { return d.Start + d.Payments.Handed(Cash) }
+
+// Counted returns the cash that was in the drawer at its closing.
+func (d *Drawer) Counted() int64 { return d.Expected() + d.Closing.Amount }
+
+// ofTill is the condition for the rows of a till $1 in a currency $2.
+const ofTill = `till = $1 and till != '' and currency = $2 and means in ('cash', 'terminal', 'closing')`
+
+// sumOfCash is the beginning of a query for the cash in a till $1, in a currency $2.
+const sumOfCash = `select cast(coalesce(sum(amount + rounding), 0) as bigint) from payments where ` + ofTill + `
+	and means != 'terminal'`
+
+// OpenDrawer returns what a till has taken since its last closing.
+func (s *Sale) OpenDrawer(ctx context.Context, till, currency string) (*Drawer, error) {
+	return s.drawer(ctx, &Drawer{Till: till, Currency: currency}, &Payment{At: 1 << 62})
+}
+
+// ClosedDrawer returns a closing; sql.ErrNoRows = there is none.
+func (s *Sale) ClosedDrawer(ctx context.Context, id string) (*Drawer, error) {
+	found, err := readPayments(ctx, s.Store, `payment = $1 and means = $2`, id, Closing)
+	if err != nil || len(found) == 0 {
+		return nil, errors.Join(err, sql.ErrNoRows)
+	}
+	c := &found[0]
+	return s.drawer(ctx, &Drawer{Till: c.Till, Currency: c.Currency, Closing: c}, c)
+}
+
+func (s *Sale) drawer(ctx context.Context, d *Drawer, closing *Payment) (_ *Drawer, err error) {
+	err = s.Store.QueryRowContext(ctx, sumOfCash+` and closing in (select payment from payments where `+ofTill+`
+		and means = 'closing' and at < $3)`, d.Till, d.Currency, closing.At).Scan(&d.Start)
+	if err != nil {
+		return nil, err
+	}
+	d.Payments, err = readPayments(ctx, s.Store, ofTill+` and means != 'closing' and closing = $3 order by at, payment`,
+		d.Till, d.Currency, closing.ID)
+	return d, err
+}
+
+// Closings returns the newest closings of all tills.
+func (s *Sale) Closings(ctx context.Context, most int) (Payments, error) {
+	return readPayments(ctx, s.Store, `means = 'closing' order by at desc, payment limit $1`, most)
+}
+
+// Note returns what staff or a bank have written about a payment.
+func (s *Sale) Note(m *Payment) (string, error) {
+	if len(m.about) == 0 {
+		return "", nil
+	}
+	return s.Store.Unseal(m.about, "payment", m.ID)
+}
+
+// ErrNotInDrawer says that more cash is to be taken out than a drawer has.
+var ErrNotInDrawer = errors.New("sale: the drawer has less cash")
+
+// MoveCash books change that is put into a drawer, or cash that is taken out. Its ID comes with the form.
+func (s *Sale) MoveCash(m Payment, note string) error {
+	m.Means, m.Purchase, m.about = Cash, "", s.Store.Seal(note, "payment", m.ID)
+	return s.Store.Tx(func(tx *sql.Tx) error {
+		if err := takeTurn(tx); err != nil {
+			return err
+		}
+		if isNew, err := book(tx, &m); err != nil || !isNew || m.Amount > 0 {
+			return err
+		}
+		var left int64
+		err := tx.QueryRow(sumOfCash, m.Till, m.Currency).Scan(&left)
+		if err == nil && left < 0 {
+			err = ErrNotInDrawer
+		}
+		return err
+	})
+}
+
+// takeTurn waits for the other transactions that depend on the cash in a drawer.
+func takeTurn(tx *sql.Tx) error {
+	_, err := tx.Exec(`update shop set name = name`)
+	return err
+}
+
+// CloseTill books the difference between the cash that was counted and the cash that should be there, and closes all
+// rows so far. The closing's ID comes with the form. If the expected cash is not what staff saw, the error is
+// ErrSumChanged.
+func (s *Sale) CloseTill(closing Payment, counted, expected int64) error {
+	closing.Means, closing.Closing, closing.Amount = Closing, closing.ID, counted-expected
+	return s.Store.Tx(func(tx *sql.Tx) error {
+		if err := takeTurn(tx); err != nil {
+			return err
+		}
+		c, inDrawer := closing, int64(0)
+		err := tx.QueryRow(`select coalesce(max(at), 0) from payments where `+ofTill+` and means = 'closing'`,
+			c.Till, c.Currency).Scan(&c.At)
+		if err != nil {
+			return err
+		}
+		c.At = max(c.At+1, jobs.Now()) // their times order the closings, also if the shops' clocks differ
+		if isNew, err := book(tx, &c); err != nil || !isNew {
+			return err
+		}
+		_, err = tx.Exec(`update payments set closing = $3 where `+ofTill+` and closing = ''`, c.Till, c.Currency, c.ID)
+		if err != nil {
+			return err
+		}
+		err = tx.QueryRow(sumOfCash+` and closing != ''`, c.Till, c.Currency).Scan(&inDrawer)
+		if err != nil || inDrawer != counted {
+			return cmp.Or(err, ErrSumChanged)
+		}
+		_, err = tx.Exec(`insert into till_counts (till, currency, counted) values ($1, $2, $3)
+			on conflict (till, currency) do update set counted = excluded.counted`, c.Till, c.Currency, counted)
+		return err
+	})
+}
+
+// ErrClosed says that a payment cannot be corrected any more.
+var ErrClosed = errors.New("sale: the till was closed since the payment")
+
+// The ends of the names of a correction's two rows.
+const (
+	undoing = "/wrong"
+	redoing = "/right"
+)
+
+// SwapMeans puts right a buyer's payment that was booked as cash and came by card, or the reverse. It adds two rows.
+func (s *Sale) SwapMeans(id, who string) error {
+	return s.Store.Tx(func(tx *sql.Tx) error {
+		isOpen, err := store.Changed(tx.Exec(`update payments set closing = '' where payment = $1 and closing = ''
+			and purchase != '' and means in ('cash', 'terminal') and payment != corrects || $2`, id, undoing))
+		if err != nil || !isOpen {
+			return cmp.Or(err, ErrClosed)
+		}
+		found, err := readPayments(context.Background(), tx, `payment = $1`, id)
+		if err != nil {
+			return err
+		}
+		wrong := found[0]
+		wrong.At, wrong.Who, wrong.Corrects, wrong.about = 0, who, id, nil
+		right := wrong
+		wrong.ID, wrong.Amount, wrong.Rounding, right.Rounding = id+undoing, -wrong.Amount, -wrong.Rounding, 0
+		right.ID, right.Means = id+redoing, map[string]string{Cash: Terminal, Terminal: Cash}[wrong.Means]
+		if _, err = book(tx, &wrong); err == nil {
+			_, err = book(tx, &right)
+		}
+		return cmp.Or(err, SettleAgain(tx, wrong.Purchase)) // its record has the means
+	})
+}
+
+// TillCurrencies returns the currencies of a till's drawers: those of the events, and those that it has taken.
+func (s *Sale) TillCurrencies(ctx context.Context, till string) ([]string, error) {
+	return s.Store.Texts(ctx, `select currency from events where currency != '' and state != 'deleted'
+		union select currency from payments where till = $1 and till != '' order by 1`, till)
+}
+
+// Tills returns the names of the tills that have taken money.
+func (s *Sale) Tills(ctx context.Context) ([]string, error) {
+	return s.Store.Texts(ctx, `select distinct till from payments
+		where till != '' and means in ('cash', 'terminal') order by 1`)
+}

@@ -1,0 +1,76 @@
+package sale
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+)
+
+const (
+	// longestLine bounds the wait for a payment page.
+	longestLine = time.Hour
+	// crowdedPause is the pause of a purchase whose turn has come, after the provider refused it as one too many.
+	crowdedPause = time.Second
+	// mostPauses is how often a purchase's places are kept for longer in one step.
+	mostPauses = 100
+	// keptForRead is how long places are kept beyond a pause, while their payment cannot be read.
+	keptForRead = time.Minute
+)
+
+// turns gives purchases their turns for a payment page while the provider refuses calls as too many. A turn is stored as
+// the time at which the row is due, so nobody loses it in a crash.
+type turns struct {
+	mu   sync.Mutex
+	last time.Time // the last turn; in the past = there is no line
+	rate pay.Rate
+}
+
+// Replace makes a new Sale go on with the line of a former one, and with its knowledge that webhooks come.
+func (s *Sale) Replace(former *Sale) {
+	s.hinted.Store(former.hinted.Load())
+	former.turns.mu.Lock()
+	defer former.turns.mu.Unlock()
+	s.turns.last, s.turns.rate = former.turns.last, former.turns.rate
+}
+
+// count notes that the provider has opened a page.
+func (l *turns) count(now time.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.rate.Count(now)
+}
+
+// join returns the time until the next free turn. If there is no line, it begins one for a purchase that the provider
+// has refused, and returns 0 for any other purchase.
+func (l *turns) join(now time.Time, wasRefused bool) time.Duration {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if wasRefused {
+		l.rate.Refused(now)
+	}
+	wait := l.last.Sub(now)
+	switch {
+	case wait > 0:
+		wait = min(wait+l.rate.Gap(), longestLine)
+	case wasRefused:
+		wait = crowdedPause
+	default:
+		return 0
+	}
+	l.last = now.Add(wait)
+	return wait
+}
+
+// putOff repeats a step after a wait that the provider's limit causes. The places stay held during the wait, and for
+// some time after it.
+func (s *Sale) putOff(ctx context.Context, p *Purchase, t *jobs.Task, wait, after time.Duration) (jobs.Next, error) {
+	if t.Tries++; t.Tries <= mostPauses && time.Until(time.UnixMilli(p.PayUntil)) < wait+after {
+		if err := s.KeepFor(ctx, p, wait+after); err != nil {
+			return jobs.Next{}, err
+		}
+	}
+	return jobs.Next{Wait: wait, Write: p.set(`pay_until = $2`, p.PayUntil)}, nil
+}

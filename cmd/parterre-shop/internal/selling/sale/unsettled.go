@@ -1,0 +1,104 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// OpenEvents returns the events that a purchase, a case or a mail still needs, each with one reason.
+func (s *Sale) OpenEvents(ctx context.Context) (map[string]string, error) {
+	type matter struct{ purchase, event, why string }
+	matters, err := store.All(s.Store.Rows(ctx, `
+		select purchase, event, 'has an open item' from money_cases where settled_at = 0
+		union all select purchase, event, 'has an unpaid invoice' from purchases where billing != '' and outstanding > 0
+		union all select purchase, event, 'is under way' from purchases where due is not null
+		union all select purchase, '', 'waits for an email' from mails where due is not null`),
+		func(m *matter) []any { return []any{&m.purchase, &m.event, &m.why} })
+	if err != nil {
+		return nil, err
+	}
+	open := map[string]string{}
+	for _, m := range matters {
+		events, err := s.eventsAround(ctx, m.purchase)
+		if err != nil {
+			return nil, err
+		}
+		for _, event := range append(events, m.event) {
+			open[event] = cmp.Or(open[event], "purchase "+m.purchase+" "+m.why)
+		}
+	}
+	return open, nil
+}
+
+// eventsAround returns the events of a purchase, and of the purchase whose tickets it takes in exchange.
+func (s *Sale) eventsAround(ctx context.Context, id string) (events []string, err error) {
+	p, err := s.Find(ctx, id)
+	if err == nil && p.Request.Instead != "" {
+		events = p.Events()
+		p, err = s.Find(ctx, p.Request.Instead)
+	}
+	if errors.Is(err, ErrNotFound) { // a case may be about an unknown payment
+		return events, nil
+	} else if err != nil {
+		return nil, err
+	}
+	return append(events, p.Events()...), nil
+}
+
+// WhyUnsettled returns why the money of an event's orders is not final; "" = it is. Once the event is deleted, settle
+// trusts the bills, so each bill must have exactly the tickets that are valid.
+func (s *Sale) WhyUnsettled(ctx context.Context, event string) (string, error) {
+	for scan := range s.Store.Rows(ctx, `select min(o.order_id), coalesce(p.purchase, ''), coalesce(p.bill, ''),
+		coalesce(p.sold_at > 0, false),
+		coalesce(p.step in ('done', 'failed') and p.owed = 0 and p.outstanding = 0, false),
+		cast(coalesce(sum(t.price), 0) as bigint)
+		from orders o left join purchases p on p.purchase = o.reference
+		left join tickets t on t.event = o.event and t.order_id = o.order_id and t.cancelled_at is null
+		where o.event = $1 group by p.purchase`, event) {
+		var order, purchase string
+		var bill Bill
+		var isSold, isFinished bool
+		var unbilled int64
+		if err := scan(&order, &purchase, asJSON{&bill}, &isSold, &isFinished, &unbilled); err != nil {
+			return "", err
+		}
+		for i := range bill {
+			if l := &bill[i]; isSold && l.Event == event && l.Category != "" && l.Category != restoredSum && !l.Kept {
+				unbilled -= l.Quantity * l.Price
+			}
+		}
+		switch {
+		case purchase == "":
+			return fmt.Sprintf("order %s was not sold by this shop, so its money is unknown", order), nil
+		case !isFinished:
+			return fmt.Sprintf("purchase %s is not settled", purchase), nil
+		case unbilled != 0:
+			return fmt.Sprintf("the bill of purchase %s does not agree with its tickets", purchase), nil
+		}
+	}
+	return "", nil
+}
+
+// readOrder reads an order of a purchase from the cluster. If its event was deleted and a new event has that key, the
+// error says that the event is unknown.
+func (s *Sale) readOrder(ctx context.Context, p *Purchase, part Part) (*client.Order, error) {
+	const keptAfterHold = 24 * time.Hour // so the failed purchases of a rush cost no query
+	created := time.UnixMilli(p.Created)
+	o, err := s.Core.Order(ctx, part.Event, part.Hold)
+	if client.CodeOf(err) != client.CodeUnknownOrder || p.SoldAt == 0 && time.Since(created) < keptAfterHold {
+		return o, err
+	}
+	var wasDeleted bool
+	failure := s.Store.QueryRowContext(ctx, `select exists (select 1 from changes
+		where event = $1 and type = 'event.deleted' and at > $2)`, part.Event, created.UTC()).Scan(&wasDeleted)
+	if wasDeleted {
+		err = &client.Problem{Code: client.CodeUnknownEvent}
+	}
+	return nil, cmp.Or(failure, err)
+}

@@ -1,0 +1,161 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"path"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// Once a cart is sold, each use of its code belongs to a ticket, and ends when that ticket is cancelled. An exchange
+// borrows the uses of tickets that it will cancel: it needs no free use for them, even if the code has ended. The sale
+// of the exchange is undone unless it cancels these tickets.
+
+// useOf returns a name of a ticket of the line that stays the same when the ticket moves to another order.
+func (l *Line) useOf(ticket string) string {
+	if l.ID == FirstLine {
+		return numberOf(ticket)
+	}
+	return l.ID + "/" + numberOf(ticket)
+}
+
+// codedTickets returns the names of the valid tickets that have a use, among the orders of a line.
+// The use of a seat that the box office has changed goes to a ticket of the same type and price.
+func (p *Purchase) codedTickets(l *Line, orders []*client.Order) (numbers []string) {
+	var valid, cancelled []client.Place
+	ended := map[string]*client.RemovedPlace{} // by number
+	for _, o := range orders {
+		valid = append(valid, o.Places...)
+		for i := range o.Removed {
+			r := &o.Removed[i]
+			if ended[l.useOf(r.Ticket)] = r; r.Why == WhyCancelled {
+				cancelled = append(cancelled, r.Place)
+			}
+		}
+	}
+	had := p.codeTickets
+	if had == nil {
+		had = p.assignUses(l, slices.Concat(valid, cancelled))
+	}
+	for _, number := range had {
+		at := slices.IndexFunc(valid, func(t client.Place) bool { return l.useOf(t.Ticket) == number })
+		if old := ended[number]; at < 0 && old != nil && old.Why == WhyChanged {
+			at = slices.IndexFunc(valid, func(t client.Place) bool {
+				return t.Type == old.Type && t.Price == old.Price && !slices.Contains(had, l.useOf(t.Ticket))
+			})
+		}
+		if at >= 0 {
+			numbers = append(numbers, l.useOf(valid[at].Ticket))
+			valid = slices.Delete(valid, at, at+1)
+		}
+	}
+	return numbers
+}
+
+// assignUses returns the names of the tickets that get a line's uses: first the tickets that need the code,
+// then the reduced tickets.
+func (p *Purchase) assignUses(l *Line, tickets []client.Place) (numbers []string) {
+	rank := func(t client.Place) int {
+		if p.needsCodeIn(l)(t) {
+			return 0
+		}
+		if at := l.findKind(t); at < 0 || t.Price < l.Places[at].Price {
+			return 1
+		}
+		return 2
+	}
+	slices.SortStableFunc(tickets, func(a, b client.Place) int { return cmp.Compare(rank(a), rank(b)) })
+	for _, t := range tickets[:min(len(tickets), int(l.Uses))] {
+		numbers = append(numbers, l.useOf(t.Ticket))
+	}
+	return numbers
+}
+
+// settleCode gives back the uses of cancelled tickets, and writes the discount of the remaining tickets.
+func (p *Purchase) settleCode(tx *sql.Tx, sold *sold) error {
+	if p.CodeUses == 0 || len(sold.orders) == 0 || p.codeTickets == nil && p.SoldAt > 0 && sold.of[p.Lines[0]] == nil {
+		return nil // the tickets of a deleted event keep their uses
+	}
+	var numbers []string
+	var discount int64
+	for _, l := range p.Chosen() {
+		if sold.of[l] == nil { // so do these
+			isOther := func(number string) bool { return l.useOf("-"+path.Base(number)) != number }
+			numbers = append(numbers, slices.DeleteFunc(slices.Clone(p.codeTickets), isOther)...)
+		} else if l.IsCoded {
+			numbers, l.Discount = append(numbers, p.codedTickets(l, sold.of[l])...), 0
+			for _, o := range sold.of[l] {
+				l.Discount += worth(l.atListPrices(o.Places)) - worth(o.Places)
+			}
+		}
+		discount += max(0, l.Discount)
+	}
+	return errors.Join(p.keepUses(tx, int64(len(numbers))),
+		p.set(`discount = $2, code_tickets = $3, lines = $4`, discount, asJSON{numbers}, asJSON{p.Lines})(tx))
+}
+
+// keepUses gives back the uses that a purchase has beyond a number.
+func (p *Purchase) keepUses(tx *sql.Tx, most int64) error {
+	var code string
+	var had int64
+	err := tx.QueryRow(`select code, code_uses from purchases where purchase = $1`, p.ID).Scan(&code, &had)
+	if err != nil || had <= most {
+		return err
+	}
+	_, err = codes.Take(tx, code, had, most, most)
+	return errors.Join(err, p.set(`code_uses = $2`, most)(tx))
+}
+
+// lendable returns the names of the tickets with a use of a cart's code that its exchange would cancel. x may be nil.
+func (x *Exchange) lendable(p *Purchase) (numbers []string) {
+	if x == nil || x.old.Code != p.Code || x.old.CodeUses == 0 {
+		return nil
+	}
+	for _, name := range x.Names() {
+		if l := x.old.LineOf(name); l.IsCoded && slices.Contains(x.old.codedTickets(l, x.of[l]), l.useOf(name)) {
+			numbers = append(numbers, l.useOf(name))
+		}
+	}
+	return numbers
+}
+
+// borrow writes which of the lendable tickets lend the cart their uses, and returns how many. All exchanges of a
+// purchase share its tickets.
+func (p *Purchase) borrow(tx *sql.Tx, lendable []string, wanted int64) (uses int64, err error) {
+	if p.Request.Instead == "" {
+		return 0, nil
+	}
+	if err := codes.Lock(tx, p.Code); err != nil {
+		return 0, err
+	}
+	lent, err := lentBy(tx, p.Request.Instead)
+	if err != nil {
+		return 0, err
+	}
+	lendable = slices.DeleteFunc(slices.Clone(lendable), func(n string) bool { return lent[n] != "" && lent[n] != p.ID })
+	uses = min(wanted, int64(len(lendable)))
+	return uses, p.set(`borrowed = $2, lender = $3`, asJSON{lendable[:uses]}, p.Request.Instead)(tx)
+}
+
+// lentBy returns the exchanges that have borrowed the uses of a purchase's tickets, by the tickets' numbers.
+func lentBy(tx *sql.Tx, lender string) (map[string]string, error) {
+	const query = `select purchase, borrowed from purchases where lender = $1 and lender != '' and code_uses > 0`
+	lent := map[string]string{}
+	for scan := range store.RowsIn(context.Background(), tx, query, lender) {
+		var exchange string
+		var numbers []string
+		if err := scan(&exchange, asJSON{&numbers}); err != nil {
+			return nil, err
+		}
+		for _, number := range numbers {
+			lent[number] = exchange
+		}
+	}
+	return lent, nil
+}

@@ -1,0 +1,86 @@
+package ticket
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+)
+
+// ByDate orders events by their beginnings. Events without a date come last.
+func ByDate(a, b *catalog.Event) int {
+	switch {
+	case a.StartsAt != nil && b.StartsAt != nil:
+		return a.StartsAt.Compare(*b.StartsAt)
+	case a.StartsAt != nil:
+		return -1
+	case b.StartsAt != nil:
+		return 1
+	}
+	return 0
+}
+
+// EventOf returns an event of the order.
+func (o *Order) EventOf(key string) *catalog.Event {
+	if e := o.events[key]; e != nil {
+		return e
+	}
+	return o.Event
+}
+
+// HasDates reports whether an order is for more than one date, as a season is. Its Event then cannot stand for it.
+func (o *Order) HasDates() bool { return o.IsSeason() || len(o.Dates()) > 1 }
+
+// HasSeveral reports whether several dates or seasons were chosen one by one.
+func (o *Order) HasSeveral() bool { return !o.IsSeason() && o.HasDates() }
+
+// IsAllAbout reports whether an event is the order's only date, so that its tickets need not name it.
+func (o *Order) IsAllAbout(event string) bool { return event == o.Purchase.Event && !o.HasDates() }
+
+// Next returns the event that the buyer goes to next, as far as the order tells.
+func (o *Order) Next() *catalog.Event {
+	if o.HasSeveral() && len(o.Tickets) > 0 {
+		return o.Tickets[0].Of
+	}
+	return o.Event
+}
+
+// EventName returns the title of an event of the order. It adds the date where a show may have several in the order.
+func (o *Order) EventName(e *catalog.Event) string {
+	if !o.HasSeveral() {
+		return e.TitleIn(o.Lang)
+	}
+	return Join(", ", e.TitleIn(o.Lang), o.Date(e.StartsAt))
+}
+
+// TitleOf returns the name of a line's event or season.
+func (o *Order) TitleOf(l *sale.Line) string {
+	switch {
+	case !l.IsSeason():
+		return o.EventOf(l.Event).TitleIn(o.Lang)
+	case l.Choice.Season == nil: // it was found again after a loss
+		return o.Type("season")
+	}
+	return o.Type(l.Choice.Season.Type)
+}
+
+// Title returns the name of what was bought: an event, a season, or the first of several.
+func (o *Order) Title() string {
+	const most = 2
+	lines := o.Chosen()
+	slices.SortStableFunc(lines, func(a, b *sale.Line) int { return ByDate(o.EventOf(a.Event), o.EventOf(b.Event)) })
+	var titles []string
+	for _, l := range lines {
+		if title := o.TitleOf(l); !slices.Contains(titles, title) {
+			titles = append(titles, title)
+		}
+	}
+	switch {
+	case len(titles) == 0:
+		return o.Event.TitleIn(o.Lang)
+	case len(titles) > most+1:
+		return o.T("more_titles", strings.Join(titles[:most], ", "), len(titles)-most)
+	}
+	return strings.Join(titles, ", ")
+}

@@ -1,0 +1,39 @@
+package ticket
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+)
+
+// HasOnlyGiftCards reports whether an order has gift cards, and no other tickets.
+func (o *Order) HasOnlyGiftCards() bool {
+	isOther := func(t Ticket) bool { return t.Of.Kind != shows.GiftCard }
+	return len(o.Tickets) > 0 && !slices.ContainsFunc(o.Tickets, isOther)
+}
+
+// addGiftCards attaches its card to each ticket that is a gift card. The ticket's QR code then holds the card's code,
+// for the till's scanner. A ticket whose code is withheld gets no card.
+func (m *Maker) addGiftCards(ctx context.Context, o *Order) error {
+	isGift := func(t Ticket) bool { return t.Of.Kind == shows.GiftCard }
+	if !slices.ContainsFunc(o.Tickets, isGift) {
+		return nil
+	}
+	cards, err := codes.BoughtBy(ctx, m.Sale.Store, o.ID)
+	if now, err := m.Sale.Find(ctx, o.ID); err != nil || now.Edition != o.Edition { // the cards may have new codes
+		return cmp.Or(err, sale.ErrBusy)
+	}
+	for i := range o.Tickets {
+		t := &o.Tickets[i]
+		if at := slices.IndexFunc(cards, func(c *codes.Code) bool { return c.Ticket == t.Name }); at >= 0 && t.Code != "" {
+			t.Gift, t.Code = cards[at], cards[at].Text
+			t.Named.Parts = []catalog.PlacePart{{Label: o.T("gift_code"), Value: t.Code}}
+		}
+	}
+	return err
+}

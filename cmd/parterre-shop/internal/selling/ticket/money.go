@@ -1,0 +1,72 @@
+package ticket
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+)
+
+// MoneyBack returns a text that says where the buyer's refund is, or "" if there is no refund.
+func (o *Order) MoneyBack() string {
+	owed := "money_owed"
+	if o.IsDoubted() {
+		owed = "money_doubted"
+	}
+	return o.tell([]sum{
+		{"refunded", o.Refunded - o.Unfunded},
+		{"money_delayed", o.Unfunded},
+		{"money_by_hand", o.HandedBackByStaff()},
+		{"money_through_bank", o.ThroughBank()},
+		{"refunded_till", o.ToGiveBack()},
+		{"money_gift_card", o.ToGiftCard()},
+		{"money_earlier", o.ToEarlier()},
+		{"money_exchanged", o.ToExchanges()},
+		{"money_charged_back", o.ChargedBack},
+		{owed, o.Owed},
+	})
+}
+
+// goneSince returns a text that says how much of the payment was refunded, and how much has paid for exchanges.
+func (o *Order) goneSince() string {
+	return o.tell([]sum{{"receipt_back", o.HandedBack() - o.ToExchanges()}, {"money_exchanged", o.ToExchanges()}})
+}
+
+// TellWays returns a text that says where money would go back to, or "" if there is none.
+func (o *Order) TellWays(w sale.Ways) string {
+	return o.tell([]sum{
+		{"ways_provider", w.ByProvider}, {"ways_gift_card", w.ToGiftCards}, {"ways_till", w.AtTill}, {"ways_bank", w.ByBank},
+	})
+}
+
+// sum is an amount, and the key of a sentence about it.
+type sum struct {
+	text   string
+	amount int64
+}
+
+func (o *Order) tell(sums []sum) string {
+	var sentences []string
+	for _, part := range sums {
+		if part.amount > 0 {
+			sentences = append(sentences, o.T(part.text, o.Money(part.amount, o.Currency)))
+		}
+	}
+	return strings.Join(sentences, " ")
+}
+
+// Withheld returns a text that says what the buyer gets once the invoice is paid; "" = nothing is kept back.
+func (o *Order) Withheld() string {
+	switch {
+	case !o.HidesCodes() || len(o.Tickets) == 0:
+		return ""
+	case o.HasOnlyGiftCards():
+		return o.T("gift_withheld")
+	case slices.ContainsFunc(o.Tickets, func(t Ticket) bool { return !t.Of.IsGoods() }):
+		return o.T("invoice_withheld")
+	}
+	return o.T("invoice_withheld_goods")
+}
+
+// IsAllSentBack reports whether all that was paid is on its way back to where it came from.
+func (o *Order) IsAllSentBack() bool { return o.Refunded-o.Unfunded == o.Taken() }

@@ -1,3 +1,0 @@
-// Package settings has the staff's pages for the shop's own settings of a show, a group or all events: page and texts,
-// questions, paper and VAT. Package setting stores them.
-package settings

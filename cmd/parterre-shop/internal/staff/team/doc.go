@@ -1,3 +1,0 @@
-// Package team has the page People, on which admins invite, edit and remove the staff, and the page on which each
-// person keeps passkeys. It also shows the security log. Packages people and audit have the rules.
-package team
