@@ -121,7 +121,9 @@ func TestAnExchangeThatBeganInTimeIsPaidAfterTheOldPerformance(t *testing.T) {
 	query := o.at.Query()
 	query.Set("date", shoptest.Season[0])
 	o.open(o.at.Path + "?" + query.Encode())
-	o.enters("3")
+	for range 3 {
+		o.enters("1")
+	}
 	cart := o.tillState("cart")
 	o.sendsLink("Why", "Wish", "Name", "Anna", "Email", "anna@buyer.test", "Keep the seats for", "a day")
 	h.becomes(t, 1, `select count(*) from purchases where purchase = $1 and step = 'pay' and busy = 0`, cart)

@@ -256,8 +256,14 @@ func requestsWith(t *testing.T, fields url.Values, withFiles bool) map[string]*h
 	inParts := httptest.NewRequest("POST", "/", &content)
 	inParts.Header.Set("Content-Type", parts.FormDataContentType())
 
+	besideForm := httptest.NewRequest("POST", "/?"+fields.Encode(), nil)
+	besideForm.Header = encoded.Header
+
 	return map[string]*http.Request{
-		"in the body": encoded, "as a part": inParts, inQuery: httptest.NewRequest("POST", "/?"+fields.Encode(), nil),
+		"in the body": encoded,
+		"as a part":   inParts,
+		inQuery:       besideForm,
+		"in the query of a program that sends no form": httptest.NewRequest("POST", "/?"+fields.Encode(), nil),
 	}
 }
 
