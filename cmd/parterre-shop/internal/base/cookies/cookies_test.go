@@ -17,7 +17,7 @@ func TestEveryCookieIsOnTheList(t *testing.T) {
 	shop, read := os.DirFS("../../.."), 0
 	err := fs.WalkDir(shop, ".", func(path string, entry fs.DirEntry, err error) error {
 		isCode := strings.HasSuffix(path, ".go") || strings.HasSuffix(path, ".js")
-		if err != nil || !isCode || strings.HasSuffix(path, "_test.go") || strings.Contains(path, "personal/cookies/") {
+		if err != nil || !isCode || strings.HasSuffix(path, "_test.go") || strings.Contains(path, "base/cookies/") {
 			return err
 		}
 		code, err := fs.ReadFile(shop, path)

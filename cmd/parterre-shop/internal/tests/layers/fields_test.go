@@ -276,7 +276,7 @@ func hasField(r *http.Request, field string) bool {
 
 // The URL still has the fields that form.Read has dropped.
 func TestHandlersReadNoFieldFromTheURL(t *testing.T) {
-	passQueryOn := regexp.MustCompile(`/(web/server|staff/desk/refill|staff/desk/refusal|staff/events/map)\.go:`)
+	passQueryOn := regexp.MustCompile(`/(storefront/server|staff/desk/refill|staff/desk/refusal|staff/events/map)\.go:`)
 	for _, u := range unitsOf("pages", "pages") {
 		for _, place := range u.places(func(n ast.Node) bool {
 			used, is := n.(*ast.SelectorExpr)
