@@ -328,3 +328,11 @@ func TestGuardTheBooksCloseOnlyWithTheirEntry(t *testing.T) {
 	m.olga.pressDenied("Yes, close them", http.StatusServiceUnavailable, "Try again")
 	m.olga.get(m.shop + "/staff/reports/books").says("closed up to 2020-01-31")
 }
+
+func TestGuardAnAdminWithoutOtherRolesIsWarnedToo(t *testing.T) {
+	m := openTeam(t)
+	_, adam := m.hire("Adam", "operator")
+	adam.get(m.shop + "/staff/").says("Invite someone")
+	m.olga.savesAccount(houseIBAN, "CH")
+	adam.get(m.shop + "/staff/").says("Somebody else has changed bank account")
+}

@@ -75,7 +75,7 @@ func showHome(v *desk.Visit) error {
 		return v.GoTo("/staff/gate/")
 	}
 	if !v.Has(desk.Reader) && v.Has(desk.Operator) {
-		return v.GoTo("/staff/people")
+		return showWarnings(v)
 	}
 	if err := v.NeedRole(desk.Reader); err != nil {
 		return err

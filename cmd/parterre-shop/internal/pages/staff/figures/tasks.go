@@ -32,16 +32,34 @@ func shopTasks(v *desk.Visit, events []*catalog.Event) (tasks []task, err error)
 	if err != nil {
 		return nil, err
 	}
-	ofBackup, err := backupTasks(v)
-	if err != nil {
-		return nil, err
-	}
-	ofChanges, err := changeTasks(v)
+	warnings, err := warningTasks(v)
 	if err != nil {
 		return nil, err
 	}
 	ofSetup, err := setupTasks(v)
-	return slices.Concat(ofChanges, ofBackup, tasks, ofEvents, ofSetup), err
+	return slices.Concat(warnings, tasks, ofEvents, ofSetup), err
+}
+
+// warningTasks returns the warnings about guarded settings and backups.
+func warningTasks(v *desk.Visit) ([]task, error) {
+	ofChanges, err := changeTasks(v)
+	if err != nil {
+		return nil, err
+	}
+	ofBackup, err := backupTasks(v)
+	return append(ofChanges, ofBackup...), err
+}
+
+// showWarnings shows the first page of an admin who may see no events. Without warnings it leads to the page People.
+func showWarnings(v *desk.Visit) error {
+	warnings, err := warningTasks(v)
+	if err != nil {
+		return err
+	}
+	if len(warnings) == 0 {
+		return v.GoTo("/staff/people")
+	}
+	return v.Show("warnings", "Overview", warnings)
 }
 
 // backupTasks returns a task for each warning about backups. The tasks have no link, since no page can mend that.
