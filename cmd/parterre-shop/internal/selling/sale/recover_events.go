@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/scope"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/httpapi/client"
@@ -19,12 +20,12 @@ import (
 // know that it was.
 const retirableAfter = 30 * 24 * time.Hour
 
-// copiedEvent is an event as the shop's copy knows it. If the copy has only its orders, it has only key and tickets.
+// copiedEvent is an event as the shop's copy knows it. If the copy has only its orders, it has no settings.
 type copiedEvent struct {
 	key, chart, state, currency string
 	begins                      sql.Null[salesdb.Time]
 	lasts                       time.Duration
-	tickets                     int // that are valid
+	hasTickets                  bool // that are valid
 }
 
 func (e *copiedEvent) isOverFor(long time.Duration) bool {
@@ -35,28 +36,60 @@ func (e *copiedEvent) hasOtherDate(now *client.Event) bool {
 	return e.begins.Valid && startOf(now.StartsAt) != e.begins.V.UnixMilli()
 }
 
+// isAtStake reports whether the event has valid tickets, and cannot have been retired.
+func (e *copiedEvent) isAtStake() bool { return e.hasTickets && !e.isOverFor(retirableAfter) }
+
+// copiedKeys returns the keys of the copy's events that are not deleted. Orders can come before their event, so it also
+// skips through their index, from one event to the next.
+func (s *Sale) copiedKeys(ctx context.Context) ([]string, error) {
+	return s.Store.Texts(ctx, `with recursive with_orders (event) as (
+			select min(event) from orders
+			union all select (select min(event) from orders where event > with_orders.event)
+			from with_orders where event is not null
+		) select event from events where state != 'deleted'
+		union select event from with_orders
+		where event is not null and not exists (select 1 from events e where e.event = with_orders.event)
+		order by event`)
+}
+
 // copiedEvents returns the events of the copy that are not deleted.
 func (s *Sale) copiedEvents(ctx context.Context) ([]*copiedEvent, error) {
+	keys, err := s.copiedKeys(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return s.readEvents(ctx, keys)
+}
+
+// readEvents reads some events of the copy.
+func (s *Sale) readEvents(ctx context.Context, keys []string) ([]*copiedEvent, error) {
 	var all []*copiedEvent
-	for scan := range s.Store.Rows(ctx, `select k.event, coalesce(e.chart, ''), coalesce(e.state, ''),
-		coalesce(e.currency, ''), e.starts_at,
-		(select count(*) from tickets t where t.event = k.event and t.cancelled_at is null)
-		from (select event from events union select event from orders) k left join events e on e.event = k.event
-		where coalesce(e.state, '') != 'deleted' order by k.event`) {
-		e := &copiedEvent{}
-		if err := scan(&e.key, &e.chart, &e.state, &e.currency, &e.begins, &e.tickets); err != nil {
+	for _, key := range keys {
+		show, err := shows.Tables{Store: s.Store}.ShowOf(ctx, key)
+		if err != nil {
+			return nil, err
+		}
+		e := &copiedEvent{key: key, lasts: show.Lasts}
+		err = s.Store.QueryRowContext(ctx, `select chart, state, currency, starts_at from events where event = $1`, key).
+			Scan(&e.chart, &e.state, &e.currency, &e.begins)
+		if store.Optional(err) != nil {
+			return nil, err
+		}
+		err = s.Store.QueryRowContext(ctx, `select exists (select 1 from tickets
+			where event = $1 and cancelled_at is null)`, key).Scan(&e.hasTickets)
+		if err != nil {
 			return nil, err
 		}
 		all = append(all, e)
 	}
-	for _, e := range all {
-		show, err := shows.Tables{Store: s.Store}.ShowOf(ctx, e.key)
-		if err != nil {
-			return nil, err
-		}
-		e.lasts = show.Lasts
-	}
 	return all, nil
+}
+
+// countValid counts the valid tickets that the copy has for an event.
+func (s *Sale) countValid(ctx context.Context, event string) (count int, err error) {
+	err = s.Store.QueryRowContext(ctx, `select count(*) from tickets where event = $1 and cancelled_at is null`, event).
+		Scan(&count)
+	return count, err
 }
 
 // checkMissing returns an error unless the cluster confirms that it lacks an event which it has not listed.
@@ -103,9 +136,9 @@ func (s *Sale) preview(
 }
 
 // missingEvents returns the events with valid tickets that the cluster does not list, although the shop's key may see
-// them and they cannot have been retired.
+// them and they cannot have been retired. It runs at each start of a shop, so it reads nothing of the listed events.
 func (s *Sale) missingEvents(ctx context.Context) (missing []*copiedEvent, isClusterEmpty bool, _ error) {
-	copied, err := s.copiedEvents(ctx)
+	keys, err := s.copiedKeys(ctx)
 	if err != nil {
 		return nil, false, err
 	}
@@ -120,12 +153,10 @@ func (s *Sale) missingEvents(ctx context.Context) (missing []*copiedEvent, isClu
 	if err != nil {
 		return nil, false, err
 	}
-	for _, e := range copied {
-		if !isListed[e.key] && visible.Has(e.key) && e.tickets > 0 && !e.isOverFor(retirableAfter) {
-			missing = append(missing, e)
-		}
-	}
-	return missing, len(isListed) == 0, nil
+	keys = slices.DeleteFunc(keys, func(key string) bool { return isListed[key] || !visible.Has(key) })
+	unlisted, err := s.readEvents(ctx, keys)
+	missing = slices.DeleteFunc(unlisted, func(e *copiedEvent) bool { return !e.isAtStake() })
+	return missing, len(isListed) == 0, err
 }
 
 // ownKey returns the name of the shop's key, and the events that it sees.
@@ -149,7 +180,7 @@ func (r *Recovery) checkKey(ctx context.Context) error {
 	r.visible = visible
 	var hidden []string
 	for _, e := range r.copied {
-		if !r.visible.Has(e.key) && e.tickets > 0 && !e.isOverFor(retirableAfter) {
+		if !r.visible.Has(e.key) && e.isAtStake() {
 			hidden = append(hidden, e.key)
 		}
 	}
@@ -185,8 +216,12 @@ func (r *Recovery) compareEvents(ctx context.Context) error {
 			if !was.isOverFor(24 * time.Hour) {
 				r.LostEvents = append(r.LostEvents, was.key)
 			}
-			if !hasAny || was.tickets > 0 && !was.isOverFor(retirableAfter) {
-				r.Losses = append(r.Losses, Loss{was.key, was.tickets, lossMissing})
+			if !hasAny || was.isAtStake() {
+				tickets, err := r.sale.countValid(ctx, was.key)
+				if err != nil {
+					return err
+				}
+				r.Losses = append(r.Losses, Loss{was.key, tickets, lossMissing})
 			}
 		case was.state == "": // there are no settings to compare
 		case e.Chart != was.chart, (e.State == stateCancelled) != (was.state == stateCancelled), was.hasOtherDate(e):

@@ -70,3 +70,28 @@ func TestWithoutAChangeFeedAMissingEventStopsOnlyARecovery(t *testing.T) {
 	must(t, d.s.CheckHistory(t.Context()))
 	d.plans(0, 1)
 }
+
+func TestAMissingEventIsNoticedByItsOrdersAlone(t *testing.T) {
+	d := newDisaster(t)
+	d.buys("kept", lineAt("a", "adult"))
+	d.backUpCluster()
+	d.putEvent(t, "later", 2000)
+	d.buys("lost", bestOf("later", 1))
+	d.restoreCluster()
+	must(t, d.store.ExecTx(`delete from positions where partition_number >= 0`),
+		d.store.ExecTx(`delete from events where event = 'later'`))
+	if err := d.s.CheckHistory(t.Context()); !errors.Is(err, sale.ErrOlderCluster) {
+		t.Errorf("the shop's check says %v", err)
+	}
+	d.plans(0, 1)
+}
+
+func TestAStartReadsNoTicketsOrShowsOfListedEvents(t *testing.T) {
+	d := newDisaster(t)
+	d.buys("p", lineAt("a", "adult"))
+	d.storm().copy()
+	for _, table := range []string{"tickets", "shows"} {
+		must(t, d.store.ExecTx(`alter table `+table+` rename to hidden_`+table))
+	}
+	must(t, d.s.CheckHistory(t.Context()))
+}

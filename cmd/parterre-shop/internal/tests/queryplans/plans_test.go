@@ -30,6 +30,8 @@ var allowedScans = []allowedScan{
 	{`purchases_created`, `order by created desc limit 50`, "the newest orders"},
 	{`positions|staff_passkeys`, `^delete from (positions|staff_passkeys$)`, "a few rows, which a recovery deletes"},
 	{`purchases`, `^select provider from purchases`, "once, before a recovery without keys"},
+	{`purchases`, `^select (lost|provider, payment) from purchases where (lost|payment) `, "once, in the command recover"},
+	{`orders`, `^with recursive with_orders `, "one entry of the index for each event"},
 	{`settings`, ``, "a row for each field of the settings' pages"},
 	{`vat_rates`, `order by scope, category limit 1`, "the first row of the index"},
 	{`staff_people\w*|staff_links`, ``, "at most 200 people, those who have left, and their recent links"},
