@@ -120,6 +120,9 @@ func (c *checkup) probeKey(ctx context.Context) (string, error) {
 	switch {
 	case err != nil && ctx.Err() != nil:
 		return "", untried("no node answers")
+	case client.CodeOf(err) == client.CodeKeyUnknown:
+		return "", fmt.Errorf("%w: the node may be empty or not restored (see docs/how-to/shop/recover.md). "+
+			"If it only lacks the key, %s", err, howTo)
 	case err != nil:
 		return "", fmt.Errorf("%w: %s", err, howTo)
 	case !slices.Contains(me.Roles, "seller") && !slices.Contains(me.Roles, "box_office"):

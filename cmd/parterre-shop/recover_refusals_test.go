@@ -102,8 +102,8 @@ func (s *stoppedShop) refuses(flags string, texts ...string) {
 	}
 }
 
-// state returns all rows of the database, and the revisions of the cluster's events.
-func (s *stoppedShop) state() (all []string) {
+// rows returns all rows of the database.
+func (s *stoppedShop) rows() (all []string) {
 	ctx, query := s.t.Context(), `select name from sqlite_master where type = 'table'`
 	if storetest.OnPostgres() {
 		query = `select tablename from pg_tables where schemaname = 'public'`
@@ -125,10 +125,17 @@ func (s *stoppedShop) state() (all []string) {
 		}
 		succeeds(s.t, errors.Join(rows.Err(), rows.Close()))
 	}
+	slices.Sort(all)
+	return all
+}
+
+// state returns all rows of the database, and the revisions of the cluster's events.
+func (s *stoppedShop) state() []string {
+	all := s.rows()
 	core, err := client.New(client.Options{Endpoints: []string{s.endpoint}, Key: s.secret})
 	succeeds(s.t, err)
 	defer core.Close()
-	for e, err := range core.AllEvents(ctx) {
+	for e, err := range core.AllEvents(s.t.Context()) {
 		succeeds(s.t, err)
 		all = append(all, fmt.Sprint(e.Event, e.Revision))
 	}
@@ -162,6 +169,24 @@ func TestRecoverAndServeChangeNothingOnAnEmptyNode(t *testing.T) {
 	}
 	s.refuses(confirmRecovery+" --give-up-events "+shoptest.Parking, "add"+giveUpOpening)
 	s.refuses(confirmRecovery+" --give-up-events *", `--give-up-events: the shop has no event "*"`)
+}
+
+func TestRecoverNamesTheEventsWhenAnEmptyNodeLacksTheKey(t *testing.T) {
+	const cause = "may be empty or not restored"
+	s := stopAfterASale(t)
+	s.endpoint = shoptest.StartEmptyNode(t)
+	before := s.rows()
+	for _, flags := range []string{"", confirmRecovery, confirmRecovery + giveUpOpening} {
+		said, hasSucceeded := s.runRecover(flags)
+		hasAll(t, "recover "+flags, said, "does not know the shop's key", cause, "Nothing was changed",
+			shoptest.Event+" may be missing in the cluster. Tickets at stake: 2")
+		if hasSucceeded || strings.Contains(said, shoptest.Parking) || !slices.Equal(before, s.rows()) {
+			t.Errorf("recover %s succeeds, names an event without tickets, or changes rows: %s", flags, said)
+		}
+	}
+	s.node = s.endpoint
+	_, said := s.runCheck(t, s.secret, nil)
+	hasAll(t, "check", said, cause, "make one with")
 }
 
 func TestRecoverNeverAgreesWhileTheClusterHasLostTickets(t *testing.T) {

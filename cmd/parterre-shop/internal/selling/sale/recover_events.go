@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
@@ -169,6 +170,30 @@ func (s *Sale) ownKey(ctx context.Context) (name string, visible scope.Names, _ 
 		return "", nil, err
 	}
 	return me.Key, scope.Names(me.Events), nil
+}
+
+// explainUnknownKey returns the error for a node that does not know the shop's key. Such a node lists no events, so the
+// error names all that are at stake.
+func (s *Sale) explainUnknownKey(ctx context.Context) error {
+	copied, err := s.copiedEvents(ctx)
+	if err != nil {
+		return err
+	}
+	var atStake strings.Builder
+	for _, e := range copied {
+		if !e.isAtStake() {
+			continue
+		}
+		tickets, err := s.countValid(ctx, e.key)
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(&atStake, "The event %s may be missing in the cluster. Tickets at stake: %d\n", e.key, tickets)
+	}
+	return fmt.Errorf("the node does not know the shop's key (%s), so it may be empty or not restored. "+
+		"Nothing was changed.\n%sCheck --endpoints, and that the cluster's restore has succeeded.\n"+
+		"Make a new key only if this one was revoked, or is newer than the cluster's backup. "+
+		"See docs/how-to/shop/recover.md", client.CodeKeyUnknown, &atStake)
 }
 
 // checkKey returns an error if the shop's key cannot see events with valid tickets, which would look lost.

@@ -95,6 +95,9 @@ const paymentPageTime = 24 * time.Hour
 
 // PlanRecovery compares the database with all orders of the cluster, and changes nothing.
 func (s *Sale) PlanRecovery(ctx context.Context) (*Recovery, error) {
+	if _, err := s.Core.Me(ctx); client.CodeOf(err) == client.CodeKeyUnknown {
+		return nil, s.explainUnknownKey(ctx)
+	}
 	r := &Recovery{
 		sale: s, began: jobs.Now(), events: map[string]*client.Event{}, records: map[string]*record{},
 		ordersOf: map[string]orderSet{}, revived: orderSet{},
