@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/internal/poll"
@@ -33,8 +33,8 @@ func (s *storm) makeCodes() {
 	s.books, err = store.Open(s.t.Context(), argument("--database"), keys, slog.New(slog.DiscardHandler))
 	succeeds(s.t, err)
 	s.t.Cleanup(func() { _ = s.books.Close() })
-	account := &bankfile.Account{IBAN: "CH9300762011623852957"}
-	account.Address = bankfile.Address{Name: "Theatre", Postcode: "8001", Town: "Zürich", Country: "CH"}
+	account := &remittance.Account{IBAN: "CH9300762011623852957"}
+	account.Address = remittance.Address{Name: "Theatre", Postcode: "8001", Town: "Zürich", Country: "CH"}
 	succeeds(s.t, (&sale.Sale{Store: s.books}).SetAccount(account))
 	makeCode(s.t, s.books, &codes.Code{Kind: codes.Plain, Name: "FIFTH", Percent: 20_00, Uses: int64(*purchases / 5)})
 	makeCode(s.t, s.books, &codes.Code{Kind: codes.Plain, Name: "SCHOOLS", Bank: true})

@@ -16,7 +16,7 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/pauses"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -99,7 +99,7 @@ func (o *office) invoicesFor(event, name, quantity string) *class {
 	(&house{db: o.db}).becomes(o.t, 1, `select count(*) from invoices where purchase = $1`, c.purchase)
 	o.press("The order")
 	c.number = numberOf(o.t, o.db, `select number from invoices where purchase = $1`, c.purchase)
-	c.page, c.reference = newBuyer(o.t).get(o.street.shop+o.link("/o/")), bankfile.InFours(o.reference(c.number))
+	c.page, c.reference = newBuyer(o.t).get(o.street.shop+o.link("/o/")), remittance.InFours(o.reference(c.number))
 	return c
 }
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/question"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/httpapi/client"
@@ -78,7 +78,7 @@ func (given *givenByOffice) stillHolds(t *testing.T, s *street) {
 	}
 	o := &office{s, h.olga, h.db}
 	o.saysWhatItSaid(t)
-	if first := o.reference(1); !bankfile.HasShopDigits(first) { // the release had the bare number, and has read this file
+	if first := o.reference(1); !remittance.HasShopDigits(first) { // the release had the bare number, and has read this file
 		day := time.UnixMilli(numberOf(t, h.db, `select min(at) from transfers`)).UTC().Format(time.DateOnly)
 		file := statement("100.00", "Klasse 4b RF74 1", "7.00", "Thank you")
 		o.uploads(strings.ReplaceAll(file, time.Now().UTC().Format(time.DateOnly), day))

@@ -16,7 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/staffaccounts"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
@@ -47,8 +47,8 @@ func beginTrespass(t *testing.T) *trespass {
 	w := &trespass{T: t, house: openHouseWithWallets(t)}
 	w.sellGiftCards(t)
 	sales := w.parts(t).Sale
-	address := bankfile.Address{Name: "Theatre", Postcode: "8001", Town: "Zürich", Country: "CH"}
-	succeeds(t, sales.SetAccount(&bankfile.Account{IBAN: "CH9300762011623852957", Address: address}))
+	address := remittance.Address{Name: "Theatre", Postcode: "8001", Town: "Zürich", Country: "CH"}
+	succeeds(t, sales.SetAccount(&remittance.Account{IBAN: "CH9300762011623852957", Address: address}))
 
 	order := newBuyer(t).buy(w.street, "rosamund", "2")
 	purchase, tickets := order.cartID(), order.tickets()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
 // formerRow is a transfer that version 0.3.0 wrote. It has no sightings: its key begins with a keyed hash of day, sum
@@ -74,7 +75,7 @@ func (f *formers) hashes(t *bankfile.Transfer) (hashes []string) {
 			continue
 		}
 		about := t.Payer + "\n" + t.Text
-		if numbers := bankfile.FormerReferences(t.Text); len(numbers) > 0 {
+		if numbers := remittance.FormerReferences(t.Text); len(numbers) > 0 {
 			about = fmt.Sprint(numbers)
 		}
 		day := t.Day.Format(time.DateOnly)

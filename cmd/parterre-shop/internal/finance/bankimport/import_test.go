@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/costtest"
 )
 
@@ -57,11 +58,11 @@ func TestOnlyWhatIsCertainIsBooked(t *testing.T) {
 }
 
 func TestANewInvoiceIsNotPaidByItsBareNumber(t *testing.T) {
-	s, own := openShop(t, 0), bankfile.NewReference(1, 1)
+	s, own := openShop(t, 0), remittance.NewReference(1, 1)
 	s.bill(own, "CHF", ownIBAN)
 	rows := []bankfile.Row{credit(100, "RF741")}
 	for follows := range 100 { // with one of them, the check digits fit again
-		if text := fmt.Sprintf("%s %02d", bankfile.InFours(own), follows); len(bankfile.References(text)) == 2 {
+		if text := fmt.Sprintf("%s %02d", remittance.InFours(own), follows); len(remittance.References(text)) == 2 {
 			rows = append(rows[:1], credit(40, text))
 		}
 	}

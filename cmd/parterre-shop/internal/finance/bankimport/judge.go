@@ -10,6 +10,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
 // house has the accounts and the currencies that are or were the shop's.
@@ -26,7 +27,7 @@ func (im Import) readHouse(ctx context.Context) (*house, error) {
 	}
 	for scan := range im.Sale.Store.Rows(ctx, `select distinct currency, account from invoices`) {
 		var currency, written string
-		var account bankfile.Account
+		var account remittance.Account
 		err := scan(&currency, &written)
 		if err == nil {
 			err = json.Unmarshal([]byte(written), &account)
@@ -54,7 +55,7 @@ type invoice struct {
 // invoicesIn returns the invoices whose references a text has, one for each purchase, and whether it has others.
 func (im Import) invoicesIn(ctx context.Context, text string) (named []invoice, hasOthers bool, err error) {
 	own := ""
-	for _, reference := range bankfile.References(text) {
+	for _, reference := range remittance.References(text) {
 		if own != "" && strings.HasPrefix(reference, own) { // a number follows, with which the check digits fit by chance
 			continue
 		}
@@ -68,7 +69,7 @@ func (im Import) invoicesIn(ctx context.Context, text string) (named []invoice, 
 			hasOthers = true
 			continue
 		}
-		if bankfile.HasShopDigits(reference) {
+		if remittance.HasShopDigits(reference) {
 			own = reference
 		}
 		if !slices.ContainsFunc(named, func(other invoice) bool { return other.purchase == i.purchase }) {

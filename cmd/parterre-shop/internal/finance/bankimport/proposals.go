@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -152,7 +152,7 @@ func readHints(t *transfer) *hints {
 // a reference that is not whole.
 func (h *hints) names(c *candidate) bool {
 	return slices.Contains(h.labelled, c.count) || c.number != c.count && strings.Contains(h.text, " "+c.number+" ") ||
-		bankfile.HasShopDigits(c.Reference) && strings.Contains(h.digits, c.Reference[len("RF00"):])
+		remittance.HasShopDigits(c.Reference) && strings.Contains(h.digits, c.Reference[len("RF00"):])
 }
 
 // points says how well an invoice fits. A small number among other words, as in "2 tickets", only decides between

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -20,7 +21,7 @@ func TestProposals(t *testing.T) {
 		{"4711", "Club West"},
 		{"R2027-0009", "Firma Sued"},
 	} {
-		invoice := sale.Invoice{Printed: i[0], Currency: "CHF", To: bankfile.Address{Name: i[1]}}
+		invoice := sale.Invoice{Printed: i[0], Currency: "CHF", To: remittance.Address{Name: i[1]}}
 		invoice.Reference = fmt.Sprint("RF001234567", len(unpaid), i[0])
 		unpaid = append(unpaid, newCandidate(&sale.Unpaid{Invoice: invoice, Outstanding: 10000}))
 	}

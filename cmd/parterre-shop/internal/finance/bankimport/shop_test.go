@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
@@ -80,7 +81,7 @@ func (s *shop) bill(reference, currency, iban string) {
 		outstanding) values ($1, 'owed', 1, 'gala', 'en', '{}', 'invoice', 'withheld', $2, 10000, 10000)`, id, currency)
 	s.exec(`insert into invoices (number, printed, reference, purchase, at, currency, bill, to_pay, pay_until, account,
 		address) values ($1, $2, $3, $4, 1, $5, '[]', 10000, 0, $6, $7)`, s.invoices, fmt.Sprint(s.invoices), reference, id,
-		currency, asJSON(bankfile.Account{IBAN: iban}), s.seal(bankfile.Address{Name: "Schule"}, "address", id))
+		currency, asJSON(remittance.Account{IBAN: iban}), s.seal(remittance.Address{Name: "Schule"}, "address", id))
 }
 
 var today = time.Date(2025, 12, 26, 0, 0, 0, 0, time.UTC)

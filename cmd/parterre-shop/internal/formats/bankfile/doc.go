@@ -1,5 +1,4 @@
-// Package bankfile has the formats in which a shop and banks exchange payments: accounts, references (ISO 11649), the texts
-// of the Swiss QR-bill and of the EPC code, and the files in which banks list what has moved on an account.
+// Package bankfile reads the files in which banks list what has moved on an account.
 //
 // It keeps no state. [Read] takes camt.052, camt.053, camt.054, MT940, MT942 and CSV, also in a ZIP file, up to
 // [MaxFile] bytes. It never guesses, and leaves out nothing silently:

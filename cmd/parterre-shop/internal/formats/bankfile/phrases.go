@@ -9,6 +9,7 @@ import (
 
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile/terms"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
 // This file finds the words of the bank's that the reader does not understand, and applies what staff have said of
@@ -200,7 +201,7 @@ func (in *interpreter) readLines() (listedFrom int, lists bool) {
 // continuesRow reports whether a line below a row needs no answer of its own. Payers' texts never repeat, so staff say
 // once for each column whether the bank continues them there. They also see the last line once, as it may be a footer.
 func (in *interpreter) continuesRow(r *record, p Phrase) bool {
-	if len(References(p.Text)) > 0 {
+	if len(remittance.References(p.Text)) > 0 {
 		return true
 	}
 	example, gist := exampleOf(r, p)

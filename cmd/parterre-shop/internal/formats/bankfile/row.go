@@ -11,6 +11,7 @@ import (
 
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
 // Statement is one file of a bank. Each of its entries, and each line of CSV that is not empty, is a row or is ignored.
@@ -142,7 +143,7 @@ var besideNumber = regexp.MustCompile(`^[A-Z]{6}[A-Z\d]{2,5}/|\pL{4,}`)
 // IsOf reports whether the row's account is the one with an IBAN. A row without an account is of every account. An IBAN
 // may hide characters behind stars. Another number fits if the IBAN ends in it.
 func (r *Row) IsOf(number string) bool {
-	if r.Account == "" || iban.MatchString(r.Account) {
+	if r.Account == "" || remittance.LooksLikeIBAN(r.Account) {
 		return r.Account == "" || r.Account == number
 	}
 	if strings.Contains(r.Account, "*") {

@@ -10,6 +10,7 @@ import (
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile/terms"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
 // figure is an amount as a cell of CSV has it.
@@ -63,7 +64,7 @@ func (f figure) minor(code, decimal string) (int64, bool) {
 		f.Number = f.Thousands()
 	}
 	minor, fits := f.Scaled(i18n.Decimals(code))
-	fits = fits && minor <= maxAmount && (f.Doubt == 0 || decimal != "")
+	fits = fits && minor <= remittance.MaxAmount && (f.Doubt == 0 || decimal != "")
 	if f.isNegative {
 		minor = -minor
 	}
@@ -75,7 +76,7 @@ func fixedAmount(text, mark, code string) (int64, error) {
 	text = strings.TrimSpace(text)
 	whole, fraction, _ := strings.Cut(strings.TrimPrefix(text, "+"), mark)
 	minor, fits := typed.Number{Whole: cmp.Or(whole, "0"), Fraction: fraction}.Scaled(i18n.Decimals(code))
-	if !fits || minor < 0 || minor > maxAmount || whole+fraction == "" || !terms.IsCode(code) {
+	if !fits || minor < 0 || minor > remittance.MaxAmount || whole+fraction == "" || !terms.IsCode(code) {
 		return 0, wrongAmount(strings.TrimSpace(text + " " + code))
 	}
 	return minor, nil
@@ -88,11 +89,11 @@ var ibanInText = regexp.MustCompile(`\b[A-Z]{2}\d\d(?:[A-Z\d]{11,30}|` +
 // findIBAN returns the first IBAN in a text; "" = it has none.
 func findIBAN(text string) string {
 	found := strings.ReplaceAll(ibanInText.FindString(strings.ToUpper(typed.PlainSpaces(text))), " ", "")
-	if !iban.MatchString(found) || strings.HasPrefix(found, "RF") { // that is a reference
+	if !remittance.LooksLikeIBAN(found) || strings.HasPrefix(found, "RF") { // that is a reference
 		return ""
 	}
 	for _, cut := range []int{0, len("GIRO"), len("CHF"), 1} { // a short word behind it looks like its end
-		if start := found[:len(found)-cut]; remainder(start[4:]+start[:4]) == 1 && iban.MatchString(start) {
+		if start := found[:len(found)-cut]; remittance.IsIBAN(start) {
 			return start
 		}
 	}

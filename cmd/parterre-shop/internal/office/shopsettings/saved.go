@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -65,7 +65,7 @@ func (s Sources) Of(name string) string {
 // Saved has what staff have saved, without the settings that have another source.
 type Saved struct {
 	Values Values
-	Seller bankfile.Account // its name is empty until staff have entered one
+	Seller remittance.Account // its name is empty until staff have entered one
 
 	secrets  Values
 	versions map[string]int64

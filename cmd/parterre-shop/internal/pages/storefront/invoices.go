@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"strconv"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
@@ -64,16 +64,16 @@ var addressLabels = map[string]string{
 }
 
 // invoiceAddress reads the address of a form; nil = it is wrong, and the buyer is led back to the form.
-func (v *visit) invoiceAddress(p *sale.Purchase) (*bankfile.Address, error) {
+func (v *visit) invoiceAddress(p *sale.Purchase) (*remittance.Address, error) {
 	account, err := v.Sale.Account(v.r.Context())
 	if err != nil {
 		return nil, err
 	}
-	to := bankfile.Address{}.With(v.r.Form)
-	wrong, _ := errors.AsType[*bankfile.FieldError](to.Check())
+	to := remittance.Address{}.With(v.r.Form)
+	wrong, _ := errors.AsType[*remittance.FieldError](to.Check())
 	isAsked := account != nil && !account.IsInSwitzerland() && v.r.Form.Has("to_extra") // not by an earlier version
 	if wrong == nil && to.Street == "" && isAsked {
-		wrong = &bankfile.FieldError{Field: "street"}
+		wrong = &remittance.FieldError{Field: "street"}
 	}
 	if wrong == nil {
 		return to, nil

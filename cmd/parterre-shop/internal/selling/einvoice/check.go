@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -44,11 +44,13 @@ func statesVAT(i *sale.Invoice) bool {
 	return len(i.Taxes()) > 0 || slices.ContainsFunc(i.Lines, func(l sale.InvoiceLine) bool { return l.VAT > 0 })
 }
 
-func hasTaxNumber(a *bankfile.Account) bool { return strings.TrimSpace(a.VATNumber+a.TaxNumber) != "" }
+func hasTaxNumber(a *remittance.Account) bool {
+	return strings.TrimSpace(a.VATNumber+a.TaxNumber) != ""
+}
 
 // countryCode returns the standard's code for two letters, as GB for UK; "" = it has none.
 func countryCode(letters string) string {
-	a := bankfile.Address{Name: "-", Postcode: "-", Town: "-", Country: letters}.With(nil)
+	a := remittance.Address{Name: "-", Postcode: "-", Town: "-", Country: letters}.With(nil)
 	switch {
 	case a.Check() != nil || a.Country == "SS": // the standard's list lacks South Sudan
 		return ""

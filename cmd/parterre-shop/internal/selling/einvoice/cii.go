@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
@@ -105,7 +105,7 @@ func (s *sums) percent(rate int) *element {
 // agreement names seller and buyer. A number that cannot stand as a VAT number becomes the party's identifier. The
 // standard wants the seller identified, so a house without any number is known by its IBAN.
 func (p *Paper) agreement(s *sums) *element {
-	party := func(name string, a *bankfile.Address, taxNumber, otherID string) *element {
+	party := func(name string, a *remittance.Address, taxNumber, otherID string) *element {
 		vatNumber, id := asVATNumber(a.VATNumber), ""
 		if vatNumber == "" || s.untaxed == outside {
 			vatNumber, id = "", cmp.Or(a.VATNumber, taxNumber, otherID)

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
 
@@ -110,7 +110,7 @@ func TestStaffAreToldWhyThereIsNone(t *testing.T) {
 		"reminder":                     func(i *ticket.Invoice) { i.Lines = nil },
 		"amounts in KWD":               func(i *ticket.Invoice) { i.Currency = "KWD" },
 		"amounts in points":            func(i *ticket.Invoice) { i.Currency = "points" },
-		"customer was erased":          func(i *ticket.Invoice) { i.To = bankfile.Address{} },
+		"customer was erased":          func(i *ticket.Invoice) { i.To = remittance.Address{} },
 		"the customer’s country":       func(i *ticket.Invoice) { i.To.Country = "YU" },
 		"below half a percent":         func(i *ticket.Invoice) { i.Lines[0].VAT = 49 },
 		"house’s country":              func(i *ticket.Invoice) { i.Account.Country = "XX" },

@@ -9,20 +9,20 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
 
 var (
-	house = bankfile.Account{
-		Address: bankfile.Address{
+	house = remittance.Account{
+		Address: remittance.Address{
 			Name: "Theater am Park GmbH", Street: "Parkweg 1", Postcode: "10115", Town: "Berlin", Country: "DE",
 			VATNumber: "DE 123456789",
 		},
 		IBAN: "DE89370400440532013000", Holder: "Parktheater", Footer: "HRB 1234\nAmtsgericht Berlin",
 	}
-	firm = bankfile.Address{
+	firm = remittance.Address{
 		Name: "Müller & Söhne", Extra: "Einkauf", Street: "Ring 2", Postcode: "1010", Town: "Wien", Country: "AT",
 		VATNumber: "ATU12345678", OrderNumber: "PO-77",
 	}
@@ -97,7 +97,7 @@ func examples() map[string]*ticket.Invoice {
 		"no number": paper(func(i *ticket.Invoice) { i.Account.VATNumber = "" }, seats(2, 2000, 0)),
 		"old": paper(func(i *ticket.Invoice) {
 			i.Facts, i.Lines[0].Day, i.Account.VATNumber = nil, "", "St.-Nr. 27/123/45678"
-			i.To = bankfile.Address{Name: "A School", Postcode: "N1", Town: "London", Country: "UK"}
+			i.To = remittance.Address{Name: "A School", Postcode: "N1", Town: "London", Country: "UK"}
 		}, seats(2, 2000, 700)),
 		"earlier cent": paper(func(i *ticket.Invoice) {
 			i.VAT = []sale.Tax{{Rate: 700, Amount: 1}}

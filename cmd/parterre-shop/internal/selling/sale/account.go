@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 )
 
@@ -17,7 +17,7 @@ import (
 var ErrNoAccount = errors.New("sale: the shop has no bank account")
 
 // Account returns the seller's account; nil = there is none, and the shop writes no invoices.
-func (s *Sale) Account(ctx context.Context) (*bankfile.Account, error) {
+func (s *Sale) Account(ctx context.Context) (*remittance.Account, error) {
 	seller, err := ReadSeller(ctx, s.Store)
 	if err != nil || seller.IBAN == "" {
 		return nil, err
@@ -26,7 +26,7 @@ func (s *Sale) Account(ctx context.Context) (*bankfile.Account, error) {
 }
 
 // ReadSeller returns as much of the account as staff have entered. A seller may have an address and no IBAN.
-func ReadSeller(ctx context.Context, db store.Querier) (seller bankfile.Account, err error) {
+func ReadSeller(ctx context.Context, db store.Querier) (seller remittance.Account, err error) {
 	for scan := range store.RowsIn(ctx, db, `select account from shop`) {
 		err = scan(asJSON{&seller})
 	}
@@ -34,12 +34,12 @@ func ReadSeller(ctx context.Context, db store.Querier) (seller bankfile.Account,
 }
 
 // SetAccount sets the account for the invoices from now on.
-func (s *Sale) SetAccount(account *bankfile.Account) error {
+func (s *Sale) SetAccount(account *remittance.Account) error {
 	return s.Store.Tx(func(tx *sql.Tx) error { return WriteSeller(tx, account) })
 }
 
 // WriteSeller works like [Sale.SetAccount] in a transaction.
-func WriteSeller(tx *sql.Tx, seller *bankfile.Account) error {
+func WriteSeller(tx *sql.Tx, seller *remittance.Account) error {
 	_, err := tx.Exec(`update shop set account = $1`, asJSON{seller})
 	return err
 }
@@ -54,7 +54,7 @@ func (s *Sale) KeepLogo(picture []byte) (key string, err error) {
 }
 
 // Logo returns the picture of an account; nil = it has none.
-func (s *Sale) Logo(ctx context.Context, account *bankfile.Account) (picture []byte, err error) {
+func (s *Sale) Logo(ctx context.Context, account *remittance.Account) (picture []byte, err error) {
 	if account.Logo != "" {
 		err = s.Store.QueryRowContext(ctx, `select picture from invoice_logos where logo = $1`, account.Logo).Scan(&picture)
 	}

@@ -8,7 +8,7 @@ import (
 	"errors"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
 // AtTill stands in place of a payment's name where staff take the money, and give it back.
@@ -69,7 +69,7 @@ func (s *Sale) CheckoutFor(ctx context.Context, p *Purchase, who Person, paid *P
 // CheckoutByInvoice sells a cart at once to a buyer who pays by bank transfer later. billing is Withheld, or Invoiced if
 // the buyer gets the tickets before paying.
 func (s *Sale) CheckoutByInvoice(
-	ctx context.Context, p *Purchase, who Person, to *bankfile.Address, billing string, a *Action,
+	ctx context.Context, p *Purchase, who Person, to *remittance.Address, billing string, a *Action,
 ) error {
 	return s.checkOutFor(ctx, p, who, ByInvoice, a, func(tx *sql.Tx) error {
 		return s.beginBilling(tx, p.ID, billing, to)
@@ -82,7 +82,7 @@ var ErrNoTransfer = errors.New("sale: the cart cannot be paid by bank transfer")
 
 // CheckoutByBank works like [Sale.Checkout] for a buyer whose code allows bank transfers. The places are sold at once,
 // and their codes are withheld until the invoice is paid.
-func (s *Sale) CheckoutByBank(ctx context.Context, id string, who Person, to *bankfile.Address) error {
+func (s *Sale) CheckoutByBank(ctx context.Context, id string, who Person, to *remittance.Address) error {
 	p, err := s.Find(ctx, id)
 	if err != nil {
 		return err
@@ -93,7 +93,7 @@ func (s *Sale) CheckoutByBank(ctx context.Context, id string, who Person, to *ba
 	return s.checkOut(ctx, id, who, to)
 }
 
-func (s *Sale) payByBank(tx *sql.Tx, id string, to *bankfile.Address) error {
+func (s *Sale) payByBank(tx *sql.Tx, id string, to *remittance.Address) error {
 	p, _, err := readRow(context.Background(), tx, id)
 	if err != nil {
 		return err

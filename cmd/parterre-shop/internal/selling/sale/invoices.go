@@ -11,7 +11,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
 // ByInvoice stands in place of a payment's name where the buyer pays by bank transfer.
@@ -39,8 +39,8 @@ type Invoice struct {
 	VAT       []Tax         // that it states; nil = that of its lines alone: see Taxes
 	ToPay     int64         // for the whole purchase, when the invoice was written; below 0 = to get back
 	PayUntil  int64
-	Account   bankfile.Account
-	To        bankfile.Address
+	Account   remittance.Account
+	To        remittance.Address
 	Facts     *Facts // nil = an earlier version wrote it
 	// IsRestored says that a recovery has written it. Its number and sums are those that were sent, but nothing else.
 	IsRestored   bool
@@ -145,7 +145,7 @@ func (s *Sale) unsealJSON(sealed []byte, column, row string, into any) error {
 }
 
 // beginBilling makes settle write invoices for a purchase whose buyer is written already.
-func (s *Sale) beginBilling(tx *sql.Tx, id, billing string, to *bankfile.Address) error {
+func (s *Sale) beginBilling(tx *sql.Tx, id, billing string, to *remittance.Address) error {
 	if seller, err := ReadSeller(context.Background(), tx); err != nil || seller.IBAN == "" {
 		return cmp.Or(err, ErrNoAccount)
 	}
@@ -156,7 +156,7 @@ func (s *Sale) beginBilling(tx *sql.Tx, id, billing string, to *bankfile.Address
 }
 
 // writeAddress writes the address for a purchase's next invoices. It returns ErrNoInvoice if the buyer was erased.
-func (s *Sale) writeAddress(tx *sql.Tx, id string, to *bankfile.Address) error {
+func (s *Sale) writeAddress(tx *sql.Tx, id string, to *remittance.Address) error {
 	hasBuyer, err := store.Changed(tx.Exec(`update people set address = $2 where purchase = $1`,
 		id, s.sealJSON(to, "address", id)))
 	if err == nil && !hasBuyer {
@@ -174,7 +174,7 @@ func (p *Purchase) CanGetInvoice() bool {
 }
 
 // AskForInvoice writes an invoice for a purchase that was paid in another way. Later changes get credit notes.
-func (s *Sale) AskForInvoice(ctx context.Context, p *Purchase, to *bankfile.Address) error {
+func (s *Sale) AskForInvoice(ctx context.Context, p *Purchase, to *remittance.Address) error {
 	if p.Billing != "" { // the form was sent twice
 		return nil
 	}
@@ -266,13 +266,13 @@ func (s *Sale) nameLines(ctx context.Context, lines []InvoiceLine, language stri
 // writeInvoice gives an invoice the next number, and writes it. The number rises in the same transaction, so none is
 // skipped. The purchase's next settling publishes it.
 func (s *Sale) writeInvoice(tx *sql.Tx, i *Invoice) error {
-	i.Account = bankfile.Account{} // the transaction may be repeated
+	i.Account = remittance.Account{} // the transaction may be repeated
 	err := tx.QueryRow(`update shop set invoices = invoices + 1 returning invoices, account`).
 		Scan(&i.Number, asJSON{&i.Account})
 	if err != nil {
 		return err
 	}
-	i.At, i.Reference = jobs.Now(), bankfile.NewReference(crc32.ChecksumIEEE([]byte(s.Store.Shop())), i.Number)
+	i.At, i.Reference = jobs.Now(), remittance.NewReference(crc32.ChecksumIEEE([]byte(s.Store.Shop())), i.Number)
 	if i.Printed, err = takeNumber(tx, &i.Account.Numbering, s.local(i.At)); err != nil {
 		return err
 	}

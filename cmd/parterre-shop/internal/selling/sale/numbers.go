@@ -13,7 +13,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
 // A printed number is a series and a count. No series ends with a digit, so two series never share a number. Each
@@ -42,8 +42,8 @@ var (
 
 // ReadNumbering returns the numbering with a typed prefix and a first number, which may be 0, in place of an old one.
 func (s *Sale) ReadNumbering(
-	ctx context.Context, prefix string, first int64, old *bankfile.Numbering,
-) (n bankfile.Numbering, err error) {
+	ctx context.Context, prefix string, first int64, old *remittance.Numbering,
+) (n remittance.Numbering, err error) {
 	n.Prefix = strings.ReplaceAll(strings.ToUpper(prefix), strings.ToUpper(yearMark), yearMark)
 	series, _ := seriesOf(&n, s.local(jobs.Now()))
 	switch {
@@ -69,7 +69,7 @@ func (s *Sale) issuedIn(ctx context.Context, series string) (issued int64, err e
 }
 
 // NextNumber returns the printed number that an invoice would get now, and the first number if it would get that.
-func (s *Sale) NextNumber(ctx context.Context, n *bankfile.Numbering) (printed string, first int64, err error) {
+func (s *Sale) NextNumber(ctx context.Context, n *remittance.Numbering) (printed string, first int64, err error) {
 	series, count := seriesOf(n, s.local(jobs.Now()))
 	issued, err := s.issuedIn(ctx, series)
 	if issued > 0 {
@@ -81,7 +81,7 @@ func (s *Sale) NextNumber(ctx context.Context, n *bankfile.Numbering) (printed s
 }
 
 // seriesOf returns the series of an invoice that is written at a time, and the count with which it would begin.
-func seriesOf(n *bankfile.Numbering, at time.Time) (series string, first int64) {
+func seriesOf(n *remittance.Numbering, at time.Time) (series string, first int64) {
 	series = strings.ReplaceAll(n.Prefix, yearMark, strconv.Itoa(at.Year()))
 	if series != n.FirstIn {
 		return series, 1
@@ -106,7 +106,7 @@ func readNumber(typed string) (series string, count int64, isNumber bool) {
 }
 
 // takeNumber returns the next printed number. The transaction has locked the row of shop.
-func takeNumber(tx *sql.Tx, n *bankfile.Numbering, at time.Time) (string, error) {
+func takeNumber(tx *sql.Tx, n *remittance.Numbering, at time.Time) (string, error) {
 	series, count := seriesOf(n, at)
 	err := tx.QueryRow(`insert into invoice_series as known (series, issued) values ($1, $2)
 		on conflict (series) do update set issued = known.issued + 1 returning issued`, series, count).Scan(&count)

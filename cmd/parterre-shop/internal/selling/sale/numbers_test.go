@@ -10,26 +10,26 @@ import (
 	"testing"
 	"time"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 )
 
 func TestNumbersGoOnInEachSeriesAndBeginAgainWithTheYear(t *testing.T) {
 	s := &Sale{Store: storetest.Open(t, storetest.Database(t)), Zone: time.FixedZone("east", 3600)}
 	eve := time.Date(2026, time.December, 31, 22, 59, 59, 0, time.UTC).UnixMilli()
-	yearly := bankfile.Numbering{Prefix: "R{year}/", First: 458, FirstIn: "R2026/"}
+	yearly := remittance.Numbering{Prefix: "R{year}/", First: 458, FirstIn: "R2026/"}
 	for _, c := range []struct {
-		numbering bankfile.Numbering
+		numbering remittance.Numbering
 		at        int64
 		want      string
 	}{
-		{bankfile.Numbering{}, eve, "1"},
+		{remittance.Numbering{}, eve, "1"},
 		{yearly, eve, "R2026/0458"},
 		{yearly, eve + 1000, "R2027/0001"},
 		{yearly, eve, "R2026/0459"}, // from a shop whose clock is behind
-		{bankfile.Numbering{Prefix: "R2027/"}, eve, "R2027/0002"},
-		{bankfile.Numbering{First: 1}, eve, "2"},
-		{bankfile.Numbering{First: 900}, eve, "3"},
+		{remittance.Numbering{Prefix: "R2027/"}, eve, "R2027/0002"},
+		{remittance.Numbering{First: 1}, eve, "2"},
+		{remittance.Numbering{First: 900}, eve, "3"},
 	} {
 		var got string
 		err := s.Store.Tx(func(tx *sql.Tx) (err error) {
@@ -48,7 +48,7 @@ func TestOnlyNumberingsThatCannotClashAreTaken(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, prefix := range []string{"1", "A1", "{year}", "-A", "=A", "A B", "É-", "{jahr}-", "RF", "1-RF-", "A_"} {
-		if _, err := s.ReadNumbering(t.Context(), prefix, 0, &bankfile.Numbering{}); !errors.Is(err, ErrPrefix) {
+		if _, err := s.ReadNumbering(t.Context(), prefix, 0, &remittance.Numbering{}); !errors.Is(err, ErrPrefix) {
 			t.Errorf("%q: %v", prefix, err)
 		}
 	}
@@ -65,7 +65,7 @@ func TestOnlyNumberingsThatCannotClashAreTaken(t *testing.T) {
 		{"B", 1_000_000_000, ErrFirstTooHigh},
 		{strings.Repeat("B", MaxPrefix+1), 0, ErrPrefix},
 	} {
-		old := &bankfile.Numbering{Prefix: "A-", First: 3, FirstIn: "A-"}
+		old := &remittance.Numbering{Prefix: "A-", First: 3, FirstIn: "A-"}
 		if _, err := s.ReadNumbering(t.Context(), c.prefix, c.first, old); !errors.Is(err, c.want) {
 			t.Errorf("%q from %d: %v", c.prefix, c.first, err)
 		}
@@ -87,9 +87,9 @@ func TestNoNumberIsSkippedOrRepeatedWhileThePrefixChanges(t *testing.T) {
 		shops.Go(func() {
 			random := rand.New(rand.NewPCG(1, uint64(shop)))
 			for range 15 {
-				numbering := bankfile.Numbering{Prefix: prefixes[random.IntN(len(prefixes))]}
+				numbering := remittance.Numbering{Prefix: prefixes[random.IntN(len(prefixes))]}
 				outcome := []error{nil, nil, undone}[random.IntN(3)]
-				err := errors.Join(s.SetAccount(&bankfile.Account{Numbering: numbering}), s.Store.Tx(func(tx *sql.Tx) error {
+				err := errors.Join(s.SetAccount(&remittance.Account{Numbering: numbering}), s.Store.Tx(func(tx *sql.Tx) error {
 					return errors.Join(s.writeInvoice(tx, &Invoice{Purchase: "p"}), outcome)
 				}))
 				if !errors.Is(err, outcome) {

@@ -6,7 +6,7 @@ import (
 	"database/sql"
 	"slices"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
 // net returns the lines of all invoices, less those of the credit notes.
@@ -22,7 +22,7 @@ func (all Invoices) net() []InvoiceLine {
 
 // Readdress gives a purchase's invoices another recipient. An invoice never changes, so the old recipient gets a credit
 // note for everything, and the new one gets an invoice for the same. The old references still pay for the purchase.
-func (s *Sale) Readdress(ctx context.Context, id string, to *bankfile.Address, a *Action) error {
+func (s *Sale) Readdress(ctx context.Context, id string, to *remittance.Address, a *Action) error {
 	return whenFree(ctx, func() error {
 		p, err := s.Find(ctx, id)
 		if err != nil {
@@ -51,7 +51,7 @@ func (s *Sale) Readdress(ctx context.Context, id string, to *bankfile.Address, a
 }
 
 // replaceInvoices writes the credit note and the new invoice. It returns ErrBusy if p or all is out of date.
-func (s *Sale) replaceInvoices(tx *sql.Tx, p *Purchase, all Invoices, lines []InvoiceLine, to *bankfile.Address) error {
+func (s *Sale) replaceInvoices(tx *sql.Tx, p *Purchase, all Invoices, lines []InvoiceLine, to *remittance.Address) error {
 	var isCurrent bool
 	err := tx.QueryRow(`select outstanding = $2 and pay_until = $3
 		and (select count(*) from invoices where purchase = $1) = $4 from purchases where purchase = $1`,

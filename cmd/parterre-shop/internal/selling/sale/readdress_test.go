@@ -5,7 +5,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 )
 
@@ -30,7 +30,7 @@ func TestNoInvoiceIsReplacedFromAStaleRead(t *testing.T) {
 		"with other invoices":  {3000, 7, Invoices{{}}, true},
 	} {
 		read := &Purchase{ID: stored.ID, Outstanding: c.outstanding, PayUntil: c.payUntil}
-		err := s.Store.Tx(func(tx *sql.Tx) error { return s.replaceInvoices(tx, read, c.invoices, nil, &bankfile.Address{}) })
+		err := s.Store.Tx(func(tx *sql.Tx) error { return s.replaceInvoices(tx, read, c.invoices, nil, &remittance.Address{}) })
 		want := ErrNoInvoice // this purchase has no buyer
 		if c.isStale {
 			want = ErrBusy

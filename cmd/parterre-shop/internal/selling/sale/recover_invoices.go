@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
 // findInvoices lists the printed numbers that only the records have.
@@ -44,7 +44,7 @@ func (r *Recovery) restoreInvoices(ctx context.Context, p *Purchase, kept *recor
 		if i.ToPay > 0 {
 			i.PayUntil = kept.PayUntil
 		}
-		if i.Account = *cmp.Or(account, &bankfile.Account{}); len(known) > 0 {
+		if i.Account = *cmp.Or(account, &remittance.Account{}); len(known) > 0 {
 			i.To = known.Last().To
 		}
 		c := p.newCase(CaseRestored, "invoice/"+i.Printed, lost.Total, whyInvoice)

@@ -14,7 +14,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/season"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
@@ -220,7 +220,7 @@ func (s *Sale) Checkout(ctx context.Context, id string, who Person) error {
 }
 
 // checkOut checks a buyer's cart out. With an address it is paid by bank transfer.
-func (s *Sale) checkOut(ctx context.Context, id string, who Person, invoice *bankfile.Address) error {
+func (s *Sale) checkOut(ctx context.Context, id string, who Person, invoice *remittance.Address) error {
 	return s.change(ctx, id, func(tx *sql.Tx) error {
 		var hasCode bool
 		var giftCard, currency string

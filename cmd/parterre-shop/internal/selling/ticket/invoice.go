@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
@@ -151,7 +151,7 @@ func (i *Invoice) FileName() string {
 }
 
 // Reference returns the reference for a transfer, as paper has it.
-func (i *Invoice) Reference() string { return bankfile.InFours(i.Payable.Reference) }
+func (i *Invoice) Reference() string { return remittance.InFours(i.Payable.Reference) }
 
 // IBAN returns the seller's account, as paper has it.
-func (i *Invoice) IBAN() string { return bankfile.InFours(i.Account.IBAN) }
+func (i *Invoice) IBAN() string { return remittance.InFours(i.Account.IBAN) }

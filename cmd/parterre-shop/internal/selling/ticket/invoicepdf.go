@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/pdf"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
 // Where the parts of an invoice are, in millimetres. The address fits the window of a Swiss envelope.
@@ -116,7 +116,7 @@ func (i *Invoice) drawLines(doc *pdf.Document) {
 
 // drawSlip draws the code for a banking app, if there is one for the account and the currency.
 func (i *Invoice) drawSlip(doc *pdf.Document) error {
-	slip := &bankfile.Slip{
+	slip := &remittance.Slip{
 		To: i.Account, From: i.To, Amount: i.ToPay, Currency: i.Currency, Reference: i.Payable.Reference,
 	}
 	slip.To.Address = *i.Account.Payee()

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -23,7 +23,7 @@ func (i *Invoice) Seller() []string {
 }
 
 // SellerLines returns a seller's address and tax numbers, as today's invoices have them.
-func SellerLines(a *bankfile.Account, w *i18n.Words) []string {
+func SellerLines(a *remittance.Account, w *i18n.Words) []string {
 	i := &Invoice{Words: w}
 	return append(a.Letter(a.Country),
 		filled(i.labelled("invoice_vat_number", a.VATNumber), i.labelled("invoice_tax_number", a.TaxNumber))...)

@@ -7,8 +7,8 @@ import (
 	qr "github.com/piglig/go-qr"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/pdf"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
 // drawPaymentCode draws a code with the error correction M, which banks prescribe even where a higher level would fit.
@@ -27,7 +27,7 @@ func drawPaymentCode(doc *pdf.Document, text string, smallest int, left, top, si
 }
 
 // drawEPC draws the code for a SEPA transfer below the text.
-func drawEPC(doc *pdf.Document, w *i18n.Words, slip *bankfile.Slip) error {
+func drawEPC(doc *pdf.Document, w *i18n.Words, slip *remittance.Slip) error {
 	const side, gap = 32.0, 5.0
 	doc.MakeRoom(gap + side)
 	style := styleOf("", small)
@@ -75,7 +75,7 @@ func (c *billColumn) field(heading string, values ...string) {
 	isAboveAmount := c.left < receiptWidth && c.y < amountTop
 	c.line(heading, c.size-2, true)
 	for _, value := range values {
-		lines := c.BreakForHelvetica(bankfile.Latin(value), pdf.Style{Size: c.size, Width: c.width})
+		lines := c.BreakForHelvetica(remittance.Latin(value), pdf.Style{Size: c.size, Width: c.width})
 		for _, text := range lines[:min(len(lines), mostLines)] {
 			if !isAboveAmount || c.y < amountTop {
 				c.line(text, c.size, false)
@@ -85,7 +85,7 @@ func (c *billColumn) field(heading string, values ...string) {
 	c.y += c.size * point
 }
 
-func drawQRBill(doc *pdf.Document, w *i18n.Words, slip *bankfile.Slip) error {
+func drawQRBill(doc *pdf.Document, w *i18n.Words, slip *remittance.Slip) error {
 	const titleSize, receiptSize, paymentSize, hintSize = 11, 8, 10, 7
 	if doc.Y > billTop-billBorder {
 		doc.AddPage()
@@ -106,8 +106,8 @@ func drawQRBill(doc *pdf.Document, w *i18n.Words, slip *bankfile.Slip) error {
 		payer = slip.From.Lines(home)
 	}
 	for _, c := range []*billColumn{receipt, details} {
-		c.field(w.T("bill_account"), append([]string{bankfile.InFours(slip.To.IBAN)}, slip.To.Lines(home)...)...)
-		c.field(w.T("bill_reference"), bankfile.InFours(slip.Reference))
+		c.field(w.T("bill_account"), append([]string{remittance.InFours(slip.To.IBAN)}, slip.To.Lines(home)...)...)
+		c.field(w.T("bill_reference"), remittance.InFours(slip.Reference))
 		c.field(w.T("bill_payer"), payer...)
 	}
 	amount := func(left, size float64) {

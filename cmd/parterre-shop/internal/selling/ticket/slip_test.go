@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/pdf"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
 // Poppler knows Helvetica's widths, and says where each word ends. Each letter that banks take gets a page.
@@ -24,9 +24,9 @@ func TestNamesStayInsideThePaymentPart(t *testing.T) {
 	doc := pdf.New(nil, margin, pdf.About{})
 	for _, name := range names {
 		doc.AddPage()
-		slip := &bankfile.Slip{Amount: 100, Currency: "CHF", Reference: "RF741"}
-		slip.From = bankfile.Address{Name: name, Street: name, Town: name, Country: "CH"}
-		slip.To = bankfile.Account{Address: slip.From, IBAN: "CH9300762011623852957"}
+		slip := &remittance.Slip{Amount: 100, Currency: "CHF", Reference: "RF741"}
+		slip.From = remittance.Address{Name: name, Street: name, Town: name, Country: "CH"}
+		slip.To = remittance.Account{Address: slip.From, IBAN: "CH9300762011623852957"}
 		if err := drawQRBill(doc, i18n.In("en", time.UTC), slip); err != nil {
 			t.Fatal(err)
 		}

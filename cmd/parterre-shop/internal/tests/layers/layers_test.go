@@ -86,6 +86,18 @@ func TestImportsKeepToTheWings(t *testing.T) {
 	}
 }
 
+// A change of the readers would make the tests of nearly all packages run again.
+func TestSellingDoesNotImportTheReadersOfBankFiles(t *testing.T) {
+	wantUse(t, "finance/bankimport", internal+"formats/bankfile.Row")
+	for _, u := range unitsOf("base", "selling") {
+		for _, imported := range u.Imports() {
+			if strings.HasPrefix(imported.Path(), internal+"formats/bankfile") && u.name != "formats/bankfile" {
+				t.Errorf("%s must not import %s", u.name, imported.Path())
+			}
+		}
+	}
+}
+
 var (
 	// databases matches the packages with which the database is reached, and their types.
 	databases = regexp.MustCompile(`^(database/sql|github\.com/jackc|modernc\.org|` +

@@ -12,7 +12,7 @@ import (
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 	"github.com/parterre/parterre/httpapi/client"
@@ -108,9 +108,9 @@ var addressNames = map[string]string{
 }
 
 // PostalAddress reads the address of a form. The parts for which the form has no field come from an old address.
-func PostalAddress(v *Visit, old *bankfile.Address) (*bankfile.Address, error) {
+func PostalAddress(v *Visit, old *remittance.Address) (*remittance.Address, error) {
 	address := old.With(v.R.Form)
-	wrong, isWrong := errors.AsType[*bankfile.FieldError](address.Check())
+	wrong, isWrong := errors.AsType[*remittance.FieldError](address.Check())
 	if !isWrong {
 		return address, nil
 	}
@@ -137,8 +137,8 @@ func InvoiceError(err error) error {
 
 // InvoiceForm is what a form for a new invoice needs.
 type InvoiceForm struct {
-	Address        *bankfile.Address // nil = the shop has no account yet
-	LacksExemption bool              // the invoice would have no VAT, and no reason for that
+	Address        *remittance.Address // nil = the shop has no account yet
+	LacksExemption bool                // the invoice would have no VAT, and no reason for that
 }
 
 // ReadInvoiceForm reads the form for the invoice of a purchase.
@@ -148,5 +148,5 @@ func ReadInvoiceForm(v *Visit, p *sale.Purchase) (f InvoiceForm, err error) {
 		return f, err
 	}
 	isExempt, err := v.Sale.IsExempt(v.R.Context(), p)
-	return InvoiceForm{&bankfile.Address{Country: account.Country}, isExempt && account.Exemption == ""}, err
+	return InvoiceForm{&remittance.Address{Country: account.Country}, isExempt && account.Exemption == ""}, err
 }

@@ -5,11 +5,11 @@ import (
 	"unicode/utf8"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
 // ReadSeller reads the house's address, its tax numbers and its notes, as far as the form has them.
-func ReadSeller(v *Visit, a *bankfile.Account, isForInvoices bool) error {
+func ReadSeller(v *Visit, a *remittance.Account, isForInvoices bool) error {
 	const footerLines = 8
 	address, err := PostalAddress(v, &a.Address)
 	if err != nil {
@@ -35,7 +35,7 @@ func ReadSeller(v *Visit, a *bankfile.Account, isForInvoices bool) error {
 			return InvalidAt(f.field, "%s may have %s characters.", f.name, f.most)
 		}
 	}
-	a.VATNumber = bankfile.TidyVATNumber(a.VATNumber)
+	a.VATNumber = remittance.TidyVATNumber(a.VATNumber)
 	a.Exemption = strings.Join(strings.Fields(a.Exemption), " ")
 	switch {
 	case strings.Count(a.Footer, "\n") >= footerLines:
@@ -50,7 +50,7 @@ func ReadSeller(v *Visit, a *bankfile.Account, isForInvoices bool) error {
 }
 
 // WarnOfVATNumber puts a warning on the page if the VAT number looks wrong.
-func WarnOfVATNumber(v *Visit, a *bankfile.Account) {
+func WarnOfVATNumber(v *Visit, a *remittance.Account) {
 	if a.HasWrongVATNumber() {
 		v.Warning = v.T("The VAT number “%s” does not have the form that its country gives them. Check it, since "+
 			"invoices never change. Any other number belongs under “Tax number”.", a.VATNumber)

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -16,13 +16,13 @@ var accountForm = form.Upload(maxLogoBytes).With(desk.Paragraph, "footer", "exem
 
 // accountPage has what all invoices say of the house.
 type accountPage struct {
-	*bankfile.Account
+	*remittance.Account
 	Next  string // the number of the next invoice
 	Begin int64  // the first number, while no invoice has it; else 0
 }
 
 // readAccount returns the account, which is empty until staff have saved it.
-func readAccount(v *desk.Visit) (*bankfile.Account, error) {
+func readAccount(v *desk.Visit) (*remittance.Account, error) {
 	saved, err := v.House.Read(v.R.Context())
 	if err != nil {
 		return nil, err
@@ -39,7 +39,7 @@ func showAccount(v *desk.Visit) (err error) {
 		return err
 	}
 	desk.WarnOfVATNumber(v, p.Account)
-	p.IBAN = bankfile.InFours(p.IBAN)
+	p.IBAN = remittance.InFours(p.IBAN)
 	return v.Show("account", "Bank account", p)
 }
 
@@ -49,7 +49,7 @@ func saveAccount(v *desk.Visit) error {
 	if err != nil {
 		return err
 	}
-	for _, read := range []func(*desk.Visit, *bankfile.Account) error{readSeller, readIBAN, readNumbering, readLogo} {
+	for _, read := range []func(*desk.Visit, *remittance.Account) error{readSeller, readIBAN, readNumbering, readLogo} {
 		if err := read(v, account); err != nil {
 			return err
 		}
@@ -61,13 +61,13 @@ func saveAccount(v *desk.Visit) error {
 	return v.Done(accountPath, "The account is saved. It stands on all invoices from now on.")
 }
 
-func readSeller(v *desk.Visit, a *bankfile.Account) error {
+func readSeller(v *desk.Visit, a *remittance.Account) error {
 	return desk.ReadSeller(v, a, v.R.Form.Has("tax_number"))
 }
 
-func readIBAN(v *desk.Visit, a *bankfile.Account) (err error) {
-	switch a.IBAN, err = bankfile.ReadIBAN(v.Field("iban")); {
-	case errors.Is(err, bankfile.ErrQRIBAN):
+func readIBAN(v *desk.Visit, a *remittance.Account) (err error) {
+	switch a.IBAN, err = remittance.ReadIBAN(v.Field("iban")); {
+	case errors.Is(err, remittance.ErrQRIBAN):
 		return desk.InvalidAt("iban", "This is a QR-IBAN. Enter the ordinary IBAN of the same account.")
 	case err != nil:
 		return desk.InvalidAt("iban", "This is no IBAN: a character is wrong or missing.")
@@ -75,7 +75,7 @@ func readIBAN(v *desk.Visit, a *bankfile.Account) (err error) {
 	return nil
 }
 
-func readNumbering(v *desk.Visit, a *bankfile.Account) error {
+func readNumbering(v *desk.Visit, a *remittance.Account) error {
 	if !v.R.Form.Has("prefix") {
 		return nil
 	}
@@ -96,7 +96,7 @@ func readNumbering(v *desk.Visit, a *bankfile.Account) error {
 	return err
 }
 
-func readLogo(v *desk.Visit, a *bankfile.Account) error {
+func readLogo(v *desk.Visit, a *remittance.Account) error {
 	if v.Field("no_logo") != "" {
 		a.Logo = ""
 	}

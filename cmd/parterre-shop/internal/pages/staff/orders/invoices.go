@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
@@ -45,7 +45,7 @@ func makeInvoice(v *desk.Visit, o *ticket.Order) error {
 	if !o.CanGetInvoice() { // the form may have come twice
 		return v.GoTo(orderPath(o.ID))
 	}
-	to, err := desk.PostalAddress(v, &bankfile.Address{})
+	to, err := desk.PostalAddress(v, &remittance.Address{})
 	if err != nil {
 		return err
 	}

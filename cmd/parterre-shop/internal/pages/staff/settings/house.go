@@ -5,7 +5,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 )
@@ -14,7 +14,7 @@ import (
 type housePage struct {
 	saved  *shopsettings.Saved
 	given  shopsettings.Sources
-	Seller bankfile.Account
+	Seller remittance.Account
 }
 
 // Value returns the value of a setting that is no secret.

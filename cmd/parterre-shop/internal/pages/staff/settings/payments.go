@@ -2,7 +2,7 @@ package settings
 
 import (
 	"github.com/parterre/parterre/actors/typed"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 )
@@ -29,7 +29,7 @@ func showPayments(v *desk.Visit, p *housePage) (err error) {
 	if v.Sale.IsOnline() && v.Sale.Pay.IsTest() {
 		v.Warning = v.T("The key is for tests: tickets are valid, but no money moves.")
 	}
-	p.Seller.IBAN = bankfile.InFours(p.Seller.IBAN)
+	p.Seller.IBAN = remittance.InFours(p.Seller.IBAN)
 	return v.Show("payments", "Payments", &paymentsPage{p, len(tests), tests[:min(len(tests), mostTestOrders)]})
 }
 

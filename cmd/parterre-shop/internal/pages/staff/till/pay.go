@@ -13,7 +13,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
@@ -159,7 +159,7 @@ func (v *visit) checkOut(way string) error {
 }
 
 func (v *visit) invoice(who sale.Person, a *sale.Action) error {
-	to, err := desk.PostalAddress(v.Visit, &bankfile.Address{})
+	to, err := desk.PostalAddress(v.Visit, &remittance.Address{})
 	if err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-package bankfile
+package remittance
 
 import (
 	"cmp"
@@ -17,17 +17,17 @@ type Slip struct {
 	Reference string
 }
 
-// maxAmount is the most that both codes can ask for.
-const maxAmount = 999_999_999_99
+// MaxAmount is the most that both codes can ask for.
+const MaxAmount = 999_999_999_99
 
 // IsSwiss reports whether the slip can be a Swiss QR-bill.
 func (s *Slip) IsSwiss() bool {
-	return isSwiss(s.To.IBAN) && (s.Currency == "CHF" || s.Currency == "EUR") && s.Amount <= maxAmount
+	return isSwiss(s.To.IBAN) && (s.Currency == "CHF" || s.Currency == "EUR") && s.Amount <= MaxAmount
 }
 
 // IsEPC reports whether the slip gets an EPC code. Swiss accounts get a QR-bill, also for euros.
 func (s *Slip) IsEPC() bool {
-	return !isSwiss(s.To.IBAN) && s.Currency == "EUR" && s.Amount <= maxAmount
+	return !isSwiss(s.To.IBAN) && s.Currency == "EUR" && s.Amount <= MaxAmount
 }
 
 func (s *Slip) amount() string { return fmt.Sprintf("%d.%02d", s.Amount/100, s.Amount%100) }

@@ -1,9 +1,9 @@
-package bankfile_test
+package remittance_test
 
 import (
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
 func TestVATNumbersHaveTheFormOfTheirCountry(t *testing.T) {
@@ -15,12 +15,12 @@ func TestVATNumbersHaveTheFormOfTheirCountry(t *testing.T) {
 		true: {"DE12", "DE1366959760", "1", "St.-Nr. 27/123/45678", "CHE-123.456", "AT12345678", "NL123456789", "GB1", "ä"},
 	} {
 		for _, number := range numbers {
-			if (&bankfile.Address{Country: "DE", VATNumber: number}).HasWrongVATNumber() != isWrong {
+			if (&remittance.Address{Country: "DE", VATNumber: number}).HasWrongVATNumber() != isWrong {
 				t.Errorf("%q is wrong: want %t", number, isWrong)
 			}
 		}
 	}
-	if (&bankfile.Address{Country: "LI", VATNumber: "51234"}).HasWrongVATNumber() {
+	if (&remittance.Address{Country: "LI", VATNumber: "51234"}).HasWrongVATNumber() {
 		t.Error("a country whose form is not known has a wrong number")
 	}
 }

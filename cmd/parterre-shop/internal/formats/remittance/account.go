@@ -1,4 +1,4 @@
-package bankfile
+package remittance
 
 import (
 	"cmp"
@@ -48,13 +48,19 @@ func ReadIBAN(text string) (string, error) {
 	const swissLength = 21
 	text = strings.TrimPrefix(strings.ToUpper(strings.Join(strings.Fields(text), "")), "IBAN")
 	switch {
-	case !iban.MatchString(text) || remainder(text[4:]+text[:4]) != 1, isSwiss(text) && len(text) != swissLength:
+	case !IsIBAN(text), isSwiss(text) && len(text) != swissLength:
 		return "", ErrIBAN
 	case isSwiss(text) && (text[4:6] == "30" || text[4:6] == "31"): // the banks 30000 to 31999
 		return "", ErrQRIBAN
 	}
 	return text, nil
 }
+
+// LooksLikeIBAN reports whether a text without spaces has the form of an IBAN.
+func LooksLikeIBAN(text string) bool { return iban.MatchString(text) }
+
+// IsIBAN reports whether it also has the right check digits.
+func IsIBAN(text string) bool { return LooksLikeIBAN(text) && remainder(text[4:]+text[:4]) == 1 }
 
 func isSwiss(iban string) bool { return strings.HasPrefix(iban, "CH") || strings.HasPrefix(iban, "LI") }
 

@@ -1,11 +1,11 @@
-package bankfile_test
+package remittance_test
 
 import (
 	"fmt"
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
 func TestAReferenceBeginsAndEndsAWord(t *testing.T) {
@@ -23,14 +23,14 @@ func TestAReferenceBeginsAndEndsAWord(t *testing.T) {
 		"RF741X, RF741-2, RF74 1.50":    "",
 		"RF742":                         "",
 	} {
-		if got := strings.Join(bankfile.References(text), " "); got != want {
+		if got := strings.Join(remittance.References(text), " "); got != want {
 			t.Errorf("%q has %q, want %q", text, got, want)
 		}
 	}
 }
 
 func TestTheReleasesReferencesAreStillFound(t *testing.T) {
-	if got := fmt.Sprint(bankfile.FormerReferences("Dorf 203, RF7400001X, rf 47 2, RF741, RF742")); got != "[1 2 3]" {
+	if got := fmt.Sprint(remittance.FormerReferences("Dorf 203, RF7400001X, rf 47 2, RF741, RF742")); got != "[1 2 3]" {
 		t.Error(got)
 	}
 }
@@ -38,12 +38,12 @@ func TestTheReleasesReferencesAreStillFound(t *testing.T) {
 // A bank may cut a text short, which must not leave an old invoice's reference.
 func TestNoBeginningOfANewReferenceIsAReference(t *testing.T) {
 	for key := range int64(300) {
-		made := bankfile.NewReference(2345, key+1)
-		if !strings.HasPrefix(made[4:], "12345") || !bankfile.HasShopDigits(made) || bankfile.References(made)[0] != made {
+		made := remittance.NewReference(2345, key+1)
+		if !strings.HasPrefix(made[4:], "12345") || !remittance.HasShopDigits(made) || remittance.References(made)[0] != made {
 			t.Fatal(made)
 		}
 		for end := range len(made) {
-			if found := bankfile.References(made[:end]); found != nil {
+			if found := remittance.References(made[:end]); found != nil {
 				t.Errorf("%s begins with %s", made, found)
 			}
 		}

@@ -1,4 +1,4 @@
-package bankfile_test
+package remittance_test
 
 import (
 	"errors"
@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
-var firm = bankfile.Address{Name: "Firm", Postcode: "1", Town: "Bath", Country: "GB", OrderNumber: "PO-7"}
+var firm = remittance.Address{Name: "Firm", Postcode: "1", Town: "Bath", Country: "GB", OrderNumber: "PO-7"}
 
 func TestACountryIsOneOfISO3166(t *testing.T) {
 	for typed, want := range map[string]string{
@@ -29,15 +29,15 @@ func TestAFormChangesOnlyThePartsThatItHas(t *testing.T) {
 	}
 	for _, field := range []string{"extra", "vat_number", "order_number"} {
 		err := firm.With(url.Values{"to_" + field: {strings.Repeat("é", 71)}}).Check()
-		wrong, _ := errors.AsType[*bankfile.FieldError](err)
-		if wrong == nil || *wrong != (bankfile.FieldError{Field: field, Most: 70}) {
+		wrong, _ := errors.AsType[*remittance.FieldError](err)
+		if wrong == nil || *wrong != (remittance.FieldError{Field: field, Most: 70}) {
 			t.Errorf("%s: %v", field, err)
 		}
 	}
 }
 
 func TestAStoredUKIsGBInASwissCode(t *testing.T) {
-	slip := &bankfile.Slip{From: bankfile.Address{Town: "Bath", Country: "UK"}}
+	slip := &remittance.Slip{From: remittance.Address{Town: "Bath", Country: "UK"}}
 	if code := slip.SwissCode(); !strings.Contains(code, "Bath\nGB\n") {
 		t.Error(code)
 	}
