@@ -8,7 +8,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
 	"github.com/parterre/parterre/internal/poll"
 )
 
@@ -61,7 +61,7 @@ func TestMailAddressesAreTakenAsPeoplePasteThem(t *testing.T) {
 	many := url.Values{"addresses": {strings.Repeat("mia@buyer.test\n", 10_001)}}
 	o.isRefused(s.shop+"/staff/members", many, 422, "This list is too long")
 	o.find("mailto:" + ascii).sees("dora@kfz-müller.example")
-	if erased, err := personaldata.Erase(t.Context(), s.openBooks(t), "<"+ascii+">", sale.HasName); erased.Purchases != 1 || err != nil {
+	if erased, err := personaldata.Erase(t.Context(), s.openBooks(t), "<"+ascii+">", nameindex.HasName); erased.Purchases != 1 || err != nil {
 		t.Error(erased, err)
 	}
 }

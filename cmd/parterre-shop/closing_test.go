@@ -13,7 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -84,7 +84,7 @@ func (m *month) goOn(t *testing.T) {
 		client.Settings{Name: new("Renamed"), StartsAt: new(time.Now().AddDate(2, 0, 0))})
 	succeeds(t, err)
 	h.becomes(t, 1, `select count(*) from events where name = 'Renamed'`)
-	erased, err := personaldata.Erase(t.Context(), m.db, "anna@buyer.test", sale.HasName)
+	erased, err := personaldata.Erase(t.Context(), m.db, "anna@buyer.test", nameindex.HasName)
 	if erased.Purchases != 1 || err != nil {
 		t.Fatalf("%+v: %v", erased, err)
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
 )
 
 func newErase(std cli.Streams) *cobra.Command {
@@ -35,7 +35,7 @@ func newErase(std cli.Streams) *cobra.Command {
 				return cli.Fail(cli.ExitFailure, err)
 			}
 			defer func() { _ = db.Close() }()
-			erased, err := personaldata.Erase(cmd.Context(), db, args[0], sale.HasName)
+			erased, err := personaldata.Erase(cmd.Context(), db, args[0], nameindex.HasName)
 			if err != nil {
 				return cli.Fail(cli.ExitFailure, err)
 			}

@@ -18,7 +18,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/question"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -329,7 +329,7 @@ func TestNamesAndQuestions(t *testing.T) {
 	})
 	example("the answers of an erased person are gone, and the tickets let people in", func(t *testing.T) {
 		teacher := newBuyer(t).get(regexp.MustCompile(`http\S+/o/\S+`).FindString(a.mail(t, "teacher@buyer.test", "").Text))
-		_, err := personaldata.Erase(t.Context(), a.books, "teacher@buyer.test", sale.HasName)
+		_, err := personaldata.Erase(t.Context(), a.books, "teacher@buyer.test", nameindex.HasName)
 		succeeds(t, err)
 		a.export(t, "!Pupil", "!Pollen", "Ben Graf")
 		teacher.get(teacher.at.String()).shows(25, 0)

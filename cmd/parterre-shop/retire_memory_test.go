@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -46,7 +47,7 @@ func (h *oldHouse) sellEight(t *testing.T, till *sale.Sale, event string) string
 	p, err := till.Find(t.Context(), p.ID)
 	succeeds(t, err)
 	paid := &sale.Payment{Means: sale.Terminal, Till: "1", Amount: p.ToPay()}
-	succeeds(t, till.CheckoutFor(t.Context(), p, sale.Person{}, paid, &sale.Action{Who: "olga", What: "Chosen by staff"}))
+	succeeds(t, till.CheckoutFor(t.Context(), p, sale.Person{}, paid, &orderhistory.Action{Who: "olga", What: "Chosen by staff"}))
 	h.becomes(t, 1, isAt, p.ID, "done")
 	return p.ID
 }

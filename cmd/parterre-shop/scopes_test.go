@@ -13,7 +13,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ordersearch"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -205,7 +205,7 @@ func TestOrdersOfOtherEventsDoNotUseUpTheSearch(t *testing.T) {
 	olga := s.signIn(t, "/staff/", s.key(t, "olga", "box_office"))
 	olga.sellsTo("Anna Meier", "meier@buyer.test", "A-1-1")
 	olga.sellsTo("Beat Meier", "meier@buyer.test", "A-1-2")
-	for i := range sale.MostFound {
+	for i := range ordersearch.MostFound {
 		olga.take(olga.http.PostForm(s.shop+"/staff/events/"+shoptest.Parking+"/sell", url.Values{
 			"id": {rand.Text()}, "category": {"area:Parking"}, "quantity": {"1"}, "pay": {"till"},
 			"name": {fmt.Sprint("Otto Meier ", i)}, "mail": {"meier@buyer.test"},

@@ -13,6 +13,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/wallet"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -120,7 +121,7 @@ func TestBoundTicketsGetTheirCodesLate(t *testing.T) {
 	office := &sale.Sale{Store: h.db, Core: h.config.core, Log: h.log}
 	bens, err := office.Find(t.Context(), ben.cartID())
 	succeeds(t, err)
-	byOlga, cleo := &sale.Action{Who: "olga", What: "Passed on"}, sale.Person{Name: "Cleo", Mail: "cleo@buyer.test"}
+	byOlga, cleo := &orderhistory.Action{Who: "olga", What: "Passed on"}, sale.Person{Name: "Cleo", Mail: "cleo@buyer.test"}
 	succeeds(t, office.PassOn(t.Context(), bens, ben.tickets()[:1], rand.Text(), cleo, byOlga))
 	newBuyer(t).get(linkIn(h.mail(t, cleo.Mail, "Your tickets"), "o")).sees("<strong>Cleo</strong>").shows(0, 0)
 

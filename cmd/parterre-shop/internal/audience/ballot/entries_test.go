@@ -11,6 +11,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -167,7 +168,7 @@ func TestEntriesAreResealedErasedAndDeletedButTheRecordStays(t *testing.T) {
 	w.at(draws)
 	record := w.record()
 
-	got(personaldata.Erase(w.ctx, w.db, "C@farm.example", sale.HasName))
+	got(personaldata.Erase(w.ctx, w.db, "C@farm.example", nameindex.HasName))
 	w.is("the erased entry", got(w.Entry(w.ctx, link)), nil)
 	w.mails(8)
 	w.ok(personaldata.Expire(w.ctx, w.db, time.Now().Add(2*day)))

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/net/publicsuffix"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/mailaddr"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
 )
 
 const (
@@ -35,7 +35,7 @@ func rareDomain(mailbox string) string {
 // plainName returns a name without capitals, accents and the order of its words.
 func plainName(name string) string {
 	var parts []string
-	for _, spellings := range sale.Spellings(name) {
+	for _, spellings := range nameindex.Spellings(name) {
 		parts = append(parts, spellings[0])
 	}
 	slices.Sort(parts)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
@@ -32,7 +33,7 @@ func TestAMailToTheOldAddressHasTheOldLinkAndCodes(t *testing.T) {
 	tickets := &ticket.Maker{Sale: shop, Catalog: &catalog.Catalog{Core: core}, URL: "https://shop.test", Zone: time.UTC}
 	p := &Post{Store: db, Tickets: tickets, From: "Shop <tickets@shop.test>"}
 
-	old, byOlga := &sale.Purchase{ID: "anna", Event: shoptest.Event, Language: "en"}, &sale.Action{Who: "olga"}
+	old, byOlga := &sale.Purchase{ID: "anna", Event: shoptest.Event, Language: "en"}, &orderhistory.Action{Who: "olga"}
 	old.Request.Seats = []string{"A-1-1"}
 	must(shop.Start(ctx, old))
 	old, err = shop.Find(ctx, old.ID)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -21,7 +22,7 @@ func nameOf(template string) i18n.Label {
 }
 
 // History returns a line for each mail about a purchase, in no order. Mails that had no address are left out.
-func (p *Post) History(ctx context.Context, purchase string) (all []sale.Action, err error) {
+func (p *Post) History(ctx context.Context, purchase string) (all []orderhistory.Action, err error) {
 	who, err := p.Tickets.Sale.Buyer(ctx, purchase)
 	if err != nil {
 		return nil, err
@@ -37,7 +38,7 @@ func (p *Post) History(ctx context.Context, purchase string) (all []sale.Action,
 			continue
 		}
 		name := nameOf(template)
-		all = append(all, sale.Action{At: at, What: cmp.Or(stepLabels[step], "Mail on its way: %s"), Values: []any{name}})
+		all = append(all, orderhistory.Action{At: at, What: cmp.Or(stepLabels[step], "Mail on its way: %s"), Values: []any{name}})
 	}
 	return all, nil
 }

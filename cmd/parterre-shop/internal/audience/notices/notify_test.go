@@ -23,6 +23,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
@@ -662,7 +663,7 @@ func TestSeasonTicketsAreRemindedOfEachEvent(t *testing.T) {
 
 func (w *world) erase(address string) {
 	w.t.Helper()
-	if _, err := personaldata.Erase(w.t.Context(), w.store, address, sale.HasName); err != nil {
+	if _, err := personaldata.Erase(w.t.Context(), w.store, address, nameindex.HasName); err != nil {
 		w.t.Fatal(err)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/bankimport"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 )
@@ -98,7 +99,7 @@ func fill(t *testing.T, database string) books {
 
 func (b books) erase(who string) personaldata.Erased {
 	b.t.Helper()
-	erased, err := personaldata.Erase(b.t.Context(), b.Store, who, sale.HasName)
+	erased, err := personaldata.Erase(b.t.Context(), b.Store, who, nameindex.HasName)
 	if err != nil {
 		b.t.Fatalf("%s: %v", who, err)
 	}
@@ -133,7 +134,7 @@ func TestErasingLeavesNothingOfAPerson(t *testing.T) {
 		t.Errorf("the money of the transfers must stay: %v %v", open, err)
 	}
 	for _, who := range []string{"Anna@buyer.test", "GIFT", "transfers/name", "Anna Meier", ""} {
-		if _, err := personaldata.Erase(t.Context(), b.Store, who, sale.HasName); !errors.Is(err, personaldata.ErrUnknown) {
+		if _, err := personaldata.Erase(t.Context(), b.Store, who, nameindex.HasName); !errors.Is(err, personaldata.ErrUnknown) {
 			t.Errorf("%q: %v", who, err)
 		}
 	}
@@ -165,7 +166,7 @@ func TestABuyerWithoutAnAddressIsErasedFromTheFile(t *testing.T) {
 	if err := b.QueryRow(`select name from people where purchase = 'TILL'`).Scan(&name); err != nil {
 		t.Fatal(err)
 	}
-	if erased, err := personaldata.Erase(t.Context(), b.Store, "TILL", sale.HasName); err != nil || erased.Purchases != 1 {
+	if erased, err := personaldata.Erase(t.Context(), b.Store, "TILL", nameindex.HasName); err != nil || erased.Purchases != 1 {
 		t.Errorf("%+v %v", erased, err)
 	}
 	b.has(`select purchase from people`, "GIFT GIVER OWN")

@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -216,5 +217,5 @@ func bestFit(t *transfer, unpaid []candidate) (likely []sale.Unpaid) {
 // nameWords returns both spellings of the words of a text that are long enough to tell names apart.
 func nameWords(text string) [][2]string {
 	const shortest = 4
-	return slices.DeleteFunc(sale.Spellings(text), func(w [2]string) bool { return len(w[1]) < shortest })
+	return slices.DeleteFunc(nameindex.Spellings(text), func(w [2]string) bool { return len(w[1]) < shortest })
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
 )
 
 // sighting is a row of sightings: how one file has written a transfer.
@@ -96,7 +96,7 @@ var banksWords = strings.Fields(`gutschrift uberweisung zahlung zahlungseingang 
 // addWords adds the words of a text to a set. Müller, Mueller and Muller are one word.
 func (im Import) addWords(set []uint16, text string) []uint16 {
 	const shortest, most = 3, 64
-	for _, spellings := range sale.Spellings(fmt.Sprintf("%.2000s", text)) {
+	for _, spellings := range nameindex.Spellings(fmt.Sprintf("%.2000s", text)) {
 		word := withoutUmlauts.Replace(spellings[0])
 		if len(word) < shortest || len(set) == most || slices.Contains(banksWords, word) {
 			continue

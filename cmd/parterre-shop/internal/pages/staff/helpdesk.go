@@ -10,6 +10,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ordersearch"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -52,7 +53,7 @@ func answerHelpDesk(s *desk.Server, w http.ResponseWriter, r *http.Request) {
 
 // noteOn names the last orders of a mail address, with links that staff can open; "" = there are none.
 func noteOn(ctx context.Context, s *desk.Server, mail string) (string, error) {
-	ids, err := s.Sale.Search(ctx, mail)
+	ids, err := ordersearch.Search(ctx, s.Sale, mail)
 	if err != nil {
 		return "", err
 	}

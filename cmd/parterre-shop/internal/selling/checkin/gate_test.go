@@ -12,6 +12,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ordersearch"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
@@ -147,14 +148,14 @@ func TestListsNameBuyersOnlyIfThatIsAllowed(t *testing.T) {
 	e, err := (&catalog.Catalog{Core: h.core}).Event(t.Context(), shoptest.Event)
 	h.must(err)
 	for _, c := range []struct {
-		query sale.Query
+		query ordersearch.Query
 		want  string
 	}{
-		{sale.Query{}, "A-1-1; A-1-2; A-2-1 unpaid;"},
-		{sale.Query{People: true}, "A-1-1 Ms anna; A-1-2 Ms anna; A-2-1 unpaid Ms school;"},
-		{sale.Query{Text: "A-1-2"}, "A-1-2;"},
-		{sale.Query{Text: "anna@buyer.test"}, ""},
-		{sale.Query{Text: "anna@buyer.test", People: true}, "A-1-1 Ms anna; A-1-2 Ms anna;"},
+		{ordersearch.Query{}, "A-1-1; A-1-2; A-2-1 unpaid;"},
+		{ordersearch.Query{People: true}, "A-1-1 Ms anna; A-1-2 Ms anna; A-2-1 unpaid Ms school;"},
+		{ordersearch.Query{Text: "A-1-2"}, "A-1-2;"},
+		{ordersearch.Query{Text: "anna@buyer.test"}, ""},
+		{ordersearch.Query{Text: "anna@buyer.test", People: true}, "A-1-1 Ms anna; A-1-2 Ms anna;"},
 	} {
 		c.query.Event = e
 		list, err := h.List(t.Context(), &c.query)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ordersearch"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -28,7 +29,7 @@ type Entry struct {
 
 // List returns the tickets of the query's event that its text finds, or all if the text is empty. They have their
 // owners' names if the query allows people.
-func (g *Gates) List(ctx context.Context, q *sale.Query) ([]Entry, error) {
+func (g *Gates) List(ctx context.Context, q *ordersearch.Query) ([]Entry, error) {
 	all, err := g.tickets(ctx, q.Event.Key())
 	if err == nil && q.Text != "" {
 		all, err = g.found(ctx, q, all)
@@ -69,8 +70,8 @@ func (g *Gates) tickets(ctx context.Context, event string) (all []Entry, err err
 }
 
 // found returns the tickets that a query finds.
-func (g *Gates) found(ctx context.Context, q *sale.Query, all []Entry) ([]Entry, error) {
-	hits, err := g.Sale.LookUp(ctx, q)
+func (g *Gates) found(ctx context.Context, q *ordersearch.Query, all []Entry) ([]Entry, error) {
+	hits, err := ordersearch.LookUp(ctx, g.Sale, q)
 	isFound := map[string]bool{}
 	for _, hit := range hits {
 		isFound[cmp.Or(hit.Ticket, hit.Order, hit.Owner)] = true

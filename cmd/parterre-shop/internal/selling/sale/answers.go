@@ -13,6 +13,8 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/question"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
 // About names what answers are given for: a ticket, or all of a purchase's tickets at an event if Ticket is "".
@@ -36,6 +38,12 @@ func (s *Sale) AnswersAt(ctx context.Context, event, order string) (Answered, er
 	}
 	return s.readAnswers(ctx, s.Store,
 		`purchase = (select buyer from orders where event = $1 and order_id = $2) and event = $1`, event, order)
+}
+
+// AnswersByHolder returns the answers of the purchases whose tickets may have all wanted words in their names.
+func (s *Sale) AnswersByHolder(ctx context.Context, wanted []nameindex.Word) (Answered, error) {
+	candidates, values := nameindex.Holders(s.Store.Keys, wanted)
+	return s.readAnswers(ctx, s.Store, `purchase in (`+candidates+`)`, values...)
 }
 
 func (s *Sale) readAnswers(ctx context.Context, db store.Querier, which string, values ...any) (Answered, error) {
@@ -68,19 +76,16 @@ func (s *Sale) writeAnswers(tx *sql.Tx, a About, answers question.Answers) error
 		_, err = tx.Exec(`insert into answers (purchase, event, ticket, answers) values ($1, $2, $3, $4)`,
 			a.Purchase, a.Event, a.Ticket, s.sealJSON(answers, "answers", a.row()))
 	}
-	for _, key := range s.indexKeys(formsOf(answers[question.Name])) {
-		if err == nil {
-			_, err = tx.Exec(`insert into holder_words (word, purchase, event, ticket) values ($1, $2, $3, $4)`,
-				key, a.Purchase, a.Event, a.Ticket)
-		}
+	if err != nil {
+		return err
 	}
-	return err
+	return nameindex.AddHolder(tx, s.Store.Keys, a.Purchase, a.Event, a.Ticket, answers[question.Name])
 }
 
 // Answer stores changed answers; "" deletes one. It queues the mail with the tickets when isComplete becomes true. a is
 // what staff do, or nil.
 func (s *Sale) Answer(
-	ctx context.Context, p *Purchase, changes Answered, isComplete func(Answered) bool, a *Action,
+	ctx context.Context, p *Purchase, changes Answered, isComplete func(Answered) bool, a *orderhistory.Action,
 ) error {
 	ctx = context.WithoutCancel(ctx) // on SQLite other requests share the transaction
 	return s.Store.Tx(func(tx *sql.Tx) error {
@@ -107,7 +112,7 @@ func (s *Sale) Answer(
 			}
 			all[about] = now
 		}
-		if err := s.keep(tx, p.ID, a); err != nil {
+		if err := s.History().Add(tx, p.ID, a); err != nil {
 			return err
 		}
 		if err := s.followTickets(ctx, tx, p); err != nil || wasComplete || !isComplete(all) || p.HidesCodes() {
@@ -252,28 +257,4 @@ func (s *Sale) settleAnswers(ctx context.Context, tx *sql.Tx, p *Purchase) error
 		return err
 	}
 	return s.followTickets(ctx, tx, p)
-}
-
-// byHolder finds the tickets whose names have all words of a query.
-func (s *Sale) byHolder(ctx context.Context, q *Query) (hits []Hit, err error) {
-	wanted := wordsOf(q.Text)
-	if len(wanted) == 0 {
-		return nil, nil
-	}
-	having, values := s.having("holder_words", wanted)
-	which := `purchase in (` + having + `)`
-	if q.Event != nil {
-		which, values = `event = $1`, []any{q.Event.Key()}
-	}
-	all, err := s.readAnswers(ctx, s.Store, which, values...)
-	for about, answers := range all {
-		if fitOfName(answers[question.Name], wanted) != fitsNot && q.Events.Has(about.Event) {
-			hits = append(hits, Hit{Owner: about.Purchase, Ticket: about.Ticket})
-		}
-	}
-	slices.SortFunc(hits, func(a, b Hit) int { return strings.Compare(b.Ticket, a.Ticket) }) // the newest first
-	if q.Event == nil {
-		hits = hits[:min(len(hits), MostFound)]
-	}
-	return hits, err
 }

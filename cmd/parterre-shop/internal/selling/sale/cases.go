@@ -11,6 +11,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
 // The kinds of money that needs a person.
@@ -130,7 +131,7 @@ func (c *Case) Due() int64 {
 
 // PayCase books the money that staff have taken or given back for a case, by a means and at a till. The provider is
 // never asked for that money again.
-func (s *Sale) PayCase(ctx context.Context, c *Case, means, till string, a *Action) error {
+func (s *Sale) PayCase(ctx context.Context, c *Case, means, till string, a *orderhistory.Action) error {
 	if !c.CanPay() {
 		return ErrCaseChanged
 	}
@@ -158,7 +159,7 @@ func (c *Case) remove(tx *sql.Tx) (sql.Result, error) {
 // SettleCase records that staff have dealt with a case. A refund that has failed counts as transferred by bank; other
 // sums are waived. The shop cannot know what staff did about a stuck purchase, so it no longer takes or refunds that
 // money by itself.
-func (s *Sale) SettleCase(ctx context.Context, c *Case, a *Action) error {
+func (s *Sale) SettleCase(ctx context.Context, c *Case, a *orderhistory.Action) error {
 	if c.IsOwed() {
 		return s.PayCase(ctx, c, Bank, "", a)
 	}
@@ -176,7 +177,7 @@ func (s *Sale) SettleCase(ctx context.Context, c *Case, a *Action) error {
 
 // RetryCase schedules another request to the provider. The case comes back if the answer is the same. After a
 // held refund, the shop moves the purchase's money by itself again.
-func (s *Sale) RetryCase(ctx context.Context, c *Case, a *Action) error {
+func (s *Sale) RetryCase(ctx context.Context, c *Case, a *orderhistory.Action) error {
 	if !c.CanRetry() {
 		return ErrCaseChanged
 	}
@@ -193,7 +194,7 @@ func (s *Sale) RetryCase(ctx context.Context, c *Case, a *Action) error {
 
 // decideCase changes a case while no worker has its purchase, and then resumes the purchase.
 func (s *Sale) decideCase(
-	ctx context.Context, c *Case, a *Action, write func(tx *sql.Tx, hasPurchase bool) (sql.Result, error),
+	ctx context.Context, c *Case, a *orderhistory.Action, write func(tx *sql.Tx, hasPurchase bool) (sql.Result, error),
 ) error {
 	var hasPurchase bool
 	err := s.Store.QueryRowContext(ctx, `select exists (select 1 from purchases where purchase = $1)`, c.Purchase).
@@ -216,14 +217,14 @@ func (s *Sale) decideCase(
 }
 
 // resume makes a purchase due, and records what staff did, if anything. A finished purchase is settled again.
-func (s *Sale) resume(tx *sql.Tx, id string, a *Action) error {
+func (s *Sale) resume(tx *sql.Tx, id string, a *orderhistory.Action) error {
 	isFree, err := store.Changed(tx.Exec(`update purchases set step = case when due is null or step = $4 then $2
 		else step end, due = $3, tries = 0, version = version + 1 where purchase = $1 and busy = 0`,
 		id, Settle, jobs.Now(), Owed))
 	if err != nil || !isFree {
 		return cmp.Or(err, ErrBusy)
 	}
-	return s.keep(tx, id, a)
+	return s.History().Add(tx, id, a)
 }
 
 var casesMetric = prometheus.NewDesc("parterre_shop_money_cases",

@@ -9,6 +9,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
 // AtTill stands in place of a payment's name where staff take the money, and give it back.
@@ -43,7 +44,7 @@ func (s *Sale) checkLeast(tx *sql.Tx, id string, before int64, currency string) 
 
 // CheckoutFor checks a cart out for a buyer who pays at the till, or who calls: a caller has no payment, and is sent a
 // link for paying. The payment names its means and its till, and must be all that is left to pay.
-func (s *Sale) CheckoutFor(ctx context.Context, p *Purchase, who Person, paid *Payment, a *Action) error {
+func (s *Sale) CheckoutFor(ctx context.Context, p *Purchase, who Person, paid *Payment, a *orderhistory.Action) error {
 	if paid != nil {
 		return s.checkOutFor(ctx, p, who, AtTill, a, func(tx *sql.Tx) error { return p.payRest(tx, *paid, a.Who) })
 	}
@@ -69,7 +70,7 @@ func (s *Sale) CheckoutFor(ctx context.Context, p *Purchase, who Person, paid *P
 // CheckoutByInvoice sells a cart at once to a buyer who pays by bank transfer later. billing is Withheld, or Invoiced if
 // the buyer gets the tickets before paying.
 func (s *Sale) CheckoutByInvoice(
-	ctx context.Context, p *Purchase, who Person, to *remittance.Address, billing string, a *Action,
+	ctx context.Context, p *Purchase, who Person, to *remittance.Address, billing string, a *orderhistory.Action,
 ) error {
 	return s.checkOutFor(ctx, p, who, ByInvoice, a, func(tx *sql.Tx) error {
 		return s.beginBilling(tx, p.ID, billing, to)
@@ -111,7 +112,7 @@ func (s *Sale) payByBank(tx *sql.Tx, id string, to *remittance.Address) error {
 
 // CheckoutWithCredit pays a cart with money that staff would have to give back for an earlier purchase, as after a bank
 // transfer that came too late. The new purchase gets invoices if the earlier purchase did.
-func (s *Sale) CheckoutWithCredit(ctx context.Context, p *Purchase, who Person, c *Case, a *Action) error {
+func (s *Sale) CheckoutWithCredit(ctx context.Context, p *Purchase, who Person, c *Case, a *orderhistory.Action) error {
 	earlier, err := s.FindInvoices(ctx, `purchase = $1 order by number`, c.Purchase)
 	if err != nil {
 		return err
@@ -143,7 +144,7 @@ func (s *Sale) CheckoutWithCredit(ctx context.Context, p *Purchase, who Person, 
 // transaction that does it, unless the cart is checked out already. A cart that has changed since p was read gives
 // ErrSumChanged.
 func (s *Sale) checkOutFor(
-	ctx context.Context, p *Purchase, who Person, payment string, a *Action, pay func(*sql.Tx) error,
+	ctx context.Context, p *Purchase, who Person, payment string, a *orderhistory.Action, pay func(*sql.Tx) error,
 ) error {
 	next := Confirm
 	if payment == "" {
@@ -154,11 +155,11 @@ func (s *Sale) checkOutFor(
 		if err != nil || now.Version() != p.Version() {
 			return cmp.Or(err, ErrSumChanged)
 		}
-		if err := s.keep(tx, p.ID, a); err != nil {
+		if err := s.History().Add(tx, p.ID, a); err != nil {
 			return err
 		}
 		if p.Request.Instead != "" {
-			if err := s.keep(tx, p.Request.Instead, a); err != nil {
+			if err := s.History().Add(tx, p.Request.Instead, a); err != nil {
 				return err
 			}
 		}

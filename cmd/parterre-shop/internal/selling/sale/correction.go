@@ -13,6 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -95,8 +96,8 @@ func (s *Sale) CorrectCart(ctx context.Context, p *Purchase, who Person, next st
 }
 
 // SendAgain sends a purchase's tickets again for staff, who may correct the address any number of times.
-func (s *Sale) SendAgain(ctx context.Context, id, address string, a *Action) error {
-	_, err := s.sendTo(ctx, id, address, rand.Text(), func(tx *sql.Tx) error { return s.keep(tx, id, a) })
+func (s *Sale) SendAgain(ctx context.Context, id, address string, a *orderhistory.Action) error {
+	_, err := s.sendTo(ctx, id, address, rand.Text(), func(tx *sql.Tx) error { return s.History().Add(tx, id, a) })
 	return err
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -212,7 +213,7 @@ func (s *Sale) FitGiftCards(id, without, who string) error {
 
 // WaiveFee takes the fee per order off a cart, or charges it again. The history says who did it.
 func (s *Sale) WaiveFee(ctx context.Context, id string, waives bool, who string) error {
-	a := &Action{Who: who, What: "Booking fee waived"}
+	a := &orderhistory.Action{Who: who, What: "Booking fee waived"}
 	if !waives {
 		a.What = "Booking fee charged"
 	}
@@ -221,6 +222,6 @@ func (s *Sale) WaiveFee(ctx context.Context, id string, waives bool, who string)
 			return nil
 		}
 		p.Request.WaivesFee = waives
-		return s.keep(tx, id, a)
+		return s.History().Add(tx, id, a)
 	})
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -189,9 +190,9 @@ func TestTheHistoryHasOnlyWaiversThatHappened(t *testing.T) {
 	p := w.find(t, "p1")
 	must(t, s.CheckoutFor(ctx, p, ann, cash(p), byOlga))
 	_ = s.WaiveFee(ctx, "p1", false, "olga") // too late
-	history, err := s.History(ctx, "p1")
+	history, err := s.History().Of(ctx, "p1")
 	must(t, err)
-	history = slices.DeleteFunc(history, func(a sale.Action) bool { return !strings.HasPrefix(string(a.What), "Booking fee") })
+	history = slices.DeleteFunc(history, func(a orderhistory.Action) bool { return !strings.HasPrefix(string(a.What), "Booking fee") })
 	if len(history) != 1 || history[0].What != "Booking fee waived" || !w.find(t, "p1").Request.WaivesFee {
 		t.Errorf("the history is %+v", history)
 	}

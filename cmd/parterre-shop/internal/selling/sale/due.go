@@ -11,6 +11,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -199,7 +200,7 @@ func FollowEvent(event string) func(*sql.Tx) error {
 var ErrNoMoreTime = errors.New("sale: the event is too near for more time")
 
 // WaitLonger makes an invoice due later, and returns when. It returns ErrNotOwed if p is out of date.
-func (s *Sale) WaitLonger(ctx context.Context, p *Purchase, a *Action) (payUntil int64, err error) {
+func (s *Sale) WaitLonger(ctx context.Context, p *Purchase, a *orderhistory.Action) (payUntil int64, err error) {
 	begins, err := s.begins(ctx, p)
 	if err != nil {
 		return 0, err

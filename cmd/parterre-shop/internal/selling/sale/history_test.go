@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
 func TestAHistoryKeepsKeysAndValuesApart(t *testing.T) {
@@ -21,11 +21,11 @@ func TestAHistoryKeepsKeysAndValuesApart(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	a := &sale.Action{What: "%s, %s: %s", Values: []any{i18n.Label("Floor"), "Floor", "%s"}, Why: "Total"}
+	a := &orderhistory.Action{What: "%s, %s: %s", Values: []any{i18n.Label("Floor"), "Floor", "%s"}, Why: "Total"}
 	if err := shop.Change(t.Context(), w.find(t, "P1"), a, func() error { return nil }); err != nil {
 		t.Fatal(err)
 	}
-	history, err := shop.History(t.Context(), "P1")
+	history, err := shop.History().Of(t.Context(), "P1")
 	var got []string
 	for _, a := range history {
 		got = append(got, i18n.Translate(a.Text(), func(english string) string { return "<" + english + ">" })+a.Why)

@@ -13,13 +13,14 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/bankimport"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
 var (
 	school  = &remittance.Address{Name: "Schule Rain", Postcode: "3000", Town: "Bern", Country: "CH"}
 	theatre = &remittance.Account{Address: *school, IBAN: "CH9300762011623852957"}
-	byOlga  = &sale.Action{Who: "olga", What: "Sold by staff"}
+	byOlga  = &orderhistory.Action{Who: "olga", What: "Sold by staff"}
 )
 
 func paying(i *sale.Invoice, amount int64) bankfile.Row {

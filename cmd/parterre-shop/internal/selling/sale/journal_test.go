@@ -14,6 +14,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -330,7 +331,7 @@ var entries = map[string]func(*accountant){
 		a.sees("sale buyers/tickets 10000 (253)", "payment provider/buyers 10000")
 		c.must(takeOver(a.t.Context(), c.Sale, c.now(), "friend"))
 		a.finish(a.t, c.id)
-		_, err := personaldata.Erase(a.t.Context(), a.store, "ann@buyer.test", sale.HasName)
+		_, err := personaldata.Erase(a.t.Context(), a.store, "ann@buyer.test", nameindex.HasName)
 		must(a.t, err, personaldata.Expire(a.t.Context(), a.store, time.Now().AddDate(20, 0, 0)))
 		c.must(follow(a.t.Context(), c.Sale, c.id))
 		a.end(a.t, a.shop(a.t, &forgetfulCore{shoptest.Event}), c.id, jobs.Done)

@@ -13,6 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -191,7 +192,7 @@ var waysToPlaces = map[string]func(*gig){
 		g.cart(4).as("gone@buyer.example").with("4242").ends(admitted)
 		must(g.t, personaldata.Expire(g.t.Context(), g.store, time.Now().AddDate(0, 11, 0)))
 		g.cart(1).as(two).with("42 42").ends(byCard)
-		_, err := personaldata.Erase(g.t.Context(), g.store, "gone@buyer.example", sale.HasName)
+		_, err := personaldata.Erase(g.t.Context(), g.store, "gone@buyer.example", nameindex.HasName)
 		must(g.t, err)
 		g.cart(4).as("gone@buyer.example").with("4242").ends(admitted)
 	},

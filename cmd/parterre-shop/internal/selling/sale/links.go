@@ -24,7 +24,7 @@ func (s *Sale) FindByLink(ctx context.Context, link string, patience time.Durati
 	id, _, isLong := strings.Cut(link, ".")
 	if !isLong {
 		link = strings.ToUpper(link)
-		id, err = s.readShortLink(ctx, link)
+		id, err = s.ReadShortLink(ctx, link)
 	}
 	if err != nil {
 		return nil, err
@@ -65,8 +65,8 @@ func (s *Sale) ShortLink(id, edition string) string {
 	return id[:idLetters] + "-" + base32.StdEncoding.EncodeToString(sum[:signatureBytes])
 }
 
-// readShortLink returns the purchase that a short link names; "" = there is none.
-func (s *Sale) readShortLink(ctx context.Context, link string) (id string, err error) {
+// ReadShortLink returns the purchase that a short link names; "" = there is none.
+func (s *Sale) ReadShortLink(ctx context.Context, link string) (id string, err error) {
 	if link = strings.ToUpper(link); !shortLink.MatchString(link) {
 		return "", nil
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
@@ -118,7 +119,7 @@ func (c *counter) has(cases string, refunded int64) *counter {
 	return c
 }
 
-var clerk = &sale.Action{Who: "olga", What: "Settled", Why: "Transferred today"}
+var clerk = &orderhistory.Action{Who: "olga", What: "Settled", Why: "Transferred today"}
 
 func (c *counter) firstCase() *sale.Case {
 	cases, _ := c.openCases(c.t, c.id)

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -123,17 +122,4 @@ func (s *Sale) InvoiceKey(ctx context.Context, typed string) (number int64, err 
 	err = s.Store.QueryRowContext(ctx, `select number from invoices where printed = $1`, printedNumber(series, count)).
 		Scan(&number)
 	return number, store.Optional(err)
-}
-
-// byInvoice finds the purchase of an invoice by its printed number, for those who may search for people.
-func (s *Sale) byInvoice(ctx context.Context, q *Query) ([]Hit, error) {
-	number, err := s.InvoiceKey(ctx, q.Text)
-	if err != nil || number == 0 {
-		return nil, err
-	}
-	p, err := s.FindByInvoice(ctx, number)
-	if err != nil || !q.Events.Has(p.Event) || q.Event != nil && !slices.Contains(p.Events(), q.Event.Key()) {
-		return nil, err
-	}
-	return []Hit{{Owner: p.ID}}, nil
 }

@@ -8,6 +8,8 @@ import (
 	"errors"
 	"slices"
 	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
 // How long a request waits for a busy order, and how often it checks.
@@ -17,7 +19,7 @@ const (
 )
 
 // Refund calls GiveBack for staff. It waits while the order is settled after an earlier change.
-func (s *Sale) Refund(ctx context.Context, id string, tickets []string, a *Action) error {
+func (s *Sale) Refund(ctx context.Context, id string, tickets []string, a *orderhistory.Action) error {
 	if err := s.checkGiftCards(ctx, id, tickets, false); err != nil {
 		return err
 	}
@@ -25,7 +27,7 @@ func (s *Sale) Refund(ctx context.Context, id string, tickets []string, a *Actio
 		if err := giveBack(tx, id, tickets); err != nil {
 			return err
 		}
-		return s.keep(tx, id, a)
+		return s.History().Add(tx, id, a)
 	})
 }
 
@@ -60,22 +62,22 @@ func (s *Sale) changeWhenFree(ctx context.Context, id string, write func(*sql.Tx
 }
 
 // PassOn works like TakeOver, for staff, who may do it any number of times.
-func (s *Sale) PassOn(ctx context.Context, from *Purchase, tickets []string, id string, who Person, a *Action) error {
+func (s *Sale) PassOn(ctx context.Context, from *Purchase, tickets []string, id string, who Person, a *orderhistory.Action) error {
 	return s.give(ctx, from, tickets, id, from.Language, who, func(tx *sql.Tx) error {
-		return s.keep(tx, from.ID, a)
+		return s.History().Add(tx, from.ID, a)
 	})
 }
 
 // Change runs a call by which staff change an order in their own name, and then settles the purchase. If the shop
 // crashes in between, Follow schedules the settling.
-func (s *Sale) Change(ctx context.Context, p *Purchase, a *Action, call func() error) error {
+func (s *Sale) Change(ctx context.Context, p *Purchase, a *orderhistory.Action, call func() error) error {
 	action := rand.Text()
-	if err := s.Store.Tx(func(tx *sql.Tx) error { return s.keepAs(tx, action, p.ID, a) }); err != nil {
+	if err := s.Store.Tx(func(tx *sql.Tx) error { return s.History().AddAs(tx, action, p.ID, a) }); err != nil {
 		return err
 	}
 	if err := call(); err != nil {
 		if refused(err) { // nothing was done
-			err = errors.Join(err, s.Store.ExecTx(`delete from staff_actions where action = $1`, action))
+			err = errors.Join(err, s.History().Withdraw(action))
 		}
 		return err
 	}

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ordersearch"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -30,7 +32,7 @@ func cheaperSeat(ctx context.Context, s *sale.Sale, p *sale.Purchase) error {
 		Override: true, Remove: &client.Selection{Seats: []string{tickets[0].Place}},
 		Add: &client.Selection{Tickets: []client.SeatTicket{{Seat: seat, Price: &price}}},
 	}
-	return s.Change(ctx, p, &sale.Action{Who: "olga", What: "Other seats", Why: "A pillar"}, func() error {
+	return s.Change(ctx, p, &orderhistory.Action{Who: "olga", What: "Other seats", Why: "A pillar"}, func() error {
 		_, err := s.Core.ChangeOrder(ctx, p.Event, p.Hold, change)
 		return err
 	})
@@ -46,7 +48,7 @@ func TestBuyersAreFound(t *testing.T) {
 	}
 	finds := func(text string, want ...string) {
 		t.Helper()
-		if got, err := shop.Search(t.Context(), text); err != nil || !slices.Equal(got, want) {
+		if got, err := ordersearch.Search(t.Context(), shop, text); err != nil || !slices.Equal(got, want) {
 			t.Errorf("%q finds %v, want %v: %v", text, got, want, err)
 		}
 	}
@@ -82,7 +84,7 @@ func TestTheBooksHaveWhatTheTillTook(t *testing.T) {
 			t.Errorf("taken %d, to give back %d: %s %s", p.Taken(), p.ToGiveBack(), p.Step, p.Reason)
 		}
 	}
-	action := &sale.Action{Who: "olga", What: "Sold by staff"}
+	action := &orderhistory.Action{Who: "olga", What: "Sold by staff"}
 	cart := w.find(t, "p1")
 	if err := shop.CheckoutFor(t.Context(), cart, sale.Person{Name: "Ann"}, cash(cart), action); err != nil {
 		t.Fatal(err)

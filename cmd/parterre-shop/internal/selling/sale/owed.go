@@ -11,6 +11,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
 // billing is what settle changes for a purchase that gets invoices.
@@ -140,7 +141,7 @@ func (s *Sale) owed(ctx context.Context, p *Purchase) (jobs.Next, error) {
 var ErrNotOwed = errors.New("sale: the purchase does not wait for this")
 
 // changeUnpaid changes a purchase of which a sum is outstanding, and settles it.
-func (s *Sale) changeUnpaid(ctx context.Context, id string, sum int64, a *Action, write func(*sql.Tx) error) error {
+func (s *Sale) changeUnpaid(ctx context.Context, id string, sum int64, a *orderhistory.Action, write func(*sql.Tx) error) error {
 	return s.changeWhenFree(ctx, id, func(tx *sql.Tx) error {
 		if err := s.resume(tx, id, a); err != nil {
 			return err
@@ -156,12 +157,12 @@ func (s *Sale) changeUnpaid(ctx context.Context, id string, sum int64, a *Action
 }
 
 // ShowCodes gives a buyer the tickets before the invoice is paid. The places are then never cancelled by themselves.
-func (s *Sale) ShowCodes(ctx context.Context, p *Purchase, a *Action) error {
+func (s *Sale) ShowCodes(ctx context.Context, p *Purchase, a *orderhistory.Action) error {
 	return s.changeUnpaid(ctx, p.ID, p.Outstanding, a, p.showCodes)
 }
 
 // PayInvoice books a payment that staff have taken or seen for an invoice, if as much is outstanding as they saw.
-func (s *Sale) PayInvoice(ctx context.Context, m Payment, outstanding int64, a *Action) error {
+func (s *Sale) PayInvoice(ctx context.Context, m Payment, outstanding int64, a *orderhistory.Action) error {
 	m.Who = a.Who
 	return s.changeUnpaid(ctx, m.Purchase, outstanding, a, func(tx *sql.Tx) error { return bookForInvoice(tx, &m) })
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
 // net returns the lines of all invoices, less those of the credit notes.
@@ -22,7 +23,7 @@ func (all Invoices) net() []InvoiceLine {
 
 // Readdress gives a purchase's invoices another recipient. An invoice never changes, so the old recipient gets a credit
 // note for everything, and the new one gets an invoice for the same. The old references still pay for the purchase.
-func (s *Sale) Readdress(ctx context.Context, id string, to *remittance.Address, a *Action) error {
+func (s *Sale) Readdress(ctx context.Context, id string, to *remittance.Address, a *orderhistory.Action) error {
 	return whenFree(ctx, func() error {
 		p, err := s.Find(ctx, id)
 		if err != nil {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -58,7 +59,7 @@ func (f *lostFamily) write(ctx context.Context) error {
 				for _, t := range missing {
 					places = append(places, t.Seat+t.Table+t.Area)
 				}
-				return f.sale.keep(tx, p.ID, &Action{What: "Lost in a recovery: %s", Values: []any{strings.Join(places, ", ")}})
+				return f.sale.History().Add(tx, p.ID, &orderhistory.Action{What: "Lost in a recovery: %s", Values: []any{strings.Join(places, ", ")}})
 			})
 		case f.hasOtherFees(pairs) && p.doubted == 0:
 			writes = append(writes, p.doubt(f.began, whyTotal))

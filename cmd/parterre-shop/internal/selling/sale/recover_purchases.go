@@ -10,6 +10,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -203,7 +204,9 @@ func (r *Recovery) restorePurchase(ctx context.Context, kept *record) error {
 		writes = append(writes, c.open, func(tx *sql.Tx) error { _, err := c.settle(tx, "", nil); return err })
 	}
 	if p.recorded >= 0 {
-		writes = append(writes, func(tx *sql.Tx) error { return s.keep(tx, p.ID, &Action{What: "Restored in a recovery"}) })
+		writes = append(writes, func(tx *sql.Tx) error {
+			return s.History().Add(tx, p.ID, &orderhistory.Action{What: "Restored in a recovery"})
+		})
 	}
 	if p.Billing != "" && len(kept.Invoices) == 0 && who.Mail == "" { // settling writes it without an address
 		writes = append(writes, r.tell(p, "invoice", whyInvoice))

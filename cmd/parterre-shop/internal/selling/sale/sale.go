@@ -17,6 +17,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/season"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -77,6 +78,9 @@ func (s *Sale) Queue() *jobs.Queue {
 		Stuck: func(err error) bool { return s.Providers().Stuck(err) },
 	}
 }
+
+// History returns the histories of the purchases.
+func (s *Sale) History() orderhistory.History { return orderhistory.History{Store: s.Store} }
 
 // change writes something about a purchase, and then works on it. A buyer who leaves does not end that.
 func (s *Sale) change(ctx context.Context, id string, write func(*sql.Tx) error) error {
@@ -209,9 +213,6 @@ func checkOwners(tx *sql.Tx, id string) error {
 	return err
 }
 
-// Person is a buyer's name and mail address.
-type Person struct{ Name, Mail string }
-
 // Checkout records the buyer of a cart, and asks for the payment. The buyer's details can be corrected until the cart
 // is paid. A cart comes back with other prices if its buyer has used its code too often. It stays a cart, with
 // ErrTooSmall, if the provider would refuse its sum.
@@ -249,39 +250,6 @@ func (s *Sale) checkOut(ctx context.Context, id string, who Person, invoice *rem
 		}
 		return s.checkLeast(tx, id, left, currency)
 	})
-}
-
-// correctPerson replaces the buyer of a purchase that is checked out, unless it is paid. Its record will show that a
-// backup from before has the wrong address.
-func (s *Sale) correctPerson(tx *sql.Tx, id string, who Person) error {
-	isUnpaid, err := store.Changed(tx.Exec(`update purchases set recorded = recorded + 1
-		where purchase = $1 and step in ($2, $3)`, id, Open, Pay))
-	if err != nil || !isUnpaid {
-		return err
-	}
-	return s.writePerson(tx, id, who)
-}
-
-func (s *Sale) writePerson(tx *sql.Tx, id string, who Person) error {
-	address := cmp.Or(who.Mail, id) // buyers without an address must not share a hash
-	row := []any{
-		id, s.Store.Seal(who.Name, "name", id), s.Store.Seal(who.Mail, "mail", id), s.Store.HashMail(address),
-		s.mailboxOf(address),
-	}
-	isNew, err := store.Insert(tx,
-		`insert into people (purchase, name, mail, mail_hash, mailbox, indexed) values ($1, $2, $3, $4, $5, 1)`, row...)
-	if err != nil {
-		return err
-	}
-	if isNew {
-		return s.addNameWords(tx, id, who.Name)
-	}
-	_, err = tx.Exec(`update people set name = $2, mail = $3, mail_hash = $4, mailbox = $5, indexed = 1
-		where purchase = $1`, row...)
-	if err != nil {
-		return err
-	}
-	return s.writeNameWords(tx, id, who.Name)
 }
 
 const moveOnSQL = `update purchases set step = $3, due = $4, tries = 0, version = version + 1

@@ -21,6 +21,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -427,7 +428,7 @@ func (l *life) next() (over bool) {
 				return s.CheckoutByInvoice(l.t.Context(), p, who, school, sale.Withheld, byOlga)
 			}
 			if l.story.till {
-				return s.CheckoutFor(l.t.Context(), p, who, cash(p), &sale.Action{Who: "olga", What: "Sold by staff"})
+				return s.CheckoutFor(l.t.Context(), p, who, cash(p), &orderhistory.Action{Who: "olga", What: "Sold by staff"})
 			}
 			return s.Checkout(l.t.Context(), l.id, who)
 		})

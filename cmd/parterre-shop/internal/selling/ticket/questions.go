@@ -10,6 +10,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/pastedlist"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/question"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -169,7 +170,7 @@ type Problem struct{ Field, Text string }
 // Answer stores the answers of a request, or none of them if there is a problem. The order's fields then have what was
 // typed, and their problems. If the request has the field preview, a pasted list only fills the fields, and nothing is
 // stored: see [Order.Understood]. a is what staff do, or nil.
-func (m *Maker) Answer(ctx context.Context, o *Order, request url.Values, a *sale.Action) (*Problem, error) {
+func (m *Maker) Answer(ctx context.Context, o *Order, request url.Values, a *orderhistory.Action) (*Problem, error) {
 	for _, f := range o.Forms {
 		for _, field := range f.Fields {
 			if request.Has(field.Name) && !field.IsLocked {

@@ -13,6 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/cookies"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 	"github.com/parterre/parterre/httpapi/client"
@@ -36,12 +37,12 @@ func ReadOrder(v *Visit, id string) (*ticket.Order, error) {
 }
 
 // ReadAction returns the record of what the user does for a buyer, with the form's reason.
-func ReadAction(v *Visit, what i18n.Label, values ...any) (*sale.Action, error) {
+func ReadAction(v *Visit, what i18n.Label, values ...any) (*orderhistory.Action, error) {
 	why := v.Field("why")
 	if why == "" {
 		return nil, InvalidAt("why", "“Why” is empty. The reason is kept with the order.")
 	}
-	return &sale.Action{Who: v.Me.Key, What: what, Values: values, Why: why}, nil
+	return &orderhistory.Action{Who: v.Me.Key, What: what, Values: values, Why: why}, nil
 }
 
 const (

@@ -19,7 +19,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/checkin"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ordersearch"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
 
@@ -48,7 +48,7 @@ func (t *gateTicket) State(v *desk.Visit) string {
 // gateTickets returns the tickets that a text finds, or all if it is empty, and the questions of their answers. isFull
 // adds the buyers' names, and the answers that are not for the gate.
 func gateTickets(v *desk.Visit, e *catalog.Event, text string, isFull bool) ([]gateTicket, []string, error) {
-	entries, err := v.Gates.List(v.R.Context(), &sale.Query{
+	entries, err := v.Gates.List(v.R.Context(), &ordersearch.Query{
 		Text: text, Event: e, People: isFull, Holders: mayFindHolders(v, e),
 	})
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
@@ -211,7 +212,7 @@ func decideCase(v *desk.Visit) error {
 
 func applyDecision(v *desk.Visit, c *sale.Case) (note string, err error) {
 	about, money, do := advices[c.Kind], v.Money(c.Amount, c.Currency), v.Field("do")
-	a := &sale.Action{Who: v.Me.Key, Why: v.Field("note")}
+	a := &orderhistory.Action{Who: v.Me.Key, Why: v.Field("note")}
 	switch {
 	case utf8.RuneCountInString(a.Why) > maxNote:
 		return "", desk.InvalidAt("note", "“Note” may have %s characters.", maxNote)
@@ -287,7 +288,7 @@ func (m *orderMoney) UsualMeans() string { return desk.UsualMeans(m.Purchase) }
 // moveMoney does what a form of an order's page asks about money.
 func moveMoney(v *desk.Visit, o *ticket.Order) error {
 	var err error
-	done, a := "", &sale.Action{Who: v.Me.Key}
+	done, a := "", &orderhistory.Action{Who: v.Me.Key}
 	switch v.Field("do") {
 	case "case":
 		done, err = payCaseOf(v, o)
@@ -343,7 +344,7 @@ func payCase(v *desk.Visit, c *sale.Case, usual, note string) (done string, err 
 	if err != nil {
 		return "", err
 	}
-	a := &sale.Action{Who: v.Me.Key, What: what, Values: []any{v.Money(handed, c.Currency)}, Why: note}
+	a := &orderhistory.Action{Who: v.Me.Key, What: what, Values: []any{v.Money(handed, c.Currency)}, Why: note}
 	return v.Translate(a.Text()), v.Sale.PayCase(v.R.Context(), c, means, till, a)
 }
 
@@ -361,6 +362,6 @@ func payInvoice(v *desk.Visit, o *ticket.Order) (done string, err error) {
 		return "", err
 	}
 	money := v.Money(handed, m.Currency)
-	a := &sale.Action{Who: v.Me.Key, What: "Paid: %s", Values: []any{money}}
+	a := &orderhistory.Action{Who: v.Me.Key, What: "Paid: %s", Values: []any{money}}
 	return v.T("Paid: %s", money), v.Sale.PayInvoice(v.R.Context(), m, outstanding, a)
 }

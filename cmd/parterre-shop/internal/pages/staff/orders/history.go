@@ -7,14 +7,14 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 // historyOf returns what buyer, shop and staff did with an order, and what became of its tickets.
-func historyOf(v *desk.Visit, o *ticket.Order) ([]sale.Action, error) {
-	done, err := v.Sale.History(v.R.Context(), o.ID)
+func historyOf(v *desk.Visit, o *ticket.Order) ([]orderhistory.Action, error) {
+	done, err := v.Sale.History().Of(v.R.Context(), o.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -24,7 +24,7 @@ func historyOf(v *desk.Visit, o *ticket.Order) ([]sale.Action, error) {
 	}
 	ended, err := endedTickets(v, o)
 	all := slices.Concat(done, mails, ended)
-	slices.SortStableFunc(all, func(a, b sale.Action) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(all, func(a, b orderhistory.Action) int { return cmp.Compare(a.At, b.At) })
 	return all, err
 }
 
@@ -34,7 +34,7 @@ var whyEnded = map[string]i18n.Label{
 	"split": "%s has another owner",
 }
 
-func endedTickets(v *desk.Visit, of *ticket.Order) (all []sale.Action, err error) {
+func endedTickets(v *desk.Visit, of *ticket.Order) (all []orderhistory.Action, err error) {
 	for _, part := range of.Parts() {
 		if part.Hold == "" {
 			continue
@@ -59,7 +59,7 @@ func endedTickets(v *desk.Visit, of *ticket.Order) (all []sale.Action, err error
 				continue
 			}
 			place := e.PlaceName(v.Words, r.Seat+r.Table+r.Area, r.Area != "").Name
-			all = append(all, sale.Action{At: r.At.UnixMilli(), What: whyEnded[r.Why], Values: []any{place}})
+			all = append(all, orderhistory.Action{At: r.At.UnixMilli(), What: whyEnded[r.Why], Values: []any{place}})
 		}
 	}
 	return all, nil

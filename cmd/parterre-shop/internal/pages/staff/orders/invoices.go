@@ -10,6 +10,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
@@ -80,7 +81,7 @@ func readdress(v *desk.Visit, o *ticket.Order) error {
 	if err != nil {
 		return err
 	}
-	action := &sale.Action{Who: v.Me.Key, What: "Invoice’s address corrected"}
+	action := &orderhistory.Action{Who: v.Me.Key, What: "Invoice’s address corrected"}
 	if err := v.Sale.Readdress(v.R.Context(), o.ID, to, action); err != nil {
 		return desk.InvoiceError(err)
 	}
@@ -128,7 +129,7 @@ func showInvoices(v *desk.Visit) (err error) {
 func waitLonger(v *desk.Visit, o *ticket.Order) (done string, err error) {
 	due := o.PayUntil
 	if seen := v.Field("due"); seen == "" || seen == strconv.FormatInt(due, 10) || due == 0 {
-		due, err = v.Sale.WaitLonger(v.R.Context(), o.Purchase, &sale.Action{Who: v.Me.Key, What: "More time for paying"})
+		due, err = v.Sale.WaitLonger(v.R.Context(), o.Purchase, &orderhistory.Action{Who: v.Me.Key, What: "More time for paying"})
 	}
 	if errors.Is(err, sale.ErrNoMoreTime) {
 		return "", desk.Invalid(

@@ -13,6 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 	"github.com/parterre/parterre/httpapi/client"
@@ -51,7 +52,7 @@ type orderPage struct {
 	NewID                 string           // of the new owner's purchase, if tickets are passed on
 	Halls                 []*catalog.Event // in which the buyer has seats
 	MayExchange           map[string]bool  // by the keys of Halls
-	History               []sale.Action
+	History               []orderhistory.Action
 	Progress, MailTrouble string
 	Account               *orderMoney
 }
@@ -134,7 +135,7 @@ func tickedTickets(v *desk.Visit, o *ticket.Order) ([]ticket.Ticket, error) {
 }
 
 // chosenTickets returns the tickets that a form names, and the action on them. what has a %s for their places.
-func chosenTickets(v *desk.Visit, o *ticket.Order, what i18n.Label) (tickets []string, a *sale.Action, err error) {
+func chosenTickets(v *desk.Visit, o *ticket.Order, what i18n.Label) (tickets []string, a *orderhistory.Action, err error) {
 	ticked, err := tickedTickets(v, o)
 	if err != nil {
 		return nil, nil, err
@@ -290,7 +291,7 @@ var answersVersion = desk.VersionWith(readAnswers, func(_ *desk.Visit, o *ticket
 })
 
 func saveAnswers(v *desk.Visit, o *ticket.Order) error {
-	problem, err := v.Tickets.Answer(v.R.Context(), o, v.R.PostForm, &sale.Action{Who: v.Me.Key, What: "Answers changed"})
+	problem, err := v.Tickets.Answer(v.R.Context(), o, v.R.PostForm, &orderhistory.Action{Who: v.Me.Key, What: "Answers changed"})
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ordersearch"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
@@ -44,7 +45,7 @@ func readBuyer(v *desk.Visit) (who sale.Person, err error) {
 
 func showCustomer(v *desk.Visit, who sale.Person) error {
 	p, hash := &customerPage{Buyer: who}, v.Sale.MailHash(who.Mail)
-	ids, err := v.Sale.Search(v.R.Context(), who.Mail, v.Catalog.Events...)
+	ids, err := ordersearch.Search(v.R.Context(), v.Sale, who.Mail, v.Catalog.Events...)
 	if err != nil {
 		return err
 	}
@@ -132,7 +133,7 @@ func search(v *desk.Visit) error {
 	if p.Found, p.Others, err = visibleOrders(v, ids); err != nil {
 		return err
 	}
-	p.IsCut = len(ids) >= sale.MostFound
+	p.IsCut = len(ids) >= ordersearch.MostFound
 	for i, o := range p.Found {
 		if p.Found[i].Buyer, err = v.Sale.Buyer(v.R.Context(), o.ID); err != nil {
 			return err
@@ -151,12 +152,12 @@ func findPurchases(v *desk.Visit, text, event string) (ids []string, err error) 
 		if err != nil {
 			return nil, err
 		}
-		hits, err := v.Sale.LookUp(v.R.Context(), &sale.Query{Text: text, Event: e, People: true})
-		if ids = sale.OwnersOf(hits); err != nil || len(ids) > 0 {
-			return ids[:min(len(ids), sale.MostFound)], err
+		hits, err := ordersearch.LookUp(v.R.Context(), v.Sale, &ordersearch.Query{Text: text, Event: e, People: true})
+		if ids = ordersearch.OwnersOf(hits); err != nil || len(ids) > 0 {
+			return ids[:min(len(ids), ordersearch.MostFound)], err
 		}
 	}
-	return v.Sale.Search(v.R.Context(), text, v.Catalog.Events...)
+	return ordersearch.Search(v.R.Context(), v.Sale, text, v.Catalog.Events...)
 }
 
 // visibleOrders reads the orders that the user may see. It counts the others only for a key with all events.

@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/scancode"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ordersearch"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -56,7 +57,7 @@ func (v *visit) enter(text string) error {
 	if c != nil {
 		return v.change(func() error { return v.redeem(c) })
 	}
-	ids, err := v.Sale.Search(v.R.Context(), text, v.Catalog.Events...)
+	ids, err := ordersearch.Search(v.R.Context(), v.Sale, text, v.Catalog.Events...)
 	isVisible := func(id string) bool { p, err := findCart(v.Visit, id); return err == nil && p.Step != "" }
 	if err != nil || !slices.ContainsFunc(ids, isVisible) {
 		return cmp.Or(err, desk.Invalid("“%s” is no code, gift card, ticket or customer.", text))

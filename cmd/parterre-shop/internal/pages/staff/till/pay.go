@@ -15,6 +15,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -96,7 +97,7 @@ func (v *visit) soldNothing(why error) error {
 }
 
 // buyer reads who buys the cart, and why if it is an exchange. A sale over the counter needs no name.
-func (v *visit) buyer() (who sale.Person, a *sale.Action, err error) {
+func (v *visit) buyer() (who sale.Person, a *orderhistory.Action, err error) {
 	if lang := v.Field("language"); slices.Contains(i18n.Languages, lang) {
 		v.cart.Language = lang
 	}
@@ -111,9 +112,9 @@ func (v *visit) buyer() (who sale.Person, a *sale.Action, err error) {
 }
 
 // action returns the line for the order's history. An exchange needs a reason.
-func (v *visit) action() (a *sale.Action, err error) {
+func (v *visit) action() (a *orderhistory.Action, err error) {
 	if cmp.Or(v.cart.Request.Instead, v.Field("instead")) == "" {
-		return &sale.Action{Who: v.Me.Key, What: "Chosen by staff"}, nil
+		return &orderhistory.Action{Who: v.Me.Key, What: "Chosen by staff"}, nil
 	}
 	return desk.ReadAction(v.Visit, "Exchange")
 }
@@ -158,7 +159,7 @@ func (v *visit) checkOut(way string) error {
 	return v.end(way, given, v.Sale.CheckoutFor(ctx, p, who, paid, action))
 }
 
-func (v *visit) invoice(who sale.Person, a *sale.Action) error {
+func (v *visit) invoice(who sale.Person, a *orderhistory.Action) error {
 	to, err := desk.PostalAddress(v.Visit, &remittance.Address{})
 	if err != nil {
 		return err

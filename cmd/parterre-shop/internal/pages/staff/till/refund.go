@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -64,7 +65,7 @@ func (v *visit) refund() error {
 		if v.Field("refund") != fmt.Sprint(means, " ", sum, " ", c.Purchase) {
 			continue
 		}
-		a := &sale.Action{Who: v.Me.Key, What: "Given back: %s", Values: []any{v.Money(sum, c.Currency)}}
+		a := &orderhistory.Action{Who: v.Me.Key, What: "Given back: %s", Values: []any{v.Money(sum, c.Currency)}}
 		if err = v.Sale.PayCase(v.R.Context(), c, means, desk.TillOf(v.Visit), a); err == nil {
 			return v.goOn()
 		}

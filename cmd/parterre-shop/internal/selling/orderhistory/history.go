@@ -1,4 +1,5 @@
-package sale
+// Package orderhistory keeps what staff did with a purchase, and lists it together with what the shop did.
+package orderhistory
 
 import (
 	"context"
@@ -10,7 +11,11 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
+
+// History has the histories of all purchases.
+type History struct{ Store *store.Store }
 
 // Action is a line of a purchase's history. A staff member's action for a buyer is stored with the purchase, in the
 // transaction that begins the action.
@@ -24,28 +29,34 @@ type Action struct {
 // Text returns what was done.
 func (a *Action) Text() *i18n.Text { return i18n.NewText(a.What, a.Values...) }
 
-// keep writes an action into a purchase's history. It writes nothing for nil.
-func (s *Sale) keep(tx *sql.Tx, purchase string, a *Action) error {
+// Add writes an action into a purchase's history. It writes nothing for nil.
+func (h History) Add(tx *sql.Tx, purchase string, a *Action) error {
 	if a == nil {
 		return nil
 	}
-	return s.keepAs(tx, rand.Text(), purchase, a)
+	return h.AddAs(tx, rand.Text(), purchase, a)
 }
 
-func (s *Sale) keepAs(tx *sql.Tx, id, purchase string, a *Action) error {
+// AddAs writes an action under an ID, by which it can be withdrawn.
+func (h History) AddAs(tx *sql.Tx, id, purchase string, a *Action) error {
 	text, err := json.Marshal(a.Text())
 	if err != nil {
 		return err
 	}
 	_, err = tx.Exec(`insert into staff_actions (action, purchase, at, who, what, what_parts, why)
 		values ($1, $2, $3, $4, $5, $6, $7)`,
-		id, purchase, jobs.Now(), a.Who, a.Text().Error(), string(text), s.Store.Seal(a.Why, "why", id))
+		id, purchase, jobs.Now(), a.Who, a.Text().Error(), string(text), h.Store.Seal(a.Why, "why", id))
 	return err
 }
 
+// Withdraw deletes an action that was refused.
+func (h History) Withdraw(id string) error {
+	return h.Store.ExecTx(`delete from staff_actions where action = $1`, id)
+}
+
 // actions returns what staff did for the buyer of a purchase.
-func (s *Sale) actions(ctx context.Context, purchase string) (actions []Action, err error) {
-	for scan := range s.Store.Rows(ctx, `select action, at, who, what, what_parts, why from staff_actions
+func (h History) actions(ctx context.Context, purchase string) (actions []Action, err error) {
+	for scan := range h.Store.Rows(ctx, `select action, at, who, what, what_parts, why from staff_actions
 		where purchase = $1 order by at, action`, purchase) {
 		var id, english, parts string
 		var why []byte
@@ -56,7 +67,7 @@ func (s *Sale) actions(ctx context.Context, purchase string) (actions []Action, 
 			err = json.Unmarshal([]byte(parts), text)
 		}
 		if err == nil && len(why) > 0 {
-			a.Why, err = s.Store.Unseal(why, "why", id)
+			a.Why, err = h.Store.Unseal(why, "why", id)
 		}
 		if err != nil {
 			return nil, err
@@ -82,10 +93,10 @@ func retell(english string) *i18n.Text {
 	return i18n.NewText(i18n.Label(english))
 }
 
-// History returns what the shop and the staff did with a purchase, in no order.
-func (s *Sale) History(ctx context.Context, purchase string) (all []Action, err error) {
+// Of returns what the shop and the staff did with a purchase, in no order.
+func (h History) Of(ctx context.Context, purchase string) (all []Action, err error) {
 	var created, soldAt int64
-	err = s.Store.QueryRowContext(ctx, `select created, sold_at from purchases where purchase = $1`, purchase).
+	err = h.Store.QueryRowContext(ctx, `select created, sold_at from purchases where purchase = $1`, purchase).
 		Scan(&created, &soldAt)
 	if err != nil {
 		return nil, err
@@ -93,8 +104,8 @@ func (s *Sale) History(ctx context.Context, purchase string) (all []Action, err 
 	if all = []Action{{At: created, What: "Places chosen"}}; soldAt > 0 {
 		all = append(all, Action{At: soldAt, What: "Tickets made"})
 	}
-	for scan := range s.Store.Rows(ctx, `select at, decision, rule, facts from risk_checks
-		where purchase = $1 and decision != $2`, purchase, string(GoOn)) {
+	for scan := range h.Store.Rows(ctx, `select at, decision, rule, facts from risk_checks
+		where purchase = $1 and decision != 'go_on'`, purchase) {
 		a := Action{What: "Rules against fraud: %s"}
 		var decision, rule, facts string
 		if err := scan(&a.At, &decision, &rule, &facts); err != nil {
@@ -103,6 +114,6 @@ func (s *Sale) History(ctx context.Context, purchase string) (all []Action, err 
 		a.Values = []any{decision + ", " + rule + ", " + facts}
 		all = append(all, a)
 	}
-	byStaff, err := s.actions(ctx, purchase)
+	byStaff, err := h.actions(ctx, purchase)
 	return append(all, byStaff...), err
 }

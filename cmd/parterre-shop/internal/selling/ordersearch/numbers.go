@@ -1,0 +1,82 @@
+package ordersearch
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/scancode"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+)
+
+// byNumber finds a purchase, an order or a ticket by its name, alone or in a link or a code.
+func byNumber(ctx context.Context, s *sale.Sale, text string) (hits []Hit, err error) {
+	if _, link, found := strings.Cut(text, "/o/"); found {
+		if text, err = s.ReadShortLink(ctx, strings.TrimSpace(link)); err != nil {
+			return nil, err
+		}
+		if text == "" {
+			text, _, _ = strings.Cut(link, ".")
+		}
+	}
+	for _, id := range purchaseNumbers(text) {
+		rows := s.Store.Rows(ctx, `select purchase from purchases where purchase = $1`, id)
+		if hits, err = store.All(rows, func(hit *Hit) []any { return []any{&hit.Owner} }); err != nil || len(hits) > 0 {
+			return hits, err
+		}
+	}
+	name, _, _ := strings.Cut(text, "/")
+	names := []string{name}
+	for _, reading := range scancode.Readings(text) {
+		names = append(names, reading.Ticket)
+	}
+	for _, name := range slices.Compact(names) {
+		order, ticket := scancode.Typed(name)
+		if order == "" {
+			continue
+		}
+		owners, err := s.Store.Texts(ctx, `select buyer from orders where order_id = $1`, order)
+		if err != nil {
+			return nil, err
+		}
+		if len(owners) > 0 {
+			return []Hit{{Owner: owners[0], Order: order, Ticket: ticket}}, nil
+		}
+	}
+	return nil, nil
+}
+
+// purchaseNumbers returns the numbers of purchases that a typed one may stand for. They have letters where people read
+// the digits 0, 1 and 8, and a small l may be an I.
+func purchaseNumbers(typed string) []string {
+	const length, most = 26, 64
+	compact := scancode.Compact(strings.ReplaceAll(typed, "l", "1"))
+	if len(compact) != length {
+		return []string{scancode.Compact(typed)}
+	}
+	all := []string{strings.NewReplacer("0", "O", "8", "B").Replace(compact)}
+	for i := range length {
+		if compact[i] != '1' || len(all) == most {
+			continue
+		}
+		for j, number := range all {
+			all[j] = number[:i] + "L" + number[i+1:]
+			all = append(all, number[:i]+"I"+number[i+1:])
+		}
+	}
+	return all
+}
+
+// byInvoice finds the purchase of an invoice by its printed number, for those who may search for people.
+func byInvoice(ctx context.Context, s *sale.Sale, q *Query) ([]Hit, error) {
+	number, err := s.InvoiceKey(ctx, q.Text)
+	if err != nil || number == 0 {
+		return nil, err
+	}
+	p, err := s.FindByInvoice(ctx, number)
+	if err != nil || !q.Events.Has(p.Event) || q.Event != nil && !slices.Contains(p.Events(), q.Event.Key()) {
+		return nil, err
+	}
+	return []Hit{{Owner: p.ID}}, nil
+}

@@ -1,0 +1,100 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
+)
+
+// Person is a buyer's name and mail address.
+type Person struct{ Name, Mail string }
+
+// correctPerson replaces the buyer of a purchase that is checked out, unless it is paid. Its record will show that a
+// backup from before has the wrong address.
+func (s *Sale) correctPerson(tx *sql.Tx, id string, who Person) error {
+	isUnpaid, err := store.Changed(tx.Exec(`update purchases set recorded = recorded + 1
+		where purchase = $1 and step in ($2, $3)`, id, Open, Pay))
+	if err != nil || !isUnpaid {
+		return err
+	}
+	return s.writePerson(tx, id, who)
+}
+
+func (s *Sale) writePerson(tx *sql.Tx, id string, who Person) error {
+	address := cmp.Or(who.Mail, id) // buyers without an address must not share a hash
+	row := []any{
+		id, s.Store.Seal(who.Name, "name", id), s.Store.Seal(who.Mail, "mail", id), s.Store.HashMail(address),
+		s.mailboxOf(address),
+	}
+	isNew, err := store.Insert(tx,
+		`insert into people (purchase, name, mail, mail_hash, mailbox, indexed) values ($1, $2, $3, $4, $5, 1)`, row...)
+	if err != nil {
+		return err
+	}
+	if isNew {
+		return nameindex.AddBuyer(tx, s.Store.Keys, id, who.Name)
+	}
+	_, err = tx.Exec(`update people set name = $2, mail = $3, mail_hash = $4, mailbox = $5, indexed = 1
+		where purchase = $1`, row...)
+	if err != nil {
+		return err
+	}
+	return nameindex.ReplaceBuyer(tx, s.Store.Keys, id, who.Name)
+}
+
+// IndexNames writes name_words and mailboxes for the buyers that earlier versions stored, a few at a time, until all
+// are done or ctx ends. Meanwhile a search reads every name that is not indexed: it finds the same, but is slower.
+func (s *Sale) IndexNames(ctx context.Context) {
+	const atOnce, pause, afterError = 100, 20 * time.Millisecond, time.Minute
+	for {
+		ids, err := s.Store.Texts(ctx, `select purchase from people where indexed = 0
+			union all select purchase from people where mailbox is null limit $1`, atOnce)
+		if err == nil && len(ids) == 0 {
+			return
+		}
+		if err == nil {
+			err = s.Store.Tx(func(tx *sql.Tx) error { return s.indexNames(tx, ids) })
+		}
+		wait := pause
+		if err != nil && ctx.Err() == nil {
+			s.Log.Warn("names were not indexed; trying again in a minute", "error", err)
+			wait = afterError
+		}
+		if jobs.Sleep(ctx, wait) != nil {
+			return
+		}
+	}
+}
+
+func (s *Sale) indexNames(tx *sql.Tx, ids []string) error {
+	for _, id := range slices.Sorted(slices.Values(ids)) { // sorted, so that two shops lock the rows in the same order
+		var sealed, mail []byte
+		var isIndexed bool
+		err := tx.QueryRow(`update people set indexed = indexed where purchase = $1 returning name, mail, indexed = 1`, id).
+			Scan(&sealed, &mail, &isIndexed)
+		if errors.Is(err, sql.ErrNoRows) { // erased meanwhile
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		name, _ := s.Store.Unseal(sealed, "name", id) // a damaged row counts as empty, and must not stop all others
+		address, _ := s.Store.Unseal(mail, "mail", id)
+		_, err = tx.Exec(`update people set indexed = 1, mailbox = $2 where purchase = $1`,
+			id, s.mailboxOf(cmp.Or(address, id)))
+		if err == nil && !isIndexed {
+			err = nameindex.ReplaceBuyer(tx, s.Store.Keys, id, name)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
