@@ -4,11 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"os"
-	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -52,10 +49,6 @@ func backupDatabaseFlag(f *pflag.FlagSet, direct *string) {
 	f.Lookup("backup-database").DefValue = "" // --help must not print the variable's password
 }
 
-func (c *config) backupSource() store.Source {
-	return store.Source{Database: c.database, Direct: c.backupDatabase}
-}
-
 // adviseOnPooler adds what to do to the refusal of a pooler. It returns other errors as they are.
 func adviseOnPooler(err error) error {
 	if !errors.Is(err, store.ErrPooler) {
@@ -75,21 +68,4 @@ func (c *checkup) probeBackup(ctx context.Context) (string, error) {
 		return "", untried("no pooler is in the way; for backups on this machine, " + err.Error())
 	}
 	return "pg_dump reads the tables, and no pooler is in the way", adviseOnPooler(err)
-}
-
-// backupMetric returns the metric of the nightly backup's age.
-func backupMetric(db *store.Store) prometheus.GaugeFunc {
-	const patience = time.Second
-	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "parterre_shop_backup_age_seconds",
-		Help: "Time since the last nightly backup, or since setup; 0 = none is expected; NaN = unknown.",
-	}, func() float64 {
-		ctx, cancel := context.WithTimeout(context.Background(), patience)
-		defer cancel()
-		age, err := db.BackupAge(ctx)
-		if err != nil {
-			return math.NaN()
-		}
-		return age.Seconds()
-	})
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"net/url"
 	"strings"
 	"sync"
 	"time"
@@ -15,27 +14,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/parterre/parterre/cmd/cli"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/mailaddr"
 	"github.com/parterre/parterre/internal/guard"
 )
-
-// check refuses wrong settings early. Otherwise they would show only when a buyer returns from paying, or waits for a
-// mail.
-func (c *config) check() (err error) {
-	u, failed := url.Parse(c.url)
-	if failed != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || strings.Trim(u.Path, "/") != "" {
-		err = fmt.Errorf("--url: %q is no address such as https://tickets.example", c.url)
-	}
-	u, failed = url.Parse(c.beacon.URL)
-	if c.beacon.URL != "" && (failed != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "") {
-		err = errors.Join(err, fmt.Errorf("--beacon: %q is no address such as https://api.drand.sh", c.beacon.URL))
-	}
-	if _, failed := mailaddr.ReadSender(c.from); failed != nil {
-		err = errors.Join(err,
-			fmt.Errorf("--mail-from: %q is no sender such as Theatre <tickets@theatre.example>: %w", c.from, failed))
-	}
-	return err
-}
 
 // checkup tries everything that a shop needs outside of itself.
 type checkup struct {

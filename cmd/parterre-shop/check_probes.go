@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/helpdesk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jsonapi"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/oidc"
@@ -53,13 +54,13 @@ func (c *checkup) probes(ctx context.Context, wrong error) []probe {
 		isSet bool
 		probe
 	}{
-		{c.staff.Issuer != "", probe{"staff's sign-in", c.probeSignIn(&c.staff, "/staff/sign-in/back")}},
-		{c.members.Issuer != "", probe{"members' sign-in", c.probeSignIn(&c.members, "/members/back")}},
+		{c.staff.Issuer != "", probe{"staff's sign-in", c.probeSignIn(c.staff, "/staff/sign-in/back")}},
+		{c.members.Issuer != "", probe{"members' sign-in", c.probeSignIn(c.members, "/members/back")}},
 		{c.wallets.Apple != nil, probe{"Apple Wallet", c.probeApple}},
 		{c.wallets.Google != nil, probe{"Google Wallet", cannotTry("the key can be read; add a pass on a phone")}},
 		{c.beacon.URL != "", probe{"beacon", c.beacon.Probe}},
 		{c.helpDesk != nil, probe{"help desk", c.probeHelpDesk}},
-		{len(c.analytics.Services) > 0, probe{"analytics", cannotTry("buy a ticket, and look for it in the live report")}},
+		{len(c.analytics) > 0, probe{"analytics", cannotTry("buy a ticket, and look for it in the live report")}},
 	} {
 		if optional.isSet {
 			all = append(all, optional.probe)
@@ -229,9 +230,9 @@ func (c *checkup) probeProvider(p pay.Provider) func(context.Context) (string, e
 	}
 }
 
-func (c *checkup) probeSignIn(p *oidc.Provider, back string) func(context.Context) (string, error) {
+func (c *checkup) probeSignIn(p signInFlags, back string) func(context.Context) (string, error) {
 	return func(ctx context.Context) (string, error) {
-		err := p.Check(ctx, c.address(back))
+		err := c.signIn(p, nil, back).Check(ctx, c.address(back))
 		if errors.Is(err, oidc.ErrClient) {
 			return "", fmt.Errorf("%s does not know the client %s with this secret: copy both again", p.Issuer, p.Client)
 		}
@@ -251,8 +252,31 @@ func (c *checkup) probeApple(context.Context) (string, error) {
 }
 
 func (c *checkup) probeHelpDesk(ctx context.Context) (string, error) {
-	if err := c.helpDesk.Check(ctx); err != nil {
+	if err := (&helpdesk.Desk{Account: *c.helpDesk}).Check(ctx); err != nil {
 		return "", fmt.Errorf("%s: %w: correct %s", c.helpDesk.URL, err, helpDeskVariable)
 	}
 	return c.helpDesk.URL + " knows the shop; its webhook must go to " + c.address("/staff/help-desk"), nil
+}
+
+// probeRecords checks that the cluster can keep the records from which a database is recovered.
+func (c *checkup) probeRecords(ctx context.Context) (string, error) {
+	const needed, found = 5, "the cluster keeps a record of each purchase"
+	ctx, cancel := context.WithTimeout(ctx, nodeLimit)
+	defer cancel()
+	if isNewer, _ := c.core.MayWaiveOrderFees(ctx); isNewer {
+		return found, nil
+	}
+	const unknown = untried("`parterre status` must show feature level 5 or higher")
+	if me, err := c.core.Me(ctx); err == nil && !slices.Contains(me.Roles, "operator") {
+		return "", unknown
+	}
+	status, err := c.core.Cluster(ctx)
+	if err != nil {
+		return "", unknown
+	}
+	if status.FeatureLevel < needed {
+		return "", fmt.Errorf("at feature level %d the cluster keeps no records, so a database from a backup could not "+
+			"be repaired: upgrade all nodes", status.FeatureLevel)
+	}
+	return found, nil
 }

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/oidc"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 )
 
@@ -60,7 +59,7 @@ func TestCheckTriesTheSecretForSigningIn(t *testing.T) {
 	defer provider.Close()
 	c := &checkup{settings: &settings{}}
 	for secret, isRight := range map[string]bool{"for-header": true, "for-form": true, "mistyped": false} {
-		try := c.probeSignIn(&oidc.Provider{Issuer: provider.URL, Client: "shop", Secret: secret}, "/back")
+		try := c.probeSignIn(signInFlags{Issuer: provider.URL, Client: "shop", Secret: secret}, "/back")
 		if _, err := try(t.Context()); (err == nil) != isRight {
 			t.Errorf("%s: %v", secret, err)
 		}

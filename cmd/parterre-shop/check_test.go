@@ -123,7 +123,7 @@ func TestAKeyThatMayNotReadTheBalanceStillSells(t *testing.T) {
 func TestAFlagTurnsTheBookingOfFeesOff(t *testing.T) {
 	for flags, want := range map[string]bool{"": true, "--no-provider-fees": false} {
 		s, err := prepareWith(t, flags, stripe.KeyVariable+"=sk_test_1", stripe.WebhookVariable+"=whsec_1")
-		if succeeds(t, err); s.payouts(s.tickets(nil, nil).Sale).IsOn() != want {
+		if succeeds(t, err); s.payouts(s.sellingAlone(nil, s.usualChoices(nil)).Sale).IsOn() != want {
 			t.Errorf("%q: it is not %t", flags, want)
 		}
 	}

@@ -156,6 +156,7 @@ func TestOtherShopsGoOnWhenOneVanishesWhileItWrites(t *testing.T) {
 		listener: listen(t), url: s.url, name: s.name, endpoints: s.endpoints, core: s.config.core, log: s.log,
 		database: network.DSN(), keys: s.keys, provider: s.provider,
 		mailServer: s.mailServer, from: s.from, zone: s.zone,
+		pauses: s.pauses,
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	var running sync.WaitGroup

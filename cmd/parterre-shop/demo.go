@@ -79,7 +79,7 @@ func (c *config) useStage(s *sandbox.Stage) (err error) {
 	}
 	c.mailServer, c.from = s.MailServer, "Parterre <tickets@shop.example>"
 	c.fonts = new(pdf.Fonts).AndSystem()
-	c.zone, c.returns, c.notify.Delay = time.Local, 24*time.Hour, 5*time.Second
+	c.zone, c.returns, c.noticeDelay = time.Local, 24*time.Hour, 5*time.Second
 	c.files, err = divideFiles(1, 0, c.log)
 	c.files.clients /= 3 // for each of the stage's three ports
 	return err
@@ -142,7 +142,7 @@ func (d *demo) describeSeason(ctx context.Context, dir string) error {
 	}
 	texts, err := i18n.Load(d.texts)
 	if err = cmp.Or(err, d.season().Describe(db)); err == nil {
-		err = d.season().SellOut(ctx, d.tickets(db, texts).Sale)
+		err = d.season().SellOut(ctx, d.sellingAlone(db, d.usualChoices(texts)).Sale)
 	}
 	return errors.Join(err, d.makeFirstRun(ctx, db), db.Close())
 }

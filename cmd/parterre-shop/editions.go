@@ -9,11 +9,13 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/helpdesk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/nodeproxy"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/oidc"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
@@ -26,11 +28,12 @@ import (
 // edition has the parts of a shop for one version of its settings. They never change, so a request or a step that is
 // under way ends with the settings that it began with.
 type edition struct {
-	*storefront.Server
-	office  *desk.Server
-	pages   http.Handler
-	choices *choices
-	version string
+	*services
+	storefront *storefront.Server
+	office     *desk.Server
+	pages      http.Handler
+	choices    *choices
+	version    string
 	// replaced is closed when a newer edition is there.
 	replaced chan struct{}
 }
@@ -47,6 +50,8 @@ type editions struct {
 	signIns   codes.Guard
 	lastSaves sync.Map
 
+	staffSignIn, membersSignIn  *oidc.Provider // nil = none
+	desk                        *helpdesk.Desk // nil = none
 	staffBodies, customerBodies *form.Share
 
 	building sync.Mutex
@@ -71,27 +76,27 @@ func (c *config) newEditions(
 	if why := c.look.NotPrinted; why != nil {
 		c.log.Warn("paper has no logo: give --logo as PNG, or as SVG with only shapes in plain colours", "why", why)
 	}
-	if c.helpDesk != nil {
-		c.helpDesk.Store = db
-	}
-	c.staff.Keys, c.staff.Callback = db.Keys, c.address("/staff/sign-in/back")
-	c.members.Keys, c.members.Callback = db.Keys, c.address("/members/back")
 	bodies := cmp.Or(c.bodies, newBodyBudgets(1))
 	all := &editions{
 		config: c, db: db, ofFiles: texts, awaitCopy: awaitCopy, also: &listing.Also{Store: db, Log: c.log},
 		nodes:       &nodeproxy.Nodes{Endpoints: c.endpoints, Network: network, Log: c.log},
 		staffBodies: bodies.staff.NewShare(), customerBodies: bodies.customers.NewShare(),
+		staffSignIn:   c.signIn(c.staff, db.Keys, "/staff/sign-in/back"),
+		membersSignIn: c.signIn(c.members, db.Keys, "/members/back"),
+	}
+	if c.helpDesk != nil {
+		all.desk = &helpdesk.Desk{Account: *c.helpDesk, Store: db}
 	}
 	return all, all.refresh(ctx)
 }
 
 // build returns the parts of a shop with today's settings, for a command that does not serve.
-func (c *config) build(db *store.Store) (*storefront.Server, error) {
+func (c *config) build(db *store.Store) (*edition, error) {
 	all, err := c.newEditions(context.Background(), db, nil)
 	if err != nil {
 		return nil, err
 	}
-	return all.now().Server, nil
+	return all.now(), nil
 }
 
 func (all *editions) now() *edition { return all.newest.Load() }
@@ -113,43 +118,42 @@ func (all *editions) refresh(ctx context.Context) error {
 	if e.choices, err = all.choose(ctx, all.db, all.db.Keys, all.ofFiles); err != nil {
 		return err
 	}
-	mails, err := all.newPost(e.choices, last)
-	if err != nil {
+	if e.services, err = all.nextServices(e.choices, last); err != nil {
 		return err
 	}
-	e.Server, e.office = all.assemble(all.db, e.choices, mails)
-	e.pages = e.Handler()
-	if all.newest.Store(e); last != nil {
+	e.office = all.newOffice(e.services, e.choices)
+	e.storefront = all.newStorefront(e.services, e.choices, e.office)
+	e.pages = e.storefront.Handler()
+	all.newest.Store(e)
+	if last != nil {
 		close(last.replaced)
 	}
 	return nil
 }
 
-// newPost creates the parts that sell, and make and send tickets. It keeps the last edition's cached events, its mail
-// server and its client for Stripe, unless the choices for them differ.
-func (all *editions) newPost(ch *choices, last *edition) (_ *mailer.Post, err error) {
-	mails := &mailer.Post{Store: all.db, From: ch.from, Server: mailer.NoServer(), Workers: all.mailWorkers, Log: all.log}
+// nextServices builds the services that follow those of the last edition, if there is one. It keeps that edition's
+// cached events, its mail server and its client for Stripe, unless the choices for them differ.
+func (all *editions) nextServices(ch *choices, last *edition) (_ *services, err error) {
+	events, mailServer := all.catalog(all.db, ch.zone), mailer.NoServer()
 	if ch.mailServer != "" {
-		if mails.Server, err = all.dialMail(ch.mailServer); err != nil {
+		if mailServer, err = all.dialMail(ch.mailServer); err != nil {
 			return nil, fmt.Errorf("%s: %w", mailVariable, err)
 		}
 	}
-	events := all.catalog(all.db, ch.zone)
-	if last != nil {
-		if last.choices.mailServer == ch.mailServer {
-			mails.Server = last.Post.Server
-		}
-		if last.choices.zone.String() == ch.zone.String() {
-			events = last.Tickets.Catalog
-		}
-		ch.keepAccount(last.choices.account)
-		mails.Replace(last.Post)
+	if last == nil {
+		return all.newServices(ch, events, mailServer), nil
 	}
-	if mails.Tickets = all.ticketsOf(events, ch); last != nil {
-		mails.Tickets.Sale.Replace(last.Sale)
+	if last.choices.mailServer == ch.mailServer {
+		mailServer = last.Post.Server
 	}
-	mails.Tickets.Sale.AwaitCopy = all.awaitCopy
-	return mails, nil
+	if last.choices.zone.String() == ch.zone.String() {
+		events = last.Catalog
+	}
+	ch.keepAccount(last.choices.account)
+	next := all.newServices(ch, events, mailServer)
+	next.Post.Replace(last.Post)
+	next.Sale.Replace(last.Sale)
+	return next, nil
 }
 
 // follow refreshes the edition until ctx ends.

@@ -159,7 +159,7 @@ func TestStaffFollowTheMoneyOfAnExchange(t *testing.T) {
 }
 
 func TestACancellationSendsNobodyToTheTillForCardMoney(t *testing.T) {
-	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.notify.Delay = 0 })
+	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.noticeDelay = 0 })
 	anna := newBuyer(t).buy(s, "anna", "1")
 	o := s.signIn(t, "/staff/till", s.key(t, "olga", "box_office"))
 	o.exchangesAll(anna.cartID())

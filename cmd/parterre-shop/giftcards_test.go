@@ -158,7 +158,7 @@ func (h *house) usedCardStays(t *testing.T) {
 	giver, code := h.buyGiftCard(t, "gaby")
 	h.cart(newBuyer(t), "show", "child", "1").redeem(code).send("checkout", who("kim")).sees("Your tickets")
 	ticket := giver.tickets()[0]
-	shop := h.tickets(h.db, nil).Sale
+	shop := h.sellingAlone(h.db, h.usualChoices(nil)).Sale
 	if err := shop.GiveBack(t.Context(), giver.cartID(), []string{ticket}); err == nil {
 		t.Error("a used gift card was returned")
 	}

@@ -147,15 +147,15 @@ func TestGuardAChangeThatCannotBeRecordedIsNotMade(t *testing.T) {
 
 func TestGuardRecordsARouteWhoseHandlerDoesNot(t *testing.T) {
 	m := openTeam(t)
-	all, err := m.newEditions(t.Context(), m.db, nil)
+	parts, err := m.build(m.db)
 	succeeds(t, err)
 	save := func(v *desk.Visit) error { return v.GoTo(m.shop + securitylog.Path) }
 	route := desk.Submit(desk.Operator, desk.OfShop, "/staff/new", form.Small, save).Guarded(securitylog.Payments)
-	front := httptest.NewServer(all.now().office.Serve(desk.Area(fstest.MapFS{}, route)))
+	front := httptest.NewServer(parts.office.Serve(desk.Area(fstest.MapFS{}, route)))
 	defer front.Close()
 	m.olga.take(m.olga.http.PostForm(front.URL+"/staff/new", nil))
 	m.isReportedTo("The form at /staff/new was saved.", "Olga")
-	if all.now().House.Save(t.Context(), shopsettings.Values{shopsettings.MailHost: "mail.test:25"}) == nil {
+	if parts.House.Save(t.Context(), shopsettings.Values{shopsettings.MailHost: "mail.test:25"}) == nil {
 		t.Error("a mail server was saved without the guard")
 	}
 }

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math"
 	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/telemetry"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -30,27 +30,28 @@ const (
 
 // newWatch creates the observer of this shop. Without provider or mail server a shop stays ready: tickets, till and
 // gates still work, and another shop would have the same trouble.
-func (c *config) newWatch(db *store.Store, pulse *salesdb.Pulse, all *editions, past *history) *telemetry.Watch {
+func (r *running) newWatch(metrics prometheus.Registerer) *telemetry.Watch {
 	tryDatabase := func(context.Context) error {
-		if c.freeBytes() < leastFreeBytes { // the pulse changes nothing, so it needs no room
+		if r.freeBytes() < leastFreeBytes { // the pulse changes nothing, so it needs no room
 			return errors.New("the disk of the database is full")
 		}
-		if db.MissedTableWithin(missedTableCounts) {
+		if r.db.MissedTableWithin(missedTableCounts) {
 			return errors.New("the database does not find a table (SQLSTATE 42P01): " +
 				"if pg_dump or pg_restore ran through a pooler, restart the pooler")
 		}
-		if pulse.SilentSeconds() > mostSilentSeconds {
+		if r.pulse.SilentSeconds() > mostSilentSeconds {
 			return errors.New("the database takes no write")
 		}
 		return nil
 	}
-	tryCluster := func(ctx context.Context) error { return cmp.Or(c.tryCluster(ctx), past.await(ctx)) }
-	tryPayments := func(ctx context.Context) error { return tryProvider(ctx, all.now().Sale) }
-	return telemetry.New(c.metrics, cmp.Or(c.exporter, &exporter{}).tracer, c.log,
+	tryCluster := func(ctx context.Context) error { return cmp.Or(r.tryCluster(ctx), r.history.await(ctx)) }
+	tryPayments := func(ctx context.Context) error { return tryProvider(ctx, r.editions.now().Sale) }
+	tryMail := func(context.Context) error { return r.editions.now().Post.Server.Trouble() }
+	return telemetry.New(metrics, cmp.Or(r.exporter, &exporter{}).tracer, r.log,
 		telemetry.Check{Part: telemetry.Cluster, IsVital: true, Valid: clusterValid, Try: tryCluster},
 		telemetry.Check{Part: telemetry.Database, IsVital: true, Try: tryDatabase},
 		telemetry.Check{Part: telemetry.Provider, Valid: providerValid, Try: tryPayments},
-		telemetry.Check{Part: telemetry.Mail, Try: func(context.Context) error { return all.now().Post.Server.Trouble() }})
+		telemetry.Check{Part: telemetry.Mail, Try: tryMail})
 }
 
 // tryProvider asks the provider. It also fails for a shop that has taken payments, and now runs without their keys.
@@ -115,4 +116,21 @@ func (o *openShop) ready() (bool, string) {
 		return w.Ready()
 	}
 	return false, ""
+}
+
+// backupMetric returns the metric of the nightly backup's age.
+func backupMetric(db *store.Store) prometheus.GaugeFunc {
+	const patience = time.Second
+	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "parterre_shop_backup_age_seconds",
+		Help: "Time since the last nightly backup, or since setup; 0 = none is expected; NaN = unknown.",
+	}, func() float64 {
+		ctx, cancel := context.WithTimeout(context.Background(), patience)
+		defer cancel()
+		age, err := db.BackupAge(ctx)
+		if err != nil {
+			return math.NaN()
+		}
+		return age.Seconds()
+	})
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
-	"slices"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
@@ -117,27 +116,4 @@ func (h *history) before(running context.Context, pages http.Handler) http.Handl
 		w.Header().Set("Retry-After", "10")
 		http.Error(w, "The shop is starting. Please try again in a moment.", http.StatusServiceUnavailable)
 	})
-}
-
-// probeRecords checks that the cluster can keep the records from which a database is recovered.
-func (c *checkup) probeRecords(ctx context.Context) (string, error) {
-	const needed, found = 5, "the cluster keeps a record of each purchase"
-	ctx, cancel := context.WithTimeout(ctx, nodeLimit)
-	defer cancel()
-	if isNewer, _ := c.core.MayWaiveOrderFees(ctx); isNewer {
-		return found, nil
-	}
-	const unknown = untried("`parterre status` must show feature level 5 or higher")
-	if me, err := c.core.Me(ctx); err == nil && !slices.Contains(me.Roles, "operator") {
-		return "", unknown
-	}
-	status, err := c.core.Cluster(ctx)
-	if err != nil {
-		return "", unknown
-	}
-	if status.FeatureLevel < needed {
-		return "", fmt.Errorf("at feature level %d the cluster keeps no records, so a database from a backup could not "+
-			"be repaired: upgrade all nodes", status.FeatureLevel)
-	}
-	return found, nil
 }

@@ -23,6 +23,7 @@ func TestAShopStopsOnceItsDatabaseLacksASale(t *testing.T) {
 		c := &config{
 			listener: listen(t), url: s.shop, endpoints: s.endpoints, log: s.log, database: database, keys: s.keys,
 			provider: s.provider, mailServer: s.mailServer, from: s.from, zone: s.zone, core: s.config.core,
+			pauses: s.pauses,
 		}
 		ctx, stop := context.WithTimeout(t.Context(), 2*patience)
 		ended = make(chan error, 1)

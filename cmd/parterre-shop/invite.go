@@ -107,7 +107,7 @@ func (c *inviting) invite(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	link, err := shop.now().office.People.Attach(ctx, c.key, c.person)
+	link, err := shop.now().People.Attach(ctx, c.key, c.person)
 	if err == nil {
 		fmt.Fprintln(out, link)
 	}

@@ -85,7 +85,7 @@ func TestOtherSitesCanReadTheEvents(t *testing.T) {
 	}))
 	t.Cleanup(google.Close)
 	s := openAt(t, shoptest.StartNode(t), func(c *config) {
-		c.analytics.Services = []analytics.Service{&analytics.GA4{URL: google.URL, Stream: "G-1", Secret: "s0"}}
+		c.analytics = []analytics.Service{&analytics.GA4{URL: google.URL, Stream: "G-1", Secret: "s0"}}
 	})
 	shoptest.OpenSeason(t, s.core)
 	visitor := newBuyer(t)

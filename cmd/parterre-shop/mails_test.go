@@ -150,7 +150,7 @@ func TestEachMailSaysTheOneThingThatHappened(t *testing.T) {
 }
 
 func TestACancellationIsOneMailForBuyerFriendAndGuest(t *testing.T) {
-	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.notify.Delay = 2 * time.Second })
+	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.noticeDelay = 2 * time.Second })
 	in := s.newInbox(t)
 	newBuyer(t).buy(s, "anna", "1").passes("ben")
 	newBuyer(t).buy(s, "carla", "2")

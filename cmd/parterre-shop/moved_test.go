@@ -84,7 +84,7 @@ func TestTheMailOfANewDateHasBothDatesAReasonAndReturns(t *testing.T) {
 func TestTheMailOfACancellationHasTheReason(t *testing.T) {
 	for name, delay := range map[string]time.Duration{"the notice": 0, "the refund": time.Hour} {
 		t.Run(name+" is first", func(t *testing.T) {
-			s := openAt(t, shoptest.StartNode(t), func(c *config) { c.notify.Delay = delay })
+			s := openAt(t, shoptest.StartNode(t), func(c *config) { c.noticeDelay = delay })
 			newBuyer(t).buy(s, "anna", "1")
 			o := s.signIn(t, "/staff/events/"+shoptest.Event+"/cancel", s.key(t, "olga", "planner"))
 			o.fill("In German", "Das Dach ist undicht.")

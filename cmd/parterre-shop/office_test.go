@@ -305,7 +305,7 @@ func TestAHelpDesk(t *testing.T) {
 	defer tickets.Close()
 	const desk = "https://theatre.zendesk.com"
 	s := openAt(t, shoptest.StartNode(t), func(c *config) {
-		c.frames, c.helpDesk = []string{desk}, &helpdesk.Desk{URL: tickets.URL, Secret: "s"}
+		c.frames, c.helpDesk = []string{desk}, &helpdesk.Account{URL: tickets.URL, Secret: "s"}
 	})
 	anna := newBuyer(t).buy(s, "anna", "2")
 	for _, c := range []struct {

@@ -172,7 +172,7 @@ func TestAnOrganiserSteersASale(t *testing.T) {
 
 // After a mistaken cancellation is undone, a second cancellation gets the full delay again.
 func TestAnEventIsCancelledTwice(t *testing.T) {
-	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.notify.Delay = time.Hour })
+	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.noticeDelay = time.Hour })
 	db := s.openBooks(t)
 	o := s.signIn(t, "/staff/events/"+shoptest.Event+"/cancel", s.key(t, "olga", "planner"))
 	o.press("Cancel the event for good")

@@ -42,7 +42,7 @@ func TestAfterSigningOutTheProviderAsksForAPassword(t *testing.T) {
 func TestZendeskIsAskedToRetry(t *testing.T) {
 	desk := httptest.NewServer(http.NotFoundHandler())
 	defer desk.Close()
-	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.helpDesk = &helpdesk.Desk{URL: desk.URL, Secret: "s"} })
+	s := openAt(t, shoptest.StartNode(t), func(c *config) { c.helpDesk = &helpdesk.Account{URL: desk.URL, Secret: "s"} })
 	anna := newBuyer(t).buy(s, "anna", "1")
 	body := strings.NewReader(`{"ticket": 81, "mail": "anna@buyer.test"}`)
 	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, s.shop+"/staff/help-desk", body)

@@ -161,7 +161,7 @@ func TestATestKeySellsOnlyThroughThePreview(t *testing.T) {
 func TestAClosedShopShowsNoEventOnAnyRoute(t *testing.T) {
 	s := openClosed(t, shoptest.StartNode(t))
 	b, wildcard := newBuyer(t), regexp.MustCompile(`\{\w+\}`)
-	for _, route := range s.parts(t).AllRoutes() {
+	for _, route := range s.parts(t).storefront.AllRoutes() {
 		method, path, hasMethod := strings.Cut(strings.TrimSuffix(route.Pattern, "{$}"), " ")
 		if !hasMethod {
 			method, path = http.MethodPost, method

@@ -159,6 +159,7 @@ func TestRecoverAndServeChangeNothingOnAnEmptyNode(t *testing.T) {
 		c := &config{
 			listener: listen(t), url: s.shop, endpoints: []string{s.endpoint}, log: s.log, database: s.database,
 			keys: s.keys, provider: s.provider, mailServer: s.mailServer, from: s.from, zone: s.zone, core: core,
+			pauses: s.pauses,
 		}
 		ctx, stop := context.WithTimeout(t.Context(), patience)
 		if err := c.run(ctx); !errors.Is(err, sale.ErrOlderCluster) {

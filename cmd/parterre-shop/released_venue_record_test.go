@@ -172,7 +172,7 @@ func (given *givenByVenue) recordGuest(t *testing.T, h *house) {
 func recordRetiredEvent(t *testing.T, h *house) {
 	h.putEvent(t, "past", func(s *client.Settings) { s.StartsAt = new(time.Now().AddDate(-1, 0, 0)) })
 	h.awaitCopy(t, "past")
-	retirer := h.retirer(h.tickets(h.db, nil), time.Now)
+	retirer := h.retirer(h.sellingAlone(h.db, h.usualChoices(nil)), time.Now)
 	retirer.Days = 30
 	plan, err := retirer.Plan(t.Context())
 	succeeds(t, err)

@@ -15,7 +15,6 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/retire"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
 
 const retireFlag = "retire-after-days"
@@ -52,7 +51,7 @@ func newRetire(std cli.Streams, secret func(string) string, now func() time.Time
 			s.giveFlags()
 			ch, err := s.choose(cmd.Context(), db, keys, nil)
 			if err == nil {
-				err = retireOnce(cmd.Context(), std.Out, s.retirer(s.ticketsOf(s.catalog(db, ch.zone), ch), now), isSure)
+				err = retireOnce(cmd.Context(), std.Out, s.retirer(s.sellingAlone(db, ch), now), isSure)
 			}
 			return cli.Fail(cli.ExitFailure, errors.Join(err, db.Close()))
 		},
@@ -65,11 +64,6 @@ func newRetire(std cli.Streams, secret func(string) string, now func() time.Time
 	f.IntVar(&s.retireDays, retireFlag, 0, "days since an event's end, at least 30 (required)")
 	f.BoolVar(&isSure, "yes", false, "carry the plan out")
 	return cmd
-}
-
-// retirer creates the part that retires events.
-func (c *config) retirer(parts *ticket.Maker, now func() time.Time) *retire.Retirer {
-	return &retire.Retirer{Catalog: parts.Catalog, Sale: parts.Sale, Days: c.retireDays, Now: now}
 }
 
 // retireOnce prints the plan, and carries it out if the user is sure.

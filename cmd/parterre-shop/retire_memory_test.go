@@ -57,7 +57,7 @@ func (h *oldHouse) sellEight(t *testing.T, till *sale.Sale, event string) string
 func sellAndRetire(t *testing.T, step int) (running, restarted nodeMemory) {
 	const atOnce = 8
 	h, count := openOldHouse(t), *oldEvents/step
-	till := h.tickets(h.db, nil)
+	till := h.sellingAlone(h.db, h.usualChoices(nil))
 	each := func(do func(i int, key string)) {
 		var all sync.WaitGroup
 		for first := range atOnce {
@@ -81,7 +81,7 @@ func sellAndRetire(t *testing.T, step int) (running, restarted nodeMemory) {
 				s.StartsAt = new(time.Now().AddDate(1, 0, 0))
 			}
 		})
-		orders[i] = h.shop + till.Path(h.sellEight(t, till.Sale, key))
+		orders[i] = h.shop + till.Tickets.Path(h.sellEight(t, till.Sale, key))
 		receipts[i] = receipt(i)
 	})
 	h.memory(t, "filled")

@@ -380,7 +380,7 @@ func TestAnEventWithOpenMoneyStays(t *testing.T) {
 	h.becomes(t, 4850, `select refunded from purchases where event = 'raced'`)
 
 	h.pass(t, 8*oneDay)
-	r := h.retirer(h.tickets(h.db, nil), h.now)
+	r := h.retirer(h.sellingAlone(h.db, h.usualChoices(nil)), h.now)
 	r.Days = 30
 	stale, err := r.Plan(ctx)
 	succeeds(t, err)
@@ -402,13 +402,14 @@ func TestTheShopRetiresEventsOnlyWithItsSetting(t *testing.T) {
 	s := openAt(t, n.url, func(*config) {})
 	n.api = s.core
 	s.awaitCopy(t, "old")
-	s.retirer(s.parts(t).Tickets, time.Now).Run(t.Context(), s.log)
+	s.retirer(s.parts(t).selling, time.Now).Run(t.Context(), s.log)
 	if !n.hasEvent(t, "old") {
 		t.Fatal("it was retired without the setting")
 	}
 	second := &config{
 		listener: listen(t), url: s.shop, name: s.name, endpoints: s.endpoints, log: s.log, core: s.core, zone: s.zone,
 		database: s.database, keys: s.keys, provider: s.provider, mailServer: s.mailServer, from: s.from, retireDays: 30,
+		pauses: s.pauses,
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- second.run(t.Context()) }()

@@ -44,7 +44,7 @@ func (s *street) stillCopy(t *testing.T) (address string, db *store.Store, serve
 	c := &config{
 		url: s.url, name: s.name, endpoints: []string{node}, log: s.log, zone: s.zone, returns: s.returns,
 		provider:   &stripe.Client{URL: node, WebhookSecret: s.bank.WebhookSecret, HTTP: http.DefaultClient},
-		mailServer: s.mailServer, from: s.from, helpDesk: &helpdesk.Desk{URL: node, Secret: "desk"},
+		mailServer: s.mailServer, from: s.from, helpDesk: &helpdesk.Account{URL: node, Secret: "desk"},
 	}
 	core, err := cli.Client("test", c.endpoints, "")
 	if err != nil {
@@ -52,13 +52,13 @@ func (s *street) stillCopy(t *testing.T) (address string, db *store.Store, serve
 	}
 	t.Cleanup(core.Close)
 	c.core = core.As(s.key(t, "copy", "box_office", "planner"))
-	server, err = c.build(db)
+	parts, err := c.build(db)
 	if err != nil {
 		t.Fatal(err)
 	}
-	front := httptest.NewServer(server.Handler())
+	front := httptest.NewServer(parts.storefront.Handler())
 	t.Cleanup(front.Close)
-	return front.URL, db, server
+	return front.URL, db, parts.storefront
 }
 
 // allRows returns the rows of every table.

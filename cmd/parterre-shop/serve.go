@@ -54,7 +54,7 @@ type settings struct {
 
 func newSettings(log *slog.Logger) *settings {
 	s := &settings{}
-	s.log, s.notify.Delay = log, newsDelay
+	s.log, s.noticeDelay = log, newsDelay
 	return s
 }
 
@@ -137,7 +137,7 @@ func (s *settings) define(f *pflag.FlagSet) {
 		"directory with texts of your own by language, as de/terms.txt and de/pay.txt (default: none)")
 	f.StringVar(&s.zoneName, "time-zone", "Local", "time zone in which times are shown, as Europe/Zurich")
 	f.DurationVar(&s.returns, "returns", 0, "how long before an event tickets can be returned; 0 = never")
-	f.DurationVar(&s.notify.RefundAfter, "refund-cancelled", 0, "how long after an event was cancelled elsewhere than "+
+	f.DurationVar(&s.refundAfter, "refund-cancelled", 0, "how long after an event was cancelled elsewhere than "+
 		"on the staff's pages its buyers get their money back by themselves, as 24h; 0 = when the box office cancels their orders")
 	f.IntVar(&s.retireDays, retireFlag, 0,
 		"days after its end at which an event is deleted from the cluster, at least 30; its orders stay readable (0 = never)")
@@ -207,7 +207,7 @@ func (s *settings) prepare(secret func(string) string) (err error) {
 	note("", err)
 	s.helpDesk, err = helpdesk.Read(secret(helpDeskVariable))
 	note(helpDeskVariable+": ", err)
-	s.analytics.Services, err = analytics.Parse(secret(analyticsVariable))
+	s.analytics, err = analytics.Parse(secret(analyticsVariable))
 	note(analyticsVariable+": ", err)
 	note("", s.prepareHTTPS())
 	if s.addressHeader == "" && s.perAddress > 0 {

@@ -98,7 +98,7 @@ func openBareWithEvent(t *testing.T) *bareShop {
 func (s *bareShop) startTwin(t *testing.T, variables map[string]string, flags ...string) string {
 	t.Helper()
 	c := s.readFlags(t, variables, flags...)
-	c.listener = listen(t)
+	c.listener, c.pauses = listen(t), s.pauses
 	ended := make(chan error, 1)
 	go func() { ended <- c.run(t.Context()) }()
 	t.Cleanup(func() { succeeds(t, <-ended); c.core.Close() })
@@ -258,9 +258,9 @@ func TestOneOfSeveralShopsKeepsItsSecretsInItsFile(t *testing.T) {
 	t.Cleanup(c.core.Close)
 	shop, err := c.build(s.db)
 	succeeds(t, err)
-	if shop.Sale.Pay != nil || shop.Post.Server.IsSet() || shop.Name != "City" || shop.House.Given.Of(shopsettings.Name) != file ||
+	if shop.Sale.Pay != nil || shop.Post.Server.IsSet() || shop.storefront.Name != "City" || shop.House.Given.Of(shopsettings.Name) != file ||
 		shop.Tickets.Zone.String() != "Europe/Zurich" {
-		t.Errorf("%s in %s sends by %q, with the sources %v", shop.Name, shop.Tickets.Zone, shop.Post.Server, shop.House.Given)
+		t.Errorf("%s in %s sends by %q, with the sources %v", shop.storefront.Name, shop.Tickets.Zone, shop.Post.Server, shop.House.Given)
 	}
 }
 

@@ -27,7 +27,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
@@ -84,7 +83,7 @@ func openAt(t *testing.T, node string, change func(*config)) *street {
 		mailServer: "smtp://" + mails.Addr().String(), from: "tickets@shop.test", zone: time.UTC, returns: time.Hour,
 		pauses: pauses.Short(),
 	}
-	c.notify.Push = notices.Push{HTTP: s.device.HTTP, Services: []string{shoptest.DeviceHost}}
+	c.push = notices.Push{HTTP: s.device.HTTP, Services: []string{shoptest.DeviceHost}}
 	change(c)
 	s.config = c
 	s.bank.Webhook, s.bank.WebhookSecret = s.shop+"/webhooks/payment", "whsec_test"
@@ -124,17 +123,18 @@ func (s *street) openBooks(t *testing.T) *store.Store {
 	if err != nil {
 		t.Fatal(err)
 	}
+	db.Pauses = cmp.Or(s.pauses, db.Pauses)
 	t.Cleanup(func() { _ = db.Close() })
 	return db
 }
 
 // parts builds the shop's parts once more, as a command beside it does.
-func (s *street) parts(t *testing.T) *storefront.Server {
+func (s *street) parts(t *testing.T) *edition {
 	t.Helper()
 	c := &config{url: s.url, from: s.from, zone: s.zone, core: s.config.core, log: s.log, provider: s.provider}
-	server, err := c.build(s.openBooks(t))
+	parts, err := c.build(s.openBooks(t))
 	succeeds(t, err)
-	return server
+	return parts
 }
 
 // awaitCopy waits until the shop has copied all changes of an event so far. Staff's pages read that copy.

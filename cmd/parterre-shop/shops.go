@@ -19,6 +19,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/pauses"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/telemetry"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/scope"
@@ -34,6 +35,7 @@ type shops struct {
 	exporter  *exporter
 	files     openFiles
 	bodies    *bodyBudgets
+	pauses    pauses.Pauses // zero = the usual ones
 
 	mu    sync.RWMutex
 	open  map[string]*openShop // by host name
@@ -143,8 +145,9 @@ func (s *shops) runOne(ctx context.Context, file string, log *slog.Logger) error
 	defer s.remove(shop)
 	c.exporter = s.exporter
 	c.bodies = s.bodies
-	c.serveAt = func(ctx context.Context, pages http.Handler) error {
-		shop.watch.Store(c.watch)
+	c.pauses = s.pauses
+	c.serveAt = func(ctx context.Context, pages http.Handler, watch *telemetry.Watch) error {
+		shop.watch.Store(watch)
 		defer shop.watch.Store(nil)
 		s.exporter.setClosed(file, 0)
 		defer s.exporter.setClosed(file, 1)

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/pauses"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
@@ -65,7 +66,7 @@ func openOrganisers(t *testing.T) *organisers {
 	o.city = o.add(t, node, api.As(boss.Secret), "city", "http://127.0.0.1:"+port, "tour:*")
 	o.gala = o.add(t, node, api.As(boss.Secret), "gala", "http://localhost:"+port, "gala:*")
 	o.write(t, "broken", map[string]any{"url": "http://broken.test", "returns": "soon"})
-	several := &shops{directory: o.directory, log: slog.New(slog.DiscardHandler)}
+	several := &shops{directory: o.directory, pauses: pauses.Short(), log: slog.New(slog.DiscardHandler)}
 	ctx, stop := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- several.run(ctx, &config{listener: front}) }()

@@ -22,7 +22,7 @@ func openInZurich(t *testing.T) *street {
 		t.Fatal(err)
 	}
 	// As in a real shop, notices wait longer than the catalog keeps an event.
-	return openAt(t, shoptest.StartNode(t), func(c *config) { c.zone, c.notify.Delay = zone, 2*time.Second })
+	return openAt(t, shoptest.StartNode(t), func(c *config) { c.zone, c.noticeDelay = zone, 2*time.Second })
 }
 
 func (b *buyer) says(texts ...string) *buyer {

@@ -15,13 +15,18 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
-// Desk is a help desk.
-type Desk struct {
+// Account says where a help desk is, and how it and the shop know each other.
+type Account struct {
 	Freshdesk      bool // else it is Zendesk
 	URL            string
 	User, Password string
 	Secret         string // that its webhooks bring
-	Store          *store.Store
+}
+
+// Desk is a help desk.
+type Desk struct {
+	Account
+	Store *store.Store
 
 	noting singleflight.Group // by ticket
 }
@@ -32,7 +37,7 @@ var errAddress = errors.New("the help desk's address must be " +
 	"freshdesk://KEY:X@NAME.freshdesk.com?webhook=SECRET")
 
 // Read reads the address of a help desk; "" = there is none.
-func Read(address string) (*Desk, error) {
+func Read(address string) (*Account, error) {
 	if address == "" {
 		return nil, nil
 	}
@@ -40,7 +45,7 @@ func Read(address string) (*Desk, error) {
 	if err != nil || u.Scheme != "zendesk" && u.Scheme != "freshdesk" || u.User == nil || u.Query().Get("webhook") == "" {
 		return nil, errAddress
 	}
-	d := &Desk{
+	d := &Account{
 		Freshdesk: u.Scheme == "freshdesk", URL: "https://" + u.Host,
 		User: u.User.Username(), Secret: u.Query().Get("webhook"),
 	}

@@ -27,16 +27,17 @@ func TestNotesAreAsTheDocumentationHasThem(t *testing.T) {
 		"freshdesk://k0:X@theatre.freshdesk.com?webhook=s": `POST /api/v2/tickets/81/notes ` +
 			`k0:X {"body":"a \u0026amp; b\u003cbr\u003ec","private":true}`,
 	} {
-		d, err := Read(address)
+		account, err := Read(address)
 		if err != nil {
 			t.Fatal(err)
 		}
-		d.URL = server.URL
+		account.URL = server.URL
+		d := &Desk{Account: *account}
 		if err := d.addNote(t.Context(), "81", "a & b\nc"); err != nil || got != want {
 			t.Errorf("%s, want %s: %v", got, want, err)
 		}
 	}
-	if err := (&Desk{URL: server.URL}).addNote(t.Context(), "404", "x"); err == nil {
+	if err := (&Desk{Account: Account{URL: server.URL}}).addNote(t.Context(), "404", "x"); err == nil {
 		t.Error("a refusal was taken for a success")
 	}
 	for _, address := range []string{"https://a:b@c?webhook=s", "zendesk://c?webhook=s", "zendesk://a:b@c"} {

@@ -27,14 +27,8 @@ const (
 	ballotServed // the list goes on as an ordinary one, with the entries first
 )
 
-// Serve lets the waiting lists sell the places of ballots.
-func (n *Notify) Serve(s *ballot.Ballots) {
-	n.Ballots.Ballots, s.Keep, s.Touch, s.Left, s.Offer = s, n.KeepAgain, noteBallot, leaveLines, n.afterDraw
-	n.Post.Tickets.Sale.ClaimEntry, n.Post.Tickets.Sale.EndEntry = n.Ballots.Claim, endEntry
-}
-
-// noteBallot schedules a look at an event whose ballot has changed.
-func noteBallot(tx *sql.Tx, event string) error {
+// NoteBallot schedules a look at an event whose ballot has changed.
+func NoteBallot(tx *sql.Tx, event string) error {
 	return store.InOrder(store.Statement(`insert into watched_events (event, step, due, created, ballot)
 		values ($1, 'learn', $2, $2, $3) on conflict (event) do update set ballot = $3 where watched_events.ballot = 0`,
 		event, jobs.Now(), ballotKeeps), store.Statement(lookAgain, event, jobs.Now()))(tx)
@@ -96,8 +90,8 @@ func (n *Notify) CheckOpening(ctx context.Context, event string) error {
 	return i18n.NewText("The ballot keeps these seats until its first offers are out.").At("")
 }
 
-// afterDraw puts a ballot's entries in line. Once the first offers are mailed, it tells the others their ranks.
-func (n *Notify) afterDraw(ctx context.Context, b *ballot.Ballot) (wait time.Duration, err error) {
+// AfterDraw puts a ballot's entries in line. Once the first offers are mailed, it tells the others their ranks.
+func (n *Notify) AfterDraw(ctx context.Context, b *ballot.Ballot) (wait time.Duration, err error) {
 	if len(b.Dates) == 0 {
 		return longestPause, nil
 	}

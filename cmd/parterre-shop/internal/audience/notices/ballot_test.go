@@ -65,7 +65,11 @@ func (l *lottery) shopThat(c *crash) *Notify {
 	n.Post.Tickets.Catalog.Store = l.store
 	n.Post.Tickets.Sale.Pay = &stripe.Client{URL: l.payAt, HTTP: &http.Client{Transport: c}}
 	n.Post.Tickets.Sale.Return = func(link string) string { return "https://shop.test/o/" + link }
-	n.Serve(&ballot.Ballots{Post: n.Post, Log: n.Log, Source: ballot.Source{Now: func() time.Time { return l.now }}})
+	n.Ballots.Ballots = &ballot.Ballots{
+		Post: n.Post, Log: n.Log, Source: ballot.Source{Now: func() time.Time { return l.now }},
+		Keep: n.KeepAgain, Touch: NoteBallot, Left: LeaveLines, Offer: n.AfterDraw,
+	}
+	n.Post.Tickets.Sale.ClaimEntry, n.Post.Tickets.Sale.EndEntry = n.Ballots.Claim, EndEntry
 	return n
 }
 

@@ -123,14 +123,14 @@ func (l *look) tidyEntries(ctx context.Context, event string) error {
 const dropEntry = `delete from subscribers as s where entry != '' and entry = $1 and offer = ''
 	and ` + stateOf + ` in ('left', 'bought')`
 
-// leaveLines takes a withdrawn entry off its lines, and schedules the look that ends its offer.
-func leaveLines(tx *sql.Tx, entry string) error {
+// LeaveLines takes a withdrawn entry off its lines, and schedules the look that ends its offer.
+func LeaveLines(tx *sql.Tx, entry string) error {
 	return store.InOrder(store.Statement(dropEntry, entry), store.Statement(lookAgainAt+` where event in
 		(select event from subscribers where entry != '' and entry = $1) and `+ifLater, entry, jobs.Now()))(tx)
 }
 
-// endEntry takes an entry that has bought off its lines. The next look ends any other offer that it has.
-func endEntry(tx *sql.Tx, entry, purchase string) error {
+// EndEntry takes an entry that has bought off its lines. The next look ends any other offer that it has.
+func EndEntry(tx *sql.Tx, entry, purchase string) error {
 	return store.InOrder(ballot.NoteSale(entry, purchase), store.Statement(dropEntry, entry))(tx)
 }
 

@@ -28,7 +28,7 @@ type Notify struct {
 	// RefundAfter is how long after an event was cancelled elsewhere than on the staff's pages its buyers get their money
 	// back by themselves, besides Delay; 0 = when the box office cancels their orders.
 	RefundAfter time.Duration
-	// Ballots is set by Serve.
+	// Ballots has the entries to which the waiting lists sell.
 	Ballots ballot.Line
 
 	watched catalog.Recent[struct{}] // events for which Watch has just succeeded

@@ -14,6 +14,7 @@ import (
 	"github.com/parterre/parterre/cluster/clustertest"
 	"github.com/parterre/parterre/httpapi"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/testlog"
 )
 
 // Event is on sale, with rows of 50 seats. Parking has an area of the same name.
@@ -73,7 +74,7 @@ func StartEmptyNode(t *testing.T, signIn ...func(context.Context, string) (*acce
 		return level.Level == feature.Newest, level.Waits
 	})
 	server := httptest.NewUnstartedServer(nil)
-	options := httpapi.Options{Node: node, TrustedProxies: []string{"127.0.0.1"}}
+	options := httpapi.Options{Node: node, Logger: testlog.New(t, "the node's API"), TrustedProxies: []string{"127.0.0.1"}}
 	if len(signIn) > 0 {
 		options.SignIn = signIn[0]
 	}
