@@ -15,7 +15,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -28,7 +28,7 @@ type choices struct {
 	zone       *time.Location
 	firstZone  *time.Location // see shopsettings.FirstZone; nil = zone
 	returns    time.Duration
-	look       storefront.Look
+	look       site.Look
 	embedIn    []string
 	texts      i18n.Texts
 	provider   pay.Provider // nil = none

@@ -24,7 +24,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/telemetry"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/pdf"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/analytics"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 	"github.com/parterre/parterre/httpapi/client"
@@ -49,9 +49,9 @@ type config struct {
 	mailServer, from  string
 	mailWorkers       int    // 0 = the usual number
 	texts             string // directory of the organiser's own; "" = none
-	look              storefront.Look
+	look              site.Look
 	fonts             *pdf.Fonts
-	wallets           storefront.Wallets
+	wallets           site.Wallets
 	zone              *time.Location
 	returns           time.Duration
 	retireDays        int // after an event's end; 0 = never

@@ -20,6 +20,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/listing"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/internal/guard"
@@ -29,7 +30,7 @@ import (
 // under way ends with the settings that it began with.
 type edition struct {
 	*services
-	storefront *storefront.Server
+	storefront *site.Server
 	office     *desk.Server
 	pages      http.Handler
 	choices    *choices
@@ -123,7 +124,7 @@ func (all *editions) refresh(ctx context.Context) error {
 	}
 	e.office = all.newOffice(e.services, e.choices)
 	e.storefront = all.newStorefront(e.services, e.choices, e.office)
-	e.pages = e.storefront.Handler()
+	e.pages = storefront.Handler(e.storefront)
 	all.newest.Store(e)
 	if last != nil {
 		close(last.replaced)

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -59,7 +59,7 @@ func (b *buyer) download(name string) []byte {
 }
 
 func TestOtherProgramsReadWhoseHouseThePaperIsFrom(t *testing.T) {
-	look, err := storefront.ReadLook("", "testdata/logo.svg", "")
+	look, err := site.ReadLook("", "testdata/logo.svg", "")
 	succeeds(t, cmp.Or(err, look.NotPrinted))
 	h := openHouse(t, func(c *config) { c.name, c.look = "Lake Theatre", look })
 	h.putEvent(t, "show", func(s *client.Settings) { s.Name = new("Hamlet") })

@@ -14,6 +14,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/wallet"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -77,7 +78,7 @@ func (a *linkAudit) run() (namingOthers int) {
 			namingOthers++
 		}
 		values := map[string][]string{"{link}": {sales.Link(id, p.Edition)}, "{ticket}": foreign, "{number}": {"1"}}
-		for _, route := range (&storefront.Server{}).AllRoutes() {
+		for _, route := range storefront.AllRoutes(&site.Server{}) {
 			if !strings.HasPrefix(route.Pattern, "GET /o/{link}") {
 				continue
 			}
@@ -151,7 +152,7 @@ func orderOfTicket(number string) string {
 func openHouseWithWallets(t *testing.T) *house {
 	google, err := wallet.ReadGoogle(newAccount(t), "3388")
 	succeeds(t, err)
-	return openHouse(t, func(c *config) { c.wallets = storefront.Wallets{Google: google, Apple: &wallet.Apple{}} })
+	return openHouse(t, func(c *config) { c.wallets = site.Wallets{Google: google, Apple: &wallet.Apple{}} })
 }
 
 func TestNamingAnOrderIsNotOwningIt(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 )
@@ -25,9 +25,9 @@ func (all *editions) newOffice(s *services, ch *choices) *desk.Server {
 }
 
 // newStorefront gives the customers' pages their services. It passes the staff's requests on to office.
-func (all *editions) newStorefront(s *services, ch *choices, office *desk.Server) *storefront.Server {
+func (all *editions) newStorefront(s *services, ch *choices, office *desk.Server) *site.Server {
 	c := all.config
-	return &storefront.Server{
+	return &site.Server{
 		Name: ch.name, Look: ch.look, EmbedIn: ch.embedIn, Log: c.log, AddressHeader: c.addressHeader,
 		Keys: all.db.Keys, Nodes: all.nodes, Guesses: &all.guesses, Bodies: all.customerBodies,
 		Catalog: s.Catalog.Public(), Also: all.also, Sale: s.Sale, Tickets: s.Tickets, Wallets: c.wallets,

@@ -18,6 +18,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/cmd/released"
@@ -161,7 +162,7 @@ func TestATestKeySellsOnlyThroughThePreview(t *testing.T) {
 func TestAClosedShopShowsNoEventOnAnyRoute(t *testing.T) {
 	s := openClosed(t, shoptest.StartNode(t))
 	b, wildcard := newBuyer(t), regexp.MustCompile(`\{\w+\}`)
-	for _, route := range s.parts(t).storefront.AllRoutes() {
+	for _, route := range storefront.AllRoutes(s.parts(t).storefront) {
 		method, path, hasMethod := strings.Cut(strings.TrimSuffix(route.Pattern, "{$}"), " ")
 		if !hasMethod {
 			method, path = http.MethodPost, method
@@ -174,7 +175,7 @@ func TestAClosedShopShowsNoEventOnAnyRoute(t *testing.T) {
 		body, err := io.ReadAll(answer.Body)
 		succeeds(t, err)
 		page, isFeed := string(body), path == "/events.json" || path == "/sitemap.xml"
-		showsEvents := route.Scope == storefront.Announced || route.Scope == storefront.Rooms
+		showsEvents := route.Scope == site.Announced || route.Scope == site.Rooms
 		if b.status(answer, nil) >= http.StatusInternalServerError || strings.Contains(page, "Opening night") ||
 			isFeed && strings.Contains(page, "/e/") || showsEvents && !isFeed && !strings.Contains(page, "Tickets soon") {
 			t.Errorf("%s: %s: %.300s", route.Pattern, answer.Status, page)

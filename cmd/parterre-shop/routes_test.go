@@ -21,6 +21,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
@@ -30,7 +31,7 @@ import (
 
 // stillCopy ends a shop, and serves its database with a copy that does nothing in the background, so only requests
 // change it. The test fails if the copy asks the cluster for a change, or the payment provider for anything.
-func (s *street) stillCopy(t *testing.T) (address string, db *store.Store, server *storefront.Server) {
+func (s *street) stillCopy(t *testing.T) (address string, db *store.Store, server *site.Server) {
 	t.Helper()
 	db = s.openBooks(t)
 	s.stop()
@@ -56,7 +57,7 @@ func (s *street) stillCopy(t *testing.T) (address string, db *store.Store, serve
 	if err != nil {
 		t.Fatal(err)
 	}
-	front := httptest.NewServer(parts.storefront.Handler())
+	front := httptest.NewServer(storefront.Handler(parts.storefront))
 	t.Cleanup(front.Close)
 	return front.URL, db, parts.storefront
 }
@@ -139,7 +140,7 @@ type walk struct {
 	*testing.T
 	shop    string
 	db      *store.Store
-	server  *storefront.Server
+	server  *site.Server
 	valid   map[string][]string // by a wildcard with the path before it, or by the wildcard alone
 	walkers []*walker
 }
@@ -267,7 +268,7 @@ var endedLinks = map[string]int{
 	"GET /members/{link}": http.StatusSeeOther,
 }
 
-func (w *walk) tryBuyers(route storefront.Route) {
+func (w *walk) tryBuyers(route site.Route) {
 	method, pattern := split(route.Pattern)
 	paths, whole := fillWildcards(pattern, w.valid), wholeForm("sure=yes&mail=eve%40buyer.test")
 	for _, u := range w.walkers {
@@ -278,7 +279,7 @@ func (w *walk) tryBuyers(route storefront.Route) {
 	}
 	nobody := w.walkers[0]
 	switch route.Who {
-	case storefront.ByLink:
+	case site.ByLink:
 		valid := w.valid[pattern[:strings.Index(pattern, "{link}")]+"{link}"]
 		forged, _, _ := strings.Cut(strings.Join(valid, "."), ".")
 		path := fillWildcards(strings.Replace(pattern, "{link}", forged+".forged", 1), w.valid)[0]
@@ -290,13 +291,13 @@ func (w *walk) tryBuyers(route storefront.Route) {
 		if route.Body.Bytes > 1<<20 { // a stranger's long body is not read
 			w.send(nobody, method, path, announcedForm(route.Body.Bytes), want)
 		}
-	case storefront.Provider:
+	case site.Provider:
 		w.send(nobody, method, paths[0], whole, http.StatusBadRequest)
-	case storefront.ByNodes:
-		if method == "GET" && route.Scope == storefront.Announced {
+	case site.ByNodes:
+		if method == "GET" && route.Scope == site.Announced {
 			w.send(nobody, method, paths[0], "\r\n", http.StatusUnauthorized)
 		}
-	case storefront.Anybody:
+	case site.Anybody:
 		if method == "GET" {
 			answer, err := nobody.http.Get(w.shop + paths[0]) // and the page to which it leads
 			succeeds(w.T, err)
@@ -312,9 +313,9 @@ func (w *walk) tryBuyers(route storefront.Route) {
 	}
 	if hidden := strings.NewReplacer("{event}", secretEvent, "{show}", secretEvent).Replace(pattern); hidden != pattern {
 		switch path := fillWildcards(hidden, w.valid)[0]; {
-		case route.Scope == storefront.NoEvents: // it leads on without a look at the event
+		case route.Scope == site.NoEvents: // it leads on without a look at the event
 			w.send(nobody, method, path, whole, http.StatusSeeOther)
-		case route.Scope != storefront.Rooms:
+		case route.Scope != site.Rooms:
 			w.send(nobody, method, strings.Replace(path, secretEvent, "no%20key", 1), whole, http.StatusNotFound)
 			fallthrough
 		case method == "GET": // the draft has no room
@@ -410,7 +411,7 @@ func TestEveryRouteKeepsToItsLine(t *testing.T) {
 	w := beginWalk(t)
 	before := allRows(t, w.db)
 	declared := []string{"/", "/staff/"} // the addresses without a page, and the way to the staff's routes
-	for _, route := range w.server.AllRoutes() {
+	for _, route := range storefront.AllRoutes(w.server) {
 		if declared = append(declared, route.Pattern); route.Scope == "" || route.Body.Bytes <= 0 {
 			t.Fatalf("%s lacks a scope or a largest body", route.Pattern)
 		}
@@ -426,7 +427,7 @@ func TestEveryRouteKeepsToItsLine(t *testing.T) {
 	w.send(w.walkers[0], "POST", "/nothing", brokenBodies[0], http.StatusNotFound)
 	refusesFiles(t, w.shop)
 
-	served := slices.Concat(w.server.Routes().Patterns(), (&desk.Server{}).Serve(staff.AllRoutes()).Patterns())
+	served := slices.Concat(storefront.Mux(w.server).Patterns(), (&desk.Server{}).Serve(staff.AllRoutes()).Patterns())
 	slices.Sort(served)
 	if slices.Sort(declared); !slices.Equal(served, declared) || len(served) < 200 {
 		t.Errorf("of %d routes, some have no line: %s", len(served), cmp.Diff(declared, served))

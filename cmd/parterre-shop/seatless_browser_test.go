@@ -7,7 +7,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/browsertest"
 )
@@ -32,7 +32,7 @@ func TestBrowserAFormWithoutAMapTakesThePassOfTheWaitingRoom(t *testing.T) {
 }
 
 func TestBrowserAGiftCardsPageTakesAnAmountAndAGreeting(t *testing.T) {
-	look, err := storefront.ReadLook("", "internal/demo/demodata/art/cosi.png", "")
+	look, err := site.ReadLook("", "internal/demo/demodata/art/cosi.png", "")
 	succeeds(t, err)
 	h := openHouse(t, func(c *config) { c.look = look })
 	h.sellGiftCards(t)

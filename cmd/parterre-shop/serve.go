@@ -18,6 +18,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/pdf"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/wallet"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/analytics"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/retire"
 	"github.com/parterre/parterre/httpapi/client"
@@ -195,7 +196,7 @@ func (s *settings) prepare(secret func(string) string) (err error) {
 	if s.retireDays != 0 {
 		note("--"+retireFlag+": ", retire.CheckDays(s.retireDays))
 	}
-	s.look, err = storefront.ReadLook(s.colour, s.logo, s.typeface)
+	s.look, err = site.ReadLook(s.colour, s.logo, s.typeface)
 	note("", err)
 	s.embedIn, err = storefront.ReadOrigins(s.embedIn)
 	note("", err)
@@ -247,7 +248,7 @@ func (w *walletFlags) define(f *pflag.FlagSet) {
 	f.StringVar(&w.issuer, "google-wallet-issuer", "", "the issuer ID that Google has given you")
 }
 
-func (w *walletFlags) read() (wallets storefront.Wallets, err error) {
+func (w *walletFlags) read() (wallets site.Wallets, err error) {
 	if w.apple != "" {
 		if wallets.Apple, err = wallet.ReadApple(w.apple); err != nil {
 			return wallets, err

@@ -20,6 +20,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/staffaccounts"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -235,12 +236,12 @@ func TestNoRouteTakesAStrangersID(t *testing.T) {
 	withCart := w.asCustomer(newBuyer(t).choose(w.street, "1"))
 	withMap := intruder{newBuyer(t).get(w.shop + "/e/" + shoptest.Event), withOrder.own}
 	withMap.http.Transport = bearer(regexp.MustCompile(` token="([^"]+)"`).FindStringSubmatch(withMap.page)[1])
-	for _, route := range (&storefront.Server{}).AllRoutes() {
+	for _, route := range storefront.AllRoutes(&site.Server{}) {
 		w.try(withOrder, route.Pattern)
 		switch {
 		case strings.Contains(route.Pattern, "/holds"):
 			w.try(withMap, route.Pattern)
-		case route.Who != storefront.ByNodes && route.Scope != storefront.NoEvents:
+		case route.Who != site.ByNodes && route.Scope != site.NoEvents:
 			w.try(withCart, route.Pattern)
 		}
 	}

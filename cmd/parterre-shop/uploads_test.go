@@ -8,6 +8,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
@@ -79,7 +80,7 @@ func TestEveryBodyFitsIntoAShopsShare(t *testing.T) {
 			t.Errorf("%s takes more than largestStaffBytes", route.Pattern)
 		}
 	}
-	for _, route := range (&storefront.Server{}).AllRoutes() {
+	for _, route := range storefront.AllRoutes(&site.Server{}) {
 		if route.Body.Bytes > largestCustomerBytes {
 			t.Errorf("%s takes more than largestCustomerBytes", route.Pattern)
 		}

@@ -11,7 +11,8 @@ const (
 	wishFields = " date places category name "
 )
 
-// formFields has the fields of each form. Its handler gets no others. A test in floors compares them with the templates.
+// formFields has the fields of each form. Its handler gets no others. A test in tests/layers compares them with the
+// templates.
 var formFields = form.Offers{
 	"POST /e/{event}":             "hold pass amount greeting" + choiceFields,
 	"POST /e/{event}/code":        "code ?remove ?instead",

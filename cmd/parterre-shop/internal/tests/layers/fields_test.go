@@ -19,6 +19,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
 )
 
 // pageAddresses has the addresses of each page with a form whose action is missing, or begins with a computed path.
@@ -65,16 +66,17 @@ var pageAddresses = map[string]string{
 	"staff/settings/returns":       "/staff/returns",
 	"staff/settings/show-page":     "/staff/events/*/page",
 	"staff/team/person":            "/staff/people/* /staff/people/new/",
-	"storefront/cart":              "/o/*",
-	"storefront/entry":             "/entry/*",
-	"storefront/event":             "/e/* /season/*/* /o/*",
-	"storefront/failed":            "/o/*",
-	"storefront/letters":           "/letters/*",
-	"storefront/news":              "/news/*",
-	"storefront/orders":            "/orders",
-	"storefront/return":            "/o/*",
-	"storefront/take":              "/take/*",
-	"storefront/tickets":           "/o/*",
+
+	"storefront/account/orders":        "/orders",
+	"storefront/ballots/entry":         "/entry/*",
+	"storefront/cart/cart":             "/o/*",
+	"storefront/events/event":          "/e/* /season/*/* /o/*",
+	"storefront/notifications/letters": "/letters/*",
+	"storefront/notifications/news":    "/news/*",
+	"storefront/orders/failed":         "/o/*",
+	"storefront/orders/return":         "/o/*",
+	"storefront/orders/take":           "/take/*",
+	"storefront/orders/tickets":        "/o/*",
 }
 
 // computedNames has the names of the fields that a page's handler chooses. A page that only repeats a form adds none.
@@ -88,9 +90,10 @@ var computedNames = map[string]string{
 	"staff/settings/legal":      "terms_* privacy_* access_* directions_*",
 	"staff/settings/paper":      "vat:*",
 	"staff/till/sell":           "cart last instead exchanged date view find show tendered ask",
-	"storefront/cart":           "type:*",
-	"storefront/event":          "apart restricted standing companion",
-	"storefront/tickets":        "*",
+
+	"storefront/cart/cart":      "type:*",
+	"storefront/events/event":   "apart restricted standing companion",
+	"storefront/orders/tickets": "*",
 }
 
 const releasedSale = "id places type:* quantity category pay ?show name mail language why minutes"
@@ -184,7 +187,7 @@ func formRoutes() map[string]form.Body {
 	for _, route := range staff.AllRoutes() {
 		add(route.Pattern, route.Body)
 	}
-	for _, route := range (&storefront.Server{}).AllRoutes() {
+	for _, route := range storefront.AllRoutes(&site.Server{}) {
 		add(route.Pattern, route.Body)
 	}
 	return routes
@@ -276,7 +279,7 @@ func hasField(r *http.Request, field string) bool {
 
 // The URL still has the fields that form.Read has dropped.
 func TestHandlersReadNoFieldFromTheURL(t *testing.T) {
-	passQueryOn := regexp.MustCompile(`/(storefront/server|staff/desk/refill|staff/desk/refusal|staff/events/map)\.go:`)
+	passQueryOn := regexp.MustCompile(`/(storefront/site/pages|staff/desk/refill|staff/desk/refusal|staff/events/map)\.go:`)
 	for _, u := range unitsOf("pages", "pages") {
 		for _, place := range u.places(func(n ast.Node) bool {
 			used, is := n.(*ast.SelectorExpr)

@@ -28,15 +28,14 @@ type submission struct {
 
 // allSubmissions returns what the forms of all templates can post, in any state of their pages.
 func allSubmissions(t *testing.T) (all []submission) {
-	for _, area := range slices.Concat([]string{"../../pages/storefront", "../../pages/staff"}, must(filepath.Glob("../../pages/staff/*"))) {
-		parts := slices.Concat([]string{"../../pages/staff/desk/pages/parts.html"},
-			must(filepath.Glob(area+"/pages/parts.html")), must(filepath.Glob(area+"/pages/parts/*.html")))
-		shared := parseTemplates(slices.Compact(slices.Clone(parts))...) // desk has its own parts twice
-		for _, file := range must(filepath.Glob(area + "/pages/*.html")) {
+	for _, u := range unitsOf("pages", "pages") {
+		parts := u.parts()
+		shared := parseTemplates(parts...)
+		for _, file := range must(filepath.Glob(u.dir + "/pages/*.html")) {
 			if slices.Contains(parts, file) {
 				continue
 			}
-			page := strings.NewReplacer("../../pages/", "", "/pages", "", ".html", "").Replace(file)
+			page := u.pageName(file)
 			own, callable := parseTemplates(file), maps.Clone(shared)
 			maps.Copy(callable, own)
 			for _, tree := range own {
@@ -45,6 +44,21 @@ func allSubmissions(t *testing.T) (all []submission) {
 		}
 	}
 	return all
+}
+
+// parts returns the files with the templates that the pages of a site or an area can call.
+func (u *unit) parts() (files []string) {
+	shared := known.read(internal + sharedByAreas[u.site()])
+	for _, dir := range slices.Compact([]string{shared.dir, u.dir}) {
+		files = append(files, must(filepath.Glob(dir+"/pages/parts.html"))...)
+		files = append(files, must(filepath.Glob(dir+"/pages/parts/*.html"))...)
+	}
+	return files
+}
+
+// pageName returns the name of a page's file in these tests, such as "staff/orders/account".
+func (u *unit) pageName(file string) string {
+	return strings.TrimPrefix(u.name, "pages/") + "/" + strings.TrimSuffix(filepath.Base(file), ".html")
 }
 
 func parseTemplates(files ...string) map[string]*parse.Tree {

@@ -62,7 +62,15 @@ func TestEachWingSaysWhatItHolds(t *testing.T) {
 }
 
 // sharedByAreas has each site of the pages, with the package that its areas share.
-var sharedByAreas = map[string]string{"pages/staff": "pages/staff/desk"}
+var sharedByAreas = map[string]string{"pages/staff": "pages/staff/desk", "pages/storefront": "pages/storefront/site"}
+
+// site returns the site to which a package of the pages belongs.
+func (u *unit) site() string { return path.Join(strings.Split(u.name, "/")[:2]...) }
+
+// storefrontUnits returns the storefront with its areas.
+func storefrontUnits() []*unit {
+	return slices.DeleteFunc(unitsOf("pages", "pages"), func(u *unit) bool { return u.site() != "pages/storefront" })
+}
 
 // mayImport reports whether one package may import another. Among the pages, a site imports its areas, and they import
 // only what they share. The demo reaches pages only over HTTP.
@@ -142,9 +150,12 @@ func TestPagesDoNotReachTheDatabase(t *testing.T) {
 // TestPagesDoNotReadWithTheShopsKey holds the same rule for the staff's pages.
 func TestBuyersPagesDoNotReachTheWholeCatalogue(t *testing.T) {
 	wantUse(t, "programme/scope", internal+"programme/catalog.Catalog")
-	u := known.read(internal + "pages/storefront")
-	for _, at := range u.places(func(n ast.Node) bool { return u.typeOf(n) == internal+"programme/catalog.Catalog" }) {
-		t.Errorf("%s reaches events that are not announced: use the visit's catalogue", at)
+	wantUse(t, "pages/storefront/events", internal+"programme/catalog.Public")
+	for _, u := range storefrontUnits() {
+		isWhole := func(n ast.Node) bool { return u.typeOf(n) == internal+"programme/catalog.Catalog" }
+		for _, at := range u.places(isWhole) {
+			t.Errorf("%s reaches events that are not announced: use the visit's catalogue", at)
+		}
 	}
 }
 

@@ -149,6 +149,10 @@ func (c *checker) element(n parse.Node, of value) value {
 			return value{t.Elem(), of.isAddressable}
 		case *types.Map:
 			return value{t.Elem(), false}
+		case *types.Basic:
+			if t.Kind() == types.Int { // a range counts up to it
+				return value{Type: t}
+			}
 		}
 	}
 	return c.fail(n, "%v has no elements", of.Type)
@@ -207,13 +211,16 @@ func (c *checker) operand(node parse.Node, vars variables, args []value) (v valu
 	return v
 }
 
-// member returns the value of a field, or the result of a method.
+// member returns the value of a field or of a map's key, or the result of a method.
 func (c *checker) member(n parse.Node, of value, name string, args []value) value {
 	if of.Type == nil {
 		return c.fail(n, "the type that has %s is not known", name)
 	}
 	if of.Type == c.view && name == "Data" {
 		return value{Type: c.data}
+	}
+	if byKey, is := of.Underlying().(*types.Map); is && of.Type == byKey { // a map without methods
+		return value{Type: byKey.Elem()}
 	}
 	found, path, isIndirect := types.LookupFieldOrMethod(of.Type, of.isAddressable, nil, name)
 	if found == nil && path != nil { // of a field and a method at the same depth, a template takes the field

@@ -1,0 +1,3 @@
+// Package account has the page "My tickets", which finds the orders of a browser or of a mail address, and the sign-in
+// of members.
+package account

@@ -1,0 +1,83 @@
+package site
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
+)
+
+// NotExchanged is the note for tickets that cannot be exchanged any more.
+const NotExchanged = "?note=not_exchanged"
+
+// Exchange has the tickets that go back when new places are paid.
+type Exchange struct {
+	*sale.Exchange
+	Old    *OrderPage
+	Shown  []ticket.Ticket
+	ToBack string // says where a cart's surplus goes
+}
+
+// ReadExchange reads the exchange that a value of the field instead names; nil = nothing goes back. old is nil if there
+// is no such order. beganMillis is 0 for an exchange that has no cart yet.
+func ReadExchange(v *Visit, instead string, beganMillis int64) (x *Exchange, old *OrderPage, err error) {
+	if old, err = OrderAt(v, instead); old == nil {
+		return nil, nil, err
+	}
+	_, key, _ := strings.Cut(instead, ",")
+	plan, err := v.Sale.PlanExchangeSince(v.R.Context(), old.Purchase, key, beganMillis)
+	if errors.Is(err, sale.ErrNoExchange) {
+		return nil, old, nil
+	} else if err != nil {
+		return nil, nil, err
+	}
+	if shown := ticket.Only(old.Tickets, plan.Names()); len(shown) > 0 {
+		x = &Exchange{Exchange: plan, Old: old, Shown: shown}
+	}
+	return x, old, nil
+}
+
+// OfFirstDate returns a ticket for each old place. A season has the same places at all dates.
+func (x *Exchange) OfFirstDate() []ticket.Ticket {
+	return slices.DeleteFunc(slices.Clone(x.Shown), func(t ticket.Ticket) bool { return t.Of != x.Shown[0].Of })
+}
+
+// Places returns the names of the old places.
+func (x *Exchange) Places() string {
+	var names []string
+	for _, t := range x.OfFirstDate() {
+		names = append(names, t.PlaceName)
+	}
+	text := strings.Join(names, ", ")
+	if begins := x.Shown[0].Of.StartsAt; len(names) == len(x.Shown) && begins != nil {
+		text += " (" + x.Old.ShortDay(begins) + ")"
+	}
+	return text
+}
+
+// TypesAmong returns the type that each old place has among those of another event.
+func (x *Exchange) TypesAmong(offered []string, usual string) (types []string) {
+	for _, t := range x.OfFirstDate() {
+		if !slices.Contains(offered, t.Type) {
+			t.Type = usual
+		}
+		types = append(types, t.Type)
+	}
+	return types
+}
+
+// InsteadOf returns the value of the field instead with which a purchase began to exchange another one; "" = it
+// is no exchange, or this browser did not begin it. The value has the old order's link, and the exchange's own link may
+// have been mailed or passed to a stranger.
+func InsteadOf(v *Visit, p *sale.Purchase) string {
+	if p.Request.Instead == "" || p.Request.ByStaff {
+		return ""
+	}
+	path := v.Tickets.PathOf(&sale.Purchase{ID: p.Request.Instead, Edition: p.Request.InsteadEdition})
+	if !slices.Contains(exchangedOrders(v), path) {
+		return ""
+	}
+	return strings.TrimSuffix(path+","+p.Request.Exchanged, ",")
+}
