@@ -32,6 +32,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/steptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
@@ -423,6 +424,7 @@ func (b *someone) isImitated(ticket string) {
 func TestMoneyAndTicketsAgreeWhateverIsKilled(t *testing.T) {
 	s := newStorm(t)
 	s.makeCodes()
+	steptest.Watch(t, s.books)
 	s.buyEachCase()
 	bought := make(chan struct{})
 	var killing, buying sync.WaitGroup

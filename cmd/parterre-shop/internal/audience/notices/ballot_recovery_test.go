@@ -150,7 +150,10 @@ func TestAnEndedOfferWhoseMoneyIsOnItsWayHoldsUpNoLine(t *testing.T) {
 	l.must(l.Subscribe(t.Context(), &Subscriber{Event: l.dates[0], Language: "en", Mail: "x@way.test"}),
 		l.store.ExecTx(`update subscribers set confirmed = 1`))
 	l.becomes("offered").becomes("offered")
-	l.must(l.EndOffers(t.Context(), l.dates[0]), l.store.ExecTx(`update purchases set step = $1`, sale.Arriving))
+	l.must(l.EndOffers(t.Context(), l.dates[0]))
+	for _, step := range []string{sale.Settle, sale.Arriving} {
+		l.must(l.store.ExecTx(`update purchases set step = $1`, step))
+	}
 	for range 2 {
 		l.lookAtDates(l.Notify)
 	}

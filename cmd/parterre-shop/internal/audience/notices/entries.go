@@ -56,7 +56,7 @@ func (l *look) enteredWishes(ctx context.Context) (all []Wish, err error) {
 func (l *look) offerByRank(ctx context.Context, r *round) (isDone bool, err error) {
 	var isComingBack bool // asked after the places were read, since some of them may be that entry's
 	err = l.Post.Store.QueryRowContext(ctx, `select exists (select 1`+withOffer+` and s.entry != ''
-		and p.step in ('undo', 'settle', 'failed') and `+staysFirst+`)`, l.event.Key()).Scan(&isComingBack)
+		and p.step in `+sale.StepsWith(sale.Releasing)+` and `+staysFirst+`)`, l.event.Key()).Scan(&isComingBack)
 	if err != nil || isComingBack {
 		l.next = l.shortestPause()
 		return false, err
@@ -90,7 +90,8 @@ func (l *look) offerByRank(ctx context.Context, r *round) (isDone bool, err erro
 // tidyEntries ends the offers of entries that have left or bought, and tells entries how their offers have ended. An
 // entry that stays first does not wait until the provider has given its money back, since the whole line waits for it.
 func (l *look) tidyEntries(ctx context.Context, event string) error {
-	const isOver = `(p.sold_at > 0 or p.step = 'failed' or p.step in ('settle', 'arriving') and ` + staysFirst + `)`
+	isOver := `(p.sold_at > 0 or p.step = 'failed'
+		or p.step in ` + sale.StepsWith(sale.AwaitingMoney) + ` and ` + staysFirst + `)`
 	type ended struct {
 		id, entry, offer  string
 		to                ballot.State

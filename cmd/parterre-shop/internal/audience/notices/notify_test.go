@@ -19,6 +19,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/pauses"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakesmtp"
@@ -28,6 +29,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/steptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -49,6 +51,8 @@ func newWorld(t *testing.T) *world {
 	t.Helper()
 	w := &world{t: t, node: shoptest.StartNode(t), box: &fakesmtp.Mailbox{}, phone: shoptest.NewDevice(t)}
 	w.store = storetest.Open(t, storetest.Database(t))
+	w.store.Pauses = pauses.Short()
+	steptest.Watch(t, w.store)
 	mails, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

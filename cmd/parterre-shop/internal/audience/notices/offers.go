@@ -50,8 +50,9 @@ func (l *look) tidyLine(ctx context.Context) error {
 			return err
 		}
 	}
-	const over = `select s.offer` + withOffer + ` and s.entry = ''
-		and (p.sold_at > 0 or p.step = 'failed' or p.step in ('settle', 'arriving') and p.reason = $2)`
+	over := `select s.offer` + withOffer + ` and s.entry = ''
+		and (p.sold_at > 0 or p.step = 'failed'
+			or p.step in ` + sale.StepsWith(sale.AwaitingMoney) + ` and p.reason = $2)`
 	ended, err := l.Post.Store.Texts(ctx, over, l.event.Key(), sale.ReasonOfferEnded)
 	if err != nil || len(ended) == 0 {
 		return err
@@ -100,9 +101,10 @@ func (n *Notify) DeclineText(ctx context.Context, offer string) (string, error) 
 // underWay holds if an offer at the event $1 is about to take or to return places that are for an earlier person. $2 is
 // the time, and $3 is sale.OutageAfter. A purchase that is due later than that, or has failed every ten seconds for a
 // day, needs a person, and no line waits for it.
-const underWay = `exists (select 1` + withOffer + ` and (p.hold = '' or p.reason = 'offer_ended'
-	or p.pay_until <= $2 and (p.step in ('cart', 'undo', 'failed') and not ` + isMailed + `
-		or p.step in ('hold', 'price', 'cart', 'edit', 'open', 'pay', 'back', 'confirm')
+var underWay = `exists (select 1` + withOffer + ` and (p.hold = '' or p.reason = 'offer_ended'
+	or p.pay_until <= $2 and (
+		(p.step = 'cart' or p.step in ` + sale.StepsWith(sale.GivenUp) + `) and not ` + isMailed + `
+		or (p.step = 'confirm' or p.step in ` + sale.StepsWith(sale.BeforeConfirm) + `)
 		and p.due - $3 < $2 and p.tries < 8640)))`
 
 // serveLine offers the free places to the first people whose wishes fit.
@@ -110,7 +112,7 @@ func (l *look) serveLine(ctx context.Context) error {
 	var waits, isUnderWay bool
 	var isEnding bool // the cluster reports an offer's end before the purchase's last step is written
 	err := l.Post.Store.QueryRowContext(ctx, `select exists (select 1`+inLine+`), `+underWay+`,
-		exists (select 1`+withOffer+` and p.step in ('confirm', 'settle', 'undo', 'done', 'failed'))`,
+		exists (select 1`+withOffer+` and p.step in `+sale.StepsWith(sale.Decided)+`)`,
 		l.event.Key(), jobs.Now(), sale.OutageAfter.Milliseconds()).Scan(&waits, &isUnderWay, &isEnding)
 	if isUnderWay || isEnding {
 		l.next = l.shortestPause()

@@ -16,12 +16,14 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/pauses"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/steptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
@@ -57,6 +59,8 @@ func newTheatre(t *testing.T) *theatre {
 		Store: newStore(t), Core: core, Pay: &stripe.Client{URL: provider.URL, HTTP: http.DefaultClient},
 		Log: slog.New(slog.DiscardHandler), Look: time.Second, Return: func(string) string { return "http://shop.test" },
 	}
+	s.Store.Pauses = pauses.Short()
+	steptest.Watch(t, s.Store)
 	w := &theatre{t: t, sale: s, bank: bank}
 	w.openSale()
 	t.Cleanup(w.copyInto(s.Store, s.Follow))

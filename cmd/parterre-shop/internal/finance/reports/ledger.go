@@ -8,6 +8,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/journal"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
 // IncludesNow reports whether the period has begun and not ended.
@@ -40,10 +41,10 @@ func (b *Books) WriteLedger(ctx context.Context, q *Query, out io.Writer, provid
 }
 
 // isSettled is SQL that reports whether the sums of a purchase p are up to date with its payments.
-const isSettled = `p.step in ('done', 'failed', 'owed')`
+var isSettled = `p.step in ` + sale.StepsWith(sale.Resting|sale.Finished)
 
 // underWay is SQL for the purchases that are not settled.
-const underWay = `(select purchase from purchases p where not ` + isSettled + `)`
+var underWay = `(select purchase from purchases p where not ` + isSettled + `)`
 
 // readFigures returns what the shop's other tables say of the gift cards, the drawers and the open sums. A drawer has
 // what staff counted last, and what has moved since; earlier versions kept no counts. The open sum of a purchase that

@@ -11,12 +11,6 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// The steps by which buyers change their minds before they have paid. Both lead to Hold.
-const (
-	Back = "back" // from Pay
-	Edit = "edit" // from Cart
-)
-
 // CartEdit is a change of the places in a cart.
 type CartEdit struct {
 	Key    string              `json:"key"`            // for the core

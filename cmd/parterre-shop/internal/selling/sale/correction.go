@@ -22,9 +22,6 @@ import (
 // does: the core moves the tickets to new orders, which have the same buyer. The core moves no ticket of a cancelled
 // event, so the step is repeated if that event takes place after all.
 
-// Reissue is the step that gives a purchase's tickets new codes. It leads to Settle.
-const Reissue = "reissue"
-
 // maxCorrections is how often a buyer may correct the address: each time a mail goes to an address that anybody
 // may type.
 const maxCorrections = 3
@@ -122,8 +119,8 @@ func (s *Sale) sendTo(ctx context.Context, id, address, next string, allow func(
 		return s.change(ctx, id, func(tx *sql.Tx) error {
 			var isFree bool
 			err := tx.QueryRow(`update purchases set stale = stale where purchase = $1
-				returning edition = $2 and (not $3 or busy = 0 and step not in ($4, $5))`,
-				id, p.Edition, isNew, Cancel, Halted).Scan(&isFree)
+				returning edition = $2 and (not $3 or busy = 0 and step not in `+StepsWith(Returning)+`)`,
+				id, p.Edition, isNew).Scan(&isFree)
 			if err == nil && !isFree {
 				err = ErrBusy
 			}
@@ -222,8 +219,9 @@ func (s *Sale) canReissue(ctx context.Context, p *Purchase) (bool, error) {
 func settleOldCodes(ctx context.Context, tx *sql.Tx, event string) error {
 	_, err := tx.ExecContext(ctx, `update purchases set stale = busy, version = version + 1 - busy,
 		step = case busy when 0 then $2 else step end, due = case busy when 0 then $3 else due end
-		where old_codes != '' and `+store.Contains(`' ' || old_codes || ' '`, `$1`)+` and (busy = 1 or step in ($4, $5))`,
-		" "+event+" ", Settle, jobs.Now(), jobs.Done, Owed)
+		where old_codes != '' and `+store.Contains(`' ' || old_codes || ' '`, `$1`)+`
+		and (busy = 1 or step in `+StepsWith(Resting)+`)`,
+		" "+event+" ", Settle, jobs.Now())
 	return err
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/parterre/parterre/cluster/clustertest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/steptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi"
 	"github.com/parterre/parterre/httpapi/client"
@@ -115,7 +116,7 @@ func (d *disaster) backUpDatabase() {
 	if storetest.OnPostgres() {
 		query = `select tablename from pg_tables where schemaname = 'public'`
 	}
-	d.tables = d.storm().texts(query)
+	d.tables = slices.DeleteFunc(d.storm().texts(query), func(table string) bool { return table == steptest.Table })
 	d.eachTable(`create table backup_$0 as select * from $0`)
 }
 

@@ -8,23 +8,8 @@
 //	 ▼        └─────────────────┴─────────┴──► undo ─┼─┘
 //	failed ◄───────────────────────────────────────────
 //
-//	hold     the core holds places for the buyer
-//	price    the core gives the places the prices of a code; it comes between hold and cart
-//	cart     the buyer looks at them, and says who they are
-//	edit     the core removes a place from the cart, or changes its ticket type; then comes hold
-//	open     the provider is asked for a payment; while it refuses calls as too many, the purchase waits in line
-//	pay      the buyer pays on the provider's page
-//	back     the buyer changes the cart after all: the provider's page is closed; then comes hold
-//	arriving the buyer has paid, and the bank has not answered yet; it comes between pay and confirm
-//	confirm  the core sells the places
-//	settle   the money is made to agree with what the core has sold
-//	owed     the places are sold, and an invoice waits for a bank transfer; it stands in place of done
-//	undo     the core gives the places back, sold or not
-//	cancel   the core cancels tickets that the buyer returns
-//	claim    an exchange that is paid stops its old purchase, which waits in the step halted; it interrupts settle
-//	swap     the core cancels the old tickets, and their money moves to the exchange; then both are settled
-//	take     tickets that somebody passes on become this purchase's; then it is settled
-//	reissue  the tickets get new codes, since the mail address was corrected; then it is settled
+// These are the usual steps. steps.go has all of them, with one table of their moves and traits. A condition on several
+// steps asks for a [Trait].
 //
 // A purchase is a list of at most [MostLines] lines. A [Line] is one hold of the core, or one for each event of a season.
 // The lines share a deadline, a fee per order, a code and a payment, and are sold all or not at all. A line that cannot

@@ -154,8 +154,7 @@ const cartTime = 8 * time.Minute
 // isOverdue reports whether a purchase that nobody can have paid yet is a cart's time late. Its step is then not tried
 // again, so that such rows cannot occupy the workers for good.
 func (p *Purchase) isOverdue() bool {
-	return slices.Contains([]string{Hold, Price, Edit, Open}, p.Step) &&
-		time.Since(time.UnixMilli(max(p.Created, p.PayUntil))) > cartTime
+	return Preparing.Has(p.Step) && time.Since(time.UnixMilli(max(p.Created, p.PayUntil))) > cartTime
 }
 
 // isHopeless reports whether a request for places would be refused again. A key can be mended, and a rate limit passes.

@@ -69,7 +69,7 @@ func (p *Purchase) Has(l *Line) bool {
 
 // IsCart reports whether a purchase is a cart, or can become one again.
 func (p *Purchase) IsCart() bool {
-	return slices.Contains([]string{Hold, Price, Cart, Edit, Back, Pay}, p.Step) && p.Reason == ""
+	return Changeable.Has(p.Step) && p.Reason == ""
 }
 
 // changeLines makes the change that plan returns for a cart. If the purchase does not wait in the step Cart, it returns

@@ -145,7 +145,7 @@ func (p *Purchase) checkLimits(ctx context.Context, db store.Querier, limits []l
 			union select purchase from counted_as where card = $3 and card != ''
 			union select purchase from purchases where card = $3 and card != '')
 		and purchase != $1 and payer = '' and ` + store.Contains(`bill`, `$4`) + `
-		and (sold_at > 0 or reason = '' and step in ('confirm', 'settle', 'claim', 'swap'))`
+		and (sold_at > 0 or reason = '' and step in ` + StepsWith(Selling) + `)`
 	for _, l := range limits {
 		for _, who := range all {
 			had, gain, rule := int64(0), p.Bill.placesAt(l.event), "limit_mailbox"

@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/steptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -22,6 +23,7 @@ func onBothDatabases(t *testing.T, test func(t *testing.T, shops [2]*world)) {
 		t.Run(name, func(t *testing.T) {
 			first := newWorld(t)
 			first.store, first.hasLimits = storetest.Open(t, database), true
+			steptest.Watch(t, first.store)
 			second := *first
 			var err error
 			second.store, err = store.Open(t.Context(), database, first.store.Keys, slog.New(slog.DiscardHandler))

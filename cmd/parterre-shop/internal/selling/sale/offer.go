@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
@@ -29,7 +28,7 @@ func (p *Purchase) IsHalfOver() bool {
 // hasEndedInOutage reports whether the time of an unsold offer has run out while its step failed or no shop ran.
 func (p *Purchase) hasEndedInOutage(t *jobs.Task) bool {
 	late := time.Since(time.UnixMilli(p.PayUntil))
-	return p.IsOffer() && slices.Contains(beforeConfirm, t.Step) && p.PayUntil > 0 &&
+	return p.IsOffer() && BeforeConfirm.Has(t.Step) && p.PayUntil > 0 &&
 		(late >= 0 && t.Tries > 0 || late > OutageAfter)
 }
 
@@ -97,8 +96,8 @@ func (r *Recovery) endStaleOffers(ctx context.Context) error {
 }
 
 func (r *Recovery) endIfStale(ctx context.Context, event string, p *Purchase) error {
-	mayBePaid := p.Step == Pay || p.Step == Arriving || p.Step == Confirm
-	if !mayBePaid && !p.isBeforeConfirm() {
+	mayBePaid := MaybePaid.Has(p.Step)
+	if !mayBePaid && !BeforeConfirm.Has(p.Step) {
 		return nil
 	}
 	_, err := r.sale.Core.GetHold(ctx, event, p.Hold)

@@ -2,7 +2,6 @@ package sale
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 
 	"github.com/parterre/parterre/httpapi/client"
@@ -31,7 +30,7 @@ func (old *oldRow) lines(p *Purchase) []*Line {
 	}
 	lines := []*Line{first}
 	for i, e := range old.extras {
-		if e.Hold == "" && (e.Quantity == 0 || !slices.Contains([]string{Hold, Price}, p.Step)) {
+		if e.Hold == "" && (e.Quantity == 0 || !Holding.Has(p.Step)) {
 			continue
 		}
 		l := e.line(p)

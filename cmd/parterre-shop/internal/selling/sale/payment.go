@@ -142,7 +142,7 @@ func (s *Sale) LookAtPayment(ctx context.Context, id string) error {
 // hurry makes a payment the next to be checked. A check that is running is repeated.
 func hurry(id string) func(*sql.Tx) error {
 	return store.Statement(`update purchases set stale = busy, due = case when busy = 0 then $2 else due end
-		where purchase = $1 and step in ($3, $4)`, id, atOnce, Pay, Arriving)
+		where purchase = $1 and step in `+StepsWith(Polled), id, atOnce)
 }
 
 // TakeHint writes down that a payment is to be looked at, and leaves the work to the sweep: the provider's page keeps
@@ -181,10 +181,10 @@ const unreadMark = "unread"
 // reopen schedules a finished purchase for settling. A running step is followed by another settling. A purchase that is
 // not settled yet gets a mark, so that its payment is read again.
 func (s *Sale) reopen(id string) error {
-	mark := store.Statement(`update purchases set marks = $2 where purchase = $1 and step in ($3, $4, $5)`,
-		id, unreadMark, Pay, Arriving, Confirm)
+	mark := store.Statement(`update purchases set marks = $2 where purchase = $1 and step in `+StepsWith(MaybePaid),
+		id, unreadMark)
 	schedule := store.Statement(`update purchases set stale = busy, version = version + 1 - busy,
 		step = case when due is null then $2 else step end, due = case when busy = 0 then $3 else due end
-		where purchase = $1 and step in ($2, $4, $5)`, id, Settle, jobs.Now(), jobs.Done, jobs.Failed)
+		where purchase = $1 and (step = $2 or step in `+StepsWith(Finished)+`)`, id, Settle, jobs.Now())
 	return s.Store.Tx(store.InOrder(mark, schedule))
 }

@@ -20,7 +20,7 @@ type Person struct{ Name, Mail string }
 // backup from before has the wrong address.
 func (s *Sale) correctPerson(tx *sql.Tx, id string, who Person) error {
 	isUnpaid, err := store.Changed(tx.Exec(`update purchases set recorded = recorded + 1
-		where purchase = $1 and step in ($2, $3)`, id, Open, Pay))
+		where purchase = $1 and step in `+StepsWith(Correctable), id))
 	if err != nil || !isUnpaid {
 		return err
 	}

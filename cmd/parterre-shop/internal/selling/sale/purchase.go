@@ -13,22 +13,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 )
 
-// The steps of a purchase, besides jobs.Done and jobs.Failed.
-const (
-	Hold     = "hold"
-	Price    = "price"
-	Take     = "take"
-	Cart     = "cart"
-	Open     = "open"
-	Pay      = "pay"
-	Arriving = "arriving"
-	Confirm  = "confirm"
-	Settle   = "settle"
-	Undo     = "undo"
-	Cancel   = "cancel"
-	Owed     = "owed"
-)
-
 // Reasons why a purchase did not come to tickets, besides the codes of the core.
 const (
 	ReasonGone          = "gone"            // another person has taken the tickets that were passed on

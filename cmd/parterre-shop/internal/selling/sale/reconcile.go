@@ -106,7 +106,7 @@ func (s *Sale) compare(ctx context.Context, provider string, money *pay.Payment)
 			return false, s.unknown(money)
 		}
 		return s.bringBack(provider, money)
-	case err != nil || step != jobs.Done && step != jobs.Failed: // it is under way
+	case err != nil || !Finished.Has(step): // it is under way
 		return false, err
 	case booked != provider || payment != money.ID: // Open was done despite an error, or the row comes from a backup
 		return false, s.unknown(money)

@@ -260,9 +260,6 @@ func (s *Sale) Inspect(ctx context.Context, all []client.Metadata) error {
 	return err
 }
 
-// beforeConfirm are the steps that a purchase has left for good, in that round, once it has an order.
-var beforeConfirm = []string{Hold, Price, Cart, Edit, Open, Pay, Back}
-
 // recordsAhead returns the newest record of each purchase whose row is older than that record, or missing.
 func (s *Sale) recordsAhead(ctx context.Context, all []client.Metadata) (map[string]*record, error) {
 	var ids []string
@@ -284,7 +281,7 @@ func (s *Sale) recordsAhead(ctx context.Context, all []client.Metadata) (map[str
 			if err := scan(&row.Purchase, &row.Serial, &row.Round, &step); err != nil {
 				return nil, err
 			}
-			if r := ahead[row.Purchase]; row.isNewer(r) || !r.isNewer(&row) && !slices.Contains(beforeConfirm, step) {
+			if r := ahead[row.Purchase]; row.isNewer(r) || !r.isNewer(&row) && !BeforeConfirm.Has(step) {
 				delete(ahead, row.Purchase)
 			}
 		}

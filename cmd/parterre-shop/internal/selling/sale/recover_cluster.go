@@ -282,8 +282,8 @@ func (r *Recovery) settleChanged(ctx context.Context, c *comparison) error {
 		for id, serial := range serials {
 			if err == nil {
 				_, err = tx.Exec(`update purchases set step = $4, due = $5, version = version + 1
-					where purchase = $1 and event = $2 and recorded > $3 and step in ($6, $7)`,
-					id, c.event, serial, Settle, jobs.Now(), jobs.Done, Owed)
+					where purchase = $1 and event = $2 and recorded > $3 and step in `+StepsWith(Resting),
+					id, c.event, serial, Settle, jobs.Now())
 			}
 		}
 		return err

@@ -50,7 +50,7 @@ func (r *Recovery) cardOrders(p *Purchase) (families [][]*client.Order) {
 // issueCards stores the gift cards that a purchase may have got since the backup, with their newest codes.
 func (r *Recovery) issueCards(ctx context.Context, p *Purchase) error {
 	s, kept := r.sale, r.records[p.ID]
-	if kept == nil && (p.Step != Confirm && p.Step != Settle && p.Step != Arriving || p.SoldAt > 0) {
+	if kept == nil && (p.Step != Confirm && !AwaitingMoney.Has(p.Step) || p.SoldAt > 0) {
 		return nil
 	}
 	cards, err := codes.BoughtBy(ctx, s.Store, p.ID)
@@ -94,7 +94,7 @@ func everSold(o *client.Order) []client.Place {
 // emptyCarts gives gift cards their shares in the carts of a backup back. That money may have been spent since.
 func emptyCarts(tx *sql.Tx) error {
 	carts, err := store.All(store.RowsIn(context.Background(), tx, `select purchase from purchases
-		where due is not null and step in ($1, $2, $3, $4, $5, $6)`, Hold, Price, Cart, Edit, Open, Back),
+		where due is not null and step != $1 and step in `+StepsWith(BeforeConfirm), Pay),
 		func(id *string) []any { return []any{id} })
 	for i := 0; i < len(carts) && err == nil; i++ {
 		err = returnToGiftCards(tx, carts[i], math.MaxInt64)

@@ -152,8 +152,6 @@ func (r *Recovery) eachPurchase(ctx context.Context, do func(context.Context, *P
 	return nil
 }
 
-func (p *Purchase) isBeforeConfirm() bool { return slices.Contains(beforeConfirm, p.Step) }
-
 func (r *Recovery) restorePurchase(ctx context.Context, kept *record) error {
 	s := r.sale
 	p, err := s.Find(ctx, kept.Purchase)
@@ -176,7 +174,7 @@ func (r *Recovery) restorePurchase(ctx context.Context, kept *record) error {
 	if p.Step == Swap { // restoreExchange halts it again if need be
 		writes = append(writes, releaseOld(p.Request.Instead, 0))
 	}
-	hasCheckedOutAgain := p.isBeforeConfirm() && (p.Payment != kept.Payment && p.Step != Open || p.recorded < kept.Serial)
+	hasCheckedOutAgain := BeforeConfirm.Has(p.Step) && (p.Payment != kept.Payment && p.Step != Open || p.recorded < kept.Serial)
 	if (p.Edition != kept.Edition || hasCheckedOutAgain) && who.Mail != "" { // a stranger may have that address
 		writes = append(writes, r.tell(p, "address", whyAddress),
 			func(tx *sql.Tx) error { return s.writePerson(tx, p.ID, Person{Name: who.Name}) })

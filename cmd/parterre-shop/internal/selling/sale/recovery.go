@@ -271,7 +271,7 @@ func (r *Recovery) readPayments(ctx context.Context) error {
 func (r *Recovery) adopt(ctx context.Context, provider string, money *pay.Payment) (differed bool, _ error) {
 	s := r.sale
 	p, err := s.Find(ctx, money.Purchase)
-	if err != nil || money.State == pay.Open || p.Payment == money.ID || !p.isBeforeConfirm() {
+	if err != nil || money.State == pay.Open || p.Payment == money.ID || !BeforeConfirm.Has(p.Step) {
 		return s.compare(ctx, provider, money)
 	}
 	if isKnown, err := s.isKnown(ctx, money); err != nil {

@@ -289,10 +289,8 @@ func (s *Sale) GiveBack(ctx context.Context, id string, tickets []string) error 
 }
 
 func giveBack(tx *sql.Tx, id string, tickets []string) error {
-	moved, err := moveOn(tx, id, jobs.Done, Cancel)
-	if err == nil && !moved {
-		moved, err = moveOn(tx, id, Owed, Cancel)
-	}
+	moved, err := store.Changed(tx.Exec(`update purchases set step = $2, due = $3, tries = 0, version = version + 1
+		where purchase = $1 and busy = 0 and step in `+StepsWith(Resting), id, Cancel, jobs.Now()))
 	if err != nil || !moved {
 		return cmp.Or(err, ErrBusy)
 	}
@@ -326,7 +324,7 @@ func settleAgain(ctx context.Context, tx *sql.Tx, payer, owner string) error {
 		return err
 	}
 	_, err = tx.ExecContext(ctx, `update purchases set step = $3, due = $4, version = version + 1
-		where purchase in ($1, $2) and busy = 0 and step in ($5, $6)`, payer, owner, Settle, jobs.Now(), jobs.Done, Owed)
+		where purchase in ($1, $2) and busy = 0 and step in `+StepsWith(Resting), payer, owner, Settle, jobs.Now())
 	return err
 }
 

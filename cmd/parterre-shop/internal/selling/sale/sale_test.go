@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/pauses"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
@@ -26,6 +27,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/steptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
@@ -53,6 +55,8 @@ func newWorldAt(t *testing.T, node string) *world {
 	t.Cleanup(server.Close)
 	w.url = server.URL
 	w.store = storetest.Open(t, storetest.Database(t))
+	w.store.Pauses = pauses.Short()
+	steptest.Watch(t, w.store)
 	shoptest.OpenSeason(t, w.shop(t, http.DefaultTransport).Core)
 	if err := w.shop(t, http.DefaultTransport).SetAccount(theatre); err != nil {
 		t.Fatal(err)

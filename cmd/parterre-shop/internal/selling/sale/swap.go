@@ -12,14 +12,6 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// The steps of an exchange whose new places are sold and paid. They come between two settlings. The old purchase stands
-// still meanwhile, so it never sees its tickets cancelled without the credit that they have become.
-const (
-	ClaimOld = "claim"
-	Swap     = "swap"
-	Halted   = "halted" // the step of the old purchase
-)
-
 // mostClaims is how often an exchange finds the old purchase busy before it is undone: for about three minutes.
 const mostClaims = 24
 
@@ -29,8 +21,8 @@ func (s *Sale) claimOld(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Ne
 	old := p.Request.Instead
 	var version int64
 	var isFree bool
-	err := s.Store.QueryRowContext(ctx, `select version, sold_at = 0 or busy = 0 and step in ($2, $3) from purchases
-		where purchase = $1`, old, jobs.Done, Owed).Scan(&version, &isFree)
+	err := s.Store.QueryRowContext(ctx, `select version, sold_at = 0 or busy = 0 and step in `+StepsWith(Resting)+`
+		from purchases where purchase = $1`, old).Scan(&version, &isFree)
 	if err == nil && !isFree && t.Tries >= mostClaims {
 		return p.undo(ReasonNotExchanged), nil
 	}

@@ -56,7 +56,7 @@ func (s *Sale) eventsAround(ctx context.Context, id string) (events []string, er
 func (s *Sale) WhyUnsettled(ctx context.Context, event string) (string, error) {
 	for scan := range s.Store.Rows(ctx, `select min(o.order_id), coalesce(p.purchase, ''), coalesce(p.bill, ''),
 		coalesce(p.sold_at > 0, false),
-		coalesce(p.step in ('done', 'failed') and p.owed = 0 and p.outstanding = 0, false),
+		coalesce(p.step in `+StepsWith(Finished)+` and p.owed = 0 and p.outstanding = 0, false),
 		cast(coalesce(sum(t.price), 0) as bigint)
 		from orders o left join purchases p on p.purchase = o.reference
 		left join tickets t on t.event = o.event and t.order_id = o.order_id and t.cancelled_at is null

@@ -19,6 +19,9 @@ import (
 var examples = map[string]string{
 	`placeholders(`:   `($999, $999, $999)`,
 	`fmt.Sprint("$",`: `$999`,
+	// No index has a purchase's step, so all lists of steps have the same plan.
+	`StepsWith(`:      `('a', 'b')`,
+	`sale.StepsWith(`: `('a', 'b')`,
 	// Migrations, and inserts of plain rows, have no plan to ask for.
 	`string(step)`: ``,
 	`fmt.Sprintf("insert into %s (%s) values %s on conflict (%s) do %s"`: ``,

@@ -65,7 +65,7 @@ func stateOf(v *desk.Visit, w *notices.Waiter) string {
 		return v.T("Number %d in line", w.Position)
 	case w.Until == 0:
 		return v.T("An offer is being made")
-	case w.Step == sale.Open, w.Step == sale.Pay, w.Step == sale.Arriving:
+	case sale.Paying.Has(w.Step):
 		return v.T("Paying for the offer")
 	}
 	return v.T("Offer until %s", v.When(w.Until))

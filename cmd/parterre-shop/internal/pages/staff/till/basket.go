@@ -9,7 +9,6 @@ import (
 	"strconv"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/cookies"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -31,12 +30,12 @@ func findCart(v *desk.Visit, id string) (*sale.Purchase, error) {
 
 // isOpen reports whether a purchase is a cart that staff fill, or has not begun.
 func isOpen(p *sale.Purchase) bool {
-	return p.Step == "" || p.Request.ByStaff && slices.Contains([]string{sale.Cart, sale.Hold, sale.Price}, p.Step)
+	return p.Step == "" || p.Request.ByStaff && sale.Filling.Has(p.Step)
 }
 
 // isCheckedOut reports whether staff have sold a cart, or have tried to.
 func isCheckedOut(p *sale.Purchase) bool {
-	return p.Request.ByStaff && (p.Payment != "" || p.SoldAt > 0 || p.Step == sale.Open || p.Step == sale.Confirm)
+	return p.Request.ByStaff && (p.Payment != "" || p.SoldAt > 0 || sale.AfterCheckout.Has(p.Step))
 }
 
 // basket is the right side of the screen.
@@ -205,7 +204,7 @@ func readLast(v *desk.Visit, id string) (*lastSale, error) {
 	}
 	l := &lastSale{Order: o, IsOff: o.SoldAt == 0 && o.Reason != ""}
 	l.Sum = o.Purchase.Amount - o.Credit - o.Payments.By(sale.Credit)
-	l.IsWaiting = o.SoldAt == 0 && o.Step != jobs.Failed && o.Step != jobs.Done && o.IsPaidToStaff()
+	l.IsWaiting = o.SoldAt == 0 && !sale.Finished.Has(o.Step) && o.IsPaidToStaff()
 	for _, m := range o.Payments.Valid() {
 		if m.Amount > 0 && (m.Means == sale.Cash || m.Means == sale.Terminal) {
 			l.Means, l.Sum = m.Means, m.Handed()

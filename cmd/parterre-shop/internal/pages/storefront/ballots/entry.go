@@ -11,7 +11,6 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/ballot"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/notices"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -65,7 +64,7 @@ func readOffer(v *site.Visit, page *entryPage) error {
 		return err
 	case err == nil && p.SoldAt > 0:
 		page.Stage = ballot.Bought
-	case err != nil, p.PlaceCount() == 0, p.Step == sale.Undo, p.Step == jobs.Failed: // the entry will follow
+	case err != nil, p.PlaceCount() == 0, sale.GivenUp.Has(p.Step): // the entry will follow
 		page.Stage = "pending"
 	default:
 		if page.Offer, err = site.PageOf(v, p); err == nil {

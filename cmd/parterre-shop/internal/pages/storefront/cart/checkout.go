@@ -3,7 +3,6 @@ package cart
 import (
 	"cmp"
 	"errors"
-	"slices"
 	"strconv"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
@@ -39,7 +38,7 @@ func checkOut(v *site.Visit, p *sale.Purchase) error {
 	if v.Sale.WasMailedToOther(p, who.Mail) {
 		return correctCart(v, p, who)
 	}
-	if !p.Request.ByStaff && slices.Contains([]string{sale.Cart, sale.Open, sale.Pay}, p.Step) {
+	if !p.Request.ByStaff && sale.AtCheckout.Has(p.Step) {
 		if err := v.Sale.CheckLimit(v.R.Context(), p, who.Mail); errors.Is(err, sale.ErrOverLimit) {
 			return site.BackTo(v, p, err) // after any other error, the sale checks
 		}
@@ -74,7 +73,7 @@ func checkOut(v *site.Visit, p *sale.Purchase) error {
 // hasNewTotal reports whether a cart is no longer what its buyer has read: the form chooses other ticket types, which
 // it then gets, or another tab has changed it.
 func hasNewTotal(v *site.Visit, p *sale.Purchase) (bool, error) {
-	if p.Step != sale.Cart && p.Step != sale.Pay {
+	if !sale.AwaitingBuyer.Has(p.Step) {
 		return false, nil
 	}
 	types, err := newTypes(v, p)

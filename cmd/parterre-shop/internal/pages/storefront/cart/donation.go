@@ -63,7 +63,7 @@ func donate(v *site.Visit, p *sale.Purchase) error {
 // shown again, so that the buyer reads the total before paying it.
 func takesDonation(v *site.Visit, p *sale.Purchase) (isTaken bool, err error) {
 	text := cmp.Or(typed.Trim(v.R.FormValue(site.DonationField)), "0")
-	if !v.R.PostForm.Has(site.DonationField) || p.Step != sale.Cart && p.Step != sale.Pay {
+	if !v.R.PostForm.Has(site.DonationField) || !sale.AwaitingBuyer.Has(p.Step) {
 		return false, nil
 	}
 	d, err := donationOf(v, p)

@@ -113,7 +113,7 @@ func (a *area) showOrder(v *site.Visit, page *orderPage) error {
 		name, shown.Title, shown.Refresh = "pay", v.T("pay_title"), site.RefreshLater
 	case page.Step == sale.Arriving:
 		name, shown.Title, shown.Refresh = "arriving", v.T("arriving_title"), site.RefreshLater
-	case page.Step == jobs.Done, page.Step == sale.Owed, page.Step == sale.Settle && page.SoldAt > 0, page.IsHeldUp():
+	case sale.Resting.Has(page.Step), page.Step == sale.Settle && page.SoldAt > 0, page.IsHeldUp():
 		name, shown.Title, shown.Refresh = "tickets", v.T("tickets"), 0
 	case page.Step == jobs.Failed:
 		name, shown.Title, shown.Refresh = "failed", v.T("failed_title"), 0

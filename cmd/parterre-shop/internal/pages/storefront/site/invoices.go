@@ -29,7 +29,7 @@ func readBilling(v *Visit, page *OrderPage) (err error) {
 		b.Unpaid = b.Invoices[len(b.Invoices)-1].Reminder(p)
 	}
 	mayAsk := p.CanGetInvoice()
-	if (p.Step == sale.Cart || p.Step == sale.Pay) && p.CodeUses > 0 {
+	if sale.AwaitingBuyer.Has(p.Step) && p.CodeUses > 0 {
 		mayAsk, err = v.Sale.MayPayByBank(v.R.Context(), p)
 	}
 	if err != nil || !mayAsk {

@@ -1,0 +1,372 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// do makes the call that a purchase's step names.
+func (s *Sale) do(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
+	p, err := s.findFor(ctx, t)
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	isOverdue := p.isOverdue()
+	next, err := s.step(ctx, p, t)
+	if t.Found = nil; next.Step == Confirm || t.Step == Confirm && next.Step == Settle {
+		t.Found = p
+	}
+	isOutOfReach := errors.Is(err, pay.ErrUnknown) || errors.Is(err, pay.ErrNoKeys)
+	if isOutOfReach || errors.Is(err, pay.ErrRefused) && t.Tries >= mostRefusals {
+		t.Round++ // the refusal is stuck to the key
+		return s.stuck(ctx, p, pay.Reason(err))
+	}
+	if errors.Is(err, pay.ErrBusy) && p.IsOffer() && t.Step == Pay && !p.hasEndedInOutage(t) {
+		return jobs.Next{Wait: crowdedPause}, nil // a failed try would count as an outage
+	}
+	if t.Step == Hold && isHopeless(err) {
+		next, err = p.cannotHold(cmp.Or(client.CodeOf(err), client.CodeInvalid)), nil
+	} else if err != nil && isOverdue {
+		s.Log.Warn("a cart is given up, since its time has passed", "purchase", p.ID, "step", t.Step, "error", err)
+		next, err = p.cannotHold(client.CodeHoldExpired), nil
+	}
+	if next.Step == jobs.Failed {
+		next.Write = store.InOrder(next.Write, p.giveUp)
+	}
+	return next, err
+}
+
+// findFor reads the purchase for a step. The step Confirm needs only its holds, which the step before it has read.
+func (s *Sale) findFor(ctx context.Context, t *jobs.Task) (*Purchase, error) {
+	before, _ := t.Found.(*Purchase)
+	if before != nil && t.Step == Confirm {
+		return before, nil
+	}
+	p, err := s.Find(ctx, t.ID)
+	if before != nil {
+		p.justPaid = before.justPaid
+	}
+	return p, err
+}
+
+// mostRefusals is how often the provider may refuse a step before a person is asked. A single refusal often only means
+// that the payment changed after it was read.
+const mostRefusals = 8
+
+func (s *Sale) step(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, error) {
+	if p.hasEndedInOutage(t) {
+		if PageOpen.Has(t.Step) { // the buyer may have paid in time
+			return s.pay(ctx, p, t)
+		}
+		return p.undo(ReasonOfferEnded), nil
+	}
+	switch t.Step {
+	case Hold:
+		return s.hold(ctx, p, t)
+	case Price:
+		return s.price(ctx, p)
+	case Take:
+		return s.takeOver(ctx, p)
+	case Cart: // the buyer has not checked out in time
+		return p.undo(ReasonNotPaid), s.checkCluster(ctx, p)
+	case Edit:
+		return s.edit(ctx, p)
+	case Back:
+		return s.back(ctx, p, t)
+	case Open:
+		return s.open(ctx, p, t)
+	case Pay, Arriving:
+		return s.pay(ctx, p, t)
+	case Confirm:
+		return s.confirm(ctx, p)
+	case Undo:
+		return s.undo(ctx, p)
+	case Cancel:
+		return s.cancel(ctx, p)
+	case ClaimOld:
+		return s.claimOld(ctx, p, t)
+	case Swap:
+		return s.swap(ctx, p)
+	case Halted: // its exchange lets it go on
+		return jobs.Next{Wait: stuckPause}, nil
+	case Reissue:
+		return s.reissue(ctx, p)
+	case Settle:
+		return s.settle(ctx, p, t)
+	case Owed:
+		return s.owed(ctx, p)
+	}
+	return jobs.Next{}, fmt.Errorf("no step %q", t.Step)
+}
+
+// takeOver makes tickets of another purchase orders of their own: one in each event.
+func (s *Sale) takeOver(ctx context.Context, p *Purchase) (jobs.Next, error) {
+	var taken []*Line
+	for _, l := range p.Lines {
+		o, err := s.takePart(ctx, p, &Part{l.Event, l.Hold}, client.WithKey(p.ID+"/take/"+l.ID))
+		if err != nil {
+			return jobs.Next{}, err
+		}
+		if o != nil {
+			l.Hold, l.IsExtra = o.Order, l.IsExtra && len(taken) > 0
+			taken, p.Currency = append(taken, l), o.Currency
+		}
+	}
+	if len(taken) == 0 {
+		return jobs.Next{Step: jobs.Failed, Write: p.set(`reason = $2`, ReasonGone)}, nil
+	}
+	p.Lines = taken
+	return jobs.Next{Step: Settle, Write: p.writeLines}, nil
+}
+
+// takePart takes the tickets of one event; nil = another person has them.
+func (s *Sale) takePart(ctx context.Context, p *Purchase, from *Part, key client.Option) (*client.Order, error) {
+	request := client.OrderSplitRequest{Tickets: from.own(p.Request.Take), Buyer: p.ID}
+	if len(request.Tickets) == 0 { // a recovery has made their order
+		return s.Core.Order(ctx, from.Event, from.Hold)
+	}
+	o, err := s.Core.SplitOrder(ctx, from.Event, from.Hold, request, key)
+	if refused(err) { // another person was faster, or the call succeeded and its key has expired
+		return s.takenBefore(ctx, p, from)
+	}
+	return o, err
+}
+
+// takenBefore returns the order that the tickets became, if it is this buyer's; nil = it is not.
+func (s *Sale) takenBefore(ctx context.Context, p *Purchase, part *Part) (*client.Order, error) {
+	from, err := s.Core.Order(ctx, part.Event, part.Hold)
+	if refused(err) { // the event was deleted
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	for i := range from.Removed {
+		if r := &from.Removed[i]; r.Order != "" && slices.Contains(p.Request.Take, r.Ticket) {
+			o, err := s.Core.Order(ctx, part.Event, r.Order)
+			if err != nil || o.Buyer == p.ID {
+				return o, err
+			}
+		}
+	}
+	return nil, nil
+}
+
+// open asks the provider for what gift cards have not paid. A purchase may need no payment.
+func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, error) {
+	last, err := s.cutoffOf(ctx, p)
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	if last.hasPassed() {
+		return p.undoFor(last.line, last.reason), nil
+	}
+	if p.ToPay() <= 0 {
+		return s.admit(ctx, p, "", jobs.Next{Step: Confirm})
+	}
+	if _, why, err := s.judgeExchange(ctx, p); err != nil || why != "" { // some ways of paying take the money at once
+		return p.undo(why), err
+	}
+	risk, err := s.assess(ctx, p)
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	if risk.Decision == Refuse {
+		return p.refuse(risk), nil
+	}
+	if p.Payment == ByInvoice {
+		return s.admit(ctx, p, "", jobs.Next{Step: Confirm, Write: risk.write(p)})
+	}
+	if s.Pay == nil && jobs.Now() < p.PayUntil { // another process may have the keys already
+		return jobs.Next{}, ErrOffline
+	} else if s.Pay == nil {
+		return p.undo(ReasonNotPayable), nil
+	}
+	events := map[*Line]*client.Event{}
+	for _, l := range p.Chosen() {
+		if events[l], err = s.Core.Event(ctx, l.Event); err != nil {
+			return jobs.Next{}, err
+		}
+		if isOff, err := s.isCalledOff(ctx, l, events[l]); err != nil {
+			return jobs.Next{}, err
+		} else if isOff { // perhaps while its buyer was in line
+			return p.undoFor(l, client.CodeNotOnSale), nil
+		}
+	}
+	event := events[p.Lines[0]]
+	title := cmp.Or(event.Name, p.Event)
+	if others := len(p.Dates()) - 1; others > 0 {
+		title = fmt.Sprintf("%s + %d", title, others)
+	}
+	toPay := time.Duration(event.HoldTTLSeconds) * time.Second
+	if t.Tries == 0 { // else its turn has come
+		if wait := s.turns.join(time.Now(), false); wait > 0 {
+			return s.putOff(ctx, p, t, wait, toPay)
+		}
+	}
+	if err := s.extendForPaying(ctx, p, events); err != nil {
+		return jobs.Next{}, err
+	}
+	p.PayUntil = min(p.PayUntil, last.atMillis)
+	made, err := s.Pay.Open(ctx, p.key(t, Open), &pay.Order{
+		About: p.about(s.Store.Shop()), Title: title,
+		Currency: p.Currency, Amount: p.ToPay(), Return: s.Return(s.Link(p.ID, p.Edition)), Language: p.Language,
+		SecondFactor: risk.Decision == AskBank,
+	})
+	if errors.Is(err, pay.ErrBusy) {
+		wait := s.turns.join(time.Now(), true)
+		if t.Tries > 0 { // it stays at the front, and those who come later wait one turn longer
+			wait = crowdedPause
+		}
+		return s.putOff(ctx, p, t, wait, toPay)
+	}
+	if errors.Is(err, pay.ErrRefused) {
+		s.Log.Error("nobody can pay for this order: look at the prices, and run parterre-shop check",
+			"purchase", p.ID, "event", p.Event, "error", err)
+		return p.undo(ReasonNotPayable), nil
+	}
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	s.turns.count(time.Now())
+	return jobs.Next{
+		Step: Pay, Wait: s.nextLook(0, p.PayUntil), Write: risk.write(p),
+		Update: withStep(`payment = $8, payment_url = $9, pay_until = $10, asked_at = $11, provider = $12`,
+			made.ID, made.URL, p.PayUntil, jobs.Now(), s.Pay.Name()),
+	}, nil
+}
+
+// confirm sells all lines or none, the line with the earliest deadline first. Where a hold has expired meanwhile, its
+// places are taken again if they are still free.
+func (s *Sale) confirm(ctx context.Context, p *Purchase) (jobs.Next, error) {
+	if isLost, err := s.HasLostExchange(ctx, p); err != nil || isLost {
+		return p.undo(client.CodeHoldExpired), err
+	}
+	if p.Request.Entry != "" {
+		if isOnly, err := s.ClaimEntry(p.Request.Entry, p.ID); err != nil || !isOnly {
+			return p.undo(client.CodeBuyerLimit), err
+		}
+	}
+	if s.BeforeSale != nil {
+		for _, part := range p.Parts() {
+			if err := s.BeforeSale(ctx, part.Event); err != nil {
+				return jobs.Next{}, err
+			}
+		}
+	}
+	lines := slices.Clone(p.Lines)
+	slices.SortStableFunc(lines, func(a, b *Line) int { return cmp.Compare(a.Until, b.Until) })
+	kept, err := s.recordOf(ctx, p, nil)
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	next := jobs.Next{Step: Settle}
+	for _, l := range lines {
+		kept.Own = slices.Index(p.Lines, l)
+		isSent, err := s.sendRecord(kept, func(m client.Metadata) error { return l.confirm(ctx, s.Core, p, m) })
+		if !isSent {
+			err = l.confirm(ctx, s.Core, p, nil)
+		}
+		if client.Refused(err) || client.CodeOf(err) == client.CodeUnknownEvent { // it had the hold, so it was deleted
+			undo := p.undoFor(l, client.CodeOf(err))
+			if p.IsOffer() && time.Since(time.UnixMilli(p.PayUntil)) > OutageAfter { // its line has stopped waiting
+				undo = p.undo(ReasonOfferEnded)
+			}
+			if keeps, err := s.keepsWhatIsLeft(ctx, p); err != nil || !keeps {
+				return undo, err
+			}
+			next.Write, err = undo.Write, nil
+		}
+		if err != nil {
+			return jobs.Next{}, err
+		}
+	}
+	for _, l := range lines {
+		if err := s.cancelDropped(ctx, l); err != nil {
+			return jobs.Next{}, err
+		}
+	}
+	return next, nil
+}
+
+// undoFor returns the step that gives all places back because of one line.
+func (p *Purchase) undoFor(l *Line, why string) jobs.Next {
+	return jobs.Next{Step: Undo, Write: p.set(`reason = $2, refused = $3`, why, asJSON{[]Refusal{l.refusal(why)}})}
+}
+
+// undo gives the places back for good. A confirm that is still on its way finds a released hold, or gets the order's
+// state.
+func (s *Sale) undo(ctx context.Context, p *Purchase) (jobs.Next, error) {
+	next := jobs.Next{Step: Settle} // which finds out what the buyer has
+	if p.Payment == "" {
+		next.Step = jobs.Failed
+	}
+	if p.Reason == client.CodeHoldExpired {
+		if keeps, err := s.keepsWhatIsLeft(ctx, p); err != nil || keeps {
+			return next, err
+		}
+	}
+	for _, l := range p.Lines {
+		wasSold, err := l.giveBack(ctx, s.Core)
+		if err != nil {
+			return jobs.Next{}, err
+		}
+		if wasSold {
+			next.Step = Settle
+		}
+	}
+	return next, nil
+}
+
+// cancel cancels tickets. Where the core refuses, they are cancelled already, or stay valid: settle finds out which.
+func (s *Sale) cancel(ctx context.Context, p *Purchase) (jobs.Next, error) {
+	parts, reason := p.Parts(), ""
+	if len(p.Cancelling) == 0 { // the buyer takes other places, and still comes by car
+		parts = p.partsIf(func(l *Line) bool { return !l.IsExtra })
+		isLeft, err := s.isLeftOver(ctx, p, nil)
+		if err != nil {
+			return jobs.Next{}, err
+		}
+		if isLeft { // a ticket was passed on since the exchange began
+			parts = nil
+		}
+	}
+	for _, part := range parts {
+		request := client.CancelRequest{Tickets: part.own(p.Cancelling)}
+		if len(p.Cancelling) > 0 && len(request.Tickets) == 0 {
+			continue
+		}
+		_, err := s.Core.Cancel(ctx, part.Event, part.Hold, request)
+		if err != nil && !refused(err) {
+			return jobs.Next{}, err
+		}
+		if client.CodeOf(err) == client.CodeAlreadyInside {
+			reason = client.CodeAlreadyInside
+		}
+	}
+	return jobs.Next{Step: Settle, Write: p.set(`cancelling = '', reason = $2`, reason)}, nil
+}
+
+// showPass returns the option that sends the buyer's pass for the waiting room, if there is a pass.
+func (l *Line) showPass() []client.Option {
+	if l.Pass == "" {
+		return nil
+	}
+	return []client.Option{client.WithPass(l.Pass)}
+}
+
+// lacksPass reports whether the core wants a pass, or a different pass. A retry with the same pass is useless.
+func lacksPass(err error) bool {
+	code := client.CodeOf(err)
+	return strings.HasPrefix(code, "pass_") || code == client.CodeSessionEnded
+}
