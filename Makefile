@@ -177,9 +177,10 @@ test-concurrent:
 # The slowest tests of the shop's packages sale and notify. test-postgres runs them on both databases.
 STORMS := ^Test(KilledAtEveryCall|TheBooksOfAStorm|The(Database|Cluster)OfLastNight)$$
 
-# The three slowest packages begin at once.
+# The slowest packages begin first.
 test-processes:
-	$(CACHED) -p 3 -parallel 4 -skip '$(STORMS)' ./cmd/parterre-shop ./cmd/parterre ./cmd/parterre-bench $(PROCESSES)
+	$(CACHED) -p 3 -parallel 4 -skip '$(STORMS)' ./cmd/parterre ./cmd/parterre-bench $(WHOLE_SHOP:%=./%/...) \
+		$(PROCESSES)
 
 # The other tests here fail under the race detector: Raft reads a member's address while it changes, and a sync.Pool
 # drops items at random.

@@ -9,10 +9,10 @@ import (
 )
 
 // CheckCommands checks that a program still has each command of every release, with its flags and their short
-// forms, and the variables that its help named. The test must run in a directory beside this package's.
+// forms, and the variables that its help named. The test must run in a directory below cmd.
 func CheckCommands(t *testing.T, root *cobra.Command) {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join("../released/testdata/released/*", root.Name()+".commands"))
+	files, err := filepath.Glob(filepath.Join(nearest("released/testdata/released"), "*", root.Name()+".commands"))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no release has recorded the commands of %s: %v", root.Name(), err)
 	}
@@ -39,7 +39,7 @@ func CheckCommands(t *testing.T, root *cobra.Command) {
 // CheckPassedOn checks that a program takes the flags of a command that another one passes on to it.
 func CheckPassedOn(t *testing.T, program, command string, to *cobra.Command) {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join("../released/testdata/released/*", program+".commands"))
+	files, err := filepath.Glob(filepath.Join(nearest("released/testdata/released"), "*", program+".commands"))
 	must(t, err)
 	var names []string
 	for _, file := range files {

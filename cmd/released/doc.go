@@ -4,4 +4,5 @@
 // A package keeps its fixtures in testdata/released/RELEASE/. A test named TestRecordRelease… writes them when it runs with
 // the flag -record RELEASE on the source of that release (make release-fixtures). A fixture is never changed afterwards:
 // fixtures.sha256 lists all of them, the older ones in other directories too, and this package's test compares.
+// A package without such a folder shares that of the nearest package above it.
 package released

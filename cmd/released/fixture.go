@@ -21,6 +21,21 @@ var (
 	source    = flag.String("source", "", "with -record: the directory of that release's source")
 )
 
+// nearest looks for a folder in the test's directory, and then in those above it within the module. Without one, it
+// returns the folder's path in the test's directory.
+func nearest(folder string) string {
+	dir, _ := os.Getwd()
+	for up := "."; dir != filepath.Dir(dir); dir, up = filepath.Dir(dir), filepath.Join(up, "..") {
+		if _, err := os.Stat(filepath.Join(up, folder)); err == nil {
+			return filepath.Join(up, folder)
+		}
+		if _, err := os.Stat(filepath.Join(up, "go.mod")); err == nil {
+			break
+		}
+	}
+	return folder
+}
+
 // Program returns the path of a program of the release that is being recorded.
 func Program(name string) string { return filepath.Join(*programs, name) }
 
@@ -46,7 +61,7 @@ func must(t *testing.T, err error) {
 // Each runs a parallel subtest for each release that has a fixture of that name. At least one must have it.
 func Each(t *testing.T, name string, test func(t *testing.T, file string)) {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(root, "*", name))
+	files, err := filepath.Glob(filepath.Join(nearest(root), "*", name))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no release has the fixture %s: %v", name, err)
 	}
@@ -64,7 +79,7 @@ func Save(t *testing.T, name string, content []byte) {
 	if t.Failed() {
 		t.Fatalf("%s is not saved, since its recording failed", name)
 	}
-	path := filepath.Join(root, Recording(t), name)
+	path := filepath.Join(nearest(root), Recording(t), name)
 	if _, err := os.Stat(path); err == nil {
 		t.Fatalf("%s exists, and fixtures are never changed: record under a new release's name", path)
 	}

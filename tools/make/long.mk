@@ -100,43 +100,43 @@ many-maps: npm $(OTHERS) ## 1,000 seat maps in Chromium recover from a minute wi
 ##@ Long tests of shop and relay
 
 shop-kills: ## 2,000 purchases while shop, nodes and database are killed, on SQLite and on PostgreSQL; about ten minutes
-	$(FOR_EACH_DATABASE) nice $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-shop \
-		-run TestMoney -v -args -purchases 2000 || exit 1; done
+	$(FOR_EACH_DATABASE) nice $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h \
+		$(call shoptests,TestMoneyAndTicketsAgreeWhateverIsKilled) -v -args -purchases 2000 || exit 1; done
 
 drill-shop: ## cluster, database or both fall back in a storm, and the shop recovers by the manual; both databases
-	$(FOR_EACH_DATABASE) $(TEST) -tags $(TAGS),peers -timeout 1h -parallel 2 ./cmd/parterre-shop \
-		-run TestDrill -v -args -drill-rounds 6 || exit 1; done
+	$(FOR_EACH_DATABASE) $(TEST) -tags $(TAGS),peers -timeout 1h -parallel 2 \
+		$(call shoptests_like,TestDrill) -v -args -drill-rounds 6 || exit 1; done
 
 shop-books: ## the books of a storm of 2,000 purchases with kills, on SQLite and on PostgreSQL; needs hledger
 	$(FOR_EACH_DATABASE) tools/with-postgres $(TEST) -timeout 1h -tags $(TAGS),ledger,peers -v \
 		./cmd/parterre-shop/internal/selling/sale -run HledgerAccepts -args -storm-purchases 2000 || exit 1; done
 
 shop-codes: ## 1,000 carts want a code of 100 uses at two shops, one of which is killed; both databases
-	$(FOR_EACH_DATABASE) $(GO) test -pgo=off -tags $(TAGS),peers -count=1 ./cmd/parterre-shop \
-		-run TestACodeInARush -v -args -carts 1000 || exit 1; done
+	$(FOR_EACH_DATABASE) $(GO) test -pgo=off -tags $(TAGS),peers -count=1 \
+		$(call shoptests_like,TestACodeInARush) -v -args -carts 1000 || exit 1; done
 
 shop-database: ## how long purchases stop when PostgreSQL falls silent or fails over, or another shop vanishes
-	$(GO) test -pgo=off -tags $(TAGS),peers -count=1 ./cmd/parterre-shop -run 'BuyersBuyAgain|OtherShopsGoOn' -v \
+	$(GO) test -pgo=off -tags $(TAGS),peers -count=1 $(call shoptests_like,TestBuyersBuyAgain|TestOtherShopsGoOn) -v \
 		-args -outages 3 -afterwards 40
 
 shop-alerts: deploy-programs ## how long Prometheus takes to notice a shop that cannot sell; seven minutes; needs root or sudo
-	$(TEST) -tags $(TAGS),deploy -exec '$(AS_ROOT)' -timeout 30m -v ./cmd/parterre-shop \
-		-run TestDeployAShopThatCannotSell -args -real-alerts
+	$(TEST) -tags $(TAGS),deploy -exec '$(AS_ROOT)' -timeout 30m -v \
+		$(call shoptests_like,TestDeployAShopThatCannotSell) -args -real-alerts
 
 COMEBACK ?= 10m
 shop-waiting: ## 5,000 people join a waiting list at once, and 200 places come back within COMEBACK while programs hunt
-	$(GO) test -pgo=off -tags $(TAGS) -count=1 -timeout 3h ./cmd/parterre-shop -run TestTheLineGets -v -args -come-back $(COMEBACK)
+	$(GO) test -pgo=off -tags $(TAGS) -count=1 -timeout 3h $(call shoptests_like,TestTheLineGets) -v -args -come-back $(COMEBACK)
 
 shop-ballot: ## 100,000 entries of a ballot for 2,200 places, 5,000 of them a tout's, while others buy; both databases
-	$(FOR_EACH_DATABASE) tools/with-postgres $(TEST) -timeout 2h -tags $(TAGS),peers -v ./cmd/parterre-shop \
-		-run TestABallotSellsEachPlaceOnce -args -ballot-entries 100000 -ballot-places 2200 || exit 1; done
+	$(FOR_EACH_DATABASE) tools/with-postgres $(TEST) -timeout 2h -tags $(TAGS),peers -v \
+		$(call shoptests_like,TestABallotSellsEachPlaceOnce) -args -ballot-entries 100000 -ballot-places 2200 || exit 1; done
 
 shop-gates: ## two gates scan the same 20,000 tickets through the shop, one of them offline, while nodes are killed
-	$(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 1h ./cmd/parterre-shop -run TestTwoGatesWhile -v -args -gate-tickets 20000
+	$(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 1h $(call shoptests_like,TestTwoGatesWhile) -v -args -gate-tickets 20000
 
 shop-retire: ## 20,000 events of which 95 % are retired: a node's memory, and every old receipt
-	nice $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-shop \
-		-run TestRetiredEventsLeave -v -args -old-events 20000
+	nice $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h \
+		$(call shoptests_like,TestRetiredEventsLeave) -v -args -old-events 20000
 
 reports-agree: ## 10,000 purchases, returned, exchanged and passed on while prices change: the money agrees to the cent
 	nice $(GO) test -pgo=off -tags $(TAGS) -count=1 -timeout 3h ./cmd/parterre-shop/internal/finance/reports \
@@ -148,7 +148,7 @@ relay-kills: ## the relay killed 400 times while it copies 200,000 orders, nodes
 
 browser-long: $(MODULES) ## test-browser at every size, light and dark, with animations and more clicks
 	$(call tagged,browser) -parallel 3 -timeout 1h -args -all-looks
-	$(TEST) -tags $(TAGS),browser ./cmd/parterre-shop -run TestBrowserTwoNeighbours -v -args -all-looks -pairs 42
+	$(TEST) -tags $(TAGS),browser $(call shoptests_like,TestBrowserTwoNeighbours) -v -args -all-looks -pairs 42
 
 ballot-million: ## time and memory of closing, reviewing and drawing a million entries, on both databases; needs PostgreSQL
 	$(FOR_EACH_DATABASE) tools/with-postgres $(TEST) -tags $(TAGS),peers -v ./cmd/parterre-shop/internal/audience/ballot \
@@ -175,4 +175,4 @@ fresh-server: fresh-server-files ## the .deb on Debian under qemu, by the manual
 
 # It has no line of help, since make soak would wait for it.
 fresh-server-by-hand: fresh-server-files
-	$(TEST) -tags $(TAGS),freshserver ./cmd/parterre-shop -run TestADebianServerBoots $(FRESH) -by-hand
+	$(TEST) -tags $(TAGS),freshserver $(call shoptests_like,TestADebianServerBoots) $(FRESH) -by-hand

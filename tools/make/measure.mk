@@ -40,7 +40,7 @@ bench-http: build ## orders/s over HTTP on three processes, 64 and 256 connectio
 
 bench-browser: ## frames a second of a stadium's seat map on a slow phone, and pages' time to first paint; needs a quiet machine
 	$(GO) test -pgo=off -tags $(TAGS),browser -count=1 -run TestFramesOfAStadium -v ./httpapi -args -rounds 5
-	$(GO) test -pgo=off -tags $(TAGS),browser -count=1 -run TestFirstPaint -v ./cmd/parterre-shop -args -rounds 9
+	$(GO) test -pgo=off -tags $(TAGS),browser -count=1 -v $(call shoptests_like,TestFirstPaint) -args -rounds 9
 
 availability: build ## each kind of fault alone, TIMES times: the gap, and the requests that failed; AVAILABILITYFLAGS="--faults kill-leader"
 	./bin/parterre-bench chaos --availability $(TIMES) --faults all $(AVAILABILITYFLAGS)
@@ -55,7 +55,8 @@ restart: build ## all three nodes killed and started again with 1,000 events of 
 rejoin: build ## replace a lost node under load: p99 before and meanwhile, time to catch up
 	./bin/parterre-bench rejoin $(REJOINFLAGS)
 
-COPYING := $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-shop -run WhileTheShopCopies -v -args
+COPYING = $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h \
+	$(call shoptests,TestBuyersBuyWhileTheShopCopiesWhatOthersSold) -v -args
 shop-copying: ## how long purchases take while 100,000 places are sold elsewhere, and in a new shop on a million; both databases
 	$(FOR_EACH_DATABASE) $(COPYING) -sold-elsewhere 100000 && \
 		$(COPYING) -sold-elsewhere 1000000 -sold-before || exit 1; done

@@ -52,8 +52,10 @@ RECORD = $(GO) test -pgo=off -count=1 -timeout 30m -run '^TestRecordRelease'
 RECORDED = -args -record $(RELEASE) -programs $(CURDIR)/bin -source $(CURDIR)
 release-fixtures: build ## at a release: record its answers and stored data as fixtures; RELEASE=commit; needs PostgreSQL and Chromium
 	@[ -n "$(RELEASE)" ] || { echo "make release-fixtures: give RELEASE=commit, as tools/releases.txt writes it"; exit 1; }
-	$(RECORD) -tags $(TAGS),peers,browser ./cmd/parterre ./cmd/parterre-relay ./cmd/parterre-shop $(RECORDED)
-	PARTERRE_TEST_DATABASE=postgres $(RECORD)Shop -tags $(TAGS),peers ./cmd/parterre-shop $(RECORDED)
+	$(RECORD) -tags $(TAGS),peers,browser ./cmd/parterre ./cmd/parterre-relay \
+		$(call folders_with,TestRecordRelease) $(RECORDED)
+	PARTERRE_TEST_DATABASE=postgres $(RECORD)Shop -tags $(TAGS),peers \
+		$(call folders_with,TestRecordReleaseShop) $(RECORDED)
 	$(RECORD) -tags $(TAGS) ./cmd/released $(RECORDED)
 	$(GO) test -pgo=off -count=1 -run TestListFrozenFiles -tags $(TAGS) ./cmd/released $(RECORDED)
 

@@ -8,6 +8,8 @@ PARTS := test-postgres test-shop-race test-browser test-npm upgrade test-deploy 
 .PHONY: $(PARTS) npm-tests test-peers deploy-programs deploy-image test-compose test-kubernetes test-grow
 
 SHOP := cmd/parterre-shop
+# The folders whose tests run a whole shop.
+WHOLE_SHOP := $(addprefix $(SHOP)/internal/,tests/e2e commands app)
 
 # tagged runs the tests of the files with a build tag, and no others. A second argument limits it to some folders.
 tagged        = $(TEST) -tags $(TAGS),$1 $$(tools/tagged-tests $1 $2)
@@ -27,13 +29,15 @@ test-release: ## the notices of all that is linked or embedded, and the packing;
 	$(call need,npm jq dpkg-deb rpm skopeo umoci,npm jq dpkg rpm skopeo umoci)
 	$(RELEASETEST)
 
-# The shop's packages whose tests open a database.
+# The shop's other packages.
+SHOP_PARTS = $(shell $(GO) list -tags $(TAGS),peers ./$(SHOP)/internal/... | grep -v $(WHOLE_SHOP:%=-e %))
+# Those of them whose tests open a database.
 STORETEST := github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest
 STORING    = $(shell $(GO) list -tags $(TAGS),peers -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' \
-	./cmd/parterre-shop/... | grep ' .*$(STORETEST)' | cut -d' ' -f1)
+	$(SHOP_PARTS) | grep ' .*$(STORETEST)' | cut -d' ' -f1)
 # The other packages that import sync, or guard for their goroutines. Of the rest, some take minutes under the detector.
 CONCURRENT = $(filter-out $(STORING),$(shell $(GO) list -tags $(TAGS) -f '{{.ImportPath}} {{.Imports}}' \
-	./cmd/parterre-shop/... | grep -E '[[ ]sync[]/ ]|/guard[] ]' | cut -d' ' -f1))
+	$(SHOP_PARTS) | grep -E '[[ ]sync[]/ ]|/guard[] ]' | cut -d' ' -f1))
 
 # These end-to-end tests have buyers, gates or shops that act at once, or keep the background loops busy.
 RACING := TestABuyersEvening TestTheLineGetsAllPlacesInOrder TestTwoGatesOfWhichOneIsOffline TestACodeInARush \
@@ -41,16 +45,20 @@ RACING := TestABuyersEvening TestTheLineGetsAllPlacesInOrder TestTwoGatesOfWhich
 	TestAnEventIsCancelledTwice TestMembersHavePricesAndPlaces TestOtherSitesCanReadTheEvents \
 	TestAnotherProcessFollowsWhileBothSell TestOnlyANewKeyRepeatsTheDailyReadsOfStripe TestTeamACodeHasFiveTries
 
-# shoptests gives the arguments that run some tests of the shop's main package. It stops make if one has been renamed.
-shoptests = $(foreach name,$1,$(if $(shell grep -l '^func $(name)\b' cmd/parterre-shop/*_test.go),, \
-	$(error cmd/parterre-shop has no $(name); correct its name in tools/make/tests.mk))) \
-	./cmd/parterre-shop -run '^($(subst $() ,|,$(strip $1)))$$'
+# folders_with returns the folders of WHOLE_SHOP that have a test whose name matches. It stops make if there is none.
+folders_with = $(or $(sort $(patsubst %/,./%,$(dir $(shell git grep -lE --untracked '^func ($1)' $(WHOLE_SHOP))))), \
+	$(error the shop has no test $1; correct its name in tools/make))
+
+# shoptests gives the arguments that run some tests of the whole shop. shoptests_like takes the beginning of their names.
+shoptests      = $(sort $(foreach name,$1,$(call folders_with,$(name)[^[:alnum:]_]))) \
+	-run '^($(subst $() ,|,$(strip $1)))$$'
+shoptests_like = $(call folders_with,$1) -run '^($1)'
 
 ON_POSTGRES := PARTERRE_TEST_DATABASE=postgres tools/with-postgres $(CACHED) -tags $(TAGS),peers -parallel 6
 
-# On PostgreSQL, the services' tests run under the race detector; SQLite in Go is too slow for it. These packages and
-# tests run without the detector: they are slow, too, and most do one thing at a time.
-UNRACED_PACKAGES = $(filter %/parterre-shop %/demodata %/queryplans,$(STORING))
+# On PostgreSQL, the services' tests run under the race detector; SQLite in Go is too slow for it. WHOLE_SHOP and these
+# packages and tests run without the detector: they are slow, too, and most do one thing at a time.
+UNRACED_PACKAGES = $(filter %/demodata %/queryplans,$(STORING))
 UNRACED_TESTS   := KilledAtEveryCall|BooksOfAStorm|OfLastNight|PhotographOfAPhone|NoProfileCostsMuch
 SERVICES         = $(filter-out $(UNRACED_PACKAGES),$(STORING))
 
@@ -68,13 +76,13 @@ test-net-http: ## the tests of the HTTP API once more, as with --fast-http=false
 
 test-postgres: ## relay and shop on PostgreSQL, but for what test-shop-race runs; the shop's kills and storms on SQLite; needs PgBouncer, too
 	tools/with-postgres $(call tagged_cached,peers,cmd/parterre-relay) $(RACE) -parallel 6
-	$(ON_POSTGRES) $(UNRACED_PACKAGES)
+	$(ON_POSTGRES) -p 2 $(WHOLE_SHOP:%=./%/...) $(UNRACED_PACKAGES)
 	$(ON_POSTGRES) -run '$(UNRACED_TESTS)' $(call having,$(UNRACED_TESTS))
 	$(CACHED) -tags $(TAGS),peers -parallel 4 $(call shoptests,TestMoneyAndTicketsAgreeWhateverIsKilled TestACodeInARush \
 		TestARushIsMeasured TestOrdersOutliveTheirEvents TestAnEventWithOpenMoneyStays TestDrill \
 		TestABallotLeadsFromTheStaffsFormToATicket TestABallotForMembersOpensFillsAndLosesItsDates)
 	$(CACHED) -parallel 4 -run '$(STORMS)' $(call having,$(UNRACED_TESTS))
-	$(call tagged_cached,peers,$(SHOP)/internal ':!*postgres_test.go') -parallel 4
+	$(call tagged_cached,peers,$(SHOP)/internal ':!*postgres_test.go' $(WHOLE_SHOP:%=':!%')) -parallel 4
 
 test-other-peers: ## a short run of each system in the comparison; needs PostgreSQL, Redis and etcd
 	$(call unless_unchanged) $(call tagged,peers,bench)
@@ -165,7 +173,7 @@ upgrade: ## nodes of each release upgraded under load, and back; requests betwee
 	for release in $(RELEASES); do $(call unless_unchanged) tools/with-old $$release \
 		$(TEST) -parallel 5 ./cmd/parterre -run 'TestAnUpgrade|TestPromise2_' -args -old || exit 1; done
 ifneq ($(filter 0.3.0,$(RELEASES)),)
-	WITH_SHOP=yes tools/with-old 0.3.0 $(TEST) -tags $(TAGS),peers ./cmd/parterre-shop -run TestAnUpgrade -args -old
+	WITH_SHOP=yes tools/with-old 0.3.0 $(TEST) -tags $(TAGS),peers $(call shoptests_like,TestAnUpgrade) -args -old
 endif
 
 # It builds programs of its own, because other parts run those in ./bin meanwhile. `make chaos-mixed` tries other seeds.

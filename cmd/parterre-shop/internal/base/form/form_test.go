@@ -98,7 +98,7 @@ func TestOnlyThisPackageReadsBodies(t *testing.T) {
 	}
 	shop, positions, files := os.DirFS("../../.."), token.NewFileSet(), 0
 	err := fs.WalkDir(shop, ".", func(name string, _ fs.DirEntry, err error) error {
-		if name == "internal/base/form" || name == "internal/tests/shoptest" {
+		if name == "internal/base/form" || name == "internal/tests/shoptest" || name == "internal/tests/e2e" {
 			return fs.SkipDir
 		}
 		if err != nil || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {

@@ -28,6 +28,9 @@ import (
 //go:embed art shows texts
 var files embed.FS
 
+// UsualSeats is the size of the demo's theatre.
+const UsualSeats = 900
+
 // Season is a season that begins some weeks after a day.
 type Season struct {
 	Today  time.Time // in the shop's time zone

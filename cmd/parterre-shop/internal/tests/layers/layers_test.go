@@ -15,7 +15,8 @@ import (
 
 // wings are the folders of internal, and the program. Each imports only itself and those before it.
 var wings = []string{
-	"base", "formats", "programme", "selling", "finance", "audience", "office", "pages", "demo", program, "tests",
+	"base", "formats", "programme", "selling", "finance", "audience", "office", "pages", "app", "demo", "commands",
+	program, "tests",
 }
 
 func wingOf(name string) string {
@@ -78,7 +79,7 @@ func mayImport(from, to string) bool {
 	switch {
 	case wingOf(to) == "pages" && wingOf(from) == "pages":
 		return path.Dir(to) == from || to == sharedByAreas[path.Dir(from)]
-	case wingOf(to) == "pages" && wingOf(from) == "demo":
+	case (wingOf(to) == "pages" || to == "app") && wingOf(from) == "demo":
 		return false
 	}
 	return rankOf(to) <= rankOf(from)

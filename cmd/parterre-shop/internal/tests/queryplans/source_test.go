@@ -74,7 +74,7 @@ func readSource(t *testing.T) *source {
 		if err != nil || !entry.IsDir() {
 			return err
 		}
-		if entry.Name() == "testdata" || strings.HasSuffix(entry.Name(), "test") {
+		if entry.Name() == "testdata" || entry.Name() == "e2e" || strings.HasSuffix(entry.Name(), "test") {
 			return fs.SkipDir
 		}
 		_, err = s.Import(module + strings.TrimPrefix(filepath.ToSlash(dir), root))

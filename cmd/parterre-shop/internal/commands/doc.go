@@ -1,0 +1,2 @@
+// Package commands has the commands of parterre-shop.
+package commands

@@ -1,0 +1,69 @@
+package commands
+
+import (
+	"fmt"
+	"io"
+	"log/slog"
+
+	"github.com/spf13/cobra"
+
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/app"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
+)
+
+// NewErase returns the command erase.
+func NewErase(std cli.Streams) *cobra.Command {
+	var database, keyFile string
+	cmd := &cobra.Command{
+		Use:   "erase MAIL|ORDER|TEXT",
+		Short: "Erase a person: all that the shop knows of a mail address, or the buyer of one order",
+		Long: "Erase a person: all that the shop knows of a mail address, or the buyer of one order.\n\n" +
+			"Notes and open bank transfers that have only the person's name stay, since they may tell of a namesake.\n" +
+			"The command lists them. Erase each by the ID before it, once you are sure.",
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			keys, err := store.ReadKeysOf(cmd.Context(), keyFile, database)
+			if err != nil {
+				return cli.Fail(cli.ExitFailure, err)
+			}
+			db, err := app.OpenDatabase(cmd.Context(), database, keys, slog.New(slog.DiscardHandler))
+			if err != nil {
+				return cli.Fail(cli.ExitFailure, err)
+			}
+			defer func() { _ = db.Close() }()
+			erased, err := personaldata.Erase(cmd.Context(), db, args[0], nameindex.HasName)
+			if err != nil {
+				return cli.Fail(cli.ExitFailure, err)
+			}
+			printErased(std.Out, &erased)
+			return nil
+		},
+	}
+	app.DatabaseFlags(cmd.Flags(), &database, &keyFile)
+	return cmd
+}
+
+func printErased(w io.Writer, erased *personaldata.Erased) {
+	fmt.Fprintf(w, "erased from %d purchases\n", erased.Purchases)
+	if erased.Texts > 0 {
+		fmt.Fprintf(w, "erased notes and texts of open bank transfers: %d\n", erased.Texts)
+	}
+	if erased.Invoices > 0 {
+		fmt.Fprintf(w, "invoices that keep their address, since they must be kept for ten years: %d\n", erased.Invoices)
+	}
+	if erased.Address != "" {
+		fmt.Fprintf(w, "other orders and subscriptions of its mail address stay, until you erase %q\n", erased.Address)
+	}
+	for _, key := range erased.Keys {
+		fmt.Fprintf(w, "this member of the staff can no longer sign in; also run: parterre key revoke %s\n", key)
+	}
+	if len(erased.Namesakes) > 0 {
+		fmt.Fprintln(w, "these texts have the name and stay; if one tells of this person, erase it by its ID:")
+	}
+	for _, t := range erased.Namesakes {
+		fmt.Fprintf(w, "  %q %q\n", t.ID, t.Text)
+	}
+}

@@ -1,0 +1,2 @@
+// Package audience tests waiting lists, waiting rooms, ballots, newsletters and members.
+package audience

@@ -1,0 +1,2 @@
+// Package browser tests all pages in Chromium, with the build tag browser.
+package browser

@@ -1,0 +1,2 @@
+// Package deploy tests the operators' guides, with the build tags deploy and freshserver.
+package deploy

@@ -1,0 +1,2 @@
+// Package operations tests monitoring, the data of older releases, outages, kills and drills.
+package operations

@@ -1,0 +1,43 @@
+package operations
+
+import (
+	"context"
+	"errors"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/app"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
+)
+
+// A second shop has the same keys and a database that lacks a sale, as after a failover to a standby that lags.
+func TestAShopStopsOnceItsDatabaseLacksASale(t *testing.T) {
+	s := e2e.Open(t)
+	b := e2e.NewBuyer(t).Get(s.Shop + "/e/" + shoptest.Event)
+	database := storetest.Database(t)
+	start := func() (address string, ended chan error) {
+		c := &app.Config{
+			Listener: e2e.Listen(t), URL: s.Shop, Endpoints: s.Endpoints, Log: s.Log, Database: database, Keys: s.Keys,
+			Provider: s.Provider, MailServer: s.MailServer, From: s.From, Zone: s.Zone, Core: s.Config.Core,
+			Pauses: s.Pauses,
+		}
+		ctx, stop := context.WithTimeout(t.Context(), 2*e2e.Patience)
+		ended = make(chan error, 1)
+		go func() { defer stop(); ended <- c.Run(ctx) }()
+		return "http://" + c.Listener.Addr().String(), ended
+	}
+	address, running := start()
+	e2e.NewBuyer(t).Get(address)
+	b.Send("quantity", url.Values{"quantity": {"1"}}).Pay("ann")
+	whileRunning := <-running
+	_, restarted := start()
+	for _, err := range []error{whileRunning, <-restarted} {
+		if !errors.Is(err, sale.ErrOlderDatabase) || !strings.Contains(err.Error(), "parterre-shop recover") {
+			t.Errorf("the shop ends with %v", err)
+		}
+	}
+}

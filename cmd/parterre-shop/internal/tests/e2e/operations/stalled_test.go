@@ -1,0 +1,45 @@
+package operations
+
+import (
+	"io"
+	"net"
+	"testing"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/app"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+)
+
+// sendRaw opens a connection to an address and sends a text.
+func sendRaw(t *testing.T, address, text string) net.Conn {
+	t.Helper()
+	c, err := net.Dial("tcp", address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = c.Close() })
+	_ = c.SetDeadline(time.Now().Add(time.Minute))
+	_, _ = io.WriteString(c, text)
+	return c
+}
+
+func TestStalledClientsMakeRoomForABuyer(t *testing.T) {
+	s := e2e.OpenAt(t, shoptest.StartNode(t), func(c *app.Config) { c.Files.Clients = 4 })
+	const half = "POST /webhooks/payment HTTP/1.1\r\nHost: a\r\nContent-Length: 99\r\n\r\n{"
+	var stalled []net.Conn
+	for range 6 {
+		stalled = append(stalled, sendRaw(t, s.Listener.Addr().String(), half))
+	}
+	e2e.NewBuyer(t).Get(s.Shop)
+	cut := make(chan bool, len(stalled))
+	for _, c := range stalled {
+		go func() {
+			got, err := io.ReadAll(c)
+			cut <- len(got) == 0 && err == nil // after a timeout the shop would answer
+		}()
+	}
+	if !<-cut {
+		t.Error("no stalled client made room")
+	}
+}

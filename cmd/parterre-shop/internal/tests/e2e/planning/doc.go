@@ -1,0 +1,2 @@
+// Package planning tests halls, shows, dates and the shop's settings.
+package planning
