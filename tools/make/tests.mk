@@ -34,7 +34,7 @@ SHOP_PARTS = $(shell $(GO) list -tags $(TAGS),peers ./$(SHOP)/internal/... | gre
 # Those of them whose tests open a database.
 STORETEST := github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest
 STORING    = $(shell $(GO) list -tags $(TAGS),peers -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' \
-	$(SHOP_PARTS) | grep ' .*$(STORETEST)' | cut -d' ' -f1)
+	$(SHOP_PARTS) | grep -E ' .*($(STORETEST)|/saletest)' | cut -d' ' -f1)
 # The other packages that import sync, or guard for their goroutines. Of the rest, some take minutes under the detector.
 CONCURRENT = $(filter-out $(STORING),$(shell $(GO) list -tags $(TAGS) -f '{{.ImportPath}} {{.Imports}}' \
 	$(SHOP_PARTS) | grep -E '[[ ]sync[]/ ]|/guard[] ]' | cut -d' ' -f1))

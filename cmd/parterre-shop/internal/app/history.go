@@ -10,6 +10,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/recovery"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -31,9 +32,9 @@ const (
 // NeedsRecovery returns what the operator is to do if an error says that one side went back in time, or else nil.
 func NeedsRecovery(err error) error {
 	if errors.Is(err, salesdb.ErrOtherHistory) {
-		err = sale.ErrOlderCluster
+		err = recovery.ErrOlderCluster
 	}
-	for _, reason := range []error{sale.ErrOlderCluster, sale.ErrOlderDatabase, sale.ErrRecovering} {
+	for _, reason := range []error{recovery.ErrOlderCluster, sale.ErrOlderDatabase, recovery.ErrRecovering} {
 		if errors.Is(err, reason) {
 			return fmt.Errorf("%w. Check --database and --endpoints. If they are right, stop all shops, and run "+
 				"`parterre-shop recover` with the settings of serve: see docs/how-to/shop/recover.md", err)
@@ -45,7 +46,7 @@ func NeedsRecovery(err error) error {
 // check compares database and cluster. It tries until both answer.
 func (h *history) check(ctx context.Context) {
 	for {
-		err := h.sale.CheckHistory(ctx)
+		err := recovery.CheckHistory(ctx, h.sale)
 		if err == nil {
 			close(h.checked)
 			return

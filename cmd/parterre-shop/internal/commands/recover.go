@@ -17,6 +17,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/recovery"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -99,7 +100,7 @@ func (c *recovering) recover(ctx context.Context) error {
 		fmt.Fprintln(c.out, "No payment provider is asked. If Stripe was connected after the backup, first set\n"+
 			stripe.KeyVariable+" and "+stripe.WebhookVariable+".")
 	}
-	r, err := shop.Sale.PlanRecovery(ctx)
+	r, err := recovery.Plan(ctx, shop.Sale)
 	if err != nil {
 		return fmt.Errorf("comparing the database with the cluster: %w", err)
 	}
@@ -146,7 +147,7 @@ func (c *recovering) recover(ctx context.Context) error {
 }
 
 // checkCarts brings the open carts of a backup up to date, if the operator has said --yes.
-func (c *recovering) checkCarts(ctx context.Context, r *sale.Recovery) error {
+func (c *recovering) checkCarts(ctx context.Context, r *recovery.Recovery) error {
 	switch {
 	case c.isCurrent:
 	case !c.isConfirmed:
@@ -161,7 +162,7 @@ func (c *recovering) checkCarts(ctx context.Context, r *sale.Recovery) error {
 }
 
 // obstacle returns what the operator has yet to say or to change.
-func (c *recovering) obstacle(ctx context.Context, r *sale.Recovery) error {
+func (c *recovering) obstacle(ctx context.Context, r *recovery.Recovery) error {
 	const askNext = "--next-invoice with a number above all invoices that were sent, or 1 if there are none"
 	switch {
 	case c.isCurrent && r.IsDatabaseOlder():
@@ -190,7 +191,7 @@ const (
 `
 )
 
-func (c *recovering) printPlan(r *sale.Recovery) {
+func (c *recovering) printPlan(r *recovery.Recovery) {
 	list := func(what string, names []string) {
 		const most = 20
 		if more := len(names) - most; more > 0 {

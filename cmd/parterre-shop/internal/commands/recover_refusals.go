@@ -7,12 +7,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/recovery"
 )
 
 // refusal returns an error if database, cluster or payment account look like the wrong ones. --yes confirms only a
 // routine repair, so each of these cases has a flag of its own.
-func (c *recovering) refusal(ctx context.Context, r *sale.Recovery) error {
+func (c *recovering) refusal(ctx context.Context, r *recovery.Recovery) error {
 	if losses := r.UnconfirmedLosses(); len(losses) > 0 {
 		return lossRefusal(losses)
 	}
@@ -33,7 +33,7 @@ func (c *recovering) refusal(ctx context.Context, r *sale.Recovery) error {
 	return err
 }
 
-func lossRefusal(losses []sale.Loss) error {
+func lossRefusal(losses []recovery.Loss) error {
 	var events []string
 	for _, loss := range losses {
 		events = append(events, loss.Event)
@@ -42,7 +42,7 @@ func lossRefusal(losses []sale.Loss) error {
 	advice := "Check --endpoints and --database, and that the cluster's restore has succeeded.\n" +
 		"If these events were made or changed after the cluster's backup, repeat that first.\n" +
 		"If others have bought the places, move or cancel their orders first."
-	if slices.ContainsFunc(losses, sale.Loss.IsRevived) {
+	if slices.ContainsFunc(losses, recovery.Loss.IsRevived) {
 		advice = "An earlier recovery gave tickets up that the cluster has again. Start no shop.\n" +
 			"Restore the database's backup from before that recovery, and run this command again."
 	}

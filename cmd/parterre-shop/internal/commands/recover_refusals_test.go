@@ -16,7 +16,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/recovery"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
@@ -164,7 +164,7 @@ func TestRecoverAndServeChangeNothingOnAnEmptyNode(t *testing.T) {
 			Pauses: s.Pauses,
 		}
 		ctx, stop := context.WithTimeout(t.Context(), e2e.Patience)
-		if err := c.Run(ctx); !errors.Is(err, sale.ErrOlderCluster) {
+		if err := c.Run(ctx); !errors.Is(err, recovery.ErrOlderCluster) {
 			t.Errorf("serve ends with %v", err)
 		}
 		stop()

@@ -21,6 +21,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/app"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/recovery"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/retire"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
@@ -433,9 +434,9 @@ func TestNothingIsRetiredBeforeARecovery(t *testing.T) {
 		damage string
 		want   error
 	}{
-		{`update positions set position = substr(position, 1, length(position) - 6) || 'abcdef'`, sale.ErrOlderCluster},
+		{`update positions set position = substr(position, 1, length(position) - 6) || 'abcdef'`, recovery.ErrOlderCluster},
 		{`delete from positions; update purchases set step = 'cart'`, sale.ErrOlderDatabase},
-		{`update shop set recovering = 1`, sale.ErrRecovering},
+		{`update shop set recovering = 1`, recovery.ErrRecovering},
 	} {
 		for statement := range strings.SplitSeq(c.damage, ";") {
 			e2e.Succeeds(t, h.DB.ExecTx(statement))

@@ -38,7 +38,8 @@ func (p *Post) History(ctx context.Context, purchase string) (all []orderhistory
 			continue
 		}
 		name := nameOf(template)
-		all = append(all, orderhistory.Action{At: at, What: cmp.Or(stepLabels[step], "Mail on its way: %s"), Values: []any{name}})
+		what := cmp.Or(stepLabels[step], "Mail on its way: %s")
+		all = append(all, orderhistory.Action{At: at, What: what, Values: []any{name}})
 	}
 	return all, nil
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/recovery"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
@@ -22,7 +23,7 @@ func (l *lottery) loseOffers() *lottery {
 
 func (l *lottery) recover() *lottery {
 	l.t.Helper()
-	r, err := l.Post.Tickets.Sale.PlanRecovery(l.t.Context())
+	r, err := recovery.Plan(l.t.Context(), l.Post.Tickets.Sale)
 	l.must(err)
 	l.must(r.CarryOut(l.t.Context()))
 	return l
@@ -95,7 +96,7 @@ func TestAnOlderClusterCostsNoTurn(t *testing.T) {
 			lost := l.pay(1, fakestripe.Stolen).becomes("offered in").offer(1)
 			lose(l, lost)
 			l.must(l.store.ExecTx(`insert into positions (partition_number, position) values (0, '999999')`))
-			l.expect("the shop's check", l.Post.Tickets.Sale.CheckHistory(t.Context()), sale.ErrOlderCluster)
+			l.expect("the shop's check", recovery.CheckHistory(t.Context(), l.Post.Tickets.Sale), recovery.ErrOlderCluster)
 
 			l.recover().becomes("offered in")
 			l.expect("its end", l.list(`select step || ' ' || reason || ' ' || captured from purchases where purchase = $1`,
@@ -139,7 +140,7 @@ func TestALostOfferWhoseMoneyWasTakenHoldsUpNoLine(t *testing.T) {
 			l.store.ExecTx(`update purchases set step = $2 where purchase = $1`, id, sale.Settle))
 	}
 	l.must(l.store.ExecTx(`insert into positions (partition_number, position) values (0, '999999')`))
-	l.expect("the shop's check", shop.CheckHistory(ctx), sale.ErrOlderCluster)
+	l.expect("the shop's check", recovery.CheckHistory(ctx, shop), recovery.ErrOlderCluster)
 
 	l.recover().becomes("offered").becomes("offered")
 	l.expect("offers", l.list(`select step from purchases order by step`), "[cart cart settle settle]")

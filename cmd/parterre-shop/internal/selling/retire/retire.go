@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/scope"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/recovery"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -50,7 +51,7 @@ type Verdict struct {
 func (r *Retirer) Plan(ctx context.Context) (plan []Verdict, err error) {
 	own, err := r.ownEvents(ctx)
 	if err == nil {
-		err = r.Sale.CheckHistory(ctx)
+		err = recovery.CheckHistory(ctx, r.Sale)
 	}
 	if err != nil {
 		return nil, err

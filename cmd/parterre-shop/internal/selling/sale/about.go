@@ -26,7 +26,7 @@ type aboutLine struct {
 func (p *Purchase) about(shop string) pay.About {
 	var parts, lines []string
 	for _, l := range p.Lines {
-		for _, part := range l.parts() {
+		for _, part := range l.Parts() {
 			parts = append(parts, part.Event, part.Hold)
 		}
 		word, _ := json.Marshal(aboutLine{len(l.Season.Others), l.Season.Hold, l.IsExtra, l.NoFee}) // it has no spaces

@@ -154,7 +154,7 @@ func seatsOf(ctx context.Context, tx *sql.Tx, purchase string, orders []Part) (s
 			seats = append(seats, one)
 		}
 	}
-	slices.SortStableFunc(seats, func(a, b seat) int { return comparePlaces(a.place, b.place) })
+	slices.SortStableFunc(seats, func(a, b seat) int { return CompareLabels(a.place, b.place) })
 	return seats, nil
 }
 
@@ -194,12 +194,12 @@ func (s *Sale) followTickets(ctx context.Context, tx *sql.Tx, p *Purchase) error
 	stays, moved := map[About]bool{}, map[[2]string]question.Answers{}
 	for _, one := range seats {
 		if given, has := answers[one.About]; has && one.void == WhyPassedOn {
-			moved[[2]string{one.Event, numberOf(one.Ticket)}] = given
+			moved[[2]string{one.Event, TicketNumber(one.Ticket)}] = given
 		}
 	}
 	for _, one := range seats {
 		_, has := answers[one.About]
-		if given, is := moved[[2]string{one.Event, numberOf(one.Ticket)}]; is && !has && one.void == "" {
+		if given, is := moved[[2]string{one.Event, TicketNumber(one.Ticket)}]; is && !has && one.void == "" {
 			if has, err = true, s.writeAnswers(tx, one.About, given); err != nil {
 				return err
 			}

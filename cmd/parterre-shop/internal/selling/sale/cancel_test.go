@@ -5,33 +5,34 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 // setFees gives the event a fee for each ticket and a fee for each order.
-func (w *world) setFees(t *testing.T) {
+func setFees(w *saletest.World, t *testing.T) {
 	t.Helper()
 	fees := []client.Fee{{Key: "ticket", Per: "ticket", Amount: 200}, {Key: "order", Per: "order", Amount: 350}}
-	_, err := w.shop(t, http.DefaultTransport).Core.PatchEvent(t.Context(), shoptest.Event, client.Settings{Fees: fees})
+	_, err := w.NewShop(t, http.DefaultTransport).Core.PatchEvent(t.Context(), shoptest.Event, client.Settings{Fees: fees})
 	if err != nil {
 		t.Fatal(err)
 	}
 }
 
 // settleAsFollowed settles a purchase, as the change feed has it done.
-func (w *world) settleAsFollowed(t *testing.T, id string) {
+func settleAsFollowed(w *saletest.World, t *testing.T, id string) {
 	t.Helper()
-	if _, err := w.store.Exec(`update purchases set step = 'settle', due = 1 where purchase = $1`, id); err != nil {
+	if _, err := w.DB.Exec(`update purchases set step = 'settle', due = 1 where purchase = $1`, id); err != nil {
 		t.Fatal(err)
 	}
-	w.shop(t, http.DefaultTransport).Queue().Run(t.Context(), id)
+	w.NewShop(t, http.DefaultTransport).Queue().Run(t.Context(), id)
 }
 
 // Before an event is cancelled, staff read the sums that really go back afterwards.
 func TestACancellationCountsPaymentsAndNotPrices(t *testing.T) {
-	w := newWorld(t)
-	shop := w.shop(t, http.DefaultTransport)
+	w := saletest.NewWorld(t)
+	shop := w.NewShop(t, http.DefaultTransport)
 	var want sale.Affected
 	adds := func(what string, more sale.Affected) {
 		t.Helper()
@@ -54,29 +55,29 @@ func TestACancellationCountsPaymentsAndNotPrices(t *testing.T) {
 		"pays-half-of-an-invoice":  {Orders: 1, Tickets: 2, Ways: sale.Ways{ByBank: 5000}},
 		"takes-a-friends-ticket":   {Orders: 2, Tickets: 2, Ways: sale.Ways{ByProvider: 10_000}},
 	} {
-		w.live(t, story, story)
+		live(w, t, story, story)
 		adds(story, more)
 	}
-	if err := shop.Start(t.Context(), newPurchase("open")); err != nil {
+	if err := shop.Start(t.Context(), saletest.NewPurchase("open")); err != nil {
 		t.Fatal(err)
 	}
 	who := sale.Person{Name: "Rain"}
-	err := shop.CheckoutByInvoice(t.Context(), w.find(t, "open"), who, school, sale.Withheld, byOlga)
+	err := shop.CheckoutByInvoice(t.Context(), w.Purchase(t, "open"), who, saletest.School, sale.Withheld, saletest.ByOlga)
 	if err != nil {
 		t.Fatal(err)
 	}
 	adds("an open invoice", sale.Affected{Orders: 1, Tickets: 2})
 	part := sale.Payment{Purchase: "open", Means: sale.Bank, Amount: 3000, Currency: "CHF"}
-	must(t, shop.PayInvoice(t.Context(), part, 10_000, byOlga))
+	must(t, shop.PayInvoice(t.Context(), part, 10_000, saletest.ByOlga))
 	adds("a part of it", sale.Affected{Ways: sale.Ways{ByBank: 3000}})
 
-	ids, err := w.store.Texts(t.Context(), `select purchase from purchases`)
+	ids, err := w.DB.Texts(t.Context(), `select purchase from purchases`)
 	if err != nil {
 		t.Fatal(err)
 	}
 	sums := func() (byItself, byHand int64) {
 		for _, id := range ids {
-			p := w.find(t, id)
+			p := w.Purchase(t, id)
 			byItself, byHand = byItself+p.Refunded+p.ToGiftCard(), byHand+p.ToGiveBack()
 		}
 		return byItself, byHand
@@ -85,10 +86,10 @@ func TestACancellationCountsPaymentsAndNotPrices(t *testing.T) {
 	if err := shop.CancelEvent(t.Context(), shop.Core, shoptest.Event, 0); err != nil {
 		t.Fatal(err)
 	}
-	for w.cancelOrders(t, shop) {
+	for sweepOrders(w, t, shop) {
 	}
 	for _, id := range ids {
-		w.settleAsFollowed(t, id)
+		settleAsFollowed(w, t, id)
 	}
 	byItself, byHand := sums()
 	if byItself-itselfBefore != want.ByProvider+want.ToGiftCards || byHand-handBefore != want.AtTill+want.ByBank {
@@ -97,23 +98,23 @@ func TestACancellationCountsPaymentsAndNotPrices(t *testing.T) {
 }
 
 func TestTicketsThatWerePassedOnAreWorthWhatTheirPayerGetsBack(t *testing.T) {
-	w := newWorld(t)
-	w.setFees(t)
-	shop := w.shop(t, http.DefaultTransport)
+	w := saletest.NewWorld(t)
+	setFees(w, t)
+	shop := w.NewShop(t, http.DefaultTransport)
 	for _, order := range [][2]string{{"a", "a-1"}, {"b-1", "b"}} { // the friend returns first, or the payer
-		l := w.live(t, "takes-a-friends-ticket", order[0][:1])
+		l := live(w, t, "takes-a-friends-ticket", order[0][:1])
 		for i, want := range []int64{5200, 5550} { // the order's fee goes back with the last ticket
-			p, before := w.find(t, order[i]), w.find(t, l.had).Refunded
+			p, before := w.Purchase(t, order[i]), w.Purchase(t, l.had).Refunded
 			tickets, err := shop.Tickets(t.Context(), p)
 			if err != nil {
 				t.Fatal(err)
 			}
 			worth, err := shop.Worth(t.Context(), p, []string{tickets[0].Name})
 			if err == nil {
-				err = shop.Refund(t.Context(), p.ID, []string{tickets[0].Name}, byOlga)
+				err = shop.Refund(t.Context(), p.ID, []string{tickets[0].Name}, saletest.ByOlga)
 			}
-			w.settleAsFollowed(t, l.had)
-			if back := w.find(t, l.had).Refunded - before; err != nil || worth != want || back != want {
+			settleAsFollowed(w, t, l.had)
+			if back := w.Purchase(t, l.had).Refunded - before; err != nil || worth != want || back != want {
 				t.Errorf("the ticket of %s is worth %d, and %d went back, want %d: %v", p.ID, worth, back, want, err)
 			}
 		}

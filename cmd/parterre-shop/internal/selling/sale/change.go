@@ -83,7 +83,7 @@ func (s *Sale) FollowMap(ctx context.Context, p *Purchase, hold string) error {
 	}
 	l := p.Lines[at]
 	h, err := s.Core.GetHold(ctx, l.Event, l.Hold)
-	if refused(err) || err == nil && samePlaces(l.atListPrices(h.Places), l.Places) {
+	if IsRefusal(err) || err == nil && samePlaces(l.atListPrices(h.Places), l.Places) {
 		return nil
 	}
 	if err != nil {

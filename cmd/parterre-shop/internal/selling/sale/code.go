@@ -231,7 +231,7 @@ func (s *Sale) price(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		case client.CodeOf(err) == client.CodeNotAllowed:
 			s.Log.Error("a code cannot set prices, since the shop's key lacks the role box_office: " + catalog.MakeKey)
 			fallthrough
-		case refused(err):
+		case IsRefusal(err):
 			return p.turnDown(l, client.CodeOf(err)), nil
 		case err != nil:
 			return jobs.Next{}, err
@@ -275,7 +275,7 @@ func (c *claim) priced(p *Purchase, l *Line) (places []client.Place, uses int64)
 		if int64(i) < p.CodeUses && place.rank > 0 {
 			place.Price, uses = c.code.Reduce(place.Price, p.Currency), uses+1
 		}
-		places = addPlace(places, place.Place)
+		places = AddPlace(places, place.Place)
 	}
 	return places, uses
 }
@@ -285,7 +285,7 @@ func atPrice(places []client.Place, price int64) client.ChangeRequest {
 	var priced []client.Place
 	for _, place := range places {
 		place.Price = price
-		priced = addPlace(priced, place)
+		priced = AddPlace(priced, place)
 	}
 	return repricing(priced)
 }
@@ -305,7 +305,7 @@ func repricing(places []client.Place) client.ChangeRequest {
 			r.Add.Areas = append(r.Add.Areas,
 				client.AreaQuantity{Area: place.Area, Quantity: place.Quantity, Type: place.Type, Price: price})
 			place.Price = 0 // so that an area's places of one type are removed together
-			standing = addPlace(standing, place)
+			standing = AddPlace(standing, place)
 		}
 	}
 	for _, place := range standing {

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -24,16 +24,16 @@ func init() {
 	for name, s := range map[string]story{
 		"has-a-code":                 {card: fakestripe.Good, parks: true, begin: withCode},
 		"leaves-with-a-code":         {leaves: true, begin: withCode, fails: true},
-		"returns-a-ticket-of-a-code": {card: fakestripe.Good, begin: withCode, after: returnFirst},
+		"returns-a-ticket-of-a-code": {card: fakestripe.Good, begin: withCode, after: saletest.ReturnFirst},
 		"exchanges-with-a-code":      {card: fakestripe.Good, begin: exchange, had: "has-a-code"},
 		"stands-with-a-code":         {card: fakestripe.Good, begin: standingWithCode},
-		"pays-a-part-by-gift-card":   {card: fakestripe.Good, begin: withGiftCard, after: returnFirst},
+		"pays-a-part-by-gift-card":   {card: fakestripe.Good, begin: withGiftCard, after: saletest.ReturnFirst},
 		"never-pays-the-rest":        {tooLate: true, begin: withGiftCard, fails: true},
 		"takes-an-offer":             {card: fakestripe.Good, begin: asOffer},
 		"lets-an-offer-pass":         {leaves: true, begin: asOffer, fails: true},
 		"buys-gift-cards":            {card: fakestripe.Good, begin: forGiftCards},
 		"chooses-its-amounts":        {card: fakestripe.Good, begin: withOwnAmounts, keeps: 2*2000 + 700},
-		"returns-a-gift-card":        {card: fakestripe.Good, begin: forGiftCards, after: returnFirst},
+		"returns-a-gift-card":        {card: fakestripe.Good, begin: forGiftCards, after: saletest.ReturnFirst},
 	} {
 		stories[name] = s
 	}
@@ -46,7 +46,7 @@ func makeCode(s *sale.Sale, name string, uses int64) (string, error) {
 }
 
 func withCode(ctx context.Context, s *sale.Sale, _ *sale.Purchase, id string) (err error) {
-	p := newPurchase(id)
+	p := saletest.NewPurchase(id)
 	if p.Code, err = makeCode(s, id, 2); err != nil {
 		return err
 	}
@@ -72,47 +72,29 @@ func withGiftCard(ctx context.Context, s *sale.Sale, _ *sale.Purchase, id string
 	if err != nil {
 		return err
 	}
-	p := newPurchase(id)
+	p := saletest.NewPurchase(id)
 	p.GiftCard = card.ID
 	return s.Start(ctx, p)
 }
 
 func asOffer(ctx context.Context, s *sale.Sale, _ *sale.Purchase, id string) error {
-	p := newPurchase(id)
+	p := saletest.NewPurchase(id)
 	p.Request.KeepUntil = time.Now().Add(2 * time.Hour).UnixMilli()
 	return s.Offer(ctx, p, func(*sql.Tx) (bool, error) { return true, nil })
 }
 
-const giftEvent = "gifts"
-
-func (w *world) sellGiftCards(t *testing.T) {
-	t.Helper()
-	_, err := w.shop(t, http.DefaultTransport).Core.PutEvent(t.Context(), giftEvent, client.Settings{
-		Chart: "garage", Currency: "CHF", Prices: map[string]int64{"P": 5000}, State: "on_sale",
-	})
-	if err = errors.Join(err, shows.Show{Kind: shows.GiftCard}.Save(w.store, giftEvent, shows.KindColumn)); err != nil {
-		t.Fatal(err)
-	}
-}
-
 func forGiftCards(ctx context.Context, s *sale.Sale, _ *sale.Purchase, id string) error {
-	p := &sale.Purchase{ID: id, Event: giftEvent}
+	p := &sale.Purchase{ID: id, Event: saletest.GiftEvent}
 	p.Request.Areas = []client.AreaQuantity{{Area: "Parking", Quantity: 2}}
 	return s.Start(ctx, p)
 }
 
 // withOwnAmounts buys two gift cards and gives a donation, all for amounts that the buyer has chosen.
 func withOwnAmounts(ctx context.Context, s *sale.Sale, _ *sale.Purchase, id string) error {
-	p := withLines(id, cardsOf(sale.FirstLine, 2))
+	p := saletest.WithLines(id, saletest.CardsOf(sale.FirstLine, 2))
 	p.Lines[0].Amount = 2000
 	p.AddExtra("donation", donationOf(700))
 	return s.Start(ctx, p)
-}
-
-func cardsOf(line string, quantity int) *sale.Line {
-	l := &sale.Line{ID: line, Event: giftEvent}
-	l.Areas = []client.AreaQuantity{{Area: "Parking", Quantity: quantity}}
-	return l
 }
 
 func donationOf(amount int64) sale.Extra {
@@ -120,47 +102,47 @@ func donationOf(amount int64) sale.Extra {
 }
 
 func TestADonationGetsRoundNoRuleOfItsEvent(t *testing.T) {
-	w, ctx := newWorld(t), t.Context()
-	w.putDates(t)
-	c := w.cartOf(t, "new", nil, bestOf(seagull, 1))
+	w, ctx := saletest.NewWorld(t), t.Context()
+	putDates(w, t)
+	c := w.CartOf(t, "new", nil, saletest.BestOf(seagull, 1))
 	for _, amount := range []int64{500, 700} {
-		if c.must(c.SetExtra(ctx, c.id, donationOf(amount))); c.now().Amount != 6350+amount {
-			t.Errorf("the cart costs %d with a donation of %d", c.now().Amount, amount)
+		if c.Must(c.SetExtra(ctx, c.ID, donationOf(amount))); c.Now().Amount != 6350+amount {
+			t.Errorf("the cart costs %d with a donation of %d", c.Now().Amount, amount)
 		}
 	}
 	_, err := c.Core.PutRoom(ctx, shoptest.Parking, client.RoomSettings{Mode: "fifo"})
-	must(t, err, c.SetExtra(ctx, c.id, donationOf(900)))
-	c.hasRefused(shoptest.Parking, client.CodePassRequired, 6350)
+	must(t, err, c.SetExtra(ctx, c.ID, donationOf(900)))
+	c.HasRefused(shoptest.Parking, client.CodePassRequired, 6350)
 
 	// Release 0.3.0 was killed after this request.
-	c = &counter{w, c.Sale, t, "old"}
-	c.must(c.Start(ctx, newPurchase(c.id)))
-	request := client.HoldRequest{Buyer: c.id, Override: true}
+	c = &saletest.Counter{World: w, Sale: c.Sale, T: t, ID: "old"}
+	c.Must(c.Start(ctx, saletest.NewPurchase(c.ID)))
+	request := client.HoldRequest{Buyer: c.ID, Override: true}
 	request.Areas = []client.AreaQuantity{{Area: "Parking", Quantity: 1, Price: new(int64(700))}}
 	h, err := c.Core.Hold(ctx, shoptest.Parking, request, client.WithKey("old-key"))
-	c.must(err)
-	c.exec(`step = 'hold', due = 1, lines = '', extras = $2`,
+	c.Must(err)
+	c.Exec(`step = 'hold', due = 1, lines = '', extras = $2`,
 		`[{"event":"`+shoptest.Parking+`","area":"Parking","quantity":1,"key":"old-key","hold":"","total":0,"price":700}]`)
-	c.Queue().Run(ctx, c.id)
-	c.must(c.SetExtra(ctx, c.id, donationOf(700))) // it is the same
-	if p := c.buys(); p.Captured != 10700 || p.Lines[1].Hold != h.Hold {
+	c.Queue().Run(ctx, c.ID)
+	c.Must(c.SetExtra(ctx, c.ID, donationOf(700))) // it is the same
+	if p := c.Buys(); p.Captured != 10700 || p.Lines[1].Hold != h.Hold {
 		t.Errorf("%d are paid, for %+v without %+v", p.Captured, p.Parts(), p.Refused)
 	}
 }
 
 func TestAHoldWhoseAmountIsRefusedIsReleased(t *testing.T) {
-	w, ctx := newWorld(t), t.Context()
-	w.putDates(t)
-	w.sellGiftCards(t)
+	w, ctx := saletest.NewWorld(t), t.Context()
+	putDates(w, t)
+	w.SellGiftCards(t)
 	const tooMuch = 1 << 60
-	cards := cardsOf(sale.FirstLine, 1)
+	cards := saletest.CardsOf(sale.FirstLine, 1)
 	cards.Amount = tooMuch
-	alone, beside := w.cartOf(t, "alone", nil, cards), w.cartOf(t, "beside", nil, bestOf(seagull, 1))
-	beside.must(beside.SetExtra(ctx, beside.id, donationOf(tooMuch)))
-	for event, c := range map[string]*counter{giftEvent: alone, shoptest.Parking: beside} {
-		held, err := c.Core.Holds(ctx, event, client.ListQuery{Buyer: c.id}, client.Strong())
-		if c.must(err); len(c.now().Refused) != 1 || len(held.Holds) > 0 {
-			t.Errorf("%s: %+v is refused, and %+v are held", c.id, c.now().Refused, held.Holds)
+	alone, beside := w.CartOf(t, "alone", nil, cards), w.CartOf(t, "beside", nil, saletest.BestOf(seagull, 1))
+	beside.Must(beside.SetExtra(ctx, beside.ID, donationOf(tooMuch)))
+	for event, c := range map[string]*saletest.Counter{saletest.GiftEvent: alone, shoptest.Parking: beside} {
+		held, err := c.Core.Holds(ctx, event, client.ListQuery{Buyer: c.ID}, client.Strong())
+		if c.Must(err); len(c.Now().Refused) != 1 || len(held.Holds) > 0 {
+			t.Errorf("%s: %+v is refused, and %+v are held", c.ID, c.Now().Refused, held.Holds)
 		}
 	}
 }
@@ -168,7 +150,7 @@ func TestAHoldWhoseAmountIsRefusedIsReleased(t *testing.T) {
 // checkCodes compares a purchase's code and gift cards with its tickets and payments.
 func (l *life) checkCodes(p *sale.Purchase) {
 	l.t.Helper()
-	if p.Code == "" && p.GiftCard == "" && p.Event != giftEvent {
+	if p.Code == "" && p.GiftCard == "" && p.Event != saletest.GiftEvent {
 		return
 	}
 	for what, query := range map[string]string{
@@ -189,7 +171,7 @@ func (l *life) checkCodes(p *sale.Purchase) {
 	} {
 		var differs int64
 		if l.read(&differs, query, l.id); differs != 0 {
-			l.t.Errorf("%s, killed at %s: %s: %d", l.id, l.crash.at, what, differs)
+			l.t.Errorf("%s, killed at %s: %s: %d", l.id, l.crash.At, what, differs)
 		}
 	}
 }
@@ -207,9 +189,9 @@ func (d *dying) RoundTrip(r *http.Request) (*http.Response, error) {
 // Carts at two shops want a code at once, and one shop is killed. TestACodeInARush does this with real processes.
 func TestACodeHasExactlyItsUses(t *testing.T) {
 	const carts, uses, unpaid = 60, 10, 3
-	w, network := newWorld(t), &dying{}
+	w, network := saletest.NewWorld(t), &dying{}
 	network.left.Store(carts / 3)
-	shops := []*sale.Sale{w.shop(t, http.DefaultTransport), w.shop(t, network)}
+	shops := []*sale.Sale{w.NewShop(t, http.DefaultTransport), w.NewShop(t, network)}
 	code, err := makeCode(shops[0], "RUSH", uses)
 	if err != nil {
 		t.Fatal(err)
@@ -217,7 +199,7 @@ func TestACodeHasExactlyItsUses(t *testing.T) {
 	var rush sync.WaitGroup
 	for i := range carts {
 		rush.Go(func() {
-			p := newPurchase(fmt.Sprint("cart", i))
+			p := saletest.NewPurchase(fmt.Sprint("cart", i))
 			p.Request.BestAvailable.Quantity, p.Code = 1, code
 			if err := shops[i%2].Start(t.Context(), p); err != nil {
 				t.Error(err)
@@ -225,8 +207,8 @@ func TestACodeHasExactlyItsUses(t *testing.T) {
 		})
 	}
 	rush.Wait()
-	l := &life{world: w, t: t, crash: &crash{at: "never"}}
-	left, err := w.store.Texts(t.Context(), `select purchase from purchases where step != $1`, sale.Cart)
+	l := &life{World: w, t: t, crash: &saletest.Crash{At: "never"}}
+	left, err := w.DB.Texts(t.Context(), `select purchase from purchases where step != $1`, sale.Cart)
 	if err != nil || len(left) == 0 {
 		t.Fatalf("the killed shop has left no work: %v", err)
 	}
@@ -244,12 +226,12 @@ func TestACodeHasExactlyItsUses(t *testing.T) {
 	expect(uses, `select count(*) from purchases where code = $1 and step = 'cart' and amount = 4000 and code_uses = 1`)
 	expect(carts-uses, `select count(*) from purchases where code = $1 and step = 'cart' and amount = 5000`)
 
-	lucky, err := w.store.Texts(t.Context(), `select purchase from purchases where code_uses > 0`)
+	lucky, err := w.DB.Texts(t.Context(), `select purchase from purchases where code_uses > 0`)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for i, id := range lucky {
-		(&life{world: w, t: t, id: id, story: story{card: fakestripe.Good, leaves: i < unpaid}, crash: l.crash}).live()
+		(&life{World: w, t: t, id: id, story: story{card: fakestripe.Good, leaves: i < unpaid}, crash: l.crash}).live()
 	}
 	expect(uses-unpaid, `select used from codes where code = $1`)
 	expect(uses-unpaid, `select count(*) from tickets t join purchases p on p.hold = t.order_id
@@ -257,14 +239,14 @@ func TestACodeHasExactlyItsUses(t *testing.T) {
 }
 
 func TestTheTillTakesAGiftCardBeforeTheRest(t *testing.T) {
-	w := newWorld(t)
-	s := w.shop(t, http.DefaultTransport)
+	w := saletest.NewWorld(t)
+	s := w.NewShop(t, http.DefaultTransport)
 	gift := &codes.Code{Kind: codes.GiftCard, Batch: "b", Amount: 9990, Currency: "CHF"}
-	err := codes.List{Store: w.store}.MakeMany(t.Context(), gift, 1)
-	if err = errors.Join(err, s.Start(t.Context(), newPurchase("till"))); err != nil {
+	err := codes.List{Store: w.DB}.MakeMany(t.Context(), gift, 1)
+	if err = errors.Join(err, s.Start(t.Context(), saletest.NewPurchase("till"))); err != nil {
 		t.Fatal(err)
 	}
-	card, err := codes.List{Store: w.store}.FirstOf(t.Context(), "b")
+	card, err := codes.List{Store: w.DB}.FirstOf(t.Context(), "b")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -276,27 +258,27 @@ func TestTheTillTakesAGiftCardBeforeTheRest(t *testing.T) {
 		t.Errorf("%d are left to pay: %v", p.ToPay(), err)
 	}
 	err = s.LeaveCart(t.Context(), "till")
-	if card, _ = codes.Find(t.Context(), w.store, card.ID); err != nil || card.Balance != 9990 {
+	if card, _ = codes.Find(t.Context(), w.DB, card.ID); err != nil || card.Balance != 9990 {
 		t.Errorf("the card has %d after the cart has ended: %v", card.Balance, err)
 	}
 }
 
 func TestAGiftCardCannotBuyAGiftCard(t *testing.T) {
-	w, ctx := newWorld(t), t.Context()
-	w.sellGiftCards(t)
-	c := &counter{w, w.shop(t, http.DefaultTransport), t, "extra"}
-	c.must(errors.Join(withGiftCard(ctx, c.Sale, nil, c.id), c.Checkout(ctx, c.id, ann)))
-	if p := c.now(); p.ToPay() != 3000 {
+	w, ctx := saletest.NewWorld(t), t.Context()
+	w.SellGiftCards(t)
+	c := &saletest.Counter{World: w, Sale: w.NewShop(t, http.DefaultTransport), T: t, ID: "extra"}
+	c.Must(errors.Join(withGiftCard(ctx, c.Sale, nil, c.ID), c.Checkout(ctx, c.ID, saletest.Ann)))
+	if p := c.Now(); p.ToPay() != 3000 {
 		t.Fatalf("%d are left to pay for the seats", p.ToPay())
 	}
-	c.must(c.BackToCart(ctx, c.id))
-	c.must(c.SetExtra(ctx, c.id, sale.Extra{Event: giftEvent, Area: "Parking", Quantity: 1}))
-	if p := c.buys(); p.Captured != 15000 || p.Payments.Sum() != 0 {
+	c.Must(c.BackToCart(ctx, c.ID))
+	c.Must(c.SetExtra(ctx, c.ID, sale.Extra{Event: saletest.GiftEvent, Area: "Parking", Quantity: 1}))
+	if p := c.Buys(); p.Captured != 15000 || p.Payments.Sum() != 0 {
 		t.Errorf("the provider has %d, and the card has paid %d", p.Captured, p.Payments.Sum())
 	}
 
-	card, err := codes.Find(ctx, w.store, c.now().GiftCard)
-	c.must(errors.Join(err, forGiftCards(ctx, c.Sale, nil, "till")))
+	card, err := codes.Find(ctx, w.DB, c.Now().GiftCard)
+	c.Must(errors.Join(err, forGiftCards(ctx, c.Sale, nil, "till")))
 	if err := c.PayByGiftCard("till", card.Text, "olga"); !errors.Is(err, sale.ErrCardForCard) || card.Balance != 7000 {
 		t.Errorf("the till: %v; the card has %d", err, card.Balance)
 	}

@@ -207,7 +207,7 @@ func (s *Sale) reissue(ctx context.Context, p *Purchase) (jobs.Next, error) {
 func (s *Sale) canReissue(ctx context.Context, p *Purchase) (bool, error) {
 	for key := range strings.FieldsSeq(p.oldCodes) {
 		event, err := s.Core.Event(ctx, key, client.Strong())
-		if !refused(err) && (err != nil || event.State != stateCancelled) { // a refusal means that it was deleted
+		if !IsRefusal(err) && (err != nil || event.State != stateCancelled) { // a refusal means that it was deleted
 			return err == nil, err
 		}
 	}
@@ -229,7 +229,7 @@ func settleOldCodes(ctx context.Context, tx *sql.Tx, event string) error {
 // would let a second person in.
 func (s *Sale) reissuePart(ctx context.Context, part Part) error {
 	o, err := s.Core.Order(ctx, part.Event, part.Hold, client.Strong())
-	if refused(err) { // the event is long over, and was deleted
+	if IsRefusal(err) { // the event is long over, and was deleted
 		return nil
 	}
 	if err != nil {
@@ -240,7 +240,7 @@ func (s *Sale) reissuePart(ctx context.Context, part Part) error {
 		err = s.splitOff(ctx, o, true)
 	}
 	temporary := []string{client.CodeAlreadyInside, client.CodeVersionChanged, client.CodeEventCancelled}
-	if refused(err) && !slices.Contains(temporary, client.CodeOf(err)) {
+	if IsRefusal(err) && !slices.Contains(temporary, client.CodeOf(err)) {
 		s.Log.Error("tickets keep their old codes", "event", part.Event, "order", part.Hold, "error", err)
 		return nil
 	}

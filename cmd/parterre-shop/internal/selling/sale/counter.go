@@ -40,7 +40,7 @@ func (s *Sale) rechoose(ctx context.Context, staff *client.Client, p *Purchase, 
 		if gone, had = append(gone, o.ID), append(had, o.Places...); o.IsSeason() {
 			continue
 		}
-		if err := staff.Release(ctx, o.Event, o.Hold); err != nil && !refused(err) {
+		if err := staff.Release(ctx, o.Event, o.Hold); err != nil && !IsRefusal(err) {
 			return err
 		}
 	}
@@ -170,7 +170,7 @@ func (s *Sale) GiveAway(ctx context.Context, staff *client.Client, p *Purchase) 
 func (s *Sale) CheckHolds(ctx context.Context, p *Purchase) (areHeld bool, err error) {
 	for _, part := range p.Parts() {
 		h, err := s.Core.GetHold(ctx, part.Event, part.Hold)
-		if refused(err) || err == nil && h.State != "held" && h.State != "confirmed" {
+		if IsRefusal(err) || err == nil && h.State != "held" && h.State != "confirmed" {
 			return false, s.ReadCartAgain(ctx, p.ID)
 		}
 		if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -25,7 +26,7 @@ func init() {
 
 // newSubscription asks for the best two seats of a season, without the help of its group.
 func newSubscription(id string) *sale.Purchase {
-	p := newSeason(id)
+	p := saletest.NewSeason(id)
 	p.Request.Season = &sale.SeasonRequest{ID: "shows", Type: "season", Events: shoptest.Season}
 	return p
 }
@@ -58,7 +59,7 @@ func (l *life) checkDates(p *sale.Purchase) {
 	if r := p.Request.Season; r == nil || r.Group != "" {
 		return
 	}
-	core, seats := l.shop(l.t, http.DefaultTransport).Core, []string{}
+	core, seats := l.NewShop(l.t, http.DefaultTransport).Core, []string{}
 	for _, event := range shoptest.Season {
 		own := client.ListQuery{Buyer: p.ID + "/season"}
 		held, holdsErr := core.Holds(l.t.Context(), event, own, client.Strong())
@@ -66,8 +67,8 @@ func (l *life) checkDates(p *sale.Purchase) {
 		if err = errors.Join(err, holdsErr); err != nil {
 			l.t.Fatal(err)
 		}
-		if len(held.Holds) > 0 && !l.crash.long { // after a day, a hold whose key is forgotten has expired
-			l.t.Errorf("%s, killed at %s: %s still holds %+v", l.id, l.crash.at, event, held.Holds)
+		if len(held.Holds) > 0 && !l.crash.Long { // after a day, a hold whose key is forgotten has expired
+			l.t.Errorf("%s, killed at %s: %s still holds %+v", l.id, l.crash.At, event, held.Holds)
 		}
 		var labels string
 		for _, o := range sold.Orders {
@@ -78,7 +79,7 @@ func (l *life) checkDates(p *sale.Purchase) {
 		seats = append(seats, labels)
 	}
 	if len(slices.Compact(slices.Clone(seats))) != 1 || (seats[0] != "") != (p.SoldAt > 0) {
-		l.t.Errorf("%s, killed at %s: it has %q", l.id, l.crash.at, seats)
+		l.t.Errorf("%s, killed at %s: it has %q", l.id, l.crash.At, seats)
 	}
 }
 
@@ -102,19 +103,20 @@ func (r *rival) RoundTrip(request *http.Request) (*http.Response, error) {
 }
 
 func TestASubscriptionChoosesAgainIfItsLastDateIsTaken(t *testing.T) {
-	w := newWorld(t)
-	l := &life{world: w, t: t, story: story{card: fakestripe.Good}, id: "p1", crash: &crash{at: "never"}}
+	w := saletest.NewWorld(t)
+	l := &life{World: w, t: t, story: story{card: fakestripe.Good}, id: "p1", crash: &saletest.Crash{At: "never"}}
 	network := &rival{sell: func() {
-		if err := sellAtLastDate(t.Context(), w.shop(t, http.DefaultTransport).Core, w.find(t, l.id).Lines[0].Season.Chosen[0].Seat); err != nil {
+		if err := sellAtLastDate(t.Context(), w.NewShop(t, http.DefaultTransport).Core,
+			w.Purchase(t, l.id).Lines[0].Season.Chosen[0].Seat); err != nil {
 			t.Error(err)
 		}
 	}}
-	if err := w.shop(t, network).Start(t.Context(), newSubscription(l.id)); err != nil {
+	if err := w.NewShop(t, network).Start(t.Context(), newSubscription(l.id)); err != nil {
 		t.Fatal(err)
 	}
 	l.live()
 	l.check()
-	if p := w.find(t, l.id); !network.isLost || p.Lines[0].Season.Tries != 1 || p.Captured != 2*3*2500 {
+	if p := w.Purchase(t, l.id); !network.isLost || p.Lines[0].Season.Tries != 1 || p.Captured != 2*3*2500 {
 		t.Errorf("%+v, %+v", p, p.Lines[0])
 	}
 }
@@ -131,17 +133,19 @@ func TestASubscriptionWithoutAGroupIsSoldWholeOrNotAtAll(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
-			l := &life{world: w, t: t, story: story{card: fakestripe.Good, begin: subscribe, fails: true}, id: "p1", crash: &crash{at: "never"}}
-			for l.next(); w.find(t, l.id).Step != c.at; {
+			w := saletest.NewWorld(t)
+			l := &life{
+				World: w, t: t, story: story{card: fakestripe.Good, begin: subscribe, fails: true}, id: "p1", crash: &saletest.Crash{At: "never"},
+			}
+			for l.next(); w.Purchase(t, l.id).Step != c.at; {
 				l.next()
 			}
-			if err := c.lose(t.Context(), w.shop(t, http.DefaultTransport).Core, w.find(t, l.id).Parts()[2]); err != nil {
+			if err := c.lose(t.Context(), w.NewShop(t, http.DefaultTransport).Core, w.Purchase(t, l.id).Parts()[2]); err != nil {
 				t.Fatal(err)
 			}
 			l.live()
 			l.check()
-			p, money := w.find(t, l.id), w.bank.Books()[l.id]
+			p, money := w.Purchase(t, l.id), w.Bank.Books()[l.id]
 			if p.SoldAt > 0 || money.Captured != money.Refunded || c.at == sale.Cart && (p.Step != jobs.Failed || l.paid) {
 				t.Errorf("%s %s, sold at %d, the bank has %+v", p.Step, p.Reason, p.SoldAt, money)
 			}
@@ -158,15 +162,15 @@ func cancelDate(ctx context.Context, core *client.Client, last sale.Part) error 
 }
 
 func TestADateIsFoundByItsExactKey(t *testing.T) {
-	w := newWorld(t)
-	w.putDates(t)
-	c := w.cartOf(t, "p1", nil, bestOf(seagull, 1), bestOf(tempest, 1))
-	c.exec(`season = '{"hold":"h","others":[{"event":"league:a","hold":"o"}]}'`) // as 0.3.0 wrote it
+	w := saletest.NewWorld(t)
+	putDates(w, t)
+	c := w.CartOf(t, "p1", nil, saletest.BestOf(seagull, 1), saletest.BestOf(tempest, 1))
+	c.Exec(`season = '{"hold":"h","others":[{"event":"league:a","hold":"o"}]}'`) // as 0.3.0 wrote it
 	for event, want := range map[string]bool{
 		seagull: true, tempest: true, "league:a": true,
 		"tem_est": false, "Tempest": false, "temp": false, "league_a": false, "hold": false, "event": false,
 	} {
-		found, err := w.store.Texts(t.Context(), `select purchase from purchases p where `+sale.HasDate("$1"), event)
+		found, err := w.DB.Texts(t.Context(), `select purchase from purchases p where `+sale.HasDate("$1"), event)
 		if err != nil || (len(found) > 0) != want {
 			t.Errorf("%s: %q, %v", event, found, err)
 		}

@@ -48,7 +48,7 @@ func (s *Sale) keepUntil(ctx context.Context, l *Line, until int64) error {
 		return nil
 	}
 	for _, event := range l.Events() {
-		if _, err := s.Core.Room(ctx, event); !refused(err) {
+		if _, err := s.Core.Room(ctx, event); !IsRefusal(err) {
 			return err
 		}
 	}
@@ -121,7 +121,7 @@ func (l *Line) extend(ctx context.Context, core *client.Client, seconds int, isO
 		}
 		ends, err := r.extend(ctx, core, seconds, isOverriding, options...)
 		switch {
-		case refused(err) || lacksPass(err) || err == nil && ends == nil: // it may have had its extensions, or be over
+		case IsRefusal(err) || lacksPass(err) || err == nil && ends == nil: // it may have had its extensions, or be over
 			until = 0
 		case err != nil:
 			return err

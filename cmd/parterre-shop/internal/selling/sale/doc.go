@@ -36,6 +36,6 @@
 // charge-back, a sum that is missing. settle works a purchase's cases out anew each time, so a case ends with its cause.
 // The shop never moves money that staff have settled by hand. Where it cannot tell what they did, it asks them again.
 //
-// Each order has a signed record of its purchase (record.go). From these a [Recovery] repairs a database that comes
-// from a backup, and from the shop's copy of the orders it repairs a cluster that was restored.
+// Each order has a signed record of its purchase (recording.go). Package recovery compares database and cluster after
+// one of them was restored, and writes what it finds through a [Repair].
 package sale

@@ -49,9 +49,9 @@ func (s *Sale) cancelDropped(ctx context.Context, l *Line) error {
 	if len(l.Season.Dropped) == 0 {
 		return nil
 	}
-	for _, part := range l.parts() {
+	for _, part := range l.Parts() {
 		o, err := s.Core.Order(ctx, part.Event, part.Hold)
-		if refused(err) { // the event was cancelled before the sale
+		if IsRefusal(err) { // the event was cancelled before the sale
 			continue
 		}
 		if err != nil {

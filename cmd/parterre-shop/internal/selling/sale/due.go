@@ -152,7 +152,7 @@ func (s *Sale) earliest(ctx context.Context, keys ...string) (earliest *time.Tim
 	for _, key := range keys {
 		event, err := s.Core.Event(ctx, key, client.Strong())
 		switch {
-		case refused(err):
+		case IsRefusal(err):
 		case err != nil:
 			return nil, err
 		case event.StartsAt != nil && (earliest == nil || event.StartsAt.Before(*earliest)):

@@ -92,7 +92,7 @@ func (s *Sale) cancelPage(ctx context.Context, event string, page *client.OrderP
 	for i := range page.Orders {
 		order := page.Orders[i].Order
 		_, err := s.Core.CancelOrder(ctx, event, order)
-		if refused(err) {
+		if IsRefusal(err) {
 			s.Log.Warn("an order of a cancelled event could not be cancelled", "event", event, "order", order, "error", err)
 		} else if err != nil {
 			return jobs.Next{}, err

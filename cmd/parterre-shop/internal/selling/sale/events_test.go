@@ -10,6 +10,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -17,37 +18,37 @@ import (
 
 // The shop is killed before and after each call while it cancels the orders of a cancelled event. None is left.
 func TestKilledWhileOrdersOfAnEventAreCancelled(t *testing.T) {
-	w := newWorld(t)
-	office := w.shop(t, http.DefaultTransport)
+	w := saletest.NewWorld(t)
+	office := w.NewShop(t, http.DefaultTransport)
 	for _, answered := range []bool{false, true} {
 		for n, more := 1, true; more; n++ {
 			id := fmt.Sprintf("p-%v-%d", answered, n)
-			w.live(t, "pays", id)
-			w.setState(t, "cancelled")
+			live(w, t, "pays", id)
+			setState(w, t, "cancelled")
 			if err := office.Store.Tx(sale.RefundEvent(shoptest.Event, time.Now())); err != nil {
 				t.Fatal(err)
 			}
-			c := &crash{n: n, answered: answered}
-			w.cancelOrders(t, w.shop(t, c))
-			for w.cancelOrders(t, office) {
+			c := &saletest.Crash{Call: n, Answered: answered}
+			sweepOrders(w, t, w.NewShop(t, c))
+			for sweepOrders(w, t, office) {
 			}
 			page, err := office.Core.Orders(t.Context(), shoptest.Event, client.ListQuery{State: "confirmed"})
 			if err != nil || len(page.Orders) > 0 {
-				t.Fatalf("killed at %s: %d orders are left, %v", c.at, len(page.Orders), err)
+				t.Fatalf("killed at %s: %d orders are left, %v", c.At, len(page.Orders), err)
 			}
-			w.setState(t, "on_sale")
-			more = c.at != ""
+			setState(w, t, "on_sale")
+			more = c.At != ""
 		}
 	}
 }
 
 // An event goes on sale again while its orders are being cancelled, and is cancelled once more.
 func TestASecondCancellationBeginsWithTheFirstOrder(t *testing.T) {
-	w := newWorld(t)
-	office := w.shop(t, http.DefaultTransport)
+	w := saletest.NewWorld(t)
+	office := w.NewShop(t, http.DefaultTransport)
 	refund := func() {
 		t.Helper()
-		w.setState(t, "cancelled")
+		setState(w, t, "cancelled")
 		if err := office.Store.Tx(sale.RefundEvent(shoptest.Event, time.Now().Add(time.Hour))); err != nil {
 			t.Fatal(err)
 		}
@@ -57,21 +58,21 @@ func TestASecondCancellationBeginsWithTheFirstOrder(t *testing.T) {
 	cancelOrders := q.Do
 	q.Do = func(ctx context.Context, task *jobs.Task) (jobs.Next, error) {
 		next, err := cancelOrders(ctx, task) // it has read the last page
-		w.setState(t, "on_sale")
-		w.live(t, "pays", "late")
+		setState(w, t, "on_sale")
+		live(w, t, "pays", "late")
 		refund()
 		var isBusy bool // buyers' mails say by this that the refunds have begun
-		if err := w.store.QueryRow(`select busy = 1 from cancelled_events`).Scan(&isBusy); err != nil || !isBusy {
+		if err := w.DB.QueryRow(`select busy = 1 from cancelled_events`).Scan(&isBusy); err != nil || !isBusy {
 			t.Errorf("the refunds no longer count as begun: %v", err)
 		}
 		return next, err
 	}
-	_, err := w.store.Exec(`update cancelled_events set due = 1, last_order = '7ZZZZZZZZZZZZZZZZZZZZZZZZZ'`)
+	_, err := w.DB.Exec(`update cancelled_events set due = 1, last_order = '7ZZZZZZZZZZZZZZZZZZZZZZZZZ'`)
 	if err != nil {
 		t.Fatal(err)
 	}
 	q.Run(t.Context(), shoptest.Event)
-	for w.cancelOrders(t, office) {
+	for sweepOrders(w, t, office) {
 	}
 	page, err := office.Core.Orders(t.Context(), shoptest.Event, client.ListQuery{State: "confirmed"})
 	if err != nil || len(page.Orders) > 0 {
@@ -81,15 +82,15 @@ func TestASecondCancellationBeginsWithTheFirstOrder(t *testing.T) {
 
 // An event is paused when its refunds are due. It is cancelled again while the step that has seen the pause runs.
 func TestRefundsGoOnAfterAPauseThatEndsDuringAStep(t *testing.T) {
-	w := newWorld(t)
-	office := w.shop(t, http.DefaultTransport)
+	w := saletest.NewWorld(t)
+	office := w.NewShop(t, http.DefaultTransport)
 	for _, during := range []string{"cancel_orders", "give_up"} {
-		w.live(t, "pays", during)
-		w.setState(t, "paused")
+		live(w, t, "pays", during)
+		setState(w, t, "paused")
 		if err := office.Store.Tx(sale.RefundEvent(shoptest.Event, time.Now())); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := w.store.Exec(`update cancelled_events set created = 1`); err != nil {
+		if _, err := w.DB.Exec(`update cancelled_events set created = 1`); err != nil {
 			t.Fatal(err)
 		}
 		q := office.CancelledEvents()
@@ -97,19 +98,19 @@ func TestRefundsGoOnAfterAPauseThatEndsDuringAStep(t *testing.T) {
 		q.Do = func(ctx context.Context, task *jobs.Task) (jobs.Next, error) {
 			next, err := cancelOrders(ctx, task)
 			if task.Step == during {
-				w.setState(t, "cancelled")
+				setState(w, t, "cancelled")
 				err = errors.Join(err, office.Store.Tx(sale.RefundAgain(shoptest.Event, time.Now())))
 			}
 			return next, err
 		}
 		q.Run(t.Context(), shoptest.Event)
-		for w.cancelOrders(t, office) {
+		for sweepOrders(w, t, office) {
 		}
 		page, err := office.Core.Orders(t.Context(), shoptest.Event, client.ListQuery{State: "confirmed"})
 		if err != nil || len(page.Orders) > 0 {
 			t.Fatalf("%s: orders are left: %+v, %v", during, page, err)
 		}
-		w.setState(t, "on_sale")
+		setState(w, t, "on_sale")
 	}
 }
 
@@ -131,19 +132,19 @@ func TestOfTwoRequestsForRefundsTheEarlierTimeCounts(t *testing.T) {
 
 // An event that goes on keeps its orders, whoever pressed the button.
 func TestOrdersOfAnEventThatGoesOnStay(t *testing.T) {
-	w := newWorld(t)
-	w.live(t, "pays", "p1")
-	office := w.shop(t, http.DefaultTransport)
+	w := saletest.NewWorld(t)
+	live(w, t, "pays", "p1")
+	office := w.NewShop(t, http.DefaultTransport)
 	if err := office.Store.Tx(sale.RefundEvent(shoptest.Event, time.Now())); err != nil {
 		t.Fatal(err)
 	}
-	if !w.cancelOrders(t, office) {
+	if !sweepOrders(w, t, office) {
 		t.Error("it did not wait for the event to be cancelled")
 	}
-	if _, err := w.store.Exec(`update cancelled_events set created = 1`); err != nil {
+	if _, err := w.DB.Exec(`update cancelled_events set created = 1`); err != nil {
 		t.Fatal(err)
 	}
-	if w.cancelOrders(t, office) {
+	if sweepOrders(w, t, office) {
 		t.Error("it waits for ever")
 	}
 	page, err := office.Core.Orders(t.Context(), shoptest.Event, client.ListQuery{State: "confirmed"})
@@ -152,18 +153,19 @@ func TestOrdersOfAnEventThatGoesOnStay(t *testing.T) {
 	}
 }
 
-func (w *world) setState(t *testing.T, state string) {
+func setState(w *saletest.World, t *testing.T, state string) {
 	t.Helper()
-	_, err := w.shop(t, http.DefaultTransport).Core.PatchEvent(t.Context(), shoptest.Event, client.Settings{State: state})
+	_, err := w.NewShop(t, http.DefaultTransport).Core.PatchEvent(t.Context(), shoptest.Event,
+		client.Settings{State: state})
 	if err != nil {
 		t.Fatal(err)
 	}
 }
 
-// cancelOrders lets time pass, and reports whether something is left to do.
-func (w *world) cancelOrders(t *testing.T, shop *sale.Sale) (more bool) {
+// sweepOrders lets time pass, and reports whether something is left to do.
+func sweepOrders(w *saletest.World, t *testing.T, shop *sale.Sale) (more bool) {
 	t.Helper()
-	if _, err := w.store.Exec(`update cancelled_events set due = 1 where due is not null`); err != nil {
+	if _, err := w.DB.Exec(`update cancelled_events set due = 1 where due is not null`); err != nil {
 		t.Fatal(err)
 	}
 	ended := make(chan struct{})
@@ -172,7 +174,7 @@ func (w *world) cancelOrders(t *testing.T, shop *sale.Sale) (more bool) {
 		shop.CancelledEvents().Run(t.Context(), shoptest.Event)
 	}()
 	<-ended
-	if err := w.store.QueryRow(`select count(*) > 0 from cancelled_events where due is not null`).Scan(&more); err != nil {
+	if err := w.DB.QueryRow(`select count(*) > 0 from cancelled_events where due is not null`).Scan(&more); err != nil {
 		t.Fatal(err)
 	}
 	return more

@@ -81,8 +81,8 @@ func (s *Sale) PlanExchange(ctx context.Context, old *Purchase, tickets []string
 			return nil, ErrNoExchange
 		}
 		wanted.line = l
-		if !l.IsSeason() && !slices.Contains(wanted.numbers, numberOf(name)) {
-			wanted.numbers = append(wanted.numbers, numberOf(name))
+		if !l.IsSeason() && !slices.Contains(wanted.numbers, TicketNumber(name)) {
+			wanted.numbers = append(wanted.numbers, TicketNumber(name))
 		}
 	}
 	x, err := s.PlanExchangeAt(ctx, old, wanted.Key())
@@ -149,7 +149,7 @@ func (s *Sale) PlanExchangeSince(ctx context.Context, old *Purchase, key string,
 	}
 	x.value, err = s.valueOf(ctx, old, func(l *Line, o *client.Order, ticket string) bool {
 		isOwn := slices.Contains(old.PartsOf(l), Part{o.Event, o.Order}) // else it was passed on
-		return isOwn && l.GoesWith(x.line) && (len(x.numbers) == 0 || slices.Contains(x.numbers, numberOf(ticket)))
+		return isOwn && l.GoesWith(x.line) && (len(x.numbers) == 0 || slices.Contains(x.numbers, TicketNumber(ticket)))
 	})
 	if err != nil || len(x.Tickets) < len(x.numbers) {
 		return nil, cmp.Or(err, ErrNoExchange)

@@ -4,6 +4,3 @@ import "time"
 
 // LengthenLine makes the line for the payment page so long.
 func LengthenLine(s *Sale, wait time.Duration) { s.turns.last = time.Now().Add(wait) }
-
-// Postpone makes a recovery seem to begin later.
-func Postpone(r *Recovery, by time.Duration) { r.began += by.Milliseconds() }

@@ -36,7 +36,7 @@ func (s *Sale) readForgottenCards(ctx context.Context, p *Purchase, holds []Part
 		// ticket counts for each line. If that ends a valid card, the bill does not add up and is in doubt.
 		isCancelled := isHeld(c.Ticket) && slices.ContainsFunc(cancelled, func(ticket string) bool {
 			l := p.LineOf(ticket)
-			return numberOf(ticket) == numberOf(c.Ticket) && (l == nil || l == p.LineOf(c.Ticket))
+			return TicketNumber(ticket) == TicketNumber(c.Ticket) && (l == nil || l == p.LineOf(c.Ticket))
 		})
 		switch {
 		case isCancelled && c.Until > 0:

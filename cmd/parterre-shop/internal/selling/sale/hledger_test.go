@@ -10,15 +10,16 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 )
 
 func TestTheLedgerFilesAssertionsHoldAfterEveryStory(t *testing.T) {
 	for story := range stories {
 		t.Run(story, func(t *testing.T) {
-			w := newWorld(t)
-			w.live(t, story, story)
+			w := saletest.NewWorld(t)
+			live(w, t, story, story)
 			var file strings.Builder
-			b := &reports.Books{Store: w.store, Zone: time.UTC}
+			b := &reports.Books{Store: w.DB, Zone: time.UTC}
 			today := &reports.Query{From: time.Now().Add(-time.Hour), Until: time.Now().Add(time.Hour)}
 			if err := b.WriteLedger(t.Context(), today, &file, nil); err != nil {
 				t.Fatal(err)
@@ -29,7 +30,7 @@ func TestTheLedgerFilesAssertionsHoldAfterEveryStory(t *testing.T) {
 }
 
 func TestHledgerAcceptsTheBooksOfAStorm(t *testing.T) {
-	newStorm(t).blow(func(file string) {
+	blow(newStorm(t), func(file string) {
 		t.Logf("hledger, after %d assertions:\n%s", strings.Count(file, " = "), hledger(t, file))
 	})
 }

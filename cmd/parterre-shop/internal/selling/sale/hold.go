@@ -116,7 +116,7 @@ func (s *Sale) holdLine(ctx context.Context, p *Purchase, l *Line) (held []clien
 }
 
 func (s *Sale) readHolds(ctx context.Context, l *Line) (held []client.Hold, err error) {
-	for _, part := range l.parts() {
+	for _, part := range l.Parts() {
 		h, err := s.Core.GetHold(ctx, part.Event, part.Hold)
 		if err != nil {
 			return nil, err

@@ -1,31 +1,18 @@
 package sale_test
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/bankimport"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 )
-
-var (
-	school  = &remittance.Address{Name: "Schule Rain", Postcode: "3000", Town: "Bern", Country: "CH"}
-	theatre = &remittance.Account{Address: *school, IBAN: "CH9300762011623852957"}
-	byOlga  = &orderhistory.Action{Who: "olga", What: "Sold by staff"}
-)
-
-func paying(i *sale.Invoice, amount int64) bankfile.Row {
-	return bankfile.Row{State: bankfile.Booked, Day: time.Unix(0, 0), Amount: amount, Currency: "CHF", Text: i.Reference}
-}
 
 // transfer lets a bank's file list a payment for a purchase. A file that comes again books nothing.
 func (l *life) transfer(p *sale.Purchase, amount int64) {
@@ -34,7 +21,7 @@ func (l *life) transfer(p *sale.Purchase, amount int64) {
 		if err != nil {
 			return err
 		}
-		paid := bankfile.Statement{Rows: []bankfile.Row{paying(&invoices[0], amount)}}
+		paid := bankfile.Statement{Rows: []bankfile.Row{saletest.Paying(&invoices[0], amount)}}
 		_, err = bankimport.Import{Sale: s}.Read(l.t.Context(), &bankfile.File{Statements: []bankfile.Statement{paid, paid}}, "olga")
 		return err
 	})
@@ -68,11 +55,7 @@ func returnAndTransfer(l *life, p *sale.Purchase) {
 		transferAll(l, p)
 		return
 	}
-	l.act(func(s *sale.Sale) error { return returnFirst(l.t.Context(), s, p) })
-}
-
-func askForInvoice(ctx context.Context, s *sale.Sale, p *sale.Purchase) error {
-	return s.AskForInvoice(ctx, p, school)
+	l.act(func(s *sale.Sale) error { return saletest.ReturnFirst(l.t.Context(), s, p) })
 }
 
 // giveCashBack books the cash that a buyer gets back for a ticket.
@@ -82,14 +65,14 @@ func (l *life) giveCashBack() {
 		if err != nil || len(cases) != 1 {
 			return fmt.Errorf("%v: %v", cases, err)
 		}
-		return s.PayCase(l.t.Context(), &cases[0], sale.Cash, "Foyer", byOlga)
+		return s.PayCase(l.t.Context(), &cases[0], sale.Cash, "Foyer", saletest.ByOlga)
 	})
 }
 
 // checkInvoices checks that a purchase's invoices add up to what it costs, and that codes are shown once it is paid.
 func (l *life) checkInvoices(p *sale.Purchase, cost int64) {
 	l.t.Helper()
-	invoices, err := l.shop(l.t, http.DefaultTransport).InvoicesOf(l.t.Context(), p)
+	invoices, err := l.NewShop(l.t, http.DefaultTransport).InvoicesOf(l.t.Context(), p)
 	if err != nil {
 		l.t.Fatal(err)
 	}
@@ -103,16 +86,16 @@ func (l *life) checkInvoices(p *sale.Purchase, cost int64) {
 	l.read(&mails, `select count(*) from mails where purchase = $1 and template = 'invoice'`, l.id)
 	if total != cost || len(invoices) == 0 || mails != int64(len(invoices)) ||
 		p.HidesCodes() != (cost == 0 || p.Outstanding > 0) {
-		l.t.Errorf("%s, killed at %s: %d invoices of %d in %d mails for %d; %s", l.id, l.crash.at, len(invoices), total,
+		l.t.Errorf("%s, killed at %s: %d invoices of %d in %d mails for %d; %s", l.id, l.crash.At, len(invoices), total,
 			mails, cost, p.Billing)
 	}
 }
 
 // checkNumbers checks that no number of an invoice is missing, and returns the last one.
-func (w *world) checkNumbers(t *testing.T) (last int64) {
+func checkNumbers(w *saletest.World, t *testing.T) (last int64) {
 	t.Helper()
 	var count, next int64
-	err := w.store.QueryRow(`select count(*), coalesce(max(number), 0), (select invoices from shop) from invoices`).
+	err := w.DB.QueryRow(`select count(*), coalesce(max(number), 0), (select invoices from shop) from invoices`).
 		Scan(&count, &last, &next)
 	if err != nil || count != last || next != last {
 		t.Errorf("%d invoices, the last is %d, the shop has counted %d: %v", count, last, next, err)
@@ -121,62 +104,64 @@ func (w *world) checkNumbers(t *testing.T) (last int64) {
 }
 
 func TestFiftyInvoicesAtOnceHaveFiftyNumbersThoughShopsAreKilled(t *testing.T) {
-	w := newWorld(t)
+	w := saletest.NewWorld(t)
 	const invoices = 50
 	var lives sync.WaitGroup
 	for i := range invoices {
-		c := &crash{n: 1 + i%6, answered: i%4 == 1}
+		c := &saletest.Crash{Call: 1 + i%6, Answered: i%4 == 1}
 		if i%2 == 0 {
-			c.at = "never"
+			c.At = "never"
 		}
-		l := &life{world: w, t: t, story: stories["pays-an-invoice"], id: fmt.Sprint("class", i), crash: c}
+		l := &life{World: w, t: t, story: stories["pays-an-invoice"], id: fmt.Sprint("class", i), crash: c}
 		lives.Go(func() {
 			l.live()
 			l.check()
 		})
 	}
 	lives.Wait()
-	if last := w.checkNumbers(t); last != invoices {
+	if last := checkNumbers(w, t); last != invoices {
 		t.Errorf("%d invoices", last)
 	}
 }
 
 func TestTheTillsMoneyGoesBackIfTheCoreRefusesThePlaces(t *testing.T) {
-	w := newWorld(t)
-	ctx, shop := t.Context(), w.shop(t, http.DefaultTransport)
-	if err := shop.Start(ctx, newPurchase("p1")); err != nil {
+	w := saletest.NewWorld(t)
+	ctx, shop := t.Context(), w.NewShop(t, http.DefaultTransport)
+	if err := shop.Start(ctx, saletest.NewPurchase("p1")); err != nil {
 		t.Fatal(err)
 	}
-	cart := w.find(t, "p1")
-	l := &life{world: w, t: t, id: "p1", crash: &crash{n: 1}}
-	l.act(func(s *sale.Sale) error { return s.CheckoutFor(ctx, cart, sale.Person{}, cash(cart), byOlga) })
+	cart := w.Purchase(t, "p1")
+	l := &life{World: w, t: t, id: "p1", crash: &saletest.Crash{Call: 1}}
+	l.act(func(s *sale.Sale) error {
+		return s.CheckoutFor(ctx, cart, sale.Person{}, saletest.Cash(cart), saletest.ByOlga)
+	})
 	if err := shop.Core.Release(ctx, cart.Event, cart.Hold); err != nil {
 		t.Fatal(err)
 	}
 	l.wake("p1")
-	if _, cases := w.openCases(t, "p1"); cases != "give_back 10000" || w.find(t, "p1").Step != jobs.Failed {
+	if _, cases := w.CasesFor(t, "p1"); cases != "give_back 10000" || w.Purchase(t, "p1").Step != jobs.Failed {
 		t.Errorf("staff see %q", cases)
 	}
 }
 
 func TestAnInvoiceDoesNotLapseWhileItsPaymentIsListed(t *testing.T) {
-	w := newWorld(t)
-	ctx, shop := t.Context(), w.shop(t, http.DefaultTransport)
-	p, invoice := w.withheld(t, shop)
-	tooMuch := bankfile.Statement{Rows: []bankfile.Row{paying(invoice, p.Outstanding+1)}}
+	w := saletest.NewWorld(t)
+	ctx, shop := t.Context(), w.NewShop(t, http.DefaultTransport)
+	p, invoice := withheldIn(w, t, shop)
+	tooMuch := bankfile.Statement{Rows: []bankfile.Row{saletest.Paying(invoice, p.Outstanding+1)}}
 	_, err := bankimport.Import{Sale: shop}.Read(ctx, &bankfile.File{Statements: []bankfile.Statement{tooMuch}}, "olga")
 	if err := errors.Join(err, shop.Store.ExecTx(`update purchases set pay_until = 1, due = 1`)); err != nil {
 		t.Fatal(err)
 	}
-	if p = w.finish(t, p.ID); p.Billing != sale.Withheld || p.Outstanding != invoice.ToPay {
+	if p = w.Finish(t, p.ID); p.Billing != sale.Withheld || p.Outstanding != invoice.ToPay {
 		t.Errorf("the order is %s, and %d are open", p.Billing, p.Outstanding)
 	}
 }
 
 func TestAnInvoiceDoesNotLapseWhileAPaymentFromBeforeTwoExchangesIsListed(t *testing.T) {
-	w := newWorld(t)
-	shop := w.shop(t, http.DefaultTransport)
-	p, _ := w.withheld(t, shop)
+	w := saletest.NewWorld(t)
+	shop := w.NewShop(t, http.DefaultTransport)
+	p, _ := withheldIn(w, t, shop)
 	for _, statement := range []string{
 		`insert into purchases (purchase, step, created, event, language, request)
 			values ('first', 'done', 1, 'gala', 'en', '{}'), ('second', 'done', 1, 'gala', 'en', '{"instead":"first"}')`,
@@ -189,19 +174,20 @@ func TestAnInvoiceDoesNotLapseWhileAPaymentFromBeforeTwoExchangesIsListed(t *tes
 			t.Fatal(err)
 		}
 	}
-	if p = w.finish(t, p.ID); p.Billing != sale.Withheld {
+	if p = w.Finish(t, p.ID); p.Billing != sale.Withheld {
 		t.Errorf("the order is %s", p.Billing)
 	}
 }
 
-// withheld sells the purchase p1 on an invoice, without its codes.
-func (w *world) withheld(t *testing.T, shop *sale.Sale) (*sale.Purchase, *sale.Invoice) {
+// withheldIn sells the purchase p1 on an invoice, without its codes.
+func withheldIn(w *saletest.World, t *testing.T, shop *sale.Sale) (*sale.Purchase, *sale.Invoice) {
 	t.Helper()
-	if err := shop.Start(t.Context(), newPurchase("p1")); err != nil {
+	if err := shop.Start(t.Context(), saletest.NewPurchase("p1")); err != nil {
 		t.Fatal(err)
 	}
-	err := shop.CheckoutByInvoice(t.Context(), w.find(t, "p1"), sale.Person{Name: "Anna"}, school, sale.Withheld, byOlga)
-	p := w.find(t, "p1")
+	err := shop.CheckoutByInvoice(t.Context(), w.Purchase(t, "p1"), sale.Person{Name: "Anna"}, saletest.School,
+		sale.Withheld, saletest.ByOlga)
+	p := w.Purchase(t, "p1")
 	invoices, notFound := shop.InvoicesOf(t.Context(), p)
 	if err := errors.Join(err, notFound); err != nil {
 		t.Fatal(err)
@@ -211,28 +197,28 @@ func (w *world) withheld(t *testing.T, shop *sale.Sale) (*sale.Purchase, *sale.I
 
 // A debit with the reference may be the same money on its way back, whichever file is read first.
 func TestTicketsWaitUntilStaffHaveDecidedAboutADebit(t *testing.T) {
-	w := newWorld(t)
-	ctx, shop := t.Context(), w.shop(t, http.DefaultTransport)
+	w := saletest.NewWorld(t)
+	ctx, shop := t.Context(), w.NewShop(t, http.DefaultTransport)
 	must := func(err error) {
 		t.Helper()
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	p, invoice := w.withheld(t, shop)
-	credit := paying(invoice, p.Outstanding)
+	p, invoice := withheldIn(w, t, shop)
+	credit := saletest.Paying(invoice, p.Outstanding)
 	debit := credit
 	debit.IsDebit = true
 	files := bankimport.Import{Sale: shop}
 	_, err := files.Read(ctx, &bankfile.File{Statements: []bankfile.Statement{{Rows: []bankfile.Row{credit, debit}}}}, "olga")
 	must(err)
-	if p = w.finish(t, "p1"); p.Outstanding != 0 || !p.HidesCodes() {
+	if p = w.Finish(t, "p1"); p.Outstanding != 0 || !p.HidesCodes() {
 		t.Fatalf("%d are open, and the order is %s", p.Outstanding, p.Billing)
 	}
 	listed, err := files.Listed(ctx, 0, 10)
 	must(err)
 	must(files.SetAside(ctx, []string{listed[0].ID}))
-	if p = w.finish(t, "p1"); p.HidesCodes() {
+	if p = w.Finish(t, "p1"); p.HidesCodes() {
 		t.Error("the tickets still wait")
 	}
 }

@@ -28,7 +28,7 @@ func (s *Sale) judge(ctx context.Context, p *Purchase, got map[Part][]client.Pla
 	}
 	for _, l := range p.Lines {
 		cart, _ := c.priced(p, l)
-		for _, part := range l.parts() {
+		for _, part := range l.Parts() {
 			if places, has := got[part]; has && !l.fits(p.Bill, part.Event, places, cart) {
 				return l, ReasonPriceChanged, nil
 			}
@@ -60,9 +60,9 @@ func (s *sold) asSold(p *Purchase) map[Part][]client.Place {
 		isChanged := slices.ContainsFunc(o.Removed, func(r client.RemovedPlace) bool { return r.Why == WhyChanged })
 		part := Part{o.Event, o.Order}
 		if !isChanged && slices.Contains(p.Parts(), part) && !p.IsReissued(o.Event, o.Order) { // it was not sold itself
-			got[part] = everSold(o)
+			got[part] = EverSold(o)
 			for _, l := range p.Lines {
-				if slices.Contains(l.parts(), part) {
+				if slices.Contains(l.Parts(), part) {
 					got[part] = slices.DeleteFunc(got[part], l.Season.matchDropped())
 				}
 			}

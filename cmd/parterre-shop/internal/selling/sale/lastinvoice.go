@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -14,7 +15,7 @@ const lastInvoiceName = "shop.last_invoice"
 
 // noteLastInvoice writes that note on a recent order. A shop that has none cannot.
 func (s *Sale) noteLastInvoice(ctx context.Context) error {
-	var last recordedInvoice
+	var last record.Invoice
 	err := s.Store.QueryRowContext(ctx, `select number, printed from invoices
 		where number = (select max(number) from invoices)`).Scan(&last.Number, &last.Printed)
 	if err != nil {
@@ -30,7 +31,7 @@ func (s *Sale) noteLastInvoice(ctx context.Context) error {
 		if client.CodeOf(err) == client.CodeUpgradePending {
 			return nil
 		}
-		if !refused(err) {
+		if !IsRefusal(err) {
 			return err
 		}
 	}
@@ -38,13 +39,13 @@ func (s *Sale) noteLastInvoice(ctx context.Context) error {
 	return err
 }
 
-// invoiceAhead returns the highest invoice in such notes if the database has not counted that far, or else nil.
-func (s *Sale) invoiceAhead(ctx context.Context, all []client.Metadata) (last *recordedInvoice, err error) {
+// InvoiceAhead returns the highest invoice in such notes if the database has not counted that far, or else nil.
+func (s *Sale) InvoiceAhead(ctx context.Context, all []client.Metadata) (last *record.Invoice, err error) {
 	for _, m := range all {
 		if m[lastInvoiceName] == "" {
 			continue
 		}
-		i := &recordedInvoice{}
+		i := &record.Invoice{}
 		text, isSigned := s.Store.ReadLink(lastInvoiceName, m[lastInvoiceName])
 		_, err := fmt.Sscanf(text, "%d-%x", &i.Number, &i.Printed)
 		if isSigned && err == nil && (last == nil || i.Number > last.Number) {

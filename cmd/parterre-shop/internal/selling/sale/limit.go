@@ -47,7 +47,7 @@ func (s *Sale) limitsOf(ctx context.Context, p *Purchase) (limits []limit, _ err
 			if isKnown || s.LimitOf == nil || p.Payer != "" || p.Request.ByStaff && !l.IsExtra {
 				continue
 			}
-			if most, err := s.LimitOf(ctx, event); err != nil && !refused(err) { // the sale finds a deleted event, too
+			if most, err := s.LimitOf(ctx, event); err != nil && !IsRefusal(err) { // the sale finds a deleted event, too
 				return nil, err
 			} else if most > 0 {
 				limits = append(limits, limit{line: l, event: event, most: int64(most)})

@@ -11,6 +11,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/steptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
@@ -18,65 +19,65 @@ import (
 )
 
 // onBothDatabases runs a test with two shops that share a database, a core and a bank.
-func onBothDatabases(t *testing.T, test func(t *testing.T, shops [2]*world)) {
+func onBothDatabases(t *testing.T, test func(t *testing.T, shops [2]*saletest.World)) {
 	for name, database := range map[string]string{"SQLite": storetest.File(t), "PostgreSQL": storetest.Postgres(t)} {
 		t.Run(name, func(t *testing.T) {
-			first := newWorld(t)
-			first.store, first.hasLimits = storetest.Open(t, database), true
-			steptest.Watch(t, first.store)
+			first := saletest.NewWorld(t)
+			first.DB, first.HasLimits = storetest.Open(t, database), true
+			steptest.Watch(t, first.DB)
 			second := *first
 			var err error
-			second.store, err = store.Open(t.Context(), database, first.store.Keys, slog.New(slog.DiscardHandler))
+			second.DB, err = store.Open(t.Context(), database, first.DB.Keys, slog.New(slog.DiscardHandler))
 			must(t, err)
-			t.Cleanup(func() { _ = second.store.Close() })
-			test(t, [2]*world{first, &second})
+			t.Cleanup(func() { _ = second.DB.Close() })
+			test(t, [2]*saletest.World{first, &second})
 		})
 	}
 }
 
 // sweep lets carts with as many places as the limit pay at once, and checks how many of them are sold. All others must
 // end uncaptured.
-func sweep(t *testing.T, shops [2]*world, carts, most, want int, account func(i int) (address, card string)) {
+func sweep(t *testing.T, shops [2]*saletest.World, carts, most, want int, account func(i int) (address, card string)) {
 	t.Helper()
-	g := shops[0].gig(t, most, 5000)
-	var all []*counter
+	g := newGig(shops[0], t, most, 5000)
+	var all []*saletest.Counter
 	for i := range carts {
 		address, card := account(i)
-		c := shops[i%2].cartOf(t, fmt.Sprint(g.event, i), nil, bestOf(g.event, most)).as(address)
-		if all = append(all, c); !c.bank.PayWith(c.now().Payment, fakestripe.Good, card) {
-			t.Fatalf("cart %d cannot pay: %s", i, c.now().Reason)
+		c := shops[i%2].CartOf(t, fmt.Sprint(g.event, i), nil, saletest.BestOf(g.event, most)).As(address)
+		if all = append(all, c); !c.Bank.PayWith(c.Now().Payment, fakestripe.Good, card) {
+			t.Fatalf("cart %d cannot pay: %s", i, c.Now().Reason)
 		}
 	}
 	var paying sync.WaitGroup
 	for _, c := range all {
-		paying.Go(func() { c.must(c.LookAtPayment(t.Context(), c.id)) })
+		paying.Go(func() { c.Must(c.LookAtPayment(t.Context(), c.ID)) })
 	}
 	paying.Wait()
 	sold := 0
 	for _, c := range all {
-		p := c.finish(t, c.id)
-		switch money := c.bank.Books()[c.id]; {
+		p := c.Finish(t, c.ID)
+		switch money := c.Bank.Books()[c.ID]; {
 		case p.SoldAt > 0 && money.Captured == p.Amount:
 			sold++
 		case p.Reason != client.CodeBuyerLimit || money.Captured+money.Reserved > 0:
 			t.Errorf("%s %q, and the bank has %+v", p.Step, p.Reason, money)
 		}
 	}
-	places, err := g.s.Core.Availability(t.Context(), g.event, client.Strong())
+	places, err := g.Sale.Core.Availability(t.Context(), g.event, client.Strong())
 	if must(t, err); sold != want || places.Total.Sold != int64(want*most) || places.Total.Held > 0 {
 		t.Errorf("%d purchases are sold, want %d: %+v", sold, want, places.Total)
 	}
 }
 
 func TestALimitHoldsWhileFiftyCartsPayWithOneCard(t *testing.T) {
-	onBothDatabases(t, func(t *testing.T, shops [2]*world) {
+	onBothDatabases(t, func(t *testing.T, shops [2]*saletest.World) {
 		sweep(t, shops, 50, 4, 1, func(i int) (string, string) { return fmt.Sprint(i, one), "4242" })
 	})
 }
 
 // The US Federal Trade Commission alleges that a broker used 49 accounts against a limit of six.
 func TestALimitAgainst49Accounts(t *testing.T) {
-	onBothDatabases(t, func(t *testing.T, shops [2]*world) {
+	onBothDatabases(t, func(t *testing.T, shops [2]*saletest.World) {
 		sweep(t, shops, 49, 6, 1, func(i int) (string, string) { return fmt.Sprintf("one+%d@buyer.example", i), "" })
 		sweep(t, shops, 49, 6, 1, func(i int) (string, string) { return fmt.Sprint(i, one), "4242" })
 		sweep(t, shops, 49, 6, 49, func(i int) (string, string) { return fmt.Sprint(i, one), "" }) // no limit stops this
@@ -95,20 +96,22 @@ func TestALimitKilledAtEveryCall(t *testing.T) {
 		"swaps-for-more":  {story{card: fakestripe.Good, begin: swaps(1, 2), fails: true}, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			onBothDatabases(t, func(t *testing.T, shops [2]*world) {
+			onBothDatabases(t, func(t *testing.T, shops [2]*saletest.World) {
 				w := shops[0]
 				for n, more := 2, true; more && !t.Failed(); n++ {
-					l := &life{world: w, t: t, story: c.story, id: fmt.Sprint(name, n), crash: &crash{n: n / 2, answered: n%2 == 1}}
-					w.limit(t, shoptest.Event, 0)
-					l.had = w.live(t, "pays", l.id+"-1").id
-					places, err := w.shop(t, http.DefaultTransport).Core.Availability(t.Context(), shoptest.Event, client.Strong())
-					must(t, err)
-					w.limit(t, shoptest.Event, int(places.Total.Sold)+c.left) // all lives have the same buyer
-					l.live()
-					if l.check(); c.fails && l.find(t, l.id).Reason != client.CodeBuyerLimit {
-						t.Errorf("killed at %s: not refused", l.crash.at)
+					l := &life{
+						World: w, t: t, story: c.story, id: fmt.Sprint(name, n), crash: &saletest.Crash{Call: n / 2, Answered: n%2 == 1},
 					}
-					if more = l.crash.at != ""; !more {
+					setLimit(w, t, shoptest.Event, 0)
+					l.had = live(w, t, "pays", l.id+"-1").id
+					places, err := w.NewShop(t, http.DefaultTransport).Core.Availability(t.Context(), shoptest.Event, client.Strong())
+					must(t, err)
+					setLimit(w, t, shoptest.Event, int(places.Total.Sold)+c.left) // all lives have the same buyer
+					l.live()
+					if l.check(); c.fails && l.Purchase(t, l.id).Reason != client.CodeBuyerLimit {
+						t.Errorf("killed at %s: not refused", l.crash.At)
+					}
+					if more = l.crash.At != ""; !more {
 						t.Log(n-2, "kills")
 					}
 				}

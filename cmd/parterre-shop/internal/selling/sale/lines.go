@@ -93,7 +93,7 @@ func (l *Line) Price() int64 { return worth(l.Places) }
 
 // Events returns the keys of the events of a season, or else of the line's only event.
 func (l *Line) Events() (keys []string) {
-	for _, part := range l.parts() {
+	for _, part := range l.Parts() {
 		keys = append(keys, part.Event)
 	}
 	return keys

@@ -16,6 +16,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -26,37 +27,18 @@ const (
 	tempest = "tempest" // 75.00
 )
 
-func (w *world) putDates(t *testing.T) {
+func putDates(w *saletest.World, t *testing.T) {
 	t.Helper()
 	for event, price := range map[string]int64{seagull: 6000, tempest: 7500} {
-		w.putEvent(t, event, price)
-		_, err := w.shop(t, http.DefaultTransport).Core.PatchEvent(t.Context(), event, orderFee)
+		w.PutEvent(t, event, price)
+		_, err := w.NewShop(t, http.DefaultTransport).Core.PatchEvent(t.Context(), event, saletest.OrderFee)
 		must(t, err)
 	}
 }
 
-func bestOf(event string, quantity int) *sale.Line {
-	l := &sale.Line{ID: fmt.Sprint(event, quantity), Event: event}
-	l.BestAvailable = &client.BestAvailable{Quantity: quantity}
-	return l
-}
-
-func withLines(id string, lines ...*sale.Line) *sale.Purchase {
-	return &sale.Purchase{ID: id, Language: "en", Lines: lines}
-}
-
-// fromMap returns the change for seats that a seat map holds under a name of its own.
-func (w *world) fromMap(t *testing.T, name, event string, quantity int) *sale.Change {
-	t.Helper()
-	request := client.HoldRequest{Buyer: name, BestAvailable: &client.BestAvailable{Quantity: quantity}}
-	h, err := w.shop(t, http.DefaultTransport).Core.Hold(t.Context(), event, request)
-	must(t, err)
-	return &sale.Change{Name: name, Add: []*sale.Line{{ID: h.Hold, Event: event, Hold: h.Hold}}}
-}
-
 func beginsWith(lines ...*sale.Line) func(context.Context, *sale.Sale, *sale.Purchase, string) error {
 	return func(ctx context.Context, s *sale.Sale, _ *sale.Purchase, id string) error {
-		p := withLines(id, append([]*sale.Line{}, lines...)...)
+		p := saletest.WithLines(id, append([]*sale.Line{}, lines...)...)
 		if strings.Contains(id, "code") {
 			name := rand.Text()
 			code := &codes.Code{Kind: codes.Plain, Name: name, Batch: name, Percent: 20_00}
@@ -73,16 +55,17 @@ func addsTempest(l *life, p *sale.Purchase) *sale.Change {
 	if len(p.Lines) > 1 {
 		return nil
 	}
-	return l.fromMap(l.t, l.id+"-map", tempest, 2)
+	return l.FromMap(l.t, l.id+"-map", tempest, 2)
 }
 
 func init() {
-	one, both := beginsWith(bestOf(seagull, 1)), beginsWith(bestOf(seagull, 1), bestOf(tempest, 2))
+	one, both := beginsWith(saletest.BestOf(seagull, 1)), beginsWith(saletest.BestOf(seagull, 1),
+		saletest.BestOf(tempest, 2))
 	maps.Copy(stories, map[string]story{
 		"buys-two-dates":             {card: fakestripe.Good, begin: one, edits: addsTempest, keeps: 21350},
 		"buys-two-dates-with-a-code": {card: fakestripe.Good, begin: one, edits: addsTempest, keeps: 17150},
 		"returns-the-date-with-the-fee": {
-			card: fakestripe.Good, begin: both, after: returnFirst, keeps: 15000,
+			card: fakestripe.Good, begin: both, after: saletest.ReturnFirst, keeps: 15000,
 		},
 		"removes-a-date": {card: fakestripe.Good, begin: both, keeps: 15350, edits: func(_ *life, p *sale.Purchase) *sale.Change {
 			if len(p.Lines) == 1 {
@@ -94,7 +77,7 @@ func init() {
 			if len(p.Refused) > 0 {
 				return nil
 			}
-			return &sale.Change{Add: []*sale.Line{bestOf(tempest, 900)}}
+			return &sale.Change{Add: []*sale.Line{saletest.BestOf(tempest, 900)}}
 		}},
 		"loses-the-second-date": {card: fakestripe.Good, begin: both, fails: true, meanwhile: releaseLast},
 		"loses-it-and-has-paid": {card: fakestripe.AtOnce, begin: both, fails: true, days: 2, meanwhile: releaseLast},
@@ -102,8 +85,8 @@ func init() {
 }
 
 func releaseLast(l *life) {
-	last := l.find(l.t, l.id).Lines[1]
-	must(l.t, l.shop(l.t, http.DefaultTransport).Core.Release(l.t.Context(), last.Event, last.Hold))
+	last := l.Purchase(l.t, l.id).Lines[1]
+	must(l.t, l.NewShop(l.t, http.DefaultTransport).Core.Release(l.t.Context(), last.Event, last.Hold))
 }
 
 // edit makes the story's next change of a cart, and reports whether there was one.
@@ -118,52 +101,25 @@ func (l *life) edit(p *sale.Purchase) bool {
 	return c != nil
 }
 
-// cartOf begins a purchase with some lines.
-func (w *world) cartOf(t *testing.T, id string, change func(*sale.Purchase), lines ...*sale.Line) *counter {
-	t.Helper()
-	c, p := &counter{w, w.shop(t, http.DefaultTransport), t, id}, withLines(id, lines...)
-	if change != nil {
-		change(p)
-	}
-	c.must(c.Start(t.Context(), p))
-	return c
-}
-
-func (c *counter) adds(lines ...*sale.Line) *sale.Purchase {
-	c.t.Helper()
-	c.must(c.ChangeCart(c.t.Context(), c.id, sale.Change{Add: lines}))
-	return c.now()
-}
-
-// hasRefused checks that a cart has lost one line for a reason, and costs a sum.
-func (c *counter) hasRefused(event, why string, amount int64) {
-	c.t.Helper()
-	p := c.now()
-	if p.Step != sale.Cart || len(p.Refused) != 1 || p.Refused[0].Event != event || p.Refused[0].Reason != why ||
-		p.Amount != amount {
-		c.t.Errorf("%s: %s for %d, without %+v", c.id, p.Step, p.Amount, p.Refused)
-	}
-}
-
 func TestACartHasOneDeadline(t *testing.T) {
-	w, ctx := newWorld(t), t.Context()
-	w.putDates(t)
+	w, ctx := saletest.NewWorld(t), t.Context()
+	putDates(w, t)
 	// begunAgo returns a cart that began some time ago, and whose hold has three minutes left.
-	begunAgo := func(id string, ago time.Duration) (c *counter, held *client.Hold) {
-		c = w.cartOf(t, id, nil, bestOf(seagull, 1))
-		held, err := c.Core.ExtendOverriding(ctx, seagull, c.now().Hold, 180)
-		c.must(err)
-		c.exec(`created = created - $2, pay_until = $3`, ago.Milliseconds(), held.ExpiresAt.UnixMilli())
+	begunAgo := func(id string, ago time.Duration) (c *saletest.Counter, held *client.Hold) {
+		c = w.CartOf(t, id, nil, saletest.BestOf(seagull, 1))
+		held, err := c.Core.ExtendOverriding(ctx, seagull, c.Now().Hold, 180)
+		c.Must(err)
+		c.Exec(`created = created - $2, pay_until = $3`, ago.Milliseconds(), held.ExpiresAt.UnixMilli())
 		return c, held
 	}
-	holdOf := func(c *counter, l *sale.Line) *client.Hold {
+	holdOf := func(c *saletest.Counter, l *sale.Line) *client.Hold {
 		h, err := c.Core.GetHold(ctx, l.Event, l.Hold)
-		c.must(err)
+		c.Must(err)
 		return h
 	}
 
 	c, before := begunAgo("both", 5*time.Minute)
-	p := c.adds(bestOf(tempest, 1))
+	p := c.Adds(saletest.BestOf(tempest, 1))
 	first, second := holdOf(c, p.Lines[0]), holdOf(c, p.Lines[1])
 	if p.PayUntil != second.ExpiresAt.UnixMilli() || first.ExpiresAt.Before(*second.ExpiresAt) ||
 		first.ExtensionsLeft != before.ExtensionsLeft {
@@ -171,7 +127,7 @@ func TestACartHasOneDeadline(t *testing.T) {
 	}
 
 	c, before = begunAgo("old", 25*time.Minute)
-	p = c.adds(bestOf(tempest, 1))
+	p = c.Adds(saletest.BestOf(tempest, 1))
 	if until := holdOf(c, p.Lines[0]).ExpiresAt.UnixMilli(); until != p.PayUntil ||
 		until <= before.ExpiresAt.UnixMilli() || until > p.Created+(30*time.Minute).Milliseconds() {
 		t.Errorf("a cart of %d is held until %d, and ends at %d", p.Created, until, p.PayUntil)
@@ -179,111 +135,112 @@ func TestACartHasOneDeadline(t *testing.T) {
 
 	c, before = begunAgo("room", 5*time.Minute) // its form has not named a pass
 	_, err := c.Core.PutRoom(ctx, seagull, client.RoomSettings{Mode: "fifo"})
-	c.must(err)
-	if p = c.adds(bestOf(tempest, 1)); len(p.Lines) != 2 || p.PayUntil != before.ExpiresAt.UnixMilli() ||
+	c.Must(err)
+	if p = c.Adds(saletest.BestOf(tempest, 1)); len(p.Lines) != 2 || p.PayUntil != before.ExpiresAt.UnixMilli() ||
 		!holdOf(c, p.Lines[0]).ExpiresAt.Equal(*before.ExpiresAt) {
 		t.Errorf("a line from a room is held for longer: %+v", p.Lines[0])
 	}
 
-	offer := withLines("offer", bestOf(tempest, 1))
+	offer := saletest.WithLines("offer", saletest.BestOf(tempest, 1))
 	offer.Request.KeepUntil = time.Now().Add(12 * time.Hour).UnixMilli()
-	c = &counter{w, c.Sale, t, offer.ID}
-	c.must(c.Start(ctx, offer))
-	c.must(c.SetExtra(ctx, c.id, sale.Extra{Event: shoptest.Parking, Area: "Parking", Quantity: 1}))
-	if p = c.now(); len(p.Lines) != 2 || p.PayUntil < offer.Request.KeepUntil {
+	c = &saletest.Counter{World: w, Sale: c.Sale, T: t, ID: offer.ID}
+	c.Must(c.Start(ctx, offer))
+	c.Must(c.SetExtra(ctx, c.ID, sale.Extra{Event: shoptest.Parking, Area: "Parking", Quantity: 1}))
+	if p = c.Now(); len(p.Lines) != 2 || p.PayUntil < offer.Request.KeepUntil {
 		t.Errorf("an extra has shortened the offer to %d", p.PayUntil)
 	}
 }
 
 // The same form gives a line the same ID, also after the line has left the cart.
 func TestALineThatIsChosenAgainGetsItsTimeForPaying(t *testing.T) {
-	w, ctx := newWorld(t), t.Context()
-	w.putDates(t)
-	line := bestOf(tempest, 1)
-	c := w.cartOf(t, "again", nil, bestOf(seagull, 1))
+	w, ctx := saletest.NewWorld(t), t.Context()
+	putDates(w, t)
+	line := saletest.BestOf(tempest, 1)
+	c := w.CartOf(t, "again", nil, saletest.BestOf(seagull, 1))
 	for round := range 2 {
-		hold := c.adds(line).Line(line.ID).Hold
+		hold := c.Adds(line).Line(line.ID).Hold
 		before, err := c.Core.GetHold(ctx, tempest, hold)
-		must(t, err, c.Checkout(ctx, c.id, ann))
+		must(t, err, c.Checkout(ctx, c.ID, saletest.Ann))
 		after, err := c.Core.GetHold(ctx, tempest, hold)
-		if c.must(err); after.ExtensionsLeft == before.ExtensionsLeft {
+		if c.Must(err); after.ExtensionsLeft == before.ExtensionsLeft {
 			t.Errorf("checkout %d has not extended the hold", round+1)
 		}
-		c.must(c.ChangeCart(ctx, c.id, sale.Change{Remove: []string{line.ID}}))
+		c.Must(c.ChangeCart(ctx, c.ID, sale.Change{Remove: []string{line.ID}}))
 	}
 }
 
 func TestACartStaysIfNoSeatsCanBeChosenForASeason(t *testing.T) {
-	w := newWorld(t)
-	w.putDates(t)
-	line := lineAt(tempest, "season")
+	w := saletest.NewWorld(t)
+	putDates(w, t)
+	line := saletest.LineAt(tempest, "season")
 	line.Choice.Season = &sale.SeasonRequest{Type: "season", Events: []string{tempest, "deleted"}}
-	c := w.cartOf(t, "stays", nil, bestOf(seagull, 1))
-	c.adds(line)
-	c.hasRefused(tempest, client.CodeUnknownEvent, 6350)
+	c := w.CartOf(t, "stays", nil, saletest.BestOf(seagull, 1))
+	c.Adds(line)
+	c.HasRefused(tempest, client.CodeUnknownEvent, 6350)
 }
 
 func TestACartHasOneFee(t *testing.T) {
-	w, ctx := newWorld(t), t.Context()
-	w.putDates(t)
-	w.putEvent(t, "gala", 10000)
-	core := w.shop(t, http.DefaultTransport).Core
+	w, ctx := saletest.NewWorld(t), t.Context()
+	putDates(w, t)
+	w.PutEvent(t, "gala", 10000)
+	core := w.NewShop(t, http.DefaultTransport).Core
 	for event, fee := range map[string]int64{"gala": 500, shoptest.Season[0]: 100, shoptest.Season[1]: 100} {
 		_, err := core.PatchEvent(ctx, event, client.Settings{Fees: []client.Fee{{Key: "order", Per: "order", Amount: fee}}})
 		must(t, err)
 	}
-	season := &sale.Line{ID: "season", Event: shoptest.Season[0], Choice: newSeason("").Request.Choice}
+	season := &sale.Line{ID: "season", Event: shoptest.Season[0], Choice: saletest.NewSeason("").Request.Choice}
 	for id, want := range map[string]struct {
 		second *sale.Line
-		change func(*counter, *sale.Purchase)
+		change func(*saletest.Counter, *sale.Purchase)
 		total  int64
 	}{
-		"the-highest":  {second: bestOf("gala", 1), total: 16500},
+		"the-highest":  {second: saletest.BestOf("gala", 1), total: 16500},
 		"the-seasons":  {second: season, total: 6000 + 15000 + 200},
-		"waived":       {season, func(_ *counter, p *sale.Purchase) { p.Request.WaivesFee = true }, 21000},
-		"a-seller-key": {bestOf("gala", 1), func(c *counter, _ *sale.Purchase) { c.MayWaive = nil }, 16850},
+		"waived":       {season, func(_ *saletest.Counter, p *sale.Purchase) { p.Request.WaivesFee = true }, 21000},
+		"a-seller-key": {saletest.BestOf("gala", 1), func(c *saletest.Counter, _ *sale.Purchase) { c.MayWaive = nil }, 16850},
 	} {
-		c, p := &counter{w, w.shop(t, http.DefaultTransport), t, id}, withLines(id, bestOf(seagull, 1), want.second)
+		c, p := &saletest.Counter{World: w, Sale: w.NewShop(t, http.DefaultTransport), T: t, ID: id}, saletest.WithLines(id,
+			saletest.BestOf(seagull, 1), want.second)
 		if want.change != nil {
 			want.change(c, p)
 		}
-		c.must(c.Start(ctx, p))
-		if cart, sold := c.now(), c.buys(); cart.Amount != want.total || sold.Captured != want.total {
+		c.Must(c.Start(ctx, p))
+		if cart, sold := c.Now(), c.Buys(); cart.Amount != want.total || sold.Captured != want.total {
 			t.Errorf("%s: the cart says %d, and %d are paid, want %d", id, cart.Amount, sold.Captured, want.total)
 		}
 	}
 }
 
 func TestTheCodeOfOneLineGivesAnotherNoRights(t *testing.T) {
-	w, ctx := newWorld(t), t.Context()
-	w.putDates(t)
+	w, ctx := saletest.NewWorld(t), t.Context()
+	putDates(w, t)
 	withCode := func(name string, c codes.Code) func(*sale.Purchase) {
-		return func(p *sale.Purchase) { p.Code = w.code(t, name, c) }
+		return func(p *sale.Purchase) { p.Code = w.Code(t, name, c) }
 	}
 	invited := func(event string) *sale.Line {
-		l := bestOf(event, 1)
+		l := saletest.BestOf(event, 1)
 		l.HasCodeRights = true
 		return l
 	}
 
-	c := w.cartOf(t, "bank", withCode("SCHOOL", codes.Code{Bank: true, Scope: seagull}), bestOf(seagull, 1))
-	may, err := c.MayPayByBank(ctx, c.adds(bestOf(tempest, 1)))
-	if c.must(err); may || !errors.Is(c.CheckoutByBank(ctx, c.id, ann, school), sale.ErrNoTransfer) {
+	c := w.CartOf(t, "bank", withCode("SCHOOL", codes.Code{Bank: true, Scope: seagull}), saletest.BestOf(seagull, 1))
+	may, err := c.MayPayByBank(ctx, c.Adds(saletest.BestOf(tempest, 1)))
+	if c.Must(err); may || !errors.Is(c.CheckoutByBank(ctx, c.ID, saletest.Ann, saletest.School), sale.ErrNoTransfer) {
 		t.Error("a date that the code does not cover can be paid by bank transfer")
 	}
 
-	c = w.cartOf(t, "other", withCode("TENTH", codes.Code{Percent: 10_00}), bestOf(seagull, 1))
-	guest := sale.Change{Add: []*sale.Line{invited(tempest)}, Code: w.code(t, "GUEST", codes.Code{Uses: 1})}
-	if err := c.ChangeCart(ctx, c.id, guest); !errors.Is(err, sale.ErrOtherCode) || len(c.now().Lines) != 1 {
+	c = w.CartOf(t, "other", withCode("TENTH", codes.Code{Percent: 10_00}), saletest.BestOf(seagull, 1))
+	guest := sale.Change{Add: []*sale.Line{invited(tempest)}, Code: w.Code(t, "GUEST", codes.Code{Uses: 1})}
+	if err := c.ChangeCart(ctx, c.ID, guest); !errors.Is(err, sale.ErrOtherCode) || len(c.Now().Lines) != 1 {
 		t.Errorf("the uses of one code pay for the allotment of another: %v", err)
 	}
 
 	// One tab changes the code, and has read the cart before another tab added the guest's seat.
-	c = w.cartOf(t, "tabs", nil, bestOf(seagull, 1))
-	stale := c.now()
-	c.must(c.ChangeCart(ctx, c.id, guest))
-	err = c.UseCode(ctx, stale, w.code(t, "FIFTH", codes.Code{Percent: 20_00}))
-	if p := c.now(); !errors.Is(err, sale.ErrCodeNeeded) || p.Code != guest.Code {
+	c = w.CartOf(t, "tabs", nil, saletest.BestOf(seagull, 1))
+	stale := c.Now()
+	c.Must(c.ChangeCart(ctx, c.ID, guest))
+	err = c.UseCode(ctx, stale, w.Code(t, "FIFTH", codes.Code{Percent: 20_00}))
+	if p := c.Now(); !errors.Is(err, sale.ErrCodeNeeded) || p.Code != guest.Code {
 		t.Errorf("%d lines stay without the guest's code: %v", len(p.Lines), err)
 	}
 
@@ -291,157 +248,160 @@ func TestTheCodeOfOneLineGivesAnotherNoRights(t *testing.T) {
 		codes.Code
 		why string
 	}{"elsewhere": {codes.Code{Scope: seagull}, sale.ReasonCodeNeeded}, "once": {codes.Code{Uses: 1}, sale.ReasonCodeUsedUp}} {
-		c = w.cartOf(t, id, withCode(strings.ToUpper(id), code.Code), invited(seagull))
-		c.must(c.ChangeCart(ctx, c.id, sale.Change{Add: []*sale.Line{invited(tempest)}, Code: c.now().Code}))
-		if c.hasRefused(tempest, code.why, 6350); c.now().CodeUses != 1 {
-			t.Errorf("%s: %d uses", id, c.now().CodeUses)
+		c = w.CartOf(t, id, withCode(strings.ToUpper(id), code.Code), invited(seagull))
+		c.Must(c.ChangeCart(ctx, c.ID, sale.Change{Add: []*sale.Line{invited(tempest)}, Code: c.Now().Code}))
+		if c.HasRefused(tempest, code.why, 6350); c.Now().CodeUses != 1 {
+			t.Errorf("%s: %d uses", id, c.Now().CodeUses)
 		}
 	}
 
 	// A token of the purchase's name may reach an allotment of the second line's event.
-	c = w.cartOf(t, "token", nil, bestOf(seagull, 1))
-	second := c.adds(bestOf(tempest, 1)).Lines[1]
-	_, err = c.Core.Change(ctx, tempest, second.Hold, adding("A-40-1"))
-	c.must(errors.Join(err, c.ReadCartAgain(ctx, c.id)))
-	c.hasRefused(tempest, sale.ReasonPriceChanged, 6350)
+	c = w.CartOf(t, "token", nil, saletest.BestOf(seagull, 1))
+	second := c.Adds(saletest.BestOf(tempest, 1)).Lines[1]
+	_, err = c.Core.Change(ctx, tempest, second.Hold, saletest.Adding("A-40-1"))
+	c.Must(errors.Join(err, c.ReadCartAgain(ctx, c.ID)))
+	c.HasRefused(tempest, sale.ReasonPriceChanged, 6350)
 
-	c = w.cartOf(t, "late", nil, bestOf(seagull, 1))
-	c.must(c.ChangeCart(ctx, c.id, *w.fromMap(t, "late-map", tempest, 1)))
-	second = c.now().Lines[1]
+	c = w.CartOf(t, "late", nil, saletest.BestOf(seagull, 1))
+	c.Must(c.ChangeCart(ctx, c.ID, *w.FromMap(t, "late-map", tempest, 1)))
+	second = c.Now().Lines[1]
 	_, err = c.Core.Change(ctx, tempest, second.Hold,
-		client.ChangeRequest{Add: adding("A-39-1").Add, Remove: adding(second.Places[0].Seat).Add})
-	c.must(err)
-	c.buys()
-	c.isUndone(sale.ReasonPriceChanged)
+		client.ChangeRequest{Add: saletest.Adding("A-39-1").Add, Remove: saletest.Adding(second.Places[0].Seat).Add})
+	c.Must(err)
+	c.Buys()
+	c.IsUndone(sale.ReasonPriceChanged)
 }
 
 func TestAHoldBelongsToOnePurchase(t *testing.T) {
-	w, ctx := newWorld(t), t.Context()
-	w.putDates(t)
-	first, second := w.cartOf(t, "first", nil, bestOf(seagull, 1)), w.cartOf(t, "second", nil, bestOf(seagull, 1))
-	change := w.fromMap(t, "name", tempest, 1)
-	first.must(first.ChangeCart(ctx, first.id, *change))
-	if err := second.ChangeCart(ctx, second.id, *change); !errors.Is(err, sale.ErrNameTaken) {
+	w, ctx := saletest.NewWorld(t), t.Context()
+	putDates(w, t)
+	first, second := w.CartOf(t, "first", nil, saletest.BestOf(seagull, 1)), w.CartOf(t, "second", nil,
+		saletest.BestOf(seagull, 1))
+	change := w.FromMap(t, "name", tempest, 1)
+	first.Must(first.ChangeCart(ctx, first.ID, *change))
+	if err := second.ChangeCart(ctx, second.ID, *change); !errors.Is(err, sale.ErrNameTaken) {
 		t.Errorf("a second cart takes the hold: %v", err)
 	}
 	own := &sale.Purchase{ID: "name", Event: tempest, Hold: change.Add[0].Hold}
-	if first.must(first.Start(ctx, own)); own.IsNew {
+	if first.Must(first.Start(ctx, own)); own.IsNew {
 		t.Error("the name begins a purchase with the hold")
 	}
 	change.Name = "stranger"
-	second.must(second.ChangeCart(ctx, second.id, *change))
-	second.hasRefused(tempest, client.CodeHoldExpired, 6350)
-	if p := first.buys(); p.Captured != 13850 {
+	second.Must(second.ChangeCart(ctx, second.ID, *change))
+	second.HasRefused(tempest, client.CodeHoldExpired, 6350)
+	if p := first.Buys(); p.Captured != 13850 {
 		t.Errorf("%s %s with %d", p.Step, p.Reason, p.Captured)
 	}
 
-	old := first.ticketsOf(t, first.id)
-	first.must(first.CorrectAddress(ctx, first.now(), "right@buyer.test", "next"))
-	first.finish(t, first.id)
-	w.checkReissued(t, first.id, old)
+	old := first.TicketsOf(t, first.ID)
+	first.Must(first.CorrectAddress(ctx, first.Now(), "right@buyer.test", "next"))
+	first.Finish(t, first.ID)
+	checkReissued(w, t, first.ID, old)
 }
 
 func TestEachLineCountsAgainstItsAddress(t *testing.T) {
-	w := newWorld(t)
-	w.putDates(t)
-	c := &counter{w, w.shop(t, http.DefaultTransport), t, "first"}
+	w := saletest.NewWorld(t)
+	putDates(w, t)
+	c := &saletest.Counter{World: w, Sale: w.NewShop(t, http.DefaultTransport), T: t, ID: "first"}
 	c.Rules = sale.Rules{Window: time.Hour, RefuseAddress: 3}
 	start := func(id string, lines ...*sale.Line) *sale.Purchase {
-		p := withLines(id, lines...)
+		p := saletest.WithLines(id, lines...)
 		p.Origin = "home"
-		c.must(c.Start(t.Context(), p))
-		return w.find(t, id)
+		c.Must(c.Start(t.Context(), p))
+		return w.Purchase(t, id)
 	}
-	start(c.id, bestOf(seagull, 1), bestOf(seagull, 2))
-	c.must(c.SetExtra(t.Context(), c.id, sale.Extra{Event: shoptest.Parking, Area: "Parking", Quantity: 1}))
-	c.adds(bestOf(tempest, 1))
-	c.adds(bestOf(tempest, 2))
-	c.hasRefused(tempest, sale.ReasonRefusedByRule, 18000+7500+1500+350)
-	if p := start("second", bestOf(tempest, 1)); p.Reason != sale.ReasonRefusedByRule {
+	start(c.ID, saletest.BestOf(seagull, 1), saletest.BestOf(seagull, 2))
+	c.Must(c.SetExtra(t.Context(), c.ID, sale.Extra{Event: shoptest.Parking, Area: "Parking", Quantity: 1}))
+	c.Adds(saletest.BestOf(tempest, 1))
+	c.Adds(saletest.BestOf(tempest, 2))
+	c.HasRefused(tempest, sale.ReasonRefusedByRule, 18000+7500+1500+350)
+	if p := start("second", saletest.BestOf(tempest, 1)); p.Reason != sale.ReasonRefusedByRule {
 		t.Errorf("a fourth choice: %s %s", p.Step, p.Reason)
 	}
-	if p := c.buys(); p.SoldAt == 0 {
+	if p := c.Buys(); p.SoldAt == 0 {
 		t.Errorf("the cart is refused for its own lines: %s", p.Reason)
 	}
 }
 
 func TestAnExtraLeavesWithItsDate(t *testing.T) {
-	w := newWorld(t)
-	w.putDates(t)
-	c := w.cartOf(t, "p1", nil, bestOf(seagull, 1), bestOf(tempest, 1))
-	c.must(c.SetExtra(t.Context(), c.id, sale.Extra{Event: shoptest.Parking, Area: "Parking", Quantity: 1, With: seagull}))
-	parking := c.now().Lines[2]
-	c.must(c.ChangeCart(t.Context(), c.id, sale.Change{Remove: []string{c.now().Lines[0].ID}}))
+	w := saletest.NewWorld(t)
+	putDates(w, t)
+	c := w.CartOf(t, "p1", nil, saletest.BestOf(seagull, 1), saletest.BestOf(tempest, 1))
+	c.Must(c.SetExtra(t.Context(), c.ID, sale.Extra{Event: shoptest.Parking, Area: "Parking", Quantity: 1, With: seagull}))
+	parking := c.Now().Lines[2]
+	c.Must(c.ChangeCart(t.Context(), c.ID, sale.Change{Remove: []string{c.Now().Lines[0].ID}}))
 	_, err := c.Core.GetHold(t.Context(), parking.Event, parking.Hold)
-	if p := c.now(); p.Amount != 7850 || p.Event != tempest || client.CodeOf(err) != client.CodeHoldReleased {
+	if p := c.Now(); p.Amount != 7850 || p.Event != tempest || client.CodeOf(err) != client.CodeHoldReleased {
 		t.Errorf("%s for %d, and the car park: %v", p.Event, p.Amount, err)
 	}
-	c.must(c.ChangeCart(t.Context(), c.id, sale.Change{Remove: []string{c.now().Lines[0].ID}}))
-	c.isUndone("")
+	c.Must(c.ChangeCart(t.Context(), c.ID, sale.Change{Remove: []string{c.Now().Lines[0].ID}}))
+	c.IsUndone("")
 }
 
 // The provider keeps all lines of the largest cart, with the longest keys.
 func TestALostCartOfManyLinesIsRecovered(t *testing.T) {
-	w, ctx := newWorld(t), t.Context()
-	lines := []*sale.Line{{ID: "season", Event: shoptest.Season[0], Choice: newSeason("").Request.Choice}}
+	w, ctx := saletest.NewWorld(t), t.Context()
+	lines := []*sale.Line{{ID: "season", Event: shoptest.Season[0], Choice: saletest.NewSeason("").Request.Choice}}
 	for i := 1; i < sale.MostLines; i++ {
 		event := fmt.Sprintf("%s%02d", strings.Repeat("x", 126), i)
-		w.putEvent(t, event, 1000)
-		_, err := w.shop(t, http.DefaultTransport).Core.PatchEvent(ctx, event, orderFee)
+		w.PutEvent(t, event, 1000)
+		_, err := w.NewShop(t, http.DefaultTransport).Core.PatchEvent(ctx, event, saletest.OrderFee)
 		must(t, err)
-		lines = append(lines, bestOf(event, 1))
+		lines = append(lines, saletest.BestOf(event, 1))
 		lines[i].ID = fmt.Sprint(i)
 	}
 	lines[0], lines[5] = lines[5], lines[0]
-	c := w.cartOf(t, "p1", nil, lines...)
-	c.must(c.Checkout(ctx, c.id, ann))
-	if !c.bank.Pay(c.now().Payment, fakestripe.Good) {
-		t.Fatalf("%+v", c.now())
+	c := w.CartOf(t, "p1", nil, lines...)
+	c.Must(c.Checkout(ctx, c.ID, saletest.Ann))
+	if !c.Bank.Pay(c.Now().Payment, fakestripe.Good) {
+		t.Fatalf("%+v", c.Now())
 	}
 	for _, table := range []string{"risk_checks", "people", "purchases"} {
-		c.must(w.store.ExecTx(`delete from ` + table))
+		c.Must(w.DB.ExecTx(`delete from ` + table))
 	}
 	_, err := c.Reconcile(ctx, time.Now().Add(-time.Hour))
-	c.must(err)
-	if p := c.finish(t, c.id); p.Step != jobs.Done || p.Captured != 15000+19000+350 || len(c.ticketsOf(t, c.id)) != 25 {
+	c.Must(err)
+	if p := c.Finish(t, c.ID); p.Step != jobs.Done || p.Captured != 15000+19000+350 || len(c.TicketsOf(t, c.ID)) != 25 {
 		t.Errorf("%s %s with %d", p.Step, p.Reason, p.Captured)
 	}
 }
 
 func TestAnInvoiceIsDueBeforeTheEarliestDate(t *testing.T) {
-	w, ctx := newWorld(t), t.Context()
-	w.putDates(t)
-	c := w.cartOf(t, "p1", nil, bestOf(seagull, 1), bestOf(tempest, 1))
+	w, ctx := saletest.NewWorld(t), t.Context()
+	putDates(w, t)
+	c := w.CartOf(t, "p1", nil, saletest.BestOf(seagull, 1), saletest.BestOf(tempest, 1))
 	move := func(days int) int64 {
 		begins := time.Now().AddDate(0, 0, days)
 		_, err := c.Core.PatchEvent(ctx, tempest, client.Settings{StartsAt: &begins})
-		c.must(errors.Join(err, w.store.Tx(sale.FollowEvent(tempest))))
+		c.Must(errors.Join(err, w.DB.Tx(sale.FollowEvent(tempest))))
 		return begins.AddDate(0, 0, -2).UnixMilli()
 	}
 	latest := move(10)
-	if c.must(c.CheckoutByInvoice(ctx, c.now(), ann, school, sale.Withheld, byOlga)); c.now().PayUntil > latest {
-		t.Errorf("it is due at %s", time.UnixMilli(c.now().PayUntil))
+	if c.Must(c.CheckoutByInvoice(ctx, c.Now(), saletest.Ann, saletest.School, sale.Withheld,
+		saletest.ByOlga)); c.Now().PayUntil > latest {
+		t.Errorf("it is due at %s", time.UnixMilli(c.Now().PayUntil))
 	}
 	latest = move(6)
-	if c.Queue().Run(ctx, c.id); c.now().PayUntil > latest {
-		t.Errorf("it is still due at %s", time.UnixMilli(c.now().PayUntil))
+	if c.Queue().Run(ctx, c.ID); c.Now().PayUntil > latest {
+		t.Errorf("it is still due at %s", time.UnixMilli(c.Now().PayUntil))
 	}
 }
 
 func TestTheNoteOnMoneyThatIsOwedGoesByAllDates(t *testing.T) {
-	w := newWorld(t)
-	w.putDates(t)
+	w := saletest.NewWorld(t)
+	putDates(w, t)
 	s := story{
-		card: fakestripe.AtOnce, begin: beginsWith(bestOf(seagull, 1), bestOf(tempest, 1)), after: returnFirst, trouble: payOut,
+		card: fakestripe.AtOnce, begin: beginsWith(saletest.BestOf(seagull, 1),
+			saletest.BestOf(tempest, 1)), after: saletest.ReturnFirst, trouble: payOut,
 	}
-	(&life{world: w, t: t, story: s, id: "p1", crash: &crash{at: "never"}}).live()
+	(&life{World: w, t: t, story: s, id: "p1", crash: &saletest.Crash{At: "never"}}).live()
 	for _, c := range []struct {
 		events, allowed string
 		hasNote         bool
 	}{{"", "", true}, {tempest, "", true}, {"other", "", false}, {"", seagull, false}, {"", "sea* tempest", true}} {
 		q := &reports.Query{Events: c.events, Allowed: strings.Fields(c.allowed), Until: time.Now().Add(time.Hour)}
 		q.From = q.Until.Add(-2 * time.Hour)
-		table, err := (&reports.Books{Store: w.store, Zone: time.UTC}).Sales(t.Context(), q)
+		table, err := (&reports.Books{Store: w.DB, Zone: time.UTC}).Sales(t.Context(), q)
 		if must(t, err); strings.Contains(fmt.Sprint(table.Notes), "still owed") != c.hasNote {
 			t.Errorf("want %+v: %v", c, table.Notes)
 		}

@@ -80,3 +80,6 @@ func (s *Sale) ReadShortLink(ctx context.Context, link string) (id string, err e
 	}
 	return "", nil
 }
+
+// IsPurchaseID reports whether a name has the form of the IDs that the shop gives to purchases.
+func IsPurchaseID(name string) bool { return randomID.MatchString(name) }

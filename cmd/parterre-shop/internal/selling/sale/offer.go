@@ -37,7 +37,7 @@ func (s *Sale) checkCluster(ctx context.Context, p *Purchase) error {
 	if !p.IsOffer() {
 		return nil
 	}
-	if _, err := s.Core.GetHold(ctx, p.Event, p.Hold); !refused(err) {
+	if _, err := s.Core.GetHold(ctx, p.Event, p.Hold); !IsRefusal(err) {
 		return err
 	}
 	return nil
@@ -75,39 +75,6 @@ func (s *Sale) endEntry(tx *sql.Tx, p *Purchase, soldAt int64) error {
 		return nil
 	}
 	return s.EndEntry(tx, p.Request.Entry, p.ID)
-}
-
-// endStaleOffers ends the unsold offers whose holds are gone. Their people stay in line, even those who have declined.
-// It runs after readPayments has found the paid ones, and after repairCluster, which may release holds.
-func (r *Recovery) endStaleOffers(ctx context.Context) error {
-	for event := range r.events {
-		open, err := store.All(r.sale.Store.Rows(ctx, `select p.purchase, p.hold, p.step from subscribers s
-			join purchases p on p.purchase = s.offer where s.event = $1 and s.offer != '' and p.hold != ''
-			and p.reason = '' and p.sold_at = 0`, event),
-			func(p *Purchase) []any { return []any{&p.ID, &p.Hold, &p.Step} })
-		for i := 0; i < len(open) && err == nil; i++ {
-			err = r.endIfStale(ctx, event, &open[i])
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (r *Recovery) endIfStale(ctx context.Context, event string, p *Purchase) error {
-	mayBePaid := MaybePaid.Has(p.Step)
-	if !mayBePaid && !BeforeConfirm.Has(p.Step) {
-		return nil
-	}
-	_, err := r.sale.Core.GetHold(ctx, event, p.Hold)
-	switch {
-	case !refused(err):
-		return err
-	case mayBePaid && client.CodeOf(err) == client.CodeHoldExpired: // a payment in time takes the places again
-		return nil
-	}
-	return r.sale.Store.Tx(store.InOrder(p.restart(Undo), p.set(`reason = $2`, ReasonOfferEnded)))
 }
 
 // DeleteUnmadeOffer deletes the purchase of an offer that has failed before it had places. No person has seen it.

@@ -62,7 +62,9 @@ func (s *Sale) changeWhenFree(ctx context.Context, id string, write func(*sql.Tx
 }
 
 // PassOn works like TakeOver, for staff, who may do it any number of times.
-func (s *Sale) PassOn(ctx context.Context, from *Purchase, tickets []string, id string, who Person, a *orderhistory.Action) error {
+func (s *Sale) PassOn(
+	ctx context.Context, from *Purchase, tickets []string, id string, who Person, a *orderhistory.Action,
+) error {
 	return s.give(ctx, from, tickets, id, from.Language, who, func(tx *sql.Tx) error {
 		return s.History().Add(tx, from.ID, a)
 	})
@@ -76,7 +78,7 @@ func (s *Sale) Change(ctx context.Context, p *Purchase, a *orderhistory.Action, 
 		return err
 	}
 	if err := call(); err != nil {
-		if refused(err) { // nothing was done
+		if IsRefusal(err) { // nothing was done
 			err = errors.Join(err, s.History().Withdraw(action))
 		}
 		return err

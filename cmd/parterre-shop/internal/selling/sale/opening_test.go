@@ -17,16 +17,15 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 )
-
-var silent = slog.New(slog.DiscardHandler)
 
 // sums returns what the postings of each subject add up to.
 func (a *accountant) sums() []string {
 	a.t.Helper()
 	const key = `subject || ' ' || kind || ' ' || debit || '/' || credit || ' ' || event || ' ' || rate || currency`
-	sums, err := a.store.Texts(a.t.Context(), `select `+key+` || ' ' || sum(amount) || ' ' || sum(vat) from postings
+	sums, err := a.DB.Texts(a.t.Context(), `select `+key+` || ' ' || sum(amount) || ' ' || sum(vat) from postings
 		where subject not like 'provider/%' group by `+key+` having sum(amount) != 0 or sum(vat) != 0 order by 1`)
 	must(a.t, err)
 	return sums
@@ -35,42 +34,42 @@ func (a *accountant) sums() []string {
 // forgetsPostings leaves the database as it is after the migration from an earlier version.
 func (a *accountant) forgetsPostings() {
 	a.t.Helper()
-	must(a.t, a.store.ExecTx(`delete from postings`), a.store.ExecTx(`update shop set books_opened = 0`))
+	must(a.t, a.DB.ExecTx(`delete from postings`), a.DB.ExecTx(`update shop set books_opened = 0`))
 }
 
 func (a *accountant) opens() {
 	a.t.Helper()
-	must(a.t, sale.OpenBooks(a.t.Context(), a.store, silent))
+	must(a.t, sale.OpenBooks(a.t.Context(), a.DB, saletest.Silent))
 }
 
 func TestOpeningRefundsMoneyThatWasLeftOnACancelledGiftCard(t *testing.T) {
-	a := &accountant{world: newWorld(t), t: t}
-	a.sellGiftCards(t)
+	a := &accountant{World: saletest.NewWorld(t), t: t}
+	a.SellGiftCards(t)
 	c, card := a.sellsCard()
 	cart := a.holds(card)
-	c.isCancelled()
-	cart.triesAgain()
-	c.exec(`step = 'done', due = null`) // earlier versions did not settle it again
+	c.IsCancelled()
+	cart.TriesAgain()
+	c.Exec(`step = 'done', due = null`) // earlier versions did not settle it again
 	a.forgetsPostings()
 	a.opens()
-	c.finish(t, c.id)
-	c.has("", 5000)
+	c.Finish(t, c.ID)
+	c.Has("", 5000)
 	a.has("gift_cards", 0)
 	a.has("unclaimed", 0)
 }
 
 func TestOpeningTellsStaffOfASumThatAnEarlierVersionHasOnlyLogged(t *testing.T) {
-	a := &accountant{world: newWorld(t), t: t}
-	whole, short := a.counter(t).pays(fakestripe.Good), a.counter(t).pays(fakestripe.Good)
-	a.bank.RefundByHand(short.now().Payment, 2000)
-	short.after(0).exec(`outstanding = 0`)
-	must(t, a.store.ExecTx(`delete from money_cases`))
+	a := &accountant{World: saletest.NewWorld(t), t: t}
+	whole, short := a.Counter(t).Pays(fakestripe.Good), a.Counter(t).Pays(fakestripe.Good)
+	a.Bank.RefundByHand(short.Now().Payment, 2000)
+	short.After(0).Exec(`outstanding = 0`)
+	must(t, a.DB.ExecTx(`delete from money_cases`))
 	a.forgetsPostings()
-	if a.opens(); whole.now().Step != jobs.Done {
+	if a.opens(); whole.Now().Step != jobs.Done {
 		t.Error("a purchase that lacks nothing is settled again")
 	}
-	short.finish(t, short.id)
-	short.has("missing 2000", 2000).checkJournal(t, short.id)
+	short.Finish(t, short.ID)
+	short.Has("missing 2000", 2000).CheckJournal(t, short.ID)
 }
 
 // killedAfterOne is a context that lets one transaction begin: it ends when it has been asked once.
@@ -112,7 +111,7 @@ func TestOpeningWritesEachEntryOnceThoughShopsAreKilledOrStartTogether(t *testin
 		"killed after each portion": func(t *testing.T, shops ...*store.Store) {
 			kills := 0
 			for ; ; kills++ {
-				err := sale.OpenBooks(&killedAfterOne{Context: t.Context()}, shops[0], silent)
+				err := sale.OpenBooks(&killedAfterOne{Context: t.Context()}, shops[0], saletest.Silent)
 				if !errors.Is(err, context.Canceled) {
 					must(t, err)
 					break
@@ -126,7 +125,7 @@ func TestOpeningWritesEachEntryOnceThoughShopsAreKilledOrStartTogether(t *testin
 			var opening sync.WaitGroup
 			errs := make([]error, len(shops))
 			for i, shop := range shops {
-				opening.Go(func() { errs[i] = sale.OpenBooks(t.Context(), shop, silent) })
+				opening.Go(func() { errs[i] = sale.OpenBooks(t.Context(), shop, saletest.Silent) })
 			}
 			opening.Wait()
 			must(t, errs...)
@@ -135,12 +134,13 @@ func TestOpeningWritesEachEntryOnceThoughShopsAreKilledOrStartTogether(t *testin
 		t.Run(name, func(t *testing.T) {
 			database := storetest.Database(t)
 			db := storetest.Open(t, database)
-			other, err := store.OpenAsIs(database, db.Keys, silent)
+			other, err := store.OpenAsIs(database, db.Keys, saletest.Silent)
 			must(t, err)
 			defer func() { _ = other.Close() }()
 			fillAsEarlier(t, db, purchases, cards)
 			open(t, db, other)
-			must(t, db.ExecTx(`update purchases set captured = 1`), sale.OpenBooks(t.Context(), other, silent)) // too late
+			must(t, db.ExecTx(`update purchases set captured = 1`),
+				sale.OpenBooks(t.Context(), other, saletest.Silent)) // too late
 			got, err := db.Texts(t.Context(), `select kind || ' ' || count(*) || ' ' || sum(amount) || ' ' || sum(at)
 				from postings group by kind order by kind`)
 			want := []string{

@@ -68,7 +68,7 @@ func (s *Sale) mayBeSoldAlready(ctx context.Context, p *Purchase, money *pay.Pay
 		return true, nil
 	}
 	_, err := s.Core.Order(ctx, p.Lines[0].Event, p.Lines[0].Hold, client.Strong())
-	if refused(err) {
+	if IsRefusal(err) {
 		return false, nil
 	}
 	return err == nil, err

@@ -141,7 +141,9 @@ func (s *Sale) owed(ctx context.Context, p *Purchase) (jobs.Next, error) {
 var ErrNotOwed = errors.New("sale: the purchase does not wait for this")
 
 // changeUnpaid changes a purchase of which a sum is outstanding, and settles it.
-func (s *Sale) changeUnpaid(ctx context.Context, id string, sum int64, a *orderhistory.Action, write func(*sql.Tx) error) error {
+func (s *Sale) changeUnpaid(
+	ctx context.Context, id string, sum int64, a *orderhistory.Action, write func(*sql.Tx) error,
+) error {
 	return s.changeWhenFree(ctx, id, func(tx *sql.Tx) error {
 		if err := s.resume(tx, id, a); err != nil {
 			return err

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -33,12 +34,12 @@ type NewOrder struct {
 	Line string `json:"line,omitempty"` // "" = the first line of its event, as in release 0.3.0
 }
 
-// parts returns the holds of a line.
-func (l *Line) parts() []Part { return append([]Part{{l.Event, l.Hold}}, l.Season.Others...) }
+// Parts returns the holds of a line.
+func (l *Line) Parts() []Part { return append([]Part{{l.Event, l.Hold}}, l.Season.Others...) }
 
 // PartsOf returns the holds or orders of a line, and then the orders that have its tickets under new codes.
 func (p *Purchase) PartsOf(l *Line) []Part {
-	parts := l.parts()
+	parts := l.Parts()
 	for _, o := range p.Reissued {
 		hasEvent := func(l *Line) bool { return slices.Contains(l.Events(), o.Event) }
 		if o.Line == l.ID || o.Line == "" && slices.IndexFunc(p.Lines, hasEvent) == slices.Index(p.Lines, l) {
@@ -76,8 +77,8 @@ func (p *Purchase) IsReissued(event, order string) bool {
 	return slices.ContainsFunc(p.Reissued, func(o NewOrder) bool { return o.Part == Part{event, order} })
 }
 
-// numberOf returns the part of a ticket's name that stays the same when the ticket moves to another order.
-func numberOf(ticket string) string { return ticket[strings.LastIndexByte(ticket, '-')+1:] }
+// TicketNumber returns the part of a ticket's name that stays the same when the ticket moves to another order.
+func TicketNumber(ticket string) string { return ticket[strings.LastIndexByte(ticket, '-')+1:] }
 
 // Events returns the keys of all events that a purchase is about.
 func (p *Purchase) Events() (keys []string) {
@@ -105,9 +106,9 @@ func (l *Line) reservations() (all []reservation) {
 	}
 	if l.Season.Hold != "" {
 		group, _, _ := strings.Cut(l.Event, ":")
-		return []reservation{{l.ID, group, l.Season.Hold, l.parts()}}
+		return []reservation{{l.ID, group, l.Season.Hold, l.Parts()}}
 	}
-	for i, part := range l.parts() {
+	for i, part := range l.Parts() {
 		all = append(all, reservation{name: l.ID, parts: []Part{part}})
 		if i > 0 {
 			all[i].name += "/" + part.Hold
@@ -140,13 +141,13 @@ func (r *reservation) extend(
 }
 
 // confirm sells the places of a line of a purchase, with its record unless that is nil.
-func (l *Line) confirm(ctx context.Context, core *client.Client, p *Purchase, record client.Metadata) (err error) {
+func (l *Line) confirm(ctx context.Context, core *client.Client, p *Purchase, kept client.Metadata) (err error) {
 	var refusal error
 	for _, r := range l.reservations() {
 		name := fmt.Sprintf("%s/confirm/%d/%s", p.ID, p.round, r.name)
 		request := client.ConfirmRequest{Hold: r.hold, Reference: p.ID, IfExpired: "retake"}
-		if record != nil { // a key belongs to one body
-			name, request.Metadata = fmt.Sprintf("%s/%.8x", name, sha256.Sum256([]byte(recordText(record)))), &record
+		if kept != nil { // a key belongs to one body
+			name, request.Metadata = fmt.Sprintf("%s/%.8x", name, sha256.Sum256([]byte(record.Text(kept)))), &kept
 		}
 		key := client.WithKey(name)
 		if l.NoFee {
@@ -158,7 +159,7 @@ func (l *Line) confirm(ctx context.Context, core *client.Client, p *Purchase, re
 			request.Hold = r.parts[0].Hold
 			_, err = core.Confirm(ctx, r.parts[0].Event, request, key)
 		}
-		if refused(err) && p.mayHaveTickets() { // it may keep its other dates
+		if IsRefusal(err) && p.mayHaveTickets() { // it may keep its other dates
 			refusal = err
 		} else if err != nil {
 			return err
@@ -192,13 +193,13 @@ func (r *reservation) giveBack(ctx context.Context, core *client.Client) (wasSol
 			return false, nil
 		}
 	default:
-		if refused(err) { // it has ended
+		if IsRefusal(err) { // it has ended
 			err = nil
 		}
 		return false, err
 	}
 	for _, p := range r.parts {
-		if _, err := core.CancelOrder(ctx, p.Event, p.Hold); err != nil && !refused(err) {
+		if _, err := core.CancelOrder(ctx, p.Event, p.Hold); err != nil && !IsRefusal(err) {
 			return false, err
 		}
 	}

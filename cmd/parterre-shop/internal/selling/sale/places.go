@@ -23,7 +23,7 @@ func (l *Line) atListPrices(places []client.Place) (listed []client.Place) {
 		if at := l.findKind(place); at >= 0 {
 			place.Price = l.Places[at].Price
 		}
-		listed = addPlace(listed, place)
+		listed = AddPlace(listed, place)
 	}
 	return listed
 }
@@ -42,7 +42,7 @@ func singles(places []client.Place) (all []client.Place) {
 func merged(places []client.Place) (all []client.Place) {
 	for _, place := range places {
 		place.Ticket = ""
-		all = addPlace(all, place)
+		all = AddPlace(all, place)
 	}
 	return all
 }
@@ -50,13 +50,13 @@ func merged(places []client.Place) (all []client.Place) {
 // labels works like merged, and keeps only where the places are.
 func labels(places []client.Place) (all []client.Place) {
 	for _, at := range places {
-		all = addPlace(all, client.Place{Seat: at.Seat, Table: at.Table, Area: at.Area, Quantity: at.Quantity})
+		all = AddPlace(all, client.Place{Seat: at.Seat, Table: at.Table, Area: at.Area, Quantity: at.Quantity})
 	}
 	return all
 }
 
-// addPlace appends a place, or adds it to equal places of the same area.
-func addPlace(places []client.Place, place client.Place) []client.Place {
+// AddPlace appends a place, or adds it to equal places of the same area.
+func AddPlace(places []client.Place, place client.Place) []client.Place {
 	for i := range places {
 		if o := &places[i]; place.Area != "" && o.Area == place.Area && o.Type == place.Type && o.Price == place.Price {
 			o.Quantity += max(1, place.Quantity)

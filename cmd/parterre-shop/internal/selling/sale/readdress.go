@@ -52,7 +52,9 @@ func (s *Sale) Readdress(ctx context.Context, id string, to *remittance.Address,
 }
 
 // replaceInvoices writes the credit note and the new invoice. It returns ErrBusy if p or all is out of date.
-func (s *Sale) replaceInvoices(tx *sql.Tx, p *Purchase, all Invoices, lines []InvoiceLine, to *remittance.Address) error {
+func (s *Sale) replaceInvoices(
+	tx *sql.Tx, p *Purchase, all Invoices, lines []InvoiceLine, to *remittance.Address,
+) error {
 	var isCurrent bool
 	err := tx.QueryRow(`select outstanding = $2 and pay_until = $3
 		and (select count(*) from invoices where purchase = $1) = $4 from purchases where purchase = $1`,

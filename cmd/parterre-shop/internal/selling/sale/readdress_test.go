@@ -30,7 +30,9 @@ func TestNoInvoiceIsReplacedFromAStaleRead(t *testing.T) {
 		"with other invoices":  {3000, 7, Invoices{{}}, true},
 	} {
 		read := &Purchase{ID: stored.ID, Outstanding: c.outstanding, PayUntil: c.payUntil}
-		err := s.Store.Tx(func(tx *sql.Tx) error { return s.replaceInvoices(tx, read, c.invoices, nil, &remittance.Address{}) })
+		err := s.Store.Tx(func(tx *sql.Tx) error {
+			return s.replaceInvoices(tx, read, c.invoices, nil, &remittance.Address{})
+		})
 		want := ErrNoInvoice // this purchase has no buyer
 		if c.isStale {
 			want = ErrBusy

@@ -127,7 +127,7 @@ func (s *Sale) isKnown(ctx context.Context, money *pay.Payment) (bool, error) {
 		_, err := s.Core.GetHold(ctx, part.Event, part.Hold)
 		switch code := client.CodeOf(err); {
 		case code == client.CodeUnknownHold, code == client.CodeUnknownEvent:
-		case err == nil, refused(err): // it may have ended
+		case err == nil, IsRefusal(err): // it may have ended
 			return true, nil
 		default:
 			return false, err

@@ -13,6 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -23,9 +24,9 @@ import (
 var ErrOlderDatabase = errors.New("the database is older than the cluster, or is the wrong one")
 
 // recordOf returns the record of a purchase with its invoices.
-func (s *Sale) recordOf(ctx context.Context, p *Purchase, invoices Invoices) (*record, error) {
-	r := &record{
-		stamp:    stamp{Serial: p.recorded, Round: p.round, IsSold: p.SoldAt > 0, Reason: p.Reason},
+func (s *Sale) recordOf(ctx context.Context, p *Purchase, invoices Invoices) (*record.Record, error) {
+	r := &record.Record{
+		Stamp:    record.Stamp{Serial: p.recorded, Round: p.round, IsSold: p.SoldAt > 0, Reason: p.Reason},
 		Purchase: p.ID, Language: p.Language, Payer: p.Payer, Payment: p.Payment, Amount: p.Amount,
 		ByStaff: p.Request.ByStaff, Billing: p.Billing, Edition: p.Edition, OldCodes: p.oldCodes,
 		IsSettledByHand: p.isSettledByHand, Sums: p.Payments.sums(), Currency: p.Currency, Entry: p.Request.Entry,
@@ -37,15 +38,18 @@ func (s *Sale) recordOf(ctx context.Context, p *Purchase, invoices Invoices) (*r
 		r.Provider = p.Provider
 	}
 	if q := &p.Request; q.Instead != "" {
-		r.Exchange = &recordedExchange{
-			q.Instead, q.InsteadEdition, q.Exchanged, p.Worth, p.Credit, p.Step == Swap, p.isSwapped,
+		r.Exchange = &record.Exchange{
+			Instead: q.Instead, Edition: q.InsteadEdition, Key: q.Exchanged, Worth: p.Worth, Credit: p.Credit,
+			IsSwapping: p.Step == Swap, IsSwapped: p.isSwapped,
 		}
 	}
 	for _, l := range p.Lines {
 		r.Lines = append(r.Lines, l.recorded(p.Bill))
 	}
 	for _, i := range invoices {
-		kept := recordedInvoice{i.Number, i.Printed, i.Reference, i.At, i.Total(), i.ToPay, nil}
+		kept := record.Invoice{
+			Number: i.Number, Printed: i.Printed, Reference: i.Reference, At: i.At, Total: i.Total(), ToPay: i.ToPay,
+		}
 		for _, t := range i.Taxes() {
 			kept.Taxes = append(kept.Taxes, [3]int64{int64(t.Rate), t.Gross, t.Amount})
 		}
@@ -54,11 +58,14 @@ func (s *Sale) recordOf(ctx context.Context, p *Purchase, invoices Invoices) (*r
 	return r, s.recordCards(ctx, r)
 }
 
-func (l *Line) recorded(bill Bill) *recordedLine {
-	r := &recordedLine{l.ID, l.Event, l.Hold, l.IsExtra, l.NoFee, len(l.Season.Others), l.Season.Hold, nil, nil}
+func (l *Line) recorded(bill Bill) *record.Line {
+	r := &record.Line{
+		ID: l.ID, Event: l.Event, Hold: l.Hold, IsExtra: l.IsExtra, NoFee: l.NoFee,
+		Others: len(l.Season.Others), Group: l.Season.Hold,
+	}
 	events := l.Events()
 	for _, billed := range bill {
-		rate := recordedRate{billed.Event, billed.Category, billed.VAT}
+		rate := record.Rate{Event: billed.Event, Category: billed.Category, VAT: billed.VAT}
 		if first, has := bill.rateOf(&BillLine{Event: l.Event, Category: rate.Category}); has && first == rate.VAT {
 			rate.Event = ""
 		}
@@ -66,7 +73,7 @@ func (l *Line) recorded(bill Bill) *recordedLine {
 			r.Rates = append(r.Rates, rate)
 		}
 	}
-	slices.SortFunc(r.Rates, func(a, b recordedRate) int {
+	slices.SortFunc(r.Rates, func(a, b record.Rate) int {
 		return cmp.Or(cmp.Compare(a.Category, b.Category), cmp.Compare(b.Event, a.Event))
 	})
 	r.Rates = slices.Compact(r.Rates)
@@ -80,10 +87,10 @@ func (l *Line) recorded(bill Bill) *recordedLine {
 }
 
 // sums adds payments up by means and gift card. It leaves out credit for later exchanges, whose own records have it.
-func (all Payments) sums() (sums []recordedSum) {
+func (all Payments) sums() (sums []record.Sum) {
 	for i := range all {
 		m := &all[i]
-		way := recordedSum{Means: m.Means, Source: m.Source, Amount: m.Amount, IsOut: m.Means == Bank && m.Amount < 0}
+		way := record.Sum{Means: m.Means, Source: m.Source, Amount: m.Amount, IsOut: m.Means == Bank && m.Amount < 0}
 		if m.Means == Gift {
 			way.Card = m.Till
 		}
@@ -94,9 +101,9 @@ func (all Payments) sums() (sums []recordedSum) {
 	return addUp(sums)
 }
 
-func addUp(parts []recordedSum) (sums []recordedSum) {
+func addUp(parts []record.Sum) (sums []record.Sum) {
 	for _, part := range parts {
-		at := slices.IndexFunc(sums, func(o recordedSum) bool {
+		at := slices.IndexFunc(sums, func(o record.Sum) bool {
 			return o.Means == part.Means && o.Source == part.Source && o.Card == part.Card && o.IsOut == part.IsOut
 		})
 		if at >= 0 {
@@ -105,11 +112,11 @@ func addUp(parts []recordedSum) (sums []recordedSum) {
 			sums = append(sums, part)
 		}
 	}
-	return slices.DeleteFunc(sums, func(o recordedSum) bool { return o.Amount == 0 })
+	return slices.DeleteFunc(sums, func(o record.Sum) bool { return o.Amount == 0 })
 }
 
 // recordCards adds what a record says of the gift cards that have paid, and of those that were bought.
-func (s *Sale) recordCards(ctx context.Context, r *record) error {
+func (s *Sale) recordCards(ctx context.Context, r *record.Record) error {
 	for i := range r.Sums {
 		card, err := codes.Find(ctx, s.Store, r.Sums[i].Card)
 		if err != nil {
@@ -131,11 +138,11 @@ func (s *Sale) recordCards(ctx context.Context, r *record) error {
 const recordPause = time.Minute
 
 // sendRecord calls send with a record, and reports false if the cluster cannot keep it. That must stop no sale.
-func (s *Sale) sendRecord(r *record, send func(client.Metadata) error) (isSent bool, err error) {
+func (s *Sale) sendRecord(r *record.Record, send func(client.Metadata) error) (isSent bool, err error) {
 	if jobs.Now() < s.noRecordsUntil.Load() {
 		return false, nil
 	}
-	m, err := r.metadata(s.Store.Keys)
+	m, err := r.Metadata(s.Store.Keys)
 	if err == nil {
 		err = send(m)
 	}
@@ -143,7 +150,7 @@ func (s *Sale) sendRecord(r *record, send func(client.Metadata) error) (isSent b
 	switch {
 	case client.CodeOf(err) == client.CodeUpgradePending:
 		s.noRecordsUntil.Store(jobs.Now() + recordPause.Milliseconds())
-	case errors.Is(err, errRecordTooLarge), problem != nil && problem.Status == http.StatusUnprocessableEntity:
+	case errors.Is(err, record.ErrTooLarge), problem != nil && problem.Status == http.StatusUnprocessableEntity:
 	default:
 		return true, err
 	}
@@ -175,7 +182,7 @@ func (s *Sale) keepRecord(ctx context.Context, p *Purchase, sold *sold) (err err
 }
 
 // rewriteRecord gives the first order of a purchase a record, unless the newest record of its orders says the same.
-func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *sold, r *record) error {
+func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *sold, r *record.Record) error {
 	if r.Own = slices.IndexFunc(p.Lines, func(l *Line) bool { return len(sold.of[l]) > 0 }); r.Own < 0 {
 		return nil
 	}
@@ -195,8 +202,8 @@ func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *sold, r *re
 		if err != nil || !isMine {
 			return cmp.Or(err, ErrBusy)
 		}
-		for i := len(m); i < recordNames; i++ { // the old record may be longer
-			m[recordName(i)] = ""
+		for i := len(m); i < record.MostNames; i++ { // the old record may be longer
+			m[record.Name(i)] = ""
 		}
 		first := sold.of[p.Lines[r.Own]][0]
 		_, err = s.Core.SetOrderMetadata(ctx, first.Event, first.Order, m)
@@ -206,16 +213,16 @@ func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *sold, r *re
 }
 
 // isKept reports whether the newest record of some orders says the same as r. It returns an error if that is newer.
-func (s *Sale) isKept(r record, orders []*client.Order) (bool, error) {
-	var newest *record
+func (s *Sale) isKept(r record.Record, orders []*client.Order) (bool, error) {
+	var newest *record.Record
 	var text string
 	for _, o := range orders {
-		kept, err := readRecord(s.Store.Keys, o.Metadata)
+		kept, err := record.Read(s.Store.Keys, o.Metadata)
 		if err != nil {
 			return false, err
 		}
-		if kept != nil && kept.Purchase == r.Purchase && kept.isNewer(newest) {
-			newest, text = kept, recordText(o.Metadata)
+		if kept != nil && kept.Purchase == r.Purchase && kept.IsNewer(newest) {
+			newest, text = kept, record.Text(o.Metadata)
 		}
 	}
 	switch {
@@ -224,9 +231,9 @@ func (s *Sale) isKept(r record, orders []*client.Order) (bool, error) {
 	case newest == nil || len(newest.Lines) != len(r.Lines):
 		return false, nil
 	}
-	r.stamp = newest.stamp
-	m, _ := r.metadata(s.Store.Keys) // sendRecord reports the error
-	return recordText(m) == text, nil
+	r.Stamp = newest.Stamp
+	m, _ := r.Metadata(s.Store.Keys) // sendRecord reports the error
+	return record.Text(m) == text, nil
 }
 
 // publish shows an invoice, and queues its mail.
@@ -242,46 +249,46 @@ func (i *Invoice) publish(tx *sql.Tx) error {
 // Inspect returns ErrOlderDatabase if the database lacks what a record says. It is a hook for salesdb.Copier, and
 // takes the records out of the metadata, since the copy has no use for them.
 func (s *Sale) Inspect(ctx context.Context, all []client.Metadata) error {
-	if last, err := s.invoiceAhead(ctx, all); err != nil {
+	if last, err := s.InvoiceAhead(ctx, all); err != nil {
 		return err
 	} else if last != nil {
 		return fmt.Errorf("%w (see the invoice %s)", ErrOlderDatabase, last.Printed)
 	}
-	ahead, err := s.recordsAhead(ctx, all)
+	ahead, err := s.RecordsAhead(ctx, all)
 	for id := range ahead {
 		return fmt.Errorf("%w (see the purchase %s)", ErrOlderDatabase, id)
 	}
 	for _, m := range all {
 		delete(m, lastInvoiceName)
-		for i := 0; i < recordNames && len(m) > 0; i++ {
-			delete(m, recordName(i))
+		for i := 0; i < record.MostNames && len(m) > 0; i++ {
+			delete(m, record.Name(i))
 		}
 	}
 	return err
 }
 
-// recordsAhead returns the newest record of each purchase whose row is older than that record, or missing.
-func (s *Sale) recordsAhead(ctx context.Context, all []client.Metadata) (map[string]*record, error) {
+// RecordsAhead returns the newest record of each purchase whose row is older than that record, or missing.
+func (s *Sale) RecordsAhead(ctx context.Context, all []client.Metadata) (map[string]*record.Record, error) {
 	var ids []string
-	ahead := map[string]*record{}
+	ahead := map[string]*record.Record{}
 	for _, m := range all {
-		r, err := readRecord(s.Store.Keys, m)
+		r, err := record.Read(s.Store.Keys, m)
 		if err != nil {
 			return nil, err
 		}
-		if r != nil && r.isNewer(ahead[r.Purchase]) {
+		if r != nil && r.IsNewer(ahead[r.Purchase]) {
 			ahead[r.Purchase], ids = r, append(ids, r.Purchase)
 		}
 	}
 	for batch := range store.Batches(ids) {
 		for scan := range s.Store.Rows(ctx, `select purchase, recorded, round, step from purchases
 			where purchase`+store.InBatch, batch...) {
-			var row record
+			var row record.Record
 			var step string
 			if err := scan(&row.Purchase, &row.Serial, &row.Round, &step); err != nil {
 				return nil, err
 			}
-			if r := ahead[row.Purchase]; row.isNewer(r) || !r.isNewer(&row) && !BeforeConfirm.Has(step) {
+			if r := ahead[row.Purchase]; row.IsNewer(r) || !r.IsNewer(&row) && !BeforeConfirm.Has(step) {
 				delete(ahead, row.Purchase)
 			}
 		}

@@ -328,8 +328,8 @@ func settleAgain(ctx context.Context, tx *sql.Tx, payer, owner string) error {
 	return err
 }
 
-// refused reports whether the core has decided against a request. A key that was revoked, say, is no decision.
-func refused(err error) bool {
+// IsRefusal reports whether the core has decided against a request. A key that was revoked, say, is no decision.
+func IsRefusal(err error) bool {
 	p, found := errors.AsType[*client.Problem](err)
 	decisions := []int{http.StatusNotFound, http.StatusConflict, http.StatusGone, http.StatusUnprocessableEntity}
 	return found && p.From == "" && slices.Contains(decisions, p.Status)

@@ -6,12 +6,8 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"io"
-	"log/slog"
 	"net/http"
-	"net/http/httptest"
 	"regexp"
-	"runtime"
 	"runtime/pprof"
 	"strings"
 	"sync"
@@ -19,98 +15,15 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/pauses"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/steptest"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
-
-// world is a shop's surroundings, which go on while it crashes.
-type world struct {
-	node  string
-	store *store.Store
-	bank  *fakestripe.Provider
-	url   string // the bank's
-
-	hasLimits bool // its shops read the limits for each person
-}
-
-func newWorld(t *testing.T) *world {
-	t.Helper()
-	return newWorldAt(t, shoptest.StartNode(t))
-}
-
-func newWorldAt(t *testing.T, node string) *world {
-	t.Helper()
-	w := &world{node: node, bank: fakestripe.New()}
-	server := httptest.NewServer(w.bank)
-	t.Cleanup(server.Close)
-	w.url = server.URL
-	w.store = storetest.Open(t, storetest.Database(t))
-	w.store.Pauses = pauses.Short()
-	steptest.Watch(t, w.store)
-	shoptest.OpenSeason(t, w.shop(t, http.DefaultTransport).Core)
-	if err := w.shop(t, http.DefaultTransport).SetAccount(theatre); err != nil {
-		t.Fatal(err)
-	}
-	return w
-}
-
-// shop returns a shop whose calls go through a network.
-func (w *world) shop(t *testing.T, network http.RoundTripper) *sale.Sale {
-	t.Helper()
-	h := &http.Client{Transport: network}
-	core, err := client.New(client.Options{Endpoints: []string{w.node}, HTTP: h, Attempts: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := &sale.Sale{
-		Store: w.store, Core: core, Pay: &stripe.Client{URL: w.url, HTTP: h}, Log: slog.New(slog.DiscardHandler),
-		Return: func(id string) string { return "http://shop.test/o/" + id }, Look: time.Hour,
-		MayWaive: func(ctx context.Context) (bool, error) { return core.MayWaiveOrderFees(ctx) },
-	}
-	if w.hasLimits {
-		s.LimitOf = limitsIn(core)
-	}
-	return s
-}
-
-// crash ends the shop at its n-th call: before it is made, or after it was answered but before the answer arrives.
-// Goexit runs nothing that comes after the call, as a kill does.
-type crash struct {
-	n        int
-	answered bool
-	long     bool   // it takes so long until it is back that all keys are forgotten
-	at       string // the call; "" = it was never made
-	then     func()
-}
-
-func (c *crash) RoundTrip(r *http.Request) (*http.Response, error) {
-	c.n--
-	if c.n != 0 {
-		return http.DefaultTransport.RoundTrip(r)
-	}
-	c.at = r.Method + " " + r.URL.Path
-	if c.answered {
-		if a, err := http.DefaultTransport.RoundTrip(r); err == nil {
-			_, _ = io.Copy(io.Discard, a.Body)
-			_ = a.Body.Close()
-		}
-	}
-	if c.then != nil {
-		c.then()
-	}
-	runtime.Goexit()
-	return nil, nil
-}
 
 // forgetful is a network that drops idempotency keys, as after a day.
 type forgetful struct{}
@@ -169,7 +82,7 @@ var stories = map[string]story{
 	"returns-all-at-once":     {card: fakestripe.AtOnce, after: returnAll, days: 2},
 	"box-office-cancels-one":  {card: fakestripe.Good, after: cancelOne, elsewhere: true},
 	"gets-a-cheaper-seat":     {card: fakestripe.Good, after: cheaperSeat, followed: true},
-	"pays-at-the-till":        {card: fakestripe.Good, till: true, after: returnFirst, cases: "give_back 5000"},
+	"pays-at-the-till":        {card: fakestripe.Good, till: true, after: saletest.ReturnFirst, cases: "give_back 5000"},
 	"exchanges-places":        {card: fakestripe.Good, begin: exchange, had: "pays"},
 	"takes-a-friends-ticket":  {begin: takeOver, had: "pays"},
 
@@ -190,15 +103,19 @@ var stories = map[string]story{
 	"is-reminded-of-an-invoice": {card: fakestripe.Good, invoice: transferWhenReminded},
 	"never-pays-an-invoice":     {card: fakestripe.Good, invoice: letLapse},
 	"is-ill-before-paying":      {card: fakestripe.Good, invoice: returnAndTransfer},
-	"asks-for-an-invoice":       {card: fakestripe.Good, after: askForInvoice},
-	"gets-cash-back":            {card: fakestripe.Good, till: true, after: returnFirst},
+	"asks-for-an-invoice":       {card: fakestripe.Good, after: saletest.AskForInvoice},
+	"gets-cash-back":            {card: fakestripe.Good, till: true, after: saletest.ReturnFirst},
 
-	"pays-slowly":                {card: fakestripe.Slow},
-	"bank-says-no-later":         {card: fakestripe.Bounced},
-	"refund-fails-later":         {card: fakestripe.Closed, after: returnFirst, days: 3, cases: "refund_failed 5000"},
-	"refund-is-refused":          {card: fakestripe.AtOnce, after: returnFirst, trouble: payOut, cases: "refund_refused 5000"},
-	"refund-comes-after-its-500": {card: fakestripe.Good, after: returnFirst, trouble: failNow, days: 1},
-	"is-charged-back":            {card: fakestripe.Disputed, after: returnFirst, days: 5, cases: "dispute 5000"},
+	"pays-slowly":        {card: fakestripe.Slow},
+	"bank-says-no-later": {card: fakestripe.Bounced},
+	"refund-fails-later": {
+		card: fakestripe.Closed, after: saletest.ReturnFirst, days: 3, cases: "refund_failed 5000",
+	},
+	"refund-is-refused": {
+		card: fakestripe.AtOnce, after: saletest.ReturnFirst, trouble: payOut, cases: "refund_refused 5000",
+	},
+	"refund-comes-after-its-500": {card: fakestripe.Good, after: saletest.ReturnFirst, trouble: saletest.FailNow, days: 1},
+	"is-charged-back":            {card: fakestripe.Disputed, after: saletest.ReturnFirst, days: 5, cases: "dispute 5000"},
 
 	"buys-a-season":               {card: fakestripe.Good, season: true, parks: true},
 	"drops-a-seat-of-a-season":    {card: fakestripe.Good, season: true, changes: true},
@@ -208,16 +125,10 @@ var stories = map[string]story{
 	"takes-a-friends-season":      {begin: takeOver, had: "buys-a-season"},
 }
 
-func cash(p *sale.Purchase) *sale.Payment {
-	return &sale.Payment{Means: sale.Cash, Till: "Foyer", Amount: p.ToPay()}
-}
-
 func payOut(bank *fakestripe.Provider) { bank.SetBalance(0) }
 
-func failNow(bank *fakestripe.Provider) { bank.Plan(refundRoute, fakestripe.WorkAfter500) }
-
 func exchange(ctx context.Context, s *sale.Sale, had *sale.Purchase, id string) error {
-	p := newPurchase(id)
+	p := saletest.NewPurchase(id)
 	p.Request.Instead = had.ID
 	return s.Start(ctx, p)
 }
@@ -234,22 +145,6 @@ func takeOver(ctx context.Context, s *sale.Sale, had *sale.Purchase, id string) 
 		}
 	}
 	return s.TakeOver(ctx, had, names, id, "en", sale.Person{Name: "Ann", Mail: "ann@buyer.test"})
-}
-
-func newPurchase(id string) *sale.Purchase {
-	p := &sale.Purchase{ID: id, Event: shoptest.Event, Language: "en"}
-	p.Request.BestAvailable = &client.BestAvailable{Quantity: 2}
-	return p
-}
-
-func newSeason(id string) *sale.Purchase {
-	p := &sale.Purchase{ID: id, Event: shoptest.Season[0], Language: "en"}
-	p.Request.BestAvailable = &client.BestAvailable{Types: map[string]int{"season": 2}}
-	p.Request.Season = &sale.SeasonRequest{Group: "league", Type: "season"}
-	for _, event := range shoptest.Season {
-		p.Request.Season.Events = append(p.Request.Season.Events, strings.TrimPrefix(event, "league:"))
-	}
-	return p
 }
 
 // returnPlace returns one place at all events.
@@ -278,15 +173,6 @@ func returnOne(ctx context.Context, s *sale.Sale, p *sale.Purchase) error {
 	return s.GiveBack(ctx, p.ID, []string{o.Places[0].Ticket})
 }
 
-// returnFirst returns a ticket, and makes no call before: so no crash can keep the buyer from it.
-func returnFirst(ctx context.Context, s *sale.Sale, p *sale.Purchase) error {
-	tickets, err := s.Tickets(ctx, p)
-	if err != nil || len(tickets) == 0 {
-		return fmt.Errorf("no ticket to return: %s %s, %v", p.Step, p.Reason, err)
-	}
-	return s.GiveBack(ctx, p.ID, []string{tickets[0].Name})
-}
-
 func returnAll(ctx context.Context, s *sale.Sale, p *sale.Purchase) error {
 	o, err := s.Core.Order(ctx, p.Event, p.Hold)
 	if err != nil || len(o.Places) == 0 {
@@ -303,55 +189,48 @@ func cancelOne(ctx context.Context, s *sale.Sale, p *sale.Purchase) error {
 	if _, err := s.Core.CancelTickets(ctx, p.Event, p.Hold, []string{o.Places[0].Ticket}); err != nil {
 		return err
 	}
-	return follow(ctx, s, p.ID)
-}
-
-// follow reports a cancelled order to the shop, as the copier would.
-func follow(ctx context.Context, s *sale.Sale, purchase string) error {
-	return s.Store.Tx(func(tx *sql.Tx) error {
-		return s.Follow(ctx, tx, []client.Change{{Type: client.ChangeOrderCancelled, Reference: purchase}})
-	})
+	return saletest.Follow(ctx, s, p.ID)
 }
 
 // The shop is killed before and after each of its calls, in each story. At the end money, places and tickets agree.
 // Each story has a world of its own, because a life's checks take longer with every earlier life in it.
 func TestKilledAtEveryCall(t *testing.T) {
 	for name, s := range stories {
-		t.Run(name, func(t *testing.T) { newWorld(t).killAtEveryCall(t, name, s) })
+		t.Run(name, func(t *testing.T) { killAtEveryCall(saletest.NewWorld(t), t, name, s) })
 	}
 }
 
 // killAtEveryCall plays a story twice for each of its calls.
-func (w *world) killAtEveryCall(t *testing.T, name string, s story) {
-	w.sellGiftCards(t)
-	w.putDates(t)
+func killAtEveryCall(w *saletest.World, t *testing.T, name string, s story) {
+	w.SellGiftCards(t)
+	putDates(w, t)
 	lives := 0
 	for _, answered := range []bool{false, true} {
 		for n, more := 1, true; more; n++ {
-			c := &crash{n: n, answered: answered, long: n%2 == 1}
+			c := &saletest.Crash{Call: n, Answered: answered, Long: n%2 == 1}
 			if s.lapse {
-				c.then = w.bank.Lapse
-			} else if c.long {
-				c.then = func() { w.bank.Pass(1) }
+				c.Then = w.Bank.Lapse
+			} else if c.Long {
+				c.Then = func() { w.Bank.Pass(1) }
 			}
-			l := &life{world: w, t: t, story: s, id: fmt.Sprintf("%s-%v-%d", name, answered, n), crash: c}
+			l := &life{World: w, t: t, story: s, id: fmt.Sprintf("%s-%v-%d", name, answered, n), crash: c}
 			l.live()
 			l.check()
-			more = c.at != "" && !t.Failed()
+			more = c.At != "" && !t.Failed()
 			lives++
 		}
 	}
-	w.checkNumbers(t)
+	checkNumbers(w, t)
 	t.Log(lives, "lives")
 }
 
 // life is one purchase, of a shop that crashes once.
 type life struct {
-	*world
+	*saletest.World
 	t     *testing.T
 	story story
 	id    string
-	crash *crash
+	crash *saletest.Crash
 	had   string // what was bought before; "" = nothing
 
 	friends []string // purchases that have got tickets of had
@@ -365,13 +244,13 @@ type life struct {
 func (l *life) act(do func(*sale.Sale) error) {
 	l.t.Helper()
 	network := http.DefaultTransport
-	if l.crash.long {
+	if l.crash.Long {
 		network = forgetful{}
 	}
-	if l.crash.at == "" && (l.story.after == nil || l.done) { // another story has crashed on the way to the tickets
+	if l.crash.At == "" && (l.story.after == nil || l.done) { // another story has crashed on the way to the tickets
 		network = l.crash
 	}
-	shop, ended := l.shop(l.t, swapWatch{l, network}), make(chan error, 1)
+	shop, ended := l.NewShop(l.t, swapWatch{l, network}), make(chan error, 1)
 	go func() {
 		defer close(ended)
 		ended <- do(shop)
@@ -382,15 +261,15 @@ func (l *life) act(do func(*sale.Sale) error) {
 }
 
 // live plays a story without crashes.
-func (w *world) live(t *testing.T, story, id string) *life {
-	l := &life{world: w, t: t, story: stories[story], id: id, crash: &crash{at: "never"}}
+func live(w *saletest.World, t *testing.T, story, id string) *life {
+	l := &life{World: w, t: t, story: stories[story], id: id, crash: &saletest.Crash{At: "never"}}
 	l.live()
 	return l
 }
 
 func (l *life) live() {
 	if l.story.had != "" {
-		l.had = l.world.live(l.t, l.story.had, l.id+"-1").id
+		l.had = live(l.World, l.t, l.story.had, l.id+"-1").id
 	}
 	const rounds = 40 // more than any story needs
 	for range rounds {
@@ -405,7 +284,7 @@ func (l *life) live() {
 
 // next does what comes next, and reports whether all is over.
 func (l *life) next() (over bool) {
-	p, err := l.shop(l.t, http.DefaultTransport).Find(l.t.Context(), l.id)
+	p, err := l.NewShop(l.t, http.DefaultTransport).Find(l.t.Context(), l.id)
 	switch {
 	case l.tapped < len(l.story.taps) && (errors.Is(err, sql.ErrNoRows) || p.Step == sale.Cart):
 		l.tapNext()
@@ -429,10 +308,11 @@ func (l *life) next() (over bool) {
 		l.act(func(s *sale.Sale) error {
 			who := sale.Person{Name: "Zoë Muster", Mail: "zoe@buyer.test"}
 			if l.story.invoice != nil {
-				return s.CheckoutByInvoice(l.t.Context(), p, who, school, sale.Withheld, byOlga)
+				return s.CheckoutByInvoice(l.t.Context(), p, who, saletest.School, sale.Withheld, saletest.ByOlga)
 			}
 			if l.story.till {
-				return s.CheckoutFor(l.t.Context(), p, who, cash(p), &orderhistory.Action{Who: "olga", What: "Sold by staff"})
+				return s.CheckoutFor(l.t.Context(), p, who, saletest.Cash(p),
+					&orderhistory.Action{Who: "olga", What: "Sold by staff"})
 			}
 			return s.Checkout(l.t.Context(), l.id, who)
 		})
@@ -446,11 +326,11 @@ func (l *life) next() (over bool) {
 	case p.Step == jobs.Done && p.ToGiveBack() > 0 && l.story.cases == "":
 		l.giveCashBack()
 	case p.Step == sale.Arriving:
-		l.bank.Pass(1)
+		l.Bank.Pass(1)
 		l.wake(l.id)
 	case l.isOver(l.id) && l.story.days > 0 && !l.waited:
 		l.waited = true
-		l.bank.Pass(l.story.days)
+		l.Bank.Pass(l.story.days)
 		l.act(func(s *sale.Sale) error { return s.TakeHint(l.t.Context(), pay.Hint{Purchase: l.id, Mark: "news"}) })
 	case l.isOver(l.id):
 		return true
@@ -467,17 +347,17 @@ func (l *life) isOver(id string) bool {
 }
 
 func (l *life) goOn(p *sale.Purchase) {
-	if l.bank.SetBalance(p.Captured); l.story.trouble != nil {
-		l.story.trouble(l.bank)
+	if l.Bank.SetBalance(p.Captured); l.story.trouble != nil {
+		l.story.trouble(l.Bank)
 	}
 	after := func(s *sale.Sale) error { return l.story.after(l.t.Context(), s, p) }
 	if !l.story.elsewhere {
 		l.act(after)
-	} else if err := after(l.shop(l.t, http.DefaultTransport)); err != nil {
+	} else if err := after(l.NewShop(l.t, http.DefaultTransport)); err != nil {
 		l.t.Error(err)
 	}
 	if l.story.followed {
-		if err := follow(l.t.Context(), l.shop(l.t, http.DefaultTransport), l.id); err != nil {
+		if err := saletest.Follow(l.t.Context(), l.NewShop(l.t, http.DefaultTransport), l.id); err != nil {
 			l.t.Error(err)
 		}
 	}
@@ -488,9 +368,9 @@ func (l *life) start(s *sale.Sale) error {
 	case l.story.wish != nil:
 		return s.Start(l.t.Context(), l.story.wish)
 	case l.story.season:
-		return s.Start(l.t.Context(), newSeason(l.id))
+		return s.Start(l.t.Context(), saletest.NewSeason(l.id))
 	case l.story.begin == nil:
-		return s.Start(l.t.Context(), newPurchase(l.id))
+		return s.Start(l.t.Context(), saletest.NewPurchase(l.id))
 	case l.had == "":
 		return l.story.begin(l.t.Context(), s, nil, l.id)
 	}
@@ -509,7 +389,7 @@ func (l *life) pay(p *sale.Purchase) {
 		l.set(l.id, `pay_until = 1`)
 	}
 	if l.story.card != "" {
-		l.bank.Pay(p.Payment, l.story.card)
+		l.Bank.Pay(p.Payment, l.story.card)
 	}
 }
 
@@ -523,7 +403,7 @@ func (l *life) wake(id string) {
 }
 
 func (l *life) set(id, columns string) {
-	if _, err := l.store.Exec(`update purchases set `+columns+` where purchase = $1 and due is not null`, id); err != nil {
+	if _, err := l.DB.Exec(`update purchases set `+columns+` where purchase = $1 and due is not null`, id); err != nil {
 		l.t.Fatal(err)
 	}
 }
@@ -544,45 +424,46 @@ func (l *life) check() {
 		sum = books{sum.bank + had.bank, sum.core + had.core, sum.tickets + had.tickets, sum.shop + had.shop}
 	}
 	if sum.bank != sum.core || sum.tickets != sum.core || sum.shop != sum.core {
-		l.t.Errorf("%s, killed at %s: %s %s: %+v", l.id, l.crash.at, p.Step, p.Reason, sum)
+		l.t.Errorf("%s, killed at %s: %s %s: %+v", l.id, l.crash.At, p.Step, p.Reason, sum)
 	}
 	if want := l.story.keeps; sum.bank != want && (want > 0 || l.story.fails && l.had == "") {
-		l.t.Errorf("%s, killed at %s: the seller keeps %d, want %d", l.id, l.crash.at, sum.bank, want)
+		l.t.Errorf("%s, killed at %s: the seller keeps %d, want %d", l.id, l.crash.At, sum.bank, want)
 	}
 	if want := l.story.outcome; want != "" && l.outcome() != want {
-		l.t.Errorf("%s, killed at %s: %s, want %s", l.id, l.crash.at, l.outcome(), want)
+		l.t.Errorf("%s, killed at %s: %s, want %s", l.id, l.crash.At, l.outcome(), want)
 	}
 	wantsTickets := (l.story.card != "" && l.story.card != fakestripe.Stolen || l.story.begin != nil) && !l.story.lapse &&
 		l.story.card != fakestripe.Bounced && !l.story.fails
 	l.checkCodes(p)
 	l.checkDates(p)
-	if _, cases := l.openCases(l.t, l.id); cases != l.story.cases {
-		l.t.Errorf("%s, killed at %s: staff see %q", l.id, l.crash.at, cases)
+	if _, cases := l.CasesFor(l.t, l.id); cases != l.story.cases {
+		l.t.Errorf("%s, killed at %s: staff see %q", l.id, l.crash.At, cases)
 	}
 	if wantsTickets && p.SoldAt == 0 {
-		l.t.Errorf("%s, killed at %s: no tickets: %s", l.id, l.crash.at, p.Reason)
+		l.t.Errorf("%s, killed at %s: no tickets: %s", l.id, l.crash.At, p.Reason)
 	}
 	l.checkInvoices(p, sum.core)
 	var mails int64
 	l.read(&mails, `select count(*) from mails where purchase = $1`, l.id)
-	if money := l.bank.Books()[l.id]; (p.SoldAt > 0 || money.Captured > 0 || l.story.card == fakestripe.Bounced) != (mails > 0) {
-		l.t.Errorf("%s, killed at %s: %d mails", l.id, l.crash.at, mails)
+	if money := l.Bank.Books()[l.id]; (p.SoldAt > 0 || money.Captured > 0 ||
+		l.story.card == fakestripe.Bounced) != (mails > 0) {
+		l.t.Errorf("%s, killed at %s: %d mails", l.id, l.crash.At, mails)
 	}
 }
 
 func (l *life) sumUp(id string) (p *sale.Purchase, sum books) {
 	l.t.Helper()
-	ctx, shop := l.t.Context(), l.shop(l.t, http.DefaultTransport)
+	ctx, shop := l.t.Context(), l.NewShop(l.t, http.DefaultTransport)
 	p, err := shop.Find(ctx, id)
 	if err != nil {
 		l.t.Fatal(err)
 	}
-	if p.Step == jobs.Failed && l.bank.Pay(p.Payment, fakestripe.Good) {
-		l.t.Errorf("%s, killed at %s: a buyer whose places are gone can still pay", id, l.crash.at)
+	if p.Step == jobs.Failed && l.Bank.Pay(p.Payment, fakestripe.Good) {
+		l.t.Errorf("%s, killed at %s: a buyer whose places are gone can still pay", id, l.crash.At)
 	}
-	money := l.bank.Books()[id]
+	money := l.Bank.Books()[id]
 	if money.Reserved > 0 || money.Payments > 1 {
-		l.t.Errorf("%s, killed at %s: the bank has %+v", id, l.crash.at, money)
+		l.t.Errorf("%s, killed at %s: the bank has %+v", id, l.crash.At, money)
 	}
 	for _, part := range p.Parts() {
 		if o, err := shop.Core.Order(ctx, part.Event, part.Hold); err == nil {
@@ -594,7 +475,7 @@ func (l *life) sumUp(id string) (p *sale.Purchase, sum books) {
 			l.t.Error(err)
 		}
 	}
-	l.checkJournal(l.t, id)
+	l.CheckJournal(l.t, id)
 	outside := p.Payments.Sum() + p.Outstanding - p.Owed
 	sum.bank, sum.shop = money.Captured-money.Refunded+outside, p.Captured-p.Refunded+outside
 	tickets, err := shop.Tickets(ctx, p)
@@ -609,21 +490,21 @@ func (l *life) sumUp(id string) (p *sale.Purchase, sum books) {
 
 func (l *life) read(into *int64, query, id string) {
 	l.t.Helper()
-	if err := l.store.QueryRowContext(l.t.Context(), query, id).Scan(into); err != nil {
+	if err := l.DB.QueryRowContext(l.t.Context(), query, id).Scan(into); err != nil {
 		l.t.Fatal(err)
 	}
 }
 
 // A database that was restored from a backup lacks the last purchases. The provider's list brings them back.
 func TestLostPurchasesAreRecoveredFromTheProvider(t *testing.T) {
-	w := newWorld(t)
-	l := w.live(t, "buys-a-season", "p1")
+	w := saletest.NewWorld(t)
+	l := live(w, t, "buys-a-season", "p1")
 	for _, table := range []string{"risk_checks", "mails", "people", "tickets", "orders", "purchases"} {
-		if _, err := w.store.Exec(`delete from ` + table); err != nil {
+		if _, err := w.DB.Exec(`delete from ` + table); err != nil {
 			t.Fatal(err)
 		}
 	}
-	shop := w.shop(t, http.DefaultTransport)
+	shop := w.NewShop(t, http.DefaultTransport)
 	for _, want := range []int{1, 0} {
 		found, err := shop.Reconcile(t.Context(), time.Now().Add(-time.Hour))
 		if err != nil || found != want {
@@ -650,13 +531,13 @@ func (m *meanwhile) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // The box office cancels a ticket between the reading of the order and the end of the purchase.
 func TestAnOrderThatChangesWhileItIsSettled(t *testing.T) {
-	w := newWorld(t)
-	l := &life{world: w, t: t, story: stories["pays"], id: "p1", crash: &crash{at: "never"}}
+	w := saletest.NewWorld(t)
+	l := &life{World: w, t: t, story: stories["pays"], id: "p1", crash: &saletest.Crash{At: "never"}}
 	for !l.paid {
 		l.next()
 	}
-	office, p := w.shop(t, http.DefaultTransport), w.find(t, l.id)
-	shop := w.shop(t, &meanwhile{func() {
+	office, p := w.NewShop(t, http.DefaultTransport), w.Purchase(t, l.id)
+	shop := w.NewShop(t, &meanwhile{func() {
 		if err := cancelOne(t.Context(), office, p); err != nil {
 			t.Error(err)
 		}
@@ -668,7 +549,7 @@ func TestAnOrderThatChangesWhileItIsSettled(t *testing.T) {
 		l.wake(l.id)
 	}
 	l.check()
-	if money := w.bank.Books()[l.id]; money.Refunded != 5000 {
+	if money := w.Bank.Books()[l.id]; money.Refunded != 5000 {
 		t.Errorf("the bank has %+v", money)
 	}
 }
@@ -686,10 +567,10 @@ func (s slowly) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // A reader that waits during a step sees the step's result.
 func TestABuyerWaitsForAStepThatIsUnderWay(t *testing.T) {
-	w := newWorld(t)
+	w := saletest.NewWorld(t)
 	network := slowly{make(chan struct{}, 1), make(chan struct{})}
-	shop := w.shop(t, network)
-	if err := shop.Start(t.Context(), newPurchase("p1")); err != nil {
+	shop := w.NewShop(t, network)
+	if err := shop.Start(t.Context(), saletest.NewPurchase("p1")); err != nil {
 		t.Fatal(err)
 	}
 	var buying sync.WaitGroup
@@ -719,46 +600,46 @@ func isAwaiting() bool {
 
 // Others may use the same account at the provider: a shop for tests, say, with copied settings.
 func TestPaymentsThatNobodyCanExplainAreLeftAlone(t *testing.T) {
-	w := newWorld(t)
-	w.live(t, "pays", "p1")
-	shop, p := w.shop(t, http.DefaultTransport), w.find(t, "p1")
+	w := saletest.NewWorld(t)
+	live(w, t, "pays", "p1")
+	shop, p := w.NewShop(t, http.DefaultTransport), w.Purchase(t, "p1")
 	for _, about := range []pay.About{
 		{Shop: "another", Purchase: "p2", Event: p.Event, Hold: p.Hold},
-		{Shop: w.store.Shop(), Purchase: "p3", Event: shoptest.Parking, Hold: p.Hold}, // the core knows no such hold
+		{Shop: w.DB.Shop(), Purchase: "p3", Event: shoptest.Parking, Hold: p.Hold}, // the core knows no such hold
 	} {
 		order := &pay.Order{About: about, Title: "x", Currency: "CHF", Amount: 5000, Return: "http://shop.test"}
 		money, err := shop.Pay.Open(t.Context(), about.Purchase, order)
-		if err != nil || !w.bank.Pay(money.ID, fakestripe.AtOnce) {
+		if err != nil || !w.Bank.Pay(money.ID, fakestripe.AtOnce) {
 			t.Fatal(err)
 		}
 	}
 	if found, err := shop.Reconcile(t.Context(), time.Now().Add(-time.Hour)); err != nil || found != 0 {
 		t.Errorf("%d payments were taken for its own, %v", found, err)
 	}
-	if _, others := w.openCases(t, "p2"); others != "" {
+	if _, others := w.CasesFor(t, "p2"); others != "" {
 		t.Errorf("staff see a payment of another shop: %s", others)
 	}
-	cases, text := w.openCases(t, "p3")
+	cases, text := w.CasesFor(t, "p3")
 	if text != "unknown 5000" {
 		t.Fatalf("staff see %q", text)
 	}
-	if err := shop.SettleCase(t.Context(), &cases[0], clerk); err != nil {
+	if err := shop.SettleCase(t.Context(), &cases[0], saletest.Clerk); err != nil {
 		t.Error(err)
 	}
 	_, err := shop.Reconcile(t.Context(), time.Now().Add(-time.Hour))
-	if _, text := w.openCases(t, "p3"); err != nil || text != "" {
+	if _, text := w.CasesFor(t, "p3"); err != nil || text != "" {
 		t.Errorf("it is back after it was settled: %q, %v", text, err)
 	}
 }
 
 func TestFraudRulesLimitPurchases(t *testing.T) {
-	w := newWorld(t)
-	shop := w.shop(t, http.DefaultTransport)
+	w := saletest.NewWorld(t)
+	shop := w.NewShop(t, http.DefaultTransport)
 	shop.Rules = sale.Rules{Window: time.Hour, Refuse: 1, RefuseAddress: 2}
 	for i, c := range []struct{ origin, want string }{
 		{"a", sale.Pay}, {"a", sale.Pay}, {"a", jobs.Failed}, {"b", sale.Pay}, // they are asked to pay, and nobody does
 	} {
-		p := newPurchase(fmt.Sprint("p", i))
+		p := saletest.NewPurchase(fmt.Sprint("p", i))
 		p.Origin = c.origin
 		who := sale.Person{Name: "Ann", Mail: "ann@buyer.test"}
 		if err := errors.Join(shop.Start(t.Context(), p), shop.Checkout(t.Context(), p.ID, who)); err != nil {
@@ -772,9 +653,9 @@ func TestFraudRulesLimitPurchases(t *testing.T) {
 
 // Each time that tickets are passed on, the shop sends a mail to an address that anybody can type.
 func TestTicketsArePassedOnAFewTimesOnly(t *testing.T) {
-	w := newWorld(t)
-	w.live(t, "pays", "p0")
-	shop := w.shop(t, nil)
+	w := saletest.NewWorld(t)
+	live(w, t, "pays", "p0")
+	shop := w.NewShop(t, nil)
 	times := 0
 	for ; ; times++ {
 		from, err := shop.Find(t.Context(), fmt.Sprintf("p%d", times))
@@ -796,16 +677,23 @@ func TestTicketsArePassedOnAFewTimesOnly(t *testing.T) {
 
 // An exchange of places that were never paid has nothing to return, and must not wait for that for ever.
 func TestAnExchangeOfUnpaidPlacesDoesNotWait(t *testing.T) {
-	w := newWorld(t)
-	w.live(t, "leaves-the-cart", "left")
-	if err := w.shop(t, http.DefaultTransport).Start(t.Context(), newPurchase("open")); err != nil {
+	w := saletest.NewWorld(t)
+	live(w, t, "leaves-the-cart", "left")
+	if err := w.NewShop(t, http.DefaultTransport).Start(t.Context(), saletest.NewPurchase("open")); err != nil {
 		t.Fatal(err)
 	}
 	for _, cart := range []string{"left", "open"} {
-		wish := newPurchase("instead-of-" + cart)
+		wish := saletest.NewPurchase("instead-of-" + cart)
 		wish.Request.Instead = cart
-		if p := w.buy(t, wish); p.SoldAt == 0 {
+		if p := buyIn(w, t, wish); p.SoldAt == 0 {
 			t.Errorf("%s: %s %s", p.ID, p.Step, p.Reason)
 		}
+	}
+}
+
+func must(t *testing.T, errs ...error) {
+	t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		t.Fatal(err)
 	}
 }

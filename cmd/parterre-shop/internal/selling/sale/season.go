@@ -93,7 +93,7 @@ func (s *Sale) isLeftOver(ctx context.Context, p *Purchase, tickets []string, ex
 	name := func(at *client.Place) string { return p.LineOf(at.Ticket).ID + " " + at.Seat + at.Table + at.Area }
 	for _, part := range p.partsIf((*Line).IsSeason) {
 		o, err := s.Core.Order(ctx, part.Event, part.Hold, client.Strong())
-		if refused(err) { // the event is long over, and was deleted
+		if IsRefusal(err) { // the event is long over, and was deleted
 			continue
 		}
 		if err != nil {
@@ -213,7 +213,7 @@ func (s *Sale) isCalledOff(ctx context.Context, l *Line, first *client.Event) (_
 // leaveOut forgets events of seasons that were cancelled before anybody paid.
 func (p *Purchase) leaveOut(never []Part) {
 	for _, l := range p.Lines {
-		left := slices.DeleteFunc(l.parts(), func(part Part) bool { return slices.Contains(never, part) })
+		left := slices.DeleteFunc(l.Parts(), func(part Part) bool { return slices.Contains(never, part) })
 		if len(left) > 0 {
 			l.Event, l.Hold, l.Season.Others = left[0].Event, left[0].Hold, left[1:]
 		}

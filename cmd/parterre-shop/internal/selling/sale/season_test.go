@@ -3,8 +3,6 @@ package sale_test
 import (
 	"errors"
 	"net/http"
-	"net/http/httptest"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -14,45 +12,26 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/poll"
 )
 
-// buy completes a purchase, however slow the machine is.
-func (w *world) buy(t *testing.T, wish *sale.Purchase) *sale.Purchase {
+// buyIn completes a purchase, however slow the machine is.
+func buyIn(w *saletest.World, t *testing.T, wish *sale.Purchase) *sale.Purchase {
 	t.Helper()
 	l := &life{
-		world: w, t: t, story: story{card: fakestripe.Good, wish: wish}, id: wish.ID, crash: &crash{at: "never"},
+		World: w, t: t, story: story{card: fakestripe.Good, wish: wish}, id: wish.ID, crash: &saletest.Crash{At: "never"},
 	}
 	l.live()
-	return w.find(t, wish.ID)
-}
-
-// finish waits until nothing more is to be done for a purchase.
-func (w *world) finish(t *testing.T, id string) *sale.Purchase {
-	t.Helper()
-	l := &life{world: w, t: t, crash: &crash{at: "never"}}
-	for !l.isOver(id) {
-		l.wake(id)
-	}
-	return w.find(t, id)
-}
-
-func (w *world) find(t *testing.T, id string) *sale.Purchase {
-	t.Helper()
-	p, err := w.shop(t, http.DefaultTransport).Find(t.Context(), id)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return p
+	return w.Purchase(t, wish.ID)
 }
 
 // Buyers who let the shop choose get the same seats at all events, even if the best seats are taken at one event and
 // all buyers come at once.
 func TestTheBestSeatsOfASeason(t *testing.T) {
-	w := newWorld(t)
-	core := w.shop(t, http.DefaultTransport).Core
+	w := saletest.NewWorld(t)
+	core := w.NewShop(t, http.DefaultTransport).Core
 	best := client.SaleRequest{BestAvailable: &client.BestAvailable{Quantity: 4}}
 	if _, err := core.Sell(t.Context(), shoptest.Season[1], best); err != nil {
 		t.Fatal(err)
@@ -60,8 +39,8 @@ func TestTheBestSeatsOfASeason(t *testing.T) {
 	var buying sync.WaitGroup
 	for _, id := range strings.Fields("a b c d e f") {
 		buying.Go(func() {
-			p := w.buy(t, newSeason(id))
-			tickets, err := w.shop(t, http.DefaultTransport).Tickets(t.Context(), p)
+			p := buyIn(w, t, saletest.NewSeason(id))
+			tickets, err := w.NewShop(t, http.DefaultTransport).Tickets(t.Context(), p)
 			at := map[string]int{}
 			for i := range tickets {
 				at[tickets[i].Place]++
@@ -76,18 +55,18 @@ func TestTheBestSeatsOfASeason(t *testing.T) {
 
 // The seat map in a browser takes any ticket type.
 func TestASeasonsPriceIsForTheSeason(t *testing.T) {
-	w := newWorld(t)
+	w := saletest.NewWorld(t)
 	p := &sale.Purchase{ID: "p1", Event: shoptest.Season[0], Language: "en"}
 	p.Request.BestAvailable = &client.BestAvailable{Types: map[string]int{"season": 1}}
-	if p = w.buy(t, p); p.SoldAt > 0 || p.Reason != sale.ReasonPriceChanged || w.bank.Books()[p.ID].Reserved > 0 {
+	if p = buyIn(w, t, p); p.SoldAt > 0 || p.Reason != sale.ReasonPriceChanged || w.Bank.Books()[p.ID].Reserved > 0 {
 		t.Errorf("%+v", p)
 	}
 }
 
 // Members may have tickets that cost nothing. Other buyers cannot take those tickets on the seat map.
 func TestOnlyMembersGetMembersFreeTickets(t *testing.T) {
-	w, free := newWorld(t), int64(0)
-	_, err := w.shop(t, http.DefaultTransport).Core.PutEvent(t.Context(), "gala", client.Settings{
+	w, free := saletest.NewWorld(t), int64(0)
+	_, err := w.NewShop(t, http.DefaultTransport).Core.PutEvent(t.Context(), "gala", client.Settings{
 		Chart: "hall", Currency: "CHF", Prices: map[string]int64{"1": 5000}, State: "on_sale",
 		TicketTypes: []client.TicketType{{Key: "adult"}, {Key: "member", Price: &free}},
 	})
@@ -98,8 +77,8 @@ func TestOnlyMembersGetMembersFreeTickets(t *testing.T) {
 		p := &sale.Purchase{ID: id, Event: "gala", Language: "en"}
 		p.Request.IsMember = isMember
 		p.Request.BestAvailable = &client.BestAvailable{Types: map[string]int{"member": 1}}
-		p = w.buy(t, p)
-		tickets, err := w.shop(t, http.DefaultTransport).Tickets(t.Context(), p)
+		p = buyIn(w, t, p)
+		tickets, err := w.NewShop(t, http.DefaultTransport).Tickets(t.Context(), p)
 		if err != nil || (p.SoldAt > 0) != isMember || (len(tickets) > 0) != isMember {
 			t.Errorf("%s has %d tickets: %s %s, %v", id, len(tickets), p.Step, p.Reason, err)
 		}
@@ -109,10 +88,10 @@ func TestOnlyMembersGetMembersFreeTickets(t *testing.T) {
 // A season costs less than its events. A buyer who passes on the ticket for one event cannot return the rest, also if
 // other places are in the cart already.
 func TestAPartlyPassedOnSeasonCannotBeReturned(t *testing.T) {
-	w := newWorld(t)
-	ctx, shop := t.Context(), w.shop(t, http.DefaultTransport)
-	anna := w.buy(t, newSeason("anna"))
-	other := newPurchase("other")
+	w := saletest.NewWorld(t)
+	ctx, shop := t.Context(), w.NewShop(t, http.DefaultTransport)
+	anna := buyIn(w, t, saletest.NewSeason("anna"))
+	other := saletest.NewPurchase("other")
 	other.Request.Instead = anna.ID
 	if err := shop.Start(ctx, other); err != nil {
 		t.Fatal(err)
@@ -125,8 +104,8 @@ func TestAPartlyPassedOnSeasonCannotBeReturned(t *testing.T) {
 	if err := shop.TakeOver(ctx, anna, []string{tickets[0].Name}, "ben", "en", friend); err != nil {
 		t.Fatal(err)
 	}
-	w.finish(t, "ben")
-	w.finish(t, anna.ID)
+	w.Finish(t, "ben")
+	w.Finish(t, anna.ID)
 	var left []string
 	for i := range tickets[1:] {
 		if tickets[i+1].Place == tickets[0].Place {
@@ -136,20 +115,20 @@ func TestAPartlyPassedOnSeasonCannotBeReturned(t *testing.T) {
 	if err := shop.ReturnTickets(ctx, anna, left); err != nil || len(left) != 2 {
 		t.Error(left, err)
 	}
-	w.finish(t, anna.ID)
-	if other = w.buy(t, other); other.Reason != sale.ReasonNotExchanged || other.Captured > 0 {
+	w.Finish(t, anna.ID)
+	if other = buyIn(w, t, other); other.Reason != sale.ReasonNotExchanged || other.Captured > 0 {
 		t.Fatalf("%+v", other)
 	}
-	w.finish(t, anna.ID)
-	if money := w.bank.Books()[anna.ID]; money.Refunded != 0 {
+	w.Finish(t, anna.ID)
+	if money := w.Bank.Books()[anna.ID]; money.Refunded != 0 {
 		t.Errorf("%d of %d came back", money.Refunded, money.Captured)
 	}
 }
 
 // A fee per order is for the whole purchase. It stays due for as long as any of its tickets is valid, whoever has it.
 func TestTheFeeStaysWithATicketThatWasPassedOn(t *testing.T) {
-	w := newWorld(t)
-	ctx, shop := t.Context(), w.shop(t, http.DefaultTransport)
+	w := saletest.NewWorld(t)
+	ctx, shop := t.Context(), w.NewShop(t, http.DefaultTransport)
 	_, err := shop.Core.PutEvent(ctx, "gala", client.Settings{
 		Chart: "hall", Currency: "CHF", Prices: map[string]int64{"1": 5000}, State: "on_sale",
 		Fees: []client.Fee{{Key: "booking", Per: "order", Amount: 350}, {Key: "system", Per: "ticket", Amount: 100}},
@@ -157,9 +136,9 @@ func TestTheFeeStaysWithATicketThatWasPassedOn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	wish := newPurchase("anna")
+	wish := saletest.NewPurchase("anna")
 	wish.Event = "gala"
-	anna := w.buy(t, wish)
+	anna := buyIn(w, t, wish)
 	tickets, err := shop.Tickets(ctx, anna)
 	if err != nil || len(tickets) != 2 {
 		t.Fatal(tickets, err)
@@ -168,53 +147,53 @@ func TestTheFeeStaysWithATicketThatWasPassedOn(t *testing.T) {
 	if err := shop.TakeOver(ctx, anna, []string{tickets[0].Name}, "ben", "en", friend); err != nil {
 		t.Fatal(err)
 	}
-	w.finish(t, "ben")
-	w.finish(t, "anna") // she is told that a ticket was taken
+	w.Finish(t, "ben")
+	w.Finish(t, "anna") // she is told that a ticket was taken
 	if err := shop.GiveBack(ctx, anna.ID, []string{tickets[1].Name}); err != nil {
 		t.Fatal(err)
 	}
-	anna = w.finish(t, "anna")
-	if money := w.bank.Books()["anna"]; money.Captured-money.Refunded != 5000+100+350 {
+	anna = w.Finish(t, "anna")
+	if money := w.Bank.Books()["anna"]; money.Captured-money.Refunded != 5000+100+350 {
 		t.Errorf("after one ticket is left: %+v", money)
 	}
-	if sum := sumOf(anna.Bill); sum != 5000+100+350 {
+	if sum := saletest.SumOf(anna.Bill); sum != 5000+100+350 {
 		t.Errorf("the bill is for %d: %+v", sum, anna.Bill)
 	}
-	ben := w.find(t, "ben")
+	ben := w.Purchase(t, "ben")
 	if _, err := shop.Core.CancelOrder(ctx, "gala", ben.Hold); err != nil {
 		t.Fatal(err)
 	}
-	if err := follow(ctx, shop, "anna"); err != nil {
+	if err := saletest.Follow(ctx, shop, "anna"); err != nil {
 		t.Fatal(err)
 	}
-	w.finish(t, "anna")
-	if money := w.bank.Books()["anna"]; money.Captured != money.Refunded {
+	w.Finish(t, "anna")
+	if money := w.Bank.Books()["anna"]; money.Captured != money.Refunded {
 		t.Errorf("after none is left: %+v", money)
 	}
 }
 
 // One of the events is cancelled while a buyer is in the cart: the others are sold without it.
 func TestASeasonGoesOnWithoutACancelledEvent(t *testing.T) {
-	w := newWorld(t)
-	shop, network := w.shop(t, http.DefaultTransport), &forgetfulCore{}
-	if err := shop.Start(t.Context(), newSeason("p1")); err != nil {
+	w := saletest.NewWorld(t)
+	shop, network := w.NewShop(t, http.DefaultTransport), &saletest.ForgetfulCore{}
+	if err := shop.Start(t.Context(), saletest.NewSeason("p1")); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := shop.Core.PatchEvent(t.Context(), shoptest.Season[0], client.Settings{State: "cancelled"}); err != nil {
 		t.Fatal(err)
 	}
-	p := w.buy(t, newSeason("p1"))
-	if p.Event != shoptest.Season[1] || p.Captured != 2*2*2500 || sumOf(p.Bill) != p.Captured {
+	p := buyIn(w, t, saletest.NewSeason("p1"))
+	if p.Event != shoptest.Season[1] || p.Captured != 2*2*2500 || saletest.SumOf(p.Bill) != p.Captured {
 		t.Fatalf("%+v", p)
 	}
 
 	t.Run("and the reports from before its sale keep their event", func(t *testing.T) {
-		_, err := w.store.Exec(`insert into payments (payment, purchase, at, booked, means, amount, currency)
+		_, err := w.DB.Exec(`insert into payments (payment, purchase, at, booked, means, amount, currency)
 			values ('in', 'p1', 1, 1, 'gift', 500, 'CHF'), ('out', 'p1', $1, $1, 'gift', -500, 'CHF')`, p.SoldAt)
 		if err != nil {
 			t.Fatal(err)
 		}
-		b := &reports.Books{Store: w.store, Zone: time.UTC}
+		b := &reports.Books{Store: w.DB, Zone: time.UTC}
 		for row, until := range []int64{2, p.SoldAt + 1} {
 			event := shoptest.Season[row]
 			table, err := b.Orders(t.Context(), &reports.Query{Events: event, Until: time.UnixMilli(until)})
@@ -226,8 +205,8 @@ func TestASeasonGoesOnWithoutACancelledEvent(t *testing.T) {
 	})
 
 	t.Run("and when another one is long over", func(t *testing.T) {
-		network.event = shoptest.Season[1]
-		shop := w.shop(t, network)
+		network.Event = shoptest.Season[1]
+		shop := w.NewShop(t, network)
 		tickets, err := shop.Tickets(t.Context(), p)
 		if err != nil || len(tickets) != 4 {
 			t.Fatal(tickets, err)
@@ -235,32 +214,32 @@ func TestASeasonGoesOnWithoutACancelledEvent(t *testing.T) {
 		if err := shop.GiveBack(t.Context(), p.ID, []string{tickets[3].Name}); err != nil {
 			t.Fatal(err)
 		}
-		if p := w.finish(t, p.ID); p.Captured-p.Refunded != 3*2500 || sumOf(p.Bill) != 3*2500 {
+		if p := w.Finish(t, p.ID); p.Captured-p.Refunded != 3*2500 || saletest.SumOf(p.Bill) != 3*2500 {
 			t.Errorf("%+v", p)
 		}
 	})
 
 	t.Run("and when one was deleted whose tickets were returned", func(t *testing.T) {
-		ctx, shop, later := t.Context(), w.shop(t, http.DefaultTransport), w.shop(t, network)
+		ctx, shop, later := t.Context(), w.NewShop(t, http.DefaultTransport), w.NewShop(t, network)
 		tickets, err := shop.Tickets(ctx, p)
-		if err != nil || len(tickets) != 3 || tickets[1].Event != network.event {
+		if err != nil || len(tickets) != 3 || tickets[1].Event != network.Event {
 			t.Fatal(tickets, err)
 		}
 		friend := sale.Person{Name: "Ben", Mail: "ben@buyer.test"}
 		if err := later.TakeOver(ctx, p, []string{tickets[0].Name}, "p2", "en", friend); err != nil {
 			t.Fatal(err)
 		}
-		if p := w.end(t, later, "p2", jobs.Failed); p.Reason != sale.ReasonGone {
+		if p := w.End(t, later, "p2", jobs.Failed); p.Reason != sale.ReasonGone {
 			t.Errorf("who takes a ticket of it: %s %s", p.Step, p.Reason)
 		}
 		if err := shop.GiveBack(ctx, p.ID, []string{tickets[0].Name, tickets[1].Name}); err != nil {
 			t.Fatal(err)
 		}
-		w.finish(t, p.ID)
+		w.Finish(t, p.ID)
 		if err := later.GiveBack(ctx, p.ID, []string{tickets[2].Name}); err != nil {
 			t.Fatal(err)
 		}
-		if p := w.end(t, later, p.ID, jobs.Done); p.Step != jobs.Done || p.Captured != p.Refunded {
+		if p := w.End(t, later, p.ID, jobs.Done); p.Step != jobs.Done || p.Captured != p.Refunded {
 			t.Errorf("the last ticket was returned: %+v", p)
 		}
 	})
@@ -268,69 +247,34 @@ func TestASeasonGoesOnWithoutACancelledEvent(t *testing.T) {
 
 // An event can be deleted a day after its last change. A shop that was down for longer must not take money for it.
 func TestNobodyPaysForADeletedEvent(t *testing.T) {
-	w := newWorld(t)
-	shop, later := w.shop(t, http.DefaultTransport), w.shop(t, &forgetfulCore{shoptest.Event})
+	w := saletest.NewWorld(t)
+	shop, later := w.NewShop(t, http.DefaultTransport), w.NewShop(t, &saletest.ForgetfulCore{Event: shoptest.Event})
 	who := sale.Person{Name: "Ann", Mail: "ann@buyer.test"}
-	if err := errors.Join(shop.Start(t.Context(), newPurchase("p1")), shop.Checkout(t.Context(), "p1", who)); err != nil {
+	if err := errors.Join(shop.Start(t.Context(), saletest.NewPurchase("p1")),
+		shop.Checkout(t.Context(), "p1", who)); err != nil {
 		t.Fatal(err)
 	}
-	p := w.end(t, shop, "p1", sale.Pay)
-	if !w.bank.Pay(p.Payment, fakestripe.Good) {
+	p := w.End(t, shop, "p1", sale.Pay)
+	if !w.Bank.Pay(p.Payment, fakestripe.Good) {
 		t.Fatal("the payment was refused")
 	}
 	if err := later.LookAtPayment(t.Context(), p.ID); err != nil {
 		t.Fatal(err)
 	}
-	p = w.end(t, later, p.ID, jobs.Failed, jobs.Done)
-	if money := w.bank.Books()[p.ID]; p.Step != jobs.Failed || money.Captured+money.Reserved > 0 {
+	p = w.End(t, later, p.ID, jobs.Failed, jobs.Done)
+	if money := w.Bank.Books()[p.ID]; p.Step != jobs.Failed || money.Captured+money.Reserved > 0 {
 		t.Errorf("%s %s, and the bank has %+v", p.Step, p.Reason, money)
 	}
 }
 
-// end waits until a shop has brought a purchase to one of some steps.
-func (w *world) end(t *testing.T, shop *sale.Sale, id string, steps ...string) *sale.Purchase {
-	t.Helper()
-	var p *sale.Purchase
-	poll.ComesTrue(func() bool {
-		p = w.find(t, id)
-		if slices.Contains(steps, p.Step) {
-			return true
-		}
-		shop.Queue().Run(t.Context(), id)
-		return false
-	}, poll.Every(50*time.Millisecond))
-	return p
-}
-
-// forgetfulCore is a network beyond which an event was deleted.
-type forgetfulCore struct{ event string }
-
-func (f *forgetfulCore) RoundTrip(r *http.Request) (*http.Response, error) {
-	if !strings.Contains(r.URL.Path, "/"+f.event+"/") {
-		return http.DefaultTransport.RoundTrip(r)
-	}
-	answer := httptest.NewRecorder()
-	answer.Header().Set("Content-Type", "application/problem+json")
-	answer.WriteHeader(http.StatusNotFound)
-	_, _ = answer.WriteString(`{"status": 404, "code": "unknown_event"}`)
-	return answer.Result(), nil
-}
-
-func sumOf(bill sale.Bill) (sum int64) {
-	for i := range bill {
-		sum += bill[i].Quantity * bill[i].Price
-	}
-	return sum
-}
-
 func TestDroppingAPlaceOfASeasonNeverFreesTheOthers(t *testing.T) {
-	w, ctx := newWorld(t), t.Context()
-	c := &counter{w, w.shop(t, http.DefaultTransport), t, "p1"}
+	w, ctx := saletest.NewWorld(t), t.Context()
+	c := &saletest.Counter{World: w, Sale: w.NewShop(t, http.DefaultTransport), T: t, ID: "p1"}
 	const floor = `{"categories": [{"key": "1"}], "areas": [{"key": "Floor", "category": "1", "capacity": 3}],
 		"sections": [{"key": "A", "category": "1", "rows": [{"key": "1", "seats": {"count": 2, "dx": 1}}]}]}`
 	_, err := c.Core.PutChart(ctx, "club", client.Drawing(floor))
-	c.must(err)
-	p := &sale.Purchase{ID: c.id, Event: "club:a"}
+	c.Must(err)
+	p := &sale.Purchase{ID: c.ID, Event: "club:a"}
 	p.Request.Areas = []client.AreaQuantity{{Area: "Floor", Quantity: 3, Type: "season"}}
 	p.Request.Season = &sale.SeasonRequest{Group: "club", Type: "season", Events: []string{"a", "b"}}
 	p.Request.Season.Seats = []client.SeatTicket{{Seat: "A-1-1", Type: "season"}, {Seat: "A-1-2", Type: "season"}}
@@ -340,25 +284,25 @@ func TestDroppingAPlaceOfASeasonNeverFreesTheOthers(t *testing.T) {
 			TicketTypes: []client.TicketType{{Key: "adult"}, {Key: "season", Price: new(int64(2500))}},
 			Fees:        []client.Fee{{Key: "booking", Per: "order", Amount: 350}, {Key: "system", Per: "ticket", Amount: 100}},
 		})
-		c.must(err)
+		c.Must(err)
 	}
-	c.must(c.Start(ctx, p))
-	held := c.now().Lines[0].Season.Hold
+	c.Must(c.Start(ctx, p))
+	held := c.Now().Lines[0].Season.Hold
 	seat := client.Selection{Seats: []string{"A-1-2"}}
 	standing := client.Selection{Areas: []client.AreaQuantity{{Area: "Floor", Quantity: 1, Type: "season"}}}
 	for _, drop := range []client.Selection{seat, seat, standing} {
-		c.must(c.EditCart(ctx, c.id, sale.CartEdit{Remove: drop}))
+		c.Must(c.EditCart(ctx, c.ID, sale.CartEdit{Remove: drop}))
 	}
 	const total = 2 * (3*2600 + 350)
-	if p := c.now(); p.Lines[0].Season.Hold != held || p.PlaceCount() != 3 || p.Amount != total {
+	if p := c.Now(); p.Lines[0].Season.Hold != held || p.PlaceCount() != 3 || p.Amount != total {
 		t.Fatalf("%+v", p)
 	}
-	if p := c.buys(); p.Captured != total || p.Refunded != 0 || sumOf(p.Bill) != total {
+	if p := c.Buys(); p.Captured != total || p.Refunded != 0 || saletest.SumOf(p.Bill) != total {
 		t.Errorf("%+v", p)
 	}
 	for _, event := range []string{"club:a", "club:b"} {
 		free, err := c.Core.Availability(ctx, event, client.Strong())
-		if c.must(err); free.Total.Free != 2 || free.Total.Sold != 3 {
+		if c.Must(err); free.Total.Free != 2 || free.Total.Sold != 3 {
 			t.Errorf("%s: %+v", event, free.Total)
 		}
 	}

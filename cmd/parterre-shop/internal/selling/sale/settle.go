@@ -6,7 +6,6 @@ import (
 	"database/sql"
 	"database/sql/driver"
 	"errors"
-	"slices"
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
@@ -105,7 +104,7 @@ func (s *Sale) sold(ctx context.Context, p *Purchase) (*sold, error) {
 	}
 	all := &sold{kinds: k, of: map[*Line][]*client.Order{}}
 	for _, l := range p.Lines {
-		for _, part := range l.parts() {
+		for _, part := range l.Parts() {
 			if err := s.addPart(ctx, p, l, part, all); err != nil {
 				return nil, err
 			}
@@ -168,7 +167,7 @@ func (s *Sale) family(ctx context.Context, p *Purchase, l *Line, first Part) (or
 	seen, name := map[Part]bool{}, ""
 	for left := []Part{first}; len(left) > 0; {
 		next := left[0]
-		if left = left[1:]; seen[next] || slices.Contains(p.lost, next) {
+		if left = left[1:]; seen[next] || p.HasLost(next) {
 			continue
 		}
 		seen[next] = true

@@ -59,8 +59,8 @@ const (
 	Finished      // no step is due
 )
 
-// steps has the allowed moves and the traits of each step. Any step may also be repeated. Hold, Price, Cart and Edit lead
-// to Pay only after a restore, when the cart of a backup turns out to be paid.
+// steps has the allowed moves and the traits of each step. Any step may also be repeated. Hold, Price, Cart and Edit
+// lead to Pay only after a restore, when the cart of a backup turns out to be paid.
 //
 // Tests fail on a move that is not listed: see package steptest. A real shop does not check its moves, since a refusal
 // would keep a buyer's money or tickets waiting.
@@ -89,8 +89,9 @@ var steps = map[string]struct {
 		traits: BeforeConfirm | Preparing | AtCheckout | AfterCheckout | Correctable | Paying,
 	},
 	Pay: {
-		next:   []string{Back, Arriving, Confirm, Settle, Undo},
-		traits: BeforeConfirm | Changeable | AtCheckout | AwaitingBuyer | Correctable | Paying | PageOpen | Polled | MaybePaid,
+		next: []string{Back, Arriving, Confirm, Settle, Undo},
+		traits: BeforeConfirm | Changeable | AtCheckout | AwaitingBuyer | Correctable | Paying | PageOpen | Polled |
+			MaybePaid,
 	},
 	Back: {
 		next:   []string{Hold, Pay, Arriving, Confirm, Settle, Undo},

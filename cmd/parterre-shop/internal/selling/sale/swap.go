@@ -94,7 +94,7 @@ func (s *Sale) swap(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return jobs.Next{}, err
 	}
 	at, err := s.cancelOld(ctx, &orders[0], orders[0].own(p.Cancelling))
-	if refused(err) {
+	if IsRefusal(err) {
 		next := p.undo(ReasonNotExchanged)
 		if client.CodeOf(err) == client.CodeAlreadyInside {
 			next = p.undo(client.CodeAlreadyInside)
@@ -103,7 +103,7 @@ func (s *Sale) swap(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return next, nil
 	}
 	for i := 1; i < len(orders) && err == nil; i++ {
-		if _, err = s.cancelOld(ctx, &orders[i], orders[i].own(p.Cancelling)); refused(err) {
+		if _, err = s.cancelOld(ctx, &orders[i], orders[i].own(p.Cancelling)); IsRefusal(err) {
 			err = s.cancelEach(ctx, p, orders[i].Part)
 		}
 	}
@@ -126,7 +126,7 @@ func (s *Sale) swap(ctx context.Context, p *Purchase) (jobs.Next, error) {
 func (s *Sale) cancelOld(ctx context.Context, e *ending, tickets []string) (at int64, _ error) {
 	o, refusal := s.Core.Cancel(ctx, e.Event, e.Hold, client.CancelRequest{Tickets: tickets, IfVersion: e.version})
 	if err := refusal; err != nil {
-		if refused(err) {
+		if IsRefusal(err) {
 			o, err = s.Core.Order(ctx, e.Event, e.Hold, client.Strong())
 		}
 		if err != nil {
@@ -148,12 +148,12 @@ func (s *Sale) cancelOld(ctx context.Context, e *ending, tickets []string) (at i
 func (s *Sale) cancelEach(ctx context.Context, p *Purchase, part Part) error {
 	isWhole := numbersIn(p.Request.Exchanged) == nil // so a seat that the box office has changed goes, too
 	o, err := s.Core.Order(ctx, part.Event, part.Hold, client.Strong())
-	for i := 0; o != nil && i < len(o.Places) && (err == nil || refused(err)); i++ {
+	for i := 0; o != nil && i < len(o.Places) && (err == nil || IsRefusal(err)); i++ {
 		if name := o.Places[i].Ticket; isWhole || slices.Contains(p.Cancelling, name) {
 			_, err = s.Core.CancelTickets(ctx, part.Event, part.Hold, []string{name})
 		}
 	}
-	if refused(err) {
+	if IsRefusal(err) {
 		return nil
 	}
 	return err

@@ -45,7 +45,7 @@ func (s *Sale) Tickets(ctx context.Context, p *Purchase) (tickets []Ticket, err 
 			if err != nil {
 				return nil, err
 			}
-			key := [2]string{t.Event, numberOf(t.Name)}
+			key := [2]string{t.Event, TicketNumber(t.Name)}
 			t.IsUsed = t.IsUsed || used[key]
 			used[key] = t.IsUsed
 			if isValid {
@@ -55,7 +55,7 @@ func (s *Sale) Tickets(ctx context.Context, p *Purchase) (tickets []Ticket, err 
 		if !p.Owns(order) {
 			tickets = tickets[:first]
 		}
-		slices.SortStableFunc(tickets[first:], func(a, b Ticket) int { return comparePlaces(a.Place, b.Place) })
+		slices.SortStableFunc(tickets[first:], func(a, b Ticket) int { return CompareLabels(a.Place, b.Place) })
 	}
 	return tickets, nil
 }
@@ -86,7 +86,7 @@ func (s *Sale) removedFrom(ctx context.Context, p *Purchase, part Part) (removed
 			return nil, err
 		}
 		for _, name := range names {
-			isReissued[numberOf(name)] = true
+			isReissued[TicketNumber(name)] = true
 		}
 	}
 	for scan := range s.Store.Rows(ctx, `select ticket, case kind when 'area' then '' else place end,
@@ -101,7 +101,7 @@ func (s *Sale) removedFrom(ctx context.Context, p *Purchase, part Part) (removed
 		if err != nil {
 			return nil, err
 		}
-		if r.Why = cmp.Or(r.Why, WhyCancelled); r.Why != WhyPassedOn || !isReissued[numberOf(r.Ticket)] {
+		if r.Why = cmp.Or(r.Why, WhyCancelled); r.Why != WhyPassedOn || !isReissued[TicketNumber(r.Ticket)] {
 			removed = append(removed, r)
 		}
 	}
@@ -127,8 +127,8 @@ func (s *Sale) usedTickets(ctx context.Context, p *Purchase) ([]Ticket, error) {
 	return slices.DeleteFunc(tickets, func(t Ticket) bool { return !t.IsUsed }), err
 }
 
-// comparePlaces orders labels as people count: A-1-9, A-1-10, A-2-1, and row Z before row AA.
-func comparePlaces(a, b string) int {
+// CompareLabels orders labels as people count: A-1-9, A-1-10, A-2-1, and row Z before row AA.
+func CompareLabels(a, b string) int {
 	return slices.CompareFunc(strings.Split(a, "-"), strings.Split(b, "-"), func(a, b string) int {
 		return cmp.Or(cmp.Compare(len(a), len(b)), strings.Compare(a, b))
 	})

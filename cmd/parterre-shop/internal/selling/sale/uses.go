@@ -20,9 +20,9 @@ import (
 // useOf returns a name of a ticket of the line that stays the same when the ticket moves to another order.
 func (l *Line) useOf(ticket string) string {
 	if l.ID == FirstLine {
-		return numberOf(ticket)
+		return TicketNumber(ticket)
 	}
-	return l.ID + "/" + numberOf(ticket)
+	return l.ID + "/" + TicketNumber(ticket)
 }
 
 // codedTickets returns the names of the valid tickets that have a use, among the orders of a line.

@@ -11,185 +11,147 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 // codeCart begins a purchase of some best seats with a code. instead may be "".
-func (w *world) codeCart(t *testing.T, id, code, instead string, quantity int) *counter {
+func codeCart(w *saletest.World, t *testing.T, id, code, instead string, quantity int) *saletest.Counter {
 	t.Helper()
-	c, p := &counter{w, w.shop(t, http.DefaultTransport), t, id}, newPurchase(id)
+	c, p := &saletest.Counter{World: w, Sale: w.NewShop(t, http.DefaultTransport), T: t, ID: id}, saletest.NewPurchase(id)
 	p.Code, p.Request.Instead, p.Request.BestAvailable.Quantity = code, instead, quantity
 	if instead != "" {
-		p.Request.InsteadEdition = w.find(t, instead).Edition
+		p.Request.InsteadEdition = w.Purchase(t, instead).Edition
 	}
-	c.must(c.Start(t.Context(), p))
+	c.Must(c.Start(t.Context(), p))
 	return c
 }
 
-// ticketAt returns a valid ticket with a price.
-func (c *counter) ticketAt(price int64) sale.Ticket {
-	c.t.Helper()
-	tickets, err := c.Tickets(c.t.Context(), c.now())
-	c.must(err)
-	for _, t := range tickets {
-		if t.Price == price {
-			return t
-		}
-	}
-	c.t.Fatalf("%s has no ticket for %d: %v", c.id, price, tickets)
-	return sale.Ticket{}
-}
-
-func (c *counter) returnsAt(price int64) {
-	c.t.Helper()
-	c.must(c.GiveBack(c.t.Context(), c.id, []string{c.ticketAt(price).Name}))
-	c.finish(c.t, c.id)
-}
-
-func (c *counter) passesOn(price int64) {
-	c.t.Helper()
-	c.must(c.TakeOver(c.t.Context(), c.now(), []string{c.ticketAt(price).Name}, c.id+"-friend", "en", ann))
-	c.finish(c.t, c.id+"-friend")
-	c.finish(c.t, c.id)
-}
-
-// hasUsed checks how often a code is used, and that as many valid tickets of its purchases are free.
-func (c *counter) hasUsed(code string, want int64) {
-	c.t.Helper()
-	var used, free int64
-	c.must(c.store.QueryRow(`select used, (select count(*) from tickets t join orders o on o.order_id = t.order_id
-		join purchases p on p.purchase = o.reference where p.code = $1 and t.price = 0 and t.cancelled_at is null)
-		from codes where code = $1`, code).Scan(&used, &free))
-	if used != want || free != want {
-		c.t.Errorf("%s: the code has %d uses and %d free tickets, want %d", c.id, used, free, want)
-	}
-}
-
 func TestAUseBelongsToItsTicket(t *testing.T) {
-	w := newWorld(t)
+	w := saletest.NewWorld(t)
 	for _, id := range []string{"new", "released"} {
-		code := w.code(t, id, codes.Code{Percent: codes.Whole, Uses: 1})
-		c := w.codeCart(t, id, code, "", 3)
-		c.buys()
+		code := w.Code(t, id, codes.Code{Percent: codes.Whole, Uses: 1})
+		c := codeCart(w, t, id, code, "", 3)
+		c.Buys()
 		asStored := func() {
 			if id == "released" { // 85c52e85 stored the number of uses only
-				c.exec(`code_tickets = ''`)
+				c.Exec(`code_tickets = ''`)
 			}
 		}
 		asStored()
-		c.returnsAt(5000)
-		c.hasUsed(code, 1)
+		c.ReturnsAt(5000)
+		c.HasUsed(code, 1)
 
 		asStored()
-		swap := client.OrderChangeRequest{Swap: map[string]string{c.ticketAt(0).Place: "A-40-1"}}
-		c.must(c.Change(t.Context(), c.now(), byOlga, func() error {
-			_, err := c.Core.ChangeOrder(t.Context(), shoptest.Event, c.now().Hold, swap)
+		swap := client.OrderChangeRequest{Swap: map[string]string{c.TicketAt(0).Place: "A-40-1"}}
+		c.Must(c.Change(t.Context(), c.Now(), saletest.ByOlga, func() error {
+			_, err := c.Core.ChangeOrder(t.Context(), shoptest.Event, c.Now().Hold, swap)
 			return err
 		}))
-		c.hasUsed(code, 1)
+		c.HasUsed(code, 1)
 
 		asStored()
-		c.returnsAt(0)
-		c.hasUsed(code, 0)
+		c.ReturnsAt(0)
+		c.HasUsed(code, 0)
 	}
 }
 
 func TestAnEndedCodeGivesNoFurtherTickets(t *testing.T) {
-	w := newWorld(t)
-	code := w.code(t, "LEAKED", codes.Code{Percent: codes.Whole})
-	old, open := w.codeCart(t, "old", code, "", 1), w.codeCart(t, "open", code, "", 1)
-	old.buys()
-	old.exec(`code_tickets = ''`)
-	old.must(old.CorrectAddress(t.Context(), old.now(), "anne@buyer.test", "2")) // the ticket moves to another order
-	old.must((codes.List{Store: w.store}).End(code))
+	w := saletest.NewWorld(t)
+	code := w.Code(t, "LEAKED", codes.Code{Percent: codes.Whole})
+	old, open := codeCart(w, t, "old", code, "", 1), codeCart(w, t, "open", code, "", 1)
+	old.Buys()
+	old.Exec(`code_tickets = ''`)
+	old.Must(old.CorrectAddress(t.Context(), old.Now(), "anne@buyer.test", "2")) // the ticket moves to another order
+	old.Must((codes.List{Store: w.DB}).End(code))
 
-	open.tamper(adding("A-40-1"))
-	if open.must(open.ReadCartAgain(t.Context(), open.id)); open.now().Amount != 5000 {
-		t.Errorf("a cart with one use costs %d with a second place", open.now().Amount)
+	open.Tamper(saletest.Adding("A-40-1"))
+	if open.Must(open.ReadCartAgain(t.Context(), open.ID)); open.Now().Amount != 5000 {
+		t.Errorf("a cart with one use costs %d with a second place", open.Now().Amount)
 	}
-	open.must(open.LeaveCart(t.Context(), open.id))
+	open.Must(open.LeaveCart(t.Context(), open.ID))
 
-	first, second := w.codeCart(t, "first", "", old.id, 8), w.codeCart(t, "second", "", old.id, 1)
-	if p := first.buys(); p.Captured != 7*5000 || second.now().Amount != 5000 {
-		t.Errorf("the exchanges cost %d and %d", p.Captured, second.now().Amount)
+	first, second := codeCart(w, t, "first", "", old.ID, 8), codeCart(w, t, "second", "", old.ID, 1)
+	if p := first.Buys(); p.Captured != 7*5000 || second.Now().Amount != 5000 {
+		t.Errorf("the exchanges cost %d and %d", p.Captured, second.Now().Amount)
 	}
-	w.finish(t, old.id)
-	first.hasUsed(code, 1)
+	w.Finish(t, old.ID)
+	first.HasUsed(code, 1)
 
-	first.passesOn(0)
-	if third := w.codeCart(t, "third", "", first.id, 1); third.now().Amount != 5000 {
-		t.Errorf("a ticket that was passed on lends its use: %+v", third.now())
+	first.PassesOn(0)
+	if third := codeCart(w, t, "third", "", first.ID, 1); third.Now().Amount != 5000 {
+		t.Errorf("a ticket that was passed on lends its use: %+v", third.Now())
 	}
 }
 
 func TestAnExchangeMovesOnlyTheUsesOfTicketsThatItCancels(t *testing.T) {
-	w, ctx := newWorld(t), t.Context()
-	begin := func(name string, c codes.Code, quantity int) (code string, old, next *counter) {
+	w, ctx := saletest.NewWorld(t), t.Context()
+	begin := func(name string, c codes.Code, quantity int) (code string, old, next *saletest.Counter) {
 		c.Percent = codes.Whole
-		code = w.code(t, name, c)
-		old = w.codeCart(t, name, code, "", 1)
-		old.buys()
-		return code, old, w.codeCart(t, name+"-next", "", old.id, quantity)
+		code = w.Code(t, name, c)
+		old = codeCart(w, t, name, code, "", 1)
+		old.Buys()
+		return code, old, codeCart(w, t, name+"-next", "", old.ID, quantity)
 	}
 
 	code, old, next := begin("passed", codes.Code{Uses: 1}, 1)
-	old.passesOn(0)
-	next.buys()
-	next.isUndone(sale.ReasonCodeKept)
-	next.hasUsed(code, 1)
+	old.PassesOn(0)
+	next.Buys()
+	next.IsUndone(sale.ReasonCodeKept)
+	next.HasUsed(code, 1)
 
 	code, old, next = begin("inside", codes.Code{Uses: 1}, 1)
-	_, err := w.store.Exec(`insert into admissions (event, order_id, ticket, gate, at) values ($1, $2, $3, 'N', $4)`,
-		shoptest.Event, old.now().Hold, old.ticketAt(0).Name, time.Now())
-	old.must(err)
-	next.buys()
-	next.isUndone(client.CodeAlreadyInside)
-	next.hasUsed(code, 1)
+	_, err := w.DB.Exec(`insert into admissions (event, order_id, ticket, gate, at) values ($1, $2, $3, 'N', $4)`,
+		shoptest.Event, old.Now().Hold, old.TicketAt(0).Name, time.Now())
+	old.Must(err)
+	next.Buys()
+	next.IsUndone(client.CodeAlreadyInside)
+	next.HasUsed(code, 1)
 
 	// A friend accepts the old ticket after the exchange was judged, and before it has cancelled that ticket.
 	code, old, next = begin("race", codes.Code{Uses: 1}, 2)
-	next.must(next.Checkout(ctx, next.id, ann))
-	w.bank.Pay(next.now().Payment, fakestripe.Good)
-	ticket := old.ticketAt(0).Name
-	next.must(w.shop(t, beforeCapture(func() {
-		old.must(old.TakeOver(ctx, old.now(), []string{ticket}, "quick", "en", ann))
-	})).LookAtPayment(ctx, next.id))
-	w.finish(t, old.id)
-	if p, undone := w.finish(t, "quick"), w.finish(t, next.id); p.SoldAt == 0 || undone.Refunded != 5000 {
+	next.Must(next.Checkout(ctx, next.ID, saletest.Ann))
+	w.Bank.Pay(next.Now().Payment, fakestripe.Good)
+	ticket := old.TicketAt(0).Name
+	next.Must(w.NewShop(t, beforeCapture(func() {
+		old.Must(old.TakeOver(ctx, old.Now(), []string{ticket}, "quick", "en", saletest.Ann))
+	})).LookAtPayment(ctx, next.ID))
+	w.Finish(t, old.ID)
+	if p, undone := w.Finish(t, "quick"), w.Finish(t, next.ID); p.SoldAt == 0 || undone.Refunded != 5000 {
 		t.Errorf("the friend: %s; the exchange: %+v", p.Step, undone)
 	}
-	next.hasUsed(code, 1)
+	next.HasUsed(code, 1)
 
 	// The guest goes in with the old ticket at that moment.
 	code, old, next = begin("gate", codes.Code{Uses: 1}, 2)
-	next.must(next.Checkout(ctx, next.id, ann))
-	w.bank.Pay(next.now().Payment, fakestripe.Good)
-	ticket = old.ticketAt(0).Name
-	next.must(w.shop(t, beforeCapture(func() {
+	next.Must(next.Checkout(ctx, next.ID, saletest.Ann))
+	w.Bank.Pay(next.Now().Payment, fakestripe.Good)
+	ticket = old.TicketAt(0).Name
+	next.Must(w.NewShop(t, beforeCapture(func() {
 		_, err := old.Core.CheckIn(ctx, shoptest.Event, ticket, client.Scan{})
-		old.must(err)
-	})).LookAtPayment(ctx, next.id))
-	w.finish(t, old.id)
-	if p := w.finish(t, next.id); p.Captured != 5000 || p.Refunded != 5000 {
+		old.Must(err)
+	})).LookAtPayment(ctx, next.ID))
+	w.Finish(t, old.ID)
+	if p := w.Finish(t, next.ID); p.Captured != 5000 || p.Refunded != 5000 {
 		t.Errorf("%d of %d came back", p.Refunded, p.Captured)
 	}
-	next.hasUsed(code, 1)
+	next.HasUsed(code, 1)
 
 	// The limit for each buyer counts a ticket that was passed on, also in an exchange of its order.
 	code, old, next = begin("each", codes.Code{PerBuyer: 1}, 1)
-	next.must(next.LeaveCart(ctx, next.id))
-	old.passesOn(0)
-	next = w.codeCart(t, "each-again", "", old.id, 1)
-	next.must(next.Checkout(ctx, next.id, ann))
-	if p := next.now(); p.Step != sale.Cart || p.Amount != 5000 {
+	next.Must(next.LeaveCart(ctx, next.ID))
+	old.PassesOn(0)
+	next = codeCart(w, t, "each-again", "", old.ID, 1)
+	next.Must(next.Checkout(ctx, next.ID, saletest.Ann))
+	if p := next.Now(); p.Step != sale.Cart || p.Amount != 5000 {
 		t.Errorf("%s for %d", p.Step, p.Amount)
 	}
-	next.hasUsed(code, 1)
+	next.HasUsed(code, 1)
 }
 
 func TestAnExchangeRefundsNoTicketThatWasUsedMeanwhile(t *testing.T) {
-	w := newWorld(t)
+	w := saletest.NewWorld(t)
 	for _, c := range []struct {
 		id                string
 		byStaff, isUndone bool
@@ -200,19 +162,19 @@ func TestAnExchangeRefundsNoTicketThatWasUsedMeanwhile(t *testing.T) {
 		{"link", true, true, time.Minute},
 		{"goodwill", true, false, -time.Minute},
 	} {
-		old := w.codeCart(t, c.id, "", "", 1)
-		old.buys()
-		next, p := &counter{w, old.Sale, t, c.id + "-next"}, newPurchase(c.id+"-next")
-		p.Request.Instead, p.Request.ByStaff = old.id, c.byStaff
-		next.must(next.Start(t.Context(), p))
-		_, err := w.store.Exec(`insert into admissions (event, order_id, ticket, gate, at, left_at)
+		old := codeCart(w, t, c.id, "", "", 1)
+		old.Buys()
+		next, p := &saletest.Counter{World: w, Sale: old.Sale, T: t, ID: c.id + "-next"}, saletest.NewPurchase(c.id+"-next")
+		p.Request.Instead, p.Request.ByStaff = old.ID, c.byStaff
+		next.Must(next.Start(t.Context(), p))
+		_, err := w.DB.Exec(`insert into admissions (event, order_id, ticket, gate, at, left_at)
 			values ($1, $2, $3, 'N', $4, $4)`,
-			shoptest.Event, old.now().Hold, old.ticketAt(5000).Name, time.Now().Add(c.scanned).UTC())
-		old.must(err)
-		if next.buys(); c.isUndone {
-			next.isUndone(client.CodeAlreadyInside)
+			shoptest.Event, old.Now().Hold, old.TicketAt(5000).Name, time.Now().Add(c.scanned).UTC())
+		old.Must(err)
+		if next.Buys(); c.isUndone {
+			next.IsUndone(client.CodeAlreadyInside)
 		}
-		if refunded := w.finish(t, old.id).Refunded; (refunded == 0) != c.isUndone {
+		if refunded := w.Finish(t, old.ID).Refunded; (refunded == 0) != c.isUndone {
 			t.Errorf("%s: %d were refunded", c.id, refunded)
 		}
 	}
@@ -220,25 +182,25 @@ func TestAnExchangeRefundsNoTicketThatWasUsedMeanwhile(t *testing.T) {
 
 // The scan reaches the shop's copy only when the shop waits for it.
 func TestAScanThatIsNotCopiedYetStopsReturnAndExchange(t *testing.T) {
-	w := newWorld(t)
-	old := w.codeCart(t, "old", "", "", 1)
-	old.buys()
-	ticket := old.ticketAt(5000).Name
+	w := saletest.NewWorld(t)
+	old := codeCart(w, t, "old", "", "", 1)
+	old.Buys()
+	ticket := old.TicketAt(5000).Name
 	copyScan := func(context.Context, string) error {
-		_, err := w.store.Exec(`insert into admissions (event, order_id, ticket, gate, at, left_at)
-			values ($1, $2, $3, 'N', $4, $4) on conflict do nothing`, shoptest.Event, old.now().Hold, ticket, time.Now().UTC())
+		_, err := w.DB.Exec(`insert into admissions (event, order_id, ticket, gate, at, left_at)
+			values ($1, $2, $3, 'N', $4, $4) on conflict do nothing`, shoptest.Event, old.Now().Hold, ticket, time.Now().UTC())
 		return err
 	}
-	next := w.codeCart(t, "next", "", old.id, 1)
+	next := codeCart(w, t, "next", "", old.ID, 1)
 	next.AwaitCopy, old.AwaitCopy = copyScan, copyScan
-	next.buys()
-	next.isUndone(client.CodeAlreadyInside)
-	_, err := w.store.Exec(`delete from admissions`)
-	old.must(err)
-	if err := old.ReturnTickets(t.Context(), old.now(), []string{ticket}); !errors.Is(err, sale.ErrTicketUsed) {
+	next.Buys()
+	next.IsUndone(client.CodeAlreadyInside)
+	_, err := w.DB.Exec(`delete from admissions`)
+	old.Must(err)
+	if err := old.ReturnTickets(t.Context(), old.Now(), []string{ticket}); !errors.Is(err, sale.ErrTicketUsed) {
 		t.Errorf("the return gives %v", err)
 	}
-	if refunded := w.finish(t, old.id).Refunded; refunded != 0 {
+	if refunded := w.Finish(t, old.ID).Refunded; refunded != 0 {
 		t.Errorf("%d were refunded", refunded)
 	}
 }

@@ -136,7 +136,7 @@ func (s *Sale) takePart(ctx context.Context, p *Purchase, from *Part, key client
 		return s.Core.Order(ctx, from.Event, from.Hold)
 	}
 	o, err := s.Core.SplitOrder(ctx, from.Event, from.Hold, request, key)
-	if refused(err) { // another person was faster, or the call succeeded and its key has expired
+	if IsRefusal(err) { // another person was faster, or the call succeeded and its key has expired
 		return s.takenBefore(ctx, p, from)
 	}
 	return o, err
@@ -145,7 +145,7 @@ func (s *Sale) takePart(ctx context.Context, p *Purchase, from *Part, key client
 // takenBefore returns the order that the tickets became, if it is this buyer's; nil = it is not.
 func (s *Sale) takenBefore(ctx context.Context, p *Purchase, part *Part) (*client.Order, error) {
 	from, err := s.Core.Order(ctx, part.Event, part.Hold)
-	if refused(err) { // the event was deleted
+	if IsRefusal(err) { // the event was deleted
 		return nil, nil
 	}
 	if err != nil {
@@ -347,7 +347,7 @@ func (s *Sale) cancel(ctx context.Context, p *Purchase) (jobs.Next, error) {
 			continue
 		}
 		_, err := s.Core.Cancel(ctx, part.Event, part.Hold, request)
-		if err != nil && !refused(err) {
+		if err != nil && !IsRefusal(err) {
 			return jobs.Next{}, err
 		}
 		if client.CodeOf(err) == client.CodeAlreadyInside {

@@ -40,7 +40,7 @@ func (s *Sale) valueOf(ctx context.Context, p *Purchase, pick func(*Line, *clien
 	var before, after sold
 	v := value{of: map[*Line][]*client.Order{}}
 	for _, l := range p.Lines {
-		for _, part := range l.parts() {
+		for _, part := range l.Parts() {
 			family, err := s.family(ctx, p, l, part)
 			if client.CodeOf(err) == client.CodeUnknownEvent {
 				before.remember(p.Bill, part.Event)

@@ -42,7 +42,8 @@ func shopFiles(t *testing.T, suffix string) (root string, files []string) {
 		root = filepath.Dir(root)
 	}
 	err := fs.WalkDir(os.DirFS(root), ".", func(file string, _ fs.DirEntry, err error) error {
-		if strings.HasSuffix(file, suffix) && !strings.HasSuffix(file, "_test.go") && !strings.Contains(file, "testdata") {
+		isOfTests := strings.HasSuffix(file, "_test.go") || strings.HasPrefix(file, "tests/")
+		if strings.HasSuffix(file, suffix) && !isOfTests && !strings.Contains(file, "testdata") {
 			files = append(files, file)
 		}
 		return err

@@ -129,7 +129,8 @@ func showInvoices(v *desk.Visit) (err error) {
 func waitLonger(v *desk.Visit, o *ticket.Order) (done string, err error) {
 	due := o.PayUntil
 	if seen := v.Field("due"); seen == "" || seen == strconv.FormatInt(due, 10) || due == 0 {
-		due, err = v.Sale.WaitLonger(v.R.Context(), o.Purchase, &orderhistory.Action{Who: v.Me.Key, What: "More time for paying"})
+		due, err = v.Sale.WaitLonger(v.R.Context(), o.Purchase,
+			&orderhistory.Action{Who: v.Me.Key, What: "More time for paying"})
 	}
 	if errors.Is(err, sale.ErrNoMoreTime) {
 		return "", desk.Invalid(

@@ -135,7 +135,9 @@ func tickedTickets(v *desk.Visit, o *ticket.Order) ([]ticket.Ticket, error) {
 }
 
 // chosenTickets returns the tickets that a form names, and the action on them. what has a %s for their places.
-func chosenTickets(v *desk.Visit, o *ticket.Order, what i18n.Label) (tickets []string, a *orderhistory.Action, err error) {
+func chosenTickets(
+	v *desk.Visit, o *ticket.Order, what i18n.Label,
+) (tickets []string, a *orderhistory.Action, err error) {
 	ticked, err := tickedTickets(v, o)
 	if err != nil {
 		return nil, nil, err
@@ -291,7 +293,8 @@ var answersVersion = desk.VersionWith(readAnswers, func(_ *desk.Visit, o *ticket
 })
 
 func saveAnswers(v *desk.Visit, o *ticket.Order) error {
-	problem, err := v.Tickets.Answer(v.R.Context(), o, v.R.PostForm, &orderhistory.Action{Who: v.Me.Key, What: "Answers changed"})
+	problem, err := v.Tickets.Answer(v.R.Context(), o, v.R.PostForm,
+		&orderhistory.Action{Who: v.Me.Key, What: "Answers changed"})
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,190 @@
+// Package record reads and writes what the cluster keeps of a purchase. Package sale fills records in.
+package record
+
+import (
+	"cmp"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/vmihailenco/msgpack/v5"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// Record is what the cluster keeps of a purchase, in the metadata of its orders, so that a database from a backup can
+// be brought up to date. It is signed and not sealed: it names nobody, and a repeated request needs the same bytes.
+//
+// Its text is a version's digit, MessagePack in base64, a dot and the signature, cut into "shop.0", "shop.1" and so on.
+type Record struct {
+	Stamp    `msgpack:",inline"`
+	Purchase string `msgpack:"p"`
+	Language string `msgpack:"l,omitempty"`
+	Payer    string `msgpack:"y,omitempty"`
+	Provider string `msgpack:"v,omitempty"`
+	Payment  string `msgpack:"m,omitempty"`
+	Amount   int64  `msgpack:"a,omitempty"`
+	Currency string `msgpack:"z,omitempty"`
+	ByStaff  bool   `msgpack:"t,omitempty"`
+	Billing  string `msgpack:"b,omitempty"`
+	PayUntil int64  `msgpack:"u,omitempty"` // of an invoice
+	DueFor   int64  `msgpack:"f,omitempty"`
+	Entry    string `msgpack:"g,omitempty"` // of a ballot
+
+	Edition         string `msgpack:"e,omitempty"`
+	HasNewCards     bool   `msgpack:"c,omitempty"` // its gift cards got other codes with that edition
+	OldCodes        string `msgpack:"k,omitempty"`
+	IsSettledByHand bool   `msgpack:"h,omitempty"`
+	Doubted         int64  `msgpack:"d,omitempty"`
+
+	Lines    []*Line           `msgpack:"L"` // an entry is nil if there was no room: its own orders describe it
+	Sums     []Sum             `msgpack:"S,omitempty"`
+	Invoices []Invoice         `msgpack:"I,omitempty"` // the newest, as many as there is room for
+	Exchange *Exchange         `msgpack:"X,omitempty"`
+	Kinds    map[string]string `msgpack:"K,omitempty"` // of its events that sell gift cards or take donations
+}
+
+// Stamp says when and where a record was written. A record is not rewritten for its stamp alone.
+type Stamp struct {
+	Serial int64  `msgpack:"n,omitempty"` // the column recorded
+	Round  int    `msgpack:"r,omitempty"`
+	Own    int    `msgpack:"o,omitempty"` // the index of the line whose order has this record
+	IsSold bool   `msgpack:"s,omitempty"`
+	Reason string `msgpack:"w,omitempty"`
+}
+
+// Line is a line of the purchase.
+type Line struct {
+	ID      string   `msgpack:"i,omitempty"` // "" = the same as Hold
+	Event   string   `msgpack:"e"`
+	Hold    string   `msgpack:"h"`
+	IsExtra bool     `msgpack:"x,omitempty"`
+	NoFee   bool     `msgpack:"f,omitempty"`
+	Others  int      `msgpack:"n,omitempty"` // further dates of a season, whose orders have the same record
+	Group   string   `msgpack:"g,omitempty"` // the hold of a group
+	Season  []string `msgpack:"s,omitempty"` // ID, Group and Type of its SeasonRequest
+	Rates   []Rate   `msgpack:"v,omitempty"` // the backup may lack them, or have older ones
+}
+
+// Rate is the rate of VAT of a category.
+type Rate struct {
+	Event    string `msgpack:"e,omitempty"` // "" = all dates of the line that have no rate before this one
+	Category string `msgpack:"c,omitempty"`
+	VAT      int    `msgpack:"v,omitempty"`
+}
+
+// Sum is what was paid in one way outside the provider, less what went back.
+type Sum struct {
+	Means  string `msgpack:"m"`
+	Ticket string `msgpack:"t,omitempty"` // of a gift card that was bought, whose ID can change
+	Card   string `msgpack:"c,omitempty"` // the ID of any other gift card
+	Source string `msgpack:"s,omitempty"`
+	Amount int64  `msgpack:"a"`
+	IsOut  bool   `msgpack:"o,omitempty"` // transfers in and out stand apart, since the bank's files are read again
+}
+
+// Invoice has the numbers and sums of an invoice.
+type Invoice struct {
+	Number    int64      `msgpack:"n"`
+	Printed   string     `msgpack:"p"`
+	Reference string     `msgpack:"r"`
+	At        int64      `msgpack:"a"`
+	Total     int64      `msgpack:"t"`
+	ToPay     int64      `msgpack:"o,omitempty"`
+	Taxes     [][3]int64 `msgpack:"v,omitempty"` // rate, gross and VAT
+}
+
+// Exchange says which tickets the purchase replaces, and how far it has come.
+type Exchange struct {
+	Instead    string `msgpack:"i"`
+	Edition    string `msgpack:"e,omitempty"`
+	Key        string `msgpack:"k,omitempty"`
+	Worth      int64  `msgpack:"w,omitempty"`
+	Credit     int64  `msgpack:"c,omitempty"`
+	IsSwapping bool   `msgpack:"g,omitempty"` // the old tickets may be cancelled
+	IsSwapped  bool   `msgpack:"d,omitempty"` // their money has moved, too
+}
+
+const (
+	version = "1"
+	purpose = "record"
+	// An order's metadata has 16 names with values of 200 characters. Four names are left for others.
+	MostNames, longestValue = 12, 200
+)
+
+// ErrTooLarge says that even a shortened record has no room.
+var ErrTooLarge = errors.New("record: the record does not fit into an order's metadata")
+
+// Name returns the name of a piece of a record in the metadata.
+func Name(i int) string { return "shop." + strconv.Itoa(i) }
+
+// Metadata returns the record as an order keeps it. For lack of room it leaves out other lines, old invoices and VAT.
+func (r Record) Metadata(keys *store.Keys) (client.Metadata, error) {
+	for hasAllLines := true; ; hasAllLines = false {
+		var packed strings.Builder
+		encoder := msgpack.NewEncoder(&packed)
+		encoder.UseCompactInts(true)
+		encoder.SetSortMapKeys(true)
+		if err := encoder.Encode(&r); err != nil {
+			return nil, err
+		}
+		text := keys.Link(purpose, version+base64.RawURLEncoding.EncodeToString([]byte(packed.String())))
+		switch {
+		case len(text) <= MostNames*longestValue:
+			m := client.Metadata{}
+			for value := range slices.Chunk([]byte(text), longestValue) {
+				m[Name(len(m))] = string(value)
+			}
+			return m, nil
+		case hasAllLines:
+			lines := make([]*Line, len(r.Lines))
+			lines[r.Own], r.Lines = r.Lines[r.Own], lines
+		case len(r.Invoices) > 1:
+			r.Invoices = r.Invoices[1:]
+		case r.Lines[r.Own].Rates != nil: // a long season with many rates
+			r.Lines[r.Own] = new(*r.Lines[r.Own])
+			r.Lines[r.Own].Rates = nil
+		default:
+			return nil, ErrTooLarge
+		}
+	}
+}
+
+// Text returns the record in an order's metadata as it is stored, whichever shop has signed it.
+func Text(m client.Metadata) (text string) {
+	for i := 0; m[Name(i)] != ""; i++ {
+		text += m[Name(i)]
+	}
+	return text
+}
+
+// Read returns the record in an order's metadata, or nil if it has none that this shop has signed.
+func Read(keys *store.Keys, m client.Metadata) (*Record, error) {
+	if len(m) == 0 {
+		return nil, nil
+	}
+	text, isSigned := keys.ReadLink(purpose, Text(m))
+	if !isSigned {
+		return nil, nil
+	}
+	text, isKnown := strings.CutPrefix(text, version)
+	if !isKnown {
+		return nil, fmt.Errorf("record: an order has a record of version %.1s: run a newer shop", text)
+	}
+	r := &Record{}
+	packed, err := base64.RawURLEncoding.DecodeString(text)
+	return r, errors.Join(err, msgpack.Unmarshal(packed, r))
+}
+
+// IsNewer reports whether a record was written after another of its purchase, which may be nil.
+func (r *Record) IsNewer(than *Record) bool {
+	return than == nil || cmp.Or(cmp.Compare(r.Serial, than.Serial), r.Round-than.Round) > 0
+}
+
+// ResoldFor is the name in the metadata of an order that a recovery has sold. Its value is the lost order, so that a
+// repeated recovery sells nothing twice.
+const ResoldFor = "shop.resold_for"

@@ -1,0 +1,56 @@
+package recovery
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+)
+
+// sampledPayments is how many payments a provider's account may lack before it counts as another account.
+const sampledPayments = 5
+
+// UnknownPayment returns one of the shop's latest payments if the provider's account has none of them, or else "". A
+// recovery with another account would miss all that was paid since the backup.
+func (r *Recovery) UnknownPayment(ctx context.Context) (unknown string, _ error) {
+	latest, err := r.latestPayments(ctx)
+	if err != nil {
+		return "", err
+	}
+	for _, paid := range latest {
+		provider := r.sale.Providers().Named(paid.provider)
+		if provider == nil {
+			continue
+		}
+		_, err := provider.Read(ctx, paid.payment)
+		if err == nil {
+			return "", nil
+		}
+		if !errors.Is(err, pay.ErrUnknown) {
+			return "", fmt.Errorf("reading a payment of %s: %w", paid.provider, err)
+		}
+		unknown = paid.payment
+	}
+	return unknown, nil
+}
+
+type onlinePayment struct{ provider, payment string }
+
+// latestPayments returns some payments that only the records have, or else the newest of the database.
+func (r *Recovery) latestPayments(ctx context.Context) ([]onlinePayment, error) {
+	var latest []onlinePayment
+	for _, kept := range r.records {
+		if kept.Provider != "" && len(latest) < sampledPayments {
+			latest = append(latest, onlinePayment{kept.Provider, kept.Payment})
+		}
+	}
+	if len(latest) > 0 {
+		return latest, nil
+	}
+	return store.All(r.sale.Store.Rows(ctx, `select provider, payment from purchases where payment not in ('', $1, $2)
+		order by created desc limit $3`, sale.AtTill, sale.ByInvoice, sampledPayments),
+		func(p *onlinePayment) []any { return []any{&p.provider, &p.payment} })
+}

@@ -1,0 +1,195 @@
+package recovery
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// list reads all orders of an event.
+func (r *Recovery) list(ctx context.Context, event string) (sale.OrderSet, error) {
+	all := sale.OrderSet{}
+	if r.events[event] == nil {
+		return all, nil
+	}
+	for o, err := range r.sale.Core.AllOrders(ctx, event, client.ListQuery{Limit: 1000}, client.Strong()) {
+		if err != nil {
+			return nil, err
+		}
+		all[sale.Part{Event: event, Hold: o.Order}] = o
+	}
+	return all, nil
+}
+
+// findRecords finds the records that are ahead of the database.
+func (r *Recovery) findRecords(ctx context.Context) error {
+	for event := range r.events {
+		orders, err := r.list(ctx, event)
+		if err != nil {
+			return err
+		}
+		var all []client.Metadata
+		for _, o := range orders {
+			all = append(all, o.Metadata)
+			r.hasRecords = r.hasRecords || record.Text(o.Metadata) != ""
+		}
+		if err := r.noteRecords(ctx, all); err != nil {
+			return err
+		}
+	}
+	r.Purchases = len(r.records)
+	return nil
+}
+
+func (r *Recovery) noteRecords(ctx context.Context, all []client.Metadata) error {
+	last, err := r.sale.InvoiceAhead(ctx, all)
+	if err != nil {
+		return err
+	}
+	if last != nil && last.Number > r.lastInvoice.Number {
+		r.lastInvoice = *last
+	}
+	ahead, err := r.sale.RecordsAhead(ctx, all)
+	for id, found := range ahead {
+		if found.IsNewer(r.records[id]) {
+			r.records[id] = found
+		}
+	}
+	return err
+}
+
+// findOrders reads the lists once more, so that only the orders that are needed stay in memory.
+func (r *Recovery) findOrders(ctx context.Context) error {
+	for id, found := range r.records {
+		if r.ordersOf[id] = (sale.OrderSet{}); found.Exchange != nil {
+			r.ordersOf[found.Exchange.Instead] = sale.OrderSet{}
+		}
+	}
+	for event := range r.events {
+		orders, err := r.list(ctx, event)
+		if err != nil {
+			return err
+		}
+		roots := orders.Roots()
+		for part, o := range orders {
+			isUnclaimed := roots[part] == nil && record.Text(o.Metadata) == "" // see findOwners
+			if r.ordersOf[o.Reference] == nil && (r.repair.SellsGiftCards(event) || isUnclaimed) {
+				r.ordersOf[o.Reference] = sale.OrderSet{}
+			}
+		}
+		for part, o := range orders {
+			for _, id := range []string{o.Reference, o.Buyer} {
+				if wanted := r.ordersOf[id]; wanted != nil {
+					wanted[part] = o
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// restorePurchases writes the rows of purchases. They stay behind their records until their money is restored, too.
+func (r *Recovery) restorePurchases(ctx context.Context) error {
+	for id, kept := range r.records {
+		if err := r.repair.RestorePurchase(ctx, r.remainsOf(kept)); err != nil {
+			return fmt.Errorf("purchase %s: %w", id, err)
+		}
+	}
+	return r.eachPurchase(ctx, r.findOwners)
+}
+
+// eachPurchase calls a function for each purchase of the shop whose orders were kept.
+func (r *Recovery) eachPurchase(ctx context.Context, do func(context.Context, *sale.Purchase) error) error {
+	for _, id := range slices.Sorted(maps.Keys(r.ordersOf)) {
+		p, err := r.sale.Find(ctx, id)
+		if errors.Is(err, sale.ErrNotFound) { // another seller's
+			continue
+		}
+		if err == nil {
+			err = do(ctx, p)
+		}
+		if err != nil {
+			return fmt.Errorf("purchase %s: %w", id, err)
+		}
+	}
+	return nil
+}
+
+// findOwners restores those to whom tickets of a purchase were passed on in the moment before their record.
+func (r *Recovery) findOwners(ctx context.Context, p *sale.Purchase) error {
+	for _, part := range p.Parts() {
+		family := r.ordersOf[p.ID].Family(part)
+		for _, o := range family {
+			if o.Buyer == family[0].Buyer || len(o.Places) == 0 {
+				continue
+			}
+			var isKnown bool
+			err := r.sale.Store.QueryRowContext(ctx, `select exists (select 1 from purchases where purchase = $1)
+				or exists (select 1 from orders where event = $2 and order_id = $3)`, o.Buyer, o.Event, o.Order).Scan(&isKnown)
+			if err == nil && !isKnown {
+				err = r.restoreOwner(ctx, p, o, family)
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// restoreOwner opens a case about an order whose owner has neither record nor address. It also restores the owner's
+// purchase, so that its link works, unless the box office has split the order in the API.
+func (r *Recovery) restoreOwner(
+	ctx context.Context, payer *sale.Purchase, o *client.Order, family []*client.Order,
+) error {
+	if err := r.repair.ReportLostOwner(payer); err != nil || !sale.IsPurchaseID(o.Buyer) {
+		return err
+	}
+	giver := family[slices.IndexFunc(family, func(from *client.Order) bool {
+		return slices.ContainsFunc(from.Removed, func(gone client.RemovedPlace) bool { return gone.Order == o.Order })
+	})].Buyer
+	if _, err := r.sale.Find(ctx, giver); errors.Is(err, sale.ErrNotFound) || giver == family[0].Buyer {
+		giver = payer.ID // the core may know a line's buyer by another name
+	} else if err != nil {
+		return err
+	}
+	own := maps.Clone(r.ordersOf[payer.ID])
+	maps.DeleteFunc(own, func(_ sale.Part, other *client.Order) bool { return other.Buyer != o.Buyer })
+	r.ordersOf[o.Buyer] = own
+	r.records[o.Buyer] = &record.Record{Purchase: o.Buyer, Payer: giver, Language: payer.Language, Currency: o.Currency}
+	return r.repair.RestorePurchase(ctx, r.remainsOf(r.records[o.Buyer]))
+}
+
+// restoreMoney books what the records have beyond the database. Gift cards are issued before their payments are booked,
+// and end only after that: the buyer of a cancelled card still pays what was spent of it.
+func (r *Recovery) restoreMoney(ctx context.Context) error {
+	err := r.eachPurchase(ctx, func(ctx context.Context, p *sale.Purchase) error {
+		return r.repair.IssueCards(ctx, p, r.records[p.ID], r.ordersOf[p.ID])
+	})
+	if err != nil {
+		return err
+	}
+	cards, err := codes.ByTicket(ctx, r.sale.Store)
+	if err == nil && r.IsDatabaseOlder() {
+		err = r.repair.RefundCardsInCarts()
+	}
+	if err != nil {
+		return err
+	}
+	err = r.eachPurchase(ctx, func(ctx context.Context, p *sale.Purchase) error {
+		return r.repair.RestoreMoney(ctx, p, r.records[p.ID], r.ordersOf, cards)
+	})
+	if err != nil {
+		return err
+	}
+	return r.eachPurchase(ctx, func(_ context.Context, p *sale.Purchase) error {
+		return r.repair.EndCancelledCards(p, r.ordersOf[p.ID])
+	})
+}

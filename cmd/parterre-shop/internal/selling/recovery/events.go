@@ -1,0 +1,125 @@
+package recovery
+
+import (
+	"context"
+	"database/sql"
+	"slices"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+const stateCancelled = "cancelled"
+
+// retirableAfter is how long after its end an event can be retired at the earliest. A database from a backup may not
+// know that it was.
+const retirableAfter = 30 * 24 * time.Hour
+
+// copiedEvent is an event as the shop's copy knows it. If the copy has only its orders, it has no settings.
+type copiedEvent struct {
+	key, chart, state, currency string
+	begins                      sql.Null[salesdb.Time]
+	lasts                       time.Duration
+	hasTickets                  bool // that are valid
+}
+
+func (e *copiedEvent) isOverFor(long time.Duration) bool {
+	return e.begins.Valid && time.Since(e.begins.V.Time) >= e.lasts+long
+}
+
+func (e *copiedEvent) hasOtherDate(now *client.Event) bool {
+	return e.begins.Valid && beginningOf(now) != e.begins.V.UnixMilli()
+}
+
+// isAtStake reports whether the event has valid tickets, and cannot have been retired.
+func (e *copiedEvent) isAtStake() bool { return e.hasTickets && !e.isOverFor(retirableAfter) }
+
+// copiedKeys returns the keys of the copy's events that are not deleted. Orders can come before their event, so it also
+// skips through their index, from one event to the next.
+func copiedKeys(ctx context.Context, s *sale.Sale) ([]string, error) {
+	return s.Store.Texts(ctx, `with recursive with_orders (event) as (
+			select min(event) from orders
+			union all select (select min(event) from orders where event > with_orders.event)
+			from with_orders where event is not null
+		) select event from events where state != 'deleted'
+		union select event from with_orders
+		where event is not null and not exists (select 1 from events e where e.event = with_orders.event)
+		order by event`)
+}
+
+// copiedEvents returns the events of the copy that are not deleted.
+func copiedEvents(ctx context.Context, s *sale.Sale) ([]*copiedEvent, error) {
+	keys, err := copiedKeys(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	return readEvents(ctx, s, keys)
+}
+
+// readEvents reads some events of the copy.
+func readEvents(ctx context.Context, s *sale.Sale, keys []string) ([]*copiedEvent, error) {
+	var all []*copiedEvent
+	for _, key := range keys {
+		show, err := shows.Tables{Store: s.Store}.ShowOf(ctx, key)
+		if err != nil {
+			return nil, err
+		}
+		e := &copiedEvent{key: key, lasts: show.Lasts}
+		err = s.Store.QueryRowContext(ctx, `select chart, state, currency, starts_at from events where event = $1`, key).
+			Scan(&e.chart, &e.state, &e.currency, &e.begins)
+		if store.Optional(err) != nil {
+			return nil, err
+		}
+		err = s.Store.QueryRowContext(ctx, `select exists (select 1 from tickets
+			where event = $1 and cancelled_at is null)`, key).Scan(&e.hasTickets)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, e)
+	}
+	return all, nil
+}
+
+// countValid counts the valid tickets that the copy has for an event.
+func countValid(ctx context.Context, s *sale.Sale, event string) (count int, err error) {
+	err = s.Store.QueryRowContext(ctx, `select count(*) from tickets where event = $1 and cancelled_at is null`, event).
+		Scan(&count)
+	return count, err
+}
+
+// compareEvents finds the events of the copy that an older cluster lacks, or has in an older state. A missing event is
+// a loss if it has valid tickets and cannot have been retired, or if the cluster has no event of the shop at all.
+func (r *Recovery) compareEvents(ctx context.Context) error {
+	if !r.IsClusterOlder {
+		return nil
+	}
+	hasAny := slices.ContainsFunc(r.copied, func(e *copiedEvent) bool { return r.events[e.key] != nil })
+	for _, was := range r.copied {
+		switch e := r.events[was.key]; {
+		case !r.visible.Has(was.key): // checkKey has found nothing at stake
+		case e == nil:
+			if err := checkMissing(ctx, r.sale, was.key); err != nil {
+				return err
+			}
+			r.deleted = append(r.deleted, was.key)
+			if !was.isOverFor(24 * time.Hour) {
+				r.LostEvents = append(r.LostEvents, was.key)
+			}
+			if !hasAny || was.isAtStake() {
+				tickets, err := countValid(ctx, r.sale, was.key)
+				if err != nil {
+					return err
+				}
+				r.Losses = append(r.Losses, Loss{was.key, tickets, lossMissing})
+			}
+		case was.state == "": // there are no settings to compare
+		case e.Chart != was.chart, (e.State == stateCancelled) != (was.state == stateCancelled), was.hasOtherDate(e):
+			r.OlderEvents = append(r.OlderEvents, was.key)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,351 @@
+package recovery
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// lostFamily is an order of the copy with all that was split off from it, of which the cluster has lost something.
+// Each call is worked out from what the cluster has at that moment.
+type lostFamily struct {
+	*Recovery
+	*comparison
+	payer   *sale.Purchase
+	line    *sale.Line
+	root    string // the first order in the copy
+	tickets []*copied
+}
+
+// familiesOf returns the families of a purchase in an event that need a repair.
+func (r *Recovery) familiesOf(p *sale.Purchase, c *comparison) (all []*lostFamily) {
+	for _, l := range p.Lines {
+		for _, part := range l.Parts() {
+			f := &lostFamily{r, c, p, l, part.Hold, descendants(c.ahead[p.ID], part.Hold, p)}
+			if part.Event == c.event && slices.ContainsFunc(f.tickets, f.needsRepair) {
+				all = append(all, f)
+			}
+		}
+	}
+	return all
+}
+
+// descendants returns the tickets of an order, and of the orders that were split off from it: a ticket keeps its
+// number.
+func descendants(tickets []*copied, root string, p *sale.Purchase) (found []*copied) {
+	isRoot := func(order string) bool {
+		return slices.ContainsFunc(p.Parts(), func(o sale.Part) bool {
+			return o.Hold == order && !p.IsReissued(o.Event, order)
+		})
+	}
+	orders := []string{root}
+	for i := 0; i < len(orders); i++ {
+		passed := map[string]bool{}
+		for _, t := range tickets {
+			if t.order == orders[i] {
+				found, passed[sale.TicketNumber(t.Ticket)] = append(found, t), t.why == sale.WhyPassedOn
+			}
+		}
+		for _, t := range tickets {
+			if passed[sale.TicketNumber(t.Ticket)] && !slices.Contains(orders, t.order) && !isRoot(t.order) {
+				orders = append(orders, t.order)
+			}
+		}
+	}
+	return found
+}
+
+func (f *lostFamily) needsRepair(t *copied) bool {
+	part := sale.Part{Event: f.event, Hold: t.order}
+	return t.isLost() || t.hasEnded() || f.orders[part] == nil && !f.payer.HasLost(part)
+}
+
+// inCluster returns the family's orders in the cluster, the first one first.
+func (f *lostFamily) inCluster() []*client.Order {
+	return f.orders.Family(sale.Part{Event: f.event, Hold: cmp.Or(f.resold[f.root], f.root)})
+}
+
+// owner returns the purchase that the core knows by a name.
+func (f *lostFamily) owner(buyer string) string {
+	if buyer == f.line.Buyer {
+		return f.payer.ID
+	}
+	return buyer
+}
+
+// standIn is a valid ticket of the cluster.
+type standIn struct {
+	client.Place
+	order *client.Order
+}
+
+// match finds for each lost ticket a ticket of the cluster with the same place, which is new or has ended in the copy.
+// It also returns the lost tickets without one, and the tickets that have ended for good.
+func (f *lostFamily) match() (pairs map[*copied]standIn, missing []*copied, ended []standIn) {
+	var spare []standIn
+	for _, o := range f.inCluster() {
+		for _, place := range o.Places {
+			if t := f.copyOf(place.Ticket); t == nil || t.steps > t.inCluster {
+				spare = append(spare, standIn{place, o})
+			}
+		}
+	}
+	pairs, missing = map[*copied]standIn{}, slices.Clone(f.tickets)
+	for _, isBest := range []func(*copied, standIn) bool{
+		func(t *copied, s standIn) bool {
+			return sale.TicketNumber(t.Ticket) == sale.TicketNumber(s.Ticket) && f.resold[f.root] == ""
+		},
+		func(t *copied, s standIn) bool { return f.owner(t.owner) == f.owner(s.order.Buyer) && t.Type == s.Type },
+		func(t *copied, s standIn) bool { return t.Type == s.Type },
+		func(*copied, standIn) bool { return true },
+	} {
+		missing = slices.DeleteFunc(missing, func(t *copied) bool {
+			at := slices.IndexFunc(spare, func(s standIn) bool {
+				return s.Seat == t.Seat && s.Table == t.Table && s.Area == t.Area && s.Price == t.Price && isBest(t, s)
+			})
+			if at >= 0 && t.isLost() {
+				pairs[t] = spare[at]
+				spare = slices.Delete(spare, at, at+1)
+			}
+			return at >= 0 || !t.isLost()
+		})
+	}
+	return pairs, missing, slices.DeleteFunc(spare, func(s standIn) bool { return f.copyOf(s.Ticket) == nil })
+}
+
+func (f *lostFamily) copyOf(ticket string) *copied {
+	if at := slices.IndexFunc(f.tickets, func(t *copied) bool { return t.Ticket == ticket }); at >= 0 {
+		return f.tickets[at]
+	}
+	return nil
+}
+
+// The ways in which a repair deals with places that are not free.
+const (
+	waitForOthers = iota
+	cancelFirst   // two orders may have swapped their seats
+	releaseHolds  // a buyer who has paid comes before a cart
+	giveUpPlaces
+)
+
+var errTaken = errors.New("recovery: the places cannot be sold again")
+
+// restore sells, cancels and splits until the cluster has the family's valid tickets, and then writes their new names.
+func (f *lostFamily) restore(ctx context.Context, resort int) error {
+	if resort >= cancelFirst {
+		if err := f.cancel(ctx); err != nil {
+			return err
+		}
+	}
+	_, missing, _ := f.match()
+	missing = slices.DeleteFunc(missing, func(t *copied) bool { return f.isTaken(t, f.payer.ID) })
+	if len(missing) > 0 && f.maySellIn(f.event) {
+		err := f.sell(ctx, missing, false)
+		if code := client.CodeOf(err); resort >= releaseHolds &&
+			(code == client.CodeSeatUnavailable || code == client.CodeNotEnoughSeats) {
+			err = f.sell(ctx, missing, true)
+		}
+		switch {
+		case sale.IsRefusal(err) && resort < giveUpPlaces:
+			return errTaken
+		case sale.IsRefusal(err):
+			f.sale.Log.Warn("not all lost tickets can be sold again", "purchase", f.payer.ID, "event", f.event, "error", err)
+			for _, t := range missing { // the buyer keeps what can be had
+				if err := f.sell(ctx, []*copied{t}, false); err != nil && !sale.IsRefusal(err) {
+					return err
+				}
+			}
+		case err != nil:
+			return err
+		}
+	}
+	return inTurn(ctx, f.cancel, f.split, f.write)
+}
+
+// cancel cancels the tickets that have ended for good.
+func (f *lostFamily) cancel(ctx context.Context) (err error) {
+	_, _, ended := f.match()
+	for i := 0; i < len(ended) && err == nil; i++ {
+		err = f.void(ctx, f.sale.Core, ended[i].order.Order, ended[i].Ticket)
+	}
+	return err
+}
+
+// sell sells places at their stored prices: into an order of the family, or as a new order if none has tickets.
+func (f *lostFamily) sell(ctx context.Context, missing []*copied, evicts bool) error {
+	core, orders := f.sale.Core, f.inCluster()
+	request, err := f.request(ctx, missing)
+	if err == nil {
+		err = f.release(ctx, missing, evicts)
+	}
+	if err != nil {
+		return err
+	}
+	if slices.ContainsFunc(orders, func(o *client.Order) bool { return len(o.Places) > 0 }) {
+		into := slices.MaxFunc(orders, func(a, b *client.Order) int { return len(a.Places) - len(b.Places) })
+		if own := f.orders[sale.Part{Event: f.event, Hold: missing[0].order}]; own != nil && len(own.Places) > 0 {
+			into = own
+		}
+		return f.note(core.ChangeOrder(ctx, f.event, into.Order,
+			client.OrderChangeRequest{Add: &request.Selection, Allotments: request.Allotments, Override: true}))
+	}
+	h, err := core.Hold(ctx, f.event, request)
+	if err != nil {
+		return err
+	}
+	sale := client.ConfirmRequest{
+		Hold: h.Hold, Reference: f.payer.ID, Override: true, Metadata: &client.Metadata{record.ResoldFor: f.root},
+	}
+	if f.line.NoFee {
+		sale.OrderFees = new(false)
+	}
+	if err = f.note(core.Confirm(ctx, f.event, sale)); err == nil {
+		f.resold[f.root] = h.Hold
+	}
+	return err
+}
+
+// request asks for lost places. A seat is taken from whichever allotment has it. A ticket type may be lost, too.
+func (f *lostFamily) request(ctx context.Context, missing []*copied) (client.HoldRequest, error) {
+	r := client.HoldRequest{Buyer: cmp.Or(f.line.Buyer, f.payer.ID), Override: true, Allotments: []string{"open"}}
+	var places []client.Place
+	for _, t := range missing {
+		place := t.Place
+		if !slices.ContainsFunc(f.events[f.event].TicketTypes, func(o client.TicketType) bool { return o.Key == t.Type }) {
+			place.Type = ""
+		}
+		places = sale.AddPlace(places, place)
+	}
+	for _, p := range places {
+		switch {
+		case p.Table != "":
+			r.Tables = append(r.Tables, client.Table{Table: p.Table, Type: p.Type, Price: &p.Price})
+		case p.Area != "":
+			r.Areas = append(r.Areas, client.AreaQuantity{Area: p.Area, Quantity: p.Quantity, Type: p.Type, Price: &p.Price})
+		default:
+			r.Tickets = append(r.Tickets, client.SeatTicket{Seat: p.Seat, Type: p.Type, Price: &p.Price})
+		}
+	}
+	all, err := f.sale.Core.Allotments(ctx, f.event)
+	if err != nil {
+		return r, err
+	}
+	const mostAllotments = 16 // of a request
+	for _, isGuess := range []bool{false, true} {
+		for _, a := range all.Allotments {
+			has := func(t *copied) bool {
+				return t.allotment == a.Allotment || isGuess && (t.Area == "" || t.allotment == "")
+			}
+			if slices.ContainsFunc(missing, has) && !slices.Contains(r.Allotments, a.Allotment) {
+				r.Allotments = append(r.Allotments, a.Allotment)
+			}
+		}
+	}
+	r.Allotments = r.Allotments[:min(len(r.Allotments), mostAllotments)]
+	return r, nil
+}
+
+// release releases the hold that the lost order was, and if it evicts, all holds on the lost places.
+func (f *lostFamily) release(ctx context.Context, missing []*copied, evicts bool) error {
+	if err := f.releaseHold(ctx, &client.Hold{Hold: f.root, Buyer: f.payer.ID}); err != nil || !evicts {
+		return err
+	}
+	for _, t := range missing {
+		query := client.ListQuery{Seat: t.Seat + t.Table + t.Area}
+		for h, err := range f.sale.Core.AllHolds(ctx, f.event, query, client.Strong()) {
+			if err == nil {
+				err = f.releaseHold(ctx, h)
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (f *lostFamily) releaseHold(ctx context.Context, h *client.Hold) error {
+	err := f.sale.Core.Release(ctx, f.event, h.Hold)
+	if client.CodeOf(err) == client.CodeInGroup {
+		err = fmt.Errorf("the hold %s of a group has its seats: release that, or wait until it expires", h.Hold)
+		p, _ := f.sale.Find(ctx, h.Buyer) // without lines of its own, that error stays
+		for _, l := range p.Lines {
+			if !l.IsNew && l.Season.Hold != "" && slices.Contains(l.Parts(), sale.Part{Event: f.event, Hold: h.Hold}) {
+				group, _, _ := strings.Cut(l.Event, ":")
+				err = f.sale.Core.ReleaseGroup(ctx, group, l.Season.Hold)
+			}
+		}
+	}
+	if sale.IsRefusal(err) { // it has ended, or is an order
+		return nil
+	}
+	return err
+}
+
+// split gives tickets to their owners, and new codes to those whose codes have ended.
+func (f *lostFamily) split(ctx context.Context) error {
+	type move struct{ from, to string }
+	moves := map[move][]string{}
+	pairs, _, _ := f.match()
+	for t, s := range pairs {
+		m := move{s.order.Order, f.owner(t.owner)}
+		if m.to == f.owner(s.order.Buyer) {
+			m.to = ""
+		}
+		if was := f.copyOf(s.Ticket); m.to != "" || was != nil && was.hasEnded() {
+			moves[m] = append(moves[m], s.Ticket)
+		}
+	}
+	for m, tickets := range moves {
+		request := client.OrderSplitRequest{Tickets: tickets, Buyer: m.to, Override: true}
+		err := f.note(f.sale.Core.SplitOrder(ctx, f.event, m.from, request))
+		if err == nil {
+			err = f.note(f.sale.Core.Order(ctx, f.event, m.from))
+		}
+		if client.CodeOf(err) == client.CodeEventCancelled {
+			return fmt.Errorf("%w: set the event's state to paused until the recovery is done", err)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// write gives the database the new orders and tickets of a repaired family.
+func (f *lostFamily) write(ctx context.Context) error {
+	pairs, missing, _ := f.match()
+	f.Issued += len(pairs)
+	f.NotIssued += len(missing)
+	with := &sale.Replacement{
+		Payer: f.payer, Line: f.line, Event: f.event, Root: f.root, Resold: f.resold[f.root],
+		NewNames: map[string]string{}, FormerTotal: f.tickets[0].orderFees,
+	}
+	for t, s := range pairs {
+		with.NewNames[t.Ticket] = s.Ticket
+		with.FormerTotal += t.Price + t.fees
+	}
+	for _, t := range missing {
+		with.LostPlaces = append(with.LostPlaces, t.Seat+t.Table+t.Area)
+	}
+	for _, t := range f.tickets {
+		former := sale.FormerTicket{Name: t.Ticket, Order: t.order, Owner: f.owner(t.owner), IsLost: t.isLost()}
+		with.Tickets = append(with.Tickets, former)
+	}
+	for _, o := range f.inCluster() {
+		own := *o
+		own.Buyer, own.Removed = f.owner(o.Buyer), slices.Clone(o.Removed)
+		with.Orders = append(with.Orders, &own)
+	}
+	return f.repair.ReplaceTickets(ctx, with, func(tx *sql.Tx) error {
+		return endInCopy(ctx, tx, f.event, f.tickets, with.NewNames)
+	})
+}

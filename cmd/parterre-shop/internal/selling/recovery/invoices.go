@@ -1,0 +1,44 @@
+package recovery
+
+import (
+	"context"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+)
+
+// findInvoices lists the printed numbers that only the records have.
+func (r *Recovery) findInvoices(ctx context.Context) error {
+	for _, kept := range r.records {
+		for _, i := range kept.Invoices {
+			has, err := r.sale.Store.Texts(ctx, `select purchase from invoices where printed = $1`, i.Printed)
+			if err != nil {
+				return err
+			}
+			if !slices.Contains(has, kept.Purchase) {
+				r.Invoices = append(r.Invoices, i.Printed)
+			}
+		}
+	}
+	slices.SortFunc(r.Invoices, sale.CompareLabels)
+	return nil
+}
+
+// SkipTo makes the recovery go on with a printed invoice number that the operator has typed.
+func (r *Recovery) SkipTo(ctx context.Context, typed string) error {
+	printed, leavesGap, err := r.repair.ReadNextInvoice(ctx, typed, append([]string{r.lastInvoice.Printed}, r.Invoices...))
+	if err != nil {
+		return err
+	}
+	if leavesGap || r.IsNeeded() { // else the command is repeated
+		r.skips = append(r.skips, printed)
+	}
+	return nil
+}
+
+// Skips returns the numbers of [Recovery.SkipTo], as invoices will have them.
+func (r *Recovery) Skips() []string { return r.skips }
+
+func (r *Recovery) countInvoices(ctx context.Context) error {
+	return r.repair.CountInvoices(ctx, &r.lastInvoice, r.skips)
+}

@@ -1,0 +1,183 @@
+package recovery
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// Loss is an event whose valid tickets a recovery cannot keep. The operator must agree to each with [Recovery.GiveUp].
+type Loss struct {
+	Event   string
+	Tickets int
+	Why     string // continues a sentence that begins with the event
+}
+
+// The values of Loss.Why.
+const (
+	lossMissing   = "is missing in the cluster"
+	lossCancelled = "is cancelled in the cluster"
+	lossCurrency  = "has another currency in the cluster"
+	lossDate      = "has another date in the cluster, and none of its orders"
+	lossPlaces    = "lacks sold places in the cluster's seating plan, or others have bought them"
+	lossTaken     = "has seats of lost tickets that others have bought since"
+	lossRevived   = "has valid tickets in the cluster that the shop lists as lost"
+)
+
+// IsRevived reports whether an earlier recovery has given the tickets up, and the cluster has them again.
+func (l Loss) IsRevived() bool { return l.Why == lossRevived }
+
+// GiveUp notes that the operator agrees to the losses of an event. The event may have none, as in a repeated command.
+func (r *Recovery) GiveUp(ctx context.Context, event string) error {
+	var isKnown bool
+	err := r.sale.Store.QueryRowContext(ctx, `select exists (select 1 from events where event = $1)
+		or exists (select 1 from orders where event = $1)`, event).Scan(&isKnown)
+	if err != nil {
+		return err
+	}
+	if !isKnown && r.events[event] == nil {
+		return fmt.Errorf("the shop has no event %q", event)
+	}
+	r.givenUp = append(r.givenUp, event)
+	return nil
+}
+
+// UnconfirmedLosses returns the losses to which the operator has not agreed.
+func (r *Recovery) UnconfirmedLosses() []Loss {
+	return slices.DeleteFunc(slices.Clone(r.Losses), func(l Loss) bool { return slices.Contains(r.givenUp, l.Event) })
+}
+
+// maySellIn reports whether lost tickets are sold again in the cluster's event of a key. It may be another performance.
+func (r *Recovery) maySellIn(event string) bool {
+	isAnother := slices.ContainsFunc(r.Losses, func(l Loss) bool {
+		return l.Event == event && (l.Why == lossCurrency || l.Why == lossDate)
+	})
+	return r.events[event] != nil && (!isAnother || !slices.Contains(r.givenUp, event))
+}
+
+// lossIn returns how many of an event's lost tickets do not fit the event that the cluster has under its key.
+func (r *Recovery) lossIn(ctx context.Context, c *comparison, lost []*copied) (loss Loss, err error) {
+	loss = Loss{Event: c.event, Tickets: len(lost)}
+	now, was := r.events[c.event], &copiedEvent{}
+	if at := slices.IndexFunc(r.copied, func(e *copiedEvent) bool { return e.key == c.event }); at >= 0 {
+		was = r.copied[at]
+	}
+	switch {
+	case now.State == stateCancelled:
+		loss.Why = lossCancelled
+	case was.currency != "" && was.currency != now.Currency:
+		loss.Why = lossCurrency
+	case was.hasOtherDate(now) && !c.sharesTickets:
+		loss.Why = lossDate
+	default:
+		loss.Why = lossPlaces
+		loss.Tickets, err = r.countPlaceless(ctx, c, lost)
+	}
+	return loss, err
+}
+
+// countPlaceless counts the tickets for which an event's chart has no seat or table, or no room in their area.
+func (r *Recovery) countPlaceless(ctx context.Context, c *comparison, lost []*copied) (count int, _ error) {
+	hall, err := r.sale.Core.SeatMap(ctx, c.event, client.Strong())
+	if err != nil {
+		return 0, err
+	}
+	room := map[string]int64{}
+	for _, table := range hall.Tables {
+		room[table.Table] = 1
+	}
+	for _, area := range hall.Areas {
+		room[area.Area] = area.Capacity - c.standing[area.Area]
+	}
+	for _, t := range lost {
+		if t.Seat == "" {
+			room[t.Table+t.Area]--
+			if room[t.Table+t.Area] < 0 {
+				count++
+			}
+			continue
+		}
+		_, err := r.sale.Core.Seat(ctx, c.event, t.Seat)
+		if client.CodeOf(err) == client.CodeUnknownSeat {
+			count++
+		} else if err != nil {
+			return 0, err
+		}
+	}
+	return count, nil
+}
+
+// findRevived finds the valid orders of the cluster that their purchases list as lost. A second restore may bring
+// orders back that were sold again since, and repairCluster voids those. But if a purchase would end with fewer tickets,
+// an earlier recovery may have run against the wrong cluster.
+func (r *Recovery) findRevived(ctx context.Context) error {
+	lostIn, err := r.repair.LostOrders(ctx)
+	if err != nil {
+		return err
+	}
+	for _, event := range slices.Sorted(maps.Keys(lostIn)) {
+		orders, err := r.list(ctx, event)
+		if err != nil {
+			return err
+		}
+		surplus, err := r.countSurplus(ctx, event, orders)
+		if err != nil {
+			return err
+		}
+		revived := map[string]int{} // tickets, by purchase
+		for _, part := range lostIn[event] {
+			for _, o := range orders.Family(part) {
+				if len(o.Places) > 0 && surplus[o.Reference] > 0 && r.revived[sale.Part{Event: event, Hold: o.Order}] == nil {
+					r.revived[sale.Part{Event: event, Hold: o.Order}] = o
+					revived[o.Reference] += len(o.Places)
+				}
+			}
+		}
+		loss := Loss{Event: event, Why: lossRevived}
+		for purchase, tickets := range revived {
+			loss.Tickets += min(tickets, surplus[purchase])
+		}
+		if loss.Tickets > 0 {
+			r.Losses = append(r.Losses, loss)
+		}
+	}
+	return nil
+}
+
+// countSurplus counts the valid tickets of each purchase in an event's orders, less the tickets that repairCluster
+// keeps or issues for that purchase.
+func (r *Recovery) countSurplus(ctx context.Context, event string, orders sale.OrderSet) (map[string]int, error) {
+	surplus := map[string]int{}
+	for _, o := range orders {
+		surplus[o.Reference] += len(o.Places)
+	}
+	if !r.IsClusterOlder {
+		return surplus, nil
+	}
+	inCopy, err := r.readCopy(ctx, event, map[string]*copied{})
+	for purchase, tickets := range inCopy {
+		for _, t := range tickets {
+			if t.isValid() {
+				surplus[purchase]--
+			}
+		}
+	}
+	return surplus, err
+}
+
+// voidRevived cancels the orders that findRevived has found in the events that were given up.
+func (r *Recovery) voidRevived(ctx context.Context) error {
+	for part := range r.revived {
+		if !slices.Contains(r.givenUp, part.Event) {
+			continue
+		}
+		if _, err := r.sale.Core.Cancel(ctx, part.Event, part.Hold, client.CancelRequest{Override: true}); err != nil {
+			return fmt.Errorf("event %s: %w", part.Event, err)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,42 @@
+package recovery
+
+import (
+	"context"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// endStaleOffers ends the unsold offers whose holds are gone. Their people stay in line, even those who have declined.
+// It runs after AdoptPayments has found the paid ones, and after repairCluster, which may release holds.
+func (r *Recovery) endStaleOffers(ctx context.Context) error {
+	for event := range r.events {
+		open, err := store.All(r.sale.Store.Rows(ctx, `select p.purchase, p.hold, p.step from subscribers s
+			join purchases p on p.purchase = s.offer where s.event = $1 and s.offer != '' and p.hold != ''
+			and p.reason = '' and p.sold_at = 0`, event),
+			func(p *sale.Purchase) []any { return []any{&p.ID, &p.Hold, &p.Step} })
+		for i := 0; i < len(open) && err == nil; i++ {
+			err = r.endIfStale(ctx, event, &open[i])
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *Recovery) endIfStale(ctx context.Context, event string, p *sale.Purchase) error {
+	mayBePaid := sale.MaybePaid.Has(p.Step)
+	if !mayBePaid && !sale.BeforeConfirm.Has(p.Step) {
+		return nil
+	}
+	_, err := r.sale.Core.GetHold(ctx, event, p.Hold)
+	switch {
+	case !sale.IsRefusal(err):
+		return err
+	case mayBePaid && client.CodeOf(err) == client.CodeHoldExpired: // a payment in time takes the places again
+		return nil
+	}
+	return r.repair.EndOffer(p)
+}

@@ -1,0 +1,124 @@
+package recovery
+
+import (
+	"context"
+	"errors"
+
+	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/scope"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// Recovery is what [Plan] has found, and can be carried out.
+type Recovery struct {
+	IsClusterOlder, IsUnfinished bool
+	LastPurchase                 int64 // when the database's newest purchase began; 0 = it has none
+	// The database lacks Purchases, or has them in an older state, and it lacks the invoices with these numbers.
+	Purchases int
+	Invoices  []string
+	// The cluster lacks tickets that can be issued again, and has tickets that have ended. Others counts both kinds for
+	// other sellers.
+	LostTickets, EndedTickets, Others int
+	// It lacks events that are still to come, and has others with an older date, chart or cancellation.
+	LostEvents, OlderEvents []string
+	TakenSeats              []string // of lost tickets, which others have bought since
+	Losses                  []Loss
+	// CarryOut counts the lost tickets that it has issued again, and the rest.
+	Issued, NotIssued int
+
+	sale    *sale.Sale
+	repair  *sale.Repair
+	events  map[string]*client.Event
+	deleted []string                  // events that only the copy has
+	records map[string]*record.Record // that are ahead of the database
+	// ordersOf has the orders of those purchases, of the purchases that they have exchanged, and of gift cards, by payer
+	// and by owner.
+	ordersOf    map[string]sale.OrderSet
+	skips       []string       // the invoice numbers with which the operator goes on
+	lastInvoice record.Invoice // the highest that an order notes, if the database has not counted that far
+
+	copied     []*copiedEvent
+	visible    scope.Names   // the events that the shop's key sees
+	hasRecords bool          // an order has a record, whichever shop has signed it
+	revived    sale.OrderSet // see findRevived
+	givenUp    []string      // the events to whose losses the operator has agreed
+}
+
+// Plan compares the database with all orders of the cluster, and changes nothing.
+func Plan(ctx context.Context, s *sale.Sale) (*Recovery, error) {
+	if _, err := s.Core.Me(ctx); client.CodeOf(err) == client.CodeKeyUnknown {
+		return nil, explainUnknownKey(ctx, s)
+	}
+	r := &Recovery{
+		sale: s, events: map[string]*client.Event{}, records: map[string]*record.Record{},
+		ordersOf: map[string]sale.OrderSet{}, revived: sale.OrderSet{},
+	}
+	missing, err := preview(ctx, s, r.noteRecords) // the feed also has the records of events that were deleted since
+	r.IsClusterOlder = errors.Is(err, salesdb.ErrOtherHistory) || len(missing) > 0
+	if err != nil && !r.IsClusterOlder {
+		return nil, err
+	}
+	r.repair, err = s.NewRepair(ctx)
+	if err != nil {
+		return nil, err
+	}
+	r.IsUnfinished, r.LastPurchase = r.repair.IsUnfinished, r.repair.LastPurchase
+	if r.copied, err = copiedEvents(ctx, s); err != nil {
+		return nil, err
+	}
+	for e, err := range s.Core.AllEvents(ctx) {
+		if err != nil {
+			return nil, err
+		}
+		r.events[e.Event] = e
+	}
+	return r, inTurn(ctx, r.findRecords, r.checkKey, r.findOrders, r.findInvoices, r.compareEvents, r.countTickets,
+		r.findRevived)
+}
+
+// IsNeeded reports whether there is anything to repair.
+func (r *Recovery) IsNeeded() bool {
+	return r.IsClusterOlder || r.IsUnfinished || r.IsDatabaseOlder() || len(r.Losses) > 0
+}
+
+// IsDatabaseUnused reports whether a shop has sold on the cluster, but not with this database. A backup from before the
+// first sale has events, and its keys read the records.
+func (r *Recovery) IsDatabaseUnused() bool {
+	return r.LastPurchase == 0 && r.hasRecords && (len(r.copied) == 0 || r.Purchases == 0)
+}
+
+// IsDatabaseOlder reports whether records or the operator say that the database comes from a backup.
+func (r *Recovery) IsDatabaseOlder() bool {
+	return r.Purchases > 0 || len(r.skips) > 0 || r.lastInvoice.Number > 0
+}
+
+// CarryOut repairs what was found. The shop settles the repaired purchases when it starts. The caller first
+// makes sure that there are no [Recovery.UnconfirmedLosses].
+func (r *Recovery) CarryOut(ctx context.Context) error {
+	if err := r.repair.Begin(r.IsDatabaseOlder()); err != nil {
+		return err
+	}
+	err := inTurn(ctx, r.restorePurchases, r.restoreMoney, r.countInvoices, r.repair.AdoptPayments, r.voidRevived,
+		r.repairCluster, r.endStaleOffers, r.rejoinCluster)
+	if err != nil {
+		return err
+	}
+	return r.repair.End()
+}
+
+// CheckCarts is for a recovery that is not needed. A backup's carts may still have been paid since, or its offers
+// ended.
+func (r *Recovery) CheckCarts(ctx context.Context) error {
+	return inTurn(ctx, r.repair.AdoptPayments, r.endStaleOffers)
+}
+
+func inTurn(ctx context.Context, steps ...func(context.Context) error) error {
+	for _, step := range steps {
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,86 @@
+package sale
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+)
+
+// mayHaveTickets reports whether a purchase that looks unfinished may have been finished before a recovery.
+func (p *Purchase) mayHaveTickets() bool {
+	return p.doubted > 0 && p.SoldAt == 0 && p.HasProvider() && p.Request.Instead == ""
+}
+
+// keepsWhatIsLeft reports whether a purchase keeps its other lines when one is lost. Once the money is taken, undoing
+// them would void tickets that the buyer may have.
+func (s *Sale) keepsWhatIsLeft(ctx context.Context, p *Purchase) (bool, error) {
+	if !p.mayHaveTickets() {
+		return false, nil
+	}
+	money, err := s.readPayment(ctx, p)
+	return err == nil && money.Kept() > 0, err
+}
+
+// sellWhatIsLeft returns the step that marks such a purchase as sold, and leaves the rest of its money to staff.
+func (p *Purchase) sellWhatIsLeft(sold *sold) jobs.Next {
+	p.leaveOut(sold.never)
+	p.Refused = nil
+	return jobs.Next{Step: Settle, Write: store.InOrder(
+		p.set(`sold_at = $2, lost = $3, reason = ''`, jobs.Now(), asJSON{append(p.lost, sold.never...)}),
+		p.writeLines, p.doubt(0, whyPartly), p.tellOfLoss,
+	)}
+}
+
+func (p *Purchase) tellOfLoss(tx *sql.Tx) error {
+	return AddMail(tx, p.ID+"."+MailLost, p.ID, MailLost)
+}
+
+// HasLost reports whether an order is one of the purchase's that a restored cluster lacks.
+func (p *Purchase) HasLost(order Part) bool { return slices.Contains(p.lost, order) }
+
+// doubt opens the case that keeps all money of a purchase where it is, until staff settle it.
+func (p *Purchase) doubt(at int64, why string) func(*sql.Tx) error {
+	if p.doubted > 0 {
+		at = p.doubted
+	}
+	return store.InOrder(p.set(`doubted = $2`, at), p.newCase(CaseRestored, fmt.Sprint(at), p.Amount, why).open)
+}
+
+// IsDoubted reports whether the purchase's Owed waits for staff after a recovery.
+func (p *Purchase) IsDoubted() bool { return p.doubted > 0 }
+
+// endDoubt lets a purchase's money move again, if this is the case that has kept it.
+func (c *Case) endDoubt(tx *sql.Tx) error {
+	_, err := tx.Exec(`update purchases set doubted = 0 where purchase = $1
+		and purchase || '/restored/' || cast(doubted as text) = $2`, c.Purchase, c.ID)
+	return err
+}
+
+// addLost adds what is still charged for orders that the cluster lacks since a recovery: the sum of deleted events, and
+// what was spent of gift cards, which it ends.
+func (s *Sale) addLost(ctx context.Context, p *Purchase, all *sold) error {
+	for _, l := range p.Bill {
+		if l.Category == restoredSum && l.Quantity > 0 && !slices.Contains(all.over, l.Event) {
+			all.bill.add(&l)
+			all.total += l.Price
+		}
+	}
+	for _, part := range p.lost {
+		if !all.kinds.isGiftCard(part.Event) || slices.Contains(all.over, part.Event) {
+			continue
+		}
+		cards, err := codes.BoughtBy(ctx, s.Store, p.ID)
+		for i := 0; i < len(cards) && err == nil; i++ {
+			err = s.endCards(p, all, part.Event, part.own([]string{cards[i].Ticket}))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}

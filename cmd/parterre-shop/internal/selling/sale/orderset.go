@@ -1,0 +1,61 @@
+package sale
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// OrderSet has orders of the cluster.
+type OrderSet map[Part]*client.Order
+
+// Family returns an order and the orders that were split off from it, or nothing if the set lacks it.
+func (all OrderSet) Family(first Part) (family []*client.Order) {
+	if o := all[first]; o != nil {
+		family = append(family, o)
+	}
+	for i := 0; i < len(family); i++ {
+		for _, gone := range family[i].Removed {
+			if next := all[Part{first.Event, gone.Order}]; next != nil && !slices.Contains(family, next) {
+				family = append(family, next)
+			}
+		}
+	}
+	return family
+}
+
+// Roots returns the orders that were not split off from another order of the set.
+func (all OrderSet) Roots() OrderSet {
+	roots := maps.Clone(all)
+	for _, o := range all {
+		for i := range o.Removed {
+			delete(roots, Part{o.Event, o.Removed[i].Order})
+		}
+	}
+	return roots
+}
+
+// EverSold returns the places that an order has or had.
+func EverSold(o *client.Order) []client.Place {
+	places := slices.Clone(o.Places)
+	for i := range o.Removed {
+		places = append(places, o.Removed[i].Place)
+	}
+	return places
+}
+
+// withBack returns an order as it was before it lost some places.
+func withBack(o *client.Order, isBack func(client.RemovedPlace) bool) *client.Order {
+	before := *o
+	before.Places, before.Fees = slices.Clone(o.Places), slices.Clone(o.Fees)
+	for _, gone := range o.Removed {
+		if isBack(gone) {
+			before.Places = append(before.Places, gone.Place)
+		}
+	}
+	for i := range before.Fees {
+		before.Fees[i].Amount = before.Fees[i].Each
+	}
+	return without(&before, func(client.Place) bool { return false }) // works the sums out
+}

@@ -1,0 +1,114 @@
+package sale
+
+import (
+	"context"
+	"database/sql"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// Repair has the operations by which package recovery writes to this package's tables. No shop may run meanwhile. Each
+// operation can be repeated, and none moves money.
+type Repair struct {
+	Began        int64 // when this run of the recovery began
+	LastPurchase int64 // when the database's newest purchase began; 0 = it has none
+	IsUnfinished bool  // an earlier repair has begun, and not ended
+
+	sale  *Sale
+	since int64 // the provider's payments are read from then on
+	kinds kinds
+}
+
+// paymentPageTime is how long a payment page is open at most.
+const paymentPageTime = 24 * time.Hour
+
+// NewRepair returns a repair that has not begun. It changes nothing.
+func (s *Sale) NewRepair(ctx context.Context) (*Repair, error) {
+	r := &Repair{Began: jobs.Now(), sale: s}
+	err := s.Store.QueryRowContext(ctx, `select recovering, (select coalesce(max(created), 0) from purchases) from shop`).
+		Scan(&r.since, &r.LastPurchase)
+	if err != nil {
+		return nil, err
+	}
+	r.IsUnfinished = r.since > 0
+	if !r.IsUnfinished {
+		r.since = max(1, r.LastPurchase-paymentPageTime.Milliseconds())
+	}
+	r.kinds, err = readKinds(ctx, s.Store)
+	return r, err
+}
+
+// Begin keeps shops from starting, and pauses newsletters if readers may have come back with a backup.
+func (r *Repair) Begin(isDatabaseOlder bool) error {
+	keepShopsOut := store.Statement(`update shop set recovering = $1`, r.since)
+	if !isDatabaseOlder {
+		return r.sale.Store.Tx(keepShopsOut)
+	}
+	c := &Case{ID: lettersCase, Kind: CaseRestored, Detail: whyLetters}
+	backedUp := r.since + paymentPageTime.Milliseconds() // roughly
+	return r.sale.Store.Tx(store.InOrder(keepShopsOut, store.Statement(`delete from money_cases where id = $1`, c.ID),
+		c.open, store.Statement(`update money_cases set since = $2 where id = $1`, c.ID, backedUp)))
+}
+
+// End lets shops start again.
+func (r *Repair) End() error { return r.sale.Store.ExecTx(`update shop set recovering = 0`) }
+
+// SellsGiftCards reports whether an event sells gift cards.
+func (r *Repair) SellsGiftCards(event string) bool { return r.kinds.isGiftCard(event) }
+
+// LostOrders returns the orders that purchases list as lost, by event.
+func (r *Repair) LostOrders(ctx context.Context) (map[string][]Part, error) {
+	lostIn := map[string][]Part{}
+	for scan := range r.sale.Store.Rows(ctx, `select lost from purchases where lost != ''`) {
+		var lost []Part
+		if err := scan(asJSON{&lost}); err != nil {
+			return nil, err
+		}
+		for _, part := range lost {
+			lostIn[part.Event] = append(lostIn[part.Event], part)
+		}
+	}
+	return lostIn, nil
+}
+
+// RestartUnsold makes the purchases under way due, since they may have lost their holds or orders. A cart is read
+// again, and a sale is confirmed again.
+func (r *Repair) RestartUnsold() error {
+	return r.sale.Store.ExecTx(`update purchases set doubted = case doubted when 0 then $1 else doubted end,
+		due = $2, busy = 0, version = version + 1,
+		step = case when step = $3 then $4 when step in ($5, $6) and reason = '' then $7 else step end
+		where due is not null and sold_at = 0 and payer = ''`, r.Began, jobs.Now(), Cart, Hold, Settle, ClaimOld, Confirm)
+}
+
+// SettleChanged schedules purchases of an event for settling: those of some changed orders, and those whose rows are
+// ahead of the serials that their records have in the cluster.
+func (r *Repair) SettleChanged(
+	ctx context.Context, event string, changed []*client.Order, serials map[string]int64,
+) error {
+	return r.sale.Store.Tx(func(tx *sql.Tx) (err error) {
+		for i := 0; i < len(changed) && err == nil; i++ {
+			err = settleAgain(ctx, tx, changed[i].Reference, changed[i].Buyer)
+		}
+		for id, serial := range serials {
+			if err == nil {
+				_, err = tx.Exec(`update purchases set step = $4, due = $5, version = version + 1
+					where purchase = $1 and event = $2 and recorded > $3 and step in `+StepsWith(Resting),
+					id, event, serial, Settle, jobs.Now())
+			}
+		}
+		return err
+	})
+}
+
+// EndOffer ends an unsold offer, whatever its step. Its buyer keeps the place in line.
+func (r *Repair) EndOffer(p *Purchase) error {
+	return r.sale.Store.Tx(store.InOrder(p.restart(Undo), p.set(`reason = $2`, ReasonOfferEnded)))
+}
+
+// restart makes a step of a purchase due, whatever it was doing.
+func (p *Purchase) restart(step string) func(*sql.Tx) error {
+	return p.set(`step = $2, due = $3, busy = 0, tries = 0, version = version + 1`, step, jobs.Now())
+}

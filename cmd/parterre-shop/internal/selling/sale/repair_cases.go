@@ -1,0 +1,68 @@
+package sale
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+)
+
+// The reasons of the cases that a recovery opens. Each names the next step.
+const (
+	whyLetters = string(i18n.Label(
+		"The database comes from a backup. Repeat the erasures, the unsubscriptions and the blocks of gift " +
+			"cards since then. Newsletters wait until this is settled."))
+	whyInvoice = string(i18n.Label(
+		"The address and the wording of this invoice were lost. File the copy that was sent, or correct the " +
+			"invoice’s address, which writes a new one. If the order has no email address, enter one with Resend: " +
+			"tickets and reminders need it."))
+	whyGap = string(i18n.Label(
+		"These invoice numbers may have been used, and are skipped. Tell your accountant."))
+	whyAddress = string(i18n.Label(
+		"The email address may have been corrected, so the old one was removed. Enter it when the customer asks."))
+	whyOwner = string(i18n.Label(
+		"Transferred tickets are valid, but their owner’s address was lost. Ask the customer for it."))
+	whyNoAddress = string(i18n.Label(
+		"The tickets have new codes, and the customer has no email address. Print them when the customer comes."))
+	whySeats = string(i18n.Label(
+		"Tickets were lost and could not be sold again. The order’s history names those that are known. " +
+			"Their price goes back once this is settled, so charge the usual price for other seats."))
+	whyPartly = string(i18n.Label(
+		"Part of this order was lost. Its seats, add-ons and prices are those of the backup: compare them with the " +
+			"customer’s receipt, and refund what is wrong or of no use. The rest goes back once this is settled."))
+	whyDeleted = string(i18n.Label(
+		"Events of this order were deleted, so it is unknown which of their tickets were returned. They are charged " +
+			"as one sum. If it was refunded, waive what is listed as missing."))
+	whyCard  = string(i18n.Label("The gift card has a new code. Give it to the customer, who still has the old one."))
+	whyTotal = string(i18n.Label(
+		"The tickets were sold again, but cost another sum now. Check the fees. A difference is refunded or " +
+			"listed once this is settled."))
+)
+
+// IsAboutInvoices reports whether a case has invoice numbers in the place of its Payment.
+func (c *Case) IsAboutInvoices() bool {
+	return strings.Contains(c.ID, "/invoice/") || c.Detail == whyGap
+}
+
+// lettersCase is the ID of the case that pauses newsletters.
+const lettersCase = CaseRestored + "/letters"
+
+// AreLettersPaused reports whether staff have yet to repeat the unsubscriptions that a backup has undone.
+func AreLettersPaused(ctx context.Context, db *store.Store) (are bool, err error) {
+	err = db.QueryRowContext(ctx, `select exists (select 1 from money_cases where id = $1 and settled_at = 0)`,
+		lettersCase).Scan(&are)
+	return are, err
+}
+
+// tell opens a case about a purchase.
+func (r *Repair) tell(p *Purchase, name, why string) func(*sql.Tx) error {
+	return p.newCase(CaseRestored, fmt.Sprint(name, ".", r.since), p.Amount, why).open
+}
+
+// ReportLostOwner opens a case about a purchase whose tickets were passed on to somebody whose address is lost.
+func (r *Repair) ReportLostOwner(payer *Purchase) error {
+	return r.sale.Store.Tx(r.tell(payer, "owner", whyOwner))
+}

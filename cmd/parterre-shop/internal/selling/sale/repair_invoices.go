@@ -1,0 +1,150 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
+)
+
+// restoreInvoices returns the function that writes the lost invoices of a purchase, each with a case and without a
+// mail. They get a line for each rate of VAT. Settling gives the last of them its own lines: see nextInvoice.
+func (r *Repair) restoreInvoices(ctx context.Context, p *Purchase, kept *record.Record) (func(*sql.Tx) error, error) {
+	known, err := r.sale.readInvoices(ctx, `purchase = $1 order by number`, p.ID)
+	account, accountErr := r.sale.Account(ctx)
+	var writes []func(*sql.Tx) error
+	for _, lost := range kept.Invoices {
+		if slices.ContainsFunc(known, func(i Invoice) bool { return i.Number == lost.Number }) {
+			continue
+		}
+		i := p.restoredInvoice(&lost)
+		if i.ToPay > 0 {
+			i.PayUntil = kept.PayUntil
+		}
+		if i.Account = *cmp.Or(account, &remittance.Account{}); len(known) > 0 {
+			i.To = known.Last().To
+		}
+		c := p.newCase(CaseRestored, "invoice/"+i.Printed, lost.Total, whyInvoice)
+		c.Payment = i.Printed
+		writes = append(writes, c.open, func(tx *sql.Tx) error {
+			var isTaken bool // by a shop that went on selling after a failover
+			err := tx.QueryRow(`select exists (select 1 from invoices where number = $1)
+				or exists (select 1 from invoices where printed = $2)`, i.Number, i.Printed).Scan(&isTaken)
+			if err != nil || isTaken {
+				return err
+			}
+			return r.sale.insertInvoice(tx, i)
+		})
+	}
+	return store.InOrder(writes...), errors.Join(err, accountErr)
+}
+
+func (p *Purchase) restoredInvoice(lost *record.Invoice) *Invoice {
+	i := &Invoice{
+		Number: lost.Number, Printed: lost.Printed, Reference: lost.Reference, Purchase: p.ID, At: lost.At,
+		Currency: p.Currency, ToPay: lost.ToPay, VAT: []Tax{}, IsRestored: true,
+	}
+	add := func(rate int, sum int64) {
+		if sign := int64(cmp.Compare(sum, 0)); sign != 0 {
+			l := BillLine{Event: p.Event, Category: restoredSum, Quantity: sign, Price: sign * sum, VAT: rate}
+			i.Lines = append(i.Lines, InvoiceLine{BillLine: l, Name: restoredSum})
+		}
+	}
+	for _, t := range lost.Taxes {
+		i.VAT = append(i.VAT, Tax{int(t[0]), t[1], t[2]})
+		add(int(t[0]), t[1])
+	}
+	add(0, lost.Total-i.Total())
+	return i
+}
+
+// restoredSum is the category and the name of a line that stands for lost lines.
+const restoredSum = "…"
+
+// ReadNextInvoice returns a typed invoice number as it will be printed, and whether it skips others. Digits alone count
+// in the current series. The number must be above those of the database, and above some lost ones.
+func (r *Repair) ReadNextInvoice(
+	ctx context.Context, typed string, lost []string,
+) (next string, leavesGap bool, _ error) {
+	series, count, isNumber := readNumber(typed)
+	if !isNumber || count < 1 || count > maxFirst || !goodSeries.MatchString(series) {
+		return "", false, fmt.Errorf("%q is no invoice number such as 42 or R2027-0042", typed)
+	}
+	account, err := r.sale.Account(ctx)
+	if err != nil {
+		return "", false, err
+	}
+	if series == "" && account != nil {
+		series, _ = seriesOf(&account.Numbering, r.sale.local(r.Began))
+	}
+	issued, err := r.sale.issuedIn(ctx, series)
+	if err != nil {
+		return "", false, err
+	}
+	for _, printed := range lost {
+		if in, n, _ := readNumber(printed); in == series {
+			issued = max(issued, n)
+		}
+	}
+	if count <= issued {
+		return "", false, fmt.Errorf("the invoice %s exists: name a higher number", printedNumber(series, issued))
+	}
+	return printedNumber(series, count), count > issued+1, nil
+}
+
+// CountInvoices raises the counters of invoices past the restored numbers and the last noted one, and up to the
+// operator's.
+func (r *Repair) CountInvoices(ctx context.Context, last *record.Invoice, skips []string) error {
+	restored, err := r.sale.Store.Texts(ctx, `select printed from invoices where number > (select invoices from shop)
+		order by number`)
+	if err != nil {
+		return err
+	}
+	return r.sale.Store.Tx(func(tx *sql.Tx) error {
+		_, err := tx.Exec(`update shop set invoices = (select max(number) from invoices)
+			where invoices < (select max(number) from invoices)`)
+		for i := 0; i < len(restored) && err == nil; i++ {
+			_, err = countUpTo(tx, restored[i], 1)
+		}
+		if last.Number > 0 && err == nil {
+			series, count, _ := readNumber(last.Printed)
+			if _, err = countUpTo(tx, printedNumber(series, count+1), 0); err == nil {
+				_, err = tx.Exec(`update shop set invoices = $1 where invoices < $1`, last.Number)
+			}
+		}
+		for i := 0; i < len(skips) && err == nil; i++ {
+			var gap int64
+			if gap, err = countUpTo(tx, skips[i], 0); err == nil { // references are made of this counter
+				_, err = tx.Exec(`update shop set invoices = invoices + $1`, gap)
+			}
+		}
+		return err
+	})
+}
+
+// countUpTo skips the numbers before a printed number, with a case, and returns how many. used is 1 if that number is
+// taken, and 0 if it comes next.
+func countUpTo(tx *sql.Tx, printed string, used int64) (gap int64, err error) {
+	series, count, _ := readNumber(printed)
+	var issued int64
+	err = store.Optional(tx.QueryRow(`select issued from invoice_series where series = $1`, series).Scan(&issued))
+	if gap = count - 1 - issued; err != nil || gap+used <= 0 {
+		return 0, err
+	}
+	_, err = tx.Exec(`insert into invoice_series (series, issued) values ($1, $2)
+		on conflict (series) do update set issued = excluded.issued`, series, count-1+used)
+	if err != nil || gap == 0 {
+		return 0, err
+	}
+	ends := slices.Compact([]string{printedNumber(series, issued+1), printedNumber(series, count-1)})
+	c := &Case{ID: CaseRestored + "/gap/" + ends[0], Kind: CaseRestored, Detail: whyGap}
+	c.Payment = strings.Join(ends, " – ")
+	return gap, c.open(tx)
+}

@@ -1,0 +1,230 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// cardOrders returns each order of gift cards that a purchase has paid for, with its family.
+func (r *Repair) cardOrders(p *Purchase, orders OrderSet) (families [][]*client.Order) {
+	for _, l := range p.Lines {
+		if family := orders.Family(Part{l.Event, l.Hold}); family != nil && r.kinds.isGiftCard(l.Event) {
+			families = append(families, family)
+		}
+	}
+	return families
+}
+
+// IssueCards stores the gift cards that a purchase may have got since the backup, with their newest codes. kept is
+// its record, or nil if that is not ahead of the database.
+func (r *Repair) IssueCards(ctx context.Context, p *Purchase, kept *record.Record, orders OrderSet) error {
+	s := r.sale
+	if kept == nil && (p.Step != Confirm && !AwaitingMoney.Has(p.Step) || p.SoldAt > 0) {
+		return nil
+	}
+	cards, err := codes.BoughtBy(ctx, s.Store, p.ID)
+	if err != nil {
+		return err
+	}
+	var all sold
+	var tell func(*sql.Tx) error
+	for _, family := range r.cardOrders(p, orders) {
+		isResold := family[0].Metadata[record.ResoldFor] != ""
+		if len(cards) == 0 && kept != nil && isResold { // its code was made of a lost ticket
+			tell = r.tell(p, "card", whyCard)
+		}
+		for _, place := range EverSold(family[0]) {
+			all.cards = append(all.cards, codes.Code{Ticket: place.Ticket, Amount: place.Price, Currency: p.Currency})
+		}
+	}
+	if len(all.cards) > 0 {
+		err = s.Store.Tx(store.InOrder(func(tx *sql.Tx) error { return s.issueGiftCards(tx, p, &all) }, tell))
+	}
+	if err != nil || kept == nil || !kept.HasNewCards {
+		return err
+	}
+	cards, err = codes.BoughtBy(ctx, s.Store, p.ID)
+	for _, card := range cards {
+		if err == nil && card.ID != codes.IDOfTicket(s.Store.Keys, card.Ticket, kept.Edition) {
+			err = s.Store.Tx(func(tx *sql.Tx) error { return s.replaceCard(tx, card, kept.Edition) })
+		}
+	}
+	return err
+}
+
+// EndCancelledCards ends the gift cards of a purchase whose tickets are cancelled.
+func (r *Repair) EndCancelledCards(p *Purchase, orders OrderSet) (err error) {
+	for _, family := range r.cardOrders(p, orders) {
+		err = errors.Join(err, r.sale.noteGiftCards(p, &sold{}, family))
+	}
+	return err
+}
+
+// RefundCardsInCarts gives gift cards their shares in the carts of a backup back. That money may have been spent since.
+func (r *Repair) RefundCardsInCarts() error { return r.sale.Store.Tx(refundCardsInCarts) }
+
+func refundCardsInCarts(tx *sql.Tx) error {
+	carts, err := store.All(store.RowsIn(context.Background(), tx, `select purchase from purchases
+		where due is not null and step != $1 and step in `+StepsWith(BeforeConfirm), Pay),
+		func(id *string) []any { return []any{id} })
+	for i := 0; i < len(carts) && err == nil; i++ {
+		err = returnToGiftCards(tx, carts[i], math.MaxInt64)
+	}
+	return err
+}
+
+// RestoreMoney writes the payments, the invoices and the exchange of a record, if there is one. ordersOf has the
+// orders of purchases, and cards has the IDs of gift cards by their tickets.
+func (r *Repair) RestoreMoney(
+	ctx context.Context, p *Purchase, kept *record.Record, ordersOf map[string]OrderSet, cards map[string]string,
+) error {
+	s := r.sale
+	if kept == nil {
+		return nil
+	}
+	var wanted []record.Sum
+	for _, sum := range kept.Sums {
+		if sum.Ticket != "" {
+			sum.Card = cmp.Or(cards[sum.Ticket], codes.IDOfTicket(s.Store.Keys, sum.Ticket, ""))
+		}
+		wanted = append(wanted, sum)
+	}
+	invoices, err := r.restoreInvoices(ctx, p, kept)
+	if err != nil {
+		return err
+	}
+	exchange, err := r.restoreExchange(ctx, p, kept.Exchange, ordersOf)
+	if err != nil {
+		return err
+	}
+	return s.Store.Tx(store.InOrder(func(tx *sql.Tx) error { return p.bookUpTo(tx, wanted) }, invoices, exchange,
+		p.set(`recorded = $2`, kept.Serial)))
+}
+
+// bookUpTo books the difference between a purchase's payments and those that it should have.
+func (p *Purchase) bookUpTo(tx *sql.Tx, wanted []record.Sum) error {
+	has, err := paymentsOf(tx, p.ID)
+	differences := has.sums()
+	for i := range differences {
+		differences[i].Amount *= -1
+	}
+	for _, sum := range addUp(append(differences, wanted...)) {
+		m := Payment{
+			Purchase: p.ID, Means: sum.Means, Till: sum.Card, Source: sum.Source, Amount: sum.Amount, Currency: p.Currency,
+		}
+		switch {
+		case err != nil:
+		case m.Source == "":
+			_, err = book(tx, &m)
+		case m.Amount > 0:
+			err = errors.Join(moveCredit(tx, m, m.Source, p.ID), SettleAgain(tx, m.Source))
+		default:
+			err = p.returnCredit(tx, -m.Amount)
+		}
+	}
+	return err
+}
+
+// restoreExchange returns the function that writes which old tickets an exchange has cancelled. An exchange that was
+// stopped in the middle of that goes on in the step Swap. If it had cancelled none, it is judged again.
+func (r *Repair) restoreExchange(
+	ctx context.Context, p *Purchase, x *record.Exchange, ordersOf map[string]OrderSet,
+) (func(*sql.Tx) error, error) {
+	if x == nil {
+		return nil, nil
+	}
+	old, err := r.sale.Find(ctx, x.Instead)
+	if errors.Is(err, ErrNotFound) && !x.IsSwapped { // the cluster has lost it, too
+		p.Request.Instead = ""
+		return store.InOrder(p.restart(Undo), p.set(`request = $2, reason = $3, doubted = $4`,
+			asJSON{&p.Request}, ReasonNotExchanged, r.Began)), nil
+	}
+	if err != nil {
+		return nil, store.Optional(err)
+	}
+	v, at := p.claimedOf(old, x, ordersOf[old.ID])
+	isSwapping := at > 0 && x.IsSwapping && p.Step == Settle
+	return func(tx *sql.Tx) error {
+		var isKnown bool
+		_, err := tx.Exec(`delete from exchanges where purchase = $1 and at = 0`, p.ID)
+		if err == nil {
+			err = tx.QueryRow(`select exists (select 1 from exchanges where purchase = $1)`, p.ID).Scan(&isKnown)
+		}
+		switch {
+		case err != nil || isKnown:
+		case isSwapping:
+			err = store.InOrder(p.noteExchanged(v), p.restart(Swap), old.restart(Halted))(tx)
+		case x.IsSwapped:
+			err = store.InOrder(p.noteExchanged(v),
+				store.Statement(`update exchanges set at = $2 where purchase = $1`, p.ID, cmp.Or(at, p.SoldAt)))(tx)
+		}
+		return err
+	}, nil
+}
+
+// claimedOf returns the tickets that an exchange has claimed, and when the last of them was cancelled; 0 = none was.
+func (p *Purchase) claimedOf(old *Purchase, x *record.Exchange, orders OrderSet) (v *Exchange, at int64) {
+	v = exchangeAt(old, x.Key)
+	isClaimed := func(place client.Place) bool {
+		return len(v.numbers) == 0 || slices.Contains(v.numbers, TicketNumber(place.Ticket))
+	}
+	for _, part := range old.partsIf(func(l *Line) bool { return v.line != nil && l.GoesWith(v.line) }) {
+		family := orders.Family(part)
+		for i, o := range family {
+			if o.Buyer != family[0].Buyer || old.IsReissued(part.Event, part.Hold) {
+				continue
+			}
+			family[i] = withBack(o, func(gone client.RemovedPlace) bool {
+				isExchanged := gone.Why == WhyCancelled && gone.At.UnixMilli() >= p.Created && isClaimed(gone.Place)
+				if isExchanged {
+					at = max(at, gone.At.UnixMilli())
+				}
+				return isExchanged
+			})
+			v.end(family, i, isClaimed)
+		}
+	}
+	return v, at
+}
+
+// AdoptPayments compares the provider's payments since the backup with the purchases, and continues paid carts.
+func (r *Repair) AdoptPayments(ctx context.Context) error {
+	for _, provider := range r.sale.Providers() {
+		_, err := r.sale.comparePayments(ctx, provider, time.UnixMilli(r.since), r.adopt)
+		if err != nil {
+			return fmt.Errorf("reading the payments of %s: %w", provider.Name(), err)
+		}
+	}
+	return nil
+}
+
+// adopt works like [Sale.compare]. It also continues a cart of the backup that was paid since, and has no order.
+func (r *Repair) adopt(ctx context.Context, provider string, money *pay.Payment) (differed bool, _ error) {
+	s := r.sale
+	p, err := s.Find(ctx, money.Purchase)
+	if err != nil || money.State == pay.Open || p.Payment == money.ID || !BeforeConfirm.Has(p.Step) {
+		return s.compare(ctx, provider, money)
+	}
+	if isKnown, err := s.isKnown(ctx, money); err != nil {
+		return false, err
+	} else if !isKnown {
+		return false, s.unknown(money)
+	}
+	gifts := readGiftShares(money.Gifts, p.ID, money.Currency)
+	p.Lines, p.Currency = linesOf(&money.About), money.Currency
+	return true, s.Store.Tx(store.InOrder(p.writeLines, p.restart(Pay),
+		p.set(`payment = $2, provider = $3, amount = credit + $4, bill = ''`, money.ID, provider, money.Amount+gifts.Sum()),
+		func(tx *sql.Tx) error { return p.bookUpTo(tx, gifts.sums()) }))
+}

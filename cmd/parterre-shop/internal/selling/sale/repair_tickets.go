@@ -1,0 +1,248 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// Replacement is an order of the shop's copy, with all that was split off from it, after a recovery has given the
+// cluster its tickets again.
+type Replacement struct {
+	Payer       *Purchase
+	Line        *Line
+	Event       string
+	Root        string          // the first order in the copy
+	Resold      string          // the order that was sold in its place; "" = the cluster still has it
+	Orders      []*client.Order // as the cluster has them now, with their owners' purchases as buyers
+	Tickets     []FormerTicket
+	NewNames    map[string]string // of the lost tickets that were issued again
+	LostPlaces  []string          // of the other lost tickets
+	FormerTotal int64             // what the tickets with new names had cost, with all fees
+}
+
+// FormerTicket is a ticket as the shop's copy had it before a recovery.
+type FormerTicket struct {
+	Name, Order, Owner string
+	IsLost             bool // it is valid, and the cluster did not know that
+}
+
+// replacing is a repair at work on a replacement.
+type replacing struct {
+	*Repair
+	*Replacement
+}
+
+// ReplaceTickets gives the copy and the owners' purchases their new orders and tickets, and tells the owners. endInCopy
+// runs first in the same transaction.
+func (r *Repair) ReplaceTickets(ctx context.Context, with *Replacement, endInCopy func(*sql.Tx) error) error {
+	f := &replacing{r, with}
+	writes := []func(*sql.Tx) error{
+		endInCopy,
+		func(tx *sql.Tx) error { return f.Payer.writeOrders(ctx, tx, f.Orders) },
+		func(tx *sql.Tx) error { return f.renameCards(ctx, tx) },
+	}
+	owners := map[string]bool{f.Payer.ID: true}
+	for _, t := range f.Tickets {
+		owners[t.Owner] = true
+	}
+	for id := range owners {
+		p, err := f.sale.Find(ctx, id)
+		if errors.Is(err, ErrNotFound) { // the box office has split the order in the API
+			continue
+		}
+		who, unsealed := f.sale.BuyerOf(p)
+		if err := errors.Join(err, unsealed); err != nil {
+			return err
+		}
+		writes = append(writes, f.renameTickets(ctx, p), f.moveOwner(p), f.tellOwner(p, who),
+			func(tx *sql.Tx) error { return redirectTransfers(ctx, tx, id, f.NewNames) })
+		switch {
+		case id != f.Payer.ID || p.SoldAt == 0:
+		case len(f.LostPlaces) > 0:
+			lost := &orderhistory.Action{What: "Lost in a recovery: %s", Values: []any{strings.Join(f.LostPlaces, ", ")}}
+			writes = append(writes, p.doubt(f.Began, whySeats),
+				func(tx *sql.Tx) error { return f.sale.History().Add(tx, p.ID, lost) })
+		case f.hasOtherFees() && p.doubted == 0:
+			writes = append(writes, p.doubt(f.Began, whyTotal))
+		}
+	}
+	return f.sale.Store.Tx(store.InOrder(writes...))
+}
+
+// hasOtherFees reports whether the order was sold again with other fees than it had. Its buyer keeps the seats even so.
+func (f *replacing) hasOtherFees() bool {
+	var now sold
+	now.add(f.Orders)
+	return f.Resold != "" && now.total != f.FormerTotal
+}
+
+// moveOwner puts the family's orders in the place of the lost ones, and returns the function that writes that.
+func (f *replacing) moveOwner(p *Purchase) func(*sql.Tx) error {
+	for _, t := range f.Tickets {
+		isKept := slices.ContainsFunc(f.Orders, func(o *client.Order) bool { return o.Order == t.Order })
+		if part := (Part{f.Event, t.Order}); !isKept && !p.HasLost(part) {
+			p.lost = append(p.lost, part)
+		}
+	}
+	p.Reissued = slices.DeleteFunc(p.Reissued, func(o NewOrder) bool { return p.HasLost(o.Part) })
+	own := OrderSet{}
+	for _, o := range f.Orders {
+		if o.Buyer == p.ID || p.ID == f.Payer.ID {
+			own[Part{o.Event, o.Order}] = o
+		}
+	}
+	for root := range own.Roots() {
+		l := f.lineFor(p, root)
+		for _, o := range own.Family(root)[1:] {
+			if o.Buyer == p.ID && !p.IsReissued(o.Event, o.Order) {
+				p.Reissued = append(p.Reissued, NewOrder{Part{o.Event, o.Order}, l.ID})
+			}
+		}
+		p.Currency = own[root].Currency
+	}
+	settle := func(tx *sql.Tx) error { return SettleAgain(tx, p.ID) }
+	return store.InOrder(p.writeLines, settle, p.set(`lost = $2, reissued = $3, told = $4`,
+		asJSON{p.lost}, asJSON{p.Reissued}, asJSON{told{IsAll: true}}))
+}
+
+// lineFor returns the line of a purchase that has an order. A new order takes the place of another of the family.
+func (f *replacing) lineFor(p *Purchase, order Part) *Line {
+	if l := p.LineOf(order.Hold + "-"); l != nil {
+		return l
+	}
+	isReplaced := func(part Part) bool {
+		return (p.HasLost(part) || p.Step == Take) &&
+			slices.ContainsFunc(f.Tickets, func(t FormerTicket) bool { return t.Order == part.Hold })
+	}
+	for _, l := range p.Lines {
+		parts := l.Parts()
+		if at := slices.IndexFunc(parts, isReplaced); at >= 0 {
+			parts[at] = order
+			if l.Hold, l.Season.Others = parts[0].Hold, parts[1:]; p.SoldAt == 0 {
+				l.Season.Hold = "" // its dates are confirmed or undone one by one
+			}
+			return l
+		}
+	}
+	l := &Line{ID: order.Hold, Event: order.Event, Hold: order.Hold}
+	p.Lines = append(p.Lines, l)
+	return l
+}
+
+// renameTickets returns the function that moves to the new tickets what a purchase has noted about the lost ones.
+func (f *replacing) renameTickets(ctx context.Context, p *Purchase) func(*sql.Tx) error {
+	renames := maps.Clone(f.NewNames)
+	for old, name := range f.NewNames {
+		renames[f.Line.useOf(old)] = f.Line.useOf(name)
+	}
+	for _, list := range [][]string{p.Cancelling, p.codeTickets} {
+		for i, old := range list {
+			if name, has := renames[old]; has {
+				list[i] = name
+			}
+		}
+	}
+	return func(tx *sql.Tx) error {
+		answers, err := f.sale.readAnswers(ctx, tx, `purchase = $1`, p.ID)
+		for about, given := range answers {
+			if name := f.NewNames[about.Ticket]; name != "" && err == nil {
+				err = errors.Join(deleteAnswers(tx, about), f.sale.writeAnswers(tx, About{p.ID, f.Event, name}, given))
+			}
+		}
+		return errors.Join(err, p.set(`cancelling = $2, code_tickets = $3`, asJSON{p.Cancelling}, asJSON{p.codeTickets})(tx))
+	}
+}
+
+// redirectTransfers makes the unfinished transfers of an owner's tickets take the new tickets.
+func redirectTransfers(ctx context.Context, tx *sql.Tx, owner string, names map[string]string) error {
+	ids, err := store.All(store.RowsIn(ctx, tx, `select purchase from purchases
+		where payer = $1 and payer != '' and step = $2`, owner, Take), func(id *string) []any { return []any{id} })
+	for _, id := range ids {
+		p, _, err := readRow(ctx, tx, id)
+		if err != nil {
+			return err
+		}
+		orders := map[string]string{}
+		for i, old := range p.Request.Take {
+			if name := names[old]; name != "" {
+				from, _, _ := strings.Cut(old, "-")
+				orders[from], _, _ = strings.Cut(name, "-")
+				p.Request.Take[i] = name
+			}
+		}
+		for _, l := range p.Lines {
+			l.Hold = cmp.Or(orders[l.Hold], l.Hold)
+		}
+		if err := errors.Join(p.writeLines(tx), p.set(`request = $2`, asJSON{&p.Request})(tx)); err != nil {
+			return err
+		}
+	}
+	return err
+}
+
+// renameCards moves gift cards to the tickets of an order that was sold again. Their codes stay. The purchases that
+// they have paid for are settled again, since their records name those tickets.
+func (f *replacing) renameCards(ctx context.Context, tx *sql.Tx) error {
+	if !f.kinds.isGiftCard(f.Event) || f.Resold == "" {
+		return nil
+	}
+	for old, name := range f.NewNames {
+		name = f.Resold + "-" + TicketNumber(name)
+		card, err := codes.Rename(tx, f.Payer.ID, f.Root+"-"+TicketNumber(old), name)
+		if errors.Is(err, ErrNotFound) { // it is not issued yet
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		// A backup from before an earlier recovery has got payments for the new ticket, of which it knew no card.
+		paid, err := readPayments(ctx, tx, `till in ($1, $2) and till != ''`, card,
+			codes.IDOfTicket(f.sale.Store.Keys, name, ""))
+		for i := 0; i < len(paid) && err == nil; i++ {
+			if m := &paid[i]; m.Till != card {
+				_, err = codes.Charge(tx, card, m.Amount)
+				err = errors.Join(err, store.Statement(`update payments set till = $2
+					where payment = $1 and means = 'gift'`, m.ID, card)(tx))
+			}
+			err = errors.Join(err, SettleAgain(tx, paid[i].Purchase))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// tellOwner returns the function that tells the owner of tickets that they have new codes, or are lost.
+func (f *replacing) tellOwner(p *Purchase, who Person) func(*sql.Tx) error {
+	var writes []func(*sql.Tx) error
+	mail := func(template string) func(*sql.Tx) error {
+		return func(tx *sql.Tx) error {
+			return AddMail(tx, fmt.Sprint(p.ID, ".", template, ".", f.Began), p.ID, template)
+		}
+	}
+	for _, t := range f.Tickets {
+		switch name := f.NewNames[t.Name]; {
+		case !t.IsLost || name == t.Name || t.Owner != p.ID || p.SoldAt == 0:
+		case name == "":
+			writes = append(writes, mail(MailLost))
+		case p.HidesCodes() || f.kinds[f.Event] != "": // nobody has a code that has ended
+		case who.Mail == "":
+			writes = append(writes, f.tell(p, "tickets", whyNoAddress))
+		default:
+			writes = append(writes, mail(MailReplaced))
+		}
+	}
+	return store.InOrder(writes...)
+}
