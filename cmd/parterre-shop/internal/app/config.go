@@ -33,7 +33,7 @@ import (
 // Config is what a shop is made of.
 type Config struct {
 	Listen, URL, Name string
-	Listener          net.Listener // nil = one at listen
+	Listener          net.Listener // nil = one at Listen
 	HTTPS             HTTPSFlags
 	Files             OpenFiles
 	bodies            *bodyBudgets // nil = the shop is alone in its process

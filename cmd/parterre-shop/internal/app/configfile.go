@@ -58,7 +58,7 @@ func ReadConfig(path string, flags *pflag.FlagSet) (*ConfigFile, error) {
 
 func isSecret(name string) bool { return slices.Contains(secrets, name) || IsPaymentSecret(name) }
 
-// Take notes a file as the source of its values. It returns a function that reads a variable as fromConfig's does.
+// Take notes a file as the source of its values. The result reads a variable with secret, or from the file.
 func (s *Settings) Take(file *ConfigFile, secret func(string) string) func(string) string {
 	for name := range file.Values {
 		if !isSecret(name) || secret(name) == "" {

@@ -117,8 +117,8 @@ func (s *Settings) GiveFlags() {
 	})
 }
 
-// Prepare makes what a shop needs of flags and secrets. Its error names all that is wrong with them.
-func (s *Settings) Prepare(secret func(string) string) (err error) {
+// Load makes what a shop needs of flags and secrets. Its error names all that is wrong with them.
+func (s *Settings) Load(secret func(string) string) (err error) {
 	s.Staff.Secret, s.Members.Secret = secret(StaffVariable), secret(MembersVariable)
 	s.GiveFlags()
 	var wrong []error

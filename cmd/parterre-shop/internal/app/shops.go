@@ -157,7 +157,7 @@ func ReadShop(file string, files OpenFiles, log *slog.Logger) (*Settings, error)
 	if s.Staff.Issuer != "" {
 		return nil, errors.New("staff-issuer: its users would see all organisers in the cluster; make keys instead")
 	}
-	if err := s.Prepare(s.Take(given, func(string) string { return "" })); err != nil {
+	if err := s.Load(s.Take(given, func(string) string { return "" })); err != nil {
 		return nil, err
 	}
 	return s, nil

@@ -39,7 +39,7 @@ func newCheck(std cli.Streams, secret func(string) string) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var missing int
 			if directory == "" {
-				missing = c.print(cmd.Context(), c.probes(cmd.Context(), c.Prepare(fromConfig(c.Settings, cmd, secret))))
+				missing = c.print(cmd.Context(), c.probes(cmd.Context(), c.Load(fromConfig(c.Settings, cmd, secret))))
 			} else if err := refuseOthers(cmd.Flags()); err != nil {
 				return err
 			} else if missing, err = c.printAll(cmd.Context(), directory); err != nil {

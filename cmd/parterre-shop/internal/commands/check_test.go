@@ -58,8 +58,8 @@ func TestTheNumberOfMailWorkersHasLimits(t *testing.T) {
 	}
 }
 
-// checkShop checks a shop that runs, with flags and with variables or records in place of its own. All lead to servers of
-// the test.
+// checkShop checks a shop that runs, with flags and with variables or records in place of its own. All lead to
+// servers of the test.
 func checkShop(t *testing.T, s *e2e.Street, key string, changes map[string]string, flags ...string) (int, string) {
 	t.Helper()
 	records, variables := e2e.GoodRecords(), map[string]string{

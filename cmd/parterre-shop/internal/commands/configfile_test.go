@@ -96,7 +96,7 @@ func TestTheFileIsTheSourceOfItsValues(t *testing.T) {
 	s.Define(cmd.Flags())
 	cmd.SetContext(t.Context())
 	e2e.Succeeds(t, errors.Join(cmd.Flags().Set("name", "B"), applyConfig(cmd, file)))
-	e2e.Succeeds(t, s.Prepare(fromConfig(s, cmd, func(string) string { return "" })))
+	e2e.Succeeds(t, s.Load(fromConfig(s, cmd, func(string) string { return "" })))
 	defer s.Core.Close()
 	if g := s.Given; g["name"] != "--name" || g["returns"] != file || g[app.MailVariable] != file || g["time-zone"] != "" {
 		t.Error(g)

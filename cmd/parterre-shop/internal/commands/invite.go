@@ -47,7 +47,7 @@ func NewInvite(std cli.Streams, secret func(string) string) *cobra.Command {
 			}
 			switch {
 			case c.file == "":
-				err = c.Prepare(fromConfig(c.Settings, cmd, secret))
+				err = c.Load(fromConfig(c.Settings, cmd, secret))
 			case !strings.HasSuffix(c.file, ".yaml"):
 				err = errors.New("--shops: name the file of the person's shop, as shops/city.yaml")
 			default:

@@ -129,7 +129,7 @@ func prepareWith(t *testing.T, flags string, variables ...string) (*app.Settings
 		name, value, _ := strings.Cut(v, "=")
 		values[name] = value
 	}
-	err := s.Prepare(func(name string) string { return values[name] })
+	err := s.Load(func(name string) string { return values[name] })
 	t.Cleanup(s.Core.Close)
 	return s, err
 }

@@ -44,7 +44,7 @@ func NewRecover(std cli.Streams, secret func(string) string) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			switch {
 			case file == "":
-				err = c.Prepare(fromConfig(c.Settings, cmd, secret))
+				err = c.Load(fromConfig(c.Settings, cmd, secret))
 			case !strings.HasSuffix(file, ".yaml"):
 				err = errors.New("--shops: recover one shop after the other, and name its file, as shops/city.yaml")
 			default:

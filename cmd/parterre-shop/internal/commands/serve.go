@@ -56,7 +56,7 @@ func newServe(std cli.Streams) *cobra.Command {
 				several := &app.Shops{Directory: directory, Log: s.Log, Exporter: s.Exporter, Files: s.Files}
 				return cli.Fail(cli.ExitFailure, several.Run(cmd.Context(), &s.Config))
 			}
-			if err := s.Prepare(fromConfig(s, cmd, os.Getenv)); err != nil {
+			if err := s.Load(fromConfig(s, cmd, os.Getenv)); err != nil {
 				return err
 			}
 			defer s.Core.Close()

@@ -132,7 +132,7 @@ func (s *BareShop) ReadFlags(t *testing.T, variables map[string]string, flags ..
 	Succeeds(t, f.Parse(append(flags,
 		"--url", s.Shop, "--endpoints", s.Node, "--database", s.Database, "--keys", s.Keys, "--stripe", s.stripeURL)))
 	key := s.Key(t, "twin-"+strings.ToLower(rand.Text()), "box_office", "planner")
-	Succeeds(t, c.Prepare(func(name string) string {
+	Succeeds(t, c.Load(func(name string) string {
 		return cmp.Or(variables[name], map[string]string{cli.KeyVariable: key}[name])
 	}))
 	c.DNS, c.MailRoots = s.DNS, s.MailRoots

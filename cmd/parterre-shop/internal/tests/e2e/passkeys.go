@@ -96,7 +96,7 @@ func (given *GivenByVenue) SignInWithPasskey(b *PlainBrowser) *PlainBrowser {
 	return b
 }
 
-// PasskeyWith works like newPasskey for a given key, which is also the credential's id.
+// PasskeyWith returns a passkey with a given key, which is also the credential's id.
 func (m *Team) PasskeyWith(b *PlainBrowser, public ed25519.PublicKey) url.Values {
 	asked := ReadChallenge(b, PasskeysPath+"/challenge")
 	key, err := webauthncbor.Marshal(map[int]any{1: 1, 3: -8, -1: 6, -2: public}) // Ed25519 in COSE

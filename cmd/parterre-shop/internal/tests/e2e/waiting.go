@@ -29,7 +29,7 @@ const MixedHall = `{"categories": [{"key": "1"}, {"key": "2"}], "areas": [{"key"
 	{"key": "7", "x": 7, "accessible": true}, {"key": "8", "x": 8, "companion": true},
 	{"key": "9", "x": 9, "restricted_view": true}]}]}]}`
 
-// TheFloor is the number of the standing place in mixedHall.
+// TheFloor is the number of the standing place in [MixedHall].
 const TheFloor = 10
 
 // OpenBooth puts an event on sale that has one place, and returns its page's address.
