@@ -20,8 +20,6 @@ import (
 	"time"
 
 	"golang.org/x/mod/zip"
-
-	"github.com/parterre/parterre/internal/poll"
 )
 
 var goInstall = flag.Bool("go-install", false, "install the current commit as the README says")
@@ -81,11 +79,10 @@ func sellTicket(t *testing.T, bin string) {
 	b.send(url.Values{"type:adult": {"1"}}, "type:adult")
 	b.send(url.Values{"name": {"Ada"}, "mail": {"ada@buyer.test"}, "terms": {"on"}}, "mail")
 	b.send(url.Values{"card": {"good"}}, "card")
-	poll.For(t, "the buyer's mail", func() bool {
+	for b.open(mailbox); !strings.Contains(b.page, "ada@buyer.test"); b.open(mailbox) {
 		must(t, ctx.Err())
-		b.open(mailbox)
-		return strings.Contains(b.page, "ada@buyer.test")
-	})
+		time.Sleep(200 * time.Millisecond)
+	}
 	b.open(find(t, b.page, `href="([^"]+)">Your ticket[^<]*</a><br>To: ada@buyer.test`))
 	b.open(find(t, b.page, `href="([^"]+)">[^<]*\.pdf<`))
 	contains(t, b.page, "%PDF-")
