@@ -130,7 +130,8 @@ func BenchmarkGroup(b *testing.B) {
 				begin := threadTime(b)
 				r.do(c, seatmap.CodeOK)
 				took := threadTime(b) - begin
-				if all += took; all == took {
+				all += took
+				if all == took {
 					first = took
 				} else {
 					longest = max(longest, took)

@@ -73,14 +73,16 @@ func (s *groupStep) begin() seatmap.Answer {
 	}
 	switch q.Op {
 	case seatmap.OpHold:
-		if s.hold = holds.byKey[q.Key]; s.hold == nil {
+		s.hold = holds.byKey[q.Key]
+		if s.hold == nil {
 			return s.beginHold()
 		}
 		if s.hold.fingerprint != q.Fingerprint {
 			return s.keyHasSucceeded()
 		}
 	case seatmap.OpConfirm, seatmap.OpRelease, seatmap.OpExtend:
-		if s.hold = holds.byID[q.ID]; s.hold == nil {
+		s.hold = holds.byID[q.ID]
+		if s.hold == nil {
 			return seatmap.Answer{Code: seatmap.CodeUnknownHold}
 		}
 	default:
@@ -126,7 +128,8 @@ func (s *groupStep) addParts() seatmap.Answer {
 		if part.Event <= last {
 			return invalid("events", "must be in order, and each there once")
 		}
-		if last = part.Event; s.p.state.byKey[last] == nil {
+		last = part.Event
+		if s.p.state.byKey[last] == nil {
 			return seatmap.Answer{Code: seatmap.CodeUnknownEvent, Field: s.fieldOfPart(last, "")}
 		}
 		if s.joint() {
@@ -275,7 +278,8 @@ func (s *groupStep) fieldOfPart(event, field string) string {
 	if s.joint() {
 		return "holds." + name
 	}
-	if name = "events." + name; field != "" {
+	name = "events." + name
+	if field != "" {
 		name += "." + field
 	}
 	return name

@@ -129,7 +129,8 @@ func (r *recordReader) groupHold() *groupHold {
 	h.fingerprint, h.untilMillis = r.uint64(), int64(r.uint64())
 	numbers := r.uint64()
 	over, events := uint32(numbers), uint32(numbers>>32)
-	if h.over = over == 1; over > 1 || events == 0 || events > command.MaxGroupEvents {
+	h.over = over == 1
+	if over > 1 || events == 0 || events > command.MaxGroupEvents {
 		r.refuse(ErrSnapshotContent, "group hold of %d events", events)
 		return h
 	}

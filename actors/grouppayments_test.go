@@ -39,7 +39,8 @@ func (p purchase) hold() {
 func (p purchase) pay(key uint64, total int64, retake bool) command.Command {
 	c := aboutTogether(key, seatmap.OpConfirm, idOf(1))
 	c.Request.BoxOffice = &seatmap.BoxOfficeRequest{ExpectedTotal: seatmap.AmountOf(total)}
-	if c.Request.Retake = retake; p.joint {
+	c.Request.Retake = retake
+	if p.joint {
 		c.Request.ID, c.Parts = seatmap.ID{}, []command.Command{confirm("tour:a", 0, 1), confirm("tour:b", 0, 1)}
 	}
 	c.Request.Fingerprint = command.Fingerprint(&c)
@@ -121,7 +122,8 @@ func TestAGroupsPaymentGetsItsOrdersAfterMoreThanADay(t *testing.T) {
 		p.nowMillis += 2 * seatmap.KeyLifeMillis
 		p.getsOrders(p.pay(2, 24_000, false))
 		second := p.pay(3, 24_000, false)
-		if second.Request.Reference = "psp-2"; p.apply(second)[0].Answer.Code == seatmap.CodeOK {
+		second.Request.Reference = "psp-2"
+		if p.apply(second)[0].Answer.Code == seatmap.CodeOK {
 			t.Error("a second payment gets the orders of the first")
 		}
 	})

@@ -49,7 +49,8 @@ func TestTheFirstRefusedEventIsNamed(t *testing.T) {
 	events := 0
 	for i := range frames {
 		if frames[i].kind == frameEvent {
-			if events++; events > 1 { // of b, c and d
+			events++
+			if events > 1 { // of b, c and d
 				frames[i].payload[len(frames[i].payload)-1] ^= 1
 			}
 		}

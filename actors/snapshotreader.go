@@ -46,7 +46,8 @@ func (r *recordReader) preamble() (level uint16) {
 	if string(b[:len(snapshotMagic)]) != snapshotMagic {
 		r.refuse(ErrSnapshotFormat, "it begins with %q", b[:len(snapshotMagic)])
 	}
-	if level = binary.LittleEndian.Uint16(b[len(snapshotMagic):]); level == 0 || level > uint16(feature.Newest) {
+	level = binary.LittleEndian.Uint16(b[len(snapshotMagic):])
+	if level == 0 || level > uint16(feature.Newest) {
 		r.refuse(ErrSnapshotVersion, "%d, this program knows %d", level, feature.Newest)
 	}
 	r.digest.Write(b[:])

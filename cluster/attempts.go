@@ -46,7 +46,8 @@ type attempts struct {
 // run makes attempts until every command has a result or an error. Every command that this node submits is retried
 // here and nowhere else. cause is the error of an attempt that was made already, or nil.
 func (m *Many) run(ctx context.Context, cause error) {
-	if m.running = true; m.wake == nil {
+	m.running = true
+	if m.wake == nil {
 		m.wake = make(chan struct{}, 1)
 	}
 	var changes changes
@@ -72,7 +73,8 @@ func (m *Many) run(ctx context.Context, cause error) {
 		if m.pauses > 0 { // most first attempts succeed, and need no channels
 			changes = m.node.changes(m.part)
 		}
-		if cause = m.attempt(); cause == nil {
+		cause = m.attempt()
+		if cause == nil {
 			cause = m.await()
 		}
 	}
@@ -233,7 +235,8 @@ func (m *Many) markUnknown() {
 // fail ends all undecided commands with the refusal, or with ErrOutcomeUnknown where no refusal can be promised.
 func (m *Many) fail(refusal error) {
 	for ; m.first < len(m.Commands); m.first++ {
-		if m.Errs[m.first] = refusal; m.unknown(m.first) {
+		m.Errs[m.first] = refusal
+		if m.unknown(m.first) {
 			m.Errs[m.first] = ErrOutcomeUnknown
 			m.node.metrics.unknown.Inc()
 		}

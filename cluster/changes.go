@@ -77,7 +77,8 @@ func (n *Node) fillJournals() {
 				filled = n.fill(part, gap) || filled
 			}
 		}
-		if pause = min(2*pause, fillPatience); filled || !missing {
+		pause = min(2*pause, fillPatience)
+		if filled || !missing {
 			pause = fillInterval
 		}
 	}

@@ -59,7 +59,8 @@ type diskJudge struct {
 // look assesses the disk, once per healthInterval. peers holds the reports of the other reachable voters, and majority
 // is the number of voters that a decision needs.
 func (j *diskJudge) look(write uint64, usual time.Duration, peers []diskReport, majority int) diskVerdict {
-	if j.writing += healthInterval; write == 0 || write != j.write {
+	j.writing += healthInterval
+	if write == 0 || write != j.write {
 		j.write, j.writing = write, 0
 	}
 	v := diskVerdict{hangs: j.writing >= hangsAfter}
@@ -81,17 +82,20 @@ func (j *diskJudge) look(write uint64, usual time.Duration, peers []diskReport, 
 			}
 		}
 	}
-	if j.slowFor += healthInterval; faster == 0 && measure < verySlowWrite {
+	j.slowFor += healthInterval
+	if faster == 0 && measure < verySlowWrite {
 		j.slowFor = 0
 	}
 	v.slow = j.slowFor >= slowAfter
 	v.yields = v.slow && faster >= majority
 	v.stalled = v.hangs && (able >= majority || j.last.stalled)
-	if j.shunned = max(0, j.shunned-healthInterval); v.stalled || v.yields {
+	j.shunned = max(0, j.shunned-healthInterval)
+	if v.stalled || v.yields {
 		if !j.last.stalled && !j.last.yields {
 			j.lapses++
 		}
-		if j.shunned = shunFirst; j.lapses > 1 {
+		j.shunned = shunFirst
+		if j.lapses > 1 {
 			j.shunned = shunAgain
 		}
 	}

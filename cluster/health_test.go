@@ -54,7 +54,8 @@ func TestALeaderWhoseDiskHangsStepsAsideAndComesBack(t *testing.T) {
 	}
 	n.SubmitMany(many)
 	decided(t, n, clustertest.Sale("opening", clustertest.Seat(9_000)), seatmap.CodeOK)
-	if <-done; many.Errs[0] != nil || many.Results[0].Answer.Code != seatmap.CodeOK {
+	<-done
+	if many.Errs[0] != nil || many.Results[0].Answer.Code != seatmap.CodeOK {
 		t.Errorf("an operation of a stream: %v, %+v", many.Errs[0], many.Results[0].Answer)
 	}
 	if err := n.ReadBarrier(within(t, long), "opening"); !errors.Is(err, cluster.ErrBehind) {

@@ -186,7 +186,8 @@ func (d *memberList) completed(now time.Time) *memberList {
 	m := next.underWay()
 	switch m.State {
 	case MemberJoining:
-		if m.State = MemberLearner; m.Role == RoleGateway {
+		m.State = MemberLearner
+		if m.Role == RoleGateway {
 			m.State = MemberGateway
 		}
 	case MemberPromoting:

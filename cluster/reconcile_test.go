@@ -132,7 +132,8 @@ func TestADirectoryIsReadAsItWasWritten(t *testing.T) {
 	for i := range maxRemoved {
 		d.Removed = append(d.Removed, removedName{Node: fmt.Sprintf("%064d", i), AtMillis: 1_800_000_000_000})
 	}
-	if value, _ = d.value(); len(value) > raftlog.MaxRegisterBytes {
+	value, _ = d.value()
+	if len(value) > raftlog.MaxRegisterBytes {
 		t.Errorf("%d bytes", len(value))
 	}
 }

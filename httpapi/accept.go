@@ -74,7 +74,8 @@ func acceptsGzip(r *http.Request) bool {
 	for _, header := range r.Header["Accept-Encoding"] {
 		for part := range strings.SplitSeq(header, ",") {
 			coding, parameters, _ := strings.Cut(part, ";")
-			if coding = strings.TrimSpace(coding); strings.EqualFold(coding, "gzip") || coding == "*" {
+			coding = strings.TrimSpace(coding)
+			if strings.EqualFold(coding, "gzip") || coding == "*" {
 				return quality(parameters) > 0
 			}
 		}
@@ -86,7 +87,8 @@ func acceptsGzip(r *http.Request) bool {
 func matchesETag(r *http.Request, tag string) bool {
 	for _, header := range r.Header["If-None-Match"] {
 		for part := range strings.SplitSeq(header, ",") {
-			if part = strings.TrimSpace(part); part == "*" || strings.TrimPrefix(part, "W/") == tag {
+			part = strings.TrimSpace(part)
+			if part == "*" || strings.TrimPrefix(part, "W/") == tag {
 				return true
 			}
 		}

@@ -98,7 +98,8 @@ func (a *api) checkAllotments(who *identity, route string, r *seatmap.Request) *
 	case who.key != nil && len(who.key.Allotments) == 0: // the common case
 		return nil
 	default:
-		if names = who.ownAllotments(); !slices.Equal(names, openPlaces) {
+		names = who.ownAllotments()
+		if !slices.Equal(names, openPlaces) {
 			r.WithBoxOffice().Allotments = names
 		}
 	}
@@ -197,7 +198,8 @@ func nameOf(what string, allotments []string) string {
 func (d *decoder) allotments() []string {
 	before := len(d.Errors)
 	names := list(d, maxReadAllotments, func(d *decoder, name *string) {
-		if *name = d.Line(seatmap.MaxAllotmentBytes, true); *name != "" && allotmentReason(*name) != "" {
+		*name = d.Line(seatmap.MaxAllotmentBytes, true)
+		if *name != "" && allotmentReason(*name) != "" {
 			d.Reject(allotmentReason(*name))
 		}
 	})

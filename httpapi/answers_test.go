@@ -118,7 +118,8 @@ func TestAPageOfLargeOrdersEndsEarly(t *testing.T) {
 			for _, o := range page.Orders {
 				seen[o.Order] = true
 			}
-			if query = "&after=" + page.Next; page.Next == "" {
+			query = "&after=" + page.Next
+			if page.Next == "" {
 				break
 			}
 		}

@@ -191,7 +191,8 @@ func TestListsAreFilteredByTheKey(t *testing.T) {
 		for _, e := range list.Events {
 			got = append(got, e.Event)
 		}
-		if page.After = list.Next; page.After == "" {
+		page.After = list.Next
+		if page.After == "" {
 			break
 		}
 	}
@@ -332,7 +333,8 @@ func TestAPageCannotMakeAKeyByDNSRebinding(t *testing.T) {
 			r.Header.Set("Sec-Fetch-Site", "same-origin")
 			answer, err := http.DefaultClient.Do(r)
 			h.ok(err)
-			if _ = answer.Body.Close(); answer.StatusCode != want {
+			_ = answer.Body.Close()
+			if answer.StatusCode != want {
 				t.Errorf("%s at %s: %d", path, host, answer.StatusCode)
 			}
 		}

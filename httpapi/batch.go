@@ -55,7 +55,8 @@ func (a *api) postBatch(r *request) {
 		return
 	}
 	defer a.leave(classBatch, 1)
-	if r.refuse(a.enterBatch(r, b)); r.problem != nil {
+	r.refuse(a.enterBatch(r, b))
+	if r.problem != nil {
 		return
 	}
 	defer a.leaveBatch(b, batchClasses[:])

@@ -78,7 +78,8 @@ func (a *api) nameCaller(who *identity, requestID string, c *command.Command) {
 	if c.Create != nil {
 		by, id = &c.Create.By, &c.Create.RequestID
 	}
-	if *by, *id = who.name(), requestID; len(*by) > seatmap.MaxCallerBytes {
+	*by, *id = who.name(), requestID
+	if len(*by) > seatmap.MaxCallerBytes {
 		*by = ""
 	}
 	if (*by != "" || *id != "") && a.node.Permits(c) != nil {
@@ -184,7 +185,8 @@ func (a *api) answerChanges(r *request, f *changeReader, about func(*writer)) {
 		httpserver.Streams(r.Writer, nil)
 	}
 	err := a.nextPage(r.Request.Context(), f, w, media)
-	if r.refuse(a.changesProblem(r, err)); err != nil {
+	r.refuse(a.changesProblem(r, err))
+	if err != nil {
 		return
 	}
 	next := f.at.String()
@@ -325,7 +327,8 @@ func (a *api) sendChanges(r *request, f *changeReader) {
 		if err == nil {
 			err = stream.write(w.Bytes)
 		}
-		if w.Free(); err != nil {
+		w.Free()
+		if err != nil {
 			return
 		}
 	}

@@ -22,7 +22,8 @@ type passFor func(event string) (text string, shown bool)
 // that pass, and badPass is its problem if the event then asks for a pass: see orBadPass. Other bad passes are refused
 // here, and cost no entry in the log.
 func (a *api) check(who *identity, route string, c *command.Command, keyed bool, pass passFor) (p, badPass *problem) {
-	if p = a.checkPeople(who, route, &c.Request); p == nil {
+	p = a.checkPeople(who, route, &c.Request)
+	if p == nil {
 		p, badPass = a.checkPart(who, route, c, c.Request.Buyer, pass)
 	}
 	for i := 0; p == nil && i < len(c.Parts); i++ {
@@ -71,7 +72,8 @@ func (a *api) checkPart(
 	if r.NamesPrices() && !r.Overrides() { // the seat map refuses a price that neither allows
 		r.BoxOffice.MayPrice = who.mayPrice()
 	}
-	if p = cmp.Or(p, a.checkAllotments(who, route, r)); p != nil || !ops.Operations[r.Op].NeedsPass {
+	p = cmp.Or(p, a.checkAllotments(who, route, r))
+	if p != nil || !ops.Operations[r.Op].NeedsPass {
 		return p, nil
 	}
 	if text, shown := pass(event); shown {

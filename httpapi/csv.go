@@ -57,7 +57,8 @@ func (a *api) sendCSV(r *request, kind *listKind, all ...*found) {
 		file.event = f.event
 		for _, number := range f.numbers {
 			f.Read(number, &ans)
-			if kind.rows(file, &ans); file.Error() != nil {
+			kind.rows(file, &ans)
+			if file.Error() != nil {
 				return // the client is gone
 			}
 		}

@@ -50,7 +50,8 @@ func (d *decoder) operation(r *seatmap.Request, read func(*decoder, *seatmap.Req
 		r.BoxOffice = nil
 	}
 	if d.about != "" && !d.contradicts {
-		if unknown = named(r, d.about); unknown != "" {
+		unknown = named(r, d.about)
+		if unknown != "" {
 			return unknown
 		}
 	}
@@ -309,7 +310,8 @@ func (d *decoder) swaps() (swaps []seatmap.Swap) {
 		if slices.ContainsFunc(swaps, func(s seatmap.Swap) bool { return s.From == from }) {
 			d.Reject("is named twice")
 		}
-		if swaps = append(swaps, seatmap.Swap{From: from, To: d.Words(seatmap.MaxLabelChars, true)}); len(swaps) == command.MaxSelection+1 {
+		swaps = append(swaps, seatmap.Swap{From: from, To: d.Words(seatmap.MaxLabelChars, true)})
+		if len(swaps) == command.MaxSelection+1 {
 			d.RejectAt("swap", "must have at most 1000 entries")
 		}
 	})

@@ -66,7 +66,8 @@ func (d *decoder) seatTicket(at int) string {
 func (d *decoder) tableTickets(limit int) (keys []string) {
 	d.Array(limit, func() {
 		key, fare := d.ticket("table")
-		if keys = append(keys, key); fare != (seatmap.Fare{}) {
+		keys = append(keys, key)
+		if fare != (seatmap.Fare{}) {
 			put(&d.fares().tables, len(keys)-1, fare)
 		}
 	})
@@ -92,7 +93,8 @@ func (d *decoder) areaTickets(limit int) (areas []seatmap.AreaQuantity) {
 		d.Required("area", !there || a.Area != "")
 		d.Required("quantity", !there || a.Quantity != 0)
 		at := len(areas)
-		switch areas = append(areas, a); {
+		areas = append(areas, a)
+		switch {
 		case fare == (seatmap.Fare{}):
 		case d.leaves() && !d.splits:
 			put(&d.fares().removed, at, fare.Type)
@@ -155,7 +157,8 @@ func (d *decoder) partyTypes() (quantity int32) {
 			d.Reject("its name " + reason)
 		}
 		t := seatmap.TypeQuantity{Type: name, Quantity: int32(d.Number(1, command.MaxSelection))}
-		if party, quantity = append(party, t), quantity+t.Quantity; len(party) == seatmap.MaxTicketTypes+1 {
+		party, quantity = append(party, t), quantity+t.Quantity
+		if len(party) == seatmap.MaxTicketTypes+1 {
 			d.Reject("must have at most 100 entries")
 		}
 	})

@@ -31,7 +31,8 @@ func (d *drawing) draws(want ...string) *chart.Document {
 	for _, section := range doc.Sections {
 		line, seats := section.Key+" "+section.Rows[0].Key+":", section.Rows[0].Seats
 		for i := range seats.Len() {
-			if line += fmt.Sprintf(" %s@%g", seats.At(i).Key, seats.At(i).X); seats.At(i).AisleAfter {
+			line += fmt.Sprintf(" %s@%g", seats.At(i).Key, seats.At(i).X)
+			if seats.At(i).AisleAfter {
 				line += " |"
 			}
 		}

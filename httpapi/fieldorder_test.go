@@ -203,7 +203,8 @@ func TestFieldsThatContradictEachOtherAreRefused(t *testing.T) {
 func TestARefusalOnAStreamHasAnIDThatFollowsManyErrors(t *testing.T) {
 	h := newHarness(t, 1)
 	got := h.lines(streamOp("last", "hold", "e", `{"seats": [`+strings.Repeat("0,", 20)+`0]}`), "")
-	if got[0].problem(t, codeInvalid); got[0].ID != "last" {
+	got[0].problem(t, codeInvalid)
+	if got[0].ID != "last" {
 		t.Errorf("the answer has the id %v", got[0].ID)
 	}
 }

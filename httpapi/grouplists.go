@@ -25,7 +25,8 @@ func (a *api) listOfGroup(kind *listKind) func(*request) {
 		if values.Has("after") && !strings.Contains(values.Get("after"), ":") {
 			r.refuse(invalid("after", afterReason))
 		}
-		if values.Del("after"); id != "" {
+		values.Del("after")
+		if id != "" {
 			values.Set("after", id)
 		}
 		q := r.listQuery(values, kind)
@@ -70,7 +71,8 @@ func (a *api) findInGroup(r *request, q *seatmap.Query, name string, most int) (
 		if looked == most {
 			return all, nameInGroup(e.Key()) + ":"
 		}
-		if q.After = (seatmap.ID{}); e.Key() == first {
+		q.After = (seatmap.ID{})
+		if e.Key() == first {
 			q.After = after
 		}
 		f := r.findIn(ctx, e, q)
@@ -81,7 +83,8 @@ func (a *api) findInGroup(r *request, q *seatmap.Query, name string, most int) (
 			all = append(all, f)
 		}
 		if limited {
-			if q.Limit -= len(f.numbers); q.Limit == 0 {
+			q.Limit -= len(f.numbers)
+			if q.Limit == 0 {
 				break
 			}
 		}

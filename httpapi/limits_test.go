@@ -35,7 +35,8 @@ func TestLimitsChangeWhileANodeServes(t *testing.T) {
 		}
 	}
 	limited.ConcurrentRequests = 100
-	if api.SetLimits(limited); hold() != http.StatusTooManyRequests {
+	api.SetLimits(limited)
+	if hold() != http.StatusTooManyRequests {
 		t.Error("a client may begin anew since another limit has changed")
 	}
 }

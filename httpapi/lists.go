@@ -82,7 +82,8 @@ func (r *request) listQuery(values url.Values, kind *listKind) *seatmap.Query {
 	}
 	if values.Has("metadata") {
 		m := &q.Metadata
-		if m.Name, m.Value, _ = strings.Cut(values.Get("metadata"), ":"); m.Name == "" || m.Value == "" {
+		m.Name, m.Value, _ = strings.Cut(values.Get("metadata"), ":")
+		if m.Name == "" || m.Value == "" {
 			r.refuse(invalid("metadata", "must be a name, a colon and a value, as cart:4711"))
 		}
 	}
@@ -203,7 +204,8 @@ func (kind *listKind) encodePage(
 	var ans seatmap.Answer
 	for _, f := range all {
 		for _, number := range f.numbers {
-			if limit--; limit < 0 || event != "" && int64(len(w.Bytes)) > answerBytes/answerShares {
+			limit--
+			if limit < 0 || event != "" && int64(len(w.Bytes)) > answerBytes/answerShares {
 				return event, ans.ID
 			}
 			f.Read(number, &ans)

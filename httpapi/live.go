@@ -171,7 +171,8 @@ func (a *api) follow(event string, allotments []string, view *actors.View) *live
 func (a *api) unfollow(m *liveMap) {
 	a.liveMaps.mu.Lock()
 	defer a.liveMaps.mu.Unlock()
-	if m.followers--; m.followers == 0 {
+	m.followers--
+	if m.followers == 0 {
 		a.liveMaps.forget(m)
 	}
 }
@@ -284,7 +285,8 @@ func (s *liveState) next(view *actors.View, signals int) *liveState {
 	n.messages = append(n.messages, liveMessage{view.Revision(), encodeChanges(s.view, view)})
 	length := 0
 	for i, m := range slices.Backward(n.messages) {
-		if length += len(m.text); length > view.Plan().Seats()+moreThanMap {
+		length += len(m.text)
+		if length > view.Plan().Seats()+moreThanMap {
 			n.since, n.messages = m.revision, n.messages[i+1:]
 			break
 		}

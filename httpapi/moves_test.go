@@ -77,7 +77,8 @@ func TestADryRunCanBeRepeatedWithItsKey(t *testing.T) {
 	h.ok(err)
 	for range 2 {
 		would, err := h.MoveEvent(h.ctx(), "e", client.MoveRequest{Chart: event.Chart, DryRun: true}, client.WithKey("k"))
-		if h.ok(err); would.Moved != 1 {
+		h.ok(err)
+		if would.Moved != 1 {
 			t.Errorf("%+v", would)
 		}
 	}

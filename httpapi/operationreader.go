@@ -170,7 +170,8 @@ func (g *operationReader) allowed() *problem {
 	}
 	var p *problem
 	pass := func(string) (string, bool) { return o.pass, o.pass != "" }
-	if p, o.badPass = g.a.check(&g.who, g.route, c, o.key != "" || g.base != "", pass); p != nil {
+	p, o.badPass = g.a.check(&g.who, g.route, c, o.key != "" || g.base != "", pass)
+	if p != nil {
 		return p
 	}
 	g.a.nameCaller(&g.who, "", c) // a stream's request id would not identify the operation
@@ -202,7 +203,8 @@ func (g *operationReader) field(name string) bool {
 		}
 	case "key":
 		if d.Want(body.TokenText, "must be a string") {
-			if g.now.key = d.Text(); keyReason(g.now.key) != "" && d.Malformed() == "" {
+			g.now.key = d.Text()
+			if keyReason(g.now.key) != "" && d.Malformed() == "" {
 				d.Reject(keyReason(g.now.key))
 			}
 		}

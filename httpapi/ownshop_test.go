@@ -155,7 +155,8 @@ func ownMetadata(d developer) {
 		"!Anna")
 
 	erased, err := d.harness.with(d.bearer).SetOrderMetadata(d.ctx(), "metadata", id, nil)
-	if d.ok(err); len(erased.Metadata)+len(erased.TicketMetadata) > 0 {
+	d.ok(err)
+	if len(erased.Metadata)+len(erased.TicketMetadata) > 0 {
 		d.t.Errorf("%+v", erased)
 	}
 	d.send("POST "+e+"/orders", "pay", confirm, 201, "!metadata\":")
@@ -219,7 +220,8 @@ func listsAcrossEvents(d developer) {
 	early, err := api.Events(d.ctx(), client.Page{}, client.Matching(client.EventQuery{
 		Group: "season", Before: time.Date(2099, 1, 1, 0, 0, 0, 0, time.UTC),
 	}))
-	if d.ok(err); len(early.Events) != 1 || early.Events[0].Event != "season:b" {
+	d.ok(err)
+	if len(early.Events) != 1 || early.Events[0].Event != "season:b" {
 		d.t.Errorf("%+v", early)
 	}
 	d.send("GET /v1/events?since="+url.QueryEscape("2099-01-01T00:00:00+01:00"), "", "", 200, "season:a", "!season:b")

@@ -126,7 +126,8 @@ type freshness struct {
 func (r *request) freshness(further ...string) (f freshness) {
 	values := r.query(append(further, "consistency", "min_revision")...)
 	f.strong = r.strong(values)
-	if f.atLeast = values.Has("min_revision"); f.atLeast {
+	f.atLeast = values.Has("min_revision")
+	if f.atLeast {
 		var err error
 		if f.revision, err = strconv.ParseUint(values.Get("min_revision"), 10, 63); err != nil {
 			r.refuse(invalid("min_revision", "must be a whole number of at least 0"))

@@ -107,7 +107,8 @@ func (s *rateShard) forgetFullest(now time.Time) {
 		if tokens := b.TokensAt(now); tokens > most {
 			fullest, most = client, tokens
 		}
-		if looked++; looked == sample {
+		looked++
+		if looked == sample {
 			break
 		}
 	}

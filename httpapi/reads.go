@@ -244,7 +244,8 @@ func visible[T any](
 			break
 		}
 		for _, row := range next {
-			if after = name(row); allowed(row) {
+			after = name(row)
+			if allowed(row) {
 				seen = append(seen, row)
 			}
 		}

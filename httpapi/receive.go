@@ -59,7 +59,8 @@ func (a *api) receive(r *request, limit int64) {
 	if r.problem != nil {
 		return
 	}
-	if r.unread = false; r.Request.ContentLength == 0 {
+	r.unread = false
+	if r.Request.ContentLength == 0 {
 		return
 	}
 	var p *problem
@@ -142,7 +143,8 @@ func (s *arrivals) add(client string, bytes, most int64) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.bytes += bytes
-	if s.clients[client] += bytes; s.clients[client] == 0 {
+	s.clients[client] += bytes
+	if s.clients[client] == 0 {
 		delete(s.clients, client)
 	}
 	switch {

@@ -122,7 +122,8 @@ func TestEveryTypeOfChangeHasOneSchema(t *testing.T) {
 		"the alternatives": described, "the mapping": slices.Collect(maps.Keys(change.Discriminator.Mapping)),
 		"the Go client": client.ChangeTypes(),
 	} {
-		if slices.Sort(types); !slices.Equal(types, slices.Compact(slices.Clone(sent))) {
+		slices.Sort(types)
+		if !slices.Equal(types, slices.Compact(slices.Clone(sent))) {
 			t.Errorf("%s: %v, and nodes send %v", name, types, sent)
 		}
 	}

@@ -140,7 +140,8 @@ func TestBrowserSeatMap(t *testing.T) {
 		focused := func() string { return p.eval(`map.host.shadowRoot.activeElement?.textContent ?? ""`) }
 		tabTo := func(text string) {
 			for range 30 {
-				if p.do(chromedp.KeyEvent(kb.Tab)); focused() == text {
+				p.do(chromedp.KeyEvent(kb.Tab))
+				if focused() == text {
 					return
 				}
 			}

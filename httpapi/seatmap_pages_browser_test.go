@@ -198,7 +198,8 @@ func TestBrowserSeatMapInAPageOfOnesOwn(t *testing.T) {
 		})(map.client.ask.bind(map.client)), ""`)
 		p.holds(`"held" in window`)
 		places, err := h.Availability(h.ctx(), "hidden", client.Strong())
-		if p.ok(err); p.eval(`String(held?.places.length)`) != "2" || places.Total.Held != 2 {
+		p.ok(err)
+		if p.eval(`String(held?.places.length)`) != "2" || places.Total.Held != 2 {
 			t.Errorf("%d places are held, and the map has %s", places.Total.Held, p.eval(`JSON.stringify(held)`))
 		}
 	})

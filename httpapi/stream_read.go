@@ -30,7 +30,8 @@ func (s *stream) read() {
 			}
 		}
 		if err != nil {
-			if s.whole = errors.Is(err, io.EOF); !s.stopped() {
+			s.whole = errors.Is(err, io.EOF)
+			if !s.stopped() {
 				s.last = s.endOf(err)
 			}
 			return
@@ -72,7 +73,8 @@ func (s *stream) haveChunk() bool {
 	c := s.chunk
 	if c != nil {
 		if c.read == len(c.bytes) && c.users.Load() == 0 {
-			if c.bytes, c.read = c.bytes[:0], 0; len(s.chunks) > 1 && s.underWay.Load() == 0 {
+			c.bytes, c.read = c.bytes[:0], 0
+			if len(s.chunks) > 1 && s.underWay.Load() == 0 {
 				s.chunks = append(s.chunks[:0:0], c) // release the extra chunks of a rush
 			}
 		}
@@ -130,7 +132,8 @@ func (s *stream) readOperations() *problem {
 			return s.broken(state)
 		}
 		value := c.bytes[c.read : c.read+length]
-		if c.read += length; s.blank(value) {
+		c.read += length
+		if s.blank(value) {
 			continue
 		}
 		s.operation(unsafe.String(unsafe.SliceData(value), len(value)))
@@ -138,7 +141,8 @@ func (s *stream) readOperations() *problem {
 		if int64(s.pending) < min(maxSubmittedTogether, room) {
 			continue
 		}
-		if s.submit(); !s.waitUntil(s.belowLimit) {
+		s.submit()
+		if !s.waitUntil(s.belowLimit) {
 			return nil
 		}
 	}
@@ -201,8 +205,11 @@ func (s *stream) admitOperation() *problem {
 	if s.a.streamed.Load()+int64(s.pending) >= limit {
 		class.full.Inc()
 		p = &problem{code: codeOverloaded}
-	} else if p = s.buckets[number].take(s.countedAt, 1); p != nil {
-		class.limited.Inc()
+	} else {
+		p = s.buckets[number].take(s.countedAt, 1)
+		if p != nil {
+			class.limited.Inc()
+		}
 	}
 	if p != nil {
 		s.takeBack()

@@ -265,7 +265,8 @@ func TestAStreamInMsgpackIsTheSame(t *testing.T) {
 					t.Fatalf("%x", b)
 				}
 				o := valueOfMsgpack(t, b[:n]).(map[string]any)
-				if b = b[n:]; o["last"] == true {
+				b = b[n:]
+				if o["last"] == true {
 					last = o["body"].(map[string]any)["code"].(string)
 					continue
 				}

@@ -96,7 +96,8 @@ func (o *streamOut) answered() {
 	if !o.w.Msgpack {
 		o.w.Bytes = append(o.w.Bytes, '\n')
 	}
-	if o.encoded++; len(o.w.Bytes) >= maxStreamWrite {
+	o.encoded++
+	if len(o.w.Bytes) >= maxStreamWrite {
 		o.flush()
 	}
 }

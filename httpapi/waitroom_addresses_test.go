@@ -63,7 +63,8 @@ func TestPromiseOneAddressCannotTake3000Lots(t *testing.T) {
 	}
 	r.cluster.Wait("the first lots", func() (bool, string) { return taken.Load() > 0, "" })
 	r.kill("opening")
-	if flood.Wait(); taken.Load() != limit-1 {
+	flood.Wait()
+	if taken.Load() != limit-1 {
 		t.Errorf("%d more lots, want %d", taken.Load(), limit-1)
 	}
 	for node := range r.urls {

@@ -127,7 +127,8 @@ func (a *api) giveBlock(key lineKey, block []*join) {
 	wrong := &problem{code: codeInternal} // stays after a panic
 	_ = guard.Task(a.logger, "numbering visitors").Call(func() { wrong = a.numberBlock(key, block) })
 	for _, j := range block {
-		if j.wrong = wrong; j.number == waitroom.NoNumber {
+		j.wrong = wrong
+		if j.number == waitroom.NoNumber {
 			j.wrong = &problem{code: codeAddressLimit}
 		}
 		close(j.done)

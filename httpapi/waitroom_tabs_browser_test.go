@@ -33,7 +33,8 @@ func TestBrowserATabThatIsOutOfDateKeepsThePlaceThatAnotherHasWon(t *testing.T) 
 			slow.shows("ready")
 			old := slow.kept("opening")
 			stallAt := func(state string) {
-				if slow.eval(`dispatchEvent(new Event("online")), ""`); state == c.shows {
+				slow.eval(`dispatchEvent(new Event("online")), ""`)
+				if state == c.shows {
 					slow.shows(state)
 					slow.eval(`window.stalled = true, ""`)
 				}

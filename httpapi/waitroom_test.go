@@ -238,7 +238,8 @@ func TestPromiseTheDrawIsTheOneThatWasPromised(t *testing.T) {
 	tokens := make([]string, 40)
 	for i := range tokens {
 		v := h.joins("opening", "")
-		if tokens[i] = v.Token; v.Number != uint64(i) {
+		tokens[i] = v.Token
+		if v.Number != uint64(i) {
 			t.Fatalf("%+v", v)
 		}
 	}

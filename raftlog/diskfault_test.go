@@ -113,7 +113,8 @@ func TestPromise2_NobodyIsAnsweredBeforeTheLeadersDiskHasTheEntry(t *testing.T) 
 		t.Error("the command is answered")
 	}
 	release()
-	if b = <-answered; b.Err != nil || b.Results[0].Answer.Code != seatmap.CodeOK {
+	b = <-answered
+	if b.Err != nil || b.Results[0].Answer.Code != seatmap.CodeOK {
 		t.Fatalf("%v, %+v", b.Err, b.Results)
 	}
 	for name, st := range known {

@@ -147,7 +147,8 @@ type steerer struct {
 
 // append adds a command for each room whose share changes, at every steerTicks-th call.
 func (s *steerer) append(commands []command.Command) []command.Command {
-	if s.ticks++; s.ticks%steerTicks != 0 {
+	s.ticks++
+	if s.ticks%steerTicks != 0 {
 		return commands
 	}
 	p99 := s.proposer.latencies.p99()

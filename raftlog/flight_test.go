@@ -69,7 +69,8 @@ func TestAtMostTwoEntriesAreUnderWayAndTheirResultsComeInOrder(t *testing.T) {
 					b := reads("e", MaxEntryCommands)
 					b.Done = func(b *Batch) {
 						finished.Add(1)
-						if order = append(order, i); len(order) == entries {
+						order = append(order, i)
+						if len(order) == entries {
 							close(over)
 						}
 						if b.Err != nil || b.Decided != MaxEntryCommands {
@@ -161,7 +162,8 @@ func TestACheckpointOverlapsWithNothing(t *testing.T) {
 		for range 3 {
 			b := reads("a", overlapCommands)
 			b.Done = func(b *Batch) {
-				if rounds++; rounds > 3*checkpointEntries/2 {
+				rounds++
+				if rounds > 3*checkpointEntries/2 {
 					over <- struct{}{}
 				} else if err := p.submit(b, false); err != nil {
 					t.Error(err)

@@ -364,7 +364,8 @@ func TestDoneMaySubmitAgain(t *testing.T) {
 		rounds, over := 0, make(chan struct{})
 		b := reads("a", 1)
 		b.Done = func(b *Batch) {
-			if rounds++; rounds == 100 {
+			rounds++
+			if rounds == 100 {
 				close(over)
 			} else if err := p.submit(b, false); err != nil {
 				t.Error(err)

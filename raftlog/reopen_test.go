@@ -41,7 +41,8 @@ func TestAReplicaNeverDropsWhatWasDecided(t *testing.T) {
 						t.Fatalf("%+v", a)
 					}
 					s.rest(s.leader()) // the entry was followed by its flush
-					if decidedIn = s.nodes[witness].group.Leadership().Term; decidedIn != known {
+					decidedIn = s.nodes[witness].group.Leadership().Term
+					if decidedIn != known {
 						s.mustRestart(absent)
 					}
 				}

@@ -71,10 +71,12 @@ func TestASnapshotWaitsForAFollowerOnlyUntilTheLogIsLong(t *testing.T) {
 	if !asked() || b.overdue.Load() {
 		t.Error("overdue too early, or not asked for again")
 	}
-	if b.add(1); !b.overdue.Load() {
+	b.add(1)
+	if !b.overdue.Load() {
 		t.Error("not overdue")
 	}
-	if b.reset(); b.overdue.Load() || asked() {
+	b.reset()
+	if b.overdue.Load() || asked() {
 		t.Error("overdue or asked for again after a snapshot")
 	}
 }

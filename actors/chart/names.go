@@ -84,7 +84,8 @@ func (n *Names) Has(text string) bool { return n != nil && n.spellings[n.Spell(t
 
 // Spell returns a name as the chart writes it.
 func (n *Names) Spell(text string) string {
-	if text = typed.Trim(text); n == nil || n.spellings[text] == text {
+	text = typed.Trim(text)
+	if n == nil || n.spellings[text] == text {
 		return text
 	}
 	if name, found := n.spellings[typed.Name(text)]; found {
@@ -114,7 +115,8 @@ func (n *Names) Split(text string, isKnown func(item string) bool) (items []stri
 		// From each piece on: how many pieces its item takes, and how many unknown items the rest of the line has.
 		takes, unknown := make([]int, len(pieces)), make([]int, len(pieces)+1)
 		for i := len(pieces) - 1; i >= 0; i-- {
-			if takes[i], unknown[i] = 1, unknown[i+1]; commas == 0 || isKnown(pieces[i]) {
+			takes[i], unknown[i] = 1, unknown[i+1]
+			if commas == 0 || isKnown(pieces[i]) {
 				unknown[i]--
 			}
 			unknown[i]++

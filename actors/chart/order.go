@@ -103,7 +103,8 @@ func (s *Section) standing() (seats [][]int, rows []int) {
 	seats, middles := make([][]int, len(s.Rows)), make([]Point, len(s.Rows))
 	for i := range s.Rows {
 		places := s.Rows[i].Seats.places()
-		if seats[i] = standing(places); seats[i] != nil {
+		seats[i] = standing(places)
+		if seats[i] != nil {
 			places = inOrder(places, seats[i])
 		}
 		middles[i] = middle(places)

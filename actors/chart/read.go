@@ -152,7 +152,8 @@ func (r *reader) value(to any, name string) {
 			*to = typed.PlainSpaces(t.String())
 		}
 	case *bool:
-		if *to = r.in.PeekKind() == 't'; *to {
+		*to = r.in.PeekKind() == 't'
+		if *to {
 			r.skip()
 		} else {
 			r.next("true or false", 'f')
@@ -229,7 +230,8 @@ func (r *reader) list(to reflect.Value, name string) {
 	}
 	outer := len(r.path)
 	for i := 0; kinds[r.in.PeekKind()] != ""; i++ { // until the list ends
-		if r.counts[name]++; r.counts[name] > limits[name] {
+		r.counts[name]++
+		if r.counts[name] > limits[name] {
 			if r.counts[name] == limits[name]+1 {
 				r.problem("the chart has more than %d %s", limits[name], name)
 			}

@@ -37,7 +37,8 @@ func (r *reader) translations(to *Translations) {
 		if _, twice := (*to)[language]; twice {
 			r.problem("stands twice")
 		}
-		if r.value(&name, ""); len(*to) <= MaxLanguages {
+		r.value(&name, "")
+		if len(*to) <= MaxLanguages {
 			(*to)[language] = name
 		}
 	}

@@ -277,7 +277,8 @@ func (c *checker) images() {
 	total := 0
 	c.each("images", len(c.doc.Images), func(i int) {
 		m := &c.doc.Images[i]
-		if total += len(m.Data); total > MaxImageBytes {
+		total += len(m.Data)
+		if total > MaxImageBytes {
 			c.add("data", "the images have together more than %d KiB: make them smaller", MaxImageBytes>>10)
 			return
 		}
@@ -333,7 +334,8 @@ func (c *checker) outline(points []Point, needed bool) {
 	if n := len(points); n < 3 && (n > 0 || needed) {
 		c.add("outline", "want at least three points")
 	}
-	if c.outlined += len(points); c.outlined > MaxOutlinePoints {
+	c.outlined += len(points)
+	if c.outlined > MaxOutlinePoints {
 		c.add("outline", "the chart has more than %d points of outlines", MaxOutlinePoints)
 		return
 	}

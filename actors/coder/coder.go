@@ -58,7 +58,8 @@ func (c *Coder) Close() error {
 
 // Fail notes that the snapshot is damaged, or would be.
 func (c *Coder) Fail(what string) {
-	if c.at, c.end = 0, 0; c.err == nil {
+	c.at, c.end = 0, 0
+	if c.err == nil {
 		c.err = fmt.Errorf("%w: %s", c.damaged, what)
 	}
 }
@@ -105,12 +106,16 @@ func Number[T ~uint8 | ~uint16 | ~int32 | ~uint32 | ~int | ~int64 | ~uint64](c *
 // Octet codes one byte from 0 to most.
 func Octet[T ~uint8](c *Coder, what string, v *T, most T) {
 	if !c.Reads {
-		if c.buffer = append(c.room(), byte(*v)); *v > most {
+		c.buffer = append(c.room(), byte(*v))
+		if *v > most {
 			c.Fail(what)
 		}
-	} else if *v = T(c.readByte(what)); *v > most {
-		*v = 0
-		c.Fail(what)
+	} else {
+		*v = T(c.readByte(what))
+		if *v > most {
+			*v = 0
+			c.Fail(what)
+		}
 	}
 }
 
@@ -120,7 +125,8 @@ func (c *Coder) Flag(what string, v *bool) {
 	if *v {
 		b = 1
 	}
-	if Octet(c, what, &b, 1); c.Reads {
+	Octet(c, what, &b, 1)
+	if c.Reads {
 		*v = b == 1
 	}
 }
@@ -135,7 +141,8 @@ func (c *Coder) Words(what string, list ...*uint32) {
 // Link codes the number of a record below limit, or math.MaxUint32 for none.
 func (c *Coder) Link(what string, v *uint32, limit uint32) {
 	stored := *v + 1
-	if Number(c, what, &stored, uint64(limit)); c.Reads {
+	Number(c, what, &stored, uint64(limit))
+	if c.Reads {
 		*v = stored - 1
 	}
 }
@@ -153,7 +160,8 @@ func (c *Coder) Bytes(what string, b []byte) {
 func (c *Coder) Hash(what string, v *uint64) {
 	var b [8]byte
 	binary.LittleEndian.PutUint64(b[:], *v)
-	if c.Bytes(what, b[:]); c.Reads {
+	c.Bytes(what, b[:])
+	if c.Reads {
 		*v = binary.LittleEndian.Uint64(b[:])
 	}
 }
@@ -175,7 +183,8 @@ func (c *Coder) Text(what string, v *string, most int) {
 // Borrowed writes a text, or returns the bytes of the text that it reads. They are valid until the coder is used again.
 func (c *Coder) Borrowed(what, text string, most int) []byte {
 	length := len(text)
-	if Number(c, what, &length, uint64(most)); c.Reads {
+	Number(c, what, &length, uint64(most))
+	if c.Reads {
 		return c.readText(what, length)
 	}
 	c.buffer = append(c.buffer, text...)

@@ -73,7 +73,8 @@ func (c *Coder) readText(what string, length int) []byte {
 	for c.scratch = c.scratch[:0]; len(c.scratch) < length; {
 		at := len(c.scratch)
 		c.scratch = slices.Grow(c.scratch, min(piece, length-at))[:min(at+piece, length)]
-		if c.readBytes(what, c.scratch[at:]); c.err != nil {
+		c.readBytes(what, c.scratch[at:])
+		if c.err != nil {
 			return nil
 		}
 	}

@@ -43,7 +43,8 @@ func (x *Index) Next(p *Probe) (number uint32, ok bool) {
 				p.at = at
 				return 0, false
 			}
-			if at++; entry>>numberBits == p.tag {
+			at++
+			if entry>>numberBits == p.tag {
 				p.at = at
 				return entry % Capacity, true
 			}
@@ -61,7 +62,8 @@ func (x *Index) Bytes() int { return x.entries.Bytes() }
 
 // Insert adds a record that is not in the index. all may list the new record, or not.
 func (x *Index) Insert(hash uint64, number uint32, all Records) {
-	if x.used++; x.used*loadDenominator > x.size*loadNumerator && x.Reserve(int(x.used)) {
+	x.used++
+	if x.used*loadDenominator > x.size*loadNumerator && x.Reserve(int(x.used)) {
 		// The records are read in storage order. In the order of the old entries, each read would be a cache miss.
 		all(func(hash uint64, other uint32) {
 			if other != number {

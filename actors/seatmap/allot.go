@@ -105,8 +105,11 @@ func (m *Map) patchedAllotment(d *decision, patch *AllotmentPatch) (in uint8, ne
 	at := a.numberOf(patch.Name)
 	if at >= 0 {
 		next = a.list[at]
-	} else if at = a.numberOf(""); at < 0 {
-		at = len(a.list)
+	} else {
+		at = a.numberOf("")
+		if at < 0 {
+			at = len(a.list)
+		}
 	}
 	if at > MaxAllotments {
 		return 0, next, d.invalid("allotment", "an event has at most 255 allotments")

@@ -206,7 +206,8 @@ func BenchmarkRefusals(b *testing.B) {
 					s.prepare(OpHold)
 					binary.BigEndian.PutUint64(s.req.ID[:], s.commands)
 					s.req.CallerKey, s.req.BestAvailable = false, c.bestRequest
-					if s.do(); s.ans.Code != CodeNotEnoughSeats {
+					s.do()
+					if s.ans.Code != CodeNotEnoughSeats {
 						b.Fatal(s.ans.Code)
 					}
 				}
@@ -256,7 +257,8 @@ func BenchmarkNotTogether(b *testing.B) {
 				b.ReportAllocs()
 				for b.Loop() {
 					s.ask(party)
-					if s.do(); s.ans.Code != CodeOK || s.ans.Together {
+					s.do()
+					if s.ans.Code != CodeOK || s.ans.Together {
 						b.Fatal(s.ans.Code, s.ans.Together)
 					}
 					s.held = append(s.held, s.ans.ID)
@@ -284,7 +286,8 @@ func BenchmarkBestAvailableInAllotments(b *testing.B) {
 				vip := &BoxOfficeRequest{Allotments: []string{OpenPlaces, "vip"}}
 				for i := range 20_000 {
 					s.ask(bestSizes[s.random.IntN(len(bestSizes))])
-					if s.req.BoxOffice = nil; share > 0 && i%share == share/2 {
+					s.req.BoxOffice = nil
+					if share > 0 && i%share == share/2 {
 						s.req.BoxOffice = vip
 					}
 					begin := time.Now()
@@ -294,7 +297,8 @@ func BenchmarkBestAvailableInAllotments(b *testing.B) {
 					} else {
 						plain = append(plain, took)
 					}
-					if s.held = append(s.held, s.ans.ID); s.random.IntN(5) == 0 {
+					s.held = append(s.held, s.ans.ID)
+					if s.random.IntN(5) == 0 {
 						s.back()
 					}
 				}

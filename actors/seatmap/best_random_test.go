@@ -137,7 +137,8 @@ func playRequests(t *testing.T, random *rand.Rand, spec *PlanSpec, bestRequests,
 	g := &bestPlay{random: random, spec: spec, refModel: newRefModel(spec), config: DefaultConfig(), met: met}
 	g.level = uint8(1 + random.IntN(2))
 	g.config.State, g.config.PlacesPerHold, g.config.HoldTTLSeconds = SaleOn, 12, bestHoldSeconds
-	if g.refModel.big = len(g.refModel.seats) > 64; g.refModel.big {
+	g.refModel.big = len(g.refModel.seats) > 64
+	if g.refModel.big {
 		g.config.PlacesPerHold = 60
 	}
 	g.config.Orphans = OrphanRule(1 + random.IntN(3))
@@ -147,7 +148,8 @@ func playRequests(t *testing.T, random *rand.Rand, spec *PlanSpec, bestRequests,
 	if g.m, err = New(plan, &g.config); err != nil {
 		t.Fatal(err)
 	}
-	if g.allotted = seed%4 == 0; g.allotted {
+	g.allotted = seed%4 == 0
+	if g.allotted {
 		g.level = feature.Newest
 		g.allot("vip")
 		g.allot("press")
@@ -223,7 +225,8 @@ func (g *bestPlay) do(req *Request) (ans Answer) {
 
 // step does one random thing, and compares best-available requests with the reference model.
 func (g *bestPlay) step() (asked bool, err error) {
-	if g.taking = nil; g.allotted && g.random.IntN(8) == 0 {
+	g.taking = nil
+	if g.allotted && g.random.IntN(8) == 0 {
 		g.allot([]string{"vip", "press"}[g.random.IntN(2)])
 	}
 	for _, name := range []string{OpenPlaces, "vip", "press"} {

@@ -63,7 +63,8 @@ func TestBestAvailableAllocatesNothing(t *testing.T) {
 	turn := func() {
 		for _, size := range []int32{1, 2, 3, 5, 8} {
 			s.ask(size)
-			if s.do(); s.ans.Code == CodeOK {
+			s.do()
+			if s.ans.Code == CodeOK {
 				s.held = append(s.held, s.ans.ID)
 			}
 			for s.m.Counts().Free < 200 {
@@ -93,12 +94,14 @@ func TestTheLastFreePairsAreAllFound(t *testing.T) {
 	s.req.Add.Seats = nil
 	for i := range buyers {
 		s.ask(2)
-		if s.do(); s.ans.Code != CodeOK || !s.ans.Together {
+		s.do()
+		if s.ans.Code != CodeOK || !s.ans.Together {
 			t.Fatalf("buyer %d: %s, together %t, with %d free", i, s.ans.Code, s.ans.Together, s.m.Counts().Free)
 		}
 	}
 	s.ask(1)
-	if s.do(); s.ans.Code != CodeNotEnoughSeats {
+	s.do()
+	if s.ans.Code != CodeNotEnoughSeats {
 		t.Errorf("sold out, answered %s", s.ans.Code)
 	}
 }
@@ -124,7 +127,8 @@ func TestAnotherOrphanRuleChangesWhatIsChosen(t *testing.T) {
 		var ans Answer
 		s.m.Do(1, &Request{Op: OpConfigure, Patch: &ConfigPatch{Set: FieldOrphans, Config: Config{Orphans: c.rule}}}, &ans)
 		s.ask(4)
-		if s.do(); s.ans.Code != CodeOK || s.ans.Places[0].Label != c.want {
+		s.do()
+		if s.ans.Code != CodeOK || s.ans.Places[0].Label != c.want {
 			t.Errorf("rule %d: %s %v, want a block from %s", c.rule, s.ans.Code, s.ans.Places, c.want)
 		}
 		s.held = append(s.held, s.ans.ID)
@@ -154,7 +158,8 @@ func TestOfEqualSplitsTheFirstCategoryWins(t *testing.T) {
 		s.m.Do(1, &Request{Op: OpConfigure, Patch: &ConfigPatch{Set: FieldPlacesPerHold, Config: Config{PlacesPerHold: 12}}}, nil)
 		s.ask(w.Quantity)
 		s.req.BestAvailable = w
-		if s.do(); s.ans.Code != CodeOK || s.ans.Together || s.ans.Places[0].Category != "1" {
+		s.do()
+		if s.ans.Code != CodeOK || s.ans.Together || s.ans.Places[0].Category != "1" {
 			t.Errorf("%+v: %s, together %t, from %v", w, s.ans.Code, s.ans.Together, s.ans.Places)
 		}
 	}

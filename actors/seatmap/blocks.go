@@ -23,7 +23,8 @@ func (s *seating) look(v *bankBlocks, number uint32, kind, size int, refuse bool
 	first := int(v.at.word)
 	v.free = s.free[first : first+words]
 	linked := l.linked[first : first+words]
-	if v.soldAlone = nil; s.newer {
+	v.soldAlone = nil
+	if s.newer {
 		v.soldAlone = l.soldAlone[first : first+words]
 	}
 	fit := v.starts[:words]

@@ -63,7 +63,8 @@ func (v *visit) hold(number uint32, h *hold) error {
 	if err != nil {
 		return err
 	}
-	if places += claimed; places != uint64(h.places) || (places > 0) != h.live() {
+	places += claimed
+	if places != uint64(h.places) || (places > 0) != h.live() {
 		return broken("hold %d, %s: %d places, counted %d", number, h.state, h.places, places)
 	}
 	if h.buyer != none {

@@ -46,7 +46,8 @@ func (m *Map) checkCounts() error {
 	}
 	if m.allotments != nil {
 		counts := m.allotments.counts
-		if m.countAllotted(); !slices.Equal(counts, m.allotments.counts) {
+		m.countAllotted()
+		if !slices.Equal(counts, m.allotments.counts) {
 			return broken("places by allotment are %v, counted %v", counts, m.allotments.counts)
 		}
 	}

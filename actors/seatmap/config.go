@@ -347,7 +347,8 @@ func (m *Map) Stock(nowMillis int64, names []string) (c Counts, on bool, turnsMi
 		if open {
 			selling.add(in)
 		}
-		if on = on || open; turns != 0 && (turnsMillis == 0 || turns < turnsMillis) {
+		on = on || open
+		if turns != 0 && (turnsMillis == 0 || turns < turnsMillis) {
 			turnsMillis = turns
 		}
 	}

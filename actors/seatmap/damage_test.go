@@ -189,7 +189,8 @@ type failingWriter struct{ left int }
 var errDiskFull = errors.New("disk full")
 
 func (w *failingWriter) Write(b []byte) (int, error) {
-	if w.left -= len(b); w.left < 0 {
+	w.left -= len(b)
+	if w.left < 0 {
 		return 0, errDiskFull
 	}
 	return len(b), nil

@@ -36,7 +36,8 @@ func TestAPlaceKeepsItsFare(t *testing.T) {
 	a.m.Do(a.now, &Request{Op: OpExpire, Limit: 1}, nil)
 	total("paid for late", a.ask(Request{Op: OpConfirm, ID: id, Retake: true}), 100+50+7)
 	ans := a.ask(Request{Op: OpCancel, ID: id, Tickets: []uint32{slot}})
-	if total("cancelled", ans, 100+50); ans.Cancelled[0].Place.Price != 7 {
+	total("cancelled", ans, 100+50)
+	if ans.Cancelled[0].Place.Price != 7 {
 		t.Errorf("the cancelled ticket cost 7, and is shown as %+v", ans.Cancelled[0])
 	}
 	if a.m.fareAt(slot) != 0 {
@@ -77,7 +78,8 @@ func TestAHoldKeepsItsPriceList(t *testing.T) {
 	if fees := []Charge{{"booking", FeePerOrder, 7, 7, false}, {"system", FeePerTicket, 1, 3, false}}; ans.Total != 210 || !slices.Equal(ans.Fees, fees) || ans.Places[0].Type != "adult" {
 		t.Errorf("the order is %+v", ans)
 	}
-	if ans = a.ask(Request{Op: OpCancel, ID: id}); ans.Total != 0 || ans.Fees[0].Amount != 0 {
+	ans = a.ask(Request{Op: OpCancel, ID: id})
+	if ans.Total != 0 || ans.Fees[0].Amount != 0 {
 		t.Errorf("all is cancelled, and it costs %d and %v", ans.Total, ans.Fees)
 	}
 }

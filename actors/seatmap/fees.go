@@ -70,7 +70,8 @@ type feeBase struct {
 }
 
 func (b *feeBase) add(price, quantity int64) {
-	if b.places += quantity; price > 0 {
+	b.places += quantity
+	if price > 0 {
 		b.paid += quantity
 	}
 }
@@ -97,7 +98,8 @@ func (m *Map) feeBaseOf(h *hold) feeBase {
 func (m *Map) hadPaidTicket(h *hold, epoch uint32) bool {
 	for i := h.lastCancelled(); i != none; i = m.cancelled.at(i).before {
 		c, place := m.cancelled.at(i), Place{}
-		if m.describePlace(&place, c.place, h.book, c.fare); c.epoch <= epoch && place.Price > 0 {
+		m.describePlace(&place, c.place, h.book, c.fare)
+		if c.epoch <= epoch && place.Price > 0 {
 			return true
 		}
 	}

@@ -33,10 +33,12 @@ func TestAnEventKeepsAtMostEightMaps(t *testing.T) {
 		t.Errorf("its dry run: %v", ans.Code)
 	}
 	v.check()
-	if v.m.Do(next-1, &refused, &ans); ans.Code != CodeInUse {
+	v.m.Do(next-1, &refused, &ans)
+	if ans.Code != CodeInUse {
 		t.Errorf("before the named time: %v", ans.Code)
 	}
-	if v.m.Do(next, &refused, &ans); ans.Code != CodeOK || v.m.keptMaps() != 8 {
+	v.m.Do(next, &refused, &ans)
+	if ans.Code != CodeOK || v.m.keptMaps() != 8 {
 		t.Errorf("at the named time, with the same key: %v with %d maps", ans.Code, v.m.keptMaps())
 	}
 	v.check()
@@ -51,10 +53,12 @@ func TestEachMapIsDroppedADayAfterItsMove(t *testing.T) {
 		frozen, before := v.m.Freeze(), new(bytes.Buffer)
 		v.now += KeyLifeMillis / 3
 		move, ans := v.ask(moveTo(MoveRequest{To: v.m.plan}))
-		if moves = append(moves, move); ans.Code != CodeOK || v.m.keptMaps() != min(i+1, 3) {
+		moves = append(moves, move)
+		if ans.Code != CodeOK || v.m.keptMaps() != min(i+1, 3) {
 			t.Fatalf("move %d: %v with %d maps", i, ans.Code, v.m.keptMaps())
 		}
-		if v.m.Do(v.now, &moves[max(i-2, 0)], &ans); !ans.Replayed || ans.Moved == nil {
+		v.m.Do(v.now, &moves[max(i-2, 0)], &ans)
+		if !ans.Replayed || ans.Moved == nil {
 			t.Fatalf("after move %d, the oldest key of the day gets %+v", i, ans)
 		}
 		v.check()
@@ -75,7 +79,8 @@ func TestBelowItsLevelAnyNumberOfMovesIsAccepted(t *testing.T) {
 		v.now += KeyLifeMillis / 3
 		v.ok(moveTo(MoveRequest{To: v.m.plan}))
 	}
-	if v.check(); v.m.keptMaps() != 10 {
+	v.check()
+	if v.m.keptMaps() != 10 {
 		t.Errorf("%d maps are kept", v.m.keptMaps())
 	}
 }

@@ -139,7 +139,8 @@ func (m *Map) keyIsUsed(d *decision, answered bool) bool {
 			break
 		}
 		d.ans.Code, d.ans.Revision, d.ans.Reason = CodeOK, 0, ""
-		if d.key = d.key.successor(); !m.replay(d, answered) {
+		d.key = d.key.successor()
+		if !m.replay(d, answered) {
 			return false
 		}
 	}

@@ -181,7 +181,8 @@ func (l *layout) layMasks(p *Plan, number uint32) {
 	at, banks := &l.lines[number], l.ofLine(number)
 	masked := at.words() <= 1 || len(banks) <= maxMaskedBanks
 	for _, b := range banks {
-		if l.banks[b].mask = none; masked {
+		l.banks[b].mask = none
+		if masked {
 			l.banks[b].mask = uint32(len(l.masks))
 			l.masks = append(l.masks, make([]uint64, at.words())...)
 		}

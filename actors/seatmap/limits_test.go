@@ -108,7 +108,8 @@ func TestLongRefusalsPushOutTheOldest(t *testing.T) {
 	if l := &a.m.recent; l.bytes > 2_000 || l.records.Count() < 4 {
 		t.Fatalf("%d refusals of %d bytes are remembered", l.records.Count(), l.bytes)
 	}
-	if a.ask(Request{Op: OpHold, Add: seats(strings.Repeat("x", 3_000))}); a.m.recent.bytes > 2_000 {
+	a.ask(Request{Op: OpHold, Add: seats(strings.Repeat("x", 3_000))})
+	if a.m.recent.bytes > 2_000 {
 		t.Fatal("a refusal beyond all bounds is remembered")
 	}
 	if err := a.m.Check(); err != nil {

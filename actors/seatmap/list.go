@@ -112,7 +112,8 @@ func (r *Records) firstOf(q *Query, place uint32, after listed) (found []listed)
 		if l.compare(after) <= 0 || l.compare(last) >= 0 || !r.wanted(number, q, place) {
 			continue
 		}
-		if found = append(found, l); len(found) == 2*limit {
+		found = append(found, l)
+		if len(found) == 2*limit {
 			found = first()
 			last = found[limit-1]
 		}

@@ -72,7 +72,8 @@ func (m *model) list(q *Query) (list []Answer) {
 		if m.level < feature.BoxOffice {
 			ans.Version = 0
 		}
-		if ans.Revision = m.revision; place(&ans, h) {
+		ans.Revision = m.revision
+		if place(&ans, h) {
 			list = append(list, ans)
 		}
 	}

@@ -52,7 +52,8 @@ func MetadataEntries(packed string) iter.Seq[MetadataEntry] {
 			}
 			e := MetadataEntry{Ticket: uint32(number) - 1}
 			e.Name, packed = cutText(packed[width:])
-			if e.Value, packed = cutText(packed); !yield(e) {
+			e.Value, packed = cutText(packed)
+			if !yield(e) {
 				return
 			}
 		}
@@ -153,7 +154,8 @@ func (s *snapshot) metadata() {
 	s.some("metadata", int(m.holds.high), func(i int) bool { return m.metadataOf(uint32(i)) != "" }, func(i int) {
 		packed, h := m.metadataOf(uint32(i)), m.holds.at(uint32(i))
 		s.Text("metadata", &packed, MaxMetadataBytes)
-		if s.Want("metadata", packed != "" && h.state != 0 && !h.forgotten()); s.Reads && s.OK() {
+		s.Want("metadata", packed != "" && h.state != 0 && !h.forgotten())
+		if s.Reads && s.OK() {
 			m.setMetadata(uint32(i), packed)
 		}
 	})

@@ -54,7 +54,8 @@ func TestMetadataFollowsItsTicketAndLeavesNoTraceWhenErased(t *testing.T) {
 	k.wantMetadata(t, k.ask(withFields(Request{Op: OpOrderMetadata, ID: id}, "", "")), "")
 	var again Answer
 	k.m.Do(k.now, &k.asked[0].req, &again)
-	if k.wantMetadata(t, &again, ""); !again.Replayed || bytes.Contains(encoded(t, k.m), []byte("secret")) {
+	k.wantMetadata(t, &again, "")
+	if !again.Replayed || bytes.Contains(encoded(t, k.m), []byte("secret")) {
 		t.Error("the snapshot has erased metadata, or the first answer is lost")
 	}
 }

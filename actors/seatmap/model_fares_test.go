@@ -232,7 +232,8 @@ func (m *model) swapped(req *Request, h *modelHold) (kept modelHold, rest Reques
 func (h *history) nameFares(req *Request) {
 	book := h.model.book
 	if hold := h.model.holds[req.ID]; req.Op == OpChange && hold != nil {
-		if book = hold.book; len(book.types) > 0 && h.d.IntN(2) == 0 {
+		book = hold.book
+		if len(book.types) > 0 && h.d.IntN(2) == 0 {
 			h.swap(req, hold)
 			return
 		}

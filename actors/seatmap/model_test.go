@@ -104,7 +104,8 @@ func newModel(spec *PlanSpec, config Config) *model {
 				slot: uint32(len(m.slots)), category: spec.Categories[s.Category].Key, row: name, at: at, atTable: atTable,
 			}
 			m.slots = append(m.slots, s.Label)
-			if at++; s.AisleAfter {
+			at++
+			if s.AisleAfter {
 				at++
 			}
 		}

@@ -34,7 +34,8 @@ func newModelAllotments() modelAllotments {
 func (m *model) inOf(label string) string { return cmp.Or(m.in[label], OpenPlaces) }
 
 func (m *model) setIn(label, in string) {
-	if m.in[label] = in; in == OpenPlaces {
+	m.in[label] = in
+	if in == OpenPlaces {
 		delete(m.in, label)
 	}
 }
@@ -265,7 +266,8 @@ func (m *model) allot(req *Request) (Answer, bool) {
 	before := fmt.Sprint(m.allotments)
 	a := m.allotment(next.Name)
 	if a == nil {
-		if a = m.allotment(""); a == nil {
+		a = m.allotment("")
+		if a == nil {
 			m.allotments = append(m.allotments, Allotment{})
 			a = &m.allotments[len(m.allotments)-1]
 		}

@@ -293,7 +293,8 @@ func (t *transfer) findSeats(u *unseated) {
 	known := slices.ContainsFunc(to.plan.categories, func(c CategorySpec) bool { return c.Key == w.Categories[0] })
 	choice := decision{req: &Request{BestAvailable: w}}
 	found := w.Quantity > 0 && known && to.choose(&choice, OrphansAllow, &p)
-	if choice.req.BestAvailable.Categories = nil; w.Quantity > 0 && !found && !to.choose(&choice, OrphansAllow, &p) {
+	choice.req.BestAvailable.Categories = nil
+	if w.Quantity > 0 && !found && !to.choose(&choice, OrphansAllow, &p) {
 		t.unplaced = append(t.unplaced, from.plan.Label(u.old[missing]))
 	}
 	if len(t.unplaced) > 0 {

@@ -137,7 +137,8 @@ func (v *moving) check() {
 	if err != nil {
 		v.t.Fatal(err)
 	}
-	if _ = restored.Freeze().Encode(&again); !bytes.Equal(b.Bytes(), again.Bytes()) {
+	_ = restored.Freeze().Encode(&again)
+	if !bytes.Equal(b.Bytes(), again.Bytes()) {
 		v.t.Error("what was restored is written otherwise")
 	}
 }
@@ -207,7 +208,8 @@ func TestPromise3_AMovedEventGivesTheFirstAnswers(t *testing.T) {
 		for range 12 {
 			seat := fmt.Sprint("A-", 1+random.IntN(10))
 			req, ans := v.ask(Request{Op: OpSale, Buyer: "ben", Add: Selection{Seats: []string{seat}}})
-			if keep(req, ans); ans.Code == CodeOK {
+			keep(req, ans)
+			if ans.Code == CodeOK {
 				orders = append(orders, ans.ID)
 			}
 			if random.IntN(3) == 0 && len(orders) > 0 {
@@ -230,7 +232,8 @@ func TestPromise3_AMovedEventGivesTheFirstAnswers(t *testing.T) {
 				m.Do(v.now, &asked[i].req, &again)
 				want := asked[i].ans
 				want.Replayed = true
-				if m.Do(v.now, &Request{Op: OpGetOrder, ID: want.ID}, &read); read.Code == CodeOK {
+				m.Do(v.now, &Request{Op: OpGetOrder, ID: want.ID}, &read)
+				if read.Code == CodeOK {
 					want.State = read.State
 				}
 				if !sameAnswer(&again, &want) || !reflect.DeepEqual(again.Moved, want.Moved) {
@@ -285,7 +288,8 @@ func BenchmarkMove(b *testing.B) {
 			for b.Loop() {
 				var ans Answer
 				req := moveTo(MoveRequest{To: to, BestAvailable: true, DryRun: true})
-				if m.Do(3, &req, &ans); ans.Code != CodeOK || ans.Moved.Orders != 5_000 {
+				m.Do(3, &req, &ans)
+				if ans.Code != CodeOK || ans.Moved.Orders != 5_000 {
 					b.Fatalf("%+v", ans)
 				}
 			}

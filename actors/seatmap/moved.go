@@ -48,7 +48,8 @@ func (m *Map) setMoved(v *moved) {
 		return
 	}
 	m.sum -= m.moved.element(m.moved.before.Hash())
-	if m.moved = v; v != nil {
+	m.moved = v
+	if v != nil {
 		m.sum += v.element(v.before.Hash())
 	}
 }

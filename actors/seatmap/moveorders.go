@@ -10,7 +10,8 @@ func (t *transfer) carryOrders() {
 	holds := &t.from.holds
 	t.numbers = make([]uint32, holds.high)
 	for number := range holds.high {
-		if t.numbers[number] = none; holds.at(number).ordered() {
+		t.numbers[number] = none
+		if holds.at(number).ordered() {
 			t.numbers[number] = t.to.holds.take()
 		}
 	}

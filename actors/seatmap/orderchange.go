@@ -222,7 +222,8 @@ func (m *Map) priceJoining(h *hold, add *picks, swaps []swapped) {
 			continue
 		}
 		from := swaps[at].from
-		if add.fares[i] = m.fareAt(from); m.plan.CategoryOf(from) != m.plan.CategoryOf(slot) {
+		add.fares[i] = m.fareAt(from)
+		if m.plan.CategoryOf(from) != m.plan.CategoryOf(slot) {
 			ticketType, _ := m.fareIn(h.book, m.plan.CategoryOf(from), m.fareAt(from))
 			add.fares[i] = m.fareNow(h, Fare{Type: ticketType}, m.plan.CategoryOf(slot))
 		}

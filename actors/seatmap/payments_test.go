@@ -29,7 +29,8 @@ func (k *till) send(key byte, body uint64, req Request, want Code) Answer {
 	if req.Op == OpHold || req.Op == OpSale {
 		req.ID = ID{byte(k.n), byte(k.n >> 8), 1}
 	}
-	if req.Key, req.CallerKey, req.Fingerprint = (Key{key, 1}), true, body; key == 0 {
+	req.Key, req.CallerKey, req.Fingerprint = (Key{key, 1}), true, body
+	if key == 0 {
 		req.Key = Key{byte(k.n), byte(k.n >> 8), 2}
 	}
 	var ans Answer
@@ -195,7 +196,8 @@ func TestAMendIsFinalForADayOfItsOwn(t *testing.T) {
 			k.now += KeyLifeMillis * 3 / 4
 			k.send(1, 2, retake(late), CodeSeatUnavailable)
 			k.now = mended + 2*KeyLifeMillis
-			if k.hold("A-1-3"); k.m.Remembers(Key{1, 1}) {
+			k.hold("A-1-3")
+			if k.m.Remembers(Key{1, 1}) {
 				t.Error("the key is never forgotten")
 			}
 		})
@@ -218,7 +220,8 @@ func TestABusyEventKeepsTheKeysOfItsPaymentsForADay(t *testing.T) {
 		t.Errorf("%+v", ans)
 	}
 	k.now += BusyKeyLifeMillis
-	if k.hold("A-1-3"); k.m.kept.records.Count() > 0 {
+	k.hold("A-1-3")
+	if k.m.kept.records.Count() > 0 {
 		t.Error("the keys are never forgotten")
 	}
 }
@@ -304,7 +307,8 @@ func TestAMendThatIsNotRememberedTakesNoRoom(t *testing.T) {
 	}
 	full := k.m.kept.records.Count()
 	k.send(1, 1, Request{Op: OpExtend, ID: late, TTLSeconds: 60}, CodeHoldExpired)
-	if k.send(1, 2, pay(late), CodeOverloaded); k.m.kept.records.Count() != full {
+	k.send(1, 2, pay(late), CodeOverloaded)
+	if k.m.kept.records.Count() != full {
 		t.Errorf("%d payments are kept, and the limit is %d", k.m.kept.records.Count(), full)
 	}
 }

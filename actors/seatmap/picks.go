@@ -103,7 +103,8 @@ func (m *Map) pickArea(d *decision, into *picks, from *AreaQuantity, prefix stri
 	}
 	a := areaPick{area: uint32(area), quantity: from.Quantity, named: d.req.fareOfArea(from, i)}
 	if m.marked(uint32(m.plan.slots + area)) {
-		if into.repeats = into.mayRepeat(&a, prefix == "remove." || d.req.Op == OpSplit); !into.repeats {
+		into.repeats = into.mayRepeat(&a, prefix == "remove." || d.req.Op == OpSplit)
+		if !into.repeats {
 			return d.invalid(field(prefix, "areas", i), "named twice")
 		}
 	}

@@ -20,7 +20,8 @@ func TestAPlaceInTheWrongPartOfASelectionNamesTheRightPart(t *testing.T) {
 			t.Errorf("%+v: %s %s %q", test.add, ans.Code, ans.Field, ans.Reason)
 		}
 		m.At(1)
-		if m.Do(1, &Request{Op: OpHold, ID: ID{1}, Add: test.add}, &ans); ans.Code != CodeUnknownSeat {
+		m.Do(1, &Request{Op: OpHold, ID: ID{1}, Add: test.add}, &ans)
+		if ans.Code != CodeUnknownSeat {
 			t.Errorf("%+v at level 1: %s", test.add, ans.Code)
 		}
 	}

@@ -160,7 +160,8 @@ func (r *planReader) table() TableSpec {
 	}
 	if t.Whole {
 		// The chairs of a whole table take no room in the encoding: bound them by the venue's limit.
-		if r.chairs += chairs; r.chairs > MaxSeats || r.bad {
+		r.chairs += chairs
+		if r.chairs > MaxSeats || r.bad {
 			r.fail()
 			return t
 		}

@@ -125,7 +125,8 @@ func (c *compiler) order() error {
 
 // seats appends the seats of a group as slots.
 func (c *compiler) seats(seats []SeatSpec, group uint32) error {
-	if c.chairs += len(seats); c.chairs > MaxSeats {
+	c.chairs += len(seats)
+	if c.chairs > MaxSeats {
 		return fmt.Errorf("more than %d seats", MaxSeats)
 	}
 	for i := range seats {
@@ -198,7 +199,8 @@ func (c *compiler) table(i int, t *TableSpec) error {
 	if !t.Whole {
 		return c.seats(t.Seats, uint32(len(c.plan.rows)+i))
 	}
-	if c.chairs += len(t.Seats); c.chairs > MaxSeats {
+	c.chairs += len(t.Seats)
+	if c.chairs > MaxSeats {
 		return fmt.Errorf("more than %d seats", MaxSeats)
 	}
 	return c.slot(t.Key, t.Category, noGroup, t.Rank, 0)

@@ -139,7 +139,8 @@ func (m *Map) answerDue(r *receipt, ans *Answer) {
 	if r.code != CodeOK {
 		return
 	}
-	if ans.HasDue = !r.created; ans.HasDue {
+	ans.HasDue = !r.created
+	if ans.HasDue {
 		return // nothing was changed
 	}
 	h := m.holds.at(r.hold)

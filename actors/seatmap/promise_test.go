@@ -167,10 +167,12 @@ func TestPromise4_AFreeSeatCanBeHad(t *testing.T) {
 	first := k.ask(Request{Op: OpHold, Add: Selection{Seats: []string{"A-1-1"}}})
 	bestRequest := Request{Op: OpHold, ID: ID{200}, Add: Selection{Seats: []string{"A-1-1"}}}
 	var ans Answer
-	if k.m.Do(first.ExpiresAtMillis-1, &bestRequest, &ans); ans.Code != CodeSeatUnavailable {
+	k.m.Do(first.ExpiresAtMillis-1, &bestRequest, &ans)
+	if ans.Code != CodeSeatUnavailable {
 		t.Fatalf("a millisecond before the deadline: %s", ans.Code)
 	}
-	if k.m.Do(first.ExpiresAtMillis, &bestRequest, &ans); ans.Code != CodeOK || ans.Expired != 1 {
+	k.m.Do(first.ExpiresAtMillis, &bestRequest, &ans)
+	if ans.Code != CodeOK || ans.Expired != 1 {
 		t.Fatalf("at the deadline: %s", ans.Code)
 	}
 }

@@ -364,7 +364,8 @@ func (h *history) request() Request {
 	if h.d.IntN(10) > 0 {
 		req.Key[0], req.Key[1] = byte(n), byte(n>>8)
 	}
-	if req.ID[0], req.ID[1] = byte(n), 1; req.Op == OpHold || req.Op == OpSale {
+	req.ID[0], req.ID[1] = byte(n), 1
+	if req.Op == OpHold || req.Op == OpSale {
 		h.ids = append(h.ids, req.ID)
 	} else if len(h.ids) > 0 {
 		req.ID = h.ids[len(h.ids)-1-h.d.IntN(min(len(h.ids), 6))]
@@ -586,14 +587,16 @@ func (h *history) patch() *ConfigPatch {
 	p := &ConfigPatch{}
 	switch h.d.IntN(10) {
 	case 9:
-		if h.model.level = h.level(len(h.requests)); h.model.level >= feature.BoxOffice {
+		h.model.level = h.level(len(h.requests))
+		if h.model.level >= feature.BoxOffice {
 			p.Set = FieldTicketTypes | FieldFees
 			p.Config.TicketTypes, p.Config.Fees = h.types()
 			break
 		}
 		fallthrough
 	case 8:
-		if h.model.level = h.level(len(h.requests)); h.model.level >= feature.BuyerRule { // no earlier log has it
+		h.model.level = h.level(len(h.requests))
+		if h.model.level >= feature.BuyerRule { // no earlier log has it
 			p.Set, p.Config.Buyers = FieldBuyers, BuyerRule(1+h.d.IntN(3))
 			break
 		}
@@ -601,14 +604,16 @@ func (h *history) patch() *ConfigPatch {
 	case 7:
 		p.Set, p.Config.Orphans = FieldOrphans, OrphanRule(1+h.d.IntN(3))
 	case 0:
-		if p.Set = FieldPrices; h.d.IntN(4) > 0 {
+		p.Set = FieldPrices
+		if h.d.IntN(4) > 0 {
 			p.Config.Prices = []CategoryPrice{{"2", int64(h.d.IntN(3))}, {"1", int64(h.d.IntN(3))}}
 		}
 	case 1:
 		p.Set, p.Config.State = FieldState, SaleState(1+h.d.IntN(4))
 	case 2:
 		p.Set, p.Config.State = FieldState, SaleOn
-		if h.model.level = h.level(len(h.requests)); h.model.level >= feature.BoxOffice && h.d.IntN(3) == 0 {
+		h.model.level = h.level(len(h.requests))
+		if h.model.level >= feature.BoxOffice && h.d.IntN(3) == 0 {
 			p.Set, p.Config.State, p.Config.DoorsOpenMillis = FieldState|FieldDoorsOpen, SaleCancelled, h.now+int64(h.d.IntN(30_000))
 		}
 	case 3:

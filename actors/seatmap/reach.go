@@ -136,7 +136,8 @@ func (a *allotments) pickShare(p *picks, asked *areaPick, in uint8) {
 		}
 	}
 	taken := min(asked.quantity, free)
-	if asked.quantity -= taken; taken > 0 && same >= 0 {
+	asked.quantity -= taken
+	if taken > 0 && same >= 0 {
 		p.areas[same].quantity += taken
 	} else if taken > 0 {
 		p.areas = append(p.areas, areaPick{area: number, quantity: taken, fare: asked.fare, named: asked.named})

@@ -142,7 +142,8 @@ func (l *lister) join() {
 	last := l.ans.Places[end]
 	for i := range end {
 		same := l.ans.Places[i]
-		if same.Quantity = last.Quantity; same == last {
+		same.Quantity = last.Quantity
+		if same == last {
 			l.ans.Places[i].Quantity += last.Quantity
 			l.ans.Places = l.ans.Places[:end]
 			return

@@ -28,7 +28,8 @@ func newRetold() *retold {
 
 // apply applies a change, or returns an error if it contradicts earlier changes.
 func (r *retold) apply(c *Change) error {
-	if r.revision++; c.Revision != r.revision {
+	r.revision++
+	if c.Revision != r.revision {
 		return fmt.Errorf("revision %d after %d", c.Revision, r.revision-1)
 	}
 	for i := range c.Places {
@@ -228,11 +229,13 @@ func everyCause(t testing.TB) []byte {
 			Override: true, Allotments: []string{"fans"},
 		}},
 	} {
-		if now += 1_000; q.Op == OpExpire {
+		now += 1_000
+		if q.Op == OpExpire {
 			now += 1_000_000
 		}
 		var ans Answer
-		if m.Do(now, &q, &ans); ans.Code != CodeOK {
+		m.Do(now, &q, &ans)
+		if ans.Code != CodeOK {
 			t.Fatalf("request %d, %s: %s %s %s", i, q.Op, ans.Code, ans.Field, ans.Reason)
 		}
 	}
@@ -286,7 +289,8 @@ func BenchmarkRecorder(b *testing.B) {
 			var r Recorder
 			begin := func() *shop {
 				s := newShop(b, plan)
-				if s.quiet = true; on {
+				s.quiet = true
+				if on {
 					s.m.RecordTo(&r)
 				}
 				return s

@@ -172,7 +172,8 @@ func (t *refModel) choose(w *refRequest) []int {
 	}
 	seats := t.tries(w, plain)
 	if seats == nil {
-		if seats = t.tries(w, all); seats != nil {
+		seats = t.tries(w, all)
+		if seats != nil {
 			t.by = "all seats: " + t.by
 		}
 	}

@@ -75,7 +75,8 @@ func (w *window) push(l *layout, slot uint32) bool {
 	}
 	*oldest = slot
 	w.ranks += l.sums[slot+1] - l.sums[slot]
-	if w.next++; w.next == len(w.slots) {
+	w.next++
+	if w.next == len(w.slots) {
 		w.next, w.full = 0, true
 	}
 	if !w.full {

@@ -83,7 +83,8 @@ func (s *seating) change(slot uint32, free bool) {
 	count := &s.counts[s.l.banks[s.l.bankOf(number, p.category[slot])].cell][kind]
 	total := &s.totals[p.category[slot]][kind]
 	word := &s.free[at.word+i>>6]
-	if *word ^= 1 << (i & 63); free {
+	*word ^= 1 << (i & 63)
+	if free {
 		*count++
 		*total++
 		s.open[number>>6] |= 1 << (number & 63)

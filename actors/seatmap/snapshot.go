@@ -76,7 +76,8 @@ func (m *Map) code(c *coder.Coder, hash *uint64) error {
 		s.version = m.snapshotVersion()
 	}
 	s.Mark(snapshotMagic)
-	if coder.Number(c, "version", &s.version, 1<<32); s.version < 1 || s.version > 3 {
+	coder.Number(c, "version", &s.version, 1<<32)
+	if s.version < 1 || s.version > 3 {
 		s.Fail(fmt.Sprintf("version %d is not known here", s.version))
 	}
 	s.Bytes("plan hash", plan[:])
@@ -127,7 +128,8 @@ func codeSlab[T any](s *snapshot, what string, slab *slab[T], most uint64, recor
 		if !s.Reads {
 			free = *slab.free.At(uint32(i))
 		}
-		if coder.Number(s.Coder, what, &free, uint64(high-1)); s.Reads {
+		coder.Number(s.Coder, what, &free, uint64(high-1))
+		if s.Reads {
 			slab.push(free)
 		}
 	}
@@ -142,7 +144,8 @@ func codeSlab[T any](s *snapshot, what string, slab *slab[T], most uint64, recor
 
 func codeQueue[T any](s *snapshot, what string, q *pages.Queue[T], most uint64, record func(*T)) {
 	head := q.Head
-	if coder.Number(s.Coder, what, &head, 1<<62); s.Reads {
+	coder.Number(s.Coder, what, &head, 1<<62)
+	if s.Reads {
 		q.Resume(head)
 	}
 	for i := range s.Count(what, q.Count(), most) {
@@ -165,7 +168,8 @@ func (s *snapshot) config() {
 	s.Text("currency", &c.Currency, 3)
 	s.long("starts at", &c.StartsAtMillis)
 	for i, p := range coder.List(s.Coder, "prices", &c.Prices, uint64(len(categories))) {
-		if s.long("price", &p.Price); s.Reads {
+		s.long("price", &p.Price)
+		if s.Reads {
 			p.Category = categories[i].Key
 		}
 	}
@@ -177,7 +181,8 @@ func (s *snapshot) config() {
 	coder.Number(s.Coder, "places per hold", &c.PlacesPerHold, MaxPlacesPerHold)
 	coder.Number(s.Coder, "places per buyer", &c.PlacesPerBuyer, MaxPlacesPerBuyer)
 	rules := byte(c.Orphans) | byte(c.Buyers)<<buyersShift
-	if coder.Octet(s.Coder, "orphans and buyers", &rules, byte(OrphansRefuse)|byte(BuyersByLimit)<<buyersShift); s.Reads {
+	coder.Octet(s.Coder, "orphans and buyers", &rules, byte(OrphansRefuse)|byte(BuyersByLimit)<<buyersShift)
+	if s.Reads {
 		c.Orphans, c.Buyers = OrphanRule(rules&(1<<buyersShift-1)), BuyerRule(rules>>buyersShift)
 		if e := c.check(s.m.plan); e != nil {
 			s.Fail(e.Error())
@@ -217,7 +222,8 @@ func (s *snapshot) places() {
 }
 
 func (s *snapshot) buyer(_ uint32, b *buyer) {
-	if coder.Number(s.Coder, "buyer", &b.holds, MaxHolds); b.holds > 0 {
+	coder.Number(s.Coder, "buyer", &b.holds, MaxHolds)
+	if b.holds > 0 {
 		s.Words("buyer", &b.places)
 		s.text("buyer", &b.name, MaxBuyerBytes)
 	}
@@ -227,7 +233,8 @@ func (s *snapshot) buyer(_ uint32, b *buyer) {
 const groupedShift = 7
 
 func (s *snapshot) hold(number uint32, h *hold) {
-	if coder.Octet(s.Coder, "hold", &h.state, 255); h.state == 0 {
+	coder.Octet(s.Coder, "hold", &h.state, 255)
+	if h.state == 0 {
 		return
 	}
 	if s.Reads {
@@ -247,7 +254,8 @@ func (s *snapshot) hold(number uint32, h *hold) {
 	coder.Number(s.Coder, "hold", &h.places, math.MaxUint16)
 	coder.Number(s.Coder, "hold", &h.book, MaxPriceBooks)
 	marks := h.extensions | octetOf(h.grouped)<<groupedShift
-	if coder.Octet(s.Coder, "hold", &marks, 255); s.Reads {
+	coder.Octet(s.Coder, "hold", &marks, 255)
+	if s.Reads {
 		h.extensions, h.grouped = marks&^(1<<groupedShift), marks>>groupedShift == 1
 		s.m.grouped = s.m.grouped || h.grouped
 		s.Want("hold", h.extensions <= MaxHoldExtensions)
@@ -260,7 +268,8 @@ func (s *snapshot) hold(number uint32, h *hold) {
 // slots codes the chain of a hold's slots.
 func (s *snapshot) slots(number uint32, h *hold) {
 	for link := &h.firstSlot; ; link = s.m.next.At(*link) {
-		if s.Link("slot of a hold", link, uint32(s.m.plan.slots)); *link == none {
+		s.Link("slot of a hold", link, uint32(s.m.plan.slots))
+		if *link == none {
 			return
 		}
 		if s.Reads {
@@ -278,12 +287,14 @@ func (s *snapshot) cancelled(h *hold) {
 		if *link != none {
 			c = *s.m.cancelled.at(*link)
 		}
-		if s.Link("cancelled ticket", &c.place, none); c.place == none {
+		s.Link("cancelled ticket", &c.place, none)
+		if c.place == none {
 			return
 		}
 		s.Words("cancelled ticket", &c.ticket)
 		s.long("cancelled ticket", &c.atMillis)
-		if s.Words("cancelled ticket", &c.epoch); s.Reads {
+		s.Words("cancelled ticket", &c.epoch)
+		if s.Reads {
 			*link = s.m.cancelled.take()
 			*s.m.cancelled.edit(*link) = c
 		}
@@ -292,14 +303,16 @@ func (s *snapshot) cancelled(h *hold) {
 }
 
 func (s *snapshot) claim(_ uint32, c *claim) {
-	if coder.Number(s.Coder, "claim", &c.quantity, MaxPlacesPerHold); c.quantity > 0 {
+	coder.Number(s.Coder, "claim", &c.quantity, MaxPlacesPerHold)
+	if c.quantity > 0 {
 		s.Words("claim", &c.place, &c.ticket)
 		s.Link("claim", &c.next, decodeClaims)
 	}
 }
 
 func (s *snapshot) roster(_ uint32, r *roster) {
-	if coder.Number(s.Coder, "roster", &r.places, math.MaxUint16); r.places > 0 {
+	coder.Number(s.Coder, "roster", &r.places, math.MaxUint16)
+	if r.places > 0 {
 		s.Words("roster", &r.epoch)
 		s.Link("roster", &r.first, s.m.claims.high)
 		s.Link("roster", &r.next, decodeClaims)
@@ -311,17 +324,21 @@ func (s *snapshot) receipt(r *receipt) {
 	s.Hash("key", &r.fingerprint)
 	s.long("key", &r.atMillis)
 	coder.Number(s.Coder, "key", &r.revision, math.MaxUint64)
-	if coder.Octet(s.Coder, "key", &r.code, Code(Codes-1)); r.code != CodeOK {
-		if s.text("key", (*text)(&r.about), MaxRefusalBytes); s.Reads {
+	coder.Octet(s.Coder, "key", &r.code, Code(Codes-1))
+	if r.code != CodeOK {
+		s.text("key", (*text)(&r.about), MaxRefusalBytes)
+		if s.Reads {
 			r.hold = none
 		}
 		return
 	}
 	flags := octetOf(r.created) | octetOf(r.hold == none && r.state == unpriced)<<1
-	if coder.Octet(s.Coder, "key", &flags, 3); s.Reads {
+	coder.Octet(s.Coder, "key", &flags, 3)
+	if s.Reads {
 		r.created, r.state = flags&1 != 0, HoldState(flags>>1)*unpriced
 	}
-	if s.Link("key", &r.hold, s.m.holds.high); r.hold != none {
+	s.Link("key", &r.hold, s.m.holds.high)
+	if r.hold != none {
 		s.Want("key", flags&2 == 0)
 		s.Words("key", &r.about, &r.expiresAfterMillis)
 		coder.Octet(s.Coder, "key", &r.state, HoldCancelled)

@@ -49,7 +49,8 @@ func (s *snapshot) some(what string, count int, used func(i int) bool, code func
 		}
 		next %= count + 1
 		coder.Number(s.Coder, what, &next, uint64(count))
-		if s.Want(what, next == 0 || next > last); next <= last {
+		s.Want(what, next == 0 || next > last)
+		if next <= last {
 			return
 		}
 		code(next - 1)
@@ -64,7 +65,8 @@ func sparse[T any](s *snapshot, what string, walk func(func(*T)), set func(*T) b
 	codeDistance := func() { coder.Number(s.Coder, what, &distance, 1<<40) }
 	if !s.Reads {
 		walk(func(v *T) {
-			if distance++; set(v) {
+			distance++
+			if set(v) {
 				codeDistance()
 				code(v)
 				distance = 0
@@ -96,7 +98,8 @@ func (s *snapshot) fares() {
 	further := f.table[1:]
 	for _, fare := range coder.List(s.Coder, "fares", &further, maxFares-1) {
 		s.Text("fare", &fare.Type, MaxLabelBytes)
-		if coder.Number(s.Coder, "fare", &fare.Price, MaxPriceMinorUnits+1); s.Reads {
+		coder.Number(s.Coder, "fare", &fare.Price, MaxPriceMinorUnits+1)
+		if s.Reads {
 			_, twice := f.numbers[*fare]
 			s.Want("fare", !twice)
 			f.numbers[*fare], f.table = uint16(len(f.table)), append(f.table, *fare)
@@ -119,7 +122,8 @@ func (s *snapshot) types() {
 		for _, fee := range coder.List(s.Coder, "fees", &c.Fees, MaxFees) {
 			s.Text("fee", &fee.Key, MaxLabelBytes)
 			per := fee.Per.Stored(fee.PaidOnly)
-			if coder.Octet(s.Coder, "fee", &per, FeePerTicket.Stored(true)); s.Reads {
+			coder.Octet(s.Coder, "fee", &per, FeePerTicket.Stored(true))
+			if s.Reads {
 				fee.Per, fee.PaidOnly = readFeePer(per)
 			}
 			s.long("fee", &fee.Amount)
@@ -144,7 +148,8 @@ func (s *snapshot) ticketType(t *TicketType) {
 		category := slices.IndexFunc(categories, func(c CategorySpec) bool { return c.Key == p.Category })
 		coder.Number(s.Coder, "category", &category, uint64(len(categories)-1))
 		s.Want("category", category > last)
-		if last = category; s.Reads {
+		last = category
+		if s.Reads {
 			p.Category = categories[category].Key
 		}
 		s.long("price", &p.Price)
@@ -203,7 +208,8 @@ func (s *snapshot) removals() {
 	holds := &s.m.holds
 	removed := func(c *cancelledTicket) bool { return c.why != RemovedCancelled }
 	sparse(s, what, s.m.eachRemoved, removed, func(c *cancelledTicket) {
-		if coder.Octet(s.Coder, what, &c.why, RemovedSplit); c.why == RemovedSplit {
+		coder.Octet(s.Coder, what, &c.why, RemovedSplit)
+		if c.why == RemovedSplit {
 			coder.Number(s.Coder, what, &c.into, uint64(holds.high-1))
 			s.Want(what, holds.at(c.into).ordered())
 		}
@@ -233,7 +239,8 @@ func (s *snapshot) allotments() {
 		share := a.shares.At(uint32(number))
 		coder.Number(s.Coder, "share", &share.area, uint64(max(areas, 1)-1))
 		coder.Octet(s.Coder, "share", &share.in, most)
-		if coder.Number(s.Coder, "share", &share.free, MaxAreaCapacity); s.Reads && share.in != openPlaces {
+		coder.Number(s.Coder, "share", &share.free, MaxAreaCapacity)
+		if s.Reads && share.in != openPlaces {
 			a.byArea[shareKey{share.area, share.in}] = uint32(number)
 		}
 	}
@@ -275,7 +282,8 @@ func (s *snapshot) checkIns() {
 		coder.Number(s.Coder, "ticket inside", &c.ticket, uint64(none-1))
 		s.long("ticket inside", &c.atMillis)
 		s.Text("gate", &gate, MaxGateBytes)
-		if s.Want("ticket inside", c.atMillis != 0 && (i == 0 || c.ticket > inside[i-1].ticket)); s.Reads && s.OK() {
+		s.Want("ticket inside", c.atMillis != 0 && (i == 0 || c.ticket > inside[i-1].ticket))
+		if s.Reads && s.OK() {
 			s.m.letIn(c.ticket, gate, c.atMillis)
 		}
 	}
@@ -296,7 +304,8 @@ func (s *snapshot) moved() {
 		s.Text("former place", &p.category, MaxLabelBytes)
 	}
 	kept := m.moved != nil
-	if s.Flag("former map", &kept); !kept {
+	s.Flag("former map", &kept)
+	if !kept {
 		return
 	}
 	if s.Reads {

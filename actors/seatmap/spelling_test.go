@@ -95,12 +95,14 @@ func TestAnotherFormIsUnknownBelowItsLevel(t *testing.T) {
 	hold := Request{Op: OpHold, ID: ID{1}, Key: Key{1}, CallerKey: true, Add: Selection{Seats: []string{decomposed}}}
 	for _, level := range []uint8{feature.UnicodeForms - 1, feature.UnicodeForms} { // the key keeps its answer
 		m.At(level)
-		if m.Do(1, &hold, &ans); ans.Code != CodeUnknownSeat {
+		m.Do(1, &hold, &ans)
+		if ans.Code != CodeUnknownSeat {
 			t.Fatalf("level %d: %v", level, ans.Code)
 		}
 	}
 	hold.Key = Key{2}
-	if m.Do(1, &hold, &ans); ans.Code != CodeOK || len(ans.Labels) > 0 || hold.Add.Seats[0] != decomposed {
+	m.Do(1, &hold, &ans)
+	if ans.Code != CodeOK || len(ans.Labels) > 0 || hold.Add.Seats[0] != decomposed {
 		t.Errorf("%+v to %+v", ans, hold)
 	}
 }

@@ -36,7 +36,8 @@ func (t *splitTable) set(l *layout, row, size int, slot uint32) {
 func (t *splitTable) solve(party int) uint64 {
 	most := t.most[0]
 	for groups := 2; groups <= t.rows; groups++ {
-		if most += t.most[groups-1]; most < party {
+		most += t.most[groups-1]
+		if most < party {
 			continue
 		}
 		if cost := t.divide(party, groups); cost < noCost {

@@ -62,7 +62,8 @@ func (m *model) handOver(h, n *modelHold) {
 	h.seats = slices.DeleteFunc(slices.Clone(h.seats), left)
 	h.tables = slices.DeleteFunc(slices.Clone(h.tables), left)
 	h.areas, n.areas = cutAreas(h.areas, n.areas)
-	if h.version++; m.placesOf(h) == 0 {
+	h.version++
+	if m.placesOf(h) == 0 {
 		h.state = HoldCancelled
 	}
 }

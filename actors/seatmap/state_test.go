@@ -37,7 +37,8 @@ func TestALongDayCrossesEveryPage(t *testing.T) {
 			if err := s.m.Check(); err != nil {
 				t.Fatalf("after %d commands: %v", i, err)
 			}
-			if s.m, replica = mustRestore(t, v.plan, k.bytes), s.m; s.m.Hash() != replica.Hash() {
+			s.m, replica = mustRestore(t, v.plan, k.bytes), s.m
+			if s.m.Hash() != replica.Hash() {
 				t.Fatalf("after %d commands: restored, it hashes otherwise", i)
 			}
 		}
@@ -119,7 +120,8 @@ func TestFrozenStatesAndViewsAreReadBesideTheWriter(t *testing.T) {
 				var ans Answer
 				numbers, _ := records.Find(&Query{Orders: true})
 				for _, number := range numbers {
-					if records.Read(number, &ans); !strings.HasPrefix(ans.Reference, "psp-") || ans.Revision != picture.Revision() {
+					records.Read(number, &ans)
+					if !strings.HasPrefix(ans.Reference, "psp-") || ans.Revision != picture.Revision() {
 						t.Errorf("an order did not stay as it was: %+v", ans)
 					}
 				}
@@ -177,7 +179,8 @@ func TestCompactingStringsChangesNoAnswer(t *testing.T) {
 		t.Fatal(err)
 	}
 	var again Answer
-	if a.m.Do(a.now, &refused, &again); !again.Replayed || fmt.Sprint(again.Labels) != fmt.Sprint(first.Labels) {
+	a.m.Do(a.now, &refused, &again)
+	if !again.Replayed || fmt.Sprint(again.Labels) != fmt.Sprint(first.Labels) {
 		t.Errorf("the refusal was %+v, now %+v", first, again)
 	}
 	now := a.ask(Request{Op: OpGetOrder, ID: order})

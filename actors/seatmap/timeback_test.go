@@ -34,7 +34,8 @@ func TestSettingTimeBackLeavesNothingInTheFuture(t *testing.T) {
 		if latest := max(m.lastUsedMillis(), m.lastConfirm/microsPerMilli); latest > toMillis {
 			t.Fatalf("seed %d: something is dated %d ms ahead", seed, latest-toMillis)
 		}
-		if _ = frozen.Encode(&meanwhile); !bytes.Equal(before.Bytes(), meanwhile.Bytes()) {
+		_ = frozen.Encode(&meanwhile)
+		if !bytes.Equal(before.Bytes(), meanwhile.Bytes()) {
 			t.Fatalf("seed %d: a snapshot that was under way has changed", seed)
 		}
 		_ = m.Freeze().Encode(&after)

@@ -36,7 +36,8 @@ func ReadNumber(text string) (n Number, ok bool) {
 	text = separators.Replace(folded(text))
 	n.Whole = text
 	if at := strings.LastIndexAny(text, ".,"); at >= 0 && strings.Count(text, text[at:at+1]) == 1 {
-		if n.Whole, n.Fraction = text[:at], text[at+1:]; !isDigits(n.Fraction) {
+		n.Whole, n.Fraction = text[:at], text[at+1:]
+		if !isDigits(n.Fraction) {
 			return Number{}, false
 		}
 		if grouped().MatchString(n.Whole+"_"+n.Fraction) && isDigits(n.Whole) {
@@ -44,7 +45,8 @@ func ReadNumber(text string) (n Number, ok bool) {
 		}
 	}
 	if at := strings.IndexAny(n.Whole, ".,_"); at >= 0 {
-		if n.Whole = strings.ReplaceAll(n.Whole, n.Whole[at:at+1], "_"); !grouped().MatchString(n.Whole) {
+		n.Whole = strings.ReplaceAll(n.Whole, n.Whole[at:at+1], "_")
+		if !grouped().MatchString(n.Whole) {
 			return Number{}, false
 		}
 		n.Whole = strings.ReplaceAll(n.Whole, "_", "")
@@ -134,10 +136,12 @@ func Duration(text string) (time.Duration, error) {
 		n, ok := ReadNumber(part[1])
 		value, _ := strconv.ParseFloat(n.Whole+"."+n.Fraction, 64) // digits, if it is a number
 		unit := unitOf(part[2])
-		if sum += value * float64(unit); !ok || n.Doubt != 0 || unit == 0 || sum > float64(most) {
+		sum += value * float64(unit)
+		if !ok || n.Doubt != 0 || unit == 0 || sum > float64(most) {
 			return 0, errDuration
 		}
-		if rest = rest[len(part[0]):]; rest == "" {
+		rest = rest[len(part[0]):]
+		if rest == "" {
 			return time.Duration(sum + 0.5), nil
 		}
 	}

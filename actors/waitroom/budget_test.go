@@ -21,7 +21,8 @@ func bigRoom(t testing.TB, inside uint32, waiting uint64) *Room {
 	stock := Stock{Free: 1_000_000}
 	ask := func(q Request) {
 		var a Answer
-		if r.Do(day, &q, stock, &a); a.Code != CodeOK {
+		r.Do(day, &q, stock, &a)
+		if a.Code != CodeOK {
 			t.Fatalf("%+v: code %d", q, a.Code)
 		}
 	}
@@ -35,7 +36,8 @@ func bigRoom(t testing.TB, inside uint32, waiting uint64) *Room {
 	for place := range uint64(inside) {
 		var a Answer
 		q := Request{Op: OpEnter, Number: r.lanes[0].order.Number(place), Buyer: place + 1}
-		if r.Do(day+60_000, &q, stock, &a); a.Code != CodeOK {
+		r.Do(day+60_000, &q, stock, &a)
+		if a.Code != CodeOK {
 			t.Fatalf("place %d: code %d", place, a.Code)
 		}
 		r.Held(Pass{Number: q.Number, Session: a.Session, Buyer: q.Buyer}, place+1, 0)
@@ -98,7 +100,8 @@ func BenchmarkEnterAndLeave(b *testing.B) {
 		leave := Request{Op: OpLeave, Number: s.number, Session: s.serial}
 		r.Do(now, &leave, stock, &a)
 		enter := Request{Op: OpEnter, Number: order.Number(r.lanes[0].frontier - 1), Buyer: i + 1_000_000}
-		if r.Do(now, &enter, stock, &a); a.Code != CodeOK {
+		r.Do(now, &enter, stock, &a)
+		if a.Code != CodeOK {
 			b.Fatalf("code %d", a.Code)
 		}
 	}

@@ -112,7 +112,8 @@ func (r *Room) locate(lane uint8, number uint64) (s standing) {
 	if number >= l.given {
 		return standing{code: CodeUnknownNumber}
 	}
-	switch s.place = l.place(number); {
+	s.place = l.place(number)
+	switch {
 	case s.place >= l.frontier:
 		s.code = CodeNotCalled
 		if r.isClosed() {
@@ -142,7 +143,8 @@ func (r *Room) enterLevel1(q *Request, a *Answer) {
 		return // the visitor needs no session
 	}
 	at := r.locate(q.Lane, q.Number)
-	if a.Code = at.code; a.Code == CodeUnknownLane || a.Code == CodeUnknownNumber {
+	a.Code = at.code
+	if a.Code == CodeUnknownLane || a.Code == CodeUnknownNumber {
 		return
 	}
 	slot, inside := r.sessionOf(q.Lane, q.Number)
@@ -153,7 +155,8 @@ func (r *Room) enterLevel1(q *Request, a *Answer) {
 		r.endSession(slot)
 		inside, at = false, r.locate(q.Lane, q.Number)
 	}
-	switch a.Code = at.code; {
+	a.Code = at.code
+	switch {
 	case inside:
 		if at.code == CodeOK && at.placeState == placeCalled {
 			r.giveUp(q.Lane, at.place)
@@ -192,7 +195,8 @@ func (r *Room) giveUp(lane uint8, place uint64) {
 // only once, so it identifies the session if the request names no session.
 func (r *Room) leaveLevel1(q *Request, a *Answer) {
 	at := r.locate(q.Lane, q.Number)
-	if a.Code = at.code; a.Code == CodeUnknownLane || a.Code == CodeUnknownNumber {
+	a.Code = at.code
+	if a.Code == CodeUnknownLane || a.Code == CodeUnknownNumber {
 		return
 	}
 	slot, inside := r.sessionOf(q.Lane, q.Number)

@@ -29,7 +29,8 @@ func newBusyDoor(t *testing.T, config Config, level ...uint8) *busyDoor {
 // ask sends a request that must succeed.
 func (g *busyDoor) ask(q Request) (a Answer) {
 	g.t.Helper()
-	if g.room.Do(g.now, &q, g.stock, &a); a.Code != CodeOK {
+	g.room.Do(g.now, &q, g.stock, &a)
+	if a.Code != CodeOK {
 		g.t.Fatalf("%+v was refused with code %d %s %s", q, a.Code, a.Field, a.Reason)
 	}
 	return a

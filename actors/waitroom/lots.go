@@ -108,7 +108,8 @@ func (r *Room) dropOldestLot(lane uint8) {
 	t, l := r.lots, r.lots.lanes[lane][0]
 	t.lanes[lane] = t.lanes[lane][1:]
 	delete(t.numbers, entryKey{lane, l.Request})
-	if t.counts[l.Address]--; t.counts[l.Address] == 0 {
+	t.counts[l.Address]--
+	if t.counts[l.Address] == 0 {
 		delete(t.counts, l.Address)
 	}
 	if len(t.counts) == 0 { // frees the memory

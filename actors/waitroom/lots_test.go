@@ -66,10 +66,12 @@ func TestLotsEndWhenTheLineHasReachedThem(t *testing.T) {
 		for request := range uint64(3) {
 			c.joinFrom(1, request+1, 0)
 		}
-		if c.open(); c.joinFrom(1, 4, 0) != NoNumber {
+		c.open()
+		if c.joinFrom(1, 4, 0) != NoNumber {
 			t.Errorf("%s: the draw has ended the limit", name)
 		}
-		if moveOn(c); c.joinFrom(1, 4, 0) != 3 {
+		moveOn(c)
+		if c.joinFrom(1, 4, 0) != 3 {
 			t.Errorf("%s: the address stays locked out", name)
 		}
 	}
@@ -78,11 +80,13 @@ func TestLotsEndWhenTheLineHasReachedThem(t *testing.T) {
 func TestAnAddressKeepsItsHashWhenKeysChange(t *testing.T) {
 	c, rotate := newCrowd(ModeRandom, 1).limit(1), Request{Op: OpRotate, Secret: [32]byte{2}}
 	before := c.View().HashOrigin("192.0.2.1")
-	if c.ask(rotate); c.limit(2).View().HashOrigin("192.0.2.1") != before {
+	c.ask(rotate)
+	if c.limit(2).View().HashOrigin("192.0.2.1") != before {
 		t.Error("the hash has changed")
 	}
 	other := newCrowd(ModeRandom, 1)
-	if other.ask(rotate); other.limit(1).View().HashOrigin("192.0.2.1") == before {
+	other.ask(rotate)
+	if other.limit(1).View().HashOrigin("192.0.2.1") == before {
 		t.Error("the public seed is enough to compute the hash")
 	}
 }
@@ -122,7 +126,8 @@ func TestARestoredRoomCountsLotsAlike(t *testing.T) {
 		for step := range 150 {
 			address, request, buyer := random.Uint64N(4), 1+random.Uint64N(60), random.Uint64N(2)*random.Uint64N(9)
 			a.now += random.Int64N(3000)
-			if b.now = a.now; random.IntN(20) == 0 {
+			b.now = a.now
+			if random.IntN(20) == 0 {
 				b.limit(a.limit(random.Uint32N(4)).config.MaxPerAddress)
 			}
 			b.restore(t)

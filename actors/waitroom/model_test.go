@@ -372,7 +372,8 @@ func (c *modelRun) reload() {
 
 func (c *modelRun) play(steps int) error {
 	for range steps {
-		if c.step(); c.d.IntN(12) == 0 {
+		c.step()
+		if c.d.IntN(12) == 0 {
 			c.reload()
 		}
 		if c.err != nil {

@@ -36,7 +36,8 @@ func (r *Room) setPressure(pressure uint32) {
 	if pressure == 0 {
 		return
 	}
-	if pressure = min(max(pressure, leastPressure), fullPressure); pressure != r.pace.pressure {
+	pressure = min(max(pressure, leastPressure), fullPressure)
+	if pressure != r.pace.pressure {
 		r.pace.pressure = pressure
 		r.revision++
 	}

@@ -65,7 +65,8 @@ func (r *Room) keepTime() {
 		r.offMillis = 0
 	}
 	rested := r.suspended
-	if r.suspended = r.isSuspended(); gone == 0 && (!rested || r.suspended) {
+	r.suspended = r.isSuspended()
+	if gone == 0 && (!rested || r.suspended) {
 		return
 	}
 	if !r.suspended {
@@ -144,7 +145,8 @@ func (r *Room) askLanes() {
 // ask starts a presence check for at most n more places.
 func (r *Room) ask(lane uint8, n uint64, periodMillis int64) {
 	l := &r.lanes[lane]
-	if n = min(n, l.given-l.asked, maxSpan-min(maxSpan, l.asked-l.places.floor())); n == 0 {
+	n = min(n, l.given-l.asked, maxSpan-min(maxSpan, l.asked-l.places.floor()))
+	if n == 0 {
 		return
 	}
 	l.asked += n

@@ -93,7 +93,8 @@ func (d *presenceRun) step() {
 
 func (d *presenceRun) live(g *phone) {
 	if d.random.IntN(40) == 0 {
-		if g.awake = !g.awake; g.awake {
+		g.awake = !g.awake
+		if g.awake {
 			g.asksMillis = d.now
 		} else {
 			g.heardMillis = 0
@@ -159,7 +160,8 @@ func TestPromise_PresentVisitorsAreCalledInOrderAndAbsentVisitorsDelayNobody(t *
 	for seed := range uint64(60) {
 		d := newPresenceRun(seed)
 		for n := range 400 {
-			if d.step(); d.err != nil {
+			d.step()
+			if d.err != nil {
 				t.Fatalf("seed %d, step %d, %d ms: %v", seed, n, d.now-day, d.err)
 			}
 		}

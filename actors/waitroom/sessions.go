@@ -165,7 +165,8 @@ func (r *Room) setHold(slot uint32, hold uint64) {
 	if s.hold != 0 {
 		r.holding--
 	}
-	if s.hold = hold; hold != 0 {
+	s.hold = hold
+	if hold != 0 {
 		r.holding++
 	}
 	r.sum += s.element()

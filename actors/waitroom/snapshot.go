@@ -109,7 +109,8 @@ func (c snapshot) room(r *Room, hash *uint64) error {
 		version = lotsVersion
 	}
 	coder.Number(c.Coder, "version", &version, lotsVersion)
-	if r.presenceChecks = version >= presenceVersion; version < snapshotVersion {
+	r.presenceChecks = version >= presenceVersion
+	if version < snapshotVersion {
 		c.Fail("version")
 	}
 	c.scalars(r)
@@ -247,7 +248,8 @@ func (c snapshot) calls(l *lane, end uint64, presenceChecks bool) {
 			next = call{to: last.to + places, expiresMillis: last.expiresMillis + millis}
 			l.calls.Push(next)
 		}
-		if last = next; presenceChecks {
+		last = next
+		if presenceChecks {
 			last.expiresMillis = 0
 		}
 	}

@@ -146,7 +146,8 @@ func (p *View) Status(lane uint8, number, buyer uint64, nowMillis int64) Status 
 		p.estimate(&s, lane, number, nowMillis)
 		return s
 	}
-	if s.Place = p.lines[lane].place(number); s.Place < f.Frontier[lane] {
+	s.Place = p.lines[lane].place(number)
+	if s.Place < f.Frontier[lane] {
 		p.called(&s, lane, nowMillis)
 	} else {
 		s.Ahead = s.Place - f.Frontier[lane]
@@ -246,7 +247,8 @@ func (l *lineView) before(place uint64, nowMillis int64) uint64 {
 		stretch := l.calls.At(i)
 		if to := min(stretch.to, place); from < to {
 			known, absent := l.places.count(from, to)
-			if n += known; stretch.expiresMillis > nowMillis {
+			n += known
+			if stretch.expiresMillis > nowMillis {
 				n += absent
 			}
 			from = to

@@ -130,7 +130,8 @@ func (r *Room) leave(q *Request, a *Answer) {
 	}
 	slot, ok := r.sessionOf(q.Lane, q.Number)
 	if !ok {
-		if a.Code = r.codeWithoutSession(q.Lane, q.Number); a.Code == CodeSessionEnded || a.Code == CodeCallExpired {
+		a.Code = r.codeWithoutSession(q.Lane, q.Number)
+		if a.Code == CodeSessionEnded || a.Code == CodeCallExpired {
 			a.Code = CodeOK
 		}
 		return

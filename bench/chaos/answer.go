@@ -16,8 +16,11 @@ func (s *shopper) answered(c *call, status int, body []byte, revision uint64) (d
 	var err error
 	if c.op.Kind != history.KindReadMap {
 		decided, err = c.op.AnsweredWith(s.load.chart, status, body, s.log.Now())
-	} else if decided = c.op.Answered(status, history.CodeNone, s.log.Now()); status < 300 {
-		err = c.noteMap(s.load.chart, body)
+	} else {
+		decided = c.op.Answered(status, history.CodeNone, s.log.Now())
+		if status < 300 {
+			err = c.noteMap(s.load.chart, body)
+		}
 	}
 	if err != nil {
 		s.load.problem("an answer to %s cannot be read: %v: %s", c.request.Path, err, body)

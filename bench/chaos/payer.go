@@ -95,7 +95,8 @@ func (p *payer) sellWhilePaused(ctx context.Context) {
 	sale := &call{event: p.event}
 	p.sale(sale)
 	refused := p.send(ctx, sale) == history.CodeNotOnSale
-	if p.setState(ctx, "on_sale"); refused {
+	p.setState(ctx, "on_sale")
+	if refused {
 		p.send(ctx, p.again(sale))
 	}
 	p.cancelOrders(ctx)
@@ -117,7 +118,8 @@ func (p *payer) payLate(ctx context.Context) {
 		mend := p.again(late)
 		body.IfExpired = "retake"
 		p.ask(mend, client.OpConfirm, body)
-		if p.send(ctx, mend); mend.op.Outcome == history.Done {
+		p.send(ctx, mend)
+		if mend.op.Outcome == history.Done {
 			p.send(ctx, p.again(late))
 		}
 	}

@@ -39,7 +39,8 @@ type Judgement struct {
 
 // judge fills in Result.Audit, and calls Options.Judge.
 func (r *runner) judge(ctx context.Context, slack time.Duration) error {
-	if r.result.Audit = audit.VerdictOf(r.result.Checked); r.o.Judge == nil {
+	r.result.Audit = audit.VerdictOf(r.result.Checked)
+	if r.o.Judge == nil {
 		return nil
 	}
 	j, err := r.o.Judge(ctx, r.load.run, slack)
@@ -77,7 +78,8 @@ func (f *Felt) Gap() (median, longest time.Duration) {
 	for _, w := range f.Windows {
 		gaps = append(gaps, w.Gap)
 	}
-	if slices.Sort(gaps); len(gaps) == 0 {
+	slices.Sort(gaps)
+	if len(gaps) == 0 {
 		return 0, 0
 	}
 	return gaps[len(gaps)/2], gaps[len(gaps)-1]

@@ -52,7 +52,8 @@ func TestNoKindComesTwiceInARoundBeforeAllHaveComeOnce(t *testing.T) {
 	for n := range 30 {
 		counts := map[Kind]int{}
 		for i, f := range s.Round(n + 1).Faults {
-			if counts[f.Kind]++; counts[f.Kind] > 1+i/len(s.Kinds) {
+			counts[f.Kind]++
+			if counts[f.Kind] > 1+i/len(s.Kinds) {
 				t.Errorf("round %d: the %dth fault is %s for the %dth time", n+1, i+1, f.Kind, counts[f.Kind])
 			}
 		}

@@ -245,7 +245,8 @@ func (w *world) leader(ctx context.Context, partition uint32) (leader *nodes.Nod
 		name = status.Partitions[partition].Leader
 	}
 	all := w.nodes()
-	if leader = w.node(name); leader == nil {
+	leader = w.node(name)
+	if leader == nil {
 		leader = all[int(partition)%len(all)]
 	}
 	others = slices.DeleteFunc(slices.Clone(all), func(n *nodes.Node) bool { return n == leader })

@@ -32,7 +32,8 @@ func Drive(ctx context.Context, clients []peers.Client, l Load) (*peers.Measured
 	for i, client := range clients {
 		callers[i] = newCaller(client, l, schedule)
 		all.Go(func() {
-			if errs[i] = callers[i].run(ctx, stop); errs[i] != nil {
+			errs[i] = callers[i].run(ctx, stop)
+			if errs[i] != nil {
 				cancel() // the others need not go on
 			}
 		})
@@ -80,7 +81,8 @@ func (c *caller) run(ctx, stop context.Context) error {
 // order takes the next party through both steps. more is false if no party is left.
 func (c *caller) order(ctx context.Context, intended time.Time) (more bool, err error) {
 	p, m := &c.party, c.measured
-	if p.Reset(); !c.load.Picker.Next(p) {
+	p.Reset()
+	if !c.load.Picker.Next(p) {
 		return false, nil
 	}
 	if err := c.client.Hold(ctx, p); err != nil {

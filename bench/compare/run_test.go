@@ -231,7 +231,8 @@ func TestARatioIsFormedRoundByRoundWithThePeersBest(t *testing.T) {
 		t.Errorf("hold p99: %+v", aim.Measured)
 	}
 	target.Theirs.Peer = "nobody"
-	if aim = r.Measure(&target); aim.Measured != nil || aim.Met() {
+	aim = r.Measure(&target)
+	if aim.Measured != nil || aim.Met() {
 		t.Errorf("an aim against an absent peer is judged: %+v", aim)
 	}
 }

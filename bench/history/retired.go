@@ -39,7 +39,8 @@ func (s *scanner) result(answer []byte) (status int, body []byte) {
 			status = int(s.number())
 		case "body":
 			value, err := s.decoder.ReadValue()
-			if s.bad = s.bad || err != nil; !s.bad && value.Kind() == '{' {
+			s.bad = s.bad || err != nil
+			if !s.bad && value.Kind() == '{' {
 				end := int(s.decoder.InputOffset())
 				body = answer[end-len(value) : end]
 			}

@@ -34,7 +34,8 @@ func (k *worker) rounds(ctx context.Context, o wire.Options, round func(*wire.Co
 		case len(k.later) == 0 && !k.elsewhere:
 			continue
 		}
-		if k.later = k.later[:0]; k.overdue(ctx) {
+		k.later = k.later[:0]
+		if k.overdue(ctx) {
 			return fmt.Errorf("many: the run ended with operations pending: %w", errors.Join(err, errBroken))
 		}
 		if err != nil || k.elsewhere {

@@ -30,7 +30,8 @@ func (s *shop) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	body, _ := io.ReadAll(r.Body)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.requests++; s.overload && s.requests%3 == 0 {
+	s.requests++
+	if s.overload && s.requests%3 == 0 {
 		w.WriteHeader(http.StatusTooManyRequests)
 		return
 	}
@@ -147,7 +148,8 @@ func TestAHistoryRecordsTheOutcomesOfSingleRequests(t *testing.T) {
 			)
 			return
 		}
-		switch holds++; holds {
+		holds++
+		switch holds {
 		case 1:
 			w.WriteHeader(http.StatusTooManyRequests)
 		case 2:

@@ -38,7 +38,8 @@ func (k *worker) stream(ctx context.Context) (err error) {
 		if err == nil || errors.Is(err, ErrAnswer) || errors.Is(err, wire.ErrMalformed) || k.work.Keyless {
 			return err
 		}
-		if k.broke(); k.overdue(ctx) {
+		k.broke()
+		if k.overdue(ctx) {
 			return fmt.Errorf("many: the run ended with operations pending: %w", err)
 		}
 		time.Sleep(pause)
@@ -84,7 +85,8 @@ func (k *worker) converse(ctx context.Context, c *wire.Conn) error {
 			return err
 		}
 		data, closed, err := c.Receive(k.data, now)
-		if k.data = data; err != nil {
+		k.data = data
+		if err != nil {
 			return err
 		}
 		k.reads++

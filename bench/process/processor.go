@@ -43,8 +43,11 @@ func ServerTimes(pids ...int) ([]time.Duration, error) {
 		at := slices.Index(pids, stat.PID)
 		if at >= 0 {
 			found++
-		} else if at = slices.Index(pids, stat.PPID); at < 0 {
-			continue
+		} else {
+			at = slices.Index(pids, stat.PPID)
+			if at < 0 {
+				continue
+			}
 		}
 		times[at] += (time.Duration(stat.UTime+stat.STime) + time.Duration(stat.CUTime+stat.CSTime)) * tick
 	}

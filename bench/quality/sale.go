@@ -124,7 +124,8 @@ func (s *sale) settle() error {
 	case expired:
 		s.req.Op, s.req.Limit = seatmap.OpExpire, expireLimit // other holds that are due at this moment expire too
 	}
-	if s.do(); s.ans.Code != seatmap.CodeOK {
+	s.do()
+	if s.ans.Code != seatmap.CodeOK {
 		return fmt.Errorf("quality: %v: %v %s", s.req.Op, s.ans.Code, s.ans.Reason)
 	}
 	for _, slot := range h.slots {

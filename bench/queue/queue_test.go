@@ -136,7 +136,8 @@ func TestVisitsKeepTheirPlaceInMemory(t *testing.T) {
 	}
 	seen := uint64(0)
 	l.Each(func(v *Visit) { seen += v.Number })
-	if first.Number = 8; seen != 7 || l.Len() != 3*pieceVisits+1 || l.pieces[0][0].Number != 8 {
+	first.Number = 8
+	if seen != 7 || l.Len() != 3*pieceVisits+1 || l.pieces[0][0].Number != 8 {
 		t.Errorf("%d of %d", seen, l.Len())
 	}
 }

@@ -60,7 +60,8 @@ func (r *Result) Judge(budgets Budgets) (line string, err error) {
 		if lack != "" {
 			says = name + " " + lack
 		}
-		if all = append(all, says); lack != "" || p99 > budgets[step] {
+		all = append(all, says)
+		if lack != "" || p99 > budgets[step] {
 			missed = append(missed, says)
 		}
 	}

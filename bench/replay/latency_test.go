@@ -53,7 +53,8 @@ func TestAStallIsFeltByEverybodyWhoCameMeanwhile(t *testing.T) {
 	const stall, every, actions = 500 * time.Millisecond, 10 * time.Millisecond, 100
 	requests := 0
 	shop := newShop(t, func(request []byte) []byte {
-		if requests++; requests == 10 {
+		requests++
+		if requests == 10 {
 			time.Sleep(stall)
 		}
 		return granted(request)

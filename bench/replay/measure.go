@@ -128,7 +128,8 @@ func (m *measure) accept(s *sample) {
 	facts := &m.facts[s.phase]
 	facts.Accepted++
 	took := time.Duration(s.answered - s.due)
-	if facts.Slowest = max(facts.Slowest, took); took > tooLong {
+	facts.Slowest = max(facts.Slowest, took)
+	if took > tooLong {
 		facts.Slow++
 	}
 	if !s.op.writes() {

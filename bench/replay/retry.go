@@ -51,7 +51,8 @@ func (r retry) next(t *tries, e ending, retryAfter time.Duration) (pause time.Du
 	case decided:
 		return 0, false
 	case timedOut, broken:
-		if t.lost++; t.lost > r.attempts {
+		t.lost++
+		if t.lost > r.attempts {
 			return 0, false
 		}
 		if e == broken {
@@ -59,7 +60,8 @@ func (r retry) next(t *tries, e ending, retryAfter time.Duration) (pause time.Du
 		}
 		return pause, true
 	}
-	if t.refused++; t.refused > r.attempts {
+	t.refused++
+	if t.refused > r.attempts {
 		return 0, false
 	}
 	pause = r.first

@@ -145,7 +145,8 @@ func TestAShopperWaitsInTheRoomAndActsInsideWithThePass(t *testing.T) {
 	got := strings.Join(d.lines[1:], "\n")
 	want := "enter t0\nGET /seats\nPOST /holds p0\nPOST /orders\nenter t0\nGET /orders/" + hold1
 	other := "enter t0\nGET /seats\nPOST /holds p0\nPOST /orders\nGET /orders/" + hold1 + "\nenter t0"
-	if got = strings.ReplaceAll(got, "?consistency=strong", ""); got != want && got != other {
+	got = strings.ReplaceAll(got, "?consistency=strong", "")
+	if got != want && got != other {
 		t.Errorf("the shop saw\n%s\nwant\n%s", got, want)
 	}
 	if !strings.Contains(d.lines[0], `"mode":"fifo"`) || d.asked["t0"] != 3 {
@@ -266,7 +267,8 @@ func TestRoomDefaultsFollowTheNumberOfPlaces(t *testing.T) {
 	}
 	r = DefaultRooms(Random)
 	r.MaxInside, r.PerMinute = 7, 90
-	if r.complete(1, 8_000); r.MaxInside != 7 || r.PerMinute != 90 || r.Before != 30*time.Second {
+	r.complete(1, 8_000)
+	if r.MaxInside != 7 || r.PerMinute != 90 || r.Before != 30*time.Second {
 		t.Errorf("%+v", r)
 	}
 }

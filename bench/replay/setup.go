@@ -132,7 +132,8 @@ func (s *Scene) settings(traced *trace.Event, chart string, e *Event) (*client.S
 	settings.SaleClosesAt = nil
 	if settings.SaleOpensAt != nil {
 		opens := time.Now().Add(s.Speed.shorten(opensOf(s.Header, traced)))
-		if settings.SaleOpensAt = &opens; s.Speed == Max {
+		settings.SaleOpensAt = &opens
+		if s.Speed == Max {
 			settings.SaleOpensAt = nil
 		}
 	}

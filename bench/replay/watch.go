@@ -121,7 +121,8 @@ func (s *sampler) look(ctx context.Context) {
 				return err
 			}
 			t := counts.Total
-			if halls[i] = (report.Stock{At: at, Free: t.Free, Held: t.Held, Sold: t.Sold, Blocked: t.Blocked}); s.e.rooms != nil {
+			halls[i] = (report.Stock{At: at, Free: t.Free, Held: t.Held, Sold: t.Sold, Blocked: t.Blocked})
+			if s.e.rooms != nil {
 				rooms[i], err = s.e.api.Room(ctx, event.Name)
 			}
 			return err
@@ -134,7 +135,8 @@ func (s *sampler) look(ctx context.Context) {
 	for _, h := range halls {
 		sum.Free, sum.Held, sum.Sold, sum.Blocked = sum.Free+h.Free, sum.Held+h.Held, sum.Sold+h.Sold, sum.Blocked+h.Blocked
 	}
-	if s.halls, s.stock = halls, append(s.stock, sum); s.e.rooms != nil {
+	s.halls, s.stock = halls, append(s.stock, sum)
+	if s.e.rooms != nil {
 		s.addRooms(at, rooms)
 	}
 }

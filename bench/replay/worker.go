@@ -161,7 +161,8 @@ func (w *worker) leave(now int64) {
 }
 
 func (w *worker) goTo(node int) {
-	if node %= len(w.e.addrs); node != w.at {
+	node %= len(w.e.addrs)
+	if node != w.at {
 		w.at = node
 		w.conn.Move(w.e.addrs[node])
 	}
@@ -199,7 +200,8 @@ func (w *worker) again(t *task, how ending, retryAfter time.Duration, now int64)
 	}
 	e.measure.again()
 	at := now + int64(pause)
-	if t.ready = at; how == turnedAway {
+	t.ready = at
+	if how == turnedAway {
 		t.due = at // the cluster asked for this pause: it is back-pressure, not latency
 	}
 	e.later.add(t, at)

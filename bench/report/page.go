@@ -54,7 +54,8 @@ const idForm = "%s-%d"
 
 // unique returns name on its first use, and later name and a number in the given form.
 func (n names) unique(name, form string) string {
-	if n[name]++; n[name] > 1 {
+	n[name]++
+	if n[name] > 1 {
 		return fmt.Sprintf(form, name, n[name])
 	}
 	return name

@@ -61,7 +61,8 @@ func (r *Replay) timeline(t timeline) figure {
 	return f.drawn(func(size plot.Size) []byte {
 		ch := r.chart(size, t.id, t.title, desc)
 		drawn, least, most := t.draw(points(size))
-		if ch.YTitle = t.unit; t.log {
+		ch.YTitle = t.unit
+		if t.log {
 			ch.Y = plot.LogAround(max(1, least), most, Micros)
 		} else {
 			ch.Y = plot.FromZero(most, int(size.Height/50), round)

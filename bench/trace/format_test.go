@@ -286,7 +286,8 @@ type full struct{ room int }
 var errFull = errors.New("full")
 
 func (f *full) Write(b []byte) (int, error) {
-	if f.room -= len(b); f.room < 0 {
+	f.room -= len(b)
+	if f.room < 0 {
 		return 0, errFull
 	}
 	return len(b), nil

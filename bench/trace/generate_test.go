@@ -259,7 +259,8 @@ func TestMapPickersClickTwoToFiveTimesIfRefused(t *testing.T) {
 		if r.Action != Hold || r.Way != WayWanted || r.Slot != 0 {
 			continue
 		}
-		if clicks[r.Shopper]++; (clicks[r.Shopper] == 1) != (r.If == Always) || clicks[r.Shopper] > 1 && r.If != IfRefused {
+		clicks[r.Shopper]++
+		if (clicks[r.Shopper] == 1) != (r.If == Always) || clicks[r.Shopper] > 1 && r.If != IfRefused {
 			t.Fatalf("click %d of shopper %d is made %s", clicks[r.Shopper], r.Shopper, r.If)
 		}
 	}

@@ -68,7 +68,8 @@ func (r *Reader) Next(rec *Record) error {
 		return r.end
 	}
 	for r.left == 0 {
-		if r.end = r.advance(); r.end != nil {
+		r.end = r.advance()
+		if r.end != nil {
 			return r.end
 		}
 	}

@@ -108,7 +108,8 @@ func interleave(ctx context.Context, w *Writer, sources []func(*Record) error) e
 	heads, times := make([]Record, len(sources)), make([]int64, len(sources))
 	read := func(i int) error {
 		err := sources[i](&heads[i])
-		if times[i] = heads[i].AtMicros; errors.Is(err, io.EOF) {
+		times[i] = heads[i].AtMicros
+		if errors.Is(err, io.EOF) {
 			times[i], err = ended, nil
 		}
 		return err

@@ -183,7 +183,8 @@ func (p *View) inRow(row, seat, count int) (first int, ok bool) {
 			length = 0
 			continue
 		}
-		if length++; length < count {
+		length++
+		if length < count {
 			continue
 		}
 		from := k - count + 1

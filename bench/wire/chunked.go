@@ -42,7 +42,8 @@ func (k *chunked) line(line []byte) error {
 	case k.last:
 		k.ended = len(line) == 0
 	case k.closes:
-		if k.closes = false; len(line) > 0 {
+		k.closes = false
+		if len(line) > 0 {
 			return fmt.Errorf("%w: a chunk longer than it says", ErrMalformed)
 		}
 	default:
@@ -71,7 +72,8 @@ func hexadecimal(line []byte) (int, bool) {
 		default:
 			return 0, false
 		}
-		if digits++; digits > 7 { // 256 MiB, far past any bound
+		digits++
+		if digits > 7 { // 256 MiB, far past any bound
 			return 0, false
 		}
 		n = n<<4 | int(d)

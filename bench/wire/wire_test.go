@@ -242,7 +242,8 @@ func TestAnOldDeadlineDoesNotShortenALaterRequest(t *testing.T) {
 	const timeout = 3 * time.Second // a third of it is what a starved machine may add
 	var requests int
 	c := dialTo(t, func(_ []byte, peer net.Conn) bool {
-		if requests++; requests == 2 {
+		requests++
+		if requests == 2 {
 			time.Sleep(timeout * 2 / 3)
 		}
 		return fixed(okAnswer)(nil, peer)

@@ -279,7 +279,8 @@ func (c *Cluster) take(i int) *cluster.Node {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	n := s.node
-	if s.node = nil; n == nil {
+	s.node = nil
+	if n == nil {
 		c.t.Fatalf("clustertest: %s is down", c.Name(i))
 	}
 	return n

@@ -44,7 +44,8 @@ type breaking struct {
 
 func (b *breaking) Write(p []byte) (int, error) {
 	n, _ := b.Conn.Write(p[:min(len(p), b.left)])
-	if b.left -= n; n < len(p) {
+	b.left -= n
+	if n < len(p) {
 		_ = b.Conn.Close()
 		return n, errors.New("broken")
 	}

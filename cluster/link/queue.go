@@ -200,7 +200,8 @@ func (p *packer) packAsks() {
 	for _, a := range queuedAsks {
 		p.buf = appendExchange(p.buf, typeExchange, a.id, a.payload)
 	}
-	if p.ping = ping; ping {
+	p.ping = ping
+	if ping {
 		p.buf = appendPing(p.buf, typePing, l.client.lastID.Add(1))
 	}
 }
@@ -250,7 +251,8 @@ func (p *packer) encode(f *frame) (back []waiting) {
 // appendCommands appends commands until b is longer than limit, and reports whether it is not.
 func appendCommands(b []byte, commands []command.Command, limit int) ([]byte, bool) {
 	for i := range commands {
-		if b = command.AppendCommand(b, &commands[i]); len(b) > limit {
+		b = command.AppendCommand(b, &commands[i])
+		if len(b) > limit {
 			return b, false
 		}
 	}
@@ -262,7 +264,8 @@ func appendCommands(b []byte, commands []command.Command, limit int) ([]byte, bo
 func (l *connection) write(conn net.Conn, lost <-chan struct{}) error {
 	p := packer{connection: l}
 	for {
-		if p.pack(); len(p.buf) > 0 {
+		p.pack()
+		if len(p.buf) > 0 {
 			if err := p.flush(conn); err != nil {
 				return err
 			}

@@ -354,7 +354,8 @@ func (s *session) appendResults(buf []byte, id uint64, b *raftlog.Batch) []byte 
 	c := codeNone
 	decided := min(b.Decided, len(b.Results))
 	if decided < len(b.Commands) {
-		if c = codeOf(b.Err, false); c == codeNone {
+		c = codeOf(b.Err, false)
+		if c == codeNone {
 			c = codeOutcomeUnknown
 		}
 	}
@@ -363,7 +364,8 @@ func (s *session) appendResults(buf []byte, id uint64, b *raftlog.Batch) []byte 
 	for i := range b.Results[:decided] {
 		mark := len(buf)
 		if mark-start < maxAnswerBytes {
-			if buf = command.AppendResult(buf, &b.Results[i]); len(buf)-start-prefixBytes <= MaxFrameBytes {
+			buf = command.AppendResult(buf, &b.Results[i])
+			if len(buf)-start-prefixBytes <= MaxFrameBytes {
 				continue
 			}
 			s.options.Logger.Warn("link result does not fit into its frame", "position", i, "bytes", len(buf)-mark)

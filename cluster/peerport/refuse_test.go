@@ -140,7 +140,8 @@ func TestStrangersAreCutWithoutAnAnswer(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			node, metrics := testPort(t, func(o *Options) {
-				if o.HeaderTimeout = patience; c.reason == "timeout" {
+				o.HeaderTimeout = patience
+				if c.reason == "timeout" {
 					o.HeaderTimeout = 100 * time.Millisecond
 				}
 			}, echo)

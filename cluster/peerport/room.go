@@ -39,7 +39,8 @@ func (p *Port) firstDue() (first *conn, wait time.Duration) {
 		if c.due.IsZero() {
 			continue
 		}
-		if strangers++; first == nil || c.due.Before(first.due) {
+		strangers++
+		if first == nil || c.due.Before(first.due) {
 			first = c
 		}
 	}

@@ -165,7 +165,8 @@ func (w *world) collect() {
 		return
 	}
 	heap := [...]metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}}
-	if metrics.Read(heap[:]); heap[0].Value.Uint64() > collectBytes {
+	metrics.Read(heap[:])
+	if heap[0].Value.Uint64() > collectBytes {
 		runtime.GC()
 	}
 }

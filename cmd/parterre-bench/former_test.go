@@ -66,7 +66,8 @@ func TestAReplayWithALimitIsAuditedAndJudgedInJSON(t *testing.T) {
 	}
 	for _, name := range []string{"audit", "judge"} {
 		var audit report.Audit
-		if ok(&audit, name, "--history", history, "-o", "json"); len(audit.Rules) == 0 {
+		ok(&audit, name, "--history", history, "-o", "json")
+		if len(audit.Rules) == 0 {
 			t.Errorf("%s names no rules", name)
 		}
 	}

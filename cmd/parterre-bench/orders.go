@@ -144,7 +144,8 @@ func runOrders(ctx context.Context, c *ordersConfig, w many.Work, std cli.Stream
 	var setups []string
 	for round := range c.rounds {
 		for _, s := range c.setups() {
-			if w.Connections = s.connections; round == 0 {
+			w.Connections = s.connections
+			if round == 0 {
 				setups = append(setups, s.String())
 			}
 			for _, kind := range c.kinds(round) {

@@ -78,7 +78,8 @@ func (k *leaderKill) leader(ctx context.Context) (*nodes.Node, error) {
 func (k *leaderKill) wait(ctx context.Context) error {
 	if k.back != nil {
 		err := <-k.back
-		if k.back = nil; err != nil {
+		k.back = nil
+		if err != nil {
 			return err
 		}
 	}

@@ -141,7 +141,8 @@ func (m meeting) wait(ctx context.Context, state byte) error {
 		if gone := strings.IndexByte(seats.States, 'f'); gone >= 0 && state != 'f' {
 			return fmt.Errorf("part %d/%d failed before the start: see its output", gone+1, m.part.Of)
 		}
-		if late = strings.IndexByte(seats.States, state); late < 0 {
+		late = strings.IndexByte(seats.States, state)
+		if late < 0 {
 			return nil
 		}
 		select {

@@ -35,7 +35,8 @@ func TestPartsShareAnEventAndAreCheckedTogether(t *testing.T) {
 			}
 		})
 	}
-	if parts.Wait(); t.Failed() {
+	parts.Wait()
+	if t.Failed() {
 		return
 	}
 	for part := 1; part <= 2; part++ {

@@ -43,7 +43,8 @@ func (a auto) String() string {
 }
 
 func (a auto) Set(text string) (err error) {
-	if *a.number = 0; text == "auto" {
+	*a.number = 0
+	if text == "auto" {
 		return nil
 	}
 	*a.number, err = strconv.ParseInt(text, 10, 64)

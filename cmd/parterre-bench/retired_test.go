@@ -86,7 +86,8 @@ func TestRetiredPackagesSellAndCheck(t *testing.T) {
 		},
 	}
 	sold, err := load.Run(ctx, work)
-	if noError(t, err); sold.Orders != 2 || sold.Refused != 1 || ordered != 2 || sold.OrdersPerSecond() <= 0 {
+	noError(t, err)
+	if sold.Orders != 2 || sold.Refused != 1 || ordered != 2 || sold.OrdersPerSecond() <= 0 {
 		t.Errorf("%+v, %d calls of Ordered", sold, ordered)
 	}
 	work.Next = func([]byte) (string, []byte, bool) { return "unknown", nil, true }
@@ -135,7 +136,8 @@ func wantNoViolation(t *testing.T, run *history.Run, endpoints []string) {
 		t.Error(text.String())
 	}
 	judged, err := judge.Judge(run, judge.Options{Workers: 1})
-	if noError(t, err); !judged.Report().Held || judged.Events != 1 || judged.Linear.Checked == 0 {
+	noError(t, err)
+	if !judged.Report().Held || judged.Events != 1 || judged.Linear.Checked == 0 {
 		t.Errorf("%+v", judged.Report())
 	}
 }
@@ -152,7 +154,8 @@ func TestRetiredCheckersFindASeatWithTwoOwners(t *testing.T) {
 			op.Begin(kind, event, int64(i)*1000)
 			op.Ask(0)
 			code := history.CodeSeatUnavailable
-			if op.Give(0); statuses[i] < 300 {
+			op.Give(0)
+			if statuses[i] < 300 {
 				code, op.ID, op.State = history.CodeNone, history.ID{byte(i + 1)}, history.StateConfirmed
 			}
 			op.Answered(statuses[i], code, int64(i)*1000+500)
@@ -162,18 +165,21 @@ func TestRetiredCheckersFindASeatWithTwoOwners(t *testing.T) {
 	}
 	twice := historyOf([]history.Kind{history.KindSale, history.KindSale}, 201, 201)
 	audited, err := audit.Judge(t.Context(), twice, audit.Options{})
-	if noError(t, err); !errors.Is(audited.Err(), audit.ErrBroken) || len(audited.OneOwner.Details) != 1 {
+	noError(t, err)
+	if !errors.Is(audited.Err(), audit.ErrBroken) || len(audited.OneOwner.Details) != 1 {
 		t.Errorf("%v, %+v", audited.Err(), audited.OneOwner)
 	}
 	judged, err := judge.Judge(twice, judge.Options{Save: t.TempDir()})
-	if noError(t, err); !errors.Is(judged.Err(), judge.ErrBroken) || judged.Violations() != 1 {
+	noError(t, err)
+	if !errors.Is(judged.Err(), judge.ErrBroken) || judged.Violations() != 1 {
 		t.Fatalf("%+v", judged.Report())
 	}
 	if page, err := os.ReadFile(judged.Linear.Details[0].Picture); err != nil || !bytes.Contains(page, []byte("sale")) {
 		t.Errorf("%s, %v", page, err)
 	}
 	judged, err = judge.Judge(historyOf([]history.Kind{history.KindBlock, history.KindSale}, 200, 409), judge.Options{})
-	if noError(t, err); judged.Err() != nil {
+	noError(t, err)
+	if judged.Err() != nil {
 		t.Errorf("a blocked seat was refused: %+v", judged.Report())
 	}
 }
@@ -237,7 +243,8 @@ func TestRetiredNamesOfAComparison(t *testing.T) {
 			Value: compare.Tickets,
 		}
 		target.Work, target.Figure = "aim of "+mode, "tickets"
-		if aims = append(aims, r.Aim(&target)); aims[len(aims)-1].Measured == nil {
+		aims = append(aims, r.Aim(&target))
+		if aims[len(aims)-1].Measured == nil {
 			t.Errorf("%s was not measured", mode)
 		}
 	}
@@ -285,7 +292,8 @@ func TestRetiredNamesOfProcesses(t *testing.T) {
 	sum, one := peers.NewMeasured(), peers.NewMeasured()
 	peers.Record(one.Hold, time.Second)
 	one.Orders, sum.Elapsed = sold.Orders(), time.Second
-	if sum.Add(one); sum.OrdersPerSecond() != float64(peertest.Hall.Seats()) || sum.Requests != 1 {
+	sum.Add(one)
+	if sum.OrdersPerSecond() != float64(peertest.Hall.Seats()) || sum.Requests != 1 {
 		t.Errorf("%+v", sum)
 	}
 }

@@ -80,7 +80,8 @@ func (w *tourWatch) measure(cluster *nodes.Cluster) {
 		if err != nil { // the node is down, or the system is not Linux
 			continue
 		}
-		if now[pid] = used; w.before != nil {
+		now[pid] = used
+		if w.before != nil {
 			w.used.Processor += used - w.before[pid]
 		}
 		w.used.Memory = max(w.used.Memory, resident)

@@ -76,7 +76,8 @@ func (c *traceConfig) readArrivals(ctx context.Context, f *pflag.FlagSet, report
 		return errors.New("--out would overwrite the file of --arrivals: name another file")
 	}
 	if f.Changed("duration") {
-		if a.Duration = time.Duration(p.DurationSeconds * float64(time.Second)); a.Duration < time.Second {
+		a.Duration = time.Duration(p.DurationSeconds * float64(time.Second))
+		if a.Duration < time.Second {
 			return errors.New("--duration: a curve needs several seconds")
 		}
 	}

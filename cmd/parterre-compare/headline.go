@@ -74,7 +74,8 @@ func headline(r *compare.Result, c *report.Command) *report.Headline {
 	}
 	versions := func(work, unit string, value report.Figure, cells compare.Select) {
 		for _, k := range columns {
-			if cells.Peer = k.peer; k.isVersion() {
+			cells.Peer = k.peer
+			if k.isVersion() {
 				add(work, unit, value, cells, k)
 			}
 		}

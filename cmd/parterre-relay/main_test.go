@@ -113,7 +113,8 @@ func (r *relay) start() {
 		r.t.Fatal(err)
 	}
 	log := func(_, line string) {
-		if r.t.Log(line); strings.Contains(line, "DATA RACE") {
+		r.t.Log(line)
+		if strings.Contains(line, "DATA RACE") {
 			r.t.Fail()
 		}
 	}

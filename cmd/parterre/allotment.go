@@ -85,7 +85,8 @@ func (c *allotmentConfig) put(ctx context.Context, api *client.Client, args []st
 			Sections: names.sections.List(c.sections), Categories: names.categories.List(c.categories),
 			Rows: names.rows.List(c.rows), Accessible: c.accessible,
 		}
-		if add.Where = w; len(w.Sections)+len(w.Categories)+len(w.Rows) == 0 && !w.Accessible {
+		add.Where = w
+		if len(w.Sections)+len(w.Categories)+len(w.Rows) == 0 && !w.Accessible {
 			return cli.Fail(cli.ExitUsage, errors.New("--sections, --categories and --rows name nothing"))
 		}
 	}

@@ -201,7 +201,8 @@ func TestInvalidFilesLeaveTheCertificatesInUse(t *testing.T) {
 		ca.issue(t, dir, "n1", time.Hour)
 		writeFile(t, dir+"/ca.crt", ca.pem())
 		reloader.reloadCertificates()
-		if before = c.current.Load(); !strings.Contains(log.String(), "new certificates are in use") {
+		before = c.current.Load()
+		if !strings.Contains(log.String(), "new certificates are in use") {
 			t.Errorf("%s: good files after it: %s", name, log.String())
 		}
 	}

@@ -219,7 +219,8 @@ func (v changeVerifier) check(c *client.Change) error {
 		e = &changedEvent{revision: c.Revision - 1, states: map[string]string{}} // older changes may have been deleted
 		v[c.Event] = e
 	}
-	if e.revision++; c.Revision != e.revision {
+	e.revision++
+	if c.Revision != e.revision {
 		return fmt.Errorf("%s: revision %d follows %d", c.Event, c.Revision, e.revision-1)
 	}
 	for i := range c.Places {

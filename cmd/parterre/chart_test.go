@@ -320,7 +320,8 @@ func TestChartDrawShowsALiveEvent(t *testing.T) {
 	poll.For(t, "the seat to be shown as blocked", func() bool {
 		var code int
 		var errs string
-		if code, out, errs = call(t, "chart", "draw", "--event", "opening", "--endpoints", endpoints); code != cli.ExitOK {
+		code, out, errs = call(t, "chart", "draw", "--event", "opening", "--endpoints", endpoints)
+		if code != cli.ExitOK {
 			t.Fatalf("exit code %d: %s", code, errs)
 		}
 		return strings.Contains(out, "Blocked (1)")

@@ -152,7 +152,8 @@ func TestOneWrongClockMovesNoDeadline(t *testing.T) {
 			t.Run(clock.name+" "+where, func(t *testing.T) {
 				c, worst := startClocked(t), time.Duration(0)
 				for try := range max(1, *clockTries) {
-					if worst = max(worst, c.try(t, clock, c.Nodes[try%3], c.Nodes[(try+role)%3])); worst > time.Second {
+					worst = max(worst, c.try(t, clock, c.Nodes[try%3], c.Nodes[(try+role)%3]))
+					if worst > time.Second {
 						t.Fatalf("try %d: a hold ended %v early or late", try, worst)
 					}
 				}

@@ -41,7 +41,8 @@ func (c *serveConfig) joins() ([]string, error) {
 func (c *serveConfig) publicURLs() ([]string, error) {
 	var addresses []string
 	for part := range strings.SplitSeq(c.PublicURLs, ",") {
-		if part = strings.TrimSpace(part); part == "" {
+		part = strings.TrimSpace(part)
+		if part == "" {
 			continue
 		}
 		u, err := url.Parse(part)
@@ -192,7 +193,8 @@ func parseRate(flag, text string) (r httpapi.Rate, err error) {
 func parseProxies(text string) ([]string, error) {
 	var proxies []string
 	for part := range strings.SplitSeq(text, ",") {
-		if part = strings.TrimSpace(part); part == "" {
+		part = strings.TrimSpace(part)
+		if part == "" {
 			continue
 		}
 		if _, _, err := net.ParseCIDR(part); err != nil && net.ParseIP(part) == nil {

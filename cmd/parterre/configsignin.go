@@ -126,7 +126,8 @@ func listOf(flag, text string) ([]string, error) {
 	}
 	list := strings.Split(text, ",")
 	for i := range list {
-		if list[i] = strings.TrimSpace(list[i]); list[i] == "" {
+		list[i] = strings.TrimSpace(list[i])
+		if list[i] == "" {
 			return nil, wrong(flag, "%q has an empty entry", text)
 		}
 	}

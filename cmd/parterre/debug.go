@@ -77,7 +77,8 @@ func (b *bundle) create() (name string, out io.WriteCloser, err error) {
 	if b.out == "-" {
 		return "standard output", keptOpen{b.std.Out}, nil
 	}
-	if name = b.out; name == "" {
+	name = b.out
+	if name == "" {
 		name = "parterre-debug-" + time.Now().UTC().Format("20060102T150405Z") + ".tar.gz"
 	}
 	out, err = os.OpenFile(name, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)

@@ -158,7 +158,8 @@ func TestDeployHAProxyLetsADrainingNodeFinish(t *testing.T) {
 				t.Error(err)
 				return
 			}
-			if _ = answer.Body.Close(); answer.StatusCode != http.StatusCreated {
+			_ = answer.Body.Close()
+			if answer.StatusCode != http.StatusCreated {
 				t.Errorf("the sale is answered with %s", answer.Status)
 			}
 		})

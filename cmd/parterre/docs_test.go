@@ -28,7 +28,8 @@ func TestCommandsInTheDocumentsAreThere(t *testing.T) {
 		}
 		text, err := os.ReadFile(path)
 		for _, m := range command.FindAllStringSubmatch(string(text), -1) {
-			if found++; strings.HasPrefix(m[1], "bench ") {
+			found++
+			if strings.HasPrefix(m[1], "bench ") {
 				continue // commands that measured an earlier version
 			}
 			if missing := missingOf(root, strings.Fields(strings.ReplaceAll(m[1], "\\\n", " "))); missing != "" {

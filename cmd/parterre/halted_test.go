@@ -61,7 +61,8 @@ func haltAll(t *testing.T, faulty string, partition int, look []string) *haltedC
 	}
 	for _, name := range []string{"audit", "shop"} { // h.api gets the first key, which the runbook does not limit
 		secret, _ := parterre(t, cli.ExitOK, "", "key", "make", name, "--role", "seller", "--data", h.Nodes[0].Dir)
-		if h.key = strings.TrimSpace(secret); name == "audit" {
+		h.key = strings.TrimSpace(secret)
+		if name == "audit" {
 			h.api = h.shop(1_000, h.Nodes...)
 		}
 	}

@@ -191,7 +191,8 @@ func readRecord(line string) (map[string]any, error) {
 		if err = errors.Join(err, d.Decode(&value)); err != nil {
 			return nil, err
 		}
-		if names++; names > len(record) {
+		names++
+		if names > len(record) {
 			return nil, fmt.Errorf("a name stands there twice, up to %v", name)
 		}
 	}

@@ -44,7 +44,8 @@ func TestPromise2_AllThreeKilledAtOnceLoseNothing(t *testing.T) {
 					return // the nodes were killed: this sale was not acknowledged
 				}
 				mu.Lock()
-				if acked[order.Order] = seat; len(acked) == 300 {
+				acked[order.Order] = seat
+				if len(acked) == 300 {
 					close(enough)
 				}
 				mu.Unlock()

@@ -48,7 +48,8 @@ func (s *raftSink) AddSampleWithLabels(parts []string, value float32, labels []g
 	sample := s.samples[string(key)]
 	s.mu.RUnlock()
 	if sample == nil {
-		if sample = s.newSample(string(key), parts, labels); sample == nil {
+		sample = s.newSample(string(key), parts, labels)
+		if sample == nil {
 			s.PrometheusSink.AddSampleWithLabels(parts, value, labels)
 			return
 		}

@@ -115,7 +115,8 @@ func (r *reloader) reloadSettings() {
 	_ = r.level.UnmarshalText([]byte(settings.LogLevel)) // it was validated
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.settings = settings; r.setLimits != nil {
+	r.settings = settings
+	if r.setLimits != nil {
 		r.setLimits(settings)
 	}
 }
@@ -124,7 +125,8 @@ func (r *reloader) reloadSettings() {
 func (r *reloader) limit(set func(*serveConfig)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.setLimits = set; r.settings != nil {
+	r.setLimits = set
+	if r.settings != nil {
 		set(r.settings) // they have changed while the node was starting
 	}
 }

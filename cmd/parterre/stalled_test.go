@@ -49,7 +49,8 @@ func TestAStalledClientFailsNoDrain(t *testing.T) {
 	for _, j := range []*joiner{gateway, voter} {
 		j.waitReady(t)
 		stallInABody(t, j.http)
-		if j.stop(t); !strings.Contains(j.logged(), "stalled=1") || strings.Contains(j.logged(), "without leaving") {
+		j.stop(t)
+		if !strings.Contains(j.logged(), "stalled=1") || strings.Contains(j.logged(), "without leaving") {
 			t.Errorf("the log does not count the client, or the node did not leave:\n%s", j.logged())
 		}
 	}

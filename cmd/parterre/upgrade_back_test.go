@@ -26,7 +26,8 @@ func TestAnUpgradeCanBeTakenBack(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
 			n.Use(binary)
 			err := errors.Join(n.Stop(ctx), n.Start(), n.WaitReady(ctx))
-			if cancel(); err != nil {
+			cancel()
+			if err != nil {
 				t.Fatal(err)
 			}
 			b.waitReady(t, i)

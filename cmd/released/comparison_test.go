@@ -45,7 +45,8 @@ func resolve(document object, value any) object {
 		maps.Copy(properties, child(part, "properties"))
 		required = append(required, list(part["required"])...)
 	}
-	if merged["properties"] = properties; merged["required"] != true && merged["required"] != false {
+	merged["properties"] = properties
+	if merged["required"] != true && merged["required"] != false {
 		merged["required"] = required
 	}
 	return merged
@@ -211,7 +212,8 @@ func (c *comparison) eachAlternative(at string, old, today object, isRequest boo
 		var fewest []string
 		for i, form := range forms(today) {
 			try := comparison{old: c.old, today: c.today, corrected: c.corrected}
-			if try.schema(at, resolve(c.old, oldForm), resolve(c.today, form), isRequest); i == 0 || len(try.found) < len(fewest) {
+			try.schema(at, resolve(c.old, oldForm), resolve(c.today, form), isRequest)
+			if i == 0 || len(try.found) < len(fewest) {
 				fewest = try.found
 			}
 		}

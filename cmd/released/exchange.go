@@ -78,7 +78,8 @@ func newRequest(t *testing.T, method, url string, parts []string) *http.Request 
 	}
 	for _, part := range parts {
 		name, value, _ := strings.Cut(part, ":")
-		if header.Set(name, strings.TrimSpace(value)); value == "" {
+		header.Set(name, strings.TrimSpace(value))
+		if value == "" {
 			header.Del(name)
 		}
 	}

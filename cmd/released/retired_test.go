@@ -74,7 +74,8 @@ func TestRetiredNamesOfANode(t *testing.T) {
 			TokenLifeSeconds: 86_400,
 		}}
 		r, err := c.Node(0).Submit(t.Context(), &command.Command{Kind: command.KindRoom, Event: "e", Room: &put})
-		if must(t, err); r.Answer.Code != seatmap.CodeOK {
+		must(t, err)
+		if r.Answer.Code != seatmap.CodeOK {
 			t.Fatalf("%+v, %+v", r.Answer, r.Room)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), patience)
@@ -87,7 +88,8 @@ func TestRetiredNamesOfANode(t *testing.T) {
 	admin := httpapi.AdminHandler(c.Node(0), prometheus.NewRegistry())
 	for path, want := range map[string]int{"/healthz": 200, "/metrics": 200, "/debug/pprof/": 200, "/v1/keys": 404} {
 		w := httptest.NewRecorder()
-		if admin.ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, nil)); w.Code != want {
+		admin.ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, nil))
+		if w.Code != want {
 			t.Errorf("%s: status %d, want %d", path, w.Code, want)
 		}
 	}

@@ -19,7 +19,8 @@ func TestTheSeatMapKeepsItsNames(t *testing.T) {
 	today := seatMapNames(t, filepath.Join(repository, seatMapDir))
 	Each(t, "seatmap.names", func(t *testing.T, file string) {
 		for name := range strings.Lines(string(Read(t, file))) {
-			if name = strings.TrimSpace(name); !slices.Contains(today, name) {
+			name = strings.TrimSpace(name)
+			if !slices.Contains(today, name) {
 				t.Errorf("pages use %s, which is gone", name)
 			}
 		}

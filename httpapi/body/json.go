@@ -220,7 +220,8 @@ func (s *source) jsonInteger() (int64, bool) {
 	}
 	if s.at < len(s.body) && s.body[s.at] == '.' {
 		s.at++
-		if whole = false; s.digits() == 0 {
+		whole = false
+		if s.digits() == 0 {
 			s.fail("a number is malformed")
 			return 0, false
 		}
@@ -230,7 +231,8 @@ func (s *source) jsonInteger() (int64, bool) {
 		if s.at < len(s.body) && (s.body[s.at] == '+' || s.body[s.at] == '-') {
 			s.at++
 		}
-		if whole = false; s.digits() == 0 {
+		whole = false
+		if s.digits() == 0 {
 			s.fail("a number is malformed")
 			return 0, false
 		}

@@ -21,7 +21,8 @@ func plainLength(text string) int {
 		x := binary.LittleEndian.Uint64(b[at:])
 		quote, backslash, del := x^('"'*each), x^('\\'*each), x^(0x7f*each)
 		odd := (x - ' '*each) | (quote - each) | (backslash - each) | (del - each)
-		if odd = (odd &^ (x & highs)) | x; odd&highs != 0 {
+		odd = (odd &^ (x & highs)) | x
+		if odd&highs != 0 {
 			return at + bits.TrailingZeros64(odd&highs)/8
 		}
 	}

@@ -219,7 +219,8 @@ func (d *Reader) Array(limit int, each func()) {
 }
 
 func (d *Reader) descend() bool {
-	if d.depth++; d.depth > MaxDepth {
+	d.depth++
+	if d.depth > MaxDepth {
 		d.fail("it is nested too deeply")
 		return false
 	}

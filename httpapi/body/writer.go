@@ -260,7 +260,8 @@ func (w *Writer) Moment(name string, millis int64) {
 		digits[0], digits[1] = '0'+byte(rest/10_000), '0'+byte(rest/1_000%10)
 		digits[3], digits[4], digits[5] = '0'+byte(rest/100%10), '0'+byte(rest/10%10), '0'+byte(rest%10)
 	}
-	if w.Plain(last.text); millis < 0 {
+	w.Plain(last.text)
+	if millis < 0 {
 		last.text = last.text[:0] // its minute was rounded up
 	}
 }

@@ -96,7 +96,8 @@ func TestACallKeepsAnUnknownOutcomeWhenItsContextEnds(t *testing.T) {
 	defer last.Close()
 	c := newClient(t, Options{}, newNode(t, unknown), newNode(t, leaderless), last)
 	_, err := c.Hold(ctx, "e", HoldRequest{}, WithKey("k"))
-	if wantCode(t, "cancelled", err, CodeOutcomeUnknown); !errors.Is(err, context.Canceled) {
+	wantCode(t, "cancelled", err, CodeOutcomeUnknown)
+	if !errors.Is(err, context.Canceled) {
 		t.Errorf("the context's error is lost: %v", err)
 	}
 }
@@ -187,7 +188,8 @@ func TestAStreamKeepsAnUnknownOutcomeWhenTheContextEnds(t *testing.T) {
 	})
 	s := newClient(t, Options{Endpoints: []string{k.URL}}).Stream(StreamOptions{})
 	_, err := s.Do(ctx, keyedHold)
-	if wantCode(t, "cancelled", err, CodeOutcomeUnknown); !errors.Is(err, context.Canceled) {
+	wantCode(t, "cancelled", err, CodeOutcomeUnknown)
+	if !errors.Is(err, context.Canceled) {
 		t.Errorf("the context's error is lost: %v", err)
 	}
 	_ = s.Close(ctx) // it says that ctx has ended

@@ -132,7 +132,8 @@ func TestAStreamLeavesAFrozenNode(t *testing.T) {
 	defer func() { _ = s.Close(ctx) }()
 	sendAll(t, s, 1)
 	first.frozen.Store(true)
-	if sendAll(t, s, 10); second.streams.Load() != 10 {
+	sendAll(t, s, 10)
+	if second.streams.Load() != 10 {
 		t.Fatalf("the other node got %d of 10 operations", second.streams.Load())
 	}
 }

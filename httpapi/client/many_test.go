@@ -294,7 +294,8 @@ func TestAStreamLeavesANodeThatDrains(t *testing.T) {
 func TestAStreamRetriesTemporaryRefusals(t *testing.T) {
 	seen := map[uint64]int{}
 	k := newTalker(t, func(w io.Writer, o heard, number int) bool {
-		if seen[o.ID]++; seen[o.ID] < 3 {
+		seen[o.ID]++
+		if seen[o.ID] < 3 {
 			return answer(w, o, []int{429, 503}[seen[o.ID]-1], `{"code":"overloaded"}`)
 		}
 		return decides(w, o, number)

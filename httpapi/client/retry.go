@@ -49,14 +49,16 @@ func (c *Client) run(ctx context.Context, k *call) ([]byte, error) {
 				k.doubt.note(err)
 				return body, k.explain(err)
 			}
-			if halted++; CodeOf(err) != CodeHalted { // only another node can help with a halt, and waiting cannot
+			halted++
+			if CodeOf(err) != CodeHalted { // only another node can help with a halt, and waiting cannot
 				halted, named = 0, retryAfter(answer.Header)
 			}
 			moveOn = answer.StatusCode != http.StatusTooManyRequests
 		}
 		k.doubt.note(err)
 		last = k.explain(err)
-		if hopeless++; !lasting(err) {
+		hopeless++
+		if !lasting(err) {
 			hopeless = 0
 		}
 		if ctx.Err() != nil || k.file.spoiled() || tried >= c.attempts || hopeless == len(c.endpoints) ||
@@ -94,7 +96,8 @@ func (k *call) outcome(answer *http.Response, body []byte) error {
 		return nil
 	}
 	p := problemOf(answer, body)
-	if p.Key = answer.Header.Get("Idempotency-Key"); p.Key == "" {
+	p.Key = answer.Header.Get("Idempotency-Key")
+	if p.Key == "" {
 		p.Key = k.key
 	}
 	return p

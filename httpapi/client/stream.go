@@ -233,7 +233,8 @@ func (s *Stream) answered(id uint64, o *Outcome) {
 		return
 	}
 	k.written--
-	if k.attempts++; o.retryable() && k.attempts < s.client.attempts {
+	k.attempts++
+	if o.retryable() && k.attempts < s.client.attempts {
 		k.doubt.note(o.Err())
 		s.mu.Unlock()
 		pause := min(firstWait<<min(k.attempts, 16), lastWait)

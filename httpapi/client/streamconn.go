@@ -45,13 +45,15 @@ func (s *Stream) run(ctx context.Context) {
 		}
 		at = uint32(s.client.watch.Next(s.client.endpoints, int(at)))
 		answered, err := s.connect(ctx, s.client.endpoints[at], exchange)
-		if s.unanswered(err); ctx.Err() != nil {
+		s.unanswered(err)
+		if ctx.Err() != nil {
 			continue
 		}
 		if answered {
 			failures, pause = 0, firstWait
 		}
-		if exchange = s.fullDuplex; errors.Is(err, errSilent) {
+		exchange = s.fullDuplex
+		if errors.Is(err, errSilent) {
 			exchange = s.halfDuplex
 		}
 		s.mu.Lock()

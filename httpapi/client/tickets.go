@@ -76,7 +76,8 @@ func (r GroupHoldRequest) withTickets() any {
 	}
 	parts, typed := map[string]any{}, false
 	for event, p := range r.Events {
-		if parts[event] = p; p.Tickets != nil {
+		parts[event] = p
+		if p.Tickets != nil {
 			parts[event], typed = part{p, p.Tickets}, true
 		}
 	}

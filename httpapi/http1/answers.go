@@ -47,7 +47,8 @@ func (c *conn) push() bool {
 // proceed writes the remaining answers, and then continues like next.
 func (c *conn) proceed() (ready bool) {
 	c.write(nil)
-	if *c.buffer = c.out; cap(c.out) <= maxPooledBytes {
+	*c.buffer = c.out
+	if cap(c.out) <= maxPooledBytes {
 		buffers.Put(c.buffer)
 	}
 	c.out, c.buffer = nil, nil
@@ -64,7 +65,8 @@ func (c *conn) proceed() (ready bool) {
 	c.tell(http.StateIdle)
 	c.partly, c.until = false, time.Now().Add(c.l.server.IdleTimeout)
 	if c.end == 0 {
-		if c.release(); c.rest() {
+		c.release()
+		if c.rest() {
 			return false
 		}
 	}
@@ -74,7 +76,8 @@ func (c *conn) proceed() (ready bool) {
 // encode buffers the answers to the first n requests, and stops after an answer that ends the connection.
 func (c *conn) encode(n int) {
 	for _, x := range c.requests[c.answered:n] {
-		if c.over = c.over || x.broken; c.over || x.declined {
+		c.over = c.over || x.broken
+		if c.over || x.declined {
 			return
 		}
 		if !x.sent {
@@ -82,7 +85,8 @@ func (c *conn) encode(n int) {
 		}
 		c.answered++
 		c.over = c.over || x.closes()
-		if c.blanks = 0; x.Request.Method == http.MethodPost {
+		c.blanks = 0
+		if x.Request.Method == http.MethodPost {
 			c.blanks = maxBlanks
 		}
 	}
@@ -95,7 +99,8 @@ func (c *conn) append(x *Exchange) {
 		c.write(x.answer)
 		return
 	}
-	if c.out = append(c.out, x.answer...); !c.shared && len(c.out) > longWriteBytes {
+	c.out = append(c.out, x.answer...)
+	if !c.shared && len(c.out) > longWriteBytes {
 		c.write(nil)
 	}
 }
@@ -112,7 +117,8 @@ func (c *conn) send(x *Exchange, answer []byte) bool {
 			return false
 		}
 	}
-	if c.encode(slices.Index(c.requests, x)); c.over {
+	c.encode(slices.Index(c.requests, x))
+	if c.over {
 		return true // nobody will read it
 	}
 	if c.l.isClosed() || c.slot.Crowded() {
@@ -131,7 +137,8 @@ func (c *conn) write(body []byte) {
 	var late <-chan time.Time
 	for out := c.out; len(out) > 0 && !c.failed; {
 		n, err := syscall.Write(c.fd, out)
-		if out = out[max(n, 0):]; len(out) == 0 {
+		out = out[max(n, 0):]
+		if len(out) == 0 {
 			out, body = body, nil
 		}
 		switch {

@@ -154,7 +154,8 @@ func (x *Exchange) Write(b []byte) (int, error) {
 		return 0, http.ErrContentLength
 	}
 	if len(b) > longAnswerBytes && x.isWhole(b) {
-		if x.sent = x.conn.send(x, b); x.sent {
+		x.sent = x.conn.send(x, b)
+		if x.sent {
 			return len(b), nil
 		}
 	}

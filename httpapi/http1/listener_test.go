@@ -135,7 +135,8 @@ func TestATricklingSenderIsLeftToNetHTTP(t *testing.T) {
 // A head is not read again with each byte of the body.
 func TestARequestIsReadOnceItIsWhole(t *testing.T) {
 	c := &conn{l: &Listener{ctx: t.Context()}, in: []byte(hold)}
-	if c.end = len(hold) - 1; c.parse() || c.need != len(hold) {
+	c.end = len(hold) - 1
+	if c.parse() || c.need != len(hold) {
 		t.Fatalf("%d bytes are needed, want %d", c.need, len(hold))
 	}
 	c.in[0] = 0
@@ -143,7 +144,8 @@ func TestARequestIsReadOnceItIsWhole(t *testing.T) {
 		t.Error("the head was read again")
 	}
 	c.in[0] = hold[0]
-	if c.end++; c.parse() || len(c.requests) != 1 {
+	c.end++
+	if c.parse() || len(c.requests) != 1 {
 		t.Errorf("%d requests", len(c.requests))
 	}
 }
@@ -158,7 +160,8 @@ func TestMapsOfManyHeadersAreNotUsedAgain(t *testing.T) {
 	if _, state := x.parse([]byte(text + "\r\n")); state != whole {
 		t.Fatal(state)
 	}
-	if x.free(); len(x.Request.Header) == 0 {
+	x.free()
+	if len(x.Request.Header) == 0 {
 		t.Error("it was emptied for others")
 	}
 }
@@ -472,7 +475,8 @@ func TestAContextStaysTheSameAfterItsRequest(t *testing.T) {
 	late := x.Request.Context()
 	x.free()
 	for range 10 { // one of them may use the exchange again
-		if newExchange(second); late.Value(key{}) != 1 {
+		newExchange(second)
+		if late.Value(key{}) != 1 {
 			t.Fatal("it became another request's")
 		}
 	}

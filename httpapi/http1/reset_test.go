@@ -31,7 +31,8 @@ func TestAConnectionThatIsResetKeepsItsAddress(t *testing.T) {
 		_ = c.Close()
 		isReset <- struct{}{}
 		for seen := (change{}); seen.state != http.StateClosed; {
-			if seen = <-changes; seen.address == nil || seen.address.String() != c.LocalAddr().String() {
+			seen = <-changes
+			if seen.address == nil || seen.address.String() != c.LocalAddr().String() {
 				t.Fatalf("reset after %q: the %v connection comes from %v", post[:sent], seen.state, seen.address)
 			}
 		}

@@ -128,7 +128,8 @@ func (l *Listener) serveTogether(requests []*Exchange) (served int) {
 // one serves requests one after another.
 func one(handler http.Handler, requests []*Exchange) int {
 	for i, x := range requests {
-		if x.Serve(handler); x.Last() {
+		x.Serve(handler)
+		if x.Last() {
 			return i + 1
 		}
 	}

@@ -105,7 +105,8 @@ func share(t testing.TB) *chromium {
 	t.Cleanup(func() {
 		shared.Lock()
 		defer shared.Unlock()
-		if shared.users--; shared.users == 0 {
+		shared.users--
+		if shared.users == 0 {
 			if err := shared.end(); err != nil {
 				t.Error(err)
 			}

@@ -76,7 +76,8 @@ func onElement[T any](ctx context.Context, tab *chromedp.Target, selector, funct
 	for pause := firstPause; ctx.Err() == nil; pause = min(2*pause, longestPause) {
 		var results []T
 		// An evaluation fails if the page is replaced meanwhile.
-		if results, err = call(ctx, tab); len(results) > 0 {
+		results, err = call(ctx, tab)
+		if len(results) > 0 {
 			return results[0], nil
 		}
 		time.Sleep(pause)

@@ -67,7 +67,8 @@ func TestALoopRestartsUntilItReturnsOrItsContextEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		calls := 0
 		guard.Task(quiet, "looping").Restarting(t.Context(), func() {
-			if calls++; calls < 3 {
+			calls++
+			if calls < 3 {
 				broken()
 			}
 		})()

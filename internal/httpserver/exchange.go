@@ -26,16 +26,19 @@ type pace struct {
 }
 
 func (p *pace) begin() {
-	if p.calls++; p.calls == 1 {
+	p.calls++
+	if p.calls == 1 {
 		p.begun = now()
 	}
 }
 
 func (p *pace) end(bytes int) {
-	if p.calls--; p.calls == 0 {
+	p.calls--
+	if p.calls == 0 {
 		p.waited += now() - p.begun
 	}
-	if p.moved += bytes; p.moved >= pieceBytes {
+	p.moved += bytes
+	if p.moved >= pieceBytes {
 		p.moved, p.waited = 0, 0
 	}
 }
@@ -60,7 +63,8 @@ type exchange struct {
 
 // serve calls the handler, unless the connection was cut meanwhile.
 func (x *exchange) serve(handler http.Handler, r *http.Request) {
-	if x.request = *r; r.Body != http.NoBody {
+	x.request = *r
+	if r.Body != http.NoBody {
 		x.body = body{r.Body, x}
 		x.request.Body = &x.body
 	}
@@ -147,14 +151,16 @@ func (x *exchange) WriteHeader(status int) {
 }
 
 func (x *exchange) Write(b []byte) (written int, err error) {
-	if x.written += len(b); x.written <= bufferedBytes { // this cannot wait
+	x.written += len(b)
+	if x.written <= bufferedBytes { // this cannot wait
 		return x.ResponseWriter.Write(b)
 	}
 	for {
 		x.beginWrite()
 		n, err := x.ResponseWriter.Write(b[written:min(written+pieceBytes, len(b))])
 		x.endWrite(n)
-		if written += n; written == len(b) || err != nil {
+		written += n
+		if written == len(b) || err != nil {
 			return written, err
 		}
 	}
@@ -219,7 +225,8 @@ func (b *body) begin() {
 	x := b.x
 	x.slot.mu.Lock()
 	defer x.slot.mu.Unlock()
-	if x.in.begin(); x.server.paced && !x.bodyEnded {
+	x.in.begin()
+	if x.server.paced && !x.bodyEnded {
 		_ = x.slot.socket.SetReadDeadline(time.Now().Add(x.server.http.ReadTimeout - x.in.waited))
 	}
 }

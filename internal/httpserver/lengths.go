@@ -21,7 +21,8 @@ type lengths struct {
 func (l *lengths) watch(input []byte) {
 	for end := bytes.IndexByte(input, '\n'); end >= 0; end = bytes.IndexByte(input, '\n') {
 		line := input[:end]
-		if input = input[end+1:]; l.started > 0 {
+		input = input[end+1:]
+		if l.started > 0 {
 			line, l.started = l.start[:l.started+copy(l.start[l.started:], line)], 0
 		}
 		switch {

@@ -78,7 +78,8 @@ func (p *port) crowded() bool {
 
 // Network returns the address that limits count by. For IPv6 that is the /64, since one client owns all of it.
 func Network(address netip.Addr) netip.Addr {
-	if address = address.Unmap().WithZone(""); !address.Is6() {
+	address = address.Unmap().WithZone("")
+	if !address.Is6() {
 		return address
 	}
 	return netip.PrefixFrom(address, 64).Masked().Addr()
@@ -165,10 +166,12 @@ func (among slots) victim() (*Slot, state) {
 	for s := range among {
 		state, waited := s.state(at)
 		of := &oldest[state]
-		if of.count++; waited >= max(of.waited, leastWait) {
+		of.count++
+		if waited >= max(of.waited, leastWait) {
 			of.slot, of.waited = s, waited
 		}
-		if compared++; compared == maxCompared {
+		compared++
+		if compared == maxCompared {
 			break
 		}
 	}
@@ -186,7 +189,8 @@ func (p *port) remove(s *Slot) {
 		return
 	}
 	delete(p.all, s)
-	if delete(p.addresses[s.address], s); len(p.addresses[s.address]) == 0 {
+	delete(p.addresses[s.address], s)
+	if len(p.addresses[s.address]) == 0 {
 		delete(p.addresses, s.address)
 	}
 	p.open.Add(-1)

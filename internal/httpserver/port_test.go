@@ -26,7 +26,8 @@ func TestStalledClientsMakeRoomAndADecidedRequestStays(t *testing.T) {
 				if !answered(buyer) {
 					t.Error("a buyer got no answer")
 				}
-				if s.decide(); !answered(oldest) {
+				s.decide()
+				if !answered(oldest) {
 					t.Error("a request was cut while it was being decided")
 				}
 				for _, c := range append(stalled, oldest, buyer) {
@@ -52,7 +53,8 @@ func TestTheLongestWaitMakesRoomBeforeALiveStream(t *testing.T) {
 			t.Error("the longest wait did not make room")
 		}
 		for _, c := range []net.Conn{second, third} {
-			if _, _ = io.WriteString(c, get("/")); !answered(c) {
+			_, _ = io.WriteString(c, get("/"))
+			if !answered(c) {
 				t.Error("a shorter wait was cut")
 			}
 		}
@@ -97,7 +99,8 @@ func TestAPortThatDecidesOnAllConnectionsRefusesTheNext(t *testing.T) {
 		if next := s.send(get("/")); answered(next) || !closed(next) {
 			t.Error("a connection past the limit stayed open")
 		}
-		if s.SetLimits(2, 0); !answered(s.send(get("/"))) {
+		s.SetLimits(2, 0)
+		if !answered(s.send(get("/"))) {
 			t.Error("a new limit does not count")
 		}
 		s.SetLimits(1, 0)
@@ -130,7 +133,8 @@ func TestAStreamOfOperationsStaysWhileOneIsDecided(t *testing.T) {
 	if !answered(s.send(halfBody)) || answered(s.send(get("/"))) {
 		t.Error("the stream made room during an operation")
 	}
-	if close(idle); !answered(s.send(get("/"))) {
+	close(idle)
+	if !answered(s.send(get("/"))) {
 		t.Error("the idle stream made no room")
 	}
 }

@@ -78,7 +78,8 @@ func Start(l net.Listener, server *http.Server, o Options) *Server {
 	server.ConnContext = func(ctx context.Context, c net.Conn) context.Context {
 		return context.WithValue(ctx, slotKey{}, slotOf(c))
 	}
-	if l = s.port; o.Front != nil {
+	l = s.port
+	if o.Front != nil {
 		s.front = o.Front(l)
 		l = s.front
 	}

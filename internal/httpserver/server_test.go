@@ -68,7 +68,8 @@ func TestAPacedServerFinishesTransfersThatOutlastItsTimeouts(t *testing.T) {
 	if first, second := s.result(), s.result(); first != nil || second != nil || !answered(up) {
 		t.Error(first, second)
 	}
-	if s.decide(); !answered(slow) {
+	s.decide()
+	if !answered(slow) {
 		t.Error("an answer that took long to compute was lost")
 	}
 }
@@ -92,10 +93,12 @@ func TestShutdownCutsStalledClientsAndFinishesRequests(t *testing.T) {
 			s.Shutdown(ctx)
 		}()
 		s.waitOpen(1)
-		if s.decide(); !answered(deciding) {
+		s.decide()
+		if !answered(deciding) {
 			t.Error("a request was cut while it was being decided")
 		}
-		if <-stopped; !strings.Contains(s.log.String(), "stalled=2 unfinished=0") {
+		<-stopped
+		if !strings.Contains(s.log.String(), "stalled=2 unfinished=0") {
 			t.Errorf("log: %s", &s.log)
 		}
 	})
@@ -108,7 +111,8 @@ func TestShutdownCutsAllWhenItsTimeIsUp(t *testing.T) {
 		<-s.deciding
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()
-		if s.Shutdown(ctx); !closed(deciding) || !strings.Contains(s.log.String(), "unfinished=1") {
+		s.Shutdown(ctx)
+		if !closed(deciding) || !strings.Contains(s.log.String(), "unfinished=1") {
 			t.Errorf("log: %s", &s.log)
 		}
 	})

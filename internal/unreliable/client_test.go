@@ -34,7 +34,8 @@ func TestARequestIsWholeOnlyAfterItsBody(t *testing.T) {
 			chunks := post
 			chunks.Name, chunks.Chunked = "chunks", true
 			for _, c := range Clients(p, post, chunks) {
-				if c.Exchange.Path = "/late"; c.Stage <= InBody {
+				c.Exchange.Path = "/late"
+				if c.Stage <= InBody {
 					c.Exchange.Path = "/early"
 				}
 				s, err := c.Run(t.Context())
@@ -46,7 +47,8 @@ func TestARequestIsWholeOnlyAfterItsBody(t *testing.T) {
 					t.Errorf("%s: %+v", c, s.Answer)
 				}
 			}
-			if server.Close(); early.Load() > 0 {
+			server.Close()
+			if early.Load() > 0 {
 				t.Errorf("%d clients that stopped early sent a whole request", early.Load())
 			}
 		})

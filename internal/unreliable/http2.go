@@ -92,7 +92,8 @@ func readHTTP2(from io.Reader, whole bool) (a Answer, _ error) {
 				return a, err
 			}
 		case *http2.DataFrame:
-			if a.BodyBytes += int64(len(f.Data())); f.StreamEnded() {
+			a.BodyBytes += int64(len(f.Data()))
+			if f.StreamEnded() {
 				return a, nil
 			}
 		case *http2.RSTStreamFrame:

@@ -28,7 +28,8 @@ func readPeer(from io.Reader, whole bool) (a Answer, err error) {
 	if start[0] != 0 {
 		return a, fmt.Errorf("the peer port refused the connection with %d", start[0])
 	}
-	if a.Status = http.StatusOK; whole {
+	a.Status = http.StatusOK
+	if whole {
 		a.BodyBytes, err = io.CopyN(io.Discard, from, int64(binary.BigEndian.Uint32(start[1:])))
 	}
 	return a, err

@@ -30,7 +30,8 @@ func TestForeignFilesAreNeitherReadNorDeleted(t *testing.T) {
 		if len(spans) != 1 || spans[0].First == 0 || spans[0].Last != s.log.committed() || p.Check() != nil {
 			t.Errorf("the archive has %+v of %d entries: %v", spans, s.log.committed(), p.Check())
 		}
-		if slices.Sort(foreign); !slices.Equal(p.Foreign(), foreign) {
+		slices.Sort(foreign)
+		if !slices.Equal(p.Foreign(), foreign) {
 			t.Errorf("foreign files are %q", p.Foreign())
 		}
 		if failures := s.metric(0, "failures_total") + s.metric(1, "failures_total"); failures > 0 {

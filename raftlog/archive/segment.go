@@ -129,7 +129,8 @@ func (s *segment) unpack(b []byte) ([]*raft.Log, error) {
 	for index := s.first; len(plain) >= entryHeaderBytes; index++ {
 		l := &raft.Log{Index: index, Term: binary.BigEndian.Uint64(plain), Type: raft.LogType(plain[8])}
 		length := int64(binary.BigEndian.Uint32(plain[9:]))
-		if plain = plain[entryHeaderBytes:]; length > int64(len(plain)) {
+		plain = plain[entryHeaderBytes:]
+		if length > int64(len(plain)) {
 			break
 		}
 		l.Data, plain = plain[:length:length], plain[length:]

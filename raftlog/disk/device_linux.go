@@ -158,7 +158,8 @@ func (d *kernelDevice) signalled(fd uintptr) bool {
 
 func (d *kernelDevice) closeFile() error {
 	file := d.file
-	if d.file = nil; file == nil {
+	d.file = nil
+	if file == nil {
 		return nil
 	}
 	return file.Close()

@@ -15,7 +15,8 @@ func TestAnAppendThatTheKernelDoesNotQueueGoesThroughThePageCache(t *testing.T) 
 		t.Run(errno.Error(), func(t *testing.T) {
 			writes, refusal := 0, disk.WriteRefused(errno)
 			strictDevice(t, func() error {
-				if writes++; writes == 6 {
+				writes++
+				if writes == 6 {
 					return refusal
 				}
 				return nil

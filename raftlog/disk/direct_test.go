@@ -40,7 +40,8 @@ func strictDevice(t *testing.T, before func() error) {
 			}
 			old := make([]byte, len(b))
 			_, _ = f.ReadAt(old, at) // the write may extend the file
-			if old = bytes.TrimRight(old, "\x00"); !bytes.HasPrefix(b, old) {
+			old = bytes.TrimRight(old, "\x00")
+			if !bytes.HasPrefix(b, old) {
 				t.Errorf("a write at offset %d changes %d bytes that were written before", at, len(old))
 			}
 			_, err = f.WriteAt(b, at)
@@ -138,7 +139,8 @@ func TestTheKernelWritesTheLogOnExt4AndXFSOnly(t *testing.T) {
 func TestALogGoesThroughThePageCacheOnceTheDeviceRefuses(t *testing.T) {
 	writes := 0
 	strictDevice(t, func() error {
-		if writes++; writes > 5 {
+		writes++
+		if writes > 5 {
 			return disk.ErrNotDirect
 		}
 		return nil

@@ -158,7 +158,8 @@ func TestAnUnchangedTermAfterAFaultStopsTheNodeWithoutAPanic(t *testing.T) {
 	ended, told := make(chan struct{}), error(nil)
 	go func() {
 		defer close(ended)
-		if told = s.Stable.SetUint64(term, 5); told == nil {
+		told = s.Stable.SetUint64(term, 5)
+		if told == nil {
 			told = errors.New("no error")
 		}
 	}()

@@ -157,7 +157,8 @@ func (g *gate) watch() {
 		for i := range g.slots {
 			at, last := &g.slots[i], &seen[i]
 			number, o := at.number.Load(), op(at.op.Load())
-			if last.looks++; number <= 0 || number != last.number {
+			last.looks++
+			if number <= 0 || number != last.number {
 				last.number, last.looks = number, 0
 			}
 			if last.looks >= stallLooks {

@@ -66,7 +66,8 @@ func TestASnapshotThatGetsNoFileIsNoFault(t *testing.T) {
 			store(t, s.Log, entries(1, 9, 1))
 			first := snapshot(t, s.Snapshots, 3, 1, "first")
 			restore := func() {}
-			if late.short = step == "renamed"; step == "create" {
+			late.short = step == "renamed"
+			if step == "create" {
 				restore = withoutFiles(t)
 			}
 			_, trans := raft.NewInmemTransport("n1")
@@ -83,7 +84,8 @@ func TestASnapshotThatGetsNoFileIsNoFault(t *testing.T) {
 				}
 			}
 			restore()
-			if late.short = false; err == nil || errors.Is(err, disk.ErrFault) || alarm.calls.Load() > 0 {
+			late.short = false
+			if err == nil || errors.Is(err, disk.ErrFault) || alarm.calls.Load() > 0 {
 				t.Fatalf("error %v, %d alarms", err, alarm.calls.Load())
 			}
 			if list, err := s.Snapshots.List(); err != nil || len(list) != 1 || list[0].ID != first {

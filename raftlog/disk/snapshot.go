@@ -153,7 +153,8 @@ func (s *snapshotSink) write(p []byte) (n int, err error) {
 	if err != nil {
 		return n, err
 	}
-	if s.unsynced += n; s.unsynced >= snapshotSyncBytes {
+	s.unsynced += n
+	if s.unsynced >= snapshotSyncBytes {
 		s.unsynced = 0
 		err = s.store.gate.write(opSnapshot, 0, s.file.Sync)
 	}

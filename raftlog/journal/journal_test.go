@@ -406,7 +406,8 @@ func TestADiskErrorIsFatal(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	if j.Wait(ctx, 99); ctx.Err() != nil {
+	j.Wait(ctx, 99)
+	if ctx.Err() != nil {
 		t.Error("a reader waits for what never comes")
 	}
 	if j.Close() == nil {

@@ -56,10 +56,12 @@ func TestSendingLastsForAGracePeriodAfterTheSnapshot(t *testing.T) {
 			t.Error("not while one is sent")
 		}
 		trans.sends.end()
-		if time.Sleep(grace / 2); !trans.Sending(grace) {
+		time.Sleep(grace / 2)
+		if !trans.Sending(grace) {
 			t.Error("not right after")
 		}
-		if time.Sleep(grace); trans.Sending(grace) {
+		time.Sleep(grace)
+		if trans.Sending(grace) {
 			t.Error("for ever")
 		}
 	})

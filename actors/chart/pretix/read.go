@@ -304,7 +304,8 @@ func (r *reader) areas(field string, z *zone, at position) (out drawings) {
 		for _, p := range a.outline() {
 			d.shape.Outline = append(d.shape.Outline, chart.Point{X: tidy(at.X + p.X), Y: tidy(at.Y + p.Y)})
 		}
-		if out = append(out, d); len(d.shape.Outline) == 0 && !s.stage {
+		out = append(out, d)
+		if len(d.shape.Outline) == 0 && !s.stage {
 			r.note(path, "is a text and is left out: a chart labels its rows and sections itself")
 		}
 	}

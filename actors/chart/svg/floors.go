@@ -132,7 +132,8 @@ func (l *layout) finishFloors(d *chart.Document) {
 	for i := range l.floors {
 		f := &l.floors[i]
 		part := l.part(d, f)
-		if f.bounds = part.bounds; f.bounds.isEmpty() {
+		f.bounds = part.bounds
+		if f.bounds.isEmpty() {
 			continue
 		}
 		if d.FocalPoint != nil {

@@ -280,8 +280,11 @@ func Covered(d *chart.Document) (n int, first string) {
 		at++
 		if seen.free(middle) {
 			seen.add(middle...)
-		} else if n++; n == 1 {
-			first = chart.Label(s.Key, r.Key, seat.Key)
+		} else {
+			n++
+			if n == 1 {
+				first = chart.Label(s.Key, r.Key, seat.Key)
+			}
 		}
 	})
 	return n, first

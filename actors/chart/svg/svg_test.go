@@ -443,7 +443,8 @@ func TestRoundingDoesNotAddUp(t *testing.T) {
 		if errX != nil || errY != nil {
 			t.Fatalf("step %q", step)
 		}
-		if x, y = x+dx, y+dy; i == 0 {
+		x, y = x+dx, y+dy
+		if i == 0 {
 			firstX, firstY = x, y
 		}
 	}

@@ -137,7 +137,8 @@ func sweep(blocks []block) []block {
 				rows = append(rows, r)
 			}
 		}
-		if b.rows = rows; len(rows) > 0 {
+		b.rows = rows
+		if len(rows) > 0 {
 			kept = append(kept, b)
 		}
 	}

@@ -231,8 +231,11 @@ func (h *hall) cabaret() {
 			if (i+k)%3 == 0 {
 				t.Book, t.Seats = chart.BookSeat, 4
 				h.seats -= int(t.Seats)
-			} else if chairs -= int(t.Seats); chairs < 0 {
-				return
+			} else {
+				chairs -= int(t.Seats)
+				if chairs < 0 {
+					return
+				}
 			}
 			h.tables = append(h.tables, t)
 		}

@@ -82,7 +82,8 @@ func (w *writer) message(m *message) {
 		to := from
 		for values := 0; to < len(m.values); to++ {
 			if flags>>to&1 == 0 {
-				if values++; values > valuesPerFunction {
+				values++
+				if values > valuesPerFunction {
 					break
 				}
 			}
@@ -148,7 +149,8 @@ func eachField(t reflect.Type, do func(i int, t reflect.Type, f field)) {
 // lengths returns the minimum and maximum length of a struct's array.
 func lengths(t reflect.Type) (least, most int) {
 	eachField(t, func(_ int, _ reflect.Type, f field) {
-		if most++; !f.later {
+		most++
+		if !f.later {
 			least = most
 		}
 	})

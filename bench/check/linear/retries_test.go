@@ -19,7 +19,8 @@ func TestOnlyAnUnusedKeyMayBeRefusedAsNotOnSale(t *testing.T) {
 				Code: history.CodeNotOnSale,
 			},
 		}}
-		if e.mergeRetries(); (e.result.Err() != nil) != c.isBroken {
+		e.mergeRetries()
+		if (e.result.Err() != nil) != c.isBroken {
 			t.Errorf("a refusal %s: %v", name, e.result.Err())
 		}
 	}
@@ -52,7 +53,8 @@ func TestPaymentsObeyTheirRule(t *testing.T) {
 			e.ops = append(e.ops, &o)
 		}
 		e.checkPayments()
-		if e.mergeRetries(); (e.result.Err() != nil) != c.isBroken {
+		e.mergeRetries()
+		if (e.result.Err() != nil) != c.isBroken {
 			t.Errorf("%s: %v", name, e.result.Err())
 		}
 	}

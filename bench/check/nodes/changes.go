@@ -138,7 +138,8 @@ func (c *changes) follow(event uint32, change *client.Change) {
 
 // move gives an order the places that were sold with it, or takes those away that were cancelled.
 func (c *changes) move(o *history.Op, change *client.Change) {
-	if o.State = history.StateConfirmed; change.State == "cancelled" {
+	o.State = history.StateConfirmed
+	if change.State == "cancelled" {
 		o.State = history.StateCancelled
 	}
 	chart := c.run.ChartOf(o.Event)

@@ -57,14 +57,16 @@ func (r *Result) BrokenIfAlone(id ID, event string, f Finding) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	rule := &r.rules[id]
-	if rule.Violations++; len(rule.Details) < maxDetails {
+	rule.Violations++
+	if len(rule.Details) < maxDetails {
 		rule.Details = append(rule.Details, f)
 	}
 	if r.violations == nil {
 		r.violations = map[kind]int64{}
 	}
 	k := kind{id, event}
-	if r.violations[k]++; r.violations[k] <= maxDetails {
+	r.violations[k]++
+	if r.violations[k] <= maxDetails {
 		r.findings = append(r.findings, kindFinding{k, f})
 	}
 }

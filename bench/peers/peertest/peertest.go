@@ -170,7 +170,8 @@ func contest(ctx context.Context, t *testing.T, server peers.Server, mode peers.
 		all.Go(func() {
 			for seat := int32(0); seat < seats && errs[i] == nil; seat++ {
 				p := Party(int64(i*seats)+int64(seat)+1, 0, 2, seat*3, seat*3+1)
-				if errs[i] = c.Hold(ctx, p); errs[i] == nil && p.Outcome == peers.Held {
+				errs[i] = c.Hold(ctx, p)
+				if errs[i] == nil && p.Outcome == peers.Held {
 					won[i]++
 					errs[i] = c.Confirm(ctx, p)
 				}

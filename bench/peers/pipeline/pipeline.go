@@ -171,7 +171,8 @@ func (k *worker) begin(ctx context.Context, o *order) {
 }
 
 func (k *worker) ask(o *order, now time.Time) {
-	if o.asked = now; o.confirming {
+	o.asked = now
+	if o.confirming {
 		k.out = k.connection.Confirm(k.out, &o.party)
 	} else {
 		k.out = k.connection.Hold(k.out, &o.party)

@@ -80,7 +80,8 @@ func (p *pool) with(ctx context.Context, do func(*pgx.Conn) error) error {
 
 // leave closes the pool when its last client is closed. It must not be called concurrently.
 func (p *pool) leave() error {
-	if p.users--; p.users > 0 {
+	p.users--
+	if p.users > 0 {
 		return nil
 	}
 	return p.close()

@@ -15,7 +15,8 @@ func readInteger(r *bufio.Reader) (int64, error) {
 	if len(line) < 4 || line[len(line)-2] != '\r' {
 		return 0, fmt.Errorf("%w: %q", ErrProtocol, line)
 	}
-	switch line = line[:len(line)-2]; line[0] {
+	line = line[:len(line)-2]
+	switch line[0] {
 	case ':':
 		return parseInteger(line[1:])
 	case '-':

@@ -66,7 +66,8 @@ func (c *client) Hold(_ context.Context, p *peers.Party) error {
 	default:
 		return fmt.Errorf("%w: %d: %s", ErrAnswer, a.Status, a.Body)
 	}
-	if p.Outcome = peers.Held; len(p.Seats) > 0 && !bytes.Contains(a.Body, tokenField) {
+	p.Outcome = peers.Held
+	if len(p.Seats) > 0 && !bytes.Contains(a.Body, tokenField) {
 		return nil // the answer has no news
 	}
 	var o order

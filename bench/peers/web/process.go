@@ -42,7 +42,8 @@ func Start(
 		Name: "web server", Path: program, Args: []string{command + driver, address, string(encoded)},
 		Env: process.ShareOf(nodeCount),
 		Log: func(name, line string) {
-			if lastLine = line; log != nil {
+			lastLine = line
+			if log != nil {
 				log(name, line)
 			}
 		},

@@ -213,7 +213,8 @@ func (c *Copier) storePage(ctx context.Context, partition int, position string, 
 		if gap, found := errors.AsType[*gapError](err); found {
 			return c.closeGap(ctx, gap)
 		}
-		if rest = rest[n:]; err != nil || len(rest) == 0 {
+		rest = rest[n:]
+		if err != nil || len(rest) == 0 {
 			return err
 		}
 	}
@@ -319,7 +320,8 @@ func (c *Copier) events(ctx context.Context, partition int) (events []string, er
 				events = append(events, list.Events[i].Event)
 			}
 		}
-		if page.After = list.Next; page.After == "" {
+		page.After = list.Next
+		if page.After == "" {
 			return events, nil
 		}
 	}
@@ -373,7 +375,8 @@ func (c *Copier) eachPortion(ctx context.Context, event string, do func([]*clien
 			return err
 		}
 		orders, metadata = append(orders, order), append(metadata, order.Metadata)
-		if size += 1 + len(order.Places) + len(order.Removed); size < c.portion() {
+		size += 1 + len(order.Places) + len(order.Removed)
+		if size < c.portion() {
 			continue
 		}
 		if err := pass(); err != nil {

@@ -10,7 +10,8 @@ func TestAnAttemptThatPanicsIsRepeated(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		attempts := 0
 		(&Copier{Log: slog.New(slog.DiscardHandler)}).insist(t.Context(), func() error {
-			if attempts++; attempts == 1 {
+			attempts++
+			if attempts == 1 {
 				panic("a bad change")
 			}
 			return nil

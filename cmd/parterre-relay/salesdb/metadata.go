@@ -56,7 +56,8 @@ func (r *rows) metadataOf(c *client.Change, isNew bool) *string {
 // makes PostgreSQL use the index even without statistics.
 func (r *rows) writeMetadata() error {
 	noted := r.metadata
-	if r.metadata = nil; len(noted) > 0 && !r.anyMetadata {
+	r.metadata = nil
+	if len(noted) > 0 && !r.anyMetadata {
 		err := r.tx.QueryRowContext(r.ctx, `select exists (select 1 from order_metadata)
 			or (select 1 from changes where metadata_of is not null order by event, metadata_of limit 1) is not null`).
 			Scan(&r.anyMetadata)
@@ -143,7 +144,8 @@ func (r *rows) changesWithMetadata(event string, ids []string) (changes []client
 	}
 	for err == nil && found.Next() {
 		var body []byte
-		if changes, err = append(changes, client.Change{}), found.Scan(&body); err == nil {
+		changes, err = append(changes, client.Change{}), found.Scan(&body)
+		if err == nil {
 			err = json.Unmarshal(body, &changes[len(changes)-1])
 		}
 	}
@@ -159,7 +161,8 @@ func keepOnly(c *client.Change, newest metadata) (erased bool) {
 	}
 	keep(c.Metadata, newest.own)
 	for ticket, own := range c.TicketMetadata {
-		if keep(own, newest.tickets[ticket]); len(own) == 0 {
+		keep(own, newest.tickets[ticket])
+		if len(own) == 0 {
 			delete(c.TicketMetadata, ticket)
 		}
 	}

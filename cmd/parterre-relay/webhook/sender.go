@@ -143,7 +143,8 @@ func (d *delivery) round(ctx context.Context, all *sync.WaitGroup) error {
 	if err != nil || !begun {
 		return err
 	}
-	if d.showOff(reason); reason != "" {
+	d.showOff(reason)
+	if reason != "" {
 		return nil
 	}
 	events, err := d.positions.due(ctx)
@@ -176,7 +177,8 @@ func (d *delivery) round(ctx context.Context, all *sync.WaitGroup) error {
 func (d *delivery) showOff(reason string) {
 	off := reason != ""
 	if off != d.wasOff {
-		if d.wasOff = off; off {
+		d.wasOff = off
+		if off {
 			d.log.Error("endpoint switched off", "reason", reason, "resume", "parterre-relay webhooks resume "+d.Name)
 		} else {
 			d.log.Info("endpoint switched on")

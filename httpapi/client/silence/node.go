@@ -67,7 +67,8 @@ func (n *node) remove(q *request) {
 func (n *node) look() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.looking = len(n.open) > 0; !n.looking {
+	n.looking = len(n.open) > 0
+	if !n.looking {
 		return
 	}
 	left := askAfter - time.Duration(n.watch.now()-n.heard.Load())

@@ -168,7 +168,8 @@ func (c *columns) mostly(column int, test func(cell string) bool) bool {
 	filled, passed := 0, 0
 	for _, r := range c.sample {
 		if cell := r.cell(column); cell != "" {
-			if filled++; test(cell) {
+			filled++
+			if test(cell) {
 				passed++
 			}
 		}

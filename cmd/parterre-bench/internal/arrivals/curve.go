@@ -73,7 +73,8 @@ func (t *tally) step(times []int64) int64 {
 	step, seen := int64(0), map[int64]int{}
 	for i, at := range times[1:] {
 		gap := at - times[i]
-		if seen[gap]++; seen[gap] > seen[step] || seen[gap] == seen[step] && gap < step {
+		seen[gap]++
+		if seen[gap] > seen[step] || seen[gap] == seen[step] && gap < step {
 			step = gap
 		}
 	}

@@ -129,7 +129,8 @@ func (t *table) addRow(r row, at time.Time) error {
 			t.ignored["of an order that is counted already"]++
 			return nil
 		}
-		if t.orders[key] = struct{}{}; len(t.orders) > maxOrders {
+		t.orders[key] = struct{}{}
+		if len(t.orders) > maxOrders {
 			return fmt.Errorf("line %d: the file has more than %d orders: choose an event with --arrivals-match",
 				r.line, maxOrders)
 		}
@@ -207,7 +208,8 @@ func (r *rows) Read(p []byte) (int, error) {
 		if r.rowBytes == 0 {
 			r.rowLine = r.lines.number
 		}
-		if r.rowBytes += len(r.lines.text) + 1; r.rowBytes > maxLineBytes {
+		r.rowBytes += len(r.lines.text) + 1
+		if r.rowBytes > maxLineBytes {
 			return 0, unclosed(r.rowLine)
 		}
 		r.pending.Write(bytes.TrimRight(r.lines.text, " "))

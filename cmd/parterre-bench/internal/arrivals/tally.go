@@ -45,7 +45,8 @@ func (t *tally) matches(line []byte) bool {
 
 // skip notes a line that cannot be read.
 func (t *tally) skip(line int, why string) {
-	if t.unreadable++; t.unreadable == 1 {
+	t.unreadable++
+	if t.unreadable == 1 {
 		t.firstUnreadable = fmt.Sprintf("line %d: %s", line, why)
 	}
 }
@@ -88,7 +89,8 @@ func (t *tally) add(line int, at time.Time, count int64) error {
 		t.last, t.lastLine = second, line
 	}
 	t.counted++
-	if t.bySecond[second] += float64(count); len(t.bySecond) > maxSeconds {
+	t.bySecond[second] += float64(count)
+	if len(t.bySecond) > maxSeconds {
 		return fmt.Errorf("line %d: the file has more than %d different seconds: choose a day with --arrivals-match",
 			line, maxSeconds)
 	}

@@ -100,7 +100,8 @@ func (l *lines) next() bool {
 		return false
 	}
 	l.number++
-	if l.text = bytes.TrimPrefix(l.in.Bytes(), []byte("\ufeff")); !utf8.Valid(l.text) {
+	l.text = bytes.TrimPrefix(l.in.Bytes(), []byte("\ufeff"))
+	if !utf8.Valid(l.text) {
 		l.text = typed.Text(l.text)
 	}
 	return true

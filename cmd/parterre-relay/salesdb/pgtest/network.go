@@ -88,7 +88,8 @@ func (n *Network) change(do func()) {
 func (n *Network) connect(client net.Conn) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.closers = append(n.closers, client); n.gone {
+	n.closers = append(n.closers, client)
+	if n.gone {
 		return
 	}
 	network, address := pgconn.NetworkAddress(n.to.Host, n.to.Port) // go vet panics if Dial gets both from one call

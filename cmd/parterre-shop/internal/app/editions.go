@@ -164,7 +164,8 @@ func (all *Editions) follow(ctx context.Context) {
 	for wasFailing := false; jobs.Sleep(ctx, all.db.Pauses.Settings) == nil; {
 		limited, cancel := context.WithTimeout(ctx, limit)
 		err := all.refresh(limited)
-		if cancel(); err != nil && !wasFailing && ctx.Err() == nil {
+		cancel()
+		if err != nil && !wasFailing && ctx.Err() == nil {
 			all.Log.Warn("the settings cannot be read; the shop keeps those that it has, and tries again", "error", err)
 		}
 		wasFailing = err != nil

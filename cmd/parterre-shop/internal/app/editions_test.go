@@ -43,7 +43,8 @@ func TestSavingASettingNeitherCutsNorAwaitsASlowStep(t *testing.T) {
 			t.Errorf("two rows began %d steps, and %d were cut", begun.Load(), cut.Load())
 		}
 		stop()
-		if <-ended; cut.Load() != begun.Load() {
+		<-ended
+		if cut.Load() != begun.Load() {
 			t.Error("a step outlasts the shop")
 		}
 	})

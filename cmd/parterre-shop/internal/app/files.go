@@ -47,7 +47,8 @@ func shareFiles(b *httpserver.Budget, shops, moreMail int, log *slog.Logger) Ope
 	least, own := b.Left()/clientParts, processFiles+shops*filesPerShop+moreMail
 	f := OpenFiles{Metrics: b.MetricsShare(), shops: shops}
 	b.Take(own)
-	if f.Clients = b.Left() / filesPerClient; f.Clients < least {
+	f.Clients = b.Left() / filesPerClient
+	if f.Clients < least {
 		f.Clients = least
 		log.Warn("the shops may run out of files in a rush",
 			"error", b.Require(2*own, fmt.Sprintf("a process with %d shops", shops)))

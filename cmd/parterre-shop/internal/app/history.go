@@ -51,7 +51,8 @@ func (h *history) check(ctx context.Context) {
 			close(h.checked)
 			return
 		}
-		if h.stopFor(err); ctx.Err() != nil {
+		h.stopFor(err)
+		if ctx.Err() != nil {
 			return
 		}
 		h.log.Warn("the shop cannot open before it has compared its database with the cluster; trying again", "error", err)

@@ -52,7 +52,8 @@ func (p *PaymentFlags) read(secret func(string) string) (chosen pay.Provider, fo
 		values, missing := map[string]string{}, 0
 		for _, s := range setup.Secrets {
 			names = append(names, s.Name)
-			if values[s.Name] = secret(s.Name); values[s.Name] == "" {
+			values[s.Name] = secret(s.Name)
+			if values[s.Name] == "" {
 				missing++
 			}
 		}

@@ -52,7 +52,8 @@ func TestTheNumberOfMailWorkersHasLimits(t *testing.T) {
 		e2e.Succeeds(t, err)
 		t.Cleanup(s.Core.Close)
 		server, err := s.Build(storetest.Open(t, storetest.Database(t)))
-		if e2e.Succeeds(t, err); server.Post.Queue().Workers != workers {
+		e2e.Succeeds(t, err)
+		if server.Post.Queue().Workers != workers {
 			t.Errorf("the queue has %d workers, want %d", server.Post.Queue().Workers, workers)
 		}
 	}
@@ -116,7 +117,8 @@ func TestAKeyThatMayNotReadTheBalanceStillSells(t *testing.T) {
 func TestAFlagTurnsTheBookingOfFeesOff(t *testing.T) {
 	for flags, want := range map[string]bool{"": true, "--no-provider-fees": false} {
 		s, err := prepareWith(t, flags, stripe.KeyVariable+"=sk_test_1", stripe.WebhookVariable+"=whsec_1")
-		if e2e.Succeeds(t, err); s.Payouts(s.SellingAlone(nil, s.UsualChoices(nil)).Sale).IsOn() != want {
+		e2e.Succeeds(t, err)
+		if s.Payouts(s.SellingAlone(nil, s.UsualChoices(nil)).Sale).IsOn() != want {
 			t.Errorf("%q: it is not %t", flags, want)
 		}
 	}

@@ -75,7 +75,8 @@ func (c *inviting) readPerson(args []string, in io.Reader) (err error) {
 	if c.person.Mail, err = mailaddr.Read(args[0]); err != nil {
 		return fmt.Errorf("ADDRESS: %w", err)
 	}
-	if c.person.Name, _, _ = strings.Cut(c.person.Mail, "@"); len(args) > 1 {
+	c.person.Name, _, _ = strings.Cut(c.person.Mail, "@")
+	if len(args) > 1 {
 		c.person.Name = typed.Trim(args[1])
 	}
 	if !slices.Contains(i18n.Languages, c.person.Language) {
@@ -83,7 +84,8 @@ func (c *inviting) readPerson(args []string, in io.Reader) (err error) {
 	}
 	lines := bufio.NewScanner(in)
 	lines.Scan()
-	if c.key = typed.Key(lines.Text()); c.key == "" {
+	c.key = typed.Key(lines.Text())
+	if c.key == "" {
 		return cmp.Or(lines.Err(), errors.New("standard input has no key: pipe parterre key make into this command"))
 	}
 	return nil

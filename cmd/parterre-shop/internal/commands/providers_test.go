@@ -201,7 +201,8 @@ func TestAfterASwitchEachProviderRefundsItsOwnPayments(t *testing.T) {
 	for key, want := range map[string]int{"wrong": http.StatusBadRequest, "k": http.StatusOK} {
 		r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, s.Shop+"/webhooks/payment", http.NoBody)
 		e2e.Succeeds(t, err)
-		if r.Header.Set("Tab-Key", key); ben.Status(http.DefaultClient.Do(r)) != want {
+		r.Header.Set("Tab-Key", key)
+		if ben.Status(http.DefaultClient.Do(r)) != want {
 			t.Errorf("a webhook with the key %q does not get %d", key, want)
 		}
 	}

@@ -27,7 +27,8 @@ func TestRecoverEndsAStaleOfferWithNothingToRepair(t *testing.T) {
 	c := &recovering{Settings: app.NewSettings(h.Log), isConfirmed: true, out: &out}
 	c.Database, c.Keys, c.Core, c.Provider = h.Database, h.Keys, h.Config.Core, h.Provider
 	c.URL, c.From, c.Zone = h.URL, h.From, h.Zone
-	if e2e.Succeeds(t, c.recover(ctx)); !strings.Contains(out.String(), nothingToRecover) {
+	e2e.Succeeds(t, c.recover(ctx))
+	if !strings.Contains(out.String(), nothingToRecover) {
 		t.Fatal(&out)
 	}
 	h.Becomes(t, 1, `select count(*) from purchases where purchase = $1 and reason = $2`, offer, sale.ReasonOfferEnded)

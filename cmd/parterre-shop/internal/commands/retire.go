@@ -91,7 +91,8 @@ func retireOnce(ctx context.Context, w io.Writer, r *retire.Retirer, isSure bool
 	planned := going
 	going = 0
 	err = r.CarryOut(ctx, plan, func(v retire.Verdict) { show("retired", v) })
-	if fmt.Fprintf(w, "retired %d of %d\n", going, planned); going < planned && err == nil {
+	fmt.Fprintf(w, "retired %d of %d\n", going, planned)
+	if going < planned && err == nil {
 		fmt.Fprintln(w, "run this again in 24 hours: the cluster keeps an event that long after its sale was closed")
 	}
 	return err

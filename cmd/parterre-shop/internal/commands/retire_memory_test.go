@@ -69,7 +69,8 @@ func sellAndRetire(t *testing.T, step int) (running, restarted nodeMemory) {
 				}
 			})
 		}
-		if all.Wait(); t.Failed() {
+		all.Wait()
+		if t.Failed() {
 			t.FailNow()
 		}
 	}
@@ -79,7 +80,8 @@ func sellAndRetire(t *testing.T, step int) (running, restarted nodeMemory) {
 	}
 	each(func(i int, key string) {
 		h.PutEvent(t, key, func(s *client.Settings) {
-			if s.Name = new("Show " + key); i*step%20 == 0 {
+			s.Name = new("Show " + key)
+			if i*step%20 == 0 {
 				s.StartsAt = new(time.Now().AddDate(1, 0, 0))
 			}
 		})
@@ -122,7 +124,8 @@ func TestRetiredEventsLeaveTheNodesMemory(t *testing.T) {
 		"heap after a restart":         restarted[1].heap / restarted[0].heap,
 		"resident set after a restart": restarted[1].resident / restarted[0].resident,
 	} {
-		if t.Logf("%s: %.2f times", what, ratio); !(ratio <= mostRatio) {
+		t.Logf("%s: %.2f times", what, ratio)
+		if !(ratio <= mostRatio) {
 			t.Errorf("the %s is too large", what)
 		}
 	}

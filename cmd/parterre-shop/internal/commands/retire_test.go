@@ -460,7 +460,8 @@ func TestARunGoesOnIfAnotherDeletesAListedEvent(t *testing.T) {
 		}
 		return false
 	})
-	if h.retire(t); h.hasEvent(t, "a-draft") {
+	h.retire(t)
+	if h.hasEvent(t, "a-draft") {
 		t.Error("the event was not deleted meanwhile")
 	}
 }

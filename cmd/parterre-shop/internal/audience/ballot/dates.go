@@ -37,12 +37,14 @@ func (s *Ballots) followDates(ctx context.Context, b *Ballot) (isOver, hasMore b
 		if err != nil && !isDeleted {
 			return false, false, err
 		}
-		if d.isCancelled = isDeleted || e.State == "cancelled"; !isDeleted && e.StartsAt != nil {
+		d.isCancelled = isDeleted || e.State == "cancelled"
+		if !isDeleted && e.StartsAt != nil {
 			d.begins = e.StartsAt.UnixMilli()
 		}
 		isPostponed := !d.isCancelled && e.StartsAt == nil
 		isOver = isOver && !isPostponed && s.now().Sub(time.UnixMilli(d.begins)) > personaldata.Briefly
-		if err = nil; d != was {
+		err = nil
+		if d != was {
 			err = s.Post.Store.ExecTx(`update ballot_dates set begins = $2, cancelled = $3, told = told * $3
 				where event = $1`, d.event, d.begins, store.Bit(d.isCancelled))
 		}

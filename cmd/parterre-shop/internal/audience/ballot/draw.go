@@ -66,7 +66,8 @@ func (s *Ballots) Paste(ctx context.Context, b *Ballot, signature string) error 
 	if !b.IsClosed() || s.now().Before(b.Draws) || marked.round > b.Round {
 		return i18n.NewText("The time of the draw has not come yet.").At("signature")
 	}
-	if signature = strings.Trim(signature, "\" \t\r\n"); s.chain().Verify(b.Round, signature) != nil {
+	signature = strings.Trim(signature, "\" \t\r\n")
+	if s.chain().Verify(b.Round, signature) != nil {
 		return i18n.NewText("This is not the signature of round %s. Copy all its 96 characters.", b.Round).At("signature")
 	}
 	return s.draw(b, signature)

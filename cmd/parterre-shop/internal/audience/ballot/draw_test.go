@@ -85,7 +85,8 @@ func TestNoBackupGivesASecondDraw(t *testing.T) {
 	w.is("record", w.record(), want)
 	w.is("staff see no mark", catalog.IsMark(w.nameOf(mark{5, 1020}, friday)), true)
 	for i, restore := range backups {
-		if restore(); w.Paste(w.ctx, w.ballot(), w.fake.Sign(1000)) == nil {
+		restore()
+		if w.Paste(w.ctx, w.ballot(), w.fake.Sign(1000)) == nil {
 			t.Errorf("backup %d took the round that was given up", i)
 		}
 		w.at(draws.Add(2 * day))

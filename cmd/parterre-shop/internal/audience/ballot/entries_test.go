@@ -144,7 +144,8 @@ func TestACancelledDateLeavesAllWishes(t *testing.T) {
 	got(w.core.PatchEvent(w.ctx, friday, client.Settings{State: "cancelled"}))
 	w.at(usual.Opens, usual.Closes, draws)
 	for _, m := range w.mails(2) {
-		if w.says(m, "is cancelled"); strings.Contains(m.To, "a@") {
+		w.says(m, "is cancelled")
+		if strings.Contains(m.To, "a@") {
 			w.says(m, "keeps its other dates")
 		} else {
 			w.says(m, "b@", "no other date")

@@ -77,8 +77,11 @@ func (s *Ballots) Groups(ctx context.Context, b *Ballot) (all []Group, err error
 			}
 			if g.Aside > 0 {
 				all = append(all, g)
-			} else if untouched++; untouched <= mostGroups {
-				all = append(all, g)
+			} else {
+				untouched++
+				if untouched <= mostGroups {
+					all = append(all, g)
+				}
 			}
 		}
 	}
@@ -95,7 +98,8 @@ func (s *Ballots) describe(ctx context.Context, b *Ballot, groups []Group) error
 		if err != nil {
 			return err
 		}
-		if byID[g.ID] = g; e != nil {
+		byID[g.ID] = g
+		if e != nil {
 			g.Label = map[string]string{"domain": rareDomain(mailaddr.Mailbox(e.Address)), "name": e.Name}[g.Kind]
 		}
 	}
@@ -134,7 +138,8 @@ func (s *Ballots) Figures(ctx context.Context, b *Ballot) (*Figures, error) {
 		if err := scan(&state, &category, &entries, &places); err != nil {
 			return nil, err
 		}
-		if f.Entries[state] += entries; state == In || state == Offered || state == Bought {
+		f.Entries[state] += entries
+		if state == In || state == Offered || state == Bought {
 			f.Places[category] += places
 		}
 	}

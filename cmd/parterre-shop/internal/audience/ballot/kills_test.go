@@ -43,7 +43,8 @@ func init() { http.DefaultClient.Transport = crashing{} } // package jsonapi use
 func (crashing) RoundTrip(r *http.Request) (*http.Response, error) {
 	c, _ := r.Context().Value(crashKey{}).(*crash)
 	if c != nil && c.n.Add(-1) == 0 {
-		if c.at = r.Method + " " + r.URL.Path; c.isAnswered {
+		c.at = r.Method + " " + r.URL.Path
+		if c.isAnswered {
 			_ = got(http.DefaultTransport.RoundTrip(r)).Body.Close()
 		}
 		runtime.Goexit()
@@ -59,7 +60,8 @@ type mortal struct {
 
 func (m mortal) Write(b []byte) (int, error) {
 	if bytes.HasSuffix(b, []byte("\r\n.\r\n")) && m.n.Add(-1) == 0 {
-		if m.at = "mail"; m.isAnswered {
+		m.at = "mail"
+		if m.isAnswered {
 			got(m.Conn.Write(b))
 			got(m.Read(make([]byte, 1)))
 		}
@@ -113,7 +115,8 @@ func TestABallotKilledAtEveryCall(t *testing.T) {
 			mails[m.ID], w.seen = true, w.seen+1
 		}
 		w.is(c.at+": different mails", len(mails), 3)
-		if calls += c.at; c.at == "" {
+		calls += c.at
+		if c.at == "" {
 			t.Log(run-2, "kills")
 			break
 		}

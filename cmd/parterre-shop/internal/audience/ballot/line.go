@@ -41,7 +41,8 @@ func (s Line) LineUp(ctx context.Context, b *Ballot, join func(*sql.Tx, *Entry) 
 		err := tx.QueryRow(`update entries set refusals = refusals where ballot = $1 and number > 0 and number = $2
 			and state = 'in' and offer = '' returning entry, dates, quantity, category, language, address`,
 			b.Name, ranks.At(rank)).Scan(&e.ID, &dates, &e.Quantity, &e.Category, &e.Language, &address)
-		if e.Dates = strings.Fields(dates); err == nil {
+		e.Dates = strings.Fields(dates)
+		if err == nil {
 			e.Address, err = s.Post.Store.Unseal(address, "address", e.ID)
 		}
 		if err != nil {

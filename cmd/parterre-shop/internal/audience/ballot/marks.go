@@ -36,7 +36,8 @@ func (s *Ballots) readMarks(ctx context.Context, events []string) (latest mark, 
 			if _, err := fmt.Sscanf(name, "ballot-%d-%d", &m.count, &m.round); err != nil || name != s.nameOf(m, event) {
 				continue
 			}
-			if at[event] = append(at[event], m); m.round > latest.round {
+			at[event] = append(at[event], m)
+			if m.round > latest.round {
 				latest = m
 			}
 		}

@@ -62,7 +62,8 @@ func (s *Ballots) members(ctx context.Context, b *Ballot, group string) (countin
 		if err := scan(&number, &counts, &isAside); err != nil {
 			return nil, nil, err
 		}
-		if size++; counts {
+		size++
+		if counts {
 			counting = append(counting, number)
 		} else if isAside {
 			aside = append(aside, number)

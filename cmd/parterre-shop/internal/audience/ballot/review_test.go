@@ -14,7 +14,8 @@ func TestGroupsCountAsOneAndAreRestored(t *testing.T) {
 	w.at(usual.Closes.Add(-time.Minute))
 	for i := range 11 {
 		r := w.request(fmt.Sprint(i, "@gmail.com"))
-		if r.Origin = "office"; i > 0 {
+		r.Origin = "office"
+		if i > 0 {
 			r.Name = []string{"Anna Müller", "MULLER,  anna"}[i%2]
 		}
 		w.ok(w.Confirm(w.ctx, w.ask(r)))

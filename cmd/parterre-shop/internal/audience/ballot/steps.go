@@ -50,7 +50,8 @@ func (s *Ballots) step(ctx context.Context, t *jobs.Task) (next jobs.Next, err e
 		return jobs.Next{Step: jobs.Done}, err
 	}
 	isOver, hasMore, err := s.followDates(ctx, b)
-	switch next.Wait = lookPause; {
+	next.Wait = lookPause
+	switch {
 	case err != nil:
 	case isOver:
 		return s.forget(ctx, b)
@@ -59,7 +60,8 @@ func (s *Ballots) step(ctx context.Context, t *jobs.Task) (next jobs.Next, err e
 	case s.Offer != nil:
 		next.Wait, err = s.Offer(ctx, b)
 	}
-	if next.Wait = min(next.Wait, lookPause); hasMore {
+	next.Wait = min(next.Wait, lookPause)
+	if hasMore {
 		next.Wait = min(next.Wait, time.Millisecond)
 	}
 	return next, err

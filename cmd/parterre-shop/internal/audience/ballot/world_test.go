@@ -209,7 +209,8 @@ func (w *world) mails(want int) []*fakesmtp.Mail {
 	w.t.Helper()
 	w.deliver(w.Ballots)
 	fresh := w.box.Mails()[w.seen:]
-	if w.seen += len(fresh); len(fresh) != want {
+	w.seen += len(fresh)
+	if len(fresh) != want {
 		w.t.Fatalf("%d mails came, want %d", len(fresh), want)
 	}
 	return fresh

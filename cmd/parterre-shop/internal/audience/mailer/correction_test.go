@@ -42,7 +42,8 @@ func TestAMailToTheOldAddressHasTheOldLinkAndCodes(t *testing.T) {
 	old, err = shop.Find(ctx, old.ID)
 	must(err, shop.SendAgain(ctx, old.ID, "anna@buyer.test", byOlga))
 	now, err := tickets.Order(ctx, old.ID, "")
-	if must(err); now.Path == tickets.PathOf(old) || len(now.Tickets) != 1 {
+	must(err)
+	if now.Path == tickets.PathOf(old) || len(now.Tickets) != 1 {
 		t.Fatalf("the order was not corrected: %+v", now)
 	}
 

@@ -129,7 +129,8 @@ func (p *Post) Deliver(
 		return jobs.Next{Wait: pause}, nil
 	}
 	next := jobs.Next{Wait: max(pause, deferrals[min(t.Tries, len(deferrals)-1)])}
-	if t.Tries++; f.Kind == Refused || t.Tries >= mostDeferrals {
+	t.Tries++
+	if f.Kind == Refused || t.Tries >= mostDeferrals {
 		next.Step = jobs.Failed
 	}
 	if f.Kind != Blocked && f.code() != 0 || next.Step == jobs.Failed {
@@ -164,7 +165,8 @@ func (p *Post) count(result Kind) {
 
 // Replace makes p count in the metrics of a former Post.
 func (p *Post) Replace(former *Post) {
-	if p.sent, p.watched = former.sent, former.watched; p.watched != nil {
+	p.sent, p.watched = former.sent, former.watched
+	if p.watched != nil {
 		p.watched.Store(p.Server)
 	}
 }

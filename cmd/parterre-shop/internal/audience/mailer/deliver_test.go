@@ -158,7 +158,8 @@ func TestMailsWaitWhileTheServerTakesNone(t *testing.T) {
 			}
 			box.Set(fakesmtp.None)
 			o.Server.pause.until = time.Time{}
-			if next = o.deliver(t.Context(), task, to); next.Step != jobs.Done || o.Server.Trouble() != nil {
+			next = o.deliver(t.Context(), task, to)
+			if next.Step != jobs.Done || o.Server.Trouble() != nil {
 				t.Errorf("%+v, %v", next, o.Server.Trouble())
 			}
 		})

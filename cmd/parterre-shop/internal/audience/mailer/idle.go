@@ -32,7 +32,8 @@ func (i *idle) take() *session {
 	for len(i.sessions) > 0 {
 		last := len(i.sessions) - 1
 		c := i.sessions[last]
-		if i.sessions = slices.Delete(i.sessions, last, last+1); c.expiry.Stop() { // otherwise its timer ends it
+		i.sessions = slices.Delete(i.sessions, last, last+1)
+		if c.expiry.Stop() { // otherwise its timer ends it
 			return c
 		}
 	}
@@ -89,7 +90,8 @@ func (s *Server) sendOn(ctx context.Context, c *session, m *mail.Msg) error {
 	}()
 	err := c.talk(ctx, func(c *session) error { return c.send(m) })
 	c.mails++
-	if isKept = err == nil && c.mails < sessionMails && ctx.Err() == nil; isKept {
+	isKept = err == nil && c.mails < sessionMails && ctx.Err() == nil
+	if isKept {
 		s.idle.keep(c)
 	} else {
 		c.quit()

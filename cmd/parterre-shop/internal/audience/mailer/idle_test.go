@@ -53,13 +53,15 @@ func TestMailsOfARushShareAConnection(t *testing.T) {
 		p.sendAll(t, "a", "b", "c")
 		has(t, box, "a b c", 1)
 		time.Sleep(idleLimit + quitLimit)
-		if synctest.Wait(); box.Open() != 0 || len(p.Server.idle.sessions) != 0 {
+		synctest.Wait()
+		if box.Open() != 0 || len(p.Server.idle.sessions) != 0 {
 			t.Error("an idle connection stays")
 		}
 		p.sendAll(t, "d")
 		has(t, box, "a b c d", 2)
 		p.Server.CloseIdle()
-		if synctest.Wait(); box.Open() != 0 {
+		synctest.Wait()
+		if box.Open() != 0 {
 			t.Error("a connection stays after the end")
 		}
 	})

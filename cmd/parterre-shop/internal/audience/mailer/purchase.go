@@ -69,7 +69,8 @@ func (p *Post) readReport(ctx context.Context, q *queued) (r *report, err error)
 	if r.Order, err = p.Tickets.OrderOf(ctx, q.bought, q.bought.Language); err != nil {
 		return nil, err
 	}
-	if r.paid = r.Purchase; cmp.Or(r.news.Purchase, q.purchase) != q.purchase {
+	r.paid = r.Purchase
+	if cmp.Or(r.news.Purchase, q.purchase) != q.purchase {
 		if r.paid, err = p.Tickets.Sale.Find(ctx, r.news.Purchase); err != nil {
 			return nil, err
 		}
@@ -137,7 +138,8 @@ func (r *report) subject() string {
 				subjects = append(subjects, reason.subject)
 			}
 		}
-		if subjects = slices.Compact(subjects); len(subjects) == 1 {
+		subjects = slices.Compact(subjects)
+		if len(subjects) == 1 {
 			key = subjects[0]
 		} else if len(subjects) == 0 && r.news.Refunded > 0 {
 			key = "mail_refund"

@@ -139,7 +139,8 @@ func TestASlowServerDoesNotKeepTheShopFromStopping(t *testing.T) {
 			q := oneMail(t, &fakesmtp.Mailbox{Scan: scan}, database)
 			ctx, stop := context.WithTimeout(t.Context(), 700*time.Millisecond) // between two sweeps
 			defer stop()
-			if q.Sweep(ctx); stepOf(t, q) != want {
+			q.Sweep(ctx)
+			if stepOf(t, q) != want {
 				t.Errorf("with a scan of %v the mail is at the step %q, want %q", scan, stepOf(t, q), want)
 			}
 		})
@@ -163,7 +164,8 @@ func TestAShopThatStopsBeginsNoMoreMails(t *testing.T) {
 		ctx, stop := context.WithTimeout(t.Context(), 700*time.Millisecond)
 		defer stop()
 		began := time.Now()
-		if q.Sweep(ctx); len(box.Mails()) != workers {
+		q.Sweep(ctx)
+		if len(box.Mails()) != workers {
 			t.Errorf("%d mails began, and the stop took %v", len(box.Mails()), time.Since(began))
 		}
 	})

@@ -37,7 +37,8 @@ func (p *Post) welcome(ctx context.Context, m *Mail, o *ticket.Order) (err error
 		return err
 	}
 	who, err := p.Tickets.Sale.BuyerOf(o.Purchase)
-	if m.Headline = o.T("tickets"); o.Event.StartsAt != nil && !o.HasDates() {
+	m.Headline = o.T("tickets")
+	if o.Event.StartsAt != nil && !o.HasDates() {
 		m.Headline = o.T("mail_see_you", o.DayAndMonth(o.Event.StartsAt))
 	} else if o.Event.Kind == shows.GiftCard {
 		m.Headline = o.T("gift_mail")
@@ -140,7 +141,8 @@ func listOf(tickets []ticket.Ticket) string {
 	var titles []string
 	counts := map[string]int64{}
 	for i := range tickets {
-		if counts[tickets[i].Title]++; counts[tickets[i].Title] == 1 {
+		counts[tickets[i].Title]++
+		if counts[tickets[i].Title] == 1 {
 			titles = append(titles, tickets[i].Title)
 		}
 	}

@@ -32,8 +32,10 @@ type crash struct {
 }
 
 func (c *crash) RoundTrip(r *http.Request) (*http.Response, error) {
-	if c.n--; c.n == 0 {
-		if c.at = r.Method + " " + r.URL.Path; c.isAnswered {
+	c.n--
+	if c.n == 0 {
+		c.at = r.Method + " " + r.URL.Path
+		if c.isAnswered {
 			if a, err := http.DefaultTransport.RoundTrip(r); err == nil {
 				_ = a.Body.Close()
 			}
@@ -53,8 +55,10 @@ func (m mortal) Write(b []byte) (int, error) {
 	if !bytes.HasSuffix(b, []byte("\r\n.\r\n")) {
 		return m.Conn.Write(b)
 	}
-	if m.n--; m.n == 0 {
-		if m.at = "mail"; m.isAnswered {
+	m.n--
+	if m.n == 0 {
+		m.at = "mail"
+		if m.isAnswered {
 			_, _ = m.Conn.Write(b)
 			_, _ = m.Read(make([]byte, 1))
 		}
@@ -147,7 +151,8 @@ func TestAnInvitationKilledAtEveryCall(t *testing.T) {
 		w.send(&crash{})
 
 		sent, err := staff.Invited(t.Context(), shoptest.Event)
-		if w.must(err); sent.Done != sent.Readers {
+		w.must(err)
+		if sent.Done != sent.Readers {
 			t.Errorf("killed at %q: %d of %d invitations are done", c.at, sent.Done, sent.Readers)
 		}
 		mails := w.box.Mails()[before:]
@@ -159,7 +164,8 @@ func TestAnInvitationKilledAtEveryCall(t *testing.T) {
 				t.Errorf("killed at %q: %s got %s after %s: %s", c.at, m.To, m.ID, mails[0].ID, m.Text)
 			}
 		}
-		if killed += c.at + "\n"; c.at == "" {
+		killed += c.at + "\n"
+		if c.at == "" {
 			break
 		}
 	}

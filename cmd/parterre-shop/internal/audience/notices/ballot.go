@@ -158,7 +158,8 @@ func (n *Notify) StandingOf(ctx context.Context, e *ballot.Entry) (Standing, err
 		if store.Optional(err) != nil {
 			return s, err
 		}
-		if s.Reached = max(s.Reached, reached); err == nil && (s.Ahead < 0 || ahead < s.Ahead) {
+		s.Reached = max(s.Reached, reached)
+		if err == nil && (s.Ahead < 0 || ahead < s.Ahead) {
 			s.Ahead = ahead
 		}
 	}

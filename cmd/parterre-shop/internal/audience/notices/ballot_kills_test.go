@@ -26,12 +26,14 @@ func atEveryCall(t *testing.T, seats []int, try func(l *lottery, doomed func(fun
 				ended.Go(func() { do(shop) })
 				ended.Wait()
 			})
-			if more = c.at != "" && !t.Failed(); more {
+			more = c.at != "" && !t.Failed()
+			if more {
 				kills++
 			}
 		}
 	}
-	if t.Logf("%d kills", kills); kills == 0 {
+	t.Logf("%d kills", kills)
+	if kills == 0 {
 		t.Error("the shop made no call")
 	}
 }
@@ -44,7 +46,8 @@ func TestKilledWhileABallotTakesItsPlaces(t *testing.T) {
 			}
 			l.lookAtDates(n)
 		})
-		if l.lookAtDates(l.Notify); l.read() != nil {
+		l.lookAtDates(l.Notify)
+		if l.read() != nil {
 			l.expect("open places", l.places().Free, 0)
 		}
 	})

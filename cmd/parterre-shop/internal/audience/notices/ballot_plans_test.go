@@ -35,7 +35,8 @@ func TestALookFindsEntriesWithoutReadingTheirLine(t *testing.T) {
 		`select 1` + withOffer:   "subscribers_offer (event=?)",
 		`select 1` + inLine:      "(event=? AND topic=?)",
 	} {
-		if query = values.Replace(query); isPostgres {
+		query = values.Replace(query)
+		if isPostgres {
 			plan, _, _ := strings.Cut(strings.Join(w.list(`explain (analyze, buffers) `+query), "\n"), "Planning")
 			if manyPages.MatchString(plan) {
 				t.Errorf("%s\nreads 30 pages or more:\n%s", query, plan)

@@ -17,7 +17,8 @@ func TestARequestToConfirmOutlastsAnOutage(t *testing.T) {
 	if err := shop.Subscribe(t.Context(), ann); err != nil {
 		t.Fatal(err)
 	}
-	if w.work(shop); len(w.box.Mails()) > 0 {
+	w.work(shop)
+	if len(w.box.Mails()) > 0 {
 		t.Fatal("the mail server took the mail")
 	}
 	const outage = 72 * time.Hour

@@ -81,7 +81,8 @@ func (l *look) offerByRank(ctx context.Context, r *round) (isDone bool, err erro
 			firsts, err = firsts[1:], store.Optional(err)
 		}
 	}
-	if isDone = err == nil && progress.IsLined; isDone {
+	isDone = err == nil && progress.IsLined
+	if isDone {
 		l.setStage(ballotServed)
 	}
 	return isDone, err
@@ -138,7 +139,8 @@ func EndEntry(tx *sql.Tx, entry, purchase string) error {
 // finish returns the last step for an event that is past or deleted. First it deletes a ballot's line, in portions.
 func (l *look) finish(ctx context.Context, event string, forget func(*sql.Tx) error) (_ jobs.Next, err error) {
 	hasMore := l.stage != noBallot
-	if l.event = nil; hasMore { // without an event all offers are over, and their entries wait at their other dates
+	l.event = nil
+	if hasMore { // without an event all offers are over, and their entries wait at their other dates
 		err = l.tidyEntries(ctx, event)
 	}
 	if hasMore && err == nil {

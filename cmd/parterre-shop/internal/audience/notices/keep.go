@@ -79,7 +79,8 @@ func (l *look) runList(ctx context.Context) error {
 	case l.stage == ballotKeeps && mayReopen(l.event):
 		if kept := keptFor(l.event); l.list.kept != kept { // once, so that staff can open the places
 			var isKept bool
-			if isKept, err = l.keepUntilReopening(ctx, l.event); isKept {
+			isKept, err = l.keepUntilReopening(ctx, l.event)
+			if isKept {
 				l.list.kept = kept
 			}
 		}
@@ -114,7 +115,8 @@ func (l *look) keepPlaces(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	switch l.list.hasPlain = open.Total.Free > 0 && special == nil; {
+	l.list.hasPlain = open.Total.Free > 0 && special == nil
+	switch {
 	case l.list.hasPlain || open.Total.Sold == 0:
 		l.list.soldOutAt = 0
 	case l.list.soldOutAt == 0, l.list.soldOutAt == mostKept && special == nil:
@@ -124,7 +126,8 @@ func (l *look) keepPlaces(ctx context.Context) error {
 	}
 	isDue := l.list.kept != "" && l.list.kept != keptFor(l.event)
 	if begins := time.UnixMilli(l.list.soldOutAt).Add(CartTime(l.event)); l.list.soldOutAt > 0 {
-		if isDue = isDue || !l.now.Before(begins); !isDue && open.Total.Held == 0 {
+		isDue = isDue || !l.now.Before(begins)
+		if !isDue && open.Total.Held == 0 {
 			if isDue, err = l.IsAwaited(ctx, l.event.Key()); err != nil {
 				return err
 			}
@@ -139,7 +142,8 @@ func (l *look) keepPlaces(ctx context.Context) error {
 	if err := l.allot(ctx, l.event, special); err != nil {
 		return err
 	}
-	if l.list = (list{keeps: true, soldOutAt: allKept, kept: keptFor(l.event)}); special != nil {
+	l.list = (list{keeps: true, soldOutAt: allKept, kept: keptFor(l.event)})
+	if special != nil {
 		l.list.soldOutAt = mostKept
 	}
 	return nil
@@ -215,7 +219,8 @@ func (l *look) endList(ctx context.Context) error {
 			return err
 		}
 	}
-	if l.list = (list{}); l.stage == ballotServed { // the entries come first again if the list begins again
+	l.list = (list{})
+	if l.stage == ballotServed { // the entries come first again if the list begins again
 		l.setStage(ballotKeeps)
 	}
 	return nil

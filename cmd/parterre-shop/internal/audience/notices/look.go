@@ -79,7 +79,8 @@ func (n *Notify) look(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 	case l.event.IsPast():
 		return l.finish(ctx, t.ID, forget(t.ID))
 	}
-	if l.is = knownOf(l.event); t.Step == stepLearn {
+	l.is = knownOf(l.event)
+	if t.Step == stepLearn {
 		l.known = l.is
 	}
 	l.tellChanges()
@@ -127,7 +128,8 @@ func (l *look) tellChanges() {
 	refunds := l.is.isCancelled && l.RefundAfter > 0
 	switch {
 	case l.is == l.known && !l.isResold:
-		if l.differsAt = 0; refunds {
+		l.differsAt = 0
+		if refunds {
 			l.writes = append(l.writes, sale.RefundAgain(l.event.Key(), l.now.Add(l.RefundAfter)))
 		}
 		return

@@ -95,7 +95,8 @@ func (c *crash) RoundTrip(r *http.Request) (*http.Response, error) {
 func (c *crash) dial(ctx context.Context, network, address string) (net.Conn, error) {
 	c.n--
 	if c.n == 0 {
-		if c.at = "mail"; !c.answered {
+		c.at = "mail"
+		if !c.answered {
 			runtime.Goexit()
 		}
 	}
@@ -532,7 +533,8 @@ func TestALateLookDoesNotPutOffTheRefundsOfStaff(t *testing.T) {
 	w.set("show", client.Settings{State: cancelled})
 	w.work(shop)
 	o, err := w.core.Order(t.Context(), "show", p.Hold)
-	if w.must(err); o.State != cancelled {
+	w.must(err)
+	if o.State != cancelled {
 		t.Errorf("the order is %s", o.State)
 	}
 }
@@ -553,7 +555,8 @@ func TestAShortPauseDoesNotEndTheRefunds(t *testing.T) {
 	}
 	w.work(shop)
 	o, err := w.core.Order(t.Context(), "show", p.Hold)
-	if w.must(err); o.State != cancelled {
+	w.must(err)
+	if o.State != cancelled {
 		t.Errorf("the order is %s", o.State)
 	}
 }

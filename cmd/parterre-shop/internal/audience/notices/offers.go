@@ -120,7 +120,8 @@ func (l *look) serveLine(ctx context.Context) error {
 	if err != nil || !waits && l.stage == noBallot || isUnderWay {
 		return err
 	}
-	if l.until(l.now.Add(listPause)); !l.event.OnSale() || l.event.OpensAt() != nil {
+	l.until(l.now.Add(listPause))
+	if !l.event.OnSale() || l.event.OpensAt() != nil {
 		return nil
 	}
 	free, err := l.Post.Tickets.Catalog.Vacancies(ctx, l.event, client.Strong(), client.TakingFrom(offeredFrom...))
@@ -203,7 +204,8 @@ func (l *look) serve(ctx context.Context, r *round, to *waiter) (goesOn bool, _ 
 			l.next = l.shortestPause() // if the core has not answered, the places may be anybody's
 			return false, err
 		}
-		if take(r.free, places); p.Step != jobs.Failed {
+		take(r.free, places)
+		if p.Step != jobs.Failed {
 			break
 		}
 		if err := l.tidyLine(ctx); err != nil { // a buyer was faster, or the places are not to be had like that
@@ -267,7 +269,8 @@ func (n *Notify) prepareOffer(ctx context.Context, x *notice) (err error) {
 	if x.order, err = n.Post.Tickets.Order(ctx, x.purchase, ""); err != nil {
 		return err
 	}
-	if x.words = x.order.Words; x.order.SoldAt > 0 || x.order.Step == jobs.Failed || !x.order.IsHeld() {
+	x.words = x.order.Words
+	if x.order.SoldAt > 0 || x.order.Step == jobs.Failed || !x.order.IsHeld() {
 		return errNeedless
 	}
 	x.declineText, err = n.DeclineText(ctx, x.purchase)

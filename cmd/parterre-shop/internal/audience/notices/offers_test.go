@@ -111,7 +111,8 @@ func TestKilledWhileLeavingASpecialSeatOnSale(t *testing.T) {
 			w.must(err)
 			look(shop(&crash{}), event)
 			expect(event, "killed at "+c.at)
-			if more = c.at != "" && !t.Failed(); !more {
+			more = c.at != "" && !t.Failed()
+			if !more {
 				w.must(shop(&crash{}).KeepAgain(ctx, event))
 				expect(event, "after a move")
 			}

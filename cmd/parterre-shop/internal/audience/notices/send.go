@@ -159,7 +159,8 @@ func (n *Notify) prepareOrder(ctx context.Context, x *notice, lang string) (err 
 	}
 	if x.subscriber == "" { // the address comes from the same read as the link, since a correction changes both
 		who, err := n.Post.Tickets.Sale.BuyerOf(x.order.Purchase)
-		if x.to.Mail = who.Mail; err != nil || who.Mail == "" {
+		x.to.Mail = who.Mail
+		if err != nil || who.Mail == "" {
 			return cmp.Or(err, errNeedless)
 		}
 	} else if x.to.Edition != x.order.Edition {

@@ -41,7 +41,8 @@ func (l *look) openUnwanted(ctx context.Context) error {
 	if _, err := l.Post.Tickets.Sale.Core.PutAllotment(ctx, l.event.Key(), catalog.Waiting, request); err != nil {
 		return err
 	}
-	if l.next = l.shortestPause(); l.list.soldOutAt == allKept {
+	l.next = l.shortestPause()
+	if l.list.soldOutAt == allKept {
 		l.list.soldOutAt = mostKept
 	}
 	return nil

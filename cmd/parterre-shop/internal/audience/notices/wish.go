@@ -168,7 +168,8 @@ func (w Wish) apart(seats []catalog.Seat) (chosen []catalog.Seat) {
 			}
 		}
 	}
-	if fill(w.Wheelchairs, func(s catalog.Seat) bool { return s.Traits.Has(catalog.Wheelchair) }); len(chosen) < w.Wheelchairs {
+	fill(w.Wheelchairs, func(s catalog.Seat) bool { return s.Traits.Has(catalog.Wheelchair) })
+	if len(chosen) < w.Wheelchairs {
 		return nil
 	}
 	fill(w.Quantity, func(s catalog.Seat) bool { return !s.Traits.Has(catalog.Wheelchair) && isBesideWheelchair(s, chosen) })

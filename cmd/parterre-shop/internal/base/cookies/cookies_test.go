@@ -21,7 +21,8 @@ func TestEveryCookieIsOnTheList(t *testing.T) {
 			return err
 		}
 		code, err := fs.ReadFile(shop, path)
-		if read++; setsCookie.Match(code) {
+		read++
+		if setsCookie.Match(code) {
 			t.Errorf("%s makes a cookie of its own with %s: add it to package cookies", path, setsCookie.Find(code))
 		}
 		return err

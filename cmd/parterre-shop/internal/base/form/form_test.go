@@ -57,7 +57,8 @@ func TestAHandlerGetsAWholeBodyOrDoesNotRun(t *testing.T) {
 		}
 		r, w := httptest.NewRequest("POST", "/?q=2&tracker=%", io.MultiReader(body...)), httptest.NewRecorder()
 		r.Header.Set("Content-Type", c.media)
-		if mux.ServeHTTP(w, r); w.Code != c.status || got != c.want {
+		mux.ServeHTTP(w, r)
+		if w.Code != c.status || got != c.want {
 			t.Errorf("%s: %d and %q, want %d and %q", name, w.Code, got, c.status, c.want)
 		}
 	}

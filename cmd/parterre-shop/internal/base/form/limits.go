@@ -112,7 +112,8 @@ func (b Body) admitAddress(r *http.Request) (refused *Error) {
 	if r.URL.RawQuery != "" {
 		query := r.URL.Query()
 		sent := query.Encode()
-		if refused = b.admit(query, b.IsLinked); query.Encode() != sent {
+		refused = b.admit(query, b.IsLinked)
+		if query.Encode() != sent {
 			r.URL = new(*r.URL)
 			r.URL.RawQuery = query.Encode()
 		}

@@ -50,18 +50,21 @@ func TestAHandlerSeesNoFieldOutsideItsLimit(t *testing.T) {
 		got, refused, mux := "", "", &Mux{}
 		body.IsLinked = c.isLinked
 		refuse := func(w http.ResponseWriter, r *http.Request, e *Error) {
-			if refused = e.Field; r.Form.Has(e.Field) || r.URL.Query().Has(e.Field) || r.PathValue(e.Field) != "" {
+			refused = e.Field
+			if r.Form.Has(e.Field) || r.URL.Query().Has(e.Field) || r.PathValue(e.Field) != "" {
 				t.Errorf("%s: the request still has the field", name)
 			}
 		}
 		mux.Handle("POST /{event}/{link}", body, refuse, func(_ http.ResponseWriter, r *http.Request) {
-			if got = r.Form.Encode(); r.URL.Query().Get("q") != r.FormValue("q") || r.URL.Query().Has("utm") {
+			got = r.Form.Encode()
+			if r.URL.Query().Get("q") != r.FormValue("q") || r.URL.Query().Has("utm") {
 				t.Errorf("%s: the query is %s", name, r.URL.RawQuery)
 			}
 		})
 		r := httptest.NewRequest("POST", cmp.Or(c.address, "/e/l"), strings.NewReader(c.body))
 		r.Header.Set("Content-Type", cmp.Or(c.media, encoded))
-		if mux.ServeHTTP(httptest.NewRecorder(), r); got != c.want || refused != c.refused {
+		mux.ServeHTTP(httptest.NewRecorder(), r)
+		if got != c.want || refused != c.refused {
 			t.Errorf("%s: the handler has %q, and %q is refused", name, got, refused)
 		}
 	}

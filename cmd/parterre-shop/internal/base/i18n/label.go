@@ -79,7 +79,8 @@ func Fill(text string, values []string) string {
 		if n, err := strconv.Atoi(strings.Trim(mark, "%[]sd")); err == nil {
 			next = n - 1
 		}
-		if next++; next < 1 || next > len(values) {
+		next++
+		if next < 1 || next > len(values) {
 			return mark
 		}
 		return values[next-1]

@@ -46,7 +46,8 @@ var (
 // Contact returns the lines that say how the box office is reached.
 func (w *Words) Contact() (lines []Line) {
 	for text := range strings.Lines(w.texts["contact"]) {
-		switch text = strings.TrimSpace(text); {
+		text = strings.TrimSpace(text)
+		switch {
 		case phoneLine.MatchString(text):
 			lines = append(lines, Line{text, "tel:" + notDialed.ReplaceAllString(text, "")})
 		case mailLine.MatchString(text):

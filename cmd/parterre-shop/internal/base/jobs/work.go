@@ -141,7 +141,8 @@ func (q *Queue) step(ctx context.Context, t *Task) (more bool) {
 		result = cmp.Or(next.Result, next.Step, telemetry.Waiting)
 		return more
 	}
-	if *t = before; !errors.Is(err, errLost) {
+	*t = before
+	if !errors.Is(err, errLost) {
 		next = q.failed(t, err)
 		err = q.write(t, &next, false)
 	}
@@ -235,7 +236,8 @@ func (q *Queue) Sweep(ctx context.Context) {
 			if _, isBegun := begun.LoadOrStore(id, nil); isBegun {
 				continue
 			}
-			if slots <- struct{}{}; ctx.Err() != nil { // each further row would delay the stop
+			slots <- struct{}{}
+			if ctx.Err() != nil { // each further row would delay the stop
 				return
 			}
 			guard.Task(q.Log, "a row of "+q.Table).GoIn(&working, func() {

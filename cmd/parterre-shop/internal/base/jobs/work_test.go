@@ -30,10 +30,12 @@ func TestAPermanentFailureIsRetriedSeldom(t *testing.T) {
 		if got := q.failed(task, errors.New("refused")).Wait; got != want {
 			t.Errorf("after many tries it pauses for %s, want %s", got, want)
 		}
-		if q.Tries = 1002; task.Step == Failed {
+		q.Tries = 1002
+		if task.Step == Failed {
 			t.Error("it is given up, though nobody wants that")
 		}
-		if q.failed(task, errors.New("refused")); task.Step != Failed {
+		q.failed(task, errors.New("refused"))
+		if task.Step != Failed {
 			t.Error("it is never given up")
 		}
 	}
@@ -116,7 +118,8 @@ func TestAHeldStepEndsWhenItsClaimIsLost(t *testing.T) {
 		})
 		return Next{}, ended
 	})
-	if q.Run(t.Context(), "show"); !errors.Is(ended, context.Canceled) {
+	q.Run(t.Context(), "show")
+	if !errors.Is(ended, context.Canceled) {
 		t.Error(ended)
 	}
 }

@@ -156,7 +156,8 @@ func Spellings(text string) []string {
 	}
 	var distinct []string
 	for _, spelling := range all {
-		if spelling = strings.ToLower(strings.TrimSpace(spelling)); !slices.Contains(distinct, spelling) {
+		spelling = strings.ToLower(strings.TrimSpace(spelling))
+		if !slices.Contains(distinct, spelling) {
 			distinct = append(distinct, spelling)
 		}
 	}

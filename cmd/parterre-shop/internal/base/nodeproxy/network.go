@@ -40,7 +40,8 @@ func (n *Nodes) RoundTrip(r *http.Request) (answer *http.Response, err error) {
 			break
 		}
 		at++
-		if next.Store(uint32(at)); !repeatable {
+		next.Store(uint32(at))
+		if !repeatable {
 			break
 		}
 	}

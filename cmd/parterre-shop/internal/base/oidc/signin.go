@@ -234,7 +234,8 @@ func (p *Provider) Check(ctx context.Context, callback string) error {
 
 // config asks the provider where people sign in, until it has answered once. No request waits for another one's try.
 func (p *Provider) config(ctx context.Context) (_ *oauth2.Config, found *oidc.Provider, err error) {
-	if found = p.found.Load(); found == nil {
+	found = p.found.Load()
+	if found == nil {
 		// Its signing keys are asked for later, when this request has ended.
 		ctx = oidc.ClientContext(context.WithoutCancel(ctx), &http.Client{Timeout: timeLimit})
 		if found, err = oidc.NewProvider(ctx, p.Issuer); err != nil {

@@ -41,7 +41,8 @@ func TestEraseDeletesTheSubscriptionsOfAnAddressAndOfItsDevices(t *testing.T) {
 		}
 	}
 	left, err := db.Texts(t.Context(), `select subscriber from subscribers`)
-	if slices.Sort(left); err != nil || !slices.Equal(left, []string{"bob's phone/bob1", "bob/"}) {
+	slices.Sort(left)
+	if err != nil || !slices.Equal(left, []string{"bob's phone/bob1", "bob/"}) {
 		t.Errorf("the subscriptions %q are left: %v", left, err)
 	}
 }

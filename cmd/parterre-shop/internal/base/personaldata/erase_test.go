@@ -33,7 +33,8 @@ func (b books) exec(statement string, values ...any) {
 func (b books) has(query, want string) {
 	b.t.Helper()
 	got, err := b.Texts(b.t.Context(), query)
-	if slices.Sort(got); err != nil || strings.Join(got, " ") != want {
+	slices.Sort(got)
+	if err != nil || strings.Join(got, " ") != want {
 		b.t.Errorf("%s: %v %v, want %s", query, got, err, want)
 	}
 }

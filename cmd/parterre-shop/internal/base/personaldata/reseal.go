@@ -15,7 +15,8 @@ func Reseal(ctx context.Context, db *store.Store) (count int, err error) {
 	for _, column := range store.SealedColumns {
 		r := &resealing{db: db, SealedColumn: column}
 		failed := r.run(ctx)
-		if count += r.count; failed != nil {
+		count += r.count
+		if failed != nil {
 			return count, errors.Join(err, failed)
 		}
 		if r.unreadable > 0 {

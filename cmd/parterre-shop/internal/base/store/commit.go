@@ -162,7 +162,8 @@ func savepoint(tx *sql.Tx, do func(*sql.Tx) error) (own, err error) {
 	if _, err := tx.Exec(`savepoint one`); err != nil {
 		return nil, err
 	}
-	if own = do(tx); own != nil {
+	own = do(tx)
+	if own != nil {
 		if _, err := tx.Exec(`rollback to one`); err != nil {
 			return own, err
 		}

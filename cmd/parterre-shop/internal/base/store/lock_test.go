@@ -58,7 +58,8 @@ func TestLocksLeaveConnectionsForTheirHolders(t *testing.T) {
 	for i := range s.Stats().MaxOpenConnections {
 		brief, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 		unlock, err := s.Lock(brief, fmt.Sprint(i))
-		if cancel(); err != nil {
+		cancel()
+		if err != nil {
 			break
 		}
 		defer unlock()

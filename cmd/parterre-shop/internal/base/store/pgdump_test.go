@@ -16,7 +16,8 @@ func TestPgDumpGetsTheShopsConnection(t *testing.T) {
 			`options='-c a=\'b\'' default_query_exec_mode=cache_statement`,
 	} {
 		got, err := libpqVariables(database)
-		if slices.Sort(got); err != nil || !slices.Equal(got, want) {
+		slices.Sort(got)
+		if err != nil || !slices.Equal(got, want) {
 			t.Errorf("%s gives %q: %v", database, got, err)
 		}
 	}

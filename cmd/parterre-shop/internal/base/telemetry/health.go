@@ -153,7 +153,8 @@ func AnswerProbe(w http.ResponseWriter, r *http.Request, ready func() (bool, str
 	text := "ok\n"
 	if r.URL.Path == "/readyz" {
 		isReady, parts := ready()
-		if text = "ready\n" + parts; !isReady {
+		text = "ready\n" + parts
+		if !isReady {
 			text = "unready\n" + parts
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}

@@ -34,7 +34,8 @@ type part struct {
 }
 
 func (p *part) try(context.Context) error {
-	if p.tries.Add(1); p.isDown.Load() {
+	p.tries.Add(1)
+	if p.isDown.Load() {
 		return errors.New("secret")
 	}
 	return nil
@@ -136,7 +137,8 @@ func TestAPurchaseIsSampledWholeOrNotAtAllWhateverTheCallerSends(t *testing.T) {
 				callers++
 			}
 		}
-		if sizes[own]++; callers != i%2 {
+		sizes[own]++
+		if callers != i%2 {
 			t.Errorf("%s has %d linked spans in the caller's trace", id, callers)
 		}
 	}

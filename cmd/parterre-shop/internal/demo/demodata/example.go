@@ -186,7 +186,8 @@ func (s *Season) DescribeShows(db *store.Store) error {
 func (sh *show) describe(db *store.Store, scope string) (err error) {
 	name := strings.TrimPrefix(sh.key, shows.Group(sh.key)+":")
 	about := sh.Show
-	if about.Keep = sh.keep; sh.asks != nil {
+	about.Keep = sh.keep
+	if sh.asks != nil {
 		about.Questions = sh.asks.Column()
 	}
 	if about.Texts, err = readTexts(name); err != nil {

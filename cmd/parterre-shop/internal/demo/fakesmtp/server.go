@@ -110,7 +110,8 @@ func (*session) AuthMechanisms() []string { return []string{sasl.Plain} }
 // Auth refuses a wrong password with 535 (RFC 4954, 6).
 func (s *session) Auth(string) (sasl.Server, error) {
 	return sasl.NewPlainServer(func(_, _, password string) error {
-		if s.isKnown = password == s.box.Password; !s.isKnown {
+		s.isKnown = password == s.box.Password
+		if !s.isKnown {
 			return reply(535, 7, 8, "Authentication credentials invalid")
 		}
 		return nil

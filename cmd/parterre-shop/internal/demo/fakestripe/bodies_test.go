@@ -20,7 +20,8 @@ func TestARequestThatBreaksOffIsNotServed(t *testing.T) {
 		}
 		r, w := httptest.NewRequest("POST", path, iotest.ErrReader(io.ErrUnexpectedEOF)), httptest.NewRecorder()
 		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-		if p.ServeHTTP(w, r); w.Code != http.StatusBadRequest || len(p.calls) > 0 {
+		p.ServeHTTP(w, r)
+		if w.Code != http.StatusBadRequest || len(p.calls) > 0 {
 			t.Errorf("%s: %d, after the calls %v", route, w.Code, p.calls)
 		}
 	}

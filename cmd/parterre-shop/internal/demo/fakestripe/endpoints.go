@@ -62,7 +62,8 @@ func (p *Provider) removeWebhook(r *http.Request) any {
 	if !slices.ContainsFunc(p.allEndpoints(), isIt) {
 		return missing()
 	}
-	if p.endpoints = slices.DeleteFunc(p.endpoints, isIt); id == dashboards {
+	p.endpoints = slices.DeleteFunc(p.endpoints, isIt)
+	if id == dashboards {
 		p.Webhook = ""
 	}
 	return fields{"id": id, "object": "webhook_endpoint", "deleted": true}

@@ -153,7 +153,8 @@ func (b *browser) begin(step string, wish url.Values) (order string) {
 func (b *browser) checkOut(order, mail string) (payment string) {
 	b.time(checkout, func() {
 		shown := b.send(order+"/checkout", url.Values{"name": {"Shopper"}, "mail": {mail}})
-		if payment = shown.at.String(); !strings.Contains(payment, "/pay/") { // the shop asks to wait for it
+		payment = shown.at.String()
+		if !strings.Contains(payment, "/pay/") { // the shop asks to wait for it
 			payment = b.await(shown, paymentLink)
 		}
 	})

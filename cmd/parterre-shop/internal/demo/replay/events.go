@@ -78,7 +78,8 @@ func (e *Event) settings(traced *trace.Event, speed float64) (*client.Settings, 
 	}
 	begins, seconds := time.Now().AddDate(0, 1, 0), int(math.Ceil(float64(traced.HoldTTLSeconds)/speed))
 	s.Chart, s.State, s.StartsAt, s.SaleOpensAt, s.SaleClosesAt, s.DoorsOpenAt = e.chart, "on_sale", &begins, nil, nil, nil
-	if e.holdTTL = 24 * time.Hour; seconds > 0 { // a trace that names no time has no hold expire
+	e.holdTTL = 24 * time.Hour
+	if seconds > 0 { // a trace that names no time has no hold expire
 		s.HoldTTLSeconds, e.holdTTL = &seconds, time.Duration(seconds)*time.Second
 	}
 	if len(s.Prices) == 0 {

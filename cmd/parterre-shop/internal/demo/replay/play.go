@@ -104,7 +104,8 @@ func (p *player) dispatch(next func(*trace.Record) error, shoppers map[uint64]*s
 		if err != nil {
 			return end, err
 		}
-		if end = p.due(r); r.If == trace.Always {
+		end = p.due(r)
+		if r.If == trace.Always {
 			p.sleepUntil(p.ctx, end)
 		}
 		s := shoppers[r.Shopper]

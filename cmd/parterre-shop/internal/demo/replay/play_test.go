@@ -95,7 +95,8 @@ func TestACartAtTheEndOfATraceIsNotCountedAsGivenUp(t *testing.T) {
 		}
 		read := uint64(0)
 		err = p.play(func(r *trace.Record) error {
-			if read++; read > 2 {
+			read++
+			if read > 2 {
 				return io.EOF
 			}
 			*r = record(0, trace.Hold, trace.Always)

@@ -70,7 +70,8 @@ func (s *shopper) enter(b *browser, r *trace.Record) (inside bool) {
 	if !b.bot && (inside || !b.visit.wasInVain) { // a visitor who tries again and again is measured once
 		s.record(waitingRoom, time.Since(came))
 	}
-	if b.visit.wasInVain = !inside; !inside {
+	b.visit.wasInVain = !inside
+	if !inside {
 		s.note(b, turnedAway)
 		return false
 	}

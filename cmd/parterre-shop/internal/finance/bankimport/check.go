@@ -52,7 +52,8 @@ func (im Import) check(ctx context.Context, t *transfer, who string) error {
 	why := objection(t, purchases)
 	if why == unchecked {
 		err := im.book(ctx, t, t.purchases, who, func(now []sale.Purchase) error {
-			if why = objection(t, now); why != unchecked {
+			why = objection(t, now)
+			if why != unchecked {
 				return errObjection
 			}
 			return nil

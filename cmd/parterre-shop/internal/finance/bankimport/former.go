@@ -60,7 +60,8 @@ func (im Import) readFormers(ctx context.Context, from, until int64) (*formers, 
 		}
 		booking := formerBooking{sum, purchase}
 		f.bookedFor[booking] = append(f.bookedFor[booking], old)
-		if f.sums[sum]++; !slices.Contains(f.currencies, currency) {
+		f.sums[sum]++
+		if !slices.Contains(f.currencies, currency) {
 			f.currencies = append(f.currencies, currency)
 		}
 	}

@@ -145,7 +145,8 @@ func (r *reading) add(ctx context.Context, s *bankfile.Statement) error {
 			if err != nil {
 				return err
 			}
-			if line.Reason = cmp.Or(read.Doubt, isOtherDebit); t != nil {
+			line.Reason = cmp.Or(read.Doubt, isOtherDebit)
+			if t != nil {
 				line.name(t.about.Payer, t.about.Text)
 				rows = append(rows, &row{Row: read, transfer: t, line: line})
 			}
@@ -207,7 +208,8 @@ func (r *reading) place(one *row, before int) {
 	default:
 		one.line.Outcome, one.line.Reason = Known, knownTexts[t.state]
 	}
-	if one.line.transfer = t.id; !one.isCopy {
+	one.line.transfer = t.id
+	if !one.isCopy {
 		r.known.add(t, s)
 		writes = append(writes, s.write(t.id))
 	}

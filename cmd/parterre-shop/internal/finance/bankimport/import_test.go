@@ -289,7 +289,8 @@ func TestAFileBooksALimitedNumberOfTransfersForOneInvoice(t *testing.T) {
 
 func equalGifts(count int, format, name string) (all []bankfile.Row) {
 	for i := range count {
-		if all = append(all, credit(5, "Gift", in(format))); name != "" {
+		all = append(all, credit(5, "Gift", in(format)))
+		if name != "" {
 			all[i].Names = []string{fmt.Sprint(name, i)}
 		}
 	}

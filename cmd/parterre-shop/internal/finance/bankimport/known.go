@@ -131,7 +131,8 @@ func (k *known) free(keys []key) iter.Seq[*transfer] {
 					}
 					continue
 				}
-				if count++; count > mostRivals {
+				count++
+				if count > mostRivals {
 					t = nil
 				}
 				if !yield(t) {

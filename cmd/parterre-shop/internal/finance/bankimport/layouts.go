@@ -137,7 +137,8 @@ func (d *Draft) Preview(saved []Layout) *Preview {
 	}
 	if len(d.Tried) > 0 {
 		last := &d.Tried[len(d.Tried)-1]
-		if p.Unsure = last.ColumnsIn(content, layouts); p.Unsure != nil {
+		p.Unsure = last.ColumnsIn(content, layouts)
+		if p.Unsure != nil {
 			p.Unsure.Guess, p.Unsure.Doubts = last.Columns, nil
 			p.Unsure.Asked = askedIn(p.File, last.Layout)
 		}

@@ -89,7 +89,8 @@ func (im Import) Book(ctx context.Context, id, typed, who string) error {
 		if !fits {
 			return ErrNoInvoice
 		}
-		if t.amount, t.currency = amount, p.Currency; !slices.Contains(ids, p.ID) {
+		t.amount, t.currency = amount, p.Currency
+		if !slices.Contains(ids, p.ID) {
 			ids = append(ids, p.ID)
 		}
 	}

@@ -17,7 +17,8 @@ func (r *reading) takeBack(ctx context.Context, cancelled, booked []*row) (debit
 	}
 	for _, one := range cancelled {
 		s := r.sight(one.Row, "", nil)
-		if explained[s.Print]++; explained[s.Print] > len(r.known.by[s.printKeys()[0]]) {
+		explained[s.Print]++
+		if explained[s.Print] > len(r.known.by[s.printKeys()[0]]) {
 			continue
 		}
 		one.Row = new(*one.Row)

@@ -128,7 +128,8 @@ func (t *transfer) decide(tx *sql.Tx, state string, why reason) error {
 	if err != nil || !wasOpen {
 		return cmp.Or(err, ErrGone)
 	}
-	if t.state, t.reason = state, why; state != stateOpen && t.amount < 0 {
+	t.state, t.reason = state, why
+	if state != stateOpen && t.amount < 0 {
 		for _, purchase := range t.purchases {
 			err = errors.Join(err, sale.SettleAgain(tx, purchase)) // its tickets may have waited for this
 		}

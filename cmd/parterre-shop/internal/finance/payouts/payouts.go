@@ -94,7 +94,8 @@ func (i *Importer) read(
 		if provider.IsTest() {
 			m.ID = testPrefix(provider) + m.ID
 		}
-		if portion = append(portion, m); len(portion) == store.Portion {
+		portion = append(portion, m)
+		if len(portion) == store.Portion {
 			if err := i.post(ctx, provider, portion); err != nil {
 				return 0, false, err
 			}

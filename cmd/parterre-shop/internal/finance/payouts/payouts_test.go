@@ -98,7 +98,8 @@ var errCut = errors.New("cut off")
 func (c cutOff) Movements(ctx context.Context, since time.Time) iter.Seq2[pay.Movement, error] {
 	return func(yield func(pay.Movement, error) bool) {
 		for m, err := range c.Provider.Movements(ctx, since) {
-			if c.after--; c.after < 0 {
+			c.after--
+			if c.after < 0 {
 				err = errCut
 			}
 			if !yield(m, err) {
@@ -145,7 +146,8 @@ func TestAReadingGoesBackNoFurtherThanItMust(t *testing.T) {
 	w.charges(1, 6*day) // it is listed late
 	before := len(w.bank.Calls())
 	w.must(w.importAll(t.Context(), dailyOverlap))
-	if w.has("fee provider_fees/provider 252 252"); len(w.bank.Calls()) != before+1 {
+	w.has("fee provider_fees/provider 252 252")
+	if len(w.bank.Calls()) != before+1 {
 		t.Errorf("the second reading made these calls: %v", w.bank.Calls()[before:])
 	}
 }

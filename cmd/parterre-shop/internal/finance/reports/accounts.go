@@ -146,7 +146,8 @@ func withVAT(rows []taxed, before, after []any) *Table {
 	for i := range rows {
 		r, total, untaxed := &rows[i], int64(0), int64(0)
 		for _, l := range r.bill {
-			if total += l.Quantity * l.Price; l.VAT == 0 {
+			total += l.Quantity * l.Price
+			if l.VAT == 0 {
 				untaxed += l.Quantity * l.Price
 			}
 		}

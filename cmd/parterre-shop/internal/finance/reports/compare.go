@@ -187,7 +187,8 @@ func (c *comparing) readBooks(ctx context.Context, event string) error {
 
 // addBooked adds what an order of an event costs according to the books.
 func (c *comparing) addBooked(a *account, event string, total int64) {
-	if a.books += total; c.deleted[event] {
+	a.books += total
+	if c.deleted[event] {
 		a.core += total
 	}
 }

@@ -139,7 +139,8 @@ func (b *Books) JournalByDay(ctx context.Context, q *Query) (*Table, error) {
 		l := line.Upright()
 		debit, credit := l.Sides()
 		k := key{q.dayOf(l.At), numbers.Of(debit), numbers.Of(credit), l.Till, l.Currency, l.Rate}
-		if sums[k] = [2]Money{sums[k][0] + Money(l.Amount), sums[k][1] + Money(l.VAT)}; len(sums) > MaxLines {
+		sums[k] = [2]Money{sums[k][0] + Money(l.Amount), sums[k][1] + Money(l.VAT)}
+		if len(sums) > MaxLines {
 			return nil, errTooManyLines
 		}
 	}

@@ -70,7 +70,8 @@ func (b *Books) orderDays(ctx context.Context, q *Query) ([]*orderDay, error) {
 		if found[k] == nil {
 			found[k] = &orderDay{day: k.day, first: l.At, purchase: l.Subject, paid: make([]Money, len(means))}
 		}
-		if found[k].add(&l); len(found) > MaxLines {
+		found[k].add(&l)
+		if len(found) > MaxLines {
 			return nil, errTooManyLines
 		}
 	}

@@ -86,7 +86,8 @@ func (b *Books) Refunds(ctx context.Context, q *Query) (*Table, error) {
 		s, event := &lines[i], fmt.Sprint(lines[i].cells[0])
 		x := exchanged[event]
 		s.returned, s.pricesReturned = s.returned-x.returned, s.pricesReturned-x.pricesReturned
-		if s.feesReturned -= x.feesReturned; s.returned > 0 {
+		s.feesReturned -= x.feesReturned
+		if s.returned > 0 {
 			t.Rows = append(t.Rows, Row{s.currency, []any{
 				b.Names.Event(event), s.sold, s.returned, share(s.returned, s.sold), Money(s.pricesReturned),
 				Money(s.feesReturned),

@@ -74,7 +74,8 @@ func (a amount) minor() (int64, error) { return fixedAmount(a.Text, ".", a.Curre
 
 // camtDay reads a day, or the day of a moment; it is zero if the text is empty.
 func camtDay(written string) (day time.Time, err error) {
-	if written = strings.TrimSpace(written); written != "" {
+	written = strings.TrimSpace(written)
+	if written != "" {
 		if day, err = time.Parse(time.DateOnly, written[:min(len(written), len(time.DateOnly))]); err != nil {
 			return day, wrongDay(written)
 		}
@@ -94,7 +95,8 @@ func (e *entry) row() (r Row, err error) {
 		return r, err
 	}
 	r.ValueDay, _ = camtDay(cmp.Or(e.ValueDay, e.ValueTime))
-	if r.Day, err = camtDay(cmp.Or(e.Day, e.Moment)); r.Day.IsZero() && e.state() == "BOOK" {
+	r.Day, err = camtDay(cmp.Or(e.Day, e.Moment))
+	if r.Day.IsZero() && e.state() == "BOOK" {
 		r.Day = r.ValueDay // the standard lets a bank leave out the day of the booking
 	}
 	switch state := e.state(); {
@@ -178,10 +180,12 @@ func (e *entry) addDetails(whole Row, s *Statement) (err error) {
 		if own := strings.TrimSpace(d.Direction); own != "" {
 			r.IsDebit = own != "CRDT"
 		}
-		if d.describe(r); r.IsDebit == whole.IsDebit {
+		d.describe(r)
+		if r.IsDebit == whole.IsDebit {
 			r.Former = e.former(r, d, cmp.Or(d.Amount, d.Moved))
 		}
-		if r.compare(d.Amount, d.Moved, d.Sent); r.Currency != whole.Currency {
+		r.compare(d.Amount, d.Moved, d.Sent)
+		if r.Currency != whole.Currency {
 			r.doubt(wasExchanged)
 			isComparable = false
 		}

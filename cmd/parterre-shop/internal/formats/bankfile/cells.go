@@ -103,7 +103,8 @@ func (s *splitter) quoted(text string) (size int, ok bool) {
 		if mark < 0 {
 			return 0, false
 		}
-		if size += mark + 1; !strings.HasPrefix(text[size:], `"`) {
+		size += mark + 1
+		if !strings.HasPrefix(text[size:], `"`) {
 			rest := strings.TrimLeft(text[size:], " ")
 			return len(text) - len(rest), rest == "" || rest[0] == s.separator || rest[0] == '\n'
 		}

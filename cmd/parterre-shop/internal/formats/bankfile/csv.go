@@ -91,12 +91,14 @@ func (f *File) readCSV(text string, s *Statement) error {
 		}
 		c.addRows(p)
 	}
-	if s.AskedOf = c.Layout; !c.interpret() {
+	s.AskedOf = c.Layout
+	if !c.interpret() {
 		c.doubts = append(c.doubts, i18n.NewText("The file has words that the shop does not know. Say what they mean. "+
 			"If a column has names or free text, choose “Text” for it."))
 		return t.unsure(c.layout, s.Asked)
 	}
-	if s.setEnds(0, c.ends[0], c.ends[1]); c.mayBeMistaken() {
+	s.setEnds(0, c.ends[0], c.ends[1])
+	if c.mayBeMistaken() {
 		s.Lookalike = c.Layout
 	}
 	return nil

@@ -65,7 +65,8 @@ func (c *csvReader) readWords(p *posting) {
 		case m == OfPayer:
 			payers = append(payers, value)
 		case m == OfText, m == OfKind, m == OfReference:
-			if p.texts = append(p.texts, strings.TrimPrefix(p.from.cells[column], "=")); m == OfReference {
+			p.texts = append(p.texts, strings.TrimPrefix(p.from.cells[column], "="))
+			if m == OfReference {
 				p.Reference = joined(value)
 			}
 			p.IsReversal = p.IsReversal || terms.ReversalText.MatchString(value)
@@ -223,14 +224,16 @@ func (c *csvReader) readMoney(p *posting, m Meaning, ofRow string) error {
 	beside, _ := terms.CurrencyOf(f.unit)
 	cell := p.from.cell(c.column(OfCurrency))
 	code, isKnown := terms.CurrencyOf(cell)
-	if code = cmp.Or(code, strings.ToUpper(cell)); cell != "" && !isKnown && !terms.IsCode(code) {
+	code = cmp.Or(code, strings.ToUpper(cell))
+	if cell != "" && !isKnown && !terms.IsCode(code) {
 		return i18n.NewText("has the currency “%s”, which cannot be read", short(cell))
 	}
 	named := terms.Either(c.unit, c.notes.labelled)
 	if m == OfDetail {
 		named = cmp.Or(code, ofRow)
 	}
-	if named = terms.Either(named, code); beside != terms.Unclear || named == "" {
+	named = terms.Either(named, code)
+	if beside != terms.Unclear || named == "" {
 		named = terms.Either(named, beside)
 	}
 	if named == "" {
@@ -239,7 +242,8 @@ func (c *csvReader) readMoney(p *posting, m Meaning, ofRow string) error {
 			named = terms.WithMentions(named, p.from.cell(column))
 		}
 	}
-	if p.Currency = named; p.Currency == terms.Unclear {
+	p.Currency = named
+	if p.Currency == terms.Unclear {
 		p.Currency = ""
 		p.doubt(hasNoClearCurrency)
 	}

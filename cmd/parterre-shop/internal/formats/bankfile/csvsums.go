@@ -32,7 +32,8 @@ func (c *csvReader) currency() string {
 // isTotal reports whether a line without a day has the sums of the rows that were read so far. Banks count pending rows
 // or leave them out.
 func (c *csvReader) isTotal(r *record) bool {
-	if c.tries++; r.hasDay() || c.tries > mostTitleRows {
+	c.tries++
+	if r.hasDay() || c.tries > mostTitleRows {
 		return false
 	}
 	for _, least := range []State{Unknown, Booked} {
@@ -88,7 +89,8 @@ func (c *csvReader) checkSums() error {
 	}
 	opening, hasOpening := c.stated(c.notes.opening, c.currency())
 	closing, hasClosing := c.stated(c.notes.closing, c.currency())
-	if c.ends = endsOf(booked); hasOpening && hasClosing && closing-opening == sumOf(booked) {
+	c.ends = endsOf(booked)
+	if hasOpening && hasClosing && closing-opening == sumOf(booked) {
 		c.ends = [2]int64{opening, closing}
 	}
 	fits := !hasOpening || !hasClosing || slices.Contains([]int64{sumOf(booked), sumOf(c.postings)}, closing-opening) ||
@@ -101,7 +103,8 @@ func (c *csvReader) checkSums() error {
 		counts := []int{len(booked), len(c.postings), len(c.postings) + details}
 		fits = fits && slices.Contains(counts, numberOf(c.notes.count))
 	}
-	if c.tries = 0; len(c.totals) == 1 { // several are those of days or pages
+	c.tries = 0
+	if len(c.totals) == 1 { // several are those of days or pages
 		fits = fits && (c.totals[0].hasDay() || c.isTotal(c.totals[0]))
 	}
 	if !fits && len(c.postings) == 0 {
@@ -321,7 +324,8 @@ func (c *csvReader) addRows(p *posting) {
 	}
 	if p.details != nil {
 		isExchanged := len(p.details) == 1 && p.details[0].Currency != p.Currency
-		if p.IsSum = !addsUp && !isExchanged; isExchanged {
+		p.IsSum = !addsUp && !isExchanged
+		if isExchanged {
 			p.doubt(wasExchanged)
 		} else if !addsUp {
 			p.doubt(missesDetails)

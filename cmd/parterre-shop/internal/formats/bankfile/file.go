@@ -36,7 +36,8 @@ type File struct {
 
 // count adds to what the file has cost, and returns an error beyond the limits.
 func (f *File) count(entries, pieces int) error {
-	if f.entries, f.pieces = f.entries+entries, f.pieces+pieces; f.entries > maxEntries || f.pieces > maxPieces {
+	f.entries, f.pieces = f.entries+entries, f.pieces+pieces
+	if f.entries > maxEntries || f.pieces > maxPieces {
 		return errTooMany
 	}
 	return nil
@@ -72,8 +73,11 @@ func Read(file []byte, named ...Columns) (*File, error) {
 		}
 		if errors.Is(err, errFormat) && kind != ".xml" && kind != ".csv" {
 			f.Statements[len(f.Statements)-1].ignore(1, isOtherFile)
-		} else if hasStatement = true; err != nil {
-			return nil, err
+		} else {
+			hasStatement = true
+			if err != nil {
+				return nil, err
+			}
 		}
 		left -= int64(len(content))
 	}
@@ -146,7 +150,8 @@ func joined(texts ...string) string {
 	var parts []string
 	seen := map[string]bool{"": true}
 	for _, text := range texts {
-		if text = strings.Join(strings.Fields(text), " "); !seen[text] {
+		text = strings.Join(strings.Fields(text), " ")
+		if !seen[text] {
 			parts, seen[text] = append(parts, text), true
 		}
 	}

@@ -57,7 +57,8 @@ func readFormerHeading(row []string) *formerLayout {
 			if !h.MatchString(strings.ReplaceAll(strings.ToLower(name), "_", " ")) {
 				continue
 			}
-			if l.meanings = append(l.meanings, h.meaning); named != "" && h.meaning.isMoney() {
+			l.meanings = append(l.meanings, h.meaning)
+			if named != "" && h.meaning.isMoney() {
 				l.currency = strings.NewReplacer("€", "EUR", "EUROS", "EUR").Replace(named)
 			}
 			break
@@ -80,7 +81,8 @@ func (l *formerLayout) read(r *record) *Transfer {
 	t := &Transfer{Currency: strings.ToUpper(cmp.Or(cell(OfCurrency), l.currency)), Format: "csv"}
 	day, hasDay := terms.ReadDay(cmp.Or(cell(OfDay), cell(OfValueDay)), DayFirst)
 	f, _ := readFigure(sum)
-	if t.Amount, _ = f.minor(t.Currency, "."); !hasDay || t.Amount <= 0 {
+	t.Amount, _ = f.minor(t.Currency, ".")
+	if !hasDay || t.Amount <= 0 {
 		return nil
 	}
 	var texts []string

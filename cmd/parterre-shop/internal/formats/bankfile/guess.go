@@ -12,7 +12,8 @@ import (
 func count(records []*record, column int, test func(string) bool) (passed, filled int) {
 	for _, r := range records {
 		if value := r.cell(column); value != "" {
-			if filled++; test(value) {
+			filled++
+			if test(value) {
 				passed++
 			}
 		}
@@ -78,7 +79,8 @@ func (t *table) guess(l *layout, hasAccount bool) {
 		default:
 			m = ""
 		}
-		if l.Meanings[column] = m; m == "" {
+		l.Meanings[column] = m
+		if m == "" {
 			unknown = append(unknown, column)
 		}
 	}
@@ -90,7 +92,8 @@ func (t *table) guess(l *layout, hasAccount bool) {
 		if m == OfText && t.mayHoldKinds(column, hasText) {
 			m = OfKind
 		}
-		if l.Meanings[column] = m; !t.isEmpty(column) || t.heading.cell(column) != "" {
+		l.Meanings[column] = m
+		if !t.isEmpty(column) || t.heading.cell(column) != "" {
 			doubted = append(doubted, t.title(column))
 		}
 	}

@@ -160,7 +160,8 @@ func valueOf(cell string) string {
 func (t *table) values(column int) (values []string) {
 	for _, r := range t.dated {
 		if value := valueOf(r.cell(column)); !slices.Contains(values, value) {
-			if values = append(values, value); len(values) > mostValues || len(value) > longestWord {
+			values = append(values, value)
+			if len(values) > mostValues || len(value) > longestWord {
 				return nil
 			}
 		}
@@ -180,7 +181,8 @@ func (t *table) checkMeanings(l *layout) {
 		case !slices.Contains(Meanings, m), l.has(m) && !m.isWords():
 			l.doubts = append(l.doubts, i18n.NewText("The column “%s” needs a meaning of its own.", t.title(column)))
 		case !l.has(m):
-			if l.at[m] = column; m.isMoney() && code != "" {
+			l.at[m] = column
+			if m.isMoney() && code != "" {
 				l.unit = terms.Either(l.unit, code)
 			}
 		}
@@ -226,7 +228,8 @@ func (t *table) senses(
 			!terms.IsDay(r.cell(l.dayColumn())) {
 			continue
 		}
-		if senses[value] = usual(value); senses[value] == "" && !l.isBalance(r) {
+		senses[value] = usual(value)
+		if senses[value] == "" && !l.isBalance(r) {
 			asked[value] = true
 			l.doubts = append(l.doubts,
 				i18n.NewText("It is not certain what “%s” means in the column “%s”.", short(value), t.title(l.column(m))))
@@ -250,7 +253,8 @@ func (t *table) findOrder(l *layout) {
 	possible := slices.DeleteFunc(slices.Clone(terms.Orders), func(order string) bool {
 		return slices.ContainsFunc(days, func(text string) bool { _, ok := terms.ReadDay(text, order); return !ok })
 	})
-	if l.order = l.Order; slices.Contains(possible, l.Order) {
+	l.order = l.Order
+	if slices.Contains(possible, l.Order) {
 		return
 	}
 	for _, text := range days {
@@ -325,7 +329,8 @@ func (t *table) samples(columns []Column) (samples [][]string) {
 			for column := range cells {
 				cells[column] = fmt.Sprintf("%.*s", maxName, joined(r.cell(column)))
 			}
-			if samples = append(samples, cells); len(samples) == mostSamples {
+			samples = append(samples, cells)
+			if len(samples) == mostSamples {
 				break
 			}
 		}

@@ -66,7 +66,8 @@ func (f *File) readFields(text string) (fields []*field, err error) {
 	number, isAmongEntries := 0, false
 	for line := range strings.Lines(text) {
 		number++
-		if line = strings.Trim(line, "\n\x01\x03\x1a"); strings.HasPrefix(line, "{") || strings.HasPrefix(line, "-}") {
+		line = strings.Trim(line, "\n\x01\x03\x1a")
+		if strings.HasPrefix(line, "{") || strings.HasPrefix(line, "-}") {
 			if _, rest, has := strings.Cut(line, "{4:"); has || !isAmongEntries || line[0] == '-' {
 				line, last, isAmongEntries = rest, nil, false
 			}
@@ -129,7 +130,8 @@ func (f *File) readMessage(fields []*field, s *Statement) error {
 	var sum int64
 	firstRow := len(s.Rows)
 	for i, r := range m.rows {
-		if r.Text = joined(m.texts[i]...); r.State == Booked {
+		r.Text = joined(m.texts[i]...)
+		if r.State == Booked {
 			sum += r.signed()
 		}
 		s.add(r)

@@ -32,7 +32,8 @@ var (
 func (r *record) label() (label string, values []string) {
 	values = r.filled()
 	label, rest, _ := strings.Cut(values[0], ":")
-	if values[0] = strings.TrimSpace(rest); values[0] == "" {
+	values[0] = strings.TrimSpace(rest)
+	if values[0] == "" {
 		values = values[1:]
 	}
 	return strings.TrimSpace(terms.Plain(label)), values

@@ -39,7 +39,8 @@ func (f *File) readTable(text string) (*table, error) {
 			if err := f.count(0, 10*r.width); err != nil {
 				return nil, err
 			}
-			if first = append(first, r); r.isHeading() {
+			first = append(first, r)
+			if r.isHeading() {
 				t = &table{separator: separator, titles: first[:len(first)-1], heading: r}
 				return t, f.readRecords(t, text, r.line+1)
 			}
@@ -133,11 +134,13 @@ func (f *File) readRecords(t *table, text string, start int) error {
 		if err := f.count(1, len(r.cells)/cellsOfPiece); err != nil {
 			return err
 		}
-		if t.records = append(t.records, r); !r.hasDay() {
+		t.records = append(t.records, r)
+		if !r.hasDay() {
 			continue
 		}
 		t.narrowest = min(cmp.Or(t.narrowest, r.width), r.width)
-		if t.dated = append(t.dated, r); t.heading.line == 0 {
+		t.dated = append(t.dated, r)
+		if t.heading.line == 0 {
 			t.width = min(t.dated[0].width, mostColumns)
 		} else if len(r.cells) <= min(t.heading.width, mostColumns) { // it may fill a column without a name
 			t.width = max(t.width, len(r.cells))

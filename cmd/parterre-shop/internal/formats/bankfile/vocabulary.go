@@ -10,7 +10,8 @@ func meaningOf(rank int) Meaning { return Meaning(terms.Headings[rank].Meaning) 
 
 // directionOf and stateOf return the sense of a value that banks agree on; "" = it has none.
 func directionOf(value string) Sense {
-	switch value = terms.Plain(value); {
+	value = terms.Plain(value)
+	switch {
 	case terms.CreditWords.MatchString(value):
 		return MeansCredit
 	case terms.DebitWords.MatchString(value):
@@ -20,7 +21,8 @@ func directionOf(value string) Sense {
 }
 
 func stateOf(value string) Sense {
-	switch value = terms.Plain(value); {
+	value = terms.Plain(value)
+	switch {
 	case terms.BookedWords.MatchString(value):
 		return MeansBooked
 	case terms.PendingWords.MatchString(value):

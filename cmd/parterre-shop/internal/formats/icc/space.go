@@ -51,7 +51,8 @@ func newSpace(channels int, steps ...func(vector) vector) *Space {
 	if channels == 4 {
 		black, white = white, black
 	}
-	if s.black = max(black, 0); black < 0.2 && white > 0.5 && white < 1.5 {
+	s.black = max(black, 0)
+	if black < 0.2 && white > 0.5 && white < 1.5 {
 		return s
 	}
 	return nil
@@ -165,7 +166,8 @@ func fromLab(full float64) func(vector) vector {
 	return func(v vector) (xyz vector) {
 		y := (100*v[0]/full + 16) / 116
 		for i, t := range [3]float64{y + (255*v[1]/full-128)/500, y, y - (255*v[2]/full-128)/200} {
-			if xyz[i] = d50[i] * t * t * t; t < 6.0/29 {
+			xyz[i] = d50[i] * t * t * t
+			if t < 6.0/29 {
 				xyz[i] = d50[i] * (t - 4.0/29) * 108 / 841
 			}
 		}

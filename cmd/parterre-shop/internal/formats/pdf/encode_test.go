@@ -59,7 +59,8 @@ func TestTypesetLinesStayWithTheirFontsAndNotForLong(t *testing.T) {
 	}
 	for tries := 0; ; tries++ { // a pool may drop what it gets
 		before := last
-		if last, _ = write(fonts); last == before {
+		last, _ = write(fonts)
+		if last == before {
 			break
 		}
 		if tries == 100 {

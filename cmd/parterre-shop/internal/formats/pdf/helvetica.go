@@ -42,8 +42,10 @@ func (d *Document) BreakForHelvetica(text string, style Style) (lines []string) 
 	for text != "" {
 		end, taken := len(text), 0.0
 		for at, letter := range text {
-			if taken += d.WidthOf(widened.Replace(string(letter)), style); taken > style.Width && at > 0 {
-				if end = strings.LastIndexByte(text[:at+1], ' '); end < 0 {
+			taken += d.WidthOf(widened.Replace(string(letter)), style)
+			if taken > style.Width && at > 0 {
+				end = strings.LastIndexByte(text[:at+1], ' ')
+				if end < 0 {
 					end = at
 				}
 				break

@@ -61,7 +61,8 @@ func TestFontsOfTheSystemGiveASmallFileThatPopplerReads(t *testing.T) {
 		d.AddPage()
 		for _, text := range samples {
 			style := Style{Size: 24, Bold: bold, Left: 20, Width: 170, LineHeight: 12}
-			if d.Write(text, style); strings.Contains(seen(fonts, text, style), "□") {
+			d.Write(text, style)
+			if strings.Contains(seen(fonts, text, style), "□") {
 				t.Errorf("%q has boxes", text)
 			}
 		}

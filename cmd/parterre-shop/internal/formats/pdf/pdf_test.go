@@ -69,7 +69,8 @@ func seen(fonts *Fonts, text string, style Style) string {
 		var out []rune
 		for _, run := range l.runs {
 			for _, g := range run.Glyphs {
-				if out = append(out, l.paragraph[g.TextIndex()]); g.GlyphID == 0 {
+				out = append(out, l.paragraph[g.TextIndex()])
+				if g.GlyphID == 0 {
 					out[len(out)-1] = '□'
 				}
 			}

@@ -214,7 +214,8 @@ func (p *painter) transform(list string) {
 	for step := range strings.SplitSeq(list, ")") {
 		name, values, _ := strings.Cut(strings.Trim(step, ", \t\r\n"), "(")
 		n := numbers(values)
-		switch name = strings.TrimSpace(name); {
+		name = strings.TrimSpace(name)
+		switch {
 		case name == "" || name == "none":
 		case strings.Trim(number.ReplaceAllString(values, ""), ", \t\r\n") != "" || len(n) == 0: // it has units
 			p.refuse("transform: " + list)

@@ -104,7 +104,8 @@ func (p *painter) trace(path string) {
 		if len(n) >= 2 {
 			at = point(len(n) - 2)
 		}
-		switch before = command; command {
+		before = command
+		switch command {
 		case 'm':
 			start = at
 			p.to("m", at)
@@ -120,12 +121,14 @@ func (p *painter) trace(path string) {
 		case 'l':
 			p.to("l", at)
 		case 'c', 's':
-			if control = point(len(n) - 4); command == 'c' {
+			control = point(len(n) - 4)
+			if command == 'c' {
 				mirrored = point(0)
 			}
 			p.to("c", mirrored, control, at)
 		case 'q', 't':
-			if control = mirrored; command == 'q' {
+			control = mirrored
+			if command == 'q' {
 				control = point(0)
 			}
 			p.to("c", (from+2*control)/3, (at+2*control)/3, at)

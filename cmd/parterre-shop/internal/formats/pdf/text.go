@@ -178,11 +178,13 @@ func (t *typesetter) lines(text string, style Style) []line {
 
 // set breaks a text into paragraphs, and these into lines.
 func (t *typesetter) set(text string, style Style) (lines []line) {
-	if text = strings.TrimSpace(t.printable(text)); text == "" {
+	text = strings.TrimSpace(t.printable(text))
+	if text == "" {
 		return nil
 	}
 	for paragraph := range strings.SplitSeq(text, "\n") {
-		if paragraph = strings.TrimSpace(paragraph); paragraph == "" {
+		paragraph = strings.TrimSpace(paragraph)
+		if paragraph == "" {
 			lines = append(lines, line{})
 			continue
 		}
@@ -218,7 +220,8 @@ func (t *typesetter) wrap(text []rune, levels []int, fromRight bool, style Style
 		for in.RunEnd < len(text) && levels[in.RunEnd] == levels[in.RunStart] {
 			in.RunEnd++
 		}
-		if in.Direction = di.DirectionLTR; levels[in.RunStart] == rightToLeft {
+		in.Direction = di.DirectionLTR
+		if levels[in.RunStart] == rightToLeft {
 			in.Direction = di.DirectionRTL
 		}
 		for _, run := range t.segmenter.Split(in, t) {

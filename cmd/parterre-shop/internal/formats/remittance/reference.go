@@ -70,7 +70,8 @@ func validBeginnings(groups string) (valid []string) {
 	const longest = 23 // digits of a reference
 	digits := ""
 	for group := range strings.FieldsSeq(groups) {
-		if digits += group; len(digits) > longest {
+		digits += group
+		if len(digits) > longest {
 			break
 		}
 		if len(digits) > 2 && remainder(digits[2:]+"RF"+digits[:2]) == 1 {

@@ -96,7 +96,8 @@ func (n Node) newKey(ctx context.Context, name string, key client.KeySettings) (
 		if err != nil {
 			return err
 		}
-		if secret = made.Secret; secret == "" {
+		secret = made.Secret
+		if secret == "" {
 			return errors.New("another request made the key meanwhile")
 		}
 		return nil

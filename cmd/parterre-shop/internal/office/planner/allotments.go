@@ -51,7 +51,8 @@ func (p *Planner) logWithin(ctx context.Context, e *catalog.Event) ([]placesChan
 		in.Seats = slices.DeleteFunc(in.Seats, isGone)
 		in.Tables = slices.DeleteFunc(in.Tables, func(table client.Table) bool { return isGone(table.Table) })
 		if in.Where != nil && len(in.Where.Rows) > 0 {
-			if in.Where.Rows = slices.DeleteFunc(in.Where.Rows, isGone); len(in.Where.Rows) == 0 {
+			in.Where.Rows = slices.DeleteFunc(in.Where.Rows, isGone)
+			if len(in.Where.Rows) == 0 {
 				in.Where = nil // without its rows it would match more
 			}
 		}

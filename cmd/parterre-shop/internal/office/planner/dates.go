@@ -89,7 +89,8 @@ func (p *Planner) MakeDates(ctx context.Context, model *catalog.Event, dates []*
 	errs := Each(p.Log, dates, func(d *NewDate) error { return p.makeDate(ctx, model, allotments, d) })
 	var made []string
 	for i, d := range dates {
-		if d.Err = errs[i]; d.Key != "" {
+		d.Err = errs[i]
+		if d.Key != "" {
 			made = append(made, d.Key)
 		}
 	}
@@ -119,7 +120,8 @@ func (p *Planner) makeDate(
 			return err
 		}
 	case d.IsToMake(model):
-		if d.Key = d.There.Key(); d.There.AllotmentLog != "" && d.There.DateOf != "" { // it was made whole
+		d.Key = d.There.Key()
+		if d.There.AllotmentLog != "" && d.There.DateOf != "" { // it was made whole
 			return p.checkAllotments(ctx, allotments, d.Key)
 		}
 	case p.events.Has(d.There.Key()):

@@ -44,7 +44,8 @@ func (p *Planner) Progress(ctx context.Context, c *Change, d *Date) (now Progres
 		if slices.ContainsFunc(now.Offers, func(o notices.Offer) bool { return o.Purchase == hold.Buyer }) {
 			continue
 		}
-		if now.Carts++; hold.ExpiresAt != nil && (now.Until == nil || hold.ExpiresAt.After(*now.Until)) {
+		now.Carts++
+		if hold.ExpiresAt != nil && (now.Until == nil || hold.ExpiresAt.After(*now.Until)) {
 			now.Until = hold.ExpiresAt
 		}
 	}

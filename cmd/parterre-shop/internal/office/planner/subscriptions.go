@@ -41,7 +41,8 @@ func (p *Planner) SaveSubscription(
 		return err
 	}
 	was := cmp.Or(all.WithID(s.ID()), &shows.Subscription{Name: s.Name, Events: s.Events, Percent: shows.UnknownPercent})
-	if was.OnSale = false; isRepriced || was.Percent != s.Percent {
+	was.OnSale = false
+	if isRepriced || was.Percent != s.Percent {
 		was.Percent = shows.UnknownPercent
 	}
 	if err := tables.SaveSubscription(*was); err != nil {

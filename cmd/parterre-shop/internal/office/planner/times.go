@@ -40,7 +40,8 @@ func unlessZero(at *time.Time) *time.Time {
 
 // SameTime compares times as forms have them: without seconds. Nil and the zero time mean unknown.
 func SameTime(a, b *time.Time) bool {
-	if a, b = unlessZero(a), unlessZero(b); a == nil || b == nil {
+	a, b = unlessZero(a), unlessZero(b)
+	if a == nil || b == nil {
 		return a == b
 	}
 	return a.Unix()/60 == b.Unix()/60

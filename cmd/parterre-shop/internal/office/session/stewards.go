@@ -64,7 +64,8 @@ func (s *Sessions) managerOf(ctx context.Context, row *Steward, roles ...string)
 
 // Join signs a phone in with a row that Code has returned, and returns the phone's secret.
 func (s *Sessions) Join(code Steward, name string) (secret string, err error) {
-	if code.Name = name; name == "" || utf8.RuneCountInString(name) > maxName {
+	code.Name = name
+	if name == "" || utf8.RuneCountInString(name) > maxName {
 		return "", i18n.NewText("Type your name, in at most %s characters.", maxName).At("name")
 	}
 	secret = stewardMark + rand.Text()

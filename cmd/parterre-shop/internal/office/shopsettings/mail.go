@@ -57,7 +57,8 @@ func (h *House) server(m *Mail, s *Saved) (*mailer.Server, error) {
 	if parts == nil {
 		return nil, i18n.NewText("Enter the server’s name and port, such as mail.example:587.").At(MailHost)
 	}
-	switch m.Host = parts[1] + ":" + cmp.Or(parts[2], "587"); {
+	m.Host = parts[1] + ":" + cmp.Or(parts[2], "587")
+	switch {
 	case m.User == "" && m.Password != "":
 		return nil, i18n.NewText("A password needs a user name.").At(MailUser)
 	case m.User == "" || m.Password != "":
@@ -120,7 +121,8 @@ func explainMail(err error, password string) (_ *i18n.Text, field string) {
 	_, isUnknown := errors.AsType[*net.DNSError](err)
 	_, isUntrusted := errors.AsType[*tls.CertificateVerificationError](err)
 	var advice i18n.Label
-	switch field = MailHost; {
+	field = MailHost
+	switch {
 	case isUnknown:
 		advice = "No server with this name was found. Check its spelling."
 	case isUntrusted:

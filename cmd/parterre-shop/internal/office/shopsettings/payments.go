@@ -26,7 +26,8 @@ func (h *House) webhook() string { return pay.Shop{URL: h.Post.Tickets.URL}.Webh
 // Connect tries a key of Stripe, makes the webhook, and saves them with Online or Offline. Without a key it takes the
 // saved one. If a step fails, nothing is saved, and the former webhook stays.
 func (h *House) Connect(ctx context.Context, c *securitylog.Change, s *Saved, key, how string) error {
-	if key = cmp.Or(key, s.secrets[stripeKey]); !stripe.IsKey(key) {
+	key = cmp.Or(key, s.secrets[stripeKey])
+	if !stripe.IsKey(key) {
 		return i18n.NewText("Paste the secret key, which begins with sk_ or rk_.").At(KeyField)
 	}
 	failed := func(err error) error {

@@ -90,7 +90,8 @@ func Read(ctx context.Context, db store.Querier, keys *store.Keys, given Sources
 		if err := scan(&name, &value, &sealed, &version); err != nil {
 			return nil, err
 		}
-		switch s.versions[name] = version; {
+		s.versions[name] = version
+		switch {
 		case given.Of(name) != "":
 		case !isSecret(name):
 			s.Values[name] = value

@@ -69,7 +69,8 @@ func (s *People) AskForMail(ctx context.Context, address, to, language string, f
 // UseCode signs a person in with the code of a mail, and returns the session's secret. Wrong codes do not end the
 // mail's link, so a stranger cannot lock the person out.
 func (s *People) UseCode(ctx context.Context, address, code string) (string, error) {
-	if code = strings.Join(strings.Fields(code), ""); !eightDigits.MatchString(code) {
+	code = strings.Join(strings.Fields(code), "")
+	if !eightDigits.MatchString(code) {
 		return "", i18n.NewText("Type the 8 digits from the email.").At("code")
 	}
 	defer answerLate(ctx, time.Now())

@@ -110,7 +110,8 @@ func (s *People) open(ctx context.Context, id string) (*Link, error) {
 	}
 	secret := l.Secret
 	if l.Kind != FirstRun {
-		if l.Person, err = s.byID(ctx, l.person); l.Person == nil {
+		l.Person, err = s.byID(ctx, l.person)
+		if l.Person == nil {
 			return nil, cmp.Or(err, ErrGone)
 		}
 		secret = l.Person.secret

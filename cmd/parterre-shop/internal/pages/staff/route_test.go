@@ -130,7 +130,8 @@ func TestOnlyTheseRoutesAreForAnyKey(t *testing.T) {
 			got = append(got, route.Pattern)
 		}
 	}
-	if slices.Sort(got); !slices.Equal(got, want) {
+	slices.Sort(got)
+	if !slices.Equal(got, want) {
 		t.Errorf("%#v", got)
 	}
 }

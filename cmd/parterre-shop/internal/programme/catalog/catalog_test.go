@@ -12,7 +12,8 @@ func TestAnEventWithoutPricesIsNotOnSale(t *testing.T) {
 	if e.OnSale() {
 		t.Error("an event without prices is given away")
 	}
-	if e.Prices = map[string]int64{"1": 0}; !e.OnSale() {
+	e.Prices = map[string]int64{"1": 0}
+	if !e.OnSale() {
 		t.Error("an event that is free cannot be had")
 	}
 }

@@ -33,7 +33,8 @@ const between = " · "
 // PlaceName names a place for pages, mails, paper and the gate. label is the core's name for it, or an area's key. A
 // label that the chart lacks is shown as it is.
 func (c *Chart) PlaceName(w *i18n.Words, label string, isArea bool) (p Place) {
-	if c = c.NamedIn(w.Lang); isArea {
+	c = c.NamedIn(w.Lang)
+	if isArea {
 		name := nameOf(c.Areas, label)
 		return Place{Name: name, Parts: []PlacePart{{w.T("place_section"), name}}}
 	}
@@ -82,7 +83,8 @@ func (s *spots) find(label string) spot {
 	}
 	end := strings.LastIndexByte(label, '-') + 1
 	at, found := s.rows[label[:end]]
-	if at.seat = label; found {
+	at.seat = label
+	if found {
 		at.seat = label[end:]
 	}
 	return at

@@ -42,7 +42,8 @@ func TestAPlaceHasOneName(t *testing.T) {
 	}
 	fr := i18n.In("fr", time.UTC)
 	got := c.PlaceName(fr, "SC-F-6", false).Name + ", " + c.PlaceName(fr, "GA", true).Name
-	if got += ", " + c.NamedIn("fr").CategoryName("1"); got != "Parterre centre · Rang F · Place 6, Fosse, Sièges" {
+	got += ", " + c.NamedIn("fr").CategoryName("1")
+	if got != "Parterre centre · Rang F · Place 6, Fosse, Sièges" {
 		t.Error(got)
 	}
 	if got := c.PlaceName(en, "GA", true).Name; got != "Floor" {

@@ -30,7 +30,8 @@ func (n *memoryNode) RoundTrip(r *http.Request) (*http.Response, error) {
 			answer = e
 		}
 	}
-	if w.Header().Set("Content-Type", "application/json"); key == "refused" {
+	w.Header().Set("Content-Type", "application/json")
+	if key == "refused" {
 		w.Header().Set("Content-Type", "application/problem+json")
 		w.WriteHeader(http.StatusForbidden)
 		answer = client.Problem{Status: http.StatusForbidden, Code: client.CodeNotAllowed}

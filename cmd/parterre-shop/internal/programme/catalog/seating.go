@@ -52,7 +52,8 @@ func SeatsOf(plan *seatmap.PlanSpec) (seats []Seat) {
 			if s.Number < len(plan.Listed) {
 				s.Number = int(plan.Listed[s.Number])
 			}
-			if seats, position = append(seats, s), position+1; spec.AisleAfter || i+1 == len(row.Seats) {
+			seats, position = append(seats, s), position+1
+			if spec.AisleAfter || i+1 == len(row.Seats) {
 				position++
 			}
 		}
@@ -104,7 +105,8 @@ func seatingOf(drawing []byte) *seating {
 	s.seats = SeatsOf(plan)
 	for _, seat := range s.seats {
 		s.traits[seat.Category] |= seat.Traits
-		if s.traits[""] |= seat.Traits; seat.Traits != Ordinary {
+		s.traits[""] |= seat.Traits
+		if seat.Traits != Ordinary {
 			s.special++
 		}
 	}
@@ -127,7 +129,8 @@ func (c *Chart) TraitsIn(category string) Traits { return c.seating().traits[cat
 func (c *Chart) TraitsOf(places []client.Place) (t Traits) {
 	labels := map[string]bool{}
 	for i := range places {
-		if labels[places[i].Seat] = true; places[i].Area != "" {
+		labels[places[i].Seat] = true
+		if places[i].Area != "" {
 			t |= Standing
 		}
 	}
@@ -136,7 +139,8 @@ func (c *Chart) TraitsOf(places []client.Place) (t Traits) {
 		if !labels[s.Label] {
 			continue
 		}
-		if t |= s.Traits; last >= 0 && s.Position != last+1 {
+		t |= s.Traits
+		if last >= 0 && s.Position != last+1 {
 			t |= Apart
 		}
 		last = s.Position

@@ -117,7 +117,8 @@ func (c *Catalog) sort(ctx context.Context, announced []*Event) (*Programme, err
 			}
 			continue
 		}
-		if p.Events = append(p.Events, e); e.HasEnded() {
+		p.Events = append(p.Events, e)
+		if e.HasEnded() {
 			continue
 		}
 		addDate(p.byScope, e)

@@ -160,7 +160,8 @@ func (e *Event) Reach(own ...*client.Allotment) (r Reach) {
 	if len(r.Allotments) == 0 {
 		return Reach{OpensAt: e.OpensAt()}
 	}
-	if add(openPlaces, e.OpensAt()); len(r.OnSale) == 0 {
+	add(openPlaces, e.OpensAt())
+	if len(r.OnSale) == 0 {
 		r.OnSale, r.OpensAt = r.Allotments, next
 	} else {
 		r.RestOpensAt = next

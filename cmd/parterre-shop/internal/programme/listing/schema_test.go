@@ -82,7 +82,8 @@ func TestTheDescriptionFollowsTheEventsState(t *testing.T) {
 	if got := newShop(t).Describe(e, places, nil); got.Offers != nil {
 		t.Errorf("tickets for the season are offered for one evening: %+v", got.Offers)
 	}
-	if e.StartsAt = nil; newShop(t).Describe(e, places, nil) != nil {
+	e.StartsAt = nil
+	if newShop(t).Describe(e, places, nil) != nil {
 		t.Error("what has no date is an event")
 	}
 }
@@ -103,10 +104,12 @@ func TestAnAddressComesFromTheShowOrFromItsHall(t *testing.T) {
 	if !HasAddress(e, known) || HasAddress(e, unknown) {
 		t.Error("a show without a place has the hall's address")
 	}
-	if e.Place.Name = "Tent"; HasAddress(e, known) {
+	e.Place.Name = "Tent"
+	if HasAddress(e, known) {
 		t.Error("a name is no address")
 	}
-	if e.Place.Town = "Bern"; !HasAddress(e, unknown) {
+	e.Place.Town = "Bern"
+	if !HasAddress(e, unknown) {
 		t.Error("the show's own address counts")
 	}
 }

@@ -99,11 +99,13 @@ func Addresses(text string, most int) (*List[string], error) {
 		if wrong, is := errors.AsType[*Error](err); is && first == nil {
 			first = wrong
 		} else if is {
-			if first.More = append(first.More, wrong.Text); len(first.More) == mostLeftOut {
+			first.More = append(first.More, wrong.Text)
+			if len(first.More) == mostLeftOut {
 				break
 			}
 		}
-		if count += len(found); count > most {
+		count += len(found)
+		if count > most {
 			return nil, ErrTooLong
 		}
 		for _, address := range found {

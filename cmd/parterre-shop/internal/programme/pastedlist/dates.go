@@ -157,7 +157,8 @@ func Dates(text string, usual time.Time, most int) (*List[time.Time], error) {
 		if err != nil {
 			return nil, refuse(line.shown, err)
 		}
-		if dates = append(dates, at.In(usual.Location())); len(dates) > most {
+		dates = append(dates, at.In(usual.Location()))
+		if len(dates) > most {
 			return nil, ErrTooLong
 		}
 	}
@@ -294,10 +295,12 @@ func (r *dateReader) read(of dateLine) (time.Time, error) {
 	figuresLeft := rest
 	if len(times) == 1 {
 		p := times[0]
-		if at = fmt.Sprintf("%s:%02d%s", p[1], number(p[2]), p[3]); p[4]+p[5] != "" {
+		at = fmt.Sprintf("%s:%02d%s", p[1], number(p[2]), p[3])
+		if p[4]+p[5] != "" {
 			at += " " + p[4] + p[5] + "m"
 		}
-		if at += p[6]; p[6] == "" && zoneName.MatchString(rest) {
+		at += p[6]
+		if p[6] == "" && zoneName.MatchString(rest) {
 			at += " zone" // package typed says why letters do not do
 		}
 		figuresLeft = numbered.ReplaceAllString(strings.ReplaceAll(rest+"\t", "\t", "\t\t"), "")

@@ -86,7 +86,8 @@ var ofNames = content{
 		for _, label := range labels {
 			p := partOf(label)
 			if p > other {
-				if count++; leads || count > 1 || strings.Contains(label, "name") || strings.Contains(label, "nom") {
+				count++
+				if leads || count > 1 || strings.Contains(label, "name") || strings.Contains(label, "nom") {
 					return true
 				}
 			}
@@ -183,11 +184,13 @@ func (t *table) namesByHeading() (names []string, err error) {
 	case len(of[first])+len(of[last])+len(of[whole])+len(of[person]) == 0:
 		return nil, refuse(t.heading.text, ErrColumns)
 	case len(of[first])+len(of[last])+len(of[whole]) == 0:
-		if of[first] = of[person][:1]; lacksRest(of[first][0]) {
+		of[first] = of[person][:1]
+		if lacksRest(of[first][0]) {
 			return nil, refuse(t.heading.text, ErrColumns) // the heading may be Ms Gast's row
 		}
 	case len(of[first]) == 0 && len(of[whole]) > 0:
-		if of[first] = of[whole]; !isHalf && lacksRest(of[first][0]) {
+		of[first] = of[whole]
+		if !isHalf && lacksRest(of[first][0]) {
 			t.doubtAbout(t.heading, ErrColumns)
 		}
 	case len(of[last]) == 0 && len(of[whole]) > 0:
@@ -238,8 +241,11 @@ func (t *table) namesByLook(tickets int) (names []string, err error) {
 		for _, cell := range r.cells {
 			if name := nameIn(cell); isWords(name) || name != "" && len(r.filled()) == 1 {
 				parts = append(parts, name)
-			} else if name = strings.TrimSpace(aside.ReplaceAllString(name, "")); isWords(name) { // "Muster (10)"
-				parts = append(parts, name)
+			} else {
+				name = strings.TrimSpace(aside.ReplaceAllString(name, ""))
+				if isWords(name) { // "Muster (10)"
+					parts = append(parts, name)
+				}
 			}
 		}
 		if len(parts) > 2 {

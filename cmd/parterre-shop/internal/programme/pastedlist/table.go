@@ -116,7 +116,8 @@ func (t *table) isShifted(r row) bool {
 
 func (t *table) leaveOut(text string) {
 	if len(t.leftOut) < mostLeftOut {
-		if text = shorten(text); text != "" && !slices.Contains(t.leftOut, text) {
+		text = shorten(text)
+		if text != "" && !slices.Contains(t.leftOut, text) {
 			t.leftOut = append(t.leftOut, text)
 		}
 	}
@@ -159,11 +160,13 @@ func readTable(text string, most int, of content) (*table, error) {
 	at, _ := findHeading(text, t.separator, of)
 	hasEnded := false
 	for r := range rowsOf(text, t.separator) {
-		switch seen++; {
+		seen++
+		switch {
 		case seen <= at:
 			t.titles = append(t.titles, r)
 		case seen == at+1:
-			if t.heading = r; len(r.filled()) > 1 {
+			t.heading = r
+			if len(r.filled()) > 1 {
 				t.labels = labelsOf(r)
 			}
 		case hasEnded, len(t.rows) > 0 && r.matches(farewell):
@@ -219,7 +222,8 @@ func separatorOf(text string, of content) byte {
 func findHeading(text string, separator byte, of content) (found int, heading row) {
 	found, above := -1, -1
 	for r := range rowsOf(text[:min(len(text), listBytes)], separator) {
-		if above++; above > mostTitleRows || len(r.cells) > mostColumns || len(r.text) > longestTitle {
+		above++
+		if above > mostTitleRows || len(r.cells) > mostColumns || len(r.text) > longestTitle {
 			break
 		}
 		switch filled := r.filled(); {
@@ -261,7 +265,8 @@ func rowsOf(text string, separator byte) iter.Seq[row] {
 				r.cells, rest = append(r.cells, question.Clean(cell)), rest[min(size+1, len(rest)):]
 				isEmpty = isEmpty && r.cells[len(r.cells)-1] == ""
 			}
-			if r.text = from[:len(from)-len(rest)]; !isEmpty && !yield(r) {
+			r.text = from[:len(from)-len(rest)]
+			if !isEmpty && !yield(r) {
 				return
 			}
 		}
@@ -276,7 +281,8 @@ func cut(text string, separator byte) (size int, cell string) {
 	if isQuoted && inner != "" && !strings.Contains("\n\t;", inner[:1]) {
 		closes := 0
 		for closes < len(inner) && (inner[closes] != '"' || strings.HasPrefix(inner[closes:], `""`)) {
-			if closes++; inner[closes-1] == '"' {
+			closes++
+			if inner[closes-1] == '"' {
 				closes++
 			}
 		}

@@ -165,7 +165,8 @@ func (q *Question) Most() int {
 
 // Check returns the answer in a typed text, or a sentence on what is wrong with it.
 func (q *Question) Check(w *i18n.Words, text, earlier string) (answer, problem string) {
-	if answer = Clean(text); q.Kind == Text {
+	answer = Clean(text)
+	if q.Kind == Text {
 		answer = strings.TrimSpace(strings.Map(withoutControls, strings.ToValidUTF8(text, "")))
 	}
 	isOffered := func(o Option) bool { return o.Value == answer }

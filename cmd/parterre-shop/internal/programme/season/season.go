@@ -82,7 +82,8 @@ func (s *Season) join(e *catalog.Event) {
 	if !Fits(s.Events[0], e) {
 		return
 	}
-	if s.Events = append(s.Events, e); !strings.HasPrefix(e.Key(), s.Group+":") {
+	s.Events = append(s.Events, e)
+	if !strings.HasPrefix(e.Key(), s.Group+":") {
 		s.Group = ""
 	}
 }

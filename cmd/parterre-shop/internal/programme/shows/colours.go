@@ -13,7 +13,8 @@ func inSRGB(picture image.Image, space *icc.Space, side int) *image.RGBA {
 	if space != nil && isCMYK != (space.Channels == 4) { // a program has converted the pixels, and kept the profile
 		space = nil
 	}
-	if isCMYK = isCMYK && space != nil; isCMYK {
+	isCMYK = isCMYK && space != nil
+	if isCMYK {
 		picture = (*image.RGBA)(inks) // the scaler treats four inks like any four channels
 	}
 	small := shrink(shrink(picture, 2*side), side)

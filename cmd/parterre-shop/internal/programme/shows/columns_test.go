@@ -31,7 +31,8 @@ func TestTheListOfColumnsIsWhole(t *testing.T) {
 	s, sh := storetest.Open(t, storetest.Database(t)), wholeShow(t)
 	named := append(strings.Split(layoutColumns, ", "), "scope", "percent", "is_elapsed")
 	for _, c := range columns {
-		if named = append(named, string(c.name)); reflect.ValueOf(c.field(&sh)).Elem().IsZero() {
+		named = append(named, string(c.name))
+		if reflect.ValueOf(c.field(&sh)).Elem().IsZero() {
 			t.Errorf("wholeShow lacks %s", c.name)
 		}
 	}
@@ -50,7 +51,8 @@ func TestEachColumnIsSavedInheritedAndCopied(t *testing.T) {
 	is := func(scope string, want Show) {
 		t.Helper()
 		got, err := Tables{s}.ReadShow(t.Context(), scope)
-		if must(t, err); !reflect.DeepEqual(got, want) {
+		must(t, err)
+		if !reflect.DeepEqual(got, want) {
 			t.Errorf("%s is %+v, want %+v", scope, got, want)
 		}
 	}

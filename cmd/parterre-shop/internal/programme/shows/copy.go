@@ -72,13 +72,15 @@ func change(s *store.Store, do func(*statements)) error {
 func MakeShow(s *store.Store, event, wanted string) (scope string, err error) {
 	err = change(s, func(st *statements) {
 		st.lock(event)
-		if st.read(&scope, `select date_of from shows where scope = $1`, event); scope != "" {
+		st.read(&scope, `select date_of from shows where scope = $1`, event)
+		if scope != "" {
 			return
 		}
 		scope = st.freeScope(wanted, event)
 		var stored string
 		var texts Texts
-		if st.read(&stored, `select texts from shows where scope = $1`, event); st.err == nil {
+		st.read(&stored, `select texts from shows where scope = $1`, event)
+		if st.err == nil {
 			texts, st.err = decode[Texts](stored)
 		}
 		notes, rest := texts.Split()
@@ -96,10 +98,12 @@ func MakeShow(s *store.Store, event, wanted string) (scope string, err error) {
 func (s *statements) freeScope(wanted, event string) string {
 	for n := 1; ; n++ {
 		var others int
-		if s.read(&others, `select count(*) from shows where scope = $1`, ShowScope(wanted)); others == 0 {
+		s.read(&others, `select count(*) from shows where scope = $1`, ShowScope(wanted))
+		if others == 0 {
 			return ShowScope(wanted)
 		}
-		if wanted = event; n > 1 {
+		wanted = event
+		if n > 1 {
 			wanted = fmt.Sprint(event, "-", n)
 		}
 	}

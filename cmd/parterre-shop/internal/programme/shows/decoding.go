@@ -81,7 +81,8 @@ func checkCost(file []byte, format string, size image.Config) error {
 	case format == "png":
 		const depth, interlaced = 8, 12
 		header := first(pngChunks(file), "IHDR") // the decoder skips unknown chunks before it
-		if perPixel = max(4, float64(header[depth])/2); header[interlaced] != 0 {
+		perPixel = max(4, float64(header[depth])/2)
+		if header[interlaced] != 0 {
 			perPixel *= 2 // each pass is a picture of its own
 		}
 	case format == "webp" && first(webpChunks(file), "ANIM") != nil:
@@ -105,7 +106,8 @@ func unpack(file []byte, format string) (image.Image, error) {
 	end := bytes.NewBufferString("\x00") // WebP's padding
 	switch format {
 	case "jpeg":
-		if end = bytes.NewBufferString("\xff\xd9"); bytes.HasSuffix(file, make([]byte, 64)) {
+		end = bytes.NewBufferString("\xff\xd9")
+		if bytes.HasSuffix(file, make([]byte, 64)) {
 			file = bytes.TrimRight(file, "\x00") // a download that broke off leaves zeros, which would count as pixels
 		}
 	case "png":
@@ -138,7 +140,8 @@ func jpegCost(file []byte) (perPixel float64, isSlow bool) {
 				h, v := int(channel[1]>>4), int(channel[1]&15)
 				samples, wide, high = samples+h*v, max(wide, h), max(high, v)
 			}
-			if perPixel = float64(samples) / float64(max(1, wide*high)); marker == progressive {
+			perPixel = float64(samples) / float64(max(1, wide*high))
+			if marker == progressive {
 				perPixel, scansLeft = 5*perPixel, mostScans // each sample has a coefficient of 4 bytes, too
 			}
 			if data[5] == 4 || data[6] == 'R' { // CMYK and RGB are converted into a second picture

@@ -139,14 +139,16 @@ func (t Tables) ChangePictures(scope string, remove []string, first string, add 
 			where scope = $1 and picture = $2`, scope, first)
 		var count int
 		for _, u := range add {
-			if st.read(&count, `select count(*) from pictures where scope = $1 and jpeg = $2`, scope, u.files[0]); count > 0 {
+			st.read(&count, `select count(*) from pictures where scope = $1 and jpeg = $2`, scope, u.files[0])
+			if count > 0 {
 				continue
 			}
 			st.run(`insert into pictures (scope, picture, place, width, height, jpeg, medium, small)
 				values ($1, $2, (select coalesce(max(place), 0) + 1 from pictures where scope = $1), $3, $4, $5, $6, $7)`,
 				scope, hashOf([]byte(scope+" "), u.files[0]), u.size.X, u.size.Y, u.files[0], u.files[1], u.files[2])
 		}
-		if st.read(&count, `select count(*) from pictures where scope = $1`, scope); count > MaxPictures {
+		st.read(&count, `select count(*) from pictures where scope = $1`, scope)
+		if count > MaxPictures {
 			st.err = ErrTooManyPictures
 		}
 	})

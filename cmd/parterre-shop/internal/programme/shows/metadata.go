@@ -33,7 +33,8 @@ func metadataOf(file []byte, format string) (m metadata) {
 	case "webp":
 		m = metadata{first(webpChunks(file), "EXIF"), icc.ReadProfile(first(webpChunks(file), "ICCP"))}
 	}
-	if m.exif = bytes.TrimPrefix(m.exif, []byte(exifMark)); m.space == nil && m.exif.isAdobeRGB() {
+	m.exif = bytes.TrimPrefix(m.exif, []byte(exifMark))
+	if m.space == nil && m.exif.isAdobeRGB() {
 		m.space = icc.AdobeRGB.Space(2.2)
 	}
 	return m
@@ -127,7 +128,8 @@ func jpegSegments(file []byte) iter.Seq2[byte, []byte] {
 	const firstRestart, start, end = 0xd0, 0xd8, 0xd9
 	return func(yield func(byte, []byte) bool) {
 		for {
-			if _, file, _ = bytes.Cut(file, []byte{0xff}); len(file) < 3 || file[0] == end {
+			_, file, _ = bytes.Cut(file, []byte{0xff})
+			if len(file) < 3 || file[0] == end {
 				return
 			}
 			marker, length := file[0], int(binary.BigEndian.Uint16(file[1:]))
@@ -179,7 +181,8 @@ func (e exif) field(tags ...uint16) uint32 {
 			if order.Uint16(entries) != tag {
 				continue
 			}
-			if value = order.Uint32(entries[8:]); order.Uint16(entries[2:]) == short {
+			value = order.Uint32(entries[8:])
+			if order.Uint16(entries[2:]) == short {
 				value = uint32(order.Uint16(entries[8:]))
 			}
 		}

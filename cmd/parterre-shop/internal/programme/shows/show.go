@@ -193,7 +193,8 @@ func (all Shows) noteDates(ctx context.Context, s *store.Store, which string, va
 			return err
 		}
 		sh := all[event]
-		if sh.HadDate, sh.HasBallot = hadDate, hours > 0; sh.HasBallot {
+		sh.HadDate, sh.HasBallot = hadDate, hours > 0
+		if sh.HasBallot {
 			sh.Keep = time.Duration(hours) * time.Hour
 		}
 		all[event] = sh

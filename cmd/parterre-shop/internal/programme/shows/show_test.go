@@ -101,7 +101,8 @@ func TestAShowHasAtMostEightPicturesInThreeSizes(t *testing.T) {
 	sh, err = Tables{s}.ReadShow(t.Context(), "/cats")
 	must(t, err)
 	must(t, Tables{s}.ChangePictures("/cats", nil, sh.Pictures[7].ID))
-	if sh, _ = (Tables{s}).ReadShow(t.Context(), "/cats"); len(sh.Pictures) != MaxPictures || sh.Pictures[0].Width != 7 {
+	sh, _ = (Tables{s}).ReadShow(t.Context(), "/cats")
+	if len(sh.Pictures) != MaxPictures || sh.Pictures[0].Width != 7 {
 		t.Errorf("%+v", sh.Pictures)
 	}
 }

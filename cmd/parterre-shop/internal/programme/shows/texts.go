@@ -44,7 +44,8 @@ func (t Texts) Set(lang string, field Field, text string) {
 	if t[lang] == nil {
 		t[lang] = map[Field]string{}
 	}
-	if t[lang][field] = text; text == "" {
+	t[lang][field] = text
+	if text == "" {
 		delete(t[lang], field)
 	}
 	if len(t[lang]) == 0 {

@@ -32,7 +32,8 @@ func (g *Gates) readCode(ctx context.Context, event string, s *Scan) error {
 			s.Ticket.Ticket, s.isSigned = r.Ticket, true
 			return nil
 		}
-		if s.Marks = append(s.Marks, r.Mark); r.Mark == ticket.Mark(event) {
+		s.Marks = append(s.Marks, r.Mark)
+		if r.Mark == ticket.Mark(event) {
 			ours = append(ours, r.Ticket)
 		}
 	}

@@ -68,7 +68,8 @@ func (g *Gates) Decide(ctx context.Context, core *client.Client, event string, s
 		if err := g.readCode(ctx, event, &scans[i]); err != nil {
 			return err
 		}
-		if g.refuseUnpaid(ctx, event, &scans[i]); scans[i].Result == "" {
+		g.refuseUnpaid(ctx, event, &scans[i])
+		if scans[i].Result == "" {
 			readable = append(readable, &scans[i])
 		}
 	}
@@ -123,7 +124,8 @@ func (g *Gates) checkIn(ctx context.Context, core *client.Client, event string, 
 		switch code := client.CodeOf(err); {
 		case err == nil && happened: // it stays refused
 		case err == nil:
-			if s.Result = Good; s.Out {
+			s.Result = Good
+			if s.Out {
 				s.Result = CheckedOut
 			}
 			if err := json.Unmarshal(outcomes[i].Body, &s.Ticket); err != nil {

@@ -183,7 +183,8 @@ func (c *Code) Reduce(price int64, currency string) int64 {
 // Take changes how many uses a purchase has from had to at most wanted, and returns the new number. The purchase has a
 // right to granted uses. Further uses need a code that is valid and has them left.
 func Take(tx *sql.Tx, id string, had, wanted, granted int64) (has int64, err error) {
-	if has = min(wanted, granted); has < wanted {
+	has = min(wanted, granted)
+	if has < wanted {
 		// The update locks the row and reads it as it is now. A buyer who is too late waits for no lock.
 		var uses, used int64
 		err = tx.QueryRow(`update codes set used = used where code = $1 and (uses = 0 or used < uses)

@@ -121,7 +121,8 @@ func NetworkOf(header string) string {
 	if err != nil {
 		return ""
 	}
-	if address = address.Unmap(); address.Is4() {
+	address = address.Unmap()
+	if address.Is4() {
 		return address.String()
 	}
 	return netip.PrefixFrom(address, networkBits).Masked().String()

@@ -48,7 +48,8 @@ func OpenBooks(ctx context.Context, tx *sql.Tx, after string, most int) (last st
 		after, most), postedFields)
 	for i := 0; i < len(some) && err == nil; i++ {
 		c, hasNoTicket, differs := &some[i], false, false
-		switch last = c.ID; {
+		last = c.ID
+		switch {
 		case c.Purchase == "":
 			err = c.post(tx, c.Created, false)
 		case c.Until > 0:

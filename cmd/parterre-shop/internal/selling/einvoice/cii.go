@@ -215,7 +215,8 @@ func named(name string) *element {
 
 func text(name, value string) *element {
 	e := named(name)
-	if e.Text = strings.TrimSpace(value); e.Text == "" {
+	e.Text = strings.TrimSpace(value)
+	if e.Text == "" {
 		return nil
 	}
 	return e
@@ -223,7 +224,8 @@ func text(name, value string) *element {
 
 func parent(name string, children ...*element) *element {
 	e := named(name)
-	if e.Children = slices.DeleteFunc(children, func(c *element) bool { return c == nil }); len(e.Children) == 0 {
+	e.Children = slices.DeleteFunc(children, func(c *element) bool { return c == nil })
+	if len(e.Children) == 0 {
 		return nil
 	}
 	return e

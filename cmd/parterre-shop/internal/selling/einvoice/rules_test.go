@@ -17,7 +17,8 @@ var twoDecimals = regexp.MustCompile(`^-?\d+(\.\d\d?)?$`)
 
 func (c *cents) UnmarshalText(text []byte) error {
 	number, err := strconv.ParseFloat(string(text), 64)
-	if *c = cents(math.Round(number * 100)); !twoDecimals.Match(text) {
+	*c = cents(math.Round(number * 100))
+	if !twoDecimals.Match(text) {
 		return strconv.ErrSyntax
 	}
 	return err

@@ -127,7 +127,8 @@ func Offsets(from, until time.Time) iter.Seq2[time.Time, int] {
 			if end.IsZero() || end.After(until) {
 				end = until
 			}
-			if at = end; !yield(end, ahead) {
+			at = end
+			if !yield(end, ahead) {
 				return
 			}
 		}

@@ -61,7 +61,8 @@ func (f *Ledger) Write(ctx context.Context, db store.Querier, out io.Writer) err
 		}
 		tags := tag("  ; ", "kind", l.Kind) + tag(", ", "event", l.Event)
 		put(l.account(l.Debit), l.Amount, tags)
-		if put(l.account(l.Credit), l.VAT-l.Amount, tags); l.VAT != 0 {
+		put(l.account(l.Credit), l.VAT-l.Amount, tags)
+		if l.VAT != 0 {
 			put(l.account(VAT), -l.VAT, tags)
 		}
 		last = l

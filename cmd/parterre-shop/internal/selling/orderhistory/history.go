@@ -101,7 +101,8 @@ func (h History) Of(ctx context.Context, purchase string) (all []Action, err err
 	if err != nil {
 		return nil, err
 	}
-	if all = []Action{{At: created, What: "Places chosen"}}; soldAt > 0 {
+	all = []Action{{At: created, What: "Places chosen"}}
+	if soldAt > 0 {
 		all = append(all, Action{At: soldAt, What: "Tickets made"})
 	}
 	for scan := range h.Store.Rows(ctx, `select at, decision, rule, facts from risk_checks

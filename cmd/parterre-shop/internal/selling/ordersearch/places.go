@@ -76,7 +76,8 @@ func fitOfPlace(place string, wanted []string) nameindex.Fit {
 // runTogether writes the parts of a place with a space after numbers only, so that SCF6 is SC-F-6.
 func runTogether(parts []string) (text string) {
 	for _, part := range parts {
-		if text += part; unicode.IsDigit(rune(part[0])) {
+		text += part
+		if unicode.IsDigit(rune(part[0])) {
 			text += " "
 		}
 	}

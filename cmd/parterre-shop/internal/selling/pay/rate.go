@@ -27,7 +27,8 @@ func (r *Rate) Count(now time.Time) {
 // Refused notes that the provider has refused a call as one too many: its limit is what it has just taken. One slow
 // second proves little, so the rate falls by half in a second at most.
 func (r *Rate) Refused(now time.Time) {
-	if r.advance(now); r.lowered != r.second {
+	r.advance(now)
+	if r.lowered != r.second {
 		r.most, r.lowered = max(r.calls, r.before, r.most/2), r.second
 	}
 }

@@ -12,7 +12,8 @@ func TestARateSurvivesALateTimeAndASlowSecond(t *testing.T) {
 		r.Count(now)
 	}
 	r.Count(now.Add(-time.Millisecond))
-	if r.Refused(now); r.Gap() != paddedSecond/100 {
+	r.Refused(now)
+	if r.Gap() != paddedSecond/100 {
 		t.Errorf("after a late time the gap is %s", r.Gap())
 	}
 	for range 10 {

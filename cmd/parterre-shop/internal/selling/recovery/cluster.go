@@ -154,7 +154,8 @@ func (r *Recovery) readCopy(
 			return nil, err
 		}
 		*map[string]*string{"seat": &t.Seat, "table": &t.Table, "area": &t.Area}[kind] = place
-		if t.Ticket, _, _ = strings.Cut(t.Ticket, "/"); byName[t.Ticket] == nil { // else the order had it before
+		t.Ticket, _, _ = strings.Cut(t.Ticket, "/")
+		if byName[t.Ticket] == nil { // else the order had it before
 			byName[t.Ticket], all[reference] = t, append(all[reference], t)
 		}
 		byName[t.Ticket].steps += 1 + store.Bit(hasEnded)

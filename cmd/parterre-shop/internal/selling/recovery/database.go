@@ -68,7 +68,8 @@ func (r *Recovery) noteRecords(ctx context.Context, all []client.Metadata) error
 // findOrders reads the lists once more, so that only the orders that are needed stay in memory.
 func (r *Recovery) findOrders(ctx context.Context) error {
 	for id, found := range r.records {
-		if r.ordersOf[id] = (sale.OrderSet{}); found.Exchange != nil {
+		r.ordersOf[id] = (sale.OrderSet{})
+		if found.Exchange != nil {
 			r.ordersOf[found.Exchange.Instead] = sale.OrderSet{}
 		}
 	}

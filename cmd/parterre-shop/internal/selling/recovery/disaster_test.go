@@ -200,7 +200,8 @@ func (d *disaster) recover(why error, nextInvoice ...string) {
 		why = recovery.ErrRecovering
 	}
 	again, err := recovery.Plan(ctx, d.Sale)
-	if must(d.T, err, recovery.CheckHistory(ctx, d.Sale)); again.IsNeeded() || d.moves() != moves {
+	must(d.T, err, recovery.CheckHistory(ctx, d.Sale))
+	if again.IsNeeded() || d.moves() != moves {
 		d.T.Fatalf("%d calls have moved money, and the next plan is %+v", d.moves()-moves, again)
 	}
 	d.storm().Copy()

@@ -38,7 +38,8 @@ func TestTwoOrdersSwapTheirSeatsAgain(t *testing.T) {
 	d.restoreCluster()
 	d.recover(recovery.ErrOlderCluster)
 	for c, seat := range map[*saletest.Counter]string{a: y, b: x} {
-		if d.Has(c, 1, 5000, 0, ""); c.TicketAt(5000).Place != seat || !d.isValid(c.TicketAt(5000)) {
+		d.Has(c, 1, 5000, 0, "")
+		if c.TicketAt(5000).Place != seat || !d.isValid(c.TicketAt(5000)) {
 			t.Errorf("%s has %+v", c.ID, c.TicketAt(5000))
 		}
 	}
@@ -66,7 +67,8 @@ func TestASecondRestoreIsNoticedAndLeavesOneTicket(t *testing.T) {
 	d.restoreCluster()
 	d.plans(1, 0)
 	d.recover(recovery.ErrOlderCluster)
-	if d.Has(c, 1, 5000, 0, ""); d.isValid(first) || !d.isValid(c.TicketAt(5000)) {
+	d.Has(c, 1, 5000, 0, "")
+	if d.isValid(first) || !d.isValid(c.TicketAt(5000)) {
 		t.Error("the wrong ticket is valid")
 	}
 }
@@ -153,7 +155,8 @@ func TestWithoutAChangeFeedTheListsAreCompared(t *testing.T) {
 	d.backUpDatabase()
 	d.buys("p", saletest.BestOf(shoptest.Event, 1))
 	must(t, recovery.CheckHistory(t.Context(), d.Sale))
-	if d.restoreDatabase(); !errors.Is(recovery.CheckHistory(t.Context(), d.Sale), sale.ErrOlderDatabase) {
+	d.restoreDatabase()
+	if !errors.Is(recovery.CheckHistory(t.Context(), d.Sale), sale.ErrOlderDatabase) {
 		t.Error("the backup is not noticed")
 	}
 }
@@ -366,7 +369,8 @@ func TestALostLineThatASecondRestoreBringsBackIsVoid(t *testing.T) {
 		d.Sale.Queue().Run(t.Context(), c.ID)
 		d.storm().Copy()
 	}
-	if d.Has(c.Settles(), 1, 11450, 3600, ""); d.isValid(second) {
+	d.Has(c.Settles(), 1, 11450, 3600, "")
+	if d.isValid(second) {
 		t.Error("the refunded ticket is valid")
 	}
 }
@@ -395,7 +399,8 @@ func TestAnOfferWhoseHoldTheRepairTakesCostsNoTurn(t *testing.T) {
 	d.restoreCluster()
 	r, err := recovery.Plan(ctx, d.Sale) // d.recover would hide the fault, since it repeats the recovery
 	must(t, err)
-	if must(t, r.CarryOut(ctx)); r.LostTickets != 1 || !d.isValid(d.TicketsOf(t, d.Finish(t, c.ID).ID)[0]) {
+	must(t, r.CarryOut(ctx))
+	if r.LostTickets != 1 || !d.isValid(d.TicketsOf(t, d.Finish(t, c.ID).ID)[0]) {
 		t.Errorf("the lost ticket is not sold again: %+v", r)
 	}
 	d.reads(sale.ReasonOfferEnded, `select reason from purchases where purchase = 'offer'`)

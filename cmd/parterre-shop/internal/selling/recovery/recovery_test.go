@@ -118,7 +118,8 @@ func TestRecoveryExample2NoInvoiceNumberComesTwice(t *testing.T) {
 	d.Has(second, 2, 0, 0, "restored 10000 missing 10000")
 	d.transfers(sent)
 	d.reads("third", `select purchase from purchases where outstanding != 0`)
-	if d.Has(second, 2, 0, 0, "restored 10000"); !slices.Equal(d.invoiceOf(second).Bill(), sent.Bill()) {
+	d.Has(second, 2, 0, 0, "restored 10000")
+	if !slices.Equal(d.invoiceOf(second).Bill(), sent.Bill()) {
 		t.Errorf("the invoice has the lines %+v", d.invoiceOf(second).Lines)
 	}
 }
@@ -185,7 +186,8 @@ func TestRecoveryExample6ALostRefundIsRepeated(t *testing.T) {
 	d.restoreCluster()
 	d.recover(recovery.ErrOlderCluster)
 	d.Has(c, 1, 10000, 5000, "")
-	if d.Has(mover, 1, 5000, 0, ""); d.isValid(returned) || d.isValid(left) || !d.isValid(moved) {
+	d.Has(mover, 1, 5000, 0, "")
+	if d.isValid(returned) || d.isValid(left) || !d.isValid(moved) {
 		t.Errorf("valid: %t, %t, %t", d.isValid(returned), d.isValid(left), d.isValid(moved))
 	}
 }
@@ -204,7 +206,8 @@ func TestTheMoneyOfLostSeatsWaitsForStaff(t *testing.T) {
 	seat := client.Selection{Seats: []string{taken.TicketAt(7500).Place}}
 	_, err = d.Sale.Core.Sell(ctx, "b", client.SaleRequest{Selection: seat})
 	plan, planErr := recovery.Plan(ctx, d.Sale)
-	if must(t, err, planErr); fmt.Sprint(plan.TakenSeats, plan.LostEvents) != "[b "+seat.Seats[0]+"] [later]" {
+	must(t, err, planErr)
+	if fmt.Sprint(plan.TakenSeats, plan.LostEvents) != "[b "+seat.Seats[0]+"] [later]" {
 		t.Errorf("%+v", plan)
 	}
 	d.recover(recovery.ErrOlderCluster)
@@ -323,7 +326,8 @@ func TestAPurchaseUnderWayLosesNoMoneyWithTheCluster(t *testing.T) {
 	for i, c := range carts {
 		must(t, c.Checkout(ctx, c.ID, saletest.Ann))
 		d.Bank.Pay(c.Now().Payment, []string{fakestripe.Good, fakestripe.AtOnce}[i/calls%2])
-		if d.killed(1+i%calls, func(s *sale.Sale) error { return s.LookAtPayment(ctx, c.ID) }); i == 3*calls {
+		d.killed(1+i%calls, func(s *sale.Sale) error { return s.LookAtPayment(ctx, c.ID) })
+		if i == 3*calls {
 			d.storm().Copy()
 		}
 	}
@@ -369,7 +373,8 @@ func TestSettlingOverwritesNoNewerRecord(t *testing.T) {
 	must(t, saletest.Follow(ctx, d.Sale, c.ID))
 	d.Sale.Queue().Run(ctx, c.ID)
 	o, err := d.Sale.Core.Order(ctx, shoptest.Event, c.Now().Hold)
-	if must(t, err); !errors.Is(d.Sale.Inspect(ctx, []client.Metadata{o.Metadata}), sale.ErrOlderDatabase) {
+	must(t, err)
+	if !errors.Is(d.Sale.Inspect(ctx, []client.Metadata{o.Metadata}), sale.ErrOlderDatabase) {
 		t.Error("the record of the payment is gone")
 	}
 }

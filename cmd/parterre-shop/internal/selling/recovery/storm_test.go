@@ -128,7 +128,8 @@ func TestTheClusterOfLastNight(t *testing.T) {
 	m.Sale.Core = d.Sale.Core
 	d.recover(recovery.ErrOlderCluster)
 	m.CatchUp()
-	if hasFacts(m, want, journal, mails); len(m.CasesOf(sale.CaseRestored, 0)) > 0 {
+	hasFacts(m, want, journal, mails)
+	if len(m.CasesOf(sale.CaseRestored, 0)) > 0 {
 		t.Errorf("%+v", m.CasesOf(sale.CaseRestored, 0)[0])
 	}
 	m.SellUntil(m.Size * 2 / 3) // the storm goes on, and its books are judged

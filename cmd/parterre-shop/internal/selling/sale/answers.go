@@ -200,7 +200,8 @@ func (s *Sale) followTickets(ctx context.Context, tx *sql.Tx, p *Purchase) error
 	for _, one := range seats {
 		_, has := answers[one.About]
 		if given, is := moved[[2]string{one.Event, TicketNumber(one.Ticket)}]; is && !has && one.void == "" {
-			if has, err = true, s.writeAnswers(tx, one.About, given); err != nil {
+			has, err = true, s.writeAnswers(tx, one.About, given)
+			if err != nil {
 				return err
 			}
 		}

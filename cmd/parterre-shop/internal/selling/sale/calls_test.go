@@ -132,7 +132,8 @@ func TestBuyersWaitInLineAndKeepTheirPlaces(t *testing.T) {
 		for _, part := range p.Parts() {
 			event, hold := part.Event, part.Hold
 			h, err := shop.Core.GetHold(ctx, event, hold)
-			if c.Must(err); h.ExpiresAt.Before(least) {
+			c.Must(err)
+			if h.ExpiresAt.Before(least) {
 				t.Errorf("%s is held until %s, want %s", event, h.ExpiresAt, least)
 			}
 		}

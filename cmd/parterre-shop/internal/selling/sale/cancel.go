@@ -102,7 +102,8 @@ func (s *Sale) Affected(ctx context.Context, event string) (*Affected, error) {
 		if err := scan(&purchase, &orders, &tickets, &price, &isOurs, &hasEndedCard); err != nil {
 			return nil, err
 		}
-		if all.Orders, all.Tickets = all.Orders+orders, all.Tickets+tickets; !isOurs {
+		all.Orders, all.Tickets = all.Orders+orders, all.Tickets+tickets
+		if !isOurs {
 			all.Elsewhere += price
 			continue
 		}

@@ -55,7 +55,8 @@ func (p *Purchase) addUp(held holds) map[Part][]client.Place {
 		for i := range held[l] {
 			h := &held[l][i]
 			fees := h.Fees
-			if l.Total += h.Total; l.NoFee {
+			l.Total += h.Total
+			if l.NoFee {
 				fees, l.Total = slices.DeleteFunc(slices.Clone(fees), isPerOrder), l.Total-orderFees(h)
 			}
 			p.Bill.addPlaces(h.Event, h.Places)
@@ -80,7 +81,8 @@ func (s *Sale) misfit(ctx context.Context, p *Purchase, held holds) (wrong *Line
 			if l.IsExtra {
 				continue
 			}
-			if counts[event] += l.Count(); counts[event] == l.Count() { // the core has checked a single hold
+			counts[event] += l.Count()
+			if counts[event] == l.Count() { // the core has checked a single hold
 				continue
 			}
 			if most, err := s.mostPlaces(ctx, p, l, event); err != nil || counts[event] > most {
@@ -137,7 +139,8 @@ func (s *Sale) shareFee(ctx context.Context, p *Purchase, held holds) error {
 		}
 	}
 	for _, l := range p.Lines {
-		if l.NoFee = fees[l] > 0 && (p.Request.WaivesFee || l != bearer && !l.IsSeason()) && s.MayWaive != nil; l.NoFee {
+		l.NoFee = fees[l] > 0 && (p.Request.WaivesFee || l != bearer && !l.IsSeason()) && s.MayWaive != nil
+		if l.NoFee {
 			if l.NoFee, err = s.MayWaive(ctx); err != nil {
 				return err
 			}

@@ -117,7 +117,8 @@ func (p *Purchase) claim(code *codes.Code) *claim {
 			c.places = append(c.places, claimed{place, l, rank})
 		}
 	}
-	if c.sort(); code != nil && code.PerOrder > 0 {
+	c.sort()
+	if code != nil && code.PerOrder > 0 {
 		c.keepToLimit(p)
 	}
 	return c
@@ -134,7 +135,8 @@ func (c *claim) keepToLimit(p *Purchase) {
 	for i := range c.places {
 		place := &c.places[i]
 		event := place.line.Event
-		switch counts[event]++; {
+		counts[event]++
+		switch {
 		case counts[event] <= c.code.PerOrder:
 		case place.rank == 1:
 			place.rank, c.wanted = 0, c.wanted-1
@@ -257,7 +259,8 @@ func (c *claim) lack(p *Purchase) (lacking *Line, why string) {
 	if c.barred != nil || c.needed <= p.CodeUses {
 		return c.barred, c.why
 	}
-	switch lacking = p.newest(p.needsCode); {
+	lacking = p.newest(p.needsCode)
+	switch {
 	case p.CodeUses == 0 && !c.code.IsValid():
 		return lacking, ReasonCodeNeeded
 	case p.CodeLimit != noLimit && c.needed > p.CodeLimit, c.code.PerBuyer > 0 && c.needed > c.code.PerBuyer:

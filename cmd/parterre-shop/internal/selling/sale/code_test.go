@@ -106,7 +106,8 @@ func TestADonationGetsRoundNoRuleOfItsEvent(t *testing.T) {
 	putDates(w, t)
 	c := w.CartOf(t, "new", nil, saletest.BestOf(seagull, 1))
 	for _, amount := range []int64{500, 700} {
-		if c.Must(c.SetExtra(ctx, c.ID, donationOf(amount))); c.Now().Amount != 6350+amount {
+		c.Must(c.SetExtra(ctx, c.ID, donationOf(amount)))
+		if c.Now().Amount != 6350+amount {
 			t.Errorf("the cart costs %d with a donation of %d", c.Now().Amount, amount)
 		}
 	}
@@ -141,7 +142,8 @@ func TestAHoldWhoseAmountIsRefusedIsReleased(t *testing.T) {
 	beside.Must(beside.SetExtra(ctx, beside.ID, donationOf(tooMuch)))
 	for event, c := range map[string]*saletest.Counter{saletest.GiftEvent: alone, shoptest.Parking: beside} {
 		held, err := c.Core.Holds(ctx, event, client.ListQuery{Buyer: c.ID}, client.Strong())
-		if c.Must(err); len(c.Now().Refused) != 1 || len(held.Holds) > 0 {
+		c.Must(err)
+		if len(c.Now().Refused) != 1 || len(held.Holds) > 0 {
 			t.Errorf("%s: %+v is refused, and %+v are held", c.ID, c.Now().Refused, held.Holds)
 		}
 	}
@@ -170,7 +172,8 @@ func (l *life) checkCodes(p *sale.Purchase) {
 			where p.purchase = $1 and t.event = 'gifts' and cancelled_at is null`,
 	} {
 		var differs int64
-		if l.read(&differs, query, l.id); differs != 0 {
+		l.read(&differs, query, l.id)
+		if differs != 0 {
 			l.t.Errorf("%s, killed at %s: %s: %d", l.id, l.crash.At, what, differs)
 		}
 	}
@@ -218,7 +221,8 @@ func TestACodeHasExactlyItsUses(t *testing.T) {
 	expect := func(want int64, query string) {
 		t.Helper()
 		var got int64
-		if l.read(&got, query, code); got != want {
+		l.read(&got, query, code)
+		if got != want {
 			t.Errorf("%s: %d, want %d", query, got, want)
 		}
 	}
@@ -258,7 +262,8 @@ func TestTheTillTakesAGiftCardBeforeTheRest(t *testing.T) {
 		t.Errorf("%d are left to pay: %v", p.ToPay(), err)
 	}
 	err = s.LeaveCart(t.Context(), "till")
-	if card, _ = codes.Find(t.Context(), w.DB, card.ID); err != nil || card.Balance != 9990 {
+	card, _ = codes.Find(t.Context(), w.DB, card.ID)
+	if err != nil || card.Balance != 9990 {
 		t.Errorf("the card has %d after the cart has ended: %v", card.Balance, err)
 	}
 }

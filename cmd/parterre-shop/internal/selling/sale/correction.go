@@ -113,7 +113,8 @@ func (s *Sale) sendTo(ctx context.Context, id, address, next string, allow func(
 			return err
 		}
 		isNew := p.SoldAt > 0 && old.Mail != "" && !strings.EqualFold(old.Mail, address)
-		if edition = p.Edition; isNew {
+		edition = p.Edition
+		if isNew {
 			edition = next
 		}
 		return s.change(ctx, id, func(tx *sql.Tx) error {

@@ -40,7 +40,8 @@ func checkReissued(w *saletest.World, t *testing.T, id string, old []sale.Ticket
 		}
 	}
 	slices.Sort(had)
-	if slices.Sort(has); len(had) == 0 || !slices.Equal(had, has) {
+	slices.Sort(has)
+	if len(had) == 0 || !slices.Equal(had, has) {
 		t.Errorf("%s had %v, and has %v", id, had, has)
 	}
 }
@@ -167,7 +168,8 @@ func TestACorrectedOrderGoesOnAsBefore(t *testing.T) {
 		other.Request.Instead = "hana"
 		must(t, shop.Start(ctx, other))
 		w.Corrects(t, "hana", "hana@buyer.test")
-		if other = buyIn(w, t, other); other.SoldAt > 0 || other.Captured > 0 || w.Finish(t, "hana").Refunded > 0 {
+		other = buyIn(w, t, other)
+		if other.SoldAt > 0 || other.Captured > 0 || w.Finish(t, "hana").Refunded > 0 {
 			t.Errorf("%+v", other)
 		}
 	})
@@ -192,7 +194,8 @@ func TestACorrectedOrderGoesOnAsBefore(t *testing.T) {
 		old := w.TicketsOf(t, w.Finish(t, "ida").ID)
 		must(t, shop.SendAgain(ctx, "ida", "ida@buyer.test", saletest.ByOlga))
 		must(t, shop.SendAgain(ctx, "ida", "Ida@buyer.test", saletest.ByOlga))
-		if p = w.Finish(t, "ida"); p.Edition != "" || !slices.Equal(old, w.TicketsOf(t, "ida")) {
+		p = w.Finish(t, "ida")
+		if p.Edition != "" || !slices.Equal(old, w.TicketsOf(t, "ida")) {
 			t.Errorf("%+v", p)
 		}
 	})

@@ -37,7 +37,8 @@ func (s *Sale) rechoose(ctx context.Context, staff *client.Client, p *Purchase, 
 	var gone []string
 	var had []client.Place
 	for _, o := range old {
-		if gone, had = append(gone, o.ID), append(had, o.Places...); o.IsSeason() {
+		gone, had = append(gone, o.ID), append(had, o.Places...)
+		if o.IsSeason() {
 			continue
 		}
 		if err := staff.Release(ctx, o.Event, o.Hold); err != nil && !IsRefusal(err) {
@@ -120,7 +121,8 @@ func (s *Sale) awaitCart(ctx context.Context, p *Purchase) error {
 	if err != nil {
 		return err
 	}
-	switch *p = *now; {
+	*p = *now
+	switch {
 	case p.Reason != "":
 		return &client.Problem{Status: http.StatusConflict, Code: p.Reason}
 	case p.Step != Cart: // no node has answered
@@ -191,7 +193,8 @@ func (s *Sale) FitGiftCards(id, without, who string) error {
 		}
 		all, err := paymentsOf(tx, id)
 		for _, share := range all.GiftShares() {
-			if share.Amount, share.Who = -share.Amount, who; err == nil && share.Till == without {
+			share.Amount, share.Who = -share.Amount, who
+			if err == nil && share.Till == without {
 				_, err = book(tx, &share)
 			}
 		}

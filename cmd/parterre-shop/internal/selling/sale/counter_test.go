@@ -135,7 +135,8 @@ func TestATapLeavesNoHoldOutsideItsCart(t *testing.T) {
 			defer close(ended)
 			_ = saletest.Tap(ctx, w.NewShop(t, killed), "p1", shoptest.Event, 2)
 		}()
-		if <-ended; path.Base(killed.At) != "holds" {
+		<-ended
+		if path.Base(killed.At) != "holds" {
 			t.Fatalf("it was killed at %s", killed.At)
 		}
 		must(t, saletest.Tap(ctx, s, "p1", shoptest.Event, 3))
@@ -197,7 +198,8 @@ func TestACartThatCannotBeReadAgainStaysAsItWas(t *testing.T) {
 		p, seen := w.Purchase(t, id), w.Purchase(t, id).Version()
 		ctx, end := context.WithCancel(t.Context())
 		err := change(ctx, w.NewShop(t, &before{p.Hold, end}), p)
-		if end(); !errors.Is(err, context.Canceled) || p.Version() != seen || w.Purchase(t, id).ToPay() != 0 {
+		end()
+		if !errors.Is(err, context.Canceled) || p.Version() != seen || w.Purchase(t, id).ToPay() != 0 {
 			t.Errorf("%s: %v, %+v", id, err, p)
 		}
 	}

@@ -103,7 +103,8 @@ func lapsesAt(due time.Time) time.Time { return afterWorkingDays(due, workingDay
 
 func afterWorkingDays(at time.Time, days int) time.Time {
 	for days > 0 {
-		if at = at.AddDate(0, 0, 1); at.Weekday() != time.Saturday && at.Weekday() != time.Sunday {
+		at = at.AddDate(0, 0, 1)
+		if at.Weekday() != time.Saturday && at.Weekday() != time.Sunday {
 			days--
 		}
 	}

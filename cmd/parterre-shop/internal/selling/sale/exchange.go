@@ -228,7 +228,8 @@ func (s *Sale) noteWorth(ctx context.Context, p *Purchase) (hasFee bool, err err
 // noteCredit works out how much of that worth pays for a cart. Like a gift card, it leaves the provider no sum that is
 // too small, and pays nothing of a cart with a gift card: once the rest is returned, it would have paid for that card.
 func (s *Sale) noteCredit(ctx context.Context, p *Purchase) error {
-	if p.Credit = 0; p.Worth == 0 {
+	p.Credit = 0
+	if p.Worth == 0 {
 		return nil
 	}
 	k, err := readKinds(ctx, s.Store)
@@ -280,7 +281,8 @@ func (s *Sale) exchangesUsed(ctx context.Context, p *Purchase, x *Exchange) (isU
 	used, err := s.usedTickets(ctx, x.old)
 	for i := 0; i < len(used) && !isUsed && err == nil; i++ {
 		t := &used[i]
-		if isUsed = slices.Contains(x.Names(), t.Name); isUsed && p.Request.ByStaff {
+		isUsed = slices.Contains(x.Names(), t.Name)
+		if isUsed && p.Request.ByStaff {
 			order, _, _ := strings.Cut(t.Name, "-")
 			err = s.Store.QueryRowContext(ctx, `select exists (select 1 from admissions
 				where event = $1 and order_id = $2 and ticket = $3 and (at > $4 or left_at is null))`,

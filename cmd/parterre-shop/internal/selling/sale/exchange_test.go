@@ -38,8 +38,10 @@ func swaps(tickets, seats int) func(context.Context, *sale.Sale, *sale.Purchase,
 			return err
 		}
 		p := saletest.NewPurchase(id)
-		if p.Request.BestAvailable.Quantity = seats; had.IsSeason() {
-			if p = saletest.NewSeason(id); had.Request.Season.Group == "" {
+		p.Request.BestAvailable.Quantity = seats
+		if had.IsSeason() {
+			p = saletest.NewSeason(id)
+			if had.Request.Season.Group == "" {
 				p = newSubscription(id)
 			}
 			p.Request.BestAvailable.Types["season"] = seats
@@ -139,7 +141,8 @@ func TestAnExchangeHasAFeeOnlyIfItsCreditHas(t *testing.T) {
 	old := f.CartOfExample1("old")
 	old.Buys()
 	next := f.Swap("next", old, saletest.LineAt("b", "adult", "student"), 6000, 3600)
-	if f.Asks(next, 2400, 0); next.Now().Worth != 9950 || next.Now().Amount != 12350 {
+	f.Asks(next, 2400, 0)
+	if next.Now().Worth != 9950 || next.Now().Amount != 12350 {
 		t.Errorf("%+v", next.Now())
 	}
 	next.Buys()
@@ -192,7 +195,8 @@ func TestOnlyMoneyThatTheShopHasIsCredited(t *testing.T) {
 	next := f.Swap("unpaid-next", unpaid, saletest.LineAt("a", "student"), 6000)
 	f.Asks(next, 3950, 0)
 	next.Buys()
-	if f.Has(unpaid, 0, 0, 0, ""); unpaid.Now().Outstanding != 0 {
+	f.Has(unpaid, 0, 0, 0, "")
+	if unpaid.Now().Outstanding != 0 {
 		t.Errorf("the invoice still asks for %d", unpaid.Now().Outstanding)
 	}
 
@@ -359,7 +363,8 @@ func TestAnExchangeAndItsReturnKilledAtEveryCall(t *testing.T) {
 			next, c := f.Swap(id, old, saletest.LineAt("b", "adult"),
 				6000), &saletest.Crash{Call: n / 2, Answered: n%2 == 1, Long: true}
 			(&life{World: f.World, t: t, story: s, id: id, had: old.ID, crash: c}).live()
-			if more = c.At != ""; s.after == nil {
+			more = c.At != ""
+			if s.after == nil {
 				f.Has(next, 1, 1500, 0, "")
 				f.Has(old, 3, 24950, 0, "")
 			} else {

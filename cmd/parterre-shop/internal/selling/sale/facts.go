@@ -74,7 +74,8 @@ func (all Invoices) correctedBy(credit *Invoice) (numbers []int64) {
 		numbers = nil
 		for _, l := range i.Bill() {
 			quantity := int(l.Quantity)
-			if l.Quantity = 0; quantity > 0 {
+			l.Quantity = 0
+			if quantity > 0 {
 				standing[l] = append(standing[l], slices.Repeat([]int64{i.Number}, quantity)...)
 				continue
 			}

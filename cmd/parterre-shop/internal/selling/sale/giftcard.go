@@ -91,7 +91,8 @@ func payWith(tx *sql.Tx, id, card, who string, share func(balance, toPay int64) 
 		return cmp.Or(err, ErrCardForCard)
 	}
 	balance, err := codes.Available(tx, card, m.Currency)
-	switch m.Amount = share(balance, toPay); {
+	m.Amount = share(balance, toPay)
+	switch {
 	case err != nil:
 	case balance == 0:
 		err = ErrCardEmpty

@@ -78,7 +78,8 @@ func (s *Sale) hold(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 func (s *Sale) releaseLeaving(ctx context.Context, p *Purchase) error {
 	dates := p.Dates()
 	for _, l := range p.Lines {
-		if l.IsLeaving = l.IsLeaving || l.With != "" && !slices.Contains(dates, l.With); l.IsLeaving {
+		l.IsLeaving = l.IsLeaving || l.With != "" && !slices.Contains(dates, l.With)
+		if l.IsLeaving {
 			if _, err := l.giveBack(ctx, s.Core); err != nil {
 				return err
 			}
@@ -109,7 +110,8 @@ func (s *Sale) holdLine(ctx context.Context, p *Purchase, l *Line) (held []clien
 			return nil, &client.Problem{Status: http.StatusGone, Code: client.CodeHoldExpired}
 		}
 	}
-	if l.Hold, l.IsNew = held[0].Hold, false; l == p.Lines[0] {
+	l.Hold, l.IsNew = held[0].Hold, false
+	if l == p.Lines[0] {
 		p.Currency = cmp.Or(p.Currency, held[0].Currency)
 	}
 	return held, nil
@@ -169,7 +171,8 @@ func isHopeless(err error) bool {
 func (p *Purchase) turnDown(l *Line, why string) jobs.Next {
 	p.Refused = append(p.Refused, l.refusal(why))
 	next := jobs.Next{Step: Hold}
-	if l.IsLeaving = l.IsExtra || len(p.Chosen()) > 1; !l.IsLeaving {
+	l.IsLeaving = l.IsExtra || len(p.Chosen()) > 1
+	if !l.IsLeaving {
 		next = p.cannotHold(why)
 	}
 	next.Write = store.InOrder(next.Write, p.writeLines)

@@ -30,11 +30,13 @@ func TestARequestForPlacesIsNotTriedForEver(t *testing.T) {
 		400: jobs.Failed, 413: jobs.Failed, 431: jobs.Failed, 401: sale.Hold, 403: sale.Hold, 429: sale.Hold, 503: sale.Hold,
 	} {
 		c := &saletest.Counter{World: w, Sale: w.NewShop(t, answering(status)), T: t, ID: http.StatusText(status)}
-		if c.Must(c.Start(t.Context(), saletest.NewPurchase(c.ID))); c.Now().Step != want {
+		c.Must(c.Start(t.Context(), saletest.NewPurchase(c.ID)))
+		if c.Now().Step != want {
 			t.Errorf("%d: %s, want %s", status, c.Now().Step, want)
 		}
 		if want == sale.Hold {
-			if late(c); c.Now().Step != jobs.Failed {
+			late(c)
+			if c.Now().Step != jobs.Failed {
 				t.Errorf("%d: %s after an hour", status, c.Now().Step)
 			}
 		}
@@ -42,12 +44,14 @@ func TestARequestForPlacesIsNotTriedForEver(t *testing.T) {
 
 	// With the seat map's hold, the pass is first sent at the checkout.
 	c := mapCart(w, t, "bad-pass", shoptest.Event, func(p *sale.Purchase) { p.Request.Pass = "a\nb" }, "A-1-1")
-	if c.Must(c.Checkout(t.Context(), c.ID, saletest.Ann)); c.Now().Step != sale.Open {
+	c.Must(c.Checkout(t.Context(), c.ID, saletest.Ann))
+	if c.Now().Step != sale.Open {
 		t.Fatalf("%+v", c.Now())
 	}
 	late(c)
 	seat, err := c.Core.Seat(t.Context(), shoptest.Event, "A-1-1", client.Strong())
-	if c.Must(err); c.Now().Step != jobs.Failed || seat.State != "free" {
+	c.Must(err)
+	if c.Now().Step != jobs.Failed || seat.State != "free" {
 		t.Errorf("%s after an hour, and the seat is %s", c.Now().Step, seat.State)
 	}
 }

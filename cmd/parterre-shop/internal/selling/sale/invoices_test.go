@@ -153,7 +153,8 @@ func TestAnInvoiceDoesNotLapseWhileItsPaymentIsListed(t *testing.T) {
 	if err := errors.Join(err, shop.Store.ExecTx(`update purchases set pay_until = 1, due = 1`)); err != nil {
 		t.Fatal(err)
 	}
-	if p = w.Finish(t, p.ID); p.Billing != sale.Withheld || p.Outstanding != invoice.ToPay {
+	p = w.Finish(t, p.ID)
+	if p.Billing != sale.Withheld || p.Outstanding != invoice.ToPay {
 		t.Errorf("the order is %s, and %d are open", p.Billing, p.Outstanding)
 	}
 }
@@ -174,7 +175,8 @@ func TestAnInvoiceDoesNotLapseWhileAPaymentFromBeforeTwoExchangesIsListed(t *tes
 			t.Fatal(err)
 		}
 	}
-	if p = w.Finish(t, p.ID); p.Billing != sale.Withheld {
+	p = w.Finish(t, p.ID)
+	if p.Billing != sale.Withheld {
 		t.Errorf("the order is %s", p.Billing)
 	}
 }
@@ -212,13 +214,15 @@ func TestTicketsWaitUntilStaffHaveDecidedAboutADebit(t *testing.T) {
 	files := bankimport.Import{Sale: shop}
 	_, err := files.Read(ctx, &bankfile.File{Statements: []bankfile.Statement{{Rows: []bankfile.Row{credit, debit}}}}, "olga")
 	must(err)
-	if p = w.Finish(t, "p1"); p.Outstanding != 0 || !p.HidesCodes() {
+	p = w.Finish(t, "p1")
+	if p.Outstanding != 0 || !p.HidesCodes() {
 		t.Fatalf("%d are open, and the order is %s", p.Outstanding, p.Billing)
 	}
 	listed, err := files.Listed(ctx, 0, 10)
 	must(err)
 	must(files.SetAside(ctx, []string{listed[0].ID}))
-	if p = w.Finish(t, "p1"); p.HidesCodes() {
+	p = w.Finish(t, "p1")
+	if p.HidesCodes() {
 		t.Error("the tickets still wait")
 	}
 }

@@ -105,7 +105,8 @@ func (s *Sale) changeLines(ctx context.Context, id string, plan func(*Purchase) 
 func (p *Purchase) apply(tx *sql.Tx, c *Change) (next string, err error) {
 	at, staying := len(p.Lines), 0
 	for i, l := range p.Lines {
-		if l.IsLeaving = slices.Contains(c.Remove, l.ID); l.IsLeaving {
+		l.IsLeaving = slices.Contains(c.Remove, l.ID)
+		if l.IsLeaving {
 			at = min(at, i)
 		} else {
 			staying++

@@ -37,7 +37,8 @@ func TestPassingOnBarsNoOtherSeasonWithTheSameSeat(t *testing.T) {
 	}
 	must(t, c.ReturnTickets(ctx, p, []string{tickets[1].Name}),
 		c.ReturnTickets(ctx, p, []string{tickets[2].Name, tickets[3].Name}))
-	if p = w.Finish(t, c.ID); p.Refunded != 8000 {
+	p = w.Finish(t, c.ID)
+	if p.Refunded != 8000 {
 		t.Errorf("%d came back, want the price of the Fridays", p.Refunded)
 	}
 }

@@ -41,7 +41,8 @@ func (a *accountant) sees(want ...string) {
 			got = append(got, short)
 		}
 	}
-	if slices.Sort(got); !slices.Equal(got, slices.Sorted(slices.Values(want))) || len(rows) != len(a.seen)+len(got) {
+	slices.Sort(got)
+	if !slices.Equal(got, slices.Sorted(slices.Values(want))) || len(rows) != len(a.seen)+len(got) {
 		a.t.Fatalf("%d rows became %d; the new ones are %q, want %q", len(a.seen), len(rows), got, want)
 	}
 	a.seen = rows
@@ -359,7 +360,8 @@ func TestTheEntriesOfEachStep(t *testing.T) {
 			story(a)
 			want := a.sums()
 			a.forgetsPostings()
-			if a.opens(); !slices.Equal(a.sums(), want) {
+			a.opens()
+			if !slices.Equal(a.sums(), want) {
 				t.Errorf("the opening entries add up to %q, want %q", a.sums(), want)
 			}
 		})

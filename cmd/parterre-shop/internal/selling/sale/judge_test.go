@@ -35,7 +35,8 @@ func TestASaleWhosePlacesAreNotTheCartsIsUndone(t *testing.T) {
 	c = mapCart(w, t, "till", "gala", func(p *sale.Purchase) { p.Request.ByStaff = true }, "A-3-1")
 	c.Tamper(saletest.Adding("A-3-2"))
 	c.Must(c.CheckoutFor(ctx, c.Now(), saletest.Ann, saletest.Cash(c.Now()), saletest.ByOlga))
-	if c.IsUndone(sale.ReasonPriceChanged); c.Now().ToGiveBack() != 5000 {
+	c.IsUndone(sale.ReasonPriceChanged)
+	if c.Now().ToGiveBack() != 5000 {
 		t.Errorf("the till gives %d back", c.Now().ToGiveBack())
 	}
 
@@ -111,12 +112,14 @@ func TestEachPlaceOnAnInvoiceNeedsAUse(t *testing.T) {
 	code := w.Code(t, "SCHOOL", codes.Code{Bank: true, Uses: 1})
 	c := mapCart(w, t, "p1", shoptest.Event, func(p *sale.Purchase) { p.Code = code }, "A-1-1", "A-1-2")
 	may, err := c.MayPayByBank(t.Context(), c.Now())
-	if c.Must(err); may || !errors.Is(c.CheckoutByBank(t.Context(), c.ID, saletest.Ann, saletest.School),
+	c.Must(err)
+	if may || !errors.Is(c.CheckoutByBank(t.Context(), c.ID, saletest.Ann, saletest.School),
 		sale.ErrNoTransfer) {
 		t.Fatalf("one use pays for two places: %+v", c.Now())
 	}
 	c.Must(c.EditCart(t.Context(), c.ID, sale.CartEdit{Remove: client.Selection{Seats: []string{"A-1-2"}}}))
-	if c.Must(c.CheckoutByBank(t.Context(), c.ID, saletest.Ann, saletest.School)); c.Now().Step != sale.Owed {
+	c.Must(c.CheckoutByBank(t.Context(), c.ID, saletest.Ann, saletest.School))
+	if c.Now().Step != sale.Owed {
 		t.Errorf("%+v", c.Now())
 	}
 }
@@ -131,7 +134,8 @@ func TestTicketsAreNotPassedOnBeforeTheyAreJudged(t *testing.T) {
 		c.Must(err)
 		passing = c.TakeOver(t.Context(), c.Now(), []string{o.Places[0].Ticket}, "friend", "en", saletest.Ann)
 	}})
-	if c.Must(shop.LookAtPayment(t.Context(), c.ID)); !errors.Is(passing, sale.ErrUnpaid) {
+	c.Must(shop.LookAtPayment(t.Context(), c.ID))
+	if !errors.Is(passing, sale.ErrUnpaid) {
 		t.Error(passing)
 	}
 }
@@ -153,7 +157,8 @@ func TestHiddenTicketTypesKeepToTheLimitOfTheirCode(t *testing.T) {
 	}
 	c := w.CartOf(t, "two", withCode, guests(seagull, 2), guests(tempest, 2), saletest.BestOf(seagull, 3))
 	c.Adds(guests(seagull, 1))
-	if c.HasRefused(seagull, sale.ReasonTooMany, 4000+18000+350); c.Now().CodeUses != 4 {
+	c.HasRefused(seagull, sale.ReasonTooMany, 4000+18000+350)
+	if c.Now().CodeUses != 4 {
 		t.Errorf("%d uses", c.Now().CodeUses)
 	}
 	w.CartOf(t, "three", withCode, guests(seagull, 3)).IsUndone(sale.ReasonTooMany)

@@ -279,7 +279,8 @@ func (s *Sale) settleMoney(
 	}
 	s.report(l)
 	next := s.finish(ctx, p, sold, l)
-	if next.Write = store.InOrder(next.Write, l.write); p.Billing != "" {
+	next.Write = store.InOrder(next.Write, l.write)
+	if p.Billing != "" {
 		next = s.bill(p, b, next)
 	}
 	next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error { return l.post(tx, b.invoice) })

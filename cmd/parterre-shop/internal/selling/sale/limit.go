@@ -155,7 +155,8 @@ func (p *Purchase) checkLimits(ctx context.Context, db store.Querier, limits []l
 					return err
 				}
 				has := other.Bill.placesAt(l.event)
-				if had += has; other.ID == p.Request.Instead {
+				had += has
+				if other.ID == p.Request.Instead {
 					gain -= min(has, l.back)
 				}
 			}

@@ -44,7 +44,8 @@ func sweep(t *testing.T, shops [2]*saletest.World, carts, most, want int, accoun
 	for i := range carts {
 		address, card := account(i)
 		c := shops[i%2].CartOf(t, fmt.Sprint(g.event, i), nil, saletest.BestOf(g.event, most)).As(address)
-		if all = append(all, c); !c.Bank.PayWith(c.Now().Payment, fakestripe.Good, card) {
+		all = append(all, c)
+		if !c.Bank.PayWith(c.Now().Payment, fakestripe.Good, card) {
 			t.Fatalf("cart %d cannot pay: %s", i, c.Now().Reason)
 		}
 	}
@@ -64,7 +65,8 @@ func sweep(t *testing.T, shops [2]*saletest.World, carts, most, want int, accoun
 		}
 	}
 	places, err := g.Sale.Core.Availability(t.Context(), g.event, client.Strong())
-	if must(t, err); sold != want || places.Total.Sold != int64(want*most) || places.Total.Held > 0 {
+	must(t, err)
+	if sold != want || places.Total.Sold != int64(want*most) || places.Total.Held > 0 {
 		t.Errorf("%d purchases are sold, want %d: %+v", sold, want, places.Total)
 	}
 }
@@ -108,10 +110,12 @@ func TestALimitKilledAtEveryCall(t *testing.T) {
 					must(t, err)
 					setLimit(w, t, shoptest.Event, int(places.Total.Sold)+c.left) // all lives have the same buyer
 					l.live()
-					if l.check(); c.fails && l.Purchase(t, l.id).Reason != client.CodeBuyerLimit {
+					l.check()
+					if c.fails && l.Purchase(t, l.id).Reason != client.CodeBuyerLimit {
 						t.Errorf("killed at %s: not refused", l.crash.At)
 					}
-					if more = l.crash.At != ""; !more {
+					more = l.crash.At != ""
+					if !more {
 						t.Log(n-2, "kills")
 					}
 				}

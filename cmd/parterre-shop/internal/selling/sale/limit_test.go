@@ -126,7 +126,8 @@ var waysToPlaces = map[string]func(*gig){
 		first.As(one)
 		second.As(one)
 		old.Exec(`busy = 0`)
-		if g.Rest(); (first.Now().SoldAt > 0) == (second.Now().SoldAt > 0) {
+		g.Rest()
+		if (first.Now().SoldAt > 0) == (second.Now().SoldAt > 0) {
 			g.T.Error(first.Now().Step, second.Now().Step)
 		}
 	},

@@ -136,7 +136,8 @@ func TestACartHasOneDeadline(t *testing.T) {
 	c, before = begunAgo("room", 5*time.Minute) // its form has not named a pass
 	_, err := c.Core.PutRoom(ctx, seagull, client.RoomSettings{Mode: "fifo"})
 	c.Must(err)
-	if p = c.Adds(saletest.BestOf(tempest, 1)); len(p.Lines) != 2 || p.PayUntil != before.ExpiresAt.UnixMilli() ||
+	p = c.Adds(saletest.BestOf(tempest, 1))
+	if len(p.Lines) != 2 || p.PayUntil != before.ExpiresAt.UnixMilli() ||
 		!holdOf(c, p.Lines[0]).ExpiresAt.Equal(*before.ExpiresAt) {
 		t.Errorf("a line from a room is held for longer: %+v", p.Lines[0])
 	}
@@ -146,7 +147,8 @@ func TestACartHasOneDeadline(t *testing.T) {
 	c = &saletest.Counter{World: w, Sale: c.Sale, T: t, ID: offer.ID}
 	c.Must(c.Start(ctx, offer))
 	c.Must(c.SetExtra(ctx, c.ID, sale.Extra{Event: shoptest.Parking, Area: "Parking", Quantity: 1}))
-	if p = c.Now(); len(p.Lines) != 2 || p.PayUntil < offer.Request.KeepUntil {
+	p = c.Now()
+	if len(p.Lines) != 2 || p.PayUntil < offer.Request.KeepUntil {
 		t.Errorf("an extra has shortened the offer to %d", p.PayUntil)
 	}
 }
@@ -162,7 +164,8 @@ func TestALineThatIsChosenAgainGetsItsTimeForPaying(t *testing.T) {
 		before, err := c.Core.GetHold(ctx, tempest, hold)
 		must(t, err, c.Checkout(ctx, c.ID, saletest.Ann))
 		after, err := c.Core.GetHold(ctx, tempest, hold)
-		if c.Must(err); after.ExtensionsLeft == before.ExtensionsLeft {
+		c.Must(err)
+		if after.ExtensionsLeft == before.ExtensionsLeft {
 			t.Errorf("checkout %d has not extended the hold", round+1)
 		}
 		c.Must(c.ChangeCart(ctx, c.ID, sale.Change{Remove: []string{line.ID}}))
@@ -225,7 +228,8 @@ func TestTheCodeOfOneLineGivesAnotherNoRights(t *testing.T) {
 
 	c := w.CartOf(t, "bank", withCode("SCHOOL", codes.Code{Bank: true, Scope: seagull}), saletest.BestOf(seagull, 1))
 	may, err := c.MayPayByBank(ctx, c.Adds(saletest.BestOf(tempest, 1)))
-	if c.Must(err); may || !errors.Is(c.CheckoutByBank(ctx, c.ID, saletest.Ann, saletest.School), sale.ErrNoTransfer) {
+	c.Must(err)
+	if may || !errors.Is(c.CheckoutByBank(ctx, c.ID, saletest.Ann, saletest.School), sale.ErrNoTransfer) {
 		t.Error("a date that the code does not cover can be paid by bank transfer")
 	}
 
@@ -250,7 +254,8 @@ func TestTheCodeOfOneLineGivesAnotherNoRights(t *testing.T) {
 	}{"elsewhere": {codes.Code{Scope: seagull}, sale.ReasonCodeNeeded}, "once": {codes.Code{Uses: 1}, sale.ReasonCodeUsedUp}} {
 		c = w.CartOf(t, id, withCode(strings.ToUpper(id), code.Code), invited(seagull))
 		c.Must(c.ChangeCart(ctx, c.ID, sale.Change{Add: []*sale.Line{invited(tempest)}, Code: c.Now().Code}))
-		if c.HasRefused(tempest, code.why, 6350); c.Now().CodeUses != 1 {
+		c.HasRefused(tempest, code.why, 6350)
+		if c.Now().CodeUses != 1 {
 			t.Errorf("%s: %d uses", id, c.Now().CodeUses)
 		}
 	}
@@ -283,7 +288,8 @@ func TestAHoldBelongsToOnePurchase(t *testing.T) {
 		t.Errorf("a second cart takes the hold: %v", err)
 	}
 	own := &sale.Purchase{ID: "name", Event: tempest, Hold: change.Add[0].Hold}
-	if first.Must(first.Start(ctx, own)); own.IsNew {
+	first.Must(first.Start(ctx, own))
+	if own.IsNew {
 		t.Error("the name begins a purchase with the hold")
 	}
 	change.Name = "stranger"
@@ -377,12 +383,14 @@ func TestAnInvoiceIsDueBeforeTheEarliestDate(t *testing.T) {
 		return begins.AddDate(0, 0, -2).UnixMilli()
 	}
 	latest := move(10)
-	if c.Must(c.CheckoutByInvoice(ctx, c.Now(), saletest.Ann, saletest.School, sale.Withheld,
-		saletest.ByOlga)); c.Now().PayUntil > latest {
+	c.Must(c.CheckoutByInvoice(ctx, c.Now(), saletest.Ann, saletest.School, sale.Withheld,
+		saletest.ByOlga))
+	if c.Now().PayUntil > latest {
 		t.Errorf("it is due at %s", time.UnixMilli(c.Now().PayUntil))
 	}
 	latest = move(6)
-	if c.Queue().Run(ctx, c.ID); c.Now().PayUntil > latest {
+	c.Queue().Run(ctx, c.ID)
+	if c.Now().PayUntil > latest {
 		t.Errorf("it is still due at %s", time.UnixMilli(c.Now().PayUntil))
 	}
 }
@@ -402,7 +410,8 @@ func TestTheNoteOnMoneyThatIsOwedGoesByAllDates(t *testing.T) {
 		q := &reports.Query{Events: c.events, Allowed: strings.Fields(c.allowed), Until: time.Now().Add(time.Hour)}
 		q.From = q.Until.Add(-2 * time.Hour)
 		table, err := (&reports.Books{Store: w.DB, Zone: time.UTC}).Sales(t.Context(), q)
-		if must(t, err); strings.Contains(fmt.Sprint(table.Notes), "still owed") != c.hasNote {
+		must(t, err)
+		if strings.Contains(fmt.Sprint(table.Notes), "still owed") != c.hasNote {
 			t.Errorf("want %+v: %v", c, table.Notes)
 		}
 	}

@@ -67,7 +67,8 @@ func (s *Sale) ShortLink(id, edition string) string {
 
 // ReadShortLink returns the purchase that a short link names; "" = there is none.
 func (s *Sale) ReadShortLink(ctx context.Context, link string) (id string, err error) {
-	if link = strings.ToUpper(link); !shortLink.MatchString(link) {
+	link = strings.ToUpper(link)
+	if !shortLink.MatchString(link) {
 		return "", nil
 	}
 	const rest = 26 - idLetters

@@ -48,7 +48,8 @@ func (s *Sale) checkCluster(ctx context.Context, p *Purchase) error {
 func (s *Sale) Offer(ctx context.Context, p *Purchase, claim func(*sql.Tx) (bool, error)) error {
 	return s.change(ctx, p.ID, func(tx *sql.Tx) error {
 		waits, err := claim(tx)
-		if p.IsNew = false; err == nil && waits {
+		p.IsNew = false
+		if err == nil && waits {
 			p.IsNew, err = insert(tx, p, Hold)
 		}
 		return err

@@ -38,7 +38,8 @@ func (old *oldRow) lines(p *Purchase) []*Line {
 		if e.Price > 0 { // its key may have been sent with this request
 			l.Override, l.Areas[0].Price = true, &e.Price
 		}
-		if l.IsNew = e.Hold == ""; !l.IsNew {
+		l.IsNew = e.Hold == ""
+		if !l.IsNew {
 			l.Places, l.Until = []client.Place{{Area: e.Area, Quantity: e.Quantity}}, p.PayUntil
 		}
 		l.IsLeaving = e.Quantity == 0 && e.Area != "" // tickets that were passed on or recovered have no area

@@ -89,7 +89,8 @@ func openPurchases(ctx context.Context, tx *sql.Tx, after string) error {
 		for _, row := range s.rows(k) {
 			lines = append(lines, journal.Line{Subject: s.purchase, At: s.at, Row: row})
 		}
-		if position = s.purchase; s.outstanding == 0 && s.due() > s.waived { // 0.2.0 has only logged a missing sum
+		position = s.purchase
+		if s.outstanding == 0 && s.due() > s.waived { // 0.2.0 has only logged a missing sum
 			if err := settleAgain(ctx, tx, s.purchase, s.purchase); err != nil {
 				return err
 			}

@@ -65,7 +65,8 @@ func TestOpeningTellsStaffOfASumThatAnEarlierVersionHasOnlyLogged(t *testing.T) 
 	short.After(0).Exec(`outstanding = 0`)
 	must(t, a.DB.ExecTx(`delete from money_cases`))
 	a.forgetsPostings()
-	if a.opens(); whole.Now().Step != jobs.Done {
+	a.opens()
+	if whole.Now().Step != jobs.Done {
 		t.Error("a purchase that lacks nothing is settled again")
 	}
 	short.Finish(t, short.ID)

@@ -42,7 +42,8 @@ func (s *Sale) planBilling(ctx context.Context, p *Purchase, sold *sold, l *ledg
 		if err != nil {
 			return b, err
 		}
-		if b.dueFor = startOf(begins); isNew {
+		b.dueFor = startOf(begins)
+		if isNew {
 			b.payUntil = dueDay(s.local(jobs.Now()), begins).UnixMilli()
 		} else if b.payUntil, err = s.followEvent(ctx, p, begins); err != nil {
 			return b, err

@@ -172,7 +172,8 @@ func (l *Line) confirm(ctx context.Context, core *client.Client, p *Purchase, ke
 func (l *Line) giveBack(ctx context.Context, core *client.Client) (wasSold bool, _ error) {
 	for _, r := range l.reservations() {
 		was, err := r.giveBack(ctx, core)
-		if wasSold = wasSold || was; err != nil {
+		wasSold = wasSold || was
+		if err != nil {
 			return false, err
 		}
 	}

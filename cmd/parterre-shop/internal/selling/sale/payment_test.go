@@ -76,7 +76,8 @@ func TestAnOpenPaymentIsLookedAtLessAndLess(t *testing.T) {
 		asked := time.Now().Add(-age)
 		c.Exec(`asked_at = $2, pay_until = $3, due = 1`, asked.UnixMilli(), asked.Add(day).UnixMilli())
 		c.Queue().Run(t.Context(), c.ID)
-		if looks++; c.Wait() > time.Minute {
+		looks++
+		if c.Wait() > time.Minute {
 			beforeEnd = day - age - c.Wait()
 		}
 		if day-age < time.Minute {

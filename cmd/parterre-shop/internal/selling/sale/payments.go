@@ -168,7 +168,8 @@ func returnToGiftCards(tx *sql.Tx, purchase string, amount int64) error {
 		return err
 	}
 	for _, share := range all.GiftShares() {
-		if share.Amount = -min(share.Amount, amount); share.Amount == 0 {
+		share.Amount = -min(share.Amount, amount)
+		if share.Amount == 0 {
 			break
 		}
 		if _, err := book(tx, &share); err != nil {

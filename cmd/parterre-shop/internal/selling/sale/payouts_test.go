@@ -19,7 +19,8 @@ func TestTheAccountProviderHasWhatTheProviderHolds(t *testing.T) {
 		t.Helper()
 		must(t, importer.Import(t.Context()))
 		balance, err := importer.Balance(t.Context())
-		if a.has("provider", want); err != nil || balance["CHF"] != want {
+		a.has("provider", want)
+		if err != nil || balance["CHF"] != want {
 			t.Fatalf("the provider holds %v, want %d: %v", balance, want, err)
 		}
 	}
@@ -61,7 +62,8 @@ func TestPaymentsOfOthersOnTheAccountAreNotTheShopsFees(t *testing.T) {
 		p, err := importer.Providers[0].Open(ctx, "other/"+purchase, &pay.Order{
 			About: pay.About{Purchase: purchase}, Title: "Gala", Currency: "CHF", Amount: 10000, Return: "https://other.test",
 		})
-		if must(t, err); !w.Bank.Pay(p.ID, fakestripe.AtOnce) {
+		must(t, err)
+		if !w.Bank.Pay(p.ID, fakestripe.AtOnce) {
 			t.Fatal("it cannot be paid")
 		}
 		return p.ID

@@ -21,7 +21,8 @@ func TestARefundWaitsAsACaseForTheKeysOfItsProvider(t *testing.T) {
 	}
 	c.Former = pay.Providers{first}
 	c.Must(c.RetryCase(t.Context(), stuck, saletest.Clerk))
-	if c.Has("", 5000); len(other.Calls()) > 0 {
+	c.Has("", 5000)
+	if len(other.Calls()) > 0 {
 		t.Errorf("the other provider was asked: %v", other.Calls())
 	}
 }
@@ -36,7 +37,8 @@ func TestALostPurchaseComesBackWithItsProvider(t *testing.T) {
 		c.Must(err)
 	}
 	found, err := c.Reconcile(t.Context(), time.Now().Add(-time.Hour))
-	if c.Must(err); found != 1 || c.Now().Provider != "Former" || c.Now().Step != sale.Pay {
+	c.Must(err)
+	if found != 1 || c.Now().Provider != "Former" || c.Now().Step != sale.Pay {
 		t.Errorf("%d found: %+v", found, c.Now())
 	}
 }

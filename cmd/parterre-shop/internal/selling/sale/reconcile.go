@@ -29,8 +29,11 @@ func (s *Sale) ReconcileDaily(ctx context.Context) {
 		if err != nil && ctx.Err() == nil {
 			s.Log.Warn("comparing with the payment provider failed; trying again", "error", err)
 			pause, retry = retry, min(2*retry, reconcileEvery)
-		} else if retry = reconcileRetry; found > 0 { // some may only have changed while the list was read
-			s.Log.Warn("payments differ from the books, and are settled again", "payments", found)
+		} else {
+			retry = reconcileRetry
+			if found > 0 { // some may only have changed while the list was read
+				s.Log.Warn("payments differ from the books, and are settled again", "payments", found)
+			}
 		}
 		_ = jobs.Sleep(ctx, pause)
 	}

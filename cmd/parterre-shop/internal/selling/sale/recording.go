@@ -183,7 +183,8 @@ func (s *Sale) keepRecord(ctx context.Context, p *Purchase, sold *sold) (err err
 
 // rewriteRecord gives the first order of a purchase a record, unless the newest record of its orders says the same.
 func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *sold, r *record.Record) error {
-	if r.Own = slices.IndexFunc(p.Lines, func(l *Line) bool { return len(sold.of[l]) > 0 }); r.Own < 0 {
+	r.Own = slices.IndexFunc(p.Lines, func(l *Line) bool { return len(sold.of[l]) > 0 })
+	if r.Own < 0 {
 		return nil
 	}
 	r.Kinds = map[string]string{} // the step Confirm does not know them

@@ -28,7 +28,8 @@ func (r *Repair) restoreInvoices(ctx context.Context, p *Purchase, kept *record.
 		if i.ToPay > 0 {
 			i.PayUntil = kept.PayUntil
 		}
-		if i.Account = *cmp.Or(account, &remittance.Account{}); len(known) > 0 {
+		i.Account = *cmp.Or(account, &remittance.Account{})
+		if len(known) > 0 {
 			i.To = known.Last().To
 		}
 		c := p.newCase(CaseRestored, "invoice/"+i.Printed, lost.Total, whyInvoice)
@@ -135,7 +136,8 @@ func countUpTo(tx *sql.Tx, printed string, used int64) (gap int64, err error) {
 	series, count, _ := readNumber(printed)
 	var issued int64
 	err = store.Optional(tx.QueryRow(`select issued from invoice_series where series = $1`, series).Scan(&issued))
-	if gap = count - 1 - issued; err != nil || gap+used <= 0 {
+	gap = count - 1 - issued
+	if err != nil || gap+used <= 0 {
 		return 0, err
 	}
 	_, err = tx.Exec(`insert into invoice_series (series, issued) values ($1, $2)

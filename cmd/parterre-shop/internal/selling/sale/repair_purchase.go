@@ -71,7 +71,8 @@ func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 	switch {
 	case p.SoldAt == 0:
 		write, err := r.restoreSale(ctx, p, left)
-		if writes = append(writes, write); err != nil {
+		writes = append(writes, write)
+		if err != nil {
 			return err
 		}
 	case p.Step != Halted:
@@ -139,7 +140,8 @@ func (r *Repair) restoreSale(ctx context.Context, p *Purchase, left *Remains) (f
 	var tell func(*sql.Tx) error
 	if p.SoldAt > 0 && !isComplete {
 		p.lost = slices.DeleteFunc(p.Parts(), func(part Part) bool { return left.Orders[part] != nil })
-		if tell = p.doubt(cmp.Or(kept.Doubted, r.Began), whySeats); hasDeleted {
+		tell = p.doubt(cmp.Or(kept.Doubted, r.Began), whySeats)
+		if hasDeleted {
 			p.Bill = append(p.Bill, left.billOfDeleted(p, deleted.Event, found.total)...)
 			tell = r.tell(p, "deleted", whyDeleted)
 		}
@@ -230,11 +232,13 @@ func (d FoundLine) rates(l *Line) (bill Bill) {
 // line returns the line with its orders.
 func (d FoundLine) line() *Line {
 	l := &Line{ID: cmp.Or(d.ID, d.Hold), Event: d.Event, Hold: d.Hold, IsExtra: d.IsExtra, NoFee: d.NoFee}
-	if l.Season.Hold = d.Group; d.Season != nil {
+	l.Season.Hold = d.Group
+	if d.Season != nil {
 		l.Choice.Season = &SeasonRequest{ID: d.Season[0], Group: d.Season[1], Type: d.Season[2]}
 	}
 	for i, o := range d.Orders {
-		if l.Total += o.Total; i == 0 {
+		l.Total += o.Total
+		if i == 0 {
 			l.Event, l.Hold, l.Places = o.Event, o.Order, merged(o.Places)
 		} else {
 			l.Season.Others = append(l.Season.Others, Part{o.Event, o.Order})

@@ -129,7 +129,8 @@ func (f *replacing) lineFor(p *Purchase, order Part) *Line {
 		parts := l.Parts()
 		if at := slices.IndexFunc(parts, isReplaced); at >= 0 {
 			parts[at] = order
-			if l.Hold, l.Season.Others = parts[0].Hold, parts[1:]; p.SoldAt == 0 {
+			l.Hold, l.Season.Others = parts[0].Hold, parts[1:]
+			if p.SoldAt == 0 {
 				l.Season.Hold = "" // its dates are confirmed or undone one by one
 			}
 			return l

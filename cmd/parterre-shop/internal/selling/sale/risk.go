@@ -81,7 +81,8 @@ func (s *Sale) assessLines(ctx context.Context, p *Purchase) (next jobs.Next, er
 	if err != nil || r.Decision != Refuse {
 		return next, err
 	}
-	if next = p.cannotHold(ReasonRefusedByRule); p.PayUntil > 0 {
+	next = p.cannotHold(ReasonRefusedByRule)
+	if p.PayUntil > 0 {
 		next = p.turnDown(p.Lines[at], ReasonRefusedByRule)
 	}
 	next.Write = store.InOrder(next.Write, r.write(p))

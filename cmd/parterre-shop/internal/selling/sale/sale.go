@@ -95,7 +95,8 @@ func (s *Sale) Start(ctx context.Context, p *Purchase) error {
 		if err == nil && !isNew {
 			isNew, err = p.startAgain(tx)
 		}
-		if p.IsNew = isNew; err != nil || !isNew {
+		p.IsNew = isNew
+		if err != nil || !isNew {
 			return err
 		}
 		return p.inheritCode(tx)

@@ -347,7 +347,8 @@ func (l *life) isOver(id string) bool {
 }
 
 func (l *life) goOn(p *sale.Purchase) {
-	if l.Bank.SetBalance(p.Captured); l.story.trouble != nil {
+	l.Bank.SetBalance(p.Captured)
+	if l.story.trouble != nil {
 		l.story.trouble(l.Bank)
 	}
 	after := func(s *sale.Sale) error { return l.story.after(l.t.Context(), s, p) }
@@ -382,7 +383,8 @@ func (l *life) start(s *sale.Sale) error {
 }
 
 func (l *life) pay(p *sale.Purchase) {
-	if l.paid = true; l.story.meanwhile != nil {
+	l.paid = true
+	if l.story.meanwhile != nil {
 		l.story.meanwhile(l)
 	}
 	if l.story.tooLate {

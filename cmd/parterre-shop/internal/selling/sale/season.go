@@ -161,7 +161,8 @@ func (s *Sale) holdDates(ctx context.Context, p *Purchase, l *Line, part client.
 		if err != nil {
 			return nil, err
 		}
-		if held = append(held, *h); i == 0 {
+		held = append(held, *h)
+		if i == 0 {
 			l.Hold, l.IsNew = h.Hold, false
 		} else {
 			l.Season.Others = append(l.Season.Others, Part{event, h.Hold})

@@ -58,7 +58,8 @@ func TestASeasonsPriceIsForTheSeason(t *testing.T) {
 	w := saletest.NewWorld(t)
 	p := &sale.Purchase{ID: "p1", Event: shoptest.Season[0], Language: "en"}
 	p.Request.BestAvailable = &client.BestAvailable{Types: map[string]int{"season": 1}}
-	if p = buyIn(w, t, p); p.SoldAt > 0 || p.Reason != sale.ReasonPriceChanged || w.Bank.Books()[p.ID].Reserved > 0 {
+	p = buyIn(w, t, p)
+	if p.SoldAt > 0 || p.Reason != sale.ReasonPriceChanged || w.Bank.Books()[p.ID].Reserved > 0 {
 		t.Errorf("%+v", p)
 	}
 }
@@ -116,7 +117,8 @@ func TestAPartlyPassedOnSeasonCannotBeReturned(t *testing.T) {
 		t.Error(left, err)
 	}
 	w.Finish(t, anna.ID)
-	if other = buyIn(w, t, other); other.Reason != sale.ReasonNotExchanged || other.Captured > 0 {
+	other = buyIn(w, t, other)
+	if other.Reason != sale.ReasonNotExchanged || other.Captured > 0 {
 		t.Fatalf("%+v", other)
 	}
 	w.Finish(t, anna.ID)
@@ -302,7 +304,8 @@ func TestDroppingAPlaceOfASeasonNeverFreesTheOthers(t *testing.T) {
 	}
 	for _, event := range []string{"club:a", "club:b"} {
 		free, err := c.Core.Availability(ctx, event, client.Strong())
-		if c.Must(err); free.Total.Free != 2 || free.Total.Sold != 3 {
+		c.Must(err)
+		if free.Total.Free != 2 || free.Total.Sold != 3 {
 			t.Errorf("%s: %+v", event, free.Total)
 		}
 	}

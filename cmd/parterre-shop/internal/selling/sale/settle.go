@@ -46,7 +46,8 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 			return jobs.Next{}, err
 		}
 	}
-	switch reason = cmp.Or(reason, unpaid(p, sold, money)); {
+	reason = cmp.Or(reason, unpaid(p, sold, money))
+	switch {
 	case money.State == pay.Arriving:
 		return s.lookAgain(p, Arriving), nil
 	case p.mayHaveTickets() && money.Kept() > 0 && sold.places > 0 &&
@@ -138,7 +139,8 @@ func (s *Sale) addPart(ctx context.Context, p *Purchase, l *Line, part Part, all
 		all.never = append(all.never, part)
 	default:
 		all.add(family)
-		if all.of[l] = append(all.of[l], family...); paysForCards {
+		all.of[l] = append(all.of[l], family...)
+		if paysForCards {
 			return s.noteGiftCards(p, all, family)
 		}
 	}
@@ -167,7 +169,8 @@ func (s *Sale) family(ctx context.Context, p *Purchase, l *Line, first Part) (or
 	seen, name := map[Part]bool{}, ""
 	for left := []Part{first}; len(left) > 0; {
 		next := left[0]
-		if left = left[1:]; seen[next] || p.HasLost(next) {
+		left = left[1:]
+		if seen[next] || p.HasLost(next) {
 			continue
 		}
 		seen[next] = true

@@ -73,7 +73,8 @@ func (l *ledger) post(tx *sql.Tx, paper *Invoice) error {
 		outside: l.p.Payments.Sum() - l.toGiftCard - l.toCredit,
 		waived:  l.waived(CaseMissing), unclaimed: l.waived(CaseGiveBack),
 	}
-	if now.see(l.money); paper != nil {
+	now.see(l.money)
+	if paper != nil {
 		now.at = paper.At
 	}
 	return journal.Post(tx, now.purchase, now.at, now.rows(sold.kinds)...)

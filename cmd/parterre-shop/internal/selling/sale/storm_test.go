@@ -31,7 +31,8 @@ func blow(m *saletest.Storm, alsoJudge func(file string)) {
 	m.SellUntil(m.Size)
 	const patience = 100
 	for days := 0; len(m.Missing()) > 0; days++ {
-		if m.Day(); days == patience {
+		m.Day()
+		if days == patience {
 			m.T.Fatalf("this never happened: %q", m.Missing())
 		}
 	}
@@ -51,7 +52,8 @@ func blow(m *saletest.Storm, alsoJudge func(file string)) {
 	a := &accountant{World: m.World, t: m.T}
 	want := a.sums()
 	a.forgetsPostings()
-	if a.opens(); !slices.Equal(a.sums(), want) {
+	a.opens()
+	if !slices.Equal(a.sums(), want) {
 		m.T.Error("the opening entries of these purchases and gift cards add up to other sums")
 	}
 }

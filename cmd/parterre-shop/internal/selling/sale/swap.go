@@ -161,7 +161,8 @@ func (s *Sale) cancelEach(ctx context.Context, p *Purchase, part Part) error {
 
 // moveCredit books an amount from one purchase to another. The caller has locked the rows of both.
 func moveCredit(tx *sql.Tx, m Payment, from, to string) error {
-	if m.Means, m.At = Credit, jobs.Now(); m.Amount <= 0 { // Successors finds the pair by its time
+	m.Means, m.At = Credit, jobs.Now()
+	if m.Amount <= 0 { // Successors finds the pair by its time
 		return nil
 	}
 	out := m

@@ -132,7 +132,8 @@ func TestAnExchangeThatTheCoreRefusedBeginsAgain(t *testing.T) {
 	next.PaysThrough(&before{"cancel", func() { moveTicket(f.World, t, old.TicketAt(3600)) }})
 	next.IsUndone(sale.ReasonNotExchanged)
 	f.Rest()
-	if next = f.Swap("next", old, saletest.LineAt("a", "adult"), 7500); len(next.Now().Cancelling) > 0 {
+	next = f.Swap("next", old, saletest.LineAt("a", "adult"), 7500)
+	if len(next.Now().Cancelling) > 0 {
 		t.Errorf("it still names %v", next.Now().Cancelling)
 	}
 	next.Buys()

@@ -178,7 +178,8 @@ func (p *Purchase) newsSince(before *told, sold *sold) (*News, *told) {
 			if !isOwn && (r.Why != WhyCancelled || p.Payer != "") || p.IsReissued(o.Event, r.Order) {
 				continue
 			}
-			if now.Ended = append(now.Ended, r.Ticket); !slices.Contains(before.Ended, r.Ticket) {
+			now.Ended = append(now.Ended, r.Ticket)
+			if !slices.Contains(before.Ended, r.Ticket) {
 				news.Ended = append(news.Ended, endedOf(o.Event, r, !isOwn))
 			}
 		}

@@ -101,7 +101,8 @@ func (s *Sale) removedFrom(ctx context.Context, p *Purchase, part Part) (removed
 		if err != nil {
 			return nil, err
 		}
-		if r.Why = cmp.Or(r.Why, WhyCancelled); r.Why != WhyPassedOn || !isReissued[TicketNumber(r.Ticket)] {
+		r.Why = cmp.Or(r.Why, WhyCancelled)
+		if r.Why != WhyPassedOn || !isReissued[TicketNumber(r.Ticket)] {
 			removed = append(removed, r)
 		}
 	}

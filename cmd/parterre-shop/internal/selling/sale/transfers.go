@@ -55,7 +55,8 @@ func (s *Sale) BookTransfer(
 			} else if i < len(ids)-1 {
 				share.Amount = min(0, max(left, -purchases[i].Payments.By(Bank)))
 			}
-			if left -= share.Amount; share.Amount == 0 {
+			left -= share.Amount
+			if share.Amount == 0 {
 				continue
 			}
 			share.about = s.Store.Seal(payer, "payment", share.ID)

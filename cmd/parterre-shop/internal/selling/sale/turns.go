@@ -67,7 +67,8 @@ func (l *turns) join(now time.Time, wasRefused bool) time.Duration {
 // putOff repeats a step after a wait that the provider's limit causes. The places stay held during the wait, and for
 // some time after it.
 func (s *Sale) putOff(ctx context.Context, p *Purchase, t *jobs.Task, wait, after time.Duration) (jobs.Next, error) {
-	if t.Tries++; t.Tries <= mostPauses && time.Until(time.UnixMilli(p.PayUntil)) < wait+after {
+	t.Tries++
+	if t.Tries <= mostPauses && time.Until(time.UnixMilli(p.PayUntil)) < wait+after {
 		if err := s.KeepFor(ctx, p, wait+after); err != nil {
 			return jobs.Next{}, err
 		}

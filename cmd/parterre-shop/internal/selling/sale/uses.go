@@ -34,7 +34,8 @@ func (p *Purchase) codedTickets(l *Line, orders []*client.Order) (numbers []stri
 		valid = append(valid, o.Places...)
 		for i := range o.Removed {
 			r := &o.Removed[i]
-			if ended[l.useOf(r.Ticket)] = r; r.Why == WhyCancelled {
+			ended[l.useOf(r.Ticket)] = r
+			if r.Why == WhyCancelled {
 				cancelled = append(cancelled, r.Place)
 			}
 		}

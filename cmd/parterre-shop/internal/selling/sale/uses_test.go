@@ -67,7 +67,8 @@ func TestAnEndedCodeGivesNoFurtherTickets(t *testing.T) {
 	old.Must((codes.List{Store: w.DB}).End(code))
 
 	open.Tamper(saletest.Adding("A-40-1"))
-	if open.Must(open.ReadCartAgain(t.Context(), open.ID)); open.Now().Amount != 5000 {
+	open.Must(open.ReadCartAgain(t.Context(), open.ID))
+	if open.Now().Amount != 5000 {
 		t.Errorf("a cart with one use costs %d with a second place", open.Now().Amount)
 	}
 	open.Must(open.LeaveCart(t.Context(), open.ID))
@@ -171,7 +172,8 @@ func TestAnExchangeRefundsNoTicketThatWasUsedMeanwhile(t *testing.T) {
 			values ($1, $2, $3, 'N', $4, $4)`,
 			shoptest.Event, old.Now().Hold, old.TicketAt(5000).Name, time.Now().Add(c.scanned).UTC())
 		old.Must(err)
-		if next.Buys(); c.isUndone {
+		next.Buys()
+		if c.isUndone {
 			next.IsUndone(client.CodeAlreadyInside)
 		}
 		if refunded := w.Finish(t, old.ID).Refunded; (refunded == 0) != c.isUndone {

@@ -23,7 +23,8 @@ func (s *Sale) do(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 	}
 	isOverdue := p.isOverdue()
 	next, err := s.step(ctx, p, t)
-	if t.Found = nil; next.Step == Confirm || t.Step == Confirm && next.Step == Settle {
+	t.Found = nil
+	if next.Step == Confirm || t.Step == Confirm && next.Step == Settle {
 		t.Found = p
 	}
 	isOutOfReach := errors.Is(err, pay.ErrUnknown) || errors.Is(err, pay.ErrNoKeys)

@@ -137,7 +137,8 @@ func (s *Sale) addWaysBack(ctx context.Context, w *Ways, p *Purchase, amount int
 		}
 		before, after := f.beyond(cost), f.beyond(cost-amount)
 		w.add(before, after, p.Payments.By(Bank))
-		if amount = after.toCredit - before.toCredit; amount > 0 {
+		amount = after.toCredit - before.toCredit
+		if amount > 0 {
 			p, err = s.Find(ctx, p.Request.Instead)
 		}
 	}

@@ -28,7 +28,8 @@ func FactsOf(w *i18n.Words, e *catalog.Event) Facts {
 	f := Facts{Title: e.TitleIn(w.Lang), When: w.Period(e.StartsAt, e.EndsAt())}
 	if doors := e.DoorsOpenAt; doors != nil {
 		const sameNight = 12 * time.Hour
-		if f.Doors = w.Date(doors); e.StartsAt != nil && e.StartsAt.Sub(*doors).Abs() < sameNight {
+		f.Doors = w.Date(doors)
+		if e.StartsAt != nil && e.StartsAt.Sub(*doors).Abs() < sameNight {
 			f.Doors = w.At(e.Zone).Clock(doors.UnixMilli())
 		}
 		f.Doors = w.T("news_doors", f.Doors)

@@ -25,7 +25,8 @@ func (m *Maker) drawGift(ctx context.Context, s *sheets, o *Order, t *Ticket, la
 	s.AddPage()
 	c := &column{s, margin, width, margin}
 	c.drawHouse(large)
-	if c.y = pictureTop + pictureHeight + gap; picture != nil {
+	c.y = pictureTop + pictureHeight + gap
+	if picture != nil {
 		err = s.Picture(picture, margin, pictureTop, width, pictureHeight)
 	} else {
 		s.drawRibbon(cmp.Or(layout.Colour, m.Accent()), pictureTop, pictureHeight)

@@ -31,7 +31,8 @@ func (m *Maker) addGreetings(ctx context.Context, o *Order) error {
 		}
 		var sealed []byte
 		err := m.Sale.Store.QueryRowContext(ctx, `select words from greetings where greeting = $1`, l.Greeting).Scan(&sealed)
-		if o.greetings[l.Greeting] = ""; err == nil {
+		o.greetings[l.Greeting] = ""
+		if err == nil {
 			o.greetings[l.Greeting], err = m.Sale.Store.Unseal(sealed, "greeting", l.Greeting)
 		}
 		if store.Optional(err) != nil {

@@ -80,7 +80,8 @@ func (m *Maker) Invoices(ctx context.Context, o *Order) (all []*Invoice, err err
 		}
 		if k > 0 {
 			before := all[k-1]
-			if i.unpaidBefore = before.ToPay; i.To != before.To {
+			i.unpaidBefore = before.ToPay
+			if i.To != before.To {
 				before.replacedBy, before.unpaidBefore = i.Invoice, i.ToPay
 			} else {
 				i.credited = credited

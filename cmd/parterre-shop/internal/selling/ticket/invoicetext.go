@@ -123,7 +123,8 @@ func (i *Invoice) Balance() (items []Item) {
 		return nil
 	}
 	add := func(key string, amount int64) {
-		if left += amount; amount != 0 {
+		left += amount
+		if amount != 0 {
 			items = append(items, Item{[]string{i.T(key)}, amount})
 		}
 	}
@@ -132,7 +133,8 @@ func (i *Invoice) Balance() (items []Item) {
 		add("paid_"+share.Means, -share.Amount)
 	}
 	add("invoice_given_back", f.GivenBack+f.Refunded+f.ToGiftCard)
-	if add("invoice_otherwise", i.ToPay-left); len(items) == 0 {
+	add("invoice_otherwise", i.ToPay-left)
+	if len(items) == 0 {
 		return nil
 	}
 	return append(items, Item{[]string{i.T("paid_not_yet")}, i.ToPay})

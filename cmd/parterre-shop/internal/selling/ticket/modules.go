@@ -55,7 +55,8 @@ func modules(text string) (dark []image.Rectangle, size int, err error) {
 func maskOf(q *qr.QrCode) (mask int) {
 	const row, column, inverted = 8, 2, 0b101
 	for i := range 3 {
-		if mask <<= 1; q.Module(column+i, row) {
+		mask <<= 1
+		if q.Module(column+i, row) {
 			mask++
 		}
 	}

@@ -129,7 +129,8 @@ func (m *Maker) OrderOf(ctx context.Context, p *sale.Purchase, lang string) (*Or
 	for _, t := range tickets {
 		full := Ticket{Ticket: t, Of: o.events[t.Event], Code: Code(m.Sale.Store.TicketSigner, t.Event, t.Name)}
 		full.ReturnUntil = m.deadline(o, p.LineOf(t.Name), full.Of)
-		if o.name(&full); p.HidesCodes() || full.Of.IsForgotten() {
+		o.name(&full)
+		if p.HidesCodes() || full.Of.IsForgotten() {
 			full.Code = ""
 		}
 		switch isDonation := full.Of.Kind == shows.Donation && t.Event != o.Event.Key(); {

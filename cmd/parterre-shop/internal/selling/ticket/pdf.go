@@ -83,7 +83,8 @@ func (m *Maker) drawHelp(s *sheets, o *Order, e *catalog.Event, layouts []*shows
 	f, top, bottom, left := FactsOf(o.Words, e), s.Y, s.Y, edge
 	tell := func(title string, texts ...string) {
 		c := &column{s, left, columnWidth, top}
-		if c.paragraphs(title, texts...); c.y > top {
+		c.paragraphs(title, texts...)
+		if c.y > top {
 			bottom, left = max(bottom, c.y), left+columnWidth+gap
 		}
 	}

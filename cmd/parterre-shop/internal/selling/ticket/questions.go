@@ -105,7 +105,8 @@ func (o *Order) addForm(t *Ticket, forWhat string, list question.List, answered 
 			})
 		}
 	}
-	if f.IsOpen = !t.Of.IsPast() && (!wasSent || !f.isMet(answered)); len(f.Fields) > 0 {
+	f.IsOpen = !t.Of.IsPast() && (!wasSent || !f.isMet(answered))
+	if len(f.Fields) > 0 {
 		o.Forms = append(o.Forms, f)
 	}
 	return f
@@ -127,7 +128,8 @@ func (o *Order) offerPastes() {
 				byEvent[f.Event] = &Paste{Name: "names/" + f.Event, Title: o.events[f.Event].TitleIn(o.Lang)}
 			}
 			p := byEvent[f.Event]
-			if p.Fields = append(p.Fields, field); len(p.Fields) == fewestPasted {
+			p.Fields = append(p.Fields, field)
+			if len(p.Fields) == fewestPasted {
 				o.Pastes = append(o.Pastes, p)
 			}
 		}
@@ -212,7 +214,8 @@ func (m *Maker) Answer(ctx context.Context, o *Order, request url.Values, a *ord
 			field.Typed = name
 		}
 		for _, p := range o.Pastes {
-			if p.Typed = ""; p.understood != "" {
+			p.Typed = ""
+			if p.understood != "" {
 				o.Understood = append(o.Understood, p.understood)
 			}
 		}

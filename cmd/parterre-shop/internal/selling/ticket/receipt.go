@@ -52,7 +52,8 @@ func (o *Order) Items(named []Ticket) (items []Item) {
 			continue
 		}
 		left[p.kind]--
-		if counts[p]++; counts[p] == 1 {
+		counts[p]++
+		if counts[p] == 1 {
 			at[p], items = len(items), append(items, Item{})
 		}
 		name := []string{t.Title}
@@ -68,7 +69,8 @@ func (o *Order) Items(named []Ticket) (items []Item) {
 	for _, areFees := range []bool{false, true} {
 		for _, l := range bill {
 			k := kind{l.Event, l.Category, l.Type, l.Price}
-			if l.Quantity = min(l.Quantity, left[k]); l.Quantity > 0 && areFees == (l.Category == "") {
+			l.Quantity = min(l.Quantity, left[k])
+			if l.Quantity > 0 && areFees == (l.Category == "") {
 				left[k] -= l.Quantity
 				items = append(items, Item{o.itemName(&l), l.Quantity * l.Price})
 			}

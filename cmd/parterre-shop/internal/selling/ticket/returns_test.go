@@ -13,7 +13,8 @@ import (
 func TestASeasonsTicketIsReturnedAloneOnlyUntilItsDatesDeadline(t *testing.T) {
 	for until, want := range map[int64]bool{0: false, 1: false, time.Now().AddDate(1, 0, 0).UnixMilli(): true} {
 		ticket := &Ticket{Of: &catalog.Event{}}
-		if ticket.Of.ReturnsUntil = until; ticket.IsOpened() != want {
+		ticket.Of.ReturnsUntil = until
+		if ticket.IsOpened() != want {
 			t.Errorf("with returns until %d: %t", until, !want)
 		}
 	}

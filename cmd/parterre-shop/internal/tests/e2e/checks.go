@@ -29,7 +29,8 @@ func SealedValues(t *testing.T, db *store.Store, key byte) map[string]string {
 			var sealed []byte
 			Succeeds(t, scan(&row, &sealed))
 			text, err := db.Unseal(sealed, c.As, row)
-			if all[c.Table+"."+c.Column+" "+row] = text; err != nil || sealed[0]+1 != key {
+			all[c.Table+"."+c.Column+" "+row] = text
+			if err != nil || sealed[0]+1 != key {
 				t.Errorf("%s.%s of %s has key %d: %v", c.Table, c.Column, row, sealed[0]+1, err)
 			}
 		}

@@ -78,7 +78,8 @@ func (h *House) Cart(b *Buyer, event string, types ...string) *Buyer {
 	for i := 0; i < len(types); i += 2 {
 		fields.Set("type:"+types[i], types[i+1])
 	}
-	if b.Get(h.Shop + "/e/" + event); strings.Contains(b.Page, "area:Floor") {
+	b.Get(h.Shop + "/e/" + event)
+	if strings.Contains(b.Page, "area:Floor") {
 		fields.Set("where", "area:Floor")
 	}
 	return b.Send(`name="where"`, fields)
@@ -114,7 +115,8 @@ func (h *House) BuyGiftCard(t *testing.T, name string) (b *Buyer, code string) {
 	b.Send(`name="where"`, url.Values{"where": {"area:Floor"}, "quantity": {"1"}}).Sees("Your cart").
 		Lacks("1 ticket").Lacks("other seats").Send("checkout", Who(name))
 	b.Send("card", url.Values{"card": {fakestripe.Good}}).Sees("Your tickets")
-	if code = CardCode.FindString(b.Page); code == "" {
+	code = CardCode.FindString(b.Page)
+	if code == "" {
 		t.Fatalf("the page does not show a gift card: %s", b.Page)
 	}
 	return b, code

@@ -202,7 +202,8 @@ func (m *Team) LastMail() (link, code string) {
 // IsSignedOut checks that the staff's pages ask to sign in.
 func (b *PlainBrowser) IsSignedOut() {
 	b.T.Helper()
-	if b.Open("/staff/"); b.At.Path != "/staff/sign-in" {
+	b.Open("/staff/")
+	if b.At.Path != "/staff/sign-in" {
 		b.T.Errorf("the browser is still signed in, at %s", b.At)
 	}
 }

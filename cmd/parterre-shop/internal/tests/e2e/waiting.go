@@ -91,7 +91,8 @@ func (h *House) OpenListIn(t *testing.T, event, drawing string) *SoldOut {
 		t.Fatal(err)
 	}
 	h.PutEvent(t, event, func(s *client.Settings) {
-		if s.Chart = event; drawing == MixedHall {
+		s.Chart = event
+		if drawing == MixedHall {
 			s.Prices["2"] = 2000
 		}
 	})

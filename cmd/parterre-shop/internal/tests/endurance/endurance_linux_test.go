@@ -76,7 +76,8 @@ func (s *site) testCrowds() {
 				c := unreliable.Client{Port: t.Port, Exchange: t.exchanges[0]}
 				c.Stage, c.Way = unreliable.InBody, unreliable.Silence // without a body, it is idle after its request
 				some := s.sendAtOnce(slices.Repeat([]unreliable.Client{c}, crowd))
-				if stalled = append(stalled, some...); len(some) == 0 {
+				stalled = append(stalled, some...)
+				if len(some) == 0 {
 					s.t.Errorf("no client got to stall: %s", c)
 				}
 			}

@@ -83,7 +83,8 @@ func (s *site) launch(p *program, env []string, args ...string) {
 	s.must(err)
 	s.all = append(s.all, p)
 	s.t.Cleanup(func() {
-		if p.Kill(); s.t.Failed() {
+		p.Kill()
+		if s.t.Failed() {
 			s.t.Logf("the end of the log of %s:\n%s", p.name, strings.Join(p.log, "\n"))
 		}
 	})

@@ -216,7 +216,8 @@ func (v *variant) call(call *ast.CallExpr, result int) string {
 			if parts[2] == "%" {
 				return "%"
 			}
-			if arg++; parts[1] != "" {
+			arg++
+			if parts[1] != "" {
 				arg, _ = strconv.Atoi(parts[1])
 			}
 			if parts[2] == "d" {

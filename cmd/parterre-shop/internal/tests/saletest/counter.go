@@ -214,7 +214,8 @@ func (c *Counter) Tamper(change client.ChangeRequest) {
 // Buys checks the cart out, and pays what the provider asks for.
 func (c *Counter) Buys() *sale.Purchase {
 	c.T.Helper()
-	if c.Must(c.Checkout(c.T.Context(), c.ID, Ann)); c.Now().Step == sale.Pay {
+	c.Must(c.Checkout(c.T.Context(), c.ID, Ann))
+	if c.Now().Step == sale.Pay {
 		c.Pays(fakestripe.Good)
 	}
 	return c.Finish(c.T, c.ID)
@@ -261,7 +262,8 @@ func (c *Counter) Ends(rule string) *Counter {
 	rules, err := c.DB.Texts(c.T.Context(), `select rule from risk_checks where purchase = $1 and decision = 'refuse'`,
 		c.ID)
 	p, money := c.Now(), c.Bank.Books()[c.ID]
-	if c.Must(err); append(rules, "")[0] != rule || (p.SoldAt > 0) != (rule == "") {
+	c.Must(err)
+	if append(rules, "")[0] != rule || (p.SoldAt > 0) != (rule == "") {
 		c.T.Fatalf("%s %q by %q, want %q", p.Step, p.Reason, rules, rule)
 	}
 	if rule != "" && (p.Step != jobs.Failed || money.Reserved > 0 || p.Captured != p.Refunded ||
@@ -303,7 +305,8 @@ func (c *Counter) PaysThrough(network http.RoundTripper) {
 	c.T.Helper()
 	shop := c.NewShop(c.T, network)
 	shop.MayReturn = c.MayReturn
-	if c.Must(shop.Checkout(c.T.Context(), c.ID, Ann)); c.Now().Step == sale.Pay {
+	c.Must(shop.Checkout(c.T.Context(), c.ID, Ann))
+	if c.Now().Step == sale.Pay {
 		c.Bank.Pay(c.Now().Payment, fakestripe.Good)
 		c.Must(shop.LookAtPayment(c.T.Context(), c.ID))
 	}

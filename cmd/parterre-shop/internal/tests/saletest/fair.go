@@ -83,7 +83,8 @@ func (f *Fair) Rest() {
 	for {
 		ids, err := f.DB.Texts(f.T.Context(), `select purchase from purchases
 			where due is not null and step not in ('cart', 'pay', 'owed', 'halted')`)
-		if must(f.T, err); len(ids) == 0 {
+		must(f.T, err)
+		if len(ids) == 0 {
 			break
 		}
 		for _, id := range ids {

@@ -133,7 +133,8 @@ func (m *Storm) Day() {
 	m.Bank.Pass(1)
 	m.CatchUp()
 	const perJudge = 400 // purchases: a long storm is not judged every night
-	if m.nights++; m.nights%(1+m.Size/perJudge) == 0 {
+	m.nights++
+	if m.nights%(1+m.Size/perJudge) == 0 {
 		m.Judge()
 	}
 }

@@ -114,7 +114,8 @@ func (m *Storm) cart(instead *sale.Purchase) (id string) {
 			return ""
 		}
 		must(m.T, err)
-		if p.Replace(instead, x); m.oneIn(8) { // as release 0.3.0 began it
+		p.Replace(instead, x)
+		if m.oneIn(8) { // as release 0.3.0 began it
 			p.Request.Exchanged = ""
 		}
 	case dice == 0:
@@ -133,7 +134,8 @@ func (m *Storm) cart(instead *sale.Purchase) (id string) {
 		m.changeCart(m.Purchase(m.T, p.ID))
 	}
 	for _, event := range []string{shoptest.Parking, donationEvent} {
-		if m.work(); m.oneIn(6) {
+		m.work()
+		if m.oneIn(6) {
 			extra := sale.Extra{Event: event, Area: "Parking", Quantity: 1}
 			m.act(func(s *sale.Sale) error { return s.SetExtra(m.Ctx, p.ID, extra) })
 		}
@@ -219,7 +221,8 @@ func (m *Storm) checkOut(id string) bool {
 		m.act(func(s *sale.Sale) error { return s.Checkout(m.Ctx, id, Ann) })
 	}
 	m.work()
-	if p = m.Purchase(m.T, id); p.Step == sale.Pay && !m.oneIn(12) {
+	p = m.Purchase(m.T, id)
+	if p.Step == sale.Pay && !m.oneIn(12) {
 		m.Bank.Pay(p.Payment, pick(m, fakestripe.Good, fakestripe.Good, fakestripe.Good, fakestripe.AtOnce,
 			fakestripe.AtOnce, fakestripe.Slow, fakestripe.Bounced,
 			fakestripe.Closed, fakestripe.Closed, fakestripe.Disputed, fakestripe.Disputed, fakestripe.Stolen))
@@ -258,7 +261,8 @@ func (m *Storm) handOver(id, means string, amount int64, request func(*sale.Sale
 	}
 	m.Noted.Add(id, account, handed)
 	m.Noted.Add(id, "expenses:cash_rounding", amount-handed)
-	if m.Happened[means]++; handed != amount {
+	m.Happened[means]++
+	if handed != amount {
 		m.Happened["rounding"]++
 	}
 }

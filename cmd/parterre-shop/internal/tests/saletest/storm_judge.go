@@ -27,7 +27,8 @@ func (s sheet) Add(purchase, account string, amount int64) {
 	if s[purchase] == nil {
 		s[purchase] = map[string]int64{}
 	}
-	if s[purchase][account] += amount; s[purchase][account] == 0 {
+	s[purchase][account] += amount
+	if s[purchase][account] == 0 {
 		delete(s[purchase], account)
 	}
 }
@@ -35,7 +36,8 @@ func (s sheet) Add(purchase, account string, amount int64) {
 func (s sheet) total(account string) (sum int64) {
 	for _, has := range s {
 		for name, amount := range has {
-			if name, _, _ = strings.Cut(name, " "); name == account {
+			name, _, _ = strings.Cut(name, " ")
+			if name == account {
 				sum += amount
 			}
 		}
@@ -71,7 +73,8 @@ func (m *Storm) ReportsUpTo(day time.Time) map[string]string {
 		var file strings.Builder
 		table, err := report(m.Ctx, q)
 		must(m.T, err)
-		if must(m.T, table.WriteCSV(&file, reports.Dialect{})); len(table.Rows) == 0 {
+		must(m.T, table.WriteCSV(&file, reports.Dialect{}))
+		if len(table.Rows) == 0 {
 			m.T.Errorf("%s of the closed period is empty", name)
 		}
 		files[name] = file.String()
@@ -148,9 +151,11 @@ func (m *Storm) readLedger(file string) sheet {
 				m.T.Fatalf("this is no posting: %q", line)
 			}
 			account, amount, balance, event := parts[1], cents(parts[2]), parts[3], parts[4]
-			switch sum += amount; {
+			sum += amount
+			switch {
 			case balance != "":
-				if asserted++; all.total(account) != cents(balance) {
+				asserted++
+				if all.total(account) != cents(balance) {
 					m.T.Errorf("%s has %d, and the file asserts %s", account, all.total(account), balance)
 				}
 			case strings.HasPrefix(account, "liabilities:vat"):
@@ -200,7 +205,8 @@ func (m *Storm) expected(cancelled []string) sheet {
 				fees, validTickets[place.Ticket] = fees-place.Price, true
 				want.sell(o.Reference, "income:tickets", e.Event, place.Price)
 			}
-			if want.sell(o.Reference, "income:fees", e.Event, fees); o.Total != 0 && slices.Contains(cancelled, e.Event) {
+			want.sell(o.Reference, "income:fees", e.Event, fees)
+			if o.Total != 0 && slices.Contains(cancelled, e.Event) {
 				m.T.Errorf("%s still has tickets for %s", o.Reference, e.Event)
 			}
 		}
@@ -219,7 +225,8 @@ func (m *Storm) expected(cancelled []string) sheet {
 		var ticket string
 		var balance int64
 		var hasEnded bool
-		switch must(m.T, scan(&ticket, &balance, &hasEnded)); {
+		must(m.T, scan(&ticket, &balance, &hasEnded))
+		switch {
 		case !hasEnded:
 			onCards += balance
 		case ticket == "" || validTickets[ticket]: // it is blocked

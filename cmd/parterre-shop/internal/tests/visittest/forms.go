@@ -25,7 +25,8 @@ func Arrives(t *testing.T, routes []site.Route, pattern string, fields url.Value
 	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	mux := &form.Mux{}
 	mux.Handle("/", route.Body, form.Send, func(_ http.ResponseWriter, r *http.Request) { got = r })
-	if mux.ServeHTTP(w, r); got == nil || got.Form.Encode() != fields.Encode() {
+	mux.ServeHTTP(w, r)
+	if got == nil || got.Form.Encode() != fields.Encode() {
 		t.Errorf("%s: %d %s", pattern, w.Code, w.Body)
 	}
 	return got

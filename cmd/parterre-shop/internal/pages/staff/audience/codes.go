@@ -80,7 +80,8 @@ func readCodesPage(v *desk.Visit, e *catalog.Event) (p *codesPage, err error) {
 		}
 		currencies = append(currencies, of.Currency)
 	}
-	if p.Types = slices.Compact(slices.Sorted(slices.Values(p.Types))); len(slices.Compact(currencies)) == 1 {
+	p.Types = slices.Compact(slices.Sorted(slices.Values(p.Types)))
+	if len(slices.Compact(currencies)) == 1 {
 		p.Currency = currencies[0]
 	}
 	if e == nil {
@@ -102,7 +103,8 @@ func readCodesPage(v *desk.Visit, e *catalog.Event) (p *codesPage, err error) {
 // offerScopes adds the scopes of an event to a form. Single dates of a show are offered on their own pages only.
 func offerScopes(v *desk.Visit, p *codesPage, e *catalog.Event, isOwnPage bool) {
 	name := v.EventName(e)
-	if p.names[e.Key()] = name; isOwnPage || e.DateOf == "" && !e.Kind.IsNoEvent() {
+	p.names[e.Key()] = name
+	if isOwnPage || e.DateOf == "" && !e.Kind.IsNoEvent() {
 		offerScope(v, p, e.Key(), name)
 	}
 	if e.DateOf != "" {
@@ -197,7 +199,8 @@ func readDiscount(v *desk.Visit, c *codes.Code, currency string) (err error) {
 	case percent != "":
 		n, isNumber := typed.ReadNumber(percent)
 		hundredths, fits := n.Scaled(2)
-		if c.Percent = hundredths; !isNumber || !fits || n.Doubt != 0 || c.Percent < 0 || c.Percent > codes.Whole {
+		c.Percent = hundredths
+		if !isNumber || !fits || n.Doubt != 0 || c.Percent < 0 || c.Percent > codes.Whole {
 			return desk.InvalidAt("percent", "Enter a percentage up to 100, such as 20 or 12.5.")
 		}
 	case amount != "" && currency == "":
@@ -222,7 +225,8 @@ func readLimit(v *desk.Visit, c *codes.Code) error {
 		return nil
 	}
 	limit, err := v.LimitField(seatmap.MaxPlacesPerHold)
-	if c.PerOrder = int64(limit); err != nil {
+	c.PerOrder = int64(limit)
+	if err != nil {
 		return err
 	}
 	// Both came with one feature level, and a code needs the role box_office anyway.

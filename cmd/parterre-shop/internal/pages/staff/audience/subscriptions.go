@@ -66,7 +66,8 @@ func readSubscriptions(v *desk.Visit) (p *subscriptionsPage, err error) {
 		return nil, err
 	}
 	id := v.Field("edit")
-	if p.Edited = p.All.WithID(id); id != "" && p.Edited == nil {
+	p.Edited = p.All.WithID(id)
+	if id != "" && p.Edited == nil {
 		return nil, desk.Refuse(http.StatusNotFound, "There is no such subscription.")
 	}
 	return p, nil
@@ -92,7 +93,8 @@ func showSubscriptions(v *desk.Visit, p *subscriptionsPage) error {
 		if at < 0 {
 			at, p.Halls = len(p.Halls), append(p.Halls, nil)
 		}
-		if p.Halls[at], e.Subscriptions = append(p.Halls[at], e), p.All; e.OnSale() {
+		p.Halls[at], e.Subscriptions = append(p.Halls[at], e), p.All
+		if e.OnSale() {
 			onSale = append(onSale, e)
 		}
 	}

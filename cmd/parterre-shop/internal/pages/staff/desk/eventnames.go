@@ -48,7 +48,8 @@ func (n *EventNames) find(ctx context.Context, key string) *catalog.Event {
 	if e, isKnown := n.known[key]; isKnown || key == "" || n.Err != nil {
 		return e
 	}
-	if n.reads++; n.reads == mostSingleReads {
+	n.reads++
+	if n.reads == mostSingleReads {
 		var all []*catalog.Event
 		all, n.Err = n.Catalog.AllAndDeleted(ctx)
 		n.add(all)

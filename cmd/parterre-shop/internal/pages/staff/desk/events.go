@@ -68,7 +68,8 @@ func ReadMap(v *Visit, e *catalog.Event) (*EventMap, error) {
 		if (a.Allotment == planner.Blocked || catalog.IsMark(a.Allotment)) && a.Free+a.Held+a.Sold == 0 { // staff made neither
 			continue
 		}
-		if m.Allotments = append(m.Allotments, a); a.Allotment == v.R.FormValue("show") {
+		m.Allotments = append(m.Allotments, a)
+		if a.Allotment == v.R.FormValue("show") {
 			m.Shown = a.Allotment
 		}
 	}

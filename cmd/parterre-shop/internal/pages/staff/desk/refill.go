@@ -73,7 +73,8 @@ func (r *Returned) findForm(document *html.Node, at *url.URL) (best *html.Node) 
 		for _, c := range controls(form) {
 			leadsThere = leadsThere || hasAttr(c, "formaction") && r.isTarget(at, attr(c, "formaction"))
 			if typed, found := r.values[attr(c, "name")]; found {
-				if score++; slices.Contains(typed, attr(c, "value")) {
+				score++
+				if slices.Contains(typed, attr(c, "value")) {
 					score++
 				}
 			}

@@ -88,7 +88,8 @@ func (v *Visit) problemText(p *client.Problem) string {
 	if !isKnown {
 		return v.T("The cluster has refused it: %s", p.Error())
 	}
-	if text = v.T(text); len(p.Seats) > 0 {
+	text = v.T(text)
+	if len(p.Seats) > 0 {
 		text += " (" + strings.Join(p.Seats, ", ") + ")"
 	}
 	return text
@@ -142,7 +143,8 @@ func (v *Visit) returnForm(r *Returned) bool {
 		r.lostFile = v.T("Choose the file again, too: browsers do not keep it.")
 	}
 	if v.Again != nil {
-		if v.returned = r; v.Again() == nil {
+		v.returned = r
+		if v.Again() == nil {
 			return true
 		}
 	}

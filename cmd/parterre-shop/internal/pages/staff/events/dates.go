@@ -161,7 +161,8 @@ func readDays(v *desk.Visit, first time.Time) (*pastedlist.List[time.Time], erro
 		return nil, err
 	}
 	all := slices.SortedFunc(slices.Values(append(listed.Values, weekly...)), time.Time.Compare)
-	switch all = slices.CompactFunc(all, time.Time.Equal); {
+	all = slices.CompactFunc(all, time.Time.Equal)
+	switch {
 	case len(all) == 0:
 		return nil, desk.InvalidAt("days", "Name some days, or tick a day of the week and say until when.")
 	case len(all) > maxDates:

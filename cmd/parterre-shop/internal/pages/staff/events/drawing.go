@@ -33,7 +33,8 @@ func chooseHall(v *desk.Visit, event string, drawing *chart.Document) (name stri
 		}
 	}
 	if drawing == nil {
-		if name = v.R.FormValue("chart"); name == "" { // the form had no plan to choose
+		name = v.R.FormValue("chart")
+		if name == "" { // the form had no plan to choose
 			return "", desk.InvalidAt("rows", "The event needs a seating plan: give rows and seats, or standing places.")
 		}
 		return name, v.Planner.CheckChart(name)
@@ -64,7 +65,8 @@ func readDrawing(v *desk.Visit) (u upload, err error) {
 		return u, err
 	}
 	u.drawing, u.notes, err = importer.Read(file, "", nil)
-	if u.needsStage = errors.Is(err, importer.ErrNoStage); u.needsStage {
+	u.needsStage = errors.Is(err, importer.ErrNoStage)
+	if u.needsStage {
 		if u.drawing, u.notes, err = importer.Read(file, "", &chart.Point{}); err == nil {
 			u.drawing.FocalPoint = nil
 		}

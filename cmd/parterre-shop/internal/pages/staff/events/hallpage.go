@@ -139,7 +139,8 @@ func readWish(v *desk.Visit, e *catalog.Event) (w *hallWish, err error) {
 	w = &hallWish{}
 	var stored string
 	if v.Field("do") == "chart" {
-		if stored, w.field = v.Field("chart"), "chart"; stored == "" || stored == e.Event.Chart {
+		stored, w.field = v.Field("chart"), "chart"
+		if stored == "" || stored == e.Event.Chart {
 			return nil, desk.InvalidAt("chart", "Choose another seating plan than the one that the event has.")
 		}
 	}
@@ -209,14 +210,16 @@ func showHallChange(v *desk.Visit, c *planner.Change) (err error) {
 	p := &hallProgress{IsOthers: c.Chart != "" && !v.Catalog.Charts.Has(c.Chart)}
 	for _, d := range ownDates(v, c) {
 		date := &waitingDate{Event: d.Event, Name: dateName(v, d), Refusal: refusalText(v, &d.Refusal), IsOver: d.IsOver}
-		if p.Dates = append(p.Dates, date); d.IsOver || p.IsOthers {
+		p.Dates = append(p.Dates, date)
+		if d.IsOver || p.IsOthers {
 			continue
 		}
 		if date.Progress, err = v.Planner.Progress(v.R.Context(), c, d); err != nil {
 			return err
 		}
 		if len(date.Reseated) > 0 {
-			if p.HasSeats, err = true, nameNewSeats(v, c.Chart, date); err != nil {
+			p.HasSeats, err = true, nameNewSeats(v, c.Chart, date)
+			if err != nil {
 				return err
 			}
 		}

@@ -38,7 +38,8 @@ func showNewEvent(v *desk.Visit, charts []catalog.Part) error {
 		if e.StartsAt == nil || e.Kind.IsNoEvent() {
 			continue
 		}
-		if uses[e.Event.Chart]++; uses[e.Event.Chart] >= uses[p.Chart] {
+		uses[e.Event.Chart]++
+		if uses[e.Event.Chart] >= uses[p.Chart] {
 			p.Chart, p.Currency = e.Event.Chart, e.Currency
 		}
 	}

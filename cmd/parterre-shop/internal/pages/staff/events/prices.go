@@ -187,7 +187,8 @@ func readTypes(v *desk.Visit, e *catalog.Event) (prices map[string]int64, types 
 		}
 	}
 	if len(types) > 0 && types[0].Key == "" {
-		if types[0].Key = "adult"; len(types) == 1 {
+		types[0].Key = "adult"
+		if len(types) == 1 {
 			types = types[:0]
 		}
 	}

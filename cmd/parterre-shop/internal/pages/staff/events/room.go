@@ -43,7 +43,8 @@ func showRoom(v *desk.Visit, e *catalog.Event) (err error) {
 		for i := range p.Room.Lanes {
 			p.Waiting += p.Room.Lanes[i].Waiting
 		}
-		if p.PerAddress = p.Room.MaxPerAddress; p.PerAddress > 0 {
+		p.PerAddress = p.Room.MaxPerAddress
+		if p.PerAddress > 0 {
 			if p.Holders, err = v.Core.RoomAddresses(v.R.Context(), e.Key()); err != nil {
 				return err
 			}
@@ -95,7 +96,8 @@ func setRoom(v *desk.Visit, e *catalog.Event) error {
 func roomSettings(v *desk.Visit, is *client.Room) (*client.RoomSettings, error) {
 	s := &client.RoomSettings{Mode: v.R.FormValue("mode"), Join: cmp.Or(v.Field("join"), is.Join)}
 	perAddress, err := typed.Whole(cmp.Or(v.Field("max_per_address"), strconv.Itoa(is.MaxPerAddress)))
-	if s.MaxPerAddress = int(perAddress); err != nil || perAddress < 0 || perAddress > waitroom.MaxPerAddress {
+	s.MaxPerAddress = int(perAddress)
+	if err != nil || perAddress < 0 || perAddress > waitroom.MaxPerAddress {
 		return nil, desk.InvalidAt("max_per_address", "“Places in line for one network” must be from 0 to 1,000,000.")
 	}
 	opens, err := v.TimeField("opens_at", "“Opens”")

@@ -58,7 +58,8 @@ func simpleRow(count int64, aisles map[int64]bool, y float64) (seats chart.Seats
 	}
 	for n := int64(1); n <= count; n++ {
 		seats.List = append(seats.List, chart.Seat{Key: strconv.FormatInt(n, 10), X: x, Y: y, AisleAfter: aisles[n]})
-		if x++; aisles[n] {
+		x++
+		if aisles[n] {
 			x++
 		}
 	}

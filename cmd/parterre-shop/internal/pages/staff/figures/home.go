@@ -94,7 +94,8 @@ func showHome(v *desk.Visit) error {
 		return err
 	}
 	shows := byShow(v, rows)
-	if p.Shows = shows[min(skip, len(shows)):]; len(p.Shows) > showsOfPage {
+	p.Shows = shows[min(skip, len(shows)):]
+	if len(p.Shows) > showsOfPage {
 		p.Shows, p.More = p.Shows[:showsOfPage], skip+showsOfPage
 	}
 	if first := slices.IndexFunc(p.Shows, func(r *showRow) bool { return r.Kind.IsNoEvent() }); first >= 0 {
@@ -120,7 +121,8 @@ func (p *homePage) choose(v *desk.Visit, all []*catalog.Event) (chosen []*catalo
 		if list.key == "drafts" && len(events) > 0 {
 			link.Name = v.T("Drafts: %s", len(events))
 		}
-		if p.Lists = append(p.Lists, link); link.IsCurrent {
+		p.Lists = append(p.Lists, link)
+		if link.IsCurrent {
 			chosen = events
 		}
 	}

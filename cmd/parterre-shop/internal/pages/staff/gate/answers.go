@@ -57,7 +57,8 @@ func addAnswers(v *desk.Visit, e *catalog.Event, tickets []gateTicket, all bool)
 	for i := range tickets {
 		t := &tickets[i]
 		t.Buyer = cmp.Or(t.Buyer, b.buyers[t.Owner])
-		if t.Answers = make([]string, len(labels)); t.Void == "" {
+		t.Answers = make([]string, len(labels))
+		if t.Void == "" {
 			t.Answers, t.Holder, t.Missing = b.of(t.Owner, t.Ticket), b.line(t.Owner, t.Ticket), b.missing(t.Owner, t.Ticket)
 		}
 	}

@@ -201,7 +201,8 @@ func answerScan(v *desk.Visit, e *catalog.Event, s *checkin.Scan, others map[str
 	}
 	clock := v.T("a moment ago")
 	if since != nil {
-		if clock = v.Clock(since.UnixMilli()); time.Until(*since).Abs() > 12*time.Hour {
+		clock = v.Clock(since.UnixMilli())
+		if time.Until(*since).Abs() > 12*time.Hour {
 			clock += " (" + v.ShortDay(since) + ")"
 		}
 	}

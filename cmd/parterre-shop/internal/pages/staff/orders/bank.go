@@ -48,7 +48,8 @@ func showBank(v *desk.Visit) error {
 		listed, p.More = listed[:ofPage], skip+ofPage
 	}
 	for i := range listed {
-		if p.Transfers = append(p.Transfers, openTransfer{listed[i]}); listed[i].IsStranger {
+		p.Transfers = append(p.Transfers, openTransfer{listed[i]})
+		if listed[i].IsStranger {
 			p.Strangers = append(p.Strangers, listed[i].ID)
 		}
 	}
@@ -94,7 +95,8 @@ func showBankRows(v *desk.Visit) error {
 	if r == nil {
 		return desk.Refuse(http.StatusNotFound, "The rows of this file are not kept any more. Read the file again.")
 	}
-	if r.Shown = r.Lines[min(skip, len(r.Lines)):]; len(r.Shown) > ofPage {
+	r.Shown = r.Lines[min(skip, len(r.Lines)):]
+	if len(r.Shown) > ofPage {
 		r.Shown, r.More = r.Shown[:ofPage], skip+ofPage
 	}
 	return v.Show("bank-rows", "The rows of the bank’s file", r)

@@ -12,7 +12,8 @@ type inCash struct {
 }
 
 func readInCash(v *desk.Visit, purchase, currency string, amount int64) (c inCash, err error) {
-	if c.Cash, err = v.Sale.InCash(v.R.Context(), purchase, currency, amount); c.Cash != amount {
+	c.Cash, err = v.Sale.InCash(v.R.Context(), purchase, currency, amount)
+	if c.Cash != amount {
 		c.Rounded = v.Money(max(c.Cash, -c.Cash), currency)
 	}
 	return c, err

@@ -153,7 +153,8 @@ func (p *columnsPage) addUnsigned() {
 	} else if p.named.HasMinus {
 		chosen = minus
 	}
-	if set(""); amounts < 0 || p.Unsure.Columns[amounts].HasMinus || slices.ContainsFunc(p.named.Meanings, showsDebits) {
+	set("")
+	if amounts < 0 || p.Unsure.Columns[amounts].HasMinus || slices.ContainsFunc(p.named.Meanings, showsDebits) {
 		return
 	}
 	p.Lists = append(p.Lists, list{"unsigned", i18n.NewText("Amounts without a sign"), chosen, []choice{
@@ -188,7 +189,8 @@ func (p *columnsPage) addPhrases() {
 // setSense returns the function that stores or deletes the sense of a key.
 func setSense(senses map[string]bankfile.Sense, key string) func(string) {
 	return func(chosen string) {
-		if senses[key] = bankfile.Sense(chosen); chosen == "" {
+		senses[key] = bankfile.Sense(chosen)
+		if chosen == "" {
 			delete(senses, key)
 		}
 	}
@@ -198,7 +200,8 @@ func setSense(senses map[string]bankfile.Sense, key string) func(string) {
 func (p *columnsPage) addSenses(of bankfile.Meaning, known map[string]bankfile.Sense) map[string]bankfile.Sense {
 	senses := map[string]bankfile.Sense{}
 	column := slices.Index(p.named.Meanings, of)
-	if maps.Copy(senses, known); column < 0 {
+	maps.Copy(senses, known)
+	if column < 0 {
 		return senses
 	}
 	for i, value := range p.Unsure.Columns[column].Values {
@@ -220,11 +223,13 @@ func showColumns(v *desk.Visit, p *columnsPage) error {
 		for k := range s.Rows {
 			r := &s.Rows[k]
 			kind := fmt.Sprint(i, r.IsDebit, r.State, r.Doubt)
-			if shown[kind]++; shown[kind] > ofKind || len(p.Rows) == most {
+			shown[kind]++
+			if shown[kind] > ofKind || len(p.Rows) == most {
 				continue
 			}
 			row := bankimport.NewLine(s, r)
-			if row.Payer, row.Text = r.Payer, r.Text; r.State == bankfile.Booked {
+			row.Payer, row.Text = r.Payer, r.Text
+			if r.State == bankfile.Booked {
 				row.Reason = r.Doubt
 			}
 			p.Rows = append(p.Rows, row)

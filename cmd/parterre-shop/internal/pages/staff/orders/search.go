@@ -153,7 +153,8 @@ func findPurchases(v *desk.Visit, text, event string) (ids []string, err error) 
 			return nil, err
 		}
 		hits, err := ordersearch.LookUp(v.R.Context(), v.Sale, &ordersearch.Query{Text: text, Event: e, People: true})
-		if ids = ordersearch.OwnersOf(hits); err != nil || len(ids) > 0 {
+		ids = ordersearch.OwnersOf(hits)
+		if err != nil || len(ids) > 0 {
 			return ids[:min(len(ids), ordersearch.MostFound)], err
 		}
 	}

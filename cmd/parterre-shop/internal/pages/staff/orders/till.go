@@ -205,7 +205,8 @@ func closeTill(v *desk.Visit) error {
 	if err != nil {
 		return err
 	}
-	if closing.Amount = counted - expected; !v.IsSure() {
+	closing.Amount = counted - expected
+	if !v.IsSure() {
 		return v.Ask(v.T("Close the till %s?", closing.Till), v.T("Yes, close it"), differenceOf(v, &closing),
 			v.T("The next evening begins with %s. A closing never changes.", v.Money(counted, closing.Currency)))
 	}
@@ -236,7 +237,8 @@ func showClosing(v *desk.Visit) (err error) {
 
 // readMeans reads how staff have moved money, and at which till. Without a choice it is the usual means.
 func readMeans(v *desk.Visit, usual string) (means, till string, err error) {
-	switch means = cmp.Or(v.Field("means"), usual); means {
+	means = cmp.Or(v.Field("means"), usual)
+	switch means {
 	case sale.Cash, sale.Terminal:
 		return means, desk.TillOf(v), nil
 	case sale.Bank:

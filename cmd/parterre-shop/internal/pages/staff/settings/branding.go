@@ -55,7 +55,8 @@ func readSites(v *desk.Visit, _ *housePage) (string, error) {
 		if !strings.Contains(address, "://") {
 			address = "https://" + address
 		}
-		if sites[i] = shows.Origin(address); !browsersOrigin.MatchString(sites[i]) || strings.Contains(site, "@") {
+		sites[i] = shows.Origin(address)
+		if !browsersOrigin.MatchString(sites[i]) || strings.Contains(site, "@") {
 			return "", desk.InvalidAt(shopsettings.EmbedIn, "“%s” is not the address of a site, such as https://www.theatre.example.", site)
 		}
 	}

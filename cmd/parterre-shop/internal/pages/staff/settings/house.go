@@ -74,7 +74,8 @@ func (p *housePage) readTexts(v *desk.Visit, values shopsettings.Values, most in
 		if !p.isFree(name) || !v.R.Form.Has(name) {
 			continue
 		}
-		if values[name] = i18n.Tidy(desk.PlainLines(v.Field(name))); len(values[name]) > most {
+		values[name] = i18n.Tidy(desk.PlainLines(v.Field(name)))
+		if len(values[name]) > most {
 			return desk.InvalidAt(name, "The text may have at most %s kB.", most/1000)
 		}
 	}

@@ -147,7 +147,8 @@ func wordingIn(v *desk.Visit, lang string) (asked.Wording, error) {
 		return w, desk.InvalidAt("label_"+lang, tooLong, asked.MaxLabel)
 	}
 	for line := range strings.Lines(v.R.FormValue("choices_" + lang)) {
-		switch line = asked.Clean(line); {
+		line = asked.Clean(line)
+		switch {
 		case line == "":
 		case utf8.RuneCountInString(line) > asked.MaxLabel:
 			return w, desk.InvalidAt("choices_"+lang, tooLong, asked.MaxLabel)

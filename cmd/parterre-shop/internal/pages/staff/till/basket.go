@@ -90,7 +90,8 @@ func (s *screen) readCart(v *desk.Visit) error {
 	isOtherExchange := err == nil && !isNamed && instead != "" && p.Request.Instead != "" &&
 		(p.Request.Instead != instead || p.Request.Exchanged != s.State.Get("exchanged"))
 	if errors.Is(err, desk.ErrNoOrder) || err == nil && !isOpen(p) || isOtherExchange {
-		if s.State.Del("ask"); isNamed && err == nil && isCheckedOut(p) {
+		s.State.Del("ask")
+		if isNamed && err == nil && isCheckedOut(p) {
 			s.State.Del("instead")
 		}
 		p, err = findCart(v, rand.Text())

@@ -163,14 +163,16 @@ func (v *visit) press(is func(*key) bool, count func(*key) int, isApart bool) er
 		return v.goOn()
 	}
 	old, counts := linesIn(v.cart, k.slot), countsIn(v.cart, k.slot)
-	if counts[k.kind] = n; k.kind != "" && counts[""] > 0 { // the date has got its first ticket types meanwhile
+	counts[k.kind] = n
+	if k.kind != "" && counts[""] > 0 { // the date has got its first ticket types meanwhile
 		counts[k.of.Types()[0]] += counts[""]
 		delete(counts, "")
 	}
 	l := k.of.newLine(k.slot, k.allotments)
 	isApart = isApart || len(old) > 0 && old[0].BestAvailable != nil && old[0].BestAvailable.Together == "prefer"
 	isTogether := k.area == "" && !isApart && (n > 1 || len(counts) > 1) && o.Season == nil
-	if want(l, k.category, k.area, counts); isTogether {
+	want(l, k.category, k.area, counts)
+	if isTogether {
 		l.BestAvailable.Together = "require"
 	} else if isApart && k.area == "" {
 		l.BestAvailable.Together = "prefer"
@@ -203,7 +205,8 @@ func want(l *sale.Line, category, area string, counts map[string]int) {
 		}
 		return
 	}
-	if l.BestAvailable = (&client.BestAvailable{Types: counts}); counts[""] > 0 {
+	l.BestAvailable = (&client.BestAvailable{Types: counts})
+	if counts[""] > 0 {
 		l.BestAvailable = &client.BestAvailable{Quantity: counts[""]}
 	}
 	if category != "" {
@@ -259,7 +262,8 @@ func (v *visit) drop() error {
 		return errChanged
 	}
 	left := slices.Clone(l.Places)
-	if left[i].Quantity--; left[i].Quantity < 1 {
+	left[i].Quantity--
+	if left[i].Quantity < 1 {
 		left = slices.Delete(left, i, i+1)
 	}
 	if len(left) == 0 {

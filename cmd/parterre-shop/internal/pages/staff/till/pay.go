@@ -101,7 +101,8 @@ func (v *visit) buyer() (who sale.Person, a *orderhistory.Action, err error) {
 	if lang := v.Field("language"); slices.Contains(i18n.Languages, lang) {
 		v.cart.Language = lang
 	}
-	if who.Name = v.Field("name"); v.Field("mail") != "" {
+	who.Name = v.Field("name")
+	if v.Field("mail") != "" {
 		if who.Mail, err = v.MailField("mail"); err != nil {
 			v.R.Form.Set("ask", cmp.Or(v.Field("ask"), "customer"))
 			return who, nil, err
@@ -170,7 +171,8 @@ func (v *visit) invoice(who sale.Person, a *orderhistory.Action) error {
 				"order. The seats are cancelled if the invoice is not paid."))
 	}
 	billing := sale.Withheld
-	if who.Name = cmp.Or(who.Name, to.Name); v.Field("codes") != "" {
+	who.Name = cmp.Or(who.Name, to.Name)
+	if v.Field("codes") != "" {
 		billing = sale.Invoiced
 	}
 	return v.end("invoice", "", desk.InvoiceError(v.Sale.CheckoutByInvoice(v.R.Context(), v.cart, who, to, billing, a)))

@@ -45,7 +45,8 @@ func (l *lastSale) readRefund(v *desk.Visit, order string) error {
 			r.Made -= m.Handed()
 		}
 	}
-	if r.Due, err = refundOf(v, old.ID); r.Due != nil {
+	r.Due, err = refundOf(v, old.ID)
+	if r.Due != nil {
 		r.InCash, err = v.Sale.InCash(v.R.Context(), old.ID, old.Currency, r.Due.Due())
 		r.InCash, r.Usual = -r.InCash, desk.UsualMeans(old)
 	} else if err == nil && old.ToEarlier() > 0 {

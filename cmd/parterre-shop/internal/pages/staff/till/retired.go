@@ -15,13 +15,15 @@ func retired(do desk.Handler) desk.Handler {
 	return func(v *desk.Visit) error {
 		event, purchase, id := v.R.PathValue("event"), v.R.PathValue("purchase"), v.Field("id")
 		v.R.Form.Set("date", event)
-		if v.R.Form.Set("cart", purchase); event != "" {
+		v.R.Form.Set("cart", purchase)
+		if event != "" {
 			v.R.Form.Set("cart", id)
 			v.R.Form.Set("instead", purchase)
 		}
 		if event != "" && purchase != "" {
 			key, err := planExchange(v, purchase, event)
-			if v.R.Form.Set("exchanged", key); err != nil {
+			v.R.Form.Set("exchanged", key)
+			if err != nil {
 				return err
 			}
 		}
@@ -60,7 +62,8 @@ func sellAtOnce(v *visit) error {
 	if err != nil {
 		return err
 	}
-	if v.next = (url.Values{"cart": {v.cart.ID}, "date": {l.Event}}); way == "" || !isOpen(v.cart) {
+	v.next = (url.Values{"cart": {v.cart.ID}, "date": {l.Event}})
+	if way == "" || !isOpen(v.cart) {
 		return v.goOn()
 	}
 	return v.checkOut(strings.Replace(way, sale.AtTill, sale.Cash, 1))

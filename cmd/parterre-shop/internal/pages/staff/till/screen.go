@@ -91,8 +91,11 @@ func (s *screen) readOffers(v *desk.Visit) (err error) {
 		s.State.Set("view", "dates")
 	} else if s.Offer, err = readOffer(v, id); err != nil {
 		return err
-	} else if s.State.Set("date", id); !slices.ContainsFunc(s.Days, func(o *offer) bool { return o.ID == id }) {
-		s.Days = append(s.Days[:min(len(s.Days), mostDays-1)], s.Offer)
+	} else {
+		s.State.Set("date", id)
+		if !slices.ContainsFunc(s.Days, func(o *offer) bool { return o.ID == id }) {
+			s.Days = append(s.Days[:min(len(s.Days), mostDays-1)], s.Offer)
+		}
 	}
 	if s.Offer != nil {
 		s.Cart.Currency = cmp.Or(s.Cart.Currency, s.Offer.Currency)
@@ -196,7 +199,8 @@ func readBands(v *desk.Visit, o *offer, cart *sale.Purchase) (bands []*band, err
 	for _, e := range extras {
 		for _, a := range e.Areas {
 			k := key{Name: e.Title(), of: offerOf(v, e), area: a.Key, allotments: []string{desk.OpenAllotment}}
-			if k.of.isAddOn = true; len(e.Areas) > 1 {
+			k.of.isAddOn = true
+			if len(e.Areas) > 1 {
 				k.Name = ticket.Join(" · ", k.Name, e.AreaName(a.Key))
 			}
 			add(addOns, k, a.Category)

@@ -76,7 +76,8 @@ func ownPurchases(v *site.Visit) (all []*sale.Purchase, err error) {
 		if c.Name != cookies.Order.For(id).Name {
 			continue
 		}
-		if left--; left < 0 {
+		left--
+		if left < 0 {
 			break
 		}
 		switch p, err := v.Sale.FindByLink(v.R.Context(), c.Value, 0); {

@@ -117,7 +117,8 @@ func decideEntry(v *site.Visit, p *entryPage) (err error) {
 	case "change":
 		shown.Typed, err = v.R.PostForm, v.Ballots.Change(ctx, p.Entry, readWish(v))
 	case "withdraw":
-		if err = v.Ballots.Withdraw(ctx, p.Entry); p.Entry.State == ballot.Asked { // it is deleted
+		err = v.Ballots.Withdraw(ctx, p.Entry)
+		if p.Entry.State == ballot.Asked { // it is deleted
 			next = "/b/" + p.Name + "?note=lot_deleted"
 		}
 	}

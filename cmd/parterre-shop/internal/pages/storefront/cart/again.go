@@ -102,7 +102,8 @@ func askForSame(v *site.Visit, l, before *sale.Line, old *site.OrderPage) error 
 // wrapAgain gives a choice the amount and the greeting of an earlier line, as far as its gift card still takes them.
 func wrapAgain(v *site.Visit, old *sale.Line, e *catalog.Event, c *sale.Choice) error {
 	least, most, err := site.GiftRange(v, e)
-	if c.Greeting = old.Greeting; old.Amount >= least && old.Amount <= most {
+	c.Greeting = old.Greeting
+	if old.Amount >= least && old.Amount <= most {
 		c.Amount = old.Amount
 	}
 	return err

@@ -39,7 +39,8 @@ func Begin(v *site.Visit, p *sale.Purchase) (err error) {
 	if !p.IsNew {
 		return beginAgain(v, p, lines)
 	}
-	if site.KeepOpenCart(v, p); lines[0].Hold != "" && x != nil {
+	site.KeepOpenCart(v, p)
+	if lines[0].Hold != "" && x != nil {
 		err = keepTypes(v, p.ID, x)
 	}
 	return site.BackTo(v, p, err)

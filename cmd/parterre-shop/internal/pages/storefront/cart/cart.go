@@ -65,7 +65,8 @@ func Show(v *site.Visit, order *site.OrderPage) (err error) {
 			return err
 		}
 	}
-	if page.Typed = v.Typed(); !page.Typed.Has("name") {
+	page.Typed = v.Typed()
+	if !page.Typed.Has("name") {
 		page.Typed = url.Values{"name": {known.Name}, "mail": {known.Mail}}
 	}
 	note, _, _ := strings.Cut(v.R.FormValue("note"), "_")

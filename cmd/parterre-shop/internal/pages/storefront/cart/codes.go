@@ -23,7 +23,8 @@ func readCartCodes(v *site.Visit, p *sale.Purchase) (c cartCodes, err error) {
 	if c.Coded, err = v.Sale.FindCode(v.R.Context(), p.Code); err != nil {
 		return c, err
 	}
-	if c.Card, err = v.Sale.FindCode(v.R.Context(), p.GiftCard); c.Card != nil {
+	c.Card, err = v.Sale.FindCode(v.R.Context(), p.GiftCard)
+	if c.Card != nil {
 		c.BuysCard, err = v.Sale.BuysGiftCard(p)
 	}
 	return c, err

@@ -32,7 +32,8 @@ func checkOffer(v *site.Visit, p *sale.Purchase, e *sale.Extra) error {
 	for _, l := range p.Chosen() {
 		offers, err := extrasAt(v, l.Event)
 		if at := slices.IndexFunc(offers, func(offer *catalog.Event) bool { return offer.Key() == e.Event }); at >= 0 {
-			if e.With = ""; offers[at].StartsAt != nil {
+			e.With = ""
+			if offers[at].StartsAt != nil {
 				e.With = l.Event
 			}
 			return nil
@@ -117,7 +118,8 @@ func (p *cartPage) ExtraLines() (lines []extraLine) {
 	for i := range lines {
 		l := &lines[i]
 		most := l.More
-		if l.Name, l.Less, l.More = p.NameOf(&l.Extra), l.Quantity-1, l.Quantity+1; l.More > most {
+		l.Name, l.Less, l.More = p.NameOf(&l.Extra), l.Quantity-1, l.Quantity+1
+		if l.More > most {
 			l.More = 0
 		}
 	}
@@ -145,7 +147,8 @@ func setExtra(v *site.Visit, p *sale.Purchase) error {
 	if err != nil || now.Step != sale.Cart || now.Busy || quantity == 0 || now.QuantityOf(event, area) == quantity {
 		return v.GoTo(v.Tickets.PathOf(p) + "#extras") // a pending request counts as done
 	}
-	if extra.Quantity = p.QuantityOf(event, area); extra.Quantity > 0 { // the cart keeps what it had
+	extra.Quantity = p.QuantityOf(event, area)
+	if extra.Quantity > 0 { // the cart keeps what it had
 		if err := v.Sale.SetExtra(v.R.Context(), p.ID, extra); err != nil {
 			return err
 		}

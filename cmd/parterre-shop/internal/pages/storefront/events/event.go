@@ -154,7 +154,8 @@ func showChoice(v *site.Visit, page *eventPage, title string, allotments ...stri
 	if page.Former, err = site.OrderAt(v, v.R.FormValue("left")); err != nil {
 		return err
 	}
-	if page.isAtBoxOffice = cannotPay(v, page.Event, page.Types, &page.Rights); page.isAtBoxOffice {
+	page.isAtBoxOffice = cannotPay(v, page.Event, page.Types, &page.Rights)
+	if page.isAtBoxOffice {
 		page.List = nil // its offers are paid online
 	}
 	if page.Closed() == "" {
@@ -181,7 +182,8 @@ const usualUnpaid = 2 * seatmap.DefaultPlacesInHold
 func mapToken(v *site.Visit, page *eventPage, buyer string, allotments ...string) (string, error) {
 	const seconds = 3600
 	request := client.BuyerTokenRequest{Buyer: buyer, Seconds: seconds, Allotments: allotments}
-	if request.MaxPlacesPerHold = page.OwnLimit(); page.OwnLimit() == 0 && page.MaxPlacesPerHold > usualUnpaid {
+	request.MaxPlacesPerHold = page.OwnLimit()
+	if page.OwnLimit() == 0 && page.MaxPlacesPerHold > usualUnpaid {
 		request.Places = page.MaxPlacesPerHold
 	}
 	token, err := v.Sale.Core.BuyerToken(v.R.Context(), page.Key(), request)

@@ -50,7 +50,8 @@ func readGift(v *site.Visit, e *catalog.Event) (*giftForm, error) {
 		g.Wrong["greeting"] = v.T("gift_greeting_letters", string(missing))
 	}
 	var err error
-	if g.Least, g.Most, err = site.GiftRange(v, e); g.Least == 0 {
+	g.Least, g.Most, err = site.GiftRange(v, e)
+	if g.Least == 0 {
 		if g.Amount != "" { // the page was shown before the card was changed
 			g.Wrong["amount"] = v.T("gift_amount_fixed")
 		}
@@ -72,7 +73,8 @@ func wrap(v *site.Visit, g *giftForm, c *sale.Choice) (err error) {
 	if g == nil {
 		return nil
 	}
-	if c.Amount = g.price; g.Greeting != "" {
+	c.Amount = g.price
+	if g.Greeting != "" {
 		c.Greeting, err = v.Tickets.KeepGreeting(v.R.FormValue("id"), g.Greeting)
 	}
 	return err

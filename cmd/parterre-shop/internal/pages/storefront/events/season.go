@@ -32,7 +32,8 @@ func showSeason(v *site.Visit, found *season.Season) error {
 		return err
 	}
 	event := found.AsEvent()
-	if event.Chart = first.Chart; !site.IsAdmitted(v, found.Events...) {
+	event.Chart = first.Chart
+	if !site.IsAdmitted(v, found.Events...) {
 		event.State = "paused"
 	}
 	page := &eventPage{Event: event, Types: found.Types, Usual: found.Types[0], Season: found, OpensAt: event.OpensAt()}

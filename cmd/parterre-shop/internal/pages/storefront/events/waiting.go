@@ -39,7 +39,8 @@ func waitingListOf(v *site.Visit, page *eventPage, reach []string) (*waitingList
 		return list, nil
 	}
 	kept, err := v.Catalog.Allotment(ctx, page.Event, catalog.Waiting)
-	if list.HasBegun = kept != nil; err != nil || kept == nil || kept.Free == 0 {
+	list.HasBegun = kept != nil
+	if err != nil || kept == nil || kept.Free == 0 {
 		return list, err
 	}
 	isAwaited, err := v.Notify.IsAwaited(ctx, page.Key())

@@ -142,7 +142,8 @@ func readLosses(v *site.Visit, page *site.OrderPage) {
 		}
 		lost := site.Loss{Why: v.Why(r.Reason)}
 		if e, err := v.Catalog.Event(v.R.Context(), r.Event); err == nil { // else it was deleted, or is a draft again
-			if lost.Name = ticket.Join(", ", e.TitleIn(v.Lang), v.Date(e.StartsAt)); e.IsCancelled() {
+			lost.Name = ticket.Join(", ", e.TitleIn(v.Lang), v.Date(e.StartsAt))
+			if e.IsCancelled() {
 				lost.Why = v.Why(client.CodeEventCancelled)
 			} else if e.OnSale() && !r.IsExtra && !slices.Contains(cartReasons, r.Reason) {
 				lost.Path = site.ChoicePath(r.Event, r.Season)

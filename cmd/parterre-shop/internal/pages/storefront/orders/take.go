@@ -98,7 +98,8 @@ func showTake(v *site.Visit) error {
 	for _, t := range ticket.Only(o.Passable(), names) {
 		page.Places, events = append(page.Places, t.Title), append(events, t.Of)
 	}
-	if events = slices.Compact(events); len(events) == 1 {
+	events = slices.Compact(events)
+	if len(events) == 1 {
 		page.Event, page.Of = events[0].TitleIn(v.Lang), events[0]
 	} else if len(events) > 1 && !o.HasDates() { // seats and their extras
 		page.Of = o.Event

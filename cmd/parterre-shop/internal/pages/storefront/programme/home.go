@@ -115,7 +115,8 @@ func (p *homePage) address(month string, number int) string {
 // turnTo returns the shows of one page. A number beyond the last page is taken for the last.
 func (p *homePage) turnTo(number int, shows []*catalog.Production) []*catalog.Production {
 	last := max(1, (len(shows)+showsPerPage-1)/showsPerPage)
-	if number = min(max(1, number), last); number > 1 {
+	number = min(max(1, number), last)
+	if number > 1 {
 		p.Earlier = p.address(p.Month, number-1)
 	}
 	if number < last {

@@ -131,7 +131,8 @@ func (o *offers) offer(e *catalog.Event, ticketType string, left *catalog.Stock,
 		prices = append(prices, e.PriceAlone(least))
 	}
 	found := offer{chance: isOnSale, lowest: slices.Min(prices), IsFew: left.IsFew()}
-	if found.Price = o.T("from", o.Money(found.lowest, e.Currency)); slices.Max(prices) == 0 {
+	found.Price = o.T("from", o.Money(found.lowest, e.Currency))
+	if slices.Max(prices) == 0 {
 		found.Price = o.T("is_free")
 	}
 	if site.IsAtBoxOffice(o.Server, e, append(e.Types(o.isMember), ticketType)) {

@@ -64,7 +64,8 @@ func (a *area) showShow(v *site.Visit, show *catalog.Production) error {
 		page.About.Where = shows.Place{}
 	}
 	from, _ := strconv.Atoi(v.R.FormValue("from")) // empty = the first date
-	if from = min(max(0, from), len(show.Dates)-1); from > 0 {
+	from = min(max(0, from), len(show.Dates)-1)
+	if from > 0 {
 		page.Earlier = datesFrom(v, max(0, from-datesPerPage))
 	}
 	if from+datesPerPage < len(show.Dates) {

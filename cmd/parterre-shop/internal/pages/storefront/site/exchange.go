@@ -23,7 +23,8 @@ type Exchange struct {
 // ReadExchange reads the exchange that a value of the field instead names; nil = nothing goes back. old is nil if there
 // is no such order. beganMillis is 0 for an exchange that has no cart yet.
 func ReadExchange(v *Visit, instead string, beganMillis int64) (x *Exchange, old *OrderPage, err error) {
-	if old, err = OrderAt(v, instead); old == nil {
+	old, err = OrderAt(v, instead)
+	if old == nil {
 		return nil, nil, err
 	}
 	_, key, _ := strings.Cut(instead, ",")

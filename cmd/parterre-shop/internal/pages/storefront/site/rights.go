@@ -87,7 +87,8 @@ func ReachAt(v *Visit, event *catalog.Event, r *Rights) (reach catalog.Reach, ne
 		if err != nil {
 			return reach, needed, err
 		}
-		if own = append(own, a); a != nil && slices.Contains(names[:free], name) {
+		own = append(own, a)
+		if a != nil && slices.Contains(names[:free], name) {
 			needed.IsMember = true
 		} else if a != nil {
 			needed.Code = r.Code

@@ -39,7 +39,8 @@ func TestAPingUsesNoAllowanceAndNoticesARevokedKey(t *testing.T) {
 		if err, calls := s.Ping(t.Context()), bank.Calls(); err != nil || len(calls) != 1 || calls[0].Route != reports {
 			t.Errorf("%q is forbidden: %v after %v", forbidden, err, calls)
 		}
-		if s.Secret = "sk_revoked"; s.Ping(t.Context()) == nil {
+		s.Secret = "sk_revoked"
+		if s.Ping(t.Context()) == nil {
 			t.Error("a revoked key passes")
 		}
 	}

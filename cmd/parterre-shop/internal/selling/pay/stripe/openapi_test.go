@@ -87,7 +87,8 @@ func (d *document) faults(method, address string, form url.Values) []string {
 		s = &schema{Type: "object", Properties: map[string]*schema{}}
 		for _, p := range operation.Parameters {
 			if p.In == "query" {
-				if s.Properties[p.Name] = p.Schema; p.Required {
+				s.Properties[p.Name] = p.Schema
+				if p.Required {
 					s.Required = append(s.Required, p.Name)
 				}
 			}

@@ -41,7 +41,8 @@ func (p *pace) turn(now time.Time) (wait time.Duration, found bool) {
 	if now.After(p.until) {
 		return 0, true
 	}
-	if wait = max(0, p.next.Sub(now)); wait > longestTurn {
+	wait = max(0, p.next.Sub(now))
+	if wait > longestTurn {
 		return 0, false
 	}
 	p.next = now.Add(wait + p.rate.Gap())

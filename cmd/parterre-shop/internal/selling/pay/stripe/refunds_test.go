@@ -135,14 +135,16 @@ func TestAChargeBackCountsUntilItIsWon(t *testing.T) {
 	bank, s := newBank(t)
 	p := paid(t, bank, s, fakestripe.Disputed, 12000)
 	bank.Pass(5)
-	if p = read(t, s, p.ID, pay.Paid, 12000, 0); p.Kept() != 0 || len(p.Disputes) != 1 {
+	p = read(t, s, p.ID, pay.Paid, 12000, 0)
+	if p.Kept() != 0 || len(p.Disputes) != 1 {
 		t.Errorf("%+v", p)
 	}
 	if _, err := s.Refund(t.Context(), "k", p, 100); !errors.Is(err, pay.ErrRefused) {
 		t.Errorf("a refund: %v", err)
 	}
 	bank.Decide(p.ID, true)
-	if p = read(t, s, p.ID, pay.Paid, 12000, 0); p.Kept() != 12000 || len(p.Disputes) != 0 {
+	p = read(t, s, p.ID, pay.Paid, 12000, 0)
+	if p.Kept() != 12000 || len(p.Disputes) != 0 {
 		t.Errorf("%+v", p)
 	}
 }

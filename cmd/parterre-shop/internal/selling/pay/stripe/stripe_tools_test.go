@@ -149,7 +149,8 @@ func startMock(t *testing.T) string {
 		// Without an address for HTTPS, the mock would take port 12112 on every interface.
 		Args: []string{"-http-addr", "127.0.0.1:0", "-https-addr", "127.0.0.1:0"},
 		Log: func(_, line string) {
-			if t.Log(line); strings.HasPrefix(line, "Listening for HTTP ") {
+			t.Log(line)
+			if strings.HasPrefix(line, "Listening for HTTP ") {
 				listening <- line[strings.LastIndexByte(line, ' ')+1:]
 			}
 		},

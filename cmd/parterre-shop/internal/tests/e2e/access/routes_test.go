@@ -355,7 +355,8 @@ func (w *walk) tryStaff(route desk.Route) {
 		case route.Scope == desk.OfChoice: // the form names the event
 			w.send(u, method, path+"?for=booth", wholeForm("sure=yes"), want...)
 		default:
-			if w.send(u, method, path, wholeForm("sure=yes"), want...); method != "GET" { // a stranger's body is not read
+			w.send(u, method, path, wholeForm("sure=yes"), want...)
+			if method != "GET" { // a stranger's body is not read
 				w.send(u, method, path, announcedForm(route.Body.Bytes), want...)
 			}
 		}
@@ -397,13 +398,15 @@ func TestEveryRouteKeepsToItsLine(t *testing.T) {
 	before := allRows(t, w.db)
 	declared := []string{"/", "/staff/"} // the addresses without a page, and the way to the staff's routes
 	for _, route := range storefront.AllRoutes(w.server) {
-		if declared = append(declared, route.Pattern); route.Scope == "" || route.Body.Bytes <= 0 {
+		declared = append(declared, route.Pattern)
+		if route.Scope == "" || route.Body.Bytes <= 0 {
 			t.Fatalf("%s lacks a scope or a largest body", route.Pattern)
 		}
 		w.tryBuyers(route)
 	}
 	for _, route := range staff.AllRoutes() {
-		if declared = append(declared, route.Pattern); route.Role == "" || route.Scope == "" || route.Body.Bytes <= 0 {
+		declared = append(declared, route.Pattern)
+		if route.Role == "" || route.Scope == "" || route.Body.Bytes <= 0 {
 			t.Fatalf("%s lacks a role, a scope or a largest body", route.Pattern)
 		}
 		w.tryStaff(route)
@@ -414,7 +417,8 @@ func TestEveryRouteKeepsToItsLine(t *testing.T) {
 
 	served := slices.Concat(storefront.Mux(w.server).Patterns(), (&desk.Server{}).Serve(staff.AllRoutes()).Patterns())
 	slices.Sort(served)
-	if slices.Sort(declared); !slices.Equal(served, declared) || len(served) < 200 {
+	slices.Sort(declared)
+	if !slices.Equal(served, declared) || len(served) < 200 {
 		t.Errorf("of %d routes, some have no line: %s", len(served), cmp.Diff(declared, served))
 	}
 	if diff := cmp.Diff(before, allRows(t, w.db)); diff != "" || len(before["purchases"]) == 0 {

@@ -137,7 +137,8 @@ func TestStaffSignInWithTheProviderOfTheNodes(t *testing.T) {
 		meanwhile = func() {}
 		again := e2e.NewBuyer(t)
 		again.HTTP.Jar.SetCookies(sam.At, cookies)
-		if again.Get(s.Shop + "/staff/"); !strings.Contains(again.Page, "API key") {
+		again.Get(s.Shop + "/staff/")
+		if !strings.Contains(again.Page, "API key") {
 			t.Error(again.Page)
 		}
 	})

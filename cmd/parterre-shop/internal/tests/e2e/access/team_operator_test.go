@@ -35,7 +35,8 @@ func command(
 	std := cli.Streams{Out: &out, Err: &out}
 	cmd := create(std, func(name string) string { return variables[name] })
 	cmd.SetIn(strings.NewReader(strings.ReplaceAll(in, "$"+cli.KeyVariable, variables[cli.KeyVariable]) + "\n"))
-	if cli.Run(m.T.Context(), cmd, append(args, flags...), std); !strings.Contains(out.String(), want) {
+	cli.Run(m.T.Context(), cmd, append(args, flags...), std)
+	if !strings.Contains(out.String(), want) {
 		m.T.Fatalf("%s does not say %q: %s", args, want, &out)
 	}
 	return strings.TrimSpace(out.String())
@@ -73,7 +74,8 @@ func TestTeamAnOlderDatabaseLetsNobodyBackIn(t *testing.T) {
 	command(m, commands.NewRecover, "", "Check Settings, People", "--yes")
 	isGone(m, invitation)
 	m.Olga.IsSignedOut()
-	if m.Ask("Ivo"); len(m.SignInMails()) != 1 {
+	m.Ask("Ivo")
+	if len(m.SignInMails()) != 1 {
 		t.Error("an invited person cannot ask for a mail")
 	}
 }

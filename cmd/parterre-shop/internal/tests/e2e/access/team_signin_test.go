@@ -54,7 +54,8 @@ func TestTeamALinkWorksOnceAndExpires(t *testing.T) {
 		m.Age(3 * time.Minute)
 		isGone(m, link)
 	}
-	if m.Ask("Late"); len(m.SignInMails()) != 2 || len(m.StaffKeys()) != 4 {
+	m.Ask("Late")
+	if len(m.SignInMails()) != 2 || len(m.StaffKeys()) != 4 {
 		t.Errorf("there are %d mails and the keys %v", len(m.SignInMails()), m.StaffKeys())
 	}
 	older := m.FirstRun()
@@ -86,7 +87,8 @@ func TestTeamACodeHasFiveTries(t *testing.T) {
 	}
 	guess(3)
 	till.Fill("Code", code)
-	if till.Press("Sign in"); till.At.Path != "/staff/orders" {
+	till.Press("Sign in")
+	if till.At.Path != "/staff/orders" {
 		t.Errorf("the fifth try leads to %s", till.At)
 	}
 	isGone(m, link)

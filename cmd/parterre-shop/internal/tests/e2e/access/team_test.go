@@ -65,11 +65,13 @@ func TestTeamACashierSellsUntilSheIsRemoved(t *testing.T) {
 
 	m.Remove(key)
 	carla.IsSignedOut()
-	if m.Olga.Lacks("Carla"); len(m.StaffKeys()) != 1 {
+	m.Olga.Lacks("Carla")
+	if len(m.StaffKeys()) != 1 {
 		t.Errorf("the keys are %v", m.StaffKeys())
 	}
 	for _, path := range []string{"/staff/orders/" + purchase, "/staff/till"} {
-		if m.Olga.Get(m.Shop + path).Says("Carla Muster"); e2e.PersonsKey.MatchString(m.Olga.Page) {
+		m.Olga.Get(m.Shop + path).Says("Carla Muster")
+		if e2e.PersonsKey.MatchString(m.Olga.Page) {
 			t.Errorf("%s shows the name of a key", path)
 		}
 	}
@@ -86,7 +88,8 @@ func TestTeamARevokedKeyStaysRevokedUntilAnAdminDecides(t *testing.T) {
 	carla.IsSignedOut()
 	isGone(m, link)
 	codeIsRefused(asked, code)
-	if m.Ask("Carla"); len(m.SignInMails()) != 1 {
+	m.Ask("Carla")
+	if len(m.SignInMails()) != 1 {
 		t.Error("she got another mail")
 	}
 	m.Olga.PressRefused("Save", http.StatusConflict, "changed by others")
@@ -153,7 +156,8 @@ func TestTeamEditingKeepsAKeysBounds(t *testing.T) {
 	m.Edit(key, "Carla", "reader")
 	got, err := m.Core.Key(t.Context(), key)
 	e2e.Succeeds(t, err)
-	if slices.Sort(got.Roles); fmt.Sprint(got.Roles, got.Events) != "[reader seller] [tour:*]" {
+	slices.Sort(got.Roles)
+	if fmt.Sprint(got.Roles, got.Events) != "[reader seller] [tour:*]" {
 		t.Errorf("%+v", got)
 	}
 }

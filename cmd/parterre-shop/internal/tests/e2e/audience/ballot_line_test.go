@@ -118,7 +118,8 @@ func tokensBeside(h *e2e.BallotHouse, page *e2e.Buyer) map[string]string {
 func hasPlaces(h *e2e.BallotHouse, held, sold int) {
 	h.T.Helper()
 	a, err := h.Core.Availability(h.T.Context(), h.Event, client.Strong())
-	if e2e.Succeeds(h.T, err); a.Total.Free != 0 || a.Total.Held != int64(held) || a.Total.Sold != int64(sold) {
+	e2e.Succeeds(h.T, err)
+	if a.Total.Free != 0 || a.Total.Held != int64(held) || a.Total.Sold != int64(sold) {
 		h.T.Errorf("the places are %+v, want %d held and %d sold", a.Total, held, sold)
 	}
 }
@@ -144,7 +145,8 @@ func TestABallotSellsEachPlaceOnce(t *testing.T) {
 	defer stop()
 	h.Reach(b.Closes, ballot.Review)
 	groups, err := h.Service.Groups(ctx, h.Read())
-	if e2e.Succeeds(t, err); len(groups) != 1 || groups[0].Size != int64(*ballotEntries/20) {
+	e2e.Succeeds(t, err)
+	if len(groups) != 1 || groups[0].Size != int64(*ballotEntries/20) {
 		t.Fatalf("the groups are %+v", groups)
 	}
 	e2e.Succeeds(t, h.Service.CountAsOne(ctx, h.Read(), groups[0].ID, "olga"))
@@ -178,7 +180,8 @@ func shrinks(h *e2e.BallotHouse, query string) {
 	pause := 20*time.Millisecond + time.Duration(*ballotEntries)*5*time.Microsecond
 	for was, end := 0, time.Now(); ; time.Sleep(pause) {
 		var is int
-		switch e2e.Succeeds(h.T, h.DB.QueryRow(query).Scan(&is)); {
+		e2e.Succeeds(h.T, h.DB.QueryRow(query).Scan(&is))
+		switch {
 		case is <= 0:
 			return
 		case is != was:
@@ -304,7 +307,8 @@ func checkRanks(h *e2e.BallotHouse) {
 		states[e.State]++
 		own, mails, first, bought := offers[e.ID], told[e.Address], int64(math.MaxInt64), 0
 		for _, p := range own {
-			if first = min(first, p.Created); p.SoldAt > 0 {
+			first = min(first, p.Created)
+			if p.SoldAt > 0 {
 				bought += p.PlaceCount()
 			}
 		}
@@ -320,7 +324,8 @@ func checkRanks(h *e2e.BallotHouse) {
 			waitedUntil[e.Quantity] = max(waitedUntil[e.Quantity], first)
 		}
 	}
-	if t.Logf("%d offers; the entries are %v", len(ids), states); states[ballot.Aside] != *ballotEntries/20-1 {
+	t.Logf("%d offers; the entries are %v", len(ids), states)
+	if states[ballot.Aside] != *ballotEntries/20-1 {
 		t.Error("the tout does not count as one")
 	}
 }
@@ -328,7 +333,8 @@ func checkRanks(h *e2e.BallotHouse) {
 // checkBooks compares the cluster's orders, the bank, the shop's tickets and its journal.
 func checkBooks(h *e2e.BallotHouse) {
 	totals, err := replay.Compare(h.T.Context(), h.Core, h.Bank, nil, nil, h.Event, "fair")
-	if e2e.Succeeds(h.T, err); len(totals.Differences) > 0 || totals.Refunded > 0 {
+	e2e.Succeeds(h.T, err)
+	if len(totals.Differences) > 0 || totals.Refunded > 0 {
 		h.T.Errorf("%+v", totals)
 	}
 	h.Becomes(h.T, int64(*ballotPlaces), `select count(distinct place) from tickets where event = $1`, h.Event)

@@ -192,7 +192,8 @@ func TestMembersHavePricesAndPlaces(t *testing.T) {
 		o.Fill("Email addresses", "mia@buyer.test")
 		o.Press("End their memberships now")
 		o.Sees("1 member now")
-		if mia.Get(event); strings.Contains(mia.Page, "type:member") {
+		mia.Get(event)
+		if strings.Contains(mia.Page, "type:member") {
 			t.Error("it still counts")
 		}
 	})

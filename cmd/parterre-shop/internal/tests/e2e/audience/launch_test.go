@@ -26,10 +26,12 @@ func TestASilentLaunch(t *testing.T) {
 	for range 200 { // all the same: one in 2^199 times
 		b := e2e.NewBuyer(t).Get(page)
 		out := strings.Contains(b.Page, closed)
-		if b.Get(page); out != strings.Contains(b.Page, closed) {
+		b.Get(page)
+		if out != strings.Contains(b.Page, closed) {
 			t.Fatal("a visitor had two answers")
 		}
-		if answers[out] = b; len(answers) == 2 {
+		answers[out] = b
+		if len(answers) == 2 {
 			break
 		}
 	}

@@ -51,13 +51,15 @@ func TestTheMailOfANewDateHasBothDatesAReasonAndReturns(t *testing.T) {
 	}
 	anna.Get(link).Sees(`id="return" open`).Sees("15 April")
 	anna.Send("/return", url.Values{"ticket": anna.Tickets()[:1]}).Sees("50.00")
-	if ben.Get(ben.At.String()); strings.Contains(ben.Page, "/return") {
+	ben.Get(ben.At.String())
+	if strings.Contains(ben.Page, "/return") {
 		t.Error("another event's tickets can be returned, too")
 	}
 
 	s.MoveTo(t, shoptest.Event, time.Time{}) // through the API, for another reason
 	again := s.Mail(t, "anna@buyer.test", "Opening night has been postponed")
-	if e2e.MailSays(t, again, "Previous date: Tue 1 May 2040, 19:30", link); strings.Contains(again.Text, "Prospero") {
+	e2e.MailSays(t, again, "Previous date: Tue 1 May 2040, 19:30", link)
+	if strings.Contains(again.Text, "Prospero") {
 		t.Errorf("the words about the first change are repeated: %s", again.Text)
 	}
 	o.Open(times)

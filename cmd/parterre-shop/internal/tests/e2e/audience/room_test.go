@@ -36,7 +36,8 @@ func readRoom(t *testing.T, s *e2e.Street) {
 		t.Fatal(err)
 	}
 	b := e2e.NewBuyer(t)
-	if b.Take(answer, nil); !strings.Contains(b.Page, "Notify me when it is nearly my turn") {
+	b.Take(answer, nil)
+	if !strings.Contains(b.Page, "Notify me when it is nearly my turn") {
 		t.Error(b.Page)
 	}
 	if policy := answer.Header.Get("Content-Security-Policy"); !strings.Contains(policy, "script-src 'self' 'sha256-") {

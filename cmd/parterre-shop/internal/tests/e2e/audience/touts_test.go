@@ -108,7 +108,8 @@ func TestBoundTicketsGetTheirCodesLate(t *testing.T) {
 	h.Olga.Open("/staff/events/play/prices")
 	h.Olga.Fill(e2e.BoundField, "yes")
 	h.Olga.PressRefused("Set the prices", http.StatusUnprocessableEntity, "until the first sale")
-	if h.Olga.Open("/staff/orders/" + id + "/tickets.pdf"); !strings.HasPrefix(h.Olga.Page, "%PDF") {
+	h.Olga.Open("/staff/orders/" + id + "/tickets.pdf")
+	if !strings.HasPrefix(h.Olga.Page, "%PDF") {
 		t.Error("staff cannot print")
 	}
 

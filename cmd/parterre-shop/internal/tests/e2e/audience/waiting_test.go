@@ -71,7 +71,8 @@ func nextWhoFitsIsServed(t *testing.T, h *e2e.House) {
 	s.GiveBack(2)
 	s.Offer("ben").Sees("2 tickets")
 	h.Olga.Open("/staff/events/four/waiting")
-	if h.Olga.Sees("Open offers").Sees("Next in line"); strings.Contains(h.Olga.Page, "anna") {
+	h.Olga.Sees("Open offers").Sees("Next in line")
+	if strings.Contains(h.Olga.Page, "anna") {
 		t.Error("staff see who waits")
 	}
 	s.GiveBack(4)
@@ -179,7 +180,8 @@ func listEndsWithTheEvent(t *testing.T, h *e2e.House) {
 		if event == "soon" { // as without a list
 			s.Mail(t, s.Address("anna"), "Tickets available again")
 		}
-		if h.Becomes(t, 0, `select count(*) from purchases where event = $1`, event); !s.IsOpen() {
+		h.Becomes(t, 0, `select count(*) from purchases where event = $1`, event)
+		if !s.IsOpen() {
 			t.Errorf("%s: the places are still kept", event)
 		}
 	}
@@ -220,7 +222,8 @@ func TestThePlacesOfAnUnpaidInvoiceGoToTheLineFirst(t *testing.T) {
 	s.Join("anna", "1")
 	o.Ages(class, 7)
 	o.MailSays(class, "Credit note 2", "did not arrive in time")
-	if s.Offer("anna"); s.IsOpen() {
+	s.Offer("anna")
+	if s.IsOpen() {
 		t.Error("the other place is open to everybody")
 	}
 }
@@ -284,7 +287,8 @@ func joinAtOnce(s *e2e.SoldOut, people int) (line []string) {
 			fields := url.Values{"mail": {s.Address(fmt.Sprint("p", i))}, "quantity": {"1"}}
 			forms[i].sent = time.Now().UnixMilli()
 			b.Status(browser.PostForm(s.Shop+"/e/"+s.Event+"/news", fields))
-			if forms[i].answered = time.Now().UnixMilli(); i%20 == 0 {
+			forms[i].answered = time.Now().UnixMilli()
+			if i%20 == 0 {
 				b.Status(browser.PostForm(s.Shop+"/e/"+s.Event+"/news", fields))
 			}
 		})

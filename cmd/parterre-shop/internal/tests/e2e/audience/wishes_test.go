@@ -185,7 +185,8 @@ func TestTheBoxOfficeSeesTheLineAndTakesPeopleOff(t *testing.T) {
 	h.Olga.Sees("This person is no longer on the list")
 	s.Offer("ben").Sees("Seat 1")
 	h.Olga.Open(path)
-	if h.Olga.Sees("Offer until"); strings.Contains(h.Olga.Page, "anna@") {
+	h.Olga.Sees("Offer until")
+	if strings.Contains(h.Olga.Page, "anna@") {
 		t.Error("anna is still on the list")
 	}
 }

@@ -62,10 +62,12 @@ func readReports(m *e2e.Month, reader *e2e.PlainBrowser) map[string]string {
 				continue
 			}
 			path := "/staff/reports/" + report + "?from=2020-01-01&until=" + m.Day + "&as=" + as
-			if reader.Open(path); as == "" {
+			reader.Open(path)
+			if as == "" {
 				reader.Page = pageData.FindString(reader.Page)
 			}
-			if all[report+" "+as] = reader.Page; as != "xlsx" && !strings.Contains(reader.Page, "CHF") {
+			all[report+" "+as] = reader.Page
+			if as != "xlsx" && !strings.Contains(reader.Page, "CHF") {
 				m.T.Errorf("%s has no money: %s", path, reader.Page)
 			}
 		}
@@ -85,7 +87,8 @@ func TestAClosedMonthStaysTheSameBytes(t *testing.T) {
 	m.PressRefused("Close the books", http.StatusUnprocessableEntity, "one hour after its end")
 	m.Fill("Close the books up to", m.Then.Format(e2e.TypedDay))
 	m.Press("Close the books")
-	if m.Says("cannot be undone"); e2e.NumberOf(t, m.DB, `select closed_until from shop`) != 0 {
+	m.Says("cannot be undone")
+	if e2e.NumberOf(t, m.DB, `select closed_until from shop`) != 0 {
 		t.Error("the books were closed without a question")
 	}
 	m.Press("Yes, close them")

@@ -37,7 +37,8 @@ func TestACorrectedAddressEndsTheOldLinksAndCodes(t *testing.T) {
 	form := url.Values{"mail": {"anna@buyer.test"}}
 	anna.Send("/address", form).Sees("We send our emails to anna@buyer.test")
 	corrected := anna.At.Path
-	if anna.Take(anna.HTTP.PostForm(order+"/address", form)); anna.At.Path != corrected {
+	anna.Take(anna.HTTP.PostForm(order+"/address", form))
+	if anna.At.Path != corrected {
 		t.Errorf("the repeated form leads to %s, not to %s", anna.At, corrected)
 	}
 	ended := func(links ...string) {
@@ -65,7 +66,8 @@ func TestACorrectedAddressEndsTheOldLinksAndCodes(t *testing.T) {
 	e2e.NewBuyer(t).Get(anna.Get(corrected + "/pass?ticket=" + second[0]).Link("/take/")).Sees(`name="mail"`)
 	anna.Status(anna.HTTP.PostForm(s.Shop+corrected+"/news", url.Values{"device": {s.Device.Subscription()}}))
 	_, err := s.Core.PatchEvent(t.Context(), shoptest.Event, client.Settings{StartsAt: new(time.Now().Add(time.Hour))})
-	if e2e.Succeeds(t, err); !strings.Contains(s.Push(t, 1), corrected) {
+	e2e.Succeeds(t, err)
+	if !strings.Contains(s.Push(t, 1), corrected) {
 		t.Errorf("the buyer's phone got %q", s.Device.Got())
 	}
 
@@ -229,7 +231,8 @@ func TestATicketThatWasCheckedOutStaysUsed(t *testing.T) {
 		other := e2e.NewBuyer(t).Get(s.Shop + "/e/" + shoptest.Event)
 		form := url.Values{"instead": {order}, "quantity": {"1"}}
 		form.Set("id", regexp.MustCompile(`name="id" value="([^"]*)"`).FindStringSubmatch(other.Page)[1])
-		if other.Take(other.HTTP.PostForm(other.At.String(), form)); other.At.RequestURI() != order+"?note=already_inside" {
+		other.Take(other.HTTP.PostForm(other.At.String(), form))
+		if other.At.RequestURI() != order+"?note=already_inside" {
 			t.Errorf("%s begins an exchange: %s", address, other.At)
 		}
 	}

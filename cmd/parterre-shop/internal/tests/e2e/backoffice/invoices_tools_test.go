@@ -28,7 +28,8 @@ func TestOtherProgramsReadInvoices(t *testing.T) {
 		e2e.Succeeds(t, os.WriteFile(name+".pdf", []byte(o.File(fmt.Sprint("/invoices/", number))), 0o600))
 		output(t, "", "pdftoppm", "-r", "150", "-gray", "-png", "-singlefile", name+".pdf", name)
 		got := output(t, "", "zbarimg", "-q", "--raw", "--oneshot", "-Sbinary", name+".png")
-		if got = strings.ReplaceAll(got, "\n", "|"); got != code {
+		got = strings.ReplaceAll(got, "\n", "|")
+		if got != code {
 			t.Errorf("the code of %d is %s", number, got)
 		}
 		printed := strings.Join(strings.Fields(output(t, "", "pdftotext", "-layout", name+".pdf", "-")), " ")

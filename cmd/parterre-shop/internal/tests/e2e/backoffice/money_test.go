@@ -20,7 +20,8 @@ func TestAFailedRefundReachesStaffAndBuyer(t *testing.T) {
 	anna.Send("Return for a refund", url.Values{"ticket": anna.Tickets()[:1]}).Sees("50.00 to your original")
 	s.Bank.Pass(3)
 	const owed = "We still owe you CHF\u00a050.00"
-	if anna.Sees(owed); strings.Contains(anna.Page, "We are refunding") {
+	anna.Sees(owed)
+	if strings.Contains(anna.Page, "We are refunding") {
 		t.Errorf("the page still promises the refund: %s", anna.Page)
 	}
 	if m := s.Mail(t, "anna@buyer.test", "Your refund did not go through"); !strings.Contains(m.Text, owed) {

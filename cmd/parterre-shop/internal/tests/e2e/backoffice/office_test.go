@@ -237,7 +237,8 @@ func TestStaffSell(t *testing.T) {
 		o.T = t
 		page := s.Shop + "/staff/events/" + shoptest.Event + "/sell"
 		form := url.Values{"id": {"twice"}, "places": {"A-9-9"}, "name": {"Dora"}, "pay": {"till"}}
-		if o.IsRefused(page, form, http.StatusConflict, "not free"); t.Failed() {
+		o.IsRefused(page, form, http.StatusConflict, "not free")
+		if t.Failed() {
 			t.Logf("%+v", sold)
 		}
 		form.Set("places", "A-9-10") // after going back

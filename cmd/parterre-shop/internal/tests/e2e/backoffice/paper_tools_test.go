@@ -102,7 +102,8 @@ func TestOtherProgramsReadMailsAndPaper(t *testing.T) {
 			scan := func(what string, files []string) {
 				t.Helper()
 				got := strings.Split(strings.TrimSuffix(output(t, "", "zbarimg", append(files, "--raw", "-q")...), "\n"), "\n")
-				if slices.Sort(got); !slices.Equal(got, slices.Sorted(slices.Values(codes))) {
+				slices.Sort(got)
+				if !slices.Equal(got, slices.Sorted(slices.Values(codes))) {
 					t.Errorf("%s has the codes %q, want %q", what, got, codes)
 				}
 			}
@@ -137,7 +138,8 @@ func TestOtherProgramsReadMailsAndPaper(t *testing.T) {
 				name := filepath.Join(t.TempDir(), "page")
 				output(t, "", "pdftoppm", "-gray", "-r", fmt.Sprint(dotsPerInch*percent/100), pdf, name)
 				pages, _ := filepath.Glob(name + "*")
-				if scan(fmt.Sprintf("the paper at %d %%", percent), pages); len(pages) != c.pages {
+				scan(fmt.Sprintf("the paper at %d %%", percent), pages)
+				if len(pages) != c.pages {
 					t.Errorf("%d pages, want %d", len(pages), c.pages)
 				}
 			}

@@ -26,10 +26,12 @@ func TestStaffReadReports(t *testing.T) {
 			t.Errorf("%s names a buyer", name)
 		}
 	}
-	if paula.Get(at + "sales?as=csv"); !strings.Contains(paula.Page, ",100.00,2,100.00,0.00,0,0.00,CHF\n") {
+	paula.Get(at + "sales?as=csv")
+	if !strings.Contains(paula.Page, ",100.00,2,100.00,0.00,0,0.00,CHF\n") {
 		t.Error(paula.Page)
 	}
-	if paula.Get(at + "sales?as=xlsx"); !strings.HasPrefix(paula.Page, "PK") {
+	paula.Get(at + "sales?as=xlsx")
+	if !strings.HasPrefix(paula.Page, "PK") {
 		t.Errorf("%.20q is no workbook", paula.Page)
 	}
 	if got := paula.Status(paula.HTTP.Get(at + "comparison")); got != http.StatusForbidden {

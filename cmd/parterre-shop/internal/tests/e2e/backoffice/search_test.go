@@ -99,7 +99,8 @@ func TestTicketsThatWerePassedOnAreTheirNewOwners(t *testing.T) {
 		}
 	}
 	o.Get(s.Shop+e2e.GatePath+"/tickets.csv").Says("\ufeffPlace,", given+",ben,", old+",anna,Passed on")
-	if o.Get(s.Shop + e2e.GatePath + "/tickets.xlsx"); !strings.HasPrefix(o.Page, "PK") {
+	o.Get(s.Shop + e2e.GatePath + "/tickets.xlsx")
+	if !strings.HasPrefix(o.Page, "PK") {
 		t.Errorf("the list for Excel is %q", o.Page)
 	}
 	o.Take(o.HTTP.PostForm(s.Shop+"/staff/orders", url.Values{"text": {places[0]}, "event": {shoptest.Event}}))

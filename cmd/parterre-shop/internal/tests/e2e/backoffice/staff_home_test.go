@@ -88,7 +88,8 @@ func TestStaffReadNamesNumbersAndTasks(t *testing.T) {
 		o.Press("Français")
 		o.Says(`<html lang="fr">`, "Frais de dossier par billet")
 		o.Take(o.HTTP.PostForm(s.Shop+"/staff/orders", url.Values{"text": {"anna"}}))
-		if o.Says("Remboursement\u00a0: A · "); strings.Contains(o.Page, "Email sent") {
+		o.Says("Remboursement\u00a0: A · ")
+		if strings.Contains(o.Page, "Email sent") {
 			t.Error(o.Page)
 		}
 	})

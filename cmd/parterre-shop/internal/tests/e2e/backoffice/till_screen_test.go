@@ -97,7 +97,8 @@ func TestOneFieldTakesAllTyping(t *testing.T) {
 	o.Enters("lazy-present")
 	o.Reads("Promo code WELCOME −24.00", "−50.00", "2 tickets CHF 46.00")
 	for _, text := range []string{tickets[0] + "/ABCDEFGHJKMNPQRS", "muster"} {
-		if o.Enters(text); o.At.Path != earlier {
+		o.Enters(text)
+		if o.At.Path != earlier {
 			t.Errorf("%s leads to %s", text, o.At)
 		}
 		o.Press("Till")
@@ -134,7 +135,8 @@ func TestOneFieldTakesAllTyping(t *testing.T) {
 		o.Enters("LAZY-PRESENT")
 		o.Reads("2 tickets CHF 73.50")
 		o.Use(o.Named("Remove the gift card"))
-		if o.Enters(tickets[0] + "/ABCDEFGHJKMNPQRS"); o.At.Path != earlier {
+		o.Enters(tickets[0] + "/ABCDEFGHJKMNPQRS")
+		if o.At.Path != earlier {
 			t.Errorf("a ticket leads to %s", o.At)
 		}
 		o.Press("Till")
@@ -264,7 +266,8 @@ func TestTheTillKeepsAPartyTogether(t *testing.T) {
 	o := h.Olga
 	var others []string
 	for seat := 1; seat <= 20; seat++ {
-		if others = append(others, fmt.Sprint("B-4-", seat)); !slices.Contains([]int{5, 6, 15}, seat) {
+		others = append(others, fmt.Sprint("B-4-", seat))
+		if !slices.Contains([]int{5, 6, 15}, seat) {
 			others = append(others, fmt.Sprint("B-3-", seat))
 		}
 	}
@@ -379,7 +382,8 @@ func TestTheTillSellsTheWholeProgramme(t *testing.T) {
 		o.Use(o.Named("Remove A · Row 9 · Seat 2"))
 		o.Reads("2 performances", "2 tickets CHF 151.00")
 		o.Press("Cash")
-		if has(0); h.SoldAt(t, "hamlet") != 2 || h.SoldAt(t, "lear") != 3 {
+		has(0)
+		if h.SoldAt(t, "hamlet") != 2 || h.SoldAt(t, "lear") != 3 {
 			t.Error("other seats are sold")
 		}
 	})

@@ -151,7 +151,8 @@ func TestAnEveningAtTheTill(t *testing.T) {
 		other.Press("Refund CHF 40.00")
 		other.Open("/staff/till")
 		other.Reads("Refunded CHF 40.00", "More cash has left this till than has come in")
-		if o.Open(closing); e2e.TextOf(o.All(e2e.IsA("section"))[0]) != before {
+		o.Open(closing)
+		if e2e.TextOf(o.All(e2e.IsA("section"))[0]) != before {
 			t.Error("the closing has changed")
 		}
 	})

@@ -34,7 +34,8 @@ func openHostSite(t *testing.T) *hostSite {
 			http.NotFound(w, r)
 			return
 		}
-		if w.Header().Set("Content-Type", "text/html; charset=utf-8"); strings.HasSuffix(r.URL.Path, ".js") {
+		w.Header().Set("Content-Type", "text/html; charset=utf-8")
+		if strings.HasSuffix(r.URL.Path, ".js") {
 			w.Header().Set("Content-Type", "text/javascript")
 		}
 		_, _ = fmt.Fprint(w, file)

@@ -111,7 +111,8 @@ func TestBrowserTwoNeighboursAreTheSeatsThatWereClicked(t *testing.T) {
 						both++
 					}
 				}
-				if t.Logf("%s, %v: %d of %d", name, size, both, *pairs); both != *pairs {
+				t.Logf("%s, %v: %d of %d", name, size, both, *pairs)
+				if both != *pairs {
 					t.Fail()
 				}
 			}

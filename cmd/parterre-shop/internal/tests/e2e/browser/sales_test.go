@@ -258,7 +258,8 @@ func (b *phoneBrowser) comeUntil(expression string) {
 		if _, err := chromedp.Call(b.ctx, network.DeleteCookies, forget); err != nil {
 			b.t.Fatal(err)
 		}
-		if b.Open(page); b.eval(`String(!!(`+expression+`))`) == "true" {
+		b.Open(page)
+		if b.eval(`String(!!(`+expression+`))`) == "true" {
 			return
 		}
 	}

@@ -159,7 +159,8 @@ func TestBrowserTheTillFitsAndIsAccessible(t *testing.T) {
 	b.until(`document.querySelector("[name=places]").value.includes("A-1-2")`)
 	looks("plan", "")
 	b.eval(`seatMap().root.querySelector("canvas[tabindex]").focus(), ""`)
-	if b.keys("+-0"); b.eval(`document.activeElement.localName`) != "parterre-seatmap" {
+	b.keys("+-0")
+	if b.eval(`document.activeElement.localName`) != "parterre-seatmap" {
 		t.Errorf("the map's keys move the focus, and type %q", b.eval(`document.getElementById("text").value`))
 	}
 	b.Press("Add to the cart")

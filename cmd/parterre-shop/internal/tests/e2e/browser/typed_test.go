@@ -98,7 +98,8 @@ func TestBrowserSeatsWithCommasAreSoldFromTheMap(t *testing.T) {
 		b.Press("The order")
 		b.until(`document.body.textContent.includes("cannot show these characters: ل ي")`)
 		b.check(fmt.Sprint("letters-", width))
-		if sold += 2; s.SoldAt(t, "odd") != sold {
+		sold += 2
+		if s.SoldAt(t, "odd") != sold {
 			t.Errorf("%d places are sold, want %d", s.SoldAt(t, "odd"), sold)
 		}
 	})

@@ -60,7 +60,8 @@ func TestBuyersChangeTheirMindsAndLoseNothing(t *testing.T) {
 	t.Run("no address leads to another host", func(t *testing.T) {
 		stays := &http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 		answer, err := stays.Get(s.Shop + "/e/..%2F%5Cother.example/news")
-		if e2e.NewBuyer(t).Status(answer, err); !strings.HasPrefix(answer.Header.Get("Location"), "/e/") {
+		e2e.NewBuyer(t).Status(answer, err)
+		if !strings.HasPrefix(answer.Header.Get("Location"), "/e/") {
 			t.Error(answer.Header)
 		}
 	})

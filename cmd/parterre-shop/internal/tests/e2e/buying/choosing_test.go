@@ -71,7 +71,8 @@ func TestABrowserFindsItsCartAndKeepsItsNextPurchase(t *testing.T) {
 	stale := *anna
 	cart := anna.Choose(s, "2").At.Path
 	second := next()
-	if anna.Choose(s, "1").Sees("3 tickets"); anna.At.Path != cart || next() == second {
+	anna.Choose(s, "1").Sees("3 tickets")
+	if anna.At.Path != cart || next() == second {
 		t.Errorf("the second choice is in %s, or its name is used again", anna.At)
 	}
 	anna.Sees(cart)

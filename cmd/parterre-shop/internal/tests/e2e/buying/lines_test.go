@@ -103,7 +103,8 @@ func TestOneCartForSeveralDates(t *testing.T) {
 		for _, tab := range []*e2e.Buyer{anna, &again} { // a double click
 			tab.Send("leave?date=%2fe%2f"+a, url.Values{}).Sees("Pay " + e2e.Francs("153.50")).Lacks("The Seagull")
 		}
-		if anna.Pay("carla"); len(h.HoldsAt(t, a)) > 0 || soldFor(t, h, b) != 15350 {
+		anna.Pay("carla")
+		if len(h.HoldsAt(t, a)) > 0 || soldFor(t, h, b) != 15350 {
 			t.Error("the removed date is held, or the other has no fee")
 		}
 	})
@@ -154,7 +155,8 @@ func TestOneCartForSeveralDates(t *testing.T) {
 			uma := add(e2e.NewBuyer(t).Choose(h.Street, "1"), "2")
 			again := *uma.Send("/leave", url.Values{}).Sees("/again")
 			form := h.HoldByHand(uma.Get(h.Shop+"/e/"+shoptest.Event), shoptest.Event, e2e.SeatsNamed("A-30-1"+own))
-			if uma.Send("quantity", form).Sees("Your cart"); own != "" {
+			uma.Send("quantity", form).Sees("Your cart")
+			if own != "" {
 				add(uma, own)
 			}
 			for range 2 {
@@ -184,11 +186,13 @@ func TestOneCartForSeveralDates(t *testing.T) {
 		fay := h.Cart(e2e.NewBuyer(t), a, "adult", "1")
 		fay.Send("checkout", e2e.Who("fay")).GoToPayment()
 		first := path.Base(fay.At.Path)
-		if h.Cart(fay, b, "adult", "1").Sees("Pay " + e2e.Francs("138.50")); h.Bank.Pay(first, fakestripe.Good) {
+		h.Cart(fay, b, "adult", "1").Sees("Pay " + e2e.Francs("138.50"))
+		if h.Bank.Pay(first, fakestripe.Good) {
 			t.Error("the old amount can still be paid")
 		}
 		paid := fay.Pay("fay").CartID()
-		if h.Cart(fay, b, "adult", "1").Sees("Pay " + e2e.Francs("78.50")); fay.CartID() == paid {
+		h.Cart(fay, b, "adult", "1").Sees("Pay " + e2e.Francs("78.50"))
+		if fay.CartID() == paid {
 			t.Error("the paid order has taken more")
 		}
 	})
@@ -280,7 +284,8 @@ func TestOneCartForSeveralDates(t *testing.T) {
 		foreign.Set("id", html.UnescapeString(lea.FieldOf("id")))
 		lea.IsRefused(h.Shop+"/e/"+b, foreign, http.StatusNotFound, "")
 		foreign.Set("id", "FORGED.name")
-		if lea.IsRefused(h.Shop+"/e/"+b, foreign, http.StatusNotFound, ""); len(h.HoldsAt(t, b)) != 1 {
+		lea.IsRefused(h.Shop+"/e/"+b, foreign, http.StatusNotFound, "")
+		if len(h.HoldsAt(t, b)) != 1 {
 			t.Error("the other buyer has lost the seat")
 		}
 	})
@@ -288,7 +293,8 @@ func TestOneCartForSeveralDates(t *testing.T) {
 		a, b := h.PutDates(t, "link")
 		sender := h.Cart(e2e.NewBuyer(t), a, "adult", "1")
 		mia := h.Cart(e2e.NewBuyer(t).Get(sender.At.String()).Lacks("Add another show"), b, "adult", "1")
-		if mia.Sees("Pay " + e2e.Francs("78.50")); mia.CartID() == sender.CartID() {
+		mia.Sees("Pay " + e2e.Francs("78.50"))
+		if mia.CartID() == sender.CartID() {
 			t.Error("the sender gets her tickets")
 		}
 	})
@@ -303,7 +309,8 @@ func TestOneCartForSeveralDates(t *testing.T) {
 		other.Lacks(cart)
 		to, _ = chooseEmbedded(t, h, b, "A-2-1")
 		nina.ComesFrom("https://elsewhere.test/", h.Shop+to).Sees("Pay " + e2e.Francs("78.50"))
-		if h.Cart(nina, a, "adult", "1").Sees("Pay " + e2e.Francs("198.50")).Pay("nina"); nina.At.Path != cart {
+		h.Cart(nina, a, "adult", "1").Sees("Pay " + e2e.Francs("198.50")).Pay("nina")
+		if nina.At.Path != cart {
 			t.Errorf("she has paid %s", nina.At)
 		}
 	})
@@ -319,7 +326,8 @@ func TestOneCartForSeveralDates(t *testing.T) {
 			t.Errorf("a seat is taken, and the answer is %d", status)
 		}
 		for o, err := range h.Core.AllOrders(t.Context(), a, client.ListQuery{}, client.Strong()) {
-			if e2e.Succeeds(t, err); len(o.Removed) > 0 {
+			e2e.Succeeds(t, err)
+			if len(o.Removed) > 0 {
 				t.Fatalf("the refusal has ended the tickets %+v", o.Removed)
 			}
 		}

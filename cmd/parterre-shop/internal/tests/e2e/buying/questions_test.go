@@ -272,7 +272,8 @@ func TestNamesAndQuestions(t *testing.T) {
 		anna.Get(order).Sees("Name on the ticket<br><strong>Anna Muster").Answers(a.Field(t, tickets[0], name), "Late")
 		ended(30)
 		export(t, a, "Ben Graf", "!Late")
-		if ended(31); rows(t, a, `answers`)+rows(t, a, `holder_words`) > 0 {
+		ended(31)
+		if rows(t, a, `answers`)+rows(t, a, `holder_words`) > 0 {
 			t.Error("answers are left")
 		}
 	})

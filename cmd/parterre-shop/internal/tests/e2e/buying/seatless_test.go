@@ -26,7 +26,8 @@ func TestAnEventWithoutSeatsHasAFormAndNoMap(t *testing.T) {
 		r, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, h.Shop+"/embed/s/"+show, nil)
 		r.Header.Set("Origin", ownSite)
 		b.Take(http.DefaultClient.Do(r))
-		if b.Says(`"link":"/e/` + show); strings.Contains(b.Page, `"event"`) != hasMap {
+		b.Says(`"link":"/e/` + show)
+		if strings.Contains(b.Page, `"event"`) != hasMap {
 			t.Errorf("embedded: %s", b.Page)
 		}
 	}

@@ -200,13 +200,15 @@ func TestAnEndedCartGetsNoSubscriptionThatIsNoLongerSold(t *testing.T) {
 	mixed.Take(mixed.HTTP.PostForm(cart+"/leave", nil))
 	h.Olga.Subscription(id, "", "50", "a", "b", "c")
 	h.AwaitSubscription(t, "Spring", 3)
-	if b.Send("/again", url.Values{}); b.At.String() != page {
+	b.Send("/again", url.Values{})
+	if b.At.String() != page {
 		t.Errorf("after a change of its dates: %s", b.At)
 	}
 	h.Olga.Open(e2e.SubscriptionsPage + "?edit=" + id)
 	h.Olga.Press("Take it off sale")
 	h.AwaitSubscription(t, "Spring", 0)
-	if left.Send("/again", url.Values{}); left.At.Path != "/" {
+	left.Send("/again", url.Values{})
+	if left.At.Path != "/" {
 		t.Errorf("after its end: %s", left.At)
 	}
 	h.Becomes(t, 3, `select count(*) from purchases where joined = ''`)
@@ -286,7 +288,8 @@ func TestWrongSubscriptionsAreRefused(t *testing.T) {
 	if want := []int{200, 200, 422, 404, 422, 422, 200}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
-	if other.Open(e2e.SubscriptionsPage); strings.Contains(other.Page, "Spring") ||
+	other.Open(e2e.SubscriptionsPage)
+	if strings.Contains(other.Page, "Spring") ||
 		strings.Contains(other.Page, `value="a"`) {
 		t.Error(other.Page)
 	}

@@ -105,7 +105,8 @@ func (c *composed) start(names []string) {
 		}
 		c.up(slices.Sorted(maps.Keys(s.DependsOn)))
 		service, command := c.create(name, s.Command)
-		if c.running[name] = service; name != "grafana" {
+		c.running[name] = service
+		if name != "grafana" {
 			service.start(command...)
 		}
 	}

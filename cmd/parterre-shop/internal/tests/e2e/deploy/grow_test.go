@@ -57,7 +57,8 @@ func (s *packagedServer) startUnit(unit string) {
 func (s *packagedServer) follow(block string) (out string) {
 	s.lab.t.Helper()
 	before, after, hasUnits := strings.Cut("\n"+block, "\nsystemctl ")
-	if out = s.run("bash", "-euc", "cd /root"+before); !hasUnits {
+	out = s.run("bash", "-euc", "cd /root"+before)
+	if !hasUnits {
 		return out
 	}
 	line, after, _ := strings.Cut(after, "\n")

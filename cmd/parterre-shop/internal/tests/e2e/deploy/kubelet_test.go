@@ -216,7 +216,8 @@ func (k *kubelet) variables(c *podContainer, fields map[string]string) map[strin
 		case from.SecretKeyRef != nil:
 			e.Value = k.data("secrets", from.SecretKeyRef.Name)[from.SecretKeyRef.Key]
 		}
-		if all[e.Name] = e.Value; e.Value == "" {
+		all[e.Name] = e.Value
+		if e.Value == "" {
 			k.t.Fatalf("%s has no value", e.Name)
 		}
 	}

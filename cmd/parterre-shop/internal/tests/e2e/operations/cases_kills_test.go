@@ -35,7 +35,8 @@ func (s *storm) buyEachCase() {
 		},
 		"exchange": func(b *someone) { // whose difference is not paid in time
 			b.bank.Pay(b.checkOut(), fakestripe.Good)
-			if b.awaitTickets(); b.choose(3, b.order) {
+			b.awaitTickets()
+			if b.choose(3, b.order) {
 				b.use("schools")
 				b.orderOnInvoice()
 			}

@@ -69,7 +69,8 @@ func TestACodeInARush(t *testing.T) {
 			page, _ = s.ask(to, nil)
 			return strings.Contains(page, "Your cart")
 		}, poll.Every(time.Second))
-		if reduced[i] = strings.Contains(page, "Pay "+e2e.Francs("40.00")); reduced[i] {
+		reduced[i] = strings.Contains(page, "Pay "+e2e.Francs("40.00"))
+		if reduced[i] {
 			lucky.Add(1)
 		} else if strings.Contains(page, "This code is used up") {
 			late.Add(1)

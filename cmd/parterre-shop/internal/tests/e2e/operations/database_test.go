@@ -35,7 +35,8 @@ func (reloading) RoundTrip(r *http.Request) (*http.Response, error) {
 			return answer, err
 		}
 		_ = answer.Body.Close()
-		if r = r.Clone(r.Context()); r.GetBody != nil {
+		r = r.Clone(r.Context())
+		if r.GetBody != nil {
 			r.Body, _ = r.GetBody()
 		}
 	}
@@ -82,7 +83,8 @@ func startRush(t *testing.T, s *e2e.Street) *arrivals {
 func (r *arrivals) count() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.served++; r.served > 1 {
+	r.served++
+	if r.served > 1 {
 		r.longest = max(r.longest, time.Since(r.last))
 	}
 	r.last = time.Now()

@@ -150,7 +150,8 @@ func (h *hearing) checkTickets() {
 		if seen.isOffered || seen.isForgotten {
 			continue
 		}
-		if kept++; !slices.Contains(slices.Collect(maps.Values(h.now)), h.d.lost[name]) {
+		kept++
+		if !slices.Contains(slices.Collect(maps.Values(h.now)), h.d.lost[name]) {
 			h.fault("the ticket for %+v is lost", h.d.lost[name])
 		}
 	}
@@ -206,7 +207,8 @@ func (h *hearing) spendGifts() (sum int64) {
 	}
 	for code := range h.gifts {
 		h.heir.chooseSeats()
-		if h.heir.Redeem(code); strings.Contains(h.heir.Page, "Pay with the gift card") {
+		h.heir.Redeem(code)
+		if strings.Contains(h.heir.Page, "Pay with the gift card") {
 			h.heir.Confirms(h.heir.name)
 		} else {
 			h.heir.payByCard()

@@ -167,12 +167,14 @@ func (d *drill) recoverShop() {
 	plan := strings.TrimSpace(d.manual(recoveryPage, "parterre-shop recover", "$flags", flags))
 	repair := plan + " " + d.consent()
 	d.enter(plan)
-	if isRefused(serve, "parterre-shop recover"); !maps.Equal(before, d.readStock()) {
+	isRefused(serve, "parterre-shop recover")
+	if !maps.Equal(before, d.readStock()) {
 		d.t.Error("the cluster has changed before the operator agreed")
 	}
 	d.enter(repair)
 	repaired := d.readStock()
-	if d.enter(repair); !maps.Equal(repaired, d.readStock()) {
+	d.enter(repair)
+	if !maps.Equal(repaired, d.readStock()) {
 		d.t.Error("repeating the recovery has changed tickets")
 	}
 	for purchase, money := range d.bank.Books() {

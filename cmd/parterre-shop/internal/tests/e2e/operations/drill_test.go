@@ -155,7 +155,8 @@ func (d *drill) together(all []func()) {
 			all[i]()
 		})
 	}
-	if running.Wait(); d.t.Failed() && !hadFailed && d.recovered.IsZero() {
+	running.Wait()
+	if d.t.Failed() && !hadFailed && d.recovered.IsZero() {
 		d.t.FailNow()
 	}
 }
@@ -168,7 +169,8 @@ func (d *drill) amidCrowd(act int, strike func()) {
 	for _, s := range slices.Repeat(stories, *drillRounds) {
 		g := d.newGuest(s, fmt.Sprint("crowd", act+1))
 		crowd = append(crowd, func() {
-			if g.live(); finished.Add(1) == moment {
+			g.live()
+			if finished.Add(1) == moment {
 				strike()
 			}
 		})

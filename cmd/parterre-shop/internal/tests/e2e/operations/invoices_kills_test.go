@@ -223,7 +223,8 @@ func (s *storm) compareCodesAndInvoices() {
 		`invoices`, `transfers`, `purchases where billing = 'lapsed'`, `payments where means = 'gift' and amount > 0`,
 		`payments where means = 'gift' and amount < 0`, `purchases where code_uses > 0`,
 	} {
-		if s.t.Logf("%d %s", count(rows), rows); count(rows) == 0 {
+		s.t.Logf("%d %s", count(rows), rows)
+		if count(rows) == 0 {
 			s.t.Errorf("the storm had no %s", rows)
 		}
 	}

@@ -209,7 +209,8 @@ func (s *storm) startShop(i int) {
 	isRace := false
 	log := func(_, line string) {
 		_, _ = fmt.Fprintln(s.log, line)
-		if isRace = isRace || strings.Contains(line, "DATA RACE"); isRace { // the report follows this line
+		isRace = isRace || strings.Contains(line, "DATA RACE")
+		if isRace { // the report follows this line
 			s.t.Error(line)
 		} else if strings.Contains(line, "panic") || strings.Contains(line, "ERROR") ||
 			strings.HasPrefix(line, "parterre-shop:") {

@@ -30,7 +30,8 @@ func TestTheStepsForOrganisersWork(t *testing.T) {
 	}
 	count := e2e.Follow(s.NewBrowser(t), string(page), s.Key(t, "olga", "box_office", "planner", "gate"))
 	const most = 40
-	if t.Logf("%d clicks and fields", count); count < 5 || count > most {
+	t.Logf("%d clicks and fields", count)
+	if count < 5 || count > most {
 		t.Errorf("%d clicks and fields, at most %d", count, most)
 	}
 	e, err := s.Core.Event(t.Context(), "cosi-fan-tutte-2030-05-01", client.Strong())
@@ -276,7 +277,8 @@ func sendDrawing(t *testing.T, s *e2e.Street, o *e2e.PlainBrowser) {
 	answer, err := send([]byte(`{"zones": [` + strings.Repeat("{},", 1_000_000) + `{}]}`))
 	e2e.Succeeds(t, err)
 	page, err := io.ReadAll(answer.Body)
-	if e2e.Succeeds(t, errors.Join(err, answer.Body.Close())); !bytes.Contains(page, []byte("The drawing has more than")) {
+	e2e.Succeeds(t, errors.Join(err, answer.Body.Close()))
+	if !bytes.Contains(page, []byte("The drawing has more than")) {
 		t.Errorf("a drawing with a million zones gets %d: %s", answer.StatusCode, page)
 	}
 	o.Take(send(drawing))

@@ -55,7 +55,8 @@ func TestPagesReadNoPastEvents(t *testing.T) {
 		for _, e := range events {
 			keys = append(keys, e.Key())
 		}
-		if want = append(want, shoptest.Event, shoptest.Parking); err != nil ||
+		want = append(want, shoptest.Event, shoptest.Parking)
+		if err != nil ||
 			!slices.Equal(keys, slices.Sorted(slices.Values(want))) {
 			t.Errorf("%s: %q, %v", what, keys, err)
 		}
@@ -70,7 +71,8 @@ func TestPagesReadNoPastEvents(t *testing.T) {
 	olga := s.SignIn(t, "/staff/", s.Key(t, "olga", "box_office", "planner"))
 	pages := []string{"/staff/", "/staff/orders"}
 	for _, path := range pages {
-		if olga.Open(path); !strings.Contains(olga.Page, "festival") || strings.Contains(olga.Page, "ancient") {
+		olga.Open(path)
+		if !strings.Contains(olga.Page, "festival") || strings.Contains(olga.Page, "ancient") {
 			t.Errorf("%s: %s", path, olga.Page)
 		}
 	}
@@ -81,7 +83,8 @@ func TestPagesReadNoPastEvents(t *testing.T) {
 		t.Errorf("all events were read %d times", n)
 	}
 	for _, path := range pages {
-		if olga.Open(path + "?list=past"); !strings.Contains(olga.Page, "ancient") {
+		olga.Open(path + "?list=past")
+		if !strings.Contains(olga.Page, "ancient") {
 			t.Errorf("%s lacks the past events: %s", path, olga.Page)
 		}
 	}

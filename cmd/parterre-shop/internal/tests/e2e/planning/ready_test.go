@@ -164,7 +164,8 @@ func TestNoPageHasAThirdMenu(t *testing.T) {
 			for _, link := range e2e.Within(menu, e2e.IsA("a")) {
 				href, _ := e2e.Attribute(link, "href")
 				to, err := b.At.Parse(href)
-				switch e2e.Succeeds(t, err); {
+				e2e.Succeeds(t, err)
+				switch {
 				case id != "sections" && id != "pages" && to.Path != b.At.Path:
 					t.Errorf("%s has a third menu, which leads to %s", paths[i], href)
 				case !slices.Contains(paths, to.Path):

@@ -133,7 +133,8 @@ func TestAStaleFormOfSettingsIsRefused(t *testing.T) {
 		change()
 		before := version(t, s)
 		button := cmp.Or(map[string]string{"email": "Test and save", "account": "Save the account"}[page], "Save")
-		if stale.PressRefused(button, http.StatusConflict, "changed by others"); version(t, s) != before {
+		stale.PressRefused(button, http.StatusConflict, "changed by others")
+		if version(t, s) != before {
 			t.Errorf("the stale form of %s was saved", page)
 		}
 	}
@@ -188,7 +189,8 @@ func TestWrongSettingsAreRefusedAtTheirField(t *testing.T) {
 	} {
 		s.FillMail(c[0], c[1])
 		s.Admin.RefusesAt("Test and save", c[0], c[2])
-		if s.Admin.Lacks("w:rd"); c[0] != "User name" {
+		s.Admin.Lacks("w:rd")
+		if c[0] != "User name" {
 			s.Admin.Says("Type the password again")
 		}
 	}

@@ -91,7 +91,8 @@ func followsTheSteps(h *e2e.ShowHouse, key string) {
 		h.T.Fatal(err)
 	}
 	count := e2e.Follow(h.PlainBrowser, string(page), key)
-	if h.T.Logf("%d clicks and fields", count); count > 40 {
+	h.T.Logf("%d clicks and fields", count)
+	if count > 40 {
 		h.T.Errorf("%d clicks and fields", count)
 	}
 	for week := range 10 {
@@ -141,7 +142,8 @@ func overwritesNothing(h *e2e.ShowHouse) {
 	e2e.Succeeds(h.T, err)
 	h.Sees("5 August 2030, 15:00")
 	h.CopyTo("owls-2030-08-01", "2030-08-05 20:00", "Make 1 performance")
-	if isAt(h, event(h, "owls-2030-08-05-2000").StartsAt, "2030-08-05 20:00"); event(h, "owls-2030-08-05").
+	isAt(h, event(h, "owls-2030-08-05-2000").StartsAt, "2030-08-05 20:00")
+	if event(h, "owls-2030-08-05").
 		State != "paused" {
 		h.T.Error("the date that had moved is on sale again")
 	}
@@ -151,7 +153,8 @@ func overwritesNothing(h *e2e.ShowHouse) {
 	h.Open("/staff/events/owls-2030-08-01/times")
 	h.FillAll("Begins", "", "For all later performances, too", "")
 	h.Press("Save the times")
-	if h.Says("The name and the times are saved"); event(h, "owls-2030-08-05-2000").DoorsOpenAt == nil {
+	h.Says("The name and the times are saved")
+	if event(h, "owls-2030-08-05-2000").DoorsOpenAt == nil {
 		h.T.Error("a later date has lost its doors")
 	}
 	if scope, err := shows.MakeShow(h.Books, "owls", "owls"); err != nil || scope != "/owls-2" {
@@ -310,7 +313,8 @@ func copiesAllotments(h *e2e.ShowHouse) {
 	h.Press("Add to the allotment")
 	h.CopyTo(first, "20.9.2030", "Make 1 performance")
 	kept := keptPlaces(h, second, "press")
-	if isAt(h, kept.ReleasesAt, "2030-09-19 12:00"); kept.Free != 50 || event(h, second).State != "on_sale" {
+	isAt(h, kept.ReleasesAt, "2030-09-19 12:00")
+	if kept.Free != 50 || event(h, second).State != "on_sale" {
 		h.T.Errorf("%+v", kept)
 	}
 }
@@ -407,7 +411,8 @@ func losesDate(h *e2e.ShowHouse) {
 	poll.For(h.T, "the event to lose its date", func() bool {
 		return !strings.Contains(order.Get(order.At.String()).Page, "event.ics")
 	})
-	if order.Says("at the entrance"); strings.Contains(order.Page, i18n.In("en", time.UTC).T("pick_up")) {
+	order.Says("at the entrance")
+	if strings.Contains(order.Page, i18n.In("en", time.UTC).T("pick_up")) {
 		h.T.Error(order.Page)
 	}
 }
