@@ -93,15 +93,17 @@ endif
 # Every build tag that a file names, but those of systems. The tools are pinned in tools/go.mod.
 ALLTAGS = $(TAGS)$(shell git grep -h --untracked '^//go:build ' '*.go' | cut -d' ' -f2- | grep -oE '[a-z0-9_]+' | sort -u | \
 	grep -vxE 'linux|unix|darwin|freebsd|windows|race|ignore' | sed 's/^/,/' | tr -d '\n')
-lint: lint-js lint-shell ## formatting, the documents' width, vet and staticcheck with every build tag, and the scripts
+UNFOLD = git ls-files '*.go' ':!*/testdata/*' | sed 's|^|../|' | xargs $(GO) run -C tools ./unfold
+lint: lint-js lint-shell ## formatting, folded statements, the documents' width, vet and staticcheck with every build tag, and the scripts
 	@unformatted=$$(git ls-files '*.go' | xargs $(GO) tool -modfile=tools/go.mod gofumpt -l) || exit 1; \
 		if [ -n "$$unformatted" ]; then echo "not gofumpt-ed:"; echo "$$unformatted"; exit 1; fi
+	$(UNFOLD)
 	tools/line-width
 	@! git grep -nE '\b[tb]b?\.Skip(f|Now)?\(' '*.go' | grep -vE 'make [a-z]|root|kernel|net/http' || \
 		{ echo "A test fails if it lacks a tool. It may skip if it names its make target, or needs root or a kernel."; exit 1; }
 	$(GO) vet -tags $(ALLTAGS) ./...
 	$(GO) tool -modfile=tools/go.mod staticcheck -tags $(ALLTAGS) ./...
-	cd tools && $(GO) vet ./release && $(GO) tool staticcheck ./release
+	cd tools && $(GO) vet ./release ./unfold && $(GO) tool staticcheck ./release ./unfold && $(GO) test ./unfold
 	$(GO) mod verify >/dev/null
 	@for patch in tools/planted/*.patch cmd/parterre/testdata/*.patch; do git apply --check $$patch || exit 1; done
 
@@ -115,7 +117,7 @@ shop: ## a shop to try: nodes, a season on sale, a payment page and a mailbox, u
 
 ##@ Now and then
 .PHONY: test-all soak reference docs run clean help lint-js lint-shell
-.PHONY: test-concurrent test-processes test-without-race test-pure
+.PHONY: format test-concurrent test-processes test-without-race test-pure
 
 test-all: ## the tests that need more than Go, three parts at a time; .ci/install installs what they need
 	@MAKE=$(MAKE) tools/test-env tools/run-targets 3 60m $(PARTS)
@@ -141,6 +143,10 @@ docs: $(SITE) ## the manual as a site with search, into bin/docs; needs npm; DOC
 run: ## three nodes on loopback, data kept in ./data, until Ctrl-C
 	$(call compile,./cmd/parterre)
 	./bin/parterre dev --data $(DATA)
+
+format: ## format the Go files, and give each statement a line of its own
+	$(UNFOLD) -w
+	git ls-files '*.go' | xargs $(GO) tool -modfile=tools/go.mod gofumpt -w
 
 clean: ## remove build output
 	rm -rf bin
