@@ -35,7 +35,7 @@ func (m *Map) lastUsedMillis() (millis int64) {
 	}
 	for number := m.tombstones.Tail; number > m.tombstones.Head; number-- {
 		if hold := *m.tombstones.At(number - 1); hold != none {
-			return max(millis, m.holds.at(hold).deadlineMillis)
+			return max(millis, m.holds.at(hold).endedMillis())
 		}
 	}
 	return millis

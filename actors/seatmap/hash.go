@@ -71,7 +71,7 @@ func (m *Map) holdElement(number uint32) uint64 {
 	}
 	x := fold(seedHold, uint64(number))
 	x = fold(fold(x, le.Uint64(h.id[:8])), le.Uint64(h.id[8:]))
-	x = fold(fold(x, uint64(h.deadlineMillis)), pair(h.buyer, h.epoch))
+	x = fold(fold(x, uint64(h.stamp)), pair(h.buyer, h.epoch))
 	x = fold(fold(x, pair(h.firstSlot, h.firstClaim)), uint64(h.past))
 	x = fold(x, uint64(h.book)|uint64(h.state)<<16|uint64(h.extensions)<<24|uint64(octetOf(h.grouped))<<32|
 		uint64(h.orderFees)<<40)

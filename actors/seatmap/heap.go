@@ -25,7 +25,7 @@ type due struct {
 func (m *Map) dueOf(number uint32) due {
 	h := m.holds.at(number)
 	return due{
-		deadlineMillis: h.deadlineMillis, number: number,
+		deadlineMillis: h.deadlineMillis(), number: number,
 		idHead: binary.BigEndian.Uint64(h.id[:8]), idTail: binary.BigEndian.Uint64(h.id[8:]),
 	}
 }

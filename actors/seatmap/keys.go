@@ -217,7 +217,7 @@ func (m *Map) forget(now int64) {
 		}
 	}
 	for range forgetPerCommand {
-		if m.buried == 0 || now-m.holds.at(*m.tombstones.At(m.tombstones.Head)).deadlineMillis < KeyLifeMillis {
+		if m.buried == 0 || now-m.holds.at(*m.tombstones.At(m.tombstones.Head)).endedMillis() < KeyLifeMillis {
 			break
 		}
 		m.forgetTombstone()

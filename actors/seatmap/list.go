@@ -64,7 +64,7 @@ func (r *Records) listed(number uint32) listed {
 	if !h.ordered() {
 		return listed{id: h.id, number: number}
 	}
-	return listed{confirmed: h.deadlineMillis, id: h.id, number: number}
+	return listed{confirmed: h.confirmedMicros(), id: h.id, number: number}
 }
 
 // Find returns the numbers of the matching holds or orders, in order of creation. Pass them to Read.
@@ -135,8 +135,8 @@ func (r *Records) wanted(number uint32, q *Query, place uint32) bool {
 
 func (q *Query) inTime(h *hold) bool {
 	millis := h.id.Millis()
-	if h.ordered() && h.deadlineMillis != 0 {
-		millis = h.deadlineMillis / microsPerMilli
+	if h.ordered() && h.confirmedMicros() != 0 {
+		millis = h.confirmedMicros() / microsPerMilli
 	}
 	return millis >= q.SinceMillis && (q.BeforeMillis == 0 || millis < q.BeforeMillis)
 }
@@ -183,6 +183,6 @@ func (r *Records) Read(number uint32, ans *Answer) {
 	ans.Reset()
 	m.answer(&shown, ans)
 	if !h.ordered() {
-		ans.ExpiresAtMillis = h.deadlineMillis
+		ans.ExpiresAtMillis = h.deadlineMillis()
 	}
 }

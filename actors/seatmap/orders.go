@@ -14,10 +14,10 @@ const microsPerMilli = 1000
 // becomeOrder makes an opened hold an order.
 func (m *Map) becomeOrder(h *hold, reference string, now int64) {
 	h.reference = m.text.put(reference)
-	h.deadlineMillis, h.grouped = 0, false
+	h.stamp, h.grouped = 0, false
 	if m.level >= feature.OrderHistory {
 		m.lastConfirm = max(now*microsPerMilli, m.lastConfirm+1)
-		h.deadlineMillis = m.lastConfirm
+		h.stamp = m.lastConfirm
 	}
 	m.setState(h, HoldConfirmed)
 }

@@ -102,7 +102,7 @@ func (m *Map) madeOrder(r *receipt) bool {
 	if r.hold == none || r.state != HoldConfirmed {
 		return false
 	}
-	confirmed := m.holds.at(r.hold).deadlineMillis
+	confirmed := m.holds.at(r.hold).confirmedMicros()
 	return confirmed == 0 || r.atMillis <= confirmed/microsPerMilli
 }
 

@@ -17,7 +17,7 @@ func (m *Map) describe(r *receipt, number uint32) {
 	h := m.holds.at(number)
 	r.state, r.about, r.extensionsLeft = h.state, h.epoch, m.extensionsLeft(h)
 	if h.state == HoldHeld {
-		r.expiresAfterMillis = uint32(h.deadlineMillis - r.atMillis)
+		r.expiresAfterMillis = uint32(h.deadlineMillis() - r.atMillis)
 	}
 }
 
@@ -57,7 +57,7 @@ func (m *Map) answer(r *receipt, ans *Answer) {
 	}
 	if r.state == HoldConfirmed || r.state == HoldCancelled {
 		ans.Reference, ans.Version = m.text.get(h.reference), m.version(r.about)
-		ans.ConfirmedAtMillis = h.deadlineMillis / microsPerMilli
+		ans.ConfirmedAtMillis = h.confirmedMicros() / microsPerMilli
 		m.listCancelled(r, h, ans)
 	}
 	if r.state == HoldHeld || r.state == HoldConfirmed {

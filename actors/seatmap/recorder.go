@@ -183,7 +183,7 @@ func (m *Map) appendHold(b []byte, number uint32, now int64, cause Op, tickets [
 	b = pack.AppendString(b, m.text.get(h.reference))
 	ttl := int64(0)
 	if h.state == HoldHeld {
-		ttl = h.deadlineMillis - now
+		ttl = h.deadlineMillis() - now
 	}
 	b = pack.AppendUint(b, uint64(ttl))
 	if length == 5 {

@@ -7,16 +7,16 @@ package seatmap
 // chain at firstClaim. A record of state zero is free.
 type hold struct {
 	id ID
-	// deadlineMillis is the deadline while held; in a tombstone it is the log time at which the hold ended, and in an
-	// order the moment of its confirmation (see orders.go).
-	deadlineMillis int64
-	buyer          uint32 // number of the buyer's record; none for a hold without buyer
-	reference      text   // of an order
-	firstSlot      uint32
-	firstClaim     uint32
-	past           uint32 // newest roster of places that the hold had once
-	epoch          uint32 // counts the changes of the hold's places; rosters and receipts name it
-	receipts       uint32 // remembered keys whose answer is about this hold
+	// stamp is the one time that each state needs: see deadlineMillis, endedMillis and confirmedMicros. They share a
+	// field, since an event has a record for each of its holds and orders.
+	stamp      int64
+	buyer      uint32 // number of the buyer's record; none for a hold without buyer
+	reference  text   // of an order
+	firstSlot  uint32
+	firstClaim uint32
+	past       uint32 // newest roster of places that the hold had once
+	epoch      uint32 // counts the changes of the hold's places; rosters and receipts name it
+	receipts   uint32 // remembered keys whose answer is about this hold
 	// position depends on the state. While held, it is the index in the heap of deadlines (derived, not hashed). In a
 	// tombstone, it is the number in the queue of tombstones. In an order, it is the last cancelled ticket.
 	position   uint32
@@ -27,6 +27,15 @@ type hold struct {
 	grouped    bool  // paid, extended and released with holds of other events; never set in an order
 	orderFees  orderFees
 }
+
+// deadlineMillis returns when a hold that is still held expires.
+func (h *hold) deadlineMillis() int64 { return h.stamp }
+
+// endedMillis returns the log time at which the hold of a tombstone ended.
+func (h *hold) endedMillis() int64 { return h.stamp }
+
+// confirmedMicros returns when an order was confirmed; 0 = an early feature level did not keep that time.
+func (h *hold) confirmedMicros() int64 { return h.stamp }
 
 // States of a hold whose tombstone was forgotten while remembered keys still refer to it. Such a hold is not in the
 // index of ids any more.

@@ -48,7 +48,7 @@ func (m *Map) end(number uint32, state HoldState, now int64) {
 // bury makes an opened hold a tombstone.
 func (m *Map) bury(number uint32, h *hold, state HoldState, now int64) {
 	m.setState(h, state)
-	h.deadlineMillis = now
+	h.stamp = now
 	h.position = uint32(m.tombstones.Push(number))
 	m.buried++
 }

@@ -51,7 +51,7 @@ func (m *Map) rebuild() error {
 			m.buried++
 		}
 		if h.ordered() {
-			m.lastConfirm = max(m.lastConfirm, h.deadlineMillis)
+			m.lastConfirm = max(m.lastConfirm, h.confirmedMicros())
 		}
 		if !h.forgotten() {
 			m.byState[h.state]++

@@ -241,7 +241,7 @@ func (s *snapshot) hold(number uint32, h *hold) {
 		h.firstSlot, h.position = none, none
 	}
 	s.Bytes("hold", h.id[:])
-	s.long("hold", &h.deadlineMillis)
+	s.long("hold", &h.stamp)
 	s.Link("hold", &h.buyer, s.m.buyers.high)
 	s.text("hold", &h.reference, MaxReferenceBytes)
 	s.slots(number, h)

@@ -108,7 +108,7 @@ func (m *Map) makeOfPart(d *decision, from uint32, p *picks, buyer string) (made
 	h, n := m.open(from), m.open(made)
 	m.saveRoster(h, h.receipts > 0)
 	*n = hold{
-		id: d.req.BoxOffice.Into, deadlineMillis: h.deadlineMillis, buyer: m.joinBuyer(buyer), firstSlot: none,
+		id: d.req.BoxOffice.Into, stamp: h.stamp, buyer: m.joinBuyer(buyer), firstSlot: none,
 		firstClaim: none, past: none, position: none, book: h.book, extensions: h.extensions,
 		orderFees: h.feesOfPart(p.places < int64(h.places)),
 	}

@@ -215,7 +215,7 @@ func TestAnySingleDifferenceShowsInTheStateHash(t *testing.T) {
 		flip := uint32(1) << bit
 		held, order, expired := number(HoldHeld), number(HoldConfirmed), number(HoldExpired)
 		differ("id", func(m *Map) { m.holds.edit(held).id[bit] ^= 1 << bit })
-		differ("deadline", func(m *Map) { m.holds.edit(held).deadlineMillis ^= 1 << (8 * bit) })
+		differ("deadline", func(m *Map) { m.holds.edit(held).stamp ^= 1 << (8 * bit) })
 		differ("buyer", func(m *Map) { m.holds.edit(held).buyer ^= flip })
 		differ("first slot", func(m *Map) { m.holds.edit(held).firstSlot ^= flip })
 		differ("first claim", func(m *Map) { m.holds.edit(held).firstClaim ^= flip })

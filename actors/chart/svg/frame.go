@@ -9,12 +9,39 @@ import (
 	"github.com/parterre/parterre/actors/chart"
 )
 
+// The measures of title and legend, as multiples of the text size.
+const (
+	marginWidth = 1.6
+	headHeight  = 5.2
+	titleSize   = 1.6
+	titleY      = 1.9 // below the image's top
+	subtitleY   = 3.6
+
+	legendY      = 2.2 // below the drawing
+	lineHeight   = 1.8
+	groupHeight  = 2   // from a group's last line to the next group
+	signX        = 0.6 // within an entry
+	signWidth    = 1.25
+	labelX       = 1.6
+	entryPadding = 3.2 // an entry's width without its text
+)
+
+// The widths of a seat's strokes, as multiples of the distance between two seats.
+const (
+	dotStroke     = 0.82
+	squareStroke  = 0.7
+	rimStroke     = 0.97
+	holeStroke    = 0.46
+	crossStroke   = 0.15
+	blockedStroke = 0.1
+)
+
 // head returns the markup before the drawing: the image's size, its styles and signs, and its title.
 func (c *canvas) head() []byte {
 	h := canvas{doc: c.doc, state: c.state, layout: c.layout, colors: c.colors}
 	b, size := &h.layout.bounds, c.textSize()
-	b.top -= 5.2 * size
-	margin := 1.6 * size
+	b.top -= headHeight * size
+	margin := marginWidth * size
 	left, top := math.Floor(b.left-margin), math.Floor(b.top)
 	width, height := math.Ceil(b.right+margin-left), math.Ceil(b.bottom+margin-top)
 	h.put(`<svg xmlns="http://www.w3.org/2000/svg" role="img" viewBox="`, left, " ", top, " ", width, " ", height, "\">\n<title>")
@@ -24,9 +51,10 @@ func (c *canvas) head() []byte {
 	h.signs()
 	h.put(`<rect x="`, left, `" y="`, top, `" width="`, width, `" height="`, height, "\" fill=\"#fff\"/>\n")
 	middle := (b.left + b.right) / 2
-	fit := func(most float64, s string) float64 { return min(most, 0.95*width/textWidth(s)) }
-	h.text("ti", point{middle, b.top + 1.9*size}, fit(1.6*size, h.title()), 0, h.title())
-	h.text("su", point{middle, b.top + 3.6*size}, fit(size, h.subtitle()), 0, h.subtitle())
+	const usableShare = 0.95
+	fit := func(most float64, s string) float64 { return min(most, usableShare*width/textWidth(s)) }
+	h.text("ti", point{middle, b.top + titleY*size}, fit(titleSize*size, h.title()), 0, h.title())
+	h.text("su", point{middle, b.top + subtitleY*size}, fit(size, h.subtitle()), 0, h.subtitle())
 	return h.Bytes()
 }
 
@@ -34,7 +62,13 @@ func (c *canvas) head() []byte {
 // it is shrunk.
 func (c *canvas) textSize() float64 {
 	b := &c.layout.bounds
-	return max(14, max(b.right-b.left, 0.75*(b.bottom-b.top))/62)
+	const (
+		smallest       = 14
+		lettersAcross  = 62
+		weightOfHeight = 0.75
+	)
+	extent := max(b.right-b.left, weightOfHeight*(b.bottom-b.top))
+	return max(smallest, extent/lettersAcross)
 }
 
 func (c *canvas) title() string { return cmp.Or(c.doc.Name, "Seating plan") }
@@ -74,8 +108,10 @@ func (c *canvas) style() {
 		".bl{font-weight:bold;fill:#222;paint-order:stroke;stroke:#fff;stroke-opacity:.8;stroke-width:.2em}\n" +
 		".shape{fill:#e4e1d9;stroke:#c4bfb2}.sec{fill:#f5f3ee;stroke:#d9d4c6}\n" +
 		".stage{fill:#3b3b3b}.sq{stroke-linecap:square}.n{text-rendering:optimizeSpeed}\n")
-	c.put(".sq{stroke-width:", 0.7*p, "}.rim{stroke:#222;stroke-width:", 0.97*p, "}.in{stroke:#fff;stroke-width:", 0.46*p, "}\n",
-		".x{stroke:#333;stroke-width:", 0.15*p, ";stroke-linecap:butt}.b{stroke:#777;stroke-width:", 0.1*p, "}\n",
+	c.put(".sq{stroke-width:", squareStroke*p, "}.rim{stroke:#222;stroke-width:", rimStroke*p, "}",
+		".in{stroke:#fff;stroke-width:", holeStroke*p, "}\n",
+		".x{stroke:#333;stroke-width:", crossStroke*p, ";stroke-linecap:butt}",
+		".b{stroke:#777;stroke-width:", blockedStroke*p, "}\n",
 		".area{fill-opacity:.2}.whole{fill-opacity:.55}.top{fill-opacity:.12}\n")
 	for i, color := range c.colors {
 		c.put(".c", i, "{stroke:", color, "}.f", i, "{fill:", color, ";stroke:", color, "}.i", i, "{fill:", ink(color), "}\n")
@@ -102,7 +138,7 @@ func (c *canvas) legend() {
 	size := c.textSize()
 	b := &c.layout.bounds
 	c.put(`<g class="legend">`, "\n")
-	y := b.bottom + 2.2*size
+	y := b.bottom + legendY*size
 	for _, entries := range [][]entry{c.categoryEntries(), c.seatEntries(), c.stateEntries()} {
 		if len(entries) > 0 {
 			y = c.lines(entries, y, size)
@@ -117,24 +153,24 @@ func (c *canvas) lines(entries []entry, y, size float64) float64 {
 	b := &c.layout.bounds
 	x := b.left
 	for _, e := range entries {
-		width := size * (textWidth(e.text) + 3.2)
+		width := size * (textWidth(e.text) + entryPadding)
 		if x > b.left && x+width > b.right {
-			x, y = b.left, y+1.8*size
+			x, y = b.left, y+lineHeight*size
 		}
-		c.sign(e.sign, point{x + 0.6*size, y}, size)
-		c.text("lg", point{x + 1.6*size, y}, size, 0, e.text)
+		c.sign(e.sign, point{x + signX*size, y}, size)
+		c.text("lg", point{x + labelX*size, y}, size, 0, e.text)
 		x += width
 		b.right = max(b.right, x)
 	}
-	return y + 2*size
+	return y + groupHeight*size
 }
 
-// sign draws a legend's sign as a seat 1.25 letters wide.
+// sign draws a legend's sign as a seat.
 func (c *canvas) sign(kind string, p point, size float64) {
-	f := 1.25 * size / c.layout.pitch
+	f := signWidth * size / c.layout.pitch
 	c.put(`<g transform="translate(`, p.x, " ", p.y, ") scale(")
 	c.WriteString(strconv.FormatFloat(f, 'f', 3, 64))
-	c.put(`)" fill="none" stroke-linecap="round" stroke-width="`, 0.82*c.layout.pitch, `">`)
+	c.put(`)" fill="none" stroke-linecap="round" stroke-width="`, dotStroke*c.layout.pitch, `">`)
 	gray := `<path stroke="#777" d="M0 0h0"/>`
 	square := `<path stroke="#777" class="sq" d="M0 0h0"/>`
 	_, cross, hollow := shapes(c.layout.pitch)

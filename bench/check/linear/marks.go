@@ -3,11 +3,16 @@ package linear
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/parterre/parterre/bench/check/rules"
 )
 
 // mark is a moment at which the possible states change without any answer.
+//
+// For example, a hold ends at 12:00:00, and clocks may differ by a second. From 11:59:59 on, another buyer may get its
+// seat: that mark allows an effect. After 12:00:01 and the grace for expiring, the hold must be gone: that mark
+// requires the effect. Between the two marks, both answers are right.
 type mark struct {
 	what moments
 	at   int64
@@ -35,19 +40,23 @@ type marks struct {
 	ended     map[int32]int64 // for each hold, the time from which it had surely ended
 }
 
+// opened marks the call of an operation whose outcome is unknown.
 func (m *marks) opened(p *operation) {
 	m.may = append(m.may, mark{what: opened, at: p.called, p: p})
 }
 
+// deadline marks the earliest and the latest end of a hold. slack is how far clocks may differ.
 func (m *marks) deadline(p *operation, slack int64) {
 	m.may = append(m.may, mark{what: mayEnd, at: p.deadline - slack, p: p})
 	m.must = append(m.must, mark{what: mustEnd, at: p.deadline + rules.ExpiryGrace + slack, p: p})
 }
 
+// extended marks the earliest end that an extension of unknown outcome may have set.
 func (m *marks) extended(p *operation, slack int64) {
-	m.may = append(m.may, mark{what: mayEndBy, at: p.called + int64(p.TTLSeconds)*1e9 - slack, p: p})
+	m.may = append(m.may, mark{what: mayEndBy, at: p.called + int64(p.TTLSeconds)*int64(time.Second) - slack, p: p})
 }
 
+// end notes that an operation has ended its hold, so that later deadlines need no mark.
 func (m *marks) end(p *operation) {
 	if m.ended == nil {
 		m.ended = map[int32]int64{}
@@ -67,6 +76,7 @@ func (m *marks) number(returns []*operation) {
 	}
 }
 
+// sort returns marks in the order of time, without repeated ones and without those after the end of their hold.
 func (m *marks) sort(list []mark) []mark {
 	type same struct {
 		hold int32
@@ -107,6 +117,7 @@ func (g *group) passAfter(s *state, p *operation) {
 	g.passPossible(s)
 }
 
+// passPossible applies the marks whose earlier operations are all ordered.
 func (g *group) passPossible(s *state) {
 	for int(s.may) < len(g.marks.may) && g.marks.may[s.may].after <= s.front {
 		g.pass(s, &g.marks.may[s.may])
