@@ -66,7 +66,9 @@ func NewInvite(std cli.Streams, secret func(string) string) *cobra.Command {
 	c.Define(f)
 	c.HTTPS.Define(f)
 	f.StringVar(&c.file, "shops", "", "file of one of several shops, as shops/city.yaml (default: one shop)")
-	f.StringVar(&c.person.Language, "language", "en", "language of the invitation: en, de or fr")
+	last := len(i18n.Languages) - 1
+	f.StringVar(&c.person.Language, "language", "en",
+		"language of the invitation: "+strings.Join(i18n.Languages[:last], ", ")+" or "+i18n.Languages[last])
 	ignoreAddresses(f)
 	return cmd
 }

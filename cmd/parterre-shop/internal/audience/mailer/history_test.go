@@ -1,20 +1,19 @@
 package mailer
 
 import (
-	"os"
-	"regexp"
 	"testing"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 )
 
 // The staff's own test of translations cannot find these names, since they are made of the templates' keys.
 func TestHistoriesNameEveryMailInGermanAndFrench(t *testing.T) {
-	texts, err := os.ReadFile("../../pages/staff/desk/texts/history.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for template := range writers {
-		if !regexp.MustCompile(`\n` + string(nameOf(template)) + `\n(en: .+\n)?de: .+\nfr: .+`).Match(texts) {
-			t.Errorf("%q is not translated", nameOf(template))
+	for _, lang := range []string{"de", "fr"} {
+		texts := i18n.LanguageOf(lang).StaffSections["history"]
+		for template := range writers {
+			if texts[string(nameOf(template))] == "" {
+				t.Errorf("%s: %q is not translated", lang, nameOf(template))
+			}
 		}
 	}
 }

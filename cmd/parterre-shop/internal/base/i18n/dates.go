@@ -3,6 +3,7 @@ package i18n
 import (
 	"cmp"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -77,10 +78,11 @@ func (w *Words) day(at time.Time, names string) string {
 
 // spoken writes a time of day for a sentence.
 func (w *Words) spoken(at time.Time) string {
-	if w.Lang != "fr" {
-		return clock(at)
+	form := w.setting("time")
+	if at.Minute() == 0 {
+		form = cmp.Or(w.setting("full_hour"), form)
 	}
-	return strings.TrimSuffix(fmt.Sprintf("%d\u00a0h\u00a0%02d", at.Hour(), at.Minute()), "\u00a000")
+	return fillForm(form, "{HH}", at.Format("15"), "{H}", strconv.Itoa(at.Hour()), "{mm}", at.Format("04"))
 }
 
 func clock(at time.Time) string { return at.Format("15:04") }
@@ -123,4 +125,38 @@ func (w *Words) Deadline(milliseconds int64) string {
 // Clock writes a time of today, for a sentence.
 func (w *Words) Clock(milliseconds int64) string {
 	return w.spoken(time.UnixMilli(milliseconds).In(w.Zone()))
+}
+
+// OnDay writes the day of a time in milliseconds, without the weekday.
+func (w *Words) OnDay(milliseconds int64) string {
+	_, day, _ := strings.Cut(w.day(w.AtHome(milliseconds), "days"), " ")
+	return day
+}
+
+// AtHome returns a time in milliseconds in the shop's zone.
+func (w *Words) AtHome(milliseconds int64) time.Time { return time.UnixMilli(milliseconds).In(w.zone) }
+
+// CalendarDay works like OnDay for a day such as 2027-03-26, in any zone. It returns "" for anything else.
+func (w *Words) CalendarDay(day string) string {
+	at, err := time.ParseInLocation(time.DateTime, day+" 12:00:00", w.zone)
+	if err != nil {
+		return ""
+	}
+	return w.OnDay(at.UnixMilli())
+}
+
+// Length writes how long an event lasts, as "3 h 10 min" or "4 days". An unknown length is empty.
+func (w *Words) Length(d time.Duration) string {
+	const day = 24 * time.Hour
+	if d > day {
+		return w.T("length_days", int((d+day-1)/day))
+	}
+	var parts []string
+	if d >= time.Hour {
+		parts = append(parts, w.T("length_hours", int(d/time.Hour)))
+	}
+	if minutes := int(d % time.Hour / time.Minute); minutes > 0 {
+		parts = append(parts, w.T("length_minutes", minutes))
+	}
+	return strings.Join(parts, " ")
 }

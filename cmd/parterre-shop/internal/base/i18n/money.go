@@ -1,6 +1,7 @@
 package i18n
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -37,10 +38,7 @@ func SmallestCoin(code string) int64 {
 // Percent writes hundredths of a percent, such as 12.5 %.
 func (w *Words) Percent(hundredths int64) string {
 	number := strconv.FormatFloat(float64(hundredths)/100, 'f', -1, 64)
-	if w.Lang != "en" {
-		number = strings.Replace(number, ".", ",", 1)
-	}
-	return number + "\u00a0%"
+	return strings.Replace(number, ".", w.setting("percent_point"), 1) + "\u00a0%"
 }
 
 // Off writes what a code takes off each place: hundredths of a percent, or else an amount.
@@ -51,8 +49,7 @@ func (w *Words) Off(hundredths, amount int64, code string) string {
 	return w.Money(amount, code)
 }
 
-// Money writes an amount in minor units. French has the currency last. So has German, with a comma, except for Swiss
-// francs.
+// Money writes an amount in minor units, with its currency.
 func (w *Words) Money(amount int64, code string) string {
 	number := w.Amount(amount, code)
 	sign := len(number) - len(strings.TrimPrefix(number, "-"))
@@ -60,13 +57,9 @@ func (w *Words) Money(amount int64, code string) string {
 	for at := whole - 3; at > sign; at -= 3 { // no language takes a space for the decimal point
 		number = number[:at] + "\u00a0" + number[at:]
 	}
-	if w.Lang == "fr" {
-		return number + "\u00a0" + code
-	}
-	if w.Lang == "de" && code != "CHF" {
-		return strings.Replace(number, ".", ",", 1) + "\u00a0" + code
-	}
-	return code + "\u00a0" + number
+	point := cmp.Or(w.setting("money_point_"+code), w.setting("money_point"), ".")
+	form := cmp.Or(w.setting("money_"+code), w.setting("money"))
+	return fillForm(form, "{amount}", strings.Replace(number, ".", point, 1), "{currency}", code)
 }
 
 // Amount writes the same without the currency and the spaces, as people type it.
@@ -91,3 +84,8 @@ func Decimal(amount int64, code string) string {
 
 // MoneySample returns an amount from which the seat map learns how the pages write money.
 func (w *Words) MoneySample(code string) string { return w.Money(1_234_567_890, code) }
+
+// TaxRate writes a rate of VAT, which is counted in hundredths of a percent, as amounts are written.
+func (w *Words) TaxRate(rate int) string {
+	return strings.Replace(strconv.FormatFloat(float64(rate)/100, 'f', -1, 64), ".", w.T("point"), 1) + "\u00a0%"
+}

@@ -23,7 +23,7 @@ var advice = []string{"access", "directions"}
 // the file pay.txt has the text "pay"; "" = there are none. A text that exists in only one language is used for all
 // languages.
 func Load(dir string) (Texts, error) {
-	own, found := program(), 0
+	own, found := builtIn.texts(), 0
 	for lang, texts := range own {
 		if dir == "" {
 			break

@@ -20,6 +20,11 @@ func (w *Words) NearDay(t *time.Time) string {
 	return text
 }
 
+// StaffDay writes "22 January" for the staff's pages.
+func (w *Words) StaffDay(t *time.Time) string {
+	return fillForm(w.setting("staff_day"), "{day}", strconv.Itoa(w.Day(t)), "{month}", w.Month(t))
+}
+
 // ShortDay writes "Fri 22 January".
 func (w *Words) ShortDay(t *time.Time) string {
 	return w.T("short_day", w.Weekdays()[(w.Local(t).Weekday()+6)%7], w.NearDay(t))

@@ -1,4 +1,5 @@
-// Package i18n has what the shop says, in English, German and French, and how each writes money and dates.
+// Package i18n has what the shop says, and how each language writes money and dates. A language is one file in the
+// folder languages.
 package i18n
 
 import (
@@ -23,11 +24,6 @@ type Words struct {
 	zone  *time.Location // the shop's
 	away  *time.Location // of the event that a page is about; nil = the shop's
 }
-
-// Languages are the supported languages. The first is the default.
-var Languages = []string{"en", "de", "fr"}
-
-var matcher = language.NewMatcher([]language.Tag{language.English, language.German, language.French})
 
 // Texts are texts by language and key; nil = the program's.
 type Texts map[string]map[string]string
@@ -56,6 +52,11 @@ func Of(r *http.Request) string {
 	_, i := language.MatchStrings(matcher, chosen, r.Header.Get("Accept-Language"))
 	return Languages[i]
 }
+
+// AllLanguages returns the languages that a page offers.
+func (*Words) AllLanguages() []*Language { return builtIn }
+
+func (w *Words) setting(key string) string { return LanguageOf(w.Lang).setting(key) }
 
 // T returns a text by its key, with values in place of %s. A key without a text stands for itself.
 func (w *Words) T(key string, values ...any) string {
@@ -120,4 +121,12 @@ func Count(n int64) string {
 		return ""
 	}
 	return strconv.FormatInt(n, 10) + " × "
+}
+
+// FromAge writes from which age people may come in. The age 0 is empty.
+func (w *Words) FromAge(years int) string {
+	if years == 0 {
+		return ""
+	}
+	return w.T("from_age", years)
 }

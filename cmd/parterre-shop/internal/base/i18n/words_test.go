@@ -22,13 +22,13 @@ func TestTranslationsHaveTheSameValues(t *testing.T) {
 }
 
 func TestNoTextHidesAnother(t *testing.T) {
-	seen := map[string]bool{}
-	for _, part := range tables {
-		for key := range part {
-			if seen[key] {
-				t.Errorf("two tables have %s", key)
-			}
-			seen[key] = true
+	for _, content := range []string{
+		"[customers: a]\nmenu = Menu\n[customers: b]\nmenu = Lista",
+		"[staff: a]\nSave\n= Salva\nSave\n= Registra",
+	} {
+		_, err := readWith(t, "it.txt", content)
+		if err == nil || !regexp.MustCompile(`it.txt:4: .* has a text already`).MatchString(err.Error()) {
+			t.Errorf("%q: %v", content, err)
 		}
 	}
 }
@@ -110,7 +110,7 @@ func TestAmountsAreReadAsTheyAreWritten(t *testing.T) {
 }
 
 func TestTheLanguageIsTheChosenOneOrTheBrowsers(t *testing.T) {
-	r := &http.Request{Header: http.Header{"Accept-Language": {"it, fr-CH;q=0.9, en;q=0.8"}}}
+	r := &http.Request{Header: http.Header{"Accept-Language": {"tlh, fr-CH;q=0.9, en;q=0.8"}}}
 	if got := Of(r); got != "fr" {
 		t.Error(got)
 	}

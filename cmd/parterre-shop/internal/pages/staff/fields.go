@@ -8,7 +8,6 @@ const (
 	sellerFields    = addressFields + " vat_number tax_number "
 	recipientFields = addressFields + " to_vat_number to_order_number "
 	customerFields  = " name mail language why minutes "
-	reasonFields    = " reason:en reason:de reason:fr "
 	codeFields      = "id name for percent amount type allotment bank uses per_buyer since until per_order count"
 	oldSaleFields   = " id places type:* quantity category pay ?show " + customerFields
 )
@@ -35,10 +34,10 @@ var offers = form.Offers{
 		releases_at later`,
 	"POST /staff/events/{event}/allotments/{allotment}/open": "version later",
 	"POST /staff/events/{event}/times": `version name starts_at ends_at doors_open_at sale_opens_at sale_closes_at
-		returns_until zone later` + reasonFields,
+		returns_until zone later reason:*`,
 	"POST /staff/events/{event}/room":       "version mode opens_at max_inside admit_per_minute join max_per_address",
 	"POST /staff/events/{event}/share":      "version percent",
-	"POST /staff/events/{event}/cancel":     "version" + reasonFields,
+	"POST /staff/events/{event}/cancel":     "version reason:*",
 	"POST /staff/events/{event}/dates":      "days weekday at until",
 	"POST /staff/events/{event}/dates/sell": "version",
 	"POST /staff/events/{event}/copy":       "name starts_at",
@@ -56,8 +55,7 @@ var offers = form.Offers{
 	"POST /staff/rounding":     "version coin:*",
 	"POST /staff/events/{event}/page": `version title:* line:* text:* cast:* spoken:* note:* first remove pictures place
 		street postcode town country away minutes age`,
-	"POST /staff/events/{event}/questions": `version do question kind for label_en label_de label_fr choices_en choices_de
-		choices_fr required gate`,
+	"POST /staff/events/{event}/questions": "version do question kind for label_* choices_* required gate",
 
 	// Orders
 	"POST /staff/orders":                          "text event ?list",

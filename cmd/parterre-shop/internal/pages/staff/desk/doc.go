@@ -12,6 +12,6 @@
 // A handler refuses a form with [Invalid] or [InvalidAt]. The form's page is then made again, with all that was typed
 // and the reason beside its field. Before it does harm, a handler asks with [Visit.Ask].
 //
-// Templates and messages are written in English, in whole sentences with %s for values. The files in texts have German
-// and French, and TestEveryTextIsTranslated prints what they lack.
+// Templates and messages are written in English, in whole sentences with %s for values. The files in
+// base/i18n/languages translate them, and TestEveryTextIsTranslated prints what they lack.
 package desk

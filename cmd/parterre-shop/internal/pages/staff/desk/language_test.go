@@ -144,25 +144,52 @@ func constantText(n ast.Node) (string, bool) {
 	return "", false
 }
 
-// The test prints what is missing in the form of the files in texts. A text that ends or begins with a space is joined
-// with +, and needs %s instead.
+// The test prints what is missing in the form of a language's file. German and French must be complete, and what
+// another language lacks is printed with -v. A text that ends or begins with a space is joined with +, and needs %s
+// instead.
 func TestEveryTextIsTranslated(t *testing.T) {
-	missing := map[string][]string{}
-	for english, file := range englishTexts(t) {
-		if dictionaries["de"]().all[english] == "" || dictionaries["fr"]().all[english] == "" {
-			missing[file] = append(missing[file], english+"\nde:\nfr:\n")
+	texts := englishTexts(t)
+	for _, lang := range []string{"en", "de", "fr"} {
+		texts[string(i18n.LanguageOf(lang).Label())] = "the list of languages"
+	}
+	for _, lang := range i18n.Languages[1:] {
+		missing := map[string][]string{}
+		for english, file := range texts {
+			if i18n.LanguageOf(lang).Staff[english] == "" {
+				missing[file] = append(missing[file], english+"\n=\n")
+			}
+		}
+		report := t.Logf
+		if lang == "de" || lang == "fr" {
+			report = t.Errorf
+		}
+		for _, file := range slices.Sorted(maps.Keys(missing)) {
+			slices.Sort(missing[file])
+			report("%s has texts that base/i18n/languages/%s.txt lacks:\n%s", file, lang, strings.Join(missing[file], ""))
 		}
 	}
-	for _, file := range slices.Sorted(maps.Keys(missing)) {
-		slices.Sort(missing[file])
-		t.Errorf("%s has texts without German or French:\n%s", file, strings.Join(missing[file], ""))
+}
+
+// A new language would be missing from such a list. The demo's shows are written in three languages.
+func TestNoSourceListsTheLanguagesByHand(t *testing.T) {
+	german := regexp.MustCompile(`"de"[:)}>]|(==|!=|case|"en",) "de"|\w[_:]de\b|/language/de|Deutsch\b`)
+	for _, suffix := range []string{".go", ".html"} {
+		root, files := shopFiles(t, suffix)
+		for _, file := range files {
+			if strings.HasPrefix(file, "demo/") || strings.HasPrefix(file, "tests/") {
+				continue
+			}
+			if found := german.Find(must(os.ReadFile(filepath.Join(root, file)))); found != nil {
+				t.Errorf("%s has %s: use i18n.Languages, or AllLanguages in a template", file, found)
+			}
+		}
 	}
 }
 
 func TestEnglishStaysAsItIsWritten(t *testing.T) {
 	v := &Visit{Words: i18n.In("en", time.UTC)}
-	for english := range dictionaries["de"]().all {
-		if got := v.Translate(i18n.Label(english)); got != cmp.Or(dictionaries["en"]().all[english], english) {
+	for english := range i18n.LanguageOf("de").Staff {
+		if got := v.Translate(i18n.Label(english)); got != cmp.Or(i18n.LanguageOf("en").Staff[english], english) {
 			t.Errorf("%q becomes %q", english, got)
 		}
 	}
@@ -182,7 +209,7 @@ func TestTheTextsOfServicesAreFound(t *testing.T) {
 // The message of fmt.Errorf is finished English, so the translation of its format would never be used.
 func TestTranslatedErrorsKeepTheirValuesApart(t *testing.T) {
 	verb := regexp.MustCompile(`%[sdqvw]`)
-	german := dictionaries["de"]().all
+	german := i18n.LanguageOf("de").Staff
 	eachDeclaration(t, func(file string, d ast.Decl) {
 		ast.Inspect(d, func(n ast.Node) bool {
 			if call, is := n.(*ast.CallExpr); is && types.ExprString(call.Fun) == "fmt.Errorf" {
@@ -198,16 +225,17 @@ func TestTranslatedErrorsKeepTheirValuesApart(t *testing.T) {
 }
 
 func TestTranslationsHaveTheValuesAndMarksOfTheirEnglish(t *testing.T) {
-	marks := regexp.MustCompile(`\x00\d|</?\w+>|\{\w+\}|\||"`)
+	marks := regexp.MustCompile(`\x00\d|</?\w+>|\{\w+\}|"`)
 	marksOf := func(text string) string {
 		found := marks.FindAllString(i18n.Fill(text, strings.Fields("\x001 \x002 \x003 \x004 \x005 \x006 \x007")), -1)
 		return fmt.Sprint(slices.Sorted(slices.Values(found)))
 	}
 	for _, lang := range i18n.Languages {
-		for file, texts := range dictionaries[lang]().byFile {
+		for section, texts := range i18n.LanguageOf(lang).StaffSections {
 			for english, text := range texts {
-				if marksOf(text) != marksOf(english) {
-					t.Errorf("texts/%s.txt: %q does not fit %q", file, text, english)
+				bars := strings.Count(english, "|") * (len(i18n.LanguageOf(lang).Plurals()) - 1)
+				if marksOf(text) != marksOf(english) || strings.Count(text, "|") != bars {
+					t.Errorf("%s.txt, [staff: %s]: %q does not fit %q", lang, section, text, english)
 				}
 			}
 		}
@@ -227,7 +255,7 @@ func TestEveryPageIsATemplateInEveryLanguage(t *testing.T) {
 }
 
 func TestATemplateIsTranslatedTextByText(t *testing.T) {
-	german := translations{
+	german := map[string]string{
 		"%s of <strong>%s</strong> are sold.": "Von <strong>%[2]s</strong> sind %[1]s verkauft.",
 		"Nobody":                              "Niemand", "Seat %s": "Platz %s", "since %s": "seit %s",
 	}

@@ -31,14 +31,14 @@ var retired = map[string]*regexp.Regexp{
 }
 
 func TestTheTextsHaveNoRetiredWords(t *testing.T) {
-	for file, texts := range dictionaries["de"]().byFile {
+	for section, texts := range i18n.LanguageOf("de").StaffSections {
 		for key := range texts {
-			if file == "columns" || file == "editor" && key == "Places" { // of files, and of a standing area
+			if section == "columns" || section == "editor" && key == "Places" { // of files, and of a standing area
 				continue
 			}
 			for lang, old := range retired {
-				if shown := cmp.Or(dictionaries[lang]().byFile[file][key], key); old.MatchString(shown) {
-					t.Errorf("texts/%s.txt: %q has the retired %q", file, shown, old.FindString(shown))
+				if shown := cmp.Or(i18n.LanguageOf(lang).StaffSections[section][key], key); old.MatchString(shown) {
+					t.Errorf("%s.txt, [staff: %s]: %q has the retired %q", lang, section, shown, old.FindString(shown))
 				}
 			}
 		}

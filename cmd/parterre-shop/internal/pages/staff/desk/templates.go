@@ -1,7 +1,6 @@
 package desk
 
 import (
-	"cmp"
 	"embed"
 	"html/template"
 	"io/fs"
@@ -41,11 +40,18 @@ func listTemplates(area fs.FS) templates {
 	return all
 }
 
-// TranslatePage returns the source of a page in a language. The file in texts with the page's name counts first.
+// must returns what was read from the files that are part of the program.
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+// TranslatePage returns the source of a page in a language. The section with the page's name counts first.
 func TranslatePage(lang, name, source string) string {
-	d := dictionaries[lang]()
 	return translateSource(source, func(english string) string {
-		return cmp.Or(d.byFile[name][english], d.all[english], english)
+		return i18n.LanguageOf(lang).ForStaff(name, english)
 	})
 }
 

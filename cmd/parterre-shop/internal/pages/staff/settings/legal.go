@@ -17,6 +17,9 @@ type legalPage struct {
 // Name returns the name of a text's field.
 func (*legalPage) Name(key, lang string) string { return shopsettings.TextName(key, lang) }
 
+// LanguageName returns what a language calls itself.
+func (*legalPage) LanguageName(lang string) string { return i18n.LanguageOf(lang).Name() }
+
 // IsWritten reports whether a language has a text. Its fields are then unfolded, so that nobody forgets them.
 func (p *legalPage) IsWritten(lang string) bool {
 	return slices.ContainsFunc(p.Keys, func(key string) bool { return p.Value(p.Name(key, lang)) != "" })

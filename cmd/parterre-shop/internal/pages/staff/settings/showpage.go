@@ -53,8 +53,6 @@ type languageTexts struct {
 	Of         map[string]string // by field
 }
 
-var languageNames = map[string]string{"en": "English", "de": "Deutsch", "fr": "Français"}
-
 func showTexts(v *desk.Visit, e *catalog.Event) error {
 	own, err := v.Settings.ReadShow(v.R.Context(), e.Key())
 	if err != nil {
@@ -65,7 +63,7 @@ func showTexts(v *desk.Visit, e *catalog.Event) error {
 		NoAddress: !e.IsGoods() && !listing.HasAddress(e, v.Words),
 	}
 	for _, lang := range i18n.Languages {
-		texts := languageTexts{lang, languageNames[lang], map[string]string{}}
+		texts := languageTexts{lang, i18n.LanguageOf(lang).Name(), map[string]string{}}
 		for field, text := range e.Texts[lang] {
 			texts.Of[string(field)] = text
 		}

@@ -102,7 +102,7 @@ func (s *Client) Open(ctx context.Context, key string, o *pay.Order) (*pay.Payme
 		"line_items[0][price_data][currency]":           {strings.ToLower(o.Currency)},
 		"line_items[0][price_data][unit_amount]":        {strconv.FormatInt(o.Amount*unitsOf(o.Currency), 10)},
 		"line_items[0][price_data][product_data][name]": {o.Title},
-		"locale": {cmp.Or(o.Language, "auto")},
+		"locale": {localeOf(o.Language)},
 	}
 	// Some accounts have Managed Payments by default. Stripe would then be the seller, and refuses these parameters.
 	form.Set("managed_payments[enabled]", "false")
