@@ -1,5 +1,6 @@
-# `make help` lists all tasks; the rarer ones are in tools/make. Needs Go (see go.mod); `make lint` also needs npm and
-# ShellCheck. `make test` uses the race detector if it finds a C compiler, and warns otherwise.
+# `make help` lists the usual targets, and `make help-all` those of tools/make, too.
+# Needs Go (see go.mod); `make lint` also needs npm and ShellCheck.
+# `make test` uses the race detector if it finds a C compiler, and warns otherwise.
 
 GO      ?= go
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
@@ -69,7 +70,7 @@ all: build
 .PHONY: all
 
 ##@ Every day
-.PHONY: build test lint demo shop
+.PHONY: build test lint demo run shop
 
 build: ## all programs, into ./bin
 	$(call compile,$(PROGRAMS) ./cmd/parterre-shop)
@@ -111,18 +112,22 @@ demo: ## three nodes, an arena sold out by 200 buyers, the leader killed half-wa
 	$(call compile,./cmd/parterre ./cmd/parterre-bench)
 	./bin/parterre-bench demo $(DEMOFLAGS)
 
+run: ## three nodes on loopback, data kept in ./data, until Ctrl-C
+	$(call compile,./cmd/parterre)
+	./bin/parterre dev --data $(DATA)
+
 shop: ## a shop to try: nodes, a season on sale, a payment page and a mailbox, until Ctrl-C; SHOPFLAGS="--seats 2000"
 	$(call compile,./cmd/parterre ./cmd/parterre-shop)
 	./bin/parterre-shop demo $(SHOPFLAGS)
 
 ##@ Now and then
-.PHONY: test-all soak reference docs run clean help lint-js lint-shell
-.PHONY: format test-concurrent test-processes test-without-race test-pure
+.PHONY: test-all soak reference docs format clean help help-all lint-js lint-shell
+.PHONY: test-concurrent test-processes test-without-race test-pure
 
 test-all: ## the tests that need more than Go, three parts at a time; .ci/install installs what they need
 	@MAKE=$(MAKE) tools/test-env tools/run-targets 3 60m $(PARTS)
 
-soak: ## before a release: the checks and long tests below, for several hours; SOAK="fuzz model" runs only those
+soak: ## before a release: all checks and long tests, for several hours; SOAK="fuzz model" runs only those
 	@MAKE=$(MAKE) AFRESH=yes tools/run-targets 1 4h $(SOAK)
 
 # One package at a time, since several write into one page.
@@ -140,10 +145,6 @@ docs: $(SITE) ## the manual as a site with search, into bin/docs; needs npm; DOC
 	cd tools/site && node_modules/.bin/vitepress build --base $(DOCSBASE:%/=%)/
 	@echo "To read it: python3 -m http.server --bind 127.0.0.1 --directory bin/docs"
 
-run: ## three nodes on loopback, data kept in ./data, until Ctrl-C
-	$(call compile,./cmd/parterre)
-	./bin/parterre dev --data $(DATA)
-
 format: ## format the Go files, and give each statement a line of its own
 	$(UNFOLD) -w
 	git ls-files '*.go' | xargs $(GO) tool -modfile=tools/go.mod gofumpt -w
@@ -151,9 +152,15 @@ format: ## format the Go files, and give each statement a line of its own
 clean: ## remove build output
 	rm -rf bin
 
-help: ## this list
-	@awk -F ':.*## ' '/^##@ / { printf "\n%s\n", substr($$0, 5) } /^[a-z-]+:.*## / { printf "  %-17s%s\n", $$1, $$2 }' \
-		$(MAKEFILE_LIST)
+# list_targets prints the targets of some files, in their groups.
+list_targets = @awk -F ':.*\#\# ' '/^\#\#@ / { printf "\n%s\n", substr($$0, 5) } \
+	/^[a-z0-9-]+:.*\#\# / { printf "  %-17s%s\n", $$1, $$2 }' $1
+
+help: ## the usual targets
+	$(call list_targets,$(firstword $(MAKEFILE_LIST)))
+
+help-all: ## all targets: also releases, the parts of test-all, long tests and measurements
+	$(call list_targets,$(MAKEFILE_LIST))
 
 # Only the lint of JavaScript needs ESLint and TypeScript.
 LINTERS := tools/js/node_modules/.package-lock.json
@@ -180,7 +187,7 @@ test-concurrent:
 	$(CACHED) $(RACE) -p 3 -parallel 4 -skip '$(TABLES)' ./actors \
 		$$($(GO) list -tags $(TAGS) ./... | grep -vxF "$$($(GO) list -tags $(TAGS) $(PURE) $(PROCESSES))" | sort -r)
 
-# The slowest tests of the shop's packages sale and notify. test-postgres runs them on both databases.
+# The slowest tests of the shop's packages sale, recovery and notices. test-postgres runs them on both databases.
 STORMS := ^Test(KilledAtEveryCall|TheBooksOfAStorm|The(Database|Cluster)OfLastNight)$$
 
 # The slowest packages begin first.

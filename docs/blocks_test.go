@@ -13,7 +13,7 @@ import (
 // examples to try one by one. A failure makes none of their later commands harmful.
 var independentBlocks = map[string][]string{
 	"CONTRIBUTING.md":                     {"make build"},
-	"README.md":                           {"make shop", "sudo apt install"},
+	"README.md":                           {"sudo apt install"},
 	"docs/RUNBOOK.md":                     {"parterre debug bundle"},
 	"docs/explanation/benchmarks.md":      {"PGO=auto"},
 	"docs/explanation/chaos.md":           {"make chaos"},

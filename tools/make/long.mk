@@ -1,6 +1,6 @@
 # Tests that take minutes or hours. The Makefile includes this file.
 
-# `make soak` runs every target of this file that has a line in `make help`, but two that others repeat.
+# `make soak` runs every target of this file that has a line in `make help-all`, but two that others repeat.
 SOAK := $(filter-out chaos chaos-mixed,$(shell sed -n 's/^\([a-z0-9-]*\):.*\#\# .*/\1/p' tools/make/long.mk))
 .PHONY: $(SOAK) chaos chaos-mixed
 
