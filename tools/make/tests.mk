@@ -2,7 +2,8 @@
 
 # The parts of `make test-all`, the longest first.
 PARTS := test-postgres test-shop-race test-browser test-npm upgrade test-deploy chaos-short test-ledger \
-	test-net-http test-proxies test-paper test-api test-release test-site test-other-peers test-fonts test-stripe
+	test-net-http test-proxies test-paper test-api test-release test-site test-other-peers test-fonts test-stripe \
+	test-build
 
 ##@ The parts of test-all; .ci/install installs what they need
 .PHONY: $(PARTS) npm-tests test-peers deploy-programs deploy-image test-compose test-kubernetes test-grow
@@ -18,6 +19,10 @@ tagged_cached = $(CACHED) -tags $(TAGS),$1 $$(tools/tagged-tests $1 $2)
 # unless_unchanged stands before a check of the core. Its argument names further packages that the check reads.
 unless_unchanged = $(if $(SHOTS),,GO=$(GO) TAGS=$(ALLTAGS) tools/unless-unchanged \
 	$$($(GO) list -tags $(ALLTAGS) ./... | grep -vE '/$(SHOP)|/docs$$') $1 --)
+
+# With the profile, all packages would be compiled once more. make soak and releases do that.
+test-build: ## make build without the profile, unless it has passed with the same core
+	$(call unless_unchanged) $(MAKE) --no-print-directory build PROFILE=off
 
 test-site: ## make docs, unless it has passed with the same files
 	$(call unless_unchanged,./docs) $(MAKE) --no-print-directory docs

@@ -18,21 +18,18 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// onBothDatabases runs a test with two shops that share a database, a core and a bank.
-func onBothDatabases(t *testing.T, test func(t *testing.T, shops [2]*saletest.World)) {
-	for name, database := range map[string]string{"SQLite": storetest.File(t), "PostgreSQL": storetest.Postgres(t)} {
-		t.Run(name, func(t *testing.T) {
-			first := saletest.NewWorld(t)
-			first.DB, first.HasLimits = storetest.Open(t, database), true
-			steptest.Watch(t, first.DB)
-			second := *first
-			var err error
-			second.DB, err = store.Open(t.Context(), database, first.DB.Keys, slog.New(slog.DiscardHandler))
-			must(t, err)
-			t.Cleanup(func() { _ = second.DB.Close() })
-			test(t, [2]*saletest.World{first, &second})
-		})
-	}
+// withTwoShops runs a test with two shops that share a database, a core and a bank.
+func withTwoShops(t *testing.T, test func(t *testing.T, shops [2]*saletest.World)) {
+	database := storetest.Database(t)
+	first := saletest.NewWorld(t)
+	first.DB, first.HasLimits = storetest.Open(t, database), true
+	steptest.Watch(t, first.DB)
+	second := *first
+	var err error
+	second.DB, err = store.Open(t.Context(), database, first.DB.Keys, slog.New(slog.DiscardHandler))
+	must(t, err)
+	t.Cleanup(func() { _ = second.DB.Close() })
+	test(t, [2]*saletest.World{first, &second})
 }
 
 // sweep lets carts with as many places as the limit pay at once, and checks how many of them are sold. All others must
@@ -72,14 +69,14 @@ func sweep(t *testing.T, shops [2]*saletest.World, carts, most, want int, accoun
 }
 
 func TestALimitHoldsWhileFiftyCartsPayWithOneCard(t *testing.T) {
-	onBothDatabases(t, func(t *testing.T, shops [2]*saletest.World) {
+	withTwoShops(t, func(t *testing.T, shops [2]*saletest.World) {
 		sweep(t, shops, 50, 4, 1, func(i int) (string, string) { return fmt.Sprint(i, one), "4242" })
 	})
 }
 
 // The US Federal Trade Commission alleges that a broker used 49 accounts against a limit of six.
 func TestALimitAgainst49Accounts(t *testing.T) {
-	onBothDatabases(t, func(t *testing.T, shops [2]*saletest.World) {
+	withTwoShops(t, func(t *testing.T, shops [2]*saletest.World) {
 		sweep(t, shops, 49, 6, 1, func(i int) (string, string) { return fmt.Sprintf("one+%d@buyer.example", i), "" })
 		sweep(t, shops, 49, 6, 1, func(i int) (string, string) { return fmt.Sprint(i, one), "4242" })
 		sweep(t, shops, 49, 6, 49, func(i int) (string, string) { return fmt.Sprint(i, one), "" }) // no limit stops this
@@ -98,7 +95,7 @@ func TestALimitKilledAtEveryCall(t *testing.T) {
 		"swaps-for-more":  {story{card: fakestripe.Good, begin: swaps(1, 2), fails: true}, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			onBothDatabases(t, func(t *testing.T, shops [2]*saletest.World) {
+			withTwoShops(t, func(t *testing.T, shops [2]*saletest.World) {
 				w := shops[0]
 				for n, more := 2, true; more && !t.Failed(); n++ {
 					l := &life{

@@ -1,3 +1,3 @@
 // Package team has the page People, on which admins invite, edit and remove the staff, and the page on which each
-// person keeps passkeys. It also shows the security log. Packages staffaccounts and audit have the rules.
+// person keeps passkeys. It also shows the security log. Packages staffaccounts and securitylog have the rules.
 package team
