@@ -74,12 +74,13 @@ all: build
 
 build: ## all programs, into ./bin
 	$(call compile,$(PROGRAMS) ./cmd/parterre-shop)
-	@$(COMPILE) -o bin/$(FAULTS)
+	@$(COMPILE) -o $(INTO)/$(FAULTS)
 
 # compile builds programs into ./bin, and says so.
+INTO := bin
 define compile
 	@echo "Compiling $(notdir $1). The first time, Go fetches the modules and compiles for two or three minutes."
-	@tools/with-progress env $(COMPILE) -o bin/ $1
+	@tools/with-progress env $(COMPILE) -o $(INTO)/ $1
 endef
 
 test: ## the tests that need only Go; concurrent packages run under the race detector; AFRESH=yes reuses no result
@@ -102,7 +103,7 @@ lint: lint-js lint-shell ## formatting, folded statements, the documents' width,
 	tools/line-width
 	@! git grep -nE '\b[tb]b?\.Skip(f|Now)?\(' '*.go' | grep -vE 'make [a-z]|root|kernel|net/http' || \
 		{ echo "A test fails if it lacks a tool. It may skip if it names its make target, or needs root or a kernel."; exit 1; }
-	$(GO) vet -tags $(ALLTAGS) ./...
+	$(GO) vet -pgo=off -tags $(ALLTAGS) ./...
 	$(GO) tool -modfile=tools/go.mod staticcheck -tags $(ALLTAGS) ./...
 	cd tools && $(GO) vet ./release ./unfold && $(GO) tool staticcheck ./release ./unfold && $(GO) test ./unfold
 	$(GO) mod verify >/dev/null

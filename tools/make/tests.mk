@@ -22,7 +22,7 @@ unless_unchanged = $(if $(SHOTS),,GO=$(GO) TAGS=$(ALLTAGS) tools/unless-unchange
 
 # With the profile, all packages would be compiled once more. make soak and releases do that.
 test-build: ## make build without the profile, unless it has passed with the same core
-	$(call unless_unchanged) $(MAKE) --no-print-directory build PROFILE=off
+	$(call unless_unchanged) $(MAKE) --no-print-directory build PROFILE=off INTO=bin/test-build
 
 test-site: ## make docs, unless it has passed with the same files
 	$(call unless_unchanged,./docs) $(MAKE) --no-print-directory docs

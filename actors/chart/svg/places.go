@@ -150,10 +150,10 @@ func (c *canvas) seats() {
 	}
 	p := c.layout.pitch
 	for i := range dots {
-		c.cover.add(disc{dots[i].point, 0.41 * p})
+		c.cover.add(disc{dots[i].point, dotStroke / 2 * p})
 	}
 	round, cross, square := shapes(p)
-	c.put(`<g fill="none" stroke-linecap="round" stroke-width="`, 0.82*p, "\">\n")
+	c.put(`<g fill="none" stroke-linecap="round" stroke-width="`, dotStroke*p, "\">\n")
 	c.path("rim", dots, round, func(d *dot) bool { return d.seat != nil && d.seat.RestrictedView && d.open() })
 	for i := range c.colors {
 		class := "c" + strconv.Itoa(i)

@@ -215,7 +215,7 @@ func (f *lostFamily) sell(ctx context.Context, missing []*copied, evicts bool) e
 
 // request asks for lost places. A seat is taken from whichever allotment has it. A ticket type may be lost, too.
 func (f *lostFamily) request(ctx context.Context, missing []*copied) (client.HoldRequest, error) {
-	r := client.HoldRequest{Buyer: cmp.Or(f.line.Buyer, f.payer.ID), Override: true, Allotments: []string{"open"}}
+	r := client.HoldRequest{Buyer: f.line.BuyerIn(f.payer), Override: true, Allotments: []string{"open"}}
 	var places []client.Place
 	for _, t := range missing {
 		place := t.Place

@@ -106,7 +106,7 @@ func (s *Sale) holdLine(ctx context.Context, p *Purchase, l *Line) (held []clien
 		return nil, err
 	}
 	for i := range held {
-		if !isHeld(&held[i], l.buyerIn(p)) { // a key that comes again may find that it is over
+		if !isHeld(&held[i], l.BuyerIn(p)) { // a key that comes again may find that it is over
 			return nil, &client.Problem{Status: http.StatusGone, Code: client.CodeHoldExpired}
 		}
 	}

@@ -37,7 +37,7 @@ func newGig(w *saletest.World, t *testing.T, most int, price int64) *gig {
 	event := "gig" + rand.Text()
 	w.PutEvent(t, event, price)
 	setLimit(w, t, event, most)
-	return &gig{&saletest.Fair{w, t, w.NewShop(t, http.DefaultTransport)}, event}
+	return &gig{&saletest.Fair{World: w, T: t, Sale: w.NewShop(t, http.DefaultTransport)}, event}
 }
 
 func (g *gig) cart(quantity int, changes ...func(*sale.Purchase)) *saletest.Counter {

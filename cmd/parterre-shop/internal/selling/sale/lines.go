@@ -99,8 +99,8 @@ func (l *Line) Events() (keys []string) {
 	return keys
 }
 
-// buyerIn returns the name by which the core knows the buyer of a line of a purchase.
-func (l *Line) buyerIn(p *Purchase) string { return cmp.Or(l.Buyer, p.ID) }
+// BuyerIn returns the name by which the core knows the buyer of a line of a purchase.
+func (l *Line) BuyerIn(p *Purchase) string { return cmp.Or(l.Buyer, p.ID) }
 
 // Line returns the line with an ID, or nil.
 func (p *Purchase) Line(id string) *Line {

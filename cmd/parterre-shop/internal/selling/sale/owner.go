@@ -18,6 +18,6 @@ func (p *Purchase) Owns(o *client.Order) bool {
 // hasOrdered reports whether the core has the purchase as an order's buyer or payer. The steps adopt no other order,
 // so they never charge for a stranger's order, or write themselves into the shop's copy as its owner.
 func (p *Purchase) hasOrdered(o *client.Order) bool {
-	wasHeldFor := func(l *Line) bool { return o.Buyer == l.buyerIn(p) }
+	wasHeldFor := func(l *Line) bool { return o.Buyer == l.BuyerIn(p) }
 	return o.Buyer == p.ID || o.Reference == p.ID || slices.ContainsFunc(p.Lines, wasHeldFor)
 }

@@ -79,8 +79,8 @@ func (r *Repair) LostOrders(ctx context.Context) (map[string][]Part, error) {
 func (r *Repair) RestartUnsold() error {
 	return r.sale.Store.ExecTx(`update purchases set doubted = case doubted when 0 then $1 else doubted end,
 		due = $2, busy = 0, version = version + 1,
-		step = case when step = $3 then $4 when step in ($5, $6) and reason = '' then $7 else step end
-		where due is not null and sold_at = 0 and payer = ''`, r.Began, jobs.Now(), Cart, Hold, Settle, ClaimOld, Confirm)
+		step = case when step = $3 then $4 when step in `+StepsWith(AfterConfirm)+` and reason = '' then $5 else step end
+		where due is not null and sold_at = 0 and payer = ''`, r.Began, jobs.Now(), Cart, Hold, Confirm)
 }
 
 // SettleChanged schedules purchases of an event for settling: those of some changed orders, and those whose rows are

@@ -50,6 +50,7 @@ const (
 	Polled        // the shop looks at its payment from time to time
 	MaybePaid     // the provider may have money for it that is not settled
 	Selling       // its places may be sold before its row says so
+	AfterConfirm  // unless it is failing, the core has confirmed its holds, and no old ticket is touched yet
 	AwaitingMoney // it waits for the provider's or the bank's last word
 	Decided       // its holds become orders or end, or have done so
 	Releasing     // unless it is sold, its places may be free again
@@ -62,8 +63,8 @@ const (
 // steps has the allowed moves and the traits of each step. Any step may also be repeated. Hold, Price, Cart and Edit
 // lead to Pay only after a restore, when the cart of a backup turns out to be paid.
 //
-// Tests fail on a move that is not listed: see package steptest. A real shop does not check its moves, since a refusal
-// would keep a buyer's money or tickets waiting.
+// The services' tests and the storm of kills fail on a move that is not listed: see package steptest. A real shop does
+// not check its moves, since a refusal would keep a buyer's money or tickets waiting.
 var steps = map[string]struct {
 	next   []string
 	traits Trait
@@ -107,7 +108,7 @@ var steps = map[string]struct {
 	},
 	Settle: {
 		next:   []string{jobs.Done, Owed, jobs.Failed, Arriving, Undo, ClaimOld, Reissue},
-		traits: Selling | AwaitingMoney | Decided | Releasing,
+		traits: Selling | AfterConfirm | AwaitingMoney | Decided | Releasing,
 	},
 	Undo: {
 		next:   []string{Settle, jobs.Failed},
@@ -131,7 +132,7 @@ var steps = map[string]struct {
 	},
 	ClaimOld: {
 		next:   []string{Swap, Settle, Undo},
-		traits: Selling,
+		traits: Selling | AfterConfirm,
 	},
 	Swap: {
 		next:   []string{Settle, Undo},
