@@ -14,17 +14,16 @@ import (
 
 // exempt are the folders that may start goroutines without a guard, with the folders below them.
 var exempt = map[string]string{
-	"internal/guard":                            "it is the guard",
-	"bench":                                     "measuring tools serve no request, and must end at a panic",
-	"cmd/parterre-bench":                        "the command of these tools",
-	"cmd/parterre-shop/internal/demo/replay":    "a measuring tool, too",
-	"cluster/clustertest":                       "only tests use it",
-	"cluster/simulator":                         "only tests use it",
-	"internal/browsertest":                      "only tests use it",
-	"raftlog/faultfile":                         "only tests and chaos runs use it",
-	"cmd/parterre-relay/salesdb/pgtest":         "only tests use it",
-	"cmd/parterre-shop/internal/tests/shoptest": "only tests use it",
-	"cmd/parterre-shop/internal/tests/e2e":      "only tests use it",
+	"internal/guard":                         "it is the guard",
+	"bench":                                  "measuring tools serve no request, and must end at a panic",
+	"cmd/parterre-bench":                     "the command of these tools",
+	"cmd/parterre-shop/internal/demo/replay": "a measuring tool, too",
+	"cluster/clustertest":                    "only tests use it",
+	"cluster/simulator":                      "only tests use it",
+	"internal/browsertest":                   "only tests use it",
+	"raftlog/faultfile":                      "only tests and chaos runs use it",
+	"cmd/parterre-relay/salesdb/pgtest":      "only tests use it",
+	"cmd/parterre-shop/internal/tests":       "only tests use it",
 }
 
 // starters are the functions and methods that call their last argument in a new goroutine.
