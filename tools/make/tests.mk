@@ -64,7 +64,7 @@ ON_POSTGRES := PARTERRE_TEST_DATABASE=postgres tools/with-postgres $(CACHED) -ta
 # On PostgreSQL, the services' tests run under the race detector; SQLite in Go is too slow for it. WHOLE_SHOP and these
 # packages and tests run without the detector: they are slow, too, and most do one thing at a time.
 UNRACED_PACKAGES = $(filter %/demodata %/queryplans,$(STORING))
-UNRACED_TESTS   := KilledAtEveryCall|BooksOfAStorm|OfLastNight|PhotographOfAPhone|NoProfileCostsMuch
+UNRACED_TESTS   := KilledAtEveryCall|KilledWhile|BooksOfAStorm|OfLastNight|PhotographOfAPhone|NoProfileCostsMuch
 SERVICES         = $(filter-out $(UNRACED_PACKAGES),$(STORING))
 
 # having returns the folders of those services that have tests with some names.

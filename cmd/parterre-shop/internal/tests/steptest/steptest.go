@@ -43,10 +43,11 @@ func schema(onPostgres bool) string {
 	}
 	const move = `old.step || ' to ' || new.step`
 	table := `create table ` + Table + ` (move text not null);`
-	trigger := fmt.Sprintf(`create trigger note_move after update of step on purchases for each row
-		when (old.step != new.step and %s not in ('%s'))`, move, strings.Join(listed, "', '"))
-	note := fmt.Sprintf(`begin insert into %s select %s from shop where recovering = 0 or new.step not in ('%s');`,
-		Table, move, strings.Join(sale.StepsAfterRecovery(), "', '"))
+	// PostgreSQL parses a trigger's condition anew for each statement, so the long list stands in the body.
+	const trigger = `create trigger note_move after update of step on purchases for each row when (old.step != new.step)`
+	note := fmt.Sprintf(`begin insert into %s select %s from shop
+		where %s not in ('%s') and (recovering = 0 or new.step not in ('%s'));`,
+		Table, move, move, strings.Join(listed, "', '"), strings.Join(sale.StepsAfterRecovery(), "', '"))
 	if onPostgres {
 		return table + `create function note_move() returns trigger language plpgsql as $$` + note + ` return null; end $$;` +
 			trigger + ` execute function note_move()`
