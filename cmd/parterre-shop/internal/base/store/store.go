@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"iter"
 	"log/slog"
+	"net"
 	"os"
 	"strings"
 	"sync"
@@ -179,7 +180,11 @@ func (s *Store) Close() error {
 	if s.commits != nil {
 		close(s.commits)
 	}
-	return s.DB.Close()
+	// When a statement is cancelled, its connection may be closing already.
+	if err := s.DB.Close(); !errors.Is(err, net.ErrClosed) {
+		return err
+	}
+	return nil
 }
 
 // SkipLocked returns what must end a query so that it leaves out rows which a transaction is changing.
