@@ -191,10 +191,13 @@ test-concurrent:
 # The slowest tests of the shop's packages sale, recovery and notices. test-postgres runs them on both databases.
 STORMS := ^Test(KilledAtEveryCall|TheBooksOfAStorm|The(Database|Cluster)OfLastNight)$$
 
+# This test walks the whole repository. It runs apart, so that a change elsewhere leaves its package's result cached.
+READS_ALL := ^TestCommandsInTheDocumentsAreThere$$
+
 # The slowest packages begin first.
 test-processes:
-	$(CACHED) -p 3 -parallel 4 -skip '$(STORMS)' ./cmd/parterre ./cmd/parterre-bench $(WHOLE_SHOP:%=./%/...) \
-		$(PROCESSES)
+	$(CACHED) -p 3 -parallel 4 -skip '$(STORMS)|$(READS_ALL)' ./cmd/parterre ./cmd/parterre-bench \
+		$(WHOLE_SHOP:%=./%/...) $(PROCESSES)
 
 # The other tests here fail under the race detector: Raft reads a member's address while it changes, and a sync.Pool
 # drops items at random.
@@ -203,8 +206,9 @@ test-without-race:
 		./httpapi ./cluster ./cluster/access ./bench/history
 
 # CPU-bound tests run at low priority, so that they do not starve tests that wait for heartbeats. At the lowest, they
-# would time out on a busy machine.
+# would time out on a busy machine. With -exec nice, Go would cache no result.
 test-pure:
-	$(CACHED) -exec nice $(PURE)
+	nice $(CACHED) -toolexec '' $(PURE)
+	$(CACHED) -run '$(READS_ALL)' ./cmd/parterre
 
 include $(addprefix tools/make/,release.mk tests.mk long.mk measure.mk)

@@ -91,7 +91,7 @@ func TestEverySettingThatBreaksARuleIsReported(t *testing.T) {
 // nonsense lists values that each flag of serve must reject, with any other flags needed to make them invalid.
 var nonsense = map[string][]string{
 	"node":  {"", "two words", "a=b", "né", strings.Repeat("n", 65)},
-	"data":  {"", "/proc/x/y", "config_test.go", "config_test.go/below"},
+	"data":  {"", "/proc/x/y", "some.txt", "some.txt/below"},
 	"http":  {"", "8080", "127.0.0.1", "127.0.0.1:", "127.0.0.1:99999", "127.0.0.1:web-site"},
 	"peer":  {"", "7080", "127.0.0.1:-1", "127.0.0.1:8080"}, // the last is that of --http
 	"admin": {"9080", "127.0.0.1:65536", "127.0.0.1:7080"},
@@ -115,7 +115,7 @@ var nonsense = map[string][]string{
 	"advertise-http":          {"here", "0.0.0.0:8080", "http://n1:8080"},
 	"partitions":              {"-1", "65", "many"},
 	"log-store":               {"paper"},
-	"encryption-key-file":     {"/nowhere", "config_test.go"},
+	"encryption-key-file":     {"/nowhere", "some.txt"},
 	"raft-heartbeat":          {"0s", "-1s", "1ns", "250"},
 	"raft-election":           {"0s", "-1s", "1ns", "6ms"},
 	"raft-lease":              {"0s", "-1s", "1ns", "1h"},
@@ -138,20 +138,20 @@ var nonsense = map[string][]string{
 	"direct-writes":           {"maybe"},
 	"sysexits":                {"maybe"},
 	"public-urls":             {"shop.example", "ftp://shop.example", "https://shop.example/path?x=1", "https://me@shop.example"},
-	"access-log":              {"/proc/x/y", "config_test.go/below"},
-	"record":                  {"/proc/x/y", "config_test.go"},
+	"access-log":              {"/proc/x/y", "some.txt/below"},
+	"record":                  {"/proc/x/y", "some.txt"},
 	"record-file-bytes":       {"0", "-1"},
 	"record-file-age":         {"0s", "-1s"},
 	"peer-cert": {
-		"none.pem", "none.pem --peer-key=config_test.go --peer-ca=config_test.go",
-		"config_test.go --peer-key=config_test.go --peer-ca=config_test.go",
+		"none.pem", "none.pem --peer-key=some.txt --peer-ca=some.txt",
+		"some.txt --peer-key=some.txt --peer-ca=some.txt",
 	},
-	"peer-key":    {"none.pem", "none.pem --peer-cert=config_test.go --peer-ca=config_test.go"},
-	"peer-ca":     {"none.pem", "none.pem --peer-cert=config_test.go --peer-key=config_test.go"},
-	"http-cert":   {"none.pem", "none.pem --http-key=config_test.go", "config_test.go --http-key=config_test.go"},
-	"http-key":    {"none.pem", "none.pem --http-cert=config_test.go"},
-	"admin-cert":  {"none.pem", "config_test.go --admin-key=config_test.go"},
-	"admin-key":   {"none.pem", "none.pem --admin-cert=config_test.go"},
+	"peer-key":    {"none.pem", "none.pem --peer-cert=some.txt --peer-ca=some.txt"},
+	"peer-ca":     {"none.pem", "none.pem --peer-cert=some.txt --peer-key=some.txt"},
+	"http-cert":   {"none.pem", "none.pem --http-key=some.txt", "some.txt --http-key=some.txt"},
+	"http-key":    {"none.pem", "none.pem --http-cert=some.txt"},
+	"admin-cert":  {"none.pem", "some.txt --admin-key=some.txt"},
+	"admin-key":   {"none.pem", "none.pem --admin-cert=some.txt"},
 	"admin-hosts": {"n1.example:9080", "http://n1.example", "n1; n2"},
 	"auth":        {"yes"},
 	"oidc-issuer": {
@@ -171,10 +171,14 @@ var nonsense = map[string][]string{
 	"drain-delay":   {"-1s", "7"},
 	"log-level":     {"", "loud"},
 	"log-format":    {"", "xml"},
-	"config":        {"none.yaml", "config_test.go"},
+	"config":        {"none.yaml", "some.txt"},
 }
 
 func TestEveryFlagRefusesNonsenseByItsName(t *testing.T) {
+	t.Chdir(t.TempDir()) // the check writes beside ./data
+	if err := os.WriteFile("some.txt", []byte("This is no key, and no list of settings.\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	ended, end := context.WithCancel(t.Context())
 	end() // a serve that refuses nothing ends at once, with exit code 0
 	cmd := &cobra.Command{}
@@ -297,6 +301,7 @@ func TestPrintedSettingsCanBeReadBack(t *testing.T) {
 }
 
 func TestTheServicesSettingsAreCheckedUnlessOthersAreGiven(t *testing.T) {
+	t.Chdir(t.TempDir()) // the check writes beside ./data
 	defer func(before string) { serviceConfig = before }(serviceConfig)
 	serviceConfig = file(t, "node: two words\n")
 	if _, _, errs := call(t, "config", "check"); !strings.Contains(errs, serviceConfig) ||
@@ -313,6 +318,7 @@ func TestTheServicesSettingsAreCheckedUnlessOthersAreGiven(t *testing.T) {
 }
 
 func TestExitCodes(t *testing.T) {
+	t.Chdir(t.TempDir()) // the check writes beside ./data
 	for _, test := range []struct {
 		args []string
 		want int
