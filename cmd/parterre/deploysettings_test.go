@@ -13,9 +13,14 @@ import (
 
 // This version accepts the settings in deploy/.
 func TestSettingsInDeployAreGood(t *testing.T) {
+	deploy, err := filepath.Abs("../../deploy")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(t.TempDir()) // the check writes beside ./data
 	read := func(file string) string {
 		t.Helper()
-		text, err := os.ReadFile(filepath.Join("../../deploy", file))
+		text, err := os.ReadFile(filepath.Join(deploy, file))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -26,7 +26,10 @@ func TestTheLinkerDropsUnusedMethods(t *testing.T) {
 // methodLookups links a program, and returns the linker's lines about functions that look up methods by reflection.
 func methodLookups(t *testing.T, program string) string {
 	t.Helper()
-	output, err := testbuild.Build(t, program, "-ldflags=-s -w -dumpdep", "-o", os.DevNull).CombinedOutput()
+	// Go keeps the linker's output with the compiled main package, and would print it again in `make demo`. A harmless
+	// flag gives this build a main package of its own.
+	const apart = "-gcflags=-e"
+	output, err := testbuild.Build(t, program, apart, "-ldflags=-s -w -dumpdep", "-o", os.DevNull).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%s: %v: %s", program, err, output[max(0, len(output)-2000):])
 	}
