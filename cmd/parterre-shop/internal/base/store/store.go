@@ -180,7 +180,7 @@ func (s *Store) Close() error {
 	if s.commits != nil {
 		close(s.commits)
 	}
-	// When a statement is cancelled, its connection may be closing already.
+	// The watch for a silent PostgreSQL may have closed a connection that is still in the pool.
 	if err := s.DB.Close(); !errors.Is(err, net.ErrClosed) {
 		return err
 	}
