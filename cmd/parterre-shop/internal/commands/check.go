@@ -77,7 +77,8 @@ func (c *checkup) printAll(ctx context.Context, directory string) (missing int, 
 	for _, file := range files {
 		fmt.Fprintln(c.out, file)
 		var wrong error
-		if c.Settings, wrong = app.ReadShop(file, app.OpenFiles{}, slog.New(slog.DiscardHandler)); wrong != nil {
+		c.Settings, wrong = app.ReadShop(file, app.OpenFiles{}, slog.New(slog.DiscardHandler))
+		if wrong != nil {
 			missing += c.print(ctx, []probe{{"settings", func(context.Context) (string, error) { return "", wrong }}})
 			continue
 		}

@@ -29,10 +29,12 @@ func TestCheckTriesToWrite(t *testing.T) {
 	e2e.Succeeds(t, storetest.Open(t, unwritable).ExecTx(`create view frozen as select 1;
 		create trigger refuse before update on shop begin delete from frozen; end`))
 	dir := t.TempDir()
+	withoutKeys := filepath.Join(dir, "shop.db")
+	unmounted := filepath.Join(dir, "unmounted", "shop.db")
 	for database, want := range map[string]string{
-		unwritable:                    "it takes no writes",
-		filepath.Join(dir, "shop.db"): "shop.keys cannot be created",
-		filepath.Join(dir, "unmounted", "shop.db"): "shop.db cannot be created",
+		unwritable:  "it takes no writes",
+		withoutKeys: "shop.keys cannot be created",
+		unmounted:   "shop.db cannot be created",
 	} {
 		c := &checkup{Settings: &app.Settings{}}
 		c.Database = database

@@ -136,7 +136,7 @@ func TestAMistakeInALanguageIsNamedWithItsLine(t *testing.T) {
 	}
 }
 
-// German and French must be complete. What another language lacks is printed with -v.
+// German and French must be complete. With -v, the test lists the missing texts of other languages.
 func TestEveryTextForCustomersIsTranslated(t *testing.T) {
 	entries, err := readEntries(englishFile, []byte(contentOf(t, englishFile)))
 	if err != nil {

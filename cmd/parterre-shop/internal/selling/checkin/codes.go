@@ -22,7 +22,8 @@ func (g *Gates) PublicKey() ed25519.PublicKey {
 
 // readCode finds the ticket in what was scanned or typed, or says what is wrong with it.
 func (g *Gates) readCode(ctx context.Context, event string, s *Scan) error {
-	if _, s.Ticket.Ticket = scancode.Typed(s.Code); s.Ticket.Ticket != "" {
+	_, s.Ticket.Ticket = scancode.Typed(s.Code)
+	if s.Ticket.Ticket != "" {
 		return nil
 	}
 	readings := scancode.Readings(s.Code)

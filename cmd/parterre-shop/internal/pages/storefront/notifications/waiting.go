@@ -46,7 +46,8 @@ func tellOfSeats(v *site.Visit, event *catalog.Event) error {
 		return v.GoTo("/e/" + event.Key() + "?note=" + wrong)
 	}
 	who := &notices.Subscriber{Event: event.Key(), Mail: to}
-	if who.Wish, wrong = readWish(v, event); wrong != "" {
+	who.Wish, wrong = readWish(v, event)
+	if wrong != "" {
 		v.KeepTyped()
 		return v.GoTo("/e/" + event.Key() + "?note=" + wrong)
 	}
