@@ -188,3 +188,17 @@ func TestOneCardPaysOnlySoOften(t *testing.T) {
 		c.As(fmt.Sprint(i, one)).With(card).Ends(map[int]string{3: "same_card"}[i])
 	}
 }
+
+// The check before the payment may have the same millisecond, or the time of a shop whose clock is ahead.
+func TestARefusalIsRecordedAfterTheCheckBeforeIt(t *testing.T) {
+	g := newGig(saletest.NewWorld(t), t, 1, 5000)
+	g.cart(1).As(one).With("").Ends(admitted)
+	c := g.cart(1).As(one)
+	must(t, g.DB.ExecTx(`update risk_checks set at = at + $1`, time.Hour.Milliseconds()))
+	c.With("").Ends(byMailbox)
+	rules, err := g.DB.Texts(t.Context(), `select rule from risk_checks where purchase = $1 order by at`, c.ID)
+	must(t, err)
+	if len(rules) != 2 || rules[1] != byMailbox {
+		t.Errorf("the checks are %q", rules)
+	}
+}

@@ -151,8 +151,9 @@ func (r *risk) apply(rules *Rules, rule string, purchases, refuse int) {
 	}
 }
 
-// write records the decision and its reason.
+// write records the decision and its reason. Its time is part of the key, and so is later than the last decision's.
 func (r *risk) write(p *Purchase) func(*sql.Tx) error {
-	return store.Statement(`insert into risk_checks (purchase, at, decision, rule, facts) values ($1, $2, $3, $4, $5)`,
+	return store.Statement(`insert into risk_checks (purchase, at, decision, rule, facts) values ($1,
+		coalesce((select max(at) + 1 from risk_checks where purchase = $1 and at >= $2), $2), $3, $4, $5)`,
 		p.ID, jobs.Now(), string(r.Decision), r.rule, r.facts)
 }

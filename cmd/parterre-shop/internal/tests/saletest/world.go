@@ -24,6 +24,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
+	"github.com/parterre/parterre/internal/testlog"
 )
 
 // World is a shop's surroundings, which go on while it crashes.
@@ -32,6 +33,7 @@ type World struct {
 	DB   *store.Store
 	Bank *fakestripe.Provider
 	url  string // the bank's
+	log  *slog.Logger
 
 	HasLimits bool // its shops read the limits for each person
 }
@@ -43,7 +45,7 @@ func NewWorld(t *testing.T) *World {
 
 func NewWorldAt(t *testing.T, node string) *World {
 	t.Helper()
-	w := &World{Node: node, Bank: fakestripe.New()}
+	w := &World{Node: node, Bank: fakestripe.New(), log: testlog.New(t, "the shops")}
 	server := httptest.NewServer(w.Bank)
 	t.Cleanup(server.Close)
 	w.url = server.URL
@@ -66,7 +68,7 @@ func (w *World) NewShop(t *testing.T, network http.RoundTripper) *sale.Sale {
 		t.Fatal(err)
 	}
 	s := &sale.Sale{
-		Store: w.DB, Core: core, Pay: &stripe.Client{URL: w.url, HTTP: h}, Log: slog.New(slog.DiscardHandler),
+		Store: w.DB, Core: core, Pay: &stripe.Client{URL: w.url, HTTP: h}, Log: w.log,
 		Return: func(id string) string { return "http://shop.test/o/" + id }, Look: time.Hour,
 		MayWaive: func(ctx context.Context) (bool, error) { return core.MayWaiveOrderFees(ctx) },
 	}
