@@ -76,6 +76,7 @@ func TestABadEnvironmentVariableIsNamed(t *testing.T) {
 
 func TestEverySettingThatBreaksARuleIsReported(t *testing.T) {
 	c := defaultServeConfig()
+	c.Data = t.TempDir()
 	c.Node, c.LogStore, c.Partitions, c.RaftLease, c.Cluster = "n1", "paper", -1, time.Hour, "n2=127.0.0.1:1"
 	err := c.validate()
 	if err == nil {
@@ -314,6 +315,20 @@ func TestTheServicesSettingsAreCheckedUnlessOthersAreGiven(t *testing.T) {
 	serviceConfig = "none"
 	if _, _, errs := call(t, "config", "check"); !strings.Contains(errs, "--config") {
 		t.Errorf("nothing leads to the file: %s", errs)
+	}
+}
+
+func TestTheCheckWritesOnlyWhereTheNodeWill(t *testing.T) {
+	t.Chdir(t.TempDir())
+	longAgo := time.Unix(1_000_000_000, 0)
+	if err := os.Chtimes(".", longAgo, longAgo); err != nil {
+		t.Fatal(err)
+	}
+	if code, _, errs := call(t, "config", "check", "--node", "n1", "--data", t.TempDir()); code != cli.ExitOK {
+		t.Fatal(errs)
+	}
+	if dir, err := os.Stat("."); err != nil || !dir.ModTime().Equal(longAgo) {
+		t.Errorf("the working directory has changed (%v)", err)
 	}
 }
 

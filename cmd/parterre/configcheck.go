@@ -47,11 +47,15 @@ func (c *serveConfig) checkChoices() (errs []error) {
 	if err := writableDir(c.Data); err != nil {
 		errs = append(errs, wrong("data", "%w", err))
 	}
-	if err := writableDir(c.Record); c.Record != "" && err != nil {
-		errs = append(errs, wrong("record", "%w", err))
+	if c.Record != "" {
+		if err := writableDir(c.Record); err != nil {
+			errs = append(errs, wrong("record", "%w", err))
+		}
 	}
-	if err := writableDir(filepath.Dir(c.AccessLog)); c.AccessLog != "" && err != nil {
-		errs = append(errs, wrong("access-log", "%w", err))
+	if c.AccessLog != "" {
+		if err := writableDir(filepath.Dir(c.AccessLog)); err != nil {
+			errs = append(errs, wrong("access-log", "%w", err))
+		}
 	}
 	if !slices.Contains([]string{"", "wal", "bolt"}, c.LogStore) {
 		errs = append(errs, wrong("log-store", "%q is neither wal nor bolt", c.LogStore))

@@ -32,6 +32,7 @@ func TestBadLimitsOfClientsAreNamed(t *testing.T) {
 		"20", "20/h", "20,40", "20/m,40", "0/s,40", "-1/s,40", "NaN/s,40", "+Inf/s,40", "20/s,0", "20/s,x", "/s,1",
 	} {
 		c := defaultServeConfig()
+		c.Data = t.TempDir()
 		c.Node, c.RateNew, c.RateExisting, c.TrustedProxies = "n1", rate, rate, "proxy.example"
 		err := c.validate()
 		for _, flag := range []string{"--rate-new", "--rate-existing", "--trusted-proxies"} {

@@ -15,6 +15,7 @@ func TestRecordSettingsComeFromEverywhere(t *testing.T) {
 	if err != nil || c.Record != "/from/env" || c.RecordFileBytes != 1_000 || c.RecordFileAge != 5*time.Minute {
 		t.Errorf("%q %d %s %v", c.Record, c.RecordFileBytes, c.RecordFileAge, err)
 	}
+	c.Data, c.Record = t.TempDir(), t.TempDir()
 	c.Node, c.RecordFileBytes, c.RecordFileAge = "n1", 0, 0
 	if err := c.validate(); err == nil || !strings.Contains(err.Error(), "--record-file-age") || !strings.Contains(err.Error(), "--record-file-bytes") {
 		t.Errorf("%v", err)
