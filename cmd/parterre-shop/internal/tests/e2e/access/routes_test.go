@@ -133,8 +133,16 @@ const (
 	secretTitle = "Hush"
 )
 
+// keepCartsForAnHour lets carts outlast a walk over all routes, which takes minutes on a busy machine.
+func keepCartsForAnHour(t *testing.T, s *e2e.Street) {
+	t.Helper()
+	_, err := s.Core.PatchEvent(t.Context(), shoptest.Event, client.Settings{HoldTTLSeconds: new(3600)})
+	e2e.Succeeds(t, err)
+}
+
 func beginWalk(t *testing.T) *walk {
 	o := e2e.OpenOffice(t)
+	keepCartsForAnHour(t, o.Street)
 	s, w := o.Street, &walk{T: t}
 	invoice := o.Invoices("Class", "1")
 	_, err := s.Core.PutEvent(t.Context(), secretEvent, client.Settings{

@@ -2,7 +2,6 @@ package access
 
 import (
 	"bytes"
-	"fmt"
 	"log/slog"
 	"net/http"
 	"net/url"
@@ -140,18 +139,14 @@ func TestShopsNeedTheirFiles(t *testing.T) {
 	}
 }
 
-func TestProbesTellSeveralShopsApart(t *testing.T) {
+func TestSeveralShopsAreReadyUnderAnyHostName(t *testing.T) {
 	o := e2e.OpenOrganisers(t)
-	answers := func(at, host, path string, want int) {
-		t.Helper()
-		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, at+path, nil)
+	for _, host := range []string{"localhost", "127.0.0.1", "balancer.test"} {
+		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, o.City.Shop+"/readyz", nil)
 		e2e.Succeeds(t, err)
 		r.Host = host
-		poll.For(t, fmt.Sprint(host, path, " gives ", want), func() bool {
-			return e2e.NewBuyer(t).Status(http.DefaultClient.Do(r)) == want
+		poll.For(t, host+" to be ready", func() bool {
+			return e2e.NewBuyer(t).Status(http.DefaultClient.Do(r)) == http.StatusOK
 		})
-	}
-	for _, host := range []string{"localhost", "127.0.0.1", "balancer.test"} {
-		answers(o.City.Shop, host, "/readyz", http.StatusOK)
 	}
 }

@@ -47,6 +47,7 @@ type trespass struct {
 
 func beginTrespass(t *testing.T) *trespass {
 	w := &trespass{T: t, House: openHouseWithWallets(t)}
+	keepCartsForAnHour(t, w.Street)
 	w.SellGiftCards(t)
 	sales := w.Parts(t).Sale
 	address := remittance.Address{Name: "Theatre", Postcode: "8001", Town: "Zürich", Country: "CH"}
