@@ -53,14 +53,13 @@ ARCH      ?= $(shell $(GO) env GOARCH)
 PROCESSES := ./cmd/parterre ./cmd/released ./cmd/parterre-bench ./cmd/parterre-shop/...
 
 # Packages without goroutines, and the simulator, whose order of goroutines the race detector would shuffle.
-# The others run in reverse order after actors, three at a time: the slowest begin first. Their tests mostly wait for
-# elections and disks, so more of them run at once than there may be cores. `make lint` vets.
 PURE := ./actors/seatmap/... ./actors/waitroom/... ./actors/command/... ./actors/chart/... ./actors/ops/... \
 	./actors/pages ./cluster/simulator ./raftlog/rebuild ./httpapi/roompage ./httpapi/seatmap/... ./docs \
 	./bench/quality ./bench/report/... ./bench/trace ./bench/venue
 
 # Less garbage collection costs memory, of which tests need little. By default the race detector waits a second at the end
 # of each package, for races of remaining goroutines; few packages leave any. Compiler and linker give way to running tests.
+# `make lint` vets.
 GOTEST := env GOGC=400 GORACE=atexit_sleep_ms=100 $(GO) test -toolexec nice -pgo=off -vet=off -tags $(TAGS) -timeout 20m
 # TEST always runs its tests. CACHED repeats a package's last result if its inputs are the same, unless AFRESH=yes.
 TEST   := $(GOTEST) -count=1
@@ -125,8 +124,9 @@ shop: ## a shop to try: nodes, a season on sale, a payment page and a mailbox, u
 .PHONY: test-all soak reference docs format clean help help-all lint-js lint-shell
 .PHONY: test-concurrent test-processes test-without-race test-pure
 
-test-all: ## the tests that need more than Go, three parts at a time; .ci/install installs what they need
-	@MAKE=$(MAKE) tools/test-env tools/run-targets 3 60m $(PARTS)
+# With more parts at a time, each test takes longer, and meanwhile its shop and nodes use processor time for polling.
+test-all: ## the tests that need more than Go, two parts at a time; .ci/install installs what they need
+	@MAKE=$(MAKE) tools/test-env tools/run-targets 2 60m $(PARTS)
 
 soak: ## before a release: all checks and long tests, for several hours; SOAK="fuzz model" runs only those
 	@MAKE=$(MAKE) AFRESH=yes tools/run-targets 1 4h $(SOAK)
@@ -184,12 +184,15 @@ lint-shell: ## ShellCheck for shell scripts, and actionlint for GitHub's workflo
 # stall the other tests' nodes.
 TABLES := ContractIsValid|ExamplesOfTheContract|EveryRouteNeedsIts|UnpaidPlacesTakeABounded|TheOrderOfFieldsNever|ChartOf17MiB
 
+# The slowest packages begin first. Their tests mostly wait for elections and disks, so more of them run at once than
+# there may be cores.
 test-concurrent:
-	$(CACHED) $(RACE) -p 3 -parallel 4 -skip '$(TABLES)' ./actors \
-		$$($(GO) list -tags $(TAGS) ./... | grep -vxF "$$($(GO) list -tags $(TAGS) $(PURE) $(PROCESSES))" | sort -r)
+	$(CACHED) $(RACE) -p 3 -parallel 4 -skip '$(TABLES)' ./cluster ./raftlog ./httpapi ./httpapi/client ./bench/many \
+		$$($(GO) list -tags $(TAGS) ./... | grep -vxF "$$($(GO) list -tags $(TAGS) $(PURE) $(PROCESSES))")
 
 # The slowest tests of the shop's packages sale, recovery and notices. test-postgres runs them on both databases.
-STORMS := ^Test(KilledAtEveryCall|TheBooksOfAStorm|The(Database|Cluster)OfLastNight)$$
+STORM_NAMES := KilledAtEveryCall|TheBooksOfAStorm|The(Database|Cluster)OfLastNight
+STORMS      := ^Test($(STORM_NAMES))$$
 
 # This test walks the whole repository. It runs apart, so that a change elsewhere leaves its package's result cached.
 READS_ALL := ^TestCommandsInTheDocumentsAreThere$$
@@ -197,7 +200,7 @@ READS_ALL := ^TestCommandsInTheDocumentsAreThere$$
 # The slowest packages begin first.
 test-processes:
 	$(CACHED) -p 3 -parallel 4 -skip '$(STORMS)|$(READS_ALL)' ./cmd/parterre ./cmd/parterre-bench \
-		$(WHOLE_SHOP:%=./%/...) $(PROCESSES)
+		./$(SHOP)/internal/tests/endurance $(WHOLE_SHOP:%=./%/...) $(PROCESSES)
 
 # The other tests here fail under the race detector: Raft reads a member's address while it changes, and a sync.Pool
 # drops items at random.

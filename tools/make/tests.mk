@@ -38,8 +38,8 @@ test-release: ## the notices of all that is linked or embedded, and the packing;
 SHOP_PARTS = $(shell $(GO) list -tags $(TAGS),peers ./$(SHOP)/internal/... | grep -v $(WHOLE_SHOP:%=-e %))
 # Those of them whose tests open a database.
 STORETEST := github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest
-STORING    = $(shell $(GO) list -tags $(TAGS),peers -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' \
-	$(SHOP_PARTS) | grep -E ' .*($(STORETEST)|/saletest)' | cut -d' ' -f1)
+STORING    = $(shell $(GO) list -tags $(TAGS),peers -test -f '{{.ImportPath}} {{.Deps}}' $(SHOP_PARTS) | \
+	sed -n 's|\.test .*$(STORETEST).*||p')
 # The other packages that import sync, or guard for their goroutines. Of the rest, some take minutes under the detector.
 CONCURRENT = $(filter-out $(STORING),$(shell $(GO) list -tags $(TAGS) -f '{{.ImportPath}} {{.Imports}}' \
 	$(SHOP_PARTS) | grep -E '[[ ]sync[]/ ]|/guard[] ]' | cut -d' ' -f1))
@@ -59,20 +59,20 @@ shoptests      = $(sort $(foreach name,$1,$(call folders_with,$(name)[^[:alnum:]
 	-run '^($(subst $() ,|,$(strip $1)))$$'
 shoptests_like = $(call folders_with,$1) -run '^($1)'
 
-ON_POSTGRES := PARTERRE_TEST_DATABASE=postgres tools/with-postgres $(CACHED) -tags $(TAGS),peers -parallel 6
+ON_POSTGRES := PARTERRE_TEST_DATABASE=postgres tools/with-postgres $(CACHED) -tags $(TAGS),peers -parallel 3
 
 # On PostgreSQL, the services' tests run under the race detector; SQLite in Go is too slow for it. WHOLE_SHOP and these
 # packages and tests run without the detector: they are slow, too, and most do one thing at a time.
 UNRACED_PACKAGES = $(filter %/demodata %/queryplans,$(STORING))
-UNRACED_TESTS   := KilledAtEveryCall|KilledWhile|BooksOfAStorm|OfLastNight|PhotographOfAPhone|NoProfileCostsMuch
+UNRACED_TESTS   := $(STORM_NAMES)|KilledWhile|PhotographOfAPhone|NoProfileCostsMuch
 SERVICES         = $(filter-out $(UNRACED_PACKAGES),$(STORING))
 
 # having returns the folders of those services that have tests with some names.
 having = $(filter $(patsubst %/,\%/%,$(dir $(shell git grep -lE --untracked '^func Test\w*($1)' $(SHOP)))),$(SERVICES))
 
 test-shop-race: ## the shop's services on PostgreSQL, and its other concurrent parts, under the race detector
-	$(ON_POSTGRES) -race -parallel 3 $(call shoptests,$(RACING))
-	$(ON_POSTGRES) -race -parallel 3 -skip '$(UNRACED_TESTS)' $(SERVICES)
+	$(ON_POSTGRES) -race $(call shoptests,$(RACING))
+	$(ON_POSTGRES) -race -skip '$(UNRACED_TESTS)' $(SERVICES)
 	$(CACHED) -race -tags $(TAGS),peers $(CONCURRENT) ./cmd/parterre-shop/internal/base/store \
 		./cmd/parterre-shop/internal/base/jobs
 
@@ -86,7 +86,7 @@ test-postgres: ## relay and shop on PostgreSQL, but for what test-shop-race runs
 	$(CACHED) -tags $(TAGS),peers -parallel 4 $(call shoptests,TestMoneyAndTicketsAgreeWhateverIsKilled TestACodeInARush \
 		TestARushIsMeasured TestOrdersOutliveTheirEvents TestAnEventWithOpenMoneyStays TestDrill \
 		TestABallotLeadsFromTheStaffsFormToATicket TestABallotForMembersOpensFillsAndLosesItsDates)
-	$(CACHED) -parallel 4 -run '$(STORMS)' $(call having,$(UNRACED_TESTS))
+	$(CACHED) -parallel 4 -run '$(STORMS)' $(call having,$(STORM_NAMES))
 	$(call tagged_cached,peers,$(SHOP)/internal ':!*postgres_test.go' $(WHOLE_SHOP:%=':!%')) -parallel 4
 
 test-other-peers: ## a short run of each system in the comparison; needs PostgreSQL, Redis and etcd
