@@ -22,7 +22,8 @@ func TestEachVisitorOfTheDemoSeesABallotDrawn(t *testing.T) {
 		e2e.Succeeds(t, season.Open(t.Context(), e2e.PlainClient(t, node)))
 		playBallots(c, season.Seats, 50*time.Millisecond)
 	})
-	e2e.NewBuyer(t).Get(s.Shop).Sees("Ballot until") // after the first draw, it has the price of the seats that are left
+	// The first page says this only before the first draw. Later it shows the price of the seats that are left.
+	e2e.NewBuyer(t).Get(s.Shop).Sees("Ballot until")
 	for _, name := range []string{"anna", "ben"} {
 		b := e2e.NewBuyer(t).Get(s.Shop + "/s/" + demodata.BallotShow)
 		if name == "ben" { // the dates of the first ballot are listed, too
