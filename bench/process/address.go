@@ -4,10 +4,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
-	"runtime"
 	"strconv"
 	"sync"
-	"syscall"
 )
 
 // Ports are chosen below Linux's range for outgoing connections (from 32,768). Otherwise such a connection could take a
@@ -33,12 +31,6 @@ func FreeAddress() (string, error) {
 // reserve marks a free TCP port as taken by binding the UDP port of the same number. Other programs see that mark, and
 // the TCP port stays free for its owner.
 func reserve(address string) error {
-	// A child that is forked meanwhile would keep the trial listener open until it runs its program. On macOS, package
-	// net takes this lock itself, and taking it twice could deadlock.
-	if runtime.GOOS == "linux" {
-		syscall.ForkLock.RLock()
-		defer syscall.ForkLock.RUnlock()
-	}
 	mark, err := net.ListenPacket("udp", address)
 	if err != nil {
 		return err
@@ -49,5 +41,6 @@ func reserve(address string) error {
 		return err
 	}
 	reserved.Store(address, mark)
+	stopListening(l)
 	return l.Close()
 }
