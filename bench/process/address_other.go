@@ -4,5 +4,5 @@ package process
 
 import "net"
 
-// stopListening does nothing, since these systems cannot shut a listener down.
+// stopListening does nothing. On macOS a port may therefore stay in use for a moment; Windows does not fork.
 func stopListening(net.Listener) {}
