@@ -55,6 +55,18 @@ test('what is typed is looked up, and never trusted', async () => {
   assert.equal(await resultOf(''), 'unknown_ticket');
 });
 
+test('the number of a ticket that has a code needs a confirmation', async t => {
+  const sold = new Map([['SOLD-1', { place: 'A-1-1', has_code: true }]]);
+  const resultFor = async (code, confirmed) => (await decide(list, sold, new Map(), code, now, confirmed)).result;
+  const forged = (await codeOf('SOLD-2')).replace('SOLD-2', 'SOLD-1');
+  assert.equal(await resultFor(await codeOf('SOLD-1')), 'good');
+  assert.equal(await resultFor('SOLD-1'), 'unverified');
+  assert.equal(await resultFor('SOLD-1', true), 'good');
+  assert.equal(await resultFor(`${forged}é`), 'unverified');
+  t.mock.method(crypto.subtle, 'importKey', () => Promise.reject(new Error('an old browser lacks Ed25519')));
+  assert.equal(await resultFor(forged), 'unverified');
+});
+
 test('a code that the shop did not sign lets nobody in', async () => {
   const code = await codeOf('GOOD-1');
   assert.equal(await resultOf(code.replace('GOOD-1', 'GOOD-2')), 'forged');

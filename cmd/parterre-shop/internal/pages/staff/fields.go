@@ -87,7 +87,7 @@ var offers = form.Offers{
 	"POST /staff/orders/{purchase}/pay":              "?pay sum given card codes" + customerFields + addressFields,
 
 	// Check-in
-	"POST /staff/gate/{event}":          "id gate code out",
+	"POST /staff/gate/{event}":          "id gate code out confirmed",
 	"POST /staff/gate/{event}/tickets":  "wanted gate",
 	"POST /staff/gate/{event}/stewards": "do phone",
 	"POST /staff/steward/{code}":        "name",

@@ -27,7 +27,7 @@ func (g *Gates) readCode(ctx context.Context, event string, s *Scan) error {
 		return nil
 	}
 	readings := scancode.Readings(s.Code)
-	var ours []string
+	var ours []scancode.Reading
 	for _, r := range readings {
 		if _, err := ticket.Read(g.PublicKey(), event, r.Code); err == nil {
 			s.Ticket.Ticket, s.isSigned = r.Ticket, true
@@ -35,7 +35,7 @@ func (g *Gates) readCode(ctx context.Context, event string, s *Scan) error {
 		}
 		s.Marks = append(s.Marks, r.Mark)
 		if r.Mark == ticket.Mark(event) {
-			ours = append(ours, r.Ticket)
+			ours = append(ours, r)
 		}
 	}
 	switch {
@@ -55,9 +55,17 @@ func (g *Gates) readCode(ctx context.Context, event string, s *Scan) error {
 	return nil
 }
 
-// readGarbled treats a code as a typed name if a keyboard has spoilt its signature, as keys for accents do. The code
-// counts if the event has exactly one of the tickets that it may name.
-func (g *Gates) readGarbled(ctx context.Context, event string, s *Scan, names []string) error {
+// readGarbled reads a code whose signature a keyboard has spoilt, as keys for accents do. If too little of the
+// signature is left, the code is a typed name, provided that the event has exactly one of the tickets that it may name.
+func (g *Gates) readGarbled(ctx context.Context, event string, s *Scan, readings []scancode.Reading) error {
+	var names []string
+	for _, r := range readings {
+		if g.hasPartOfSignature(event, r) {
+			s.Ticket.Ticket, s.isSigned = r.Ticket, true
+			return nil
+		}
+		names = append(names, r.Ticket)
+	}
 	var known []string
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		order, _, _ := strings.Cut(name, "-")
@@ -76,19 +84,37 @@ func (g *Gates) readGarbled(ctx context.Context, event string, s *Scan, names []
 	return nil
 }
 
-// refuseUnpaid refuses a ticket whose code is withheld until its invoice is paid. Its name can be typed all the same.
-func (g *Gates) refuseUnpaid(ctx context.Context, event string, s *Scan) {
+// hasPartOfSignature reports whether a code has too much of its ticket's signature to be a guess.
+func (g *Gates) hasPartOfSignature(event string, r scancode.Reading) bool {
+	const enough = 12 // characters in a row, which are 64 bits
+	printed := ticket.Code(g.Store.TicketSigner, event, r.Ticket)
+	signature := strings.TrimPrefix(printed, r.Ticket+"/"+r.Mark+"/")
+	for from := 0; from+enough <= len(signature); from++ {
+		if strings.Contains(r.Code, signature[from:from+enough]) {
+			return true
+		}
+	}
+	return false
+}
+
+// checkPurchase stops a ticket of the shop whose invoice is not paid, or that comes without its signature: the names
+// of an order's tickets differ only in their last digits. Other sellers' tickets have nothing but their names.
+func (g *Gates) checkPurchase(ctx context.Context, event string, s *Scan) {
 	if s.Result != "" || s.Offline || s.Out {
 		return
 	}
 	order, _, _ := strings.Cut(s.Ticket.Ticket, "-")
-	unpaid, err := g.Store.Texts(ctx, `select p.purchase from orders o join purchases p on p.purchase = o.buyer
-		where o.event = $1 and o.order_id = $2 and p.billing = $3`, event, order, sale.Withheld)
+	billing, err := g.Store.Texts(ctx, `select p.billing from orders o join purchases p on p.purchase = o.buyer
+		where o.event = $1 and o.order_id = $2`, event, order)
 	if err != nil { // the gate goes on without the database
 		g.Log.Warn("the gate cannot tell whether a ticket is paid", "error", err)
 	}
-	if len(unpaid) > 0 {
+	mayHaveSignature := len(billing) > 0 || err != nil
+	switch {
+	case slices.Contains(billing, sale.Withheld):
 		s.Result = Unpaid
+	case mayHaveSignature && !s.isSigned && !s.Confirmed:
+		s.Result = Unverified
 	}
 }
 

@@ -101,6 +101,7 @@ func TestEachScanHasItsResult(t *testing.T) {
 		{"coming back", Scan{Code: code}, Good},
 		{"a returned ticket", Scan{Code: paid[1]}, "cancelled"},
 		{"an open invoice", Scan{Code: unpaid[0]}, Unpaid},
+		{"staff confirm that", Scan{Code: unpaid[0], Confirmed: true}, Unpaid},
 		{"a phone has let that in", Scan{Code: unpaid[0], Offline: true}, Good},
 		{"another event's code", Scan{Code: ticket.Code(h.Store.TicketSigner, shoptest.Parking, paid[0])}, OtherEvent},
 		{"a seat's label", Scan{Code: "A-1-1"}, client.CodeUnknownTicket},
@@ -112,6 +113,35 @@ func TestEachScanHasItsResult(t *testing.T) {
 	got := h.scan(shoptest.Parking, Scan{Code: paid[0]})
 	if got.Result != OtherEvent || len(got.Marks) != 1 || got.Marks[0] != ticket.Mark(shoptest.Event) {
 		t.Errorf("a typed name at another event: %+v", got)
+	}
+}
+
+func TestOneTicketOfAnOrderOpensNoOther(t *testing.T) {
+	h := newHouse(t)
+	names := h.sell("anna", "", "A-1-1", "A-1-2", "A-1-3")
+	codeOf := func(i int) string { return ticket.Code(h.Store.TicketSigner, shoptest.Event, names[i]) }
+	spoil := func(code string) string { return code[:80] + "À" + code[82:] }
+	altered := strings.Replace(codeOf(0), names[0], names[1], 1)
+	others, err := h.core.Sell(t.Context(), shoptest.Event,
+		client.SaleRequest{Selection: client.Selection{Seats: []string{"A-2-1"}}})
+	h.must(err)
+	for _, c := range []struct {
+		name string
+		scan Scan
+		want string
+	}{
+		{"a guessed number", Scan{Code: names[1]}, Unverified},
+		{"a wrong guess", Scan{Code: names[1] + "99"}, client.CodeUnknownTicket},
+		{"an altered code", Scan{Code: altered}, Forged},
+		{"an altered code that looks garbled", Scan{Code: spoil(altered)}, Unverified},
+		{"the owner's code, garbled", Scan{Code: spoil(codeOf(1))}, Good},
+		{"a number that staff confirm", Scan{Code: names[2], Confirmed: true}, Good},
+		{"another seller's number", Scan{Code: others.Places[0].Ticket}, Good},
+	} {
+		got := h.scan(shoptest.Event, c.scan)
+		if got.Result != c.want || got.Result == Unverified && got.Ticket.Seat != "A-1-2" {
+			t.Errorf("%s: %q for the seat %q, want %q", c.name, got.Result, got.Ticket.Seat, c.want)
+		}
 	}
 }
 
@@ -132,7 +162,7 @@ func TestATicketThatTheClusterHasLost(t *testing.T) {
 func TestAnOfflineScanIsRefusedIfAnotherGateWasFirst(t *testing.T) {
 	h := newHouse(t)
 	name := h.sell("anna", "", "A-1-1")[0]
-	h.scan(shoptest.Event, Scan{Code: name, Gate: "N1"})
+	h.scan(shoptest.Event, Scan{Code: name, Gate: "N1", Confirmed: true})
 	for range 2 { // the phone misses the first answer
 		got := h.scan(shoptest.Event, Scan{ID: "late", Code: name, Gate: "S1", Offline: true})
 		if got.Result != client.CodeAlreadyInside || got.Ticket.Gate != "N1" {

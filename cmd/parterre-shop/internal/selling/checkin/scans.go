@@ -33,6 +33,8 @@ type Scan struct {
 	Offline bool `json:"offline"`
 	// Out means that the visitor leaves, and may come in again.
 	Out bool `json:"out"`
+	// Confirmed means that staff let the visitor in by the ticket's name, without its signature.
+	Confirmed bool `json:"confirmed"`
 
 	Result string        `json:"-"`
 	Ticket client.Ticket `json:"-"` // as far as it is known
@@ -50,7 +52,8 @@ const (
 	OtherEvent = "other_event"
 	Undecided  = "unknown" // the scan can be sent again
 	Unpaid     = "unpaid"
-	Lost       = "lost" // the shop has signed it, and the cluster does not know it
+	Unverified = "unverified" // the ticket is valid, but came without its signature, so staff must confirm it
+	Lost       = "lost"       // the shop has signed it, and the cluster does not know it
 )
 
 // refusals are final: a retry gets the same answer.
@@ -63,21 +66,24 @@ var refusals = []string{
 // other, since the phone may have asked before and missed the answer. If the cluster refuses a visitor whom a phone has
 // let in, it records that.
 func (g *Gates) Decide(ctx context.Context, core *client.Client, event string, scans []Scan) error {
-	var readable []*Scan
+	var readable, unverified []*Scan
 	for i := range scans {
 		if err := g.readCode(ctx, event, &scans[i]); err != nil {
 			return err
 		}
-		g.refuseUnpaid(ctx, event, &scans[i])
-		if scans[i].Result == "" {
+		g.checkPurchase(ctx, event, &scans[i])
+		switch scans[i].Result {
+		case "":
 			readable = append(readable, &scans[i])
+		case Unverified:
+			unverified = append(unverified, &scans[i])
 		}
 	}
 	if err := g.checkIn(ctx, core, event, readable, false); err != nil {
 		return err
 	}
 	refused := slices.DeleteFunc(readable, func(s *Scan) bool { return !slices.Contains(refusals, s.Result) })
-	if err := g.describeRefused(ctx, core, event, refused); err != nil {
+	if err := g.describeRefused(ctx, core, event, slices.Concat(refused, unverified)); err != nil {
 		return err
 	}
 	happened := slices.DeleteFunc(refused, func(s *Scan) bool { return !s.Offline })
@@ -152,15 +158,29 @@ func (g *Gates) describeRefused(ctx context.Context, core *client.Client, event 
 			continue
 		}
 		all.Go(guard.Task(g.Log, "reading a refused ticket").Failing(func() error {
-			read, err := core.Ticket(ctx, event, s.Ticket.Ticket)
-			if err == nil {
-				s.Ticket = *read
-			}
-			if s.Result == client.CodeTicketVoid {
-				s.Result = cmp.Or(s.Ticket.Why, "cancelled")
-			}
-			return err
+			return s.describe(ctx, core, event)
 		}))
 	}
 	return all.Wait()
+}
+
+// describe reads a refused ticket. Staff need not confirm an unverified ticket that cannot come in anyway.
+func (s *Scan) describe(ctx context.Context, core *client.Client, event string) error {
+	read, err := core.Ticket(ctx, event, s.Ticket.Ticket)
+	isUnverified := s.Result == Unverified
+	if isUnverified && client.CodeOf(err) == client.CodeUnknownTicket {
+		s.Result = client.CodeUnknownTicket
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	s.Ticket = *read
+	switch {
+	case s.Result == client.CodeTicketVoid, isUnverified && read.State == "void":
+		s.Result = cmp.Or(read.Why, "cancelled")
+	case isUnverified && read.State == "inside":
+		s.Result = client.CodeAlreadyInside
+	}
+	return nil
 }

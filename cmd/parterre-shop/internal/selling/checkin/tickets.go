@@ -18,6 +18,8 @@ type Entry struct {
 	Since  int64  `json:"since,omitempty"` // when the holder came in, if still inside; in Unix milliseconds
 	Left   int64  `json:"left,omitempty"`  // when they went out again
 	Gate   string `json:"gate,omitempty"`
+	// HasCode says that the shop has sold the ticket, so that its holder has a signed code.
+	HasCode bool `json:"has_code,omitempty"`
 
 	Label  string `json:"-"` // of its place
 	IsArea bool   `json:"-"`
@@ -47,7 +49,7 @@ func (g *Gates) tickets(ctx context.Context, event string) (all []Entry, err err
 			when t.cancelled_at is null then ''
 				when t.cancelled_why = '' then 'cancelled' else t.cancelled_why end,
 			coalesce(a.gate, ''), coalesce(substr(cast(a.at as text), 1, 19), ''),
-			coalesce(substr(cast(a.left_at as text), 1, 19), '')
+			coalesce(substr(cast(a.left_at as text), 1, 19), ''), p.purchase is not null
 		from tickets t join orders o on o.event = t.event and o.order_id = t.order_id
 		left join admissions a on a.event = t.event and a.order_id = t.order_id and a.ticket = t.ticket
 		left join purchases p on p.purchase = o.buyer
@@ -55,7 +57,8 @@ func (g *Gates) tickets(ctx context.Context, event string) (all []Entry, err err
 	for scan := range g.Store.Rows(ctx, query, event, sale.Withheld) {
 		var t Entry
 		var since, left string
-		err := scan(&t.Owner, &t.order, &t.Ticket, &t.IsArea, &t.Label, &t.Type, &t.Void, &t.Gate, &since, &left)
+		err := scan(&t.Owner, &t.order, &t.Ticket, &t.IsArea, &t.Label, &t.Type, &t.Void, &t.Gate, &since, &left,
+			&t.HasCode)
 		if err != nil {
 			return nil, err
 		}

@@ -107,18 +107,19 @@ func (s *Street) NewSteward(t *testing.T, name string) *PlainBrowser {
 	return s.SignIn(t, GatePath, s.Key(t, name, "gate"))
 }
 
-// Scan sends tickets as a phone does, again until all are decided, and returns those that were let in rightly.
+// Scan sends confirmed numbers as a phone does, again until all are decided, and returns those that were let in rightly.
 func (b *PlainBrowser) Scan(t *testing.T, gate string, offline bool, tickets []string) (good []string) {
 	type scan struct {
-		ID      string `json:"id"`
-		Code    string `json:"code"`
-		Gate    string `json:"gate"`
-		Offline bool   `json:"offline"`
+		ID        string `json:"id"`
+		Code      string `json:"code"`
+		Gate      string `json:"gate"`
+		Offline   bool   `json:"offline"`
+		Confirmed bool   `json:"confirmed"`
 	}
 	areDecided := len(tickets) == 0 || poll.ComesTrue(func() bool {
 		scans := make([]scan, len(tickets))
 		for i, name := range tickets {
-			scans[i] = scan{gate + "-" + name, name, gate, offline}
+			scans[i] = scan{gate + "-" + name, name, gate, offline, true}
 		}
 		var answers []struct{ Good, Open bool }
 		if err := b.Exchange(scans, &answers); err != nil || len(answers) != len(tickets) {

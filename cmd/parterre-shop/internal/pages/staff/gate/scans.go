@@ -55,7 +55,9 @@ func showGate(v *desk.Visit, e *catalog.Event, last *scanAnswer) (err error) {
 // letIn takes a code from the page's form, where there is no script.
 func letIn(v *desk.Visit, e *catalog.Event) error {
 	form := v.R.FormValue
-	one := checkin.Scan{ID: form("id"), Code: form("code"), Gate: form("gate"), Out: form("out") != ""}
+	one := checkin.Scan{
+		ID: form("id"), Code: form("code"), Gate: form("gate"), Out: form("out") != "", Confirmed: form("confirmed") != "",
+	}
 	answers, err := decideScans(v, e, []checkin.Scan{one})
 	if err != nil {
 		return err
@@ -78,6 +80,8 @@ type scanAnswer struct {
 	Ticket string `json:"ticket,omitempty"`
 	// Open means that the outcome is unknown. The scan can be sent again.
 	Open bool `json:"open,omitempty"`
+	// Unverified means that the ticket comes in only if the steward confirms it.
+	Unverified bool `json:"unverified,omitempty"`
 }
 
 // noGate is the key in gateWords of the words for a gate that has no name.
@@ -97,6 +101,7 @@ var gateWords = map[string][2]string{
 	checkin.Garbled:    {"The code is not readable", "Type what stands below it. Set scanner and device to the same keyboard."},
 	checkin.Undecided:  {"Nobody knows yet", "The cluster does not answer. Scan it again."},
 	checkin.Unpaid:     {"The invoice is not paid", "Send them to the box office."},
+	checkin.Unverified: {"Only a number", "A number can be guessed. Ask for the email or the receipt with this seat."},
 	checkin.Lost:       {"Sold here, but lost in a recovery", "Send them to the box office."},
 
 	"cancelled": {"Returned", "It was returned. This needs another ticket."},
@@ -221,6 +226,6 @@ func answerScan(v *desk.Visit, e *catalog.Event, s *checkin.Scan, others map[str
 	return scanAnswer{
 		ID: s.ID, Good: s.Result == checkin.Good || s.Result == checkin.CheckedOut, Open: s.Result == checkin.Undecided,
 		Word: v.T(text[0]), More: fill.Replace(v.T(text[1])), Place: place, Holder: holder, Missing: missing,
-		Ticket: t.Ticket,
+		Ticket: t.Ticket, Unverified: s.Result == checkin.Unverified,
 	}
 }

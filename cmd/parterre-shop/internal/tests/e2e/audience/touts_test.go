@@ -143,6 +143,8 @@ func TestBoundTicketsGetTheirCodesLate(t *testing.T) {
 	steward := h.SignIn(t, "/staff/gate/gig", h.Key(t, "stella", "gate"))
 	steward.Fills("Gate", "S1", "Code", name)
 	steward.Press("Check the ticket")
+	steward.Says("Only a number", `class="holder">anna<`)
+	steward.Press("Let in")
 	steward.Says("Come in", `class="holder">anna<`)
 	steward.Get("/staff/gate/gig/tickets.json").Says(`"holder":"anna"`)
 	steward.Get("/staff/gate/gig/tickets").Says("<td>anna</td>").Lacks("Stranger")

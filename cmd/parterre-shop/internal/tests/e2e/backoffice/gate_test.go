@@ -155,6 +155,7 @@ func TestTheGateNamesADistantDayAndTheOrderShowsTheScan(t *testing.T) {
 	s := e2e.Open(t)
 	ticket := e2e.NewBuyer(t).Buy(s, "anna", "1").Tickets()[0]
 	o := s.SignIn(t, e2e.GatePath, s.Key(t, "olga", "box_office", "gate"))
+	isInside := false
 	scanWithDoorsAt := func(doors time.Time) *e2e.PlainBrowser {
 		if _, err := s.Core.PatchEvent(t.Context(), shoptest.Event, client.Settings{DoorsOpenAt: &doors}); err != nil {
 			t.Fatal(err)
@@ -162,6 +163,10 @@ func TestTheGateNamesADistantDayAndTheOrderShowsTheScan(t *testing.T) {
 		o.Open(e2e.GatePath)
 		o.Fill("Code", ticket)
 		o.Press("Check the ticket")
+		if !isInside {
+			o.Sees("<strong>Only a number")
+			o.Press("Let in")
+		}
 		return o
 	}
 	later := time.Now().UTC().AddDate(0, 0, 7).Truncate(24 * time.Hour).Add(12 * time.Hour)
@@ -172,6 +177,7 @@ func TestTheGateNamesADistantDayAndTheOrderShowsTheScan(t *testing.T) {
 	})
 	o.Find("anna").Lacks("Was scanned")
 	scanWithDoorsAt(time.Now()).Sees("<strong>Come in")
+	isInside = true
 	scanWithDoorsAt(time.Now()).Sees("at gate without a name")
 	o.Find("anna").Sees("Was scanned at check-in")
 }

@@ -144,5 +144,7 @@ func TestTicketsAreReadFromAnyKeyboard(t *testing.T) {
 		shows(mistype(ticket.Code(signer, shoptest.Parking, car)), "Other event")
 	}
 	shows(strings.Repeat("ก", 130), "The code is not readable")
-	shows(e2e.OnAGermanKeyboard(ticket.Code(signer, shoptest.Event, car)[:130]), "The code is not readable")
+	unknown := ticket.Code(signer, shoptest.Event, car)
+	shows(e2e.OnAGermanKeyboard(unknown[:45]), "The code is not readable")
+	shows(e2e.OnAGermanKeyboard(unknown[:130]), "Sold here, but lost") // most of the signature has arrived
 }

@@ -132,13 +132,18 @@ func TestBrowserTheGateMissesANameAlsoOffline(t *testing.T) {
 	b.signIn(e2e.CosiGate, a.Key(t, "gustav", "gate"))
 	b.until(`document.getElementById("state").textContent.includes("The list has")`)
 	for i, name := range []string{"online", "offline"} {
-		b.shows(tickets[i], "Details missing")
+		b.shows(tickets[i], "Only a number")
+		b.shows(tickets[i], "Only a number") // it is not checked in
+		b.check("gate-number-" + name)
+		b.click("#let-in")
+		b.until(`document.querySelector("#answer strong").textContent === "Details missing"`)
+		b.until(`!document.getElementById("let-in").checkVisibility()`)
 		b.until(`document.querySelector(".answer.warn .missing").textContent === "Missing: Name on the ticket"`)
 		b.check("gate-missing-" + name)
 		b.shows(tickets[i], "Already in")
 		b.until(`!document.querySelector(".missing").textContent`)
 		isCut.Store(true)
 	}
-	b.shows(tickets[2], "Come in")
+	b.shows(ticket.Code(a.OpenBooks(t).TicketSigner, e2e.Cosi, tickets[2]), "Come in")
 	b.reads("No connection")
 }

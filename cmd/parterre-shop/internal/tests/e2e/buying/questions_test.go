@@ -60,7 +60,7 @@ func TestTheGateSaysWhatIsMissing(t *testing.T) {
 	a.AwaitCopy(t, e2e.Cosi)
 	scan := func(i int, wanted ...string) {
 		t.Helper()
-		form := url.Values{"id": {rand.Text()}, "code": {tickets[i]}}
+		form := url.Values{"id": {rand.Text()}, "code": {tickets[i]}, "confirmed": {"yes"}}
 		a.Steward.Take(a.Steward.HTTP.PostForm(a.Shop+e2e.CosiGate, form))
 		e2e.HasAll(t, "the answer", a.Steward.Page, append(wanted, "!healthy")...)
 	}
@@ -137,7 +137,7 @@ func TestNamesAndQuestions(t *testing.T) {
 		keepPage(a.Olga.Buyer, "answers-order")
 	})
 	example("the gate has the answers that are for it", func(t *testing.T) {
-		form := url.Values{"id": {"first"}, "gate": {"N"}, "code": {tickets[0]}}
+		form := url.Values{"id": {"first"}, "gate": {"N"}, "code": {tickets[0]}, "confirmed": {"yes"}}
 		a.Steward.Take(a.Steward.HTTP.PostForm(a.Shop+e2e.CosiGate, form))
 		keepPage(a.Steward.Buyer, "answers-gate")
 		e2e.HasAll(t, "the answer", a.Steward.Page, "Come in", "Anna Muster · Vegetarian", "!nuts")

@@ -84,8 +84,8 @@ export const countInside = (tickets, inside) =>
   [...new Set([...tickets.keys(), ...inside.keys()])].filter(ticket => entryOf(tickets, inside, ticket)).length;
 
 // decide returns a key of the list's words, and what fills them. inside are the tickets that this phone has let in.
-// tickets has the list's tickets by their names.
-export const decide = async (list, tickets, inside, code, now) => {
+// tickets has the list's tickets by their names. confirmed says that the steward vouches for a ticket's name.
+export const decide = async (list, tickets, inside, code, now, confirmed = false) => {
   const shown = await read(list, tickets, code);
   if (shown.result) return shown;
   const { ticket, signed } = shown;
@@ -97,6 +97,7 @@ export const decide = async (list, tickets, inside, code, now) => {
   const entry = entryOf(tickets, inside, ticket);
   if (entry) return { result: 'already_inside', place, since: entry.since, gate: entry.gate };
   if (now < list.doors) return { result: 'doors_closed', place, since: list.doors };
+  if (known?.has_code && !signed && !confirmed) return { result: 'unverified', place, ticket };
   if (known?.missing) return { result: 'unanswered', place, ticket, missing: known.missing };
   return { result: known ? 'good' : 'newer', place, ticket };
 };
@@ -118,5 +119,6 @@ export const say = (list, { result, place = '', since = 0, gate = '', event = ''
   const day = Math.abs(since - Date.now()) > 12 * 3600_000 ? ` (${dayOf(since, list.zone)})` : '';
   const values = { place, since: clock(since, list.zone) + day, gate: gate || (list.words.no_gate?.[0] ?? '?'), event };
   const [word, more] = list.words[result].map(text => text.replace(/\{(\w+)\}/g, (_, name) => values[name]));
-  return { good: ['good', 'newer', 'unanswered'].includes(result), word, more, place, ticket, ...missing && { missing } };
+  const good = ['good', 'newer', 'unanswered'].includes(result);
+  return { good, word, more, place, ticket, unverified: result === 'unverified', ...missing && { missing } };
 };

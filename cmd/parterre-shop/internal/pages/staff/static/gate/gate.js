@@ -6,6 +6,7 @@ import { keep, kept } from './scans.js';
 const form = document.getElementById('scan');
 const { gate } = form.elements;
 const output = document.getElementById('answer');
+const confirmation = document.getElementById('confirm');
 const path = form.getAttribute('action');
 const { event } = form.dataset;
 
@@ -70,20 +71,21 @@ const remember = async scan => {
 
 const decideHere = async scan => {
   if (!list) return refusal('NoList');
-  const answer = say(list, await decide(list, tickets, inside, scan.code, scan.since));
+  const answer = say(list, await decide(list, tickets, inside, scan.code, scan.since, scan.confirmed));
+  answer.holder = tickets.get(answer.ticket)?.holder;
   if (!answer.good) return answer;
   try {
     await remember({ ...scan, ticket: answer.ticket, place: answer.place, offline: true, done: false });
-    return { ...answer, holder: tickets.get(answer.ticket)?.holder };
+    return answer;
   } catch {
     return refusal('Private');
   }
 };
 
 // Offline scans are sent before the shop is asked again. Otherwise the shop would let their tickets in once more.
-const check = async code => {
+const check = async (code, confirmed = false) => {
   const now = new Date();
-  const scan = { id: newID(), event, code, gate: gate.value, at: now.toISOString(), since: now.getTime() };
+  const scan = { id: newID(), event, code, confirmed, gate: gate.value, at: now.toISOString(), since: now.getTime() };
   if (trouble || scans.some(s => !s.done)) return decideHere(scan);
   const [answer] = await send([scan], patience).catch(() => []);
   if (!answer || answer.open) return decideHere(scan);
@@ -117,13 +119,15 @@ const beep = good => {
 
 const element = (name, className, textContent) => Object.assign(document.createElement(name), { className, textContent });
 
-const write = (kind, { word, more = '', place = '', holder = '', missing = '' }) => {
+const write = (kind, { word, more = '', place = '', holder = '', missing = '', ticket = '', unverified }) => {
   output.className = `answer ${kind}`;
   output.querySelector('strong').textContent = word;
   output.querySelector('.why').textContent = more;
   output.querySelector('.where').textContent = place;
   output.querySelector('.holder').textContent = holder;
   output.querySelector('.missing').textContent = missing;
+  confirmation.elements.code.value = ticket;
+  confirmation.elements.confirmed.hidden = !unverified;
 };
 
 const recent = document.getElementById('recent');
@@ -159,6 +163,11 @@ form.addEventListener('submit', e => {
   if (e.submitter?.name === 'out') take(code.value || shown, letOut);
   else take(code.value);
   code.value = '';
+});
+
+confirmation.addEventListener('submit', e => {
+  e.preventDefault();
+  take(confirmation.elements.code.value, code => check(code, true));
 });
 
 // A scanner types wherever the focus is, and its Enter would press the last button again.
