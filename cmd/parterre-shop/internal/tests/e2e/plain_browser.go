@@ -231,10 +231,7 @@ func (b *PlainBrowser) Use(n *html.Node) {
 		b.Get(to)
 		return
 	}
-	form := n
-	for form.Data != "form" {
-		form = form.Parent
-	}
+	form := b.formOf(n)
 	values := ValuesOf(form)
 	if field, has := Attribute(n, "name"); has {
 		value, _ := Attribute(n, "value")
@@ -260,6 +257,21 @@ func (b *PlainBrowser) Use(n *html.Node) {
 		answer.StatusCode = http.StatusOK
 	}
 	b.Take(answer, err)
+}
+
+// formOf returns the form that a button names, or else the form around it.
+func (b *PlainBrowser) formOf(button *html.Node) *html.Node {
+	if named, has := Attribute(button, "form"); has {
+		return b.All(func(n *html.Node) bool {
+			id, _ := Attribute(n, "id")
+			return id == named
+		})[0]
+	}
+	form := button
+	for form.Data != "form" {
+		form = form.Parent
+	}
+	return form
 }
 
 // PressRefused presses the button of a form that comes back with a status, and checks the sentence at the form.

@@ -255,7 +255,7 @@ func TestNamesAndQuestions(t *testing.T) {
 		e2e.Succeeds(t, err)
 		export(t, a, "!Pupil", "!Pollen", "Ben Graf")
 		teacher.Get(teacher.At.String()).Shows(25, 0)
-		form := url.Values{"id": {"second"}, "gate": {"N"}, "code": teacher.Tickets()[:1]}
+		form := url.Values{"id": {"second"}, "gate": {"N"}, "code": teacher.Tickets()[:1], "confirmed": {"yes"}}
 		a.Steward.Take(a.Steward.HTTP.PostForm(a.Shop+e2e.CosiGate, form))
 		a.Steward.Says("Come in")
 	})
