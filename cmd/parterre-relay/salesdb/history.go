@@ -139,6 +139,10 @@ func (c *Copier) Rejoin(ctx context.Context) error {
 		}
 		if err == nil {
 			err = c.store(ctx, func(r *rows) error {
+				// A shop may have ended tickets of lost orders, of which no list tells.
+				if err := r.count(`event = column1`, 1, []any{e.Event}); err != nil {
+					return err
+				}
 				return r.exec(`update events set changes_revision = revision where event = $1`, e.Event)
 			})
 		}

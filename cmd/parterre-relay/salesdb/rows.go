@@ -280,6 +280,9 @@ func (r *rows) orderChange(c *client.Change) error {
 			return err
 		}
 	}
+	if c.From != nil { // a shop that writes the same split locks the old order first, too
+		r.orders.add(c.Event, c.From.Order, "", "", c.At, 0, c.From.State)
+	}
 	r.orders.add(c.Event, c.Order, c.Buyer, c.Reference, c.At, orderFees(c.Fees), c.State)
 	for i := range c.Places {
 		p := c.Places[i]
@@ -331,7 +334,6 @@ func formerTicket(c *client.Change, i int) (order, ticket string) {
 
 // splitOff takes the tickets of a new order from the order that had them. Nothing else of the old rows changes.
 func (r *rows) splitOff(c *client.Change) {
-	r.orders.add(c.Event, c.From.Order, "", "", c.At, 0, c.From.State)
 	for i := range c.Places {
 		old := c.Places[i]
 		_, old.Ticket = formerTicket(c, i)

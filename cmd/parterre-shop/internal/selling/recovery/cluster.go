@@ -21,6 +21,7 @@ type copied struct {
 	client.Place
 	order, owner, allotment string
 	why                     string // it has ended; "" = it is valid
+	soldAt                  salesdb.Time
 	fees, orderFees         int64
 	isOthers                bool // another seller has sold it
 	// steps counts how often it was sold and has ended, and inCluster the same for the cluster. The side with more of
@@ -90,6 +91,24 @@ func (c *comparison) findTaken(byName map[string]*copied) {
 	}
 }
 
+// findLastBuyers keeps each free seat of a lost ticket for the reference that bought it last. The copy has a seat
+// twice if the copier has missed the end of its earlier ticket.
+func (c *comparison) findLastBuyers() {
+	last := map[string]*copied{}
+	for _, reference := range slices.Sorted(maps.Keys(c.ahead)) {
+		for _, t := range c.ahead[reference] {
+			seat := t.Seat + t.Table
+			if seat == "" || !t.isLost() || t.isOthers {
+				continue
+			}
+			_, isTaken := c.taken[seat]
+			if !isTaken || last[seat] != nil && !t.soldAt.Before(last[seat].soldAt.Time) {
+				last[seat], c.taken[seat] = t, reference
+			}
+		}
+	}
+}
+
 // eachComparison compares one event after the other.
 func (r *Recovery) eachComparison(ctx context.Context, do func(*comparison) error) error {
 	for _, event := range append(slices.Sorted(maps.Keys(r.events)), r.LostEvents...) {
@@ -134,6 +153,7 @@ func (r *Recovery) compare(ctx context.Context, event string) (c *comparison, er
 		return !slices.ContainsFunc(tickets, func(t *copied) bool { return t.steps > t.inCluster })
 	})
 	c.findTaken(byName)
+	c.findLastBuyers()
 	return c, nil
 }
 
@@ -143,13 +163,13 @@ func (r *Recovery) readCopy(
 ) (map[string][]*copied, error) {
 	all := map[string][]*copied{}
 	for scan := range r.sale.Store.Rows(ctx, `select o.reference, o.order_id, o.buyer, o.fees, t.ticket, t.kind, t.place,
-		t.ticket_type, t.price, t.fees, t.allotment, t.cancelled_why, t.cancelled_at is not null,
+		t.ticket_type, t.price, t.fees, t.allotment, t.cancelled_why, t.cancelled_at is not null, t.sold_at,
 		not exists (select 1 from purchases where purchase = o.reference)
 		from orders o cross join tickets t where o.event = $1 and t.event = o.event and t.order_id = o.order_id
 		order by o.order_id, length(t.ticket), t.ticket`, event) {
 		t, reference, kind, place, hasEnded := &copied{}, "", "", "", false
 		err := scan(&reference, &t.order, &t.owner, &t.orderFees, &t.Ticket, &kind, &place, &t.Type, &t.Price, &t.fees,
-			&t.allotment, &t.why, &hasEnded, &t.isOthers)
+			&t.allotment, &t.why, &hasEnded, &t.soldAt, &t.isOthers)
 		if err != nil {
 			return nil, err
 		}

@@ -25,6 +25,9 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 	if err == nil {
 		err = s.keepRecord(ctx, p, sold)
 	}
+	if err == nil {
+		err = s.copyEnded(ctx, p, sold.orders)
+	}
 	if err != nil {
 		return jobs.Next{}, err
 	}
@@ -314,20 +317,6 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *sold, l *ledger) j
 		return p.repeatIfStale(tx)
 	}
 	return next
-}
-
-// writeOrders brings the shop's copy of orders up to date. Everything that reads the copy finds the owner by its buyer.
-func (p *Purchase) writeOrders(ctx context.Context, tx *sql.Tx, orders []*client.Order) error {
-	for _, o := range orders {
-		err := salesdb.WriteOrder(ctx, tx, o)
-		if err == nil && p.hasOtherNames { // the copier may have written the core's name
-			err = salesdb.WriteBuyer(ctx, tx, o)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // repeatIfStale schedules another settling if the purchase's order was changed meanwhile.

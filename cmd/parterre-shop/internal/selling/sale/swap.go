@@ -107,6 +107,9 @@ func (s *Sale) swap(ctx context.Context, p *Purchase) (jobs.Next, error) {
 			err = s.cancelEach(ctx, p, orders[i].Part)
 		}
 	}
+	for i := 0; i < len(orders) && err == nil; i++ {
+		err = s.copyOrder(ctx, orders[i].Part)
+	}
 	if err != nil {
 		return jobs.Next{}, err
 	}

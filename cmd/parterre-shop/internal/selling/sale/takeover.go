@@ -2,19 +2,15 @@ package sale
 
 import (
 	"context"
-	"database/sql"
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// takeOver makes tickets of another purchase orders of their own: one in each event. It writes both sides of each split
-// into the shop's copy at once, since a recovery finds a new owner's ticket only through the end of the giver's.
+// takeOver makes tickets of another purchase orders of their own: one in each event.
 func (s *Sale) takeOver(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	var taken []*Line
-	var changed []*client.Order
 	for _, l := range p.Lines {
 		from := Part{l.Event, l.Hold}
 		o, err := s.takePart(ctx, p, &from, client.WithKey(p.ID+"/take/"+l.ID))
@@ -24,11 +20,9 @@ func (s *Sale) takeOver(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		if o == nil {
 			continue
 		}
-		family, err := s.readWithSplits(ctx, from)
-		if err != nil {
+		if err := s.copyOrder(ctx, from); err != nil {
 			return jobs.Next{}, err
 		}
-		changed = append(changed, family...)
 		l.Hold, l.IsExtra = o.Order, l.IsExtra && len(taken) > 0
 		taken, p.Currency = append(taken, l), o.Currency
 	}
@@ -36,27 +30,7 @@ func (s *Sale) takeOver(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return jobs.Next{Step: jobs.Failed, Write: p.set(`reason = $2`, ReasonGone)}, nil
 	}
 	p.Lines = taken
-	ctx = context.WithoutCancel(ctx) // the step's time is over when this is written
-	writeOrders := func(tx *sql.Tx) error { return p.writeOrders(ctx, tx, changed) }
-	return jobs.Next{Step: Settle, Write: store.InOrder(p.writeLines, writeOrders)}, nil
-}
-
-// readWithSplits reads an order and all orders that were split off from it, whoever owns them.
-func (s *Sale) readWithSplits(ctx context.Context, first Part) ([]*client.Order, error) {
-	var orders []*client.Order
-	for ids := []string{first.Hold}; len(orders) < len(ids); {
-		o, err := s.Core.Order(ctx, first.Event, ids[len(orders)])
-		if err != nil {
-			return nil, err
-		}
-		orders = append(orders, o)
-		for _, gone := range o.Removed {
-			if gone.Order != "" && !slices.Contains(ids, gone.Order) {
-				ids = append(ids, gone.Order)
-			}
-		}
-	}
-	return orders, nil
+	return jobs.Next{Step: Settle, Write: p.writeLines}, nil
 }
 
 // takePart takes the tickets of one event; nil = another person has them.

@@ -1,0 +1,136 @@
+package recovery_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/recovery"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
+)
+
+// In these tests the cluster is lost before the copier has seen its last changes.
+
+// Each transfer is stopped after another of its calls, or finishes. Half of the givers are in the backup.
+func TestATransferSurvivesARestoreAtEveryCall(t *testing.T) {
+	const calls = 7
+	d, ctx := newDisaster(t), t.Context()
+	var givers [2 * calls]*saletest.Counter
+	for i := range givers {
+		if i == calls {
+			d.backUpCluster()
+		}
+		givers[i] = d.buys(fmt.Sprint("giver", i), saletest.BestOf(shoptest.Event, 2))
+	}
+	var given [len(givers)]sale.Ticket
+	for i, giver := range givers {
+		given[i] = giver.TicketAt(5000)
+		isKilled := d.killed(1+i%calls, func(s *sale.Sale) error {
+			return s.TakeOver(ctx, giver.Now(), []string{given[i].Name}, fmt.Sprint("friend", i), "en", saletest.Ann)
+		})
+		if isKilled && i == calls-1 {
+			t.Fatal("a transfer has more calls")
+		}
+	}
+	d.restoreCluster()
+	d.recover(recovery.ErrOlderCluster)
+	d.Rest()
+	for i, giver := range givers {
+		kept := d.TicketsOf(t, giver.ID)
+		taken := d.TicketsOf(t, fmt.Sprint("friend", i))
+		if len(kept) != 1 || len(taken) != 1 || taken[0].Place != given[i].Place {
+			t.Errorf("%s has %d tickets, and the friend has %+v", giver.ID, len(kept), taken)
+		}
+		for _, ticket := range slices.Concat(kept, taken) {
+			if !d.isValid(ticket) {
+				t.Errorf("%s: the shop shows the ticket %s, which the cluster lacks", giver.ID, ticket.Name)
+			}
+		}
+	}
+}
+
+func TestARefundedTicketStaysVoidAtEveryCall(t *testing.T) {
+	d, ctx := newDisaster(t), t.Context()
+	d.backUpCluster()
+	var buyers []*saletest.Counter
+	for n, isKilled := 1, true; isKilled; n++ {
+		c := d.buys(fmt.Sprint("p", n), seatsIn(n, 2))
+		buyers = append(buyers, c)
+		returned := []string{c.TicketAt(5000).Name}
+		isKilled = d.killed(n, func(s *sale.Sale) error { return s.GiveBack(ctx, c.ID, returned) })
+	}
+	d.restoreCluster()
+	d.recover(recovery.ErrOlderCluster)
+	d.Rest()
+	for _, c := range buyers {
+		refunded := d.Bank.Books()[c.ID].Refunded
+		d.Has(c, 2-int(refunded/5000), 10000, refunded, "")
+	}
+}
+
+func TestAnExchangedTicketStaysVoid(t *testing.T) {
+	d, ctx := newDisaster(t), t.Context()
+	d.backUpCluster()
+	old := d.buys("old", saletest.LineAt("a", "adult", "adult"))
+	next := d.Swap("next", old, saletest.LineAt("b", "adult"), 6000)
+	must(t, next.Checkout(ctx, next.ID, saletest.Ann))
+	d.Bank.Pay(next.Now().Payment, fakestripe.Good)
+	must(t, next.LookAtPayment(ctx, next.ID))
+	d.restoreCluster()
+	d.recover(recovery.ErrOlderCluster)
+	d.Has(old, 1, 12350, 0, "")
+	d.Has(next, 1, 1500, 0, "")
+}
+
+func TestASeatThatTheCopyHasTwiceGoesToItsLaterBuyer(t *testing.T) {
+	d := newDisaster(t)
+	d.backUpCluster()
+	earlier := d.buys("earlier", seatsIn(1, 1))
+	_, err := d.Sale.Core.CancelOrder(t.Context(), shoptest.Event, earlier.Now().Hold)
+	must(t, err)
+	later := d.buys("later", seatsIn(1, 1))
+	d.restoreCluster()
+	d.plans(1, 1)
+	d.recover(recovery.ErrOlderCluster)
+	d.Has(later, 1, 5000, 0, "")
+	d.Has(earlier, 0, 5000, 0, "restored 5000")
+}
+
+func TestTotalsCountATransferredSeatOnce(t *testing.T) {
+	d := newDisaster(t)
+	d.backUpCluster()
+	giver := d.buys("giver", seatsIn(1, 1))
+	d.storm().Copy()
+	must(t, d.Sale.TakeOver(t.Context(), giver.Now(), []string{giver.TicketAt(5000).Name}, "friend", "en", saletest.Ann))
+	d.restoreCluster()
+	d.recover(recovery.ErrOlderCluster)
+	d.reads("1", `select sum(tickets_sold - tickets_returned) from sales_totals`)
+}
+
+func TestALateCopierDoesNotTakeAnEndedTicketForAnEarlierOne(t *testing.T) {
+	d := newDisaster(t)
+	c := d.buys("p", seatsIn(1, 1))
+	d.storm().Copy()
+	moved, err := d.Sale.Core.ChangeOrder(t.Context(), shoptest.Event, c.Now().Hold,
+		client.OrderChangeRequest{Swap: map[string]string{"A-1-1": "A-2-1"}})
+	must(t, err)
+	poll.For(t, "a later millisecond", func() bool { return time.Since(moved.Removed[0].At) > 2*time.Millisecond })
+	must(t, d.Sale.GiveBack(t.Context(), c.ID, []string{moved.Places[0].Ticket}))
+	d.storm().Copy()
+	d.reads(moved.Places[0].Ticket, `select ticket from tickets where place = 'A-2-1'`)
+}
+
+// seatsIn returns a line with the first seats of a row.
+func seatsIn(row, count int) *sale.Line {
+	l := &sale.Line{ID: sale.FirstLine, Event: shoptest.Event}
+	for seat := range count {
+		l.Seats = append(l.Seats, fmt.Sprint("A-", row, "-", seat+1))
+	}
+	return l
+}
