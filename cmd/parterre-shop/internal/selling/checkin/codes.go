@@ -104,7 +104,8 @@ func (g *Gates) checkPurchase(ctx context.Context, event string, s *Scan) {
 		return
 	}
 	order, _, _ := strings.Cut(s.Ticket.Ticket, "-")
-	billing, err := g.Store.Texts(ctx, `select p.billing from orders o join purchases p on p.purchase = o.buyer
+	billing, err := g.Store.Texts(ctx, `select case p.purchase when o.buyer then p.billing else '' end
+		from orders o join purchases p on p.purchase in (o.buyer, o.reference)
 		where o.event = $1 and o.order_id = $2`, event, order)
 	if err != nil { // the gate goes on without the database
 		g.Log.Warn("the gate cannot tell whether a ticket is paid", "error", err)

@@ -145,6 +145,18 @@ func TestOneTicketOfAnOrderOpensNoOther(t *testing.T) {
 	}
 }
 
+// The seats from a seat map have the map's name as their buyer until their purchase is settled.
+func TestAnOrderUnderAnotherNameIsStillTheShops(t *testing.T) {
+	h := newHouse(t)
+	name := h.sell("anna", "", "A-1-1")[0]
+	h.must(h.Store.ExecTx(`update orders set buyer = 'map', reference = 'anna'`))
+	list, err := h.tickets(t.Context(), shoptest.Event)
+	h.must(err)
+	if got := h.scan(shoptest.Event, Scan{Code: name}).Result; got != Unverified || !list[0].HasCode {
+		t.Errorf("its number is %q, and phones get %+v", got, list[0])
+	}
+}
+
 func TestATicketThatTheClusterHasLost(t *testing.T) {
 	h := newHouse(t)
 	name := strings.Repeat("1", 26) + "-1"

@@ -164,7 +164,7 @@ func (g *Gates) describeRefused(ctx context.Context, core *client.Client, event 
 	return all.Wait()
 }
 
-// describe reads a refused ticket. Staff need not confirm an unverified ticket that cannot come in anyway.
+// describe reads a refused ticket. Staff need not confirm an unverified ticket that is void or inside.
 func (s *Scan) describe(ctx context.Context, core *client.Client, event string) error {
 	read, err := core.Ticket(ctx, event, s.Ticket.Ticket)
 	isUnverified := s.Result == Unverified

@@ -49,7 +49,8 @@ func (g *Gates) tickets(ctx context.Context, event string) (all []Entry, err err
 			when t.cancelled_at is null then ''
 				when t.cancelled_why = '' then 'cancelled' else t.cancelled_why end,
 			coalesce(a.gate, ''), coalesce(substr(cast(a.at as text), 1, 19), ''),
-			coalesce(substr(cast(a.left_at as text), 1, 19), ''), p.purchase is not null
+			coalesce(substr(cast(a.left_at as text), 1, 19), ''),
+			p.purchase is not null or exists (select 1 from purchases payer where payer.purchase = o.reference)
 		from tickets t join orders o on o.event = t.event and o.order_id = t.order_id
 		left join admissions a on a.event = t.event and a.order_id = t.order_id and a.ticket = t.ticket
 		left join purchases p on p.purchase = o.buyer

@@ -101,7 +101,7 @@ var gateWords = map[string][2]string{
 	checkin.Garbled:    {"The code is not readable", "Type what stands below it. Set scanner and device to the same keyboard."},
 	checkin.Undecided:  {"Nobody knows yet", "The cluster does not answer. Scan it again."},
 	checkin.Unpaid:     {"The invoice is not paid", "Send them to the box office."},
-	checkin.Unverified: {"Only a number", "A number can be guessed. Ask for the email or the receipt with this seat."},
+	checkin.Unverified: {"Only a number", "Not checked in yet. Ask to see the order or its email, then press “Let in”."},
 	checkin.Lost:       {"Sold here, but lost in a recovery", "Send them to the box office."},
 
 	"cancelled": {"Returned", "It was returned. This needs another ticket."},

@@ -6,7 +6,7 @@ import { keep, kept } from './scans.js';
 const form = document.getElementById('scan');
 const { gate } = form.elements;
 const output = document.getElementById('answer');
-const confirmation = document.getElementById('confirm');
+const confirmation = document.getElementById('confirm'); // a page that was cached before an upgrade lacks it
 const path = form.getAttribute('action');
 const { event } = form.dataset;
 
@@ -119,15 +119,14 @@ const beep = good => {
 
 const element = (name, className, textContent) => Object.assign(document.createElement(name), { className, textContent });
 
-const write = (kind, { word, more = '', place = '', holder = '', missing = '', ticket = '', unverified }) => {
+const write = (kind, { word, more = '', place = '', holder = '', missing = '', unverified }) => {
   output.className = `answer ${kind}`;
   output.querySelector('strong').textContent = word;
   output.querySelector('.why').textContent = more;
   output.querySelector('.where').textContent = place;
   output.querySelector('.holder').textContent = holder;
   output.querySelector('.missing').textContent = missing;
-  confirmation.elements.code.value = ticket;
-  confirmation.elements.confirmed.hidden = !unverified;
+  if (confirmation) confirmation.elements.confirmed.hidden = !unverified;
 };
 
 const recent = document.getElementById('recent');
@@ -165,9 +164,9 @@ form.addEventListener('submit', e => {
   code.value = '';
 });
 
-confirmation.addEventListener('submit', e => {
+confirmation?.addEventListener('submit', e => {
   e.preventDefault();
-  take(confirmation.elements.code.value, code => check(code, true));
+  take(shown || confirmation.elements.code.value, code => check(code, true));
 });
 
 // A scanner types wherever the focus is, and its Enter would press the last button again.
