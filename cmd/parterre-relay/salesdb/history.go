@@ -139,8 +139,7 @@ func (c *Copier) Rejoin(ctx context.Context) error {
 		}
 		if err == nil {
 			err = c.store(ctx, func(r *rows) error {
-				// A shop may have ended tickets of lost orders, of which no list tells.
-				if err := r.count(`event = column1`, 1, []any{e.Event}); err != nil {
+				if err := r.countEvent(e.Event); err != nil { // a shop may have ended tickets of lost orders
 					return err
 				}
 				return r.exec(`update events set changes_revision = revision where event = $1`, e.Event)
@@ -182,6 +181,10 @@ func EndTicket(ctx context.Context, tx *sql.Tx, event, order, ticket string, isR
 
 // ForgetEvent notes that a restored cluster lacks an event. If it is created again, its changes are copied.
 func ForgetEvent(ctx context.Context, tx *sql.Tx, event string) error {
-	return newRows(ctx, tx).exec(`update events set state = 'deleted', revision = -1, changes_revision = -1
+	r := newRows(ctx, tx)
+	if err := r.countEvent(event); err != nil {
+		return err
+	}
+	return r.exec(`update events set state = 'deleted', revision = -1, changes_revision = -1
 		where event = $1`, event)
 }

@@ -74,6 +74,9 @@ func (r *rows) countOrders() error {
 	return nil
 }
 
+// countEvent adds all that is uncounted of an event to the totals.
+func (r *rows) countEvent(event string) error { return r.count(`event = column1`, 1, []any{event}) }
+
 // count adds the uncounted part of some tickets and orders to the totals.
 func (r *rows) count(which string, columns int, touched []any) error {
 	totals := map[period]*total{}
@@ -170,7 +173,7 @@ func (c *Copier) countOld(ctx context.Context) error {
 			return err
 		}
 		err = c.store(ctx, func(r *rows) error {
-			if err := r.count(`event = column1`, 1, []any{event}); err != nil {
+			if err := r.countEvent(event); err != nil {
 				return err
 			}
 			return r.exec(`update events set counted = 1 where event = $1`, event)

@@ -22,6 +22,7 @@ type copied struct {
 	order, owner, allotment string
 	why                     string // it has ended; "" = it is valid
 	soldAt                  salesdb.Time
+	isUncopied              bool // only the shop has written it, so soldAt is that of its order
 	fees, orderFees         int64
 	isOthers                bool // another seller has sold it
 	// steps counts how often it was sold and has ended, and inCluster the same for the cluster. The side with more of
@@ -38,6 +39,14 @@ func (t *copied) isLost() bool { return t.steps > t.inCluster && t.isValid() }
 // hasEnded reports whether only the copy knows that the ticket has ended.
 func (t *copied) hasEnded() bool {
 	return t.steps > t.inCluster && t.steps%2 == 0 && t.inCluster%2 == 1
+}
+
+// isOlderThan reports whether the ticket was sold before another. The copier sees an event's sales in their order.
+func (t *copied) isOlderThan(other *copied) bool {
+	if t.isUncopied != other.isUncopied {
+		return other.isUncopied
+	}
+	return t.soldAt.Before(other.soldAt.Time)
 }
 
 // comparison has an event as the cluster and the copy know it.
@@ -102,7 +111,7 @@ func (c *comparison) findLastBuyers() {
 				continue
 			}
 			_, isTaken := c.taken[seat]
-			if !isTaken || last[seat] != nil && !t.soldAt.Before(last[seat].soldAt.Time) {
+			if !isTaken || last[seat] != nil && !t.isOlderThan(last[seat]) {
 				last[seat], c.taken[seat] = t, reference
 			}
 		}
@@ -164,12 +173,12 @@ func (r *Recovery) readCopy(
 	all := map[string][]*copied{}
 	for scan := range r.sale.Store.Rows(ctx, `select o.reference, o.order_id, o.buyer, o.fees, t.ticket, t.kind, t.place,
 		t.ticket_type, t.price, t.fees, t.allotment, t.cancelled_why, t.cancelled_at is not null, t.sold_at,
-		not exists (select 1 from purchases where purchase = o.reference)
+		t.counted < 0, not exists (select 1 from purchases where purchase = o.reference)
 		from orders o cross join tickets t where o.event = $1 and t.event = o.event and t.order_id = o.order_id
 		order by o.order_id, length(t.ticket), t.ticket`, event) {
 		t, reference, kind, place, hasEnded := &copied{}, "", "", "", false
 		err := scan(&reference, &t.order, &t.owner, &t.orderFees, &t.Ticket, &kind, &place, &t.Type, &t.Price, &t.fees,
-			&t.allotment, &t.why, &hasEnded, &t.soldAt, &t.isOthers)
+			&t.allotment, &t.why, &hasEnded, &t.soldAt, &t.isUncopied, &t.isOthers)
 		if err != nil {
 			return nil, err
 		}

@@ -1,11 +1,14 @@
 package recovery_test
 
 import (
+	"database/sql"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/recovery"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -74,18 +77,69 @@ func TestARefundedTicketStaysVoidAtEveryCall(t *testing.T) {
 	}
 }
 
-func TestAnExchangedTicketStaysVoid(t *testing.T) {
+func TestAnExchangeKeepsItsOldOrItsNewTicketAtEveryCall(t *testing.T) {
+	t.Parallel()
+	for _, backedUp := range []string{"nothing", "old orders", "carts"} {
+		t.Run(backedUp+", copied", func(t *testing.T) { loseExchanges(t, backedUp, true) })
+		t.Run(backedUp+", not copied", func(t *testing.T) { loseExchanges(t, backedUp, false) })
+	}
+}
+
+// loseExchanges stops each of some exchanges after another of its calls, and restores the cluster.
+func loseExchanges(t *testing.T, backedUp string, isCopied bool) {
+	const calls = 24
 	d, ctx := newDisaster(t), t.Context()
-	d.backUpCluster()
-	old := d.buys("old", saletest.LineAt("a", "adult", "adult"))
-	next := d.Swap("next", old, saletest.LineAt("b", "adult"), 6000)
-	must(t, next.Checkout(ctx, next.ID, saletest.Ann))
-	d.Bank.Pay(next.Now().Payment, fakestripe.Good)
-	must(t, next.LookAtPayment(ctx, next.ID))
+	backUpWith := func(content string) {
+		if content == backedUp {
+			d.backUpCluster()
+		}
+	}
+	var old, next [calls]*saletest.Counter
+	backUpWith("nothing")
+	for i := range old {
+		old[i] = d.buys(fmt.Sprint("old", i), saletest.LineAt("a", "adult", "adult"))
+	}
+	backUpWith("old orders")
+	for i := range next {
+		next[i] = d.Swap(fmt.Sprint("next", i), old[i], saletest.LineAt("b", "adult"), 6000)
+	}
+	backUpWith("carts")
+	for i, c := range next {
+		must(t, c.Checkout(ctx, c.ID, saletest.Ann))
+		d.Bank.Pay(c.Now().Payment, fakestripe.Good)
+		if d.killed(1+i, func(s *sale.Sale) error { return s.LookAtPayment(ctx, c.ID) }) && i == calls-1 {
+			t.Fatal("an exchange has more calls")
+		}
+	}
+	if isCopied {
+		d.storm().Copy()
+	}
 	d.restoreCluster()
-	d.recover(recovery.ErrOlderCluster)
-	d.Has(old, 1, 12350, 0, "")
-	d.Has(next, 1, 1500, 0, "")
+	var steps [calls]string
+	for i, c := range next {
+		steps[i] = c.Now().Step
+	}
+	r, err := recovery.Plan(ctx, d.Sale)
+	must(t, err)
+	must(t, r.CarryOut(ctx))
+	allowed := []string{"1 for 12350; 1 for 1500", "2 for 12350; 0 for 0", "2 for 12350; 0 for 1500 restored 7500"}
+	for i := range next {
+		for _, c := range []*saletest.Counter{old[i], next[i], old[i]} {
+			d.Sale.Queue().Run(ctx, c.ID)
+		}
+		got := d.outcomeOf(old[i]) + "; " + d.outcomeOf(next[i])
+		if !slices.Contains(allowed, got) || steps[i] == jobs.Done && got != allowed[0] {
+			t.Errorf("stopped in the step %s, after call %d: %s", steps[i], 1+i, got)
+		}
+	}
+}
+
+// outcomeOf says how many valid tickets a purchase has for how much money, and names its open items.
+func (d *disaster) outcomeOf(c *saletest.Counter) string {
+	valid := slices.DeleteFunc(d.TicketsOf(d.T, c.ID), func(t sale.Ticket) bool { return !d.isValid(t) })
+	money := d.Bank.Books()[c.ID]
+	_, cases := d.CasesFor(d.T, c.ID)
+	return strings.TrimSpace(fmt.Sprint(len(valid), " for ", money.Reserved+money.Captured-money.Refunded, " ", cases))
 }
 
 func TestASeatThatTheCopyHasTwiceGoesToItsLaterBuyer(t *testing.T) {
@@ -100,6 +154,22 @@ func TestASeatThatTheCopyHasTwiceGoesToItsLaterBuyer(t *testing.T) {
 	d.recover(recovery.ErrOlderCluster)
 	d.Has(later, 1, 5000, 0, "")
 	d.Has(earlier, 0, 5000, 0, "restored 5000")
+}
+
+func TestASeatThatTheCopyHasTwiceGoesToAnOlderOrderThatMovedThere(t *testing.T) {
+	d, ctx := newDisaster(t), t.Context()
+	d.backUpCluster()
+	mover, returner := d.buys("mover", seatsIn(2, 1)), d.buys("returner", seatsIn(1, 1))
+	d.storm().Copy()
+	_, err := d.Sale.Core.CancelOrder(ctx, shoptest.Event, returner.Now().Hold)
+	must(t, err)
+	_, err = d.Sale.Core.ChangeOrder(ctx, shoptest.Event, mover.Now().Hold,
+		client.OrderChangeRequest{Swap: map[string]string{"A-2-1": "A-1-1"}})
+	must(t, err, d.DB.Tx(func(tx *sql.Tx) error { return sale.SettleAgain(tx, mover.ID) }))
+	d.Rest()
+	d.restoreCluster()
+	d.recover(recovery.ErrOlderCluster)
+	d.Has(mover, 1, 5000, 0, "")
 }
 
 func TestTotalsCountATransferredSeatOnce(t *testing.T) {

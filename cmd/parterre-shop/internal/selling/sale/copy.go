@@ -10,8 +10,9 @@ import (
 )
 
 // A recovery sells again what is valid in the shop's copy of orders, and the copier may be behind when the cluster is
-// lost. So the end of a ticket is written before a refund, an exchange or a new owner relies on it. That takes a
-// transaction of its own, since a step locks its purchase first, and the copier locks it after the order.
+// lost. So the end of a ticket is written before a refund, an exchange or a new owner relies on it, and an
+// exchange's new tickets before the old ones end. That takes a transaction of its own, since a step locks its purchase
+// first, and the copier locks it after the order.
 
 // writeOrders brings the shop's copy of orders up to date. Everything that reads the copy finds the owner by its buyer.
 func (p *Purchase) writeOrders(ctx context.Context, tx *sql.Tx, orders []*client.Order) error {
@@ -33,6 +34,11 @@ func (s *Sale) copyEnded(ctx context.Context, p *Purchase, orders []*client.Orde
 	if p.SoldAt == 0 || !hasEnded {
 		return nil
 	}
+	return s.copyOwn(ctx, p, orders)
+}
+
+// copyOwn writes the orders of a purchase into the copy, before its settling is finished.
+func (s *Sale) copyOwn(ctx context.Context, p *Purchase, orders []*client.Order) error {
 	ctx = context.WithoutCancel(ctx) // others may share the transaction
 	return s.Store.Tx(func(tx *sql.Tx) error { return p.writeOrders(ctx, tx, cloneOrders(orders)) })
 }

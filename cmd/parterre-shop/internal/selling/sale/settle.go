@@ -76,7 +76,7 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 		return s.lookAgain(p, Arriving), nil
 	}
 	if p.isSwapDue() && sold.places > 0 { // only now, so that nobody loses the old tickets with a payment that fails
-		return jobs.Next{Step: ClaimOld}, nil
+		return jobs.Next{Step: ClaimOld}, s.copyOwn(ctx, p, sold.orders)
 	}
 	return s.settleMoney(ctx, p, t, sold, money)
 }

@@ -130,7 +130,7 @@ func (s *Sale) cancelOld(ctx context.Context, e *ending, tickets []string) (at i
 	o, refusal := s.Core.Cancel(ctx, e.Event, e.Hold, client.CancelRequest{Tickets: tickets, IfVersion: e.version})
 	if err := refusal; err != nil {
 		if IsRefusal(err) {
-			o, err = s.Core.Order(ctx, e.Event, e.Hold, client.Strong())
+			o, err = s.readOld(ctx, e.Part)
 		}
 		if err != nil {
 			return 0, err
@@ -144,6 +144,17 @@ func (s *Sale) cancelOld(ctx context.Context, e *ending, tickets []string) (at i
 		at = o.Removed[i].At.UnixMilli()
 	}
 	return at, nil
+}
+
+// readOld reads an order that an exchange has claimed. If the cluster has lost it, the copy tells which tickets had
+// been cancelled: a recovery has not sold those again.
+func (s *Sale) readOld(ctx context.Context, part Part) (*client.Order, error) {
+	o, err := s.Core.Order(ctx, part.Event, part.Hold, client.Strong())
+	if client.CodeOf(err) != client.CodeUnknownOrder {
+		return o, err
+	}
+	removed, err := s.endedInCopy(ctx, part)
+	return &client.Order{Removed: removed}, err
 }
 
 // cancelEach cancels what the core allows of an order that has changed since it was claimed. A ticket that stays valid,

@@ -74,7 +74,7 @@ func (s *Sale) CopyOf(ctx context.Context, p *Purchase, part Part) (*client.Orde
 
 // removedFrom returns the places that an order of a purchase has lost. It leaves out the tickets that only got new
 // codes.
-func (s *Sale) removedFrom(ctx context.Context, p *Purchase, part Part) (removed []client.RemovedPlace, _ error) {
+func (s *Sale) removedFrom(ctx context.Context, p *Purchase, part Part) ([]client.RemovedPlace, error) {
 	parts, isReissued := p.PartsOf(p.LineOf(part.Hold+"-")), map[string]bool{}
 	for _, later := range parts[slices.Index(parts, part)+1:] {
 		if later.Event != part.Event {
@@ -89,6 +89,14 @@ func (s *Sale) removedFrom(ctx context.Context, p *Purchase, part Part) (removed
 			isReissued[TicketNumber(name)] = true
 		}
 	}
+	removed, err := s.endedInCopy(ctx, part)
+	return slices.DeleteFunc(removed, func(r client.RemovedPlace) bool {
+		return r.Why == WhyPassedOn && isReissued[TicketNumber(r.Ticket)]
+	}), err
+}
+
+// endedInCopy returns the tickets of an order that have ended in the shop's copy.
+func (s *Sale) endedInCopy(ctx context.Context, part Part) (removed []client.RemovedPlace, _ error) {
 	for scan := range s.Store.Rows(ctx, `select ticket, case kind when 'area' then '' else place end,
 		case kind when 'area' then place else '' end, cancelled_why, substr(cast(cancelled_at as text), 1, 19)
 		from tickets where event = $1 and order_id = $2 and cancelled_at is not null`, part.Event, part.Hold) {
@@ -102,9 +110,7 @@ func (s *Sale) removedFrom(ctx context.Context, p *Purchase, part Part) (removed
 			return nil, err
 		}
 		r.Why = cmp.Or(r.Why, WhyCancelled)
-		if r.Why != WhyPassedOn || !isReissued[TicketNumber(r.Ticket)] {
-			removed = append(removed, r)
-		}
+		removed = append(removed, r)
 	}
 	return removed, nil
 }
