@@ -9,7 +9,7 @@ import (
 // An order can give a place back and get it again later, and then the ticket has its old name again. Each earlier sale
 // has a row of its own, whose ticket ends with "/1", "/2" and so on.
 
-// comeBack renames an order's earlier tickets for the places that it gets again. An uncounted end after the change is
+// comeBack renames an order's earlier tickets for the places that it gets again. An end after the change is
 // that of the new ticket, which a shop has written early.
 func (r *rows) comeBack(c *client.Change) error {
 	if err := r.flush(); err != nil {
@@ -21,7 +21,7 @@ func (r *rows) comeBack(c *client.Change) error {
 		}
 		err := r.exec(`update tickets set ticket = ticket || '/' || (select 1 + count(*) from tickets earlier
 			where earlier.event = $1 and earlier.order_id = $2 and earlier.ticket like $3 || '/%')
-			where event = $1 and order_id = $2 and ticket = $3 and (cancelled_at <= $4 or counted = 2)`,
+			where event = $1 and order_id = $2 and ticket = $3 and cancelled_at <= $4`,
 			c.Event, c.Order, c.Places[i].Ticket, c.At)
 		if err != nil {
 			return err

@@ -134,8 +134,32 @@ func loseExchanges(t *testing.T, backedUp string, isCopied bool) {
 	}
 }
 
+func TestAnExchangeWhoseNewEventIsLostKeepsItsOldTicket(t *testing.T) {
+	d, ctx := newDisaster(t), t.Context()
+	old := d.buys("old", saletest.LineAt("a", "adult", "adult"))
+	d.backUpCluster()
+	d.PutEvent(t, "lost", 7500)
+	next := d.Swap("next", old, saletest.BestOf("lost", 1), 6000)
+	must(t, next.Checkout(ctx, next.ID, saletest.Ann))
+	d.Bank.Pay(next.Now().Payment, fakestripe.Good)
+	const firstCallOfSwap = 11
+	d.killed(firstCallOfSwap, func(s *sale.Sale) error { return s.LookAtPayment(ctx, next.ID) })
+	d.reads(sale.Swap, `select step from purchases where purchase = 'next'`)
+	d.restoreCluster()
+	d.recover(recovery.ErrOlderCluster)
+	for _, c := range []*saletest.Counter{next, old} {
+		d.Sale.Queue().Run(ctx, c.ID)
+	}
+	if got := d.outcomeOf(old) + "; " + d.outcomeOf(next); got != "2 for 12350; 0 for 1500 restored 7500" {
+		t.Error(got)
+	}
+}
+
 // outcomeOf says how many valid tickets a purchase has for how much money, and names its open items.
 func (d *disaster) outcomeOf(c *saletest.Counter) string {
+	if c.Now().Step == sale.Halted {
+		return "halted"
+	}
 	valid := slices.DeleteFunc(d.TicketsOf(d.T, c.ID), func(t sale.Ticket) bool { return !d.isValid(t) })
 	money := d.Bank.Books()[c.ID]
 	_, cases := d.CasesFor(d.T, c.ID)

@@ -28,10 +28,10 @@ func (p *Purchase) writeOrders(ctx context.Context, tx *sql.Tx, orders []*client
 	return nil
 }
 
-// copyEnded writes the orders of a sold purchase into the copy, if any of their tickets has ended.
+// copyEnded writes the orders of a purchase into the copy, if any of their tickets has ended.
 func (s *Sale) copyEnded(ctx context.Context, p *Purchase, orders []*client.Order) error {
 	hasEnded := slices.ContainsFunc(orders, func(o *client.Order) bool { return len(o.Removed) > 0 })
-	if p.SoldAt == 0 || !hasEnded {
+	if !hasEnded {
 		return nil
 	}
 	return s.copyOwn(ctx, p, orders)

@@ -93,14 +93,15 @@ func (s *Sale) swap(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	if err != nil {
 		return jobs.Next{}, err
 	}
+	if p.doubted > 0 && sold.places == 0 { // a recovery could not sell the new tickets again
+		return p.undoSwap(ReasonNotExchanged), nil
+	}
 	at, err := s.cancelOld(ctx, &orders[0], orders[0].own(p.Cancelling))
-	if IsRefusal(err) {
-		next := p.undo(ReasonNotExchanged)
-		if client.CodeOf(err) == client.CodeAlreadyInside {
-			next = p.undo(client.CodeAlreadyInside)
-		}
-		next.Write = store.InOrder(next.Write, releaseOld(p.Request.Instead, 0))
-		return next, nil
+	switch {
+	case client.CodeOf(err) == client.CodeAlreadyInside:
+		return p.undoSwap(client.CodeAlreadyInside), nil
+	case IsRefusal(err):
+		return p.undoSwap(ReasonNotExchanged), nil
 	}
 	for i := 1; i < len(orders) && err == nil; i++ {
 		if _, err = s.cancelOld(ctx, &orders[i], orders[i].own(p.Cancelling)); IsRefusal(err) {
@@ -122,6 +123,13 @@ func (s *Sale) swap(ctx context.Context, p *Purchase) (jobs.Next, error) {
 				p.Request.Instead, p.ID)
 		},
 	)}, nil
+}
+
+// undoSwap returns the step that undoes an exchange, and lets the old purchase go on.
+func (p *Purchase) undoSwap(reason string) jobs.Next {
+	next := p.undo(reason)
+	next.Write = store.InOrder(next.Write, releaseOld(p.Request.Instead, 0))
+	return next
 }
 
 // cancelOld cancels tickets of an order as it was claimed, and returns when they were cancelled. They may be cancelled
@@ -146,8 +154,8 @@ func (s *Sale) cancelOld(ctx context.Context, e *ending, tickets []string) (at i
 	return at, nil
 }
 
-// readOld reads an order that an exchange has claimed. If the cluster has lost it, the copy tells which tickets had
-// been cancelled: a recovery has not sold those again.
+// readOld reads an order that an exchange has claimed. If the cluster has lost it, the copy tells which tickets the
+// recovery has not sold again. Those count as cancelled.
 func (s *Sale) readOld(ctx context.Context, part Part) (*client.Order, error) {
 	o, err := s.Core.Order(ctx, part.Event, part.Hold, client.Strong())
 	if client.CodeOf(err) != client.CodeUnknownOrder {
