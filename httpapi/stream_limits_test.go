@@ -144,7 +144,6 @@ func TestAClientThatDoesNotReadIsMadeToWaitAndThenCut(t *testing.T) {
 	conn, err := net.Dial("tcp", strings.TrimPrefix(h.urls[0], "http://"))
 	h.ok(err)
 	defer func() { _ = conn.Close() }()
-	h.ok(conn.(*net.TCPConn).SetReadBuffer(4 << 10))
 	_, err = io.WriteString(conn, "POST /v1/stream HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-ndjson\r\nTransfer-Encoding: chunked\r\n\r\n")
 	h.ok(err)
 	stop := make(chan struct{})
