@@ -10,7 +10,7 @@ import (
 // has a row of its own, whose ticket ends with "/1", "/2" and so on.
 
 // comeBack renames an order's earlier tickets for the places that it gets again. An end after the change is
-// that of the new ticket, which a shop has written early.
+// that of the new ticket, which a shop has written early, unless a recovery has written it.
 func (r *rows) comeBack(c *client.Change) error {
 	if err := r.flush(); err != nil {
 		return err
@@ -21,8 +21,8 @@ func (r *rows) comeBack(c *client.Change) error {
 		}
 		err := r.exec(`update tickets set ticket = ticket || '/' || (select 1 + count(*) from tickets earlier
 			where earlier.event = $1 and earlier.order_id = $2 and earlier.ticket like $3 || '/%')
-			where event = $1 and order_id = $2 and ticket = $3 and cancelled_at <= $4`,
-			c.Event, c.Order, c.Places[i].Ticket, c.At)
+			where event = $1 and order_id = $2 and ticket = $3 and (cancelled_at <= $4 or counted = $5)`,
+			c.Event, c.Order, c.Places[i].Ticket, c.At, endedInRecovery)
 		if err != nil {
 			return err
 		}

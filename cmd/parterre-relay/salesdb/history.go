@@ -165,7 +165,8 @@ func EndTicket(ctx context.Context, tx *sql.Tx, event, order, ticket string, isR
 	if isReplaced {
 		why = whyChanged
 	}
-	err := r.exec(`update tickets set cancelled_at = $4, cancelled_why = $5
+	err := r.exec(`update tickets set cancelled_at = $4, cancelled_why = $5,
+		counted = case when counted < 0 then 0 else counted end
 		where event = $1 and order_id = $2 and ticket = $3 and cancelled_at is null`,
 		event, order, ticket, time.Now().UTC(), why)
 	if err != nil {
@@ -176,7 +177,11 @@ func EndTicket(ctx context.Context, tx *sql.Tx, event, order, ticket string, isR
 	if err != nil {
 		return err
 	}
-	return r.count(`event = column1 and order_id = column2`, 2, []any{event, order})
+	if err := r.count(`event = column1 and order_id = column2`, 2, []any{event, order}); err != nil {
+		return err
+	}
+	return r.exec(`update tickets set counted = $4 where event = $1 and order_id = $2 and ticket = $3`,
+		event, order, ticket, endedInRecovery)
 }
 
 // ForgetEvent notes that a restored cluster lacks an event. If it is created again, its changes are copied.

@@ -31,6 +31,9 @@ type rows struct {
 // early is a ticket that a shop wrote down before the change that sold it was copied.
 const early = -1
 
+// endedInRecovery is a ticket that [EndTicket] has ended, by another clock than the cluster's. It is counted.
+const endedInRecovery = 3
+
 // A change overwrites the values that a shop wrote down early. A cancelled ticket stays cancelled.
 const updateTicket = `update set
 	sold_at = case when tickets.counted < 0 then excluded.sold_at else tickets.sold_at end,

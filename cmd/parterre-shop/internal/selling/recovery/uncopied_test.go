@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/recovery"
@@ -218,6 +219,23 @@ func TestALateCopierDoesNotTakeAnEndedTicketForAnEarlierOne(t *testing.T) {
 	must(t, d.Sale.GiveBack(t.Context(), c.ID, []string{moved.Places[0].Ticket}))
 	d.storm().Copy()
 	d.reads(moved.Places[0].Ticket, `select ticket from tickets where place = 'A-2-1'`)
+}
+
+func TestAPlaceComesBackAfterARecoveryWhoseClockWasAhead(t *testing.T) {
+	d, ctx := newDisaster(t), t.Context()
+	c := d.buys("p", seatsIn(1, 2))
+	order, lost := c.Now().Hold, c.TicketAt(5000)
+	must(t, d.DB.Tx(func(tx *sql.Tx) error { return salesdb.EndTicket(ctx, tx, lost.Event, order, lost.Name, false) }))
+	must(t, d.DB.ExecTx(`update tickets set cancelled_at = $2 where ticket = $1`,
+		lost.Name, time.Now().Add(time.Hour).UTC()))
+	_, err := d.Sale.Core.CancelTickets(ctx, lost.Event, order, []string{lost.Name})
+	must(t, err)
+	_, err = d.Sale.Core.ChangeOrder(ctx, lost.Event, order,
+		client.OrderChangeRequest{Add: &client.Selection{Seats: []string{lost.Place}}})
+	must(t, err)
+	d.storm().Copy()
+	d.reads(lost.Name, `select ticket from tickets where place = $1 and cancelled_at is null`, lost.Place)
+	d.reads("1", `select sum(tickets_returned) from sales_totals`)
 }
 
 // seatsIn returns a line with the first seats of a row.

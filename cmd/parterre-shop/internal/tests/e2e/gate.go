@@ -107,7 +107,7 @@ func (s *Street) NewSteward(t *testing.T, name string) *PlainBrowser {
 	return s.SignIn(t, GatePath, s.Key(t, name, "gate"))
 }
 
-// Scan sends confirmed numbers as a phone does, again until all are decided, and returns those that were let in rightly.
+// Scan sends confirmed numbers as a phone does, again until all are decided, and returns those let in rightly.
 func (b *PlainBrowser) Scan(t *testing.T, gate string, offline bool, tickets []string) (good []string) {
 	type scan struct {
 		ID        string `json:"id"`
