@@ -168,6 +168,7 @@ const (
 	CodeEventCancelled      Code = 28 // the event does not take place
 	CodeHoldsOpen           Code = 29 // places are held; Answer.Reason says until when
 	CodeInUse               Code = 30 // it cannot be deleted or moved yet: it may still be needed
+	CodeLimitReached        Code = 31 // a limit that waiting does not lift; Answer.Reason names it and the remedy
 )
 
 var codeWords = [...]string{
@@ -181,7 +182,7 @@ var codeWords = [...]string{
 	CodeVersionChanged: "version_changed", CodeUnknownAllotment: "unknown_allotment", CodeTotalMismatch: "total_mismatch",
 	CodeUnknownTicket: "unknown_ticket", CodeTicketVoid: "ticket_void", CodeAlreadyInside: "already_inside",
 	CodeDoorsClosed: "doors_closed", CodeEventCancelled: "event_cancelled",
-	CodeHoldsOpen: "holds_open", CodeInUse: "in_use",
+	CodeHoldsOpen: "holds_open", CodeInUse: "in_use", CodeLimitReached: "limit_reached",
 }
 
 // Codes is the number of codes; every Code is below it.

@@ -16,7 +16,7 @@ func (o Op) pays() bool { return o == OpSale || o == OpConfirm }
 // about other attempts with the same key: they may still succeed.
 func (c Code) LeavesKeyFree(op Op, level uint8) bool {
 	switch c {
-	case CodeOverloaded, CodeInUse, CodeUnknownEvent, CodeWaitingRoom:
+	case CodeOverloaded, CodeLimitReached, CodeInUse, CodeUnknownEvent, CodeWaitingRoom:
 		return true
 	case CodeInvalid:
 		return level >= feature.FreeKeys

@@ -74,6 +74,7 @@ const (
 	CodeInGroup             = "in_group"
 	CodeHoldsOpen           = "holds_open"
 	CodeInUse               = "in_use"
+	CodeLimitReached        = "limit_reached"
 	CodeWouldLeaveOrphan    = "would_leave_orphan"
 	CodeVersionChanged      = "version_changed"
 	CodeTotalMismatch       = "total_mismatch"
