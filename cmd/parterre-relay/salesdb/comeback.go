@@ -15,14 +15,22 @@ func (r *rows) comeBack(c *client.Change) error {
 	if err := r.flush(); err != nil {
 		return err
 	}
+	isSold := map[string]bool{}
 	for i := range c.Places {
-		if c.Places[i].Is != "sold" {
-			continue
+		if c.Places[i].Is == "sold" {
+			isSold[c.Places[i].Ticket] = true
 		}
+	}
+	ended, err := r.renameLost([]any{c.Event, c.Order}, isSold)
+	if err != nil {
+		return err
+	}
+	for _, ticket := range ended {
 		err := r.exec(`update tickets set ticket = ticket || '/' || (select 1 + count(*) from tickets earlier
-			where earlier.event = $1 and earlier.order_id = $2 and earlier.ticket like $3 || '/%')
+			where earlier.event = $1 and earlier.order_id = $2 and earlier.ticket like $3 || '/%'
+			and earlier.ticket not like '%/lost%')
 			where event = $1 and order_id = $2 and ticket = $3 and (cancelled_at <= $4 or counted = $5)`,
-			c.Event, c.Order, c.Places[i].Ticket, c.At, endedInRecovery)
+			c.Event, c.Order, ticket, c.At, endedInBoth)
 		if err != nil {
 			return err
 		}
@@ -52,9 +60,10 @@ func (r *rows) nameEarlierTimes(o *client.Order) error {
 		}
 		counted[ticket]++
 		left.Ticket = fmt.Sprintf("%s/%d", ticket, counted[ticket])
-		err := r.exec(`update tickets set ticket = $4 where event = $1 and order_id = $2 and ticket = $3 and cancelled_at = $5
+		err := r.exec(`update tickets set ticket = $4 where event = $1 and order_id = $2 and ticket = $3
+			and (cancelled_at = $5 or counted >= $6)
 			and not exists (select 1 from tickets t where t.event = $1 and t.order_id = $2 and t.ticket = $4)`,
-			o.Event, o.Order, ticket, left.Ticket, left.At)
+			o.Event, o.Order, ticket, left.Ticket, left.At, endedInRecovery)
 		if err != nil {
 			return err
 		}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
+	"slices"
 	"sync"
 	"time"
 
@@ -335,14 +336,7 @@ func (c *Copier) readEvent(ctx context.Context, event string) error {
 	if err != nil {
 		return err
 	}
-	err = c.eachPortion(ctx, event, func(orders []*client.Order) error {
-		return c.store(ctx, func(r *rows) (err error) {
-			for i := 0; i < len(orders) && err == nil; i++ {
-				err = r.listed(orders[i])
-			}
-			return err
-		})
-	})
+	err = c.eachPortion(ctx, event, func(orders []*client.Order) error { return c.storeListed(ctx, event, orders) })
 	if err != nil {
 		return err
 	}
@@ -353,6 +347,27 @@ func (c *Copier) readEvent(ctx context.Context, event string) error {
 		return r.exec(`update events set partition_number = $1, listed_at = $2 where event = $3`,
 			int64(e.Partition), logIndex(meta.Position), event)
 	})
+}
+
+// storeListed stores a portion of an event's list of orders.
+func (c *Copier) storeListed(ctx context.Context, event string, orders []*client.Order) error {
+	var disputed []string
+	err := c.store(ctx, func(r *rows) (err error) {
+		for _, o := range orders {
+			own := *o // listed renames ended tickets, and the transaction may be repeated
+			own.Removed = slices.Clone(o.Removed)
+			if err := r.listed(&own); err != nil {
+				return err
+			}
+		}
+		disputed, err = r.renameLostOfList(orders)
+		return err
+	})
+	if err == nil && len(disputed) > 0 {
+		c.Log.Warn("tickets have ended in the database, but the cluster lists them as valid; if it still does, cancel "+
+			"them there, or split them off to give them new codes", "event", event, "tickets", disputed)
+	}
+	return err
 }
 
 // eachPortion reads the orders of an event, and passes them to Inspect and to a function in portions.

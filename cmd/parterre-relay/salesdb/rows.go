@@ -34,11 +34,17 @@ const early = -1
 // endedInRecovery is a ticket that [EndTicket] has ended, by another clock than the cluster's. It is counted.
 const endedInRecovery = 3
 
-// A change overwrites the values that a shop wrote down early. A cancelled ticket stays cancelled.
+// endedInBoth is such a ticket after the cluster has ended it, too. So the cluster knows of its sale.
+const endedInBoth = 4
+
+// A change overwrites the values that a shop wrote down early. A cancelled ticket stays cancelled, but the
+// cluster's end turns endedInRecovery into endedInBoth.
 const updateTicket = `update set
 	sold_at = case when tickets.counted < 0 then excluded.sold_at else tickets.sold_at end,
 	allotment = case when tickets.counted < 0 then excluded.allotment else tickets.allotment end,
-	counted = case when tickets.counted < 0 then excluded.counted else tickets.counted end,
+	counted = case when tickets.counted < 0 then excluded.counted
+		when tickets.counted = 3 and excluded.counted = 0 and excluded.cancelled_at is not null then 4
+		else tickets.counted end,
 	cancelled_at = coalesce(tickets.cancelled_at, excluded.cancelled_at),
 	cancelled_why = case when tickets.cancelled_at is null then excluded.cancelled_why else tickets.cancelled_why end`
 

@@ -166,7 +166,8 @@ func (r *Recovery) compare(ctx context.Context, event string) (c *comparison, er
 	return c, nil
 }
 
-// readCopy returns the tickets of an event by the references of their orders, and adds them to byName.
+// readCopy returns the tickets of an event by the references of their orders, and adds them to byName. It leaves
+// out the earlier sales that a restore has lost, since the cluster does not count them.
 func (r *Recovery) readCopy(
 	ctx context.Context, event string, byName map[string]*copied,
 ) (map[string][]*copied, error) {
@@ -175,7 +176,7 @@ func (r *Recovery) readCopy(
 		t.ticket_type, t.price, t.fees, t.allotment, t.cancelled_why, t.cancelled_at is not null, t.sold_at,
 		t.counted < 0, not exists (select 1 from purchases where purchase = o.reference)
 		from orders o cross join tickets t where o.event = $1 and t.event = o.event and t.order_id = o.order_id
-		order by o.order_id, length(t.ticket), t.ticket`, event) {
+		and t.ticket not like '%/lost%' order by o.order_id, length(t.ticket), t.ticket`, event) {
 		t, reference, kind, place, hasEnded := &copied{}, "", "", "", false
 		err := scan(&reference, &t.order, &t.owner, &t.orderFees, &t.Ticket, &kind, &place, &t.Type, &t.Price, &t.fees,
 			&t.allotment, &t.why, &hasEnded, &t.soldAt, &t.isUncopied, &t.isOthers)

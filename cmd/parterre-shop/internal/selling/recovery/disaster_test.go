@@ -91,6 +91,11 @@ func (d *disaster) storm() *saletest.Storm {
 
 func (d *disaster) backUpCluster() {
 	d.storm().Copy()
+	d.saveCluster()
+}
+
+// saveCluster makes a backup that may be ahead of the copy.
+func (d *disaster) saveCluster() {
 	d.cluster.Stop(0)
 	d.saved = d.T.TempDir()
 	must(d.T, os.CopyFS(d.saved, os.DirFS(d.cluster.Dir(0))))
