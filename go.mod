@@ -69,6 +69,8 @@ require (
 	modernc.org/sqlite v1.64.0
 )
 
+require github.com/tidwall/btree v1.8.2
+
 require (
 	filippo.io/hpke v0.4.0 // indirect
 	github.com/dustin/go-humanize v1.1.0 // indirect

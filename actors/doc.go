@@ -14,8 +14,9 @@
 //
 // An actor never calls Raft, another actor, or anything that waits. Requests never queue in its mailbox before the log
 // has them; a mailbox holds these messages only: batch (commands of a committed entry), freeze (copy-on-write state for
-// a snapshot), check (hash from scratch), publish (a view is wanted). Each message is a pointer to a type of this
-// package. No message type may have a method GetMessages, since proto.actor would unroll it. There are no futures.
+// a snapshot), check (hash from scratch), publish (a view is wanted), and the few others of eventactor.go. Each message
+// is a pointer to a type of this package. No message type may have a method GetMessages, since proto.actor would unroll
+// it. There are no futures.
 //
 // # Views
 //
@@ -45,12 +46,15 @@
 //   - A panic while deciding never restarts an actor (it would come back empty): the partition halts on this node with
 //     a [PanicError], and from then on nothing is applied, frozen, encoded or published.
 //   - A view's revision never decreases, except when a snapshot is restored.
+//   - A command touches only the events that it is about, and at most a path of each sorted table. Only snapshots and
+//     [Partition.SetBack] visit all events.
+//   - An event begins after the revisions of every deleted event of its name (deletednames.go).
 //   - A damaged snapshot is an error that wraps [ErrSnapshot]; it replaces nothing.
 //
 // # Limits
 //
 // [MaxEvents], [MaxCharts], [MaxPlans] and [MaxPlanBytes] per partition (a command that would exceed a limit is
-// answered with CodeOverloaded), [MaxList] rows per listing, [MaxEncodings] shared encodings per view, and the frame
+// answered with CodeLimitReached), [MaxList] rows per listing, [MaxEncodings] shared encodings per view, and the frame
 // limits of snapshots (snapshotformat.go).
 //
 // # Lock order

@@ -1,30 +1,31 @@
 package actors
 
 import (
-	"cmp"
-	"crypto/sha256"
-	"errors"
-	"fmt"
-	"slices"
+	"github.com/tidwall/btree"
 
-	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
 // eventIndex holds the state of a partition outside the events' actors: its events, charts and plans. The apply
-// goroutine changes it under the registry lock.
+// goroutine changes it under the registry lock. Sorted tables are trees, so that no change costs more in a large
+// partition.
 type eventIndex struct {
-	generation *generation
-	byKey      map[string]*Event
-	events     []*Event // by key
-	// eventsWithRoom are the events with a waiting room, in the order in which they got it.
-	eventsWithRoom []*Event
-	byName         map[string]*StoredChart
-	charts         []*StoredChart // by name
+	generation     *generation
+	byKey          map[string]*Event
+	events         btree.Map[string, *Event]
+	eventsWithRoom btree.Map[string, *Event]
+	eventsInChart  map[string]*btree.Set[string]
+	charts         btree.Map[string, *StoredChart]
 	plans          map[seatmap.PlanHash]*storedPlan
-	bytes          int64 // stored size of drawings and plans
-	groupHolds     groupHolds
-	deleted        deletedNames
+	unusedPlans    btree.Map[string, *storedPlan] // by hash
+	bytes          int64                          // stored size of drawings and plans
+	unusedBytes    int64                          // of unusedPlans
+
+	// Only the apply goroutine uses these, so they need no lock.
+	groupHolds  groupHolds
+	groupOrders groupOrders
+	spentKeys   spentKeys
+	deleted     deletedNames
 }
 
 // StoredChart is a named chart. The chart and its bytes must not be changed.
@@ -38,51 +39,72 @@ type StoredChart struct {
 	key seatmap.Key // of the command that gave the chart its name
 }
 
-// storedPlan is a compiled chart, stored once for all charts and events with its content hash.
-type storedPlan struct {
-	hash seatmap.PlanHash
-	code []byte // gzip'd, as it stood in the log: snapshots carry these bytes
-	// plan is decoded when the first event needs it, and then shared. Apply goroutine only.
-	plan *seatmap.Plan
-}
-
 func newEventIndex() eventIndex {
 	return eventIndex{
-		generation: newGeneration(),
-		byKey:      map[string]*Event{},
-		byName:     map[string]*StoredChart{},
-		plans:      map[seatmap.PlanHash]*storedPlan{},
-		groupHolds: newGroupHolds(),
-		deleted:    deletedNames{},
+		generation:    newGeneration(),
+		byKey:         map[string]*Event{},
+		eventsInChart: map[string]*btree.Set[string]{},
+		plans:         map[seatmap.PlanHash]*storedPlan{},
+		groupHolds:    newGroupHolds(),
+		groupOrders:   groupOrders{confirmed: map[seatmap.ID][]*Event{}},
+		spentKeys:     newSpentKeys(),
+		deleted:       newDeletedNames(),
 	}
 }
 
 func (d *eventIndex) addEvent(e *Event) {
 	d.byKey[e.key] = e
-	i, _ := findEvent(d.events, e.key)
-	d.events = slices.Insert(d.events, i, e)
+	d.events.Set(e.key, e)
+	d.enterVenue(e)
+}
+
+func (d *eventIndex) removeEvent(e *Event) {
+	delete(d.byKey, e.key)
+	d.events.Delete(e.key)
+	d.eventsWithRoom.Delete(e.key)
+	d.leaveVenue(e)
+}
+
+// enterVenue counts an event as a user of its chart and its plan.
+func (d *eventIndex) enterVenue(e *Event) {
+	in := e.venue.Load()
+	if d.eventsInChart[in.chart] == nil {
+		d.eventsInChart[in.chart] = &btree.Set[string]{}
+	}
+	d.eventsInChart[in.chart].Insert(e.key)
+	d.usePlan(in.plan)
+}
+
+// leaveVenue undoes enterVenue.
+func (d *eventIndex) leaveVenue(e *Event) {
+	in := e.venue.Load()
+	d.eventsInChart[in.chart].Delete(e.key)
+	if d.eventsInChart[in.chart].Len() == 0 {
+		delete(d.eventsInChart, in.chart)
+	}
+	d.leavePlan(in.plan)
 }
 
 func (d *eventIndex) addChart(c *StoredChart) {
-	d.byName[c.Name] = c
-	i, _ := findChart(d.charts, c.Name)
-	d.charts = slices.Insert(d.charts, i, c)
+	d.charts.Set(c.Name, c)
 	d.bytes += int64(len(c.Document))
+	d.usePlan(c.Plan)
 }
 
-func (d *eventIndex) addPlan(p *storedPlan) {
-	d.plans[p.hash] = p
-	d.bytes += int64(len(p.code))
+func (d *eventIndex) removeChart(c *StoredChart) {
+	d.charts.Delete(c.Name)
+	d.bytes -= int64(len(c.Document))
+	d.leavePlan(c.Plan)
 }
 
-func findEvent(events []*Event, key string) (int, bool) {
-	return slices.BinarySearchFunc(events, key, func(e *Event, key string) int { return cmp.Compare(e.key, key) })
-}
-
-func findChart(charts []*StoredChart, name string) (int, bool) {
-	return slices.BinarySearchFunc(charts, name, func(c *StoredChart, name string) int {
-		return cmp.Compare(c.Name, name)
-	})
+// EventIn returns an event that uses a chart. Any goroutine may call it.
+func (p *Partition) EventIn(chart string) (event string, found bool) {
+	p.registry.RLock()
+	defer p.registry.RUnlock()
+	if events := p.state.eventsInChart[chart]; events != nil {
+		return events.Min()
+	}
+	return "", false
 }
 
 // Event returns the event with that key. Any goroutine may call it.
@@ -97,40 +119,35 @@ func (p *Partition) Event(key string) (*Event, bool) {
 func (p *Partition) Events(after string, limit int) []*Event {
 	p.registry.RLock()
 	defer p.registry.RUnlock()
-	i, found := findEvent(p.state.events, after)
-	return page(p.state.events, i, found, limit)
+	return page(&p.state.events, after, limit)
 }
 
 // Chart returns the chart with that name. Any goroutine may call it.
 func (p *Partition) Chart(name string) (*StoredChart, bool) {
 	p.registry.RLock()
 	defer p.registry.RUnlock()
-	c, ok := p.state.byName[name]
-	return c, ok
+	return p.state.charts.Get(name)
 }
 
 // Charts lists charts by name, starting after the given name, at most min(limit, MaxList). Any goroutine may call it.
 func (p *Partition) Charts(after string, limit int) []*StoredChart {
 	p.registry.RLock()
 	defer p.registry.RUnlock()
-	i, found := findChart(p.state.charts, after)
-	return page(p.state.charts, i, found, limit)
+	return page(&p.state.charts, after, limit)
 }
 
-// page copies the rows from i on, or from i+1 on if the cursor itself was found.
-func page[T any](rows []T, i int, found bool, limit int) []T {
-	if found {
-		i++
-	}
-	rows = rows[i:]
-	return slices.Clone(rows[:max(0, min(limit, MaxList, len(rows)))])
-}
-
-// HasPlan reports whether the plan is installed. Any goroutine may call it.
-func (p *Partition) HasPlan(h seatmap.PlanHash) bool {
-	p.registry.RLock()
-	defer p.registry.RUnlock()
-	return p.state.plans[h] != nil
+// page returns the rows of a table that follow a key.
+func page[T any](table *btree.Map[string, T], after string, limit int) (rows []T) {
+	table.Ascend(after, func(key string, row T) bool {
+		if len(rows) >= min(limit, MaxList) {
+			return false
+		}
+		if key != after {
+			rows = append(rows, row)
+		}
+		return true
+	})
+	return rows
 }
 
 // Due lists at most limit keys of events with a deadline at or before nowMillis (log time), earliest deadline first.
@@ -149,64 +166,4 @@ func (p *Partition) Due(nowMillis int64, limit int) []string {
 		keys[i] = e.key
 	}
 	return keys
-}
-
-// Stats are numbers for metrics, gathered at scrape time from the views.
-type Stats struct {
-	Events int
-	Counts seatmap.Counts
-}
-
-// Stats adds up the newest views of all events. Any goroutine may call it.
-func (p *Partition) Stats() Stats {
-	p.registry.RLock()
-	events := slices.Clone(p.state.events)
-	p.registry.RUnlock()
-	s := Stats{Events: len(events)}
-	for _, e := range events {
-		c := e.view.Load().Counts()
-		s.Counts.Free += c.Free
-		s.Counts.Held += c.Held
-		s.Counts.Sold += c.Sold
-		s.Counts.Blocked += c.Blocked
-		s.Counts.Holds += c.Holds
-		s.Counts.Orders += c.Orders
-		s.Counts.Keys += c.Keys
-	}
-	return s
-}
-
-var errPlanHash = errors.New("plan is not what its hash says")
-
-// unpackPlan decompresses a plan's code, at most MaxPlanCodeBytes of it, and verifies its hash.
-func unpackPlan(packed []byte, hash seatmap.PlanHash) ([]byte, error) {
-	code, err := chart.UnpackPlanCode(packed)
-	if err != nil {
-		return nil, fmt.Errorf("plan: %w", err)
-	}
-	if sha256.Sum256(code) != hash {
-		return nil, errPlanHash
-	}
-	return code, nil
-}
-
-func decodePlan(packed []byte, hash seatmap.PlanHash) (*seatmap.Plan, error) {
-	code, err := unpackPlan(packed, hash)
-	if err != nil {
-		return nil, err
-	}
-	return seatmap.DecodePlan(code)
-}
-
-// ready returns the decoded plan, and decodes it for the first event that needs it. Most charts of a partition serve
-// events of other partitions, and cost only their compressed code here.
-func (p *storedPlan) ready() (*seatmap.Plan, error) {
-	if p.plan == nil {
-		plan, err := decodePlan(p.code, p.hash)
-		if err != nil {
-			return nil, err
-		}
-		p.plan = plan
-	}
-	return p.plan, nil
 }

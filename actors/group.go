@@ -16,6 +16,7 @@ type groupStep struct {
 	p       *Partition
 	c       *command.Command
 	hold    *groupHold // nil = there is none yet, or the command is joint
+	spent   *spentKey  // nil = the key may still buy
 	parts   []command.Command
 	results []command.Result // of the parts
 }
@@ -32,7 +33,15 @@ func (s *groupStep) pays() bool {
 func (p *Partition) decideGroup(c *command.Command) (result command.Result, err error) {
 	defer p.haltAtPanic(c.Event, &err)
 	p.state.groupHolds.advance(&p.sum, p.entry.nowMillis)
+	p.state.spentKeys.advance(&p.sum, p.entry.nowMillis)
 	s := &groupStep{p: p, c: c}
+	if s.pays() && c.Request.CallerKey && p.Level() >= feature.GroupKeys {
+		return s.decidePayment()
+	}
+	return s.decide()
+}
+
+func (s *groupStep) decide() (result command.Result, err error) {
 	if answer := s.begin(); answer.Code == seatmap.CodeUnknownHold && s.pays() {
 		return s.confirmForgotten()
 	} else if answer.Code != seatmap.CodeOK {
@@ -48,6 +57,9 @@ func (p *Partition) decideGroup(c *command.Command) (result command.Result, err 
 		if result, paid, err := s.paidBefore(); paid || err != nil {
 			return result, err
 		}
+	}
+	if s.spent != nil && !s.repeatsValidAnswer() {
+		return s.answerSpent()
 	}
 	if part := s.refusing(); part >= 0 {
 		return s.refuse(part)
@@ -85,6 +97,9 @@ func (s *groupStep) begin() seatmap.Answer {
 		if s.hold == nil {
 			return seatmap.Answer{Code: seatmap.CodeUnknownHold}
 		}
+		if !isInGroup(s.hold.events[0], s.c.Event) && s.p.Level() >= feature.GroupKeys {
+			return invalid("hold", "belongs to another group")
+		}
 	default:
 		return invalid("op", "is not for groups")
 	}
@@ -96,11 +111,19 @@ func (s *groupStep) begin() seatmap.Answer {
 
 // keyHasSucceeded returns the refusal of a request whose key was used by another request, which was carried out.
 func (s *groupStep) keyHasSucceeded() seatmap.Answer {
-	refusal := seatmap.Answer{Code: seatmap.CodeIdempotencyMismatch, Reason: "the key was used with another request"}
-	if s.p.Level() >= feature.FreeKeys {
-		refusal.Labels = []string{seatmap.CodeOK.String()}
+	refusal := keyWasUsed(seatmap.CodeOK)
+	if s.p.Level() < feature.FreeKeys {
+		refusal.Labels = nil
 	}
 	return refusal
+}
+
+// keyWasUsed returns the refusal of a request whose key has given an answer to another request.
+func keyWasUsed(first seatmap.Code) seatmap.Answer {
+	return seatmap.Answer{
+		Code: seatmap.CodeIdempotencyMismatch, Reason: "the key was used with another request",
+		Labels: []string{first.String()},
+	}
 }
 
 func (s *groupStep) beginHold() seatmap.Answer {
@@ -315,6 +338,9 @@ func (s *groupStep) do() error {
 	if part := s.refusing(); part >= 0 && s.p.Level() >= feature.FinalRefusals {
 		panic(fmt.Sprintf("%s passed its trial, and was then refused with %v", s.parts[part].Event,
 			s.results[part].Answer.Code))
+	}
+	if q.Op == seatmap.OpConfirm && !s.joint() {
+		s.noteOrders()
 	}
 	return nil
 }

@@ -79,7 +79,7 @@ func (g *groupHolds) count(h *groupHold, n int) {
 
 // advance ends expired holds and forgets holds that ended a day ago, a bounded number at a time.
 func (g *groupHolds) advance(sum *stateSum, nowMillis int64) {
-	for range groupHoldsPerCommand {
+	for range forgetPerGroupCommand {
 		if len(g.queue) == 0 || g.queue[0].dueMillis() > nowMillis {
 			return
 		}
@@ -161,14 +161,8 @@ func (s *staged) readGroupHolds() error {
 // encodeGroupHolds writes the group holds in the order of their ids.
 func encodeGroupHolds(out *recordWriter, holds []*groupHold) {
 	byID := func(a, b *groupHold) int { return bytes.Compare(a.id[:], b.id[:]) }
-	out.kind = frameGroupHolds
-	var fields []byte
-	for _, h := range slices.SortedFunc(slices.Values(holds), byID) {
-		fields = h.appendFields(fields[:0])
-		_, _ = out.Write(fields)
-	}
-	out.emit(flagLast)
-	out.records++
+	sorted := slices.SortedFunc(slices.Values(holds), byID)
+	writeAll(out, frameGroupHolds, slices.Values(sorted), (*groupHold).appendFields)
 }
 
 // groupQueue is a heap of the group holds by due time. Ties have a fixed order, too, since all replicas must take the

@@ -2,14 +2,91 @@ package actors
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/parterre/parterre/actors/command"
+	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
-// The seat map's rule for payments holds for groups, too. Only one event remembers a group's refusal, and the parts of
-// a purchase are forgotten at different times. So a confirmation looks for its orders before it is refused.
+// The seat map's rule for payments holds for groups, too. The events remember the answers, and the partition remembers
+// that a key is spent. The parts of a purchase are forgotten at different times, so a confirmation looks for its orders
+// before it is refused.
+
+// decidePayment decides a confirmation whose key the caller chose. It gives no final refusal that it cannot remember.
+func (s *groupStep) decidePayment() (command.Result, error) {
+	keys, limit := &s.p.state.spentKeys, s.p.limits.spentKeys
+	key := keyInGroup(s.c.Request.Key, s.c.Event)
+	s.spent = keys.find(key)
+	if s.spent != nil {
+		return s.decide()
+	}
+	if keys.count() >= limit {
+		return tooManyPayments(), nil
+	}
+	result, err := s.decide()
+	answer := &result.Answer
+	if err != nil || !answer.Code.SpendsKey(s.p.Level()) {
+		return result, err
+	}
+	spent := spentKey{key: key, fingerprint: s.c.Request.Fingerprint, atMillis: s.p.entry.nowMillis, code: answer.Code}
+	if answer.Code == seatmap.CodeIdempotencyMismatch { // only an event knew that the key is spent
+		spent.fingerprint, spent.code = 0, firstAnswer(answer)
+	}
+	switch {
+	case answer.Created || keys.count() < limit/4:
+		keys.add(&s.p.sum, spent)
+	case spent.code != seatmap.CodeOK:
+		return tooManyPayments(), nil
+	}
+	return result, nil
+}
+
+func tooManyPayments() command.Result {
+	return command.Result{Answer: overloaded("the partition remembers as many payments of groups as it may")}
+}
+
+// firstAnswer returns the code that a CodeIdempotencyMismatch names as its key's first answer.
+func firstAnswer(mismatch *seatmap.Answer) seatmap.Code {
+	for code := range seatmap.Code(seatmap.Codes) {
+		if slices.Contains(mismatch.Labels, code.String()) {
+			return code
+		}
+	}
+	return seatmap.CodeOK
+}
+
+// repeatsValidAnswer reports whether the trial of a spent key has found this request's first answer, and that answer
+// still holds. A refusal does not hold once the key has orders.
+func (s *groupStep) repeatsValidAnswer() bool {
+	if part := s.refusing(); part >= 0 {
+		return s.results[part].Answer.Replayed && s.spent.code != seatmap.CodeOK
+	}
+	return s.repeated()
+}
+
+// answerSpent answers a confirmation whose key is spent, if the events have no answer to repeat. It sells nothing.
+func (s *groupStep) answerSpent() (command.Result, error) {
+	bought := s.spent.code == seatmap.CodeOK
+	sameRequest := s.spent.fingerprint == s.c.Request.Fingerprint
+	if bought && sameRequest || !bought && s.c.Request.Reference != "" {
+		if result, found, err := s.readOrders(bought); found || err != nil {
+			return result, err
+		}
+	}
+	if sameRequest && !bought {
+		return command.Result{Answer: seatmap.Answer{Code: s.spent.code, Replayed: true}}, nil
+	}
+	return command.Result{Answer: keyWasUsed(s.spent.code)}, nil
+}
+
+// noteOrders notes the orders that a group's hold has just become.
+func (s *groupStep) noteOrders() {
+	for i := range s.parts {
+		if s.results[i].Answer.Created {
+			s.p.state.groupOrders.add(s.hold.id, s.p.state.byKey[s.parts[i].Event])
+		}
+	}
+}
 
 // paidBefore answers a confirmation whose payment has orders, if its trial cannot: because a part was refused, or the
 // events know the key from different requests.
@@ -65,18 +142,38 @@ func (s *groupStep) readOrders(anyReference bool) (result command.Result, found 
 // confirmForgotten answers the confirmation of a group's hold that the partition does not know. It forgets a hold after
 // a day, but the events keep its orders.
 func (s *groupStep) confirmForgotten() (command.Result, error) {
-	prefix := s.c.Event + ":"
-	for _, e := range s.p.state.events {
-		if strings.HasPrefix(e.key, prefix) {
-			s.add(e.key, command.Command{}, s.c.Request.ID)
-		}
+	events, err := s.eventsToAsk()
+	if err != nil {
+		return command.Result{}, err
 	}
-	slices.SortFunc(s.parts, func(x, y command.Command) int { return strings.Compare(x.Event, y.Event) })
+	for _, event := range events {
+		s.add(event, command.Command{}, s.c.Request.ID)
+	}
+	if s.spent != nil {
+		return s.answerSpent()
+	}
 	result, found, err := s.readOrders(false)
 	if !found {
 		result.Answer.Code = seatmap.CodeUnknownHold
 	}
 	return result, err
+}
+
+// eventsToAsk returns the sorted keys of the events that may have orders of a forgotten hold. Holds expire in each event
+// that is asked, so an earlier level must still ask the whole group.
+func (s *groupStep) eventsToAsk() (events []string, err error) {
+	group := s.c.Event
+	if s.p.Level() >= feature.GroupOrders {
+		return s.p.eventsWithOrders(group, s.c.Request.ID)
+	}
+	s.p.state.events.Ascend(group+":", func(key string, _ *Event) bool {
+		if !isInGroup(key, group) {
+			return false
+		}
+		events = append(events, key)
+		return true
+	})
+	return events, nil
 }
 
 // refuseTotal lets the first event refuse the total of all parts, and so remember the refusal.

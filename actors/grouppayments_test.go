@@ -2,6 +2,7 @@ package actors
 
 import (
 	"errors"
+	"fmt"
 	"testing"
 
 	"github.com/parterre/parterre/actors/command"
@@ -17,12 +18,14 @@ type purchase struct {
 
 func eachPurchase(t *testing.T, test func(t *testing.T, p purchase)) {
 	for name, joint := range map[string]bool{"a group's hold": false, "joint holds": true} {
-		t.Run(name, func(t *testing.T) {
-			p := purchase{newReplica(t), joint}
-			p.Raise(feature.FinalRefusals)
-			p.open(12, "tour:a", "tour:b")
-			test(t, p)
-		})
+		for _, level := range []uint8{feature.FinalRefusals, feature.Newest} {
+			t.Run(fmt.Sprint(name, " at level ", level), func(t *testing.T) {
+				p := purchase{newReplica(t), joint}
+				p.Raise(level)
+				p.open(12, "tour:a", "tour:b")
+				test(t, p)
+			})
+		}
 	}
 }
 

@@ -233,3 +233,11 @@ func soon(t testing.TB) context.Context {
 	t.Cleanup(cancel)
 	return ctx
 }
+
+// restart replaces the state with its own snapshot.
+func (r *replica) restart() {
+	r.t.Helper()
+	if err := r.Restore(bytes.NewReader(r.snapshot())); err != nil {
+		r.t.Fatal(err)
+	}
+}

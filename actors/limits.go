@@ -1,9 +1,14 @@
 package actors
 
-import "time"
+import (
+	"fmt"
+	"time"
 
-// Limits of a partition. A command that would exceed one of the limits above MaxList is answered with CodeOverloaded,
-// on every replica alike. These limits are part of the replicated behaviour and must not be set per node.
+	"github.com/parterre/parterre/actors/feature"
+	"github.com/parterre/parterre/actors/seatmap"
+)
+
+// Limits of a partition. The limits above MaxList are part of the replicated behaviour and must not be set per node.
 const (
 	MaxEvents = 100_000
 	MaxCharts = 10_000
@@ -11,14 +16,16 @@ const (
 	MaxPlans = 20_000
 	// MaxPlanBytes bounds drawings and plans together, as stored (gzip'd).
 	MaxPlanBytes = 1 << 30
-	// MaxDeletedNames bounds the names of deleted events that no new event has taken.
+	// MaxDeletedNames bounds the names of deleted events that no new event has taken. The oldest are forgotten.
 	MaxDeletedNames = 100_000
 	// MaxGroupHolds bounds the open holds of groups.
 	MaxGroupHolds = 100_000
 	// maxKnownGroupHolds bounds the open group holds plus those that ended within the last day.
 	maxKnownGroupHolds = 1_000_000
-	// groupHoldsPerCommand bounds how many group holds one command ends or forgets.
-	groupHoldsPerCommand = 256
+	// maxSpentKeys bounds the remembered keys of groups' confirmations. Once a quarter is used, only purchases get room.
+	maxSpentKeys = 1 << 24
+	// forgetPerGroupCommand bounds how many group holds, and how many spent keys, one command ends or forgets.
+	forgetPerGroupCommand = 256
 
 	// MaxList is the greatest number of rows of one listing.
 	MaxList = 10_000
@@ -36,3 +43,35 @@ const (
 	// mailboxThroughput is proto.actor's default.
 	mailboxThroughput = 300
 )
+
+// limits are the limits of one partition, so that tests can reach them.
+type limits struct {
+	events, charts, plans, deletedNames, spentKeys int
+	planBytes                                      int64
+}
+
+func standardLimits() limits {
+	return limits{
+		events: MaxEvents, charts: MaxCharts, plans: MaxPlans, planBytes: MaxPlanBytes,
+		deletedNames: MaxDeletedNames, spentKeys: maxSpentKeys,
+	}
+}
+
+func (p *Partition) tooManyEvents() seatmap.Answer {
+	if p.Level() < feature.LastingLimits {
+		return overloaded("the partition holds as many events as it may")
+	}
+	return limitReached("Partition %d has reached its limit of %d events. Delete past events.", p.number, p.limits.events)
+}
+
+func (p *Partition) tooManyCharts() seatmap.Answer {
+	if p.Level() < feature.LastingLimits {
+		return overloaded("the partition holds as many charts as it may")
+	}
+	return limitReached("Partition %d has no room for this chart. Delete past events, and then the charts that no event uses.",
+		p.number)
+}
+
+func limitReached(format string, args ...any) seatmap.Answer {
+	return seatmap.Answer{Code: seatmap.CodeLimitReached, Reason: fmt.Sprintf(format, args...)}
+}

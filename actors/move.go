@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/actors/command"
+	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
@@ -27,13 +28,22 @@ func (p *Partition) moveEvent(c *command.Command) (result command.Result, err er
 	if err := p.decideParts([]command.Command{part}, results[:], seatmap.ID{}); err != nil {
 		return result, err
 	}
-	if ans := &results[0].Answer; ans.Code == seatmap.CodeOK && ans.Created {
-		e := p.state.byKey[c.Event]
-		if !ans.Replayed {
-			e.venue.Store(&venue{chart: strings.Clone(box.Move.Chart), plan: box.Move.Plan})
-			e.identity = e.identify()
-			p.countEvent(e)
-		}
+	if ans := &results[0].Answer; ans.Code == seatmap.CodeOK && ans.Created && !ans.Replayed {
+		p.changeVenue(p.state.byKey[c.Event], &venue{chart: strings.Clone(box.Move.Chart), plan: box.Move.Plan})
 	}
 	return results[0], nil
+}
+
+// changeVenue notes that an event's seat map has moved.
+func (p *Partition) changeVenue(e *Event, to *venue) {
+	p.registry.Lock()
+	p.state.leaveVenue(e)
+	from := e.venue.Swap(to)
+	p.state.enterVenue(e)
+	p.registry.Unlock()
+	e.identity = e.identify()
+	p.countEvent(e)
+	if p.Level() >= feature.UnusedPlans {
+		p.dropPlan(from.plan)
+	}
 }

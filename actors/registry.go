@@ -40,7 +40,7 @@ func (p *Partition) haltAtPanic(event string, err *error) {
 // putChart gives a chart its name. A name stands for one content for ever, and keeps the plan that was compiled first:
 // a later version may compile the same drawing differently.
 func (p *Partition) putChart(c *command.Chart) seatmap.Answer {
-	if old := p.state.byName[c.Name]; old != nil {
+	if old, found := p.state.charts.Get(c.Name); found {
 		if old.Content != c.Content || old.Plan != c.Plan && p.Level() < feature.StandingOrder {
 			return seatmap.Answer{Code: seatmap.CodeChartExists}
 		}
@@ -53,8 +53,8 @@ func (p *Partition) putChart(c *command.Chart) seatmap.Answer {
 	if len(c.Document) > command.MaxDocumentBytes {
 		return invalid("chart", "drawing is larger than the limit")
 	}
-	if len(p.state.charts) >= MaxCharts || p.state.bytes+int64(len(c.Document)) > MaxPlanBytes {
-		return overloaded("the partition holds as many charts as it may")
+	if p.state.charts.Len() >= p.limits.charts || !p.makeRoom(0, int64(len(c.Document))) {
+		return p.tooManyCharts()
 	}
 	if answer, _ := p.keepPlan(c, false, int64(len(c.Document))); answer.Code != seatmap.CodeOK {
 		return answer
@@ -74,37 +74,6 @@ func (p *Partition) putChart(c *command.Chart) seatmap.Answer {
 	return seatmap.Answer{Created: true}
 }
 
-// installPlan keeps a compiled chart for the events of this partition.
-func (p *Partition) installPlan(c *command.Chart) seatmap.Answer {
-	answer, created := p.keepPlan(c, true, 0)
-	answer.Created = created
-	return answer
-}
-
-// keepPlan stores the plan if it is new and valid. If an event needs the plan next, the decoded form is kept too.
-// beside is the number of other bytes that the command will store.
-func (p *Partition) keepPlan(c *command.Chart, decoded bool, beside int64) (answer seatmap.Answer, created bool) {
-	if p.state.plans[c.Plan] != nil {
-		return seatmap.Answer{}, false
-	}
-	if len(p.state.plans) >= MaxPlans || p.state.bytes+int64(len(c.PlanCode))+beside > MaxPlanBytes {
-		return overloaded("the partition holds as many charts as it may"), false
-	}
-	plan, err := decodePlan(c.PlanCode, c.Plan)
-	if err != nil {
-		return invalid("chart", err.Error()), false
-	}
-	stored := &storedPlan{hash: c.Plan, code: bytes.Clone(c.PlanCode)}
-	if decoded {
-		stored.plan = plan
-	}
-	p.registry.Lock()
-	p.state.addPlan(stored)
-	p.registry.Unlock()
-	p.sum.replace(0, stored.term())
-	return seatmap.Answer{}, true
-}
-
 // createEvent creates an event from an installed plan and starts its actor.
 func (p *Partition) createEvent(key string, c *command.Create) seatmap.Answer {
 	fingerprint := creationFingerprint(c)
@@ -119,8 +88,8 @@ func (p *Partition) createEvent(key string, c *command.Create) seatmap.Answer {
 		return invalid("chart", "must have a name")
 	case stored == nil:
 		return seatmap.Answer{Code: seatmap.CodeUnknownChart}
-	case len(p.state.events) >= MaxEvents:
-		return overloaded("the partition holds as many events as it may")
+	case p.state.events.Len() >= p.limits.events:
+		return p.tooManyEvents()
 	}
 	plan, err := stored.ready()
 	if err != nil {
@@ -137,7 +106,7 @@ func (p *Partition) createEvent(key string, c *command.Create) seatmap.Answer {
 	if err != nil {
 		return refusedConfig(err)
 	}
-	p.countOn(key, seats)
+	seats.CountOn(p.state.deleted.take(&p.sum, key))
 	e := &Event{
 		key: strings.Clone(key), createKey: c.Key, fingerprint: fingerprint, bornAt: seats.Revision(),
 	}

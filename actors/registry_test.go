@@ -132,7 +132,7 @@ func TestAPlanWithAWrongHashIsRefused(t *testing.T) {
 			if a.Field != "chart" || a.Reason == "" {
 				t.Errorf("refused for %q: %q", a.Field, a.Reason)
 			}
-			if r.sum != 0 || len(r.state.plans)+len(r.state.charts) != 0 {
+			if r.sum != 0 || len(r.state.plans)+r.state.charts.Len() != 0 {
 				t.Error("something was kept")
 			}
 		})
@@ -266,39 +266,6 @@ func TestABadSettingIsNamed(t *testing.T) {
 	nameless.Create.Chart = ""
 	if a := r.do(nameless, seatmap.CodeInvalid); a.Field != "chart" {
 		t.Errorf("refused for %q: %q", a.Field, a.Reason)
-	}
-}
-
-// Filling a partition to its limits takes minutes, so the event index is made to look full.
-func TestPastALimitNothingIsDecided(t *testing.T) {
-	chart, larger := hall(t, 20), hall(t, 40)
-	larger.Name = "larger"
-	for name, fill := range map[string]struct {
-		to func(d *eventIndex)
-		do command.Command
-	}{
-		"events": {func(d *eventIndex) { d.events = make([]*Event, MaxEvents) }, create("z", chart, 1)},
-		"charts": {func(d *eventIndex) { d.charts = make([]*StoredChart, MaxCharts) }, putChart(larger)},
-		"plans": {func(d *eventIndex) {
-			for i := range MaxPlans {
-				d.plans[seatmap.PlanHash{1: byte(i >> 16), 2: byte(i >> 8), 3: byte(i)}] = &storedPlan{}
-			}
-		}, install(larger)},
-		"bytes of plans":    {func(d *eventIndex) { d.bytes = MaxPlanBytes - 10 }, install(larger)},
-		"bytes of drawings": {func(d *eventIndex) { d.bytes = MaxPlanBytes - 10 }, putChart(chart)},
-	} {
-		t.Run(name, func(t *testing.T) {
-			r := newReplica(t)
-			r.do(install(chart), seatmap.CodeOK)
-			fill.to(&r.state)
-			sum := r.sum
-			if a := r.do(fill.do, seatmap.CodeOverloaded); a.Reason == "" || a.Created {
-				t.Errorf("%+v", a)
-			}
-			if r.sum != sum {
-				t.Error("the state changed")
-			}
-		})
 	}
 }
 

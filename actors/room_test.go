@@ -249,3 +249,17 @@ func TestARoomIsShownWithoutAnotherViewOfItsEvent(t *testing.T) {
 		t.Error("the seat map was shown anew though it is the same")
 	}
 }
+
+func TestEmptyRoomsDoNotKeepABusyRoomFromBeingSteered(t *testing.T) {
+	r := newReplica(t)
+	events := []string{"a", "b", "c"}
+	r.open(12, events...)
+	for _, event := range events {
+		r.ask(event, fifoRoom(5))
+	}
+	r.enter("c", 1)
+	r.restart() // so that the views are fresh
+	if rooms := r.SteeredRooms(2); len(rooms) != 2 || rooms[0].Event != "c" {
+		t.Errorf("%+v", rooms)
+	}
+}

@@ -1,7 +1,9 @@
 package actors
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/parterre/parterre/actors/waitroom"
@@ -91,21 +93,25 @@ type Steered struct {
 	Pressure uint32        // thousandths of the rate, as the leader reported last
 }
 
-// SteeredRooms lists at most limit waiting rooms that need the leader's measurements. Any goroutine may call it.
+// SteeredRooms lists at most limit waiting rooms that need the leader's measurements. The rooms with the most visitors
+// come first, so that the rooms of past sales never take the place of today's. Any goroutine may call it.
 func (p *Partition) SteeredRooms(limit int) []Steered {
 	p.registry.RLock()
-	defer p.registry.RUnlock()
+	events := p.state.eventsWithRoom.Values()
+	p.registry.RUnlock()
 	var rooms []Steered
-	for _, e := range p.state.eventsWithRoom {
+	visitors := map[string]uint32{}
+	for _, e := range events {
 		v := e.Room()
-		if v == nil || len(rooms) == limit {
+		if v == nil || v.Config().TargetCommitMillis == 0 {
 			continue
 		}
-		if target := v.Config().TargetCommitMillis; target > 0 {
-			rooms = append(rooms, Steered{
-				Event: e.key, Target: time.Duration(target) * time.Millisecond, Pressure: v.Pressure(),
-			})
+		if count := v.Figures().Inside + v.Figures().Called; count > 0 || len(rooms) < limit {
+			visitors[e.key] = count
+			target := time.Duration(v.Config().TargetCommitMillis) * time.Millisecond
+			rooms = append(rooms, Steered{Event: e.key, Target: target, Pressure: v.Pressure()})
 		}
 	}
-	return rooms
+	slices.SortStableFunc(rooms, func(a, b Steered) int { return cmp.Compare(visitors[b.Event], visitors[a.Event]) })
+	return rooms[:max(0, min(limit, len(rooms)))]
 }

@@ -1,6 +1,6 @@
 package actors
 
-import "maps"
+import "github.com/parterre/parterre/actors/feature"
 
 // SkipNumbers starts a new history from this state. It advances the log index by indexes and each event's revision by
 // revisions, so that no number has different meanings in the old and the new history. Apply goroutine only.
@@ -10,44 +10,66 @@ func (p *Partition) SkipNumbers(indexes, revisions uint64) error {
 	if err := p.Halted(); err != nil {
 		return err
 	}
-	skips := make([]*skip, len(p.state.events))
-	for i, e := range p.state.events {
+	events := p.state.events.Values()
+	skips := make([]*skip, len(events))
+	for i, e := range events {
 		skips[i] = &skip{revisions: revisions}
 		skips[i].reset(e, p.entry.group)
 	}
 	if err := sendAll(p, skips); err != nil {
 		return err
 	}
-	for i, e := range p.state.events {
+	for i, e := range events {
 		e.hash = skips[i].hash
 		p.countEvent(e)
 	}
-	for name, revision := range p.state.deleted {
-		p.sum.replace(termOfName(name, revision), termOfName(name, revision+revisions))
-		p.state.deleted[name] = revision + revisions
+	deleted := &p.state.deleted
+	for _, name := range deleted.byName.Values() {
+		name.revision += revisions
+		deleted.put(&p.sum, name)
+	}
+	if deleted.firstRevision > 0 {
+		deleted.raiseFirstRevision(&p.sum, deleted.firstRevision+revisions)
 	}
 	p.applied.Add(indexes)
 	return nil
 }
 
-// Revisions returns the revisions of all events by name, including deleted events. Apply goroutine only.
+// forgottenNames stands for all forgotten names in a table of revisions. No event has this name.
+const forgottenNames = ""
+
+// Revisions returns the revisions of all events by name, including deleted events. If names were forgotten, the empty
+// name has their highest revision. Apply goroutine only.
 func (p *Partition) Revisions() map[string]uint64 {
-	all := maps.Clone(p.state.deleted)
-	for _, e := range p.state.events {
-		all[e.key] = e.revision.Load()
+	all := map[string]uint64{}
+	if first := p.state.deleted.firstRevision; first > 0 {
+		all[forgottenNames] = first - 1
+	}
+	for name, deleted := range p.state.deleted.byName.Scan {
+		all[name] = deleted.revision
+	}
+	for name, e := range p.state.byKey {
+		all[name] = e.revision.Load()
 	}
 	return all
 }
 
-// RememberNames records events of another history of the partition as deleted, unless this state knows their names. A
-// new event with such a name continues the old revisions. Apply goroutine only.
+// RememberNames records the Revisions of another history of the partition as deleted events, unless this state has
+// those events. A new event with such a name begins after the old revisions. Apply goroutine only.
 func (p *Partition) RememberNames(revisions map[string]uint64) {
+	deleted := &p.state.deleted
+	if highest, found := revisions[forgottenNames]; found {
+		deleted.raiseFirstRevision(&p.sum, highest+1)
+	}
+	mayForget := p.Level() >= feature.ForgottenNames || deleted.firstRevision > 0
 	for name, revision := range revisions {
-		_, deleted := p.state.deleted[name]
-		if deleted || p.state.byKey[name] != nil || len(p.state.deleted) >= MaxDeletedNames {
-			continue
+		known, isKnown := deleted.byName.Get(name)
+		switch {
+		case name == forgottenNames || p.state.byKey[name] != nil:
+		case isKnown || deleted.byName.Len() < p.limits.deletedNames:
+			deleted.put(&p.sum, deletedName{name: name, revision: max(revision, known.revision), index: known.index})
+		case mayForget:
+			deleted.raiseFirstRevision(&p.sum, revision+1)
 		}
-		p.state.deleted[name] = revision
-		p.sum.replace(0, termOfName(name, revision))
 	}
 }

@@ -43,6 +43,8 @@ const (
 	eventSeed
 	groupHoldSeed
 	deletedSeed
+	firstRevisionSeed
+	spentKeySeed
 )
 
 func (c *StoredChart) term() uint64 {

@@ -37,3 +37,21 @@ func (m *Map) inGroup(r *Request) bool {
 	number, ok := m.findOwn(r)
 	return ok && m.holds.at(number).grouped
 }
+
+// HasOrder reports whether the event has an order of that id, even a cancelled order. It changes nothing.
+func (m *Map) HasOrder(id ID) bool {
+	number, found := m.findHold(id)
+	return found && m.holds.at(number).ordered()
+}
+
+// OrderIDs yields each id for which HasOrder reports true.
+func (m *Map) OrderIDs(yield func(ID) bool) {
+	for number := range m.holds.high {
+		if h := m.holds.at(number); h.ordered() && !yield(h.id) {
+			return
+		}
+	}
+}
+
+// SpendsKey reports whether a key can buy nothing more after a confirmation has got this answer.
+func (c Code) SpendsKey(level uint8) bool { return !c.LeavesKeyFree(OpConfirm, level) && !c.mendable() }

@@ -18,6 +18,8 @@ func (c Code) LeavesKeyFree(op Op, level uint8) bool {
 	switch c {
 	case CodeOverloaded, CodeLimitReached, CodeInUse, CodeUnknownEvent, CodeWaitingRoom:
 		return true
+	case CodeUnknownChart:
+		return level >= feature.UnusedPlans
 	case CodeInvalid:
 		return level >= feature.FreeKeys
 	case CodeNotOnSale:

@@ -1,0 +1,106 @@
+package actors
+
+import (
+	"encoding/binary"
+	"slices"
+	"strings"
+
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/parterre/parterre/actors/seatmap"
+)
+
+// groupOrders finds the events in which a group's hold has become orders, also after the hold is forgotten.
+//
+// It is derived from the events, and is in neither hash nor snapshot. Its candidates differ between replicas, so only
+// eventsWithOrders may read them.
+type groupOrders struct {
+	// confirmed has the events of each hold that was confirmed since the last restore.
+	confirmed map[seatmap.ID][]*Event
+	// restored has a number for each order that an event of a group had at the last restore, in ascending order: the
+	// order's mark, plus the index of its event in restoredEvents. An order does not say whether a group's hold made it.
+	restored       []uint64
+	restoredEvents []string
+}
+
+// eventMask selects the index of an event from a number of groupOrders.restored. It must not be less than MaxEvents.
+const eventMask = 1<<20 - 1
+
+// markOf returns a number that a group's hold shares with its parts, since their ids begin alike (see partID).
+func markOf(group string, id seatmap.ID) uint64 {
+	return mix(xxhash.Sum64String(group), binary.BigEndian.Uint64(id[:8])) &^ eventMask
+}
+
+// restore notes the orders of a snapshot. seats has the map of each event.
+func (g *groupOrders) restore(events []*Event, seats []*seatmap.Map) {
+	var numbers []uint64
+	for i, e := range events {
+		group, _, inGroup := strings.Cut(e.key, ":")
+		if !inGroup {
+			continue
+		}
+		for id := range seats[i].OrderIDs {
+			numbers = append(numbers, markOf(group, id)+uint64(len(g.restoredEvents)))
+		}
+		g.restoredEvents = append(g.restoredEvents, e.key)
+	}
+	slices.Sort(numbers)
+	g.restored = slices.Clone(slices.Compact(numbers))
+}
+
+// add notes that a hold's part in an event has become an order.
+func (g *groupOrders) add(hold seatmap.ID, e *Event) {
+	g.confirmed[hold] = append(g.confirmed[hold], e)
+	e.confirmedGroupHolds = append(e.confirmedGroupHolds, hold)
+}
+
+// forget removes a deleted event.
+func (g *groupOrders) forget(e *Event) {
+	for _, hold := range e.confirmedGroupHolds {
+		g.confirmed[hold] = slices.DeleteFunc(g.confirmed[hold], func(other *Event) bool { return other == e })
+		if len(g.confirmed[hold]) == 0 {
+			delete(g.confirmed, hold)
+		}
+	}
+}
+
+// candidates returns the sorted keys of all events that have an order of the hold, and perhaps of a few others.
+func (g *groupOrders) candidates(group string, hold seatmap.ID) (events []string) {
+	for _, e := range g.confirmed[hold] {
+		events = append(events, e.key)
+	}
+	mark := markOf(group, hold)
+	first, _ := slices.BinarySearch(g.restored, mark)
+	for _, number := range g.restored[first:] {
+		if number&^eventMask != mark {
+			break
+		}
+		events = append(events, g.restoredEvents[number&eventMask])
+	}
+	slices.Sort(events)
+	return slices.Compact(events)
+}
+
+// eventsWithOrders returns the sorted keys of the group's events that have an order of the hold. It changes nothing,
+// and its result is the same on all replicas.
+func (p *Partition) eventsWithOrders(group string, hold seatmap.ID) (events []string, err error) {
+	var questions []*findOrder
+	for _, key := range p.state.groupOrders.candidates(group, hold) {
+		if e := p.state.byKey[key]; e != nil && isInGroup(key, group) {
+			question := &findOrder{id: partID(hold, key)}
+			question.reset(e, p.entry.group)
+			questions = append(questions, question)
+		}
+	}
+	if err := sendAll(p, questions); err != nil {
+		return nil, err
+	}
+	for _, question := range questions {
+		if question.found {
+			events = append(events, question.event.key)
+		}
+	}
+	return events, nil
+}
+
+func isInGroup(event, group string) bool { return strings.HasPrefix(event, group+":") }

@@ -1,0 +1,156 @@
+package actors
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+
+	"github.com/parterre/parterre/actors/chart"
+	"github.com/parterre/parterre/actors/command"
+	"github.com/parterre/parterre/actors/feature"
+	"github.com/parterre/parterre/actors/seatmap"
+)
+
+// storedPlan is a compiled chart, stored once for all charts and events with its content hash.
+type storedPlan struct {
+	hash seatmap.PlanHash
+	code []byte // gzip'd, as it stood in the log: snapshots carry these bytes
+	// plan is decoded when the first event needs it, and then shared. Apply goroutine only.
+	plan  *seatmap.Plan
+	users int // charts and events of this partition
+}
+
+// addPlan adds a plan that nothing uses yet.
+func (d *eventIndex) addPlan(p *storedPlan) {
+	d.plans[p.hash] = p
+	d.bytes += int64(len(p.code))
+	d.listUnused(p)
+}
+
+func (d *eventIndex) usePlan(hash seatmap.PlanHash) {
+	p := d.plans[hash]
+	if p.users == 0 {
+		d.unlistUnused(p)
+	}
+	p.users++
+}
+
+func (d *eventIndex) leavePlan(hash seatmap.PlanHash) {
+	p := d.plans[hash]
+	p.users--
+	if p.users == 0 {
+		d.listUnused(p)
+	}
+}
+
+func (d *eventIndex) listUnused(p *storedPlan) {
+	d.unusedPlans.Set(string(p.hash[:]), p)
+	d.unusedBytes += int64(len(p.code))
+}
+
+func (d *eventIndex) unlistUnused(p *storedPlan) {
+	d.unusedPlans.Delete(string(p.hash[:]))
+	d.unusedBytes -= int64(len(p.code))
+}
+
+// HasPlan reports whether the plan is installed. Any goroutine may call it.
+func (p *Partition) HasPlan(h seatmap.PlanHash) bool {
+	p.registry.RLock()
+	defer p.registry.RUnlock()
+	return p.state.plans[h] != nil
+}
+
+// installPlan keeps a compiled chart for the events of this partition.
+func (p *Partition) installPlan(c *command.Chart) seatmap.Answer {
+	answer, created := p.keepPlan(c, true, 0)
+	answer.Created = created
+	return answer
+}
+
+// keepPlan stores the plan if it is new and valid. If an event needs the plan next, the decoded form is kept too.
+// beside is the number of other bytes that the command will store.
+func (p *Partition) keepPlan(c *command.Chart, decoded bool, beside int64) (answer seatmap.Answer, created bool) {
+	if p.state.plans[c.Plan] != nil {
+		return seatmap.Answer{}, false
+	}
+	if !p.makeRoom(1, int64(len(c.PlanCode))+beside) {
+		return p.tooManyCharts(), false
+	}
+	plan, err := decodePlan(c.PlanCode, c.Plan)
+	if err != nil {
+		return invalid("chart", err.Error()), false
+	}
+	stored := &storedPlan{hash: c.Plan, code: bytes.Clone(c.PlanCode)}
+	if decoded {
+		stored.plan = plan
+	}
+	p.registry.Lock()
+	p.state.addPlan(stored)
+	p.registry.Unlock()
+	p.sum.replace(0, stored.term())
+	return seatmap.Answer{}, true
+}
+
+// makeRoom reports whether the partition can store more plans and bytes. It drops unused plans for them: a plan is
+// installed before its event is created or moved, and stays if that is refused.
+func (p *Partition) makeRoom(plans int, size int64) bool {
+	for len(p.state.plans)+plans > p.limits.plans || p.state.bytes+size > p.limits.planBytes {
+		_, unused, found := p.state.unusedPlans.Min()
+		if !found || p.Level() < feature.UnusedPlans {
+			return false
+		}
+		p.dropPlan(unused.hash)
+	}
+	return true
+}
+
+// dropPlan removes a plan if it is no longer used. A caller that is about to create an event from the plan installs it
+// again.
+func (p *Partition) dropPlan(hash seatmap.PlanHash) {
+	stored := p.state.plans[hash]
+	if stored.users > 0 {
+		return
+	}
+	p.registry.Lock()
+	p.state.unlistUnused(stored)
+	delete(p.state.plans, hash)
+	p.state.bytes -= int64(len(stored.code))
+	p.registry.Unlock()
+	p.sum.replace(stored.term(), 0)
+}
+
+var errPlanHash = errors.New("plan is not what its hash says")
+
+// unpackPlan decompresses a plan's code, at most MaxPlanCodeBytes of it, and verifies its hash.
+func unpackPlan(packed []byte, hash seatmap.PlanHash) ([]byte, error) {
+	code, err := chart.UnpackPlanCode(packed)
+	if err != nil {
+		return nil, fmt.Errorf("plan: %w", err)
+	}
+	if sha256.Sum256(code) != hash {
+		return nil, errPlanHash
+	}
+	return code, nil
+}
+
+func decodePlan(packed []byte, hash seatmap.PlanHash) (*seatmap.Plan, error) {
+	code, err := unpackPlan(packed, hash)
+	if err != nil {
+		return nil, err
+	}
+	return seatmap.DecodePlan(code)
+}
+
+// ready returns the decoded plan, and decodes it for the first event that needs it. Most charts of a partition serve
+// events of other partitions, and cost only their compressed code here.
+func (p *storedPlan) ready() (*seatmap.Plan, error) {
+	if p.plan == nil {
+		plan, err := decodePlan(p.code, p.hash)
+		if err != nil {
+			return nil, err
+		}
+		p.plan = plan
+	}
+	return p.plan, nil
+}

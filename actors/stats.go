@@ -1,0 +1,48 @@
+package actors
+
+import "github.com/parterre/parterre/actors/seatmap"
+
+// Stats are numbers for metrics, gathered at scrape time from the views.
+type Stats struct {
+	Events int
+	Counts seatmap.Counts
+}
+
+// LimitUse says how much is used of a limit that waiting does not lift.
+type LimitUse struct {
+	Name      string
+	Used, Max int64
+}
+
+// Limits returns the use of the partition's limits. Unused plans do not count, since they give way. Any goroutine may
+// call it. (It is no field of Stats, which must stay comparable.)
+func (p *Partition) Limits() []LimitUse {
+	p.registry.RLock()
+	defer p.registry.RUnlock()
+	s := &p.state
+	return []LimitUse{
+		{Name: "events", Used: int64(s.events.Len()), Max: int64(p.limits.events)},
+		{Name: "charts", Used: int64(s.charts.Len()), Max: int64(p.limits.charts)},
+		{Name: "plans", Used: int64(len(s.plans) - s.unusedPlans.Len()), Max: int64(p.limits.plans)},
+		{Name: "chart_bytes", Used: s.bytes - s.unusedBytes, Max: p.limits.planBytes},
+	}
+}
+
+// Stats adds up the newest views of all events. Any goroutine may call it.
+func (p *Partition) Stats() Stats {
+	p.registry.RLock()
+	events := p.state.events.Values()
+	p.registry.RUnlock()
+	s := Stats{Events: len(events)}
+	for _, e := range events {
+		c := e.view.Load().Counts()
+		s.Counts.Free += c.Free
+		s.Counts.Held += c.Held
+		s.Counts.Sold += c.Sold
+		s.Counts.Blocked += c.Blocked
+		s.Counts.Holds += c.Holds
+		s.Counts.Orders += c.Orders
+		s.Counts.Keys += c.Keys
+	}
+	return s
+}
