@@ -59,6 +59,7 @@ require (
 	github.com/piglig/go-qr v1.1.0
 	github.com/redis/go-redis/v9 v9.23.0
 	github.com/smallstep/pkcs7 v0.2.3
+	github.com/tidwall/btree v1.8.2
 	github.com/wneessen/go-mail v0.8.1
 	go.etcd.io/etcd/client/v3 v3.7.3
 	go.opentelemetry.io/otel/exporters/otlp/otlptrace v1.44.0
@@ -68,8 +69,6 @@ require (
 	golang.org/x/oauth2 v0.38.0
 	modernc.org/sqlite v1.64.0
 )
-
-require github.com/tidwall/btree v1.8.2
 
 require (
 	filippo.io/hpke v0.4.0 // indirect

@@ -339,9 +339,6 @@ func (s *groupStep) do() error {
 		panic(fmt.Sprintf("%s passed its trial, and was then refused with %v", s.parts[part].Event,
 			s.results[part].Answer.Code))
 	}
-	if q.Op == seatmap.OpConfirm && !s.joint() {
-		s.noteOrders()
-	}
 	return nil
 }
 

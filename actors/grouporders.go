@@ -15,8 +15,8 @@ import (
 // It is derived from the events, and is in neither hash nor snapshot. Its candidates differ between replicas, so only
 // eventsWithOrders may read them.
 type groupOrders struct {
-	// confirmed has the events of each hold that was confirmed since the last restore.
-	confirmed map[seatmap.ID][]*Event
+	// confirmed has the events of each hold that was confirmed since the last restore, by its mark.
+	confirmed map[uint64][]*Event
 	// restored has a number for each order that an event of a group had at the last restore, in ascending order: the
 	// order's mark, plus the index of its event in restoredEvents. An order does not say whether a group's hold made it.
 	restored       []uint64
@@ -49,27 +49,31 @@ func (g *groupOrders) restore(events []*Event, seats []*seatmap.Map) {
 }
 
 // add notes that a hold's part in an event has become an order.
-func (g *groupOrders) add(hold seatmap.ID, e *Event) {
-	g.confirmed[hold] = append(g.confirmed[hold], e)
-	e.confirmedGroupHolds = append(e.confirmedGroupHolds, hold)
+func (g *groupOrders) add(order seatmap.ID, e *Event) {
+	group, _, _ := strings.Cut(e.key, ":")
+	mark := markOf(group, order)
+	if !slices.Contains(g.confirmed[mark], e) {
+		g.confirmed[mark] = append(g.confirmed[mark], e)
+		e.orderMarks = append(e.orderMarks, mark)
+	}
 }
 
 // forget removes a deleted event.
 func (g *groupOrders) forget(e *Event) {
-	for _, hold := range e.confirmedGroupHolds {
-		g.confirmed[hold] = slices.DeleteFunc(g.confirmed[hold], func(other *Event) bool { return other == e })
-		if len(g.confirmed[hold]) == 0 {
-			delete(g.confirmed, hold)
+	for _, mark := range e.orderMarks {
+		g.confirmed[mark] = slices.DeleteFunc(g.confirmed[mark], func(other *Event) bool { return other == e })
+		if len(g.confirmed[mark]) == 0 {
+			delete(g.confirmed, mark)
 		}
 	}
 }
 
 // candidates returns the sorted keys of all events that have an order of the hold, and perhaps of a few others.
 func (g *groupOrders) candidates(group string, hold seatmap.ID) (events []string) {
-	for _, e := range g.confirmed[hold] {
+	mark := markOf(group, hold)
+	for _, e := range g.confirmed[mark] {
 		events = append(events, e.key)
 	}
-	mark := markOf(group, hold)
 	first, _ := slices.BinarySearch(g.restored, mark)
 	for _, number := range g.restored[first:] {
 		if number&^eventMask != mark {

@@ -61,6 +61,24 @@ func TestAForgottenHoldAsksOnlyTheEventsOfItsOrders(t *testing.T) {
 	}
 }
 
+// An earlier level lets a confirmation that names another buyer take one part of a group's hold.
+func TestAPartThatWasConfirmedAloneIsFound(t *testing.T) {
+	r := newReplica(t)
+	r.Raise(feature.GroupKeys - 1)
+	r.open(12, "tour:a", "tour:b")
+	r.do(holdTogether(1, map[string]seatmap.Selection{"a": named("A-1"), "b": named("A-1")}), seatmap.CodeOK)
+	alone := func(event string) command.Command {
+		c := confirm(event, 2, 0)
+		c.Request.ID, c.Request.Buyer = partID(idOf(1), event), "another"
+		return c
+	}
+	r.do(alone("tour:a"), seatmap.CodeOK)
+	r.Raise(feature.GroupKeys)
+	r.do(alone("tour:b"), seatmap.CodeInGroup)
+	r.nowMillis += 2 * dayMillis
+	r.do(aboutTogether(3, seatmap.OpConfirm, idOf(1)), seatmap.CodeOK)
+}
+
 func TestADeletedEventLeavesTheOrdersOfGroups(t *testing.T) {
 	r := newReplica(t)
 	r.Raise(feature.GroupOrders)

@@ -79,15 +79,6 @@ func (s *groupStep) answerSpent() (command.Result, error) {
 	return command.Result{Answer: keyWasUsed(s.spent.code)}, nil
 }
 
-// noteOrders notes the orders that a group's hold has just become.
-func (s *groupStep) noteOrders() {
-	for i := range s.parts {
-		if s.results[i].Answer.Created {
-			s.p.state.groupOrders.add(s.hold.id, s.p.state.byKey[s.parts[i].Event])
-		}
-	}
-}
-
 // paidBefore answers a confirmation whose payment has orders, if its trial cannot: because a part was refused, or the
 // events know the key from different requests.
 func (s *groupStep) paidBefore() (result command.Result, paid bool, err error) {

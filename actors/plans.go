@@ -95,14 +95,17 @@ func (p *Partition) keepPlan(c *command.Chart, decoded bool, beside int64) (answ
 // makeRoom reports whether the partition can store more plans and bytes. It drops unused plans for them: a plan is
 // installed before its event is created or moved, and stays if that is refused.
 func (p *Partition) makeRoom(plans int, size int64) bool {
-	for len(p.state.plans)+plans > p.limits.plans || p.state.bytes+size > p.limits.planBytes {
-		_, unused, found := p.state.unusedPlans.Min()
-		if !found || p.Level() < feature.UnusedPlans {
-			return false
-		}
-		p.dropPlan(unused.hash)
+	s := &p.state
+	fits := func(withoutPlans int, withoutBytes int64) bool {
+		return len(s.plans)+plans-withoutPlans <= p.limits.plans && s.bytes+size-withoutBytes <= p.limits.planBytes
 	}
-	return true
+	if p.Level() >= feature.UnusedPlans && fits(s.unusedPlans.Len(), s.unusedBytes) {
+		for !fits(0, 0) {
+			_, unused, _ := s.unusedPlans.Min()
+			p.dropPlan(unused.hash)
+		}
+	}
+	return fits(0, 0)
 }
 
 // dropPlan removes a plan if it is no longer used. A caller that is about to create an event from the plan installs it

@@ -61,6 +61,7 @@ func (p *Partition) RememberNames(revisions map[string]uint64) {
 	if highest, found := revisions[forgottenNames]; found {
 		deleted.raiseFirstRevision(&p.sum, highest+1)
 	}
+	// If the other history has forgotten names, the cluster has that level, though this state may be older.
 	mayForget := p.Level() >= feature.ForgottenNames || deleted.firstRevision > 0
 	for name, revision := range revisions {
 		known, isKnown := deleted.byName.Get(name)

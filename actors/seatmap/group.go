@@ -1,5 +1,7 @@
 package seatmap
 
+import "github.com/parterre/parterre/actors/feature"
+
 // GroupStep marks a request as one event's part of an all-or-nothing request about several events. The partition first
 // lets each event try its part. If no event refuses, each event applies its part immediately afterwards, so the outcome
 // equals the trial. GroupStep is never stored in a log.
@@ -35,7 +37,17 @@ func (m *Map) inGroup(r *Request) bool {
 		return false
 	}
 	number, ok := m.findOwn(r)
+	if !ok && r.Op == OpConfirm && m.level >= feature.GroupKeys { // a confirmation finds the holds of any buyer
+		number, ok = m.findHold(r.ID)
+	}
 	return ok && m.holds.at(number).grouped
+}
+
+// TakeConfirmedParts returns the ids of the parts of groups' holds that have become orders since the last call.
+func (m *Map) TakeConfirmedParts() []ID {
+	ids := m.confirmedParts
+	m.confirmedParts = nil
+	return ids
 }
 
 // HasOrder reports whether the event has an order of that id, even a cancelled order. It changes nothing.

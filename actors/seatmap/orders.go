@@ -14,6 +14,9 @@ const microsPerMilli = 1000
 // becomeOrder makes an opened hold an order.
 func (m *Map) becomeOrder(h *hold, reference string, now int64) {
 	h.reference = m.text.put(reference)
+	if h.grouped {
+		m.confirmedParts = append(m.confirmedParts, h.id)
+	}
 	h.stamp, h.grouped = 0, false
 	if m.level >= feature.OrderHistory {
 		m.lastConfirm = max(now*microsPerMilli, m.lastConfirm+1)

@@ -19,7 +19,7 @@ func (c Code) LeavesKeyFree(op Op, level uint8) bool {
 	case CodeOverloaded, CodeLimitReached, CodeInUse, CodeUnknownEvent, CodeWaitingRoom:
 		return true
 	case CodeUnknownChart:
-		return level >= feature.UnusedPlans
+		return op == OpMove && level >= feature.UnusedPlans
 	case CodeInvalid:
 		return level >= feature.FreeKeys
 	case CodeNotOnSale:
