@@ -209,17 +209,19 @@ func (c *changesConfig) verify(ctx context.Context, out io.Writer) error {
 type changeVerifier map[string]*changedEvent
 
 type changedEvent struct {
-	revision uint64
-	states   map[string]string // states of the seats and tables that were changed
+	revision  uint64
+	isDeleted bool
+	states    map[string]string // states of the seats and tables that were changed
 }
 
 func (v changeVerifier) check(c *client.Change) error {
 	e := v[c.Event]
-	if e == nil {
+	if e == nil || e.isDeleted && c.Type == client.ChangeEventCreated && c.Revision > e.revision {
 		e = &changedEvent{revision: c.Revision - 1, states: map[string]string{}} // older changes may have been deleted
 		v[c.Event] = e
 	}
 	e.revision++
+	e.isDeleted = c.Type == client.ChangeEventDeleted
 	if c.Revision != e.revision {
 		return fmt.Errorf("%s: revision %d follows %d", c.Event, c.Revision, e.revision-1)
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -129,5 +130,21 @@ func TestATimeOfDayMeansItsMostRecentOccurrence(t *testing.T) {
 	}
 	if at, err := parseMoment("2027-03-03 19:04", now); err == nil {
 		t.Errorf("tomorrow is %s", at)
+	}
+}
+
+func TestANamesakeMayBeginAtAnyLaterRevision(t *testing.T) {
+	sold := []client.ChangedPlace{{Place: client.Place{Seat: "A-1"}, Was: "free", Is: "sold"}}
+	for first, isValid := range map[uint64]bool{8: false, 9: true, 500: true} {
+		v := changeVerifier{}
+		err := errors.Join(
+			v.check(&client.Change{Revision: 7, Type: client.ChangeOrderConfirmed, Places: sold}),
+			v.check(&client.Change{Revision: 8, Type: client.ChangeEventDeleted}),
+			v.check(&client.Change{Revision: first, Type: client.ChangeEventCreated}),
+			v.check(&client.Change{Revision: first + 1, Type: client.ChangeOrderConfirmed, Places: sold}),
+		)
+		if (err == nil) != isValid {
+			t.Errorf("created at revision %d: %v", first, err)
+		}
 	}
 }

@@ -173,13 +173,19 @@ func (c *changesConfig) replay(cmd *cobra.Command, at time.Time) (*pastMap, erro
 		return nil, err
 	}
 	first, err := c.firstAfter(changes, at)
-	if err == nil && changes[0].Revision > 0 {
-		err = cli.Fail(cli.ExitFailure, errors.New("the event's first changes are not kept any more: ask a running node"))
+	if err != nil {
+		return nil, err
 	}
-	for i := range changes[:first] {
-		p.apply(&changes[i])
+	for created, change := range slices.Backward(changes[:first]) { // older changes are those of a deleted namesake
+		if change.Type != client.ChangeEventCreated {
+			continue
+		}
+		for i := created; i < first; i++ {
+			p.apply(&changes[i])
+		}
+		return p, nil
 	}
-	return p, err
+	return nil, cli.Fail(cli.ExitFailure, errors.New("the event's first changes are not kept any more: ask a running node"))
 }
 
 // firstAfter returns the index of the first change after at. It fails if no earlier change is kept, since the state at

@@ -94,7 +94,11 @@ func (c *changes) take(change *client.Change) {
 	if !ours {
 		return
 	}
-	if want := c.revisions[event]; change.Revision != want {
+	want := c.revisions[event]
+	if want == 0 && change.Type == client.ChangeEventCreated { // in an old cluster, an event begins above 0
+		want = change.Revision
+	}
+	if change.Revision != want {
 		c.broken(event, rules.Changes, "on %s, found revision %d, expected %d", c.node, change.Revision, want)
 	}
 	c.revisions[event] = change.Revision + 1
