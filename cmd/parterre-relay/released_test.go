@@ -97,10 +97,7 @@ func TestRecordReleaseRelay(t *testing.T) {
 			startSender(t, db, endpoint)
 			sell(0, sentOrders)
 			sent := revisionOf(t, api)
-			await(t, "webhooks", func() bool {
-				var noted int
-				return db.QueryRow(`select revision from webhook_positions`).Scan(&noted) == nil && noted == sent
-			})
+			awaitPosition(t, db, eventName(0), sent)
 			released.WriteJSON(t, filepath.Join(dir, "sent.json"), sent)
 		})
 		sell(sentOrders, copiedOrders)

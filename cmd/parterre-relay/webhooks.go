@@ -12,6 +12,9 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-relay/webhook"
 )
 
+// webhookConnections bounds the connections to the database, however many requests are under way.
+const webhookConnections = 16
+
 func newWebhooks(c *config) *cobra.Command {
 	var file string
 	cmd := &cobra.Command{
@@ -19,7 +22,8 @@ func newWebhooks(c *config) *cobra.Command {
 		Short: "Send changes to URLs, signed as Standard Webhooks",
 		Long: "Send the changes that `parterre-relay postgres` copies to URLs, signed as Standard Webhooks: at least once, and\n" +
 			"each event's in their order. A failed message is retried for days. An endpoint that answers 410, or fails for\n" +
-			"longer than give_up_after, is switched off until it is resumed.",
+			"longer than give_up_after, is switched off until it is resumed. An endpoint with a concurrency gets many messages\n" +
+			"at once, in sequence for each order.",
 		Example: "  parterre-relay webhooks --config webhooks.yaml --database postgres://relay@db.example/sales",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -28,6 +32,8 @@ func newWebhooks(c *config) *cobra.Command {
 				return fmt.Errorf("--config: %w", err)
 			}
 			return c.serve(cmd.Context(), func(ctx context.Context, db *sql.DB) error {
+				db.SetMaxOpenConns(webhookConnections)
+				db.SetMaxIdleConns(webhookConnections)
 				webhook.NewSender(settings, db, c.log, c.registry).Run(ctx)
 				return nil
 			})
@@ -35,7 +41,7 @@ func newWebhooks(c *config) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&file, "config", "webhooks.yaml", "file with the endpoints")
 	c.registerMetrics(cmd)
-	cmd.AddCommand(newResume(c))
+	cmd.AddCommand(newResume(c), newRemove(c))
 	return cmd
 }
 
@@ -67,4 +73,23 @@ func newResume(c *config) *cobra.Command {
 	cmd.Flags().StringVar(&since, "since", "", "send again what changed since then (default: go on where it stopped)")
 	cmd.Flags().StringVar(&event, "event", "", "only of this event (default: all)")
 	return cmd
+}
+
+func newRemove(c *config) *cobra.Command {
+	return &cobra.Command{
+		Use:   "remove ENDPOINT",
+		Short: "Forget an endpoint and the messages that wait for it",
+		Long: "Forget an endpoint and the messages that wait for it. First take it out of the file and restart the senders:\n" +
+			"a sender that still has it sends it all changes since that sender's start.",
+		Example: "  parterre-relay webhooks remove old-shop",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			db, err := c.open()
+			if err != nil {
+				return err
+			}
+			defer func() { _ = db.Close() }()
+			return cli.Fail(cli.ExitFailure, webhook.Remove(cmd.Context(), db, args[0]))
+		},
+	}
 }

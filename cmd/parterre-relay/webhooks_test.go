@@ -116,7 +116,7 @@ func TestWebhooksComeInOrderWhateverFails(t *testing.T) {
 	execute(t, db, `insert into changes select 'show-' || e, r, 'hold.created', now(),
 		jsonb_build_object('event', 'show-' || e, 'revision', r) from generate_series(0, $1::int) e, generate_series(1, $2::int) r`,
 		webhookEvents-1, webhookChanges)
-	execute(t, db, `update events set revision = $1`, webhookChanges)
+	execute(t, db, `update events set revision = $1, changes_revision = $1`, webhookChanges)
 
 	wantAll(t, picky, "show-3")
 	off := func() bool {
@@ -163,10 +163,35 @@ func startSales(t *testing.T) *sql.DB {
 	return db
 }
 
+// copiedUpTo writes an event's row as the copier does.
+func copiedUpTo(t *testing.T, db *sql.DB, event string, revision int) {
+	t.Helper()
+	execute(t, db, `insert into events (event, revision, changes_revision, chart, name, currency, state)
+		values ($1, $2, $2, 'hall', '', 'CHF', 'on_sale')
+		on conflict (event) do update set revision = $2, changes_revision = $2`, event, revision)
+}
+
+// awaitPosition waits until the endpoint named shop has all changes of an event up to a revision.
+func awaitPosition(t *testing.T, db *sql.DB, event string, want int) {
+	t.Helper()
+	await(t, "the endpoint is past what changed", func() bool {
+		var revision int
+		err := db.QueryRowContext(t.Context(), `select coalesce(p.revision, e.webhooks_revision) from events e
+			join webhook_endpoints w on w.endpoint = 'shop' left join webhook_positions p using (endpoint, event)
+			where event = $1 and coalesce(p.unsent, '{}') = '{}'`, event).Scan(&revision)
+		return err == nil && revision == want
+	})
+}
+
 // startSender sends to an endpoint named shop until the test ends.
 func startSender(t *testing.T, db *sql.DB, r *receiver, types ...string) *prometheus.Registry {
 	t.Helper()
-	endpoint := webhook.Endpoint{Name: "shop", URL: r.url, Private: true, Types: types}
+	return startSenderTo(t, db, webhook.Endpoint{URL: r.url, Types: types})
+}
+
+func startSenderTo(t *testing.T, db *sql.DB, endpoint webhook.Endpoint) *prometheus.Registry {
+	t.Helper()
+	endpoint.Name, endpoint.Private = "shop", true
 	config := &webhook.Config{GiveUpAfter: 48 * time.Hour, Endpoints: []webhook.Endpoint{endpoint}}
 	registry := prometheus.NewRegistry()
 	sender := webhook.NewSender(config, db, slog.New(slog.DiscardHandler), registry)
@@ -179,29 +204,35 @@ func startSender(t *testing.T, db *sql.DB, r *receiver, types ...string) *promet
 
 func TestAnEndpointThatFailsForDaysIsSwitchedOff(t *testing.T) {
 	db := startSales(t)
-	execute(t, db, `insert into events values ('show', 1, 'hall', '', null, 'CHF', 'on_sale')`)
+	copiedUpTo(t, db, "show", 1)
 	execute(t, db, `insert into changes values ('show', 1, 'hold.created', now(), '{"event": "show", "revision": 1}')`)
 	execute(t, db, `insert into webhook_endpoints values ('shop', now() - interval '3 days')`)
 	registry := startSender(t, db, startReceiver(t, map[string]int{"": 503}))
-	await(t, "the metric says that the endpoint is off", func() bool {
-		families, err := registry.Gather()
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, f := range families {
-			if f.GetName() == "parterre_relay_webhook_endpoint_off" {
-				return f.Metric[0].GetGauge().GetValue() == 1
+	await(t, "the metric says that the endpoint is off", func() bool { return gauge(t, registry, "endpoint_off", "shop") == 1 })
+}
+
+// gauge returns a metric of an endpoint, or -1 if there is none.
+func gauge(t *testing.T, registry *prometheus.Registry, name, endpoint string) float64 {
+	t.Helper()
+	families, err := registry.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range families {
+		for _, m := range f.Metric {
+			if f.GetName() == "parterre_relay_webhook_"+name && m.Label[0].GetValue() == endpoint {
+				return m.GetGauge().GetValue()
 			}
 		}
-		return false
-	})
+	}
+	return -1
 }
 
 // When an endpoint works again after a long failure, all its events are retried at once.
 func TestARecoveredEndpointGetsPendingChanges(t *testing.T) {
 	db := startSales(t)
 	for event, next := range map[string]string{"due": "now()", "late": "now() + interval '1 day'"} {
-		execute(t, db, `insert into events values ($1, 1, 'hall', '', null, 'CHF', 'on_sale')`, event)
+		copiedUpTo(t, db, event, 1)
 		execute(t, db, `insert into changes values ($1, 1, 'hold.created', now(), jsonb_build_object('event', $1::text, 'revision', 1))`,
 			event)
 		execute(t, db, `insert into webhook_positions values ('shop', $1, 0, 12, `+next+`)`, event)
@@ -254,17 +285,13 @@ func TestANewEndpointGetsNothingFromBefore(t *testing.T) {
 // for.
 func TestAnEndpointIsToldWhatItWillNotGet(t *testing.T) {
 	db := startSales(t)
-	execute(t, db, `insert into events values ('show', 6, 'hall', '', null, 'CHF', 'on_sale')`)
+	copiedUpTo(t, db, "show", 6)
 	execute(t, db, `insert into changes select 'show', r, 'hold.created', now(), '{}' from generate_series(5, 6) r`)
 	execute(t, db, `insert into webhook_endpoints values ('shop')`)
 	execute(t, db, `insert into webhook_positions values ('shop', 'show', 1)`)
 	shop := startReceiver(t, nil)
 	startSender(t, db, shop, "order.confirmed")
-	await(t, "the endpoint is past what changed", func() bool {
-		var revision int
-		query := `select revision from webhook_positions where endpoint = 'shop'`
-		return db.QueryRowContext(t.Context(), query).Scan(&revision) == nil && revision == 6
-	})
+	awaitPosition(t, db, "show", 6)
 	shop.mu.Lock()
 	defer shop.mu.Unlock()
 	if !slices.Equal(shop.got["show"], []int{4}) {

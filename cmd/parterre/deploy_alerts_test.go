@@ -113,6 +113,7 @@ func TestDeployAlerts(t *testing.T) {
 	m.fired["ParterreArchiveGap"] = true // TestDeployAlertOfAGapInTheArchive
 	// These nodes cannot cause the following, nor the alerts of shops: alerts_test.yml does.
 	m.fired["ParterreArchiveOff"], m.fired["ParterreDatabaseSilent"] = true, true
+	m.fired["ParterreWebhooksBehind"] = true
 	for _, alert := range m.alerts() {
 		if !m.fired[alert] && !strings.HasPrefix(alert, "ParterreShop") {
 			t.Errorf("nothing made %s fire", alert)

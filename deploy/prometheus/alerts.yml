@@ -181,6 +181,13 @@ groups:
         annotations:
           summary: "the certificate of the {{ $labels.port }} port of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrecertificateexpires
+      - alert: ParterreWebhooksBehind
+        expr: max by (job, endpoint) (parterre_relay_webhook_backlog_seconds) > 300
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "the oldest webhook for {{ $labels.endpoint }} has waited for {{ $value | humanizeDuration }}"
+          runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrewebhooksbehind
       - alert: ParterreShopBackupStopped
         expr: max by (job, shop) (parterre_shop_backup_age_seconds) > 36 * 3600
         labels: {severity: ticket}

@@ -76,6 +76,20 @@ tests:
               summary: "every node gives no metrics: it is down, or still waits for the others"
               runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrenodedown
 
+  - name: webhooks may lag for minutes after a sell-out, but not for ten
+    interval: 1m
+    input_series:
+      - {series: 'parterre_relay_webhook_backlog_seconds{job="parterre-relay", instance="r1", endpoint="crm"}', values: 0+60x15}
+      - {series: 'parterre_relay_webhook_backlog_seconds{job="parterre-relay", instance="r1", endpoint="shop"}', values: 0+60x8 0x6}
+    alert_rule_test:
+      - {alertname: ParterreWebhooksBehind, eval_time: 8m}
+      - alertname: ParterreWebhooksBehind
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: ticket, job: parterre-relay, endpoint: crm}
+            exp_annotations:
+              summary: "the oldest webhook for crm has waited for 12m 0s"
+              runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrewebhooksbehind
   - name: a failover of the database is nothing, one that stays silent is, and so is a shop that is gone
     interval: 15s
     input_series:

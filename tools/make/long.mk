@@ -146,6 +146,9 @@ relay-kills: ## the relay killed 400 times while it copies 200,000 orders, nodes
 	nice $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-relay \
 		-run TestARelayThatIsKilled -v -args -orders 200000 -kills 400
 
+webhooks-sell-out: ## how soon 25,000 sales reach a receiver that needs 100 ms, while the relay is killed; needs PostgreSQL
+	$(TEST) -tags $(TAGS),peers -timeout 30m -v ./cmd/parterre-relay -run TestASellOutReaches -args -webhook-sales 25000
+
 browser-long: $(MODULES) ## test-browser at every size, light and dark, with animations and more clicks
 	$(call tagged,browser) -parallel 3 -timeout 1h -args -all-looks
 	$(TEST) -tags $(TAGS),browser $(call shoptests_like,TestBrowserTwoNeighbours) -v -args -all-looks -pairs 42

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -31,6 +32,42 @@ type Endpoint struct {
 	Types   []string `yaml:"types"` // of changes; none = all
 	// Private allows an address inside our own network.
 	Private bool `yaml:"private"`
+	// Without a Concurrency the endpoint gets each event's changes one after the other.
+	Concurrency Concurrency `yaml:"concurrency"`
+}
+
+// Concurrency is how many requests an endpoint gets at once, in sequence only for each order.
+type Concurrency int
+
+// The range of an endpoint's concurrency. 1 is refused, since it would look like the strict sequence and not be it.
+const (
+	minConcurrency = 2
+	maxConcurrency = 256
+)
+
+// UnmarshalText reads a concurrency.
+func (c *Concurrency) UnmarshalText(text []byte) error {
+	n, err := strconv.Atoi(typed.Unquote(string(text)))
+	if err != nil || n < minConcurrency || n > maxConcurrency {
+		return fmt.Errorf("concurrency is a whole number from %d to %d; leave it out for each event's changes in sequence",
+			minConcurrency, maxConcurrency)
+	}
+	*c = Concurrency(n)
+	return nil
+}
+
+func (e *Endpoint) isConcurrent() bool { return e.Concurrency > 0 }
+
+func (e *Endpoint) maxRequests() int {
+	if e.isConcurrent() {
+		return int(e.Concurrency)
+	}
+	return parallel
+}
+
+// wants reports whether the endpoint gets a type of change. Every endpoint must hear of missing changes.
+func (e *Endpoint) wants(kind string) bool {
+	return len(e.Types) == 0 || kind == salesdb.ChangesMissing || slices.Contains(e.Types, kind)
 }
 
 // unknownTypes returns the endpoint's types that this version does not know. A newer cluster may have them.

@@ -20,3 +20,19 @@ func TestConfigIsReadAsPeopleWriteIt(t *testing.T) {
 		t.Errorf("%+v %v", c, err)
 	}
 }
+
+func TestAWrongConcurrencyIsNamed(t *testing.T) {
+	for value, isValid := range map[string]bool{
+		"2": true, "256": true, "“64”": true, "1": false, "-4": false, "257": false, "2.5": false, "many": false,
+	} {
+		path := filepath.Join(t.TempDir(), "webhooks.yaml")
+		text := "endpoints: [{name: a, url: 'https://a.example', secrets: [" + exampleSecret + "], concurrency: " + value + "}]"
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		_, err := ReadConfig(path)
+		if isValid != (err == nil) || err != nil && !strings.Contains(err.Error(), "concurrency") {
+			t.Errorf("%s: %v", value, err)
+		}
+	}
+}

@@ -68,8 +68,10 @@ func newHTTPClient(private bool) *http.Client {
 		dialer.Control = onlyPublic
 	}
 	return &http.Client{
-		Timeout:       attemptTimeout,
-		Transport:     &http.Transport{DialContext: dialer.DialContext, MaxIdleConnsPerHost: parallel, IdleConnTimeout: time.Minute},
+		Timeout: attemptTimeout,
+		Transport: &http.Transport{
+			DialContext: dialer.DialContext, MaxIdleConnsPerHost: maxConcurrency, IdleConnTimeout: time.Minute,
+		},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 }

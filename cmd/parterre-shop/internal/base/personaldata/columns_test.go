@@ -28,7 +28,7 @@ var harmless = map[string]string{
 	"codes": queue + "kind name batch typed scope types allotments percent amount balance currency uses per_buyer " +
 		"alike per_order used bank purchase ticket language since until",
 	"events": "event revision chart name starts_at currency state partition_number " +
-		"changes_revision listed_at counted",
+		"changes_revision listed_at counted webhooks_revision",
 	"coins":          "currency coin",
 	"hall_changes":   "event plan",
 	"holder_words":   "purchase event ticket",
@@ -100,7 +100,7 @@ var harmless = map[string]string{
 	"watched_events": queue + "event stale cancelled starts_at hall differs_at reminded public_start previous_start " +
 		"keeps sold_out_at kept ballot reached",
 	"webhook_endpoints": "endpoint failing_since off_at off_reason",
-	"webhook_positions": "endpoint event revision failures next_attempt",
+	"webhook_positions": "endpoint event revision failures next_attempt unsent may_overtake",
 }
 
 func TestEveryColumnIsPersonalOrHarmless(t *testing.T) {

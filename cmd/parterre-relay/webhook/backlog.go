@@ -1,0 +1,47 @@
+package webhook
+
+import (
+	"context"
+	"database/sql"
+
+	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
+)
+
+// measureBacklog counts the messages that an endpoint has yet to accept. It reads only pending changes.
+func (s *Sender) measureBacklog(ctx context.Context, e *Endpoint) error {
+	var messages, seconds float64
+	err := inTransaction(ctx, s.db, byIndex, func(tx *sql.Tx) error {
+		return tx.QueryRowContext(ctx, `select count(*), greatest(0, extract(epoch from now() - min(c.at)))
+			from (`+eventsBehind+`) b, lateral (
+				select type, at from changes where event = b.event and revision > b.revision and revision <= b.copied
+				union all
+				select type, at from changes
+				where event = b.event and revision = any(b.unsent::bigint[]) and revision <= b.revision
+				offset 0
+			) c where $2 or c.type = any($3) or c.type = $4`,
+			e.Name, len(e.Types) == 0, e.Types, salesdb.ChangesMissing).Scan(&messages, &seconds)
+	})
+	if err == nil {
+		s.backlogMessages.WithLabelValues(e.Name).Set(messages)
+		s.backlogSeconds.WithLabelValues(e.Name).Set(seconds)
+	}
+	return err
+}
+
+// withFormerEndpoints returns the configured endpoints, and the endpoints that only the database still knows. Their
+// backlog grows until they come back or are removed.
+func (s *Sender) withFormerEndpoints(ctx context.Context) (map[string]*Endpoint, error) {
+	all := map[string]*Endpoint{}
+	for i := range s.config.Endpoints {
+		all[s.config.Endpoints[i].Name] = &s.config.Endpoints[i]
+	}
+	names, err := list(ctx, s.db, scanText, `select endpoint from webhook_endpoints`)
+	for _, name := range names {
+		if all[name] == nil {
+			s.log.Warn("messages pile up for an endpoint that is not in the file: add it again, or remove it",
+				"endpoint", name, "remove", "parterre-relay webhooks remove "+name)
+			all[name] = &Endpoint{Name: name}
+		}
+	}
+	return all, err
+}

@@ -1,0 +1,43 @@
+package webhook
+
+import (
+	"context"
+	"database/sql"
+
+	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
+)
+
+// ordersOfChange are the columns for an entry's order and splitFrom.
+const ordersOfChange = `coalesce(body->>'order', body->>'hold', ''),
+	coalesce(body->'from'->>'order', body->'from'->>'hold', '')`
+
+func scanEntry(row *sql.Rows) (*entry, error) {
+	e := &entry{}
+	return e, row.Scan(&e.revision, &e.kind, &e.at, &e.gap, &e.order, &e.splitFrom)
+}
+
+// changesAfter reads the changes of an event that follow a revision.
+func changesAfter(ctx context.Context, db *sql.DB, event string, revision int64, limit int) ([]*entry, error) {
+	return list(ctx, db, scanEntry, `select revision, type, at, 0, `+ordersOfChange+` from changes
+		where event = $1 and revision > $2 order by revision limit $3`, event, revision, limit)
+}
+
+// unsent reads the pending changes that later changes have overtaken. A notice takes the place of a deleted row.
+func (p *positions) unsent(ctx context.Context, event string) ([]*entry, error) {
+	return list(ctx, p.db, scanEntry, `select u.revision, coalesce(type, $3), coalesce(at, now()), (type is null)::int, `+
+		ordersOfChange+` from webhook_positions p cross join unnest(p.unsent::bigint[]) u (revision)
+		left join changes c on c.event = p.event and c.revision = u.revision
+		where p.endpoint = $1 and p.event = $2 and u.revision <= p.revision order by u.revision`,
+		p.endpoint, event, salesdb.ChangesMissing)
+}
+
+// messageOf reads a change's body as it is now, without metadata that was erased while the change waited.
+func messageOf(ctx context.Context, db *sql.DB, event string, e *entry) (*message, error) {
+	m := &message{event: event, revision: e.revision, kind: e.kind, at: e.at}
+	if e.gap > 0 {
+		m.change = salesdb.MissingBody(event, e.revision-e.gap+1, e.revision, e.at)
+		return m, nil
+	}
+	row := db.QueryRowContext(ctx, `select body from changes where event = $1 and revision = $2`, event, e.revision)
+	return m, row.Scan(&m.change)
+}
