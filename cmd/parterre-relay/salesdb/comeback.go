@@ -2,6 +2,10 @@ package salesdb
 
 import (
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
 
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -9,36 +13,87 @@ import (
 // An order can give a place back and get it again later, and then the ticket has its old name again. Each earlier sale
 // has a row of its own, whose ticket ends with "/1", "/2" and so on.
 
-// comeBack renames an order's earlier tickets for the places that it gets again. An end after the change is
-// that of the new ticket, which a shop has written early, unless a recovery has written it.
-func (r *rows) comeBack(c *client.Change) error {
-	if err := r.flush(); err != nil {
-		return err
-	}
-	isSold := map[string]bool{}
-	for i := range c.Places {
-		if c.Places[i].Is == "sold" {
-			isSold[c.Places[i].Ticket] = true
+// findUnusual notes the orders of some changes that have a lost ticket or an earlier sale. All other orders need no
+// query of their own when they are confirmed, cancelled or split.
+func (r *rows) findUnusual(changes []client.Change) error {
+	touched := map[orderKey]bool{}
+	for i := range changes {
+		switch c := &changes[i]; c.Type {
+		case client.ChangeOrderConfirmed, client.ChangeOrderCancelled:
+			touched[orderKey{c.Event, c.Order}] = true
+		case client.ChangeOrderSplit:
+			touched[orderKey{c.Event, c.Order}] = true
+			touched[orderKey{c.Event, c.From.Order}] = true
 		}
 	}
-	ended, err := r.renameLost([]any{c.Event, c.Order}, isSold)
-	if err != nil {
-		return err
+	ended, err := r.ticketsOf(endedTickets, slices.Collect(maps.Keys(touched))...)
+	r.isUnusual = map[orderKey]bool{}
+	for order, tickets := range ended {
+		r.isUnusual[order] = slices.ContainsFunc(tickets, func(t *storedTicket) bool {
+			return t.isLost() || strings.Contains(t.name, "/")
+		})
 	}
-	for _, ticket := range ended {
-		err := r.exec(`update tickets set ticket = ticket || '/' || (select 1 + count(*) from tickets earlier
-			where earlier.event = $1 and earlier.order_id = $2 and earlier.ticket like $3 || '/%'
-			and earlier.ticket not like '%/lost%')
-			where event = $1 and order_id = $2 and ticket = $3 and (cancelled_at <= $4 or counted = $5)`,
-			c.Event, c.Order, ticket, c.At, endedInBoth)
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+	return err
 }
 
-// nameEarlierTimes does the same for an order that was read from a list.
+// comeBack renames an order's earlier tickets for the places that it gets again. An end after the change is
+// that of the new ticket, which a shop has written early, unless a recovery has written it. comeBack returns the former
+// rows of the change's orders, or none if the names in the change are sure to be right.
+func (r *rows) comeBack(c *client.Change) ([]*storedTicket, error) {
+	own, from := orderKey{c.Event, c.Order}, orderKey{}
+	if c.From != nil {
+		from = orderKey{c.Event, c.From.Order}
+	}
+	if !changesPlaces(c) && !r.isUnusual[own] && !r.isUnusual[from] {
+		return nil, nil
+	}
+	if err := r.flush(); err != nil {
+		return nil, err
+	}
+	stored, err := r.ticketsOf(allTickets, own, from)
+	if err != nil {
+		return nil, err
+	}
+	ended, err := r.renameLost(validInChange(c), stored[own])
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range ended {
+		if t.endedAt.V.After(c.At) && t.counted != endedInBoth {
+			continue
+		}
+		if err := r.rename(t, earlierName(t.name, len(earlierSales(stored[own], t.name))+1)); err != nil {
+			return nil, err
+		}
+	}
+	return append(stored[own], stored[from]...), nil
+}
+
+func changesPlaces(c *client.Change) bool {
+	return c.Type == client.ChangeOrderChanged || c.Type == client.ChangeOrderMoved
+}
+
+func earlierName(ticket string, number int) string { return fmt.Sprintf("%s/%d", ticket, number) }
+
+func earlierSales(stored []*storedTicket, ticket string) []*storedTicket {
+	return slices.DeleteFunc(slices.Clone(stored), func(t *storedTicket) bool { return !t.isEarlierSaleOf(ticket) })
+}
+
+// rowFor returns the name of the row that a ticket's sale or end belongs to. That is an earlier sale if a shop has
+// written a later sale early.
+func rowFor(stored []*storedTicket, ticket string, isSale bool, at time.Time) string {
+	if !slices.ContainsFunc(stored, func(t *storedTicket) bool { return t.name == ticket && t.counted == early }) {
+		return ticket
+	}
+	for _, t := range earlierSales(stored, ticket) {
+		if isSale && t.counted == early && !t.endedAt.V.Before(at) || !isSale && t.endedAt.V.Equal(at) {
+			return t.name
+		}
+	}
+	return ticket
+}
+
+// nameEarlierTimes renames the earlier sales of an order that was read from a list, in the order and in the table.
 func (r *rows) nameEarlierTimes(o *client.Order) error {
 	later, times := map[string]bool{}, map[string]int{}
 	for i := range o.Places {
@@ -59,9 +114,9 @@ func (r *rows) nameEarlierTimes(o *client.Order) error {
 			continue
 		}
 		counted[ticket]++
-		left.Ticket = fmt.Sprintf("%s/%d", ticket, counted[ticket])
+		left.Ticket = earlierName(ticket, counted[ticket])
 		err := r.exec(`update tickets set ticket = $4 where event = $1 and order_id = $2 and ticket = $3
-			and (cancelled_at = $5 or counted >= $6)
+			and (cancelled_at is null or cancelled_at = $5 or counted >= $6)
 			and not exists (select 1 from tickets t where t.event = $1 and t.order_id = $2 and t.ticket = $4)`,
 			o.Event, o.Order, ticket, left.Ticket, left.At, endedInRecovery)
 		if err != nil {

@@ -363,7 +363,7 @@ func (c *Copier) storeListed(ctx context.Context, event string, orders []*client
 		disputed, err = r.renameLostOfList(orders)
 		return err
 	})
-	if err == nil && len(disputed) > 0 {
+	if err == nil && len(disputed) > 0 && c.Log != nil { // Rejoin needs no log
 		c.Log.Warn("tickets have ended in the database, but the cluster lists them as valid; if it still does, cancel "+
 			"them there, or split them off to give them new codes", "event", event, "tickets", disputed)
 	}

@@ -159,15 +159,15 @@ func (c *Copier) Rejoin(ctx context.Context) error {
 }
 
 // EndTicket ends a ticket of the copy that a restored cluster lacks, and with its last ticket the order. The totals
-// count it as returned, or as changed if another ticket replaces it.
+// count it as returned, or as changed if another ticket replaces it. A ticket that has ended is only marked as lost.
 func EndTicket(ctx context.Context, tx *sql.Tx, event, order, ticket string, isReplaced bool) error {
 	r, why := newRows(ctx, tx), whyCancelled
 	if isReplaced {
 		why = whyChanged
 	}
-	err := r.exec(`update tickets set cancelled_at = $4, cancelled_why = $5,
-		counted = case when counted < 0 then 0 else counted end
-		where event = $1 and order_id = $2 and ticket = $3 and cancelled_at is null`,
+	err := r.exec(`update tickets set cancelled_at = coalesce(cancelled_at, $4),
+		cancelled_why = case when cancelled_at is null then $5 else cancelled_why end,
+		counted = case when counted < 0 then 0 else counted end where event = $1 and order_id = $2 and ticket = $3`,
 		event, order, ticket, time.Now().UTC(), why)
 	if err != nil {
 		return err

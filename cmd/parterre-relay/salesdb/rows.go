@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -24,6 +23,8 @@ type rows struct {
 
 	changes, orders, tickets, admissions table
 
+	isUnusual map[orderKey]bool // see findUnusual
+
 	metadata    map[string]map[string]metadata // by event, and by hold or order
 	anyMetadata bool                           // the tables have some, or get some
 }
@@ -38,7 +39,7 @@ const endedInRecovery = 3
 const endedInBoth = 4
 
 // A change overwrites the values that a shop wrote down early. A cancelled ticket stays cancelled, but the
-// cluster's end turns endedInRecovery into endedInBoth.
+// cluster's end turns endedInRecovery into endedInBoth. A shop's stale order ends no later sale.
 const updateTicket = `update set
 	sold_at = case when tickets.counted < 0 then excluded.sold_at else tickets.sold_at end,
 	allotment = case when tickets.counted < 0 then excluded.allotment else tickets.allotment end,
@@ -46,7 +47,8 @@ const updateTicket = `update set
 		when tickets.counted = 3 and excluded.counted = 0 and excluded.cancelled_at is not null then 4
 		else tickets.counted end,
 	cancelled_at = coalesce(tickets.cancelled_at, excluded.cancelled_at),
-	cancelled_why = case when tickets.cancelled_at is null then excluded.cancelled_why else tickets.cancelled_why end`
+	cancelled_why = case when tickets.cancelled_at is null then excluded.cancelled_why else tickets.cancelled_why end
+	where excluded.counted >= 0 or excluded.cancelled_at is null or excluded.cancelled_at >= tickets.sold_at`
 
 func newRows(ctx context.Context, tx *sql.Tx) *rows {
 	return &rows{
@@ -153,6 +155,9 @@ func (r *rows) progressOf(event string) (*progress, error) {
 
 // page adds changes, and returns the new changes: a page may have been stored in part.
 func (r *rows) page(changes []client.Change) (added []client.Change, err error) {
+	if err := r.findUnusual(changes); err != nil {
+		return nil, err
+	}
 	events := map[string]*progress{}
 	for i := range changes {
 		c := &changes[i]
@@ -277,36 +282,35 @@ const (
 
 func (r *rows) orderChange(c *client.Change) error {
 	why := whyCancelled
-	if c.Type == client.ChangeOrderChanged || c.Type == client.ChangeOrderMoved {
+	if changesPlaces(c) {
 		why = whyChanged
-		if err := r.comeBack(c); err != nil {
-			return err
-		}
 	}
-	// The former tickets may be among the collected rows, and so may the order without the fee that it gets now.
-	if c.From != nil || why == whyChanged && slices.ContainsFunc(c.Fees, func(f client.Charge) bool { return f.PaidOnly }) {
+	stored, err := r.comeBack(c)
+	if err != nil {
+		return err
+	}
+	if c.From != nil { // the former tickets may be among the collected rows
 		if err := r.flush(); err != nil {
 			return err
 		}
-	}
-	if c.From != nil { // a shop that writes the same split locks the old order first, too
+		// A shop that writes the same split locks the old order first, too.
 		r.orders.add(c.Event, c.From.Order, "", "", c.At, 0, c.From.State)
 	}
 	r.orders.add(c.Event, c.Order, c.Buyer, c.Reference, c.At, orderFees(c.Fees), c.State)
 	for i := range c.Places {
 		p := c.Places[i]
+		p.Ticket = rowFor(stored, p.Ticket, p.Is == "sold", c.At)
 		if p.Is != "sold" {
 			r.ticket(c.Event, c.Order, &p, c.Fees, c.At, &c.At, why)
 			continue
 		}
-		var err error
 		if p.Allotment, err = r.allotmentOf(c, i); err != nil {
 			return err
 		}
 		r.ticket(c.Event, c.Order, &p, c.Fees, c.At, nil, "")
 	}
 	if c.From != nil {
-		r.splitOff(c)
+		r.splitOff(c, stored)
 	}
 	return nil
 }
@@ -342,10 +346,11 @@ func formerTicket(c *client.Change, i int) (order, ticket string) {
 }
 
 // splitOff takes the tickets of a new order from the order that had them. Nothing else of the old rows changes.
-func (r *rows) splitOff(c *client.Change) {
+func (r *rows) splitOff(c *client.Change, stored []*storedTicket) {
 	for i := range c.Places {
 		old := c.Places[i]
-		_, old.Ticket = formerTicket(c, i)
+		_, ticket := formerTicket(c, i)
+		old.Ticket = rowFor(stored, ticket, false, c.At)
 		r.ticket(c.Event, c.From.Order, &old, nil, c.At, &c.At, whySplit)
 	}
 }

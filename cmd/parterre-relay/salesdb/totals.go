@@ -89,6 +89,22 @@ func (r *rows) count(which string, columns int, touched []any) error {
 	return r.addTotals(totals)
 }
 
+// uncountFees takes the fees of some orders out of the totals, at the times at which they were counted.
+func (r *rows) uncountFees(which string, args ...any) error {
+	totals := map[period]*total{}
+	for _, query := range []string{
+		`update orders set counted = 1 where ` + which + ` and counted = 2
+			returning event, '', '', '', 0, 0, -fees, ` + lastCancelled("cancelled_at") + `, ` + lastCancelled("cancelled_why"),
+		`update orders set counted = 0 where ` + which + ` and counted = 1
+			returning event, '', '', '', 0, 0, -fees, confirmed_at, 'sold'`,
+	} {
+		if err := r.sumUp(totals, query, args); err != nil {
+			return err
+		}
+	}
+	return r.addTotals(totals)
+}
+
 func (r *rows) sumUp(totals map[period]*total, query string, touched []any) error {
 	found, err := r.tx.QueryContext(r.ctx, query, touched...)
 	if err != nil {

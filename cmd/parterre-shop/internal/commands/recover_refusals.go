@@ -34,9 +34,10 @@ func (c *recovering) refusal(ctx context.Context, r *recovery.Recovery) error {
 }
 
 func lossRefusal(losses []recovery.Loss) error {
-	var events []string
+	var events, disputed []string
 	for _, loss := range losses {
 		events = append(events, loss.Event)
+		disputed = append(disputed, loss.Disputed...)
 	}
 	slices.Sort(events)
 	advice := "Check --endpoints and --database, and that the cluster's restore has succeeded.\n" +
@@ -45,6 +46,10 @@ func lossRefusal(losses []recovery.Loss) error {
 	if slices.ContainsFunc(losses, recovery.Loss.IsRevived) {
 		advice = "An earlier recovery gave tickets up that the cluster has again. Start no shop.\n" +
 			"Restore the database's backup from before that recovery, and run this command again."
+	}
+	if len(disputed) > 0 {
+		advice += "\nThese tickets would be voided, but may have been bought again: " + strings.Join(disputed, ", ") +
+			".\nTo keep a ticket, first split it off from its order in the API."
 	}
 	return fmt.Errorf("this recovery would give up events, with their tickets. Nothing was changed.\n%s\n"+
 		"See docs/how-to/shop/recover.md. Only if their customers are to lose these tickets, add --give-up-events %s",

@@ -199,6 +199,9 @@ func (r *Recovery) countTickets(ctx context.Context) error {
 		return nil
 	}
 	return r.eachComparison(ctx, func(c *comparison) error {
+		if err := r.findDisputed(ctx, c); err != nil {
+			return err
+		}
 		var lost []*copied
 		taken := Loss{Event: c.event, Why: lossTaken}
 		for reference, tickets := range c.ahead {
@@ -293,7 +296,28 @@ func (r *Recovery) repairEvent(ctx context.Context, c *comparison) error {
 		}
 		left = refusedNow
 	}
+	if err := r.markUnknown(ctx, c); err != nil {
+		return err
+	}
 	return r.settleChanged(ctx, c)
+}
+
+// markUnknown marks the ended tickets as lost whose sales the cluster lacks, so that their seats can come back.
+func (r *Recovery) markUnknown(ctx context.Context, c *comparison) error {
+	for _, tickets := range c.ahead {
+		for _, t := range tickets {
+			if t.isValid() || t.inCluster > 0 {
+				continue
+			}
+			err := r.sale.Store.Tx(func(tx *sql.Tx) error {
+				return salesdb.EndTicket(ctx, tx, c.event, t.order, t.Ticket, false)
+			})
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // settleChanged schedules the purchases for settling whose orders have changed unseen, or whose records were lost.

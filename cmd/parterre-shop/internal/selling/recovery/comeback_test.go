@@ -2,7 +2,9 @@ package recovery_test
 
 import (
 	"database/sql"
+	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/recovery"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // In these tests an order gets a seat again after a recovery has ended its ticket.
@@ -23,10 +26,15 @@ type comeback struct {
 	order, ticket string
 }
 
-// newComeback returns a purchase whose second seat the cluster has lost, and whose ticket has ended in the copy.
-func newComeback(t *testing.T) *comeback {
+func newPurchase(t *testing.T) *comeback {
 	c := &comeback{disaster: newDisaster(t)}
 	c.order = c.buys("p", seatsIn(1, 1)).Now().Hold
+	return c
+}
+
+// newComeback returns a purchase whose second seat the cluster has lost, and whose ticket has ended in the copy.
+func newComeback(t *testing.T) *comeback {
+	c := newPurchase(t)
 	c.backUpCluster()
 	c.addSeat()
 	c.followFeed()
@@ -79,9 +87,11 @@ func (c *comeback) hasSeat(soldLessReturned string) {
 	}
 }
 
+var waysToLearn = map[string]func(*comeback){"feed": (*comeback).followFeed, "lists": (*comeback).readLists}
+
 func fromFeedAndLists(t *testing.T, test func(c *comeback, learn func())) {
 	t.Parallel()
-	for name, learn := range map[string]func(*comeback){"feed": (*comeback).followFeed, "lists": (*comeback).readLists} {
+	for name, learn := range waysToLearn {
 		t.Run(name, func(t *testing.T) {
 			c := newComeback(t)
 			test(c, func() { learn(c) })
@@ -173,4 +183,101 @@ func TestComebackOfACancelledTicketByARestoreIsOnlyLogged(t *testing.T) {
 		t.Errorf("the log does not name the ticket: %q", log)
 	}
 	c.reads("1", `select count(*) from tickets where cancelled_at is null`)
+}
+
+func TestComebackOfARestoredHoldWithAnotherPayment(t *testing.T) {
+	t.Parallel()
+	for name, learn := range waysToLearn {
+		t.Run(name, func(t *testing.T) {
+			c, ctx := &comeback{disaster: newDisaster(t)}, t.Context()
+			_, err := c.Sale.Core.PutEvent(ctx, "fees", client.Settings{
+				Chart: "hall", Currency: "CHF", Prices: map[string]int64{"1": 5000}, State: "on_sale",
+				Fees: []client.Fee{{Key: "booking", Per: "order", Amount: 350}},
+			})
+			must(t, err)
+			h, err := c.Sale.Core.Hold(ctx, "fees", client.HoldRequest{Selection: client.Selection{Seats: []string{returningSeat}}})
+			must(t, err)
+			confirm := func(reference string) {
+				o, err := c.Sale.Core.Confirm(ctx, "fees", client.ConfirmRequest{Hold: h.Hold, Reference: reference})
+				must(t, err)
+				c.ticket = o.Places[0].Ticket
+			}
+			c.backUpCluster()
+			confirm("first")
+			c.followFeed()
+			c.restoreCluster()
+			c.recover(recovery.ErrOlderCluster)
+			c.reads("0", `select sum(takings) from sales`)
+			confirm("second")
+			learn(c)
+			c.hasSeat("2-1")
+			c.reads("second", `select reference from orders`)
+			c.reads("350-0", `select sum(fees) || '-' || sum(fees_returned) from sales`)
+			c.reads("5350", `select sum(amount) from takings`)
+		})
+	}
+}
+
+func TestComebackThatWasNotCopiedStopsASecondRecovery(t *testing.T) {
+	c := newComeback(t)
+	c.addSeat()
+	c.saveCluster()
+	c.restoreCluster()
+	r, err := recovery.Plan(t.Context(), c.Sale)
+	must(t, err)
+	if losses := r.UnconfirmedLosses(); len(losses) != 1 || !slices.Equal(losses[0].Disputed, []string{c.ticket}) {
+		t.Fatalf("the plan loses %+v, want %s", losses, c.ticket)
+	}
+	_, err = c.Sale.Core.SplitOrder(t.Context(), shoptest.Event, c.order, client.OrderSplitRequest{Tickets: []string{c.ticket}})
+	must(t, err)
+	c.plans(0, 0)
+	c.recover(recovery.ErrOlderCluster)
+	c.reads("2", `select count(*) from tickets join orders using (event, order_id)
+		where cancelled_at is null and buyer = 'p'`)
+}
+
+func TestComebackAfterARestoreLostASaleAndItsRefund(t *testing.T) {
+	c := newPurchase(t)
+	c.backUpCluster()
+	c.addSeat()
+	c.cancelSeat()
+	c.followFeed()
+	c.restoreCluster()
+	c.recover(recovery.ErrOlderCluster)
+	c.addSeat()
+	c.readLists()
+	c.hasSeat("3-1")
+}
+
+func TestComebackThatTheShopWritesBesideTheCopier(t *testing.T) {
+	t.Parallel()
+	for _, steps := range []string{
+		"add copy cancel add read write",
+		"add cancel add read write",
+		"add copy cancel read write add read write",
+		"add copy cancel add cancel read write copy add",
+		"add cancel add cancel add read write",
+		"add cancel read add copy write",
+	} {
+		t.Run(steps, func(t *testing.T) {
+			c, ctx := newPurchase(t), t.Context()
+			var o *client.Order
+			read := func() {
+				var err error
+				o, err = c.Sale.Core.Order(ctx, shoptest.Event, c.order)
+				must(t, err)
+			}
+			write := func() { must(t, c.DB.Tx(func(tx *sql.Tx) error { return salesdb.WriteOrder(ctx, tx, o) })) }
+			do := map[string]func(){"add": c.addSeat, "cancel": c.cancelSeat, "copy": c.followFeed, "read": read, "write": write}
+			for step := range strings.FieldsSeq(steps) {
+				do[step]()
+				done := time.Now()
+				poll.For(t, "a later millisecond", func() bool { return time.Since(done) > 2*time.Millisecond })
+			}
+			c.followFeed()
+			sales := strings.Count(steps, "add")
+			c.reads(fmt.Sprint(sales), `select count(*) from tickets where place = $1`, returningSeat)
+			c.hasSeat(fmt.Sprint(sales+1, "-", sales-1))
+		})
+	}
 }

@@ -114,7 +114,7 @@ func (r *Recovery) compareEvents(ctx context.Context) error {
 				if err != nil {
 					return err
 				}
-				r.Losses = append(r.Losses, Loss{was.key, tickets, lossMissing})
+				r.Losses = append(r.Losses, Loss{Event: was.key, Tickets: tickets, Why: lossMissing})
 			}
 		case was.state == "": // there are no settings to compare
 		case e.Chart != was.chart, (e.State == stateCancelled) != (was.state == stateCancelled), was.hasOtherDate(e):

@@ -6,15 +6,17 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
 // Loss is an event whose valid tickets a recovery cannot keep. The operator must agree to each with [Recovery.GiveUp].
 type Loss struct {
-	Event   string
-	Tickets int
-	Why     string // continues a sentence that begins with the event
+	Event    string
+	Tickets  int
+	Why      string   // continues a sentence that begins with the event
+	Disputed []string // the names of the tickets that findDisputed has found
 }
 
 // The values of Loss.Why.
@@ -26,6 +28,7 @@ const (
 	lossPlaces    = "lacks sold places in the cluster's seating plan, or others have bought them"
 	lossTaken     = "has seats of lost tickets that others have bought since"
 	lossRevived   = "has valid tickets in the cluster that the shop lists as lost"
+	lossDisputed  = "has valid tickets in the cluster that an earlier restore had lost"
 )
 
 // IsRevived reports whether an earlier recovery has given the tickets up, and the cluster has them again.
@@ -109,6 +112,41 @@ func (r *Recovery) countPlaceless(ctx context.Context, c *comparison, lost []*co
 		}
 	}
 	return count, nil
+}
+
+// findDisputed finds the tickets that an earlier restore had lost, and that a surviving order has again. Either a
+// second restore has brought them back, or the order has bought their seats again before the shop could copy that.
+func (r *Recovery) findDisputed(ctx context.Context, c *comparison) error {
+	var names []string
+	for reference, tickets := range c.ahead {
+		for _, t := range tickets {
+			if t.isOthers || !t.hasEnded() || slices.ContainsFunc(tickets, t.isReplacedBy) {
+				continue
+			}
+			wasLost, err := salesdb.IsTicketLost(ctx, r.sale.Store.DB, c.event, t.order, t.Ticket)
+			if err != nil {
+				return err
+			}
+			p, err := r.sale.Find(ctx, reference)
+			if err != nil {
+				return err
+			}
+			if wasLost && !p.HasLost(sale.Part{Event: c.event, Hold: t.order}) { // findRevived sees to lost orders
+				names = append(names, t.Ticket)
+			}
+		}
+	}
+	if len(names) > 0 {
+		slices.Sort(names)
+		r.Losses = append(r.Losses, Loss{Event: c.event, Tickets: len(names), Why: lossDisputed, Disputed: names})
+	}
+	return nil
+}
+
+// isReplacedBy reports whether an ended ticket's place has gone to another ticket, which the repair issues again.
+func (t *copied) isReplacedBy(other *copied) bool {
+	isSamePlace := t.Seat == other.Seat && t.Table == other.Table && t.Area == other.Area
+	return t.why != sale.WhyCancelled && isSamePlace && other.isLost()
 }
 
 // findRevived finds the valid orders of the cluster that their purchases list as lost. A second restore may bring

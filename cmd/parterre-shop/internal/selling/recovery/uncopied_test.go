@@ -225,6 +225,7 @@ func TestAPlaceComesBackAfterARecoveryWhoseClockWasAhead(t *testing.T) {
 	d, ctx := newDisaster(t), t.Context()
 	c := d.buys("p", seatsIn(1, 2))
 	order, lost := c.Now().Hold, c.TicketAt(5000)
+	d.storm().Copy() // after a recovery the feed never brings the lost sale
 	must(t, d.DB.Tx(func(tx *sql.Tx) error { return salesdb.EndTicket(ctx, tx, lost.Event, order, lost.Name, false) }))
 	must(t, d.DB.ExecTx(`update tickets set cancelled_at = $2 where ticket = $1`,
 		lost.Name, time.Now().Add(time.Hour).UTC()))
