@@ -1,4 +1,4 @@
-package client_test
+package httpapi_test
 
 import (
 	"fmt"
@@ -29,7 +29,10 @@ func BenchmarkCallers(b *testing.B) {
 	for _, callers := range []int{1, 64, most} {
 		for _, separate := range []bool{true, false} {
 			b.Run(fmt.Sprintf("%d/separate=%v", callers, separate), func(b *testing.B) {
-				c := newClient(client.Options{Endpoints: nodes, SeparateRequests: separate})
+				c, err := client.New(client.Options{Endpoints: nodes, SeparateRequests: separate})
+				if err != nil {
+					b.Fatal(err)
+				}
 				defer c.Close()
 				holdAndRelease(b, c, callers)
 			})
