@@ -3,6 +3,7 @@ package httpapi
 import (
 	"math"
 	"net/http"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -194,25 +195,21 @@ func nameOf(what string, allotments []string) string {
 	return what + "?" + strings.Join(allotments, ",")
 }
 
-// allotments reads a list of allotment names.
+// allotments reads a list of allotment names. An empty list names no allotment, as a missing list does.
 func (d *decoder) allotments() []string {
-	before := len(d.Errors)
-	names := list(d, maxReadAllotments, func(d *decoder, name *string) {
+	return list(d, maxReadAllotments, func(d *decoder, name *string) {
 		*name = d.Line(seatmap.MaxAllotmentBytes, true)
 		if *name != "" && allotmentReason(*name) != "" {
 			d.Reject(allotmentReason(*name))
 		}
 	})
-	if len(names) == 0 && len(d.Errors) == before && !d.Stopped() {
-		d.Reject("name some, or leave the field out for open places")
-	}
-	return names
 }
 
 // readAllotment reads the changes to the allotment in the path.
 func (d *decoder) readAllotment(r *seatmap.Request) {
 	p := r.BoxOffice.Allotment
-	d.Object(func(name string) bool {
+	f := form{names: "add remove opens_at releases_at if_version", nullable: "opens_at releases_at"}
+	d.fields(&f, func(name string) bool {
 		switch name {
 		case "add":
 			d.readAllotted(&r.Add, &p.AddWhere)
@@ -237,7 +234,7 @@ func (d *decoder) readAllotted(s *seatmap.Selection, where **seatmap.Where) {
 		s.Seats = d.labels(command.MaxBlockSelection)
 		return
 	}
-	d.Object(func(name string) bool {
+	d.fields(&form{names: "seats tables areas where"}, func(name string) bool {
 		switch name {
 		case "seats":
 			s.Seats = d.labels(command.MaxBlockSelection)
@@ -254,14 +251,30 @@ func (d *decoder) readAllotted(s *seatmap.Selection, where **seatmap.Where) {
 	})
 }
 
+// where reads the conditions that select places. Lists that are null must not select all places, since Go writes an
+// empty list as null.
 func (d *decoder) where() *seatmap.Where {
 	w := &seatmap.Where{}
-	d.Record(map[string]func(){
-		"sections":   func() { w.Sections = d.filter("sections", command.MaxSelection) },
-		"categories": func() { w.Categories = d.filter("categories", command.MaxSelection) },
-		"rows":       func() { w.Rows = d.filter("rows", command.MaxSelection) },
-		"accessible": func() { w.Accessible = d.Boolean() },
-		"areas":      func() { w.Areas = d.filter("areas", command.MaxSelection) },
+	if d.refuseBlankForAll(d.Field(), "all places") {
+		return w
+	}
+	skippedBefore := d.blanks.skipped
+	d.blanks.skipped = false
+	lists := map[string]*[]string{"sections": &w.Sections, "categories": &w.Categories, "rows": &w.Rows, "areas": &w.Areas}
+	d.fields(&form{names: "accessible areas categories rows sections"}, func(name string) bool {
+		switch {
+		case name == "accessible":
+			w.Accessible = d.Boolean()
+		case lists[name] != nil:
+			*lists[name] = d.filter(name, command.MaxSelection)
+		default:
+			return false
+		}
+		return true
 	})
+	if d.blanks.skipped && reflect.ValueOf(*w).IsZero() {
+		d.Reject("has only conditions that are not set: name one, or send {} for all places")
+	}
+	d.blanks.skipped = d.blanks.skipped || skippedBefore
 	return w
 }

@@ -68,8 +68,10 @@ func (a *api) postBatch(r *request) {
 // read reads the body and its operations.
 func (b *batchRequest) read(r *request, msgpack bool) {
 	r.unread = false
-	if _, given := r.Request.Header[headerKey]; given {
+	if r.hasKey() {
 		b.base = strings.Clone(r.key().text)
+	} else {
+		r.refuseMisspeltKey()
 	}
 	if r.problem == nil {
 		r.refuse(b.a.readBodyInto(r, b.a.limits.BatchBytes, &b.body))
@@ -77,7 +79,7 @@ func (b *batchRequest) read(r *request, msgpack bool) {
 	if r.problem != nil {
 		return
 	}
-	body := b.body.Bytes()
+	body := withoutByteOrderMark(b.body.Bytes(), msgpack)
 	b.d.Reset(unsafe.String(unsafe.SliceData(body), len(body)), msgpack) // body is not written until all answers are sent
 	b.nanos = b.a.nowNanos()
 	b.operations()

@@ -136,7 +136,7 @@ func TestABadOperationIsRefusedAloneWithItsFieldNamed(t *testing.T) {
 		"no event":         {`{"op":"hold","body":{"seats":["A-1-1"]}}`, "event"},
 		"a bad event":      {op("hold", "a:b:c", `{"seats":["A-1-1"]}`), "event"},
 		"no body":          {`{"op":"hold","event":"opening"}`, "body"},
-		"an array":         {op("hold", "opening", `[]`), ""},
+		"an array":         {op("hold", "opening", `["A-1-1"]`), ""},
 		"a field twice":    {op("hold", "opening", `{"seats":["A-1-1"]}`, `"body":{"seats":["A-1-1"]}`), "body"},
 		"unknown field":    {op("hold", "opening", `{"seats":["A-1-1"]}`, `"keys":"k"`), "keys"},
 		"an id":            {op("hold", "opening", `{"seats":["A-1-1"]}`, `"id":1`), "id"},

@@ -70,10 +70,10 @@ func TestBadBestAvailableIsRefusedByFieldPath(t *testing.T) {
 	both := "name seats or ask for the best available, not both"
 	many := strings.TrimSuffix(strings.Repeat(`"A",`, 101), ",")
 	for wish, want := range map[string]fieldError{
-		`{}`:                 {".quantity", "is required"},
+		`{"quantity":null}`:  {".quantity", "is required"},
 		`{"together":"any"}`: {".quantity", "is required"},
 		`7`:                  {"", "must be an object"},
-		`null`:               {"", "must be an object"},
+		`true`:               {"", "must be an object"},
 		`[4]`:                {"", "must be an object"},
 		`{"quantity":0}`:     {".quantity", "must be at least 1"},
 		`{"quantity":-1}`:    {".quantity", "must be at least 1"},
@@ -87,8 +87,8 @@ func TestBadBestAvailableIsRefusedByFieldPath(t *testing.T) {
 		},
 		`{"quantity":2,"Together":"any"}`:     {".Together", "is not a known field; did you mean together?"},
 		`{"quantity":2,"together":"near"}`:    {".together", "must be one of prefer, require, any"},
+		`{"quantity":2,"together":true}`:      {".together", "must be a string"},
 		`{"quantity":2,"together":1}`:         {".together", "must be a string"},
-		`{"quantity":2,"together":null}`:      {".together", "must be a string"},
 		`{"quantity":2,"accessible":-1}`:      {".accessible", "must be at least 0"},
 		`{"quantity":2,"accessible":3}`:       {".accessible", "must be at most the quantity"},
 		`{"quantity":2,"accessible":true}`:    {".accessible", "must be a whole number"},
@@ -115,7 +115,6 @@ func TestBadBestAvailableIsRefusedByFieldPath(t *testing.T) {
 		},
 		`{"quantity":2,"min_price":12000,"max_price":11999}`: {".max_price", "must be at least min_price"},
 		`{"quantity":2},"seats":["A-1-1"]`:                   {"", both},
-		`{"quantity":2},"seats":[]`:                          {"", both},
 		`{"quantity":999},"tables":[{"table":"T1"},{"table":"T2"}]`: {
 			".quantity",
 			"a hold has at most 1000 places",

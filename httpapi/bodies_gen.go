@@ -41,8 +41,25 @@ var manyBodies = [seatmap.Ops]func(*decoder, *seatmap.Request){
 	20: (*decoder).readCheckOut,
 }
 
+var formOfGroupPart = form{
+	names: "allotments areas best_available max_places_per_hold override pass seats tables",
+	blank: "best_available",
+}
+
+var formOfGroupConfirm = form{
+	names:    "expected_total hold holds if_expired metadata order_fees override reference",
+	nullable: "metadata",
+	blank:    "hold holds if_expired",
+}
+
+var formOfHoldRequest = form{
+	names:    "allotments areas best_available buyer max_places_per_hold metadata override seats tables",
+	nullable: "metadata",
+	blank:    "best_available",
+}
+
 func (d *decoder) readHoldRequest(v *seatmap.Request) {
-	d.Object(func(name string) bool {
+	d.fields(&formOfHoldRequest, func(name string) bool {
 		switch name {
 		case "allotments":
 			v.WithBoxOffice().Allotments = d.allotments()
@@ -63,14 +80,20 @@ func (d *decoder) readHoldRequest(v *seatmap.Request) {
 		case "tables":
 			v.Add.Tables = d.tableTickets(1000)
 		default:
-			return d.Unknown("allotments areas best_available buyer max_places_per_hold metadata override seats tables")
+			return false
 		}
 		return true
 	})
 }
 
+var formOfConfirmRequest = form{
+	names:    "expected_total hold if_expired metadata order_fees override reference",
+	nullable: "metadata",
+	blank:    "if_expired",
+}
+
 func (d *decoder) readConfirmRequest(v *seatmap.Request) {
-	there := d.Object(func(name string) bool {
+	there := d.fields(&formOfConfirmRequest, func(name string) bool {
 		switch name {
 		case "expected_total":
 			v.WithBoxOffice().ExpectedTotal = d.total()
@@ -87,15 +110,21 @@ func (d *decoder) readConfirmRequest(v *seatmap.Request) {
 		case "reference":
 			v.Reference = d.Words(128, false)
 		default:
-			return d.Unknown("expected_total hold if_expired metadata order_fees override reference")
+			return false
 		}
 		return true
 	})
 	d.Required("hold", !there || d.about != "")
 }
 
+var formOfSaleRequest = form{
+	names:    "allotments areas best_available buyer expected_total metadata override reference seats tables",
+	nullable: "metadata",
+	blank:    "best_available",
+}
+
 func (d *decoder) readSaleRequest(v *seatmap.Request) {
-	d.Object(func(name string) bool {
+	d.fields(&formOfSaleRequest, func(name string) bool {
 		switch name {
 		case "allotments":
 			v.WithBoxOffice().Allotments = d.allotments()
@@ -118,29 +147,38 @@ func (d *decoder) readSaleRequest(v *seatmap.Request) {
 		case "tables":
 			v.Add.Tables = d.tableTickets(1000)
 		default:
-			return d.Unknown("allotments areas best_available buyer expected_total metadata override reference seats tables")
+			return false
 		}
 		return true
 	})
 }
 
+var formOfExtendRequest = form{
+	names: "override ttl_seconds",
+}
+
 func (d *decoder) readExtendRequest(v *seatmap.Request) {
-	there := d.Object(func(name string) bool {
+	there := d.fields(&formOfExtendRequest, func(name string) bool {
 		switch name {
 		case "override":
 			v.WithBoxOffice().Override = d.Boolean()
 		case "ttl_seconds":
 			v.TTLSeconds = int32(d.Number(1, 86400))
 		default:
-			return d.Unknown("override ttl_seconds")
+			return false
 		}
 		return true
 	})
 	d.Required("ttl_seconds", !there || v.TTLSeconds != 0)
 }
 
+var formOfChangeRequest = form{
+	names:    "add allotments max_places_per_hold metadata override remove",
+	nullable: "metadata",
+}
+
 func (d *decoder) readChangeRequest(v *seatmap.Request) {
-	d.Object(func(name string) bool {
+	d.fields(&formOfChangeRequest, func(name string) bool {
 		switch name {
 		case "add":
 			d.readSelectionOrSeats(&v.Add)
@@ -155,14 +193,19 @@ func (d *decoder) readChangeRequest(v *seatmap.Request) {
 		case "remove":
 			d.readSelectionOrSeats(&v.Remove)
 		default:
-			return d.Unknown("add allotments max_places_per_hold metadata override remove")
+			return false
 		}
 		return true
 	})
 }
 
+var formOfCancelRequest = form{
+	names:    "if_version override tickets",
+	doubtful: "tickets",
+}
+
 func (d *decoder) readCancelRequest(v *seatmap.Request) {
-	d.Object(func(name string) bool {
+	d.fields(&formOfCancelRequest, func(name string) bool {
 		switch name {
 		case "if_version":
 			v.WithBoxOffice().IfVersion = uint32(d.Number(1, 4294967295))
@@ -171,14 +214,18 @@ func (d *decoder) readCancelRequest(v *seatmap.Request) {
 		case "tickets":
 			d.tickets = d.filter("tickets", 1000)
 		default:
-			return d.Unknown("if_version override tickets")
+			return false
 		}
 		return true
 	})
 }
 
+var formOfBlockRequest = form{
+	names: "areas seats tables",
+}
+
 func (d *decoder) readBlockRequest(v *seatmap.Request) {
-	d.Object(func(name string) bool {
+	d.fields(&formOfBlockRequest, func(name string) bool {
 		switch name {
 		case "areas":
 			v.Add.Areas = list(d, 1000, (*decoder).readAreaQuantity)
@@ -187,14 +234,18 @@ func (d *decoder) readBlockRequest(v *seatmap.Request) {
 		case "tables":
 			v.Add.Tables = list(d, 20000, (*decoder).readTableChoice)
 		default:
-			return d.Unknown("areas seats tables")
+			return false
 		}
 		return true
 	})
 }
 
+var formOfSplitRequest = form{
+	names: "areas buyer override seats tables",
+}
+
 func (d *decoder) readSplitRequest(v *seatmap.Request) {
-	d.Object(func(name string) bool {
+	d.fields(&formOfSplitRequest, func(name string) bool {
 		switch name {
 		case "areas":
 			v.Add.Areas = d.areaTickets(1000)
@@ -207,14 +258,18 @@ func (d *decoder) readSplitRequest(v *seatmap.Request) {
 		case "tables":
 			v.Add.Tables = list(d, 1000, (*decoder).readTableChoice)
 		default:
-			return d.Unknown("areas buyer override seats tables")
+			return false
 		}
 		return true
 	})
 }
 
+var formOfOrderSplitRequest = form{
+	names: "buyer if_version override tickets",
+}
+
 func (d *decoder) readOrderSplitRequest(v *seatmap.Request) {
-	there := d.Object(func(name string) bool {
+	there := d.fields(&formOfOrderSplitRequest, func(name string) bool {
 		switch name {
 		case "buyer":
 			v.Buyer = d.Words(128, false)
@@ -225,15 +280,20 @@ func (d *decoder) readOrderSplitRequest(v *seatmap.Request) {
 		case "tickets":
 			d.tickets = d.filter("tickets", 1000)
 		default:
-			return d.Unknown("buyer if_version override tickets")
+			return false
 		}
 		return true
 	})
 	d.Required("tickets", !there || len(d.tickets) != 0)
 }
 
+var formOfOrderChangeRequest = form{
+	names:    "add allotments if_version metadata override remove swap",
+	nullable: "metadata",
+}
+
 func (d *decoder) readOrderChangeRequest(v *seatmap.Request) {
-	d.Object(func(name string) bool {
+	d.fields(&formOfOrderChangeRequest, func(name string) bool {
 		switch name {
 		case "add":
 			d.readSelectionOrSeats(&v.Add)
@@ -250,14 +310,19 @@ func (d *decoder) readOrderChangeRequest(v *seatmap.Request) {
 		case "swap":
 			v.WithBoxOffice().Swap = d.swaps()
 		default:
-			return d.Unknown("add allotments if_version metadata override remove swap")
+			return false
 		}
 		return true
 	})
 }
 
+var formOfCheckInRequest = form{
+	names:    "at gate offline override",
+	nullable: "at",
+}
+
 func (d *decoder) readCheckInRequest(v *seatmap.Request) {
-	d.Object(func(name string) bool {
+	d.fields(&formOfCheckInRequest, func(name string) bool {
 		switch name {
 		case "at":
 			v.WithBoxOffice().ScannedAtMillis = d.Moment()
@@ -268,54 +333,72 @@ func (d *decoder) readCheckInRequest(v *seatmap.Request) {
 		case "override":
 			v.WithBoxOffice().Override = d.Boolean()
 		default:
-			return d.Unknown("at gate offline override")
+			return false
 		}
 		return true
 	})
 }
 
+var formOfCheckOutRequest = form{
+	names:    "at gate",
+	nullable: "at",
+}
+
 func (d *decoder) readCheckOutRequest(v *seatmap.Request) {
-	d.Object(func(name string) bool {
+	d.fields(&formOfCheckOutRequest, func(name string) bool {
 		switch name {
 		case "at":
 			v.WithBoxOffice().ScannedAtMillis = d.Moment()
 		case "gate":
 			v.WithBoxOffice().Gate = d.Words(64, false)
 		default:
-			return d.Unknown("at gate")
+			return false
 		}
 		return true
 	})
 }
 
+var formOfTicketChangeRequest = form{
+	names:    "metadata",
+	nullable: "metadata",
+}
+
 func (d *decoder) readTicketChangeRequest(v *seatmap.Request) {
-	there := d.Object(func(name string) bool {
+	there := d.fields(&formOfTicketChangeRequest, func(name string) bool {
 		switch name {
 		case "metadata":
 			v.WithBoxOffice().Metadata = d.metadata()
 		default:
-			return d.Unknown("metadata")
+			return false
 		}
 		return true
 	})
 	d.Required("metadata", !there || len(v.WithBoxOffice().Metadata) != 0)
 }
 
+var formOfHoldName = form{
+	names: "hold",
+}
+
 func (d *decoder) readHoldName(v *seatmap.Request) {
-	there := d.Object(func(name string) bool {
+	there := d.fields(&formOfHoldName, func(name string) bool {
 		switch name {
 		case "hold":
 			d.about = d.Words(128, true)
 		default:
-			return d.Unknown("hold")
+			return false
 		}
 		return true
 	})
 	d.Required("hold", !there || d.about != "")
 }
 
+var formOfHoldExtension = form{
+	names: "hold override ttl_seconds",
+}
+
 func (d *decoder) readHoldExtension(v *seatmap.Request) {
-	there := d.Object(func(name string) bool {
+	there := d.fields(&formOfHoldExtension, func(name string) bool {
 		switch name {
 		case "hold":
 			d.about = d.Words(128, true)
@@ -324,7 +407,7 @@ func (d *decoder) readHoldExtension(v *seatmap.Request) {
 		case "ttl_seconds":
 			v.TTLSeconds = int32(d.Number(1, 86400))
 		default:
-			return d.Unknown("hold override ttl_seconds")
+			return false
 		}
 		return true
 	})
@@ -332,8 +415,13 @@ func (d *decoder) readHoldExtension(v *seatmap.Request) {
 	d.Required("ttl_seconds", !there || v.TTLSeconds != 0)
 }
 
+var formOfHoldChange = form{
+	names:    "add allotments hold max_places_per_hold metadata override remove",
+	nullable: "metadata",
+}
+
 func (d *decoder) readHoldChange(v *seatmap.Request) {
-	there := d.Object(func(name string) bool {
+	there := d.fields(&formOfHoldChange, func(name string) bool {
 		switch name {
 		case "add":
 			d.readSelectionOrSeats(&v.Add)
@@ -350,15 +438,20 @@ func (d *decoder) readHoldChange(v *seatmap.Request) {
 		case "remove":
 			d.readSelectionOrSeats(&v.Remove)
 		default:
-			return d.Unknown("add allotments hold max_places_per_hold metadata override remove")
+			return false
 		}
 		return true
 	})
 	d.Required("hold", !there || d.about != "")
 }
 
+var formOfOrderCancel = form{
+	names:    "if_version order override tickets",
+	doubtful: "tickets",
+}
+
 func (d *decoder) readOrderCancel(v *seatmap.Request) {
-	there := d.Object(func(name string) bool {
+	there := d.fields(&formOfOrderCancel, func(name string) bool {
 		switch name {
 		case "if_version":
 			v.WithBoxOffice().IfVersion = uint32(d.Number(1, 4294967295))
@@ -369,28 +462,37 @@ func (d *decoder) readOrderCancel(v *seatmap.Request) {
 		case "tickets":
 			d.tickets = d.filter("tickets", 1000)
 		default:
-			return d.Unknown("if_version order override tickets")
+			return false
 		}
 		return true
 	})
 	d.Required("order", !there || d.about != "")
 }
 
+var formOfOrderName = form{
+	names: "order",
+}
+
 func (d *decoder) readOrderName(v *seatmap.Request) {
-	there := d.Object(func(name string) bool {
+	there := d.fields(&formOfOrderName, func(name string) bool {
 		switch name {
 		case "order":
 			d.about = d.Words(128, true)
 		default:
-			return d.Unknown("order")
+			return false
 		}
 		return true
 	})
 	d.Required("order", !there || d.about != "")
 }
 
+var formOfSplit = form{
+	names: "areas buyer hold if_version order override seats tables tickets",
+	blank: "hold order tickets",
+}
+
 func (d *decoder) readSplit(v *seatmap.Request) {
-	d.Object(func(name string) bool {
+	d.fields(&formOfSplit, func(name string) bool {
 		switch name {
 		case "areas":
 			v.Add.Areas = d.areaTickets(1000)
@@ -415,14 +517,19 @@ func (d *decoder) readSplit(v *seatmap.Request) {
 		case "tickets":
 			d.tickets = d.filter("tickets", 1000)
 		default:
-			return d.Unknown("areas buyer hold if_version order override seats tables tickets")
+			return false
 		}
 		return true
 	})
 }
 
+var formOfOrderChange = form{
+	names:    "add allotments if_version metadata order override remove swap",
+	nullable: "metadata",
+}
+
 func (d *decoder) readOrderChange(v *seatmap.Request) {
-	there := d.Object(func(name string) bool {
+	there := d.fields(&formOfOrderChange, func(name string) bool {
 		switch name {
 		case "add":
 			d.readSelectionOrSeats(&v.Add)
@@ -441,15 +548,20 @@ func (d *decoder) readOrderChange(v *seatmap.Request) {
 		case "swap":
 			v.WithBoxOffice().Swap = d.swaps()
 		default:
-			return d.Unknown("add allotments if_version metadata order override remove swap")
+			return false
 		}
 		return true
 	})
 	d.Required("order", !there || d.about != "")
 }
 
+var formOfCheckIn = form{
+	names:    "at gate offline override ticket",
+	nullable: "at",
+}
+
 func (d *decoder) readCheckIn(v *seatmap.Request) {
-	there := d.Object(func(name string) bool {
+	there := d.fields(&formOfCheckIn, func(name string) bool {
 		switch name {
 		case "at":
 			v.WithBoxOffice().ScannedAtMillis = d.Moment()
@@ -462,15 +574,20 @@ func (d *decoder) readCheckIn(v *seatmap.Request) {
 		case "ticket":
 			d.about = d.Words(64, true)
 		default:
-			return d.Unknown("at gate offline override ticket")
+			return false
 		}
 		return true
 	})
 	d.Required("ticket", !there || d.about != "")
 }
 
+var formOfCheckOut = form{
+	names:    "at gate ticket",
+	nullable: "at",
+}
+
 func (d *decoder) readCheckOut(v *seatmap.Request) {
-	there := d.Object(func(name string) bool {
+	there := d.fields(&formOfCheckOut, func(name string) bool {
 		switch name {
 		case "at":
 			v.WithBoxOffice().ScannedAtMillis = d.Moment()
@@ -479,7 +596,7 @@ func (d *decoder) readCheckOut(v *seatmap.Request) {
 		case "ticket":
 			d.about = d.Words(64, true)
 		default:
-			return d.Unknown("at gate ticket")
+			return false
 		}
 		return true
 	})
@@ -503,7 +620,7 @@ func (d *decoder) groupPartField(name string, v *seatmap.Request) bool {
 	case "tables":
 		v.Add.Tables = d.tableTickets(1000)
 	default:
-		return d.Unknown("allotments areas best_available max_places_per_hold override pass seats tables")
+		return false
 	}
 	return true
 }
@@ -525,13 +642,18 @@ func (d *decoder) groupConfirmField(name string, v *seatmap.Request) bool {
 	case "reference":
 		v.Reference = d.Words(128, false)
 	default:
-		return d.Unknown("expected_total hold holds if_expired metadata order_fees override reference")
+		return false
 	}
 	return true
 }
 
+var formOfBestAvailable = form{
+	names: "accessible categories max_price min_price quantity sections together types",
+	blank: "together",
+}
+
 func (d *decoder) readBestAvailable(v *seatmap.BestAvailable) {
-	there := d.Object(func(name string) bool {
+	there := d.fields(&formOfBestAvailable, func(name string) bool {
 		switch name {
 		case "accessible":
 			v.Accessible = int32(d.Number(0, 1000))
@@ -554,15 +676,19 @@ func (d *decoder) readBestAvailable(v *seatmap.BestAvailable) {
 			v.Quantity = d.partyTypes()
 			v.Quantity = agreed(d, other, v.Quantity, "types", "quantity")
 		default:
-			return d.Unknown("accessible categories max_price min_price quantity sections together types")
+			return false
 		}
 		return true
 	})
 	d.Required("quantity", !there || v.Quantity != 0)
 }
 
+var formOfSelection = form{
+	names: "areas seats tables",
+}
+
 func (d *decoder) readSelection(v *seatmap.Selection) {
-	d.Object(func(name string) bool {
+	d.fields(&formOfSelection, func(name string) bool {
 		switch name {
 		case "areas":
 			v.Areas = d.areaTickets(1000)
@@ -571,21 +697,25 @@ func (d *decoder) readSelection(v *seatmap.Selection) {
 		case "tables":
 			v.Tables = d.tableTickets(1000)
 		default:
-			return d.Unknown("areas seats tables")
+			return false
 		}
 		return true
 	})
 }
 
+var formOfAreaQuantity = form{
+	names: "area quantity",
+}
+
 func (d *decoder) readAreaQuantity(v *seatmap.AreaQuantity) {
-	there := d.Object(func(name string) bool {
+	there := d.fields(&formOfAreaQuantity, func(name string) bool {
 		switch name {
 		case "area":
 			v.Area = d.Words(64, true)
 		case "quantity":
 			v.Quantity = int32(d.Number(1, 1000000))
 		default:
-			return d.Unknown("area quantity")
+			return false
 		}
 		return true
 	})
@@ -593,13 +723,17 @@ func (d *decoder) readAreaQuantity(v *seatmap.AreaQuantity) {
 	d.Required("quantity", !there || v.Quantity != 0)
 }
 
+var formOfTableChoice = form{
+	names: "table",
+}
+
 func (d *decoder) readTableChoice(v *string) {
-	there := d.Object(func(name string) bool {
+	there := d.fields(&formOfTableChoice, func(name string) bool {
 		switch name {
 		case "table":
 			*v = d.Words(64, true)
 		default:
-			return d.Unknown("table")
+			return false
 		}
 		return true
 	})

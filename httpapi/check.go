@@ -117,6 +117,7 @@ func (a *api) checkPeople(who *identity, route string, r *seatmap.Request) *prob
 	if who.buyer == nil {
 		return a.checkNames(who, route, r)
 	}
+	dropNullMetadata(r)
 	if r.SetsMetadata() {
 		return a.deny(who, route, notAllowed("role", "Only the shop's server can set metadata."), false)
 	}

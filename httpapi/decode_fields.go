@@ -28,6 +28,7 @@ type decoder struct {
 	replaces bool        // the body replaces all settings of a room
 	// contradicts means that two fields gave one value differently, so that the value has no meaning.
 	contradicts bool
+	blanks      blanks
 }
 
 // problem returns the refusal of a body that was read to its end, or nil.
@@ -44,6 +45,10 @@ func (d *decoder) problem() *problem {
 // operation reads an operation's body. If it names an id that cannot exist, it returns the problem code for that.
 func (d *decoder) operation(r *seatmap.Request, read func(*decoder, *seatmap.Request)) (unknown string) {
 	d.about, d.tickets, d.named, d.splits, d.contradicts = "", nil, nil, r.Op == seatmap.OpSplit, false
+	d.blanks = blanks{}
+	if r.Op == seatmap.OpCancel && d.refuseBlankForAll("tickets", "all tickets") {
+		return ""
+	}
 	read(d, r)
 	d.putFares(r)
 	if r.BoxOffice != nil && reflect.ValueOf(r.BoxOffice).Elem().IsZero() { // override: false is the default
@@ -66,7 +71,10 @@ func (d *decoder) check(r *seatmap.Request) {
 	switch r.Op {
 	case seatmap.OpHold, seatmap.OpSale:
 		d.checkPlaces(r)
+	case seatmap.OpAllot:
+		d.checkErasing()
 	case seatmap.OpChange:
+		d.checkErasing()
 		if r.Add.Empty() && r.Remove.Empty() {
 			d.onlyMetadata(r, seatmap.OpHoldMetadata, "name something to add or to remove")
 		}
@@ -75,6 +83,7 @@ func (d *decoder) check(r *seatmap.Request) {
 			d.RejectAt("seats", "name seats, areas or tables")
 		}
 	case seatmap.OpConfigure:
+		d.checkErasing()
 		if r.Patch.Set == 0 {
 			d.RejectAt("state", "name something to change")
 		}
@@ -84,6 +93,7 @@ func (d *decoder) check(r *seatmap.Request) {
 	case seatmap.OpSplit:
 		d.checkSplit(r)
 	case seatmap.OpChangeOrder:
+		d.checkErasing()
 		if r.Remove.Empty() && r.GivesBackOnly() {
 			d.onlyMetadata(r, seatmap.OpOrderMetadata, "name something to add, to remove or to swap")
 		}
@@ -139,7 +149,7 @@ func (d *decoder) checkPlaces(r *seatmap.Request) {
 	}
 	switch n := places(&r.Add) + int(best.Quantity); {
 	case len(d.Errors) > 0:
-	case best.Quantity > 0 && r.Add.Seats != nil: // an empty list also counts: the sender meant to name seats
+	case best.Quantity > 0 && len(r.Add.Seats) > 0:
 		d.RejectAt("best_available", "name seats or ask for the best available, not both")
 	case n == 0:
 		d.RejectAt("seats", "name seats, areas or tables, or ask for the best available")
@@ -192,7 +202,7 @@ func list[T any](d *decoder, limit int, read func(*decoder, *T)) (all []T) {
 	return all
 }
 
-// labels reads a list of labels. It never returns nil, so that an empty list differs from a missing one.
+// labels reads a list of labels.
 func (d *decoder) labels(limit int) []string {
 	labels := d.arena.take()
 	d.Array(limit, func() { labels = append(labels, d.Words(seatmap.MaxLabelChars, true)) })
@@ -244,7 +254,7 @@ func newEvent() *command.Create {
 // readEventPatch reads the settings that are to be changed.
 func (d *decoder) readEventPatch(r *seatmap.Request) {
 	r.Patch = &seatmap.ConfigPatch{}
-	d.Object(func(name string) bool {
+	d.fields(&formOfEventPatch, func(name string) bool {
 		if name == "if_version" {
 			r.WithBoxOffice().IfVersion = uint32(d.Number(1, math.MaxUint32))
 			return true
@@ -252,6 +262,9 @@ func (d *decoder) readEventPatch(r *seatmap.Request) {
 		if name == "chart" {
 			d.Reject("never changes: make another event")
 			d.Skip()
+			return true
+		}
+		if name == "prices" && d.refuseBlankForAll(name, "an event without prices") {
 			return true
 		}
 		return d.eventPatchField(name, r.Patch)

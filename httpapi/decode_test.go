@@ -3,6 +3,7 @@ package httpapi
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -112,6 +113,7 @@ func FuzzMsgpackIsReadAsTheLibraryDoes(f *testing.F) {
 		[]any{1, -2, 1 << 40, -1 << 40, true, nil, 2.5},
 		strings.Repeat("x", 300),
 		map[string]any{},
+		map[int]any{1: "one"},
 		uint64(1 << 63), []byte("binary"),
 	} {
 		b, err := msgpack.Marshal(v)
@@ -135,6 +137,7 @@ func FuzzMsgpackIsReadAsTheLibraryDoes(f *testing.F) {
 		}
 		standard := msgpack.NewDecoder(bytes.NewReader(body))
 		standard.UseLooseInterfaceDecoding(true)
+		standard.SetMapDecoder(mapWithTextKeys)
 		want, err := standard.DecodeInterfaceLoose()
 		if err != nil {
 			t.Fatalf("the library refuses what was read as %v: %v", got, err)
@@ -168,6 +171,18 @@ func wholeLoose(v any) any {
 		return int64(v)
 	}
 	return v
+}
+
+// mapWithTextKeys decodes a map, and turns keys that are numbers into their digits.
+func mapWithTextKeys(d *msgpack.Decoder) (any, error) {
+	object := map[string]any{}
+	n, err := d.DecodeMapLen()
+	for ; n > 0 && err == nil; n-- {
+		var key, value any
+		err = d.DecodeMulti(&key, &value)
+		object[fmt.Sprint(wholeLoose(key))] = value
+	}
+	return object, err
 }
 
 func decodedHold(body string) (*seatmap.Request, *problem) {
@@ -234,7 +249,7 @@ func TestBadBodiesAreRefusedByFieldPath(t *testing.T) {
 			[]fieldError{{"areas[0].quantity", "must be a whole number"}},
 		},
 		"missing quantity": {`{"areas":[{"area":"F"}]}`, []fieldError{{"areas[0].quantity", "is required"}}},
-		"null":             {`{"seats":null}`, []fieldError{{"seats", "must be an array"}}},
+		"null":             {`{"seats":[null]}`, []fieldError{{"seats[0]", "must be a string"}}},
 		"no object":        {`["A-1"]`, []fieldError{{"", "must be an object"}}},
 		"nothing named": {
 			`{"buyer":"b"}`,

@@ -54,7 +54,7 @@ func (d *decoder) seatTicket(at int) string {
 	case body.TokenText: // the common case, with a single peek
 		return d.Checked(d.Text(), seatmap.MaxLabelChars, seatmap.MaxLabelBytes, true)
 	case body.TokenObject:
-		label, fare := d.ticket("seat")
+		label, fare := d.ticket("seat", &seatForms)
 		if fare != (seatmap.Fare{}) {
 			put(&d.fares().seats, at, fare)
 		}
@@ -65,7 +65,7 @@ func (d *decoder) seatTicket(at int) string {
 
 func (d *decoder) tableTickets(limit int) (keys []string) {
 	d.Array(limit, func() {
-		key, fare := d.ticket("table")
+		key, fare := d.ticket("table", &tableForms)
 		keys = append(keys, key)
 		if fare != (seatmap.Fare{}) {
 			put(&d.fares().tables, len(keys)-1, fare)
@@ -77,7 +77,7 @@ func (d *decoder) tableTickets(limit int) (keys []string) {
 func (d *decoder) areaTickets(limit int) (areas []seatmap.AreaQuantity) {
 	d.Array(limit, func() {
 		a, fare := seatmap.AreaQuantity{}, seatmap.Fare{}
-		there := d.Object(func(name string) bool {
+		there := d.fields(d.formOf(&areaForms), func(name string) bool {
 			switch name {
 			case "area":
 				a.Area = d.Words(seatmap.MaxLabelChars, true)
@@ -86,7 +86,7 @@ func (d *decoder) areaTickets(limit int) (areas []seatmap.AreaQuantity) {
 			case "type":
 				fare.Type = d.Words(seatmap.MaxLabelChars, true)
 			default:
-				return d.ownPrice(name, &fare) || d.Unknown("area quantity type"+d.fareFields(" price"))
+				return d.ownPrice(name, &fare)
 			}
 			return true
 		})
@@ -106,15 +106,15 @@ func (d *decoder) areaTickets(limit int) (areas []seatmap.AreaQuantity) {
 }
 
 // ticket reads a seat or table with its fare.
-func (d *decoder) ticket(kind string) (label string, fare seatmap.Fare) {
-	there := d.Object(func(name string) bool {
+func (d *decoder) ticket(kind string, forms *placeForms) (label string, fare seatmap.Fare) {
+	there := d.fields(d.formOf(forms), func(name string) bool {
 		switch {
 		case name == kind:
 			label = d.Words(seatmap.MaxLabelChars, true)
 		case name == "type" && !d.leaves():
 			fare.Type = d.Words(seatmap.MaxLabelChars, true)
 		default:
-			return d.ownPrice(name, &fare) || d.Unknown(kind+d.fareFields(" type price"))
+			return d.ownPrice(name, &fare)
 		}
 		return true
 	})
@@ -122,12 +122,22 @@ func (d *decoder) ticket(kind string) (label string, fare seatmap.Fare) {
 	return label, fare
 }
 
-// fareFields returns the fields of a fare, or "" for places that leave a hold, which have none.
-func (d *decoder) fareFields(fields string) string {
-	if d.leaves() {
-		return ""
+// placeForms has the forms of one kind of place. A place that leaves a hold has no fare.
+type placeForms struct{ taken, leaving form }
+
+var (
+	seatForms  = placeForms{form{names: "seat type price", blank: "type"}, form{names: "seat"}}
+	tableForms = placeForms{form{names: "table type price", blank: "type"}, form{names: "table"}}
+	areaForms  = placeForms{
+		form{names: "area quantity type price", blank: "type"}, form{names: "area quantity type", blank: "type"},
 	}
-	return fields
+)
+
+func (d *decoder) formOf(forms *placeForms) *form {
+	if d.leaves() {
+		return &forms.leaving
+	}
+	return &forms.taken
 }
 
 func (d *decoder) ownPrice(name string, fare *seatmap.Fare) bool {

@@ -91,7 +91,7 @@ func sampleOf(random *rand.Rand, name string, s *openapi3.Schema) any {
 		return p
 	case s.Type.Includes("array"):
 		return []any{sampleOf(random, name, s.Items.Value), sampleOf(random, name, s.Items.Value)}[random.IntN(2):]
-	case s.Type.Includes("integer"):
+	case s.Type.Includes("integer"), s.Type.Includes("number"):
 		return int64(*cmp.Or(s.Min, new(0.0))) + random.Int64N(3)
 	case s.Type.Includes("boolean"):
 		return random.IntN(2) == 0

@@ -42,11 +42,22 @@ func (a *api) postGroupHold(r *request) {
 
 // readGroupHold reads each event's hold request and pass.
 func (d *decoder) readGroupHold(c *command.Command, passes map[string]string) {
-	d.Record(map[string]func(){
-		"buyer":    func() { c.Request.Buyer = d.Words(seatmap.MaxBuyerChars, false) },
-		"events":   func() { d.readParts(c, func(part *command.Command) { d.readGroupPart(part, passes) }) },
-		"metadata": func() { c.Request.WithBoxOffice().Metadata = d.metadata() },
-	}, "events")
+	hasEvents := false
+	d.fields(&form{names: "buyer events metadata", nullable: "metadata"}, func(name string) bool {
+		switch name {
+		case "buyer":
+			c.Request.Buyer = d.Words(seatmap.MaxBuyerChars, false)
+		case "events":
+			hasEvents = true
+			d.readParts(c, func(part *command.Command) { d.readGroupPart(part, passes) })
+		case "metadata":
+			c.Request.WithBoxOffice().Metadata = d.metadata()
+		default:
+			return false
+		}
+		return true
+	})
+	d.Required("events", hasEvents)
 }
 
 // readParts reads an object that has a value for each event, by the event's key without the group.
@@ -75,7 +86,7 @@ func (d *decoder) readGroupPart(part *command.Command, passes map[string]string)
 	errors := len(d.Errors)
 	outer := d.Enter() // errors name their fields as in a single hold
 	d.operation(&part.Request, func(d *decoder, q *seatmap.Request) {
-		d.Object(func(name string) bool {
+		d.fields(&formOfGroupPart, func(name string) bool {
 			if name == "pass" {
 				passes[part.Event] = d.Line(maxTokenText, false)
 				return true
@@ -138,7 +149,7 @@ func (a *api) postGroupOrder(r *request) {
 // readGroupConfirm reads the confirmation of a group's hold, or of holds that were made one by one. An id that cannot
 // exist stays zero, and its event refuses it as unknown.
 func (d *decoder) readGroupConfirm(c *command.Command) {
-	there := d.Object(func(name string) bool {
+	there := d.fields(&formOfGroupConfirm, func(name string) bool {
 		if name != "holds" {
 			return d.groupConfirmField(name, &c.Request)
 		}

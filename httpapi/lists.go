@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -114,12 +115,15 @@ func (r *request) choice(values url.Values, name string, words []string) int {
 	return max(at, 0)
 }
 
+// unescapedPlus matches the space that the + of an offset becomes in a query, if the sender did not escape it.
+var unescapedPlus = regexp.MustCompile(`(:[\d.,]+ ?) (\d)`)
+
 // moment reads a parameter's time as Unix milliseconds; 0 = it is left out.
 func (r *request) moment(values url.Values, name string) int64 {
 	if !values.Has(name) {
 		return 0
 	}
-	millis, reason := body.ParseMoment(strings.ReplaceAll(values.Get(name), " ", "+")) // an offset that was not escaped
+	millis, reason := body.ParseMoment(unescapedPlus.ReplaceAllString(values.Get(name), "$1+$2"))
 	if reason != "" {
 		r.refuse(invalid(name, reason))
 	}

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -34,6 +35,18 @@ func (d *decoder) metadata() (fields []seatmap.MetadataField) {
 	})
 	slices.SortFunc(fields, func(x, y seatmap.MetadataField) int { return strings.Compare(x.Name, y.Name) })
 	return fields
+}
+
+// dropNullMetadata removes "metadata": null from a new hold, which has nothing to erase. It is only for buyers, since
+// the null is part of the fingerprints that API keys have made.
+func dropNullMetadata(r *seatmap.Request) {
+	if r.Op != seatmap.OpHold || !r.SetsMetadata() || r.BoxOffice.Metadata[0].Name != "" {
+		return
+	}
+	r.BoxOffice.Metadata = nil
+	if reflect.ValueOf(r.BoxOffice).Elem().IsZero() {
+		r.BoxOffice = nil
+	}
 }
 
 // These match metadata that looks like a person: by its name, or by a value with a mail address, an international

@@ -44,7 +44,7 @@ func (d *decoder) readMove(q *seatmap.MoveRequest) {
 		"chart":   func() { q.Chart = d.chartName() },
 		"prices":  func() { q.Prices = d.prices() },
 		"places":  func() { q.Places = d.renamed() },
-		"rest":    func() { q.BestAvailable = d.Choice("refuse", "best_available") == 1 },
+		"rest":    func() { q.BestAvailable = d.optionalChoice("refuse", "best_available") == 1 },
 		"dry_run": func() { q.DryRun = d.Boolean() },
 	}, "chart")
 }

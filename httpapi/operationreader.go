@@ -202,14 +202,16 @@ func (g *operationReader) field(name string) bool {
 			g.now.event = text
 		}
 	case "key":
-		if d.Want(body.TokenText, "must be a string") {
+		if !d.Null() && d.Want(body.TokenText, "must be a string") {
 			g.now.key = d.Text()
 			if keyReason(g.now.key) != "" && d.Malformed() == "" {
 				d.Reject(keyReason(g.now.key))
 			}
 		}
 	case "pass":
-		g.now.pass = d.Line(maxTokenText, false)
+		if !d.Null() {
+			g.now.pass = d.Line(maxTokenText, false)
+		}
 	case "body":
 		if g.now.op != 0 && g.now.event != "" {
 			g.body()

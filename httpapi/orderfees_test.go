@@ -64,7 +64,7 @@ func TestAConfirmationWaivesTheFeesPerOrder(t *testing.T) {
 	})
 	t.Run("only false waives", func(t *testing.T) {
 		held := hold("opening")
-		for _, value := range []string{"null", "0", `"false"`} {
+		for _, value := range []string{"0", `"false"`} {
 			r := h.raw("POST", "/v1/events/opening/orders", `{"hold":"`+held+`","order_fees":`+value+`}`, asJSON)
 			if r.status != http.StatusUnprocessableEntity {
 				t.Fatalf("%s: %d %s", value, r.status, r.body)

@@ -163,6 +163,7 @@ type callKey struct {
 func (r *request) key() callKey {
 	given, ok := r.Request.Header[headerKey]
 	if !ok {
+		r.refuseMisspeltKey()
 		text := madeKey()
 		return callKey{text: text, digest: r.who.digest(text)}
 	}

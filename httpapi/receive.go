@@ -225,11 +225,17 @@ func (r *request) decodeOptional(decode func(*decoder)) {
 // still do: releasing a hold, a snapshot, promoting and removing a member.
 func (r *request) noBody() { r.decodeOptional(func(d *decoder) { d.Record(nil) }) }
 
+// withoutByteOrderMark removes the mark with which editors and libraries on Windows begin JSON.
+func withoutByteOrderMark(body []byte, msgpack bool) []byte {
+	if msgpack {
+		return body
+	}
+	return bytes.TrimPrefix(body, []byte("\ufeff"))
+}
+
 // decodeBody runs decode on a body, and returns its problem or nil.
 func decodeBody(body []byte, msgpack bool, decode func(*decoder)) *problem {
-	if !msgpack {
-		body = bytes.TrimPrefix(body, []byte("\ufeff")) // editors on Windows begin a file with a byte order mark
-	}
+	body = withoutByteOrderMark(body, msgpack)
 	text := unsafe.String(unsafe.SliceData(body), len(body)) // body is never written again
 	var d decoder
 	d.Reset(text, msgpack)

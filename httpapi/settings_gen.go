@@ -8,6 +8,12 @@ import (
 	"github.com/parterre/parterre/actors/waitroom"
 )
 
+var formOfEventPatch = form{
+	names:    "buyer_required currency doors_open_at fees hold_extensions hold_ttl_seconds if_version max_places_per_buyer max_places_per_hold name orphans prices sale_closes_at sale_opens_at starts_at state ticket_types time_zone",
+	nullable: "doors_open_at sale_closes_at sale_opens_at starts_at time_zone",
+	doubtful: "fees max_places_per_buyer prices ticket_types",
+}
+
 func (d *decoder) eventPatchField(name string, v *seatmap.ConfigPatch) bool {
 	switch name {
 	case "buyer_required":
@@ -62,13 +68,19 @@ func (d *decoder) eventPatchField(name string, v *seatmap.ConfigPatch) bool {
 		v.Config.TimeZone = d.timeZone()
 		v.Set |= 1 << 16
 	default:
-		return d.Unknown("buyer_required currency doors_open_at fees hold_extensions hold_ttl_seconds if_version max_places_per_buyer max_places_per_hold name orphans prices sale_closes_at sale_opens_at starts_at state ticket_types time_zone")
+		return false
 	}
 	return true
 }
 
+var formOfEventSettings = form{
+	names:    "buyer_required chart currency doors_open_at fees hold_extensions hold_ttl_seconds max_places_per_buyer max_places_per_hold name orphans prices sale_closes_at sale_opens_at starts_at state ticket_types time_zone",
+	nullable: "doors_open_at sale_closes_at sale_opens_at starts_at time_zone",
+	blank:    "orphans state",
+}
+
 func (d *decoder) readEventSettings(v *ops.Create) {
-	there := d.Object(func(name string) bool {
+	there := d.fields(&formOfEventSettings, func(name string) bool {
 		switch name {
 		case "buyer_required":
 			v.Config.Buyers = d.buyerRule()
@@ -107,7 +119,7 @@ func (d *decoder) readEventSettings(v *ops.Create) {
 		case "time_zone":
 			v.Config.TimeZone = d.timeZone()
 		default:
-			return d.Unknown("buyer_required chart currency doors_open_at fees hold_extensions hold_ttl_seconds max_places_per_buyer max_places_per_hold name orphans prices sale_closes_at sale_opens_at starts_at state ticket_types time_zone")
+			return false
 		}
 		return true
 	})
@@ -152,13 +164,17 @@ func (d *decoder) roomSettingsField(name string, v *waitroom.Config) bool {
 	case "token_life_seconds":
 		v.TokenLifeSeconds = uint32(d.Number(60, 2592000))
 	default:
-		return d.Unknown("admit_per_minute allotments enter_within_seconds idle_seconds join lanes max_inside max_per_address mode opens_at party_thousandths prequeue_opens_at public_share shop_url stay_seconds target_commit_ms token_life_seconds")
+		return false
 	}
 	return true
 }
 
+var formOfFee = form{
+	names: "amount key paid_only per",
+}
+
 func (d *decoder) readFee(v *seatmap.Fee) {
-	there := d.Object(func(name string) bool {
+	there := d.fields(&formOfFee, func(name string) bool {
 		switch name {
 		case "amount":
 			v.Amount = d.Money(1, 1000000000000)
@@ -169,7 +185,7 @@ func (d *decoder) readFee(v *seatmap.Fee) {
 		case "per":
 			v.Per = seatmap.FeePer(1 + d.Choice(feePerWords...))
 		default:
-			return d.Unknown("amount key paid_only per")
+			return false
 		}
 		return true
 	})
@@ -184,8 +200,12 @@ var orphanRuleWords = []string{"allow", "avoid", "refuse"}
 // saleStateWords are the words of a seatmap.SaleState in the contract, in the order of its numbers from 1 on.
 var saleStateWords = []string{"draft", "on_sale", "paused", "closed", "cancelled"}
 
+var formOfTicketType = form{
+	names: "box_office_only key price prices",
+}
+
 func (d *decoder) readTicketType(v *seatmap.TicketType) {
-	there := d.Object(func(name string) bool {
+	there := d.fields(&formOfTicketType, func(name string) bool {
 		switch name {
 		case "box_office_only":
 			v.BoxOfficeOnly = d.Boolean()
@@ -196,7 +216,7 @@ func (d *decoder) readTicketType(v *seatmap.TicketType) {
 		case "prices":
 			v.Prices = d.prices()
 		default:
-			return d.Unknown("box_office_only key price prices")
+			return false
 		}
 		return true
 	})
@@ -206,15 +226,19 @@ func (d *decoder) readTicketType(v *seatmap.TicketType) {
 // joinWords are the words of a waitroom.Join in the contract, in the order of its numbers from 0 on.
 var joinWords = []string{"anyone", "buyer", "invitation"}
 
+var formOfRoomLaneConfig = form{
+	names: "lane share",
+}
+
 func (d *decoder) readRoomLaneConfig(v *waitroom.LaneConfig) {
-	there := d.Object(func(name string) bool {
+	there := d.fields(&formOfRoomLaneConfig, func(name string) bool {
 		switch name {
 		case "lane":
 			v.Key = d.laneName()
 		case "share":
 			v.Share = uint32(d.Number(1, 1000))
 		default:
-			return d.Unknown("lane share")
+			return false
 		}
 		return true
 	})

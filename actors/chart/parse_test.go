@@ -45,7 +45,7 @@ func TestParseNamesTheFieldOfEachProblem(t *testing.T) {
 		{"number for a key", `"seats": [{"key": "1"`, `"seats": [{"key": 1`, "sections[0].rows[0].seats[0].key", "want a text, not a number"},
 		{"text for a number", `"x": 10`, `"x": "10"`, "sections[0].rows[0].seats[0].x", "want a number, not a text"},
 		{"text for a flag", `"accessible": true`, `"accessible": "yes"`, "sections[0].rows[0].seats[0].accessible", "want true or false, not a text"},
-		{"null", `"capacity": 6000`, `"capacity": null`, "areas[0].capacity", "want a whole number, not null"},
+		{"null", `"capacity": 6000`, `"capacity": null`, "areas[0].capacity", "want a whole number from 1"},
 		{"object for a list", `"categories": [{"key": "1", "name": "Front", "color": "#c0392b"}, {"key": "2", "name": "Standing"}]`, `"categories": {"1": {}}`, "categories", "want a list, not an object"},
 		{"list for an object", `"focal_point": {"x": 0, "y": 0}`, `"focal_point": [0, [0]]`, "focal_point", "want an object, not a list"},
 		{"number for seats", `{"count": 24, "first": 1, "x": 10, "y": 30, "dx": 5, "dy": 0}`, `24`, "sections[0].rows[1].seats", "want a list of seats, or an object with their count, not a number"},

@@ -182,9 +182,30 @@ func (r *reader) value(to any, name string) {
 	}
 }
 
+// field reads the value of an object's field. null counts as left out, so validation finds it if it is required.
+func (r *reader) field(to any, name string) {
+	if r.in.PeekKind() == 'n' {
+		r.skip()
+		return
+	}
+	r.value(to, name)
+}
+
+// beginObject reports whether fields follow. Inside the document [] is an empty object, since PHP writes it so.
+func (r *reader) beginObject() bool {
+	if r.in.PeekKind() != '[' || len(r.path) == 0 {
+		_, ok := r.next("an object", '{')
+		return ok
+	}
+	if list, _ := r.in.ReadValue(); len(list) < 2 || len(bytes.TrimSpace(list[1:len(list)-1])) > 0 {
+		r.problem("want an object, not a list")
+	}
+	return false
+}
+
 // object reads an object into a struct.
 func (r *reader) object(to reflect.Value) {
-	if _, ok := r.next("an object", '{'); !ok {
+	if !r.beginObject() {
 		return
 	}
 	seen, outer := 0, len(r.path)
@@ -204,7 +225,7 @@ func (r *reader) object(to reflect.Value) {
 			r.skip()
 		default:
 			seen |= 1 << number
-			r.value(to.Field(number).Addr().Interface(), name)
+			r.field(to.Field(number).Addr().Interface(), name)
 		}
 		r.path = r.path[:outer]
 	}

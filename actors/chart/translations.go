@@ -26,7 +26,7 @@ func (d *Document) translated() bool {
 
 // translations reads an object of texts. It keeps one more than MaxLanguages at most, which validation refuses.
 func (r *reader) translations(to *Translations) {
-	if _, ok := r.next("an object", '{'); !ok {
+	if !r.beginObject() {
 		return
 	}
 	*to = Translations{}
@@ -36,6 +36,10 @@ func (r *reader) translations(to *Translations) {
 		r.path = append(append(r.path, '.'), cut(language)...)
 		if _, twice := (*to)[language]; twice {
 			r.problem("stands twice")
+		}
+		if r.in.PeekKind() == 'n' {
+			r.skip()
+			continue
 		}
 		r.value(&name, "")
 		if len(*to) <= MaxLanguages {

@@ -53,6 +53,23 @@ func (s *source) jsonPeek() Token {
 	return TokenBad
 }
 
+func (s *source) jsonBlank() bool {
+	s.space()
+	rest := s.body[s.at:]
+	if len(rest) < 2 {
+		return false
+	}
+	switch rest[0] {
+	case '"':
+		return rest[1] == '"'
+	case '[', '{':
+		inside := source{body: rest, at: 1}
+		inside.space()
+		return inside.at < len(rest) && (rest[inside.at] == ']' || rest[inside.at] == '}')
+	}
+	return rest[0] == 'n'
+}
+
 func (s *source) jsonOpen() cursor {
 	object := s.body[s.at] == '{'
 	s.at++

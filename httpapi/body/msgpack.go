@@ -1,12 +1,16 @@
 package body
 
 import (
+	"encoding/binary"
 	"math"
+	"strconv"
+	"time"
 	"unicode/utf8"
 )
 
 // This file reads msgpack (github.com/msgpack/msgpack/blob/master/spec.md). It uses no library, so that strings share
-// the body's memory and lengths are checked before anything is allocated. Binaries and extensions are refused.
+// the body's memory and lengths are checked before anything is allocated. Binaries are refused, and so are all
+// extensions but the timestamp.
 
 func (s *source) msgpackPeek() Token {
 	if s.at >= len(s.body) {
@@ -27,8 +31,20 @@ func (s *source) msgpackPeek() Token {
 	case c == 0xc2, c == 0xc3:
 		return TokenBool
 	}
+	if head, _ := timestampHead(s.body[s.at:]); head >= 0 {
+		return tokenTimestamp
+	}
 	s.fail("binaries and extensions are not taken")
 	return TokenBad
+}
+
+func (s *source) msgpackBlank() bool {
+	t := s.msgpackPeek()
+	if t != TokenText && t != TokenArray && t != TokenObject {
+		return t == TokenNull
+	}
+	head, payload, elements := msgpackHead(s.body[s.at:])
+	return head > 0 && payload == 0 && elements == 0
 }
 
 // head skips the head of the value that Peek saw. It returns the bytes of the value, and the number of values in it.
@@ -58,6 +74,18 @@ func (s *source) msgpackKey() string {
 		return ""
 	}
 	return s.msgpackText()
+}
+
+// entryKey reads a name that is data. In msgpack it may be a whole number, since PHP turns the key "1" into a number.
+func (s *source) entryKey() string {
+	if !s.msgpack || s.msgpackPeek() != TokenNumber {
+		return s.key()
+	}
+	number, whole := s.msgpackInteger()
+	if !whole {
+		s.fail("a field's name was expected")
+	}
+	return strconv.FormatInt(number, 10)
 }
 
 func (s *source) msgpackText() string {
@@ -93,8 +121,44 @@ func (s *source) msgpackInteger() (int64, bool) {
 	return int64(v<<shift) >> shift, true
 }
 
+// msgpackTimestamp reads a timestamp of 32, 64 or 96 bits.
+func (s *source) msgpackTimestamp() time.Time {
+	const secondBits = 34 // of 64
+	payload, _ := s.head()
+	var seconds, nanos uint64
+	switch b := []byte(payload); len(b) {
+	case 4:
+		seconds = uint64(binary.BigEndian.Uint32(b))
+	case 8:
+		both := binary.BigEndian.Uint64(b)
+		seconds, nanos = both&(1<<secondBits-1), both>>secondBits
+	case 12:
+		seconds, nanos = binary.BigEndian.Uint64(b[4:]), uint64(binary.BigEndian.Uint32(b))
+	}
+	if nanos >= uint64(time.Second) {
+		s.fail("a timestamp is malformed")
+	}
+	const farTooLate = 1 << 40 // package time overflows with much later times
+	return time.Unix(int64(min(seconds, farTooLate)), int64(nanos)).UTC()
+}
+
+// timestampHead returns the lengths of a timestamp's head and payload. head is 0 if the head is incomplete, and
+// negative for another kind of value.
+func timestampHead[T string | []byte](b T) (head, payload int) {
+	for i, start := range [...]string{"\xd6\xff", "\xd7\xff", "\xc7\x0c\xff"} {
+		switch n := min(len(b), len(start)); {
+		case string(b[:n]) != start[:n]:
+		case n < len(start):
+			return 0, 0
+		default:
+			return n, 4 * (i + 1)
+		}
+	}
+	return -1, 0
+}
+
 // msgpackHead returns the lengths of a value's head and payload, and the number of values in it. head is 0 if the head
-// is incomplete, and negative for binaries and extensions.
+// is incomplete, and negative for binaries and unknown extensions.
 func msgpackHead[T string | []byte](b T) (head, payload, elements int) {
 	c := b[0]
 	switch {
@@ -115,7 +179,8 @@ func msgpackHead[T string | []byte](b T) (head, payload, elements int) {
 	case c == 0xcb:
 		return 1, 8, 0
 	case c < 0xd9:
-		return -1, 0, 0
+		head, payload = timestampHead(b)
+		return head, payload, 0
 	}
 	size := [...]int{1, 2, 4, 2, 4, 2, 4}[c-0xd9] // of texts, arrays and maps
 	if len(b) < 1+size {

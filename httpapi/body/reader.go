@@ -108,9 +108,13 @@ func (d *Reader) Want(t Token, reason string) bool {
 }
 
 // Object calls each for every field of an object; each reads the value, or returns false for an unknown name. A name
-// that comes twice is refused. If the value is no object, Object refuses it and returns false.
+// that comes twice is refused. If the value is no object, Object refuses it and returns false. [] counts as {},
+// and so does a whole body that is null.
 func (d *Reader) Object(each func(name string) bool) bool {
-	if !d.Want(TokenObject, "must be an object") || !d.descend() {
+	if d.Peek() != TokenObject {
+		return d.emptyObject()
+	}
+	if !d.descend() {
 		return false
 	}
 	c, path, seen := d.open(), len(d.path), len(d.seen)
@@ -138,6 +142,16 @@ func (d *Reader) Object(each func(name string) bool) bool {
 	return true
 }
 
+// emptyObject reads a value that stands in place of an object, and refuses it unless it means an empty object. PHP
+// writes an empty map as [], and many languages write a missing body as null.
+func (d *Reader) emptyObject() bool {
+	if t := d.Peek(); t == TokenArray && d.Blank() || t == TokenNull && d.depth == 0 {
+		d.Skip()
+		return true
+	}
+	return d.Want(TokenObject, "must be an object")
+}
+
 // Unknown returns false, for the function that Object calls. known has the object's fields with spaces between them, so
 // that the refusal can name what was meant.
 func (d *Reader) Unknown(known string) bool {
@@ -145,7 +159,8 @@ func (d *Reader) Unknown(known string) bool {
 	return false
 }
 
-// Record reads an object with one function for each field, and refuses it if a required field is missing.
+// Record reads an object with one function for each field, and refuses it if a required field is missing. A field
+// that is null counts as left out.
 func (d *Reader) Record(read map[string]func(), required ...string) {
 	found := map[string]bool{}
 	d.Object(func(name string) bool {
@@ -153,8 +168,10 @@ func (d *Reader) Record(read map[string]func(), required ...string) {
 		if !known {
 			return d.Unknown(strings.Join(slices.Sorted(maps.Keys(read)), " "))
 		}
-		found[name] = true
-		field()
+		if !d.Null() {
+			found[name] = true
+			field()
+		}
 		return true
 	})
 	for _, name := range required {
@@ -178,13 +195,16 @@ func (d *Reader) Required(name string, there bool) {
 
 // Entries reads an object whose names are data, as Object does. The caller checks for duplicate names.
 func (d *Reader) Entries(each func(name string)) bool {
-	if !d.Want(TokenObject, "must be an object") || !d.descend() {
+	if d.Peek() != TokenObject {
+		return d.emptyObject()
+	}
+	if !d.descend() {
 		return false
 	}
 	mark := len(d.path)
 	c := d.open()
 	for !d.Stopped() && d.more(&c) {
-		name := d.key()
+		name := d.entryKey()
 		if d.Malformed() != "" {
 			break
 		}
@@ -246,7 +266,7 @@ func (d *Reader) Skip() {
 		c := d.open()
 		for d.Malformed() == "" && d.more(&c) {
 			if t == TokenObject {
-				d.key()
+				d.entryKey()
 			}
 			d.Skip()
 		}
@@ -255,6 +275,8 @@ func (d *Reader) Skip() {
 		d.Text()
 	case TokenNumber:
 		d.Integer()
+	case tokenTimestamp:
+		d.head()
 	case TokenBool, TokenNull:
 		d.literal()
 	}

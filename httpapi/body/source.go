@@ -14,6 +14,7 @@ const (
 	TokenNumber
 	TokenBool
 	TokenNull
+	tokenTimestamp // only msgpack has it, and only Moment takes it
 )
 
 // source yields the values of one body in order, in either format. Once the body is found malformed, Peek returns
@@ -38,6 +39,14 @@ func (s *source) Peek() Token {
 		return s.msgpackPeek()
 	}
 	return s.jsonPeek()
+}
+
+// Blank reports whether the next value is null, or an empty text, array or object. It does not read the value.
+func (s *source) Blank() bool {
+	if s.msgpack {
+		return s.msgpackBlank()
+	}
+	return s.jsonBlank()
 }
 
 // open begins the object or array that Peek saw.

@@ -3,7 +3,6 @@ package body
 import (
 	"strconv"
 	"strings"
-	"time"
 	"unicode/utf8"
 
 	"github.com/parterre/parterre/actors/seatmap"
@@ -109,36 +108,4 @@ func (d *Reader) Choice(words ...string) int {
 	}
 	d.Reject("must be one of " + strings.Join(words, ", "))
 	return 0
-}
-
-// Moment reads a time in RFC 3339 as Unix milliseconds; null is 0. Fractions below a millisecond are dropped.
-func (d *Reader) Moment() int64 {
-	if d.Null() || !d.Want(TokenText, "must be a time in RFC 3339 or null") {
-		return 0
-	}
-	millis, reason := ParseMoment(d.Text())
-	if reason != "" {
-		d.Reject(reason)
-	}
-	return millis
-}
-
-// ParseMoment returns a time in RFC 3339 as Unix milliseconds, or why the text is no such time.
-func ParseMoment(text string) (millis int64, reason string) {
-	t, err := time.Parse(time.RFC3339Nano, text)
-	switch {
-	case err != nil:
-		return 0, whyNoMoment(text)
-	case t.UnixMilli() <= 0 || t.Year() > 9999:
-		return 0, "must be after 1970 and before 10000"
-	}
-	return t.UnixMilli(), ""
-}
-
-// whyNoMoment returns why a string is no valid time.
-func whyNoMoment(text string) string {
-	if _, err := time.Parse("2006-01-02T15:04:05", text); err == nil {
-		return "lacks the time zone: add Z for UTC, or an offset such as +01:00"
-	}
-	return "must be a time in RFC 3339, as 2027-03-01T19:30:00+01:00"
 }

@@ -1,11 +1,11 @@
 package main
 
 import (
-	"cmp"
 	"encoding/json"
 	"log"
 	"maps"
 	"os"
+	"path"
 	"reflect"
 	"slices"
 	"strings"
@@ -18,6 +18,8 @@ import (
 // schema holds the parts of an OpenAPI schema that matter for reading a body.
 type schema struct {
 	Ref                  string `json:"$ref"`
+	Type                 any    // a name, or a list of names
+	RefusesNull          bool   `json:"x-refuses-null"`
 	Format               string
 	Properties           map[string]*schema
 	Required, Enum       []string
@@ -26,7 +28,6 @@ type schema struct {
 	Minimum, Maximum     int64
 	MinLength, MaxLength int64
 	MinItems, MaxItems   int64
-	known                string // the names of all fields, including those that are read by hand
 }
 
 // reader writes the readers of bodies. Names and limits are the contract's; a value's name determines its Go field.
@@ -54,9 +55,11 @@ import "github.com/parterre/parterre/actors/seatmap"
 	r.table("routeBodies", "on their own routes", func(o *ops.Operation) string { return o.Body })
 	r.table("manyBodies", "in batches and on streams", func(o *ops.Operation) string { return o.Many })
 	part := r.schema("GroupPart")
+	r.form("GroupPart", part)
 	delete(part.Properties, "pass") // of the command, not of the request
 	r.field("GroupPart", part, reflect.TypeFor[seatmap.Request]())
 	joint := r.schema("GroupConfirmRequest")
+	r.form("GroupConfirm", joint)
 	delete(joint.Properties, "holds") // they are the command's parts
 	r.field("GroupConfirm", joint, reflect.TypeFor[seatmap.Request]())
 	operations = r.end()
@@ -70,6 +73,7 @@ import (
 )
 `)
 	patch := r.schema("EventPatch")
+	r.form("EventPatch", patch)
 	delete(patch.Properties, "if_version") // not a setting
 	r.field("EventPatch", patch, reflect.TypeFor[seatmap.ConfigPatch]())
 	r.object("EventSettings", r.schema("EventSettings"), reflect.TypeFor[ops.Create]())
@@ -98,7 +102,6 @@ func (r *reader) schema(name string) *schema {
 	if err := json.Unmarshal(r.schemas[name], s); err != nil {
 		log.Fatalf("schema %s: %v", name, err)
 	}
-	s.known = names(s)
 	for _, p := range s.Properties {
 		p.Enum = slices.DeleteFunc(p.Enum, func(word string) bool { return word == "" }) // null
 	}
@@ -115,7 +118,8 @@ func (r *reader) object(name string, s *schema, t reflect.Type) string {
 		there = "there := "
 	}
 	return r.call("read"+name, func(read string) {
-		r.p("func (d *decoder) %s(v *%v) {\n%sd.Object(func(name string) bool {", read, t, there)
+		r.form(name, s)
+		r.p("func (d *decoder) %s(v *%v) {\n%sd.fields(&formOf%s, func(name string) bool {", read, t, there, name)
 		r.fields(s, t)
 		r.p("})")
 		for _, name := range s.Required {
@@ -156,12 +160,41 @@ func (r *reader) fields(s *schema, t reflect.Type) {
 			r.p("v.Set |= 1 << %d", settingBit(strings.TrimPrefix(x, "v.Config.")))
 		}
 	}
-	r.p("default:\nreturn d.Unknown(%q)\n}\nreturn true", cmp.Or(s.known, names(s)))
+	r.p("default:\nreturn false\n}\nreturn true")
 }
 
-// names returns the names of a schema's fields, with spaces between them.
-func names(s *schema) string {
-	return strings.Join(slices.Sorted(maps.Keys(s.Properties)), " ")
+// form writes the variable that says what null and empty values mean in the fields of an object.
+func (r *reader) form(name string, s *schema) {
+	lists := map[string][]string{"names": slices.Sorted(maps.Keys(s.Properties))}
+	for _, property := range lists["names"] {
+		p := s.Properties[property]
+		if p.Ref != "" {
+			p = r.schema(path.Base(p.Ref))
+		}
+		types, _ := p.Type.([]any)
+		switch {
+		case p.RefusesNull:
+			lists["doubtful"] = append(lists["doubtful"], property)
+		case slices.Contains(types, "null"):
+			lists["nullable"] = append(lists["nullable"], property)
+		case slices.Contains(s.Required, property):
+		case isAlternative(property), p.Enum != nil && name != "EventPatch": // beside "", a patch's zeros are in doubt
+			lists["blank"] = append(lists["blank"], property)
+		}
+	}
+	r.p("var formOf%s = form{", name)
+	for _, list := range []string{"names", "nullable", "doubtful", "blank"} {
+		if len(lists[list]) > 0 {
+			r.p("%s: %q,", list, strings.Join(lists[list], " "))
+		}
+	}
+	r.p("}\n")
+}
+
+// isAlternative reports whether an optional field is one of several ways to name the places or the hold. It may be
+// empty beside the way that is used.
+func isAlternative(property string) bool {
+	return slices.Contains([]string{"best_available", "hold", "holds", "order", "tickets"}, property)
 }
 
 // value writes the statement that reads x.

@@ -106,3 +106,18 @@ func TestStreamsGoToAllNodesAndOtherRequestsStay(t *testing.T) {
 		t.Errorf("streams went to %s, and other requests to %s", streams, others)
 	}
 }
+
+// The node refuses a misspelt key, so it must see the header.
+func TestAMisspeltKeyReachesTheNode(t *testing.T) {
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { _ = r.Header.Write(w) }))
+	defer node.Close()
+	n := &Nodes{Endpoints: []string{node.URL}, Log: slog.New(slog.DiscardHandler)}
+	for _, name := range []string{"X-Idempotency-Key", "Idempotency_key"} {
+		r, answer := httptest.NewRequest("POST", "/holds", strings.NewReader("{}")), httptest.NewRecorder()
+		r.Header.Set(name, "k")
+		n.Proxy(func(*httputil.ProxyRequest) {}, nil).ServeHTTP(answer, r)
+		if got := answer.Body.String(); !strings.Contains(got, name+": k") || strings.Count(got, "Idempotency") != 1 {
+			t.Errorf("with %s, the node got %q", name, got)
+		}
+	}
+}

@@ -1,0 +1,52 @@
+package httpapi
+
+// refuseMisspeltKey refuses a request without an Idempotency-Key, if another header was meant as the key. Its sender
+// believes that a retry is harmless, and would sell twice.
+func (r *request) refuseMisspeltKey() {
+	for name := range r.Request.Header {
+		if resemblesKeyHeader(name) {
+			r.refuse(invalid(name, "is not a known header; did you mean "+headerKey+"?"))
+			return
+		}
+	}
+}
+
+// resemblesKeyHeader reports whether a header's name has a form of the word "idempotent", even with two slips.
+func resemblesKeyHeader(name string) bool {
+	const longestName = 64
+	switch name {
+	case "Accept", "Accept-Encoding", "Authorization", "Content-Length", "Content-Type", "User-Agent", headerPass:
+		return false // this saves usual requests the search
+	case headerReplayed:
+		return false
+	case "Idem-Key", "X-Idem-Key", "Idemp-Key", "X-Idemp-Key":
+		return true
+	}
+	return len(name) <= longestName && slipsFromKeyStem(name) <= 2
+}
+
+// slipsFromKeyStem returns the least edit distance between "idempoten" and any run of a name's letters (P. Sellers,
+// "The theory and computation of evolutionary distances: pattern recognition", J. Algorithms 1(4), 1980).
+func slipsFromKeyStem(name string) int {
+	const stem = "idempoten"
+	var slips [len(stem) + 1]int // for each prefix of the stem, if the run ends at the current letter
+	for i := range slips {
+		slips[i] = i
+	}
+	least := len(stem)
+	for _, letter := range []byte(name) {
+		letter |= 'a' - 'A'
+		if letter < 'a' || letter > 'z' {
+			continue
+		}
+		diagonal := 0
+		for i := range len(stem) {
+			if letter != stem[i] {
+				diagonal++
+			}
+			diagonal, slips[i+1] = slips[i+1], min(diagonal, slips[i]+1, slips[i+1]+1)
+		}
+		least = min(least, slips[len(stem)])
+	}
+	return least
+}
