@@ -52,7 +52,7 @@ export function grid([ax, ay], [bx, by], dx, dy, middle) {
 export class Drawing {
   // pitch is the distance between seats, gap the distance between rows, and floor the current floor's key.
   constructor(text, { pitch = 50, gap = 85, floor } = {}) {
-    const doc = JSON.parse(text);
+    const doc = JSON.parse(text, (_, value) => value ?? undefined); // null means that a field is left out
     Object.assign(this, { doc, pitch, gap, floor: floor ?? doc.floors?.[0]?.key, counted: new WeakMap() });
     if (!Object.keys(doc).length) doc.focal_point = { x: 0, y: 0 };
     for (const list of lists) doc[list] ??= [];
