@@ -258,7 +258,10 @@ func (s *groupStep) refusing() (part int) {
 func (s *groupStep) refuse(part int) (refused command.Result, err error) {
 	s.keepKnown()
 	refused, s.parts = s.results[part], s.parts[part:part+1]
-	if refused.Answer.Code != seatmap.CodeWaitingRoom && !refused.Answer.Replayed {
+	// After CodeInGroup, the payment needs its key for the group's hold.
+	leavesKeyFree := refused.Answer.Code == seatmap.CodeWaitingRoom ||
+		refused.Answer.Code == seatmap.CodeInGroup && s.p.Level() >= feature.FinalPayments
+	if !leavesKeyFree && !refused.Answer.Replayed {
 		err = s.take(seatmap.GroupDo)
 	}
 	if refused.Answer.Code != seatmap.CodeTotalMismatch { // the total is that of all parts

@@ -25,7 +25,7 @@ func (s *groupStep) decidePayment() (command.Result, error) {
 	}
 	result, err := s.decide()
 	answer := &result.Answer
-	if err != nil || !answer.Code.SpendsKey(s.p.Level()) {
+	if err != nil || !s.c.Request.SpendsKey(answer.Code) {
 		return result, err
 	}
 	spent := spentKey{key: key, fingerprint: s.c.Request.Fingerprint, atMillis: s.p.entry.nowMillis, code: answer.Code}
@@ -107,6 +107,7 @@ func (s *groupStep) paidBefore() (result command.Result, paid bool, err error) {
 
 // readOrders answers with the orders that the parts have become with the request's reference, or with any reference if
 // the key has bought them. Joint holds must all be such orders. A group's hold needs one, since events may have left.
+// If only some joint holds are such orders, the answer is a mismatch in place of a refund.
 func (s *groupStep) readOrders(anyReference bool) (result command.Result, found bool, err error) {
 	reads, results := make([]command.Command, len(s.parts)), make([]command.Result, len(s.parts))
 	for i := range s.parts {
@@ -123,11 +124,21 @@ func (s *groupStep) readOrders(anyReference bool) (result command.Result, found 
 			orders.parts, orders.results = append(orders.parts, reads[i]), append(orders.results, results[i])
 		}
 	}
-	if len(orders.parts) == 0 || s.joint() && len(orders.parts) < len(s.parts) {
+	if len(orders.parts) == 0 {
 		return result, false, nil
+	}
+	if s.joint() && len(orders.parts) < len(s.parts) {
+		return command.Result{Answer: s.keyHasSucceeded()}, s.wouldRefundReference(), nil
 	}
 	s.keepKnown()
 	return orders.answer(), true, nil
+}
+
+// wouldRefundReference reports whether the trial would give back a payment that its reference names.
+func (s *groupStep) wouldRefundReference() bool {
+	q, part := &s.c.Request, s.refusing()
+	return s.p.Level() >= feature.FinalPayments && q.Reference != "" && part >= 0 &&
+		q.IsRefundedAfter(s.results[part].Answer.Code)
 }
 
 // confirmForgotten answers the confirmation of a group's hold that the partition does not know. It forgets a hold after

@@ -132,13 +132,9 @@ func (d *decoder) checkGroup(c *command.Command) {
 // postGroupOrder handles POST /v1/groups/{group}/orders.
 func (a *api) postGroupOrder(r *request) {
 	c := r.groupCommand(seatmap.OpConfirm)
-	unknown := ""
 	r.decode(func(d *decoder) {
-		unknown = d.operation(&c.Request, func(d *decoder, _ *seatmap.Request) { d.readGroupConfirm(c) })
+		d.operation(&c.Request, func(d *decoder, _ *seatmap.Request) { d.readGroupConfirm(c) })
 	})
-	if unknown != "" {
-		r.refuse(&problem{code: unknown})
-	}
 	ofGroup := len(c.Parts) == 0
 	a.answerGroup(r, c, nil, "orders")
 	if ofGroup && r.problem != nil && r.problem.code == codeUnknownHold {

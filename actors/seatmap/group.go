@@ -65,5 +65,7 @@ func (m *Map) OrderIDs(yield func(ID) bool) {
 	}
 }
 
-// SpendsKey reports whether a key can buy nothing more after a confirmation has got this answer.
-func (c Code) SpendsKey(level uint8) bool { return !c.LeavesKeyFree(OpConfirm, level) && !c.mendable() }
+// SpendsKey reports whether a key can buy nothing more after the confirmation r has got this answer.
+func (r *Request) SpendsKey(code Code) bool {
+	return code == CodeOK || code == CodeIdempotencyMismatch || r.IsRefundedAfter(code)
+}

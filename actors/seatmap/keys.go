@@ -107,7 +107,7 @@ func (m *Map) replay(d *decision, answered bool) bool {
 	}
 	if r.fingerprint != d.req.Fingerprint {
 		d.ans.Code, d.ans.Revision, d.first = CodeIdempotencyMismatch, m.revision, r.code
-		d.ans.Reason = "the key was used with another request"
+		d.ans.Reason, d.mendable = "the key was used with another request", r.mendable()
 		return true
 	}
 	d.ans.Replayed = true
@@ -134,7 +134,7 @@ const maxMends = 8
 // gets its own first answer again, and a key still buys at most one hold. Labels of a mismatch have the first answer.
 func (m *Map) keyIsUsed(d *decision, answered bool) bool {
 	for mends := 0; d.ans.Code == CodeIdempotencyMismatch && m.level >= feature.FreeKeys; mends++ {
-		if d.req.Op != OpConfirm || !d.first.mendable() || mends == maxMends {
+		if d.req.Op != OpConfirm || !d.mendable || mends == maxMends {
 			d.ans.Labels = append(d.ans.Labels, d.first.String())
 			break
 		}
@@ -166,6 +166,9 @@ func (m *Map) Remembers(key Key) bool {
 // remember keeps the receipt of a request: for every change, and for a request that changed nothing if the caller chose
 // the key.
 func (m *Map) remember(r *receipt, d *decision) {
+	if r.code.mendable() && m.level >= feature.FinalPayments && d.req.IsRefundedAfter(r.code) {
+		r.state = beyondMending
+	}
 	switch {
 	case d.changed:
 		m.note(&m.changes, r)

@@ -83,6 +83,7 @@ type modelArea struct {
 }
 
 type modelKey struct {
+	refunded    bool
 	ofNewOrder  bool
 	fingerprint uint64
 	at          int64
@@ -316,7 +317,7 @@ func (m *model) decide(now int64, req *Request) Answer {
 	for range maxMends {
 		known, ok := m.keys[key]
 		mendable := known.answer.Code == CodeHoldExpired || known.answer.Code == CodeTotalMismatch
-		if ok && free && req.Op == OpConfirm && mendable && known.fingerprint != req.Fingerprint {
+		if ok && free && req.Op == OpConfirm && mendable && !known.refunded && known.fingerprint != req.Fingerprint {
 			key = key.successor()
 		}
 	}
@@ -364,6 +365,8 @@ func (m *model) decide(now int64, req *Request) Answer {
 	}
 	ans.Revision = m.revision
 	known, room := modelKey{fingerprint: req.Fingerprint, at: now, answer: ans}, m.maxPayments
+	known.refunded = m.level >= feature.FinalPayments &&
+		(req.Op == OpSale || req.Op == OpConfirm && req.Retake && ans.Code == CodeHoldExpired)
 	if req.Op == OpConfirm {
 		room += room / 4
 	}

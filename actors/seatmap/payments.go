@@ -31,6 +31,22 @@ func (c Code) LeavesKeyFree(op Op, level uint8) bool {
 // mendable reports whether a confirmation with this refusal may be sent again with another body under its key.
 func (c Code) mendable() bool { return c == CodeHoldExpired || c == CodeTotalMismatch }
 
+// mendable reports whether the receipt is a refusal that another confirmation may follow under its key.
+func (r *receipt) mendable() bool { return r.code.mendable() && r.state != beyondMending }
+
+// IsRefundedAfter reports whether a code, as the answer to r, tells a shop to give the money back.
+func (r *Request) IsRefundedAfter(code Code) bool {
+	switch code {
+	case CodeOK, CodeInGroup, CodeIdempotencyMismatch:
+		return false
+	case CodeTotalMismatch:
+		return r.Op == OpSale
+	case CodeHoldExpired: // a retake gets it if the event has moved to another chart
+		return r.Op == OpConfirm && r.Retake
+	}
+	return r.Op.pays() && !code.LeavesKeyFree(r.Op, feature.FinalPayments)
+}
+
 // hasRoomFor reports whether another receipt of a payment can be kept. Confirmations have more room than sales, so that
 // no rush of sales uses it up. The maps from before a move count, too: they are all in one snapshot, of a bounded size.
 func (m *Map) hasRoomFor(op Op) bool {
@@ -86,7 +102,7 @@ func (m *Map) retire(l *ledger, now int64) bool {
 			return false
 		}
 		m.note(&m.kept, &r)
-	} else if l == &m.kept && r.code.mendable() {
+	} else if l == &m.kept && r.mendable() {
 		if mend, _ := m.lastMend(r.key); mend != nil && now-mend.atMillis < KeyLifeMillis {
 			r.atMillis, r.about = mend.atMillis, uint32(m.text.put(m.text.get(text(r.about))))
 			m.drop(l)
@@ -109,7 +125,7 @@ func (m *Map) madeOrder(r *receipt) bool {
 }
 
 // preferOrder replaces the remembered refusal of a payment with its order, if there is one by now. It changes nothing.
-// A sale can have one, too: a confirmation may mend its CodeTotalMismatch, since receipts do not name their operation.
+// A sale can have one, too: below feature.FinalPayments, a confirmation may mend its CodeTotalMismatch.
 func (m *Map) preferOrder(d *decision) {
 	number, ok := m.orderOfPayment(d)
 	if !ok {

@@ -259,6 +259,7 @@ func TestLaterRequestsOnAnOrderTakeNoRoomFromPayments(t *testing.T) {
 
 func TestARefusedSaleGetsTheOrderThatItsKeyHasBought(t *testing.T) {
 	k := newTill(t)
+	k.m.At(feature.FinalRefusals)
 	short := sale("A-1-1")
 	short.BoxOffice = &BoxOfficeRequest{ExpectedTotal: AmountOf(1)}
 	k.send(1, 1, short, CodeTotalMismatch)
@@ -310,5 +311,21 @@ func TestAMendThatIsNotRememberedTakesNoRoom(t *testing.T) {
 	k.send(1, 2, pay(late), CodeOverloaded)
 	if k.m.kept.records.Count() != full {
 		t.Errorf("%d payments are kept, and the limit is %d", k.m.kept.records.Count(), full)
+	}
+}
+
+func TestNoConfirmationMendsARefundedPayment(t *testing.T) {
+	for level, want := range map[uint8]Code{feature.FinalRefusals: CodeOK, feature.FinalPayments: CodeIdempotencyMismatch} {
+		k := newTill(t)
+		k.m.At(level)
+		short := sale("A-1-1")
+		short.BoxOffice = &BoxOfficeRequest{ExpectedTotal: AmountOf(1)}
+		k.send(1, 1, short, CodeTotalMismatch)
+		late := k.expiredHold("A-1-1")
+		k.move()
+		k.send(2, 1, pay(late), CodeHoldExpired)
+		k.send(2, 2, retake(late), CodeHoldExpired)
+		k.send(1, 3, pay(k.hold("A-1-1")), want)
+		k.send(2, 3, pay(k.hold("A-1-2")), want)
 	}
 }

@@ -103,6 +103,9 @@ type buyer struct {
 // unpriced is the state in the receipt of a settings change after which all places cost nothing.
 const unpriced = HoldHeld
 
+// beyondMending is the state in the receipt of a refusal that is final, although other refusals with its code are not.
+const beyondMending = HoldReleased
+
 // receipt is a remembered key and the data to rebuild its first answer.
 type receipt struct {
 	key         Key
@@ -115,7 +118,7 @@ type receipt struct {
 	// about is the hold's epoch at that time if code is CodeOK, else the refusal's texts in the arena.
 	about          uint32
 	code           Code
-	state          HoldState // where hold is none: unpriced, or nothing
+	state          HoldState // where hold is none: unpriced, beyondMending, or nothing
 	created        bool
 	extensionsLeft uint8
 }

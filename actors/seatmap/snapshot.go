@@ -324,7 +324,7 @@ func (s *snapshot) receipt(r *receipt) {
 	s.Hash("key", &r.fingerprint)
 	s.long("key", &r.atMillis)
 	coder.Number(s.Coder, "key", &r.revision, math.MaxUint64)
-	coder.Octet(s.Coder, "key", &r.code, Code(Codes-1))
+	s.receiptCode(r)
 	if r.code != CodeOK {
 		s.text("key", (*text)(&r.about), MaxRefusalBytes)
 		if s.Reads {
@@ -343,5 +343,24 @@ func (s *snapshot) receipt(r *receipt) {
 		s.Words("key", &r.about, &r.expiresAfterMillis)
 		coder.Octet(s.Coder, "key", &r.state, HoldCancelled)
 		coder.Octet(s.Coder, "key", &r.extensionsLeft, MaxHoldExtensions)
+	}
+}
+
+// beyondMendingBit is added to the code of a receipt in the state beyondMending, since feature.FinalPayments.
+const beyondMendingBit Code = 0x80
+
+func (s *snapshot) receiptCode(r *receipt) {
+	code := r.code
+	if code != CodeOK && r.state == beyondMending {
+		code |= beyondMendingBit
+	}
+	coder.Octet(s.Coder, "key", &code, math.MaxUint8)
+	if !s.Reads {
+		return
+	}
+	r.code = code &^ beyondMendingBit
+	s.Want("key", code < Code(Codes) || r.code.mendable())
+	if r.code != code {
+		r.state = beyondMending
 	}
 }

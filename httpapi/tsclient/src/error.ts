@@ -31,8 +31,9 @@ export class ParterreError extends Error {
   }
 
   /**
-   * The cluster has decided against the request. After a refused confirmation or sale, give the payment back, unless
-   * you mend a hold_expired or total_mismatch and confirm again.
+   * The cluster has decided against the request. After a refused confirmation or sale, give the payment back. Two
+   * refusals of a confirmation are not final yet: total_mismatch, and hold_expired without a retake. Correct it, and
+   * send it with the same key; to get a final refusal, release the hold first.
    */
   get refused(): boolean {
     const undecided = ['not_found', 'unknown_event', 'in_group']; // the request has gone to the wrong place
