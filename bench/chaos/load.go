@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/parterre/parterre/bench/check"
 	"github.com/parterre/parterre/bench/history"
 	"github.com/parterre/parterre/bench/venue"
 	"github.com/parterre/parterre/httpapi/client"
@@ -28,6 +29,7 @@ type load struct {
 	generations [][]*event // each generation is on sale together, one generation after another
 	current     atomic.Int32
 	payers      []*payer
+	paid        check.Payments                   // of the carts
 	problem     func(format string, args ...any) // records a broken promise
 }
 
@@ -119,7 +121,8 @@ func (l *load) drive(ctx context.Context, lifetime time.Duration) {
 	for i := range l.workers.singles {
 		all.Go(func() { newSingle(l, i).run(ctx) })
 	}
-	for _, p := range l.payers {
+	for i, p := range l.payers {
+		all.Go(func() { l.carts(ctx, i) })
 		all.Go(func() { p.run(ctx) })
 	}
 	for i := range l.workers.batches {

@@ -3,7 +3,6 @@ package chaos
 import (
 	"context"
 	"fmt"
-	"math"
 	"time"
 
 	"github.com/parterre/parterre/actors/feature"
@@ -12,32 +11,21 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-const (
-	// payerTTLSeconds is how long the holds of a payer's event last.
-	payerTTLSeconds = 1
-	// levelDelay is how long the nodes may take to write their logs at a feature level that they all report.
-	levelDelay = 3 * time.Second
-)
+// payerTTLSeconds is how long the holds of a payer's event last.
+const payerTTLSeconds = 1
 
 // payer is a shop whose payments are refused and delivered again. It has an event of its own, since it pauses the sale.
 // bench/check judges the answers.
 type payer struct {
 	*single
 	event *event
-	// level is the lowest feature level that can decide the next call; 0 = unknown. A cluster of one version must obey
-	// the rule for payments, whatever its level.
-	level int
-	// raised is when all nodes first reported feature.FinalRefusals.
-	raised time.Time
+	levelWatch
 }
 
 // addPayer creates a payer and its event.
 func (l *load) addPayer(ctx context.Context, api *client.Client, chart uint32) error {
 	i, ttl := len(l.payers), payerTTLSeconds
 	p := &payer{single: newSingle(l, l.workers.singles+i), event: &event{name: fmt.Sprint("payments-", i)}}
-	if l.o.OldBinary == "" {
-		p.level = int(feature.FinalRefusals)
-	}
 	p.event.number = l.run.AddEvent(p.event.name, chart)
 	l.run.Allow(p.event.number, 0, payerTTLSeconds)
 	l.payers = append(l.payers, p)
@@ -52,40 +40,13 @@ func (p *payer) run(ctx context.Context) {
 	stop := context.AfterFunc(ctx, p.conn.Interrupt)
 	defer stop()
 	for p.rest(ctx, 1) {
-		p.observeLevel(ctx)
+		p.observeLevel(ctx, p.load, p.event.name)
 		p.sellWhilePaused(ctx)
 		if p.level >= int(feature.FinalRefusals) { // earlier levels have no mends, or promise nothing after them
 			p.payLate(ctx)
 		} else {
 			sleep(ctx, time.Second)
 		}
-	}
-}
-
-// observeLevel asks every node of a cluster of two versions for its feature level.
-func (p *payer) observeLevel(ctx context.Context) {
-	if p.level >= int(feature.FinalRefusals) {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, time.Second)
-	defer cancel()
-	api, lowest := p.load.client(0), math.MaxInt
-	defer api.Close()
-	for i := range p.load.endpoints {
-		status, err := api.At(i).Cluster(ctx)
-		if err != nil {
-			return
-		}
-		lowest = min(lowest, status.FeatureLevel)
-	}
-	switch {
-	case lowest < int(feature.FinalRefusals):
-		p.level = lowest
-	case p.raised.IsZero():
-		p.raised = time.Now()
-	case time.Since(p.raised) > levelDelay:
-		p.level = lowest
-		p.load.o.say("  the payments of %s are checked at feature level %d", p.event.name, lowest)
 	}
 }
 

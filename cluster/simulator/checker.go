@@ -142,14 +142,10 @@ func (j *checker) decide(index uint64, data []byte) {
 func (j *checker) decided(index uint64, c *command.Command, r *command.Result) {
 	a := &r.Answer
 	j.w.counts.Decided++
-	if why := j.book.enter(c, a, j.logMillis); why != "" {
-		check := CheckOwner
-		if why[0] == '!' {
-			check, why = CheckRules, why[1:]
-		} else if why[0] == '?' {
-			check, why = CheckFree, why[1:]
-		}
-		j.w.fail(check, "entry %d: %s", index, why)
+	j.enter(index, c, a)
+	for i := range r.Parts {
+		part := &r.Parts[i]
+		j.enter(index, &command.Command{Kind: command.KindEvent, Event: part.Event, Request: c.Request}, &part.Answer)
 	}
 	key := keyOf(c)
 	if key == (seatmap.Key{}) {
@@ -158,11 +154,14 @@ func (j *checker) decided(index uint64, c *command.Command, r *command.Result) {
 	digest := digestOf(a)
 	j.answers[answerName{key, index}] = digest + uint64(a.State)
 	if pays(&c.Request) {
-		if why := j.paid.enter(c, a, j.oracle.Level() > feature.First); why != "" {
+		if why := j.paid.enter(c, r, j.promisedLevel()); why != "" {
 			j.w.fail(CheckKey, "entry %d: the payment under key %s %s", index, key, why)
 		}
 	}
 	if a.Code == seatmap.CodeIdempotencyMismatch || a.Code == seatmap.CodeOverloaded || leavesKeyFree(c, a.Code) {
+		return
+	}
+	if c.Kind == command.KindGroup { // the book and j.paid have checked it
 		return
 	}
 	name := key
@@ -184,6 +183,27 @@ func (j *checker) decided(index uint64, c *command.Command, r *command.Result) {
 	}
 }
 
+// enter brings the decision of one event to the book.
+func (j *checker) enter(index uint64, c *command.Command, a *seatmap.Answer) {
+	if why := j.book.enter(c, a, j.logMillis); why != "" {
+		check := CheckOwner
+		if why[0] == '!' {
+			check, why = CheckRules, why[1:]
+		} else if why[0] == '?' {
+			check, why = CheckFree, why[1:]
+		}
+		j.w.fail(check, "entry %d: %s", index, why)
+	}
+}
+
+// promisedLevel returns the feature level whose promises the next decision must keep.
+func (j *checker) promisedLevel() uint8 {
+	if j.oracle.Level() == j.w.lastLevel() {
+		return feature.Newest
+	}
+	return j.oracle.Level()
+}
+
 // leavesKeyFree reports whether a later request with the key of such a refusal is decided anew.
 func leavesKeyFree(c *command.Command, code seatmap.Code) bool {
 	return code == seatmap.CodeInvalid || code == seatmap.CodeNotOnSale && !pays(&c.Request)
@@ -191,7 +211,7 @@ func leavesKeyFree(c *command.Command, code seatmap.Code) bool {
 
 func keyOf(c *command.Command) seatmap.Key {
 	switch {
-	case c.Kind == command.KindEvent && !c.Request.Op.ReadOnly():
+	case c.Kind == command.KindGroup, c.Kind == command.KindEvent && !c.Request.Op.ReadOnly():
 		return c.Request.Key
 	case c.Chart != nil:
 		return c.Chart.Key

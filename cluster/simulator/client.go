@@ -26,6 +26,7 @@ type client struct {
 	holds   []holding // that it has, or may have
 	recent  []command.Command
 	planned []command.Command // refused payments and their mends, to be sent in this order
+	isShop  bool              // it sends only the requests of carts, which wait in planned
 }
 
 // holding is a hold or order of a client's.
@@ -274,7 +275,9 @@ func (c *client) hear(o *op) (unknown bool) {
 		}
 		if i < len(o.commands) {
 			w.checker.told(o, &o.commands[i], o.results[i], err)
-			if err == nil {
+			if err == nil && c.isShop {
+				c.cancelOrders(&o.commands[i], o.results[i])
+			} else if err == nil {
 				c.learn(&o.commands[i], &o.results[i].Answer)
 			}
 			unknown = unknown || err != nil && o.promisesNothing(err)

@@ -65,13 +65,7 @@ func (n *node) boot() {
 	n.group = raftlog.OpenSimulated(raftlog.Config{
 		Node: nodeName(n.id), Machine: n.machine, ClockMillis: millis, ClockKnown: clock.Known(), Logger: quiet,
 	}, n.raft, w.o.Plant != PlantNoExpiry)
-	if n.id%2 == 0 { // the others learn of it from the log alone, so that it is raised in the middle of a run
-		level := feature.Newest
-		if w.o.Plant == PlantOldKeys {
-			level = feature.FreeKeys
-		}
-		n.group.SetLevel(level)
-	}
+	n.group.SetLevel(n.level())
 	n.raft.fsm = n.group.FSM()
 	if s := n.disk.snapshot; s != nil {
 		if err := n.raft.fsm.Restore(reader(s.data)); err != nil {
@@ -90,6 +84,29 @@ func (n *node) boot() {
 	})
 	w.note(n.id, "boots", uint64(n.lives), n.raft.log.last(), n.raft.term)
 	n.raft.begin()
+}
+
+// level returns the feature level that the node raises the log to when it leads. The nodes differ, so that the level
+// rises in the middle of a run.
+func (n *node) level() uint8 {
+	switch {
+	case n.id%2 == 0:
+		return n.w.lastLevel()
+	case n.w.o.Seed%2 == 0:
+		return min(feature.FinalRefusals, n.w.lastLevel())
+	}
+	return feature.First
+}
+
+// lastLevel returns the highest feature level of the run. The checker holds that level to all promises.
+func (w *world) lastLevel() uint8 {
+	switch w.o.Plant {
+	case PlantOldKeys:
+		return feature.FreeKeys
+	case PlantOldSales, PlantOldGroups:
+		return feature.FinalRefusals
+	}
+	return feature.Newest
 }
 
 // kill ends the process at once. Its peers' connections break soon, or stay silent if the whole machine is gone.

@@ -5,11 +5,12 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/actors/command"
+	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
 // payments checks the rule for payments, in log order: a refusal that tells a shop to give money back is final, and is
-// never given while that payment has an order.
+// never given while that payment has an order. A key buys once. For groups, the rule begins with feature level 7.
 type payments struct {
 	refused    map[requestName]seatmap.Code
 	refunded   map[seatmap.Key]seatmap.Code // refusals that cannot be mended
@@ -30,35 +31,74 @@ func mendable(code seatmap.Code) bool {
 	return code == seatmap.CodeHoldExpired || code == seatmap.CodeTotalMismatch
 }
 
-// enter records the decision of a sale or confirmation, and returns any violation. Until a run has raised its feature
-// level, refusals are final even if their payment gets an order under another key.
-func (p *payments) enter(c *command.Command, a *seatmap.Answer, raised bool) string {
-	q := &c.Request
-	reference, ordered := p.references[q.ID]
-	hasOrder := p.bought[q.Key] || ordered && q.Op == seatmap.OpConfirm && reference == q.Reference
+// givesBack reports whether a refusal tells the shop to give the money back, with the promise of a feature level.
+func givesBack(q *seatmap.Request, a *seatmap.Answer, level uint8) bool {
+	beyondMending := q.Op == seatmap.OpSale || q.Retake && a.Code == seatmap.CodeHoldExpired
+	return !mendable(a.Code) || beyondMending && !a.Replayed && level >= feature.FinalPayments
+}
+
+// ordersOf returns the orders in the answer to a payment, by event.
+func ordersOf(c *command.Command, r *command.Result) []command.Part {
+	if c.Kind == command.KindEvent && r.Answer.Code == seatmap.CodeOK {
+		return []command.Part{{Event: c.Event, Result: *r}}
+	}
+	return r.Parts
+}
+
+// enter records the decision of a sale or confirmation at a feature level, and returns any violation.
+func (p *payments) enter(c *command.Command, r *command.Result, level uint8) string {
+	q, a := &c.Request, &r.Answer
+	for _, order := range ordersOf(c, r) {
+		if order.Answer.Created && !order.Answer.Replayed {
+			p.references[order.Answer.ID] = strings.Clone(q.Reference)
+		} else if !p.bought[q.Key] && !p.owns(q, order.Answer.ID) {
+			return "is answered with an order that it has not bought"
+		}
+	}
+	if c.Kind == command.KindGroup && level < feature.GroupKeys {
+		return ""
+	}
 	switch a.Code {
 	case seatmap.CodeInvalid, seatmap.CodeOverloaded, seatmap.CodeIdempotencyMismatch, seatmap.CodeUnknownEvent:
 	case seatmap.CodeOK:
-		if !a.Created || a.Replayed {
-			if !hasOrder {
-				return "is answered with an order that it has not bought"
-			}
-			break
+		if a.Created && !a.Replayed {
+			return p.buy(c)
 		}
-		if code := max(p.refused[nameOf(c)], p.refunded[q.Key]); code != seatmap.CodeOK {
-			return fmt.Sprintf("makes an order after it was refused with %s", code)
-		}
-		p.bought[q.Key], p.references[a.ID] = true, strings.Clone(q.Reference)
 	default:
-		if hasOrder && raised {
-			return fmt.Sprintf("is refused with %s though it has an order", a.Code)
-		}
-		if q.CallerKey {
-			p.refused[nameOf(c)] = a.Code
-		}
-		if q.CallerKey && !mendable(a.Code) {
-			p.refunded[q.Key] = a.Code
-		}
+		return p.refuse(c, a, level)
+	}
+	return ""
+}
+
+// owns reports whether an order has the reference of a confirmation.
+func (p *payments) owns(q *seatmap.Request, order seatmap.ID) bool {
+	reference, ordered := p.references[order]
+	return ordered && q.Op == seatmap.OpConfirm && reference == q.Reference
+}
+
+func (p *payments) buy(c *command.Command) string {
+	key := c.Request.Key
+	if code := max(p.refused[nameOf(c)], p.refunded[key]); code != seatmap.CodeOK {
+		return fmt.Sprintf("makes an order in %s after it was refused with %s", c.Event, code)
+	}
+	if p.bought[key] {
+		return "buys a second time in " + c.Event
+	}
+	p.bought[key] = true
+	return ""
+}
+
+// refuse records a refusal. At the first levels, it stays even if its payment gets an order under another key.
+func (p *payments) refuse(c *command.Command, a *seatmap.Answer, level uint8) string {
+	q := &c.Request
+	if (p.bought[q.Key] || p.owns(q, q.ID)) && level >= feature.FinalRefusals {
+		return fmt.Sprintf("is refused with %s in %s though it has an order", a.Code, c.Event)
+	}
+	if q.CallerKey {
+		p.refused[nameOf(c)] = a.Code
+	}
+	if q.CallerKey && givesBack(q, a, level) {
+		p.refunded[q.Key] = a.Code
 	}
 	return ""
 }

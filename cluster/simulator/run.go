@@ -20,7 +20,7 @@ type Options struct {
 	Seed     uint64
 	Nodes    int           // 3 or 5; 0 = by the seed
 	Duration time.Duration // of the tormented part; then everything is healed and must go on
-	Clients  int           // 0 = 6
+	Clients  int           // besides the shop; 0 = 6
 	Think    time.Duration // mean pause of a client between requests; 0 = 250 ms
 	Peace    time.Duration // mean pause between faults; 0 = 6 s
 	Plant    Plant
@@ -71,6 +71,8 @@ const (
 	PlantReadsLocally        Plant = "reads-locally"          // a strong read looks at what is there
 	PlantLosesBuyers         Plant = "loses-buyers"           // the seat map is not told some buyers
 	PlantOldKeys             Plant = "keys-of-level-5"        // the feature level rises no further than 5
+	PlantOldSales            Plant = "sales-of-level-6"       // the level stays at 6, and the shop pays in events
+	PlantOldGroups           Plant = "groups-of-level-6"      // the level stays at 6, and the shop pays in groups
 	PlantOwnClock            Plant = "own-clock"              // entries have the leader's clock's time
 )
 
@@ -161,6 +163,9 @@ func newWorld(o Options) *world {
 	for i := range w.o.Clients {
 		w.clients = append(w.clients, w.newClient(i))
 	}
+	shop := w.newClient(w.o.Clients)
+	shop.isShop = true
+	w.clients = append(w.clients, shop)
 	return w
 }
 

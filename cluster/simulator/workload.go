@@ -91,6 +91,11 @@ func (w *world) opening() ([]command.Command, error) {
 			Chart: "house", Plan: chart.Plan, Config: eventConfig(i), Key: w.key(),
 		}})
 	}
+	for _, event := range tourEvents {
+		all = append(all, command.Command{Kind: command.KindCreateEvent, Event: event, Create: &command.Create{
+			Chart: "house", Plan: chart.Plan, Config: eventConfig(0), Key: w.key(),
+		}})
+	}
 	return all, nil
 }
 
@@ -100,10 +105,13 @@ func (c *client) patience() time.Duration {
 
 // think waits, then asks for something.
 func (c *client) think() {
-	w := c.w
-	w.after(w.between(w.o.Think/4, 7*w.o.Think/4), func() {
+	w, pause, next := c.w, c.w.o.Think, c.invent
+	if c.isShop {
+		pause, next = pause/shopPace, c.nextOfCart
+	}
+	w.after(w.between(pause/4, 7*pause/4), func() {
 		if !w.closing {
-			c.begin(c.invent(), c.patience())
+			c.begin(next(), c.patience())
 		}
 	})
 }

@@ -41,6 +41,7 @@ const (
 	NobodyPassed
 	InOnce
 	MaxInside
+	Payments
 	count
 )
 
@@ -73,6 +74,9 @@ var list = [count]Rule{
 		"entries"),
 	InOnce:    rule("in once", "nobody was let in twice by one number, and no buyer stood inside twice", "entries"),
 	MaxInside: rule("max inside", "no room ever had more visitors inside than it allows", "moments"),
+
+	Payments: rule("payments", "no payment bought twice, or had both an order and the answer to give it back",
+		"payments sent with several bodies"),
 }
 
 func rule(name, says, unit string) Rule { return Rule{Name: name, Says: says, Unit: unit} }
