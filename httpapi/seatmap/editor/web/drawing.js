@@ -63,6 +63,7 @@ export class Drawing {
 
   // writeOut gives a row a seat object for each seat, and remembers its short form.
   writeOut(row) {
+    row.seats ??= [];
     if (Array.isArray(row.seats)) return;
     const short = row.seats;
     row.seats = seatsOf(short);
