@@ -1,5 +1,7 @@
 package httpapi
 
+import "regexp"
+
 // refuseMisspeltKey refuses a request without an Idempotency-Key, if another header was meant as the key. Its sender
 // believes that a retry is harmless, and would sell twice.
 func (r *request) refuseMisspeltKey() {
@@ -11,6 +13,8 @@ func (r *request) refuseMisspeltKey() {
 	}
 }
 
+var shortKeyHeader = regexp.MustCompile(`(?i)^(x[-_.]?)?idem(po?)?[-_.]?(key|id|token)$`)
+
 // resemblesKeyHeader reports whether a header's name has a form of the word "idempotent", even with two slips.
 func resemblesKeyHeader(name string) bool {
 	const longestName = 64
@@ -19,10 +23,8 @@ func resemblesKeyHeader(name string) bool {
 		return false // this saves usual requests the search
 	case headerReplayed:
 		return false
-	case "Idem-Key", "X-Idem-Key", "Idemp-Key", "X-Idemp-Key":
-		return true
 	}
-	return len(name) <= longestName && slipsFromKeyStem(name) <= 2
+	return shortKeyHeader.MatchString(name) || len(name) <= longestName && slipsFromKeyStem(name) <= 2
 }
 
 // slipsFromKeyStem returns the least edit distance between "idempoten" and any run of a name's letters (P. Sellers,

@@ -20,7 +20,8 @@ func TestAMisspeltKeyIsRefusedUnlessTheRightOneIsThere(t *testing.T) {
 	for node := range 2 {
 		for name := range strings.FieldsSeq(`X-Idempotency-Key Idempotency_Key IdempotencyKey Idempotence-Key
 			idempotent-key Idempotency Idempotency-Id Idempotency.Key HTTP_IDEMPOTENCY_KEY Indempotency-Key
-			Idempotancy-Key Idemoptency-Key Impotency-Key Idempotency-Kye Parterre-Idempotency-Token X-Idem-Key`) {
+			Idempotancy-Key Idemoptency-Key Impotency-Key Idempotency-Kye Parterre-Idempotency-Token X-Idem-Key
+			Idem_Key IdemKey X-Idemp-Token`) {
 			for path, body := range writes {
 				p := nodes.unchecked(node).raw("POST", path, body, name+": k").problem(t)
 				if len(p.Errors) != 1 || !strings.EqualFold(p.Errors[0].Field, name) {
@@ -40,6 +41,14 @@ func TestAMisspeltKeyIsRefusedUnlessTheRightOneIsThere(t *testing.T) {
 	}
 	if r := nodes.raw("GET", "/v1/events/g:e/orders", "", "X-Idempotency-Key: k"); r.status != http.StatusOK {
 		t.Errorf("a read: %s", r.body)
+	}
+}
+
+func TestAStreamRefusesAMisspeltKey(t *testing.T) {
+	h := newHarness(t, 1).unchecked(0)
+	r := h.raw("POST", streamRoute, "\n", "Content-Type: "+mediaLines, "Accept: "+mediaLines, "X-Idempotency-Key: k")
+	if r.status != http.StatusUnprocessableEntity || !strings.Contains(string(r.body), "X-Idempotency-Key") {
+		t.Errorf("%d %s", r.status, r.body)
 	}
 }
 

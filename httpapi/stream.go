@@ -142,8 +142,10 @@ func leaveUnread(r *http.Request, raw http.ResponseWriter) {
 
 // streamFormat returns a stream's format. Both directions use it, since ids are echoed byte for byte.
 func streamFormat(r *http.Request) (msgpack bool, p *problem) {
-	if _, given := r.Header[headerKey]; given {
-		return false, invalid(headerKey, "a stream's operations have keys of their own")
+	for name := range r.Header {
+		if resemblesKeyHeader(name) {
+			return false, invalid(name, "a stream's operations have keys of their own")
+		}
 	}
 	if msgpack, p = bodyIsLines(r); p != nil {
 		return false, p
