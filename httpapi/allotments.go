@@ -197,6 +197,9 @@ func nameOf(what string, allotments []string) string {
 
 // allotments reads a list of allotment names. An empty list names no allotment, as a missing list does.
 func (d *decoder) allotments() []string {
+	if d.Blank() {
+		d.unset++
+	}
 	return list(d, maxReadAllotments, func(d *decoder, name *string) {
 		*name = d.Line(seatmap.MaxAllotmentBytes, true)
 		if *name != "" && allotmentReason(*name) != "" {
@@ -226,6 +229,12 @@ func (d *decoder) readAllotment(r *seatmap.Request) {
 		}
 		return true
 	})
+	if d.writesUnset() && p.OpensMillis == 0 {
+		p.Set &^= seatmap.SetOpens
+	}
+	if d.writesUnset() && p.ReleasesMillis == 0 {
+		p.Set &^= seatmap.SetReleases
+	}
 }
 
 // readAllotted reads places that are named or selected by a filter. A plain array names seats.
@@ -251,30 +260,28 @@ func (d *decoder) readAllotted(s *seatmap.Selection, where **seatmap.Where) {
 	})
 }
 
-// where reads the conditions that select places. Lists that are null must not select all places, since Go writes an
-// empty list as null.
+// where reads the conditions that select places. Lists that are all null or empty must not select all places.
 func (d *decoder) where() *seatmap.Where {
 	w := &seatmap.Where{}
 	if d.refuseBlankForAll(d.Field(), "all places") {
 		return w
 	}
-	skippedBefore := d.blanks.skipped
-	d.blanks.skipped = false
+	unsetBefore := d.unset
 	lists := map[string]*[]string{"sections": &w.Sections, "categories": &w.Categories, "rows": &w.Rows, "areas": &w.Areas}
-	d.fields(&form{names: "accessible areas categories rows sections"}, func(name string) bool {
+	f := form{names: "accessible areas categories rows sections", blank: "areas categories rows sections"}
+	d.fields(&f, func(name string) bool {
 		switch {
 		case name == "accessible":
 			w.Accessible = d.Boolean()
 		case lists[name] != nil:
-			*lists[name] = d.filter(name, command.MaxSelection)
+			*lists[name] = d.labels(command.MaxSelection)
 		default:
 			return false
 		}
 		return true
 	})
-	if d.blanks.skipped && reflect.ValueOf(*w).IsZero() {
-		d.Reject("has only conditions that are not set: name one, or send {} for all places")
+	if d.unset > unsetBefore && reflect.ValueOf(*w).IsZero() {
+		d.Reject("has only conditions that are null or empty: name one, or send {} for all places")
 	}
-	d.blanks.skipped = d.blanks.skipped || skippedBefore
 	return w
 }

@@ -173,7 +173,7 @@ func TestInvalidAllotmentsAreRefused(t *testing.T) {
 	for body, field := range map[string]string{
 		`{"opens_at": "2027-01-02T00:00:00Z", "releases_at": "2027-01-01T00:00:00Z"}`: "releases_at",
 		`{"add": {"where": {"rows": ["A-1", "A-9"]}}}`:                                "add.where.rows[1]",
-		`{"add": {"where": {"sections": []}}}`:                                        "add.where.sections",
+		`{"add": {"where": {"sections": []}}}`:                                        "add.where",
 		`{"remove": {"tables": ["A-1-1"]}}`:                                           "remove.tables[0]",
 		`{"places": 3}`:                                                               "places",
 	} {

@@ -92,10 +92,8 @@ func TestBadBestAvailableIsRefusedByFieldPath(t *testing.T) {
 		`{"quantity":2,"accessible":-1}`:      {".accessible", "must be at least 0"},
 		`{"quantity":2,"accessible":3}`:       {".accessible", "must be at most the quantity"},
 		`{"quantity":2,"accessible":true}`:    {".accessible", "must be a whole number"},
-		`{"quantity":2,"categories":[]}`:      {".categories", "name categories, or leave the field out for all"},
 		`{"quantity":2,"categories":"1"}`:     {".categories", "must be an array"},
 		`{"quantity":2,"categories":["1",2]}`: {".categories[1]", "must be a string"},
-		`{"quantity":2,"sections":[]}`:        {".sections", "name sections, or leave the field out for all"},
 		`{"quantity":2,"sections":[""]}`:      {".sections[0]", "must not be empty"},
 		`{"quantity":2,"sections":["` + strings.Repeat("x", 65) +
 			`"]}`: {".sections[0]", "must have at most 64 characters"},

@@ -658,7 +658,7 @@ func (d *decoder) readBestAvailable(v *seatmap.BestAvailable) {
 		case "accessible":
 			v.Accessible = int32(d.Number(0, 1000))
 		case "categories":
-			v.Categories = d.filter("categories", 100)
+			v.Categories = d.labels(100)
 		case "max_price":
 			v.MaxPrice = d.Money(1, 1000000000000)
 		case "min_price":
@@ -668,7 +668,7 @@ func (d *decoder) readBestAvailable(v *seatmap.BestAvailable) {
 			v.Quantity = int32(d.Number(1, 1000))
 			v.Quantity = agreed(d, other, v.Quantity, "types", "quantity")
 		case "sections":
-			v.Sections = d.filter("sections", 100)
+			v.Sections = d.labels(100)
 		case "together":
 			v.Together = seatmap.Together(0 + d.Choice(togetherWords...))
 		case "types":

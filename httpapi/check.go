@@ -117,7 +117,9 @@ func (a *api) checkPeople(who *identity, route string, r *seatmap.Request) *prob
 	if who.buyer == nil {
 		return a.checkNames(who, route, r)
 	}
-	dropNullMetadata(r)
+	if r.Op == seatmap.OpHold { // it has nothing to erase; with an API key, the null is part of released fingerprints
+		dropNullMetadata(r)
+	}
 	if r.SetsMetadata() {
 		return a.deny(who, route, notAllowed("role", "Only the shop's server can set metadata."), false)
 	}

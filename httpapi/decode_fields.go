@@ -28,7 +28,7 @@ type decoder struct {
 	replaces bool        // the body replaces all settings of a room
 	// contradicts means that two fields gave one value differently, so that the value has no meaning.
 	contradicts bool
-	blanks      blanks
+	unset       int // how many null or empty fields of the operation were taken as left out
 }
 
 // problem returns the refusal of a body that was read to its end, or nil.
@@ -45,15 +45,16 @@ func (d *decoder) problem() *problem {
 // operation reads an operation's body. If it names an id that cannot exist, it returns the problem code for that.
 func (d *decoder) operation(r *seatmap.Request, read func(*decoder, *seatmap.Request)) (unknown string) {
 	d.about, d.tickets, d.named, d.splits, d.contradicts = "", nil, nil, r.Op == seatmap.OpSplit, false
-	d.blanks = blanks{}
+	d.unset = 0
 	if r.Op == seatmap.OpCancel && d.refuseBlankForAll("tickets", "all tickets") {
 		return ""
 	}
 	read(d, r)
 	d.putFares(r)
-	if r.BoxOffice != nil && reflect.ValueOf(r.BoxOffice).Elem().IsZero() { // override: false is the default
-		r.BoxOffice = nil
+	if d.writesUnset() {
+		dropNullMetadata(r)
 	}
+	dropEmptyBoxOffice(r)
 	if d.about != "" && !d.contradicts {
 		unknown = named(r, d.about)
 		if unknown != "" {
@@ -66,15 +67,19 @@ func (d *decoder) operation(r *seatmap.Request, read func(*decoder, *seatmap.Req
 	return ""
 }
 
+// dropEmptyBoxOffice keeps defaults such as "override": false out of the command and its fingerprint.
+func dropEmptyBoxOffice(r *seatmap.Request) {
+	if r.BoxOffice != nil && reflect.ValueOf(r.BoxOffice).Elem().IsZero() {
+		r.BoxOffice = nil
+	}
+}
+
 // check validates the rules that span several fields.
 func (d *decoder) check(r *seatmap.Request) {
 	switch r.Op {
 	case seatmap.OpHold, seatmap.OpSale:
 		d.checkPlaces(r)
-	case seatmap.OpAllot:
-		d.checkErasing()
 	case seatmap.OpChange:
-		d.checkErasing()
 		if r.Add.Empty() && r.Remove.Empty() {
 			d.onlyMetadata(r, seatmap.OpHoldMetadata, "name something to add or to remove")
 		}
@@ -83,7 +88,6 @@ func (d *decoder) check(r *seatmap.Request) {
 			d.RejectAt("seats", "name seats, areas or tables")
 		}
 	case seatmap.OpConfigure:
-		d.checkErasing()
 		if r.Patch.Set == 0 {
 			d.RejectAt("state", "name something to change")
 		}
@@ -93,7 +97,6 @@ func (d *decoder) check(r *seatmap.Request) {
 	case seatmap.OpSplit:
 		d.checkSplit(r)
 	case seatmap.OpChangeOrder:
-		d.checkErasing()
 		if r.Remove.Empty() && r.GivesBackOnly() {
 			d.onlyMetadata(r, seatmap.OpOrderMetadata, "name something to add, to remove or to swap")
 		}
@@ -251,24 +254,44 @@ func newEvent() *command.Create {
 	}}
 }
 
-// readEventPatch reads the settings that are to be changed.
+// readEventPatch reads the settings that are to be changed. Only the whole body shows what its null and empty values
+// mean.
 func (d *decoder) readEventPatch(r *seatmap.Request) {
 	r.Patch = &seatmap.ConfigPatch{}
-	d.fields(&formOfEventPatch, func(name string) bool {
-		if name == "if_version" {
+	doubtful := formOfEventPatch.doubtful
+	f := form{names: formOfEventPatch.names, nullable: formOfEventPatch.nullable + " " + doubtful}
+	var cleared seatmap.ConfigPatch
+	var nullInDoubt, emptied string
+	d.fields(&f, func(name string) bool {
+		switch {
+		case name == "if_version":
 			r.WithBoxOffice().IfVersion = uint32(d.Number(1, math.MaxUint32))
-			return true
-		}
-		if name == "chart" {
+		case name == "chart":
 			d.Reject("never changes: make another event")
 			d.Skip()
-			return true
+		case listed(doubtful, name) && d.Null():
+			nullInDoubt = name
+		case d.Peek() == body.TokenNull:
+			return d.eventPatchField(name, &cleared)
+		case name == "prices" && d.refuseBlankForAll(name, "an event without prices"):
+		default:
+			if listed(doubtful, name) && d.Blank() {
+				emptied = name
+			}
+			return d.eventPatchField(name, r.Patch)
 		}
-		if name == "prices" && d.refuseBlankForAll(name, "an event without prices") {
-			return true
-		}
-		return d.eventPatchField(name, r.Patch)
+		return true
 	})
+	switch {
+	case d.writesUnset() && emptied != "":
+		d.RejectAt(emptied, "is empty beside fields that are null, so it could mean none or not set: "+
+			"send only the fields that you want to change")
+	case d.writesUnset():
+	case nullInDoubt != "":
+		d.RejectAt(nullInDoubt, doubtfulNull)
+	default:
+		r.Patch.Set |= cleared.Set
+	}
 }
 
 func (d *decoder) buyerRule() seatmap.BuyerRule {

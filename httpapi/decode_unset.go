@@ -18,12 +18,6 @@ type form struct {
 	blank    string // an empty text, list or object also means that the field is left out
 }
 
-// blanks records the null and empty fields of one operation's body.
-type blanks struct {
-	skipped bool   // a field was taken as left out
-	erasing string // a field that erases something if the body is a change
-}
-
 const doubtfulNull = "must not be null, which could mean none or not set: send a value, or leave the field out"
 
 func listed(names, name string) bool {
@@ -48,11 +42,10 @@ func (d *decoder) skipUnset(f *form, name string) bool {
 	switch {
 	case null && listed(f.doubtful, name):
 		d.Reject(doubtfulNull)
-	case null && listed(f.nullable, name), listed(f.doubtful, name):
-		d.blanks.erasing = name
+	case null && listed(f.nullable, name):
 		return false
 	case null && listed(f.names, name), listed(f.blank, name):
-		d.blanks.skipped = true
+		d.unset++
 	default:
 		return false
 	}
@@ -60,14 +53,9 @@ func (d *decoder) skipUnset(f *form, name string) bool {
 	return true
 }
 
-// checkErasing refuses a change that erases something, if its sender also writes fields that are not set. Such a sender
-// would clear the start of a sale while it renames the event.
-func (d *decoder) checkErasing() {
-	if d.blanks.skipped && d.blanks.erasing != "" {
-		d.RejectAt(d.blanks.erasing, "would be erased, but other null or empty fields of this body mean not set: "+
-			"send only the fields that you want to change")
-	}
-}
+// writesUnset reports whether the body has fields that are not set. No null of such a body erases anything, or its
+// sender would clear the start of a sale while it renames the event. Release 0.4.0 refused all these bodies.
+func (d *decoder) writesUnset() bool { return d.unset > 0 }
 
 // refuseBlankForAll refuses and skips null or [] where {} means everything. It reports whether it did so.
 func (d *decoder) refuseBlankForAll(field, all string) bool {

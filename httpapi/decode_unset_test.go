@@ -45,8 +45,7 @@ var blankExceptions = map[string]string{
 	`EventPatch\.((prices|fees|ticket_types|max_places_per_buyer) null|prices \[\])`: notTaken,
 	`(EventPatch|RoomSettings)\.\w+ ""`:                                              notTaken,
 	`RoomSettings\.allotments \[\]`:                                                  notTaken,
-	`.*\.best_available\.(categories|sections) \[\]`:                                 notTaken,
-	`AllotmentRequest\.\w+\.where(\.\w+)? \[\]`:                                      notTaken,
+	`AllotmentRequest\.\w+\.where \[\]`:                                              notTaken,
 }
 
 // blanksFor returns the values that serializers write for a field that is not set.
@@ -283,6 +282,7 @@ func TestARetryInAnotherSpellingGetsTheFirstAnswer(t *testing.T) {
 	for i, body := range []string{
 		`{"best_available":{"quantity":1}}`,
 		`{"seats":[],"areas":[],"allotments":[],"metadata":{},"best_available":{"quantity":1,"types":{}}}`,
+		`{"best_available":{"quantity":1,"categories":[],"sections":[]}}`,
 		`{"metadata":[ ],"best_available":{"quantity":1,"types":[],"together":""}}`,
 		`{"seats":null,"expected_total":null,"override":null,"best_available":{"quantity":1,"max_price":null}}`,
 	} {
@@ -301,13 +301,13 @@ func TestBlanksThatCouldMeanTwoThingsAreRefused(t *testing.T) {
 		{"CancelRequest", `null`, "tickets"},
 		{"Split", `{"order":"` + sampleIDs[0] + `","tickets":[]}`, "seats"},
 		{"OrderSplitRequest", `{"tickets":null}`, "tickets"},
-		{"EventPatch", `{"name":"Gala","state":null,"sale_opens_at":null}`, "sale_opens_at"},
+		{"EventPatch", `{"state":null,"sale_opens_at":null}`, "state"},
 		{"EventPatch", `{"fees":[],"name":"Gala","state":null}`, "fees"},
 		{"EventPatch", `{"name":"Gala","sale_open_at":null}`, "sale_open_at"},
 		{"EventPatch", `{"prices":{"1":null}}`, "prices.1"},
-		{"ChangeRequest", `{"add":{"seats":["a"],"areas":null},"metadata":null}`, "metadata"},
-		{"OrderChangeRequest", `{"add":["a"],"swap":null,"metadata":null}`, "metadata"},
-		{"AllotmentRequest", `{"add":["a"],"remove":null,"opens_at":null}`, "opens_at"},
+		{"OrderChangeRequest", `{"swap":null,"metadata":null}`, "add"},
+		{"AllotmentRequest", `{"add":{"where":{"rows":[]}}}`, "add.where"},
+		{"AllotmentRequest", `{"add":{"seats":["a"],"where":{"areas":[],"sections":[],"accessible":false}}}`, "add.where"},
 		{"AllotmentRequest", `{"remove":{"where":{"rows":null,"accessible":false}}}`, "remove.where"},
 		{"HoldRequest", `{"seats":[null]}`, "seats[0]"},
 	} {
@@ -315,6 +315,56 @@ func TestBlanksThatCouldMeanTwoThingsAreRefused(t *testing.T) {
 		p := decodeBody([]byte(body), false, func(d *decoder) { bodyReaders()[schema](d) })
 		if p == nil || len(p.errors) != 1 || p.errors[0].Field != field {
 			t.Errorf("%s %s: got %+v, want an error at %s", schema, body, p, field)
+		}
+	}
+}
+
+func TestNullErasesNothingBesideFieldsThatAreNotSet(t *testing.T) {
+	hold := `"hold":"` + sampleIDs[0] + `"`
+	for _, c := range []struct{ schema, set, nulls, unset string }{
+		{"ConfirmRequest", hold, `"metadata":null`, `"expected_total":null`},
+		{"GroupConfirmRequest", hold, `"metadata":null`, `"holds":{}`},
+		{"HoldChange", hold + `,"add":["a"]`, `"metadata":null`, `"remove":{"areas":null}`},
+		{"ChangeRequest", `"add":["a"]`, `"metadata":null`, `"allotments":[]`},
+		{"OrderChangeRequest", `"add":["a"]`, `"metadata":null`, `"swap":null`},
+		{"AllotmentRequest", `"opens_at":"2030-03-01T18:30Z"`, `"releases_at":null`, `"remove":null`},
+		{"AllotmentRequest", `"add":{"where":{}}`, `"opens_at":null`, `"remove":null`},
+		{"EventPatch", `"name":"Gala"`, `"sale_opens_at":null,"time_zone":null`, `"fees":null,"prices":null,"state":null`},
+	} {
+		want := meaningOfFields(t, c.schema, c.set)
+		if verdictOn(meaningOfFields(t, c.schema, c.set, c.nulls), want) != ownMeaning {
+			t.Errorf("%s: %s alone erases nothing", c.schema, c.nulls)
+		}
+		for _, fields := range [][]string{{c.set, c.nulls, c.unset}, {c.unset, c.nulls, c.set}} {
+			if verdictOn(meaningOfFields(t, c.schema, fields...), want) != likeLeftOut {
+				t.Errorf("%s: %s erases something", c.schema, fields)
+			}
+		}
+	}
+	room := meaningOfFields(t, "RoomSettings", `"join":null,"lanes":[{"lane":"a","share":null}]`)
+	if verdictOn(room, meaningOfFields(t, "RoomSettings", `"lanes":[{"lane":"a"}]`)) != likeLeftOut {
+		t.Error("a change of the lanes opens the room to anyone")
+	}
+}
+
+func meaningOfFields(t *testing.T, schema string, fields ...string) (meaning any) {
+	t.Helper()
+	body := "{" + strings.Join(fields, ",") + "}"
+	if p := decodeBody([]byte(body), false, func(d *decoder) { meaning = bodyReaders()[schema](d) }); p != nil {
+		t.Fatalf("%s %s: %+v", schema, body, p.errors)
+	}
+	return meaning
+}
+
+func TestAConfirmationWithAllFieldsNullKeepsTheMetadata(t *testing.T) {
+	h := newHarness(t, 1).unchecked(0)
+	h.opening("e")
+	var made struct{ Hold string }
+	h.ok(json.Unmarshal(h.raw("POST", "/v1/events/e/holds", `{"seats":["A-1-1"],"metadata":{"cart":"7"}}`).body, &made))
+	for _, nulls := range []string{`"metadata":null,"expected_total":null,"if_expired":null,"order_fees":null,`, ""} {
+		r := h.raw("POST", "/v1/events/e/orders", `{`+nulls+`"hold":"`+made.Hold+`"}`, headerKey+": pay")
+		if r.status != http.StatusCreated || !strings.Contains(string(r.body), `"cart":"7"`) {
+			t.Errorf("with %q: %d %s", nulls, r.status, r.body)
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -37,15 +36,11 @@ func (d *decoder) metadata() (fields []seatmap.MetadataField) {
 	return fields
 }
 
-// dropNullMetadata removes "metadata": null from a new hold, which has nothing to erase. It is only for buyers, since
-// the null is part of the fingerprints that API keys have made.
+// dropNullMetadata takes "metadata": null as left out.
 func dropNullMetadata(r *seatmap.Request) {
-	if r.Op != seatmap.OpHold || !r.SetsMetadata() || r.BoxOffice.Metadata[0].Name != "" {
-		return
-	}
-	r.BoxOffice.Metadata = nil
-	if reflect.ValueOf(r.BoxOffice).Elem().IsZero() {
-		r.BoxOffice = nil
+	if r.SetsMetadata() && r.BoxOffice.Metadata[0].Name == "" {
+		r.BoxOffice.Metadata = nil
+		dropEmptyBoxOffice(r)
 	}
 }
 

@@ -34,6 +34,7 @@ export type ProblemCode =
   | "event_exists"
   | "hold_confirmed"
   | "in_use"
+  | "limit_reached"
   | "in_group"
   | "total_mismatch"
   | "holds_open"
@@ -635,9 +636,9 @@ export type BestAvailable = {
   quantity?: number;
   /** Numbers of seats by ticket type, in place of quantity. Types are assigned in the order of the event's list: first to accessible seats, then to the seats in the order of the answer. */
   types?: Record<string, number>;
-  /** Only seats of these categories. Default: all. */
+  /** Only seats of these categories. Empty or omitted = all. */
   categories?: string[];
-  /** Only seats in these sections. Default: all. */
+  /** Only seats in these sections. Empty or omitted = all. */
   sections?: string[];
   /** require: neighbours in one row, or not_enough_seats. prefer: neighbours in one row; otherwise the fewest groups in adjacent rows; otherwise seats near each other. any: the best seats, wherever they are; the same as prefer if accessible seats are requested. Default: prefer. */
   together?: "prefer" | "require" | "any";
@@ -810,7 +811,7 @@ export type AllottedPlaces = {
   seats?: string[];
   areas?: AreaQuantity[];
   tables?: TableChoice[];
-  /** Seats and whole tables that match all conditions; {} = all. */
+  /** Seats and whole tables that match all conditions; {} = all. An empty list is no condition, and is refused unless there is another condition. */
   where?: {
     sections?: Keys;
     categories?: Keys;
@@ -1275,7 +1276,7 @@ export type Metadata = Record<string, string>;
 /** The metadata of the order's tickets, by ticket. Omitted if no ticket has any. */
 export type TicketMetadata = Record<string, Metadata>;
 
-/** Your own data. The names that you send are set, and the others stay. A value that is null or empty erases its name. null in place of the object erases all names, and for an order also those of its tickets. A hold, order or ticket has at most 16 names, each of 1 to 40 of A-Z, a-z, 0-9, '.', '_' and '-'; an order with its tickets has at most 32 KiB. Values that look like a person's name, mail address or phone number need a key with personal_ids. Buyer tokens can neither send nor read metadata. */
+/** Your own data. The names that you send are set, and the others stay. A value that is null or empty erases its name. null in place of the object erases all names, and for an order also those of its tickets; but it erases nothing if another field of the body is null for not set. A hold, order or ticket has at most 16 names, each of 1 to 40 of A-Z, a-z, 0-9, '.', '_' and '-'; an order with its tickets has at most 32 KiB. Values that look like a person's name, mail address or phone number need a key with personal_ids. Buyer tokens can neither send nor read metadata. */
 export type MetadataPatch = Record<string, string | null> | null;
 
 export type TicketChangeRequest = {
