@@ -3,6 +3,8 @@ package seatmap
 import (
 	"slices"
 	"strings"
+
+	"github.com/parterre/parterre/actors/feature"
 )
 
 // AllotmentPatch names the allotment that an operation is about, and holds the changes of OpAllot besides Add and
@@ -110,6 +112,9 @@ func (m *Map) patchedAllotment(d *decision, patch *AllotmentPatch) (in uint8, ne
 		if at < 0 {
 			at = len(a.list)
 		}
+	}
+	if at > MaxAllotments && m.level >= feature.LastingLimits {
+		return 0, next, m.refuseAt(d, limitAllotments)
 	}
 	if at > MaxAllotments {
 		return 0, next, d.invalid("allotment", "an event has at most 255 allotments")
@@ -314,7 +319,7 @@ func (m *Map) openAllotment(in uint8) {
 	}
 	a.counts[in] = tally{}
 	m.setAllotment(in, Allotment{})
-	a.seatings = slices.DeleteFunc(a.seatings, func(s reachedSeating) bool { return s.set.has(in) })
+	a.seatings.kept = slices.DeleteFunc(a.seatings.kept, func(s reachedSeating) bool { return s.set.has(in) })
 }
 
 // openClaims turns all claims on an allotment's places into claims on open places.

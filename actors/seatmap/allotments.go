@@ -19,11 +19,10 @@ const (
 
 // Limits and names of allotments.
 const (
-	MaxAllotments      = 255 // including `blocked`
-	MaxAllotmentBytes  = 128
-	OpenPlaces         = "open"
-	BlockedPlaces      = "blocked"
-	maxReachedSeatings = 4
+	MaxAllotments     = 255 // including `blocked`
+	MaxAllotmentBytes = 128
+	OpenPlaces        = "open"
+	BlockedPlaces     = "blocked"
 )
 
 // allotments is an event's state of allotments. The first request that names an allotment creates it. Until then, the
@@ -37,8 +36,8 @@ type allotments struct {
 
 	// Only the map has these fields.
 	byArea   map[shareKey]uint32
-	vacant   uint32           // no share below is vacant
-	seatings []reachedSeating // the most recently used is last
+	vacant   uint32 // no share below is vacant
+	seatings reachedSeatings
 	asked    []areaPick
 }
 
@@ -104,6 +103,19 @@ func (m *Map) newAllotments() *allotments {
 	}
 }
 
+// count returns the number of allotments, including `blocked`.
+func (a *allotments) count() (count uint32) {
+	if a == nil {
+		return 1
+	}
+	for _, allotment := range a.list[blockedPlaces:] {
+		if allotment.Name != "" {
+			count++
+		}
+	}
+	return count
+}
+
 // Only the following functions change the allotment state that the hash covers.
 
 func (m *Map) setAllotment(number uint8, to Allotment) {
@@ -118,6 +130,9 @@ func (m *Map) setAllotment(number uint8, to Allotment) {
 
 func (m *Map) setAllotted(slot uint32, to allotted) {
 	at := m.allotments.slots.Edit(slot)
+	if at.in != to.in {
+		m.allotments.seatings.extents = nil
+	}
 	m.sum += to.element(slot) - at.element(slot)
 	*at = to
 }
@@ -196,8 +211,8 @@ func (m *Map) allottedStatus(slot uint32, status Status) Status {
 	}
 	a.counts[at.in][*m.status.At(slot)]--
 	a.counts[at.in][status]++
-	for i := range a.seatings {
-		s := &a.seatings[i]
+	for i := range a.seatings.kept {
+		s := &a.seatings.kept[i]
 		s.seating.set(slot, s.set.takes(status, at.in))
 	}
 	return status

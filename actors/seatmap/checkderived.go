@@ -135,8 +135,8 @@ func (m *Map) checkSums() error {
 // checkSeating updates the seating, and compares it with a seating built from scratch.
 func (m *Map) checkSeating() error {
 	if a := m.allotments; a != nil {
-		for i := range a.seatings {
-			if err := m.checkSeatingOf(a.seatings[i].seating, &reach{set: a.seatings[i].set}); err != nil {
+		for _, s := range a.seatings.kept {
+			if err := m.checkSeatingOf(s.seating, &reach{set: s.set}); err != nil {
 				return err
 			}
 		}

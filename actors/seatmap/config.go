@@ -316,7 +316,7 @@ func (m *Map) configure(d *decision) Code {
 		return d.invalid("currency", "something was held already: make another event")
 	}
 	if !kept.costsLike(m.config) && !m.addBook(kept) {
-		return d.refuse(CodeOverloaded, "the event has had too many price lists")
+		return m.refuseAt(d, limitPriceLists)
 	}
 	if kept.State == SaleCancelled {
 		m.expireAll(d.now)

@@ -73,10 +73,10 @@
 //
 // # Limits
 //
-// Every table has a named limit (limits.go): when a limit is reached, commands are CodeOverloaded and nothing changes,
+// Every table has a named limit (limits.go): when a limit is reached, commands are refused and nothing changes,
 // or the oldest tombstone or refusal is forgotten. One command clears away at most forgetPerCommand old keys and
 // tombstones. Everything that is due expires at once: a bound there would refuse a free seat. OpExpire, which has a
-// bound, keeps that work small.
+// bound, keeps that work small. The refusal is CodeOverloaded, or CodeLimitReached if waiting cannot help (lasting.go).
 //
 // # Best available
 //

@@ -25,6 +25,19 @@ func (s *seating) heapBytes() int {
 	return bytes
 }
 
+func (a *allotments) seatingBytes() (bytes int) {
+	if a == nil {
+		return 0
+	}
+	for _, s := range a.seatings.kept {
+		bytes += s.seating.heapBytes()
+	}
+	for _, e := range a.seatings.extents {
+		bytes += 8 * cap(e.runs)
+	}
+	return bytes
+}
+
 func (c *class) heapBytes() int {
 	bytes := 8 * len(c.dirty) * cap(c.dirty[0])
 	for size := range c.blocks {
@@ -47,7 +60,7 @@ func (m *Map) HeapBytes() int {
 		m.changes.heapBytes() + m.kept.heapBytes() + m.recent.heapBytes() +
 		m.deadlines.heap.Bytes() + m.tombstones.Bytes() +
 		m.holdIDs.Bytes() + m.buyerNames.Bytes() + m.text.heapBytes() + int(unsafe.Sizeof(priceBook{}))*cap(m.books) + 8*cap(m.scratch.marks) +
-		m.seating.heapBytes()
+		m.seating.heapBytes() + m.allotments.seatingBytes()
 }
 
 func (s *slab[T]) heapBytes() int { return s.records.Bytes() + s.free.Bytes() }

@@ -7,8 +7,8 @@ import (
 	"github.com/parterre/parterre/actors/pages"
 )
 
-// Limits of one event's state. When a limit is reached, a command that would exceed it gets CodeOverloaded and changes
-// nothing, or the oldest record is forgotten.
+// Limits of one event's state. When a limit is reached, a command that would exceed it is refused (lasting.go) and
+// changes nothing, or the oldest record is forgotten.
 const (
 	// KeyLifeMillis is how long a key is remembered at least, in log time; so are tombstones.
 	KeyLifeMillis = 24 * 60 * 60 * 1000
@@ -73,26 +73,15 @@ func (m *Map) keyLife(l *ledger) int64 {
 	return KeyLifeMillis
 }
 
-// full reports whether a limit of the state forbids an operation from starting. One operation takes few records, so one
-// check before it is enough.
-func (m *Map) full(req *Request, keyed bool) bool {
-	if keyed && m.changes.records.Count() >= uint64(m.limits.keysFor(req.Op, m.level)) {
-		return true
+// checkLimits refuses an operation that a limit of the state forbids from starting.
+func (m *Map) checkLimits(d *decision, keyed bool) Code {
+	if keyed && m.changes.records.Count() >= uint64(m.limits.keysFor(d.req.Op, m.level)) {
+		return d.refuse(CodeOverloaded, "a limit of the event's state is reached")
 	}
-	if req.namesFares() && len(m.fares.table)+MaxPlacesPerHold > maxFares {
-		return true
+	if limit, reached := m.reachedLimit(d.req); reached {
+		return m.refuseAt(d, limit)
 	}
-	switch req.Op {
-	case OpHold, OpSale, OpSplit, OpSplitOrder:
-		if int(m.holds.live()) >= m.limits.holds {
-			return true
-		}
-	case OpConfirm, OpChange, OpChangeOrder, OpCheckIn:
-	default:
-		return false
-	}
-	return int(m.claims.live()+m.cancelled.high) >= m.limits.claims || m.text.live >= m.limits.textBytes ||
-		m.areaTickets > none-uint32(m.plan.slots)-MaxPlacesPerHold-1
+	return CodeOK
 }
 
 // ErrBadPlan means that a chart cannot be compiled, or that a plan's encoding is damaged.

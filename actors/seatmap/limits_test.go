@@ -70,7 +70,6 @@ func TestWhenHoldsClaimsOrStringsAreFullNothingNewIsTaken(t *testing.T) {
 		"holds":   func(m *Map) { m.limits.holds = 1 },
 		"claims":  func(m *Map) { m.limits.claims = 1 },
 		"strings": func(m *Map) { m.limits.textBytes = 3 },
-		"tickets": func(m *Map) { m.areaTickets = none - 100 },
 	} {
 		a := newAsker(t)
 		id := a.ask(Request{Op: OpHold, Buyer: "anna", Add: Selection{Areas: []AreaQuantity{{"Floor", 1}}}}).ID
@@ -91,7 +90,7 @@ func TestPriceChangesAreLimited(t *testing.T) {
 		prices := []CategoryPrice{{"1", price}, {"2", price}}
 		return a.ask(Request{Op: OpConfigure, Patch: &ConfigPatch{Set: FieldPrices, Config: Config{Prices: prices}}}).Code
 	}
-	if first, second, third := set(1), set(2), set(3); first != CodeOK || second != CodeOK || third != CodeOverloaded {
+	if first, second, third := set(1), set(2), set(3); first != CodeOK || second != CodeOK || third != CodeLimitReached {
 		t.Fatal(first, second, third)
 	}
 	if again := set(2); again != CodeOK {

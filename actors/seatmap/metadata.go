@@ -177,7 +177,7 @@ func (m *Map) decideWithMetadata(d *decision) Code {
 	case reason != "":
 		return d.invalid("metadata", reason)
 	case len(packed) > len(was) && m.text.live >= m.limits.textBytes:
-		return d.refuse(CodeOverloaded, "a limit of the event's state is reached")
+		return m.refuseAt(d, limitTexts)
 	}
 	code := m.decideOne(d)
 	if code == CodeOK && d.hold != none && d.req.Group != GroupTry && (d.changed || d.req.Op.onlyMetadata()) {

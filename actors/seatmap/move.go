@@ -170,7 +170,10 @@ func (t *transfer) run(d *decision) Code {
 		return d.refuse(CodeNotEnoughSeats, "the places listed have none in the other chart, or one that is taken")
 	}
 	if len(t.to.books) > 1 && !t.to.addBook(t.to.config) { // the list in force is the last one
-		return d.refuse(CodeOverloaded, "the event has had too many price lists")
+		return t.from.refuseForGood(d, "The orders have too many different fees for a move. "+remedyNewEvent)
+	}
+	if len(t.to.fares.table) > maxFares && t.from.level >= feature.LastingLimits {
+		return t.from.refuseForGood(d, "The orders have too many different prices for a move. "+remedyNewEvent)
 	}
 	d.ans.Moved = t.answer()
 	return CodeOK
@@ -355,7 +358,7 @@ func (t *transfer) end(d *decision) {
 	before := *m
 	before.recorder, before.seating, before.scratch = nil, nil, scratch{}
 	if before.allotments != nil {
-		before.allotments.seatings = nil
+		before.allotments.seatings = reachedSeatings{}
 	}
 	to.revision, to.configured, to.recorder = m.revision, m.configured, m.recorder
 	to.sum += scalarElement(seedConfigured, uint64(to.configured))

@@ -1,9 +1,5 @@
 package seatmap
 
-import (
-	"slices"
-)
-
 // reach is the set of allotments from which a request may take places. A free place outside the reach counts as taken,
 // also for best available and for the orphan rule. Most requests have no reach and may take only open places.
 type reach struct {
@@ -191,38 +187,4 @@ func (m *Map) checkReturn(d *decision, p *picks, first uint32) Code {
 		return CodeNotEnoughSeats
 	}
 	return CodeOK
-}
-
-// reachedSeating is the state of best available for requests that name allotments.
-type reachedSeating struct {
-	set     allotmentSet
-	seating *seating
-}
-
-// seatingOf returns the seating for requests with a reach, and creates it if needed. The most recently used seatings
-// are cached.
-func (m *Map) seatingOf(r *reach) *seating {
-	if r == nil {
-		if m.seating == nil {
-			m.seating = newSeating(m, nil)
-		}
-		return m.seating
-	}
-	a := m.allotments
-	at := slices.IndexFunc(a.seatings, func(s reachedSeating) bool { return s.set == r.set })
-	kept := reachedSeating{set: r.set}
-	switch {
-	case at >= 0:
-		kept = a.seatings[at]
-	case len(a.seatings) == maxReachedSeatings:
-		at = 0
-	}
-	if at >= 0 {
-		a.seatings = slices.Delete(a.seatings, at, at+1)
-	}
-	if kept.seating == nil {
-		kept.seating = newSeating(m, r)
-	}
-	a.seatings = append(a.seatings, kept)
-	return kept.seating
 }

@@ -40,6 +40,7 @@ type View struct {
 	areas    pages.Array[AreaState]
 	tallies  pages.Array[tally]
 	counts   Counts
+	uses     limitUses
 	// allotments is nil until a request names an allotment.
 	allotments *allotments
 }
@@ -49,7 +50,7 @@ func (m *Map) View() *View {
 	return &View{
 		plan: m.plan, config: m.config, revision: m.revision, counts: m.Counts(), version: m.SettingsVersion(),
 		status: m.status.Share(), areas: m.areas.Share(), tallies: m.tallies.Share(),
-		allotments: m.allotments.share(),
+		allotments: m.allotments.share(), uses: m.limitUses(),
 	}
 }
 

@@ -1,0 +1,165 @@
+package seatmap
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/parterre/parterre/actors/feature"
+)
+
+// lastingLimit is a limit of an event that waiting may not lift.
+type lastingLimit int
+
+const (
+	limitOrders lastingLimit = iota
+	limitClaims
+	limitTexts
+	limitAreaTickets
+	limitFares
+	limitPriceLists
+	limitAllotments
+)
+
+const (
+	remedyNewEvent = "Sell further places in a new event."
+	remedyMove     = "Pause the event and move it to its own chart, which keeps all orders and drops "
+)
+
+// lastingLimits has each limit's name in metrics, and the reason of its refusal. No receipt stores these reasons.
+var lastingLimits = [...]struct{ name, reason string }{
+	limitOrders: {"event_orders", "The event has as many holds and orders as it may. " + remedyNewEvent},
+	limitClaims: {
+		"event_claims", "The event has as many records of area places and former places as it may. " + remedyNewEvent,
+	},
+	limitTexts: {
+		"event_text_bytes",
+		"The event has as many bytes of buyers, references and metadata as it may. Erase the metadata of some orders.",
+	},
+	limitAreaTickets: {"event_area_tickets", "The event has used all numbers of tickets. " + remedyNewEvent},
+	limitFares: {
+		"event_fares",
+		"The event has used as many different prices as it may. " + remedyMove + "the prices that no order has.",
+	},
+	limitPriceLists: {
+		"event_price_lists", "The event has had as many price lists as it may. " + remedyMove + "the old lists.",
+	},
+	limitAllotments: {"event_allotments", "The event has as many allotments as it may. Delete an allotment first."},
+}
+
+// LimitUse says how much of a limit is used.
+type LimitUse struct{ Used, Max uint32 }
+
+// LimitUses yields the name and use of each limit that waiting may not lift, always in the same order.
+func (p *View) LimitUses() iter.Seq2[string, LimitUse] {
+	return func(yield func(string, LimitUse) bool) {
+		for limit, use := range p.uses {
+			if !yield(lastingLimits[limit].name, use) {
+				return
+			}
+		}
+	}
+}
+
+type limitUses [len(lastingLimits)]LimitUse
+
+func (m *Map) limitUses() limitUses {
+	return limitUses{
+		limitOrders:      {m.holds.live(), uint32(m.limits.holds)},
+		limitClaims:      {m.claims.live() + m.cancelled.high, uint32(m.limits.claims)},
+		limitTexts:       {uint32(m.text.live), uint32(m.limits.textBytes)},
+		limitAreaTickets: {m.areaTickets, m.maxAreaTickets()},
+		limitFares:       {uint32(len(m.fares.table)), maxFares - MaxPlacesPerHold + 1},
+		limitPriceLists:  {uint32(len(m.books)), uint32(m.limits.priceBooks)},
+		limitAllotments:  {m.allotments.count(), MaxAllotments},
+	}
+}
+
+func (m *Map) maxAreaTickets() uint32 { return none - uint32(m.plan.slots) - MaxPlacesPerHold }
+
+// reachedLimit returns the limit that forbids an operation from starting. One operation takes few records, so one check
+// before it is enough.
+func (m *Map) reachedLimit(req *Request) (limit lastingLimit, reached bool) {
+	if len(m.fares.table)+MaxPlacesPerHold > maxFares && m.lacksFares(req) {
+		return limitFares, true
+	}
+	switch req.Op {
+	case OpHold, OpSale, OpSplit, OpSplitOrder:
+		if int(m.holds.live()) >= m.limits.holds {
+			return limitOrders, true
+		}
+	case OpCheckIn:
+		if m.level >= feature.LastingLimits { // it only stores the gate's name
+			return limitTexts, m.text.live >= m.limits.textBytes
+		}
+	case OpConfirm, OpChange, OpChangeOrder:
+	default:
+		return 0, false
+	}
+	switch {
+	case m.areaTickets >= m.maxAreaTickets():
+		return limitAreaTickets, true
+	case int(m.claims.live()+m.cancelled.high) >= m.limits.claims:
+		return limitClaims, true
+	}
+	return limitTexts, m.text.live >= m.limits.textBytes
+}
+
+// lacksFares reports whether a request cannot do with a table of fares that is nearly full. The rest of the table is
+// for changes of orders, in which any joining place may need a fare.
+func (m *Map) lacksFares(req *Request) bool {
+	if m.level < feature.LastingLimits {
+		return req.namesFares()
+	}
+	if req.Op == OpChangeOrder {
+		joining := len(req.Add.Seats) + len(req.Add.Tables) + len(req.Add.Areas) + len(req.swaps())
+		return len(m.fares.table)+joining > maxFares
+	}
+	if !req.namesFares() {
+		return false
+	}
+	book := &m.books[m.newestBook()]
+	if number, ok := m.findHold(req.ID); ok && req.Op == OpChange {
+		book = &m.books[m.holds.at(number).book]
+	}
+	b := req.BoxOffice
+	named := slices.Concat(b.SeatFares, b.TableFares, b.AreaFares)
+	for _, party := range b.PartyTypes {
+		named = append(named, Fare{Type: party.Type})
+	}
+	return slices.ContainsFunc(named, func(fare Fare) bool {
+		_, known := m.fares.numbers[book.plainest(fare)]
+		return !known || book.typeNumber(fare.Type) < 0 // respell may turn it into another fare
+	})
+}
+
+// mayPass reports whether the table of a limit has records that the event will forget by itself.
+func (m *Map) mayPass(limit lastingLimit) bool {
+	orders := m.byState[HoldConfirmed] + m.byState[HoldCancelled]
+	switch limit {
+	case limitOrders:
+		return orders < m.limits.holds
+	case limitClaims:
+		return int(m.cancelled.high) < m.limits.claims && (m.rosters.live() > 0 || m.byState[HoldHeld] > 0)
+	case limitTexts:
+		return int(m.holds.live()) > orders || m.text.live-m.kept.bytes-m.recent.bytes < m.limits.textBytes
+	}
+	return false
+}
+
+// refuseAt ends a decision at a limit.
+func (m *Map) refuseAt(d *decision, limit lastingLimit) Code {
+	reason := lastingLimits[limit].reason
+	if m.mayPass(limit) {
+		return d.refuse(CodeOverloaded, reason+" Or wait: a hold makes room a day after its end.")
+	}
+	return m.refuseForGood(d, reason)
+}
+
+// refuseForGood ends a decision at a limit that waiting does not lift. A payment never gets CodeLimitReached: released
+// clients would give the money back, although its key stays free.
+func (m *Map) refuseForGood(d *decision, reason string) Code {
+	if m.level < feature.LastingLimits || d.req.Op.pays() {
+		return d.refuse(CodeOverloaded, reason)
+	}
+	return d.refuse(CodeLimitReached, reason)
+}

@@ -1,0 +1,149 @@
+package seatmap
+
+import (
+	"iter"
+	"math"
+	"math/bits"
+	"slices"
+)
+
+// Best available needs a seating for each set of allotments that requests name, and there may be any number of sets.
+// An event keeps a few seatings. A further set takes over the most similar one, which costs only the slots in which
+// the two sets differ. The more allotments an event has, the fewer slots these are.
+
+const (
+	// maxReachedSeatings bounds the memory, and the work for each slot that changes.
+	maxReachedSeatings = 32
+	// fewSlots is a difference between two sets that is not worth another seating.
+	fewSlots = 256
+	// idleRequests is after how many requests for other sets a seating is dropped.
+	idleRequests = 8_192
+)
+
+// reachedSeatings is the state of best available for requests that name allotments. It is derived.
+type reachedSeatings struct {
+	kept     []reachedSeating
+	requests uint64
+	extents  []extent // by allotment; nil after a slot has changed its allotment
+}
+
+type reachedSeating struct {
+	set         allotmentSet
+	seating     *seating
+	lastRequest uint64
+}
+
+// extent lists the slots of an allotment.
+type extent struct {
+	runs  []slotRun
+	slots int
+}
+
+// slotRun is the slots from..to-1.
+type slotRun struct{ from, to uint32 }
+
+// seatingOf returns the seating for requests with a reach, and creates it if needed.
+func (m *Map) seatingOf(r *reach) *seating {
+	if r == nil {
+		if m.seating == nil {
+			m.seating = newSeating(m, nil)
+		}
+		return m.seating
+	}
+	all := &m.allotments.seatings
+	all.requests++
+	if all.requests%idleRequests == 0 {
+		all.kept = slices.DeleteFunc(all.kept, func(s reachedSeating) bool {
+			return all.requests-s.lastRequest > idleRequests
+		})
+	}
+	at := slices.IndexFunc(all.kept, func(s reachedSeating) bool { return s.set == r.set })
+	if at < 0 {
+		at = m.provideSeating(r)
+	}
+	all.kept[at].lastRequest = all.requests
+	return all.kept[at].seating
+}
+
+// provideSeating creates or takes over a seating for a reach that has none, and returns its index.
+func (m *Map) provideSeating(r *reach) int {
+	all, released := &m.allotments.seatings, m.allotments.released()
+	wanted := r.set.including(released)
+	nearest, least := 0, math.MaxInt
+	for i := range all.kept {
+		slots := 0
+		for in := range wanted.difference(all.kept[i].set.including(released)) {
+			slots += m.extentOf(in).slots
+		}
+		if slots < least {
+			nearest, least = i, slots
+		}
+	}
+	if least > fewSlots && len(all.kept) < maxReachedSeatings {
+		all.kept = append(all.kept, reachedSeating{set: r.set, seating: newSeating(m, r)})
+		return len(all.kept) - 1
+	}
+	s := &all.kept[nearest]
+	for in := range wanted.difference(s.set.including(released)) {
+		for _, run := range m.extentOf(in).runs {
+			for slot := run.from; slot < run.to; slot++ {
+				s.seating.set(slot, r.set.takes(*m.status.At(slot), in))
+			}
+		}
+	}
+	s.set = r.set
+	return nearest
+}
+
+// extentOf returns the slots of an allotment.
+func (m *Map) extentOf(in uint8) *extent {
+	a := m.allotments
+	if len(a.seatings.extents) != len(a.list) {
+		a.seatings.extents = make([]extent, len(a.list))
+		for slot := range uint32(m.plan.slots) {
+			a.seatings.extents[a.slots.At(slot).in].add(slot)
+		}
+	}
+	return &a.seatings.extents[in]
+}
+
+func (e *extent) add(slot uint32) {
+	e.slots++
+	if last := len(e.runs) - 1; last >= 0 && e.runs[last].to == slot {
+		e.runs[last].to++
+		return
+	}
+	e.runs = append(e.runs, slotRun{slot, slot + 1})
+}
+
+func (a *allotments) released() (released allotmentSet) {
+	for in := range a.list {
+		if a.list[in].Released {
+			released.add(uint8(in))
+		}
+	}
+	return released
+}
+
+// including returns the set with the released allotments, if it has the open places.
+func (s allotmentSet) including(released allotmentSet) allotmentSet {
+	if s.has(openPlaces) {
+		for i := range s {
+			s[i] |= released[i]
+		}
+	}
+	return s
+}
+
+// difference yields the allotments that only one of two sets has.
+func (s allotmentSet) difference(other allotmentSet) iter.Seq[uint8] {
+	return func(yield func(uint8) bool) {
+		for i := range s {
+			for word := s[i] ^ other[i]; word != 0; word &= word - 1 {
+				if !yield(uint8(i<<6 + bits.TrailingZeros64(word))) {
+					return
+				}
+			}
+		}
+	}
+}
