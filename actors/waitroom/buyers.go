@@ -1,6 +1,10 @@
 package waitroom
 
-import "github.com/parterre/parterre/actors/coder"
+import (
+	"slices"
+
+	"github.com/parterre/parterre/actors/coder"
+)
 
 // From feature.OneNumberEach on, a buyer who joins again gets the same number until a presence check reaches that
 // number. So a buyer has one lot in a draw, and counts once for the visitors behind. Near the front, sessions ensure
@@ -94,6 +98,36 @@ func (r *Room) forgetBuyers() {
 		}
 	}
 	r.buyers.numbers = register{}
+}
+
+// sweepPlaces is how many places of a lane are asked between two sweeps.
+const sweepPlaces = maxEntries / 4
+
+// sweepBuyers drops the entries that cannot matter any more, so that a line that never ends does not fill the
+// registers. After a lane's draw, a number is its own place.
+func (r *Room) sweepBuyers() {
+	r.buyers.numbers.sweep(func(e entry) bool {
+		l := &r.lanes[e.lane]
+		return l.drawn <= l.asked && e.value < l.asked
+	})
+	r.buyers.repeated.sweep(func(e entry) bool {
+		l := &r.lanes[e.lane]
+		return l.drawn <= l.places.floor() && e.key < l.places.floor()
+	})
+}
+
+// sweep replaces a register that is half full with a register without the stale entries.
+func (g *register) sweep(isStale func(entry) bool) {
+	if len(g.entries) < maxEntries/2 || !slices.ContainsFunc(g.entries, isStale) {
+		return
+	}
+	var kept register
+	for _, e := range g.entries {
+		if !isStale(e) {
+			kept.put(e.lane, e.key, e.value)
+		}
+	}
+	*g = kept
 }
 
 // register writes or reads the entries of a register.

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/parterre/parterre/actors/feature"
 )
 
 const greedy, patient = 7, 8 // buyers
@@ -111,5 +113,26 @@ func TestBuyersOutliveASnapshot(t *testing.T) {
 	}
 	if got := restored.join(9, patient); !slices.Equal(got, []uint64{3, 2}) || restored.Hash() != c.Hash() {
 		t.Errorf("numbers %v, hash %x, want %x", got, restored.Hash(), c.Hash())
+	}
+}
+
+func TestALineThatNeverEndsStillGivesEachBuyerOneNumber(t *testing.T) {
+	for level, wantsSame := range map[uint8]bool{feature.AnyBuyer: false, feature.LastingLimits: true} {
+		c := newCrowd(ModeFIFO, 1)
+		c.At(level)
+		waiting := uint64(2 * maxEntries)
+		// All earlier visitors joined twice, and their places are forgotten.
+		past := make([]entry, maxEntries-1)
+		c.buyers.numbers.entries, c.buyers.repeated.entries = past, past
+		l := &c.lanes[PublicLane]
+		l.places.words.Resume(maxEntries / placesPerWord)
+		l.given, l.asked, l.frontier = waiting, waiting-1, waiting-1
+		c.join(patient, patient)
+
+		c.Room.ask(PublicLane, 1, arrivedMillis)
+		wasRepeated, numbers := c.wasRepeated(PublicLane, waiting), c.join(greedy, greedy, patient)
+		if same := numbers[0] == numbers[1]; same != wantsSame || numbers[2] != waiting || !wasRepeated {
+			t.Errorf("level %d: %v; the waiting number counts as repeated: %t", level, numbers, wasRepeated)
+		}
 	}
 }

@@ -54,7 +54,7 @@
 //	lane      numbers given, drawn and asked, frontier: counters, however many wait
 //	places    two bits for each place that was asked: absent, known, left, expired. The newest 2^20 of a lane are told apart;
 //	          of earlier places the room knows only that they have ended
-//	buyers    some 70 bytes for each, 2^20 at most, until all numbers were asked; as many numbers that were given again
+//	buyers    some 70 bytes for each, 2^20 at most, until its number was asked; as many numbers that were given again
 //	lots      only with MaxPerAddress: one for each number in line, the newest 2^20 of a lane
 //	calls     one record for each stretch that was asked together, until it is passed
 //	sessions  80 bytes each, heaps of deadlines and of places, indexes by number, buyer, and newest hold: MaxInside at most,

@@ -26,6 +26,7 @@ const (
 // At sets the feature level for the following requests. Presence checks stay on once they are on, since levels never
 // fall.
 func (r *Room) At(level uint8) {
+	r.sweepsBuyers = level >= feature.LastingLimits
 	r.trustsPuts = level >= feature.WholeRoomSettings
 	switch calls := level >= feature.PresenceChecks; {
 	case !r.live:
@@ -151,6 +152,9 @@ func (r *Room) ask(lane uint8, n uint64, periodMillis int64) {
 	}
 	l.asked += n
 	r.forgetBuyers()
+	if r.sweepsBuyers && l.asked/sweepPlaces != (l.asked-n)/sweepPlaces {
+		r.sweepBuyers()
+	}
 	l.places.reach(l.asked)
 	// Whole seconds, so that visitors who join one after the other make few stretches.
 	c := call{to: l.asked, expiresMillis: (r.nowMillis + periodMillis + 999) / 1000 * 1000}
