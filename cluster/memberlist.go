@@ -48,8 +48,6 @@ func (s MemberState) mayStartEmpty() bool {
 
 const (
 	memberListFormat = 1
-	// maxRemoved bounds the names that can be used up in a cluster's life.
-	maxRemoved = 1_024
 	// maxMembers bounds voters, learners and gateways together, since every leader sends its log to all members.
 	maxMembers = 16
 )
@@ -59,6 +57,8 @@ type memberList struct {
 	Version uint64        `json:"version"` // version of the register; 0 = the founding members
 	Members []memberEntry `json:"members"`
 	Removed []removedName `json:"removed,omitempty"`
+	// RemovedHashes has the older removed names: see removed.go.
+	RemovedHashes []byte `json:"removed_hashes,omitempty"`
 	// Level is the feature level that the members agreed on, InForce the one that entries are written at; 0 is the
 	// first. See level.go.
 	Level   uint8 `json:"level,omitempty"`
@@ -84,11 +84,6 @@ type memberEntry struct {
 	State MemberState `json:"state"`
 }
 
-type removedName struct {
-	Node     string `json:"node"`
-	AtMillis int64  `json:"at_ms"`
-}
-
 // foundingMembers returns the member list before the first change.
 func foundingMembers(founders []raftlog.Member) *memberList {
 	d := &memberList{}
@@ -107,12 +102,14 @@ type registerValue struct {
 	InForce uint8         `json:"in_force,omitempty"`
 	Founded uint8         `json:"founded,omitempty"`
 	Held    bool          `json:"level_held,omitempty"`
+
+	RemovedHashes []byte `json:"removed_hashes,omitempty"`
 }
 
 func (d *memberList) value() ([]byte, error) {
 	return json.Marshal(registerValue{
 		Format: memberListFormat, Members: d.Members, Removed: d.Removed, Level: d.Level, InForce: d.InForce,
-		Founded: d.Founded, Held: d.Held,
+		Founded: d.Founded, Held: d.Held, RemovedHashes: d.RemovedHashes,
 	})
 }
 
@@ -126,7 +123,7 @@ func memberListOf(r raftlog.Register) (*memberList, error) {
 	}
 	return &memberList{
 		Version: r.Version, Members: v.Members, Removed: v.Removed, Level: v.Level, InForce: v.InForce,
-		Founded: v.Founded, Held: v.Held, Logged: true,
+		Founded: v.Founded, Held: v.Held, Logged: true, RemovedHashes: v.RemovedHashes,
 	}, nil
 }
 
@@ -146,10 +143,6 @@ func (d *memberList) peerOf(node string) string {
 		return m.Peer
 	}
 	return ""
-}
-
-func (d *memberList) wasRemoved(node string) bool {
-	return slices.ContainsFunc(d.Removed, func(r removedName) bool { return r.Node == node })
 }
 
 // underWay returns the one member that is being changed, or nil.
@@ -177,6 +170,7 @@ func (d *memberList) voters() []string {
 func (d *memberList) clone() *memberList {
 	next := *d
 	next.Members, next.Removed = slices.Clone(d.Members), slices.Clone(d.Removed)
+	next.RemovedHashes = slices.Clone(d.RemovedHashes)
 	return &next
 }
 
@@ -196,7 +190,7 @@ func (d *memberList) completed(now time.Time) *memberList {
 		node := m.Node
 		next.Members = slices.DeleteFunc(next.Members, func(m memberEntry) bool { return m.Node == node })
 		if !joinsItself(node) {
-			next.Removed = append(next.Removed, removedName{Node: node, AtMillis: now.UnixMilli()})
+			next.noteRemoved(node, now)
 		}
 	}
 	return next

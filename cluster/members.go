@@ -43,7 +43,7 @@ type NewMember struct {
 type Membership struct {
 	Version uint64 // version of the member list; each change raises it by two
 	Members []MemberStatus
-	Removed []RemovedMember
+	Removed []RemovedMember // at least the newest 128
 }
 
 // MemberStatus is one member.

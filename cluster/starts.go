@@ -219,6 +219,16 @@ func (s *starts) noteStart(node string, h *history, mayForget bool) (forgotten *
 	})
 }
 
+// forgetRemoved drops the starts of removed nodes, which are refused by their names. The file follows at its next
+// change.
+func (s *starts) forgetRemoved(d *memberList) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	received := maps.Clone(s.record.Received)
+	maps.DeleteFunc(received, func(node string, _ start) bool { return d.wasRemoved(node) })
+	s.record.Received = received
+}
+
 // begin counts this start, and announces it to the members before any group is open. An unreachable member learns of
 // the start before the first Raft connection.
 func (n *Node) begin() error {
@@ -291,6 +301,7 @@ func (n *Node) noteStart(h hello) (forgotten *start, err error) {
 		n.authorizer.greeted.Store(h.Node, true)
 		return nil, nil
 	}
+	n.dataDir.starts.forgetRemoved(n.members().memberList)
 	m := n.members().member(h.Node)
 	forgotten, err = n.dataDir.starts.noteStart(h.Node, h.Starts, m == nil || m.State.mayStartEmpty())
 	if forgotten != nil {

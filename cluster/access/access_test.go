@@ -152,7 +152,7 @@ func TestARefusalNamesTheField(t *testing.T) {
 		"a past expiry":        {nil, func(k *Key) { k.ExpiresAt = noon }, "expires_at"},
 		"no secret":            {nil, func(k *Key) { k.ID = "" }, "secret"},
 		"too many":             {full, func(*Key) {}, "name"},
-		"too many bytes":       {&State{Format: format, bytes: MaxStateBytes - reserved}, func(*Key) {}, "name"},
+		"too many bytes":       {&State{Format: format, bytes: MaxKeyBytes}, func(*Key) {}, "name"},
 	} {
 		k, _ := newKey("shop")
 		c.change(k)

@@ -125,20 +125,16 @@ func (s *State) put(k Key, now time.Time) error {
 	if !k.ExpiresAt.IsZero() && !k.ExpiresAt.After(now) {
 		return invalid("expires_at", "must lie ahead")
 	}
-	if written, err := json.Marshal(k); err != nil || s.bytes+len(written) > MaxStateBytes-reserved {
-		return invalid("name", "all keys together have too many bytes: delete some, or name fewer events")
+	if err := s.checkRoom(&k); err != nil {
+		return err
 	}
 	at, known := s.find(k.Name)
 	s.Keys = slices.Clone(s.Keys)
 	if known {
-		old := &s.Keys[at]
-		k.ID, k.SecretHash, k.CreatedAt, k.CreatedBy = old.ID, old.SecretHash, old.CreatedAt, old.CreatedBy
-		*old = k
+		s.Keys[at] = s.Keys[at].updatedTo(k)
 		return nil
 	}
 	switch {
-	case len(s.Keys) >= MaxKeys:
-		return invalid("name", "there are %d keys, and no more are possible: delete one first", MaxKeys)
 	case len(k.ID) != idBytes || len(k.SecretHash) != sha256.Size:
 		return invalid("secret", "is required for a new key")
 	case slices.ContainsFunc(s.Keys, func(other Key) bool { return other.ID == k.ID }):
@@ -152,8 +148,11 @@ func (s *State) put(k Key, now time.Time) error {
 	return nil
 }
 
-// reserved is the space for everything except the keys.
-const reserved = 4 << 10
+// updatedTo returns next with the secret and the origin of k.
+func (k *Key) updatedTo(next Key) Key {
+	next.ID, next.SecretHash, next.CreatedAt, next.CreatedBy = k.ID, k.SecretHash, k.CreatedAt, k.CreatedBy
+	return next
+}
 
 func (s *State) find(name string) (at int, known bool) {
 	return slices.BinarySearchFunc(s.Keys, name, func(k Key, name string) int { return strings.Compare(k.Name, name) })

@@ -1,0 +1,80 @@
+package cluster
+
+import (
+	"crypto/sha256"
+	"slices"
+	"time"
+
+	"github.com/parterre/parterre/actors/feature"
+)
+
+// A removed name is never forgotten: its data directory and its certificate may still exist. From
+// feature.LastingLimits on, the member list keeps only a short hash of each older name. If a new name has the same hash
+// by chance, it is refused like a used one.
+
+const (
+	// maxRemoved bounds the names in a cluster's life below feature.LastingLimits, and maxNames from that level on.
+	// Both follow from the size of the register.
+	maxRemoved = 1_024
+	maxNames   = 16_384
+	// listedRemoved is how many of the newest removed names stay readable.
+	listedRemoved = 128
+	nameHashBytes = 4
+)
+
+type removedName struct {
+	Node     string `json:"node"`
+	AtMillis int64  `json:"at_ms"`
+}
+
+func nameHash(node string) []byte {
+	sum := sha256.Sum256([]byte(node))
+	return sum[:nameHashBytes]
+}
+
+func (d *memberList) wasRemoved(node string) bool {
+	if slices.ContainsFunc(d.Removed, func(r removedName) bool { return r.Node == node }) {
+		return true
+	}
+	if len(d.RemovedHashes) == 0 || d.member(node) != nil || joinsItself(node) { // an equal hash must not expel these
+		return false
+	}
+	hash := nameHash(node)
+	for removed := range slices.Chunk(d.RemovedHashes, nameHashBytes) {
+		if slices.Equal(removed, hash) {
+			return true
+		}
+	}
+	return false
+}
+
+// noteRemoved adds a removed name to a clone.
+func (d *memberList) noteRemoved(node string, now time.Time) {
+	d.Removed = append(d.Removed, removedName{Node: node, AtMillis: now.UnixMilli()})
+	for d.inForce() >= feature.LastingLimits && len(d.Removed) > listedRemoved {
+		d.RemovedHashes = append(d.RemovedHashes, nameHash(d.Removed[0].Node)...)
+		d.Removed = d.Removed[1:]
+	}
+}
+
+// names returns how many names the cluster has used, and how many it may use.
+func (d *memberList) names() (used, most int) {
+	used = len(d.Members) + len(d.Removed) + len(d.RemovedHashes)/nameHashBytes
+	if d.inForce() < feature.LastingLimits {
+		return used, maxRemoved
+	}
+	return used, maxNames
+}
+
+// checkNameLeft refuses a new member if all names are used. A gateway that joins by itself uses no name up.
+func (d *memberList) checkNameLeft(node string) *MemberError {
+	switch used, most := d.names(); {
+	case used < most || joinsItself(node):
+		return nil
+	case most < maxNames:
+		return refused(MemberLimit, "all %d member names are used: finish the upgrade to feature level %d, which has more",
+			most, feature.LastingLimits)
+	}
+	return refused(MemberLimit, "all %d member names are used: let gateways join by themselves, which needs no name. "+
+		"Only `parterre recover` frees the names", maxNames)
+}
