@@ -1,7 +1,9 @@
 package httpapi
 
 import (
+	"runtime"
 	"sync"
+	"weak"
 
 	"github.com/parterre/parterre/actors"
 	"github.com/parterre/parterre/actors/chart/layout"
@@ -11,15 +13,24 @@ import (
 // check permissions.
 var cacheForBrowsers = []string{"private, max-age=31536000, immutable"}
 
-// layouts caches the charts' layouts, each computed on first use. A node keeps them while it runs, like the charts,
-// which are five times as large.
+// layouts caches the charts' layouts, each computed on first use. A layout is kept as long as the chart for which it was
+// computed, which is five times as large.
 type layouts struct {
 	byContent sync.Map // [32]byte to func() ([]byte, error)
 }
 
 func (l *layouts) of(stored *actors.StoredChart) ([]byte, error) {
-	once := sync.OnceValues(func() ([]byte, error) { return layout.Pack(stored.Document) })
-	known, _ := l.byContent.LoadOrStore(stored.Content, once)
+	document := stored.Document // the cache must not keep the chart alive
+	once := sync.OnceValues(func() ([]byte, error) { return layout.Pack(document) })
+	known, loaded := l.byContent.LoadOrStore(stored.Content, once)
+	if !loaded {
+		cache := weak.Make(l) // it leads to the node, and so to the chart
+		runtime.AddCleanup(stored, func(content any) {
+			if l := cache.Value(); l != nil {
+				l.byContent.Delete(content)
+			}
+		}, any(stored.Content))
+	}
 	return known.(func() ([]byte, error))()
 }
 

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"strings"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	gometrics "github.com/hashicorp/go-metrics"
 	raftsink "github.com/hashicorp/go-metrics/prometheus"
@@ -22,7 +24,14 @@ type raftSink struct {
 	registerer prometheus.Registerer
 
 	mu      sync.RWMutex
-	samples map[string]prometheus.Summary // by sampleKey
+	samples map[string]*raftSeries // by sampleKey
+	sweptAt time.Time
+}
+
+type raftSeries struct {
+	prometheus.Summary
+	isOfPeer bool
+	isUsed   atomic.Bool // since the last sweep
 }
 
 var _ gometrics.MetricSink = (*raftSink)(nil)
@@ -34,7 +43,7 @@ func newRaftSink(registerer prometheus.Registerer) (*raftSink, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &raftSink{PrometheusSink: usual, registerer: registerer, samples: make(map[string]prometheus.Summary)}, nil
+	return &raftSink{PrometheusSink: usual, registerer: registerer, samples: make(map[string]*raftSeries)}, nil
 }
 
 // AddSample implements gometrics.MetricSink.
@@ -54,13 +63,29 @@ func (s *raftSink) AddSampleWithLabels(parts []string, value float32, labels []g
 			return
 		}
 	}
+	sample.isUsed.Store(true)
 	sample.Observe(float64(value))
 }
 
+// sweep drops the series of peers that have had no sample since the last sweep: each run of a gateway has a new name.
+func (s *raftSink) sweep(now time.Time) {
+	if now.Sub(s.sweptAt) < raftMetricExpiration {
+		return
+	}
+	s.sweptAt = now
+	for key, series := range s.samples {
+		if series.isOfPeer && !series.isUsed.Swap(false) {
+			s.registerer.Unregister(series.Summary)
+			delete(s.samples, key)
+		}
+	}
+}
+
 // newSample returns a key's series, and registers it if it is new. It returns nil if the limit is reached.
-func (s *raftSink) newSample(key string, parts []string, labels []gometrics.Label) prometheus.Summary {
+func (s *raftSink) newSample(key string, parts []string, labels []gometrics.Label) *raftSeries {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.sweep(time.Now())
 	if sample := s.samples[key]; sample != nil || len(s.samples) >= maxRaftSamples {
 		return sample
 	}
@@ -77,8 +102,8 @@ func (s *raftSink) newSample(key string, parts []string, labels []gometrics.Labe
 		}
 		sample = existing.ExistingCollector.(prometheus.Summary)
 	}
-	s.samples[key] = sample
-	return sample
+	s.samples[key] = &raftSeries{Summary: sample, isOfPeer: constant["peer_id"] != ""}
+	return s.samples[key]
 }
 
 // sampleKey appends the key that identifies a series.

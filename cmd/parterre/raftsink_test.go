@@ -69,3 +69,20 @@ func BenchmarkRaftSample(b *testing.B) {
 		})
 	}
 }
+
+func TestTheSeriesOfAPeerThatHasLeftAreDropped(t *testing.T) {
+	registry := prometheus.NewRegistry()
+	sink, err := newRaftSink(registry)
+	if err != nil {
+		t.Fatal(err)
+	}
+	sink.AddSample([]string{"raft", "snapshot"}, 1)
+	for _, peer := range []string{"a", "b", "c", "d", "e"} {
+		sink.sweptAt = sink.sweptAt.Add(-raftMetricExpiration)
+		sink.AddSampleWithLabels([]string{"raft", "heartbeat"}, 1, []gometrics.Label{{Name: "peer_id", Value: peer}})
+	}
+	families, err := registry.Gather()
+	if err != nil || len(families) != 2 || len(families[0].GetMetric()) != 2 {
+		t.Errorf("want the snapshot's series, and those of the last two peers: %v, %v", families, err)
+	}
+}

@@ -45,6 +45,7 @@ func (o *outages) await(id raft.ServerID, closing <-chan struct{}) bool {
 	case <-over:
 		return true
 	case <-limit.C:
+		o.end(id) // no heartbeat ends the outage of a removed peer
 	case <-closing:
 	}
 	return false

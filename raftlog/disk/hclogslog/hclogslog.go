@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -148,6 +149,9 @@ func (s *sink) repeated(message string, now time.Time) (repeats int, lasted time
 	defer s.mu.Unlock()
 	t := s.troubles[message]
 	if t == nil {
+		if len(s.troubles) == maxTroubles { // most are about peers that were removed
+			maps.DeleteFunc(s.troubles, func(_ string, t *trouble) bool { return now.Sub(t.last) >= troubleGap })
+		}
 		if len(s.troubles) < maxTroubles {
 			s.troubles[message] = &trouble{began: now, last: now, logged: now}
 		}
