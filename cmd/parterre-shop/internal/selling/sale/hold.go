@@ -53,6 +53,9 @@ func (s *Sale) hold(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 			err = s.notePlaces(ctx, p, l, held[l], wasNamed)
 		}
 		switch why := cmp.Or(client.CodeOf(err), client.CodeInvalid); {
+		case why == client.CodeLimitReached: // the cart keeps only the code, and the error has the remedy
+			s.Log.Error("an event has reached a limit", "event", l.Event, "error", err)
+			return p.turnDown(l, why), nil
 		case lacksPass(err):
 			return p.turnDown(l, client.CodePassRequired), nil
 		case why == client.CodeSeatUnavailable && l.Season.Chosen != nil && l.Season.Tries < mostTries:

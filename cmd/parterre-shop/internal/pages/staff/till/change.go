@@ -125,6 +125,9 @@ func (v *visit) change(do func() error) error {
 		err = cmp.Or(err, v.Sale.FitGiftCards(v.cart.ID, "", v.Me.Key))
 	}
 	switch own, _ := errors.AsType[*client.Problem](err); {
+	case own != nil && own.Detail == "" && own.Code == client.CodeLimitReached:
+		return desk.Refuse(own.Status,
+			"This event has reached a limit, and waiting does not help. Your operator finds the remedy in the shop’s log.")
 	case own != nil && own.Detail == "" && own.Code != client.CodeAlreadyInside: // the shop has turned a line down
 		return desk.Refuse(own.Status, "%s", v.Why(own.Code))
 	case errors.Is(err, sale.ErrNoCart), errors.Is(err, sale.ErrNotFound):
