@@ -46,3 +46,29 @@ func (p *Partition) Stats() Stats {
 	}
 	return s
 }
+
+// FullestEvent is the event that has used most of one of the events' limits.
+type FullestEvent struct {
+	LimitUse
+	Event string
+}
+
+// FullestEvents returns the fullest event for each limit, by the newest views. Any goroutine may call it.
+func (p *Partition) FullestEvents() (fullest []FullestEvent) {
+	p.registry.RLock()
+	events := p.state.events.Values()
+	p.registry.RUnlock()
+	for _, e := range events {
+		at := 0
+		for name, use := range e.view.Load().LimitUses() {
+			this := FullestEvent{LimitUse{Name: name, Used: int64(use.Used), Max: int64(use.Max)}, e.key}
+			if at == len(fullest) {
+				fullest = append(fullest, this)
+			} else if this.Used > fullest[at].Used {
+				fullest[at] = this
+			}
+			at++
+		}
+	}
+	return fullest
+}

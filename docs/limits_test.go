@@ -17,7 +17,7 @@ import (
 	"github.com/parterre/parterre/internal/reference"
 )
 
-// marked matches a value of limits.md and the comment that names its source: a folder and a constant, as in
+// marked matches a value of a page and the comment that names its source: a folder and a constant, as in
 // 9<!--cluster.MaxMembers-->, or a folder, a function and a field to which that function gives a default.
 var marked = regexp.MustCompile("(`[^`]*`|\\d[\\d,.]*)( \\w+)?<!--([\\w/-]+)\\.([\\w.]+)-->")
 
@@ -28,16 +28,21 @@ var units = map[string]float64{
 
 func TestReferenceOfLimits(t *testing.T) {
 	code := &source{token.NewFileSet(), map[string]*types.Package{}, map[string][]*ast.File{}}
-	reference.Page(t, "reference/limits.md", func(text string) string {
+	checkValues(t, code, "limits.md")
+	checkValues(t, code, "growth.md")
+}
+
+func checkValues(t *testing.T, code *source, page string) {
+	reference.Page(t, "reference/"+page, func(text string) string {
 		if found, all := len(marked.FindAllString(text, -1)), strings.Count(text, "-->")-1; found != all {
-			t.Errorf("limits.md: only %d of %d comments follow a value and name its source", found, all)
+			t.Errorf("%s: only %d of %d comments follow a value and name its source", page, found, all)
 		}
 		return marked.ReplaceAllStringFunc(text, func(old string) string {
 			m := marked.FindStringSubmatch(old)
 			value, rest := code.value(m[3], m[4]), old[len(m[1]):]
 			switch {
 			case value == nil || value.Kind() == constant.Unknown || units[m[2]] == 0:
-				t.Errorf("limits.md: %s: the code has no such constant, or the unit is unknown", old)
+				t.Errorf("%s: %s: the code has no such constant, or the unit is unknown", page, old)
 				return old
 			case value.Kind() == constant.String:
 				return reference.Code(constant.StringVal(value)) + rest

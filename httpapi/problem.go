@@ -154,7 +154,7 @@ func problemOfMember(e *cluster.MemberError) *problem {
 
 // failed calls problemOfError, and logs the error if it is internal.
 func (a *api) failed(err error, write bool, message string, about ...any) *problem {
-	p := problemOfError(err, write)
+	p := cmp.Or(a.problemOfLimit(err), problemOfError(err, write))
 	if p.code == codeInternal {
 		a.logger.Error(message, append(about, "error", err)...)
 	}
@@ -168,6 +168,9 @@ func problemOf(result *command.Result) problem {
 		return problemOfRoom(result.Room)
 	}
 	p := problem{code: ans.Code.String(), seats: ans.Labels}
+	if ans.Code == seatmap.CodeOverloaded {
+		p.retrySeconds = fullTableSeconds
+	}
 	if ans.Code == seatmap.CodeTotalMismatch {
 		p.total = seatmap.AmountOf(ans.Total)
 	}
@@ -180,7 +183,7 @@ func problemOf(result *command.Result) problem {
 	if ans.Code == seatmap.CodeInvalid {
 		p.errors = []fieldError{{Field: ans.Field, Reason: ans.Reason}}
 	} else if ans.Reason != "" {
-		p.detail = sentence(ans.Reason)
+		p.detail = sentence(ans.Reason) + remedies[ans.Reason]
 	}
 	if ans.Code == seatmap.CodeIdempotencyMismatch && len(ans.Labels) > 0 {
 		p.explainMismatch(ans.Labels[0])
@@ -197,6 +200,10 @@ func problemOfRoom(ans *waitroom.Answer) problem {
 	switch {
 	case ans.Code == waitroom.CodeFull && ans.Field == "origins":
 		p.code = codeAddressLimit
+	case ans.Code == waitroom.CodeFull && ans.Field == "keys":
+		p.errors, p.retrySeconds = []fieldError{{Field: ans.Field, Reason: ans.Reason}}, fullTableSeconds
+		p.detail = "The room has as many keys as it may. The oldest goes when its tokens have expired, " +
+			"and no token expires while the room calls nobody."
 	case ans.Code == waitroom.CodeUnknownLane:
 		p.errors = []fieldError{{Field: "lane", Reason: "is not a lane of this room"}}
 	case ans.Field != "":

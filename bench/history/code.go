@@ -55,6 +55,8 @@ const (
 	CodeAlreadyInside
 	// Of invitations.
 	CodeInvitationRequired
+	// Of limits that waiting does not lift.
+	CodeLimitReached
 	codes // number of codes
 )
 
@@ -74,7 +76,7 @@ var codeWords = [codes]string{
 	CodeNotCalled: "not_called", CodeCallLapsed: "call_lapsed", CodeSessionEnded: "session_ended", CodeUnknownNumber: "unknown_number",
 	CodeUnknownRoom: "unknown_room", CodeRoomNotOpen: "room_not_open", CodeRoomClosed: "room_closed",
 	CodeUnknownTicket: "unknown_ticket", CodeTicketVoid: "ticket_void", CodeAlreadyInside: "already_inside",
-	CodeInvitationRequired: "invitation_required",
+	CodeInvitationRequired: "invitation_required", CodeLimitReached: "limit_reached",
 }
 
 var codeOfWord = func() map[string]Code {

@@ -72,6 +72,13 @@ func TestDeployAlerts(t *testing.T) {
 		}
 	})
 
+	m.fires("ParterreLimitNear", func() {
+		for i := range 210 {
+			_, err := m.api.PutAllotment(t.Context(), "opening", fmt.Sprint("a", i), client.AllotmentRequest{})
+			m.ok(err)
+		}
+	})
+
 	clocks := func(n1, n2, n3 int) {
 		for i, offset := range []int{n1, n2, n3} {
 			writeFile(t, m.fault("clock", m.Nodes[i].Name), fmt.Sprintf(`{"offset_ms": %d}`, offset))

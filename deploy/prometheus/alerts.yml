@@ -105,6 +105,13 @@ groups:
         annotations:
           summary: "the disk of {{ $labels.instance }} is much slower than it should be"
           runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterredisklagging
+      - alert: ParterreLimitNear
+        expr: max by (job, partition, limit) (parterre_cluster_limit_used_ratio) >= 0.8
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "partition {{ $labels.partition }} has used {{ $value | humanizePercentage }} of {{ $labels.limit }}"
+          runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrelimitnear
       - alert: ParterreDiskSlow
         expr: |
           histogram_quantile(0.99,

@@ -17,6 +17,23 @@ tests:
     promql_expr_test:
       - {expr: ALERTS, eval_time: 50m}
 
+  - name: a limit that is nearly used up gives one alert for all nodes
+    interval: 15s
+    input_series:
+      - series: 'parterre_cluster_limit_used_ratio{job="parterre", instance="n1", partition="0", limit="events"}'
+        values: 0.79x40 0.8x40
+      - series: 'parterre_cluster_limit_used_ratio{job="parterre", instance="n2", partition="0", limit="events"}'
+        values: 0.79x40 0.8x40
+    alert_rule_test:
+      - {alertname: ParterreLimitNear, eval_time: 14m}
+      - alertname: ParterreLimitNear
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: ticket, job: parterre, partition: "0", limit: events}
+            exp_annotations:
+              summary: "partition 0 has used 80% of events"
+              runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrelimitnear
+
   - name: a restart is shorter than the wait, and an outage is not
     interval: 15s
     input_series:

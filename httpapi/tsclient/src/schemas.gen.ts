@@ -1888,6 +1888,7 @@ export type Members = {
   /** Grows with every change; 0 = the founding members. */
   version: number;
   members: Member[];
+  /** At least the newest 128 removed names. Older names cannot be used again either. */
   removed: Array<{
     node: string;
     removed_at: string;
