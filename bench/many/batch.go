@@ -56,7 +56,7 @@ func (k *worker) idle() bool {
 // batches sends one batch after the other.
 func (k *worker) batches(ctx context.Context) error {
 	b := batcher{worker: k, coder: coder{keyless: k.work.Keyless, prefix: k.prefix}}
-	o := wire.Options{Timeout: k.work.Timeout, MaxAnswerBytes: 16 << 20}
+	o := wire.Options{Timeout: k.work.Timeout, TLS: k.work.TLS, MaxAnswerBytes: 16 << 20}
 	return k.rounds(ctx, o, func(c *wire.Conn) error { return b.round(ctx, c) })
 }
 

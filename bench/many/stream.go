@@ -27,7 +27,7 @@ func (k *worker) stream(ctx context.Context) (err error) {
 	if k.work.Msgpack {
 		media = "application/msgpack"
 	}
-	c := wire.New("", wire.Options{Timeout: k.work.Timeout})
+	c := wire.New("", wire.Options{Timeout: k.work.Timeout, TLS: k.work.TLS})
 	defer c.Close()
 	for at := k.number; ; at++ {
 		c.Move(k.work.Endpoints[at%len(k.work.Endpoints)])

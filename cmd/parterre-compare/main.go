@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -27,9 +28,9 @@ import (
 type compareConfig struct {
 	compare.Options
 	peers, works, rows, logStores []string
-	directWrites                  []string
+	directWrites, tls             []string
 	report, workDir, oldBinary    string
-	headline                      bool
+	headline, tlsCost             bool
 }
 
 func main() { cli.Main(newCompare) }
@@ -72,6 +73,10 @@ func newCompare(std cli.Streams) *cobra.Command {
 	f.BoolVar(&c.Thin, "short", false, "three short rounds within 8 minutes; best available with the fewest clients only")
 	f.BoolVar(&c.headline, "headline", false,
 		"measure only the headline table, within 8 minutes, and compare it with docs/explanation/benchmarks.md")
+	f.StringSliceVar(&c.tls, "tls", nil,
+		"none (default), clients, or all: also between nodes. Further values measure Parterre again, as in all,none")
+	f.BoolVar(&c.tlsCost, "tls-cost", false,
+		"measure only Parterre with each value of --tls (default: all three), at 64 connections and at 1,200 orders/s")
 	f.StringVar(&c.report, "report", "", "directory for the page, its Markdown version and all measurements")
 	f.StringVar(&c.workDir, "work-dir", "", "directory for all systems' data, open to an unprivileged account")
 	return cmd
@@ -83,16 +88,26 @@ const (
 	shortDuration = time.Second
 	shortWithin   = 8 * time.Minute
 
-	headlineDuration = 2 * time.Second
+	headlineDuration = 1500 * time.Millisecond
 	headlineWithin   = 8 * time.Minute
 )
 
 // check completes and validates the configuration.
 func (c *compareConfig) check(given func(flag string) bool) error {
-	if c.headline {
+	if err := c.checkTLS(); err != nil {
+		return err
+	}
+	if c.tlsCost {
+		if err := checkTLSCost(given); err != nil {
+			return err
+		}
+		c.Clients = []int{fewClients}
+	}
+	oneTable := c.headline || c.tlsCost
+	if oneTable {
 		c.works = []string{string(compare.Chosen)}
 	}
-	if c.headline && !given("duration") {
+	if oneTable && !given("duration") {
 		c.Duration = headlineDuration
 	}
 	if c.headline && !given("within") {
@@ -198,6 +213,7 @@ func runCompare(ctx context.Context, c *compareConfig, std cli.Streams) (err err
 				{Name: "rounds", Value: fmt.Sprint(c.Rounds)},
 				{Name: "one measurement", Value: c.Duration.String()},
 				{Name: "processors of each node (GOMAXPROCS)", Value: fmt.Sprint(cmp.Or(os.Getenv("GOMAXPROCS"), fmt.Sprint(process.Share(3))))},
+				{Name: "encryption", Value: c.commonTLS().String()},
 				{Name: "seed", Value: fmt.Sprint(c.Seed)},
 			},
 		},
@@ -209,6 +225,9 @@ func runCompare(ctx context.Context, c *compareConfig, std cli.Streams) (err err
 		if run.Published, err = published(); err != nil {
 			return err
 		}
+	}
+	if c.tlsCost {
+		write = func(w io.Writer, _ *report.Run) error { return c.writeTLSCost(w, result) }
 	}
 	if err := write(std.Out, &run); err != nil || c.report == "" {
 		return err
@@ -230,6 +249,9 @@ func (c *compareConfig) options(dir string, std cli.Streams) (*compare.Options, 
 	o.Systems, o.Hall, o.Dir = c.systems(binary), peers.Arena, dir
 	if c.headline {
 		o.Systems, o.Thin = onlyHeadline(o.Systems), true // one trial for all numbers of clients
+	}
+	if c.tlsCost {
+		o.Systems = onlyTLSCost(o.Systems)
 	}
 	o.Progress = func(line string) { fmt.Fprintln(std.Err, line) }
 	for _, w := range c.works {

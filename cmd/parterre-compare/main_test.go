@@ -18,7 +18,7 @@ func goodComparison() compareConfig {
 	return compareConfig{
 		Options: compare.Options{Clients: []int{64, 256}, Rounds: 5, Duration: 5 * time.Second},
 		peers:   allPeers, rows: usualRows, logStores: []string{"wal"}, oldBinary: "before",
-		works: []string{"chosen", "best"},
+		works: []string{"chosen", "best"}, tls: []string{noTLS},
 	}
 }
 

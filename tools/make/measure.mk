@@ -2,7 +2,7 @@
 
 ##@ Measurements
 .PHONY: record compare bench bench-long bench-go bench-http bench-browser availability restart rejoin shop-copying
-.PHONY: reports-speed rush kills
+.PHONY: reports-speed rush kills bench-tls
 
 record: ## the on-sale of 15 November 2022 to scale, on a live page; about eleven minutes; RECORDFLAGS="--scale 25"
 	$(call compile,./cmd/parterre ./cmd/parterre-bench)
@@ -37,6 +37,11 @@ bench-go: ## Go benchmarks of the seat map, the codec, the actors and the core p
 
 bench-http: build ## orders/s over HTTP on three processes, 64 and 256 connections, both log stores
 	./bin/parterre-bench orders
+
+bench-tls: ## orders/s and a hold's p99 with and without TLS, in turns with the last release or BESIDE; four minutes
+	$(call compile,./cmd/parterre ./cmd/parterre-compare)
+	PGO=auto tools/with-old $(or $(BESIDE),$(lastword $(NUMBERS))) ./bin/parterre-compare --tls-cost --rounds $(ROUNDS) \
+		--report $(BENCHOUT)/tls $(COMPAREFLAGS) --old-binary
 
 bench-browser: ## frames a second of a stadium's seat map on a slow phone, and pages' time to first paint; needs a quiet machine
 	$(GO) test -pgo=off -tags $(TAGS),browser -count=1 -run TestFramesOfAStadium -v ./httpapi -args -rounds 5

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/parterre/parterre/bench/internal/connection"
 	"github.com/parterre/parterre/bench/peers"
 	"github.com/parterre/parterre/bench/wire"
 )
@@ -17,7 +18,7 @@ type httpClient struct {
 	labels   *labels
 	names    []string
 	hosts    []string
-	conn     connection
+	conn     connection.Connection
 	prefix   []byte // prefix of its idempotency keys
 	sequence int64
 	request  wire.Request
@@ -28,13 +29,13 @@ const requestTimeout = 10 * time.Second
 
 // newHTTPClient returns the i-th client. If it follows, it moves to the leader that an answer names.
 func newHTTPClient(s *server, hosts []string, i int, follows bool) *httpClient {
-	options := wire.Options{Timeout: requestTimeout}
+	options := wire.Options{Timeout: requestTimeout, TLS: s.certificate.Client()}
 	if follows {
 		options.Nodes = hosts
 	}
-	var conn connection = wire.New(hosts[i%len(hosts)], options)
+	var conn connection.Connection = wire.New(hosts[i%len(hosts)], options)
 	if s.ordinary {
-		conn = newOrdinaryConnection(conn.Addr())
+		conn = connection.Ordinary(conn.Addr(), options)
 	}
 	prefix := strconv.AppendInt(nil, s.generation, 36)
 	prefix = strconv.AppendInt(append(prefix, '-'), int64(i), 36)

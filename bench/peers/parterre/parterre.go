@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/parterre/parterre/bench/internal/certificate"
 	"github.com/parterre/parterre/bench/internal/roads"
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/bench/peers"
@@ -54,6 +55,8 @@ type Peer struct {
 	// Ordinary measures what most users do: each node takes all cores, and clients use net/http and stay at their node.
 	// HTTP is the only mode then, and "-ordinary" is added to the name.
 	Ordinary bool
+	// TLS between the nodes is mutual.
+	TLS peers.TLS
 
 	// LogStore is Bolt or WAL. It becomes part of the default name, and adds the modes HTTPLeader and HTTPOthers.
 	//
@@ -87,6 +90,7 @@ func (p Peer) Facts() peers.Facts {
 		f.Name, f.Title, f.Modes = f.Name+"-ordinary", f.Title+", ordinary clients", f.Modes[:1]
 		f.Settings = append(f.Settings, "each node takes all cores; clients use net/http and stay at their node")
 	}
+	f.Settings = append(f.Settings, p.TLS.String())
 	return f
 }
 
@@ -136,6 +140,8 @@ type server struct {
 	labels     *labels
 	leader     string // host:port of the node that leads the first event
 	ordinary   bool
+
+	certificate certificate.Files
 }
 
 const (
@@ -154,7 +160,14 @@ func (p Peer) Start(ctx context.Context, setup peers.Setup) (peers.Server, error
 	if p.CachedWrites {
 		args = append(args, "--direct-writes=false")
 	}
-	options := nodes.Options{Binary: p.Binary, Dir: setup.Dir, Count: nodeCount, Output: setup.Log, Args: args}
+	files, tlsArgs, err := p.secure(setup.Dir)
+	if err != nil {
+		return nil, err
+	}
+	options := nodes.Options{
+		Binary: p.Binary, Dir: setup.Dir, Count: nodeCount, Output: setup.Log, Args: append(args, tlsArgs...),
+		TLS: files.Client(),
+	}
 	if p.Ordinary {
 		options.PrefixOf = func(string) []string { return []string{"env", "-u", "GOMAXPROCS"} }
 	}
@@ -162,11 +175,24 @@ func (p Peer) Start(ctx context.Context, setup peers.Setup) (peers.Server, error
 	if err != nil {
 		return nil, err
 	}
-	s := &server{setup: setup, cluster: cluster, ordinary: p.Ordinary}
+	s := &server{setup: setup, cluster: cluster, ordinary: p.Ordinary, certificate: files}
 	if err := s.prepare(ctx); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
+}
+
+// secure makes the nodes' certificate if they need one, and returns the flags that name it.
+func (p Peer) secure(dir string) (files certificate.Files, args []string, err error) {
+	if p.TLS == peers.NoTLS {
+		return files, nil, nil
+	}
+	files, err = certificate.Write(dir, "n1", "n2", "n3")
+	args = []string{"--http-cert", files.Cert, "--http-key", files.Key}
+	if p.TLS == peers.FullTLS {
+		args = append(args, "--peer-cert", files.Cert, "--peer-key", files.Key, "--peer-ca", files.Cert)
+	}
+	return files, args, err
 }
 
 func (s *server) prepare(ctx context.Context) error {
@@ -175,7 +201,7 @@ func (s *server) prepare(ctx context.Context) error {
 	if err := s.cluster.WaitReady(ctx); err != nil {
 		return err
 	}
-	api, err := client.New(client.Options{Endpoints: s.cluster.Endpoints()})
+	api, err := client.New(client.Options{Endpoints: s.cluster.Endpoints(), TLS: s.certificate.Client()})
 	if err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -27,10 +28,17 @@ func (s *server) drivePipelined(ctx context.Context, connections int, w pipeline
 	hosts := s.leaderFirst()
 	return pipeline.Drive(ctx, connections, w, func(i int) (pipeline.Connection, error) {
 		host := hosts[i%len(hosts)]
-		conn, err := net.Dial("tcp", host)
+		conn, err := s.dial(host)
 		protocol := pipelined{newHTTPClient(s, hosts, i, false), wire.New(host, wire.Options{})}
 		return pipeline.Connection{Conn: conn, Protocol: protocol}, err
 	})
+}
+
+func (s *server) dial(host string) (net.Conn, error) {
+	if config := s.certificate.Client(); config != nil {
+		return (&tls.Dialer{Config: config}).Dial("tcp", host)
+	}
+	return net.Dial("tcp", host)
 }
 
 func (c pipelined) Hold(b []byte, p *peers.Party) []byte {
