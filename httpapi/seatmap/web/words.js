@@ -32,7 +32,6 @@ const en = {
   not_enough_seats: 'There are not enough seats left. Try fewer, or another category.',
   would_leave_orphan: 'This would leave a single seat. Please move along by one.',
   pass_required: 'Please join the waiting room first.', unknown_event: 'We could not find this event.',
-  limit_reached: 'These tickets cannot be sold at the moment. Please contact the box office.',
   failed: 'Something went wrong. Please try again.',
 };
 
@@ -69,7 +68,6 @@ const de = {
   would_leave_orphan: 'So würde ein einzelner Platz frei bleiben. Bitte rücken Sie einen Platz weiter.',
   pass_required: 'Bitte stellen Sie sich zuerst im Warteraum an.',
   unknown_event: 'Diese Veranstaltung wurde nicht gefunden.',
-  limit_reached: 'Diese Tickets können zurzeit nicht verkauft werden. Bitte wenden Sie sich an die Kasse.',
   failed: 'Das hat nicht geklappt. Bitte versuchen Sie es noch einmal.',
 };
 
@@ -106,7 +104,6 @@ const fr = {
   not_enough_seats: 'Il ne reste pas assez de places. Réduisez leur nombre ou changez de catégorie.',
   would_leave_orphan: 'Une place resterait isolée. Veuillez vous décaler d’une place.',
   pass_required: 'Veuillez d’abord passer par la salle d’attente.', unknown_event: 'Cet événement est introuvable.',
-  limit_reached: 'Ces billets ne peuvent pas être vendus pour le moment. Veuillez contacter la billetterie.',
   failed: 'Une erreur s’est produite. Veuillez réessayer.',
 };
 
