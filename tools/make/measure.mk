@@ -2,7 +2,7 @@
 
 ##@ Measurements
 .PHONY: record compare bench bench-long bench-go bench-http bench-browser availability restart rejoin shop-copying
-.PHONY: reports-speed rush kills bench-tls
+.PHONY: reports-speed rush rush-compare kills bench-tls
 
 record: ## the on-sale of 15 November 2022 to scale, on a live page; about eleven minutes; RECORDFLAGS="--scale 25"
 	$(call compile,./cmd/parterre ./cmd/parterre-bench)
@@ -19,6 +19,12 @@ RUSH = $(if $(RUSHBUILD),WITH_SHOP=yes PGO=cmd/parterre/default.pgo tools/with-o
 rush: ## tickets an hour through shop and nodes, and a purchase's cost; POSTGRES=yes, RUSHBUILD=0.3.0, RUSHFLAGS="--minutes 10"
 	$(call compile,./cmd/parterre ./cmd/parterre-shop)
 	$(if $(POSTGRES),tools/with-postgres sh -c '$(RUSH)',$(RUSH))
+
+rush-compare: ## the shop in turns with the last release or RUSHBUILD, and with a slow provider and mail server; six minutes
+	$(call compile,./cmd/parterre ./cmd/parterre-shop)
+	WITH_SHOP=yes PGO=cmd/parterre/default.pgo tools/with-old $(or $(RUSHBUILD),$(lastword $(NUMBERS))) \
+		./bin/parterre-shop rush --purchases 350 --warm-up 40 --provider-delay 300ms --mail-delay 200ms \
+		--rounds $(ROUNDS) $(RUSHFLAGS) --beside
 
 bench: build ## Parterre beside the usual alternatives in under 10 minutes, with a page in ./bench-report
 	./bin/parterre-bench compare --short --report $(BENCHOUT)

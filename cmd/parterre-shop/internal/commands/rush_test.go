@@ -19,6 +19,12 @@ func TestARushRefusesWrongFlags(t *testing.T) {
 		"--waiting 100001":          "--waiting must be",
 		"--streams proxy":           "nodes or shop",
 		"--stay 2h":                 "--stay must be",
+		"--provider-delay -1s":      "--provider-delay must be",
+		"--mail-delay 1m":           "--mail-delay must be",
+		"--mail-workers 101":        "--mail-workers must be",
+		"--rounds 3":                "needs --beside",
+		"--beside old --rounds 0":   "--rounds must be",
+		"--beside old --postgres x": "not both",
 		"--seats 2":                 "--seats must be",
 		"--seats 100 --minutes 10":  "give more --seats",
 	} {

@@ -14,7 +14,7 @@ import (
 )
 
 // parse reads the text of a mail. It does not use the library that writes the shop's mails.
-func parse(r io.Reader) (*Mail, error) {
+func parse(r io.Reader, textOnly bool) (*Mail, error) {
 	read, err := mail.ReadMessage(r)
 	if err != nil {
 		return nil, err
@@ -31,17 +31,21 @@ func parse(r io.Reader) (*Mail, error) {
 	if m.Subject, err = new(mime.WordDecoder).DecodeHeader(h.Get("Subject")); err != nil {
 		return nil, err
 	}
-	return m, m.readPart(textproto.MIMEHeader(h), read.Body)
+	return m, m.readPart(textproto.MIMEHeader(h), read.Body, textOnly)
 }
 
 // readPart reads a part of a mail, and the parts within it (RFC 2045, RFC 2046).
-func (m *Mail) readPart(h textproto.MIMEHeader, body io.Reader) error {
+func (m *Mail) readPart(h textproto.MIMEHeader, body io.Reader, textOnly bool) error {
 	kind, parameters, err := mime.ParseMediaType(h.Get("Content-Type"))
 	if err != nil {
 		return err
 	}
 	if strings.HasPrefix(kind, "multipart/") {
-		return m.readParts(multipart.NewReader(body, parameters["boundary"]))
+		return m.readParts(multipart.NewReader(body, parameters["boundary"]), textOnly)
+	}
+	if textOnly && kind != "text/plain" {
+		_, err := io.Copy(io.Discard, body)
+		return err
 	}
 	switch h.Get("Content-Transfer-Encoding") {
 	case "base64":
@@ -64,14 +68,14 @@ func (m *Mail) readPart(h textproto.MIMEHeader, body io.Reader) error {
 	return err
 }
 
-func (m *Mail) readParts(parts *multipart.Reader) error {
+func (m *Mail) readParts(parts *multipart.Reader, textOnly bool) error {
 	for {
 		part, err := parts.NextRawPart()
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
 		if err == nil {
-			err = m.readPart(part.Header, part)
+			err = m.readPart(part.Header, part, textOnly)
 		}
 		if err != nil {
 			return err

@@ -153,10 +153,7 @@ func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
 }
 
 func (s *session) Data(r io.Reader) error {
-	m, err := parse(r)
-	if err == nil && s.box.TextOnly {
-		m.HTML, m.Pictures, m.Files = "", nil, nil
-	}
+	m, err := parse(r, s.box.TextOnly)
 	switch {
 	case err != nil:
 		return err

@@ -83,7 +83,10 @@ func (p *Provider) route(pattern string, do func(*http.Request) any) {
 		send(w, encode(refuse(e.Status, "invalid_request_error", "")))
 	}
 	p.mux.Handle(pattern, anyForm, refuseBody, func(w http.ResponseWriter, r *http.Request) {
-		send(w, p.serve(r, pattern, do))
+		time.Sleep(p.Delay / 2)
+		a := p.serve(r, pattern, do)
+		time.Sleep(p.Delay / 2)
+		send(w, a)
 	})
 }
 

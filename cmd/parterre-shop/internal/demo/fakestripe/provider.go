@@ -28,6 +28,8 @@ type Provider struct {
 	Chaos, Forget float64
 	// Second is the time in which [RouteLimit] and [TotalLimit] hold; 0 = there are no limits.
 	Second time.Duration
+	// Delay passes in each call of the API: half before its work, and half after it.
+	Delay time.Duration
 	// Fees are what the provider keeps. A refund then needs more than its own payment has left in the balance.
 	Fees Fees
 	// PaidOutIn is the account's only currency, as "chf", and Exchange the rate at which all others are converted to it;

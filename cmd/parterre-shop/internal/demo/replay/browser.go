@@ -76,7 +76,7 @@ func (b *browser) open() {
 	b.quantity = find(countField, shown.text)
 	if !b.known {
 		for _, found := range picture.FindAllStringSubmatch(shown.text, -1) {
-			b.get("", found[1])
+			b.load(found[1])
 		}
 	}
 	b.readMap()
@@ -90,17 +90,17 @@ func (b *browser) readMap() {
 			for _, path := range []string{
 				"/shop.css", "/shop.js", "/seatmap.js", b.event.api(), "/v1/charts/" + url.PathEscape(b.event.chart) + "/layout",
 			} {
-				b.get("", path)
+				b.load(path)
 			}
 		}
-		b.revision = b.get("", b.event.api()+"/seats").header.Get("Parterre-Revision")
+		b.revision = b.load(b.event.api() + "/seats").header.Get("Parterre-Revision")
 	})
 }
 
 // followMap reads the changes of the seat map, as the open page does, until stop is called.
 func (b *browser) followMap() (stop func()) {
 	ctx, cancel := context.WithCancel(b.ctx)
-	answer, err := b.do(ctx, http.MethodGet, b.event.api()+"/live?after="+b.revision, "", nil)
+	answer, err := b.do(ctx, &asked{method: http.MethodGet, address: b.event.api() + "/live?after=" + b.revision})
 	if err != nil {
 		b.countError(noAnswer)
 		return cancel
@@ -132,7 +132,9 @@ func (b *browser) choose(r *trace.Record) (order string) {
 		return ""
 	}
 	body, _ := json.Marshal(places) // plain structs
-	answer := b.request(hold, http.MethodPost, b.event.api()+"/holds", "application/json", body)
+	answer := b.request(hold, &asked{
+		method: http.MethodPost, address: b.event.api() + "/holds", media: "application/json", body: body,
+	})
 	var held struct{ Hold string }
 	if answer.status != http.StatusCreated || json.Unmarshal([]byte(answer.text), &held) != nil {
 		return ""
@@ -197,12 +199,26 @@ func (b *browser) await(shown *page, what *regexp.Regexp) string {
 	}
 }
 
+// asked is a request of a browser.
+type asked struct {
+	method, address, media string
+	body                   []byte
+	isUnread               bool // all bytes of the answer are received, but neither unpacked nor kept
+}
+
+// load gets a file whose content no buyer needs, and returns a page without a text.
+func (b *browser) load(address string) *page {
+	return b.request("", &asked{method: http.MethodGet, address: address, isUnread: true})
+}
+
 func (b *browser) get(step, address string) *page {
-	return b.request(step, http.MethodGet, address, "", nil)
+	return b.request(step, &asked{method: http.MethodGet, address: address})
 }
 
 func (b *browser) send(address string, form url.Values) *page {
-	return b.request("", http.MethodPost, address, "application/x-www-form-urlencoded", []byte(form.Encode()))
+	return b.request("", &asked{
+		method: http.MethodPost, address: address, media: "application/x-www-form-urlencoded", body: []byte(form.Encode()),
+	})
 }
 
 // time measures what people wait for.
@@ -217,10 +233,10 @@ func (b *browser) time(step string, do func()) {
 const attempts = 5
 
 // request sends a request, and retries until it is answered.
-func (b *browser) request(step, method, address, media string, body []byte) (shown *page) {
+func (b *browser) request(step string, a *asked) (shown *page) {
 	b.time(step, func() {
 		for range attempts {
-			shown = b.try(method, address, media, body)
+			shown = b.try(a)
 			if shown.status < 500 && shown.status != http.StatusTooManyRequests || b.bot {
 				return
 			}
@@ -236,14 +252,19 @@ func (b *browser) request(step, method, address, media string, body []byte) (sho
 // noAnswer stands for the status of an answer that did not come.
 const noAnswer = 599
 
-func (b *browser) try(method, address, media string, body []byte) *page {
+func (b *browser) try(a *asked) *page {
 	shown := &page{at: &url.URL{}, status: noAnswer}
-	answer, err := b.do(b.ctx, method, address, media, body)
+	answer, err := b.do(b.ctx, a)
 	if err != nil {
 		return shown
 	}
 	defer func() { _ = answer.Body.Close() }()
-	text, err := io.ReadAll(answer.Body)
+	var text []byte
+	if a.isUnread {
+		_, err = io.Copy(io.Discard, answer.Body)
+	} else {
+		text, err = io.ReadAll(answer.Body)
+	}
 	if err != nil {
 		return shown
 	}
@@ -251,17 +272,21 @@ func (b *browser) try(method, address, media string, body []byte) *page {
 }
 
 // do sends a request once, with the headers of a proxy and of the page's script.
-func (b *browser) do(ctx context.Context, method, address, media string, body []byte) (*http.Response, error) {
+func (b *browser) do(ctx context.Context, a *asked) (*http.Response, error) {
+	address := a.address
 	if strings.HasPrefix(address, "/") {
 		address = b.Shop + address
 	}
-	request, err := http.NewRequestWithContext(ctx, method, address, bytes.NewReader(body))
+	request, err := http.NewRequestWithContext(ctx, a.method, address, bytes.NewReader(a.body))
 	if err != nil {
 		return nil, err
 	}
 	request.Header.Set(AddressHeader, b.from)
-	if media != "" {
-		request.Header.Set("Content-Type", media)
+	if a.isUnread { // the transport sends the same header by itself, but then it unpacks the answer
+		request.Header.Set("Accept-Encoding", "gzip")
+	}
+	if a.media != "" {
+		request.Header.Set("Content-Type", a.media)
 	}
 	if b.token != "" && strings.HasPrefix(request.URL.Path, "/v1/") {
 		request.Header.Set("Authorization", "Bearer "+b.token)

@@ -103,7 +103,10 @@ func (g *Gates) scan(steward *browser, event, name string) (refused string) {
 		{"id": rand.Text(), "code": ticket.Code(g.Signer, event, name), "gate": "rehearsal"},
 	})
 	for range attempts {
-		answer := steward.try(http.MethodPost, "/staff/gate/"+url.PathEscape(event)+"/scans", "application/json", body)
+		answer := steward.try(&asked{
+			method: http.MethodPost, address: "/staff/gate/" + url.PathEscape(event) + "/scans", media: "application/json",
+			body: body,
+		})
 		var said []struct {
 			Good, Open bool
 			Word       string

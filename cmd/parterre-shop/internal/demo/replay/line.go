@@ -76,7 +76,7 @@ func (l *Line) stand(number int, server string, hasCome func()) {
 
 // listen opens the stream of a visitor's place. It returns nil if the visitor has to poll.
 func (l *Line) listen(b *browser, server string) io.ReadCloser {
-	answer, err := b.do(l.ctx, http.MethodGet, server+b.event.api()+"/room/visitors/me/events", "", nil)
+	answer, err := b.do(l.ctx, &asked{method: http.MethodGet, address: server + b.event.api() + "/room/visitors/me/events"})
 	if err != nil {
 		l.countRoomError(err)
 		return nil

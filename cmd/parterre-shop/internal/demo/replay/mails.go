@@ -26,6 +26,20 @@ func (r *Result) AwaitMails(ctx context.Context, box *fakesmtp.Mailbox, budgets 
 	return len(r.bought) - len(came)
 }
 
+// LastMail returns how long after the last buyer's tickets the last mail came.
+func (r *Result) LastMail(box *fakesmtp.Mailbox) (after time.Duration) {
+	var lastSale time.Time
+	for _, at := range r.bought {
+		if at.After(lastSale) {
+			lastSale = at
+		}
+	}
+	for _, times := range r.mailsIn(box) {
+		after = max(after, times[0].Sub(lastSale))
+	}
+	return after
+}
+
 // RepeatedMails returns how many mails buyers got about their orders after the first one.
 func (r *Result) RepeatedMails(box *fakesmtp.Mailbox) (repeated int) {
 	for _, times := range r.mailsIn(box) {

@@ -59,6 +59,16 @@ func (m *Meter) NoteMemory(most map[string]int64) error {
 	return nil
 }
 
+// ShopPeakBytes returns the most resident memory that the shop has had since its start.
+func (m *Meter) ShopPeakBytes() (int64, error) {
+	shop, err := procfs.NewProc(m.Shop)
+	if err != nil {
+		return 0, err
+	}
+	status, err := shop.NewStatus()
+	return int64(status.VmHWM), err
+}
+
 // Read takes a reading.
 func (m *Meter) Read(ctx context.Context) (r *Reading, err error) {
 	r = &Reading{used: map[string]time.Duration{}}

@@ -29,14 +29,19 @@ type Report struct {
 	Cores         int    `json:"cores"`
 	Buyers        int    `json:"buyers"` // at once
 
+	ProviderDelayMillis int64 `json:"provider_delay_millis"`
+	MailDelayMillis     int64 `json:"mail_delay_millis"`
+
 	EarlierPurchases int `json:"earlier_purchases"`
 	PastEvents       int `json:"past_events"`
 
 	Purchases      int     `json:"purchases"`
 	Seconds        float64 `json:"seconds"`
 	TicketsPerHour float64 `json:"tickets_per_hour"`
-	// MailSeconds is how long after the last purchase all mails were there, to a second.
+	// MailSeconds is how long after the last purchase the last mail came.
 	MailSeconds float64 `json:"mail_seconds"`
+	// ShopPeakBytes is the most resident memory of the shop until then.
+	ShopPeakBytes int64 `json:"shop_peak_bytes"`
 
 	// These figures are for one purchase. TotalMillis is the sum of shop, database and nodes, and is missing if the
 	// database is on another machine. SQL is missing if the shop does not count it.
@@ -97,11 +102,16 @@ func (r *Report) SetCost(before, after *Reading) {
 func (r *Report) Print(w io.Writer) {
 	fmt.Fprintf(w, "%s on %s, %d cores, %d buyers at once, the provider's limit %s\n", r.Build, r.Database, r.Cores,
 		r.Buyers, r.ProviderLimit)
+	if r.ProviderDelayMillis+r.MailDelayMillis > 0 {
+		fmt.Fprintf(w, "The provider took %d ms for a call, and the mail server %d ms for a mail.\n",
+			r.ProviderDelayMillis, r.MailDelayMillis)
+	}
 	if r.PastEvents > 0 {
 		fmt.Fprintf(w, "The shop had %d earlier purchases and %d past events.\n", r.EarlierPurchases, r.PastEvents)
 	}
-	fmt.Fprintf(w, "%d purchases in %.1f s: %.1f a second, %.0f tickets an hour. The mails took %.0f s more.\n",
+	fmt.Fprintf(w, "%d purchases in %.1f s: %.1f a second, %.0f tickets an hour. The mails took %.1f s more.\n",
 		r.Purchases, r.Seconds, float64(r.Purchases)/r.Seconds, r.TicketsPerHour, r.MailSeconds)
+	fmt.Fprintf(w, "The shop had at most %d MiB of memory.\n", r.ShopPeakBytes>>20)
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	r.printCost(table)
 	fmt.Fprintln(table, "\nbuyers waited for\ttimes\tmedian\tp99\tslowest")

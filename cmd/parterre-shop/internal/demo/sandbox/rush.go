@@ -8,33 +8,43 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"runtime/debug"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/replay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/rush"
 )
 
-// rushed is a benchmark of the whole system. Buyers, payment provider and mail server run in this process, so that they
-// do not count as the shop's time.
-type rushed struct {
-	*Stage
+// rushFlags say what a run measures.
+type rushFlags struct {
 	seats             int
 	purchases, warmUp int
 	minutes           float64
 	buyers            int
 	limit             string // of the provider
 	json              string // file for the report; "" = none
-	shop              string // its binary
 	history           rush.History
 	waiting           int           // visitors in the waiting room
 	streams           string        // where theirs go
 	stay              time.Duration // how long they wait
 
+	providerDelay, mailDelay time.Duration
+	mailWorkers              int // of the shop; 0 = its default
+}
+
+// rushed is a benchmark of the whole system. Buyers, payment provider and mail server run in this process, so that they
+// do not count as the shop's time.
+type rushed struct {
+	*Stage
+	rushFlags
+
+	shop   string // its binary
 	today  time.Time
 	texts  string // the directory
 	events []*replay.Event
@@ -47,6 +57,7 @@ type rushed struct {
 const (
 	mostPurchases = 1_000_000
 	mostMinutes   = 60
+	mostDelay     = 5 * time.Second
 	// mostPerMinute is how many purchases the seats of a run by minutes suffice for.
 	mostPerMinute = 15_000
 )
@@ -57,10 +68,19 @@ const (
 	raisedLimit = "raised"
 )
 
+// buyersGCPercent lets this process collect its garbage rarely, since it shares the cores with shop and nodes.
+const buyersGCPercent = 400
+
+func newRushed(std cli.Streams, flags rushFlags) *rushed {
+	r := &rushed{Stage: New(std, nil), rushFlags: flags}
+	r.Open, r.Serve, r.Box.TextOnly = r.openDates, r.measureShop, true
+	return r
+}
+
 // NewRush returns the command rush.
 func NewRush(std cli.Streams) *cobra.Command {
-	r := &rushed{Stage: New(std, nil)}
-	r.Open, r.Serve, r.Box.TextOnly = r.openDates, r.measureShop, true
+	r := newRushed(std, rushFlags{})
+	c := &comparison{usual: r}
 	cmd := &cobra.Command{
 		Use:   "rush",
 		Short: "Measure how many tickets an hour the whole system sells, and what a purchase costs",
@@ -73,8 +93,12 @@ func NewRush(std cli.Streams) *cobra.Command {
 			if cmd.Flags().Changed("purchases") && cmd.Flags().Changed("minutes") {
 				return errors.New("give --purchases or --minutes, not both")
 			}
-			if err := r.checkFlags(); err != nil {
+			if err := errors.Join(r.checkFlags(), c.checkFlags(cmd.Flags())); err != nil {
 				return err
+			}
+			defer debug.SetGCPercent(debug.SetGCPercent(buyersGCPercent))
+			if c.beside != "" {
+				return cli.Fail(cli.ExitFailure, c.run(cmd.Context()))
 			}
 			return cli.Fail(cli.ExitFailure, r.rush(cmd.Context()))
 		},
@@ -87,6 +111,12 @@ func NewRush(std cli.Streams) *cobra.Command {
 	f.IntVar(&r.seats, "seats", 20_000, "seats of the hall; there are as many dates as the run needs")
 	f.StringVar(&r.limit, "provider-limit", raisedLimit,
 		"the payment provider's limit of calls: usual (Stripe's default), or raised (none)")
+	f.DurationVar(&r.providerDelay, "provider-delay", 0, "how long the payment provider takes for a call, as 300ms")
+	f.DurationVar(&r.mailDelay, "mail-delay", 0, "how long the mail server takes for a mail, as 200ms")
+	f.IntVar(&r.mailWorkers, "mail-workers", 0, "mails that the shop sends at once (default: as for serve)")
+	f.StringVar(&c.beside, "beside", "",
+		"parterre of a build to compare with, in turns; the delays then get a run of their own (default: none)")
+	f.IntVar(&c.rounds, "rounds", 5, "rounds of --beside")
 	f.StringVar(&r.Database, "postgres", "", "URL of a new database, which the run fills (default: SQLite)")
 	f.StringVar(&r.node, "binary", "",
 		"parterre of another build, with that build's parterre-shop beside it (default: this build)")
@@ -113,6 +143,12 @@ func (r *rushed) checkFlags() error {
 		return fmt.Errorf("--minutes must be 0 to %d", mostMinutes)
 	case r.buyers < 1 || r.buyers > replay.MostAtOnce:
 		return fmt.Errorf("--buyers must be 1 to %d", replay.MostAtOnce)
+	case r.providerDelay < 0 || r.providerDelay > mostDelay:
+		return fmt.Errorf("--provider-delay must be 0 to %s", mostDelay)
+	case r.mailDelay < 0 || r.mailDelay > mostDelay:
+		return fmt.Errorf("--mail-delay must be 0 to %s", mostDelay)
+	case r.mailWorkers < 0 || r.mailWorkers > jobs.MostWorkers:
+		return fmt.Errorf("--mail-workers must be 1 to %d", jobs.MostWorkers)
 	case r.limit != usualLimit && r.limit != raisedLimit:
 		return fmt.Errorf("--provider-limit must be %s or %s", usualLimit, raisedLimit)
 	}
@@ -132,7 +168,9 @@ func (r *rushed) rush(ctx context.Context) error {
 	r.report = rush.Report{
 		Format: rush.Format, Database: rush.SQLite, ProviderLimit: r.limit, Cores: runtime.NumCPU(),
 		Buyers: r.buyers, EarlierPurchases: r.history.Purchases, PastEvents: r.history.Events,
+		ProviderDelayMillis: r.providerDelay.Milliseconds(), MailDelayMillis: r.mailDelay.Milliseconds(),
 	}
+	r.Bank.Delay, r.Box.Scan = r.providerDelay, r.mailDelay
 	if r.limit == usualLimit {
 		r.Bank.Second = time.Second
 	}
@@ -146,14 +184,23 @@ func (r *rushed) rush(ctx context.Context) error {
 		return err
 	}
 	r.report.Print(r.Std.Out)
-	if r.json != "" {
-		text, _ := json.MarshalIndent(r.report, "", "  ") // plain structs
-		if err := os.WriteFile(r.json, append(text, '\n'), 0o666); err != nil {
-			return fmt.Errorf("--json: %w", err)
-		}
+	if err := r.writeJSON(r.report); err != nil {
+		return err
 	}
 	if len(r.report.Problems) > 0 {
 		return fmt.Errorf("the run has failed:\n- %s", strings.Join(r.report.Problems, "\n- "))
+	}
+	return nil
+}
+
+// writeJSON writes reports to the file of --json, if there is one.
+func (f *rushFlags) writeJSON(reports any) error {
+	if f.json == "" {
+		return nil
+	}
+	text, _ := json.MarshalIndent(reports, "", "  ") // plain structs
+	if err := os.WriteFile(f.json, append(text, '\n'), 0o666); err != nil {
+		return fmt.Errorf("--json: %w", err)
 	}
 	return nil
 }
@@ -174,7 +221,6 @@ func (r *rushed) measure(ctx context.Context) error {
 	calls, refusals := len(r.Bank.Calls()), r.Bank.Counts()[fakestripe.OverTheLimit]
 	buyers.First, buyers.Count, buyers.For = r.warmUp, r.purchases, time.Duration(r.minutes*float64(time.Minute))
 	fmt.Fprintln(r.Std.Err, "The rush begins.")
-	began := time.Now()
 	result, err := r.buy(ctx, buyers)
 	if err != nil {
 		return err
@@ -183,7 +229,10 @@ func (r *rushed) measure(ctx context.Context) error {
 		return fmt.Errorf("there is nothing to measure: %s", result.People())
 	}
 	p := &r.report
-	p.Purchases, p.Seconds, p.MailSeconds = result.Sold(), result.Seconds, time.Since(began).Seconds()-result.Seconds
+	p.Purchases, p.Seconds, p.MailSeconds = result.Sold(), result.Seconds, result.LastMail(r.Box).Seconds()
+	if p.ShopPeakBytes, err = r.meter.ShopPeakBytes(); err != nil {
+		return fmt.Errorf("memory of the shop: %w", err)
+	}
 	after, err := r.meter.Read(ctx)
 	if err != nil {
 		return err

@@ -109,7 +109,7 @@ func (r *rushed) withShop(ctx context.Context, do func(context.Context) error) e
 var errShopEnded = errors.New("the shop has ended in the middle of the run")
 
 func (r *rushed) shopCommand() process.Command {
-	return process.Command{
+	command := process.Command{
 		Name: "the shop", Path: r.shop,
 		Args: []string{
 			"serve", "--http", r.At(0), "--url", r.URL, "--metrics", r.At(metricsPort), "--keys", r.Keys,
@@ -127,6 +127,10 @@ func (r *rushed) shopCommand() process.Command {
 			}
 		},
 	}
+	if r.mailWorkers > 0 {
+		command.Args = append(command.Args, fmt.Sprint("--mail-workers=", r.mailWorkers))
+	}
+	return command
 }
 
 // askShop returns nil if the shop shows its front page.

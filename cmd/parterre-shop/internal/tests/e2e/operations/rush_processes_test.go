@@ -23,7 +23,7 @@ func TestARushIsMeasured(t *testing.T) {
 	node := testbuild.Program(t, "parterre")
 	file := filepath.Join(t.TempDir(), "rush.json")
 	args := append(strings.Fields(`rush --purchases 3 --warm-up 1 --buyers 2 --seats 100 --earlier-purchases 30
-		--past-events 3 --waiting 7 --stay 0s --json`), file)
+		--past-events 3 --waiting 7 --stay 0s --provider-delay 20ms --mail-delay 10ms --mail-workers 2 --json`), file)
 	if storetest.OnPostgres() {
 		args = append(args, "--postgres", storetest.Empty(t), "--streams", "shop")
 	}
@@ -43,7 +43,7 @@ func TestARushIsMeasured(t *testing.T) {
 		t.Fatal(err)
 	}
 	if r.Purchases != 3 || r.TicketsPerHour <= 0 || r.TotalMillis == nil || *r.TotalMillis <= 0 || len(r.Waits) == 0 ||
-		r.ClusterCalls < 2 || r.ProviderCalls < 2 ||
+		r.ClusterCalls < 2 || r.ProviderCalls < 2 || r.ShopPeakBytes < 1<<20 || r.ProviderDelayMillis != 20 ||
 		r.SQL == nil || r.SQL.Transactions < 1 || r.SQL.Statements <= r.SQL.Transactions {
 		t.Error(string(text))
 	}
@@ -58,11 +58,12 @@ func TestAnUpgradeCanBeMeasuredAgainstTheOldShop(t *testing.T) {
 	if *oldNode == "" {
 		t.Skip("make upgrade runs it")
 	}
-	args := strings.Fields("rush --purchases 3 --warm-up 1 --buyers 2 --seats 100 --earlier-purchases 30 --binary")
+	args := strings.Fields(`rush --purchases 3 --warm-up 1 --buyers 2 --seats 100 --earlier-purchases 30 --rounds 1
+		--beside`)
 	command := exec.CommandContext(t.Context(), os.Args[0], append(args, *oldNode)...)
-	command.Env = append(os.Environ(), asShop+"=1")
+	command.Env = append(os.Environ(), asShop+"=1", "PARTERRE="+testbuild.Program(t, "parterre"))
 	if said, err := command.CombinedOutput(); err != nil ||
-		!strings.Contains(string(said), "Money, tickets and mails agree") {
+		strings.Count(string(said), "Money, tickets and mails agree") != 2 {
 		t.Fatalf("the run has failed: %v\n%s", err, said)
 	}
 }

@@ -1,0 +1,20 @@
+package rush
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestRatiosAreTakenWithinEachRound(t *testing.T) {
+	var rounds Rounds
+	for _, millis := range [][2]float64{{30, 100}, {40, 50}, {54, 60}} {
+		rounds = append(rounds, map[Run]Report{ThisBuild: {TotalMillis: &millis[0]}, OtherBuild: {TotalMillis: &millis[1]}})
+	}
+	var table strings.Builder
+	rounds.Print(&table)
+	said := strings.Join(strings.Fields(table.String()), " ")
+	const want = "40.0 (30.0–54.0) the other build 60.0 (50.0–100.0) 0.80 (0.30–0.90)"
+	if !strings.Contains(said, want) || strings.Contains(said, "delays") || strings.Contains(said, "NaN") {
+		t.Error(&table)
+	}
+}
