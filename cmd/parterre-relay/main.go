@@ -33,7 +33,7 @@ func newRoot(std cli.Streams) *cobra.Command {
 	c := &config{log: slog.New(slog.NewJSONHandler(std.Err, nil)), registry: prometheus.NewRegistry()}
 	root.PersistentFlags().StringVar(&c.database, "database", "",
 		"PostgreSQL's URL, as postgres://relay@db.example/sales (default: the variable "+databaseVariable+")")
-	root.AddCommand(newPostgres(c), newWebhooks(c), cli.NewVersion(std))
+	root.AddCommand(newPostgres(c), newWebhooks(c), newRejoin(c, std), cli.NewVersion(std))
 	return root
 }
 

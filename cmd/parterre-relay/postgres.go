@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"database/sql"
+	"fmt"
 	"strconv"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -11,11 +12,29 @@ import (
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
+	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/guard"
 )
 
+// source has the flags that name a cluster.
+type source struct {
+	endpoints []string
+	ca        string
+}
+
+func (s *source) register(cmd *cobra.Command) {
+	f := cmd.Flags()
+	f.StringSliceVar(&s.endpoints, "endpoints", []string{"http://127.0.0.1:8080"}, "HTTP addresses of the nodes")
+	f.StringVar(&s.ca, "ca", "", "authority that signed the nodes' certificates (PEM; default: those of this machine)")
+}
+
+func (s *source) connect() (*client.Client, error) {
+	return cli.Client("parterre-relay", s.endpoints, s.ca)
+}
+
 func newPostgres(c *config) *cobra.Command {
-	var endpoints []string
-	var ca string
+	var from source
+	var keptDays int
 	cmd := &cobra.Command{
 		Use:   "postgres",
 		Short: "Copy events, orders, tickets and changes into PostgreSQL, and follow what changes",
@@ -24,7 +43,10 @@ func newPostgres(c *config) *cobra.Command {
 		Example: "  parterre-relay postgres --database postgres://relay@db.example/sales --endpoints http://10.0.0.1:8080",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			api, err := cli.Client("parterre-relay", endpoints, ca)
+			if keptDays < 0 || keptDays > maxKeptDays {
+				return fmt.Errorf("--keep-changes-days: must be from 0 to %d", maxKeptDays)
+			}
+			api, err := from.connect()
 			if err != nil {
 				return err
 			}
@@ -33,6 +55,10 @@ func newPostgres(c *config) *cobra.Command {
 			missing := newPartitionCounter(c, "parterre_relay_changes_missing_total",
 				"Changes that the cluster did not keep until they were copied.")
 			return c.serve(cmd.Context(), func(ctx context.Context, db *sql.DB) error {
+				if keptDays > 0 {
+					pruning := guard.Task(c.log, "pruning changes")
+					pruning.Go(pruning.Restarting(ctx, func() { keepPruning(ctx, db, keptDays, c.log) }))
+				}
 				copier := salesdb.Copier{API: api, DB: db, Log: c.log, Count: func(partition, changes, gone int) {
 					copied.WithLabelValues(strconv.Itoa(partition)).Add(float64(changes))
 					missing.WithLabelValues(strconv.Itoa(partition)).Add(float64(gone))
@@ -41,8 +67,9 @@ func newPostgres(c *config) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringSliceVar(&endpoints, "endpoints", []string{"http://127.0.0.1:8080"}, "HTTP addresses of the nodes")
-	cmd.Flags().StringVar(&ca, "ca", "", "authority that signed the nodes' certificates (PEM; default: those of this machine)")
+	from.register(cmd)
+	cmd.Flags().IntVar(&keptDays, "keep-changes-days", 0,
+		"days after an event's deletion for which the table changes keeps its rows (default: for ever)")
 	c.registerMetrics(cmd)
 	return cmd
 }

@@ -146,6 +146,10 @@ relay-kills: ## the relay killed 400 times while it copies 200,000 orders, nodes
 	nice $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h ./cmd/parterre-relay \
 		-run TestARelayThatIsKilled -v -args -orders 200000 -kills 400
 
+relay-rejoin: ## how long the relay needs to rejoin with 780,000 past events and 2,000 live ones; needs PostgreSQL
+	$(TEST) -tags $(TAGS),peers -timeout 30m -v ./cmd/parterre-relay -run TestRejoinKeeps \
+		-args -past-events 780000 -live-events 2000
+
 webhooks-sell-out: ## how soon 25,000 sales reach a receiver that needs 100 ms, while the relay is killed; needs PostgreSQL
 	$(TEST) -tags $(TAGS),peers -timeout 30m -v ./cmd/parterre-relay -run TestASellOutReaches -args -webhook-sales 25000
 

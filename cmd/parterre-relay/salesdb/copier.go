@@ -57,8 +57,8 @@ const (
 )
 
 // ErrOtherHistory says that the database is of another cluster, or of this one before it was restored from a backup.
-var ErrOtherHistory = errors.New("the cluster was restored from a backup, or is another one: go on with an empty " +
-	"database, and keep this one, which has the orders that the cluster lost")
+var ErrOtherHistory = errors.New("the cluster was restored or recovered, or is another one: check --endpoints, " +
+	"and then run `parterre-relay rejoin`, or finish it")
 
 var errLeaving = errors.New("the node is about to leave")
 
@@ -258,7 +258,7 @@ func (c *Copier) storeChanges(
 func (c *Copier) closeGap(ctx context.Context, gap *gapError) error {
 	err := c.readEvent(ctx, gap.event)
 	if client.CodeOf(err) == client.CodeUnknownEvent { // deleted meanwhile, so only the following changes are left
-		err = c.store(ctx, func(r *rows) error { return r.deleted(gap.event, gap.revision-1) })
+		err = c.store(ctx, func(r *rows) error { return r.deleted(gap.event, gap.revision-1, time.Now().UTC()) })
 	}
 	return err
 }
@@ -286,7 +286,9 @@ func (c *Copier) page(ctx context.Context, partition int, after client.After) (p
 		if client.CodeOf(err) != client.CodeChangesGone {
 			return page, "", err
 		}
-		first = cmp.Or(meta.Position, first) // a gateway keeps none
+		if first == "" || meta.Position != "" && logIndex(meta.Position) < logIndex(first) { // a gateway keeps none
+			first = meta.Position
+		}
 	}
 	return nil, first, err
 }
@@ -300,7 +302,8 @@ func (c *Copier) readAll(ctx context.Context, partition int, position, first str
 		return err
 	}
 	for _, event := range events {
-		if err := c.readEvent(ctx, event); err != nil {
+		err := c.readEvent(ctx, event)
+		if err != nil && client.CodeOf(err) != client.CodeUnknownEvent { // else the changes will have its deletion
 			return err
 		}
 	}

@@ -73,19 +73,26 @@ func (c *Copier) previewPartition(ctx context.Context, partition int, end int64)
 
 // EventsInFeed reads all changes that the cluster keeps, and returns the keys of their events. If the feed is complete,
 // the cluster has never had another event.
-func (c *Copier) EventsInFeed(ctx context.Context) (events map[string]bool, isComplete bool, _ error) {
+func (c *Copier) EventsInFeed(ctx context.Context) (events map[string]bool, isComplete bool, err error) {
+	events = map[string]bool{}
+	isComplete, err = c.eachKeptChange(ctx, func(change *client.Change) { events[change.Event] = true })
+	return events, isComplete, err
+}
+
+// eachKeptChange reads all changes that the cluster keeps, and reports whether it has dropped none.
+func (c *Copier) eachKeptChange(ctx context.Context, do func(*client.Change)) (isComplete bool, _ error) {
 	partitions, err := c.countPartitions(ctx)
 	if client.CodeOf(err) == client.CodeChangesGone { // no node keeps changes
-		return nil, false, nil
+		return false, nil
 	}
 	if err != nil {
-		return nil, false, err
+		return false, err
 	}
 	ends, err := c.ends(ctx, partitions)
 	if err != nil {
-		return nil, false, err
+		return false, err
 	}
-	events, isComplete = map[string]bool{}, true
+	isComplete = true
 	for partition := range partitions {
 		end, hasEnd := ends[partition]
 		for position := "0"; !hasEnd || logIndex(position) < logIndex(end); {
@@ -93,10 +100,10 @@ func (c *Copier) EventsInFeed(ctx context.Context) (events map[string]bool, isCo
 			if client.CodeOf(err) == client.CodeChangesGone {
 				page, isComplete = &client.ChangePage{Next: cmp.Or(first, position)}, false
 			} else if err != nil {
-				return nil, false, err
+				return false, err
 			}
 			for i := range page.Changes {
-				events[page.Changes[i].Event] = true
+				do(&page.Changes[i])
 			}
 			if page.Next == position {
 				break
@@ -104,7 +111,7 @@ func (c *Copier) EventsInFeed(ctx context.Context) (events map[string]bool, isCo
 			position = page.Next
 		}
 	}
-	return events, isComplete, nil
+	return isComplete, nil
 }
 
 func (c *Copier) previewLists(ctx context.Context, partition int) error {
@@ -127,7 +134,8 @@ func (c *Copier) inspectChanges(ctx context.Context, changes []client.Change) er
 }
 
 // Rejoin makes the database follow a cluster that was restored. It reads all events from their lists, and then stores
-// new positions. Before that, the caller ends what the cluster has lost, with [EndTicket] and [ForgetEvent].
+// new positions. Before that, the caller ends what the cluster has lost, with [EndTicket] and [ForgetEvent]. This
+// suits a shop, which repairs the cluster and needs no changes of that time. A relay uses [Copier.PlanRejoin].
 func (c *Copier) Rejoin(ctx context.Context) error {
 	ends, err := c.ends(ctx, allPartitions)
 	if err != nil {
@@ -161,10 +169,14 @@ func (c *Copier) Rejoin(ctx context.Context) error {
 // EndTicket ends a ticket of the copy that a restored cluster lacks, and with its last ticket the order. The totals
 // count it as returned, or as changed if another ticket replaces it. A ticket that has ended is only marked as lost.
 func EndTicket(ctx context.Context, tx *sql.Tx, event, order, ticket string, isReplaced bool) error {
-	r, why := newRows(ctx, tx), whyCancelled
+	why := whyCancelled
 	if isReplaced {
 		why = whyChanged
 	}
+	return newRows(ctx, tx).endTicket(event, order, ticket, why)
+}
+
+func (r *rows) endTicket(event, order, ticket, why string) error {
 	err := r.exec(`update tickets set cancelled_at = coalesce(cancelled_at, $4),
 		cancelled_why = case when cancelled_at is null then $5 else cancelled_why end,
 		counted = case when counted < 0 then 0 else counted end where event = $1 and order_id = $2 and ticket = $3`,

@@ -137,113 +137,6 @@ func (r *rows) move(partition int, from, to string, until *time.Time) error {
 	return errMoved
 }
 
-// progress is how far an event is copied. Its orders are ahead of its changes after they were read from their list.
-type progress struct {
-	event           string
-	orders, changes int64 // revisions
-}
-
-func (r *rows) progressOf(event string) (*progress, error) {
-	p := &progress{event, -1, -1} // the first change has revision 0
-	err := r.tx.QueryRowContext(r.ctx, `select revision, changes_revision from events where event = $1`, event).
-		Scan(&p.orders, &p.changes)
-	if errors.Is(err, sql.ErrNoRows) {
-		err = nil
-	}
-	return p, err
-}
-
-// page adds changes, and returns the new changes: a page may have been stored in part.
-func (r *rows) page(changes []client.Change) (added []client.Change, err error) {
-	if err := r.findUnusual(changes); err != nil {
-		return nil, err
-	}
-	events := map[string]*progress{}
-	for i := range changes {
-		c := &changes[i]
-		p := events[c.Event]
-		if p == nil {
-			if p, err = r.progressOf(c.Event); err != nil {
-				return nil, err
-			}
-			events[c.Event] = p
-		}
-		if int64(c.Revision) <= p.changes {
-			continue
-		}
-		if err := r.next(p, c); err != nil {
-			return nil, err
-		}
-		added = append(added, *c)
-	}
-	for _, p := range events {
-		err := r.exec(`update events set revision = $1, changes_revision = $2 where event = $3`, p.orders, p.changes, p.event)
-		if err != nil {
-			return nil, err
-		}
-	}
-	return added, nil
-}
-
-// next adds an event's next change.
-func (r *rows) next(p *progress, c *client.Change) error {
-	revision := int64(c.Revision)
-	if revision > p.orders+1 {
-		return &gapError{c.Event, revision}
-	}
-	if revision > p.changes+1 {
-		r.addMissing(p, revision-1, c.At)
-	}
-	err := r.change(c, revision > p.orders)
-	p.orders, p.changes = max(p.orders, revision), max(p.changes, revision)
-	return err
-}
-
-// noteMissing looks for changes that are missing at the end of an event: all up to a log index were seen, and its orders
-// were read from their list before that.
-func (r *rows) noteMissing(partition int, seen int64) error {
-	found, err := r.tx.QueryContext(r.ctx, `select event, revision, changes_revision from events
-		where partition_number = $1 and changes_revision < revision and listed_at <= $2`, partition, seen)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = found.Close() }()
-	for found.Next() {
-		p := &progress{}
-		if err := found.Scan(&p.event, &p.orders, &p.changes); err != nil {
-			return err
-		}
-		r.addMissing(p, p.orders, time.Now())
-	}
-	if err := errors.Join(found.Err(), found.Close()); err != nil || r.missing == 0 {
-		return err
-	}
-	return r.exec(`update events set changes_revision = revision
-		where partition_number = $1 and changes_revision < revision and listed_at <= $2`, partition, seen)
-}
-
-// addMissing adds a line in place of an event's changes up to a revision.
-func (r *rows) addMissing(p *progress, last int64, at time.Time) {
-	r.changes.add(p.event, last, ChangesMissing, at, nil, string(MissingBody(p.event, p.changes+1, last, at)))
-	r.missing += int((last - p.changes) % leftOut)
-	p.changes = last
-}
-
-// leftOut is how many revisions of each event a cluster leaves out when it is restored or recovered (package cluster):
-// there are no changes of these.
-const leftOut = 1 << 32
-
-// ChangesMissing is the type of a row that stands for changes which are lost.
-const ChangesMissing = "changes.missing"
-
-// MissingBody returns a body in the form of a change that says which changes of an event are missing.
-func MissingBody(event string, first, last int64, at time.Time) []byte {
-	body, _ := json.Marshal(map[string]any{ // it never fails
-		"event": event, "revision": last, "type": ChangesMissing, "at": at.UTC(), "first_revision": first,
-	})
-	return body
-}
-
 // change records a change, and what it means for the other tables unless they show that already.
 func (r *rows) change(c *client.Change, isNew bool) error {
 	body, err := json.Marshal(c)
@@ -266,7 +159,7 @@ func (r *rows) change(c *client.Change, isNew bool) error {
 		settings.Event, settings.Revision, settings.Chart = c.Event, c.Revision, c.Chart
 		return r.event(&settings)
 	case c.Type == client.ChangeEventDeleted:
-		return r.deleted(c.Event, int64(c.Revision))
+		return r.deleted(c.Event, int64(c.Revision), c.At)
 	case c.Order != "" && c.Type != client.ChangeOrderMetadata:
 		return r.orderChange(c)
 	}
@@ -367,10 +260,11 @@ func (r *rows) event(e *client.Event) error {
 }
 
 // deleted records that the cluster deleted an event after a revision. Its orders and tickets stay.
-func (r *rows) deleted(event string, revision int64) error {
-	return r.exec(`insert into events (event, revision, chart, name, currency, state)
-		values ($1, $2, '', '', '', 'deleted')
-		on conflict (event) do update set revision = excluded.revision, state = excluded.state`, event, revision)
+func (r *rows) deleted(event string, revision int64, at time.Time) error {
+	return r.exec(`insert into events (event, revision, chart, name, currency, state, prune_until)
+		values ($1, $2, '', '', '', 'deleted', $3)
+		on conflict (event) do update set revision = excluded.revision, state = excluded.state,
+		prune_until = coalesce(events.prune_until, excluded.prune_until)`, event, revision, at)
 }
 
 func (r *rows) ticket(

@@ -87,3 +87,12 @@ func eachRow(ctx context.Context, db querier, do func(*sql.Rows) error, query st
 	}
 	return found.Err()
 }
+
+// texts returns the only column of a query.
+func texts(ctx context.Context, db querier, query string) (all []string, _ error) {
+	err := eachRow(ctx, db, func(row *sql.Rows) error {
+		all = append(all, "")
+		return row.Scan(&all[len(all)-1])
+	}, query)
+	return all, err
+}
