@@ -28,7 +28,7 @@ var harmless = map[string]string{
 	"codes": queue + "kind name batch typed scope types allotments percent amount balance currency uses per_buyer " +
 		"alike per_order used bank purchase ticket language since until",
 	"events": "event revision chart name starts_at currency state partition_number " +
-		"changes_revision listed_at counted webhooks_revision",
+		"changes_revision listed_at counted webhooks_revision created_at prune_until",
 	"coins":          "currency coin",
 	"hall_changes":   "event plan",
 	"holder_words":   "purchase event ticket",
