@@ -36,6 +36,8 @@ type Choices struct {
 	account    *stripe.Client // of the page Payments: provider, or the last of former; nil = none
 	IsOffline  bool
 	isClosed   bool
+
+	noAttachments bool
 }
 
 // give notes the flag, variable or file that has set a flag or a variable. The first source counts.
@@ -160,6 +162,8 @@ func (ch *Choices) set(name, value string) (err error) {
 		return cmp.Or(err, ch.look.SetLogo(file))
 	case shopsettings.EmbedIn:
 		ch.embedIn = strings.Fields(value)
+	case shopsettings.Attachments:
+		ch.noAttachments = value == shopsettings.Links
 	case shopsettings.Payments:
 		ch.IsOffline = value == shopsettings.Offline
 	}

@@ -47,6 +47,7 @@ func (all *Editions) newServices(ch *Choices, events *catalog.Catalog, mailServe
 	})
 	s.Post = &mailer.Post{
 		Store: db, Tickets: s.Tickets, From: ch.From, Server: mailServer, Workers: c.mailWorkers, Log: c.Log,
+		NoAttachments: ch.noAttachments,
 	}
 	*s.Notify = notices.Notify{
 		Post: s.Post, Ballots: line, Log: c.Log, Push: c.Push, Delay: c.NoticeDelay, RefundAfter: c.refundAfter,

@@ -40,6 +40,8 @@ type Post struct {
 	Server  *Server
 	Workers int // mails of [Post.Queue] that are sent at once; 0 = [jobs.UsualWorkers]
 	Log     *slog.Logger
+	// NoAttachments puts links in place of the files with tickets and receipts. Invoices stay attached.
+	NoAttachments bool
 
 	sent    *prometheus.CounterVec  // nil = nobody counts
 	watched *atomic.Pointer[Server] // that the metrics are about
@@ -117,38 +119,6 @@ func (p *Post) writeOrders(_ context.Context, q *queued) (*Mail, error) {
 	m := NewMail(w, w.T("mail_orders"))
 	m.Button(w.T("mail_orders_text"), w.T("mail_orders_button"), p.OrdersLink(q.address))
 	return m, nil
-}
-
-// PDFType is the type of attached PDF files.
-const PDFType = "application/pdf"
-
-// Attach adds an order's tickets to a mail, to print, its receipt, and the event for a calendar. It adds nothing
-// while a code is kept back.
-func (p *Post) Attach(ctx context.Context, m *Mail, o *ticket.Order) error {
-	if !o.HasAllCodes() {
-		return nil
-	}
-	pdf, err := p.Tickets.PDF(ctx, o)
-	if err != nil {
-		return err
-	}
-	name, note := "tickets.pdf", "mail_attached"
-	if o.HasOnlyGiftCards() {
-		name, note = "gift-card.pdf", "gift_attached"
-	}
-	m.Attach(File{name, PDFType, pdf})
-	if o.HasReceipt() {
-		receipt, err := p.Tickets.Receipt(ctx, o)
-		if err != nil {
-			return err
-		}
-		m.Attach(File{"receipt.pdf", PDFType, receipt})
-	}
-	if calendar := o.Calendar(); calendar != nil {
-		m.Attach(File{"event.ics", "text/calendar; charset=utf-8", calendar})
-	}
-	m.Note(o.T(note), "", "")
-	return nil
 }
 
 const (

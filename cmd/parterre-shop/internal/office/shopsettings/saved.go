@@ -26,6 +26,8 @@ const (
 	MailHost = "mail-host" // with the port
 	MailUser = "mail-user"
 	Payments = "payments" // Online or Offline; "" = nobody has chosen yet
+	// Attachments says how mails bring tickets and receipts: as Files or as Links; "" = as files.
+	Attachments = "attachments"
 	// FirstZone is the time zone of the invoices that were written before invoices kept their own.
 	FirstZone = "first-zone"
 
@@ -35,9 +37,10 @@ const (
 	state         = "state" // closed or opened; "" = the shop was never closed
 )
 
-// The values of Payments and of state.
+// The values of Payments, of Attachments and of state.
 const (
 	Online, Offline = "online", "offline"
+	Files, Links    = "files", "links"
 	closed, opened  = "closed", "open"
 )
 

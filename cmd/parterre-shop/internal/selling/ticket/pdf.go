@@ -50,7 +50,7 @@ func (m *Maker) PDF(ctx context.Context, o *Order) ([]byte, error) {
 			return nil, err
 		}
 	}
-	if o.HasReceipt() && len(tickets) > 0 {
+	if o.HasReceiptWithTickets() {
 		if err := m.drawReceipt(ctx, s, o); err != nil {
 			return nil, err
 		}

@@ -15,6 +15,12 @@ import (
 // on have no receipt.
 func (o *Order) HasReceipt() bool { return o.Taken() > 0 && (len(o.Bill) > 0 || o.SoldAt > 0) }
 
+// HasReceiptWithTickets reports whether the file of [Maker.PDF] has the receipt. Gift cards alone come without it,
+// since they are given away.
+func (o *Order) HasReceiptWithTickets() bool {
+	return o.HasReceipt() && slices.ContainsFunc(o.Tickets, func(t Ticket) bool { return t.Code != "" && t.Gift == nil })
+}
+
 // Total returns what an order costs now.
 func (o *Order) Total() (total int64) {
 	for i := range o.Bill {

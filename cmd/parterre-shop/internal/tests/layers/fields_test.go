@@ -64,6 +64,7 @@ var pageAddresses = map[string]string{
 	"staff/settings/payments":      "/staff/payments",
 	"staff/settings/questions":     "/staff/events/*/questions",
 	"staff/settings/returns":       "/staff/returns",
+	"staff/settings/attachments":   "/staff/attachments",
 	"staff/settings/show-page":     "/staff/events/*/page",
 	"staff/team/person":            "/staff/people/* /staff/people/new/",
 

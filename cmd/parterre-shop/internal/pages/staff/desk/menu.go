@@ -67,6 +67,7 @@ var sections = []struct {
 		{Planner, OfShop, "/staff/branding", "Branding"},
 		{Operator, OfShop, "/staff/payments", "Payments"},
 		{Operator, OfShop, "/staff/email", "Email"},
+		{Planner, OfShop, "/staff/attachments", "Email attachments"},
 		{Planner, OfShop, "/staff/returns", "Returns"},
 		{Planner, OfShop, "/staff/paper", "Ticket layout and VAT"},
 		{Planner, Filtered, "/staff/halls", "Seating plans"},

@@ -26,6 +26,8 @@ var Routes = desk.Area(files, slices.Concat(eventRoutes,
 	desk.Guarded(securitylog.Email,
 		houseRoutes(desk.Operator, emailPath, secretsForm, showEmail, saveEmail, shopsettings.MailHost, shopsettings.Sender)...),
 	houseRoutes(desk.Planner, "/staff/returns", form.Small, showReturns, saveReturns, shopsettings.Returns),
+	houseRoutes(desk.Planner, "/staff/attachments", form.Small, showAttachments, saveAttachments,
+		shopsettings.Attachments),
 )...)
 
 var eventRoutes = []desk.Route{

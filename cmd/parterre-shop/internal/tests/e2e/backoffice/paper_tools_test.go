@@ -96,7 +96,8 @@ func TestOtherProgramsReadMailsAndPaper(t *testing.T) {
 	} {
 		t.Run(c.lang, func(t *testing.T) {
 			var codes []string
-			for _, name := range in.BuysCosi(t, c.lang, c.name, c.lang, c.seats...).Tickets() {
+			buyer := in.BuysCosi(t, c.lang, c.name, c.lang, c.seats...)
+			for _, name := range buyer.Tickets() {
 				codes = append(codes, ticket.Code(in.Books.TicketSigner, e2e.Cosi, name))
 			}
 			scan := func(what string, files []string) {
@@ -130,7 +131,8 @@ func TestOtherProgramsReadMailsAndPaper(t *testing.T) {
 			pdf := save(t, "tickets-"+c.lang+".pdf", m.Files[0].Content)
 			w := i18n.In(c.lang, time.UTC)
 			isCalled(t, pdf, c.lang, w.T("tickets")+" · Così fan tutte")
-			isCalled(t, save(t, "receipt-"+c.lang+".pdf", m.Files[1].Content), c.lang, w.T("receipt")+" · Così fan tutte")
+			receipt := save(t, "receipt-"+c.lang+".pdf", []byte(buyer.File("receipt.pdf")))
+			isCalled(t, receipt, c.lang, w.T("receipt")+" · Così fan tutte")
 			text := strings.Join(strings.Fields(output(t, "", "pdftotext", "-raw", pdf, "-")), " ")
 			e2e.HasAll(t, "the PDF", text, c.says...)
 			for _, percent := range []int{100, 70} {

@@ -77,7 +77,7 @@ func buySeason(t *testing.T, s *e2e.Street) {
 		t.Error("no receipt")
 	}
 	m := s.Mail(t, "anna@buyer.test", "Your tickets for Season ticket")
-	if !strings.Contains(m.Text, "Theatre Ltd") || !strings.Contains(m.Text, "/terms") || len(m.Files) != 3 {
+	if !strings.Contains(m.Text, "Theatre Ltd") || !strings.Contains(m.Text, "/terms") || len(m.Files) != 2 {
 		t.Errorf("%d files, and %s", len(m.Files), m.Text)
 	}
 	one := anna.Tickets()[:1]

@@ -130,7 +130,7 @@ func TestABuyersEvening(t *testing.T) {
 		if _, err := s.Core.PatchEvent(t.Context(), shoptest.Event, client.Settings{StartsAt: &later}); err != nil {
 			t.Fatal(err)
 		}
-		if m := s.Mail(t, "anna@buyer.test", "New date for Opening night"); len(m.Files) != 3 {
+		if m := s.Mail(t, "anna@buyer.test", "New date for Opening night"); len(m.Files) != 2 {
 			t.Errorf("%d files came with it", len(m.Files))
 		}
 	})
