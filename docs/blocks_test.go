@@ -15,7 +15,6 @@ var independentBlocks = map[string][]string{
 	"CONTRIBUTING.md":                     {"make build"},
 	"README.md":                           {"sudo apt install"},
 	"docs/RUNBOOK.md":                     {"parterre debug bundle"},
-	"docs/explanation/benchmarks.md":      {"PGO=auto"},
 	"docs/explanation/chaos.md":           {"make chaos"},
 	"docs/how-to/cluster/keys.md":         {"parterre key make boss"},
 	"docs/how-to/cluster/sign-in.md":      {"parterre serve"},

@@ -5,6 +5,8 @@
 // with fresh events, and stopped, so that two never share the machine. Every second round goes backwards, so that a
 // machine that slows down favours no system. A ratio is formed of two cells of the same round.
 //
+// Trials in the first round choose the size of each pool, and the processors of web servers and of peers' nodes.
+//
 // An order is two steps, hold and confirm, each durable before its answer; a client waits for one answer before it asks
 // the next. Parties are 1 to 4 people, mean 2.3, by the same cycle everywhere. Parties that choose take neighbours in a
 // row, rows by a Zipf law of exponent 1 from the stage outwards, from one map that the clients share; one party in

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/bench/peers"
+	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/bench/report"
 )
 
@@ -21,7 +22,8 @@ func (r *Result) Document() *report.Comparison {
 		Name: "Parterre beside its peers", SecondsPerRound: r.options.Duration.Seconds(),
 		Notes: []string{
 			"Every order is two steps, a hold and its confirmation, each durable before its answer. Systems ran one at a " +
-				"time, in turns; Parterre's clients speak TCP, PostgreSQL's and Redis's a unix socket.",
+				"time, in turns; Parterre's clients speak TCP, PostgreSQL's and Redis's a unix socket. " +
+				"A database's own protocol never has TLS.",
 			"The peers decide about seats and deadlines, and nothing else: no prices, limits or idempotency keys.",
 		},
 	}
@@ -64,7 +66,13 @@ func (s *systemState) reported() []report.System {
 		}
 		system := report.System{
 			Name: name, Ours: s.ours, Version: s.version, Copies: s.facts.Copies, Absent: s.absent,
-			Durability: s.facts.Durability + "; can be lost: " + s.facts.CanLose,
+			Durability: s.facts.Durability + "; can be lost: " + s.facts.CanLose, Ordinary: m.Ordinary,
+		}
+		if s.facts.TLS != peers.NoTLS {
+			system.TLS = s.facts.TLS.String()
+		}
+		if s.facts.TriesProcessors && s.absent == "" && !process.Fixed() {
+			system.Note = "Each node has " + processors(s.nodesHaveAll) + ", the best in a trial."
 		}
 		for _, text := range s.facts.Settings {
 			key, value, ok := strings.Cut(text, "=")
@@ -132,13 +140,25 @@ func (c *cellState) entry() report.Entry {
 	}
 	//lint:ignore SA1019 older programs read it
 	e.Road = e.Transport
-	if c.pool > 0 && c.failure == "" && c.pool != c.Clients {
-		e.Note = fmt.Sprintf("%d connections, the best in a trial", c.pool)
-		if c.pool == 1 {
-			e.Note = "one connection, the best in a trial"
-		}
+	if chosen := c.chosen(); len(chosen) > 0 && c.failure == "" {
+		e.Note = strings.Join(chosen, " and ") + ", the best in a trial"
 	}
 	return e
+}
+
+// chosen names the settings that trials have chosen for the cell.
+func (c *cellState) chosen() (list []string) {
+	switch c.pool {
+	case 0, c.Clients:
+	case 1:
+		list = append(list, "one connection")
+	default:
+		list = append(list, fmt.Sprintf("%d connections", c.pool))
+	}
+	if c.Mode.Web && !process.Fixed() {
+		list = append(list, processors(c.webHasAll)+" for the web server")
+	}
+	return list
 }
 
 // reported converts a measurement for the report.

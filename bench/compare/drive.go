@@ -22,17 +22,20 @@ type Load struct {
 // Drive runs the load on all clients until its duration has passed, everything is sold or ctx ends. A client that has
 // begun an order finishes it, so that every answer is known.
 func Drive(ctx context.Context, clients []peers.Client, l Load) (*peers.Measured, error) {
+	callers := make([]*caller, len(clients))
+	for i, client := range clients { // before the clock starts, since their histograms are large
+		callers[i] = &caller{client: client, load: l, measured: peers.NewMeasured()}
+	}
 	start := time.Now()
 	schedule := newSchedule(start, l.Rate)
-	callers := make([]*caller, len(clients))
 	errs := make([]error, len(clients))
 	stop, cancel := context.WithDeadline(ctx, start.Add(l.Duration))
 	defer cancel()
 	var all sync.WaitGroup
-	for i, client := range clients {
-		callers[i] = newCaller(client, l, schedule)
+	for i, c := range callers {
+		c.schedule = schedule
 		all.Go(func() {
-			errs[i] = callers[i].run(ctx, stop)
+			errs[i] = c.run(ctx, stop)
 			if errs[i] != nil {
 				cancel() // the others need not go on
 			}
@@ -58,10 +61,6 @@ type caller struct {
 	schedule *schedule
 	party    peers.Party
 	measured *peers.Measured
-}
-
-func newCaller(client peers.Client, l Load, s *schedule) *caller {
-	return &caller{client: client, load: l, schedule: s, measured: peers.NewMeasured()}
 }
 
 func (c *caller) run(ctx, stop context.Context) error {

@@ -44,7 +44,7 @@ type Options struct {
 	// not end in time. The result reports that.
 	Within   time.Duration
 	Duration time.Duration // length of one measurement, after its warm-up
-	// Thin leaves out best available with more than the fewest clients, which no aim asks for, and tries pools with one
+	// Thin leaves out best available and ordinary clients with more than the fewest clients, and makes trials with one
 	// number of clients only.
 	Thin bool
 	Dir  string // a directory that unprivileged accounts may pass through

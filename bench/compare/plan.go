@@ -54,7 +54,7 @@ func (o *Options) cells(s *System) []Cell {
 			if mode.Clients > 0 {
 				clients = []int{mode.Clients}
 			}
-			if o.Thin && w > 0 && len(clients) > 0 {
+			if o.Thin && (w > 0 || mode.Ordinary) && len(clients) > 0 {
 				clients = []int{slices.Min(clients)}
 			}
 			for _, n := range clients {

@@ -22,12 +22,14 @@ type systemState struct {
 	version string
 	absent  string // why it was not measured
 	cells   []*cellState
+
+	nodesHaveAll bool // a trial has given each node all processors
 }
 
 // cellState is the result of one cell: a measurement for each round, nil if it failed.
 type cellState struct {
 	Cell
-	pool    int
+	tuning
 	failure string
 	rounds  []*report.Measure
 }

@@ -283,3 +283,26 @@ func TestErrorsOfARunNameTheCell(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestOnlySystemsWithTheSameClientsAndTLSArePaired(t *testing.T) {
+	light := peers.Mode{Name: "light", Transport: report.Single, MostPerSecond: mostInMemory}
+	ordinary := light
+	ordinary.Name, ordinary.System, ordinary.Ordinary = "ordinary", "ordinary", true
+	encrypted := newMemory("encrypted", light, ordinary)
+	encrypted.facts.TLS = peers.FullTLS
+	o := options(t, System{Peer: newMemory("ours", light, ordinary), Ours: true},
+		System{Peer: newMemory("peer", light, ordinary)}, System{Peer: encrypted})
+	o.Works, o.Clients, o.Rounds = []Work{Chosen}, []int{2}, 1
+	r, err := Run(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	c := r.Document()
+	for _, p := range c.Pairs(&c.Works[0]) {
+		got = append(got, p.Ours.System+" / "+p.Theirs.System)
+	}
+	if want := []string{"The ours / The peer", "The ours, ordinary / The peer, ordinary"}; !slices.Equal(got, want) {
+		t.Errorf("the pairs are %q, want %q", got, want)
+	}
+}

@@ -28,6 +28,10 @@ type Facts struct {
 	Settings []string
 	// Modes are the ways to drive it.
 	Modes []Mode
+	// TLS says which of its connections are encrypted.
+	TLS TLS
+	// TriesProcessors is set if it heeds Setup.AllProcessors. A trial before the rounds then picks the better setting.
+	TriesProcessors bool
 
 	// Deprecated: use Server.Version. No release has set or read this field.
 	Version string `json:"-"`
@@ -53,6 +57,10 @@ type Mode struct {
 	// Pools are the numbers of connections to try. A trial before the rounds picks the best, so that an unsuitable pool
 	// does not hold a system back. If Pools is empty, there is no trial.
 	Pools []int
+	// Web is set if a Fronted server puts a web server in front. A trial picks its processors, too.
+	Web bool
+	// Ordinary is set if the clients use net/http. Such a mode is compared only with other such modes.
+	Ordinary bool
 
 	// Deprecated: use Transport. Road counts if Transport is empty.
 	Road Road `json:"-"`
@@ -65,6 +73,8 @@ type Setup struct {
 	Hall Hall
 	// HoldTTL is how long a hold lasts, in whole seconds.
 	HoldTTL time.Duration
+	// AllProcessors gives each node all processors, and not only its share; see Facts.TriesProcessors.
+	AllProcessors bool
 	// Log gets the processes' output lines, for when something fails; called by many goroutines.
 	Log func(process, line string)
 }
@@ -137,6 +147,12 @@ type Metered interface {
 type Local interface {
 	// PIDs returns a process id for each server that would have a machine of its own. Children count with their parent.
 	PIDs() []int
+}
+
+// Fronted is a Server with modes that run behind a web server.
+type Fronted interface {
+	// SetWebProcessors gives the web server of each later Open all processors, or a node's share of them.
+	SetWebProcessors(all bool)
 }
 
 // NewMeasured returns an empty measurement.

@@ -20,6 +20,11 @@ type System struct {
 	Settings   []Setting `json:"settings,omitempty"`
 	Note       string    `json:"note,omitempty"`
 	Absent     string    `json:"absent,omitempty"` // why it was not measured: "not installed: apt install redis-server"
+
+	// TLS is the run's setting for the system, in words; "" = none. Ordinary marks clients of net/http. Two systems are
+	// compared only if both fields are equal.
+	TLS      string `json:"tls,omitempty"`
+	Ordinary bool   `json:"ordinary,omitempty"`
 }
 
 // Work is one kind of orders that the systems did.

@@ -16,13 +16,19 @@ type Headline struct {
 	Date    time.Time `json:"date"`
 	Machine Machine   `json:"machine"`
 	Lines   []Line    `json:"lines"` // the lines of one work are adjacent, and Parterre's come first
+	// Ratios has Parterre's figure ÷ each system's, with the same clients and within the same rounds.
+	Ratios []Line `json:"ratios,omitempty"`
+	// Conditions says in sentences how the systems were set up. Tables with different conditions are not compared.
+	Conditions      string  `json:"conditions,omitempty"`
+	SecondsPerRound float64 `json:"seconds_per_round,omitempty"` // length of one measurement
+	Older           string  `json:"older,omitempty"`             // the older version, if one was measured
 }
 
 // Line is one system's figure for one work.
 type Line struct {
 	Work     string `json:"work"`
 	System   string `json:"system"`
-	Unit     string `json:"unit"` // "orders/s" or "µs"
+	Unit     string `json:"unit"` // "orders/s" or "µs"; "×" in a ratio
 	Measured Spread `json:"measured"`
 }
 
@@ -59,10 +65,22 @@ func headlineTable(here, published *Headline) *table {
 	for i := range here.Lines {
 		l := &here.Lines[i]
 		row := []cell{{Text: l.title()}, {Text: l.System}, spreadCell(&l.Measured, l.with), {Text: "–"}, {Text: "–"}}
-		if p := published.find(l); p != nil {
+		if p := published.find(l); p != nil && here.Conditions == published.Conditions {
 			row[3], row[4].Text = spreadCell(&p.Measured, p.with), Number(l.Measured.Median/p.Measured.Median)
 		}
 		t.Rows = append(t.Rows, row)
+	}
+	return t
+}
+
+// ratiosTable returns Parterre's lead over each system.
+func ratiosTable(h *Headline) *table {
+	t := &table{
+		Caption: "Ratios with the same clients, within the same rounds", Cards: true,
+		Columns: columns("Work", "System", ">Parterre ÷ system"),
+	}
+	for _, l := range h.Ratios {
+		t.Rows = append(t.Rows, []cell{{Text: l.Work}, {Text: l.System}, spreadCell(&l.Measured, Number)})
 	}
 	return t
 }
@@ -91,8 +109,11 @@ func headlineSection(here, published *Headline) section {
 	for _, text := range differences(here, published) {
 		reasons = append(reasons, para{Text: text})
 	}
-	s.Blocks = append(figures("", pictures...),
-		block{Table: headlineTable(here, published)}, block{Heading: "Why the figures differ", List: reasons})
+	s.Blocks = append(figures("", pictures...), block{Table: headlineTable(here, published)})
+	if len(here.Ratios) > 0 {
+		s.Blocks = append(s.Blocks, block{Table: ratiosTable(here)})
+	}
+	s.Blocks = append(s.Blocks, block{Heading: "Why the figures differ", List: reasons})
 	return s
 }
 
@@ -102,6 +123,10 @@ func differences(here, published *Headline) (list []string) {
 	say := func(format string, args ...any) { list = append(list, fmt.Sprintf(format, args...)) }
 	say("Published: %s, %s, %s, fsync %s, %s.", p.CPU, count(p.Cores, "core", "cores"), p.Disk, Micros(p.FsyncMicros),
 		day(published.Date))
+	if here.Conditions != published.Conditions {
+		say("The published figures are left out, since their conditions differ. Here: %s Published: %s",
+			here.Conditions, published.Conditions)
+	}
 	switch {
 	case m.Cores > p.Cores:
 		say("Cores: %d here. Nodes and load wait less for each other, which helps most at 256 connections and on streams.",
@@ -157,6 +182,9 @@ func WriteHeadline(w io.Writer, r *Run) error {
 		fmt.Fprint(t, "\n\n")
 	}
 	write(headlineTable(r.Headline, r.Published))
+	if len(r.Headline.Ratios) > 0 {
+		write(ratiosTable(r.Headline))
+	}
 	if aims := slices.DeleteFunc(r.shownAims(), func(a Aim) bool { return a.Measured == nil }); len(aims) > 0 {
 		write(aimsTable(aims))
 	}

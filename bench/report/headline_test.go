@@ -33,3 +33,14 @@ func TestTheHeadlineSaysHowAndWhyAMachineDiffers(t *testing.T) {
 		}
 	}
 }
+
+func TestFiguresUnderOtherConditionsAreNotCompared(t *testing.T) {
+	under := func(conditions string, median float64) *Headline {
+		return &Headline{Conditions: conditions, Lines: []Line{{Work: "HTTP", Measured: *SpreadOf(median)}}}
+	}
+	var text strings.Builder
+	err := WriteHeadline(&text, &Run{Headline: under("TLS.", 400), Published: under("No TLS.", 800)})
+	if got := text.String(); err != nil || strings.Contains(got, "800") || !strings.Contains(got, "Published: No TLS.") {
+		t.Errorf("%v:\n%s", err, got)
+	}
+}

@@ -22,17 +22,18 @@ func (p *Pair) Ahead() int {
 	return 0
 }
 
-// Pairs pairs each of our entries with every peer that was measured on the same work. It takes the peer's entry with as
-// many operations outstanding, or else the peer's fastest.
+// Pairs pairs each of our entries with every peer that was measured on the same work, with the same TLS and clients.
+// It takes the peer's entry with as many operations outstanding, or else the peer's fastest.
 func (c *Comparison) Pairs(w *Work) []Pair {
 	var pairs []Pair
 	for i := range w.Entries {
 		ours := &w.Entries[i]
-		if s := c.System(ours.System); s == nil || !s.Ours {
+		s := c.System(ours.System)
+		if s == nil || !s.Ours {
 			continue
 		}
 		for j := range c.Systems {
-			if c.Systems[j].Ours {
+			if peer := &c.Systems[j]; peer.Ours || peer.TLS != s.TLS || peer.Ordinary != s.Ordinary {
 				continue
 			}
 			if theirs := w.opposite(ours, c.Systems[j].Name); theirs != nil {

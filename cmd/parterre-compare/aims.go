@@ -17,6 +17,7 @@ const (
 const (
 	ours, before, onePostgres, oneRedis  = "parterre", "parterre-before", "postgres", "redis-always"
 	threePostgres, threeRedis, threeEtcd = "postgres-sync", "redis-replicas", "etcd"
+	oursOrdinary                         = ours + "-ordinary"
 
 	few, many = "HTTP, 64 connections", "HTTP, 256 connections"
 	streamed  = "streams, 4,096 operations under way"
@@ -72,7 +73,7 @@ func targets() []compare.Target {
 		cheaper("processor time of the busiest node with clients that stay ÷ Redis's primary's", 0.7,
 			report.BusiestPerOrder, of(ours, fewClients, parterre.HTTPStay), behindWeb(threeRedis)),
 		faster(few+", ordinary clients", older, 1.2,
-			of(ours+"-ordinary", fewClients), of(before+"-ordinary", fewClients)),
+			of(oursOrdinary, fewClients), of(before+"-ordinary", fewClients)),
 		faster(few, older, 1.25, at64, of(before, fewClients, parterre.HTTP)),
 		faster(few, "Redis's behind HTTP", 1.2, at64, behindWeb(oneRedis)),
 		faster(few, "PostgreSQL's", 3.5, at64, of(onePostgres, fewClients)),

@@ -48,7 +48,7 @@ func newCompare(std cli.Streams) *cobra.Command {
 			"  rates      latency and processor time at 300 and 1,200 orders/s, and at half of the peak of single\n" +
 			"  events     1,000 events at once\n" +
 			"  batch, stream, pipelined   many operations under way on few connections\n" +
-			"  ordinary   only if named: clients of net/http that stay at their node, and nodes that take all cores",
+			"  ordinary   if named, and in the headline: clients of net/http for every system; ours stay at their node",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := c.check(cmd.Flags().Changed); err != nil {
@@ -74,7 +74,7 @@ func newCompare(std cli.Streams) *cobra.Command {
 	f.BoolVar(&c.headline, "headline", false,
 		"measure only the headline table, within 8 minutes, and compare it with docs/explanation/benchmarks.md")
 	f.StringSliceVar(&c.tls, "tls", nil,
-		"none (default), clients, or all: also between nodes. Further values measure Parterre again, as in all,none")
+		"none (default), clients, or all: also between nodes. Further values measure Parterre again; --headline has all,none")
 	f.BoolVar(&c.tlsCost, "tls-cost", false,
 		"measure only Parterre with each value of --tls (default: all three), at 64 connections and at 1,200 orders/s")
 	f.StringVar(&c.report, "report", "", "directory for the page, its Markdown version and all measurements")
@@ -109,6 +109,9 @@ func (c *compareConfig) check(given func(flag string) bool) error {
 	}
 	if oneTable && !given("duration") {
 		c.Duration = headlineDuration
+	}
+	if c.headline && !given("rows") {
+		c.rows = allRows
 	}
 	if c.headline && !given("within") {
 		c.Within = headlineWithin
@@ -163,8 +166,8 @@ func (c *compareConfig) checkVersions() error {
 	switch {
 	case cached && !slices.Contains(c.logStores, "wal"):
 		return errors.New("--direct-writes off needs --log-store wal, since bolt never writes directly")
-	case c.headline && (cached || slices.Contains(c.rows, ordinaryRow)):
-		return errors.New("the headline table has neither --direct-writes off nor --rows ordinary: leave out --headline")
+	case c.headline && cached:
+		return errors.New("the headline table does not have --direct-writes off: leave out --headline")
 	}
 	return nil
 }
@@ -221,7 +224,8 @@ func runCompare(ctx context.Context, c *compareConfig, std cli.Streams) (err err
 	run.Comparisons, run.Aims = append(run.Comparisons, *result.Document()), aims(result)
 	write := report.WriteText
 	if c.headline {
-		run.Title, run.Headline, write = "Parterre on this machine", headline(result, &run.Commands[0]), report.WriteHeadline
+		run.Title, write = "Parterre on this machine", report.WriteHeadline
+		run.Headline = headline(result, &run, c.commonTLS())
 		if run.Published, err = published(); err != nil {
 			return err
 		}

@@ -34,7 +34,10 @@ func TestBenchCompareRefusesInvalidArguments(t *testing.T) {
 		"an unknown row":             func(c *compareConfig) { c.rows = []string{"tape"} },
 		"direct writes, maybe":       func(c *compareConfig) { c.directWrites = []string{"maybe"} },
 		"bolt without direct writes": func(c *compareConfig) { c.directWrites, c.logStores = []string{"off"}, nil },
-		"an ordinary headline":       func(c *compareConfig) { c.headline, c.rows = true, allRows },
+		"a cached headline":          func(c *compareConfig) { c.headline, c.directWrites = true, []string{"off"} },
+		"two tables":                 func(c *compareConfig) { c.headline, c.tlsCost = true, true },
+		"an unknown TLS":             func(c *compareConfig) { c.tls = []string{"yes"} },
+		"the same TLS twice":         func(c *compareConfig) { c.tls = []string{fullTLS, fullTLS} },
 		"no rounds":                  func(c *compareConfig) { c.Rounds = 0 },
 		"no clients":                 func(c *compareConfig) { c.Clients = nil },
 		"nobody":                     func(c *compareConfig) { c.Clients = []int{0} },
@@ -100,9 +103,10 @@ func TestBothLogStoresAreMeasuredWhenBothAreNamed(t *testing.T) {
 	}
 }
 
-func TestOrdinaryClientsMeetBothVersionsAndBothWaysToWrite(t *testing.T) {
+func TestOrdinaryClientsMeetThePeersBothVersionsAndBothWaysToWrite(t *testing.T) {
 	c := goodComparison()
 	c.rows, c.directWrites = []string{ordinaryRow}, []string{"on", "off"}
+	c.peers = []string{threeRedis}
 	var got []string
 	for _, s := range c.systems("parterre") {
 		got = append(got, fmt.Sprint(s.Peer.Facts().Title, " ", s.Ours, s.Modes))
@@ -111,6 +115,7 @@ func TestOrdinaryClientsMeetBothVersionsAndBothWaysToWrite(t *testing.T) {
 		"Parterre, an older version, three nodes, ordinary clients false [http]",
 		"Parterre, three nodes, ordinary clients true [http]",
 		"Parterre, three nodes, direct writes off, ordinary clients false [http]",
+		"Redis, two replicas, appendfsync always false [web-ordinary]",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("systems are %q, want %q", got, want)

@@ -28,6 +28,8 @@ func (c *compareConfig) checkTLS() error {
 	case len(c.tls) > 0:
 	case c.tlsCost:
 		c.tls = []string{clientsTLS, noTLS, fullTLS}
+	case c.headline:
+		c.tls = []string{fullTLS, noTLS}
 	default:
 		c.tls = []string{noTLS}
 	}

@@ -11,6 +11,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
+	"github.com/parterre/parterre/bench/internal/certificate"
 	"github.com/parterre/parterre/bench/internal/roads"
 	"github.com/parterre/parterre/bench/peers"
 	"github.com/parterre/parterre/bench/peers/web"
@@ -33,26 +34,30 @@ const mostPerSecond = 15_000
 const debianPackage = "etcd-server"
 
 // Peer is etcd with three nodes.
-type Peer struct{}
+type Peer struct {
+	// TLS between the nodes is mutual.
+	TLS peers.TLS
+}
 
 // Facts describes etcd's setup and guarantees.
-func (Peer) Facts() peers.Facts {
+func (p Peer) Facts() peers.Facts {
+	behindWeb := web.Mode("etcd's client", mostPerSecond, connections)
 	return peers.Facts{
-		Name: "etcd", Title: "etcd, three nodes", Copies: 2,
+		Name: "etcd", Title: "etcd, three nodes", Copies: 2, TLS: p.TLS, TriesProcessors: true,
 		Durability: "answered when the log entry is fsynced on two of three nodes and applied",
 		CanLose:    "no acknowledged order, if one machine is lost",
 		Settings: []string{
 			"three processes, quota-backend-bytes=8GiB, no automatic compaction", "requests go to the leader, plain text",
-			"each process has its share of the processors (GOMAXPROCS)",
 		},
 		Modes: roads.Complete(peers.Mode{
 			Name: Txn, Title: "one transaction a step", Transport: report.Single, MostPerSecond: mostPerSecond,
 			Pools: connections,
-		}, web.Mode("etcd's client", mostPerSecond, connections)),
+		}, behindWeb, web.WithOrdinaryClients(behindWeb)),
 	}
 }
 
 type server struct {
+	web.Front
 	setup     peers.Setup
 	processes []*process.Process
 	urls      []string
@@ -69,13 +74,17 @@ const (
 )
 
 // Start starts three nodes and finds their leader.
-func (Peer) Start(ctx context.Context, setup peers.Setup) (peers.Server, error) {
+func (p Peer) Start(ctx context.Context, setup peers.Setup) (peers.Server, error) {
 	binary, err := peers.Binary("etcd", debianPackage)
 	if err != nil {
 		return nil, err
 	}
-	s := &server{setup: setup}
-	if err := s.launch(binary); err != nil {
+	front, err := web.NewFront(setup, p.TLS)
+	if err != nil {
+		return nil, err
+	}
+	s := &server{Front: front, setup: setup}
+	if err := s.launch(binary, p.TLS); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
 	if err := process.Await(ctx, startTimeout, s.findLeader, s.processes...); err != nil {
@@ -84,7 +93,27 @@ func (Peer) Start(ctx context.Context, setup peers.Setup) (peers.Server, error) 
 	return s, nil
 }
 
-func (s *server) launch(binary string) error {
+// betweenNodes returns the scheme and the flags of the connections between the nodes.
+func (s *server) betweenNodes(tls peers.TLS) (scheme string, args []string, err error) {
+	if tls != peers.FullTLS {
+		return "http://", nil, nil
+	}
+	files, err := certificate.Write(s.setup.Dir)
+	return "https://", []string{
+		"--peer-cert-file", files.Cert, "--peer-key-file", files.Key, "--peer-trusted-ca-file", files.Cert,
+		"--peer-client-cert-auth",
+	}, err
+}
+
+func (s *server) launch(binary string, tls peers.TLS) error {
+	scheme, tlsArgs, err := s.betweenNodes(tls)
+	if err != nil {
+		return err
+	}
+	var env []string
+	if !s.setup.AllProcessors {
+		env = process.ShareOf(len(members))
+	}
 	cluster := make([]string, len(members))
 	links := make([]string, len(members))
 	for i, name := range members {
@@ -93,20 +122,20 @@ func (s *server) launch(binary string) error {
 		if err := errors.Join(clientErr, linkErr); err != nil {
 			return err
 		}
-		s.urls, links[i] = append(s.urls, "http://"+client), "http://"+link
+		s.urls, links[i] = append(s.urls, "http://"+client), scheme+link
 		cluster[i] = name + "=" + links[i]
 	}
 	for i, name := range members {
 		p, err := process.Launch(process.Command{
-			Name: "etcd " + name, Path: binary, Dir: s.setup.Dir, Log: s.setup.Log, Env: process.ShareOf(len(links)),
-			Args: []string{
+			Name: "etcd " + name, Path: binary, Dir: s.setup.Dir, Log: s.setup.Log, Env: env,
+			Args: append([]string{
 				"--name", name, "--data-dir", filepath.Join(s.setup.Dir, name),
 				"--listen-client-urls", s.urls[i], "--advertise-client-urls", s.urls[i],
 				"--listen-peer-urls", links[i], "--initial-advertise-peer-urls", links[i],
 				"--initial-cluster", strings.Join(cluster, ","), "--initial-cluster-state", "new",
 				"--quota-backend-bytes", fmt.Sprint(int64(quotaBytes)), "--auto-compaction-retention", "0",
 				"--logger", "zap", "--log-level", "warn",
-			},
+			}, tlsArgs...),
 		})
 		if err != nil {
 			return err

@@ -36,8 +36,8 @@ func (s *server) Open(ctx context.Context, mode string, clients, size int) ([]pe
 	switch mode {
 	case Txn:
 		return t.connect(ctx)
-	case web.Name:
-		return web.Start(ctx, driver, t, clients, s.setup.Log)
+	case web.Name, web.Ordinary:
+		return s.StartWeb(ctx, mode, driver, t, clients)
 	}
 	return nil, fmt.Errorf("etcd: %w: %s", peers.ErrMode, mode)
 }

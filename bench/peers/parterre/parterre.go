@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"sync/atomic"
 	"time"
@@ -67,7 +68,7 @@ type Peer struct {
 // Facts describes Parterre's setup and guarantees.
 func (p Peer) Facts() peers.Facts {
 	f := peers.Facts{
-		Name: cmp.Or(p.Name, "parterre"), Title: "Parterre, three nodes", Copies: 2,
+		Name: cmp.Or(p.Name, "parterre"), Title: "Parterre, three nodes", Copies: 2, TLS: p.TLS,
 		Durability: "answered when the entry is fsynced on two of three nodes and applied",
 		CanLose:    "no acknowledged order, if one machine is lost",
 		Settings:   []string{"three processes with default settings"},
@@ -87,10 +88,10 @@ func (p Peer) Facts() peers.Facts {
 		f.Title, f.Settings = f.Title+", direct writes off", append(f.Settings, "--direct-writes=false")
 	}
 	if p.Ordinary {
-		f.Name, f.Title, f.Modes = f.Name+"-ordinary", f.Title+", ordinary clients", f.Modes[:1]
+		f.Name, f.Title, f.Modes = f.Name+"-ordinary", f.Title+", ordinary clients", slices.Clone(f.Modes[:1])
+		f.Modes[0].Ordinary = true
 		f.Settings = append(f.Settings, "each node takes all cores; clients use net/http and stay at their node")
 	}
-	f.Settings = append(f.Settings, p.TLS.String())
 	return f
 }
 

@@ -35,7 +35,7 @@ func (s *server) Fresh(ctx context.Context, mode string, events int, best bool) 
 		if best {
 			statements = append(statements, "CREATE INDEX seats_free ON seats (event, seat) WHERE status = 0")
 		}
-	case Function, web.Name:
+	case Function, web.Name, web.Ordinary:
 		schema := strings.NewReplacer(
 			"@row@", strconv.Itoa(s.setup.Hall.SeatsPerRow), "@ttl@", strconv.Itoa(int(s.setup.HoldTTL.Seconds())),
 		).Replace(functionSchema)

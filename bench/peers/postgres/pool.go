@@ -35,9 +35,9 @@ func (s *server) Open(ctx context.Context, mode string, clients, size int) ([]pe
 	if size <= 0 || size > clients {
 		size = clients
 	}
-	t := &target{DSN: s.dsn(primaryPort), Mode: mode, HoldTTL: s.setup.HoldTTL, Clients: clients, Connections: size}
-	if mode == web.Name {
-		return web.Start(ctx, driver, t, clients, s.setup.Log)
+	t := &target{DSN: s.dsn(s.port), Mode: mode, HoldTTL: s.setup.HoldTTL, Clients: clients, Connections: size}
+	if mode == web.Name || mode == web.Ordinary {
+		return s.StartWeb(ctx, mode, driver, t, clients)
 	}
 	return t.connect(ctx)
 }
@@ -57,7 +57,7 @@ func (t *target) connect(ctx context.Context) ([]peers.Client, error) {
 		switch t.Mode {
 		case Usual:
 			list[i] = &usualClient{pool: p, ttl: t.HoldTTL}
-		case Function, web.Name:
+		case Function, web.Name, web.Ordinary:
 			list[i] = &functionClient{pool: p}
 		default:
 			return nil, errors.Join(fmt.Errorf("postgres: %w: %s", peers.ErrMode, t.Mode), p.close())

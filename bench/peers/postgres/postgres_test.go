@@ -19,7 +19,7 @@ func TestWhereNoServerIsInstalledAPlainErrorNamesThePackage(t *testing.T) {
 }
 
 func TestAWebServerWithoutItsPrimaryNamesTheSocket(t *testing.T) {
-	s := &server{socketDir: t.TempDir()}
+	s := &server{socketDir: t.TempDir(), port: primaryPort}
 	_, err := s.Open(t.Context(), web.Name, 2, 1)
 	if !errors.Is(err, process.ErrEnded) || !strings.Contains(err.Error(), s.socketDir) {
 		t.Errorf("got %v", err)

@@ -31,3 +31,12 @@ func TestAFreshTableOfHoldsIsReadByItsIndex(t *testing.T) {
 		}
 	}
 }
+
+func TestBothStandbysFollowOverMutualTLS(t *testing.T) {
+	ctx, started := peertest.Start(t, Peer{Standbys: 2, TLS: peers.FullTLS}, peers.HoldTTL)
+	const query = "SELECT count(client_dn) FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) WHERE ssl"
+	var count int
+	if err := started.(*server).control.QueryRow(ctx, query).Scan(&count); err != nil || count != 2 {
+		t.Errorf("%d standbys have TLS, %v", count, err)
+	}
+}

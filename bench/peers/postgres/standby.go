@@ -18,9 +18,12 @@ func (s *server) startStandbys(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		source := fmt.Sprintf("host=%s port=%d user=%s application_name=%s", s.socketDir, primaryPort, superuser, name)
+		source := fmt.Sprintf("%s port=%d user=%s application_name=%s", s.wayToPrimary, s.port, superuser, name)
 		err = s.execute(ctx, data, "pg_basebackup", "-D", data, "-d", source, "-R", "-X", "stream", "-c", "fast", "--no-sync")
 		if err != nil {
+			return err
+		}
+		if err := s.configure(data, "listen_addresses = ''"); err != nil { // the copy has the primary's setting
 			return err
 		}
 		if err := s.launch("standby "+name, data, primaryPort+1+i); err != nil {

@@ -9,11 +9,21 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/parterre/parterre/bench/internal/certificate"
 	"github.com/parterre/parterre/bench/peers"
 	"github.com/parterre/parterre/bench/process"
 )
 
 var replicaNames = []string{"a", "b"}
+
+// secureReplication makes a certificate in dir, and returns the flags with which servers replicate over mutual TLS.
+func secureReplication(dir string) ([]string, error) {
+	files, err := certificate.Write(dir)
+	return []string{
+		"--tls-replication", "yes", "--tls-cert-file", files.Cert, "--tls-key-file", files.Key,
+		"--tls-ca-cert-file", files.Cert,
+	}, err
+}
 
 // startReplicas starts the replicas of the primary at the port, and waits until both fsync what it sends.
 func (s *server) startReplicas(ctx context.Context, port string) error {

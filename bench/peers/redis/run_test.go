@@ -25,10 +25,13 @@ func TestAHoldExpires(t *testing.T) { peertest.Expire(t, Peer{Fsync: Always}) }
 
 func TestReplicasKeepThePromises(t *testing.T) { peertest.Promises(t, Peer{Replicated: true}) }
 
-func TestAStepWaitsForOneOfTwoReplicas(t *testing.T) {
-	peer := Peer{Replicated: true}
+func TestAStepWaitsForOneOfTwoReplicasOverTLS(t *testing.T) {
+	peer := Peer{Replicated: true, TLS: peers.FullTLS}
 	ctx, started := peertest.Start(t, peer, peers.HoldTTL)
 	s := started.(*server)
+	if plain, err := s.control.ConfigGet(ctx, "port").Result(); plain["port"] != "0" {
+		t.Errorf("the primary listens without TLS: %v, %v", plain, err)
+	}
 	c := peertest.Open(ctx, t, s, peer.Facts().Modes[0], 1, false)[0]
 	for _, replica := range s.replicas {
 		if err := replica.Signal(syscall.SIGSTOP); err != nil {

@@ -3,10 +3,13 @@ package web
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"time"
 
+	"github.com/parterre/parterre/bench/internal/connection"
 	"github.com/parterre/parterre/bench/peers"
 	"github.com/parterre/parterre/bench/wire"
 )
@@ -14,25 +17,37 @@ import (
 // running is a server that has been started.
 type running struct {
 	address string
-	pids    []int // empty if the server is in this process
+	tls     *tls.Config // nil = plain HTTP
+	pids    []int       // empty if the server is in this process
 	end     func() error
 }
 
 // connect returns clients of the server. Closing the last of them ends the server.
-func (r *running) connect(clients int) []peers.Client {
+func (r *running) connect(mode string, clients int) []peers.Client {
 	others := make(chan struct{}, clients-1)
 	list := make([]peers.Client, clients)
 	for i := range list {
-		list[i] = &client{server: r, others: others, conn: wire.New(r.address, wire.Options{})}
+		list[i] = &client{server: r, others: others, conn: r.connection(mode)}
 	}
 	return list
+}
+
+// requestTimeout bounds one request.
+const requestTimeout = 10 * time.Second
+
+func (r *running) connection(mode string) connection.Connection {
+	options := wire.Options{Timeout: requestTimeout, TLS: r.tls}
+	if mode == Ordinary {
+		return connection.Ordinary(r.address, options)
+	}
+	return wire.New(r.address, options)
 }
 
 // client is one connection, with one request under way.
 type client struct {
 	server *running
 	others chan struct{} // has room for each client but the last that is closed
-	conn   *wire.Conn
+	conn   connection.Connection
 	body   bytes.Buffer
 }
 

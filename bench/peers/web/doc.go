@@ -4,6 +4,6 @@
 //
 // The server is a process of its own, so that its processor time is known apart from the load's. Start runs the current
 // program again, with a driver's name and configuration as its arguments. There, the driver's package calls
-// ServeIfAsked from its init function, so the program's main function never runs. The server has as many processors as
-// one of three nodes, and ends with its last client.
+// ServeIfAsked from its init function, so the program's main function never runs. The server ends with its last client.
+// A Front decides whether it speaks TLS, and whether it has all processors or as many as one of three nodes.
 package web

@@ -15,7 +15,7 @@ import (
 const (
 	// command precedes the driver's name in the first argument of a web server's process.
 	command = "parterre-web-server-for-"
-	// nodeCount is the size of the cluster whose nodes have as many processors as a web server.
+	// nodeCount is the size of the cluster whose nodes have the same share of the processors as a web server.
 	nodeCount    = 3
 	startTimeout = time.Minute
 )
@@ -25,6 +25,11 @@ const (
 func Start(
 	ctx context.Context, driver string, config any, clients int, log func(process, line string),
 ) ([]peers.Client, error) {
+	return (&Front{log: log}).StartWeb(ctx, Name, driver, config, clients)
+}
+
+// StartWeb does what Start does, with the front's TLS and processors, and the mode's kind of clients.
+func (f *Front) StartWeb(ctx context.Context, mode, driver string, config any, clients int) ([]peers.Client, error) {
 	program, err := os.Executable()
 	if err != nil {
 		return nil, err
@@ -37,14 +42,18 @@ func Start(
 	if err != nil {
 		return nil, err
 	}
+	var env []string
+	if !f.allProcessors {
+		env = process.ShareOf(nodeCount)
+	}
 	var lastLine string
 	p, err := process.Launch(process.Command{
-		Name: "web server", Path: program, Args: []string{command + driver, address, string(encoded)},
-		Env: process.ShareOf(nodeCount),
+		Name: "web server", Path: program, Env: env,
+		Args: []string{command + driver, address, string(encoded), f.certificate.Cert, f.certificate.Key},
 		Log: func(name, line string) {
 			lastLine = line
-			if log != nil {
-				log(name, line)
+			if f.log != nil {
+				f.log(name, line)
 			}
 		},
 	})
@@ -62,25 +71,27 @@ func Start(
 		p.Kill() // this also waits for the last line
 		return nil, fmt.Errorf("%w; its last line: %q", err, lastLine)
 	}
-	r := &running{address: address, pids: process.PIDs(p), end: func() error {
+	r := &running{address: address, tls: f.certificate.Client(), pids: process.PIDs(p), end: func() error {
 		p.Kill() // it has no data of its own
 		return nil
 	}}
-	return r.connect(clients), nil
+	return r.connect(mode, clients), nil
 }
 
 // ServeIfAsked returns at once, unless Start has made this process for the driver. Then it serves in front of the
 // clients that connect returns, and never returns. Call it from an init function.
 func ServeIfAsked[Config any](driver string, connect func(*Config, context.Context) ([]peers.Client, error)) {
-	if len(os.Args) != 4 || os.Args[1] != command+driver {
+	if len(os.Args) != 6 || os.Args[1] != command+driver {
 		return
 	}
-	fmt.Fprintln(os.Stderr, serve(os.Args[2], os.Args[3], connect))
+	fmt.Fprintln(os.Stderr, serve(os.Args[2], os.Args[3], os.Args[4], os.Args[5], connect))
 	os.Exit(1)
 }
 
-// serve connects to the database and then listens. It returns only with an error.
-func serve[Config any](address, encoded string, connect func(*Config, context.Context) ([]peers.Client, error)) error {
+// serve connects to the database and then listens, with TLS if it has a certificate. It returns only with an error.
+func serve[Config any](
+	address, encoded, cert, key string, connect func(*Config, context.Context) ([]peers.Client, error),
+) error {
 	var config Config
 	if err := json.Unmarshal([]byte(encoded), &config); err != nil {
 		return err
@@ -91,5 +102,8 @@ func serve[Config any](address, encoded string, connect func(*Config, context.Co
 	}
 	s := newServer(database)
 	s.http.Addr = address
+	if cert != "" {
+		return s.http.ListenAndServeTLS(cert, key)
+	}
 	return s.http.ListenAndServe()
 }

@@ -29,5 +29,5 @@ func Open(database []peers.Client) ([]peers.Client, error) {
 		}
 		return err
 	}}
-	return r.connect(len(database)), nil
+	return r.connect(Name, len(database)), nil
 }

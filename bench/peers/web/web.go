@@ -10,15 +10,25 @@ import (
 	"github.com/parterre/parterre/bench/report"
 )
 
-// Name is the name of the mode.
-const Name = "web"
+// The names of the modes.
+const (
+	Name     = "web"          // light clients, of bench/wire
+	Ordinary = "web-ordinary" // clients of net/http
+)
 
 // Mode returns the mode of a peer that this server reaches through a library.
 func Mode(library string, mostPerSecond int, pools []int) peers.Mode {
 	return peers.Mode{
 		Name: Name, Title: "net/http and " + library, System: "behind net/http and " + library, Transport: report.Single,
-		MostPerSecond: mostPerSecond, Pools: pools,
+		MostPerSecond: mostPerSecond, Pools: pools, Web: true,
 	}
+}
+
+// WithOrdinaryClients returns a result of Mode with clients of net/http.
+func WithOrdinaryClients(m peers.Mode) peers.Mode {
+	m.Name, m.Ordinary = Ordinary, true
+	m.System += ", ordinary clients"
+	return m
 }
 
 // ErrAnswer means that the server gave an unexpected answer.

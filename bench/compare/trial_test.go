@@ -1,0 +1,79 @@
+package compare
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/parterre/parterre/bench/peers"
+)
+
+func TestAMachineThatChangesItsSpeedDoesNotChooseTheProcessors(t *testing.T) {
+	t.Setenv("GOMAXPROCS", "")
+	for _, drift := range []float64{-200, 0, 200} {
+		for _, better := range []bool{false, true} {
+			speed := 1000.0
+			got, err := allProcessorsSellMore(func(all bool) (float64, error) {
+				speed += drift
+				if all == better {
+					return speed * 1.05, nil
+				}
+				return speed, nil
+			})
+			if got != better || err != nil {
+				t.Errorf("with a drift of %.0f: all processors is %t, %v", drift, got, err)
+			}
+		}
+	}
+}
+
+// fronted records the processors of its nodes at each start, and of its web server at each measurement.
+type fronted struct {
+	*memory
+	nodes, web []bool
+}
+
+func (f *fronted) Start(_ context.Context, s peers.Setup) (peers.Server, error) {
+	f.nodes = append(f.nodes, s.AllProcessors)
+	return f, nil
+}
+
+func (f *fronted) SetWebProcessors(all bool) { f.web = append(f.web, all) }
+
+func runFronted(t *testing.T) (*fronted, *Result) {
+	t.Helper()
+	f := &fronted{memory: newMemory("peer")}
+	f.facts.TriesProcessors = true
+	f.facts.Modes[0].Web = true
+	o := options(t, System{Peer: f})
+	o.Works, o.Clients = []Work{Chosen}, []int{4}
+	r, err := Run(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return f, r
+}
+
+func TestEveryRoundHasTheProcessorsThatTheTrialsChose(t *testing.T) {
+	t.Setenv("GOMAXPROCS", "")
+	f, r := runFronted(t)
+	trials := []bool{false, true, true, false}
+	nodes, web := r.systems[0].nodesHaveAll, r.systems[0].cells[0].webHasAll
+	if want := slices.Concat(trials, []bool{nodes, nodes}); !slices.Equal(f.nodes, want) {
+		t.Errorf("the nodes had all processors: %v, want %v", f.nodes, want)
+	}
+	if want := slices.Concat(trials, slices.Repeat([]bool{web}, len(f.nodes))); !slices.Equal(f.web, want) {
+		t.Errorf("the web server had all processors: %v, want %v", f.web, want)
+	}
+	if note := r.Document().Works[0].Entries[0].Note; !strings.Contains(note, processors(web)) {
+		t.Errorf("the report's note is %q", note)
+	}
+}
+
+func TestProcessorsThatTheUserHasSetAreNotTried(t *testing.T) {
+	t.Setenv("GOMAXPROCS", "2")
+	if f, _ := runFronted(t); len(f.nodes) != 2 || len(f.web) != 2 {
+		t.Errorf("two rounds made %d starts and %d measurements", len(f.nodes), len(f.web))
+	}
+}

@@ -1,0 +1,157 @@
+package main
+
+import (
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"github.com/parterre/parterre/bench/report"
+	"github.com/parterre/parterre/internal/reference"
+)
+
+// The README and the manual take their figures from published.json, so that they cannot disagree.
+func TestReferenceOfTheHeadline(t *testing.T) {
+	h, err := published()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, l := range h.Lines {
+		if !slices.ContainsFunc(columns, func(k column) bool { return k.title == l.System }) {
+			t.Errorf("%s: no run measures %q", l.Work, l.System)
+		}
+	}
+	p := publication{h, t}
+	reference.Part(t, "explanation/benchmarks.md", "headline", p.tables())
+	reference.Part(t, "../README.md", "headline", p.summary())
+}
+
+// publication turns a headline table into Markdown.
+type publication struct {
+	*report.Headline
+	t *testing.T
+}
+
+// summary returns the README's paragraph.
+func (p publication) summary() string {
+	sells := func(system string) string { return grouped(100 * math.Round(p.needed(p.Lines, system).Median/100)) }
+	lead := func(system string) float64 { return p.needed(p.Ratios, system).Median }
+	text := fmt.Sprintf("**The core** sells about %s orders a second over HTTP, with every write on two of three disks. "+
+		"That is %.1f times as many as Redis and %.1f times as many as PostgreSQL, each with three durable copies "+
+		"behind a web server. Ordinary clients, which use net/http and do not follow the leader, get about %s",
+		sells("Parterre"), lead("Redis"), lead("PostgreSQL"), sells("Parterre, ordinary clients"))
+	if ratio := figureOf(p.Ratios, few, "Redis, ordinary clients"); ratio != nil {
+		text += fmt.Sprintf(", which is %.1f times what they get from Redis", ratio.Median)
+	}
+	return wrapped(text + ". " + p.Conditions +
+		" [Benchmarks](docs/explanation/benchmarks.md) has the spread, and says where Redis is faster.")
+}
+
+// tables returns the manual's part.
+func (p publication) tables() string {
+	m := &p.Machine
+	twoPlaces := func(v float64) string { return fmt.Sprintf("%.2f", v) }
+	return strings.Join([]string{
+		wrapped(fmt.Sprintf("These are medians of %d rounds of %g s, with least and most. %s The machine has %d cores (%s) "+
+			"for all servers and the load, %.0f GiB, and one disk (%s, fsync %.0f µs); Go %s, %s.",
+			p.needed(p.Lines, "Parterre").Rounds, p.SecondsPerRound, p.Conditions, m.Cores, m.CPU,
+			float64(m.MemoryBytes)/(1<<30), m.Disk, m.FsyncMicros, strings.TrimPrefix(m.Go, "go"),
+			p.Date.Format("2 January 2006"))),
+		p.table(p.Lines, grouped, few, many, busiestTime, webTime, summedTime),
+		"The processor times are for 64 connections. Only Parterre is measured on streams and at fixed rates:\n",
+		p.table(p.Lines, grouped, streamed, slowP50, slowP99, steadyTime),
+		"Parterre ÷ the other system, with the same clients and within the same rounds:\n",
+		p.table(p.Ratios, twoPlaces, few, summedTime),
+	}, "\n")
+}
+
+var headings = map[string]string{
+	few:         "orders/s, 64 connections",
+	many:        "orders/s, 256 connections",
+	busiestTime: "µs an order: busiest server",
+	webTime:     "µs an order: web server",
+	summedTime:  "µs an order: sum",
+	streamed:    "orders/s on streams, 4,096 operations under way",
+	slowP50:     "300 orders/s: hold p50, µs",
+	slowP99:     "300 orders/s: hold p99, µs",
+	steadyTime:  "1,200 orders/s: processor µs an order",
+}
+
+// table returns a row for each system that has the first work.
+func (p publication) table(lines []report.Line, number func(float64) string, works ...string) string {
+	head := []string{""}
+	for _, work := range works {
+		head = append(head, headings[work])
+	}
+	text := reference.Head(head...)
+	for _, k := range columns {
+		row := make([]string, len(head))
+		for i, work := range works {
+			if s := figureOf(lines, work, k.title); s != nil {
+				row[1+i] = fmt.Sprintf("%s (%s–%s)", number(s.Median), number(s.Least), number(s.Most))
+			}
+		}
+		if row[1] != "" {
+			row[0] = p.title(k)
+			text += reference.Row(row...)
+		}
+	}
+	return text
+}
+
+// title names an older version by its release's number.
+func (p publication) title(k column) string {
+	if k.peer != before {
+		return k.title
+	}
+	releases, err := os.ReadFile(filepath.Join(reference.Root(p.t), "tools", "releases.txt"))
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	for line := range strings.Lines(string(releases)) {
+		if words := strings.Fields(line); len(words) == 2 && strings.Contains(p.Older, words[1]) {
+			return words[0]
+		}
+	}
+	return p.Older
+}
+
+// needed returns a figure at 64 connections without which nothing can be published.
+func (p publication) needed(lines []report.Line, system string) *report.Spread {
+	s := figureOf(lines, few, system)
+	if s == nil {
+		p.t.Fatalf("published.json lacks %s: run `make compare` with all peers installed", system)
+	}
+	return s
+}
+
+func figureOf(lines []report.Line, work, system string) *report.Spread {
+	at := slices.IndexFunc(lines, func(l report.Line) bool { return l.Work == work && l.System == system })
+	if at < 0 {
+		return nil
+	}
+	return &lines[at].Measured
+}
+
+// grouped returns a whole number with commas.
+func grouped(v float64) string {
+	return strings.Join(strings.Fields(report.Grouped(int64(math.Round(v)))), ",")
+}
+
+// wrapped breaks a paragraph into the manual's lines.
+func wrapped(paragraph string) (text string) {
+	const width = 120
+	line := ""
+	for word := range strings.FieldsSeq(paragraph) {
+		if utf8.RuneCountInString(line+" "+word) > width {
+			text += line + "\n"
+			line = ""
+		}
+		line = strings.TrimSpace(line + " " + word)
+	}
+	return text + line + "\n"
+}
