@@ -285,6 +285,7 @@ export class Cart {
     const lost = this.newestFirst.filter(place => named.includes(this.labelOf(place)) && !place.capacity);
     if (lost.length) this.lose(lost);
     else if (problem.code === 'not_enough_seats' && wheelchairs) this.tell('noWheelchair');
+    else if (problem.code === 'limit_reached') this.tell('not_on_sale');
     else this.tell(problem instanceof Problem ? problem.code : 'offline');
     this.onRefusal?.(problem);
   }

@@ -183,7 +183,7 @@ export class SeatMap {
       await this.load();
     } catch (problem) {
       this.refused = !this.hall;
-      this.report(this.words[problem.code === 'limit_reached' ? 'not_on_sale' : problem.code] ?? this.words.failed);
+      this.report(this.words[problem.code] ?? this.words.failed);
       this.emit('onError', problem);
     }
   }
