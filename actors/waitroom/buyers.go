@@ -100,8 +100,17 @@ func (r *Room) forgetBuyers() {
 	r.buyers.numbers = register{}
 }
 
-// sweepPlaces is how many places of a lane are asked between two sweeps.
+// sweepPlaces is how many places are asked between two sweeps. All lanes count, since they share the registers.
 const sweepPlaces = maxEntries / 4
+
+// isSweepDue reports whether the places that were just asked complete another sweepPlaces.
+func (r *Room) isSweepDue(justAsked uint64) bool {
+	var asked uint64
+	for i := range r.lanes {
+		asked += r.lanes[i].asked
+	}
+	return asked%sweepPlaces < justAsked
+}
 
 // sweepBuyers drops the entries that cannot matter any more, so that a line that never ends does not fill the
 // registers. After a lane's draw, a number is its own place.

@@ -136,3 +136,19 @@ func TestALineThatNeverEndsStillGivesEachBuyerOneNumber(t *testing.T) {
 		}
 	}
 }
+
+func TestAllLanesCountTowardsASweep(t *testing.T) {
+	c := newCrowd(ModeFIFO, 1)
+	c.At(feature.LastingLimits)
+	const each = maxEntries / MaxLanes // too few for a sweep
+	c.buyers.numbers.entries = make([]entry, maxEntries)
+	for i := range c.lanes {
+		c.lanes[i].given, c.lanes[i].asked = each+1, each
+	}
+	c.lanes[PublicLane].asked--
+
+	c.Room.ask(PublicLane, 1, arrivedMillis)
+	if left := len(c.buyers.numbers.entries); left != 0 {
+		t.Errorf("%d stale buyers are left", left)
+	}
+}

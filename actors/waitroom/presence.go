@@ -152,7 +152,7 @@ func (r *Room) ask(lane uint8, n uint64, periodMillis int64) {
 	}
 	l.asked += n
 	r.forgetBuyers()
-	if r.sweepsBuyers && l.asked/sweepPlaces != (l.asked-n)/sweepPlaces {
+	if r.sweepsBuyers && r.isSweepDue(n) {
 		r.sweepBuyers()
 	}
 	l.places.reach(l.asked)
