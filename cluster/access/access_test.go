@@ -150,6 +150,7 @@ func TestARefusalNamesTheField(t *testing.T) {
 		"no account":           {nil, func(k *Key) { k.Account = "shop example" }, "account"},
 		"a host name":          {nil, func(k *Key) { k.Addresses = []string{"shop.example"} }, "addresses[0]"},
 		"a past expiry":        {nil, func(k *Key) { k.ExpiresAt = noon }, "expires_at"},
+		"an endless expiry":    {nil, func(k *Key) { k.ExpiresAt = noon.AddDate(8_000, 0, 0) }, "expires_at"},
 		"no secret":            {nil, func(k *Key) { k.ID = "" }, "secret"},
 		"too many":             {full, func(*Key) {}, "name"},
 		"too many bytes":       {&State{Format: format, bytes: MaxKeyBytes}, func(*Key) {}, "name"},
