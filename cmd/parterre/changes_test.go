@@ -148,3 +148,10 @@ func TestANamesakeMayBeginAtAnyLaterRevision(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEventsMapIsNotTurnedBackIntoItsNamesakes(t *testing.T) {
+	since := []client.Change{{Revision: 8, Type: client.ChangeEventDeleted}, {Revision: 9, Type: client.ChangeEventCreated}}
+	if err := new(pastMap).undoAll(since, 9); err == nil || !strings.Contains(err.Error(), "--data") {
+		t.Error(err)
+	}
+}

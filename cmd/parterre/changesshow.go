@@ -147,14 +147,27 @@ func (c *changesConfig) rewind(ctx context.Context, at time.Time) (p *pastMap, e
 			return err
 		}
 		first, err := c.firstAfter(changes, at)
-		for _, change := range slices.Backward(changes[first:]) {
-			if change.Revision <= now.Revision {
-				p.undo(&change)
-			}
+		if err != nil {
+			return err
 		}
-		return err
+		return p.undoAll(changes[first:], now.Revision)
 	})
 	return p, err
+}
+
+// undoAll undoes the changes that the map shows at its revision. It cannot go back to a deleted namesake.
+func (p *pastMap) undoAll(changes []client.Change, revision uint64) error {
+	for _, change := range slices.Backward(changes) {
+		if change.Revision > revision {
+			continue
+		}
+		if change.Type == client.ChangeEventCreated {
+			return cli.Fail(cli.ExitFailure,
+				errors.New("the event was created later: for a deleted event of that name, use --data and --chart"))
+		}
+		p.undo(&change)
+	}
+	return nil
 }
 
 // replay makes the seat map of a time from all changes before it.
