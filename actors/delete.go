@@ -19,7 +19,7 @@ func (p *Partition) deleteEvent(c *command.Command) (result command.Result, err 
 		result.Answer.Code = seatmap.CodeUnknownEvent
 		return result, nil
 	case p.Level() < feature.ForgottenNames && p.state.deleted.byName.Len() >= p.limits.deletedNames:
-		result.Answer = overloaded("the partition remembers as many names of deleted events as it may")
+		result.Answer = overloaded("The partition has deleted too many events. Finish the upgrade to feature level 7.")
 		return result, nil
 	case p.entry.nowMillis-e.madeMillis < seatmap.KeyLifeMillis:
 		result.Answer = inUse("The event was made less than 24 hours ago.")
@@ -58,6 +58,8 @@ func (p *Partition) rememberName(e *Event) {
 	if p.Level() >= feature.ForgottenNames {
 		name.index = p.entry.index
 	}
+	p.registry.Lock()
+	defer p.registry.Unlock()
 	p.state.deleted.put(&p.sum, name)
 	p.state.deleted.keepNewest(&p.sum, p.limits.deletedNames)
 }

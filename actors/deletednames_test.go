@@ -34,9 +34,11 @@ func TestAFullPartitionDeletesAgainAfterTheUpgrade(t *testing.T) {
 	r.play("b", chart, 0)
 	r.do(deletion("b", 3), seatmap.CodeOverloaded)
 	r.do(create("a", chart, 1), seatmap.CodeOverloaded)
+	r.reportsFull("events", "deleted_names")
 
 	r.restart()
 	r.Raise(feature.ForgottenNames)
+	r.reportsFull("events")
 	r.do(deletion("b", 3), seatmap.CodeOK)
 	for _, event := range []string{"a", "c"} {
 		r.play(event, chart, 0)

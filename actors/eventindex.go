@@ -20,12 +20,12 @@ type eventIndex struct {
 	unusedPlans    btree.Map[string, *storedPlan] // by hash
 	bytes          int64                          // stored size of drawings and plans
 	unusedBytes    int64                          // of unusedPlans
+	deleted        deletedNames
 
 	// Only the apply goroutine uses these, so they need no lock.
 	groupHolds  groupHolds
 	groupOrders groupOrders
 	spentKeys   spentKeys
-	deleted     deletedNames
 }
 
 // StoredChart is a named chart. The chart and its bytes must not be changed.

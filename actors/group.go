@@ -132,7 +132,7 @@ func (s *groupStep) beginHold() seatmap.Answer {
 	case q.Key == seatmap.Key{} || len(s.c.Parts) == 0:
 		return invalid("events", "name at least one")
 	case holds.full():
-		return overloaded("the partition has as many holds of groups as it may")
+		return overloaded("The partition has as many holds of groups as it may. Room comes as holds end, within a day.")
 	case holds.byID[q.ID] != nil:
 		return invalid("hold", "the id is another hold's")
 	}

@@ -42,7 +42,8 @@ func (s *groupStep) decidePayment() (command.Result, error) {
 }
 
 func tooManyPayments() command.Result {
-	return command.Result{Answer: overloaded("the partition remembers as many payments of groups as it may")}
+	const reason = "The partition remembers as many payments of groups as it may. Room comes within a day."
+	return command.Result{Answer: overloaded(reason)}
 }
 
 // firstAnswer returns the code that a CodeIdempotencyMismatch names as its key's first answer.

@@ -58,20 +58,18 @@ func standardLimits() limits {
 }
 
 func (p *Partition) tooManyEvents() seatmap.Answer {
-	if p.Level() < feature.LastingLimits {
-		return overloaded("the partition holds as many events as it may")
-	}
-	return limitReached("Partition %d has reached its limit of %d events. Delete past events.", p.number, p.limits.events)
+	return p.limitReached(fmt.Sprintf("has reached its limit of %d events. Delete past events.", p.limits.events))
 }
 
 func (p *Partition) tooManyCharts() seatmap.Answer {
-	if p.Level() < feature.LastingLimits {
-		return overloaded("the partition holds as many charts as it may")
-	}
-	return limitReached("Partition %d has no room for this chart. Delete past events, and then the charts that no event uses.",
-		p.number)
+	return p.limitReached("has no room for this chart. Delete past events, and then the charts that no event uses.")
 }
 
-func limitReached(format string, args ...any) seatmap.Answer {
-	return seatmap.Answer{Code: seatmap.CodeLimitReached, Reason: fmt.Sprintf(format, args...)}
+// limitReached returns the refusal at a limit that waiting does not lift. The text follows the partition's name.
+func (p *Partition) limitReached(text string) seatmap.Answer {
+	reason := fmt.Sprintf("Partition %d %s", p.number, text)
+	if p.Level() < feature.LastingLimits {
+		return overloaded(reason)
+	}
+	return seatmap.Answer{Code: seatmap.CodeLimitReached, Reason: reason}
 }

@@ -1,6 +1,7 @@
 package actors
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -37,12 +38,18 @@ func TestPastALimitNothingIsDecided(t *testing.T) {
 			if r.sum != sum {
 				t.Error("the state changed")
 			}
-			for _, use := range r.Limits() {
-				if (use.Used == use.Max) != (use.Name == test.limit) {
-					t.Errorf("%+v", use)
-				}
-			}
+			r.reportsFull(test.limit)
 		})
+	}
+}
+
+// reportsFull checks that Limits shows exactly these limits as used up.
+func (r *replica) reportsFull(limits ...string) {
+	r.t.Helper()
+	for _, use := range r.Limits() {
+		if (use.Used == use.Max) != slices.Contains(limits, use.Name) {
+			r.t.Errorf("level %d: %+v", r.Level(), use)
+		}
 	}
 }
 
@@ -53,9 +60,11 @@ func TestUnusedPlansGiveWay(t *testing.T) {
 	ofChart, ofEvent, unused, next := r.open(20), hall(t, 22), hall(t, 24), hall(t, 26)
 	r.apply(install(ofEvent), create("a", ofEvent, 1), install(unused))
 	r.do(install(next), seatmap.CodeOverloaded)
+	r.reportsFull("plans")
 
 	r.restart()
 	r.Raise(feature.UnusedPlans)
+	r.reportsFull()
 	r.do(install(next), seatmap.CodeOK)
 	if !r.HasPlan(ofChart.Plan) || !r.HasPlan(ofEvent.Plan) || r.HasPlan(unused.Plan) {
 		t.Error("another plan than the unused plan was dropped")

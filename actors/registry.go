@@ -106,7 +106,10 @@ func (p *Partition) createEvent(key string, c *command.Create) seatmap.Answer {
 	if err != nil {
 		return refusedConfig(err)
 	}
-	seats.CountOn(p.state.deleted.take(&p.sum, key))
+	p.registry.Lock()
+	firstRevision := p.state.deleted.take(&p.sum, key)
+	p.registry.Unlock()
+	seats.CountOn(firstRevision)
 	e := &Event{
 		key: strings.Clone(key), createKey: c.Key, fingerprint: fingerprint, bornAt: seats.Revision(),
 	}

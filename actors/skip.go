@@ -23,6 +23,8 @@ func (p *Partition) SkipNumbers(indexes, revisions uint64) error {
 		e.hash = skips[i].hash
 		p.countEvent(e)
 	}
+	p.registry.Lock()
+	defer p.registry.Unlock()
 	deleted := &p.state.deleted
 	for _, name := range deleted.byName.Values() {
 		name.revision += revisions
@@ -57,6 +59,8 @@ func (p *Partition) Revisions() map[string]uint64 {
 // RememberNames records the Revisions of another history of the partition as deleted events, unless this state has
 // those events. A new event with such a name begins after the old revisions. Apply goroutine only.
 func (p *Partition) RememberNames(revisions map[string]uint64) {
+	p.registry.Lock()
+	defer p.registry.Unlock()
 	deleted := &p.state.deleted
 	if highest, found := revisions[forgottenNames]; found {
 		deleted.raiseFirstRevision(&p.sum, highest+1)

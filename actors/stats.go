@@ -1,6 +1,9 @@
 package actors
 
-import "github.com/parterre/parterre/actors/seatmap"
+import (
+	"github.com/parterre/parterre/actors/feature"
+	"github.com/parterre/parterre/actors/seatmap"
+)
 
 // Stats are numbers for metrics, gathered at scrape time from the views.
 type Stats struct {
@@ -14,17 +17,25 @@ type LimitUse struct {
 	Used, Max int64
 }
 
-// Limits returns the use of the partition's limits. Unused plans do not count, since they give way. Any goroutine may
-// call it. (It is no field of Stats, which must stay comparable.)
+// Limits returns the use of the partition's limits. Unused plans and deleted names count only at the feature levels at
+// which they do not give way. Any goroutine may call it. (It is no field of Stats, which must stay comparable.)
 func (p *Partition) Limits() []LimitUse {
 	p.registry.RLock()
 	defer p.registry.RUnlock()
 	s := &p.state
+	plans, bytes, names := len(s.plans), s.bytes, s.deleted.byName.Len()
+	if p.Level() >= feature.UnusedPlans {
+		plans, bytes = plans-s.unusedPlans.Len(), bytes-s.unusedBytes
+	}
+	if p.Level() >= feature.ForgottenNames {
+		names = 0
+	}
 	return []LimitUse{
 		{Name: "events", Used: int64(s.events.Len()), Max: int64(p.limits.events)},
 		{Name: "charts", Used: int64(s.charts.Len()), Max: int64(p.limits.charts)},
-		{Name: "plans", Used: int64(len(s.plans) - s.unusedPlans.Len()), Max: int64(p.limits.plans)},
-		{Name: "chart_bytes", Used: s.bytes - s.unusedBytes, Max: p.limits.planBytes},
+		{Name: "plans", Used: int64(plans), Max: int64(p.limits.plans)},
+		{Name: "chart_bytes", Used: bytes, Max: p.limits.planBytes},
+		{Name: "deleted_names", Used: int64(names), Max: int64(p.limits.deletedNames)},
 	}
 }
 

@@ -12,19 +12,6 @@ import (
 // a table has room again only after minutes or hours.
 const fullTableSeconds = 30
 
-// remedies complete the state machine's reasons for a full table.
-var remedies = map[string]string{
-	"a limit of the event's state is reached":                " It remembers too many requests: room comes within an hour.",
-	"the event remembers as many refused payments as it may": " Room comes within a day.",
-	"the partition has as many holds of groups as it may":    " Room comes as holds end, within a day.",
-
-	"the partition holds as many events as it may": " Delete past events.",
-	"the partition holds as many charts as it may": " Delete past events, and then the charts that no event uses.",
-
-	"the partition remembers as many names of deleted events as it may": " Finish the upgrade to feature level 7.",
-	"the partition remembers as many payments of groups as it may":      " Room comes within a day.",
-}
-
 // problemOfLimit returns the problem for an error that reports a limit of the keys or members, or nil.
 func (a *api) problemOfLimit(err error) *problem {
 	reason := ""

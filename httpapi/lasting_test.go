@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"log/slog"
+	"net/http"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -14,7 +15,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/parterre/parterre/actors"
-	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/seatmap"
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cluster/access"
@@ -114,12 +114,48 @@ func TestTheLimitsOfKeysAndMembersKeepTheirCodesBelowLevel7(t *testing.T) {
 	}
 }
 
-func TestAFullTableAsksForALongerPauseAndNamesItsRemedy(t *testing.T) {
-	full := seatmap.Answer{Code: seatmap.CodeOverloaded, Reason: "the partition holds as many events as it may"}
-	p := problemOf(&command.Result{Answer: full})
-	if p.retryAfter() != fullTableSeconds || !strings.Contains(p.detail, "Delete past events") {
-		t.Errorf("%+v", p)
+// useAllFares sells places at different prices until the event takes no further price.
+func (h *harness) useAllFares(event, area string) {
+	h.t.Helper()
+	for price := int64(1_000); ; {
+		sale := client.SaleRequest{Override: true}
+		for range 50 {
+			price++
+			sale.Areas = append(sale.Areas, client.AreaQuantity{Area: area, Quantity: 1, Price: new(price)})
+		}
+		r := h.unchecked(0).raw("POST", "/v1/events/"+event+"/sales", h.encoded(sale, false), asJSON)
+		if r.status == http.StatusTooManyRequests {
+			return
+		}
+		if r.status != http.StatusCreated {
+			h.t.Fatalf("%d %s", r.status, r.body)
+		}
 	}
+}
+
+func TestAtALastingLimitASaleIsAskedToWaitOnEveryPath(t *testing.T) {
+	const event, areas = "tour:basel", `"areas": [{"area": "Lawn", "quantity": 1, "price": 7}]`
+	const body = `{"override": true, ` + areas + `}`
+	h := newHarness(t, 1)
+	h.field(event, "Lawn")
+	h.useAllFares(event, "Lawn")
+	post := func(path, body string) outcome {
+		r := h.raw("POST", path, body, asJSON)
+		return outcome{Status: r.status, Body: r.body}
+	}
+	streamed := func(word string) outcome { return h.lines(op(word, event, body, `"id": 1`) + "\n")[0] }
+	for path, answers := range map[string][]outcome{
+		"routes": {post("/v1/events/"+event+"/sales", body), post("/v1/events/"+event+"/holds", body)},
+		"batch":  h.batch(op("sale", event, body), op("hold", event, body)),
+		"stream": {streamed("sale"), streamed("hold")},
+	} {
+		sale, hold := answers[0].problem(t, client.CodeOverloaded), answers[1].problem(t, client.CodeLimitReached)
+		if sale.RetryAfterSeconds != fullTableSeconds || sale.Detail != hold.Detail {
+			t.Errorf("%s: the sale got %+v, and the hold %+v", path, sale, hold)
+		}
+	}
+	ofGroup := post("/v1/groups/tour/holds", `{"events": {"basel": {`+areas+`}}}`)
+	ofGroup.problem(t, client.CodeLimitReached)
 }
 
 func TestALayoutIsDroppedWithItsChart(t *testing.T) {

@@ -183,7 +183,7 @@ func problemOf(result *command.Result) problem {
 	if ans.Code == seatmap.CodeInvalid {
 		p.errors = []fieldError{{Field: ans.Field, Reason: ans.Reason}}
 	} else if ans.Reason != "" {
-		p.detail = sentence(ans.Reason) + remedies[ans.Reason]
+		p.detail = sentence(ans.Reason)
 	}
 	if ans.Code == seatmap.CodeIdempotencyMismatch && len(ans.Labels) > 0 {
 		p.explainMismatch(ans.Labels[0])

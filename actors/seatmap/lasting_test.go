@@ -63,7 +63,8 @@ func TestAFullEventLetsItsGuestsInAndAsksConfirmationsToWait(t *testing.T) {
 	hold := a.want(t, CodeOK, Request{Op: OpHold, Add: seats("A-1-2")}).ID
 	a.m.areaTickets = a.m.maxAreaTickets()
 	a.want(t, CodeOK, Request{Op: OpCheckIn, ID: order, Tickets: []uint32{ticket}})
-	for _, step := range []GroupStep{GroupNone, GroupTry} {
+	for _, step := range []GroupStep{GroupNone, GroupTry, GroupDo} {
+		a.want(t, CodeOverloaded, Request{Op: OpConfirm, ID: hold, Group: step, Joint: true, Retake: true})
 		a.want(t, CodeOverloaded, Request{Op: OpConfirm, ID: hold, Group: step})
 	}
 }

@@ -73,10 +73,16 @@ func (m *Map) keyLife(l *ledger) int64 {
 	return KeyLifeMillis
 }
 
+// The reasons of refusals at limits that waiting lifts.
+const (
+	tooManyKeys     = "A limit of the event's state is reached. It remembers too many requests: room comes within an hour."
+	tooManyPayments = "The event remembers as many refused payments as it may. Room comes within a day."
+)
+
 // checkLimits refuses an operation that a limit of the state forbids from starting.
 func (m *Map) checkLimits(d *decision, keyed bool) Code {
 	if keyed && m.changes.records.Count() >= uint64(m.limits.keysFor(d.req.Op, m.level)) {
-		return d.refuse(CodeOverloaded, "a limit of the event's state is reached")
+		return d.refuse(CodeOverloaded, tooManyKeys)
 	}
 	if limit, reached := m.reachedLimit(d.req); reached {
 		return m.refuseAt(d, limit)

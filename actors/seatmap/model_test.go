@@ -356,7 +356,7 @@ func (m *model) decide(now int64, req *Request) Answer {
 		most += most / 4
 	}
 	if keyed && len(m.changes) >= most {
-		return Answer{Code: CodeOverloaded, Revision: m.revision, Reason: "a limit of the event's state is reached"}
+		return Answer{Code: CodeOverloaded, Revision: m.revision, Reason: tooManyKeys}
 	}
 	ans, changed := m.operate(now, req)
 	if changed {
@@ -387,8 +387,7 @@ func (m *model) decide(now int64, req *Request) Answer {
 	case final && pays && len(m.unchanged) < room:
 		m.unchanged, m.keys[key] = append(m.unchanged, key), known
 	case final && pays && ans.Code != CodeOK:
-		const reason = "the event remembers as many refused payments as it may"
-		return Answer{Code: CodeOverloaded, Revision: m.revision, Reason: reason}
+		return Answer{Code: CodeOverloaded, Revision: m.revision, Reason: tooManyPayments}
 	case final && pays:
 	default:
 		*newest, m.keys[key] = append(*newest, key), known
