@@ -40,6 +40,8 @@ type Stage int
 const (
 	BeforeFirstByte Stage = iota
 	InHandshake           // of TLS, or else in the preface of HTTP/2
+	BeforeFinished        // the server has answered the hello of TLS, and gets half of the client's reply
+	InRecord              // of TLS, with the header
 	InHeader
 	BeforeBody
 	InBody
@@ -50,8 +52,8 @@ const (
 
 func (s Stage) String() string {
 	return [...]string{
-		"before the first byte", "in the handshake", "in the header", "before the body", "in the body",
-		"before the answer", "in the answer", "after the answer",
+		"before the first byte", "in the handshake", "at the end of the handshake", "in a record", "in the header",
+		"before the body", "in the body", "before the answer", "in the answer", "after the answer",
 	}[s]
 }
 
@@ -104,6 +106,8 @@ func (c Client) isPossible() bool {
 	switch c.Stage {
 	case InHandshake:
 		return c.Port.TLS != nil || c.Port.Protocol == HTTP2
+	case BeforeFinished, InRecord:
+		return c.Port.TLS != nil
 	case BeforeBody, InBody:
 		return c.Exchange.Body != ""
 	case Idle:

@@ -73,7 +73,7 @@ func (c Client) Run(ctx context.Context) (*Stopped, error) {
 	s := &Stopped{Client: c, socket: conn.(*net.TCPConn)}
 	deadline, _ := ctx.Deadline()
 	_ = conn.SetDeadline(deadline) // fails only on a closed connection
-	if err = s.advance(); err == nil {
+	if err = s.advance(); err == nil || errors.Is(err, errHalf) {
 		err = s.stop()
 	}
 	if err != nil {
@@ -99,7 +99,7 @@ func (s *Stopped) advance() error {
 		return nil
 	}
 	conn, err := s.secure()
-	if conn == nil {
+	if err != nil {
 		return err
 	}
 	r := encoders[s.Port.Protocol](s.Port, s.Exchange)
@@ -117,7 +117,7 @@ func (c Client) sent(r *request) []byte {
 	switch c.Stage {
 	case InHandshake:
 		return r.preface[:len(r.preface)/2]
-	case InHeader:
+	case InRecord, InHeader:
 		return slices.Concat(r.preface, r.header[:len(r.header)/2])
 	case BeforeBody:
 		return slices.Concat(r.preface, r.header)
@@ -127,33 +127,39 @@ func (c Client) sent(r *request) []byte {
 	return slices.Concat(r.preface, r.header, r.firstHalf, r.secondHalf)
 }
 
-// secure returns the connection for the request, after the handshake of TLS if the port needs one. It returns nil if
-// the client stops in that handshake.
+// secure returns the connection for the request, after the handshake of TLS if the port needs one. It returns errHalf
+// if the client stops in that handshake.
 func (s *Stopped) secure() (net.Conn, error) {
 	if s.Port.TLS == nil {
 		return s.socket, nil
 	}
 	config := s.Port.TLS.Clone()
 	config.NextProtos = [...][]string{HTTP1: {"http/1.1"}, HTTP2: {"h2"}, Peer: nil}[s.Port.Protocol]
-	if s.Stage == InHandshake {
-		if err := tls.Client(halfWriter{s.socket}, config).Handshake(); !errors.Is(err, errHalf) {
-			return nil, err
-		}
-		return nil, nil
-	}
-	conn := tls.Client(s.socket, config)
-	if err := conn.Handshake(); err != nil {
-		return nil, err
-	}
-	return conn, nil
+	socket := &halfWriter{Conn: s.socket, halves: s.Stage == InHandshake, halvesReply: s.Stage == BeforeFinished}
+	conn := tls.Client(socket, config)
+	err := conn.Handshake()
+	socket.halves = s.Stage == InRecord
+	return conn, err
 }
 
-// halfWriter sends half of a write, and then fails with errHalf.
-type halfWriter struct{ net.Conn }
+// halfWriter sends half of a chosen write, and then fails with errHalf.
+type halfWriter struct {
+	net.Conn
+	halves      bool // the next write is chosen
+	halvesReply bool // the first write after a read is chosen
+}
 
 var errHalf = errors.New("unreliable: half was written")
 
-func (h halfWriter) Write(b []byte) (int, error) {
+func (h *halfWriter) Read(b []byte) (int, error) {
+	h.halves = h.halves || h.halvesReply
+	return h.Conn.Read(b)
+}
+
+func (h *halfWriter) Write(b []byte) (int, error) {
+	if !h.halves {
+		return h.Conn.Write(b)
+	}
 	n, err := h.Conn.Write(b[:len(b)/2])
 	if err == nil {
 		err = errHalf

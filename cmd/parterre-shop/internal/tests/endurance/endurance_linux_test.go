@@ -53,6 +53,7 @@ func TestUnreliableClientsHarmNoProgram(t *testing.T) {
 		{"fast path, shop and relay", setup{programs: quick, shop: true}, (*site).testAllClients},
 		{"without the fast path", setup{programs: quick, netHTTP: true}, (*site).testAllClients},
 		{"TLS", setup{programs: quick, tls: true}, (*site).testAllClients},
+		{"TLS without the fast path", setup{programs: quick, tls: true, netHTTP: true}, (*site).testAllClients},
 		{"few files", setup{programs: quick, shop: true, files: fewFiles}, (*site).testCrowds},
 		{"SIGTERM", setup{programs: patient, shop: true, gateway: true}, (*site).testTermination},
 		{"SIGTERM with TLS", setup{programs: patient, tls: true}, (*site).testTermination},
