@@ -18,7 +18,7 @@
 //	refuse      if any step set the request's problem, send it as problem+json
 //
 // Two servers call these handlers. Package http1 serves ordinary HTTP/1.1 requests, and defines which these are;
-// net/http serves all others, TLS and HTTP/2. Both use the same handlers, so nothing here exists twice. Routes that
+// net/http serves all others, and HTTP/2. Both use the same handlers, so nothing here exists twice. Routes that
 // write in pieces are marked as streamed, and always go to net/http. ServeTogether (pipeline.go) serves requests that
 // arrive together on a connection: each handler runs as if alone, and their commands travel as one cluster.Many.
 //

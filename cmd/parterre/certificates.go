@@ -144,6 +144,8 @@ func (c *certificates) serverTLS() *tls.Config {
 	}
 	return &tls.Config{
 		MinVersion: tls.VersionTLS12,
+		// HTTP/1.1 costs a node less, but browsers offer both, and would then have only six live streams.
+		NextProtos: []string{"h2", "http/1.1"},
 		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 			return &c.current.Load().Certificates[0], nil
 		},

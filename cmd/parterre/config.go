@@ -190,8 +190,8 @@ func (c *serveConfig) register(f *pflag.FlagSet) {
 	f.BoolVar(&c.FastFail, "fast-fail", c.FastFail,
 		"refuse sold seats from the leader's view, without logging the attempt")
 	f.BoolVar(&c.FastHTTP, "fast-http", c.FastHTTP,
-		"serve ordinary HTTP/1.1 requests without Go's net/http, which is slower; net/http still serves TLS and all "+
-			"other requests")
+		"serve ordinary HTTP/1.1 requests, also with TLS, without Go's net/http, which is slower; net/http still "+
+			"serves HTTP/2 and all other requests")
 	f.BoolVar(&c.Sysexits, "sysexits", c.Sysexits,
 		"for service managers: exit with 78 for invalid settings and 75 for temporary file errors, instead of 2")
 	f.StringVar(&c.PublicURLs, "public-urls", c.PublicURLs,

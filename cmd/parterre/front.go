@@ -59,9 +59,10 @@ func startFront(
 		Name: "http", Connections: f.files.connections(c.Connections), PerAddress: c.ConnsPerAddress,
 		TLS: certificates["http"].serverTLS(),
 	}
-	if c.FastHTTP && options.TLS == nil {
+	if c.FastHTTP {
 		options.Front = func(port net.Listener) httpserver.Front {
-			return http1.Listen(port, server, http1.Together{Serve: httpapi.ServeTogether, Group: f.group})
+			together := http1.Together{Serve: httpapi.ServeTogether, Group: f.group}
+			return http1.ListenTLS(port, server, together, options.TLS)
 		}
 	}
 	f.serve(l.http, server, options)

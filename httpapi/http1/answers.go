@@ -39,9 +39,17 @@ func (c *conn) reply(n int) {
 
 // push writes without blocking, and reports whether everything was written.
 func (c *conn) push() bool {
-	n, _ := syscall.Write(c.fd, c.out) // an error recurs on the next write
+	n, _ := c.writeSome(c.out) // an error recurs on the next write
 	c.out = append(c.out[:0], c.out[max(n, 0):]...)
 	return len(c.out) == 0
+}
+
+// writeSome writes the start of b without blocking. The next call must begin with the rest.
+func (c *conn) writeSome(b []byte) (int, error) {
+	if c.session != nil {
+		return c.session.write(b)
+	}
+	return syscall.Write(c.fd, b)
 }
 
 // proceed writes the remaining answers, and then continues like next.
@@ -136,7 +144,7 @@ func (c *conn) write(body []byte) {
 	}
 	var late <-chan time.Time
 	for out := c.out; len(out) > 0 && !c.failed; {
-		n, err := syscall.Write(c.fd, out)
+		n, err := c.writeSome(out)
 		out = out[max(n, 0):]
 		if len(out) == 0 {
 			out, body = body, nil

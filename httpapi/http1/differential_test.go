@@ -5,6 +5,7 @@ package http1
 import (
 	"bufio"
 	"bytes"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -43,7 +44,10 @@ func connected(tb testing.TB) (client, server *net.UnixConn) {
 }
 
 // send sends so many bytes at once, and then ends the client's side; 0 = all.
-func send(client *net.UnixConn, b []byte, pieces int) error {
+func send(client net.Conn, b []byte, pieces int) error {
+	if _, err := client.Write(nil); err != nil { // TLS needs its handshake even if b is empty
+		return err
+	}
 	if pieces == 0 {
 		pieces = max(len(b), 1)
 	}
@@ -52,7 +56,7 @@ func send(client *net.UnixConn, b []byte, pieces int) error {
 			return err
 		}
 	}
-	return client.CloseWrite()
+	return client.(interface{ CloseWrite() error }).CloseWrite()
 }
 
 // arrivals is a listener to which a test brings the connections.
@@ -109,7 +113,7 @@ func (s *say) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // served is what a server has seen on a connection, and answered.
 func served(
-	tb testing.TB, b []byte, pieces int, listen func(net.Listener, *http.Server) net.Listener,
+	tb testing.TB, b []byte, pieces int, listen func(net.Listener, *http.Server, *tls.Config) net.Listener,
 ) (seen, answers []string) {
 	tb.Helper()
 	handler := &say{}
@@ -125,8 +129,13 @@ func served(
 	}
 	at := &arrivals{conns: make(chan net.Conn), done: make(chan struct{})}
 	var all sync.WaitGroup
-	all.Go(func() { _ = server.Serve(listen(at, server)) })
-	client, c := connected(tb)
+	config, trust := tlsOf(tb)
+	all.Go(func() { _ = server.Serve(listen(at, server, config)) })
+	socket, c := connected(tb)
+	client := net.Conn(socket)
+	if trust != nil {
+		client = tls.Client(socket, trust)
+	}
 	at.conns <- c
 	all.Go(func() { _ = send(client, b, pieces) }) // the server may end the connection first
 	sent, err := io.ReadAll(client)
@@ -134,7 +143,7 @@ func served(
 		tb.Error(err)
 	}
 	<-closed
-	if err := errors.Join(client.Close(), server.Close()); err != nil {
+	if err := errors.Join(socket.Close(), server.Close()); err != nil {
 		tb.Error(err)
 	}
 	all.Wait()
@@ -168,9 +177,16 @@ func split(tb testing.TB, b []byte, seen []string) (list []string) {
 	return list
 }
 
-func byItself(l net.Listener, _ *http.Server) net.Listener { return l }
+func byItself(l net.Listener, _ *http.Server, config *tls.Config) net.Listener {
+	if config != nil {
+		return tls.NewListener(l, config)
+	}
+	return l
+}
 
-func inFront(l net.Listener, server *http.Server) net.Listener { return Listen(l, server, Together{}) }
+func inFront(l net.Listener, server *http.Server, config *tls.Config) net.Listener {
+	return ListenTLS(l, server, Together{}, config)
+}
 
 // compare sends the same bytes to net/http and to a Listener. Both must see the same requests and give the same
 // answers.
@@ -245,6 +261,8 @@ func TestBothServersSeeTheSameRequests(t *testing.T) {
 	}
 	compare(t, []byte(strings.Repeat(hold, 3*maxTogether)), 0)
 }
+
+func TestBothServersSeeTheSameRequestsWithTLS(t *testing.T) { TestBothServersSeeTheSameRequests(t) }
 
 // FuzzBothServers looks for bytes that the two servers parse as different requests, which would allow smuggling.
 func FuzzBothServers(f *testing.F) {

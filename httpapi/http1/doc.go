@@ -21,6 +21,11 @@
 // does not read its answer of a round at once also gets a goroutine. So a slow client delays only itself. On systems
 // other than Linux, net/http serves all connections.
 //
+// With ListenTLS, each handshake has a goroutine, and the server's ReadHeaderTimeout (handshake.go). net/http gets the
+// connections that choose HTTP/2 or fail. The others are served as above, and crypto/tls works on a wire that never
+// waits (session.go, wire.go). A short request still takes one read and one write, and an idle connection has no
+// goroutine. A hand-over keeps the session, with the records that it has buffered.
+//
 // A panic in a handler, in ConnState, in a Together or in this package is logged, and ends its connection. A panic that
 // interrupts a round also ends the round's other connections that have no answer yet.
 package http1

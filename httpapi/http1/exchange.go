@@ -86,7 +86,7 @@ func (x *Exchange) free() {
 	clear(x.header)
 	clear(x.values)
 	x.body.Reset(nil)
-	x.Attached, x.conn = nil, nil
+	x.Attached, x.conn, x.Request.TLS = nil, nil, nil
 	if cap(x.answer) > maxPooledBytes {
 		x.answer = nil
 	}

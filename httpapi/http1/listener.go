@@ -3,6 +3,7 @@ package http1
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"log"
 	"log/slog"
@@ -55,14 +56,15 @@ type Listener struct {
 	net.Listener
 	server   *http.Server
 	together Together
+	tls      *tls.Config     // nil = no encryption
 	ctx      context.Context // parent context of all requests
 	task     guard.Scope     // a panic is written to the server's ErrorLog
 	poller   *poller         // nil = unsupported here, and the server serves all connections
 
 	begin  sync.Once
-	end    sync.Once
-	left   chan accepted // connections that are handed to the server
-	closed chan struct{}
+	open   context.Context // ends when the listener is closed
+	end    context.CancelFunc
+	left   chan accepted      // connections that are handed to the server
 	all    sync.WaitGroup     // counts the goroutines
 	rounds map[uint32][]*conn // used by watch only: the next round of each group
 
@@ -85,10 +87,11 @@ func Listen(l net.Listener, server *http.Server, together Together) *Listener {
 		ctx = server.BaseContext(l)
 	}
 	own := &Listener{
-		Listener: l, server: server, together: together, ctx: ctx, left: make(chan accepted), closed: make(chan struct{}),
+		Listener: l, server: server, together: together, ctx: ctx, left: make(chan accepted),
 		rounds: map[uint32][]*conn{}, conns: map[int]*conn{},
 		task: guard.Task(slog.New(slog.NewTextHandler(errorLog{server}, nil)), "serving a connection"),
 	}
+	own.open, own.end = context.WithCancel(context.WithoutCancel(ctx))
 	if poller, err := newPoller(); err == nil {
 		own.poller = poller
 	}
@@ -107,8 +110,12 @@ func (e errorLog) Write(line []byte) (int, error) {
 func (l *Listener) accept() {
 	for {
 		c, err := l.Listener.Accept()
+		if err == nil && l.tls != nil {
+			l.startHandshake(c)
+			continue
+		}
 		taken := false
-		if err == nil && l.task.Call(func() { taken = l.serve(c) }) != nil {
+		if err == nil && l.task.Call(func() { taken = l.serve(c, nil) }) != nil {
 			_ = c.Close()
 			continue
 		}
@@ -121,20 +128,20 @@ func (l *Listener) accept() {
 	}
 }
 
-// serve begins to serve a connection, or returns false where that cannot be done.
-func (l *Listener) serve(c net.Conn) bool {
+// serve begins to serve a connection, or returns false where that cannot be done. Without TLS, s is nil.
+func (l *Listener) serve(c net.Conn, s *session) bool {
 	file, ok := c.(syscall.Conn)
 	if !ok || l.poller == nil {
 		return false
 	}
-	own := newConn(l, c)
+	own := newConn(l, c, s)
 	if !own.tellGuarded(http.StateNew) { // the callback, too, may close the connection
 		_ = c.Close()
 	}
 	own.fd = duplicate(file)
 	own.follow()
 	_ = c.Close()
-	if !l.add(own) {
+	if own.slot.IsCut() || !l.add(own) {
 		_ = unix.Close(own.fd)
 		own.tellGuarded(http.StateClosed)
 	}
@@ -179,7 +186,7 @@ func (l *Listener) leave(a accepted) bool {
 	select {
 	case l.left <- a:
 		return true
-	case <-l.closed:
+	case <-l.open.Done():
 		if a.conn != nil {
 			_ = a.conn.Close()
 		}
@@ -199,15 +206,15 @@ func (l *Listener) Accept() (net.Conn, error) {
 	select {
 	case a := <-l.left:
 		return a.conn, a.err
-	case <-l.closed:
+	case <-l.open.Done():
 		return nil, net.ErrClosed
 	}
 }
 
-// Close accepts no more and ends the connections that are idle. The others end with their next answer.
+// Close accepts no more, and ends handshakes and idle connections. The others end with their next answer.
 func (l *Listener) Close() error {
 	err := l.Listener.Close()
-	l.end.Do(func() { close(l.closed) })
+	l.end()
 	if l.poller != nil {
 		l.sweepNow()
 	}
@@ -243,11 +250,4 @@ func (l *Listener) Sever() {
 	}
 }
 
-func (l *Listener) isClosed() bool {
-	select {
-	case <-l.closed:
-		return true
-	default:
-		return false
-	}
-}
+func (l *Listener) isClosed() bool { return l.open.Err() != nil }

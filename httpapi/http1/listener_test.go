@@ -3,6 +3,7 @@ package http1
 import (
 	"bufio"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -27,6 +28,7 @@ type started struct {
 	t       *testing.T
 	server  *http.Server
 	front   *Listener
+	client  *tls.Config  // nil = no TLS
 	left    atomic.Int32 // connections that were net/http's
 	serving chan error
 }
@@ -54,10 +56,12 @@ func startTogether(
 			}
 		},
 	}
+	config, client := tlsOf(t)
+	s.server.TLSConfig, s.client = config.Clone(), client
 	for _, c := range change {
 		c(s.server)
 	}
-	s.front = Listen(port, s.server, together)
+	s.front = ListenTLS(port, s.server, together, s.server.TLSConfig)
 	go func() { s.serving <- s.server.Serve(s.front) }()
 	t.Cleanup(func() {
 		_ = s.server.Close()
@@ -67,6 +71,27 @@ func startTogether(
 }
 
 func (s *started) dial() (net.Conn, *bufio.Reader) {
+	s.t.Helper()
+	c := s.connect()
+	if s.client == nil {
+		return c, bufio.NewReader(c)
+	}
+	secured := tls.Client(c, s.client)
+	if err := secured.Handshake(); err != nil {
+		s.t.Fatal(err)
+	}
+	return secured, bufio.NewReader(secured)
+}
+
+func socketOf(c net.Conn) *net.TCPConn {
+	if secured, ok := c.(*tls.Conn); ok {
+		c = secured.NetConn()
+	}
+	return c.(*net.TCPConn)
+}
+
+// connect opens a socket, without a handshake.
+func (s *started) connect() net.Conn {
 	s.t.Helper()
 	c, err := net.Dial("tcp", s.front.Addr().String())
 	if err == nil {
@@ -79,7 +104,7 @@ func (s *started) dial() (net.Conn, *bufio.Reader) {
 	if err := c.(*net.TCPConn).SetReadBuffer(32 << 10); err != nil {
 		s.t.Error(err)
 	}
-	return c, bufio.NewReader(c)
+	return c
 }
 
 func (s *started) send(c io.Writer, text string) {
@@ -324,8 +349,11 @@ func TestAClientThatDoesNotReadDelaysNoOther(t *testing.T) {
 func TestAWriteThatNobodyReadsEnds(t *testing.T) {
 	s := start(t, func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(make([]byte, 32<<20)) },
 		func(server *http.Server) { server.WriteTimeout = 10 * time.Millisecond })
-	c, _ := s.dial()
+	c, r := s.dial()
 	s.send(c, get)
+	if _, err := r.ReadByte(); err != nil {
+		t.Fatal(err)
+	}
 	poll.For(t, "the connection to close", func() bool { return s.connections() == 0 })
 }
 
@@ -343,6 +371,30 @@ func TestIdleConnectionsEnd(t *testing.T) {
 	if _, err := r.ReadByte(); !errors.Is(err, io.EOF) {
 		t.Error(err)
 	}
+}
+
+func TestAnEndThatArrivesDuringARequestIsNoticed(t *testing.T) {
+	begun, finish := make(chan struct{}), make(chan struct{})
+	s := start(t, func(_ http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/slow" {
+			close(begun)
+			<-finish
+		}
+	}, func(server *http.Server) { server.IdleTimeout = time.Hour })
+	c, r := s.dial()
+	s.send(c, "GET /slow HTTP/1.1\r\nHost: a\r\n\r\n")
+	<-begun
+	s.send(c, get)
+	if err := socketOf(c).CloseWrite(); err != nil {
+		t.Error(err)
+	}
+	later, answers := s.dial() // its answer shows that the earlier events were taken
+	s.send(later, get)
+	s.receive(answers)
+	close(finish)
+	s.receive(r)
+	s.receive(r)
+	expectClosed(t, r)
 }
 
 // TestShutdownFinishesWhatIsUnderWay uses many idle connections, and one whose request is answered after Shutdown

@@ -13,10 +13,11 @@ func TestAConnectionThatIsResetKeepsItsAddress(t *testing.T) {
 		address net.Addr
 		state   http.ConnState
 	}
-	changes, isReset := make(chan change, 16), make(chan struct{})
+	changes, isNew, isReset := make(chan change, 16), make(chan struct{}), make(chan struct{})
 	s := start(t, hello, func(s *http.Server) {
 		s.ConnState = func(c net.Conn, state http.ConnState) {
-			if _, isBegun := c.(*begunConn); !isBegun && state == http.StateNew {
+			if !Begun(c) && state == http.StateNew {
+				isNew <- struct{}{}
 				<-isReset // so that the reset always comes before the first read
 			}
 			changes <- change{c.RemoteAddr(), state}
@@ -24,11 +25,12 @@ func TestAConnectionThatIsResetKeepsItsAddress(t *testing.T) {
 	})
 	for sent := range len(post) + 1 {
 		c, _ := s.dial()
+		<-isNew
 		s.send(c, post[:sent])
-		if err := c.(*net.TCPConn).SetLinger(0); err != nil {
+		if err := socketOf(c).SetLinger(0); err != nil {
 			t.Fatal(err)
 		}
-		_ = c.Close()
+		_ = socketOf(c).Close()
 		isReset <- struct{}{}
 		for seen := (change{}); seen.state != http.StateClosed; {
 			seen = <-changes

@@ -42,15 +42,15 @@ func (l *Listener) sweep() (more bool) {
 }
 
 // takeEvent starts answering a connection's new requests, or notifies the connection's owner.
-func (l *Listener) takeEvent(fd int, ended bool) {
+func (l *Listener) takeEvent(fd int, hungUp bool) {
 	l.mu.Lock()
 	c := l.conns[fd]
 	l.mu.Unlock()
+	if c != nil && hungUp {
+		c.hungUp.Store(true)
+	}
 	if c == nil || !c.take() {
 		return
-	}
-	if ended {
-		c.state.Store(busyAgain) // the end is read after the earlier input
 	}
 	_ = c.guard.Call(func() {
 		if c.next() {

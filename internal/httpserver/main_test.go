@@ -99,7 +99,7 @@ func start(t *testing.T, fast bool, set func(*http.Server, *httpserver.Options))
 	server.Protocols.SetUnencryptedHTTP2(true)
 	o := httpserver.Options{Log: slog.New(slog.NewTextHandler(&s.log, nil)), Registerer: s.registry}
 	if fast {
-		o.Front = func(l net.Listener) httpserver.Front { return http1.Listen(l, server, http1.Together{}) }
+		o.Front = func(l net.Listener) httpserver.Front { return http1.ListenTLS(l, server, http1.Together{}, o.TLS) }
 	}
 	set(server, &o)
 	s.Server = httpserver.Start(narrow{l}, server, o)

@@ -41,7 +41,8 @@ type Options struct {
 	Paced bool
 	// TLS encrypts the port; nil = no encryption.
 	TLS *tls.Config
-	// Front returns a listener that serves some requests before net/http does; nil = none.
+	// Front returns a listener that serves some requests before net/http does; nil = none. With TLS, the Front must
+	// encrypt all connections.
 	Front func(net.Listener) Front
 	// Failed is called if the listener fails; nil = the error is logged.
 	Failed     func(error)
@@ -88,7 +89,7 @@ func Start(l net.Listener, server *http.Server, o Options) *Server {
 	}
 	guard.Task(s.log, "accepting connections").OnPanic(o.Failed).GoIn(&s.serving, func() {
 		serve := server.Serve
-		if o.TLS != nil {
+		if o.TLS != nil && o.Front == nil {
 			serve = func(l net.Listener) error { return server.ServeTLS(l, "", "") }
 		}
 		if err := serve(l); !errors.Is(err, http.ErrServerClosed) {

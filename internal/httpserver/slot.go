@@ -55,6 +55,16 @@ func Detach(c net.Conn, cut func() bool) *Slot {
 	return s
 }
 
+// IsCut reports whether the port cut the connection before Detach. The Front must then close its copy.
+func (s *Slot) IsCut() bool {
+	if s == nil {
+		return false
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.isCut
+}
+
 // Attach gives the slot to c, and returns the connection that net/http must serve. Closing that frees the slot.
 func (s *Slot) Attach(c net.Conn) net.Conn {
 	if s == nil {

@@ -1,0 +1,38 @@
+package http1
+
+import (
+	"crypto/tls"
+	"net"
+	"net/http"
+	"time"
+)
+
+// ListenTLS works like Listen, and encrypts all connections unless config is nil. The server must serve the Listener
+// with Serve, not with ServeTLS. As with tls.NewListener, HTTP/2 needs "h2" among the config's NextProtos. The server's
+// ConnState sees a connection only after its handshake.
+func ListenTLS(l net.Listener, server *http.Server, together Together, config *tls.Config) *Listener {
+	own := Listen(l, server, together)
+	own.tls = config
+	return own
+}
+
+// startHandshake gives a new connection a goroutine for its handshake, which computes and waits for the client.
+func (l *Listener) startHandshake(c net.Conn) {
+	l.task.OnPanic(func(error) { _ = c.Close() }).GoIn(&l.all, func() {
+		s := newSession(c, l.tls)
+		if !l.handshake(s) || !l.serve(c, s) {
+			l.leave(accepted{conn: s.tls}) // a failed handshake repeats its error, which net/http answers and logs
+		}
+	})
+}
+
+// handshake reports whether a session's handshake has succeeded, and the client speaks HTTP/1.1.
+func (l *Listener) handshake(s *session) bool {
+	_ = s.tls.SetDeadline(time.Now().Add(l.server.ReadHeaderTimeout)) // on a closed connection the handshake fails, too
+	if s.tls.HandshakeContext(l.open) != nil {
+		return false
+	}
+	_ = s.tls.SetDeadline(time.Time{})
+	s.state = new(s.tls.ConnectionState())
+	return s.state.NegotiatedProtocol == "" || s.state.NegotiatedProtocol == "http/1.1"
+}

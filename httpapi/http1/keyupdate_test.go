@@ -1,0 +1,106 @@
+package http1
+
+import (
+	"bufio"
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/hkdf"
+	"crypto/sha256"
+	"crypto/tls"
+	"fmt"
+	"net"
+	"os"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/parterre/parterre/internal/poll"
+)
+
+// updater is a client that changes its key after each text, and asks the server to do so too (RFC 8446, 4.6.3). It
+// encrypts its own records, since crypto/tls never begins an update.
+type updater struct {
+	socket net.Conn
+	secret []byte
+}
+
+func (s *started) dialUpdater() (*updater, *bufio.Reader) {
+	var secrets strings.Builder
+	s.client.KeyLogWriter = &secrets
+	c, r := s.dial()
+	if c.(*tls.Conn).ConnectionState().CipherSuite != tls.TLS_AES_128_GCM_SHA256 {
+		s.t.Skip("the processor has no instructions for AES")
+	}
+	u := &updater{socket: socketOf(c)}
+	_, line, _ := strings.Cut(secrets.String(), "CLIENT_TRAFFIC_SECRET_0")
+	must(fmt.Sscanf(line, " %s %x", new(string), &u.secret))
+	return u, r
+}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+func (u *updater) derive(label string, length byte) []byte {
+	label = "tls13 " + label
+	return must(hkdf.Expand(sha256.New, u.secret, fmt.Sprintf("\x00%c%c%s\x00", length, len(label), label), int(length)))
+}
+
+// Write sends a short text, and then a KeyUpdate.
+func (u *updater) Write(text []byte) (int, error) {
+	const applicationData, keyUpdate = "\x17", "\x18\x00\x00\x01\x01\x16"
+	key := must(cipher.NewGCM(must(aes.NewCipher(u.derive("key", 16)))))
+	var records []byte
+	for number, content := range []string{string(text) + applicationData, keyUpdate} {
+		header, nonce := []byte{0x17, 3, 3, 0, byte(len(content) + key.Overhead())}, u.derive("iv", 12)
+		nonce[11] ^= byte(number)
+		records = key.Seal(append(records, header...), nonce, []byte(content), header)
+	}
+	u.secret = u.derive("traffic upd", sha256.Size)
+	_, err := u.socket.Write(records)
+	return len(text), err
+}
+
+func TestTLSKeysMayChangeBetweenRequests(t *testing.T) {
+	s := start(t, describe)
+	u, r := s.dialUpdater()
+	for range 3 {
+		s.send(u, get)
+		s.expect(r, "fast=true")
+	}
+	s.send(u, getStream)
+	s.expect(r, "fast=false")
+}
+
+// The test owns the connection and discards its input, so that no other limit ends it.
+func TestUnreadAnswersToTLSKeyUpdatesAreLimited(t *testing.T) {
+	s := start(t, hello)
+	u, _ := s.dialUpdater()
+	var own *conn
+	poll.For(t, "an idle connection", func() bool {
+		s.front.mu.Lock()
+		defer s.front.mu.Unlock()
+		for _, c := range s.front.conns {
+			own = c
+		}
+		return own != nil && own.state.CompareAndSwap(idle, busy)
+	})
+	defer own.finish()
+	if err := syscall.SetsockoptInt(own.fd, syscall.SOL_SOCKET, syscall.SO_SNDBUF, os.Getpagesize()); err != nil {
+		t.Fatal(err)
+	}
+	unsent := 0
+	for rest := drained; rest != ended && unsent <= 2*maxUnsentBytes; own.end = 0 {
+		s.send(u, "x")
+		rest = own.receive()
+		if records := own.session.wire.unsent; records != nil {
+			unsent = len(*records)
+		}
+	}
+	if unsent <= maxUnsentBytes || unsent > 2*maxUnsentBytes {
+		t.Errorf("%d bytes were kept", unsent)
+	}
+}

@@ -1,0 +1,95 @@
+package http1
+
+import (
+	"crypto/tls"
+	"errors"
+	"net"
+	"syscall"
+)
+
+const (
+	// maxRecords is how many records a goroutine decrypts for one connection before it turns to its other connections.
+	maxRecords = 16
+	// maxSealedBytes is how much of an answer is encrypted before the client has taken it.
+	maxSealedBytes = 32 << 10
+	// maxUnsentBytes limits the answers to KeyUpdate messages that are kept for a client that does not read.
+	maxUnsentBytes = 4 << 10
+)
+
+// session is the TLS of a connection. Only the connection's owner uses it, and no method waits for the client.
+type session struct {
+	tls    *tls.Conn
+	wire   wire
+	state  *tls.ConnectionState
+	sealed int  // plaintext bytes whose records are not completely written
+	ended  bool // no more input will be read
+}
+
+func newSession(c net.Conn, config *tls.Config) *session {
+	s := &session{wire: wire{Conn: c}}
+	s.tls = tls.Server(&s.wire, config)
+	return s
+}
+
+// decrypt works like receive for a connection with TLS. crypto/tls keeps a partial record until its rest arrives.
+func (c *conn) decrypt() input {
+	s := c.session
+	s.wire.drained = false
+	for records := 0; !s.ended; records++ {
+		if records == maxRecords || c.end == len(c.in) && !c.grow() {
+			return unread
+		}
+		n, err := s.tls.Read(c.in[c.end:])
+		c.end += n
+		waits := errors.Is(err, syscall.EAGAIN)
+		backlogged := s.wire.flush() != nil && len(*s.wire.unsent) > maxUnsentBytes
+		s.ended = backlogged || err != nil && !waits
+		if waits && !s.ended {
+			return drained
+		}
+	}
+	return ended
+}
+
+// write encrypts and writes the start of b, and returns the length of that part. After an error, the next call must
+// begin with the same bytes, since they are encrypted already.
+func (s *session) write(b []byte) (int, error) {
+	if s.sealed == 0 {
+		n, err := s.tls.Write(b[:min(len(b), maxSealedBytes)])
+		if err != nil {
+			return 0, err
+		}
+		s.sealed = n
+	}
+	if err := s.wire.flush(); err != nil {
+		return 0, err
+	}
+	written := s.sealed
+	s.sealed = 0
+	return written, nil
+}
+
+// close sends close_notify, if the socket has room for it.
+func (s *session) close() {
+	_ = s.tls.CloseWrite()
+	_ = s.wire.flush()
+}
+
+// continueOn moves the session to a socket that waits, and returns the connection that net/http must serve.
+func (s *session) continueOn(socket net.Conn, begun []byte) net.Conn {
+	remote := s.wire.RemoteAddr()
+	s.wire.Conn, s.wire.watched = socket, nil
+	return &begunSession{begunConn{Conn: s.tls, begun: begun, remote: remote}, s.state}
+}
+
+// begunSession is a begunConn with TLS.
+type begunSession struct {
+	begunConn
+	state *tls.ConnectionState
+}
+
+// ConnectionState lets net/http set Request.TLS.
+func (c *begunSession) ConnectionState() tls.ConnectionState { return *c.state }
+
+// NetConn lets the port find the connection's slot.
+func (c *begunSession) NetConn() net.Conn { return c.Conn }

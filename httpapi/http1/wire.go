@@ -1,0 +1,82 @@
+package http1
+
+import (
+	"errors"
+	"io"
+	"net"
+	"syscall"
+)
+
+// wire carries the records of a session. During the handshake and under net/http it is an ordinary connection. While
+// the Listener serves it, it never waits.
+type wire struct {
+	net.Conn
+	watched *conn   // nil = Conn is in use
+	drained bool    // the socket has no input until its next event
+	unsent  *[]byte // a pooled buffer with records that the socket has not taken; nil = none
+}
+
+// NetConn lets the port find the connection's slot.
+func (w *wire) NetConn() net.Conn { return w.Conn }
+
+// Read returns EAGAIN if a watched socket has no input. That error is temporary, so crypto/tls can read on later.
+func (w *wire) Read(b []byte) (int, error) {
+	if w.watched == nil {
+		return w.Conn.Read(b)
+	}
+	for !w.drained {
+		n, err := syscall.Read(w.watched.fd, b)
+		switch {
+		case errors.Is(err, syscall.EINTR):
+		case err != nil:
+			return 0, err
+		case n == 0:
+			return 0, io.EOF
+		default:
+			w.drained = n < len(b) && !w.watched.hungUp.Load()
+			return n, nil
+		}
+	}
+	return 0, syscall.EAGAIN
+}
+
+// Write only buffers the records for a watched socket, since crypto/tls never writes again after an error.
+func (w *wire) Write(b []byte) (int, error) {
+	if w.watched == nil {
+		return w.writeWaiting(b)
+	}
+	if w.unsent == nil {
+		w.unsent = buffers.Get().(*[]byte)
+		*w.unsent = (*w.unsent)[:0]
+	}
+	*w.unsent = append(*w.unsent, b...)
+	return len(b), nil
+}
+
+// writeWaiting writes the records that were left at the hand-over, and then b.
+func (w *wire) writeWaiting(b []byte) (int, error) {
+	if left := w.unsent; left != nil {
+		w.unsent = nil
+		if _, err := w.Conn.Write(*left); err != nil {
+			return 0, err
+		}
+	}
+	return w.Conn.Write(b)
+}
+
+// flush writes the buffered records to a watched socket. After an error, some are left.
+func (w *wire) flush() error {
+	if w.unsent == nil {
+		return nil
+	}
+	for records := w.unsent; len(*records) > 0; {
+		n, err := syscall.Write(w.watched.fd, *records)
+		if err != nil {
+			return err
+		}
+		*records = append((*records)[:0], (*records)[n:]...)
+	}
+	buffers.Put(w.unsent)
+	w.unsent = nil
+	return nil
+}
