@@ -47,6 +47,9 @@ func (s *groupStep) decide() (result command.Result, err error) {
 	} else if answer.Code != seatmap.CodeOK {
 		return command.Result{Answer: answer}, nil
 	}
+	if err := s.findRefundInEvents(); err != nil {
+		return result, err
+	}
 	if err := s.take(seatmap.GroupTry); err != nil {
 		return result, err
 	}

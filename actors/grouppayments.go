@@ -15,12 +15,12 @@ import (
 // decidePayment decides a confirmation whose key the caller chose. It gives no final refusal that it cannot remember.
 func (s *groupStep) decidePayment() (command.Result, error) {
 	keys, limit := &s.p.state.spentKeys, s.p.limits.spentKeys
-	key := keyInGroup(s.c.Request.Key, s.c.Event)
-	s.spent = keys.find(key)
+	names := s.namesOfKey()
+	s.spent = keys.find(names[len(names)-1])
 	if s.spent != nil {
 		return s.decide()
 	}
-	if keys.count() >= limit {
+	if keys.count()+len(names) > limit {
 		return tooManyPayments(), nil
 	}
 	result, err := s.decide()
@@ -28,13 +28,18 @@ func (s *groupStep) decidePayment() (command.Result, error) {
 	if err != nil || !s.c.Request.SpendsKey(answer.Code) {
 		return result, err
 	}
-	spent := spentKey{key: key, fingerprint: s.c.Request.Fingerprint, atMillis: s.p.entry.nowMillis, code: answer.Code}
+	spent := spentKey{fingerprint: s.c.Request.Fingerprint, atMillis: s.p.entry.nowMillis, code: answer.Code}
 	if answer.Code == seatmap.CodeIdempotencyMismatch { // only an event knew that the key is spent
 		spent.fingerprint, spent.code = 0, firstAnswer(answer)
 	}
 	switch {
 	case answer.Created || keys.count() < limit/4:
-		keys.add(&s.p.sum, spent)
+		for _, name := range names {
+			spent.key = name
+			if keys.find(name) == nil {
+				keys.add(&s.p.sum, spent)
+			}
+		}
 	case spent.code != seatmap.CodeOK:
 		return tooManyPayments(), nil
 	}

@@ -197,6 +197,9 @@ func (a *api) decideGroup(r *request, c *command.Command, passes map[string]stri
 	c.Request.Key, c.Request.CallerKey = r.who.digest(key.text+"\x00group"), key.callers
 	c.Request.Fingerprint = command.Fingerprint(c)
 	a.nameCaller(&r.who, givenRequestID(r.Request), c)
+	if c.Request.Op == seatmap.OpConfirm && key.callers {
+		a.addEventKey(c, key.digest)
+	}
 	var decided *command.Result
 	result := a.decide(r, key, func(ctx context.Context) (_ *command.Result, err error) {
 		decided, err = a.node.Submit(ctx, c)
@@ -212,6 +215,15 @@ func (a *api) decideGroup(r *request, c *command.Command, passes map[string]stri
 	}
 	r.problem = r.problem.orBadPass(badPass)
 	return result, key
+}
+
+// addEventKey gives a group's confirmation the digest that its key has in single events, if all members can read it.
+// The fingerprint must be made before, so that it is the same at every feature level.
+func (a *api) addEventKey(c *command.Command, key seatmap.Key) {
+	c.Request.WithBoxOffice().EventKey = key
+	if a.node.Permits(c) != nil {
+		c.Request.BoxOffice.EventKey = seatmap.Key{}
+	}
 }
 
 // answerGroup submits the command, and answers with the shared fields and each event's hold or order.

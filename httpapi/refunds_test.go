@@ -176,3 +176,24 @@ func TestAPaymentThatNamedAPartCanStillBuyTheGroupsHold(t *testing.T) {
 	s.refused(s.confirmJointly("p1", hold.Holds[0].Hold, ""), client.CodeInGroup)
 	s.ok(s.confirmGroup("p1", hold.Hold))
 }
+
+func TestARefundIsFinalOnTheRoutesOfAGroupAndOfItsEvents(t *testing.T) {
+	s := newTourShop(t)
+	a, sale := s.held("tour:a"), client.SaleRequest{Selection: onePlace}
+	s.refused(s.confirmJointly("p1", a, s.released("tour:b")), client.CodeHoldReleased)
+	s.keyIsUsed(s.confirm("p1", a), client.CodeHoldReleased)
+
+	s.refused(s.confirmGroup("p2", "undefined"), client.CodeUnknownHold)
+	s.keyIsUsed(second(s.Sell(s.ctx(), "tour:b", sale, client.WithKey("p2"))), client.CodeUnknownHold)
+
+	s.refused(s.confirm("p3", s.released("tour:a")), client.CodeHoldReleased)
+	s.keyIsUsed(s.confirmJointly("p3", a, s.held("tour:b")), client.CodeHoldReleased)
+	s.keyIsUsed(s.confirmGroup("p3", s.heldInGroup().Hold), client.CodeHoldReleased)
+}
+
+func TestNoEventRefundsAPaymentThatHasBoughtInItsGroup(t *testing.T) {
+	s := newTourShop(t)
+	s.ok(s.confirmGroup("p1", s.heldInGroup().Hold))
+	s.keyIsUsed(s.confirm("p1", s.released("tour:a")), "ok")
+	s.ok(s.confirm("p1", s.held("tour:a"))) // one payment may cover a group's hold and a single hold
+}

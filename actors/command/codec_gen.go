@@ -828,6 +828,9 @@ func appendBoxOfficeRequest(b []byte, v *seatmap.BoxOfficeRequest) []byte {
 	if v.PlacesPerHold != 0 {
 		length = 20
 	}
+	if v.EventKey != (seatmap.Key{}) {
+		length = 21
+	}
 	b = pack.AppendArray(b, length)
 	if length > 0 {
 		b = pack.AppendUint(b, asNumber(v.Override))
@@ -897,11 +900,14 @@ func appendBoxOfficeRequest(b []byte, v *seatmap.BoxOfficeRequest) []byte {
 	if length > 19 {
 		b = pack.AppendInt(b, int64(v.PlacesPerHold))
 	}
+	if length > 20 {
+		b = pack.AppendBytes(b, v.EventKey[:])
+	}
 	return b
 }
 
 func readBoxOfficeRequest(r *pack.Reader, v *seatmap.BoxOfficeRequest) {
-	length := readLengthBetween(r, 0, 20)
+	length := readLengthBetween(r, 0, 21)
 	v.Override = false
 	if length > 0 {
 		v.Override = readNumbered(r, 0, 2) == 1
@@ -991,6 +997,10 @@ func readBoxOfficeRequest(r *pack.Reader, v *seatmap.BoxOfficeRequest) {
 	}
 	if length > 19 {
 		v.PlacesPerHold = int32(r.Int(math.MinInt32, math.MaxInt32))
+	}
+	v.EventKey = seatmap.Key{}
+	if length > 20 {
+		r.Fixed(v.EventKey[:])
 	}
 }
 

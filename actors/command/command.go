@@ -190,6 +190,9 @@ func levelOfRequest(r *seatmap.Request) uint8 {
 		if r.WaivesOrderFees() {
 			level = max(level, feature.WaivedFees)
 		}
+		if r.BoxOffice.EventKey != (seatmap.Key{}) {
+			level = max(level, feature.FinalPayments)
+		}
 		if r.BoxOffice.PlacesPerHold != 0 {
 			level = max(level, feature.OwnHoldLimit)
 		}

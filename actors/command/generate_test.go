@@ -46,7 +46,7 @@ func draw(t *rapid.T, v reflect.Value, name string) {
 				continue
 			}
 			// These are not encoded, or recursive.
-			if !slices.Contains([]string{"Needs", "Group", "GroupTotal", "Joint", "Parts"}, name) {
+			if !slices.Contains([]string{"Needs", "Group", "GroupTotal", "GroupAnswer", "Joint", "Parts"}, name) {
 				draw(t, v.Field(i), name)
 			}
 		}

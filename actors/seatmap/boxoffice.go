@@ -51,6 +51,11 @@ type BoxOfficeRequest struct {
 	NoOrderFees bool
 	// PlacesPerHold replaces the event's setting for this request; 0 = it does not. It needs feature.OwnHoldLimit.
 	PlacesPerHold int32
+	// EventKey is the digest that the key of a group's confirmation has in single events. It needs
+	// feature.FinalPayments.
+	EventKey Key
+	// GroupAnswer is the answer with which the event's group has spent a payment's key, or nil. It is in no log.
+	GroupAnswer *Code
 }
 
 // WithBoxOffice returns r.BoxOffice, and creates it if it is nil.
@@ -68,6 +73,9 @@ func (r *Request) boxOffice() (part BoxOfficeRequest) {
 	}
 	return part
 }
+
+// EventKey returns BoxOfficeRequest.EventKey, or the zero key.
+func (r *Request) EventKey() Key { return r.boxOffice().EventKey }
 
 // Overrides reports whether r overrides the rules.
 func (r *Request) Overrides() bool { return r.BoxOffice != nil && r.BoxOffice.Override }

@@ -145,9 +145,33 @@ func (m *Map) orderOfPayment(d *decision) (number uint32, ok bool) {
 	if mend, in := m.lastMend(d.key); mend != nil && mend.code == CodeOK && mend.hold != none {
 		return m.findHold(in.holds.at(mend.hold).id)
 	}
-	if number, ok = m.findHold(d.req.ID); !ok || d.req.Reference == "" {
+	return m.orderOfReference(d.req)
+}
+
+// orderOfReference finds the order that a request's hold has become with the request's reference.
+func (m *Map) orderOfReference(r *Request) (number uint32, ok bool) {
+	if number, ok = m.findHold(r.ID); !ok || r.Reference == "" {
 		return none, false
 	}
 	h := m.holds.at(number)
-	return number, h.ordered() && m.text.get(h.reference) == d.req.Reference
+	return number, h.ordered() && m.text.get(h.reference) == r.Reference
+}
+
+// spentInGroup reports whether the event's group has given orders or a final refusal to the key of a payment.
+func (r *Request) spentInGroup() bool { return r.BoxOffice != nil && r.BoxOffice.GroupAnswer != nil }
+
+// refundedByGroup reports whether the event's group has refused a payment for good, and the payment has no order.
+func (m *Map) refundedByGroup(r *Request) bool {
+	if !r.spentInGroup() || *r.BoxOffice.GroupAnswer == CodeOK {
+		return false
+	}
+	_, ordered := m.orderOfReference(r)
+	return !ordered
+}
+
+// referToGroup refuses a payment, and names the answer that its key has got in the event's group.
+func (m *Map) referToGroup(d *decision) {
+	d.ans.Code, d.ans.Revision = CodeIdempotencyMismatch, m.revision
+	d.ans.Reason, d.ans.Field, d.ans.Total = "the key was used in the event's group", "", 0
+	d.ans.Labels = append(d.ans.Labels[:0], d.req.BoxOffice.GroupAnswer.String())
 }

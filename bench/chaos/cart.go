@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -104,6 +105,9 @@ func (c *cart) pay(ctx context.Context) {
 		sleep(ctx, payerTTLSeconds*time.Second)
 	}
 	c.deliverAll(ctx, append(deliveries, deliveries[:2]...))
+	if slices.ContainsFunc(c.payment.Answers, func(a check.PaymentAnswer) bool { return a.GiveBack }) {
+		c.deliverAll(ctx, c.toBothRoutes(ctx))
+	}
 	if ctx.Err() != nil {
 		return
 	}
@@ -134,6 +138,14 @@ func (c *cart) toGroup(ctx context.Context) delivery {
 		d.body.Holds[date] = c.holdIn(ctx, date)
 	}
 	return d
+}
+
+// toBothRoutes returns deliveries for the first date, on the routes of its event and of its group. They follow only a
+// refund, since one payment may otherwise buy on each route.
+func (c *cart) toBothRoutes(ctx context.Context) []delivery {
+	joint := delivery{"/v1/groups/" + c.name + "/orders", c.newBody()}
+	joint.body.Holds = map[string]string{dates[0]: c.holdIn(ctx, dates[0])}
+	return []delivery{c.toEvent(ctx), joint}
 }
 
 // newBody returns a body without places. Some expect a wrong total.

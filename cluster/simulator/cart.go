@@ -64,6 +64,10 @@ func (w *world) planCart() []command.Command {
 	for range 3 + w.rng.IntN(4) {
 		pay()
 	}
+	if w.checker.oracle.Level() >= feature.FinalPayments && w.chance(50) {
+		k.payInEvent()
+		k.payInGroup()
+	}
 	for _, earlier := range k.plan {
 		if pays(&earlier.Request) && w.chance(30) {
 			k.plan = append(k.plan, earlier)
@@ -96,6 +100,10 @@ func (k *cart) payInEvent() {
 // payInGroup plans the confirmation of a group's hold, or of holds that were made one by one.
 func (k *cart) payInGroup() {
 	q := k.confirmation()
+	q.Key[len(q.Key)-1]++ // a key has another digest in groups
+	if k.w.checker.oracle.Level() >= feature.FinalPayments {
+		q.WithBoxOffice().EventKey = k.key
+	}
 	var parts []command.Command
 	if k.w.chance(35) {
 		q.ID = k.holdIn(tour)

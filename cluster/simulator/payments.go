@@ -15,13 +15,14 @@ type payments struct {
 	refused    map[requestName]seatmap.Code
 	refunded   map[seatmap.Key]seatmap.Code // refusals that cannot be mended
 	bought     map[seatmap.Key]bool
-	references map[seatmap.ID]string // of the orders
+	inGroup    map[seatmap.Key]seatmap.Code // the group's last word, by the key's digest in single events
+	references map[seatmap.ID]string        // of the orders
 }
 
 func newPayments() payments {
 	return payments{
 		refused: map[requestName]seatmap.Code{}, refunded: map[seatmap.Key]seatmap.Code{},
-		bought: map[seatmap.Key]bool{}, references: map[seatmap.ID]string{},
+		bought: map[seatmap.Key]bool{}, references: map[seatmap.ID]string{}, inGroup: map[seatmap.Key]seatmap.Code{},
 	}
 }
 
@@ -62,7 +63,7 @@ func (p *payments) enter(c *command.Command, r *command.Result, level uint8) str
 	case seatmap.CodeInvalid, seatmap.CodeOverloaded, seatmap.CodeIdempotencyMismatch, seatmap.CodeUnknownEvent:
 	case seatmap.CodeOK:
 		if a.Created && !a.Replayed {
-			return p.buy(c)
+			return p.buy(c, r)
 		}
 	default:
 		return p.refuse(c, a, level)
@@ -76,15 +77,21 @@ func (p *payments) owns(q *seatmap.Request, order seatmap.ID) bool {
 	return ordered && q.Op == seatmap.OpConfirm && reference == q.Reference
 }
 
-func (p *payments) buy(c *command.Command) string {
+func (p *payments) buy(c *command.Command, r *command.Result) string {
 	key := c.Request.Key
 	if code := max(p.refused[nameOf(c)], p.refunded[key]); code != seatmap.CodeOK {
 		return fmt.Sprintf("makes an order in %s after it was refused with %s", c.Event, code)
 	}
+	if code, spent := p.inGroup[key]; spent && code != seatmap.CodeOK {
+		return fmt.Sprintf("makes an order in %s after its group refused it with %s", c.Event, code)
+	}
+	if code, refunded := p.refunded[c.Request.EventKey()]; refunded && r.Parts[0].Event == tourEvents[0] {
+		return fmt.Sprintf("makes an order in its group after %s refused it with %s", tourEvents[0], code)
+	}
 	if p.bought[key] {
 		return "buys a second time in " + c.Event
 	}
-	p.bought[key] = true
+	p.bought[key], p.inGroup[c.Request.EventKey()] = true, seatmap.CodeOK
 	return ""
 }
 
@@ -94,11 +101,14 @@ func (p *payments) refuse(c *command.Command, a *seatmap.Answer, level uint8) st
 	if (p.bought[q.Key] || p.owns(q, q.ID)) && level >= feature.FinalRefusals {
 		return fmt.Sprintf("is refused with %s in %s though it has an order", a.Code, c.Event)
 	}
+	if code, spent := p.inGroup[q.Key]; spent && code == seatmap.CodeOK && !a.Replayed && givesBack(q, a, level) {
+		return fmt.Sprintf("is refused with %s in %s though it has bought in the group", a.Code, c.Event)
+	}
 	if q.CallerKey {
 		p.refused[nameOf(c)] = a.Code
 	}
 	if q.CallerKey && givesBack(q, a, level) {
-		p.refunded[q.Key] = a.Code
+		p.refunded[q.Key], p.inGroup[q.EventKey()] = a.Code, a.Code
 	}
 	return ""
 }

@@ -155,6 +155,8 @@ var structs = map[reflect.Type][]field{
 		{path: "MayPrice", later: true, made: true},
 		{path: "NoOrderFees", later: true, name: "order_fees", read: "denied"},
 		{path: "PlacesPerHold", later: true, name: "max_places_per_hold"},
+		{path: "EventKey", later: true, made: true},
+		{path: "GroupAnswer", local: true},
 	},
 	reflect.TypeFor[seatmap.MetadataField](): {
 		{path: "Name", max: "seatmap.MaxMetadataNameBytes"}, {path: "Value", max: "seatmap.MaxMetadataValueBytes"},
