@@ -1,10 +1,10 @@
 package salesdb
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/parterre/parterre/httpapi/client"
@@ -28,10 +28,31 @@ func (r *rows) findUnusual(changes []client.Change) error {
 	}
 	ended, err := r.ticketsOf(endedTickets, slices.Collect(maps.Keys(touched))...)
 	r.isUnusual = map[orderKey]bool{}
-	for order, tickets := range ended {
-		r.isUnusual[order] = slices.ContainsFunc(tickets, func(t *storedTicket) bool {
-			return t.isLost() || strings.Contains(t.name, "/")
+	for order := range touched {
+		r.isUnusual[order] = slices.ContainsFunc(ended[order], func(t *storedTicket) bool {
+			return t.isLost() || t.isRenamed()
 		})
+	}
+	return err
+}
+
+var errOvertaken = errors.New("a shop has written a later sale of a ticket meanwhile")
+
+// checkUsual returns errOvertaken if a collected order has got an earlier sale since findUnusual, so that its collected
+// tickets have the wrong names. The rows of the orders must be locked.
+func (r *rows) checkUsual() error {
+	var usual []orderKey
+	for row := range slices.Chunk(r.orders.values, len(r.orders.columns)) {
+		order := orderKey{row[0].(string), row[1].(string)}
+		if isUnusual, isKnown := r.isUnusual[order]; isKnown && !isUnusual {
+			usual = append(usual, order)
+		}
+	}
+	ended, err := r.ticketsOf(endedTickets, usual...)
+	for _, tickets := range ended {
+		if slices.ContainsFunc(tickets, (*storedTicket).isRenamed) {
+			return errOvertaken
+		}
 	}
 	return err
 }
@@ -48,6 +69,12 @@ func (r *rows) comeBack(c *client.Change) ([]*storedTicket, error) {
 		return nil, nil
 	}
 	if err := r.flush(); err != nil {
+		return nil, err
+	}
+	r.isUnusual[own] = true
+	// The lock keeps a shop from renaming the tickets after they were read.
+	err := r.exec(`update orders set state = state where event = $1 and order_id in ($2, $3)`, c.Event, from.order, c.Order)
+	if err != nil {
 		return nil, err
 	}
 	stored, err := r.ticketsOf(allTickets, own, from)
@@ -104,6 +131,11 @@ func (r *rows) nameEarlierTimes(o *client.Order) error {
 			later[ticket] = true
 		} else {
 			times[ticket]++
+		}
+	}
+	if len(times) > 0 && r.counted == early { // the order's row makes a shop wait for the copier's tickets
+		if err := r.orders.write(r, "orders"); err != nil {
+			return err
 		}
 	}
 	counted := map[string]int{}

@@ -88,6 +88,9 @@ func (r *rows) write() error {
 	if err := r.orders.write(r, "orders"); err != nil {
 		return err
 	}
+	if err := r.checkUsual(); err != nil {
+		return err
+	}
 	if err := r.admissions.write(r, "admissions"); err != nil {
 		return err
 	}

@@ -26,6 +26,8 @@ func (t *storedTicket) isLost() bool {
 	return t.counted == endedInRecovery || t.counted < endedInRecovery && hasOtherClock
 }
 
+func (t *storedTicket) isRenamed() bool { return strings.Contains(t.name, "/") }
+
 // isEarlierSaleOf reports whether the row has a sale of a ticket that the cluster knows, and not its latest sale.
 func (t *storedTicket) isEarlierSaleOf(ticket string) bool {
 	return strings.HasPrefix(t.name, ticket+"/") && !strings.Contains(t.name, lostSuffix)
