@@ -3,6 +3,7 @@
 package main
 
 import (
+	"context"
 	"database/sql"
 	"encoding/json"
 	"errors"
@@ -19,6 +20,7 @@ import (
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
+	"github.com/parterre/parterre/cmd/parterre-relay/webhook"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/testbuild"
 )
@@ -192,14 +194,14 @@ func (s *site) agrees(events ...string) {
 		) both_sides group by event, quarter having sum(tickets) != 0 or sum(amount) != 0) wrong`)
 }
 
-// addHistory adds an old order to deleted events, to an event whose deletion was missed, and to a namesake of an event.
+// addHistory adds an old order to deleted events, to an event whose deletion was missed, and to namesakes of events.
 // A node deletes no event on its first day.
-func (s *site) addHistory(namesake string) {
+func (s *site) addHistory(namesakes ...string) {
 	execute(s.t, s.db, `insert into events (event, revision, chart, name, starts_at, currency, state)
 		select 'past-' || n, -1, 'hall', '', now() - interval '1 year', 'CHF', case n when 0 then 'paused' else 'deleted' end
 		from generate_series(0, $1::int) n`, *pastEvents)
 	execute(s.t, s.db, `insert into orders select event, 'old', '', 'old', 'confirmed', now() - interval '1 year'
-		from events where event like 'past-%' or event = $1`, namesake)
+		from events where event like 'past-%' or event = any($1)`, namesakes)
 	execute(s.t, s.db, `insert into tickets select event, 'old', 'old-1', 'seat', 'A-1-1', '1', 100, confirmed_at
 		from orders where order_id = 'old'`)
 	execute(s.t, s.db, `analyze`)
@@ -244,7 +246,8 @@ func TestRejoinKeepsTheHistoryAndAgreesWithTheCluster(t *testing.T) {
 	s.create("late")
 	s.sell("late", "lost", "A-1-1")
 	s.copyAll()
-	s.addHistory("show-1")
+	s.addHistory("show-1", "late")
+	execute(t, s.db, `update events set created_at = null; delete from changes where event = 'late' and revision = 0`)
 	execute(t, s.db, `update events set state = 'deleted' where event = 'show-2'`)
 
 	s.restore()
@@ -257,7 +260,7 @@ func TestRejoinKeepsTheHistoryAndAgreesWithTheCluster(t *testing.T) {
 		t.Error("the copier has not failed")
 	}
 	s.plans(map[string]int{
-		"late event_missing": 1, "late order_lost lost": 1, "late sale_lost lost": 1,
+		"late event_missing": 1, "late order_lost lost": 1, "late sale_lost lost": 1, "late order_unclear old": 1,
 		"past-0 event_missing": 1, "past-0 orders_not_compared": 1, "show-2 deletion_lost": 1,
 		"show-0 changes_lost": 1, "show-0 order_lost lost": 1, "show-0 sale_lost lost": 1, "show-0 end_lost cancelled": 1,
 		"show-0 end_lost split": 1, "show-0 order_lost split": 1, "show-0 sale_lost split": 1,
@@ -272,7 +275,7 @@ func TestRejoinKeepsTheHistoryAndAgreesWithTheCluster(t *testing.T) {
 	must(t, errorOf(s.run("Done", "rejoin", "--yes")), errorOf(s.run("nothing to do", "rejoin", "--yes")))
 	s.agrees(show, "show-2")
 	wantCount(t, s.db, *liveEvents, `select count(*) from events where state != 'deleted'`)
-	wantCount(t, s.db, *pastEvents+2, `select count(*) from tickets where order_id = 'old' and cancelled_at is null`)
+	wantCount(t, s.db, *pastEvents+3, `select count(*) from tickets where order_id = 'old' and cancelled_at is null`)
 	wantCount(t, s.db, 6, `select count(*) from tickets where cancelled_why = 'lost'`)
 	wantCount(t, s.db, 0, `select sum(amount) from takings where event in ('late', 'show-1') and order_id != 'old'`)
 	wantCount(t, s.db, 2, `select count(*) from orders where reference in ('second', 'cancelled') and state = 'confirmed'`)
@@ -336,6 +339,77 @@ func TestRejoinLetsWebhooksGoOnAlsoIfRevisionsAreReused(t *testing.T) {
 	s.agrees(show, "late")
 	endpoint.awaitLast(t, show, gap+3, gap, gap+1)
 	endpoint.awaitLast(t, "late", 2, 0, 1)
+	endpoint.awaitIDs(t, "late-", "0 1 0-r1 1-r1 2 0-r2 1-r2")
+}
+
+// awaitIDs waits until the ids with a prefix have some endings, apart from repeated attempts.
+func (r *receiver) awaitIDs(t *testing.T, prefix, want string) {
+	t.Helper()
+	await(t, "the ids "+want, func() bool {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		var got []string
+		for _, id := range r.ids {
+			if ending, has := strings.CutPrefix(id, prefix); has {
+				got = append(got, ending)
+			}
+		}
+		return strings.Join(slices.Compact(got), " ") == want
+	})
+}
+
+func TestWebhooksGoOnAfterAShopsRecovery(t *testing.T) {
+	s, ctx := startSite(t), t.Context()
+	makeEvents(t, s.api, 1)
+	s.backUp()
+	endpoint := startReceiver(t, nil)
+	execute(t, s.db, `insert into webhook_endpoints values ('shop')`)
+	startSender(t, s.db, endpoint)
+	for _, event := range []string{"before", "after"} {
+		s.create(event)
+		s.sell(event, "lost", "A-1-1")
+		s.copyAll()
+		awaitPosition(t, s.db, event, 1)
+	}
+	s.restore()
+	s.create("before")
+	must(t, salesdb.WriteTo(s.db)(ctx, func(tx *sql.Tx) error { return salesdb.ForgetEvent(ctx, tx, "after") }),
+		(&salesdb.Copier{API: s.api, DB: s.db}).Rejoin(ctx))
+	endpoint.awaitIDs(t, "after-", "0 1 2")
+	s.create("after")
+	s.sell("before", "new", "A-1-2")
+	s.sell("after", "new", "A-1-2")
+	s.copyAll()
+	endpoint.awaitIDs(t, "before-", "0 1 0-r1 1-r1")
+	endpoint.awaitIDs(t, "after-", "0 1 2 0-r1 1-r1")
+	wantCount(t, s.db, 2, `select count(*) from changes where body->>'reference' = 'new'`)
+}
+
+func TestRejoinIsNotUndoneByAWebhookThatWasUnderWay(t *testing.T) {
+	s := startSite(t)
+	makeEvents(t, s.api, 1)
+	s.backUp()
+	s.create("late")
+	s.sell("late", "lost", "A-1-1")
+	s.copyAll()
+	s.restore()
+	s.create("late")
+	s.sell("late", "new", "A-1-1")
+	rejoining, finish := context.WithCancel(t.Context())
+	defer finish()
+	in := startInbox(t, func(*client.Change) bool {
+		<-rejoining.Done()
+		return true
+	})
+	execute(t, s.db, `insert into webhook_endpoints values ('shop')`)
+	startSenderTo(t, s.db, webhook.Endpoint{URL: in.url, Types: []string{client.ChangeOrderConfirmed}})
+	await(t, "the lost sale is under way", func() bool { return in.attempts.Load() > 0 })
+	must(t, errorOf(s.run("Done", "rejoin", "--yes", "--same-cluster")))
+	finish()
+	s.copyAll()
+	await(t, "the new sale", func() bool {
+		return slices.ContainsFunc(in.accepted(), func(c client.Change) bool { return c.Reference == "new" })
+	})
 }
 
 func TestRejoinRefusesTheWrongClusterKeyOrDatabase(t *testing.T) {

@@ -15,6 +15,10 @@ import (
 // The recorded relay has copied copiedOrders, and sent its endpoint the changes of the first sentOrders.
 const sentOrders, copiedOrders = 10, 20
 
+// forgottenEvent adds a lost event as the recovery of a released shop has left it.
+const forgottenEvent = `insert into events values ('forgotten', -1, '', '', null, '', 'deleted');
+	insert into changes values ('forgotten', 7, 'event.changed', now(), '{}')`
+
 // copyFrom starts the node of a directory and a relay that copies from it, and returns a function that sells orders.
 func copyFrom(t *testing.T, dir, database string) (*client.Client, func(from, to int)) {
 	node := released.StartNode(t, filepath.Join(dir, "node"))
@@ -62,11 +66,16 @@ func TestAReleasedRelayGoesOn(t *testing.T) {
 			released.ReadJSON(t, filepath.Join(dir, "sent.json"), &sent)
 			dsn, db := startDatabase(t)
 			released.LoadPostgres(t, db, filepath.Join(dir, "relay.sql"))
-			checkRows := released.NoteRows(t, db, released.PostgresColumns)
+			checkRows := released.NoteRows(t, db, released.PostgresColumns, "webhook_positions.next_attempt")
+			execute(t, db, forgottenEvent)
 			if err := salesdb.Migrate(t.Context(), db); err != nil {
 				t.Fatal(err)
 			}
 			checkRows()
+			wantCount(t, db, 7, `select changes_revision from events where event = 'forgotten'`)
+			if _, err := db.ExecContext(t.Context(), `select next_attempt from webhook_positions`); err == nil {
+				t.Error("a released sender that still runs can poll, and would send all changes again")
+			}
 			api, sell := copyFrom(t, dir, dsn)
 			sell(copiedOrders, copiedOrders+5)
 			if sum := wantSame(t, api, db, eventName(0)); sum.orders < copiedOrders+5 {

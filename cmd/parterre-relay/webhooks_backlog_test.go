@@ -84,7 +84,7 @@ func resume(t *testing.T, db *sql.DB, since time.Time) {
 	}
 }
 
-const isEventPaused = `select next_attempt > now() and may_overtake = 0 from webhook_positions where endpoint = 'shop'`
+const isEventPaused = `select retry_at > now() and may_overtake = 0 from webhook_positions where endpoint = 'shop'`
 
 func TestAFailingOrderHoldsUpOthersOnlyWhenTooMuchWaits(t *testing.T) {
 	db := startQueue(t)

@@ -26,6 +26,7 @@ type receiver struct {
 	mu     sync.Mutex
 	status map[string]int // answers by event, "" = of all others; 0 = 200
 	got    map[string][]int
+	ids    []string
 	url    string
 }
 
@@ -56,6 +57,7 @@ func (r *receiver) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 		return
 	}
 	r.got[body.Data.Event] = append(r.got[body.Data.Event], body.Data.Revision)
+	r.ids = append(r.ids, request.Header.Get("Webhook-Id"))
 }
 
 // recover makes it take everything from now on.

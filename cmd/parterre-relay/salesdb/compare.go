@@ -39,6 +39,7 @@ const (
 	changesLost       = "changes_lost"
 	revisionsReused   = "revisions_reused"
 	orderLost         = "order_lost"
+	orderUnclear      = "order_unclear"
 	saleLost          = "sale_lost"
 	endLost           = "end_lost"
 	saleAndEndLost    = "sale_and_end_lost"
@@ -51,7 +52,6 @@ const deletableAfter = 30 * 24 * time.Hour
 type comparison struct {
 	progress
 	currency     string
-	createdAt    sql.Null[Time]
 	startsAt     sql.Null[Time]
 	sharesOrders bool
 	differences  []Difference
@@ -61,9 +61,9 @@ type comparison struct {
 // compare compares an event of the database with the cluster.
 func (c *Copier) compare(ctx context.Context, event string, e *rejoinEvent) (*comparison, error) {
 	found := &comparison{progress: progress{event: event}}
-	err := c.DB.QueryRowContext(ctx, `select changes_revision, state = 'deleted', created_at, starts_at, currency
+	err := c.DB.QueryRowContext(ctx, `select changes_revision, state = 'deleted', starts_at, currency
 		from events where event = $1`, event).
-		Scan(&found.changes, &found.isDeleted, &found.createdAt, &found.startsAt, &found.currency)
+		Scan(&found.changes, &found.isDeleted, &found.startsAt, &found.currency)
 	if errors.Is(err, sql.ErrNoRows) { // a list's orders may have been stored without their event
 		found.changes = -1
 	} else if err != nil {
@@ -112,12 +112,33 @@ func (c *Copier) compareOrders(ctx context.Context, found *comparison, e *rejoin
 		}
 		return nil
 	}
+	earliest, latest := firstKept, firstKept
+	if !found.sharesOrders {
+		if earliest, latest, err = c.findCreation(ctx, found.event); err != nil {
+			return err
+		}
+	}
 	for _, order := range slices.Sorted(maps.Keys(copied)) {
-		if o := copied[order]; !o.confirmedAt.Before(cmp.Or(firstKept, found.createdAt.V.Time)) {
+		switch o := copied[order]; {
+		case o.confirmedAt.Before(earliest):
+		case latest.IsZero() || o.confirmedAt.Before(latest):
+			found.differences = append(found.differences,
+				Difference{What: orderUnclear, Event: o.event, Order: o.order, Buyer: o.buyer, Reference: o.reference})
+		default:
 			found.compareOrder(o, nil)
 		}
 	}
 	return nil
+}
+
+// findCreation returns the times between which the database's latest event of a name was created; zero = unknown. They
+// differ if changes are missing, since those may include a deletion and a creation.
+func (c *Copier) findCreation(ctx context.Context, event string) (earliest, latest time.Time, err error) {
+	var created, complete sql.NullTime
+	err = c.DB.QueryRowContext(ctx, `select `+lastCreation+`, min(at) from changes where event = $1 and revision >
+		(select coalesce(max(revision), -1) from changes where event = $1 and type in ($2, $3))`,
+		event, ChangesMissing, client.ChangeEventDeleted).Scan(&created, &complete)
+	return created.Time, complete.Time, err
 }
 
 // mayBeHistory reports whether the cluster may have deleted the event with its valid tickets.
@@ -148,6 +169,9 @@ func (c *comparison) compareEvent(e *rejoinEvent) {
 	}
 	if kept := e.restored - leftOut; !e.isNew && kept >= 0 && kept < c.changes {
 		c.note(changesLost, new(kept+1))
+	}
+	if e.isNew && c.changes <= e.restored { // it follows its namesake's last change
+		return
 	}
 	if last := max(e.restored-1, -1); c.changes > last { // the notice of the gap needs a revision, too
 		c.note(revisionsReused, new(last+1))

@@ -108,7 +108,10 @@ func (c *Copier) Await(ctx context.Context, event string) error {
 		return nil
 	}
 	for isCopied := false; err == nil; time.Sleep(pause) {
-		err = c.DB.QueryRowContext(ctx, `select exists (select 1 from events where event = $1 and changes_revision >= $2)`,
+		// A namesake that a restore has lost may have a higher revision, but has no deletion among its changes.
+		err = c.DB.QueryRowContext(ctx, `select exists (select 1 from events where event = $1 and changes_revision >= $2
+			and (state != 'deleted'
+				or exists (select 1 from changes where event = $1 and revision > $2 and type = 'event.deleted')))`,
 			event, int64(e.Revision)).Scan(&isCopied)
 		if isCopied {
 			break
@@ -184,8 +187,8 @@ func (c *Copier) next(ctx context.Context, partition int, pages *pace) error {
 		seen = extent{math.MaxInt64, &asked} // nothing more is on its way
 	}
 	err = c.storePage(ctx, partition, position, page, seen)
-	if errors.Is(err, errMoved) {
-		return nil // continue after the changes that another copier has stored
+	if errors.Is(err, errMoved) || errors.Is(err, errOvertaken) {
+		return nil // continue with what the other program has stored
 	}
 	if err == nil && len(page.Changes) < c.portion() { // else the copier may be behind
 		pages.wait(ctx)
@@ -344,6 +347,9 @@ func (c *Copier) readEvent(ctx context.Context, event string) error {
 		return err
 	}
 	return c.store(ctx, func(r *rows) error {
+		if err := r.rewindDeleted(event, int64(e.Revision)); err != nil {
+			return err
+		}
 		if err := r.event(e); err != nil {
 			return err
 		}

@@ -142,6 +142,9 @@ func (c *Copier) Rejoin(ctx context.Context) error {
 		return err
 	}
 	for e, err := range c.API.AllEvents(ctx) {
+		if err == nil { // webhooks get a notice with the event's revision
+			err = c.store(ctx, func(r *rows) error { return r.rewind(e.Event, int64(e.Revision)-1) })
+		}
 		if err == nil {
 			err = c.readEvent(ctx, e.Event)
 		}
@@ -202,6 +205,11 @@ func ForgetEvent(ctx context.Context, tx *sql.Tx, event string) error {
 	if err := r.countEvent(event); err != nil {
 		return err
 	}
-	return r.exec(`update events set state = 'deleted', revision = -1, changes_revision = -1
-		where event = $1`, event)
+	if p, err := r.progressOf(event); err != nil || p.isDeleted || p.orders < 0 {
+		return err
+	}
+	if err := r.endEvent(event); err != nil {
+		return err
+	}
+	return r.write()
 }

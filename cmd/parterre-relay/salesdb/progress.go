@@ -63,15 +63,21 @@ func (r *rows) page(changes []client.Change) (added []client.Change, err error) 
 	return added, nil
 }
 
+// lastCreation is SQL for the time of the last creation of the event $1 that was copied, or null.
+const lastCreation = `coalesce((select created_at from events where event = $1),
+	(select max(at) from changes where event = $1 and type = 'event.created'))`
+
 // begin moves an event's progress to just before its creation, which may have any revision. It leaves a gap if the
 // deletion of an earlier event of that name was not copied.
 func (r *rows) begin(p *progress, c *client.Change) error {
 	before := int64(c.Revision) - 1
 	if before < p.changes {
-		var isLater bool
-		err := r.tx.QueryRowContext(r.ctx, `select created_at is null or created_at < $2 from events where event = $1`,
-			p.event, c.At).Scan(&isLater)
-		if err != nil || !p.isDeleted || !isLater { // the change is stored already
+		if !p.isDeleted { // the change is stored already
+			return nil
+		}
+		var createdAt sql.Null[Time]
+		err := r.tx.QueryRowContext(r.ctx, `select `+lastCreation, p.event).Scan(&createdAt)
+		if err != nil || !createdAt.V.Before(c.At) { // both the change and the event's deletion are stored
 			return err
 		}
 		p.orders, p.changes = before, before // a restored cluster has never known the earlier event
@@ -93,22 +99,6 @@ func (r *rows) begin(p *progress, c *client.Change) error {
 	}
 	if isComplete {
 		p.orders, p.changes = max(p.orders, before), before
-	}
-	return nil
-}
-
-// rewind deletes an event's changes after a revision, since a restored cluster gives their numbers to other changes.
-// Webhooks go on from there.
-func (r *rows) rewind(event string, revision int64) error {
-	for _, statement := range []string{
-		`update events set revision = $2, changes_revision = $2 where event = $1 and changes_revision > $2`,
-		`update events set webhooks_revision = $2 where event = $1 and webhooks_revision > $2`,
-		`update webhook_positions set revision = $2 where event = $1 and revision > $2`,
-		`delete from changes where event = $1 and revision > $2`,
-	} {
-		if err := r.exec(statement, event, revision); err != nil {
-			return err
-		}
 	}
 	return nil
 }

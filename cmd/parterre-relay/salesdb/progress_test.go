@@ -102,3 +102,11 @@ func TestAQuietEventIsCompleteAfterARestore(t *testing.T) {
 		}
 	}
 }
+
+func TestANamesakeThatFollowsTheDeletionReusesNoRevision(t *testing.T) {
+	found := &comparison{progress: progress{changes: 50, isDeleted: true}}
+	found.compareEvent(&rejoinEvent{isListed: true, isInFeed: true, isNew: true, restored: 50})
+	if len(found.differences)+len(found.mends) > 0 {
+		t.Errorf("the plan has %d mends, for %+v", len(found.mends), found.differences)
+	}
+}

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -192,18 +191,4 @@ func (p *RejoinPlan) adopt(ctx context.Context, event string, e *rejoinEvent) er
 		return nil
 	}
 	return c.readEvent(ctx, event)
-}
-
-// endEvent marks an event as deleted that the cluster lacks. No later change will reveal a gap, so it adds the notice.
-func (r *rows) endEvent(event string) error {
-	p, err := r.progressOf(event)
-	if err != nil {
-		return err
-	}
-	last, now := p.orders+1, time.Now().UTC()
-	r.addMissing(p, last, now)
-	if err := r.deleted(event, last, now); err != nil {
-		return err
-	}
-	return r.exec(`update events set changes_revision = revision where event = $1`, event)
 }

@@ -3,6 +3,7 @@ package webhook
 import (
 	"context"
 	"database/sql"
+	"errors"
 
 	"github.com/parterre/parterre/cmd/parterre-relay/salesdb"
 )
@@ -32,12 +33,22 @@ func (p *positions) unsent(ctx context.Context, event string) ([]*entry, error) 
 }
 
 // messageOf reads a change's body as it is now, without metadata that was erased while the change waited.
-func messageOf(ctx context.Context, db *sql.DB, event string, e *entry) (*message, error) {
+// It returns errMoved unless the event still has the given number of rewinds.
+func messageOf(ctx context.Context, db *sql.DB, event string, rewinds int, e *entry) (*message, error) {
 	m := &message{event: event, revision: e.revision, kind: e.kind, at: e.at}
-	if e.gap > 0 {
+	var isRewound bool
+	err := db.QueryRowContext(ctx, `select (select body from changes where event = $1 and revision = $2), count(*) != $3,
+		count(*) filter (where $2 between first_revision and last_revision) from rewinds where event = $1`,
+		event, e.revision, rewinds).Scan(&m.change, &isRewound, &m.reuses)
+	switch {
+	case err != nil:
+		return nil, err
+	case isRewound:
+		return nil, errMoved
+	case e.gap > 0:
 		m.change = salesdb.MissingBody(event, e.revision-e.gap+1, e.revision, e.at)
-		return m, nil
+	case m.change == nil:
+		return nil, errors.New("a pending change was deleted")
 	}
-	row := db.QueryRowContext(ctx, `select body from changes where event = $1 and revision = $2`, event, e.revision)
-	return m, row.Scan(&m.change)
+	return m, nil
 }

@@ -13,6 +13,9 @@ import (
 // Resume switches an endpoint on, and retries its failed events at once. Given a time, the endpoint gets the changes
 // since then again: of one event, or of all if event is empty.
 func Resume(ctx context.Context, db *sql.DB, endpoint, event string, since time.Time) error {
+	if err := salesdb.Migrate(ctx, db); err != nil {
+		return err
+	}
 	if !since.IsZero() {
 		if err := moveBack(ctx, db, endpoint, event, since); err != nil {
 			return err
@@ -20,13 +23,10 @@ func Resume(ctx context.Context, db *sql.DB, endpoint, event string, since time.
 	}
 	return changeEndpoint(ctx, db, endpoint,
 		`update webhook_endpoints set failing_since = null, off_at = null, off_reason = null where endpoint = $1`,
-		`update webhook_positions set failures = 0, next_attempt = null where endpoint = $1`)
+		`update webhook_positions set failures = 0, retry_at = null where endpoint = $1`)
 }
 
 func moveBack(ctx context.Context, db *sql.DB, endpoint, event string, since time.Time) error {
-	if err := salesdb.Migrate(ctx, db); err != nil {
-		return err
-	}
 	return inTransaction(ctx, db, withoutFolding, func(tx *sql.Tx) error {
 		_, err := tx.ExecContext(ctx, `insert into webhook_positions as p (endpoint, event, revision)
 			select w.endpoint, e.event, least(first.revision - 1, coalesce(own.revision, e.webhooks_revision))

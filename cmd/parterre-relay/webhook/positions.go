@@ -49,7 +49,7 @@ func (p *positions) begin(ctx context.Context) error {
 }
 
 // eventsBehind selects the positions of the endpoint $1 in all events that may have pending changes.
-const eventsBehind = `select event, revision, unsent, next_attempt, may_overtake,
+const eventsBehind = `select event, revision, unsent, retry_at, may_overtake,
 		(select changes_revision from events e where e.event = p.event) as copied
 	from webhook_positions p where endpoint = $1
 	union all
@@ -63,27 +63,31 @@ const maxDue = 1000
 // due lists the events with changes to send. Events that have failed come last.
 func (p *positions) due(ctx context.Context) ([]string, error) {
 	return list(ctx, p.db, scanText, `select event from (`+eventsBehind+`) b
-		where case when next_attempt > $2 then may_overtake = 1 and copied > revision
+		where case when retry_at > $2 then may_overtake = 1 and copied > revision
 			else unsent != '{}' or copied > revision end
-		order by next_attempt nulls first limit $3`, p.endpoint, time.Now(), maxDue)
+		order by retry_at nulls first limit $3`, p.endpoint, time.Now(), maxDue)
 }
 
 // position is an endpoint's place in an event.
 type position struct {
 	revision    int64 // all later changes are pending
 	hasUnsent   bool  // so are some earlier changes
-	nextAttempt sql.NullTime
-	mayOvertake bool  // later changes need not wait for nextAttempt
+	retryAt     sql.NullTime
+	mayOvertake bool  // later changes need not wait for retryAt
 	copied      int64 // the event's last revision when the position was loaded
+	rewinds     int   // how often the event's changes had been replaced by then
 }
 
-func (p *position) isPaused() bool { return p.nextAttempt.Time.After(time.Now()) }
+func (p *position) isPaused() bool { return p.retryAt.Time.After(time.Now()) }
+
+// countOfRewinds is SQL for the rewinds of the event $2. A position that was loaded before a rewind is never stored.
+const countOfRewinds = `(select count(*) from rewinds where event = $2)`
 
 func (p *positions) load(ctx context.Context, event string) (at position, err error) {
 	err = p.db.QueryRowContext(ctx, `select coalesce(p.revision, e.webhooks_revision), (p.unsent != '{}') is true,
-		p.next_attempt, (p.may_overtake = 1) is true, e.changes_revision
+		p.retry_at, (p.may_overtake = 1) is true, e.changes_revision, `+countOfRewinds+`
 		from events e left join webhook_positions p on p.endpoint = $1 and p.event = e.event where e.event = $2`,
-		p.endpoint, event).Scan(&at.revision, &at.hasUnsent, &at.nextAttempt, &at.mayOvertake, &at.copied)
+		p.endpoint, event).Scan(&at.revision, &at.hasUnsent, &at.retryAt, &at.mayOvertake, &at.copied, &at.rewinds)
 	return at, err
 }
 
@@ -96,21 +100,21 @@ type progress struct {
 	isOldestSent bool // the next pause is the shortest again
 }
 
-// errResumed means that the position was moved meanwhile, to send changes again.
-var errResumed = errors.New("the endpoint was resumed elsewhere")
+// errMoved means that the position was moved back meanwhile.
+var errMoved = errors.New("the endpoint was resumed elsewhere, or the cluster was restored")
 
 // save moves a position, and updates its revision and its next attempt.
 func (p *positions) save(ctx context.Context, event string, at *position, to progress) error {
 	err := p.db.QueryRowContext(ctx, `insert into webhook_positions as p (endpoint, event, revision, unsent, may_overtake)
-		values ($1, $2, $4, $5::bigint[]::text, $6::boolean::integer)
+		select $1, $2::text, $4, $5::bigint[]::text, $6::boolean::integer where `+countOfRewinds+` = $9
 		on conflict (endpoint, event) do update set revision = excluded.revision, unsent = excluded.unsent,
-			may_overtake = excluded.may_overtake, next_attempt = case when $7 then p.next_attempt end,
+			may_overtake = excluded.may_overtake, retry_at = case when $7 then p.retry_at end,
 			failures = case when $8 then 0 else p.failures end
-		where p.revision = $3 returning revision, next_attempt`,
-		p.endpoint, event, at.revision, to.revision, to.unsent, to.mayOvertake, to.hasFailures, to.isOldestSent,
-	).Scan(&at.revision, &at.nextAttempt)
+		where p.revision = $3 and p.rewind <= $9 returning revision, retry_at`,
+		p.endpoint, event, at.revision, to.revision, to.unsent, to.mayOvertake, to.hasFailures, to.isOldestSent, at.rewinds,
+	).Scan(&at.revision, &at.retryAt)
 	if errors.Is(err, sql.ErrNoRows) {
-		return errResumed
+		return errMoved
 	}
 	return err
 }
@@ -142,22 +146,22 @@ func (p *positions) endFailure(ctx context.Context) error {
 	if err != nil || time.Since(since) < longFailure {
 		return err
 	}
-	_, err = p.db.ExecContext(ctx, `update webhook_positions set next_attempt = null
-		where endpoint = $1 and next_attempt is not null`, p.endpoint)
+	_, err = p.db.ExecContext(ctx, `update webhook_positions set retry_at = null
+		where endpoint = $1 and retry_at is not null`, p.endpoint)
 	return err
 }
 
 // failed puts the event's next attempt off, and returns since when the endpoint takes nothing. The pauses differ at
 // random: an endpoint that is down would else be asked for all its events at once, and then for long not at all.
 // Failures during a pause share that pause.
-func (p *positions) failed(ctx context.Context, event string, after int64) (since time.Time, err error) {
+func (p *positions) failed(ctx context.Context, event string, at *position) (since time.Time, err error) {
 	defer p.isWorking.Store(false)
-	_, err = p.db.ExecContext(ctx, `insert into webhook_positions as p (endpoint, event, revision, failures, next_attempt)
-		values ($1, $2, $3, 1, $4::timestamptz + $5 * interval '1 second')
-		on conflict (endpoint, event) do update set failures = p.failures + 1, next_attempt = $4::timestamptz
+	_, err = p.db.ExecContext(ctx, `insert into webhook_positions as p (endpoint, event, revision, failures, retry_at)
+		select $1, $2::text, $3, 1, $4::timestamptz + $5 * interval '1 second' where `+countOfRewinds+` = $7
+		on conflict (endpoint, event) do update set failures = p.failures + 1, retry_at = $4::timestamptz
 			+ least($6, $5 * power(2, least(p.failures, 20))) * (0.5 + random() / 2) * interval '1 second'
-		where p.next_attempt is null or p.next_attempt <= $4::timestamptz`,
-		p.endpoint, event, after, time.Now(), firstPause.Seconds(), lastPause.Seconds())
+		where p.retry_at is null or p.retry_at <= $4::timestamptz`,
+		p.endpoint, event, at.revision, time.Now(), firstPause.Seconds(), lastPause.Seconds(), at.rewinds)
 	if err != nil {
 		return since, err
 	}

@@ -35,10 +35,16 @@ type message struct {
 	kind     string
 	at       time.Time
 	change   []byte
+	reuses   int // how often a restore has freed the revision
 }
 
 // id returns an id that is the same in each attempt, so that receivers can detect duplicates.
-func (m *message) id() string { return m.event + "-" + strconv.FormatInt(m.revision, 10) }
+func (m *message) id() string {
+	if m.reuses > 0 {
+		return fmt.Sprintf("%s-%d-r%d", m.event, m.revision, m.reuses)
+	}
+	return fmt.Sprintf("%s-%d", m.event, m.revision)
+}
 
 // body returns the message's body in the form that the standard recommends.
 func (m *message) body() ([]byte, error) {

@@ -41,7 +41,7 @@ func TestAMessageHasAllThatItsReceiverNeeds(t *testing.T) {
 	}))
 	t.Cleanup(receiver.Close)
 	e := Endpoint{URL: receiver.URL, Secrets: []Secret{secret(t, exampleSecret)}}
-	m := &message{"opening", 17, "order.confirmed", time.Unix(1_800_000_000, 0), []byte(`{"event":"opening"}`)}
+	m := &message{"opening", 17, "order.confirmed", time.Unix(1_800_000_000, 0), []byte(`{"event":"opening"}`), 0}
 	if err := e.post(t.Context(), newHTTPClient(true), m); err != nil {
 		t.Fatal(err)
 	}

@@ -135,7 +135,7 @@ func (t *turn) startInSlot(ctx context.Context, e *entry) error {
 	sending.GoIn(&t.tasks, func() {
 		a := answer{entry: e}
 		a.fault = sending.Run(func() error {
-			m, err := messageOf(ctx, t.db, t.event, e)
+			m, err := messageOf(ctx, t.db, t.event, t.stored.rewinds, e)
 			if err == nil {
 				a.refusal = t.attempt(ctx, m)
 			}
@@ -203,7 +203,7 @@ func (t *turn) record(ctx context.Context, first answer) error {
 func (t *turn) failed(ctx context.Context, e *entry, reason error) error {
 	e.isUnderWay, e.hasFailed = false, true
 	t.failuresInARow++
-	since, err := t.positions.failed(ctx, t.event, t.stored.revision)
+	since, err := t.positions.failed(ctx, t.event, &t.stored)
 	if err != nil {
 		return err
 	}

@@ -64,6 +64,7 @@ var harmless = map[string]string{
 	"refused_addresses": "at for_good of_text",
 	"retired_charts":    "drawing document",
 	"retired_events":    "event time_zone chart drawing",
+	"rewinds":           "event number first_revision last_revision",
 	"risk_checks":       "purchase at decision rule facts",
 	"sales_totals": "event quarter category ticket_type allotment begins tickets_sold prices fees tickets_returned " +
 		"prices_returned fees_returned",
@@ -100,7 +101,7 @@ var harmless = map[string]string{
 	"watched_events": queue + "event stale cancelled starts_at hall differs_at reminded public_start previous_start " +
 		"keeps sold_out_at kept ballot reached",
 	"webhook_endpoints": "endpoint failing_since off_at off_reason",
-	"webhook_positions": "endpoint event revision failures next_attempt unsent may_overtake",
+	"webhook_positions": "endpoint event revision failures retry_at unsent may_overtake rewind",
 }
 
 func TestEveryColumnIsPersonalOrHarmless(t *testing.T) {

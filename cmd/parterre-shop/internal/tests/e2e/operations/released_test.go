@@ -24,6 +24,7 @@ import (
 // rewrittenByMigrations names the tables and columns whose old values a migration changes on purpose, each with its
 // reason.
 var rewrittenByMigrations = []string{
+	"webhook_positions.next_attempt",           // renamed
 	"purchases.captured", "purchases.refunded", // the money of the till has moved to payments
 }
 
