@@ -152,14 +152,13 @@ const (
 	outlookEnd   = `<!--[if mso]></td></tr></table><![endif]-->`
 )
 
+// fonts replaces FONTS in mail.html, once. Many mail programs need the list in every cell.
+const fonts = "font-family:Segoe UI,Roboto,Helvetica,Arial,sans-serif"
+
 var frame = template.Must(template.New("").Funcs(template.FuncMap{
 	"outlookBegin": func() template.HTML { return outlookBegin },
 	"outlookEnd":   func() template.HTML { return outlookEnd },
-	"letters": func(size, height int) template.CSS {
-		return template.CSS(fmt.Sprintf("font-family:Segoe UI,Roboto,Helvetica,Arial,sans-serif;font-size:%dpx;"+
-			"line-height:%dpx", size, height))
-	},
-}).Parse(frameText))
+}).Parse(strings.ReplaceAll(frameText, "FONTS", fonts)))
 
 // page is what mail.html shows.
 type page struct {
@@ -223,8 +222,9 @@ func (p *Post) Write(address string, m *Mail) (*mail.Msg, error) {
 		return nil, err
 	}
 	g := p.page(m)
-	var html strings.Builder
-	if err := frame.Execute(&html, g); err != nil {
+	html := buffers.Get().(*bytes.Buffer)
+	defer release(html)
+	if err := frame.Execute(html, g); err != nil {
 		return nil, err
 	}
 	msg.Subject(m.Subject)

@@ -134,17 +134,3 @@ func (c *session) send(m *mail.Msg) error {
 	}
 	return err
 }
-
-// writeText sends a mail's text, and reports whether it got as far as the dot that ends the text.
-func (c *session) writeText(m *mail.Msg) (isWhole bool, err error) {
-	body, err := c.Data()
-	if err != nil {
-		return false, err
-	}
-	if _, err := m.WriteTo(body); err != nil {
-		_ = c.wire.Close() // any further command would end the text, and half a mail would go out
-		return false, err
-	}
-	c.wire.limit = textLimit
-	return true, body.Close()
-}
