@@ -127,7 +127,7 @@ func (m *Mail) Tickets(o *ticket.Order, tickets []ticket.Ticket) (err error) {
 			c.Below = o.Hint(t)
 		}
 		if t.Code != "" {
-			if c.Picture, err = ticket.PNG(t.Code); err != nil {
+			if c.Picture, err = o.PNG(t); err != nil {
 				return err
 			}
 		}

@@ -2,9 +2,12 @@
 //
 // Data flow: a text is split by direction, script and font (text.go, direction.go, fonts.go), shaped by
 // go-text/typesetting, and broken into lines. The outlines of the glyphs that were used, and no others, become Type 3
-// fonts of the file (glyphs.go), whichever format their font has. The text can be searched and copied. All
-// documents share a cache of at most [mostOutlines] compressed outlines. Documents with the same [Fonts] also reuse
-// typeset lines, for [longestUse] at most.
+// fonts of the file (glyphs.go), whichever format their font has. The text can be searched and copied. Short Latin
+// lines need no shaper (latin.go).
+//
+// All documents share a cache of at most [mostOutlines] compressed outlines. Documents with the same [Fonts] also reuse
+// the lines of the texts that [Document.Share] names, up to [mostSharedBytes]. No other text is cached beyond its
+// document.
 //
 // Fonts are tried in this order: Go's own, which is part of the program; the organiser's folder; the system's folders.
 // The folders are read once, when the first character appears that Go's font lacks.

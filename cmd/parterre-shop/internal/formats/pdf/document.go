@@ -26,10 +26,9 @@ type Document struct {
 	about    About
 	margin   float64
 	pages    []*bytes.Buffer
-	objects  [][]byte       // the number of each is its index plus 1
-	pictures map[string]int // numbers of their objects, by content
-	named    []string       // entries for the pictures in the pages' resources
-	standard string         // entries for the standard fonts there, once they are used
+	objects  []object // the number of each is its index plus 1
+	named    []string // entries for the pictures in the pages' resources
+	standard string   // entries for the standard fonts there, once they are used
 	setter   *typesetter
 	glyphs   glyphs
 }
@@ -42,12 +41,13 @@ type About struct {
 
 // New creates a document without pages. Text keeps the margin from the top and the bottom of each page.
 func New(fonts *Fonts, margin float64, about About) *Document {
-	return &Document{about: about, margin: margin, pictures: map[string]int{}, setter: fonts.takeSetter()}
+	return &Document{about: about, margin: margin, setter: &typesetter{fonts: fonts}}
 }
 
 // AddPage begins a page.
 func (d *Document) AddPage() {
-	d.pages, d.Y = append(d.pages, &bytes.Buffer{}), d.margin
+	const usualBytes = 24 << 10
+	d.pages, d.Y = append(d.pages, bytes.NewBuffer(make([]byte, 0, usualBytes))), d.margin
 }
 
 // MakeRoom begins a page unless a thing of that height fits on this one.
@@ -78,11 +78,29 @@ func onPage(x, y float64) (left, bottom float64) {
 
 // Box fills a rectangle.
 func (d *Document) Box(x, y, width, height float64, fill color.RGBA) {
+	d.beginFill(fill)
+	d.fill(x, y, width, height)
+	d.page().WriteString("Q\n")
+}
+
+// Dashes draws a dashed line across the page. Its gaps are as long as its dashes.
+func (d *Document) Dashes(y, dash, height float64, fill color.RGBA) {
+	d.beginFill(fill)
+	for x := 0.0; x < PageWidth; x += 2 * dash {
+		d.fill(x, y, dash, height)
+	}
+	d.page().WriteString("Q\n")
+}
+
+func (d *Document) beginFill(fill color.RGBA) {
+	fmt.Fprintf(d.page(), "q %.3f %.3f %.3f rg ", float64(fill.R)/0xff, float64(fill.G)/0xff, float64(fill.B)/0xff)
+}
+
+func (d *Document) fill(x, y, width, height float64) {
 	left, bottom := onPage(x, y+height)
 	out := d.page()
-	fmt.Fprintf(out, "q %.3f %.3f %.3f rg ", float64(fill.R)/0xff, float64(fill.G)/0xff, float64(fill.B)/0xff)
 	out.Write(appendLengths(out.AvailableBuffer(), left, bottom, width*pointsPerMillimetre, height*pointsPerMillimetre))
-	out.WriteString("re f Q\n")
+	out.WriteString("re f ")
 }
 
 // Grid fills rectangles of a grid in black. The grid begins at x and y, and cell is the side of its squares.
@@ -91,10 +109,7 @@ func (d *Document) Grid(x, y, cell float64, dark []image.Rectangle) {
 	out := d.page()
 	fmt.Fprintf(out, "q 0 g %.4f 0 0 -%.4[1]f %.2f %.2f cm\n", cell*pointsPerMillimetre, left, top)
 	for _, r := range dark {
-		b := out.AvailableBuffer()
-		for _, n := range [...]int{r.Min.X, r.Min.Y, r.Dx(), r.Dy()} {
-			b = append(strconv.AppendInt(b, int64(n), 10), ' ')
-		}
+		b := appendNumbers(out.AvailableBuffer(), r.Min.X, r.Min.Y, r.Dx(), r.Dy())
 		out.Write(append(b, "re f\n"...)) // readers fit a single rectangle to their pixels, and blur a path of many
 	}
 	out.WriteString("Q\n")
@@ -106,16 +121,12 @@ func (d *Document) Picture(picture []byte, x, y, width, height float64) error {
 	if err != nil {
 		return fmt.Errorf("pdf: the picture cannot be read: %w", err)
 	}
-	number, found := d.pictures[string(picture)]
-	if !found {
-		colours := "DeviceRGB"
-		if size.ColorModel == color.GrayModel {
-			colours = "DeviceGray"
-		}
-		number = d.addStream(fmt.Sprintf("/Subtype /Image /Width %d /Height %d /ColorSpace /%s /BitsPerComponent 8 "+
-			"/Filter /DCTDecode", size.Width, size.Height, colours), picture)
-		d.pictures[string(picture)], d.named = number, append(d.named, fmt.Sprintf("/I%d %d 0 R", number, number))
+	colours := "DeviceRGB"
+	if size.ColorModel == color.GrayModel {
+		colours = "DeviceGray"
 	}
+	number := d.addPicture(streamOf(fmt.Sprintf("/Subtype /Image /Width %d /Height %d /ColorSpace /%s "+
+		"/BitsPerComponent 8 /Filter /DCTDecode", size.Width, size.Height, colours), picture))
 	scale := min(width/float64(size.Width), height/float64(size.Height))
 	width, height = scale*float64(size.Width), scale*float64(size.Height)
 	left, bottom := onPage(x, y+height)
@@ -124,20 +135,41 @@ func (d *Document) Picture(picture []byte, x, y, width, height float64) error {
 	return nil
 }
 
-// add adds an object to the file, and returns its number.
-func (d *Document) add(format string, args ...any) int {
-	d.objects = append(d.objects, fmt.Appendf(nil, format, args...))
+// object is a numbered part of a file. Documents may share it, and copy it only into their finished files.
+type object struct{ head, content, tail []byte }
+
+var endOfStream = []byte("\nendstream")
+
+func streamOf(entries string, content []byte) object {
+	return object{fmt.Appendf(nil, "<< %s /Length %d >>\nstream\n", entries, len(content)), content, endOfStream}
+}
+
+// addObject adds an object to the file, and returns its number.
+func (d *Document) addObject(o object) int {
+	d.objects = append(d.objects, o)
 	return len(d.objects)
 }
 
-func (d *Document) addStream(entries string, content []byte) int {
-	return d.add("<< %s /Length %d >>\nstream\n%s\nendstream", entries, len(content), content)
+func (d *Document) add(format string, args ...any) int {
+	return d.addObject(object{head: fmt.Appendf(nil, format, args...)})
+}
+
+// addPicture adds a picture or a drawing unless the file has it, and returns its number.
+func (d *Document) addPicture(picture object) int {
+	for i, known := range d.objects { // all other objects are added at the end
+		if bytes.Equal(known.head, picture.head) && bytes.Equal(known.content, picture.content) {
+			return i + 1
+		}
+	}
+	number := d.addObject(picture)
+	d.named = append(d.named, fmt.Sprintf("/I%d %d 0 R", number, number))
+	return number
 }
 
 // flate marks a stream whose content comes from Pack.
 const flate = "/Filter /FlateDecode"
 
-func (d *Document) addPacked(content []byte) int { return d.addStream(flate, Pack(content)) }
+func (d *Document) addPacked(content []byte) int { return d.addObject(streamOf(flate, Pack(content))) }
 
 // Bytes ends the document, and returns its file. No other call may follow.
 func (d *Document) Bytes() []byte {
@@ -145,7 +177,7 @@ func (d *Document) Bytes() []byte {
 		d.AddPage() // readers refuse a file without one
 	}
 	resources := d.add("<< /Font << %s >> /XObject << %s >> >>", d.standard+d.glyphs.embed(d), strings.Join(d.named, " "))
-	d.setter.giveBack()
+	d.setter.end()
 	d.setter = nil
 	tree := len(d.objects) + 2*len(d.pages) + 1 // it follows the pages, which have to name it
 	var kids strings.Builder
@@ -157,19 +189,23 @@ func (d *Document) Bytes() []byte {
 	d.add("<< /Type /Pages /Kids [%s] /Count %d >>", kids.String(), len(d.pages))
 	root := d.add("<< /Type /Catalog /Pages %d 0 R /Lang <%X> /ViewerPreferences << /DisplayDocTitle true >> >>",
 		tree, d.about.Language)
-	info := d.add("<< /Title <FEFF%s> >>", inHex(d.about.Title))
+	info := d.add("<< /Title <FEFF%s> >>", appendUTF16(nil, d.about.Title))
 
 	const head = "%PDF-1.5\n%\xe2\xe3\xcf\xd3\n" // the second line tells mail programs that the file is binary
 	const aroundObject, aroundAll = 48, 160      // enough bytes for numbers, index and trailer
 	size := aroundAll
-	for _, object := range d.objects {
-		size += len(object) + aroundObject
+	for _, o := range d.objects {
+		size += len(o.head) + len(o.content) + len(o.tail) + aroundObject
 	}
 	file := append(make([]byte, 0, size), head...)
 	index := fmt.Appendf(nil, "xref\n0 %d\n0000000000 65535 f \n", len(d.objects)+1)
-	for i, object := range d.objects {
-		index = fmt.Appendf(index, "%010d 00000 n \n", len(file))
-		file = append(append(fmt.Appendf(file, "%d 0 obj\n", i+1), object...), "\nendobj\n"...)
+	for i, o := range d.objects {
+		const zeros = "0000000000"
+		at := strconv.Itoa(len(file))
+		index = append(index, zeros[len(at):]+at+" 00000 n \n"...)
+		file = append(appendNumbers(file, i+1), "0 obj\n"...)
+		file = append(append(append(file, o.head...), o.content...), o.tail...)
+		file = append(file, "\nendobj\n"...)
 	}
 	return fmt.Appendf(file, "%strailer\n<< /Size %d /Root %d 0 R /Info %d 0 R >>\nstartxref\n%d\n%%%%EOF\n",
 		index, len(d.objects)+1, root, info, len(file))

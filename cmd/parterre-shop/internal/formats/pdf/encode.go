@@ -39,3 +39,11 @@ func appendLengths(b []byte, lengths ...float64) []byte {
 	}
 	return b
 }
+
+// appendNumbers appends whole numbers, and a space after each.
+func appendNumbers(b []byte, numbers ...int) []byte {
+	for _, n := range numbers {
+		b = append(strconv.AppendInt(b, int64(n), 10), ' ')
+	}
+	return b
+}

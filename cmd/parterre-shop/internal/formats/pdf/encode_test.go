@@ -2,9 +2,11 @@ package pdf
 
 import (
 	"bytes"
+	"slices"
+	"strconv"
+	"strings"
 	"sync"
 	"testing"
-	"time"
 )
 
 func TestLengthsHaveTwoDecimals(t *testing.T) {
@@ -20,7 +22,9 @@ func TestDocumentsThatAreWrittenAtOnceDoNotMix(t *testing.T) {
 		d, style := New(fonts, 20, About{}), plain
 		style.Bold = bold
 		d.AddPage()
+		d.Share(text)
 		d.Write(text, style)
+		d.Write(text+"!", style)
 		return d.Bytes()
 	}
 	var writing sync.WaitGroup
@@ -44,32 +48,36 @@ func TestDocumentsThatAreWrittenAtOnceDoNotMix(t *testing.T) {
 	writing.Wait()
 }
 
-func TestTypesetLinesStayWithTheirFontsAndNotForLong(t *testing.T) {
-	write := func(fonts *Fonts) (*typesetter, []byte) {
-		d := New(fonts, 20, About{})
-		setter := d.setter
+func TestOnlySharedLinesAreKeptAndTheyStayWithTheirFonts(t *testing.T) {
+	write := func(fonts *Fonts) []byte {
+		d := New(fonts, 20, About{Title: "Anna"})
 		d.AddPage()
-		d.Write("אבג", plain)
-		return setter, d.Bytes()
+		d.Share("אבג")
+		for _, text := range []string{"אבג", "Anna", "שרה", "אבג\nAnna"} {
+			d.Write(text, plain)
+			d.WriteIn(20, 5, text, plain)
+			d.WriteParts([]string{"אבג", text}, plain)
+		}
+		return d.Bytes()
 	}
 	fonts := ownFonts(t)
-	last, file := write(fonts)
-	if _, other := write(&Fonts{}); bytes.Equal(file, other) {
+	if bytes.Equal(write(fonts), write(&Fonts{})) {
 		t.Error("a document got the letters of other fonts")
 	}
-	for tries := 0; ; tries++ { // a pool may drop what it gets
-		before := last
-		last, _ = write(fonts)
-		if last == before {
-			break
-		}
-		if tries == 100 {
-			t.Fatal("no typesetter is used again")
-		}
+	if kept := fonts.Kept(); !slices.Equal(kept, []string{"אבג"}) {
+		t.Errorf("the kept texts are %q", kept)
 	}
-	last.made = time.Now().Add(-longestUse)
-	if next, _ := write(fonts); next == last {
-		t.Error("an old typesetter still has its texts")
+}
+
+func TestSharedLinesAreBounded(t *testing.T) {
+	fonts := &Fonts{}
+	for i := range 6 {
+		d, text := New(fonts, 20, About{}), strconv.Itoa(i)+strings.Repeat("abc\n", i*mostSharedBytes/16)
+		d.Share(text)
+		d.WidthOf(text, plain)
+		if size := len(strings.Join(fonts.Kept(), "")); size == 0 || size > mostSharedBytes {
+			t.Errorf("%d bytes are kept", size)
+		}
 	}
 }
 

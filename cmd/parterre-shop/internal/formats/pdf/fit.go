@@ -1,7 +1,5 @@
 package pdf
 
-import "golang.org/x/image/math/fixed"
-
 // smallest is the size of the smallest letters, in points.
 const smallest = 6
 
@@ -25,11 +23,7 @@ func (d *Document) WriteIn(y, height float64, text string, style Style) float64 
 // WidthOf returns the width of a text's longest line.
 func (d *Document) WidthOf(text string, style Style) (width float64) {
 	for _, l := range d.setter.lines(text, style) {
-		var advance fixed.Int26_6
-		for i := range l.runs {
-			advance += l.runs[i].Advance
-		}
-		width = max(width, float64(advance)/float64(fixed.I(em))*style.Size/pointsPerMillimetre)
+		width = max(width, style.points(l.advance)/pointsPerMillimetre)
 	}
 	return width
 }

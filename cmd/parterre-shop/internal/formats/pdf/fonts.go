@@ -26,8 +26,9 @@ import (
 
 // Fonts are the fonts that documents may use besides Go's own; nil = none. Many documents may share them at once.
 type Fonts struct {
-	shelves []func() *shelf // in the order in which they are tried
-	setters sync.Pool       // of documents that have ended
+	shelves   []func() *shelf // in the order in which they are tried
+	idleFaces sync.Pool       // of documents that have ended
+	shared    sharedLines
 }
 
 // FontsIn returns the fonts of a folder and the folders in it; "" = none. It refuses a folder without any.

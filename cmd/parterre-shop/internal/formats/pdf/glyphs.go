@@ -1,6 +1,7 @@
 package pdf
 
 import (
+	"encoding/hex"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,44 +20,51 @@ const glyphsPerFont = 256
 
 // glyph is a shape of a font, and the text that it stands for.
 type glyph struct {
-	face *font.Face
+	font *font.Font
 	id   font.GID
+	text string
+}
+
+// usedGlyph is a glyph that a document has.
+type usedGlyph struct {
+	*procedure
 	text string
 }
 
 // glyphs are those that a document uses, in the order in which they first appear.
 type glyphs struct {
-	all     []glyph
+	all     []usedGlyph
 	numbers map[glyph]int
 }
 
-// use returns the font of the file that has a glyph, and the glyph's code in it.
-func (g *glyphs) use(used glyph) (fontNumber, code int) {
+// use returns a glyph's number in the document.
+func (g *glyphs) use(used glyph, t *typesetter) int {
+	const usualGlyphs = 112
 	number, found := g.numbers[used]
 	if !found {
 		if g.numbers == nil {
-			g.numbers = map[glyph]int{}
+			g.numbers, g.all = make(map[glyph]int, usualGlyphs), make([]usedGlyph, 0, usualGlyphs)
 		}
 		number = len(g.all)
-		g.numbers[used], g.all = number, append(g.all, used)
+		g.numbers[used], g.all = number, append(g.all, usedGlyph{t.procedureOf(used), used.text})
 	}
-	return number / glyphsPerFont, number % glyphsPerFont
+	return number
 }
 
 // embed adds the fonts to the file (ISO 32000-1, 9.6.5), and returns their entries for the pages' resources.
 func (g *glyphs) embed(d *Document) string {
 	var entries []string
 	for part := range slices.Chunk(g.all, glyphsPerFont) {
-		var names, drawings, widths strings.Builder
+		var names, drawings, widths []byte
 		for code, used := range part {
-			fmt.Fprintf(&names, "/g%d", code)
-			fmt.Fprintf(&drawings, "/g%d %d 0 R ", code, d.addStream(flate, used.packed()))
-			fmt.Fprintf(&widths, "%d ", used.width())
+			names = appendNumbers(append(names, "/g"...), code)
+			drawings = append(appendNumbers(append(drawings, "/g"...), code, d.addObject(used.object)), "0 R "...)
+			widths = appendNumbers(widths, used.width)
 		}
 		number := d.add("<< /Type /Font /Subtype /Type3 /FontBBox [%d %d %d %d] /FontMatrix [%g 0 0 %g 0 0] "+
 			"/Resources << >> /FirstChar 0 /LastChar %d /Widths [%s] /Encoding << /Differences [0 %s] >> "+
 			"/CharProcs << %s >> /ToUnicode %d 0 R >>", -2*em, -em, 3*em, 2*em,
-			1.0/em, 1.0/em, len(part)-1, &widths, &names, &drawings, d.addPacked(textsOf(part)))
+			1.0/em, 1.0/em, len(part)-1, widths, names, drawings, d.addPacked(textsOf(part)))
 		entries = append(entries, fmt.Sprintf("/F%d %d 0 R", len(entries), number))
 	}
 	return strings.Join(entries, " ")
@@ -71,25 +79,37 @@ type outlineKey struct {
 }
 
 // outlines has the compressed drawings of recent glyphs, for all documents. It has parts of fonts only, and no text.
-var outlines, _ = lru.New[outlineKey, []byte](mostOutlines) // the size is valid
+var outlines, _ = lru.New[outlineKey, *procedure](mostOutlines) // the size is valid
 
-// packed returns a glyph's drawing, compressed. The caller must not change it.
-func (g glyph) packed() []byte {
-	key := outlineKey{g.face.Font, g.id}
-	packed, isKnown := outlines.Get(key)
-	if !isKnown {
-		packed = Pack(g.drawing())
-		outlines.Add(key, packed)
-	}
-	return packed
+// procedure draws a glyph. It never changes.
+type procedure struct {
+	object object
+	width  int
 }
 
-func (g glyph) scale() float32 { return em / float32(g.face.Upem()) }
+func (t *typesetter) procedureOf(g glyph) *procedure {
+	key := outlineKey{g.font, g.id}
+	p, isKnown := outlines.Get(key)
+	if !isKnown {
+		s := shape{t.faceOf(g.font), g.id}
+		p = &procedure{streamOf(flate, Pack(s.drawing())), s.width()}
+		outlines.Add(key, p)
+	}
+	return p
+}
 
-func (g glyph) width() int { return int(g.face.HorizontalAdvance(g.id)*g.scale() + 0.5) }
+// shape reads a glyph from its font.
+type shape struct {
+	face *font.Face
+	id   font.GID
+}
+
+func (g shape) scale() float32 { return em / float32(g.face.Upem()) }
+
+func (g shape) width() int { return int(g.face.HorizontalAdvance(g.id)*g.scale() + 0.5) }
 
 // drawing returns the operators that fill a glyph's outline.
-func (g glyph) drawing() []byte {
+func (g shape) drawing() []byte {
 	outline, _ := g.face.GlyphDataOutline(g.id) // a space has none
 	var path []byte
 	var at, low, high opentype.SegmentPoint
@@ -124,28 +144,33 @@ func twoThirds(from, to opentype.SegmentPoint) opentype.SegmentPoint {
 }
 
 // textsOf returns the map from a font's codes to text, for searching, copying and reading aloud (ISO 32000-1, 9.10.3).
-func textsOf(part []glyph) []byte {
+func textsOf(part []usedGlyph) []byte {
 	const perBlock = 100 // the most that the format allows
-	var lines []string
+	var codes []byte
 	for code, g := range part {
 		if g.text != "" {
-			lines = append(lines, fmt.Sprintf("<%02X> <%s>\n", code, inHex(g.text)))
+			codes = append(codes, byte(code))
 		}
 	}
 	text := []byte("/CIDInit /ProcSet findresource begin 12 dict begin begincmap\n" +
 		"/CIDSystemInfo << /Registry (Adobe) /Ordering (UCS) /Supplement 0 >> def\n" +
 		"/CMapName /Adobe-Identity-UCS def /CMapType 2 def\n1 begincodespacerange <00> <FF> endcodespacerange\n")
-	for block := range slices.Chunk(lines, perBlock) {
-		text = fmt.Appendf(text, "%d beginbfchar\n%sendbfchar\n", len(block), strings.Join(block, ""))
+	for block := range slices.Chunk(codes, perBlock) {
+		text = append(appendNumbers(text, len(block)), "beginbfchar\n"...)
+		for _, code := range block {
+			text = hex.AppendEncode(append(text, '<'), []byte{code})
+			text = append(appendUTF16(append(text, "> <"...), part[code].text), ">\n"...)
+		}
+		text = append(text, "endbfchar\n"...)
 	}
 	return append(text, "endcmap CMapName currentdict /CMap defineresource pop end end"...)
 }
 
-// inHex returns a text in UTF-16 as hexadecimal digits.
-func inHex(text string) string {
-	var digits []byte
+// appendUTF16 appends a text in UTF-16 as hexadecimal digits.
+func appendUTF16(b []byte, text string) []byte {
+	const digits = "0123456789ABCDEF"
 	for _, unit := range utf16.Encode([]rune(text)) {
-		digits = fmt.Appendf(digits, "%04X", unit)
+		b = append(b, digits[unit>>12], digits[unit>>8&0xf], digits[unit>>4&0xf], digits[unit&0xf])
 	}
-	return string(digits)
+	return b
 }

@@ -34,9 +34,8 @@ func TestFontsOfTheSystemShapeTheirScripts(t *testing.T) {
 	setter := &typesetter{fonts: system(t)}
 	names := func(text string) string {
 		var all []string
-		run := setter.lines(text, plain)[0].runs[0]
-		for _, g := range run.Glyphs {
-			all = append(all, run.Face.GlyphName(g.GlyphID))
+		for _, g := range setter.lines(text, plain)[0].glyphs {
+			all = append(all, g.font.GlyphName(g.id))
 		}
 		return strings.Join(all, " ")
 	}

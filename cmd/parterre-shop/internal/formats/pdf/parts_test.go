@@ -8,10 +8,8 @@ func TestPartsOfALineKeepTheirOrderAndTheirOwnDirection(t *testing.T) {
 		t.Fatalf("%d lines", len(lines))
 	}
 	var fromLeft []rune
-	for _, run := range lines[0].runs {
-		for _, g := range run.Glyphs {
-			fromLeft = append(fromLeft, lines[0].paragraph[g.TextIndex()])
-		}
+	for _, g := range lines[0].glyphs {
+		fromLeft = append(fromLeft, []rune(g.text)...)
 	}
 	if lines[0].fromRight || string(fromLeft) != "c 1 בא · דג · e" {
 		t.Errorf("%+q, from the right: %v", string(fromLeft), lines[0].fromRight)

@@ -67,12 +67,10 @@ func seen(fonts *Fonts, text string, style Style) string {
 	var lines []string
 	for _, l := range (&typesetter{fonts: fonts}).lines(text, style) {
 		var out []rune
-		for _, run := range l.runs {
-			for _, g := range run.Glyphs {
-				out = append(out, l.paragraph[g.TextIndex()])
-				if g.GlyphID == 0 {
-					out[len(out)-1] = '□'
-				}
+		for _, g := range l.glyphs {
+			out = append(out, []rune(g.text)[0])
+			if g.id == 0 {
+				out[len(out)-1] = '□'
 			}
 		}
 		lines = append(lines, string(out))
@@ -112,8 +110,10 @@ func TestLongTextIsBrokenIntoLines(t *testing.T) {
 
 func TestAWordIsOfOneFont(t *testing.T) {
 	lines := (&typesetter{fonts: ownFonts(t)}).lines("Đêm nhạc", plain)
-	if runs := lines[0].runs; len(runs) != 1 || runs[0].Face.Font == builtIn(false).load() {
-		t.Errorf("%d runs, or Go's font, which lacks ạ", len(runs))
+	for _, g := range lines[0].glyphs {
+		if g.font != lines[0].glyphs[0].font || g.font == builtIn(false).load() {
+			t.Errorf("%q is of a second font, or of Go's font, which lacks ạ", g.text)
+		}
 	}
 }
 

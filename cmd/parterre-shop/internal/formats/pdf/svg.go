@@ -19,8 +19,8 @@ import (
 
 // Drawing is a picture of lines and areas in plain colours.
 type Drawing struct {
-	box     []float64 // left, top, width and height, in its own units
-	content []byte
+	box    []float64 // left, top, width and height, in its own units
+	object object    // compressed once, for all documents
 }
 
 // Ratio returns the drawing's width divided by its height.
@@ -28,12 +28,7 @@ func (g *Drawing) Ratio() float64 { return g.box[2] / g.box[3] }
 
 // Draw draws a drawing at a height. The file holds each drawing once.
 func (d *Document) Draw(g *Drawing, x, y, height float64) {
-	number, found := d.pictures[string(g.content)]
-	if !found {
-		number = d.addStream(fmt.Sprintf("/Subtype /Form /BBox [%f %f %f %f] /Resources << >>",
-			g.box[0], g.box[1], g.box[0]+g.box[2], g.box[1]+g.box[3]), g.content)
-		d.pictures[string(g.content)], d.named = number, append(d.named, fmt.Sprintf("/I%d %d 0 R", number, number))
-	}
+	number := d.addPicture(g.object)
 	scale := height / g.box[3]
 	left, top := onPage(x-scale*g.box[0], y-scale*g.box[1])
 	fmt.Fprintf(d.page(), "q %f 0 0 -%[1]f %.2f %.2f cm /I%d Do Q\n", scale*pointsPerMillimetre, left, top, number)
@@ -68,7 +63,9 @@ func ReadSVG(file []byte) (*Drawing, error) {
 	}
 	root.XMLName = xml.Name{Local: "g"}
 	p.paint(root, map[string]string{"fill": "black", "stroke": "none", "stroke-width": "1", "stroke-miterlimit": "4"})
-	return &Drawing{box, p.Bytes()}, p.err
+	entries := fmt.Sprintf("/Subtype /Form /BBox [%f %f %f %f] /Resources << >> %s",
+		box[0], box[1], box[0]+box[2], box[1]+box[3], flate)
+	return &Drawing{box, streamOf(entries, Pack(p.Bytes()))}, p.err
 }
 
 // painter writes the operators of PDF for the elements of an SVG file.

@@ -31,10 +31,10 @@ func TestTheSameShapeInOtherWordsIsTheSameDrawing(t *testing.T) {
 				t.Fatalf("%s: %v", shape, err)
 			}
 			if i == 0 {
-				first = string(g.content)
+				first = string(g.object.content)
 			}
-			if string(g.content) != first || g.Ratio() != 3 {
-				t.Errorf("%s is\n%s\nand %s is\n%s", shape, g.content, same[0], first)
+			if string(g.object.content) != first || g.Ratio() != 3 {
+				t.Errorf("%s is not drawn like %s", shape, same[0])
 			}
 		}
 	}

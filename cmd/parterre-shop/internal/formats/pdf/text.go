@@ -1,11 +1,8 @@
 package pdf
 
 import (
-	"encoding/hex"
-	"fmt"
 	"slices"
 	"strings"
-	"time"
 	"unicode"
 
 	"github.com/go-text/typesetting/di"
@@ -40,6 +37,9 @@ func (d *Document) WriteParts(parts []string, style Style) {
 
 // join returns the lines of a paragraph that is made of parts.
 func (t *typesetter) join(parts []string, style Style) []line {
+	if latin := setLatin(strings.Join(parts, ""), style); latin != nil {
+		return latin
+	}
 	var text []rune
 	var levels []int
 	for _, part := range parts {
@@ -68,63 +68,15 @@ func (d *Document) WriteAt(y float64, text string, style Style) {
 	}
 }
 
-// line is a line of shaped text.
-type line struct {
-	paragraph []rune
-	runs      []shaping.Output // from left to right
-	fromRight bool
-}
-
-func (d *Document) draw(l line, top float64, style Style) {
-	const halfLetter = 0.3 // from the middle of a line down to where letters stand, as a share of their size
-	x, y := onPage(style.Left, top+style.LineHeight/2)
-	y -= halfLetter * style.Size
-	points := func(length fixed.Int26_6) float64 { return float64(length) / float64(fixed.I(em)) * style.Size }
-	if style.AtRight || l.fromRight {
-		x += style.Width * pointsPerMillimetre
-		for i := range l.runs {
-			x -= points(l.runs[i].Advance)
-		}
-	}
-	out, current := d.page(), -1
-	out.WriteString("BT\n")
-	for i := range l.runs {
-		run, left := &l.runs[i], 0 // glyphs of a syllable that are yet to come
-		for _, g := range run.Glyphs {
-			text := string(l.paragraph[g.TextIndex():][:g.RunesCount()])
-			if g.GlyphsCount() > 1 { // no glyph stands for the syllable's text by itself
-				if left == 0 {
-					left = g.GlyphsCount()
-					fmt.Fprintf(out, "/Span << /ActualText <FEFF%s> >> BDC\n", inHex(text))
-				}
-				text = ""
-			}
-			number, code := d.glyphs.use(glyph{run.Face, g.GlyphID, text})
-			if number != current {
-				current = number
-				fmt.Fprintf(out, "/F%d %g Tf\n", number, style.Size)
-			}
-			b := appendLengths(append(out.AvailableBuffer(), "1 0 0 1 "...), x+points(g.XOffset), y+points(g.YOffset))
-			out.Write(append(hex.AppendEncode(append(b, "Tm <"...), []byte{byte(code)}), "> Tj\n"...))
-			x += points(g.Advance)
-			if left == 1 {
-				out.WriteString("EMC\n")
-			}
-			left = max(0, left-1)
-		}
-	}
-	out.WriteString("ET\n")
-}
-
-// typesetter makes lines of texts.
+// typesetter makes lines of texts. Its buffers have buyers' names, so it ends with its document.
 type typesetter struct {
 	fonts     *Fonts
-	made      time.Time
-	faces     map[*source]*font.Face
+	faces     faces // nil until a text needs one
 	segmenter shaping.Segmenter
 	shaper    shaping.HarfbuzzShaper
 	wrapper   shaping.LineWrapper
-	known     map[textKey][]line // tickets repeat most texts, also those of other orders
+	known     map[textKey][]line // tickets repeat most texts
+	public    map[string]publicText
 
 	// Of the paragraph that is being set:
 	bold      bool
@@ -132,23 +84,26 @@ type typesetter struct {
 	script    language.Script             // of the run that is being split
 }
 
-// longestUse is how long a typesetter is passed from one document to the next. Its texts have buyers' names.
-const longestUse = time.Minute
+// faces have the tables and caches of fonts, and no text. They are large, and are for one goroutine at a time.
+type faces map[*font.Font]*font.Face
 
-// takeSetter returns a typesetter for one document. It may know the texts of earlier documents.
-func (f *Fonts) takeSetter() *typesetter {
-	if f != nil {
-		if t, isKept := f.setters.Get().(*typesetter); isKept && time.Since(t.made) < longestUse {
-			return t
-		}
+func (t *typesetter) faceOf(f *font.Font) *font.Face {
+	if t.faces == nil && t.fonts != nil {
+		t.faces, _ = t.fonts.idleFaces.Get().(faces)
 	}
-	return &typesetter{fonts: f, made: time.Now()}
+	if t.faces == nil {
+		t.faces = faces{}
+	}
+	if t.faces[f] == nil {
+		t.faces[f] = font.NewFace(f)
+	}
+	return t.faces[f]
 }
 
-// giveBack leaves the typesetter, and the faces of its lines, to another document.
-func (t *typesetter) giveBack() {
-	if t.fonts != nil {
-		t.fonts.setters.Put(t)
+// end leaves the faces to another document.
+func (t *typesetter) end() {
+	if t.faces != nil && t.fonts != nil {
+		t.fonts.idleFaces.Put(t.faces)
 	}
 }
 
@@ -159,12 +114,22 @@ type textKey struct {
 	bold        bool
 }
 
+func keyOf(text string, style Style) textKey {
+	return textKey{text, style.Size, style.Width, style.Bold}
+}
+
 // mostKnown is how many texts a typesetter keeps the lines of.
 const mostKnown = 256
 
 // lines returns the lines of a text. The caller must not change them.
 func (t *typesetter) lines(text string, style Style) []line {
-	key := textKey{text, style.Size, style.Width, style.Bold}
+	if text == "" {
+		return nil
+	}
+	if public, isPublic := t.public[text]; isPublic && t.fonts != nil {
+		return t.fonts.shared.of(public, style, t)
+	}
+	key := keyOf(text, style)
 	lines, isKnown := t.known[key]
 	if !isKnown {
 		if t.known == nil || len(t.known) == mostKnown {
@@ -188,6 +153,10 @@ func (t *typesetter) set(text string, style Style) (lines []line) {
 			lines = append(lines, line{})
 			continue
 		}
+		if latin := setLatin(paragraph, style); latin != nil {
+			lines = append(lines, latin...)
+			continue
+		}
 		letters := []rune(paragraph)
 		fromRight := isRightToLeft(letters)
 		lines = append(lines, t.wrap(letters, levelsOf(letters, fromRight), fromRight, style)...)
@@ -199,6 +168,8 @@ func (t *typesetter) set(text string, style Style) (lines []line) {
 func (t *typesetter) printable(text string) string {
 	return strings.Map(func(r rune) rune {
 		switch {
+		case ' ' <= r && r <= '~':
+			return r
 		case r == '\n' || r == '\u2028' || r == '\u2029':
 			return '\n'
 		case r == '\t':
@@ -213,7 +184,6 @@ func (t *typesetter) printable(text string) string {
 // wrap shapes a paragraph, and breaks it into lines.
 func (t *typesetter) wrap(text []rune, levels []int, fromRight bool, style Style) (lines []line) {
 	t.prefer(text, style.Bold)
-	width := int(style.Width * pointsPerMillimetre / style.Size * em)
 	var shaped []shaping.Output
 	in := shaping.Input{Text: text, Size: fixed.I(em), Language: languageOf(text)}
 	for ; in.RunStart < len(text); in.RunStart = in.RunEnd {
@@ -229,11 +199,11 @@ func (t *typesetter) wrap(text []rune, levels []int, fromRight bool, style Style
 		}
 	}
 	config := shaping.WrapConfig{DisableTrailingWhitespaceTrim: true}
-	wrapped, _ := t.wrapper.WrapParagraph(config, width, text, shaping.NewSliceIterator(shaped))
+	wrapped, _ := t.wrapper.WrapParagraph(config, style.room(), text, shaping.NewSliceIterator(shaped))
 	for _, runs := range wrapped {
 		runs = withoutBlanks(runs, text)
 		reorder(runs, levels)
-		lines = append(lines, line{text, runs, fromRight})
+		lines = append(lines, lineOf(text, runs, fromRight))
 	}
 	return lines
 }
@@ -250,7 +220,6 @@ func withoutBlanks(runs []shaping.Output, text []rune) []shaping.Output {
 		runs[i].Glyphs = slices.DeleteFunc(slices.Clone(runs[i].Glyphs), func(g shaping.Glyph) bool {
 			return g.TextIndex() >= end
 		})
-		runs[i].RecomputeAdvance()
 	}
 	return runs
 }
@@ -302,11 +271,5 @@ func (t *typesetter) ResolveFace(r rune) *font.Face {
 	if s == nil {
 		s = builtIn(t.bold) // it draws a box
 	}
-	if t.faces[s] == nil {
-		if t.faces == nil {
-			t.faces = map[*source]*font.Face{}
-		}
-		t.faces[s] = font.NewFace(s.load())
-	}
-	return t.faces[s]
+	return t.faceOf(s.load())
 }

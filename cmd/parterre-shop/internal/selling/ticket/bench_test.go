@@ -2,11 +2,15 @@ package ticket
 
 import (
 	"crypto/ed25519"
+	"crypto/rand"
 	"strconv"
 	"testing"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/pdf"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 )
 
 // newCodes returns codes that were never drawn.
@@ -18,51 +22,56 @@ func newCodes(n int) (codes []string) {
 	return codes
 }
 
-// BenchmarkSVG draws new codes, as the page after a payment does.
-func BenchmarkSVG(b *testing.B) {
-	codes := newCodes(b.N)
+func newMaker(t testing.TB) *Maker {
+	t.Helper()
+	return &Maker{
+		Sale: &sale.Sale{Store: storetest.Open(t, storetest.Database(t))}, Fonts: &pdf.Fonts{},
+		Shop: "Lake Theatre", URL: "https://shop.test", Zone: time.UTC,
+	}
+}
+
+// paidOrder returns a new order of three seats.
+func paidOrder(m *Maker, title, holder string) *Order {
+	gala := catalog.Forgotten("gala")
+	gala.Name, gala.StartsAt = title, new(time.Date(2027, 3, 14, 19, 30, 0, 0, time.UTC))
+	o := &Order{Words: m.Words("en"), Event: gala, events: map[string]*catalog.Event{"gala": gala}}
+	o.Purchase = &sale.Purchase{
+		ID: rand.Text(), Event: "gala", Currency: "CHF", Captured: 258_00,
+		Bill: sale.Bill{{Event: "gala", Category: "1", Type: "adult", Quantity: 3, Price: 86_00}},
+	}
+	for k, code := range newCodes(3) {
+		row, seat := o.ID[:2], strconv.Itoa(k+1)
+		o.Tickets = append(o.Tickets, Ticket{
+			Ticket: sale.Ticket{Name: o.ID + "-" + seat, Event: "gala", Category: "1", Type: "adult", Price: 86_00},
+			Of:     gala, Code: code, Holder: holder, Title: "Stalls · Row " + row + " · Seat " + seat,
+			Named: catalog.Place{Parts: []catalog.PlacePart{
+				{Label: "Section", Value: "Stalls"}, {Label: "Row", Value: row}, {Label: "Seat", Value: seat},
+			}},
+		})
+	}
+	return o
+}
+
+// BenchmarkPurchase draws three new tickets for the page, for the mail and on paper.
+func BenchmarkPurchase(b *testing.B) {
+	m, orders := newMaker(b), make([]*Order, b.N)
+	for i := range orders {
+		orders[i] = paidOrder(m, "Così fan tutte", "Anna Jürgens "+strconv.Itoa(i))
+	}
 	b.ReportAllocs()
 	b.ResetTimer()
-	for _, code := range codes {
-		if _, err := SVG(code, "Code"); err != nil {
-			b.Fatal(err)
-		}
-	}
-}
-
-// BenchmarkPNG draws a code that was drawn before, as the mail does.
-func BenchmarkPNG(b *testing.B) {
-	code := newCodes(1)[0]
-	b.ReportAllocs()
-	for b.Loop() {
-		if _, err := PNG(code); err != nil {
-			b.Fatal(err)
-		}
-	}
-}
-
-// BenchmarkPDF prints three tickets whose codes and texts were drawn before.
-func BenchmarkPDF(b *testing.B) {
-	codes, fonts := newCodes(3), &pdf.Fonts{}
-	b.ReportAllocs()
-	for b.Loop() {
-		s := newSheets(fonts, pdf.About{})
-		for k, code := range codes {
-			err := s.drawStub(&stub{
-				Facts: Facts{Title: "Così fan tutte", When: "Sun 14 March 2027, 19:30", Doors: "Doors open 18:45"},
-				Seat: catalog.Place{Parts: []catalog.PlacePart{
-					{Label: "Section", Value: "Stalls"},
-					{Label: "Row", Value: "F"},
-					{Label: "Seat", Value: strconv.Itoa(k)},
-				}},
-				Holder: "Anna Quixley-Jürgens", Details: "Category 1 · Adult · CHF 86.00", Code: code, Name: name,
-				Hint:   "Show this code at the door, on paper or on your phone. It lets one person in.",
-				Colour: "#14532d",
-			})
-			if err != nil {
+	for i, o := range orders {
+		for k := range o.Tickets {
+			if _, err := SVG(o.Tickets[k].Code, "Code"); err != nil {
+				b.Fatal(err)
+			}
+			if _, err := o.PNG(&o.Tickets[k]); err != nil {
 				b.Fatal(err)
 			}
 		}
-		s.Bytes()
+		if _, err := m.PDF(b.Context(), o); err != nil {
+			b.Fatal(err)
+		}
+		orders[i] = nil
 	}
 }

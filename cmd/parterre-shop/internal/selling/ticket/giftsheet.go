@@ -22,6 +22,10 @@ func (m *Maker) drawGift(ctx context.Context, s *sheets, o *Order, t *Ticket, la
 	if err != nil {
 		return err
 	}
+	code, err := o.encode(t)
+	if err != nil {
+		return err
+	}
 	s.AddPage()
 	c := &column{s, margin, width, margin}
 	c.drawHouse(large)
@@ -47,7 +51,8 @@ func (m *Maker) drawGift(ctx context.Context, s *sheets, o *Order, t *Ticket, la
 	c = &column{s, margin, width, codeTop + codeSide + gap/2}
 	c.say(layout.Sponsor, fine, false, 1)
 	c.say(layout.Terms, fine-1, false, 7)
-	return cmp.Or(err, s.drawCode(margin+width-codeSide, codeTop, t.Code))
+	s.drawCode(margin+width-codeSide, codeTop, code)
+	return err
 }
 
 // drawRibbon draws a parcel's ribbon and bow in a frame, in place of a picture. It takes little ink.

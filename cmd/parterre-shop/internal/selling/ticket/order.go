@@ -8,6 +8,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/pdf"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/qrcode"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
@@ -40,7 +41,7 @@ type Maker struct {
 // Words returns the shop's words in a language.
 func (m *Maker) Words(lang string) *i18n.Words { return m.Texts.In(lang, m.Zone) }
 
-// Order is a purchase with all that its buyer sees of it.
+// Order is a purchase with all that its buyer sees of it. It is for one goroutine.
 type Order struct {
 	*sale.Purchase
 	*i18n.Words
@@ -49,7 +50,8 @@ type Order struct {
 	Link      string // its page, with the shop's address
 	Path      string // the same within the shop
 	events    map[string]*catalog.Event
-	greetings map[string]string // by their keys
+	greetings map[string]string       // by their keys
+	encoded   map[string]*qrcode.Code // by their texts
 
 	// Donations were paid with the tickets. They let nobody in, and only staff can give them back.
 	Donations []Ticket

@@ -24,6 +24,11 @@ func (m *Maker) PDF(ctx context.Context, o *Order) ([]byte, error) {
 	if len(tickets) == 0 {
 		return nil, nil
 	}
+	about := o.about(o.T("tickets"))
+	if o.Event.IsGoods() { // a gift card is no ticket
+		about = o.about("")
+	}
+	s := m.newSheets(about)
 	layouts, events := map[string]*shows.Layout{}, []*shows.Layout(nil)
 	for i := range tickets {
 		if event := tickets[i].Event; layouts[event] == nil {
@@ -32,13 +37,9 @@ func (m *Maker) PDF(ctx context.Context, o *Order) ([]byte, error) {
 				return nil, err
 			}
 			layouts[event], events = layout, append(events, layout)
+			s.Share(m.publicTexts(o.Words, tickets[i].Of, layout)...)
 		}
 	}
-	about := o.about(o.T("tickets"))
-	if o.Event.IsGoods() { // a gift card is no ticket
-		about = o.about("")
-	}
-	s := m.newSheets(about)
 	gifts := slices.DeleteFunc(slices.Clone(tickets), func(t Ticket) bool { return t.Gift == nil })
 	tickets = slices.DeleteFunc(tickets, func(t Ticket) bool { return t.Gift != nil })
 	for i := range tickets {
@@ -68,8 +69,12 @@ func (m *Maker) drawTicket(ctx context.Context, s *sheets, o *Order, t *Ticket, 
 	if err != nil {
 		return err
 	}
+	code, err := o.encode(t)
+	if err != nil {
+		return err
+	}
 	return s.drawStub(&stub{
-		Facts: FactsOf(o.Words, t.Of), Seat: t.Named, Holder: t.Holder, Details: o.Details(t), Code: t.Code, Name: t.Name,
+		Facts: FactsOf(o.Words, t.Of), Seat: t.Named, Holder: t.Holder, Details: o.Details(t), Code: code, Name: t.Name,
 		Hint: o.Hint(t), Strip: strip, Colour: cmp.Or(layout.Colour, m.Accent()), Sponsor: layout.Sponsor,
 	})
 }

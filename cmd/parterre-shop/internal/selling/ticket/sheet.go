@@ -6,6 +6,7 @@ import (
 	"math"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/pdf"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/qrcode"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 )
 
@@ -52,9 +53,7 @@ func (s *sheets) nextPanel() {
 		return
 	}
 	const dash = 1.5
-	for x := 0.0; x < pdf.PageWidth; x += 2 * dash {
-		s.Box(x, next*panelHeight, dash, ruleWidth/2, grey)
-	}
+	s.Dashes(next*panelHeight, dash, ruleWidth/2, grey)
 	s.Y = next*panelHeight + edge
 }
 
@@ -97,12 +96,13 @@ func (c *column) paragraphs(title string, texts ...string) {
 // stub is the panel of a ticket.
 type stub struct {
 	Facts
-	Seat             catalog.Place
-	Holder, Details  string
-	Code, Name, Hint string
-	Strip            []byte // JPEG; nil = a colour stands there
-	Colour           string // as #14532d
-	Sponsor          string
+	Seat            catalog.Place
+	Holder, Details string
+	Code            *qrcode.Code
+	Name, Hint      string
+	Strip           []byte // JPEG; nil = a colour stands there
+	Colour          string // as #14532d
+	Sponsor         string
 }
 
 func (s *sheets) drawStub(t *stub) error {
@@ -137,7 +137,8 @@ func (s *sheets) drawStub(t *stub) error {
 	c = &column{s, codeLeft, codeSide, top + holderTop}
 	c.say(t.Name, fine, true, 1)
 	c.say(t.Hint, fine, false, 3)
-	return s.drawCode(codeLeft, top+1, t.Code)
+	s.drawCode(codeLeft, top+1, t.Code)
+	return nil
 }
 
 // drawSeat writes the parts of a place between two lines. The first part takes the width that the others leave.
@@ -159,10 +160,6 @@ func (s *sheets) drawSeat(left, top float64, parts []catalog.PlacePart) {
 	}
 }
 
-func (s *sheets) drawCode(left, top float64, code string) error {
-	dark, size, err := modules(code)
-	if err == nil {
-		s.Grid(left, top, codeSide/float64(size), dark)
-	}
-	return err
+func (s *sheets) drawCode(left, top float64, code *qrcode.Code) {
+	s.Grid(left, top, codeSide/float64(code.Size), code.Dark)
 }

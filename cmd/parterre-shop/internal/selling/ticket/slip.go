@@ -4,25 +4,19 @@ import (
 	"fmt"
 	"image/color"
 
-	qr "github.com/piglig/go-qr"
-
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/pdf"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/qrcode"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 )
 
-// drawPaymentCode draws a code with the error correction M, which banks prescribe even where a higher level would fit.
+// drawPaymentCode draws a code for a banking app, of at least a version.
 func drawPaymentCode(doc *pdf.Document, text string, smallest int, left, top, side float64) error {
-	const largest = 25
-	content, err := qr.MakeBytes([]byte(text))
+	code, err := qrcode.EncodeForBanks(text, smallest)
 	if err != nil {
 		return err
 	}
-	code, err := qr.EncodeSegments([]*qr.QrSegment{content}, qr.Medium, smallest, largest, anyMask, false)
-	if err != nil {
-		return err
-	}
-	doc.Grid(left, top, side/float64(code.Size()), bars(code))
+	doc.Grid(left, top, side/float64(code.Size), code.Dark)
 	return nil
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/pdf"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/qrcode"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
@@ -50,10 +51,18 @@ func TestACodeIsReadByWhoeverHasThePublicKey(t *testing.T) {
 
 // Larger codes are not read from a phone with a cracked screen.
 func TestACodeIsSmall(t *testing.T) {
-	_, size, err := modules(Code(newKey(t), "opening", name+"00"))
-	if err != nil || size > 41 {
-		t.Errorf("%d modules, %v", size, err)
+	if size := encoded(t, Code(newKey(t), "opening", name+"00")).Size; size > 41 {
+		t.Errorf("%d modules", size)
 	}
+}
+
+func encoded(t *testing.T, text string) *qrcode.Code {
+	t.Helper()
+	code, err := qrcode.Encode(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return code
 }
 
 func onPaper(t *testing.T, ticket *stub) []byte {
@@ -66,7 +75,7 @@ func onPaper(t *testing.T, ticket *stub) []byte {
 }
 
 func TestTheSameTicketsGiveTheSamePDF(t *testing.T) {
-	ticket := &stub{Facts: Facts{Title: "Così fan tutte", When: "Łódź"}, Code: Code(newKey(t), "opening", name)}
+	ticket := &stub{Facts: Facts{Title: "Così fan tutte", When: "Łódź"}, Code: encoded(t, name)}
 	if first := onPaper(t, ticket); !bytes.Equal(first, onPaper(t, ticket)) {
 		t.Error("it differs")
 	}
@@ -74,9 +83,10 @@ func TestTheSameTicketsGiveTheSamePDF(t *testing.T) {
 
 // No name may keep a buyer's tickets from being printed, or push them out of their panel.
 func TestAnyNameCanBePrinted(t *testing.T) {
+	code := encoded(t, name)
 	for _, text := range []string{"🎄 Gala", "🎄", "\xf0", strings.Repeat("Donaudampfschifffahrt ", 40)} {
 		parts := slices.Repeat([]catalog.PlacePart{{Label: text, Value: text}}, 3)
-		file := onPaper(t, &stub{Facts: Facts{Title: text}, Seat: catalog.Place{Parts: parts}, Holder: text, Code: name})
+		file := onPaper(t, &stub{Facts: Facts{Title: text}, Seat: catalog.Place{Parts: parts}, Holder: text, Code: code})
 		if !bytes.Contains(file, []byte("/Count 1 ")) {
 			t.Errorf("%q takes several pages", text)
 		}

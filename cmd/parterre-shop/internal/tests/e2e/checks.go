@@ -74,8 +74,10 @@ func WordsOfPDF(t *testing.T, file []byte) string {
 			letter, _ := strconv.ParseInt(m[2], 16, 32)
 			letters[strings.ToLower(m[1])] = rune(letter)
 		}
-		for _, m := range regexp.MustCompile(`<(\w\w)> Tj`).FindAllStringSubmatch(all.String(), -1) {
-			text = append(text, cmp.Or(letters[m[1]], '?'))
+		for _, m := range regexp.MustCompile(`Tm <(\w+)> Tj`).FindAllStringSubmatch(all.String(), -1) {
+			for at := 0; at < len(m[1]); at += 2 {
+				text = append(text, cmp.Or(letters[m[1][at:at+2]], '?'))
+			}
 		}
 	}
 	return string(text)

@@ -11,12 +11,12 @@ import (
 func init() {
 	// One process accepts the connections of all tests, which on a busy machine takes longer than a shop waits.
 	const patient = " connect_timeout=120"
-	emptyPostgres = func(t *testing.T) string { return pgtest.Database(t) + patient }
-	migratedPostgres = func(t *testing.T) string { return Postgres(t) + patient }
+	emptyPostgres = func(t testing.TB) string { return pgtest.Database(t) + patient }
+	migratedPostgres = func(t testing.TB) string { return Postgres(t) + patient }
 }
 
 // Postgres works like Database, for a test that is about PostgreSQL.
-func Postgres(t *testing.T) string {
+func Postgres(t testing.TB) string {
 	t.Helper()
 	return pgtest.Copy(t, "shop", func(dsn string) { migrate(t, dsn) })
 }

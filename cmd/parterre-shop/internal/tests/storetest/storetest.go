@@ -25,10 +25,10 @@ func OnPostgres() bool {
 }
 
 // The tag peers sets these.
-var emptyPostgres, migratedPostgres func(*testing.T) string
+var emptyPostgres, migratedPostgres func(testing.TB) string
 
 // Empty names a new database without tables.
-func Empty(t *testing.T) string {
+func Empty(t testing.TB) string {
 	t.Helper()
 	if OnPostgres() {
 		return emptyPostgres(t)
@@ -37,7 +37,7 @@ func Empty(t *testing.T) string {
 }
 
 // Database names a new database with the shop's tables, which belongs to no key file yet.
-func Database(t *testing.T) string {
+func Database(t testing.TB) string {
 	t.Helper()
 	if OnPostgres() {
 		return migratedPostgres(t)
@@ -55,7 +55,7 @@ var template struct {
 }
 
 // File works like Database, for a test that is about SQLite.
-func File(t *testing.T) string {
+func File(t testing.TB) string {
 	t.Helper()
 	template.Lock()
 	defer template.Unlock()
@@ -74,7 +74,7 @@ func File(t *testing.T) string {
 }
 
 // migrate makes the shop's tables, and leaves the database without an owner.
-func migrate(t *testing.T, database string) {
+func migrate(t testing.TB, database string) {
 	t.Helper()
 	s := open(t, database)
 	_, err := s.Exec(`delete from shop`)
@@ -84,14 +84,14 @@ func migrate(t *testing.T, database string) {
 }
 
 // Open opens a database with new keys, until the test ends.
-func Open(t *testing.T, database string) *store.Store {
+func Open(t testing.TB, database string) *store.Store {
 	t.Helper()
 	s := open(t, database)
 	t.Cleanup(func() { _ = s.Close() })
 	return s
 }
 
-func open(t *testing.T, database string) *store.Store {
+func open(t testing.TB, database string) *store.Store {
 	t.Helper()
 	keys, err := store.ParseKeys([]byte(store.NewSecret()))
 	if err != nil {
