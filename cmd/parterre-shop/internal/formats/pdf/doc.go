@@ -2,8 +2,8 @@
 //
 // Data flow: a text is split by direction, script and font (text.go, direction.go, fonts.go), shaped by
 // go-text/typesetting, and broken into lines. The outlines of the glyphs that were used, and no others, become Type 3
-// fonts of the file (glyphs.go), whichever format their font has. The text can be searched and copied. Short Latin
-// lines need no shaper (latin.go).
+// fonts of the file (glyphs.go), whichever format their font has. The text can be searched and copied. Latin
+// texts need no shaper (latin.go).
 //
 // All documents share a cache of at most [mostOutlines] compressed outlines. Documents with the same [Fonts] also reuse
 // the lines of the texts that [Document.Share] names, up to [mostSharedBytes]. No other text is cached beyond its

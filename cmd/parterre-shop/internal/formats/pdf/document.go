@@ -6,6 +6,8 @@ import (
 	"image"
 	"image/color"
 	"image/jpeg"
+	"iter"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -46,7 +48,7 @@ func New(fonts *Fonts, margin float64, about About) *Document {
 
 // AddPage begins a page.
 func (d *Document) AddPage() {
-	const usualBytes = 24 << 10
+	const usualBytes = 16 << 10
 	d.pages, d.Y = append(d.pages, bytes.NewBuffer(make([]byte, 0, usualBytes))), d.margin
 }
 
@@ -104,11 +106,11 @@ func (d *Document) fill(x, y, width, height float64) {
 }
 
 // Grid fills rectangles of a grid in black. The grid begins at x and y, and cell is the side of its squares.
-func (d *Document) Grid(x, y, cell float64, dark []image.Rectangle) {
+func (d *Document) Grid(x, y, cell float64, dark iter.Seq[image.Rectangle]) {
 	left, top := onPage(x, y)
 	out := d.page()
 	fmt.Fprintf(out, "q 0 g %.4f 0 0 -%.4[1]f %.2f %.2f cm\n", cell*pointsPerMillimetre, left, top)
-	for _, r := range dark {
+	for r := range dark {
 		b := appendNumbers(out.AvailableBuffer(), r.Min.X, r.Min.Y, r.Dx(), r.Dy())
 		out.Write(append(b, "re f\n"...)) // readers fit a single rectangle to their pixels, and blur a path of many
 	}
@@ -176,6 +178,8 @@ func (d *Document) Bytes() []byte {
 	if len(d.pages) == 0 {
 		d.AddPage() // readers refuse a file without one
 	}
+	const otherObjects = 16
+	d.objects = slices.Grow(d.objects, len(d.glyphs.all)+otherObjects)
 	resources := d.add("<< /Font << %s >> /XObject << %s >> >>", d.standard+d.glyphs.embed(d), strings.Join(d.named, " "))
 	d.setter.end()
 	d.setter = nil
@@ -193,12 +197,13 @@ func (d *Document) Bytes() []byte {
 
 	const head = "%PDF-1.5\n%\xe2\xe3\xcf\xd3\n" // the second line tells mail programs that the file is binary
 	const aroundObject, aroundAll = 48, 160      // enough bytes for numbers, index and trailer
+	const inIndex = 20                           // bytes for each object
 	size := aroundAll
 	for _, o := range d.objects {
 		size += len(o.head) + len(o.content) + len(o.tail) + aroundObject
 	}
 	file := append(make([]byte, 0, size), head...)
-	index := fmt.Appendf(nil, "xref\n0 %d\n0000000000 65535 f \n", len(d.objects)+1)
+	index := fmt.Appendf(make([]byte, 0, inIndex*(len(d.objects)+2)), "xref\n0 %d\n0000000000 65535 f \n", len(d.objects)+1)
 	for i, o := range d.objects {
 		const zeros = "0000000000"
 		at := strconv.Itoa(len(file))

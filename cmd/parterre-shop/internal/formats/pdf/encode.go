@@ -2,7 +2,9 @@ package pdf
 
 import (
 	"bytes"
+	"iter"
 	"math"
+	"slices"
 	"strconv"
 	"sync"
 
@@ -17,12 +19,17 @@ var packers = sync.Pool{New: func() any {
 }}
 
 // Pack compresses content with zlib, which PDF and PNG files use.
-func Pack(content []byte) []byte {
+func Pack(content []byte) []byte { return PackPieces(slices.Values([][]byte{content})) }
+
+// PackPieces works like Pack, for content that is made piece by piece.
+func PackPieces(pieces iter.Seq[[]byte]) []byte {
 	packer := packers.Get().(*zlib.Writer)
 	defer packers.Put(packer)
 	var packed bytes.Buffer
 	packer.Reset(&packed)
-	_, _ = packer.Write(content) // a buffer takes everything
+	for piece := range pieces {
+		_, _ = packer.Write(piece) // a buffer takes everything
+	}
 	_ = packer.Close()
 	packer.Reset(nil) // the pool must not keep the result
 	return packed.Bytes()
@@ -43,7 +50,14 @@ func appendLengths(b []byte, lengths ...float64) []byte {
 // appendNumbers appends whole numbers, and a space after each.
 func appendNumbers(b []byte, numbers ...int) []byte {
 	for _, n := range numbers {
-		b = append(strconv.AppendInt(b, int64(n), 10), ' ')
+		switch { // a code has thousands of small numbers
+		case n < 0 || n >= 100:
+			b = append(strconv.AppendInt(b, int64(n), 10), ' ')
+		case n >= 10:
+			b = append(b, byte('0'+n/10), byte('0'+n%10), ' ')
+		default:
+			b = append(b, byte('0'+n), ' ')
+		}
 	}
 	return b
 }

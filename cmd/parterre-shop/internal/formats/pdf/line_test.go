@@ -11,23 +11,26 @@ import (
 func TestALatinLineIsWhatTheShaperMakes(t *testing.T) {
 	random, alphabet := rand.New(rand.NewPCG(1, 2)), slices.Sorted(maps.Keys(regularAlphabet()))
 	texts := []string{"fi ffl AV To 1/2", "(12) – 3 × CHF\u00a01’000.50"}
-	for range 1000 {
-		text := make([]rune, 1+random.IntN(30))
+	for n := range 3000 {
+		text := make([]rune, 1+random.IntN(90))
 		for i := range text {
 			text[i] = alphabet[random.IntN(len(alphabet))]
+			if random.IntN(10) < n%4 {
+				text[i] = rune("   -1"[random.IntN(5)])
+			}
 		}
 		texts = append(texts, string(text))
 	}
 	setter, compared := &typesetter{fonts: ownFonts(t)}, 0
 	for i, text := range texts {
 		style := Style{Size: 10, Width: 60 - float64(i%50), Bold: i%2 == 1}
-		got, letters := setLatin(text, style), []rune(setter.printable(text))
+		got, letters := setter.setLatin(text, style), []rune(setter.printable(text))
 		if got == nil {
 			continue
 		}
 		compared++
 		if want := setter.wrap(letters, levelsOf(letters, false), false, style); !reflect.DeepEqual(got, want) {
-			t.Fatalf("%q is\n%v, want\n%v", text, got, want)
+			t.Fatalf("%q differs in the style %+v: %d lines, want %d", text, style, len(got), len(want))
 		}
 	}
 	if compared < len(texts)/3 {

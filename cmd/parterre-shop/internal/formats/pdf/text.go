@@ -9,6 +9,7 @@ import (
 	"github.com/go-text/typesetting/font"
 	"github.com/go-text/typesetting/harfbuzz"
 	"github.com/go-text/typesetting/language"
+	"github.com/go-text/typesetting/segmenter"
 	"github.com/go-text/typesetting/shaping"
 	"golang.org/x/image/math/fixed"
 	"golang.org/x/text/unicode/norm"
@@ -37,7 +38,7 @@ func (d *Document) WriteParts(parts []string, style Style) {
 
 // join returns the lines of a paragraph that is made of parts.
 func (t *typesetter) join(parts []string, style Style) []line {
-	if latin := setLatin(strings.Join(parts, ""), style); latin != nil {
+	if latin := t.setLatin(strings.Join(parts, ""), style); latin != nil {
 		return latin
 	}
 	var text []rune
@@ -73,6 +74,7 @@ type typesetter struct {
 	fonts     *Fonts
 	faces     faces // nil until a text needs one
 	segmenter shaping.Segmenter
+	words     segmenter.Segmenter
 	shaper    shaping.HarfbuzzShaper
 	wrapper   shaping.LineWrapper
 	known     map[textKey][]line // tickets repeat most texts
@@ -153,7 +155,7 @@ func (t *typesetter) set(text string, style Style) (lines []line) {
 			lines = append(lines, line{})
 			continue
 		}
-		if latin := setLatin(paragraph, style); latin != nil {
+		if latin := t.setLatin(paragraph, style); latin != nil {
 			lines = append(lines, latin...)
 			continue
 		}

@@ -1,7 +1,6 @@
 package qrcode
 
 import (
-	"image"
 	"math"
 	"math/bits"
 	"sync"
@@ -36,12 +35,12 @@ func gridOf(q *qr.QrCode) grid {
 }
 
 func (g grid) code() *Code {
-	c := &Code{Size: g.size, Dark: make([]image.Rectangle, 0, g.size*g.size/3)} // about every fourth module begins a run
+	c := &Code{Size: g.size, bars: make([]bar, 0, g.size*g.size/3)} // about every fourth module begins a run
 	for y, row := range g.rows[:g.size] {
 		for row != 0 {
 			begin := bits.TrailingZeros64(row)
 			end := begin + bits.TrailingZeros64(^(row >> begin))
-			c.Dark = append(c.Dark, image.Rect(begin, y, end, y+1))
+			c.add(y, begin, end)
 			row = row >> end << end
 		}
 	}

@@ -22,20 +22,25 @@ func (c *Code) PNG() []byte {
 	side := c.Size + 2*quiet
 	white := append([]byte{noFilter}, bytes.Repeat([]byte{0xff}, side)...)
 	rows := bytes.Repeat(white, side)
-	for _, bar := range c.Dark {
+	for bar := range c.Dark {
 		row := rows[(quiet+bar.Min.Y)*len(white)+1:]
 		clear(row[quiet+bar.Min.X : quiet+bar.Max.X])
 	}
-	lines := make([]byte, 0, pixels*len(rows))
-	for row := range slices.Chunk(rows, len(white)) {
-		for range pixels {
-			lines = append(lines, row...)
+	packed := pdf.PackPieces(func(yield func([]byte) bool) {
+		lines := make([]byte, pixels*len(white))
+		for row := range slices.Chunk(rows, len(white)) {
+			for y := range pixels {
+				copy(lines[y*len(row):], row)
+			}
+			if !yield(lines) {
+				return
+			}
 		}
-	}
+	})
 	const oneBitOfGrey = "\x01\x00\x00\x00\x00" // with the usual compression and filters, and not interlaced
 	length := binary.BigEndian.AppendUint32(nil, uint32(side*pixels))
 	file := appendChunk([]byte("\x89PNG\r\n\x1a\n"), "IHDR", append(bytes.Repeat(length, 2), oneBitOfGrey...))
-	return appendChunk(appendChunk(file, "IDAT", pdf.Pack(lines)), "IEND", nil)
+	return appendChunk(appendChunk(file, "IDAT", packed), "IEND", nil)
 }
 
 func appendChunk(file []byte, kind string, content []byte) []byte {
@@ -47,9 +52,9 @@ func appendChunk(file []byte, kind string, content []byte) []byte {
 
 // SVG draws the code for a page. It is black on white in dark mode, too: scanners want it so.
 func (c *Code) SVG(label string) template.HTML {
-	path := make([]byte, 0, len(c.Dark)*len("M10 10h1v1h-1z "))
+	path := make([]byte, 0, len(c.bars)*len("M10 10h1v1h-1z "))
 	add := func(before string, n int) { path = strconv.AppendInt(append(path, before...), int64(n), 10) }
-	for _, bar := range c.Dark {
+	for bar := range c.Dark {
 		add("M", bar.Min.X+quiet)
 		add(" ", bar.Min.Y+quiet)
 		add("h", bar.Dx())

@@ -11,8 +11,24 @@ const anyMask = -1
 
 // Code is an encoded text.
 type Code struct {
-	Size int               // modules on a side
-	Dark []image.Rectangle // the runs of dark modules, row by row
+	Size int // modules on a side
+	bars []bar
+}
+
+// bar is a run of dark modules in a row. A row has at most 177 modules.
+type bar struct{ y, begin, end uint8 }
+
+func (c *Code) add(y, begin, end int) {
+	c.bars = append(c.bars, bar{uint8(y), uint8(begin), uint8(end)})
+}
+
+// Dark yields the runs of dark modules, row by row.
+func (c *Code) Dark(yield func(image.Rectangle) bool) {
+	for _, b := range c.bars {
+		if !yield(image.Rect(int(b.begin), int(b.y), int(b.end), int(b.y)+1)) {
+			return
+		}
+	}
 }
 
 // Encode returns the smallest code of a text, with the error correction M or better.
@@ -55,7 +71,7 @@ func codeOf(q *qr.QrCode, err error) (*Code, error) {
 				x++
 			}
 			if x > begin {
-				c.Dark = append(c.Dark, image.Rect(begin, y, x, y+1))
+				c.add(y, begin, x)
 			}
 		}
 	}

@@ -36,7 +36,7 @@ func TestTheBestMaskIsTheOneThatTheLibraryFinds(t *testing.T) {
 				text[i] = alphabet[random.IntN(len(alphabet))]
 			}
 			got, q := encoded(t, string(text))
-			if want, _ := codeOf(q, nil); got.Size != want.Size || !slices.Equal(got.Dark, want.Dark) {
+			if want, _ := codeOf(q, nil); got.Size != want.Size || !slices.Equal(got.bars, want.bars) {
 				t.Fatalf("%q has other modules", text)
 			}
 		}
@@ -63,7 +63,7 @@ func TestPicturesHaveTheModulesOfTheirCode(t *testing.T) {
 		}
 	}
 	var path strings.Builder
-	for _, bar := range code.Dark {
+	for bar := range code.Dark {
 		fmt.Fprintf(&path, "M%d %dh%dv1h-%[3]dz", bar.Min.X+quiet, bar.Min.Y+quiet, bar.Dx())
 	}
 	if svg := code.SVG(""); !strings.Contains(string(svg), `"`+path.String()+`"`) {
