@@ -31,6 +31,7 @@ type Report struct {
 
 	ProviderDelayMillis int64 `json:"provider_delay_millis"`
 	MailDelayMillis     int64 `json:"mail_delay_millis"`
+	NoAttachments       bool  `json:"no_attachments"`
 
 	EarlierPurchases int `json:"earlier_purchases"`
 	PastEvents       int `json:"past_events"`
@@ -105,6 +106,9 @@ func (r *Report) Print(w io.Writer) {
 	if r.ProviderDelayMillis+r.MailDelayMillis > 0 {
 		fmt.Fprintf(w, "The provider took %d ms for a call, and the mail server %d ms for a mail.\n",
 			r.ProviderDelayMillis, r.MailDelayMillis)
+	}
+	if r.NoAttachments {
+		fmt.Fprintln(w, "The mails had links in place of attachments.")
 	}
 	if r.PastEvents > 0 {
 		fmt.Fprintf(w, "The shop had %d earlier purchases and %d past events.\n", r.EarlierPurchases, r.PastEvents)

@@ -36,6 +36,7 @@ type rushFlags struct {
 
 	providerDelay, mailDelay time.Duration
 	mailWorkers              int // of the shop; 0 = its default
+	noAttachments            bool
 }
 
 // rushed is a benchmark of the whole system. Buyers, payment provider and mail server run in this process, so that they
@@ -114,6 +115,8 @@ func NewRush(std cli.Streams) *cobra.Command {
 	f.DurationVar(&r.providerDelay, "provider-delay", 0, "how long the payment provider takes for a call, as 300ms")
 	f.DurationVar(&r.mailDelay, "mail-delay", 0, "how long the mail server takes for a mail, as 200ms")
 	f.IntVar(&r.mailWorkers, "mail-workers", 0, "mails that the shop sends at once (default: as for serve)")
+	f.BoolVar(&r.noAttachments, "no-attachments", false,
+		"send links in place of PDF files, as an organiser can choose; the build of --beside still attaches them")
 	f.StringVar(&c.beside, "beside", "",
 		"parterre of a build to compare with, in turns; the delays then get a run of their own (default: none)")
 	f.IntVar(&c.rounds, "rounds", 5, "rounds of --beside")
@@ -169,6 +172,7 @@ func (r *rushed) rush(ctx context.Context) error {
 		Format: rush.Format, Database: rush.SQLite, ProviderLimit: r.limit, Cores: runtime.NumCPU(),
 		Buyers: r.buyers, EarlierPurchases: r.history.Purchases, PastEvents: r.history.Events,
 		ProviderDelayMillis: r.providerDelay.Milliseconds(), MailDelayMillis: r.mailDelay.Milliseconds(),
+		NoAttachments: r.noAttachments,
 	}
 	r.Bank.Delay, r.Box.Scan = r.providerDelay, r.mailDelay
 	if r.limit == usualLimit {
@@ -281,6 +285,7 @@ func (r *rushed) compare(ctx context.Context) error {
 			fmt.Sprintf("%d places were sold, but buyers saw %d tickets", totals.Places, shown))
 	}
 	r.note(repeated, "mails came more than once")
+	r.checkLinks()
 	return nil
 }
 

@@ -49,7 +49,9 @@ func (c *comparison) checkFlags(f *pflag.FlagSet) error {
 func (c *comparison) turns() []turn {
 	plain, delayed := c.usual.rushFlags, c.usual.rushFlags
 	plain.providerDelay, plain.mailDelay = 0, 0
-	turns := []turn{{rush.OtherBuild, c.beside, plain}, {rush.ThisBuild, c.usual.node, plain}}
+	other := plain
+	other.noAttachments = false
+	turns := []turn{{rush.OtherBuild, c.beside, other}, {rush.ThisBuild, c.usual.node, plain}}
 	if delayed.providerDelay+delayed.mailDelay > 0 {
 		delayed.buyers = min(delayed.buyers*delayedBuyers, replay.MostAtOnce)
 		delayed.purchases *= delayedPurchases

@@ -77,7 +77,9 @@ func (r *rushed) measureShop(ctx context.Context, _ *Stage) error {
 	if err := r.withShop(ctx, r.makeHistory); err != nil {
 		return err
 	}
-	err := r.withStore(func(db *store.Store) error { return errors.Join(r.describeDates(db), r.copyHistory(ctx, db)) })
+	err := r.withStore(func(db *store.Store) error {
+		return errors.Join(r.describeDates(db), r.copyHistory(ctx, db), r.chooseLinks(ctx, db))
+	})
 	if err != nil {
 		return err
 	}

@@ -23,7 +23,8 @@ func TestARushIsMeasured(t *testing.T) {
 	node := testbuild.Program(t, "parterre")
 	file := filepath.Join(t.TempDir(), "rush.json")
 	args := append(strings.Fields(`rush --purchases 3 --warm-up 1 --buyers 2 --seats 100 --earlier-purchases 30
-		--past-events 3 --waiting 7 --stay 0s --provider-delay 20ms --mail-delay 10ms --mail-workers 2 --json`), file)
+		--past-events 3 --waiting 7 --stay 0s --provider-delay 20ms --mail-delay 10ms --mail-workers 2
+		--no-attachments --json`), file)
 	if storetest.OnPostgres() {
 		args = append(args, "--postgres", storetest.Empty(t), "--streams", "shop")
 	}
