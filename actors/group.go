@@ -19,6 +19,8 @@ type groupStep struct {
 	spent   *spentKey  // nil = the key may still buy
 	parts   []command.Command
 	results []command.Result // of the parts
+
+	boughtInEvent bool // the key has an order from the route of a part's event
 }
 
 // pays reports whether the command is a confirmation under the rule for payments (grouppayments.go).
@@ -47,7 +49,7 @@ func (s *groupStep) decide() (result command.Result, err error) {
 	} else if answer.Code != seatmap.CodeOK {
 		return command.Result{Answer: answer}, nil
 	}
-	if err := s.findRefundInEvents(); err != nil {
+	if err := s.recallInEvents(); err != nil {
 		return result, err
 	}
 	if err := s.take(seatmap.GroupTry); err != nil {
@@ -261,6 +263,9 @@ func (s *groupStep) refusing() (part int) {
 func (s *groupStep) refuse(part int) (refused command.Result, err error) {
 	s.keepKnown()
 	refused, s.parts = s.results[part], s.parts[part:part+1]
+	if s.boughtInEvent && s.c.Request.IsRefundedAfter(refused.Answer.Code) {
+		return command.Result{Answer: s.keyHasSucceeded()}, nil
+	}
 	// After CodeInGroup, the payment needs its key for the group's hold.
 	leavesKeyFree := refused.Answer.Code == seatmap.CodeWaitingRoom ||
 		refused.Answer.Code == seatmap.CodeInGroup && s.p.Level() >= feature.FinalPayments

@@ -19,25 +19,30 @@ func (s *groupStep) namesOfKey() (names []seatmap.Key) {
 	return append(names, keyInGroup(s.c.Request.Key, s.c.Event))
 }
 
-// findRefundInEvents treats the key as spent if one of the events has refused it for good on its own route. It tries a
-// confirmation without a hold in each event: a key that can buy nothing more gets a mismatch.
-func (s *groupStep) findRefundInEvents() error {
+// recallInEvents asks the parts' events what the key has got on their own routes. After a final refusal there, the key
+// is spent. After an order there, it may still buy, but is not refunded.
+func (s *groupStep) recallInEvents() error {
 	key := s.c.Request.EventKey()
 	if s.spent != nil || key == (seatmap.Key{}) {
 		return nil
 	}
-	trials, results := make([]command.Command, len(s.parts)), make([]command.Result, len(s.parts))
+	questions, results := make([]command.Command, len(s.parts)), make([]command.Result, len(s.parts))
 	for i := range s.parts {
-		trials[i] = command.Command{Kind: command.KindEvent, Event: s.parts[i].Event}
-		trials[i].Request = seatmap.Request{Op: seatmap.OpConfirm, Key: key, Group: seatmap.GroupTry}
+		questions[i] = command.Command{Kind: command.KindEvent, Event: s.parts[i].Event}
+		questions[i].Request = seatmap.Request{Op: seatmap.OpConfirm, Key: key, Group: seatmap.GroupRecall}
 	}
-	if err := s.p.decideParts(trials, results, seatmap.ID{}); err != nil {
+	if err := s.p.decideParts(questions, results, seatmap.ID{}); err != nil {
 		return err
 	}
 	for i := range results {
-		if first := firstAnswer(&results[i].Answer); first != seatmap.CodeOK && first != seatmap.CodeInGroup {
-			s.spent = &spentKey{code: first}
+		if a := &results[i].Answer; a.Code == seatmap.CodeOK {
+			s.boughtInEvent = true
+		} else if a.Replayed {
+			s.spent = &spentKey{code: a.Code}
 		}
+	}
+	if s.spent != nil && s.boughtInEvent {
+		s.spent.code = seatmap.CodeOK
 	}
 	return nil
 }

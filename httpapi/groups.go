@@ -223,6 +223,7 @@ func (a *api) addEventKey(c *command.Command, key seatmap.Key) {
 	c.Request.WithBoxOffice().EventKey = key
 	if a.node.Permits(c) != nil {
 		c.Request.BoxOffice.EventKey = seatmap.Key{}
+		dropEmptyBoxOffice(&c.Request)
 	}
 }
 

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -8,6 +9,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/parterre/parterre/actors/command"
+	"github.com/parterre/parterre/actors/feature"
+	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/poll"
 )
@@ -196,4 +201,50 @@ func TestNoEventRefundsAPaymentThatHasBoughtInItsGroup(t *testing.T) {
 	s.ok(s.confirmGroup("p1", s.heldInGroup().Hold))
 	s.keyIsUsed(s.confirm("p1", s.released("tour:a")), "ok")
 	s.ok(s.confirm("p1", s.held("tour:a"))) // one payment may cover a group's hold and a single hold
+}
+
+func TestNoGroupRefundsAPaymentThatHasBoughtInOneOfItsEvents(t *testing.T) {
+	s := newTourShop(t)
+	for _, key := range []string{"p1", "p2", "p3"} {
+		s.ok(s.confirm(key, s.held("tour:a")))
+	}
+	s.keyIsUsed(s.confirmJointly("p1", s.held("tour:a"), s.released("tour:b")), "ok")
+
+	hold := s.heldInGroup().Hold
+	s.ok(s.ReleaseGroup(s.ctx(), "tour", hold))
+	s.keyIsUsed(s.confirmGroup("p2", hold), "ok")
+
+	s.ok(s.confirmGroup("p3", s.heldInGroup().Hold))
+}
+
+func TestAGroupDoesNotTakeTheKeyOfAHoldForAPayment(t *testing.T) {
+	s := newTourShop(t)
+	hold := func(key string) error {
+		return second(s.Hold(s.ctx(), "tour:a", client.HoldRequest{Selection: seats("A-1-1")}, client.WithKey(key)))
+	}
+	s.ok(hold("cart-1"))
+	s.refused(s.confirmJointly("cart-1", s.released("tour:a"), ""), client.CodeHoldReleased)
+	s.refused(hold("cart-2"), client.CodeSeatUnavailable)
+	s.ok(s.confirmJointly("cart-2", s.held("tour:a"), ""))
+}
+
+// beforeFinalPayments is a node whose cluster has not reached feature.FinalPayments.
+type beforeFinalPayments struct{ *faulty }
+
+func (beforeFinalPayments) Permits(c *command.Command) error {
+	if c.Level() >= feature.FinalPayments {
+		return &cluster.LevelError{Need: c.Level(), Have: feature.FinalRefusals}
+	}
+	return nil
+}
+
+func TestAGroupsConfirmationGetsNoNewPartDuringAnUpgrade(t *testing.T) {
+	node := &faulty{submit: func(_ context.Context, c *command.Command) (*command.Result, error) {
+		if c.Request.BoxOffice != nil {
+			t.Errorf("the command has the part %+v", c.Request.BoxOffice)
+		}
+		return &command.Result{Answer: seatmap.Answer{Code: seatmap.CodeUnknownHold}}, nil
+	}}
+	s := tourShop{newFaultyNode(t, Options{}, beforeFinalPayments{node})}
+	s.refused(s.confirmGroup("p1", "undefined"), client.CodeUnknownHold)
 }

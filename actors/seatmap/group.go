@@ -12,7 +12,30 @@ const (
 	GroupNone GroupStep = iota // it is about this event alone
 	GroupTry                   // a trial: nothing is changed or remembered
 	GroupDo
+	GroupRecall // asks what has become of a payment's key in this event; nothing is decided
 )
+
+// recall answers with Replayed and the code with which a payment's key has got its order or its final refusal. It
+// answers CodeUnknownOrder for a key that can still buy, and for the key of a request that was no payment.
+func (m *Map) recall(d *decision) {
+	r, in := m.receiptAnywhere(d.key)
+	for mends := 0; r != nil && r.mendable() && mends < maxMends; mends++ {
+		r, in = m.receiptAnywhere(r.key.successor())
+	}
+	d.ans.Code = CodeUnknownOrder
+	if r != nil && in.endsPayment(r) {
+		d.ans.Code, d.ans.Replayed = r.code, true
+	}
+}
+
+// endsPayment reports whether the last receipt of a key shows an order, or gives a payment back.
+func (m *Map) endsPayment(r *receipt) bool {
+	if r.code == CodeOK {
+		return r.state == HoldConfirmed
+	}
+	_, _, ofPayment := m.kept.find(r.key)
+	return ofPayment && r.code != CodeInGroup
+}
 
 // tried answers a trial with its outcome and with the values that the parts must agree on: currency and deadline, or
 // their price.

@@ -104,6 +104,10 @@ func (p *payments) refuse(c *command.Command, a *seatmap.Answer, level uint8) st
 	if code, spent := p.inGroup[q.Key]; spent && code == seatmap.CodeOK && !a.Replayed && givesBack(q, a, level) {
 		return fmt.Sprintf("is refused with %s in %s though it has bought in the group", a.Code, c.Event)
 	}
+	namesFirstEvent := len(c.Parts) > 0 && c.Parts[0].Event == tourEvents[0]
+	if namesFirstEvent && p.bought[q.EventKey()] && !a.Replayed && givesBack(q, a, level) {
+		return fmt.Sprintf("is refused with %s in its group though it has bought in %s", a.Code, tourEvents[0])
+	}
 	if q.CallerKey {
 		p.refused[nameOf(c)] = a.Code
 	}
