@@ -1,11 +1,13 @@
 package actors
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
 	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/internal/testlimits"
 )
 
 // Limits of a partition. The limits above MaxList are part of the replicated behaviour and must not be set per node.
@@ -53,7 +55,7 @@ type limits struct {
 func standardLimits() limits {
 	return limits{
 		events: MaxEvents, charts: MaxCharts, plans: MaxPlans, planBytes: MaxPlanBytes,
-		deletedNames: MaxDeletedNames, spentKeys: maxSpentKeys,
+		deletedNames: cmp.Or(int(testlimits.DeletedNames.Load()), MaxDeletedNames), spentKeys: maxSpentKeys,
 	}
 }
 
