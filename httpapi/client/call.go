@@ -159,7 +159,7 @@ func (c *Client) attempt(ctx context.Context, k *call, endpoint string) (*http.R
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.timeout+k.patience)
 	defer cancel()
-	answer, err := c.send(ctx, k, endpoint)
+	answer, err := c.send(takingTurns(ctx), k, endpoint)
 	if err != nil {
 		return nil, nil, err
 	}
