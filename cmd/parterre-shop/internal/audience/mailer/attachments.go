@@ -2,6 +2,7 @@ package mailer
 
 import (
 	"context"
+	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
@@ -15,7 +16,9 @@ func (p *Post) Attach(ctx context.Context, m *Mail, o *ticket.Order) error {
 	if !o.HasAllCodes() {
 		return nil
 	}
-	if p.NoAttachments {
+	// A gift card is passed on, and its link would open the buyer's whole order.
+	hasGiftCard := slices.ContainsFunc(o.Tickets, func(t ticket.Ticket) bool { return t.Gift != nil })
+	if p.NoAttachments && !hasGiftCard {
 		m.linkFiles(o)
 		return nil
 	}
@@ -47,11 +50,7 @@ func (p *Post) Attach(ctx context.Context, m *Mail, o *ticket.Order) error {
 
 // linkFiles says where an order's tickets and receipt are.
 func (m *Mail) linkFiles(o *ticket.Order) {
-	lead := o.T("mail_download")
-	if o.HasOnlyGiftCards() {
-		lead = o.T("gift_download")
-	}
-	m.Note(lead, o.T("pdf"), o.Link+"/tickets.pdf")
+	m.Note(o.T("mail_download"), o.T("pdf"), o.Link+"/tickets.pdf")
 	if o.HasReceipt() {
 		m.Note(o.T("mail_download_receipt"), o.T("receipt"), o.Link+"/receipt.pdf")
 	}

@@ -40,7 +40,7 @@ type Post struct {
 	Server  *Server
 	Workers int // mails of [Post.Queue] that are sent at once; 0 = [jobs.UsualWorkers]
 	Log     *slog.Logger
-	// NoAttachments puts links in place of the files with tickets and receipts. Invoices stay attached.
+	// NoAttachments puts links in place of the files with tickets and receipts. Invoices and gift cards stay attached.
 	NoAttachments bool
 
 	sent    *prometheus.CounterVec  // nil = nobody counts

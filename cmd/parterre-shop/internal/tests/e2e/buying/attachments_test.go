@@ -53,7 +53,7 @@ func TestMailsWithoutAttachmentsLeadToTicketsAndReceipt(t *testing.T) {
 	h.Cart(e2e.NewBuyer(t), "show", "adult", "2").Pay("anna")
 	m := h.Mail(t, "anna@buyer.test", "Your tickets")
 	hasFiles(t, m.Files, "")
-	e2e.HasAll(t, "the mail", m.Text, "Download your tickets", "Download your receipt", "!attached")
+	e2e.HasAll(t, "the mail", m.Text, "Download your tickets", "Forward only the file", "!attached")
 	links := regexp.MustCompile(`http\S+\.pdf`).FindAllString(m.Text, -1)
 	if len(links) != 2 || len(m.Pictures) != 2 {
 		t.Fatalf("the mail has the links %q and %d codes", links, len(m.Pictures))
@@ -66,6 +66,10 @@ func TestMailsWithoutAttachmentsLeadToTicketsAndReceipt(t *testing.T) {
 	if files := h.Mail(t, "rain@buyer.test", "Invoice").Files; len(files) == 0 || files[0].Name != "invoice-1.pdf" {
 		t.Error("the invoice is not attached")
 	}
+
+	h.SellGiftCards(t)
+	h.BuyGiftCard(t, "cleo")
+	hasFiles(t, h.Mail(t, "cleo@buyer.test", "Your gift card").Files, "gift-card.pdf receipt.pdf")
 
 	choose("files")
 	h.Cart(e2e.NewBuyer(t), "show", "adult", "1").Pay("ben")
