@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/parterre/parterre/bench/peers"
 )
@@ -41,11 +42,16 @@ func (f *fronted) Start(_ context.Context, s peers.Setup) (peers.Server, error) 
 
 func (f *fronted) SetWebProcessors(all bool) { f.web = append(f.web, all) }
 
-func runFronted(t *testing.T) (*fronted, *Result) {
-	t.Helper()
+func newFronted() *fronted {
 	f := &fronted{memory: newMemory("peer")}
 	f.facts.TriesProcessors = true
 	f.facts.Modes[0].Web = true
+	return f
+}
+
+func runFronted(t *testing.T) (*fronted, *Result) {
+	t.Helper()
+	f := newFronted()
 	o := options(t, System{Peer: f})
 	o.Works, o.Clients = []Work{Chosen}, []int{4}
 	r, err := Run(t.Context(), o)
@@ -69,6 +75,22 @@ func TestEveryRoundHasTheProcessorsThatTheTrialsChose(t *testing.T) {
 	if note := r.Document().Works[0].Entries[0].Note; !strings.Contains(note, processors(web)) {
 		t.Errorf("the report's note is %q", note)
 	}
+}
+
+func TestTrialsDoNotCountForTheLengthOfTheNextRound(t *testing.T) {
+	t.Setenv("GOMAXPROCS", "")
+	synctest.Test(t, func(t *testing.T) {
+		o := options(t, System{Peer: newFronted()})
+		o.Works, o.Clients = []Work{Chosen}, []int{4}
+		o.Within = 13 * o.Duration // eight trials and two rounds, with their warm-ups
+		r, err := Run(t.Context(), o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if rounds := len(r.systems[0].cells[0].rounds); rounds != o.Rounds {
+			t.Errorf("%d of %d rounds were measured", rounds, o.Rounds)
+		}
+	})
 }
 
 func TestProcessorsThatTheUserHasSetAreNotTried(t *testing.T) {

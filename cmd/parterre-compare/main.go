@@ -70,7 +70,8 @@ func newCompare(std cli.Streams) *cobra.Command {
 	f.DurationVar(&c.Duration, "duration", 5*time.Second, "length of one measurement")
 	f.DurationVar(&c.Within, "within", 0, "leave out rounds that would not end within this; 0 = none, 8m with --short")
 	f.Uint64Var(&c.Seed, "seed", 1, "seed of the parties' wishes")
-	f.BoolVar(&c.Thin, "short", false, "three short rounds within 8 minutes; best available with the fewest clients only")
+	f.BoolVar(&c.Thin, "short", false,
+		"three short rounds within 8 minutes; best available and ordinary clients with the fewest clients only")
 	f.BoolVar(&c.headline, "headline", false,
 		"measure only the headline table, within 8 minutes, and compare it with docs/explanation/benchmarks.md")
 	f.StringSliceVar(&c.tls, "tls", nil,

@@ -17,6 +17,7 @@ import (
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/bench/peers"
 	"github.com/parterre/parterre/bench/peers/pipeline"
+	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/bench/report"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -90,10 +91,16 @@ func (p Peer) Facts() peers.Facts {
 	if p.Ordinary {
 		f.Name, f.Title, f.Modes = f.Name+"-ordinary", f.Title+", ordinary clients", slices.Clone(f.Modes[:1])
 		f.Modes[0].Ordinary = true
-		f.Settings = append(f.Settings, "each node takes all cores; clients use net/http and stay at their node")
+		f.Settings = append(f.Settings, "clients use net/http and stay at their node")
+	}
+	if p.takesAllCores() {
+		f.Settings = append(f.Settings, "each node takes all cores")
 	}
 	return f
 }
+
+// takesAllCores reports whether the nodes run without GOMAXPROCS. A user's setting binds them, as it binds the peers.
+func (p Peer) takesAllCores() bool { return p.Ordinary && !process.Fixed() }
 
 // modes are the ways to drive it. HTTP is the first.
 var modes = []peers.Mode{
@@ -169,7 +176,7 @@ func (p Peer) Start(ctx context.Context, setup peers.Setup) (peers.Server, error
 		Binary: p.Binary, Dir: setup.Dir, Count: nodeCount, Output: setup.Log, Args: append(args, tlsArgs...),
 		TLS: files.Client(),
 	}
-	if p.Ordinary {
+	if p.takesAllCores() {
 		options.PrefixOf = func(string) []string { return []string{"env", "-u", "GOMAXPROCS"} }
 	}
 	cluster, err := nodes.Start(options)

@@ -1,6 +1,7 @@
 package parterre
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/parterre/parterre/bench/peers"
@@ -35,5 +36,14 @@ func TestBodiesSayWhatThePartyWants(t *testing.T) {
 	p.Seats, p.Quantity = nil, 3
 	if err := readHold(h, p, []byte(answer)); err == nil {
 		t.Error("two seats passed for three")
+	}
+}
+
+func TestProcessorsThatTheUserHasSetAlsoBindOrdinaryNodes(t *testing.T) {
+	for limit, want := range map[string]bool{"": true, "1": false} {
+		t.Setenv("GOMAXPROCS", limit)
+		if got := slices.Contains(Peer{Ordinary: true}.Facts().Settings, "each node takes all cores"); got != want {
+			t.Errorf("with GOMAXPROCS=%s, all cores is %t", limit, got)
+		}
 	}
 }
