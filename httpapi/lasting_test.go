@@ -64,7 +64,7 @@ func TestAnOperatorFindsTheEventAtALimitAndItsRemedyWorks(t *testing.T) {
 		h.ok(setPrice(price))
 	}
 	p := h.refused(setPrice(5_000), client.CodeLimitReached)
-	if !strings.Contains(p.Detail, "move it to its own chart") || p.RetryAfterSeconds != 0 {
+	if !strings.Contains(p.Detail, "/move, and put it on sale again") || p.RetryAfterSeconds != 0 {
 		t.Errorf("%+v", p)
 	}
 	poll.For(t, "the metric shows the limit", func() bool { return h.usedShares(registry)["event_price_lists"] == 1 })

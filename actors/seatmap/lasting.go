@@ -22,7 +22,8 @@ const (
 
 const (
 	remedyNewEvent = "Sell further places in a new event."
-	remedyMove     = "Pause the event and move it to its own chart, which keeps all orders and drops "
+	remedyMove     = "Pause the event, wait until it has no open holds, move it to its own chart with " +
+		"POST /v1/events/{event}/move, and put it on sale again. The move keeps all orders and drops "
 )
 
 // lastingLimits has each limit's name in metrics, and the reason of its refusal. No receipt stores these reasons.
