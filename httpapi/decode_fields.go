@@ -284,8 +284,9 @@ func (d *decoder) readEventPatch(r *seatmap.Request) {
 	})
 	switch {
 	case d.writesUnset() && emptied != "":
-		d.RejectAt(emptied, "is empty beside fields that are null, so it could mean none or not set: "+
-			"send only the fields that you want to change")
+		d.RejectAt(emptied, doubtfulEmpty)
+	case d.writesUnset() && r.Patch.Set == 0 && len(d.Errors) == 0:
+		d.Reject("has only settings that are null, so they count as not set: send only the fields that you want to change")
 	case d.writesUnset():
 	case nullInDoubt != "":
 		d.RejectAt(nullInDoubt, doubtfulNull)

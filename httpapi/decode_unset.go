@@ -18,7 +18,11 @@ type form struct {
 	blank    string // an empty text, list or object also means that the field is left out
 }
 
-const doubtfulNull = "must not be null, which could mean none or not set: send a value, or leave the field out"
+const (
+	doubtfulNull  = "must not be null, which could mean none or not set: send a value, or leave the field out"
+	doubtfulEmpty = "is empty beside fields that are not set, so it could mean none or not set: " +
+		"send only the fields that you want to change"
+)
 
 func listed(names, name string) bool {
 	for known := range strings.FieldsSeq(names) {

@@ -35,7 +35,7 @@ var blankExceptions = map[string]string{
 	`.*\.metadata null`: ownMeaning,
 	`(EventPatch|AllotmentRequest)\.(\w+_at|time_zone) null`: ownMeaning,
 	`EventPatch\.(prices \{\}|(fees|ticket_types) \[\])`:     ownMeaning,
-	`RoomSettings\.(\w+ null|lanes \[\])`:                    ownMeaning,
+	`RoomSettings\.(([^m]|max_)\w+ null|lanes \[\])`:         ownMeaning, // all but the mode
 	`AllotmentRequest\.\w+\.where \{\}`:                      ownMeaning,
 	`Chart\.focal_point (\{\}|\[\])`:                         ownMeaning, // the point 0, 0
 	`GroupHoldRequest\.metadata (\{\}|\[\])`:                 ownMeaning, // only in the fingerprint, which 0.4.0 has fixed
@@ -44,7 +44,6 @@ var blankExceptions = map[string]string{
 	`KeySettings\.(events|charts|addresses) null`:                                    notTaken,
 	`EventPatch\.((prices|fees|ticket_types|max_places_per_buyer) null|prices \[\])`: notTaken,
 	`(EventPatch|RoomSettings)\.\w+ ""`:                                              notTaken,
-	`RoomSettings\.allotments \[\]`:                                                  notTaken,
 	`AllotmentRequest\.\w+\.where \[\]`:                                              notTaken,
 }
 
@@ -273,8 +272,8 @@ func (h *harness) tryBlanks(name string, schema *openapi3.SchemaRef, interpret i
 	}
 }
 
-// saysAllOrNothing matches the empty objects that a null in or beside them would put in doubt.
-var saysAllOrNothing = regexp.MustCompile(`"(where|prices|best_available|metadata)":\{("accessible":false)?\}`)
+// saysAllOrNothing matches the empty values that a null in or beside them would put in doubt.
+var saysAllOrNothing = regexp.MustCompile(`"(where|prices|best_available|metadata)":\{("accessible":false)?\}|"lanes":\[\]`)
 
 func TestARetryInAnotherSpellingGetsTheFirstAnswer(t *testing.T) {
 	nodes := newHarness(t, 2) // one node for each reader of HTTP
@@ -295,13 +294,34 @@ func TestARetryInAnotherSpellingGetsTheFirstAnswer(t *testing.T) {
 	}
 }
 
+func TestBestAvailableWithOnlyBlanksIsLeftOut(t *testing.T) {
+	h := newHarness(t, 1).unchecked(0)
+	h.opening("e")
+	sale := pairs{"seats", []string{"A-1-1"}}
+	blanks := pairs{"best_available", pairs{"quantity", nil, "sections", []any{}, "types", pairs{}, "together", ""}}
+	for _, body := range []pairs{slices.Concat(blanks, sale), sale} {
+		for _, inMsgpack := range []bool{false, true} {
+			r := h.raw("POST", "/v1/events/e/sales", h.encoded(body, inMsgpack), headerKey+": sale",
+				"Content-Type: "+mediaOf(inMsgpack)[0])
+			if r.status != http.StatusCreated {
+				t.Errorf("%v: %d %s", body, r.status, r.body)
+			}
+		}
+	}
+}
+
 func TestBlanksThatCouldMeanTwoThingsAreRefused(t *testing.T) {
 	for _, c := range [][3]string{
 		{"CancelRequest", `[]`, "tickets"},
 		{"CancelRequest", `null`, "tickets"},
 		{"Split", `{"order":"` + sampleIDs[0] + `","tickets":[]}`, "seats"},
 		{"OrderSplitRequest", `{"tickets":null}`, "tickets"},
-		{"EventPatch", `{"state":null,"sale_opens_at":null}`, "state"},
+		{"EventPatch", `{"state":null,"sale_opens_at":null}`, ""},
+		{"RoomSettings", `{"mode":"fifo","join":null,"max_inside":null,"lanes":null}`, "join"},
+		{"RoomSettings", `{"mode":null,"admit_per_minute":9,"lanes":[]}`, "lanes"},
+		{"GroupHoldRequest", `{"events":{"a":{"seats":["a"]},"b":null}}`, "events.b"},
+		{"HoldRequest", `{"best_available":{"quantity":null}}`, "seats"},
+		{"HoldRequest", `{"seats":["a"],"best_available":{"quantity":null,"min_price":0}}`, "best_available.quantity"},
 		{"EventPatch", `{"fees":[],"name":"Gala","state":null}`, "fees"},
 		{"EventPatch", `{"name":"Gala","sale_open_at":null}`, "sale_open_at"},
 		{"EventPatch", `{"prices":{"1":null}}`, "prices.1"},
@@ -330,6 +350,8 @@ func TestNullErasesNothingBesideFieldsThatAreNotSet(t *testing.T) {
 		{"AllotmentRequest", `"opens_at":"2030-03-01T18:30Z"`, `"releases_at":null`, `"remove":null`},
 		{"AllotmentRequest", `"add":{"where":{}}`, `"opens_at":null`, `"remove":null`},
 		{"EventPatch", `"name":"Gala"`, `"sale_opens_at":null,"time_zone":null`, `"fees":null,"prices":null,"state":null`},
+		{"RoomSettings", `"admit_per_minute":9`, `"join":null,"max_inside":null`, `"mode":null,"lanes":null`},
+		{"RoomSettings", `"mode":"fifo"`, `"join":null,"max_inside":null`, `"allotments":[]`},
 	} {
 		want := meaningOfFields(t, c.schema, c.set)
 		if verdictOn(meaningOfFields(t, c.schema, c.set, c.nulls), want) != ownMeaning {

@@ -72,8 +72,11 @@ func (d *Reader) Field() string {
 	return string(path)
 }
 
-// FieldIn returns the path of a field of the next value.
+// FieldIn returns the path of a field of the next value. The name "" stands for the value itself.
 func (d *Reader) FieldIn(name string) string {
+	if name == "" {
+		return d.Field()
+	}
 	mark := len(d.path)
 	d.path = append(d.path, step{name: name, index: -1})
 	field := d.Field()
@@ -254,6 +257,23 @@ func (d *Reader) Null() bool {
 	}
 	d.literal()
 	return true
+}
+
+// HasOnlyBlanks reports whether the next value is an object whose fields are all Blank. It does not read the value.
+func (d *Reader) HasOnlyBlanks() bool {
+	if d.Peek() != TokenObject {
+		return false
+	}
+	start, blank := d.source, true
+	for c := d.open(); blank && d.Malformed() == "" && d.more(&c); {
+		d.key()
+		blank = d.Malformed() == "" && d.Blank()
+		if blank {
+			d.Skip()
+		}
+	}
+	d.source = start
+	return blank
 }
 
 // Skip skips the next value.

@@ -110,21 +110,22 @@ func (r *reader) schema(name string) *schema {
 
 // object writes the code that reads a whole object into a t.
 func (r *reader) object(name string, s *schema, t reflect.Type) string {
+	before, absent := "", "!there"
 	if t == reflect.TypeFor[seatmap.BestAvailable]() {
 		s.Required = []string{"quantity"} // or its replacement
+		before, absent = "unset := d.HasOnlyBlanks()\n", "!there || unset"
 	}
-	there := ""
 	if len(s.Required) > 0 {
-		there = "there := "
+		before += "there := "
 	}
 	return r.call("read"+name, func(read string) {
 		r.form(name, s)
-		r.p("func (d *decoder) %s(v *%v) {\n%sd.fields(&formOf%s, func(name string) bool {", read, t, there, name)
+		r.p("func (d *decoder) %s(v *%v) {\n%sd.fields(&formOf%s, func(name string) bool {", read, t, before, name)
 		r.fields(s, t)
 		r.p("})")
 		for _, name := range s.Required {
 			x, t, _ := find(t, name)
-			r.p("d.Required(%q, !there || %s)", name, isSet(x, t))
+			r.p("d.Required(%q, %s || %s)", name, absent, isSet(x, t))
 		}
 		r.p("}\n")
 	})

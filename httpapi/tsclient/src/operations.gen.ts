@@ -400,7 +400,7 @@ export class Operations extends Transport {
     return this.call({ method: "PUT", route: "/v1/events/{event}/room", names: { event }, body, ...options });
   }
 
-  /** Change some settings of a waiting room. Omitted settings stay unchanged, and null restores the default. The same settings are fixed as for PUT. */
+  /** Change some settings of a waiting room. Omitted settings stay unchanged, and null restores the default. If mode is null or allotments is empty, all nulls count as omitted. Otherwise join must not be one of three or more nulls: name anyone. The same settings are fixed as for PUT. */
   patchRoom(event: string, body: S.RoomSettings, options?: CallOptions): Promise<S.RoomReceipt> {
     return this.call({ method: "PATCH", route: "/v1/events/{event}/room", names: { event }, body, ...options });
   }
@@ -485,7 +485,7 @@ export class Operations extends Transport {
     return this.call({ method: "GET", route: "/v1/keys/{key}", names: { key }, ...options });
   }
 
-  /** Create an API key, or change its permissions. An existing key keeps its secret: if you lost the answer with the secret, revoke the key and create it again. When the answer arrives, every reachable node has applied the change. */
+  /** Create an API key, or change its permissions. The cluster's first key ends access without a key from loopback, so give that key the role operator. An existing key keeps its secret: if you lost the answer with the secret, revoke the key and create it again. When the answer arrives, every reachable node has applied the change. */
   putKey(key: string, body: S.KeySettings, options?: CallOptions): Promise<S.Key | S.MadeKey> {
     return this.call({ method: "PUT", route: "/v1/keys/{key}", names: { key }, body, ...options });
   }
