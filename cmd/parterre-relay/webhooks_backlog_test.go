@@ -5,6 +5,7 @@ package main
 import (
 	"database/sql"
 	"encoding/json"
+	"math"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -131,6 +132,24 @@ func TestASlowRequestDelaysNeitherNewOrdersNorRetries(t *testing.T) {
 	await(t, "the slow request", func() bool { return in.attempts.Load() > 0 })
 	addChanges(t, db, 1, 50, "order.confirmed", "%s")
 	awaitTrue(t, db, `select revision = 50 and unsent = '{0}' from webhook_positions`)
+}
+
+func TestTheSenderShowsACopyThatIsBehind(t *testing.T) {
+	db := startQueue(t)
+	execute(t, db, `insert into positions (partition_number, position) values (7, '0')`)
+	in := startInbox(t, func(*client.Change) bool { return true })
+	registry := startSenderTo(t, db, webhook.Endpoint{URL: in.url})
+	awaitLag := func(hours float64) {
+		t.Helper()
+		await(t, "the lag is shown", func() bool {
+			return math.Floor(gauge(t, registry, "copy_lag_seconds", "")/3600) == hours
+		})
+	}
+	awaitLag(0) // not the time since 1970
+	execute(t, db, `update positions set complete_until = now() - interval '1 hour' * partition_number`)
+	awaitLag(7)
+	execute(t, db, `update positions set complete_until = now()`)
+	awaitLag(0)
 }
 
 func TestAReceiverThatIsDownIsSparedAndItsBacklogShown(t *testing.T) {

@@ -222,7 +222,7 @@ func gauge(t *testing.T, registry *prometheus.Registry, name, endpoint string) f
 	}
 	for _, f := range families {
 		for _, m := range f.Metric {
-			if f.GetName() == "parterre_relay_webhook_"+name && m.Label[0].GetValue() == endpoint {
+			if f.GetName() == "parterre_relay_webhook_"+name && (len(m.Label) == 0 || m.Label[0].GetValue() == endpoint) {
 				return m.GetGauge().GetValue()
 			}
 		}

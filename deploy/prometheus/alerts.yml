@@ -189,11 +189,15 @@ groups:
           summary: "the certificate of the {{ $labels.port }} port of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrecertificateexpires
       - alert: ParterreWebhooksBehind
-        expr: max by (job, endpoint) (parterre_relay_webhook_backlog_seconds) > 300
+        expr: >-
+          max by (job, endpoint) (parterre_relay_webhook_backlog_seconds) > 300
+          or max by (job) (parterre_relay_webhook_copy_lag_seconds) > 300
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: "the oldest webhook for {{ $labels.endpoint }} has waited for {{ $value | humanizeDuration }}"
+          summary: >-
+            {{ with $labels.endpoint }}the oldest webhook for {{ . }} has waited for
+            {{- else }}webhooks wait for a copy that is behind by{{ end }} {{ $value | humanizeDuration }}
           runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrewebhooksbehind
       - alert: ParterreShopBackupStopped
         expr: max by (job, shop) (parterre_shop_backup_age_seconds) > 36 * 3600

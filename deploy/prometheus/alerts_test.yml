@@ -107,6 +107,21 @@ tests:
             exp_annotations:
               summary: "the oldest webhook for crm has waited for 12m 0s"
               runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrewebhooksbehind
+  - name: webhooks are late without a backlog if the copier stalls
+    interval: 1m
+    input_series:
+      - {series: 'parterre_relay_webhook_backlog_seconds{job="parterre-relay", instance="r1", endpoint="crm"}', values: 0x15}
+      - {series: 'parterre_relay_webhook_copy_lag_seconds{job="parterre-relay", instance="r1"}', values: 0+60x12 20x2}
+    alert_rule_test:
+      - {alertname: ParterreWebhooksBehind, eval_time: 8m}
+      - alertname: ParterreWebhooksBehind
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: ticket, job: parterre-relay}
+            exp_annotations:
+              summary: "webhooks wait for a copy that is behind by 12m 0s"
+              runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrewebhooksbehind
+      - {alertname: ParterreWebhooksBehind, eval_time: 14m}
   - name: a failover of the database is nothing, one that stays silent is, and so is a shop that is gone
     interval: 15s
     input_series:

@@ -28,6 +28,18 @@ func (s *Sender) measureBacklog(ctx context.Context, e *Endpoint) error {
 	return err
 }
 
+// measureCopyLag shows a stalled copier, whose changes reach no backlog. A copy that has never been complete counts as
+// behind since the sender began.
+func (s *Sender) measureCopyLag(ctx context.Context) error {
+	var seconds float64
+	err := s.db.QueryRowContext(ctx, `select greatest(0, extract(epoch from
+		now() - coalesce(nullif(min(complete_until), 'epoch'), $1))) from positions`, s.began).Scan(&seconds)
+	if err == nil {
+		s.copyLag.WithLabelValues().Set(seconds)
+	}
+	return err
+}
+
 // withFormerEndpoints returns the configured endpoints, and the endpoints that only the database still knows. Their
 // backlog grows until they come back or are removed.
 func (s *Sender) withFormerEndpoints(ctx context.Context) (map[string]*Endpoint, error) {

@@ -42,7 +42,7 @@ type Sender struct {
 	sent   *prometheus.CounterVec
 	off    *prometheus.GaugeVec
 
-	backlogMessages, backlogSeconds *prometheus.GaugeVec
+	backlogMessages, backlogSeconds, copyLag *prometheus.GaugeVec
 }
 
 // NewSender makes a sender for a database that package salesdb fills.
@@ -68,6 +68,9 @@ func NewSender(config *Config, db *sql.DB, log *slog.Logger, registry prometheus
 		backlogSeconds: metrics.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "parterre_relay_webhook_backlog_seconds", Help: "Age of the oldest change in an endpoint's backlog, or 0.",
 		}, []string{"endpoint"}),
+		copyLag: metrics.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "parterre_relay_webhook_copy_lag_seconds", Help: "Seconds by which the copy is behind the cluster.",
+		}, nil),
 	}
 }
 
@@ -97,6 +100,7 @@ func (s *Sender) runAlone(ctx context.Context) error {
 	}
 	defer s.backlogMessages.Reset() // only the relay that sends has current figures
 	defer s.backlogSeconds.Reset()
+	defer s.copyLag.Reset()
 	ctx, stop := context.WithCancel(ctx)
 	var all sync.WaitGroup
 	defer all.Wait()
@@ -110,6 +114,9 @@ func (s *Sender) runAlone(ctx context.Context) error {
 			s.keepUp(ctx, func() error { return s.measureBacklog(ctx, e) })
 		}))
 	}
+	all.Go(guard.Task(s.log, "measuring the copy's lag").Restarting(ctx, func() {
+		s.keepUp(ctx, func() error { return s.measureCopyLag(ctx) })
+	}))
 	all.Go(guard.Task(s.log, "folding positions").Restarting(ctx, func() {
 		s.keepUp(ctx, func() error { return fold(ctx, s.db) })
 	}))

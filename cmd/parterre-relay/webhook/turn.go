@@ -156,7 +156,8 @@ func (d *delivery) attempt(ctx context.Context, m *message) error {
 	if err == nil {
 		d.sent.WithLabelValues(d.Name, "sent").Inc()
 		if m.kind == salesdb.ChangesMissing {
-			d.log.Error("changes were lost before they were sent; the endpoint was notified", "message", string(m.change))
+			d.log.Warn("the endpoint was notified of a gap: changes expired or were deleted, or a restore skipped revisions",
+				"message", string(m.change))
 		}
 	} else if ctx.Err() == nil {
 		d.sent.WithLabelValues(d.Name, "failed").Inc()
