@@ -9,7 +9,7 @@ import (
 
 // ListenTLS works like Listen, and encrypts all connections unless config is nil. The server must serve the Listener
 // with Serve, not with ServeTLS. As with tls.NewListener, HTTP/2 needs "h2" among the config's NextProtos. The server's
-// ConnState sees a connection only after its handshake.
+// ConnState sees a connection only after its handshake, which must end within ReadHeaderTimeout. So set that timeout.
 func ListenTLS(l net.Listener, server *http.Server, together Together, config *tls.Config) *Listener {
 	own := Listen(l, server, together)
 	own.tls = config

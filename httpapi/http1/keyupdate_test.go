@@ -8,8 +8,10 @@ import (
 	"crypto/sha256"
 	"crypto/tls"
 	"fmt"
+	"io"
 	"net"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -52,16 +54,23 @@ func (u *updater) derive(label string, length byte) []byte {
 // Write sends a short text, and then a KeyUpdate.
 func (u *updater) Write(text []byte) (int, error) {
 	const applicationData, keyUpdate = "\x17", "\x18\x00\x00\x01\x01\x16"
+	_, err := u.socket.Write(u.seal(string(text)+applicationData, keyUpdate))
+	u.secret = u.derive("traffic upd", sha256.Size)
+	return len(text), err
+}
+
+// seal returns the first records of the current key. Each content is short, and ends with its type.
+func (u *updater) seal(contents ...string) []byte {
+	iv := u.derive("iv", 12)
 	key := must(cipher.NewGCM(must(aes.NewCipher(u.derive("key", 16)))))
 	var records []byte
-	for number, content := range []string{string(text) + applicationData, keyUpdate} {
-		header, nonce := []byte{0x17, 3, 3, 0, byte(len(content) + key.Overhead())}, u.derive("iv", 12)
+	for number, content := range contents {
+		header, nonce := []byte{0x17, 3, 3, 0, byte(len(content) + key.Overhead())}, slices.Clone(iv)
+		nonce[10] ^= byte(number >> 8)
 		nonce[11] ^= byte(number)
 		records = key.Seal(append(records, header...), nonce, []byte(content), header)
 	}
-	u.secret = u.derive("traffic upd", sha256.Size)
-	_, err := u.socket.Write(records)
-	return len(text), err
+	return records
 }
 
 func TestTLSKeysMayChangeBetweenRequests(t *testing.T) {
@@ -75,12 +84,10 @@ func TestTLSKeysMayChangeBetweenRequests(t *testing.T) {
 	s.expect(r, "fast=false")
 }
 
-// The test owns the connection and discards its input, so that no other limit ends it.
-func TestUnreadAnswersToTLSKeyUpdatesAreLimited(t *testing.T) {
-	s := start(t, hello)
-	u, _ := s.dialUpdater()
+// takeConnection makes the test the owner of the only connection.
+func (s *started) takeConnection() *conn {
 	var own *conn
-	poll.For(t, "an idle connection", func() bool {
+	poll.For(s.t, "an idle connection", func() bool {
 		s.front.mu.Lock()
 		defer s.front.mu.Unlock()
 		for _, c := range s.front.conns {
@@ -88,7 +95,36 @@ func TestUnreadAnswersToTLSKeyUpdatesAreLimited(t *testing.T) {
 		}
 		return own != nil && own.state.CompareAndSwap(idle, busy)
 	})
-	defer own.finish()
+	s.t.Cleanup(own.finish)
+	return own
+}
+
+// crypto/tls collects all fragments of a handshake message in one Read. A file stands for a socket with a large buffer.
+func TestAFragmentedTLSMessageIsReadInTurns(t *testing.T) {
+	s := start(t, hello)
+	u, _ := s.dialUpdater()
+	own := s.takeConnection()
+	const longMessage, fragment = "\x18\x00\xff\xff\x16", "x\x16"
+	records := u.seal(append([]string{longMessage}, slices.Repeat([]string{fragment}, 5_000)...)...)
+	file := must(os.CreateTemp(t.TempDir(), ""))
+	defer file.Close()
+	must(file.WriteAt(records, 0))
+	own.session.wire.watched = &conn{fd: int(file.Fd())}
+	defer func() { own.session.wire.watched = own }()
+	for _, wantRest := range []bool{true, false} {
+		rest := own.receive()
+		left := len(records) - int(must(file.Seek(0, io.SeekCurrent)))
+		if (rest == unread) != wantRest || (left > 0) != wantRest {
+			t.Fatalf("%d bytes are left, and the input is %d; want a rest: %t", left, rest, wantRest)
+		}
+	}
+}
+
+// The test owns the connection and discards its input, so that no other limit ends it.
+func TestUnreadAnswersToTLSKeyUpdatesAreLimited(t *testing.T) {
+	s := start(t, hello)
+	u, _ := s.dialUpdater()
+	own := s.takeConnection()
 	if err := syscall.SetsockoptInt(own.fd, syscall.SOL_SOCKET, syscall.SO_SNDBUF, os.Getpagesize()); err != nil {
 		t.Fatal(err)
 	}

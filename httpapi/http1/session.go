@@ -10,6 +10,8 @@ import (
 const (
 	// maxRecords is how many records a goroutine decrypts for one connection before it turns to its other connections.
 	maxRecords = 16
+	// maxTurnBytes is how much it reads in that time. It also bounds the records without data, which Read hides.
+	maxTurnBytes = longBufferBytes
 	// maxSealedBytes is how much of an answer is encrypted before the client has taken it.
 	maxSealedBytes = 32 << 10
 	// maxUnsentBytes limits the answers to KeyUpdate messages that are kept for a client that does not read.
@@ -34,9 +36,9 @@ func newSession(c net.Conn, config *tls.Config) *session {
 // decrypt works like receive for a connection with TLS. crypto/tls keeps a partial record until its rest arrives.
 func (c *conn) decrypt() input {
 	s := c.session
-	s.wire.drained = false
+	s.wire.drained, s.wire.allowed = false, maxTurnBytes
 	for records := 0; !s.ended; records++ {
-		if records == maxRecords || c.end == len(c.in) && !c.grow() {
+		if c.end == len(c.in) && !c.grow() || records == maxRecords || s.wire.allowed <= 0 {
 			return unread
 		}
 		n, err := s.tls.Read(c.in[c.end:])
@@ -44,7 +46,7 @@ func (c *conn) decrypt() input {
 		waits := errors.Is(err, syscall.EAGAIN)
 		backlogged := s.wire.flush() != nil && len(*s.wire.unsent) > maxUnsentBytes
 		s.ended = backlogged || err != nil && !waits
-		if waits && !s.ended {
+		if waits && !s.ended && s.wire.allowed > 0 {
 			return drained
 		}
 	}

@@ -176,15 +176,27 @@ func TestManyTLSRecordsInOneSegmentAreAllRead(t *testing.T) {
 	for _, recordBytes := range []int{1, len(get), 1 << 14} {
 		for _, count := range []int{1, maxRecords, 3_000} {
 			count = min(count, 50*recordBytes)
-			c, r, _ := s.dialCorked()
+			c, r, socket := s.dialCorked()
 			for record := range slices.Chunk(bytes.Repeat([]byte(get), count), recordBytes) {
 				s.send(c, string(record))
 			}
+			records := socket.take()
+			go func() { _, _ = io.WriteString(socket.Conn, records) }() // small buffers take them only while answers are read
 			for range count {
 				s.expect(r, "fast=true")
 			}
 		}
 	}
+}
+
+func TestTheBufferGrowsAfterTheLastTLSRecordOfATurn(t *testing.T) {
+	s := start(t, describe)
+	c, r, _ := s.dialCorked()
+	request := fmt.Appendf(nil, "GET /%s HTTP/1.1\r\nHost: a\r\n\r\n", strings.Repeat("x", firstBufferBytes))
+	for record := range slices.Chunk(request, firstBufferBytes/maxRecords) {
+		s.send(c, string(record))
+	}
+	s.expect(r, "fast=true")
 }
 
 // The answers to the earlier requests show that the server has read the first part of the last record.

@@ -13,18 +13,20 @@ type wire struct {
 	net.Conn
 	watched *conn   // nil = Conn is in use
 	drained bool    // the socket has no input until its next event
+	allowed int     // bytes after which the current turn reads no more
 	unsent  *[]byte // a pooled buffer with records that the socket has not taken; nil = none
 }
 
 // NetConn lets the port find the connection's slot.
 func (w *wire) NetConn() net.Conn { return w.Conn }
 
-// Read returns EAGAIN if a watched socket has no input. That error is temporary, so crypto/tls can read on later.
+// Read returns EAGAIN if a watched socket has no input, or its turn is over. That error is temporary, so crypto/tls can
+// read on later.
 func (w *wire) Read(b []byte) (int, error) {
 	if w.watched == nil {
 		return w.Conn.Read(b)
 	}
-	for !w.drained {
+	for !w.drained && w.allowed > 0 {
 		n, err := syscall.Read(w.watched.fd, b)
 		switch {
 		case errors.Is(err, syscall.EINTR):
@@ -34,6 +36,7 @@ func (w *wire) Read(b []byte) (int, error) {
 			return 0, io.EOF
 		default:
 			w.drained = n < len(b) && !w.watched.hungUp.Load()
+			w.allowed -= n
 			return n, nil
 		}
 	}
