@@ -8,12 +8,16 @@ import (
 	"net/http"
 	"sync"
 	"time"
+
+	"github.com/parterre/parterre/internal/guard"
 )
 
 const (
 	// handshakesAtOnce is how many connections with TLS the calls open to one node at a time.
 	handshakesAtOnce = 2
-	// turnPatience bounds the wait for other handshakes, since their node may be far away or unreachable.
+	// longestTurn ends the turn of a handshake that mostly waits, since its node is far away or a packet was lost.
+	longestTurn = 25 * time.Millisecond
+	// turnPatience bounds the wait for a turn.
 	turnPatience = 500 * time.Millisecond
 )
 
@@ -22,29 +26,33 @@ const (
 // short delay would cause hundreds of handshakes, which would cause a long delay.
 type handshakes struct {
 	network  *http.Transport
+	turn     time.Duration
 	patience time.Duration
-	turns    sync.Map // a channel for each endpoint's address, with a value for each handshake under way
+	turns    sync.Map // a channel for each endpoint's address, with a value for each turn under way
 }
 
-// attemptEnd is the context key for a channel that is closed when an attempt needs no connection any more.
-type attemptEnd struct{}
+// attemptKey is the context key for an attempt's context. A dial's context has its values, but does not end with it.
+type attemptKey struct{}
 
 // takingTurns makes an attempt's handshake wait for its turn. Streams and health checks never wait.
 func takingTurns(ctx context.Context) context.Context {
-	return context.WithValue(ctx, attemptEnd{}, ctx.Done())
+	return context.WithValue(ctx, attemptKey{}, ctx)
 }
 
 // dial opens a connection when it is the attempt's turn, unless the attempt has ended by then.
 func (h *handshakes) dial(ctx context.Context, network, address string) (net.Conn, error) {
-	if ended, waits := ctx.Value(attemptEnd{}).(<-chan struct{}); waits {
+	if attempt, waits := ctx.Value(attemptKey{}).(context.Context); waits {
 		stored, _ := h.turns.LoadOrStore(address, make(chan struct{}, handshakesAtOnce))
 		turns := stored.(chan struct{})
 		select {
 		case turns <- struct{}{}:
-			defer func() { <-turns }()
+			endTurn := sync.OnceFunc(func() { <-turns })
+			defer endTurn()
+			late := time.AfterFunc(h.turn, guard.Task(nil, "ending a handshake's turn").Func(endTurn))
+			defer late.Stop()
 		case <-time.After(h.patience):
-		case <-ended:
-			return nil, context.Canceled
+		case <-attempt.Done():
+			return nil, attempt.Err()
 		}
 	}
 	socket, err := h.network.DialContext(ctx, network, address)

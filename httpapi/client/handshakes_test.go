@@ -19,7 +19,7 @@ import (
 
 // callWithOneConnection makes concurrent calls while all dials but the first hang. The node answers when all calls want
 // a connection and so many dials have begun. It returns the number of dials.
-func callWithOneConnection(t *testing.T, patience time.Duration, calls, awaitedDials int32) int32 {
+func callWithOneConnection(t *testing.T, turn, patience time.Duration, calls, awaitedDials int32) int32 {
 	var asking, dials atomic.Int32
 	mayAnswer := make(chan struct{})
 	node := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -32,7 +32,7 @@ func callWithOneConnection(t *testing.T, patience time.Duration, calls, awaitedD
 	t.Cleanup(node.Close)
 	trust := node.Client().Transport.(*http.Transport).TLSClientConfig
 	c := newClient(t, Options{Endpoints: []string{node.URL}, TLS: trust})
-	c.own.DialTLSContext = (&handshakes{network: c.own, patience: patience}).dial
+	c.own.DialTLSContext = (&handshakes{network: c.own, turn: turn, patience: patience}).dial
 	c.own.DialContext = func(_ context.Context, network, address string) (net.Conn, error) {
 		if dials.Add(1) > 1 {
 			<-t.Context().Done()
@@ -57,14 +57,21 @@ func callWithOneConnection(t *testing.T, patience time.Duration, calls, awaitedD
 
 func TestABurstOfCallsCausesFewHandshakes(t *testing.T) {
 	const want = 1 + handshakesAtOnce
-	if dials := callWithOneConnection(t, time.Hour, 50, want); dials != want {
+	if dials := callWithOneConnection(t, time.Hour, time.Hour, 50, want); dials != want {
 		t.Errorf("%d dials, want %d", dials, want)
 	}
 }
 
 func TestHandshakesThatHangDelayOthersOnlyForAWhile(t *testing.T) {
 	const calls = 10
-	if dials := callWithOneConnection(t, time.Millisecond, calls, calls); dials != calls {
+	if dials := callWithOneConnection(t, time.Hour, time.Millisecond, calls, calls); dials != calls {
+		t.Errorf("%d dials, want %d", dials, calls)
+	}
+}
+
+func TestASlowHandshakeLosesItsTurn(t *testing.T) {
+	const calls = 10
+	if dials := callWithOneConnection(t, time.Millisecond, time.Hour, calls, calls); dials != calls {
 		t.Errorf("%d dials, want %d", dials, calls)
 	}
 }
