@@ -16,6 +16,8 @@ import (
 	"syscall"
 	"testing"
 
+	"golang.org/x/crypto/chacha20poly1305"
+
 	"github.com/parterre/parterre/internal/poll"
 )
 
@@ -23,6 +25,7 @@ import (
 // encrypts its own records, since crypto/tls never begins an update.
 type updater struct {
 	socket net.Conn
+	suite  uint16
 	secret []byte
 }
 
@@ -30,10 +33,7 @@ func (s *started) dialUpdater() (*updater, *bufio.Reader) {
 	var secrets strings.Builder
 	s.client.KeyLogWriter = &secrets
 	c, r := s.dial()
-	if c.(*tls.Conn).ConnectionState().CipherSuite != tls.TLS_AES_128_GCM_SHA256 {
-		s.t.Skip("the processor has no instructions for AES")
-	}
-	u := &updater{socket: socketOf(c)}
+	u := &updater{socket: socketOf(c), suite: c.(*tls.Conn).ConnectionState().CipherSuite}
 	_, line, _ := strings.Cut(secrets.String(), "CLIENT_TRAFFIC_SECRET_0")
 	must(fmt.Sscanf(line, " %s %x", new(string), &u.secret))
 	return u, r
@@ -63,6 +63,9 @@ func (u *updater) Write(text []byte) (int, error) {
 func (u *updater) seal(contents ...string) []byte {
 	iv := u.derive("iv", 12)
 	key := must(cipher.NewGCM(must(aes.NewCipher(u.derive("key", 16)))))
+	if u.suite == tls.TLS_CHACHA20_POLY1305_SHA256 { // chosen on processors without instructions for AES
+		key = must(chacha20poly1305.New(u.derive("key", chacha20poly1305.KeySize)))
+	}
 	var records []byte
 	for number, content := range contents {
 		header, nonce := []byte{0x17, 3, 3, 0, byte(len(content) + key.Overhead())}, slices.Clone(iv)
