@@ -75,13 +75,20 @@ func newEncoded(plain []byte) *Encoded {
 // Gzip returns Plain compressed. It compresses once, on the first call.
 func (e *Encoded) Gzip() []byte { return e.gzip() }
 
-// compress favours speed: a view is compressed up to 20 times a second.
-func compress(plain []byte) []byte {
-	var b bytes.Buffer
-	w, err := gzip.NewWriterLevel(&b, gzip.BestSpeed)
+// compressors favour speed, since a view is compressed up to 20 times a second. Each has over a megabyte of tables.
+var compressors = sync.Pool{New: func() any {
+	w, err := gzip.NewWriterLevel(nil, gzip.BestSpeed)
 	if err != nil {
 		panic(err) // the level is a constant
 	}
+	return w
+}}
+
+func compress(plain []byte) []byte {
+	var b bytes.Buffer
+	w := compressors.Get().(*gzip.Writer)
+	defer compressors.Put(w)
+	w.Reset(&b)
 	// Writing to a bytes.Buffer cannot fail.
 	_, _ = w.Write(plain)
 	_ = w.Close()
