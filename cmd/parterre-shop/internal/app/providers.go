@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -82,8 +83,18 @@ func (p *PaymentFlags) read(secret func(string) string) (chosen pay.Provider, fo
 	return chosen, former, err
 }
 
+// providerConnections are kept for the next calls, by all shops of the process together. With Go's own two, most calls
+// of a rush would open a connection, unless the provider speaks HTTP/2.
+const providerConnections = 32
+
+var providerTransport = sync.OnceValue(func() *http.Transport {
+	network := http.DefaultTransport.(*http.Transport).Clone()
+	network.MaxIdleConns, network.MaxIdleConnsPerHost = providerConnections, providerConnections
+	return network
+})
+
 func providerNetwork() *http.Client {
-	return &http.Client{Timeout: providerTimeout, Transport: telemetry.Provider.Transport(http.DefaultTransport)}
+	return &http.Client{Timeout: providerTimeout, Transport: telemetry.Provider.Transport(providerTransport())}
 }
 
 // Stripe returns a client for the secrets of the page Payments.
