@@ -195,6 +195,15 @@ func (s *Store) SkipLocked() string {
 	return " for no key update skip locked"
 }
 
+// Brief returns the context for a query of a few rows by their key. On SQLite such a query is not cancelled once it has
+// begun, as with [Store.Tx]: it waits for no network, and watching its context would take two goroutines.
+func (s *Store) Brief(ctx context.Context) context.Context {
+	if s.commits == nil || ctx.Err() != nil {
+		return ctx
+	}
+	return context.WithoutCancel(ctx)
+}
+
 // Texts returns the values of a query's only column.
 func (s *Store) Texts(ctx context.Context, query string, args ...any) ([]string, error) {
 	return All(s.Rows(ctx, query, args...), func(text *string) []any { return []any{text} })

@@ -157,7 +157,7 @@ func (l *Line) confirm(ctx context.Context, core *client.Client, p *Purchase, ke
 			_, err = core.ConfirmGroup(ctx, r.group, request, key)
 		} else {
 			request.Hold = r.parts[0].Hold
-			_, err = core.Confirm(ctx, r.parts[0].Event, request, key)
+			err = p.confirmPart(ctx, core, r.parts[0], request, key)
 		}
 		if IsRefusal(err) && p.mayHaveTickets() { // it may keep its other dates
 			refusal = err
@@ -166,6 +166,20 @@ func (l *Line) confirm(ctx context.Context, core *client.Client, p *Purchase, ke
 		}
 	}
 	return refusal
+}
+
+// confirmPart sells one hold. If that is the whole sale, it keeps the order for the step Settle, since a read of it
+// would cost the cluster another log entry. [Sale.Follow] notices a later change, as it does after a read.
+func (p *Purchase) confirmPart(
+	ctx context.Context, core *client.Client, part Part, request client.ConfirmRequest, key client.Option,
+) error {
+	var answer client.Meta
+	order, err := core.Confirm(ctx, part.Event, request, key, client.WithMeta(&answer))
+	isWholeSale := len(p.Parts()) == 1 && len(p.Lines[0].Season.Dropped) == 0
+	if err == nil && isWholeSale && !answer.Replayed && !p.mayHaveTickets() {
+		p.justSold = order
+	}
+	return err
 }
 
 // giveBack gives the places of a line back for good, and reports whether some had been sold.

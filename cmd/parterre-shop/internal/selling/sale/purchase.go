@@ -11,6 +11,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+	"github.com/parterre/parterre/httpapi/client"
 )
 
 // Reasons why a purchase did not come to tickets, besides the codes of the core.
@@ -113,14 +114,15 @@ type Purchase struct {
 
 	IsNew bool // Start has begun it, and not found it under way
 
-	sealed   sealedPerson // its buyer
-	hasMarks bool         // the provider has reported a refund or a dispute
-	justPaid *pay.Payment // as this worker read it before the step Confirm; nil = it has to be read
+	sealed   sealedPerson  // its buyer
+	hasMarks bool          // the provider has reported a refund or a dispute
+	justPaid *pay.Payment  // as this worker read it before the step Confirm; nil = it has to be read
+	justSold *client.Order // as this worker got it in the step Confirm; nil = it has to be read
 }
 
 // Find reads a purchase; sql.ErrNoRows = there is none.
 func (s *Sale) Find(ctx context.Context, id string) (*Purchase, error) {
-	p, hasPayments, err := readRow(ctx, s.Store, id)
+	p, hasPayments, err := readRow(s.Store.Brief(ctx), s.Store, id)
 	if err == nil && hasPayments {
 		p.Payments, err = paymentsOf(s.Store, id)
 	}
@@ -186,15 +188,33 @@ func (p *Purchase) IsHeldUp() bool {
 // Await returns a purchase once no worker has it, or as it is after a while. A webhook often comes just before the
 // buyer, who would otherwise see a waiting page.
 func (s *Sale) Await(ctx context.Context, id string, most time.Duration) (*Purchase, error) {
+	p, err := s.Find(ctx, id)
+	if err != nil || !p.Busy || most <= 0 {
+		return p, err
+	}
+	if _, err := s.AwaitProgress(ctx, p, most); store.Optional(err) != nil {
+		return nil, err
+	}
+	return s.Find(ctx, id)
+}
+
+// Progress says how far a purchase has come.
+type Progress struct{ Step, PaymentURL string }
+
+// AwaitProgress waits as [Sale.Await] does, and reads only a few columns. It returns sql.ErrNoRows if the links of the
+// purchase have ended since it was read.
+func (s *Sale) AwaitProgress(ctx context.Context, p *Purchase, most time.Duration) (now Progress, err error) {
 	const first, last = 20 * time.Millisecond, 200 * time.Millisecond
 	end := time.Now().Add(most)
 	for pause := first; ; pause = min(2*pause, last) {
-		p, err := s.Find(ctx, id)
-		if err != nil || !p.Busy || time.Now().After(end) {
-			return p, err
+		var isBusy bool
+		err := s.Store.QueryRowContext(s.Store.Brief(ctx), `select step, payment_url, busy = 1 from purchases
+			where purchase = $1 and edition = $2`, p.ID, p.Edition).Scan(&now.Step, &now.PaymentURL, &isBusy)
+		if err != nil || !isBusy || time.Now().After(end) {
+			return now, err
 		}
 		if err := jobs.Sleep(ctx, pause); err != nil {
-			return nil, err
+			return now, err
 		}
 	}
 }
@@ -204,7 +224,10 @@ type asJSON struct{ of any }
 
 // Scan implements sql.Scanner.
 func (j asJSON) Scan(column any) error {
-	text := fmt.Sprintf("%s", column) // drivers give a string or bytes
+	text, isText := column.(string)
+	if !isText { // drivers give a string or bytes
+		text = fmt.Sprintf("%s", column)
+	}
 	if text == "" {
 		return nil
 	}

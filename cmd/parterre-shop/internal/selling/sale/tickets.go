@@ -38,7 +38,7 @@ func (s *Sale) Tickets(ctx context.Context, p *Purchase) (tickets []Ticket, err 
 	for _, part := range p.Parts() {
 		first := len(tickets)
 		order := &client.Order{Event: part.Event, Order: part.Hold}
-		for scan := range s.Store.Rows(ctx, query, part.Event, part.Hold) {
+		for scan := range s.Store.Rows(s.Store.Brief(ctx), query, part.Event, part.Hold) {
 			t, isValid := Ticket{Event: part.Event}, false
 			err := scan(&order.Buyer, &order.Reference,
 				&t.Name, &t.Place, &t.Kind, &t.Category, &t.Type, &t.Price, &isValid, &t.IsUsed)

@@ -88,6 +88,10 @@ func (s *Sale) WhyUnsettled(ctx context.Context, event string) (string, error) {
 // readOrder reads an order of a purchase from the cluster. If its event was deleted and a new event has that key, the
 // error says that the event is unknown.
 func (s *Sale) readOrder(ctx context.Context, p *Purchase, part Part) (*client.Order, error) {
+	if o := p.justSold; o != nil && o.Event == part.Event && o.Order == part.Hold {
+		p.justSold = nil // the caller may change it
+		return o, nil
+	}
 	const keptAfterHold = 24 * time.Hour // so the failed purchases of a rush cost no query
 	created := time.UnixMilli(p.Created)
 	o, err := s.Core.Order(ctx, part.Event, part.Hold)

@@ -55,7 +55,7 @@ func (s *Sale) findFor(ctx context.Context, t *jobs.Task) (*Purchase, error) {
 	}
 	p, err := s.Find(ctx, t.ID)
 	if before != nil {
-		p.justPaid = before.justPaid
+		p.justPaid, p.justSold = before.justPaid, before.justSold
 	}
 	return p, err
 }

@@ -60,11 +60,11 @@ func checkOut(v *site.Visit, p *sale.Purchase) error {
 		return err
 	}
 	site.KeepOrder(v, p)
-	p, err := site.ReadPurchase(v) // another request may be opening the payment
-	if err == nil && p.Step == sale.Pay {
-		return v.GoTo(p.PaymentURL)
+	now, err := site.ReadProgress(v, p) // another request may be opening the payment
+	if err == nil && now.Step == sale.Pay {
+		return v.GoTo(now.PaymentURL)
 	}
-	if err == nil && p.Step == sale.Open {
+	if err == nil && now.Step == sale.Open {
 		return v.GoTo(v.Tickets.PathOf(p) + "?" + site.BeforePayment)
 	}
 	return site.BackTo(v, p, err)

@@ -34,7 +34,7 @@ func returnFromPayment(v *site.Visit, p *sale.Purchase) error {
 	if err := v.Sale.LookAtPayment(v.R.Context(), p.ID); err != nil {
 		return err
 	}
-	now, err := site.ReadPurchase(v)
+	now, err := site.ReadProgress(v, p)
 	if err == nil && now.Step == sale.Pay {
 		return v.GoTo(v.Tickets.PathOf(p) + "?" + site.AfterPayment)
 	}

@@ -29,9 +29,16 @@ type OrderPage struct {
 // Facts returns what the page says of the order's event.
 func (p *OrderPage) Facts() About { return AboutOf(p.Words, p.Event) }
 
+// moment is how long a request waits for a busy purchase. Then the page says that it goes on by itself.
+const moment = 600 * time.Millisecond
+
+// ReadProgress reads how far a purchase has come since ReadPurchase returned it.
+func ReadProgress(v *Visit, p *sale.Purchase) (sale.Progress, error) {
+	return v.Sale.AwaitProgress(v.R.Context(), p, moment)
+}
+
 // ReadPurchase reads the purchase that the request's link names.
 func ReadPurchase(v *Visit) (*sale.Purchase, error) {
-	const moment = 600 * time.Millisecond // then the page says that it goes on by itself
 	p, err := v.Sale.FindByLink(v.R.Context(), v.R.PathValue("link"), moment)
 	if err == nil {
 		telemetry.Purchase(v.R.Context(), p.ID)
