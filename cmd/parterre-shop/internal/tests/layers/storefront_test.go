@@ -55,6 +55,18 @@ func TestTheStorefrontsTemplatesFitTheirData(t *testing.T) {
 	}
 }
 
+func TestKeptPartsFitWhatIsPublished(t *testing.T) {
+	shared := known.read(internal + "pages/storefront/site")
+	parts := template.New("")
+	for defined, tree := range parseTemplates(shared.parts()...) {
+		must(parts.AddParseTree(defined, tree))
+	}
+	for name := range parseTemplates(shared.dir + "/pages/parts/kept.html") {
+		c := &checker{T: t, name: name, page: parts}
+		c.template(name, value{shared.Scope().Lookup("published").Type(), true})
+	}
+}
+
 // dataOf returns the types of the data with which an area of the storefront shows or sends a page.
 func (u *unit) dataOf(page string) (all []types.Type) {
 	if sent, is := sentData[page]; is {

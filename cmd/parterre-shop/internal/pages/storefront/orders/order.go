@@ -66,12 +66,20 @@ func (p *orderPage) CalledOff() (names []string) {
 type ticketView struct {
 	*ticket.Ticket
 	Page *orderPage
+
+	Banner                      *shows.Picture
+	EventTitle, Period, Details string
+	IsGoods                     bool
 }
 
 // Shown returns the tickets as the page shows them.
 func (p *orderPage) Shown() (all []ticketView) {
 	for i := range p.Tickets {
-		all = append(all, ticketView{&p.Tickets[i], p})
+		t := &p.Tickets[i]
+		all = append(all, ticketView{
+			Ticket: t, Page: p, Banner: t.Of.Banner(), EventTitle: t.Of.TitleIn(p.Lang),
+			Period: p.Period(t.Of.StartsAt, t.Of.EndsAt()), Details: p.Details(t), IsGoods: t.Of.IsGoods(),
+		})
 	}
 	return all
 }

@@ -5,4 +5,6 @@
 // To add a page, give an area a [Handler], a template in its folder pages, and a line in its routes.go. The line says
 // who may use the route, which events it may show, and what it reads. If the path names an event or an order, [With]
 // gives it to the handler. A handler reads events from [Visit.Catalog], which has only those that its visitor may see.
+//
+// The parts that all visitors get are rendered once: see [View.Kept].
 package site

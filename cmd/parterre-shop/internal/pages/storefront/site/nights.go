@@ -30,6 +30,8 @@ type row struct {
 	Line  *sale.Line
 	Named catalog.Place
 	Types []typeChoice // nil = there is no choice
+
+	Label, CategoryName string
 }
 
 // Sum returns the price of all places of the row.
@@ -62,8 +64,9 @@ func (p *OrderPage) Nights() (all []*Night) {
 		n := all[at]
 		n.Lines, n.Count, n.Price = append(n.Lines, l), n.Count+l.Count(), n.Price+l.Price()
 		for _, place := range l.Places {
-			named := n.PlaceName(p.Words, place.Seat+place.Table+place.Area, place.Area != "")
-			n.Rows = append(n.Rows, row{place, l, named, p.TypesOf(l, &place)})
+			label := place.Seat + place.Table + place.Area
+			named := n.PlaceName(p.Words, label, place.Area != "")
+			n.Rows = append(n.Rows, row{place, l, named, p.TypesOf(l, &place), label, n.CategoryName(place.Category)})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b *Night) int { return ticket.ByDate(a.Event, b.Event) })

@@ -63,7 +63,11 @@ type View struct {
 	Data  any
 
 	HidesCart bool
+
+	kept *keptParts
 }
+
+const usualPageBytes = 16 << 10
 
 // withFields are the pages that show a note about a name or a mail address at the field.
 var withFields = []string{"cart", "take", "orders", "tickets", "event"}
@@ -77,7 +81,7 @@ func (p Pages) Show(v *Visit, name, title string, data any) error {
 func (p Pages) Send(v *Visit, status int, name string, shown *View) error {
 	note, query := v.R.FormValue("note"), v.R.URL.Query()
 	query.Del("note")
-	shown.Words, shown.Shop = v.Words, v.Name
+	shown.Words, shown.Shop, shown.kept = v.Words, v.Name, &v.kept
 	shown.Path = strings.TrimSuffix(v.R.URL.EscapedPath()+"?"+query.Encode(), "?")
 	shown.Colour, shown.Note = cmp.Or(v.Look.Colour, PlainColour), v.Note(note)
 	if field, _, _ := strings.Cut(note, "_"); (field == "name" || field == "mail") && slices.Contains(withFields, name) {
@@ -91,8 +95,8 @@ func (p Pages) Send(v *Visit, status int, name string, shown *View) error {
 	if shown.Cart == nil && !shown.HidesCart {
 		shown.Cart = v.LastCart()
 	}
-	var page bytes.Buffer
-	if err := p[name].ExecuteTemplate(&page, "frame.html", shown); err != nil {
+	page := bytes.NewBuffer(make([]byte, 0, usualPageBytes))
+	if err := p[name].ExecuteTemplate(page, "frame.html", shown); err != nil {
 		return err
 	}
 	v.W.Header().Set("Content-Type", "text/html; charset=utf-8")

@@ -67,6 +67,7 @@ type Server struct {
 
 	postponed catalog.Recent[*time.Time]     // by event and start
 	ballots   catalog.Recent[*ballot.Ballot] // by event
+	kept      keptParts
 }
 
 // Wallets are the wallets for which passes can be made; nil = not configured.
