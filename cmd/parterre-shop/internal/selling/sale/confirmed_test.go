@@ -28,7 +28,6 @@ func (n *watchedSale) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func TestSettleUsesTheAnswerOfConfirmAndMissesNoChange(t *testing.T) {
-	t.Parallel()
 	w := saletest.NewWorld(t)
 	for _, isCancelled := range []bool{false, true} {
 		c := w.Counter(t)
@@ -55,7 +54,6 @@ func TestSettleUsesTheAnswerOfConfirmAndMissesNoChange(t *testing.T) {
 }
 
 func TestAnEndedLinkLearnsNoPaymentPage(t *testing.T) {
-	t.Parallel()
 	c := saletest.NewWorld(t).Counter(t)
 	p := c.Now()
 	if now, err := c.AwaitProgress(t.Context(), p, 0); err != nil || now.Step != sale.Pay || now.PaymentURL != p.PaymentURL {

@@ -519,12 +519,12 @@ func TestLostPurchasesAreRecoveredFromTheProvider(t *testing.T) {
 	l.check()
 }
 
-// meanwhile calls a function once an order was read.
+// meanwhile calls a function once the core has answered with an order: to its sale, or to a read.
 type meanwhile struct{ do func() }
 
 func (m *meanwhile) RoundTrip(r *http.Request) (*http.Response, error) {
 	answer, err := http.DefaultTransport.RoundTrip(r)
-	if do := m.do; do != nil && r.Method == http.MethodGet && strings.Contains(r.URL.Path, "/orders/") {
+	if do := m.do; do != nil && strings.Contains(r.URL.Path, "/orders") {
 		m.do = nil
 		do()
 	}
