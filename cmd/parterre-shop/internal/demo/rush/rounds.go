@@ -13,9 +13,10 @@ type Run string
 
 // The runs of a round.
 const (
-	OtherBuild Run = "the other build"
-	ThisBuild  Run = "this build"
-	WithDelays Run = "with delays"
+	OtherBuild         Run = "the other build"
+	ThisBuild          Run = "this build"
+	WithDelays         Run = "with delays"
+	WithoutAttachments Run = "without attachments"
 )
 
 // Rounds are the reports of runs that took turns, on SQLite. There is at least one round, and all have the same runs.
@@ -34,6 +35,7 @@ var compared = []struct {
 	of, against Run
 }{
 	{"processor time a purchase, ms", totalMillis, ThisBuild, OtherBuild},
+	{"the same without attachments", totalMillis, WithoutAttachments, OtherBuild},
 	{"thousand tickets an hour", thousandsAnHour, ThisBuild, OtherBuild},
 	{"the same with delays", thousandsAnHour, WithDelays, ThisBuild},
 	{"the last mail with delays, s", mailSeconds, WithDelays, ThisBuild},

@@ -52,6 +52,11 @@ func (c *comparison) turns() []turn {
 	other := plain
 	other.noAttachments = false
 	turns := []turn{{rush.OtherBuild, c.beside, other}, {rush.ThisBuild, c.usual.node, plain}}
+	if !plain.noAttachments {
+		linked := plain
+		linked.noAttachments = true
+		turns = append(turns, turn{rush.WithoutAttachments, c.usual.node, linked})
+	}
 	if delayed.providerDelay+delayed.mailDelay > 0 {
 		delayed.buyers = min(delayed.buyers*delayedBuyers, replay.MostAtOnce)
 		delayed.purchases *= delayedPurchases

@@ -64,7 +64,7 @@ func TestAnUpgradeCanBeMeasuredAgainstTheOldShop(t *testing.T) {
 	command := exec.CommandContext(t.Context(), os.Args[0], append(args, *oldNode)...)
 	command.Env = append(os.Environ(), asShop+"=1", "PARTERRE="+testbuild.Program(t, "parterre"))
 	if said, err := command.CombinedOutput(); err != nil ||
-		strings.Count(string(said), "Money, tickets and mails agree") != 2 {
+		strings.Count(string(said), "Money, tickets and mails agree") != 3 {
 		t.Fatalf("the run has failed: %v\n%s", err, said)
 	}
 }
