@@ -597,7 +597,7 @@ func TestABuyerWaitsForAStepThatIsUnderWay(t *testing.T) {
 func isAwaiting() bool {
 	var stacks strings.Builder
 	_ = pprof.Lookup("goroutine").WriteTo(&stacks, 2) // a Builder takes everything
-	return regexp.MustCompile(`jobs\.Sleep\(.*\n.*\n\S+\(\*Sale\)\.Await\(`).MatchString(stacks.String())
+	return regexp.MustCompile(`jobs\.Sleep\(.*\n.*\n\S+\(\*Sale\)\.AwaitProgress\(`).MatchString(stacks.String())
 }
 
 // Others may use the same account at the provider: a shop for tests, say, with copied settings.
