@@ -20,7 +20,7 @@ rush: ## tickets an hour through shop and nodes, and a purchase's cost; POSTGRES
 	$(call compile,./cmd/parterre ./cmd/parterre-shop)
 	$(if $(POSTGRES),tools/with-postgres sh -c '$(RUSH)',$(RUSH))
 
-rush-compare: ## the shop in turns with the last release or RUSHBUILD, and with a slow provider and mail server; six minutes
+rush-compare: ## the shop in turns with the last release or RUSHBUILD, and with a slow provider and mail server
 	$(call compile,./cmd/parterre ./cmd/parterre-shop)
 	WITH_SHOP=yes PGO=cmd/parterre/default.pgo tools/with-old $(or $(RUSHBUILD),$(lastword $(NUMBERS))) \
 		./bin/parterre-shop rush --purchases 350 --warm-up 40 --provider-delay 300ms --mail-delay 200ms \

@@ -15,6 +15,7 @@ type Run string
 const (
 	OtherBuild         Run = "the other build"
 	ThisBuild          Run = "this build"
+	WithoutDelays      Run = "as many buyers without delays"
 	WithDelays         Run = "with delays"
 	WithoutAttachments Run = "without attachments"
 )
@@ -37,8 +38,8 @@ var compared = []struct {
 	{"processor time a purchase, ms", totalMillis, ThisBuild, OtherBuild},
 	{"the same without attachments", totalMillis, WithoutAttachments, OtherBuild},
 	{"thousand tickets an hour", thousandsAnHour, ThisBuild, OtherBuild},
-	{"the same with delays", thousandsAnHour, WithDelays, ThisBuild},
-	{"the last mail with delays, s", mailSeconds, WithDelays, ThisBuild},
+	{"the same with delays", thousandsAnHour, WithDelays, WithoutDelays},
+	{"the last mail with delays, s", mailSeconds, WithDelays, WithoutDelays},
 	{"the shop's peak memory, MiB", peakMebibytes, ThisBuild, OtherBuild},
 	{"the buyers' own processor time, ms", buyersMillis, ThisBuild, OtherBuild},
 }

@@ -18,3 +18,14 @@ func TestRatiosAreTakenWithinEachRound(t *testing.T) {
 		t.Error(&table)
 	}
 }
+
+func TestDelaysAreComparedWithAsManyBuyers(t *testing.T) {
+	few := Report{TotalMillis: new(1.0), TicketsPerHour: 1000}
+	var table strings.Builder
+	Rounds{{
+		OtherBuild: few, ThisBuild: few, WithoutDelays: {TicketsPerHour: 4000}, WithDelays: {TicketsPerHour: 3000},
+	}}.Print(&table)
+	if !strings.Contains(table.String(), "0.75 (0.75–0.75)") {
+		t.Error(&table)
+	}
+}

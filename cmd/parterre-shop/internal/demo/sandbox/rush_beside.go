@@ -60,7 +60,9 @@ func (c *comparison) turns() []turn {
 	if delayed.providerDelay+delayed.mailDelay > 0 {
 		delayed.buyers = min(delayed.buyers*delayedBuyers, replay.MostAtOnce)
 		delayed.purchases *= delayedPurchases
-		turns = append(turns, turn{rush.WithDelays, c.usual.node, delayed})
+		prompt := delayed // more buyers share more commits, which would hide what the delays cost
+		prompt.providerDelay, prompt.mailDelay = 0, 0
+		turns = append(turns, turn{rush.WithoutDelays, c.usual.node, prompt}, turn{rush.WithDelays, c.usual.node, delayed})
 	}
 	return turns
 }
