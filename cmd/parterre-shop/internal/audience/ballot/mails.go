@@ -37,7 +37,7 @@ func tell(tx *sql.Tx, template, event string, due int64, entries ...string) (err
 func (s *Ballots) Mails() *jobs.Queue {
 	return &jobs.Queue{
 		Store: s.Post.Store, Table: "entry_mails", Key: "mail", Do: s.send, Log: s.Log, Pause: mailer.LongestPause,
-		Tries: mailer.MostTries, IsEager: true,
+		Tries: mailer.MostTries, IsEager: s.Post.IsSending,
 	}
 }
 

@@ -54,8 +54,13 @@ const MailOrders = "orders"
 func (p *Post) Queue() *jobs.Queue {
 	q := sale.MailQueue(p.Store)
 	q.Do, q.Log, q.Pause, q.Tries, q.Workers = p.send, p.Log, LongestPause, MostTries, p.Workers
+	q.IsEager = p.IsSending
 	return q
 }
+
+// IsSending reports whether the server takes mails. While it does not, a queue that hurried would only put its mails
+// off again and again, with writes that buyers have to wait for.
+func (p *Post) IsSending() bool { return p.Server.Trouble() == nil }
 
 // ordersPause is the shortest time between two such mails to one address.
 const ordersPause = 5 * time.Minute

@@ -51,7 +51,7 @@ func (n *Notify) events() *jobs.Queue {
 func (n *Notify) notices() *jobs.Queue {
 	return &jobs.Queue{
 		Store: n.Post.Store, Table: "notices", Key: "notice", Do: n.send, Log: n.Log, Pause: mailer.LongestPause,
-		Tries: mailer.MostTries, IsEager: true,
+		Tries: mailer.MostTries, IsEager: n.Post.IsSending,
 	}
 }
 

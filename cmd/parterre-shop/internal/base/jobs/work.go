@@ -86,8 +86,9 @@ type Queue struct {
 	Tries int
 	// Workers is how many rows Sweep works on at once; 0 = UsualWorkers.
 	Workers int
-	// IsEager lets Sweep go on without a pause while many rows are due. Otherwise it begins 200 rows a second at most.
-	IsEager bool
+	// IsEager reports whether Sweep may go on without a pause while many rows are due; nil = never. With pauses, it
+	// begins 200 rows a second at most.
+	IsEager func() bool
 	Log     *slog.Logger
 }
 
@@ -245,7 +246,8 @@ func (q *Queue) Sweep(ctx context.Context) {
 				q.Run(Detach(ctx), id)
 			})
 		}
-		if q.IsEager && len(due) == sweepRows && due[0] != oldest { // the same row stays first while claims fail
+		hasMore := len(due) == sweepRows && due[0] != oldest // the same row stays first while claims fail
+		if hasMore && q.IsEager != nil && q.IsEager() {
 			oldest = due[0]
 			continue
 		}

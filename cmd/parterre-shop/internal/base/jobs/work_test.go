@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // A mail to an address that does not exist must not keep the shop busy for ever.
@@ -126,6 +128,25 @@ func TestAHeldStepEndsWhenItsClaimIsLost(t *testing.T) {
 
 const addRow = `insert into cancelled_events (event, step, due, created) values ($1, '', 2, 1)`
 
+func TestAnEagerQueueMakesNoPauseWhileRowsAreDue(t *testing.T) {
+	var done atomic.Int32
+	q := newQueue(t, func(context.Context, *Task) (Next, error) {
+		done.Add(1)
+		return Next{Step: Done}, nil
+	})
+	for i := range sweepRows {
+		if _, err := q.Store.Exec(addRow, strconv.Itoa(i)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	q.Store.Pauses.Sweep = time.Hour
+	q.IsEager = func() bool { return true }
+	var sweeping sync.WaitGroup
+	t.Cleanup(sweeping.Wait)
+	sweeping.Go(func() { q.Sweep(t.Context()) })
+	poll.For(t, "more rows than one look finds", func() bool { return done.Load() > sweepRows })
+}
+
 // An eager queue must not hammer a database that takes no writes.
 func TestAnEagerQueuePausesWhileClaimsFail(t *testing.T) {
 	q := newQueue(t, nil)
@@ -139,7 +160,7 @@ func TestAnEagerQueuePausesWhileClaimsFail(t *testing.T) {
 		t.Fatal(err)
 	}
 	var log bytes.Buffer
-	q.IsEager, q.Log = true, slog.New(slog.NewTextHandler(&log, nil))
+	q.IsEager, q.Log = func() bool { return true }, slog.New(slog.NewTextHandler(&log, nil))
 	ctx, cancel := context.WithTimeout(t.Context(), q.Store.Pauses.Sweep-time.Millisecond)
 	defer cancel()
 	q.Sweep(ctx)

@@ -286,9 +286,7 @@ func addNews(tx *sql.Tx, mail, purchase, template string, news *News) (isNew boo
 }
 
 // MailQueue returns the queue of the table mails, for the sender to complete.
-func MailQueue(s *store.Store) *jobs.Queue {
-	return &jobs.Queue{Store: s, Table: "mails", Key: "mail", IsEager: true}
-}
+func MailQueue(s *store.Store) *jobs.Queue { return &jobs.Queue{Store: s, Table: "mails", Key: "mail"} }
 
 // Claimed is the template of the rows in mails that are no mails. Each says which of several mails tells a fact.
 const Claimed = "claimed"
