@@ -22,7 +22,7 @@ type report struct {
 	template   string
 	news       *sale.News
 	paid       *sale.Purchase            // that the news are about
-	events     map[string]*catalog.Event // of the tickets that have ended
+	events     map[string]*catalog.Event // of the tickets, also of those that have ended
 	isMove     bool                      // the seats have changed with the hall, and this mail tells of both
 	isDebtTold bool                      // another mail says what the shop still owes
 }
@@ -75,7 +75,13 @@ func (p *Post) readReport(ctx context.Context, q *queued) (r *report, err error)
 			return nil, err
 		}
 	}
+	for i := range r.Tickets { // a second read could find another hall than the tickets name
+		r.events[r.Tickets[i].Event] = r.Tickets[i].Of
+	}
 	for _, ended := range r.news.Ended {
+		if r.events[ended.Event] != nil {
+			continue
+		}
 		e, err := p.Tickets.Catalog.EventOrDeleted(ctx, ended.Event)
 		if client.CodeOf(err) == client.CodeUnknownEvent {
 			e, err = catalog.Forgotten(ended.Event), nil
