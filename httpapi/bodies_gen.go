@@ -653,7 +653,7 @@ var formOfBestAvailable = form{
 }
 
 func (d *decoder) readBestAvailable(v *seatmap.BestAvailable) {
-	unset := d.HasOnlyBlanks()
+	d.bestIsBlank = d.HasOnlyBlanks()
 	there := d.fields(&formOfBestAvailable, func(name string) bool {
 		switch name {
 		case "accessible":
@@ -681,7 +681,7 @@ func (d *decoder) readBestAvailable(v *seatmap.BestAvailable) {
 		}
 		return true
 	})
-	d.Required("quantity", !there || unset || v.Quantity != 0)
+	d.Required("quantity", !there || d.bestIsBlank || v.Quantity != 0)
 }
 
 var formOfSelection = form{

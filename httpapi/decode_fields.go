@@ -29,6 +29,8 @@ type decoder struct {
 	// contradicts means that two fields gave one value differently, so that the value has no meaning.
 	contradicts bool
 	unset       int // how many null or empty fields of the operation were taken as left out
+	// bestIsBlank means that the hold has a best_available with only null or empty fields. checkPlaces clears it.
+	bestIsBlank bool
 }
 
 // problem returns the refusal of a body that was read to its end, or nil.
@@ -154,11 +156,14 @@ func (d *decoder) checkPlaces(r *seatmap.Request) {
 	case len(d.Errors) > 0:
 	case best.Quantity > 0 && len(r.Add.Seats) > 0:
 		d.RejectAt("best_available", "name seats or ask for the best available, not both")
+	case n == 0 && d.bestIsBlank:
+		d.RejectAt("best_available.quantity", "is required")
 	case n == 0:
 		d.RejectAt("seats", "name seats, areas or tables, or ask for the best available")
 	case n > command.MaxSelection:
 		d.RejectAt(largestField(r), "a hold has at most 1000 places")
 	}
+	d.bestIsBlank = false
 }
 
 // places counts the places of a selection.

@@ -113,7 +113,7 @@ func (r *reader) object(name string, s *schema, t reflect.Type) string {
 	before, absent := "", "!there"
 	if t == reflect.TypeFor[seatmap.BestAvailable]() {
 		s.Required = []string{"quantity"} // or its replacement
-		before, absent = "unset := d.HasOnlyBlanks()\n", "!there || unset"
+		before, absent = "d.bestIsBlank = d.HasOnlyBlanks()\n", "!there || d.bestIsBlank"
 	}
 	if len(s.Required) > 0 {
 		before += "there := "

@@ -25,7 +25,7 @@ func Postgres(t testing.TB) string {
 func asTest(t testing.TB) *testing.T {
 	test, isTest := t.(*testing.T)
 	if !isTest {
-		t.Skip("this benchmark runs only on SQLite: unset PARTERRE_TEST_DATABASE")
+		t.Fatal("this benchmark runs only on SQLite: unset PARTERRE_TEST_DATABASE")
 	}
 	return test
 }
