@@ -320,7 +320,7 @@ func TestBlanksThatCouldMeanTwoThingsAreRefused(t *testing.T) {
 		{"RoomSettings", `{"mode":"fifo","join":null,"max_inside":null,"lanes":null}`, "join"},
 		{"RoomSettings", `{"mode":null,"admit_per_minute":9,"lanes":[]}`, "lanes"},
 		{"GroupHoldRequest", `{"events":{"a":{"seats":["a"]},"b":null}}`, "events.b"},
-		{"HoldRequest", `{"best_available":{"quantity":null}}`, "seats"},
+		{"HoldRequest", `{"best_available":{"quantity":null}}`, "best_available.quantity"},
 		{"HoldRequest", `{"seats":["a"],"best_available":{"quantity":null,"min_price":0}}`, "best_available.quantity"},
 		{"EventPatch", `{"fees":[],"name":"Gala","state":null}`, "fees"},
 		{"EventPatch", `{"name":"Gala","sale_open_at":null}`, "sale_open_at"},
