@@ -50,7 +50,6 @@ type Event struct {
 	hash          uint64 // of the actor's state
 	term          uint64 // this event's term in the state sum
 	deadlineEntry scheduleEntry
-	orderMarks    []uint64 // under which groupOrders.confirmed names this event
 }
 
 // venue is where an event takes place. It never changes.

@@ -46,7 +46,7 @@ func newEventIndex() eventIndex {
 		eventsInChart: map[string]*btree.Set[string]{},
 		plans:         map[seatmap.PlanHash]*storedPlan{},
 		groupHolds:    newGroupHolds(),
-		groupOrders:   groupOrders{confirmed: map[uint64][]*Event{}},
+		groupOrders:   groupOrders{confirmed: map[uint64][]*Event{}, marks: map[*Event][]uint64{}},
 		spentKeys:     newSpentKeys(),
 		deleted:       newDeletedNames(),
 	}

@@ -17,6 +17,7 @@ import (
 type groupOrders struct {
 	// confirmed has the events of each hold that was confirmed since the last restore, by its mark.
 	confirmed map[uint64][]*Event
+	marks     map[*Event][]uint64 // under which confirmed names an event
 	// restored has a number for each order that an event of a group had at the last restore, in ascending order: the
 	// order's mark, plus the index of its event in restoredEvents. An order does not say whether a group's hold made it.
 	restored       []uint64
@@ -54,18 +55,19 @@ func (g *groupOrders) add(order seatmap.ID, e *Event) {
 	mark := markOf(group, order)
 	if !slices.Contains(g.confirmed[mark], e) {
 		g.confirmed[mark] = append(g.confirmed[mark], e)
-		e.orderMarks = append(e.orderMarks, mark)
+		g.marks[e] = append(g.marks[e], mark)
 	}
 }
 
 // forget removes a deleted event.
 func (g *groupOrders) forget(e *Event) {
-	for _, mark := range e.orderMarks {
+	for _, mark := range g.marks[e] {
 		g.confirmed[mark] = slices.DeleteFunc(g.confirmed[mark], func(other *Event) bool { return other == e })
 		if len(g.confirmed[mark]) == 0 {
 			delete(g.confirmed, mark)
 		}
 	}
+	delete(g.marks, e)
 }
 
 // candidates returns the sorted keys of all events that have an order of the hold, and perhaps of a few others.
