@@ -113,7 +113,7 @@ func (r *Report) Print(w io.Writer) {
 	if r.PastEvents > 0 {
 		fmt.Fprintf(w, "The shop had %d earlier purchases and %d past events.\n", r.EarlierPurchases, r.PastEvents)
 	}
-	fmt.Fprintf(w, "%d purchases in %.1f s: %.1f a second, %.0f tickets an hour. The mails took %.1f s more.\n",
+	fmt.Fprintf(w, "%d purchases in %.1f s: %.1f a second, %.0f tickets an hour. The wait for mails took %.1f s.\n",
 		r.Purchases, r.Seconds, float64(r.Purchases)/r.Seconds, r.TicketsPerHour, r.MailSeconds)
 	fmt.Fprintf(w, "The shop had at most %d MiB of memory.\n", r.ShopPeakBytes>>20)
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)

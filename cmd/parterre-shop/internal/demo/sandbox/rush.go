@@ -44,6 +44,7 @@ type rushFlags struct {
 type rushed struct {
 	*Stage
 	rushFlags
+	mailsBeforeLinks int // how many mails the history has caused before chooseLinks
 
 	shop   string // its binary
 	today  time.Time
@@ -112,8 +113,8 @@ func NewRush(std cli.Streams) *cobra.Command {
 	f.IntVar(&r.seats, "seats", 20_000, "seats of the hall; there are as many dates as the run needs")
 	f.StringVar(&r.limit, "provider-limit", raisedLimit,
 		"the payment provider's limit of calls: usual (Stripe's default), or raised (none)")
-	f.DurationVar(&r.providerDelay, "provider-delay", 0, "how long the payment provider takes for a call, as 300ms")
-	f.DurationVar(&r.mailDelay, "mail-delay", 0, "how long the mail server takes for a mail, as 200ms")
+	f.DurationVar(&r.providerDelay, "provider-delay", 0, "how long the payment provider takes for a call, up to 5s")
+	f.DurationVar(&r.mailDelay, "mail-delay", 0, "how long the mail server takes for a mail, up to 5s")
 	f.IntVar(&r.mailWorkers, "mail-workers", 0, "mails that the shop sends at once (default: as for serve)")
 	f.BoolVar(&r.noAttachments, "no-attachments", false,
 		"send links in place of PDF files, as an organiser can choose; the build of --beside still attaches them")

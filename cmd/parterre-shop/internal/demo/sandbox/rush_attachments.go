@@ -14,6 +14,7 @@ func (r *rushed) chooseLinks(ctx context.Context, db *store.Store) error {
 	if !r.noAttachments {
 		return nil
 	}
+	r.mailsBeforeLinks = len(r.Box.Mails())
 	house := &shopsettings.House{Post: &mailer.Post{Store: db}, Apply: func(context.Context) {}}
 	return house.Save(ctx, shopsettings.Values{shopsettings.Attachments: shopsettings.Links})
 }
@@ -24,7 +25,7 @@ func (r *rushed) checkLinks() {
 		return
 	}
 	lacking := 0
-	for _, m := range r.Box.Mails() {
+	for _, m := range r.Box.Mails()[r.mailsBeforeLinks:] {
 		if !strings.Contains(m.Text, "/tickets.pdf") {
 			lacking++
 		}
