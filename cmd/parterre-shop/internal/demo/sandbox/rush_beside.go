@@ -17,7 +17,7 @@ const (
 	mostRounds = 100
 	// A run with delays has so many times the buyers, who mostly wait. It has more purchases, too, since the cores are
 	// idle while its last buyers wait.
-	delayedBuyers, delayedPurchases = 5, 2
+	delayedBuyers, delayedPurchases = 16, 6
 )
 
 // comparison measures two builds in turns, with the same buyers. Each run has new nodes and a new shop.
