@@ -19,6 +19,7 @@ import (
 	"github.com/parterre/parterre/actors"
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/seatmap"
+	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/internal/poll"
 )
 
@@ -64,7 +65,11 @@ func newStage(t testing.TB, store string, tune func(node int, c *Config)) *stage
 	streams := [3]*testStream{}
 	var members []Member
 	for i := range s.nodes {
-		streams[i] = s.network.listen(t, byte(i), "")
+		address, err := process.FreeAddress() // no other socket takes it while its node is down
+		if err != nil {
+			t.Fatal(err)
+		}
+		streams[i] = s.network.listen(t, byte(i), address)
 		s.nodes[i] = &stageNode{
 			name: fmt.Sprint("n", i+1), address: streams[i].Addr().String(), dir: filepath.Join(dir, fmt.Sprint("n", i+1)),
 		}
