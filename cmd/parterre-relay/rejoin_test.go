@@ -106,11 +106,11 @@ func (s *site) run(message string, args ...string) (string, error) {
 	return string(out), err
 }
 
-// fingerprint returns a hash of all tables that a rejoin writes.
+// fingerprint returns a hash of all tables that a rejoin writes, without the column that a running sender writes.
 func (s *site) fingerprint() (hashes string) {
 	for _, table := range []string{"positions", "events", "orders", "tickets", "changes", "sales_totals"} {
 		var hash string
-		query := `select coalesce(sum(hashtext(t::text)), 0) from ` + table + ` t`
+		query := `select coalesce(sum(hashtext((to_jsonb(t) - 'webhooks_revision')::text)), 0) from ` + table + ` t`
 		must(s.t, s.db.QueryRowContext(s.t.Context(), query).Scan(&hash))
 		hashes += hash + " "
 	}
