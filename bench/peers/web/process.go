@@ -10,6 +10,7 @@ import (
 
 	"github.com/parterre/parterre/bench/peers"
 	"github.com/parterre/parterre/bench/process"
+	"github.com/parterre/parterre/internal/gcpace"
 )
 
 const (
@@ -92,6 +93,7 @@ func ServeIfAsked[Config any](driver string, connect func(*Config, context.Conte
 func serve[Config any](
 	address, encoded, cert, key string, connect func(*Config, context.Context) ([]peers.Client, error),
 ) error {
+	defer gcpace.Start()() // as Parterre's nodes do
 	var config Config
 	if err := json.Unmarshal([]byte(encoded), &config); err != nil {
 		return err
