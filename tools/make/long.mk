@@ -12,8 +12,9 @@ FOR_EACH_DATABASE := for database in sqlite postgres; do export PARTERRE_TEST_DA
 test-afresh: ## make test and test-all, without any result of an earlier run
 	$(MAKE) --no-print-directory -j 1 test test-all AFRESH=yes
 
+# The standard library that counts is the one which a release is built with.
 vulncheck: ## known vulnerabilities in what the programs call; needs the internet, or VULNDB=file:///a/copy
-	GO=$(GO) VULNDB=$(VULNDB) tools/vulncheck $(TAGS)
+	GO=$(GO) GOTOOLCHAIN=$(RELEASE_GO) VULNDB=$(VULNDB) tools/vulncheck $(TAGS)
 
 # A version that no tag will have.
 TRIAL := 0.0.1-alpha.1
