@@ -1,6 +1,7 @@
 package app
 
 import (
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/bankimport"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff"
@@ -20,7 +21,8 @@ func (all *Editions) newOffice(s *Services, ch *Choices) *desk.Server {
 		Sale: s.Sale, Tickets: s.Tickets, Gates: s.Gates, Codes: codes.List{Store: db},
 		Books: reports.Books{Store: db, Zone: ch.zone}, Bank: bankimport.Import{Sale: s.Sale}, Payouts: s.Payouts,
 		Notify: s.Notify, Ballots: s.Ballots, Letters: s.Letters, Members: s.Members, HelpDesk: all.desk,
-		House: s.House, Planner: s.Planner, Sessions: s.Sessions, People: s.People,
+		Customers: &customers.Records{Store: s.Post.Store},
+		House:     s.House, Planner: s.Planner, Sessions: s.Sessions, People: s.People,
 	}
 }
 

@@ -2,6 +2,7 @@ package mailer
 
 import (
 	"context"
+	"database/sql"
 	"encoding/base64"
 	"fmt"
 
@@ -27,8 +28,13 @@ func (c *Consent) IsOpen() bool { return c.Asked > max(c.Given, c.Ended) }
 
 // Consent returns the consent that is stored for an address.
 func (p *Post) Consent(ctx context.Context, mailHash []byte) (*Consent, error) {
+	return ReadConsent(ctx, p.Store, mailHash)
+}
+
+// ReadConsent works like [Post.Consent], for callers that send no mail.
+func ReadConsent(ctx context.Context, db *store.Store, mailHash []byte) (*Consent, error) {
 	c := &Consent{}
-	err := p.Store.QueryRowContext(ctx, `select asked, given, ended from consents where mail_hash = $1`, mailHash).
+	err := db.QueryRowContext(ctx, `select asked, given, ended from consents where mail_hash = $1`, mailHash).
 		Scan(&c.Asked, &c.Given, &c.Ended)
 	return c, store.Optional(err)
 }
@@ -47,7 +53,16 @@ func (p *Post) AllowLetters(mailHash []byte, yes bool) error {
 		column = "given"
 	}
 	return p.Store.ExecTx(fmt.Sprintf(`insert into consents (mail_hash, %[1]s) values ($1, $2)
-		on conflict (mail_hash) do update set %[1]s = excluded.%[1]s`, column), mailHash, jobs.Now())
+		on conflict (mail_hash) do update set %[1]s = excluded.%[1]s, %[1]s_by = null`, column), mailHash, jobs.Now())
+}
+
+// ForgetUnusedConsent deletes a yes whose address the shop no longer has. A no stays, so that no import overrules it.
+func ForgetUnusedConsent(tx *sql.Tx, mailHash []byte) error {
+	_, err := tx.Exec(`delete from consents where mail_hash = $1 and given > ended
+		and not exists (select 1 from customers where mail_hash = $1)
+		and not exists (select 1 from people where mail_hash = $1)
+		and not exists (select 1 from codes where mail_hash = $1)`, mailHash)
+	return err
 }
 
 const lettersPurpose = "letters"

@@ -14,6 +14,7 @@ const (
 	openTransfer = 365 * day
 	longSale     = 365 * day
 	note         = 2 * 365 * day
+	record       = 3 * 365 * day
 	books        = 11 * 366 * day // they must be kept for ten years after the end of their year
 )
 
@@ -36,6 +37,7 @@ const (
 	staff  = ` in (select person from staff_people where mail_hash = $1)`
 	unsold = `exists (select 1 from purchases p
 		where p.purchase = own.purchase and p.step = 'failed' and p.sold_at = 0 and p.created < $2)`
+	recentBuyer = `select 1 from people b cross join purchases p where p.purchase = b.purchase and p.created >= $2 and `
 
 	byMailbox = `mailbox = $1` // here $1 is the hash of the address's narrow mailbox
 )
@@ -152,10 +154,23 @@ var removable = []data{
 			where c.purchase = own.purchase and (c.settled_at = 0 or c.settled_at >= $2))`,
 	},
 	{
-		table: "people", key: "purchase", columns: "name mail mail_hash mailbox wide_mailbox address",
+		table: "people", key: "purchase", columns: "name mail mail_hash mailbox wide_mailbox address customer",
 		remove: `delete from people as own`, whose: byMail, lasts: Briefly,
 		expired: unsold + ` and not exists (select 1 from money_cases c
 			where c.purchase = own.purchase and c.settled_at = 0)`,
+	},
+	{
+		table: "customers", key: "customer", columns: "note",
+		remove: `update customers set note = null, imported = '', version = version + 1`, whose: byMail, expired: never,
+		texts: `select customer, note from customers where note is not null`,
+	},
+	{
+		table: "customers", key: "customer", columns: "customer details mail_hash", remove: `delete from customers as own`,
+		whose: byMail, lasts: record,
+		expired: `edited < $2
+			and not exists (select 1 from consents c where c.mail_hash = own.mail_hash and c.given > c.ended)
+			and not exists (` + recentBuyer + `b.customer = own.customer)
+			and not exists (` + recentBuyer + `b.mail_hash = own.mail_hash)`,
 	},
 	{
 		table: "staff_sessions", key: "session", columns: "token person", remove: `delete from staff_sessions`,
@@ -190,7 +205,7 @@ var removable = []data{
 
 // Elsewhere names the columns with data about people that this package does not remove, by what becomes of them.
 var Elsewhere = map[string]string{
-	"they are deleted with the name that they find": "name_words.word holder_words.word",
+	"they are deleted with the name that they find": "name_words.word holder_words.word customer_words.word",
 	"invoices must be kept for ten years":           "invoices.address",
 	"the books say who of the staff has acted": "staff_actions.who payments.who money_cases.settled_by codes.who " +
 		"letters.who",

@@ -31,6 +31,9 @@ var harmless = map[string]string{
 	"events": "event revision chart name starts_at currency state partition_number " +
 		"changes_revision listed_at counted webhooks_revision created_at prune_until",
 	"coins":          "currency coin",
+	"consents":       "given_by ended_by",
+	"customers":      "imported version edited",
+	"customer_words": "customer",
 	"hall_changes":   "event plan",
 	"holder_words":   "purchase event ticket",
 	"greetings":      "greeting created",

@@ -22,6 +22,8 @@ var SealedColumns = []SealedColumn{
 	{"bank_reports", "lines", "report", "report", "report"},
 	{"codes", "mail", "code", "member", "code"},
 	{"codes", "typed", "code", "code", "code"},
+	{"customers", "details", "customer", "customer", "customer"},
+	{"customers", "note", "customer", "customer note", "customer"},
 	{"entries", "address", "entry", "address", "entry"},
 	{"entries", "name", "entry", "name", "entry"},
 	{"greetings", "words", "greeting", "greeting", "greeting"},

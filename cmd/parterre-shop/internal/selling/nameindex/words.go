@@ -69,6 +69,14 @@ func joinedAt(words []Word, i int) []Word {
 	return all
 }
 
+// SpellingsAt returns the spellings of word i, alone and joined to each neighbour.
+func SpellingsAt(words []Word, i int) (all []string) {
+	for _, w := range joinedAt(words, i) {
+		all = append(all, w[:]...)
+	}
+	return slices.Compact(all)
+}
+
 // formsOf returns all forms in which the words of a name are found.
 func formsOf(name string) (forms []Word) {
 	words := WordsOf(name)

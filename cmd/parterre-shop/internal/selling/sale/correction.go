@@ -129,7 +129,7 @@ func (s *Sale) sendTo(ctx context.Context, id, address, next string, allow func(
 				err = allow(tx)
 			}
 			if err == nil {
-				err = s.writePerson(tx, id, Person{old.Name, address})
+				err = s.writePerson(tx, id, Person{Name: old.Name, Mail: address})
 			}
 			switch {
 			case err != nil:

@@ -14,7 +14,10 @@ import (
 )
 
 // Person is a buyer's name and mail address.
-type Person struct{ Name, Mail string }
+type Person struct {
+	Name, Mail string
+	Customer   string `json:",omitempty"` // the ID of the buyer's record. Writing "" keeps the one that a purchase names
+}
 
 // correctPerson replaces the buyer of a purchase that is checked out, unless it is paid. Its record will show that a
 // backup from before has the wrong address.
@@ -32,18 +35,19 @@ func (s *Sale) writePerson(tx *sql.Tx, id string, who Person) error {
 	counted := s.mailboxOf(address)
 	row := []any{
 		id, s.Store.Seal(who.Name, "name", id), s.Store.Seal(who.Mail, "mail", id), s.Store.HashMail(address),
-		counted.mailbox, counted.wide,
+		counted.mailbox, counted.wide, who.Customer,
 	}
 	isNew, err := store.Insert(tx,
-		`insert into people (purchase, name, mail, mail_hash, mailbox, wide_mailbox, indexed)
-		values ($1, $2, $3, $4, $5, $6, 1)`, row...)
+		`insert into people (purchase, name, mail, mail_hash, mailbox, wide_mailbox, indexed, customer)
+		values ($1, $2, $3, $4, $5, $6, 1, (select customer from customers where customer = $7))`, row...)
 	if err != nil {
 		return err
 	}
 	if isNew {
 		return nameindex.AddBuyer(tx, s.Store.Keys, id, who.Name)
 	}
-	_, err = tx.Exec(`update people set name = $2, mail = $3, mail_hash = $4, mailbox = $5, wide_mailbox = $6, indexed = 1
+	_, err = tx.Exec(`update people set name = $2, mail = $3, mail_hash = $4, mailbox = $5, wide_mailbox = $6, indexed = 1,
+		customer = coalesce((select c.customer from customers c where c.customer = $7), customer)
 		where purchase = $1`, row...)
 	if err != nil {
 		return err

@@ -153,6 +153,7 @@ func readRow(ctx context.Context, db rowReader, id string) (p *Purchase, hasPaym
 		season, bill, asked_at, unfunded, owed, outstanding, charged_back, billing, due_for,
 		code, code_uses, code_limit, discount, gift_card, provider, created, marks != '', edition, reissued,
 		old_codes, code_tickets, borrowed, exists (select 1 from payments where purchase = $1), people.name, people.mail,
+		people.customer,
 		exists (select 1 from money_cases where purchase = $1 and kind = $2 and settled_at > 0),
 		lines, refused, joined, round, worth, credit, swapped = 1, recorded, doubted, lost, method, refund_until,
 		exists (select 1 from money_cases where purchase = $1),
@@ -166,7 +167,7 @@ func readRow(ctx context.Context, db rowReader, id string) (p *Purchase, hasPaym
 			&p.askedAt, &p.Unfunded, &p.Owed, &p.Outstanding, &p.ChargedBack, &p.Billing, &p.dueFor,
 			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &p.Provider, &p.Created, &p.hasMarks,
 			&p.Edition, asJSON{&p.Reissued}, &p.oldCodes, asJSON{&p.codeTickets}, asJSON{&p.borrowed},
-			&hasPayments, &p.sealed.name, &p.sealed.mail, &p.isSettledByHand,
+			&hasPayments, &p.sealed.name, &p.sealed.mail, &p.sealed.customer, &p.isSettledByHand,
 			asJSON{&p.Lines}, asJSON{&p.Refused}, &p.Joined, &p.round, &p.Worth, &p.Credit, &p.isSwapped,
 			&p.recorded, &p.doubted, asJSON{&p.lost}, &p.Method, &p.RefundUntil, &p.hasCases, &p.unclaimed)
 	if len(p.Lines) == 0 {

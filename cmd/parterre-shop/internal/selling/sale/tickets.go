@@ -3,6 +3,7 @@ package sale
 import (
 	"cmp"
 	"context"
+	"database/sql"
 	"errors"
 	"slices"
 	"strings"
@@ -165,13 +166,16 @@ func (s *Sale) OfMail(ctx context.Context, hash []byte) (purchases []*Purchase, 
 }
 
 // sealedPerson is a row of the table people. Its fields are nil if there is none.
-type sealedPerson struct{ name, mail []byte }
+type sealedPerson struct {
+	name, mail []byte
+	customer   sql.NullString
+}
 
 // Buyer returns the buyer of a purchase, or an empty Person if the buyer was erased.
 func (s *Sale) Buyer(ctx context.Context, purchase string) (Person, error) {
 	p := &Purchase{ID: purchase}
-	err := s.Store.QueryRowContext(ctx, `select name, mail from people where purchase = $1`, purchase).
-		Scan(&p.sealed.name, &p.sealed.mail)
+	err := s.Store.QueryRowContext(ctx, `select name, mail, customer from people where purchase = $1`, purchase).
+		Scan(&p.sealed.name, &p.sealed.mail, &p.sealed.customer)
 	if store.Optional(err) != nil {
 		return Person{}, err
 	}
@@ -183,6 +187,7 @@ func (s *Sale) BuyerOf(p *Purchase) (who Person, err error) {
 	if p.sealed.name == nil {
 		return who, nil
 	}
+	who.Customer = p.sealed.customer.String
 	if who.Name, err = s.Store.Unseal(p.sealed.name, "name", p.ID); err == nil {
 		who.Mail, err = s.Store.Unseal(p.sealed.mail, "mail", p.ID)
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/ballot"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/helpdesk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/membership"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/newsletter"
@@ -50,6 +51,7 @@ type Server struct {
 	// RefundAfter is how long after staff have cancelled an event its orders still stand, so that a slip can be put right.
 	RefundAfter time.Duration
 	Letters     *newsletter.Letters
+	Customers   *customers.Records
 	Members     *membership.List
 	Notify      *notices.Notify
 	Ballots     *ballot.Ballots

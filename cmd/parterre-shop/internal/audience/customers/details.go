@@ -1,0 +1,72 @@
+package customers
+
+import (
+	"strings"
+	"unicode/utf8"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/mailaddr"
+)
+
+// The most characters of a record's fields.
+const (
+	MostName    = 100
+	MostMail    = 254
+	MostPhone   = 60
+	MostAddress = 300
+	MostNote    = 500
+	MostNumber  = 40
+)
+
+// Details are the fields of a record. It needs a name or an email.
+type Details struct {
+	Name    string `json:"name,omitempty"`
+	Mail    string `json:"mail,omitempty"`
+	Phone   string `json:"phone,omitempty"`
+	Address string `json:"address,omitempty"`
+	Note    string `json:"-"`                // it has its own column, so that it can be erased alone
+	Number  string `json:"number,omitempty"` // from the house's earlier system
+}
+
+// field is one of the details.
+type field struct {
+	name  string
+	label i18n.Label
+	value *string
+	most  int
+	plain func(string) string // returns the form in which two values are compared
+}
+
+func (d *Details) fields() []field {
+	return []field{
+		{"name", "Name", &d.Name, MostName, plainName},
+		{"mail", "Email", &d.Mail, MostMail, strings.ToLower},
+		{"phone", "Telephone", &d.Phone, MostPhone, lastDigits},
+		{"address", "Address", &d.Address, MostAddress, strings.ToLower},
+		{"note", "Note", &d.Note, MostNote, strings.ToLower},
+		{"number", "Customer number", &d.Number, MostNumber, plainNumber},
+	}
+}
+
+// Check puts each field on one line, and reads the email. It returns an [i18n.Refusal] for a field that is wrong.
+func (d *Details) Check() error {
+	d.Address = strings.Join(strings.FieldsFunc(d.Address, func(r rune) bool { return r == '\n' || r == '\r' }), ", ")
+	for _, f := range d.fields() {
+		*f.value = strings.Join(strings.Fields(*f.value), " ")
+		if utf8.RuneCountInString(*f.value) > f.most {
+			return i18n.NewText("“%s” takes at most %s characters.", f.label, f.most).At(f.name)
+		}
+	}
+	if d.Name == "" && d.Mail == "" {
+		return i18n.NewText("A customer needs a name or an email address.").At("name")
+	}
+	if d.Mail == "" {
+		return nil
+	}
+	address, err := mailaddr.Read(d.Mail)
+	if err != nil {
+		return i18n.NewText("Nothing can be sent to “%s”: %s.", d.Mail, err).At("mail")
+	}
+	d.Mail = address
+	return nil
+}

@@ -1,0 +1,174 @@
+package customers
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+)
+
+// Entry is a customer in a file. Its times are in milliseconds; 0 = the file does not say.
+type Entry struct {
+	Details
+	Consented int64 // to newsletters
+	Refused   int64 // the customer has unsubscribed
+}
+
+// State says how an entry compares with the stored records.
+type State int
+
+// The states of an entry.
+const (
+	New       State = iota
+	Known           // the record has all that the entry says
+	Completed       // an imported record gets fields that it lacks
+	Different       // the record says something else, and stays as it is
+)
+
+// Outcome is what an import does with an entry.
+type Outcome struct {
+	ID                string // of the record
+	State             State
+	Differs           []string // the fields: name, mail, phone, address, note or number
+	StaysUnsubscribed bool     // the entry consents, but an earlier no wins
+}
+
+// mostTries is how often an entry is compared again, because others write its record at the same time.
+const mostTries = 10
+
+// Preview returns what [Records.Bring] would do, and writes nothing.
+func (r *Records) Preview(ctx context.Context, e Entry) (Outcome, error) {
+	outcome, _, err := r.plan(ctx, "", e)
+	return outcome, err
+}
+
+// Bring imports an entry with its consent or refusal. It can be repeated.
+func (r *Records) Bring(ctx context.Context, importName string, e Entry) (Outcome, error) {
+	for try := 1; ; try++ {
+		outcome, writes, err := r.plan(ctx, importName, e)
+		if err == nil && len(writes) > 0 {
+			err = r.Store.Tx(store.InOrder(writes...))
+		}
+		if !errors.Is(err, ErrChanged) || try == mostTries {
+			return outcome, err
+		}
+	}
+}
+
+// plan compares an entry with the records, and returns what is to be written.
+func (r *Records) plan(ctx context.Context, name string, e Entry) (o Outcome, writes []func(*sql.Tx) error, _ error) {
+	if err := e.Check(); err != nil {
+		return o, nil, err
+	}
+	c, err := r.match(ctx, &e.Details)
+	if err != nil {
+		return o, nil, err
+	}
+	o.ID = c.ID
+	if c.Version == 0 {
+		c.imported = name
+	} else {
+		o.State, o.Differs = c.complete(name, &e.Details)
+	}
+	if o.State == New || o.State == Completed {
+		writes = append(writes, func(tx *sql.Tx) error { return r.write(tx, c) })
+	}
+	if e.Mail == "" || e.Consented == 0 && e.Refused == 0 {
+		return o, writes, nil
+	}
+	mailHash := r.Store.HashMail(e.Mail)
+	consent, err := mailer.ReadConsent(ctx, r.Store, mailHash)
+	switch {
+	case e.Refused != 0:
+		writes = append(writes, mailer.ImportRefusal(name, mailHash, e.Refused))
+	case consent.IsEnded():
+		o.StaysUnsubscribed = true
+	case !consent.IsGiven() && strings.EqualFold(c.Mail, e.Mail):
+		writes = append(writes, mailer.ImportConsent(name, mailHash, e.Consented))
+	}
+	return o, writes, err
+}
+
+// complete fills a record's empty fields from a file, unless another field differs. It leaves a record alone that staff
+// have saved, since they may have emptied the field.
+func (c *Record) complete(importName string, from *Details) (_ State, differs []string) {
+	completed, completedBy := c.Details, map[string]string{}
+	theirs := from.fields()
+	for i, f := range completed.fields() {
+		switch value := *theirs[i].value; {
+		case value == "" || f.plain(value) == f.plain(*f.value):
+		case *f.value == "" && c.imported != "":
+			*f.value, completedBy[f.name] = value, importName
+		default:
+			differs = append(differs, f.name)
+		}
+	}
+	if len(differs) > 0 {
+		return Different, differs
+	}
+	if len(completedBy) == 0 {
+		return Known, nil
+	}
+	maps.Copy(completedBy, c.completedBy)
+	c.Details, c.completedBy = completed, completedBy
+	return Completed, nil
+}
+
+// TakeBack removes an import's records, consents and refusals, and the fields that it has filled in. It keeps the
+// records that an order names, or that another import has completed. Records that staff have saved belong to no import
+// any more. It can be repeated.
+func (r *Records) TakeBack(ctx context.Context, importName string) (removed, kept int, err error) {
+	if err := mailer.TakeConsentsBack(ctx, r.Store, importName); err != nil {
+		return 0, 0, err
+	}
+	for after := ""; ; {
+		some, err := r.collect(r.Store.Rows(ctx, selectRecords+`where customer in (select customer from customer_words
+			where word = $1 and customer > $2 order by customer limit $3) order by customer`,
+			r.word(importer, importName), after, store.Portion))
+		if err != nil || len(some) == 0 {
+			return removed, kept, err
+		}
+		for _, c := range some {
+			isOwn := c.imported == importName
+			isRemoved, err := r.takeBack(ctx, importName, c)
+			switch {
+			case err != nil && !errors.Is(err, ErrChanged):
+				return removed, kept, err
+			case isRemoved:
+				removed++
+			case isOwn:
+				kept++
+			}
+			after = c.ID
+		}
+	}
+}
+
+// takeBack undoes what an import did to one record.
+func (r *Records) takeBack(ctx context.Context, importName string, c *Record) (isRemoved bool, err error) {
+	for _, f := range c.fields() {
+		if c.completedBy[f.name] == importName {
+			*f.value = ""
+			delete(c.completedBy, f.name)
+		}
+	}
+	if c.imported == importName && len(c.completedBy) > 0 { // the record goes when the other import is taken back
+		c.imported = slices.Min(slices.Collect(maps.Values(c.completedBy)))
+	}
+	err = r.Store.Background(ctx, func(tx *sql.Tx) (err error) {
+		if c.imported == importName {
+			isRemoved, err = store.Changed(tx.Exec(`delete from customers where customer = $1 and version = $2
+				and not exists (select 1 from people where customer = $1)`, c.ID, c.Version))
+		}
+		if err != nil || isRemoved {
+			return err
+		}
+		return r.write(tx, c)
+	})
+	return isRemoved, err
+}

@@ -1,0 +1,72 @@
+package customers
+
+import (
+	"context"
+	"encoding/base32"
+	"slices"
+	"strings"
+)
+
+// idLetters is the length of a record's ID.
+const idLetters = 26
+
+// Key returns a text that is equal for rows which tell of the same customer in the same way.
+func (d *Details) Key() string {
+	switch {
+	case plainNumber(d.Number) != "":
+		return "number\n" + plainNumber(d.Number)
+	case d.Mail != "":
+		return "mail\n" + strings.ToLower(d.Mail) + "\n" + plainName(d.Name)
+	}
+	return "name\n" + plainName(d.Name) + "\n" + lastDigits(d.Phone) + "\n" + strings.ToLower(d.Address)
+}
+
+// match returns the stored record of a customer, or else a new one. A new record's ID follows from its details, so two
+// requests cannot both add it, and a file finds it again after staff have changed it.
+func (r *Records) match(ctx context.Context, d *Details) (*Record, error) {
+	if c, err := r.withNumber(ctx, d.Number); err != nil || c != nil {
+		return c, err
+	}
+	id := base32.StdEncoding.EncodeToString(r.Store.HashName("customer " + d.Key()))[:idLetters]
+	if c, err := r.Find(ctx, id); err != nil || c != nil {
+		return c, err
+	}
+	var household []*Record
+	namesakes, err := r.withWord(ctx, wholeName, plainName(d.Name))
+	if err == nil && d.Mail != "" {
+		household, err = r.WithMail(ctx, r.Store.HashMail(d.Mail))
+	}
+	for _, c := range slices.Concat(household, namesakes) {
+		if c.isSameAs(d) {
+			return c, err
+		}
+	}
+	return &Record{ID: id, Details: *d}, err
+}
+
+// withNumber returns the record with a customer's number, or nil.
+func (r *Records) withNumber(ctx context.Context, number string) (*Record, error) {
+	found, err := r.withWord(ctx, oldNumber, plainNumber(number))
+	for _, c := range found {
+		if plainNumber(c.Number) == plainNumber(number) {
+			return c, nil
+		}
+	}
+	return nil, err
+}
+
+// isSameAs reports whether two sets of details tell of one customer, although they share no number.
+func (d *Details) isSameAs(other *Details) bool {
+	hasName := plainName(d.Name) == plainName(other.Name)
+	switch {
+	case plainNumber(d.Number) != "" && plainNumber(other.Number) != "":
+		return false
+	case d.Mail != "" && other.Mail != "":
+		return strings.EqualFold(d.Mail, other.Mail) && (hasName || d.Name == "" || other.Name == "")
+	}
+	return hasName && d.hasPhone(other.Phone) || d.Key() == other.Key()
+}
+
+func (d *Details) hasPhone(phone string) bool {
+	return lastDigits(phone) != "" && slices.Contains(phoneEnds(d.Phone), lastDigits(phone))
+}

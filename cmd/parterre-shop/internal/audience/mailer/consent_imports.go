@@ -1,0 +1,50 @@
+package mailer
+
+import (
+	"context"
+	"database/sql"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+)
+
+// ImportConsent returns the write that stores a yes from a file, unless the address has answered before.
+func ImportConsent(importName string, mailHash []byte, atMillis int64) func(*sql.Tx) error {
+	return store.Statement(`insert into consents (mail_hash, given, given_by) values ($1, $2, $3)
+		on conflict (mail_hash) do update set given = excluded.given, given_by = excluded.given_by
+		where consents.given = 0 and consents.ended = 0`, mailHash, inThePast(atMillis), importName)
+}
+
+// ImportRefusal returns the write that stores a no from a file. It wins over a yes, unless the address has subscribed
+// again here: after the time of the no, or after an earlier no.
+func ImportRefusal(importName string, mailHash []byte, atMillis int64) func(*sql.Tx) error {
+	return store.Statement(`insert into consents (mail_hash, ended, ended_by) values ($1, $2, $3)
+		on conflict (mail_hash) do update set ended_by = excluded.ended_by,
+			ended = case when excluded.ended > consents.given then excluded.ended else consents.given + 1 end
+		where consents.ended = 0 and (consents.given < excluded.ended or consents.given_by is not null)`,
+		mailHash, inThePast(atMillis), importName)
+}
+
+// inThePast bounds the time of an imported answer, so that each answer that is given here from now on is later.
+func inThePast(atMillis int64) int64 { return max(1, min(atMillis, jobs.Now()-2)) }
+
+// TakeConsentsBack removes the answers that an import has brought. Answers that were given here stay.
+func TakeConsentsBack(ctx context.Context, db *store.Store, importName string) error {
+	for _, statement := range []string{
+		`update consents set given = 0, given_by = null
+			where given_by = $1 and mail_hash in (select mail_hash from consents where given_by = $1 limit $2)`,
+		`update consents set ended = 0, ended_by = null
+			where ended_by = $1 and mail_hash in (select mail_hash from consents where ended_by = $1 limit $2)`,
+	} {
+		for hasMore := true; hasMore; {
+			err := db.Background(ctx, func(tx *sql.Tx) (err error) {
+				hasMore, err = store.Changed(tx.Exec(statement, importName, store.Portion))
+				return err
+			})
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
