@@ -28,7 +28,7 @@ func forgetDaily(ctx context.Context, db *store.Store, events *catalog.Catalog, 
 	}
 }
 
-// ForgetAnswers deletes the answers of the events that ended before a time, or were deleted.
+// ForgetAnswers deletes the answers and imported barcodes of the events that ended before a time, or were deleted.
 func ForgetAnswers(ctx context.Context, db *store.Store, events *catalog.Catalog, before time.Time) error {
 	return personaldata.ExpireAnswers(ctx, db, func(key string) (bool, error) {
 		e, err := events.Event(ctx, key, client.Strong())

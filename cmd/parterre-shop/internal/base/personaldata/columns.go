@@ -206,6 +206,7 @@ var removable = []data{
 // Elsewhere names the columns with data about people that this package does not remove, by what becomes of them.
 var Elsewhere = map[string]string{
 	"they are deleted with the name that they find": "name_words.word holder_words.word customer_words.word",
+	"the door needs them until their event ends":    "brought_codes.hash brought_codes.code",
 	"invoices must be kept for ten years":           "invoices.address",
 	"the books say who of the staff has acted": "staff_actions.who payments.who money_cases.settled_by codes.who " +
 		"letters.who",

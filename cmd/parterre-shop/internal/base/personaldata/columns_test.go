@@ -19,6 +19,7 @@ var harmless = map[string]string{
 	"bank_drafts":      "draft at",
 	"bank_layouts":     "layout at columns",
 	"bank_reports":     "report at",
+	"brought_codes":    "event order_id ticket",
 	"room_invitations": queue + "event room_round language closed",
 	"cancelled_events": queue + "event last_order last_purchase since",
 	"changes":          "event account revision type at metadata_of moves_admissions",
@@ -79,7 +80,7 @@ var harmless = map[string]string{
 	"shop":                "one name invoices account closed_until books_opened opening fingerprints recovering backed_up",
 	"shop_schema_version": "one version",
 	"shows": "scope colour picture terms sponsor zone minutes percent date_of kind texts place age questions " +
-		"reason returns_until allotments keep is_elapsed bound known_payers",
+		"reason returns_until allotments keep is_elapsed bound known_payers till_paper",
 	"sightings":      "sighting transfer at marks",
 	"staff_actions":  "action purchase at what what_parts",
 	"staff_links":    queue + "link kind guesses daily_guesses until",

@@ -37,13 +37,15 @@ func (d *data) expire(ctx context.Context, db *store.Store, before int64) error 
 	}
 }
 
-// ExpireAnswers deletes the answers of the events that isOver names.
+// ExpireAnswers deletes the answers and the imported barcodes of the events that isOver names.
 func ExpireAnswers(ctx context.Context, db *store.Store, isOver func(event string) (bool, error)) error {
-	events, failed := db.Texts(ctx, `select distinct event from answers`)
+	events, failed := db.Texts(ctx, `select event from answers union select event from brought_codes`)
 	for _, event := range events {
 		is, err := isOver(event)
 		if is {
-			err = db.Background(ctx, store.Statement(`delete from answers where event = $1`, event))
+			err = db.Background(ctx, store.InOrder(
+				store.Statement(`delete from answers where event = $1`, event),
+				store.Statement(`delete from brought_codes where event = $1`, event)))
 		}
 		failed = errors.Join(failed, err)
 	}

@@ -20,6 +20,7 @@ var SealedColumns = []SealedColumn{
 	{"bank_drafts", "content", "draft", "draft", "draft"},
 	{"bank_drafts", "tried", "draft", "tried", "draft"},
 	{"bank_reports", "lines", "report", "report", "report"},
+	{"brought_codes", "code", "event", "barcode", "event || ' ' || ticket"},
 	{"codes", "mail", "code", "member", "code"},
 	{"codes", "typed", "code", "code", "code"},
 	{"customers", "details", "customer", "customer", "customer"},

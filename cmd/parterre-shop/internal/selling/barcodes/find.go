@@ -1,0 +1,71 @@
+package barcodes
+
+import (
+	"context"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/scancode"
+)
+
+// Found is a ticket that has a barcode. It may be void.
+type Found struct {
+	Event, Order, Ticket string
+	Owner                string // a purchase
+}
+
+// IsInUse reports whether any ticket has a barcode.
+func (t Table) IsInUse(ctx context.Context) (is bool, err error) {
+	err = t.Store.QueryRowContext(ctx, `select min(hash) is not null from brought_codes`).Scan(&is)
+	return is, err
+}
+
+// Find returns the tickets of all events that have one of some barcodes.
+func (t Table) Find(ctx context.Context, texts ...string) (all []Found, _ error) {
+	hashes := make([]string, len(texts))
+	for i, text := range texts {
+		hashes[i] = t.hash(text)
+	}
+	for batch := range store.Batches(hashes) {
+		rows := t.Store.Rows(ctx, `select b.event, b.order_id, b.ticket, coalesce(o.buyer, '') from brought_codes b
+			left join orders o on o.event = b.event and o.order_id = b.order_id where b.hash`+store.InBatch, batch...)
+		some, err := store.All(rows, func(f *Found) []any { return []any{&f.Event, &f.Order, &f.Ticket, &f.Owner} })
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, some...)
+	}
+	return all, nil
+}
+
+// FindScanned works like Find for a text from a scanner. If no ticket has the text as it has arrived, it tries what
+// the scanner may have meant on another keyboard.
+func (t Table) FindScanned(ctx context.Context, arrived string) ([]Found, error) {
+	if len(arrived) < Shortest || len(arrived) > 2*Longest {
+		return nil, nil
+	}
+	found, err := t.Find(ctx, arrived)
+	if err != nil || len(found) > 0 {
+		return found, err
+	}
+	return t.Find(ctx, scancode.Originals(arrived)...)
+}
+
+// At returns the barcodes of an event by their tickets' names, as the files had them.
+func (t Table) At(ctx context.Context, event string) (map[string][]string, error) {
+	codes := map[string][]string{}
+	for scan := range t.Store.Rows(ctx, `select ticket, code from brought_codes where event = $1`, event) {
+		var ticket string
+		var sealed []byte
+		if err := scan(&ticket, &sealed); err != nil {
+			return nil, err
+		}
+		code, err := t.Store.Unseal(sealed, sealedAs, event+" "+ticket)
+		if err != nil {
+			return nil, err
+		}
+		codes[ticket] = append(codes[ticket], code)
+		slices.Sort(codes[ticket])
+	}
+	return codes, nil
+}
