@@ -18,9 +18,10 @@ import (
 func NewErase(std cli.Streams) *cobra.Command {
 	var database, keyFile string
 	cmd := &cobra.Command{
-		Use:   "erase MAIL|ORDER|TEXT",
+		Use:   "erase MAIL|ORDER|RECORD|TEXT",
 		Short: "Erase a person: all that the shop knows of a mail address, or the buyer of one order",
 		Long: "Erase a person: all that the shop knows of a mail address, or the buyer of one order.\n\n" +
+			"A customer's record goes with its mail address, or by its ID. The orders that name it lose their buyer, too.\n\n" +
 			"Notes and open bank transfers that have only the person's name stay, since they may tell of a namesake.\n" +
 			"The command lists them. Erase each by the ID before it, once you are sure.",
 		Args: cobra.ExactArgs(1),
@@ -48,6 +49,12 @@ func NewErase(std cli.Streams) *cobra.Command {
 
 func printErased(w io.Writer, erased *personaldata.Erased) {
 	fmt.Fprintf(w, "erased from %d purchases\n", erased.Purchases)
+	if erased.Records > 0 {
+		fmt.Fprintf(w, "erased customers' records: %d\n", erased.Records)
+	}
+	if erased.Record != "" {
+		fmt.Fprintf(w, "the customer's record stays, until you erase %s\n", erased.Record)
+	}
 	if erased.Texts > 0 {
 		fmt.Fprintf(w, "erased notes and texts of open bank transfers: %d\n", erased.Texts)
 	}

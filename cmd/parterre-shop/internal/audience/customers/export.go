@@ -76,10 +76,10 @@ func (r *Records) someBuyers(ctx context.Context, after string) (some []Details,
 	return some, last, nil
 }
 
-// scanBuyer reads the columns purchase, name and mail of the table people.
-func (r *Records) scanBuyer(row func(...any) error) (purchase string, d Details, err error) {
+// scanBuyer reads the columns purchase, name and mail of the table people, and maybe more.
+func (r *Records) scanBuyer(row func(...any) error, more ...any) (purchase string, d Details, err error) {
 	var name, mail []byte
-	if err := row(&purchase, &name, &mail); err != nil {
+	if err := row(append([]any{&purchase, &name, &mail}, more...)...); err != nil {
 		return "", d, err
 	}
 	var nameErr error

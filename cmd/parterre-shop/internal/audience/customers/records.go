@@ -3,6 +3,7 @@ package customers
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"database/sql"
 	"errors"
 	"iter"
@@ -41,6 +42,11 @@ type Record struct {
 type sealedDetails struct {
 	Details
 	CompletedBy map[string]string `json:"completed_by,omitempty"`
+}
+
+// NewRecord returns a record for a buyer, which is not stored yet.
+func NewRecord(who sale.Person) *Record {
+	return &Record{ID: rand.Text(), Details: Details{Name: who.Name, Mail: who.Mail}}
 }
 
 // Person returns the customer as the buyer of a purchase.

@@ -202,7 +202,7 @@ func (s *search) addBuyer(ctx context.Context, address string) error {
 		join purchases p on p.purchase = people.purchase where mail_hash = $1 and p.sold_at > 0
 		order by p.sold_at desc limit 1`, s.Store.HashMail(address))
 	var named string
-	purchase, d, err := s.scanBuyer(func(into ...any) error { return row.Scan(append(into, &named)...) })
+	purchase, d, err := s.scanBuyer(row.Scan, &named)
 	if err != nil {
 		return store.Optional(err)
 	}

@@ -6,6 +6,7 @@
 package newsletter
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"database/sql"
@@ -17,6 +18,7 @@ import (
 
 	"github.com/wneessen/go-mail"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/membership"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
@@ -46,6 +48,8 @@ type Letter struct {
 	Event         string   // whose buyers get it; "" = those of all events
 	Allowed       []string // events that the writer may see, as in reports.Query
 	Subject, Body string
+	IsForShop     bool   // the writer's key is for all events, so the letter may reach customers without orders
+	Language      string // of the footer, for readers without orders
 }
 
 // readers returns SQL that finds the mail_hash of each reader, and a name for the mail.
@@ -64,10 +68,16 @@ func (l *Letter) readers(args []any) (string, []any) {
 		which += ` and coalesce(c.given >= c.ended, true) and exists (select 1 from tickets t
 			where t.event = o.event and t.order_id = o.order_id and t.cancelled_at is null)`
 	}
-	return `select max(people.purchase) as name, people.mail_hash from people
+	buyers := `select max(people.purchase) as name, people.mail_hash from people
 		join orders o on o.buyer = people.purchase
 		left join consents c on c.mail_hash = people.mail_hash
-		where ` + which + ` group by people.mail_hash`, args
+		where ` + which + ` group by people.mail_hash`
+	if l.To != Allowing || l.Event != "" || !l.IsForShop {
+		return buyers, args
+	}
+	return `select max(name) as name, mail_hash from (` + buyers + `
+		union all select r.customer, r.mail_hash from customers r join consents c on c.mail_hash = r.mail_hash
+		where c.given > c.ended) everybody group by mail_hash`, args
 }
 
 // Count returns how many readers would get a letter now.
@@ -80,9 +90,9 @@ func (l *Letters) Count(ctx context.Context, letter *Letter) (readers int64, err
 // Send queues a letter for all its readers.
 func (l *Letters) Send(letter *Letter) error {
 	return l.Post.Store.Tx(func(tx *sql.Tx) error {
-		isNew, err := store.Insert(tx, `insert into letters (letter, created, who, readers, event, subject, body)
-			values ($1, $2, $3, $4, $5, $6, $7)`,
-			letter.ID, jobs.Now(), letter.Who, letter.To, letter.Event, letter.Subject, letter.Body)
+		isNew, err := store.Insert(tx, `insert into letters (letter, created, who, readers, event, subject, body, language)
+			values ($1, $2, $3, $4, $5, $6, $7, $8)`,
+			letter.ID, jobs.Now(), letter.Who, letter.To, letter.Event, letter.Subject, letter.Body, letter.Language)
 		if err != nil || !isNew {
 			return err
 		}
@@ -164,18 +174,19 @@ func (l *Letters) pathFor(ctx context.Context, address, purchase string) (string
 func (l *Letters) read(ctx context.Context, id string) (letter *Letter, address, language string, err error) {
 	letter = &Letter{}
 	var mailHash []byte
-	err = l.Post.Store.QueryRowContext(ctx, `select l.readers, l.subject, l.body, m.mail_hash from letter_mails m
+	err = l.Post.Store.QueryRowContext(ctx, `select l.readers, l.subject, l.body, l.language, m.mail_hash
+		from letter_mails m
 		join letters l on l.letter = m.letter
 		left join consents c on c.mail_hash = m.mail_hash
 		where m.mail = $1 and (c.given > c.ended or l.readers != 'allowing' and coalesce(c.given >= c.ended, true))`, id).
-		Scan(&letter.To, &letter.Subject, &letter.Body, &mailHash)
+		Scan(&letter.To, &letter.Subject, &letter.Body, &letter.Language, &mailHash)
 	if err == nil {
 		address, language, err = l.find(ctx, mailHash)
 	}
-	return letter, address, language, err
+	return letter, address, cmp.Or(language, letter.Language), err
 }
 
-// find returns the address of a buyer or member by its hash, or sql.ErrNoRows.
+// find returns the address of a member, buyer or record by its hash, or sql.ErrNoRows. A record has no language.
 func (l *Letters) find(ctx context.Context, mailHash []byte) (address, language string, err error) {
 	member, err := (&membership.List{Post: l.Post}).Find(ctx, mailHash)
 	if err != nil {
@@ -188,6 +199,13 @@ func (l *Letters) find(ctx context.Context, mailHash []byte) (address, language 
 	err = l.Post.Store.QueryRowContext(ctx, `select p.purchase, p.language from people
 		join purchases p on p.purchase = people.purchase where mail_hash = $1 order by p.created desc limit 1`, mailHash).
 		Scan(&purchase, &language)
+	if errors.Is(err, sql.ErrNoRows) {
+		records, err := (&customers.Records{Store: l.Post.Store}).WithMail(ctx, mailHash)
+		if len(records) == 0 {
+			return "", "", cmp.Or(err, sql.ErrNoRows)
+		}
+		return records[0].Mail, "", nil
+	}
 	if err != nil {
 		return "", "", err
 	}

@@ -43,7 +43,7 @@ var harmless = map[string]string{
 	"invoices": "number reference purchase at currency bill to_pay pay_until account printed facts taxes " +
 		"unrecorded restored",
 	"letter_mails":   queue + "letter",
-	"letters":        "letter created readers event subject body",
+	"letters":        "letter created readers event subject body language",
 	"mails":          queue + "mail purchase template news waits_for closed",
 	"money_cases":    "id kind purchase event payment amount currency detail since settled_at",
 	"name_words":     "purchase",

@@ -19,8 +19,10 @@ var ErrUnknown = errors.New("nothing was erased: this --database does not know t
 // Erased says what was erased, and what stays.
 type Erased struct {
 	Purchases, Texts int64
+	Records          int64    // of customers
+	Record           string   // the ID of the record that an order named which was erased alone
 	Invoices         int64    // keep their address
-	Address          string   // of an order that was erased alone; "" = it had none
+	Address          string   // of an order or a record that was erased alone; "" = it had none
 	Keys             []string // of a member of the staff; they stay in the cluster
 	// Namesakes are the texts that stay although they have the person's name, since they may tell of somebody else.
 	Namesakes []Text
@@ -35,13 +37,14 @@ type Text struct {
 
 // person is what the shop knows a person by.
 type person struct {
-	order            string // if only this purchase is meant
+	orders, records  []string // that are meant whatever address they have
 	addresses, names []string
 }
 
-// Erase removes what who names: all data of a mail address with the texts that have it, the buyer of one order, or the
-// text with that ID. A name alone removes no text: a namesake's money must stay attributable, and buyers choose their
-// names. hasName finds these texts for the operator.
+// Erase removes what who names: all data of a mail address with the texts that have it, the buyer of one order, a
+// customer's record with the orders that name it, or the text with that ID. A name alone removes no text: a namesake's
+// money must stay attributable, and buyers choose their names.
+// hasName finds these texts for the operator.
 func Erase(ctx context.Context, db *store.Store, who string, hasName func(text, name string) bool) (Erased, error) {
 	var erased Erased
 	p, err := find(ctx, db, who, &erased)
@@ -54,7 +57,7 @@ func Erase(ctx context.Context, db *store.Store, who string, hasName func(text, 
 	if err != nil {
 		return erased, err
 	}
-	erased.Texts = int64(len(texts))
+	erased.Texts, erased.Records = int64(len(texts)), int64(len(p.records))
 	if err := db.Tx(func(tx *sql.Tx) error { return p.erase(tx, db.Keys, texts, &erased) }); err != nil {
 		return erased, err
 	}
@@ -74,11 +77,11 @@ func (p *person) erase(tx *sql.Tx, keys *store.Keys, texts []Text, erased *Erase
 			isKnown = isKnown || changed
 		}
 	}
-	if p.order != "" { // the order leaves its address, and gets the hash of a buyer without one
-		change(`update people set mail_hash = $2 where purchase = $1`, p.order, keys.HashMail(p.order))
+	for _, order := range p.orders { // the order leaves its address, and gets the hash of a buyer without one
+		change(`update people set mail_hash = $2 where purchase = $1`, order, keys.HashMail(order))
 	}
 	erased.Purchases, erased.Invoices = 0, 0 // the transaction may be repeated
-	for _, address := range p.addresses {
+	for _, address := range slices.Concat(p.addresses, p.orders) {
 		var purchases, invoices int64
 		hash := keys.HashMail(address)
 		err = errors.Join(err, tx.QueryRow(`select count(*), (select count(*) from invoices where `+bought+`)
@@ -91,6 +94,9 @@ func (p *person) erase(tx *sql.Tx, keys *store.Keys, texts []Text, erased *Erase
 				change(d.remove+` where `+d.whose, hash)
 			}
 		}
+	}
+	for _, id := range p.records {
+		change(`delete from customers where customer = $1`, id)
 	}
 	for _, t := range texts {
 		change(t.of.remove+` where `+t.of.key+` = $1`, t.key)
@@ -106,17 +112,24 @@ func find(ctx context.Context, db *store.Store, who string, erased *Erased) (*pe
 	p := &person{addresses: mailaddr.Spellings(who)}
 	var id string
 	var name, mail []byte
-	err := db.QueryRowContext(ctx, `select purchase, name, mail from people where purchase in ($1, $2)`,
-		who, strings.ToUpper(strings.Join(strings.Fields(who), ""))).Scan(&id, &name, &mail)
+	err := db.QueryRowContext(ctx, `select purchase, name, mail, coalesce(customer, '') from people
+		where purchase in ($1, $2)`,
+		who, strings.ToUpper(strings.Join(strings.Fields(who), ""))).Scan(&id, &name, &mail, &erased.Record)
 	if err == nil {
 		buyer, nameErr := db.Unseal(name, "name", id)
 		erased.Address, err = db.Unseal(mail, "mail", id)
-		return &person{order: id, addresses: []string{id}, names: []string{buyer}}, cmp.Or(nameErr, err)
+		return &person{orders: []string{id}, names: []string{buyer}}, cmp.Or(nameErr, err)
 	}
 	if !errors.Is(err, sql.ErrNoRows) {
 		return nil, err
 	}
+	if erased.Address, err = p.addRecords(ctx, db, strings.ToUpper(strings.TrimSpace(who)), nil); err != nil {
+		return nil, err
+	}
 	for _, address := range p.addresses {
+		if _, err := p.addRecords(ctx, db, "", db.HashMail(address)); err != nil {
+			return nil, err
+		}
 		buyers, err := db.UnsealAll(ctx, "name", `select purchase, name from people where `+byMail, db.HashMail(address))
 		if err != nil {
 			return nil, err

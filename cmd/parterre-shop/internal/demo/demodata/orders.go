@@ -15,8 +15,11 @@ import (
 var Buyers = []string{"Ada Lindner", "Ben Lindner", "Cleo Lindner"}
 
 // SellOut sells the dates that have a waiting list: to Buyers at the shop's till, and the rest outside the shop. It
-// needs Season.HasOrders, and comes after Describe.
+// also adds the customers' records. It needs Season.HasOrders, and comes after Describe.
 func (s *Season) SellOut(ctx context.Context, shop *sale.Sale) error {
+	if err := addCustomers(ctx, shop); err != nil {
+		return err
+	}
 	return eachShow(func(sh *show) error {
 		if sh.keep == 0 {
 			return nil

@@ -69,6 +69,10 @@ var offers = form.Offers{
 	"POST /staff/orders/{purchase}/seats/{event}": "seat:* regular why ?show",
 	"POST /staff/orders/{purchase}/money":         "id do case amount cash means outstanding due",
 
+	// Customers
+	"POST /staff/customers":            "text",
+	"POST /staff/customers/{customer}": "version order name mail phone address note number",
+
 	// Money
 	"POST /staff/till/name":    "till waives",
 	"POST /staff/till/cash":    "id drawer currency do amount note",
@@ -84,6 +88,7 @@ var offers = form.Offers{
 
 	// The till, and its forms in releases up to 0.3.0
 	"POST /staff/sell": `cart last instead exchanged date view find show tendered ask id seen sum cash places pick press
+		customer seek search renew
 		refund text join drop waive waive_surcharge no_code no_card open pay codes` + customerFields + recipientFields,
 	"POST /staff/events/{event}/sell":                oldSaleFields,
 	"POST /staff/orders/{purchase}/exchange/{event}": "?ticket" + oldSaleFields,

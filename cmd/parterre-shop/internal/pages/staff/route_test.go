@@ -75,8 +75,10 @@ func TestEveryFormOfASettingHasAVersion(t *testing.T) {
 	}
 	const order = "orders/{purchase}"
 	for why, paths := range map[string][]string{
-		"it changes nothing":                  {"orders", "gift-cards", "events/{event}/line"},
-		"it names its person, and asks first": {"events/{event}/line/remove"},
+		"it changes nothing": {"orders", "gift-cards", "events/{event}/line", "customers"},
+		"it names its person, and asks first": {
+			"events/{event}/line/remove", "customers/{customer}/delete", "customers/{customer}/unsubscribe",
+		},
 		makes: {
 			"events/{event}/sell", order + "/exchange/{event}", order + "/invoice", "till/cash", "gift-cards/new", "bank",
 		},

@@ -55,6 +55,11 @@ func (s *Sale) writePerson(tx *sql.Tx, id string, who Person) error {
 	return nameindex.ReplaceBuyer(tx, s.Store.Keys, id, who.Name)
 }
 
+// NameRecord lets a purchase name a customer's record, unless it names one already.
+func (s *Sale) NameRecord(purchase, customer string) error {
+	return s.Store.ExecTx(`update people set customer = $2 where purchase = $1 and customer is null`, purchase, customer)
+}
+
 // IndexNames writes name_words and mailboxes for the buyers that earlier versions stored, a few at a time, until all
 // are done or ctx ends. Meanwhile a search reads every name that is not indexed: it finds the same, but is slower.
 func (s *Sale) IndexNames(ctx context.Context) {

@@ -292,3 +292,18 @@ func (s *Sale) SeatsToKeep(
 	slices.SortFunc(shared, CompareLabels)
 	return slices.SortedFunc(maps.Keys(owners), CompareLabels), slices.Compact(shared), err
 }
+
+// SubscribersAt returns the regular seats of the subscriptions for some events whose ticket types count, by their
+// purchases. Other sellers' subscriptions have the purchase "". With a seat, only subscriptions that ever had it are read.
+func (s *Sale) SubscribersAt(
+	ctx context.Context, events []string, seat string, counts func(ticketType string) bool,
+) (map[string][]string, error) {
+	all, err := s.renewalsAt(ctx, events, seat)
+	seats := map[string][]string{}
+	for _, r := range all {
+		if counts(r.ticketType) {
+			seats[r.purchase] = append(seats[r.purchase], r.seat)
+		}
+	}
+	return seats, err
+}

@@ -90,7 +90,7 @@ var computedNames = map[string]string{
 	"staff/orders/bank-columns": "column* direction* state* phrase* unsigned order decimal",
 	"staff/settings/legal":      "terms_* privacy_* access_* directions_*",
 	"staff/settings/paper":      "vat:*",
-	"staff/till/sell":           "cart last instead exchanged date view find show tendered ask",
+	"staff/till/sell":           "cart last instead exchanged date view find show tendered ask customer",
 
 	"storefront/cart/cart":      "type:*",
 	"storefront/events/event":   "apart restricted standing companion",

@@ -83,6 +83,8 @@ var allowedScans = []allowedScan{
 		`notices|staff_actions|money_cases`, `^delete from notices where subscriber|'Passed on:|^select \w+, (why|note) `,
 		"an operator erases a person",
 	},
+	{`customers`, `^select customer, note from`, "an operator erases a person"},
+	{`customers|people|codes\w*`, `\b(customer|purchase|code) > \$1 .*order by \w+ limit \$2$`, "an export, in portions"},
 	{`greetings`, `^delete from greetings as own where exists`, "an operator erases a person; greetings are of 90 days"},
 	{`subscriptions`, `from subscriptions order by name$`, "the list of all; staff make a few each season"},
 	{`codes_batch|purchases_code`, `group by batch|and code_uses > 0`, "the page of codes sums up all batches"},

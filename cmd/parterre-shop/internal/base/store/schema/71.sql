@@ -25,3 +25,5 @@ alter table consents add column given_by text; -- the import that brought the ye
 alter table consents add column ended_by text; -- the import that brought the no; null = it was said here
 create index consents_given_by on consents (given_by) where given_by is not null;
 create index consents_ended_by on consents (ended_by) where ended_by is not null;
+
+alter table letters add column language text not null default 'en'; -- of the author; for readers without an order

@@ -9,6 +9,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 )
 
 // lettersPage has a letter that is being written, and those that were sent.
@@ -77,7 +78,7 @@ func readLetter(v *desk.Visit) (*newsletter.Letter, error) {
 	l := &newsletter.Letter{
 		ID: v.R.FormValue("id"), Who: v.Me.Key, To: v.R.FormValue("to"), Event: v.R.FormValue("event"),
 		Allowed: v.Me.Events, Subject: strings.Join(strings.Fields(v.R.FormValue("subject")), " "),
-		Body: strings.ReplaceAll(v.Field("body"), "\r\n", "\n"),
+		Body: strings.ReplaceAll(v.Field("body"), "\r\n", "\n"), IsForShop: v.Covers(shows.All), Language: v.Lang,
 	}
 	switch {
 	case l.ID == "" || !slices.Contains([]string{newsletter.Allowing, newsletter.Visitors, newsletter.Members}, l.To):

@@ -22,23 +22,31 @@ type renewalPage struct {
 func seasonsOnSale(v *desk.Visit) ([]*season.Season, error) { return v.Catalog.Seasons(v.R.Context()) }
 
 func showRenewal(v *desk.Visit, next []*season.Season) error {
-	groups, err := v.Books.SeasonEvents(v.R.Context(), &reports.Query{Allowed: v.Me.Events})
+	p, err := readSeasons(v, next)
 	if err != nil {
 		return err
 	}
+	return v.Show("renewal", "Renew subscriptions", p)
+}
+
+func readSeasons(v *desk.Visit, next []*season.Season) (*renewalPage, error) {
+	groups, err := v.Books.SeasonEvents(v.R.Context(), &reports.Query{Allowed: v.Me.Events})
+	if err != nil {
+		return nil, err
+	}
 	stored, err := ownSubscriptions(v)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	groups = slices.DeleteFunc(groups, func(event string) bool { return shows.Group(event) == event })
 	for i, event := range groups {
 		groups[i] = shows.Group(event)
 	}
-	return v.Show("renewal", "Renew subscriptions", &renewalPage{slices.Compact(groups), stored, next})
+	return &renewalPage{slices.Compact(groups), stored, next}, nil
 }
 
-// subscribedSeats calls SeatsToKeep for the subscriptions of a group, or for the stored subscription with that ID.
-func subscribedSeats(v *desk.Visit, of string) (seats, shared []string, err error) {
+// subscribedEvents returns the events and ticket types of a group's subscriptions, or of the stored one with that ID.
+func subscribedEvents(v *desk.Visit, of string) (events []string, counts func(ticketType string) bool, err error) {
 	all, err := ownSubscriptions(v)
 	if err != nil {
 		return nil, nil, err
@@ -47,18 +55,18 @@ func subscribedSeats(v *desk.Visit, of string) (seats, shared []string, err erro
 	if stored != nil {
 		q = &reports.Query{Allowed: stored.Events}
 	}
-	events, err := v.Books.SeasonEvents(v.R.Context(), q)
-	if err != nil {
-		return nil, nil, err
-	}
-	counts := func(key string) bool { return stored == nil || all.Owner(key) == stored }
-	return v.Sale.SeatsToKeep(v.R.Context(), events, counts)
+	events, err = v.Books.SeasonEvents(v.R.Context(), q)
+	return events, func(key string) bool { return stored == nil || all.Owner(key) == stored }, err
 }
 
 // keepSeats puts the seats of a season's ticket holders into an allotment of each event of the next season.
 func keepSeats(v *desk.Visit, all []*season.Season) error {
 	group := v.R.FormValue("group")
-	seats, shared, err := subscribedSeats(v, group)
+	events, counts, err := subscribedEvents(v, group)
+	if err != nil {
+		return err
+	}
+	seats, shared, err := v.Sale.SeatsToKeep(v.R.Context(), events, counts)
 	if err != nil {
 		return err
 	}

@@ -51,6 +51,7 @@ var sections = []struct {
 		{BoxOffice, OfShop, "/staff/gift-cards", "Gift cards"},
 		{Planner, Filtered, "/staff/subscriptions", "Subscriptions"},
 		{Planner, Filtered, "/staff/renewal", "Renew subscriptions"},
+		{BoxOffice, OfShop, "/staff/subscribers", "Subscribers"},
 		{BoxOffice, OfShop, "/staff/members", "Members"},
 		{Planner, Filtered, "/staff/letters", "Newsletters"},
 	}},
@@ -98,6 +99,7 @@ func (v *view) Menu() (m menu) {
 		return m
 	}
 	current, longest, isForShop := -1, 0, (v.Has(Reader) || v.Has(Operator)) && v.Covers(shows.All)
+	here := strings.Replace(v.R.URL.Path, "/staff/customers", "/staff/orders", 1) // they share a section
 	for _, s := range sections {
 		own, pages := v.links(isForShop, s.entry), v.links(isForShop, s.pages...)
 		all := append(own, pages...)
@@ -105,7 +107,7 @@ func (v *view) Menu() (m menu) {
 			continue
 		}
 		for _, l := range all {
-			if path, _, _ := strings.Cut(l.Path, "?"); strings.HasPrefix(v.R.URL.Path, path) && len(path) > longest {
+			if path, _, _ := strings.Cut(l.Path, "?"); strings.HasPrefix(here, path) && len(path) > longest {
 				current, longest, m.Pages = len(m.Sections), len(path), pages
 			}
 		}

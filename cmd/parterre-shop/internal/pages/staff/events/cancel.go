@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -17,6 +18,7 @@ type cancelPage struct {
 	Plan   *ticket.PlanView
 	Digest string           // of the plan
 	Extras []*catalog.Event // that are for the same evening, and go on
+	Calls  []*customers.Call
 }
 
 func showCancel(v *desk.Visit, e *catalog.Event) (err error) {
@@ -36,7 +38,28 @@ func showCancel(v *desk.Visit, e *catalog.Event) (err error) {
 	if hasGuests {
 		p.Plan.Say(v.T("Some guests are inside already. Their tickets end and are refunded, too."))
 	}
+	if p.Calls, err = readCalls(v, e); err != nil {
+		return err
+	}
 	return v.Show("cancel", "Cancel the event", p)
+}
+
+// readCalls returns whom to ring about a cancellation, if the user may see customers.
+func readCalls(v *desk.Visit, e *catalog.Event) (_ []*customers.Call, err error) {
+	if !v.SeesCustomers() {
+		return nil, nil
+	}
+	var since int64
+	if e.IsCancelled() {
+		if since, err = v.Sale.CancelledSince(v.R.Context(), e.Key()); err != nil {
+			return nil, err
+		}
+	}
+	purchases, err := v.Customers.Visitors(v.R.Context(), e.Key(), since)
+	if err != nil {
+		return nil, err
+	}
+	return v.Customers.Calls(v.R.Context(), purchases)
 }
 
 // describeCancellation puts the plans of all orders of an event into words.

@@ -5,59 +5,164 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strconv"
+	"strings"
+	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/membership"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ordersearch"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 )
 
-// customerPage is what the shop knows about the owner of a mail address.
+// mostOrders is how many of a record's orders its page lists.
+const mostOrders = 200
+
+// customerPage is a customer's record, or what the orders tell of a buyer who has none.
 type customerPage struct {
-	Buyer       sale.Person
-	Paid        []string // less what was given back, by currency
-	Orders      []foundOrder
-	Others      int64 // that cannot be shown
-	Letters     *mailer.Consent
-	Member      *membership.Member // nil = never a member
-	MailTrouble string
+	*customers.Record
+	Purchase        string   // the order that led to a buyer without a record
+	Paid            []string // less what was given back, by currency
+	Coming, Earlier []customerOrder
+	Others          int64 // orders that cannot be shown
+	IsCut           bool  // there may be older orders
+	Regular         []regularSeats
+	Letters         *mailer.Consent    // nil = there is no email
+	Member          *membership.Member // nil = never a member
+	MailTrouble     string
+}
+
+// customerOrder is an order with its next date, or else its first.
+type customerOrder struct {
+	foundOrder
+	Begins *time.Time
+}
+
+// regularSeats are the seats of a subscription that is running, or that can be renewed.
+type regularSeats struct {
+	Purchase, Title string
+	Seats           []string
+	MayRenew        bool
 }
 
 // readBuyer reads who bought the order that the path names.
-func readBuyer(v *desk.Visit) (who sale.Person, err error) {
+func readBuyer(v *desk.Visit) (*customerPage, error) {
 	o, err := readOrder(v)
 	if err != nil {
-		return who, err
+		return nil, err
 	}
-	who, err = v.Sale.Buyer(v.R.Context(), o.ID)
-	if err == nil && who.Mail == "" {
-		err = desk.Refuse(http.StatusNotFound,
+	who, err := v.Sale.BuyerOf(o.Purchase)
+	if err != nil {
+		return nil, err
+	}
+	if c, err := v.RecordOf(who); err != nil || c != nil {
+		return &customerPage{Record: c}, err
+	}
+	if who.Mail == "" && (who.Name == "" || !v.SeesCustomers()) {
+		return nil, desk.Refuse(http.StatusNotFound,
 			"Other orders are found by the email address, and this customer has none here.")
 	}
-	return who, err
+	return &customerPage{Record: customers.NewRecord(who), Purchase: o.ID}, nil
 }
 
-func showCustomer(v *desk.Visit, who sale.Person) error {
-	p, hash := &customerPage{Buyer: who}, v.Sale.MailHash(who.Mail)
-	ids, err := ordersearch.Search(v.R.Context(), v.Sale, who.Mail, v.Catalog.Events...)
-	if err != nil {
+func showCustomer(v *desk.Visit, p *customerPage) error {
+	if err := cmp.Or(p.readOrders(v), p.readMailbox(v)); err != nil {
 		return err
 	}
-	if p.Orders, p.Others, err = visibleOrders(v, ids); err != nil {
-		return err
+	v.FormVersion = strconv.FormatInt(p.Version, 10) // an order's address shows this page, too
+	return v.ShowTitled("customer", cmp.Or(p.Title(), v.T("New customer")), p)
+}
+
+// readMailbox reads what belongs to the customer's email.
+func (p *customerPage) readMailbox(v *desk.Visit) (err error) {
+	if p.Mail == "" {
+		return nil
 	}
-	p.Paid = sumsOf(v, p.Orders)
+	hash := v.Sale.MailHash(p.Mail)
 	if p.Letters, err = v.Letters.Post.Consent(v.R.Context(), hash); err != nil {
 		return err
 	}
 	if p.Member, err = v.Members.Find(v.R.Context(), hash); err != nil {
 		return err
 	}
-	if p.MailTrouble, err = mailTrouble(v, who.Mail); err != nil {
+	p.MailTrouble, err = mailTrouble(v, p.Mail)
+	return err
+}
+
+func (p *customerPage) findPurchases(v *desk.Visit) (ids []string, err error) {
+	switch {
+	case p.Version > 0:
+		ids, err = v.Customers.Purchases(v.R.Context(), p.Record, mostOrders)
+		p.IsCut = len(ids) == mostOrders
+	case p.Mail != "":
+		ids, err = ordersearch.Search(v.R.Context(), v.Sale, p.Mail, v.Catalog.Events...)
+		p.IsCut = len(ids) == ordersearch.MostFound
+	case p.Purchase != "":
+		ids = []string{p.Purchase}
+	}
+	return ids, err
+}
+
+func (p *customerPage) readOrders(v *desk.Visit) error {
+	ids, err := p.findPurchases(v)
+	if err != nil {
 		return err
 	}
-	return v.ShowTitled("customer", cmp.Or(who.Name, v.T("A customer")), p)
+	orders, others, err := visibleOrders(v, ids)
+	if err != nil {
+		return err
+	}
+	p.Paid, p.Others = sumsOf(v, orders), others
+	for _, o := range orders {
+		next := nextVisit(o.Order)
+		if next != nil {
+			p.Coming = append(p.Coming, customerOrder{o, next})
+		} else {
+			p.Earlier = append(p.Earlier, customerOrder{o, o.Next().StartsAt})
+		}
+		if err := p.readRegularSeats(v, o.Order, next != nil); err != nil {
+			return err
+		}
+	}
+	slices.SortStableFunc(p.Coming, func(a, b customerOrder) int { return a.Begins.Compare(*b.Begins) })
+	return nil
+}
+
+// nextVisit returns the first coming date for which an order has tickets or holds seats, or nil.
+func nextVisit(o *ticket.Order) *time.Time {
+	if o.SoldAt == 0 && !sale.Finished.Has(o.Step) {
+		return o.Event.StartsAt
+	}
+	for _, t := range o.Tickets {
+		if t.Of.StartsAt != nil && !t.Of.HasEnded() {
+			return t.Of.StartsAt
+		}
+	}
+	return nil
+}
+
+func (p *customerPage) readRegularSeats(v *desk.Visit, o *ticket.Order, isRunning bool) error {
+	offers, err := v.Renewals(o.Purchase)
+	if err != nil || !isRunning && len(offers) == 0 {
+		return err
+	}
+	for _, l := range o.Lines {
+		seats, err := v.Sale.RegularSeats(v.R.Context(), o.Purchase, l)
+		if err != nil {
+			return err
+		}
+		regular := regularSeats{Purchase: o.ID, Title: o.TitleOf(l), MayRenew: len(offers) > 0}
+		for _, seat := range seats {
+			regular.Seats = append(regular.Seats, o.PlaceName(o.EventOf(l.Event), seat.Seat, false))
+		}
+		if len(seats) > 0 {
+			p.Regular = append(p.Regular, regular)
+		}
+	}
+	return nil
 }
 
 // sumsOf returns the amounts paid for orders, less refunds, in each currency.
@@ -75,13 +180,16 @@ func sumsOf(v *desk.Visit, orders []foundOrder) (sums []string) {
 }
 
 // endLetters opts a buyer out of letters, at the buyer's request to staff.
-func endLetters(v *desk.Visit, who sale.Person) error {
+func endLetters(v *desk.Visit, p *customerPage) error {
+	if p.Mail == "" {
+		return desk.ErrIncomplete
+	}
 	if !v.IsSure() {
-		return v.Ask(v.T("Unsubscribe %s?", who.Mail), v.T("Yes, unsubscribe"),
+		return v.Ask(v.T("Unsubscribe %s?", p.Mail), v.T("Yes, unsubscribe"),
 			v.T("Only the customer can subscribe again. Emails with tickets are still sent."))
 	}
-	if err := v.Letters.Post.AllowLetters(v.Sale.MailHash(who.Mail), false); err != nil {
+	if err := v.Letters.Post.AllowLetters(v.Sale.MailHash(p.Mail), false); err != nil {
 		return err
 	}
-	return v.Done(v.R.URL.Path, "This address gets no more newsletters.")
+	return v.Done(strings.TrimSuffix(v.R.URL.Path, "/unsubscribe"), "This address gets no more newsletters.")
 }

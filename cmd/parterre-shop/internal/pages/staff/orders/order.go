@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/http"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
@@ -43,6 +44,7 @@ func progressOf(v *desk.Visit, o *ticket.Order) string {
 type orderPage struct {
 	*ticket.Order
 	Buyer                 sale.Person
+	Customer              *customers.Record // nil = there is none that the user may see
 	Evenings              []*evening
 	Change                *change
 	History               []orderhistory.Action
@@ -54,6 +56,9 @@ type orderPage struct {
 func showOrder(v *desk.Visit, o *ticket.Order) (err error) {
 	p := &orderPage{Order: o, Progress: progressOf(v, o)}
 	if p.Buyer, err = v.Sale.BuyerOf(o.Purchase); err != nil {
+		return err
+	}
+	if p.Customer, err = v.RecordOf(p.Buyer); err != nil {
 		return err
 	}
 	ended, err := v.Tickets.EndedOf(v.R.Context(), o, v.Core)

@@ -36,6 +36,13 @@ var Routes = desk.Area(files,
 	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/money", notedForm, withOrder(moveMoney)),
 	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/buyer", desk.With(readBuyer, showCustomer)),
 	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/buyer", form.Small, desk.With(readBuyer, endLetters)),
+	desk.Get(desk.BoxOffice, desk.OfShop, customersPath, showCustomers),
+	desk.Submit(desk.BoxOffice, desk.OfShop, customersPath, form.Small, findCustomers),
+	desk.Get(desk.BoxOffice, desk.OfShop, customersPath+"/new", showNewRecord),
+	desk.Get(desk.BoxOffice, desk.OfShop, recordRoute, desk.With(readRecord, showCustomer)).Of(recordVersion),
+	desk.Submit(desk.BoxOffice, desk.OfShop, recordRoute, recordForm, saveRecord).Of(recordVersion),
+	desk.Submit(desk.BoxOffice, desk.OfShop, recordRoute+"/delete", form.Small, desk.With(readRecord, deleteRecord)),
+	desk.Submit(desk.BoxOffice, desk.OfShop, recordRoute+"/unsubscribe", form.Small, desk.With(readRecord, endLetters)),
 	desk.Get(desk.BoxOffice, desk.OfShop, tillPath, showTill),
 	desk.Submit(desk.BoxOffice, desk.OfShop, tillPath+"/name", form.Small, nameTill),
 	desk.Submit(desk.BoxOffice, desk.OfShop, tillPath+"/cash", notedForm, moveCash),
@@ -65,6 +72,7 @@ var Routes = desk.Area(files,
 // The bodies that the routes take.
 var (
 	notedForm   = form.Small.With(desk.Paragraph, "why", "note")
+	recordForm  = form.Small.With(desk.Paragraph, "address", "note")
 	answersForm = form.Fields(desk.ListFormBytes).With(desk.LongText, "*") // named after events and tickets
 	bankForm    = form.Upload(bankfile.MaxFile + 4096)                     // the rest is for its fields
 )

@@ -137,6 +137,7 @@ async function carryOut({ to, value: pressed, text }) {
     return to.name === 'pay'; // else the cart is not what a waiting payment was meant for
   }
   const cart = field('cart')?.value;
+  const customer = field('customer')?.value;
   const data = new FormData(form);
   if (!isLink && to.name) data.append(to.name, to.value);
   data.set('text', text);
@@ -153,7 +154,8 @@ async function carryOut({ to, value: pressed, text }) {
   const asks = fresh.querySelector('dialog[open]') !== null;
   wantsPaper ||= answer.ok && ['cash', 'terminal', 'credit'].includes(body.get('pay') ?? '');
   update(form, fresh);
-  if (answer.ok) history.replaceState(null, '', answer.url);
+  const found = document.getElementById('found'); // Its page answers a form, and has no address of its own.
+  if (answer.ok && !found) history.replaceState(null, '', answer.url);
   if (answer.ok && body.has('pick')) /** @type {any} */ (form.querySelector('parterre-seatmap'))?.map?.clear();
   if (answer.ok && body.has('pick')) /** @type {HTMLInputElement} */ (field('places')).value = '';
   if (field('cart')?.value !== cart) { // The next customer has another name.
@@ -161,7 +163,11 @@ async function carryOut({ to, value: pressed, text }) {
     form.reset();
     entry.value = typed;
   }
+  if (field('customer')?.value !== customer) { // The chosen customer replaces what was typed.
+    for (const input of ['name', 'mail', 'phone', 'seek'].map(field)) if (input) input.value = input.defaultValue;
+  }
   drawn(asks);
+  found?.querySelector('a')?.focus();
   return answer.ok;
 }
 
@@ -192,6 +198,7 @@ onSubmit(form, (e, pressed) => {
   if (text) entry.value = '';
   const link = /** @type {HTMLButtonElement | null} */ (dialog.querySelector('[value=link]')); // it takes no money
   if (text || button.id !== 'enter') ask(button, text);
+  else if (document.activeElement === field('seek')) document.getElementById('search')?.click();
   else if (link && document.activeElement === field('mail')) ask(link);
 });
 

@@ -92,6 +92,9 @@ func (s *screen) readCart(v *desk.Visit) error {
 		(p.Request.Instead != instead || p.Request.Exchanged != s.State.Get("exchanged"))
 	if errors.Is(err, desk.ErrNoOrder) || err == nil && !isOpen(p) || isOtherExchange {
 		s.State.Del("ask")
+		if isNamed { // the next cart is for somebody else
+			s.State.Del("customer")
+		}
 		if isNamed && err == nil && isCheckedOut(p) {
 			s.State.Del("instead")
 		}

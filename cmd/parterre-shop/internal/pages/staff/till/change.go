@@ -45,7 +45,7 @@ func withCart(do func(*visit) error) desk.Handler {
 		if v.cart, err = findCart(d, v.Field("cart")); err != nil {
 			return err
 		}
-		v.next, v.Again = stateOf(d), func() error { return show(d, v.apart) }
+		v.next, v.Again = stateOf(d), func() error { return show(d, &screen{Apart: v.apart}) }
 		v.SetCookie(cookies.TillCart, url.QueryEscape(v.cart.ID))
 		err = do(v)
 		if wrong, is := errors.AsType[*i18n.Refusal](err); err == nil || is && wrong.Field != "" {
@@ -109,6 +109,10 @@ func answer(v *visit) error {
 		return v.change(func() error { return v.useCode("") })
 	case has("no_card"):
 		return v.change(func() error { return v.Sale.FitGiftCards(v.cart.ID, v.Field("no_card"), v.Me.Key) })
+	case has("renew"):
+		return v.renew()
+	case has("search"), v.Field("seek") != "" && v.Field("text") == "":
+		return v.seek()
 	}
 	return v.enter(v.Field("text"))
 }

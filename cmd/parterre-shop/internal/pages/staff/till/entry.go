@@ -57,6 +57,18 @@ func (v *visit) enter(text string) error {
 	if c != nil {
 		return v.change(func() error { return v.redeem(c) })
 	}
+	return v.lookUp(text)
+}
+
+// lookUp lists the customers that a text finds, or else leads to its orders.
+func (v *visit) lookUp(text string) error {
+	found, err := v.findCustomers(text)
+	if err != nil {
+		return err
+	}
+	if len(found.Hits) > 0 {
+		return show(v.Visit, &screen{Search: found})
+	}
 	ids, err := ordersearch.Search(v.R.Context(), v.Sale, text, v.Catalog.Events...)
 	isVisible := func(id string) bool { p, err := findCart(v.Visit, id); return err == nil && p.Step != "" }
 	if err != nil || !slices.ContainsFunc(ids, isVisible) {

@@ -50,7 +50,7 @@ func pay(v *visit) error {
 	case isCheckedOut(v.cart): // the form has come twice
 		return v.end(way, "", nil)
 	case way == "leave" && (v.cart.Step == "" || !isOpen(v.cart)):
-		return v.goOn("instead", "")
+		return v.goOn("instead", "", "customer", "")
 	case v.cart.Step == "":
 		return v.goOn()
 	case !isOpen(v.cart):
@@ -100,6 +100,9 @@ func (v *visit) soldNothing(why error) error {
 func (v *visit) buyer() (who sale.Person, a *orderhistory.Action, err error) {
 	if lang := v.Field("language"); slices.Contains(i18n.Languages, lang) {
 		v.cart.Language = lang
+	}
+	if who.Customer, err = v.recordID(); err != nil {
+		return who, nil, err
 	}
 	who.Name = v.Field("name")
 	if v.Field("mail") != "" {

@@ -29,10 +29,15 @@ type screen struct {
 	Cart     *basket
 	Last     *lastSale // nil = there is none
 	Ask      *customer
+	Chosen   *chosenCustomer // nil = nobody
+	Search   *customerSearch // nil = none
+	Renewals []renewalButton
 }
 
 // stateFields are what a screen is about. view is "plan", "dates", or "" for the prices; ask names the open dialog.
-var stateFields = []string{"cart", "last", "instead", "exchanged", "date", "view", "find", "show", "tendered", "ask"}
+var stateFields = []string{
+	"cart", "last", "instead", "exchanged", "date", "view", "find", "show", "tendered", "ask", "customer",
+}
 
 func stateOf(v *desk.Visit) url.Values {
 	state := url.Values{}
@@ -67,10 +72,11 @@ func (s *screen) Seen() string { return versionOf(s.Cart.Purchase) }
 // View returns what the left side shows.
 func (s *screen) View() string { return s.State.Get("view") }
 
-func showTill(v *desk.Visit) error { return show(v, "") }
+func showTill(v *desk.Visit) error { return show(v, &screen{}) }
 
-func show(v *desk.Visit, apart string) (err error) {
-	s := &screen{State: stateOf(v), NewID: rand.Text(), Apart: apart}
+// show fills in the rest of a screen, and draws it.
+func show(v *desk.Visit, s *screen) (err error) {
+	s.State, s.NewID = stateOf(v), rand.Text()
 	if err := s.readCart(v); err != nil {
 		return err
 	}
@@ -78,6 +84,9 @@ func show(v *desk.Visit, apart string) (err error) {
 		return err
 	}
 	if s.Ask, err = readCustomer(v, s.Cart); err != nil {
+		return err
+	}
+	if err := s.readChosen(v); err != nil {
 		return err
 	}
 	v.AllowOwnFrames() // for printing

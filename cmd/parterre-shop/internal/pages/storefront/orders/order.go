@@ -22,8 +22,8 @@ type orderPage struct {
 	Choices     ticket.Choices
 	Ended       []ticket.Ended // without the tickets that have got other seats
 	StillToPay  string
-	Renewal     *renewal // nil = there is none
-	IsReturning bool     // the buyer came by a mail's link for returns
+	Renewal     *renewalForm // nil = there is none
+	IsReturning bool         // the buyer came by a mail's link for returns
 
 	AwaitsTransfer bool // of a refund, for which the buyer names an account
 }

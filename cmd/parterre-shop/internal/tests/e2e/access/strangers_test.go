@@ -16,6 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/remittance"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/staffaccounts"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff"
@@ -70,14 +71,17 @@ func beginTrespass(t *testing.T) *trespass {
 		w.secrets = append(w.secrets, signature)
 	}
 	purchases, holds := w.hers[:2], []string{e2e.OrderOfTicket(tickets[0]), w.purchase(cart.CartID()).Hold}
+	records := &customers.Records{Store: w.DB}
+	record, err := records.Remember(t.Context(), "", customers.Details{Name: "rosamund", Note: "rosamund is tall"})
+	e2e.Succeeds(t, err)
 	w.inPaths = map[string][]string{
 		"{link}": {purchase, purchase + "~" + tickets[0]}, "{purchase}": purchases, "{hold}": holds,
-		"{ticket}": tickets[:1], "{number}": {"1"}, "{card}": cards, "{code}": cards,
+		"{ticket}": tickets[:1], "{number}": {"1"}, "{card}": cards, "{code}": cards, "{customer}": {record.ID},
 	}
 	// These fields are tried alone, so that the refusal of one does not hide another.
 	alone := map[string][]string{
 		"hold": holds, "ticket": tickets[:1], "id": purchases, "cart": purchases, "last": purchases[:1],
-		"instead": purchases[:1], "card": cards, "code": cards, "q": tickets[:1],
+		"instead": purchases[:1], "card": cards, "code": cards, "q": tickets[:1], "customer": {record.ID, purchase},
 	}
 	for _, field := range slices.Sorted(maps.Keys(alone)) {
 		for _, id := range alone[field] {

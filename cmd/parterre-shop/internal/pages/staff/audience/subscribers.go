@@ -1,0 +1,76 @@
+package audience
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/season"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/renewal"
+)
+
+// subscribersPage lists a season's subscribers, and says who has renewed.
+type subscribersPage struct {
+	*renewalPage
+	Group, NextPath string // as chosen; "" = none
+	Rows            []subscriberRow
+	Renewed         int
+	IsKept          bool // the next season still keeps their seats
+}
+
+type subscriberRow struct {
+	*renewal.Subscriber
+	Record *customers.Record // nil = there is none
+}
+
+func showSubscribers(v *desk.Visit, onSale []*season.Season) (err error) {
+	p := &subscribersPage{Group: v.Field("group")}
+	if p.renewalPage, err = readSeasons(v, onSale); err != nil {
+		return err
+	}
+	if p.Group != "" {
+		if err := p.readRows(v, season.At(onSale, v.Field("next"))); err != nil {
+			return err
+		}
+	}
+	return v.Show("subscribers", "Subscribers", p)
+}
+
+// readRows reads the subscribers. With a next season, those who have not renewed come first.
+func (p *subscribersPage) readRows(v *desk.Visit, next *season.Season) error {
+	events, counts, err := subscribedEvents(v, p.Group)
+	if err != nil {
+		return err
+	}
+	all, err := renewal.Subscribers(v.R.Context(), v.Sale, events, "", counts)
+	if err == nil && next != nil {
+		err = p.compare(v, all, next)
+	}
+	if err != nil {
+		return err
+	}
+	var renewed []subscriberRow
+	for _, s := range all {
+		record, err := v.RecordOf(s.Buyer)
+		if err != nil {
+			return err
+		}
+		if s.NextPurchase == "" {
+			p.Rows = append(p.Rows, subscriberRow{s, record})
+		} else {
+			renewed = append(renewed, subscriberRow{s, record})
+		}
+	}
+	p.Rows, p.Renewed = slices.Concat(p.Rows, renewed), len(renewed)
+	return nil
+}
+
+func (p *subscribersPage) compare(v *desk.Visit, all []*renewal.Subscriber, next *season.Season) error {
+	if next.Group == p.Group || next.ID == p.Group {
+		return desk.InvalidAt("next", "Choose a season whose tickets were sold, and another one that is on sale.")
+	}
+	kept, err := v.Allotment(v.R.Context(), next.Events[0], next.KeptFor(p.Group))
+	p.NextPath, p.IsKept = next.Path(), kept != nil && !kept.Released
+	return cmp.Or(err, renewal.Compare(v.R.Context(), v.Sale, all, next))
+}

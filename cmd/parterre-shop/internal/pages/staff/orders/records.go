@@ -1,0 +1,104 @@
+package orders
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+	"regexp"
+	"strconv"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+)
+
+const (
+	customersPath = "/staff/customers"
+	recordRoute   = customersPath + "/{customer}"
+)
+
+var (
+	errNoRecord = desk.Refuse(http.StatusNotFound, "There is no such customer. The record may have been deleted.")
+	recordID    = regexp.MustCompile(`^[A-Z2-7]{26}$`)
+)
+
+// customersPage looks for customers.
+type customersPage struct {
+	Text string
+	customers.Found
+}
+
+func showCustomers(v *desk.Visit) error { return v.Show("customers", "Customers", &customersPage{}) }
+
+func findCustomers(v *desk.Visit) (err error) {
+	p := &customersPage{Text: v.Field("text")}
+	if p.Found, err = v.Customers.Search(v.R.Context(), p.Text); err != nil {
+		return err
+	}
+	return v.Show("customers", "Customers", p)
+}
+
+// showNewRecord shows an empty record. Its form names the ID, so a form that comes twice makes one record.
+func showNewRecord(v *desk.Visit) error {
+	return showCustomer(v, &customerPage{Record: customers.NewRecord(sale.Person{})})
+}
+
+// readRecord reads the record that the path names.
+func readRecord(v *desk.Visit) (*customerPage, error) {
+	c, err := v.Customers.Find(v.R.Context(), v.R.PathValue("customer"))
+	if err != nil || c == nil {
+		return nil, cmp.Or(err, errNoRecord)
+	}
+	return &customerPage{Record: c}, nil
+}
+
+// saveRecord changes a record, or makes one if the form has the version 0.
+func saveRecord(v *desk.Visit) error {
+	c := &customers.Record{ID: v.R.PathValue("customer"), Details: customers.Details{
+		Name: v.Field("name"), Mail: v.Field("mail"), Phone: v.Field("phone"), Address: v.Field("address"),
+		Note: v.Field("note"), Number: v.Field("number"),
+	}}
+	seen, err := v.SeenVersion()
+	if err != nil || !recordID.MatchString(c.ID) {
+		return desk.ErrIncomplete
+	}
+	c.Version = int64(seen)
+	if seen == 0 { // a refused form comes back with the same ID
+		v.Again = func() error {
+			return showCustomer(v, &customerPage{Record: &customers.Record{ID: c.ID}, Purchase: v.Field("order")})
+		}
+	}
+	err = v.Customers.Save(v.R.Context(), c)
+	if errors.Is(err, customers.ErrChanged) {
+		return desk.ErrChanged
+	}
+	if err == nil && v.Field("order") != "" {
+		err = v.Sale.NameRecord(v.Field("order"), c.ID)
+	}
+	if err != nil {
+		return err
+	}
+	return v.Done(customersPath+"/"+c.ID, "Saved.")
+}
+
+func recordVersion(v *desk.Visit) (string, error) {
+	c, err := v.Customers.Find(v.R.Context(), v.R.PathValue("customer"))
+	if c == nil {
+		return "0", err
+	}
+	return strconv.FormatInt(c.Version, 10), err
+}
+
+func deleteRecord(v *desk.Visit, p *customerPage) error {
+	if !v.IsSure() {
+		return v.Ask(v.T("Delete the record of %s?", p.Title()), v.T("Yes, delete the record"),
+			v.T("Telephone, address, note and number are deleted for good. Orders keep their name and email, and tickets "+
+				"stay valid."),
+			v.T("If the customer wants to be erased from the orders, too, do not delete the record here. Ask your operator "+
+				"to run: %s", "parterre-shop erase "+cmp.Or(p.Mail, p.ID)))
+	}
+	if err := v.Customers.Delete(p.Record); err != nil {
+		return err
+	}
+	return v.Done(customersPath, "The record is deleted.")
+}

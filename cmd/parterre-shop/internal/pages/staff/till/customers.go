@@ -1,0 +1,94 @@
+package till
+
+import (
+	"cmp"
+	"errors"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+)
+
+// chosenCustomer is whom a cart is for. The state's field customer names a record, or else one of the buyer's orders.
+type chosenCustomer struct {
+	*customers.Record        // without an ID, it has only an order's name and email
+	Purchase          string // "" = the record was named
+}
+
+// readChosen returns the customer with such an ID, or nil if there is none that the user may see.
+func readChosen(v *desk.Visit, id string) (*chosenCustomer, error) {
+	if id == "" {
+		return nil, nil
+	}
+	if c, err := v.RecordOf(sale.Person{Customer: id}); err != nil || c != nil {
+		return &chosenCustomer{Record: c}, err
+	}
+	p, err := findCart(v, id)
+	if errors.Is(err, desk.ErrNoOrder) {
+		return nil, nil
+	}
+	if err != nil || p.Step == "" {
+		return nil, err
+	}
+	who, err := v.Sale.BuyerOf(p)
+	if err != nil {
+		return nil, err
+	}
+	c, err := v.RecordOf(who)
+	unstored := &customers.Record{Details: customers.Details{Name: who.Name, Mail: who.Mail}}
+	return &chosenCustomer{cmp.Or(c, unstored), id}, err
+}
+
+// readChosen puts the chosen customer on the cart and into the dialog.
+func (s *screen) readChosen(v *desk.Visit) (err error) {
+	if s.Chosen, err = readChosen(v, s.State.Get("customer")); err != nil || s.Chosen == nil {
+		return err
+	}
+	s.Ask.Person = s.Chosen.Person()
+	s.Renewals, err = readRenewals(v, s.Chosen, s.Cart.Purchase)
+	return err
+}
+
+// recordID returns the record that the sale is to name: the chosen one, or else that of the exchanged order.
+func (v *visit) recordID() (string, error) {
+	c, err := readChosen(v.Visit, v.Field("customer"))
+	switch {
+	case err != nil:
+		return "", err
+	case c != nil:
+		return c.ID, nil
+	case v.cart.Request.Instead == "":
+		return "", nil
+	}
+	earlier, err := v.Sale.Buyer(v.R.Context(), v.cart.Request.Instead)
+	return earlier.Customer, err
+}
+
+// customerSearch is a text with the customers that it finds. Its screen answers the form, so no address has the text.
+type customerSearch struct {
+	Text string
+	customers.Found
+}
+
+// findCustomers finds nobody for a user who may not see customers.
+func (v *visit) findCustomers(text string) (s *customerSearch, err error) {
+	s = &customerSearch{Text: text}
+	if v.SeesCustomers() {
+		s.Found, err = v.Customers.Search(v.R.Context(), text)
+	}
+	return s, err
+}
+
+// seek carries out the dialog's search.
+func (v *visit) seek() error {
+	found, err := v.findCustomers(v.Field("seek"))
+	if err != nil {
+		return err
+	}
+	return show(v.Visit, &screen{Search: found})
+}
+
+// LinkFor returns the address of this screen with a customer chosen. An open dialog stays open.
+func (s *screen) LinkFor(hit customers.Hit) string {
+	return s.Link("customer", cmp.Or(hit.ID, hit.Purchase), "ask", s.Ask.For)
+}

@@ -1,0 +1,75 @@
+package till
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/renewal"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+)
+
+// mostOrdersRead is how many of a customer's newest orders are searched for subscriptions.
+const mostOrdersRead = 50
+
+// renewalButton puts a subscriber's regular seats for the next season into the cart.
+type renewalButton struct {
+	*renewal.Offer
+	Slot, Name string
+}
+
+// readRenewals returns the buttons for what a customer can renew, and the cart does not have yet.
+func readRenewals(v *desk.Visit, c *chosenCustomer, cart *sale.Purchase) (buttons []renewalButton, _ error) {
+	ids, err := purchasesOf(v, c)
+	if err != nil {
+		return nil, err
+	}
+	for _, id := range ids {
+		p, err := v.Sale.Find(v.R.Context(), id)
+		if err != nil {
+			return nil, err
+		}
+		offers, err := v.Renewals(p)
+		if err != nil {
+			return nil, err
+		}
+		for _, o := range offers {
+			if slot := desk.Digest(o.Key()); len(linesIn(cart, slot)) == 0 {
+				buttons = append(buttons, renewalButton{o, slot, v.Type(o.Next.Types[0])})
+			}
+		}
+	}
+	return buttons, nil
+}
+
+// purchasesOf returns the order by which a customer was chosen, and the newest others that the user may see.
+func purchasesOf(v *desk.Visit, c *chosenCustomer) (ids []string, err error) {
+	if v.SeesCustomers() {
+		ids, err = v.Customers.Purchases(v.R.Context(), c.Record, mostOrdersRead)
+	}
+	if c.Purchase != "" && !slices.Contains(ids, c.Purchase) {
+		ids = append(ids, c.Purchase)
+	}
+	return ids, err
+}
+
+// renew carries out a renewal's button.
+func (v *visit) renew() error {
+	slot := v.Field("renew")
+	if len(linesIn(v.cart, slot)) > 0 && isOpen(v.cart) { // the form has come twice
+		return v.goOn()
+	}
+	c, err := readChosen(v.Visit, v.Field("customer"))
+	if err != nil || c == nil {
+		return cmp.Or(err, desk.ErrIncomplete)
+	}
+	buttons, err := readRenewals(v.Visit, c, v.cart)
+	at := slices.IndexFunc(buttons, func(b renewalButton) bool { return b.Slot == slot })
+	if at < 0 {
+		return cmp.Or(err, desk.Invalid("These seats are renewed already, or are no longer kept."))
+	}
+	b := buttons[at]
+	l := seasonOffer(v.Visit, b.Next).newLine(slot, []string{b.Allotment, desk.OpenAllotment})
+	l.Choice.Season.Seats = b.Seats
+	return v.change(func() error { return v.rechoose(nil, l) })
+}
