@@ -27,7 +27,7 @@ var harmless = map[string]string{
 	"closed_clocks":    "until ahead next_day",
 	"closed_events":    "event until day",
 	"codes": queue + "kind name batch typed scope types allotments percent amount balance currency uses per_buyer " +
-		"ended_why successor first_code losses " +
+		"ended_why successor first_code losses imported " +
 		"alike per_order used bank purchase ticket language since until",
 	"events": "event revision chart name starts_at currency state partition_number " +
 		"changes_revision listed_at counted webhooks_revision created_at prune_until",
@@ -59,7 +59,7 @@ var harmless = map[string]string{
 	"pictures":       "picture scope place width height small medium jpeg",
 	"positions":      "partition_number position complete_until",
 	"postings":       "subject entry kind debit credit event rate currency amount vat at",
-	"purchases": queue + "worth credit swapped recorded doubted lost listed " +
+	"purchases": queue + "worth credit swapped recorded doubted lost listed imported " +
 		"purchase stale event request language places hold extras payer pay_until payment " +
 		"payment_url currency amount captured refunded sold_at reason cancelling accepted called_off bill fees_kept season asked_at " +
 		"unfunded owed charged_back marks told outstanding code code_uses code_limit discount gift_card billing edit " +

@@ -50,7 +50,7 @@ func (q *Query) ofPurchases() (which string, args []any) {
 		q.period())
 	allowed, args := q.whollyAllowed(`sold.at < $2`, args)
 	return journal.InPeriod + ` and exists (select 1 from purchases p
-		where p.purchase = subject and ` + condition + allowed + `)`, args
+		where p.purchase = replace(subject, '` + journal.OfImport + `', '') and ` + condition + allowed + `)`, args
 }
 
 // whollyAllowed returns a further condition that leaves out a purchase p if it has bought something at an event that is

@@ -130,6 +130,8 @@ func (c *comparing) readAccounts(ctx context.Context, which string, args ...any)
 		switch a := c.accounts[l.Subject]; {
 		case l.Kind == journal.KindSale:
 			a.journal.sold += l.Amount
+		case l.Debit == journal.Opening:
+			a.journal.outside += l.Amount
 		case place >= 0 && means[place].account == journal.Provider:
 			a.journal.provider += amount
 		case a.isSold || l.Debit != journal.GiftCards:

@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/journal"
@@ -19,6 +20,8 @@ type orderDay struct {
 	purchase         string
 	paid             []Money // by each of the means
 	cards, donations Money
+	total            Money // of its bill
+	isImported       bool  // on this day, or taken back
 }
 
 func (o *orderDay) add(l *journal.Line) {
@@ -26,9 +29,11 @@ func (o *orderDay) add(l *journal.Line) {
 	if place, amount := meansOf(l); place >= 0 {
 		o.paid[place] += Money(amount)
 	}
-	if l.Kind != journal.KindSale {
+	if l.Kind != journal.KindSale && l.Kind != journal.KindImported {
 		return
 	}
+	o.total += Money(l.Amount)
+	o.isImported = o.isImported || l.Kind == journal.KindImported
 	o.bill = append(o.bill, sale.BillLine{Quantity: 1, Price: l.Amount, VAT: l.Rate})
 	o.cards, o.donations = o.cards-Money(l.Into(journal.GiftCards)), o.donations-Money(l.Into(journal.Donations))
 	if l.Rate == 0 {
@@ -41,9 +46,11 @@ func (o *orderDay) add(l *journal.Line) {
 	o.vat[i].Gross, o.vat[i].Amount = o.vat[i].Gross+l.Amount, o.vat[i].Amount+l.VAT
 }
 
-// isEmpty reports whether nothing has changed, as when a cart gave its gift card's share back.
+// isEmpty reports whether nothing has changed, as when a cart gave its gift card's share back, or an order was
+// only imported.
 func (o *orderDay) isEmpty() bool {
-	return len(o.bill) == 0 && !slices.ContainsFunc(o.paid, func(sum Money) bool { return sum != 0 })
+	hasNoSale := len(o.bill) == 0 || o.isImported && o.total == 0
+	return hasNoSale && !slices.ContainsFunc(o.paid, func(sum Money) bool { return sum != 0 })
 }
 
 // maxOrderRows bounds how many rows of the journal are summed up for the orders. An order has about three.
@@ -52,7 +59,7 @@ const maxOrderRows = 10 * MaxLines
 // orderDays returns the days of the query's purchases, in the order of their first rows.
 func (b *Books) orderDays(ctx context.Context, q *Query) ([]*orderDay, error) {
 	which, args := q.ofPurchases()
-	which += ` and (debit = 'buyers' or credit = 'buyers')`
+	which += ` and (debit = 'buyers' or credit = 'buyers' or kind = 'imported' and event != '')`
 	if err := b.checkRows(ctx, maxOrderRows, which, args); err != nil {
 		return nil, err
 	}
@@ -66,9 +73,9 @@ func (b *Books) orderDays(ctx context.Context, q *Query) ([]*orderDay, error) {
 		if err != nil {
 			return nil, err
 		}
-		k := key{l.Subject, q.dayOf(l.At)}
+		k := key{strings.TrimPrefix(l.Subject, journal.OfImport), q.dayOf(l.At)}
 		if found[k] == nil {
-			found[k] = &orderDay{day: k.day, first: l.At, purchase: l.Subject, paid: make([]Money, len(means))}
+			found[k] = &orderDay{day: k.day, first: l.At, purchase: k.purchase, paid: make([]Money, len(means))}
 		}
 		found[k].add(&l)
 		if len(found) > MaxLines {
@@ -97,10 +104,7 @@ func (b *Books) Orders(ctx context.Context, q *Query) (*Table, error) {
 	}
 	var rows []taxed
 	for _, o := range days {
-		open := Money(0)
-		for _, l := range o.bill {
-			open += Money(l.Price)
-		}
+		open := o.total
 		for _, sum := range o.paid {
 			o.after, open = append(o.after, sum), open-sum
 		}

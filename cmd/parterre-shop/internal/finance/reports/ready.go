@@ -45,7 +45,24 @@ func (b *Books) Sales(ctx context.Context, q *Query) (*Table, error) {
 			s.cells[0], s.total(), s.sold, Money(s.prices), Money(s.fees), s.returned, s.givenBack(),
 		}})
 	}
-	return t, errors.Join(err, b.noteGiftCards(ctx, q, t), b.noteOwed(ctx, q, t))
+	return t, errors.Join(err, b.noteGiftCards(ctx, q, t), b.noteOwed(ctx, q, t), b.noteImported(ctx, q, t))
+}
+
+// noteImported adds to a table's note how much of its takings the old system has taken.
+func (b *Books) noteImported(ctx context.Context, q *Query, t *Table) error {
+	which, args := q.Condition("event", q.period())
+	sums := map[string]int64{}
+	for scan := range b.Store.Rows(ctx, `select currency, cast(-sum(amount) as bigint) from postings
+		where kind = 'imported' and event != '' and at >= $1 and at < $2 and `+which+` group by currency`, args...) {
+		var currency string
+		var sum int64
+		if err := scan(&currency, &sum); err != nil {
+			return err
+		}
+		sums[currency] = sum
+	}
+	t.noteSums("Tickets from the old system count on the day of their import, though they were paid before: %s.", sums)
+	return nil
 }
 
 // Settlement returns what each event took, and what of it is the organiser's: the prices of tickets that were not
@@ -68,7 +85,8 @@ func (b *Books) Settlement(ctx context.Context, q *Query) (*Table, error) {
 		t.Rows = append(t.Rows, Row{s.currency, append(s.cells, s.sold-s.returned, Money(s.prices), Money(s.fees),
 			s.givenBack(), s.total(), Money(s.prices-s.pricesReturned))})
 	}
-	return t, errors.Join(err, b.noteGiftCards(ctx, q, t), b.noteOwed(ctx, q, t), b.noteChargedBack(ctx, q, t))
+	return t, errors.Join(err, b.noteGiftCards(ctx, q, t), b.noteOwed(ctx, q, t), b.noteChargedBack(ctx, q, t),
+		b.noteImported(ctx, q, t))
 }
 
 // Refunds returns the tickets that were returned or cancelled.

@@ -63,8 +63,12 @@ func Rename(tx *sql.Tx, purchase, old, ticket string) (id string, err error) {
 	return c.ID, errors.Join(journal.Post(tx, journal.OfCard+old, jobs.Now()), c.post(tx, jobs.Now(), true))
 }
 
-// cardName returns the end of a gift card's code, by which staff and buyers recognise the card.
-func cardName(text string) string { return "…" + text[len(text)-groupLength:] }
+// cardName returns the end of a gift card's code, by which staff and buyers recognise the card. It is at most half
+// of an imported code.
+func cardName(text string) string {
+	letters := []rune(Plainest(text))
+	return "…" + string(letters[len(letters)-min(groupLength, len(letters)/2):])
+}
 
 // BoughtBy returns the gift cards that a purchase has bought.
 func BoughtBy(ctx context.Context, s *store.Store, purchase string) ([]*Code, error) {

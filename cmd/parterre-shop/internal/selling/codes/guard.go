@@ -47,7 +47,7 @@ type Try struct {
 
 // Allows counts a try, and reports whether its result may be shown. A client beyond its allowance learns nothing, even
 // about a right code. But clients of unknown address share their allowance, so they can always use a generated code or
-// a gift card, which nobody can guess.
+// a gift card, which nobody can guess. Imported gift cards may be numbered in a row, so they have no such exception.
 func (g *Guard) Allows(t *Try, now time.Time) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -63,7 +63,7 @@ func (g *Guard) Allows(t *Try, now time.Time) bool {
 			delete(limits, "")
 		}
 	}
-	isGenerated := isRight && t.Found.Text != t.Found.Name
+	isGenerated := isRight && t.Found.Text != t.Found.Name && t.Found.Import == ""
 	return isGenerated || g.count(limits, isRight, now) || t.Cart != "" && now.Sub(t.CartBegan) >= ofCart.pause &&
 		g.count(map[string]allowance{"cart " + t.Cart: ofCart, "carts": ofAllCarts}, isRight, now)
 }

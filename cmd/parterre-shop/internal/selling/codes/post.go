@@ -10,17 +10,17 @@ import (
 )
 
 // posted are the columns that [Code.post] needs, and postedFields their places in a code.
-const posted = `code, kind, purchase, ticket, currency, amount, balance, created, until, successor, first_code`
+const posted = `code, kind, purchase, ticket, currency, amount, balance, created, until, successor, first_code, imported`
 
 func postedFields(c *Code) []any {
 	return []any{
 		&c.ID, &c.Kind, &c.Purchase, &c.Ticket, &c.Currency, &c.Amount, &c.Balance, &c.Created, &c.Until, &c.Successor,
-		&c.firstID,
+		&c.firstID, &c.Import,
 	}
 }
 
-// post brings the postings of a gift card up to date: its worth if it was given away, and its balance if it is blocked.
-// A card that was bought is sold by its purchase. A code that was replaced has no postings.
+// post brings the postings of a gift card up to date: its worth if it was given away or imported, and its balance if it
+// is blocked. A card that was bought is sold by its purchase. A code that was replaced has no postings.
 func (c *Code) post(tx *sql.Tx, at int64, isBlocked bool) error {
 	if c.Kind != GiftCard || c.Successor != "" {
 		return nil
@@ -29,6 +29,9 @@ func (c *Code) post(tx *sql.Tx, at int64, isBlocked bool) error {
 	blocked := journal.Row{Kind: journal.KindBlocked, Debit: journal.GiftCards, Credit: journal.Unclaimed, Currency: c.Currency}
 	if c.Purchase == "" {
 		given.Amount = c.Amount
+	}
+	if c.Import != "" {
+		given.Kind, given.Debit = journal.KindImported, journal.Opening
 	}
 	if isBlocked {
 		blocked.Amount = c.Balance

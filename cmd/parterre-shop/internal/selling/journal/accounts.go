@@ -21,6 +21,9 @@ const (
 	VAT       = "vat" // no row names it: it is the sum of the column vat
 )
 
+// Opening is the counterpart of the orders and gift cards that were imported from another system.
+const Opening = "opening"
+
 // The income.
 const (
 	Tickets   = "tickets" // with extras
@@ -48,6 +51,7 @@ const (
 	KindLoss       = "loss"        // ChargeBacks / Buyers
 	KindWaiver     = "waiver"      // WrittenOff / Buyers, or Buyers / Unclaimed
 	KindGiven      = "given"       // GiftsGiven / GiftCards
+	KindImported   = "imported"    // Opening / GiftCards, or the reversal of a sale against Opening
 	KindBlocked    = "blocked"     // GiftCards / Unclaimed
 	KindFee        = "fee"         // ProviderFees / Provider
 	KindPayout     = "payout"      // Payouts / Provider
@@ -58,5 +62,6 @@ const (
 // The beginnings of the subjects that are no purchase.
 const (
 	OfCard     = "card/"
+	OfImport   = "opening/" // and a purchase
 	OfProvider = "provider/"
 )

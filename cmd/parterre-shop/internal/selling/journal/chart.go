@@ -33,6 +33,7 @@ var Chart = []Title{
 	{OldTill, "assets", "At the till"},
 	{GiftCards, "liabilities", "Gift cards"},
 	{VAT, "liabilities", "Output VAT"},
+	{Opening, "equity", "Taken over from the old system"},
 	{Tickets, "income", "Tickets"},
 	{Fees, "income", "Booking fees"},
 	{Donations, "income", "Donations"},

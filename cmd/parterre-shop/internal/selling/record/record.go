@@ -51,8 +51,18 @@ type Record struct {
 	Kinds    map[string]string `msgpack:"K,omitempty"` // of its events that sell gift cards or take donations
 	Cards    []Card            `msgpack:"G,omitempty"` // in the order of their tickets
 
+	Import string `msgpack:"N,omitempty"` // the name of its import
+	Old    *Old   `msgpack:"M,omitempty"`
+
 	CardsLeftOut *CardSummary `msgpack:"O,omitempty"`
 	LacksRegular bool         `msgpack:"R,omitempty"` // there was no room for regular seats that staff have named
+}
+
+// Old describes a purchase that was imported from another system.
+type Old struct {
+	Places       int   `json:"places" msgpack:"p"`                            // with which it came
+	ReserveUntil int64 `json:"reserve_until,omitempty" msgpack:"r,omitempty"` // 0 = it was paid in that system
+	IsTakenBack  bool  `json:"taken_back,omitempty" msgpack:"b,omitempty"`
 }
 
 // Card is a gift card that the purchase has bought, and that staff have replaced or blocked.

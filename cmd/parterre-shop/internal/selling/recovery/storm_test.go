@@ -18,6 +18,9 @@ func facts(m *saletest.Storm, more ...string) map[string]bool {
 	all := map[string]bool{}
 	for _, query := range append(more,
 		`select concat_ws(' ', 'card', code, amount, balance) from codes where purchase != '' and until = 0`,
+		`select concat_ws(' ', 'imported', purchase, imported) from purchases where imported != ''`,
+		`select concat_ws(' ', 'opening', subject, sum(amount)) from postings where kind = 'imported'
+			group by subject having sum(amount) != 0`,
 		`select concat_ws(' ', 'counter', invoices) from shop`,
 		`select concat_ws(' ', 'series', series, issued) from invoice_series`,
 		`select concat_ws(' ', 'paid', purchase, means, case means when 'gift' then till else '' end, sum(amount))
@@ -96,7 +99,7 @@ func calm(m *saletest.Storm) {
 // lostWithABackup are the deeds of which no record tells.
 var lostWithABackup = []string{
 	"gift card given", "gift card blocked", "used gift card blocked", "gift card ends in a cart", "provider fails",
-	"fraud", "any gift card lost", "block explained",
+	"fraud", "any gift card lost", "block explained", "gift card imported", "gift card taken back",
 }
 
 func TestTheDatabaseOfLastNight(t *testing.T) {

@@ -32,6 +32,8 @@
 // A ticket stays the same ticket with another seat, type or code (identity.go). A subscription renews its regular seats,
 // whatever happens on one evening (regular.go, renewal.go).
 //
+// An order from another system begins in the step move_in, and is paid by the means [Opening] (import.go).
+//
 // A limit for each person is counted in the transaction that writes confirm (limit.go).
 //
 // Money outside the provider is a list of [Payment] rows: cash, card terminal, bank and gift cards. The provider is

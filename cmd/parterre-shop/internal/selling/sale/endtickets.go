@@ -28,7 +28,7 @@ type accepted struct {
 // cancel cancels the tickets of an accepted plan. Without one, as for a lapsed invoice, it cancels what the core allows.
 func (s *Sale) cancel(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	err := s.Store.QueryRowContext(ctx, `select accepted from purchases where purchase = $1`, p.ID).Scan(asJSON{&p.accepted})
-	if err == nil && (p.refundsSeveralOrders() || p.hasLineWithoutFee()) {
+	if err == nil && (p.refundsSeveralOrders() || p.hasLineWithoutFee() || p.IsTakenBack()) {
 		err = s.recordChange(ctx, p)
 	}
 	if err == nil && len(p.Cancelling) == 0 {

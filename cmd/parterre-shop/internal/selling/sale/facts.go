@@ -25,7 +25,7 @@ func (all Payments) PaidBy(captured int64) (shares []Share) {
 			sums[m.Means] += m.Amount
 		}
 	}
-	for _, means := range []string{Gift, Online, Cash, Terminal, OldTill, Bank, Credit} {
+	for _, means := range []string{Gift, Online, Cash, Terminal, OldTill, Bank, Credit, Opening} {
 		if sums[means] > 0 {
 			shares = append(shares, Share{means, sums[means]})
 		}

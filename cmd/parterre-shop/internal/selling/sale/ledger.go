@@ -346,13 +346,17 @@ func (s *Sale) settleMoney(
 			return jobs.Next{}, err
 		}
 	}
+	reverseOldIncome, err := s.reverseOldIncome(ctx, p, sold)
+	if err != nil {
+		return jobs.Next{}, err
+	}
 	s.report(l)
 	next := s.finish(ctx, p, sold, l)
 	next.Write = store.InOrder(next.Write, l.write)
 	if p.Billing != "" {
 		next = s.bill(p, b, next)
 	}
-	next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error { return l.post(tx, b.invoice) })
+	next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error { return l.post(tx, b.invoice) }, reverseOldIncome)
 	if l.toGiftCard+l.blocked+l.toCredit > 0 || b.invoice != nil || b.isPaid { // the record is written after its rows
 		next.Step, next.Wait = Settle, 0
 	}

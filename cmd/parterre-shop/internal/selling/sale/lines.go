@@ -69,6 +69,9 @@ type Line struct {
 	// Evenings are the places that have the prices of a subscription's tickets, for which they were exchanged.
 	Evenings []Evening `json:"evenings,omitempty"`
 
+	// Old has the places of another system's order, until the step MoveIn has held them.
+	Old []OldPlace `json:"old,omitempty"`
+
 	Key string `json:"key,omitempty"` // idempotency key of its hold
 	// Buyer is the name under which a seat map has held the places; "" = the purchase's own.
 	Buyer string `json:"buyer,omitempty"`

@@ -31,10 +31,12 @@ func (a *accountant) sums() []string {
 	return sums
 }
 
-// forgetsPostings leaves the database as it is after the migration from an earlier version.
+// forgetsPostings leaves the database as it is after the migration from an earlier version. No such version could
+// import orders, so their fixed entries stay.
 func (a *accountant) forgetsPostings() {
 	a.t.Helper()
-	must(a.t, a.DB.ExecTx(`delete from postings`), a.DB.ExecTx(`update shop set books_opened = 0`))
+	must(a.t, a.DB.ExecTx(`delete from postings where subject not like 'opening/%'`),
+		a.DB.ExecTx(`update shop set books_opened = 0`))
 }
 
 func (a *accountant) opens() {

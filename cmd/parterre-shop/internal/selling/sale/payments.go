@@ -23,6 +23,7 @@ const (
 	Gift     = "gift"
 	Credit   = "credit"  // moves from a purchase whose tickets were cancelled to its successor, or back
 	Closing  = "closing" // the difference between what a drawer has and what it should have
+	Opening  = "opening" // it was paid in the system from which the order was imported
 	OldTill  = "till"    // cash or card: earlier versions did not ask
 )
 
@@ -79,7 +80,7 @@ func (p *Purchase) Taken() int64 {
 // ByHand returns what staff have given back: at a till, or by a bank transfer.
 func (p *Purchase) ByHand() int64 {
 	isByHand := func(m *Payment) bool { return m.Amount < 0 && m.Corrects == "" && m.Means != Gift && m.Source == "" }
-	return -p.Payments.sum(isByHand)
+	return -p.Payments.sum(func(m *Payment) bool { return isByHand(m) && m.Means != Opening })
 }
 
 // ToGiftCard returns what has gone back to gift cards, unless they were blocked for fraud by then.

@@ -11,6 +11,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -52,6 +53,8 @@ type Request struct {
 	HasEvenings bool `json:"evenings,omitempty"`
 	// WaivesSurcharge keeps that price for dearer seats, too.
 	WaivesSurcharge bool `json:"waives_surcharge,omitempty"`
+	// Old is set if the purchase was imported from another system.
+	Old *record.Old `json:"old,omitempty"`
 }
 
 // Purchase is a row of purchases.
@@ -87,6 +90,8 @@ type Purchase struct {
 	Edition  string     // for which its links are signed
 	Reissued []NewOrder // the orders that its tickets have moved to for new codes, each after the order that had them
 	oldCodes string     // the events whose tickets have yet to get new codes, with spaces between them
+
+	Import string // the name of the import that it belongs to; "" = none, or it was refused or taken back
 
 	// Billing is Invoiced, Withheld or Lapsed; "" = it gets no invoices.
 	Billing string
@@ -150,7 +155,7 @@ func readRow(ctx context.Context, db rowReader, id string) (p *Purchase, hasPaym
 	var old oldRow
 	err = db.QueryRowContext(ctx, `select step, busy = 1, tries > 0, event, language, request, places, hold, extras, payer,
 		pay_until, payment, payment_url, currency, amount, captured, refunded, sold_at, reason, cancelling, origin,
-		season, bill, asked_at, unfunded, owed, outstanding, charged_back, billing, due_for,
+		season, bill, asked_at, unfunded, owed, outstanding, charged_back, billing, due_for, imported,
 		code, code_uses, code_limit, discount, gift_card, provider, created, marks != '', edition, reissued,
 		old_codes, code_tickets, borrowed, exists (select 1 from payments where purchase = $1), people.name, people.mail,
 		people.customer,
@@ -164,7 +169,7 @@ func readRow(ctx context.Context, db rowReader, id string) (p *Purchase, hasPaym
 			asJSON{&old.extras}, &p.Payer,
 			&p.PayUntil, &p.Payment, &p.PaymentURL, &p.Currency, &p.Amount, &p.Captured, &p.Refunded, &p.SoldAt,
 			&p.Reason, asJSON{&p.Cancelling}, &p.Origin, asJSON{&old.season}, asJSON{&p.Bill},
-			&p.askedAt, &p.Unfunded, &p.Owed, &p.Outstanding, &p.ChargedBack, &p.Billing, &p.dueFor,
+			&p.askedAt, &p.Unfunded, &p.Owed, &p.Outstanding, &p.ChargedBack, &p.Billing, &p.dueFor, &p.Import,
 			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &p.Provider, &p.Created, &p.hasMarks,
 			&p.Edition, asJSON{&p.Reissued}, &p.oldCodes, asJSON{&p.codeTickets}, asJSON{&p.borrowed},
 			&hasPayments, &p.sealed.name, &p.sealed.mail, &p.sealed.customer, &p.isSettledByHand,

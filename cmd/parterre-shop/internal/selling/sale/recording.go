@@ -31,6 +31,7 @@ func (s *Sale) recordOf(ctx context.Context, p *Purchase, invoices Invoices) (*r
 		ByStaff: p.Request.ByStaff, Billing: p.Billing, Edition: p.Edition, OldCodes: p.oldCodes,
 		IsSettledByHand: p.isSettledByHand, Sums: p.Payments.sums(), Currency: p.Currency, Entry: p.Request.Entry,
 	}
+	r.Import, r.Old = p.Import, p.Request.Old
 	r.Change = p.changeUnderWay()
 	if p.SoldAt > 0 {
 		r.Doubted = p.doubted

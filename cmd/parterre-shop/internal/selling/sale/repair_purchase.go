@@ -68,6 +68,7 @@ func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 	}
 	p.Language, p.Payer, p.Payment, p.Amount = kept.Language, kept.Payer, kept.Payment, kept.Amount
 	p.Request.ByStaff, p.Request.Entry, p.Billing, p.Currency = kept.ByStaff, kept.Entry, kept.Billing, kept.Currency
+	p.Request.Old = kept.Old
 	if x := kept.Exchange; x != nil {
 		p.Request.Instead, p.Request.InsteadEdition, p.Request.Exchanged = x.Instead, x.Edition, x.Key
 		p.Request.PaidBy = x.PaidBy
@@ -83,7 +84,10 @@ func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 	case p.Step != Halted:
 		writes = append(writes, p.restart(Settle))
 	}
-	writes = append(writes, p.restoreRegular(left))
+	writes = append(writes, p.restoreRegular(left), p.set(`imported = $2`, kept.Import))
+	if p.Import != "" && kept.Import == "" {
+		writes = append(writes, s.forgetImport(p))
+	}
 	if kept.LacksRegular {
 		writes = append(writes, r.tell(p, "regular", whyRegular))
 	}
@@ -157,6 +161,8 @@ func (r *Repair) restoreSale(ctx context.Context, p *Purchase, left *Remains) (f
 			p.Bill = append(p.Bill, left.billOfDeleted(p, deleted.Event, found.total)...)
 			tell = r.tell(p, "deleted", whyDeleted)
 		}
+	} else if p.SoldAt > 0 && p.IsPaidBefore() { // an import sends no mail
+		tell = p.set(`told = $2`, asJSON{told{IsAll: true}})
 	} else if p.SoldAt > 0 && p.sealed.mail != nil && !p.HidesCodes() { // its mail may never have left
 		tell = func(tx *sql.Tx) error { return AddMail(tx, p.mailName(&found), p.ID, MailTickets) }
 	}
@@ -217,7 +223,7 @@ func (p *Purchase) restoreLines(found []FoundLine) {
 	var lines []*Line
 	p.Bill = nil
 	for _, d := range found {
-		l := d.line()
+		l := d.line(p.IsPaidBefore())
 		if known := p.Line(l.ID); known != nil && known.Hold == l.Hold { // it has the code and the greeting, too
 			known.Season.Hold, known.Season.Others, known.NoFee = l.Season.Hold, l.Season.Others, l.NoFee
 			known.IsNew, known.IsLeaving, known.Places = false, false, known.atListPrices(l.Places)
@@ -255,7 +261,7 @@ func (d FoundLine) rates(l *Line) (bill Bill) {
 }
 
 // line returns the line with its orders.
-func (d FoundLine) line() *Line {
+func (d FoundLine) line(isImported bool) *Line {
 	l := &Line{ID: cmp.Or(d.ID, d.Hold), Event: d.Event, Hold: d.Hold, IsExtra: d.IsExtra, NoFee: d.NoFee}
 	l.Season.Hold = d.Group
 	if d.Season != nil && d.Seats == nil {
@@ -266,6 +272,9 @@ func (d FoundLine) line() *Line {
 		l.Choice.Season = &SeasonRequest{ID: d.Season[0], Group: d.Season[1], Type: d.Season[2]}
 	}
 	for i, o := range d.Orders {
+		if isImported { // a repeated import compares its file with what was sold
+			o = withBack(o, func(gone client.RemovedPlace) bool { return gone.Why != WhyChanged })
+		}
 		l.Total += o.Total
 		if i == 0 {
 			l.Event, l.Hold, l.Places = o.Event, o.Order, merged(o.Places)

@@ -51,8 +51,11 @@ type Season struct {
 	Dropped []client.Place      `json:"dropped,omitempty"` // from the cart: single places that are still held
 }
 
-// IsSeason reports whether the line has the same places at several events.
-func (l *Line) IsSeason() bool { return l.Season.Hold != "" || len(l.Season.Others) > 0 }
+// IsSeason reports whether the line has the same places at several events, or is a subscription that was imported with
+// one evening left.
+func (l *Line) IsSeason() bool {
+	return l.Season.Hold != "" || len(l.Season.Others) > 0 || l.Choice.Season != nil && len(l.Choice.Season.Events) == 1
+}
 
 // IsSeason reports whether a season is all that was chosen.
 func (p *Purchase) IsSeason() bool {
@@ -100,7 +103,7 @@ func (s *Sale) chooseAgain(ctx context.Context, p *Purchase, l *Line) (jobs.Next
 // holdDates holds a season that is in no group, date after date. After an error the line has the holds that were made,
 // and must give them back. A repeated call gets the same holds from their keys.
 func (s *Sale) holdDates(ctx context.Context, p *Purchase, l *Line, part client.GroupPart) (held []client.Hold, _ error) {
-	l.Buyer = p.ID + "/season" // no seat map has a token for this name, so no browser can change a single date
+	l.Buyer = p.seasonBuyer()
 	request := client.HoldRequest{Buyer: l.Buyer, Selection: part.Selection, Allotments: part.Allotments}
 	for i, event := range l.Choice.Season.Events {
 		h, err := s.Core.Hold(ctx, event, request, client.WithKey(fmt.Sprintf("%s/%d/%d", l.Key, l.Season.Tries, i)))
@@ -108,13 +111,22 @@ func (s *Sale) holdDates(ctx context.Context, p *Purchase, l *Line, part client.
 			return nil, err
 		}
 		held = append(held, *h)
-		if i == 0 {
-			l.Hold, l.IsNew = h.Hold, false
-		} else {
-			l.Season.Others = append(l.Season.Others, Part{event, h.Hold})
-		}
+		l.addHold(h)
 	}
 	return held, nil
+}
+
+// seasonBuyer returns the name under which a season is held date by date. No seat map has a token for this name, so no
+// browser can change a single date.
+func (p *Purchase) seasonBuyer() string { return p.ID + "/season" }
+
+// addHold gives a line the hold for its next date.
+func (l *Line) addHold(h *client.Hold) {
+	if l.Hold == "" {
+		l.Hold, l.IsNew = h.Hold, false
+	} else {
+		l.Season.Others = append(l.Season.Others, Part{h.Event, h.Hold})
+	}
 }
 
 // newSeason holds the same places at all events, or at none. The line's own event comes first.

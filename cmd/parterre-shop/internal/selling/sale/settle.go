@@ -35,6 +35,9 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 	if err != nil {
 		return jobs.Next{}, err
 	}
+	if write := s.endImport(p, sold); write != nil {
+		return jobs.Next{Step: Settle, Write: write}, nil
+	}
 	p.settling = sold
 	money := &pay.Payment{State: pay.Cancelled}
 	if p.Payer != "" { // the money is another purchase's matter

@@ -26,6 +26,7 @@ const (
 	ClaimOld = "claim"    // an exchange that is sold and paid halts its old purchase
 	Swap     = "swap"     // the core cancels the old tickets, and their money moves to the exchange
 	Halted   = "halted"   // the old purchase waits, so that it never sees its tickets cancelled without their credit
+	MoveIn   = "move_in"  // the core holds the places of an order from another system
 	Take     = "take"     // tickets that somebody passes on become this purchase's
 	Reissue  = "reissue"  // the tickets get new codes, since the mail address was corrected
 )
@@ -123,7 +124,7 @@ var steps = map[string]struct {
 		traits: Resting,
 	},
 	jobs.Failed: {
-		next:   []string{Hold, Settle},
+		next:   []string{Hold, MoveIn, Settle},
 		traits: Decided | Releasing | GivenUp | Finished,
 	},
 	Cancel: {
@@ -141,6 +142,10 @@ var steps = map[string]struct {
 	Halted: {
 		next:   []string{Settle},
 		traits: Returning,
+	},
+	MoveIn: {
+		next:   []string{Confirm, Cart, Undo, jobs.Failed},
+		traits: BeforeConfirm | Preparing,
 	},
 	Take: {
 		next: []string{Settle, jobs.Failed},

@@ -150,6 +150,9 @@ func tell(tx *sql.Tx, p *Purchase, sold *sold, l *ledger) error {
 	if err := p.set(`told = $2`, asJSON{now})(tx); err != nil || p.HidesCodes() { // its invoices tell of it
 		return err
 	}
+	if p.IsTakenBack() || p.IsPaidBefore() && p.SoldAt == 0 { // the buyer has the old system's tickets
+		return nil
+	}
 	if p.SoldAt == 0 {
 		return p.tellOfTickets(tx, p.mailName(sold))
 	}

@@ -42,7 +42,7 @@ func (s *Sale) do(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 		next, err = p.cannotHold(client.CodeHoldExpired), nil
 	}
 	if next.Step == jobs.Failed {
-		next.Write = store.InOrder(next.Write, p.giveUp)
+		next.Write = store.InOrder(next.Write, p.giveUp, s.forgetFailedImport(p))
 	}
 	return next, err
 }
@@ -74,6 +74,8 @@ func (s *Sale) step(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 	switch t.Step {
 	case Hold:
 		return s.hold(ctx, p, t)
+	case MoveIn:
+		return s.moveIn(ctx, p)
 	case Price:
 		return s.price(ctx, p)
 	case Take:

@@ -48,12 +48,15 @@ type Storm struct {
 	transfers     []bankRow       // all that the house's bank has booked
 	unread        int             // the first of them that no file has had
 	Rows          map[string]bool // of the journal, as last seen
+
+	imported map[string]*sale.OldOrder // by purchase
 }
 
 const (
-	stormTill     = "Foyer"
-	stormCoin     = 5
-	donationEvent = "tour:donation"
+	stormTill      = "Foyer"
+	stormTicketFee = 99
+	stormCoin      = 5
+	donationEvent  = "tour:donation"
 	// StormAge is how much earlier the first half took place, and how late the provider lists its movements.
 	StormAge = 3 * 24 * time.Hour
 )
@@ -69,13 +72,13 @@ func NewStormIn(t *testing.T, w *World) *Storm {
 	m := &Storm{
 		World: w, Rand: rand.New(rand.NewPCG(*StormSeed, 0)), T: t, Ctx: ctx, Sale: w.NewShop(t, http.DefaultTransport),
 		kills: rand.New(rand.NewPCG(*StormSeed, 1)), Happened: map[string]int{}, Noted: sheet{}, waived: sheet{},
-		Size: *stormSize,
+		Size: *stormSize, imported: map[string]*sale.OldOrder{},
 	}
 	w.Bank.Fees, w.Bank.Ago = fakestripe.Fees{Rate: 290, Fixed: 30, Dispute: 2000, DisputeBack: 1500}, StormAge
 	w.SellGiftCards(t)
 	w.SetVAT(t, 260)
 	w.Code(t, "FIFTH", codes.Code{Percent: 20_00})
-	fees := client.Settings{Fees: append([]client.Fee{{Key: "system", Per: "ticket", Amount: 99}}, OrderFee.Fees...)}
+	fees := client.Settings{Fees: append([]client.Fee{{Key: "system", Per: "ticket", Amount: stormTicketFee}}, OrderFee.Fees...)}
 	for event, price := range stormShows {
 		w.PutEvent(t, event, price)
 		_, err := m.Sale.Core.PatchEvent(ctx, event, fees)
@@ -178,12 +181,13 @@ func (m *Storm) Texts(query string, args ...any) []string {
 
 func (m *Storm) Purchases(which string) []string {
 	m.T.Helper()
-	return m.Texts(`select purchase from purchases where ` + which + ` order by purchase`)
+	return m.Texts(`select purchase from purchases where ` + which + `
+		order by case when request like '%"old":%' then created else 0 end, purchase`) // no seed decides an import's ID
 }
 
 // refusals are a part of life. Any other error ends the storm.
 var refusals = []error{
-	sale.ErrCardEmpty, sale.ErrCardForCard, sale.ErrPassedOn,
+	sale.ErrCardEmpty, sale.ErrCardForCard, sale.ErrPassedOn, sale.ErrTouched,
 	sale.ErrNoInvoice, sale.ErrCorrectedOften, sale.ErrTooSmall, codes.ErrChanged,
 }
 

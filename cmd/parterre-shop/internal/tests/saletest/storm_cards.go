@@ -8,7 +8,7 @@ import (
 // giftCard returns a valid gift card that meets a condition; "" = there is none.
 func (m *Storm) giftCard(which string) string {
 	return pick(m, m.Texts(`select code from codes where kind = 'gift_card' and until = 0 and `+which+`
-		order by purchase, batch, ticket`)...)
+		order by purchase, batch, ticket, amount`)...)
 }
 
 // endCard returns a deed that ends one of the gift cards which meet a condition, for a reason or without one. A ticket
@@ -16,7 +16,7 @@ func (m *Storm) giftCard(which string) string {
 func endCard(which string, reasons ...string) func(*Storm) bool {
 	return func(m *Storm) bool {
 		id := pick(m, m.Texts(`select code from codes where kind = 'gift_card' and ended_why = '' and `+which+`
-			order by purchase, batch, ticket`)...)
+			order by purchase, batch, ticket, amount`)...)
 		card, err := codes.Find(m.Ctx, m.DB, id)
 		must(m.T, err)
 		if card == nil {

@@ -183,6 +183,8 @@ func rateAt(event string) int64 {
 	return 260
 }
 
+func vatIn(sum, rate int64) int64 { return (2*sum*rate + 100_00 + rate) / (2 * (100_00 + rate)) }
+
 // withRate returns the name of an account at a rate of VAT.
 func withRate(account string, rate int64) string {
 	return strings.TrimSuffix(fmt.Sprint(account, ":", float64(rate)/100), ":0")
@@ -269,7 +271,7 @@ func (m *Storm) expectOf(p *sale.Purchase, money fakestripe.Money, want sheet) {
 	}
 	var vat int64
 	for rate, sum := range gross {
-		share := (2*sum*rate + 100_00 + rate) / (2 * (100_00 + rate))
+		share := vatIn(sum, rate)
 		want.Add(p.ID, withRate("liabilities:vat", rate), -share)
 		vat += share
 	}

@@ -33,6 +33,7 @@ func nameTill(v *desk.Visit) error {
 var meansNames = map[string]string{
 	sale.Cash: "Cash", sale.Terminal: "Card", sale.Bank: "Bank transfer", sale.Gift: "Gift card",
 	sale.Credit: "Moved between orders", sale.OldTill: "At the till",
+	sale.Opening: "Paid in the old system",
 }
 
 // drawerView is a drawer with its rows, the newest first.

@@ -39,6 +39,9 @@ func ReadCode(v *Visit, text string, at *catalog.Event, in *sale.Purchase) (c *c
 	if c, err = v.Sale.LookUpCode(v.R.Context(), text); err != nil {
 		return nil, "", err
 	}
+	if c != nil && c.IsForTill() {
+		c = nil
+	}
 	try := &codes.Try{Found: c, Address: v.Clients.Network(v.R)}
 	try.Apparent, try.IsOfConnection = v.Clients.Apparent(v.R)
 	if in != nil && in.Step == sale.Cart && in.IsHeld() {

@@ -1,0 +1,121 @@
+package codes
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/journal"
+)
+
+// OldCard is a gift card of the system that a house has used before.
+type OldCard struct {
+	Text, Currency string
+	Import         string // the name of the import
+	Who            string // imports it
+	Balance        int64
+}
+
+// The lengths of an old card's code.
+const (
+	ShortestOnline = 12 // letters and digits; a shorter code could be guessed
+	LongestOld     = 64
+)
+
+// Errors of an old card.
+var (
+	ErrCardText    = errors.New("codes: the code of a gift card has no letter or digit, or is too long")
+	ErrCardBalance = errors.New("codes: a gift card needs a currency and a balance above 0")
+)
+
+// Check returns the reason why the card cannot be imported, or nil.
+func (c *OldCard) Check() error {
+	switch {
+	case Plainest(c.Text) == "" || utf8.RuneCountInString(c.Text) > LongestOld:
+		return ErrCardText
+	case c.Balance <= 0 || c.Currency == "":
+		return ErrCardBalance
+	}
+	return nil
+}
+
+// IsForTill reports whether a gift card counts only at the till, since its code is short.
+func (c *Code) IsForTill() bool {
+	return c.Kind == GiftCard && utf8.RuneCountInString(Plainest(c.Text)) < ShortestOnline
+}
+
+// CardMatch says what the shop has under the code of an old card.
+type CardMatch int
+
+// The matches.
+const (
+	CardIsNew   CardMatch = iota
+	CardIsHere            // it was imported with this balance, and may have been used or replaced since
+	CardDiffers           // it was imported with another balance
+	CardIsTaken           // a code or gift card that was not imported has its text
+)
+
+// CompareOld returns what the shop has under the code of an old card. It writes nothing.
+func CompareOld(ctx context.Context, s *store.Store, old *OldCard) (CardMatch, error) {
+	c, err := Find(ctx, s, IDOf(s.Keys, old.Text))
+	if c != nil && c.Successor != "" {
+		c, err = Find(ctx, s, c.Successor)
+	}
+	switch {
+	case c == nil:
+		return CardIsNew, err
+	case c.Import == "":
+		return CardIsTaken, nil
+	case c.Amount != old.Balance || c.Currency != old.Currency:
+		return CardDiffers, nil
+	}
+	return CardIsHere, nil
+}
+
+// ImportCard stores an old card unless its code is known, and returns what the shop had before. A card that a backup
+// lacks starts with the payments taken off that a recovery has found.
+func ImportCard(ctx context.Context, s *store.Store, old *OldCard) (CardMatch, error) {
+	if err := old.Check(); err != nil {
+		return CardIsNew, err
+	}
+	c := &Code{Kind: GiftCard, Amount: old.Balance, Currency: old.Currency, Import: old.Import, Who: old.Who}
+	id, isNew := IDOf(s.Keys, old.Text), false
+	err := s.Tx(func(tx *sql.Tx) (err error) {
+		if isNew, err = c.insert(tx, s.Keys, strings.TrimSpace(old.Text)); err != nil || !isNew {
+			return err
+		}
+		_, err = tx.Exec(`update codes set balance = amount - (select cast(coalesce(sum(m.amount), 0) as bigint)
+			from payments m where m.till = $1 and m.till != '') where code = $1`, id)
+		return err
+	})
+	if err != nil || isNew {
+		return CardIsNew, err
+	}
+	return CompareOld(ctx, s, old)
+}
+
+// ImportedCards returns the next gift cards of an import after an ID. The name "" stands for all imports.
+func ImportedCards(ctx context.Context, s *store.Store, name, after string, most int) ([]*Code, error) {
+	return read(ctx, s, `imported != '' and $1 in ('', imported) and code > $2 order by code limit $3`, name, after, most)
+}
+
+// TakeCardBack deletes an imported gift card, and reverses its entry in the books. It reports false for a card that
+// stays, since some of it is spent, or since it was blocked or replaced.
+func TakeCardBack(s *store.Store, id string) (isGone bool, err error) {
+	err = s.Tx(func(tx *sql.Tx) (err error) {
+		isGone, err = store.Changed(tx.Exec(`delete from codes
+			where code = $1 and imported != '' and balance = amount and until = 0 and first_code = ''`, id))
+		switch {
+		case err != nil:
+			return err
+		case isGone:
+			return journal.Post(tx, journal.OfCard+id, jobs.Now())
+		}
+		return tx.QueryRow(`select not exists (select 1 from codes where code = $1)`, id).Scan(&isGone)
+	})
+	return isGone, err
+}

@@ -1,0 +1,107 @@
+package recovery_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/recovery"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
+)
+
+const incomeAndVAT = `select concat_ws(' ', sum(amount), sum(vat)) from postings where credit = 'tickets'`
+
+// stillHas imports an order again, which must be there as it was.
+func (d *disaster) stillHas(c *saletest.Counter, o *sale.OldOrder) {
+	d.T.Helper()
+	if got, err := d.Sale.Import(d.T.Context(), o); err != nil || got.ID != c.ID || got.IsNew || got.Differs {
+		d.T.Errorf("the repeated import gives %+v, %v", got, err)
+	}
+}
+
+func TestAnImportThatTheDatabaseLacksIsFoundAndCompleted(t *testing.T) {
+	d := newDisaster(t)
+	d.SetVAT(t, 260)
+	o := saletest.OldOrder("1", saletest.OldSeat("a", "A-1-1", 3333), saletest.OldParking(1026),
+		d.OldSubscriber(t, 1, "A-1-1", 2000))
+	wrong := d.Imports(t, o)
+	d.backUpDatabase()
+	must(t, d.Sale.TakeBack(t.Context(), wrong.ID, "olga"))
+	c := d.Imports(t, o)
+	c.ReturnsAt(1026)
+	d.restoreDatabase()
+	d.recover(sale.ErrOlderDatabase)
+	d.Has(wrong, 0, 0, 0, "")
+	d.Has(c, 2, 0, 0, "give_back 1026")
+	d.reads("-1026 -26", incomeAndVAT)
+	d.reads("", `select mail from mails where purchase = $1 or template = 'tickets'`, wrong.ID)
+	d.stillHas(c, o)
+	d.reads(c.ID, `select purchase from people`)
+	if !c.Now().Lines[2].IsSeason() {
+		t.Error("the subscription has become a single ticket")
+	}
+}
+
+func TestAnImportedCardThatTheDatabaseLacksStaysSpent(t *testing.T) {
+	d := newDisaster(t)
+	d.backUpDatabase()
+	card := &codes.OldCard{Text: "1042", Currency: "CHF", Import: "cards", Balance: 5000}
+	_, err := codes.ImportCard(t.Context(), d.DB, card)
+	must(t, err)
+	d.spends("p", codes.IDOf(d.DB.Keys, card.Text), 2000)
+	d.restoreDatabase()
+	d.recover(sale.ErrOlderDatabase)
+	_, err = codes.ImportCard(t.Context(), d.DB, card)
+	must(t, err)
+	d.reads("3000", `select balance from codes`)
+	if owed := d.Balance(t, "gift_cards", ""); owed != -3000 {
+		t.Errorf("the books have %d for gift cards", owed)
+	}
+}
+
+func TestAnImportThatTheClusterLacksIsSoldAgain(t *testing.T) {
+	d := newDisaster(t)
+	o := saletest.OldOrder("1", saletest.OldSeat("a", "A-1-1", 3333), d.OldSubscriber(t, 2, "A-1-1", 2001))
+	wrong := d.Imports(t, o)
+	d.backUpCluster()
+	must(t, d.Sale.TakeBack(t.Context(), wrong.ID, "olga"))
+	c := d.Imports(t, o)
+	d.storm().Copy()
+	d.restoreCluster()
+	d.recover(recovery.ErrOlderCluster)
+	d.Has(wrong, 0, 0, 0, "")
+	d.Has(c, 3, 0, 0, "")
+	d.stillHas(c, o)
+	must(t, d.Sale.TakeBack(t.Context(), c.ID, "olga"))
+	d.reads("0 0", incomeAndVAT)
+}
+
+func TestTheDatabaseIsLostWhileImportsComeAndGo(t *testing.T) {
+	d := newDisaster(t)
+	d.backUpDatabase()
+	var orders []*sale.OldOrder
+	next := func() *sale.OldOrder {
+		seat := fmt.Sprintf("A-%d-%d", 1+len(orders)/10, 1+len(orders)%10)
+		orders = append(orders, saletest.OldOrder(seat, saletest.OldSeat("a", seat, 3000), saletest.OldParking(900)))
+		return orders[len(orders)-1]
+	}
+	for call, wasKilled := 1, true; wasKilled; call++ {
+		coming, going := next(), d.Imports(t, next())
+		wasKilled = d.killed(call, func(s *sale.Sale) error {
+			_, err := s.Import(t.Context(), coming)
+			return err
+		})
+		wasKilled = d.killed(call, func(s *sale.Sale) error {
+			return s.TakeBack(saletest.AfterThePlan(t.Context()), going.ID, "olga")
+		}) || wasKilled
+	}
+	d.restoreDatabase()
+	d.recover(sale.ErrOlderDatabase)
+	d.Rest()
+	d.reads("", `select kind from money_cases where purchase != ''`)
+	d.reads("", `select template from mails`)
+	d.reads("0 0", incomeAndVAT)
+	d.reads("", `select purchase from purchases where 2 * length(substr(imported, 1, 1)) != (select count(*)
+		from orders join tickets using (event, order_id) where reference = purchase and cancelled_at is null)`)
+}

@@ -1,0 +1,196 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"encoding/base32"
+	"errors"
+	"fmt"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// An order of another system is a sale at the till that is paid by the means Opening. It begins in the step MoveIn, so
+// the queue finishes or undoes it after a crash. Its row has the import's name until it is refused or taken back.
+
+// ImportedOrder is an old order that the shop has.
+type ImportedOrder struct {
+	ID, Import string // the purchase, and the import that has brought it
+	IsNew      bool   // this call has imported it
+	Differs    bool   // it was imported with other places or prices
+	// Tickets has the ticket of each place of the old order at each of its events; "" = it has ended. Only [Sale.Import]
+	// fills it, unless the order differs or is a reservation.
+	Tickets [][]string
+}
+
+// Reasons why an old order cannot be imported, besides those of a cart and the codes of the core.
+const (
+	ReasonBelowFee = "below_fee"        // a price does not cover the event's fees per ticket
+	ReasonTooOften = "too_many_imports" // the order was taken back [MostImports] times
+)
+
+// ImportRefusal says why one order cannot be imported. Nothing of it is sold or held.
+type ImportRefusal struct {
+	Event  string // "" = the reason concerns the whole order
+	Reason string
+}
+
+func (r *ImportRefusal) Error() string {
+	return fmt.Sprintf("sale: the order cannot be imported: %s at %q", r.Reason, r.Event)
+}
+
+// MostImports is how often one order can be imported and taken back. Each time it gets another purchase.
+const MostImports = 16
+
+// Import sells or reserves all places of an old order, or none. An order that the shop has only gets what its buyer
+// lacks. It returns an [ImportRefusal] if the order cannot be had, and ErrBusy if the order is still under way.
+func (s *Sale) Import(ctx context.Context, o *OldOrder) (*ImportedOrder, error) {
+	id, exists, err := s.purchaseFor(ctx, o.Key)
+	if err != nil {
+		return nil, err
+	}
+	var p *Purchase
+	if exists {
+		s.Queue().Run(ctx, id)
+		if p, err = s.awaitImport(ctx, id); err != nil {
+			return nil, err
+		}
+		if p.Import == "" { // a crash has outlasted its holds
+			return s.Import(ctx, o)
+		}
+	} else if p, err = s.beginImport(ctx, id, o); err != nil {
+		return nil, err
+	}
+	found, err := s.compareImport(ctx, p, o)
+	if err != nil || found.Differs {
+		return found, err
+	}
+	if err := s.completeBuyer(p, o.buyer()); err != nil || !p.IsPaidBefore() {
+		return found, err
+	}
+	found.Tickets, err = s.ticketsFor(ctx, p, o)
+	return found, err
+}
+
+// purchaseFor returns the ID of the purchase that has an old order, or else the ID that it is to get; "" = none is left.
+func (s *Sale) purchaseFor(ctx context.Context, key string) (id string, exists bool, _ error) {
+	const idLength = 26
+	ids, marks := make([]any, MostImports), ""
+	for i := range ids {
+		hash := s.Store.HashCode(fmt.Sprint("old order ", i, " ", key)) // no typed code has a space
+		ids[i] = base32.StdEncoding.EncodeToString(hash)[:idLength]
+		marks += fmt.Sprint(", $", i+1)
+	}
+	isSpent := map[any]bool{}
+	for scan := range s.Store.Rows(ctx, `select purchase, imported != '' or sold_at = 0 and due is not null
+		from purchases where purchase in (`+marks[2:]+`) and not (`+wasRefused+`)`, ids...) {
+		if err := scan(&id, &exists); err != nil || exists {
+			return id, exists, err
+		}
+		isSpent[id] = true
+	}
+	for _, next := range ids {
+		if !isSpent[next] {
+			return fmt.Sprint(next), false, nil
+		}
+	}
+	return "", false, nil
+}
+
+// wasRefused is SQL that reports whether an import has ended before it had all its places. It may begin again.
+const wasRefused = `step = 'failed' and pay_until = 0 and payment = ''`
+
+// beginImport writes the purchase of an old order, and works on it.
+func (s *Sale) beginImport(ctx context.Context, id string, o *OldOrder) (*Purchase, error) {
+	if id == "" {
+		return nil, &ImportRefusal{Reason: ReasonTooOften}
+	}
+	lines, err := s.linesFor(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	old := &record.Old{ReserveUntil: o.ReserveUntil, Places: len(o.Places)}
+	asked := &Purchase{ID: id, Language: o.Language, Lines: lines, Import: o.Import}
+	asked.Request = Request{ByStaff: true, WaivesFee: o.ReserveUntil == 0, Old: old}
+	if err := s.change(ctx, id, func(tx *sql.Tx) error { return s.writeImport(tx, asked, o) }); err != nil {
+		return nil, err
+	}
+	p, err := s.awaitImport(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	if p.Import == "" {
+		refusal := &ImportRefusal{Reason: cmp.Or(p.Reason, client.CodeHoldExpired)}
+		if len(p.Refused) > 0 {
+			refusal.Event = p.Refused[0].Event
+		}
+		return nil, refusal
+	}
+	p.IsNew = asked.IsNew
+	return p, nil
+}
+
+// writeImport writes the row of an import and its buyer, unless another request was faster. It sets IsNew.
+func (s *Sale) writeImport(tx *sql.Tx, p *Purchase, o *OldOrder) (err error) {
+	if p.IsNew, err = insert(tx, p, MoveIn); err != nil {
+		return err
+	}
+	if p.IsNew {
+		err = errors.Join(p.set(`imported = $2`, p.Import)(tx),
+			s.History().Add(tx, p.ID, &orderhistory.Action{Who: o.Who, What: "Imported from the old system"}))
+	} else {
+		p.IsNew, err = store.Changed(tx.Exec(`update purchases set step = $2, due = $3, created = $3, tries = 0,
+			round = round + 1, version = version + 1, event = $4, hold = '', request = $5, lines = $6, language = $7,
+			imported = $8, refused = '', reason = '', currency = '' where purchase = $1 and `+wasRefused,
+			p.ID, MoveIn, jobs.Now(), p.Event, asJSON{&p.Request}, asJSON{p.Lines}, p.Language, p.Import))
+	}
+	if err != nil || !p.IsNew {
+		return err
+	}
+	return s.writePerson(tx, p.ID, o.buyer())
+}
+
+// awaitImport returns an imported purchase once it is sold, reserved or ended, or else ErrBusy.
+func (s *Sale) awaitImport(ctx context.Context, id string) (*Purchase, error) {
+	p, err := s.Await(ctx, id, tillPatience)
+	switch {
+	case err != nil:
+		return nil, err
+	case Finished.Has(p.Step):
+	case p.IsTakenBack(), p.Import == "", p.SoldAt == 0 && (p.IsPaidBefore() || p.PayUntil == 0):
+		return nil, ErrBusy
+	}
+	return p, nil
+}
+
+// completeBuyer gives a purchase the details that its buyer lacks, as after a recovery. An address that staff have
+// corrected never comes back.
+func (s *Sale) completeBuyer(p *Purchase, old Person) error {
+	has, err := s.BuyerOf(p)
+	if p.Edition != "" {
+		old.Mail = ""
+	}
+	whole := Person{Name: cmp.Or(has.Name, old.Name), Mail: cmp.Or(has.Mail, old.Mail)}
+	whole.Customer = cmp.Or(has.Customer, old.Customer)
+	if err != nil || whole == has || p.Step == jobs.Failed {
+		return err
+	}
+	return s.Store.Tx(func(tx *sql.Tx) error {
+		isSame, err := store.Changed(tx.Exec(`update purchases set edition = edition
+			where purchase = $1 and edition = $2 and imported != ''`, p.ID, p.Edition))
+		if err != nil || !isSame {
+			return err
+		}
+		return s.writePerson(tx, p.ID, whole)
+	})
+}
+
+// IsPaidBefore reports whether the purchase was sold by another system, which has booked its income.
+func (p *Purchase) IsPaidBefore() bool {
+	return p.Request.Old != nil && p.Request.Old.ReserveUntil == 0
+}

@@ -1,0 +1,143 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"database/sql"
+	"errors"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// ErrTouched says that an order stays, since it was changed, scanned, refunded or paid after its import.
+var ErrTouched = errors.New("sale: the order was changed or used after its import")
+
+// IsTakenBack reports whether staff have taken the purchase's import back, or are doing so.
+func (p *Purchase) IsTakenBack() bool { return p.Request.Old != nil && p.Request.Old.IsTakenBack }
+
+// TakeBack ends an imported order without a mail or a refund, so that it can be imported again. Repeating it changes
+// nothing. It returns ErrTouched if the order stays, and ErrBusy if it is still under way.
+func (s *Sale) TakeBack(ctx context.Context, id, who string) error {
+	s.Queue().Run(ctx, id)
+	a := &orderhistory.Action{Who: who, What: "Import taken back"}
+	if err := s.beginTakingBack(ctx, id, a); err != nil {
+		return err
+	}
+	p, err := s.awaitImport(ctx, id)
+	if err == nil && p.Import != "" {
+		return ErrTouched
+	}
+	return err
+}
+
+func (s *Sale) beginTakingBack(ctx context.Context, id string, a *orderhistory.Action) error {
+	seen, err := s.readState(ctx, id)
+	if err != nil {
+		return err
+	}
+	p, err := s.Await(ctx, id, tillPatience)
+	switch {
+	case err != nil:
+		return err
+	case p.Request.Old == nil:
+		return ErrNotFound
+	case p.Import == "" || p.IsTakenBack():
+		return nil
+	case p.Busy:
+		return ErrBusy
+	}
+	p.Request.Old.IsTakenBack = true
+	if p.IsPaidBefore() {
+		return s.cancelImported(ctx, p, seen, a)
+	}
+	return s.releaseImported(ctx, p, seen, a)
+}
+
+// cancelImported cancels all tickets of an imported order, as a refund does.
+func (s *Sale) cancelImported(ctx context.Context, p *Purchase, seen rowState, a *orderhistory.Action) error {
+	isOtherMoney := func(m Payment) bool { return m.Means != Opening }
+	if p.Billing != "" || p.Outstanding != 0 || p.IsDoubted() || slices.ContainsFunc(p.Payments, isOtherMoney) {
+		return ErrTouched
+	}
+	if !Resting.Has(p.Step) {
+		return ErrBusy
+	}
+	tickets, err := s.Tickets(ctx, p)
+	if err != nil {
+		return err
+	}
+	pl, err := s.Plan(ctx, p, Wish{Kind: ToRefund, Tickets: namesOf(tickets), ByStaff: true, OnlyTicked: true})
+	if err != nil {
+		return err
+	}
+	used, err := s.usedTickets(ctx, p)
+	if err != nil {
+		return err
+	}
+	isChanged := func(o *client.Order) bool { return len(o.Removed)+len(o.Repriced) > 0 }
+	if pl.Err() != nil || len(used)+len(pl.Stays) > 0 || len(pl.endings) != len(p.Parts()) ||
+		slices.ContainsFunc(pl.books.orders(), isChanged) {
+		return ErrTouched
+	}
+	terms := accepted{First: pl.endings[0].Part, Version: pl.endings[0].version, Action: rand.Text()}
+	return s.change(ctx, p.ID, store.InOrder(
+		func(tx *sql.Tx) error { return seen.seize(tx, Cancel, 0) },
+		func(tx *sql.Tx) error { return s.History().AddAs(tx, terms.Action, p.ID, a) },
+		p.set(`cancelling = $2, accepted = $3, request = $4`, asJSON{pl.Names()}, asJSON{terms}, asJSON{&p.Request}),
+	))
+}
+
+// releaseImported releases an imported reservation, unless some of it is paid. It may have ended already.
+func (s *Sale) releaseImported(ctx context.Context, p *Purchase, seen rowState, a *orderhistory.Action) error {
+	next := Undo
+	switch {
+	case p.Step == jobs.Failed && p.PlaceCount() == p.Request.Old.Places:
+		next = Settle
+	case p.PayUntil == 0 && p.SoldAt == 0, Holding.Has(p.Step), p.Step == Undo:
+		return ErrBusy
+	case p.Step != Cart || p.Payments.Sum() != 0 || p.PlaceCount() != p.Request.Old.Places:
+		return ErrTouched
+	}
+	return s.change(ctx, p.ID, store.InOrder(
+		func(tx *sql.Tx) error { return seen.seize(tx, next, 0) },
+		func(tx *sql.Tx) error { return s.History().Add(tx, p.ID, a) },
+		p.set(`request = $2`, asJSON{&p.Request}),
+	))
+}
+
+// endImport returns the function that must be written before an imported order is settled, or nil. An order that has
+// ended without a refund loses its payment. An order whose tickets the core has kept is not taken back after all.
+func (s *Sale) endImport(p *Purchase, sold *sold) func(*sql.Tx) error {
+	switch {
+	case !p.IsPaidBefore() || p.Import == "":
+	case sold.places == 0 && (p.SoldAt == 0 || p.IsTakenBack()):
+		return store.InOrder(p.unbookOpening, s.forgetImport(p))
+	case p.IsTakenBack():
+		p.Request.Old.IsTakenBack = false
+		return p.set(`request = $2`, asJSON{&p.Request})
+	}
+	return nil
+}
+
+// forgetFailedImport works like forgetImport for a purchase that fails. A reservation that has lapsed or was released
+// stays in its import, so that the same file does not bring it back.
+func (s *Sale) forgetFailedImport(p *Purchase) func(*sql.Tx) error {
+	if p.Import == "" || !p.IsPaidBefore() && !p.IsTakenBack() && p.PayUntil > 0 {
+		return nil
+	}
+	return s.forgetImport(p)
+}
+
+// forgetImport returns the function that takes a purchase out of its import, and deletes its buyer.
+func (s *Sale) forgetImport(p *Purchase) func(*sql.Tx) error {
+	return func(tx *sql.Tx) error {
+		_, err := tx.Exec(`delete from people where purchase = $1`, p.ID)
+		return cmp.Or(err, nameindex.ReplaceBuyer(tx, s.Store.Keys, p.ID, ""), p.set(`imported = ''`)(tx))
+	}
+}

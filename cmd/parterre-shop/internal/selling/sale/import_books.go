@@ -1,0 +1,62 @@
+package sale
+
+import (
+	"context"
+	"database/sql"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/journal"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// The old system has booked the income of an imported order. So its sale is posted as usual, and one entry reverses
+// that against the account for the opening. This entry stays as it is, and a later refund lowers income and VAT.
+
+// reverseOldIncome returns the function that posts that entry, or nil if the purchase has it or needs none. It works
+// from the orders as they were sold, since a recovery may come after a refund. Taking the import back undoes it.
+func (s *Sale) reverseOldIncome(ctx context.Context, p *Purchase, sold *sold) (func(*sql.Tx) error, error) {
+	paid, subject := p.Payments.By(Opening), journal.OfImport+p.ID
+	if p.IsTakenBack() {
+		return func(tx *sql.Tx) error { return journal.Post(tx, subject, jobs.Now()) }, nil
+	}
+	if paid == 0 {
+		return nil, nil
+	}
+	var isPosted bool
+	err := s.Store.QueryRowContext(ctx, `select exists (select 1 from postings where subject = $1)`, subject).Scan(&isPosted)
+	if err != nil || isPosted {
+		return nil, err
+	}
+	first := standing{currency: p.Currency}
+	rest := BillLine{Event: p.Event, Category: restoredSum, Quantity: 1} // orders may be lost, or have other prices by now
+	for _, o := range sold.orders {
+		o = withBack(o, func(gone client.RemovedPlace) bool { return gone.Why == WhyCancelled })
+		first.bill.addPlaces(o.Event, o.Places)
+		first.bill.addFees(o.Event, o.Fees)
+	}
+	if len(first.bill) > 0 {
+		rest.Event, rest.Category = first.bill[0].Event, first.bill[0].Category
+	}
+	rest.Price = paid - first.bill.total()
+	first.bill.add(&rest)
+	if err := s.addVAT(ctx, first.bill, p.Bill); err != nil {
+		return nil, err
+	}
+	rows := first.sales(sold.kinds)
+	for i := range rows {
+		r := &rows[i]
+		r.Kind, r.Debit, r.Amount, r.VAT = journal.KindImported, journal.Opening, -r.Amount, -r.VAT
+	}
+	return func(tx *sql.Tx) error { return journal.Post(tx, subject, jobs.Now(), rows...) }, nil
+}
+
+// unbookOpening reverses the payment of an imported order that has ended without a refund.
+func (p *Purchase) unbookOpening(tx *sql.Tx) error {
+	if paid := p.Payments.By(Opening); paid != 0 {
+		m := &Payment{Purchase: p.ID, Means: Opening, Amount: -paid, Currency: p.Currency}
+		if _, err := book(tx, m); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,157 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// FindImported compares an old order with its purchase, and writes nothing. It returns nil if the order is not
+// imported, or is taken back.
+func (s *Sale) FindImported(ctx context.Context, o *OldOrder) (*ImportedOrder, error) {
+	id, exists, err := s.purchaseFor(ctx, o.Key)
+	if err != nil || !exists {
+		return nil, err
+	}
+	p, err := s.Find(ctx, id)
+	if err != nil || p.Import == "" || p.IsTakenBack() || p.SoldAt == 0 && p.PayUntil == 0 {
+		return nil, err
+	}
+	return s.compareImport(ctx, p, o)
+}
+
+// compareImport compares an old order with what its purchase was sold with. A later file lacks the events that have
+// begun since, so these do not count, and neither does the price of a subscription with such an event.
+func (s *Sale) compareImport(ctx context.Context, p *Purchase, o *OldOrder) (*ImportedOrder, error) {
+	found := &ImportedOrder{ID: p.ID, Import: p.Import, IsNew: p.IsNew}
+	if p.IsNew {
+		return found, nil
+	}
+	type placeAt struct{ event, label string }
+	asked, has, isAsked := map[placeAt]int{}, map[placeAt]int{}, map[string]bool{}
+	surplus, isShortened := map[bool]int64{}, false // of the subscriptions, and of the single tickets
+	for _, place := range o.Places {
+		surplus[place.Subscription != ""] += place.Price
+		for _, event := range place.Events {
+			asked[placeAt{event, place.label()}]++
+			isAsked[event] = true
+		}
+	}
+	for _, l := range p.Lines {
+		events, err := s.withoutPast(ctx, l.Events(), isAsked)
+		if err != nil {
+			return nil, err
+		}
+		if len(events) > 0 {
+			surplus[l.IsSeason()] -= l.Total
+			isShortened = isShortened || len(events) < len(l.Events())
+		}
+		for _, event := range events {
+			for _, place := range singles(l.Places) {
+				has[placeAt{event, labelOf(&place)}]++
+			}
+		}
+	}
+	isPaid := o.ReserveUntil == 0
+	hasOtherPrices := isPaid && (surplus[false] != 0 || surplus[true] != 0 && !isShortened)
+	found.Differs = !maps.Equal(asked, has) || isPaid != p.IsPaidBefore() || hasOtherPrices
+	return found, nil
+}
+
+// withoutPast returns the events that are asked for, or have yet to take place.
+func (s *Sale) withoutPast(ctx context.Context, events []string, isAsked map[string]bool) (left []string, _ error) {
+	for _, key := range events {
+		if isAsked[key] {
+			left = append(left, key)
+			continue
+		}
+		switch e, err := s.cachedEvent(ctx, key); {
+		case client.CodeOf(err) == client.CodeUnknownEvent:
+		case err != nil:
+			return nil, err
+		case e.State != stateCancelled && (e.StartsAt == nil || e.StartsAt.After(time.Now())):
+			left = append(left, key)
+		}
+	}
+	return left, nil
+}
+
+// soldTicket is a ticket of an imported order, as the shop's copy has it.
+type soldTicket struct {
+	name, label, ticketType string // an ended ticket has no name
+	total                   int64
+}
+
+// ticketsFor returns the tickets of an old order's places. Equal places of an area get theirs in the order of the sale.
+func (s *Sale) ticketsFor(ctx context.Context, p *Purchase, o *OldOrder) ([][]string, error) {
+	type kind struct {
+		event    string
+		isSeason bool
+	}
+	left := map[kind][]soldTicket{}
+	for _, l := range p.Lines {
+		for _, part := range l.Parts() {
+			some, err := store.All(s.Store.Rows(ctx, `select case when cancelled_at is null then ticket else '' end,
+				place, ticket_type, price + fees from tickets where event = $1 and order_id = $2
+				order by length(ticket), ticket`, part.Event, part.Hold),
+				func(t *soldTicket) []any { return []any{&t.name, &t.label, &t.ticketType, &t.total} })
+			if err != nil {
+				return nil, err
+			}
+			of := kind{part.Event, l.IsSeason()}
+			left[of] = append(left[of], some...)
+		}
+	}
+	names := make([][]string, len(o.Places))
+	for i, place := range o.Places {
+		names[i] = make([]string, len(place.Events))
+		for evening, event := range place.Events {
+			of := kind{event, place.Subscription != ""}
+			if at := place.findTicket(left[of], evening); at >= 0 {
+				names[i][evening] = left[of][at].name
+				left[of] = slices.Delete(left[of], at, at+1)
+			}
+		}
+	}
+	return names, nil
+}
+
+// findTicket returns the index of the ticket that is most like the place at one of its evenings, or -1.
+func (pl *OldPlace) findTicket(tickets []soldTicket, evening int) int {
+	best, most := -1, -1
+	for i, t := range tickets {
+		likeness := 2*store.Bit(t.total == pl.PriceAt(evening)) + store.Bit(t.ticketType == cmp.Or(pl.Type, t.ticketType))
+		if t.label == pl.label() && likeness > most {
+			best, most = i, likeness
+		}
+	}
+	return best
+}
+
+// ImportedIDs returns the next purchases of an import after an ID. The name "" stands for all imports.
+func (s *Sale) ImportedIDs(ctx context.Context, name, after string, most int) ([]string, error) {
+	return s.Store.Texts(ctx, `select purchase from purchases where imported != '' and $1 in ('', imported)
+		and purchase > $2 order by purchase limit $3`, name, after, most)
+}
+
+// ImportSum counts the orders and gift cards of an import that are not taken back.
+type ImportSum struct {
+	Name                    string
+	AtMillis, Orders, Cards int64
+}
+
+// Imports returns the imports of which orders or gift cards are left, the newest first.
+func (s *Sale) Imports(ctx context.Context) ([]ImportSum, error) {
+	const query = `select imported, min(created), cast(sum(is_order) as bigint), cast(sum(1 - is_order) as bigint) from (
+			select imported, created, 1 as is_order from purchases where imported != ''
+			union all select imported, created, 0 from codes where imported != ''
+		) as brought group by imported order by 2 desc, 1`
+	return store.All(s.Store.Rows(ctx, query), func(i *ImportSum) []any {
+		return []any{&i.Name, &i.AtMillis, &i.Orders, &i.Cards}
+	})
+}

@@ -1,0 +1,138 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"database/sql"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// moveIn holds all places of an old order, and pays or reserves them. One refusal undoes the whole order.
+func (s *Sale) moveIn(ctx context.Context, p *Purchase) (jobs.Next, error) {
+	next, err := s.fillOldCart(ctx, p)
+	if refusal, isRefused := errors.AsType[*ImportRefusal](err); isRefused {
+		p.Refused = []Refusal{{Event: refusal.Event, Reason: refusal.Reason}}
+		next = p.cannotHold(refusal.Reason)
+		next.Write = store.InOrder(next.Write, p.writeLines)
+		return next, nil
+	}
+	if err != nil {
+		return jobs.Next{}, err
+	}
+	if !p.IsPaidBefore() {
+		return s.reserveOld(ctx, p, next)
+	}
+	p.Payment = AtTill
+	next.Step, next.Wait, next.Write = Confirm, 0, p.set(`payment = $2`, AtTill)
+	if p.Amount > 0 {
+		p.Payments = Payments{{Purchase: p.ID, Means: Opening, Amount: p.Amount, Currency: p.Currency}}
+		next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error {
+			_, err := book(tx, &p.Payments[0])
+			return err
+		})
+	}
+	return next, nil
+}
+
+// reserveOld returns the step that keeps the cart of an unpaid old order until its deadline.
+func (s *Sale) reserveOld(_ context.Context, p *Purchase, cart jobs.Next) (jobs.Next, error) {
+	if p.PayUntil >= p.Request.Old.ReserveUntil {
+		return cart, nil
+	}
+	return jobs.Next{Step: Undo, Write: store.InOrder(p.set(`reason = $2`, client.CodeHoldExpired), p.writeLines)}, nil
+}
+
+// fillOldCart holds the places of an old order, and returns the step that writes them into its cart.
+func (s *Sale) fillOldCart(ctx context.Context, p *Purchase) (next jobs.Next, err error) {
+	held, paid := holds{}, int64(0)
+	for _, l := range p.Lines {
+		if held[l], err = s.holdOldLine(ctx, p, l); err != nil {
+			return next, err
+		}
+		for i := range l.Old {
+			paid += l.Old[i].Price
+		}
+		l.Places, l.Old = placesOf(held[l]), nil
+		l.Choice = l.Naming(l.ID, l.Places).Choice
+	}
+	p.arrange()
+	next, err = s.fillCart(ctx, p, held)
+	if err == nil && (next.Step != Cart || p.IsPaidBefore() && p.Amount != paid) {
+		err = &ImportRefusal{Reason: ReasonPriceChanged}
+	}
+	return next, err
+}
+
+// holdOldLine holds the old places of a line at each of its events. After an error the line has the holds that were
+// made, and must give them back.
+func (s *Sale) holdOldLine(ctx context.Context, p *Purchase, l *Line) (held []client.Hold, _ error) {
+	if l.Choice.Season != nil {
+		l.Buyer = p.seasonBuyer()
+	}
+	for i, event := range l.Old[0].Events {
+		e, err := s.Core.Event(ctx, event)
+		if err != nil {
+			return nil, asRefusal(event, err)
+		}
+		p.Currency = cmp.Or(p.Currency, e.Currency)
+		if e.Currency != p.Currency {
+			return nil, &ImportRefusal{event, ReasonCurrency}
+		}
+		request := client.HoldRequest{Buyer: l.BuyerIn(p), Override: true}
+		if request.Selection, err = l.oldSelection(e, i, p.IsPaidBefore()); err != nil {
+			return nil, err
+		}
+		h, err := s.holdInAnyAllotment(ctx, l, event, request)
+		if err != nil {
+			return nil, asRefusal(event, err)
+		}
+		if !isHeld(h, request.Buyer) { // a key that comes again may find that its hold has expired
+			return nil, &ImportRefusal{event, client.CodeHoldExpired}
+		}
+		l.addHold(h)
+		held = append(held, *h)
+	}
+	return held, nil
+}
+
+// allotmentsAtOnce is how many allotments a request may name beside the open places.
+const allotmentsAtOnce = 15
+
+// holdInAnyAllotment holds open places if it can, and else those of the event's allotments. A repeated call gets the
+// same hold.
+func (s *Sale) holdInAnyAllotment(ctx context.Context, l *Line, event string, r client.HoldRequest) (*client.Hold, error) {
+	hold := func() (*client.Hold, error) {
+		body, _ := json.Marshal([]any{event, r, r.Tickets}) // a key belongs to one body
+		return s.Core.Hold(ctx, event, r, client.WithKey(fmt.Sprintf("%s/%.8x", l.Key, sha256.Sum256(body))))
+	}
+	h, refusal := hold()
+	if !IsRefusal(refusal) {
+		return h, refusal
+	}
+	all, err := s.Core.Allotments(ctx, event)
+	if err != nil {
+		return nil, err
+	}
+	var names []string
+	for _, a := range all.Allotments {
+		if a.Free+a.Held+a.Sold > 0 {
+			names = append(names, a.Allotment)
+		}
+	}
+	for some := range slices.Chunk(names, allotmentsAtOnce) {
+		r.Allotments = append([]string{"open"}, some...)
+		h, refusal = hold()
+		if !IsRefusal(refusal) {
+			break
+		}
+	}
+	return h, refusal
+}

@@ -1,0 +1,199 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"slices"
+	"strconv"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// OldOrder is an order of the system that a house has used before.
+type OldOrder struct {
+	Key      string // tells it from all other old orders; only a keyed hash is stored
+	Import   string // the name of the import
+	Buyer    Person
+	Customer string // the ID of the buyer's record; "" = there is none
+	Language string
+	Who      string // imports it
+	Places   []OldPlace
+	// ReserveUntil is in milliseconds. Above 0, nothing is paid yet, and the places are reserved at today's prices.
+	ReserveUntil int64
+}
+
+func (o *OldOrder) buyer() Person {
+	who := o.Buyer
+	who.Customer = cmp.Or(o.Customer, who.Customer)
+	return who
+}
+
+// OldPlace is one place of an old order: a seat, a table, or one place in an area.
+type OldPlace struct {
+	// Events has the key of its event, or those of a subscription's coming evenings, the earliest first.
+	Events       []string `json:"events"`
+	Subscription string   `json:"subscription,omitempty"` // its ID; "" = this is a single ticket
+	Seat         string   `json:"seat,omitempty"`
+	Area         string   `json:"area,omitempty"`
+	Table        string   `json:"table,omitempty"`
+	Type         string   `json:"type,omitempty"`  // "" = the event's first type, or the subscription's own
+	Price        int64    `json:"price,omitempty"` // for all its events, with the fees per ticket
+}
+
+// PriceAt returns the share of the price for one of the place's events. The first events bear the remainder.
+func (pl *OldPlace) PriceAt(i int) int64 {
+	count := int64(len(pl.Events))
+	return (pl.Price + count - 1 - int64(i)) / count
+}
+
+func (pl *OldPlace) label() string { return pl.Seat + pl.Table + pl.Area }
+
+func (pl *OldPlace) isValid() bool {
+	hasEvents := len(pl.Events) == 1 || len(pl.Events) > 1 && pl.Subscription != ""
+	return hasEvents && pl.Price >= 0 && pl.label() != "" && pl.label() == cmp.Or(pl.Seat, pl.Table, pl.Area)
+}
+
+// MostOldLines is how many performances and subscriptions a paid old order may have.
+const MostOldLines = 100
+
+// linesFor returns a line for each performance and each subscription of an old order.
+func (s *Sale) linesFor(ctx context.Context, o *OldOrder) (lines []*Line, _ error) {
+	if o.Key == "" || o.Import == "" || len(o.Places) == 0 {
+		return nil, errors.New("sale: an old order needs a key, the name of its import, and places")
+	}
+	most := MostOldLines
+	if o.ReserveUntil > 0 {
+		most = MostLines
+	}
+	for _, place := range o.Places {
+		if !place.isValid() {
+			return nil, &ImportRefusal{Reason: client.CodeInvalid}
+		}
+		at := slices.IndexFunc(lines, func(l *Line) bool {
+			return l.Old[0].Subscription == place.Subscription && slices.Equal(l.Old[0].Events, place.Events)
+		})
+		if at < 0 {
+			at = len(lines)
+			lines = append(lines, &Line{ID: strconv.Itoa(at), Event: place.Events[0], Key: rand.Text(), IsNew: true})
+		}
+		lines[at].Old = append(lines[at].Old, place)
+		if len(lines) > most {
+			return nil, &ImportRefusal{Reason: ReasonCartFull}
+		}
+		if len(lines[at].Old) > mostStaffPlaces {
+			return nil, &ImportRefusal{place.Events[0], ReasonTooMany}
+		}
+	}
+	return lines, s.nameSubscriptions(ctx, lines)
+}
+
+// nameSubscriptions gives the lines of subscriptions their requests, by which they are renewed.
+func (s *Sale) nameSubscriptions(ctx context.Context, lines []*Line) error {
+	for _, l := range lines {
+		first := l.Old[0]
+		if first.Subscription == "" {
+			continue
+		}
+		all, err := shows.Tables{Store: s.Store}.ReadSubscriptions(ctx)
+		if err != nil {
+			return err
+		}
+		stored := all.WithID(first.Subscription)
+		if stored == nil {
+			return &ImportRefusal{l.Event, client.CodeNotOnSale}
+		}
+		l.Choice.Season = &SeasonRequest{ID: stored.ID(), Type: stored.Type(), Events: first.Events}
+		for i := range l.Old {
+			l.Old[i].Type = cmp.Or(l.Old[i].Type, stored.Type())
+		}
+	}
+	return nil
+}
+
+// CheckImport returns the [ImportRefusal] that an old order would get even if all its places were free.
+func (s *Sale) CheckImport(ctx context.Context, o *OldOrder) error {
+	lines, err := s.linesFor(ctx, o)
+	if err != nil {
+		return err
+	}
+	var currency string
+	for _, l := range lines {
+		for i, key := range l.Old[0].Events {
+			e, err := s.cachedEvent(ctx, key)
+			if err != nil {
+				return asRefusal(key, err)
+			}
+			currency = cmp.Or(currency, e.Currency)
+			if e.Currency != currency {
+				return &ImportRefusal{key, ReasonCurrency}
+			}
+			if _, err := l.oldSelection(e, i, o.ReserveUntil == 0); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// cachedEvent reads an event, from the shop's cache if there is one.
+func (s *Sale) cachedEvent(ctx context.Context, key string) (*client.Event, error) {
+	if s.ReadEvent == nil {
+		return s.Core.Event(ctx, key, client.Strong())
+	}
+	e, err := s.ReadEvent(ctx, key)
+	if err != nil {
+		return nil, err
+	}
+	return &e.Event, nil
+}
+
+// asRefusal turns the core's refusal at an event into an [ImportRefusal], and returns any other error as it is.
+func asRefusal(event string, err error) error {
+	if isHopeless(err) || client.CodeOf(err) == client.CodeNotAllowed {
+		return &ImportRefusal{event, cmp.Or(client.CodeOf(err), client.CodeInvalid)}
+	}
+	return err
+}
+
+// oldSelection asks for the old places of a line at one of its evenings: at their old prices if they are paid.
+func (l *Line) oldSelection(e *client.Event, evening int, arePaid bool) (client.Selection, error) {
+	var places []client.Place
+	for _, old := range l.Old {
+		place := client.Place{Seat: old.Seat, Table: old.Table, Area: old.Area, Type: old.Type}
+		if arePaid {
+			var isCovered bool
+			place.Price, isCovered = lessFees(old.PriceAt(evening), e.Fees)
+			if !isCovered {
+				return client.Selection{}, &ImportRefusal{e.Event, ReasonBelowFee}
+			}
+		}
+		places = AddPlace(places, place)
+	}
+	if arePaid {
+		return *repricing(places).Add, nil
+	}
+	var listed Choice
+	for i := range places {
+		listed.AskFor(&places[i])
+	}
+	listed.Tickets = listed.TypedSeats
+	return listed.Selection, nil
+}
+
+// lessFees returns the price with which a ticket costs a total, and reports whether there is such a price.
+func lessFees(total int64, fees []client.Fee) (price int64, exists bool) {
+	var ofFree, ofPaid int64
+	for _, fee := range fees {
+		if fee.Per != "ticket" {
+			continue
+		}
+		ofPaid += fee.Amount
+		if !fee.PaidOnly {
+			ofFree += fee.Amount
+		}
+	}
+	return max(0, total-ofPaid), total == ofFree || total > ofPaid
+}
