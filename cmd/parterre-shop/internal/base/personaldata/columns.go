@@ -36,7 +36,8 @@ const (
 	bought = `purchase in (select purchase from people where mail_hash = $1)`
 	staff  = ` in (select person from staff_people where mail_hash = $1)`
 	unsold = `exists (select 1 from purchases p
-		where p.purchase = own.purchase and p.step = 'failed' and p.sold_at = 0 and p.created < $2)`
+		where p.purchase = own.purchase and p.step = 'failed' and p.sold_at = 0 and p.created < $2
+		and p.reserved_until < $2)`
 	recentBuyer = `select 1 from people b cross join purchases p where p.purchase = b.purchase and p.created >= $2 and `
 
 	byMailbox = `mailbox = $1` // here $1 is the hash of the address's narrow mailbox

@@ -64,7 +64,7 @@ var harmless = map[string]string{
 		"payment_url currency amount captured refunded sold_at reason cancelling accepted called_off bill fees_kept season asked_at " +
 		"unfunded owed charged_back marks told outstanding code code_uses code_limit discount gift_card billing edit " +
 		"corrections edition reissued old_codes provider code_tickets borrowed lender due_for cart_event " +
-		"lines dates refused joined choices method refund_until",
+		"lines dates refused joined choices method refund_until reserved_until reserved_for",
 	"kept_at_paypal":    "purchase",
 	"refund_accounts":   "purchase edition created",
 	"provider_readings": "provider newest at knows_paypal",

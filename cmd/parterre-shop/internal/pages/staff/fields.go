@@ -88,7 +88,7 @@ var offers = form.Offers{
 
 	// The till, and its forms in releases up to 0.3.0
 	"POST /staff/sell": `cart last instead exchanged date view find show tendered ask id seen sum cash places pick press
-		customer seek search renew
+		customer seek search renew reserve phone until take tick split release
 		refund text join drop waive waive_surcharge no_code no_card open pay codes` + customerFields + recipientFields,
 	"POST /staff/events/{event}/sell":                oldSaleFields,
 	"POST /staff/orders/{purchase}/exchange/{event}": "?ticket" + oldSaleFields,

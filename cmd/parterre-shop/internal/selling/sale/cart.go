@@ -40,13 +40,17 @@ func (s *Sale) fillCart(ctx context.Context, p *Purchase, held holds) (jobs.Next
 	if err = cmp.Or(s.addVAT(ctx, p.Bill, nil), s.noteCredit(ctx, p), s.shareDeadline(ctx, p, held)); err != nil {
 		return jobs.Next{}, err
 	}
-	return jobs.Next{
+	next := jobs.Next{
 		Step: Cart, Wait: time.Until(time.UnixMilli(p.PayUntil)), Write: p.refuseCardForCard,
 		Update: withStep(`event = $8, hold = $9, lines = $10, bill = $11, amount = $12, currency = $13, pay_until = $14,
 			discount = $15, choices = choices + $16, dates = $17, worth = $18, credit = $19`,
 			p.Event, p.Lines[0].Hold, asJSON{p.Lines}, asJSON{p.Bill}, p.Amount, p.Currency, p.PayUntil, p.Discount, choices,
 			p.dates(), p.Worth, p.Credit),
-	}, nil
+	}
+	if p.IsReserved() {
+		next = p.rest(next)
+	}
+	return next, nil
 }
 
 // addUp works out the bill and the sums of a cart, and returns the places of each hold.

@@ -34,12 +34,13 @@ const (
 	CaseRestored = "restored"        // a recovery has left something to do
 
 	CaseUnfinished = "unfinished" // some tickets have not followed an accepted change
+	CaseUnreserved = "unreserved" // a reservation has lost places, and its customer does not know
 )
 
 // CaseKinds are all of them, the most urgent first.
 var CaseKinds = []string{
 	CaseRestored, CaseFailed, CaseRefused, CaseTooOld, CaseHeld, CaseUnfunded, CaseDispute, CaseLost, CaseUnknown,
-	CaseStuck, CaseUnfinished, CaseGiveBack, CaseMissing, CaseBlocked, CaseUnclear, CasePending,
+	CaseStuck, CaseUnfinished, CaseUnreserved, CaseGiveBack, CaseMissing, CaseBlocked, CaseUnclear, CasePending,
 }
 
 // Case is a row of money_cases: money that needs a person.

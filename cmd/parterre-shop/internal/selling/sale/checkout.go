@@ -165,6 +165,9 @@ func (s *Sale) checkOutFor(
 		if err != nil || now.Version() != p.Version() {
 			return cmp.Or(err, ErrSumChanged)
 		}
+		if next == Open && now.ReservedUntil > 0 { // an unpaid link would end it within a day
+			return ErrReserved
+		}
 		if err := s.History().Add(tx, p.ID, a); err != nil {
 			return err
 		}

@@ -26,6 +26,9 @@ const tillPatience = 5 * time.Second
 // held again. The line's ID comes with the form, and makes the calls idempotent.
 func (s *Sale) Rechoose(ctx context.Context, staff *client.Client, p *Purchase, old []*Line, l *Line) error {
 	ctx = context.WithoutCancel(ctx)
+	if err := s.checkAddition(ctx, p, old, l); err != nil {
+		return err
+	}
 	err := s.rechoose(ctx, staff, p, old, l)
 	if err == nil || isHopeless(err) || errors.Is(err, ErrNoCart) || errors.Is(err, ErrCartFull) {
 		s.releaseStrays(ctx, staff, p.ID, l.Event) // after another error the form comes again, and needs its hold
@@ -148,6 +151,9 @@ func (s *Sale) ExchangeInCart(ctx context.Context, p, old *Purchase, x *Plan) er
 		if now.Request.Instead != "" {
 			return nil
 		}
+		if now.IsReserved() {
+			return ErrReservedExchange
+		}
 		now.Replace(old, x)
 		return now.inheritCode(tx)
 	})
@@ -173,12 +179,26 @@ func (s *Sale) CheckHolds(ctx context.Context, p *Purchase) (areHeld bool, err e
 	for _, part := range p.Parts() {
 		h, err := s.Core.GetHold(ctx, part.Event, part.Hold)
 		if IsRefusal(err) || err == nil && h.State != "held" && h.State != "confirmed" {
-			return false, s.ReadCartAgain(ctx, p.ID)
+			return s.readAfterLoss(ctx, p)
 		}
 		if err != nil {
 			return false, err
 		}
 	}
+	return true, nil
+}
+
+// readAfterLoss fills a cart anew that has lost a hold. It reports whether the cart is a reservation that has got all its
+// places back, and then reads it into p.
+func (s *Sale) readAfterLoss(ctx context.Context, p *Purchase) (isWhole bool, _ error) {
+	if err := s.ReadCartAgain(ctx, p.ID); err != nil || !p.IsReserved() {
+		return false, err
+	}
+	now, err := s.Await(ctx, p.ID, tillPatience)
+	if err != nil || now.Step != Cart || now.Version() != p.Version() {
+		return false, err
+	}
+	*p = *now
 	return true, nil
 }
 

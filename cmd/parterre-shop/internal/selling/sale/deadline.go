@@ -9,11 +9,14 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// longestHold is the longest extension that the core allows.
+const longestHold = 24 * time.Hour
+
 // longestCart is how long after a cart's beginning a new line may still keep the other lines held.
 const longestCart = 30*time.Minute - 2*time.Second // an extension is in whole seconds, and takes a moment
 
 // shareDeadline gives a cart the deadline of its earliest hold. A new date first extends the other lines to its own
-// deadline, and a new extra is extended to the cart's.
+// deadline, and a new extra is extended to the cart's. A reservation keeps its own deadline.
 func (s *Sale) shareDeadline(ctx context.Context, p *Purchase, held holds) error {
 	var wanted int64
 	isNew := map[*Line]bool{}
@@ -25,6 +28,9 @@ func (s *Sale) shareDeadline(ctx context.Context, p *Purchase, held holds) error
 		if isNew[l] && !l.IsExtra && p.PayUntil > 0 {
 			wanted = max(wanted, min(l.Until, p.Created+longestCart.Milliseconds()))
 		}
+	}
+	if p.IsReserved() {
+		return s.extendReserved(ctx, p)
 	}
 	for _, l := range p.Lines {
 		until := wanted
@@ -95,7 +101,9 @@ func (s *Sale) extendForPaying(ctx context.Context, p *Purchase, events map[*Lin
 // KeepFor keeps a purchase's places for a time from now, and notes that in PayUntil. A key without the role box_office
 // needs one of the extensions that the event allows.
 func (s *Sale) KeepFor(ctx context.Context, p *Purchase, long time.Duration) error {
-	const longestHold = 24 * time.Hour // that the core allows
+	if p.IsReserved() {
+		return ErrReserved
+	}
 	seconds := int(math.Ceil(min(long, longestHold).Seconds()))
 	for _, l := range p.Lines {
 		err := l.extend(ctx, s.Core, seconds, true, "")

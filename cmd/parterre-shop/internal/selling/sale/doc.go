@@ -34,6 +34,8 @@
 //
 // An order from another system begins in the step move_in, and is paid by the means [Opening] (import.go).
 //
+// A reservation is a cart that is kept until a deadline, for longer than the core holds places (reservation.go).
+//
 // A limit for each person is counted in the transaction that writes confirm (limit.go).
 //
 // Money outside the provider is a list of [Payment] rows: cash, card terminal, bank and gift cards. The provider is

@@ -189,12 +189,13 @@ func (s *Sale) followEvent(ctx context.Context, p *Purchase, begins *time.Time) 
 }
 
 // FollowEvent schedules the unpaid invoices of an event for settling, since its date has changed. It treats a busy
-// purchase as settleAgain does.
+// purchase as settleAgain does. The deadlines of reservations follow, too.
 func FollowEvent(event string) func(*sql.Tx) error {
-	return store.Statement(`update purchases as p set stale = busy, version = version + 1 - busy,
+	invoices := store.Statement(`update purchases as p set stale = busy, version = version + 1 - busy,
 		step = case busy when 0 then $2 else step end, due = case busy when 0 then $3 else due end
 		where billing != '' and outstanding > 0 and pay_until > 0 and (busy = 1 or step = $4)
 		and `+HasDate("$1"), event, Settle, jobs.Now(), Owed)
+	return store.InOrder(invoices, wakeReservationsOf(event))
 }
 
 // ErrNoMoreTime says that an invoice cannot be due any later, since its tickets are needed for the event.

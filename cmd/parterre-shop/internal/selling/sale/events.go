@@ -106,7 +106,7 @@ func (s *Sale) cancelPage(ctx context.Context, event string, page *client.OrderP
 		}
 	}
 	if page.Next == "" {
-		return jobs.Next{Step: jobs.Done}, nil
+		return jobs.Next{Step: jobs.Done, Write: wakeReservationsOf(event)}, nil
 	}
 	keepLast := store.Statement(`update cancelled_events set last_order = $2 where event = $1`, event, page.Next)
 	return jobs.Next{Step: cancelOrders, Write: keepLast}, nil

@@ -38,6 +38,11 @@ func (s *Sale) hold(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 	if err := s.releaseLeaving(ctx, p); err != nil {
 		return jobs.Next{}, err
 	}
+	if p.IsReserved() {
+		if next, err := s.keepReserved(ctx, p); err != nil || next.Step != "" {
+			return next, err
+		}
+	}
 	if next, err := s.assessLines(ctx, p); err != nil || next.Step != "" {
 		return next, err
 	}
@@ -157,9 +162,9 @@ func isHeld(h *client.Hold, buyer string) bool {
 const cartTime = 8 * time.Minute
 
 // isOverdue reports whether a purchase that nobody can have paid yet is a cart's time late. Its step is then not tried
-// again, so that such rows cannot occupy the workers for good.
+// again, so that such rows cannot occupy the workers for good. A reservation ends only by its own deadline.
 func (p *Purchase) isOverdue() bool {
-	return Preparing.Has(p.Step) && time.Since(time.UnixMilli(max(p.Created, p.PayUntil))) > cartTime
+	return Preparing.Has(p.Step) && !p.IsReserved() && time.Since(time.UnixMilli(max(p.Created, p.PayUntil))) > cartTime
 }
 
 // isHopeless reports whether a request for places would be refused again. A key can be mended, and a rate limit passes.
@@ -178,7 +183,7 @@ func (p *Purchase) turnDown(l *Line, why string) jobs.Next {
 	if !l.IsLeaving {
 		next = p.cannotHold(why)
 	}
-	next.Write = store.InOrder(next.Write, p.writeLines)
+	next.Write = store.InOrder(next.Write, p.writeLines, p.reportLoss(l, why))
 	return next
 }
 

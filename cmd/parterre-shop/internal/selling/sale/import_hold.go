@@ -28,7 +28,8 @@ func (s *Sale) moveIn(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return jobs.Next{}, err
 	}
 	if !p.IsPaidBefore() {
-		return s.reserveOld(ctx, p, next)
+		next.Wait, next.Write = 0, p.reserve(p.Request.Old.ReserveUntil, 0)
+		return next, nil
 	}
 	p.Payment = AtTill
 	next.Step, next.Wait, next.Write = Confirm, 0, p.set(`payment = $2`, AtTill)
@@ -40,14 +41,6 @@ func (s *Sale) moveIn(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		})
 	}
 	return next, nil
-}
-
-// reserveOld returns the step that keeps the cart of an unpaid old order until its deadline.
-func (s *Sale) reserveOld(_ context.Context, p *Purchase, cart jobs.Next) (jobs.Next, error) {
-	if p.PayUntil >= p.Request.Old.ReserveUntil {
-		return cart, nil
-	}
-	return jobs.Next{Step: Undo, Write: store.InOrder(p.set(`reason = $2`, client.CodeHoldExpired), p.writeLines)}, nil
 }
 
 // fillOldCart holds the places of an old order, and returns the step that writes them into its cart.

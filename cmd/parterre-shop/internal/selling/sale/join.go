@@ -150,9 +150,10 @@ func (l *Line) begin() *Line {
 }
 
 // isNameFree is SQL that reports whether a row may begin again, or join a cart. A purchase with a payment may not, since
-// the state of its money may be unknown. Nor may an exchange that has moved the money of its old tickets.
+// the state of its money may be unknown. Nor may an exchange that has moved the money of its old tickets, or a reservation.
 const isNameFree = `purchases.step = 'failed' and purchases.payment = '' and purchases.payer = ''
-	and purchases.swapped = 0 and (purchases.joined = '' or exists (select 1 from purchases cart
+	and purchases.swapped = 0 and purchases.reserved_until = 0
+	and (purchases.joined = '' or exists (select 1 from purchases cart
 		where cart.purchase = purchases.joined and cart.step = 'failed'))`
 
 // takeName writes a row for the name of a choice that joins the cart. No other purchase can then get the holds that

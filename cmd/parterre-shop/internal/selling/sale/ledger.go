@@ -247,7 +247,7 @@ func (l *ledger) await() {
 func (l *ledger) write(tx *sql.Tx) (err error) {
 	for i := range l.known {
 		c := &l.known[i]
-		holds := c.Kind == CaseUnknown || c.Kind == CaseRestored || c.Kind == CaseUnfinished ||
+		holds := c.Kind == CaseUnknown || c.Kind == CaseRestored || c.Kind == CaseUnfinished || c.Kind == CaseUnreserved ||
 			slices.ContainsFunc(l.found, func(f Case) bool { return f.ID == c.ID })
 		if !holds && err == nil {
 			err = c.drop(tx)

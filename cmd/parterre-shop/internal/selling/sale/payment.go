@@ -96,9 +96,12 @@ func (s *Sale) nextLook(age time.Duration, holdEnds int64) time.Duration {
 // lookAgain schedules the next look at a payment: later, or at once if a hint came while the payment was read.
 func (s *Sale) lookAgain(p *Purchase, step string) jobs.Next {
 	wait := s.nextLook(time.Since(time.UnixMilli(p.askedAt)), p.PayUntil)
-	hurryIfStale := store.Statement(`update purchases set stale = 0, due = $2 where purchase = $1 and stale = 1`,
-		p.ID, atOnce)
-	return jobs.Next{Step: step, Wait: wait, Write: hurryIfStale}
+	return jobs.Next{Step: step, Wait: wait, Write: p.hurryIfStale()}
+}
+
+// hurryIfStale returns the function that ends a purchase's wait if news came while its step ran.
+func (p *Purchase) hurryIfStale() func(*sql.Tx) error {
+	return store.Statement(`update purchases set stale = 0, due = $2 where purchase = $1 and stale = 1`, p.ID, atOnce)
 }
 
 // paid goes on to the core, unless a performance is over, the card looks stolen or a limit is exceeded: then the money

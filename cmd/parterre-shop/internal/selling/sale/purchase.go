@@ -112,6 +112,10 @@ type Purchase struct {
 	codeTickets []string // the tickets that have the uses, as useOf names them; nil = they are not assigned yet
 	borrowed    []string // such names of the tickets of Request.Instead whose uses the cart has, if it has any uses
 
+	// ReservedUntil is the deadline of a reservation, also after it is paid or has ended; 0 = it was none.
+	ReservedUntil int64
+	reservedFor   int64 // when its first performance began as that deadline was set; 0 = it had no date
+
 	dueFor  int64 // when its event began as PayUntil was set for an invoice; 0 = it had no date
 	askedAt int64 // when the payment page was opened
 	round   int   // is part of the core's keys: it rises when the buyer chooses again
@@ -158,7 +162,7 @@ func readRow(ctx context.Context, db rowReader, id string) (p *Purchase, hasPaym
 		season, bill, asked_at, unfunded, owed, outstanding, charged_back, billing, due_for, imported,
 		code, code_uses, code_limit, discount, gift_card, provider, created, marks != '', edition, reissued,
 		old_codes, code_tickets, borrowed, exists (select 1 from payments where purchase = $1), people.name, people.mail,
-		people.customer,
+		people.customer, reserved_until, reserved_for,
 		exists (select 1 from money_cases where purchase = $1 and kind = $2 and settled_at > 0),
 		lines, refused, joined, round, worth, credit, swapped = 1, recorded, doubted, lost, method, refund_until,
 		exists (select 1 from money_cases where purchase = $1),
@@ -172,7 +176,8 @@ func readRow(ctx context.Context, db rowReader, id string) (p *Purchase, hasPaym
 			&p.askedAt, &p.Unfunded, &p.Owed, &p.Outstanding, &p.ChargedBack, &p.Billing, &p.dueFor, &p.Import,
 			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &p.Provider, &p.Created, &p.hasMarks,
 			&p.Edition, asJSON{&p.Reissued}, &p.oldCodes, asJSON{&p.codeTickets}, asJSON{&p.borrowed},
-			&hasPayments, &p.sealed.name, &p.sealed.mail, &p.sealed.customer, &p.isSettledByHand,
+			&hasPayments, &p.sealed.name, &p.sealed.mail, &p.sealed.customer, &p.ReservedUntil, &p.reservedFor,
+			&p.isSettledByHand,
 			asJSON{&p.Lines}, asJSON{&p.Refused}, &p.Joined, &p.round, &p.Worth, &p.Credit, &p.isSwapped,
 			&p.recorded, &p.doubted, asJSON{&p.lost}, &p.Method, &p.RefundUntil, &p.hasCases, &p.unclaimed)
 	if len(p.Lines) == 0 {

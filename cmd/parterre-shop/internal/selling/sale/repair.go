@@ -59,8 +59,12 @@ func (r *Repair) Begin(isDatabaseOlder bool) error {
 		c.open, store.Statement(`update money_cases set since = $2 where id = $1`, c.ID, backedUp)))
 }
 
-// End lets shops start again.
-func (r *Repair) End() error { return r.sale.Store.ExecTx(`update shop set recovering = 0`) }
+// End lets shops start again. No reservation can be paid before they have compared it with its holds.
+func (r *Repair) End() error {
+	checkReservations := store.Statement(`update purchases as p set step = $2, due = $3, busy = 0, version = version + 1
+		where `+IsReservedSQL+` and step = $1`, Cart, Hold, jobs.Now())
+	return r.sale.Store.Tx(store.InOrder(checkReservations, store.Statement(`update shop set recovering = 0`)))
+}
 
 // SellsGiftCards reports whether an event sells gift cards.
 func (r *Repair) SellsGiftCards(event string) bool { return r.kinds.isGiftCard(event) }

@@ -224,9 +224,9 @@ func (s *Sale) advance(ctx context.Context, id, from, to string, write func(*sql
 	})
 }
 
-// LeaveCart gives the places of a cart back.
+// LeaveCart gives the places of a cart back. A reservation stays.
 func (s *Sale) LeaveCart(ctx context.Context, id string) error {
-	return s.advance(ctx, id, Cart, Undo, nil)
+	return s.change(ctx, id, store.Statement(moveOnSQL+` and reserved_until = 0`, id, Cart, Undo, jobs.Now()))
 }
 
 // ErrBusy says that something else is being done with a purchase.

@@ -14,6 +14,7 @@ const (
 	Price    = "price"    // the core gives the places the prices of a code
 	Cart     = "cart"     // the buyer looks at them, and says who they are
 	Edit     = "edit"     // the core removes a place from the cart, or changes its ticket type
+	Split    = "split"    // the core takes places out of a reservation, for another one or for good
 	Open     = "open"     // the provider is asked for a payment; while it is too busy, the purchase waits in line
 	Pay      = "pay"      // the buyer pays on the provider's page
 	Back     = "back"     // the buyer changes the cart after all, so the provider's page is closed
@@ -40,6 +41,7 @@ const (
 
 	Holding       // its places are being held and priced
 	Filling       // it is a cart, or the places of its cart are being held
+	Reservable    // if it has a deadline, it is an open reservation
 	Preparing     // the shop is working on it, and nobody can have paid yet
 	Changeable    // it is a cart, or can become one again
 	AtCheckout    // its buyer can send the form of the checkout
@@ -61,7 +63,7 @@ const (
 	Finished      // no step is due
 )
 
-// steps has the allowed moves and the traits of each step. Any step may also be repeated. Hold, Price, Cart and Edit
+// steps has the allowed moves and the traits of each step. Any step may also be repeated. The steps of a cart
 // lead to Pay only after a restore, when the cart of a backup turns out to be paid.
 //
 // The services' tests and the storm of kills fail on a move that is not listed: see package steptest. A real shop does
@@ -72,19 +74,23 @@ var steps = map[string]struct {
 }{
 	Hold: {
 		next:   []string{Price, Cart, Undo, jobs.Failed, Pay},
-		traits: BeforeConfirm | Holding | Filling | Preparing | Changeable,
+		traits: BeforeConfirm | Holding | Filling | Reservable | Preparing | Changeable,
 	},
 	Price: {
 		next:   []string{Hold, Cart, Undo, Pay},
-		traits: BeforeConfirm | Holding | Filling | Preparing | Changeable,
+		traits: BeforeConfirm | Holding | Filling | Reservable | Preparing | Changeable,
 	},
 	Cart: {
-		next:   []string{Hold, Edit, Open, Confirm, Undo, Pay},
-		traits: BeforeConfirm | Filling | Changeable | AtCheckout | AwaitingBuyer,
+		next:   []string{Hold, Edit, Split, Open, Confirm, Undo, Pay},
+		traits: BeforeConfirm | Filling | Reservable | Changeable | AtCheckout | AwaitingBuyer,
 	},
 	Edit: {
 		next:   []string{Hold, Undo, Pay},
-		traits: BeforeConfirm | Preparing | Changeable,
+		traits: BeforeConfirm | Reservable | Preparing | Changeable,
+	},
+	Split: {
+		next:   []string{Hold, Pay},
+		traits: BeforeConfirm | Filling | Reservable | Preparing | Changeable,
 	},
 	Open: {
 		next:   []string{Hold, Pay, Confirm, Undo},

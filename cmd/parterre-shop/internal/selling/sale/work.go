@@ -35,7 +35,7 @@ func (s *Sale) do(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 	if errors.Is(err, pay.ErrBusy) && p.IsOffer() && t.Step == Pay && !p.hasEndedInOutage(t) {
 		return jobs.Next{Wait: crowdedPause}, nil // a failed try would count as an outage
 	}
-	if t.Step == Hold && isHopeless(err) {
+	if t.Step == Hold && isHopeless(err) && !p.IsReserved() {
 		next, err = p.cannotHold(cmp.Or(client.CodeOf(err), client.CodeInvalid)), nil
 	} else if err != nil && isOverdue {
 		s.Log.Warn("a cart is given up, since its time has passed", "purchase", p.ID, "step", t.Step, "error", err)
@@ -80,13 +80,21 @@ func (s *Sale) step(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 		return s.price(ctx, p)
 	case Take:
 		return s.takeOver(ctx, p)
-	case Cart: // the buyer has not checked out in time
-		return p.undo(ReasonNotPaid), s.checkCluster(ctx, p)
+	case Cart:
+		if p.IsReserved() {
+			return p.checkAgain(), nil
+		}
+		return p.undo(ReasonNotPaid), s.checkCluster(ctx, p) // the buyer has not checked out in time
+	case Split:
+		return s.split(ctx, p)
 	case Edit:
 		return s.edit(ctx, p)
 	case Back:
 		return s.back(ctx, p, t)
 	case Open:
+		if p.ReservedUntil > 0 {
+			return p.backToLink(), nil
+		}
 		return s.open(ctx, p, t)
 	case Pay, Arriving:
 		return s.pay(ctx, p, t)

@@ -84,6 +84,11 @@ var advices = map[string]advice{
 			"Open the order and change them, or tell the customer.",
 		"It is settled",
 	},
+	sale.CaseUnreserved: {
+		"Reservations that have lost seats",
+		"The customer does not know yet. Call them, and reserve other seats at the till if they like.",
+		"It is settled",
+	},
 	sale.CaseMissing: {
 		"Sums that are missing",
 		"Less was paid than the order costs, as after a change to dearer seats or a refund in the provider’s dashboard. " +

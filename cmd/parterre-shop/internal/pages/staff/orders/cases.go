@@ -99,6 +99,15 @@ func showMoney(v *desk.Visit) error {
 	return v.Show("money", "Open items", groups)
 }
 
+// lostSeats says which seats a reservation has lost, and why.
+func lostSeats(v *desk.Visit, c *sale.Case) string {
+	places, isCancelled := c.Unreserved()
+	if isCancelled {
+		return v.T("Released, since the performance is cancelled: %s", places)
+	}
+	return v.T("These seats could not be kept: %s", places)
+}
+
 func fillGroup(v *desk.Visit, g *caseGroup, skip int) error {
 	cases, err := v.Sale.OpenCases(v.R.Context(), g.Kind, skip, casesOfPage)
 	if err != nil {
@@ -114,6 +123,9 @@ func fillGroup(v *desk.Visit, g *caseGroup, skip int) error {
 		if c.Kind == sale.CaseUnfinished {
 			kind, places := c.Unfinished()
 			c.Seats, c.Detail = v.Translate(i18n.NewText(notDone[kind], places)), ""
+		}
+		if c.Kind == sale.CaseUnreserved {
+			c.Seats, c.Detail = lostSeats(v, &c.Case), ""
 		}
 		if c.NeedsAccount() {
 			t, err := v.Sale.RefundTransferOf(v.R.Context(), &c.Case)

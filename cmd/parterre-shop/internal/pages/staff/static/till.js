@@ -199,6 +199,7 @@ onSubmit(form, (e, pressed) => {
   const link = /** @type {HTMLButtonElement | null} */ (dialog.querySelector('[value=link]')); // it takes no money
   if (text || button.id !== 'enter') ask(button, text);
   else if (document.activeElement === field('seek')) document.getElementById('search')?.click();
+  else if (document.activeElement === field('phone')) field('reserve')?.click();
   else if (link && document.activeElement === field('mail')) ask(link);
 });
 

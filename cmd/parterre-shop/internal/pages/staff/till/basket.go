@@ -90,7 +90,8 @@ func (s *screen) readCart(v *desk.Visit) error {
 	isNamed, instead := s.State.Get("cart") != "", s.State.Get("instead")
 	isOtherExchange := err == nil && !isNamed && instead != "" && p.Request.Instead != "" &&
 		(p.Request.Instead != instead || p.Request.Exchanged != s.State.Get("exchanged"))
-	if errors.Is(err, desk.ErrNoOrder) || err == nil && !isOpen(p) || isOtherExchange {
+	isPutBack := err == nil && !isNamed && p.IsReserved() // the next customer's seats must not join it
+	if errors.Is(err, desk.ErrNoOrder) || err == nil && !isOpen(p) || isOtherExchange || isPutBack {
 		s.State.Del("ask")
 		if isNamed { // the next cart is for somebody else
 			s.State.Del("customer")
@@ -156,7 +157,12 @@ func (b *basket) add(v *desk.Visit, l *sale.Line) error {
 		b.Groups = append(b.Groups, g)
 	}
 	for i, p := range l.Places {
-		count := max(p.Quantity, 1)
+		count, rows := max(p.Quantity, 1), 1
+		b.Count += count
+		b.Fees -= p.Price * int64(count)
+		if b.IsReserved() { // each place can be ticked
+			count, rows = 1, count
+		}
 		r := row{
 			Name:  e.PlaceName(v.Words, p.Seat+p.Table+p.Area, p.Area != "").String(),
 			Price: v.Amount(p.Price*int64(count), b.Currency), Drop: strconv.Itoa(i) + " " + l.ID,
@@ -167,7 +173,7 @@ func (b *basket) add(v *desk.Visit, l *sale.Line) error {
 		if p.Type != "" {
 			r.Type = v.Type(p.Type)
 		}
-		g.Rows, b.Count, b.Fees = append(g.Rows, r), b.Count+count, b.Fees-p.Price*int64(count)
+		g.Rows = append(g.Rows, slices.Repeat([]row{r}, rows)...)
 	}
 	return nil
 }

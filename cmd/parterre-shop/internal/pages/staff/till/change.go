@@ -48,6 +48,7 @@ func withCart(do func(*visit) error) desk.Handler {
 		v.next, v.Again = stateOf(d), func() error { return show(d, &screen{Apart: v.apart}) }
 		v.SetCookie(cookies.TillCart, url.QueryEscape(v.cart.ID))
 		err = do(v)
+		err = cmp.Or(reservationRefusal(err), err)
 		if wrong, is := errors.AsType[*i18n.Refusal](err); err == nil || is && wrong.Field != "" {
 			return err
 		}
@@ -89,6 +90,14 @@ func answer(v *visit) error {
 			return err
 		}
 		return v.goOn("ask", v.Field("open"))
+	case has("reserve"):
+		return v.reserve()
+	case has("take"):
+		return take(v.Visit, v.Field("take"), v.next)
+	case has("split"):
+		return v.splitOff()
+	case has("release"):
+		return release(v.Visit, v.cart, link(v.next, "last", v.cart.ID))
 	case has("refund"):
 		return v.refund()
 	case has("pick"):
@@ -266,10 +275,12 @@ func (v *visit) pick() error {
 
 // drop takes one place out of the cart. The others stay where they are.
 func (v *visit) drop() error {
-	index, id, _ := strings.Cut(v.Field("drop"), " ")
-	i, err := strconv.Atoi(index)
-	l := v.cart.Line(id)
-	if err != nil || l == nil || i < 0 || i >= len(l.Places) {
+	tick := readTick(v.Field("drop"))
+	if v.cart.IsReserved() {
+		return v.dropReserved(tick)
+	}
+	l, i := v.cart.Line(tick.Line), tick.Index
+	if l == nil || i < 0 || i >= len(l.Places) {
 		return errChanged
 	}
 	left := slices.Clone(l.Places)
@@ -278,7 +289,7 @@ func (v *visit) drop() error {
 		left = slices.Delete(left, i, i+1)
 	}
 	if len(left) == 0 {
-		return v.Sale.ChangeCart(v.R.Context(), v.cart.ID, sale.Change{Remove: []string{id}})
+		return v.Sale.ChangeCart(v.R.Context(), v.cart.ID, sale.Change{Remove: []string{l.ID}})
 	}
 	return v.rechoose([]*sale.Line{l}, l.Naming("", left))
 }

@@ -21,9 +21,11 @@ import (
 
 // customer is the dialog that asks who buys.
 type customer struct {
-	For string // "customer", "link" or "invoice"; "" = it is closed
+	For string // "customer", "link", "invoice" or "reserve"; "" = it is closed
 	sale.Person
 	Language string
+	Phone    string
+	Until    *time.Time // the deadline of a reservation
 	desk.InvoiceForm
 }
 
@@ -55,6 +57,8 @@ func pay(v *visit) error {
 		return v.goOn()
 	case !isOpen(v.cart):
 		return v.soldNothing(errEnded)
+	case way == "leave" && v.cart.IsReserved():
+		return v.putBack()
 	case way == "leave":
 		v.next.Del("instead")
 		return v.change(func() error { return v.Sale.LeaveCart(v.R.Context(), v.cart.ID) })
@@ -65,7 +69,9 @@ func pay(v *visit) error {
 	case v.Field("instead") != v.cart.Request.Instead && v.Field("instead") != "":
 		return desk.Invalid("The exchange is not in the cart yet.")
 	case v.Field("places") != "":
-		return desk.InvalidAt("places", "These seats are not in the cart yet. Add them, or take them off the seating plan.")
+		return errNotAdded()
+	case v.hasSomeTicked():
+		return desk.Invalid("Some seats are ticked. Press Pay ticked seats first, or remove the ticks.")
 	}
 	if _, _, err := v.buyer(); err != nil {
 		return err
@@ -78,6 +84,10 @@ func pay(v *visit) error {
 		return v.giveAway()
 	}
 	return v.checkOut(way)
+}
+
+func errNotAdded() error {
+	return desk.InvalidAt("places", "These seats are not in the cart yet. Add them, or take them off the seating plan.")
 }
 
 // taken returns the sum that staff have taken before they pressed Cash or Card.
@@ -130,7 +140,7 @@ func (v *visit) checkOut(way string) error {
 	if err != nil {
 		return err
 	}
-	paid, given := &sale.Payment{Means: way, Till: desk.TillOf(v.Visit), Amount: p.ToPay()}, ""
+	paid, given := &sale.Payment{ID: v.paymentID(), Means: way, Till: desk.TillOf(v.Visit), Amount: p.ToPay()}, ""
 	switch way {
 	case "invoice":
 		return v.invoice(who, action)
@@ -197,7 +207,9 @@ func (v *visit) end(way, tendered string, failed error) error {
 		return failed
 	}
 	p, err := v.Sale.Find(v.R.Context(), v.cart.ID)
-	isBooked := func(m sale.Payment) bool { return m.Means == way && strconv.FormatInt(m.Amount, 10) == v.Field("sum") }
+	isBooked := func(m sale.Payment) bool {
+		return m.Means == way && strconv.FormatInt(m.Amount, 10) == v.Field("sum") && m.ID == cmp.Or(v.paymentID(), m.ID)
+	}
 	switch {
 	case err != nil:
 		return err

@@ -16,10 +16,12 @@ const (
 	eventRoute = "/staff/events/{event}/sell"
 )
 
-// Routes are the lines of this area's routes. All but the first two are those of releases.
+// Routes are the lines of this area's routes. All but the first four are those of releases.
 var Routes = desk.Area(files,
 	desk.Get(desk.BoxOffice, desk.Filtered, tillPath, ifReady(showTill)),
 	desk.Submit(desk.BoxOffice, desk.Filtered, tillPath, tillForm, ifReady(withCart(answer))),
+	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/take", form.Small, ifReady(takeOrder)),
+	desk.Submit(desk.BoxOffice, desk.OfOrder, orderRoute+"/release", form.Small, releaseOrder),
 	desk.Get(desk.BoxOffice, desk.OfEvent, eventRoute, retired(goToTill)),
 	desk.Submit(desk.BoxOffice, desk.OfEvent, eventRoute, desk.TicketsForm, ifReady(retired(withCart(sellAtOnce)))),
 	desk.Get(desk.BoxOffice, desk.OfOrder, orderRoute+"/exchange/{event}", retired(goToTill)),

@@ -32,6 +32,7 @@ type screen struct {
 	Chosen   *chosenCustomer // nil = nobody
 	Search   *customerSearch // nil = none
 	Renewals []renewalButton
+	Reserved reservations
 }
 
 // stateFields are what a screen is about. view is "plan", "dates", or "" for the prices; ask names the open dialog.
@@ -87,6 +88,9 @@ func show(v *desk.Visit, s *screen) (err error) {
 		return err
 	}
 	if err := s.readChosen(v); err != nil {
+		return err
+	}
+	if err := s.readReservations(v); err != nil {
 		return err
 	}
 	v.AllowOwnFrames() // for printing

@@ -1,0 +1,102 @@
+package till
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+)
+
+// mostListed is how many reservations of a date the till lists.
+const mostListed = 100
+
+// reservation is a reservation as the till shows it.
+type reservation struct {
+	*sale.Purchase
+	For    sale.Person
+	Record *customers.Record // nil = there is none, or the user may not see it
+	Show   string            // its first date; "" = the chosen one
+}
+
+// reservations are those that a screen shows.
+type reservations struct {
+	Open   *reservation   // nil = the cart is none
+	Listed []*reservation // in the place of an empty cart
+	IsCut  bool
+}
+
+// readReservations reads the reservation that is open, or else those that can be opened.
+func (s *screen) readReservations(v *desk.Visit) (err error) {
+	switch {
+	case s.Cart.IsReserved():
+		err = s.readOpenReservation(v)
+	case s.Cart.Step == "" && s.Cart.Instead == nil && s.Search == nil:
+		err = s.listReservations(v)
+	}
+	if err != nil || s.Ask.For != "reserve" {
+		return err
+	}
+	if s.Chosen != nil {
+		s.Ask.Phone = s.Chosen.Phone
+	}
+	until, _, err := v.Sale.DeadlineFor(v.R.Context(), s.Cart.Purchase, s.Cart.ReservedUntil)
+	s.Ask.Until = new(time.UnixMilli(until))
+	if reservationRefusal(err) != nil { // the dialog's button will say so
+		return nil
+	}
+	return err
+}
+
+func (s *screen) readOpenReservation(v *desk.Visit) (err error) {
+	r := &reservation{Purchase: s.Cart.Purchase}
+	s.Reserved.Open = r
+	if r.For, err = v.Sale.BuyerOf(r.Purchase); err != nil || s.Chosen != nil {
+		return err
+	}
+	s.Ask.Person = r.For
+	r.Record, err = v.RecordOf(r.For)
+	if r.Record != nil {
+		s.Ask.Phone = r.Record.Phone
+	}
+	return err
+}
+
+// listReservations lists the reservations of the chosen customer, or else of the chosen date.
+func (s *screen) listReservations(v *desk.Visit) (err error) {
+	var ids []string
+	if s.Chosen != nil {
+		ids, err = purchasesOf(v, s.Chosen)
+	} else if s.Offer != nil {
+		ids, err = v.Sale.ReservationIDs(v.R.Context(), s.Offer.Key(), "", mostListed+1)
+	}
+	if err != nil {
+		return err
+	}
+	s.Reserved.IsCut = len(ids) > mostListed
+	names := desk.NewEventNames(v)
+	for _, id := range ids[:min(len(ids), mostListed)] {
+		p, err := findCart(v, id)
+		if errors.Is(err, desk.ErrNoOrder) || err == nil && !p.IsReserved() {
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		r := &reservation{Purchase: p}
+		if r.For, err = v.Sale.BuyerOf(p); err != nil {
+			return err
+		}
+		if s.Chosen != nil {
+			r.Show = names.Event(p.Event)
+		}
+		s.Reserved.Listed = append(s.Reserved.Listed, r)
+	}
+	slices.SortStableFunc(s.Reserved.Listed, func(a, b *reservation) int {
+		return strings.Compare(strings.ToLower(a.For.Name), strings.ToLower(b.For.Name))
+	})
+	return nil
+}

@@ -1,0 +1,210 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"database/sql"
+	"errors"
+	"math"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// A reservation is a cart of the till that is kept for a person until a deadline. It books nothing, and is paid as any
+// cart is. This file has what staff do with it, and reservation_keep.go what the shop does meanwhile.
+
+// Reasons why a reservation has ended.
+const (
+	ReasonLapsed   = "lapsed"   // its deadline has passed
+	ReasonReleased = "released" // by staff; an order that waited for its link can end so, too
+)
+
+// Errors that leave a cart or a reservation as it was.
+var (
+	ErrReserved         = errors.New("sale: this cannot be done with a reservation")
+	ErrReservedExchange = errors.New("sale: an exchange cannot be part of a reservation")
+	ErrMayNotReserve    = errors.New("sale: the shop's key lacks the role box_office, so it cannot keep places")
+	ErrPaid             = errors.New("sale: the purchase is paid, or its payment is under way")
+)
+
+// IsReservedSQL is [Purchase.IsReserved] for a row p of purchases.
+var IsReservedSQL = `p.reserved_until > 0 and p.due is not null and p.step in ` + StepsWith(Reservable)
+
+// IsReserved reports whether the purchase is a reservation that is neither paid nor ended.
+func (p *Purchase) IsReserved() bool { return p.ReservedUntil > 0 && Reservable.Has(p.Step) }
+
+// AwaitsLink reports whether staff have made a link for paying, and the buyer has not paid yet.
+func (p *Purchase) AwaitsLink() bool {
+	return p.Request.ByStaff && p.Reason == "" && (PageOpen.Has(p.Step) || p.Step == Open && p.Payment == "")
+}
+
+// ReservationIDs returns the next reservations for an event after an ID. The event "" stands for all events.
+func (s *Sale) ReservationIDs(ctx context.Context, event, after string, most int) ([]string, error) {
+	return s.Store.Texts(ctx, `select purchase from purchases p where `+IsReservedSQL+`
+		and ($1 = '' or `+HasDate("$1")+`) and purchase > $2 order by purchase limit $3`, event, after, most)
+}
+
+// Reserve keeps a cart of the till for a person, or gives a reservation another person and deadline. until is in
+// milliseconds; 0 = the usual deadline. Gift cards get their shares back. A cart that has changed since p was read gives
+// ErrSumChanged.
+func (s *Sale) Reserve(ctx context.Context, p *Purchase, who Person, until int64, a *orderhistory.Action) error {
+	until, begins, err := s.checkReservation(ctx, p, until)
+	if err != nil {
+		return err
+	}
+	return s.changeWhenFree(ctx, p.ID, func(tx *sql.Tx) error {
+		now, err := seizeCart(tx, p.ID, Cart)
+		if err != nil || now.Version() != p.Version() {
+			return cmp.Or(err, ErrSumChanged)
+		}
+		if now.ReservedUntil != until {
+			err = s.History().Add(tx, p.ID, a)
+		}
+		if s.WasMailedToOther(now, who.Mail) {
+			now.Edition = rand.Text()
+		}
+		return errors.Join(err, s.writePerson(tx, p.ID, who),
+			p.reserve(until, begins)(tx), p.set(`language = $2, edition = $3`, p.Language, now.Edition)(tx),
+			returnToGiftCards(tx, p.ID, math.MaxInt64))
+	})
+}
+
+// checkReservation returns the deadline of a cart that can be reserved, and when its first performance begins.
+func (s *Sale) checkReservation(ctx context.Context, p *Purchase, wanted int64) (until, begins int64, err error) {
+	switch {
+	case !p.Request.ByStaff || !Reservable.Has(p.Step):
+		return 0, 0, ErrNoCart
+	case p.Request.Instead != "":
+		return 0, 0, ErrReservedExchange
+	}
+	if until, begins, err = s.DeadlineFor(ctx, p, wanted); err != nil || p.IsReserved() {
+		return until, begins, err
+	}
+	return until, begins, s.checkMayKeep(ctx, p)
+}
+
+// checkMayKeep returns ErrMayNotReserve unless the shop can extend a purchase's holds as often as it likes.
+func (s *Sale) checkMayKeep(ctx context.Context, p *Purchase) error {
+	first := *p.Lines[0]
+	err := first.extend(ctx, s.Core, holdSeconds(max(p.PayUntil, jobs.Now())), true, "")
+	if client.CodeOf(err) == client.CodeNotAllowed {
+		return ErrMayNotReserve
+	}
+	return err
+}
+
+// reserve returns the function that writes a deadline, and the beginning for which it was set. With the beginning 0, the
+// next step Hold fits the deadline to the performances.
+func (p *Purchase) reserve(until, begins int64) func(*sql.Tx) error {
+	return p.set(`reserved_until = $2, pay_until = $2, reserved_for = $3`, until, begins)
+}
+
+// seizeCart makes a step of a waiting cart due, and returns the cart. It returns ErrBusy if the purchase will soon wait
+// as a cart, and else ErrNoCart.
+func seizeCart(tx *sql.Tx, id, step string) (*Purchase, error) {
+	isSeized, err := moveOn(tx, id, Cart, step)
+	if err != nil {
+		return nil, err
+	}
+	p, _, err := readRow(context.Background(), tx, id)
+	switch {
+	case err != nil || isSeized:
+		return p, err
+	case Reservable.Has(p.Step):
+		return p, ErrBusy
+	}
+	return p, ErrNoCart
+}
+
+// PutBack ends a till's work on a reservation. Gift cards get their shares back, and added places stay reserved.
+func (s *Sale) PutBack(ctx context.Context, id string) error {
+	return s.change(ctx, id, func(tx *sql.Tx) error {
+		isWaiting, err := store.Changed(tx.Exec(moveOnSQL+` and reserved_until > 0`, id, Cart, Cart, jobs.Now()))
+		if err != nil || !isWaiting {
+			return err
+		}
+		return returnToGiftCards(tx, id, math.MaxInt64)
+	})
+}
+
+// TakeToTill prepares a reservation, or an order that waits for its link, for being paid at a till. Such an order loses
+// its payment page first, and becomes a reservation. The error is ErrPaid if its buyer was faster, and ErrNoCart if it
+// has ended.
+func (s *Sale) TakeToTill(ctx context.Context, id string) error {
+	p, err := s.Find(ctx, id)
+	if err != nil {
+		return err
+	}
+	var reserve func(*sql.Tx) error
+	if p.IsReserved() {
+		err = s.change(ctx, id, wakeReservations(`purchase = $1`, id))
+	} else if p.AwaitsLink() {
+		reserve, err = s.reserveLink(ctx, p)
+	}
+	if err != nil {
+		return err
+	}
+	return whenFree(ctx, func() error { return s.closeLink(ctx, id, reserve) })
+}
+
+// reserveLink returns the function that keeps the places of a link as a reservation, at least for the time of a cart. It
+// returns nil for an order that can only become a plain cart.
+func (s *Sale) reserveLink(ctx context.Context, p *Purchase) (func(*sql.Tx) error, error) {
+	refusal := s.checkMayKeep(ctx, p)
+	if p.Request.Instead != "" || errors.Is(refusal, ErrMayNotReserve) {
+		return nil, nil
+	}
+	dates, err := s.readSchedule(ctx, p)
+	until := max(min(p.PayUntil, cmp.Or(dates.begins, p.PayUntil)), jobs.Now()+cartTime.Milliseconds())
+	return p.reserve(until, dates.begins), cmp.Or(refusal, err)
+}
+
+// closeLink closes the payment page of a purchase from staff, and returns nil if the purchase then waits as a cart.
+// write is as for advance.
+func (s *Sale) closeLink(ctx context.Context, id string, write func(*sql.Tx) error) error {
+	p, err := s.Find(ctx, id)
+	if err == nil && p.AwaitsLink() {
+		if err = s.advance(ctx, id, Pay, Back, write); err == nil {
+			p, err = s.Find(ctx, id)
+		}
+	}
+	switch {
+	case err != nil:
+		return err
+	case !p.Request.ByStaff || p.SoldAt == 0 && (p.Reason != "" || GivenUp.Has(p.Step)):
+		return ErrNoCart
+	case p.Step == Cart && !p.Busy:
+		return nil
+	case BeforeConfirm.Has(p.Step):
+		return ErrBusy
+	}
+	return ErrPaid
+}
+
+// Release ends a reservation, or an order that waits for its link, and gives its places back. Repeating it changes
+// nothing. It returns ErrPaid if the buyer has paid.
+func (s *Sale) Release(ctx context.Context, id string, a *orderhistory.Action) error {
+	return whenFree(ctx, func() error {
+		if err := s.closeLink(ctx, id, nil); errors.Is(err, ErrNoCart) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		return s.change(ctx, id, func(tx *sql.Tx) error {
+			if isSeized, err := moveOn(tx, id, Cart, Undo); err != nil || !isSeized {
+				return cmp.Or(err, ErrBusy)
+			}
+			return errors.Join((&Purchase{ID: id}).set(`reason = $2`, ReasonReleased)(tx), s.History().Add(tx, id, a))
+		})
+	})
+}
+
+// backToLink returns the step that makes a reservation a link again, since its buyer has gone on to pay online after
+// all. Nothing extends the holds of a link, so they limit the time for paying.
+func (p *Purchase) backToLink() jobs.Next {
+	return jobs.Next{Step: Open, Write: p.set(`reserved_until = 0, pay_until = $2`, min(p.PayUntil, p.deadline()))}
+}

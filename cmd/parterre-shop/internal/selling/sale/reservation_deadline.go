@@ -1,0 +1,120 @@
+package sale
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+const (
+	// usualLead is how long before its first performance a reservation usually ends.
+	usualLead = 30 * time.Minute
+	// followedLead is the longest lead with which a deadline follows its performance. An earlier deadline is a day that
+	// was agreed with the customer.
+	followedLead = 24 * time.Hour
+	// A reservation of events without a date lasts for usualUndated, and at most for longestUndated.
+	usualUndated   = 7 * 24 * time.Hour
+	longestUndated = 366 * 24 * time.Hour
+)
+
+// Errors about the deadline of a reservation.
+var (
+	ErrDeadlinePassed = errors.New("sale: the deadline has passed")
+	ErrDeadlineLate   = errors.New("sale: the deadline is after the beginning, or too far away")
+	ErrBegun          = errors.New("sale: the performance has begun, or is cancelled")
+	ErrEarlierDate    = errors.New("sale: an earlier performance would shorten the reservation")
+)
+
+// schedule is what the core says of a purchase's events now.
+type schedule struct {
+	begins       int64    // the first performance that is not off; 0 = none has a date
+	off          []string // deleted, or cancelled for good
+	hasCancelled bool     // for good or not
+}
+
+// readSchedule reads the events of a purchase. The beginnings of add-ons do not count, as in cutoffOf.
+func (s *Sale) readSchedule(ctx context.Context, p *Purchase) (dates schedule, _ error) {
+	for _, l := range p.Lines {
+		for _, key := range l.Events() {
+			e, err := s.Core.Event(ctx, key, client.Strong())
+			isOff := client.CodeOf(err) == client.CodeUnknownEvent
+			if err == nil && e.State == stateCancelled { // staff can undo that until its orders are cancelled
+				dates.hasCancelled = true
+				err = s.Store.QueryRowContext(ctx, `select not exists (select 1 from cancelled_events
+					where event = $1 and due is not null)`, key).Scan(&isOff)
+			}
+			switch {
+			case isOff:
+				dates.off = append(dates.off, key)
+			case err != nil:
+				return dates, err
+			case e.StartsAt != nil && !l.IsExtra && !l.IsBeside:
+				dates.begins = min(startOf(e.StartsAt), cmp.Or(dates.begins, startOf(e.StartsAt)))
+			}
+		}
+	}
+	return dates, nil
+}
+
+// DeadlineFor checks the deadline that staff want for a cart; 0 = the usual one. It returns the deadline, and when the
+// first performance begins; 0 = none has a date.
+func (s *Sale) DeadlineFor(ctx context.Context, p *Purchase, wanted int64) (until, begins int64, _ error) {
+	dates, err := s.readSchedule(ctx, p)
+	now := jobs.Now()
+	until = cmp.Or(wanted, usualDeadline(dates.begins, now))
+	switch {
+	case err != nil:
+	case dates.hasCancelled || dates.begins != 0 && dates.begins <= now:
+		err = ErrBegun
+	case until <= now:
+		err = ErrDeadlinePassed
+	case until > cmp.Or(dates.begins, now+longestUndated.Milliseconds()):
+		err = ErrDeadlineLate
+	}
+	return until, dates.begins, err
+}
+
+// usualDeadline returns the deadline for a beginning. A late caller's places are kept until the beginning itself.
+func usualDeadline(begins, now int64) int64 {
+	if begins == 0 {
+		return now + usualUndated.Milliseconds()
+	}
+	if until := begins - usualLead.Milliseconds(); until > now+cartTime.Milliseconds() {
+		return until
+	}
+	return begins
+}
+
+// follow fits the deadline of a reservation to the beginning that its first performance has now.
+func (p *Purchase) follow(begins, now int64) {
+	if lead := p.reservedFor - p.ReservedUntil; p.reservedFor != 0 && lead <= followedLead.Milliseconds() {
+		p.ReservedUntil = begins - lead
+		if p.ReservedUntil <= now {
+			p.ReservedUntil = usualDeadline(begins, now)
+		}
+	}
+	if p.ReservedUntil > begins {
+		p.ReservedUntil = usualDeadline(begins, now)
+	}
+	p.reservedFor = begins
+}
+
+// checkAddition returns an error if a new line in place of others would move the seats or the deadline of a reservation.
+func (s *Sale) checkAddition(ctx context.Context, p *Purchase, old []*Line, l *Line) error {
+	if !p.IsReserved() {
+		return nil
+	}
+	if slices.ContainsFunc(old, func(o *Line) bool { return o.AtCounter == "" }) {
+		return ErrReserved
+	}
+	added, err := s.readSchedule(ctx, &Purchase{Lines: []*Line{l}})
+	if err == nil && added.begins != 0 && added.begins < cmp.Or(p.reservedFor, p.ReservedUntil) {
+		return ErrEarlierDate
+	}
+	return err
+}

@@ -1,0 +1,232 @@
+package sale
+
+import (
+	"context"
+	"crypto/rand"
+	"database/sql"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// The core holds places for a day at most. So a reservation goes from the step Cart to Hold twice a day, at its
+// deadline, and when one of its performances is moved or cancelled.
+
+// keepEvery is how often the holds of a reservation are extended.
+const keepEvery = longestHold / 2
+
+// wakeReservations makes the reservations due that meet a condition with the value $1. A reservation that a worker has
+// is looked at once more.
+func wakeReservations(which, value string) func(*sql.Tx) error {
+	return store.Statement(`update purchases as p set stale = busy, due = case busy when 0 then $2 else due end
+		where `+IsReservedSQL+` and `+which, value, jobs.Now())
+}
+
+// wakeReservationsOf makes the reservations for an event due.
+func wakeReservationsOf(event string) func(*sql.Tx) error {
+	return wakeReservations(HasDate("$1"), event)
+}
+
+// checkAgain returns the step that checks a reservation. From now on, no button of a till chooses its seats anew.
+func (p *Purchase) checkAgain() jobs.Next {
+	for _, l := range p.Lines {
+		l.AtCounter = ""
+	}
+	return jobs.Next{Step: Hold, Write: p.writeLines}
+}
+
+// keepReserved begins the step Hold of a reservation. It returns a step if the deadline or a line has to change first.
+func (s *Sale) keepReserved(ctx context.Context, p *Purchase) (next jobs.Next, _ error) {
+	dates, err := s.readSchedule(ctx, p)
+	switch {
+	case err != nil:
+		return next, err
+	case dates.begins != 0 && dates.begins != p.reservedFor:
+		p.follow(dates.begins, jobs.Now())
+		return jobs.Next{Step: Hold, Write: p.reserve(p.ReservedUntil, p.reservedFor)}, nil
+	case p.ReservedUntil <= jobs.Now():
+		return p.undo(ReasonLapsed), nil
+	}
+	for _, l := range p.Lines {
+		if l.IsNew {
+			continue
+		}
+		if next, err = s.keepLine(ctx, p, l, dates.off); err != nil || next.Step != "" {
+			return next, err
+		}
+	}
+	return next, nil
+}
+
+// keepLine gives back a line's places at events that are off, and takes its lost holds again. It returns a step if the
+// line has changed.
+func (s *Sale) keepLine(ctx context.Context, p *Purchase, l *Line, off []string) (next jobs.Next, err error) {
+	before := l.Parts()
+	isOff := func(part Part) bool { return slices.Contains(off, part.Event) }
+	left := slices.DeleteFunc(l.Parts(), isOff)
+	if len(left) == 0 {
+		return p.turnDown(l, client.CodeEventCancelled), nil
+	}
+	for _, part := range before {
+		if isOff(part) && err == nil {
+			err = s.releasePart(ctx, l, part)
+		}
+	}
+	for i := 0; i < len(left) && err == nil; i++ {
+		if _, err = s.Core.GetHold(ctx, left[i].Event, left[i].Hold); IsRefusal(err) {
+			l.leaveGroup(p)
+			err = s.holdAgain(ctx, p, l, &left[i])
+		}
+	}
+	l.setParts(left)
+	if isHopeless(err) {
+		return p.turnDown(l, client.CodeHoldExpired), nil
+	}
+	if err != nil || slices.Equal(left, before) {
+		return next, err
+	}
+	return jobs.Next{Step: Hold, Write: p.writeLines}, nil
+}
+
+// releasePart releases one hold of a line. The holds of a group can only be released together.
+func (s *Sale) releasePart(ctx context.Context, l *Line, part Part) (err error) {
+	if group, _, _ := strings.Cut(l.Event, ":"); l.Season.Hold != "" {
+		err = s.Core.ReleaseGroup(ctx, group, l.Season.Hold)
+	} else {
+		err = s.Core.Release(ctx, part.Event, part.Hold)
+	}
+	if IsRefusal(err) { // it has ended
+		return nil
+	}
+	return err
+}
+
+// leaveGroup prepares a season for being held date by date, since a group's hold cannot override the rules of a sale.
+func (l *Line) leaveGroup(p *Purchase) {
+	if l.Season.Hold != "" {
+		l.Season.Hold, l.Buyer = "", p.seasonBuyer()
+	}
+}
+
+func (l *Line) setParts(parts []Part) {
+	l.Event, l.Hold, l.Season.Others = parts[0].Event, parts[0].Hold, parts[1:]
+}
+
+// holdAgain holds the places of a line at the event of a part, at the prices that they had, and notes the hold there.
+func (s *Sale) holdAgain(ctx context.Context, p *Purchase, l *Line, part *Part) error {
+	if isFound, err := s.findHold(ctx, p, l, part); err != nil || isFound {
+		return err
+	}
+	places := l.heldPlaces()
+	if l.IsSeason() {
+		places = p.Bill.pricedAt(part.Event, places)
+	}
+	request := client.HoldRequest{
+		Buyer: l.BuyerIn(p), Selection: *repricing(places).Add, Allotments: l.Allotments, Override: true,
+	}
+	l.Key = rand.Text()
+	h, err := s.holdInAnyAllotment(ctx, l, part.Event, request)
+	if err == nil {
+		part.Hold = h.Hold
+	}
+	return err
+}
+
+// heldPlaces returns the places that each hold of a line has.
+func (l *Line) heldPlaces() []client.Place { return merged(slices.Concat(l.Places, l.Season.Dropped)) }
+
+// pricedAt returns the places of a season with their prices at one of its events, where a place may be in another
+// category.
+func (b Bill) pricedAt(event string, places []client.Place) (priced []client.Place) {
+	for _, place := range places {
+		hasType := func(l BillLine) bool { return l.Category != "" && l.Event == event && l.Type == place.Type }
+		at := slices.IndexFunc(b, func(l BillLine) bool { return hasType(l) && l.Category == place.Category })
+		if at < 0 {
+			at = slices.IndexFunc(b, hasType)
+		}
+		if at >= 0 {
+			place.Price = b[at].Price
+		}
+		priced = AddPlace(priced, place)
+	}
+	return priced
+}
+
+// findHold looks for a hold with the places of a line that no line names, and notes it in a part. It was made before a
+// crash, or after the backup that the database comes from.
+func (s *Sale) findHold(ctx context.Context, p *Purchase, l *Line, part *Part) (isFound bool, _ error) {
+	buyer := l.BuyerIn(p)
+	for h, err := range s.Core.AllHolds(ctx, part.Event, client.ListQuery{Buyer: buyer}, client.Strong()) {
+		if err != nil {
+			return false, err
+		}
+		if isHeld(h, buyer) && l.hasPlacesOf(h) && !slices.Contains(p.Parts(), Part{part.Event, h.Hold}) {
+			part.Hold = h.Hold
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+func (l *Line) hasPlacesOf(h *client.Hold) bool {
+	return samePlaces(labels(h.Places), labels(l.heldPlaces()))
+}
+
+// extendReserved extends the holds of a reservation.
+func (s *Sale) extendReserved(ctx context.Context, p *Purchase) error {
+	const slack = time.Hour // so that not every tap at a till extends all holds
+	p.PayUntil = p.ReservedUntil
+	for _, l := range p.Lines {
+		if l.Until >= min(p.ReservedUntil, time.Now().Add(longestHold-slack).UnixMilli()) {
+			continue
+		}
+		if err := l.extend(ctx, s.Core, holdSeconds(p.ReservedUntil), true, ""); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// holdSeconds returns for how long places are held for a deadline. They outlast it a little, since it may yet move.
+func holdSeconds(until int64) int {
+	return int(min(time.Until(time.UnixMilli(until))+time.Minute, longestHold).Seconds())
+}
+
+// rest lets a reservation whose cart is filled wait for its next check, or repeats the check if it was woken meanwhile.
+func (p *Purchase) rest(cart jobs.Next) jobs.Next {
+	const shortest = time.Second // in case the core's clock is behind
+	cart.Wait = min(cart.Wait, keepEvery, max(shortest, time.Until(time.UnixMilli(p.deadline()))))
+	if cart.Wait > 0 {
+		cart.Write = store.InOrder(cart.Write, p.hurryIfStale())
+	}
+	return cart
+}
+
+// reportLoss returns the function that tells staff of a line that a reservation has lost, or nil for any other line.
+func (p *Purchase) reportLoss(l *Line, why string) func(*sql.Tx) error {
+	if !p.IsReserved() || l.Until == 0 {
+		return nil
+	}
+	var places []string
+	for _, place := range labels(l.Places) {
+		label := labelOf(&place)
+		if place.Area != "" {
+			label = strconv.Itoa(place.Quantity) + " × " + label
+		}
+		places = append(places, label)
+	}
+	c := p.newCase(CaseUnreserved, l.ID, 0, why+": "+strings.Join(places, ", "))
+	c.Event = l.Event
+	return c.open
+}
+
+// Unreserved returns the places that a case of the kind CaseUnreserved is about, and whether their event is cancelled.
+func (c *Case) Unreserved() (places string, isCancelled bool) {
+	why, places, _ := strings.Cut(c.Detail, ": ")
+	return places, why == client.CodeEventCancelled
+}
