@@ -80,23 +80,24 @@ func (s *Sale) Import(ctx context.Context, o *OldOrder) (*ImportedOrder, error) 
 // purchaseFor returns the ID of the purchase that has an old order, or else the ID that it is to get; "" = none is left.
 func (s *Sale) purchaseFor(ctx context.Context, key string) (id string, exists bool, _ error) {
 	const idLength = 26
-	ids, marks := make([]any, MostImports), ""
+	ids := make([]string, MostImports)
 	for i := range ids {
 		hash := s.Store.HashCode(fmt.Sprint("old order ", i, " ", key)) // no typed code has a space
 		ids[i] = base32.StdEncoding.EncodeToString(hash)[:idLength]
-		marks += fmt.Sprint(", $", i+1)
 	}
-	isSpent := map[any]bool{}
-	for scan := range s.Store.Rows(ctx, `select purchase, imported != '' or sold_at = 0 and due is not null
-		from purchases where purchase in (`+marks[2:]+`) and not (`+wasRefused+`)`, ids...) {
-		if err := scan(&id, &exists); err != nil || exists {
-			return id, exists, err
+	isSpent := map[string]bool{}
+	for batch := range store.Batches(ids) {
+		for scan := range s.Store.Rows(ctx, `select purchase, imported != ''
+			from purchases where not (`+wasRefused+`) and purchase`+store.InBatch, batch...) {
+			if err := scan(&id, &exists); err != nil || exists {
+				return id, exists, err
+			}
+			isSpent[id] = true
 		}
-		isSpent[id] = true
 	}
 	for _, next := range ids {
 		if !isSpent[next] {
-			return fmt.Sprint(next), false, nil
+			return next, false, nil
 		}
 	}
 	return "", false, nil
@@ -161,8 +162,8 @@ func (s *Sale) awaitImport(ctx context.Context, id string) (*Purchase, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case Finished.Has(p.Step):
-	case p.IsTakenBack(), p.Import == "", p.SoldAt == 0 && (p.IsPaidBefore() || p.PayUntil == 0):
+	case p.Import == "": // it has no places, though the copier may have it settled once more
+	case p.IsTakenBack(), p.SoldAt == 0 && (p.IsPaidBefore() || p.PayUntil == 0):
 		return nil, ErrBusy
 	}
 	return p, nil

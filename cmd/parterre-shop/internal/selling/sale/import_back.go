@@ -24,9 +24,8 @@ func (p *Purchase) IsTakenBack() bool { return p.Request.Old != nil && p.Request
 // TakeBack ends an imported order without a mail or a refund, so that it can be imported again. Repeating it changes
 // nothing. It returns ErrTouched if the order stays, and ErrBusy if it is still under way.
 func (s *Sale) TakeBack(ctx context.Context, id, who string) error {
-	s.Queue().Run(ctx, id)
 	a := &orderhistory.Action{Who: who, What: "Import taken back"}
-	if err := s.beginTakingBack(ctx, id, a); err != nil {
+	if err := whenFree(ctx, func() error { return s.beginTakingBack(ctx, id, a) }); err != nil {
 		return err
 	}
 	p, err := s.awaitImport(ctx, id)
@@ -36,12 +35,14 @@ func (s *Sale) TakeBack(ctx context.Context, id, who string) error {
 	return err
 }
 
+// beginTakingBack writes the step that ends an imported order, and works on it.
 func (s *Sale) beginTakingBack(ctx context.Context, id string, a *orderhistory.Action) error {
+	s.Queue().Run(ctx, id)
 	seen, err := s.readState(ctx, id)
 	if err != nil {
 		return err
 	}
-	p, err := s.Await(ctx, id, tillPatience)
+	p, err := s.Find(ctx, id)
 	switch {
 	case err != nil:
 		return err

@@ -39,6 +39,8 @@ var allowedScans = []allowedScan{
 	{`vat_rates`, `order by scope, category limit 1`, "the first row of the index"},
 	{`staff_people\w*|staff_links`, ``, "at most 200 people, those who have left, and their recent links"},
 	{`ballots|ballot_dates\w*`, ``, "a row for each ballot, and for each of its dates until they are past"},
+	{`purchases_imported|codes_imported`, `imported != ''`, "staff list imports, or go through them in portions"},
+	{`postings_at`, `where kind = 'imported' `, "a report reads the rows of its period"},
 	{`coins`, ``, "a row for each currency"},
 	{`refund_accounts`, `^delete from refund_accounts$`, "once, in the command recover"},
 	{`purchases`, `^update purchases set listed = captured `, "once, in the command recover"},

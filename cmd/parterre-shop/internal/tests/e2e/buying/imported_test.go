@@ -1,7 +1,9 @@
 package buying
 
 import (
+	"fmt"
 	"net/url"
+	"strings"
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/app"
@@ -30,6 +32,24 @@ func TestAShortImportedCodePaysOnlyAtTheTill(t *testing.T) {
 	o.Reads("2 tickets CHF 53.50")
 	o.Open("/staff/gift-cards")
 	o.Reads("…42", "Imported by")
+}
+
+func TestImportsAreTakenBackWhileTheCopierFollows(t *testing.T) {
+	h := e2e.OpenHouse(t, func(*app.Config) {})
+	h.PutShows(t, "a", "b")
+	shop := h.SellingAlone(h.DB, h.UsualChoices(nil)).Sale
+	order := saletest.OldOrder("1", saletest.OldSeat("a", "A-1-1", 3000), saletest.OldSeat("b", "A-1-1", 3000))
+	for range sale.MostImports {
+		got, err := shop.Import(t.Context(), order)
+		e2e.Succeeds(t, err)
+		e2e.Succeeds(t, shop.TakeBack(t.Context(), got.ID, "olga"))
+	}
+	if _, err := shop.Import(t.Context(), order); !strings.Contains(fmt.Sprint(err), sale.ReasonTooOften) {
+		t.Errorf("one more import gives %v", err)
+	}
+	h.Becomes(t, 0, `select count(*) from purchases where due is not null`)
+	h.BooksAgree()
+	h.Becomes(t, 0, `select (select count(*) from mails) + (select count(*) from money_cases)`)
 }
 
 func TestAnImportedSubscriptionIsReportedAndRenewed(t *testing.T) {
