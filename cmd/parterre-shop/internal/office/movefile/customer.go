@@ -1,0 +1,157 @@
+package movefile
+
+import (
+	"cmp"
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/mailaddr"
+)
+
+func (r *reader) readCustomer() {
+	who := &r.row.Customer
+	person, company := r.personsName(), r.name(Company)
+	who.Name, who.Mail, who.Number = cmp.Or(person, company), r.mail(), r.identifier(Number)
+	if who.Name == "" && who.Mail == "" {
+		*who = customers.Entry{}
+		if r.table.kind == Customers {
+			r.fail(errNoCustomer)
+		}
+		return
+	}
+	who.Address = r.address()
+	if company != "" && company != who.Name {
+		who.Address = strings.TrimSuffix(company+", "+who.Address, ", ")
+	}
+	who.Phone, who.Note = strings.Join(r.phones(), ", "), strings.Join(r.all(Note), "\n")
+	r.readConsent()
+	r.fail(who.Check())
+}
+
+// all returns the different values with a meaning.
+func (r *reader) all(m Meaning) (values []string) {
+	for _, column := range r.columns[m] {
+		if value := r.cell(column); value != "" && !slices.Contains(values, value) {
+			values = append(values, value)
+		}
+	}
+	return values
+}
+
+func (r *reader) phones() []string {
+	for _, column := range r.columns[Phone] {
+		r.unspoilt(column, r.cell(column))
+	}
+	return r.all(Phone)
+}
+
+// damagedLetters matches what becomes of ä or é in the code pages of old Macs and of DOS, or in UTF-8 saved twice.
+var damagedLetters = regexp.MustCompile(`\x{fffd}|Ã[\x{a1}-\x{bf}Ÿœ–„]|\p{Ll}[ŸŠŽ‚]|\pL[ŸŠŽ„”‚]\p{Ll}`)
+
+func (r *reader) name(m Meaning) string {
+	name := r.text(m)
+	if damagedLetters.MatchString(name) {
+		r.refuse(r.layout.column(m), errLetters)
+	}
+	return name
+}
+
+func (r *reader) personsName() string {
+	whole, first, last := r.name(Name), r.name(FirstName), r.name(LastName)
+	if last == "" && !strings.Contains(" "+whole+" ", " "+first+" ") {
+		whole, last = "", whole
+	}
+	return cmp.Or(whole, strings.TrimSpace(first+" "+last))
+}
+
+func (r *reader) mail() string {
+	text := r.text(Mail)
+	if text == "" || !strings.Contains(text, "@") && isUnknown(text) {
+		return ""
+	}
+	address, err := mailaddr.Read(text)
+	if err != nil {
+		r.refuse(r.layout.column(Mail), errMail)
+		return text
+	}
+	return address
+}
+
+// address joins the parts of an address in the order of their columns.
+func (r *reader) address() string {
+	var address strings.Builder
+	between := ""
+	for _, column := range r.columns[Address] {
+		part, heading := r.cell(column), r.table.Columns[column].Heading
+		if part == "" {
+			continue
+		}
+		if between != "" && isValue(part) && namesHouseNumber(heading) {
+			between = " "
+		}
+		address.WriteString(between + part)
+		between = ", "
+		if isValue(part) && namesPostcode(heading) {
+			between = " "
+		}
+	}
+	return address.String()
+}
+
+// readConsent reads all columns about the newsletter. A no in any of them wins, and a day wins over a plain yes.
+func (r *reader) readConsent() {
+	var consented, refused, yes int64
+	now, isOpen := r.now.UnixMilli(), false
+	for _, column := range r.columns[Newsletter] {
+		switch text := r.cell(column); {
+		case text == "":
+		case hasRemark(text):
+			r.refuse(column, errConsent)
+		case len(text) > 1 && strings.ContainsAny(text, "0123456789"):
+			consented = max(consented, r.pastMillis(column))
+		case isYes(text), isSubscribed(text):
+			yes = now
+		case isNo(text), isUnsubscribed(text):
+			refused = now
+		case isUndecided(text):
+			isOpen = true
+		default:
+			r.refuse(column, errConsent)
+		}
+	}
+	for _, column := range r.columns[Unsubscribed] {
+		switch text := r.cell(column); {
+		case text == "", isNo(text):
+		case isYes(text), isUnsubscribed(text):
+			refused = now
+		default:
+			refused = r.pastMillis(column)
+		}
+	}
+	r.row.Customer.Refused = refused
+	if refused == 0 && !isOpen {
+		r.row.Customer.Consented = cmp.Or(consented, yes)
+	}
+}
+
+// pastMillis reads the time of a consent or a refusal. Programs write days such as 1970-01-01 for "never", and a word
+// before a day may reverse its meaning.
+func (r *reader) pastMillis(column int) int64 {
+	const firstYear = 1980
+	text := r.cell(column)
+	m, err := r.moment(text)
+	at := r.inZone(m)
+	switch {
+	case errors.Is(err, errDayOrder):
+		r.refuse(column, err)
+	case strings.HasPrefix(text, "0000-00-00"), err == nil && at.Year() < firstYear:
+	case err != nil, m.HasRemark, at.After(r.now.AddDate(0, 0, 1)):
+		r.refuse(column, errConsent)
+	default:
+		return min(at.UnixMilli(), r.now.UnixMilli())
+	}
+	return 0
+}

@@ -1,0 +1,37 @@
+package movefile
+
+import "github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+
+// These errors are about a whole file, or its layout.
+var (
+	errKind   = i18n.NewText("Choose whether the file has customers, tickets or gift cards.")
+	errNoText = i18n.NewText("This is not a CSV file. Export the list as CSV from the old system.")
+	errNoRows = i18n.NewText("The file has no rows below its heading.")
+	errLarge  = i18n.NewText("A file can have %s MB, %s rows and %s columns. Export it in parts.",
+		MostBytes>>20, MostRows, MostColumns)
+	errLayout = i18n.NewText("These choices do not fit the file. Choose its columns again.")
+)
+
+// These errors are about a whole row.
+var (
+	errShifted = i18n.NewText("The row has more cells than the heading. " +
+		"Put quotation marks around a cell that has a comma or a semicolon.")
+	errLooseMark  = i18n.NewText("A quotation mark is not closed, so cells or rows have run together. Remove the mark.")
+	errCutOff     = i18n.NewText("The file ends in the middle of this row. Export it again.")
+	errNoCustomer = i18n.NewText("The row has neither a name nor an email address.")
+)
+
+// These errors continue a sentence that begins with a cell and its column.
+var (
+	errRounded   = i18n.NewText("was rounded by a spreadsheet: export the file again, and do not open it before you send it")
+	errFormula   = i18n.NewText("is a spreadsheet's error: export the file again")
+	errLetters   = i18n.NewText("has damaged letters: save the file as CSV in UTF-8")
+	errMail      = i18n.NewText("is not one email address: correct it, or empty the cell")
+	errConsent   = i18n.NewText("is neither yes, no nor a day in the past")
+	errDayOrder  = i18n.NewText("could mean two days: choose whether the day or the month comes first")
+	errOtherTime = i18n.NewText("differs from the time in the performance's date: import only one of the two columns")
+	errQuantity  = i18n.NewText("is not a whole number from 1 to %s", mostQuantity)
+	errBarcode   = i18n.NewText("is too short or too long for a barcode")
+	errBarcodes  = i18n.NewText("does not have one barcode for each ticket: export a row for each ticket")
+	errCurrency  = i18n.NewText("is not the code of a currency, such as EUR")
+)

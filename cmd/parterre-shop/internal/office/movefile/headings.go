@@ -1,0 +1,136 @@
+package movefile
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/pastedlist"
+)
+
+const (
+	postcodes    = "zip, zip code, postcode, postal code, plz, postleitzahl, code postal, cp, npa"
+	houseNumbers = "house no, hausnummer"
+)
+
+// headings has the other names of each meaning in English, German and French. Of two columns, the earlier name wins.
+var headings = map[Meaning]string{
+	Name:      "full name, invoice address name, customer, buyer, purchaser, kunde, käufer, nom complet, nom, client",
+	FirstName: "given name, forename, fname, first, vorname, prénom",
+	LastName:  "surname, family name, lname, last, nachname, familienname, nom de famille",
+	Company:   "organisation, organization, firma, institution, société, entreprise",
+	Mail:      "email address, mail, email adresse, mailadresse, courriel, adresse email, adresse mail, mél",
+	Number:    "patron no, contact no, kundennummer, kd nr, adressnummer, no client, no de client, code client",
+	Phone: "phone, phone no, telephone no, tel, mobile, mobile phone, cell phone, telefon, telefonnummer, mobil, handy, " +
+		"natel, portable, no de téléphone",
+	Address: "street, street address, address 1, address 2, address line 1, address line 2, city, town, state, " +
+		"country, adresse, anschrift, strasse, adresszusatz, ort, wohnort, stadt, land, plz ort, rue, ville, localité, " +
+		"pays, " + postcodes + ", " + houseNumbers,
+	Note: "notes, comment, comments, remarks, notiz, notizen, bemerkung, bemerkungen, kommentar, remarque, remarques, " +
+		"commentaire",
+	Newsletter: "confirm time, optin time, opt in, consent, subscribed, newsletter consent, marketing consent, " +
+		"marketing opt in, accepts marketing, email marketing status, einwilligung, infolettre, consentement, " +
+		"lettre d'information",
+	Unsubscribed: "unsub time, clean time, unsubscribed at, opt out, do not email, do not contact, abgemeldet, " +
+		"abgemeldet am, werbesperre, désabonné, désinscrit",
+
+	Order: "order code, order, booking no, booking reference, booking, confirmation no, bestellnummer, bestellung, " +
+		"auftragsnummer, auftrag, buchungsnummer, buchung, no de commande, no commande, code de commande, commande",
+	Status: "ticket status, attendee status, order status, payment status, bestellstatus, zahlungsstatus, statut, état",
+	Date: "event date, event start date, show date, date attending, start date, vorstellungsdatum, " +
+		"veranstaltungsdatum, startdatum, date de la représentation, date de début, date, datum, termin, day, tag, jour",
+	Time: "event time, event start time, show time, start time, begins, beginning, start, beginn, anfang, début, time, " +
+		"uhrzeit, zeit, heure, horaire",
+	Title: "event name, event title, show name, show, production, performance, event, stück, produktion, vorstellung, " +
+		"veranstaltung, veranstaltungsname, spectacle, représentation, séance, événement, title, titel, titre",
+	Subscription: "season ticket, abonnement, abo, aboreihe",
+	Section:      "seat zone, section, area, block, zone, table, bereich, sektor, platzgruppe, tisch, secteur, bloc",
+	SeatRow:      "row, reihe, sitzreihe, rangée, rang",
+	Seat: "seat no, seat name, seats, platz, platznummer, sitz, sitzplatz, sitznummer, sitzplatznummer, siège, place, " +
+		"no de place, fauteuil",
+	Type: "price type, admission level, type, concession, ticketart, tickettyp, kartenart, preisart, ermässigung, " +
+		"tarif, type de billet, product, produkt, produit",
+	Quantity: "ticket quantity, qty, no of seats, no of tickets, of seats, of tickets, tickets, anzahl, menge, karten, " +
+		"quantité, qté, nombre, nombre de places",
+	Price: "price paid, ticket price, unit price, preis, einzelpreis, kartenpreis, ticketpreis, prix, prix unitaire, " +
+		"total paid, total price, amount, total, betrag, gesamtpreis, summe, montant, prix total",
+	Currency: "währung, devise, monnaie",
+	Barcode: "barcode no, barcodes, earlier barcodes, ticket secret, secret, ticket code, qr code, strichcode, " +
+		"code barres, code barre, code qr",
+	ReservedUntil: "reserviert bis, réservé jusqu'au",
+
+	Code: "gift card code, voucher code, gift card no, card no, gift card, voucher, gutscheincode, gutscheinnummer, " +
+		"gutschein, kartennummer, code cadeau, carte cadeau, bon cadeau",
+	Balance: "balance, current balance, current value, remaining, restwert, restguthaben, restbetrag, guthaben, saldo, " +
+		"aktueller wert, solde, valeur actuelle, value, amount, wert, betrag, valeur, montant",
+	Expiry: "expiry, expires, expires at, expires on, expiration, expiration date, valid until, gültig bis, ablauf, " +
+		"ablaufdatum, verfall, date d'expiration, valable jusqu'au, validité",
+}
+
+// owners may stand before the name of a customer's column. The buyer's columns win over those of a ticket's holder.
+var owners = []string{"", "customer", "kunden", "buyer", "purchaser", "billing", "home", "attendee", "shipping", "pickup"}
+
+// match is what a heading says of its column. Lower owners and ranks win.
+type match struct {
+	meaning     Meaning
+	owner, rank int
+}
+
+// matches has the headings of each kind by their keys.
+var matches = sync.OnceValue(func() map[Kind]map[string]match {
+	const lastRank = 1000
+	all := map[Kind]map[string]match{
+		Customers: {"no": {meaning: Number, rank: lastRank}}, Cards: {"no": {meaning: Code, rank: lastRank}}, Tickets: {},
+	}
+	for kind, known := range all {
+		for _, meaning := range kind.Meanings() {
+			prefixes := owners[:1]
+			if slices.Contains(Customers.Meanings(), meaning) {
+				prefixes = owners
+			}
+			for rank, key := range keysOf(string(meaning.Label()) + "," + headings[meaning]) {
+				for owner, prefix := range prefixes {
+					known[prefix+key] = match{meaning, owner, rank}
+				}
+			}
+		}
+	}
+	return all
+})
+
+var (
+	numberWord = regexp.MustCompile(`(?:number|nummer|numero|nr|\bid|^n)\b`)
+	unitWord   = regexp.MustCompile(` (?:in |en )?(?:chf|eur|euros?|usd|gbp|cents?|centimes|rappen)$`)
+	spellings  = strings.NewReplacer(" ", "", "ß", "ss", "ae", "a", "oe", "o", "ue", "u")
+)
+
+// keyOf returns the common form of all spellings of a heading or a word: "Kunden-Nr." is "Kundennummer".
+func keyOf(cell string) string {
+	plain := strings.Map(func(r rune) rune {
+		if unicode.Is(unicode.Mn, r) {
+			return -1
+		}
+		return r
+	}, norm.NFKD.String(strings.Replace(cell, " #", " no", 1)))
+	return spellings.Replace(numberWord.ReplaceAllString(unitWord.ReplaceAllString(pastedlist.Label(plain), ""), "no"))
+}
+
+// keysOf returns the keys of a list with commas.
+func keysOf(list string) (keys []string) {
+	for name := range strings.SplitSeq(list, ",") {
+		if name != "" {
+			keys = append(keys, keyOf(name))
+		}
+	}
+	return keys
+}
+
+// oneOf returns a function that reports whether a cell is in a list with commas, in any spelling.
+func oneOf(list string) func(cell string) bool {
+	keys := sync.OnceValue(func() []string { return keysOf(list) })
+	return func(cell string) bool { return slices.Contains(keys(), keyOf(cell)) }
+}

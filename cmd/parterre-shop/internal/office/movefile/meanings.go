@@ -1,0 +1,90 @@
+package movefile
+
+import (
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+)
+
+// Kind says what the rows of a file are.
+type Kind string
+
+// The kinds of files.
+const (
+	Customers Kind = "customers"
+	Tickets   Kind = "tickets"
+	Cards     Kind = "cards"
+)
+
+// Meaning says what a column has; "" = the column is ignored.
+type Meaning string
+
+// The meanings of columns.
+const (
+	Name         Meaning = "name"
+	FirstName    Meaning = "first-name"
+	LastName     Meaning = "last-name"
+	Company      Meaning = "company"
+	Mail         Meaning = "mail"
+	Number       Meaning = "number"
+	Phone        Meaning = "phone"
+	Address      Meaning = "address"
+	Note         Meaning = "note"
+	Newsletter   Meaning = "newsletter"
+	Unsubscribed Meaning = "unsubscribed"
+
+	Order         Meaning = "order"
+	Status        Meaning = "status"
+	Date          Meaning = "date"
+	Time          Meaning = "time"
+	Title         Meaning = "title"
+	Event         Meaning = "event"
+	Subscription  Meaning = "subscription"
+	Section       Meaning = "section"
+	SeatRow       Meaning = "row"
+	Seat          Meaning = "seat"
+	Type          Meaning = "type"
+	Quantity      Meaning = "quantity"
+	Price         Meaning = "price"
+	Currency      Meaning = "currency"
+	Barcode       Meaning = "barcode"
+	ReservedUntil Meaning = "reserved-until"
+
+	Code    Meaning = "code"
+	Balance Meaning = "balance"
+	Expiry  Meaning = "expiry"
+)
+
+// Meanings returns what the columns of such a file can have; nil = the kind is unknown.
+func (k Kind) Meanings() []Meaning {
+	switch k {
+	case Customers:
+		return []Meaning{Name, FirstName, LastName, Company, Mail, Number, Phone, Address, Note, Newsletter, Unsubscribed}
+	case Tickets:
+		return append([]Meaning{
+			Order, Status, Date, Time, Title, Event, Subscription, Section, SeatRow, Seat, Type, Quantity, Price, Currency,
+			Barcode, ReservedUntil,
+		}, Customers.Meanings()...)
+	case Cards:
+		return []Meaning{Code, Balance, Currency, Expiry, Status}
+	}
+	return nil
+}
+
+var labels = map[Meaning]i18n.Label{
+	"": "Not imported", Name: "Name", FirstName: "First name", LastName: "Last name", Company: "Company", Mail: "Email",
+	Number: "Customer number", Phone: "Telephone", Address: "Address", Note: "Note", Newsletter: "Newsletter",
+	Unsubscribed: "Unsubscribed", Order: "Order number", Status: "Status", Date: "Performance date",
+	Time: "Performance time", Title: "Show title", Event: "Event key", Subscription: "Subscription",
+	Section: "Section or area", SeatRow: "Seat row", Seat: "Seat", Type: "Ticket type", Quantity: "Quantity",
+	Price: "Price", Currency: "Currency", Barcode: "Barcode", ReservedUntil: "Reserved until", Code: "Code",
+	Balance: "Remaining balance", Expiry: "Expiry date",
+}
+
+// Label returns what pages call the meaning. Its English is also the heading in the shop's own files.
+func (m Meaning) Label() i18n.Label { return labels[m] }
+
+// mayRepeat reports whether several columns may have the meaning.
+func (m Meaning) mayRepeat() bool {
+	return slices.Contains([]Meaning{"", Phone, Address, Note, Newsletter, Unsubscribed, Barcode}, m)
+}

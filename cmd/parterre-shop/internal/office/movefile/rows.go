@@ -1,0 +1,233 @@
+package movefile
+
+import (
+	"errors"
+	"iter"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/parterre/parterre/actors/typed"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile/terms"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/barcodes"
+)
+
+const mostQuantity = 1000
+
+// Row is a customer, some tickets or a gift card.
+type Row struct {
+	Line     int             // in the file
+	Err      error           // of the first cell that cannot be read. The other cells are read all the same
+	Customer customers.Entry // zero = the row names nobody
+
+	Order, Status, Title, Subscription, Type string
+	// Begins has the file's time as if it were UTC, since each performance has its own zone. With HasOffset it is the
+	// true moment.
+	Begins             time.Time
+	IsDay, HasOffset   bool
+	Event              string // its key, in the shop's own files
+	Section, Row, Seat string
+	Quantity           int
+	Price              string   // or a card's balance, for [Layout.Amount]
+	Currency           string   // "" = the file does not say
+	Barcodes           []string // all of a single ticket's, or else one for each ticket
+	ReservedUntil      int64    // in milliseconds; 0 = it is no reservation
+
+	Code    string
+	Expires time.Time // from when a card is void; zero = never
+}
+
+// Rows returns the rows, for a layout that [Table.Check] accepts. Consents, deadlines and expiries are in a zone.
+func (t *Table) Rows(l Layout, zone *time.Location) iter.Seq[*Row] {
+	return func(yield func(*Row) bool) {
+		r := t.newReader(l, zone)
+		line := 0
+		for record := range t.records {
+			for ; line < record.Line; line++ {
+				if title, beginsPart := t.voidTitles[line]; beginsPart {
+					r.voidTitle = title
+				}
+			}
+			if !yield(r.read(record)) {
+				return
+			}
+		}
+	}
+}
+
+// reader reads the rows of a table once.
+type reader struct {
+	table    *Table
+	layout   Layout
+	columns  map[Meaning][]int
+	zone     *time.Location
+	now      time.Time
+	currency string // that the heading of the amounts names
+	moments  map[string]reading
+
+	voidTitle string // above the record
+	record    bankfile.Record
+	row       *Row
+}
+
+func (t *Table) newReader(l Layout, zone *time.Location) *reader {
+	r := &reader{
+		table: t, layout: l, columns: map[Meaning][]int{}, zone: zone, now: time.Now(), moments: map[string]reading{},
+	}
+	for column, m := range l.Meanings {
+		r.columns[m] = append(r.columns[m], column)
+	}
+	if money := l.moneyColumn(); money >= 0 {
+		if code := terms.WithMentions("", t.Columns[money].Heading); terms.IsCode(code) {
+			r.currency = code
+		}
+	}
+	return r
+}
+
+func (r *reader) read(record bankfile.Record) *Row {
+	misplaced := r.table.checkCells(record, r.layout.moneyColumn())
+	row := &Row{Line: record.Line, Err: misplaced, Quantity: 1}
+	r.record, r.row = record, row
+	if r.voidTitle != "" && !r.layout.Has(Status) && !r.layout.Has(Unsubscribed) {
+		r.fail(i18n.NewText("The row stands below the title “%s”. If it counts, delete that title.", r.voidTitle))
+	}
+	switch r.table.kind {
+	case Customers:
+		r.readCustomer()
+	case Tickets:
+		r.readTickets()
+		r.readCustomer()
+	case Cards:
+		r.readCard()
+	}
+	if misplaced != nil { // another column's value must not make the row count as refunded or expired
+		row.Status, row.Expires = "", time.Time{}
+	}
+	return row
+}
+
+// fail keeps the first error of the row.
+func (r *reader) fail(err error) {
+	if r.row.Err == nil {
+		r.row.Err = err
+	}
+}
+
+func (r *reader) refuse(column int, cause error) {
+	r.fail(r.table.wrongCell(column, valueAt(r.record, column), cause))
+}
+
+var formulaError = regexp.MustCompile(`^#(?:##+|[A-Z/0]+[!?])$`)
+
+// cell returns the value in a column; "" = it has none.
+func (r *reader) cell(column int) string {
+	value := valueAt(r.record, column)
+	if isEmpty(value) {
+		return ""
+	}
+	if value[0] == '#' && formulaError.MatchString(value) {
+		r.refuse(column, errFormula)
+	}
+	return value
+}
+
+// text returns the value with a meaning, as one line.
+func (r *reader) text(m Meaning) string { return oneLine(r.cell(r.layout.column(m))) }
+
+// identifier returns the number or code with a meaning.
+func (r *reader) identifier(m Meaning) string { return r.unspoilt(r.layout.column(m), r.text(m)) }
+
+// unspoilt returns a number or a code without the decimals that a spreadsheet adds, and refuses a rounded one.
+func (r *reader) unspoilt(column int, value string) string {
+	if at := strings.IndexAny(value, ".,"); at > 0 && isDigits(value[:at]) && (value[at+1:] == "0" || value[at+1:] == "00") {
+		value = value[:at]
+	}
+	if strings.ContainsAny(value, "eE") && errors.Is(barcodes.Check(value), barcodes.ErrSpoilt) ||
+		len(value) > keptDigits && isDigits(value) && r.table.Columns[column].hasLostDigits() {
+		r.refuse(column, errRounded)
+	}
+	return value
+}
+
+func (r *reader) readTickets() {
+	row := r.row
+	row.Order, row.Status = r.identifier(Order), r.text(Status)
+	row.Title, row.Event, row.Subscription = r.text(Title), r.text(Event), r.text(Subscription)
+	r.readBeginning()
+	row.Section, row.Row, row.Seat = r.text(Section), r.identifier(SeatRow), r.identifier(Seat)
+	row.Type = r.text(Type)
+	r.readQuantity()
+	r.readMoney()
+	r.readBarcodes()
+	if r.text(ReservedUntil) != "" {
+		row.ReservedUntil = r.end(ReservedUntil).UnixMilli()
+	}
+}
+
+func (r *reader) readQuantity() {
+	text := r.text(Quantity)
+	if !r.layout.Has(Quantity) || text == "" && r.row.Seat != "" {
+		return
+	}
+	number, ok := typed.ReadNumber(text)
+	quantity, isWhole := number.Scaled(0)
+	if !ok || !isWhole || number.Doubt != 0 || quantity < 1 || quantity > mostQuantity {
+		r.refuse(r.layout.column(Quantity), errQuantity)
+		return
+	}
+	r.row.Quantity = int(quantity)
+}
+
+// readMoney keeps the amount as it is written: a dash may mean that it is free, or that it is not paid.
+func (r *reader) readMoney() {
+	r.row.Price, r.row.Currency = valueAt(r.record, r.layout.moneyColumn()), r.currency
+	text := r.text(Currency)
+	if text == "" {
+		return
+	}
+	switch code, _ := terms.CurrencyOf(text); {
+	case !terms.IsCode(code):
+		r.refuse(r.layout.column(Currency), errCurrency)
+	case r.currency != "" && code != r.currency:
+		r.fail(i18n.NewText("The amount “%s” is not in %s.", shorten(r.row.Price+" "+code), r.currency))
+	default:
+		r.row.Currency = code
+	}
+}
+
+func (r *reader) readBarcodes() {
+	row, seen := r.row, map[string]bool{}
+	isBetween := func(sign rune) bool { return sign == '\n' || row.Quantity > 1 && strings.ContainsRune(",;|", sign) }
+	for _, column := range r.columns[Barcode] {
+		for code := range strings.FieldsFuncSeq(r.unspoilt(column, r.cell(column)), isBetween) {
+			code = r.unspoilt(column, typed.Trim(code))
+			if barcodes.Check(code) != nil {
+				r.refuse(column, errBarcode)
+			}
+			if key := barcodes.Key(code); !seen[key] {
+				seen[key] = true
+				row.Barcodes = append(row.Barcodes, code)
+			}
+		}
+		if row.Quantity > 1 && row.Barcodes != nil && len(row.Barcodes) != row.Quantity {
+			r.refuse(column, errBarcodes)
+		}
+	}
+}
+
+func (r *reader) readCard() {
+	r.row.Code, r.row.Status = r.identifier(Code), r.text(Status)
+	r.readMoney()
+	for _, needed := range []Meaning{Code, Balance} {
+		if r.text(needed) == "" {
+			r.fail(r.table.wrongCell(r.layout.column(needed), "", nil))
+		}
+	}
+	if expiry := r.text(Expiry); expiry != "" && !isNever(expiry) {
+		r.row.Expires = r.end(Expiry)
+	}
+}
