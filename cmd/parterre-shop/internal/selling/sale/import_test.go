@@ -358,3 +358,55 @@ func TestAnImportWhoseEventIsCancelledMeanwhileOwesNothing(t *testing.T) {
 	h.Imports(t, saletest.OldOrder("1", o.Places[0]))
 	h.hasOnly(0, 1)
 }
+
+// unpaidSubscriber returns an order that is reserved for three weeks.
+func (h newHouse) unpaidSubscriber(key string, evenings int) *sale.OldOrder {
+	o := saletest.OldOrder(key, h.OldSubscriber(h.T, evenings, "A-1-1", 0))
+	o.ReserveUntil = time.Now().AddDate(0, 0, 21).UnixMilli()
+	return o
+}
+
+func (h newHouse) skips(o *sale.OldOrder) {
+	h.T.Helper()
+	if got, err := h.Sale.Import(h.T.Context(), o); err != nil || got.IsNew || got.Differs {
+		h.T.Errorf("the repeated import gives %+v, %v", got, err)
+	}
+}
+
+func TestAnUnpaidSubscriberIsImportedAsAReservation(t *testing.T) {
+	h, ctx := openNewHouse(t), t.Context()
+	o := h.unpaidSubscriber("1", 3)
+	c := h.Imports(t, o)
+	p := c.Now()
+	if !p.IsReserved() || p.ReservedUntil != o.ReserveUntil || p.Lines[0].Until < time.Now().Add(12*time.Hour).UnixMilli() {
+		t.Fatalf("the purchase is %+v, and is held until %d", p, p.Lines[0].Until)
+	}
+	h.hasOnly(3, 0)
+	must(t, h.Sale.Release(ctx, c.ID, saletest.ByOlga))
+	h.skips(o)
+	must(t, h.Sale.TakeBack(ctx, c.ID, "olga"))
+	h.hasOnly(0, 0)
+
+	o = h.unpaidSubscriber("1", 1)
+	c = h.Imports(t, o)
+	must(t, h.Sale.CheckoutFor(ctx, c.Now(), saletest.Ann, saletest.Cash(c.Now()), saletest.ByOlga))
+	h.skips(o)
+	if err := h.Sale.TakeBack(ctx, c.ID, "olga"); !errors.Is(err, sale.ErrTouched) || c.Mails(sale.MailTickets) != 1 {
+		t.Errorf("taking the paid order back gives %v, and it has %d mails", err, c.Mails(sale.MailTickets))
+	}
+	h.hasBalances(map[string]int64{"cash": 3050, "tickets": -2437, "fees": -536, "vat": -77})
+}
+
+func TestTheImportOfAReservationIsKilledAtEveryCall(t *testing.T) {
+	h, ctx := openNewHouse(t), t.Context()
+	for n, wasKilled := 2, true; wasKilled && !t.Failed(); n++ {
+		o, crash := h.unpaidSubscriber(fmt.Sprint(n), 2), saletest.Crash{Call: n / 2, Answered: n%2 == 1}
+		wasKilled = h.killed(new(crash), func(s *sale.Sale) { _, _ = s.Import(ctx, o) })
+		got, err := h.Sale.Import(ctx, o)
+		must(t, err)
+		h.hasOnly(2, 0)
+		h.killed(new(crash), func(s *sale.Sale) { _ = s.TakeBack(ctx, got.ID, "olga") })
+		h.hasOnly(0, 0)
+		h.hasRows(0, "people")
+	}
+}
