@@ -14,7 +14,7 @@ import (
 func (r *reader) readCustomer() {
 	who := &r.row.Customer
 	person, company := r.personsName(), r.name(Company)
-	who.Name, who.Mail, who.Number = cmp.Or(person, company), r.mail(), r.identifier(Number)
+	who.Name, who.Mail, who.Number = cmp.Or(person, company), r.mail(), r.number(Number)
 	if who.Name == "" && who.Mail == "" {
 		*who = customers.Entry{}
 		if r.table.kind == Customers {
@@ -78,27 +78,6 @@ func (r *reader) mail() string {
 		return text
 	}
 	return address
-}
-
-// address joins the parts of an address in the order of their columns.
-func (r *reader) address() string {
-	var address strings.Builder
-	between := ""
-	for _, column := range r.columns[Address] {
-		part, heading := r.cell(column), r.table.Columns[column].Heading
-		if part == "" {
-			continue
-		}
-		if between != "" && isValue(part) && namesHouseNumber(heading) {
-			between = " "
-		}
-		address.WriteString(between + part)
-		between = ", "
-		if isValue(part) && namesPostcode(heading) {
-			between = " "
-		}
-	}
-	return address.String()
 }
 
 // readConsent reads all columns about the newsletter. A no in any of them wins, and a day wins over a plain yes.

@@ -23,7 +23,7 @@ var (
 
 // These errors continue a sentence that begins with a cell and its column.
 var (
-	errRounded   = i18n.NewText("was rounded by a spreadsheet: export the file again, and do not open it before you send it")
+	errRounded   = i18n.NewText("was changed by a spreadsheet: export the file again, and send it unopened")
 	errFormula   = i18n.NewText("is a spreadsheet's error: export the file again")
 	errLetters   = i18n.NewText("has damaged letters: save the file as CSV in UTF-8")
 	errMail      = i18n.NewText("is not one email address: correct it, or empty the cell")

@@ -12,11 +12,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/pastedlist"
 )
 
-const (
-	postcodes    = "zip, zip code, postcode, postal code, plz, postleitzahl, code postal, cp, npa"
-	houseNumbers = "house no, hausnummer"
-)
-
 // headings has the other names of each meaning in English, German and French. Of two columns, the earlier name wins.
 var headings = map[Meaning]string{
 	Name:      "full name, invoice address name, customer, buyer, purchaser, kunde, käufer, nom complet, nom, client",
@@ -27,9 +22,7 @@ var headings = map[Meaning]string{
 	Number:    "patron no, contact no, kundennummer, kd nr, adressnummer, no client, no de client, code client",
 	Phone: "phone, phone no, telephone no, tel, mobile, mobile phone, cell phone, telefon, telefonnummer, mobil, handy, " +
 		"natel, portable, no de téléphone",
-	Address: "street, street address, address 1, address 2, address line 1, address line 2, city, town, state, " +
-		"country, adresse, anschrift, strasse, adresszusatz, ort, wohnort, stadt, land, plz ort, rue, ville, localité, " +
-		"pays, " + postcodes + ", " + houseNumbers,
+	Address: strings.Join([]string{streets, houseNumbers, postcodes, towns, countries}, ","),
 	Note: "notes, comment, comments, remarks, notiz, notizen, bemerkung, bemerkungen, kommentar, remarque, remarques, " +
 		"commentaire",
 	Newsletter: "confirm time, optin time, opt in, consent, subscribed, newsletter consent, marketing consent, " +

@@ -119,7 +119,7 @@ func (t *Table) checkCells(r bankfile.Record, money int) error {
 		return errLooseMark
 	case len(r.Cells) > width, r.Width > max(width, t.usualWidth), mayBeSplit:
 		return errShifted
-	case r.IsUnended && r.Width < min(width, t.usualWidth):
+	case r.IsUnended && r.Width < min(width, t.narrowest):
 		return errCutOff
 	case r.Width == 1 && width > 1 && (t.kind != Customers || t.usualWidth > 1):
 		return i18n.NewText("“%s” is not divided into the columns of the heading. Correct or delete this row.", textOf(r))

@@ -60,13 +60,14 @@ func (t *Table) Rows(l Layout, zone *time.Location) iter.Seq[*Row] {
 
 // reader reads the rows of a table once.
 type reader struct {
-	table    *Table
-	layout   Layout
-	columns  map[Meaning][]int
-	zone     *time.Location
-	now      time.Time
-	currency string // that the heading of the amounts names
-	moments  map[string]reading
+	table        *Table
+	layout       Layout
+	columns      map[Meaning][]int
+	zone         *time.Location
+	now          time.Time
+	currency     string // that the heading of the amounts names
+	moments      map[string]reading
+	addressParts []addressPart
 
 	voidTitle string // above the record
 	record    bankfile.Record
@@ -80,6 +81,7 @@ func (t *Table) newReader(l Layout, zone *time.Location) *reader {
 	for column, m := range l.Meanings {
 		r.columns[m] = append(r.columns[m], column)
 	}
+	r.addressParts = t.addressPartsOf(r.columns[Address])
 	if money := l.moneyColumn(); money >= 0 {
 		if code := terms.WithMentions("", t.Columns[money].Heading); terms.IsCode(code) {
 			r.currency = code
@@ -141,9 +143,26 @@ func (r *reader) text(m Meaning) string { return oneLine(r.cell(r.layout.column(
 // identifier returns the number or code with a meaning.
 func (r *reader) identifier(m Meaning) string { return r.unspoilt(r.layout.column(m), r.text(m)) }
 
+var (
+	thousandsMark = regexp.MustCompile(`[,.'’ ]`)
+	withThousands = regexp.MustCompile(`^[1-9]\d{0,2}(?:[,.'’ ]\d{3})+$`)
+	// reformatted matches a long code that a spreadsheet has taken for a number.
+	reformatted = regexp.MustCompile(`^[1-9]\d{0,2}(?:(?:[,'’]\d{3}){2,}|(?:\.\d{3}){3,})$`)
+)
+
+// number returns the number of an order or a customer, without the marks that a spreadsheet puts between thousands.
+func (r *reader) number(m Meaning) string {
+	text := r.text(m)
+	if withThousands.MatchString(text) {
+		text = thousandsMark.ReplaceAllString(text, "")
+	}
+	return r.unspoilt(r.layout.column(m), text)
+}
+
 // unspoilt returns a number or a code without the decimals that a spreadsheet adds, and refuses a rounded one.
 func (r *reader) unspoilt(column int, value string) string {
-	if at := strings.IndexAny(value, ".,"); at > 0 && isDigits(value[:at]) && (value[at+1:] == "0" || value[at+1:] == "00") {
+	at := strings.IndexAny(value, ".,")
+	if at > 0 && isDigits(value[:at]) && (value[at+1:] == "0" || value[at+1:] == "00") {
 		value = value[:at]
 	}
 	if strings.ContainsAny(value, "eE") && errors.Is(barcodes.Check(value), barcodes.ErrSpoilt) ||
@@ -155,7 +174,7 @@ func (r *reader) unspoilt(column int, value string) string {
 
 func (r *reader) readTickets() {
 	row := r.row
-	row.Order, row.Status = r.identifier(Order), r.text(Status)
+	row.Order, row.Status = r.number(Order), r.text(Status)
 	row.Title, row.Event, row.Subscription = r.text(Title), r.text(Event), r.text(Subscription)
 	r.readBeginning()
 	row.Section, row.Row, row.Seat = r.text(Section), r.identifier(SeatRow), r.identifier(Seat)
@@ -205,6 +224,9 @@ func (r *reader) readBarcodes() {
 	for _, column := range r.columns[Barcode] {
 		for code := range strings.FieldsFuncSeq(r.unspoilt(column, r.cell(column)), isBetween) {
 			code = r.unspoilt(column, typed.Trim(code))
+			if reformatted.MatchString(code) {
+				r.refuse(column, errRounded)
+			}
 			if barcodes.Check(code) != nil {
 				r.refuse(column, errBarcode)
 			}

@@ -36,6 +36,7 @@ type Table struct {
 	separator  byte
 	heading    bankfile.Record // without cells if the file has none; its line is then the one above the first row
 	usualWidth int             // of most rows
+	narrowest  int             // the fewest cells of a row with an end of line
 	skipped    map[int]bool    // the lines below the heading that are no rows
 	voidTitles map[int]string  // by the line of each heading: its title if that is like "Refunded", or else ""
 }
@@ -152,6 +153,9 @@ func (t *Table) survey() error {
 	widths := map[int]int{}
 	for r := range t.records {
 		widths[r.Width]++
+		if !r.IsUnended {
+			t.narrowest = min(cmp.Or(t.narrowest, r.Width), r.Width)
+		}
 		if cmp.Or(widths[r.Width]-widths[t.usualWidth], t.usualWidth-r.Width) > 0 {
 			t.usualWidth = r.Width
 		}

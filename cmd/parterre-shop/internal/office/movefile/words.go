@@ -22,9 +22,6 @@ var (
 	isFree    = oneOf("free, gratis, kostenlos, gratuit")
 	isNever   = oneOf("never, none, unlimited, nie, unbegrenzt, unbefristet, jamais, illimité")
 	isUnknown = oneOf("no, na, none, unknown, no email, info requested, kein, keine, unbekannt, aucun, aucune, inconnu")
-
-	namesPostcode    = oneOf(postcodes)
-	namesHouseNumber = oneOf(houseNumbers)
 )
 
 // IsValidStatus reports whether a ticket or a card with a status usually counts. Staff confirm that.
