@@ -65,9 +65,10 @@ func DialectOf(acceptLanguage string) Dialect {
 }
 
 // WriteCSV writes the table after a byte order mark, without which Excel does not read it as UTF-8.
-func (t *Table) WriteCSV(out io.Writer, d Dialect) error { return t.writeCSV(out, d, t.ownRows) }
+func (t *Table) WriteCSV(out io.Writer, d Dialect) error { return t.StreamCSV(out, d, t.ownRows) }
 
-func (t *Table) writeCSV(out io.Writer, d Dialect, rows iter.Seq2[Row, error]) error {
+// StreamCSV works like WriteCSV, for rows that are read while they are written.
+func (t *Table) StreamCSV(out io.Writer, d Dialect, rows iter.Seq2[Row, error]) error {
 	if _, err := io.WriteString(out, "\ufeff"); err != nil {
 		return err
 	}

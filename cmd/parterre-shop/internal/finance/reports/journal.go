@@ -111,7 +111,7 @@ func (b *Books) WriteJournalCSV(ctx context.Context, q *Query, out io.Writer, d 
 		return err
 	}
 	return b.Store.Snapshot(ctx, func(db store.Querier) error {
-		return journalTable().writeCSV(out, d, journalRows(ctx, db, q, numbers))
+		return journalTable().StreamCSV(out, d, journalRows(ctx, db, q, numbers))
 	})
 }
 

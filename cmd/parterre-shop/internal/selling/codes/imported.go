@@ -119,3 +119,8 @@ func TakeCardBack(s *store.Store, id string) (isGone bool, err error) {
 	})
 	return isGone, err
 }
+
+// CardsWithBalance returns the next gift cards after an ID that have money on them, for an export.
+func CardsWithBalance(ctx context.Context, s *store.Store, after string, most int) ([]*Code, error) {
+	return read(ctx, s, `code > $1 and kind = '`+GiftCard+`' and balance > 0 order by code limit $2`, after, most)
+}

@@ -1,0 +1,222 @@
+package moveout
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/movefile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/barcodes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+var ticketColumns = []movefile.Meaning{
+	movefile.Order, movefile.Status, movefile.Date, movefile.Title, movefile.Event, movefile.Subscription,
+	movefile.Section, movefile.Seat, movefile.Type, movefile.Price, movefile.Currency, movefile.Barcode,
+	movefile.ReservedUntil, movefile.Number, movefile.Name, movefile.Mail, movefile.Phone, movefile.Address,
+}
+
+// order has what the rows of an order share.
+type order struct {
+	number   string
+	purchase *sale.Purchase // nil = another program has sold it
+	buyer    customers.Details
+}
+
+// ticketRow is a place at one performance.
+type ticketRow struct {
+	order
+	sale.Ticket
+	line     *sale.Line // nil = it has no purchase
+	barcodes []string
+}
+
+func (f *Files) sendTickets(ctx context.Context, send send) error {
+	events := map[string]*catalog.Event{}
+	for _, e := range f.Events {
+		if e.IsCancelled() || e.Kind.IsUntaxed() { // donations and gift cards are no tickets
+			continue
+		}
+		events[e.Key()] = e
+		if err := f.sendSold(ctx, e, send); err != nil {
+			return err
+		}
+	}
+	for after := ""; ; {
+		ids, err := f.Sale.ReservationIDs(ctx, "", after, portion)
+		if len(ids) == 0 {
+			return err
+		}
+		for _, id := range ids {
+			if err := f.sendReservation(ctx, id, events, send); err != nil {
+				return err
+			}
+			after = id
+		}
+	}
+}
+
+// sold is a valid ticket with its order in the core. Its price includes its fees.
+type sold struct {
+	sale.Ticket
+	of        client.Order
+	purchases [2]string // that its order names as buyer and as payer; "" = there is no such purchase
+}
+
+func (f *Files) sendSold(ctx context.Context, e *catalog.Event, send send) error {
+	earlier, err := barcodes.Table{Store: f.Sale.Store}.At(ctx, e.Key())
+	if err != nil {
+		return err
+	}
+	var owner order
+	for last := (&sold{}); ; {
+		some, err := f.soldAfter(ctx, e.Key(), last)
+		if len(some) == 0 {
+			return err
+		}
+		for _, t := range some {
+			if t.of.Order != last.of.Order {
+				if owner, err = f.ownerOf(ctx, t); err != nil {
+					return err
+				}
+			}
+			last = t
+			if t.IsUsed && e.StartsAt == nil { // it would never be past, and count again after an import
+				continue
+			}
+			row := &ticketRow{order: owner, Ticket: t.Ticket}
+			row.barcodes = append([]string{ticket.Code(f.Sale.Store.TicketSigner, t.Event, t.Name)}, earlier[t.Name]...)
+			if owner.purchase != nil {
+				row.line = owner.purchase.LineOf(t.Name)
+			}
+			if err := f.sendRow(e, row, send); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+// soldAfter returns the next portion of an event's tickets.
+func (f *Files) soldAfter(ctx context.Context, event string, last *sold) (some []*sold, _ error) {
+	const query = `select o.order_id, o.buyer, o.reference, t.ticket, t.kind, t.place, t.ticket_type, t.price + t.fees,
+		exists (select 1 from admissions a where a.event = t.event and a.order_id = t.order_id and a.ticket = t.ticket),
+		coalesce((select purchase from purchases where purchase = o.buyer), ''),
+		coalesce((select purchase from purchases where purchase = o.reference), '')
+		from tickets t join orders o on o.event = t.event and o.order_id = t.order_id
+		where t.event = $1 and (t.order_id, t.ticket) > ($2, $3) and t.cancelled_at is null
+		order by t.order_id, t.ticket limit $4`
+	for scan := range f.Sale.Store.Rows(ctx, query, event, last.of.Order, last.Name, portion) {
+		t := &sold{Ticket: sale.Ticket{Event: event}, of: client.Order{Event: event}}
+		err := scan(&t.of.Order, &t.of.Buyer, &t.of.Reference, &t.Name, &t.Kind, &t.Place, &t.Type, &t.Price, &t.IsUsed,
+			&t.purchases[0], &t.purchases[1])
+		if err != nil {
+			return nil, err
+		}
+		some = append(some, t)
+	}
+	return some, nil
+}
+
+// ownerOf returns the order to which a ticket belongs. A ticket that a partner has sold keeps its seat, without a name.
+func (f *Files) ownerOf(ctx context.Context, t *sold) (order, error) {
+	for _, id := range t.purchases {
+		if id == "" {
+			continue
+		}
+		p, err := f.Sale.Find(ctx, id)
+		if err != nil {
+			return order{}, err
+		}
+		if p.Owns(&t.of) {
+			return f.orderOf(ctx, p)
+		}
+	}
+	return order{number: t.Event + "/" + t.of.Order}, nil
+}
+
+// orderOf names a purchase's buyer as the file of customers does, so that an import joins the two.
+func (f *Files) orderOf(ctx context.Context, p *sale.Purchase) (order, error) {
+	who, err := f.Sale.BuyerOf(p)
+	if err != nil {
+		return order{}, err
+	}
+	o := order{number: p.ID, purchase: p, buyer: customers.Details{Name: who.Name, Mail: who.Mail}}
+	record, err := f.Customers.Of(ctx, who)
+	if record != nil && (record.ID == who.Customer || strings.EqualFold(record.Name, who.Name)) {
+		o.buyer = record.Details
+		o.buyer.Mail = cmp.Or(record.Mail, who.Mail)
+	}
+	return o, err
+}
+
+func (f *Files) sendReservation(ctx context.Context, id string, events map[string]*catalog.Event, send send) error {
+	p, err := f.Sale.Find(ctx, id)
+	if err != nil || !p.IsReserved() {
+		return err
+	}
+	o, err := f.orderOf(ctx, p)
+	if err != nil {
+		return err
+	}
+	for _, line := range p.Lines {
+		for _, place := range reservedIn(line) {
+			if events[place.Event] == nil {
+				continue
+			}
+			if err := f.sendRow(events[place.Event], &ticketRow{order: o, Ticket: place, line: line}, send); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+const seatKind = "seat"
+
+// reservedIn returns each place of a line at each of its events.
+func reservedIn(line *sale.Line) (places []sale.Ticket) {
+	for _, event := range line.Events() {
+		for _, held := range line.Places {
+			place := sale.Ticket{Event: event, Place: cmp.Or(held.Seat, held.Table, held.Area), Type: held.Type}
+			if held.Seat != "" {
+				place.Kind = seatKind
+			}
+			places = append(places, slices.Repeat([]sale.Ticket{place}, max(1, held.Quantity))...)
+		}
+	}
+	return places
+}
+
+func (f *Files) sendRow(e *catalog.Event, r *ticketRow, send send) error {
+	var begins, subscription, area, seat, until string
+	if e.StartsAt != nil {
+		begins = e.InZone(e.StartsAt.UnixMilli()).Format(time.RFC3339)
+	}
+	if owner := f.Subscriptions.Owner(r.Type); owner != nil && r.line != nil && r.line.IsSeason() {
+		subscription = owner.Name
+	}
+	if r.Kind == seatKind {
+		seat = r.Place
+	} else {
+		area = r.Place
+	}
+	status, price := valid, any(reports.Money(r.Price))
+	switch p := r.purchase; {
+	case p != nil && p.IsReserved():
+		price, until = "", timeOf(p.ReservedUntil)
+	case p != nil && p.Outstanding > 0:
+		status = unpaid
+	case r.IsUsed:
+		status = checkedIn
+	}
+	who := &r.buyer
+	return send(e.Currency, r.number, status, begins, e.Title(), e.Key(), subscription, area, seat, r.Type, price,
+		e.Currency, strings.Join(r.barcodes, "\n"), until, who.Number, who.Name, who.Mail, who.Phone, who.Address)
+}
