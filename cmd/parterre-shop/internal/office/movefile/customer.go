@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/mailaddr"
 )
 
@@ -16,7 +15,6 @@ func (r *reader) readCustomer() {
 	person, company := r.personsName(), r.name(Company)
 	who.Name, who.Mail, who.Number = cmp.Or(person, company), r.mail(), r.number(Number)
 	if who.Name == "" && who.Mail == "" {
-		*who = customers.Entry{}
 		if r.table.kind == Customers {
 			r.fail(errNoCustomer)
 		}

@@ -36,8 +36,8 @@ var headings = map[Meaning]string{
 	Status: "ticket status, attendee status, order status, payment status, bestellstatus, zahlungsstatus, statut, état",
 	Date: "event date, event start date, show date, date attending, start date, vorstellungsdatum, " +
 		"veranstaltungsdatum, startdatum, date de la représentation, date de début, date, datum, termin, day, tag, jour",
-	Time: "event time, event start time, show time, start time, begins, beginning, start, beginn, anfang, début, time, " +
-		"uhrzeit, zeit, heure, horaire",
+	Time: "event time, event start time, show time, vorstellungsbeginn, heure de la représentation, " +
+		"start time, begins, beginning, start, beginn, anfang, début, time, uhrzeit, zeit, heure, horaire",
 	Title: "event name, event title, show name, show, production, performance, event, stück, produktion, vorstellung, " +
 		"veranstaltung, veranstaltungsname, spectacle, représentation, séance, événement, title, titel, titre",
 	Subscription: "season ticket, abonnement, abo, aboreihe",

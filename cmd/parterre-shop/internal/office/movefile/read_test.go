@@ -150,6 +150,7 @@ func TestTheLayoutsOfOtherSystems(t *testing.T) {
 			Tickets, "N° de commande;Nom;Prénom;Date;Heure;Rang;Siège;Prix (centimes)\n7;Test;Zoé;14/03/2037;20h30;B;7;2300",
 			"7|2037-03-14 20:30|B|7|1×2300|Zoé Test",
 		},
+		"a number":   {Tickets, "Customer ID,Date,Price\n17,2037-03-05 19:30,5", "2037-03-05 19:30|1×500|17"},
 		"one column": {Customers, "Name\nMuster, Anna\nBen Test", "Muster, Anna\nBen Test"},
 	} {
 		if got := read(e.kind, e.file); got != e.want {

@@ -21,7 +21,7 @@ const mostQuantity = 1000
 type Row struct {
 	Line     int             // in the file
 	Err      error           // of the first cell that cannot be read. The other cells are read all the same
-	Customer customers.Entry // zero = the row names nobody
+	Customer customers.Entry // a row of tickets may have only the number, or name nobody
 
 	Order, Status, Title, Subscription, Type string
 	// Begins has the file's time as if it were UTC, since each performance has its own zone. With HasOffset it is the
