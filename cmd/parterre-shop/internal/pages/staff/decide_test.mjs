@@ -1,8 +1,9 @@
 // Tests of the phones' decisions without a connection: node --test decide_test.mjs
 
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { clock, countInside, decide, say } from './static/gate/decide.js';
+import { chooseCode, clock, countInside, decide, say } from './static/gate/decide.js';
 
 const { publicKey, privateKey } = await crypto.subtle.generateKey('Ed25519', true, ['sign', 'verify']);
 const key = Buffer.from(await crypto.subtle.exportKey('raw', publicKey)).toString('base64');
@@ -129,4 +130,28 @@ test('the phone counts who is inside', () => assert.equal(countInside(tickets, i
 test('times are told in the zone of the event', () => {
   assert.equal(clock(now, 'Europe/London'), '19:00');
   assert.equal(clock(now, 'Local'), clock(now));
+});
+
+const digestOf = text => createHash('sha256').update(`parterre barcode\nopening\n${text}`).digest('base64').slice(0, 16);
+const withBarcodes = names => ({
+  barcodes: Object.fromEntries(Object.entries(names).map(([text, name]) => [digestOf(text), name])),
+  layouts: { scanners: ['yz-/'], computers: ['yz-/', 'zyß-', 'yzß-'] },
+});
+
+test('an imported barcode is never guessed', async () => {
+  const imported = withBarcodes({ 'y-17': 'GOOD-1', 'z-17': 'VOID-1', 'y-18': 'GOOD-1', lost: 'LOST-1' });
+  for (const [code, result] of Object.entries({
+    'Y-17': 'good', 'z-17': 'split', 'zß18': 'good', 'zß17': 'garbled', 'y-19': 'unknown_ticket', lost: 'unknown_ticket',
+  })) assert.equal(await resultOf(code, imported), result, code);
+});
+
+test('the camera prefers an imported barcode, and then a QR code', async () => {
+  const coupon = { format: 'ean_13', rawValue: '4000000000006' };
+  const link = { format: 'qr_code', rawValue: 'https://theatre.test' };
+  const bars = { format: 'code_128', rawValue: 'Y-17' };
+  const imported = { ...list, ...withBarcodes({ 'y-17': 'GOOD-1' }) };
+  assert.equal(await chooseCode(imported, [coupon, link, bars], link.rawValue), bars);
+  assert.equal(await chooseCode(list, [coupon, link], ''), link);
+  assert.equal(await chooseCode(undefined, [coupon, bars], bars.rawValue), bars);
+  assert.equal(await chooseCode(imported, [], ''), undefined);
 });

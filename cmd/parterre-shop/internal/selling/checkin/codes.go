@@ -30,7 +30,7 @@ func (g *Gates) readCode(ctx context.Context, event string, s *Scan) error {
 	var ours []scancode.Reading
 	for _, r := range readings {
 		if _, err := ticket.Read(g.PublicKey(), event, r.Code); err == nil {
-			s.Ticket.Ticket, s.isSigned = r.Ticket, true
+			s.Ticket.Ticket, s.isGenuine = r.Ticket, true
 			return nil
 		}
 		s.Marks = append(s.Marks, r.Mark)
@@ -61,7 +61,7 @@ func (g *Gates) readGarbled(ctx context.Context, event string, s *Scan, readings
 	var names []string
 	for _, r := range readings {
 		if g.hasPartOfSignature(event, r) {
-			s.Ticket.Ticket, s.isSigned = r.Ticket, true
+			s.Ticket.Ticket, s.isGenuine = r.Ticket, true
 			return nil
 		}
 		names = append(names, r.Ticket)
@@ -114,7 +114,7 @@ func (g *Gates) checkPurchase(ctx context.Context, event string, s *Scan) {
 	switch {
 	case slices.Contains(billing, sale.Withheld):
 		s.Result = Unpaid
-	case mayHaveSignature && !s.isSigned && !s.Confirmed:
+	case mayHaveSignature && !s.isGenuine && !s.Confirmed:
 		s.Result = Unverified
 	}
 }

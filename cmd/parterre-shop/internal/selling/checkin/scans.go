@@ -40,7 +40,7 @@ type Scan struct {
 	Ticket client.Ticket `json:"-"` // as far as it is known
 	Marks  []string      `json:"-"` // of the events that the code may be for
 
-	isSigned bool // by this shop, for this event
+	isGenuine bool // this shop has signed the code for this event, or has imported it
 }
 
 // The results of a scan, besides the cluster's codes and its reasons for voiding a ticket.
@@ -71,6 +71,9 @@ func (g *Gates) Decide(ctx context.Context, core *client.Client, event string, s
 		if err := g.readCode(ctx, event, &scans[i]); err != nil {
 			return err
 		}
+	}
+	g.readBarcodes(ctx, event, scans)
+	for i := range scans {
 		g.checkPurchase(ctx, event, &scans[i])
 		switch scans[i].Result {
 		case "":
@@ -99,7 +102,7 @@ func (g *Gates) Decide(ctx context.Context, core *client.Client, event string, s
 	for i := range scans {
 		switch s := &scans[i]; {
 		case s.Result != client.CodeUnknownTicket:
-		case s.isSigned:
+		case s.isGenuine:
 			s.Result = Lost
 		case s.Ticket.Ticket != "":
 			if err := g.findElsewhere(ctx, event, s); err != nil {

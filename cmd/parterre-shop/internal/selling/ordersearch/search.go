@@ -56,6 +56,16 @@ func OwnersOf(hits []Hit) (ids []string) {
 
 // LookUp returns what a query finds, the best fit first, and of purchases the newest.
 func LookUp(ctx context.Context, s *sale.Sale, q *Query) ([]Hit, error) {
+	imported, err := byBarcode(ctx, s, q)
+	if err != nil {
+		return nil, err
+	}
+	hits, err := byOwnData(ctx, s, q) // a short barcode may also be a seat, or the number of an invoice
+	return append(imported, hits...), err
+}
+
+// byOwnData finds by all that a query may have, except for the barcodes of other systems.
+func byOwnData(ctx context.Context, s *sale.Sale, q *Query) ([]Hit, error) {
 	hits, err := byNumber(ctx, s, q.Text)
 	if err != nil || len(hits) > 0 {
 		return hits, err

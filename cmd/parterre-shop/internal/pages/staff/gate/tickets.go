@@ -136,6 +136,10 @@ type offlineList struct {
 	Zone      string               `json:"zone"`      // in which times are told; "Local" = the phone's
 	Keyboards []string             `json:"keyboards"` // see package scancode
 	Tickets   []gateTicket         `json:"tickets"`
+
+	// Barcodes has the names of imported tickets by the digests of their barcodes, and Layouts helps to read those.
+	Barcodes map[string]string `json:"barcodes,omitempty"`
+	Layouts  *scancode.Layouts `json:"layouts,omitempty"`
 }
 
 func sendTicketsJSON(v *desk.Visit, e *catalog.Event) (err error) {
@@ -149,6 +153,12 @@ func sendTicketsJSON(v *desk.Visit, e *catalog.Event) (err error) {
 	}
 	if list.Others, err = eventsByMark(v); err != nil {
 		return err
+	}
+	if list.Barcodes, err = v.Gates.BarcodeDigests(v.R.Context(), e.Key()); err != nil {
+		return err
+	}
+	if len(list.Barcodes) > 0 {
+		list.Layouts = scancode.AllLayouts()
 	}
 	if list.Tickets, _, err = gateTickets(v, e, "", false); err != nil {
 		return err

@@ -76,6 +76,60 @@ const read = async (list, tickets, code) => {
   return code.includes('/') ? { result: 'forged' } : { ticket: typed(code) };
 };
 
+const otherCase = letter => letter === letter.toLowerCase() ? letter.toUpperCase() : letter.toLowerCase();
+
+// strokesFor returns the keys that make a text on a computer. A key that its layout lacks is -1.
+const strokesFor = (text, computer, hasCapsLock) => {
+  const strokeFor = arrived => {
+    const letter = hasCapsLock && computer.includes(otherCase(arrived)) ? otherCase(arrived) : arrived;
+    return { key: computer.indexOf(letter), letter };
+  };
+  return [...text].flatMap(letter => {
+    const [base, accent] = letter.normalize('NFD');
+    return (strokeFor(letter).key < 0 && accents[accent] ? [accents[accent], base] : [letter]).map(strokeFor);
+  });
+};
+
+// originals returns the texts that a scanner may have read, as the shop's scancode.Originals does.
+const originals = (arrived, { scanners, computers }) => computers
+  .flatMap(computer => [false, true].map(hasCapsLock => strokesFor(arrived, [...computer], hasCapsLock)))
+  .flatMap(strokes => scanners.map(scanner => strokes.map(({ key, letter }) => scanner[key] ?? letter).join('')))
+  .map(text => text.replace(/^\][A-Za-z]\d/, ''));
+
+// barcodeKey and digestOf work like the shop's barcodes.Key and barcodes.Digest.
+const barcodeKey = text => text.replace(/[\p{Z}\p{Cc}\p{Cf}]/gu, '').replace(/[A-Z]/g, letter => letter.toLowerCase())
+  .replace(/^0+(\d{8,})$/, '$1');
+
+const digestOf = async (event, key) => {
+  const sum = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(`parterre barcode\n${event}\n${key}`));
+  return btoa(String.fromCharCode(...new Uint8Array(sum, 0, 12)));
+};
+
+// importedWith returns the names of the imported tickets that have one of some barcodes. It needs HTTPS.
+const importedWith = async (list, texts) => {
+  if (!list?.barcodes || !globalThis.crypto?.subtle) return [];
+  const digests = await Promise.all([...new Set(texts.map(barcodeKey))].map(key => digestOf(list.event, key)));
+  return [...new Set(digests.map(digest => list.barcodes[digest]).filter(Boolean))];
+};
+
+// readAny works like read, and also knows the barcodes of imported tickets, which may look like any other code.
+const readAny = async (list, tickets, code) => {
+  const own = await read(list, tickets, code);
+  if (!list.barcodes || own.signed && tickets.has(own.ticket)) return own;
+  const exact = await importedWith(list, [code]);
+  const names = exact.length ? exact : await importedWith(list, originals(code, list.layouts));
+  if (names.length > 1) return { result: 'garbled' };
+  return tickets.has(names[0]) ? { ticket: names[0], signed: true } : own;
+};
+
+// chooseCode returns the code to check, of all that the camera sees: another system's ticket often has several.
+export const chooseCode = async (list, seen, before) => {
+  const holders = await Promise.all(seen.map(code => importedWith(list, [code.rawValue])));
+  const imported = seen.filter((_, i) => holders[i].length);
+  const best = [imported, seen.filter(code => code.format === 'qr_code')].find(some => some.length) ?? seen;
+  return best.find(code => code.rawValue === before) ?? best[0];
+};
+
 // entryOf returns when and where a ticket's holder came in, if the holder is still inside.
 const entryOf = (tickets, inside, ticket) => {
   const known = tickets.get(ticket);
@@ -91,7 +145,7 @@ export const countInside = (tickets, inside) =>
 // decide returns a key of the list's words, and what fills them. inside are the tickets that this phone has let in.
 // tickets has the list's tickets by their names. confirmed says that the steward vouches for a ticket's name.
 export const decide = async (list, tickets, inside, code, now, confirmed = false) => {
-  const shown = await read(list, tickets, code);
+  const shown = await readAny(list, tickets, code);
   if (shown.result) return shown;
   const { ticket, signed } = shown;
   const known = tickets.get(ticket);

@@ -2,8 +2,11 @@
 
 import { request } from '../request.js';
 import { onSubmit } from '../submit.js';
-import { clock, countInside, decide, say } from './decide.js';
+import * as decisions from './decide.js';
 import { keep, kept } from './scans.js';
+
+// On a bad connection just after an upgrade, decide.js may be the cached file of a release without chooseCode.
+const { clock, countInside, decide, say, chooseCode = (_, seen) => seen[0] } = decisions;
 
 const form = document.getElementById('scan');
 const { gate } = form.elements;
@@ -224,7 +227,7 @@ const torch = document.getElementById('torch');
 const newReader = async () => {
   const formats = await globalThis.BarcodeDetector?.getSupportedFormats() ?? [];
   const { BarcodeDetector } = formats.includes('qr_code') ? globalThis : await import('./qr.js');
-  return new BarcodeDetector({ formats: ['qr_code'] });
+  return new BarcodeDetector({ formats: formats.includes('qr_code') ? formats.filter(f => f !== 'unknown') : ['qr_code'] });
 };
 
 // A ticket that stays before the camera is scanned once, however slow the phone is.
@@ -233,7 +236,7 @@ const look = async reader => {
   let before = '';
   let seen = 0;
   for (;;) {
-    const [found] = document.hidden ? [] : await reader.detect(video).catch(() => []);
+    const found = await chooseCode(list, document.hidden ? [] : await reader.detect(video).catch(() => []), before);
     if (found && found.rawValue !== before) await take(found.rawValue);
     if (found) [before, seen] = [found.rawValue, Date.now()];
     else if (Date.now() - seen > again) before = '';
