@@ -25,6 +25,8 @@ type Document struct {
 	// Y is where the next line begins.
 	Y float64
 
+	width, height float64 // of its pages
+
 	about    About
 	margin   float64
 	pages    []*bytes.Buffer
@@ -41,9 +43,14 @@ type About struct {
 	Language string // as de
 }
 
-// New creates a document without pages. Text keeps the margin from the top and the bottom of each page.
+// New creates an A4 document without pages. Text keeps the margin from the top and the bottom of each page.
 func New(fonts *Fonts, margin float64, about About) *Document {
-	return &Document{about: about, margin: margin, setter: &typesetter{fonts: fonts}}
+	return &Document{width: PageWidth, height: PageHeight, about: about, margin: margin, setter: &typesetter{fonts: fonts}}
+}
+
+// NewOfSize works like New, for pages of another size and without a margin.
+func NewOfSize(fonts *Fonts, width, height float64, about About) *Document {
+	return &Document{width: width, height: height, about: about, setter: &typesetter{fonts: fonts}}
 }
 
 // AddPage begins a page.
@@ -54,7 +61,7 @@ func (d *Document) AddPage() {
 
 // MakeRoom begins a page unless a thing of that height fits on this one.
 func (d *Document) MakeRoom(height float64) {
-	if d.Y+height > PageHeight-d.margin {
+	if d.Y+height > d.height-d.margin {
 		d.AddPage()
 	}
 }
@@ -74,8 +81,8 @@ func (d *Document) Ln(height float64) { d.Y += height }
 func (d *Document) page() *bytes.Buffer { return d.pages[len(d.pages)-1] }
 
 // onPage returns a place as PDF counts it: in points from the bottom left corner.
-func onPage(x, y float64) (left, bottom float64) {
-	return x * pointsPerMillimetre, (PageHeight - y) * pointsPerMillimetre
+func (d *Document) onPage(x, y float64) (left, bottom float64) {
+	return x * pointsPerMillimetre, (d.height - y) * pointsPerMillimetre
 }
 
 // Box fills a rectangle.
@@ -88,7 +95,7 @@ func (d *Document) Box(x, y, width, height float64, fill color.RGBA) {
 // Dashes draws a dashed line across the page. Its gaps are as long as its dashes.
 func (d *Document) Dashes(y, dash, height float64, fill color.RGBA) {
 	d.beginFill(fill)
-	for x := 0.0; x < PageWidth; x += 2 * dash {
+	for x := 0.0; x < d.width; x += 2 * dash {
 		d.fill(x, y, dash, height)
 	}
 	d.page().WriteString("Q\n")
@@ -99,7 +106,7 @@ func (d *Document) beginFill(fill color.RGBA) {
 }
 
 func (d *Document) fill(x, y, width, height float64) {
-	left, bottom := onPage(x, y+height)
+	left, bottom := d.onPage(x, y+height)
 	out := d.page()
 	out.Write(appendLengths(out.AvailableBuffer(), left, bottom, width*pointsPerMillimetre, height*pointsPerMillimetre))
 	out.WriteString("re f ")
@@ -107,7 +114,7 @@ func (d *Document) fill(x, y, width, height float64) {
 
 // Grid fills rectangles of a grid in black. The grid begins at x and y, and cell is the side of its squares.
 func (d *Document) Grid(x, y, cell float64, dark iter.Seq[image.Rectangle]) {
-	left, top := onPage(x, y)
+	left, top := d.onPage(x, y)
 	out := d.page()
 	fmt.Fprintf(out, "q 0 g %.4f 0 0 -%.4[1]f %.2f %.2f cm\n", cell*pointsPerMillimetre, left, top)
 	for r := range dark {
@@ -131,7 +138,7 @@ func (d *Document) Picture(picture []byte, x, y, width, height float64) error {
 		"/BitsPerComponent 8 /Filter /DCTDecode", size.Width, size.Height, colours), picture))
 	scale := min(width/float64(size.Width), height/float64(size.Height))
 	width, height = scale*float64(size.Width), scale*float64(size.Height)
-	left, bottom := onPage(x, y+height)
+	left, bottom := d.onPage(x, y+height)
 	fmt.Fprintf(d.page(), "q %.2f 0 0 %.2f %.2f %.2f cm /I%d Do Q\n",
 		width*pointsPerMillimetre, height*pointsPerMillimetre, left, bottom, number)
 	return nil
@@ -188,7 +195,7 @@ func (d *Document) Bytes() []byte {
 	for _, page := range d.pages {
 		fmt.Fprintf(&kids, "%d 0 R ", d.add(
 			"<< /Type /Page /Parent %d 0 R /MediaBox [0 0 %.2f %.2f] /Resources %d 0 R /Contents %d 0 R >>",
-			tree, PageWidth*pointsPerMillimetre, PageHeight*pointsPerMillimetre, resources, d.addPacked(page.Bytes())))
+			tree, d.width*pointsPerMillimetre, d.height*pointsPerMillimetre, resources, d.addPacked(page.Bytes())))
 	}
 	d.add("<< /Type /Pages /Kids [%s] /Count %d >>", kids.String(), len(d.pages))
 	root := d.add("<< /Type /Catalog /Pages %d 0 R /Lang <%X> /ViewerPreferences << /DisplayDocTitle true >> >>",

@@ -27,3 +27,8 @@ func (d *Document) WidthOf(text string, style Style) (width float64) {
 	}
 	return width
 }
+
+// HeightOf returns the height of a text's lines.
+func (d *Document) HeightOf(text string, style Style) float64 {
+	return float64(len(d.setter.lines(text, style))) * style.LineHeight
+}

@@ -25,7 +25,7 @@ func (d *Document) WriteHelvetica(y float64, text string, style Style) {
 		name = "HB"
 	}
 	const halfLetter = 0.3
-	left, middle := onPage(style.Left, y+style.LineHeight/2)
+	left, middle := d.onPage(style.Left, y+style.LineHeight/2)
 	fmt.Fprintf(d.page(), "BT /%s %g Tf %.2f %.2f Td <%X> Tj ET\n",
 		name, style.Size, left, middle-halfLetter*style.Size, encoded)
 	d.standard = helvetica

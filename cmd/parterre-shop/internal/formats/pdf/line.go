@@ -51,7 +51,7 @@ func (s Style) room() int { return int(s.Width * pointsPerMillimetre / s.Size * 
 
 func (d *Document) draw(l line, top float64, style Style) {
 	const halfLetter = 0.3 // from the middle of a line down to where letters stand, as a share of their size
-	x, y := onPage(style.Left, top+style.LineHeight/2)
+	x, y := d.onPage(style.Left, top+style.LineHeight/2)
 	y -= halfLetter * style.Size
 	if style.AtRight || l.fromRight {
 		x += style.Width*pointsPerMillimetre - style.points(l.advance)

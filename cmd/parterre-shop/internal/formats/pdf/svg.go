@@ -30,7 +30,7 @@ func (g *Drawing) Ratio() float64 { return g.box[2] / g.box[3] }
 func (d *Document) Draw(g *Drawing, x, y, height float64) {
 	number := d.addPicture(g.object)
 	scale := height / g.box[3]
-	left, top := onPage(x-scale*g.box[0], y-scale*g.box[1])
+	left, top := d.onPage(x-scale*g.box[0], y-scale*g.box[1])
 	fmt.Fprintf(d.page(), "q %f 0 0 -%[1]f %.2f %.2f cm /I%d Do Q\n", scale*pointsPerMillimetre, left, top, number)
 }
 

@@ -27,7 +27,7 @@ func AllLayouts() *Layouts {
 var kindOfCode = regexp.MustCompile(`^\][A-Za-z]\d`)
 
 // Originals returns the texts that a scanner may have read, if another system has printed the code. Unlike the shop's
-// own codes, these can have small letters and any sign.
+// own codes, these can have small letters and any sign. A sign that is on two keys is taken for the first.
 func Originals(arrived string) (all []string) {
 	known := AllLayouts()
 	for _, computer := range known.Computers {

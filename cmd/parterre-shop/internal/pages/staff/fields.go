@@ -53,7 +53,7 @@ var offers = form.Offers{
 	"POST /staff/email":        "version mail-host mail-user mail-password mail-from to",
 	"POST /staff/returns":      "version returns hours",
 	"POST /staff/attachments":  "version attachments",
-	"POST /staff/paper":        "version ?for colour picture remove terms sponsor step vat:*",
+	"POST /staff/paper":        "version ?for colour picture remove terms sponsor till_paper step vat:*",
 	"POST /staff/rounding":     "version coin:*",
 	"POST /staff/events/{event}/page": `version title:* line:* text:* cast:* spoken:* note:* first remove pictures place
 		street postcode town country away minutes age`,

@@ -9,7 +9,7 @@ import (
 )
 
 // layoutColumns are those of a Layout. All dates of a show share them.
-const layoutColumns = `colour, picture, terms, sponsor`
+const layoutColumns = `colour, picture, terms, sponsor, till_paper`
 
 // statements runs statements until one fails.
 type statements struct {
@@ -88,7 +88,8 @@ func MakeShow(s *store.Store, event, wanted string) (scope string, err error) {
 		st.save(&Show{Texts: rest}, scope, []Column{TextsColumn})
 		st.run(`update pictures set scope = $2 where scope = $1`, event, scope)
 		st.run(`delete from vat_rates where scope = $1`, event)
-		st.run(`update shows set colour = '', picture = null, terms = '', sponsor = '' where scope = $1`, event)
+		st.run(`update shows set colour = '', picture = null, terms = '', sponsor = '', till_paper = ''
+			where scope = $1`, event)
 		st.save(&Show{DateOf: scope, Texts: notes}, event, append(columnsWith(shared), DateOfColumn, TextsColumn))
 	})
 	return scope, err

@@ -35,6 +35,8 @@ type Layout struct {
 	Picture []byte // JPEG; nil = none
 	Terms   string // of the house
 	Sponsor string
+	// TillPaper is A4 if no scope sets it. Its tag keeps the versions of forms from earlier releases valid.
+	TillPaper Paper `json:",omitempty"`
 }
 
 // LayoutOf returns the layout of an event's tickets. Missing values come from its wider scopes.
@@ -49,13 +51,13 @@ func (t Tables) ReadLayout(ctx context.Context, scope string) (*Layout, error) {
 
 func readLayout(ctx context.Context, s *store.Store, which string, scopes ...any) (*Layout, error) {
 	l := &Layout{}
-	for scan := range s.Rows(ctx, `select colour, picture, terms, sponsor from shows where `+which, scopes...) {
+	for scan := range s.Rows(ctx, `select `+layoutColumns+` from shows where `+which, scopes...) {
 		wider := Layout{}
-		if err := scan(&wider.Colour, &wider.Picture, &wider.Terms, &wider.Sponsor); err != nil {
+		if err := scan(&wider.Colour, &wider.Picture, &wider.Terms, &wider.Sponsor, &wider.TillPaper); err != nil {
 			return nil, err
 		}
 		l.Colour, l.Terms = cmp.Or(l.Colour, wider.Colour), cmp.Or(l.Terms, wider.Terms)
-		l.Sponsor = cmp.Or(l.Sponsor, wider.Sponsor)
+		l.Sponsor, l.TillPaper = cmp.Or(l.Sponsor, wider.Sponsor), cmp.Or(l.TillPaper, wider.TillPaper)
 		if l.Picture == nil {
 			l.Picture = wider.Picture
 		}
@@ -90,9 +92,10 @@ func (l *Layout) Check() error {
 // SaveLayout replaces the layout and the rates of a scope.
 func (t Tables) SaveLayout(l *Layout, scope string, vat Rates) error {
 	return change(t.Store, func(st *statements) {
-		st.run(`insert into shows (scope, colour, picture, terms, sponsor) values ($1, $2, $3, $4, $5)
+		st.run(`insert into shows (scope, colour, picture, terms, sponsor, till_paper) values ($1, $2, $3, $4, $5, $6)
 			on conflict (scope) do update set colour = excluded.colour, picture = excluded.picture, terms = excluded.terms,
-			sponsor = excluded.sponsor`, scope, l.Colour, l.Picture, l.Terms, l.Sponsor)
+			sponsor = excluded.sponsor, till_paper = excluded.till_paper`,
+			scope, l.Colour, l.Picture, l.Terms, l.Sponsor, string(l.TillPaper))
 		st.run(`delete from vat_rates where scope = $1`, scope)
 		for category, rate := range vat {
 			st.run(`insert into vat_rates (scope, category, rate) values ($1, $2, $3)`, scope, category, rate)

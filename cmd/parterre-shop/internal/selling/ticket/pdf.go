@@ -3,6 +3,7 @@ package ticket
 import (
 	"cmp"
 	"context"
+	"crypto/ed25519"
 	"image"
 	"slices"
 	"time"
@@ -133,8 +134,8 @@ func (s *sheets) drawOwn(layouts []*shows.Layout) error {
 }
 
 // Sample returns a ticket that lets nobody in, as the settings of a scope make it look. e is an event of the scope, or
-// nil.
-func (m *Maker) Sample(ctx context.Context, w *i18n.Words, scope string, e *catalog.Event) ([]byte, error) {
+// nil. isAtTill asks for the till's paper.
+func (m *Maker) Sample(ctx context.Context, w *i18n.Words, scope string, e *catalog.Event, isAtTill bool) ([]byte, error) {
 	layout, err := shows.Tables{Store: m.Sale.Store}.LayoutOf(ctx, scope)
 	if err != nil {
 		return nil, err
@@ -162,7 +163,13 @@ func (m *Maker) Sample(ctx context.Context, w *i18n.Words, scope string, e *cata
 		t.Category, t.Price = e.Categories[0].Key, e.Prices[e.Categories[0].Key]
 	}
 	o := &Order{Purchase: &sale.Purchase{ID: "0000-0000", Currency: e.Currency}, Words: w, Event: e}
-	s := m.newSheets(o.about(w.T("paper_not_valid")))
+	about := o.about(w.T("paper_not_valid"))
+	if s := m.newStock(layout.TillPaper, about); isAtTill && s != nil {
+		t.Code = name + "/" + Mark(scope) + "/" + encode45(make([]byte, ed25519.SignatureSize)) // as dense as a real code
+		err := m.drawOnStock(s, o, t, layout)
+		return s.Bytes(), err
+	}
+	s := m.newSheets(about)
 	if err := m.drawTicket(ctx, s, o, t, layout); err != nil {
 		return nil, err
 	}

@@ -209,7 +209,7 @@ func printOrder(v *desk.Visit, o *ticket.Order) error {
 		return err
 	}
 	o.ForStaff()
-	pdf, err := v.Tickets.PDF(v.R.Context(), o)
+	pdf, err := v.Tickets.TillPDF(v.R.Context(), o)
 	v.AllowOwnFrames() // the till prints from a frame
 	return desk.SendPDF(v, pdf, err)
 }

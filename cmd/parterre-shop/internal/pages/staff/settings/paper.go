@@ -104,8 +104,12 @@ func savePaper(v *desk.Visit) error {
 	if err != nil {
 		return err
 	}
+	paper, isValid := shows.ParsePaper(v.Field("till_paper"))
+	if !isValid {
+		return desk.InvalidAt("till_paper", "Enter A4, or width and height in millimetres, from 50 x 80 to 300 x 300.")
+	}
 	layout := &shows.Layout{
-		Colour: v.Field("colour"), Terms: v.R.FormValue("terms"), Sponsor: v.R.FormValue("sponsor"),
+		Colour: v.Field("colour"), Terms: v.R.FormValue("terms"), Sponsor: v.R.FormValue("sponsor"), TillPaper: paper,
 	}
 	if err := takePicture(v, layout, scope); err != nil {
 		return err
@@ -176,7 +180,7 @@ func sendSample(v *desk.Visit) (err error) {
 	if err != nil && client.CodeOf(err) != client.CodeUnknownEvent { // a group is no event
 		return err
 	}
-	pdf, err := v.Tickets.Sample(v.R.Context(), v.Words, scope, e)
+	pdf, err := v.Tickets.Sample(v.R.Context(), v.Words, scope, e, strings.HasSuffix(v.R.URL.Path, "/till.pdf"))
 	return desk.SendPDF(v, pdf, err)
 }
 

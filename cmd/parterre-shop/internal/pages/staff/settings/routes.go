@@ -37,6 +37,7 @@ var eventRoutes = []desk.Route{
 	desk.Get(desk.Planner, desk.OfChoice, "/staff/paper", showPaper).Of(paperVersion),
 	desk.Submit(desk.Planner, desk.OfChoice, "/staff/paper", paperForm, savePaper).Of(paperVersion),
 	desk.Get(desk.Planner, desk.OfChoice, "/staff/paper/sample.pdf", sendSample),
+	desk.Get(desk.Planner, desk.OfChoice, "/staff/paper/till.pdf", sendSample),
 	desk.Get(desk.Planner, desk.OfShop, coinsPath, desk.With(readCoinFields, showCoins)).Of(coinsVersion),
 	desk.Submit(desk.Planner, desk.OfShop, coinsPath, form.Small, desk.With(readCoinFields, saveCoins)).Of(coinsVersion),
 	desk.Get(desk.Planner, desk.OfEvent, "/staff/events/{event}/questions",
