@@ -34,6 +34,7 @@ type Catalog struct {
 	vacancies  Recent[Traits]
 	allotments Recent[*client.Allotments]
 	rooms      Recent[*client.Room]
+	bookable   Recent[[]*Production]
 	stocks     Recent[map[string]*Stock]
 	limits     Recent[int]
 	mayPrice   Recent[bool]

@@ -23,6 +23,7 @@ type Public struct {
 type announcedOnly interface {
 	OnSale(ctx context.Context) ([]*Event, error)
 	Programme(ctx context.Context) (*Programme, error)
+	Bookable(ctx context.Context) ([]*Production, error)
 	Extras(ctx context.Context, with *Event) ([]*Event, error)
 	Stocks(ctx context.Context, allotment string) (map[string]*Stock, error)
 	IsExtra(ctx context.Context, e *Event) (bool, error)

@@ -22,6 +22,15 @@ func (e *Event) ShowPath() string {
 	return "/s/" + shows.ShowKey(e.DateOf)
 }
 
+// ListedPath returns the path that a list uses for the event's show. A single event without pictures or a description
+// has no show page: its link leads straight to its places.
+func (e *Event) ListedPath() string {
+	if e.DateOf == "" && (len(e.Pictures) > 0 || e.In("").Text.Text != "") {
+		return "/s/" + e.Key()
+	}
+	return e.ShowPath()
+}
+
 // TitleIn returns the event's title in a language, or else its name.
 func (e *Event) TitleIn(lang string) string { return cmp.Or(e.Texts[lang][shows.Title], e.Title()) }
 

@@ -20,6 +20,7 @@ type ordersPage struct {
 	Sent, Listed bool
 	Members      bool // can sign in
 	Orders       []*ticket.Order
+	Recommended  []site.Recommended
 }
 
 // askForOrders lists what this browser has bought, and offers to find other orders.
@@ -64,6 +65,7 @@ func showOrders(v *site.Visit, page *ordersPage, purchases []*sale.Purchase) err
 		}
 		page.Orders = append(page.Orders, o)
 	}
+	page.Recommended = site.Recommend(v, page.Orders...)
 	return pages.Show(v, "orders", v.T("orders_title"), page)
 }
 

@@ -40,10 +40,10 @@ type eventPage struct {
 	OpensAt, RestOpensAt *time.Time
 	Left                 *catalog.Stock // for this visitor
 	Device               *site.DeviceOffer
-	Season               *season.Season   // nil = it is one event
-	About                *listing.Event   // for search engines; nil = it is nothing for them
-	Also                 []*catalog.Event // that its buyers went to
-	Gift                 *giftForm        // nil = it is no gift card
+	Season               *season.Season        // nil = it is one event
+	About                *listing.Event        // for search engines; nil = it is nothing for them
+	Also                 []*catalog.Production // that its buyers went to
+	Gift                 *giftForm             // nil = it is no gift card
 	site.Rights
 	List   *waitingList   // nil = none is offered
 	Ballot *ballot.Ballot // nil = it has none
@@ -129,9 +129,7 @@ func (a *area) showEvent(v *site.Visit, event *catalog.Event) error {
 	if page.About, err = site.Describe(v.Server, v.R.Context(), v.Words, event, places); err != nil {
 		return err
 	}
-	if page.Also, err = alsoWent(v, event.Key()); err != nil {
-		return err
-	}
+	page.Also = v.Also.WentTo(v.R.Context(), v.Catalog, event.ShowScope())
 	if page.IsExtra, err = v.Catalog.IsExtra(v.R.Context(), event); err != nil {
 		return err
 	}
@@ -291,33 +289,6 @@ func nameSeatsInCart(v *site.Visit, page *eventPage, next string) error {
 
 // MinBuyers returns how many buyers the other events on an event's page have in common with it.
 func (*eventPage) MinBuyers() int { return listing.MinBuyers }
-
-// alsoWent returns other events that an event's buyers went to, and that still have tickets.
-func alsoWent(v *site.Visit, event string) (found []*catalog.Event, err error) {
-	const most = 3
-	events, err := v.Catalog.OnSale(v.R.Context())
-	if err != nil {
-		return nil, err
-	}
-	for _, key := range v.Also.WentTo(v.R.Context(), event) {
-		i := slices.IndexFunc(events, func(e *catalog.Event) bool { return e.Key() == key })
-		if i < 0 || len(found) == most {
-			continue
-		}
-		e, err := v.Catalog.WithChart(v.R.Context(), events[i])
-		if err != nil {
-			return nil, err
-		}
-		isExtra, err := v.Catalog.IsExtra(v.R.Context(), e)
-		if err != nil {
-			return nil, err
-		}
-		if !isExtra {
-			found = append(found, e)
-		}
-	}
-	return found, nil
-}
 
 // sendReminder sends the beginning of an event's sale for the visitor's calendar.
 func sendReminder(v *site.Visit, e *catalog.Event) error {

@@ -21,6 +21,7 @@ type orderPage struct {
 	Device      *site.DeviceOffer
 	Choices     ticket.Choices
 	Ended       []ticket.Ended // without the tickets that have got other seats
+	Recommended []site.Recommended
 	StillToPay  string
 	Renewal     *renewalForm // nil = there is none
 	IsReturning bool         // the buyer came by a mail's link for returns
@@ -139,6 +140,7 @@ func (a *area) showOrder(v *site.Visit, page *orderPage) error {
 		name, shown.Title, shown.Refresh = "arriving", v.T("arriving_title"), site.RefreshLater
 	case sale.Resting.Has(page.Step), page.Step == sale.Settle && page.SoldAt > 0, page.IsHeldUp():
 		name, shown.Title, shown.Refresh = "tickets", v.T("tickets"), 0
+		page.Recommended = site.Recommend(v, page.Order)
 	case page.Step == jobs.Failed:
 		name, shown.Title, shown.Refresh = "failed", v.T("failed_title"), 0
 	}

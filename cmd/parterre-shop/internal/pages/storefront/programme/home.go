@@ -70,8 +70,8 @@ func showHome(v *site.Visit, programme *catalog.Programme) error {
 	shows = page.turnTo(number, inMonth(v, shows, page.Month))
 	isFront := page.Query == "" && page.Month == "" && page.Earlier == ""
 	for _, show := range shows {
-		link := withInstead(v, linkOf(show.Event))
-		c := card{show.Event, show.TitleIn(v.Lang), link, when(v, show), offers.ofAll(show.Dates)}
+		link := withInstead(v, show.ListedPath())
+		c := card{show.Event, show.TitleIn(v.Lang), link, site.RunOf(v, show), offers.ofAll(show.Dates)}
 		page.HasPictures = page.HasPictures || c.Poster() != nil
 		if isFront && page.Lead == nil && c.Banner() != nil && c.Offer.chance == isOnSale {
 			page.Lead = &c
@@ -165,30 +165,6 @@ func inMonth(v *site.Visit, shows []*catalog.Production, month string) (found []
 	}
 	slices.SortStableFunc(found, func(a, b *catalog.Production) int { return a.StartsAt.Compare(*b.StartsAt) })
 	return found
-}
-
-// linkOf returns the address that a list uses for an event's show. A single event without pictures or a description has
-// no show page: its link leads straight to its places.
-func linkOf(e *catalog.Event) string {
-	if e.DateOf == "" && (len(e.Pictures) > 0 || e.In("").Text.Text != "") {
-		return "/s/" + e.Key()
-	}
-	return e.ShowPath()
-}
-
-// when writes the date of a show, or the span of its dates.
-func when(v *site.Visit, show *catalog.Production) string {
-	if len(show.Dates) == 1 || show.StartsAt == nil {
-		return v.Period(show.StartsAt, show.EndsAt())
-	}
-	first, last := v.NearDay(show.StartsAt), v.NearDay(show.Last().StartsAt)
-	if first == last {
-		return v.T("run_day", first, len(show.Dates))
-	}
-	if monthOf(v, show.Event) == monthOf(v, show.Last()) {
-		first = strings.Fields(first)[0]
-	}
-	return v.T("run", first, last, len(show.Dates))
 }
 
 // more returns the seasons and the goods that match a search.

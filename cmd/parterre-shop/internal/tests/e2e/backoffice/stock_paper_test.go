@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/app"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/httpapi/client"
@@ -44,7 +45,7 @@ func TestOtherProgramsReadTicketsFromATicketPrinter(t *testing.T) {
 }
 
 func TestOtherProgramsReadGiftCardsAndLongTextsOnTheSmallestPaper(t *testing.T) {
-	h := e2e.OpenHouse(t, nil)
+	h := e2e.OpenHouse(t, func(*app.Config) {})
 	h.SellGiftCards(t)
 	gina, card := h.BuyGiftCard(t, "gina")
 	long := strings.Repeat("The Long Night of Many Words ", 3)

@@ -4,13 +4,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/app"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 )
 
 func TestOnlyStaffPrintOnTheTillsPaper(t *testing.T) {
 	const a4, stock = "/MediaBox [0 0 595.28 841.89]", "/MediaBox [0 0 232.44 425.20]"
-	h := e2e.OpenHouse(t, nil)
+	h := e2e.OpenHouse(t, func(*app.Config) {})
 	anna := e2e.NewBuyer(t).Buy(h.Street, "anna", "2")
 	prints := func(path, size string, pages int) {
 		t.Helper()

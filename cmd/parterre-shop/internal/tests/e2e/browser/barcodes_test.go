@@ -12,6 +12,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/app"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/barcodes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
@@ -22,7 +23,7 @@ import (
 func TestBrowserOldBarcodesOpenTheDoorOffline(t *testing.T) {
 	const card, refunded = "abo/Zy-17", "https://old.test/t?id=aB_9"
 	exported := ticket.Code(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)), "night-0", strings.Repeat("1", 26)+"-1")
-	h := e2e.OpenHouse(t, nil)
+	h := e2e.OpenHouse(t, func(*app.Config) {})
 	var isCut atomic.Bool
 	address := e2e.Proxy(t, h.Shop, func(http.ResponseWriter, *http.Request) bool {
 		if isCut.Load() {
