@@ -3,6 +3,7 @@ package ticket
 import (
 	"context"
 	"math"
+	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/pdf"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/qrcode"
@@ -160,7 +161,7 @@ func (s *stock) style(t stockText, scale, width float64) pdf.Style {
 }
 
 // writeAll writes texts from the top of the page, as large as they fit above bottom. If the smallest letters are not
-// enough, the first texts lose their further lines.
+// enough, the texts that are not bold lose their further lines.
 func (s *stock) writeAll(texts []stockText, width, bottom float64) {
 	const step, leastScale = 0.95, 0.6
 	scale := s.scale
@@ -179,11 +180,27 @@ func (s *stock) writeAll(texts []stockText, width, bottom float64) {
 		scale *= step
 	}
 	for i := 0; i < len(texts) && !fit(); i++ {
-		texts[i].mostLines = 1
+		if !texts[i].isBold {
+			texts[i].mostLines = 1
+		}
 	}
 	y := s.margin
 	for _, t := range texts {
 		y += t.above * scale
-		y += s.WriteIn(y, heightOf(t), t.text, s.style(t, scale, width))
+		style := s.style(t, scale, width)
+		y += s.WriteIn(y, heightOf(t), s.breakAtComma(t.text, style), style)
 	}
+}
+
+// breakAtComma breaks a text of two lines at its last comma if that takes no more room, so that a time stays together.
+func (s *stock) breakAtComma(text string, style pdf.Style) string {
+	const comma = ", "
+	at := strings.LastIndex(text, comma)
+	if at < 0 || s.HeightOf(text, style) <= style.LineHeight {
+		return text
+	}
+	if broken := text[:at] + ",\n" + text[at+len(comma):]; s.HeightOf(broken, style) <= 2*style.LineHeight {
+		return broken
+	}
+	return text
 }

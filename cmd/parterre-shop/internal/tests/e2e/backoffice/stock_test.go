@@ -23,7 +23,7 @@ func TestOnlyStaffPrintOnTheTillsPaper(t *testing.T) {
 	atTill := "/staff/orders/" + anna.CartID() + "/tickets.pdf"
 	h.Olga.Open("/staff/paper")
 	h.Olga.Fill("Paper at the till", "40 x 150")
-	h.Olga.RefusesAt("Save", "till_paper", "from 50 x 80")
+	h.Olga.RefusesAt("Save", "Paper at the till", "from 50 x 80")
 
 	h.Olga.Sets("/staff/paper", "Paper at the till", "82×150 mm")
 	prints(atTill, stock, 2)

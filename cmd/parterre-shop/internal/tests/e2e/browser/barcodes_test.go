@@ -16,7 +16,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/barcodes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
-	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/browsertest"
 )
 
@@ -46,6 +45,9 @@ func TestBrowserOldBarcodesOpenTheDoorOffline(t *testing.T) {
 		b.until(`document.getElementById("state").textContent.includes("The list has 3 tickets")`)
 
 		isCut.Store(true)
+		b.usesSavedPages(true)
+		b.Open("/staff/gate/" + event)
+		b.reads("No connection")
 		b.click("#camera")
 		b.until(`document.querySelector("#answer strong").textContent === "Come in"`)
 		b.shows(scanned, "Already in")
@@ -54,9 +56,9 @@ func TestBrowserOldBarcodesOpenTheDoorOffline(t *testing.T) {
 		b.shows("]E0123456789012", "Come in")
 		b.shows(refunded, "Returned")
 		b.shows("0123456789013", "No ticket of this event")
-		b.reads("No connection")
 
 		isCut.Store(false)
+		b.usesSavedPages(false)
 		b.Open("/staff/gate/" + event)
 		b.until(`/^Connected(?!.*wait)/.test(document.getElementById("state").textContent)`)
 		for _, name := range names[:3] {
@@ -70,7 +72,7 @@ func TestBrowserOldBarcodesOpenTheDoorOffline(t *testing.T) {
 // sellWithBarcodes creates an event, sells a ticket for each barcode, and returns the tickets' names.
 func sellWithBarcodes(t *testing.T, h *e2e.House, event string, codes ...string) []string {
 	t.Helper()
-	h.PutEvent(t, event, func(*client.Settings) {})
+	h.PutEvent(t, event, nil)
 	names := h.Cart(e2e.NewBuyer(t), event, "adult", fmt.Sprint(len(codes))).Pay("anna").Tickets()
 	for i, code := range codes {
 		brought := barcodes.Ticket{Event: event, Name: names[i], Codes: []string{code}}

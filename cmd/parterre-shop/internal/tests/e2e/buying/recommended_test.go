@@ -3,6 +3,7 @@ package buying
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -79,6 +80,8 @@ func sellOut(t *testing.T, h *e2e.House, event string) {
 	for i := range sales {
 		sales[i] = client.Operation{Op: client.OpSale, Event: event, Body: one}
 	}
-	_, err = h.Core.Batch(t.Context(), sales)
-	e2e.Succeeds(t, err)
+	for some := range slices.Chunk(sales, client.MaxBatch) {
+		_, err = h.Core.Batch(t.Context(), some)
+		e2e.Succeeds(t, err)
+	}
 }
