@@ -79,6 +79,7 @@ var allowedScans = []allowedScan{
 	{`purchases`, `^select exists \(select 1 from purchases\)$`, "stops at the first row"},
 	{`order_metadata|changes_metadata_of`, `^select exists \(select 1 from order_metadata\)`, "stops at the first row"},
 	{`\w+`, `\) portion order by| where \w+ > \$1 and \w+ <= \$2`, "expired data is removed daily, in portions"},
+	{`\w*brought_codes\w*`, `^select min\(hash\)`, "stops at the first row"},
 	{`answers\w*|brought_codes\w*`, `^select event from answers union`, "daily"},
 	{`\w+`, ` where false$`, "personal data that is not erased by its address; the statement is never sent"},
 	{
