@@ -235,5 +235,10 @@ func (b *Books) AccountNumbers(ctx context.Context) (string, error) {
 	return text, err
 }
 
+// Numberings returns them as the rows of a form: see [journal.ReadNumberings].
+func (b *Books) Numberings(ctx context.Context) (accounts, parts []journal.Numbering, err error) {
+	return journal.ReadNumberings(ctx, b.Store)
+}
+
 // SaveAccountNumbers stores them, or returns a refusal that names the faulty line.
 func (b *Books) SaveAccountNumbers(text string) error { return journal.SaveNumbers(b.Store, text) }

@@ -30,6 +30,7 @@ var offers = form.Offers{
 		price currency state kept_drawing kept_note look look_*`,
 	"POST /staff/events/{event}/prices": `version type price:* whom only fee:order fee:ticket per_order per_person bound
 		was_bound known_payers had_known_payers later`,
+	"POST /staff/events/{event}/touts": "version per_person bound was_bound known_payers had_known_payers later",
 	"POST /staff/events/{event}/allotments": `version do name seats tables rows section area:* accessible opens_at
 		releases_at later`,
 	"POST /staff/events/{event}/allotments/{allotment}/open": "version later",
@@ -122,6 +123,6 @@ var offers = form.Offers{
 
 	// Figures
 	"POST /staff/events/{event}/state": "version state",
-	"POST /staff/reports/books":        "version numbers",
+	"POST /staff/reports/books":        "version numbers account part number",
 	"POST /staff/reports/books/close":  "until",
 }

@@ -405,6 +405,14 @@ func (h *House) SetsPrices(event string, fields ...string) {
 	h.Olga.Press("Set the prices")
 }
 
+// SetsAgainstTouts fills in fields of an event's page "Against touts", and saves it.
+func (h *House) SetsAgainstTouts(event string, fields ...string) {
+	h.Olga.T.Helper()
+	h.Olga.Open("/staff/events/" + event + "/touts")
+	h.Olga.Fills(fields...)
+	h.Olga.Press("Save")
+}
+
 // OpenOddHall puts the event odd on sale in it.
 func (s *Street) OpenOddHall(t *testing.T) {
 	t.Helper()

@@ -32,7 +32,6 @@ var pageAddresses = map[string]string{
 	"staff/audience/members":       "/staff/members",
 	"staff/audience/renewal":       "/staff/renewal",
 	"staff/audience/subscriptions": "/staff/subscriptions",
-	"staff/audience/waiting":       "/staff/events/*/waiting",
 	"staff/events/allotments":      "/staff/events/*/allotments",
 	"staff/events/cancel":          "/staff/events/*/cancel",
 	"staff/events/dates":           "/staff/events/*/dates",
@@ -122,6 +121,8 @@ var sentOtherwise = map[string]string{
 	"/o/*/add":                   "quantity:*",
 	"/o/*/return":                "asked",
 	"/o/*/pass":                  "ticket",
+	"/staff/events/*/prices":     "per_person bound was_bound known_payers had_known_payers",
+	"/staff/reports/books":       "numbers",
 	"/staff/events/*/sell":       releasedSale,
 	"/staff/orders/*/exchange/*": releasedSale + " ?ticket",
 	"/staff/orders/*/pay": `?pay sum given card codes name mail language why minutes

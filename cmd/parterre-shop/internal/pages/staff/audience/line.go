@@ -14,8 +14,8 @@ import (
 
 const lineRoute = "/staff/events/{event}/line"
 
-// linePage has the people on an event's waiting list, for the box office.
-type linePage struct {
+// linePart has the people on an event's waiting list, for the box office.
+type linePart struct {
 	*catalog.Event
 	Wanted           string // an address
 	People           []waiter
@@ -28,12 +28,12 @@ type waiter struct {
 	Who, Also, State string
 }
 
-func showLine(v *desk.Visit, e *catalog.Event) (err error) {
+func readLine(v *desk.Visit, e *catalog.Event) (_ *linePart, err error) {
 	const lastPage = 1 << 20
-	p := &linePage{Event: e}
+	p := &linePart{Event: e}
 	if v.Field("mail") != "" {
 		if p.Wanted, err = v.MailField("mail"); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	number, _ := strconv.Atoi(v.Field("part")) // anything else is the first page
@@ -41,7 +41,7 @@ func showLine(v *desk.Visit, e *catalog.Event) (err error) {
 	filter := notices.Filter{Mail: p.Wanted, Page: p.Previous, Addresses: true}
 	people, hasMore, err := v.Notify.ReadWaiters(v.R.Context(), e.Key(), filter)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if hasMore {
 		p.Onward = p.Previous + 2
@@ -50,7 +50,7 @@ func showLine(v *desk.Visit, e *catalog.Event) (err error) {
 		w := &people[i]
 		p.People = append(p.People, waiter{*w, nameOf(v, w), wishText(v, w.Wish), stateOf(v, w)})
 	}
-	return v.Show("line", "People in line", p)
+	return p, nil
 }
 
 func nameOf(v *desk.Visit, w *notices.Waiter) string {

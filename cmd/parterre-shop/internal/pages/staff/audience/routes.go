@@ -6,7 +6,6 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/form"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 )
 
@@ -51,9 +50,9 @@ var Routes = desk.Area(files,
 	desk.Submit(desk.Planner, desk.OfShow, ballotRoute+"/restore", form.Small, restoreEntries),
 	desk.Submit(desk.Planner, desk.OfShow, ballotRoute+"/signature", form.Small, pasteSignature),
 	desk.Submit(desk.Planner, desk.OfShow, ballotRoute+"/remove", form.Small, removeBallot),
-	desk.Get(desk.BoxOffice, desk.OfEvent, lineRoute, desk.WithEvent(showLine)),
+	desk.Get(desk.BoxOffice, desk.OfEvent, lineRoute, desk.WithEvent(showWaiting)),
 	// A form keeps addresses out of logs.
-	desk.Submit(desk.BoxOffice, desk.OfEvent, lineRoute, form.Small, desk.WithEvent(showLine)),
+	desk.Submit(desk.BoxOffice, desk.OfEvent, lineRoute, form.Small, desk.WithEvent(showWaiting)),
 	desk.Submit(desk.BoxOffice, desk.OfEvent, lineRoute+"/remove", form.Small, desk.WithEvent(removeFromLine)),
 )
 
@@ -65,10 +64,7 @@ var (
 
 // The versions of the settings that the forms change.
 var (
-	waitingVersion = desk.VersionWithEvent(func(v *desk.Visit, e *catalog.Event) (string, error) {
-		show, err := v.Settings.ReadShow(v.R.Context(), e.ShowScope())
-		return desk.Digest(e.Keep, show.Keep), err
-	})
+	waitingVersion      = desk.VersionWithEvent(readWaitingVersion)
 	subscriptionVersion = desk.VersionWith(readSubscriptions, func(_ *desk.Visit, p *subscriptionsPage) (string, error) {
 		return desk.Digest(p.Edited), nil
 	})

@@ -9,10 +9,11 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 )
 
-// waitingPage is an event's waiting list.
+// waitingPage is an event's waiting list. Planners set it, and only the box office sees who is waiting.
 type waitingPage struct {
 	*catalog.Event
 	*notices.Line
+	Named   *linePart // nil = the user sees only First
 	First   []notices.Waiter
 	MakeKey string // the command that the shop needs first; "" = none
 	Minutes int64  // for which places are kept; 0 = there is no list
@@ -27,16 +28,33 @@ func (p *waitingPage) Also(v *desk.Visit, w notices.Wish) string { return wishTe
 
 func showWaiting(v *desk.Visit, e *catalog.Event) (err error) {
 	p := &waitingPage{Event: e, Minutes: max(0, int64(e.Keep/time.Minute)), IsOver: e.Keep > 0 && !notices.HasList(e)}
-	if p.MakeKey, err = keyCommand(v); err != nil {
-		return err
+	if v.Has(desk.Planner) {
+		if p.MakeKey, err = keyCommand(v); err != nil {
+			return err
+		}
+	}
+	if v.FormVersion == "" { // the routes of the box office change no setting, and so have none
+		if v.FormVersion, err = readWaitingVersion(v, e); err != nil {
+			return err
+		}
 	}
 	if p.Line, err = v.Notify.ReadLine(v.R.Context(), e.Key()); err != nil {
 		return err
 	}
-	if p.First, _, err = v.Notify.ReadWaiters(v.R.Context(), e.Key(), notices.Filter{InLine: true}); err != nil {
+	if v.Has(desk.BoxOffice) {
+		p.Named, err = readLine(v, e)
+	} else {
+		p.First, _, err = v.Notify.ReadWaiters(v.R.Context(), e.Key(), notices.Filter{InLine: true})
+	}
+	if err != nil {
 		return err
 	}
 	return v.Show("waiting", "Waiting list", p)
+}
+
+func readWaitingVersion(v *desk.Visit, e *catalog.Event) (string, error) {
+	show, err := v.Settings.ReadShow(v.R.Context(), e.ShowScope())
+	return desk.Digest(e.Keep, show.Keep), err
 }
 
 func setWaiting(v *desk.Visit, e *catalog.Event) error {

@@ -74,6 +74,15 @@ func (v *Visit) TimeField(field, name string) (*time.Time, error) {
 	return &at.Time, nil
 }
 
+// DayField reads a day, and returns its first moment in the shop's zone.
+func (v *Visit) DayField(field string, name i18n.Label) (time.Time, error) {
+	at, err := typed.Time(v.R.FormValue(field), v.Tickets.Zone)
+	if err != nil || !at.IsDay || at.Year() < 2000 || at.Year() > 2200 {
+		return time.Time{}, InvalidAt(field, "%s must be a day, such as 2027-03-01.", name)
+	}
+	return at.Time, nil
+}
+
 // FileField reads the file that came in a field; nil = there is none.
 func (v *Visit) FileField(field string) ([]byte, error) {
 	if v.R.MultipartForm == nil || len(v.R.MultipartForm.File[field]) == 0 {

@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -34,10 +35,11 @@ var sections = []struct {
 		{Planner, OfEvent, "/staff/events/{event}/hall", "Seating plan"},
 		{Planner, OfEvent, "/staff/events/{event}/questions", "Questions"},
 		{Planner, OfShow, "/staff/paper?for={show}", "Ticket layout and VAT"},
+		{Planner, OfEvent, "/staff/events/{event}/waiting", "Waiting list"},
+		{BoxOffice, OfEvent, "/staff/events/{event}/line", "Waiting list"},
 		{Planner, OfShow, "/staff/events/{event}/ballot", "Ballot"},
 		{Planner, OfEvent, "/staff/events/{event}/room", "Waiting room"},
-		{Planner, OfEvent, "/staff/events/{event}/waiting", "Waiting list"},
-		{BoxOffice, OfEvent, "/staff/events/{event}/line", "People in line"},
+		{Planner, OfEvent, "/staff/events/{event}/touts", "Against touts"},
 	}},
 	{entry{BoxOffice, Filtered, "/staff/sell", "Till"}, nil},
 	{entry{BoxOffice, Filtered, "/staff/orders", "Orders"}, nil},
@@ -60,6 +62,7 @@ var sections = []struct {
 		{BoxOffice, OfShop, "/staff/till", "Cash-up"},
 		{BoxOffice, OfShop, "/staff/invoices", "Invoices"},
 		{BoxOffice, OfShop, "/staff/bank", "Bank import"},
+		{BoxOffice, OfShop, "/staff/reports/books", "Books"},
 	}},
 	{entry{Reader, Filtered, "/staff/reports/", "Reports"}, nil},
 	{entry{name: "Settings"}, []entry{
@@ -84,10 +87,14 @@ const (
 	openItemsPath = "/staff/money"
 )
 
+// performancePages are the pages of an event that a gift card's menu leaves out.
+var performancePages = []string{"dates", "allotments", "waiting", "line", "ballot", "room"}
+
 // Link is a link of the frame.
 type Link struct {
 	Path, Name string
 	IsCurrent  bool
+	IsFolded   bool // it stands under "High demand"
 }
 
 // menu has the links that a user may follow from a page.
@@ -127,6 +134,7 @@ func (v *view) Menu() (m menu) {
 }
 
 // links returns the entries that the user may open. isForShop says whether the key is for all events of the shop.
+// Neighbours with the same name are one page, which has an address for each role.
 func (v *view) links(isForShop bool, entries ...entry) (links []Link) {
 	for _, e := range entries {
 		isOfEvent := e.scope == OfEvent || e.scope == OfShow
@@ -134,11 +142,18 @@ func (v *view) links(isForShop bool, entries ...entry) (links []Link) {
 			e.scope == OfShow && !v.Covers(v.About.ShowScope()) {
 			continue
 		}
+		page := strings.TrimPrefix(e.path, "/staff/events/{event}/")
 		if isOfEvent {
 			e.path = strings.NewReplacer("{event}", v.About.Key(), "{show}", v.About.ShowScope()).Replace(e.path)
 		}
 		path, _, _ := strings.Cut(e.path, "?")
-		links = append(links, Link{e.path, v.T(e.name), path == v.R.URL.Path})
+		l := Link{e.path, v.T(e.name), path == v.R.URL.Path, slices.Contains(highDemandPages, page)}
+		isUseless := isOfEvent && v.About.Kind == shows.GiftCard && slices.Contains(performancePages, page)
+		if last := len(links) - 1; last >= 0 && links[last].Name == l.Name {
+			links[last].IsCurrent = links[last].IsCurrent || l.IsCurrent
+		} else if l.IsCurrent || !isUseless {
+			links = append(links, l)
+		}
 	}
 	return links
 }

@@ -47,6 +47,9 @@ func showNewEvent(v *desk.Visit, charts []catalog.Part) error {
 			p.Chart, p.Currency = e.Event.Chart, e.Currency
 		}
 	}
+	if shows.Kind(v.Field("kind")) == shows.GiftCard {
+		return v.Show("new-gift-card", "Sell gift cards", p)
+	}
 	p.Chart = cmp.Or(v.Field("chart"), p.Chart) // the editor has saved it
 	return v.Show("new-event", "New event", p)
 }
@@ -93,6 +96,9 @@ func makeEvent(v *desk.Visit) error {
 		shows.KindColumn, shows.ZoneColumn, shows.LastsColumn, shows.PlaceColumn)
 	if err != nil {
 		return err
+	}
+	if kind == shows.GiftCard {
+		return v.Done("/staff/events/"+key, "The gift card is made.")
 	}
 	clash, err := clashOf(v, key)
 	if err != nil {

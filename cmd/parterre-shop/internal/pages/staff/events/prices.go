@@ -93,11 +93,8 @@ func setPrices(v *desk.Visit, e *catalog.Event) error {
 	if err = readLimits(v, e, &settings); err != nil {
 		return err
 	}
-	var ticked shows.Show
-	if ticked.IsBound, err = readBound(v, e); err != nil {
-		return err
-	}
-	if ticked.NeedsKnownPayers, err = readKnownPayers(v, e); err != nil {
+	ticked, err := readAgainstTouts(v, e)
+	if err != nil {
 		return err
 	}
 	if err := e.CheckPrices(&settings); err != nil {

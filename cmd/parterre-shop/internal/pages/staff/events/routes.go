@@ -27,6 +27,8 @@ var Routes = desk.Area(files,
 	desk.Get(desk.Planner, desk.OfEvent, eventRoute+"/prices", desk.WithEvent(showPrices)).Of(desk.EventVersion),
 	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/prices", pricesForm,
 		desk.WithEvent(setPrices)).Of(desk.EventVersion),
+	desk.Get(desk.Planner, desk.OfEvent, eventRoute+"/touts", desk.WithEvent(showTouts)).Of(toutsVersion),
+	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/touts", form.Small, desk.WithEvent(setTouts)).Of(toutsVersion),
 	desk.Get(desk.Planner, desk.OfEvent, eventRoute+"/allotments", desk.WithEvent(showAllotments)).Of(placesVersion),
 	desk.Submit(desk.Planner, desk.OfEvent, eventRoute+"/allotments", placesForm,
 		desk.WithEvent(setAllotment)).Of(placesVersion),
@@ -72,6 +74,9 @@ var (
 var (
 	timesVersion = desk.VersionWithEvent(func(_ *desk.Visit, e *catalog.Event) (string, error) {
 		return fmt.Sprint(withoutPrices(e), ".", desk.Digest(e.ZoneName(), e.Lasts), ".", e.ReturnsUntil), nil
+	})
+	toutsVersion = desk.VersionWithEvent(func(_ *desk.Visit, e *catalog.Event) (string, error) {
+		return desk.Digest(e.MaxPlacesPerBuyer), nil // the form says what each box was
 	})
 	cancelVersion = desk.VersionWithEvent(func(_ *desk.Visit, e *catalog.Event) (string, error) {
 		return withoutPrices(e), nil

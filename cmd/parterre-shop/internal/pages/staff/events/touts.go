@@ -10,8 +10,41 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
+// toutsPage has the settings that keep touts out. The route of the prices takes its fields, too.
+type toutsPage struct{ *catalog.Event }
+
+func showTouts(v *desk.Visit, e *catalog.Event) error {
+	return v.Show("touts", "Against touts", &toutsPage{e})
+}
+
+func setTouts(v *desk.Visit, e *catalog.Event) error {
+	ticked, err := readAgainstTouts(v, e)
+	if err != nil {
+		return err
+	}
+	if err := saveLimits(v, e); err != nil {
+		return err
+	}
+	if err := saveAgainstTouts(v, e, ticked); err != nil {
+		return err
+	}
+	return doneWithLater(v, e, v.EventPath("/touts"), v.T("Saved."), func(_, date *catalog.Event) error {
+		return saveLimits(v, date)
+	})
+}
+
+// saveLimits gives an event the form's limits, if it has others.
+func saveLimits(v *desk.Visit, e *catalog.Event) error {
+	var limits client.Settings
+	if err := readLimits(v, e, &limits); err != nil || limits.MaxPlacesPerBuyer == nil {
+		return err
+	}
+	_, err := v.Core.PatchEvent(v.R.Context(), e.Key(), limits)
+	return err
+}
+
 // readLimits reads how many places a person and an order may have. It sets only what has changed, so later dates keep
-// their own limits. The form of an older release lacks the fields.
+// their own limits. A form may lack either field.
 func readLimits(v *desk.Visit, e *catalog.Event, to *client.Settings) (err error) {
 	perPerson, perOrder := e.MaxPlacesPerBuyer, e.MaxPlacesPerHold
 	if v.R.PostForm.Has("per_person") {
@@ -36,13 +69,13 @@ func readLimits(v *desk.Visit, e *catalog.Event, to *client.Settings) (err error
 }
 
 // CanBind reports whether the page has the box for bound tickets. Without a date, their codes would never come.
-func (p *pricesPage) CanBind() bool { return p.IsBound || p.StartsAt != nil && !p.Kind.IsNoEvent() }
+func (p *toutsPage) CanBind() bool { return p.IsBound || p.StartsAt != nil && !p.Kind.IsNoEvent() }
 
 // readBound reads whether the tickets of a show stay with their buyer. A box that the user has not touched changes
 // nothing, since a colleague may have changed it at another date. People who have bought or entered keep their terms.
 func readBound(v *desk.Visit, e *catalog.Event) (isBound bool, _ error) {
 	isBound = v.Field("bound") != ""
-	if isBound == (v.Field("was_bound") != "") || isBound == e.IsBound || !(&pricesPage{Event: e}).CanBind() {
+	if isBound == (v.Field("was_bound") != "") || isBound == e.IsBound || !(&toutsPage{Event: e}).CanBind() {
 		return e.IsBound, nil
 	}
 	if err := desk.CheckShow(v, e); err != nil || !isBound {
@@ -67,6 +100,14 @@ func readKnownPayers(v *desk.Visit, e *catalog.Event) (areNeeded bool, _ error) 
 		return e.NeedsKnownPayers, nil
 	}
 	return areNeeded, desk.CheckShow(v, e)
+}
+
+// readAgainstTouts reads the two boxes.
+func readAgainstTouts(v *desk.Visit, e *catalog.Event) (ticked shows.Show, err error) {
+	if ticked.IsBound, err = readBound(v, e); err == nil {
+		ticked.NeedsKnownPayers, err = readKnownPayers(v, e)
+	}
+	return ticked, err
 }
 
 // saveAgainstTouts saves those of the two boxes that differ from the event's.

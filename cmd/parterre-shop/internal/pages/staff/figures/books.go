@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
@@ -21,23 +22,27 @@ const booksPath = "/staff/reports/books"
 type booksPage struct {
 	ClosedDay string // the last one; "" = none
 	Proposed  string // the end of the last month, if it is open
-	Numbers   string
-	Chart     []journal.Title
+	Accounts  []journal.Numbering
+	Parts     []journal.Numbering // and empty rows, for more
 }
+
+// emptyParts is how many more rates or tills can get a number at once.
+const emptyParts = 4
 
 func showBooks(v *desk.Visit) error {
 	closed, err := v.Books.LastClosedDay(v.R.Context())
 	if err != nil {
 		return err
 	}
-	p := &booksPage{ClosedDay: closed, Chart: journal.Chart}
+	p := &booksPage{ClosedDay: closed}
 	now := time.Now().In(v.Tickets.Zone)
 	if monthEnd := now.AddDate(0, 0, -now.Day()).Format(time.DateOnly); monthEnd > p.ClosedDay {
 		p.Proposed = monthEnd
 	}
-	if p.Numbers, err = v.Books.AccountNumbers(v.R.Context()); err != nil {
+	if p.Accounts, p.Parts, err = v.Books.Numberings(v.R.Context()); err != nil {
 		return err
 	}
+	p.Parts = append(p.Parts, make([]journal.Numbering, emptyParts)...)
 	return v.Show("books", "Books", p)
 }
 
@@ -46,7 +51,7 @@ func closeBooks(v *desk.Visit) error {
 	if err := v.NeedRole(desk.BoxOffice); err != nil { // an admin without it cannot see the books
 		return err
 	}
-	day, err := readDay(v, "until", "“Close the books up to”")
+	day, err := v.DayField("until", "“Close the books up to”")
 	if err != nil {
 		return err
 	}
@@ -90,8 +95,28 @@ func providerFailed(v *desk.Visit, err error) error {
 		pay.Reason(err))
 }
 
+// readNumbers reads the rows of the form. The form of release 0.4.0 has one text instead.
+func readNumbers(v *desk.Visit) (string, error) {
+	accounts, parts, numbers := v.R.PostForm["account"], v.R.PostForm["part"], v.R.PostForm["number"]
+	if len(parts) != len(accounts) || len(numbers) != len(accounts) {
+		return "", desk.ErrIncomplete
+	}
+	if len(accounts) == 0 {
+		return v.R.FormValue(journal.NumbersField), nil
+	}
+	rows := make([]journal.Numbering, len(accounts))
+	for i, key := range accounts {
+		rows[i] = journal.Numbering{Title: journal.TitleOf(key), Part: typed.Trim(parts[i]), Number: typed.Trim(numbers[i])}
+	}
+	return journal.NumbersText(rows)
+}
+
 func saveNumbers(v *desk.Visit) error {
-	if err := v.Books.SaveAccountNumbers(v.R.FormValue(journal.NumbersField)); err != nil {
+	text, err := readNumbers(v)
+	if err != nil {
+		return err
+	}
+	if err := v.Books.SaveAccountNumbers(text); err != nil {
 		return err
 	}
 	return v.Done(booksPath, "Saved.")

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
@@ -119,10 +118,6 @@ func listReports(v *desk.Visit) error {
 			allowed = append(allowed, r)
 		}
 	}
-	if v.Has(desk.BoxOffice) && v.Covers(shows.All) {
-		allowed = append(allowed,
-			report{Key: "books", Name: "Books", About: "Close a period, and enter your account numbers."})
-	}
 	return v.Show("reports", "Reports", allowed)
 }
 
@@ -135,10 +130,10 @@ func readQuery(v *desk.Visit, days int) (q *reports.Query, err error) {
 	q = &reports.Query{Events: v.R.FormValue("events"), Allowed: v.Me.Events}
 	q.From, q.Until = midnight(v, days-1), midnight(v, 0)
 	if v.R.FormValue("from") != "" {
-		q.From, err = readDay(v, "from", "“From”")
+		q.From, err = v.DayField("from", "“From”")
 	}
 	if v.R.FormValue("until") != "" && err == nil {
-		q.Until, err = readDay(v, "until", "“Until”")
+		q.Until, err = v.DayField("until", "“Until”")
 	}
 	if days == 0 {
 		q.From = q.Until
@@ -148,15 +143,6 @@ func readQuery(v *desk.Visit, days int) (q *reports.Query, err error) {
 	}
 	q.Until = journal.EndOf(q.Until, v.Tickets.Zone)
 	return q, err
-}
-
-// readDay returns the beginning of the day in a field.
-func readDay(v *desk.Visit, field string, name i18n.Label) (time.Time, error) {
-	at, err := typed.Time(v.R.FormValue(field), v.Tickets.Zone)
-	if err != nil || !at.IsDay || at.Year() < 2000 || at.Year() > 2200 {
-		return time.Time{}, desk.InvalidAt(field, "%s must be a day, such as 2027-03-01.", name)
-	}
-	return at.Time, nil
 }
 
 // reportPage is a report with the form that asks for it.

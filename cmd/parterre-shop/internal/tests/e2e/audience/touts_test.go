@@ -23,12 +23,12 @@ import (
 func TestALimitForEachPerson(t *testing.T) {
 	h := e2e.OpenHouse(t, func(*app.Config) {})
 	h.PutEvent(t, "gig", nil)
-	h.Olga.Open("/staff/events/gig/prices")
+	h.Olga.Open("/staff/events/gig/touts")
 	for _, wrong := range []string{"-1", "1000001", "four"} {
 		h.Olga.Fill(e2e.PersonField, wrong)
-		h.Olga.PressRefused("Set the prices", http.StatusUnprocessableEntity, e2e.PersonField)
+		h.Olga.PressRefused("Save", http.StatusUnprocessableEntity, e2e.PersonField)
 	}
-	h.SetsPrices("gig", e2e.PersonField, "4")
+	h.SetsAgainstTouts("gig", e2e.PersonField, "4")
 	e2e.NewBuyer(t).Get(h.Shop + "/e/gig").Sees(`max="4"`).Says("at most 4.")
 	checksOut := func(address, quantity string) *e2e.Buyer {
 		return h.Cart(e2e.NewBuyer(t), "gig", "adult", quantity).
@@ -47,7 +47,7 @@ func TestALimitForEachPerson(t *testing.T) {
 	checksOut("one@buyer.example", "3").Says("more than the limit per person", `class="alert bad"`)
 	checksOut("one@buyer.example", "2").Send("card", card).Sees("Your tickets")
 
-	h.SetsPrices("gig", e2e.PersonField, "")
+	h.SetsAgainstTouts("gig", e2e.PersonField, "")
 	if e, err := h.Core.Event(t.Context(), "gig", client.Strong()); err != nil || e.MaxPlacesPerBuyer != 0 {
 		t.Error(e, err)
 	}
@@ -59,7 +59,7 @@ func TestBoundTicketsGetTheirCodesLate(t *testing.T) {
 	h := e2e.OpenHouse(t, func(c *app.Config) { c.Wallets.Google, c.Wallets.Apple = google, &wallet.Apple{} })
 	h.PutEvent(t, "gig", func(s *client.Settings) { s.StartsAt = new(time.Now().Add(25 * time.Hour)) })
 	h.PutEvent(t, "play", nil)
-	h.SetsPrices("gig", e2e.BoundField, "yes")
+	h.SetsAgainstTouts("gig", e2e.BoundField, "yes")
 	anna := e2e.NewBuyer(t).Get(h.Shop + "/e/gig").Sees("Bring an ID")
 	token := regexp.MustCompile(` token="([^"]+)"`).FindStringSubmatch(anna.Page)[1]
 	held := h.HoldByHand(anna, "gig", e2e.BestOf(2))
@@ -105,9 +105,9 @@ func TestBoundTicketsGetTheirCodesLate(t *testing.T) {
 	}
 
 	h.Cart(h.Cart(ben, "gig", "adult", "1"), "play", "adult", "1").Pay("ben").Says(`/pass"`).Shows(1, 0)
-	h.Olga.Open("/staff/events/play/prices")
+	h.Olga.Open("/staff/events/play/touts")
 	h.Olga.Fill(e2e.BoundField, "yes")
-	h.Olga.PressRefused("Set the prices", http.StatusUnprocessableEntity, "until the first sale")
+	h.Olga.PressRefused("Save", http.StatusUnprocessableEntity, "until the first sale")
 	h.Olga.Open("/staff/orders/" + id + "/tickets.pdf")
 	if !strings.HasPrefix(h.Olga.Page, "%PDF") {
 		t.Error("staff cannot print")
@@ -162,23 +162,23 @@ func TestBoundTicketsAreSetForAllDates(t *testing.T) {
 	h.Olga.Fill("Days and times", "2099-03-05 19:30")
 	h.Olga.Press("Show the performances")
 	h.Olga.Press("Make 1 performance")
-	stale := h.Olga.Tab(h.Street, "/staff/events/"+later+"/prices")
-	h.SetsPrices(first, e2e.BoundField, "yes")
-	stale.Press("Set the prices")
-	h.SetsPrices(first, e2e.PersonField, "4", "For all later performances, too", "yes")
-	h.Olga.Open("/staff/events/" + later + "/prices")
+	stale := h.Olga.Tab(h.Street, "/staff/events/"+later+"/touts")
+	h.SetsAgainstTouts(first, e2e.BoundField, "yes")
+	stale.Press("Save")
+	h.SetsAgainstTouts(first, e2e.PersonField, "4", "For all later performances, too", "yes")
+	h.Olga.Open("/staff/events/" + later + "/touts")
 	h.Olga.Says(`name="bound" checked`, `name="per_person" inputmode="numeric" value="4"`)
 	h.Olga.Field(e2e.BoundField).Attr = nil // the form is sent without the box
-	h.Olga.Press("Set the prices")
+	h.Olga.Press("Save")
 
 	e2e.Succeeds(t,
 		h.DB.ExecTx(`insert into ballots (ballot, step, created, opens, closes, draws, offer_hours, members_only,
 		count, beacon_round) values ('gig', 'open', 1, 1, $1, $1, 1, 0, 1, 1)`, time.Now().Add(time.Hour).UnixMilli()))
 	e2e.Succeeds(t, h.DB.ExecTx(`insert into ballot_dates (event, ballot, begins) values ($1, 'gig', 1)`, later))
-	h.Olga.Open("/staff/events/gig/prices")
+	h.Olga.Open("/staff/events/gig/touts")
 	h.Olga.Lacks(`name="bound" checked`)
 	h.Olga.Fill(e2e.BoundField, "yes")
-	h.Olga.PressRefused("Set the prices", http.StatusUnprocessableEntity, "first sale or entry")
+	h.Olga.PressRefused("Save", http.StatusUnprocessableEntity, "first sale or entry")
 }
 
 // stayHere follows no redirect.
@@ -189,7 +189,7 @@ var stayHere = &http.Client{CheckRedirect: func(*http.Request, []*http.Request) 
 func TestBoundTicketsGoBackToTheLine(t *testing.T) {
 	h := e2e.OpenHouse(t, func(c *app.Config) { c.Returns = 0 })
 	s := h.OpenList(t, "gig", 4, false)
-	h.SetsPrices("gig", e2e.BoundField, "yes")
+	h.SetsAgainstTouts("gig", e2e.BoundField, "yes")
 	var buyers []*e2e.Buyer
 	for _, name := range []string{"anna", "ben"} {
 		buyers = append(buyers, h.Cart(e2e.NewBuyer(t), "gig", "adult", "2").Sees("Bring an ID").Pay(name))

@@ -70,10 +70,10 @@ func nextWhoFitsIsServed(t *testing.T, h *e2e.House) {
 	s.Join("ben", "2")
 	s.GiveBack(2)
 	s.Offer("ben").Sees("2 tickets")
-	h.Olga.Open("/staff/events/four/waiting")
-	h.Olga.Sees("Open offers").Sees("Next in line")
-	if strings.Contains(h.Olga.Page, "anna") {
-		t.Error("staff see who waits")
+	planner := h.SignIn(t, "/staff/events/four/waiting", h.Key(t, "paula", "planner"))
+	planner.Sees("Open offers").Sees("Next in line")
+	if strings.Contains(planner.Page, "anna") {
+		t.Error("a planner sees who waits")
 	}
 	s.GiveBack(4)
 	s.Offer("anna").Sees("4 tickets")

@@ -77,11 +77,9 @@ func readReports(m *e2e.Month, reader *e2e.PlainBrowser) map[string]string {
 
 func TestAClosedMonthStaysTheSameBytes(t *testing.T) {
 	m := e2e.SellInPastMonth(t)
-	m.Open("/staff/reports/")
+	m.Open("/staff/money")
 	m.Press("Books")
-	m.Fill("Your numbers", "tickets 8.1 = 3200\nseats = 1")
-	m.PressRefused("Save the numbers", http.StatusUnprocessableEntity, "Line 2 must begin with an account")
-	m.Fill("Your numbers", "tickets 8.1 = 3200")
+	m.Fills("Account", "Tickets", "Rate or till", "8.1", "Your number", "3200")
 	m.Press("Save the numbers")
 	m.Fill("Close the books up to", time.Now().UTC().Format(e2e.TypedDay))
 	m.PressRefused("Close the books", http.StatusUnprocessableEntity, "one hour after its end")

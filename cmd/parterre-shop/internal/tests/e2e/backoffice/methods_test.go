@@ -126,7 +126,7 @@ func TestALimitTakesMethodsOffThePaymentPage(t *testing.T) {
 		return b
 	}
 	anna := paymentPage("anna").Says("Pay with PayPal", "Pay with Link", "Pay with TWINT")
-	h.SetsPrices("gig", e2e.PersonField, "4")
+	h.SetsAgainstTouts("gig", e2e.PersonField, "4")
 	tries := 0
 	poll.For(t, "the cached limit to be read again", func() bool {
 		tries++
@@ -134,6 +134,6 @@ func TestALimitTakesMethodsOffThePaymentPage(t *testing.T) {
 	}, poll.Every(100*time.Millisecond))
 	paymentPage("ben").Says("Pay with PayPal", "Pay with TWINT").Lacks("Pay with Link")
 	anna.Send("card", url.Values{"card": {fakestripe.Link}}).Sees("without Link").Says("You have not been charged")
-	h.SetsPrices("gig", "Only payment methods that identify the payer", "yes")
+	h.SetsAgainstTouts("gig", "Only payment methods that identify the payer", "yes")
 	paymentPage("cleo").Says("Pay with PayPal").Lacks("Pay with TWINT")
 }

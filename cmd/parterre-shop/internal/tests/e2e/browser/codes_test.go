@@ -40,7 +40,7 @@ func TestBrowserCodesAndTheWaitingList(t *testing.T) {
 	b.signIn("/staff/", h.Key(t, "mona", "box_office", "planner"))
 	look("office-codes", "/staff/events/show/codes", "SUMMER27")
 	look("office-for-whom", "/staff/events/show/prices", "For whom")
-	look("office-waiting", "/staff/events/gala/waiting", "Next in line")
+	look("office-waiting", "/staff/events/gala/waiting", "Number 1 in line")
 	look("office-gift-cards", "/staff/gift-cards", "Outstanding balance")
 	b.Fill("Code", card)
 	b.Press("Show its balance")

@@ -12,7 +12,7 @@ import (
 func TestBrowserALimitAndBoundTickets(t *testing.T) {
 	h := e2e.OpenHouse(t, func(c *app.Config) { c.Returns = 0 })
 	h.OpenList(t, "gig", 4, false)
-	h.SetsPrices("gig", e2e.BoundField, "yes", e2e.PersonField, "2")
+	h.SetsAgainstTouts("gig", e2e.BoundField, "yes", e2e.PersonField, "2")
 	anna := h.Cart(e2e.NewBuyer(t), "gig", "adult", "2").Sees("Bring an ID").Pay("anna")
 	b := &phoneBrowser{newPhone(t), h.Shop}
 	b.Open(anna.At.Path)
@@ -24,7 +24,7 @@ func TestBrowserALimitAndBoundTickets(t *testing.T) {
 	b.Open("/e/gig")
 	b.reads("Bring an ID")
 	b.check("touts-event")
-	b.signIn("/staff/events/gig/prices", h.Key(t, "bea", "planner"))
+	b.signIn("/staff/events/gig/touts", h.Key(t, "bea", "planner"))
 	b.reads(e2e.BoundField)
 	b.check("touts-prices")
 }

@@ -107,7 +107,7 @@ func recordClosedMonth(t *testing.T, given *e2e.GivenByVenue, o *e2e.Office) {
 	o.Bank.Add(fakestripe.Transaction{Type: "stripe_fee", Category: "fee", Currency: "chf", Amount: -320})
 	o.Bank.Add(fakestripe.Transaction{Type: "payout", Category: "payout", Currency: "chf", Amount: -5000})
 	o.Open("/staff/reports/books")
-	o.Fill("Your numbers", "tickets 2.6 = 3200")
+	o.Fills("Account", "Tickets", "Rate or till", "2.6", "Your number", "3200")
 	o.Press("Save the numbers")
 	last := then.AddDate(0, 0, 1) // the shop's zone is ahead of UTC
 	o.Fill("Close the books up to", last.Format(e2e.TypedDay))
@@ -150,7 +150,7 @@ func recordOrders(t *testing.T, given *e2e.GivenByVenue, h *e2e.House) {
 	h.SellGiftCards(t)
 	given.Present = h.Wraps(t, e2e.Present("70", "Enjoy it, Zoë")).Pay("gina").At.Path
 
-	h.SetsPrices("gig", e2e.PersonField, "2", e2e.BoundField, "yes")
+	h.SetsAgainstTouts("gig", e2e.PersonField, "2", e2e.BoundField, "yes")
 	given.Bound = h.Cart(e2e.NewBuyer(t), "gig", "adult", "2").Pay("emil").At.Path
 
 	given.Orders = map[string]*e2e.GivenOrder{}

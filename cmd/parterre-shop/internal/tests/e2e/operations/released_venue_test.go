@@ -147,7 +147,7 @@ func checkBooks(t *testing.T, given *e2e.GivenByVenue, o *e2e.Office) {
 	o.Holds("1")
 	o.Reads("In cash, rounded CHF 12.35")
 	o.Open("/staff/reports/books")
-	o.Says("The books are closed up to "+given.ClosedUntil, "tickets 2.6 = 3200")
+	o.Says("The books are closed up to "+given.ClosedUntil, `"tickets" selected`, `value="2.6"`, `value="3200"`)
 	for kind, want := range map[string]int64{"fee": 320, "payout": 5000} {
 		if got := e2e.NumberOf(t, o.DB, `select sum(amount) from journal where kind = $1`, kind); got != want {
 			t.Errorf("the provider's %s was %d and is %d", kind, want, got)

@@ -83,6 +83,7 @@ func TestAStaleFormUndoesNoSetting(t *testing.T) {
 		{"/staff/account", "Save the account", "VAT number", "A", "B", account},
 		{"/staff/codes", "Save", "New number of tickets", "5", "9", nil},
 		{eventPages + "/prices", "Set the prices", "Booking fee for each order", "1", "2", nil},
+		{eventPages + "/touts", "Save", e2e.PersonField, "4", "6", nil},
 		{eventPages + "/times", "Save the times", "Name", "A", "B", nil},
 		{eventPages + "/page", "Save the page", "Town", "A", "B", nil},
 		{eventPages + "/waiting", "Set the waiting list", "Keep seats for so many minutes", "10", "20", nil},
