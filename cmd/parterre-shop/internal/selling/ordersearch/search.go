@@ -1,4 +1,5 @@
-// Package ordersearch finds purchases and tickets for staff: by name, mail address, place or number. It only reads.
+// Package ordersearch finds purchases and tickets for staff: by name, mail address, place or number. It also lists
+// the newest orders. It only reads.
 package ordersearch
 
 import (

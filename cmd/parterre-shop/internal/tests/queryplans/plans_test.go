@@ -28,6 +28,8 @@ var allowedScans = []allowedScan{
 	{`\w+`, ` rotated where |pragma_table_info`, "the keys are checked: sealed values only until there are fingerprints"},
 	{`invoices|purchases_created`, `\(select invoices from shop\)|max\((number|created)\)`, "only the last rows"},
 	{`purchases_created`, `order by created desc limit 50`, "the newest orders"},
+	{`purchases_by_sale`, `order by at desc limit`, "the newest orders; for a key of few events, only the index is read"},
+	{`purchases_owing`, ``, "it has only the orders whose buyers owe money"},
 	{`positions|staff_passkeys`, `^delete from (positions|staff_passkeys$)`, "a few rows, which a recovery deletes"},
 	{`purchases`, `^select provider from purchases`, "once, before a recovery without keys"},
 	{`purchases`, `^select (lost|provider, payment) from purchases where (lost|payment) `, "once, in the command recover"},

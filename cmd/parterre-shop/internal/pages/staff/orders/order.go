@@ -30,6 +30,8 @@ func progressOf(v *desk.Visit, o *ticket.Order) string {
 		return v.T("No ticket is valid any more")
 	case o.Step == jobs.Failed:
 		return v.T("No tickets. %s", v.Why(o.Reason))
+	case o.IsReserved():
+		return v.T("Reserved until %s", v.When(o.ReservedUntil))
 	case o.Step == sale.Cart:
 		return v.T("In the cart")
 	case o.Step == sale.Pay:
@@ -50,6 +52,18 @@ type orderPage struct {
 	History               []orderhistory.Action
 	Progress, MailTrouble string
 	Account               *orderMoney
+}
+
+// KeepsSeats reports whether the order has seats that staff can take money for, or release.
+func (p *orderPage) KeepsSeats() bool { return p.IsReserved() || p.AwaitsLink() }
+
+// PlacesOf returns the names of the places that a line holds.
+func (p *orderPage) PlacesOf(l *sale.Line) (names []string) {
+	for i := range l.Places {
+		place := &l.Places[i]
+		names = append(names, p.PlaceName(p.EventOf(l.Event), place.Seat+place.Table+place.Area, place.Area != ""))
+	}
+	return names
 }
 
 // showOrder shows an order, with the plan for what its form has ticked.

@@ -18,8 +18,9 @@ type searchPage struct {
 	Events      []*catalog.Event
 	HasPast     bool // Events has the past events, too
 	Found       []foundOrder
-	Others      int64 // that were found, and cannot be shown
-	IsCut       bool  // the search has stopped at its limit
+	Others      int64      // that were found, and cannot be shown
+	IsCut       bool       // the search has stopped at its limit
+	List        *orderList // nil = the page has the result of a search, or stands in a help desk
 }
 
 type foundOrder struct {
@@ -28,7 +29,15 @@ type foundOrder struct {
 	Progress string
 }
 
-func showSearch(v *desk.Visit) error { return showFound(v, &searchPage{}) }
+func showSearch(v *desk.Visit) (err error) {
+	p := &searchPage{}
+	if !v.IsFramed() {
+		if p.List, err = readList(v); err != nil {
+			return err
+		}
+	}
+	return showFound(v, p)
+}
 
 func showFound(v *desk.Visit, p *searchPage) (err error) {
 	p.HasPast = v.R.FormValue("list") == "past"
@@ -39,6 +48,10 @@ func showFound(v *desk.Visit, p *searchPage) (err error) {
 	if p.Events, err = list(v.R.Context()); err != nil {
 		return err
 	}
+	if p.Events, err = withChosen(v, p.Events, v.Field("date")); err != nil {
+		return err
+	}
+	p.Events = catalog.SortByDate(p.Events)
 	return v.Show("orders", "Orders", p)
 }
 

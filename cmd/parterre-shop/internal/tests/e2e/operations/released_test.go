@@ -16,6 +16,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/app"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
@@ -120,6 +121,9 @@ func TestAReleasedShopGoesOn(t *testing.T) {
 				t.Errorf("%s had the tickets %v and has %v", name, order.Tickets, got)
 			}
 			olga.Find(order.Tickets[0]).Sees(name + "@buyer.test")
+			number := sale.ShortNumber(b.CartID())
+			olga.Find(strings.ToLower(strings.ReplaceAll(number, "-", " "))).Says(name+"@buyer.test", "History")
+			olga.Get(s.Shop + "/staff/orders").Says(number)
 		}
 		for _, text := range []string{"Müller", "Mueller zoe", "zoe@buyer.test"} {
 			olga.Find(text).Sees("Zoë Müller")
