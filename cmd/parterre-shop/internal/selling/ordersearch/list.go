@@ -91,9 +91,9 @@ func (f *Filter) candidates(ctx context.Context, s *store.Store) (all []candidat
 	switch {
 	case f.State == Unpaid:
 		add(f.waiting(ctx, s, `p.outstanding > 0 and p.step != 'failed'`))
-	case f.State == AnyState && f.Event != "": // for a plain "distinct buyer", SQLite reads the index of all buyers
+	case f.State == AnyState && f.Event != "":
 		add(f.read(ctx, s, `select p.purchase, `+orderTime+` as at, p.event
-			from (select distinct buyer || '' as buyer from orders where event = $4) buyers cross join purchases p
+			from (select distinct buyer from orders where event = $4) buyers cross join purchases p
 			where p.purchase = buyers.buyer and p.sold_at != 0`, f.Event))
 	case f.State == AnyState:
 		add(f.read(ctx, s, `select purchase, sold_at as at, event from purchases where sold_at != 0`))
@@ -113,7 +113,7 @@ func (f *Filter) waiting(ctx context.Context, s *store.Store, condition string) 
 // read returns the newest rows of a query that are within the filter's time and events. Its values begin at $4.
 func (f *Filter) read(ctx context.Context, s *store.Store, query string, values ...any) ([]candidate, error) {
 	values = append([]any{f.SinceMillis, cmp.Or(f.BeforeMillis, math.MaxInt64), mostCandidates}, values...)
-	inScope := `false`
+	inScope := `event = ''` // no event has that name
 	if f.Events.IsAll() {
 		inScope = `true`
 	}
