@@ -3,16 +3,20 @@
 package browser
 
 import (
+	"net/url"
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 )
 
 func TestBrowserShowsStandBelowTheTickets(t *testing.T) {
-	in := e2e.OpenPlayhouse(t)
-	anna := in.BuysCosi(t, "de", "Anna Muster", "anna", "SC-F-1").Sees(`id="recommended"`)
-	b := &phoneBrowser{newPhone(t), in.Shop}
+	s := openExample(t)
+	anna := e2e.NewBuyer(t).Get(s.Shop + "/s/mozart:cosi")
+	anna.Get(s.Shop+anna.Link("/e/")).Send("type:adult", url.Values{"type:adult": {"1"}, "where": {"wheelchair"}})
+	anna.Sees("Your cart").Pay("anna").Sees(`id="recommended"`)
+	b := &phoneBrowser{newPhone(t), s.Shop}
 	b.Open(anna.At.Path)
+	b.until(`document.querySelectorAll("#recommended li").length === 3`)
 	b.eval(`document.getElementById("recommended").scrollIntoView(), ""`)
 	b.check("tickets-recommended")
 	b.click("#recommended a")
