@@ -147,6 +147,11 @@ shop-ballot: ## 100,000 entries of a ballot for 2,200 places, 5,000 of them a to
 shop-gates: ## two gates scan the same 20,000 tickets through the shop, one of them offline, while nodes are killed
 	$(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 1h $(call shoptests_like,TestTwoGatesWhile) -v -args -gate-tickets 20000
 
+MOVED ?= 50000
+shop-move-in: ## 50,000 tickets (MOVED), 20,000 customers and 2,000 gift cards move in while others buy; the aim is 15 minutes and 512 MiB
+	$(FOR_EACH_DATABASE) $(TEST) -tags $(TAGS),peers -timeout 1h -v \
+		$(call shoptests_like,TestASeasonMovesIn) -args -moved-tickets $(MOVED) || exit 1; done
+
 shop-retire: ## 20,000 events of which 95 % are retired: a node's memory, and every old receipt
 	nice $(GO) test -pgo=off -tags $(TAGS),peers -count=1 -timeout 3h \
 		$(call shoptests_like,TestRetiredEventsLeave) -v -args -old-events 20000

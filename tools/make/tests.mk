@@ -84,7 +84,7 @@ test-postgres: ## relay and shop on PostgreSQL, but for what test-shop-race runs
 	$(ON_POSTGRES) -p 2 $(WHOLE_SHOP:%=./%/...) $(UNRACED_PACKAGES)
 	$(ON_POSTGRES) -run '$(UNRACED_TESTS)' $(call having,$(UNRACED_TESTS))
 	$(CACHED) -tags $(TAGS),peers -parallel 4 $(call shoptests,TestMoneyAndTicketsAgreeWhateverIsKilled TestACodeInARush \
-		TestARushIsMeasured TestOrdersOutliveTheirEvents TestAnEventWithOpenMoneyStays TestDrill \
+		TestARushIsMeasured TestOrdersOutliveTheirEvents TestAnEventWithOpenMoneyStays TestDrill TestMoveInOutlivesAKill \
 		TestABallotLeadsFromTheStaffsFormToATicket TestABallotForMembersOpensFillsAndLosesItsDates)
 	$(CACHED) -parallel 4 -run '$(STORMS)' $(call having,$(STORM_NAMES))
 	$(call tagged_cached,peers,$(SHOP)/internal ':!*postgres_test.go' $(WHOLE_SHOP:%=':!%')) -parallel 4

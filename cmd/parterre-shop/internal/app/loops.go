@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/moving"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/internal/guard"
 )
@@ -31,6 +32,7 @@ func (r *running) startUpkeep(ctx context.Context, first *Edition) {
 		"indexing entries":        first.Ballots.IndexMailboxes,
 		"freeing presales":        first.Planner.WatchPresales,
 		"converting lengths":      func(ctx context.Context) { convertLengths(ctx, first.Catalog, r.Log) },
+		"forgetting uploads":      func(ctx context.Context) { moving.ForgetDrafts(ctx, r.db, r.Log) },
 		"forgetting expired data": func(ctx context.Context) { forgetDaily(ctx, r.db, first.Catalog, r.Log) },
 	} {
 		r.loops.Go(guard.Task(r.Log, name).Restarting(ctx, func() { r.history.then(ctx, loop) }))

@@ -4,6 +4,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/bankimport"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/moving"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/storefront/site"
@@ -14,6 +15,7 @@ import (
 // newOffice gives the staff's pages their services.
 func (all *Editions) newOffice(s *Services, ch *Choices) *desk.Server {
 	c, db := all.Config, all.db
+	records := &customers.Records{Store: s.Post.Store}
 	return &desk.Server{
 		Shop: ch.Name, Log: c.Log, Frames: c.Frames, Clients: c.Clients(), ClientWatch: all.clientWatch,
 		Cluster: c.Core, Nodes: all.nodes, LastSaves: &all.lastSaves, Bodies: all.staffBodies, RefundAfter: c.NoticeDelay,
@@ -21,8 +23,8 @@ func (all *Editions) newOffice(s *Services, ch *Choices) *desk.Server {
 		Sale: s.Sale, Tickets: s.Tickets, Gates: s.Gates, Codes: codes.List{Store: db},
 		Books: reports.Books{Store: db, Zone: ch.zone}, Bank: bankimport.Import{Sale: s.Sale}, Payouts: s.Payouts,
 		Notify: s.Notify, Ballots: s.Ballots, Letters: s.Letters, Members: s.Members, HelpDesk: all.desk,
-		Customers: &customers.Records{Store: s.Post.Store},
-		House:     s.House, Planner: s.Planner, Sessions: s.Sessions, People: s.People,
+		Customers: records, Mover: &moving.Mover{Sale: s.Sale, Catalog: s.Catalog, Customers: records, Words: s.Tickets.Words},
+		House: s.House, Planner: s.Planner, Sessions: s.Sessions, People: s.People,
 	}
 }
 

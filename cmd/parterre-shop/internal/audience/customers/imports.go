@@ -122,31 +122,40 @@ func (c *Record) complete(importName string, from *Details) (_ State, differs []
 // TakeBack removes an import's records, consents and refusals, and the fields that it has filled in. It keeps the
 // records that an order names, or that another import has completed. Records that staff have saved belong to no import
 // any more. It can be repeated.
-func (r *Records) TakeBack(ctx context.Context, importName string) (removed, kept int, err error) {
-	if err := mailer.TakeConsentsBack(ctx, r.Store, importName); err != nil {
-		return 0, 0, err
-	}
+func (r *Records) TakeBack(ctx context.Context, importName string) (removed, kept int, _ error) {
 	for after := ""; ; {
-		some, err := r.collect(r.Store.Rows(ctx, selectRecords+`where customer in (select customer from customer_words
-			where word = $1 and customer > $2 order by customer limit $3) order by customer`,
-			r.word(importer, importName), after, store.Portion))
-		if err != nil || len(some) == 0 {
+		last, someRemoved, someKept, err := r.TakeSomeBack(ctx, importName, after)
+		after, removed, kept = last, removed+someRemoved, kept+someKept
+		if err != nil || last == "" {
 			return removed, kept, err
 		}
-		for _, c := range some {
-			isOwn := c.imported == importName
-			isRemoved, err := r.takeBack(ctx, importName, c)
-			switch {
-			case err != nil && !errors.Is(err, ErrChanged):
-				return removed, kept, err
-			case isRemoved:
-				removed++
-			case isOwn:
-				kept++
-			}
-			after = c.ID
+	}
+}
+
+// TakeSomeBack does one portion of [Records.TakeBack], after a record. It returns the portion's last record, or "".
+func (r *Records) TakeSomeBack(ctx context.Context, importName, after string) (last string, removed, kept int, _ error) {
+	if after == "" {
+		if err := mailer.TakeConsentsBack(ctx, r.Store, importName); err != nil {
+			return "", 0, 0, err
 		}
 	}
+	some, err := r.collect(r.Store.Rows(ctx, selectRecords+`where customer in (select customer from customer_words
+		where word = $1 and customer > $2 order by customer limit $3) order by customer`,
+		r.word(importer, importName), after, store.Portion))
+	for _, c := range some {
+		isOwn := c.imported == importName
+		isRemoved, err := r.takeBack(ctx, importName, c)
+		switch {
+		case err != nil && !errors.Is(err, ErrChanged):
+			return last, removed, kept, err
+		case isRemoved:
+			removed++
+		case isOwn:
+			kept++
+		}
+		last = c.ID
+	}
+	return last, removed, kept, err
 }
 
 // takeBack undoes what an import did to one record.

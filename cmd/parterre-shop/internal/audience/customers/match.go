@@ -24,7 +24,7 @@ func (d *Details) Key() string {
 // match returns the stored record of a customer, or else a new one. A new record's ID follows from its details, so two
 // requests cannot both add it, and a file finds it again after staff have changed it.
 func (r *Records) match(ctx context.Context, d *Details) (*Record, error) {
-	if c, err := r.withNumber(ctx, d.Number); err != nil || c != nil {
+	if c, err := r.WithNumber(ctx, d.Number); err != nil || c != nil {
 		return c, err
 	}
 	id := base32.StdEncoding.EncodeToString(r.Store.HashName("customer " + d.Key()))[:idLetters]
@@ -44,8 +44,8 @@ func (r *Records) match(ctx context.Context, d *Details) (*Record, error) {
 	return &Record{ID: id, Details: *d}, err
 }
 
-// withNumber returns the record with a customer's number, or nil.
-func (r *Records) withNumber(ctx context.Context, number string) (*Record, error) {
+// WithNumber returns the record with a customer's number, or nil.
+func (r *Records) WithNumber(ctx context.Context, number string) (*Record, error) {
 	found, err := r.withWord(ctx, oldNumber, plainNumber(number))
 	for _, c := range found {
 		if plainNumber(c.Number) == plainNumber(number) {

@@ -139,7 +139,7 @@ func (r *Records) Save(ctx context.Context, c *Record) error {
 		*c = *old
 		return nil
 	}
-	other, err := r.withNumber(ctx, c.Number)
+	other, err := r.WithNumber(ctx, c.Number)
 	if err != nil {
 		return err
 	}

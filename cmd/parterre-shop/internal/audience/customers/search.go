@@ -67,7 +67,7 @@ func (s *search) add(c *Record) {
 }
 
 func (s *search) byNumber(ctx context.Context, text string) error {
-	c, err := s.withNumber(ctx, text)
+	c, err := s.WithNumber(ctx, text)
 	if c != nil {
 		s.add(c)
 	}

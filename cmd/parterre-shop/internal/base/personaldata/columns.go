@@ -8,6 +8,8 @@ const day = 24 * time.Hour
 const (
 	// Briefly is for the data of people who never got what they asked for, and for data that has served its purpose.
 	Briefly = 30 * day
+	// MoveDraft is for a file of another system, from the last step of its import.
+	MoveDraft = time.Hour
 	// BankDraft is for a bank's file that waits until staff have named its columns.
 	BankDraft    = time.Hour
 	greeting     = 90 * day // the buyer's mail has the sheet for good
@@ -139,6 +141,11 @@ var removable = []data{
 		table: "bank_drafts", key: "draft", columns: "content tried", remove: `delete from bank_drafts`,
 		whose: `exists (select 1 from people where ` + byMail + `)`, expired: `at < $2`, lasts: BankDraft,
 	},
+	{ // any of these files may tell of a buyer or a customer
+		table: "move_drafts", key: "draft", columns: "state", remove: `delete from move_drafts`,
+		whose:   `exists (select 1 from people where ` + byMail + ` union all select 1 from customers where ` + byMail + `)`,
+		expired: `at < $2`, lasts: MoveDraft,
+	},
 	{ // the rules against fraud need them for minutes
 		table: "purchases", key: "purchase", columns: "origin card",
 		remove: `update purchases set origin = '', card = ''`, whose: bought,
@@ -208,6 +215,7 @@ var removable = []data{
 var Elsewhere = map[string]string{
 	"they are deleted with the name that they find": "name_words.word holder_words.word customer_words.word",
 	"the door needs them until their event ends":    "brought_codes.hash brought_codes.code",
+	"they are deleted with their draft":             "move_parts.content",
 	"invoices must be kept for ten years":           "invoices.address",
 	"the books say who of the staff has acted": "staff_actions.who payments.who money_cases.settled_by codes.who " +
 		"letters.who",

@@ -30,6 +30,8 @@ var SealedColumns = []SealedColumn{
 	{"greetings", "words", "greeting", "greeting", "greeting"},
 	{"invoices", "address", "purchase", "address", "purchase"},
 	{"money_cases", "note", "id", "why", "id"},
+	{"move_drafts", "state", "draft", "move draft", "draft"},
+	{"move_parts", "content", "draft", "move part", "draft"},
 	{"payments", "about", "payment", "payment", "payment"},
 	{"people", "address", "purchase", "address", "purchase"},
 	{"people", "mail", "purchase", "mail", "purchase"},

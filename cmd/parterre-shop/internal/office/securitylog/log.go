@@ -17,6 +17,7 @@ const (
 	Account  Subject = "account"
 	Books    Subject = "books"
 	Email    Subject = "email"
+	Move     Subject = "move"
 	Passkeys Subject = "passkeys"
 	Payments Subject = "payments"
 	People   Subject = "people"
@@ -24,6 +25,7 @@ const (
 
 var subjectNames = map[Subject]i18n.Label{
 	Account: "Bank account", Books: "Books", Email: "Email", Passkeys: "Passkeys", Payments: "Payments", People: "People",
+	Move: "Move in and out",
 }
 
 // Name returns what pages and mails call the subject.

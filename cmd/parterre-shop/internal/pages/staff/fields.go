@@ -60,6 +60,14 @@ var offers = form.Offers{
 		street postcode town country away minutes age`,
 	"POST /staff/events/{event}/questions": "version do question kind for label_* choices_* required gate",
 
+	// Moving in
+	"POST /staff/move":              "kind file",
+	"POST /staff/move/back":         "import",
+	"POST /staff/move/file/columns": "?draft ?round column:* answer:* until unchanged",
+	"POST /staff/move/file/import":  "?draft ?round proof",
+	"POST /staff/move/file/next":    "?draft",
+	"POST /staff/move/file/delete":  "?draft",
+
 	// Orders
 	"POST /staff/orders/{purchase}": `version id do ticket why new_name new_mail mail
 		date whole with offered plan way digest force regular seat:* type:*`,

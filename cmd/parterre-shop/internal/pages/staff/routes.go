@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/events"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/figures"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/gate"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/movein"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/orders"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/settings"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/team"
@@ -50,7 +51,7 @@ var ownRoutes = desk.Area(files,
 // AllRoutes returns the lines of all routes below /staff/.
 func AllRoutes() []desk.Route {
 	all := slices.Concat(ownRoutes, events.Routes, settings.Routes, orders.Routes, till.Routes, gate.Routes,
-		audience.Routes, figures.Routes, team.Routes)
+		audience.Routes, figures.Routes, team.Routes, movein.Routes)
 	for i, route := range all {
 		all[i].Body = offers.Restrict(route.Pattern, route.Body, desk.QuestionFields...)
 	}

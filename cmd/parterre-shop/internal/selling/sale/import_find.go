@@ -25,6 +25,12 @@ func (s *Sale) FindImported(ctx context.Context, o *OldOrder) (*ImportedOrder, e
 	return s.compareImport(ctx, p, o)
 }
 
+// HasImport reports whether an old order has a purchase, even one that is still taking its places after a crash.
+func (s *Sale) HasImport(ctx context.Context, key string) (bool, error) {
+	_, exists, err := s.purchaseFor(ctx, key)
+	return exists, err
+}
+
 // compareImport compares an old order with what its purchase was sold with. A later file lacks the events that have
 // begun since, so these do not count, and neither does the price of a subscription with such an event.
 func (s *Sale) compareImport(ctx context.Context, p *Purchase, o *OldOrder) (*ImportedOrder, error) {

@@ -41,10 +41,15 @@ type OldPlace struct {
 	Table        string   `json:"table,omitempty"`
 	Type         string   `json:"type,omitempty"`  // "" = the event's first type, or the subscription's own
 	Price        int64    `json:"price,omitempty"` // for all its events, with the fees per ticket
+	// Shares has the part of the price for each event; nil = the price is spread evenly.
+	Shares []int64 `json:"shares,omitempty"`
 }
 
 // PriceAt returns the share of the price for one of the place's events. The first events bear the remainder.
 func (pl *OldPlace) PriceAt(i int) int64 {
+	if i < len(pl.Shares) {
+		return pl.Shares[i]
+	}
 	count := int64(len(pl.Events))
 	return (pl.Price + count - 1 - int64(i)) / count
 }

@@ -77,6 +77,7 @@ var sections = []struct {
 		{Planner, Filtered, "/staff/halls", "Seating plans"},
 		{Manager, OfShop, "/staff/account", "Bank account"},
 		{Planner, OfShop, "/staff/rounding", "Cash rounding"},
+		{Manager, OfShop, "/staff/move", "Move in"},
 		{Operator, OfShop, "/staff/people", "People"},
 		{Manager, OfShop, securitylog.Path, "Security log"},
 	}},

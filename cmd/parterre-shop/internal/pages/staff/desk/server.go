@@ -21,6 +21,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/bankimport"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/payouts"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/moving"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/planner"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/securitylog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/session"
@@ -52,6 +53,7 @@ type Server struct {
 	RefundAfter time.Duration
 	Letters     *newsletter.Letters
 	Customers   *customers.Records
+	Mover       *moving.Mover
 	Members     *membership.List
 	Notify      *notices.Notify
 	Ballots     *ballot.Ballots

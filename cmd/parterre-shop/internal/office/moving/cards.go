@@ -1,0 +1,92 @@
+package moving
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/movefile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+)
+
+// cardsOf returns an item for each row.
+func (m *Mover) cardsOf(ctx context.Context, d *Draft, rows []*movefile.Row) (items []*item, _ error) {
+	currency, err := m.usualCurrency(ctx)
+	if err != nil {
+		return nil, err
+	}
+	seen := claims{}
+	for _, row := range rows {
+		card := &codes.OldCard{Text: row.Code, Currency: cmp.Or(row.Currency, currency), Import: d.ID, Who: d.Who}
+		card.Balance, err = d.Choices.layout().Amount(row.Price, card.Currency)
+		it := &item{Row: row.Line, Name: endOf(row.Code), Card: card}
+		items = append(items, it)
+		switch {
+		case d.Choices.isVoid(row):
+			it.State = LeftOut
+			d.omit(isVoid)
+		case !row.Expires.IsZero() && row.Expires.Before(time.Now()):
+			it.State = LeftOut
+			d.omit(isExpired)
+		case row.Err != nil || err != nil:
+			d.fail(it, it.Row, cmp.Or(row.Err, err))
+		case card.Balance == 0:
+			it.State = LeftOut
+			d.omit(isSpent)
+		case card.Check() != nil:
+			d.fail(it, it.Row, i18n.NewText("A gift card needs a balance, and a code of 1 to %s letters or digits.",
+				codes.LongestOld))
+		}
+		if code := codes.Plainest(row.Code); code != "" {
+			seen.add(d, [2]string{code}, claim{it, it.Row}, "Row %s has the same code. Keep the row with the present balance.")
+		}
+	}
+	return items, nil
+}
+
+// endOf returns the end of a card's code. A whole code is money, so no list has it.
+func endOf(code string) string {
+	const shown = 4
+	letters := []rune(code)
+	return "…" + string(letters[max(0, len(letters)-shown):])
+}
+
+func (p *portion) checkCard(ctx context.Context, it *item) error {
+	it.ID = codes.IDOf(p.Sale.Store.Keys, it.Card.Text)
+	stored, err := codes.Find(ctx, p.Sale.Store, it.ID)
+	switch {
+	case stored == nil || it.State == Failed:
+		return err
+	case it.State == LeftOut:
+		if stored.Import != "" && stored.Balance > 0 && !stored.HasEnded() {
+			why := i18n.NewText("The file says that this gift card is spent or has expired. Here it still has a balance.")
+			p.note(it, Different, it.Row, why).Card = it.ID
+		}
+		return nil
+	}
+	match, err := codes.CompareOld(ctx, p.Sale.Store, it.Card)
+	if match == codes.CardIsHere {
+		it.State = Here
+	}
+	p.noteCard(it, match)
+	return err
+}
+
+func (p *portion) bringCard(ctx context.Context, it *item) error {
+	if it.State != New {
+		return nil
+	}
+	match, err := codes.ImportCard(ctx, p.Sale.Store, it.Card)
+	p.noteCard(it, match)
+	return err
+}
+
+func (p *portion) noteCard(it *item, match codes.CardMatch) {
+	switch match {
+	case codes.CardDiffers:
+		p.note(it, Different, it.Row, i18n.NewText("This gift card was imported with another balance.")).Card = it.ID
+	case codes.CardIsTaken:
+		p.fail(it, it.Row, i18n.NewText("A gift card or promo code of this shop has the same code."))
+	}
+}

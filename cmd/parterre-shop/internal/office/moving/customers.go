@@ -1,0 +1,103 @@
+package moving
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/movefile"
+)
+
+func nameOf(c *customers.Entry) string { return shorten(cmp.Or(c.Name, c.Mail, c.Number)) }
+
+// contradict reports whether two cells are both filled, and say different things.
+func contradict(a, b string) bool { return a != "" && b != "" && !strings.EqualFold(a, b) }
+
+// complete fills a customer's empty fields from another row, and reports whether the rows agree in all other fields.
+func complete(c, from *customers.Entry) (agree bool) {
+	agree = true
+	for field, value := range map[*string]string{
+		&c.Name: from.Name, &c.Mail: from.Mail, &c.Phone: from.Phone, &c.Address: from.Address, &c.Note: from.Note,
+		&c.Number: from.Number,
+	} {
+		agree = agree && !contradict(*field, value)
+		*field = cmp.Or(*field, value)
+	}
+	c.Consented, c.Refused = cmp.Or(c.Consented, from.Consented), cmp.Or(c.Refused, from.Refused)
+	return agree
+}
+
+// customersOf returns an item for each row. The first row of a customer stands for all that agree with it.
+func (d *Draft) customersOf(rows []*movefile.Row) (items []*item) {
+	const twice i18n.Label = "Row %s has the same customer with other details. Keep one of the rows."
+	byKey := map[string]*item{}
+	for _, row := range rows {
+		it := &item{Row: row.Line, Name: nameOf(&row.Customer), Customer: &row.Customer}
+		items = append(items, it)
+		key := it.Customer.Key()
+		switch first := byKey[key]; {
+		case row.Err != nil:
+			d.fail(it, it.Row, row.Err)
+		case first == nil:
+			byKey[key] = it
+		case complete(first.Customer, it.Customer):
+			it.State = LeftOut
+			d.omit(isRepeat)
+		default:
+			d.fail(first, first.Row, i18n.NewText(twice, it.Row))
+			d.fail(it, it.Row, i18n.NewText(twice, first.Row))
+		}
+	}
+	return items
+}
+
+// settleConsents lets a no win over each yes for the same email, and returns how many emails have a consent then.
+func settleConsents(items []*item) int {
+	refused, consenting := map[string]bool{}, map[string]bool{}
+	for _, it := range items {
+		if c := it.Customer; c != nil && c.Refused != 0 {
+			refused[strings.ToLower(c.Mail)] = true
+		}
+	}
+	for _, it := range items {
+		switch c := it.Customer; {
+		case c == nil || c.Consented == 0:
+		case c.Mail == "" || refused[strings.ToLower(c.Mail)]:
+			c.Consented = 0
+		case it.State == New:
+			consenting[strings.ToLower(c.Mail)] = true
+		}
+	}
+	return len(consenting)
+}
+
+var fieldNames = map[string]i18n.Label{
+	"name": "Name", "mail": "Email", "phone": "Telephone", "address": "Address", "note": "Note", "number": "Customer number",
+}
+
+func (p *portion) noteCustomer(it *item, outcome customers.Outcome) {
+	it.StaysUnsubscribed = outcome.StaysUnsubscribed
+	switch outcome.State {
+	case customers.Known, customers.Completed:
+		it.State = Here
+	case customers.Different:
+		var names []string
+		for _, field := range outcome.Differs {
+			names = append(names, p.say(fieldNames[field]))
+		}
+		why := i18n.NewText("The record here differs in: %s.", strings.Join(names, ", "))
+		p.note(it, Different, it.Row, why).Record = outcome.ID
+	}
+}
+
+func (p *portion) bringCustomer(ctx context.Context, it *item) (customers.Outcome, error) {
+	entry := *it.Customer
+	if !p.ProvesConsents {
+		entry.Consented = 0
+	}
+	outcome, err := p.Customers.Bring(ctx, p.ID, entry)
+	it.StaysUnsubscribed = outcome.StaysUnsubscribed
+	return outcome, err
+}

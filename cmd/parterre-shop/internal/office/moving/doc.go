@@ -1,0 +1,12 @@
+// Package moving imports the customers, tickets and gift cards of another system, and takes such an import back. It
+// owns the tables move_drafts, move_parts and move_imports.
+//
+// Data flow: an uploaded file becomes a [Draft]. Once staff have confirmed its columns, its rows are resolved and
+// grouped into items: an order, a customer or a gift card each. The items are stored in small parts. [Mover.Work] goes
+// through the parts twice, first for the preview and then for the import. It reads only the parts that it works on, and
+// stores its progress after each, so any process of the shop can go on.
+//
+// Invariants: the preview writes nothing but its draft. An error in one row stops the row's whole order. A row with two
+// meanings is an error. An item that the shop has is never changed, so a file or a part can be repeated. Drafts are
+// sealed, belong to the user who has made them, and end an hour after their last step.
+package moving

@@ -1,0 +1,219 @@
+package moving
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/movefile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/barcodes"
+)
+
+const (
+	// mostTickets is how many tickets a file may stand for, with its quantities and the evenings of its subscriptions.
+	mostTickets = 300_000
+	// An outline names so many unknown ticket types, and so many other titles of a performance.
+	shownTypes, shownTitles = 20, 3
+)
+
+// grouping turns the rows of a file into orders.
+type grouping struct {
+	*Draft
+	*programme
+	dates    *i18n.Words
+	groups   []*group
+	byKey    map[string]*group
+	voidRows map[string]int // by the key of their order and their identity
+	walkUps  map[string]int // how many rows without an order and a customer were alike
+}
+
+// group has the rows of one order.
+type group struct {
+	*item
+	tickets   []*ticket
+	buyerRow  int
+	pastSeats map[spot]int // how often its subscriber had each place at past evenings
+}
+
+// ordersOf returns the orders of a file, and adds its performances to the draft's outline.
+func (m *Mover) ordersOf(ctx context.Context, d *Draft, rows []*movefile.Row) (items []*item, _ error) {
+	pr, err := m.readProgramme(ctx)
+	if err != nil {
+		return nil, err
+	}
+	d.Performances = map[string]*Performance{}
+	g := &grouping{Draft: d, programme: pr, dates: m.Words(d.Language), byKey: map[string]*group{}}
+	g.voidRows, g.walkUps = map[string]int{}, map[string]int{}
+	count := 0
+	for _, row := range rows {
+		r := g.read(row)
+		count += len(r.tickets) * len(r.events)
+		if count > mostTickets {
+			return nil, i18n.NewText("The file has more than %s tickets. Export it in parts.", mostTickets).At("")
+		}
+		g.addRow(row, &r)
+	}
+	g.failRepeats()
+	for _, o := range g.groups {
+		items = append(items, g.itemsOf(o)...)
+	}
+	return items, nil
+}
+
+func (g *grouping) addRow(row *movefile.Row, r *reading) {
+	o := g.groupOf(row, r)
+	switch {
+	case r.leftOut != "":
+		g.omit(r.leftOut)
+		if r.leftOut == isVoid {
+			o.Order.HasVoidRows = true
+			g.voidRows[o.Order.Key+identityOf(row)] = row.Line
+		}
+		if r.leftOut == isPast && !r.isVoid {
+			o.countPastSeats(row, r.subscription)
+		}
+	case r.err != nil:
+		g.fail(o.item, row.Line, r.err)
+	default:
+		o.tickets = append(o.tickets, r.tickets...)
+		g.addBuyer(o, row)
+		for _, e := range r.events {
+			g.addPerformance(e, row)
+		}
+	}
+}
+
+func (g *grouping) groupOf(row *movefile.Row, r *reading) *group {
+	key := g.orderKey(row, r)
+	if g.byKey[key] == nil {
+		name := strings.Trim(shorten(row.Order)+" · "+nameOf(&row.Customer), " ·")
+		g.byKey[key] = &group{item: &item{Row: row.Line, Name: name, Order: &order{Key: key}}}
+		g.groups = append(g.groups, g.byKey[key])
+	}
+	return g.byKey[key]
+}
+
+// orderKey returns the text by which a later file finds a row's order again. Purchases are stored under its hash, so
+// these rules must never change.
+func (g *grouping) orderKey(row *movefile.Row, r *reading) string {
+	var bought string
+	switch {
+	case row.Order != "":
+		return "order\n" + strings.TrimLeft(row.Order, "0") // a spreadsheet drops the zeros
+	case r.subscription != nil:
+		bought = "subscription " + r.subscription.ID()
+	case len(r.events) > 0:
+		bought = "event " + r.events[0].Key()
+	default:
+		bought = "unknown " + row.Begins.String()
+	}
+	if nameOf(&row.Customer) != "" {
+		return bought + "\n" + row.Customer.Key()
+	}
+	key := bought + "\nplace\n" + plain(row.Section+" "+row.Row+" "+seatsOf(row)[0])
+	if code := at(row.Barcodes, 0); code != "" && !strings.ContainsAny(row.Seat, "0123456789") {
+		key += "\n" + barcodes.Key(code)
+	}
+	if r.isVoid { // its seat may have been sold again
+		return key + "\nvoid"
+	}
+	g.walkUps[key]++
+	return key + "\n" + strconv.Itoa(g.walkUps[key])
+}
+
+// addBuyer gives an order the customer of a row. Rows with one email or number may name different guests: the first
+// name counts.
+func (g *grouping) addBuyer(o *group, row *movefile.Row) {
+	c, first := &row.Customer, o.Customer
+	if nameOf(c) == "" {
+		return
+	}
+	if first == nil {
+		o.Customer, o.buyerRow = c, row.Line
+		return
+	}
+	isIdentified := first.Mail != "" && c.Mail != "" || first.Number != "" && c.Number != ""
+	if contradict(first.Mail, c.Mail) || contradict(first.Number, c.Number) ||
+		!isIdentified && contradict(plain(first.Name), plain(c.Name)) {
+		g.fail(o.item, row.Line, i18n.NewText("Row %s has the same order with another customer. Choose the columns "+
+			"of the person who has paid, or leave the order number out.", o.buyerRow))
+		return
+	}
+	complete(first, c)
+}
+
+func (g *grouping) addPerformance(e *performance, row *movefile.Row) {
+	p := g.Performances[e.Key()]
+	if p == nil {
+		p = &Performance{Title: e.Title(), When: g.dates.At(e.Zone).Date(e.StartsAt), Currency: e.Currency}
+		if e.StartsAt != nil {
+			p.BeginsMillis = e.StartsAt.UnixMilli()
+		}
+		g.Performances[e.Key()] = p
+	}
+	if !row.Begins.IsZero() && row.Title != p.Title {
+		p.Titles = addExample(p.Titles, row.Title, shownTitles)
+	}
+}
+
+// addExample adds a cell to a short list that has each text once.
+func addExample(list []string, cell string, most int) []string {
+	if cell == "" || len(list) >= most || slices.Contains(list, shorten(cell)) {
+		return list
+	}
+	return append(list, shorten(cell))
+}
+
+// identityOf returns the cells that tell a row's ticket from the other tickets of its order.
+func identityOf(row *movefile.Row) string {
+	return fmt.Sprintln("", momentOf(row), row.Title, row.Subscription, row.Section, row.Row, row.Seat, row.Barcodes)
+}
+
+// failRepeats fails the orders that share a seat or a barcode at a performance. Nothing says which of them is right.
+func (g *grouping) failRepeats() {
+	const sameSeat, sameCode i18n.Label = "Row %s has the same seat at the same performance.",
+		"Row %s has the same barcode at the same performance. Each ticket needs its own."
+	seats, codes := claims{}, claims{}
+	for _, o := range g.groups {
+		for _, t := range o.tickets {
+			if line := g.voidRows[o.Order.Key+identityOf(t.Row)]; line != 0 && (t.spot.area == "" || len(t.barcodes) > 0) {
+				g.fail(o.item, t.Line, i18n.NewText("Row %s says that the same ticket is not valid. Keep one of the rows.", line))
+			}
+			for _, e := range t.events {
+				if t.spot.area == "" {
+					seats.add(g.Draft, [2]string{e.Key(), t.spot.label()}, claim{o.item, t.Line}, sameSeat)
+				}
+				for _, code := range t.barcodes {
+					codes.add(g.Draft, [2]string{e.Key(), barcodes.Key(code)}, claim{o.item, t.Line}, sameCode)
+				}
+			}
+		}
+	}
+}
+
+// itemsOf returns the item of an order. An order that is paid only in part has a second item for its reservation.
+func (g *grouping) itemsOf(o *group) []*item {
+	unpaid := only(o.tickets, func(t *ticket) bool { return t.reserveUntil > 0 })
+	reservation := &order{Key: o.Order.Key, Places: g.placesOf(o, unpaid)}
+	for _, t := range unpaid {
+		reservation.ReserveUntil = max(reservation.ReserveUntil, t.reserveUntil)
+	}
+	if len(unpaid) > 0 && o.Customer == nil {
+		g.fail(o.item, unpaid[0].Line, i18n.NewText("A reservation needs a customer."))
+	}
+	o.Order.Places = g.placesOf(o, only(o.tickets, func(t *ticket) bool { return t.reserveUntil == 0 }))
+	switch {
+	case len(o.tickets) == 0 && o.State == New:
+		o.State = LeftOut
+	case len(unpaid) == 0:
+	case len(unpaid) == len(o.tickets):
+		o.Order = reservation
+	default:
+		reservation.Key += "\nreserved"
+		return []*item{o.item, {State: o.State, Row: unpaid[0].Line, Name: o.Name, Customer: o.Customer, Order: reservation}}
+	}
+	return []*item{o.item}
+}

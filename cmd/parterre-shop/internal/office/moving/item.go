@@ -1,0 +1,116 @@
+package moving
+
+import (
+	"fmt"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+)
+
+// State is what becomes of an order, a customer or a gift card.
+type State int
+
+// The states. The numbers are stored.
+const (
+	New       State = iota // it is imported
+	Here                   // the shop has it already
+	LeftOut                // it is past, refunded or expired
+	Failed                 // a row has an error
+	Different              // the shop has it in another form, which stays
+	Missing                // an earlier import has it, and the file does not
+	Removed                // it is taken back
+	Kept                   // it is not taken back
+	states
+)
+
+// item is imported whole or not at all: an order, a customer or a gift card.
+type item struct {
+	State    State
+	Row      int       // its first
+	Name     string    // by which staff find it in the old system
+	Findings []Finding `json:",omitempty"`
+	// ID and Import name the purchase or card that the shop has for it, and the import that has brought it.
+	ID, Import        string `json:",omitempty"`
+	StaysUnsubscribed bool   `json:",omitempty"`
+
+	Customer *customers.Entry `json:",omitempty"`
+	Card     *codes.OldCard   `json:",omitempty"`
+	Order    *order           `json:",omitempty"`
+}
+
+// order has the places of an old order that are to be imported.
+type order struct {
+	Key          string
+	Places       []*place
+	ReserveUntil int64 `json:",omitempty"`
+	HasVoidRows  bool  `json:",omitempty"`
+}
+
+// place is a place of an order, with its row and its barcodes at each of its events.
+type place struct {
+	sale.OldPlace
+	Rows     []int
+	Barcodes [][]string
+}
+
+// Finding is a line of a report's lists.
+type Finding struct {
+	State State
+	Row   int // 0 = it is in no row
+	Name  string
+	Text  string
+	// These name the thing in the shop that the finding is about, if there is one.
+	Purchase, Card, Record string `json:",omitempty"`
+}
+
+// note gives an item a state with its reason. A row gets one finding.
+func (d *Draft) note(it *item, state State, row int, why error) *Finding {
+	it.State = state
+	if count := len(it.Findings); count == 0 || it.Findings[count-1].Row != row {
+		it.Findings = append(it.Findings, Finding{State: state, Row: row, Name: it.Name, Text: d.say(why)})
+	}
+	return &it.Findings[len(it.Findings)-1]
+}
+
+func (d *Draft) fail(it *item, row int, why error) { d.note(it, Failed, row, why) }
+
+// shorten returns the beginning of a cell, for a message.
+func shorten(text string) string { return fmt.Sprintf("%.100s", text) }
+
+// The reasons for which rows are left out.
+const (
+	isPast    i18n.Label = "Rows for past performances"
+	isVoid    i18n.Label = "Rows that are refunded or not valid"
+	isExpired i18n.Label = "Rows that have expired"
+	isSpent   i18n.Label = "Gift cards without a balance"
+	isRepeat  i18n.Label = "Rows that repeat a customer"
+)
+
+func (d *Draft) omit(why i18n.Label) {
+	if d.Omitted == nil {
+		d.Omitted = map[i18n.Label]int{}
+	}
+	d.Omitted[why]++
+}
+
+// claim is the row of an item that has a seat or a code.
+type claim struct {
+	item *item
+	row  int
+}
+
+// claims finds the things that a file has twice.
+type claims map[[2]string]claim
+
+// add fails both items if another row has the thing already. why gets the number of the other row.
+func (all claims) add(d *Draft, thing [2]string, c claim, why i18n.Label) {
+	first, isClaimed := all[thing]
+	if !isClaimed {
+		all[thing] = c
+		return
+	}
+	d.fail(first.item, first.row, i18n.NewText(why, c.row))
+	d.fail(c.item, c.row, i18n.NewText(why, first.row))
+}

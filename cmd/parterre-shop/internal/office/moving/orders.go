@@ -1,0 +1,208 @@
+package moving
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/barcodes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+var (
+	errOtherPlaces  = i18n.NewText("This order was imported with other seats or prices.")
+	errBarcodeTaken = i18n.NewText("Another ticket for this performance has the same barcode here.")
+	errOtherBarcode = i18n.NewText("This ticket was imported with another barcode. The new one does not open the door.")
+)
+
+func (p *portion) oldOrder(it *item) *sale.OldOrder {
+	o := &sale.OldOrder{Key: it.Order.Key, Import: p.ID, Language: p.Language, Who: p.Who}
+	o.ReserveUntil = it.Order.ReserveUntil
+	for _, place := range it.Order.Places {
+		o.Places = append(o.Places, place.OldPlace)
+	}
+	return o
+}
+
+func (p *portion) checkOrder(ctx context.Context, it *item) error {
+	found, err := p.Sale.FindImported(ctx, p.oldOrder(it))
+	if err != nil {
+		return err
+	}
+	if found != nil {
+		it.ID, it.Import = found.ID, found.Import
+	}
+	switch {
+	case it.State == LeftOut && it.Order.HasVoidRows && found != nil:
+		return p.checkVoidOrder(ctx, it)
+	case it.State != New:
+		return nil
+	case found == nil:
+		err = p.checkNewOrder(ctx, it)
+	case found.Differs:
+		p.note(it, Different, it.Row, errOtherPlaces).Purchase = it.ID
+	default:
+		it.State = Here
+		err = p.checkBarcodes(ctx, it)
+	}
+	if err != nil || it.Customer == nil {
+		return err
+	}
+	return p.checkBuyer(ctx, it)
+}
+
+// checkVoidOrder lists an order that is refunded in the file, unless staff have ended it here, too.
+func (p *portion) checkVoidOrder(ctx context.Context, it *item) error {
+	_, events, err := p.validAt(ctx, it.ID)
+	if len(events) > 0 {
+		why := i18n.NewText("The file says that this order is refunded or not valid. Here it is still valid.")
+		p.note(it, Different, it.Row, why).Purchase = it.ID
+	}
+	return err
+}
+
+func (p *portion) checkNewOrder(ctx context.Context, it *item) error {
+	if isUnderWay, err := p.Sale.HasImport(ctx, it.Order.Key); err != nil || isUnderWay { // it may hold its seats
+		return err
+	}
+	if err := p.Sale.CheckImport(ctx, p.oldOrder(it)); err != nil {
+		return p.noteRefusal(it, err)
+	}
+	if err := p.checkBarcodes(ctx, it); err != nil {
+		return err
+	}
+	return p.checkPlaces(ctx, it)
+}
+
+// checkBuyer looks up a customer who has only a number, and notes a consent that will not count.
+func (p *portion) checkBuyer(ctx context.Context, it *item) error {
+	c := it.Customer
+	if c.Name+c.Mail == "" {
+		record, err := p.Customers.WithNumber(ctx, c.Number)
+		if record == nil {
+			p.fail(it, it.Row, i18n.NewText("No customer has the number “%s”. Import the customers first.", shorten(c.Number)))
+			return err
+		}
+		c.Name, c.Mail = record.Name, record.Mail
+		if err := c.Check(); err != nil {
+			p.fail(it, it.Row, err)
+		}
+	}
+	if c.Consented == 0 || it.State == Failed {
+		return nil
+	}
+	outcome, err := p.Customers.Preview(ctx, *c)
+	it.StaysUnsubscribed = outcome.StaysUnsubscribed
+	return err
+}
+
+// barcodesOf returns the tickets of an order that have barcodes, and their rows. names is nil before the import.
+func barcodesOf(o *order, names [][]string) (tickets []barcodes.Ticket, rows []int) {
+	for i, place := range o.Places {
+		for evening, event := range place.Events {
+			if codes := place.Barcodes[evening]; len(codes) > 0 {
+				tickets = append(tickets, barcodes.Ticket{Event: event, Name: at(at(names, i), evening), Codes: codes})
+				rows = append(rows, place.Rows[evening])
+			}
+		}
+	}
+	return tickets, rows
+}
+
+func (p *portion) checkBarcodes(ctx context.Context, it *item) error {
+	tickets, rows := barcodesOf(it.Order, nil)
+	matches, err := p.barcodes.CompareOrder(ctx, it.ID, tickets...)
+	p.noteBarcodes(it, matches, rows)
+	return err
+}
+
+func (p *portion) noteBarcodes(it *item, matches []barcodes.Match, rows []int) {
+	for i, match := range matches {
+		switch {
+		case match == barcodes.Taken && it.ID == "":
+			p.fail(it, rows[i], errBarcodeTaken)
+		case match == barcodes.Taken:
+			p.note(it, Different, rows[i], errBarcodeTaken).Purchase = it.ID
+		case match == barcodes.Differs:
+			p.note(it, Different, rows[i], errOtherBarcode).Purchase = it.ID
+		}
+	}
+}
+
+// bringOrder imports the customer, the order and its barcodes. Each of the three steps can be repeated.
+func (p *portion) bringOrder(ctx context.Context, it *item) (err error) {
+	if it.State == Different {
+		return nil
+	}
+	o := p.oldOrder(it)
+	if o.Buyer, err = p.bringBuyer(ctx, it); err != nil {
+		return err
+	}
+	imported, err := p.Sale.Import(ctx, o)
+	if err != nil {
+		return p.noteRefusal(it, err)
+	}
+	it.ID, it.Import, it.State = imported.ID, imported.Import, Here
+	switch {
+	case imported.Differs:
+		p.note(it, Different, it.Row, errOtherPlaces).Purchase = it.ID
+		return nil
+	case imported.Import == p.ID:
+		it.State = New
+	}
+	tickets, rows := barcodesOf(it.Order, imported.Tickets)
+	matches, err := p.barcodes.Bring(ctx, tickets...)
+	p.noteBarcodes(it, matches, rows)
+	return err
+}
+
+// bringBuyer imports the customer of an order. The record adds the name or the email that the order's rows lack.
+func (p *portion) bringBuyer(ctx context.Context, it *item) (sale.Person, error) {
+	if it.Customer == nil {
+		return sale.Person{}, nil
+	}
+	outcome, err := p.bringCustomer(ctx, it)
+	who := sale.Person{Name: it.Customer.Name, Mail: it.Customer.Mail, Customer: outcome.ID}
+	if err != nil || who.Name != "" && who.Mail != "" || slices.Contains(outcome.Differs, "name") {
+		return who, err
+	}
+	record, err := p.Customers.Find(ctx, outcome.ID)
+	if record != nil {
+		who.Name, who.Mail = cmp.Or(who.Name, record.Name), cmp.Or(who.Mail, record.Mail)
+	}
+	return who, err
+}
+
+var refusals = map[string]i18n.Label{
+	client.CodeSeatUnavailable: "A seat of this order is not free any more.",
+	client.CodeNotEnoughSeats:  "There are not enough free seats.",
+	client.CodeNotAllowed:      "The shop’s own API key needs the role box_office to import orders.",
+	sale.ReasonBelowFee:        "A price is too low to include the performance’s fee per ticket.",
+	sale.ReasonCartFull:        "This order has too many performances. Split it into several orders.",
+	sale.ReasonTooMany:         "This order has too many tickets for one performance. Split it into several orders.",
+	sale.ReasonCurrency:        "The performances of this order are sold in different currencies.",
+	sale.ReasonTooOften:        "This order was taken back too often. Give it another order number.",
+}
+
+// noteRefusal fails an item for an error that concerns only its order, and returns any other error.
+func (p *portion) noteRefusal(it *item, err error) error {
+	if errors.Is(err, sale.ErrBusy) && p.Waits >= mostWaits {
+		p.fail(it, it.Row, errStillBusy)
+		return nil
+	}
+	refusal, isRefused := errors.AsType[*sale.ImportRefusal](err)
+	if !isRefused {
+		return err
+	}
+	row := it.Row
+	for _, place := range slices.Backward(it.Order.Places) {
+		if evening := slices.Index(place.Events, refusal.Event); evening >= 0 {
+			row = place.Rows[evening]
+		}
+	}
+	p.fail(it, row, i18n.NewText(cmp.Or(refusals[refusal.Reason], "The cluster has refused it: %s"), refusal.Reason))
+	return nil
+}

@@ -1,0 +1,135 @@
+package moving
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/movefile"
+)
+
+// ticket is one place of a row, resolved.
+type ticket struct {
+	*movefile.Row
+	subscription *subscription  // nil = the row names none
+	events       []*performance // one, or all coming evenings of its subscription
+	spot         spot
+	price        int64
+	barcodes     []string
+	reserveUntil int64 // 0 = it is paid
+}
+
+// reading is what a row of tickets means. A row with an error or a reason to be left out has what could be resolved.
+type reading struct {
+	subscription *subscription
+	events       []*performance
+	tickets      []*ticket
+	isVoid       bool
+	leftOut      i18n.Label
+	err          error
+}
+
+// read resolves a row.
+func (g *grouping) read(row *movefile.Row) (r reading) {
+	r.isVoid = g.Choices.isVoid(row)
+	r.err = g.findEvents(row, &r)
+	isOver := r.err == nil && row.Err == nil && (len(r.events) == 0 || r.events[0].isPast)
+	switch {
+	case isOver || g.hasPassed(row):
+		r.leftOut = isPast
+	case r.isVoid:
+		r.leftOut = isVoid
+	case row.Err != nil:
+		r.err = row.Err
+	case row.ReservedUntil != 0 && row.ReservedUntil < g.now.UnixMilli():
+		r.leftOut = isExpired
+	case r.err == nil:
+		r.tickets, r.err = g.ticketsOf(row, &r)
+	}
+	return r
+}
+
+func (pr *programme) findEvents(row *movefile.Row, r *reading) (err error) {
+	if r.subscription, err = pr.subscriptionOf(row); err != nil {
+		return err
+	}
+	if r.subscription != nil && row.Begins.IsZero() {
+		r.events = r.subscription.coming
+		if title := plain(row.Title); title != plain(r.subscription.Name) && pr.byTitle[title] != nil {
+			return i18n.NewText("The row may be for the whole subscription, or only for “%s”. Add the date, or "+
+				"leave the title out.", shorten(row.Title))
+		}
+		return nil
+	}
+	e, err := pr.performanceOf(row)
+	if err == nil {
+		r.events = []*performance{e}
+	}
+	return err
+}
+
+func (g *grouping) ticketsOf(row *movefile.Row, r *reading) (all []*ticket, _ error) {
+	total, reserveUntil, err := g.priceOf(row, r)
+	if err != nil {
+		return nil, err
+	}
+	seats, count := seatsOf(row), int64(row.Quantity)
+	for i := range row.Quantity {
+		t := &ticket{Row: row, subscription: r.subscription, events: r.events, reserveUntil: reserveUntil}
+		if t.spot, err = r.events[0].hall.find(row.Section, row.Row, seats[min(i, len(seats)-1)]); err != nil {
+			return nil, err
+		}
+		if t.spot.area == "" && len(seats) != row.Quantity {
+			return nil, i18n.NewText("The row does not name one seat for each ticket. Export a row for each ticket.")
+		}
+		t.price = (total + count - 1 - int64(i)) / count // the first tickets bear the remainder
+		if reserveUntil == 0 {
+			each := len(row.Barcodes) / row.Quantity
+			t.barcodes = row.Barcodes[i*each : (i+1)*each]
+		}
+		all = append(all, t)
+	}
+	return all, nil
+}
+
+// priceOf returns what was paid for all tickets of a row, or else until when they are reserved.
+func (g *grouping) priceOf(row *movefile.Row, r *reading) (total, reserveUntil int64, err error) {
+	switch e := r.events[0]; {
+	case e.IsCancelled():
+		err = i18n.NewText("The performance is cancelled here. Refund its tickets in the old system.")
+	case contradict(row.Currency, e.Currency):
+		err = i18n.NewText("The price is in %s, but the performance is sold in %s.", row.Currency, e.Currency)
+	case row.ReservedUntil != 0:
+		reserveUntil = row.ReservedUntil
+	case row.Price != "":
+		total, err = g.Choices.layout().Amount(row.Price, e.Currency)
+	case r.subscription == nil:
+		err = i18n.NewText("The price is missing. A free ticket needs the price 0.")
+	case g.ReserveUntil.IsZero():
+		err = i18n.NewText("This subscription has no price. If it is not paid yet, press “Change the columns”, " +
+			"and say until when it is reserved.")
+	default:
+		reserveUntil = g.ReserveUntil.UnixMilli()
+	}
+	if g.Choices.Answers[askPrices] != perRow {
+		total *= int64(row.Quantity)
+	}
+	return total, reserveUntil, err
+}
+
+var (
+	betweenSeats = regexp.MustCompile(`[,;+&|]`)
+	seatNumbers  = regexp.MustCompile(`^[\d ,;+&|]+$`)
+)
+
+// seatsOf returns the seats that a row lists, or else its one cell. "5, 6" is never row 5, seat 6.
+func seatsOf(row *movefile.Row) []string {
+	seats := betweenSeats.Split(row.Seat, row.Quantity+1)
+	if len(seats) != row.Quantity && !seatNumbers.MatchString(row.Seat) {
+		return []string{row.Seat}
+	}
+	for i := range seats {
+		seats[i] = strings.TrimSpace(seats[i])
+	}
+	return seats
+}

@@ -1,0 +1,159 @@
+package moving
+
+import (
+	"cmp"
+	"compress/gzip"
+	"context"
+	"database/sql"
+	"encoding/json"
+	"errors"
+	"io"
+	"log/slog"
+	"strings"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+)
+
+const (
+	mostDrafts = 10  // a new draft replaces the draft that has rested for the longest time
+	partItems  = 100 // in one part
+	filePart   = -1  // has the file as it was uploaded
+
+	// The names for which values are sealed. A new format needs a new number in formatVersion.
+	sealedDraft, sealedPart = "move draft", "move part"
+	formatVersion           = 1
+
+	forgetEvery = 5 * time.Minute
+)
+
+// ErrNoDraft says that a draft has ended, or is another user's.
+var ErrNoDraft = errors.New("moving: there is no such draft")
+
+func oldestMillis() int64 { return jobs.Now() - personaldata.MoveDraft.Milliseconds() }
+
+// Drafts returns a user's drafts, the latest first.
+func (m *Mover) Drafts(ctx context.Context, who string) ([]*Draft, error) {
+	return m.readDrafts(ctx, who, "")
+}
+
+// Find returns a draft of a user, or ErrNoDraft.
+func (m *Mover) Find(ctx context.Context, who, id string) (*Draft, error) {
+	found, err := m.readDrafts(ctx, who, id)
+	if len(found) == 0 || id == "" {
+		return nil, cmp.Or(err, ErrNoDraft)
+	}
+	return found[0], nil
+}
+
+func (m *Mover) readDrafts(ctx context.Context, who, id string) (own []*Draft, _ error) {
+	rows, err := m.Sale.Store.UnsealAll(ctx, sealedDraft, `select draft, state from move_drafts
+		where $1 in ('', draft) and at >= $2 and format = $3 order by at desc`, id, oldestMillis(), formatVersion)
+	for _, row := range rows {
+		d := &Draft{}
+		if err := json.Unmarshal([]byte(row.Text), d); err != nil {
+			return nil, err
+		}
+		if d.Who == who {
+			own = append(own, d)
+		}
+	}
+	return own, err
+}
+
+// Drop deletes a draft with its file. The orders, cards and records that it has imported stay.
+func (m *Mover) Drop(ctx context.Context, d *Draft) error {
+	return m.change(ctx, d, func() error { return m.Sale.Store.ExecTx(`delete from move_drafts where draft = $1`, d.ID) })
+}
+
+// ForgetDrafts deletes expired drafts every few minutes, until ctx ends.
+func ForgetDrafts(ctx context.Context, db *store.Store, log *slog.Logger) {
+	for jobs.Sleep(ctx, forgetEvery) == nil {
+		err := db.Background(ctx, store.Statement(`delete from move_drafts where at < $1`, oldestMillis()))
+		if err != nil && ctx.Err() == nil {
+			log.Warn("expired uploads were not deleted; trying again soon", "error", err)
+		}
+	}
+}
+
+// insertDraft returns the write that stores a new draft, in place of a draft with the same ID.
+func (m *Mover) insertDraft(d *Draft) func(*sql.Tx) error {
+	return store.InOrder(
+		store.Statement(`delete from move_drafts
+			where draft = $1 or draft not in (select draft from move_drafts order by at desc limit $2)`, d.ID, mostDrafts-1),
+		m.writeDraft(d, `insert into move_drafts (draft, at, format, state) values ($1, $2, $3, $4)`))
+}
+
+// save stores a draft together with some writes. It returns ErrNoDraft if the draft was erased meanwhile.
+func (m *Mover) save(d *Draft, writes ...func(*sql.Tx) error) error {
+	update := m.writeDraft(d, `update move_drafts set at = $2, format = $3, state = $4 where draft = $1`)
+	return m.Sale.Store.Tx(store.InOrder(update, store.InOrder(writes...)))
+}
+
+func (m *Mover) writeDraft(d *Draft, statement string) func(*sql.Tx) error {
+	d.AtMillis = jobs.Now()
+	sealed, err := m.Sale.Store.SealJSON(d, sealedDraft, d.ID)
+	return func(tx *sql.Tx) error {
+		if err != nil {
+			return err
+		}
+		isStored, err := store.Changed(tx.Exec(statement, d.ID, d.AtMillis, formatVersion, sealed))
+		if !isStored {
+			return cmp.Or(err, ErrNoDraft)
+		}
+		return err
+	}
+}
+
+// writePart returns the write that stores a part. It is compressed, since buyers wait while it is written.
+func (m *Mover) writePart(d *Draft, part int, content []byte) func(*sql.Tx) error {
+	var packed strings.Builder
+	packer := gzip.NewWriter(&packed)
+	_, _ = packer.Write(content) // a builder takes everything
+	_ = packer.Close()
+	return store.Statement(`insert into move_parts (draft, part, content) values ($1, $2, $3)
+		on conflict (draft, part) do update set content = $3`,
+		d.ID, part, m.Sale.Store.Seal(packed.String(), sealedPart, d.ID))
+}
+
+func (m *Mover) readPart(ctx context.Context, d *Draft, part int) ([]byte, error) {
+	rows, err := m.Sale.Store.UnsealAll(ctx, sealedPart,
+		`select draft, content from move_parts where draft = $1 and part = $2`, d.ID, part)
+	if err != nil || len(rows) == 0 {
+		return nil, cmp.Or(err, ErrNoDraft)
+	}
+	unpacker, err := gzip.NewReader(strings.NewReader(rows[0].Text))
+	if err != nil {
+		return nil, err
+	}
+	return io.ReadAll(unpacker)
+}
+
+func (m *Mover) writeItems(d *Draft, part int, items []*item) func(*sql.Tx) error {
+	content, _ := json.Marshal(items) // texts and numbers never fail
+	return m.writePart(d, part, content)
+}
+
+func (m *Mover) readItems(ctx context.Context, d *Draft, part int) (items []*item, _ error) {
+	content, err := m.readPart(ctx, d, part)
+	if err == nil {
+		err = json.Unmarshal(content, &items)
+	}
+	return items, err
+}
+
+// eachItem calls a function with the items of the parts that the present phase has finished.
+func (m *Mover) eachItem(ctx context.Context, d *Draft, visit func(*item)) error {
+	for part := range d.Part {
+		items, err := m.readItems(ctx, d, part)
+		if err != nil {
+			return err
+		}
+		for _, it := range items {
+			visit(it)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,132 @@
+package moving
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/movefile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/securitylog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+)
+
+// Import is a file that was imported, with the orders and cards that it has brought and that are not taken back.
+type Import struct {
+	sale.ImportSum
+	Kind movefile.Kind
+	Rows int
+}
+
+// Imports returns the imports that can be taken back, the newest first.
+func (m *Mover) Imports(ctx context.Context) ([]Import, error) {
+	all, err := store.All(m.Sale.Store.Rows(ctx, `select name, at, kind, file_rows from move_imports`),
+		func(i *Import) []any { return []any{&i.Name, &i.AtMillis, &i.Kind, &i.Rows} })
+	if err != nil {
+		return nil, err
+	}
+	sums, err := m.Sale.Imports(ctx)
+	for _, sum := range sums {
+		if known := slices.IndexFunc(all, func(i Import) bool { return i.Name == sum.Name }); known >= 0 {
+			all[known].Orders, all[known].Cards = sum.Orders, sum.Cards
+		} else { // a recovery has found its orders in the cluster
+			all = append(all, Import{ImportSum: sum, Kind: movefile.Tickets})
+		}
+	}
+	slices.SortFunc(all, func(a, b Import) int { return cmp.Compare(b.AtMillis, a.AtMillis) })
+	return all, err
+}
+
+// BeginTakingBack returns a draft that takes an import back. It replaces the import's own draft, which stops an import
+// that is under way.
+func (m *Mover) BeginTakingBack(ctx context.Context, who, language string, i Import, c *securitylog.Change) (*Draft, error) {
+	unlock, err := m.lock(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
+	d := &Draft{ID: i.Name, Who: who, Language: language, Kind: i.Kind}
+	d.Items = int(i.Orders + i.Cards)
+	if i.Kind == movefile.Customers {
+		d.Items = i.Rows
+	}
+	d.enter(TakingBack)
+	line := i18n.NewText("An import was taken back: %s, %s rows.", KindName(i.Kind), i.Rows)
+	return d, m.Sale.Store.Tx(store.InOrder(m.insertDraft(d), c.Write(line)))
+}
+
+// takeSomeBack takes back the next orders, cards or records. Records come last, since an order keeps its record.
+func (p *portion) takeSomeBack(ctx context.Context) error {
+	stages := []func(context.Context) (_ []*item, last string, _ error){p.takeOrdersBack, p.takeCardsBack, p.takeRecordsBack}
+	if p.Stage == len(stages) {
+		p.Phase = TakenBack
+		if p.Counts[Kept]+p.KeptRecords > 0 {
+			return p.save(p.Draft)
+		}
+		return p.save(p.Draft, store.Statement(`delete from move_imports where name = $1`, p.ID))
+	}
+	items, last, err := stages[p.Stage](ctx)
+	if err != nil {
+		return err
+	}
+	p.After = last
+	if last == "" {
+		p.Stage++
+	}
+	p.Done += len(items)
+	return p.finishPart(items)
+}
+
+func (p *portion) takeOrdersBack(ctx context.Context) (items []*item, last string, _ error) {
+	ids, err := p.Sale.ImportedIDs(ctx, p.ID, p.After, partItems)
+	if err != nil {
+		return nil, "", err
+	}
+	for _, last = range ids {
+		items = append(items, &item{State: Removed, ID: last, Name: sale.ShortNumber(last)})
+	}
+	return items, last, forEach(ctx, items, workers, p.takeOrderBack)
+}
+
+func (p *portion) takeOrderBack(ctx context.Context, it *item) error {
+	switch err := p.Sale.TakeBack(ctx, it.ID, p.Who); {
+	case errors.Is(err, sale.ErrTouched):
+		p.note(it, Kept, 0, i18n.NewText("This order was changed, scanned, refunded or paid since.")).Purchase = it.ID
+	case errors.Is(err, sale.ErrBusy) && p.Waits >= mostWaits:
+		p.note(it, Kept, 0, errStillBusy).Purchase = it.ID
+	case err != nil:
+		return err
+	default:
+		return p.barcodes.Forget(it.ID)
+	}
+	return nil
+}
+
+func (p *portion) takeCardsBack(ctx context.Context) (items []*item, last string, _ error) {
+	cards, err := codes.ImportedCards(ctx, p.Sale.Store, p.ID, p.After, partItems)
+	if err != nil {
+		return nil, "", err
+	}
+	for _, c := range cards {
+		items = append(items, &item{State: Removed, ID: c.ID, Name: endOf(c.Text)})
+		last = c.ID
+	}
+	return items, last, forEach(ctx, items, workers, func(_ context.Context, it *item) error {
+		isGone, err := codes.TakeCardBack(p.Sale.Store, it.ID)
+		if !isGone {
+			p.note(it, Kept, 0, i18n.NewText("This gift card was used, blocked or replaced since.")).Card = it.ID
+		}
+		return err
+	})
+}
+
+func (p *portion) takeRecordsBack(ctx context.Context) (_ []*item, last string, _ error) {
+	last, removed, kept, err := p.Customers.TakeSomeBack(ctx, p.ID, p.After)
+	p.RemovedRecords += removed
+	p.KeptRecords += kept
+	p.Done = min(p.Items, p.Done+removed+kept)
+	return nil, last, err
+}

@@ -1,0 +1,82 @@
+package movein
+
+import (
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/parterre/parterre/actors/typed"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/movefile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/moving"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+)
+
+type columnsPage struct {
+	*moving.Draft
+	Until string // the last day of reservations
+}
+
+func showColumns(v *desk.Visit, d *moving.Draft) error {
+	if d.Phase > moving.Checked {
+		return showDraft(v, d)
+	}
+	p := &columnsPage{Draft: d}
+	if !d.ReserveUntil.IsZero() {
+		p.Until = d.ReserveUntil.In(v.Zone()).Format(time.DateOnly)
+	}
+	return v.ShowTitled("move-columns", v.Translate(titles[moving.Choosing]), p)
+}
+
+func confirmColumns(v *desk.Visit, d *moving.Draft) error {
+	choices, until := d.Choices, d.ReserveUntil
+	if v.Field("unchanged") == "" {
+		var err error
+		if choices, err = readChoices(v, d); err != nil {
+			return err
+		}
+		if until, err = readLastDay(v); err != nil {
+			return err
+		}
+	}
+	if err := v.Mover.Confirm(v.R.Context(), d, roundOf(v), choices, until); err != nil {
+		return err
+	}
+	if d.Phase == moving.Choosing {
+		return v.Done(pathOf(d), "These columns raise new questions. Answer them below the table.")
+	}
+	return workBriefly(v, d)
+}
+
+func readChoices(v *desk.Visit, d *moving.Draft) (moving.Choices, error) {
+	choices := moving.Choices{Answers: map[string]string{}}
+	for i := range d.Columns {
+		field := movefile.Meaning(v.Field("column:" + strconv.Itoa(i)))
+		if field != "" && !slices.Contains(d.Kind.Meanings(), field) {
+			return choices, desk.ErrIncomplete
+		}
+		choices.Columns = append(choices.Columns, field)
+	}
+	for _, q := range d.Questions {
+		answer := v.Field("answer:" + q.Key)
+		isOption := slices.ContainsFunc(q.Options, func(o moving.Option) bool { return o.Value == answer })
+		if isOption {
+			choices.Answers[q.Key] = answer
+		} else if slices.Equal(choices.Columns, d.Choices.Columns) { // other columns may not raise the question
+			return choices, desk.InvalidAt("answer:"+q.Key, "Choose an answer.")
+		}
+	}
+	return choices, nil
+}
+
+// readLastDay returns the last minute of the day until which unpaid subscriptions are reserved, or zero.
+func readLastDay(v *desk.Visit) (time.Time, error) {
+	if v.Field("until") == "" {
+		return time.Time{}, nil
+	}
+	day, err := typed.Time(v.Field("until"), v.Zone())
+	end := day.AddDate(0, 0, 1).Add(-time.Minute)
+	if err != nil || !day.IsDay || end.Before(time.Now()) {
+		return end, desk.InvalidAt("until", "Reservations need a last day that has not passed.")
+	}
+	return end, nil
+}

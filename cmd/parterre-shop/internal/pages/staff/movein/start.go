@@ -1,0 +1,74 @@
+package movein
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/movefile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/moving"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
+)
+
+type startPage struct {
+	Drafts  []*moving.Draft
+	Imports []moving.Import
+}
+
+// Name returns what the page calls a kind of file.
+func (*startPage) Name(kind movefile.Kind) i18n.Label { return moving.KindName(kind) }
+
+// Title returns the title of a draft's page.
+func (*startPage) Title(d *moving.Draft) i18n.Label { return titles[d.Phase] }
+
+func showStart(v *desk.Visit) (err error) {
+	p := &startPage{}
+	if p.Drafts, err = v.Mover.Drafts(v.R.Context(), v.Me.Key); err != nil {
+		return err
+	}
+	if p.Imports, err = v.Mover.Imports(v.R.Context()); err != nil {
+		return err
+	}
+	return v.Show("move-in", "Move in", p)
+}
+
+func upload(v *desk.Visit) error {
+	kind := movefile.Kind(v.Field("kind"))
+	if moving.KindName(kind) == "" {
+		return desk.InvalidAt("kind", "Say what the file has.")
+	}
+	content, err := v.FileField("file")
+	if err := cmp.Or(err, v.NeedRole(desk.BoxOffice)); err != nil {
+		return err
+	}
+	d, err := v.Mover.Upload(v.R.Context(), v.Me.Key, v.Lang, kind, content)
+	if err != nil {
+		return err
+	}
+	if err := v.Change.Save(); err != nil { // the security log gets the import, and not each upload
+		return err
+	}
+	return v.GoTo(pathOf(d))
+}
+
+func takeBack(v *desk.Visit) error {
+	all, err := v.Mover.Imports(v.R.Context())
+	at := slices.IndexFunc(all, func(i moving.Import) bool { return i.Name == v.Field("import") })
+	if err != nil || at < 0 {
+		return cmp.Or(err, desk.Invalid("This import is taken back already."))
+	}
+	if err := v.NeedRole(desk.BoxOffice); err != nil {
+		return err
+	}
+	if i := all[at]; !v.IsSure() {
+		return v.Ask(v.T("Take this import back?"), v.T("Take it back"),
+			v.Translate(moving.KindName(i.Kind))+" · "+v.When(i.AtMillis),
+			v.T("Its tickets and gift cards stop working, and its seats are free again. Its customers and consents are deleted."),
+			v.T("Nobody gets an email or a refund. Anything that was used or changed since stays."))
+	}
+	d, err := v.Mover.BeginTakingBack(v.R.Context(), v.Me.Key, v.Lang, all[at], v.Change)
+	if err != nil {
+		return err
+	}
+	return workBriefly(v, d)
+}
