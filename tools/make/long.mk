@@ -183,6 +183,11 @@ ballot-million: ## time and memory of closing, reviewing and drawing a million e
 	$(FOR_EACH_DATABASE) tools/with-postgres $(TEST) -tags $(TAGS),peers -v ./cmd/parterre-shop/internal/audience/ballot \
 		-run 'TestALargeBallot$$' -args -drawn-entries 1000000 || exit 1; done
 
+CUSTOMERS ?= 200000
+customers-search: ## the till's search among 200,000 customers, on both databases: 200 ms at most; needs PostgreSQL
+	$(FOR_EACH_DATABASE) tools/with-postgres $(TEST) -tags $(TAGS),peers ./cmd/parterre-shop/internal/audience/customers \
+		-v -timeout 30m -run TestASearchInACrowd -args -customers $(CUSTOMERS) -search-limit 200ms || exit 1; done
+
 ##@ A fresh server
 
 hosts-long: hosts-package ## the slow tests on hosts in namespaces, such as three regions with delay and loss; RUN=TestName

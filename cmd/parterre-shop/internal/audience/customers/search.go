@@ -2,7 +2,6 @@ package customers
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"unicode"
@@ -35,12 +34,13 @@ type Found struct {
 type search struct {
 	*Records
 	Found
+	isAsked map[string]bool // by emails
 }
 
 // Search finds customers by the beginnings of their names, an email, a number, or a telephone's last seven digits.
 // Records come first, and whole words before beginnings. Buyers without a record follow, once for each email.
 func (r *Records) Search(ctx context.Context, text string) (Found, error) {
-	s := &search{Records: r}
+	s := &search{Records: r, isAsked: map[string]bool{}}
 	ways := []func(context.Context, string) error{s.byNumber, s.byPhone, s.byWholeWords, s.byBeginnings, s.buyersByName}
 	if strings.Contains(text, "@") {
 		ways = []func(context.Context, string) error{s.byMail}
@@ -89,90 +89,91 @@ func (s *search) byPhone(ctx context.Context, text string) error {
 
 func (s *search) byWholeWords(ctx context.Context, text string) error {
 	wanted := nameindex.WordsOf(text)
-	var keys [][]int64
+	var words []wordKeys
 	for _, w := range wanted {
-		keys = append(keys, []int64{s.word(wholeWord, w[0]), s.word(wholeWord, w[1])})
+		words = append(words, wordKeys{s.word(wholeWord, w[0]), s.word(wholeWord, w[1])})
 	}
-	return s.byKeys(ctx, keys, wanted)
+	return s.byKeys(ctx, words, wanted)
 }
 
-// byBeginnings asks the index only for the words that are long enough. Shorter ones narrow down what it finds.
 func (s *search) byBeginnings(ctx context.Context, text string) error {
 	wanted := nameindex.WordsOf(text)
-	var keys [][]int64
-	for i, w := range wanted {
-		if len([]rune(w[0])) < fewestLetters {
-			continue
+	for _, reading := range readings(wanted) {
+		var words []wordKeys
+		for _, w := range reading {
+			words = append(words, wordKeys{s.longestBeginning(w[0]), s.longestBeginning(w[1])})
 		}
-		var either []int64
-		for _, spelling := range nameindex.SpellingsAt(wanted, i) {
-			if all := beginningsOf(spelling); len(all) > 0 {
-				either = append(either, s.word(beginning, all[len(all)-1]))
-			}
+		if err := s.byKeys(ctx, words, wanted); err != nil || s.isFull() {
+			return err
 		}
-		keys = append(keys, either)
 	}
-	return s.byKeys(ctx, keys, wanted)
+	return nil
 }
 
-// byKeys adds the records that have a key of each group, and all wanted words in their names.
-func (s *search) byKeys(ctx context.Context, keys [][]int64, wanted []nameindex.Word) error {
-	if len(keys) == 0 {
-		return nil
+// longestBeginning returns the most telling key of a word.
+func (s *search) longestBeginning(word string) int64 {
+	if all := beginningsOf(word); len(all) > 0 {
+		word = all[len(all)-1]
 	}
-	var having []string
-	var values []any
-	for _, either := range keys {
-		var marks []string
-		for _, key := range either {
-			values = append(values, key)
-			marks = append(marks, fmt.Sprint("$", len(values)))
+	return s.word(beginning, word)
+}
+
+// byKeys adds the candidates for some keys that have all wanted words in their names.
+func (s *search) byKeys(ctx context.Context, words []wordKeys, wanted []nameindex.Word) error {
+	ids, err := s.candidates(ctx, recordsWithBoth, words)
+	s.IsCut = s.IsCut || len(ids) == mostCompared
+	for batch := range store.Batches(ids) {
+		records, err := s.collect(s.Store.Rows(ctx, selectRecords+`where customer`+store.InBatch, batch...))
+		for _, c := range records {
+			if nameindex.FitOfName(c.Name, wanted) != nameindex.FitsNot {
+				s.add(c)
+			}
 		}
-		having = append(having, `select distinct customer from customer_words where word in (`+strings.Join(marks, ", ")+`)`)
-	}
-	compared := 0
-	query := selectRecords + fmt.Sprintf(`where customer in (%s limit %d)`, strings.Join(having, " intersect "), mostCompared)
-	for row := range s.Store.Rows(ctx, query, values...) {
-		c, err := s.scan(row)
 		if err != nil || s.isFull() {
 			return err
 		}
-		if nameindex.FitOfName(c.Name, wanted) != nameindex.FitsNot {
-			s.add(c)
-		}
-		compared++
 	}
-	s.IsCut = s.IsCut || compared == mostCompared
-	return nil
+	return err
 }
 
 // buyersByName adds the buyers whose orders name no record.
 func (s *search) buyersByName(ctx context.Context, text string) error {
 	wanted := nameindex.WordsOf(text)
-	if len(wanted) == 0 {
-		return nil
+	asked := readings(wanted)[0]
+	if len(asked) == 0 { // the index has short words whole
+		asked = wanted
 	}
-	candidates, values := nameindex.Buyers(s.Store.Keys, wanted)
-	query := fmt.Sprintf(`select purchase, name, mail from people where purchase in (%s) and customer is null limit %d`,
-		candidates, mostCompared)
-	var addresses []string
-	compared := 0
-	for row := range s.Store.Rows(ctx, query, values...) {
-		_, d, err := s.scanBuyer(row)
-		if err != nil {
+	var words []wordKeys
+	for _, w := range asked {
+		words = append(words, nameindex.KeysOf(s.Store.Keys, w))
+	}
+	ids, err := s.candidates(ctx, buyersWithBoth, words)
+	s.IsCut = s.IsCut || len(ids) == mostCompared
+	for batch := range store.Batches(ids) {
+		addresses, err := s.addressesOf(ctx, batch, wanted)
+		if err == nil {
+			err = s.addAddresses(ctx, addresses)
+		}
+		if err != nil || s.isFull() {
 			return err
 		}
-		address := strings.ToLower(d.Mail)
-		if address != "" && !slices.Contains(addresses, address) && nameindex.FitOfName(d.Name, wanted) != nameindex.FitsNot {
-			addresses = append(addresses, address)
+	}
+	return err
+}
+
+// addressesOf returns the emails of those buyers in a batch of purchases who have all wanted words in their names.
+func (s *search) addressesOf(ctx context.Context, batch []any, wanted []nameindex.Word) (addresses []string, _ error) {
+	query := `select purchase, name, mail from people where customer is null and purchase` + store.InBatch
+	for row := range s.Store.Rows(ctx, query, batch...) {
+		_, d, err := s.scanBuyer(row)
+		if err != nil {
+			return nil, err
 		}
-		compared++
-		if compared == mostCompared || len(addresses) > MostFound {
-			s.IsCut = true
-			break
+		if d.Mail != "" && nameindex.FitOfName(d.Name, wanted) != nameindex.FitsNot {
+			addresses = append(addresses, strings.ToLower(d.Mail))
 		}
 	}
-	return s.addAddresses(ctx, addresses)
+	return addresses, nil
 }
 
 func (s *search) byMail(ctx context.Context, text string) error {
@@ -182,6 +183,10 @@ func (s *search) byMail(ctx context.Context, text string) error {
 // addAddresses adds the records of each email, or else the buyer of its newest order.
 func (s *search) addAddresses(ctx context.Context, addresses []string) error {
 	for _, address := range addresses {
+		if s.isAsked[address] || s.isFull() {
+			continue
+		}
+		s.isAsked[address] = true
 		records, err := s.WithMail(ctx, s.Store.HashMail(address))
 		if err == nil && len(records) == 0 {
 			err = s.addBuyer(ctx, address)

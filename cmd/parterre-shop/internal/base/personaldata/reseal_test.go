@@ -15,7 +15,7 @@ import (
 // notSealed are the columns of bytes that have hashes or pictures.
 const notSealed = "codes.mail_hash consents.mail_hash letter_mails.mail_hash people.mail_hash staff_people.mail_hash " +
 	"refused_addresses.mail_hash subscribers.address_hash name_words.word holder_words.word people.mailbox " +
-	"counted_as.mailbox counted_as.wide_mailbox people.wide_mailbox room_invitations.mail_hash " +
+	"counted_as.mailbox counted_as.wide_mailbox people.wide_mailbox room_invitations.mail_hash customers.mail_hash " +
 	"entries.mail_hash invoice_logos.picture pictures.small pictures.medium pictures.jpeg shows.picture"
 
 func TestEverySealedColumnIsListed(t *testing.T) {

@@ -65,6 +65,12 @@ func AddHolder(tx *sql.Tx, secret *store.Keys, purchase, event, ticket, name str
 	return nil
 }
 
+// KeysOf returns the keys in name_words of a word's short and long spelling.
+func KeysOf(secret *store.Keys, w Word) [2]any {
+	keys := indexKeys(secret, []Word{w})
+	return [2]any{keys[0], keys[len(keys)-1]}
+}
+
 // Buyers returns SQL for the purchases whose buyers may have all wanted words in their names.
 func Buyers(secret *store.Keys, wanted []Word) (query string, values []any) {
 	return having(secret, "name_words", wanted)

@@ -21,6 +21,9 @@ import (
 // mostOrders is how many of a record's orders its page lists.
 const mostOrders = 200
 
+// usualLength is how long a performance without a known end stays among the coming ones.
+const usualLength = 3 * time.Hour
+
 // customerPage is a customer's record, or what the orders tell of a buyer who has none.
 type customerPage struct {
 	*customers.Record
@@ -137,7 +140,7 @@ func nextVisit(o *ticket.Order) *time.Time {
 		return o.Event.StartsAt
 	}
 	for _, t := range o.Tickets {
-		if t.Of.StartsAt != nil && !t.Of.HasEnded() {
+		if t.Of.StartsAt != nil && time.Since(*t.Of.StartsAt) < cmp.Or(t.Of.Lasts, usualLength) {
 			return t.Of.StartsAt
 		}
 	}

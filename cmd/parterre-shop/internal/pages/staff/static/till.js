@@ -162,8 +162,7 @@ async function carryOut({ to, value: pressed, text }) {
     const typed = entry.value;
     form.reset();
     entry.value = typed;
-  }
-  if (field('customer')?.value !== customer) { // The chosen customer replaces what was typed.
+  } else if (field('customer')?.value !== customer) { // The chosen customer replaces what was typed.
     for (const input of ['name', 'mail', 'phone', 'seek'].map(field)) if (input) input.value = input.defaultValue;
   }
   drawn(asks);
@@ -198,7 +197,7 @@ onSubmit(form, (e, pressed) => {
   if (text) entry.value = '';
   const link = /** @type {HTMLButtonElement | null} */ (dialog.querySelector('[value=link]')); // it takes no money
   if (text || button.id !== 'enter') ask(button, text);
-  else if (document.activeElement === field('seek')) document.getElementById('search')?.click();
+  else if (document.activeElement === field('seek')) ask(/** @type {HTMLButtonElement} */ (document.getElementById('search')));
   else if (document.activeElement === field('phone')) field('reserve')?.click();
   else if (link && document.activeElement === field('mail')) ask(link);
 });

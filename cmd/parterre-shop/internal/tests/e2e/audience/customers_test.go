@@ -223,17 +223,40 @@ func TestSeasonTicketsAreRenewed(t *testing.T) {
 		t.Errorf("%s: nothing is kept yet", order)
 	}
 
+	ben := e2e.NewBuyer(t).Get(s.Shop + "/season/league/season")
+	ben.Send(`id="chosen"`, url.Values{"choice": {`{"seats": ["A-8-1", "A-8-2"]}`}}).Pay("ben")
+
 	o := s.SignIn(t, "/staff/renewal", s.Key(t, "olga", "planner"))
 	o.Fill("Season that ends", "league")
 	o.Fill("Next season", "next: Season ticket")
 	o.Fill("Kept until", "31 December 2099, 23:59")
 	o.Press("Keep the seats")
-	o.Sees("1 seat kept")
+	o.Sees("3 seats kept")
 
 	anna.Sees("Keep your seats for next season").Send("Renew", url.Values{}).Pay("anna")
 	if got := anna.Tickets(); len(got) != 2 || !strings.Contains(anna.Page, "next:second: A · Row 9 · Seat 1") {
 		t.Errorf("%v: %s", got, anna.Page)
 	}
+	renewBenAtTheTill(t, s, ben.CartID())
+}
+
+func renewBenAtTheTill(t *testing.T, s *e2e.Street, order string) {
+	t.Helper()
+	b := s.SignIn(t, "/staff/orders/"+order+"/buyer", s.Key(t, "marc", "box_office"))
+	b.Reads("Regular seats A · Row 8 · Seat 1", "Renew at the till")
+	b.Open("/staff/subscribers")
+	b.Fills("Subscription", "league", "Next season", "next: Season ticket")
+	b.Press("Show the subscribers")
+	list := b.At.RequestURI()
+	b.Reads("Renewed: 1 of 2", "A-8-1, A-8-2 Not renewed", "A-9-1 Renewed")
+	b.Press("Renew at the till")
+	b.Press("Renew 2 seats: Season ticket")
+	b.Lacks(`name="renew"`)
+	b.Press("Card")
+	b.AwaitsSale("4 tickets")
+	b.ReloadsUntil(list, "Renewed: 2 of 2")
+	b.Open("/staff/sell?customer=" + order)
+	b.Lacks(`name="renew"`)
 }
 
 func TestAPresaleNamesThePriceOfItsOwnPlaces(t *testing.T) {
