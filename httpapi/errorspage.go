@@ -22,6 +22,8 @@ var errorsFrame string
 type errorRow struct {
 	Code, Type, Happened, Advice, Payment string
 	Status                                int
+	// Cases continue Advice as a list.
+	Cases []string
 }
 
 // paymentWords say what becomes of a payment whose confirmation or sale is refused, by the word in problems.txt.
@@ -33,13 +35,17 @@ var paymentWords = map[string]string{
 func errorRows() (rows []errorRow) {
 	for _, code := range slices.Sorted(maps.Keys(kinds)) {
 		k := kinds[code]
-		rows = append(rows, errorRow{code, problemType + code, k.detail, k.advice, paymentWords[k.payment], k.status})
+		advice := strings.Split(k.advice, " • ")
+		rows = append(rows, errorRow{
+			Code: code, Type: problemType + code, Status: k.status, Happened: k.detail,
+			Advice: advice[0], Cases: advice[1:], Payment: paymentWords[k.payment],
+		})
 	}
 	slices.SortStableFunc(rows, func(a, b errorRow) int { return cmp.Compare(a.Status, b.Status) })
 	return rows
 }
 
-// errorSection is the HTML of a row, without its payment and its end.
+// errorSection is the HTML of a row, without its cases, its payment and its end.
 const errorSection = `<section id="%[1]s">
   <h2>%[2]d <code>%[1]s</code></h2>
   <p><small><code>%[3]s</code></small></p>
@@ -54,6 +60,13 @@ var errorsPage = sync.OnceValue(func() []byte {
 	for _, r := range errorRows() {
 		fmt.Fprintf(&sections, errorSection, escape(r.Code), r.Status, escape(r.Type), escape(r.Happened),
 			escape(r.Advice))
+		if len(r.Cases) > 0 {
+			sections.WriteString("  <ul>\n")
+			for _, text := range r.Cases {
+				fmt.Fprintf(&sections, "    <li>%s</li>\n", escape(text))
+			}
+			sections.WriteString("  </ul>\n")
+		}
 		if r.Payment != "" {
 			fmt.Fprintf(&sections, "  <p><b>Payment:</b> %s.</p>\n", escape(r.Payment))
 		}

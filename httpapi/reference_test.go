@@ -20,6 +20,7 @@ import (
 
 func TestReferenceOfErrors(t *testing.T) {
 	want := reference.Head("status", "code", "what happened", "what to do", "payment")
+	cases := ""
 	for _, r := range errorRows() {
 		if _, known := paymentWords[kinds[r.Code].payment]; !known || r.Advice == "" {
 			t.Errorf("%s lacks what to do, or what becomes of a payment", r.Code)
@@ -30,10 +31,20 @@ func TestReferenceOfErrors(t *testing.T) {
 		if !strings.Contains(string(errorsPage()), "</b> "+html.EscapeString(r.Advice)+"</p>") {
 			t.Errorf("the page lacks the advice for %s, or does not escape it", r.Code)
 		}
+		if len(r.Cases) > 0 {
+			cases += fmt.Sprintf("\n### After `%s`\n\n%s\n\n", r.Code, r.Advice)
+			r.Advice += fmt.Sprintf(" See [the cases](#after-%s).", r.Code)
+		}
+		for _, text := range r.Cases {
+			if !strings.Contains(string(errorsPage()), "<li>"+html.EscapeString(text)+"</li>") {
+				t.Errorf("the page lacks a case of %s, or does not escape it", r.Code)
+			}
+			cases += reference.Wrapped("- "+text, "  ")
+		}
 		want += fmt.Sprintf("| %d | <a id=%q></a>`%[2]s` | %s | %s | %s |\n", r.Status, r.Code, r.Happened, r.Advice,
 			r.Payment)
 	}
-	reference.Part(t, "ERRORS.md", "errors", want)
+	reference.Part(t, "ERRORS.md", "errors", want+cases)
 }
 
 func eachOperation(t *testing.T, visit func(o *openapi3.Operation)) {

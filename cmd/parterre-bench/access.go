@@ -24,7 +24,8 @@ type access struct {
 }
 
 func (a *access) flags(f *pflag.FlagSet) {
-	f.StringVar(&a.ca, "ca", "", "authority that signed the nodes' certificates (PEM; default: those of this machine)")
+	f.StringVar(&a.ca, "ca", "",
+		"certificate authority that signed the nodes' certificates (PEM; default: those of this machine)")
 }
 
 // read reads the API key and the authority, if there are endpoints to use them for.

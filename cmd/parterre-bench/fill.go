@@ -41,7 +41,7 @@ const (
 // flags registers the flags of the state, with events, seats and sold as defaults.
 func (f *filling) flags(flags *pflag.FlagSet, events, seats int, sold float64) {
 	flags.IntVar(&f.events, "events", events, "events to create before measuring")
-	flags.IntVar(&f.seats, "seats", seats, "seats of each")
+	flags.IntVar(&f.seats, "seats", seats, "seats of each event")
 	flags.Float64Var(&f.sold, "sold", sold, "share of the seats to sell before measuring")
 }
 

@@ -20,7 +20,8 @@ func newRoot(std cli.Streams) *cobra.Command {
 	}
 	cli.Group(root)
 	compare := cli.PassOn("compare", "parterre-compare") // the drivers of other databases take a minute to compile
-	compare.Hidden, compare.Short = false, "Parterre and the usual alternatives, the same orders in one run, in turns"
+	compare.Hidden, compare.Short = false,
+		"Sell the same orders with Parterre and the usual alternatives, and compare their speed"
 	root.AddCommand(formerCommands(std)...)
 	root.AddCommand(
 		newDemo(std), newOrders(std), compare, newTrace(std), newReplay(std), newTour(std), newChaos(std), newStadium(std),

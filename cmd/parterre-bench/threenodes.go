@@ -29,8 +29,9 @@ type ownNodes struct {
 
 func (o *ownNodes) flags(f *pflag.FlagSet) {
 	f.StringVar(&o.logStore, "log-store", "wal", "log store of the nodes that this command starts: wal or bolt")
-	f.BoolVar(&o.verbose, "verbose", false, "print their logs")
-	f.StringSliceVar(&o.args, "serve", nil, "further flags for each of these nodes, as --snapshot-send-bytes=8388608")
+	f.BoolVar(&o.verbose, "verbose", false, "print the nodes' logs")
+	f.StringSliceVar(&o.args, "serve", nil,
+		"further flags for each node that this command starts, such as --snapshot-send-bytes=8388608")
 }
 
 // run runs do with fresh nodes, and leaves neither processes nor files behind. Where do fails, the nodes' last lines

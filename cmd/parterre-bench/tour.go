@@ -68,7 +68,7 @@ func (c *tourConfig) register(f *pflag.FlagSet) {
 	f.Int64Var(&d.WithCode, "with-code", 0, "people with a code, at full size")
 	f.Int64Var(&d.Visitors, "visitors", 0, "visitors with and without a code, at full size")
 	f.Int64Var(&d.Requests, "requests", 0, "requests of the whole day, at full size")
-	f.DurationVar(&d.Length, "day", 12*time.Hour, "time within which these requests came")
+	f.DurationVar(&d.Length, "day", 12*time.Hour, "time within which the requests of --requests came")
 	f.Int64Var(&d.Scale, "scale", 1, "divides seats, people and the rate of requests")
 	f.Int64Var(&d.Speed, "speed", 1, "divides the shoppers' times")
 	r.room, r.invitations = replay.DefaultRooms(replay.Random), true

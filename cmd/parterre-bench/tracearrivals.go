@@ -53,12 +53,14 @@ func (v singleValue) Set(text string) error {
 func (a *arrivalsConfig) register(f *pflag.FlagSet) {
 	f.Var(&a.files, "arrivals",
 		"files that say when shoppers come: logs, counts, rates, orders or a load tool's results; - = standard input")
-	f.StringVar(&a.From, "arrivals-from", "", "time in that file at which the sale opens; default: its first time")
-	f.StringVar(&a.match, "arrivals-match", "", "regular expression: only the lines of that file that match count")
+	f.StringVar(&a.From, "arrivals-from", "",
+		"time in the --arrivals files at which the sale opens; default: its first time")
+	f.StringVar(&a.match, "arrivals-match", "", "regular expression: only matching lines of the --arrivals files count")
 	f.StringVar(&a.Column, "arrivals-column", "", "name or number of the column or field with the time")
 	f.Var(&a.counts, "arrivals-count",
 		"name or number of the column or field with the count, or none; repeat it to add up columns")
-	f.StringVar(&a.Kind, "arrivals-kind", "", "what that number is: count, rate (in a second) or total (a running total)")
+	f.StringVar(&a.Kind, "arrivals-kind", "",
+		"meaning of the number in --arrivals-count: count, rate (in a second) or total (a running total)")
 	f.StringVar(&a.took, "arrivals-took", "",
 		"field and unit of a request's duration, such as duration:ms, if the time is its end; none = subtract nothing")
 	f.StringVar(&a.Dates, "arrivals-dates", "", "day-first or month-first, for dates such as 01/02/2027")

@@ -94,7 +94,7 @@ const (
 
 // conditions describes a run's setup, for the manual and the README.
 func conditions(tls peers.TLS) string {
-	processors := "each peer has its better setting of processors"
+	processors := "trial runs choose the faster GOMAXPROCS for the web servers and etcd"
 	if process.Fixed() {
 		processors = "GOMAXPROCS is set for all"
 	}

@@ -63,7 +63,8 @@ func newCompare(std cli.Streams) *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.StringSliceVar(&c.peers, "peers", allPeers, "peers to compare with; peers that cannot start count as absent")
+	f.StringSliceVar(&c.peers, "peers", allPeers,
+		"systems to compare with; a system that cannot start counts as absent")
 	f.StringVar(&c.oldBinary, "old-binary", "", "binary of an older Parterre version, to measure beside this one")
 	f.StringSliceVar(&c.logStores, "log-store", []string{"wal"}, "Parterre's log stores: wal, bolt or both")
 	f.StringSliceVar(&c.directWrites, "direct-writes", []string{"on"}, "Parterre's direct writes: on, off or on,off")

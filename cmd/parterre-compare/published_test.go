@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"unicode/utf8"
 
 	"github.com/parterre/parterre/bench/report"
 	"github.com/parterre/parterre/internal/reference"
@@ -40,15 +39,16 @@ type publication struct {
 func (p publication) summary() string {
 	sells := func(system string) string { return grouped(100 * math.Round(p.needed(p.Lines, system).Median/100)) }
 	lead := func(system string) float64 { return p.needed(p.Ratios, system).Median }
-	text := fmt.Sprintf("**The core** sells about %s orders a second over HTTP, with every write on two of three disks. "+
-		"That is %.1f times as many as Redis and %.1f times as many as PostgreSQL, each with three durable copies "+
-		"behind a web server. Ordinary clients, which use net/http and do not follow the leader, get about %s",
+	text := fmt.Sprintf("**The core** sells about %s orders a second over HTTP, and saves each on two of three nodes "+
+		"before it answers. That is %.1f times as many as Redis and %.1f times as many as PostgreSQL, each with "+
+		"three copies on disk and a web server in front. These figures need a tuned client: Go's standard HTTP "+
+		"client gets about %s",
 		sells("Parterre"), lead("Redis"), lead("PostgreSQL"), sells("Parterre, ordinary clients"))
 	if ratio := figureOf(p.Ratios, few, "Redis, ordinary clients"); ratio != nil {
-		text += fmt.Sprintf(", which is %.1f times what they get from Redis", ratio.Median)
+		text += fmt.Sprintf(", or %.1f times what it gets from Redis", ratio.Median)
 	}
-	return wrapped(text + ". " + p.Conditions +
-		" [Benchmarks](docs/explanation/benchmarks.md) has the spread, and says where Redis is faster.")
+	return wrapped(text + ". [Benchmarks](docs/explanation/benchmarks.md) has the setup and the spread, " +
+		"and says where Redis is faster.")
 }
 
 // tables returns the manual's part.
@@ -56,15 +56,17 @@ func (p publication) tables() string {
 	m := &p.Machine
 	twoPlaces := func(v float64) string { return fmt.Sprintf("%.2f", v) }
 	return strings.Join([]string{
-		wrapped(fmt.Sprintf("These are medians of %d rounds of %g s, with least and most. %s The machine has %d cores (%s) "+
-			"for all servers and the load, %.0f GiB, and one disk (%s, fsync %.0f µs); Go %s, %s.",
+		wrapped(fmt.Sprintf("Each figure is the median of %d rounds of %g s, with the lowest and highest in brackets. "+
+			"%s All servers and the load generator share one machine with %d cores (%s), %.0f GiB of memory, and "+
+			"one disk (%s, fsync %.0f µs). The run used Go %s, on %s.",
 			p.needed(p.Lines, "Parterre").Rounds, p.SecondsPerRound, p.Conditions, m.Cores, m.CPU,
 			float64(m.MemoryBytes)/(1<<30), m.Disk, m.FsyncMicros, strings.TrimPrefix(m.Go, "go"),
 			p.Date.Format("2 January 2006"))),
 		p.table(p.Lines, grouped, few, many, busiestTime, webTime, summedTime),
-		"The processor times are for 64 connections. Only Parterre is measured on streams and at fixed rates:\n",
+		"The CPU times are for 64 connections. Only Parterre is measured on streams and at fixed rates:\n",
 		p.table(p.Lines, grouped, streamed, slowP50, slowP99, steadyTime),
-		"Parterre ÷ the other system, with the same clients and within the same rounds:\n",
+		wrapped("The next table divides Parterre's figure by the other system's, with the same clients and within " +
+			"the same round. Parterre is ahead where the ratio of orders is above 1, or the ratio of CPU time below 1."),
 		p.table(p.Ratios, twoPlaces, few, summedTime),
 	}, "\n")
 }
@@ -72,13 +74,13 @@ func (p publication) tables() string {
 var headings = map[string]string{
 	few:         "orders/s, 64 connections",
 	many:        "orders/s, 256 connections",
-	busiestTime: "µs an order: busiest server",
-	webTime:     "µs an order: web server",
-	summedTime:  "µs an order: sum",
-	streamed:    "orders/s on streams, 4,096 operations under way",
+	busiestTime: "CPU µs per order: busiest server",
+	webTime:     "CPU µs per order: web server",
+	summedTime:  "CPU µs per order: sum",
+	streamed:    "orders/s on streams, 4,096 operations in flight",
 	slowP50:     "300 orders/s: hold p50, µs",
 	slowP99:     "300 orders/s: hold p99, µs",
-	steadyTime:  "1,200 orders/s: processor µs an order",
+	steadyTime:  "1,200 orders/s: CPU µs per order",
 }
 
 // table returns a row for each system that has the first work.
@@ -143,15 +145,4 @@ func grouped(v float64) string {
 }
 
 // wrapped breaks a paragraph into the manual's lines.
-func wrapped(paragraph string) (text string) {
-	const width = 120
-	line := ""
-	for word := range strings.FieldsSeq(paragraph) {
-		if utf8.RuneCountInString(line+" "+word) > width {
-			text += line + "\n"
-			line = ""
-		}
-		line = strings.TrimSpace(line + " " + word)
-	}
-	return text + line + "\n"
-}
+func wrapped(paragraph string) string { return reference.Wrapped(paragraph, "") }

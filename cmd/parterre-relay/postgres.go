@@ -25,7 +25,8 @@ type source struct {
 func (s *source) register(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringSliceVar(&s.endpoints, "endpoints", []string{"http://127.0.0.1:8080"}, "HTTP addresses of the nodes")
-	f.StringVar(&s.ca, "ca", "", "authority that signed the nodes' certificates (PEM; default: those of this machine)")
+	f.StringVar(&s.ca, "ca", "",
+		"certificate authority that signed the nodes' certificates (PEM; default: those of this machine)")
 }
 
 func (s *source) connect() (*client.Client, error) {

@@ -70,8 +70,9 @@ func newResume(c *config) *cobra.Command {
 			return cli.Fail(cli.ExitFailure, webhook.Resume(cmd.Context(), db, args[0], event, from))
 		},
 	}
-	cmd.Flags().StringVar(&since, "since", "", "send again what changed since then (default: go on where it stopped)")
-	cmd.Flags().StringVar(&event, "event", "", "only of this event (default: all)")
+	cmd.Flags().StringVar(&since, "since", "",
+		"send all changes since this time again (default: go on where it stopped)")
+	cmd.Flags().StringVar(&event, "event", "", "send only this event's changes again (default: all events)")
 	return cmd
 }
 

@@ -44,7 +44,7 @@ func newAllotment(std cli.Streams) *cobra.Command {
 
 func (c *allotmentConfig) registerPut(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.Func("add", "`places`: labels of seats, and numbers of places in areas, as Floor=20", linesInto(&c.add))
+	f.Func("add", "`places` to add: labels of seats, and numbers of places in areas, as Floor=20", linesInto(&c.add))
 	f.Func("remove", "`places` to remove from it, written as for --add", linesInto(&c.remove))
 	c.registerFilter(cmd, "unallotted places")
 	f.Func("opens", "`when` it begins to sell, as 2027-02-01 10:00; never = when the event's sale begins",

@@ -51,7 +51,7 @@ func (c *askConfig) register(f *pflag.FlagSet, timeout time.Duration, onTimeout 
 	f.StringSliceVar(&c.endpoints, "endpoints", localEndpoints(),
 		"HTTP addresses of the nodes; the first that answers is asked")
 	f.StringVar(&c.ca, "ca", "",
-		"authority that signed the nodes' certificates (PEM), for https endpoints (default: the system's)")
+		"certificate authority that signed the nodes' certificates (PEM), for https endpoints (default: the system's)")
 	f.StringVar(&c.keyFile, "key-file", "", "file with the API key (default: the variable "+apiKey+", then the "+
 		"signed-in user)")
 	f.DurationVar(&c.timeout, "timeout", timeout, onTimeout)
@@ -61,7 +61,7 @@ func (c *askConfig) register(f *pflag.FlagSet, timeout time.Duration, onTimeout 
 func (c *askConfig) registerOwner(f *pflag.FlagSet) {
 	c.flags = f
 	f.StringVar(&c.data, "data", ownData(),
-		"data directory of a node of this machine, which is asked instead of --endpoints if it runs")
+		"data directory of a local node; if that node runs, it is asked instead of --endpoints")
 }
 
 // serviceData is the data directory of the service that the packages install.

@@ -28,7 +28,7 @@ func newCategory(std cli.Streams) *cobra.Command {
 	put := c.command(std, "put EVENT CATEGORY", "Move seats of an event with live prices to a category of its chart",
 		cobra.ExactArgs(2), c.put)
 	put.Example = "  parterre category put opening platinum --rows A-1 --add A-2-7"
-	put.Flags().Func("add", "`labels` of seats", linesInto(&c.add))
+	put.Flags().Func("add", "`labels` of seats to move", linesInto(&c.add))
 	put.Flags().Func("tables", "`keys` of tables that are sold whole", linesInto(&c.tables))
 	c.registerFilter(put, "places")
 	root.AddCommand(put)

@@ -134,7 +134,7 @@ func (c *serveConfig) register(f *pflag.FlagSet) {
 	f.StringVar(&c.Data, "data", c.Data, "this node's data directory")
 	f.StringVar(&c.HTTP, "http", c.HTTP, "address of the HTTP API")
 	f.StringVar(&c.Peer, "peer", c.Peer, "address of the peer port, where the other nodes reach this one")
-	f.StringVar(&c.Admin, "admin", c.Admin, "address of metrics and pprof; empty = none")
+	f.StringVar(&c.Admin, "admin", c.Admin, "address that serves metrics and Go's profiler (pprof); empty = none")
 	f.StringVar(&c.Cluster, "cluster", c.Cluster,
 		"founding nodes as name=host:port,… (peer ports); only for a node without data (default: this node alone)")
 	f.StringVar(&c.Join, "join", c.Join,
@@ -169,8 +169,8 @@ func (c *serveConfig) register(f *pflag.FlagSet) {
 		"bytes per second at which a partition's snapshot is sent to a follower")
 	f.Int64Var(&c.SnapshotBytes, "snapshot-bytes", c.SnapshotBytes, "take a snapshot after this many bytes of log")
 	f.Int64Var(&c.ChangesBytes, "changes-bytes", c.ChangesBytes,
-		"bytes of changes to keep in each partition, for clients that follow them; 0 = record no changes")
-	f.DurationVar(&c.ChangesAge, "changes-age", c.ChangesAge, "keep changes this long")
+		"bytes that the change feed keeps in each partition; 0 = record no changes")
+	f.DurationVar(&c.ChangesAge, "changes-age", c.ChangesAge, "how long the change feed keeps a change")
 	f.StringVar(&c.Archive, "archive", c.Archive,
 		"where to back up the log: file:///directory that all nodes share, or "+
 			"s3://bucket/prefix?endpoint=host:port&region=name (without TLS, add &insecure=true); empty = no backups; "+
@@ -180,20 +180,20 @@ func (c *serveConfig) register(f *pflag.FlagSet) {
 	f.IntVar(&c.ArchiveDays, "archive-days", c.ArchiveDays,
 		"days for which any moment can be restored; older backups are deleted; 0 = keep all")
 	f.IntVar(&c.QueueCommands, "queue-commands", c.QueueCommands,
-		"commands that may wait for a partition's proposer before 429")
+		"commands that may wait to be written to a partition's log; more get status 429")
 	f.IntVar(&c.EventCommands, "event-commands", c.EventCommands,
-		"commands that may be in flight for one event before 429")
+		"commands that may be in flight for one event; more get status 429")
 	f.IntVar(&c.ConcurrentRequests, "concurrent-requests", c.ConcurrentRequests,
-		"HTTP requests that may be in flight before 429")
+		"HTTP requests that may be in flight; more get status 429")
 	f.IntVar(&c.Connections, "connections", c.Connections,
 		"HTTP connections that may be open; idle and stalled ones make room (default: derived from the limit on open files)")
-	f.IntVar(&c.Streams, "streams", c.Streams, "streams that may be open before 429")
+	f.IntVar(&c.Streams, "streams", c.Streams, "streams that may be open; more get status 429")
 	f.IntVar(&c.StreamOperations, "stream-operations", c.StreamOperations,
 		"operations of one stream that may be in flight before the node stops reading it")
 	f.DurationVar(&c.RequestTimeout, "request-timeout", c.RequestTimeout,
-		"a command that is not decided by then is answered 503 or 504")
+		"time after which an undecided request gets status 503 or 504")
 	f.BoolVar(&c.FastFail, "fast-fail", c.FastFail,
-		"refuse sold seats from the leader's view, without logging the attempt")
+		"let the leader refuse requests for sold seats at once, without writing them to the Raft log")
 	f.BoolVar(&c.FastHTTP, "fast-http", c.FastHTTP,
 		"serve ordinary HTTP/1.1 requests, also with TLS, without Go's net/http, which is slower; net/http still "+
 			"serves HTTP/2 and all other requests")
@@ -206,30 +206,32 @@ func (c *serveConfig) register(f *pflag.FlagSet) {
 	f.StringVar(&c.TrustedProxies, "trusted-proxies", c.TrustedProxies,
 		"proxies whose X-Forwarded-For names the client, as address or network,…; empty = none")
 	f.StringVar(&c.Record, "record", c.Record,
-		"directory for traces of shoppers' requests, for bench replay; empty = none")
+		"directory for traces of shoppers' requests, for parterre-bench replay; empty = none")
 	f.Int64Var(&c.RecordFileBytes, "record-file-bytes", c.RecordFileBytes, "size at which a new trace file starts")
 	f.DurationVar(&c.RecordFileAge, "record-file-age", c.RecordFileAge, "age at which a new trace file starts")
 	f.StringVar(&c.Authority, "authority", c.Authority,
-		"the cluster's own authority with its key (PEM): the node signs and renews its certificates for peers and API")
+		"file with the cluster's own CA certificate and its private key (PEM); the node then issues and renews "+
+			"its certificates for peer port and API itself")
 	f.BoolVar(&c.HTTPPlain, "http-plain", c.HTTPPlain, "serve the HTTP API without TLS, although --authority is set")
 	f.StringVar(&c.HTTPCert, "http-cert", c.HTTPCert,
 		"certificate of the HTTP API with its chain (PEM); empty = no TLS, or a certificate of --authority")
-	f.StringVar(&c.HTTPKey, "http-key", c.HTTPKey, "its key (PEM)")
+	f.StringVar(&c.HTTPKey, "http-key", c.HTTPKey, "private key of --http-cert (PEM)")
 	f.StringVar(&c.AdminCert, "admin-cert", c.AdminCert,
 		"certificate of the admin address with its chain (PEM); empty = no TLS")
-	f.StringVar(&c.AdminKey, "admin-key", c.AdminKey, "its key (PEM)")
+	f.StringVar(&c.AdminKey, "admin-key", c.AdminKey, "private key of --admin-cert (PEM)")
 	f.StringVar(&c.AdminHosts, "admin-hosts", c.AdminHosts,
 		"host names,… accepted at the admin address, besides localhost, this machine's name and addresses")
 	f.StringVar(&c.PeerCert, "peer-cert", c.PeerCert, "certificate for mutual TLS between nodes (PEM)")
-	f.StringVar(&c.PeerKey, "peer-key", c.PeerKey, "its key (PEM)")
-	f.StringVar(&c.PeerCA, "peer-ca", c.PeerCA, "authority that signs the nodes' certificates (PEM)")
+	f.StringVar(&c.PeerKey, "peer-key", c.PeerKey, "private key of --peer-cert (PEM)")
+	f.StringVar(&c.PeerCA, "peer-ca", c.PeerCA, "certificate authority that signs the nodes' certificates (PEM)")
 	f.StringVar(&c.PeerNames, "peer-names", c.PeerNames,
 		"what happens to a node whose certificate does not carry its name: off (nothing), warn (it is logged), "+
 			"on (it is refused); always on with --authority")
 	f.StringVar(&c.Auth, "auth", c.Auth, "what to do with requests that no key allows: off (allow them), "+
 		"warn (allow and log them) or on (refuse them); empty = the cluster's mode, set by 'parterre access'")
 	c.SignIn.register(f)
-	f.DurationVar(&c.DrainTimeout, "drain-timeout", c.DrainTimeout, "time to hand over and finish after SIGTERM")
+	f.DurationVar(&c.DrainTimeout, "drain-timeout", c.DrainTimeout,
+		"time after SIGTERM to hand over leaderships and finish requests")
 	f.DurationVar(&c.DrainDelay, "drain-delay", c.DrainDelay,
 		"time after SIGTERM in which /readyz fails but requests are still served, so that load balancers "+
 			"stop sending; the default covers three failed checks 2 s apart (HAProxy), "+
@@ -245,22 +247,28 @@ func (c *serveConfig) register(f *pflag.FlagSet) {
 // registerClientLimits adds the flags for per-client limits. Their help texts explain the defaults.
 func (c *serveConfig) registerClientLimits(f *pflag.FlagSet) {
 	f.StringVar(&c.RateNew, "rate-new", c.RateNew,
-		"holds and sales from one address without a key or token before 429, as rate and burst: 20/s,40; empty = no limit")
+		"rate limit for one IP address without an API key or token, on holds and sales, such as 20/s,40 (rate "+
+			"and burst); empty = no limit")
 	f.StringVar(&c.RateExisting, "rate-existing", c.RateExisting,
-		"the same for all other requests, except those of waiting rooms")
+		"rate limit for one IP address without an API key or token, on all requests except holds, sales and "+
+			"waiting rooms; empty = no limit")
 	f.StringVar(&c.RatePerKey, "rate-per-key", c.RatePerKey,
-		"requests and operations with one API key; a key serves a whole shop, so the default exceeds what three nodes "+
-			"on two cores handle")
+		"rate limit for requests and operations with one API key; a key serves a whole shop, so the default "+
+			"exceeds what three nodes on two cores handle")
 	f.StringVar(&c.RatePerBuyer, "rate-per-buyer", c.RatePerBuyer,
-		"requests with buyer tokens of one buyer; a person who picks seats in three tabs stays below the default")
+		"rate limit for one buyer's requests with buyer tokens; a person who picks seats in three tabs stays "+
+			"below the default")
 	f.StringVar(&c.RatePerAddress, "rate-per-address", c.RatePerAddress,
-		"requests with buyer tokens from one address; the default lets 200 people behind it open the seat map in the same second")
+		"rate limit for requests with buyer tokens from one IP address; the default lets 200 people behind it "+
+			"open the seat map in the same second")
 	f.IntVar(&c.UnpaidPerBuyer, "unpaid-per-buyer", c.UnpaidPerBuyer,
 		"unpaid places that one buyer may hold at an event with buyer tokens; the default is two holds of 8; 0 = no limit")
 	f.IntVar(&c.UnpaidPerAddress, "unpaid-per-address", c.UnpaidPerAddress,
-		"the same for all buyers of one address; the default is 200 people with 5 places each; 0 = no limit")
+		"unpaid places that all buyers at one IP address may hold at an event with buyer tokens; the default is "+
+			"200 people with 5 places each; 0 = no limit")
 	f.Int64Var(&c.BodiesPerClient, "bodies-per-client", c.BodiesPerClient,
-		"bytes of long bodies that one key or address may have in flight; the default is half of the node's limit")
+		"bytes of large request bodies that one API key or IP address may have in flight; the default is half "+
+			"of the node's limit")
 	f.IntVar(&c.ConnsPerAddress, "connections-per-address", c.ConnsPerAddress,
 		"HTTP connections that one address may have open (default: seven eighths of --connections, since it may be a balancer's)")
 }

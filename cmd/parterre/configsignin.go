@@ -37,7 +37,8 @@ func (c *signInConfig) register(f *pflag.FlagSet) {
 	f.StringVar(&c.RoleMap, "oidc-role-map", "",
 		"the provider's role names, as word=role,…; other names are ignored (default: the provider uses Parterre's names)")
 	f.StringVar(&c.ACR, "oidc-acr", "", "values,… of the claim acr, one of which a token must have; empty = any")
-	f.StringVar(&c.AMR, "oidc-amr", "", "the same for the claim amr, such as mfa")
+	f.StringVar(&c.AMR, "oidc-amr", "",
+		"values,… of the claim amr, such as mfa, one of which a token must have; empty = any")
 }
 
 // settings returns the validated sign-in settings, or nil if there is no provider.

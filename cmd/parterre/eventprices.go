@@ -38,7 +38,7 @@ func newPrices(std cli.Streams) *cobra.Command {
 	cmd := c.command(std, "prices EVENT [CATEGORY=PRICE…]", "Show an event's prices, or change some of them",
 		cobra.MinimumNArgs(1), c.changeAndShow)
 	cmd.Example = "  parterre event prices opening platinum=450 2=89.50"
-	cmd.Flags().BoolVar(&c.live, "live", false, "switch live prices on, for good")
+	cmd.Flags().BoolVar(&c.live, "live", false, "switch live prices on; this cannot be undone")
 	c.register(cmd.Flags(), 30*time.Second, "give up after this long")
 	c.registerOutput(cmd.Flags())
 	return cmd

@@ -53,24 +53,27 @@ func (c *keyConfig) newMake() *cobra.Command {
 	f.Func("role",
 		"`roles`: reader, seller, pricing, box_office, gate, planner, gateway or operator; several are possible",
 		listInto(&k.Roles))
-	f.Func("events", "its `events`; a name may end with *, to match a prefix (default: all)", listInto(&k.Events))
-	f.Func("charts", "the same for `charts`", listInto(&k.Charts))
+	f.Func("events",
+		"`events` that the key may use; a name may end with *, to match a prefix (default: all)", listInto(&k.Events))
+	f.Func("charts", "`charts` that the key may use; a name may end with *, to match a prefix", listInto(&k.Charts))
 	f.Func("allotments",
-		"`allotments` that it may take places from, written as events are; open = places in no allotment "+
+		"`allotments` that the key may sell from, written as for --events; open = places in no allotment "+
 			"(default: open)", listInto(&k.Allotments))
 	f.Func("origins", "`origins` of web pages that may use buyer tokens of this key, as https://shop.example",
 		listInto(&k.Origins))
-	f.Func("addresses", "IP `addresses` and networks of its clients (default: all)", listInto(&k.Addresses))
+	f.Func("addresses",
+		"IP `addresses` and networks from which the key may be used (default: all)", listInto(&k.Addresses))
 	f.BoolVar(&k.PersonalIDs, "personal-ids", false,
 		"allow buyers and references that look like names or e-mail addresses")
 	f.Func("account",
-		"`name` whose idempotency keys it shares: give the name of the key that it replaces (default: its own name)",
+		"`name` of the key's account; API keys of one account share their idempotency keys, so give a "+
+			"replacement the old key's account (default: the key's name)",
 		func(text string) error {
 			k.Account = text
 			return notEmpty(text)
 		})
 	f.BoolVar(&k.Partner, "partner", false,
-		"confine it to the holds and orders of its account, for good; needs --account and --allotments")
+		"permanently confine the key to the holds and orders of its account; needs --account and --allotments")
 	f.Func("expires", "`when` it expires: after a day, as 2027-12-31 (local time), or at a time, as 2027-12-31T18:00:00Z "+
 		"(default: never)", c.setExpiry)
 	_ = cmd.MarkFlagRequired("role") // the flag exists
@@ -248,7 +251,7 @@ func newAccess(std cli.Streams) *cobra.Command {
 		"on refuses them. Without an argument: show what each node does.\n" +
 		"A node's own --auth overrides this setting."
 	cmd.ValidArgs = []string{"off", "warn", "on"}
-	cmd.Flags().BoolVar(&force, "force", false, "turn it on even if there is no key")
+	cmd.Flags().BoolVar(&force, "force", false, "switch to on even if no API key exists")
 	c.register(cmd.Flags(), 30*time.Second, "give up after this long")
 	return cmd
 }

@@ -38,7 +38,7 @@ func newOrder(std cli.Streams) *cobra.Command {
 		"tickets, from one revision; or as JSON."
 	list.Example = "  parterre order list opening > orders.csv\n  parterre order list opening --seat A-1-5 -o json"
 	c.registerQuery(list, "confirmed or cancelled (default: both)")
-	list.Flags().StringVar(&c.query.Reference, "reference", "", "of the payment")
+	list.Flags().StringVar(&c.query.Reference, "reference", "", "only the orders with this payment reference")
 	show := c.command(std, "show EVENT ORDER", "Show an order", cobra.ExactArgs(2), c.showOrder)
 	c.registerOutput(show.Flags())
 	root.AddCommand(list, show, newOrderChange(std, c), newOrderSplit(std, c), newOrderCancel(std, c))
@@ -93,7 +93,7 @@ func (c *listConfig) release(ctx context.Context, api *client.Client, args []str
 
 func (c *listConfig) registerQuery(cmd *cobra.Command, states string) {
 	f := cmd.Flags()
-	f.StringVar(&c.query.Buyer, "buyer", "", "only this buyer's")
+	f.StringVar(&c.query.Buyer, "buyer", "", "only the entries of this buyer")
 	f.Func("account", "only the entries of this partner's `account` (default: all; but a search by buyer or reference "+
 		"finds only the organiser's)", c.setAccount)
 	f.StringVar(&c.query.Seat, "seat", "", "only entries with this seat, table or area")

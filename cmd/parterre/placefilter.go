@@ -20,9 +20,9 @@ func (p *placeFilter) registerFilter(cmd *cobra.Command, which string) {
 	f := cmd.Flags()
 	f.Func("sections", "add the "+which+" of these `sections`; with --categories, --rows or --accessible, "+
 		"places must match all", linesInto(&p.sections))
-	f.Func("categories", "the same for `categories`", linesInto(&p.categories))
-	f.Func("rows", "the same for `rows`, as A-1", linesInto(&p.rows))
-	f.BoolVar(&p.accessible, "accessible", false, "the same for accessible seats, and companion seats")
+	f.Func("categories", "add the "+which+" of these `categories`", linesInto(&p.categories))
+	f.Func("rows", "add the "+which+" of these `rows`, such as A-1", linesInto(&p.rows))
+	f.BoolVar(&p.accessible, "accessible", false, "add accessible seats and companion seats")
 }
 
 // where returns the conditions, or nil if no flag was given.

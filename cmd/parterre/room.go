@@ -52,11 +52,11 @@ func newRoom(std cli.Streams) *cobra.Command {
 	invite := c.command(std, "invite EVENT LANE", "Sign an invitation to a lane", two, c.signInvitation)
 	invite.Flags().StringVar(&c.invite.Buyer, "buyer", "", "the only buyer who may use it (default: any)")
 	invite.Flags().IntVar(&c.invite.LifeSeconds, "life", 0,
-		"its lifetime in seconds; 0 = seven days, or a token's life if that is shorter")
+		"the invitation's lifetime in seconds; 0 = seven days, or a token's life if that is shorter")
 	root.AddCommand(
 		c.command(std, "show EVENT", "Show the room's settings and figures", one, c.show), set, newRoomVerify(std, c),
 		c.command(std, "pause EVENT", "Call no visitor until resumed", one, c.order((*client.Client).PauseRoom)),
-		c.command(std, "resume EVENT", "Call again", one, c.order((*client.Client).ResumeRoom)),
+		c.command(std, "resume EVENT", "Resume calling visitors after a pause", one, c.order((*client.Client).ResumeRoom)),
 		c.command(std, "close EVENT", "Stop letting visitors in", one, c.order((*client.Client).CloseRoom)),
 		c.command(std, "keys EVENT", "Sign tokens and passes with a new key from now on", one, c.order((*client.Client).RotateRoomKeys)),
 		c.command(std, "rate EVENT N", "Call N visitors a minute; 0 = as many as there are places inside",

@@ -45,7 +45,7 @@ func newRoomVerify(std cli.Streams, c *roomConfig) *cobra.Command {
 	f := cmd.Flags()
 	f.StringVar(&v.file, "file", "", "read the room's figures from a file; - = standard input")
 	f.StringVar(&v.hash, "hash", "", "the seed's SHA-256 as published before the draw (default: the room's current value)")
-	f.StringVar(&v.lane, "lane", "public", "the lane")
+	f.StringVar(&v.lane, "lane", "public", "lane whose draw is checked")
 	f.Int64Var(&v.number, "number", -1, "show the place of this number")
 	f.BoolVar(&v.all, "all", false, "list the place of every number that was drawn, as CSV")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -33,7 +33,7 @@ func newServe(std cli.Streams) *cobra.Command {
 		Long: "Run one node. A node without data waits for all founding nodes of --cluster, founds the cluster with them and\n" +
 			"serves; or, with --join, waits until a running cluster counts it as a member. A node with data starts at once.\n" +
 			"A gateway without --node joins by itself, under a name for this start only, and leaves when it is stopped.\n" +
-			"SIGTERM drains: unready, leaderships handed over, queues emptied.",
+			"On SIGTERM the node drains: it fails /readyz, hands over its leaderships, and empties its queues.",
 	}
 	settings, file := serveFlags(cmd)
 	cmd.Args = func(cmd *cobra.Command, args []string) error {

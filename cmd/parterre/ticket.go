@@ -43,7 +43,7 @@ func newTicket(std cli.Streams) *cobra.Command {
 			return api.CheckOut(ctx, event, ticket, client.Scan{Gate: scan.Gate})
 		})
 	for _, command := range []*cobra.Command{in, out} {
-		command.Flags().StringVar(&scan.Gate, "gate", "", "where")
+		command.Flags().StringVar(&scan.Gate, "gate", "", "name of the gate")
 	}
 	in.Flags().BoolVar(&scan.Override, "override", false, "even before the doors open; needs the role box_office")
 	return root

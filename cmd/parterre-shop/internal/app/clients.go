@@ -15,6 +15,7 @@ func (c *Config) Clients() clients.Reader {
 func refusalsMetric(w *clients.Watch) prometheus.GaugeFunc {
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "parterre_shop_one_address_refusals",
-		Help: "Refusals in ten minutes of the address that causes most of them, from 5 to 200; 0 = no address does.",
+		Help: "Purchases refused in ten minutes to the one IP address that causes most refusals (5 to 200); 0 = " +
+			"there is no such address.",
 	}, func() float64 { return float64(w.Findings().Refusals) })
 }

@@ -44,5 +44,5 @@ func DatabaseFlag(f *pflag.FlagSet, database *string) {
 func DatabaseFlags(f *pflag.FlagSet, database, keys *string) {
 	DatabaseFlag(f, database)
 	f.StringVar(keys, "keys", "shop.keys",
-		"file with the keys that seal names and sign tickets; serve creates it for a new database")
+		"file with the keys that encrypt names and sign tickets; serve creates it for a new database")
 }

@@ -67,13 +67,14 @@ func (s *Settings) Define(f *pflag.FlagSet) {
 	f.StringVar(&s.URL, "url", "http://127.0.0.1:8090", "address of the shop as buyers reach it")
 	f.StringVar(&s.Name, "name", "Tickets", "name of the shop")
 	f.StringVar(&s.colour, "colour", "",
-		"colour of the shop's pages, as #14532d: dark enough for white letters (default: green)")
+		"colour of the shop's pages, as #14532d: dark enough for white text (default: green)")
 	f.StringVar(&s.logo, "logo", "", "picture beside the shop's name, also on paper (SVG, PNG or JPEG; default: none)")
-	f.StringVar(&s.typeface, "typeface", "", "letters of the shop's pages (a WOFF2 file; default: the device's own)")
+	f.StringVar(&s.typeface, "typeface", "", "font of the shop's pages (a WOFF2 file; default: the device's own)")
 	f.StringVar(&s.fontFolder, "fonts", "",
 		"directory with fonts for tickets in other scripts, tried before this machine's (default: none)")
 	f.StringSliceVar(&s.Endpoints, "endpoints", []string{"http://127.0.0.1:8080"}, "HTTP addresses of the nodes")
-	f.StringVar(&s.CA, "ca", "", "authority that signed the nodes' certificates (PEM; default: those of this machine)")
+	f.StringVar(&s.CA, "ca", "",
+		"certificate authority that signed the nodes' certificates (PEM; default: those of this machine)")
 	DatabaseFlags(f, &s.Database, &s.Keys)
 	BackupDatabaseFlag(f, &s.BackupDatabase)
 	f.StringVar(&s.From, "mail-from", NoSender, "sender of mails")
@@ -82,9 +83,10 @@ func (s *Settings) Define(f *pflag.FlagSet) {
 	f.StringVar(&s.Texts, "texts", "",
 		"directory with texts of your own by language, as de/terms.txt and de/pay.txt (default: none)")
 	f.StringVar(&s.ZoneName, "time-zone", "Local", "time zone in which times are shown, as Europe/Zurich")
-	f.DurationVar(&s.Returns, "returns", 0, "how long before an event tickets can be returned; 0 = never")
-	f.DurationVar(&s.refundAfter, "refund-cancelled", 0, "how long after an event was cancelled elsewhere than "+
-		"on the staff's pages its buyers get their money back by themselves, as 24h; 0 = when the box office cancels their orders")
+	f.DurationVar(&s.Returns, "returns", 0, "buyers can return tickets until this long before an event; 0 = no returns")
+	f.DurationVar(&s.refundAfter, "refund-cancelled", 0,
+		"delay, such as 24h, before buyers are refunded automatically for an event that was cancelled outside "+
+			"the staff's pages; 0 = only when the box office cancels their orders")
 	f.IntVar(&s.RetireDays, RetireFlag, 0,
 		"days after its end at which an event is deleted from the cluster, at least 30; its orders stay readable (0 = never)")
 	f.StringVar(&s.AddressHeader, "address-header", "",
@@ -92,16 +94,17 @@ func (s *Settings) Define(f *pflag.FlagSet) {
 	f.StringSliceVar(&s.proxies, "trusted-proxies", nil,
 		"all proxies in front, as address or network,…: only they may name the buyer, in X-Forwarded-For or --address-header")
 	f.IntVar(&s.PerAddress, "purchases-per-address", 20,
-		"choices of seats from one address in 10 minutes, paid or not; companies and mobile networks share one (0 = any)")
+		"purchases that one IP address may start in 10 minutes, paid or not; a company or mobile network shares "+
+			"one address (0 = no limit)")
 	f.StringVar(&s.Beacon.URL, "beacon", "",
 		"drand server from which ballots are drawn, as https://api.drand.sh (default: staff paste the signature)")
 	f.StringVar(&s.Staff.Issuer, "staff-issuer", "",
 		"the provider that staff sign in with, as the nodes' --oidc-issuer (default: API keys of the cluster)")
 	f.StringVar(&s.Staff.Client, "staff-client", "parterre",
-		"the shop's client ID at that provider: the nodes' --oidc-audience")
+		"the shop's client ID at --staff-issuer; the same as the nodes' --oidc-audience")
 	f.StringVar(&s.Members.Issuer, "members-issuer", "",
 		"the OpenID Connect provider for buyers who have an account with you (default: none)")
-	f.StringVar(&s.Members.Client, "members-client", "parterre-shop", "the shop's client ID at that provider")
+	f.StringVar(&s.Members.Client, "members-client", "parterre-shop", "the shop's client ID at --members-issuer")
 	f.StringSliceVar(&s.Frames, "help-desk-frames", nil,
 		"origins of pages that may show the search for orders in a frame, as https://theatre.zendesk.com")
 	f.StringSliceVar(&s.EmbedIn, "embed-in", nil,

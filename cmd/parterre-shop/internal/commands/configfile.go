@@ -33,7 +33,7 @@ func withConfig(commands ...*cobra.Command) []*cobra.Command {
 			continue
 		}
 		path, run := cmd.Flags().String("config", "",
-			"file with the shop's flags and variables, as "+server.ShopSettings+"; those given here win"), cmd.RunE
+			"file with the shop's flags and variables, as "+server.ShopSettings+"; flags and variables override it"), cmd.RunE
 		cmd.RunE = func(cmd *cobra.Command, args []string) error {
 			if !cmd.Flags().Changed("config") {
 				return run(cmd, args)

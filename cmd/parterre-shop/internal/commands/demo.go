@@ -48,7 +48,7 @@ func newDemo(std cli.Streams) *cobra.Command {
 	s.Open = func(ctx context.Context) error { return d.openSale(ctx, s.Core) }
 	cmd := &cobra.Command{
 		Use:   "demo",
-		Short: "Three nodes, a season on sale, a payment provider, a mailbox and the shop, until Ctrl-C",
+		Short: "Run a demo until Ctrl-C: three nodes, the shop with a season on sale, and simulated payments and mail",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			s.Ready = func() {

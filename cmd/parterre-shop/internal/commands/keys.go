@@ -23,10 +23,10 @@ type rotation struct {
 
 func newKeys(std cli.Streams) *cobra.Command {
 	r := &rotation{out: std.Out}
-	cmd := &cobra.Command{Use: "keys", Short: "Change the key that seals names and addresses"}
+	cmd := &cobra.Command{Use: "keys", Short: "Change the key that encrypts names and addresses"}
 	cli.Group(cmd)
 	cmd.AddCommand(r.command("add", "Append a new key to the key file", r.add),
-		r.command("reseal", "Seal all values with the newest key, while the shop sells", r.reseal))
+		r.command("reseal", "Encrypt all values again with the newest key, while the shop sells", r.reseal))
 	return cmd
 }
 

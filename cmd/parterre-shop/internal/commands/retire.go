@@ -25,7 +25,7 @@ func newRetire(std cli.Streams, secret func(string) string, now func() time.Time
 		Use:   "retire",
 		Short: "Delete old events from the cluster; their orders stay readable in the shop",
 		Long: "Delete old events from the cluster; their orders stay readable in the shop.\n\n" +
-			"It prints its plan, and changes nothing without --yes. An event whose money is open stays.\n" +
+			"It prints its plan, and changes nothing without --yes. An event with unsettled payments stays.\n" +
 			cli.KeyVariable + " is the shop's key, with the role planner. The shop may run meanwhile.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {

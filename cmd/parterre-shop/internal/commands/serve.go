@@ -26,8 +26,8 @@ func newServe(std cli.Streams) *cobra.Command {
 			"  " + cli.KeyVariable + "            API key of the cluster with the role seller, if keys are on\n" +
 			app.DescribePaymentSecrets() +
 			"  " + app.MailVariable + "      mail server, as smtp://user:password@mail.example:587\n" +
-			"  " + app.StaffVariable + "  what the staff's sign-in provider knows this shop by, with --staff-client\n" +
-			"  " + app.MembersVariable + "  the same for members, with --members-client\n" +
+			"  " + app.StaffVariable + "  client secret at the staff's sign-in provider, for --staff-client\n" +
+			"  " + app.MembersVariable + "  client secret at the members' sign-in provider, for --members-client\n" +
 			"  " + app.HelpDeskVariable + "       zendesk://MAIL%2Ftoken:TOKEN@NAME.zendesk.com?webhook=SECRET, or\n" +
 			"                                freshdesk://KEY:X@NAME.freshdesk.com?webhook=SECRET\n" +
 			"  " + app.AnalyticsVariable + "       ga4://SECRET@G-ID, mixpanel://TOKEN@api.mixpanel.com, or both\n" +
@@ -35,7 +35,8 @@ func newServe(std cli.Streams) *cobra.Command {
 			"  " + app.BackupDatabaseVariable + "  instead of --backup-database\n\n" +
 			"Staff can set Stripe, mail, name, time zone, look, legal texts and returns under Settings. A flag, variable or\n" +
 			"file wins over the page.\n\n" +
-			"With --shops it serves several. Each file there has these flags and variables of a shop, as name: City Theatre.",
+			"With --shops it serves several shops. Each has a file of these settings, with lines like 'name: " +
+			"City Theatre'.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			tracer, flush := tracing.Start("parterre-shop", cli.Version(), rand.Text(), s.Log)

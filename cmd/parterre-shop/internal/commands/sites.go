@@ -39,7 +39,7 @@ func newImport(std cli.Streams) *cobra.Command {
 		Use: "import", Args: cobra.NoArgs, Short: "Make drafts of the events that another site has",
 		RunE: func(cmd *cobra.Command, _ []string) error { return x.take(cmd.Context(), &draft, group) },
 	})
-	cmd.Flags().StringVar(&draft.Chart, "chart", "", "chart of the hall in which they take place")
+	cmd.Flags().StringVar(&draft.Chart, "chart", "", "chart of the hall in which the events take place")
 	cmd.Flags().StringVar(&draft.Currency, "currency", "EUR", "currency of events for which the site gives no price")
 	cmd.Flags().StringVar(&group, "group", "", "group for the new events, as tour (default: none)")
 	_ = cmd.MarkFlagRequired("chart") // it was defined
@@ -68,7 +68,7 @@ func (x *exchange) command(cmd *cobra.Command) *cobra.Command {
 	endpoints, ca, run := []string{"http://127.0.0.1:8080"}, "", cmd.RunE
 	cmd.Flags().StringSliceVar(&endpoints, "endpoints", endpoints, "HTTP addresses of the nodes")
 	cmd.Flags().StringVar(&ca, "ca", "",
-		"authority that signed the nodes' certificates (PEM; default: those of this machine)")
+		"certificate authority that signed the nodes' certificates (PEM; default: those of this machine)")
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		if x.site, err = listing.Parse(os.Getenv(siteVariable)); err != nil {
 			return errors.Join(errors.New(siteVariable), err)

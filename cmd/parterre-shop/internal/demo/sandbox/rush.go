@@ -128,8 +128,10 @@ func NewRush(std cli.Streams) *cobra.Command {
 	f.IntVar(&r.history.Purchases, "earlier-purchases", 0, "purchases that the shop's database has before the run")
 	f.IntVar(&r.history.Events, "past-events", 0, "past events that cluster and shop have before the run")
 	f.IntVar(&r.waiting, "waiting", 0, "visitors who join a waiting room after the purchases, to measure the memory")
-	f.StringVar(&r.streams, "streams", toNodes, "where their streams go: nodes (past the shop), or shop")
-	f.DurationVar(&r.stay, "stay", 30*time.Second, "how long the memory is watched once they have all come")
+	f.StringVar(&r.streams, "streams", toNodes,
+		"where the streams of the --waiting visitors go: nodes (past the shop), or shop")
+	f.DurationVar(&r.stay, "stay", 30*time.Second,
+		"how long the memory is watched once all visitors of --waiting have come")
 	return cmd
 }
 
