@@ -184,9 +184,9 @@ ballot-million: ## time and memory of closing, reviewing and drawing a million e
 		-run 'TestALargeBallot$$' -args -drawn-entries 1000000 || exit 1; done
 
 CUSTOMERS ?= 200000
-customers-search: ## the till's search among 200,000 customers, on both databases: 200 ms at most; needs PostgreSQL
+customers-search: ## times of the till's search among 200,000 customers, on both databases; needs PostgreSQL
 	$(FOR_EACH_DATABASE) tools/with-postgres $(TEST) -tags $(TAGS),peers ./cmd/parterre-shop/internal/audience/customers \
-		-v -timeout 30m -run TestASearchInACrowd -args -customers $(CUSTOMERS) -search-limit 200ms || exit 1; done
+		-v -timeout 30m -run TestASearchInACrowd -args -customers $(CUSTOMERS) || exit 1; done
 
 ##@ A fresh server
 

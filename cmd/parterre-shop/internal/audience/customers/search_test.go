@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	mathrand "math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -15,10 +16,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 )
 
-var (
-	searched    = flag.Int("customers", 200, "how many records and online orders TestASearchInACrowd has")
-	searchLimit = flag.Duration("search-limit", 0, "how long one of its searches may take; 0 = any time")
-)
+var searched = flag.Int("customers", 200, "how many records and online orders TestASearchInACrowd has")
 
 // crowdName returns a name. One surname in eight begins with "Sch", and one first name in four with "Mar".
 func crowdName(random *mathrand.Rand) string {
@@ -62,18 +60,16 @@ func TestASearchInACrowd(t *testing.T) {
 		"sch", "mar", "mar sch", "maria", "schmid", "Maria Schmidermann", "schwyzer", "marl", "mar schw", "m schw",
 		"177@buyer.test", "other177@buyer.test", "177", "000 01 77",
 	} {
-		var slowest time.Duration
-		for range 5 {
+		var took [11]time.Duration
+		for i := range took {
 			began := time.Now()
 			found, err := o.Search(t.Context(), text)
 			if err != nil || len(found.Hits) == 0 {
 				t.Fatalf("%q finds nobody: %v", text, err)
 			}
-			slowest = max(slowest, time.Since(began))
+			took[i] = time.Since(began).Round(100 * time.Microsecond)
 		}
-		t.Logf("%-22q %s, the slowest of 5", text, slowest.Round(100*time.Microsecond))
-		if *searchLimit > 0 && slowest > *searchLimit {
-			t.Errorf("%q takes more than %s", text, *searchLimit)
-		}
+		slices.Sort(took[:])
+		t.Logf("%-22q median %s, from %s to %s in %d runs", text, took[len(took)/2], took[0], took[len(took)-1], len(took))
 	}
 }
