@@ -55,7 +55,8 @@ func (s *Subscriber) marks() []string {
 // renews reports whether an order for the same seat has the buyer of an earlier one. With the seat, a name is enough.
 func (s *Subscriber) renews(earlier *Subscriber) bool {
 	isShared := func(mark string) bool { return slices.Contains(earlier.marks(), mark) }
-	return strings.EqualFold(s.Buyer.Name, earlier.Buyer.Name) || slices.ContainsFunc(s.marks(), isShared)
+	hasName := s.Buyer.Name != "" && strings.EqualFold(s.Buyer.Name, earlier.Buyer.Name)
+	return hasName || s.Buyer == earlier.Buyer || slices.ContainsFunc(s.marks(), isShared)
 }
 
 // Compare notes for each subscriber what has become of the regular seats in the next season.
