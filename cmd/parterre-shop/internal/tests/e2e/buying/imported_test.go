@@ -73,6 +73,8 @@ func TestAnImportedSubscriptionIsReportedAndRenewed(t *testing.T) {
 	o.Press("Keep the seats")
 	o.Open("/staff/orders/" + got.ID)
 	o.Reads("Imported from the old system", "Paid in the old system")
+	o.Open("/staff/orders/" + got.ID + "/buyer")
+	o.Reads("Imported from the old system")
 	link := (&sale.Sale{Store: h.DB}).Link(got.ID, "")
 	e2e.NewBuyer(t).Get(h.Shop+"/o/"+link).Sees("Keep your seats for next season").
 		Send("Renew", url.Values{}).Sees("Your cart").Sees(e2e.Francs("97.00"))
