@@ -3,6 +3,7 @@ package till
 import (
 	"cmp"
 	"errors"
+	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
@@ -77,6 +78,19 @@ func (v *visit) findCustomers(text string) (s *customerSearch, err error) {
 		s.Found, err = v.Customers.Search(v.R.Context(), text)
 	}
 	return s, err
+}
+
+// refuseCustomerNumber refuses a code that is also a customer's number, so that nobody pays with a stranger's gift card.
+func (v *visit) refuseCustomerNumber(code string) error {
+	if !v.SeesCustomers() || strings.HasPrefix(code, "#") {
+		return nil
+	}
+	c, err := v.Customers.WithNumber(v.R.Context(), code)
+	if c == nil {
+		return err
+	}
+	return desk.Invalid(
+		"“%s” is both a code and a customer number. For the code, type # before it. For the customer, type the name.", code)
 }
 
 // seek carries out the dialog's search.

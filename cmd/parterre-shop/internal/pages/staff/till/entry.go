@@ -54,10 +54,13 @@ func (v *visit) enter(text string) error {
 	if err != nil {
 		return err
 	}
-	if c != nil {
-		return v.change(func() error { return v.redeem(c) })
+	if c == nil {
+		return v.lookUp(text)
 	}
-	return v.lookUp(text)
+	if err := v.refuseCustomerNumber(text); err != nil {
+		return err
+	}
+	return v.change(func() error { return v.redeem(c) })
 }
 
 // lookUp lists the customers that a text finds, or else leads to its orders.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -55,6 +56,7 @@ func TestTheTillFindsARecordUntilItIsDeleted(t *testing.T) {
 	o.Press("Heidi Müller")
 	o.ReloadsUntil(page, "1 ticket")
 	o.Reads("Coming up", "The Seagull · 2 tickets")
+	o.Lacks("old system")
 
 	o.Press("Sell or reserve")
 	o.Enters("1")
@@ -179,4 +181,22 @@ func TestNewslettersReachRecordsWithAConsent(t *testing.T) {
 	s.Mail(t, "carl@buyer.test", "Spring")
 	unsubscribe(e2e.NewBuyer(t), s.Mail(t, "ben@buyer.test", "Spring"))
 	writeToAll(olga).Reads("Send it to 1 reader")
+}
+
+func TestACustomerNumberSpendsNoGiftCard(t *testing.T) {
+	h := e2e.OpenTill(t)
+	o := h.Olga
+	addMueller(o)
+	o.Fill("Customer number", "1042")
+	o.Press("Save")
+	card := &codes.OldCard{Text: "1042", Currency: "CHF", Import: "cards", Who: "olga", Balance: 777}
+	_, err := codes.ImportCard(t.Context(), h.DB, card)
+	e2e.Succeeds(t, err)
+	o.Open("/staff/sell")
+	o.Enters("1")
+	o.Fill("Scan or type", "1042")
+	o.PressRefused("Enter", http.StatusUnprocessableEntity, "both a code and a customer number")
+	o.Lacks("7.77")
+	o.Enters("#1042")
+	o.Reads("7.77")
 }
