@@ -52,8 +52,8 @@ func printErased(w io.Writer, erased *personaldata.Erased) {
 	if erased.Records > 0 {
 		fmt.Fprintf(w, "erased customers' records: %d\n", erased.Records)
 	}
-	if erased.Record != "" {
-		fmt.Fprintf(w, "the customer's record stays, until you erase %s\n", erased.Record)
+	for _, record := range erased.OtherRecords {
+		fmt.Fprintf(w, "the customer's record stays, until you erase %s\n", record)
 	}
 	if erased.Texts > 0 {
 		fmt.Fprintf(w, "erased notes and texts of open bank transfers: %d\n", erased.Texts)
@@ -61,8 +61,11 @@ func printErased(w io.Writer, erased *personaldata.Erased) {
 	if erased.Invoices > 0 {
 		fmt.Fprintf(w, "invoices that keep their address, since they must be kept for ten years: %d\n", erased.Invoices)
 	}
-	if erased.Address != "" {
-		fmt.Fprintf(w, "other orders and subscriptions of its mail address stay, until you erase %q\n", erased.Address)
+	for _, address := range erased.OtherAddresses {
+		fmt.Fprintf(w, "other orders and subscriptions of its mail address stay, until you erase %q\n", address)
+	}
+	if erased.HasImports {
+		fmt.Fprintln(w, "also erase the person in your old system and its files, or another import brings the person back")
 	}
 	for _, key := range erased.Keys {
 		fmt.Fprintf(w, "this member of the staff can no longer sign in; also run: parterre key revoke %s\n", key)

@@ -86,7 +86,7 @@ func (r *Records) plan(ctx context.Context, name string, e Entry) (o Outcome, wr
 	switch {
 	case e.Refused != 0:
 		writes = append(writes, mailer.ImportRefusal(name, mailHash, e.Refused))
-	case consent.IsEnded():
+	case consent.IsEnded() && !consent.IsTakenBack:
 		o.StaysUnsubscribed = true
 	case !consent.IsGiven() && strings.EqualFold(c.Mail, e.Mail):
 		writes = append(writes, mailer.ImportConsent(name, mailHash, e.Consented))
@@ -119,20 +119,9 @@ func (c *Record) complete(importName string, from *Details) (_ State, differs []
 	return Completed, nil
 }
 
-// TakeBack removes an import's records, consents and refusals, and the fields that it has filled in. It keeps the
-// records that an order names, or that another import has completed. Records that staff have saved belong to no import
-// any more. It can be repeated.
-func (r *Records) TakeBack(ctx context.Context, importName string) (removed, kept int, _ error) {
-	for after := ""; ; {
-		last, someRemoved, someKept, err := r.TakeSomeBack(ctx, importName, after)
-		after, removed, kept = last, removed+someRemoved, kept+someKept
-		if err != nil || last == "" {
-			return removed, kept, err
-		}
-	}
-}
-
-// TakeSomeBack does one portion of [Records.TakeBack], after a record. It returns the portion's last record, or "".
+// TakeSomeBack removes an import's consents, a portion of its records, and the fields that it has filled in. It keeps
+// the records that an order names, or that another import has completed. Records that staff have saved belong to no
+// import any more. It begins after a record, returns the portion's last record or "", and can be repeated.
 func (r *Records) TakeSomeBack(ctx context.Context, importName, after string) (last string, removed, kept int, _ error) {
 	if after == "" {
 		if err := mailer.TakeConsentsBack(ctx, r.Store, importName); err != nil {

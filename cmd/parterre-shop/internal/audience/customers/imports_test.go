@@ -25,7 +25,7 @@ func (o *office) brings(importName string, e Entry, want State) Outcome {
 
 func (o *office) takesBack(importName string, wantRemoved, wantKept int) {
 	o.Helper()
-	removed, kept, err := o.TakeBack(o.Context(), importName)
+	_, removed, kept, err := o.TakeSomeBack(o.Context(), importName, "")
 	if err != nil || removed != wantRemoved || kept != wantKept {
 		o.Errorf("%d removed and %d kept, want %d and %d; %v", removed, kept, wantRemoved, wantKept, err)
 	}
@@ -83,7 +83,33 @@ func TestTakingBackKeepsWhatIsInUse(t *testing.T) {
 	o.answer("left@buyer.test", false)
 	o.takesBack("file", 3, 1)
 	o.hasRows("customers", 2)
-	o.hasRows("consents where given != ended", 1)
+	o.hasRows("consents where given > 0", 0)
+	o.hasRows("consents where ended > 0", 2)
+}
+
+func TestANoThatWasTakenBackYieldsOnlyToALaterFile(t *testing.T) {
+	o := openOffice(t)
+	anna := Details{Mail: "anna@buyer.test"}
+	yes, no := Entry{Details: anna, Consented: 1000}, Entry{Details: anna, Refused: 2000}
+	const unsubscribed = "consents where ended > given"
+	o.brings("first", yes, New)
+	o.brings("wrong", no, Known)
+	o.takesBack("wrong", 0, 0)
+	o.hasRows(unsubscribed, 1)
+
+	o.brings("corrected", yes, Known)
+	o.hasRows("consents where given = 1000 and given > ended", 1)
+	o.takesBack("corrected", 0, 0)
+	o.hasRows(unsubscribed, 1)
+
+	o.brings("right", no, Known)
+	o.brings("stale", yes, Known)
+	o.hasRows(unsubscribed, 1)
+
+	o.takesBack("right", 0, 0)
+	o.answer(anna.Mail, false)
+	o.brings("stale", yes, Known)
+	o.hasRows(unsubscribed, 1)
 }
 
 func TestANoWinsOverAFile(t *testing.T) {

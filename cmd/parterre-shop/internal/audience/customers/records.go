@@ -7,6 +7,7 @@ import (
 	"database/sql"
 	"errors"
 	"iter"
+	"slices"
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
@@ -36,12 +37,15 @@ type Record struct {
 
 	imported    string            // the import that made it; "" = staff made or changed it
 	completedBy map[string]string // the later imports that filled empty fields, by the fields' names
+	// leftOrders has an order of each earlier email, so that erasing can name these emails without the record keeping them.
+	leftOrders []string
 }
 
 // sealedDetails is the content of the column details.
 type sealedDetails struct {
 	Details
 	CompletedBy map[string]string `json:"completed_by,omitempty"`
+	LeftOrders  []string          `json:"left_orders,omitempty"`
 }
 
 // NewRecord returns a record for a buyer, which is not stored yet.
@@ -66,7 +70,7 @@ func (r *Records) scan(row func(...any) error) (*Record, error) {
 	}
 	var sealed sealedDetails
 	err := r.Store.UnsealJSON(details, detailsColumn, c.ID, &sealed)
-	c.Details, c.completedBy = sealed.Details, sealed.CompletedBy
+	c.Details, c.completedBy, c.leftOrders = sealed.Details, sealed.CompletedBy, sealed.LeftOrders
 	if err == nil && len(note) > 0 {
 		c.Note, err = r.Store.Unseal(note, noteColumn, c.ID)
 	}
@@ -147,11 +151,14 @@ func (r *Records) Save(ctx context.Context, c *Record) error {
 		return i18n.NewText("%s has this customer number already.", other.Title()).At("number")
 	}
 	c.imported, c.completedBy = "", nil
+	if old != nil {
+		c.leftOrders = old.leftOrders
+	}
 	err = r.Store.Tx(func(tx *sql.Tx) error {
-		if err := r.write(tx, c); err != nil || old == nil || strings.EqualFold(old.Mail, c.Mail) {
-			return err
+		if old == nil || old.Mail == "" || strings.EqualFold(old.Mail, c.Mail) {
+			return r.write(tx, c)
 		}
-		return mailer.ForgetUnusedConsent(tx, r.Store.HashMail(old.Mail))
+		return r.writeWithNewMail(tx, c, r.Store.HashMail(old.Mail))
 	})
 	if err == nil {
 		c.Version++
@@ -159,9 +166,31 @@ func (r *Records) Save(ctx context.Context, c *Record) error {
 	return err
 }
 
+// writeWithNewMail stores a record whose email has changed. A refusal of newsletters follows it, and a consent does not.
+func (r *Records) writeWithNewMail(tx *sql.Tx, c *Record, oldHash []byte) error {
+	var left string
+	err := tx.QueryRow(`select p.purchase from people b join purchases p on p.purchase = b.purchase
+		where b.mail_hash = $1 order by p.sold_at desc limit 1`, oldHash).Scan(&left)
+	if store.Optional(err) != nil {
+		return err
+	}
+	if left != "" && !slices.Contains(c.leftOrders, left) {
+		c.leftOrders = append(c.leftOrders, left)
+	}
+	if err := r.write(tx, c); err != nil {
+		return err
+	}
+	if c.Mail != "" {
+		if err := mailer.CopyRefusal(tx, oldHash, r.Store.HashMail(c.Mail)); err != nil {
+			return err
+		}
+	}
+	return mailer.ForgetUnusedConsent(tx, oldHash)
+}
+
 // write stores the next version of a record, or returns ErrChanged.
 func (r *Records) write(tx *sql.Tx, c *Record) error {
-	details, err := r.Store.SealJSON(sealedDetails{c.Details, c.completedBy}, detailsColumn, c.ID)
+	details, err := r.Store.SealJSON(sealedDetails{c.Details, c.completedBy, c.leftOrders}, detailsColumn, c.ID)
 	if err != nil {
 		return err
 	}

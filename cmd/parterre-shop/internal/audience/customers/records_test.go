@@ -62,6 +62,20 @@ func (o *office) answer(address string, yes bool) {
 	o.must((&mailer.Post{Store: o.Store}).AllowLetters(o.Store.HashMail(address), yes))
 }
 
+func (o *office) erase(who string) personaldata.Erased {
+	o.Helper()
+	erased, err := personaldata.Erase(o.Context(), o.Store, who, nameindex.HasName)
+	o.must(err)
+	return erased
+}
+
+// changeMail saves a record with another email, as its form does.
+func (o *office) changeMail(c *Record, address string) {
+	o.Helper()
+	*c = Record{ID: c.ID, Version: c.Version, Details: Details{Name: c.Name, Mail: address}}
+	o.must(o.Save(o.Context(), c))
+}
+
 func (o *office) finds(text string, want ...string) {
 	o.Helper()
 	found, err := o.Search(o.Context(), text)
@@ -167,22 +181,60 @@ func TestErasingRemovesARecordAndItsOrdersNames(t *testing.T) {
 	o.sell(anna.Person())
 	o.sell(sale.Person{Name: anna.Name, Customer: anna.ID})
 	o.sell(ben.Person())
-	erase := func(who string) personaldata.Erased {
-		erased, err := personaldata.Erase(t.Context(), o.Store, who, nameindex.HasName)
-		o.must(err)
-		return erased
-	}
-	if got := erase(anna.Mail); got.Records != 1 || got.Purchases != 2 || got.Texts != 1 {
+	if got := o.erase(anna.Mail); got.Records != 1 || got.Purchases != 2 || got.Texts != 1 {
 		t.Errorf("%+v", got)
 	}
-	got := erase(ben.ID)
+	got := o.erase(ben.ID)
 	if got.Records != 1 || got.Purchases != 1 || len(got.Namesakes) != 1 {
 		t.Fatalf("%+v", got)
 	}
-	erase(got.Namesakes[0].ID)
+	o.erase(got.Namesakes[0].ID)
 	o.hasRows("people", 0)
 	o.hasRows("customers", 2)
 	o.hasRows("customers where note is not null", 0)
+}
+
+func TestErasingNamesWhatStaysAfterANewEmail(t *testing.T) {
+	o := openOffice(t)
+	anna := o.add(Details{Name: "Anna", Mail: "first@buyer.test"})
+	o.sell(sale.Person{Mail: anna.Mail})
+	o.sell(sale.Person{Mail: "work@buyer.test", Customer: anna.ID})
+	o.changeMail(anna, "second@buyer.test")
+	o.sell(anna.Person())
+	o.changeMail(anna, "third@buyer.test")
+	if got := o.erase("second@buyer.test"); !slices.Equal(got.OtherRecords, []string{anna.ID}) {
+		t.Errorf("%+v", got)
+	}
+	got := o.erase(anna.Mail)
+	slices.Sort(got.OtherAddresses)
+	if !slices.Equal(got.OtherAddresses, []string{"first@buyer.test", "work@buyer.test"}) || got.OtherRecords != nil {
+		t.Errorf("%+v", got)
+	}
+	o.hasRows("people", 1)
+}
+
+func TestErasingARecordWithoutAnEmailReachesUploadedFiles(t *testing.T) {
+	o := openOffice(t)
+	o.must(o.Store.ExecTx(`insert into move_drafts (draft, at, format, state) values ('file', 1, 1, $1)`, []byte("Anna")))
+	o.must(o.Store.ExecTx(`insert into move_imports (name, at, kind, file_rows) values ('file', 1, 'customers', 1)`))
+	if got := o.erase(o.add(Details{Name: "Anna"}).ID); !got.HasImports {
+		t.Errorf("%+v", got)
+	}
+	o.hasRows("move_drafts", 0)
+}
+
+func TestOnlyARefusalFollowsANewEmail(t *testing.T) {
+	o := openOffice(t)
+	o.answer("yes@buyer.test", true)
+	o.changeMail(o.add(Details{Mail: "yes@buyer.test"}), "unasked@buyer.test")
+	o.hasRows("consents", 0)
+	o.answer("no@buyer.test", false)
+	c := o.add(Details{Mail: "no@buyer.test"})
+	o.changeMail(c, "new@buyer.test")
+	o.hasRows("consents where ended > given", 2)
+	o.answer("reader@buyer.test", true)
+	o.changeMail(c, "reader@buyer.test")
+	o.hasRows("consents where given > 0 and ended = 0", 1)
 }
 
 func TestARecordExpiresWithoutOrdersOrConsent(t *testing.T) {

@@ -15,6 +15,8 @@ type Consent struct {
 	Asked int64 // a buyer last ticked the box
 	Given int64 // the address's owner last opted in
 	Ended int64 // the address's owner last opted out
+
+	IsTakenBack bool // the no came with an import that was taken back, so a file's yes may replace it
 }
 
 // IsGiven reports whether letters may go there.
@@ -34,8 +36,8 @@ func (p *Post) Consent(ctx context.Context, mailHash []byte) (*Consent, error) {
 // ReadConsent works like [Post.Consent], for callers that send no mail.
 func ReadConsent(ctx context.Context, db *store.Store, mailHash []byte) (*Consent, error) {
 	c := &Consent{}
-	err := db.QueryRowContext(ctx, `select asked, given, ended from consents where mail_hash = $1`, mailHash).
-		Scan(&c.Asked, &c.Given, &c.Ended)
+	err := db.QueryRowContext(ctx, `select asked, given, ended, coalesce(ended_by = '', false) from consents
+		where mail_hash = $1`, mailHash).Scan(&c.Asked, &c.Given, &c.Ended, &c.IsTakenBack)
 	return c, store.Optional(err)
 }
 
@@ -54,6 +56,15 @@ func (p *Post) AllowLetters(mailHash []byte, yes bool) error {
 	}
 	return p.Store.ExecTx(fmt.Sprintf(`insert into consents (mail_hash, %[1]s) values ($1, $2)
 		on conflict (mail_hash) do update set %[1]s = excluded.%[1]s, %[1]s_by = null`, column), mailHash, jobs.Now())
+}
+
+// CopyRefusal gives a customer's new address the no of the earlier one, unless the new address has answered itself.
+func CopyRefusal(tx *sql.Tx, fromHash, toHash []byte) error {
+	_, err := tx.Exec(`insert into consents (mail_hash, ended, ended_by)
+		select $2, ended, ended_by from consents where mail_hash = $1 and ended > given
+		on conflict (mail_hash) do update set ended = excluded.ended, ended_by = excluded.ended_by
+		where consents.given = 0 and consents.ended = 0`, fromHash, toHash)
+	return err
 }
 
 // ForgetUnusedConsent deletes a yes whose address the shop no longer has. A no stays, so that no import overrules it.

@@ -8,11 +8,14 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
-// ImportConsent returns the write that stores a yes from a file, unless the address has answered before.
+// ImportConsent returns the write that stores a yes from a file, unless the address has answered before. The no
+// of an import that was taken back moves before the yes, and counts again if the yes is taken back, too.
 func ImportConsent(importName string, mailHash []byte, atMillis int64) func(*sql.Tx) error {
 	return store.Statement(`insert into consents (mail_hash, given, given_by) values ($1, $2, $3)
-		on conflict (mail_hash) do update set given = excluded.given, given_by = excluded.given_by
-		where consents.given = 0 and consents.ended = 0`, mailHash, inThePast(atMillis), importName)
+		on conflict (mail_hash) do update set given = excluded.given, given_by = excluded.given_by,
+			ended = case when consents.ended < excluded.given then consents.ended else excluded.given - 1 end
+		where consents.given = 0 and consents.ended = 0 or consents.ended_by = '' and consents.ended > consents.given`,
+		mailHash, inThePast(atMillis), importName)
 }
 
 // ImportRefusal returns the write that stores a no from a file. It wins over a yes, unless the address has subscribed
@@ -21,19 +24,21 @@ func ImportRefusal(importName string, mailHash []byte, atMillis int64) func(*sql
 	return store.Statement(`insert into consents (mail_hash, ended, ended_by) values ($1, $2, $3)
 		on conflict (mail_hash) do update set ended_by = excluded.ended_by,
 			ended = case when excluded.ended > consents.given then excluded.ended else consents.given + 1 end
-		where consents.ended = 0 and (consents.given < excluded.ended or consents.given_by is not null)`,
+		where consents.ended = 0 and (consents.given < excluded.ended or consents.given_by is not null)
+			or consents.ended_by = '' and (consents.given < consents.ended or consents.given_by is not null)`,
 		mailHash, inThePast(atMillis), importName)
 }
 
 // inThePast bounds the time of an imported answer, so that each answer that is given here from now on is later.
-func inThePast(atMillis int64) int64 { return max(1, min(atMillis, jobs.Now()-2)) }
+func inThePast(atMillis int64) int64 { return max(2, min(atMillis, jobs.Now()-2)) }
 
-// TakeConsentsBack removes the answers that an import has brought. Answers that were given here stay.
+// TakeConsentsBack removes each yes that an import has brought. Each no stays in force, since the file may have been
+// wrong only in other columns. But a later file's yes may replace it.
 func TakeConsentsBack(ctx context.Context, db *store.Store, importName string) error {
 	for _, statement := range []string{
 		`update consents set given = 0, given_by = null
 			where given_by = $1 and mail_hash in (select mail_hash from consents where given_by = $1 limit $2)`,
-		`update consents set ended = 0, ended_by = null
+		`update consents set ended_by = ''
 			where ended_by = $1 and mail_hash in (select mail_hash from consents where ended_by = $1 limit $2)`,
 	} {
 		for hasMore := true; hasMore; {

@@ -20,10 +20,11 @@ var ErrUnknown = errors.New("nothing was erased: this --database does not know t
 type Erased struct {
 	Purchases, Texts int64
 	Records          int64    // of customers
-	Record           string   // the ID of the record that an order named which was erased alone
 	Invoices         int64    // keep their address
-	Address          string   // of an order or a record that was erased alone; "" = it had none
 	Keys             []string // of a member of the staff; they stay in the cluster
+	HasImports       bool     // the shop has imported files, which would bring the person back
+	// The erased orders and records led to these addresses and records. They stay, since they may be somebody else's.
+	OtherAddresses, OtherRecords []string
 	// Namesakes are the texts that stay although they have the person's name, since they may tell of somebody else.
 	Namesakes []Text
 }
@@ -39,6 +40,7 @@ type Text struct {
 type person struct {
 	orders, records  []string // that are meant whatever address they have
 	addresses, names []string
+	otherAddresses   []string // that are not erased
 }
 
 // Erase removes what who names: all data of a mail address with the texts that have it, the buyer of one order, a
@@ -49,6 +51,13 @@ func Erase(ctx context.Context, db *store.Store, who string, hasName func(text, 
 	var erased Erased
 	p, err := find(ctx, db, who, &erased)
 	if err != nil {
+		return erased, err
+	}
+	erased.OtherAddresses = p.otherAddresses
+	if erased.OtherRecords, err = p.otherRecords(ctx, db); err != nil {
+		return erased, err
+	}
+	if err := db.QueryRowContext(ctx, `select exists (select 1 from move_imports)`).Scan(&erased.HasImports); err != nil {
 		return erased, err
 	}
 	texts, err := findTexts(ctx, db, func(t *Text) bool {
@@ -80,8 +89,11 @@ func (p *person) erase(tx *sql.Tx, keys *store.Keys, texts []Text, erased *Erase
 	for _, order := range p.orders { // the order leaves its address, and gets the hash of a buyer without one
 		change(`update people set mail_hash = $2 where purchase = $1`, order, keys.HashMail(order))
 	}
+	for _, id := range p.records { // so does a record
+		change(`update customers set mail_hash = $2 where customer = $1`, id, keys.HashMail(id))
+	}
 	erased.Purchases, erased.Invoices = 0, 0 // the transaction may be repeated
-	for _, address := range slices.Concat(p.addresses, p.orders) {
+	for _, address := range slices.Concat(p.addresses, p.orders, p.records) {
 		var purchases, invoices int64
 		hash := keys.HashMail(address)
 		err = errors.Join(err, tx.QueryRow(`select count(*), (select count(*) from invoices where `+bought+`)
@@ -94,9 +106,6 @@ func (p *person) erase(tx *sql.Tx, keys *store.Keys, texts []Text, erased *Erase
 				change(d.remove+` where `+d.whose, hash)
 			}
 		}
-	}
-	for _, id := range p.records {
-		change(`delete from customers where customer = $1`, id)
 	}
 	for _, t := range texts {
 		change(t.of.remove+` where `+t.of.key+` = $1`, t.key)
@@ -112,22 +121,23 @@ func find(ctx context.Context, db *store.Store, who string, erased *Erased) (*pe
 	p := &person{addresses: mailaddr.Spellings(who)}
 	var id string
 	var name, mail []byte
-	err := db.QueryRowContext(ctx, `select purchase, name, mail, coalesce(customer, '') from people
-		where purchase in ($1, $2)`,
-		who, strings.ToUpper(strings.Join(strings.Fields(who), ""))).Scan(&id, &name, &mail, &erased.Record)
+	err := db.QueryRowContext(ctx, `select purchase, name, mail from people where purchase in ($1, $2)`,
+		who, strings.ToUpper(strings.Join(strings.Fields(who), ""))).Scan(&id, &name, &mail)
 	if err == nil {
 		buyer, nameErr := db.Unseal(name, "name", id)
-		erased.Address, err = db.Unseal(mail, "mail", id)
-		return &person{orders: []string{id}, names: []string{buyer}}, cmp.Or(nameErr, err)
+		address, err := db.Unseal(mail, "mail", id)
+		p = &person{orders: []string{id}, names: []string{buyer}}
+		p.addOtherAddress(address)
+		return p, cmp.Or(nameErr, err)
 	}
 	if !errors.Is(err, sql.ErrNoRows) {
 		return nil, err
 	}
-	if erased.Address, err = p.addRecords(ctx, db, strings.ToUpper(strings.TrimSpace(who)), nil); err != nil {
+	if err := p.addRecords(ctx, db, strings.ToUpper(strings.TrimSpace(who)), nil); err != nil {
 		return nil, err
 	}
 	for _, address := range p.addresses {
-		if _, err := p.addRecords(ctx, db, "", db.HashMail(address)); err != nil {
+		if err := p.addRecords(ctx, db, "", db.HashMail(address)); err != nil {
 			return nil, err
 		}
 		buyers, err := db.UnsealAll(ctx, "name", `select purchase, name from people where `+byMail, db.HashMail(address))

@@ -110,7 +110,7 @@ func (b books) erase(who string) personaldata.Erased {
 func TestErasingLeavesNothingOfAPerson(t *testing.T) {
 	b := fill(t, storetest.Database(t))
 	erased := b.erase("Anna@buyer.test")
-	if erased.Purchases != 2 || erased.Texts != 1 || erased.Address != "" || len(erased.Namesakes) != 4 {
+	if erased.Purchases != 2 || erased.Texts != 1 || erased.OtherAddresses != nil || len(erased.Namesakes) != 4 {
 		t.Errorf("%+v", erased)
 	}
 	b.has(`select purchase from people`, "GIVER TILL")
@@ -152,7 +152,8 @@ func TestErasingFindsTheMailboxOfAnAddressThatWasCorrected(t *testing.T) {
 // A box office may type its own address for many buyers.
 func TestAnOrderIsErasedWithoutTheOthersOfItsAddress(t *testing.T) {
 	b := fill(t, storetest.Database(t))
-	if erased := b.erase("gi ft"); erased.Purchases != 1 || erased.Texts != 0 || erased.Address != "anna@buyer.test" {
+	if erased := b.erase("gi ft"); erased.Purchases != 1 || erased.Texts != 0 ||
+		strings.Join(erased.OtherAddresses, " ") != "anna@buyer.test" {
 		t.Errorf("%+v", erased)
 	}
 	b.has(`select purchase from people`, "GIVER OWN TILL")

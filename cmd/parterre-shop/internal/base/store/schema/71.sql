@@ -22,7 +22,7 @@ alter table people add column customer text references customers (customer) on d
 create index people_customer on people (customer) where customer is not null;
 
 alter table consents add column given_by text; -- the import that brought the yes; null = it was said here
-alter table consents add column ended_by text; -- the import that brought the no; null = it was said here
+alter table consents add column ended_by text; -- the import of the no; empty = taken back; null = it was said here
 create index consents_given_by on consents (given_by) where given_by is not null;
 create index consents_ended_by on consents (ended_by) where ended_by is not null;
 
