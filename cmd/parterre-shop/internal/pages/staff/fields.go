@@ -62,6 +62,7 @@ var offers = form.Offers{
 
 	// Moving in
 	"POST /staff/move":              "kind file",
+	"POST /staff/move/out":          "kind",
 	"POST /staff/move/back":         "import",
 	"POST /staff/move/file/columns": "?draft ?round column:* answer:* until unchanged",
 	"POST /staff/move/file/import":  "?draft ?round proof",

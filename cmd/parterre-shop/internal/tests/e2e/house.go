@@ -30,7 +30,12 @@ var CardCode = regexp.MustCompile(`\b[2-9A-Z]{4}(-[2-9A-Z]{4}){3}\b`)
 
 // OpenHouse opens a shop, and signs Olga in. change may set it up differently.
 func OpenHouse(t *testing.T, change func(*app.Config)) *House {
-	s := OpenAt(t, shoptest.StartNode(t), change)
+	return OpenHouseAt(t, shoptest.StartNode(t), change)
+}
+
+// OpenHouseAt works like OpenHouse, at a node that runs already.
+func OpenHouseAt(t *testing.T, node string, change func(*app.Config)) *House {
+	s := OpenAt(t, node, change)
 	s.PutClub(t)
 	return &House{s, s.OpenBooks(t), s.SignIn(t, "/staff/", s.Key(t, "olga", "box_office", "planner"))}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -21,8 +22,10 @@ type newHome struct {
 	t *testing.T
 }
 
-func openNewHome(t *testing.T) *newHome {
-	h := e2e.OpenHouse(t, func(c *app.Config) { c.Zone = time.UTC })
+func openNewHome(t *testing.T) *newHome { return openHomeAt(t, shoptest.StartNode(t)) }
+
+func openHomeAt(t *testing.T, node string) *newHome {
+	h := e2e.OpenHouseAt(t, node, func(c *app.Config) { c.Zone = time.UTC })
 	for i, key := range []string{"a", "b", "c"} {
 		h.PutEvent(t, key, func(s *client.Settings) {
 			s.Name, s.StartsAt = new("Play "+key), new(time.Date(2090, 3, 1+i, 19, 30, 0, 0, time.UTC))
