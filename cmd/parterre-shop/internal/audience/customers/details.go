@@ -24,7 +24,7 @@ type Details struct {
 	Mail    string `json:"mail,omitempty"`
 	Phone   string `json:"phone,omitempty"`
 	Address string `json:"address,omitempty"`
-	Note    string `json:"-"`                // it has its own column, so that it can be erased alone
+	Note    string `json:"note,omitempty"`
 	Number  string `json:"number,omitempty"` // from the house's earlier system
 }
 

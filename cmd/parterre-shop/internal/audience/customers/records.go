@@ -190,7 +190,9 @@ func (r *Records) writeWithNewMail(tx *sql.Tx, c *Record, oldHash []byte) error 
 
 // write stores the next version of a record, or returns ErrChanged.
 func (r *Records) write(tx *sql.Tx, c *Record) error {
-	details, err := r.Store.SealJSON(sealedDetails{c.Details, c.completedBy, c.leftOrders}, detailsColumn, c.ID)
+	rest := sealedDetails{c.Details, c.completedBy, c.leftOrders}
+	rest.Note = "" // it has its own column, so that it can be erased alone
+	details, err := r.Store.SealJSON(rest, detailsColumn, c.ID)
 	if err != nil {
 		return err
 	}

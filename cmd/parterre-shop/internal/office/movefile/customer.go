@@ -105,7 +105,7 @@ func (r *reader) readConsent() {
 		case isYes(text), isUnsubscribed(text):
 			refused = now
 		default:
-			refused = r.pastMillis(column)
+			refused = cmp.Or(r.pastMillis(column), refused)
 		}
 	}
 	r.row.Customer.Refused = refused

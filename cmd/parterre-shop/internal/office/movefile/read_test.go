@@ -190,6 +190,7 @@ func TestNothingIsGuessed(t *testing.T) {
 		{Customers, "Name,Email\nA,a(at)b", "is not one email address"},
 		{Customers, "Name\nM\x9fller", "has damaged letters"},
 		{Customers, "Name,Newsletter\nA,maybe", "is neither yes, no"},
+		{Customers, "Name,Newsletter,Unsubscribed\nA,no,0000-00-00", "A|no now"},
 		{Customers, "Name,Newsletter\nA,withdrawn 2024-01-02", "is neither yes, no"},
 		{Customers, "Name,Newsletter\nA,2999-01-02", "is neither yes, no"},
 	} {

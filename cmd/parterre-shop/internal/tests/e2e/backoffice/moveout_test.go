@@ -55,9 +55,9 @@ func (h *newHome) exportedRows(kind string) (lines []string) {
 	return lines
 }
 
-func (h *newHome) letsIn(code string) bool {
+func letsIn(gate *e2e.PlainBrowser, code string) bool {
 	var answers []struct{ Good bool }
-	e2e.Succeeds(h.t, h.Exchange([]map[string]string{{"id": rand.Text(), "code": code, "gate": "north"}}, &answers))
+	e2e.Succeeds(gate.T, gate.Exchange([]map[string]string{{"id": rand.Text(), "code": code, "gate": "north"}}, &answers))
 	return answers[0].Good
 }
 
@@ -128,8 +128,9 @@ func TestMoveOutAndIntoAnEmptyShop(t *testing.T) {
 	for _, name := range names {
 		printed = append(printed, ticket.Code(old.DB.TicketSigner, shoptest.Event, name))
 	}
+	gate := next.NewSteward(t, "sam")
 	for _, code := range printed {
-		if first, second := next.letsIn(code), next.letsIn(code); !first || second {
+		if first, second := letsIn(gate, code), letsIn(gate, code); !first || second {
 			t.Errorf("%q is let in: %t, and then %t", code, first, second)
 		}
 	}
@@ -172,7 +173,7 @@ func TestMoveOutNeedsARecentSignInAndIsLogged(t *testing.T) {
 	}
 	_, ada := m.Hire("ada", "operator", "box_office")
 	before := m.Count("audit_entries")
-	asks(ada, "invoices", http.StatusBadRequest)
+	asks(ada, "invoices", http.StatusUnprocessableEntity)
 	asks(ada, "cards", http.StatusOK)
 	ada.Open("/staff/security-log")
 	ada.Reads("A file was downloaded: Gift cards")
