@@ -54,10 +54,10 @@ func (d *Draft) customersOf(rows []*movefile.Row) (items []*item) {
 }
 
 // settleConsents lets a no win over each yes for the same email, and returns how many emails have a consent then.
-func settleConsents(items []*item) int {
+func settleConsents(rows []*movefile.Row, items []*item) int {
 	refused, consenting := map[string]bool{}, map[string]bool{}
-	for _, it := range items {
-		if c := it.Customer; c != nil && c.Refused != 0 {
+	for _, row := range rows { // also those that are left out
+		if c := &row.Customer; c.Refused != 0 {
 			refused[strings.ToLower(c.Mail)] = true
 		}
 	}

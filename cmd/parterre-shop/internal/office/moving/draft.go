@@ -56,6 +56,7 @@ type Outline struct {
 // Performance is an event for which a file has tickets.
 type Performance struct {
 	Title, When, Currency string
+	Unread                int64 // the tickets of rows that cannot be read
 	BeginsMillis          int64
 	Titles                []string // the first other titles that the file has for it
 }

@@ -77,6 +77,10 @@ func (g *grouping) addRow(row *movefile.Row, r *reading) {
 		}
 	case r.err != nil:
 		g.fail(o.item, row.Line, r.err)
+		for _, e := range r.events {
+			g.addPerformance(e, row)
+			g.Performances[e.Key()].Unread += int64(row.Quantity)
+		}
 	default:
 		o.tickets = append(o.tickets, r.tickets...)
 		g.addBuyer(o, row)

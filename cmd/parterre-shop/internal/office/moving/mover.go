@@ -159,7 +159,7 @@ func (m *Mover) itemsOf(ctx context.Context, d *Draft, rows []*movefile.Row) (it
 	default:
 		items, err = m.ordersOf(ctx, d, rows)
 	}
-	d.Consents = settleConsents(items)
+	d.Consents = settleConsents(rows, items)
 	return items, err
 }
 

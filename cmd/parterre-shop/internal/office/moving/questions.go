@@ -43,7 +43,8 @@ const mostStatuses = 40
 var (
 	dayOptions = []Option{
 		{unsaid, i18n.Label("Not known")},
-{movefile.DayFirst, "The first of February"}, {movefile.MonthFirst, "The second of January"},
+		{movefile.DayFirst, "The first of February"},
+		{movefile.MonthFirst, "The second of January"},
 	}
 	amountOptions = []Option{
 		{unsaid, "With a point or a comma: 25.50 or 25,50"},

@@ -78,9 +78,9 @@ type line struct {
 // Lines returns the sums of the performances, the earliest first.
 func (p *reportPage) Lines() (all []line) {
 	for _, event := range slices.Sorted(maps.Keys(p.Performances)) {
-		if sum := p.Sums[event]; sum != nil {
-			all = append(all, line{*p.Performances[event], *sum})
-		}
+		l := line{*p.Performances[event], *cmp.Or(p.Sums[event], &moving.Sum{})}
+		l.Stopped += l.Unread
+		all = append(all, l)
 	}
 	slices.SortStableFunc(all, func(a, b line) int { return cmp.Compare(a.BeginsMillis, b.BeginsMillis) })
 	return all

@@ -13,6 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/poll"
 )
 
 // newHome is a house with the performances a, b and c, on the first three days of March 2090.
@@ -28,6 +29,7 @@ func openHomeAt(t *testing.T, node string) *newHome {
 	h := e2e.OpenHouseAt(t, node, func(c *app.Config) { c.Zone = time.UTC })
 	for i, key := range []string{"a", "b", "c"} {
 		h.PutEvent(t, key, func(s *client.Settings) {
+			s.State = "draft" // as the guide advises
 			s.Name, s.StartsAt = new("Play "+key), new(time.Date(2090, 3, 1+i, 19, 30, 0, 0, time.UTC))
 		})
 	}
@@ -80,7 +82,7 @@ func TestMoveInALaterFileAddsAndLists(t *testing.T) {
 func TestMoveInAnErrorStopsItsWholeOrder(t *testing.T) {
 	h := openNewHome(t)
 	sell := func(seat string) {
-		_, err := h.Core.Sell(t.Context(), "a", client.SaleRequest{Selection: e2e.SeatsNamed(seat).Selection})
+		_, err := h.Core.Sell(t.Context(), "a", client.SaleRequest{Selection: e2e.SeatsNamed(seat).Selection, Override: true})
 		e2e.Succeeds(t, err)
 	}
 	sell("A-1-2")
@@ -108,6 +110,7 @@ func TestMoveInAnErrorStopsItsWholeOrder(t *testing.T) {
 		"7 3 · Cleo Row 8 has the same seat", "8 4 · Dora Row 7 has the same seat", "9 5 · Emil “7” may be A-1-7 or",
 		"No performance begins at 2090-03-01 20:00", "The price is missing", "Row 12 has the same order with another customer",
 		"Row 15 says that the same ticket is not valid", "Row 17 has the same barcode")
+	h.Reads("Total 3 CHF 120.00 3 0 14")
 	sell("A-9-1")
 	h.ImportsFile()
 	h.Reads("New 1", "With errors 11", "19 11 · Lea A seat of this order is not free any more")
@@ -168,6 +171,10 @@ Dora;Spring;2.3.2090;A-4-2;20.00;
 
 	h.MoveTo(t, "a", time.Now().AddDate(0, 0, -3))
 	h.MoveTo(t, "b", time.Now().AddDate(0, 0, -2))
+	poll.For(t, "the list of events to have the new times", func() bool {
+		list, err := h.Core.Events(t.Context(), client.Page{})
+		return err == nil && list.Events[0].StartsAt.Before(time.Now()) && list.Events[1].StartsAt.Before(time.Now())
+	})
 	h.MovesIn("tickets", heading+"Emil;Spring;;A-5-1;35.00;\n")
 	h.Reads("New 1", "Total 1 CHF 35.00")
 	h.has(1, inSpring+"place = 'A-5-1' and event = 'c' and price = 3500")
@@ -233,6 +240,8 @@ func TestMoveInAConsentNeedsProofAndLosesToANo(t *testing.T) {
 	h.Reads("Consents to newsletters were not imported")
 	h.has(0, "consents where given > ended")
 	h.MovesIn("customers", file)
+	h.MovesIn("tickets", "Date,Seat,Price,Email,Newsletter\n1.3.2020,A-1-1,9,eva@buyer.test,no\n"+
+		"1.3.2090,A-1-1,9,eva@buyer.test,yes\n")
 	h.Open("/staff/letters")
 	h.Fills("To", "newsletter subscribers", "Subject", "Spring", "Text", "It begins.")
 	h.Press("Preview")

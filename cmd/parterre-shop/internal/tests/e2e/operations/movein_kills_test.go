@@ -53,6 +53,7 @@ func openNewHome(t *testing.T, dates, buyers int) (*storm, *e2e.PlainBrowser) {
 		})
 		e2e.Succeeds(t, err)
 	}
+	s.env = append(s.env, "GOGC=") // make sets it for tests, and the shop would then need more memory than in use
 	s.startShop(0)
 	t.Cleanup(func() { s.shops[0].Kill() })
 	s.shops[1].address = s.shops[0].address
