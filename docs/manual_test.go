@@ -27,16 +27,22 @@ func pages(t *testing.T) map[string]string {
 	return found
 }
 
-func TestTheTableOfContentsLinksToEveryPage(t *testing.T) {
+// The site's navigation is made from the lists. A page in two of them would have two places there.
+func TestTheTablesOfContentsListEveryPageOnce(t *testing.T) {
 	texts := pages(t)
 	linked := map[string]bool{"README.md": true}
-	for _, to := range linksOf("README.md", texts["README.md"]) {
-		linked[filepath.ToSlash(to.path)] = true
+	lists := regexp.MustCompile(`(?m)^[- ] .*`).FindAllString(texts["README.md"], -1)
+	for _, to := range linksOf("README.md", strings.Join(lists, "\n")) {
+		name := filepath.ToSlash(to.path)
+		if linked[name] && to.anchor == "" {
+			t.Errorf("docs/README.md lists %s twice", name)
+		}
+		linked[name] = true
 	}
 	for name, text := range texts {
 		hasMoved := slices.Contains(shipped, name) && strings.HasPrefix(text, "This page has moved")
 		if !linked[name] && !hasMoved {
-			t.Errorf("docs/README.md has no link to %s", name)
+			t.Errorf("docs/README.md does not list %s", name)
 		}
 	}
 }

@@ -63,7 +63,9 @@ export default defineConfig({
   },
   themeConfig: {
     nav: [
-      { text: 'Contents', link: '/' },
+      { text: 'Core', link: '/#the-core' },
+      { text: 'Shop', link: '/#the-shop' },
+      { text: 'Contributors', link: '/#for-contributors' },
       { text: 'API reference', link: '/api.html' },
     ],
     sidebar,
