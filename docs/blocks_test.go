@@ -13,7 +13,6 @@ import (
 // examples to try one by one. A failure makes none of their later commands harmful.
 var independentBlocks = map[string][]string{
 	"CONTRIBUTING.md":                     {"make build"},
-	"README.md":                           {"sudo apt install"},
 	"docs/RUNBOOK.md":                     {"parterre debug bundle"},
 	"docs/explanation/chaos.md":           {"make chaos"},
 	"docs/how-to/cluster/keys.md":         {"parterre key make boss"},

@@ -23,7 +23,7 @@ reproducible: ## make release and check-release, and a second build with the sam
 	$(MAKE) --no-print-directory -j 1 release check-release VERSION=$(TRIAL) RELEASEOUT=bin/reproducible
 	tools/release/twice $(TRIAL) bin/reproducible
 
-go-install: ## the README's `go install` of this commit from a local git URL; its programs sell a ticket
+go-install: ## the manual's `go install` of this commit from a local git URL; its programs sell a ticket
 	$(RELEASETEST) -v -run TestGoInstall -args -go-install
 
 other-systems: ## all programs compile for macOS, and shop and relay for Windows

@@ -22,7 +22,7 @@ import (
 	"golang.org/x/mod/zip"
 )
 
-var goInstall = flag.Bool("go-install", false, "install the current commit as the README says")
+var goInstall = flag.Bool("go-install", false, "install the current commit as the manual says")
 
 // A checkout builds with these faults, but `go install` does not.
 func TestTheCommitIsAValidModule(t *testing.T) {
@@ -36,7 +36,7 @@ func TestGoInstallSellsATicket(t *testing.T) {
 	if !*goInstall {
 		t.Skip("make go-install runs it")
 	}
-	command := find(t, read(t, "README.md"), `(?m)^(go install (?:.*\\\n)*.*)$`)
+	command := find(t, read(t, "docs/how-to/download.md"), `(?m)^(go install (?:.*\\\n)*.*)$`)
 	dir := t.TempDir()
 	// The made-up version must stay out of the user's module cache, which only serves the dependencies.
 	sh(t, `go mod download
