@@ -15,9 +15,12 @@ import (
 var Buyers = []string{"Ada Lindner", "Ben Lindner", "Cleo Lindner"}
 
 // SellOut sells the dates that have a waiting list: to Buyers at the shop's till, and the rest outside the shop. It
-// also adds the customers' records. It needs Season.HasOrders, and comes after Describe.
+// also adds the customers' records and a reservation. It needs Season.HasOrders, and comes after Describe.
 func (s *Season) SellOut(ctx context.Context, shop *sale.Sale) error {
 	if err := addCustomers(ctx, shop); err != nil {
+		return err
+	}
+	if err := addReservation(ctx, shop); err != nil {
 		return err
 	}
 	return eachShow(func(sh *show) error {
@@ -33,13 +36,17 @@ func (s *Season) SellOut(ctx context.Context, shop *sale.Sale) error {
 	})
 }
 
-func sellPair(ctx context.Context, shop *sale.Sale, event, name string) error {
+func holdPair(ctx context.Context, shop *sale.Sale, event string) (*sale.Purchase, error) {
 	p := &sale.Purchase{ID: rand.Text(), Event: event, Language: "en"}
 	p.Request.ByStaff, p.Request.BestAvailable = true, &client.BestAvailable{Types: map[string]int{adult.Key: 2}}
 	if err := shop.Start(ctx, p); err != nil {
-		return err
+		return nil, err
 	}
-	p, err := shop.Find(ctx, p.ID)
+	return shop.Find(ctx, p.ID)
+}
+
+func sellPair(ctx context.Context, shop *sale.Sale, event, name string) error {
+	p, err := holdPair(ctx, shop, event)
 	if err != nil {
 		return err
 	}

@@ -93,6 +93,7 @@ func TestEveryFormOfASettingHasAVersion(t *testing.T) {
 			"events/{event}/ballot/aside", "events/{event}/ballot/restore", "events/{event}/ballot/signature",
 			"events/{event}/ballot/remove",
 		},
+		"it refuses an order that is paid":             {order + "/take", order + "/release"},
 		"it names the version of its cart":             {"sell"},
 		"it names its day, and asks first":             {"reports/books/close"},
 		"it sends nothing that the page had filled in": {order + "/buyer", "till/name", "members", "gift-cards/{card}"},

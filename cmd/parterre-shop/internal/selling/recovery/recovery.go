@@ -106,7 +106,7 @@ func (r *Recovery) CarryOut(ctx context.Context) error {
 		}
 	}
 	err := inTurn(ctx, r.restorePurchases, r.restoreMoney, r.countInvoices, r.repair.AdoptPayments, r.voidRevived,
-		r.repairCluster, r.endStaleOffers, r.rejoinCluster)
+		r.repairCluster, r.endStaleOffers, r.repair.CheckReservations, r.rejoinCluster)
 	if err != nil {
 		return err
 	}
@@ -116,7 +116,8 @@ func (r *Recovery) CarryOut(ctx context.Context) error {
 // CheckCarts is for a recovery that is not needed. A backup's carts may still have been paid since, its offers
 // ended, or its bank accounts removed.
 func (r *Recovery) CheckCarts(ctx context.Context) error {
-	return inTurn(ctx, r.repair.ForgetRefundAccounts, r.repair.AdoptPayments, r.endStaleOffers)
+	return inTurn(ctx, r.repair.ForgetRefundAccounts, r.repair.AdoptPayments, r.endStaleOffers,
+		r.repair.CheckReservations)
 }
 
 func inTurn(ctx context.Context, steps ...func(context.Context) error) error {

@@ -56,14 +56,26 @@ func (r *Repair) Begin(isDatabaseOlder bool) error {
 		backedUp = r.Began // no purchase dates the backup
 	}
 	return r.sale.Store.Tx(store.InOrder(keepShopsOut, store.Statement(`delete from money_cases where id = $1`, c.ID),
-		c.open, store.Statement(`update money_cases set since = $2 where id = $1`, c.ID, backedUp)))
+		c.open, store.Statement(`update money_cases set since = $2 where id = $1`, c.ID, backedUp), tellOfReservations))
 }
 
-// End lets shops start again. No reservation can be paid before they have compared it with its holds.
-func (r *Repair) End() error {
-	checkReservations := store.Statement(`update purchases as p set step = $2, due = $3, busy = 0, version = version + 1
+// End lets shops start again.
+func (r *Repair) End() error { return r.sale.Store.ExecTx(`update shop set recovering = 0`) }
+
+// CheckReservations makes shops compare each reservation with its holds before it can be paid.
+func (r *Repair) CheckReservations(context.Context) error {
+	return r.sale.Store.ExecTx(`update purchases as p set step = $2, due = $3, busy = 0, version = version + 1
 		where `+IsReservedSQL+` and step = $1`, Cart, Hold, jobs.Now())
-	return r.sale.Store.Tx(store.InOrder(checkReservations, store.Statement(`update shop set recovering = 0`)))
+}
+
+// tellOfReservations tells the staff of a house that takes reservations that a backup lacks the newest ones.
+func tellOfReservations(tx *sql.Tx) error {
+	var hasAny bool
+	if err := tx.QueryRow(`select exists (select 1 from purchases where reserved_until > 0)`).Scan(&hasAny); !hasAny {
+		return err
+	}
+	c := &Case{ID: "restored/reservations", Kind: CaseRestored, Detail: whyReservations}
+	return store.InOrder(store.Statement(`delete from money_cases where id = $1`, c.ID), c.open)(tx)
 }
 
 // SellsGiftCards reports whether an event sells gift cards.

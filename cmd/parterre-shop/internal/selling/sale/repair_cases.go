@@ -16,6 +16,9 @@ const (
 	whyLetters = string(i18n.Label(
 		"The database comes from a backup. Repeat the erasures, the unsubscriptions and the blocks of gift " +
 			"cards since then. Newsletters wait until this is settled."))
+	whyReservations = string(i18n.Label(
+		"Reservations that were made since the backup are lost, and their seats go back on sale within a day. " +
+			"Enter those that you know of again."))
 	whyInvoice = string(i18n.Label(
 		"The address and the wording of this invoice were lost. File the copy that was sent, or correct the " +
 			"invoice’s address, which writes a new one. If the order has no email address, enter one with Resend: " +

@@ -48,6 +48,13 @@ func (s *Sale) ReservationIDs(ctx context.Context, event, after string, most int
 		and ($1 = '' or `+HasDate("$1")+`) and purchase > $2 order by purchase limit $3`, event, after, most)
 }
 
+// ReservedFor returns the reservations for an event, and those whose customers have yet to hear that they have lost
+// their places there.
+func (s *Sale) ReservedFor(ctx context.Context, event string) ([]string, error) {
+	return s.Store.Texts(ctx, `select purchase from purchases p where `+IsReservedSQL+` and `+HasDate("$1")+`
+		union select purchase from money_cases where settled_at = 0 and kind = $2 and event = $1`, event, CaseUnreserved)
+}
+
 // Reserve keeps a cart of the till for a person, or gives a reservation another person and deadline. until is in
 // milliseconds; 0 = the usual deadline. Gift cards get their shares back. A cart that has changed since p was read gives
 // ErrSumChanged.

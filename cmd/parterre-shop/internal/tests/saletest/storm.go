@@ -317,5 +317,8 @@ func (m *Storm) cancelEvent(event string) {
 			return nil
 		})
 	}
+	for _, id := range m.Purchases(fmt.Sprint(isReserved, ` and due <= `, time.Now().UnixMilli())) {
+		m.wake(id)
+	}
 	m.CatchUp()
 }

@@ -23,6 +23,10 @@ const (
 var deeds = []deed{
 	{"purchase", 50, func(m *Storm) bool { return m.checkOut(m.cart(nil)) }},
 	{"cart of the till", 8, (*Storm).atTheTill},
+	{"reservation", 5, (*Storm).reserve},
+	{"reserved hold lost", 2, about(isReserved, (*Storm).loseReserved)},
+	{"ticked seats paid", 3, about(isReserved, (*Storm).payTicked)},
+	{"reservation released", 1, about(isReserved, (*Storm).releaseReserved)},
 	{"cart left", 4, func(m *Storm) bool { _, card := m.leaveCart(); return card != nil }},
 	{"gift card ends in a cart", 2, (*Storm).endCardInCart},
 	{"cart taken up", 2, about(`step = 'cart'`, func(m *Storm, p *sale.Purchase) bool { return m.checkOut(p.ID) })},

@@ -59,7 +59,11 @@ func readCalls(v *desk.Visit, e *catalog.Event) (_ []*customers.Call, err error)
 	if err != nil {
 		return nil, err
 	}
-	return v.Customers.Calls(v.R.Context(), purchases)
+	reserved, err := v.Sale.ReservedFor(v.R.Context(), e.Key())
+	if err != nil {
+		return nil, err
+	}
+	return v.Customers.Calls(v.R.Context(), append(purchases, reserved...))
 }
 
 // describeCancellation puts the plans of all orders of an event into words.

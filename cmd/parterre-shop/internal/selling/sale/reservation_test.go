@@ -1,0 +1,231 @@
+package sale_test
+
+import (
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/demo/fakestripe"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+const threeWeeks = 21 * 24 * time.Hour
+
+func subscriptionLine() *sale.Line {
+	return &sale.Line{ID: "season", Event: shoptest.Season[0], Choice: saletest.NewSeason("").Request.Choice}
+}
+
+// beginsIn moves an event, lets a reservation follow, and returns the new beginning.
+func beginsIn(c *saletest.Counter, event string, wait time.Duration) time.Time {
+	begins := time.Now().Add(wait).Truncate(time.Second)
+	c.Moves(event, begins)
+	c.Queue().Run(c.T.Context(), c.ID)
+	return begins
+}
+
+func endsAt(c *saletest.Counter, want time.Time) {
+	c.T.Helper()
+	c.Kept()
+	if got := time.UnixMilli(c.Now().ReservedUntil); !got.Equal(want) {
+		c.T.Errorf("%s is reserved until %s, want %s", c.ID, got, want)
+	}
+}
+
+func keepsPlaces(c *saletest.Counter, want []string) {
+	c.T.Helper()
+	if got := c.Kept(); !slices.Equal(got, want) {
+		c.T.Errorf("%s has %q, want %q", c.ID, got, want)
+	}
+}
+
+func TestReservationOfThreeWeeksIsPaidInPartAndLapses(t *testing.T) {
+	w, ctx := saletest.NewWorld(t), t.Context()
+	putDates(w, t)
+	c := w.StaffCart(t, "caller", saletest.BestOf(seagull, 4))
+	begins := beginsIn(c, seagull, threeWeeks)
+	must(t, c.Reserve(ctx, c.Now(), saletest.Ann, 0, saletest.ByOlga))
+	seats, hold := c.Kept(), c.Now().Hold
+	const halfDay = 12 * time.Hour
+	for range threeWeeks / halfDay {
+		_, err := c.Core.ExtendOverriding(ctx, seagull, hold, int(halfDay.Seconds())-1) // what is left by then
+		must(t, err)
+		c.Exec(`created = created - $2`, halfDay.Milliseconds())
+		c.Sale = w.NewShop(t, http.DefaultTransport)
+		c.TriesAgain()
+		if left := time.Until(time.UnixMilli(c.Now().Lines[0].Until)); left < 23*time.Hour || c.Wait() > halfDay {
+			t.Fatalf("the hold lasts %s, and is extended in %s", left, c.Wait())
+		}
+	}
+	keepsPlaces(c, seats)
+	endsAt(c, begins.Add(-30*time.Minute))
+
+	two := c.SplitsOff(2)
+	keepsPlaces(two, seats[:2])
+	two.PaysCash()
+	keepsPlaces(c, seats[2:])
+	c.Exec(`reserved_until = $2`, jobs.Now())
+	c.IsUndone(sale.ReasonLapsed)
+	booked, err := w.DB.Texts(ctx, `select subject || ' ' || sum(amount) from journal where kind = 'sale' group by subject`)
+	if err != nil || !slices.Equal(booked, []string{two.ID + " 12000"}) || c.Mails(sale.MailUnpaid) > 0 {
+		t.Errorf("the books have %q: %v", booked, err)
+	}
+
+	begins = beginsIn(c, seagull, 20*time.Minute)
+	endsAt(w.Reserved(t, "late caller", saletest.BestOf(seagull, 2)), begins)
+}
+
+func TestReservationFollowsItsPerformance(t *testing.T) {
+	w, ctx, event := saletest.NewWorld(t), t.Context(), shoptest.Season[0]
+	c := w.Reserved(t, "p", saletest.BestOf(event, 2))
+	reserve := func(until time.Time) error { return c.Reserve(ctx, c.Now(), saletest.Ann, until.UnixMilli(), nil) }
+	endsAt(c, beginsIn(c, event, 2*time.Hour).Add(-30*time.Minute))
+	begins := beginsIn(c, event, threeWeeks)
+	endsAt(c, begins.Add(-30*time.Minute))
+	for want, until := range map[error]time.Time{
+		sale.ErrDeadlineLate: begins.Add(time.Minute), sale.ErrDeadlinePassed: time.Now(),
+	} {
+		if err := reserve(until); !errors.Is(err, want) {
+			t.Errorf("got %v, want %v", err, want)
+		}
+	}
+	agreedDay := begins.AddDate(0, 0, -7)
+	must(t, reserve(agreedDay))
+	beginsIn(c, event, 2*threeWeeks)
+	endsAt(c, agreedDay)
+	endsAt(c, beginsIn(c, event, 2*time.Hour).Add(-30*time.Minute))
+	endsAt(c, beginsIn(c, event, 20*time.Minute))
+}
+
+func TestReservationSurvivesWhatEndsACart(t *testing.T) {
+	w, ctx := saletest.NewWorld(t), t.Context()
+	c := w.Reserved(t, "p", saletest.BestOf(shoptest.Season[1], 2))
+	seats, until := c.Kept(), time.UnixMilli(c.Now().ReservedUntil)
+	must(t, c.LeaveCart(ctx, c.ID), c.PutBack(ctx, c.ID))
+	for err, want := range map[error]error{
+		saletest.Tap(ctx, c.Sale, c.ID, shoptest.Season[1], 3):                       sale.ErrReserved,
+		saletest.Tap(ctx, c.Sale, c.ID, shoptest.Season[0], 1):                       sale.ErrEarlierDate,
+		c.CheckoutFor(ctx, c.Now(), saletest.Ann, nil, saletest.ByOlga):              sale.ErrReserved,
+		c.ReleaseSome(ctx, c.ID, c.Now().Version(), saletest.FirstTicks(c.Now(), 2)): sale.ErrAllTicked,
+	} {
+		if !errors.Is(err, want) {
+			t.Errorf("got %v, want %v", err, want)
+		}
+	}
+	c.Exec(`created = 1, pay_until = 1, due = 1`)
+	w.NewShop(t, noCluster{}).Queue().Run(ctx, c.ID)
+	c.TriesAgain()
+	keepsPlaces(c, seats)
+	must(t, saletest.Tap(ctx, c.Sale, c.ID, shoptest.Season[2], 1))
+	endsAt(c, until)
+}
+
+type noCluster struct{}
+
+func (noCluster) RoundTrip(*http.Request) (*http.Response, error) {
+	return nil, errors.New("no node answers")
+}
+
+func TestReservationTakesLostSeatsAgainOrTellsStaff(t *testing.T) {
+	w, ctx := saletest.NewWorld(t), t.Context()
+	putDates(w, t)
+	c := w.Reserved(t, "p", saletest.BestOf(seagull, 2), saletest.BestOf(tempest, 1))
+	seats := c.Kept()
+	c.LosesHolds()
+	_, err := c.Core.PatchEvent(ctx, seagull, client.Settings{Prices: map[string]int64{"1": 9900}})
+	must(t, err, saletest.CheckingHolds(ctx, c.Sale, c.ID))
+	keepsPlaces(c.Has("", 0), seats)
+
+	c.LosesHolds()
+	lost := c.Now().Lines[1].Places[0].Seat
+	_, err = c.Core.Hold(ctx, tempest, client.HoldRequest{Selection: client.Selection{Seats: []string{lost}}})
+	must(t, err)
+	c.TriesAgain()
+	keepsPlaces(c, seats[:2])
+	task := c.PaysCash().Has("unreserved 0", 0).FirstCase()
+	if places, isCancelled := task.Unreserved(); places != lost || isCancelled || task.Event != tempest {
+		t.Errorf("%+v", task)
+	}
+	c.Settles().Has("", 0)
+}
+
+func TestReservationEndsOnlyWithACancellationForGood(t *testing.T) {
+	w, ctx, event := saletest.NewWorld(t), t.Context(), shoptest.Season[0]
+	single, subscriber := w.Reserved(t, "single", saletest.BestOf(event, 2)), w.Reserved(t, "season", subscriptionLine())
+	seats, places := single.Kept(), subscriber.Kept()
+	must(t, single.CancelEvent(ctx, single.Core, event, time.Hour))
+	single.TriesAgain()
+	keepsPlaces(single, seats)
+	must(t, w.DB.ExecTx(`update cancelled_events set due = 1`))
+	single.CancelledEvents().Run(ctx, event)
+	single.Queue().Run(ctx, single.ID)
+	single.Queue().Run(ctx, subscriber.ID)
+	single.Has("unreserved 0", 0).IsUndone(client.CodeEventCancelled)
+	if ids, err := single.ReservedFor(ctx, event); err != nil || !slices.Equal(ids, []string{single.ID}) {
+		t.Errorf("staff are to call %q: %v", ids, err)
+	}
+	single.Settles().Has("", 0)
+	keepsPlaces(subscriber, slices.DeleteFunc(places, func(place string) bool { return strings.HasPrefix(place, event) }))
+	if p := subscriber.PaysCash().Now(); p.Amount != 10000 || !p.IsSeason() {
+		t.Errorf("the other evenings cost %d", p.Amount)
+	}
+}
+
+func TestReservationSharesItsCodeAndKeepsNoGiftCard(t *testing.T) {
+	w, ctx := saletest.NewWorld(t), t.Context()
+	putDates(w, t)
+	c := w.StaffCart(t, "p", saletest.BestOf(seagull, 3))
+	code := w.Code(t, "HALF", codes.Code{Percent: 50_00})
+	card, err := codes.Find(ctx, w.DB, w.GiftCardOf(t, 1000))
+	must(t, err, c.UseCode(ctx, c.Now(), code), c.PayByGiftCard(c.ID, card.Text, "olga"))
+	must(t, c.Reserve(ctx, c.Now(), saletest.Ann, 0, nil), w.DB.ExecTx(`update codes set until = 1 where code = $1`, code))
+	if left := c.Now().ToPay(); left != 9350 {
+		t.Errorf("%d are left to pay", left)
+	}
+	first, rest := c.SplitsOff(1).PaysCash().Now(), c.PaysCash().Now()
+	used, err := codes.Find(ctx, w.DB, code)
+	if err != nil || first.Amount != 3000 || rest.Amount != 6350 || used.Used != 3 {
+		t.Errorf("the parts cost %d and %d with %+v: %v", first.Amount, rest.Amount, used, err)
+	}
+}
+
+func withLink(w *saletest.World, t *testing.T, id string) *saletest.Counter {
+	c := w.StaffCart(t, id, saletest.BestOf(shoptest.Event, 2))
+	must(t, c.CheckoutFor(t.Context(), c.Now(), saletest.Ann, nil, saletest.ByOlga))
+	return c
+}
+
+func TestALinkIsNeverPaidTwice(t *testing.T) {
+	w, ctx := saletest.NewWorld(t), t.Context()
+	for name, do := range map[string]func(*sale.Sale, string) error{
+		"take":    func(s *sale.Sale, id string) error { return s.TakeToTill(ctx, id) },
+		"release": func(s *sale.Sale, id string) error { return s.Release(ctx, id, nil) },
+	} {
+		c := withLink(w, t, name+" late")
+		c.Bank.Pay(c.Now().Payment, fakestripe.Good)
+		if err := do(c.Sale, c.ID); !errors.Is(err, sale.ErrPaid) || c.Finish(t, c.ID).Captured != 10000 {
+			t.Errorf("%s: %v", c.ID, err)
+		}
+		c = withLink(w, t, name)
+		page := c.Now().Payment
+		must(t, do(c.Sale, c.ID))
+		if c.Bank.Pay(page, fakestripe.Good) {
+			t.Errorf("%s has left the payment page open", name)
+		}
+	}
+	c := withLink(w, t, "online after all")
+	must(t, c.TakeToTill(ctx, c.ID))
+	atTill := c.Now()
+	c.Buys()
+	must(t, c.CheckoutFor(ctx, atTill, saletest.Ann, saletest.Cash(atTill), saletest.ByOlga))
+	if p := c.Now(); p.Captured != 10000 || len(p.Payments) > 0 {
+		t.Errorf("it was paid with %d and %+v", p.Captured, p.Payments)
+	}
+}

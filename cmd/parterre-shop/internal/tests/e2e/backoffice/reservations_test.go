@@ -1,0 +1,115 @@
+package backoffice
+
+import (
+	"net/http"
+	"slices"
+	"testing"
+
+	"golang.org/x/net/html"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
+)
+
+func TestReservationsAtTheTill(t *testing.T) {
+	h := e2e.OpenTill(t)
+	b := h.Olga
+	b.HoldsAt(e2e.Tempest, "4")
+	seats := h.HeldSeats(t, e2e.Tempest)
+	b.Press("Reserve")
+	b.PressRefused("Keep the seats", http.StatusUnprocessableEntity, "name is missing")
+	b.Fills("Name", "Heidi Muster", "Telephone", "044 000 01 23", "Keep until", "2099-01-01T19:00")
+	b.PressRefused("Keep the seats", http.StatusUnprocessableEntity, "until the performance begins")
+	b.Fill("Keep until", "")
+	b.Press("Keep the seats")
+	b.Reads("Reserved until", "4 seats")
+	h.BooksAgree()
+	b.Open("/staff/events/" + e2e.Tempest + "/cancel")
+	b.Reads("044 000 01 23")
+
+	opensReservation(b, "Heidi Muster")
+	b.Reads("044 000 01 23", "4 tickets")
+	b.Enters("2*1")
+	b.Press("Clear cart")
+	opensReservation(b, "Heidi Muster")
+	b.Enters("1")
+	held := h.HeldSeats(t, e2e.Tempest)
+	if len(held) != 7 || slices.ContainsFunc(seats, func(seat string) bool { return !slices.Contains(held, seat) }) {
+		t.Fatalf("%q were reserved, and %q are held", seats, held)
+	}
+	b.Use(controlsNamed(b, "drop")[6])
+	b.PressRefused("Pay ticked seats", http.StatusUnprocessableEntity, "Tick the seats")
+	for _, box := range controlsNamed(b, "tick")[:2] {
+		box.Attr = append(box.Attr, html.Attribute{Key: "checked"})
+	}
+	b.PressRefused("Cash", http.StatusUnprocessableEntity, "Some seats are ticked")
+	b.Press("Pay ticked seats")
+	b.Reads("Heidi Muster", "2 tickets")
+	b.Press("Cash")
+	b.AwaitsSale("150.00")
+	b.Press("The order")
+	b.Reads("Heidi Muster")
+
+	opensReservation(b, "4 seats")
+	b.Press("Release")
+	b.Press("Yes, release them")
+	b.Reads("Seats released")
+	if held := h.HeldSeats(t, e2e.Tempest); len(held) > 0 || h.SoldAt(t, e2e.Tempest) != 2 {
+		t.Errorf("%q are still held", held)
+	}
+	h.BooksAgree()
+}
+
+func controlsNamed(b *e2e.PlainBrowser, want string) []*html.Node {
+	return b.All(func(n *html.Node) bool {
+		name, _ := e2e.Attribute(n, "name")
+		return name == want
+	})
+}
+
+// opensReservation opens the only reservation of The Tempest, whose button has a text.
+func opensReservation(b *e2e.PlainBrowser, text string) {
+	b.T.Helper()
+	b.Open("/staff/sell?date=" + e2e.Tempest)
+	b.Reads("Reservations", text)
+	b.Use(controlsNamed(b, "take")[0])
+}
+
+func TestTwoTillsOnOneReservation(t *testing.T) {
+	h := e2e.OpenTill(t)
+	first := h.Olga
+	id := first.HoldsAt(e2e.Tempest, "3")
+	first.Press("Reserve")
+	first.Fill("Name", "Heidi Muster")
+	first.Press("Keep the seats")
+	opensReservation(first, "3 seats")
+	second := first.Tab(h.Street, "/staff/sell?cart="+id)
+	first.Use(controlsNamed(first, "drop")[0])
+	second.PressRefused("Cash", http.StatusConflict, "hand it back")
+
+	third, again := first.Tab(h.Street, "/staff/sell?cart="+id), first.Named("Cash")
+	first.Press("Cash")
+	first.Use(again)
+	first.AwaitsSale("Paid CHF")
+	second.PressRefused("Cash", http.StatusConflict, "hand it back")
+	third.PressRefused("Release", http.StatusConflict, "paid already")
+	h.Becomes(t, 15350, `select sum(amount) from payments`)
+}
+
+func TestALinkIsTakenOrReleasedOnItsPage(t *testing.T) {
+	h := e2e.OpenTill(t)
+	b := h.Olga
+	b.HoldsAt(e2e.Tempest, "2")
+	b.SendsLink("Name", "Heidi Muster", "Email", "heidi@buyer.example")
+	b.Press("Take CHF 153.50")
+	b.Press("Clear cart")
+	opensReservation(b, "Heidi Muster")
+	b.Press("Card")
+	b.AwaitsSale("Paid CHF")
+	h.Mail(t, "heidi@buyer.example", "Your tickets")
+
+	b.HoldsAt(e2e.Tempest, "1")
+	b.SendsLink("Name", "Ben Muster")
+	b.Press("Release")
+	b.Press("Yes, release them")
+	b.Reads("has released these seats")
+}
