@@ -15,6 +15,8 @@ func TestDataOfPeopleWhoNeverBoughtExpires(t *testing.T) {
 		`insert into purchases (purchase, step, due, created, event, request, sold_at) values
 			('lost', 'failed', null, 1, '', '', 0), ('late', 'failed', null, 9, '', '', 0),
 			('open', 'settle', 1, 1, '', '', 0), ('sold', 'done', null, 1, '', '', 2)`,
+		`insert into purchases (purchase, step, due, created, event, request, reserved_until) values
+			('kept', 'cart', 9, 1, '', '', 9), ('lapsed', 'failed', null, 1, '', '', 9)`,
 		`insert into people (purchase, name, mail, mail_hash) select purchase, 'x', 'x', 'x' from purchases`,
 		`insert into name_words (word, purchase) select 'x', purchase from people`,
 		`insert into staff_actions (action, purchase, at, who, what, why) select purchase, purchase, 1, '', '', 'x'
@@ -36,9 +38,9 @@ func TestDataOfPeopleWhoNeverBoughtExpires(t *testing.T) {
 		t.Fatal(err)
 	}
 	for query, want := range map[string][]string{
-		`select purchase from people order by 1`:                              {"late", "open", "sold"},
-		`select purchase from name_words order by 1`:                          {"late", "open", "sold"},
-		`select purchase from staff_actions where length(why) > 0 order by 1`: {"late", "open", "sold"},
+		`select purchase from people order by 1`:                              {"kept", "lapsed", "late", "open", "sold"},
+		`select purchase from name_words order by 1`:                          {"kept", "lapsed", "late", "open", "sold"},
+		`select purchase from staff_actions where length(why) > 0 order by 1`: {"kept", "lapsed", "late", "open", "sold"},
 		`select subscriber from subscribers order by 1`:                       {"new", "waits"},
 		`select notice from notices order by 1`:                               {"unsent", "young"},
 	} {

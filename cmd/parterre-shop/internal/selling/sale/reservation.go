@@ -28,6 +28,7 @@ var (
 	ErrReserved         = errors.New("sale: this cannot be done with a reservation")
 	ErrReservedExchange = errors.New("sale: an exchange cannot be part of a reservation")
 	ErrMayNotReserve    = errors.New("sale: the shop's key lacks the role box_office, so it cannot keep places")
+	ErrCancelling       = errors.New("sale: a performance of the reservation is being cancelled")
 	ErrPaid             = errors.New("sale: the purchase is paid, or its payment is under way")
 )
 
@@ -186,6 +187,11 @@ func (s *Sale) closeLink(ctx context.Context, id string, write func(*sql.Tx) err
 		return ErrNoCart
 	case p.Step == Cart && !p.Busy:
 		return nil
+	case p.IsReserved() && !p.Busy:
+		if dates, err := s.readSchedule(ctx, p); err != nil || dates.isCancelling {
+			return cmp.Or(err, ErrCancelling)
+		}
+		return ErrBusy
 	case BeforeConfirm.Has(p.Step):
 		return ErrBusy
 	}

@@ -34,7 +34,7 @@ var (
 type schedule struct {
 	begins       int64    // the first performance that is not off; 0 = none has a date
 	off          []string // deleted, or cancelled for good
-	hasCancelled bool     // for good or not
+	isCancelling bool     // an event is cancelled, and staff can still undo that
 }
 
 // readSchedule reads the events of a purchase. The beginnings of add-ons do not count, as in cutoffOf.
@@ -44,9 +44,9 @@ func (s *Sale) readSchedule(ctx context.Context, p *Purchase) (dates schedule, _
 			e, err := s.Core.Event(ctx, key, client.Strong())
 			isOff := client.CodeOf(err) == client.CodeUnknownEvent
 			if err == nil && e.State == stateCancelled { // staff can undo that until its orders are cancelled
-				dates.hasCancelled = true
 				err = s.Store.QueryRowContext(ctx, `select not exists (select 1 from cancelled_events
 					where event = $1 and due is not null)`, key).Scan(&isOff)
+				dates.isCancelling = dates.isCancelling || !isOff
 			}
 			switch {
 			case isOff:
@@ -69,7 +69,7 @@ func (s *Sale) DeadlineFor(ctx context.Context, p *Purchase, wanted int64) (unti
 	until = cmp.Or(wanted, usualDeadline(dates.begins, now))
 	switch {
 	case err != nil:
-	case dates.hasCancelled || dates.begins != 0 && dates.begins <= now:
+	case dates.isCancelling || len(dates.off) > 0 || dates.begins != 0 && dates.begins <= now:
 		err = ErrBegun
 	case until <= now:
 		err = ErrDeadlinePassed

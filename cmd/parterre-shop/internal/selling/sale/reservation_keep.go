@@ -32,6 +32,15 @@ func wakeReservationsOf(event string) func(*sql.Tx) error {
 	return wakeReservations(HasDate("$1"), event)
 }
 
+// followChange wakes reservations after a change of their event: all of them if it is cancelled, and else those that
+// wait for its cancellation to be undone.
+func followChange(tx *sql.Tx, c *client.Change) error {
+	if c.Settings != nil && c.Settings.State == stateCancelled {
+		return wakeReservationsOf(c.Event)(tx)
+	}
+	return wakeReservations(`step = '`+Hold+`' and `+HasDate("$1"), c.Event)(tx)
+}
+
 // checkAgain returns the step that checks a reservation. From now on, no button of a till chooses its seats anew.
 func (p *Purchase) checkAgain() jobs.Next {
 	for _, l := range p.Lines {
@@ -46,6 +55,8 @@ func (s *Sale) keepReserved(ctx context.Context, p *Purchase) (next jobs.Next, _
 	switch {
 	case err != nil:
 		return next, err
+	case dates.isCancelling: // the core has ended its holds there. Either outcome wakes it
+		return jobs.Next{Step: Hold, Wait: time.Hour, Write: p.hurryIfStale()}, nil
 	case dates.begins != 0 && dates.begins != p.reservedFor:
 		p.follow(dates.begins, jobs.Now())
 		return jobs.Next{Step: Hold, Write: p.reserve(p.ReservedUntil, p.reservedFor)}, nil
@@ -77,11 +88,8 @@ func (s *Sale) keepLine(ctx context.Context, p *Purchase, l *Line, off []string)
 			err = s.releasePart(ctx, l, part)
 		}
 	}
-	for i := 0; i < len(left) && err == nil; i++ {
-		if _, err = s.Core.GetHold(ctx, left[i].Event, left[i].Hold); IsRefusal(err) {
-			l.leaveGroup(p)
-			err = s.holdAgain(ctx, p, l, &left[i])
-		}
+	if err == nil {
+		err = s.retakeLost(ctx, p, l, left)
 	}
 	l.setParts(left)
 	if isHopeless(err) {
@@ -106,11 +114,26 @@ func (s *Sale) releasePart(ctx context.Context, l *Line, part Part) (err error) 
 	return err
 }
 
-// leaveGroup prepares a season for being held date by date, since a group's hold cannot override the rules of a sale.
-func (l *Line) leaveGroup(p *Purchase) {
-	if l.Season.Hold != "" {
-		l.Season.Hold, l.Buyer = "", p.seasonBuyer()
+// retakeLost replaces the lost holds among some parts of a line. A group that has lost a hold is released, and held date
+// by date, since a group's hold cannot override the rules of a sale.
+func (s *Sale) retakeLost(ctx context.Context, p *Purchase, l *Line, parts []Part) error {
+	for i, part := range parts {
+		_, err := s.Core.GetHold(ctx, part.Event, part.Hold)
+		if IsRefusal(err) && l.Season.Hold != "" {
+			if err := s.releasePart(ctx, l, part); err != nil {
+				return err
+			}
+			l.Season.Hold, l.Buyer = "", p.seasonBuyer()
+			return s.retakeLost(ctx, p, l, parts)
+		}
+		if IsRefusal(err) {
+			err = s.holdAgain(ctx, p, l, &parts[i])
+		}
+		if err != nil {
+			return err
+		}
 	}
+	return nil
 }
 
 func (l *Line) setParts(parts []Part) {

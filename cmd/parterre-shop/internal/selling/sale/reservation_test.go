@@ -157,16 +157,30 @@ func TestReservationTakesLostSeatsAgainOrTellsStaff(t *testing.T) {
 }
 
 func TestReservationEndsOnlyWithACancellationForGood(t *testing.T) {
-	w, ctx, event := saletest.NewWorld(t), t.Context(), shoptest.Season[0]
+	w, ctx, event := saletest.NewWorld(t), t.Context(), shoptest.Season[1]
 	single, subscriber := w.Reserved(t, "single", saletest.BestOf(event, 2)), w.Reserved(t, "season", subscriptionLine())
 	seats, places := single.Kept(), subscriber.Kept()
 	must(t, single.CancelEvent(ctx, single.Core, event, time.Hour))
-	single.TriesAgain()
+	follow := func() {
+		(&saletest.Storm{World: w, T: t, Ctx: ctx, Sale: single.Sale}).Copy()
+		single.Queue().Run(ctx, single.ID)
+		single.Queue().Run(ctx, subscriber.ID)
+	}
+	follow()
+	if err := single.TakeToTill(ctx, single.ID); !errors.Is(err, sale.ErrCancelling) {
+		t.Error(err)
+	}
+	_, err := single.Core.PatchEvent(ctx, event, client.Settings{State: "on_sale"})
+	must(t, err)
+	follow()
 	keepsPlaces(single, seats)
+	keepsPlaces(subscriber, places)
+
+	must(t, single.CancelEvent(ctx, single.Core, event, time.Hour))
+	follow()
 	must(t, w.DB.ExecTx(`update cancelled_events set due = 1`))
 	single.CancelledEvents().Run(ctx, event)
-	single.Queue().Run(ctx, single.ID)
-	single.Queue().Run(ctx, subscriber.ID)
+	follow()
 	single.Has("unreserved 0", 0).IsUndone(client.CodeEventCancelled)
 	if ids, err := single.ReservedFor(ctx, event); err != nil || !slices.Equal(ids, []string{single.ID}) {
 		t.Errorf("staff are to call %q: %v", ids, err)

@@ -241,7 +241,7 @@ func (s *Sale) Follow(ctx context.Context, tx *sql.Tx, changes []client.Change) 
 		case client.ChangeOrderCancelled, client.ChangeOrderChanged, client.ChangeOrderMoved:
 			err = settleAgain(ctx, tx, c.Reference, c.Buyer) // the payer and the owner of the tickets
 		case client.ChangeEventChanged:
-			err = settleOldCodes(ctx, tx, c.Event)
+			err = errors.Join(settleOldCodes(ctx, tx, c.Event), followChange(tx, c))
 		}
 		if err != nil {
 			return err

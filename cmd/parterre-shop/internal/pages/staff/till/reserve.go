@@ -34,6 +34,8 @@ func reservationRefusal(err error) error {
 		return desk.Invalid("This cart is a reservation now. It is paid at the till or by invoice.")
 	case errors.Is(err, sale.ErrMayNotReserve):
 		return desk.Invalid("The shop’s key lacks the role box_office, so it cannot keep seats. Ask your operator.")
+	case errors.Is(err, sale.ErrCancelling):
+		return desk.Invalid("A performance of this reservation is being cancelled. Its seats are released unless that is undone.")
 	case errors.Is(err, sale.ErrPaid):
 		return errPaid
 	case errors.Is(err, sale.ErrNoCart):

@@ -17,9 +17,11 @@ func TestReservationsAtTheTill(t *testing.T) {
 	seats := h.HeldSeats(t, e2e.Tempest)
 	b.Press("Reserve")
 	b.PressRefused("Keep the seats", http.StatusUnprocessableEntity, "name is missing")
-	b.Fills("Name", "Heidi Muster", "Telephone", "044 000 01 23", "Keep until", "2099-01-01T19:00")
+	b.Fills("Name", "Heidi Muster", "Telephone", "044 000 01 23", "Keep until", "1 January 2099, 19:00")
 	b.PressRefused("Keep the seats", http.StatusUnprocessableEntity, "until the performance begins")
-	b.Fill("Keep until", "")
+	b.Press("Back to the cart")
+	b.Press("Reserve")
+	b.Fills("Name", "Heidi Muster", "Telephone", "044 000 01 23")
 	b.Press("Keep the seats")
 	b.Reads("Reserved until", "4 seats")
 	h.BooksAgree()
@@ -86,7 +88,7 @@ func TestTwoTillsOnOneReservation(t *testing.T) {
 	first.Use(controlsNamed(first, "drop")[0])
 	second.PressRefused("Cash", http.StatusConflict, "hand it back")
 
-	third, again := first.Tab(h.Street, "/staff/sell?cart="+id), first.Named("Cash")
+	third, again := first.Tab(h.Street, "/staff/sell?cart="+id), controlsNamed(first, "pay")[0]
 	first.Press("Cash")
 	first.Use(again)
 	first.AwaitsSale("Paid CHF")
