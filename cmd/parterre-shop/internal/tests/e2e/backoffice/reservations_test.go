@@ -49,9 +49,8 @@ func TestReservationsAtTheTill(t *testing.T) {
 	b.Press("Cash")
 	b.AwaitsSale("150.00")
 	b.Press("The order")
-	b.Reads("Heidi Muster")
-
-	opensReservation(b, "4 seats")
+	b.Press("Heidi Muster")
+	b.Press("Take CHF 303.50")
 	b.Press("Release")
 	b.Press("Yes, release them")
 	b.Reads("Seats released")
