@@ -2,6 +2,7 @@ package demodata
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
@@ -21,6 +22,9 @@ func addReservation(ctx context.Context, shop *sale.Sale) error {
 	p, err := holdPair(ctx, shop, reservedEvent)
 	if err == nil {
 		err = shop.Reserve(ctx, p, caller.Person(), 0, &orderhistory.Action{Who: "example", What: "Reserved"})
+	}
+	if errors.Is(err, sale.ErrBegun) { // the example may be dated in the past
+		err = shop.LeaveCart(ctx, p.ID)
 	}
 	if err != nil {
 		return fmt.Errorf("the example's reservation: %w", err)

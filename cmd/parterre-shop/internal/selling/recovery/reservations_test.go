@@ -29,6 +29,8 @@ func (d *disaster) keepsReserved(want map[*saletest.Counter][]string) {
 
 func TestReservationsOutliveAnOlderCluster(t *testing.T) {
 	d := newDisaster(t)
+	_, err := d.Sale.Core.PatchEvent(t.Context(), shoptest.Event, saletest.OrderFee)
+	must(t, err)
 	split, shrunk := d.reserves("split", 4), d.reserves("shrunk", 3)
 	d.backUpCluster()
 	paid, unpaid, later := split.SplitsOff(2).PaysCash(), shrunk.SplitsOff(1), d.reserves("later", 2)
@@ -40,6 +42,7 @@ func TestReservationsOutliveAnOlderCluster(t *testing.T) {
 	d.recover(recovery.ErrOlderCluster)
 	d.keepsReserved(want)
 	d.Finish(t, paid.ID)
+	paid.Has("", 0)
 	if tickets := d.TicketsOf(t, paid.ID); len(tickets) != 2 || !d.isValid(tickets[0]) {
 		t.Errorf("the paid seats have %+v", tickets)
 	}

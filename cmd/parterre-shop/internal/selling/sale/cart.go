@@ -146,7 +146,8 @@ func (s *Sale) shareFee(ctx context.Context, p *Purchase, held holds) error {
 		}
 	}
 	for _, l := range p.Lines {
-		l.NoFee = fees[l] > 0 && (p.Request.WaivesFee || l != bearer && !l.IsSeason()) && s.MayWaive != nil
+		isWaived := fees[l] > 0 && (p.Request.WaivesFee || l != bearer && !l.IsSeason())
+		l.NoFee = (isWaived || l.IsSplitOff) && s.MayWaive != nil
 		if l.NoFee {
 			if l.NoFee, err = s.MayWaive(ctx); err != nil {
 				return err

@@ -78,6 +78,9 @@ type Line struct {
 	// IsNew says that the shop has not seen the hold yet. It may be another buyer's, so it must not be released.
 	IsNew     bool `json:"new,omitempty"`
 	IsLeaving bool `json:"leaving,omitempty"` // the step Hold is to release it
+	// IsSplitOff says that another line has kept its fees per order. The core shows none, but would charge them again
+	// for a new hold or after a recovery.
+	IsSplitOff bool `json:"split,omitempty"`
 
 	Season   Season         `json:"season,omitzero"`    // what is held at other events with it
 	Places   []client.Place `json:"places,omitempty"`   // at their list prices

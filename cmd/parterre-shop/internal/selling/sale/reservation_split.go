@@ -184,6 +184,7 @@ func (s *Sale) shrinkLine(ctx context.Context, l *Line, gone []client.Place, key
 func (s *Sale) splitLine(ctx context.Context, l *Line, places []client.Place, into *Purchase, key string) error {
 	moved, parts := *l, l.Parts()
 	moved.Places, moved.Buyer, moved.AtCounter, moved.With = places, "", "", ""
+	moved.IsSplitOff = l.IsSplitOff || len(l.Places) > 0
 	moved.Season = Season{Others: l.Season.Others}
 	if l.IsSeason() {
 		moved.Buyer = into.seasonBuyer()
