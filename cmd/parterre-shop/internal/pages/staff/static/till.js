@@ -198,7 +198,7 @@ onSubmit(form, (e, pressed) => {
   const link = /** @type {HTMLButtonElement | null} */ (dialog.querySelector('[value=link]')); // it takes no money
   if (text || button.id !== 'enter') ask(button, text);
   else if (document.activeElement === field('seek')) ask(/** @type {HTMLButtonElement} */ (document.getElementById('search')));
-  else if (document.activeElement === field('phone')) field('reserve')?.click();
+  else if (document.activeElement === field('phone')) ask(/** @type {HTMLButtonElement} */ (dialog.querySelector('[name=reserve]')));
   else if (link && document.activeElement === field('mail')) ask(link);
 });
 
