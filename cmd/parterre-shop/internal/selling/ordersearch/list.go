@@ -23,7 +23,7 @@ const (
 	Unpaid   State = "unpaid" // it waits for its link, for a bank, or for money that its buyer owes
 )
 
-// Filter chooses orders. Carts and purchases that came to nothing are no orders.
+// Filter chooses orders. Carts, purchases that came to nothing and imports that were taken back are no orders.
 type Filter struct {
 	Events scope.Names // must include all events of an order
 	Event  string      // "" = any
@@ -79,6 +79,10 @@ const orderTime = `case p.sold_at when 0 then p.created else p.sold_at end`
 // awaitsProvider matches an order that waits for its link or for a bank. A buyer who is paying online has no order yet.
 const awaitsProvider = `p.due is not null and (p.step = 'arriving' or p.step = 'pay' and p.request like '%"staff":true%')`
 
+// isTakenBack is [sale.Purchase.IsTakenBack] for a listed order. As a subquery it reads only the rows that meet the
+// other conditions.
+const isTakenBack = `(select t.request from purchases t where t.purchase = listed.purchase) like '%"taken_back":true%'`
+
 // candidates returns the newest orders first. Each kind of order is read through its own index.
 func (f *Filter) candidates(ctx context.Context, s *store.Store) (all []candidate, err error) {
 	add := func(found []candidate, failure error) { all, err = append(all, found...), cmp.Or(err, failure) }
@@ -128,6 +132,6 @@ func (f *Filter) read(ctx context.Context, s *store.Store, query string, values 
 		}
 	}
 	return store.All(s.Rows(ctx, `select purchase, at from (`+query+`) listed
-		where at >= $1 and at < $2 and (`+inScope+`) order by at desc limit $3`, values...),
+		where at >= $1 and at < $2 and (`+inScope+`) and not (`+isTakenBack+`) order by at desc limit $3`, values...),
 		func(c *candidate) []any { return []any{&c.id, &c.atMillis} })
 }
