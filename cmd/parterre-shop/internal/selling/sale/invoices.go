@@ -168,9 +168,10 @@ func (s *Sale) writeAddress(tx *sql.Tx, id string, to *remittance.Address) error
 // ErrNoInvoice says that a purchase cannot get an invoice.
 var ErrNoInvoice = errors.New("sale: nothing was sold to this buyer")
 
-// CanGetInvoice reports whether [Sale.AskForInvoice] would write an invoice.
+// CanGetInvoice reports whether [Sale.AskForInvoice] would write an invoice. The old system has stated the VAT of an
+// imported order, and VAT that is stated twice may be owed twice.
 func (p *Purchase) CanGetInvoice() bool {
-	return p.Billing == "" && p.SoldAt > 0 && p.Payer == "" && p.Taken() > 0 && len(p.Bill) > 0
+	return p.Billing == "" && p.SoldAt > 0 && p.Payer == "" && p.Taken() > 0 && len(p.Bill) > 0 && !p.IsPaidBefore()
 }
 
 // AskForInvoice writes an invoice for a purchase that was paid in another way. Later changes get credit notes.

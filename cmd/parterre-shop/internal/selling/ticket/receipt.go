@@ -12,8 +12,10 @@ import (
 )
 
 // HasReceipt reports whether an order was paid by its owner, even if all was refunded since. Tickets that were passed
-// on have no receipt.
-func (o *Order) HasReceipt() bool { return o.Taken() > 0 && (len(o.Bill) > 0 || o.SoldAt > 0) }
+// on have no receipt, and an imported order has one only if more was paid for it here.
+func (o *Order) HasReceipt() bool {
+	return o.Taken() > o.Payments.By(sale.Opening) && !o.IsTakenBack() && (len(o.Bill) > 0 || o.SoldAt > 0)
+}
 
 // HasReceiptWithTickets reports whether the file of [Maker.PDF] has the receipt. Gift cards alone come without it,
 // since they are given away.
@@ -163,6 +165,9 @@ func (m *Maker) drawReceipt(ctx context.Context, s *sheets, o *Order) error {
 	line(heading, true, o.Total(), o.T("total"))
 	if o.Discount > 0 {
 		line(body-1, false, o.Discount, o.T("receipt_discount"))
+	}
+	if o.IsPaidBefore() { // the old system has stated its VAT
+		return nil
 	}
 	for _, tax := range o.Bill.Taxes() {
 		line(body-1, false, tax.Amount, o.T("vat", o.TaxRate(tax.Rate)))
