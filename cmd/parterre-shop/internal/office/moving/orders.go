@@ -180,11 +180,12 @@ var refusals = map[string]i18n.Label{
 	client.CodeSeatUnavailable: "A seat of this order is not free any more.",
 	client.CodeNotEnoughSeats:  "There are not enough free seats.",
 	client.CodeNotAllowed:      "The shop’s own API key needs the role box_office to import orders.",
-	sale.ReasonBelowFee:        "A price is too low to include the performance’s fee per ticket.",
 	sale.ReasonCartFull:        "This order has too many performances. Split it into several orders.",
 	sale.ReasonTooMany:         "This order has too many tickets for one performance. Split it into several orders.",
 	sale.ReasonCurrency:        "The performances of this order are sold in different currencies.",
 	sale.ReasonTooOften:        "This order was taken back too often. Give it another order number.",
+	sale.ReasonBelowFee: "A price is too low to include the performance’s fee per ticket. " +
+		"Remove that fee under Prices, import the file, and enter the fee again.",
 }
 
 // noteRefusal fails an item for an error that concerns only its order, and returns any other error.

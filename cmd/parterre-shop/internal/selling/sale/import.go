@@ -170,9 +170,12 @@ func (s *Sale) awaitImport(ctx context.Context, id string) (*Purchase, error) {
 }
 
 // completeBuyer gives a purchase the details that its buyer lacks, as after a recovery. An address that staff have
-// corrected never comes back.
+// corrected never comes back, and a reservation that they have given to another person gets nothing.
 func (s *Sale) completeBuyer(p *Purchase, old Person) error {
 	has, err := s.BuyerOf(p)
+	if !p.IsPaidBefore() && has.Name != "" && has.Name != old.Name {
+		return err
+	}
 	if p.Edition != "" {
 		old.Mail = ""
 	}

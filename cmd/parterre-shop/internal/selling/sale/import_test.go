@@ -410,3 +410,23 @@ func TestTheImportOfAReservationIsKilledAtEveryCall(t *testing.T) {
 		h.hasRows(0, "people")
 	}
 }
+
+func TestAnImportedReservationForAnotherPersonGetsNoOldAddress(t *testing.T) {
+	h := openNewHouse(t)
+	o, friend := h.unpaidSubscriber("1", 2), sale.Person{Name: "Frida Friend"}
+	c := h.Imports(t, o)
+	must(t, h.Sale.Reserve(t.Context(), c.Now(), friend, o.ReserveUntil, saletest.ByOlga))
+	h.skips(o)
+	if who, err := h.Sale.BuyerOf(c.Now()); err != nil || who != friend {
+		t.Errorf("it is reserved for %+v, %v", who, err)
+	}
+}
+
+func TestAPriceBelowTheFeeIsImportedWithoutTheFeeAndRefundedAsPaid(t *testing.T) {
+	h := openNewHouse(t)
+	h.patch("a", client.Settings{Fees: []client.Fee{}})
+	c := h.Imports(t, saletest.OldOrder("1", saletest.OldSeat("a", "A-1-1", 150), saletest.OldSeat("a", "A-1-2", 100)))
+	h.patch("a", client.Settings{Fees: []client.Fee{{Key: "system", Per: "ticket", Amount: 200, PaidOnly: true}}})
+	c.ReturnsAt(150)
+	h.Has(c, 1, 0, 0, "give_back 150")
+}
