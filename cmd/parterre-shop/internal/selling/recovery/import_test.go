@@ -60,6 +60,19 @@ func TestAnImportedCardThatTheDatabaseLacksStaysSpent(t *testing.T) {
 	}
 }
 
+func TestAnImportedCardWhoseNewCodeTheDatabaseLacksStaysSpent(t *testing.T) {
+	d := newDisaster(t)
+	_, err := codes.ImportCard(t.Context(), d.DB, &codes.OldCard{Text: "1042", Currency: "CHF", Import: "cards", Balance: 5000})
+	must(t, err)
+	card, err := d.Sale.LookUpCode(t.Context(), "1042")
+	must(t, err)
+	d.backUpDatabase()
+	d.spends("p", d.replaces(card).ID, 2000)
+	d.restoreDatabase()
+	d.recover(sale.ErrOlderDatabase)
+	d.reads("3000", `select balance from codes where code = $1`, d.replaces(card).ID)
+}
+
 func TestAnImportThatTheClusterLacksIsSoldAgain(t *testing.T) {
 	d := newDisaster(t)
 	o := saletest.OldOrder("1", saletest.OldSeat("a", "A-1-1", 3333), d.OldSubscriber(t, 2, "A-1-1", 2001))
