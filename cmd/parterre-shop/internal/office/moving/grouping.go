@@ -179,7 +179,8 @@ func identityOf(row *movefile.Row) string {
 // failRepeats fails the orders that share a seat or a barcode at a performance. Nothing says which of them is right.
 func (g *grouping) failRepeats() {
 	const sameSeat, sameCode i18n.Label = "Row %s has the same seat at the same performance.",
-		"Row %s has the same barcode at the same performance. Each ticket needs its own."
+		"Row %s has the same barcode at the same performance. Each ticket needs its own. " +
+			"Capitals, spaces and leading zeros make no difference."
 	seats, codes := claims{}, claims{}
 	for _, o := range g.groups {
 		for _, t := range o.tickets {

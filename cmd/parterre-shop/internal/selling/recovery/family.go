@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/barcodes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
@@ -357,6 +358,9 @@ func (f *lostFamily) write(ctx context.Context) error {
 		with.Orders = append(with.Orders, &own)
 	}
 	return f.repair.ReplaceTickets(ctx, with, func(tx *sql.Tx) error {
-		return endInCopy(ctx, tx, f.event, f.tickets, with.NewNames)
+		if err := endInCopy(ctx, tx, f.event, f.tickets, with.NewNames); err != nil {
+			return err
+		}
+		return barcodes.Table{Store: f.sale.Store}.Rename(ctx, tx, f.event, with.NewNames)
 	})
 }

@@ -19,6 +19,9 @@ const (
 	whyReservations = string(i18n.Label(
 		"Reservations that were made since the backup are lost, and their seats go back on sale within a day. " +
 			"Enter those that you know of again."))
+	whyImport = string(i18n.Label(
+		"Imported orders have lost their names and old barcodes. Before the doors open, import the same files again " +
+			"under Settings, Move in."))
 	whyInvoice = string(i18n.Label(
 		"The address and the wording of this invoice were lost. File the copy that was sent, or correct the " +
 			"invoice’s address, which writes a new one. If the order has no email address, enter one with Resend: " +
@@ -75,6 +78,12 @@ func AreLettersPaused(ctx context.Context, db *store.Store) (are bool, err error
 // tell opens a case about a purchase.
 func (r *Repair) tell(p *Purchase, name, why string) func(*sql.Tx) error {
 	return p.newCase(CaseRestored, fmt.Sprint(name, ".", r.since), p.Amount, why).open
+}
+
+// askToImportAgain opens one case for all imported orders that the database lacked.
+func (r *Repair) askToImportAgain(tx *sql.Tx) error {
+	c := &Case{ID: fmt.Sprint(CaseRestored, ".import.", r.since), Kind: CaseRestored, Detail: whyImport}
+	return c.open(tx)
 }
 
 // ReportLostOwner opens a case about a purchase whose tickets were passed on to somebody whose address is lost.
