@@ -140,6 +140,8 @@ const withBarcodes = names => ({
 
 test('an imported barcode is never guessed', async () => {
   const imported = withBarcodes({ 'y-17': 'GOOD-1', 'z-17': 'VOID-1', 'y-18': 'GOOD-1', lost: 'LOST-1' });
+  assert.equal(await resultOf('z118', withBarcodes({ y118: 'GOOD-1' })), 'garbled');
+  assert.equal(await resultOf('k7f3p9d2x8hz', withBarcodes({ k7f3p9d2x8hy: 'GOOD-1' })), 'good');
   for (const [code, result] of Object.entries({
     'Y-17': 'good', 'z-17': 'split', 'zß18': 'good', 'zß17': 'garbled', 'y-19': 'unknown_ticket', lost: 'unknown_ticket',
   })) assert.equal(await resultOf(code, imported), result, code);

@@ -12,6 +12,7 @@ import (
 type Found struct {
 	Event, Order, Ticket string
 	Owner                string // a purchase
+	IsDoubtful           bool   // the scanned text may as well be another ticket's barcode, which was not imported
 }
 
 // IsInUse reports whether any ticket has a barcode.
@@ -48,7 +49,22 @@ func (t Table) FindScanned(ctx context.Context, arrived string) ([]Found, error)
 	if err != nil || len(found) > 0 {
 		return found, err
 	}
-	return t.Find(ctx, scancode.Originals(arrived)...)
+	var likely, neighbours []string
+	for _, text := range scancode.Originals(arrived) {
+		if areNeighbours(Key(arrived), Key(text)) {
+			neighbours = append(neighbours, text)
+		} else {
+			likely = append(likely, text)
+		}
+	}
+	if found, err = t.Find(ctx, likely...); err != nil {
+		return nil, err
+	}
+	doubtful, err := t.Find(ctx, neighbours...)
+	for i := range doubtful {
+		doubtful[i].IsDoubtful = true
+	}
+	return append(found, doubtful...), err
 }
 
 // At returns the barcodes of an event by their tickets' names, as the files had them.

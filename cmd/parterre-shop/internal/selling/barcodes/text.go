@@ -25,6 +25,7 @@ var (
 var (
 	roundedNumber = regexp.MustCompile(`^\d([.,]\d+e\+?|e\+)\d+$`)
 	paddedNumber  = regexp.MustCompile(`^0+(\d{8,})$`)
+	letter        = regexp.MustCompile(`[a-z]`)
 )
 
 // Check returns an error if a text cannot be a barcode.
@@ -53,6 +54,12 @@ func Key(text string) string {
 		return r
 	}, text)
 	return paddedNumber.ReplaceAllString(key, "$1")
+}
+
+// areNeighbours reports whether two keys are short and differ only in letters, so that one system may have issued both.
+func areNeighbours(one, other string) bool {
+	const long = 12
+	return len(one) < long && letter.ReplaceAllString(one, "a") == letter.ReplaceAllString(other, "a")
 }
 
 // Digest returns the hash by which a phone without a connection recognises a barcode at an event.

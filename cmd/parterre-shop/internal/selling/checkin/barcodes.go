@@ -46,10 +46,11 @@ func (g *Gates) readBarcode(ctx context.Context, event string, s *Scan) (err err
 			names = append(names, f.Ticket)
 		}
 	}
+	isSure := func(f barcodes.Found) bool { return f.Event == event && !f.IsDoubtful }
 	switch {
-	case len(names) == 1:
+	case len(names) == 1 && slices.ContainsFunc(found, isSure):
 		s.Ticket.Ticket, s.Result, s.isGenuine = names[0], "", true
-	case len(names) > 1:
+	case len(names) > 0:
 		s.Ticket.Ticket, s.Result = "", Garbled
 	case len(marks) > 0 && s.Ticket.Ticket == "":
 		s.Result, s.Marks = OtherEvent, marks

@@ -79,6 +79,17 @@ func TestABarcodeWithTwoReadingsLetsNobodyIn(t *testing.T) {
 	h.answers("Y-100", Good)
 }
 
+// The old system may have given the other code to a refunded ticket, which was not imported.
+func TestAShortBarcodeIsNotTakenForItsNeighbour(t *testing.T) {
+	h := newHouse(t)
+	names := h.sell("anna", "", "A-1-1", "A-1-2")
+	h.brings(barcodes.New, names[0], "K7-10Y")
+	h.brings(barcodes.New, names[1], "k7f3p9d2x8hy")
+	h.answers("K7-10Z", Garbled)
+	h.answers("]C0K7-10Y", Good)
+	h.answers("k7f3p9d2x8hz", Good)
+}
+
 func TestABarcodeEndsWithItsTicket(t *testing.T) {
 	h := newHouse(t)
 	names := h.sell("anna", "", "A-1-1", "A-1-2", "A-1-3")

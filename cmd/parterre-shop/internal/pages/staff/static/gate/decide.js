@@ -112,13 +112,19 @@ const importedWith = async (list, texts) => {
   return [...new Set(digests.map(digest => list.barcodes[digest]).filter(Boolean))];
 };
 
+// areNeighbours works like the function of that name in the shop's package barcodes.
+const areNeighbours = (one, other) => one.length < 12 && one.replace(/[a-z]/g, 'a') === other.replace(/[a-z]/g, 'a');
+
 // readAny works like read, and also knows the barcodes of imported tickets, which may look like any other code.
 const readAny = async (list, tickets, code) => {
   const own = await read(list, tickets, code);
   if (!list.barcodes || own.signed && tickets.has(own.ticket)) return own;
   const exact = await importedWith(list, [code]);
-  const names = exact.length ? exact : await importedWith(list, originals(code, list.layouts));
-  if (names.length > 1) return { result: 'garbled' };
+  const readings = exact.length ? [] : originals(code, list.layouts);
+  const isDoubtful = text => areNeighbours(barcodeKey(code), barcodeKey(text));
+  const names = [...exact, ...await importedWith(list, readings.filter(text => !isDoubtful(text)))];
+  const doubtful = await importedWith(list, readings.filter(isDoubtful));
+  if (names.length > 1 || doubtful.some(name => name !== names[0])) return { result: 'garbled' };
   return tickets.has(names[0]) ? { ticket: names[0], signed: true } : own;
 };
 
