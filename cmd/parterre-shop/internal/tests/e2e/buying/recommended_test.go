@@ -48,7 +48,9 @@ func TestThreeShowsAreRecommended(t *testing.T) {
 		put(key, shows.Show{})
 	}
 	sellOut(t, h, "full")
-	e2e.WriteBuyers(t, h.DB, buyers, "a", "b", "full", "gift")
+	h.PutEvent(t, "draft", func(s *client.Settings) { s.State = "draft" })
+	h.PutEvent(t, "closed", func(s *client.Settings) { s.SaleOpensAt = new(time.Now().Add(time.Hour)) })
+	e2e.WriteBuyers(t, h.DB, buyers, "a", "b", "full", "gift", "draft", "closed")
 	e2e.WriteBuyers(t, h.DB, listing.MinBuyers, "c")
 	e2e.WriteBuyers(t, h.DB, listing.MinBuyers-1, "rare")
 	for i := range buyers { // each goes to another date
