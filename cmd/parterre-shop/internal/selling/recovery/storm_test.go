@@ -18,7 +18,7 @@ func facts(m *saletest.Storm, more ...string) map[string]bool {
 	all := map[string]bool{}
 	for _, query := range append(more,
 		`select concat_ws(' ', 'card', code, amount, balance) from codes where purchase != '' and until = 0`,
-		`select concat_ws(' ', 'imported', purchase, imported) from purchases where imported != ''`,
+		`select concat_ws(' ', 'imported', purchase, imported) from purchases where imported != '' and sold_at > 0`,
 		`select concat_ws(' ', 'opening', subject, sum(amount)) from postings where kind = 'imported'
 			group by subject having sum(amount) != 0`,
 		`select concat_ws(' ', 'counter', invoices) from shop`,

@@ -3,6 +3,7 @@ package saletest
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -10,8 +11,9 @@ import (
 )
 
 const (
-	isImported    = isSold + ` and imported != ''`
-	ledgerOpening = "equity:opening"
+	isImported     = isSold + ` and imported != ''`
+	isUnpaidImport = `step = 'cart' and imported != ''`
+	ledgerOpening  = "equity:opening"
 )
 
 // freeSeat returns the best free seat of an event.
@@ -30,11 +32,23 @@ func (m *Storm) importOrder() bool {
 		o.Places = append(o.Places, OldParking(0), OldParking(1201))
 	}
 	if m.oneIn(2) {
-		seat := fmt.Sprint("A-", 1+m.IntN(20), "-", 1+m.IntN(50))
-		o.Places = append(o.Places, m.OldSubscriber(m.T, 1+m.IntN(2), seat, 4001))
+		o.Places = append(o.Places, m.OldSubscriber(m.T, 1+m.IntN(2), m.anySeat(), 4001))
 	}
 	return m.bringIn(o)
 }
+
+// importReservation imports an unpaid ticket, and perhaps a subscription, whose seat may be taken.
+func (m *Storm) importReservation() bool {
+	event := pick(m, "opera", "play", "talk")
+	o := OldOrder(m.newID(), OldSeat(event, m.freeSeat(event), 0))
+	o.ReserveUntil = time.Now().AddDate(0, 0, 7).UnixMilli()
+	if m.oneIn(2) {
+		o.Places = append(o.Places, m.OldSubscriber(m.T, 1+m.IntN(2), m.anySeat(), 0))
+	}
+	return m.bringIn(o)
+}
+
+func (m *Storm) anySeat() string { return fmt.Sprint("A-", 1+m.IntN(20), "-", 1+m.IntN(50)) }
 
 // bringIn repeats an import until a shop lives to its end.
 func (m *Storm) bringIn(o *sale.OldOrder) bool {
@@ -67,6 +81,9 @@ func (m *Storm) repeat(do func(*sale.Sale) error) {
 
 // noteImport notes that the old system has the money and the income of a purchase. The sign -1 takes that back.
 func (m *Storm) noteImport(id string, sign int64) {
+	if m.imported[id].ReserveUntil > 0 { // it is paid here, or never
+		return
+	}
 	gross := map[int64]int64{} // by rate
 	for _, place := range m.imported[id].Places {
 		for i, event := range place.Events {
