@@ -35,6 +35,10 @@ var stories = []story{
 	{"exchange", (*guest).buySeats, (*guest).exchangeOne},
 	{"transfer", (*guest).buySeats, (*guest).passOneOn},
 	{"till", (*guest).goToTill, (*guest).payCash},
+	{"reserved", (*guest).reserveAtTill, (*guest).payReserved},
+	{"kept", (*guest).leaveReserved, (*guest).openOrder},
+	{"imported", (*guest).moveInPaid, (*guest).lookAtImported},
+	{"importedunpaid", (*guest).moveInReserved, (*guest).payReserved},
 	{"gift", (*guest).buyGift, func(g *guest) { g.chooseAt(shoptest.Parking); g.Redeem(g.gift).Confirms(g.name) }},
 	{"giftback", (*guest).payWithGiftAndCard, func(g *guest) { g.returnToCard(); g.returnOne() }},
 	{"invoice", (*guest).orderOnInvoice, (*guest).payInvoice},
@@ -61,6 +65,10 @@ type guest struct {
 	statement       string // the bank's file with the guest's transfer
 	owes            int64  // for the invoice with that reference
 	outside         int64  // the most that the guest may have paid, or promised, without a card
+
+	order            string // the purchase that staff have reserved or imported
+	oldFile, barcode string // from the old system
+	staysReserved    bool   // it must outlast the disaster unpaid
 }
 
 type seenTicket struct {

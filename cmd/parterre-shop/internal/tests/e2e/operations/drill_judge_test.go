@@ -3,6 +3,7 @@
 package operations
 
 import (
+	"cmp"
 	"crypto/rand"
 	"fmt"
 	"maps"
@@ -113,7 +114,7 @@ func (d *drill) judge() {
 		g.isHeard = true
 		counts["interrupted"] += store.Bit(!g.isFinished)
 		counts["beyond both backups"] += store.Bit(g.isForgotten)
-		hearings = append(hearings, func() { h.checkTickets(); h.checkMoney(); h.checkGate() })
+		hearings = append(hearings, func() { h.checkTickets(); h.checkMoney(); h.checkOffice(); h.checkGate() })
 	}
 	for _, s := range stories { // the shop sells again, and writes new invoices
 		hearings = append(hearings, d.newGuest(s, "afterwards").live)
@@ -226,7 +227,7 @@ func (h *hearing) checkGate() {
 	h.signIn()
 	for name, p := range h.now {
 		if h.isCertain() && p.event == shoptest.Event {
-			h.gateSays(name, "Come in")
+			h.gateReads(cmp.Or(h.barcode, h.codeOf(name)), "Come in")
 		}
 	}
 	for name, seen := range h.seen {
@@ -241,11 +242,16 @@ func (h *hearing) checkGate() {
 	}
 }
 
-func (h *hearing) gateSays(name string, words ...string) {
+func (h *hearing) codeOf(name string) string {
+	return ticket.Code(h.keys.TicketSigner, shoptest.Event, name)
+}
+
+func (h *hearing) gateSays(name string, words ...string) { h.gateReads(h.codeOf(name), words...) }
+
+func (h *hearing) gateReads(code string, words ...string) {
 	var answers []struct{ Word string }
-	code := ticket.Code(h.keys.TicketSigner, shoptest.Event, name)
 	e2e.Succeeds(h.T, h.Exchange([]map[string]string{{"id": rand.Text(), "code": code}}, &answers))
 	if !slices.Contains(words, answers[0].Word) {
-		h.fault("the gate says %q to %s, want %q", answers[0].Word, name, words)
+		h.fault("the gate says %q to %s, want %q", answers[0].Word, code, words)
 	}
 }

@@ -87,6 +87,7 @@ func (d *drill) enter(commands string) string {
 
 func (d *drill) loseDatabase() (restore func()) {
 	const page = "shop/backup.md"
+	d.isBackedUp.Store(true)
 	d.enter(d.manual(page, "parterre-shop backup", "/mnt/backup", d.dir))
 	return func() {
 		command := "install -m 600"

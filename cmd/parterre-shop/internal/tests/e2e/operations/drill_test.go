@@ -41,7 +41,12 @@ type drill struct {
 	guests                  []*guest
 	resume                  func() // puts a restored cluster on sale again; nil = it is
 
+	oldSeats chan string // for imported orders
+	moving   sync.Mutex  // a shop keeps only a few uploaded files
+
 	isDown atomic.Bool
+	// isBackedUp is set once the database may forget what happens.
+	isBackedUp atomic.Bool
 	// isForgetting is set once neither the cluster nor the database may keep what happens.
 	isForgetting atomic.Bool
 
@@ -99,6 +104,7 @@ func newDrill(t *testing.T, what disaster) *drill {
 		_, err := d.core.PatchEvent(t.Context(), event, client.Settings{HoldTTLSeconds: new(3600)})
 		e2e.Succeeds(t, err)
 	}
+	d.keepOldSeats()
 	d.startShops()
 	d.makeCodes()
 	e2e.Succeeds(t, shows.Show{Kind: shows.GiftCard}.Save(d.books, giftEvent, shows.KindColumn))
@@ -205,16 +211,17 @@ func (d *drill) reopen() {
 	}
 }
 
-// awaitRest lets all carts expire, and waits until the remaining work waits for a transfer or for staff.
+// awaitRest lets all carts expire but reservations, and waits until the other work waits for a transfer or for staff.
 func (d *drill) awaitRest() {
-	const waiting = `step in ('cart', 'pay') and busy = 0`
+	const waiting = `step in ('cart', 'pay') and busy = 0 and reserved_until = 0`
 	var left string
 	rests := poll.ComesTrue(func() bool {
 		_, err := d.db.Exec(`update purchases set pay_until = 1, due = 1 where pay_until != 1 and ` + waiting)
 		e2e.Succeeds(d.t, err)
 		e2e.Succeeds(d.t, d.db.QueryRow(`select coalesce(string_agg(purchase || ' ' || step, ', '), '') from (
 			select purchase, step from purchases p where due is not null and step != 'owed' and not (due > $1
-				and exists (select 1 from money_cases c where c.purchase = p.purchase and settled_at = 0))
+				and (step = 'cart' and reserved_until > 0
+					or exists (select 1 from money_cases c where c.purchase = p.purchase and settled_at = 0)))
 			union all select purchase, template from mails where due is not null) pending`,
 			time.Now().Add(time.Hour).UnixMilli()).Scan(&left))
 		return left == ""

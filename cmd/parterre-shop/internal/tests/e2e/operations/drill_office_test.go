@@ -1,0 +1,99 @@
+//go:build peers
+
+package operations
+
+import (
+	"fmt"
+	"net/url"
+	"path"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// keepOldSeats takes the seats that the old system has sold out of the open sale.
+func (d *drill) keepOldSeats() {
+	const seatsInRow = 50
+	kept := client.AllotmentRequest{Add: &client.AllottedPlaces{}}
+	d.oldSeats = make(chan string, seatsInRow**drillRounds)
+	for i := range cap(d.oldSeats) {
+		seat := fmt.Sprint("A-", 1+i/seatsInRow, "-", 1+i%seatsInRow)
+		kept.Add.Seats = append(kept.Add.Seats, seat)
+		d.oldSeats <- seat
+	}
+	_, err := d.core.PutAllotment(d.t.Context(), shoptest.Event, "old", kept)
+	e2e.Succeeds(d.t, err)
+}
+
+func (g *guest) moveInPaid() {
+	g.barcode = "old/" + g.name
+	g.moveIn("Barcode", g.barcode)
+}
+
+func (g *guest) moveInReserved() {
+	g.moveIn("Reserved until", time.Now().AddDate(0, 0, 7).Format(time.DateOnly)+" 12:00")
+}
+
+// moveIn imports an order of one seat. Its file has one column besides the usual ones.
+func (g *guest) moveIn(heading, cell string) {
+	g.outside = seatPrice
+	g.oldFile = fmt.Sprintf("Order;Name;Email;Event key;Seat;Price;%s\n%s;Old Guest;%[2]s@buyer.test;%s;%s;%d.00;%s\n",
+		heading, g.name, shoptest.Event, <-g.d.oldSeats, seatPrice/100, cell)
+	g.sendOldFile()
+	g.Reads("New 1")
+	g.order = path.Base(g.Find(g.name + "@buyer.test").At.Path)
+	g.links[g.order] = ""
+}
+
+func (g *guest) sendOldFile() {
+	g.d.moving.Lock()
+	defer g.d.moving.Unlock()
+	g.Take(g.HTTP.PostForm(g.Shop+"/staff/sign-in", url.Values{"key": {g.d.clerk}}))
+	g.MovesIn("tickets", g.oldFile)
+}
+
+func (g *guest) reserveAtTill() {
+	g.signIn()
+	g.order = g.Holds("2")
+	g.links[g.order] = ""
+	g.Press("Reserve")
+	g.Fills("Name", "Rita Caller", "Telephone", "555 01 23")
+	g.Press("Keep the seats")
+}
+
+// leaveReserved leaves the payment until after the disaster. Only the database knows a reservation.
+func (g *guest) leaveReserved() {
+	g.reserveAtTill()
+	g.staysReserved = !g.d.isBackedUp.Load()
+}
+
+func (g *guest) openOrder() { g.Open("/staff/orders/" + g.order) }
+
+func (g *guest) payReserved() {
+	g.openOrder()
+	g.Send("/take", url.Values{})
+	g.payCash()
+}
+
+func (g *guest) lookAtImported() {
+	g.openOrder()
+	g.Press("As the customer sees it")
+	g.Sees(`class="ticket"`)
+}
+
+// checkOffice sends the old system's file again, as the manual says, and pays for a reservation that has waited.
+func (h *hearing) checkOffice() {
+	if h.oldFile != "" && h.isCertain() {
+		h.sendOldFile()
+		h.Reads("New 0 Already here 1")
+	}
+	if h.staysReserved {
+		h.signIn()
+		h.payReserved()
+		if got := h.Tickets(); len(got) != 2 {
+			h.fault("its reservation of two seats has become %v", got)
+		}
+	}
+}
