@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -112,5 +113,9 @@ func (s *Sale) back(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 		}
 	}
 	t.Round++ // the next payment needs another key
-	return jobs.Next{Step: Hold, Write: p.set(`payment = '', payment_url = '', stale = 0`)}, nil
+	next := jobs.Next{Step: Hold, Write: p.set(`payment = '', payment_url = '', stale = 0`)}
+	if p.ReservedUntil > 0 { // staff have taken its link to a till
+		next.Write = store.InOrder(next.Write, p.pinSeats)
+	}
+	return next, nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"database/sql"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -41,12 +42,19 @@ func followChange(tx *sql.Tx, c *client.Change) error {
 	return wakeReservations(`step = '`+Hold+`' and `+HasDate("$1"), c.Event)(tx)
 }
 
-// checkAgain returns the step that checks a reservation. From now on, no button of a till chooses its seats anew.
+// checkAgain returns the step that checks a reservation. Gift cards get their shares back, since a till may have been
+// closed in the middle of a payment.
 func (p *Purchase) checkAgain() jobs.Next {
+	returnShares := func(tx *sql.Tx) error { return returnToGiftCards(tx, p.ID, math.MaxInt64) }
+	return jobs.Next{Step: Hold, Write: store.InOrder(p.pinSeats, returnShares)}
+}
+
+// pinSeats writes the lines so that no button of a till chooses their seats anew.
+func (p *Purchase) pinSeats(tx *sql.Tx) error {
 	for _, l := range p.Lines {
 		l.AtCounter = ""
 	}
-	return jobs.Next{Step: Hold, Write: p.writeLines}
+	return p.writeLines(tx)
 }
 
 // keepReserved begins the step Hold of a reservation. It returns a step if the deadline or a line has to change first.
