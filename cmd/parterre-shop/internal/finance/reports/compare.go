@@ -104,8 +104,13 @@ func (c *Comparison) Since(ctx context.Context, since time.Time) (*Table, error)
 	return t, c.noteOwed(ctx, &Query{}, t)
 }
 
+// readPurchases reads the purchases that began in the period, and the earlier reservations that were paid in it.
 func (c *comparing) readPurchases(ctx context.Context) error {
-	return c.readAccounts(ctx, `created >= $1`, c.since.UnixMilli())
+	since := c.since.UnixMilli()
+	if err := c.readAccounts(ctx, `created >= $1`, since); err != nil {
+		return err
+	}
+	return c.readAccounts(ctx, `sold_at != 0 and sold_at >= $1 and reserved_until > 0`, since)
 }
 
 // readAccounts reads the accounts of some purchases. Only money that is known to be on its way is outstanding: a sum
