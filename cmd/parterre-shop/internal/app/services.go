@@ -69,7 +69,7 @@ func (all *Editions) newServices(ch *Choices, events *catalog.Catalog, mailServe
 		Apply:    func(ctx context.Context) { _ = all.refresh(ctx) }, // follow tries again, and logs
 	}
 	s.Planner = &planner.Planner{
-		Store: db, Catalog: events, Notify: s.Notify, Cluster: c.Core, Zone: ch.zone, Log: c.Log,
+		Store: db, Catalog: events, Notify: s.Notify, Sale: s.Sale, Cluster: c.Core, Zone: ch.zone, Log: c.Log,
 	}
 	s.Sessions = &session.Sessions{Store: db, Cluster: c.Core, Events: c.Events, Provider: all.staffSignIn}
 	s.Audit = &securitylog.Log{Post: s.Post, Translate: desk.Translate}

@@ -150,12 +150,18 @@ func (p *Planner) advance(ctx context.Context, c *Change, d *Date, decision *Dec
 			return err
 		}
 	}
+	reservations, err := p.Sale.ReservationIDs(ctx, d.Event, "", 1)
+	if err != nil {
+		return err
+	}
 	e, err := p.core.Event(ctx, d.Event, client.Strong())
 	switch {
 	case err != nil:
 		return p.refuseDate(ctx, c, d, err)
 	case e.Chart == c.Chart: // an earlier step was cut short
 		return p.release(ctx, c, d, Refusal{})
+	case len(reservations) > 0: // their holds would keep the sale paused until the performance
+		return p.release(ctx, c, d, Refusal{Reason: reserved})
 	case e.Version == d.Version && d.isPrepared():
 		if _, err := p.core.PatchEvent(ctx, d.Event, d.preparation()); err != nil {
 			return p.refuseDate(ctx, c, d, err)

@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/notices"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -39,7 +40,7 @@ func newHouse(t *testing.T) *house {
 	shop := &Planner{
 		Store: db, Catalog: &catalog.Catalog{Core: core, Store: db},
 		Notify: &notices.Notify{Post: &mailer.Post{Store: db}}, Cluster: core, Zone: time.UTC,
-		Log: slog.New(slog.DiscardHandler),
+		Sale: &sale.Sale{Store: db}, Log: slog.New(slog.DiscardHandler),
 	}
 	h := &house{shop.As(core, &client.Key{}), t}
 	_, err = core.PutChart(t.Context(), "club", client.Drawing(club))

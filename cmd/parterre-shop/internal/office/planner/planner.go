@@ -17,6 +17,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/scope"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/guard"
 )
@@ -26,6 +27,7 @@ type Planner struct {
 	Store   *store.Store
 	Catalog *catalog.Catalog
 	Notify  *notices.Notify
+	Sale    *sale.Sale
 	Cluster *client.Client // the shop's own, since planners may not list carts
 	Zone    *time.Location // of events that have none
 	Log     *slog.Logger

@@ -33,6 +33,9 @@ const (
 	changed       = i18n.Label("It was changed by others meanwhile.")
 	givenUp       = i18n.Label("The change was given up.")
 	unavailable   = i18n.Label("This does not work at the moment. Try again.")
+
+	reserved = i18n.Label(
+		"It has reservations, which are listed under Orders. The box office must sell or release them first.")
 )
 
 // refusalOf returns the refusal for an error of a request to the cluster.

@@ -3,11 +3,13 @@ package backoffice
 import (
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 
 	"golang.org/x/net/html"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
+	"github.com/parterre/parterre/httpapi/client"
 )
 
 func TestReservationsAtTheTill(t *testing.T) {
@@ -113,4 +115,76 @@ func TestALinkIsTakenOrReleasedOnItsPage(t *testing.T) {
 	b.Press("Release")
 	b.Press("Yes, release them")
 	b.Reads("has released these seats")
+}
+
+func TestTheSeatsOfATakenLinkNeverMove(t *testing.T) {
+	h := e2e.OpenTill(t)
+	b := h.Olga
+	id := b.HoldsAt(e2e.Tempest, "2")
+	b.SendsLink("Name", "Heidi Muster")
+	b.Press("Take CHF 153.50")
+	holds, err := h.DB.Texts(t.Context(), `select hold from purchases where purchase = $1`, id)
+	e2e.Succeeds(t, err)
+	b.Enters("1")
+	b.Reads("3 tickets")
+	if _, err := h.Core.GetHold(t.Context(), e2e.Tempest, holds[0]); err != nil {
+		t.Errorf("the seats of the link were given up: %v", err)
+	}
+}
+
+// reservesTwo reserves two seats of The Tempest, and returns the reservation's ID.
+func reservesTwo(b *e2e.PlainBrowser) string {
+	b.T.Helper()
+	id := b.HoldsAt(e2e.Tempest, "2")
+	b.Press("Reserve")
+	b.Fill("Name", "Heidi Muster")
+	b.Press("Keep the seats")
+	return id
+}
+
+func TestAnAbandonedTillLeavesNoGiftCardOnAReservation(t *testing.T) {
+	h := e2e.OpenTill(t)
+	id := reservesTwo(h.Olga)
+	const balance = `select balance from codes where kind = 'gift_card'`
+	opensReservation(h.Olga, "Heidi Muster")
+	h.Olga.Enters("LAZY-PRESENT")
+	h.Becomes(t, 0, balance)
+	e2e.Succeeds(t, h.DB.ExecTx(`update purchases set due = 1 where purchase = $1`, id))
+	h.Becomes(t, 5000, balance)
+
+	opensReservation(h.Olga, "Heidi Muster")
+	h.Olga.Enters("LAZY-PRESENT")
+	h.Olga.Press("Cash")
+	h.Olga.AwaitsSale("103.50")
+	h.BooksAgree()
+}
+
+func TestTheComparisonChecksTheMoneyOfAnOldReservation(t *testing.T) {
+	h := e2e.OpenTill(t)
+	id := reservesTwo(h.Olga)
+	e2e.Succeeds(t, h.DB.ExecTx(`update purchases set created = 1 where purchase = $1`, id))
+	opensReservation(h.Olga, "Heidi Muster")
+	h.Olga.Press("Cash")
+	h.Olga.AwaitsSale("Paid CHF")
+	h.BooksAgree()
+	e2e.Succeeds(t, h.DB.ExecTx(`update purchases set fees_kept = 100 where purchase = $1`, id))
+	h.Olga.Open("/staff/reports/comparison")
+	if strings.Contains(h.Olga.Page, "agree to the cent") {
+		t.Error("the comparison has missed a difference")
+	}
+}
+
+func TestAChangeOfTheHallDoesNotWaitForAReservation(t *testing.T) {
+	h := e2e.OpenTill(t)
+	reservesTwo(h.Olga)
+	planner := h.SignIn(t, "/staff/", h.Key(t, "paul", "planner"))
+	planner.Open("/staff/events/" + e2e.Tempest + "/hall")
+	planner.Fill("Seats", h.HeldSeats(t, e2e.Tempest)[0])
+	planner.Press("Take them out of use")
+	planner.Press("Pause the sale and go on")
+	planner.Says("stays as it is: It has reservations")
+	e, err := h.Core.Event(t.Context(), e2e.Tempest, client.Strong())
+	if err != nil || e.State != "on_sale" || len(h.HeldSeats(t, e2e.Tempest)) != 2 {
+		t.Errorf("%+v: %v", e, err)
+	}
 }
