@@ -76,6 +76,7 @@ func (f *Files) sendSold(ctx context.Context, e *catalog.Event, send send) error
 		return err
 	}
 	var owner order
+	var used map[string]bool
 	for last := (&sold{}); ; {
 		some, err := f.soldAfter(ctx, e.Key(), last)
 		if len(some) == 0 {
@@ -86,8 +87,12 @@ func (f *Files) sendSold(ctx context.Context, e *catalog.Event, send send) error
 				if owner, err = f.ownerOf(ctx, t); err != nil {
 					return err
 				}
+				if used, err = f.usedTickets(ctx, owner.purchase); err != nil {
+					return err
+				}
 			}
 			last = t
+			t.IsUsed = t.IsUsed || used[t.Event+" "+t.Name]
 			if t.IsUsed && e.StartsAt == nil { // it would never be past, and count again after an import
 				continue
 			}
@@ -101,6 +106,19 @@ func (f *Files) sendSold(ctx context.Context, e *catalog.Event, send send) error
 			}
 		}
 	}
+}
+
+// usedTickets returns the scanned tickets of a purchase by event and name, also those that have a new code since.
+func (f *Files) usedTickets(ctx context.Context, p *sale.Purchase) (map[string]bool, error) {
+	used := map[string]bool{}
+	if p == nil {
+		return used, nil
+	}
+	tickets, err := f.Sale.Tickets(ctx, p)
+	for _, t := range tickets {
+		used[t.Event+" "+t.Name] = t.IsUsed
+	}
+	return used, err
 }
 
 // soldAfter returns the next portion of an event's tickets.

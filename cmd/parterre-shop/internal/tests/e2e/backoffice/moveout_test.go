@@ -183,3 +183,21 @@ func TestMoveOutNeedsARecentSignInAndIsLogged(t *testing.T) {
 		t.Errorf("one download has made %d entries", entries)
 	}
 }
+
+func TestMoveOutKnowsAUsedTicketByItsNewCode(t *testing.T) {
+	h := openNewHome(t)
+	anna := e2e.NewBuyer(t).Buy(h.Street, "wrong", "2")
+	used := anna.Tickets()[0]
+	if !letsIn(h.NewSteward(t, "sam"), ticket.Code(h.DB.TicketSigner, shoptest.Event, used)) {
+		t.Fatal("the ticket is not let in")
+	}
+	carl := h.SignIn(t, "/staff/", h.Key(t, "carl", "box_office", "gate"))
+	checkOut := url.Values{"do": {"out"}, "ticket": {used}, "why": {"Left"}, "sure": {"yes"}}
+	carl.Take(carl.HTTP.PostForm(carl.Shop+"/staff/orders/"+anna.CartID(), checkOut))
+	anna.Send("/address", url.Values{"mail": {"anna@buyer.test"}})
+	h.Street.Mail(t, "anna@buyer.test", "Your tickets")
+	h.AwaitCopy(t, shoptest.Event)
+	if file := h.export("tickets", "en"); strings.Count(file, ",valid,") != 1 || strings.Contains(file, used+"/") {
+		t.Errorf("of two tickets, %s was used and has a new code, but the file is\n%s", used, file)
+	}
+}
