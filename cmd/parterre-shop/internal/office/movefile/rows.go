@@ -23,6 +23,9 @@ type Row struct {
 	Err      error           // of the first cell that cannot be read. The other cells are read all the same
 	Customer customers.Entry // a row of tickets may have only the number, or name nobody
 
+	IsMisplaced    bool     // its cells may not be in their columns
+	PossibleOrders []string // of a misplaced row
+
 	Order, Status, Title, Subscription, Type string
 	// Begins has the file's time as if it were UTC, since each performance has its own zone. With HasOffset it is the
 	// true moment.
@@ -108,6 +111,7 @@ func (r *reader) read(record bankfile.Record) *Row {
 	}
 	if misplaced != nil { // another column's value must not make the row count as refunded or expired
 		row.Status, row.Expires = "", time.Time{}
+		row.IsMisplaced, row.PossibleOrders = true, r.possibleOrders()
 	}
 	return row
 }
@@ -182,7 +186,7 @@ func (r *reader) readTickets() {
 	r.readQuantity()
 	r.readMoney()
 	r.readBarcodes()
-	if r.text(ReservedUntil) != "" {
+	if r.day(ReservedUntil) != "" && (!isPaid(row.Status) || hasRemark(row.Status)) { // paid rows may keep their deadline
 		row.ReservedUntil = r.end(ReservedUntil).UnixMilli()
 	}
 }
@@ -249,7 +253,7 @@ func (r *reader) readCard() {
 			r.fail(r.table.wrongCell(r.layout.column(needed), "", nil))
 		}
 	}
-	if expiry := r.text(Expiry); expiry != "" && !isNever(expiry) {
+	if expiry := r.day(Expiry); expiry != "" && !isNever(expiry) {
 		r.row.Expires = r.end(Expiry)
 	}
 }

@@ -1,6 +1,7 @@
 package movefile
 
 import (
+	"regexp"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
@@ -43,12 +44,23 @@ func (r *reader) moment(text string) (pastedlist.Moment, error) {
 	return read.Moment, read.err
 }
 
+// noDay matches the days that databases and spreadsheets write for an empty date, such as 1970-01-01 and 30.12.1899.
+var noDay = regexp.MustCompile(`^(?:\d\d?[./-]\d\d?[./-])?(?:000[01]|1753|1899|1900|1969|1970)\b`)
+
+// day returns the date with a meaning; "" = the row has none.
+func (r *reader) day(m Meaning) string {
+	if text := r.text(m); !noDay.MatchString(text) {
+		return text
+	}
+	return ""
+}
+
 // isWholeDay reports whether a moment has no time, or the midnight that spreadsheets add to a day.
 func isWholeDay(m pastedlist.Moment) bool { return !m.HasOffset && m.Hour() == 0 && m.Minute() == 0 }
 
 // readBeginning reads a performance's beginning from one column or two.
 func (r *reader) readBeginning() {
-	date, clock := r.text(Date), r.text(Time)
+	date, clock := r.day(Date), r.text(Time)
 	if date == "" {
 		return
 	}

@@ -11,6 +11,7 @@ var (
 	isVoid = oneOf("refunded, cancelled, canceled, c, expired, e, pending, unpaid, void, voided, deleted, transferred, " +
 		"not attending, blocked, storniert, storno, erstattet, abgelaufen, ausstehend, unbezahlt, offen, ungültig, " +
 		"gesperrt, annulé, annulée, remboursé, remboursée, expiré, en attente, impayé, bloqué")
+	isPaid = oneOf("paid, sold, bezahlt, verkauft, payé, payée, vendu")
 
 	isYes = oneOf("yes, y, true, 1, x, ja, j, wahr, oui, vrai")
 	isNo  = oneOf("no, n, false, 0, nein, falsch, non, faux")

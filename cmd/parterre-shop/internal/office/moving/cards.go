@@ -12,13 +12,13 @@ import (
 
 // cardsOf returns an item for each row.
 func (m *Mover) cardsOf(ctx context.Context, d *Draft, rows []*movefile.Row) (items []*item, _ error) {
-	currency, err := m.usualCurrency(ctx)
+	currencies, err := m.currencies(ctx)
 	if err != nil {
 		return nil, err
 	}
 	seen := claims{}
 	for _, row := range rows {
-		card := &codes.OldCard{Text: row.Code, Currency: cmp.Or(row.Currency, currency), Import: d.ID, Who: d.Who}
+		card := &codes.OldCard{Text: row.Code, Currency: cmp.Or(row.Currency, currencies[0]), Import: d.ID, Who: d.Who}
 		card.Balance, err = d.Choices.layout().Amount(row.Price, card.Currency)
 		it := &item{Row: row.Line, Name: endOf(row.Code), Card: card}
 		items = append(items, it)
@@ -29,6 +29,9 @@ func (m *Mover) cardsOf(ctx context.Context, d *Draft, rows []*movefile.Row) (it
 		case !row.Expires.IsZero() && row.Expires.Before(time.Now()):
 			it.State = LeftOut
 			d.omit(isExpired)
+		case row.Err == nil && row.Currency == "" && len(currencies) > 1:
+			d.fail(it, it.Row, i18n.NewText("The shop sells in several currencies. Name the card’s currency in a column, "+
+				"or in the heading, as in “Balance EUR”."))
 		case row.Err != nil || err != nil:
 			d.fail(it, it.Row, cmp.Or(row.Err, err))
 		case card.Balance == 0:

@@ -45,6 +45,7 @@ type Draft struct {
 
 // Outline is what a file says, before it is compared with the shop's orders.
 type Outline struct {
+	ReadMillis   int64 // when the preview began
 	Rows         int
 	Items, Parts int
 	Consents     int

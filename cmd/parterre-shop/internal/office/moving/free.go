@@ -18,7 +18,7 @@ func (p *portion) checkPlaces(ctx context.Context, it *item) error {
 			if err != nil {
 				return err
 			}
-			s, area, when := spotOf(place), event+" "+place.Area, p.Performances[event].When
+			s, area, when := spotOf(place), areaAt(event, place.Area), p.Performances[event].When
 			if s.area != "" {
 				standing[area]++
 			}

@@ -1,6 +1,7 @@
 package moving
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -28,6 +29,9 @@ type grouping struct {
 	byKey    map[string]*group
 	voidRows map[string]int // by the key of their order and their identity
 	walkUps  map[string]int // how many rows without an order and a customer were alike
+	// These have the lines of strays.
+	straysByKey  map[string]int
+	straysByClue map[clue]int
 }
 
 // group has the rows of one order.
@@ -47,6 +51,7 @@ func (m *Mover) ordersOf(ctx context.Context, d *Draft, rows []*movefile.Row) (i
 	d.Performances = map[string]*Performance{}
 	g := &grouping{Draft: d, programme: pr, dates: m.Words(d.Language), byKey: map[string]*group{}}
 	g.voidRows, g.walkUps = map[string]int{}, map[string]int{}
+	g.straysByKey, g.straysByClue = map[string]int{}, map[clue]int{}
 	count := 0
 	for _, row := range rows {
 		r := g.read(row)
@@ -58,6 +63,7 @@ func (m *Mover) ordersOf(ctx context.Context, d *Draft, rows []*movefile.Row) (i
 	}
 	g.failRepeats()
 	for _, o := range g.groups {
+		g.failForStray(o)
 		items = append(items, g.itemsOf(o)...)
 	}
 	return items, nil
@@ -77,6 +83,7 @@ func (g *grouping) addRow(row *movefile.Row, r *reading) {
 		}
 	case r.err != nil:
 		g.fail(o.item, row.Line, r.err)
+		g.noteStray(row, r)
 		for _, e := range r.events {
 			g.addPerformance(e, row)
 			g.Performances[e.Key()].Unread += int64(row.Quantity)
@@ -94,7 +101,9 @@ func (g *grouping) groupOf(row *movefile.Row, r *reading) *group {
 	key := g.orderKey(row, r)
 	if g.byKey[key] == nil {
 		name := strings.Trim(shorten(row.Order)+" · "+nameOf(&row.Customer), " ·")
-		g.byKey[key] = &group{item: &item{Row: row.Line, Name: name, Order: &order{Key: key}}}
+		o := &order{Key: key, Number: row.Order}
+		o.IsUnmarked = numberKey(row.Order) == "" && nameOf(&row.Customer) == "" && len(row.Barcodes) == 0
+		g.byKey[key] = &group{item: &item{Row: row.Line, Name: name, Order: o}}
 		g.groups = append(g.groups, g.byKey[key])
 	}
 	return g.byKey[key]
@@ -103,17 +112,10 @@ func (g *grouping) groupOf(row *movefile.Row, r *reading) *group {
 // orderKey returns the text by which a later file finds a row's order again. Purchases are stored under its hash, so
 // these rules must never change.
 func (g *grouping) orderKey(row *movefile.Row, r *reading) string {
-	var bought string
-	switch {
-	case row.Order != "":
-		return "order\n" + strings.TrimLeft(row.Order, "0") // a spreadsheet drops the zeros
-	case r.subscription != nil:
-		bought = "subscription " + r.subscription.ID()
-	case len(r.events) > 0:
-		bought = "event " + r.events[0].Key()
-	default:
-		bought = "unknown " + row.Begins.String()
+	if key := numberKey(row.Order); key != "" {
+		return key
 	}
+	bought := cmp.Or(boughtIn(r.subscription, r.events), "unknown "+row.Begins.String())
 	if nameOf(&row.Customer) != "" {
 		return bought + "\n" + row.Customer.Key()
 	}
@@ -126,6 +128,27 @@ func (g *grouping) orderKey(row *movefile.Row, r *reading) string {
 	}
 	g.walkUps[key]++
 	return key + "\n" + strconv.Itoa(g.walkUps[key])
+}
+
+// numberKey returns the key of an order with a number, or "". A spreadsheet drops leading zeros, and some systems give
+// the number 0 to all sales without an order.
+func numberKey(number string) string {
+	number = strings.TrimLeft(number, "0")
+	if number == "" {
+		return ""
+	}
+	return "order\n" + number
+}
+
+// boughtIn returns the part of a key that names a subscription or a performance; "" = neither is known.
+func boughtIn(s *subscription, events []*performance) string {
+	switch {
+	case s != nil:
+		return "subscription " + s.ID()
+	case len(events) > 0:
+		return "event " + events[0].Key()
+	}
+	return ""
 }
 
 // addBuyer gives an order the customer of a row. Rows with one email or number may name different guests: the first
@@ -202,7 +225,7 @@ func (g *grouping) failRepeats() {
 // itemsOf returns the item of an order. An order that is paid only in part has a second item for its reservation.
 func (g *grouping) itemsOf(o *group) []*item {
 	unpaid := only(o.tickets, func(t *ticket) bool { return t.reserveUntil > 0 })
-	reservation := &order{Key: o.Order.Key, Places: g.placesOf(o, unpaid)}
+	reservation := &order{Key: o.Order.Key, Number: o.Order.Number, Places: g.placesOf(o, unpaid)}
 	for _, t := range unpaid {
 		reservation.ReserveUntil = max(reservation.ReserveUntil, t.reserveUntil)
 	}

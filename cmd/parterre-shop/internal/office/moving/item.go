@@ -42,10 +42,11 @@ type item struct {
 
 // order has the places of an old order that are to be imported.
 type order struct {
-	Key          string
+	Key, Number  string
 	Places       []*place
 	ReserveUntil int64 `json:",omitempty"`
 	HasVoidRows  bool  `json:",omitempty"`
+	IsUnmarked   bool  `json:",omitempty"` // it has no number, no customer and no barcode
 }
 
 // place is a place of an order, with its row and its barcodes at each of its events.

@@ -76,6 +76,7 @@ func (p *portion) missingOrders(ctx context.Context) (missing []*item, _ error) 
 		if err != nil {
 			return nil, err
 		}
+		p.MayRepeat = p.MayRepeat || p.sharesArea(purchase, events)
 		isSubscription := slices.ContainsFunc(purchase.Lines, (*sale.Line).IsSeason)
 		isExpected := func(event string) bool {
 			return p.listed.imports[purchase.Import] || p.listed.sorts[ticketSort{event, isSubscription}]

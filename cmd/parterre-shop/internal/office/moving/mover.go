@@ -82,21 +82,22 @@ func refusalOf(err error, field string) error {
 	return (&i18n.Text{Key: "%s", Values: []any{err}}).At(field)
 }
 
-// usualCurrency returns the currency that most coming events have, or else the currency of the shop's country.
-func (m *Mover) usualCurrency(ctx context.Context) (string, error) {
-	seller, err := m.Sale.Seller(ctx)
-	if err != nil {
-		return "", err
-	}
-	events, err := m.Catalog.Coming(ctx)
-	usual, counts := shows.HomeCurrency(seller.Country, m.zone()), map[string]int{}
+// currencies returns the currencies of the coming events, or else the currency of the shop's country.
+func (m *Mover) currencies(ctx context.Context) (all []string, _ error) {
+	events, err := m.Catalog.NotPast(ctx, m.Catalog.Core)
 	for _, e := range events {
-		counts[e.Currency]++
-		if e.Currency != "" && counts[e.Currency] > counts[usual] {
-			usual = e.Currency
+		if e.Currency != "" && !slices.Contains(all, e.Currency) {
+			all = append(all, e.Currency)
 		}
 	}
-	return usual, err
+	if err != nil || len(all) > 0 {
+		return all, err
+	}
+	seller, err := m.Sale.Seller(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return []string{shows.HomeCurrency(seller.Country, m.zone())}, nil
 }
 
 // Confirm stores what staff have said about a file, and begins its preview. The draft stays in the phase Choosing if
@@ -131,7 +132,7 @@ func (m *Mover) Confirm(ctx context.Context, d *Draft, round int, choices Choice
 
 // beginPreview replaces a draft's items by those of some rows.
 func (m *Mover) beginPreview(ctx context.Context, d *Draft, rows []*movefile.Row) error {
-	d.Outline = Outline{Rows: len(rows)}
+	d.Outline = Outline{ReadMillis: jobs.Now(), Rows: len(rows)}
 	items, err := m.itemsOf(ctx, d, rows)
 	if err != nil {
 		return err
@@ -163,21 +164,32 @@ func (m *Mover) itemsOf(ctx context.Context, d *Draft, rows []*movefile.Row) (it
 	return items, err
 }
 
+// Assurances has what staff confirm below a preview.
+type Assurances struct {
+	ProvesConsents bool
+	AreFurther     bool // the new places in areas are not those of an earlier import
+}
+
 // Begin starts to import what the preview of a round has shown. Consents are imported only if staff can prove them. A
 // draft whose import has begun stays as it is.
-func (m *Mover) Begin(ctx context.Context, d *Draft, round int, provesConsents bool, change *securitylog.Change) error {
+func (m *Mover) Begin(ctx context.Context, d *Draft, round int, said Assurances, change *securitylog.Change) error {
 	return m.change(ctx, d, func() error {
 		switch {
 		case d.Round != round || d.Phase < Checked:
 			return ErrStale
 		case d.Phase > Checked:
 			return change.Save()
+		case d.MayRepeat && !said.AreFurther:
+			return errMayRepeat
+		}
+		if err := m.checkStillTrue(ctx, d); err != nil {
+			return err
 		}
 		lines := []*i18n.Text{i18n.NewText("An import was started: %s, %s rows.", KindName(d.Kind), d.Rows)}
-		if provesConsents && d.Consents > 0 {
+		if said.ProvesConsents && d.Consents > 0 {
 			lines = append(lines, i18n.NewText("Consents to newsletters that the house can prove: %s", d.Consents))
 		}
-		d.ProvesConsents = provesConsents
+		d.ProvesConsents = said.ProvesConsents
 		d.enter(Importing)
 		return m.save(d, change.Write(lines...), store.Statement(
 			`insert into move_imports (name, at, kind, file_rows) values ($1, $2, $3, $4)`,

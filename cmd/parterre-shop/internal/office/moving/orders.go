@@ -68,6 +68,13 @@ func (p *portion) checkNewOrder(ctx context.Context, it *item) error {
 	if isUnderWay, err := p.Sale.HasImport(ctx, it.Order.Key); err != nil || isUnderWay { // it may hold its seats
 		return err
 	}
+	switch isOwn, err := p.isOwnOrder(ctx, it.Order); {
+	case err != nil:
+		return err
+	case isOwn:
+		p.fail(it, it.Row, errOwnOrder)
+		return nil
+	}
 	if err := p.Sale.CheckImport(ctx, p.oldOrder(it)); err != nil {
 		return p.noteRefusal(it, err)
 	}

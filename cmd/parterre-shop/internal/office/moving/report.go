@@ -16,6 +16,10 @@ type Report struct {
 	IsShortened  bool            // there are more findings
 	Sums         map[string]*Sum // by event, or for gift cards by currency
 	Unsubscribed int             // items whose consent loses to an earlier no
+	// MayRepeat says that the file adds places to an area, and lacks imported orders of that area.
+	MayRepeat bool
+	// Alike counts the places in areas that are taken for imported places, since nothing tells them apart.
+	Alike int
 	// The customers' records that were taken back, and the records that stay.
 	RemovedRecords, KeptRecords int
 }
@@ -54,6 +58,7 @@ func (r *Report) add(it *item) {
 		return
 	}
 	for _, p := range it.Order.Places {
+		r.Alike += store.Bit(it.State == Here && it.Order.IsUnmarked && p.Area != "")
 		for evening, event := range p.Events {
 			r.count(it, event, p.PriceAt(evening))
 		}

@@ -35,7 +35,7 @@ func (g *grouping) read(row *movefile.Row) (r reading) {
 	r.err = g.findEvents(row, &r)
 	isOver := r.err == nil && row.Err == nil && (len(r.events) == 0 || r.events[0].isPast)
 	switch {
-	case isOver || g.hasPassed(row):
+	case isOver || g.hasPassed(row) && !row.IsMisplaced: // a misplaced date may be the day of the sale
 		r.leftOut = isPast
 	case r.isVoid:
 		r.leftOut = isVoid

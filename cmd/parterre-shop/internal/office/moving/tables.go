@@ -48,7 +48,13 @@ func (m *Mover) Find(ctx context.Context, who, id string) (*Draft, error) {
 	return found[0], nil
 }
 
-func (m *Mover) readDrafts(ctx context.Context, who, id string) (own []*Draft, _ error) {
+func (m *Mover) readDrafts(ctx context.Context, who, id string) ([]*Draft, error) {
+	all, err := m.readAllDrafts(ctx, id)
+	return only(all, func(d *Draft) bool { return d.Who == who }), err
+}
+
+// readAllDrafts returns the drafts of all users, or only the draft with an ID.
+func (m *Mover) readAllDrafts(ctx context.Context, id string) (all []*Draft, _ error) {
 	rows, err := m.Sale.Store.UnsealAll(ctx, sealedDraft, `select draft, state from move_drafts
 		where $1 in ('', draft) and at >= $2 and format = $3 order by at desc`, id, oldestMillis(), formatVersion)
 	for _, row := range rows {
@@ -56,11 +62,9 @@ func (m *Mover) readDrafts(ctx context.Context, who, id string) (own []*Draft, _
 		if err := json.Unmarshal([]byte(row.Text), d); err != nil {
 			return nil, err
 		}
-		if d.Who == who {
-			own = append(own, d)
-		}
+		all = append(all, d)
 	}
-	return own, err
+	return all, err
 }
 
 // Drop deletes a draft with its file. The orders, cards and records that it has imported stay.

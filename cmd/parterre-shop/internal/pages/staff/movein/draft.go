@@ -56,7 +56,8 @@ func roundOf(v *desk.Visit) int {
 }
 
 func begin(v *desk.Visit, d *moving.Draft) error {
-	if err := v.Mover.Begin(v.R.Context(), d, roundOf(v), v.Field("proof") != "", v.Change); err != nil {
+	said := moving.Assurances{ProvesConsents: v.Field("proof") != "", AreFurther: v.Field("further") != ""}
+	if err := v.Mover.Begin(v.R.Context(), d, roundOf(v), said, v.Change); err != nil {
 		return err
 	}
 	return workBriefly(v, d)
