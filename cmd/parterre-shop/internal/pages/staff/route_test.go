@@ -75,7 +75,7 @@ func TestEveryFormOfASettingHasAVersion(t *testing.T) {
 	}
 	const order = "orders/{purchase}"
 	for why, paths := range map[string][]string{
-		"it changes nothing": {"orders", "gift-cards", "events/{event}/line", "customers"},
+		"it changes nothing": {"orders", "gift-cards", "events/{event}/line", "customers", "move/out"},
 		"it names its person, and asks first": {
 			"events/{event}/line/remove", "customers/{customer}/delete", "customers/{customer}/unsubscribe",
 		},
@@ -87,7 +87,7 @@ func TestEveryFormOfASettingHasAVersion(t *testing.T) {
 			order + "/pay", order + "/money", "money", "till/swap", "till/close", "bank/book", "bank/aside",
 		},
 		"it makes or names a draft, which checks its own round": {
-			"move", "move/back", "move/out", "move/file/columns", "move/file/import", "move/file/next", "move/file/delete",
+			"move", "move/back", "move/file/columns", "move/file/import", "move/file/next", "move/file/delete",
 		},
 		"it names its entries or its round, and the ballot checks its own state": {
 			"events/{event}/ballot/aside", "events/{event}/ballot/restore", "events/{event}/ballot/signature",
