@@ -128,6 +128,10 @@ func TestOnlyStaffForAllEventsSeeTheBooks(t *testing.T) {
 	} {
 		b := s.SignIn(t, "/staff/reports/", key)
 		list := b.Page
+		if strings.Contains(list, ">Finance<") { // Books is in that menu
+			b.Open("/staff/invoices")
+			list += b.Page
+		}
 		for path, want := range map[string]int{
 			"journal": want.journal, "journal?as=csv": want.journal, "journal?as=ledger": want.journal,
 			"journal-by-day": want.journal, "balances": want.journal, "orders": want.vat, "invoices": want.vat,
