@@ -54,7 +54,7 @@ func (a *arrivalsConfig) register(f *pflag.FlagSet) {
 	f.Var(&a.files, "arrivals",
 		"files that say when shoppers come: logs, counts, rates, orders or a load tool's results; - = standard input")
 	f.StringVar(&a.From, "arrivals-from", "",
-		"time in the --arrivals files at which the sale opens; default: its first time")
+		"time in the --arrivals files at which the sale opens; default: their first time")
 	f.StringVar(&a.match, "arrivals-match", "", "regular expression: only matching lines of the --arrivals files count")
 	f.StringVar(&a.Column, "arrivals-column", "", "name or number of the column or field with the time")
 	f.Var(&a.counts, "arrivals-count",

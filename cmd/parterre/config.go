@@ -231,7 +231,7 @@ func (c *serveConfig) register(f *pflag.FlagSet) {
 		"warn (allow and log them) or on (refuse them); empty = the cluster's mode, set by 'parterre access'")
 	c.SignIn.register(f)
 	f.DurationVar(&c.DrainTimeout, "drain-timeout", c.DrainTimeout,
-		"time after SIGTERM to hand over leaderships and finish requests")
+		"time after --drain-delay to hand over leaderships and finish requests")
 	f.DurationVar(&c.DrainDelay, "drain-delay", c.DrainDelay,
 		"time after SIGTERM in which /readyz fails but requests are still served, so that load balancers "+
 			"stop sending; the default covers three failed checks 2 s apart (HAProxy), "+

@@ -55,7 +55,8 @@ func (c *keyConfig) newMake() *cobra.Command {
 		listInto(&k.Roles))
 	f.Func("events",
 		"`events` that the key may use; a name may end with *, to match a prefix (default: all)", listInto(&k.Events))
-	f.Func("charts", "`charts` that the key may use; a name may end with *, to match a prefix", listInto(&k.Charts))
+	f.Func("charts",
+		"`charts` that the key may use; a name may end with *, to match a prefix (default: all)", listInto(&k.Charts))
 	f.Func("allotments",
 		"`allotments` that the key may sell from, written as for --events; open = places in no allotment "+
 			"(default: open)", listInto(&k.Allotments))

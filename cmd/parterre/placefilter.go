@@ -22,7 +22,7 @@ func (p *placeFilter) registerFilter(cmd *cobra.Command, which string) {
 		"places must match all", linesInto(&p.sections))
 	f.Func("categories", "add the "+which+" of these `categories`", linesInto(&p.categories))
 	f.Func("rows", "add the "+which+" of these `rows`, such as A-1", linesInto(&p.rows))
-	f.BoolVar(&p.accessible, "accessible", false, "add accessible seats and companion seats")
+	f.BoolVar(&p.accessible, "accessible", false, "add the "+which+" that are accessible seats or companion seats")
 }
 
 // where returns the conditions, or nil if no flag was given.

@@ -23,7 +23,7 @@ func newServe(std cli.Streams) *cobra.Command {
 		Use:   "serve",
 		Short: "Serve the shop",
 		Long: "Serve the shop. It makes its tables itself. Secrets are read from the environment:\n\n" +
-			"  " + cli.KeyVariable + "            API key of the cluster with the role seller, if keys are on\n" +
+			"  " + cli.KeyVariable + "            API key of the cluster, best with the roles box_office and planner\n" +
 			app.DescribePaymentSecrets() +
 			"  " + app.MailVariable + "      mail server, as smtp://user:password@mail.example:587\n" +
 			"  " + app.StaffVariable + "  client secret at the staff's sign-in provider, for --staff-client\n" +
