@@ -14,7 +14,7 @@ func TestTicketsComeBeforeLetters(t *testing.T) {
 	p, letters := &Post{Store: db}, &jobs.Queue{Table: "letter_mails", Key: "mail"}
 	for _, step := range []struct{ statement, next string }{
 		{`insert into purchases (purchase, step, created, event, request) values ('p1', 'done', 0, 'gala', '')`, ""},
-		{`insert into letters values ('spring', 0, 'paula', 'allowing', '', 'Spring', 'Dear friends')`, ""},
+		{`insert into letters values ('spring', 0, 'paula', 'allowing', '', 'Spring', 'Dear friends', 'en')`, ""},
 		{`insert into letter_mails (mail, step, due, created, letter, mail_hash)
 			values ('spring.p1', 'send', 1, 0, 'spring', 'a')`, "spring.p1"},
 		{`insert into mails (mail, step, due, created, purchase, template)
