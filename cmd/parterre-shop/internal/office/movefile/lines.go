@@ -28,6 +28,8 @@ func (t *Table) sortLines() error {
 		switch filled := filledOf(r); {
 		case r.IsTooLong:
 			return i18n.NewText("Row %s is too long. Look for a quotation mark that is not closed.", r.Line)
+		case t.kind == Tickets && count > MostTicketRows+mostTitleRows:
+			return errManyTickets
 		case count > MostRows+mostTitleRows:
 			return errLarge
 		case t.isHeading(r):

@@ -1,6 +1,7 @@
 package movefile
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -263,5 +264,14 @@ func BenchmarkTickets(b *testing.B) {
 				read(Tickets, file)
 			}
 		})
+	}
+}
+
+func TestOnlyTicketsHaveTheLowerLimitOfRows(t *testing.T) {
+	file := []byte("Name;Price\n" + strings.Repeat("Anna;1\n", MostTicketRows+mostTitleRows))
+	for kind, want := range map[Kind]error{Tickets: errManyTickets, Customers: nil} {
+		if _, err := Open(kind, file); !errors.Is(err, want) {
+			t.Errorf("%s: got %v, want %v", kind, err, want)
+		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"iter"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -25,6 +26,7 @@ type Row struct {
 
 	IsMisplaced    bool     // its cells may not be in their columns
 	PossibleOrders []string // of a misplaced row
+	IgnoredOrder   string   // under the heading of order numbers, if the layout gives that column another meaning
 
 	Order, Status, Title, Subscription, Type string
 	// Begins has the file's time as if it were UTC, since each performance has its own zone. With HasOffset it is the
@@ -63,14 +65,15 @@ func (t *Table) Rows(l Layout, zone *time.Location) iter.Seq[*Row] {
 
 // reader reads the rows of a table once.
 type reader struct {
-	table        *Table
-	layout       Layout
-	columns      map[Meaning][]int
-	zone         *time.Location
-	now          time.Time
-	currency     string // that the heading of the amounts names
-	moments      map[string]reading
-	addressParts []addressPart
+	table         *Table
+	layout        Layout
+	columns       map[Meaning][]int
+	zone          *time.Location
+	now           time.Time
+	currency      string // that the heading of the amounts names
+	moments       map[string]reading
+	addressParts  []addressPart
+	ignoredOrders int // the column of Row.IgnoredOrder; -1 = there is none
 
 	voidTitle string // above the record
 	record    bankfile.Record
@@ -83,6 +86,10 @@ func (t *Table) newReader(l Layout, zone *time.Location) *reader {
 	}
 	for column, m := range l.Meanings {
 		r.columns[m] = append(r.columns[m], column)
+	}
+	r.ignoredOrders = slices.Index(t.proposeMeanings(), Order)
+	if r.ignoredOrders == l.column(Order) {
+		r.ignoredOrders = -1
 	}
 	r.addressParts = t.addressPartsOf(r.columns[Address])
 	if money := l.moneyColumn(); money >= 0 {
@@ -180,6 +187,7 @@ func (r *reader) readTickets() {
 	row := r.row
 	row.Order, row.Status = r.number(Order), r.text(Status)
 	row.Title, row.Event, row.Subscription = r.text(Title), r.text(Event), r.text(Subscription)
+	row.IgnoredOrder = valueAt(r.record, r.ignoredOrders)
 	r.readBeginning()
 	row.Section, row.Row, row.Seat = r.text(Section), r.identifier(SeatRow), r.identifier(Seat)
 	row.Type = r.text(Type)

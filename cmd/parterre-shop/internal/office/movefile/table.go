@@ -17,6 +17,8 @@ const (
 	MostBytes   = 32 << 20
 	MostRows    = 200_000
 	MostColumns = 200
+	// MostTicketRows is lower, since a preview has all rows of tickets in memory to join them into orders.
+	MostTicketRows = 60_000
 )
 
 const (

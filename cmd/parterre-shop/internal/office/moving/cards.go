@@ -3,6 +3,7 @@ package moving
 import (
 	"cmp"
 	"context"
+	"iter"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
@@ -11,13 +12,13 @@ import (
 )
 
 // cardsOf returns an item for each row.
-func (m *Mover) cardsOf(ctx context.Context, d *Draft, rows []*movefile.Row) (items []*item, _ error) {
+func (m *Mover) cardsOf(ctx context.Context, d *Draft, rows iter.Seq[*movefile.Row]) (items []*item, _ error) {
 	currencies, err := m.currencies(ctx)
 	if err != nil {
 		return nil, err
 	}
 	seen := claims{}
-	for _, row := range rows {
+	for row := range rows {
 		card := &codes.OldCard{Text: row.Code, Currency: cmp.Or(row.Currency, currencies[0]), Import: d.ID, Who: d.Who}
 		card.Balance, err = d.Choices.layout().Amount(row.Price, card.Currency)
 		it := &item{Row: row.Line, Name: endOf(row.Code), Card: card}

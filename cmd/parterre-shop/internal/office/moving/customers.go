@@ -3,10 +3,12 @@ package moving
 import (
 	"cmp"
 	"context"
+	"iter"
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/movefile"
 )
 
@@ -30,11 +32,11 @@ func complete(c, from *customers.Entry) (agree bool) {
 }
 
 // customersOf returns an item for each row. The first row of a customer stands for all that agree with it.
-func (d *Draft) customersOf(rows []*movefile.Row) (items []*item) {
+func (d *Draft) customersOf(rows iter.Seq[*movefile.Row]) (items []*item) {
 	const twice i18n.Label = "Row %s has the same customer with other details. Keep one of the rows."
 	byKey := map[string]*item{}
-	for _, row := range rows {
-		it := &item{Row: row.Line, Name: nameOf(&row.Customer), Customer: &row.Customer}
+	for row := range rows {
+		it := &item{Row: row.Line, Name: nameOf(&row.Customer), Customer: new(row.Customer)} // a copy frees the row
 		items = append(items, it)
 		key := it.Customer.Key()
 		switch first := byKey[key]; {
@@ -54,13 +56,8 @@ func (d *Draft) customersOf(rows []*movefile.Row) (items []*item) {
 }
 
 // settleConsents lets a no win over each yes for the same email, and returns how many emails have a consent then.
-func settleConsents(rows []*movefile.Row, items []*item) int {
-	refused, consenting := map[string]bool{}, map[string]bool{}
-	for _, row := range rows { // also those that are left out
-		if c := &row.Customer; c.Refused != 0 {
-			refused[strings.ToLower(c.Mail)] = true
-		}
-	}
+func settleConsents(refused map[string]bool, items []*item) int {
+	consenting := map[string]bool{}
 	for _, it := range items {
 		switch c := it.Customer; {
 		case c == nil || c.Consented == 0:
@@ -75,6 +72,28 @@ func settleConsents(rows []*movefile.Row, items []*item) int {
 
 var fieldNames = map[string]i18n.Label{
 	"name": "Name", "mail": "Email", "phone": "Telephone", "address": "Address", "note": "Note", "number": "Customer number",
+}
+
+// checkCustomer finds an item's record, and the file of customers that has brought it. It does so for a row with an
+// error, too, whose customer is not missing.
+func (p *portion) checkCustomer(ctx context.Context, it *item) error {
+	entry := *it.Customer
+	if it.State != New && entry.Check() != nil {
+		entry.Details = customers.Details{Name: entry.Name, Number: entry.Number}
+		if entry.Check() != nil {
+			return nil
+		}
+	}
+	outcome, err := p.Customers.Preview(ctx, entry)
+	if it.State == New {
+		p.noteCustomer(it, outcome)
+	}
+	if err != nil || outcome.State == customers.New {
+		return err
+	}
+	it.ID = outcome.ID
+	const query = `select name from move_imports where kind = $2 and name = (select imported from customers where customer = $1)`
+	return store.Optional(p.Sale.Store.QueryRowContext(ctx, query, it.ID, string(p.Kind)).Scan(&it.Import))
 }
 
 func (p *portion) noteCustomer(it *item, outcome customers.Outcome) {

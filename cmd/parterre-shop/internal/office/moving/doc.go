@@ -1,5 +1,5 @@
 // Package moving imports the customers, tickets and gift cards of another system, and takes such an import back. It
-// owns the tables move_drafts, move_parts and move_imports.
+// owns the tables move_drafts, move_parts, move_imports and move_additions.
 //
 // Data flow: an uploaded file becomes a [Draft]. Once staff have confirmed its columns, its rows are resolved and
 // grouped into items: an order, a customer or a gift card each. The items are stored in small parts. [Mover.Work] goes

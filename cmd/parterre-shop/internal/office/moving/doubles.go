@@ -2,10 +2,13 @@ package moving
 
 import (
 	"context"
+	"database/sql"
 	"slices"
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/movefile"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
@@ -60,4 +63,18 @@ func (m *Mover) checkStillTrue(ctx context.Context, d *Draft) error {
 		return errOvertaken
 	}
 	return err
+}
+
+// stopOthers returns the write that stops the unfinished imports of tickets when another begins, which may bring their
+// remaining orders.
+func (m *Mover) stopOthers(ctx context.Context, d *Draft) (func(*sql.Tx) error, error) {
+	var writes []func(*sql.Tx) error
+	drafts, err := m.readAllDrafts(ctx, "")
+	for _, other := range drafts {
+		if d.Kind == movefile.Tickets && other.Kind == d.Kind && other.Phase == Importing && !other.IsStopped {
+			other.IsStopped = true
+			writes = append(writes, m.updateDraft(other))
+		}
+	}
+	return store.InOrder(writes...), err
 }

@@ -30,6 +30,8 @@ type Draft struct {
 	Kind     movefile.Kind
 	Phase    Phase
 	Round    int // counts how often its choices were stored
+	// IsStopped says that another import of tickets has begun before this one was finished.
+	IsStopped bool
 
 	Columns        []movefile.Column
 	Skipped        []string // the first titles and totals, which are no rows

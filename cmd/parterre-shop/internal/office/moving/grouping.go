@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"iter"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,7 +16,7 @@ import (
 
 const (
 	// mostTickets is how many tickets a file may stand for, with its quantities and the evenings of its subscriptions.
-	mostTickets = 300_000
+	mostTickets = 120_000
 	// An outline names so many unknown ticket types, and so many other titles of a performance.
 	shownTypes, shownTitles = 20, 3
 )
@@ -24,11 +25,12 @@ const (
 type grouping struct {
 	*Draft
 	*programme
-	dates    *i18n.Words
-	groups   []*group
-	byKey    map[string]*group
-	voidRows map[string]int // by the key of their order and their identity
-	walkUps  map[string]int // how many rows without an order and a customer were alike
+	dates     *i18n.Words
+	groups    []*group
+	byKey     map[string]*group
+	voidRows  map[string]int           // by the key of their order and their identity
+	voidCodes map[[2]string][]voidCode // by event and key
+	walkUps   map[string]int           // how many rows without an order and a customer were alike
 	// These have the lines of strays.
 	straysByKey  map[string]int
 	straysByClue map[clue]int
@@ -43,7 +45,7 @@ type group struct {
 }
 
 // ordersOf returns the orders of a file, and adds its performances to the draft's outline.
-func (m *Mover) ordersOf(ctx context.Context, d *Draft, rows []*movefile.Row) (items []*item, _ error) {
+func (m *Mover) ordersOf(ctx context.Context, d *Draft, rows iter.Seq[*movefile.Row]) (items []*item, _ error) {
 	pr, err := m.readProgramme(ctx)
 	if err != nil {
 		return nil, err
@@ -52,11 +54,12 @@ func (m *Mover) ordersOf(ctx context.Context, d *Draft, rows []*movefile.Row) (i
 	g := &grouping{Draft: d, programme: pr, dates: m.Words(d.Language), byKey: map[string]*group{}}
 	g.voidRows, g.walkUps = map[string]int{}, map[string]int{}
 	g.straysByKey, g.straysByClue = map[string]int{}, map[clue]int{}
+	g.voidCodes = map[[2]string][]voidCode{}
 	count := 0
-	for _, row := range rows {
+	for row := range rows {
 		r := g.read(row)
 		count += len(r.tickets) * len(r.events)
-		if count > mostTickets {
+		if count+len(g.voidCodes) > mostTickets {
 			return nil, i18n.NewText("The file has more than %s tickets. Export it in parts.", mostTickets).At("")
 		}
 		g.addRow(row, &r)
@@ -64,7 +67,8 @@ func (m *Mover) ordersOf(ctx context.Context, d *Draft, rows []*movefile.Row) (i
 	g.failRepeats()
 	for _, o := range g.groups {
 		g.failForStray(o)
-		items = append(items, g.itemsOf(o)...)
+		g.finishOrder(o)
+		items = append(items, o.item)
 	}
 	return items, nil
 }
@@ -74,6 +78,9 @@ func (g *grouping) addRow(row *movefile.Row, r *reading) {
 	switch {
 	case r.leftOut != "":
 		g.omit(r.leftOut)
+		if r.leftOut != isPast {
+			g.noteVoidCodes(row, r.events)
+		}
 		if r.leftOut == isVoid {
 			o.Order.HasVoidRows = true
 			g.voidRows[o.Order.Key+identityOf(row)] = row.Line
@@ -101,7 +108,7 @@ func (g *grouping) groupOf(row *movefile.Row, r *reading) *group {
 	key := g.orderKey(row, r)
 	if g.byKey[key] == nil {
 		name := strings.Trim(shorten(row.Order)+" · "+nameOf(&row.Customer), " ·")
-		o := &order{Key: key, Number: row.Order}
+		o := &order{Key: key, Number: cmp.Or(row.IgnoredOrder, row.Order)}
 		o.IsUnmarked = numberKey(row.Order) == "" && nameOf(&row.Customer) == "" && len(row.Barcodes) == 0
 		g.byKey[key] = &group{item: &item{Row: row.Line, Name: name, Order: o}}
 		g.groups = append(g.groups, g.byKey[key])
@@ -215,33 +222,30 @@ func (g *grouping) failRepeats() {
 					seats.add(g.Draft, [2]string{e.Key(), t.spot.label()}, claim{o.item, t.Line}, sameSeat)
 				}
 				for _, code := range t.barcodes {
-					codes.add(g.Draft, [2]string{e.Key(), barcodes.Key(code)}, claim{o.item, t.Line}, sameCode)
+					key := [2]string{e.Key(), barcodes.Key(code)}
+					codes.add(g.Draft, key, claim{o.item, t.Line}, sameCode)
+					g.failForVoidCode(claim{o.item, t.Line}, key, code)
 				}
 			}
 		}
 	}
 }
 
-// itemsOf returns the item of an order. An order that is paid only in part has a second item for its reservation.
-func (g *grouping) itemsOf(o *group) []*item {
+// finishOrder gives an order its places. It must be one sale or one reservation, so that it comes in whole or not at all.
+func (g *grouping) finishOrder(o *group) {
 	unpaid := only(o.tickets, func(t *ticket) bool { return t.reserveUntil > 0 })
-	reservation := &order{Key: o.Order.Key, Number: o.Order.Number, Places: g.placesOf(o, unpaid)}
 	for _, t := range unpaid {
-		reservation.ReserveUntil = max(reservation.ReserveUntil, t.reserveUntil)
+		o.Order.ReserveUntil = max(o.Order.ReserveUntil, t.reserveUntil)
 	}
-	if len(unpaid) > 0 && o.Customer == nil {
-		g.fail(o.item, unpaid[0].Line, i18n.NewText("A reservation needs a customer."))
-	}
-	o.Order.Places = g.placesOf(o, only(o.tickets, func(t *ticket) bool { return t.reserveUntil == 0 }))
+	o.Order.Places = g.placesOf(o, o.tickets)
 	switch {
 	case len(o.tickets) == 0 && o.State == New:
 		o.State = LeftOut
 	case len(unpaid) == 0:
-	case len(unpaid) == len(o.tickets):
-		o.Order = reservation
-	default:
-		reservation.Key += "\nreserved"
-		return []*item{o.item, {State: o.State, Row: unpaid[0].Line, Name: o.Name, Customer: o.Customer, Order: reservation}}
+	case len(unpaid) < len(o.tickets):
+		g.fail(o.item, unpaid[0].Line, i18n.NewText("This order is paid only in part. Give its unpaid rows another "+
+			"order number, or delete them and reserve their seats at the till."))
+	case o.Customer == nil:
+		g.fail(o.item, unpaid[0].Line, i18n.NewText("A reservation needs a customer."))
 	}
-	return []*item{o.item}
 }

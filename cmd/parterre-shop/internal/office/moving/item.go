@@ -31,7 +31,7 @@ type item struct {
 	Row      int       // its first
 	Name     string    // by which staff find it in the old system
 	Findings []Finding `json:",omitempty"`
-	// ID and Import name the purchase or card that the shop has for it, and the import that has brought it.
+	// ID and Import name the purchase, card or record that the shop has for it, and the import that has brought it.
 	ID, Import        string `json:",omitempty"`
 	StaysUnsubscribed bool   `json:",omitempty"`
 

@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/movefile"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// comparedAtOnce is how many imported orders or cards one step looks for in the file.
+// comparedAtOnce is how many imported orders, cards or records one step looks for in the file.
 const comparedAtOnce = 500
 
 // listing says what a file has. A house may have a file for each performance, and another for its subscribers. So an
@@ -29,10 +30,10 @@ type ticketSort struct {
 
 func (l *listing) add(it *item) {
 	l.ids[it.ID] = true
+	l.imports[it.Import] = true
 	if it.Order == nil {
 		return
 	}
-	l.imports[it.Import] = true
 	for _, p := range it.Order.Places {
 		for _, event := range p.Events {
 			l.sorts[ticketSort{event, p.Subscription != ""}] = true
@@ -40,9 +41,9 @@ func (l *listing) add(it *item) {
 	}
 }
 
-// listSomeMissing looks for the next imported orders or cards in the file. After the last it ends the phase.
+// listSomeMissing looks for the next imported orders, cards or records in the file. After the last it ends the phase.
 func (p *portion) listSomeMissing(ctx context.Context) (err error) {
-	if p.listed == nil && p.Kind != movefile.Customers {
+	if p.listed == nil {
 		p.listed = &listing{map[string]bool{}, map[string]bool{}, map[ticketSort]bool{}}
 		if err := p.eachItem(ctx, p.Draft, p.listed.add); err != nil {
 			return err
@@ -53,6 +54,8 @@ func (p *portion) listSomeMissing(ctx context.Context) (err error) {
 	switch p.Kind {
 	case movefile.Tickets:
 		missing, err = p.missingOrders(ctx)
+	case movefile.Customers:
+		missing, err = p.missingCustomers(ctx)
 	case movefile.Cards:
 		missing, err = p.missingCards(ctx)
 	}
@@ -122,6 +125,29 @@ func (p *portion) missingCards(ctx context.Context) (missing []*item, _ error) {
 		if !p.listed.ids[c.FirstID()] && c.Balance > 0 && !c.HasEnded() {
 			it := &item{Name: endOf(c.Text)}
 			p.note(it, Missing, 0, i18n.NewText("This gift card was imported earlier, and still has a balance here.")).Card = c.ID
+			missing = append(missing, it)
+		}
+	}
+	return missing, err
+}
+
+// missingCustomers returns the next records that the file lacks, although it has other records of their import.
+func (p *portion) missingCustomers(ctx context.Context) (missing []*item, _ error) {
+	rows := p.Sale.Store.Rows(ctx, `select customer, imported from customers where customer > $1 order by customer limit $2`,
+		p.After, comparedAtOnce)
+	some, err := store.All(rows, func(it *item) []any { return []any{&it.ID, &it.Import} })
+	for _, stored := range some {
+		p.After = stored.ID
+		if stored.Import == "" || p.listed.ids[stored.ID] || !p.listed.imports[stored.Import] {
+			continue
+		}
+		record, err := p.Customers.Find(ctx, stored.ID)
+		if err != nil {
+			return nil, err
+		}
+		if record != nil {
+			it := &item{Name: record.Title()}
+			p.note(it, Missing, 0, i18n.NewText("This customer was imported earlier, and still has a record here.")).Record = record.ID
 			missing = append(missing, it)
 		}
 	}

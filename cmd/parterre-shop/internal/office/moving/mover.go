@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"iter"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
@@ -68,11 +70,12 @@ func (m *Mover) change(ctx context.Context, d *Draft, do func() error) error {
 	return do()
 }
 
-func (m *Mover) rowsOf(file *movefile.Table, c *Choices) ([]*movefile.Row, error) {
+// rowsOf reads the rows anew for each loop, since a list of them would take many times the memory of their file.
+func (m *Mover) rowsOf(file *movefile.Table, c *Choices) (iter.Seq[*movefile.Row], error) {
 	if err := file.Check(*c.layout()); err != nil {
-		return nil, refusalOf(err, "")
+		return slices.Values([]*movefile.Row{}), refusalOf(err, "")
 	}
-	return slices.Collect(file.Rows(*c.layout(), m.zone())), nil
+	return file.Rows(*c.layout(), m.zone()), nil
 }
 
 func (m *Mover) zone() *time.Location { return cmp.Or(m.Sale.Zone, time.UTC) }
@@ -131,8 +134,8 @@ func (m *Mover) Confirm(ctx context.Context, d *Draft, round int, choices Choice
 }
 
 // beginPreview replaces a draft's items by those of some rows.
-func (m *Mover) beginPreview(ctx context.Context, d *Draft, rows []*movefile.Row) error {
-	d.Outline = Outline{ReadMillis: jobs.Now(), Rows: len(rows)}
+func (m *Mover) beginPreview(ctx context.Context, d *Draft, rows iter.Seq[*movefile.Row]) error {
+	d.Outline = Outline{ReadMillis: jobs.Now()}
 	items, err := m.itemsOf(ctx, d, rows)
 	if err != nil {
 		return err
@@ -151,7 +154,19 @@ func (m *Mover) beginPreview(ctx context.Context, d *Draft, rows []*movefile.Row
 	return m.save(d)
 }
 
-func (m *Mover) itemsOf(ctx context.Context, d *Draft, rows []*movefile.Row) (items []*item, err error) {
+func (m *Mover) itemsOf(ctx context.Context, d *Draft, all iter.Seq[*movefile.Row]) (items []*item, err error) {
+	refused := map[string]bool{} // also by rows that are left out
+	rows := func(yield func(*movefile.Row) bool) {
+		for row := range all {
+			d.Rows++
+			if row.Customer.Refused != 0 {
+				refused[strings.ToLower(row.Customer.Mail)] = true
+			}
+			if !yield(row) {
+				return
+			}
+		}
+	}
 	switch d.Kind {
 	case movefile.Customers:
 		items = d.customersOf(rows)
@@ -160,7 +175,7 @@ func (m *Mover) itemsOf(ctx context.Context, d *Draft, rows []*movefile.Row) (it
 	default:
 		items, err = m.ordersOf(ctx, d, rows)
 	}
-	d.Consents = settleConsents(rows, items)
+	d.Consents = settleConsents(refused, items)
 	return items, err
 }
 
@@ -185,13 +200,17 @@ func (m *Mover) Begin(ctx context.Context, d *Draft, round int, said Assurances,
 		if err := m.checkStillTrue(ctx, d); err != nil {
 			return err
 		}
+		stop, err := m.stopOthers(ctx, d)
+		if err != nil {
+			return err
+		}
 		lines := []*i18n.Text{i18n.NewText("An import was started: %s, %s rows.", KindName(d.Kind), d.Rows)}
 		if said.ProvesConsents && d.Consents > 0 {
 			lines = append(lines, i18n.NewText("Consents to newsletters that the house can prove: %s", d.Consents))
 		}
 		d.ProvesConsents = said.ProvesConsents
 		d.enter(Importing)
-		return m.save(d, change.Write(lines...), store.Statement(
+		return m.save(d, stop, change.Write(lines...), store.Statement(
 			`insert into move_imports (name, at, kind, file_rows) values ($1, $2, $3, $4)`,
 			d.ID, jobs.Now(), string(d.Kind), d.Rows))
 	})

@@ -148,6 +148,11 @@ func (p *portion) bringOrder(ctx context.Context, it *item) (err error) {
 	if o.Buyer, err = p.bringBuyer(ctx, it); err != nil {
 		return err
 	}
+	if it.State == Here {
+		if err := p.noteAddition(ctx, it.ID, o.Buyer); err != nil {
+			return err
+		}
+	}
 	imported, err := p.Sale.Import(ctx, o)
 	if err != nil {
 		return p.noteRefusal(it, err)
@@ -161,6 +166,11 @@ func (p *portion) bringOrder(ctx context.Context, it *item) (err error) {
 		it.State = New
 	}
 	tickets, rows := barcodesOf(it.Order, imported.Tickets)
+	if it.State == Here {
+		for i := range tickets {
+			tickets[i].AddedBy = p.ID
+		}
+	}
 	matches, err := p.barcodes.Bring(ctx, tickets...)
 	p.noteBarcodes(it, matches, rows)
 	return err

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 
@@ -90,14 +91,15 @@ func (d *Draft) propose(l movefile.Layout) {
 }
 
 // ask begins a round with the questions that some rows raise, and reports whether the draft's choices answer them all.
-func (d *Draft) ask(rows []*movefile.Row) (isAnswered bool, err error) {
+func (d *Draft) ask(rows iter.Seq[*movefile.Row]) (isAnswered bool, err error) {
 	d.Round++
 	d.enter(Choosing)
-	d.Questions, err = d.askAboutStatuses(rows)
+	statuses, hasQuantities := d.Choices.survey(rows)
+	d.Questions, err = d.askAboutStatuses(statuses)
 	add := func(key string, text i18n.Label, options []Option) {
 		d.Questions = append(d.Questions, Question{Key: key, Text: d.say(text), Options: options})
 	}
-	if slices.ContainsFunc(rows, func(row *movefile.Row) bool { return row.Quantity > 1 }) {
+	if hasQuantities {
 		add(askPrices, "A price is for", priceOptions)
 	}
 	if d.Kind != movefile.Customers {
@@ -113,20 +115,33 @@ func (d *Draft) ask(rows []*movefile.Row) (isAnswered bool, err error) {
 	return isAnswered, err
 }
 
-func (d *Draft) askAboutStatuses(rows []*movefile.Row) (all []Question, _ error) {
-	for _, row := range only(rows, d.Choices.hasStatus) {
-		q := Question{Key: askStatus(row.Status), Options: statusOptions}
-		if slices.ContainsFunc(all, func(asked Question) bool { return asked.Key == q.Key }) {
-			continue
+// survey returns the first different statuses of some rows, and reports whether a row has several tickets.
+func (c *Choices) survey(rows iter.Seq[*movefile.Row]) (statuses []string, hasQuantities bool) {
+	if l := c.layout(); !l.Has(movefile.Status) && !l.Has(movefile.Quantity) {
+		return nil, false
+	}
+	seen := map[string]bool{}
+	for row := range rows {
+		hasQuantities = hasQuantities || row.Quantity > 1
+		if key := askStatus(row.Status); c.hasStatus(row) && !seen[key] && len(statuses) <= mostStatuses {
+			seen[key] = true
+			statuses = append(statuses, row.Status)
 		}
+	}
+	return statuses, hasQuantities
+}
+
+func (d *Draft) askAboutStatuses(statuses []string) (all []Question, _ error) {
+	for _, status := range statuses {
+		q := Question{Key: askStatus(status), Options: statusOptions}
 		if len(all) == mostStatuses {
 			return nil, i18n.NewText("The column of the status has more than %s different values. Choose another column.",
 				mostStatuses).At("")
 		}
-		q.Text = d.say(i18n.NewText("Rows with the status “%s”", shorten(row.Status)))
-		if row.Status == "" {
+		q.Text = d.say(i18n.NewText("Rows with the status “%s”", shorten(status)))
+		if status == "" {
 			q.Text = d.say(i18n.NewText("Rows without a status"))
-		} else if isValid, isKnown := movefile.IsValidStatus(row.Status); isKnown {
+		} else if isValid, isKnown := movefile.IsValidStatus(status); isKnown {
 			q.proposed = statusOptions[store.Bit(!isValid)].Value
 		}
 		all = append(all, q)

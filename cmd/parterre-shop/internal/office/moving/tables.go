@@ -72,6 +72,9 @@ func (m *Mover) Drop(ctx context.Context, d *Draft) error {
 	return m.change(ctx, d, func() error { return m.Sale.Store.ExecTx(`delete from move_drafts where draft = $1`, d.ID) })
 }
 
+// DropAll deletes the drafts of all users, since any of them may name a customer whose record is being deleted.
+func (m *Mover) DropAll() error { return m.Sale.Store.ExecTx(`delete from move_drafts`) }
+
 // ForgetDrafts deletes expired drafts every few minutes, until ctx ends.
 func ForgetDrafts(ctx context.Context, db *store.Store, log *slog.Logger) {
 	for jobs.Sleep(ctx, forgetEvery) == nil {
@@ -92,8 +95,11 @@ func (m *Mover) insertDraft(d *Draft) func(*sql.Tx) error {
 
 // save stores a draft together with some writes. It returns ErrNoDraft if the draft was erased meanwhile.
 func (m *Mover) save(d *Draft, writes ...func(*sql.Tx) error) error {
-	update := m.writeDraft(d, `update move_drafts set at = $2, format = $3, state = $4 where draft = $1`)
-	return m.Sale.Store.Tx(store.InOrder(update, store.InOrder(writes...)))
+	return m.Sale.Store.Tx(store.InOrder(m.updateDraft(d), store.InOrder(writes...)))
+}
+
+func (m *Mover) updateDraft(d *Draft) func(*sql.Tx) error {
+	return m.writeDraft(d, `update move_drafts set at = $2, format = $3, state = $4 where draft = $1`)
 }
 
 func (m *Mover) writeDraft(d *Draft, statement string) func(*sql.Tx) error {

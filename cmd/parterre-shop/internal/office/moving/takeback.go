@@ -58,9 +58,11 @@ func (m *Mover) BeginTakingBack(ctx context.Context, who, language string, i Imp
 	return d, m.Sale.Store.Tx(store.InOrder(m.insertDraft(d), c.Write(line)))
 }
 
-// takeSomeBack takes back the next orders, cards or records. Records come last, since an order keeps its record.
+// takeSomeBack takes back the next portion of an import. Records come last, since an order keeps its record.
 func (p *portion) takeSomeBack(ctx context.Context) error {
-	stages := []func(context.Context) (_ []*item, last string, _ error){p.takeOrdersBack, p.takeCardsBack, p.takeRecordsBack}
+	stages := []func(context.Context) (_ []*item, last string, _ error){
+		p.takeBarcodesBack, p.takeAdditionsBack, p.takeOrdersBack, p.takeCardsBack, p.takeRecordsBack,
+	}
 	if p.Stage == len(stages) {
 		p.Phase = TakenBack
 		if p.Counts[Kept]+p.KeptRecords > 0 {
@@ -76,7 +78,7 @@ func (p *portion) takeSomeBack(ctx context.Context) error {
 	if last == "" {
 		p.Stage++
 	}
-	p.Done += len(items)
+	p.Done = min(p.Items, p.Done+len(items))
 	return p.finishPart(items)
 }
 

@@ -43,7 +43,7 @@ func (m *Mover) Work(ctx context.Context, d *Draft, limit time.Duration) error {
 	defer cancel()
 	err := m.change(ctx, d, func() error {
 		p := &portion{Mover: m, Draft: d, barcodes: barcodes.Table{Store: m.Sale.Store}, free: map[string]map[spot]int64{}}
-		for d.IsWorking() {
+		for d.IsWorking() && !d.IsStopped {
 			err := p.step(ctx)
 			if errors.Is(err, sale.ErrBusy) {
 				d.Waits++
@@ -107,12 +107,8 @@ func (p *portion) check(ctx context.Context, it *item) error {
 		return p.checkOrder(ctx, it)
 	case it.Card != nil:
 		return p.checkCard(ctx, it)
-	case it.State != New:
-		return nil
 	}
-	outcome, err := p.Customers.Preview(ctx, *it.Customer)
-	p.noteCustomer(it, outcome)
-	return err
+	return p.checkCustomer(ctx, it)
 }
 
 // bring imports an item that the preview has accepted.

@@ -18,6 +18,8 @@ type Ticket struct {
 	Event string
 	Name  string // "" = it is not imported yet, or has ended
 	Codes []string
+	// AddedBy is the import that brings the barcodes, if an earlier import has brought the ticket.
+	AddedBy string
 }
 
 // Match says how a ticket's barcodes compare with the stored ones.
@@ -133,14 +135,16 @@ func (t Table) Bring(ctx context.Context, tickets ...Ticket) ([]Match, error) {
 
 func (t Table) bring(ctx context.Context, tx *sql.Tx, ticket Ticket) (Match, error) {
 	// The condition protects a row that another process has written since the comparison.
-	const insert = `insert into brought_codes (hash, event, order_id, ticket, code) values ($1, $2, $3, $4, $5)
-		on conflict (hash, event) do update set order_id = $3, ticket = $4, code = $5
+	const insert = `insert into brought_codes (hash, event, order_id, ticket, code, added_by)
+		values ($1, $2, $3, $4, $5, nullif($6, ''))
+		on conflict (hash, event) do update set order_id = $3, ticket = $4, code = $5, added_by = nullif($6, '')
 		where brought_codes.ticket = $4 or not exists (select 1 from tickets t where t.event = $2
 			and t.order_id = brought_codes.order_id and t.ticket = brought_codes.ticket and t.cancelled_at is null)`
 	match, missing, err := t.compare(ctx, tx, "", ticket)
 	for _, code := range missing {
 		sealed := t.Store.Seal(code, sealedAs, ticket.Event+" "+ticket.Name)
-		isStored, err := store.Changed(tx.Exec(insert, t.hash(code), ticket.Event, orderOf(ticket.Name), ticket.Name, sealed))
+		isStored, err := store.Changed(tx.Exec(insert,
+			t.hash(code), ticket.Event, orderOf(ticket.Name), ticket.Name, sealed, ticket.AddedBy))
 		if err != nil || !isStored {
 			return Taken, err
 		}
@@ -152,4 +156,16 @@ func (t Table) bring(ctx context.Context, tx *sql.Tx, ticket Ticket) (Match, err
 func (t Table) Forget(purchase string) error {
 	return t.Store.ExecTx(`delete from brought_codes
 		where (event, order_id) in (select event, order_id from orders where buyer = $1)`, purchase)
+}
+
+// ForgetAdded deletes the barcodes that an import has added to the tickets of earlier imports.
+func (t Table) ForgetAdded(ctx context.Context, importName string) (err error) {
+	for hasDeleted := true; hasDeleted && err == nil; {
+		err = t.Store.Background(ctx, func(tx *sql.Tx) (err error) {
+			hasDeleted, err = store.Changed(tx.Exec(`delete from brought_codes where (hash, event) in (
+				select hash, event from brought_codes where added_by = $1 limit $2)`, importName, store.Portion))
+			return err
+		})
+	}
+	return err
 }

@@ -60,8 +60,6 @@ func (p *reportPage) Outcomes() (all []outcome) {
 		return nil
 	case p.IsTakenBack():
 		first, last = moving.Removed, moving.Kept
-	case p.Kind == movefile.Customers:
-		last = moving.Different
 	}
 	for state := first; state <= last; state++ {
 		all = append(all, outcome{stateNames[state], advice[state], p.Counts[state], p.Findings[state]})

@@ -97,6 +97,9 @@ func deleteRecord(v *desk.Visit, p *customerPage) error {
 			v.T("If the customer wants to be erased from the orders, too, do not delete the record here. Ask your operator "+
 				"to run: %s", "parterre-shop erase "+cmp.Or(p.Mail, p.ID)))
 	}
+	if err := v.Mover.DropAll(); err != nil {
+		return err
+	}
 	if err := v.Customers.Delete(p.Record); err != nil {
 		return err
 	}

@@ -1,0 +1,105 @@
+package backoffice
+
+import (
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
+)
+
+func TestMoveInAdditionsGoWithTheirImport(t *testing.T) {
+	h := openNewHome(t)
+	const heading = "Order;Date;Seat;Price;Barcode;Name;Email\n"
+	const wrong = heading + `1;1.3.2090;A-1-1;40;wrong/1;Anna wrong;anna@wrong.test
+2;1.3.2090;A-1-2;40;first/2;Ben Buche;ben@wrong.test
+`
+	ordersOf := func(address string) int64 {
+		return e2e.NumberOf(t, h.DB, `select count(*) from people where mail_hash = $1`, h.DB.HashMail(address))
+	}
+	h.MovesIn("tickets", heading+"1;1.3.2090;A-1-1;40;;;\n2;1.3.2090;A-1-2;40;first/2;Ben Buche;\n")
+	h.MovesIn("tickets", wrong)
+	h.has(2, "brought_codes")
+	h.TakesImportBack()
+	h.Reads("Not taken back 0")
+	for _, rows := range []string{"brought_codes", "customers", "people where customer is not null", "move_imports"} {
+		h.has(1, rows)
+	}
+	h.has(0, "move_additions")
+	if left := ordersOf("anna@wrong.test") + ordersOf("ben@wrong.test"); left != 0 {
+		t.Errorf("%d orders keep a wrong email", left)
+	}
+
+	h.MovesIn("tickets", strings.ReplaceAll(wrong, "wrong", "other"))
+	h.Reads("Already here 2", "Different 0")
+	order := h.Find("other/1").Says("Anna other", "anna@other.test").At.String()
+	h.Take(h.HTTP.PostForm(order, url.Values{"do": {"send"}, "mail": {"anna@other.test"}, "why": {"Lost"}}))
+	h.TakesImportBack()
+	h.Reads("Not taken back 1", "send it to the right address")
+	if ordersOf("anna@other.test") != 1 || ordersOf("ben@other.test") != 0 {
+		t.Error("only the email that has got the tickets must wait for its correction")
+	}
+}
+
+func TestMoveInRefusesAnOrderThatIsPaidInPart(t *testing.T) {
+	h := openNewHome(t)
+	h.PreviewsFile("tickets", `Order;Name;Date;Seat;Price;Reserved until
+1;Anna;1.3.2090;A-1-1;10;
+1;Anna;1.3.2090;A-1-2;;1.1.2090
+`)
+	h.Reads("New 0", "With errors 1", "3 1 · Anna This order is paid only in part")
+}
+
+func TestMoveInListsCustomersThatALaterFileLacks(t *testing.T) {
+	h := openNewHome(t)
+	const heading = "Customer number;Name;Email\n"
+	h.MovesIn("customers", heading+"1;Anna;\n2;Ben;\n3;Cleo;\n")
+	h.MovesIn("customers", heading+"4;Dora;\n")
+	h.Reads("Not in the file 0")
+	h.MovesIn("customers", heading+"1;Anna;\n3;Cleo;cleo.buyer.test\n")
+	h.Reads("With errors 1", "Not in the file 1", "Ben This customer was imported earlier")
+	h.has(4, "customers")
+}
+
+func TestMoveInFilesGoWithADeletedRecord(t *testing.T) {
+	h := openNewHome(t)
+	h.MovesIn("customers", "Name;Note\nAnna;Hard of hearing\n")
+	records, err := h.DB.Texts(t.Context(), `select customer from customers`)
+	e2e.Succeeds(t, err)
+	h.Open("/staff/customers/" + records[0])
+	h.Press("Delete this record")
+	h.Press("Yes, delete the record")
+	h.has(0, "move_drafts")
+	h.has(0, "move_parts")
+}
+
+func TestMoveInKnowsTheShopsOwnOrdersWithoutTheirColumns(t *testing.T) {
+	h := openHomeWithFloor(t)
+	h.Reads("Settle unpaid orders first")
+	h.MovesIn("tickets", standingTickets)
+	h.PreviewsFile("tickets", h.export("tickets", "en"), "Order number", "Not imported", "Barcode", "Not imported")
+	h.Reads("New 0 Already here 0", "own export")
+}
+
+func TestMoveInStopsAPausedImportThatAnotherHasOvertaken(t *testing.T) {
+	h := openHomeWithFloor(t)
+	h.PreviewsFile("tickets", standingTickets, "Order", "Not imported")
+	e2e.Succeeds(t, h.DB.ExecTx(`alter table customer_words rename to away`)) // the import pauses before its first order
+	h.Press("Import the file")
+	e2e.Succeeds(t, h.DB.ExecTx(`alter table away rename to customer_words`))
+	h.SignIn(t, e2e.MovePage, h.Key(t, "bea", "operator", "box_office")).MovesIn("tickets", standingTickets)
+	h.Press("Go on")
+	h.Says("This import has stopped").Lacks("data-again")
+	h.has(1, validTickets)
+}
+
+func TestMoveInLetsNoRefundedBarcodeUseAGuestsEntry(t *testing.T) {
+	h := openNewHome(t)
+	h.PreviewsFile("tickets", ticketHeading+`1;1.3.2090;1;1;40;paid;abcd;Anna
+2;1.3.2090;1;2;40;refunded;AB cd;Ben
+3;1.3.2090;1;3;40;refunded;0012345678;Cleo
+4;1.3.2090;1;4;40;paid;12345678;Dora
+5;2.3.2090;1;5;40;paid;Abcd;Emil
+`)
+	h.Reads("New 1 Already here 0 Left out 2 With errors 2", "Anna Row 3 is left out", "Dora Row 4 is left out")
+}
