@@ -275,10 +275,10 @@ func TestOrdersOutliveTheirEvents(t *testing.T) {
 		}
 		h.pass(t, 70*oneDay)
 		e2e.HasAll(t, "the output", h.retireAll(t), "retired league:second", "retired league:third")
-		h.Olga.Get("/staff/renewal").Sees("next: Season ticket")
+		h.Olga.Get("/staff/renewal").Sees("Season ticket (next:")
 		h.Olga.Open("/staff/renewal")
-		h.Olga.Fill("Season that ends", "league")
-		h.Olga.Fill("Next season", "next: Season ticket")
+		h.Olga.Fill("Season that ends", h.Olga.OptionWith("The season with league:"))
+		h.Olga.Fill("Next season", h.Olga.OptionWith("Season ticket (next:"))
 		h.Olga.Fill("Kept until", "31 December 2099, 23:59")
 		h.Olga.Press("Keep the seats")
 		e2e.NewBuyer(t).Get(buyers["dora"].At.String()).Sees("Keep your seats for next season")

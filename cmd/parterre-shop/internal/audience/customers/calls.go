@@ -17,7 +17,8 @@ type Call struct {
 	IsMailed bool // one of the customer's orders for the event has an email
 }
 
-// Calls returns the buyers of some purchases who have a telephone number, each once. Those without an email come first.
+// Calls returns the buyers of some purchases who have a telephone number, or an email to which the shop does not write.
+// It has each once, and begins with those who get no email.
 func (r *Records) Calls(ctx context.Context, purchases []string) (calls []*Call, _ error) {
 	byRecord := map[string]*Call{}
 	for batch := range store.Batches(purchases) {
@@ -30,7 +31,7 @@ func (r *Records) Calls(ctx context.Context, purchases []string) (calls []*Call,
 			if err != nil {
 				return nil, err
 			}
-			if c == nil || c.Phone == "" {
+			if c == nil || c.Phone+c.Mail == "" {
 				continue
 			}
 			if byRecord[c.ID] == nil {
@@ -40,6 +41,7 @@ func (r *Records) Calls(ctx context.Context, purchases []string) (calls []*Call,
 			byRecord[c.ID].IsMailed = byRecord[c.ID].IsMailed || who.Mail != ""
 		}
 	}
+	calls = slices.DeleteFunc(calls, func(c *Call) bool { return c.IsMailed && c.Phone == "" })
 	slices.SortFunc(calls, func(a, b *Call) int {
 		return cmp.Or(store.Bit(a.IsMailed)-store.Bit(b.IsMailed), strings.Compare(a.Title(), b.Title()))
 	})

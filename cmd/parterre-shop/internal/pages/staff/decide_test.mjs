@@ -99,9 +99,9 @@ test('the event has to be this one, and open', async () => {
 test('words say since when and where', async () => {
   const answer = say(list, await decide(list, tickets, inside, 'IN-1', now));
   assert.match(answer.word, /^Already in since \d\d:\d\d \(.*1.*\) at gate N2$/);
-  const today = say({ ...list, words: { ...list.words, no_gate: ['without a name', ''] } },
+  const today = say({ ...list, words: { ...list.words, inside_no_gate: ['Already in since {since}', ''] } },
     { result: 'already_inside', since: Date.now() });
-  assert.match(today.word, /^Already in since \d\d:\d\d at gate without a name$/);
+  assert.match(today.word, /^Already in since \d\d:\d\d$/);
   assert.equal(answer.more, 'A-1-3');
   assert.equal(answer.good, false);
 });

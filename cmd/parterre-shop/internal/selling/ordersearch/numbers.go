@@ -104,3 +104,23 @@ func byInvoice(ctx context.Context, s *sale.Sale, q *Query) ([]Hit, error) {
 	}
 	return []Hit{{Owner: p.ID}}, nil
 }
+
+// byOldNumber finds an imported order by its number in the old system, for those who may search for people.
+func byOldNumber(ctx context.Context, s *sale.Sale, q *Query) (hits []Hit, _ error) {
+	if !q.People {
+		return nil, nil
+	}
+	typed := strings.TrimSpace(q.Text)
+	for _, number := range slices.Compact([]string{typed, strings.ToUpper(typed)}) {
+		found, err := s.FindByOldNumber(ctx, number)
+		if err != nil {
+			return nil, err
+		}
+		for _, p := range found {
+			if q.Events.Has(p.Event) && (q.Event == nil || slices.Contains(p.Events(), q.Event.Key())) {
+				hits = append(hits, Hit{Owner: p.ID})
+			}
+		}
+	}
+	return hits, nil
+}

@@ -61,11 +61,15 @@ func LookUp(ctx context.Context, s *sale.Sale, q *Query) ([]Hit, error) {
 	if err != nil {
 		return nil, err
 	}
+	numbered, err := byOldNumber(ctx, s, q)
+	if err != nil {
+		return nil, err
+	}
 	hits, err := byOwnData(ctx, s, q) // a short barcode may also be a seat, or the number of an invoice
-	return append(imported, hits...), err
+	return slices.Concat(imported, numbered, hits), err
 }
 
-// byOwnData finds by all that a query may have, except for the barcodes of other systems.
+// byOwnData finds by all that a query may have, except for the barcodes and order numbers of other systems.
 func byOwnData(ctx context.Context, s *sale.Sale, q *Query) ([]Hit, error) {
 	hits, err := byNumber(ctx, s, q.Text)
 	if err != nil || len(hits) > 0 {

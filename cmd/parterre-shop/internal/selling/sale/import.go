@@ -23,10 +23,22 @@ type ImportedOrder struct {
 	ID, Import string // the purchase, and the import that has brought it
 	IsNew      bool   // this call has imported it
 	Differs    bool   // it was imported with other places or prices
+	Difference ImportDifference
 	// Tickets has the ticket of each place of the old order at each of its events; "" = it has ended. Only [Sale.Import]
 	// fills it, unless the order differs or is a reservation.
 	Tickets [][]string
 }
+
+// ImportDifference says how an old order differs from its purchase. It is empty if only one of them is paid.
+type ImportDifference struct {
+	OnlyAsked, OnlyHere []PlaceAt
+	// Asked and Here are the sums of the single tickets if these differ, or else those of the subscriptions.
+	Asked, Here int64
+	Currency    string
+}
+
+// PlaceAt is a seat, a table or an area at an event.
+type PlaceAt struct{ Event, Label string }
 
 // Reasons why an old order cannot be imported, besides those of a cart and the codes of the core.
 const (

@@ -38,13 +38,12 @@ func (s *Sale) compareImport(ctx context.Context, p *Purchase, o *OldOrder) (*Im
 	if p.IsNew {
 		return found, nil
 	}
-	type placeAt struct{ event, label string }
-	asked, has, isAsked := map[placeAt]int{}, map[placeAt]int{}, map[string]bool{}
-	surplus, isShortened := map[bool]int64{}, false // of the subscriptions, and of the single tickets
+	asked, has, isAsked := map[PlaceAt]int{}, map[PlaceAt]int{}, map[string]bool{}
+	askedSum, hasSum, isShortened := map[bool]int64{}, map[bool]int64{}, false // of the subscriptions, and of the single tickets
 	for _, place := range o.Places {
-		surplus[place.Subscription != ""] += place.Price
+		askedSum[place.Subscription != ""] += place.Price
 		for _, event := range place.Events {
-			asked[placeAt{event, place.label()}]++
+			asked[PlaceAt{event, place.label()}]++
 			isAsked[event] = true
 		}
 	}
@@ -54,19 +53,40 @@ func (s *Sale) compareImport(ctx context.Context, p *Purchase, o *OldOrder) (*Im
 			return nil, err
 		}
 		if len(events) > 0 {
-			surplus[l.IsSeason()] -= l.Total
+			hasSum[l.IsSeason()] += l.Total
 			isShortened = isShortened || len(events) < len(l.Events())
 		}
 		for _, event := range events {
 			for _, place := range singles(l.Places) {
-				has[placeAt{event, labelOf(&place)}]++
+				has[PlaceAt{event, labelOf(&place)}]++
 			}
 		}
 	}
 	isPaid := o.ReserveUntil == 0
-	hasOtherPrices := isPaid && (surplus[false] != 0 || surplus[true] != 0 && !isShortened)
-	found.Differs = !maps.Equal(asked, has) || isPaid != p.IsPaidBefore() || hasOtherPrices
+	d := ImportDifference{OnlyAsked: placesBeyond(asked, has), OnlyHere: placesBeyond(has, asked), Currency: p.Currency}
+	switch {
+	case !isPaid || !p.IsPaidBefore():
+	case askedSum[false] != hasSum[false]:
+		d.Asked, d.Here = askedSum[false], hasSum[false]
+	case !isShortened:
+		d.Asked, d.Here = askedSum[true], hasSum[true]
+	}
+	found.Difference = d
+	found.Differs = !maps.Equal(asked, has) || isPaid != p.IsPaidBefore() || d.Asked != d.Here
 	return found, nil
+}
+
+// placesBeyond returns the places that one count has more often than another, in order.
+func placesBeyond(one, other map[PlaceAt]int) (places []PlaceAt) {
+	for place, count := range one {
+		if count > other[place] {
+			places = append(places, place)
+		}
+	}
+	slices.SortFunc(places, func(a, b PlaceAt) int {
+		return cmp.Or(cmp.Compare(a.Event, b.Event), CompareLabels(a.Label, b.Label))
+	})
+	return places
 }
 
 // withoutPast returns the events that are asked for, or have yet to take place.
@@ -160,4 +180,24 @@ func (s *Sale) Imports(ctx context.Context) ([]ImportSum, error) {
 	return store.All(s.Store.Rows(ctx, query), func(i *ImportSum) []any {
 		return []any{&i.Name, &i.AtMillis, &i.Orders, &i.Cards}
 	})
+}
+
+// ImportedAmounts returns the old prices of an import's paid orders and the old balances of its gift cards, by currency.
+func (s *Sale) ImportedAmounts(ctx context.Context, name string) (map[string]int64, error) {
+	const query = `select currency, cast(sum(amount) as bigint) from (
+			select currency, (select coalesce(sum(m.amount), 0) from payments m
+				where m.purchase = purchases.purchase and m.means = $2) as amount
+			from purchases where imported != '' and imported = $1
+			union all select currency, amount from codes where imported != '' and imported = $1
+		) as brought where amount > 0 group by currency`
+	amounts := map[string]int64{}
+	for scan := range s.Store.Rows(ctx, query, name, Opening) {
+		var currency string
+		var amount int64
+		if err := scan(&currency, &amount); err != nil {
+			return nil, err
+		}
+		amounts[currency] = amount
+	}
+	return amounts, nil
 }

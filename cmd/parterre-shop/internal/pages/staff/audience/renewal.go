@@ -2,7 +2,6 @@ package audience
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/finance/reports"
@@ -14,9 +13,24 @@ import (
 
 // renewalPage has the groups whose season tickets were sold, the stored subscriptions, and the seasons on sale.
 type renewalPage struct {
-	Groups []string
+	Groups []seasonGroup
 	Stored shows.Subscriptions
 	Next   []*season.Season
+	names  *desk.EventNames
+}
+
+// seasonGroup is a group of events. It has no name of its own, so one of its performances stands for it.
+type seasonGroup struct{ Key, Name string }
+
+// NameOf returns what the page calls a season on sale.
+func (p *renewalPage) NameOf(s *season.Season) string { return seasonName(p.names.Visit, s) }
+
+// seasonName returns a season's ticket type. Groups may share a type, so their seasons also name their first performance.
+func seasonName(v *desk.Visit, s *season.Season) string {
+	if s.ID != "" {
+		return v.Type(s.Types[0])
+	}
+	return v.Type(s.Types[0]) + " (" + v.EventName(s.Events[0]) + ")"
 }
 
 func seasonsOnSale(v *desk.Visit) ([]*season.Season, error) { return v.Catalog.Seasons(v.R.Context()) }
@@ -30,7 +44,7 @@ func showRenewal(v *desk.Visit, next []*season.Season) error {
 }
 
 func readSeasons(v *desk.Visit, next []*season.Season) (*renewalPage, error) {
-	groups, err := v.Books.SeasonEvents(v.R.Context(), &reports.Query{Allowed: v.Me.Events})
+	events, err := v.Books.SeasonEvents(v.R.Context(), &reports.Query{Allowed: v.Me.Events})
 	if err != nil {
 		return nil, err
 	}
@@ -38,11 +52,14 @@ func readSeasons(v *desk.Visit, next []*season.Season) (*renewalPage, error) {
 	if err != nil {
 		return nil, err
 	}
-	groups = slices.DeleteFunc(groups, func(event string) bool { return shows.Group(event) == event })
-	for i, event := range groups {
-		groups[i] = shows.Group(event)
+	p := &renewalPage{Stored: stored, Next: next, names: desk.NewEventNames(v)}
+	for _, event := range events {
+		key := shows.Group(event)
+		if key != event && !slices.ContainsFunc(p.Groups, func(g seasonGroup) bool { return g.Key == key }) {
+			p.Groups = append(p.Groups, seasonGroup{key, v.T("The season with %s", p.names.Event(event))})
+		}
 	}
-	return &renewalPage{slices.Compact(groups), stored, next}, nil
+	return p, p.names.Err
 }
 
 // subscribedEvents returns the events and ticket types of a group's subscriptions, or of the stored one with that ID.
@@ -90,12 +107,12 @@ func keepSeats(v *desk.Visit, all []*season.Season) error {
 			return err
 		}
 	}
+	done := v.T("%s kept for “%s” until %s.", v.Count(len(seats), "seat"), seasonName(v, next), v.Date(until))
 	if len(shared) > 0 {
 		const mostNamed = 20
 		return v.Done("/staff/renewal",
-			"%s kept. Several subscribers can renew these seats, so agree with them who does before you write to all: %s",
-			v.Count(len(seats), "seat"), strings.Join(shared[:min(len(shared), mostNamed)], ", "))
+			"%s Several subscribers can renew these seats, so agree with them who does before you write to all: %s",
+			done, desk.NewEventNames(v).Seats(events[0], shared[:min(len(shared), mostNamed)]))
 	}
-	return v.Done("/staff/renewal", "%s kept. Write to the subscribers now: their orders’ pages offer them the seats.",
-		v.Count(len(seats), "seat"))
+	return v.Done("/staff/renewal", "%s Write to the subscribers now: their orders’ pages offer them the seats.", done)
 }

@@ -16,8 +16,12 @@ type subscribersPage struct {
 	Group, NextPath string // as chosen; "" = none
 	Rows            []subscriberRow
 	Renewed         int
-	IsKept          bool // the next season still keeps their seats
+	IsKept          bool   // the next season still keeps their seats
+	event           string // whose seating plan names the seats
 }
+
+// SeatNames lists some seats as tickets name them.
+func (p *subscribersPage) SeatNames(labels []string) string { return p.names.Seats(p.event, labels) }
 
 type subscriberRow struct {
 	*renewal.Subscriber
@@ -42,6 +46,9 @@ func (p *subscribersPage) readRows(v *desk.Visit, next *season.Season) error {
 	events, counts, err := subscribedEvents(v, p.Group)
 	if err != nil {
 		return err
+	}
+	if len(events) > 0 {
+		p.event = events[0]
 	}
 	all, err := renewal.Subscribers(v.R.Context(), v.Sale, events, "", counts)
 	if err == nil && next != nil {

@@ -2,6 +2,8 @@ package desk
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
@@ -79,4 +81,17 @@ func (n *EventNames) Category(event, key string) string {
 		}
 	}
 	return key
+}
+
+// Seats lists some seats of an event as its tickets name them, or else by their labels.
+func (n *EventNames) Seats(event string, labels []string) string {
+	names := slices.Clone(labels)
+	if e := n.find(n.R.Context(), event); e != nil {
+		if e, err := n.Catalog.WithChart(n.R.Context(), e); err == nil {
+			for i, label := range labels {
+				names[i] = e.PlaceName(n.Words, label, false).String()
+			}
+		}
+	}
+	return strings.Join(names, ", ")
 }

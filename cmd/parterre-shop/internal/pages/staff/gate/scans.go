@@ -84,8 +84,8 @@ type scanAnswer struct {
 	Unverified bool `json:"unverified,omitempty"`
 }
 
-// noGate is the key in gateWords of the words for a gate that has no name.
-const noGate = "no_gate"
+// noGate is the key in gateWords of the words for a ticket that has come in at a gate without a name.
+const noGate = "inside_no_gate"
 
 // unanswered is the key in gateWords of the words for a good ticket that lacks a required answer.
 const unanswered = "unanswered"
@@ -108,7 +108,7 @@ var gateWords = map[string][2]string{
 	"changed":   {"Exchanged", "The customer has another seat. The new code counts."},
 	"split":     {"Transferred", "It has a new owner. The new code counts."},
 
-	noGate: {"without a name", ""},
+	noGate: {"Already in", "Since {since}. Send them to the box office."},
 
 	client.CodeAlreadyInside:  {"Already in", "Since {since}, at gate {gate}. Send them to the box office."},
 	client.CodeEventCancelled: {"The event is cancelled", "Nobody comes in."},
@@ -124,8 +124,6 @@ func gateTexts(v *desk.Visit) map[string][2]string {
 	}
 	return texts
 }
-
-func gateName(v *desk.Visit, gate string) string { return cmp.Or(gate, v.T(gateWords[noGate][0])) }
 
 // gatePlace returns a ticket's place with its type, as stewards read it.
 func gatePlace(v *desk.Visit, e *catalog.Event, label string, isArea bool, ticketType string) string {
@@ -215,8 +213,11 @@ func answerScan(v *desk.Visit, e *catalog.Event, s *checkin.Scan, others map[str
 	for _, mark := range slices.Backward(s.Marks) {
 		other = cmp.Or(others[mark], other)
 	}
-	fill := strings.NewReplacer("{since}", clock, "{gate}", gateName(v, t.Gate), "{event}", other)
+	fill := strings.NewReplacer("{since}", clock, "{gate}", t.Gate, "{event}", other)
 	text := gateWords[s.Result]
+	if s.Result == client.CodeAlreadyInside && t.Gate == "" {
+		text = gateWords[noGate]
+	}
 	holder, missing := holderOf(v, e, s)
 	if s.Result != checkin.Good {
 		missing = ""

@@ -39,8 +39,10 @@ func (t *gateTicket) State(v *desk.Visit) string {
 		return v.T(gateWords[t.Void][0])
 	case t.Left != 0:
 		return v.T("Out since %s", v.Clock(t.Left))
+	case t.Since != 0 && t.Gate == "":
+		return v.T("In since %s", v.Clock(t.Since))
 	case t.Since != 0:
-		return v.T("In since %s at gate %s", v.Clock(t.Since), gateName(v, t.Gate))
+		return v.T("In since %s at gate %s", v.Clock(t.Since), t.Gate)
 	}
 	return ""
 }

@@ -25,6 +25,7 @@ type listedOrder struct {
 	ordersearch.Listed
 	Buyer           sale.Person
 	Title, Progress string
+	Standing        string // whether it is paid; "" = Progress says all
 	Begins          string // the next performance
 }
 
@@ -57,13 +58,31 @@ func readList(v *desk.Visit) (*orderList, error) {
 		if row.Buyer, err = v.Sale.BuyerOf(listed.Purchase); err != nil {
 			return nil, err
 		}
+		hasTickets := false
 		if o, err := v.Tickets.OrderOf(ctx, listed.Purchase, v.Lang); err == nil { // else the order's page says why
 			o.Tickets = append(o.Tickets, o.Donations...)
 			row.Title, row.Progress, row.Begins = o.Title(), progressOf(v, o), v.Date(o.Next().StartsAt)
+			hasTickets = len(o.WithPast()) > 0
 		}
+		row.Standing = standingOf(v, listed.Purchase, hasTickets)
 		l.Rows = append(l.Rows, row)
 	}
 	return l, nil
+}
+
+// standingOf says whether an order is paid. It returns "" for an order that has neither tickets nor a debt.
+func standingOf(v *desk.Visit, p *sale.Purchase, hasTickets bool) string {
+	switch {
+	case p.Outstanding > 0:
+		return v.T("Unpaid: %s", v.Money(p.Outstanding, p.Currency))
+	case !hasTickets:
+		return ""
+	case p.ChargedBack > 0:
+		return v.T("Taken back by the bank: %s", v.Money(p.ChargedBack, p.Currency))
+	case p.Amount == 0:
+		return v.T("Nothing to pay")
+	}
+	return v.T("Paid")
 }
 
 func readFilter(v *desk.Visit) (f ordersearch.Filter, _ error) {

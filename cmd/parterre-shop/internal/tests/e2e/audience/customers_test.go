@@ -227,11 +227,11 @@ func TestSeasonTicketsAreRenewed(t *testing.T) {
 	ben.Send(`id="chosen"`, url.Values{"choice": {`{"seats": ["A-8-1", "A-8-2"]}`}}).Pay("ben")
 
 	o := s.SignIn(t, "/staff/renewal", s.Key(t, "olga", "planner"))
-	o.Fill("Season that ends", "league")
-	o.Fill("Next season", "next: Season ticket")
+	o.Fill("Season that ends", o.OptionWith("The season with league:"))
+	o.Fill("Next season", o.OptionWith("Season ticket (next:"))
 	o.Fill("Kept until", "31 December 2099, 23:59")
 	o.Press("Keep the seats")
-	o.Sees("3 seats kept")
+	o.Reads("3 seats kept for “Season ticket (next:", "31 December 2099, 23:59. Write to")
 
 	anna.Sees("Keep your seats for next season").Send("Renew", url.Values{}).Pay("anna")
 	if got := anna.Tickets(); len(got) != 2 || !strings.Contains(anna.Page, "next:second: A · Row 9 · Seat 1") {
@@ -245,10 +245,10 @@ func renewBenAtTheTill(t *testing.T, s *e2e.Street, order string) {
 	b := s.SignIn(t, "/staff/orders/"+order+"/buyer", s.Key(t, "marc", "box_office"))
 	b.Reads("Regular seats A · Row 8 · Seat 1", "Renew at the till")
 	b.Open("/staff/subscribers")
-	b.Fills("Subscription", "league", "Next season", "next: Season ticket")
+	b.Fills("Subscription", b.OptionWith("The season with league:"), "Next season", b.OptionWith("Season ticket (next:"))
 	b.Press("Show the subscribers")
 	list := b.At.RequestURI()
-	b.Reads("Renewed: 1 of 2", "A-8-1, A-8-2 Not renewed", "A-9-1 Renewed")
+	b.Reads("Renewed: 1 of 2", "A · Row 8 · Seat 1, A · Row 8 · Seat 2 Not renewed", "A · Row 9 · Seat 1 Renewed")
 	b.Press("Renew at the till")
 	b.Press("Renew 2 seats: Season ticket")
 	b.Lacks(`name="renew"`)

@@ -178,6 +178,6 @@ func TestTheGateNamesADistantDayAndTheOrderShowsTheScan(t *testing.T) {
 	o.Find("anna").Lacks(">Came in at ")
 	scanWithDoorsAt(time.Now()).Sees("<strong>Come in")
 	isInside = true
-	scanWithDoorsAt(time.Now()).Sees("at gate without a name")
+	scanWithDoorsAt(time.Now()).Sees("Already in").Lacks("at gate")
 	o.Find("anna").Sees(">Came in at ")
 }

@@ -79,7 +79,7 @@ func TestASubscriptionOfShowsThatExist(t *testing.T) {
 		h.AwaitCopy(t, "lear")
 		h.Olga.Open("/staff/renewal")
 		h.Olga.Fill("Season that ends", name)
-		h.Olga.Fill("Next season", "tour: Season ticket · Tour")
+		h.Olga.Fill("Next season", h.Olga.OptionWith("Season ticket · Tour"))
 		h.Olga.Fill("Kept until", "31 December 2099, 23:59")
 		h.Olga.Press("Keep the seats")
 		h.Olga.Sees("1 seat kept")

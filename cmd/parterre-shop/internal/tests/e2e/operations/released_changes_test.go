@@ -159,7 +159,8 @@ func (s *changedShop) renews(t *testing.T) {
 		s.AwaitCopy(t, event)
 	}
 	s.Olga.Open("/staff/renewal")
-	s.Olga.Fills("Season that ends", "now", "Next season", "next: Season ticket", "Kept until", "1 April 2099, 12:00")
+	s.Olga.Fills("Season that ends", s.Olga.OptionWith("The season with now:"),
+		"Next season", s.Olga.OptionWith("Season ticket (next:"), "Kept until", "1 April 2099, 12:00")
 	s.Olga.Press("Keep the seats")
 	s.Olga.Reads("3 seats kept")
 	for name, seat := range map[string]string{"dora": "A-9-1", "emil": "A-9-2", "ben's cart": "A-7-1"} {

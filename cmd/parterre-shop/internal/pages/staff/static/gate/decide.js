@@ -182,8 +182,9 @@ const dayOf = format(undefined, { day: 'numeric', month: 'long' });
 // say puts a decision into the words that the shop uses, too.
 export const say = (list, { result, place = '', since = 0, gate = '', event = '', ticket, missing }) => {
   const day = Math.abs(since - Date.now()) > 12 * 3600_000 ? ` (${dayOf(since, list.zone)})` : '';
-  const values = { place, since: clock(since, list.zone) + day, gate: gate || (list.words.no_gate?.[0] ?? '?'), event };
-  const [word, more] = list.words[result].map(text => text.replace(/\{(\w+)\}/g, (_, name) => values[name]));
+  const values = { place, since: clock(since, list.zone) + day, gate: gate || '?', event };
+  const texts = (result === 'already_inside' && !gate && list.words.inside_no_gate) || list.words[result];
+  const [word, more] = texts.map(text => text.replace(/\{(\w+)\}/g, (_, name) => values[name]));
   const good = ['good', 'newer', 'unanswered'].includes(result);
   return { good, word, more, place, ticket, unverified: result === 'unverified', ...missing && { missing } };
 };
