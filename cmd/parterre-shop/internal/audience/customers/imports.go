@@ -119,6 +119,14 @@ func (c *Record) complete(importName string, from *Details) (_ State, differs []
 	return Completed, nil
 }
 
+// CountImported returns how many records an import has added or completed, and how many consents and refusals it has set.
+func (r *Records) CountImported(ctx context.Context, importName string) (records, consents int64, err error) {
+	err = r.Store.QueryRowContext(ctx, `select (select count(*) from customer_words where word = $1),
+		(select count(*) from consents where given_by = $2) + (select count(*) from consents where ended_by = $2)`,
+		r.word(importer, importName), importName).Scan(&records, &consents)
+	return records, consents, err
+}
+
 // TakeSomeBack removes an import's consents, a portion of its records, and the fields that it has filled in. It keeps
 // the records that an order names, or that another import has completed. Records that staff have saved belong to no
 // import any more. It begins after a record, returns the portion's last record or "", and can be repeated.

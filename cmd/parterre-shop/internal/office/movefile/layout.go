@@ -75,7 +75,7 @@ func (t *Table) Propose() Layout {
 		l.InCents = namesCents.MatchString(t.Columns[money].Heading)
 		l.Decimal = decimalOf(t.valuesOf(l, Price, Balance))
 	}
-	l.DayOrder = dayOrderOf(t.valuesOf(l, Date, ReservedUntil, Expiry, Newsletter, Unsubscribed))
+	l.DayOrder = dayOrderOf(t.valuesOf(l, datedColumns...))
 	return l
 }
 
@@ -116,6 +116,19 @@ func (t *Table) matchOf(c *Column) match {
 		return match{meaning: Newsletter}
 	}
 	return m
+}
+
+// datedColumns may have dates.
+var datedColumns = []Meaning{Date, ReservedUntil, Expiry, Newsletter, Unsubscribed}
+
+// HasDates reports whether a layout reads a date from any row.
+func (t *Table) HasDates(l Layout) bool {
+	for value := range t.valuesOf(l, datedColumns...) {
+		if len(value) <= longestDate && isDate(value) {
+			return true
+		}
+	}
+	return false
 }
 
 // isDate reports whether a cell has a day in either order.

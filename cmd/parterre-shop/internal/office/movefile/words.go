@@ -25,6 +25,9 @@ var (
 	isUnknown = oneOf("no, na, none, unknown, no email, info requested, kein, keine, unbekannt, aucun, aucune, inconnu")
 )
 
+// Reserved is the status of a reservation in the shop's own export.
+const Reserved = "reserved"
+
 // IsValidStatus reports whether a ticket or a card with a status usually counts. Staff confirm that.
 func IsValidStatus(text string) (counts, isKnown bool) {
 	if hasRemark(text) {

@@ -18,7 +18,7 @@ import (
 // portion is how many rows one query reads.
 const portion = 500
 
-// The statuses in the files. An import proposes to take the first two.
+// The statuses in the files, besides [movefile.Reserved]. An import proposes to take the first two.
 const (
 	valid     = "valid"
 	checkedIn = "checked in"

@@ -228,7 +228,7 @@ func (f *Files) sendRow(e *catalog.Event, r *ticketRow, send send) error {
 	status, price := valid, any(reports.Money(r.Price))
 	switch p := r.purchase; {
 	case p != nil && p.IsReserved():
-		price, until = "", timeOf(p.ReservedUntil)
+		status, price, until = movefile.Reserved, "", timeOf(p.ReservedUntil)
 	case p != nil && p.Outstanding > 0:
 		status = unpaid
 	case r.IsUsed:

@@ -26,10 +26,10 @@ func (m *Mover) cardsOf(ctx context.Context, d *Draft, rows iter.Seq[*movefile.R
 		switch {
 		case d.Choices.isVoid(row):
 			it.State = LeftOut
-			d.omit(isVoid)
+			d.omit(isVoid, row.Line)
 		case !row.Expires.IsZero() && row.Expires.Before(time.Now()):
 			it.State = LeftOut
-			d.omit(isExpired)
+			d.omit(isExpired, row.Line)
 		case row.Err == nil && row.Currency == "" && len(currencies) > 1:
 			d.fail(it, it.Row, i18n.NewText("The shop sells in several currencies. Name the card’s currency in a column, "+
 				"or in the heading, as in “Balance EUR”."))
@@ -37,7 +37,7 @@ func (m *Mover) cardsOf(ctx context.Context, d *Draft, rows iter.Seq[*movefile.R
 			d.fail(it, it.Row, cmp.Or(row.Err, err))
 		case card.Balance == 0:
 			it.State = LeftOut
-			d.omit(isSpent)
+			d.omit(isSpent, row.Line)
 		case card.Check() != nil:
 			d.fail(it, it.Row, i18n.NewText("A gift card needs a balance, and a code of 1 to %s letters or digits.",
 				codes.LongestOld))

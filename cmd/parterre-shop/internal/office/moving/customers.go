@@ -33,7 +33,8 @@ func complete(c, from *customers.Entry) (agree bool) {
 
 // customersOf returns an item for each row. The first row of a customer stands for all that agree with it.
 func (d *Draft) customersOf(rows iter.Seq[*movefile.Row]) (items []*item) {
-	const twice i18n.Label = "Row %s has the same customer with other details. Keep one of the rows."
+	const twice i18n.Label = "Row %s has the same customer with other details. " +
+		"If they are two people, give each a customer number of their own. Otherwise keep one of the rows."
 	byKey := map[string]*item{}
 	for row := range rows {
 		it := &item{Row: row.Line, Name: nameOf(&row.Customer), Customer: new(row.Customer)} // a copy frees the row
@@ -46,7 +47,7 @@ func (d *Draft) customersOf(rows iter.Seq[*movefile.Row]) (items []*item) {
 			byKey[key] = it
 		case complete(first.Customer, it.Customer):
 			it.State = LeftOut
-			d.omit(isRepeat)
+			d.omit(isRepeat, row.Line)
 		default:
 			d.fail(first, first.Row, i18n.NewText(twice, it.Row))
 			d.fail(it, it.Row, i18n.NewText(twice, first.Row))

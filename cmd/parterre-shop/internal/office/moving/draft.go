@@ -53,7 +53,8 @@ type Outline struct {
 	Consents     int
 	Performances map[string]*Performance // by event
 	UnknownTypes []string                // the first ticket types that become the usual type
-	Omitted      map[i18n.Label]int      // the rows that are left out, by their reason
+	Omitted      map[i18n.Label]RowList  // the rows that are left out, by their reason
+	Overpriced   RowList                 // the rows whose price is far above today's prices
 }
 
 // Performance is an event for which a file has tickets.

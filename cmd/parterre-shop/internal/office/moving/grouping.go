@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/movefile"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/barcodes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
 const (
@@ -77,7 +78,7 @@ func (g *grouping) addRow(row *movefile.Row, r *reading) {
 	o := g.groupOf(row, r)
 	switch {
 	case r.leftOut != "":
-		g.omit(r.leftOut)
+		g.omit(r.leftOut, row.Line)
 		if r.leftOut != isPast {
 			g.noteVoidCodes(row, r.events)
 		}
@@ -98,6 +99,9 @@ func (g *grouping) addRow(row *movefile.Row, r *reading) {
 	default:
 		o.tickets = append(o.tickets, r.tickets...)
 		g.addBuyer(o, row)
+		if slices.ContainsFunc(r.tickets, (*ticket).isOverpriced) {
+			g.Overpriced.add(row.Line)
+		}
 		for _, e := range r.events {
 			g.addPerformance(e, row)
 		}
@@ -109,7 +113,7 @@ func (g *grouping) groupOf(row *movefile.Row, r *reading) *group {
 	if g.byKey[key] == nil {
 		name := strings.Trim(shorten(row.Order)+" · "+nameOf(&row.Customer), " ·")
 		o := &order{Key: key, Number: cmp.Or(row.IgnoredOrder, row.Order)}
-		o.IsUnmarked = numberKey(row.Order) == "" && nameOf(&row.Customer) == "" && len(row.Barcodes) == 0
+		o.IsUnmarked = sale.KeyOfOldNumber(row.Order) == "" && nameOf(&row.Customer) == "" && len(row.Barcodes) == 0
 		g.byKey[key] = &group{item: &item{Row: row.Line, Name: name, Order: o}}
 		g.groups = append(g.groups, g.byKey[key])
 	}
@@ -119,7 +123,7 @@ func (g *grouping) groupOf(row *movefile.Row, r *reading) *group {
 // orderKey returns the text by which a later file finds a row's order again. Purchases are stored under its hash, so
 // these rules must never change.
 func (g *grouping) orderKey(row *movefile.Row, r *reading) string {
-	if key := numberKey(row.Order); key != "" {
+	if key := sale.KeyOfOldNumber(row.Order); key != "" {
 		return key
 	}
 	bought := cmp.Or(boughtIn(r.subscription, r.events), "unknown "+row.Begins.String())
@@ -135,16 +139,6 @@ func (g *grouping) orderKey(row *movefile.Row, r *reading) string {
 	}
 	g.walkUps[key]++
 	return key + "\n" + strconv.Itoa(g.walkUps[key])
-}
-
-// numberKey returns the key of an order with a number, or "". A spreadsheet drops leading zeros, and some systems give
-// the number 0 to all sales without an order.
-func numberKey(number string) string {
-	number = strings.TrimLeft(number, "0")
-	if number == "" {
-		return ""
-	}
-	return "order\n" + number
 }
 
 // boughtIn returns the part of a key that names a subscription or a performance; "" = neither is known.

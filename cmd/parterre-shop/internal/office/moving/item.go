@@ -89,11 +89,13 @@ const (
 	isRepeat  i18n.Label = "Rows that repeat a customer"
 )
 
-func (d *Draft) omit(why i18n.Label) {
+func (d *Draft) omit(why i18n.Label, row int) {
 	if d.Omitted == nil {
-		d.Omitted = map[i18n.Label]int{}
+		d.Omitted = map[i18n.Label]RowList{}
 	}
-	d.Omitted[why]++
+	rows := d.Omitted[why]
+	rows.add(row)
+	d.Omitted[why] = rows
 }
 
 // claim is the row of an item that has a seat or a code.

@@ -46,7 +46,7 @@ func (m *Mover) Upload(ctx context.Context, who, language string, kind movefile.
 	d := &Draft{ID: rand.Text(), Who: who, Language: language, Kind: kind, Columns: file.Columns, Skipped: file.LeftOut}
 	d.propose(file.Propose())
 	rows, _ := m.rowsOf(file, &d.Choices) // staff are told of wrong columns when they confirm them
-	_, _ = d.ask(rows)
+	_, _ = d.ask(file, rows)
 	return d, m.Sale.Store.Tx(store.InOrder(m.insertDraft(d), m.writePart(d, filePart, content)))
 }
 
@@ -123,7 +123,7 @@ func (m *Mover) Confirm(ctx context.Context, d *Draft, round int, choices Choice
 			return err
 		}
 		d.Choices, d.ReserveUntil = choices, reserveUntil
-		switch isAnswered, err := d.ask(rows); {
+		switch isAnswered, err := d.ask(file, rows); {
 		case err != nil:
 			return err
 		case !isAnswered:

@@ -13,7 +13,6 @@ import (
 )
 
 var (
-	errOtherPlaces  = i18n.NewText("This order was imported with other seats or prices.")
 	errBarcodeTaken = i18n.NewText("Another ticket for this performance has the same barcode here.")
 	errOtherBarcode = i18n.NewText("This ticket was imported with another barcode. The new one does not open the door.")
 )
@@ -43,7 +42,7 @@ func (p *portion) checkOrder(ctx context.Context, it *item) error {
 	case found == nil:
 		err = p.checkNewOrder(ctx, it)
 	case found.Differs:
-		p.note(it, Different, it.Row, errOtherPlaces).Purchase = it.ID
+		p.noteDifference(ctx, it, &found.Difference)
 	default:
 		it.State = Here
 		err = p.checkBarcodes(ctx, it)
@@ -160,7 +159,7 @@ func (p *portion) bringOrder(ctx context.Context, it *item) (err error) {
 	it.ID, it.Import, it.State = imported.ID, imported.Import, Here
 	switch {
 	case imported.Differs:
-		p.note(it, Different, it.Row, errOtherPlaces).Purchase = it.ID
+		p.noteDifference(ctx, it, &imported.Difference)
 		return nil
 	case imported.Import == p.ID:
 		it.State = New

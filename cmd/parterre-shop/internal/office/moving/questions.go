@@ -91,7 +91,7 @@ func (d *Draft) propose(l movefile.Layout) {
 }
 
 // ask begins a round with the questions that some rows raise, and reports whether the draft's choices answer them all.
-func (d *Draft) ask(rows iter.Seq[*movefile.Row]) (isAnswered bool, err error) {
+func (d *Draft) ask(file *movefile.Table, rows iter.Seq[*movefile.Row]) (isAnswered bool, err error) {
 	d.Round++
 	d.enter(Choosing)
 	statuses, hasQuantities := d.Choices.survey(rows)
@@ -105,7 +105,9 @@ func (d *Draft) ask(rows iter.Seq[*movefile.Row]) (isAnswered bool, err error) {
 	if d.Kind != movefile.Customers {
 		add(askAmounts, "Amounts are written", amountOptions)
 	}
-	add(askDays, "A date such as 01/02/2027 is", dayOptions)
+	if file.HasDates(*d.Choices.layout()) {
+		add(askDays, "A date such as 01/02/2027 is", dayOptions)
+	}
 	isAnswered = true
 	for _, q := range d.Questions {
 		if d.Choices.Answers[q.Key] == "" {
@@ -143,6 +145,8 @@ func (d *Draft) askAboutStatuses(statuses []string) (all []Question, _ error) {
 			q.Text = d.say(i18n.NewText("Rows without a status"))
 		} else if isValid, isKnown := movefile.IsValidStatus(status); isKnown {
 			q.proposed = statusOptions[store.Bit(!isValid)].Value
+		} else if status == movefile.Reserved && d.Choices.layout().Has(movefile.ReservedUntil) {
+			q.proposed = valid
 		}
 		all = append(all, q)
 	}

@@ -19,6 +19,20 @@ type ticket struct {
 	reserveUntil int64 // 0 = it is paid
 }
 
+// isOverpriced reports whether a ticket costs more than three times as much as the best seat at its events does here.
+func (t *ticket) isOverpriced() bool {
+	const factor = 3
+	var best int64
+	for _, e := range t.events {
+		var highest int64
+		for category, price := range e.Prices {
+			highest = max(highest, price, e.Price(e.UsualType(false), category))
+		}
+		best += highest
+	}
+	return best > 0 && t.price > factor*best
+}
+
 // reading is what a row of tickets means. A row with an error or a reason to be left out has what could be resolved.
 type reading struct {
 	subscription *subscription
@@ -101,6 +115,8 @@ func (g *grouping) priceOf(row *movefile.Row, r *reading) (total, reserveUntil i
 		err = i18n.NewText("The price is in %s, but the performance is sold in %s.", row.Currency, e.Currency)
 	case row.ReservedUntil != 0:
 		reserveUntil = row.ReservedUntil
+	case row.Price != "" && strings.EqualFold(row.Status, movefile.Reserved):
+		err = i18n.NewText("This reservation has no deadline. Give it one in a column “Reserved until”.")
 	case row.Price != "":
 		total, err = g.Choices.layout().Amount(row.Price, e.Currency)
 	case r.subscription == nil:

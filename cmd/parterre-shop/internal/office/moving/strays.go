@@ -6,6 +6,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/movefile"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
 // A stray is a row whose error may be in the cells that name its order. An import never adds a ticket to an order, so
@@ -26,13 +27,13 @@ func cluesOf(row *movefile.Row, bought string) (all []clue) {
 // noteStray remembers to which orders a row with an error may belong.
 func (g *grouping) noteStray(row *movefile.Row, r *reading) {
 	for _, number := range row.PossibleOrders {
-		g.straysByKey[numberKey(number)] = row.Line
+		g.straysByKey[sale.KeyOfOldNumber(number)] = row.Line
 	}
 	bought := boughtIn(r.subscription, r.events)
 	if row.IsMisplaced {
 		bought = ""
 	}
-	if numberKey(row.Order) == "" {
+	if sale.KeyOfOldNumber(row.Order) == "" {
 		for _, c := range cluesOf(row, bought) {
 			g.straysByClue[c] = row.Line
 		}
@@ -45,7 +46,7 @@ func (g *grouping) failForStray(o *group) {
 		return
 	}
 	line, t := g.straysByKey[o.Order.Key], o.tickets[0]
-	if numberKey(t.Order) == "" {
+	if sale.KeyOfOldNumber(t.Order) == "" {
 		for _, c := range cluesOf(t.Row, boughtIn(t.subscription, t.events)) {
 			line = cmp.Or(line, g.straysByClue[c], g.straysByClue[clue{customer: c.customer}])
 		}

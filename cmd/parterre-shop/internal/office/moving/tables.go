@@ -24,7 +24,7 @@ const (
 
 	// The names for which values are sealed. A new format needs a new number in formatVersion.
 	sealedDraft, sealedPart = "move draft", "move part"
-	formatVersion           = 1
+	formatVersion           = 2
 
 	forgetEvery = 5 * time.Minute
 )

@@ -17,11 +17,19 @@ import (
 // Import is a file that was imported, with the orders and cards that it has brought and that are not taken back.
 type Import struct {
 	sale.ImportSum
-	Kind movefile.Kind
-	Rows int
+	Kind    movefile.Kind
+	Rows    int
+	Number  int              // the oldest import has 1
+	Amounts map[string]int64 // of its paid orders or its cards, by currency
+	// Records counts the customers whom it has added or completed, and Consents its consents and refusals.
+	Records, Consents int64
+	Additions         int64 // the buyers and barcodes that it has added to earlier orders
 }
 
-// Imports returns the imports that can be taken back, the newest first.
+// IsEmpty reports whether the import has nothing that could be taken back.
+func (i Import) IsEmpty() bool { return i.Orders+i.Cards+i.Records+i.Consents+i.Additions == 0 }
+
+// Imports returns the imports that are not taken back, the newest first.
 func (m *Mover) Imports(ctx context.Context) ([]Import, error) {
 	all, err := store.All(m.Sale.Store.Rows(ctx, `select name, at, kind, file_rows from move_imports`),
 		func(i *Import) []any { return []any{&i.Name, &i.AtMillis, &i.Kind, &i.Rows} })
@@ -29,6 +37,9 @@ func (m *Mover) Imports(ctx context.Context) ([]Import, error) {
 		return nil, err
 	}
 	sums, err := m.Sale.Imports(ctx)
+	if err != nil {
+		return nil, err
+	}
 	for _, sum := range sums {
 		if known := slices.IndexFunc(all, func(i Import) bool { return i.Name == sum.Name }); known >= 0 {
 			all[known].Orders, all[known].Cards = sum.Orders, sum.Cards
@@ -37,7 +48,22 @@ func (m *Mover) Imports(ctx context.Context) ([]Import, error) {
 		}
 	}
 	slices.SortFunc(all, func(a, b Import) int { return cmp.Compare(b.AtMillis, a.AtMillis) })
-	return all, err
+	for at := range all {
+		i := &all[at]
+		i.Number = len(all) - at
+		const additions = `select (select count(*) from move_additions where added_by = $1)
+			+ (select count(*) from brought_codes where added_by = $1)`
+		if err := m.Sale.Store.QueryRowContext(ctx, additions, i.Name).Scan(&i.Additions); err != nil {
+			return nil, err
+		}
+		if i.Amounts, err = m.Sale.ImportedAmounts(ctx, i.Name); err != nil {
+			return nil, err
+		}
+		if i.Records, i.Consents, err = m.Customers.CountImported(ctx, i.Name); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
 }
 
 // BeginTakingBack returns a draft that takes an import back. It replaces the import's own draft, which stops an import

@@ -112,14 +112,12 @@ func byOldNumber(ctx context.Context, s *sale.Sale, q *Query) (hits []Hit, _ err
 	}
 	typed := strings.TrimSpace(q.Text)
 	for _, number := range slices.Compact([]string{typed, strings.ToUpper(typed)}) {
-		found, err := s.FindByOldNumber(ctx, number)
+		p, err := s.FindByOldNumber(ctx, number)
 		if err != nil {
 			return nil, err
 		}
-		for _, p := range found {
-			if q.Events.Has(p.Event) && (q.Event == nil || slices.Contains(p.Events(), q.Event.Key())) {
-				hits = append(hits, Hit{Owner: p.ID})
-			}
+		if p != nil && q.Events.Has(p.Event) && (q.Event == nil || slices.Contains(p.Events(), q.Event.Key())) {
+			hits = append(hits, Hit{Owner: p.ID})
 		}
 	}
 	return hits, nil

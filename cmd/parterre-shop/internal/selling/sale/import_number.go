@@ -5,9 +5,6 @@ import (
 	"strings"
 )
 
-// ReservedPart follows the key of an old order in the key of its unpaid places, if its other places are paid.
-const ReservedPart = "\nreserved"
-
 // KeyOfOldNumber returns the key of an old order with a number, or "". A spreadsheet drops leading zeros, and some
 // systems give the number 0 to all sales without an order. Purchases are stored under its hash, so it must never change.
 func KeyOfOldNumber(number string) string {
@@ -18,22 +15,11 @@ func KeyOfOldNumber(number string) string {
 	return "order\n" + number
 }
 
-// FindByOldNumber returns the purchases of the order that had a number in the old system.
-func (s *Sale) FindByOldNumber(ctx context.Context, number string) (found []*Purchase, _ error) {
-	key := KeyOfOldNumber(number)
-	for _, part := range []string{key, key + ReservedPart} {
-		id, exists, err := s.purchaseFor(ctx, part)
-		if err != nil {
-			return nil, err
-		}
-		if !exists {
-			continue
-		}
-		p, err := s.Find(ctx, id)
-		if err != nil {
-			return nil, err
-		}
-		found = append(found, p)
+// FindByOldNumber returns the purchase of the order that had a number in the old system, or nil.
+func (s *Sale) FindByOldNumber(ctx context.Context, number string) (*Purchase, error) {
+	id, exists, err := s.purchaseFor(ctx, KeyOfOldNumber(number))
+	if err != nil || !exists {
+		return nil, err
 	}
-	return found, nil
+	return s.Find(ctx, id)
 }

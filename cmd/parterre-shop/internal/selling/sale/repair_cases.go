@@ -21,7 +21,7 @@ const (
 			"Enter those that you know of again."))
 	whyImport = string(i18n.Label(
 		"Imported orders have lost their names and old barcodes. Before the doors open, import the same files again " +
-			"under Settings, Move in."))
+			"under Settings, Move in and out."))
 	whyInvoice = string(i18n.Label(
 		"The address and the wording of this invoice were lost. File the copy that was sent, or correct the " +
 			"invoice’s address, which writes a new one. If the order has no email address, enter one with Resend: " +

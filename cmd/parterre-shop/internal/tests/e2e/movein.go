@@ -46,7 +46,7 @@ func (b *PlainBrowser) ImportsFile() {
 	b.WorksUntil("Import the file", "The import is finished")
 }
 
-// TakesImportBack takes the newest import back.
+// TakesImportBack takes back the newest import that has added something.
 func (b *PlainBrowser) TakesImportBack() {
 	b.T.Helper()
 	b.Open(MovePage)

@@ -77,7 +77,7 @@ var sections = []struct {
 		{Planner, Filtered, "/staff/halls", "Seating plans"},
 		{Manager, OfShop, "/staff/account", "Bank account"},
 		{Planner, OfShop, "/staff/rounding", "Cash rounding"},
-		{Manager, OfShop, "/staff/move", "Move in"},
+		{Manager, OfShop, "/staff/move", "Move in and out"},
 		{Operator, OfShop, "/staff/people", "People"},
 		{Manager, OfShop, securitylog.Path, "Security log"},
 	}},

@@ -33,7 +33,7 @@ func withDraft(do func(*desk.Visit, *moving.Draft) error) desk.Handler {
 		}
 		if errors.Is(err, moving.ErrNoDraft) {
 			return desk.Refuse(http.StatusNotFound, "The shop no longer has this file. Upload it again under Settings, "+
-				"Move in. Nothing is imported twice.")
+				"Move in and out. Nothing is imported twice.")
 		}
 		return err
 	}

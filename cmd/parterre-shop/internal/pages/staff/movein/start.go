@@ -2,7 +2,9 @@ package movein
 
 import (
 	"cmp"
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/movefile"
@@ -13,6 +15,7 @@ import (
 type startPage struct {
 	Drafts  []*moving.Draft
 	Imports []moving.Import
+	visit   *desk.Visit
 }
 
 // Name returns what the page calls a kind of file.
@@ -21,15 +24,41 @@ func (*startPage) Name(kind movefile.Kind) i18n.Label { return moving.KindName(k
 // Title returns the title of a draft's page.
 func (*startPage) Title(d *moving.Draft) i18n.Label { return titles[d.Phase] }
 
+// Heading tells an import from the others.
+func (p *startPage) Heading(i moving.Import) string {
+	v := p.visit
+	return v.T("Import %s", i.Number) + " · " + v.Translate(p.Name(i.Kind)) + " · " + v.When(i.AtMillis)
+}
+
+// Contents says what an import has brought.
+func (p *startPage) Contents(i moving.Import) string {
+	v := p.visit
+	var parts []string
+	add := func(count int64, text string) {
+		if count > 0 {
+			parts = append(parts, text)
+		}
+	}
+	add(i.Orders, v.Count(i.Orders, "order"))
+	add(i.Cards, v.Count(i.Cards, "gift card"))
+	for _, currency := range slices.Sorted(maps.Keys(i.Amounts)) {
+		parts = append(parts, v.Money(i.Amounts[currency], currency))
+	}
+	add(i.Additions, v.T("Details added to earlier orders: %s", i.Additions))
+	add(i.Records, v.T("Customers added or completed: %s", i.Records))
+	add(i.Consents, v.T("Consents and refusals for newsletters: %s", i.Consents))
+	return cmp.Or(strings.Join(parts, " · "), v.T("It has added no order, gift card or customer."))
+}
+
 func showStart(v *desk.Visit) (err error) {
-	p := &startPage{}
+	p := &startPage{visit: v}
 	if p.Drafts, err = v.Mover.Drafts(v.R.Context(), v.Me.Key); err != nil {
 		return err
 	}
 	if p.Imports, err = v.Mover.Imports(v.R.Context()); err != nil {
 		return err
 	}
-	return v.Show("move-in", "Move in", p)
+	return v.Show("move-in", "Move in and out", p)
 }
 
 func upload(v *desk.Visit) error {
@@ -61,8 +90,9 @@ func takeBack(v *desk.Visit) error {
 		return err
 	}
 	if i := all[at]; !v.IsSure() {
+		p := &startPage{visit: v}
 		return v.Ask(v.T("Take this import back?"), v.T("Take it back"),
-			v.Translate(moving.KindName(i.Kind))+" · "+v.When(i.AtMillis),
+			p.Heading(i), p.Contents(i),
 			v.T("Its tickets and gift cards stop working, and its seats are free again. Its customers and consents are deleted."),
 			v.T("Nobody gets an email or a refund. Anything that was used or changed since stays."))
 	}

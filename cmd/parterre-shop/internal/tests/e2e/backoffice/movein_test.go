@@ -222,8 +222,7 @@ func TestMoveInARepeatedFileKeepsASpentBalance(t *testing.T) {
 	h.Reads("New 0 Already here 2")
 	h.PreviewsFile("cards", heading+"1042;45,00;\n")
 	h.Reads("Different 1 Not in the file 1")
-	h.TakesImportBack()
-	h.TakesImportBack()
+	h.TakesImportBack() // the repeat has added nothing, and has no button
 	h.Reads("Taken back 1 Not taken back 1", "…7731 This gift card was used")
 	h.has(1, "codes where balance = 3000")
 }

@@ -1,0 +1,45 @@
+package moving
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+)
+
+// noteDifference lists an order with the way in which the file differs from what was imported.
+func (p *portion) noteDifference(ctx context.Context, it *item, d *sale.ImportDifference) {
+	var why error
+	switch words := p.Words(p.Language); {
+	case len(d.OnlyHere)+len(d.OnlyAsked) > 0:
+		why = i18n.NewText("This order was imported with other seats. Only here: %s. Only in the file: %s.",
+			p.namePlaces(ctx, d.OnlyHere), p.namePlaces(ctx, d.OnlyAsked))
+	case d.Here != d.Asked:
+		why = i18n.NewText("This order was imported with other prices: %s here, and %s in the file.",
+			words.Money(d.Here, d.Currency), words.Money(d.Asked, d.Currency))
+	case it.Order.ReserveUntil > 0:
+		why = i18n.NewText("This order was imported as paid. In the file it is a reservation.")
+	default:
+		why = i18n.NewText("This order was imported as a reservation. In the file it is paid.")
+	}
+	p.note(it, Different, it.Row, why).Purchase = it.ID
+}
+
+// namePlaces lists the first of some places, each with its date. An event that cannot be read is named by its key.
+func (p *portion) namePlaces(ctx context.Context, places []sale.PlaceAt) string {
+	const shown = 4
+	var names []string
+	for _, place := range places[:min(len(places), shown)] {
+		when := place.Event
+		if e, err := p.Catalog.EventOrDeleted(ctx, place.Event); err == nil {
+			when = cmp.Or(p.Words(p.Language).At(e.Zone).Date(e.StartsAt), e.Title())
+		}
+		names = append(names, place.Label+" ("+when+")")
+	}
+	if len(places) > shown {
+		names = append(names, "…")
+	}
+	return cmp.Or(strings.Join(names, ", "), "–")
+}
