@@ -201,7 +201,7 @@ const (
 	nothingToRecover = "The database and the cluster agree: there is nothing to repair.\n" +
 		"If the database comes from a backup, repeat the erasures, unsubscriptions and blocks of gift cards since then."
 	lostWithDatabase = `  Lost since the backup: names, addresses, answers, settings, waivers, uses of promo codes,
-  cash-ups, closed periods, and gift cards that were given away.
+  reservations, cash-ups, closed periods, and gift cards that were given away.
   Back again: erased people, readers who unsubscribed, and blocked gift cards.
   Newsletters are paused until staff have repeated those, and settle that open item.
 `

@@ -105,6 +105,11 @@ func (r *Recovery) CarryOut(ctx context.Context) error {
 			return err
 		}
 	}
+	if r.IsDatabaseOlder() || !r.IsClusterOlder && len(r.Losses) > 0 { // a backup may lack no sale
+		if err := r.repair.TellOfReservations(ctx); err != nil {
+			return err
+		}
+	}
 	err := inTurn(ctx, r.restorePurchases, r.restoreMoney, r.countInvoices, r.repair.AdoptPayments, r.voidRevived,
 		r.repairCluster, r.endStaleOffers, r.repair.CheckReservations, r.rejoinCluster)
 	if err != nil {
@@ -114,10 +119,10 @@ func (r *Recovery) CarryOut(ctx context.Context) error {
 }
 
 // CheckCarts is for a recovery that is not needed. A backup's carts may still have been paid since, its offers
-// ended, or its bank accounts removed.
+// ended, or its bank accounts removed, and it may lack reservations.
 func (r *Recovery) CheckCarts(ctx context.Context) error {
 	return inTurn(ctx, r.repair.ForgetRefundAccounts, r.repair.AdoptPayments, r.endStaleOffers,
-		r.repair.CheckReservations)
+		r.repair.CheckReservations, r.repair.TellOfReservations)
 }
 
 func inTurn(ctx context.Context, steps ...func(context.Context) error) error {

@@ -66,3 +66,25 @@ func TestReservationsOutliveAnOlderDatabase(t *testing.T) {
 	}
 	d.reads("1", `select count(*) from money_cases where detail like 'Reservations %'`)
 }
+
+func TestStaffHearOfLostReservationsThoughTheBackupHasNone(t *testing.T) {
+	for name, hasSold := range map[string]bool{"a sale is lost, too": true, "nothing else is lost": false} {
+		t.Run(name, func(t *testing.T) {
+			d := newDisaster(t)
+			d.backUpDatabase()
+			d.reserves("lost", 2)
+			if hasSold {
+				d.reserves("paid", 2).PaysCash()
+			}
+			d.restoreDatabase()
+			if hasSold {
+				d.recover(sale.ErrOlderDatabase)
+			} else {
+				r, err := recovery.Plan(t.Context(), d.Sale)
+				must(t, err)
+				must(t, r.CheckCarts(t.Context()))
+			}
+			d.reads("1", `select count(*) from money_cases where detail like 'Reservations %'`)
+		})
+	}
+}

@@ -56,7 +56,7 @@ func (r *Repair) Begin(isDatabaseOlder bool) error {
 		backedUp = r.Began // no purchase dates the backup
 	}
 	return r.sale.Store.Tx(store.InOrder(keepShopsOut, store.Statement(`delete from money_cases where id = $1`, c.ID),
-		c.open, store.Statement(`update money_cases set since = $2 where id = $1`, c.ID, backedUp), tellOfReservations))
+		c.open, store.Statement(`update money_cases set since = $2 where id = $1`, c.ID, backedUp)))
 }
 
 // End lets shops start again.
@@ -68,14 +68,10 @@ func (r *Repair) CheckReservations(context.Context) error {
 		where `+IsReservedSQL+` and step = $1`, Cart, Hold, jobs.Now())
 }
 
-// tellOfReservations tells the staff of a house that takes reservations that a backup lacks the newest ones.
-func tellOfReservations(tx *sql.Tx) error {
-	var hasAny bool
-	if err := tx.QueryRow(`select exists (select 1 from purchases where reserved_until > 0)`).Scan(&hasAny); !hasAny {
-		return err
-	}
+// TellOfReservations tells staff that a backup lacks the newest reservations. Nothing shows whether there were any.
+func (r *Repair) TellOfReservations(context.Context) error {
 	c := &Case{ID: "restored/reservations", Kind: CaseRestored, Detail: whyReservations}
-	return store.InOrder(store.Statement(`delete from money_cases where id = $1`, c.ID), c.open)(tx)
+	return r.sale.Store.Tx(store.InOrder(store.Statement(`delete from money_cases where id = $1`, c.ID), c.open))
 }
 
 // SellsGiftCards reports whether an event sells gift cards.

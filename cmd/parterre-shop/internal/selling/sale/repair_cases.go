@@ -18,7 +18,7 @@ const (
 			"cards since then. Newsletters wait until this is settled."))
 	whyReservations = string(i18n.Label(
 		"Reservations that were made since the backup are lost, and their seats go back on sale within a day. " +
-			"Enter those that you know of again."))
+			"Enter those that you know of again. If you imported any, import the same file again."))
 	whyImport = string(i18n.Label(
 		"Imported orders have lost their names and old barcodes. Before the doors open, import the same files again " +
 			"under Settings, Move in and out."))

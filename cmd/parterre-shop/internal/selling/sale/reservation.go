@@ -215,9 +215,3 @@ func (s *Sale) Release(ctx context.Context, id string, a *orderhistory.Action) e
 		})
 	})
 }
-
-// backToLink returns the step that makes a reservation a link again, since its buyer has gone on to pay online after
-// all. Nothing extends the holds of a link, so they limit the time for paying.
-func (p *Purchase) backToLink() jobs.Next {
-	return jobs.Next{Step: Open, Write: p.set(`reserved_until = 0, pay_until = $2`, min(p.PayUntil, p.deadline()))}
-}

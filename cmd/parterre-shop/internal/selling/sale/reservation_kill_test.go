@@ -41,7 +41,7 @@ func playWithKills(w *saletest.World, t *testing.T, play func(id string, kill ki
 	}
 }
 
-// reservedLines are carts whose first two places need each way of splitting.
+// reservedLines are carts whose first two places need each way of releasing.
 var reservedLines = map[string]func() []*sale.Line{
 	"seats and standing": func() []*sale.Line {
 		standing := &sale.Line{ID: "standing", Event: shoptest.Parking}
@@ -62,26 +62,12 @@ var reservationStories = map[string]func(c *saletest.Counter, kill killing){
 		kill(func(s *sale.Sale) error { return s.TakeToTill(c.T.Context(), c.ID) })
 		keepsPlaces(c, before)
 	},
-	"two are paid": func(c *saletest.Counter, kill killing) {
-		before, p, part := c.Kept(), c.Now(), *c
-		split := func(s *sale.Sale) (err error) {
-			part.ID, err = s.SplitOff(c.T.Context(), c.ID, p.Version(), saletest.FirstTicks(p, 2), "form", "olga")
-			return err
-		}
-		kill(split)
-		c.Must(split(c.Sale))
-		after := slices.Sorted(slices.Values(append(c.Kept(), part.Kept()...)))
-		if !slices.Equal(after, before) || part.Now().PlaceCount() != 2 || part.Now().Amount+c.Now().Amount != p.Amount {
-			c.T.Errorf("%s had %q, and its parts have %q", c.ID, before, after)
-		}
-		part.PaysCash()
-	},
 	"two are released": func(c *saletest.Counter, kill killing) {
 		p := c.Now()
 		kill(func(s *sale.Sale) error {
 			return s.ReleaseSome(c.T.Context(), c.ID, p.Version(), saletest.FirstTicks(p, 2))
 		})
-		if left := c.Kept(); c.Now().PlaceCount() != p.PlaceCount()-2 || len(holdsOf(c.T, c.Sale, c.ID)) > 0 {
+		if left := c.Kept(); c.Now().PlaceCount() != p.PlaceCount()-2 || !p.IsSeason() && len(holdsOf(c.T, c.Sale, c.ID)) > 0 {
 			c.T.Errorf("%s has %q", c.ID, left)
 		}
 	},
@@ -113,6 +99,27 @@ func TestReservationIsKilledAtEveryCall(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestASplitIsKilledAtEveryCall(t *testing.T) {
+	w := saletest.NewWorld(t)
+	playWithKills(w, t, func(id string, kill killing) {
+		lines := reservedLines["seats and standing"]()
+		lines[0].BestAvailable.Quantity = 2
+		c := w.Reserved(t, id, lines...)
+		before, p, part := c.Kept(), c.Now(), *c
+		split := func(s *sale.Sale) (err error) {
+			part.ID, err = s.SplitOff(t.Context(), id, p.Version(), saletest.FirstTicks(p, 3)[1:], "form", "olga")
+			return err
+		}
+		kill(split)
+		must(t, split(c.Sale))
+		after := slices.Sorted(slices.Values(append(c.Kept(), part.Kept()...)))
+		if !slices.Equal(after, before) || part.Now().PlaceCount() != 2 || part.Now().Amount+c.Now().Amount != p.Amount {
+			t.Errorf("%s had %q, and its parts have %q", id, before, after)
+		}
+		part.PaysCash()
+	})
 }
 
 func TestALinkIsTakenAndReleasedThroughKills(t *testing.T) {

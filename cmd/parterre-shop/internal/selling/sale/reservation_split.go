@@ -17,8 +17,8 @@ import (
 )
 
 // Places that are to be paid alone first become a reservation of their own, so no money moves while holds are split. The
-// core cannot split off a whole hold, or a part of a group's hold. Such places are released and held again at once. If
-// another buyer is faster, they count as a lost hold.
+// places are never free in between. So a whole hold stays where it is, since the core cannot give it another buyer, and
+// so does a subscription, whose dates cannot be split in one step.
 
 // Tick names one place of a cart: a line, and an index into its Places. An area has a tick for each of its places.
 type Tick struct {
@@ -26,8 +26,13 @@ type Tick struct {
 	Index int
 }
 
-// ErrAllTicked says that a reservation would have no place left.
-var ErrAllTicked = errors.New("sale: all places of the reservation are ticked")
+// Errors about ticked places. All places stay reserved.
+var (
+	ErrAllTicked    = errors.New("sale: all places of the reservation are ticked")
+	ErrHoldTicked   = errors.New("sale: all places of one hold are ticked")
+	ErrSeasonTicked = errors.New("sale: a place of a subscription is ticked")
+	ErrNotSplit     = errors.New("sale: not all ticked places were split off")
+)
 
 // splitting is what the step Split is to do.
 type splitting struct {
@@ -44,11 +49,21 @@ func (s *Sale) SplitOff(ctx context.Context, id, seen string, ticks []Tick, form
 	into := base32.StdEncoding.EncodeToString(s.Store.HashCode("split " + id + " " + seen + " " + form))[:idLength]
 	refusal := s.beginSplit(ctx, id, seen, &splitting{Into: into, Who: who, Ticks: ticks})
 	s.Queue().Run(context.WithoutCancel(ctx), into)
-	_, err := s.Await(ctx, into, tillPatience)
+	p, err := s.Await(ctx, into, tillPatience)
 	if errors.Is(err, ErrNotFound) {
-		return "", cmp.Or(refusal, ErrBusy)
+		return "", cmp.Or(refusal, ErrNotSplit)
 	}
-	return into, err
+	if err != nil {
+		return "", err
+	}
+	count := 0
+	for _, l := range p.Lines {
+		count += l.Count()
+	}
+	if count < len(ticks) {
+		return "", ErrNotSplit
+	}
+	return into, nil
 }
 
 // ReleaseSome gives places of a reservation back. The others keep their seats and prices. seen is as for SplitOff.
@@ -73,12 +88,20 @@ func (s *Sale) beginSplit(ctx context.Context, id, seen string, work *splitting)
 	})
 }
 
-// checkTicks returns an error unless each tick names a place, and each reservation will have more than extras.
+// checkTicks returns an error unless each tick names a place that can go, and each reservation will have more than extras.
 func (p *Purchase) checkTicks(work *splitting) error {
 	var found, going, staying int
+	var inseparable error
 	for _, l := range p.Lines {
 		ticked, others := l.sortOut(work.Ticks)
 		found += len(singles(ticked))
+		switch {
+		case len(ticked) == 0 || work.Into == "":
+		case l.IsSeason():
+			inseparable = ErrSeasonTicked
+		case len(others) == 0:
+			inseparable = ErrHoldTicked
+		}
 		if !l.IsExtra {
 			going += len(ticked)
 			staying += len(others)
@@ -92,7 +115,7 @@ func (p *Purchase) checkTicks(work *splitting) error {
 	case staying == 0:
 		return ErrAllTicked
 	}
-	return nil
+	return inseparable
 }
 
 // sortOut returns the ticked places of a line, and its other places.
@@ -117,26 +140,27 @@ func (l *Line) sortOut(ticks []Tick) (ticked, others []client.Place) {
 func (s *Sale) split(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	var work splitting
 	err := s.Store.QueryRowContext(ctx, `select edit from purchases where purchase = $1`, p.ID).Scan(asJSON{&work})
-	// The fee per order stays with the first reservation. Only a whole season takes its own fees along.
+	// The core leaves the fee per order with the hold that is split.
 	into := &Purchase{ID: work.Into, Bill: p.Bill, Request: Request{ByStaff: true, WaivesFee: true}}
 	for i := 0; i < len(p.Lines) && err == nil; i++ {
 		l := p.Lines[i]
-		var ticked []client.Place
-		ticked, l.Places = l.sortOut(work.Ticks)
-		switch {
+		switch ticked, others := l.sortOut(work.Ticks); {
 		case len(ticked) == 0:
 		case work.Into == "":
+			l.Places = others
 			err = s.shrinkLine(ctx, l, ticked, work.Key)
 		default:
-			err = s.splitLine(ctx, l, ticked, into, work.Key)
+			if err = s.splitLine(ctx, l, ticked, into, work.Key); err == nil {
+				l.Places = others
+			}
 		}
-		if l.IsSeason() && len(l.Places) == 0 {
-			into.Request.WaivesFee = p.Request.WaivesFee
-		}
+	}
+	if isHopeless(err) { // this line and the later ones keep their places
+		err = nil
 	}
 	p.Lines = slices.DeleteFunc(p.Lines, func(l *Line) bool { return len(l.Places) == 0 })
 	next := jobs.Next{Step: Hold, Write: store.InOrder(p.writeLines, p.set(`edit = ''`))}
-	if work.Into != "" {
+	if len(into.Lines) > 0 {
 		next.Write = store.InOrder(next.Write, func(tx *sql.Tx) error { return s.writeSplit(tx, p, into, work.Who) })
 	}
 	return next, err
@@ -157,7 +181,8 @@ func selectionOf(places []client.Place) (some client.Selection) {
 	return some
 }
 
-// shrinkLine takes places out of the holds of a line, which has only its other places by now.
+// shrinkLine takes places out of the holds of a line, which has only its other places by now. A subscription whose
+// holds cannot be changed drops them, as in a buyer's cart.
 func (s *Sale) shrinkLine(ctx context.Context, l *Line, gone []client.Place, key string) error {
 	if len(l.Places) == 0 {
 		_, err := l.giveBack(ctx, s.Core)
@@ -166,11 +191,15 @@ func (s *Sale) shrinkLine(ctx context.Context, l *Line, gone []client.Place, key
 	change := client.ChangeRequest{Remove: new(selectionOf(gone)), Override: true}
 	for _, part := range l.Parts() {
 		h, err := s.Core.GetHold(ctx, part.Event, part.Hold)
+		if IsRefusal(err) { // the step Hold takes the other places again
+			continue
+		}
 		if err == nil && !l.hasPlacesOf(h) {
 			_, err = s.Core.Change(ctx, part.Event, part.Hold, change, client.WithKey(key+"/"+part.Hold))
 		}
-		if isHopeless(err) {
-			err = s.releasePart(ctx, l, part)
+		if isHopeless(err) && l.IsSeason() {
+			l.Season.Dropped = append(l.Season.Dropped, singles(gone)...)
+			return nil
 		}
 		if err != nil {
 			return err
@@ -179,39 +208,23 @@ func (s *Sale) shrinkLine(ctx context.Context, l *Line, gone []client.Place, key
 	return nil
 }
 
-// splitLine gives places of a line to a new reservation. Where they cannot be held, the new line names a hold that has
-// ended.
+// splitLine gives some places of a line to a new reservation.
 func (s *Sale) splitLine(ctx context.Context, l *Line, places []client.Place, into *Purchase, key string) error {
-	moved, parts := *l, l.Parts()
+	moved, part := *l, Part{Event: l.Event}
 	moved.Places, moved.Buyer, moved.AtCounter, moved.With = places, "", "", ""
-	moved.IsSplitOff = l.IsSplitOff || len(l.Places) > 0
-	moved.Season = Season{Others: l.Season.Others}
-	if l.IsSeason() {
-		moved.Buyer = into.seasonBuyer()
+	isFound, err := s.findHold(ctx, into, &moved, &part)
+	if err != nil {
+		return err
 	}
-	request := client.SplitRequest{Selection: selectionOf(places), Buyer: moved.BuyerIn(into)}
-	for i, part := range parts {
-		if isFound, err := s.findHold(ctx, into, &moved, &parts[i]); err != nil {
-			return err
-		} else if isFound {
-			continue
-		}
-		h, err := s.Core.Split(ctx, part.Event, part.Hold, request, client.WithKey(key+"/"+part.Hold))
-		if err == nil {
-			parts[i].Hold = h.Hold
-			continue
-		}
-		if isHopeless(err) {
-			err = s.releasePart(ctx, l, part)
-		}
+	if !isFound {
+		request := client.SplitRequest{Selection: selectionOf(places), Buyer: into.ID}
+		h, err := s.Core.Split(ctx, l.Event, l.Hold, request, client.WithKey(key+"/"+l.Hold))
 		if err != nil {
 			return err
 		}
-		if err := s.holdAgain(ctx, into, &moved, &parts[i]); err != nil && !isHopeless(err) {
-			return err
-		}
+		part.Hold = h.Hold
 	}
-	moved.setParts(parts)
+	moved.Hold, moved.IsSplitOff = part.Hold, true
 	into.Lines = append(into.Lines, &moved)
 	into.CodeUses += min(l.Uses, int64(moved.Count()))
 	return nil

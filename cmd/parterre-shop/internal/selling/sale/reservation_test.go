@@ -234,12 +234,68 @@ func TestALinkIsNeverPaidTwice(t *testing.T) {
 			t.Errorf("%s has left the payment page open", name)
 		}
 	}
-	c := withLink(w, t, "online after all")
+}
+
+func TestReservationOfALinkIsNotPaidOnline(t *testing.T) {
+	c, ctx := withLink(saletest.NewWorld(t), t, "p"), t.Context()
 	must(t, c.TakeToTill(ctx, c.ID))
-	atTill := c.Now()
-	c.Buys()
-	must(t, c.CheckoutFor(ctx, atTill, saletest.Ann, saletest.Cash(atTill), saletest.ByOlga))
-	if p := c.Now(); p.Captured != 10000 || len(p.Payments) > 0 {
-		t.Errorf("it was paid with %d and %+v", p.Captured, p.Payments)
+	must(t, c.Reserve(ctx, c.Now(), saletest.Ann, 0, nil))
+	promised := time.UnixMilli(c.Now().ReservedUntil)
+	if err := c.Checkout(ctx, c.ID, saletest.Ann); !errors.Is(err, sale.ErrReserved) {
+		t.Error(err)
+	}
+	endsAt(c, promised)
+	c.PaysCash()
+}
+
+func TestReservationIsNeverReleasedForASplit(t *testing.T) {
+	w, ctx := saletest.NewWorld(t), t.Context()
+	putDates(w, t)
+	limited := w.Reserved(t, "limited", saletest.BestOf(shoptest.Event, 3))
+	_, err := limited.Core.PatchEvent(ctx, shoptest.Event, client.Settings{MaxPlacesPerBuyer: new(1)})
+	must(t, err)
+	for want, c := range map[error]*saletest.Counter{
+		sale.ErrHoldTicked:   w.Reserved(t, "dates", saletest.BestOf(seagull, 2), saletest.BestOf(tempest, 2)),
+		sale.ErrSeasonTicked: w.Reserved(t, "season", reservedLines["subscription"]()...),
+		sale.ErrNotSplit:     limited,
+	} {
+		p, places := c.Now(), c.Kept()
+		_, err := c.SplitOff(ctx, c.ID, p.Version(), saletest.FirstTicks(p, 2), "form", "olga")
+		if !errors.Is(err, want) || !slices.Equal(c.Now().Parts(), p.Parts()) || c.Now().Amount != p.Amount {
+			t.Errorf("%s had %v, and has %v: %v", c.ID, p.Parts(), c.Now().Parts(), err)
+		}
+		keepsPlaces(c, places)
+	}
+}
+
+func TestReservationOfASubscriptionKeepsItsHoldsWhenASeatGoes(t *testing.T) {
+	w := saletest.NewWorld(t)
+	c := w.Reserved(t, "p", reservedLines["subscription"]()...)
+	before := c.Now()
+	must(t, c.ReleaseSome(t.Context(), c.ID, before.Version(), saletest.FirstTicks(before, 1)))
+	p := c.PaysCash().Now()
+	if !slices.Equal(p.Parts(), before.Parts()) || p.Amount != before.Amount/3*2 || len(w.TicketsOf(t, c.ID)) != 4 {
+		t.Errorf("it had %v for %d, and has %v for %d", before.Parts(), before.Amount, p.Parts(), p.Amount)
+	}
+}
+
+func TestReservationCountsInTheDrawerThatTakesItsMoney(t *testing.T) {
+	w, ctx := saletest.NewWorld(t), t.Context()
+	c := w.Reserved(t, "p", saletest.BestOf(shoptest.Event, 3))
+	c.Exec(`created = created - $2`, threeWeeks.Milliseconds())
+	c.SplitsOff(1).PaysCash()
+	p, today := c.Now(), jobs.Now()
+	must(t, c.CloseTill(sale.Payment{ID: "closing", Till: "Foyer", Currency: p.Currency}, 5000, 5000))
+	must(t, c.CheckoutFor(ctx, p, saletest.Ann, &sale.Payment{Means: sale.Cash, Till: "Door", Amount: 10000}, saletest.ByOlga))
+	for till, want := range map[string]int64{"Foyer": 5000, "Door": 10000} {
+		d, err := c.OpenDrawer(ctx, till, p.Currency)
+		must(t, err)
+		if d.Expected() != want {
+			t.Errorf("%s has %d, want %d", till, d.Expected(), want)
+		}
+	}
+	p = c.Finish(t, c.ID)
+	if p.SoldAt < today || p.Payments[0].At < today {
+		t.Errorf("it was sold at %d with %+v", p.SoldAt, p.Payments)
 	}
 }

@@ -167,7 +167,7 @@ func checkOwners(tx *sql.Tx, id string) error {
 
 // Checkout records the buyer of a cart, and asks for the payment. The buyer's details can be corrected until the cart
 // is paid. A cart comes back with other prices if its buyer has used its code too often. It stays a cart, with
-// ErrTooSmall, if the provider would refuse its sum.
+// ErrTooSmall, if the provider would refuse its sum, and with ErrReserved if it is a reservation.
 func (s *Sale) Checkout(ctx context.Context, id string, who Person) error {
 	return s.checkOut(ctx, id, who, nil)
 }
@@ -175,13 +175,16 @@ func (s *Sale) Checkout(ctx context.Context, id string, who Person) error {
 // checkOut checks a buyer's cart out. With an address it is paid by bank transfer.
 func (s *Sale) checkOut(ctx context.Context, id string, who Person, invoice *remittance.Address) error {
 	return s.change(ctx, id, func(tx *sql.Tx) error {
-		var hasCode bool
+		var hasCode, isReserved bool
 		var giftCard, currency string
 		var left int64
-		err := tx.QueryRow(moveOnSQL+` returning code_uses > 0, gift_card, currency, `+leftToPay,
-			id, Cart, Open, jobs.Now()).Scan(&hasCode, &giftCard, &currency, &left)
+		err := tx.QueryRow(moveOnSQL+` returning code_uses > 0, reserved_until > 0, gift_card, currency, `+leftToPay,
+			id, Cart, Open, jobs.Now()).Scan(&hasCode, &isReserved, &giftCard, &currency, &left)
 		if errors.Is(err, sql.ErrNoRows) {
 			return s.correctPerson(tx, id, who)
+		}
+		if isReserved { // an unpaid or failed payment would end it before its deadline
+			return ErrReserved
 		}
 		if err == nil {
 			err = s.writePerson(tx, id, who)

@@ -92,9 +92,6 @@ func (s *Sale) step(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 	case Back:
 		return s.back(ctx, p, t)
 	case Open:
-		if p.ReservedUntil > 0 {
-			return p.backToLink(), nil
-		}
 		return s.open(ctx, p, t)
 	case Pay, Arriving:
 		return s.pay(ctx, p, t)

@@ -95,7 +95,7 @@ func (m *Storm) pay(id string) bool {
 		return false
 	}
 	switch dice := m.IntN(8); {
-	case dice < 2:
+	case dice < 2, dice >= 4 && p.IsReserved(): // a reservation is not paid online
 		paid := &sale.Payment{Means: pick(m, sale.Cash, sale.Cash, sale.Terminal), Till: stormTill, Amount: p.ToPay()}
 		m.handOver(id, paid.Means, paid.Amount, func(s *sale.Sale) error {
 			return s.CheckoutFor(m.Ctx, p, Ann, paid, ByOlga)

@@ -1,6 +1,7 @@
 package saletest
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
@@ -55,6 +56,14 @@ func (m *Storm) payTicked(p *sale.Purchase) bool {
 		return false
 	}
 	before, ticks := m.counter(p.ID).Kept(), FirstTicks(p, 1+m.IntN(p.PlaceCount()-1))
+	if p.IsSeason() || len(ticks) >= p.Lines[0].Count() {
+		_, err := m.Sale.SplitOff(m.Ctx, p.ID, p.Version(), ticks, "form", "olga")
+		isRefused := errors.Is(err, sale.ErrSeasonTicked) || errors.Is(err, sale.ErrHoldTicked)
+		if after := m.counter(p.ID).Kept(); !isRefused || !slices.Equal(after, before) {
+			m.T.Errorf("%s had %q, and has %q: %v", p.ID, before, after, err)
+		}
+		return false
+	}
 	var id string
 	m.insist(func(s *sale.Sale) (err error) {
 		m.work()

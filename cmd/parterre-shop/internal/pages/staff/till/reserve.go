@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/pages/staff/desk"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
@@ -76,14 +77,21 @@ func (v *visit) reserve() error {
 	return v.goOn("cart", rand.Text(), "last", v.cart.ID)
 }
 
-// deadline reads and checks the dialog's deadline. An empty field stands for the usual one.
+// deadline reads and checks the dialog's deadline. An empty field stands for the usual one. A time that comes twice,
+// when clocks are put back, is the later one if the seats can be kept that long.
 func (v *visit) deadline() (until int64, _ error) {
-	typed, err := v.TimeField("until", "Keep until")
+	wanted, err := v.TimeField("until", "Keep until")
 	if err != nil {
 		return 0, err
 	}
-	if !typed.IsZero() {
-		until = max(1, typed.UnixMilli())
+	if !wanted.IsZero() {
+		until = max(1, wanted.UnixMilli())
+	}
+	if at, err := typed.Time(v.Field("until"), v.Zone()); err == nil && !at.Twin.IsZero() {
+		later, _, err := v.Sale.DeadlineFor(v.R.Context(), v.cart, at.Twin.UnixMilli())
+		if !errors.Is(err, sale.ErrDeadlineLate) {
+			return later, err
+		}
 	}
 	until, _, err = v.Sale.DeadlineFor(v.R.Context(), v.cart, until)
 	return until, err
@@ -187,6 +195,15 @@ func (v *visit) splitOff() error {
 		return v.goOn()
 	case errors.Is(err, sale.ErrNoneTicked):
 		return desk.Invalid("Tick the seats that are paid now.")
+	case errors.Is(err, sale.ErrHoldTicked):
+		return desk.Invalid(
+			"Of seats that were chosen together, one must stay unticked. Untick one, or take the money for the whole reservation.")
+	case errors.Is(err, sale.ErrSeasonTicked):
+		return desk.Invalid(
+			"A subscription cannot be paid separately. Untick its seats, or take the money for the whole reservation.")
+	case errors.Is(err, sale.ErrNotSplit):
+		return desk.Invalid(
+			"Not all ticked seats could be separated. Press Clear cart, and look at this customer’s reservations again.")
 	case err != nil:
 		return err
 	}

@@ -12,6 +12,9 @@ import (
 
 // checkOut takes the buyer to the payment page.
 func checkOut(v *site.Visit, p *sale.Purchase) error {
+	if p.IsReserved() {
+		return site.BackTo(v, p, sale.ErrReserved)
+	}
 	if codes.Plainest(v.R.FormValue("code")) != "" { // Enter in the code's field presses Pay
 		return site.With(readCart, useCode)(v)
 	}
@@ -57,7 +60,7 @@ func checkOut(v *site.Visit, p *sale.Purchase) error {
 	} else if errors.Is(err, sale.ErrOffline) {
 		return v.GoTo(v.Tickets.PathOf(p) + "?note=offline")
 	} else if err != nil {
-		return err
+		return site.BackTo(v, p, err)
 	}
 	site.KeepOrder(v, p)
 	now, err := site.ReadProgress(v, p) // another request may be opening the payment

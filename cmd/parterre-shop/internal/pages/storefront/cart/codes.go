@@ -70,6 +70,8 @@ func (p *cartPage) cardBalance() int64 {
 // LeastNote says how the smallest sum that can be paid online affects the cart, or returns "".
 func (p *cartPage) LeastNote() string {
 	switch left, least := p.LeftToPay(), p.Money(p.Least, p.Currency); {
+	case p.IsReserved():
+		return p.Note("at_box_office")
 	case left > 0 && p.IsOffline:
 		return p.Note("offline")
 	case left > 0 && left < p.Least:

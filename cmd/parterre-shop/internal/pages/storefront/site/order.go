@@ -88,6 +88,7 @@ const BeforePayment = "line"
 // refusalNotes are the notes for the errors that an order's page explains.
 var refusalNotes = map[error]string{
 	sale.ErrCartFull: "cart_full", sale.ErrOverLimit: "over_limit", ticket.ErrShortLine: "short_line",
+	sale.ErrReserved: "at_box_office",
 }
 
 // BackTo leads to the page of a purchase after something was done with it, or was refused.

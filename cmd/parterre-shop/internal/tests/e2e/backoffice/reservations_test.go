@@ -1,13 +1,17 @@
 package backoffice
 
 import (
+	"errors"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/net/html"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/app"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -42,9 +46,10 @@ func TestReservationsAtTheTill(t *testing.T) {
 	}
 	b.Use(controlsNamed(b, "drop")[6])
 	b.PressRefused("Pay ticked seats", http.StatusUnprocessableEntity, "Tick the seats")
-	for _, box := range controlsNamed(b, "tick")[:2] {
-		box.Attr = append(box.Attr, html.Attribute{Key: "checked"})
-	}
+	ticksFirst(b, 4)
+	b.PressRefused("Pay ticked seats", http.StatusUnprocessableEntity, "one must stay unticked")
+	opensReservation(b, "Heidi Muster")
+	ticksFirst(b, 2)
 	b.PressRefused("Cash", http.StatusUnprocessableEntity, "Some seats are ticked")
 	b.Press("Pay ticked seats")
 	b.Reads("Heidi Muster", "2 tickets")
@@ -60,6 +65,12 @@ func TestReservationsAtTheTill(t *testing.T) {
 		t.Errorf("%q are still held", held)
 	}
 	h.BooksAgree()
+}
+
+func ticksFirst(b *e2e.PlainBrowser, count int) {
+	for _, box := range controlsNamed(b, "tick")[:count] {
+		box.Attr = append(box.Attr, html.Attribute{Key: "checked"})
+	}
 }
 
 func controlsNamed(b *e2e.PlainBrowser, want string) []*html.Node {
@@ -103,7 +114,9 @@ func TestALinkIsTakenOrReleasedOnItsPage(t *testing.T) {
 	b := h.Olga
 	b.HoldsAt(e2e.Tempest, "2")
 	b.SendsLink("Name", "Heidi Muster", "Email", "heidi@buyer.example")
+	link := e2e.LinkIn(h.Mail(t, "heidi@buyer.example", ""), "o")
 	b.Press("Take CHF 153.50")
+	e2e.NewBuyer(t).Get(link).Sees("Please pay there").Send(`id="buyer"`, url.Values{}).Sees("Please pay there")
 	b.Press("Clear cart")
 	opensReservation(b, "Heidi Muster")
 	b.Press("Card")
@@ -187,4 +200,40 @@ func TestAChangeOfTheHallDoesNotWaitForAReservation(t *testing.T) {
 	if err != nil || e.State != "on_sale" || len(h.HeldSeats(t, e2e.Tempest)) != 2 {
 		t.Errorf("%+v: %v", e, err)
 	}
+}
+
+func TestAReservationEndsInTheHourOfAClockChange(t *testing.T) {
+	zone, err := time.LoadLocation("Europe/Zurich")
+	e2e.Succeeds(t, err)
+	h := e2e.OpenHouse(t, func(c *app.Config) { c.Zone = zone })
+	spring, autumn := time.Date(time.Now().Year()+1, time.July, 1, 0, 0, 0, 0, zone).ZoneBounds()
+	h.PutPlay(t, e2e.Tempest, "The Tempest", 4, autumn.AddDate(0, 0, 1))
+	b := h.Olga
+	b.Open("/staff/sell?date=" + e2e.Tempest)
+	b.Sees("The Tempest")
+	id := b.HoldsAt(e2e.Tempest, "2")
+	b.Press("Reserve")
+	b.Fills("Name", "Heidi Muster", "Keep until", spring.Format("2 January 2006")+", 02:30")
+	b.PressRefused("Keep the seats", http.StatusUnprocessableEntity, "clocks are put forward")
+	b.Fills("Name", "Heidi Muster", "Keep until", autumn.Format("2 January 2006")+", 02:30")
+	b.Press("Keep the seats")
+	h.Becomes(t, autumn.Add(30*time.Minute).UnixMilli(), `select reserved_until from purchases where purchase = $1`, id)
+}
+
+func TestTheTillFindsAReservationThatItDoesNotList(t *testing.T) {
+	h := e2e.OpenTill(t)
+	b := h.Olga
+	id := reservesTwo(b)
+	rows, err := h.DB.QueryContext(t.Context(), `select * from purchases`)
+	e2e.Succeeds(t, err)
+	columns, err := rows.Columns()
+	e2e.Succeeds(t, errors.Join(err, rows.Err(), rows.Close()))
+	others := strings.Join(slices.DeleteFunc(columns, func(name string) bool { return name == "purchase" }), ", ")
+	e2e.Succeeds(t, h.DB.ExecTx(`with recursive copies (n) as (select 1 union all select n + 1 from copies where n < 2000)
+		insert into purchases (purchase, `+others+`) select '0' || n, `+others+` from purchases, copies where purchase = $1`, id))
+	b.Open("/staff/sell?date=" + e2e.Tempest)
+	b.Reads("Not all are listed")
+	b.Enters("Heidi")
+	b.Press("Take CHF 153.50")
+	b.Reads("Heidi Muster", "2 tickets")
 }
