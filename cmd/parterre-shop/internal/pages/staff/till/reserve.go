@@ -210,7 +210,7 @@ func (v *visit) splitOff() error {
 	if p, err := findCart(v.Visit, id); err != nil || sale.GivenUp.Has(p.Step) {
 		return cmp.Or(err, desk.Invalid("Some seats are not held any more."))
 	}
-	return v.goOn("cart", id)
+	return v.Done(link(v.next, "cart", id), "The cart now has only the ticked seats. The others stay reserved.")
 }
 
 // dropReserved gives one place of a reservation back.
