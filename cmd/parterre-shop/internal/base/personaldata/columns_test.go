@@ -27,7 +27,7 @@ var harmless = map[string]string{
 	"closed_clocks":    "until ahead next_day",
 	"closed_events":    "event until day",
 	"codes": queue + "kind name batch typed scope types allotments percent amount balance currency uses per_buyer " +
-		"ended_why successor first_code losses imported " +
+		"ended_why successor first_code losses imported for_till " +
 		"alike per_order used bank purchase ticket language since until",
 	"events": "event revision chart name starts_at currency state partition_number " +
 		"changes_revision listed_at counted webhooks_revision created_at prune_until",

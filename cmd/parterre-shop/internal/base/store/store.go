@@ -309,3 +309,11 @@ func Bit(is bool) int {
 	}
 	return 0
 }
+
+// UnixSeconds returns SQL for the whole seconds since 1970 of a column of the type timestamptz.
+func (s *Store) UnixSeconds(column string) string {
+	if s.commits != nil {
+		return `unixepoch(` + column + `)`
+	}
+	return `cast(floor(date_part('epoch', ` + column + `)) as bigint)`
+}

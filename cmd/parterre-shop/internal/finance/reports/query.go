@@ -205,9 +205,9 @@ func (b *Books) sum(ctx context.Context, q *Query, columns []string, by ...*Dime
 	}
 	condition, args := q.SalesCondition(nil)
 	query := fmt.Sprintf(`select %[1]s currency%[2]s
-		from (select sales.*, %[3]s as clock from sales where quarter >= %[4]d and quarter < %[5]d) as told
+		from (select sales.*, %[3]s as clock from (%[8]s) as sales where quarter >= %[4]d and quarter < %[5]d) as told
 		where %[6]s group by %[1]s currency order by %[1]s currency limit %[7]d`,
-		keys, sums, b.clock(q), q.From.Unix(), q.Until.Unix(), condition, MaxLines+1)
+		keys, sums, b.clock(q), q.From.Unix(), q.Until.Unix(), condition, MaxLines+1, b.correctedSales())
 	for scan := range b.Store.Rows(ctx, query, args...) {
 		l, texts := line{sums: make([]int64, len(columns))}, make([]string, len(by))
 		var into []any
@@ -230,6 +230,21 @@ func (b *Books) sum(ctx context.Context, q *Query, columns []string, by ...*Dime
 		return nil, errTooManyLines
 	}
 	return lines, nil
+}
+
+// correctedSales returns SQL for the view sales, with a correction for each ticket whose import was taken back. The
+// cluster counts such a ticket as returned, but nothing was given back. So it lowers the sales of that moment instead.
+func (b *Books) correctedSales() string {
+	seconds := b.Store.UnixSeconds("t.cancelled_at")
+	return `select event, event_state, currency, quarter, category, ticket_type, allotment,
+			tickets_sold, prices, fees, tickets_returned, prices_returned, fees_returned, takings from sales
+		union all
+		select e.event, e.state, e.currency, ` + seconds + ` / 900 * 900, t.category, t.ticket_type, t.allotment,
+			-1, -t.price, -t.fees, -1, -t.price, -t.fees, 0
+		from purchases p cross join orders o cross join tickets t cross join events e
+		where p.request like '%"taken_back":true%' and o.buyer = p.purchase and t.event = o.event
+			and t.order_id = o.order_id and t.counted >= 2 and t.cancelled_why not in ('changed', 'split')
+			and e.event = o.event`
 }
 
 // clock returns SQL for the local time of a quarter of an hour. Databases know no time zones, or not the same zones.

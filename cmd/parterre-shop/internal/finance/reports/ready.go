@@ -165,7 +165,7 @@ var ends = []struct {
 	{"bought", "Bought"},
 }
 
-// GivingUp returns how far buyers came who began a purchase in the time.
+// GivingUp returns how far buyers came who began a purchase in the time. Imported orders do not count.
 func (b *Books) GivingUp(ctx context.Context, q *Query) (*Table, error) {
 	t := &Table{Columns: labels("Where they stopped", "Why", "Purchases", "Share")}
 	condition, args := q.ofAnyDate([]any{q.From.UnixMilli(), q.Until.UnixMilli()})
@@ -174,7 +174,8 @@ func (b *Books) GivingUp(ctx context.Context, q *Query) (*Table, error) {
 			when places = '' and (lines = '' or currency = '') then 'places'
 			when payment = '' then 'cart' else 'payment' end as ended,
 		case when sold_at > 0 then '' else reason end as why, count(*) as purchases
-		from purchases p where created >= $1 and created < $2 and payer = '' and joined = '' and ` + condition + `
+		from purchases p where created >= $1 and created < $2 and payer = '' and joined = ''
+			and request not like '%"old":{%' and ` + condition + `
 		group by ended, why order by purchases desc`
 	for scan := range b.Store.Rows(ctx, query, args...) {
 		var end, reason string

@@ -91,9 +91,9 @@ func (f *Files) sendCards(ctx context.Context, send send) error {
 			return err
 		}
 		for _, card := range cards {
-			status := valid
-			if !card.IsValid() {
-				status = blocked
+			status, err := f.statusOfCard(ctx, card)
+			if err != nil {
+				return err
 			}
 			if err := send(card.Currency, card.Text, reports.Money(card.Balance), card.Currency, status); err != nil {
 				return err
@@ -101,6 +101,20 @@ func (f *Files) sendCards(ctx context.Context, send send) error {
 			after = card.ID
 		}
 	}
+}
+
+func (f *Files) statusOfCard(ctx context.Context, card *codes.Code) (string, error) {
+	switch {
+	case !card.IsValid():
+		return blocked, nil
+	case card.Purchase == "":
+		return valid, nil
+	}
+	p, err := f.Sale.Find(ctx, card.Purchase)
+	if err == nil && p.Outstanding > 0 {
+		return unpaid, nil
+	}
+	return valid, err
 }
 
 func timeOf(millis int64) string {

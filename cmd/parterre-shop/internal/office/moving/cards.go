@@ -17,12 +17,14 @@ func (m *Mover) cardsOf(ctx context.Context, d *Draft, rows iter.Seq[*movefile.R
 	if err != nil {
 		return nil, err
 	}
+	var cards []*codes.OldCard
 	seen := claims{}
 	for row := range rows {
 		card := &codes.OldCard{Text: row.Code, Currency: cmp.Or(row.Currency, currencies[0]), Import: d.ID, Who: d.Who}
 		card.Balance, err = d.Choices.layout().Amount(row.Price, card.Currency)
-		it := &item{Row: row.Line, Name: endOf(row.Code), Card: card}
+		it := &item{Row: row.Line, Name: codes.CardName(row.Code), Card: card}
 		items = append(items, it)
+		cards = append(cards, card)
 		switch {
 		case d.Choices.isVoid(row):
 			it.State = LeftOut
@@ -46,26 +48,19 @@ func (m *Mover) cardsOf(ctx context.Context, d *Draft, rows iter.Seq[*movefile.R
 			seen.add(d, [2]string{code}, claim{it, it.Row}, "Row %s has the same code. Keep the row with the present balance.")
 		}
 	}
-	return items, nil
-}
-
-// endOf returns the end of a card's code. A whole code is money, so no list has it.
-func endOf(code string) string {
-	const shown = 4
-	letters := []rune(code)
-	return "…" + string(letters[max(0, len(letters)-shown):])
+	return items, codes.AllowOnline(ctx, m.Sale.Store, cards, d.Choices.Answers[askCodes] == random)
 }
 
 func (p *portion) checkCard(ctx context.Context, it *item) error {
 	it.ID = codes.IDOf(p.Sale.Store.Keys, it.Card.Text)
-	stored, err := codes.Find(ctx, p.Sale.Store, it.ID)
+	stored, err := codes.FindPresent(ctx, p.Sale.Store, it.ID)
 	switch {
 	case stored == nil || it.State == Failed:
 		return err
 	case it.State == LeftOut:
 		if stored.Import != "" && stored.Balance > 0 && !stored.HasEnded() {
 			why := i18n.NewText("The file says that this gift card is spent or has expired. Here it still has a balance.")
-			p.note(it, Different, it.Row, why).Card = it.ID
+			p.note(it, Different, it.Row, why).Card = stored.ID
 		}
 		return nil
 	}

@@ -123,7 +123,7 @@ func (p *portion) missingCards(ctx context.Context) (missing []*item, _ error) {
 	for _, c := range cards {
 		p.After = c.ID
 		if !p.listed.ids[c.FirstID()] && c.Balance > 0 && !c.HasEnded() {
-			it := &item{Name: endOf(c.Text)}
+			it := &item{Name: c.Name}
 			p.note(it, Missing, 0, i18n.NewText("This gift card was imported earlier, and still has a balance here.")).Card = c.ID
 			missing = append(missing, it)
 		}

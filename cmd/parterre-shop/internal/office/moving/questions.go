@@ -36,6 +36,7 @@ type Option struct {
 const (
 	askDays, askAmounts, askPrices = "days", "amounts", "prices"
 	unsaid, inCents, perRow, valid = "unsaid", "cents", "row", "valid"
+	askCodes, random               = "codes", "random"
 )
 
 // mostStatuses is how many different values a column of statuses may have.
@@ -52,6 +53,10 @@ var (
 		{".", "With a point: 1,250.50"},
 		{",", "With a comma: 1.250,50"},
 		{inCents, "In cents: 2550"},
+	}
+	codeOptions = []Option{
+		{unsaid, "Numbered, or not known"},
+		{random, "Random: they also count online"},
 	}
 	priceOptions  = []Option{{"ticket", "One ticket"}, {perRow, "All tickets of its row"}}
 	statusOptions = []Option{{valid, "Valid: import them"}, {"void", "Not valid: leave them out"}}
@@ -85,6 +90,7 @@ func (c *Choices) isVoid(row *movefile.Row) bool {
 // propose gives a new draft the columns and the formats that its file suggests.
 func (d *Draft) propose(l movefile.Layout) {
 	d.Choices = Choices{l.Meanings, map[string]string{askDays: cmp.Or(l.DayOrder, unsaid), askAmounts: cmp.Or(l.Decimal, unsaid)}}
+	d.Choices.Answers[askCodes] = unsaid
 	if l.InCents {
 		d.Choices.Answers[askAmounts] = inCents
 	}
@@ -101,6 +107,9 @@ func (d *Draft) ask(file *movefile.Table, rows iter.Seq[*movefile.Row]) (isAnswe
 	}
 	if hasQuantities {
 		add(askPrices, "A price is for", priceOptions)
+	}
+	if d.Kind == movefile.Cards {
+		add(askCodes, "The codes of the gift cards are", codeOptions)
 	}
 	if d.Kind != movefile.Customers {
 		add(askAmounts, "Amounts are written", amountOptions)

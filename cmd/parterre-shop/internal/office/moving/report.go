@@ -16,6 +16,7 @@ type Report struct {
 	IsShortened  bool            // there are more findings
 	Sums         map[string]*Sum // by event, or for gift cards by currency
 	Unsubscribed int             // items whose consent loses to an earlier no
+	ForTill      int             // new gift cards that count only at the till
 	// MayRepeat says that the file adds places to an area, and lacks imported orders of that area.
 	MayRepeat bool
 	// Alike counts the places in areas that are taken for imported places, since nothing tells them apart.
@@ -53,6 +54,7 @@ func (r *Report) add(it *item) {
 	}
 	if it.Card != nil && it.State != LeftOut {
 		r.count(it, it.Card.Currency, it.Card.Balance)
+		r.ForTill += store.Bit(it.State == New && !it.Card.CountsOnline)
 	}
 	if it.Order == nil {
 		return

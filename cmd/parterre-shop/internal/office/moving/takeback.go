@@ -139,7 +139,7 @@ func (p *portion) takeCardsBack(ctx context.Context) (items []*item, last string
 		return nil, "", err
 	}
 	for _, c := range cards {
-		items = append(items, &item{State: Removed, ID: c.ID, Name: endOf(c.Text)})
+		items = append(items, &item{State: Removed, ID: c.ID, Name: c.Name})
 		last = c.ID
 	}
 	return items, last, forEach(ctx, items, workers, func(_ context.Context, it *item) error {

@@ -44,6 +44,7 @@ type Code struct {
 	Purchase     string
 	Ticket       string // of a gift card that was bought
 	Import       string // the name of the import that has brought a gift card; "" = none
+	IsForTill    bool   // the gift card is unknown online, since its imported code could be guessed
 	Created      int64
 	Since, Until int64 // 0 = no bound
 
@@ -88,14 +89,14 @@ const typedColumn = "code" // for which texts are sealed
 func read(ctx context.Context, s *store.Store, which string, values ...any) (all []*Code, err error) {
 	const query = `select code, kind, name, typed, batch, who, scope, types, allotments, percent, amount, balance,
 		currency, uses, per_buyer, used, bank = 1, purchase, ticket, created, since, until, per_order,
-		ended_why, successor, losses, first_code, imported from codes where `
+		ended_why, successor, losses, first_code, imported, for_till = 1 from codes where `
 	for scan := range s.Rows(ctx, query+which, values...) {
 		c := &Code{}
 		var sealed []byte
 		var types, allotments string
 		err := scan(&c.ID, &c.Kind, &c.Name, &sealed, &c.Batch, &c.Who, &c.Scope, &types, &allotments, &c.Percent,
 			&c.Amount, &c.Balance, &c.Currency, &c.Uses, &c.PerBuyer, &c.Used, &c.Bank, &c.Purchase, &c.Ticket, &c.Created,
-			&c.Since, &c.Until, &c.PerOrder, &c.EndedWhy, &c.Successor, &c.Losses, &c.firstID, &c.Import)
+			&c.Since, &c.Until, &c.PerOrder, &c.EndedWhy, &c.Successor, &c.Losses, &c.firstID, &c.Import, &c.IsForTill)
 		if err != nil {
 			return nil, err
 		}
@@ -128,18 +129,18 @@ func (c *Code) insert(tx *sql.Tx, keys *store.Keys, text string) (isNew bool, er
 	id, bank := IDOf(keys, text), store.Bit(c.Bank)
 	name, balance, alike := c.Name, int64(0), ""
 	if c.Kind == GiftCard {
-		name, balance = cardName(text), c.Amount
+		name, balance = CardName(text), c.Amount
 	} else if text == name {
 		alike = spellingsOf(text).key()
 	}
 	isNew, err = store.Insert(tx, `insert into codes (code, created, kind, name, typed, batch, who, scope, types,
 		allotments, percent, amount, balance, currency, uses, per_buyer, bank, purchase, ticket, since, until, alike,
-		per_order, ended_why, successor, imported)
+		per_order, ended_why, successor, imported, for_till)
 		values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21, $22,
-		$23, $24, $25, $26)`,
+		$23, $24, $25, $26, $27)`,
 		id, jobs.Now(), c.Kind, name, keys.Seal(text, typedColumn, id), c.Batch, c.Who, c.Scope, writeList(c.Types),
 		writeList(c.Allotments), c.Percent, c.Amount, balance, c.Currency, c.Uses, c.PerBuyer, bank, c.Purchase, c.Ticket,
-		c.Since, c.Until, alike, c.PerOrder, c.EndedWhy, c.Successor, c.Import)
+		c.Since, c.Until, alike, c.PerOrder, c.EndedWhy, c.Successor, c.Import, store.Bit(c.IsForTill))
 	if isNew && c.Purchase == "" {
 		made := *c
 		made.ID = id

@@ -63,9 +63,9 @@ func Rename(tx *sql.Tx, purchase, old, ticket string) (id string, err error) {
 	return c.ID, errors.Join(journal.Post(tx, journal.OfCard+old, jobs.Now()), c.post(tx, jobs.Now(), true))
 }
 
-// cardName returns the end of a gift card's code, by which staff and buyers recognise the card. It is at most half
+// CardName returns the end of a gift card's code, by which staff and buyers recognise the card. It is at most half
 // of an imported code.
-func cardName(text string) string {
+func CardName(text string) string {
 	letters := []rune(Plainest(text))
 	return "…" + string(letters[len(letters)-min(groupLength, len(letters)/2):])
 }

@@ -18,6 +18,7 @@ type OldCard struct {
 	Import         string // the name of the import
 	Who            string // imports it
 	Balance        int64
+	CountsOnline   bool // see AllowOnline
 }
 
 // The lengths of an old card's code.
@@ -26,26 +27,15 @@ const (
 	LongestOld     = 64
 )
 
-// Errors of an old card.
-var (
-	ErrCardText    = errors.New("codes: the code of a gift card has no letter or digit, or is too long")
-	ErrCardBalance = errors.New("codes: a gift card needs a currency and a balance above 0")
-)
+// ErrOldCard says that an old card cannot be imported.
+var ErrOldCard = errors.New("codes: a gift card needs a currency, a balance, and a code that is not too long")
 
-// Check returns the reason why the card cannot be imported, or nil.
+// Check returns [ErrOldCard] or nil.
 func (c *OldCard) Check() error {
-	switch {
-	case Plainest(c.Text) == "" || utf8.RuneCountInString(c.Text) > LongestOld:
-		return ErrCardText
-	case c.Balance <= 0 || c.Currency == "":
-		return ErrCardBalance
+	if Plainest(c.Text) == "" || utf8.RuneCountInString(c.Text) > LongestOld || c.Balance <= 0 || c.Currency == "" {
+		return ErrOldCard
 	}
 	return nil
-}
-
-// IsForTill reports whether a gift card counts only at the till, since its code is short.
-func (c *Code) IsForTill() bool {
-	return c.Kind == GiftCard && utf8.RuneCountInString(Plainest(c.Text)) < ShortestOnline
 }
 
 // CardMatch says what the shop has under the code of an old card.
@@ -59,12 +49,18 @@ const (
 	CardIsTaken           // a code or gift card that was not imported has its text
 )
 
+// FindPresent works like [Find], but follows a code that was replaced to its gift card.
+func FindPresent(ctx context.Context, s *store.Store, id string) (*Code, error) {
+	c, err := Find(ctx, s, id)
+	if c != nil && c.Successor != "" {
+		return Find(ctx, s, c.Successor)
+	}
+	return c, err
+}
+
 // CompareOld returns what the shop has under the code of an old card. It writes nothing.
 func CompareOld(ctx context.Context, s *store.Store, old *OldCard) (CardMatch, error) {
-	c, err := Find(ctx, s, IDOf(s.Keys, old.Text))
-	if c != nil && c.Successor != "" {
-		c, err = Find(ctx, s, c.Successor)
-	}
+	c, err := FindPresent(ctx, s, IDOf(s.Keys, old.Text))
 	switch {
 	case c == nil:
 		return CardIsNew, err
@@ -83,6 +79,7 @@ func ImportCard(ctx context.Context, s *store.Store, old *OldCard) (CardMatch, e
 		return CardIsNew, err
 	}
 	c := &Code{Kind: GiftCard, Amount: old.Balance, Currency: old.Currency, Import: old.Import, Who: old.Who}
+	c.IsForTill = !old.CountsOnline
 	id, isNew := IDOf(s.Keys, old.Text), false
 	err := s.Tx(func(tx *sql.Tx) (err error) {
 		if isNew, err = c.insert(tx, s.Keys, strings.TrimSpace(old.Text)); err != nil || !isNew {

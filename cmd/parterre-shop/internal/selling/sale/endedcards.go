@@ -136,25 +136,8 @@ func (s *Sale) replaceCard(tx *sql.Tx, card codes.Code, edition string) (*codes.
 	if err := card.Replace(tx, s.Store.Keys, edition); err != nil {
 		return nil, err
 	}
-	if err := chargeRestored(tx, &card); err != nil {
-		return nil, err
-	}
 	_, err := tx.Exec(`update payments set till = $2 where till = $1 and till != '' and means = 'gift'`, old, card.ID)
 	return &card, err
-}
-
-// chargeRestored takes off a gift card what its new code has paid already. There are such payments if a restored
-// database had forgotten that code.
-func chargeRestored(tx *sql.Tx, card *codes.Code) error {
-	var spent int64
-	err := tx.QueryRow(`select cast(coalesce(sum(amount), 0) as bigint) from payments
-		where till = $1 and till != '' and means = 'gift'`, card.ID).Scan(&spent)
-	if err != nil || spent == 0 {
-		return err
-	}
-	card.Balance -= spent
-	_, err = codes.Charge(tx, card.ID, spent)
-	return err
 }
 
 // whyCardStays returns why a gift card that was bought cannot be returned, or nil.

@@ -174,6 +174,13 @@ func (p *Purchase) CanGetInvoice() bool {
 	return p.Billing == "" && p.SoldAt > 0 && p.Payer == "" && p.Taken() > 0 && len(p.Bill) > 0 && !p.IsPaidBefore()
 }
 
+// ReplacesImported reports whether a purchase comes from an exchange of imported tickets, in any number of steps. Only
+// staff make its invoice, since they must first correct that of the old system.
+func (s *Sale) ReplacesImported(ctx context.Context, p *Purchase) (bool, error) {
+	earlier, err := s.earlierPurchases(ctx, p)
+	return slices.ContainsFunc(earlier, (*Purchase).IsPaidBefore), err
+}
+
 // AskForInvoice writes an invoice for a purchase that was paid in another way. Later changes get credit notes.
 func (s *Sale) AskForInvoice(ctx context.Context, p *Purchase, to *remittance.Address) error {
 	if p.Billing != "" { // the form was sent twice

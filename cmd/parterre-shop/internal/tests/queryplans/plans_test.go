@@ -45,6 +45,7 @@ var allowedScans = []allowedScan{
 	{`ballots|ballot_dates\w*`, ``, "a row for each ballot, and for each of its dates until they are past"},
 	{`purchases_imported|codes_imported`, `imported != ''`, "staff list imports, or go through them in portions"},
 	{`postings_at`, `where kind = 'imported' `, "a report reads the rows of its period"},
+	{`purchases_taken_back`, ``, "it has only the orders of imports that were taken back"},
 	{`coins`, ``, "a row for each currency"},
 	{`refund_accounts`, `^delete from refund_accounts$`, "once, in the command recover"},
 	{`purchases`, `^update purchases set listed = captured `, "once, in the command recover"},
@@ -118,8 +119,8 @@ func (a allowedScan) matcher() matcher {
 
 var (
 	hasNoPlan    = regexp.MustCompile(`^($|create |savepoint |rollback |release |set local |vacuum |pragma )`)
-	onlySQLite   = regexp.MustCompile(`sqlite_master`)
-	onlyPostgres = regexp.MustCompile(`(current_setting|set_config|to_regclass)\(|\bpg_| skip locked$`)
+	onlySQLite   = regexp.MustCompile(`sqlite_master|unixepoch`)
+	onlyPostgres = regexp.MustCompile(`(current_setting|set_config|to_regclass|date_part)\(|\bpg_| skip locked$`)
 )
 
 // newPlanner returns the planner of a new database, and the statements that are never sent to it.

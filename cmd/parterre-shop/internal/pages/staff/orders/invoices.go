@@ -25,6 +25,7 @@ const (
 type newInvoicePage struct {
 	*ticket.Order
 	desk.InvoiceForm
+	ReplacesImported bool
 }
 
 func showNewInvoice(v *desk.Visit, o *ticket.Order) error {
@@ -35,7 +36,11 @@ func showNewInvoice(v *desk.Visit, o *ticket.Order) error {
 	if err != nil {
 		return err
 	}
-	return v.Show("new-invoice", "Invoice", &newInvoicePage{o, f})
+	replacesImported, err := v.Sale.ReplacesImported(v.R.Context(), o.Purchase)
+	if err != nil {
+		return err
+	}
+	return v.Show("new-invoice", "Invoice", &newInvoicePage{o, f, replacesImported})
 }
 
 func makeInvoice(v *desk.Visit, o *ticket.Order) error {

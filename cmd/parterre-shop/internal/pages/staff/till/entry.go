@@ -55,16 +55,19 @@ func (v *visit) enter(text string) error {
 		return err
 	}
 	if c == nil {
-		return v.lookUp(text)
+		return v.lookUp(text, desk.Invalid("“%s” is no code, gift card, ticket or customer.", text))
 	}
 	if err := v.refuseCustomerNumber(text); err != nil {
 		return err
 	}
+	if c.IsForTill && text[0] != '#' { // an old barcode or a telephone number may equal a stranger's card
+		return v.lookUp(text, desk.Invalid("“%s” is no ticket or customer. If it is a gift card, type # before it.", text))
+	}
 	return v.change(func() error { return v.redeem(c) })
 }
 
-// lookUp lists the customers that a text finds, or else leads to its orders.
-func (v *visit) lookUp(text string) error {
+// lookUp lists the customers that a text finds, or else leads to its orders. If there are none, it returns notFound.
+func (v *visit) lookUp(text string, notFound error) error {
 	found, err := v.findCustomers(text)
 	if err != nil {
 		return err
@@ -75,7 +78,7 @@ func (v *visit) lookUp(text string) error {
 	ids, err := ordersearch.Search(v.R.Context(), v.Sale, text, v.Catalog.Events...)
 	isVisible := func(id string) bool { p, err := findCart(v.Visit, id); return err == nil && p.Step != "" }
 	if err != nil || !slices.ContainsFunc(ids, isVisible) {
-		return cmp.Or(err, desk.Invalid("“%s” is no code, gift card, ticket or customer.", text))
+		return cmp.Or(err, notFound)
 	}
 	http.Redirect(v.W, v.R, "/staff/orders", http.StatusTemporaryRedirect) // the form keeps names out of logs
 	return nil

@@ -1,6 +1,7 @@
 package orders
 
 import (
+	"cmp"
 	"errors"
 	"strconv"
 
@@ -61,6 +62,9 @@ func showInvoice(v *site.Visit, i *linkedInvoice) error {
 
 // askForInvoice writes an invoice for an order that is paid.
 func askForInvoice(v *site.Visit, p *sale.Purchase) error {
+	if isLeftToStaff, err := v.Sale.ReplacesImported(v.R.Context(), p); isLeftToStaff || err != nil {
+		return cmp.Or(err, site.ErrNotFound)
+	}
 	to, err := site.InvoiceAddress(v, p)
 	if to == nil {
 		return err

@@ -39,7 +39,7 @@ func ReadCode(v *Visit, text string, at *catalog.Event, in *sale.Purchase) (c *c
 	if c, err = v.Sale.LookUpCode(v.R.Context(), text); err != nil {
 		return nil, "", err
 	}
-	if c != nil && c.IsForTill() {
+	if c != nil && c.IsForTill {
 		c = nil
 	}
 	try := &codes.Try{Found: c, Address: v.Clients.Network(v.R)}

@@ -28,7 +28,11 @@ func readBilling(v *Visit, page *OrderPage) (err error) {
 	if len(b.Invoices) > 0 && p.Outstanding > 0 {
 		b.Unpaid = b.Invoices[len(b.Invoices)-1].Reminder(p)
 	}
-	mayAsk := p.CanGetInvoice()
+	isLeftToStaff, err := v.Sale.ReplacesImported(v.R.Context(), p)
+	if err != nil {
+		return err
+	}
+	mayAsk := p.CanGetInvoice() && !isLeftToStaff
 	if sale.AwaitingBuyer.Has(p.Step) && p.CodeUses > 0 {
 		mayAsk, err = v.Sale.MayPayByBank(v.R.Context(), p)
 	}

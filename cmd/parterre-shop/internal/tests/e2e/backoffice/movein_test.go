@@ -215,7 +215,7 @@ func TestMoveInARepeatedFileKeepsASpentBalance(t *testing.T) {
 	h.PutEvent(t, "cheap", func(s *client.Settings) { s.Prices["1"], s.Fees = 2000, nil })
 	const heading = "Code;Balance;Expiry\n"
 	const file = heading + "9000 1042 7731;50,00;\n1042;50,00;31.12.2090\n7;10,00;1.1.2020\n8;0;\n9;5,00;\n9;6,00;\n"
-	h.MovesIn("cards", file)
+	h.MovesIn("cards", file, randomCodes...)
 	h.Reads("New 2 Already here 0 Left out 2 With errors 2", "2 gift cards · CHF 100.00")
 	h.Cart(e2e.NewBuyer(t), "cheap", "adult", "1").Redeem("900010427731").Send("checkout", e2e.Who("anna")).Sees("Your tickets")
 	h.MovesIn("cards", file)

@@ -18,6 +18,7 @@ func TestAShortImportedCodePaysOnlyAtTheTill(t *testing.T) {
 	h.PutEvent(t, "show", nil)
 	for _, text := range []string{"1042", "42", "9000 1042 7731"} {
 		card := &codes.OldCard{Text: text, Currency: "CHF", Import: "cards", Who: "olga", Balance: 2000}
+		e2e.Succeeds(t, codes.AllowOnline(t.Context(), h.DB, []*codes.OldCard{card}, true))
 		_, err := codes.ImportCard(t.Context(), h.DB, card)
 		e2e.Succeeds(t, err)
 	}
@@ -27,7 +28,7 @@ func TestAShortImportedCodePaysOnlyAtTheTill(t *testing.T) {
 	o := h.Olga
 	o.Open("/staff/events/show/sell")
 	o.Enters("2*1")
-	o.Enters("1042")
+	o.Enters("#1042")
 	o.Enters("#42")
 	o.Reads("2 tickets CHF 53.50")
 	o.Open("/staff/gift-cards")
