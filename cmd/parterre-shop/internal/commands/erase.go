@@ -64,6 +64,9 @@ func printErased(w io.Writer, erased *personaldata.Erased) {
 	for _, address := range erased.OtherAddresses {
 		fmt.Fprintf(w, "other orders and subscriptions of its mail address stay, until you erase %q\n", address)
 	}
+	for _, address := range erased.SharedAddresses {
+		fmt.Fprintf(w, "%q stays, since another record has it; erase this person's other orders by their IDs\n", address)
+	}
 	if erased.HasImports {
 		fmt.Fprintln(w, "also erase the person in your old system and its files, or another import brings the person back")
 	}

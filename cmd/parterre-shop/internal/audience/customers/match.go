@@ -70,3 +70,19 @@ func (d *Details) isSameAs(other *Details) bool {
 func (d *Details) hasPhone(phone string) bool {
 	return lastDigits(phone) != "" && slices.Contains(phoneEnds(d.Phone), lastDigits(phone))
 }
+
+// IsSameName reports whether two names have the same words, in any order and spelling.
+func IsSameName(one, other string) bool { return plainName(one) == plainName(other) }
+
+// MayBeOtherThan reports whether two sets of details with one customer number may tell of two customers: they share
+// neither email nor name, and differ in one of them.
+func (d *Details) MayBeOtherThan(other *Details) bool {
+	haveMails := d.Mail != "" && other.Mail != ""
+	switch {
+	case haveMails && strings.EqualFold(d.Mail, other.Mail):
+		return false
+	case d.Name != "" && other.Name != "":
+		return !IsSameName(d.Name, other.Name)
+	}
+	return haveMails
+}

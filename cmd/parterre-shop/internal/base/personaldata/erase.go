@@ -25,6 +25,8 @@ type Erased struct {
 	HasImports       bool     // the shop has imported files, which would bring the person back
 	// The erased orders and records led to these addresses and records. They stay, since they may be somebody else's.
 	OtherAddresses, OtherRecords []string
+	// SharedAddresses stay, too. Erasing one of them would erase another customer's record.
+	SharedAddresses []string
 	// Namesakes are the texts that stay although they have the person's name, since they may tell of somebody else.
 	Namesakes []Text
 }
@@ -39,6 +41,7 @@ type Text struct {
 // person is what the shop knows a person by.
 type person struct {
 	orders, records  []string // that are meant whatever address they have
+	recordNames      []string // in the order of records
 	addresses, names []string
 	otherAddresses   []string // that are not erased
 }
@@ -53,7 +56,9 @@ func Erase(ctx context.Context, db *store.Store, who string, hasName func(text, 
 	if err != nil {
 		return erased, err
 	}
-	erased.OtherAddresses = p.otherAddresses
+	if erased.SharedAddresses, erased.OtherAddresses, err = p.splitOtherAddresses(ctx, db); err != nil {
+		return erased, err
+	}
 	if erased.OtherRecords, err = p.otherRecords(ctx, db); err != nil {
 		return erased, err
 	}
@@ -153,7 +158,7 @@ func find(ctx context.Context, db *store.Store, who string, erased *Erased) (*pe
 			p.names = append(p.names, buyer.Text)
 		}
 	}
-	return p, nil
+	return p, p.refuseSeveralRecords()
 }
 
 // findTexts returns the texts for which is reports true.

@@ -3,11 +3,45 @@ package personaldata
 import (
 	"context"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
+
+// ErrShared says that an address does not tell which person is meant.
+var ErrShared = errors.New("nothing was erased: several customers' records have this address")
+
+// refuseSeveralRecords returns [ErrShared] with a list of the records, if there is more than one.
+func (p *person) refuseSeveralRecords() error {
+	if len(p.records) < 2 {
+		return nil
+	}
+	var list strings.Builder
+	for i, id := range p.records {
+		fmt.Fprintf(&list, "\n  %s %q", id, p.recordNames[i])
+	}
+	return fmt.Errorf("%w; erase each one that is meant by its ID:%s", ErrShared, list.String())
+}
+
+// splitOtherAddresses tells the other addresses that a remaining record has from the rest.
+func (p *person) splitOtherAddresses(ctx context.Context, db *store.Store) (shared, rest []string, _ error) {
+	for _, address := range p.otherAddresses {
+		records, err := db.Texts(ctx, `select customer from customers where mail_hash = $1`, db.HashMail(address))
+		if err != nil {
+			return nil, nil, err
+		}
+		stays := func(id string) bool { return !slices.Contains(p.records, id) }
+		if len(p.records) > 0 && slices.ContainsFunc(records, stays) {
+			shared = append(shared, address)
+		} else {
+			rest = append(rest, address)
+		}
+	}
+	return shared, rest, nil
+}
 
 // addRecords adds the customers' records that have an ID or an email, with their names and the orders that name them.
 func (p *person) addRecords(ctx context.Context, db *store.Store, id string, mailHash []byte) error {
@@ -17,6 +51,9 @@ func (p *person) addRecords(ctx context.Context, db *store.Store, id string, mai
 		return err
 	}
 	for _, r := range records {
+		if slices.Contains(p.records, r.Row) { // by another spelling of its email
+			continue
+		}
 		var details struct {
 			Name, Mail string
 			LeftOrders []string `json:"left_orders"`
@@ -29,6 +66,7 @@ func (p *person) addRecords(ctx context.Context, db *store.Store, id string, mai
 			return err
 		}
 		p.records = append(p.records, r.Row)
+		p.recordNames = append(p.recordNames, details.Name)
 		p.names = append(p.names, details.Name)
 		p.orders = append(p.orders, orders...)
 		p.addOtherAddress(details.Mail)

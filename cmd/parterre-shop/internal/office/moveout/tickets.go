@@ -159,7 +159,8 @@ func (f *Files) ownerOf(ctx context.Context, t *sold) (order, error) {
 	return order{number: t.Event + "/" + t.of.Order}, nil
 }
 
-// orderOf names a purchase's buyer as the file of customers does, so that an import joins the two.
+// orderOf names a purchase's buyer as the file of customers does, so that an import joins the two. The order
+// keeps its own email, which may have been corrected.
 func (f *Files) orderOf(ctx context.Context, p *sale.Purchase) (order, error) {
 	who, err := f.Sale.BuyerOf(p)
 	if err != nil {
@@ -169,7 +170,7 @@ func (f *Files) orderOf(ctx context.Context, p *sale.Purchase) (order, error) {
 	record, err := f.Customers.Of(ctx, who)
 	if record != nil && (record.ID == who.Customer || strings.EqualFold(record.Name, who.Name)) {
 		o.buyer = record.Details
-		o.buyer.Mail = cmp.Or(record.Mail, who.Mail)
+		o.buyer.Mail = cmp.Or(who.Mail, record.Mail)
 	}
 	return o, err
 }

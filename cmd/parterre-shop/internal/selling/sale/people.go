@@ -19,6 +19,9 @@ type Person struct {
 	Customer   string `json:",omitempty"` // the ID of the buyer's record. Writing "" keeps the one that a purchase names
 }
 
+// NoRecord is the Customer of a buyer who must not keep the record that the purchase names.
+const NoRecord = "none"
+
 // correctPerson replaces the buyer of a purchase that is checked out, unless it is paid. Its record will show that a
 // backup from before has the wrong address.
 func (s *Sale) correctPerson(tx *sql.Tx, id string, who Person) error {
@@ -47,7 +50,7 @@ func (s *Sale) writePerson(tx *sql.Tx, id string, who Person) error {
 		return nameindex.AddBuyer(tx, s.Store.Keys, id, who.Name)
 	}
 	_, err = tx.Exec(`update people set name = $2, mail = $3, mail_hash = $4, mailbox = $5, wide_mailbox = $6, indexed = 1,
-		customer = coalesce((select c.customer from customers c where c.customer = $7), customer)
+		customer = case when $7 = '' then customer else (select c.customer from customers c where c.customer = $7) end
 		where purchase = $1`, row...)
 	if err != nil {
 		return err

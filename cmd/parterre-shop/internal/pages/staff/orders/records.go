@@ -89,13 +89,26 @@ func recordVersion(v *desk.Visit) (string, error) {
 	return strconv.FormatInt(c.Version, 10), err
 }
 
+// nameForErasing returns a record's email if no other record has it, and else its ID.
+func nameForErasing(v *desk.Visit, c *customers.Record) (string, error) {
+	household, err := v.Customers.WithMail(v.R.Context(), v.Customers.Store.HashMail(c.Mail))
+	if len(household) == 1 {
+		return c.Mail, err
+	}
+	return c.ID, err
+}
+
 func deleteRecord(v *desk.Visit, p *customerPage) error {
 	if !v.IsSure() {
+		who, err := nameForErasing(v, p.Record)
+		if err != nil {
+			return err
+		}
 		return v.Ask(v.T("Delete the record of %s?", p.Title()), v.T("Yes, delete the record"),
 			v.T("Telephone, address, note and number are deleted for good. Orders keep their name and email, and tickets "+
 				"stay valid."),
 			v.T("If the customer wants to be erased from the orders, too, do not delete the record here. Ask your operator "+
-				"to run: %s", "parterre-shop erase "+cmp.Or(p.Mail, p.ID)))
+				"to run: %s", "parterre-shop erase "+who))
 	}
 	if err := v.Mover.DropAll(); err != nil {
 		return err

@@ -50,19 +50,29 @@ func (s *screen) readChosen(v *desk.Visit) (err error) {
 	return err
 }
 
-// recordID returns the record that the sale is to name: the chosen one, or else that of the exchanged order.
+// recordID returns the record that the sale is to name: the chosen one, or else that of the cart or of the
+// exchanged order.
 func (v *visit) recordID() (string, error) {
 	c, err := readChosen(v.Visit, v.Field("customer"))
 	switch {
 	case err != nil:
 		return "", err
-	case c != nil:
+	case c != nil && c.ID != "":
 		return c.ID, nil
-	case v.cart.Request.Instead == "":
-		return "", nil
+	case c != nil || v.cart.Request.Instead == "":
+		return v.keptRecordID()
 	}
 	earlier, err := v.Sale.Buyer(v.R.Context(), v.cart.Request.Instead)
 	return earlier.Customer, err
+}
+
+// keptRecordID returns the record that the cart names already, unless staff have typed another person's name.
+func (v *visit) keptRecordID() (string, error) {
+	before, err := v.Sale.BuyerOf(v.cart)
+	if before.Name != "" && !customers.IsSameName(before.Name, v.Field("name")) {
+		return sale.NoRecord, err
+	}
+	return before.Customer, err
 }
 
 // customerSearch is a text with the customers that it finds. Its screen answers the form, so no address has the text.

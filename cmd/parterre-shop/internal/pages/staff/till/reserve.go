@@ -103,13 +103,6 @@ func (v *visit) caller() (sale.Person, error) {
 	if err != nil || v.Field("phone") == "" || !v.SeesCustomers() {
 		return who, err
 	}
-	before, err := v.Sale.BuyerOf(v.cart)
-	if err != nil {
-		return who, err
-	}
-	if before.Name == who.Name {
-		who.Customer = cmp.Or(who.Customer, before.Customer)
-	}
 	details := customers.Details{Name: who.Name, Mail: who.Mail, Phone: v.Field("phone")}
 	record, err := v.Customers.Remember(v.R.Context(), who.Customer, details)
 	if err == nil {
