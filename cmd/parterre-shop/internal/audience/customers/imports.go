@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/mailer"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/mailaddr"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
 
@@ -58,6 +59,25 @@ func (r *Records) Bring(ctx context.Context, importName string, e Entry) (Outcom
 			return outcome, err
 		}
 	}
+}
+
+// BringRefusal imports only an entry's no to newsletters, for its email and for that of its record. The entry may be
+// faulty, or have only a number.
+func (r *Records) BringRefusal(ctx context.Context, importName string, e Entry) error {
+	c, err := r.match(ctx, &e.Details)
+	if err != nil {
+		return err
+	}
+	addresses := []string{e.Mail}
+	if c.Mail != e.Mail && !c.MayBeOtherThan(&e.Details) {
+		addresses = append(addresses, c.Mail)
+	}
+	for _, text := range addresses {
+		if address, wrong := mailaddr.Read(text); wrong == nil {
+			err = errors.Join(err, r.Store.Tx(mailer.ImportRefusal(importName, r.Store.HashMail(address), e.Refused)))
+		}
+	}
+	return err
 }
 
 // plan compares an entry with the records, and returns what is to be written.

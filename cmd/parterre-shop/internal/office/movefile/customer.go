@@ -18,6 +18,9 @@ func (r *reader) readCustomer() {
 		if r.table.kind == Customers {
 			r.fail(errNoCustomer)
 		}
+		if who.Number != "" {
+			r.readConsent()
+		}
 		return
 	}
 	who.Address = r.address()

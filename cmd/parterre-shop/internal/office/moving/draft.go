@@ -51,10 +51,13 @@ type Outline struct {
 	Rows         int
 	Items, Parts int
 	Consents     int
+	Refusals     int                     // the customers who say no to newsletters
 	Performances map[string]*Performance // by event
 	UnknownTypes []string                // the first ticket types that become the usual type
 	Omitted      map[i18n.Label]RowList  // the rows that are left out, by their reason
 	Overpriced   RowList                 // the rows whose price is far above today's prices
+	// The first emails and customer numbers that are dropped, since different people have them.
+	SharedMails, SharedNumbers []string
 }
 
 // Performance is an event for which a file has tickets.

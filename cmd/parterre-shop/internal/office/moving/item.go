@@ -36,6 +36,7 @@ type item struct {
 	StaysUnsubscribed bool   `json:",omitempty"`
 
 	Customer *customers.Entry `json:",omitempty"`
+	Refusal  *customers.Entry `json:",omitempty"` // the item is only this no to newsletters
 	Card     *codes.OldCard   `json:",omitempty"`
 	Order    *order           `json:",omitempty"`
 }

@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"iter"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
@@ -155,13 +154,16 @@ func (m *Mover) beginPreview(ctx context.Context, d *Draft, rows iter.Seq[*movef
 }
 
 func (m *Mover) itemsOf(ctx context.Context, d *Draft, all iter.Seq[*movefile.Row]) (items []*item, err error) {
-	refused := map[string]bool{} // also by rows that are left out
+	shared, err := m.findPlaceholders(ctx, d.Kind, all)
+	if err != nil {
+		return nil, err
+	}
+	refused := &unsubscribed{mails: map[string]bool{}, times: map[string]int64{}}
 	rows := func(yield func(*movefile.Row) bool) {
 		for row := range all {
 			d.Rows++
-			if row.Customer.Refused != 0 {
-				refused[strings.ToLower(row.Customer.Mail)] = true
-			}
+			shared.drop(d, row)
+			refused.add(row.Customer)
 			if !yield(row) {
 				return
 			}
@@ -175,8 +177,9 @@ func (m *Mover) itemsOf(ctx context.Context, d *Draft, all iter.Seq[*movefile.Ro
 	default:
 		items, err = m.ordersOf(ctx, d, rows)
 	}
-	d.Consents = settleConsents(refused, items)
-	return items, err
+	refused.addMailsOf(items)
+	d.Consents, d.Refusals = settleConsents(refused.mails, items), len(refused.times)
+	return append(items, refused.items...), err
 }
 
 // Assurances has what staff confirm below a preview.

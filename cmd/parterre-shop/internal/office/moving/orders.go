@@ -50,6 +50,9 @@ func (p *portion) checkOrder(ctx context.Context, it *item) error {
 	if err != nil || it.Customer == nil {
 		return err
 	}
+	if err := p.compareBuyer(ctx, it); err != nil {
+		return err
+	}
 	return p.checkBuyer(ctx, it)
 }
 

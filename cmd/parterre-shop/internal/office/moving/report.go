@@ -43,6 +43,9 @@ func (s *Sum) Add(other Sum) {
 }
 
 func (r *Report) add(it *item) {
+	if it.Refusal != nil {
+		return
+	}
 	r.Counts[it.State]++
 	r.Unsubscribed += store.Bit(it.StaysUnsubscribed)
 	for _, f := range it.Findings {

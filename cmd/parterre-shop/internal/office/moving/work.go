@@ -103,6 +103,8 @@ func (p *portion) finishPart(items []*item) error {
 // check compares an item with the shop, and writes nothing.
 func (p *portion) check(ctx context.Context, it *item) error {
 	switch {
+	case it.Refusal != nil:
+		return nil
 	case it.Order != nil:
 		return p.checkOrder(ctx, it)
 	case it.Card != nil:
@@ -114,6 +116,8 @@ func (p *portion) check(ctx context.Context, it *item) error {
 // bring imports an item that the preview has accepted.
 func (p *portion) bring(ctx context.Context, it *item) error {
 	switch {
+	case it.Refusal != nil:
+		return p.Customers.BringRefusal(ctx, p.ID, *it.Refusal)
 	case it.State == Failed || it.State == LeftOut:
 		return nil
 	case it.Order != nil:

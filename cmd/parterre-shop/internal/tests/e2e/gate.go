@@ -145,11 +145,16 @@ func (b *PlainBrowser) Scan(t *testing.T, gate string, offline bool, tickets []s
 
 // Exchange sends scans as the gate's script does, and reads the answers.
 func (b *PlainBrowser) Exchange(scans, answers any) error {
+	return b.ExchangeAt(GatePath, scans, answers)
+}
+
+// ExchangeAt works like Exchange, at the check-in with a path.
+func (b *PlainBrowser) ExchangeAt(path string, scans, answers any) error {
 	body, err := json.Marshal(scans)
 	if err != nil {
 		return err
 	}
-	answer, err := b.HTTP.Post(b.Shop+GatePath+"/scans", "application/json", bytes.NewReader(body))
+	answer, err := b.HTTP.Post(b.Shop+path+"/scans", "application/json", bytes.NewReader(body))
 	if err != nil {
 		return err
 	}

@@ -26,7 +26,7 @@ func (p *reportPage) IsTakenBack() bool { return p.Phase == moving.TakenBack }
 
 // HasWork reports whether an import could change anything.
 func (p *reportPage) HasWork() bool {
-	return p.Counts[moving.New]+p.Counts[moving.Here]+p.Counts[moving.Different] > 0
+	return p.Counts[moving.New]+p.Counts[moving.Here]+p.Counts[moving.Different]+p.Refusals > 0
 }
 
 // HasFindings reports whether the report lists anything.
