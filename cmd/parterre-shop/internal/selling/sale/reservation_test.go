@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -190,6 +191,37 @@ func TestReservationEndsOnlyWithACancellationForGood(t *testing.T) {
 	if p := subscriber.PaysCash().Now(); p.Amount != 10000 || !p.IsSeason() {
 		t.Errorf("the other evenings cost %d", p.Amount)
 	}
+}
+
+// fasterBuyer calls a function before each request for a hold.
+type fasterBuyer func()
+
+func (buy fasterBuyer) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.Method == http.MethodPost && strings.HasSuffix(r.URL.Path, "/holds") {
+		buy()
+	}
+	return http.DefaultTransport.RoundTrip(r)
+}
+
+func TestReservationOfASubscriptionTellsStaffOfASeatLostInACancellation(t *testing.T) {
+	w, ctx, event := saletest.NewWorld(t), t.Context(), shoptest.Season[1]
+	c := w.Reserved(t, "season", subscriptionLine())
+	core, seat := c.Core, c.Now().Lines[0].Places[0].Seat
+	c.Sale = w.NewShop(t, fasterBuyer(sync.OnceFunc(func() {
+		_, err := core.Hold(ctx, shoptest.Season[2], client.HoldRequest{Selection: client.Selection{Seats: []string{seat}}})
+		must(t, err)
+	})))
+	must(t, c.CancelEvent(ctx, core, event, time.Hour))
+	(&saletest.Storm{World: w, T: t, Ctx: ctx, Sale: c.Sale}).Copy()
+	must(t, w.DB.ExecTx(`update cancelled_events set due = 1`))
+	c.CancelledEvents().Run(ctx, event)
+	c.Queue().Run(ctx, c.ID)
+	task := c.Has("unreserved 0", 0).FirstCase()
+	if places, isCancelled := task.Unreserved(); !strings.Contains(places, seat) || isCancelled {
+		t.Errorf("%s is lost, and staff read %+v", seat, task)
+	}
+	c.IsUndone(client.CodeHoldExpired)
+	c.Settles().Has("", 0)
 }
 
 func TestReservationSharesItsCodeAndKeepsNoGiftCard(t *testing.T) {
