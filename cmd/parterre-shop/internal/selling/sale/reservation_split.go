@@ -66,6 +66,23 @@ func (s *Sale) SplitOff(ctx context.Context, id, seen string, ticks []Tick, form
 	return into, nil
 }
 
+// ReservedFee returns the fees per order of a reservation. They stay with it when places are split off.
+func (s *Sale) ReservedFee(ctx context.Context, id string) (fee int64, _ error) {
+	p, err := s.Find(ctx, id)
+	if err != nil {
+		return 0, err
+	}
+	for _, part := range p.partsIf(func(l *Line) bool { return !l.NoFee && !l.IsNew }) {
+		h, err := s.Core.GetHold(ctx, part.Event, part.Hold)
+		if err == nil {
+			fee += orderFees(h)
+		} else if !IsRefusal(err) {
+			return 0, err
+		}
+	}
+	return fee, nil
+}
+
 // ReleaseSome gives places of a reservation back. The others keep their seats and prices. seen is as for SplitOff.
 func (s *Sale) ReleaseSome(ctx context.Context, id, seen string, ticks []Tick) error {
 	return s.beginSplit(ctx, id, seen, &splitting{Ticks: ticks})

@@ -203,6 +203,20 @@ func (v *visit) splitOff() error {
 	if p, err := findCart(v.Visit, id); err != nil || sale.GivenUp.Has(p.Step) {
 		return cmp.Or(err, desk.Invalid("Some seats are not held any more."))
 	}
+	return v.openSplit(id)
+}
+
+// openSplit opens the seats that were split off, and names the fee per order that stays with the others.
+func (v *visit) openSplit(id string) error {
+	fee, err := v.Sale.ReservedFee(v.R.Context(), v.cart.ID)
+	if err != nil {
+		return err
+	}
+	if fee > 0 {
+		return v.Done(link(v.next, "cart", id),
+			"The cart now has only the ticked seats. The others stay reserved, with the booking fee of %s. If they lapse, nobody pays it.",
+			v.Money(fee, v.cart.Currency))
+	}
 	return v.Done(link(v.next, "cart", id), "The cart now has only the ticked seats. The others stay reserved.")
 }
 

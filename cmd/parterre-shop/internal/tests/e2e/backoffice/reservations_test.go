@@ -52,7 +52,7 @@ func TestReservationsAtTheTill(t *testing.T) {
 	ticksFirst(b, 2)
 	b.PressRefused("Cash", http.StatusUnprocessableEntity, "Some seats are ticked")
 	b.Press("Pay ticked seats")
-	b.Reads("Heidi Muster", "2 tickets", "The others stay reserved")
+	b.Reads("Heidi Muster", "2 tickets", "The others stay reserved, with the booking fee of CHF 3.50")
 	b.Press("Cash")
 	b.AwaitsSale("150.00")
 	b.Press("The order")
