@@ -56,7 +56,7 @@ func (p *portion) takeAdditionsBack(ctx context.Context) (kept []*item, last str
 }
 
 // takeAdditionBack removes added details, and reports whether some stay for staff to check. An email that was used
-// stays, since only its correction ends the links and codes that it has got.
+// stays, since only its correction ends the codes that it has got.
 func (p *portion) takeAdditionBack(ctx context.Context, a addition) (stays bool, _ error) {
 	purchase, err := p.Sale.Find(ctx, a.purchase)
 	switch {
@@ -67,16 +67,18 @@ func (p *portion) takeAdditionBack(ctx context.Context, a addition) (stays bool,
 	case !purchase.IsPaidBefore(): // staff may have given the reservation to somebody else
 		return true, nil
 	}
-	var isUsed bool
+	var isUsed, isCorrectedByLink bool
 	err = p.Sale.Store.QueryRowContext(ctx, `select exists (select 1 from mails where purchase = $1)
 		or exists (select 1 from orders o join tickets t on t.event = o.event and t.order_id = o.order_id
-			where o.buyer = $1 and t.cancelled_at is not null)`, a.purchase).Scan(&isUsed)
+			where o.buyer = $1 and t.cancelled_at is not null),
+		corrections > 0 from purchases where purchase = $1`, a.purchase).Scan(&isUsed, &isCorrectedByLink)
 	if err != nil {
 		return false, err
 	}
-	isUncorrected := a.Mail && purchase.Edition == ""
+	isUncorrected := a.Mail && !purchase.IsCorrected()
+	isDoubtful := a.Mail && isCorrectedByLink // the owner of a wrong email may have sent the order elsewhere
 	stays, a.Mail = isUncorrected && isUsed, isUncorrected && !isUsed
-	return stays, p.Sale.Store.Tx(store.InOrder(p.Sale.RemoveFromBuyer(purchase, a.BuyerDetails), store.Statement(
+	return stays || isDoubtful, p.Sale.Store.Tx(store.InOrder(p.Sale.RemoveFromBuyer(purchase, a.BuyerDetails), store.Statement(
 		`update move_additions set has_name = 0, has_mail = $3, has_record = 0 where added_by = $1 and purchase = $2`,
 		p.ID, a.purchase, store.Bit(stays))))
 }

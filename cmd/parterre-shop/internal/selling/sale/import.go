@@ -188,7 +188,7 @@ func (s *Sale) completeBuyer(p *Purchase, old Person) error {
 	if !p.IsPaidBefore() && has.Name != "" && has.Name != old.Name {
 		return err
 	}
-	if p.Edition != "" {
+	if p.IsCorrected() {
 		old.Mail = ""
 	}
 	whole := Person{Name: cmp.Or(has.Name, old.Name), Mail: cmp.Or(has.Mail, old.Mail)}

@@ -2,7 +2,10 @@ package sale
 
 import (
 	"cmp"
+	"context"
+	"crypto/rand"
 	"database/sql"
+	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 )
@@ -10,8 +13,26 @@ import (
 // BuyerDetails names some details of a buyer.
 type BuyerDetails struct{ Name, Mail, Record bool }
 
-// RemoveFromBuyer returns the write that removes details from the buyer of an imported order. It ends no link and no
-// code. The write returns ErrBusy if the buyer has changed since the purchase was read.
+// removedMail begins the name of an edition that has begun because an imported email was removed.
+const removedMail = "removed-"
+
+// IsCorrected reports whether somebody has corrected the address of an imported order, which no import may then change.
+func (p *Purchase) IsCorrected() bool {
+	return p.Edition != "" && !strings.HasPrefix(p.Edition, removedMail)
+}
+
+// endLinks begins an edition in which the tickets keep their codes. Settling then writes it into the record.
+func (p *Purchase) endLinks(tx *sql.Tx) error {
+	isSame, err := store.Changed(tx.Exec(`update purchases set edition = $3 where purchase = $1 and edition = $2`,
+		p.ID, p.Edition, removedMail+rand.Text()))
+	if !isSame {
+		return cmp.Or(err, ErrBusy)
+	}
+	return settleAgain(context.Background(), tx, p.ID, p.ID)
+}
+
+// RemoveFromBuyer returns the write that removes details from the buyer of an imported order. Its links end with its
+// email, but its codes stay valid. The write returns ErrBusy if the buyer has changed since the purchase was read.
 func (s *Sale) RemoveFromBuyer(p *Purchase, gone BuyerDetails) func(*sql.Tx) error {
 	return func(tx *sql.Tx) error {
 		who, err := s.BuyerOf(p)
@@ -23,6 +44,9 @@ func (s *Sale) RemoveFromBuyer(p *Purchase, gone BuyerDetails) func(*sql.Tx) err
 		}
 		if gone.Mail {
 			who.Mail = ""
+			if err := p.endLinks(tx); err != nil {
+				return err
+			}
 		}
 		if gone.Record {
 			who.Customer = ""

@@ -13,7 +13,7 @@ import (
 )
 
 // Links are signed for an edition of their purchase. The first edition is "", and each correction of the mail address
-// begins another one.
+// begins another one. So does the removal of an imported address.
 
 // Link returns the secret name of a purchase. Anybody who has it can show and return the tickets.
 func (s *Sale) Link(id, edition string) string { return s.Store.Link("order"+edition, id) }

@@ -1,10 +1,13 @@
 package backoffice
 
 import (
+	"database/sql"
+	"errors"
 	"net/url"
 	"strings"
 	"testing"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 )
 
@@ -39,6 +42,47 @@ func TestMoveInAdditionsGoWithTheirImport(t *testing.T) {
 	if ordersOf("anna@other.test") != 1 || ordersOf("ben@other.test") != 0 {
 		t.Error("only the email that has got the tickets must wait for its correction")
 	}
+}
+
+func TestMoveInEndsTheLinksOfAnEmailThatIsTakenBack(t *testing.T) {
+	h, ctx := openNewHome(t), t.Context()
+	const file = "Order;Date;Seat;Price;Barcode;Name;Email\n1;1.3.2090;A-1-1;40;old/1;Anna;"
+	h.MovesIn("tickets", file+"\n")
+	ids, err := h.DB.Texts(ctx, `select purchase from purchases`)
+	e2e.Succeeds(t, err)
+	sales := &sale.Sale{Store: h.DB}
+	for _, address := range []string{"anna@wrong.test", "anna@other.test"} {
+		h.MovesIn("tickets", file+address+"\n")
+		p, err := sales.Find(ctx, ids[0])
+		e2e.Succeeds(t, err)
+		link := sales.Link(p.ID, p.Edition)
+		_, err = sales.FindByLink(ctx, link, 0)
+		e2e.Succeeds(t, err)
+		h.TakesImportBack()
+		h.Reads("Not taken back 0")
+		if _, err := sales.FindByLink(ctx, link, 0); !errors.Is(err, sql.ErrNoRows) {
+			t.Errorf("the link of %s has not ended: %v", address, err)
+		}
+	}
+	h.has(1, "brought_codes join tickets using (event, order_id, ticket) where cancelled_at is null")
+	h.TakesImportBack()
+	h.Reads("Not taken back 0")
+	h.has(0, "mails where purchase in (select purchase from purchases)")
+}
+
+func TestMoveInListsAnOrderThatAnAddedEmailHasSentElsewhere(t *testing.T) {
+	h, ctx := openNewHome(t), t.Context()
+	const file = "Order;Date;Seat;Price;Name;Email\n1;1.3.2090;A-1-1;40;Anna;"
+	h.MovesIn("tickets", file+"\n")
+	h.MovesIn("tickets", file+"anna@wrong.test\n")
+	ids, err := h.DB.Texts(ctx, `select purchase from purchases`)
+	e2e.Succeeds(t, err)
+	sales := h.Parts(t).Sale
+	p, err := sales.Find(ctx, ids[0])
+	e2e.Succeeds(t, err)
+	e2e.Succeeds(t, sales.CorrectAddress(ctx, p, "stranger@wrong.test", "second"))
+	h.TakesImportBack()
+	h.Reads("Not taken back 1", "send it to the right address")
 }
 
 func TestMoveInRefusesAnOrderThatIsPaidInPart(t *testing.T) {
