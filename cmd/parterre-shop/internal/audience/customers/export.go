@@ -48,9 +48,38 @@ func (r *Records) someRecords(ctx context.Context, after string) (some []Details
 	records, err := r.collect(r.Store.Rows(ctx, selectRecords+`where customer > $1 order by customer limit $2`,
 		after, store.Portion))
 	for _, c := range records {
-		some, last = append(some, c.Details), c.ID
+		d, err := r.Exported(ctx, c)
+		if err != nil {
+			return nil, "", err
+		}
+		some, last = append(some, d), c.ID
 	}
 	return some, last, err
+}
+
+// Exported returns a record's details for a file. If one of its orders has another email, only a number can join the
+// two, so the record's ID stands in for a missing one.
+func (r *Records) Exported(ctx context.Context, c *Record) (Details, error) {
+	d := c.Details
+	if plainNumber(d.Number) != "" {
+		return d, nil
+	}
+	noMail := r.Store.Seal("", "mail", c.ID)
+	err := r.Store.QueryRowContext(ctx, `select customer from people
+		where customer = $1 and mail_hash != $2 and length(mail) > $3 limit 1`,
+		c.ID, r.Store.HashMail(c.Mail), len(noMail)).Scan(&d.Number)
+	return d, store.Optional(err)
+}
+
+// matchEntry works like match, but also knows this shop's own stand-in numbers, and removes them from the entry.
+func (r *Records) matchEntry(ctx context.Context, e *Entry) (*Record, error) {
+	if len(e.Number) == idLetters {
+		if c, err := r.Find(ctx, e.Number); err != nil || c != nil {
+			e.Number = ""
+			return c, err
+		}
+	}
+	return r.match(ctx, &e.Details)
 }
 
 // someBuyers reads buyers without a record, under the name of their newest order. People who never completed a purchase

@@ -64,7 +64,7 @@ func (r *Records) Bring(ctx context.Context, importName string, e Entry) (Outcom
 // BringRefusal imports only an entry's no to newsletters, for its email and for that of its record. The entry may be
 // faulty, or have only a number.
 func (r *Records) BringRefusal(ctx context.Context, importName string, e Entry) error {
-	c, err := r.match(ctx, &e.Details)
+	c, err := r.matchEntry(ctx, &e)
 	if err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func (r *Records) plan(ctx context.Context, name string, e Entry) (o Outcome, wr
 	if err := e.Check(); err != nil {
 		return o, nil, err
 	}
-	c, err := r.match(ctx, &e.Details)
+	c, err := r.matchEntry(ctx, &e)
 	if err != nil {
 		return o, nil, err
 	}

@@ -112,6 +112,36 @@ func TestANoThatWasTakenBackYieldsOnlyToALaterFile(t *testing.T) {
 	o.hasRows(unsubscribed, 1)
 }
 
+func TestTakingBackRestoresAConsentThatWasGivenHere(t *testing.T) {
+	o := openOffice(t)
+	for _, address := range []string{"stays@buyer.test", "leaves@buyer.test"} {
+		o.must(o.Store.ExecTx(`insert into consents (mail_hash, given) values ($1, 1000)`, o.Store.HashMail(address)))
+		o.brings("wrong", Entry{Details: Details{Mail: address}, Refused: 2000}, New)
+	}
+	o.hasRows("consents where ended > given", 2)
+	o.answer("leaves@buyer.test", false)
+	o.takesBack("wrong", 2, 0)
+	o.hasRows("consents where given = 1000 and ended = 0", 1)
+	o.hasRows("consents where ended > given", 1)
+
+	o.brings("right", Entry{Details: Details{Mail: "stays@buyer.test"}, Refused: 2000}, New)
+	o.hasRows("consents where ended > given", 2)
+}
+
+func TestOnlyARecordWhoseOrderHasAnotherEmailGetsAStandInNumber(t *testing.T) {
+	o := openOffice(t)
+	anna, ben := Details{Name: "Anna"}, Details{Name: "Ben", Mail: "ben@buyer.test"}
+	annaID, benID := o.brings("file", Entry{Details: anna}, New).ID, o.brings("file", Entry{Details: ben}, New).ID
+	o.sell(sale.Person{Customer: annaID, Mail: "anna@buyer.test"})
+	o.sell(sale.Person{Customer: benID, Mail: ben.Mail})
+	o.sell(sale.Person{Customer: benID})
+	anna.Number = annaID
+	if got, want := o.exported(), (map[Entry]int{{Details: anna}: 1, {Details: ben}: 1}); !maps.Equal(got, want) {
+		t.Errorf("%v, want %v", got, want)
+	}
+	o.brings("own export", Entry{Details: anna}, Known)
+}
+
 func TestANoWinsOverAFile(t *testing.T) {
 	o := openOffice(t)
 	tomorrow := time.Now().AddDate(0, 0, 1).UnixMilli()

@@ -32,12 +32,16 @@ func ImportRefusal(importName string, mailHash []byte, atMillis int64) func(*sql
 // inThePast bounds the time of an imported answer, so that each answer that is given here from now on is later.
 func inThePast(atMillis int64) int64 { return max(2, min(atMillis, jobs.Now()-2)) }
 
-// TakeConsentsBack removes each yes that an import has brought. Each no stays in force, since the file may have been
-// wrong only in other columns. But a later file's yes may replace it.
+// TakeConsentsBack removes each yes that an import has brought, and restores each yes that was given in this shop and
+// that the import has ended. Every other no stays in force, since the file may have been wrong only in other columns.
+// But a later file's yes may replace it.
 func TakeConsentsBack(ctx context.Context, db *store.Store, importName string) error {
 	for _, statement := range []string{
 		`update consents set given = 0, given_by = null
 			where given_by = $1 and mail_hash in (select mail_hash from consents where given_by = $1 limit $2)`,
+		`update consents set ended = 0, ended_by = null
+			where ended_by = $1 and mail_hash in (select mail_hash from consents
+				where ended_by = $1 and given > 0 and given < ended and given_by is null limit $2)`,
 		`update consents set ended_by = ''
 			where ended_by = $1 and mail_hash in (select mail_hash from consents where ended_by = $1 limit $2)`,
 	} {

@@ -9,8 +9,8 @@ var (
 	errNoRows = i18n.NewText("The file has no rows below its heading.")
 	errLarge  = i18n.NewText("A file can have %s MB, %s rows and %s columns. Export it in parts.",
 		MostBytes>>20, MostRows, MostColumns)
-	errManyTickets = i18n.NewText("A file of tickets can have %s rows. Divide it, and keep all rows of an order in one file.",
-		MostTicketRows)
+	errManyTickets = i18n.NewText("A file of tickets can have %s rows. "+
+		"Sort it by order number first, and then divide it between two orders.", MostTicketRows)
 	errLayout = i18n.NewText("These choices do not fit the file. Choose its columns again.")
 )
 

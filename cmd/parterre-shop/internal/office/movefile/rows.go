@@ -45,6 +45,11 @@ type Row struct {
 	Expires time.Time // from when a card is void; zero = never
 }
 
+// IsPaymentUnclear reports whether a row has a price and a deadline, and no status that says which of them counts.
+func (r *Row) IsPaymentUnclear() bool {
+	return r.ReservedUntil != 0 && !isEmpty(r.Price) && !IsReservedStatus(r.Status)
+}
+
 // Rows returns the rows, for a layout that [Table.Check] accepts. Consents, deadlines and expiries are in a zone.
 func (t *Table) Rows(l Layout, zone *time.Location) iter.Seq[*Row] {
 	return func(yield func(*Row) bool) {

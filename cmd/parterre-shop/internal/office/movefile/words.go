@@ -11,7 +11,8 @@ var (
 	isVoid = oneOf("refunded, cancelled, canceled, c, expired, e, pending, unpaid, void, voided, deleted, transferred, " +
 		"not attending, blocked, storniert, storno, erstattet, abgelaufen, ausstehend, unbezahlt, offen, ungültig, " +
 		"gesperrt, annulé, annulée, remboursé, remboursée, expiré, en attente, impayé, bloqué")
-	isPaid = oneOf("paid, sold, bezahlt, verkauft, payé, payée, vendu")
+	isPaid     = oneOf("paid, sold, bezahlt, verkauft, payé, payée, vendu")
+	isReserved = oneOf("reserved, reserviert, réservé, réservée")
 
 	isYes = oneOf("yes, y, true, 1, x, ja, j, wahr, oui, vrai")
 	isNo  = oneOf("no, n, false, 0, nein, falsch, non, faux")
@@ -35,6 +36,9 @@ func IsValidStatus(text string) (counts, isKnown bool) {
 	}
 	return isValid(text), isValid(text) || isVoid(text)
 }
+
+// IsReservedStatus reports whether a status says that tickets are reserved, and not paid yet.
+func IsReservedStatus(text string) bool { return isReserved(text) && !hasRemark(text) }
 
 // hasRemark reports whether a word comes with something that may reverse it, as "paid (refunded)" does.
 func hasRemark(cell string) bool { return strings.ContainsAny(cell, "([?") }

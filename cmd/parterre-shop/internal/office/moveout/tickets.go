@@ -169,7 +169,7 @@ func (f *Files) orderOf(ctx context.Context, p *sale.Purchase) (order, error) {
 	o := order{number: p.ID, purchase: p, buyer: customers.Details{Name: who.Name, Mail: who.Mail}}
 	record, err := f.Customers.Of(ctx, who)
 	if record != nil && (record.ID == who.Customer || strings.EqualFold(record.Name, who.Name)) {
-		o.buyer = record.Details
+		o.buyer, err = f.Customers.Exported(ctx, record)
 		o.buyer.Mail = cmp.Or(who.Mail, record.Mail)
 	}
 	return o, err

@@ -154,7 +154,7 @@ func (d *Draft) askAboutStatuses(statuses []string) (all []Question, _ error) {
 			q.Text = d.say(i18n.NewText("Rows without a status"))
 		} else if isValid, isKnown := movefile.IsValidStatus(status); isKnown {
 			q.proposed = statusOptions[store.Bit(!isValid)].Value
-		} else if status == movefile.Reserved && d.Choices.layout().Has(movefile.ReservedUntil) {
+		} else if movefile.IsReservedStatus(status) && d.Choices.layout().Has(movefile.ReservedUntil) {
 			q.proposed = valid
 		}
 		all = append(all, q)

@@ -55,6 +55,9 @@ func (g *grouping) read(row *movefile.Row) (r reading) {
 		r.leftOut = isVoid
 	case row.Err != nil:
 		r.err = row.Err
+	case row.IsPaymentUnclear():
+		r.err = i18n.NewText("The row has a price and a deadline. If it is paid, empty “Reserved until”. " +
+			"If it is only reserved, empty the price.")
 	case row.ReservedUntil != 0 && row.ReservedUntil < g.now.UnixMilli():
 		r.leftOut = isExpired
 	case r.err == nil:
@@ -115,7 +118,7 @@ func (g *grouping) priceOf(row *movefile.Row, r *reading) (total, reserveUntil i
 		err = i18n.NewText("The price is in %s, but the performance is sold in %s.", row.Currency, e.Currency)
 	case row.ReservedUntil != 0:
 		reserveUntil = row.ReservedUntil
-	case row.Price != "" && strings.EqualFold(row.Status, movefile.Reserved):
+	case row.Price != "" && movefile.IsReservedStatus(row.Status):
 		err = i18n.NewText("This reservation has no deadline. Give it one in a column “Reserved until”.")
 	case row.Price != "":
 		total, err = g.Choices.layout().Amount(row.Price, e.Currency)

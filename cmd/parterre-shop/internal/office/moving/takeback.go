@@ -24,6 +24,7 @@ type Import struct {
 	// Records counts the customers whom it has added or completed, and Consents its consents and refusals.
 	Records, Consents int64
 	Additions         int64 // the buyers and barcodes that it has added to earlier orders
+	HasAddedMails     bool  // to earlier orders
 }
 
 // IsEmpty reports whether the import has nothing that could be taken back.
@@ -52,8 +53,9 @@ func (m *Mover) Imports(ctx context.Context) ([]Import, error) {
 		i := &all[at]
 		i.Number = len(all) - at
 		const additions = `select (select count(*) from move_additions where added_by = $1)
-			+ (select count(*) from brought_codes where added_by = $1)`
-		if err := m.Sale.Store.QueryRowContext(ctx, additions, i.Name).Scan(&i.Additions); err != nil {
+			+ (select count(*) from brought_codes where added_by = $1),
+			exists (select 1 from move_additions where added_by = $1 and has_mail = 1)`
+		if err := m.Sale.Store.QueryRowContext(ctx, additions, i.Name).Scan(&i.Additions, &i.HasAddedMails); err != nil {
 			return nil, err
 		}
 		if i.Amounts, err = m.Sale.ImportedAmounts(ctx, i.Name); err != nil {

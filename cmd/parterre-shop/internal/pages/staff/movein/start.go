@@ -90,15 +90,31 @@ func takeBack(v *desk.Visit) error {
 		return err
 	}
 	if i := all[at]; !v.IsSure() {
-		p := &startPage{visit: v}
-		return v.Ask(v.T("Take this import back?"), v.T("Take it back"),
-			p.Heading(i), p.Contents(i),
-			v.T("Its tickets and gift cards stop working, and its seats are free again. Its customers and consents are deleted."),
-			v.T("Nobody gets an email or a refund. Anything that was used or changed since stays."))
+		return askToTakeBack(v, i)
 	}
 	d, err := v.Mover.BeginTakingBack(v.R.Context(), v.Me.Key, v.Lang, all[at], v.Change)
 	if err != nil {
 		return err
 	}
 	return workBriefly(v, d)
+}
+
+// askToTakeBack says what taking an import back will do, and asks for a confirmation.
+func askToTakeBack(v *desk.Visit, i moving.Import) error {
+	p := &startPage{visit: v}
+	effects := []string{
+		p.Heading(i), p.Contents(i),
+		v.T("Its tickets and gift cards stop working, and its seats are free again. Its customers and consents are deleted."),
+		v.T("Nobody gets an email or a refund. Anything that was used or changed since stays."),
+	}
+	if i.Consents > 0 {
+		effects = append(effects,
+			v.T("If it has unsubscribed customers who had subscribed in this shop, they get newsletters again."))
+	}
+	if i.HasAddedMails {
+		effects = append(effects, v.T("This import has added emails to earlier orders. "+
+			"If one was wrong, a stranger may have saved the tickets, and they stay valid. "+
+			"Send such an order to the right address before you take the import back."))
+	}
+	return v.Ask(v.T("Take this import back?"), v.T("Take it back"), effects...)
 }

@@ -100,3 +100,14 @@ func (s *screen) listReservations(v *desk.Visit) (err error) {
 	})
 	return nil
 }
+
+// HasSeveralDates reports whether the cart has more than one date or subscription. Add-ons do not count.
+func (s *screen) HasSeveralDates() bool {
+	dates := map[string]bool{}
+	for _, l := range s.Cart.Purchase.Lines {
+		if !l.IsExtra && !l.IsBeside {
+			dates[strings.Join(l.Events(), " ")] = true
+		}
+	}
+	return len(dates) > 1
+}

@@ -44,6 +44,18 @@ func TestMoveInAdditionsGoWithTheirImport(t *testing.T) {
 	}
 }
 
+func TestMoveInWarnsOfSavedTicketsBeforeEmailsAreTakenBack(t *testing.T) {
+	h := openNewHome(t)
+	for _, buyer := range []string{";", "Anna;", "Anna;anna@wrong.test"} {
+		h.MovesIn("tickets", "Order;Date;Seat;Price;Name;Email\n1;1.3.2090;A-1-1;40;"+buyer+"\n")
+		h.Open(e2e.MovePage)
+		h.Press("Take this import back")
+		if warns := strings.Contains(h.Page, "a stranger may have saved"); warns != strings.Contains(buyer, "@") {
+			t.Errorf("the page warns after importing %q: %t", buyer, warns)
+		}
+	}
+}
+
 func TestMoveInEndsTheLinksOfAnEmailThatIsTakenBack(t *testing.T) {
 	h, ctx := openNewHome(t), t.Context()
 	const file = "Order;Date;Seat;Price;Barcode;Name;Email\n1;1.3.2090;A-1-1;40;old/1;Anna;"

@@ -62,6 +62,20 @@ func TestMoveInAndOutTakeNoReservationForPaid(t *testing.T) {
 	e2e.HasAll(t, "the export", h.export("tickets", "en"), ",reserved,")
 }
 
+func TestMoveInDoesNotGuessWhetherARowWithADeadlineIsPaid(t *testing.T) {
+	h := openNewHome(t)
+	h.PreviewsFile("tickets", `Name;Date;Seat;Price;Status;Reserved until
+Anna;1.3.2090;A-1-1;10;valid;1.1.2020
+Ben;1.3.2090;A-1-2;10;confirmed;1.1.2090
+Cleo;1.3.2090;A-1-3;10;Reserviert;1.1.2090
+Dora;1.3.2090;A-1-4;10;paid;1.1.2020
+Emil;1.3.2090;A-1-5;10;refunded;1.1.2090
+`)
+	h.Reads("New 2 Already here 0 Left out 1 With errors 2", "has a price and a deadline")
+	h.PreviewsFile("tickets", "Name;Date;Seat;Price;Reserved until\nAnna;1.3.2090;A-1-1;10;1.1.2020\n")
+	h.Reads("Left out 0 With errors 1", "has a price and a deadline")
+}
+
 func TestMoveInAnEmailThatCameAfterTheTickets(t *testing.T) {
 	h := openNewHome(t)
 	h.Subscription("", "Spring", "0", "a", "b", "c")

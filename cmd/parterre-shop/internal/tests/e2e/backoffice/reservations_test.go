@@ -237,3 +237,22 @@ func TestTheTillFindsAReservationThatItDoesNotList(t *testing.T) {
 	b.Press("Take CHF 153.50")
 	b.Reads("Heidi Muster", "2 tickets")
 }
+
+func TestTheTillWarnsOfAReservationWithSeveralDates(t *testing.T) {
+	const warning = "It is paid as a whole, and ends with the first date."
+	b := e2e.OpenTill(t).Olga
+	id := b.HoldsAt(e2e.Tempest, "2")
+	for _, event := range []string{"house:programme", e2e.Seagull} {
+		b.Open("/staff/sell?date=" + event + "&cart=" + id)
+		b.Enters("1*1")
+		b.Press("Reserve")
+		if warns := strings.Contains(b.Page, warning); warns != (event == e2e.Seagull) {
+			t.Errorf("the till warns after adding %s: %t", event, warns)
+		}
+	}
+	b.Fill("Name", "Heidi Muster")
+	b.Press("Keep the seats")
+	opensReservation(b, "Heidi Muster")
+	b.Press("Deadline")
+	b.Reads(warning)
+}

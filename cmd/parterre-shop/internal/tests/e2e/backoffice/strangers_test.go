@@ -68,6 +68,7 @@ func TestMoveOutKeepsAnOrdersOwnEmail(t *testing.T) {
 		next.MovesIn(kind, old.export(kind, "en"))
 		next.Reads("New 2 Already here 0 Left out 0 With errors 0 Different 0")
 	}
+	next.has(2, "customers")
 	for _, address := range addresses {
 		next.hasOrdersTo(address, 1)
 	}
