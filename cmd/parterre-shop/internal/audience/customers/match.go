@@ -5,6 +5,8 @@ import (
 	"encoding/base32"
 	"slices"
 	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
 )
 
 // idLetters is the length of a record's ID.
@@ -82,7 +84,7 @@ func (d *Details) MayBeOtherThan(other *Details) bool {
 	case haveMails && strings.EqualFold(d.Mail, other.Mail):
 		return false
 	case d.Name != "" && other.Name != "":
-		return !IsSameName(d.Name, other.Name)
+		return !nameindex.Agree(d.Name, other.Name)
 	}
 	return haveMails
 }

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/movefile"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/barcodes"
@@ -35,6 +36,9 @@ type grouping struct {
 	// These have the lines of strays.
 	straysByKey  map[string]int
 	straysByClue map[clue]int
+
+	shared        *placeholders
+	earlierBuyers map[string]*customers.Details // by the keys that were looked up; nil = there is no such order
 }
 
 // group has the rows of one order.
@@ -46,7 +50,9 @@ type group struct {
 }
 
 // ordersOf returns the orders of a file, and adds its performances to the draft's outline.
-func (m *Mover) ordersOf(ctx context.Context, d *Draft, rows iter.Seq[*movefile.Row]) (items []*item, _ error) {
+func (m *Mover) ordersOf(
+	ctx context.Context, d *Draft, rows iter.Seq[*movefile.Row], shared *placeholders,
+) (items []*item, _ error) {
 	pr, err := m.readProgramme(ctx)
 	if err != nil {
 		return nil, err
@@ -56,6 +62,7 @@ func (m *Mover) ordersOf(ctx context.Context, d *Draft, rows iter.Seq[*movefile.
 	g.voidRows, g.walkUps = map[string]int{}, map[string]int{}
 	g.straysByKey, g.straysByClue = map[string]int{}, map[clue]int{}
 	g.voidCodes = map[[2]string][]voidCode{}
+	g.shared, g.earlierBuyers = shared, map[string]*customers.Details{}
 	count := 0
 	for row := range rows {
 		r := g.read(row)
@@ -63,7 +70,11 @@ func (m *Mover) ordersOf(ctx context.Context, d *Draft, rows iter.Seq[*movefile.
 		if count+len(g.voidCodes) > mostTickets {
 			return nil, i18n.NewText("The file has more than %s tickets. Export it in parts.", mostTickets).At("")
 		}
-		g.addRow(row, &r)
+		key, err := g.findKey(ctx, m.Sale, row, &r)
+		if err != nil {
+			return nil, err
+		}
+		g.addRow(g.groupOf(key, row), row, &r)
 	}
 	g.failRepeats()
 	for _, o := range g.groups {
@@ -74,8 +85,7 @@ func (m *Mover) ordersOf(ctx context.Context, d *Draft, rows iter.Seq[*movefile.
 	return items, nil
 }
 
-func (g *grouping) addRow(row *movefile.Row, r *reading) {
-	o := g.groupOf(row, r)
+func (g *grouping) addRow(o *group, row *movefile.Row, r *reading) {
 	switch {
 	case r.leftOut != "":
 		g.omit(r.leftOut, row.Line)
@@ -108,8 +118,7 @@ func (g *grouping) addRow(row *movefile.Row, r *reading) {
 	}
 }
 
-func (g *grouping) groupOf(row *movefile.Row, r *reading) *group {
-	key := g.orderKey(row, r)
+func (g *grouping) groupOf(key string, row *movefile.Row) *group {
 	if g.byKey[key] == nil {
 		name := strings.Trim(shorten(row.Order)+" · "+nameOf(&row.Customer), " ·")
 		o := &order{Key: key, Number: cmp.Or(row.IgnoredOrder, row.Order)}
@@ -161,9 +170,11 @@ func (g *grouping) addBuyer(o *group, row *movefile.Row) {
 	}
 	if first == nil {
 		o.Customer, o.buyerRow = c, row.Line
+		o.Order.Household = g.shared.households[keyOfNumber(c.Number)]
 		return
 	}
-	isIdentified := first.Mail != "" && c.Mail != "" || first.Number != "" && c.Number != ""
+	a, b := cmp.Or(g.shared.written[o.buyerRow], first.Details), cmp.Or(g.shared.written[row.Line], c.Details)
+	isIdentified := a.Mail != "" && strings.EqualFold(a.Mail, b.Mail) || a.Number != "" && strings.EqualFold(a.Number, b.Number)
 	if contradict(first.Mail, c.Mail) || contradict(first.Number, c.Number) ||
 		!isIdentified && contradict(plain(first.Name), plain(c.Name)) {
 		g.fail(o.item, row.Line, i18n.NewText("Row %s has the same order with another customer. Choose the columns "+

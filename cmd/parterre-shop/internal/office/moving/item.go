@@ -48,6 +48,9 @@ type order struct {
 	ReserveUntil int64 `json:",omitempty"`
 	HasVoidRows  bool  `json:",omitempty"`
 	IsUnmarked   bool  `json:",omitempty"` // it has no number, no customer and no barcode
+
+	Household        party `json:",omitempty"` // the people who share its customer number
+	GetsOnlyBarcodes bool  `json:",omitempty"` // its buyer has other details here
 }
 
 // place is a place of an order, with its row and its barcodes at each of its events.

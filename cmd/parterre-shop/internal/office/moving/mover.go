@@ -154,7 +154,7 @@ func (m *Mover) beginPreview(ctx context.Context, d *Draft, rows iter.Seq[*movef
 }
 
 func (m *Mover) itemsOf(ctx context.Context, d *Draft, all iter.Seq[*movefile.Row]) (items []*item, err error) {
-	shared, err := m.findPlaceholders(ctx, d.Kind, all)
+	shared, err := m.findPlaceholders(ctx, d, all)
 	if err != nil {
 		return nil, err
 	}
@@ -164,6 +164,9 @@ func (m *Mover) itemsOf(ctx context.Context, d *Draft, all iter.Seq[*movefile.Ro
 			d.Rows++
 			shared.drop(d, row)
 			refused.add(row.Customer)
+			if written, isChanged := shared.written[row.Line]; isChanged {
+				refused.addAsWritten(customers.Entry{Details: written, Refused: row.Customer.Refused})
+			}
 			if !yield(row) {
 				return
 			}
@@ -175,7 +178,7 @@ func (m *Mover) itemsOf(ctx context.Context, d *Draft, all iter.Seq[*movefile.Ro
 	case movefile.Cards:
 		items, err = m.cardsOf(ctx, d, rows)
 	default:
-		items, err = m.ordersOf(ctx, d, rows)
+		items, err = m.ordersOf(ctx, d, rows, shared)
 	}
 	refused.addMailsOf(items)
 	d.Consents, d.Refusals = settleConsents(refused.mails, items), len(refused.times)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/barcodes"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -143,6 +144,9 @@ func (p *portion) noteBarcodes(it *item, matches []barcodes.Match, rows []int) {
 
 // bringOrder imports the customer, the order and its barcodes. Each of the three steps can be repeated.
 func (p *portion) bringOrder(ctx context.Context, it *item) (err error) {
+	if it.Order.GetsOnlyBarcodes {
+		return p.bringOnlyBarcodes(ctx, it)
+	}
 	if it.State == Different {
 		return nil
 	}
@@ -167,8 +171,12 @@ func (p *portion) bringOrder(ctx context.Context, it *item) (err error) {
 	case imported.Import == p.ID:
 		it.State = New
 	}
+	return p.bringBarcodes(ctx, it, imported)
+}
+
+func (p *portion) bringBarcodes(ctx context.Context, it *item, imported *sale.ImportedOrder) error {
 	tickets, rows := barcodesOf(it.Order, imported.Tickets)
-	if it.State == Here {
+	if imported.Import != p.ID {
 		for i := range tickets {
 			tickets[i].AddedBy = p.ID
 		}
@@ -185,11 +193,11 @@ func (p *portion) bringBuyer(ctx context.Context, it *item) (sale.Person, error)
 	}
 	outcome, err := p.bringCustomer(ctx, it)
 	who := sale.Person{Name: it.Customer.Name, Mail: it.Customer.Mail, Customer: outcome.ID}
-	if err != nil || who.Name != "" && who.Mail != "" || slices.Contains(outcome.Differs, "name") {
+	if err != nil || who.Name != "" && who.Mail != "" {
 		return who, err
 	}
 	record, err := p.Customers.Find(ctx, outcome.ID)
-	if record != nil {
+	if record != nil && (!slices.Contains(outcome.Differs, "name") || nameindex.Agree(record.Name, who.Name)) {
 		who.Name, who.Mail = cmp.Or(who.Name, record.Name), cmp.Or(who.Mail, record.Mail)
 	}
 	return who, err

@@ -1,7 +1,6 @@
 package moving
 
 import (
-	"cmp"
 	"context"
 	"iter"
 	"slices"
@@ -24,7 +23,9 @@ const (
 type placeholders struct {
 	names map[string][]string // by email, and at most one more than a household has
 	// owners has the numbers of several buyers, each with the record that has it here, or with nil.
-	owners map[string]*customers.Record
+	owners     map[string]*customers.Record
+	households map[string]party          // by the numbers that they share
+	written    map[int]customers.Details // what the rows said before they lost a placeholder, by line
 }
 
 func keyOfNumber(number string) string { return (&customers.Details{Number: number}).Key() }
@@ -43,50 +44,63 @@ func buyersOf(rows iter.Seq[*movefile.Row]) (buyers []customers.Details) {
 	return buyers
 }
 
-func (m *Mover) findPlaceholders(ctx context.Context, kind movefile.Kind, rows iter.Seq[*movefile.Row]) (*placeholders, error) {
-	p := &placeholders{map[string][]string{}, map[string]*customers.Record{}}
+func (m *Mover) findPlaceholders(ctx context.Context, d *Draft, rows iter.Seq[*movefile.Row]) (*placeholders, error) {
+	p := &placeholders{map[string][]string{}, map[string]*customers.Record{}, map[string]party{}, map[int]customers.Details{}}
 	buyers := buyersOf(rows)
 	for _, b := range buyers {
 		address := strings.ToLower(b.Mail)
+		if slices.Contains(d.Choices.KeptMails, shorten(address)) {
+			continue
+		}
 		isSame := func(name string) bool { return customers.IsSameName(name, b.Name) }
 		if b.Name != "" && address != "" && !p.hasMail(address) && !slices.ContainsFunc(p.names[address], isSame) {
 			p.names[address] = append(p.names[address], b.Name)
 		}
 	}
-	if kind != movefile.Tickets { // a file of customers has an error for each repeated number
+	if d.Kind != movefile.Tickets { // a file of customers has an error for each repeated number
 		return p, nil
 	}
-	return p, p.findNumbers(ctx, m.Customers, buyers)
+	return p, p.findNumbers(ctx, m.Customers, rows, buyers)
 }
 
 func (p *placeholders) hasMail(address string) bool {
 	return len(p.names[strings.ToLower(address)]) > mostInHousehold
 }
 
-func (p *placeholders) findNumbers(ctx context.Context, records *customers.Records, buyers []customers.Details) (err error) {
-	firsts := map[string]customers.Details{}
+// personOf returns a customer's name and number, and the email unless it is a placeholder.
+func (p *placeholders) personOf(c *customers.Details) customers.Details {
+	who := customers.Details{Name: c.Name, Number: c.Number}
+	if !p.hasMail(c.Mail) {
+		who.Mail = c.Mail
+	}
+	return who
+}
+
+func (p *placeholders) findNumbers(
+	ctx context.Context, records *customers.Records, rows iter.Seq[*movefile.Row], buyers []customers.Details,
+) (err error) {
+	byNumber := map[string]party{}
 	for _, b := range buyers {
-		key := keyOfNumber(b.Number)
-		if _, isFound := p.owners[key]; isFound || key == keyOfNumber("") {
-			continue
+		if key := keyOfNumber(b.Number); key != keyOfNumber("") {
+			byNumber[key] = byNumber[key].with(p.personOf(&b))
 		}
-		if p.hasMail(b.Mail) {
-			b.Mail = ""
-		}
-		first := firsts[key]
-		if first.MayBeOtherThan(&b) {
-			if p.owners[key], err = records.WithNumber(ctx, b.Number); err != nil {
+	}
+	if len(byNumber) > 0 {
+		p.findHouseholds(rows, byNumber)
+	}
+	for key, people := range byNumber {
+		if len(people) > 1 && p.households[key] == nil {
+			if p.owners[key], err = records.WithNumber(ctx, people[0].Number); err != nil {
 				return err
 			}
 		}
-		firsts[key] = customers.Details{Name: cmp.Or(first.Name, b.Name), Mail: cmp.Or(first.Mail, b.Mail)}
 	}
 	return nil
 }
 
 // drop removes the placeholders from a row, and lists them. The customer whose record has a number keeps it.
 func (p *placeholders) drop(d *Draft, row *movefile.Row) {
-	c := &row.Customer
+	c, written := &row.Customer, row.Customer.Details
 	if p.hasMail(c.Mail) {
 		d.SharedMails = addExample(d.SharedMails, strings.ToLower(c.Mail), shownPlaceholders)
 		c.Mail = ""
@@ -98,9 +112,21 @@ func (p *placeholders) drop(d *Draft, row *movefile.Row) {
 	if isShared && (owner == nil || c.Name+c.Mail == "" || owner.MayBeOtherThan(&c.Details)) {
 		d.dropNumber(c)
 	}
+	if c.Details != written {
+		p.written[row.Line] = written
+	}
 }
 
 func (d *Draft) dropNumber(c *customers.Entry) {
 	d.SharedNumbers = addExample(d.SharedNumbers, c.Number, shownPlaceholders)
 	c.Number = ""
+}
+
+// MailsOfMany returns the emails of many names that previews have found, and for each whether staff keep it.
+func (d *Draft) MailsOfMany() map[string]bool {
+	isKept := map[string]bool{}
+	for _, address := range slices.Concat(d.SharedMails, d.Choices.KeptMails) {
+		isKept[address] = slices.Contains(d.Choices.KeptMails, address)
+	}
+	return isKept
 }

@@ -17,6 +17,8 @@ import (
 type Choices struct {
 	Columns []movefile.Meaning
 	Answers map[string]string // by the keys of the questions
+	// KeptMails has the emails that are real, although many names share them.
+	KeptMails []string
 }
 
 // Question asks for something that a file does not say by itself.
@@ -89,7 +91,8 @@ func (c *Choices) isVoid(row *movefile.Row) bool {
 
 // propose gives a new draft the columns and the formats that its file suggests.
 func (d *Draft) propose(l movefile.Layout) {
-	d.Choices = Choices{l.Meanings, map[string]string{askDays: cmp.Or(l.DayOrder, unsaid), askAmounts: cmp.Or(l.Decimal, unsaid)}}
+	d.Choices = Choices{Columns: l.Meanings}
+	d.Choices.Answers = map[string]string{askDays: cmp.Or(l.DayOrder, unsaid), askAmounts: cmp.Or(l.Decimal, unsaid)}
 	d.Choices.Answers[askCodes] = unsaid
 	if l.InCents {
 		d.Choices.Answers[askAmounts] = inCents

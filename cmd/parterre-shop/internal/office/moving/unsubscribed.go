@@ -24,6 +24,13 @@ func (u *unsubscribed) add(c customers.Entry) {
 	u.items = append(u.items, &item{State: LeftOut, Refusal: new(c)})
 }
 
+// addAsWritten notes a no with the placeholders that its row has lost. It does not spread to other rows with that number.
+func (u *unsubscribed) addAsWritten(c customers.Entry) {
+	if c.Refused != 0 {
+		u.items = append(u.items, &item{State: LeftOut, Refusal: &c})
+	}
+}
+
 // addMailsOf adds the emails that other rows have for the customers who have said no.
 func (u *unsubscribed) addMailsOf(items []*item) {
 	for _, it := range items {

@@ -64,7 +64,7 @@ var offers = form.Offers{
 	"POST /staff/move":              "kind file",
 	"POST /staff/move/out":          "kind",
 	"POST /staff/move/back":         "import",
-	"POST /staff/move/file/columns": "?draft ?round column:* answer:* until unchanged",
+	"POST /staff/move/file/columns": "?draft ?round column:* keep:* answer:* until unchanged",
 	"POST /staff/move/file/import":  "?draft ?round proof further",
 	"POST /staff/move/file/next":    "?draft",
 	"POST /staff/move/file/delete":  "?draft",

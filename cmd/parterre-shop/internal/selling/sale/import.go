@@ -10,6 +10,7 @@ import (
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
 	"github.com/parterre/parterre/httpapi/client"
@@ -185,7 +186,7 @@ func (s *Sale) awaitImport(ctx context.Context, id string) (*Purchase, error) {
 // corrected never comes back, and a reservation that they have given to another person gets nothing.
 func (s *Sale) completeBuyer(p *Purchase, old Person) error {
 	has, err := s.BuyerOf(p)
-	if !p.IsPaidBefore() && has.Name != "" && has.Name != old.Name {
+	if !p.IsPaidBefore() && has.Name != "" && !nameindex.Agree(has.Name, old.Name) {
 		return err
 	}
 	if p.IsCorrected() {

@@ -65,6 +65,11 @@ func readChoices(v *desk.Visit, d *moving.Draft) (moving.Choices, error) {
 			return choices, desk.InvalidAt("answer:"+q.Key, "Choose an answer.")
 		}
 	}
+	for address := range d.MailsOfMany() {
+		if v.Field("keep:"+address) != "" {
+			choices.KeptMails = append(choices.KeptMails, address)
+		}
+	}
 	return choices, nil
 }
 
