@@ -39,7 +39,7 @@ func TestMoveInKeepsTheNumbersOfSurnamesAndHouseholds(t *testing.T) {
 }
 
 func TestMoveInCompletesAReservationWhoseNameIsTurned(t *testing.T) {
-	const file = "Order,Date,Seat,Price,Reserved until,Name,Email\n1,1.3.2090,A-1-1,9,20.2.2090,"
+	const file = "Order,Date,Seat,Price,Reserved until,Name,Email\n1,1.3.2090,A-1-1,,20.2.2090,"
 	h := openNewHome(t)
 	h.MovesIn("tickets", file+"Anna Amsel,")
 	h.MovesIn("tickets", file+"Amsel Anna,anna@buyer.test")
