@@ -15,6 +15,11 @@ import (
 	"github.com/parterre/parterre/internal/reference"
 )
 
+const (
+	descriptionsFile = "testdata/tables.txt"
+	wholeTable       = "" // stands in place of a column's name, for the description of its table
+)
+
 // TestReferenceOfTables lists the columns of a migrated database. The shop's part has what the relay's lacks.
 func TestReferenceOfTables(t *testing.T) {
 	t.Parallel()
@@ -31,6 +36,7 @@ func TestReferenceOfTables(t *testing.T) {
 		t.Fatal(err)
 	}
 	notes := columnNotes(t, "../../../../parterre-relay/salesdb/schema", "schema")
+	addDescriptions(t, notes)
 	relay, shop := describeTables(t, empty, notes), describeTables(t, open(storetest.File(t)), notes)
 	maps.DeleteFunc(shop, func(name, text string) bool { return relay[name] == text })
 	for program, tables := range map[string]map[string]string{"parterre-relay": relay, "parterre-shop": shop} {
@@ -60,13 +66,17 @@ func describeTables(t *testing.T, db *sql.DB, notes map[string]map[string]string
 			t.Fatal(err)
 		}
 		head := reference.Head("column", "type", "default", "note")
-		note := reference.Text(notes[table][column])
+		note := notes[table][column]
 		row := reference.Row(reference.Code(column), kind, reference.Code(initial), note)
 		if isView { // the types of a view's columns differ between SQLite and PostgreSQL
 			head, row = "A view with these columns:\n\n", "- "+reference.Code(column)+"\n"
 		}
 		if sections[table] == "" {
-			sections[table] = "### " + reference.Code(table) + "\n\n" + head
+			about := notes[table][wholeTable]
+			if about == "" {
+				t.Errorf("say in %s what a row of %s is", descriptionsFile, table)
+			}
+			sections[table] = "### " + reference.Code(table) + "\n\n" + reference.Wrapped(about, "") + "\n" + head
 		}
 		sections[table] += row
 	}
@@ -76,14 +86,30 @@ func describeTables(t *testing.T, db *sql.DB, notes map[string]map[string]string
 	return sections
 }
 
-// columnNotes returns the comments behind columns in the schema files, by table and column. Since a released file
-// never changes, a line "-- table.column: note" in a later file replaces a note.
+// addDescriptions adds the texts of descriptionsFile to the notes. They replace the comments of the schema files.
+func addDescriptions(t *testing.T, notes map[string]map[string]string) {
+	t.Helper()
+	text, err := os.ReadFile(descriptionsFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	entry := regexp.MustCompile(`(?m)^(\w+)(?:\.(\w+))?: (.*(?:\n .*)*)`)
+	for _, m := range entry.FindAllStringSubmatch(string(text), -1) {
+		table, column, description := m[1], m[2], m[3]
+		if notes[table] == nil {
+			notes[table] = map[string]string{}
+		}
+		notes[table][column] = description
+	}
+}
+
+// columnNotes returns the comments behind columns in the schema files as Markdown, by table and column.
 func columnNotes(t *testing.T, dirs ...string) map[string]map[string]string {
 	t.Helper()
 	statement := regexp.MustCompile(`(?m)^(?:create|alter) table (\w+)(?: rename to (\w+)|` +
 		` add column (.*(?:\n +--.*)*)| \(.*((?:\n .*)*))`)
 	comment := regexp.MustCompile(`(?m)^ *(\w+) .*?-- (.*(?:\n {8,}--.*)*)`)
-	newer := regexp.MustCompile(`(?m)^-- (\w+)\.(\w+): (.*)`)
+	plain := strings.NewReplacer(" -- ", " ", "sealed", "encrypted")
 	notes := map[string]map[string]string{}
 	for _, dir := range dirs {
 		files, _ := filepath.Glob(dir + "/*.sql")
@@ -102,11 +128,8 @@ func columnNotes(t *testing.T, dirs ...string) map[string]map[string]string {
 					notes[table] = map[string]string{}
 				}
 				for _, c := range comment.FindAllStringSubmatch(m[3]+m[4], -1) {
-					notes[table][c[1]] = strings.ReplaceAll(c[2], " -- ", " ")
+					notes[table][c[1]] = reference.Text(plain.Replace(c[2]))
 				}
-			}
-			for _, m := range newer.FindAllStringSubmatch(string(text), -1) {
-				notes[m[1]][m[2]] = m[3]
 			}
 		}
 	}
