@@ -128,6 +128,16 @@ func TestTakingBackRestoresAConsentThatWasGivenHere(t *testing.T) {
 	o.hasRows("consents where ended > given", 2)
 }
 
+func TestANoOfTwoImportsOutlastsOneOfThem(t *testing.T) {
+	o := openOffice(t)
+	refusal := Entry{Details: Details{Mail: "anna@buyer.test"}, Refused: 2000}
+	o.must(o.Store.ExecTx(`insert into consents (mail_hash, given) values ($1, 1000)`, o.Store.HashMail(refusal.Mail)))
+	o.brings("trial", refusal, New)
+	o.brings("final", refusal, Known)
+	o.takesBack("trial", 1, 0)
+	o.hasRows("consents where ended > given", 1)
+}
+
 func TestOnlyARecordWhoseOrderHasAnotherEmailGetsAStandInNumber(t *testing.T) {
 	o := openOffice(t)
 	anna, ben := Details{Name: "Anna"}, Details{Name: "Ben", Mail: "ben@buyer.test"}

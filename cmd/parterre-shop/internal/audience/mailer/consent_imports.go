@@ -19,14 +19,18 @@ func ImportConsent(importName string, mailHash []byte, atMillis int64) func(*sql
 }
 
 // ImportRefusal returns the write that stores a no from a file. It wins over a yes, unless the address has subscribed
-// again here: after the time of the no, or after an earlier no.
+// again here: after the time of the no, or after an earlier no. If two imports end a yes that was given here, the no
+// belongs to neither, and stays when they are taken back.
 func ImportRefusal(importName string, mailHash []byte, atMillis int64) func(*sql.Tx) error {
-	return store.Statement(`insert into consents (mail_hash, ended, ended_by) values ($1, $2, $3)
+	keepRepeated := store.Statement(`update consents set ended_by = null
+		where mail_hash = $1 and ended_by not in ('', $2) and given > 0 and given_by is null`, mailHash, importName)
+	refuse := store.Statement(`insert into consents (mail_hash, ended, ended_by) values ($1, $2, $3)
 		on conflict (mail_hash) do update set ended_by = excluded.ended_by,
 			ended = case when excluded.ended > consents.given then excluded.ended else consents.given + 1 end
 		where consents.ended = 0 and (consents.given < excluded.ended or consents.given_by is not null)
 			or consents.ended_by = '' and (consents.given < consents.ended or consents.given_by is not null)`,
 		mailHash, inThePast(atMillis), importName)
+	return store.InOrder(keepRepeated, refuse)
 }
 
 // inThePast bounds the time of an imported answer, so that each answer that is given here from now on is later.
