@@ -50,7 +50,8 @@ func (d *disaster) hasBarcodesFor(want ...string) {
 			}
 		}
 	}
-	if slices.Sort(seats); !slices.Equal(seats, want) {
+	slices.Sort(seats)
+	if !slices.Equal(seats, want) {
 		d.T.Errorf("barcodes open %q, want %q", seats, want)
 	}
 }
