@@ -241,6 +241,15 @@ func (r *Records) Remember(ctx context.Context, chosen string, d Details) (*Reco
 	return c, r.Save(ctx, c)
 }
 
+// NameForErasing returns a record's email if no other record has it, and else its ID.
+func (r *Records) NameForErasing(ctx context.Context, c *Record) (string, error) {
+	household, err := r.WithMail(ctx, r.Store.HashMail(c.Mail))
+	if len(household) == 1 {
+		return c.Mail, err
+	}
+	return c.ID, err
+}
+
 // Delete removes a record. Its orders keep their own name and email, and a refusal of newsletters stays.
 func (r *Records) Delete(c *Record) error {
 	return r.Store.Tx(func(tx *sql.Tx) error {

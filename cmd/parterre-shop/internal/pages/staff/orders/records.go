@@ -89,18 +89,9 @@ func recordVersion(v *desk.Visit) (string, error) {
 	return strconv.FormatInt(c.Version, 10), err
 }
 
-// nameForErasing returns a record's email if no other record has it, and else its ID.
-func nameForErasing(v *desk.Visit, c *customers.Record) (string, error) {
-	household, err := v.Customers.WithMail(v.R.Context(), v.Customers.Store.HashMail(c.Mail))
-	if len(household) == 1 {
-		return c.Mail, err
-	}
-	return c.ID, err
-}
-
 func deleteRecord(v *desk.Visit, p *customerPage) error {
 	if !v.IsSure() {
-		who, err := nameForErasing(v, p.Record)
+		who, err := v.Customers.NameForErasing(v.R.Context(), p.Record)
 		if err != nil {
 			return err
 		}
