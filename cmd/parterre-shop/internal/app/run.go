@@ -37,12 +37,12 @@ func (c *Config) Run(ctx context.Context) error {
 	defer removeMetrics()
 	keys, err := store.OpenKeys(ctx, c.Keys, c.Database, c.Log)
 	if err != nil {
-		return err
+		return unlessStopped(ctx, err)
 	}
 	pulse := salesdb.NewPulse(metrics, "parterre_shop_database_silent_seconds")
 	db, err := OpenDatabase(ctx, c.Database, keys, c.Log)
 	if err != nil {
-		return err
+		return unlessStopped(ctx, err)
 	}
 	defer func() { _ = db.Close() }()
 	db.Pauses = cmp.Or(c.Pauses, db.Pauses)
@@ -50,9 +50,17 @@ func (c *Config) Run(ctx context.Context) error {
 	defer stop(nil)
 	r := &running{Config: c, db: db, pulse: pulse}
 	if err := r.assemble(ctx, metrics, stop); err != nil {
-		return err
+		return unlessStopped(ctx, err)
 	}
 	return r.work(r.watch.In(ctx), stop)
+}
+
+// unlessStopped returns an error of the start, or nil if the shop was told to stop meanwhile.
+func unlessStopped(ctx context.Context, err error) error {
+	if errors.Is(context.Cause(ctx), context.Canceled) {
+		return nil
+	}
+	return err
 }
 
 // assemble builds the parts, and registers their metrics. stop ends the shop.
