@@ -48,10 +48,10 @@ func (p *portion) noteOtherBuyer(ctx context.Context, it *item, here sale.Person
 		return err
 	}
 	c, why := it.Customer, errOtherBuyer
-	isSamePerson := c.Name+c.Mail != "" && !c.MayBeOtherThan(&customers.Details{Name: here.Name, Mail: here.Mail})
+	agrees := c.Name+c.Mail != "" && !c.MayBeOtherThan(&customers.Details{Name: here.Name, Mail: here.Mail})
 	switch tickets, _ := barcodesOf(it.Order, nil); {
 	case len(tickets) == 0:
-	case isSamePerson && !purchase.IsCorrected():
+	case agrees && !purchase.IsCorrected():
 		it.Order.GetsOnlyBarcodes = true
 	default:
 		why = errOtherBuyerNoCodes

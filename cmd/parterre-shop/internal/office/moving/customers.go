@@ -17,6 +17,13 @@ func nameOf(c *customers.Entry) string { return shorten(cmp.Or(c.Name, c.Mail, c
 // contradict reports whether two cells are both filled, and say different things.
 func contradict(a, b string) bool { return a != "" && b != "" && !strings.EqualFold(a, b) }
 
+// coincide reports whether two cells are both filled, and say the same.
+func coincide(a, b string) bool { return a != "" && strings.EqualFold(a, b) }
+
+func shareMailOrNumber(a, b *customers.Details) bool {
+	return coincide(a.Mail, b.Mail) || coincide(a.Number, b.Number)
+}
+
 // complete fills a customer's empty fields from another row, and reports whether the rows agree in all other fields.
 func complete(c, from *customers.Entry) (agree bool) {
 	agree = true

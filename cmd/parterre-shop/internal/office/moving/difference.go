@@ -11,6 +11,7 @@ import (
 
 // noteDifference lists an order with the way in which the file differs from what was imported.
 func (p *portion) noteDifference(ctx context.Context, it *item, d *sale.ImportDifference) {
+	it.Order.LacksPlaces = len(d.OnlyHere) > 0
 	var why error
 	switch words := p.Words(p.Language); {
 	case len(d.OnlyHere)+len(d.OnlyAsked) > 0:

@@ -8,18 +8,23 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 )
 
-// findKey returns the key of a row's order. An earlier file may not have revealed the row's placeholders, so an order
-// of the same buyer that was imported with them keeps its key.
+// findKey returns the key of a row's order. An earlier file may have had other placeholders, so an order of the same
+// person that was imported with or without them keeps its key.
 func (g *grouping) findKey(ctx context.Context, s *sale.Sale, row *movefile.Row, r *reading) (string, error) {
-	key := g.orderKey(row, r)
-	written, isChanged := g.shared.written[row.Line]
-	if !isChanged || sale.KeyOfOldNumber(row.Order) != "" || r.leftOut == isPast {
+	key, c := g.orderKey(row, r), &row.Customer.Details
+	if sale.KeyOfOldNumber(row.Order) != "" || r.leftOut == isPast {
 		return key, nil
 	}
-	earlier := *row
-	earlier.Customer.Details = written
-	for _, number := range []string{written.Number, row.Customer.Number} {
-		earlier.Customer.Number = number
+	var forms []customers.Details
+	if written, isChanged := g.shared.written[row.Line]; isChanged {
+		forms = append(forms, written, customers.Details{Number: c.Number, Mail: written.Mail})
+	}
+	if g.keepsMail(c.Mail) {
+		forms = append(forms, customers.Details{})
+	}
+	for _, form := range forms {
+		earlier := *row
+		earlier.Customer.Number, earlier.Customer.Mail = form.Number, form.Mail
 		if nameOf(&earlier.Customer) == "" {
 			break
 		}
@@ -28,7 +33,7 @@ func (g *grouping) findKey(ctx context.Context, s *sale.Sale, row *movefile.Row,
 		if err != nil {
 			return "", err
 		}
-		if buyer == nil || buyer.MayBeOtherThan(&written) {
+		if buyer == nil || !isSamePerson(buyer, c) {
 			continue
 		}
 		if isHere, err := s.HasImport(ctx, key); err != nil || isHere {

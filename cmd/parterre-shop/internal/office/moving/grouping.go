@@ -46,6 +46,7 @@ type group struct {
 	*item
 	tickets   []*ticket
 	buyerRow  int
+	bought    string       // the performance or subscription in that row
 	pastSeats map[spot]int // how often its subscriber had each place at past evenings
 }
 
@@ -108,7 +109,7 @@ func (g *grouping) addRow(o *group, row *movefile.Row, r *reading) {
 		}
 	default:
 		o.tickets = append(o.tickets, r.tickets...)
-		g.addBuyer(o, row)
+		g.addBuyer(o, row, boughtIn(r.subscription, r.events))
 		if slices.ContainsFunc(r.tickets, (*ticket).isOverpriced) {
 			g.Overpriced.add(row.Line)
 		}
@@ -162,26 +163,27 @@ func boughtIn(s *subscription, events []*performance) string {
 }
 
 // addBuyer gives an order the customer of a row. Rows with one email or number may name different guests: the first
-// name counts.
-func (g *grouping) addBuyer(o *group, row *movefile.Row) {
+// name counts. A guest who shares only a placeholder must be at the same performance, and adds nothing to the buyer.
+func (g *grouping) addBuyer(o *group, row *movefile.Row, bought string) {
 	c, first := &row.Customer, o.Customer
 	if nameOf(c) == "" {
 		return
 	}
 	if first == nil {
-		o.Customer, o.buyerRow = c, row.Line
+		o.Customer, o.buyerRow, o.bought = c, row.Line, bought
 		o.Order.Household = g.shared.households[keyOfNumber(c.Number)]
 		return
 	}
 	a, b := cmp.Or(g.shared.written[o.buyerRow], first.Details), cmp.Or(g.shared.written[row.Line], c.Details)
-	isIdentified := a.Mail != "" && strings.EqualFold(a.Mail, b.Mail) || a.Number != "" && strings.EqualFold(a.Number, b.Number)
-	if contradict(first.Mail, c.Mail) || contradict(first.Number, c.Number) ||
-		!isIdentified && contradict(plain(first.Name), plain(c.Name)) {
+	isOther := contradict(plain(first.Name), plain(c.Name)) && !shareMailOrNumber(&first.Details, &c.Details)
+	mayBeGuest := bought == o.bought && shareMailOrNumber(&a, &b)
+	switch {
+	case contradict(first.Mail, c.Mail), contradict(first.Number, c.Number), isOther && !mayBeGuest:
 		g.fail(o.item, row.Line, i18n.NewText("Row %s has the same order with another customer. Choose the columns "+
 			"of the person who has paid, or leave the order number out.", o.buyerRow))
-		return
+	case !isOther:
+		complete(first, c)
 	}
-	complete(first, c)
 }
 
 func (g *grouping) addPerformance(e *performance, row *movefile.Row) {

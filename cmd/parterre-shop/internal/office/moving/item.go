@@ -51,6 +51,7 @@ type order struct {
 
 	Household        party `json:",omitempty"` // the people who share its customer number
 	GetsOnlyBarcodes bool  `json:",omitempty"` // its buyer has other details here
+	LacksPlaces      bool  `json:",omitempty"` // it has places here that the file may give to other orders
 }
 
 // place is a place of an order, with its row and its barcodes at each of its events.

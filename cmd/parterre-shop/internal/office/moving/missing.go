@@ -20,6 +20,7 @@ const comparedAtOnce = 500
 // order is missing only if the file has other orders of its import, or other orders of its sort at its performance.
 type listing struct {
 	ids, imports map[string]bool
+	partial      map[string]bool // the purchases of which the file lacks places
 	sorts        map[ticketSort]bool
 }
 
@@ -34,6 +35,7 @@ func (l *listing) add(it *item) {
 	if it.Order == nil {
 		return
 	}
+	l.partial[it.ID] = it.Order.LacksPlaces
 	for _, p := range it.Order.Places {
 		for _, event := range p.Events {
 			l.sorts[ticketSort{event, p.Subscription != ""}] = true
@@ -44,7 +46,7 @@ func (l *listing) add(it *item) {
 // listSomeMissing looks for the next imported orders, cards or records in the file. After the last it ends the phase.
 func (p *portion) listSomeMissing(ctx context.Context) (err error) {
 	if p.listed == nil {
-		p.listed = &listing{map[string]bool{}, map[string]bool{}, map[ticketSort]bool{}}
+		p.listed = &listing{map[string]bool{}, map[string]bool{}, map[string]bool{}, map[ticketSort]bool{}}
 		if err := p.eachItem(ctx, p.Draft, p.listed.add); err != nil {
 			return err
 		}
@@ -72,7 +74,7 @@ func (p *portion) missingOrders(ctx context.Context) (missing []*item, _ error) 
 	ids, err := p.Sale.ImportedIDs(ctx, "", p.After, comparedAtOnce)
 	for _, id := range ids {
 		p.After = id
-		if p.listed.ids[id] {
+		if p.listed.ids[id] && !p.listed.partial[id] {
 			continue
 		}
 		purchase, events, err := p.validAt(ctx, id)
@@ -84,7 +86,7 @@ func (p *portion) missingOrders(ctx context.Context) (missing []*item, _ error) 
 		isExpected := func(event string) bool {
 			return p.listed.imports[purchase.Import] || p.listed.sorts[ticketSort{event, isSubscription}]
 		}
-		if slices.ContainsFunc(events, isExpected) {
+		if !p.listed.ids[id] && slices.ContainsFunc(events, isExpected) {
 			it := &item{Name: purchase.Number()}
 			p.note(it, Missing, 0, i18n.NewText("This order was imported earlier, and is still valid here.")).Purchase = id
 			missing = append(missing, it)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/audience/customers"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/i18n"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/barcodes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
@@ -191,8 +192,12 @@ func (p *portion) bringBuyer(ctx context.Context, it *item) (sale.Person, error)
 	if it.Customer == nil {
 		return sale.Person{}, nil
 	}
+	who := sale.Person{Name: it.Customer.Name, Mail: it.Customer.Mail}
+	if isNeedless, err := p.wouldDoubleRecord(ctx, it); err != nil || isNeedless {
+		return who, err
+	}
 	outcome, err := p.bringCustomer(ctx, it)
-	who := sale.Person{Name: it.Customer.Name, Mail: it.Customer.Mail, Customer: outcome.ID}
+	who.Customer = outcome.ID
 	if err != nil || who.Name != "" && who.Mail != "" {
 		return who, err
 	}
@@ -201,6 +206,20 @@ func (p *portion) bringBuyer(ctx context.Context, it *item) (sale.Person, error)
 		who.Name, who.Mail = cmp.Or(who.Name, record.Name), cmp.Or(who.Mail, record.Mail)
 	}
 	return who, err
+}
+
+// wouldDoubleRecord reports whether an order names a record here, and its customer would get another without need.
+// A consent needs one, since it is only imported with a record that has its email.
+func (p *portion) wouldDoubleRecord(ctx context.Context, it *item) (bool, error) {
+	if it.State != Here || p.ProvesConsents && it.Customer.Consented != 0 {
+		return false, nil
+	}
+	here, err := p.Sale.Buyer(ctx, it.ID)
+	if err != nil || here.Customer == "" {
+		return false, err
+	}
+	outcome, err := p.Customers.Preview(ctx, *it.Customer)
+	return outcome.State == customers.New, err
 }
 
 var refusals = map[string]i18n.Label{

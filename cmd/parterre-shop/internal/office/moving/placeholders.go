@@ -19,7 +19,7 @@ const (
 )
 
 // placeholders finds what a box office has typed for many people, because its old system insisted on an email or on a
-// customer number.
+// customer number. A placeholder is never evidence that two rows, or a row and a record or order, are of one person.
 type placeholders struct {
 	names map[string][]string // by email, and at most one more than a household has
 	// owners has the numbers of several buyers, each with the record that has it here, or with nil.
@@ -49,7 +49,7 @@ func (m *Mover) findPlaceholders(ctx context.Context, d *Draft, rows iter.Seq[*m
 	buyers := buyersOf(rows)
 	for _, b := range buyers {
 		address := strings.ToLower(b.Mail)
-		if slices.Contains(d.Choices.KeptMails, shorten(address)) {
+		if d.keepsMail(address) {
 			continue
 		}
 		isSame := func(name string) bool { return customers.IsSameName(name, b.Name) }
@@ -98,6 +98,11 @@ func (p *placeholders) findNumbers(
 	return nil
 }
 
+// isSamePerson reports whether a row that has lost its placeholders has the email or the whole name of a known person.
+func isSamePerson(known, row *customers.Details) bool {
+	return coincide(known.Mail, row.Mail) || row.Name != "" && customers.IsSameName(known.Name, row.Name)
+}
+
 // drop removes the placeholders from a row, and lists them. The customer whose record has a number keeps it.
 func (p *placeholders) drop(d *Draft, row *movefile.Row) {
 	c, written := &row.Customer, row.Customer.Details
@@ -109,7 +114,7 @@ func (p *placeholders) drop(d *Draft, row *movefile.Row) {
 		}
 	}
 	owner, isShared := p.owners[keyOfNumber(c.Number)]
-	if isShared && (owner == nil || c.Name+c.Mail == "" || owner.MayBeOtherThan(&c.Details)) {
+	if isShared && (owner == nil || !isSamePerson(&owner.Details, &c.Details)) {
 		d.dropNumber(c)
 	}
 	if c.Details != written {
@@ -120,6 +125,10 @@ func (p *placeholders) drop(d *Draft, row *movefile.Row) {
 func (d *Draft) dropNumber(c *customers.Entry) {
 	d.SharedNumbers = addExample(d.SharedNumbers, c.Number, shownPlaceholders)
 	c.Number = ""
+}
+
+func (d *Draft) keepsMail(address string) bool {
+	return slices.Contains(d.Choices.KeptMails, shorten(strings.ToLower(address)))
 }
 
 // MailsOfMany returns the emails of many names that previews have found, and for each whether staff keep it.

@@ -17,7 +17,7 @@ type Report struct {
 	Sums         map[string]*Sum // by event, or for gift cards by currency
 	Unsubscribed int             // items whose consent loses to an earlier no
 	ForTill      int             // new gift cards that count only at the till
-	// MayRepeat says that the file adds places to an area, and lacks imported orders of that area.
+	// MayRepeat says that the file adds places to an area, and lacks imported orders of that area, or parts of them.
 	MayRepeat bool
 	// Alike counts the places in areas that are taken for imported places, since nothing tells them apart.
 	Alike int

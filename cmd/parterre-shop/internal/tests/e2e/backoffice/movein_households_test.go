@@ -63,6 +63,7 @@ func TestMoveInFindsOrdersAndRefusalsBehindAPlaceholder(t *testing.T) {
 		h.Reads(counts)
 	}
 	h.has(1, "consents where ended > given")
+	h.has(7, "customers")
 }
 
 func TestMoveInKeepsATickedEmailOfManyNames(t *testing.T) {
