@@ -41,11 +41,11 @@ func (p publication) summary() string {
 	lead := func(system string) float64 { return p.needed(p.Ratios, system).Median }
 	text := fmt.Sprintf("**The core** sells about %s orders a second over HTTP, and saves each on two of three nodes "+
 		"before it answers. That is %.1f times as many as Redis and %.1f times as many as PostgreSQL, each with "+
-		"three copies on disk and a web server in front. These figures need a tuned client: Go's standard HTTP "+
-		"client gets about %s",
+		"three copies on disk and a web server in front. These figures need a tuned client. With Go's standard HTTP "+
+		"client, Parterre reaches about %s",
 		sells("Parterre"), lead("Redis"), lead("PostgreSQL"), sells("Parterre, ordinary clients"))
 	if ratio := figureOf(p.Ratios, few, "Redis, ordinary clients"); ratio != nil {
-		text += fmt.Sprintf(", or %.1f times what it gets from Redis", ratio.Median)
+		text += fmt.Sprintf(", which is %.1f times as many as Redis with that same client", ratio.Median)
 	}
 	return wrapped(text + ". [Benchmarks](docs/explanation/benchmarks.md) has the setup and the spread, " +
 		"and says where Redis is faster.")
