@@ -33,14 +33,14 @@ func (g *guest) moveInPaid() {
 }
 
 func (g *guest) moveInReserved() {
-	g.moveIn("Reserved until", time.Now().AddDate(0, 0, 7).Format(time.DateOnly)+" 12:00")
+	g.moveIn("Status;Reserved until", "reserved;"+time.Now().AddDate(0, 0, 7).Format(time.DateOnly)+" 12:00")
 }
 
-// moveIn imports an order of one seat. Its file has one column besides the usual ones.
-func (g *guest) moveIn(heading, cell string) {
+// moveIn imports an order of one seat. Its file has the given columns besides the usual ones.
+func (g *guest) moveIn(headings, cells string) {
 	g.outside = seatPrice
 	g.oldFile = fmt.Sprintf("Order;Name;Email;Event key;Seat;Price;%s\n%s;Old Guest;%[2]s@buyer.test;%s;%s;%d.00;%s\n",
-		heading, g.name, shoptest.Event, <-g.d.oldSeats, seatPrice/100, cell)
+		headings, g.name, shoptest.Event, <-g.d.oldSeats, seatPrice/100, cells)
 	g.sendOldFile()
 	g.Reads("New 1")
 	g.order = path.Base(g.Find(g.name + "@buyer.test").At.Path)
