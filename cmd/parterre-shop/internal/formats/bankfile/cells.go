@@ -7,27 +7,30 @@ import (
 	"github.com/parterre/parterre/actors/typed"
 )
 
-// record is a line of CSV, or several lines if a cell in quotation marks has them.
-type record struct {
-	line       int
-	cells      []string // as they are written, without the empty ones at the end
-	width      int      // with those
-	isLoose    bool     // a cell begins with a quotation mark that does not enclose it
-	isAfterGap bool     // an empty line is above it
-	isPending  bool     // a title above it says so
+// Record is a line of any CSV file, or several lines if a cell in quotation marks has them.
+type Record struct {
+	Line       int
+	Cells      []string // as they are written, without the empty ones at the end
+	Width      int      // with those
+	IsLoose    bool     // a cell begins with a quotation mark that does not enclose it
+	IsAfterGap bool     // an empty line is above it
+	IsUnended  bool     // the text ends with it, without an end of line
+	IsTooLong  bool     // it has no cells, and the rest of the text is not read; only [Records] sets this
+
+	isPending bool // a title above it in a statement says so
 }
 
 // cell returns the value in a column; "" = there is none.
-func (r *record) cell(column int) string {
-	if column < 0 || column >= len(r.cells) {
+func (r *Record) cell(column int) string {
+	if column < 0 || column >= len(r.Cells) {
 		return ""
 	}
-	return strings.Trim(typed.Trim(strings.TrimPrefix(r.cells[column], `="`)), `"`)
+	return strings.Trim(typed.Trim(strings.TrimPrefix(r.Cells[column], `="`)), `"`)
 }
 
 // filled returns the values that are not empty.
-func (r *record) filled() (values []string) {
-	for column := range r.cells {
+func (r *Record) filled() (values []string) {
+	for column := range r.Cells {
 		if value := r.cell(column); value != "" {
 			values = append(values, value)
 		}
@@ -45,42 +48,43 @@ type splitter struct {
 }
 
 // next returns the next record that is not empty; nil = the text is at its end.
-func (s *splitter) next() (*record, error) {
-	r := &record{}
+func (s *splitter) next() (*Record, error) {
+	r := &Record{}
 	for s.rest != "" {
-		before := len(s.rest)
-		r.line, s.buffer = s.lines+1, s.buffer[:0]
+		before := s.rest
+		r.Line, s.buffer = s.lines+1, s.buffer[:0]
 		for end := s.separator; end == s.separator; {
 			var cell string
 			cell, end = s.cut(r)
-			if before-len(s.rest) > maxText {
+			if len(before)-len(s.rest) > maxText {
 				return nil, errDamaged
 			}
 			s.buffer = append(s.buffer, cell)
 		}
 		s.lines++
-		r.cells, r.width = s.buffer, len(s.buffer)
-		for len(r.cells) > 0 && r.cell(len(r.cells)-1) == "" {
-			r.cells = r.cells[:len(r.cells)-1]
+		r.Cells, r.Width = s.buffer, len(s.buffer)
+		for len(r.Cells) > 0 && r.cell(len(r.Cells)-1) == "" {
+			r.Cells = r.Cells[:len(r.Cells)-1]
 		}
-		if len(r.cells) > 0 {
-			r.cells = slices.Clone(r.cells)
+		if len(r.Cells) > 0 {
+			r.Cells = slices.Clone(r.Cells)
+			r.IsUnended = s.rest == "" && !strings.HasSuffix(before, "\n")
 			return r, nil
 		}
-		r.isAfterGap, r.isLoose = true, false
+		r.IsAfterGap, r.IsLoose = true, false
 	}
 	return nil, nil
 }
 
 // cut takes a cell off the text, and returns it with the byte that ends it.
-func (s *splitter) cut(r *record) (cell string, end byte) {
+func (s *splitter) cut(r *Record) (cell string, end byte) {
 	text := strings.TrimLeft(s.rest, " ")
 	size, isQuoted := s.quoted(text)
 	if !isQuoted {
 		for size = 0; size < len(text) && text[size] != s.separator && text[size] != '\n'; {
 			size++
 		}
-		r.isLoose = r.isLoose || strings.HasPrefix(text, `"`)
+		r.IsLoose = r.IsLoose || strings.HasPrefix(text, `"`)
 	}
 	cell, end, s.rest = text[:size], '\n', ""
 	if size < len(text) {

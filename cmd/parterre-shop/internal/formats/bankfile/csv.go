@@ -12,7 +12,7 @@ import (
 // posting is a row of CSV with the lines below it that belong to it.
 type posting struct {
 	Row
-	from        *record
+	from        *Record
 	texts       []string
 	isUndated   bool   // it has no day of any kind
 	mayShareDay bool   // and nothing else calls it pending: some banks write a day only in its first row
@@ -29,7 +29,7 @@ type csvReader struct {
 	*Statement
 	notes       *notes
 	postings    []*posting
-	totals      []*record
+	totals      []*Record
 	former      *formerLayout
 	ends        [2]int64 // as [Row.Ends]
 	showsDebits bool     // a debit would be seen as one
@@ -41,16 +41,16 @@ func (f *File) readCSV(text string, s *Statement) error {
 	if err != nil {
 		return err
 	}
-	c := &csvReader{table: t, Statement: s, notes: &notes{}, former: readFormerHeading(t.heading.cells)}
+	c := &csvReader{table: t, Statement: s, notes: &notes{}, former: readFormerHeading(t.heading.Cells)}
 	for _, r := range t.titles {
 		if err := c.readNote(r); err != nil {
-			return &LineError{Line: r.line, Err: err}
+			return &LineError{Line: r.Line, Err: err}
 		}
 	}
-	if t.heading.line > 0 {
-		s.ignore(t.heading.line, isHeading)
+	if t.heading.Line > 0 {
+		s.ignore(t.heading.Line, isHeading)
 		if err := c.notes.readMentions(t.heading); err != nil {
-			return &LineError{Line: t.heading.line, Err: err}
+			return &LineError{Line: t.heading.Line, Err: err}
 		}
 	}
 	if c.layout, err = t.layout(f.named, c.notes); err != nil {
@@ -58,11 +58,11 @@ func (f *File) readCSV(text string, s *Statement) error {
 	}
 	c.showsDebits, c.notes.isAmongRows = t.showsDirections(c.layout), true
 	// Notes come first, since one below the rows may name their currency.
-	var lines []*record
+	var lines []*Record
 	for i, r := range t.records {
 		isRow, err := c.sortOut(r, i > 0 && len(lines) > 0 && lines[len(lines)-1] == t.records[i-1])
 		if err != nil {
-			return &LineError{Line: r.line, Err: err}
+			return &LineError{Line: r.Line, Err: err}
 		}
 		if isRow {
 			lines, r.isPending = append(lines, r), c.notes.isPending
@@ -70,10 +70,10 @@ func (f *File) readCSV(text string, s *Statement) error {
 	}
 	for _, r := range lines {
 		if err := c.readLine(r); err != nil {
-			if r.width < t.width && r.hasDay() {
+			if r.Width < t.width && r.hasDay() {
 				err = errTooNarrow
 			}
-			return &LineError{Line: r.line, Err: err}
+			return &LineError{Line: r.Line, Err: err}
 		}
 	}
 	c.joinUndated()
@@ -86,7 +86,7 @@ func (f *File) readCSV(text string, s *Statement) error {
 			p.State, p.Day = Booked, c.postings[i-1].Day
 			p.doubt(mayBePending)
 		}
-		if p.from == t.unfinished && c.lacksCents(p) {
+		if p.from.IsUnended && c.lacksCents(p) {
 			p.doubt(mayBeCutOff)
 		}
 		c.addRows(p)
@@ -107,7 +107,7 @@ func (f *File) readCSV(text string, s *Statement) error {
 // mayBeMistaken reports whether only the places of its columns tell a file's credits from debits and balances, or only
 // what staff have said of another file.
 func (c *csvReader) mayBeMistaken() bool {
-	if c.heading.line > 0 {
+	if c.heading.Line > 0 {
 		return c.HasOnlyCredits && !c.showsDebits
 	}
 	for column, m := range c.Meanings {
@@ -118,8 +118,8 @@ func (c *csvReader) mayBeMistaken() bool {
 	return !c.showsDebits
 }
 
-func (c *csvReader) readNote(r *record) error {
-	c.ignore(r.line, isNote)
+func (c *csvReader) readNote(r *Record) error {
+	c.ignore(r.Line, isNote)
 	switch {
 	case len(c.dated) > 0 && r.isSummary(c.dated[0]) && r.looksPaid():
 		return c.notes.readMentions(r)
@@ -130,26 +130,26 @@ func (c *csvReader) readNote(r *record) error {
 }
 
 // sortOut reads a line that is no payment nor part of one, and reports whether the line is still to be read.
-func (c *csvReader) sortOut(r *record, isBelowRow bool) (isRow bool, err error) {
+func (c *csvReader) sortOut(r *Record, isBelowRow bool) (isRow bool, err error) {
 	day := r.cell(c.dayColumn())
 	isDated := terms.IsDay(day)
 	isAlike := func(a, b string) bool { return terms.Plain(a) == terms.Plain(b) }
-	if !isDated && slices.EqualFunc(r.cells, c.heading.cells, isAlike) {
+	if !isDated && slices.EqualFunc(r.Cells, c.heading.Cells, isAlike) {
 		c.notes.headings++
-		c.ignore(r.line, isHeading)
+		c.ignore(r.Line, isHeading)
 		return false, nil
 	}
 	if !isDated && !slices.ContainsFunc(r.filled(), isFigure) && r.isHeading() {
 		return false, errOtherHeading
 	}
 	if c.isBalance(r) {
-		c.ignore(r.line, isBalance)
+		c.ignore(r.Line, isBalance)
 		return false, c.notes.read(c.asNote(r))
 	}
 	if !r.hasDay() && c.isMoved(r, OfCredit) && c.isMoved(r, OfDebit) &&
-		!mentionsReference.MatchString(joined(r.cells...)) {
+		!mentionsReference.MatchString(joined(r.Cells...)) {
 		c.totals = append(c.totals, r)
-		c.ignore(r.line, isBalance)
+		c.ignore(r.Line, isBalance)
 		return false, nil
 	}
 	hasMoney := c.hasMoney(r) || c.money(r, OfDetail) != ""
@@ -160,7 +160,7 @@ func (c *csvReader) sortOut(r *record, isBelowRow bool) (isRow bool, err error) 
 		return true, c.checkCells(c.layout, r)
 	}
 	label, _ := r.label()
-	values, text := r.filled(), strings.Join(r.cells, " ")
+	values, text := r.filled(), strings.Join(r.Cells, " ")
 	isLabelled := strings.HasSuffix(values[0], ":") || terms.AccountLabel.MatchString(label) ||
 		terms.BalanceLabel.MatchString(label)
 	hasAmount := slices.ContainsFunc(values, hasCents) || hasDayAndAmount(text)
@@ -173,9 +173,9 @@ func (c *csvReader) sortOut(r *record, isBelowRow bool) (isRow bool, err error) 
 
 // goesOn reports whether a line without an amount has more of the text above it. That may be a payer's, and must not
 // count as a note of the bank's.
-func (c *csvReader) goesOn(r *record) bool {
+func (c *csvReader) goesOn(r *Record) bool {
 	isIndented := r.cell(0) == ""
-	if r.hasFigureAndDay() || r.isAfterGap || !isIndented && (!c.Meanings[0].isWords() || len(r.cells) > 1) {
+	if r.hasFigureAndDay() || r.IsAfterGap || !isIndented && (!c.Meanings[0].isWords() || len(r.Cells) > 1) {
 		return false
 	}
 	label, _ := r.label()
@@ -184,12 +184,12 @@ func (c *csvReader) goesOn(r *record) bool {
 		func(pattern *regexp.Regexp) bool { return pattern.MatchString(label) })
 }
 
-func (r *record) hasFigureAndDay() bool {
+func (r *Record) hasFigureAndDay() bool {
 	return r.hasDay() && slices.ContainsFunc(r.filled(), hasCents)
 }
 
 // isMoved reports whether a line has an amount other than 0 in a column.
-func (l *layout) isMoved(r *record, m Meaning) bool {
+func (l *layout) isMoved(r *Record, m Meaning) bool {
 	f, ok := readFigure(l.money(r, m))
 	return ok && strings.Trim(f.Whole+f.Fraction, "0") != ""
 }
@@ -197,8 +197,8 @@ func (l *layout) isMoved(r *record, m Meaning) bool {
 var mentionsReference = regexp.MustCompile(`(?i)\bRF ?\d\d`)
 
 // wordsOf returns the cells of a line that are neither days, amounts nor currencies.
-func (l *layout) wordsOf(r *record) (found []string) {
-	for column := range r.cells {
+func (l *layout) wordsOf(r *Record) (found []string) {
+	for column := range r.Cells {
 		if value := r.cell(column); value != "" && (column >= len(l.Meanings) || l.Meanings[column] == OfText ||
 			l.Meanings[column] == OfKind || l.Meanings[column] == OfPayer || l.Meanings[column] == OfReference ||
 			column == l.dayColumn() && !terms.IsDay(value)) {
@@ -210,7 +210,7 @@ func (l *layout) wordsOf(r *record) (found []string) {
 
 // isBalance reports whether a line states a balance or a total. A payer may write "Saldo" or "Solde final", so a line
 // with a day and an amount needs the bank's words for the first or the last balance, and the file must have a first.
-func (l *layout) isBalance(r *record) bool {
+func (l *layout) isBalance(r *Record) bool {
 	found := l.wordsOf(r)
 	if len(found) == 0 || len(found[0]) > 2*longestWord || mentionsReference.MatchString(strings.Join(found, " ")) {
 		return false
@@ -230,7 +230,7 @@ func (l *layout) isBalance(r *record) bool {
 }
 
 // asNote returns a line with a balance as one that begins with its label, and remembers a total.
-func (c *csvReader) asNote(r *record) *record {
+func (c *csvReader) asNote(r *Record) *Record {
 	label := c.wordsOf(r)[0]
 	if terms.TotalLabel.MatchString(terms.Plain(label)) {
 		c.totals = append(c.totals, r)
@@ -240,5 +240,5 @@ func (c *csvReader) asNote(r *record) *record {
 		directionOf(r.cell(c.column(OfDirection))) == MeansDebit {
 		others[at] = "-" + others[at]
 	}
-	return &record{cells: slices.Insert(others, 0, label)}
+	return &Record{Cells: slices.Insert(others, 0, label)}
 }

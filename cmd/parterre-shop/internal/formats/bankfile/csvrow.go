@@ -14,8 +14,8 @@ import (
 var lastAmount = regexp.MustCompile(`\d[\d'’.,]*[.,]\d\d$`)
 
 // readLine reads a payment, a detail of the one above, or more of its text.
-func (c *csvReader) readLine(r *record) error {
-	p := &posting{from: r, Row: Row{Line: r.line, Format: "csv", Cells: [][]string{r.cells}}}
+func (c *csvReader) readLine(r *Record) error {
+	p := &posting{from: r, Row: Row{Line: r.Line, Format: "csv", Cells: [][]string{r.Cells}}}
 	c.readWords(p)
 	var above *posting
 	if len(c.postings) > 0 {
@@ -41,14 +41,14 @@ func (c *csvReader) readLine(r *record) error {
 		if len(above.details) > 0 {
 			above = above.details[len(above.details)-1]
 		}
-		above.IsReversal, above.Cells = above.IsReversal || p.IsReversal, append(above.Cells, r.cells)
+		above.IsReversal, above.Cells = above.IsReversal || p.IsReversal, append(above.Cells, r.Cells)
 		above.texts, above.Payer = append(above.texts, p.texts...), cmp.Or(above.Payer, p.Payer)
 		above.doubt(p.Doubt)
-		c.ignore(r.line, isMoreText)
+		c.ignore(r.Line, isMoreText)
 		return nil
 	case !terms.IsDay(day):
 		return errNoRow
-	case r.width < c.width, slices.ContainsFunc(p.texts, hasCents),
+	case r.Width < c.width, slices.ContainsFunc(p.texts, hasCents),
 		(c.has(OfDebit) || c.has(OfAmount)) && mentionsReference.MatchString(joined(p.texts...)):
 		return errNoAmount
 	}
@@ -65,7 +65,7 @@ func (c *csvReader) readWords(p *posting) {
 		case m == OfPayer:
 			payers = append(payers, value)
 		case m == OfText, m == OfKind, m == OfReference:
-			p.texts = append(p.texts, strings.TrimPrefix(p.from.cells[column], "="))
+			p.texts = append(p.texts, strings.TrimPrefix(p.from.Cells[column], "="))
 			if m == OfReference {
 				p.Reference = joined(value)
 			}
@@ -110,7 +110,7 @@ func (c *csvReader) readPayment(p *posting) (err error) {
 	} else if ok || day == "" || stateOf(day) == MeansPending {
 		isPending = true
 	} else if p.isUndated && countDigits(day) == 0 && p.texts == nil && len(c.postings) > 1 && c.isTotal(r) {
-		c.ignore(r.line, isBalance)
+		c.ignore(r.Line, isBalance)
 		return nil
 	} else {
 		return wrongDay(day)
@@ -136,7 +136,7 @@ func (c *csvReader) readPayment(p *posting) (err error) {
 // checkWidth looks at a row with fewer or more cells than it should have, since others may have moved.
 func (c *csvReader) checkWidth(p *posting) error {
 	r := p.from
-	for _, m := range c.Meanings[min(r.width, c.width):] {
+	for _, m := range c.Meanings[min(r.Width, c.width):] {
 		if m.isMoney() && m != OfDetail || m == OfDirection || slices.ContainsFunc(p.texts, hasCents) {
 			return errTooNarrow
 		}
@@ -146,7 +146,7 @@ func (c *csvReader) checkWidth(p *posting) error {
 	}
 	// Some banks end each row with a separator. One row alone cannot show that.
 	isAlone := len(c.dated) == 1 && c.has(OfDebit)
-	if r.width > max(c.width, c.heading.width) && (r.width > c.narrowest || isAlone || c.isTorn(r)) {
+	if r.Width > max(c.width, c.heading.Width) && (r.Width > c.narrowest || isAlone || c.isTorn(r)) {
 		p.doubt(hasOtherCells)
 	}
 	return nil
@@ -158,13 +158,13 @@ func (c *csvReader) lacksCents(p *posting) bool {
 		f, _ := readFigure(cmp.Or(c.money(one.from, OfAmount), c.money(one.from, OfCredit), c.money(one.from, OfDebit)))
 		return len(f.Fraction) < 2
 	}
-	last, others := p.from.width-1, c.postings[:len(c.postings)-1]
+	last, others := p.from.Width-1, c.postings[:len(c.postings)-1]
 	return last < c.width && c.Meanings[last].isMoney() && p.from.cell(last) != "" && isShort(p) &&
 		len(others) > 0 && !slices.ContainsFunc(others, isShort)
 }
 
 // isTorn reports whether the cell behind a whole amount may be its cents.
-func (c *csvReader) isTorn(r *record) bool {
+func (c *csvReader) isTorn(r *Record) bool {
 	return c.separator == ',' && slices.ContainsFunc([]Meaning{OfAmount, OfCredit, OfDebit}, func(m Meaning) bool {
 		next := r.cell(c.column(m) + 1)
 		return c.money(r, m) != "" && !hasCents(c.money(r, m)) && len(next) == 2 && countDigits(next) == 2

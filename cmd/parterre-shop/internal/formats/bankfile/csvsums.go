@@ -31,7 +31,7 @@ func (c *csvReader) currency() string {
 
 // isTotal reports whether a line without a day has the sums of the rows that were read so far. Banks count pending rows
 // or leave them out.
-func (c *csvReader) isTotal(r *record) bool {
+func (c *csvReader) isTotal(r *Record) bool {
 	c.tries++
 	if r.hasDay() || c.tries > mostTitleRows {
 		return false
@@ -215,7 +215,7 @@ func (c *csvReader) checkBalances() {
 
 // hasOnlyCredits reports whether no row is a debit. Without a heading, the columns may be those of another bank.
 func (c *csvReader) hasOnlyCredits(rows []*posting) bool {
-	return c.heading.line > 0 && !slices.ContainsFunc(rows, func(p *posting) bool { return p.IsDebit })
+	return c.heading.Line > 0 && !slices.ContainsFunc(rows, func(p *posting) bool { return p.IsDebit })
 }
 
 // compareCredits reports whether no balance is higher than the credits explain, and whether one of them may be a debit

@@ -68,7 +68,7 @@ func readFormerHeading(row []string) *formerLayout {
 }
 
 // read returns the transfer that version 0.3.0 made of a line; nil = it made none.
-func (l *formerLayout) read(r *record) *Transfer {
+func (l *formerLayout) read(r *Record) *Transfer {
 	cell := func(m Meaning) string { return r.cell(slices.Index(l.meanings, m)) }
 	sum := cell(OfAmount)
 	if slices.Contains(l.meanings, OfCredit) {
@@ -86,7 +86,7 @@ func (l *formerLayout) read(r *record) *Transfer {
 		return nil
 	}
 	var texts []string
-	for column, text := range r.cells {
+	for column, text := range r.Cells {
 		if column >= len(l.meanings) || l.meanings[column] == OfText {
 			texts = append(texts, text)
 		}

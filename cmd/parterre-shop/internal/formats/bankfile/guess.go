@@ -9,7 +9,7 @@ import (
 )
 
 // count returns how many cells of a column pass a test, and how many are filled.
-func count(records []*record, column int, test func(string) bool) (passed, filled int) {
+func count(records []*Record, column int, test func(string) bool) (passed, filled int) {
 	for _, r := range records {
 		if value := r.cell(column); value != "" {
 			filled++
@@ -23,13 +23,13 @@ func count(records []*record, column int, test func(string) bool) (passed, fille
 
 // some reports whether a column has a value that passes a test.
 func (t *table) some(column int, test func(string) bool) bool {
-	return slices.ContainsFunc(t.dated, func(r *record) bool { return r.cell(column) != "" && test(r.cell(column)) })
+	return slices.ContainsFunc(t.dated, func(r *Record) bool { return r.cell(column) != "" && test(r.cell(column)) })
 }
 
 func (t *table) isEmpty(column int) bool { return !t.some(column, func(string) bool { return true }) }
 
 func (t *table) areEqual(column, other int) bool {
-	return !slices.ContainsFunc(t.dated, func(r *record) bool { return r.cell(column) != r.cell(other) })
+	return !slices.ContainsFunc(t.dated, func(r *Record) bool { return r.cell(column) != r.cell(other) })
 }
 
 // mostly reports whether most of a column's values pass a test.
@@ -158,7 +158,7 @@ func (t *table) somePayment(column int, test func(figure) bool) bool {
 		return terms.BalanceLabel.MatchString(value) || terms.OpeningLabel.MatchString(value) ||
 			terms.TotalLabel.MatchString(value) || terms.ReversalText.MatchString(value)
 	}
-	return slices.ContainsFunc(t.dated, func(r *record) bool {
+	return slices.ContainsFunc(t.dated, func(r *Record) bool {
 		f, is := readFigure(r.cell(column))
 		return is && test(f) && strings.Trim(f.Whole+f.Fraction, "0") != "" && !slices.ContainsFunc(r.filled(), isLabel)
 	})

@@ -106,7 +106,7 @@ func (t *table) unsure(l *layout, asked []Phrase) *Unsure {
 func (t *table) hasOpening() bool {
 	const near = 5
 	ends := slices.Concat(t.records[:min(near, len(t.records))], t.records[max(0, len(t.records)-near):])
-	return slices.ContainsFunc(ends, func(r *record) bool {
+	return slices.ContainsFunc(ends, func(r *Record) bool {
 		return slices.ContainsFunc(r.filled(), func(value string) bool {
 			return terms.OpeningLabel.MatchString(terms.Plain(value))
 		})
@@ -117,7 +117,7 @@ func (t *table) hasOpening() bool {
 func (t *table) fingerprint() string {
 	parts := []string{fmt.Sprint(t.width)}
 	for column := range t.width {
-		if t.heading.line > 0 {
+		if t.heading.Line > 0 {
 			parts = append(parts, terms.Plain(t.heading.cell(column)))
 		} else {
 			parts = append(parts, string(t.separator)+t.form(column))
@@ -201,12 +201,12 @@ func (t *table) checkMeanings(l *layout) {
 }
 
 // hasMoney reports whether a record has something in a column of amounts other than those of details.
-func (l *layout) hasMoney(r *record) bool {
+func (l *layout) hasMoney(r *Record) bool {
 	return l.money(r, OfAmount)+l.money(r, OfCredit)+l.money(r, OfDebit) != ""
 }
 
 // money returns a cell of amounts; "" = it is empty, or a dash.
-func (l *layout) money(r *record, m Meaning) string {
+func (l *layout) money(r *Record, m Meaning) string {
 	if value := r.cell(l.column(m)); strings.Trim(value, "-–—") != "" {
 		return value
 	}

@@ -29,7 +29,7 @@ var (
 )
 
 // label returns the plain words with which a line begins, and the values behind them.
-func (r *record) label() (label string, values []string) {
+func (r *Record) label() (label string, values []string) {
 	values = r.filled()
 	label, rest, _ := strings.Cut(values[0], ":")
 	values[0] = strings.TrimSpace(rest)
@@ -44,8 +44,8 @@ func hasDayAndAmount(text string) bool {
 }
 
 // looksPaid reports whether a line that was not understood has a day and an amount, and is no balance.
-func (r *record) looksPaid() bool {
-	text := strings.Join(r.cells, " ")
+func (r *Record) looksPaid() bool {
+	text := strings.Join(r.Cells, " ")
 	if !hasDayAndAmount(text) {
 		return false
 	}
@@ -63,14 +63,14 @@ func (r *record) looksPaid() bool {
 }
 
 // titlesPending reports whether a line says that the rows below it are pending.
-func (r *record) titlesPending() bool {
+func (r *Record) titlesPending() bool {
 	label, values := r.label()
 	return len(values) == 0 && terms.PendingTitle.MatchString(label) ||
 		len(values) == 1 && stateOf(values[0]) == MeansPending
 }
 
 // read takes what a line says.
-func (n *notes) read(r *record) error {
+func (n *notes) read(r *Record) error {
 	label, values := r.label()
 	value := ""
 	if len(values) > 0 {
@@ -112,7 +112,7 @@ func (n *notes) read(r *record) error {
 }
 
 // readMentions takes the currencies and the IBAN that stand anywhere in a line.
-func (n *notes) readMentions(r *record) error {
+func (n *notes) readMentions(r *Record) error {
 	for _, cell := range r.filled() {
 		n.mentioned = terms.WithMentions(n.mentioned, cell)
 		if found := findIBAN(cell); found != "" {

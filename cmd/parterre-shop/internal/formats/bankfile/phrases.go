@@ -143,7 +143,7 @@ func gistOf(text, currency string) string {
 // the heading of amounts, nor a remark that heads no values.
 func (in *interpreter) readHeadings() (listsAll bool) {
 	for column, m := range in.Meanings {
-		p := Phrase{Place: InHeading, Text: in.heading.cell(column), Line: in.heading.line}
+		p := Phrase{Place: InHeading, Text: in.heading.cell(column), Line: in.heading.Line}
 		gist := gistOf(p.Text, in.currency())
 		if rank, _ := terms.ReadHeading(p.Text); rank < 0 && strings.Contains(gist, " ") &&
 			(m.isMoney() || m == OfBalance || in.isEmpty(column) && !in.isSaved || in.Phrases[in.keyOf(p, gist)] != "") {
@@ -162,17 +162,17 @@ func (in *interpreter) readLines() (listedFrom int, lists bool) {
 	}
 	below, currency := in.Rows, in.currency()
 	for _, r := range slices.Concat(in.titles, in.records) {
-		for len(below) > 0 && below[0].Line < r.line {
+		for len(below) > 0 && below[0].Line < r.Line {
 			below = below[1:]
 		}
 		isBlank := !in.hasMoney(r) && in.money(r, OfDetail) == ""
-		mayGoOn := isBlank && isText[r.line]
+		mayGoOn := isBlank && isText[r.Line]
 		// A file without a column for debits may have them as rows without an amount.
 		isRemark := isBlank && (in.has(OfAmount) || in.has(OfDebit)) && terms.IsDay(r.cell(in.dayColumn()))
-		if !isOther[r.line] && !mayGoOn && !isRemark || len(below) > 0 && below[0].State == Pending && r.titlesPending() {
+		if !isOther[r.Line] && !mayGoOn && !isRemark || len(below) > 0 && below[0].State == Pending && r.titlesPending() {
 			continue
 		}
-		p := Phrase{Place: AboveRows, Text: joined(r.filled()...), Line: r.line, mayGoOn: mayGoOn}
+		p := Phrase{Place: AboveRows, Text: joined(r.filled()...), Line: r.Line, mayGoOn: mayGoOn}
 		if len(below) == 0 {
 			p.Place = BelowRows
 		}
@@ -192,7 +192,7 @@ func (in *interpreter) readLines() (listedFrom int, lists bool) {
 		case sense == MeansListAll:
 			listedFrom, lists = 0, true
 		case sense == MeansListBelow && !lists:
-			listedFrom, lists = r.line, true
+			listedFrom, lists = r.Line, true
 		}
 	}
 	return listedFrom, lists
@@ -200,7 +200,7 @@ func (in *interpreter) readLines() (listedFrom int, lists bool) {
 
 // continuesRow reports whether a line below a row needs no answer of its own. Payers' texts never repeat, so staff say
 // once for each column whether the bank continues them there. They also see the last line once, as it may be a footer.
-func (in *interpreter) continuesRow(r *record, p Phrase) bool {
+func (in *interpreter) continuesRow(r *Record, p Phrase) bool {
 	if len(remittance.References(p.Text)) > 0 {
 		return true
 	}
@@ -209,12 +209,12 @@ func (in *interpreter) continuesRow(r *record, p Phrase) bool {
 	namesCurrency := terms.WithMentions("", p.Text) != "" &&
 		!amountInText.MatchString(dayInText.ReplaceAllString(p.Text, ""))
 	mayBeFooter := p.Place == BelowRows && (namesCurrency || !isUsual && r == in.records[len(in.records)-1])
-	mayBeTitle := r.isAfterGap || r.titlesPending() || terms.PendingText.MatchString(p.Text)
+	mayBeTitle := r.IsAfterGap || r.titlesPending() || terms.PendingText.MatchString(p.Text)
 	return !mayBeTitle && !mayBeFooter && in.ask(example, gist) != MeansNote
 }
 
 // exampleOf returns the phrase that stands for all lines with the indent of r.
-func exampleOf(r *record, p Phrase) (example Phrase, gist string) {
+func exampleOf(r *Record, p Phrase) (example Phrase, gist string) {
 	indent := 0
 	for r.cell(indent) == "" {
 		indent++
@@ -235,7 +235,7 @@ func (in *interpreter) readColumn(column int) {
 	for i := range in.Rows {
 		r := &in.Rows[i]
 		for k := 0; k < len(r.Cells) && r.isBookedCredit(); k++ {
-			value := (&record{cells: r.Cells[k]}).cell(column)
+			value := (&Record{Cells: r.Cells[k]}).cell(column)
 			if value == "" || k > 0 && m != OfKind && m != OfState {
 				continue
 			}

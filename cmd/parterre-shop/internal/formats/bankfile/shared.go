@@ -6,17 +6,6 @@ import (
 	"github.com/parterre/parterre/actors/typed"
 )
 
-// Record is a line of any CSV file, or several lines if a cell in quotation marks has them.
-type Record struct {
-	Line       int
-	Cells      []string // as they are written, without the empty ones at the end
-	Width      int      // with those
-	IsLoose    bool     // a cell begins with a quotation mark that does not enclose it
-	IsAfterGap bool     // an empty line is above it
-	IsUnended  bool     // the text ends with it, without an end of line
-	IsTooLong  bool     // it has no cells, and the rest of the text is not read
-}
-
 // Records returns the records of a text that are not empty, for readers of other tables than statements.
 func Records(text string, separator byte) iter.Seq[Record] {
 	return func(yield func(Record) bool) {
@@ -27,10 +16,7 @@ func Records(text string, separator byte) iter.Seq[Record] {
 			if err != nil {
 				yield(Record{Line: line, IsTooLong: true})
 			}
-			if r == nil || !yield(Record{
-				Line: r.line, Cells: r.cells, Width: r.width, IsLoose: r.isLoose, IsAfterGap: r.isAfterGap,
-				IsUnended: s.rest == "" && text[len(text)-1] != '\n',
-			}) {
+			if r == nil || !yield(*r) {
 				return
 			}
 		}

@@ -15,14 +15,13 @@ const (
 
 // table is a CSV file, cut into cells.
 type table struct {
-	separator  byte
-	titles     []*record // above the heading
-	heading    *record   // without cells and line if there is none
-	records    []*record // below it
-	dated      []*record // those of them that have a day
-	unfinished *record   // the last of all if no end of line follows it
-	width      int
-	narrowest  int // the fewest cells of a line with a day
+	separator byte
+	titles    []*Record // above the heading
+	heading   *Record   // without cells and line if there is none
+	records   []*Record // below it
+	dated     []*Record // those of them that have a day
+	width     int
+	narrowest int // the fewest cells of a line with a day
 }
 
 // readTable finds a file's separator and heading, and cuts it.
@@ -30,25 +29,25 @@ func (f *File) readTable(text string) (*table, error) {
 	t, start, best := &table{}, 0, 0
 	for _, separator := range []byte(";,\t|") {
 		s := &splitter{rest: text, separator: separator}
-		var first []*record
+		var first []*Record
 		for len(first) <= mostTitleRows {
 			r, _ := s.next() // a line may be too long with this separator only
 			if r == nil {
 				break
 			}
-			if err := f.count(0, 10*r.width); err != nil {
+			if err := f.count(0, 10*r.Width); err != nil {
 				return nil, err
 			}
 			first = append(first, r)
 			if r.isHeading() {
 				t = &table{separator: separator, titles: first[:len(first)-1], heading: r}
-				return t, f.readRecords(t, text, r.line+1)
+				return t, f.readRecords(t, text, r.Line+1)
 			}
 		}
 		if top, rows := findRows(first); rows > best {
-			t, start, best = &table{separator: separator, titles: first[:top], heading: &record{}}, first[top].line, rows
+			t, start, best = &table{separator: separator, titles: first[:top], heading: &Record{}}, first[top].Line, rows
 			if at := findHeading(first[:top], first[top]); at >= 0 {
-				t.titles, t.heading, start = first[:at], first[at], first[at].line+1
+				t.titles, t.heading, start = first[:at], first[at], first[at].Line+1
 			}
 		}
 	}
@@ -59,10 +58,10 @@ func (f *File) readTable(text string) (*table, error) {
 }
 
 // isHeading reports whether a line names a column of days and one of amounts.
-func (r *record) isHeading() bool {
+func (r *Record) isHeading() bool {
 	const longest = 60
 	var hasDay, hasMoney bool
-	for column := range min(len(r.cells), mostColumns) {
+	for column := range min(len(r.Cells), mostColumns) {
 		if name := r.cell(column); name != "" && len(name) <= longest && (name[0] < '0' || name[0] > '9') {
 			if rank, _ := terms.ReadHeading(name); rank >= 0 {
 				m := meaningOf(rank)
@@ -70,11 +69,11 @@ func (r *record) isHeading() bool {
 			}
 		}
 	}
-	return hasDay && hasMoney && len(r.cells) <= mostColumns && !r.hasDay()
+	return hasDay && hasMoney && len(r.Cells) <= mostColumns && !r.hasDay()
 }
 
-func (r *record) hasDay() bool {
-	for column := range min(len(r.cells), mostColumns) {
+func (r *Record) hasDay() bool {
+	for column := range min(len(r.Cells), mostColumns) {
 		if terms.IsDay(r.cell(column)) {
 			return true
 		}
@@ -84,30 +83,30 @@ func (r *record) hasDay() bool {
 
 // isSummary reports whether a line is the first of its file and unlike a row, as that in which French banks give the
 // account, some days and the balance without any label.
-func (r *record) isSummary(row *record) bool {
-	return r.line == 1 && r.width != row.width && !terms.IsDay(r.cell(slices.IndexFunc(row.cells, terms.IsDay))) &&
-		!terms.IsDay(r.cell(0)) && !mentionsReference.MatchString(joined(r.cells...))
+func (r *Record) isSummary(row *Record) bool {
+	return r.Line == 1 && r.Width != row.Width && !terms.IsDay(r.cell(slices.IndexFunc(row.Cells, terms.IsDay))) &&
+		!terms.IsDay(r.cell(0)) && !mentionsReference.MatchString(joined(r.Cells...))
 }
 
 // findRows returns the first line that has a day and a number, and how many cells such lines have.
-func findRows(records []*record) (top, cells int) {
+func findRows(records []*Record) (top, cells int) {
 	for i, r := range slices.Backward(records) {
-		if r.width > mostColumns || !r.hasDay() || cells > 0 && r.isSummary(records[top]) {
+		if r.Width > mostColumns || !r.hasDay() || cells > 0 && r.isSummary(records[top]) {
 			continue
 		}
 		label, _ := r.label()
 		if values := r.filled(); !strings.HasSuffix(values[0], ":") && !terms.BalanceLabel.MatchString(label) &&
 			slices.ContainsFunc(values, func(value string) bool { return isFigure(value) && !terms.IsDay(value) }) {
-			top, cells = i, cells+r.width
+			top, cells = i, cells+r.Width
 		}
 	}
 	return top, cells
 }
 
 // findHeading returns the last line above a row that has only words, and enough of them; -1 = there is none.
-func findHeading(above []*record, row *record) int {
+func findHeading(above []*Record, row *Record) int {
 	for i, r := range slices.Backward(above) {
-		if names := r.filled(); r.width >= len(row.cells) && 2*len(names) > len(row.cells) && len(r.cells) <= mostColumns &&
+		if names := r.filled(); r.Width >= len(row.Cells) && 2*len(names) > len(row.Cells) && len(r.Cells) <= mostColumns &&
 			!r.hasDay() && !slices.ContainsFunc(names, isFigure) {
 			return i
 		}
@@ -117,55 +116,52 @@ func findHeading(above []*record, row *record) int {
 
 // readRecords cuts the text from a line on.
 func (f *File) readRecords(t *table, text string, start int) error {
-	t.width = len(t.heading.cells)
+	t.width = len(t.heading.Cells)
 	for s := (&splitter{rest: text, separator: t.separator}); ; {
 		r, err := s.next()
 		if r == nil {
 			t.closeGaps()
 			return err
 		}
-		if r.line < start {
+		if r.Line < start {
 			continue
 		}
-		if s.rest == "" && !strings.HasSuffix(text, "\n") {
-			t.unfinished = r
-		}
 		const cellsOfPiece = 2
-		if err := f.count(1, len(r.cells)/cellsOfPiece); err != nil {
+		if err := f.count(1, len(r.Cells)/cellsOfPiece); err != nil {
 			return err
 		}
 		t.records = append(t.records, r)
 		if !r.hasDay() {
 			continue
 		}
-		t.narrowest = min(cmp.Or(t.narrowest, r.width), r.width)
+		t.narrowest = min(cmp.Or(t.narrowest, r.Width), r.Width)
 		t.dated = append(t.dated, r)
-		if t.heading.line == 0 {
-			t.width = min(t.dated[0].width, mostColumns)
-		} else if len(r.cells) <= min(t.heading.width, mostColumns) { // it may fill a column without a name
-			t.width = max(t.width, len(r.cells))
+		if t.heading.Line == 0 {
+			t.width = min(t.dated[0].Width, mostColumns)
+		} else if len(r.Cells) <= min(t.heading.Width, mostColumns) { // it may fill a column without a name
+			t.width = max(t.width, len(r.Cells))
 		}
 	}
 }
 
 // closeGaps forgets the empty lines of a file that has one above each row, since they set nothing apart.
 func (t *table) closeGaps() {
-	if len(t.dated) > 1 && !slices.ContainsFunc(t.dated, func(r *record) bool { return !r.isAfterGap }) {
+	if len(t.dated) > 1 && !slices.ContainsFunc(t.dated, func(r *Record) bool { return !r.IsAfterGap }) {
 		for _, r := range t.records {
-			r.isAfterGap = false
+			r.IsAfterGap = false
 		}
 	}
 }
 
 // checkCells returns an error if a line's cells may not be in their columns.
-func (t *table) checkCells(l *layout, r *record) error {
-	if len(r.cells) > t.width && (l.hasMoney(r) || r.hasDay()) { // a comma in an amount would cut off its cents
+func (t *table) checkCells(l *layout, r *Record) error {
+	if len(r.Cells) > t.width && (l.hasMoney(r) || r.hasDay()) { // a comma in an amount would cut off its cents
 		return errTooWide
 	}
-	if r.isLoose && (r.width < t.width || r.width > max(t.width, t.heading.width)) {
+	if r.IsLoose && (r.Width < t.width || r.Width > max(t.width, t.heading.Width)) {
 		return errLooseMark
 	}
-	for _, cell := range r.cells {
+	for _, cell := range r.Cells {
 		if strings.Contains(cell, "\n") && t.hidesRow(l, cell) {
 			return errLooseMark
 		}
@@ -179,8 +175,8 @@ func (t *table) hidesRow(l *layout, cell string) bool {
 	separator := string(t.separator)
 	hasRoom := strings.Count(cell, separator) >= max(1, t.width-2)
 	for i, line := range strings.Split(cell, "\n") {
-		r := &record{cells: strings.Split(line, separator)}
-		if len(r.cells) > 1 && (i > 0 && terms.IsDay(r.cell(l.dayColumn())) ||
+		r := &Record{Cells: strings.Split(line, separator)}
+		if len(r.Cells) > 1 && (i > 0 && terms.IsDay(r.cell(l.dayColumn())) ||
 			hasRoom && (r.hasDay() || slices.ContainsFunc(r.filled(), hasCents))) {
 			return true
 		}
