@@ -19,22 +19,27 @@ const mostNameWords = 12
 
 // WordsOf returns the words of a name. Hyphens and apostrophes separate words, and each Chinese character is a word.
 func WordsOf(name string) (words []Word) {
-	var current Word
+	var short, long []byte
+	add := func(w Word) {
+		short, long = append(short, w[0]...), append(long, w[1]...)
+	}
 	end := func() {
-		if current != (Word{}) && len(words) < mostNameWords {
-			words = append(words, current)
+		if len(short)+len(long) > 0 && len(words) < mostNameWords {
+			words = append(words, Word{string(short), string(long)})
 		}
-		current = Word{}
+		short, long = short[:0], long[:0]
 	}
 	for _, letter := range strings.ToLower(norm.NFKC.String(name)) {
 		switch {
+		case 'a' <= letter && letter <= 'z': // the usual case needs no table: a search reads thousands of names
+			short, long = append(short, byte(letter)), append(long, byte(letter))
 		case unicode.In(letter, unicode.M, unicode.Cf):
 		case unicode.Is(unicode.Han, letter):
 			end()
-			current = spell(letter)
+			add(spell(letter))
 			end()
 		case unicode.IsLetter(letter) && !strings.ContainsRune("ʻʼ", letter), unicode.IsNumber(letter):
-			current = current.plus(spell(letter))
+			add(spell(letter))
 		default:
 			end()
 		}

@@ -34,3 +34,11 @@ func TestNamesAreFoundAsOthersWriteThem(t *testing.T) {
 		}
 	}
 }
+
+func BenchmarkFitOfName(b *testing.B) {
+	wanted := WordsOf("Maria Schmidermann")
+	b.ReportAllocs()
+	for b.Loop() {
+		FitOfName("Markus Müllerstein", wanted)
+	}
+}
