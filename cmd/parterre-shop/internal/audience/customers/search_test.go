@@ -18,6 +18,17 @@ import (
 
 var searched = flag.Int("customers", 200, "how many records and online orders TestASearchInACrowd has")
 
+func TestALongNameIsToldApartFromItsCommonBeginning(t *testing.T) {
+	o := openOffice(t)
+	for _, name := range []string{"Anna Schmid", "Ben Schmidlin", "Cleo Schmidhäuser", "Dora Schmid-Hauser"} {
+		o.add(Details{Name: name})
+	}
+	s := &search{Records: o.Records}
+	o.hasRows(fmt.Sprint("customer_words where word = ", s.longestBeginning("schmidhaus")), 2)
+	o.finds("schmidhaus", "Cleo Schmidhäuser", "Dora Schmid-Hauser")
+	o.finds("schmidhaeu", "Cleo Schmidhäuser")
+}
+
 // crowdName returns a name. One surname in eight begins with "Sch", and one first name in four with "Mar".
 func crowdName(random *mathrand.Rand) string {
 	pick := func(words string) string {

@@ -28,8 +28,9 @@ const (
 	phoneDigits = 7
 )
 
-// beginningLengths are the lengths at which words are indexed. Thousands of names begin with the same three letters.
-var beginningLengths = []int{fewestLetters, 4, 6}
+// beginningLengths are the lengths at which words are indexed. Thousands of names begin with the same three letters,
+// and a common name such as Schmid begins many longer ones. A search walks all rows of its longest beginning.
+var beginningLengths = []int{fewestLetters, 4, 6, 9}
 
 // word returns a key of the index. Two texts may share one, so readers compare what they find.
 func (r *Records) word(kind, text string) int64 {
