@@ -203,9 +203,10 @@ func (s *search) addAddresses(ctx context.Context, addresses []string) error {
 
 // addBuyer adds the buyer of an email's newest order, or the record that this order names.
 func (s *search) addBuyer(ctx context.Context, address string) error {
+	// Without "+ 0", PostgreSQL walks all purchases in the order of their sale while it has no statistics.
 	row := s.Store.QueryRowContext(ctx, `select p.purchase, name, mail, coalesce(customer, '') from people
 		join purchases p on p.purchase = people.purchase where mail_hash = $1 and p.sold_at > 0
-		order by p.sold_at desc limit 1`, s.Store.HashMail(address))
+		order by p.sold_at + 0 desc limit 1`, s.Store.HashMail(address))
 	var named string
 	purchase, d, err := s.scanBuyer(row.Scan, &named)
 	if err != nil {
