@@ -165,7 +165,7 @@ func (s *Season) Describe(db *store.Store) error {
 // DescribeShows stores the texts, pictures and places of the shows, and their VAT. It works with the tables of 0.3.0, too.
 func (s *Season) DescribeShows(db *store.Store) error {
 	vat := shows.Rates{"": 260}
-	if err := (shows.Tables{Store: db}).SaveLayout(&shows.Layout{}, shows.All, vat); err != nil {
+	if err := (shows.Tables{Store: db}).SaveRates(shows.All, vat); err != nil {
 		return err
 	}
 	return eachShow(func(sh *show) error {

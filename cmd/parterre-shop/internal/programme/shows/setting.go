@@ -96,11 +96,23 @@ func (t Tables) SaveLayout(l *Layout, scope string, vat Rates) error {
 			on conflict (scope) do update set colour = excluded.colour, picture = excluded.picture, terms = excluded.terms,
 			sponsor = excluded.sponsor, till_paper = excluded.till_paper`,
 			scope, l.Colour, l.Picture, l.Terms, l.Sponsor, string(l.TillPaper))
-		st.run(`delete from vat_rates where scope = $1`, scope)
-		for category, rate := range vat {
-			st.run(`insert into vat_rates (scope, category, rate) values ($1, $2, $3)`, scope, category, rate)
-		}
+		st.replaceRates(scope, vat)
 	})
+}
+
+// SaveRates replaces the rates of a scope, and leaves its layout as it is.
+func (t Tables) SaveRates(scope string, vat Rates) error {
+	return change(t.Store, func(st *statements) {
+		st.lock(scope)
+		st.replaceRates(scope, vat)
+	})
+}
+
+func (s *statements) replaceRates(scope string, vat Rates) {
+	s.run(`delete from vat_rates where scope = $1`, scope)
+	for category, rate := range vat {
+		s.run(`insert into vat_rates (scope, category, rate) values ($1, $2, $3)`, scope, category, rate)
+	}
 }
 
 // Rates are rates of VAT by category, in hundredths of a percent. The rate of "" is for all others, and for fees.

@@ -54,7 +54,7 @@ func OpenOfficeIn(t *testing.T, zone *time.Location) *Office {
 	s.SetPrice(t, 1250)
 	o := &Office{Street: s, DB: s.OpenBooks(t)}
 	vat := shows.Rates{"": 810}
-	if err := (shows.Tables{Store: o.DB}).SaveLayout(&shows.Layout{}, shows.All, vat); err != nil {
+	if err := (shows.Tables{Store: o.DB}).SaveRates(shows.All, vat); err != nil {
 		t.Fatal(err)
 	}
 	o.PlainBrowser = s.SignIn(t, "/staff/account", s.Key(t, "olga", "box_office", "planner", "gate", "operator"))

@@ -92,7 +92,7 @@ func NewStormIn(t *testing.T, w *World) *Storm {
 	must(t, feeErr, err, shows.Show{Kind: shows.Donation}.Save(w.DB, donationEvent, shows.KindColumn),
 		tables.SaveCoins(shows.Coins{"CHF": stormCoin}))
 	for _, event := range []string{shoptest.Parking, "play", "talk"} {
-		must(t, tables.SaveLayout(&shows.Layout{}, event, shows.Rates{"": stormRates[event]}))
+		must(t, tables.SaveRates(event, shows.Rates{"": stormRates[event]}))
 	}
 	return m
 }

@@ -270,7 +270,7 @@ func (w *World) End(t *testing.T, shop *sale.Sale, id string, steps ...string) *
 // SetVAT sets the rate of all events, in hundredths of a percent.
 func (w *World) SetVAT(t *testing.T, rate int) {
 	t.Helper()
-	err := shows.Tables{Store: w.DB}.SaveLayout(&shows.Layout{}, shows.All, shows.Rates{"": rate})
+	err := shows.Tables{Store: w.DB}.SaveRates(shows.All, shows.Rates{"": rate})
 	if err != nil {
 		t.Fatal(err)
 	}
