@@ -192,7 +192,8 @@ func (c *recovering) obstacle(ctx context.Context, r *recovery.Recovery) error {
 			"If it comes from a backup, add " + askNext)
 	}
 	if me, err := c.Core.Me(ctx); err == nil && !catalog.MayOverride(me) { // a cluster may need no key
-		return errors.New("put a key with the role box_office into " + cli.KeyVariable + ": it must sell seats again")
+		return errors.New("put a key with the roles box_office and planner into " + cli.KeyVariable +
+			": it must sell seats again at their old prices")
 	}
 	return nil
 }

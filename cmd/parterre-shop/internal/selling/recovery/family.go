@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/barcodes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
@@ -267,39 +266,15 @@ func (f *lostFamily) knownType(key string) string {
 
 // release releases the hold that the lost order was, and if it evicts, all holds on the lost places.
 func (f *lostFamily) release(ctx context.Context, missing []*copied, evicts bool) error {
-	if err := f.releaseHold(ctx, &client.Hold{Hold: f.root, Buyer: f.payer.ID}); err != nil || !evicts {
+	if err := f.releaseHold(ctx, f.event, &client.Hold{Hold: f.root, Buyer: f.payer.ID}); err != nil || !evicts {
 		return err
 	}
 	for _, t := range missing {
-		query := client.ListQuery{Seat: t.Seat + t.Table + t.Area}
-		for h, err := range f.sale.Core.AllHolds(ctx, f.event, query, client.Strong()) {
-			if err == nil {
-				err = f.releaseHold(ctx, h)
-			}
-			if err != nil {
-				return err
-			}
+		if err := f.releaseHoldsOn(ctx, f.event, t.Seat+t.Table+t.Area); err != nil {
+			return err
 		}
 	}
 	return nil
-}
-
-func (f *lostFamily) releaseHold(ctx context.Context, h *client.Hold) error {
-	err := f.sale.Core.Release(ctx, f.event, h.Hold)
-	if client.CodeOf(err) == client.CodeInGroup {
-		err = fmt.Errorf("the hold %s of a group has its seats: release that, or wait until it expires", h.Hold)
-		p, _ := f.sale.Find(ctx, h.Buyer) // without lines of its own, that error stays
-		for _, l := range p.Lines {
-			if !l.IsNew && l.Season.Hold != "" && slices.Contains(l.Parts(), sale.Part{Event: f.event, Hold: h.Hold}) {
-				group, _, _ := strings.Cut(l.Event, ":")
-				err = f.sale.Core.ReleaseGroup(ctx, group, l.Season.Hold)
-			}
-		}
-	}
-	if sale.IsRefusal(err) { // it has ended, or is an order
-		return nil
-	}
-	return err
 }
 
 // split gives tickets to their owners, and new codes to those whose codes have ended.

@@ -111,7 +111,7 @@ func (r *Recovery) CarryOut(ctx context.Context) error {
 		}
 	}
 	err := inTurn(ctx, r.restorePurchases, r.restoreMoney, r.countInvoices, r.repair.AdoptPayments, r.voidRevived,
-		r.repairCluster, r.endStaleOffers, r.repair.CheckReservations, r.rejoinCluster)
+		r.repairCluster, r.endStaleOffers, r.repair.CheckReservations, r.keepReservations, r.rejoinCluster)
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,13 @@ func (d *disaster) reserves(id string, seats int) *saletest.Counter {
 	return d.Reserved(d.T, id, saletest.BestOf(shoptest.Event, seats))
 }
 
+// loseCluster restores the cluster from its backup, and recovers the shop.
+func (d *disaster) loseCluster() {
+	d.storm().Copy()
+	d.restoreCluster()
+	d.recover(recovery.ErrOlderCluster)
+}
+
 // keepsReserved checks the places of reservations after the shop's start.
 func (d *disaster) keepsReserved(want map[*saletest.Counter][]string) {
 	d.T.Helper()
@@ -35,17 +42,48 @@ func TestReservationsOutliveAnOlderCluster(t *testing.T) {
 	d.backUpCluster()
 	paid, unpaid, later := split.SplitsOff(2).PaysCash(), shrunk.SplitsOff(1), d.reserves("later", 2)
 	want := map[*saletest.Counter][]string{split: split.Kept(), shrunk: shrunk.Kept(), later: later.Kept()}
-	want[shrunk] = slices.Concat(unpaid.Kept(), want[shrunk]) // the older hold has all three seats
-	must(t, unpaid.Release(t.Context(), unpaid.ID, nil))
-	d.storm().Copy()
-	d.restoreCluster()
-	d.recover(recovery.ErrOlderCluster)
+	want[unpaid] = unpaid.Kept() // the older hold of shrunk has this seat, too
+	d.loseCluster()
 	d.keepsReserved(want)
 	d.Finish(t, paid.ID)
 	paid.Has("", 0)
 	if tickets := d.TicketsOf(t, paid.ID); len(tickets) != 2 || !d.isValid(tickets[0]) {
 		t.Errorf("the paid seats have %+v", tickets)
 	}
+}
+
+func TestAReservationComesBeforeAHoldThatARestoreRevives(t *testing.T) {
+	d := newDisaster(t)
+	earlier := d.reserves("earlier", 2)
+	seats := earlier.Kept()
+	d.backUpCluster()
+	must(t, earlier.Release(t.Context(), earlier.ID, nil))
+	later := d.reserves("later", 2)
+	if got := later.Kept(); !slices.Equal(got, seats) {
+		t.Fatalf("the test needs %q reserved again, not %q", seats, got)
+	}
+	d.loseCluster()
+	d.keepsReserved(map[*saletest.Counter][]string{later: seats})
+}
+
+func TestAReservationComesBeforeTheFirstBuyerAfterARestore(t *testing.T) {
+	d := newDisaster(t)
+	d.backUpCluster()
+	later := d.reserves("later", 2)
+	seats := later.Kept()
+	d.loseCluster()
+	d.StaffCart(t, "first", saletest.BestOf(shoptest.Event, 2)).PaysCash()
+	d.keepsReserved(map[*saletest.Counter][]string{later: seats})
+}
+
+func TestAReservationDoesNotGetItsSeatsFromBeforeARestore(t *testing.T) {
+	d := newDisaster(t)
+	shrunk := d.reserves("shrunk", 3)
+	d.backUpCluster()
+	must(t, shrunk.ReleaseSome(t.Context(), shrunk.ID, shrunk.Now().Version(), saletest.FirstTicks(shrunk.Now(), 1)))
+	seats := shrunk.Kept()
+	d.loseCluster()
+	d.keepsReserved(map[*saletest.Counter][]string{shrunk: seats})
 }
 
 func TestReservationsOutliveAnOlderDatabase(t *testing.T) {

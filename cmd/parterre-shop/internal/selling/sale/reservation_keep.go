@@ -153,7 +153,7 @@ func (s *Sale) holdAgain(ctx context.Context, p *Purchase, l *Line, part *Part) 
 	if isFound, err := s.findHold(ctx, p, l, part); err != nil || isFound {
 		return err
 	}
-	places := l.heldPlaces()
+	places := l.HeldPlaces()
 	if l.IsSeason() {
 		places = p.Bill.pricedAt(part.Event, places)
 	}
@@ -168,8 +168,8 @@ func (s *Sale) holdAgain(ctx context.Context, p *Purchase, l *Line, part *Part) 
 	return err
 }
 
-// heldPlaces returns the places that each hold of a line has.
-func (l *Line) heldPlaces() []client.Place { return merged(slices.Concat(l.Places, l.Season.Dropped)) }
+// HeldPlaces returns the places that each hold of a line has.
+func (l *Line) HeldPlaces() []client.Place { return merged(slices.Concat(l.Places, l.Season.Dropped)) }
 
 // pricedAt returns the places of a season with their prices at one of its events, where a place may be in another
 // category.
@@ -196,7 +196,7 @@ func (s *Sale) findHold(ctx context.Context, p *Purchase, l *Line, part *Part) (
 		if err != nil {
 			return false, err
 		}
-		if isHeld(h, buyer) && l.hasPlacesOf(h) && !slices.Contains(p.Parts(), Part{part.Event, h.Hold}) {
+		if isHeld(h, buyer) && l.HasPlacesOf(h) && !slices.Contains(p.Parts(), Part{part.Event, h.Hold}) {
 			part.Hold = h.Hold
 			return true, nil
 		}
@@ -204,8 +204,9 @@ func (s *Sale) findHold(ctx context.Context, p *Purchase, l *Line, part *Part) (
 	return false, nil
 }
 
-func (l *Line) hasPlacesOf(h *client.Hold) bool {
-	return samePlaces(labels(h.Places), labels(l.heldPlaces()))
+// HasPlacesOf reports whether a hold has exactly the places of the line.
+func (l *Line) HasPlacesOf(h *client.Hold) bool {
+	return samePlaces(labels(h.Places), labels(l.HeldPlaces()))
 }
 
 // extendReserved extends the holds of a reservation.

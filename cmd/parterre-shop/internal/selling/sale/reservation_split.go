@@ -211,7 +211,7 @@ func (s *Sale) shrinkLine(ctx context.Context, l *Line, gone []client.Place, key
 		if IsRefusal(err) { // the step Hold takes the other places again
 			continue
 		}
-		if err == nil && !l.hasPlacesOf(h) {
+		if err == nil && !l.HasPlacesOf(h) {
 			_, err = s.Core.Change(ctx, part.Event, part.Hold, change, client.WithKey(key+"/"+part.Hold))
 		}
 		if isHopeless(err) && l.IsSeason() {

@@ -1,0 +1,113 @@
+package recovery
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+// keepReservations gives an older cluster the holds of all reservations, before a shop can sell their seats. It frees
+// all seats first, since the older hold of one reservation may have the seats of another.
+func (r *Recovery) keepReservations(ctx context.Context) error {
+	if !r.IsClusterOlder {
+		return nil
+	}
+	ids, err := r.sale.ReservationIDs(ctx, "", "", math.MaxInt32)
+	if err != nil {
+		return err
+	}
+	for _, id := range ids {
+		if err := r.freeReservedSeats(ctx, id); err != nil {
+			return fmt.Errorf("reservation %s: %w", id, err)
+		}
+	}
+	for _, id := range ids {
+		r.sale.Queue().Run(ctx, id)
+	}
+	return ctx.Err()
+}
+
+// freeReservedSeats releases the holds that a restore has brought back on the seats of a reservation.
+func (r *Recovery) freeReservedSeats(ctx context.Context, id string) error {
+	p, err := r.sale.Find(ctx, id)
+	if err != nil {
+		return err
+	}
+	for _, l := range p.Lines {
+		if l.IsNew {
+			continue
+		}
+		for _, part := range l.Parts() {
+			if err := r.freeSeatsOf(ctx, l, part); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// freeSeatsOf frees the seats of a line at one event, if the cluster lacks its hold there, or has it with earlier seats.
+// With an older database, the cluster's seats may be the later ones, so the hold stays.
+func (r *Recovery) freeSeatsOf(ctx context.Context, l *sale.Line, part sale.Part) error {
+	h, err := r.sale.Core.GetHold(ctx, part.Event, part.Hold)
+	switch {
+	case client.CodeOf(err) == client.CodeUnknownHold:
+	case sale.IsRefusal(err): // the cluster has seen it end, so other holds on its seats are newer
+		return nil
+	case err != nil:
+		return err
+	case l.HasPlacesOf(h) || r.IsDatabaseOlder():
+		return nil
+	default:
+		if err := r.releaseHold(ctx, part.Event, h); err != nil {
+			return err
+		}
+	}
+	for _, place := range l.HeldPlaces() {
+		if place.Area != "" {
+			continue
+		}
+		err := r.releaseHoldsOn(ctx, part.Event, place.Seat+place.Table)
+		if err != nil && !sale.IsRefusal(err) { // the event's older chart may lack the seat
+			return err
+		}
+	}
+	return nil
+}
+
+// releaseHoldsOn releases all holds that have a seat, a table, or places of an area.
+func (r *Recovery) releaseHoldsOn(ctx context.Context, event, place string) error {
+	for h, err := range r.sale.Core.AllHolds(ctx, event, client.ListQuery{Seat: place}, client.Strong()) {
+		if err == nil {
+			err = r.releaseHold(ctx, event, h)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// releaseHold releases a hold, with its whole group if it belongs to a subscription in one of the shop's carts.
+func (r *Recovery) releaseHold(ctx context.Context, event string, h *client.Hold) error {
+	err := r.sale.Core.Release(ctx, event, h.Hold)
+	if client.CodeOf(err) == client.CodeInGroup {
+		err = fmt.Errorf("the hold %s of a group has its seats: release that, or wait until it expires", h.Hold)
+		p, _ := r.sale.Find(ctx, h.Buyer) // without lines of its own, that error stays
+		for _, l := range p.Lines {
+			if !l.IsNew && l.Season.Hold != "" && slices.Contains(l.Parts(), sale.Part{Event: event, Hold: h.Hold}) {
+				group, _, _ := strings.Cut(l.Event, ":")
+				err = r.sale.Core.ReleaseGroup(ctx, group, l.Season.Hold)
+			}
+		}
+	}
+	if sale.IsRefusal(err) { // it has ended, or is an order
+		return nil
+	}
+	return err
+}
