@@ -13,7 +13,7 @@ import (
 func (r *reader) readCustomer() {
 	who := &r.row.Customer
 	person, company := r.personsName(), r.name(Company)
-	who.Name, who.Mail, who.Number = cmp.Or(person, company), r.mail(), r.number(Number)
+	who.Name, who.Mail, who.Number = cmp.Or(person, company), r.mail(), r.customerNumber()
 	if who.Name == "" && who.Mail == "" {
 		if r.table.kind == Customers {
 			r.fail(errNoCustomer)
@@ -30,6 +30,15 @@ func (r *reader) readCustomer() {
 	who.Phone, who.Note = strings.Join(r.phones(), ", "), strings.Join(r.all(Note), "\n")
 	r.readConsent()
 	r.fail(who.Check())
+}
+
+// customerNumber returns the customer's number. Programs write 0 for a customer who has none.
+func (r *reader) customerNumber() string {
+	number := r.number(Number)
+	if strings.Trim(number, "#0 ") == "" {
+		return ""
+	}
+	return number
 }
 
 // all returns the different values with a meaning.

@@ -121,8 +121,8 @@ func (r *reader) read(record bankfile.Record) *Row {
 	case Cards:
 		r.readCard()
 	}
-	if misplaced != nil { // another column's value must not make the row count as refunded or expired
-		row.Status, row.Expires = "", time.Time{}
+	if misplaced != nil { // another column's value must not make the row count as refunded, expired or unsubscribed
+		row.Status, row.Expires, row.Customer.Refused = "", time.Time{}, 0
 		row.IsMisplaced, row.PossibleOrders = true, r.possibleOrders()
 	}
 	return row
@@ -199,7 +199,7 @@ func (r *reader) readTickets() {
 	r.readQuantity()
 	r.readMoney()
 	r.readBarcodes()
-	if r.day(ReservedUntil) != "" && (!isPaid(row.Status) || hasRemark(row.Status)) { // paid rows may keep their deadline
+	if r.day(ReservedUntil) != "" && !IsPaidStatus(row.Status) { // paid rows may keep their deadline
 		row.ReservedUntil = r.end(ReservedUntil).UnixMilli()
 	}
 }

@@ -40,6 +40,9 @@ func IsValidStatus(text string) (counts, isKnown bool) {
 // IsReservedStatus reports whether a status says that tickets are reserved, and not paid yet.
 func IsReservedStatus(text string) bool { return isReserved(text) && !hasRemark(text) }
 
+// IsPaidStatus reports whether a status says that a row is paid.
+func IsPaidStatus(text string) bool { return isPaid(text) && !hasRemark(text) }
+
 // hasRemark reports whether a word comes with something that may reverse it, as "paid (refunded)" does.
 func hasRemark(cell string) bool { return strings.ContainsAny(cell, "([?") }
 

@@ -122,7 +122,7 @@ func (g *grouping) priceOf(row *movefile.Row, r *reading) (total, reserveUntil i
 		err = i18n.NewText("This reservation has no deadline. Give it one in a column “Reserved until”.")
 	case row.Price != "":
 		total, err = g.Choices.layout().Amount(row.Price, e.Currency)
-	case r.subscription == nil:
+	case r.subscription == nil || movefile.IsPaidStatus(row.Status):
 		err = i18n.NewText("The price is missing. A free ticket needs the price 0.")
 	case g.ReserveUntil.IsZero():
 		err = i18n.NewText("This subscription has no price. If it is not paid yet, press “Change the columns”, " +

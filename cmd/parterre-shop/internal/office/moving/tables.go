@@ -72,8 +72,12 @@ func (m *Mover) Drop(ctx context.Context, d *Draft) error {
 	return m.change(ctx, d, func() error { return m.Sale.Store.ExecTx(`delete from move_drafts where draft = $1`, d.ID) })
 }
 
-// DropAll deletes the drafts of all users, since any of them may name a customer whose record is being deleted.
-func (m *Mover) DropAll() error { return m.Sale.Store.ExecTx(`delete from move_drafts`) }
+// DropFiles deletes the drafts of all users that have a file, since it may name a customer whose record is being
+// deleted. A draft that takes an import back names nobody, and goes on.
+func (m *Mover) DropFiles() error {
+	return m.Sale.Store.ExecTx(`delete from move_drafts
+		where (select count(*) from move_parts p where p.draft = move_drafts.draft and p.part = $1) > 0`, filePart)
+}
 
 // ForgetDrafts deletes expired drafts every few minutes, until ctx ends.
 func ForgetDrafts(ctx context.Context, db *store.Store, log *slog.Logger) {

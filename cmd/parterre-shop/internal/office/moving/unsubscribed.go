@@ -31,10 +31,11 @@ func (u *unsubscribed) addAsWritten(c customers.Entry) {
 	}
 }
 
-// addMailsOf adds the emails that other rows have for the customers who have said no.
+// addMailsOf adds the emails that other rows have for the customers who have said no. A row with an error may
+// have another customer's number.
 func (u *unsubscribed) addMailsOf(items []*item) {
 	for _, it := range items {
-		if c := it.Customer; c != nil && c.Mail != "" {
+		if c := it.Customer; c != nil && c.Mail != "" && it.State != Failed {
 			u.add(customers.Entry{Details: c.Details, Refused: max(c.Refused, u.times[c.Key()])})
 		}
 	}

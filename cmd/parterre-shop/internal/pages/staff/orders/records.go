@@ -101,7 +101,7 @@ func deleteRecord(v *desk.Visit, p *customerPage) error {
 			v.T("If the customer wants to be erased from the orders, too, do not delete the record here. Ask your operator "+
 				"to run: %s", "parterre-shop erase "+who))
 	}
-	if err := v.Mover.DropAll(); err != nil {
+	if err := v.Mover.DropFiles(); err != nil {
 		return err
 	}
 	if err := v.Customers.Delete(p.Record); err != nil {

@@ -61,9 +61,22 @@ func (v *visit) enter(text string) error {
 		return err
 	}
 	if c.IsForTill && text[0] != '#' { // an old barcode or a telephone number may equal a stranger's card
+		if err := v.refuseOldOrderNumber(text); err != nil {
+			return err
+		}
 		return v.lookUp(text, desk.Invalid("“%s” is no ticket or customer. If it is a gift card, type # before it.", text))
 	}
 	return v.change(func() error { return v.redeem(c) })
+}
+
+// refuseOldOrderNumber returns an error if the code of a gift card is also the number of an imported order.
+func (v *visit) refuseOldOrderNumber(code string) error {
+	p, err := v.Sale.FindByOldNumber(v.R.Context(), code)
+	if p == nil || err != nil {
+		return err
+	}
+	return desk.Invalid(
+		"“%s” is both a gift card and an order. For the card, type # before it. For the order, search under Orders.", code)
 }
 
 // lookUp lists the customers that a text finds, or else leads to its orders. If there are none, it returns notFound.

@@ -71,3 +71,15 @@ func TestMoveOutMarksACardOnAnUnpaidInvoice(t *testing.T) {
 		t.Errorf("the file has %q", rows)
 	}
 }
+
+func TestTheTillRefusesANumberThatIsBothACardAndAnOldOrder(t *testing.T) {
+	h := openNewHome(t)
+	h.PutEvent(t, "show", nil)
+	h.MovesIn("tickets", "Order;Date;Seat;Price\n1042;1.3.2090;A-1-1;70\n")
+	h.MovesIn("cards", "Code;Balance\n1042;7.77\n")
+	h.PlainBrowser.HoldsAt("show", "1")
+	h.Fill("Scan or type", "1042")
+	h.PressRefused("Enter", http.StatusUnprocessableEntity, "is both a gift card and an order")
+	h.Enters("#1042")
+	h.has(0, "codes where balance = 777")
+}

@@ -81,6 +81,18 @@ func TestMoveInStoresEachNoToNewsletters(t *testing.T) {
 	h.has(0, "consents where given > ended")
 }
 
+func TestMoveInUnsubscribesNobodyByARowThatIsMisread(t *testing.T) {
+	h := openNewHome(t)
+	h.MovesIn("customers", `Customer number,Email,Address,Newsletter,Unsubscribed
+1,good@buyer.test,Quay 4,yes,
+2,shifted@buyer.test,Quay 1, Town,yes,no
+9,ida@buyer.test,Quay 2,no,
+9,hans@buyer.test,Quay 3,yes,
+`)
+	h.Reads("New 1", "With errors 3")
+	h.has(1, "consents where ended > given") // only Ida has said no
+}
+
 func TestMoveInASubscribersCardOpensEachEveningOnce(t *testing.T) {
 	const card = "abo/Zy-17"
 	h := openNewHome(t)

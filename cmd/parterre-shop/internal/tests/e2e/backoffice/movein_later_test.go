@@ -129,6 +129,21 @@ func TestMoveInFilesGoWithADeletedRecord(t *testing.T) {
 	h.has(0, "move_parts")
 }
 
+func TestMoveInTakingBackOutlastsADeletedRecord(t *testing.T) {
+	h := openNewHome(t)
+	h.MovesIn("tickets", numberedTicket)
+	h.TakesImportBack()
+	report := h.At.RequestURI()
+	h.MovesIn("customers", "Name\nAnna\n")
+	records, err := h.DB.Texts(t.Context(), `select customer from customers`)
+	e2e.Succeeds(t, err)
+	h.Open("/staff/customers/" + records[0])
+	h.Press("Delete this record")
+	h.Press("Yes, delete the record")
+	h.Open(report)
+	h.Reads("Taken back 1")
+}
+
 func TestMoveInKnowsTheShopsOwnOrdersWithoutTheirColumns(t *testing.T) {
 	h := openHomeWithFloor(t)
 	h.Reads("Settle unpaid orders first")

@@ -38,6 +38,16 @@ func TestMoveInGivesNoTicketsAwayByACollectiveNumber(t *testing.T) {
 	h.hasOrdersTo("dora@buyer.test", 0)
 }
 
+func TestMoveInTakesTheCustomerNumberZeroForNone(t *testing.T) {
+	h := openNewHome(t)
+	h.PreviewsFile("tickets", `Order,Date,Seat,Price,Customer number,Name,Email
+17,1.3.2090,A-1-1,9,0,Anna Amsel,
+17,2.3.2090,A-1-1,9,0,Ben Buche,ben@buyer.test
+18,1.3.2090,A-1-2,9,0,,
+`)
+	h.Reads("New 1 Already here 0 Left out 0 With errors 1", "Row 2 has the same order with another customer")
+}
+
 func TestMoveInFindsOrdersWhoseEmailIsTickedLater(t *testing.T) {
 	h := openNewHome(t)
 	h.MovesIn("tickets", hotelGuests(7, ""))

@@ -76,6 +76,16 @@ Emil;1.3.2090;A-1-5;10;refunded;1.1.2090
 	h.Reads("Left out 0 With errors 1", "has a price and a deadline")
 }
 
+func TestMoveInReservesNoSubscriptionThatIsPaid(t *testing.T) {
+	h := openNewHome(t)
+	h.Subscription("", "Spring", "0", "a", "b", "c")
+	h.PreviewsFile("tickets", "Name;Subscription;Seat;Price;Status\nAnna;Spring;A-1-1;;paid\nBen;Spring;A-1-2;90;paid\n")
+	h.Press("Change the columns")
+	h.Fill("Reserve unpaid subscriptions until", "31 January 2090")
+	h.WorksUntil("Show the preview", "A free ticket needs the price 0")
+	h.Reads("New 1", "With errors 1")
+}
+
 func TestMoveInAnEmailThatCameAfterTheTickets(t *testing.T) {
 	h := openNewHome(t)
 	h.Subscription("", "Spring", "0", "a", "b", "c")
