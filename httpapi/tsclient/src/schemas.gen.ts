@@ -1372,9 +1372,9 @@ export type RoomSettings = {
   allotments?: string[] | null;
   /** random: visitors who joined before opens_at are ordered by a draw, and later visitors queue behind them; fifo: first come, first served; open: no pass is needed; closed: no visitor is admitted. */
   mode?: "random" | "fifo" | "open" | "closed";
-  /** When visitors can start to join; null = at once. Visitors who join before opens_at are ordered by the draw. */
+  /** When the queue begins; null = at once. Visitors can join earlier, and have the state before until then. In mode fifo, a draw orders those early visitors at this time. */
   prequeue_opens_at?: string | null;
-  /** The time of the draw and the first calls; null = at once. */
+  /** The time of the first calls, and in mode random of the draw; null = at once. */
   opens_at?: string | null;
   /** The maximum of visitors inside, including called visitors who have not entered yet. Default: 500. */
   max_inside?: number | null;
