@@ -145,7 +145,7 @@ func (c *recovering) recover(ctx context.Context) error {
 	}
 	open, err := shop.Sale.CountCases(ctx)
 	fmt.Fprintf(c.out, "Done. Back the database up, and start the shops. Items for staff under Finance, Open items: %d.\n",
-		open[sale.CaseRestored]+open[sale.CaseUnknown])
+		open[sale.CaseRestored]+open[sale.CaseUnknown]+open[sale.CaseUnreserved])
 	return err
 }
 

@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -27,9 +28,11 @@ func (r *Recovery) keepReservations(ctx context.Context) error {
 		}
 	}
 	for _, id := range ids {
-		r.sale.Queue().Run(ctx, id)
+		if err := r.repair.HoldReserved(ctx, id); err != nil {
+			return fmt.Errorf("reservation %s: %w", id, err)
+		}
 	}
-	return ctx.Err()
+	return nil
 }
 
 // freeReservedSeats releases the holds that a restore has brought back on the seats of a reservation.
@@ -65,19 +68,27 @@ func (r *Recovery) freeSeatsOf(ctx context.Context, l *sale.Line, part sale.Part
 		return nil
 	default:
 		if err := r.releaseHold(ctx, part.Event, h); err != nil {
-			return err
+			return unlessTaken(err)
 		}
 	}
 	for _, place := range l.HeldPlaces() {
 		if place.Area != "" {
 			continue
 		}
-		err := r.releaseHoldsOn(ctx, part.Event, place.Seat+place.Table)
-		if err != nil && !sale.IsRefusal(err) { // the event's older chart may lack the seat
-			return err
+		if err := r.releaseHoldsOn(ctx, part.Event, place.Seat+place.Table); err != nil {
+			return unlessTaken(err)
 		}
 	}
 	return nil
+}
+
+// unlessTaken returns an error unless it says that a seat cannot be had, as when the event's older chart lacks it. Such
+// a seat must not stop the recovery: its reservation becomes an open item.
+func unlessTaken(err error) error {
+	if sale.IsRefusal(err) || errors.Is(err, errUnknownGroup) {
+		return nil
+	}
+	return err
 }
 
 // releaseHoldsOn releases all holds that have a seat, a table, or places of an area.
@@ -93,11 +104,13 @@ func (r *Recovery) releaseHoldsOn(ctx context.Context, event, place string) erro
 	return nil
 }
 
+var errUnknownGroup = errors.New("it belongs to a group's hold that no cart has: wait until it expires")
+
 // releaseHold releases a hold, with its whole group if it belongs to a subscription in one of the shop's carts.
 func (r *Recovery) releaseHold(ctx context.Context, event string, h *client.Hold) error {
 	err := r.sale.Core.Release(ctx, event, h.Hold)
 	if client.CodeOf(err) == client.CodeInGroup {
-		err = fmt.Errorf("the hold %s of a group has its seats: release that, or wait until it expires", h.Hold)
+		err = fmt.Errorf("the hold %s has its seats, and %w", h.Hold, errUnknownGroup)
 		p, _ := r.sale.Find(ctx, h.Buyer) // without lines of its own, that error stays
 		for _, l := range p.Lines {
 			if !l.IsNew && l.Season.Hold != "" && slices.Contains(l.Parts(), sale.Part{Event: event, Hold: h.Hold}) {

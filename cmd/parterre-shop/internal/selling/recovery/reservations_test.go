@@ -1,7 +1,10 @@
 package recovery_test
 
 import (
+	"net/http"
+	"net/http/httptest"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/recovery"
@@ -27,7 +30,7 @@ func (d *disaster) keepsReserved(want map[*saletest.Counter][]string) {
 	for c, places := range want {
 		c.Sale = d.Sale
 		c.Queue().Run(d.T.Context(), c.ID)
-		if got := c.Kept(); !slices.Equal(got, places) || c.Now().PlaceCount() != len(places) {
+		if got := c.Kept(); !slices.Equal(got, places) || c.Now().PlaceCount()*len(c.Now().Events()) != len(places) {
 			d.T.Errorf("%s has %q, want %q", c.ID, got, places)
 		}
 		c.PaysCash().Has("", 0)
@@ -84,6 +87,63 @@ func TestAReservationDoesNotGetItsSeatsFromBeforeARestore(t *testing.T) {
 	seats := shrunk.Kept()
 	d.loseCluster()
 	d.keepsReserved(map[*saletest.Counter][]string{shrunk: seats})
+}
+
+func (d *disaster) reservesSubscription(id string) *saletest.Counter {
+	return d.Reserved(d.T, id, &sale.Line{ID: "season", Event: shoptest.Season[0], Choice: saletest.NewSeason("").Request.Choice})
+}
+
+func TestAReservedSubscriptionComesBeforeARevivedSubscription(t *testing.T) {
+	d := newDisaster(t)
+	earlier := d.reservesSubscription("earlier")
+	seats := earlier.Kept()
+	d.backUpCluster()
+	must(t, earlier.Release(t.Context(), earlier.ID, nil))
+	later := d.reservesSubscription("later")
+	if got := later.Kept(); !slices.Equal(got, seats) {
+		t.Fatalf("the test needs %q reserved again, not %q", seats, got)
+	}
+	d.loseCluster()
+	d.keepsReserved(map[*saletest.Counter][]string{later: seats})
+}
+
+func TestAGroupsHoldThatNoCartHasDoesNotStopARecovery(t *testing.T) {
+	d := newDisaster(t)
+	c := d.reservesSubscription("season")
+	d.backUpCluster()
+	c.LosesHolds()
+	c.TriesAgain() // it is now held date by date
+	d.loseCluster()
+	c.Sale = d.Sale
+	c.Has("unreserved 0", 0)
+}
+
+// refusesHolds is a network on which each request for a hold is forbidden.
+type refusesHolds struct{}
+
+func (refusesHolds) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.Method != http.MethodPost || !strings.HasSuffix(r.URL.Path, "/holds") {
+		return http.DefaultTransport.RoundTrip(r)
+	}
+	answer := httptest.NewRecorder()
+	answer.WriteHeader(http.StatusForbidden)
+	return answer.Result(), nil
+}
+
+func TestARecoveryIsUnfinishedWhileAReservationLacksItsHold(t *testing.T) {
+	d := newDisaster(t)
+	d.backUpCluster()
+	later := d.reserves("later", 2)
+	seats := later.Kept()
+	d.storm().Copy()
+	d.restoreCluster()
+	r, err := recovery.Plan(t.Context(), d.NewShop(t, refusesHolds{}))
+	must(t, err)
+	if err := r.CarryOut(t.Context()); err == nil || !strings.Contains(err.Error(), "reservation later") {
+		t.Fatalf("the recovery ends with %v", err)
+	}
+	d.recover(recovery.ErrRecovering)
+	d.keepsReserved(map[*saletest.Counter][]string{later: seats})
 }
 
 func TestReservationsOutliveAnOlderDatabase(t *testing.T) {

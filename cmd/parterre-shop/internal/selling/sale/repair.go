@@ -3,6 +3,7 @@ package sale
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
@@ -66,6 +67,16 @@ func (r *Repair) End() error { return r.sale.Store.ExecTx(`update shop set recov
 func (r *Repair) CheckReservations(context.Context) error {
 	return r.sale.Store.ExecTx(`update purchases as p set step = $2, due = $3, busy = 0, version = version + 1
 		where `+IsReservedSQL+` and step = $1`, Cart, Hold, jobs.Now())
+}
+
+// HoldReserved lets a reservation that is due take its lost places again. If others have them, staff get an open item.
+func (r *Repair) HoldReserved(ctx context.Context, id string) error {
+	r.sale.Queue().Run(ctx, id)
+	p, err := r.sale.Find(ctx, id)
+	if err == nil && p.IsReserved() && (p.isRetried || p.Busy) {
+		return errors.New("its seats could not be held, and the log says why")
+	}
+	return err
 }
 
 // TellOfReservations tells staff that a backup lacks the newest reservations. Nothing shows whether there were any.
