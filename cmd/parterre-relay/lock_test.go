@@ -34,25 +34,43 @@ func (h *heard) has(message string) bool {
 	return found
 }
 
+const (
+	sends = "this relay sends the webhooks"
+	waits = "another relay sends the webhooks; this one takes over when that one ends"
+)
+
+// startHeardSender runs a sender without endpoints until the test ends, and returns its log.
+func startHeardSender(t *testing.T, dsn string) *heard {
+	db, err := salesdb.OpenPostgres(dsn)
+	if err != nil {
+		t.Fatal(err)
+	}
+	log := &heard{Handler: slog.DiscardHandler}
+	var sending sync.WaitGroup
+	sending.Go(func() {
+		webhook.NewSender(&webhook.Config{}, db, slog.New(log), prometheus.NewRegistry()).Run(t.Context())
+	})
+	t.Cleanup(func() {
+		sending.Wait()
+		_ = db.Close()
+	})
+	return log
+}
+
+func TestARelayThatVanishesRightAfterItHasTheLockSendsNothing(t *testing.T) {
+	t.Parallel()
+	network := pgtest.Before(t, pgtest.Database(t))
+	network.VanishBefore("select endpoint from webhook_endpoints")
+	log := startHeardSender(t, network.DSN())
+	await(t, "the relay reads the endpoints", network.IsGone)
+	network.Reset()
+	if log.has(sends) {
+		t.Error("the relay claims to send before it has renewed its lock")
+	}
+}
+
 func TestAnotherRelayTakesOverFromOneThatVanishes(t *testing.T) {
 	t.Parallel()
-	const (
-		sends = "this relay sends the webhooks"
-		waits = "another relay sends the webhooks; this one takes over when that one ends"
-	)
-	start := func(t *testing.T, dsn string) *heard {
-		db, err := salesdb.OpenPostgres(dsn)
-		if err != nil {
-			t.Fatal(err)
-		}
-		log := &heard{Handler: slog.DiscardHandler}
-		var sending sync.WaitGroup
-		sending.Go(func() {
-			webhook.NewSender(&webhook.Config{}, db, slog.New(log), prometheus.NewRegistry()).Run(t.Context())
-		})
-		t.Cleanup(func() { sending.Wait(); _ = db.Close() })
-		return log
-	}
 	for name, pooled := range map[string]bool{"direct": false, "pooled": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -61,9 +79,9 @@ func TestAnotherRelayTakesOverFromOneThatVanishes(t *testing.T) {
 				dsn = pgtest.Pooler(t, dsn)
 			}
 			network := pgtest.Before(t, dsn)
-			first := start(t, network.DSN())
+			first := startHeardSender(t, network.DSN())
 			await(t, "the first relay sends", func() bool { return first.has(sends) })
-			second := start(t, dsn)
+			second := startHeardSender(t, dsn)
 			await(t, "the second relay waits", func() bool { return second.has(waits) })
 			if second.has(sends) {
 				t.Fatal("both relays send")

@@ -28,7 +28,6 @@ func (s *Sender) awaitLock(ctx context.Context) (*sql.Tx, error) {
 		case err != nil:
 			return nil, err
 		case lock != nil:
-			s.log.Info("this relay sends the webhooks")
 			return lock, nil
 		case !waited:
 			s.log.Info("another relay sends the webhooks; this one takes over when that one ends")

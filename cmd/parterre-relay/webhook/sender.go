@@ -98,6 +98,10 @@ func (s *Sender) runAlone(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := renew(ctx, lock); err != nil { // reading the endpoints may have taken longer than the lock lasts
+		return fmt.Errorf("the lock is lost: %w", err)
+	}
+	s.log.Info("this relay sends the webhooks")
 	defer s.backlogMessages.Reset() // only the relay that sends has current figures
 	defer s.backlogSeconds.Reset()
 	defer s.copyLag.Reset()
