@@ -36,6 +36,7 @@ func (h *heard) has(message string) bool {
 
 const (
 	sends = "this relay sends the webhooks"
+	stops = "this relay stops sending the webhooks"
 	waits = "another relay sends the webhooks; this one takes over when that one ends"
 )
 
@@ -57,16 +58,38 @@ func startHeardSender(t *testing.T, dsn string) *heard {
 	return log
 }
 
-func TestARelayThatVanishesRightAfterItHasTheLockSendsNothing(t *testing.T) {
+func TestARelayThatLosesTheLockWhileItReadsTheEndpointsSendsNothing(t *testing.T) {
 	t.Parallel()
-	network := pgtest.Before(t, pgtest.Database(t))
-	network.VanishBefore("select endpoint from webhook_endpoints")
-	log := startHeardSender(t, network.DSN())
-	await(t, "the relay reads the endpoints", network.IsGone)
-	network.Reset()
-	if log.has(sends) {
-		t.Error("the relay claims to send before it has renewed its lock")
+	ctx, dsn := t.Context(), pgtest.Database(t)
+	db, err := salesdb.OpenPostgres(dsn)
+	if err != nil {
+		t.Fatal(err)
 	}
+	defer func() { _ = db.Close() }()
+	if err := salesdb.Migrate(ctx, db); err != nil {
+		t.Fatal(err)
+	}
+	blocking, err := db.BeginTx(ctx, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = blocking.Rollback() }()
+	_, err = blocking.Exec(`set local idle_in_transaction_session_timeout = 0; lock table webhook_endpoints`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	log := startHeardSender(t, dsn)
+	const locks = ` from pg_locks where database = (select oid from pg_database where datname = current_database())`
+	awaitTrue(t, db, `select count(*) > 0`+locks+` and not granted`)
+	awaitTrue(t, db, `select pg_terminate_backend(pid, 60000)`+locks+` and locktype = 'advisory'`)
+	if err := blocking.Rollback(); err != nil {
+		t.Fatal(err)
+	}
+	await(t, "the relay notices", func() bool { return log.has("webhooks wait for the database") })
+	if log.has(stops) {
+		t.Error("the relay has begun to send without its lock")
+	}
+	await(t, "the relay sends with a new lock", func() bool { return log.has(sends) })
 }
 
 func TestAnotherRelayTakesOverFromOneThatVanishes(t *testing.T) {
@@ -90,7 +113,7 @@ func TestAnotherRelayTakesOverFromOneThatVanishes(t *testing.T) {
 			vanished := time.Now()
 			await(t, "the second relay sends", func() bool { return second.has(sends) })
 			t.Logf("it took over after %s", time.Since(vanished).Round(time.Second))
-			if !first.has("this relay stops sending the webhooks") {
+			if !first.has(stops) {
 				t.Error("the first relay has not stopped")
 			}
 		})
