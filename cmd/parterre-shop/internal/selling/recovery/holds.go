@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -104,23 +105,32 @@ func (r *Recovery) releaseHoldsOn(ctx context.Context, event, place string) erro
 	return nil
 }
 
-var errUnknownGroup = errors.New("it belongs to a group's hold that no cart has: wait until it expires")
+var errUnknownGroup = errors.New("it belongs to a group's hold that no cart of this shop has. " +
+	"Have its seller release that hold, or wait until it expires, within a day")
 
 // releaseHold releases a hold, with its whole group if it belongs to a subscription in one of the shop's carts.
 func (r *Recovery) releaseHold(ctx context.Context, event string, h *client.Hold) error {
 	err := r.sale.Core.Release(ctx, event, h.Hold)
 	if client.CodeOf(err) == client.CodeInGroup {
-		err = fmt.Errorf("the hold %s has its seats, and %w", h.Hold, errUnknownGroup)
-		p, _ := r.sale.Find(ctx, h.Buyer) // without lines of its own, that error stays
-		for _, l := range p.Lines {
-			if !l.IsNew && l.Season.Hold != "" && slices.Contains(l.Parts(), sale.Part{Event: event, Hold: h.Hold}) {
-				group, _, _ := strings.Cut(l.Event, ":")
-				err = r.sale.Core.ReleaseGroup(ctx, group, l.Season.Hold)
-			}
-		}
+		err = r.releaseGroupOf(ctx, event, h)
 	}
 	if sale.IsRefusal(err) { // it has ended, or is an order
 		return nil
 	}
 	return err
+}
+
+// releaseGroupOf releases the group's hold that a hold is part of. Only the line of a cart knows that group's id.
+func (r *Recovery) releaseGroupOf(ctx context.Context, event string, h *client.Hold) error {
+	p, err := r.sale.Find(ctx, h.Buyer)
+	if store.Optional(err) != nil {
+		return err
+	}
+	for _, l := range p.Lines {
+		if !l.IsNew && l.Season.Hold != "" && slices.Contains(l.Parts(), sale.Part{Event: event, Hold: h.Hold}) {
+			group, _, _ := strings.Cut(l.Event, ":")
+			return r.sale.Core.ReleaseGroup(ctx, group, l.Season.Hold)
+		}
+	}
+	return fmt.Errorf("the hold %s has its seats, and %w", h.Hold, errUnknownGroup)
 }

@@ -137,13 +137,48 @@ func TestARecoveryIsUnfinishedWhileAReservationLacksItsHold(t *testing.T) {
 	seats := later.Kept()
 	d.storm().Copy()
 	d.restoreCluster()
-	r, err := recovery.Plan(t.Context(), d.NewShop(t, refusesHolds{}))
-	must(t, err)
-	if err := r.CarryOut(t.Context()); err == nil || !strings.Contains(err.Error(), "reservation later") {
-		t.Fatalf("the recovery ends with %v", err)
-	}
+	d.stopsAtReservation("later", refusesHolds{})
 	d.recover(recovery.ErrRecovering)
 	d.keepsReserved(map[*saletest.Counter][]string{later: seats})
+}
+
+// stopsAtReservation checks that a recovery over a network ends with an error that names a reservation.
+func (d *disaster) stopsAtReservation(id string, network http.RoundTripper) {
+	d.T.Helper()
+	r, err := recovery.Plan(d.T.Context(), d.NewShop(d.T, network))
+	must(d.T, err)
+	if err := r.CarryOut(d.T.Context()); err == nil || !strings.Contains(err.Error(), "reservation "+id) {
+		d.T.Fatalf("the recovery ends with %v", err)
+	}
+}
+
+func TestAFaultOfTheDatabaseCostsNoReservationItsSeats(t *testing.T) {
+	for name, statements := range map[string]struct{ breaks, mends string }{
+		"the revived cart cannot be read": {
+			`update purchases set refused = '{' || refused where purchase = 'earlier'`,
+			`update purchases set refused = substr(refused, 2) where purchase = 'earlier'`,
+		},
+		"the reservation cannot be claimed": {
+			`create unique index no_claim on purchases (event) where busy = 1 or purchase = 'earlier'`,
+			`drop index no_claim`,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newDisaster(t)
+			earlier := d.reservesSubscription("earlier")
+			d.backUpCluster()
+			must(t, earlier.Release(t.Context(), earlier.ID, nil))
+			later := d.reservesSubscription("later")
+			seats := later.Kept()
+			d.storm().Copy()
+			d.restoreCluster()
+			must(t, d.DB.ExecTx(statements.breaks))
+			d.stopsAtReservation("later", http.DefaultTransport)
+			must(t, d.DB.ExecTx(statements.mends))
+			d.recover(recovery.ErrRecovering)
+			d.keepsReserved(map[*saletest.Counter][]string{later: seats})
+		})
+	}
 }
 
 func TestReservationsOutliveAnOlderDatabase(t *testing.T) {

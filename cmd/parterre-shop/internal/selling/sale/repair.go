@@ -71,7 +71,9 @@ func (r *Repair) CheckReservations(context.Context) error {
 
 // HoldReserved lets a reservation that is due take its lost places again. If others have them, staff get an open item.
 func (r *Repair) HoldReserved(ctx context.Context, id string) error {
-	r.sale.Queue().Run(ctx, id)
+	if err := r.sale.Queue().After(ctx, id, store.InOrder()); err != nil {
+		return err
+	}
 	p, err := r.sale.Find(ctx, id)
 	if err == nil && p.IsReserved() && (p.isRetried || p.Busy) {
 		return errors.New("its seats could not be held, and the log says why")
