@@ -43,6 +43,26 @@ func TestAnImportThatTheDatabaseLacksIsFoundAndCompleted(t *testing.T) {
 	}
 }
 
+// An order's barcodes are written after the order, so a backup can have the order without them.
+func TestStaffHearOfAnImportThatWasUnderWayAtTheBackup(t *testing.T) {
+	d := newDisaster(t)
+	d.backUpCluster()
+	o := saletest.OldOrder("1", saletest.OldSeat("a", "A-1-1", 3333))
+	importing := func(s *sale.Sale) error {
+		_, err := s.Import(t.Context(), o)
+		return err
+	}
+	if !d.killed(1, importing) {
+		t.Fatal("the import has ended before the backup")
+	}
+	d.backUpDatabase()
+	d.Rest()
+	d.restoreDatabase()
+	d.restoreCluster()
+	d.recover(recovery.ErrOlderCluster, "1")
+	d.reads("1", `select count(*) from money_cases where detail like 'Imported orders %'`)
+}
+
 func TestAnImportedCardThatTheDatabaseLacksStaysSpent(t *testing.T) {
 	d := newDisaster(t)
 	d.backUpDatabase()

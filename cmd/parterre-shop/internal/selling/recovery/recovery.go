@@ -106,7 +106,7 @@ func (r *Recovery) CarryOut(ctx context.Context) error {
 		}
 	}
 	if r.IsDatabaseOlder() || !r.IsClusterOlder && len(r.Losses) > 0 { // a backup may lack no sale
-		if err := r.repair.TellOfReservations(ctx); err != nil {
+		if err := inTurn(ctx, r.repair.TellOfReservations, r.repair.TellOfImports); err != nil {
 			return err
 		}
 	}
@@ -122,7 +122,7 @@ func (r *Recovery) CarryOut(ctx context.Context) error {
 // ended, or its bank accounts removed, and it may lack reservations.
 func (r *Recovery) CheckCarts(ctx context.Context) error {
 	return inTurn(ctx, r.repair.ForgetRefundAccounts, r.repair.AdoptPayments, r.endStaleOffers,
-		r.repair.CheckReservations, r.repair.TellOfReservations)
+		r.repair.CheckReservations, r.repair.TellOfReservations, r.repair.TellOfImports)
 }
 
 func inTurn(ctx context.Context, steps ...func(context.Context) error) error {

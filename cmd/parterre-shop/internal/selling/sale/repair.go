@@ -87,6 +87,18 @@ func (r *Repair) TellOfReservations(context.Context) error {
 	return r.sale.Store.Tx(store.InOrder(store.Statement(`delete from money_cases where id = $1`, c.ID), c.open))
 }
 
+// TellOfImports asks staff to import their files again if the backup has an import from its last day. That import may
+// have been under way, and an order gets its old barcodes only after it is sold.
+func (r *Repair) TellOfImports(ctx context.Context) error {
+	var hasImports bool
+	err := r.sale.Store.QueryRowContext(ctx, `select exists (select 1 from purchases
+		where created >= $1 and imported != '')`, r.since).Scan(&hasImports)
+	if err != nil || !hasImports {
+		return err
+	}
+	return r.sale.Store.Tx(r.askToImportAgain)
+}
+
 // SellsGiftCards reports whether an event sells gift cards.
 func (r *Repair) SellsGiftCards(event string) bool { return r.kinds.isGiftCard(event) }
 

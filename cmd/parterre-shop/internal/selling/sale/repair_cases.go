@@ -80,7 +80,7 @@ func (r *Repair) tell(p *Purchase, name, why string) func(*sql.Tx) error {
 	return p.newCase(CaseRestored, fmt.Sprint(name, ".", r.since), p.Amount, why).open
 }
 
-// askToImportAgain opens one case for all imported orders that the database lacked.
+// askToImportAgain opens one case for all imported orders that the database lacked, or may have only in part.
 func (r *Repair) askToImportAgain(tx *sql.Tx) error {
 	c := &Case{ID: fmt.Sprint(CaseRestored, ".import.", r.since), Kind: CaseRestored, Detail: whyImport}
 	return c.open(tx)

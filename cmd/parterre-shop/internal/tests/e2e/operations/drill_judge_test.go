@@ -167,7 +167,7 @@ func (h *hearing) checkTickets() {
 			h.fault("the order's link does not show %s", name)
 		}
 		isNew := h.seen[name] == nil && p.event != giftEvent && h.owes == 0
-		if h.isFinished && isNew && !isTold && len(h.items) == 0 {
+		if h.isFinished && isNew && !isTold && len(h.items) == 0 && !h.importsAgain() {
 			h.fault("nobody was told of the new ticket %s", name)
 		}
 	}

@@ -83,6 +83,24 @@ func (g *guest) lookAtImported() {
 	g.Sees(`class="ticket"`)
 }
 
+// importsAgain follows the open item that asks staff to import their files again, for an imported guest whose story
+// both backups lack in part. An import mails nothing, so the guest's old barcode must then open the door. It reports
+// whether there is such a guest and such an item.
+func (h *hearing) importsAgain() bool {
+	if h.barcode == "" || !h.isForgotten {
+		return false
+	}
+	var isAsked bool
+	e2e.Succeeds(h.T, h.d.db.QueryRow(`select exists (select 1 from money_cases
+		where settled_at = 0 and detail like 'Imported orders %')`).Scan(&isAsked))
+	if isAsked {
+		h.sendOldFile()
+		h.signIn()
+		h.gateReads(h.barcode, "Come in")
+	}
+	return isAsked
+}
+
 // checkOffice sends the old system's file again, as the manual says, and pays for a reservation that has waited.
 func (h *hearing) checkOffice() {
 	if h.oldFile != "" && h.isCertain() {
