@@ -12,6 +12,8 @@ import (
 
 const incomeAndVAT = `select concat_ws(' ', sum(amount), sum(vat)) from postings where credit = 'tickets'`
 
+const openImportItems = `select count(*) from money_cases where settled_at = 0 and detail like 'Imported orders %'`
+
 // stillHas imports an order again, which must be there as it was.
 func (d *disaster) stillHas(c *saletest.Counter, o *sale.OldOrder) {
 	d.T.Helper()
@@ -60,7 +62,35 @@ func TestStaffHearOfAnImportThatWasUnderWayAtTheBackup(t *testing.T) {
 	d.restoreDatabase()
 	d.restoreCluster()
 	d.recover(recovery.ErrOlderCluster, "1")
-	d.reads("1", `select count(*) from money_cases where detail like 'Imported orders %'`)
+	d.reads("1", openImportItems)
+}
+
+// A house that moves in may try a restore first, and has no sale by which two backups differ.
+func TestStaffHearOfALostImportAlthoughTheySettledAnEarlierItem(t *testing.T) {
+	d := newDisaster(t)
+	d.Imports(t, saletest.OldOrder("1", saletest.OldSeat("a", "A-1-1", 3333)))
+	trial, err := recovery.Plan(t.Context(), d.Sale)
+	must(t, err)
+	must(t, trial.CheckCarts(t.Context()))
+	d.reads("1", openImportItems)
+	must(t, d.DB.ExecTx(`update money_cases set settled_at = 1`))
+	d.backUpDatabase()
+	d.Imports(t, saletest.OldOrder("2", saletest.OldSeat("b", "A-1-2", 3333)))
+	d.restoreDatabase()
+	d.recover(sale.ErrOlderDatabase)
+	d.reads("1", openImportItems)
+}
+
+func TestEachRecoveryTellsStaffOfAnOrderAgain(t *testing.T) {
+	d := newDisaster(t)
+	c := d.Imports(t, saletest.OldOrder("1", saletest.OldSeat("a", "A-1-1", 3333)))
+	for range 2 {
+		repair, err := d.Sale.NewRepair(t.Context())
+		must(t, err)
+		must(t, repair.ReportLostOwner(c.Now()))
+		d.reads(c.ID, `select purchase from money_cases where settled_at = 0`)
+		must(t, d.DB.ExecTx(`update money_cases set settled_at = 1`))
+	}
 }
 
 func TestAnImportedCardThatTheDatabaseLacksStaysSpent(t *testing.T) {

@@ -72,6 +72,11 @@ func (c *Case) open(tx *sql.Tx) error {
 	return err
 }
 
+// reopen writes a case anew, even if it was settled.
+func (c *Case) reopen(tx *sql.Tx) error {
+	return store.InOrder(store.Statement(`delete from money_cases where id = $1`, c.ID), c.open)(tx)
+}
+
 // drop deletes a case whose cause is gone, unless it is settled.
 func (c *Case) drop(tx *sql.Tx) error {
 	_, err := tx.Exec(`delete from money_cases where id = $1 and settled_at = 0`, c.ID)

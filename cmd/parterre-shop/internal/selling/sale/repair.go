@@ -56,8 +56,8 @@ func (r *Repair) Begin(isDatabaseOlder bool) error {
 	if r.since == sinceEver {
 		backedUp = r.Began // no purchase dates the backup
 	}
-	return r.sale.Store.Tx(store.InOrder(keepShopsOut, store.Statement(`delete from money_cases where id = $1`, c.ID),
-		c.open, store.Statement(`update money_cases set since = $2 where id = $1`, c.ID, backedUp)))
+	return r.sale.Store.Tx(store.InOrder(keepShopsOut, c.reopen,
+		store.Statement(`update money_cases set since = $2 where id = $1`, c.ID, backedUp)))
 }
 
 // End lets shops start again.
@@ -84,7 +84,7 @@ func (r *Repair) HoldReserved(ctx context.Context, id string) error {
 // TellOfReservations tells staff that a backup lacks the newest reservations. Nothing shows whether there were any.
 func (r *Repair) TellOfReservations(context.Context) error {
 	c := &Case{ID: "restored/reservations", Kind: CaseRestored, Detail: whyReservations}
-	return r.sale.Store.Tx(store.InOrder(store.Statement(`delete from money_cases where id = $1`, c.ID), c.open))
+	return r.sale.Store.Tx(c.reopen)
 }
 
 // TellOfImports asks staff to import their files again if the backup has an import from its last day. That import may
@@ -96,7 +96,7 @@ func (r *Repair) TellOfImports(ctx context.Context) error {
 	if err != nil || !hasImports {
 		return err
 	}
-	return r.sale.Store.Tx(r.askToImportAgain)
+	return r.sale.Store.Tx(askToImportAgain)
 }
 
 // SellsGiftCards reports whether an event sells gift cards.

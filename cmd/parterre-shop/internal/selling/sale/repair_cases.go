@@ -20,8 +20,8 @@ const (
 		"Reservations that were made since the backup are lost, and their seats go back on sale within a day. " +
 			"Enter those that you know of again. If you imported any, import the same file again."))
 	whyImport = string(i18n.Label(
-		"Imported orders have lost their names and old barcodes. Before the doors open, import the same files again " +
-			"under Settings, Move in and out."))
+		"Imported orders may lack their names or old barcodes. Before the doors open, import the same files again " +
+			"under Settings, Move in and out. If the files name people whom you have erased, erase them again."))
 	whyInvoice = string(i18n.Label(
 		"The address and the wording of this invoice were lost. File the copy that was sent, or correct the " +
 			"invoice’s address, which writes a new one. If the order has no email address, enter one with Resend: " +
@@ -75,15 +75,15 @@ func AreLettersPaused(ctx context.Context, db *store.Store) (are bool, err error
 	return are, err
 }
 
-// tell opens a case about a purchase.
+// tell opens a case about a purchase. An earlier recovery has used the same ID if nobody has bought since.
 func (r *Repair) tell(p *Purchase, name, why string) func(*sql.Tx) error {
-	return p.newCase(CaseRestored, fmt.Sprint(name, ".", r.since), p.Amount, why).open
+	return p.newCase(CaseRestored, fmt.Sprint(name, ".", r.since), p.Amount, why).reopen
 }
 
 // askToImportAgain opens one case for all imported orders that the database lacked, or may have only in part.
-func (r *Repair) askToImportAgain(tx *sql.Tx) error {
-	c := &Case{ID: fmt.Sprint(CaseRestored, ".import.", r.since), Kind: CaseRestored, Detail: whyImport}
-	return c.open(tx)
+func askToImportAgain(tx *sql.Tx) error {
+	c := &Case{ID: CaseRestored + "/imports", Kind: CaseRestored, Detail: whyImport}
+	return c.reopen(tx)
 }
 
 // ReportLostOwner opens a case about a purchase whose tickets were passed on to somebody whose address is lost.

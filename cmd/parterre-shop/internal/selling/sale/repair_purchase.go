@@ -58,7 +58,7 @@ func (r *Repair) RestorePurchase(ctx context.Context, left *Remains) error {
 	}
 	var writes []func(*sql.Tx) error
 	if p.SoldAt == 0 && kept.Import != "" && kept.Old != nil && kept.Old.ReserveUntil == 0 {
-		writes = append(writes, r.askToImportAgain)
+		writes = append(writes, askToImportAgain)
 	}
 	if p.Step == Swap { // restoreExchange halts it again if need be
 		writes = append(writes, p.releaseOld(0))
