@@ -39,16 +39,13 @@ type publication struct {
 func (p publication) summary() string {
 	sells := func(system string) string { return grouped(100 * math.Round(p.needed(p.Lines, system).Median/100)) }
 	lead := func(system string) float64 { return p.needed(p.Ratios, system).Median }
-	text := fmt.Sprintf("**The core** sells about %s orders a second over HTTP, and saves each on two of three nodes "+
-		"before it answers. That is %.1f times as many as Redis and %.1f times as many as PostgreSQL, each with "+
-		"three copies on disk and a web server in front. These figures need a tuned client. With Go's standard HTTP "+
-		"client, Parterre reaches about %s",
-		sells("Parterre"), lead("Redis"), lead("PostgreSQL"), sells("Parterre, ordinary clients"))
-	if ratio := figureOf(p.Ratios, few, "Redis, ordinary clients"); ratio != nil {
-		text += fmt.Sprintf(", which is %.1f times as many as Redis with that same client", ratio.Median)
-	}
-	return wrapped(text + ". [Benchmarks](docs/explanation/benchmarks.md) has the setup and the spread, " +
-		"and says where Redis is faster.")
+	const ordinary = ", ordinary clients"
+	return wrapped(fmt.Sprintf("On %d processor cores, the core sells about %s orders a second to a tuned HTTP client: "+
+		"%.1f times as many as Redis, and %.1f times as many as PostgreSQL, all with three copies on disk. "+
+		"With Go's standard client, it sells %s, or %.1f times as many as Redis. "+
+		"[Benchmarks](docs/explanation/benchmarks.md) also says where Redis wins.",
+		p.Machine.Cores, sells("Parterre"), lead("Redis"), lead("PostgreSQL"),
+		sells("Parterre"+ordinary), lead("Redis"+ordinary)))
 }
 
 // tables returns the manual's part.
