@@ -235,8 +235,9 @@ func (r *restoring) report(ctx context.Context) error {
 		return nil
 	}
 	if !hasShop {
-		fmt.Fprintln(r.out, "Restored the cluster. All events are paused: settle the payments that came after the last sale "+
-			"above,\nthen run: parterre event state on_sale EVENT")
+		fmt.Fprintln(r.out, "Restored the cluster. The events that were on sale are paused.\n"+
+			"Settle the payments that came after the last sale above.\n"+
+			"Then run this for each of those events: parterre event state on_sale EVENT")
 	}
 	fmt.Fprintln(r.out, "If you have a relay, run `parterre-relay rejoin` before you start it.")
 	if !r.isFromSetup() {

@@ -75,7 +75,7 @@ func TestALostClusterComesBackFromItsAddress(t *testing.T) {
 
 		out = fresh.Run(restore(recoveryKey))
 		t.Log(out)
-		hasPrinted(t, out, "runs at https://10.0.0.4:8080", "All events are paused", "s ago), settings up to", "--copy")
+		hasPrinted(t, out, "runs at https://10.0.0.4:8080", "on sale are paused", "s ago), settings up to", "--copy")
 		n2.Replace()
 		n3.Replace()
 		hasPrinted(t, joinAtOnce(t, "parterre setup "+testhosts.Token(out), n2, n3), "vote")
