@@ -23,7 +23,8 @@ var (
 // ErrPartlyMoved says that a refused change of seats could not be taken back.
 var ErrPartlyMoved = i18n.NewText("Only some of the seats were changed. Open the order to see its seats.").At("")
 
-// planSeats gives the plan's tickets their new seats, at their old prices.
+// planSeats gives the plan's tickets their new seats, at their old prices. A ticket that has its seat already leaves
+// the plan, unless that seat is to become a regular seat.
 func (s *Sale) planSeats(ctx context.Context, pl *Plan) error {
 	for i, t := range pl.Tickets {
 		next := t
@@ -57,6 +58,7 @@ func (s *Sale) planSeats(ctx context.Context, pl *Plan) error {
 	if len(moving) == 0 {
 		pl.refuseIf(ErrNothingNew, among(pl.Tickets))
 	}
+	pl.Tickets = moving
 	return nil
 }
 

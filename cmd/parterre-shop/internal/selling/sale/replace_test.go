@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -226,6 +227,18 @@ func wantObstacle(c *saletest.Counter, w sale.Wish, want error) {
 	if _, err := c.Accept(c.T.Context(), c.Now(), w, sale.Consent{}); !errors.Is(err, want) {
 		c.T.Errorf("%v gets %v, want %v", w.To, err, want)
 	}
+}
+
+func TestATicketThatKeepsItsSeatIsNotReportedAsChanged(t *testing.T) {
+	f := saletest.NewFair(t)
+	c := partyAt(f, "play", "", "A-1-2", "A-1-1")
+	keeping := c.TicketFor("play", "A-1-1")
+	moving := c.TicketFor("play", "A-1-2")
+	r := c.Grants(c.WishTo(sale.ToOtherSeats, "play", "A-1-1>A-1-1", "A-1-2>A-1-5"))
+	if !slices.Equal(r.Done, []sale.Ticket{moving}) || !slices.Equal(r.Plan.Stays, []sale.Ticket{keeping}) {
+		t.Errorf("%v have changed and %v stay, want %v and %v", r.Done, r.Plan.Stays, moving, keeping)
+	}
+	c.Scans(keeping, "")
 }
 
 // meddler is a network that may answer a call itself.
