@@ -373,6 +373,35 @@ func TestNodesMayShowAnyResultOfAnUnknownOutcome(t *testing.T) {
 	}
 }
 
+// Two requests add the same seat to a hold, and only the second gets an answer.
+func TestASeatThatWasAddedTwiceIsFreeOnlyAfterItsCancellation(t *testing.T) {
+	t.Parallel()
+	cancel := func(o *history.Op) { o.Take(1) }
+	add := func(o *history.Op) { o.Ask(1) }
+	for _, c := range []struct {
+		name      string
+		cancel    func(w *world)
+		isDoubled bool
+	}{
+		{"cancelled", func(w *world) { w.act(history.KindCancel, 1, 20, 21, cancel) }, false},
+		{"perhaps cancelled", func(w *world) { w.open(history.KindCancel, 1, 20, 21, cancel) }, false},
+		{"cancelled too late", func(w *world) { w.act(history.KindCancel, 1, 40, 41, cancel) }, true},
+		{"never cancelled", func(*world) {}, true},
+	} {
+		w := emptyWorld()
+		w.hold(1, 1, 2, 0)
+		w.open(history.KindChange, 1, 3, 10, add)
+		w.act(history.KindChange, 1, 4, 5, add)
+		w.confirm(1, 11, 12)
+		c.cancel(w)
+		w.sale(2, 30, 31, 1)
+		r := w.checkAt(t, nil)
+		if isDoubled := r.Rule(rules.OneOwner).Violations > 0; isDoubled != c.isDoubled {
+			t.Errorf("%s: the seat has two owners: %t, want %t\n%s", c.name, isDoubled, c.isDoubled, words(r))
+		}
+	}
+}
+
 func TestANodeThatDoesNotAnswerIsAnError(t *testing.T) {
 	t.Parallel()
 	w := goodWorld()

@@ -50,6 +50,25 @@ type part struct {
 	doubted bool // possibly given back, by a request of unknown outcome
 }
 
+// certainty says what requests of unknown outcome may have done with a part.
+type certainty uint8
+
+const (
+	surelyThere certainty = iota
+	perhapsAdded
+	perhapsRemoved
+)
+
+func (p *part) certainty() certainty {
+	switch {
+	case p.doubted:
+		return perhapsRemoved
+	case p.sureFrom == forever:
+		return perhapsAdded
+	}
+	return surelyThere
+}
+
 // timeline computes the owners of each place over time.
 type timeline struct {
 	*reservations
@@ -241,13 +260,13 @@ func (t *timeline) add(p history.Place, called, returned int64) {
 	}})
 }
 
-// remove ends the part that has a place, or some places of an area. A history does not say which of an area's tickets
-// were given back. So parts that a request of unknown outcome may have removed come last, since that request may have
-// meant other tickets.
+// remove ends the part that has a place, or some places of an area. Parts that are surely there come first. A
+// request of unknown outcome may have added nothing, or may have removed other tickets of the same area: a history does
+// not say which were given back.
 func (t *timeline) remove(place history.Place, q *request) {
-	for _, doubted := range []bool{false, true} {
+	for _, wanted := range []certainty{surelyThere, perhapsAdded, perhapsRemoved} {
 		for i := 0; i < len(t.parts) && place.Quantity > 0; i++ {
-			if p := &t.parts[i]; p.number != place.Number || p.removed || p.doubted != doubted {
+			if p := &t.parts[i]; p.number != place.Number || p.removed || p.certainty() != wanted {
 				continue
 			}
 			if rest := t.parts[i]; rest.quantity > place.Quantity { // the others go on in a part of their own
