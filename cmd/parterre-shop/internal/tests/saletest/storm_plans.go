@@ -36,10 +36,11 @@ func (m *Storm) plan(id string, kind sale.WishKind) *sale.Plan {
 	pl, err := m.Sale.Plan(m.Ctx, p, wish)
 	must(m.T, err)
 	for _, t := range tickets {
-		isTicked := slices.Contains(wish.Tickets, t.Name)
+		keepsItsSeat := kind == sale.ToOtherSeats && wish.To[t.Name] == t.Place
+		mustChange := slices.Contains(wish.Tickets, t.Name) && !keepsItsSeat
 		mayFollow := t.Event == shoptest.Parking && !slices.Contains(wish.Keep, t.Name) ||
 			kind == sale.ToRefund && !wish.ByStaff && p.LineOf(t.Name).IsSeason()
-		if pl.Err() == nil && pl.Has(t.Name) != isTicked && (isTicked || !mayFollow) {
+		if pl.Err() == nil && pl.Has(t.Name) != mustChange && (mustChange || !mayFollow) {
 			m.T.Fatalf("%s: the plan for %+v has %v", id, wish, pl.Names())
 		}
 	}
