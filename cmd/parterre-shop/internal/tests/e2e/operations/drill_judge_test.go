@@ -163,14 +163,26 @@ func (h *hearing) checkTickets() {
 		return m.At.After(h.d.recovered) && len(m.Files) > 0
 	})
 	for name, p := range h.now {
-		if link := h.links[p.purchase]; link != "" && !answerHas(h.HTTP.Get(h.Shop+link))(name) {
-			h.fault("the order's link does not show %s", name)
+		if link := h.links[p.purchase]; link != "" {
+			if page := h.finalPage(link); !strings.Contains(page, name) {
+				h.fault("the order's link does not show %s: %s", name, page)
+			}
 		}
 		isNew := h.seen[name] == nil && p.event != giftEvent && h.owes == 0
 		if h.isFinished && isNew && !isTold && len(h.items) == 0 && !h.importsAgain() {
 			h.fault("nobody was told of the new ticket %s", name)
 		}
 	}
+}
+
+// finalPage returns the page at which a browser comes to rest. An order's page reloads itself while the shop works on
+// that order.
+func (h *hearing) finalPage(link string) string {
+	tab := &e2e.Buyer{T: h.T, HTTP: h.HTTP, At: &url.URL{}}
+	h.until("a page that does not reload itself", func() bool {
+		return !strings.Contains(tab.Get(h.Shop+link).Page, "<body data-refresh=")
+	})
+	return tab.Page
 }
 
 // checkMoney checks that the bank has only finished what was under way, and that tickets and gift cards are worth what
