@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"errors"
 	"io/fs"
+	"os/exec"
 	"syscall"
 )
 
@@ -29,11 +30,11 @@ func (u User) Do(work func() error) error {
 	return errors.Join(err, syscall.Seteuid(0), syscall.Setegid(0))
 }
 
-// Process returns the attributes with which root starts a program as the user, and without root's terminal.
-func (u User) Process() *syscall.SysProcAttr {
+// Assign makes a command that root starts run as the user, and without root's terminal.
+func (u User) Assign(command *exec.Cmd) {
 	rights := &syscall.Credential{Uid: uint32(u.ID), Gid: uint32(u.Group)}
 	for _, group := range u.groups() {
 		rights.Groups = append(rights.Groups, uint32(group))
 	}
-	return &syscall.SysProcAttr{Credential: rights, Setsid: true}
+	command.SysProcAttr = &syscall.SysProcAttr{Credential: rights, Setsid: true}
 }

@@ -3,6 +3,7 @@ package osuser
 import (
 	"errors"
 	"io/fs"
+	"os/exec"
 )
 
 // Of returns the owner of a file.
@@ -13,3 +14,6 @@ func (User) Become() error { return errors.ErrUnsupported }
 
 // Do fails: Windows has no root.
 func (User) Do(func() error) error { return errors.ErrUnsupported }
+
+// Assign makes the command fail to start: Windows has no root.
+func (User) Assign(command *exec.Cmd) { command.Err = errors.ErrUnsupported }

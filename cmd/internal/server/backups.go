@@ -101,7 +101,7 @@ func RunShop(ctx context.Context, out io.Writer, args ...string) error {
 	}
 	return runAdjusted(ctx, out, "parterre-shop", append(args, "--config", ShopSettings), func(command *exec.Cmd) {
 		command.Env = slices.Concat(variables, slices.DeleteFunc(os.Environ(), isCredential))
-		command.SysProcAttr = user.Process()
+		user.Assign(command)
 	})
 }
 

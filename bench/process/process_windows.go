@@ -15,3 +15,6 @@ func diesWithParent(syscall.Signal) *syscall.SysProcAttr {
 func runAs(cmd *exec.Cmd, _ *Account) {
 	cmd.Err = errors.New("running a program as another user needs Linux or macOS")
 }
+
+// terminate kills a command. Its children go on, since Windows has no SIGTERM for a group.
+func terminate(cmd *exec.Cmd) error { return cmd.Process.Kill() }
