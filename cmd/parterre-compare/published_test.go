@@ -41,8 +41,9 @@ func (p publication) summary() string {
 	lead := func(system string) float64 { return p.needed(p.Ratios, system).Median }
 	const ordinary = ", ordinary clients"
 	return wrapped(fmt.Sprintf("On %d processor cores, the core sells about %s orders a second to a tuned HTTP client: "+
-		"%.1f times as many as Redis, and %.1f times as many as PostgreSQL, all with three copies on disk. "+
-		"With Go's standard client, it sells %s, or %.1f times as many as Redis. "+
+		"%.1f times as many as Redis, and %.1f times as many as PostgreSQL, each behind a web server. "+
+		"All keep three copies on disk. "+
+		"With Go's standard client, the core sells %s, or %.1f times as many as Redis. "+
 		"[Benchmarks](docs/explanation/benchmarks.md) also says where Redis wins.",
 		p.Machine.Cores, sells("Parterre"), lead("Redis"), lead("PostgreSQL"),
 		sells("Parterre"+ordinary), lead("Redis"+ordinary)))
