@@ -79,8 +79,9 @@ func changeSeats(v *desk.Visit, o *ticket.Order) error {
 func moveSeats(v *desk.Visit, o *ticket.Order, wish sale.Wish) error {
 	var moves []string
 	for i := range o.Tickets {
-		if t := &o.Tickets[i]; wish.To[t.Name] != "" {
-			moves = append(moves, desk.NameTicket(o, t)+" → "+o.PlaceName(t.Of, wish.To[t.Name], false))
+		t := &o.Tickets[i]
+		if seat := wish.To[t.Name]; seat != "" && (seat != t.Place || wish.AreRegular) {
+			moves = append(moves, desk.NameTicket(o, t)+" → "+o.PlaceName(t.Of, seat, false))
 		}
 	}
 	action, err := desk.ReadAction(v, "Other seats: %s", strings.Join(moves, ", "))

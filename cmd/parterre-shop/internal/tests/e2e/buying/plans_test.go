@@ -382,6 +382,22 @@ func TestThePayerLearnsWhatBecomesOfATransferredTicket(t *testing.T) {
 	o.Reads("Refund to the payment method: CHF 20.00", "Refund to the payment method: CHF 30.00")
 }
 
+func TestTheHistoryNamesOnlyTheSeatsThatHaveChanged(t *testing.T) {
+	h := openPlanHouse(t)
+	anna, o := h.Cart(e2e.NewBuyer(t), "equal", "adult", "2").Pay("anna"), h.Olga
+	move := func(first, second string) {
+		tickets := anna.Get(anna.At.Path).Sees(`class="ticket"`).Tickets()
+		form := url.Values{"seat:" + tickets[0]: {first}, "seat:" + tickets[1]: {second}, "why": {"A pillar"}}
+		o.Take(o.HTTP.PostForm(h.Shop+staffPage(anna)+"/seats/equal", form))
+	}
+	move("A-30-1", "A-30-2")
+	anna.Get(anna.At.Path).Sees("<dd>30</dd>")
+	seats := anna.PlaceNames()
+	move("A-30-1", "A-30-5")
+	o.Reads("Other seats: " + seats[1] + " → ")
+	o.Lacks(seats[0] + " → ")
+}
+
 func TestAReturnedTicketIsNotCancelledWithItsEvent(t *testing.T) {
 	h := openPlanHouse(t)
 	anna, o := h.Cart(e2e.NewBuyer(t), "equal", "adult", "2").Pay("anna"), h.Olga
