@@ -175,12 +175,12 @@ func (h *hearing) checkTickets() {
 	}
 }
 
-// finalPage returns the page at which a browser comes to rest. An order's page reloads itself while the shop works on
-// that order.
+// finalPage returns an order's page. While the shop works on that order, the page says "One moment", and reloads
+// itself.
 func (h *hearing) finalPage(link string) string {
 	tab := &e2e.Buyer{T: h.T, HTTP: h.HTTP, At: &url.URL{}}
-	h.until("a page that does not reload itself", func() bool {
-		return !strings.Contains(tab.Get(h.Shop+link).Page, "<body data-refresh=")
+	h.until("the end of the page One moment", func() bool {
+		return !strings.Contains(tab.Get(h.Shop+link).Page, "<title>One moment")
 	})
 	return tab.Page
 }
