@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
@@ -142,8 +144,8 @@ func (m *Storm) changeType(id string, t sale.Ticket) bool {
 	return w.accept(pl)
 }
 
-// changeInside lets a guest in after the plan was shown, and out again if it is refused. A refund must also cope with
-// a scan that the copy lacks.
+// changeInside lets a guest in after the plan was shown, and out again if it is refused. A refund within one order must
+// also cope with a scan that the copy lacks. Of several orders, only the first can stop a refund in the core.
 func (m *Storm) changeInside(p *sale.Purchase) bool {
 	m.Copy()
 	w, pl := m.watch(p.ID, ""), m.plan(p.ID, pick(m, sale.ToRefund, sale.ToRefund, sale.ToTransfer, sale.ToOtherSeats))
@@ -153,7 +155,9 @@ func (m *Storm) changeInside(p *sale.Purchase) bool {
 	}
 	_, err := m.Sale.Core.CheckIn(m.Ctx, t.Event, t.Name, client.Scan{})
 	must(m.T, err)
-	if pl.Wish.Kind == sale.ToTransfer || m.oneIn(2) { // a running shop waits for its copy
+	order, _, _ := strings.Cut(t.Name, "-")
+	hasOtherOrders := slices.ContainsFunc(pl.Names(), func(name string) bool { return !strings.HasPrefix(name, order) })
+	if pl.Wish.Kind == sale.ToTransfer || m.oneIn(2) || hasOtherOrders { // a running shop waits for its copy
 		m.Copy()
 		m.work()
 	}
@@ -206,7 +210,9 @@ func (m *Storm) CancelEvent(event string) {
 	w.before = w.look()
 	shown, err := m.Sale.Affected(m.Ctx, event)
 	must(m.T, err)
+	began := time.Now()
 	m.cancelEvent(event)
+	m.logGiftPaymentsSince(began)
 	got, ended := w.outcome(), map[string]int64{}
 	for _, name := range got.ended {
 		ended[w.before.tickets[name].event]++
@@ -217,4 +223,11 @@ func (m *Storm) CancelEvent(event string) {
 	}
 	got.ended, got.missing = nil, max(0, got.missing)
 	w.confirm("plan for a cancellation", got, outcome{back: flowOf(shown.Ways)})
+}
+
+// logGiftPaymentsSince logs which purchases have moved the money of gift cards, to explain a sum that differs.
+func (m *Storm) logGiftPaymentsSince(began time.Time) {
+	m.T.Logf("payments with gift cards: %q", m.Texts(fmt.Sprint(`select m.amount || ' by ' || p.purchase || ', step ' ||
+		p.step || ', reason ' || p.reason || ', sold at ' || p.sold_at
+		from payments m join purchases p on p.purchase = m.purchase where m.means = 'gift' and m.at >= `, began.UnixMilli())))
 }
