@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -144,8 +143,8 @@ func (m *Storm) changeType(id string, t sale.Ticket) bool {
 	return w.accept(pl)
 }
 
-// changeInside lets a guest in after the plan was shown, and out again if it is refused. A refund within one order must
-// also cope with a scan that the copy lacks. Of several orders, only the first can stop a refund in the core.
+// changeInside lets a guest in after the plan was shown, and out again if it is refused. A refund must also cope with
+// a scan that the copy lacks.
 func (m *Storm) changeInside(p *sale.Purchase) bool {
 	m.Copy()
 	w, pl := m.watch(p.ID, ""), m.plan(p.ID, pick(m, sale.ToRefund, sale.ToRefund, sale.ToTransfer, sale.ToOtherSeats))
@@ -155,15 +154,13 @@ func (m *Storm) changeInside(p *sale.Purchase) bool {
 	}
 	_, err := m.Sale.Core.CheckIn(m.Ctx, t.Event, t.Name, client.Scan{})
 	must(m.T, err)
-	order, _, _ := strings.Cut(t.Name, "-")
-	hasOtherOrders := slices.ContainsFunc(pl.Names(), func(name string) bool { return !strings.HasPrefix(name, order) })
-	if pl.Wish.Kind == sale.ToTransfer || m.oneIn(2) || hasOtherOrders { // a running shop waits for its copy
+	if pl.Wish.Kind == sale.ToTransfer || m.oneIn(2) { // a running shop waits for its copy
 		m.Copy()
 		m.work()
 	}
 	isDone := w.acceptOutdated(pl)
 	if mayEnd := pl.Wish.ByStaff && pl.Wish.AllTheSame; isDone && pl.Wish.Kind == sale.ToRefund && !mayEnd {
-		m.T.Fatalf("%s: %s is refunded, though its guest is inside", p.ID, t.Name)
+		m.T.Fatalf("%s: %s is refunded, though its guest is inside; the plan had %v", p.ID, t.Name, pl.Names())
 	}
 	if !isDone {
 		_, err = m.Sale.Core.CheckOut(m.Ctx, t.Event, t.Name, client.Scan{})
