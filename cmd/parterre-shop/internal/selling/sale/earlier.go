@@ -131,6 +131,7 @@ func (s *Sale) joinPlan(ctx context.Context, pl, earlier *Plan) error {
 	pl.Back = pl.WaysOf(pl.Worth)
 	pl.Tickets = append(pl.Tickets, earlier.Tickets...)
 	pl.endings = append(pl.endings, earlier.endings...)
+	pl.lacksScans = pl.lacksScans || earlier.lacksScans
 	pl.Fees += earlier.Fees
 	pl.EarlierWorth += earlier.Worth
 	pl.IsHeld = pl.IsHeld || earlier.IsHeld

@@ -77,6 +77,9 @@ func (s *Sale) cancelImported(ctx context.Context, p *Purchase, seen rowState, a
 	if err != nil {
 		return err
 	}
+	if errors.Is(pl.Err(), ErrScansMissing) {
+		return ErrBusy
+	}
 	used, err := s.usedTickets(ctx, p)
 	if err != nil {
 		return err

@@ -28,6 +28,7 @@ type planning struct {
 	replacements
 	key        string
 	isReleased bool // it is the exchange of a cart that release 0.4.0 or an earlier one began, and keeps their rules
+	lacksScans bool // the copy has not caught up in time
 }
 
 // Plan returns what a wish would do with the tickets of a purchase and with its money. It changes nothing. A wish that
@@ -61,7 +62,11 @@ func (s *Sale) Plan(ctx context.Context, p *Purchase, w Wish) (*Plan, error) {
 	if err := pl.sortEndings(ctx); err != nil {
 		return nil, err
 	}
-	return pl, s.planEarlier(ctx, pl)
+	if err := s.planEarlier(ctx, pl); err != nil {
+		return nil, err
+	}
+	pl.refuseUnchecked()
+	return pl, nil
 }
 
 // beginPlan reads the orders, and returns a plan with the ticked tickets.
@@ -293,8 +298,8 @@ func (s *Sale) insideOf(ctx context.Context, pl *Plan, tickets []Ticket) (inside
 		if len(own) == 0 {
 			continue
 		}
-		if s.AwaitCopy != nil {
-			_ = s.AwaitCopy(waiting, o.Event)
+		if s.AwaitCopy != nil && s.AwaitCopy(waiting, o.Event) != nil {
+			pl.lacksScans = true
 		}
 		names, err := s.Store.Texts(ctx, `select ticket from admissions where event = $1 and order_id = $2
 			and left_at is null and not exists (select 1 from events where event = $1 and state = $3)`,
@@ -305,6 +310,14 @@ func (s *Sale) insideOf(ctx context.Context, pl *Plan, tickets []Ticket) (inside
 		inside = append(inside, where(own, func(t Ticket) bool { return slices.Contains(names, t.Name) })...)
 	}
 	return inside, nil
+}
+
+// refuseUnchecked refuses a refund of several orders while the copy is behind, since the core checks only the first.
+func (pl *Plan) refuseUnchecked() {
+	isForced := pl.Wish.ByStaff && pl.Wish.AllTheSame
+	if pl.Wish.Kind == ToRefund && pl.lacksScans && len(pl.endings) > 1 && !isForced {
+		pl.refuse(ErrScansMissing)
+	}
 }
 
 // isIn returns a function that reports whether a ticket belongs to an order.

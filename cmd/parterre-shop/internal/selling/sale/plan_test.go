@@ -155,6 +155,23 @@ func TestAHolderInsideStopsTheWholeRefund(t *testing.T) {
 	}
 }
 
+func TestAStuckCopyStopsOnlyARefundThatTheCoreCannotCheck(t *testing.T) {
+	h := newPlayhouse(t)
+	c := h.buys(saletest.BestOf("equal", 2), oneSeat(shoptest.Event))
+	h.scans(c, "equal", false) // not in the order that decides
+	c.AwaitCopy = func(context.Context, string) error { return context.DeadlineExceeded }
+	w := staffsRefund(c.NamesAt("equal", shoptest.Event)...)
+	if _, err := c.Accept(t.Context(), c.Now(), w, sale.Consent{}); !errors.Is(err, sale.ErrScansMissing) {
+		t.Fatalf("the refund of two orders gives %v", err)
+	}
+	h.Has(c, 3, 15000, 0, "")
+
+	h.refunds(c, staffsRefund(c.NamesAt("equal")[1]), 5000)
+	forced := staffsRefund(c.NamesAt("equal", shoptest.Event)...)
+	forced.AllTheSame = true
+	h.refunds(c, forced, 10000)
+}
+
 func TestAnAcceptedRefundEndsWholeAtEveryCall(t *testing.T) {
 	h := newPlayhouse(t)
 	h.atEveryCall(func(killed func(func(*sale.Sale) error)) {

@@ -111,6 +111,7 @@ var (
 	ErrNoneTicked     = errors.New("sale: no ticket is ticked")
 	ErrTicketsChanged = errors.New("sale: the order does not have these tickets")
 	ErrInside         = errors.New("sale: the holder of a ticket is inside")
+	ErrScansMissing   = errors.New("sale: the shop's copy lacks the newest scans")
 	ErrTooLate        = errors.New("sale: the buyer cannot give these tickets back, or not any more")
 	ErrSeasonBroken   = errors.New("sale: an evening of this subscription was passed on or exchanged")
 

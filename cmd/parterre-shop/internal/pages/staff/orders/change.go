@@ -206,7 +206,9 @@ func (c *change) plan(v *desk.Visit, o *ticket.Order, kind sale.WishKind) error 
 	}
 	c.Heading = cmp.Or(countTickets(v, o, o.Planned(c.Plan.Tickets)), c.Heading)
 	c.Obstacles = desk.ExplainObstacles(v, o, c.Plan)
-	isFinal := func(x sale.Obstacle) bool { return !errors.Is(x.Why, sale.ErrInside) }
+	isFinal := func(x sale.Obstacle) bool {
+		return !errors.Is(x.Why, sale.ErrInside) && !errors.Is(x.Why, sale.ErrScansMissing)
+	}
 	if c.Plan.Err() != nil && kind != sale.ToTransfer && !slices.ContainsFunc(c.Plan.Obstacles, isFinal) {
 		c.MayForce = v.Has(desk.Gate)
 		if !c.MayForce {
