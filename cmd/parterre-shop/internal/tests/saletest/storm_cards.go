@@ -46,6 +46,19 @@ func (m *Storm) giveCard() bool {
 	return true
 }
 
+// leavePayment leaves a purchase on the provider's page, after a gift card has paid a part of it.
+func (m *Storm) leavePayment() (id string) {
+	m.giveCard()
+	p := NewPurchase(m.newID())
+	p.Event = "opera"
+	p.GiftCard = m.giftCard(`balance = 7000`)
+	must(m.T, m.Sale.Start(m.Ctx, p))
+	m.work()
+	must(m.T, m.Sale.Checkout(m.Ctx, p.ID, Ann))
+	m.work()
+	return p.ID
+}
+
 // leaveCart leaves a cart that holds a gift card's money. The card is nil if that has failed.
 func (m *Storm) leaveCart() (id string, card *codes.Code) {
 	id = m.cart(nil)

@@ -1,6 +1,7 @@
 package saletest
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -157,6 +158,8 @@ func (m *Storm) changeInside(p *sale.Purchase) bool {
 	if pl.Wish.Kind == sale.ToTransfer || m.oneIn(2) { // a running shop waits for its copy
 		m.Copy()
 		m.work()
+	} else {
+		w.run = m.actWithStuckCopy
 	}
 	isDone := w.acceptOutdated(pl)
 	if mayEnd := pl.Wish.ByStaff && pl.Wish.AllTheSame; isDone && pl.Wish.Kind == sale.ToRefund && !mayEnd {
@@ -167,6 +170,18 @@ func (m *Storm) changeInside(p *sale.Purchase) bool {
 		must(m.T, err)
 	}
 	return true
+}
+
+// actWithStuckCopy acts on a shop that waits in vain for its copy, and may fail for that reason.
+func (m *Storm) actWithStuckCopy(do func(*sale.Sale) error) {
+	errStuck := errors.New("the copy is stuck")
+	m.act(func(s *sale.Sale) error {
+		s.AwaitCopy = func(context.Context, string) error { return errStuck }
+		if err := do(s); !errors.Is(err, errStuck) {
+			return err
+		}
+		return nil
+	})
 }
 
 // checkOut pays for a cart. If that is an exchange, it checks what becomes of the old tickets and their money.
@@ -198,16 +213,20 @@ func (m *Storm) checkOut(id string) (isSold bool) {
 	return true
 }
 
-// CancelEvent cancels an event, and checks the sums that its page has shown.
+// CancelEvent cancels an event, and checks the sums that its page has shown. Meanwhile a payment runs out of time,
+// which also puts money back on a gift card.
 func (m *Storm) CancelEvent(event string) {
+	unpaid := m.leavePayment()
 	m.CatchUp()
 	m.Copy()
 	m.work()
 	w := &witness{Storm: m, involved: m.Purchases(`sold_at > 0`)}
+	w.carts = m.Purchases(`sold_at = 0 and step in ('pay', 'arriving')`)
 	w.before = w.look()
 	shown, err := m.Sale.Affected(m.Ctx, event)
 	must(m.T, err)
 	began := time.Now()
+	must(m.T, m.DB.ExecTx(`update purchases set pay_until = 1 where purchase = $1`, unpaid))
 	m.cancelEvent(event)
 	m.logGiftPaymentsSince(began)
 	got, ended := w.outcome(), map[string]int64{}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/codes"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -15,7 +16,7 @@ import (
 type witness struct {
 	*Storm
 	involved []string // the purchases whose money may move
-	cart     string   // of an exchange: its own payments do not count
+	carts    []string // not yet sold, so that their own payments do not count
 	before   sight
 	run      func(func(*sale.Sale) error) // gives a wish its shop
 	scanned  string                       // the ticket that was scanned in the middle of its transfer
@@ -49,7 +50,7 @@ func flowOf(w sale.Ways) flow {
 // watch returns a witness for a change of a purchase. What has happened behind the shop's back is settled first, since
 // it is no effect of that change.
 func (m *Storm) watch(id, cart string) *witness {
-	w := &witness{Storm: m, cart: cart, run: func(do func(*sale.Sale) error) { m.act(do) }}
+	w := &witness{Storm: m, carts: []string{cart}, run: func(do func(*sale.Sale) error) { m.act(do) }}
 	for id != "" {
 		p := m.Purchase(m.T, id)
 		w.involved, id = append(w.involved, id), p.Payer+p.Request.Instead
@@ -96,7 +97,8 @@ func (w *witness) look() sight {
 		}
 	}
 	for scan := range w.DB.Rows(w.Ctx, `select code, cast(balance - amount + (select coalesce(sum(m.amount), 0)
-		from payments m where m.purchase = $1 and m.till = code) as bigint) from codes where kind = 'gift_card'`, w.cart) {
+		from payments m where m.purchase in ('`+strings.Join(w.carts, `', '`)+`') and m.till = code) as bigint)
+		from codes where kind = 'gift_card'`) {
 		var card string
 		var balance int64
 		must(w.T, scan(&card, &balance))
