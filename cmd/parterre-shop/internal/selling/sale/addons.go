@@ -131,7 +131,7 @@ func (s *Sale) follow(ctx context.Context, pl *Plan, o outing) error {
 			pl.Followers = append(pl.Followers, t)
 		}
 	}
-	handedOut, err := s.insideOf(ctx, pl, pl.Followers)
+	handedOut, err := s.scannedOf(ctx, pl, pl.Followers, everScanned)
 	pl.Followers = slices.DeleteFunc(pl.Followers, among(handedOut))
 	if !pl.Wish.OnlyTicked {
 		pl.include(namesOf(where(pl.Followers, func(t Ticket) bool { return !slices.Contains(pl.Wish.Keep, t.Name) })))

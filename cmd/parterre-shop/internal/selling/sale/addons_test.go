@@ -4,8 +4,10 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
@@ -38,6 +40,33 @@ func TestAddOnsFollowTheirLastTicket(t *testing.T) {
 	c = h.buys(nightOut(oneSeat(shoptest.Event))...)
 	h.pays(c.Exchanges(sale.Wish{Event: shoptest.Event}, oneSeat("equal")))
 	h.Has(c, 2, 8900, 1500, "")
+}
+
+// The scans reach the shop's copy only when the shop waits for it.
+func TestAnAddOnThatWasJustScannedInAndOutDoesNotFollow(t *testing.T) {
+	h := newPlayhouse(t)
+	c := h.buys(nightOut(oneSeat(shoptest.Event))...)
+	car := c.NamesAt(shoptest.Parking)[0]
+	order, _, _ := strings.Cut(car, "-")
+	c.AwaitCopy = func(context.Context, string) error {
+		return h.DB.ExecTx(`insert into admissions (event, order_id, ticket, gate, at, left_at)
+			values ($1, $2, $3, 'N', $4, $4) on conflict do nothing`, shoptest.Parking, order, car, time.Now().UTC())
+	}
+	h.refunds(c, staffsRefund(c.NamesAt(shoptest.Event)...), 6200)
+}
+
+func TestABuyerCanRepeatAReturnWhoseAddOnsWereNotCopiedInTime(t *testing.T) {
+	h := newPlayhouse(t)
+	c := h.buys(nightOut(oneSeat(shoptest.Event))...)
+	c.AwaitCopy = func(context.Context, string) error {
+		c.AwaitCopy = nil
+		return context.DeadlineExceeded
+	}
+	w := sale.Wish{Kind: sale.ToRefund, Event: shoptest.Event}
+	if _, err := c.Plan(t.Context(), c.Now(), w); !errors.Is(err, sale.ErrBusy) {
+		t.Fatalf("the first plan gives %v", err)
+	}
+	h.refunds(c, w, 7700)
 }
 
 // finishesCancelling does what is left of the cancellation of an event.

@@ -46,7 +46,7 @@ func (s *Sale) planSeats(ctx context.Context, pl *Plan) error {
 	}
 	moving := where(pl.Tickets, pl.moves)
 	if !pl.canReplace {
-		inside, err := s.insideOf(ctx, pl, moving)
+		inside, err := s.scannedOf(ctx, pl, moving, stillInside)
 		if err != nil {
 			return err
 		}

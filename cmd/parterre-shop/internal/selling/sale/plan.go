@@ -65,8 +65,7 @@ func (s *Sale) Plan(ctx context.Context, p *Purchase, w Wish) (*Plan, error) {
 	if err := s.planEarlier(ctx, pl); err != nil {
 		return nil, err
 	}
-	pl.refuseUnchecked()
-	return pl, nil
+	return pl, pl.refuseUnchecked()
 }
 
 // beginPlan reads the orders, and returns a plan with the ticked tickets.
@@ -271,7 +270,7 @@ func (s *Sale) refuseScanned(ctx context.Context, pl *Plan) error {
 
 // refuseInside refuses the tickets whose holders are inside.
 func (s *Sale) refuseInside(ctx context.Context, pl *Plan) error {
-	inside, err := s.insideOf(ctx, pl, pl.Tickets)
+	inside, err := s.scannedOf(ctx, pl, pl.Tickets, stillInside)
 	pl.refuseIf(pl.errScanned(), among(inside))
 	return err
 }
@@ -284,13 +283,21 @@ func (pl *Plan) errScanned() error {
 	return ErrTicketUsed
 }
 
-// copyPatience is how long a plan for staff waits for the newest scans. A copy that is stuck must not stop the box
-// office, and the core still checks the order that decides.
+// copyPatience is how long a plan waits for the newest scans. It is short, so that the box office can change single
+// orders while the copy is stuck: the core checks those itself.
 const copyPatience = 3 * time.Second
 
-// insideOf returns the tickets that are checked in, unless their event is cancelled. It reads the copy, since the
+// whichScans says whether a scan still counts after its ticket was checked out.
+type whichScans bool
+
+const (
+	everScanned whichScans = true
+	stillInside whichScans = false
+)
+
+// scannedOf returns the tickets that were scanned, unless their event is cancelled. It reads the copy, since the
 // shop's key may not read tickets.
-func (s *Sale) insideOf(ctx context.Context, pl *Plan, tickets []Ticket) (inside []Ticket, _ error) {
+func (s *Sale) scannedOf(ctx context.Context, pl *Plan, tickets []Ticket, which whichScans) (scanned []Ticket, _ error) {
 	waiting, stop := context.WithTimeout(ctx, copyPatience)
 	defer stop()
 	for _, o := range pl.books.orders() {
@@ -302,22 +309,29 @@ func (s *Sale) insideOf(ctx context.Context, pl *Plan, tickets []Ticket) (inside
 			pl.lacksScans = true
 		}
 		names, err := s.Store.Texts(ctx, `select ticket from admissions where event = $1 and order_id = $2
-			and left_at is null and not exists (select 1 from events where event = $1 and state = $3)`,
-			o.Event, o.Order, stateCancelled)
+			and (left_at is null or $4) and not exists (select 1 from events where event = $1 and state = $3)`,
+			o.Event, o.Order, stateCancelled, which == everScanned)
 		if err != nil {
 			return nil, err
 		}
-		inside = append(inside, where(own, func(t Ticket) bool { return slices.Contains(names, t.Name) })...)
+		scanned = append(scanned, where(own, func(t Ticket) bool { return slices.Contains(names, t.Name) })...)
 	}
-	return inside, nil
+	return scanned, nil
 }
 
 // refuseUnchecked refuses a refund of several orders while the copy is behind, since the core checks only the first.
-func (pl *Plan) refuseUnchecked() {
-	isForced := pl.Wish.ByStaff && pl.Wish.AllTheSame
-	if pl.Wish.Kind == ToRefund && pl.lacksScans && len(pl.endings) > 1 && !isForced {
+// Staff get an obstacle that they may override. A buyer gets ErrBusy, and can try again.
+func (pl *Plan) refuseUnchecked() error {
+	if pl.Wish.Kind != ToRefund || !pl.lacksScans || len(pl.endings) < 2 {
+		return nil
+	}
+	if !pl.Wish.ByStaff {
+		return ErrBusy
+	}
+	if !pl.Wish.AllTheSame {
 		pl.refuse(ErrScansMissing)
 	}
+	return nil
 }
 
 // isIn returns a function that reports whether a ticket belongs to an order.
