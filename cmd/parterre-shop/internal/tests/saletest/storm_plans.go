@@ -154,7 +154,9 @@ func (m *Storm) changeInside(p *sale.Purchase) bool {
 		return false
 	}
 	_, err := m.Sale.Core.CheckIn(m.Ctx, t.Event, t.Name, client.Scan{})
-	must(m.T, err)
+	if client.CodeOf(err) != client.CodeAlreadyInside { // a guest who got another seat has stayed inside
+		must(m.T, err)
+	}
 	if pl.Wish.Kind == sale.ToTransfer || m.oneIn(2) { // a running shop waits for its copy
 		m.Copy()
 		m.work()
@@ -229,12 +231,15 @@ func (m *Storm) CancelEvent(event string) {
 	must(m.T, m.DB.ExecTx(`update purchases set pay_until = 1 where purchase = $1`, unpaid))
 	m.cancelEvent(event)
 	m.logGiftPaymentsSince(began)
+	if p := m.Purchase(m.T, unpaid); p.Reason != sale.ReasonNotPaid || len(p.Payments) == 0 {
+		m.T.Fatalf("%s was to run out of time with a gift card's money: %+v", unpaid, p)
+	}
 	got, ended := w.outcome(), map[string]int64{}
 	for _, name := range got.ended {
 		ended[w.before.tickets[name].event]++
 	}
 	if ended[event] != shown.Tickets || ended[shoptest.Parking] != shown.AddOns ||
-		int64(len(got.ended)) != shown.Tickets+shown.AddOns {
+		int64(len(got.ended)) != shown.Tickets+shown.AddOns || shown.Elsewhere != 0 {
 		m.T.Fatalf("the page of %s shows %+v, and these have ended: %v", event, shown, ended)
 	}
 	got.ended, got.missing = nil, max(0, got.missing)
