@@ -40,10 +40,10 @@ func (p publication) summary() string {
 	sells := func(system string) string { return grouped(100 * math.Round(p.needed(p.Lines, system).Median/100)) }
 	lead := func(system string) float64 { return p.needed(p.Ratios, system).Median }
 	const ordinary = ", ordinary clients"
-	return wrapped(fmt.Sprintf("On %d processor cores, the core sells about %s orders a second to a tuned HTTP client: "+
-		"%.1f times as many as Redis, and %.1f times as many as PostgreSQL, each behind a web server. "+
-		"All keep three copies on disk. "+
-		"With Go's standard client, the core sells %s, or %.1f times as many as Redis. "+
+	return wrapped(fmt.Sprintf("Three nodes on one %d-core machine sell about %s orders a second to a tuned client. "+
+		"That is %.1f times Redis and %.1f times PostgreSQL, each behind a web server. "+
+		"With Go's standard client, they sell %s a second (%.1f times Redis). "+
+		"Each system writes three copies to disk. "+
 		"[Benchmarks](docs/explanation/benchmarks.md) also says where Redis wins.",
 		p.Machine.Cores, sells("Parterre"), lead("Redis"), lead("PostgreSQL"),
 		sells("Parterre"+ordinary), lead("Redis"+ordinary)))
