@@ -19,7 +19,7 @@ import (
 func (s *Ballots) countedAs(tx *sql.Tx, ballot, address string) (hash string, _ error) {
 	err := tx.QueryRow(`select mailbox from (
 			select mailbox, number from entries where ballot = $1 and mailbox in ($2, $3)
-			union select mailbox, number from entries where ballot = $1 and wide_mailbox = $3) same
+			union all select mailbox, number from entries where ballot = $1 and wide_mailbox = $3) same
 		where number != 0 order by mailbox = $2 desc, number limit 1`,
 		ballot, s.hash(mailaddr.NarrowMailbox(address)), s.hash(mailaddr.Mailbox(address))).Scan(&hash)
 	return hash, store.Optional(err)

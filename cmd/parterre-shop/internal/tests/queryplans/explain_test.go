@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 )
 
 // scan is a step of a plan that reads a table without equal keys to search by: all of it, or a range.
@@ -73,6 +74,27 @@ func sqlitePlanner(t *testing.T, s *store.Store) planner {
 		}
 		return scans, nil
 	}
+}
+
+// unusedIndexes returns the indexes that SQLite uses for no statement. A statement that misses its index may search by
+// the first column of another, which looks like no scan, and yet reads all entries of a ballot. Unique indexes have
+// another purpose, and so have those of the tables events and tickets, which are the relay's.
+func unusedIndexes(t *testing.T, statements []string) []string {
+	s := storetest.Open(t, storetest.Database(t))
+	unused := texts(t, s, `select name from sqlite_schema
+		where sql like 'create index %' and tbl_name not in ('events', 'tickets')`)
+	for _, statement := range statements {
+		for row := range s.Rows(t.Context(), `explain query plan `+statement, nulls(statement)...) {
+			var line string
+			if err := row(new(int), new(int), new(int), &line); err != nil {
+				t.Fatal(err)
+			}
+			if step := sqliteStep.FindStringSubmatch(line); step != nil {
+				unused = slices.DeleteFunc(unused, func(index string) bool { return index == step[2] })
+			}
+		}
+	}
+	return unused
 }
 
 // postgresNode is a node of "explain (format json)".

@@ -137,6 +137,9 @@ func TestEveryStatementUsesAnIndex(t *testing.T) {
 	places := code.statements()
 	statements := slices.Sorted(maps.Keys(places))
 	plan, foreign := newPlanner(t)
+	isUnplanned := func(statement string) bool {
+		return hasNoPlan.MatchString(statement) || foreign.MatchString(statement)
+	}
 	t.Run("the shop's statements", func(t *testing.T) {
 		var allowed []matcher
 		for _, a := range allowedScans {
@@ -144,7 +147,7 @@ func TestEveryStatementUsesAnIndex(t *testing.T) {
 		}
 		isUsed, isReported := map[int]bool{}, map[string]bool{}
 		for _, statement := range statements {
-			if hasNoPlan.MatchString(statement) || foreign.MatchString(statement) {
+			if isUnplanned(statement) {
 				continue
 			}
 			scans, err := plan(statement)
@@ -167,6 +170,14 @@ func TestEveryStatementUsesAnIndex(t *testing.T) {
 			}
 		}
 	})
+
+	if !storetest.OnPostgres() { // PostgreSQL's plans differ between versions
+		t.Run("every index is used", func(t *testing.T) {
+			for _, index := range unusedIndexes(t, slices.DeleteFunc(slices.Clone(statements), isUnplanned)) {
+				t.Errorf("no plan uses the index %s: rewrite the statement that needs it, or drop it", index)
+			}
+		})
+	}
 
 	// A statement could reach the database in a way that the search does not know, such as a function value.
 	t.Run("no statement is missed", func(t *testing.T) {
