@@ -29,6 +29,7 @@ WantedBy=multi-user.target
 
 func TestThePackageUpgradesARunningInstallation(t *testing.T) {
 	d := bootDebian(t, false)
+	d.Box.TakesShortNames = true // 0.3.0 greets without a domain
 	d.upload(*oldPackage, "old.deb")
 	d.upload(filepath.Join(filepath.Dir(*oldPackage), "parterre-shop"), "parterre-shop")
 	d.upload(*newPackage, packageName)
