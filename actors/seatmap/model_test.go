@@ -32,8 +32,7 @@ type model struct {
 
 	inside     map[uint32]modelScan
 	holds      map[ID]*modelHold
-	orders     []ID             // since level 3, as they were confirmed
-	forgotten  map[ID]HoldState // tombstones, as they were
+	orders     []ID // since level 3, as they were confirmed
 	tombstones []ID
 	keys       map[Key]modelKey
 	changes    []Key
@@ -89,13 +88,14 @@ type modelKey struct {
 	fingerprint uint64
 	at          int64
 	answer      Answer
+	hold        *modelHold // once it is forgotten, a new hold may get its ID
 }
 
 func newModel(spec *PlanSpec, config Config) *model {
 	m := &model{
 		spec: spec, places: map[string]modelPlace{}, areas: map[string]AreaSpec{}, bySeat: map[string]bool{}, settings: 1,
 		status: map[string]string{}, owner: map[string]ID{}, modelAllotments: newModelAllotments(),
-		holds: map[ID]*modelHold{}, inside: map[uint32]modelScan{}, forgotten: map[ID]HoldState{}, keys: map[Key]modelKey{}, level: feature.Newest,
+		holds: map[ID]*modelHold{}, inside: map[uint32]modelScan{}, keys: map[Key]modelKey{}, level: feature.Newest,
 		maxPayments: maxPayments,
 		maxKeys:     MaxKeys, maxRefusals: MaxRefusals, maxTombstones: MaxTombstones, refModel: newRefModel(spec),
 	}
@@ -244,9 +244,8 @@ func (m *model) orderOfPayment(key Key, req *Request) *modelHold {
 
 func (m *model) forgetTombstone() {
 	id := m.tombstones[0]
-	m.forgotten[id] = m.holds[id].state
 	if m.level < 2 {
-		m.forgotten[id] = HoldExpired // how it ended was not kept
+		m.holds[id].state = HoldExpired // how it ended was not kept
 	}
 	delete(m.holds, id)
 	m.tombstones = m.tombstones[1:]
@@ -338,10 +337,8 @@ func (m *model) decide(now int64, req *Request) Answer {
 			return ans
 		}
 		known.answer.Replayed = true
-		if h := m.holds[known.answer.ID]; h != nil {
-			known.answer.State = h.state
-		} else {
-			known.answer.State = m.forgotten[known.answer.ID]
+		if known.hold != nil {
+			known.answer.State = known.hold.state
 		}
 		if known.answer.Ticket != nil {
 			t := *known.answer.Ticket
@@ -365,7 +362,7 @@ func (m *model) decide(now int64, req *Request) Answer {
 		ans.Created = true
 	}
 	ans.Revision = m.revision
-	known, room := modelKey{fingerprint: req.Fingerprint, at: now, answer: ans}, m.maxPayments
+	known, room := modelKey{fingerprint: req.Fingerprint, at: now, answer: ans, hold: m.holds[ans.ID]}, m.maxPayments
 	known.refunded = m.level >= feature.FinalPayments &&
 		(req.Op == OpSale || req.Op == OpConfirm && req.Retake && ans.Code == CodeHoldExpired)
 	if req.Op == OpConfirm {

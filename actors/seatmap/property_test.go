@@ -39,20 +39,29 @@ func TestRandomHistoriesAnswerAsTheModelDoes(t *testing.T) {
 			t.Parallel()
 			plans := smallVenues(t)
 			for seed := shard; seed < *times*historySequences; seed += shards {
-				random := rand.New(rand.NewPCG(uint64(seed), 20))
-				h := newHistory(t, random, plans[seed%len(plans)])
-				for range historyCommands {
-					h.step()
-				}
-				if err := h.end(); err != nil {
-					t.Fatalf("seed %d: %v\n%s", seed, err, h.story())
-				}
+				playHistory(t, plans, seed)
 			}
 		})
 	}
 }
 
-// The same with rapid, which shrinks a history that fails to the few commands that matter.
+func playHistory(t *testing.T, plans []venue, seed int) {
+	random := rand.New(rand.NewPCG(uint64(seed), 20))
+	h := newHistory(t, random, plans[seed%len(plans)])
+	for range historyCommands {
+		h.step()
+	}
+	if err := h.end(); err != nil {
+		t.Fatalf("seed %d: %v\n%s", seed, err, h.story())
+	}
+}
+
+// In this history a hold is released and forgotten, a new hold gets its ID, and the release is repeated.
+func TestARepeatedRequestTellsOfItsOwnHold(t *testing.T) {
+	playHistory(t, smallVenues(t), 106027)
+}
+
+// Random histories with rapid, which shrinks a history that fails to the few commands that matter.
 func TestRandomHistoriesShrunk(t *testing.T) {
 	plans := smallVenues(t)
 	rapid.Check(t, func(t *rapid.T) {
