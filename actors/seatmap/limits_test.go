@@ -65,6 +65,27 @@ func TestWhenTheKeysAreFullHoldsCanEndAndTheOldestKeysAreForgottenAfterAnHour(t 
 	}
 }
 
+func TestARepeatedReleaseTellsOfItsOwnHoldAfterAnotherGotItsID(t *testing.T) {
+	a := newAsker(t)
+	a.m.limits.tombstones = 1
+	id := ID{1}
+	release := Request{Op: OpRelease, ID: id, Key: Key{1}, CallerKey: true}
+	a.m.Do(a.now, &Request{Op: OpHold, ID: id, Add: seats("A-1-1")}, &a.ans)
+	a.m.Do(a.now, &release, &a.ans)
+
+	other := a.ask(Request{Op: OpHold, Add: seats("A-1-2")}).ID
+	a.ask(Request{Op: OpRelease, ID: other}) // its tombstone replaces the first
+	a.ask(Request{Op: OpHold, ID: id, Add: seats("A-1-3")})
+	if code := a.ask(Request{Op: OpConfirm, ID: id}).Code; code != CodeOK {
+		t.Fatalf("confirming the new hold with the old ID: %s", code)
+	}
+
+	a.m.Do(a.now, &release, &a.ans)
+	if !a.ans.Replayed || a.ans.State != HoldReleased {
+		t.Errorf("the repeated release answers %+v", a.ans)
+	}
+}
+
 func TestWhenHoldsClaimsOrStringsAreFullNothingNewIsTaken(t *testing.T) {
 	for name, fill := range map[string]func(m *Map){
 		"holds":   func(m *Map) { m.limits.holds = 1 },

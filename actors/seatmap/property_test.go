@@ -56,11 +56,6 @@ func playHistory(t *testing.T, plans []venue, seed int) {
 	}
 }
 
-// In this history a hold is released and forgotten, a new hold gets its ID, and the release is repeated.
-func TestARepeatedRequestTellsOfItsOwnHold(t *testing.T) {
-	playHistory(t, smallVenues(t), 106027)
-}
-
 // Random histories with rapid, which shrinks a history that fails to the few commands that matter.
 func TestRandomHistoriesShrunk(t *testing.T) {
 	plans := smallVenues(t)
