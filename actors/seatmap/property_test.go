@@ -39,24 +39,20 @@ func TestRandomHistoriesAnswerAsTheModelDoes(t *testing.T) {
 			t.Parallel()
 			plans := smallVenues(t)
 			for seed := shard; seed < *times*historySequences; seed += shards {
-				playHistory(t, plans, seed)
+				random := rand.New(rand.NewPCG(uint64(seed), 20))
+				h := newHistory(t, random, plans[seed%len(plans)])
+				for range historyCommands {
+					h.step()
+				}
+				if err := h.end(); err != nil {
+					t.Fatalf("seed %d: %v\n%s", seed, err, h.story())
+				}
 			}
 		})
 	}
 }
 
-func playHistory(t *testing.T, plans []venue, seed int) {
-	random := rand.New(rand.NewPCG(uint64(seed), 20))
-	h := newHistory(t, random, plans[seed%len(plans)])
-	for range historyCommands {
-		h.step()
-	}
-	if err := h.end(); err != nil {
-		t.Fatalf("seed %d: %v\n%s", seed, err, h.story())
-	}
-}
-
-// Random histories with rapid, which shrinks a history that fails to the few commands that matter.
+// The same with rapid, which shrinks a history that fails to the few commands that matter.
 func TestRandomHistoriesShrunk(t *testing.T) {
 	plans := smallVenues(t)
 	rapid.Check(t, func(t *rapid.T) {
