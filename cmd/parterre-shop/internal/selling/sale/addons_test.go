@@ -42,17 +42,57 @@ func TestAddOnsFollowTheirLastTicket(t *testing.T) {
 	h.Has(c, 2, 8900, 1500, "")
 }
 
-// The scans reach the shop's copy only when the shop waits for it.
-func TestAnAddOnThatWasJustScannedInAndOutDoesNotFollow(t *testing.T) {
-	h := newPlayhouse(t)
-	c := h.buys(nightOut(oneSeat(shoptest.Event))...)
+// stuckCopy waits in vain for the shop's copy.
+func stuckCopy(context.Context, string) error { return context.DeadlineExceeded }
+
+// copiesAVisitToTheCarPark lets the shop's copy learn that a purchase's car came and left, once the shop waits for it.
+func (h playhouse) copiesAVisitToTheCarPark(c *saletest.Counter) {
 	car := c.NamesAt(shoptest.Parking)[0]
 	order, _, _ := strings.Cut(car, "-")
 	c.AwaitCopy = func(context.Context, string) error {
 		return h.DB.ExecTx(`insert into admissions (event, order_id, ticket, gate, at, left_at)
 			values ($1, $2, $3, 'N', $4, $4) on conflict do nothing`, shoptest.Parking, order, car, time.Now().UTC())
 	}
+}
+
+func TestAnAddOnThatWasJustScannedInAndOutDoesNotFollow(t *testing.T) {
+	h := newPlayhouse(t)
+	c := h.buys(nightOut(oneSeat(shoptest.Event))...)
+	h.copiesAVisitToTheCarPark(c)
 	h.refunds(c, staffsRefund(c.NamesAt(shoptest.Event)...), 6200)
+}
+
+func TestACancellationWaitsForTheScansOfAddOns(t *testing.T) {
+	h := newPlayhouse(t)
+	donor := h.buys(oneSeat(shoptest.Event), oneAddOn("donation"))
+	c := h.buys(nightOut(oneSeat(shoptest.Event))...)
+	h.Sale.AwaitCopy = stuckCopy
+	must(t, h.Sale.CancelEvent(t.Context(), h.Sale.Core, shoptest.Event, 0))
+	h.finishesCancelling(shoptest.Event)
+	h.Has(c, 4, 8900, 0, "")
+	if back, err := h.Sale.CancellationOf(t.Context(), c.Now(), shoptest.Event); !errors.Is(err, sale.ErrScansMissing) {
+		t.Fatalf("the mail would promise %+v: %v", back, err)
+	}
+	done, err := h.DB.Texts(t.Context(), `select event from cancelled_events where last_purchase = $1`, donor.ID)
+	if len(done) != 1 {
+		t.Errorf("the next try does not begin after the donor's purchase: %v", err)
+	}
+
+	h.copiesAVisitToTheCarPark(c)
+	h.finishesCancelling(shoptest.Event)
+	h.Has(c, 2, 8900, 6200, "")
+}
+
+func TestAStuckCopyStopsAnExchangeOnlyIfAnAddOnFollows(t *testing.T) {
+	h := newPlayhouse(t)
+	c := h.buys(nightOut(oneSeat(shoptest.Event))...)
+	c.AwaitCopy = stuckCopy
+	w := sale.Wish{Kind: sale.ToExchange, Event: shoptest.Event, ByStaff: true}
+	if err := c.Plans(w).Err(); !errors.Is(err, sale.ErrScansMissing) {
+		t.Errorf("the plan with the car park gives %v", err)
+	}
+	w.Keep = c.NamesAt(shoptest.Parking)
+	must(t, c.Plans(w).Err())
 }
 
 func TestABuyerCanRepeatAReturnWhoseAddOnsWereNotCopiedInTime(t *testing.T) {

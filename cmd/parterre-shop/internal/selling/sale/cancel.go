@@ -153,10 +153,15 @@ func (s *Sale) cancelAddOns(ctx context.Context, event, after string) (last stri
 		and (p.created + 0, p.purchase) > (coalesce((select created from purchases where purchase = $2), 0), $2)
 		and (p.extras like '%{%' or p.lines like '%"extra":true%' or p.lines like '%"beside":true%')
 		order by p.created + 0, p.purchase limit $3`, event, after, ordersPerStep)
-	for _, last = range ids {
-		if err := s.cancelAddOnsOf(ctx, event, last); err != nil {
+	for _, id := range ids {
+		err := s.cancelAddOnsOf(ctx, event, id)
+		if err != nil && last == "" {
 			return "", err
 		}
+		if err != nil { // the next step begins with this purchase
+			break
+		}
+		last = id
 	}
 	return last, err
 }

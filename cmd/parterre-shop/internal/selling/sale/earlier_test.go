@@ -1,7 +1,9 @@
 package sale_test
 
 import (
+	"context"
 	"encoding/json"
+	"errors"
 	"testing"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -53,6 +55,20 @@ func TestEarlierAddOnsThatDoNotFollow(t *testing.T) {
 		last, w := h.movesOn(first, "equal", "dear"), sale.Wish{Kind: sale.ToRefund, Event: "dear"}
 		keep(first, &w)
 		h.refunds(last, w, 7000)
+	}
+}
+
+func TestARefundIsRefusedWhileTheScansOfAnEarlierAddOnAreMissing(t *testing.T) {
+	h := newPlayhouse(t)
+	last := h.movesOn(h.buys(oneSeat("equal"), oneAddOn("drink")), "equal", "dear")
+	last.AwaitCopy = func(ctx context.Context, event string) error {
+		if event == "drink" {
+			return stuckCopy(ctx, event)
+		}
+		return nil
+	}
+	if err := last.Plans(staffsRefund(last.NamesAt("dear")...)).Err(); !errors.Is(err, sale.ErrScansMissing) {
+		t.Errorf("the plan gives %v", err)
 	}
 }
 

@@ -322,6 +322,18 @@ func TestAnImportedOrderThatWasTouchedStays(t *testing.T) {
 	}
 }
 
+func TestAnImportedOrderIsTakenBackOnceTheCopyHasCaughtUp(t *testing.T) {
+	h := openNewHouse(t)
+	c := h.Imports(t, h.mixedOrder("1", "A-1-1"))
+	h.Sale.AwaitCopy = stuckCopy
+	if err := h.Sale.TakeBack(t.Context(), c.ID, "olga"); !errors.Is(err, sale.ErrBusy) {
+		t.Fatalf("with a stuck copy, taking back gives %v", err)
+	}
+	h.Sale.AwaitCopy = nil
+	must(t, h.Sale.TakeBack(t.Context(), c.ID, "olga"))
+	h.Has(c, 0, 0, 0, "")
+}
+
 func TestAnImportIsKilledAtEveryCall(t *testing.T) {
 	for _, isAnswered := range []bool{false, true} {
 		t.Run(fmt.Sprint("answered ", isAnswered), func(t *testing.T) {

@@ -297,7 +297,8 @@ const (
 
 // scannedOf returns the tickets that were scanned, unless their event is cancelled. It reads the copy, since the
 // shop's key may not read tickets.
-func (s *Sale) scannedOf(ctx context.Context, pl *Plan, tickets []Ticket, which whichScans) (scanned []Ticket, _ error) {
+func (s *Sale) scannedOf(ctx context.Context, pl *Plan, tickets []Ticket, which whichScans) ([]Ticket, error) {
+	var scanned []Ticket
 	waiting, stop := context.WithTimeout(ctx, copyPatience)
 	defer stop()
 	for _, o := range pl.books.orders() {
@@ -319,19 +320,29 @@ func (s *Sale) scannedOf(ctx context.Context, pl *Plan, tickets []Ticket, which 
 	return scanned, nil
 }
 
-// refuseUnchecked refuses a refund of several orders while the copy is behind, since the core checks only the first.
-// Staff get an obstacle that they may override. A buyer gets ErrBusy, and can try again.
+// refuseUnchecked refuses a plan that relies on the copy while the copy is behind. A cancellation fails, and its step is
+// tried again. A buyer gets ErrBusy. Staff get an obstacle that they may override.
 func (pl *Plan) refuseUnchecked() error {
-	if pl.Wish.Kind != ToRefund || !pl.lacksScans || len(pl.endings) < 2 {
+	if !pl.lacksScans || !pl.reliesOnCopy() {
 		return nil
 	}
-	if !pl.Wish.ByStaff {
+	switch {
+	case pl.Wish.Kind == ToCancelDate:
+		return ErrScansMissing
+	case !pl.Wish.ByStaff:
 		return ErrBusy
-	}
-	if !pl.Wish.AllTheSame {
+	case !pl.Wish.AllTheSame:
 		pl.refuse(ErrScansMissing)
 	}
 	return nil
+}
+
+// reliesOnCopy reports whether a missing scan could make a plan give money back wrongly. The core checks only the first
+// order of a refund, and forgets an add-on that was scanned out again.
+func (pl *Plan) reliesOnCopy() bool {
+	refundsSeveralOrders := pl.Wish.Kind == ToRefund && len(pl.endings) > 1
+	takesAddOnsAlong := !pl.Wish.OnlyTicked && slices.ContainsFunc(pl.Followers, among(pl.Tickets))
+	return refundsSeveralOrders || takesAddOnsAlong
 }
 
 // isIn returns a function that reports whether a ticket belongs to an order.

@@ -159,7 +159,7 @@ func TestAStuckCopyStopsOnlyARefundThatTheCoreCannotCheck(t *testing.T) {
 	h := newPlayhouse(t)
 	c := h.buys(saletest.BestOf("equal", 2), oneSeat(shoptest.Event))
 	h.scans(c, "equal", false) // not in the order that decides
-	c.AwaitCopy = func(context.Context, string) error { return context.DeadlineExceeded }
+	c.AwaitCopy = stuckCopy
 	w := staffsRefund(c.NamesAt("equal", shoptest.Event)...)
 	if _, err := c.Accept(t.Context(), c.Now(), w, sale.Consent{}); !errors.Is(err, sale.ErrScansMissing) {
 		t.Fatalf("the refund of two orders gives %v", err)

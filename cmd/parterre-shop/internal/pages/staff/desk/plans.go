@@ -24,7 +24,7 @@ var obstacleTexts = []struct {
 	{sale.ErrNoneTicked, "Choose at least one ticket."},
 	{sale.ErrTicketsChanged, "This order does not have all these tickets. Open it, and tick them again."},
 	{sale.ErrInside, "A ticket holder is inside. Nothing changes while that ticket is ticked."},
-	{sale.ErrScansMissing, "The shop cannot yet tell whether a ticket holder is inside. Try again in a moment."},
+	{sale.ErrScansMissing, "The shop cannot yet tell whether a ticket or an add-on was used. Try again in a moment."},
 	{sale.ErrTicketUsed, "A ticket was used. Nothing changes while it is ticked."},
 	{sale.ErrSeveralDates, "Only tickets of one performance, or of one subscription, can be exchanged at once."},
 	{sale.ErrOverNotTicked, "A performance is over. To exchange its tickets all the same, tick them on the order."},

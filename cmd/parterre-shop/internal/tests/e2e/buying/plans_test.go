@@ -337,6 +337,16 @@ func TestAScanAfterThePlanStopsTheWholeRefund(t *testing.T) {
 	h.sells("Paid CHF 0.00")
 }
 
+func TestStaffAreOfferedToRefundAllTheSameWhileTheCopyIsBehind(t *testing.T) {
+	h := openPlanHouse(t)
+	anna := h.subscribes(t, "anna")
+	h.AwaitCopy(t, evenings[1])
+	h.Olga.Ticks(staffPage(anna), evenings[:2]...)
+	e2e.Succeeds(t, h.DB.ExecTx(`update events set revision = 1, changes_revision = 1 where event = $1`, evenings[1]))
+	h.Olga.Press("Refund")
+	h.Olga.Says("cannot yet tell whether a ticket or an add-on was used", "Refund all the same")
+}
+
 func TestTheTillNamesWhoPaidForATransferredTicket(t *testing.T) {
 	h := openPlanHouse(t)
 	o := h.Olga
