@@ -83,11 +83,15 @@ func TestACancellationWaitsForTheScansOfAddOns(t *testing.T) {
 	h.Has(c, 2, 8900, 6200, "")
 }
 
-func TestAStuckCopyStopsAnExchangeOnlyIfAnAddOnFollows(t *testing.T) {
+func TestThePlanOfAnExchangeNeedsTheCopyOnlyToChooseItsAddOns(t *testing.T) {
 	h := newPlayhouse(t)
 	c := h.buys(nightOut(oneSeat(shoptest.Event))...)
-	c.AwaitCopy = stuckCopy
 	w := sale.Wish{Kind: sale.ToExchange, Event: shoptest.Event, ByStaff: true}
+	cart := c.Exchanges(w, oneSeat("equal"))
+	c.AwaitCopy = stuckCopy
+	if pl, err := c.ExchangeOf(t.Context(), cart.Now()); pl == nil || pl.Worth != 6500 {
+		t.Errorf("the exchange that has begun has the plan %+v: %v", pl, err)
+	}
 	if err := c.Plans(w).Err(); !errors.Is(err, sale.ErrScansMissing) {
 		t.Errorf("the plan with the car park gives %v", err)
 	}

@@ -34,7 +34,7 @@ func (s *Sale) CancelEvent(ctx context.Context, core *client.Client, event strin
 	return err
 }
 
-// planCancellation adds the add-ons that follow a cancelled performance. Nothing refuses it.
+// planCancellation adds the add-ons that follow a cancelled performance.
 func (s *Sale) planCancellation(ctx context.Context, pl *Plan) error {
 	if !slices.ContainsFunc(pl.payer.Lines, pl.events.isAddOn) {
 		return nil
@@ -144,7 +144,7 @@ const visitedSQL = `with recursive visited (purchase) as (
 	union select o.reference from visited cross join exchanges x cross join orders o
 		where x.purchase = visited.purchase and o.event = x.event and o.order_id = x.order_id)`
 
-// cancelAddOns ends the add-ons of the next purchases after one, and returns the last of them; "" = there were none.
+// cancelAddOns ends the add-ons of the next purchases after one, and returns the last that it finished, if any.
 // The oldest come first, since a purchase's plan reads the bills of its later exchanges.
 // "+ 0" keeps PostgreSQL from walking all purchases in the order of their index.
 func (s *Sale) cancelAddOns(ctx context.Context, event, after string) (last string, _ error) {

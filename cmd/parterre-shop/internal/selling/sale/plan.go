@@ -32,7 +32,7 @@ type planning struct {
 }
 
 // Plan returns what a wish would do with the tickets of a purchase and with its money. It changes nothing. A wish that
-// is refused gives a plan with obstacles, and no error.
+// is refused gives a plan with obstacles. But a copy that is behind can give ErrBusy or ErrScansMissing as the error.
 func (s *Sale) Plan(ctx context.Context, p *Purchase, w Wish) (*Plan, error) {
 	pl, err := s.beginPlan(ctx, p, w)
 	if err != nil {
