@@ -320,8 +320,8 @@ func (s *Sale) scannedOf(ctx context.Context, pl *Plan, tickets []Ticket, which 
 	return scanned, nil
 }
 
-// refuseUnchecked refuses a plan that relies on the copy while the copy is behind. A cancellation fails, and its step is
-// tried again. A buyer gets ErrBusy. Staff get an obstacle that they may override.
+// refuseUnchecked refuses a plan that relies on the copy while the copy is behind. A cancellation fails, and its step
+// is tried again. A buyer gets ErrBusy. Staff get an obstacle that they may override.
 func (pl *Plan) refuseUnchecked() error {
 	if !pl.lacksScans || !pl.reliesOnCopy() {
 		return nil
