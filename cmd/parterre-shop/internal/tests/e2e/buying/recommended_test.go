@@ -72,7 +72,8 @@ func TestThreeShowsAreRecommended(t *testing.T) {
 	isRecommended(t, e2e.NewBuyer(t), h.Shop+"/orders", "")
 }
 
-// sellOut sells all places of an event outside the shop.
+// sellOut sells all places of an event outside the shop, and waits until the shop has copied these sales. Until then,
+// the shop keeps SQLite too busy for a test's own writes.
 func sellOut(t *testing.T, h *e2e.House, event string) {
 	t.Helper()
 	places, err := h.Core.Availability(t.Context(), event)
@@ -86,4 +87,5 @@ func sellOut(t *testing.T, h *e2e.House, event string) {
 		_, err = h.Core.Batch(t.Context(), some)
 		e2e.Succeeds(t, err)
 	}
+	h.AwaitCopy(t, event)
 }
