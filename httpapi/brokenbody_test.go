@@ -24,7 +24,7 @@ func TestNoRouteActsOnABodyThatBreaksOff(t *testing.T) {
 	parameters := regexp.MustCompile(`:\w+`)
 	for _, route := range (&api{}).routes() {
 		line := parameters.ReplaceAllString(route.path, seatmap.ID{1}.String())
-		if strings.HasPrefix(line, "GET ") || route.is(streamed) { // a stream acts on each whole operation
+		if strings.HasPrefix(line, "GET ") || line == "POST "+streamRoute { // a stream acts on each whole operation
 			continue
 		}
 		for _, end := range []string{

@@ -19,8 +19,9 @@
 //
 // Two servers call these handlers. Package http1 serves ordinary HTTP/1.1 requests, and defines which these are;
 // net/http serves all others, and HTTP/2. Both use the same handlers, so nothing here exists twice. Routes that
-// write in pieces are marked as streamed, and always go to net/http. ServeTogether (pipeline.go) serves requests that
-// arrive together on a connection: each handler runs as if alone, and their commands travel as one cluster.Many.
+// write in pieces or wait without a limit are marked as streamed, and always go to net/http. ServeTogether
+// (pipeline.go) serves requests that arrive together on a connection: each handler runs as if alone, and their commands
+// travel as one cluster.Many.
 //
 // Boundaries: Nothing below this package knows HTTP. Nothing here reads a clock for a decision, keeps state about an
 // event between two requests, or knows Raft. Problems' texts and statuses are only in problems.txt, from which /errors

@@ -132,7 +132,7 @@ func (c *backupConfig) snapshots(ctx context.Context, api *client.Client, keys *
 		if done, err := c.reached(before, keys); done || err != nil {
 			return err
 		}
-		// With a large state the request times out, but the snapshot is still written.
+		// Up to 0.4.0, a node with a large state answers 503, but still writes the snapshot.
 		if err := api.Snapshot(ctx); err != nil && (ctx.Err() != nil || refused(err)) {
 			return err
 		}

@@ -25,6 +25,7 @@ type Options struct {
 	Attempts int
 	// AttemptTimeout limits one attempt. The default of 15 s exceeds a node's own limit of 10 s, so that the node can
 	// report its result. A node that is completely silent is abandoned after 1.3 s, if another node answers.
+	// Snapshot gets more time.
 	AttemptTimeout time.Duration
 	// MaxWait bounds the wait between two attempts, whatever Retry-After says; default 5 s.
 	MaxWait time.Duration

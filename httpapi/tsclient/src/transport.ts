@@ -10,7 +10,7 @@ export interface Options {
   key?: string | undefined;
   /** Attempts of one call, at most. Default: 8, which take about six seconds if all fail at once. */
   attempts?: number;
-  /** The time for one attempt. Default: 15,000. */
+  /** The time for one attempt. Default: 15,000. `takeSnapshot` gets ten minutes more. */
   timeoutMillis?: number;
   /** A call fails at once if Retry-After asks for more than this. Default: 10. */
   maxRetryAfterSeconds?: number;
@@ -134,12 +134,13 @@ export class Transport {
     }
   }
 
-  async #attempt(url: string, init: RequestInit, { signal, query }: Call) {
+  async #attempt(url: string, init: RequestInit, { route, signal, query }: Call) {
     signal?.throwIfAborted();
     const { fetch: send = fetch, timeoutMillis = 15_000 } = this.#options;
     const attempt = new AbortController();
     const abort = () => attempt.abort(new Error('the time for an attempt is up'));
-    const timer = setTimeout(abort, timeoutMillis + 1000 * Number(query?.wait ?? 0));
+    const extraSeconds = route === '/v1/cluster/snapshot' ? 600 : Number(query?.wait ?? 0);
+    const timer = setTimeout(abort, timeoutMillis + 1000 * extraSeconds);
     signal?.addEventListener('abort', abort);
     let answer: Response | undefined;
     try {

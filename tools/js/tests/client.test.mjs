@@ -57,6 +57,18 @@ test('the client', async t => {
     assert.equal(await holdsOf('b-2'), 1);
   });
 
+  await t.test('waits longer for a snapshot than for other calls', async () => {
+    /** @type {typeof fetch} */
+    const slowNode = async (_, init) => {
+      await new Promise(resolve => setTimeout(resolve, 50));
+      init?.signal?.throwIfAborted();
+      return new Response(null, { status: 204 });
+    };
+    const hasty = new Parterre({ url: proxy, timeoutMillis: 1, attempts: 1, fetch: slowNode });
+    await assert.doesNotReject(hasty.takeSnapshot());
+    await assert.rejects(hasty.getCluster());
+  });
+
   await t.test('does not repeat a refusal, and does not take a proxy\'s 404 for one', async () => {
     const { hold, total } = await direct.createHold('opening', one);
     const error = await failure(parterre.confirmHold('opening', { hold, expected_total: 1 }));
