@@ -24,9 +24,9 @@ func processorTime(tb testing.TB) time.Duration {
 // processor costs a read and a write per request. Requests per second of processor time do not depend on other load on
 // the machine.
 func BenchmarkOneCore(b *testing.B) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	for _, connections := range []int{64, 512} {
 		b.Run(fmt.Sprintf("connections=%d", connections), func(b *testing.B) {
+			defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // b.Run sets it anew for each case
 			shop := newShop(b, granted)
 			stage := hallStage(b, 8, 1)
 			before := processorTime(b)

@@ -26,9 +26,9 @@ func processorTime(tb testing.TB) time.Duration {
 // request also costs the server's read and write. Requests per second of processor time do not depend on other load on
 // the machine.
 func BenchmarkOneCore(b *testing.B) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	for _, connections := range []int{1, 64, 256, 512} {
 		b.Run(fmt.Sprintf("connections=%d", connections), func(b *testing.B) {
+			defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // b.Run sets it anew for each case
 			addr := newResponder(b, fixed(okAnswer)).addr()
 			conns := make([]*Conn, connections)
 			r := &Request{
