@@ -27,10 +27,16 @@ func within(t *testing.T, d time.Duration) context.Context {
 	return ctx
 }
 
-// decided submits a command and wants the given decision.
+// decided submits a command and wants the given decision. After an election, a refusal that leaves its key free has an
+// unknown outcome. If such a refusal is wanted, the command is sent again, as a client would do.
 func decided(t *testing.T, n *cluster.Node, c *command.Command, want seatmap.Code) *command.Result {
 	t.Helper()
-	r, err := n.Submit(within(t, long), c)
+	ctx := within(t, long)
+	mayBeUnknown := want.LeavesKeyFree(c.Request.Op, n.FeatureLevel().Level)
+	r, err := n.Submit(ctx, c)
+	for mayBeUnknown && errors.Is(err, cluster.ErrOutcomeUnknown) && ctx.Err() == nil {
+		r, err = n.Submit(ctx, c)
+	}
 	if err != nil {
 		t.Fatalf("through %s: %v", n.Name(), err)
 	}
