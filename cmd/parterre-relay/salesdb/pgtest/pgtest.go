@@ -39,13 +39,24 @@ func start(t *testing.T, peer postgres.Peer) Server {
 	server, err := peer.Start(t.Context(), peers.Setup{Dir: workspace(t)})
 	must(t, err)
 	t.Cleanup(func() { _ = server.Close() })
-	// The benchmarks' servers keep no statistics. Servers in production do, as is the default.
-	conn, err := pgx.Connect(t.Context(), server.(Server).DSN())
-	must(t, err)
-	_, set := conn.Exec(t.Context(), `alter system set track_activities = on`)
-	_, reload := conn.Exec(t.Context(), `select pg_reload_conf()`)
-	must(t, errors.Join(set, reload, conn.Close(t.Context())))
+	restoreDefaults(t, server.(Server).DSN())
 	return server.(Server)
+}
+
+// restoreDefaults makes a server plan, vacuum and keep statistics as one in production does. The benchmarks' settings
+// suit only their own few statements: with those, the shop's queries would get plans that no user sees.
+func restoreDefaults(t *testing.T, dsn string) {
+	t.Helper()
+	conn, err := pgx.Connect(t.Context(), dsn)
+	must(t, err)
+	for _, setting := range []string{
+		"plan_cache_mode = auto", "jit = on", "autovacuum = on", "track_counts = on", "track_activities = on",
+	} {
+		_, err := conn.Exec(t.Context(), "alter system set "+setting)
+		must(t, err)
+	}
+	_, err = conn.Exec(t.Context(), `select pg_reload_conf()`)
+	must(t, errors.Join(err, conn.Close(t.Context())))
 }
 
 func workspace(t *testing.T) string {
