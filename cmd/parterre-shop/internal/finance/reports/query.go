@@ -196,18 +196,7 @@ var errTooManyLines = errors.Join(ErrTooMuch,
 
 // sum sums up columns of the view sales by some dimensions, in their order.
 func (b *Books) sum(ctx context.Context, q *Query, columns []string, by ...*Dimension) (lines []line, err error) {
-	keys, sums := "", ""
-	for _, d := range by {
-		keys += d.column + ", "
-	}
-	for _, column := range columns {
-		sums += ", cast(sum(" + column + ") as bigint)"
-	}
-	condition, args := q.SalesCondition(nil)
-	query := fmt.Sprintf(`select %[1]s currency%[2]s
-		from (select sales.*, %[3]s as clock from (%[8]s) as sales where quarter >= %[4]d and quarter < %[5]d) as told
-		where %[6]s group by %[1]s currency order by %[1]s currency limit %[7]d`,
-		keys, sums, b.clock(q), q.From.Unix(), q.Until.Unix(), condition, MaxLines+1, b.correctedSales())
+	query, args := b.sumQuery(q, columns, by)
 	for scan := range b.Store.Rows(ctx, query, args...) {
 		l, texts := line{sums: make([]int64, len(columns))}, make([]string, len(by))
 		var into []any
@@ -232,15 +221,38 @@ func (b *Books) sum(ctx context.Context, q *Query, columns []string, by ...*Dime
 	return lines, nil
 }
 
-// correctedSales returns SQL for the view sales, with a correction for each ticket whose import was taken back. The
+// sumQuery returns the statement of sum. It sums sales and corrections apart, and then adds the two results. PostgreSQL
+// has no statistics of a union, and so would take several times as long to sum the rows of one.
+func (b *Books) sumQuery(q *Query, columns []string, by []*Dimension) (query string, args []any) {
+	var keys, namedKeys, namedSums, totals string
+	for i, d := range by {
+		keys += fmt.Sprintf("key%d, ", i)
+		namedKeys += fmt.Sprintf("%s as key%d, ", d.column, i)
+	}
+	for i, column := range columns {
+		namedSums += fmt.Sprintf(", sum(%s) as sum%d", column, i)
+		totals += fmt.Sprintf(", cast(sum(sum%d) as bigint)", i)
+	}
+	condition, args := q.SalesCondition(nil)
+	sumsOf := func(sales string) string {
+		return fmt.Sprintf(`select %s currency%s
+			from (select sales.*, %s as clock from %s as sales where quarter >= %d and quarter < %d) as told
+			where %s group by %s currency`,
+			namedKeys, namedSums, b.clock(q), sales, q.From.Unix(), q.Until.Unix(), condition, keys)
+	}
+	query = fmt.Sprintf(`select %[1]s currency%[2]s from (%[3]s union all %[4]s) as parts
+		group by %[1]s currency order by %[1]s currency limit %[5]d`,
+		keys, totals, sumsOf("sales"), sumsOf("("+b.corrections()+")"), MaxLines+1)
+	return query, args
+}
+
+// corrections returns SQL for rows like those of the view sales, one for each ticket whose import was taken back. The
 // cluster counts such a ticket as returned, but nothing was given back. So it lowers the sales of that moment instead.
-func (b *Books) correctedSales() string {
+func (b *Books) corrections() string {
 	seconds := b.Store.UnixSeconds("t.cancelled_at")
-	return `select event, event_state, currency, quarter, category, ticket_type, allotment,
-			tickets_sold, prices, fees, tickets_returned, prices_returned, fees_returned, takings from sales
-		union all
-		select e.event, e.state, e.currency, ` + seconds + ` / 900 * 900, t.category, t.ticket_type, t.allotment,
-			-1, -t.price, -t.fees, -1, -t.price, -t.fees, 0
+	return `select e.event, e.state as event_state, e.currency, ` + seconds + ` / 900 * 900 as quarter,
+			t.category, t.ticket_type, t.allotment, -1 as tickets_sold, -t.price as prices, -t.fees as fees,
+			-1 as tickets_returned, -t.price as prices_returned, -t.fees as fees_returned, 0 as takings
 		from purchases p cross join orders o cross join tickets t cross join events e
 		where p.request like '%"taken_back":true%' and o.buyer = p.purchase and t.event = o.event
 			and t.order_id = o.order_id and t.counted >= 2 and t.cancelled_why not in ('changed', 'split')

@@ -42,6 +42,7 @@ type source struct {
 	returns  map[types.Object][]*ast.ReturnStmt
 	calls    map[string][]*ast.CallExpr // by the name of the function
 	structs  map[types.Object][]*ast.CompositeLit
+	runsWith map[ast.Node]ast.Node // for an assignment that directly follows others, the first of them
 }
 
 // assignment gives a variable a value.
@@ -68,7 +69,7 @@ func readSource(t *testing.T) *source {
 		},
 		assigned: map[types.Object][]assignment{}, params: map[types.Object]param{},
 		returns: map[types.Object][]*ast.ReturnStmt{}, calls: map[string][]*ast.CallExpr{},
-		structs: map[types.Object][]*ast.CompositeLit{},
+		structs: map[types.Object][]*ast.CompositeLit{}, runsWith: map[ast.Node]ast.Node{},
 	}
 	err := filepath.WalkDir(root+shop, func(dir string, entry fs.DirEntry, err error) error {
 		if err != nil || !entry.IsDir() {
@@ -135,6 +136,8 @@ func (s *source) index(node ast.Node) bool {
 			}
 			s.sent = append(s.sent, text)
 		}
+	case *ast.BlockStmt:
+		s.joinAssignments(n)
 	case *ast.AssignStmt:
 		for i, left := range n.Lhs {
 			s.assign(n, left, i, n.Rhs, n.Tok == token.ADD_ASSIGN)
@@ -158,6 +161,20 @@ func (s *source) index(node ast.Node) bool {
 		s.function(s.info.Defs[n.Name], n.Type, n.Body)
 	}
 	return true
+}
+
+// joinAssignments notes the assignments that follow each other directly: either all of them run, or none.
+func (s *source) joinAssignments(block *ast.BlockStmt) {
+	var first ast.Stmt
+	for _, statement := range block.List {
+		if _, assigns := statement.(*ast.AssignStmt); !assigns {
+			first = nil
+		} else if first == nil {
+			first = statement
+		} else {
+			s.runsWith[statement] = first
+		}
+	}
 }
 
 func (s *source) assign(at ast.Node, left ast.Expr, i int, values []ast.Expr, adds bool) {

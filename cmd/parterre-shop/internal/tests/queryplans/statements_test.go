@@ -172,7 +172,7 @@ func (v *variant) variable(use ast.Expr) string {
 		v.lost = use
 	}
 	for _, a := range additions {
-		if choose(v, a.at, []bool{true, false}) {
+		if choose(v, cmp.Or(v.runsWith[a.at], a.at), []bool{true, false}) {
 			text += v.text(a.value, 0)
 		}
 	}
