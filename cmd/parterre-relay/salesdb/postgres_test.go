@@ -184,7 +184,7 @@ func TestCopyingReadsNoEarlierChangesWithoutStatistics(t *testing.T) {
 	err := inTransaction(ctx, db, func(tx *sql.Tx) error {
 		r := newRows(ctx, tx)
 		r.noteMetadata("gala", "O", metadata{})
-		return errors.Join(r.exec(`set local track_counts = on`), r.flush(), tx.QueryRowContext(ctx,
+		return errors.Join(r.flush(), tx.QueryRowContext(ctx,
 			`select seq_tup_read from pg_stat_xact_user_tables where relname = 'changes'`).Scan(&read))
 	})
 	if err != nil || read > 0 {

@@ -72,7 +72,9 @@ func workspace(t *testing.T) string {
 func StartWithStandby(t *testing.T) (primary, standby string) {
 	t.Helper()
 	primary = start(t, postgres.Peer{Standbys: 2}).DSN()
-	return primary, fmt.Sprintf("%s port=%d", primary, settingsOf(t, primary).Port+1)
+	standby = fmt.Sprintf("%s port=%d", primary, settingsOf(t, primary).Port+1)
+	restoreDefaults(t, standby) // settings are not replicated
+	return primary, standby
 }
 
 // Promote makes a standby the primary, with all that the primary has written (the manual, "Failover").
