@@ -155,7 +155,7 @@ func (c *serveConfig) register(f *pflag.FlagSet) {
 	f.StringVar(&c.LogStore, "log-store", c.LogStore, "log store of a new data directory: wal (raft-wal) or bolt "+
 		"(raft-boltdb); an existing one keeps its own (default wal)")
 	f.BoolVar(&c.DirectWrites, "direct-writes", c.DirectWrites,
-		"let the kernel write the log past the page cache, which is faster; for wal on ext4 and xfs")
+		"let the kernel write the log past the page cache, which can be faster; for wal on ext4 and xfs")
 	registerEncryptionKeys(f, &c.EncryptionKeyFile)
 	f.DurationVar(&c.RaftHeartbeat, "raft-heartbeat", c.RaftHeartbeat,
 		"a follower starts an election after this long without a message")

@@ -709,7 +709,7 @@ export class Operations extends Transport {
     return this.call({ method: "POST", route: "/v1/cluster/time", names: { }, ...options });
   }
 
-  /** Write a snapshot of every partition on this node. The answer comes when the snapshots are written. With thousands of large events, that can take minutes, so raise the timeouts of your proxy and of your own client. The Go and TypeScript clients wait ten minutes. Nodes also write snapshots automatically. */
+  /** Write a snapshot of every partition on this node. The answer comes when the snapshots are written. With thousands of large events, that can take minutes, so raise the timeouts of your proxy and of your own client. The Go and TypeScript clients wait ten minutes, but the built-in fetch of Node.js gives up after five. Nodes also write snapshots automatically. */
   takeSnapshot(options?: CallOptions): Promise<void> {
     return this.call({ method: "POST", route: "/v1/cluster/snapshot", names: { }, ...options });
   }
