@@ -74,7 +74,7 @@
 //
 // # Limits
 //
-// maxAccesses accesses at once, retainSnapshots snapshots, logCacheEntries cached entries (32 MiB at most).
+// maxAccesses accesses at once, retainSnapshots snapshots, logCacheEntries cached entries (usually up to 32 MiB).
 //
 // # Goroutines and locks
 //

@@ -27,7 +27,7 @@ const (
 	// in place (raft#612). Batches are also faster without it (raft#541).
 	maxRPCsInFlight = 1
 	// snapshotScaleBytes: a snapshot may take one Timeout per so many bytes, receiving and restoring included: with
-	// 5 s, a GiB may take 21 minutes, which is 0.8 MB/s.
+	// DefaultTimeout, a GiB may take 43 minutes, which is 0.4 MB/s.
 	snapshotScaleBytes = 4 << 20
 	// fastPathAfter is how long a heartbeat waits for Raft's main loop before it is answered on the fast path. It is a
 	// small part of any leader lease, and in quiet times no heartbeat waits as long.
