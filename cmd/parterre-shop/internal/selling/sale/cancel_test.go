@@ -14,7 +14,7 @@ import (
 func setFees(w *saletest.World, t *testing.T) {
 	t.Helper()
 	fees := []client.Fee{{Key: "ticket", Per: "ticket", Amount: 200}, {Key: "order", Per: "order", Amount: 350}}
-	_, err := w.NewShop(t, http.DefaultTransport).Core.PatchEvent(t.Context(), shoptest.Event, client.Settings{Fees: fees})
+	err := patchEvent(t.Context(), w.NewShop(t, http.DefaultTransport).Core, shoptest.Event, client.Settings{Fees: fees})
 	if err != nil {
 		t.Fatal(err)
 	}

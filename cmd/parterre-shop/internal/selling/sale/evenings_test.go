@@ -91,7 +91,7 @@ func TestAnotherSubscriptionNeedsAllComingEvenings(t *testing.T) {
 	c := h.subscribes()
 	w := sale.Wish{Tickets: c.NamesAt(shoptest.Season[1:]...), ByStaff: true}
 	c.Exchanges(w, anotherSeason()).IsUndone(sale.ReasonPartOfSeason)
-	_, err := h.Sale.Core.PatchEvent(t.Context(), shoptest.Season[0], client.Settings{StartsAt: new(time.Now().Add(-time.Minute))})
+	err := patchEvent(t.Context(), h.Sale.Core, shoptest.Season[0], client.Settings{StartsAt: new(time.Now().Add(-time.Minute))})
 	must(t, err)
 	h.Has(h.pays(c.Exchanges(w, anotherSeason())), 6, 8000, 0, "")
 	h.Has(c, 2, 24000, 0, "")

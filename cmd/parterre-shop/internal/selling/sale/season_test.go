@@ -181,7 +181,7 @@ func TestASeasonGoesOnWithoutACancelledEvent(t *testing.T) {
 	if err := shop.Start(t.Context(), saletest.NewSeason("p1")); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := shop.Core.PatchEvent(t.Context(), shoptest.Season[0], client.Settings{State: "cancelled"}); err != nil {
+	if err := patchEvent(t.Context(), shop.Core, shoptest.Season[0], client.Settings{State: "cancelled"}); err != nil {
 		t.Fatal(err)
 	}
 	p := buyIn(w, t, saletest.NewSeason("p1"))
