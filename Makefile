@@ -126,7 +126,7 @@ shop: ## a shop to try: nodes, a season on sale, a payment page and a mailbox, u
 
 # With more parts at a time, each test takes longer, and meanwhile its shop and nodes use processor time for polling.
 test-all: ## the tests that need more than Go, two parts at a time; .ci/install installs what they need
-	@MAKE=$(MAKE) tools/test-env tools/run-targets 2 60m $(PARTS)
+	@MAKE=$(MAKE) tools/test-env tools/run-targets 2 90m $(PARTS)
 
 soak: ## before a release: all checks and long tests, for several hours; SOAK="fuzz model" runs only those
 	@MAKE=$(MAKE) AFRESH=yes tools/run-targets 1 4h $(SOAK)
