@@ -2,6 +2,7 @@ package saletest
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
@@ -54,10 +55,20 @@ func (m *Storm) decideCase() bool {
 	return true
 }
 
+// payWithCredit pays a cart with money that staff would have to give back. The shop must refuse if that is enough only
+// with the share of a blocked gift card.
 func (m *Storm) payWithCredit() bool {
 	p := m.Purchase(m.T, m.cart(nil))
 	c := pick(m, m.CasesOf(sale.CaseGiveBack, p.ToPay())...)
 	if c == nil || p.Step != sale.Cart {
+		return false
+	}
+	if blocked := m.Purchase(m.T, c.Purchase).Undecided(); c.Amount-blocked < p.ToPay() {
+		if err := m.Sale.CheckoutWithCredit(m.Ctx, p, Ann, c, ByOlga); !errors.Is(err, sale.ErrSumChanged) {
+			m.T.Fatalf("%s costs %d, and %d of the %d of %s are blocked, but the checkout gives %v",
+				p.ID, p.ToPay(), blocked, c.Amount, c.Purchase, err)
+		}
+		m.Happened["blocked credit refused"]++
 		return false
 	}
 	m.Noted.Add(c.Purchase, "assets:moved", -p.ToPay())
