@@ -147,7 +147,8 @@ func TestAFullRecordRevivesNoCodeAndLosesNoRegularSeat(t *testing.T) {
 const manyCards = 70
 
 func (d *disaster) buysManyCardsAndASeason() *saletest.Counter {
-	_, err := d.Sale.Core.PatchEvent(d.T.Context(), saletest.GiftEvent, client.Settings{MaxPlacesPerHold: new(manyCards)})
+	err := saletest.PatchEvent(d.T.Context(), d.Sale.Core, saletest.GiftEvent,
+		client.Settings{MaxPlacesPerHold: new(manyCards)})
 	must(d.T, err)
 	season := &sale.Line{ID: "1", Event: shoptest.Season[0]}
 	season.Choice.Season = saletest.NewSeason("").Request.Season

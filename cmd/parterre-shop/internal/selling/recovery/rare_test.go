@@ -107,7 +107,7 @@ func TestATransferThatWentBackIsRestoredBothWays(t *testing.T) {
 func TestAPurchaseThatWaitsForStaffKeepsItsRecord(t *testing.T) {
 	d := newDisaster(t)
 	d.backUpCluster()
-	_, err := d.Sale.Core.PatchEvent(t.Context(), shoptest.Event, saletest.OrderFee)
+	err := saletest.PatchEvent(t.Context(), d.Sale.Core, shoptest.Event, saletest.OrderFee)
 	must(t, err)
 	sent := d.invoiceOf(d.Invoiced(t, "p", shoptest.Event, 1))
 	d.restoreCluster()

@@ -196,7 +196,7 @@ func TestTheMoneyOfLostSeatsWaitsForStaff(t *testing.T) {
 	d, ctx := newDisaster(t), t.Context()
 	d.backUpCluster()
 	d.PutEvent(t, "later", 2000)
-	_, err := d.Sale.Core.PatchEvent(ctx, shoptest.Event, saletest.OrderFee)
+	err := saletest.PatchEvent(ctx, d.Sale.Core, shoptest.Event, saletest.OrderFee)
 	must(t, err)
 	taken, eventless := d.buys("taken", saletest.LineAt("b", "adult", "student")), d.buys("late",
 		saletest.BestOf("later", 1))

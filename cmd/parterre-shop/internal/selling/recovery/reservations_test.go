@@ -39,7 +39,7 @@ func (d *disaster) keepsReserved(want map[*saletest.Counter][]string) {
 
 func TestReservationsOutliveAnOlderCluster(t *testing.T) {
 	d := newDisaster(t)
-	_, err := d.Sale.Core.PatchEvent(t.Context(), shoptest.Event, saletest.OrderFee)
+	err := saletest.PatchEvent(t.Context(), d.Sale.Core, shoptest.Event, saletest.OrderFee)
 	must(t, err)
 	split, shrunk := d.reserves("split", 4), d.reserves("shrunk", 3)
 	d.backUpCluster()

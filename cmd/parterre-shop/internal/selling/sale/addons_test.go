@@ -136,7 +136,7 @@ func TestACancellationRefundsWhatItsPageAndItsMailsSay(t *testing.T) {
 	atTill := oneAddOn(shoptest.Parking)
 	atTill.IsExtra, atTill.IsBeside = false, true
 	twoDates := h.buys(oneSeat(show), oneSeat("equal"), atTill, oneAddOn("drink"))
-	err := patchEvent(ctx, h.Sale.Core, show, saletest.OrderFee)
+	err := saletest.PatchEvent(ctx, h.Sale.Core, show, saletest.OrderFee)
 	must(t, err)
 	bearsFee, lastTicket := h.buys(oneSeat(show), oneSeat("gala")), h.buys(oneSeat("gala"), oneSeat(show))
 	h.refunds(lastTicket, staffsRefund(lastTicket.NamesAt("gala")...), 5000)

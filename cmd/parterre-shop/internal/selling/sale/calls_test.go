@@ -147,7 +147,7 @@ func TestBuyersWaitInLineAndKeepTheirPlaces(t *testing.T) {
 		}
 	}
 	c := &saletest.Counter{World: w, Sale: shop, T: t, ID: "p1"}
-	err := patchEvent(ctx, shop.Core, shoptest.Event, client.Settings{HoldExtensions: new(0)})
+	err := saletest.PatchEvent(ctx, shop.Core, shoptest.Event, client.Settings{HoldExtensions: new(0)})
 	c.Must(err)
 	c.Must(shop.Start(ctx, saletest.NewPurchase(c.ID)))
 	c.Must(shop.SetExtra(ctx, c.ID, sale.Extra{Event: shoptest.Parking, Area: "Parking", Quantity: 1}))
@@ -168,7 +168,7 @@ func TestBuyersWaitInLineAndKeepTheirPlaces(t *testing.T) {
 
 	c = &saletest.Counter{World: w, Sale: shop, T: t, ID: "season"}
 	for _, event := range shoptest.Season {
-		err := patchEvent(ctx, shop.Core, event, client.Settings{HoldExtensions: new(0)})
+		err := saletest.PatchEvent(ctx, shop.Core, event, client.Settings{HoldExtensions: new(0)})
 		c.Must(err)
 	}
 	c.Must(shop.Start(ctx, saletest.NewSeason(c.ID)))

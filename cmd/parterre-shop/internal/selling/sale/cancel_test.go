@@ -14,7 +14,8 @@ import (
 func setFees(w *saletest.World, t *testing.T) {
 	t.Helper()
 	fees := []client.Fee{{Key: "ticket", Per: "ticket", Amount: 200}, {Key: "order", Per: "order", Amount: 350}}
-	err := patchEvent(t.Context(), w.NewShop(t, http.DefaultTransport).Core, shoptest.Event, client.Settings{Fees: fees})
+	err := saletest.PatchEvent(t.Context(), w.NewShop(t, http.DefaultTransport).Core, shoptest.Event,
+		client.Settings{Fees: fees})
 	if err != nil {
 		t.Fatal(err)
 	}

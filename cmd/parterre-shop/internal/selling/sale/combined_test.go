@@ -100,7 +100,7 @@ func TestAnExchangedEveningTurnsNoBlockedCardIntoMoney(t *testing.T) {
 func TestATransferWithACancelledPerformanceIsWholeOrNothing(t *testing.T) {
 	h := newPlayhouse(t)
 	c := h.buys(oneSeat("equal"), oneSeat(shoptest.Event))
-	err := patchEvent(t.Context(), h.Sale.Core, "equal", client.Settings{State: "cancelled"})
+	err := saletest.PatchEvent(t.Context(), h.Sale.Core, "equal", client.Settings{State: "cancelled"})
 	must(t, err)
 	err = saletest.Transfer(t.Context(), h.Sale, c.Now(), c.NamesAt("equal", shoptest.Event), "ben", saletest.Ann)
 	h.Rest()

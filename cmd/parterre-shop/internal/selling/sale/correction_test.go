@@ -251,7 +251,7 @@ func TestTicketsGetNewCodesWhenACancelledEventTakesPlaceAfterAll(t *testing.T) {
 	event := old[0].Event
 	becomes := func(state string, mails int) []sale.Ticket {
 		t.Helper()
-		err := patchEvent(ctx, shop.Core, event, client.Settings{State: state})
+		err := saletest.PatchEvent(ctx, shop.Core, event, client.Settings{State: state})
 		must(t, err, w.DB.Tx(func(tx *sql.Tx) error {
 			return shop.Follow(ctx, tx, []client.Change{{Event: event, Type: client.ChangeEventChanged}})
 		}))

@@ -154,7 +154,7 @@ func TestASubscriptionWithoutAGroupIsSoldWholeOrNotAtAll(t *testing.T) {
 }
 
 func cancelDate(ctx context.Context, core *client.Client, last sale.Part) error {
-	err := patchEvent(ctx, core, last.Event, client.Settings{State: "cancelled"})
+	err := saletest.PatchEvent(ctx, core, last.Event, client.Settings{State: "cancelled"})
 	if err == nil { // it waits until other reads have the change
 		_, err = core.Event(ctx, last.Event, client.Strong())
 	}

@@ -91,7 +91,8 @@ func TestAnotherSubscriptionNeedsAllComingEvenings(t *testing.T) {
 	c := h.subscribes()
 	w := sale.Wish{Tickets: c.NamesAt(shoptest.Season[1:]...), ByStaff: true}
 	c.Exchanges(w, anotherSeason()).IsUndone(sale.ReasonPartOfSeason)
-	err := patchEvent(t.Context(), h.Sale.Core, shoptest.Season[0], client.Settings{StartsAt: new(time.Now().Add(-time.Minute))})
+	err := saletest.PatchEvent(t.Context(), h.Sale.Core, shoptest.Season[0],
+		client.Settings{StartsAt: new(time.Now().Add(-time.Minute))})
 	must(t, err)
 	h.Has(h.pays(c.Exchanges(w, anotherSeason())), 6, 8000, 0, "")
 	h.Has(c, 2, 24000, 0, "")

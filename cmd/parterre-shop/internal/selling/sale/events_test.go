@@ -155,7 +155,7 @@ func TestOrdersOfAnEventThatGoesOnStay(t *testing.T) {
 
 func setState(w *saletest.World, t *testing.T, state string) {
 	t.Helper()
-	err := patchEvent(t.Context(), w.NewShop(t, http.DefaultTransport).Core, shoptest.Event,
+	err := saletest.PatchEvent(t.Context(), w.NewShop(t, http.DefaultTransport).Core, shoptest.Event,
 		client.Settings{State: state})
 	if err != nil {
 		t.Fatal(err)

@@ -19,7 +19,7 @@ import (
 func splitCards(t *testing.T, cancelled int) (a *accountant, c, cart *saletest.Counter) {
 	a, ctx := &accountant{World: saletest.NewWorld(t), t: t}, t.Context()
 	a.SellGiftCards(t)
-	err := patchEvent(ctx, a.NewShop(t, http.DefaultTransport).Core, saletest.GiftEvent, saletest.OrderFee)
+	err := saletest.PatchEvent(ctx, a.NewShop(t, http.DefaultTransport).Core, saletest.GiftEvent, saletest.OrderFee)
 	must(t, err)
 	p := &sale.Purchase{ID: "cards", Event: saletest.GiftEvent}
 	p.Request.Areas = []client.AreaQuantity{{Area: "Parking", Quantity: 2}}

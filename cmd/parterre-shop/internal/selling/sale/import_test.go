@@ -35,7 +35,7 @@ func openNewHouse(t *testing.T) newHouse {
 }
 
 func (h newHouse) patch(event string, to client.Settings) {
-	err := patchEvent(h.T.Context(), h.Sale.Core, event, to)
+	err := saletest.PatchEvent(h.T.Context(), h.Sale.Core, event, to)
 	must(h.T, err)
 }
 

@@ -74,7 +74,7 @@ func (a *accountant) seats(id string, quantity int, price int64, settings ...cli
 	p.Event, p.Request.BestAvailable.Quantity = "show-"+id, quantity
 	a.PutEvent(a.t, p.Event, price)
 	for _, s := range settings {
-		err := patchEvent(a.t.Context(), a.NewShop(a.t, http.DefaultTransport).Core, p.Event, s)
+		err := saletest.PatchEvent(a.t.Context(), a.NewShop(a.t, http.DefaultTransport).Core, p.Event, s)
 		must(a.t, err)
 	}
 	return p
@@ -218,7 +218,7 @@ var entries = map[string]func(*accountant){
 	},
 	"the fee for gift cards stays a fee when their order is split": func(a *accountant) {
 		ctx, p := a.t.Context(), &sale.Purchase{ID: "cards", Event: saletest.GiftEvent}
-		err := patchEvent(ctx, a.NewShop(a.t, http.DefaultTransport).Core, saletest.GiftEvent, saletest.OrderFee)
+		err := saletest.PatchEvent(ctx, a.NewShop(a.t, http.DefaultTransport).Core, saletest.GiftEvent, saletest.OrderFee)
 		must(a.t, err)
 		p.Request.Areas = []client.AreaQuantity{{Area: "Parking", Quantity: 2}}
 		c := a.cart(p)

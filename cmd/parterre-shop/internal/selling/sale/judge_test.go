@@ -79,7 +79,7 @@ func TestACartKeepsItsPricesWhenTheyRise(t *testing.T) {
 	w := saletest.NewWorld(t)
 	w.PutEvent(t, "gala", 5000)
 	c := mapCart(w, t, "p1", "gala", nil, "A-1-1", "A-1-2")
-	err := patchEvent(t.Context(), c.Core, "gala", client.Settings{
+	err := saletest.PatchEvent(t.Context(), c.Core, "gala", client.Settings{
 		Prices:      map[string]int64{"1": 9000},
 		TicketTypes: []client.TicketType{{Key: "adult"}, {Key: "child", Price: new(int64(4000))}},
 	})
@@ -144,7 +144,7 @@ func TestHiddenTicketTypesKeepToTheLimitOfTheirCode(t *testing.T) {
 	w := saletest.NewWorld(t)
 	putDates(w, t)
 	for _, event := range []string{seagull, tempest} {
-		err := patchEvent(t.Context(), w.NewShop(t, http.DefaultTransport).Core, event,
+		err := saletest.PatchEvent(t.Context(), w.NewShop(t, http.DefaultTransport).Core, event,
 			client.Settings{TicketTypes: []client.TicketType{{Key: "adult"}, {Key: "code-guest", Price: new(int64(1000))}}})
 		must(t, err)
 	}

@@ -22,7 +22,7 @@ import (
 func setLimit(w *saletest.World, t *testing.T, event string, most int) {
 	t.Helper()
 	w.HasLimits = true
-	err := patchEvent(t.Context(), w.NewShop(t, http.DefaultTransport).Core, event,
+	err := saletest.PatchEvent(t.Context(), w.NewShop(t, http.DefaultTransport).Core, event,
 		client.Settings{MaxPlacesPerBuyer: &most})
 	must(t, err)
 }

@@ -31,7 +31,7 @@ func putDates(w *saletest.World, t *testing.T) {
 	t.Helper()
 	for event, price := range map[string]int64{seagull: 6000, tempest: 7500} {
 		w.PutEvent(t, event, price)
-		err := patchEvent(t.Context(), w.NewShop(t, http.DefaultTransport).Core, event, saletest.OrderFee)
+		err := saletest.PatchEvent(t.Context(), w.NewShop(t, http.DefaultTransport).Core, event, saletest.OrderFee)
 		must(t, err)
 	}
 }
@@ -188,7 +188,8 @@ func TestACartHasOneFee(t *testing.T) {
 	w.PutEvent(t, "gala", 10000)
 	core := w.NewShop(t, http.DefaultTransport).Core
 	for event, fee := range map[string]int64{"gala": 500, shoptest.Season[0]: 100, shoptest.Season[1]: 100} {
-		err := patchEvent(ctx, core, event, client.Settings{Fees: []client.Fee{{Key: "order", Per: "order", Amount: fee}}})
+		err := saletest.PatchEvent(ctx, core, event,
+			client.Settings{Fees: []client.Fee{{Key: "order", Per: "order", Amount: fee}}})
 		must(t, err)
 	}
 	season := &sale.Line{ID: "season", Event: shoptest.Season[0], Choice: saletest.NewSeason("").Request.Choice}
@@ -351,7 +352,7 @@ func TestALostCartOfManyLinesIsRecovered(t *testing.T) {
 	for i := 1; i < sale.MostLines; i++ {
 		event := fmt.Sprintf("%s%02d", strings.Repeat("x", 126), i)
 		w.PutEvent(t, event, 1000)
-		err := patchEvent(ctx, w.NewShop(t, http.DefaultTransport).Core, event, saletest.OrderFee)
+		err := saletest.PatchEvent(ctx, w.NewShop(t, http.DefaultTransport).Core, event, saletest.OrderFee)
 		must(t, err)
 		lines = append(lines, saletest.BestOf(event, 1))
 		lines[i].ID = fmt.Sprint(i)
@@ -378,7 +379,7 @@ func TestAnInvoiceIsDueBeforeTheEarliestDate(t *testing.T) {
 	c := w.CartOf(t, "p1", nil, saletest.BestOf(seagull, 1), saletest.BestOf(tempest, 1))
 	move := func(days int) int64 {
 		begins := time.Now().AddDate(0, 0, days)
-		err := patchEvent(ctx, c.Core, tempest, client.Settings{StartsAt: &begins})
+		err := saletest.PatchEvent(ctx, c.Core, tempest, client.Settings{StartsAt: &begins})
 		c.Must(errors.Join(err, w.DB.Tx(sale.FollowEvent(tempest))))
 		return begins.AddDate(0, 0, -2).UnixMilli()
 	}

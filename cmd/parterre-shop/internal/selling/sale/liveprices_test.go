@@ -38,7 +38,7 @@ func holdOnTour(w *saletest.World, t *testing.T, name string, places client.Sele
 }
 
 func (c *tour) setPrice(price int64) {
-	err := patchEvent(c.T.Context(), c.Core, c.ID, client.Settings{
+	err := saletest.PatchEvent(c.T.Context(), c.Core, c.ID, client.Settings{
 		Prices:      map[string]int64{"1": price},
 		TicketTypes: []client.TicketType{{Key: "adult"}, {Key: "child", Price: new(price / 2)}},
 	})

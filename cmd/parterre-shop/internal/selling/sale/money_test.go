@@ -173,7 +173,7 @@ func TestABuyerGetsWhatAnEarlierVersionKept(t *testing.T) {
 	c, ctx := &saletest.Counter{World: w, Sale: w.NewShop(t, earlier{}), T: t, ID: "p1"}, t.Context()
 	c.Must(c.Start(ctx, saletest.NewSeason(c.ID)))
 	c.Must(c.Checkout(ctx, c.ID, sale.Person{Name: "Ann", Mail: "ann@buyer.test"}))
-	err := patchEvent(ctx, c.Core, shoptest.Season[0], client.Settings{State: "cancelled"})
+	err := saletest.PatchEvent(ctx, c.Core, shoptest.Season[0], client.Settings{State: "cancelled"})
 	c.Must(err)
 	for _, part := range c.Pays(fakestripe.Good).Has("", 0).Now().Parts() {
 		_, err := c.Core.CancelOrder(ctx, part.Event, part.Hold)

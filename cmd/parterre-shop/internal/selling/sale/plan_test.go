@@ -34,11 +34,11 @@ func newPlayhouse(t *testing.T) playhouse {
 		if key == "gala" || key == "ball" {
 			settings.Fees = saletest.OrderFee.Fees
 		}
-		err := patchEvent(ctx, core, key, settings)
+		err := saletest.PatchEvent(ctx, core, key, settings)
 		must(t, err)
 	}
 	for _, key := range shoptest.Season {
-		err := patchEvent(ctx, core, key, client.Settings{
+		err := saletest.PatchEvent(ctx, core, key, client.Settings{
 			Prices:      map[string]int64{"1": 5000},
 			TicketTypes: []client.TicketType{{Key: "adult"}, {Key: "season", Price: new(int64(4000))}},
 		})
@@ -271,7 +271,7 @@ func TestAFeeThatWasRefundedIsNotChargedAgain(t *testing.T) {
 	for _, perTicket := range []int64{0, 350} { // the bill has both fees in one line
 		fees := append([]client.Fee{{Key: "ticket", Per: "ticket", Amount: perTicket}}, saletest.OrderFee.Fees...)
 		if perTicket > 0 {
-			err := patchEvent(t.Context(), h.Sale.Core, "gala", client.Settings{Fees: fees})
+			err := saletest.PatchEvent(t.Context(), h.Sale.Core, "gala", client.Settings{Fees: fees})
 			must(t, err)
 		}
 		c, each := h.buys(oneSeat("gala"), saletest.BestOf("gala", 2)), 5000+perTicket

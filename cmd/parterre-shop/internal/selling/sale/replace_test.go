@@ -166,7 +166,7 @@ func TestAnAdultBecomesAChildAndBack(t *testing.T) {
 
 func TestAFreeStandingTicketGetsAPriceAndItsFees(t *testing.T) {
 	f := saletest.NewFair(t)
-	err := patchEvent(t.Context(), f.Sale.Core, shoptest.Parking, client.Settings{
+	err := saletest.PatchEvent(t.Context(), f.Sale.Core, shoptest.Parking, client.Settings{
 		TicketTypes: []client.TicketType{{Key: "car"}, {Key: "bike", Price: new(int64(0))}},
 		Fees: []client.Fee{
 			{Key: "booking", Per: "order", Amount: 350, PaidOnly: true}, {Key: "tax", Per: "ticket", Amount: 20, PaidOnly: true},

@@ -140,7 +140,7 @@ func TestReservationTakesLostSeatsAgainOrTellsStaff(t *testing.T) {
 	c := w.Reserved(t, "p", saletest.BestOf(seagull, 2), saletest.BestOf(tempest, 1))
 	seats := c.Kept()
 	c.LosesHolds()
-	err := patchEvent(ctx, c.Core, seagull, client.Settings{Prices: map[string]int64{"1": 9900}})
+	err := saletest.PatchEvent(ctx, c.Core, seagull, client.Settings{Prices: map[string]int64{"1": 9900}})
 	must(t, err, saletest.CheckingHolds(ctx, c.Sale, c.ID))
 	keepsPlaces(c.Has("", 0), seats)
 
@@ -171,7 +171,7 @@ func TestReservationEndsOnlyWithACancellationForGood(t *testing.T) {
 	if err := single.TakeToTill(ctx, single.ID); !errors.Is(err, sale.ErrCancelling) {
 		t.Error(err)
 	}
-	err := patchEvent(ctx, single.Core, event, client.Settings{State: "on_sale"})
+	err := saletest.PatchEvent(ctx, single.Core, event, client.Settings{State: "on_sale"})
 	must(t, err)
 	follow()
 	keepsPlaces(single, seats)
@@ -284,7 +284,7 @@ func TestReservationIsNeverReleasedForASplit(t *testing.T) {
 	w, ctx := saletest.NewWorld(t), t.Context()
 	putDates(w, t)
 	limited := w.Reserved(t, "limited", saletest.BestOf(shoptest.Event, 3))
-	err := patchEvent(ctx, limited.Core, shoptest.Event, client.Settings{MaxPlacesPerBuyer: new(1)})
+	err := saletest.PatchEvent(ctx, limited.Core, shoptest.Event, client.Settings{MaxPlacesPerBuyer: new(1)})
 	must(t, err)
 	for want, c := range map[error]*saletest.Counter{
 		sale.ErrHoldTicked:   w.Reserved(t, "dates", saletest.BestOf(seagull, 2), saletest.BestOf(tempest, 2)),

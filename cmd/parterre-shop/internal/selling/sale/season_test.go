@@ -181,7 +181,8 @@ func TestASeasonGoesOnWithoutACancelledEvent(t *testing.T) {
 	if err := shop.Start(t.Context(), saletest.NewSeason("p1")); err != nil {
 		t.Fatal(err)
 	}
-	if err := patchEvent(t.Context(), shop.Core, shoptest.Season[0], client.Settings{State: "cancelled"}); err != nil {
+	err := saletest.PatchEvent(t.Context(), shop.Core, shoptest.Season[0], client.Settings{State: "cancelled"})
+	if err != nil {
 		t.Fatal(err)
 	}
 	p := buyIn(w, t, saletest.NewSeason("p1"))

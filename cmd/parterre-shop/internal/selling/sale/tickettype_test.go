@@ -14,7 +14,7 @@ import (
 
 func TestAStandingTicketThatKeptItsTypeIsNotReportedAsChanged(t *testing.T) {
 	f, ctx, event := saletest.NewFair(t), t.Context(), shoptest.Parking
-	err := patchEvent(ctx, f.Sale.Core, event, client.Settings{
+	err := saletest.PatchEvent(ctx, f.Sale.Core, event, client.Settings{
 		TicketTypes: []client.TicketType{{Key: "car"}, {Key: "bike", Price: new(int64(500))}},
 	})
 	must(t, err)
@@ -49,7 +49,8 @@ func TestWithLivePricesAnotherTypeCostsTodaysPriceAndAnotherSeatTheOldOne(t *tes
 	c := partyAt(f, "play", "", "A-1-1 A-1-2")
 	c.Grants(c.WishTo(sale.ToTicketType, "play", "A-1-1>child"))
 	setPrice := func(price int64) {
-		err := patchEvent(ctx, c.Core, "play", client.Settings{LivePrices: new(true), Prices: map[string]int64{"1": price}})
+		err := saletest.PatchEvent(ctx, c.Core, "play",
+			client.Settings{LivePrices: new(true), Prices: map[string]int64{"1": price}})
 		must(t, err)
 	}
 	setPrice(6000)

@@ -292,8 +292,7 @@ func (c *Counter) HasRefused(event, why string, amount int64) {
 // Moves lets an event begin at a time, and settles the purchase if that has scheduled it.
 func (c *Counter) Moves(event string, begins time.Time) {
 	c.T.Helper()
-	_, err := c.Core.PatchEvent(c.T.Context(), event, client.Settings{StartsAt: &begins})
-	c.Must(err)
+	c.Must(PatchEvent(c.T.Context(), c.Core, event, client.Settings{StartsAt: &begins}))
 	c.Must(c.DB.Tx(sale.FollowEvent(event)))
 	if c.Now().Step == sale.Settle {
 		c.End(c.T, c.Sale, c.ID, sale.Owed)

@@ -81,15 +81,14 @@ func NewStormIn(t *testing.T, w *World) *Storm {
 	fees := client.Settings{Fees: append([]client.Fee{{Key: "system", Per: "ticket", Amount: stormTicketFee}}, OrderFee.Fees...)}
 	for event, price := range stormShows {
 		w.PutEvent(t, event, price)
-		_, err := m.Sale.Core.PatchEvent(ctx, event, fees)
-		must(t, err)
+		must(t, PatchEvent(ctx, m.Sale.Core, event, fees))
 	}
-	_, feeErr := m.Sale.Core.PatchEvent(ctx, GiftEvent, OrderFee)
+	must(t, PatchEvent(ctx, m.Sale.Core, GiftEvent, OrderFee))
 	_, err := m.Sale.Core.PutEvent(ctx, donationEvent, client.Settings{
 		Chart: "garage", Currency: "CHF", Prices: map[string]int64{"P": 1500}, State: "on_sale",
 	})
 	tables := shows.Tables{Store: w.DB}
-	must(t, feeErr, err, shows.Show{Kind: shows.Donation}.Save(w.DB, donationEvent, shows.KindColumn),
+	must(t, err, shows.Show{Kind: shows.Donation}.Save(w.DB, donationEvent, shows.KindColumn),
 		tables.SaveCoins(shows.Coins{"CHF": stormCoin}))
 	for _, event := range []string{shoptest.Parking, "play", "talk"} {
 		must(t, tables.SaveRates(event, shows.Rates{"": stormRates[event]}))

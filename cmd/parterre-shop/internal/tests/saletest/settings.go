@@ -1,4 +1,4 @@
-package sale_test
+package saletest
 
 import (
 	"context"
@@ -6,9 +6,9 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// patchEvent changes an event's settings, and returns when every read shows the change. Without that wait, the shop
+// PatchEvent changes an event's settings, and returns when every read shows the change. Without that wait, the shop
 // may read the old settings for a moment.
-func patchEvent(ctx context.Context, core *client.Client, event string, to client.Settings) error {
+func PatchEvent(ctx context.Context, core *client.Client, event string, to client.Settings) error {
 	changed, err := core.PatchEvent(ctx, event, to)
 	if err != nil {
 		return err
