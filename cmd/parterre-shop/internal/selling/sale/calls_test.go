@@ -16,7 +16,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/poll"
 	"github.com/parterre/parterre/internal/sqlcount"
 )
 
@@ -189,11 +188,6 @@ func TestALateBuyerJoinsTheLineAndPaysForNoCancelledEvent(t *testing.T) {
 		t.Errorf("%s for %s after %d pages", p.Step, c.Wait(), c.Calls(saletest.OpenRoute))
 	}
 	setState(w, t, "cancelled")
-	poll.For(t, "the event to be cancelled", func() bool { // a node repeats its answer to a read for a moment
-		event, err := shop.Core.Event(ctx, shoptest.Event)
-		c.Must(err)
-		return event.State == "cancelled"
-	})
 	c.Exec(`due = 1`)
 	shop.Queue().Run(ctx, c.ID)
 	if p := c.Now(); p.Step != jobs.Failed || p.Reason != client.CodeNotOnSale || c.Calls(saletest.OpenRoute) > 0 {

@@ -154,11 +154,7 @@ func TestASubscriptionWithoutAGroupIsSoldWholeOrNotAtAll(t *testing.T) {
 }
 
 func cancelDate(ctx context.Context, core *client.Client, last sale.Part) error {
-	err := saletest.PatchEvent(ctx, core, last.Event, client.Settings{State: "cancelled"})
-	if err == nil { // it waits until other reads have the change
-		_, err = core.Event(ctx, last.Event, client.Strong())
-	}
-	return err
+	return saletest.PatchEvent(ctx, core, last.Event, client.Settings{State: "cancelled"})
 }
 
 func TestADateIsFoundByItsExactKey(t *testing.T) {
