@@ -92,6 +92,7 @@ func (sh *show) create(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	sh.stadium.tally.noteSetUp()
 	created, err := sh.stadium.api.Event(ctx, sh.name, client.Strong())
 	if err == nil {
 		sh.partition = created.Partition
@@ -114,6 +115,7 @@ func (sh *show) allot(ctx context.Context) error {
 			if _, err := sh.stadium.api.PutAllotment(ctx, sh.name, name, request); err != nil {
 				return err
 			}
+			sh.stadium.tally.noteSetUp()
 		}
 	}
 	return nil

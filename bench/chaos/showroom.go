@@ -68,6 +68,7 @@ func (sh *show) addRoom(ctx context.Context, name string) (*room, error) {
 	if _, err := r.api.PutRoom(ctx, sh.name, settings, r.option()); err != nil {
 		return nil, err
 	}
+	s.tally.noteSetUp()
 	figures, err := r.figures(ctx)
 	if err != nil {
 		return nil, err

@@ -41,6 +41,9 @@ func (t *tally) note(o *history.Op) {
 	t.byKind[o.Kind] = c
 }
 
+// noteSetUp counts a write that has prepared a show. No history has it, but it proves that the cluster decides.
+func (t *tally) noteSetUp() { t.decided.Add(1) }
+
 // gaps measures how long a cluster decided nothing.
 type gaps struct {
 	mu     sync.Mutex
