@@ -49,6 +49,9 @@ func (sh *show) addRooms(ctx context.Context) (err error) {
 	}
 	withoutQueue := client.RoomSettings{Mode: "open", Allotments: partners}
 	_, err = sh.stadium.api.PutRoom(ctx, sh.name, withoutQueue, client.InRoom("partners"))
+	if err == nil {
+		sh.stadium.tally.noteSetUp()
+	}
 	return err
 }
 

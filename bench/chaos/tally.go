@@ -29,16 +29,18 @@ func (t *tally) note(o *history.Op) {
 	switch o.Outcome {
 	case history.Done:
 		c.Done++
-		t.decided.Add(1)
 	case history.Refused:
 		c.Refused++
-		t.decided.Add(1)
 	case history.TurnedAway:
 		c.TurnedAway++
 	default:
 		c.Unknown++
 	}
 	t.byKind[o.Kind] = c
+	isAnswered := o.Outcome == history.Done || o.Outcome == history.Refused
+	if isAnswered && o.Kind != history.KindReadMap { // a node may answer that from its own view
+		t.decided.Add(1)
+	}
 }
 
 // noteSetUp counts a write that has prepared a show. No history has it, but it proves that the cluster decides.
