@@ -103,6 +103,9 @@ var isSampled = regexp.MustCompile(`^body\.(series|marks|refused|cluster\.nodes)
 // until matches the header with which a script says when a view has followed the log. Nodes ignore it.
 var until = regexp.MustCompile(`\| Until: (\S+) (\S+)`)
 
+// only matches the header with which a script keeps just the status, and the fields that begin with a prefix.
+var only = regexp.MustCompile(`\| Only: (\S+)`)
+
 // askAsRecorded returns a release's answer to a request, and whether it is to be kept.
 func askAsRecorded(t *testing.T, session *released.Session, e released.Exchange) (answer map[string]any, keep bool) {
 	answer = session.Ask(t, e.Request)
@@ -120,8 +123,11 @@ func askAsRecorded(t *testing.T, session *released.Session, e released.Exchange)
 		t.Logf("not recorded: %v %v %v: %.100s", status, answer["body.code"], answer["body.errors.0.reason"], e.Request)
 		return nil, false
 	}
+
+	kept := only.FindStringSubmatch(e.Request)
 	for path := range answer {
-		if strings.Contains(path, ".checks.") || path == "body" || isSampled(path) {
+		isLeftOut := kept != nil && path != "status" && !strings.HasPrefix(path, kept[1])
+		if isLeftOut || strings.Contains(path, ".checks.") || path == "body" || isSampled(path) {
 			delete(answer, path)
 		} else if notPromised.MatchString(path) {
 			answer[path] = released.Varies

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -54,10 +55,10 @@ func (s *storedNode) start(t *testing.T, data string) *released.Session {
 }
 
 // Today's build opens what a release stored, plain and encrypted: log, snapshot, changes and archive. Orders, holds,
-// places in waiting rooms, idempotency keys, API keys and buyer tokens are as they were.
+// places in waiting rooms, idempotency keys, API keys, tokens, invitations and passes are as they were.
 func TestWhatAReleasedNodeStoredOpens(t *testing.T) {
 	t.Parallel()
-	for _, kind := range []string{"plain", "encrypted"} {
+	for _, kind := range []string{"plain", "encrypted", "snapshotted", "aged"} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			released.Each(t, "node-"+kind+".tar.gz", func(t *testing.T, file string) {
@@ -117,6 +118,8 @@ func TestRecordReleaseStoredNodes(t *testing.T) {
 	}
 	dir := t.TempDir()
 	recordStoredNode(t, "plain", dir, "--log-store", "bolt", archiveIn(dir))
+	recordStoredNode(t, "snapshotted", t.TempDir())
+
 	dir = t.TempDir()
 	identity, err := age.GenerateX25519Identity()
 	if err == nil {
@@ -128,30 +131,76 @@ func TestRecordReleaseStoredNodes(t *testing.T) {
 	recordStoredNode(t, "encrypted", dir, archiveIn(dir), "--encryption-key-file", filepath.Join(dir, "age.key"))
 }
 
+// recordStoredNode saves a node that has run testdata/stored.txt. The kind "snapshotted" has all data in a snapshot.
 func recordStoredNode(t *testing.T, kind, dir string, args ...string) {
 	node := released.StartProgram(t, released.Program("parterre"), args...)
 	session := sessionOf(t, node)
-	var again, answers []released.Exchange
-	for _, e := range released.ReadScript(t, "testdata/stored.txt") {
+	script := released.ReadScript(t, "testdata/stored.txt")
+	labelled := runScript(t, session, script[:1])
+	operatorKey := session.Seen["secret"]
+	labelled = append(labelled, runScript(t, session, script[1:])...)
+	answers := askAgain(t, session, labelled)
+	if kind == "snapshotted" {
+		askUntil(t, session, "POST /v1/cluster/snapshot | Authorization: Bearer "+operatorKey,
+			map[string]any{"status": 204.0})
+	}
+
+	if err := node.Stop(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Rename(node.Dir, filepath.Join(dir, "data")); err != nil {
+		t.Fatal(err)
+	}
+	saveStoredNode(t, kind, dir, answers)
+}
+
+// TestRecordReleaseAgedNode runs testdata/aged.txt on a node in this process, whose clock can be set.
+func TestRecordReleaseAgedNode(t *testing.T) {
+	released.Recording(t)
+	dir, seen := t.TempDir(), map[string]string{}
+	script := released.ReadScript(t, "testdata/aged.txt")
+	later := slices.IndexFunc(script, func(e released.Exchange) bool { return e.Label == "later" })
+	start := func(t *testing.T, past time.Duration) *released.Session {
+		url := released.StartNode(t, filepath.Join(dir, "data"), func(c *cluster.Config) {
+			c.ClockMillis = func() int64 { return time.Now().Add(-past).UnixMilli() }
+		})
+		return &released.Session{HTTP: url, Seen: seen}
+	}
+
+	t.Run("earlier", func(t *testing.T) { runScript(t, start(t, 72*time.Hour), script[:later]) })
+	var answers []released.Exchange
+	t.Run("later", func(t *testing.T) {
+		session := start(t, 0)
+		answers = askAgain(t, session, runScript(t, session, script[later:]))
+	})
+	saveStoredNode(t, "aged", dir, answers)
+}
+
+// runScript sends a script's requests, and returns those that have a label, with the values of their variables.
+func runScript(t *testing.T, session *released.Session, script []released.Exchange) (labelled []released.Exchange) {
+	for _, e := range script {
 		e.Request = os.Expand(e.Request, func(name string) string { return session.Seen[name] })
 		if _, keep := askAsRecorded(t, session, e); keep && e.Label != "" {
-			again = append(again, e)
+			labelled = append(labelled, e)
 		}
 	}
-	for _, e := range again {
+	return labelled
+}
+
+// askAgain returns requests with the answers that they get now.
+func askAgain(t *testing.T, session *released.Session, requests []released.Exchange) (answers []released.Exchange) {
+	for _, e := range requests {
 		var keep bool
 		if e.Answer, keep = askAsRecorded(t, session, e); keep {
 			answers = append(answers, e)
 		}
 	}
-	err := node.Stop(t.Context())
-	if err == nil {
-		err = os.Rename(node.Dir, filepath.Join(dir, "data"))
-	}
-	if err == nil {
-		err = os.WriteFile(filepath.Join(dir, "answers.jsonl"), released.WriteExchanges(t, answers), 0o600)
-	}
-	if err != nil {
+	return answers
+}
+
+// saveStoredNode saves a stopped node's directory with its answers.
+func saveStoredNode(t *testing.T, kind, dir string, answers []released.Exchange) {
+	if err := os.WriteFile(filepath.Join(dir, "answers.jsonl"), released.WriteExchanges(t, answers), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	released.WriteJSON(t, filepath.Join(dir, "stopped.json"), time.Now())

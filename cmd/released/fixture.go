@@ -58,14 +58,20 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// Each runs a parallel subtest for each release that has a fixture of that name. At least one must have it.
-func Each(t *testing.T, name string, test func(t *testing.T, file string)) {
+// Files returns the fixtures of a name, one for each release that has it. At least one release must have it.
+func Files(t *testing.T, name string) []string {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(nearest(root), "*", name))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no release has the fixture %s: %v", name, err)
 	}
-	for _, file := range files {
+	return files
+}
+
+// Each runs a parallel subtest for each of a name's [Files].
+func Each(t *testing.T, name string, test func(t *testing.T, file string)) {
+	t.Helper()
+	for _, file := range Files(t, name) {
 		t.Run(Release(file), func(t *testing.T) {
 			t.Parallel()
 			test(t, file)

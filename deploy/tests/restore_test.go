@@ -66,7 +66,6 @@ func TestALostClusterComesBackFromItsAddress(t *testing.T) {
 		n3.Await("parterre backup list; parterre backup verify")
 		fresh.Fails(restore(stolen), "nothing was changed", "not that of the backups")
 		fresh.Fails(restore(recoveryKey), "nothing was changed", "still answers: n1, n2, n3")
-		const listOrders = "parterre order list opening -o json"
 		orders, trusted := n1.Run(listOrders), n1.Read("/etc/parterre/ca.crt")
 		for _, h := range former {
 			h.Run("systemctl stop parterre")

@@ -50,13 +50,15 @@ test-en16931: ## e-invoices against the standard's own schema and rules; EN16931
 
 RECORD = $(GO) test -pgo=off -count=1 -timeout 30m -run '^TestRecordRelease'
 RECORDED = -args -record $(RELEASE) -programs $(CURDIR)/bin -source $(CURDIR)
-release-fixtures: build ## at a release: record its answers and stored data as fixtures; RELEASE=commit; needs PostgreSQL and Chromium
+release-fixtures: build hosts-package ## at a release: record its answers and stored data as fixtures; RELEASE=commit; needs PostgreSQL, Chromium and all that test-hosts needs
 	@[ -n "$(RELEASE)" ] || { echo "make release-fixtures: give RELEASE=commit, as tools/releases.txt writes it"; exit 1; }
 	$(RECORD) -tags $(TAGS),peers,browser ./cmd/parterre ./cmd/parterre-relay \
 		$(call folders_with,TestRecordRelease) $(RECORDED)
 	PARTERRE_TEST_DATABASE=postgres $(RECORD)Shop -tags $(TAGS),peers \
 		$(call folders_with,TestRecordReleaseShop) $(RECORDED)
 	$(RECORD) -tags $(TAGS) ./cmd/released $(RECORDED)
+	$(RECORD) -tags $(TAGS),hosts -exec '$(AS_ROOT)' ./deploy/tests \
+		$(call folders_with,TestRecordReleaseBackup) $(RECORDED)
 	$(GO) test -pgo=off -count=1 -run TestListFrozenFiles -tags $(TAGS) ./cmd/released $(RECORDED)
 
 pgo: build ## profile the nodes under load and keep the profile that `make build` uses for PGO

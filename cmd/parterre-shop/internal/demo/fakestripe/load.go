@@ -26,7 +26,8 @@ type listedSession struct {
 }
 
 // Load takes over another provider's payments, so that a stored shop can refund them. It reads a list of sessions with
-// data.payment_intent.latest_charge.refunds expanded. Each must have been paid by card, and captured in full.
+// data.payment_intent.latest_charge.refunds expanded. Each must have expired, or have been paid by card and
+// captured in full.
 func (p *Provider) Load(sessions []byte) error {
 	var list struct{ Data []listedSession }
 	if err := json.Unmarshal(sessions, &list); err != nil {
@@ -35,6 +36,10 @@ func (p *Provider) Load(sessions []byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, paid := range slices.Backward(list.Data) {
+		if paid.Status == "expired" {
+			continue
+		}
+
 		i := &intent{object: paid.Intent.object(), currency: paid.Currency, way: Good, received: paid.Intent.Amount}
 		for _, r := range slices.Backward(paid.Intent.Charge.Refunds.Data) {
 			i.refunds = append(i.refunds, &refund{object: r.object(), intent: i})

@@ -34,6 +34,14 @@ func staysOff(h *testhosts.Host) {
 	h.Fails("parterre backup send", "a restore has replaced this server")
 }
 
+// awaitArchive waits until the archive has all that the host's node has decided.
+func (s *services) awaitArchive(h *testhosts.Host, address string) {
+	state, err := s.Core.Cluster(s.t.Context())
+	e2e.Succeeds(s.t, err)
+	h.Await(fmt.Sprintf("[ $(%sparterre backup list --archive '%s' | awk 'END {print $NF}') -ge %d ]",
+		testhosts.Credentials, address, state.Partitions[0].Replicas[0].Applied))
+}
+
 func TestALostServerComesBackWithItsLaterSales(t *testing.T) {
 	testhosts.Run(t, func(lab *testhosts.Lab) {
 		s, lost, fresh := startServices(t, lab), lab.Host(1), lab.Host(2)
@@ -57,10 +65,7 @@ func TestALostServerComesBackWithItsLaterSales(t *testing.T) {
 		changesNothing(t, fresh, restore+" --copy yesterday", "no such copy", "server/n1/")
 		changesNothing(t, fresh, restore, "still answers at 10.0.0.1")
 		changesNothing(t, lost, restore, "this host has a shop")
-		state, err := s.Core.Cluster(t.Context())
-		e2e.Succeeds(t, err)
-		lost.Await(fmt.Sprintf("[ $(%sparterre backup list --archive '%s' | awk 'END {print $NF}') -ge %d ]",
-			testhosts.Credentials, address, state.Partitions[0].Replicas[0].Applied))
+		s.awaitArchive(lost, address)
 		lost.Kill()
 
 		fresh.KillBefore("enable --now parterre.service", restore)

@@ -39,6 +39,7 @@ type givenOut struct {
 	OperatorKey                string            // an API key of the fixture's node
 	Office                     *givenByOffice    // nil for 49a68660
 	Venue                      *e2e.GivenByVenue // only in the fixtures of a venue
+	Moved                      *givenAfterMove   // only in the fixtures of a shop that has moved in
 }
 
 // migrate brings the fixture's database to today's schema, and checks that every row is still there.

@@ -68,13 +68,17 @@ func hashSealedValues(t *testing.T, db *store.Store) map[string]string {
 	return hashes
 }
 
-func checkSecrets(t *testing.T, given *e2e.GivenByVenue, db *store.Store) {
+func checkSealedValues(t *testing.T, recorded map[string]string, db *store.Store) {
 	today := hashSealedValues(t, db)
-	for place, hash := range given.Sealed {
+	for place, hash := range recorded {
 		if today[place] != hash {
 			t.Errorf("the sealed value in %s is lost or changed", place)
 		}
 	}
+}
+
+func checkSecrets(t *testing.T, given *e2e.GivenByVenue, db *store.Store) {
+	checkSealedValues(t, given.Sealed, db)
 	saved, err := shopsettings.Read(t.Context(), db, db.Keys, nil)
 	e2e.Succeeds(t, err)
 	if key, webhookSecret := shopsettings.StripeKeys(saved); key != e2e.LiveKey || webhookSecret == "" {
