@@ -21,13 +21,16 @@ type phases struct {
 	*replica
 	follower *replica
 	keys     uint64
+	eventKey string // commands for "a" go to this event
 }
 
-func newPhases(t *testing.T) *phases {
-	p := &phases{replica: newReplica(t), follower: newReplica(t), keys: 1_000}
+func newPhases(t *testing.T) *phases { return newPhasesOf(t, "a", feature.NamedRooms) }
+
+func newPhasesOf(t *testing.T, eventKey string, level uint8) *phases {
+	p := &phases{replica: newReplica(t), follower: newReplica(t), keys: 1_000, eventKey: eventKey}
 	for _, r := range []*replica{p.replica, p.follower} {
-		r.Raise(feature.NamedRooms)
-		r.open(20, "a")
+		r.Raise(level)
+		r.open(20, eventKey)
 	}
 	p.allot(seatmap.AllotmentPatch{Name: "fans"}, "A-1", "A-2", "A-3", "A-4", "A-5", "A-6")
 	p.allot(seatmap.AllotmentPatch{Name: "card"}, "A-7", "A-8", "A-9")
@@ -41,6 +44,9 @@ func (p *phases) next() uint64 {
 
 func (p *phases) send(c command.Command) command.Result {
 	p.t.Helper()
+	if c.Event == "a" {
+		c.Event = p.eventKey
+	}
 	p.follower.nowMillis = p.nowMillis
 	result := p.apply(c)[0]
 	var logged command.Command
@@ -111,7 +117,7 @@ func (p *phases) put(name string, changes ...func(*waitroom.Config)) {
 
 func (p *phases) view(name string) *RoomView {
 	p.t.Helper()
-	v, err := p.event("a").FreshRooms(soon(p.t))
+	v, err := p.event(p.eventKey).FreshRooms(soon(p.t))
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -127,7 +133,7 @@ func (p *phases) operate(name string, q waitroom.Request) *waitroom.Answer {
 // visit takes the buyer of all test holds into a room.
 func (p *phases) visit(name string) waitroom.Pass {
 	p.t.Helper()
-	buyer := pass.BuyerHash("a", "b-81")
+	buyer := pass.BuyerHash(p.eventKey, "b-81")
 	number := p.operate(name, waitroom.Request{Op: waitroom.OpJoin, Count: 1}).First
 	in := p.operate(name, waitroom.Request{Op: waitroom.OpEnter, Number: number, Buyer: buyer})
 	return waitroom.Pass{Lane: waitroom.LaneInSlot(p.view(name).Slot, 0), Number: in.Number, Session: in.Session, Buyer: buyer}
