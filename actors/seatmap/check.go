@@ -218,6 +218,7 @@ func checkFreeStack[T comparable](s *slab[T], what string, used func(number uint
 func (v *visit) buyers() error {
 	for number := range v.m.buyers.high {
 		b := v.m.buyers.at(number)
+		v.buyerHolds[number] += min(b.passed, 1)
 		nameless := b.holds > 0 && b.name == 0 && b.account == 0
 		if b.holds != v.buyerHolds[number] || uint64(b.places) != v.buyerPlaces[number] || nameless {
 			return broken("buyer %d: %d holds and %d places, counted %d and %d", number,

@@ -41,6 +41,7 @@ const (
 	seedRecent
 	seedLivePrices
 	seedCategory
+	seedPassed
 )
 
 // scalarElement returns the element hash of a number that a later feature level added. Below that level, the number is
@@ -190,7 +191,7 @@ func (m *Map) Rehash() uint64 {
 // resum computes sum from scratch.
 func (m *Map) resum() uint64 {
 	sum := m.config.element() + scalarElement(seedConfigured, uint64(m.configured)) + m.resumCheckIns()
-	sum += m.resumMetadata()
+	sum += m.resumMetadata() + m.resumPassed()
 	for i := range m.books {
 		sum += m.books[i].element(i)
 	}

@@ -143,7 +143,7 @@ func (m *Map) expireAll(now int64) {
 
 func (m *Map) expireFirst(now int64) {
 	number := m.deadlines.heap.At(0).number
-	m.end(number, HoldExpired, now)
+	m.end(number, HoldExpired, m.expiredMillis(now, m.holds.at(number)))
 	m.revision++
 	if m.recorder != nil {
 		m.record(OpExpire, number, now, &Request{}, CodeOK)

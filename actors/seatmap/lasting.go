@@ -102,7 +102,7 @@ func (m *Map) reachedLimit(req *Request) (limit lastingLimit, reached bool) {
 	}
 	switch req.Op {
 	case OpHold, OpSale, OpSplit, OpSplitOrder:
-		if int(m.holds.live()) >= m.limits.holds {
+		if int(max(m.holds.live(), m.buyers.live())) >= m.limits.holds { // a giver outlasts its holds
 			return limitOrders, true
 		}
 	case OpCheckIn:

@@ -146,16 +146,22 @@ func (p *View) PriceRange(allotments []string) (lowest, highest int64, ok bool) 
 
 // priceWithFees returns the price of a category at the first ticket type, with the fees per ticket.
 func (c *Config) priceWithFees(category int) int64 {
-	var price, fees int64
+	var price int64
 	if len(c.Prices) > 0 {
 		price = c.Prices[category].Price
 	}
-	for _, fee := range c.Fees {
+	return withTicketFees(price, c.Fees)
+}
+
+// withTicketFees returns the price of a place with the fees per ticket.
+func withTicketFees(price int64, fees []Fee) int64 {
+	total := price
+	for _, fee := range fees {
 		if fee.Per == FeePerTicket && (price > 0 || !fee.PaidOnly) {
-			fees += fee.Amount
+			total += fee.Amount
 		}
 	}
-	return price + fees
+	return total
 }
 
 // livePrices codes the ticket types with their prices in force, which no price list has, and the moved slots.

@@ -20,6 +20,7 @@ func (t *transfer) carryOrders() {
 			t.carry(holds.at(uint32(number)), carried)
 		}
 	}
+	t.to.carryPassed(t.from)
 	t.to.lastConfirm = t.from.lastConfirm
 }
 

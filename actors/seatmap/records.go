@@ -93,12 +93,13 @@ type cancelledTicket struct {
 	why      Removal
 }
 
-// buyer is a buyer with at least one hold or order on record. A free record has no holds.
+// buyer is a buyer who has a hold or order on record, or has passed places on. A free record has no holds.
 type buyer struct {
 	name    text
 	account text   // of a partner, whose buyer may lack a name
 	places  uint32 // held and sold
-	holds   uint32 // records that name the buyer
+	holds   uint32 // records that name the buyer, and one more if passed is not 0
+	passed  uint32 // places that went to other buyers: see passed.go
 }
 
 // unpriced is the state in the receipt of a settings change after which all places cost nothing.

@@ -35,6 +35,7 @@ func snapshotParts() []snapshotPart {
 		{(*Map).hasAccounts, (*snapshot).accounts},
 		{func(m *Map) bool { return m.config.LivePrices }, (*snapshot).livePrices},
 		withOrderFees(feesInherited),
+		{(*Map).hasGivers, (*snapshot).passed},
 	}
 }
 

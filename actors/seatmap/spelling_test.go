@@ -191,7 +191,7 @@ func TestEveryNameOfARequestIsRespelledInACopy(t *testing.T) {
 		".Buyer", ".Account", ".Reference", ".By", ".RequestID", ".Patch.Config.Name", ".Patch.Config.Currency",
 		".Patch.Config.TicketTypes.Key", ".Patch.Config.Fees.Key", ".Patch.Config.TimeZone", ".BoxOffice.Allotments",
 		".BoxOffice.Allotment.Name", ".BoxOffice.Gate", ".BoxOffice.Move.Chart", ".BoxOffice.Metadata.Name",
-		".BoxOffice.Metadata.Value",
+		".BoxOffice.Metadata.Value", ".KeyAllotments",
 		".BoxOffice.RemovedTypes",         // these are looked up in the hold, and this request has none
 		".BoxOffice.Move.Prices.Category", // move spells them with the other settings
 	}

@@ -1,0 +1,235 @@
+package seatmap
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/parterre/parterre/actors/feature"
+)
+
+// A retake is a late payment: it makes an expired hold an order. Its refusals are final, so the buyer gets a refund.
+
+// maxLateAtOldPriceMillis is how long after its deadline a hold can be paid although its places have become dearer.
+const maxLateAtOldPriceMillis = 30 * 60 * 1000
+
+// expiredMillis returns the time from which the age of a hold counts that expires now. That is its deadline, also if no
+// entry came in time. But a long outage must not use up the day for which the hold can be retaken, so the time goes no
+// further back than checkOldPrice needs.
+func (m *Map) expiredMillis(now int64, h *hold) int64 {
+	if m.level < feature.GuardedSteps {
+		return now
+	}
+	return max(min(now, h.deadlineMillis()), now-maxLateAtOldPriceMillis-1)
+}
+
+// retake makes an expired hold an order if all its places are still free.
+func (m *Map) retake(d *decision, number uint32) Code {
+	p := &m.scratch.add
+	if code := m.checkRetake(d, number, p); code != CodeOK {
+		return code
+	}
+	if d.req.Group == GroupTry {
+		return CodeOK
+	}
+
+	h := m.open(number)
+	m.unbury(h)
+	h.position = none
+	m.setFares(p)
+	m.own(number, h, p.slots, StatusSold)
+	m.claimAreas(h, p.areas, StatusSold)
+	m.addPlaces(h, int(p.places))
+	h.waive(d.req)
+	m.becomeOrder(h, d.req.Reference, d.now)
+	m.close(number)
+	m.tidy(number)
+	return CodeOK
+}
+
+// checkRetake picks the places that an expired hold had, and checks that its buyer may have them again.
+func (m *Map) checkRetake(d *decision, number uint32, p *picks) Code {
+	if m.config.State == SaleDraft && !d.req.Overrides() {
+		return d.refuse(CodeNotOnSale, "the event is a draft")
+	}
+
+	h := m.holds.at(number)
+	m.pickPast(p, h.past)
+	if m.terms.Rooms != nil {
+		m.terms.PlacesPerBuyer = m.roomLimitOfRetake(d.now, h)
+	}
+	if code := m.guard(d, &step{buyer: m.buyerID(h.buyer), taken: p.places}); code != CodeOK {
+		return code
+	}
+	if code := m.checkReturn(d, p, m.rosters.at(h.past).first); code != CodeOK {
+		return code
+	}
+
+	// These come before the total, whose refusal invites a correction that could never succeed.
+	if m.level >= feature.GuardedSteps {
+		if code := m.checkPartnersRetake(d, p); code != CodeOK {
+			return code
+		}
+		if code := m.checkOldPrice(d, h); code != CodeOK {
+			return code
+		}
+	}
+	return m.checkHoldTotal(d, number)
+}
+
+// pickPast picks the places of a roster.
+func (m *Map) pickPast(into *picks, number uint32) {
+	into.reset()
+	slots := uint32(m.plan.slots)
+	for i := m.rosters.at(number).first; i != none; i = m.claims.at(i).next {
+		c := m.claims.at(i)
+		into.places += int64(c.quantity)
+		if c.place < slots {
+			into.slots, into.fares = append(into.slots, c.place), append(into.fares, c.fare)
+		} else {
+			into.areas = append(into.areas, areaPick{area: c.place - slots, quantity: int32(c.quantity), fare: c.fare})
+			into.repeats = len(into.areas) > 1
+		}
+	}
+}
+
+// roomLimitOfRetake returns the limit that the waiting rooms set for the buyer of an expired hold; 0 = none.
+//
+// A hold does not know through which room it came. Alone, it has met one of the limits that guard its places, so the
+// highest must do. Together with other places, only the lowest keeps a buyer from paying a pile of expired holds.
+func (m *Map) roomLimitOfRetake(now int64, h *hold) int32 {
+	past := m.rosters.at(h.past)
+	lowest, highest := int32(math.MaxInt32), int32(0)
+	var seen allotmentSet
+	for i := past.first; i != none; i = m.claims.at(i).next {
+		in := m.allotmentOfPast(m.claims.at(i))
+		if seen.has(in) {
+			continue
+		}
+		seen.add(in)
+
+		rules := m.roomRules(now, m.allotmentName(in))
+		lowest = min(lowest, rules.LowestLimit)
+		highest = max(highest, rules.HighestLimit)
+	}
+
+	places, passed := m.countOf(m.buyerID(h.buyer))
+	limit := lowest
+	if places+passed == 0 {
+		limit = highest
+	}
+	if limit == math.MaxInt32 {
+		return 0
+	}
+	return limit
+}
+
+// allotmentOfPast returns the allotment from which the places of a roster's claim were taken.
+func (m *Map) allotmentOfPast(c *claim) uint8 {
+	slots := uint32(m.plan.slots)
+	switch {
+	case m.allotments == nil:
+		return openPlaces
+	case c.place >= slots:
+		return m.allotments.shares.At(c.place - slots).in
+	case c.ticket == c.place:
+		return openPlaces
+	}
+	return uint8(none - c.ticket) // see ticketFrom
+}
+
+func (m *Map) allotmentName(in uint8) string {
+	if m.allotments == nil {
+		return OpenPlaces
+	}
+	return m.allotments.list[in].Name
+}
+
+func (m *Map) roomRules(now int64, allotment string) RoomRules {
+	return m.terms.Rooms.RulesOf(now, allotment, m.AllotmentState(now, allotment))
+}
+
+// checkPartnersRetake refuses a partner's late payment unless the partner could hold the picked places anew. Otherwise
+// expired holds would let it sell past a waiting room, or after the organiser has ended its sale.
+func (m *Map) checkPartnersRetake(d *decision, p *picks) Code {
+	if d.req.Account == "" {
+		return CodeOK
+	}
+
+	set := m.partnersAllotments(d)
+	mayTake := set.has(openPlaces)
+	if a := m.allotments; a != nil {
+		isClosedSlot := func(slot uint32) bool { return !set.takes(*m.status.At(slot), a.slots.At(slot).in) }
+		isClosedArea := func(picked areaPick) bool {
+			in := a.shares.At(picked.area).in
+			return !set.takes(a.idle(in), in)
+		}
+		mayTake = !slices.ContainsFunc(p.slots, isClosedSlot) && !slices.ContainsFunc(p.areas, isClosedArea)
+	}
+	if mayTake {
+		return CodeOK
+	}
+
+	return d.refuse(CodeNotOnSale, "The hold has expired, and the partner could not hold its places now: "+
+		"they are not on sale, its key does not allow their allotment, or a waiting room asks for a pass. "+
+		"Give the payment back.")
+}
+
+// partnersAllotments returns the allotments from which the sender of a request could now hold places without a pass.
+func (m *Map) partnersAllotments(d *decision) (set allotmentSet) {
+	for _, name := range m.SellableAllotments() {
+		in, _ := m.allotments.find(name)
+		switch {
+		case !d.req.keyAllows(name):
+		case m.offSale(d, in) != "":
+		case m.terms.Rooms != nil && m.roomRules(d.now, name).NeedsPass:
+		default:
+			set.add(in)
+		}
+	}
+	return set
+}
+
+// keyAllows reports whether KeyAllotments allows an allotment.
+func (r *Request) keyAllows(name string) bool {
+	if r.KeyAllotments == "" {
+		return true
+	}
+
+	for pattern := range strings.SplitSeq(r.KeyAllotments, ",") {
+		beginning, isPrefix := strings.CutSuffix(pattern, "*")
+		if pattern == name || isPrefix && strings.HasPrefix(name, beginning) {
+			return true
+		}
+	}
+	return false
+}
+
+// checkOldPrice refuses a very late payment for places that cost more now. Otherwise an expired hold would be an option
+// on the old price for a day. The places are never repriced, since the buyer has paid already.
+func (m *Map) checkOldPrice(d *decision, h *hold) Code {
+	if d.now-h.endedMillis() <= maxLateAtOldPriceMillis {
+		return CodeOK
+	}
+
+	var was, is int64
+	for i := m.rosters.at(h.past).first; i != none; i = m.claims.at(i).next {
+		c := m.claims.at(i)
+		var then Place
+		m.describePlace(&then, c.place, h.book, c.fare)
+
+		priceNow := then.Price
+		if fare := m.fares.at(c.fare); !fare.hasOwnPrice() {
+			priceNow = m.pricesNow().priceOf(m.categoryNow(c.place), Fare{Type: then.Type})
+		}
+		was += withTicketFees(then.Price, m.books[h.book].fees) * int64(c.quantity)
+		is += withTicketFees(priceNow, m.config.Fees) * int64(c.quantity)
+	}
+	if is <= was {
+		return CodeOK
+	}
+
+	return d.refuse(CodeHoldExpired, fmt.Sprintf("The hold expired more than 30 minutes ago, "+
+		"and its places now cost %d minor units instead of %d. Give the payment back.", is, was))
+}
