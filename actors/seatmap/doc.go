@@ -29,6 +29,12 @@
 // one writer each (setSlot, moveArea), which also keep the state hash and the counts, and tell a Recorder. A
 // request that is refused for a name is decided again if the event has that name in another Unicode form (respell.go).
 //
+// # Guards
+//
+// Request.Effects says what a request may do to places, for the node, the waiting rooms and the map alike. Every
+// decision that gives a buyer a place passes guard (step.go), which checks the limits. Late payments have further rules
+// (retake.go), and places that a buyer has passed on stay counted (passed.go).
+//
 // # Layout
 //
 // All state lies in pages of fixed-size records without pointers, so the garbage collector never walks it, growth never
@@ -39,7 +45,7 @@
 //	hold     64   and order, and tombstone; 24 in the heap of deadlines or 4 in the queue of tombstones
 //	claim    16   places of one area; in a roster also a slot
 //	roster   16   places that a hold had once, for tombstones and receipts
-//	buyer    16   and the name, and a partner's account (accounts.go)
+//	buyer    20   and the name, and a partner's account (accounts.go)
 //	cancelled ticket 32, as long as its order is there
 //	allotment 2   of a slot, once somebody named one; 12 for each area that has places in one
 //	fare      2   of a slot, once a place is sold otherwise than at its category's price; 32 for each distinct one
