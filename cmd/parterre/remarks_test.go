@@ -54,5 +54,7 @@ func TestCommandsRemarkOnLikelyMistakes(t *testing.T) {
 	remarks("allotment put gala fans --remove A-1-1", "fans: 999.")
 	must(p.api.PutRoom(t.Context(), "gala", client.RoomSettings{Mode: "fifo"}))
 	remarks("room show gala", "")
+	must(p.api.PatchRoom(t.Context(), "gala", map[string]any{"max_places_per_buyer": 4}))
+	remarks("room show gala", "under each of many names")
 	remarks("room delete gala", "parterre event state paused gala")
 }
