@@ -138,6 +138,13 @@ func TestAPartnerPaysLateOnlyWhereItCouldHoldAnew(t *testing.T) {
 			BoxOffice: &seatmap.BoxOfficeRequest{Allotment: &seatmap.AllotmentPatch{Name: "card"}},
 		}}, seatmap.CodeOK)
 	}
+	ownRoom := func(p *phases) { p.put("card", withoutQueue) }
+	behindQueue := func(change func(*phases)) func(*phases) {
+		return func(p *phases) {
+			change(p)
+			p.put("")
+		}
+	}
 
 	for name, test := range map[string]struct {
 		keyAllows string
@@ -149,14 +156,14 @@ func TestAPartnerPaysLateOnlyWhereItCouldHoldAnew(t *testing.T) {
 		"the sale is paused":             {"card", func(p *phases) { p.setState(seatmap.SalePaused) }, true},
 		"the sale is closed":             {"card", func(p *phases) { p.setState(seatmap.SaleClosed) }, true},
 		"released":                       {"c*", release, false},
-		"released behind a queue":        {"card", func(p *phases) { release(p); p.put("") }, true},
+		"released behind a queue":        {"card", behindQueue(release), true},
 		"deleted":                        {"card", remove, true},
 		"deleted, the key allows open":   {"card,open", remove, false},
-		"deleted behind a queue":         {"card,open", func(p *phases) { remove(p); p.put("") }, true},
-		"a room of its own":              {"card", func(p *phases) { p.put(""); p.put("card", withoutQueue) }, false},
+		"deleted behind a queue":         {"card,open", behindQueue(remove), true},
+		"a room of its own":              {"card", behindQueue(ownRoom), false},
 		"a room of its own with a queue": {"card", func(p *phases) { p.put("card") }, true},
 		"a room of its own, closed": {"card", func(p *phases) {
-			p.put("card", withoutQueue)
+			ownRoom(p)
 			p.operate("card", waitroom.Request{Op: waitroom.OpClose})
 		}, true},
 	} {
