@@ -53,6 +53,12 @@ func (m *meta) id() (text string, number uint32) {
 	return clusterID(m.Members, m.Partitions, nonce)
 }
 
+// lineage returns the numbers of the cluster and then of its ancestors, whose tokens it accepts.
+func (m *meta) lineage() []uint32 {
+	_, own := m.id()
+	return append([]uint32{own}, m.Origin.former()...)
+}
+
 // renew makes m describe a new cluster with the same founders. When a directory is built from an older one, m must be
 // written last.
 func (m *meta) renew() {

@@ -45,6 +45,8 @@ func (a *api) identifyDesk(who *identity, c *gin.Context, table *access.Table, t
 		who.wrong = denialOf(err)
 	case errors.Is(err, access.ErrExpired):
 		who.wrong = &denial{code: codeKeyExpired, detail: "The desk token has expired." + newDeskLink}
+	case errors.Is(err, access.ErrOtherCluster):
+		who.wrong = &denial{code: codeKeyUnknown, detail: ofOtherCluster("desk token") + newDeskLink}
 	case err != nil:
 		const detail = "The desk token is incomplete, or its key was revoked or has lost these events."
 		who.wrong = &denial{code: codeKeyUnknown, detail: detail + newDeskLink}

@@ -93,10 +93,7 @@ func (who *identity) bindDeskToken(token *access.DeskToken, nowMillis, seconds i
 		token.Person = who.name()
 		seconds = min(seconds, maxPersonsDeskSeconds)
 	}
-	token.ExpiresMillis = nowMillis + seconds*1000
-	if token.KeyID != "" && who.key.Expired(token.ExpiresMillis) {
-		token.ExpiresMillis = who.key.ExpiresAt.UnixMilli()
-	}
+	token.ExpiresMillis = who.expiryOfToken(nowMillis + seconds*1000)
 }
 
 // getDeskToken handles GET /v1/desk-tokens/me, which returns the present rights of the request's desk token.

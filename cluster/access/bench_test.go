@@ -37,6 +37,7 @@ func busy(t testing.TB) (table *Table, key, token string) {
 		s.Keys = append(s.Keys, *k)
 	}
 	table = compiled(t, s)
+	table.Lineage = []uint32{0x2222_2222, 0x1111_1111}
 	b.Issuer = table.grants[s.Keys[0].ID]
 	token, err := table.SignBuyer(b, noon.UnixMilli())
 	if err != nil {

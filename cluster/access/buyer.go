@@ -46,7 +46,7 @@ type BuyerToken struct {
 	ExpiresMillis int64  // in whole seconds
 	Places        uint16 // most places that the buyer may hold at once; 0 = the event's limit
 	IsPerHold     bool   // Places also replaces the event's limit for one hold
-	Nonce         uint64 // tells the tokens of a buyer apart
+	Nonce         uint64 // names the cluster, and tells the tokens of a buyer apart
 }
 
 // Buffer lets CheckBuyer decode a token without allocating. The returned token aliases it.
@@ -119,9 +119,9 @@ func (t *Table) SignBuyer(b BuyerToken, nowMillis int64) (string, error) {
 	raw = append(raw, issuer[:]...)
 	raw = binary.BigEndian.AppendUint32(raw, uint32(b.ExpiresMillis/1000))
 	raw = binary.BigEndian.AppendUint16(raw, b.Places)
-	var nonce [8]byte
-	_, _ = rand.Read(nonce[:]) // never fails
-	raw = append(raw, nonce[:]...)
+	var random [2]byte
+	_, _ = rand.Read(random[:]) // never fails
+	raw = binary.BigEndian.AppendUint64(raw, namedNonce(t.Cluster(), binary.BigEndian.Uint16(random[:])))
 	raw = append(raw, byte(len(b.Event)))
 	raw = append(raw, b.Event...)
 	if version == allottedVersion {
@@ -131,8 +131,9 @@ func (t *Table) SignBuyer(b BuyerToken, nowMillis int64) (string, error) {
 	return BuyerPrefix + buyerEncoding.EncodeToString(key.sign(raw, raw)), nil
 }
 
-// CheckBuyer verifies and decodes a token for that event. Errors: ErrNotKnown, ErrMalformed, ErrForged, ErrExpired,
-// ErrForeign, and ErrUnknownKey if the issuing key was revoked. After an error the token's content must not be trusted.
+// CheckBuyer verifies and decodes a token for that event. Errors: ErrNotKnown, ErrMalformed, ErrForged,
+// ErrOtherCluster, ErrExpired, ErrForeign, and ErrUnknownKey if the issuing key was revoked. After an error the token's
+// content must not be trusted.
 func (t *Table) CheckBuyer(text, event string, nowMillis int64, buffer *Buffer) (BuyerToken, error) {
 	if !t.Known {
 		return BuyerToken{}, ErrNotKnown
@@ -154,6 +155,8 @@ func (t *Table) CheckBuyer(text, event string, nowMillis int64, buffer *Buffer) 
 		err = issuerError(b.Issuer, nowMillis)
 	}
 	switch {
+	case !t.AcceptsCluster(clusterOfNonce(b.Nonce)):
+		err = ErrOtherCluster
 	case nowMillis >= b.ExpiresMillis:
 		err = ErrExpired
 	case string(b.Event) != event:

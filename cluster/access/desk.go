@@ -28,13 +28,19 @@ type DeskToken struct {
 	Person string `json:"p,omitempty"`
 }
 
+// signedDesk is the JSON in a desk token. Release 1.0.0 ignores the cluster.
+type signedDesk struct {
+	DeskToken
+	Cluster uint32 `json:"c,omitempty"`
+}
+
 // SignDesk returns a token's signed text, or ErrNoTokenKey if no signing key exists yet.
 func (t *Table) SignDesk(d DeskToken, nowMillis int64) (string, error) {
 	key := t.signer(nowMillis)
 	if key == nil {
 		return "", ErrNoTokenKey
 	}
-	content, err := json.Marshal(d)
+	content, err := json.Marshal(signedDesk{DeskToken: d, Cluster: t.Cluster()})
 	if err != nil {
 		return "", err
 	}
@@ -48,8 +54,8 @@ func (s *signer) signDesk(body []byte) []byte {
 }
 
 // CheckDesk verifies a token. It returns its content, and the permissions that both the token and its key have now.
-// Errors: ErrNotKnown, ErrMalformed, ErrForged, ErrExpired, and ErrUnknownKey if the key was revoked, or may no longer
-// watch the token's events.
+// Errors: ErrNotKnown, ErrMalformed, ErrForged, ErrOtherCluster, ErrExpired, and ErrUnknownKey if the key was revoked,
+// or may no longer watch the token's events.
 func (t *Table) CheckDesk(text string, nowMillis int64) (DeskToken, *Grant, error) {
 	d, err := t.openDesk(text)
 	if err != nil {
@@ -72,7 +78,7 @@ func (t *Table) CheckDesk(text string, nowMillis int64) (DeskToken, *Grant, erro
 	return d, issuer.narrowedTo(&d), nil
 }
 
-// openDesk returns the content of a token whose signature is right.
+// openDesk returns the content of a token whose signature and cluster are right.
 func (t *Table) openDesk(text string) (d DeskToken, err error) {
 	if !t.Known {
 		return d, ErrNotKnown
@@ -90,10 +96,16 @@ func (t *Table) openDesk(text string) (d DeskToken, err error) {
 	if !slices.ContainsFunc(t.signers, hasSigned) {
 		return d, ErrForged
 	}
-	if json.Unmarshal(body[1:], &d) != nil {
+
+	var signed signedDesk
+	if json.Unmarshal(body[1:], &signed) != nil {
 		return d, ErrMalformed
 	}
-	return d, nil
+	if !t.AcceptsCluster(signed.Cluster) {
+		return d, ErrOtherCluster
+	}
+
+	return signed.DeskToken, nil
 }
 
 // narrowedTo returns a copy of the grant that has only a token's events and roles.

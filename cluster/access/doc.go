@@ -34,4 +34,10 @@
 //	version 1 | [DeskToken] as JSON | signature 16
 //
 // The keys of buyer tokens sign it together with its prefix, so neither kind of token can pass for the other.
+//
+// # The issuing cluster
+//
+// A restored cluster has the signing keys of its source. So a buyer token names its cluster in the nonce, and a desk
+// token in its JSON. A cluster accepts its own tokens, its ancestors' tokens, and tokens without a name
+// ([Table.AcceptsCluster]). That stops accidents only: a person who can read the keys can sign any name.
 package access

@@ -16,6 +16,8 @@ var (
 	ErrForged     = errors.New("access: the token's signature is wrong, or its signing key is gone")
 	ErrForeign    = errors.New("access: the token is for another event")
 	ErrNoTokenKey = errors.New("access: no key signs tokens yet")
+
+	ErrOtherCluster = errors.New("access: the token was issued by another cluster")
 )
 
 // Table is a state compiled for look-ups. Its creator fills in the fields. It is read-only once published.
@@ -26,6 +28,8 @@ type Table struct {
 	Known bool
 	// Mode is the effective mode, even if no mode was set.
 	Mode Mode
+	// Lineage holds the first 32 bits of this cluster's id, and then of its ancestors' ids. It is set even before Known.
+	Lineage []uint32
 
 	state   *State
 	grants  map[string]*Grant // by ID

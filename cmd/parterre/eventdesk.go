@@ -119,4 +119,9 @@ func (c *deskConfig) explain(token *client.DeskToken) {
 	}
 	until := token.ExpiresAt.Local().Format("2006-01-02 15:04 MST")
 	fmt.Fprintf(c.remarks, "Anybody with this link can %s %s until %s.\n", rights, token.Events, until)
+
+	const clockSkew = time.Minute
+	if time.Until(token.ExpiresAt) < c.life-clockSkew {
+		fmt.Fprintln(c.remarks, "That is earlier than --for says: a link ends with its key, or after 2h without one.")
+	}
 }

@@ -52,7 +52,7 @@ func newRoom(std cli.Streams) *cobra.Command {
 	invite := c.command(std, "invite EVENT LANE", "Sign an invitation to a lane", two, c.signInvitation)
 	invite.Flags().StringVar(&c.invite.Buyer, "buyer", "", "the only buyer who may use it (default: any)")
 	invite.Flags().IntVar(&c.invite.LifeSeconds, "life", 0,
-		"the invitation's lifetime in seconds; 0 = seven days, or a token's life if that is shorter")
+		"seconds from the room's opening, at most its token_life_seconds; 0 = that setting, but at most seven days")
 	root.AddCommand(
 		c.command(std, "show EVENT", "Show the room's settings and figures", one, c.show), set, newRoomVerify(std, c),
 		c.command(std, "pause EVENT", "Call no visitor until resumed", one, c.order((*client.Client).PauseRoom)),
@@ -139,6 +139,8 @@ func (c *roomConfig) signInvitation(ctx context.Context, api *client.Client, arg
 	}
 	return c.print(out, i, func(out io.Writer) error {
 		_, err := fmt.Fprintln(out, i.Invitation)
+		const remark = "The invitation is valid until %s. If the room's opening moves, that time moves with it.\n"
+		fmt.Fprintf(c.remarks, remark, i.ExpiresAt.Local().Format("2006-01-02 15:04 MST"))
 		return err
 	})
 }

@@ -83,7 +83,9 @@ function explain(problem) {
   }
   view = undefined;
   dialog.close();
-  if (problem.status === 401) askForLink(problem.code === 'key_expired' ? 'This link has ended' : 'This link does not work');
+  if (problem.code === 'key_expired') askForLink('This link has ended');
+  else if (problem.message.includes('issued by another cluster')) askForLink('This link is from another cluster');
+  else if (problem.status === 401) askForLink('This link does not work');
   else if (problem.status === 403) askForLink('This link is not for this sale');
   else showInstead('The desk cannot show this sale', problem.message);
   return problem.status !== 401 && problem.status !== 403;

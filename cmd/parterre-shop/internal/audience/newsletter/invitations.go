@@ -20,8 +20,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// An invitation to a waiting room is a mail with a link to the shop. The room's own invitations expire within a day, so
-// the shop asks for one whenever the link is opened. The room knows each guest as a buyer, who has one place in line.
+// An invitation to a waiting room is a mail with a link to the shop. The room's own invitations expire, so the shop
+// asks for one whenever the link is opened. The room knows each guest as a buyer, who has one place in line.
 // Links and rows have their room's round, so they end with the room, whoever deletes it.
 
 const (

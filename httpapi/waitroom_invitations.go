@@ -1,0 +1,154 @@
+package httpapi
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+
+	"github.com/parterre/parterre/actors"
+	"github.com/parterre/parterre/actors/feature"
+	"github.com/parterre/parterre/actors/waitroom"
+	"github.com/parterre/parterre/actors/waitroom/pass"
+)
+
+// An invitation's life counts from its room's opening. The opening may move, so the end is worked out at each join. A
+// room keeps a retired key for token_life_seconds after it last began to call visitors, so no life may be longer.
+//
+// An early invitation is one that was made before the opening. It has its life in Token.Number. Its LifeSeconds also
+// include the wait for the opening, since nodes of release 1.0.0 count them from the signing.
+
+// invitationSeconds is an invitation's default life, unless the room's tokens have a shorter one.
+const invitationSeconds = 7 * 24 * 3600
+
+// postInvitation handles POST /v1/events/{event}/room/invitations. It changes nothing: an invitation is a signature.
+func (a *api) postInvitation(r *request) {
+	at, lane, buyer, life := r.roomName(), "", "", uint32(0)
+	anyBuyer := false
+	r.decode(func(d *decoder) {
+		d.Record(map[string]func(){
+			"lane":         func() { lane = d.Line(waitroom.MaxLaneKey, true) },
+			"buyer":        func() { buyer = d.Words(maxRoomBuyerChars, false) },
+			"any_buyer":    func() { anyBuyer = d.Boolean() },
+			"life_seconds": func() { life = uint32(d.Number(1, pass.MaxLifeSeconds)) },
+		}, "lane")
+	})
+	if anyBuyer && a.node.FeatureLevel().Level < feature.AnyBuyer {
+		r.refuse(&problem{code: codeUpgradePending})
+	}
+
+	view := a.roomGranting(r, at, life)
+	if view == nil {
+		return
+	}
+
+	room := view.Figures()
+	token := pass.Token{
+		Kind: pass.KindInvitation, Buyer: pass.BuyerHash(at.event, buyer), AnyBuyer: anyBuyer, IssuedMillis: a.millis(),
+	}
+	expiresMillis := setInvitationLife(&token, room, cmp.Or(life, min(invitationSeconds, room.Config.TokenLifeSeconds)))
+
+	var ok bool
+	token.Lane, ok = laneNamed(room, lane)
+	if !ok || token.Lane == waitroom.PublicLane && room.Config.Join != waitroom.JoinInvitation {
+		r.refuse(invalid("lane", "is not a lane of this room that takes invitations"))
+	}
+
+	text, p := a.signToken(token, at.event, view)
+	r.refuse(p)
+	r.answer(http.StatusCreated, func(w *writer) {
+		w.BeginObject()
+		at.encode(w)
+		w.Text("lane", lane)
+		encodeRound(w, view)
+		w.Text("invitation", text)
+		w.Moment("expires_at", expiresMillis)
+		w.EndObject()
+	})
+}
+
+// roomGranting works like roomOf, but also refuses the request if the room cannot grant an invitation that life.
+func (a *api) roomGranting(r *request, at roomName, lifeSeconds uint32) *actors.RoomView {
+	view := a.roomOf(r, at)
+	if view == nil || lifeSeconds <= view.Config().TokenLifeSeconds {
+		return view
+	}
+
+	// The setting may have been raised a moment ago, at another node.
+	view, p := a.waitForRoom(r.Request.Context(), at)
+	if p != nil {
+		r.refuse(p)
+		return nil
+	}
+
+	if most := view.Config().TokenLifeSeconds; lifeSeconds > most {
+		const reason = "must be at most %d, the room's token_life_seconds: raise that setting, or ask for less. " +
+			"The life counts from the room's opening"
+		r.refuse(invalid("life_seconds", fmt.Sprintf(reason, most)))
+		return nil
+	}
+
+	return view
+}
+
+// setInvitationLife writes a life into a new invitation. It returns the expiry, given that the room opens as planned.
+func setInvitationLife(p *pass.Token, room *waitroom.Figures, lifeSeconds uint32) (expiresMillis int64) {
+	p.LifeSeconds = lifeSeconds
+
+	startMillis := p.IssuedMillis
+	switch {
+	case room.Config.OpensMillis > p.IssuedMillis:
+		startMillis = room.Config.OpensMillis
+	case hasBegunCalling(room):
+		return p.ExpiresMillis()
+	case room.Stock.Off:
+		startMillis = max(startMillis, room.Stock.TurnsMillis)
+	}
+
+	waitSeconds := (startMillis - p.IssuedMillis + 999) / 1000
+	p.Number = uint64(lifeSeconds)
+	p.LifeSeconds = uint32(min(waitSeconds+int64(lifeSeconds), pass.MaxLifeSeconds))
+
+	return startMillis + int64(lifeSeconds)*1000
+}
+
+// hasBegunCalling reports whether a room calls visitors now, or has called one.
+func hasBegunCalling(room *waitroom.Figures) bool {
+	return room.CallingMillis > 0 || room.Frontier != [waitroom.MaxLanes]uint64{}
+}
+
+// checkInvitation verifies an invitation, and that its life is not over.
+func (a *api) checkInvitation(text, event string, room *actors.RoomView) (pass.Token, *problem) {
+	nowMillis := a.millis()
+	p, wrong := a.checkSigned(text, pass.KindInvitation, event, room, nowMillis)
+	if wrong != nil && wrong.code == codeInvitationExpired && p.IssuedMillis <= nowMillis {
+		p, wrong = a.checkSigned(text, pass.KindInvitation, event, room, p.IssuedMillis) // the opening may have moved
+	}
+	if wrong != nil {
+		return p, wrong
+	}
+
+	if hasInvitationExpired(&p, room.Figures(), nowMillis) {
+		return p, &problem{code: codeInvitationExpired}
+	}
+
+	return p, nil
+}
+
+// hasInvitationExpired reports whether an invitation's life is over, given the room's opening as it is now.
+func hasInvitationExpired(p *pass.Token, room *waitroom.Figures, nowMillis int64) bool {
+	isEarly := p.Number != 0
+	lifeMillis := int64(p.LifeSeconds) * 1000
+	if isEarly {
+		lifeMillis = int64(p.Number) * 1000
+	}
+
+	switch {
+	case room.Config.OpensMillis > p.IssuedMillis:
+		return nowMillis >= room.Config.OpensMillis+lifeMillis
+	case isEarly:
+		// Without an opening time, the room opens when it begins to call. It remembers only the latest such moment.
+		return room.CallingMillis > 0 && nowMillis >= max(p.IssuedMillis, room.CallingMillis)+lifeMillis
+	}
+
+	return nowMillis >= p.ExpiresMillis()
+}
