@@ -19,7 +19,7 @@ func (n *Node) shipLogs() {
 	for _, part := range n.parts {
 		s := &archive.Shipper{
 			Options: n.cfg.Archive, Cluster: n.meta.Cluster, Partition: part.id, Replica: part.group,
-			NowMillis: n.clock.Millis, Logger: n.log, Registerer: n.cfg.Registerer,
+			Ancestors: n.meta.Origin.ancestors(), NowMillis: n.clock.Millis, Logger: n.log, Registerer: n.cfg.Registerer,
 		}
 		if part.id == 0 {
 			s.Describe = func() archive.Cluster { return n.meta.archived(n.cfg.Version) }

@@ -27,6 +27,9 @@
 //   - The log keeps the entries that the archive lacks (raftlog.Config.Archive), also on followers, which may lead
 //     next. If the archive is unavailable for too long, the log is trimmed anyway. Then a snapshot is shipped, the
 //     chain restarts after it, and the gap is logged, counted and listed.
+//   - With keys (Encrypted), segments and snapshots are encrypted with age and bound to their names, and no plain
+//     object is read. A node without keys ships nothing where its cluster, or an ancestor, has an encrypted archive.
+//     Names and cluster.json stay readable, and no key prevents deletion.
 //   - Objects with foreign names are skipped with a warning, and never deleted.
 //   - Old segments are deleted only if a snapshot covers them that is old enough and was read back intact.
 //

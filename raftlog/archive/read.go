@@ -33,13 +33,36 @@ type Cluster struct {
 	newest time.Time // log time of the newest entry; set only if FindAll finds several clusters
 }
 
+// Ancestors returns the ids of the clusters from whose data a restored or recovered cluster was made, the newest first.
+func (c Cluster) Ancestors() []string {
+	var origin struct {
+		Cluster string
+		Earlier []string
+	}
+	if len(c.Origin) == 0 || json.Unmarshal(c.Origin, &origin) != nil {
+		return nil
+	}
+	return append([]string{origin.Cluster}, origin.Earlier...)
+}
+
 // madeOf returns a note that names the cluster from which a restored cluster took its data.
 func (c Cluster) madeOf() string {
-	var origin struct{ Cluster string }
-	if len(c.Origin) == 0 || json.Unmarshal(c.Origin, &origin) != nil {
+	ancestors := c.Ancestors()
+	if len(ancestors) == 0 {
 		return ""
 	}
-	return " (made of " + origin.Cluster + ")"
+	return " (made of " + ancestors[0] + ")"
+}
+
+// Newest returns the log time of the cluster's newest entry. It is known only if FindAll has found several clusters.
+func (c Cluster) Newest() time.Time { return c.newest }
+
+// Summary returns the cluster's id with all that is known of its age and origin, for an operator who must choose.
+func (c Cluster) Summary() string {
+	if c.newest.IsZero() {
+		return c.ID + c.madeOf()
+	}
+	return fmt.Sprintf("%s up to %s%s", c.ID, c.newest.Format(time.RFC3339), c.madeOf())
 }
 
 func (c Cluster) encode() ([]byte, error) { return json.MarshalIndent(c, "", "  ") }
@@ -65,7 +88,7 @@ func Find(ctx context.Context, address string) (Store, Cluster, error) {
 	}
 	var paths []string
 	for _, c := range found {
-		paths = append(paths, fmt.Sprintf("/%s up to %s%s", c.ID, c.newest.Format(time.RFC3339), c.madeOf()))
+		paths = append(paths, "/"+c.Summary())
 	}
 	return nil, Cluster{}, fmt.Errorf("archive: there are several clusters at %s: append one of these ids to "+
 		"the path: %s",

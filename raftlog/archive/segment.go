@@ -143,7 +143,7 @@ func (s *segment) unpack(b []byte) ([]*raft.Log, error) {
 }
 
 func getSegment(ctx context.Context, from Store, dir string, s *segment) ([]*raft.Log, error) {
-	r, err := from.Get(ctx, dir+"/log/"+s.name())
+	r, err := getPlain(ctx, from, dir+"/log/"+s.name())
 	if err != nil {
 		return nil, err
 	}

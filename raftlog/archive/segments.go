@@ -141,6 +141,9 @@ func (s *segments) checkEnd(ctx context.Context) error {
 
 // find determines where the archive ends.
 func (s *segments) find(ctx context.Context) error {
+	if err := s.checkMayBePlain(ctx); err != nil {
+		return err
+	}
 	known, err := s.knownEnd(ctx)
 	if err != nil {
 		return err
@@ -165,6 +168,32 @@ func (s *segments) find(ctx context.Context) error {
 	}
 	s.Replica.SetArchived(s.end.last)
 	return nil
+}
+
+// checkMayBePlain keeps a node without keys from writing where its cluster, or an ancestor, has an encrypted archive.
+// The node would disclose the secrets of that archive.
+func (s *segments) checkMayBePlain(ctx context.Context) error {
+	if _, isEncrypted := s.Store.(*encrypted); isEncrypted {
+		return nil
+	}
+
+	_, err := attempt(ctx, s.access, accessLimit, func(ctx context.Context) (bool, error) {
+		hasBegun, err := openNewest(ctx, s.Store, s.dir("snapshot")) // without a snapshot, compare opens a segment
+		if hasBegun || err != nil {
+			return false, err
+		}
+
+		for _, id := range s.Ancestors {
+			if _, err := CheckKeys(ctx, s.Store, id, s.Partition); err != nil {
+				return false, err
+			}
+		}
+		return false, nil
+	})
+	if errors.Is(err, ErrEncrypted) {
+		return fmt.Errorf("%w. This node writes nothing plain beside it: give it the key file, or another archive", err)
+	}
+	return err
 }
 
 // knownEnd returns an index that the archived log probably reaches. After all nodes restart, no node remembers that

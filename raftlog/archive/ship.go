@@ -64,6 +64,8 @@ type Shipper struct {
 	Cluster   string // the cluster's id
 	Partition uint32
 	Replica   Replica
+	// Ancestors has the ids of the clusters from whose data this cluster was made.
+	Ancestors []string
 	// Describe returns the cluster's description; nil = another partition's shipper writes it.
 	Describe func() Cluster
 	// NowMillis returns the cluster's time; nil = this machine's. A single wrong clock must not delete the archive.

@@ -106,7 +106,7 @@ func (p *paced) Read(b []byte) (int, error) {
 
 // getSnapshot returns a snapshot's content as package raftlog wrote it.
 func getSnapshot(ctx context.Context, from Store, name string) (io.ReadCloser, error) {
-	packed, err := from.Get(ctx, name)
+	packed, err := getPlain(ctx, from, name)
 	if err != nil {
 		return nil, err
 	}

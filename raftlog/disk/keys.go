@@ -24,6 +24,7 @@ import (
 type Keys struct {
 	identities []age.Identity
 	newest     age.Recipient
+	readers    []age.Recipient // EncryptObject encrypts for these, too
 }
 
 var (
@@ -39,13 +40,22 @@ func LoadKeys(path string) (*Keys, error) {
 	if err != nil {
 		return nil, fmt.Errorf("disk: %w", err)
 	}
+	k, err := ParseKeys(text)
+	if err != nil {
+		return nil, fmt.Errorf("disk: %s: %w", path, err)
+	}
+	return k, nil
+}
+
+// ParseKeys reads the content of a key file.
+func ParseKeys(text []byte) (_ *Keys, err error) {
 	var lines bytes.Buffer
 	for line := range bytes.Lines(text) {
 		fmt.Fprintln(&lines, typed.Unquote(string(line))) // age rejects spaces around a pasted key
 	}
 	k := &Keys{}
 	if k.identities, err = age.ParseIdentities(&lines); err != nil {
-		return nil, fmt.Errorf("disk: %s: %w", path, err)
+		return nil, err
 	}
 	switch first := k.identities[0].(type) {
 	case *age.X25519Identity:
@@ -53,7 +63,7 @@ func LoadKeys(path string) (*Keys, error) {
 	case *age.HybridIdentity:
 		k.newest = first.Recipient()
 	default:
-		return nil, fmt.Errorf("disk: %s: the first identity is not of a kind that age-keygen creates", path)
+		return nil, errors.New("the first identity is not of a kind that age-keygen creates")
 	}
 	return k, nil
 }
