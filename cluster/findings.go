@@ -24,6 +24,8 @@ type Facts struct {
 	Archive string
 	// Warnings and Advice need no Node.
 	Warnings, Advice []Warning
+	// Notes stay notes, also for a strict node. They need no Node either.
+	Notes []Warning
 }
 
 const (
@@ -49,6 +51,7 @@ func (n *Node) addFindings(r *report, now time.Time) {
 	} else {
 		r.Notes = advice
 	}
+	r.Notes = slices.Concat(r.Notes, facts.Notes)
 	for _, findings := range [][]Warning{r.Warnings, r.Notes} {
 		for i := range findings {
 			findings[i].Node = r.Node

@@ -1,11 +1,11 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net/http"
 	"os"
 	"text/tabwriter"
@@ -25,11 +25,11 @@ import (
 // backupConfig are the settings of `parterre backup create|list|verify`.
 type backupConfig struct {
 	askConfig
-	archive        string
-	encryptionKeys string
-	at             string
-	all            bool
-	warnings       io.Writer
+	archiveAccess
+	archive  string
+	at       string
+	all      bool
+	warnings io.Writer
 }
 
 func newBackup(std cli.Streams) *cobra.Command {
@@ -45,6 +45,7 @@ func newBackup(std cli.Streams) *cobra.Command {
 		"location of the backups: file:///directory or s3://bucket/prefix?endpoint=host:port&region=name; "+
 			"without TLS, add &insecure=true")
 	registerEncryptionKeys(root.PersistentFlags(), &c.encryptionKeys)
+	registerArchiveKeys(root.PersistentFlags(), &c.archiveKeys)
 	create := c.subcommand(std, "create", "Back up the current state", c.create)
 	create.Long = "Back up the current state. Run it on a node's machine, as the owner of its data directory.\n" +
 		"Any location works, even one that the nodes do not use."
@@ -56,6 +57,8 @@ func newBackup(std cli.Streams) *cobra.Command {
 	verify.Flags().StringVar(&c.at, "at", "",
 		"verify the state at this time, as 20:04 or 2027-03-01T20:04:00Z (default: the newest)")
 	verify.Flags().BoolVar(&c.all, "all", false, "read everything, from the oldest backup on; this may take long")
+	c.registerRecoveryKey(list.Flags())
+	c.registerRecoveryKey(verify.Flags())
 	list.PreRunE, verify.PreRunE = c.defaultToOwnArchive, c.defaultToOwnArchive
 	root.AddCommand(create, list, verify, newSend(std), newFence())
 	return root
@@ -68,17 +71,18 @@ func (c *backupConfig) subcommand(
 		if c.archive == "" {
 			return errors.New("--archive: missing: name the location of the backups")
 		}
-		return cli.Fail(cli.ExitFailure, do(cmd.Context(), std.Out))
+		c.defaultToOwnKeys(cmd.Flags(), c.archive)
+		return cli.Fail(cli.ExitFailure, withKeyAdvice(do(cmd.Context(), std.Out)))
 	}}
 }
 
-// defaultToOwnArchive takes the address, credentials and keys of this host's node, unless an archive is named.
+// defaultToOwnArchive takes the address and credentials of this host's node, unless an archive is named.
 func (c *backupConfig) defaultToOwnArchive(cmd *cobra.Command, _ []string) error {
 	node, _ := server.ReadSettings(server.NodeSettings) // without that file, the command asks for --archive
 	if c.archive != "" || cmd.Flags().Changed("archive") || !backupAddress(node["archive"]).isSet() {
 		return nil
 	}
-	c.archive, c.encryptionKeys = node["archive"], cmp.Or(c.encryptionKeys, node["encryption-key-file"])
+	c.archive = node["archive"]
 	if err := server.LoadCredentials(); err != nil {
 		return fmt.Errorf("%w: run this with sudo, or name the backups with --archive", err)
 	}
@@ -95,7 +99,11 @@ func (c *backupConfig) create(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	to = archive.Encrypted(to, keys)
+	archiveKeys, err := c.keys()
+	if err != nil {
+		return err
+	}
+	to = archive.Encrypted(to, archiveKeys)
 	about, err := cluster.ArchivedCluster(c.data, cli.Version())
 	if err != nil {
 		return err
@@ -178,28 +186,37 @@ type archivedSpan struct {
 	LastEntry  uint64    `json:"last_entry"`
 }
 
-func (c *backupConfig) find(ctx context.Context) (archive.Store, []archive.Cluster, error) {
-	keys, err := loadEncryptionKeys(c.encryptionKeys)
+// find returns the clusters to list or verify.
+func (c *backupConfig) find(ctx context.Context) ([]openedArchive, error) {
+	if c.at == "" {
+		return c.openAll(ctx, c.warnings, c.archive)
+	}
+
+	// Not every cluster existed at that time, so choose one.
+	address, keys, err := c.openOne(ctx, c.warnings, c.archive)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	if c.at != "" { // not every cluster existed at that time, so choose one
-		store, one, err := archive.Find(ctx, c.archive)
-		return archive.Encrypted(store, keys), []archive.Cluster{one}, err
+	store, one, err := archive.Find(ctx, address)
+	if err != nil {
+		return nil, err
 	}
-	store, found, err := archive.FindAll(ctx, c.archive)
-	return archive.Encrypted(store, keys), found, err
+	return []openedArchive{{one, archive.Encrypted(store, keys)}}, nil
 }
 
 func (c *backupConfig) list(ctx context.Context, out io.Writer) error {
-	from, found, err := c.find(ctx)
-	if err != nil {
+	found, err := c.find(ctx)
+	if errors.Is(err, fs.ErrPermission) && c.areOwnKeys { // the names of the objects need no key
+		c.archiveAccess = archiveAccess{}
+		found, err = c.find(ctx)
+	}
+	if len(found) == 0 {
 		return err
 	}
 	var all []archivedSpan
-	var damages []error
-	for _, about := range found {
-		spans, err := c.archivedSpans(ctx, from, about)
+	damages := []error{err}
+	for _, one := range found {
+		spans, err := c.archivedSpans(ctx, one.store, one.Cluster)
 		all, damages = append(all, spans...), append(damages, err)
 	}
 	err = c.print(out, all, func(out io.Writer) error { return printSpans(out, all) })
@@ -265,14 +282,11 @@ func (c *backupConfig) verify(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	from, found, err := c.find(ctx)
-	if err != nil {
-		return err
-	}
-	var errs []error
-	for _, about := range found {
-		if err := c.verifyCluster(ctx, out, from, about, at); err != nil {
-			errs = append(errs, fmt.Errorf("cluster %s: %w", about.ID, err))
+	found, err := c.find(ctx)
+	errs := []error{err}
+	for _, one := range found {
+		if err := c.verifyCluster(ctx, out, one.store, one.Cluster, at); err != nil {
+			errs = append(errs, fmt.Errorf("cluster %s: %w", one.ID, err))
 		}
 	}
 	return errors.Join(errs...)

@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"net/url"
 	"os"
+	"path"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"syscall"
 
@@ -74,6 +76,22 @@ func (a backupAddress) below(id string) string {
 		address += "?" + query
 	}
 	return address
+}
+
+// clusterIDText matches the id of a cluster.
+var clusterIDText = regexp.MustCompile(`^[0-9a-f]{32}$`)
+
+// split reverses below. If the address does not end with a cluster's id, split returns it whole, and "".
+func (a backupAddress) split() (above backupAddress, id string) {
+	base, query, hasQuery := strings.Cut(string(a), "?")
+	base, id = path.Split(strings.TrimRight(base, "/"))
+	if !clusterIDText.MatchString(id) {
+		return a, ""
+	}
+	if hasQuery {
+		base += "?" + query
+	}
+	return backupAddress(base), id
 }
 
 // open returns the address's store, with the credentials of this process or else of the node.

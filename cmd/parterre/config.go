@@ -48,6 +48,7 @@ type serveConfig struct {
 	Archive         string        `yaml:"archive"`
 	ArchiveInterval time.Duration `yaml:"archive-interval"`
 	ArchiveDays     int           `yaml:"archive-days"`
+	ArchiveKeyFile  string        `yaml:"archive-key-file"`
 
 	QueueCommands      int           `yaml:"queue-commands"`
 	EventCommands      int           `yaml:"event-commands"`
@@ -96,7 +97,8 @@ type serveConfig struct {
 	LogLevel     string        `yaml:"log-level"`
 	LogFormat    string        `yaml:"log-format"`
 
-	joinsItself bool // a gateway that has no name of its own
+	settingsFile string // the file of --config; "" = there is none
+	joinsItself  bool   // a gateway that has no name of its own
 	// awaitsServiceData means that systemd has yet to give serviceData to the user who checks the settings.
 	awaitsServiceData bool
 
@@ -179,6 +181,7 @@ func (c *serveConfig) register(f *pflag.FlagSet) {
 		"interval between backups: this much may be lost if all nodes are lost")
 	f.IntVar(&c.ArchiveDays, "archive-days", c.ArchiveDays,
 		"days for which any moment can be restored; older backups are deleted; 0 = keep all")
+	registerArchiveKeys(f, &c.ArchiveKeyFile)
 	f.IntVar(&c.QueueCommands, "queue-commands", c.QueueCommands,
 		"commands that may wait to be written to a partition's log; more get status 429")
 	f.IntVar(&c.EventCommands, "event-commands", c.EventCommands,
@@ -281,6 +284,7 @@ func (c *serveConfig) resolve(f *pflag.FlagSet, file string, getenv func(string)
 	if value, ok := getenv(envName("config")); ok && file == "" {
 		file = value
 	}
+	c.settingsFile = file
 	f.VisitAll(func(flag *pflag.Flag) {
 		if flag.Changed {
 			given[flag.Name] = flag.Value.String()

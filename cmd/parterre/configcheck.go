@@ -63,6 +63,7 @@ func (c *serveConfig) checkChoices() (errs []error) {
 	if _, err := loadEncryptionKeys(c.EncryptionKeyFile); err != nil {
 		errs = append(errs, mayPass(err))
 	}
+	errs = append(errs, c.checkArchiveKeyFile())
 	if !slices.Contains([]access.Mode{"", access.Off, access.Warn, access.On}, access.Mode(c.Auth)) {
 		errs = append(errs, wrong("auth", "%q is neither off, warn nor on", c.Auth))
 	}

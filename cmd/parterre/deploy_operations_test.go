@@ -23,7 +23,8 @@ type operators struct {
 // onHosts are the sections whose commands need the package. The tests in deploy/tests carry them out.
 var onHosts = []string{
 	"Set up three hosts", "Replace a lost node", "TLS and certificates", "Replace the authority",
-	"Start a cluster from setup again", "Encrypt a running cluster",
+	"Start a cluster from setup again", "Encrypt a running cluster's disks", "Encrypt an existing archive",
+	"Rehearse a restore",
 }
 
 // TestDeployCommandsOfTheOperatorsPage runs every command of the operators' guides as written, and starts each section

@@ -9,20 +9,27 @@ import (
 )
 
 func registerEncryptionKeys(f *pflag.FlagSet, file *string) {
-	const name = "encryption-key-file"
-	f.StringVar(file, name, os.Getenv(envName(name)), "file of age identities, one per line, that encrypt data "+
-		"directories and archives: the first encrypts new data, "+
-		"the others decrypt older data (default: no encryption)")
+	f.StringVar(file, encryptionKeySetting, os.Getenv(envName(encryptionKeySetting)),
+		"file of age identities, one per line, that encrypt data directories and archives: the first encrypts new data, "+
+			"the others decrypt older data (default: no encryption)")
 }
 
-// loadEncryptionKeys reads a key file. It returns nil if file is "".
-func loadEncryptionKeys(file string) (*disk.Keys, error) {
+func registerArchiveKeys(f *pflag.FlagSet, file *string) {
+	f.StringVar(file, archiveKeySetting, os.Getenv(envName(archiveKeySetting)),
+		"file like that of --encryption-key-file, whose keys encrypt only the archive; 'parterre setup' makes one")
+}
+
+// loadEncryptionKeys reads the file of --encryption-key-file. It returns nil if file is "".
+func loadEncryptionKeys(file string) (*disk.Keys, error) { return loadKeys(encryptionKeySetting, file) }
+
+// loadKeys reads the key file that a flag names. It returns nil if file is "".
+func loadKeys(flag, file string) (*disk.Keys, error) {
 	if file == "" {
 		return nil, nil
 	}
 	keys, err := disk.LoadKeys(file)
 	if err != nil {
-		return nil, wrong("encryption-key-file", "%w", err)
+		return nil, wrong(flag, "%w", err)
 	}
 	return keys, nil
 }

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/parterre/parterre/cmd/internal/server"
 	"github.com/parterre/parterre/internal/enrol"
 )
 
@@ -31,6 +32,9 @@ func (c *serveConfig) enrolment(r *reloader) *enrol.Server {
 			settings[name] = flag.Value.String()
 		}
 	}
+	if c.ArchiveKeyFile != "" {
+		settings[archiveKeySetting] = server.ArchiveKey
+	}
 	return &enrol.Server{
 		Authority: r.certificates["peer"].own.authority.Load, Log: r.log,
 		Shared: func() (enrol.Shared, error) { return c.shared(settings) },
@@ -49,6 +53,13 @@ func (c *serveConfig) shared(settings map[string]string) (enrol.Shared, error) {
 			return s, wrong("encryption-key-file", "%w", err)
 		}
 		s.EncryptionKeys = string(keys)
+	}
+	if c.ArchiveKeyFile != "" {
+		keys, err := os.ReadFile(c.ArchiveKeyFile)
+		if err != nil {
+			return s, wrong(archiveKeySetting, "%w", err)
+		}
+		s.Files[filepath.Base(server.ArchiveKey)] = string(keys)
 	}
 	switch text, err := os.ReadFile(filepath.Join(filepath.Dir(c.Authority), sharedFile)); {
 	case err == nil:

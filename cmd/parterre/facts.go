@@ -38,6 +38,9 @@ func (r *reloader) gatherFacts(now time.Time) {
 		}
 	}
 	facts.Advice = c.backupAdvice(lastcopy.Read(lastcopy.File), r.startedAt, now)
+	if warning := c.plainArchiveWarning(); warning != "" { // a note, or an upgrade would change the exit code of `status`
+		facts.Notes = []cluster.Warning{{Check: "backup", Detail: warning}}
+	}
 	r.facts.Store(&facts)
 }
 

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"unicode"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/parterre/parterre/actors"
 	"github.com/parterre/parterre/actors/seatmap"
@@ -33,7 +33,8 @@ type restoreConfig struct {
 	from, at, format string
 	partitions       []int
 	successorConfig
-	sheet spreadsheet
+	access archiveAccess
+	sheet  spreadsheet
 }
 
 func newRestore(std cli.Streams) *cobra.Command {
@@ -60,6 +61,9 @@ func newRestore(std cli.Streams) *cobra.Command {
 			} else if len(c.partitions) > 0 {
 				return errors.New("--partition needs --at: name the time to which it goes back")
 			}
+			if err := c.readKeyFlags(cmd.Flags()); err != nil {
+				return err
+			}
 			return cli.Fail(cli.ExitFailure, c.run(cmd.Context(), std, until))
 		},
 	}
@@ -72,8 +76,26 @@ func newRestore(std cli.Streams) *cobra.Command {
 	f.StringVarP(&c.format, "output", "o", "table", "how later orders are listed: table, csv or json")
 	c.sheet.register(f)
 	c.registerNode(cmd, "the directory's node")
+	registerArchiveKeys(f, &c.access.archiveKeys)
+	c.access.registerRecoveryKey(f)
 	_ = cmd.MarkFlagRequired("from") // the flag exists
 	return cmd
+}
+
+// readKeyFlags completes the flags that name keys. The data directory gets the keys that this host's node expects.
+func (c *restoreConfig) readKeyFlags(f *pflag.FlagSet) error {
+	if !c.fromArchive() {
+		if c.access.recoveryKey != "" {
+			return wrong(recoveryKeyFlag,
+				"it opens an archive, and --from names a data directory: write file:///… for an archive")
+		}
+		return nil
+	}
+
+	c.access.encryptionKeys = c.encryptionKeys
+	c.access.defaultToOwnKeys(f, c.from)
+	c.encryptionKeys = c.access.encryptionKeys
+	return nil
 }
 
 func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis int64) error {
@@ -81,7 +103,7 @@ func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis in
 	if err != nil {
 		return err
 	}
-	remains, err := c.open(ctx, keys, newWarningLog(std))
+	remains, err := c.open(ctx, std, keys)
 	if err != nil {
 		return err
 	}
@@ -94,7 +116,7 @@ func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis in
 		UntilMillis: untilMillis, Only: c.partitions, OnLater: later.note, OnProgress: progress(std.Err),
 	})
 	if err != nil {
-		return withWayOut(err, c.from)
+		return withKeyAdvice(withWayOut(err, c.from))
 	}
 	defer cluster.CloseRebuilt(all)
 	if err := errors.Join(printRebuilt(std.Err, all), later.err); err != nil {
@@ -138,11 +160,17 @@ func (c *restoreConfig) foundPaused(
 	return err
 }
 
-func (c *restoreConfig) open(ctx context.Context, keys *disk.Keys, logger *slog.Logger) (*cluster.Remains, error) {
-	if c.fromArchive() {
-		return cluster.OpenArchive(ctx, c.from, keys, logger)
+// open opens the former cluster's data. dataKeys are the keys of a data directory.
+func (c *restoreConfig) open(ctx context.Context, std cli.Streams, dataKeys *disk.Keys) (*cluster.Remains, error) {
+	if !c.fromArchive() {
+		return cluster.OpenRemains([]string{c.from}, dataKeys, newWarningLog(std))
 	}
-	return cluster.OpenRemains([]string{c.from}, keys, logger)
+
+	address, keys, err := c.access.openOne(ctx, std.Err, c.from)
+	if err != nil {
+		return nil, err
+	}
+	return cluster.OpenArchive(ctx, address, keys, newWarningLog(std))
 }
 
 func (c *restoreConfig) fromArchive() bool { return strings.Contains(c.from, "://") }

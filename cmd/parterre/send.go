@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -43,7 +44,7 @@ func newSend(std cli.Streams) *cobra.Command {
 			"old copies. After 'parterre setup --backup', a timer runs this every hour. It needs root and the package.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if cmd.Flags().Changed("archive") || cmd.Flags().Changed("encryption-key-file") {
+			if slices.ContainsFunc([]string{"archive", archiveKeySetting, encryptionKeySetting}, cmd.Flags().Changed) {
 				return errors.New("leave the flags out: send reads " + server.NodeSettings)
 			}
 			if os.Geteuid() != 0 {
@@ -56,28 +57,29 @@ func newSend(std cli.Streams) *cobra.Command {
 			if err := server.CheckNoRestore(); err != nil {
 				return cli.Fail(cli.ExitFailure, err)
 			}
-			return cli.Fail(cli.ExitFailure, sendCopy(cmd.Context(), std.Out, std.Err))
+			_, err := sendCopy(cmd.Context(), std.Out, std.Err)
+			return cli.Fail(cli.ExitFailure, err)
 		},
 	}
 }
 
 // sendCopy stores a copy of this server at its backup address, and records the time.
-func sendCopy(ctx context.Context, out, warnings io.Writer) error {
+func sendCopy(ctx context.Context, out, warnings io.Writer) (*serverCopy, error) {
 	node, err := server.ReadSettings(server.NodeSettings)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	key, err := readRecipient()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	address := backupAddress(node["archive"])
 	if !address.isSet() || key == nil {
-		return errors.New("this server sends no copies yet. Run: sudo parterre setup --backup ADDRESS")
+		return nil, errors.New("this server sends no copies yet. Run: sudo parterre setup --backup ADDRESS")
 	}
 	lock, err := lockSending(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer lock.Close()
 	if lastcopy.Read(lastcopy.File).Unix() == time.Now().Unix() { // this copy would get the name of that one
@@ -86,18 +88,19 @@ func sendCopy(ctx context.Context, out, warnings io.Writer) error {
 	name := offsite.Name{Node: cmp.Or(node["node"], "n1"), At: time.Now()}
 	content, err := gatherCopy(ctx, node) // first, so that the local backup is fresh also while the store fails
 	if err != nil {
-		return err
+		return nil, err
 	}
 	warnOfLinks(warnings, content)
 	place, err := address.claim(ctx, node, key)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if err := place.Send(ctx, name, key, content, server.HourlyDatabase); err != nil {
-		return address.failure(err)
+		return nil, address.failure(err)
 	}
 	fmt.Fprintf(out, "Sent and checked the copy %s.\n", name)
-	return errors.Join(recordCopy(ctx, node, name.At), pruneCopies(ctx, place, name, content))
+	err = errors.Join(recordCopy(ctx, node, name.At), pruneCopies(ctx, place, name, content))
+	return &serverCopy{place, name, content}, err
 }
 
 // warnOfLinks names the directories whose files a copy lacks.
@@ -187,8 +190,11 @@ func gatherCopy(ctx context.Context, node server.Settings) (_ *offsite.Copy, err
 			return nil, err
 		}
 	}
-	if file := node["encryption-key-file"]; file != "" {
-		if err := c.AddAs(server.NodeUser, offsite.EncryptionKeys, file); err != nil {
+	for setting, name := range copiedKeyFiles {
+		if node[setting] == "" {
+			continue
+		}
+		if err := c.AddAs(server.NodeUser, name, node[setting]); err != nil {
 			return nil, err
 		}
 	}

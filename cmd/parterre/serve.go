@@ -58,6 +58,9 @@ func newServe(std cli.Streams) *cobra.Command {
 		for _, warning := range settings.warnings(cmd.Flags(), r.certificates) {
 			r.log.Warn(warning)
 		}
+		if warning := settings.plainArchiveWarning(); warning != "" {
+			r.log.Warn(warning)
+		}
 		registry, err := newRegistry(settings.Data)
 		if err == nil {
 			err = serve(cmd.Context(), settings, r, registry)
@@ -240,7 +243,11 @@ func (c *serveConfig) clusterConfig(peers *certificates) (cluster.Config, error)
 	if config.Keys, err = loadEncryptionKeys(c.EncryptionKeyFile); err != nil {
 		return config, err
 	}
-	if config.Archive, err = c.archiveOptions(config.Keys); err != nil {
+	archiveKeys, err := c.archiveKeys()
+	if err != nil {
+		return config, err
+	}
+	if config.Archive, err = c.archiveOptions(archiveKeys); err != nil {
 		return config, err
 	}
 	if c.ChangesBytes == 0 {

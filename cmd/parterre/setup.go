@@ -36,7 +36,8 @@ type settingUp struct {
 	api     *client.Client  // asks this host's node through the owner's socket
 	pending setupTask       // the content of pendingSetup
 
-	isBackupRepeated bool // --backup has changed nothing
+	isBackupRepeated bool          // --backup has changed nothing
+	leftPlainArchive backupAddress // the address of a plain archive that --backup has left; "" = there is none
 }
 
 // setupWork makes the changes that a plan has checked.

@@ -27,8 +27,8 @@ const (
 	fenceDropIn  = "/etc/systemd/system/parterre-fence.service.d/setup-backup.conf"
 )
 
-// appliedBackup has a hash of the address and the variables with which a setup has last restarted the node. The settings
-// cannot tell that, since a run may be killed before the restart.
+// appliedBackup has a hash of the address, key and variables with which a setup has last restarted the node. The
+// settings cannot tell that, since a run may be killed before the restart.
 const appliedBackup = "/run/parterre-applied-backup"
 
 // backupInterval is the setting archive-interval of a setup. A new leader can double the pause between two shipments,
@@ -39,6 +39,7 @@ const backupInterval = "4s"
 type backupFlags struct {
 	backup, restore backupAddress // "" = the flag is not given
 	copyName        string
+	clusterID       string
 	recovery        server.Recovery
 	hasNoBackup     bool
 	// step is the part of --backup that `parterre-shop setup` asks for, between its own steps; "" = all of a setup.
@@ -51,6 +52,8 @@ func (b *backupFlags) define(f *pflag.FlagSet) {
 		"backup `address` from which this empty host replaces a lost server or cluster; with a token, only the shop")
 	f.StringVar(&b.copyName, "copy", "",
 		"with --restore: the copy of settings and shop, as server/n1/2027-03-01T194000Z.age (default: the newest)")
+	f.StringVar(&b.clusterID, "cluster", "",
+		"with --restore: the `id` of the cluster whose sales are restored (default: the cluster that the copy names)")
 	b.recovery.Define(f, "with --restore: ")
 	f.BoolVar(&b.hasNoBackup, "without-backup", false, "with --restore: go on although the shop's database is empty")
 	f.StringVar(&b.step, "backup-step", "", "check, prepare or finish")
@@ -70,6 +73,10 @@ func (b *backupFlags) read(f *pflag.FlagSet, hasToken bool) (err error) {
 	switch {
 	case b.restore == lastcopy.Declined:
 		return wrong("restore", "name the address that --backup had")
+	case f.Changed("cluster") && (b.restore == "" || hasToken):
+		return wrong("cluster", "it needs --restore, and no token")
+	case f.Changed("cluster") && !clusterIDText.MatchString(b.clusterID):
+		return wrong("cluster", "%q is no id of a cluster: `parterre backup list` shows the ids", b.clusterID)
 	case b.restore == "" && (f.Changed("copy") || b.hasNoBackup || len(b.recovery.Flags()) > 0):
 		return errors.New("--copy, --next-invoice, --give-up-events, --new-payment-account and --without-backup need --restore")
 	case b.restore != "" && slices.ContainsFunc([]string{"backup", "partitions", "regions", "http-plain"}, f.Changed):
@@ -112,7 +119,7 @@ func (s *settingUp) checkBackup(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, name := range []string{"archive", "archive-days", "encryption-key-file", "data", "node"} {
+	for _, name := range []string{"archive", "archive-days", archiveKeySetting, encryptionKeySetting, "data", "node"} {
 		if variables[envName(name)] != "" {
 			return fmt.Errorf("%s sets %s: move that to %s, as %s", server.Environment, envName(name), server.NodeSettings, name)
 		}
@@ -128,14 +135,24 @@ func (s *settingUp) checkBackup(ctx context.Context) error {
 			return err
 		}
 	}
-	return s.backup.check(ctx, s.node)
+	if err := s.backup.check(ctx, s.node); err != nil {
+		return err
+	}
+	return s.checkEncryption(ctx)
 }
 
 // prepareBackup writes the files that the node's backups need before it starts.
 func (s *settingUp) prepareBackup(ctx context.Context) error {
+	isNewCluster := s.pending == taskFound || s.pending == taskGrow
 	// A cluster gets its key before any host joins, so that all hosts have the same key when an address is set later.
-	if s.backup.isSet() || s.pending == taskFound || s.pending == taskGrow {
+	if s.backup.isSet() || isNewCluster {
 		if err := ensureRecoveryKey(); err != nil {
+			return err
+		}
+	}
+	// With the key in place, a new cluster also encrypts an archive that is set by hand.
+	if isNewCluster && !backupAddress(s.node["archive"]).isSet() && !s.backup.isSet() {
+		if err := s.useArchiveKey(server.Settings{}); err != nil {
 			return err
 		}
 	}
@@ -161,15 +178,24 @@ func (s *settingUp) prepareBackup(ctx context.Context) error {
 
 // applyBackup gives the node the address of --backup. It restarts a running node, unless an earlier run has done all.
 func (s *settingUp) applyBackup(ctx context.Context) error {
-	isSame := s.node["archive"] == string(s.backup)
-	if err := s.useArchive(ctx, s.backup); err != nil {
+	former := backupAddress(s.node["archive"])
+	isSame := former == s.backup
+	encrypts, err := s.willEncrypt(ctx)
+	if err != nil {
 		return err
 	}
+	if encrypts && former.isSet() && !former.isSameAs(s.backup) && !encryptsArchive(s.node) {
+		s.leftPlainArchive = former
+	}
+	if err := s.useArchive(ctx, s.backup, encrypts); err != nil {
+		return err
+	}
+	key, _ := os.ReadFile(s.node[archiveKeySetting]) // the archive may have no such key
 	variables, err := server.ReadVariables(server.Environment)
 	if err != nil {
 		return err
 	}
-	wanted := fmt.Sprintf("%x\n", sha256.Sum256(fmt.Append(nil, s.backup, s.node["archive-interval"], variables)))
+	wanted := fmt.Sprintf("%x\n", sha256.Sum256(fmt.Append(nil, s.backup, s.node["archive-interval"], variables, key)))
 	applied, _ := os.ReadFile(appliedBackup) // a missing file differs
 	s.isBackupRepeated = isSame && string(applied) == wanted && s.isArchiveWell(ctx)
 	if s.isBackupRepeated {
@@ -196,7 +222,7 @@ func (s *settingUp) isArchiveWell(ctx context.Context) bool {
 }
 
 // useArchive gives the node an archive, and the means to write to it.
-func (s *settingUp) useArchive(ctx context.Context, address backupAddress) error {
+func (s *settingUp) useArchive(ctx context.Context, address backupAddress, encrypts bool) error {
 	if address.isSet() && address.directory() == "" {
 		if err := server.SaveCredentials(); err != nil {
 			return err
@@ -204,6 +230,9 @@ func (s *settingUp) useArchive(ctx context.Context, address backupAddress) error
 	}
 	if err := allowWriting(ctx, address); err != nil {
 		return err
+	}
+	if encrypts {
+		return s.useArchiveKey(archiveSettings(s.node, address))
 	}
 	return s.set(archiveSettings(s.node, address))
 }
@@ -245,6 +274,9 @@ func (s *settingUp) finishBackup(ctx context.Context) error {
 		}
 	}
 	address := backupAddress(s.node["archive"])
+	if address.isSet() && !encryptsArchive(s.node) {
+		fmt.Fprintf(s.out, "Warning: %s.\n", server.PlainArchiveWarning)
+	}
 	if err := printRecoveryKey(s.out); err != nil || !address.isSet() || !server.Exists(server.RecoveryRecipient) {
 		return err
 	}
@@ -254,6 +286,10 @@ func (s *settingUp) finishBackup(ctx context.Context) error {
 	if !server.Exists(server.RecoveryKey) {
 		fmt.Fprintln(s.out, "A restore needs the current recovery key: check that you have it. It is in "+server.RecoveryKey+
 			" on the host that made it.")
+	}
+	if s.leftPlainArchive != "" {
+		fmt.Fprintf(s.out, "The former archive at %s is not encrypted. Once all hosts use the new address: %s.\n",
+			s.leftPlainArchive, retirePlainArchive)
 	}
 	members, err := s.roster(ctx)
 	if len(members.voters) > 1 && !s.isBackupRepeated {
@@ -277,10 +313,16 @@ func (s *settingUp) beginSending(ctx context.Context, address backupAddress) err
 			return err
 		}
 	}
-	if err := sendCopy(ctx, io.Discard, s.out); err != nil {
+	sent, err := sendCopy(ctx, io.Discard, s.out)
+	if err != nil {
 		return fmt.Errorf("no copy was sent: %w", err)
 	}
+	checked, err := s.checkKeyIsCopied(ctx, sent)
+	if err != nil {
+		return fmt.Errorf("the copy %s would not open the archive: %w", sent.name, err)
+	}
 	fmt.Fprintf(s.out, "Backups go to %s. A copy of this server is there, and is renewed every hour.\n", address)
+	fmt.Fprint(s.out, checked)
 	return nil
 }
 

@@ -67,6 +67,9 @@ func checkOtherSettings() error {
 	}
 	usual := defaultServeConfig()
 	c.Node, c.Authority, c.Join, c.HTTPPlain = cmp.Or(c.Node, firstNode), "", "", false
+	if c.ArchiveKeyFile == server.ArchiveKey && !server.Exists(server.ArchiveKey) { // the setup writes it again
+		c.ArchiveKeyFile = ""
+	}
 	if c.Data == usual.Data {
 		c.Data = server.NodeData
 	}
@@ -86,7 +89,7 @@ func (s *settingUp) isFromSetup() bool {
 // startOver tells how to free this host for another cluster.
 func (s *settingUp) startOver() string {
 	recoveryKeys, _ := filepath.Glob("/etc/parterre/recovery.*") // the pattern is valid
-	files := append([]string{s.node.Data(), server.Authority}, recoveryKeys...)
+	files := append([]string{s.node.Data(), server.Authority, server.ArchiveKey}, recoveryKeys...)
 	files = slices.DeleteFunc(files, func(file string) bool { return !server.Exists(file) })
 	return "If that cluster is not needed, run `systemctl stop parterre`, and run this again after moving these away: " +
 		strings.Join(files, " ")

@@ -14,12 +14,9 @@ import (
 	"slices"
 	"strings"
 
-	"filippo.io/age"
-
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/internal/server"
-	"github.com/parterre/parterre/cmd/parterre/internal/offsite"
 	"github.com/parterre/parterre/internal/osuser"
 	"github.com/parterre/parterre/raftlog"
 )
@@ -31,10 +28,7 @@ type restoring struct {
 	progress restoreProgress
 	hasBegun bool // an earlier run has changed this host
 
-	place   offsite.Place
-	key     *age.X25519Identity
-	name    offsite.Name
-	content *offsite.Copy
+	openedCopy
 	remains *cluster.Remains
 	states  []*cluster.Rebuilt
 }
@@ -44,6 +38,7 @@ type restoreProgress struct {
 	Joins         bool   `json:"joins"` // the command had a token
 	Copy          string `json:"copy"`
 	FormerCluster string `json:"former_cluster"`
+	WasPlain      bool   `json:"was_plain"` // the former cluster's archive is not encrypted
 	IsUnpacked    bool   `json:"is_unpacked"`
 	IsReplacing   bool   `json:"is_replacing"` // this restore may have marked the former cluster as replaced
 	IsRecovered   bool   `json:"is_recovered"` // the shop may be selling
@@ -83,6 +78,7 @@ func (r *restoring) readProgress() error {
 		r.progress.IsUnpacked = true
 	}
 	differs := r.copyName != "" && r.copyName != r.progress.Copy || !r.progress.Joins && r.node["archive"] != string(r.restore)
+	differs = differs || r.clusterID != "" && r.clusterID != r.progress.FormerCluster
 	if r.progress.Joins != (r.token != nil) || r.progress.IsUnpacked && differs {
 		return errors.New("a restore with other arguments is unfinished on this host: repeat that command, or take " +
 			"a fresh host")
@@ -156,17 +152,19 @@ func (r *restoring) unpackSettings(ctx context.Context) error {
 		return err
 	}
 	changes := r.movedSettings()
-	if file := r.former().node["encryption-key-file"]; file != "" && !strings.HasPrefix(file, dir+"/") {
-		file = filepath.Join(dir, offsite.EncryptionKeys)
-		changes["encryption-key-file"] = file
-		if err := r.writeForNode(file, string(r.content.Content(offsite.EncryptionKeys))); err != nil {
+	for setting, name := range copiedKeyFiles {
+		if file := r.former().node[setting]; file == "" || strings.HasPrefix(file, dir+"/") {
+			continue
+		}
+		changes[setting] = filepath.Join(dir, name)
+		if err := r.writeForNode(changes[setting], string(r.content.Content(name))); err != nil {
 			return err
 		}
 	}
 	if err := cmp.Or(r.set(changes), writeRecoveryKey(r.key)); err != nil {
 		return err
 	}
-	return r.useArchive(ctx, r.restore)
+	return r.useArchive(ctx, r.restore, true) // the new cluster has a folder of its own
 }
 
 // former returns a setup that has the copy's settings, and this host's address.
@@ -239,10 +237,17 @@ func (r *restoring) report(ctx context.Context) error {
 			"Settle the payments that came after the last sale above.\n"+
 			"Then run this for each of those events: parterre event state on_sale EVENT")
 	}
+	if r.progress.WasPlain {
+		fmt.Fprintf(r.out, "The former archive in the folder %s is not encrypted: %s.\n", r.progress.FormerCluster,
+			retirePlainArchive)
+	}
 	fmt.Fprintln(r.out, "If you have a relay, run `parterre-relay rejoin` before you start it.")
 	if !r.isFromSetup() {
 		if r.node["cluster"] != "" || r.node["join"] != "" {
 			fmt.Fprintln(r.out, `This node is alone. Add the others as on the manual's page "Add, remove and replace nodes".`)
+			if file := r.node[archiveKeySetting]; file != "" {
+				fmt.Fprintf(r.out, "Each of them needs the file %s, and the setting %s.\n", file, archiveKeySetting)
+			}
 		}
 		return nil
 	}

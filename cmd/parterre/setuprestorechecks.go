@@ -25,7 +25,6 @@ import (
 	"github.com/parterre/parterre/internal/authority"
 	"github.com/parterre/parterre/internal/osuser"
 	"github.com/parterre/parterre/raftlog/archive"
-	"github.com/parterre/parterre/raftlog/disk"
 )
 
 const (
@@ -137,7 +136,7 @@ func (r *restoring) chooseCopy(ctx context.Context) error {
 			return fmt.Errorf("%s cannot be read: %w\nTry again, or name another copy with --copy. The newest are %v",
 				name, err, newestOfEach(names, 3))
 		}
-		if r.content == nil || content.HasShop {
+		if r.content == nil || content.HasShop || r.content.Cluster == "" && content.Cluster != "" {
 			r.name, r.content = name, content
 		}
 		if content.HasShop {
@@ -269,6 +268,10 @@ func (r *restoring) readArchive(ctx context.Context) error {
 			return err
 		}
 	}
+	fmt.Fprintf(r.out, "The cluster is %s.\n", former.Summary())
+	if r.progress.WasPlain {
+		fmt.Fprintln(r.out, unprovenArchive)
+	}
 	if err := r.confirm(ctx, "Sales up to "+withAge(time.UnixMilli(newestOf(r.states)), time.Now())); err != nil {
 		return err
 	}
@@ -283,43 +286,50 @@ func quietTimeOf(node server.Settings) time.Duration {
 	return max(interval, archive.DefaultInterval) + margin
 }
 
-// chooseCluster returns the cluster with the newest entry that is neither replaced nor unfinished, and where its archive
-// ends.
+// chooseCluster returns the cluster to restore, and where its archive ends.
 func (r *restoring) chooseCluster(ctx context.Context) (archive.Cluster, []uint64, error) {
-	_, found, err := archive.FindAll(ctx, string(r.restore))
+	id := r.clusterID
+	if id == "" {
+		_, found, err := archive.FindAll(ctx, string(r.restore))
+		if err != nil {
+			return archive.Cluster{}, nil, r.restore.failure(err)
+		}
+
+		named, err := r.namedCluster(ctx, r.out, found, "with --cluster ID")
+		if err != nil {
+			return archive.Cluster{}, nil, err
+		}
+		id = named.ID
+	}
+
+	_, c, err := archive.Find(ctx, r.restore.below(id))
 	if err != nil {
-		return archive.Cluster{}, nil, r.restore.failure(err)
+		return c, nil, fmt.Errorf("%w\n`parterre backup list` shows the clusters at the address", err)
 	}
-	for _, c := range found {
-		isReplaced, err := r.place.IsReplaced(ctx, r.key.Recipient(), c.ID, "")
-		if err != nil {
-			return c, nil, r.restore.failure(err)
-		}
-		if isReplaced {
-			continue
-		}
-		isUnfinished, err := r.place.IsUnfinished(ctx, r.key.Recipient(), c.ID)
-		if err != nil {
-			return c, nil, r.restore.failure(err)
-		}
-		if isUnfinished {
-			fmt.Fprintf(r.out, "Skipping the cluster %s of an unfinished restore. If it has sold anything, answer no, and "+
-				"delete server/unfinished-%[1]s at the address.\n", c.ID)
-			continue
-		}
-		if ends, err := r.place.Ends(ctx, c); !errors.Is(err, offsite.ErrIncomplete) {
-			r.progress.FormerCluster, r.progress.FormerEnds = c.ID, ends
-			return c, ends, r.restore.failure(err)
-		}
+
+	isReplaced, err := r.place.IsReplaced(ctx, r.key.Recipient(), id, "")
+	if err != nil {
+		return c, nil, r.restore.failure(err)
 	}
-	return archive.Cluster{}, nil, fmt.Errorf("%w: `parterre backup list` shows what it has", offsite.ErrIncomplete)
+	if isReplaced {
+		return c, nil, wrong("cluster", "a restore has replaced %s. To undo that restore, see \"If a former server comes "+
+			"back\" on the manual's page \"Restore a cluster\"", id)
+	}
+
+	ends, err := r.place.Ends(ctx, c)
+	if errors.Is(err, offsite.ErrIncomplete) {
+		return c, nil, fmt.Errorf("%s: %w: `parterre backup list` shows what it has", id, err)
+	}
+	r.progress.FormerCluster, r.progress.FormerEnds = id, ends
+	return c, ends, r.restore.failure(err)
 }
 
 func (r *restoring) rebuild(ctx context.Context, id string) error {
-	keys, err := r.archiveKeys()
+	keys, err := r.keysOf(ctx, id)
 	if err != nil {
 		return err
 	}
+	r.progress.WasPlain = keys == nil
 	if r.remains, err = cluster.OpenArchive(ctx, r.restore.below(id), keys, newWarningLog(cli.Streams{Err: r.out})); err != nil {
 		return err
 	}
@@ -328,24 +338,6 @@ func (r *restoring) rebuild(ctx context.Context, id string) error {
 		r.states = states
 	}
 	return withWayOut(err, r.restore.below(id))
-}
-
-// archiveKeys returns the copy's keys for an encrypted archive, or nil.
-func (r *restoring) archiveKeys() (*disk.Keys, error) {
-	text := r.content.Content(offsite.EncryptionKeys)
-	if text == nil {
-		return nil, nil
-	}
-	file, err := os.CreateTemp("/run", "parterre-keys") // that directory is in memory
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = os.Remove(file.Name()) }()
-	_, err = file.Write(text)
-	if err := errors.Join(err, file.Close()); err != nil {
-		return nil, err
-	}
-	return disk.LoadKeys(file.Name())
 }
 
 // confirm says how recent the data is, and asks what no check can prove.

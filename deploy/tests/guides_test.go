@@ -71,6 +71,11 @@ func TestTheGuideGoesBackToAnEarlierMoment(t *testing.T) {
 		hosts[0].Await(page[1])
 		awaitSold(hosts[1], key, 1)
 		sellsOverTLS(hosts[1], key, 3)
+
+		// The copies name the new cluster, so the recovery key finds it beside the former one.
+		id := hosts[0].Run(`parterre status | sed -n 's/^cluster \(\w*\),.*/\1/p'`)
+		hosts[0].Await("parterre backup verify --recovery-key-file /etc/parterre/recovery.key " +
+			"--at $(date -u +%FT%TZ) | grep " + id)
 	})
 }
 
@@ -82,17 +87,14 @@ func nameOf(h *testhosts.Host) string {
 func TestTheGuideEncryptsARunningCluster(t *testing.T) {
 	testhosts.Run(t, func(lab *testhosts.Lab) {
 		hosts, key := setUpThree(t, lab)
-		page := commandsOf(t, "encryption")
-		hosts[0].Run("age-keygen -o /mnt/encryption.key; install -d -o parterre /mnt/encrypted")
+		page := commandsOf(t, "encryption")[3:]
+		hosts[0].Run("age-keygen -o /mnt/encryption.key")
 		for i, h := range hosts {
 			other := hosts[(i+1)%len(hosts)]
 			own := strings.NewReplacer("n1", nameOf(h), "n4", fmt.Sprint("n", 4+i), "10.0.0.1", h.Address, "10.0.0.2", other.Address)
 			other.Await(own.Replace(page[0]))
 			h.Run("cd /mnt\n" + own.Replace(page[1]))
 			other.Await(own.Replace(page[2]))
-		}
-		for _, h := range hosts {
-			h.Await("parterre setup --backup file:///mnt/encrypted") // refused until it reaches the restarted host
 		}
 		sellsOverTLS(hosts[0], key, 2)
 		awaitSold(hosts[1], key, 2)

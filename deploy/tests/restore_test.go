@@ -32,6 +32,10 @@ func TestALostClusterComesBackFromItsAddress(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		newKey, err := age.GenerateX25519Identity()
+		if err != nil {
+			t.Fatal(err)
+		}
 		n1.Run("echo " + dataKey.String() + ` >/etc/data.key
 			printf 'encryption-key-file: /etc/data.key\narchive-interval: 1s\n' >>/etc/parterre/parterre.yaml`)
 		out := n1.Run(testhosts.Credentials + "parterre setup --partitions 2 --backup '" + bucket.Address("first") + "'")
@@ -64,6 +68,18 @@ func TestALostClusterComesBackFromItsAddress(t *testing.T) {
 		}
 		n1.Await(testhosts.Credentials + "parterre backup verify --encryption-key-file /etc/data.key --archive" + address)
 		n3.Await("parterre backup list; parterre backup verify")
+
+		// The encryption key changes, and no copy gets the new key.
+		for _, h := range former {
+			h.Write("/etc/new.key", newKey.String()+"\n"+dataKey.String()+"\n")
+			h.Run(`cat /etc/new.key >$(sed -n 's/^encryption-key-file: //p' /etc/parterre/parterre.yaml)
+				systemctl stop parterre-send.timer; systemctl restart parterre`)
+			h.Await("parterre status")
+		}
+		sellsOverTLS(n1, key, 3)
+		n1.Await(`! parterre backup verify --encryption-key-file <(tail -1 /etc/new.key) 2>refusal
+			grep 'key is missing' refusal`)
+
 		fresh.Fails(restore(stolen), "nothing was changed", "not that of the backups")
 		fresh.Fails(restore(recoveryKey), "nothing was changed", "still answers: n1, n2, n3")
 		orders, trusted := n1.Run(listOrders), n1.Read("/etc/parterre/ca.crt")
@@ -81,12 +97,12 @@ func TestALostClusterComesBackFromItsAddress(t *testing.T) {
 		fresh.Await("parterre status")
 		hasPrinted(t, n3.Read("/etc/parterre/ca.crt"), trusted)
 		ids := regexp.MustCompile(`"order": *"[^"]+"`).FindAllString(orders, -1)
-		if len(ids) != 2 {
+		if len(ids) != 3 {
 			t.Fatalf("the former cluster had:\n%s", orders)
 		}
 		hasPrinted(t, n3.Run(listOrders), ids...)
 		fresh.Run("parterre event state on_sale opening")
-		sellsOverTLS(n3, key, 3)
+		sellsOverTLS(n3, key, 4)
 	})
 }
 

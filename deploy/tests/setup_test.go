@@ -66,15 +66,17 @@ func TestThreeCommandsMakeAClusterThatOutlivesItsFounder(t *testing.T) {
 		address := lab.ObjectStore().Address("tickets")
 		backup := " --backup '" + address + "'"
 		out := n1.Run("export " + testhosts.Credentials + "\n" + strings.Replace(install[0], "sudo ", "", 1) + backup)
-		hasPrinted(t, out, "AGE-SECRET-KEY-1")
+		hasPrinted(t, out, "AGE-SECRET-KEY-1", "opened with the recovery key")
 		key, token := testhosts.Key(out), testhosts.Token(out)
 		pasted := strings.NewReplacer("ptj1_…", token, "ptk_…", key)
-		hasPrinted(t, joinAtOnce(t, pasted.Replace(install[1]), n2, n3), "n1, n2 and n3 vote", "The token has ended")
+		hasPrinted(t, joinAtOnce(t, pasted.Replace(install[1]), n2, n3), "n1, n2 and n3 vote", "The token has ended",
+			"This node encrypts its archive", "It was not opened")
 		hasPrinted(t, n1.Await(pasted.Replace(install[2])), `"order":`)
 		n1.Fails("curl -fsS --cacert /etc/parterre/ca.crt https://10.0.0.1:8080/v1/events", "401")
 		for _, h := range []*testhosts.Host{n1, n2, n3} {
 			hasPrinted(t, h.Run("cd /etc/parterre; grep ^join: parterre.yaml; stat -c '%n %a %U:%G' *"),
-				"join: 10.0.0.", "authority.pem 640 root:parterre", "ca.crt 644", "environment 600 root:root")
+				"join: 10.0.0.", "authority.pem 640 root:parterre", "ca.crt 644", "environment 600 root:root",
+				"archive.key 640 root:parterre")
 			h.Await("parterre status")
 			if secret := regexp.MustCompile(`(ptk_|ptj1_|AGE-SECRET)\S{20}`).FindString(h.Run("journalctl -u parterre")); secret != "" {
 				t.Errorf("the log of %s has the secret %s", h.Address, secret)

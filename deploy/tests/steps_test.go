@@ -82,3 +82,20 @@ func letServiceWrite(h *testhosts.Host, dir string) {
 	h.Write(dropIns+"/override.conf", "[Service]\nReadWritePaths="+dir+"\n")
 	h.Run("systemctl daemon-reload")
 }
+
+// serveRehearsal starts a node on the directory "rehearsal" that archives to the live address, and gives it an
+// operator's key.
+func serveRehearsal(h *testhosts.Host, flags string) {
+	h.Run("parterre serve --node n1 --peer 127.0.0.1:7081 --http 127.0.0.1:8081 --admin 127.0.0.1:9081 --data rehearsal " +
+		"--drain-delay 0s --archive file:///mnt/backup --archive-interval 200ms " + flags + " >log 2>&1 & echo $! >pid")
+	h.Await("parterre key make planted$RANDOM --role operator --data rehearsal")
+}
+
+// archiveRehearsal runs a node as serveRehearsal does, until it has archived its log.
+func archiveRehearsal(h *testhosts.Host, flags string) {
+	serveRehearsal(h, flags)
+	h.Await(`ls /mnt/backup/$(parterre status --data rehearsal | sed -n 's/^cluster \(\w*\),.*/\1/p')/0/log/*`)
+	h.Run(stopRehearsal)
+}
+
+const stopRehearsal = "kill $(cat pid); while ! grep -q drained log; do sleep 0.1; done"

@@ -190,7 +190,7 @@ customers-search: ## times of the till's search among 200,000 customers, on both
 
 ##@ A fresh server
 
-hosts-long: hosts-package ## the slow tests on hosts in namespaces, such as three regions with delay and loss; RUN=TestName
+hosts-long: hosts-package bin/hosts/1.0.0/parterre ## the slow tests on hosts in namespaces, such as three regions with delay and loss; RUN=TestName
 	$(call on_hosts,hostslong) -p 1 -parallel 1 -timeout 2h -v $(HOSTSFLAGS)
 
 # It has no line of help, since make soak would wait for it.

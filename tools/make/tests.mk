@@ -185,8 +185,8 @@ hosts-package:
 	$(GO) run -C tools ./release -version 1.0.0 -out bin/hosts test-deb bin/hosts
 	mv bin/hosts/parterre_1.0.0_*.deb bin/hosts/parterre.deb
 
-bin/hosts/0.4.0/parterre:
-	GO=$(GO) tools/with-old 0.4.0 install -D -t $(@D)
+bin/hosts/%/parterre:
+	GO=$(GO) tools/with-old $* install -D -t $(@D)
 
 HOSTSPROFILE := off
 # on_hosts runs the tests with a build tag, or only those whose names begin with RUN.

@@ -22,8 +22,11 @@ import (
 const (
 	// RecoveryKey opens the copies at the backup address. Only root reads it.
 	RecoveryKey = "/etc/parterre/recovery.key"
-	// RecoveryRecipient is the public half of that key. It is all that one needs to make copies, so it is secret, too.
+	// RecoveryRecipient is the public half of that key. It is all that one needs to make copies, and to derive
+	// ArchiveKey, so it is secret, too.
 	RecoveryRecipient = "/etc/parterre/recovery.pub"
+	// ArchiveKey encrypts the node's archive.
+	ArchiveKey = "/etc/parterre/archive.key"
 	// UnfinishedRestore exists from the first change of `parterre setup --restore` until its end.
 	UnfinishedRestore = "/etc/parterre/restore-is-unfinished"
 	// Replaced exists once this server has learnt that a restore has replaced it. Node and shop do not start then.
@@ -40,6 +43,10 @@ const (
 
 // BackupUsage describes the flag --backup of both setups.
 const BackupUsage = "`address` that keeps the backups off this machine: s3://bucket/path, a mounted directory, or none"
+
+// PlainArchiveWarning is for a node whose archive is not encrypted.
+const PlainArchiveWarning = "the archive is not encrypted, so anybody who can read it can forge links, tokens and " +
+	`invitations: follow "Encrypt an existing archive" on the manual's page "Encrypt the data"`
 
 // ErrReplaced says that another server has taken this server's place.
 var ErrReplaced = errors.New("a restore has replaced this server, and both would sell the same seats: see " +

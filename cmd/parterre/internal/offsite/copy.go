@@ -34,6 +34,7 @@ const (
 const (
 	SettingsFolder = "settings/"
 	EncryptionKeys = "encryption.key"
+	ArchiveKeys    = "archive.key"
 	ShopKeys       = "shop.keys"
 )
 

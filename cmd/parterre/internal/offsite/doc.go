@@ -8,7 +8,7 @@
 //	server/unfinished-<cluster id>  a restore has made that cluster, and has not replaced the former one yet
 //	server/<node>/<time>.age        a tar, encrypted with age for the recovery key
 //
-//	tar   about.json first; settings/…, encryption.key and shop.keys; shop.backup last
+//	tar   about.json first; settings/…, encryption.key, archive.key and shop.keys; shop.backup last
 //
 // # Guarantees
 //

@@ -5,11 +5,11 @@ import (
 	"crypto/hmac"
 	"crypto/rand"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"slices"
 	"strings"
 
 	"filippo.io/age"
@@ -158,17 +158,10 @@ func (p Place) IsUnfinished(ctx context.Context, key *age.X25519Recipient, clust
 
 // MarkSuccessor records that a restored cluster has replaced all its ancestors.
 func (p Place) MarkSuccessor(ctx context.Context, key *age.X25519Recipient, c archive.Cluster) error {
-	var origin struct {
-		Cluster string   `json:"cluster"`
-		Earlier []string `json:"earlier"`
-	}
-	if err := json.Unmarshal(c.Origin, &origin); err != nil {
-		return err
-	}
 	if err := p.Delete(ctx, unfinishedPrefix+c.ID); err != nil { // first, so that some cluster can always be restored
 		return err
 	}
-	for _, id := range append(origin.Earlier, origin.Cluster) {
+	for _, id := range slices.Backward(c.Ancestors()) {
 		if err := p.MarkReplaced(ctx, key, id, ""); err != nil {
 			return err
 		}

@@ -46,7 +46,9 @@ func TestALostServerComesBackWithItsLaterSales(t *testing.T) {
 	testhosts.Run(t, func(lab *testhosts.Lab) {
 		s, lost, fresh := startServices(t, lab), lab.Host(1), lab.Host(2)
 		address := lab.ObjectStore().Address("tickets")
-		key := testhosts.RecoveryKey(s.setUpShop(lost, testhosts.Credentials, "--backup '"+address+"'"))
+		printed := s.setUpShop(lost, testhosts.Credentials, "--backup '"+address+"'")
+		e2e.HasAll(t, "the setup", printed, "This node encrypts its archive")
+		key := testhosts.RecoveryKey(printed)
 		s.openSale(lost)
 		s.staffPage("/staff/").SavesAccount("CH93 0076 2011 6238 5295 7", "ch")
 		buyers := []*e2e.Buyer{s.sell("anna")}
@@ -110,7 +112,8 @@ func TestARunningShopGetsAnAddressAndOutlastsItsFailure(t *testing.T) {
 		s.awaitShop()
 		s.staffPage("/staff/").Lacks(warning)
 		e2e.HasAll(t, "the secrets", h.Run("cd /etc/parterre; stat -c '%n %a %U' *"),
-			"environment 600 root", "recovery.key 600 root", "recovery.pub 640 root")
+			"environment 600 root", "recovery.key 600 root", "recovery.pub 640 root", "archive.key 640 root")
+		second.Fails(testhosts.Credentials+"parterre backup verify --archive '"+address+"'", "is encrypted")
 		lab.Resolve("second.example", second)
 		changesNothing(t, second, testhosts.Credentials+"parterre-shop setup https://second.example"+withPebble+
 			" --backup '"+address+"'", "another installation")

@@ -1,0 +1,130 @@
+package main
+
+import (
+	"cmp"
+	"crypto/hkdf"
+	"crypto/sha256"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"filippo.io/age"
+
+	"github.com/parterre/parterre/cmd/internal/server"
+	"github.com/parterre/parterre/raftlog/disk"
+)
+
+// The settings that name files of keys. Either makes a node encrypt its archive.
+const (
+	archiveKeySetting    = "archive-key-file"
+	encryptionKeySetting = "encryption-key-file"
+)
+
+// encryptsArchive reports whether a node with these settings encrypts its archive.
+func encryptsArchive(node server.Settings) bool {
+	return node[archiveKeySetting] != "" || node[encryptionKeySetting] != ""
+}
+
+// archiveKeys returns the keys of the node's archive, or nil if that is plain.
+func (c *serveConfig) archiveKeys() (*disk.Keys, error) {
+	return loadArchiveKeys(c.ArchiveKeyFile, c.EncryptionKeyFile, c.settingsFile)
+}
+
+// loadArchiveKeys returns the keys of an archive, or nil if both files of keys are "". If the public half of a recovery
+// key lies beside the settings, the recovery key also opens all that these keys encrypt. So no change of those files
+// can lock a restore out.
+func loadArchiveKeys(archiveFile, encryptionFile, settingsFile string) (*disk.Keys, error) {
+	own, err := loadKeys(archiveKeySetting, archiveFile)
+	if err != nil {
+		return nil, err
+	}
+	ofData, err := loadEncryptionKeys(encryptionFile)
+	if err != nil {
+		return nil, err
+	}
+
+	all := []*disk.Keys{own, ofData}
+	if settingsFile == "" || cmp.Or(all...) == nil {
+		return disk.JoinKeys(all), nil
+	}
+
+	recovery, err := readKeyFile(filepath.Join(filepath.Dir(settingsFile), sharedFile), age.ParseX25519Recipient)
+	if err != nil || recovery == nil { // sales must not depend on that file, and `backup send` reports its damage
+		return disk.JoinKeys(all), nil
+	}
+	return disk.JoinKeys(all, recovery), nil
+}
+
+// checkArchiveKeyFile returns an error if the file of --archive-key-file cannot be used.
+func (c *serveConfig) checkArchiveKeyFile() error {
+	_, err := loadKeys(archiveKeySetting, c.ArchiveKeyFile)
+	return mayPass(err)
+}
+
+// plainArchiveWarning returns a warning if the node writes an archive that is not encrypted, or "".
+func (c *serveConfig) plainArchiveWarning() string {
+	if !backupAddress(c.Archive).isSet() || c.ArchiveKeyFile != "" || c.EncryptionKeyFile != "" {
+		return ""
+	}
+	return server.PlainArchiveWarning
+}
+
+// archiveKeyComment begins the file of an archive's key that a setup has made.
+const archiveKeyComment = "# parterre setup derives this key from recovery.pub. It opens the archive.\n"
+
+// deriveArchiveKey returns the content of the archive's key file for an installation. Every host has the recovery key's
+// public half, and keeps it secret. So all hosts arrive at the same key, and no key must travel to a running host.
+func deriveArchiveKey(recovery *age.X25519Recipient) (string, error) {
+	const secretBytes = 32
+	secret, err := hkdf.Key(sha256.New, []byte(recovery.String()), nil, "parterre archive key", secretBytes)
+	if err != nil {
+		return "", err
+	}
+	return archiveKeyComment + formatIdentity(secret) + "\n", nil
+}
+
+// formatIdentity writes a secret as age-keygen does, in Bech32 (BIP 173). The package age exports no such function.
+func formatIdentity(secret []byte) string {
+	const prefix, letters, checkLetters = "age-secret-key-", "qpzry9x8gf2tvdw0s3jn54khce6mua7l", 6
+
+	values := make([]byte, (8*len(secret)+4)/5) // five bits each
+	for bit := range 8 * len(secret) {
+		values[bit/5] |= (secret[bit/8] >> (7 - bit%8) & 1) << (4 - bit%5)
+	}
+
+	var high, low []byte
+	for _, letter := range []byte(prefix) {
+		high, low = append(high, letter>>5), append(low, letter&31)
+	}
+
+	sum := uint32(1)
+	for _, value := range slices.Concat(high, []byte{0}, low, values, make([]byte, checkLetters)) {
+		top := sum >> 25
+		sum = (sum&0x1ffffff)<<5 ^ uint32(value)
+		for i, term := range []uint32{0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd, 0x2a1462b3} {
+			sum ^= (top >> i & 1) * term
+		}
+	}
+	for i := range checkLetters {
+		values = append(values, byte((sum^1)>>(5*(checkLetters-1-i))&31))
+	}
+
+	text := []byte(prefix + "1")
+	for _, value := range values {
+		text = append(text, letters[value])
+	}
+	return strings.ToUpper(string(text))
+}
+
+// hasOwnArchiveKey reports whether the operator, and no setup, has chosen the keys of a node's archive.
+func hasOwnArchiveKey(node server.Settings) bool {
+	file := node[archiveKeySetting]
+	if file != server.ArchiveKey {
+		return encryptsArchive(node)
+	}
+
+	text, err := os.ReadFile(file)
+	key, isDerived := strings.CutPrefix(string(text), archiveKeyComment)
+	return err == nil && (!isDerived || len(strings.Fields(key)) > 1)
+}
