@@ -67,7 +67,7 @@ func TestEveryReadFollowsAMoveToACategory(t *testing.T) {
 		h.raw("POST", "/v1/events/opening/move", `{"chart":"`+chart+`"}`, asJSON)
 		m, err := h.SeatMap(h.ctx(), "opening", client.Strong())
 		h.ok(err)
-		if kept := reflect.DeepEqual(m.Categories["2"], [][2]int{{0, 2}, {22, 1}}); kept != (chart == "arena") {
+		if !reflect.DeepEqual(m.Categories["2"], [][2]int{{0, 2}, {22, 1}}) {
 			t.Errorf("after a move to %s: %v", chart, m.Categories)
 		}
 	}

@@ -34,6 +34,9 @@ func (a *api) putEvent(r *request) {
 		if !currency.Known(create.Config.Currency) {
 			warnings = []string{"unknown_currency"}
 		}
+		if result.Answer.Created {
+			warnings = append(warnings, warningWords(create.Config.Warnings())...)
+		}
 		a.answerSettings(r, statusOf(&result.Answer), event, revision, unpriced, warnings...)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/parterre/parterre/actors/command"
+	"github.com/parterre/parterre/actors/feature"
 	"github.com/parterre/parterre/actors/ops"
 	"github.com/parterre/parterre/actors/seatmap"
 )
@@ -23,6 +24,10 @@ func (a *api) postMove(r *request) {
 	c.Request.Key, c.Request.CallerKey = key.digest, key.callers
 	c.Request.Fingerprint = command.Fingerprint(c)
 	a.nameCaller(&r.who, givenRequestID(r.Request), c)
+	if r.problem == nil && a.node.FeatureLevel().Level < feature.KeptCategories {
+		a.checkCategoryLoss(r, event, move)
+	}
+
 	result := a.decide(r, key, func(ctx context.Context) (*command.Result, error) {
 		result, err := a.node.MoveEvent(ctx, c)
 		if err != nil || !move.DryRun || result.Answer.Code != seatmap.CodeOK || result.Answer.Moved != nil {
@@ -39,6 +44,25 @@ func (a *api) postMove(r *request) {
 	r.answer(http.StatusOK, func(w *writer) { encodeMoved(w, event, &result.Answer) })
 }
 
+// checkCategoryLoss stands in for the log below feature.KeptCategories, where a move to another chart undoes all moves
+// of seats to other categories. The fingerprint must be made before, so that a retry is the same at every level.
+func (a *api) checkCategoryLoss(r *request, event string, move *seatmap.MoveRequest) {
+	if move.AcceptCategoryLoss {
+		move.AcceptCategoryLoss = false // older nodes cannot read the field
+		return
+	}
+
+	e, view, p := a.waitForView(r.Request.Context(), event, freshness{strong: true})
+	if p != nil {
+		r.refuse(p)
+		return
+	}
+	if e.Chart() != move.Chart && view.Plan().MovedRuns() != nil {
+		r.refuse(invalid("accept_category_loss", "must be true, since all seats would lose the categories that they "+
+			"were moved to: a move keeps them only from feature level 8"))
+	}
+}
+
 func (d *decoder) readMove(q *seatmap.MoveRequest) {
 	d.Record(map[string]func(){
 		"chart":   func() { q.Chart = d.chartName() },
@@ -46,6 +70,8 @@ func (d *decoder) readMove(q *seatmap.MoveRequest) {
 		"places":  func() { q.Places = d.renamed() },
 		"rest":    func() { q.BestAvailable = d.optionalChoice("refuse", "best_available") == 1 },
 		"dry_run": func() { q.DryRun = d.Boolean() },
+
+		"accept_category_loss": func() { q.AcceptCategoryLoss = d.Boolean() },
 	}, "chart")
 }
 
@@ -77,5 +103,8 @@ func encodeMoved(w *writer, event string, ans *seatmap.Answer) {
 	}
 	w.EndArray()
 	w.Revision(ans.Revision)
+	if ans.Warnings != 0 {
+		w.Texts("warnings", warningWords(ans.Warnings))
+	}
 	w.EndObject()
 }

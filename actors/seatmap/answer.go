@@ -111,6 +111,7 @@ type Answer struct {
 	HasDue bool
 	// Unpriced warns the caller that created or changed an event that it is on sale and all places cost nothing.
 	Unpriced bool
+	Warnings Warnings // of OpConfigure and OpMove
 	Places   []Place
 	// Ticket is the ticket that the request was about.
 	Ticket *Ticket

@@ -344,6 +344,9 @@ func (m *Map) configure(d *decision) Code {
 	if kept.Currency != m.config.Currency && m.holds.high > 0 {
 		return d.invalid("currency", "something was held already: make another event")
 	}
+	if m.level >= feature.KeptCategories {
+		d.warnings = m.priceWarnings(m.config, kept)
+	}
 	if code := m.reprice(d, kept); code != CodeOK {
 		return code
 	}

@@ -166,15 +166,17 @@ func TestWithoutLivePricesAHoldKeepsItsPriceList(t *testing.T) {
 	a.want(t, CodeInvalid, pricing("1", 1))
 }
 
-func TestOnlyAMoveToAnotherChartResetsTheCategories(t *testing.T) {
+func TestAtLevel7OnlyAMoveToAnotherChartResetsTheCategories(t *testing.T) {
 	plan := stadium(t, 2_000, 5)
 	a := liveAsker(t, plan)
+	a.m.At(feature.LivePrices)
 	a.want(t, CodeOK, toCategory("5", "1-1-1", "1-1-2"))
 	order := a.wantPlaces(t, "5@500 1@100", Request{Op: OpSale, Add: seats("1-1-1", "1-1-3")})
 	a.want(t, CodeOK, configuring(FieldState, Config{State: SalePaused}))
 	for _, own := range []bool{true, false} {
 		a.want(t, CodeOK, moveTo(MoveRequest{To: plan, OwnChart: own}))
 		a.restart(t)
+		a.m.At(feature.LivePrices)
 		a.wantPlaces(t, "5@500 1@100", Request{Op: OpGetOrder, ID: order})
 		if kept := a.m.View().CategoryCounts()[4].Free == 1; kept != own {
 			t.Errorf("own chart: %t; the moved seats are %v", own, a.m.plan.MovedRuns())

@@ -23,6 +23,9 @@ type MoveRequest struct {
 	To *Plan
 	// OwnChart says that the event has this chart already, so seats stay in their categories. The partition sets it.
 	OwnChart bool
+	// AcceptCategoryLoss lets seats lose the categories that they were moved to, where the new chart cannot keep them.
+	// Without it, such a move is refused. Below feature.KeptCategories, all seats lose them.
+	AcceptCategoryLoss bool
 }
 
 // MaxMovedPlaces bounds the places that a move names.
@@ -71,7 +74,7 @@ func (m *Map) move(d *decision) Code {
 		e := err.(*ConfigError) // New returns no other error
 		return d.invalid(e.Field, e.Reason)
 	}
-	if q.OwnChart && q.To.hash == m.plan.hash && !m.plan.isAsDrawn() {
+	if m.staysInChart(q) && !m.plan.isAsDrawn() {
 		to.setCategories(m.plan.category)
 	}
 	t := transfer{
@@ -79,13 +82,26 @@ func (m *Map) move(d *decision) Code {
 		former: map[formerPlace]uint32{}, changed: map[uint32]bool{}, category: q.To.categoryKeys().speller(),
 		categories: map[string]int{},
 	}
-	if code := t.run(d); code != CodeOK || q.DryRun {
+	if code := t.run(d); code != CodeOK {
 		return code
 	}
+	if m.level >= feature.KeptCategories {
+		d.warnings = m.priceWarnings(m.config, to.config)
+		if t.losesAllotments() {
+			d.warnings |= WarnLostAllotments
+		}
+	}
+	if q.DryRun {
+		return CodeOK
+	}
+
 	t.end(d)
 	d.changed = true
 	return CodeOK
 }
+
+// staysInChart reports whether a move leads to the chart that the event has. Its seats then keep their categories.
+func (m *Map) staysInChart(q *MoveRequest) bool { return q.OwnChart && q.To.hash == m.plan.hash }
 
 // maxKeptMaps bounds the maps that an event keeps from before its moves. Each is dropped a day after its move.
 const maxKeptMaps = 8
@@ -138,6 +154,11 @@ type transfer struct {
 	category func(key string) string // returns a key as the new chart writes it
 	// categories caches the numbers that keys have in the new chart; -1 = it lacks the key.
 	categories map[string]int
+
+	// Since feature.KeptCategories:
+	heirs          []uint32 // by old slot: the same seat in the new chart; none = it is not known there
+	addsSeats      bool     // the new chart has slots that are nobody's heirs
+	allottedClaims []allottedClaim
 }
 
 // reseated is a replaced place of an order: the place in the old map and its replacement in the new map.
@@ -165,6 +186,13 @@ func (t *transfer) run(d *decision) Code {
 		t.names[p.From] = p.To
 	}
 	t.to.limits, t.to.level = t.from.limits, t.from.level
+	if t.from.level >= feature.KeptCategories {
+		t.findHeirs()
+		if code := t.keepCategories(d); code != CodeOK {
+			return code
+		}
+	}
+
 	t.to.keepTickets(t.from)
 	t.chooseSeats()
 	t.carryOrders()
@@ -256,8 +284,8 @@ func (t *transfer) keepBlocked() {
 	}
 }
 
-// keepAllotments puts the places into the allotments that they were in. Sold places of areas become open when they are
-// freed.
+// keepAllotments puts the places into the allotments that they were in. Below feature.KeptCategories, sold places of
+// areas become open when they are freed.
 func (t *transfer) keepAllotments() {
 	a, to := t.from.allotments, t.to
 	if a == nil {
@@ -267,10 +295,15 @@ func (t *transfer) keepAllotments() {
 	for in := range a.list {
 		to.setAllotment(uint8(in), a.list[in])
 	}
-	for slot := range uint32(t.from.plan.slots) {
-		in := a.slots.At(slot).in
-		if target, _ := t.target(slot); target != none && to.allotments.slots.At(target).in != in {
-			to.allot(target, in)
+	if t.from.level >= feature.KeptCategories {
+		t.keepAllottedSeats()
+		t.keepAllottedClaims()
+	} else {
+		for slot := range uint32(t.from.plan.slots) {
+			in := a.slots.At(slot).in
+			if target, _ := t.target(slot); target != none && to.allotments.slots.At(target).in != in {
+				to.allot(target, in)
+			}
 		}
 	}
 	for number := range a.high {

@@ -71,12 +71,7 @@ func (t *transfer) carryFare(was *hold, slot, seat uint32) {
 	t.from.describePlace(&p, slot, was.book, t.from.fareAt(slot))
 	fare := p.fare()
 	if to.live != nil {
-		category, cached := t.categories[p.Category]
-		if !cached {
-			category = to.plan.categoryNumber(t.category(p.Category))
-			t.categories[p.Category] = category
-		}
-		if category >= 0 {
+		if category := t.categoryNumber(p.Category); category >= 0 {
 			fare.category = to.plan.categoryMark(seat, category)
 		}
 	}
@@ -151,6 +146,7 @@ func (t *transfer) carryAreas(was, h *hold, number uint32) {
 		}
 		to.moveArea(c.move(StatusFree, StatusSold))
 		last = to.appendClaim(&h.firstClaim, last, c)
+		t.noteAllottedClaim(old, last, uint32(area))
 		to.addPlaces(h, int(c.quantity))
 	}
 }

@@ -43,6 +43,9 @@ func (m *Map) answer(r *receipt, ans *Answer) {
 	ans.Code, ans.Created, ans.Revision = r.code, r.created, r.revision
 	if r.hold == none {
 		ans.Unpriced = r.state == unpriced
+		if r.code == CodeOK {
+			ans.Warnings = Warnings(r.extensionsLeft)
+		}
 		return
 	}
 	h := m.holds.at(r.hold)

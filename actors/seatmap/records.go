@@ -122,5 +122,5 @@ type receipt struct {
 	code           Code
 	state          HoldState // where hold is none: unpriced, beyondMending, or nothing
 	created        bool
-	extensionsLeft uint8
+	extensionsLeft uint8 // where hold is none: Warnings
 }

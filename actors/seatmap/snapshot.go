@@ -333,18 +333,25 @@ func (s *snapshot) receipt(r *receipt) {
 		return
 	}
 	flags := octetOf(r.created) | octetOf(r.hold == none && r.state == unpriced)<<1
-	coder.Octet(s.Coder, "key", &flags, 3)
+	if r.hold == none {
+		flags |= r.extensionsLeft << warningsShift
+	}
+	coder.Octet(s.Coder, "key", &flags, 3|uint8(allWarnings)<<warningsShift)
 	if s.Reads {
-		r.created, r.state = flags&1 != 0, HoldState(flags>>1)*unpriced
+		r.created, r.state = flags&1 != 0, HoldState(flags>>1&1)*unpriced
+		r.extensionsLeft = flags >> warningsShift
 	}
 	s.Link("key", &r.hold, s.m.holds.high)
 	if r.hold != none {
-		s.Want("key", flags&2 == 0)
+		s.Want("key", flags <= 1)
 		s.Words("key", &r.about, &r.expiresAfterMillis)
 		coder.Octet(s.Coder, "key", &r.state, HoldCancelled)
 		coder.Octet(s.Coder, "key", &r.extensionsLeft, MaxHoldExtensions)
 	}
 }
+
+// warningsShift is the position of the Warnings among the flags of a receipt.
+const warningsShift = 2
 
 // beyondMendingBit is added to the code of a receipt in the state beyondMending, since feature.FinalPayments.
 const beyondMendingBit Code = 0x80

@@ -113,7 +113,8 @@ type EventPage struct {
 type Receipt struct {
 	Event    string `json:"event"`
 	Revision uint64 `json:"revision"`
-	// Warnings may have "no_prices" (it is on sale, and everything costs nothing) and "unknown_currency".
+	// Warnings may have "no_prices" (it is on sale, and everything costs nothing), "unknown_currency" and
+	// "reduced_above_full_price" (a reduced ticket type now costs more than the full price).
 	Warnings []string `json:"warnings,omitempty"`
 }
 

@@ -15,6 +15,9 @@ type MoveRequest struct {
 	// Rest says what to do with seats that the new chart lacks: "refuse" (the default) or "best_available".
 	Rest   string `json:"rest,omitempty"`
 	DryRun bool   `json:"dry_run,omitempty"`
+	// AcceptCategoryLoss lets seats lose the categories of PutCategory, where the new chart cannot keep them.
+	// Without it, such a move is refused with CodeInvalid, and Problem.Seats lists the seats.
+	AcceptCategoryLoss bool `json:"accept_category_loss,omitempty"`
 }
 
 // Moved is the result of a move or of its dry run.
@@ -23,6 +26,9 @@ type Moved struct {
 	Moved    int        `json:"moved"` // number of orders moved
 	Reseated []Reseated `json:"reseated"`
 	Revision uint64     `json:"revision"`
+	// Warnings may have "allotments_lost" (blocked or allotted places may be open to everybody under new names) and
+	// "reduced_above_full_price".
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // Reseated is an order's place that was replaced, and has a new ticket.

@@ -565,7 +565,7 @@ export type Receipt = {
   event: string;
   /** The event's revision. Every change of its state adds 1, and a restore or recovery of the cluster adds 4294967296. */
   revision: number;
-  /** no_prices: the event is on sale, and all places cost 0. unknown_currency: ISO 4217 does not list the currency; PATCH can correct it before the first hold. More values may be added. */
+  /** no_prices: the event is on sale, and all places cost 0. unknown_currency: ISO 4217 does not list the currency; PATCH can correct it before the first hold. reduced_above_full_price: after this change, a reduced ticket type costs more than the full price in a category. More values may be added. */
   warnings?: string[];
   /** Only with Prefer: return=representation: the event, at this revision or a later one. Omitted if this node is behind. */
   current?: Event;
@@ -686,6 +686,8 @@ export type MoveRequest = {
   rest?: "refuse" | "best_available";
   /** Reports the result without changing anything. */
   dry_run?: boolean;
+  /** Seats keep the categories that they were moved to with live prices. Where the new chart cannot keep them, the move is refused with invalid, and seats lists up to 1,000 of them. true gives those seats the new chart's categories instead. Below feature level 8, no seat can keep its category. */
+  accept_category_loss?: boolean;
 };
 
 export type Moved = {
@@ -699,6 +701,8 @@ export type Moved = {
     to: string;
   }>;
   revision: number;
+  /** allotments_lost: the new chart lacks the names of some blocked or allotted places, and has new places, which are open to everybody. reduced_above_full_price: with the new prices, a reduced ticket type costs more than the full price in a category. More values may be added. */
+  warnings?: string[];
 };
 
 /** A hold request for this event, without the buyer. */
@@ -830,7 +834,7 @@ export type AllottedPlaces = {
   seats?: string[];
   areas?: AreaQuantity[];
   tables?: TableChoice[];
-  /** Seats and whole tables that match all conditions; {} = all. An empty list is no condition, and is refused unless there is another condition. */
+  /** Seats and whole tables that match all conditions; {} = all. An empty list is no condition, and is refused unless there is another condition. Beside named places, a where without a condition is refused. */
   where?: {
     sections?: Keys;
     categories?: Keys;

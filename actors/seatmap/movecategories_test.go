@@ -1,0 +1,204 @@
+package seatmap
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/parterre/parterre/actors/feature"
+)
+
+// rowOf returns a chart with an area and one row, whose seats are written as "a b:top". A seat is in the first category
+// unless it names another.
+func rowOf(t *testing.T, categories, seats string) *Plan {
+	t.Helper()
+	keys := strings.Fields(categories)
+	spec := &PlanSpec{
+		Rows: []RowSpec{{Section: -1, Key: "A"}}, Areas: []AreaSpec{{Key: "Floor", Section: -1, Capacity: 9}},
+	}
+	for _, key := range keys {
+		spec.Categories = append(spec.Categories, CategorySpec{Key: key})
+	}
+	for seat := range strings.FieldsSeq(seats) {
+		label, category, _ := strings.Cut(seat, ":")
+		number := max(0, slices.Index(keys, category))
+		spec.Rows[0].Seats = append(spec.Rows[0].Seats, SeatSpec{Label: label, Category: number})
+	}
+
+	plan, err := NewPlan(spec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return plan
+}
+
+// moveWithPrices returns a move in which every category has a price.
+func moveWithPrices(q MoveRequest) Request {
+	for _, c := range q.To.categories {
+		q.Prices = append(q.Prices, CategoryPrice{c.Key, 100})
+	}
+	return moveTo(q)
+}
+
+func pausing() Request { return configuring(FieldState, Config{State: SalePaused}) }
+
+// seatsIn returns the labels of the seats that are in a category now.
+func seatsIn(m *Map, key string) string {
+	var labels []string
+	for slot := range uint32(m.plan.slots) {
+		if m.plan.categories[m.plan.category[slot]].Key == key {
+			labels = append(labels, m.plan.Label(slot))
+		}
+	}
+	return strings.Join(labels, " ")
+}
+
+func TestAMoveKeepsLiveCategoriesOrRefusesTheirLoss(t *testing.T) {
+	for name, c := range map[string]struct {
+		categories, seats string
+		places            []Swap
+		lost, top         string // top is what remains after the move
+	}{
+		"the same seats":         {"std top mid", "a b c d", nil, "", "a b"},
+		"another order":          {"mid top std", "d:std b:std a:std", nil, "", "b a"},
+		"a seat is removed":      {"std top", "b c d", nil, "", "b"},
+		"a seat is added":        {"std top", "a b c d e", nil, "", "a b"},
+		"a seat is renamed":      {"std top", "x b c d", []Swap{{"a", "x"}}, "", "x b"},
+		"renumbered seats":       {"std top", "b c d e", []Swap{{"a", "b"}, {"b", "c"}, {"c", "d"}, {"d", "e"}}, "", "b c"},
+		"a buyer leaves":         {"std top", "a b c d", []Swap{{"a", "d"}}, "", "a b"},
+		"a buyer arrives":        {"std top", "a b c d", []Swap{{"d", "a"}}, "", "a b"},
+		"the chart agrees":       {"std top", "a:top b c d", nil, "", "a b"},
+		"the chart disagrees":    {"std top mid", "a:mid b c:mid d", nil, "a", "b"},
+		"the category is gone":   {"std mid", "a b c d", nil, "a b", ""},
+		"renamed without places": {"std top", "x b c d", nil, "a", "b"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := liveAsker(t, rowOf(t, "std top mid", "a b c d"))
+			a.want(t, CodeOK, toCategory("top", "a", "b"))
+			a.want(t, CodeOK, pausing())
+			q := MoveRequest{To: rowOf(t, c.categories, c.seats), Places: c.places}
+
+			if c.lost != "" {
+				revision := a.m.revision
+				for _, q.DryRun = range []bool{true, false} {
+					ans := a.want(t, CodeInvalid, moveWithPrices(q))
+					if ans.Field != acceptCategoryLoss || strings.Join(ans.Labels, " ") != c.lost ||
+						!strings.Contains(ans.Reason, "such as top:") || a.m.revision != revision {
+						t.Errorf("%+v", ans)
+					}
+				}
+				q.AcceptCategoryLoss = true
+			}
+
+			a.want(t, CodeOK, moveWithPrices(q))
+			a.restart(t)
+			if got := seatsIn(a.m, "top"); got != c.top {
+				t.Errorf("top has %q, want %q", got, c.top)
+			}
+		})
+	}
+}
+
+func TestAMoveKeepsTheLimitOfRowParts(t *testing.T) {
+	hall := func(hasPairs bool) *Plan {
+		spec := &PlanSpec{Categories: []CategorySpec{{Key: "std"}, {Key: "top"}}}
+		for n := range maxExtraBanks + 1 {
+			row := RowSpec{Section: -1, Key: fmt.Sprint(n), Seats: []SeatSpec{{Label: fmt.Sprint("old-", n)}}}
+			if hasPairs {
+				row.Seats = append(row.Seats, SeatSpec{Label: fmt.Sprint("new-", n)})
+			}
+			spec.Rows = append(spec.Rows, row)
+		}
+		plan, err := NewPlan(spec)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return plan
+	}
+	a := liveAsker(t, hall(false))
+	a.want(t, CodeOK, toCategoryWhere("top", Where{}))
+	a.want(t, CodeOK, pausing())
+
+	q := MoveRequest{To: hall(true)}
+	if ans := a.want(t, CodeInvalid, moveTo(q)); ans.Field != acceptCategoryLoss {
+		t.Errorf("%+v", ans)
+	}
+	q.AcceptCategoryLoss = true
+	a.want(t, CodeOK, moveTo(q))
+	a.restart(t)
+}
+
+func allotting(name string, places Selection) Request {
+	return Request{Op: OpAllot, Add: places, BoxOffice: &BoxOfficeRequest{Allotment: &AllotmentPatch{Name: name}}}
+}
+
+func TestSoldPlacesStayInTheirAllotmentThroughAMove(t *testing.T) {
+	for level, wantOpen := range map[uint8]int32{feature.KeptCategories - 1: 12, feature.KeptCategories: 9} {
+		a := liveAsker(t, rowOf(t, "std", "a b c"))
+		a.m.At(level)
+		places := Selection{Seats: []string{"a"}, Areas: []AreaQuantity{{Area: "Floor", Quantity: 2}}}
+		a.want(t, CodeOK, allotting("fans", places))
+		sale := Request{Op: OpSale, Add: places, BoxOffice: &BoxOfficeRequest{Allotments: []string{"fans"}}}
+		order := a.want(t, CodeOK, sale).ID
+		a.want(t, CodeOK, pausing())
+
+		a.want(t, CodeOK, moveTo(MoveRequest{To: rowOf(t, "std", "a b c"), Places: []Swap{{"a", "c"}}}))
+		a.restart(t)
+		if isKept := a.m.takenFrom(2) != openPlaces; isKept != (level == feature.KeptCategories) {
+			t.Errorf("level %d: the new seat is taken from the allotment %d", level, a.m.takenFrom(2))
+		}
+
+		a.want(t, CodeOK, Request{Op: OpCancel, ID: order})
+		a.restart(t)
+		if open := int32(a.m.Counts().Free); open != wantOpen {
+			t.Errorf("level %d: %d places are open, want %d", level, open, wantOpen)
+		}
+	}
+}
+
+func TestABlockFollowsItsSeatToAnOpenSeat(t *testing.T) {
+	a := liveAsker(t, rowOf(t, "std", "a b c"))
+	a.want(t, CodeOK, allotting(BlockedPlaces, seats("a")))
+	a.want(t, CodeOK, pausing())
+	a.want(t, CodeOK, moveTo(MoveRequest{To: rowOf(t, "std", "b c"), Places: []Swap{{"a", "c"}}}))
+	a.restart(t)
+	if status := *a.m.status.At(1); status != StatusBlocked {
+		t.Errorf("the seat is %v", status)
+	}
+}
+
+func TestAMoveWarnsOfAllotmentsThatMayHaveOpened(t *testing.T) {
+	floor := Selection{Areas: []AreaQuantity{{Area: "Floor", Quantity: 2}}}
+	renamedFloor, err := NewPlan(&PlanSpec{
+		Categories: []CategorySpec{{Key: "std"}}, Areas: []AreaSpec{{Key: "Pit", Section: -1, Capacity: 9}},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for name, c := range map[string]struct {
+		before Request
+		move   MoveRequest
+		want   Warnings
+	}{
+		"a blocked seat is removed": {Request{Op: OpBlock, Add: seats("a")}, MoveRequest{To: rowOf(t, "std", "b")}, 0},
+		"a blocked seat is renamed": {
+			Request{Op: OpBlock, Add: seats("a")}, MoveRequest{To: rowOf(t, "std", "x b")}, WarnLostAllotments,
+		},
+		"the request has the new name": {
+			allotting("fans", seats("a")), MoveRequest{To: rowOf(t, "std", "x b"), Places: []Swap{{"a", "x"}}}, 0,
+		},
+		"an area is renamed": {allotting("fans", floor), MoveRequest{To: renamedFloor}, WarnLostAllotments},
+	} {
+		a := liveAsker(t, rowOf(t, "std", "a b"))
+		a.want(t, CodeOK, c.before)
+		a.want(t, CodeOK, pausing())
+		for _, c.move.DryRun = range []bool{true, false} {
+			if got := a.want(t, CodeOK, moveTo(c.move)).Warnings; got != c.want {
+				t.Errorf("%s: the warnings are %b", name, got)
+			}
+		}
+		a.restart(t)
+	}
+}

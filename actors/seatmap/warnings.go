@@ -1,0 +1,88 @@
+package seatmap
+
+import "slices"
+
+// Warnings is a set of likely oversights in a change that has succeeded. The change's receipt keeps them, so that a
+// retry gets them, too. They are given since feature.KeptCategories.
+type Warnings uint8
+
+// The warnings. Numbers are stored in snapshots: never renumber.
+const (
+	// WarnDearReduction: a reduced ticket type costs more than the full price.
+	WarnDearReduction Warnings = 1 << iota
+	// WarnLostAllotments: a move has dropped blocked or allotted places that the new chart may have under other names.
+	WarnLostAllotments
+
+	allWarnings = WarnDearReduction | WarnLostAllotments
+)
+
+// Warnings returns the warnings about the settings of a new event.
+func (c *Config) Warnings() Warnings { return new(Map).priceWarnings(&Config{}, c) }
+
+// markups returns, by category, how much more than the full price a ticket type costs. It is negative for a reduction.
+func (c *Config) markups(t *TicketType) map[string]int64 {
+	own := make(map[string]int64, len(t.Prices))
+	for _, p := range t.Prices {
+		own[p.Category] = p.Price
+	}
+
+	markups := make(map[string]int64, len(c.Prices))
+	for _, full := range c.Prices {
+		markups[full.Category] = 0
+		if price, named := own[full.Category]; named {
+			markups[full.Category] = price - full.Price
+		} else if t.Price.Said() {
+			markups[full.Category] = t.Price.Units() - full.Price
+		}
+	}
+	return markups
+}
+
+// priceWarnings returns the warnings about a change of the map's prices.
+func (m *Map) priceWarnings(was, next *Config) Warnings {
+	for i := range next.TicketTypes {
+		if m.isDearReduction(was, next, &next.TicketTypes[i]) {
+			return WarnDearReduction
+		}
+	}
+	return 0
+}
+
+// isDearReduction reports whether a change leaves a reduced type above the full price of a category that it touches.
+// No setting says which types are reductions, so their prices do. A type that has always cost more is no reduction.
+func (m *Map) isDearReduction(was, next *Config, t *TicketType) bool {
+	var before map[string]int64
+	if i := slices.IndexFunc(was.TicketTypes, func(u TicketType) bool { return u.Key == t.Key }); i >= 0 {
+		before = was.markups(&was.TicketTypes[i])
+	}
+	after := next.markups(t)
+	isCheaperSomewhere := slices.ContainsFunc(next.Prices, func(p CategoryPrice) bool { return after[p.Category] < 0 })
+
+	var changedAbove []string // the categories in which it was above the full price already
+	for _, p := range next.Prices {
+		old, existed := before[p.Category]
+		switch markup := after[p.Category]; {
+		case markup <= 0, markup == old:
+		case existed && old > 0:
+			changedAbove = append(changedAbove, p.Category)
+		case existed, isCheaperSomewhere:
+			return true
+		}
+	}
+	return len(changedAbove) > 0 && m.beganCheaper(t.Key, changedAbove)
+}
+
+// beganCheaper reports whether a ticket type was below the full price of one of the categories, in the first price list
+// that has the type.
+func (m *Map) beganCheaper(ticketType string, categories []string) bool {
+	first := slices.IndexFunc(m.books, func(b priceBook) bool { return b.typeNumber(ticketType) >= 0 })
+	if first < 0 {
+		return false
+	}
+
+	b := &m.books[first]
+	return slices.ContainsFunc(categories, func(key string) bool {
+		category := m.plan.categoryNumber(key)
+		return category >= 0 && b.priceOf(category, Fare{Type: ticketType}) < b.prices[category]
+	})
+}
