@@ -246,3 +246,16 @@ func TestABuyersMapShowsOnlyAllotmentsWhoseSaleHasBegun(t *testing.T) {
 	}
 	follow(fmt.Sprint("?after=", want.Revision)).isLike(want)
 }
+
+func TestAnEmptyListOfTheGoClientSelectsNoPlace(t *testing.T) {
+	h := newHarness(t, 1)
+	h.opening("opening")
+	put := func(where client.Where) error {
+		add := &client.AllottedPlaces{Where: &where}
+		return second(h.PutAllotment(h.ctx(), "opening", "fans", client.AllotmentRequest{Add: add}))
+	}
+
+	h.refusedField(put(client.Where{Rows: []string{}}), "add.where")
+	h.ok(put(client.Where{Rows: []string{}, Accessible: true}))
+	h.ok(put(client.Where{}))
+}

@@ -90,6 +90,7 @@ func TestBadChangesOfPricesNameTheirFieldAndChangeNothing(t *testing.T) {
 		{move, `{"add":{"areas":[{"area":"Floor","quantity":1}]}}`, `"field":"add.areas"`},
 		{move, `{"add":{"where":{"areas":["Floor"]}}}`, `"field":"add.where.areas"`},
 		{move, `{"add":{"where":{"rows":[]}}}`, `"field":"add.where"`},
+		{move, `{"add":{"seats":["A-1-1"],"where":{"accessible":false}}}`, `"field":"add.where"`},
 		{move, `{"add":{"where":{"rows":["Z-1"]}}}`, `"field":"add.where.rows[0]"`},
 		{move, `{"add":["A-1-1","Z"]}`, `"unknown_seat"`},
 		{move, `{"add":["A-1-1"],"if_version":9}`, `"version_changed"`},

@@ -265,6 +265,10 @@ func (h *harness) tryBlanks(name string, schema *openapi3.SchemaRef, interpret i
 		if strings.Contains(h.encoded(sample, false), `"join":null`) {
 			continue // a further null changes this one: see TestNullErasesNothingBesideFieldsThatAreNotSet
 		}
+		hasWhere := name == "AllotmentRequest" || name == "CategoryRequest"
+		if hasWhere && namesPlaces.MatchString(h.encoded(sample, false)) {
+			continue // see TestAWhereWithoutAConditionIsRefusedBesideNamedPlaces
+		}
 		for _, v := range variantsOf(name, schema.Value, sample) {
 			input := v.field + " " + h.encoded(v.blank, false)
 			if verdicts[input] != "" {
@@ -278,6 +282,8 @@ func (h *harness) tryBlanks(name string, schema *openapi3.SchemaRef, interpret i
 		}
 	}
 }
+
+var namesPlaces = regexp.MustCompile(`"(add|remove|seats|tables|areas)":\[[^\]]`)
 
 // saysAllOrNothing matches the empty values that a null in or beside them would put in doubt.
 var saysAllOrNothing = regexp.MustCompile(`"(where|prices|best_available|metadata)":\{("accessible":false)?\}|"lanes":\[\]`)
@@ -432,4 +438,37 @@ func TestABuyersHoldMayHaveNullForMetadata(t *testing.T) {
 			t.Errorf("%s: %d %s", metadata, r.status, r.body)
 		}
 	}
+}
+
+func TestAWhereWithoutAConditionIsRefusedBesideNamedPlaces(t *testing.T) {
+	check := func(schema, text, field string) {
+		t.Helper()
+		var fields []string
+		if p := decodeBody([]byte(text), false, func(d *decoder) { bodyReaders()[schema](d) }); p != nil {
+			for _, e := range p.errors {
+				fields = append(fields, e.Field)
+			}
+		}
+		if strings.Join(fields, " ") != field {
+			t.Errorf("%s %s: errors at %q, want %q", schema, text, fields, field)
+		}
+	}
+
+	for _, named := range []string{`"seats":["a"]`, `"tables":[{"table":"T"}]`, `"areas":[{"area":"F","quantity":1}]`} {
+		for _, where := range []string{
+			`{}`, `[]`, `""`, `false`, `{"accessible":false}`, `{"accessible":null}`, `{"rows":[]}`, `{"rows":""}`,
+			`{"rows":{}}`, `{"areas":null,"accessible":false}`,
+		} {
+			check("CategoryRequest", `{"add":{`+named+`,"where":`+where+`}}`, "add.where")
+			check("AllotmentRequest", `{"add":{"where":`+where+`,`+named+`}}`, "add.where")
+			check("AllotmentRequest", `{"remove":{`+named+`,"where":`+where+`}}`, "remove.where")
+			check("AllotmentRequest", `{"add":{"where":`+where+`},"remove":{`+named+`}}`, "add.where")
+		}
+		check("AllotmentRequest", `{"add":{`+named+`},"remove":{"where":{"accessible":false}}}`, "remove.where")
+
+		check("AllotmentRequest", `{"add":{`+named+`},"remove":{"where":{}}}`, "") // a replacement
+		check("CategoryRequest", `{"add":{`+named+`,"where":null}}`, "")
+		check("CategoryRequest", `{"add":{`+named+`,"where":{"rows":["A-1"],"accessible":false}}}`, "")
+	}
+	check("CategoryRequest", `{"add":{"where":{}}}`, "")
 }

@@ -34,8 +34,11 @@ func (p *placeFilter) where(names *chartNames) (*client.Where, error) {
 		Sections: names.sections.List(p.sections), Categories: names.categories.List(p.categories),
 		Rows: names.rows.List(p.rows), Accessible: p.accessible,
 	}
-	if len(w.Sections)+len(w.Categories)+len(w.Rows) == 0 && !w.Accessible {
-		return nil, cli.Fail(cli.ExitUsage, errors.New("--sections, --categories and --rows name nothing"))
+
+	// A list that names nothing would be no condition, and so select more places.
+	if p.sections != "" && len(w.Sections) == 0 || p.categories != "" && len(w.Categories) == 0 ||
+		p.rows != "" && len(w.Rows) == 0 {
+		return nil, cli.Fail(cli.ExitUsage, errors.New("one of --sections, --categories and --rows names nothing"))
 	}
 	return w, nil
 }

@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"encoding/json"
 	"net/http"
 	"strings"
 	"time"
@@ -33,7 +34,8 @@ type AllottedPlaces struct {
 	Where *Where `json:"where,omitempty"`
 }
 
-// Where selects the seats and whole tables that match all its conditions. The zero Where matches all.
+// Where selects the seats and whole tables that match all its conditions. The zero Where matches all, and is
+// refused beside named places. Lists that are empty but not nil are refused, unless there is another condition.
 type Where struct {
 	Sections   []string `json:"sections,omitempty"`
 	Categories []string `json:"categories,omitempty"`
@@ -41,6 +43,18 @@ type Where struct {
 	Accessible bool     `json:"accessible,omitempty"`
 	// Areas selects all places of these areas, also held and sold places. Areas without a condition select no seats.
 	Areas []string `json:"areas,omitempty"`
+}
+
+// MarshalJSON keeps a condition whose list has turned out empty from matching all places.
+func (w Where) MarshalJSON() ([]byte, error) {
+	hasCondition := w.Accessible || len(w.Sections)+len(w.Categories)+len(w.Rows)+len(w.Areas) > 0
+	hasList := w.Sections != nil || w.Categories != nil || w.Rows != nil || w.Areas != nil
+	if hasList && !hasCondition {
+		return []byte(`{"sections":[]}`), nil // a node refuses this
+	}
+
+	type plain Where
+	return json.Marshal(plain(w))
 }
 
 // Allotment is an allotment, and how many places are in it.

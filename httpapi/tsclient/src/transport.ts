@@ -77,6 +77,19 @@ function target({ route, names, query = {} }: Call): string {
   return given.length ? `${path}?${new URLSearchParams(given.map(([name, value]) => [name, String(value)]))}` : path;
 }
 
+/** Returns the body of a call. It refuses a where whose conditions are all undefined, which would select all places. */
+function bodyOf({ body }: Call): string | null {
+  const sides = (body ?? {}) as Record<string, { where?: object } | undefined>;
+  for (const side of ['add', 'remove']) {
+    const conditions = Object.entries(sides[side]?.where ?? {});
+    const lost = conditions.find(([, value]) => value === undefined);
+    if (lost && conditions.every(([, value]) => value === undefined || value === false)) {
+      throw new TypeError(`${side}.where.${lost[0]} is undefined. To select all places, send {} as where.`);
+    }
+  }
+  return JSON.stringify(body) ?? null;
+}
+
 function problemIn(text: string): Problem | undefined {
   try {
     const body = JSON.parse(text);
@@ -108,7 +121,7 @@ export class Transport {
     if (once !== undefined) headers.set('Idempotency-Key', once);
     if (call.pass) headers.set('Parterre-Pass', call.pass);
     if (call.body !== undefined) headers.set('Content-Type', 'application/json');
-    const [path, body] = [target(call), JSON.stringify(call.body) ?? null];
+    const [path, body] = [target(call), bodyOf(call)];
 
     let [at, mayBeDone] = [this.#at, false];
     for (let attempt = 1; ; attempt++) {

@@ -129,6 +129,13 @@ test('the client', async t => {
     assert.equal(seen.length, 0);
   });
 
+  await t.test('does not select all places for a condition that is undefined', async () => {
+    const where = { rows: undefined, accessible: false };
+    await assert.rejects(parterre.putAllotment('opening', 'fans', { add: { where } }), /add.where.rows is undefined/);
+    await assert.rejects(parterre.putAllotment('opening', 'fans', { remove: { where } }), TypeError);
+    assert.equal(seen.length, 0);
+  });
+
   await t.test('finds an order behind the first 200 events of a group', async () => {
     const events = Array.from({ length: 201 }, (_, i) => `season:${100 + i}`);
     const settings = /** @type {const} */ ({ chart: 'hall', currency: 'CHF', state: 'on_sale' });
