@@ -248,3 +248,37 @@ func TestAGroupsConfirmationGetsNoNewPartDuringAnUpgrade(t *testing.T) {
 	s := tourShop{newFaultyNode(t, Options{}, beforeFinalPayments{node})}
 	s.refused(s.confirmGroup("p1", "undefined"), client.CodeUnknownHold)
 }
+
+// The manual promises the rule for payments only on one route. These are the gaps that it names.
+func TestTheRuleForPaymentsHoldsOnlyOnOneRoute(t *testing.T) {
+	s := newTourShop(t)
+	hold := s.held("tour:a")
+	s.ok(s.confirm("paid-1", hold))
+	s.ok(s.confirm("paid-2", s.held("tour:a")))
+	confirmInB := func(key, hold string) error {
+		r := client.ConfirmRequest{Hold: hold, Reference: key}
+		return second(s.Confirm(s.ctx(), "tour:b", r, client.WithKey(key)))
+	}
+
+	// The key has an order in tour:a. Other routes tell the shop to refund, unless they confirm a hold of tour:a.
+	s.refused(confirmInB("paid-1", hold), client.CodeUnknownHold)
+	s.refused(s.confirmGroup("paid-1", hold), client.CodeUnknownHold)
+	s.refused(s.confirmJointly("paid-2", "", s.released("tour:b")), client.CodeHoldReleased)
+
+	// The route where the payment began still has its order.
+	s.ok(s.confirm("paid-1", hold))
+
+	// After a refund in tour:a, the key buys nothing there, but can buy in other events.
+	for _, key := range []string{"refunded-1", "refunded-2"} {
+		s.refused(s.confirm(key, s.released("tour:a")), client.CodeHoldReleased)
+		s.keyIsUsed(s.confirm(key, s.held("tour:a")), client.CodeHoldReleased)
+	}
+	s.ok(confirmInB("refunded-1", s.held("tour:b")))
+	s.ok(s.confirmJointly("refunded-2", "", s.held("tour:b")))
+
+	// On the group's route alone, the rule holds whichever events a retry names.
+	s.ok(s.confirmJointly("paid-3", s.held("tour:a"), ""))
+	s.keyIsUsed(s.confirmJointly("paid-3", "", s.released("tour:b")), "ok")
+	s.refused(s.confirmJointly("refunded-3", s.released("tour:a"), ""), client.CodeHoldReleased)
+	s.keyIsUsed(s.confirmJointly("refunded-3", "", s.held("tour:b")), client.CodeHoldReleased)
+}

@@ -149,7 +149,8 @@ func CodeOf(err error) string {
 // Refused reports whether the cluster has decided against a request. After a refused confirmation or sale, give the
 // payment back. Two refusals of a confirmation are not final yet: CodeTotalMismatch, and CodeHoldExpired without a
 // retake. Correct it, and send it with the same key; to get a final refusal, release the hold first. After any other
-// error the order may exist or come later: keep the payment.
+// error the order may exist or come later: keep the payment. All this holds only if every attempt of a payment goes to
+// the same event, or every attempt to the same group.
 func Refused(err error) bool {
 	p, found := errors.AsType[*Problem](err)
 	if !found || p.From != "" || p.Code == CodeNotFound || p.Code == CodeUnknownEvent || p.Code == CodeInGroup {

@@ -33,7 +33,8 @@ export class ParterreError extends Error {
   /**
    * The cluster has decided against the request. After a refused confirmation or sale, give the payment back. Two
    * refusals of a confirmation are not final yet: total_mismatch, and hold_expired without a retake. Correct it, and
-   * send it with the same key; to get a final refusal, release the hold first.
+   * send it with the same key; to get a final refusal, release the hold first. All this holds only if every attempt of
+   * a payment goes to the same event, or every attempt to the same group.
    */
   get refused(): boolean {
     const undecided = ['not_found', 'unknown_event', 'in_group']; // the request has gone to the wrong place
