@@ -134,7 +134,8 @@ func TestBrowserDeskSaysWhatEachControlDoesAndDoesIt(t *testing.T) {
 	d.shows("#queues", "General sale Lets in 600 a minute")
 
 	d.press(`[data-ask=price][data-of="1"]`)
-	d.done(d.api.PatchEvent(d.ctx(), event, client.Settings{Prices: map[string]int64{"1": 100}}))
+	types := []client.TicketType{{Key: "adult"}, {Key: "child", Prices: map[string]int64{"1": 6000}}}
+	d.done(d.api.PatchEvent(d.ctx(), event, client.Settings{Prices: map[string]int64{"1": 100}, TicketTypes: types}))
 	d.shows("#effect", "This has been changed meanwhile.")
 	d.press("#no")
 	d.press(`[data-ask=price][data-of="1"]`)
@@ -154,6 +155,11 @@ func TestBrowserDeskSaysWhatEachControlDoesAndDoesIt(t *testing.T) {
 	if changed.Prices["1"] != 14990 || changed.Prices["2"] != arena.Prices()["2"] {
 		t.Errorf("the prices are %v", changed.Prices)
 	}
+
+	d.shows("#prices", "CHF 149.90")
+	d.press(`[data-ask=price][data-of="1"]`)
+	d.fill("55")
+	d.agree("Tickets for child will cost more than this full price.")
 
 	d.press("[data-ask=release]")
 	d.shows("#effect", "A named queue closes")

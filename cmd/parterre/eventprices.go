@@ -21,7 +21,8 @@ import (
 // pricesConfig holds the settings of `parterre event prices`.
 type pricesConfig struct {
 	askConfig
-	live bool
+	live    bool
+	remarks io.Writer
 }
 
 // eventPrices is the output of `parterre event prices`.
@@ -34,7 +35,7 @@ type eventPrices struct {
 }
 
 func newPrices(std cli.Streams) *cobra.Command {
-	c := &pricesConfig{}
+	c := &pricesConfig{remarks: std.Err}
 	cmd := c.command(std, "prices EVENT [CATEGORY=PRICE…]", "Show an event's prices, or change some of them",
 		cobra.MinimumNArgs(1), c.changeAndShow)
 	cmd.Example = "  parterre event prices opening platinum=450 2=89.50"
@@ -70,8 +71,16 @@ func (c *pricesConfig) change(ctx context.Context, api *client.Client, event str
 	if c.live {
 		patch.LivePrices = &c.live
 	}
-	_, err = api.PatchEvent(ctx, event, patch)
-	return err
+
+	receipt, err := api.PatchEvent(ctx, event, patch)
+	if err != nil {
+		return err
+	}
+	if slices.Contains(receipt.Warnings, "reduced_above_full_price") {
+		fmt.Fprintln(c.remarks, "warning: a reduced ticket type now costs more than the full price. "+
+			"Ticket types keep their own prices: change them in the event's ticket_types.")
+	}
+	return nil
 }
 
 // readPrices reads pairs such as platinum=89.50, and returns the prices in minor units.

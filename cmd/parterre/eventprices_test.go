@@ -24,6 +24,10 @@ func TestPricesAndCategoriesChangeOnTheCommandLineAndLast(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	reduced := client.Settings{TicketTypes: []client.TicketType{{Key: "adult"}, {Key: "child", Price: new(int64(6000))}}}
+	if _, err := p.api.PatchEvent(t.Context(), "zurich", reduced); err != nil {
+		t.Fatal(err)
+	}
 	for _, c := range []struct {
 		words string
 		code  int
@@ -40,7 +44,9 @@ func TestPricesAndCategoriesChangeOnTheCommandLineAndLast(t *testing.T) {
 		{"category put zurich VIP/gold --rows A-1", cli.ExitFailure, "live_prices"},
 		{"event prices zurich --live VIP/gold=450", cli.ExitOK, "Prices are live."},
 		{"event prices zurich -o json", cli.ExitOK, `"VIP/gold": 45000`},
+		{"event prices zurich VIP/gold=40", cli.ExitOK, "warning: a reduced ticket type now costs more"},
 		{"category put zurich VIP/gold", cli.ExitUsage, "--rows"},
+		{"category put zurich VIP/gold --sections A --rows ,", cli.ExitUsage, "names nothing"},
 		{"category put zurich VIP/gold --rows A-1 --tables T1", cli.ExitOK, ""},
 		{"category put zurich 1 --add A-1-1", cli.ExitOK, ""},
 		{"changes verify --event zurich", cli.ExitOK, "None is missing"},

@@ -61,8 +61,8 @@ export class Dialog {
     const view = this.current();
     if (view && whyLocked(view)) return whyLocked(view);
     const date = view?.date;
-    if (!date || date.event !== this.asked?.event) return 'The desk no longer shows this date.';
-    const proposal = this.asked.question.propose(date, inDialog('input, textarea').map(field => field.value));
+    if (!view || !date || date.event !== this.asked?.event) return 'The desk no longer shows this date.';
+    const proposal = this.asked.question.propose(date, inDialog('input, textarea').map(field => field.value), view);
     if (typeof proposal === 'string' || !group) return proposal;
     return { ...proposal, effect: `Only for ${eventName(date)}: ${proposal.effect}` };
   }

@@ -76,6 +76,17 @@ function leapOf(old, wanted) {
   return old > wanted * suspiciousPriceFactor ? `about 1/${number(old / wanted)} of the present price` : '';
 }
 
+/**
+ * Returns the ticket types that would begin to cost more than a category's full price.
+ * @type {(view: View, category: string, old: number, wanted: number) => string[]}
+ */
+function dearerTypes({ settings }, category, old, wanted) {
+  return (settings?.ticket_types ?? []).filter(type => {
+    const own = type.prices?.[category] ?? type.price;
+    return own !== undefined && own <= old && own > wanted;
+  }).map(type => type.key);
+}
+
 /** @type {Ask} */
 function price(view, { currency, categories }, key) {
   const old = categories.find(({ category }) => category === key)?.price ?? 0;
@@ -83,7 +94,7 @@ function price(view, { currency, categories }, key) {
   return {
     title: `The price of ${categoryName(view, key)}`,
     fields: [{ label: `Price in ${currency}, without fees`, value, mode: 'decimal' }],
-    propose(now, [text]) {
+    propose(now, [text], viewNow) {
       const present = now.categories.find(({ category }) => category === key);
       if (present?.price !== old || now.currency !== currency) return overtaken;
       const wanted = readMoney(text, currency);
@@ -91,11 +102,13 @@ function price(view, { currency, categories }, key) {
       // An event that has no prices yet needs one for every category.
       const others = now.categories.some(other => other.price) ? [] : now.categories.map(other => [other.category, 0]);
       const leap = leapOf(old, wanted);
+      const dearer = dearerTypes(viewNow, key, old, wanted);
       return {
-        warning: leap && `Check the amount: it is ${leap}. `,
+        warning: (leap && `Check the amount: it is ${leap}. `)
+          + (dearer.length ? `Tickets for ${listed(dearer)} will cost more than this full price. ` : ''),
         effect: `${counted(present.free + present.blocked, 'unsold place')} will cost ${money(wanted, currency)} instead of `
           + `${money(old, currency)}. Carts keep their price.`
-          + (view.settings?.ticket_types?.[1] ? ' So do ticket types with prices of their own.' : ''),
+          + (viewNow.settings?.ticket_types?.[1] ? ' So do ticket types with prices of their own.' : ''),
         yes: wanted ? `Sell for ${money(wanted, currency)}${leap && `, ${leap}`}` : 'Give them away',
         method: 'PATCH', path: eventPath(now.event),
         body: { prices: Object.fromEntries([...others, [key, wanted]]), if_version: now.version },

@@ -83,7 +83,7 @@ export interface Settings {
   prices: Record<string, number>;
   sale_opens_at: string | null;
   sale_closes_at: string | null;
-  ticket_types?: unknown[];
+  ticket_types?: { key: string; price?: number; prices?: Record<string, number> }[];
 }
 
 export interface Layout {
@@ -139,5 +139,5 @@ export interface Question {
   title: string;
   fields?: { label: string; value: string; mode: 'numeric' | 'decimal' | 'text' }[];
   /** Returns a proposal for the event as it is now, or the reason why there is none. */
-  propose(now: EventPulse, values: string[]): Proposal | string;
+  propose(now: EventPulse, values: string[], view: View): Proposal | string;
 }

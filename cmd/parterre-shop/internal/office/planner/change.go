@@ -33,6 +33,8 @@ type Date struct {
 	// Types are the old ticket types, if they have prices in categories that the new chart lacks.
 	Types  []client.TicketType `json:"types"`
 	IsOver bool                `json:"is_over"`
+	// Warnings are the cluster's warnings about the move.
+	Warnings []string `json:"warnings,omitempty"`
 	Refusal
 }
 
@@ -240,13 +242,14 @@ func (p *Planner) move(ctx context.Context, c *Change, d *Date, tried []client.R
 			}
 		}
 	}
-	_, err := p.core.MoveEvent(ctx, d.Event, request)
+	moved, err := p.core.MoveEvent(ctx, d.Event, request)
 	switch {
 	case client.CodeOf(err) == client.CodeHoldsOpen: // the box office sells during a pause
 		return nil
 	case err != nil:
 		return p.refuseDate(ctx, c, d, err)
 	}
+	d.Warnings = moved.Warnings
 	return p.release(ctx, c, d, Refusal{})
 }
 

@@ -263,3 +263,40 @@ func TestANewEventNeverGetsTheKeyOfADeletedOne(t *testing.T) {
 		}
 	}
 }
+
+func TestAChangeKeepsLiveCategoriesOrLeavesTheDateAsItIs(t *testing.T) {
+	h, ctx := newHouse(t), t.Context()
+	spare := strings.Replace(club, `[{"key": "1"}]`, `[{"key": "1"}, {"key": "top"}]`, 1)
+	for name, drawing := range map[string]string{"spare": spare, "renamed": strings.Replace(spare, `"A"`, `"B"`, 1)} {
+		_, err := h.core.PutChart(ctx, name, client.Drawing(drawing))
+		h.must(err)
+	}
+	change := func(chart string, prices map[string]int64) *Date {
+		e := h.event("gig")
+		w, err := h.NewWish(ctx, e, chart)
+		h.must(err)
+		f, err := h.Forecast(ctx, w, e, e)
+		h.must(err)
+		_, err = h.Begin(ctx, w, []*Forecast{f}, prices)
+		h.must(err)
+		return h.step(Decision{}, true, "on_sale").Dates[0]
+	}
+	change("spare", map[string]int64{"top": 9000})
+	_, err := h.core.PatchEvent(ctx, "gig", client.Settings{LivePrices: new(true)})
+	h.must(err)
+	premium := client.AllottedPlaces{Selection: client.Selection{Seats: []string{"A-1-3"}}}
+	_, err = h.core.PutCategory(ctx, "gig", "top", client.CategoryRequest{Add: premium})
+	h.must(err)
+
+	if d := change("renamed", nil); d.Reason != CategoriesLost || d.Place != "A-1-3" {
+		t.Errorf("%+v", d)
+	}
+
+	h.begin(30)
+	h.step(Decision{}, true, "on_sale")
+	hold, err := h.core.Hold(ctx, "gig", client.HoldRequest{Selection: premium.Selection})
+	h.must(err)
+	if chart := h.event("gig").Event.Chart; chart == "spare" || hold.Total != 9000 {
+		t.Errorf("the seat costs %d in the chart %s", hold.Total, chart)
+	}
+}

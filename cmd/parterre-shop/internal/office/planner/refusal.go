@@ -27,6 +27,9 @@ const (
 	TooManyMoves = i18n.Label("Its hall was changed eight times in a day. The next change is possible from %s.")
 	ByCluster    = i18n.Label("The cluster has refused it: %s")
 
+	CategoriesLost = i18n.Label("Seats such as %s were moved to another price category, which the new seating plan " +
+		"cannot keep. Ask whoever sets your live prices to move them back first.")
+
 	underWay      = i18n.Label("Another change of its hall is under way.")
 	otherHall     = i18n.Label("It is in another hall.")
 	otherCurrency = i18n.Label("It has another currency.")
@@ -47,6 +50,9 @@ func refusalOf(err error) Refusal {
 	next, err := time.Parse(time.RFC3339+".", p.Detail[strings.LastIndexByte(p.Detail, ' ')+1:])
 	if err == nil && p.Code == client.CodeInUse {
 		return Refusal{Reason: TooManyMoves, NextAt: next}
+	}
+	if len(p.Errors) > 0 && p.Errors[0].Field == "accept_category_loss" && len(p.Seats) > 0 {
+		return Refusal{Reason: CategoriesLost, Place: p.Seats[0]}
 	}
 	return Refusal{Reason: ByCluster, Problem: p}
 }

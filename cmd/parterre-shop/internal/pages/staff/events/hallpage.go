@@ -296,9 +296,10 @@ func goOnWith(v *desk.Visit, c *planner.Change, decision *planner.Decision) erro
 
 // outcomeOf returns in words what became of the user's dates.
 func outcomeOf(v *desk.Visit, c *planner.Change) string {
-	var refusals []string
+	var refusals, warnings []string
 	dates := ownDates(v, c)
 	for _, d := range dates {
+		warnings = append(warnings, d.Warnings...)
 		if d.Reason != "" {
 			refusals = append(refusals, v.T("%s stays as it is: %s", dateName(v, d), refusalText(v, &d.Refusal)))
 		}
@@ -312,7 +313,7 @@ func outcomeOf(v *desk.Visit, c *planner.Change) string {
 	case c.Chart == "":
 		done = v.T("The seats are blocked. The page Allotments opens them again.")
 	}
-	return strings.TrimSpace(done + fitSentences(v, refusals))
+	return strings.TrimSpace(done + warningText(v, warnings) + fitSentences(v, refusals))
 }
 
 // refusalText returns in words why a date stays as it is; "" = nothing is refused.
@@ -321,7 +322,7 @@ func refusalText(v *desk.Visit, r *planner.Refusal) string {
 	switch r.Reason {
 	case planner.ByCluster:
 		return v.Describe(r.Problem).Text
-	case planner.TableTaken:
+	case planner.TableTaken, planner.CategoriesLost:
 		values = []any{v.About.PlaceName(v.Words, r.Place, false).Name}
 	case planner.AreaTooSmall:
 		values = []any{v.About.AreaName(r.Place), r.Sold, r.Places}

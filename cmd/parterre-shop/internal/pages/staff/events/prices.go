@@ -115,9 +115,11 @@ func setPrices(v *desk.Visit, e *catalog.Event) error {
 	}) {
 		advice += " " + v.T("Subscriptions keep their prices. Change them here, or under “Marketing”, “Subscriptions”.")
 	}
-	if _, err := v.Core.PatchEvent(v.R.Context(), e.Key(), settings); err != nil {
+	receipt, err := v.Core.PatchEvent(v.R.Context(), e.Key(), settings)
+	if err != nil {
 		return err
 	}
+	advice += warningText(v, receipt.Warnings)
 	if err := saveAgainstTouts(v, e, ticked); err != nil {
 		return err
 	}
@@ -125,6 +127,18 @@ func setPrices(v *desk.Visit, e *catalog.Event) error {
 	return doneWithLater(v, e, v.EventPath("/prices"), note, func(model, date *catalog.Event) error {
 		return v.Planner.CopyPrices(v.R.Context(), model, date.Key(), &settings)
 	})
+}
+
+// warningText returns the cluster's warnings about a change in words. Each sentence begins with a space.
+func warningText(v *desk.Visit, warnings []string) (text string) {
+	if slices.Contains(warnings, "reduced_above_full_price") {
+		text += " " + v.T("A reduced ticket type now costs more than the full price. Check the page “Prices”.")
+	}
+	if slices.Contains(warnings, "allotments_lost") {
+		text += " " + v.T("Some blocked or allotted places have other names in the new seating plan, "+
+			"or are gone. Check the page “Allotments”.")
+	}
+	return text
 }
 
 // isPricedSeason reports whether a ticket type is of a season, and has prices that do not follow its event's.

@@ -37,6 +37,10 @@ func TestRefusedFormsComeBackAsTheyWereTyped(t *testing.T) {
 		o.Fill("Stalls, type 1", "5")
 		o.Press("Set the prices")
 		o.Sees("The prices are set")
+
+		o.Fill("Stalls, adult", "4")
+		o.Press("Set the prices")
+		o.Sees("A reduced ticket type now costs more than the full price")
 	})
 	t.Run("a form with another address, twice, and then its neighbour", func(t *testing.T) {
 		o.T = t
